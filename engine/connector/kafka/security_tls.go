@@ -14,41 +14,27 @@ import (
 )
 
 // tls returns what the properties ssl.* say.
-func (c *connection) tls(job plugin.Job) (*tls.Config, error) {
-	out := &tls.Config{MinVersion: tls.VersionTLS12}
-	if versions := c.config.text("ssl.enabled.protocols"); versions != "" && !strings.Contains(versions, "TLSv1.3") {
-		out.MaxVersion = tls.VersionTLS12
-	}
-	trusted, err := c.trusted(job)
-	if err != nil {
+func (c *connection) tls(job plugin.Job) (_ *tls.Config, err error) {
+	versions := c.config.text("ssl.enabled.protocols")
+	client := endpoint.ClientTLS{AlwaysSendIdentity: true, OnlyTLS12: versions != "" && !strings.Contains(versions, "TLSv1.3")}
+	if client.Roots, err = c.trusted(job); err != nil {
 		return nil, err
 	}
-	if len(trusted) > 0 {
-		out.RootCAs = x509.NewCertPool()
-		for _, certificate := range trusted {
-			out.RootCAs.AddCert(certificate)
-		}
-	}
-	identity, err := c.identity(job)
-	if err != nil {
+	if client.Identity, err = c.identity(job); err != nil {
 		return nil, err
-	}
-	if identity != nil {
-		// The client's certificate is sent even if the broker names other authorities, as Java clients do.
-		out.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return identity, nil }
 	}
 	const names = "ssl.endpoint.identification.algorithm"
 	if algorithm, given := c.config.given[names]; given && !strings.EqualFold(algorithm.Value, "https") {
 		if algorithm.Value != "" {
 			return nil, c.config.problem(names, "", "it must be https, or empty to accept a certificate for another name")
 		}
-		endpoint.IgnoreHostname(out)
+		client.Verify = endpoint.VerifyChain
 	}
-	return out, nil
+	return client.Config(), nil
 }
 
-// trusted returns the authorities that the brokers' certificates may come from. None: those of the operating system.
-func (c *connection) trusted(job plugin.Job) ([]*x509.Certificate, error) {
+// trusted returns the authorities that the brokers' certificates may come from. nil: those of the operating system.
+func (c *connection) trusted(job plugin.Job) (*x509.CertPool, error) {
 	key := "ssl.truststore.certificates"
 	store, err := c.store(job, key, "ssl.truststore.location")
 	if err != nil || store == nil {
@@ -57,14 +43,14 @@ func (c *connection) trusted(job plugin.Job) ([]*x509.Certificate, error) {
 	if c.config.text(key) == "" {
 		key = "ssl.truststore.location"
 	}
-	certificates, err := keystore.Certificates(store, c.config.text("ssl.truststore.password"))
-	if err == nil && len(certificates) == 0 {
+	roots, err := endpoint.ParseTruststore(store, c.config.text("ssl.truststore.password"))
+	if errors.Is(err, endpoint.ErrNoCertificates) {
 		err = errors.New("it has no certificates")
 	}
 	if err != nil {
 		return nil, c.config.problem(key, "", "%v", err)
 	}
-	return certificates, nil
+	return roots, nil
 }
 
 // identity returns the certificate by which the client logs in, or nil.

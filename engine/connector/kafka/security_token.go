@@ -3,12 +3,10 @@ package kafka
 import (
 	"cmp"
 	"context"
-	"crypto/tls"
-	"crypto/x509"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
-	"os"
 	"strings"
 	"sync"
 	"time"
@@ -19,7 +17,7 @@ import (
 	"golang.org/x/oauth2/clientcredentials"
 
 	"seikan/engine/plugin"
-	"seikan/engine/record/javacompat/keystore"
+	"seikan/engine/plugin/endpoint"
 )
 
 // tokenError is a failure to get a token for the login.
@@ -35,18 +33,18 @@ func (e tokenError) Error() string { return fmt.Sprintf("no token from %s: %v", 
 // tokens logs in with tokens that an OAuth server gives for the ID and secret of a client, or with the one in a file.
 func (c *connection) tokens(job plugin.Job, module loginModule) (sasl.Mechanism, error) {
 	const key, id, secret = "sasl.oauthbearer.token.endpoint.url", "sasl.oauthbearer.client.credentials.client.id", "sasl.oauthbearer.client.credentials.client.secret"
-	endpoint, err := url.Parse(c.config.text(key))
-	if err == nil && endpoint.Scheme == "file" {
-		if _, err := readGuarded(job, endpoint.Path); err != nil {
+	address, err := url.Parse(c.config.text(key))
+	if err == nil && address.Scheme == "file" {
+		if _, err := endpoint.ReadFile(job, address.Path); err != nil {
 			return nil, c.config.problem(key, "", "%v", err)
 		}
 		c.user = "<subject of the token>"
-		return tokenFile(job, endpoint.Path, module.extensions), nil
+		return tokenFile(job, address.Path, module.extensions), nil
 	}
-	if err != nil || endpoint.Host == "" || endpoint.Scheme != "http" && endpoint.Scheme != "https" {
+	if err != nil || address.Host == "" || address.Scheme != "http" && address.Scheme != "https" {
 		return nil, c.config.problem(key, "", "it must be the http or https URL of the token endpoint, or the file URL of a token")
 	}
-	credentials := clientcredentials.Config{TokenURL: endpoint.String(), AuthStyle: oauth2.AuthStyleInHeader,
+	credentials := clientcredentials.Config{TokenURL: address.String(), AuthStyle: oauth2.AuthStyleInHeader,
 		ClientID: cmp.Or(c.config.text(id), module.options["clientid"]), ClientSecret: cmp.Or(c.config.text(secret), module.options["clientsecret"]),
 		Scopes: strings.Fields(cmp.Or(c.config.text("sasl.oauthbearer.scope"), module.options["scope"]))}
 	if credentials.ClientID == "" || credentials.ClientSecret == "" {
@@ -63,7 +61,7 @@ func (c *connection) tokens(job plugin.Job, module loginModule) (sasl.Mechanism,
 		defer cancel()
 		token, err := cache.get(ctx, &credentials)
 		if err != nil {
-			return oauth.Auth{}, tokenError{endpoint.Redacted(), err}
+			return oauth.Auth{}, tokenError{address.Redacted(), err}
 		}
 		return oauth.Auth{Token: token, Extensions: module.extensions}, nil
 	}), nil
@@ -99,35 +97,21 @@ func tokenClient(job plugin.Job, module loginModule) (*http.Client, error) {
 	if path == "" {
 		return http.DefaultClient, nil
 	}
-	store, err := readGuarded(job, path)
-	if err != nil {
+	roots, err := endpoint.ReadTruststore(job, path, module.options["ssl.truststore.password"])
+	if err != nil && !errors.Is(err, endpoint.ErrNoCertificates) { // an empty store trusts no server
 		return nil, err
 	}
-	certificates, err := keystore.Certificates(store, module.options["ssl.truststore.password"])
-	if err != nil {
-		return nil, err
-	}
-	trust := &tls.Config{RootCAs: x509.NewCertPool()}
-	for _, certificate := range certificates {
-		trust.RootCAs.AddCert(certificate)
-	}
+	trust := endpoint.ClientTLS{Roots: roots}.Config()
 	return &http.Client{Transport: &http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: trust, DisableKeepAlives: true}}, nil
 }
 
 // tokenFile reads the token for each login, because another program replaces it before it expires.
 func tokenFile(job plugin.Job, path string, extensions map[string]string) sasl.Mechanism {
 	return oauth.Oauth(func(context.Context) (oauth.Auth, error) {
-		token, err := readGuarded(job, path)
+		token, err := endpoint.ReadFile(job, path)
 		if err != nil {
 			return oauth.Auth{}, tokenError{path, err}
 		}
 		return oauth.Auth{Token: strings.TrimSpace(string(token)), Extensions: extensions}, nil
 	})
-}
-
-func readGuarded(job plugin.Job, path string) ([]byte, error) {
-	if err := job.Guard.Path("open", path); err != nil {
-		return nil, err
-	}
-	return os.ReadFile(path)
 }

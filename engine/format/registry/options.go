@@ -4,7 +4,6 @@ package registry
 
 import (
 	"cmp"
-	"crypto/tls"
 	"net/http"
 	"strings"
 	"time"
@@ -90,7 +89,8 @@ func Open(job plugin.Job, opts *option.Values) (*Registry, error) {
 		if err != nil {
 			return nil, opts.Problem(caFile, "expected a file with certificates", "%v", err)
 		}
-		client.Transport = &http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: &tls.Config{RootCAs: roots}, IdleConnTimeout: time.Minute}
+		trust := endpoint.ClientTLS{Roots: roots}.Config()
+		client.Transport = &http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: trust, IdleConnTimeout: time.Minute}
 	}
 	var err error
 	r.client, err = sr.NewClient(options...)

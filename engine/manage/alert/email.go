@@ -2,7 +2,6 @@ package alert
 
 import (
 	"context"
-	"crypto/tls"
 	"crypto/x509"
 	"net"
 	"net/mail"
@@ -10,6 +9,7 @@ import (
 	"time"
 
 	"seikan/engine/manage/submit"
+	"seikan/engine/plugin/endpoint"
 	"seikan/engine/plugin/notify"
 )
 
@@ -38,6 +38,7 @@ func (s Settings) checkEmail() error {
 var trustedCAs *x509.CertPool
 
 func sendEmail(ctx context.Context, s Settings, m Message, now time.Time) error {
-	mailer := notify.Mailer{Server: s.Server, Security: s.Security, User: s.User, Password: s.Password, From: s.From, To: s.To, TLS: &tls.Config{RootCAs: trustedCAs}}
+	mailer := notify.Mailer{Server: s.Server, Security: s.Security, User: s.User, Password: s.Password, From: s.From, To: s.To,
+		TLS: endpoint.ClientTLS{Roots: trustedCAs}.Config()}
 	return mailer.Send(ctx, notify.Mail{ID: m.ID, Subject: m.Title, Text: m.Text}, now)
 }

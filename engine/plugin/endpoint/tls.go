@@ -1,14 +1,12 @@
-// Package endpoint connects plugins to servers: it configures TLS, and sends HTTP requests without leaking their credentials.
+// Package endpoint connects plugins to servers over TCP, TLS and HTTP.
+//
+// Start with Request.Send in http.go, or with ClientTLS in tlsconfig.go, which builds the TLS configuration of a
+// connector. Errors must never contain credentials, and a certificate is verified unless an option says otherwise.
 package endpoint
 
 import (
 	"crypto/tls"
-	"crypto/x509"
-	"errors"
-	"net/http"
-	"os"
 
-	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record/javacompat/keystore"
@@ -27,71 +25,31 @@ func TLSOptions() []option.Option {
 }
 
 // TLS returns the configuration that the TLSOptions of a block describe.
-func TLS(job plugin.Job, opts *option.Values) (config *tls.Config, err error) {
-	config = &tls.Config{InsecureSkipVerify: !opts.Bool("tls_verify_certificate")}
+func TLS(job plugin.Job, opts *option.Values) (_ *tls.Config, err error) {
+	var client ClientTLS
+	switch {
+	case !opts.Bool("tls_verify_certificate"):
+		client.Verify = VerifyNothing
+	case !opts.Bool("tls_verify_hostname"):
+		client.Verify = VerifyChain
+	}
 	if path := opts.String("tls_truststore_path"); path != "" {
-		if config.RootCAs, err = ReadTruststore(job, path, opts.String("tls_truststore_password")); err != nil {
+		if client.Roots, err = ReadTruststore(job, path, opts.String("tls_truststore_password")); err != nil {
 			return nil, opts.Problem("tls_truststore_path", "", "%v", err)
 		}
 	}
 	if path := opts.String("tls_keystore_path"); path != "" {
-		var identity *tls.Certificate
-		store, err := readFile(job, path)
-		if err == nil {
-			identity, err = keystore.Identity(store, opts.String("tls_keystore_password"), "")
-		}
-		if err != nil {
+		if client.Identity, err = readKeystore(job, path, opts.String("tls_keystore_password")); err != nil {
 			return nil, opts.Problem("tls_keystore_path", "", "%v", err)
 		}
-		config.Certificates = []tls.Certificate{*identity}
 	}
-	if !opts.Bool("tls_verify_hostname") && !config.InsecureSkipVerify {
-		IgnoreHostname(config)
-	}
-	return config, nil
+	return client.Config(), nil
 }
 
-// IgnoreHostname makes a configuration verify everything about a certificate except its names.
-func IgnoreHostname(config *tls.Config) {
-	config.InsecureSkipVerify = true
-	config.VerifyConnection = func(state tls.ConnectionState) error {
-		_, err := state.PeerCertificates[0].Verify(x509.VerifyOptions{Roots: config.RootCAs, Intermediates: pool(state.PeerCertificates[1:])})
-		return err
-	}
-}
-
-// ReadTruststore reads the certificates of a PEM, JKS or PKCS12 file, if the job may read that file.
-func ReadTruststore(job plugin.Job, path, password string) (*x509.CertPool, error) {
-	store, err := readFile(job, path)
+func readKeystore(job plugin.Job, path, password string) (*tls.Certificate, error) {
+	store, err := ReadFile(job, path)
 	if err != nil {
 		return nil, err
 	}
-	certificates, err := keystore.Certificates(store, password)
-	if err == nil && len(certificates) == 0 {
-		err = errors.New("the file has no certificates")
-	}
-	return pool(certificates), err
-}
-
-// Classify marks TLS errors that a retry cannot fix as permanent.
-func Classify(err error) error {
-	if errors.As(err, new(*tls.CertificateVerificationError)) || errors.As(err, new(x509.UnknownAuthorityError)) || errors.Is(err, http.ErrSchemeMismatch) {
-		return retry.Permanent(err)
-	}
-	return err
-}
-
-func pool(certificates []*x509.Certificate) *x509.CertPool {
-	out := x509.NewCertPool()
-	for _, c := range certificates {
-		out.AddCert(c)
-	}
-	return out
-}
-
-func readFile(job plugin.Job, path string) ([]byte, error) {
-	if err := job.Guard.Path("open", path); err != nil {
-		return nil, err
-	}
-	return os.ReadFile(path)
+	return keystore.Identity(store, password, "")
 }

@@ -66,17 +66,25 @@ func mysqlConfig(c dialect.Endpoint, host jdbcurl.Host) (*mysql.Config, error) {
 
 // TLS returns how connections to a host are encrypted; nil for not at all.
 func TLS(t jdbcurl.TLS, host string) (*tls.Config, error) {
-	if t.Mode == "disable" {
+	client := endpoint.ClientTLS{ServerName: host}
+	switch t.Mode {
+	case "disable":
 		return nil, nil
+	case "verify-full":
+		client.Verify = endpoint.VerifyFull
+	case "verify-ca":
+		client.Verify = endpoint.VerifyChain
+	default:
+		client.Verify = endpoint.VerifyNothing
 	}
-	out := &tls.Config{ServerName: host, InsecureSkipVerify: t.Mode != "verify-full"}
+	// Like MySQL's own clients, the URL takes only PEM files, and the key may have its own file.
 	if t.CA != "" {
 		pem, err := os.ReadFile(t.CA)
 		if err != nil {
 			return nil, err
 		}
-		out.RootCAs = x509.NewCertPool()
-		if !out.RootCAs.AppendCertsFromPEM(pem) {
+		client.Roots = x509.NewCertPool()
+		if !client.Roots.AppendCertsFromPEM(pem) {
 			return nil, fmt.Errorf("%s has no certificate in PEM format", t.CA)
 		}
 	}
@@ -85,12 +93,9 @@ func TLS(t jdbcurl.TLS, host string) (*tls.Config, error) {
 		if err != nil {
 			return nil, err
 		}
-		out.Certificates = []tls.Certificate{pair}
+		client.Identity = &pair
 	}
-	if t.Mode == "verify-ca" {
-		endpoint.IgnoreHostname(out)
-	}
-	return out, nil
+	return client.Config(), nil
 }
 
 // Settings returns the statements that set up a session. They override the defaults of the server and the variables of the URL.
