@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 	"seikan/engine/record/infer"
 	"seikan/engine/record/textvalue"
@@ -17,25 +18,34 @@ func (r *reader) wrongWidth(row []byte) error {
 	n := len(r.layout.Scanner.(Splitter).Split(row))
 	hint := r.escapeHint(row)
 	if len(bytes.Trim(row, "-+=| ")) == 0 {
-		hint = "; the file is a table formatted for display, with lines between the rows. Export it as csv"
+		hint = "the file is a table formatted for display, with lines between the rows. Export it as csv"
 	}
 	if bytes.HasSuffix(row, []byte(`\`)) {
-		hint = `; if the \ at its end stands for a line break in a string, export the data as csv`
+		hint = `if the \ at its end stands for a line break in a string, export the data as csv`
 	}
 	if n > r.layout.Width && bytes.Count(row, []byte{'\''}) > 1 {
-		hint = "; if single quotes enclose values, " + r.layout.remedy('\'')
+		hint = "if single quotes enclose values, " + r.layout.remedy('\'')
 	}
 	fields := fmt.Sprintf("%d fields", n)
 	if n == 1 {
 		fields = "1 field"
 		if hint == "" {
-			hint = fmt.Sprintf("; the line is %.40q", row)
+			hint = fmt.Sprintf("the line is %.40q", row)
 		}
 	}
 	if r.layout.Header != nil {
-		return fmt.Errorf("%s, expected %d as in the header%s", fields, r.layout.Width, hint)
+		return withHint(fmt.Errorf("%s, expected %d as in the header", fields, r.layout.Width), hint)
 	}
-	return fmt.Errorf("%s, expected %d: %s%s", fields, r.layout.Width, strings.Join(r.source.Cells[:r.layout.Width], ", "), hint)
+	columns := strings.Join(r.source.Cells[:r.layout.Width], ", ")
+	return withHint(fmt.Errorf("%s, expected %d: %s", fields, r.layout.Width, columns), hint)
+}
+
+// withHint adds a hint to an error as advice, unless it is empty.
+func withHint(err error, hint string) error {
+	if hint == "" {
+		return err
+	}
+	return advice.Add(err, "%s", hint)
 }
 
 // remedy says how to read values without the quotes around them.
@@ -54,7 +64,7 @@ func (l *Layout) remedy(quote byte) string {
 // escapeHint returns what to do if a row may have \" in quoted fields.
 func (r *reader) escapeHint(row []byte) string {
 	if l, ok := r.layout.Scanner.(*Lines); ok && l.Quote == '"' && l.Escape == 0 && bytes.Contains(row, []byte(`\"`)) {
-		return `; if \" is a quote inside a field, set escape_char = "\\"`
+		return `if \" is a quote inside a field, set escape_char = "\\"`
 	}
 	return ""
 }
@@ -64,9 +74,12 @@ func (r *reader) advise(f failure, row int, data []byte) error {
 	if errors.Is(f.err, errOpenQuote) || errors.Is(f.err, errAfterQuote) {
 		span := r.grid.Spans[row]
 		if l, ok := r.layout.Scanner.(*Lines); ok && l.Quote != '"' {
-			return errors.New(strings.NewReplacer("double quote", "quote", `"`, string(rune(l.Quote))).Replace(f.err.Error()))
+			if errors.Is(f.err, errOpenQuote) {
+				return openQuote("quote", l.Quote)
+			}
+			return afterQuote(l.Quote)
 		}
-		return fmt.Errorf("%w%s", f.err, r.escapeHint(data[span.From:span.From+span.N]))
+		return withHint(f.err, r.escapeHint(data[span.From:span.From+span.N]))
 	}
 	i := r.schema.Index(f.column)
 	if i < 0 || r.source.Fields == nil || r.cells[i] < 0 {
@@ -90,7 +103,7 @@ func (r *reader) advise(f failure, row int, data []byte) error {
 		return fmt.Errorf("%w. For other texts, set true_values to those that mean true, such as [%q]", f.err, text)
 	case kind == record.Timestamp && len(joinZone([]byte(text))) < len(text):
 		return fmt.Errorf("%w. To read the time zone, declare the column as timestamp_tz", f.err)
-	case kind.Temporal() && !strings.Contains(f.err.Error(), "timestamp_tz"):
+	case kind.Temporal() && !advice.HasColumnType(f.err):
 		key, pattern := "datetime_format", "dd.MM.yyyy HH:mm"
 		if kind == record.Date {
 			key, pattern = "date_format", "dd.MM.yyyy"

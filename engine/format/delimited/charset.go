@@ -11,6 +11,7 @@ import (
 	"golang.org/x/text/encoding/ianaindex"
 	"golang.org/x/text/transform"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
 )
@@ -125,5 +126,5 @@ var errDamaged = errors.New("bytes that are invalid in the character set")
 
 // damaged returns the error for a row that could not be decoded.
 func (c *Charset) damaged() error {
-	return fmt.Errorf("%w (%s); name the file's encoding in the option %q", errDamaged, c.name, Encoding.Key)
+	return advice.Add(fmt.Errorf("%w (%s)", errDamaged, c.name), "name the file's encoding in the option %q", Encoding.Key)
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
 	"seikan/engine/format/codec/blocks"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
 )
@@ -137,7 +138,8 @@ func notUTF8(s []byte) error {
 	for i := 0; i < len(s); {
 		r, n := utf8.DecodeRune(s[i:])
 		if r == utf8.RuneError && n == 1 {
-			return fmt.Errorf("byte %d of the value, 0x%02x, is not UTF-8; name the file's encoding in the option %q, such as windows-1252", i+1, s[i], Encoding.Key)
+			err := fmt.Errorf("byte %d of the value, 0x%02x, is not UTF-8", i+1, s[i])
+			return advice.Add(err, "name the file's encoding in the option %q, such as windows-1252", Encoding.Key)
 		}
 		i += n
 	}

@@ -3,10 +3,12 @@ package delimited
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -109,7 +111,8 @@ func (c *Fields) look(ctx context.Context, h Head, l *Layout) error {
 		l.Note("escape", `\" is read as a quote inside a field; set escape_char = "\\"`, "file", h.File.Name())
 	}
 	if !m.named() && h.foreign(c.Columns) {
-		return fmt.Errorf("the file is not in UTF-8, so the names of its columns cannot be read; set %s, such as windows-1252", Encoding.Key)
+		err := errors.New("the file is not in UTF-8, so the names of its columns cannot be read")
+		return advice.Add(err, "set %s, such as windows-1252", Encoding.Key)
 	}
 	c.notice(h, l)
 	if m.rowNames {
@@ -273,7 +276,8 @@ func (c *Fields) otherDelimiter(h Head, separator bool, m *delimiterTrial, l *La
 	}
 	a := named[0]
 	if c.Delimiter != "" {
-		return fmt.Errorf("the fields are separated by %q, not by %q; set field_delimiter = %q", a.Delimiter, c.Delimiter, a.Delimiter)
+		err := fmt.Errorf("the fields are separated by %q, not by %q", a.Delimiter, c.Delimiter)
+		return advice.Add(err, "set field_delimiter = %q", a.Delimiter)
 	}
 	l.Note("delimiter", "the fields are not separated by the default delimiter, but by another one; set field_delimiter to it",
 		"file", h.File.Name(), "field_delimiter", a.Delimiter)
@@ -325,8 +329,9 @@ func (c *Fields) complete(ctx context.Context, f plugin.File, m *delimiterTrial,
 
 // NoColumn returns the error for columns of the schema that the header of a file does not have.
 func NoColumn(missing, header, columns []string) error {
-	return fmt.Errorf("the header has no column %s. It has %s; the schema has %s. Name the columns in the schema like those in the file, or set %s = false to read them by position",
-		strings.Join(missing, ", "), strings.Join(header, ", "), strings.Join(columns, ", "), UseHeader.Key)
+	err := fmt.Errorf("the header has no column %s. It has %s", strings.Join(missing, ", "), strings.Join(header, ", "))
+	return advice.Add(err, "the schema has %s. Name the columns in the schema like those in the file, or set %s = false to read them by position",
+		strings.Join(columns, ", "), UseHeader.Key)
 }
 
 // names returns the columns that a file has, for header.Folder. Without a header, these are as many as there are

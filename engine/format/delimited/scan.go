@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"errors"
 	"math/bits"
+
+	"seikan/engine/foundation/advice"
 )
 
 // Lines is the Scanner for lines, ended by \n or \r\n, with fields separated by a delimiter.
@@ -31,13 +33,25 @@ const (
 )
 
 // errOpenQuote is the error for a line with a quoted field that is not closed, neither in this line nor in a later one.
-var errOpenQuote = errors.New(`a quoted field is not closed; expected a double quote (") at its end, and "" for a quote inside the field`)
+var errOpenQuote = openQuote("double quote", '"')
+
+// openQuote is errOpenQuote for any quote character.
+func openQuote(name string, quote byte) error {
+	return advice.Add(errors.New("a quoted field is not closed"),
+		"expected a %s (%c) at its end, and %c%c for a quote inside the field", name, quote, quote, quote)
+}
 
 // errFields is the error for a row with another number of fields than the others.
 var errFields = errors.New("wrong number of fields")
 
 // errAfterQuote is the error for a row with text between a closing quote and the next delimiter.
-var errAfterQuote = errors.New(`text after the closing quote of a field; expected a delimiter or the line's end, and "" for a quote inside the field`)
+var errAfterQuote = afterQuote('"')
+
+// afterQuote is errAfterQuote for any quote character.
+func afterQuote(quote byte) error {
+	return advice.Add(errors.New("text after the closing quote of a field"),
+		"expected a delimiter or the line's end, and %c%c for a quote inside the field", quote, quote)
+}
 
 // Scan implements Scanner.
 func (l *Lines) Scan(data []byte, last bool, g *Grid) int {

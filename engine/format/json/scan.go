@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"seikan/engine/format/delimited"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 	"seikan/engine/record/header"
 	"seikan/engine/record/infer"
@@ -50,8 +51,8 @@ func (s *rowScanner) strict() bool { return s.names.Exact }
 // lines is the scanner for files with one row per line.
 type lines struct{ *rowScanner }
 
-// errNotLines explains the expected format.
-var errNotLines = errors.New("this file has one row per line, as in {\"a\":1}, so every line must hold one whole row")
+// oneRowPerLine is the advice for a line that is not one whole row.
+const oneRowPerLine = `this file has one row per line, as in {"a":1}, so every line must hold one whole row`
 
 // Scan implements delimited.Scanner.
 func (l *lines) Scan(data []byte, last bool, g *delimited.Grid) int {
@@ -89,13 +90,13 @@ func (l *lines) line(data []byte, from, end int, g *delimited.Grid) error {
 	behind, err := l.row(data[:end], from, g)
 	switch {
 	case errors.Is(err, textvalue.ErrJSONEnd):
-		return fmt.Errorf("%w; %w", err, errNotLines)
+		return advice.Add(err, oneRowPerLine)
 	case err != nil:
 		return err
 	}
 	behind = textvalue.SkipSpace(data[:end], behind)
 	if behind < end {
-		return fmt.Errorf("JSON has %.20q after its end; %w", data[behind:end], errNotLines)
+		return advice.Add(fmt.Errorf("JSON has %.20q after its end", data[behind:end]), oneRowPerLine)
 	}
 	l.names.Rows++
 	count(g, from, end)
@@ -115,11 +116,11 @@ func (s *rowScanner) row(data []byte, i int, g *delimited.Grid) (int, error) {
 			err = s.observed.AddJSON(data[i:behind])
 		}
 	case s.strict():
-		return i, fmt.Errorf("%.20q is not a row: expected a JSON object", data[i:])
+		return i, advice.Expected(fmt.Errorf("%.20q is not a row", data[i:]), "a JSON object")
 	case data[i] == '[':
 		behind, err = s.values(data, i, g)
 	default:
-		return i, fmt.Errorf("%.20q is not a row: expected a JSON object, or an array of the values in order", data[i:])
+		return i, advice.Expected(fmt.Errorf("%.20q is not a row", data[i:]), "a JSON object, or an array of the values in order")
 	}
 	if err != nil {
 		return behind, located(err, behind-i)

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"seikan/engine/connector/framework/file"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -69,8 +70,7 @@ func (c Copy) run(ctx context.Context, r Runner) error {
 		if err = r.Run(ctx, j); !j.Provisional || plugin.MismatchOf(err) == nil {
 			return err
 		}
-		cause, _, _ := strings.Cut(plugin.MismatchOf(err).Error(), "; ") // without the advice
-		cause, _, _ = strings.Cut(cause, ": expected")
+		cause := advice.Without(plugin.MismatchOf(err))
 		r.Note("The sample was not representative: " + cause + ". Nothing was written. The copy starts over, with columns that fit all rows.")
 	}
 }
@@ -84,7 +84,7 @@ func (c Copy) check(ctx context.Context, t table, r Runner) error {
 				if t.Rejects || t.stored.Columns == nil || c.Evolve {
 					return fmt.Errorf("%w\n  nothing was written; %s", row.Err, SkipAdvice)
 				}
-				cause, _, _ := strings.Cut(row.Err.Error(), "; declare the column")
+				cause := advice.WithoutColumnType(row.Err)
 				return fmt.Errorf("%s\n  nothing was written. The types are those of the table: use --evolve to widen them, or --type COLUMN=TYPE to convert anyway; %s", cause, SkipAdvice)
 			}}
 		if err := plugin.ReadAll(ctx, t.Source, task, func(*record.Batch) error { return nil }); err != nil {

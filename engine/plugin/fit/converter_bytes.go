@@ -7,6 +7,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 )
 
@@ -50,7 +51,7 @@ func toBytes(from arrow.DataType, t record.Type) (Converter, error) {
 	}, nil
 }
 
-var errNotText = errors.New("the value is not text in UTF-8; declare the column as bytes in schema")
+var errNotText = advice.AddColumnType(errors.New("the value is not text in UTF-8"), "declare the column as bytes in schema")
 
 // checkText rejects texts that are not in UTF-8. It checks all values at once, which is much faster than one by one.
 func checkText(values arrow.Array, reject Reject) (arrow.Array, error) {

@@ -8,6 +8,8 @@ import (
 	"math/bits"
 	"unicode/utf16"
 	"unicode/utf8"
+
+	"seikan/engine/foundation/advice"
 )
 
 // ErrJSONEnd reports that the text ends inside a value.
@@ -57,7 +59,7 @@ func Unexpected(data []byte, i int, expected string) error {
 		return ErrJSONEnd
 	}
 	r, _ := utf8.DecodeRune(data[i:])
-	return fmt.Errorf("JSON has %q; expected %s", r, expected)
+	return advice.Add(fmt.Errorf("JSON has %q", r), "expected %s", expected)
 }
 
 func scanWord(data []byte, i int, word string) (int, error) {

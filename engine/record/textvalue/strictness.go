@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/record"
 )
@@ -116,17 +117,18 @@ func HasNanos(text []byte) bool {
 }
 
 // ErrChanged is the cause of the error for a value that the Strictness does not allow.
-var ErrChanged = errors.New("declare the column as string to keep it")
+var ErrChanged = errors.New("would be changed")
 
 // Changed returns the error for a value that the Strictness does not allow.
 func Changed(text []byte, t record.Type) error {
-	return fmt.Errorf("%.60q would be changed by type %s; %w", text, t.Text(), ErrChanged)
+	err := fmt.Errorf("%.60q %w by type %s", text, ErrChanged, t.Text())
+	return advice.AddColumnType(err, "declare the column as string to keep it")
 }
 
 // UnknownField returns the error for a field that a strict source would lose, because the schema lacks it or the row repeats it.
 func UnknownField(name string, repeated bool) error {
 	if repeated {
-		return fmt.Errorf("field %.60q appears twice; to keep only its last value, set strictness = LENIENT", name)
+		return advice.Add(fmt.Errorf("field %.60q appears twice", name), "to keep only its last value, set strictness = LENIENT")
 	}
-	return fmt.Errorf("field %.60q is not in the schema; to ignore such fields, set strictness = LENIENT", name)
+	return advice.Add(fmt.Errorf("field %.60q is not in the schema", name), "to ignore such fields, set strictness = LENIENT")
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 )
 
@@ -165,14 +166,15 @@ func Wrong(text []byte, t record.Type, expected string) error {
 	if len(shown) < len(text) {
 		quoted += "…"
 	}
+	invalid := fmt.Errorf("%s is not a valid %s", quoted, t)
 	if t.Kind == record.Timestamp {
 		zoned := t
 		zoned.Kind = record.TimestampTZ
 		if _, ok := ParseTimestamp(text, zoned); ok {
-			expected = "no time zone; declare the column as timestamp_tz to read it"
+			return advice.AddColumnType(advice.Expected(invalid, "no time zone"), "declare the column as timestamp_tz to read it")
 		}
 	}
-	return fmt.Errorf("%s is not a valid %s: expected %s", quoted, t, expected)
+	return advice.Expected(invalid, expected)
 }
 
 // Blank reports whether text is empty or consists of spaces, which delimited formats read as null.

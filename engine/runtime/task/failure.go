@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
@@ -162,5 +163,8 @@ func rootCause(err error) string {
 
 // plain says whether an error is a constant that means nothing without its context, such as io.EOF.
 func plain(err error) bool {
+	if advised, ok := err.(*advice.Error); ok {
+		return plain(advised.Err)
+	}
 	return errors.Unwrap(err) == nil && fmt.Sprintf("%T", err) == "*errors.errorString" || errors.Is(err, context.DeadlineExceeded)
 }

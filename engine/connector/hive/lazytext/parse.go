@@ -10,6 +10,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
 )
@@ -100,7 +101,7 @@ func (d *Dialect) scalarParser(t record.Type) textvalue.Append {
 		case record.Timestamp:
 			if !t.Nanos() && textvalue.HasNanos(text) {
 				b.AppendNull()
-				return errors.New(`the value has nanoseconds; declare the column as "timestamp(9)" in schema`)
+				return advice.AddColumnType(errors.New("the value has nanoseconds"), `declare the column as "timestamp(9)" in schema`)
 			}
 		}
 		return parse(b, text)
