@@ -105,16 +105,16 @@ func (w *tableWriter) evolve(ctx context.Context, change *record.SchemaChange, a
 		}
 		first = append(first, c)
 	}
-	if err := w.dropUniqueKeys(ctx, change); err != nil {
+	if err := w.s.DropUniqueKeys(ctx, w.conn, change); err != nil {
 		return err
 	}
-	if err := w.alter(ctx, w.s, first); err != nil || !rekeys {
+	if err := w.s.Alter(ctx, w.conn, w.transaction, first); err != nil || !rekeys {
 		return err
 	}
-	if err := w.changeKey(ctx, change, after); err != nil {
+	if err := after.ChangeKey(ctx, w.conn, change); err != nil {
 		return err
 	}
-	return w.alter(ctx, after, last)
+	return after.Alter(ctx, w.conn, w.transaction, last)
 }
 
 // follow makes w write rows with the new columns.
@@ -132,7 +132,7 @@ func (s *sink) with(change *record.SchemaChange) (*sink, error) {
 	out.Computed = nil
 	all := make([]int, len(change.After.Columns))
 	for i, c := range change.After.Columns {
-		out.Columns = append(out.Columns, s.columnName(c.Name))
+		out.Columns = append(out.Columns, s.ColumnName(c.Name))
 		all[i] = i
 	}
 	for _, k := range s.Computed {
@@ -152,7 +152,7 @@ func (s *sink) with(change *record.SchemaChange) (*sink, error) {
 
 // keyAfter returns the input columns of the key after a change. If the input no longer has a primary key, the old one stays.
 func (s *sink) keyAfter(change *record.SchemaChange) (names []string) {
-	if key := schemadiff.Key(change.After); key != nil && !s.namedKey && s.notNull {
+	if key := schemadiff.Key(change.After); key != nil && !s.namedKey && s.NotNull {
 		return key
 	}
 	for _, k := range s.Keys {
@@ -163,83 +163,4 @@ func (s *sink) keyAfter(change *record.SchemaChange) (names []string) {
 		names = append(names, name)
 	}
 	return names
-}
-
-// alter applies changes to the target. If it fails, another writer may have been faster.
-func (w *tableWriter) alter(ctx context.Context, s *sink, changes []record.ColumnChange) error {
-	if !w.s.Dialect.TransactionalDDL() {
-		for i := range changes {
-			if err := w.alterTogether(ctx, s, changes[i:i+1]); err != nil && !w.altered(ctx, s, changes[i:i+1]) {
-				return err
-			}
-		}
-		return nil
-	}
-	err := w.transaction(ctx, func(ctx context.Context) error { return w.alterTogether(ctx, s, changes) })
-	if err != nil && w.altered(ctx, s, changes) {
-		return nil
-	}
-	return err
-}
-
-func (w *tableWriter) alterTogether(ctx context.Context, s *sink, changes []record.ColumnChange) error {
-	for _, c := range changes {
-		statements, err := w.alterations(ctx, s, c)
-		if err != nil {
-			return err
-		}
-		for _, statement := range statements {
-			if err := w.exec(ctx, statement); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
-}
-
-// altered reports whether the target has all changes.
-func (w *tableWriter) altered(ctx context.Context, s *sink, changes []record.ColumnChange) bool {
-	return !slices.ContainsFunc(changes, func(c record.ColumnChange) bool {
-		statements, err := w.alterations(ctx, s, c)
-		return err != nil || len(statements) > 0
-	})
-}
-
-// definition returns the columns and keys that the target has now.
-func (w *tableWriter) definition(ctx context.Context) (*record.Schema, error) {
-	info, err := w.s.Dialect.Describe(ctx, w.conn, w.s.Path)
-	if err != nil {
-		return nil, err
-	}
-	if info == nil {
-		return nil, retry.Permanent(fmt.Errorf("table %s no longer exists", w.s.Path))
-	}
-	return info.Schema, nil
-}
-
-// alterations returns the statements for a change that the target does not have yet.
-func (w *tableWriter) alterations(ctx context.Context, s *sink, c record.ColumnChange) ([]string, error) {
-	table, err := w.definition(ctx)
-	if err != nil {
-		return nil, err
-	}
-	known, err := w.s.collations(ctx, w.conn)
-	if err != nil {
-		return nil, err
-	}
-	if c.Column.Verbatim {
-		native, err := s.nativeColumns(ctx, w.conn, []record.Column{c.Column})
-		if err != nil {
-			return nil, err
-		}
-		c.Column = native[0]
-	}
-	if c.Column, err = s.substitute(ctx, w.conn, c.Column); err != nil {
-		return nil, err
-	}
-	statements, err := s.alterations(table, c, known)
-	if err != nil {
-		return nil, retry.Permanent(err)
-	}
-	return statements, nil
 }

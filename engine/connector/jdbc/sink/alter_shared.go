@@ -53,7 +53,7 @@ func (w *tableWriter) useSharedNames(info *dialect.TableInfo, sharers []*tableWr
 func (s *sink) inputNames(input *record.Schema) []string {
 	names := input.Names()
 	for i, name := range names {
-		names[i] = s.columnName(name)
+		names[i] = s.ColumnName(name)
 	}
 	return names
 }

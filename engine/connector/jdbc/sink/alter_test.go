@@ -31,7 +31,7 @@ func altered(t *testing.T, db string, before, after *record.Schema, changes ...r
 	}
 	defer again.Close()
 	for _, c := range changes {
-		if left, err := again.(singleWriter).tables[0].alterations(context.Background(), again.(singleWriter).tables[0].s, c); err != nil || len(left) > 0 {
+		if left, err := again.(singleWriter).tables[0].s.PendingAlterations(context.Background(), again.(singleWriter).conn, c); err != nil || len(left) > 0 {
 			t.Errorf("the second time, %s of %s needs %q, %v", c.Kind, c.Column.Name, left, err)
 		}
 	}

@@ -84,7 +84,7 @@ func (k *binding) fill(p *prepared, n int, rows *[]int) ([]int, error) {
 var errNullKey = errors.New("the key is null")
 
 func (k *binding) row(p *prepared, at, row int) error {
-	if k.w.s.notNull {
+	if k.w.s.NotNull {
 		for _, c := range k.w.s.Keys {
 			if k.b.Data.Column(c).IsNull(row) {
 				return fmt.Errorf("column %s: %w", k.w.s.Columns[c], errNullKey)

@@ -4,6 +4,7 @@ import (
 	"sync"
 
 	"seikan/engine/connector/framework/cdc"
+	"seikan/engine/connector/jdbc/schema"
 	"seikan/engine/connector/jdbc/source"
 	"seikan/engine/plugin"
 )
@@ -23,8 +24,8 @@ type block struct {
 	rejects   bool // env.dirty allows rejected rows
 
 	mu       sync.Mutex
-	defined  *definitions     // nil until they are read
-	replaced map[string]int64 // by JoinKey, the attempt that has replaced the tables that foreign keys link
+	defined  *schema.Definitions // nil until they are read
+	replaced map[string]int64    // by JoinKey, the attempt that has replaced the tables that foreign keys link
 
 	warnedOfDefaults, warnedOfRows sync.Once
 }

@@ -7,11 +7,6 @@ import (
 
 var (
 	_ source.KeyChecker              = (*sink)(nil)
-	_ plugin.Completer               = (*completion)(nil)
-	_ plugin.Finisher                = (*completion)(nil)
-	_ plugin.MultiTablePreparer      = (*completion)(nil)
-	_ plugin.SinkReleaser            = (*completion)(nil)
-	_ plugin.TargetChecker           = (*completion)(nil)
 	_ plugin.Completer               = (*joined)(nil)
 	_ plugin.Finisher                = (*joined)(nil)
 	_ plugin.MultiTablePreparer      = (*joined)(nil)

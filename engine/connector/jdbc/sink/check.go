@@ -17,7 +17,7 @@ import (
 // CheckTarget implements plugin.TargetChecker. It connects to the database, if that exists.
 func (j *joined) CheckTarget(ctx context.Context) error {
 	s, c := j.first, j.first.c
-	if s.log == nil {
+	if s.checkLog == nil {
 		return nil
 	}
 	c.Write, c.Pool = c.OnServer(), nil // a file is not created
@@ -34,7 +34,7 @@ func (j *joined) CheckTarget(ctx context.Context) error {
 		return nil // the job will say why
 	}
 	if err = checkZones(ctx, conn, j.tables); err == nil {
-		err = warnOfAlteredText(ctx, conn, j.tables, s.log)
+		err = warnOfAlteredText(ctx, conn, j.tables, s.checkLog)
 	}
 	return errors.Join(err, connection.Release(conn, err == nil), db.Close())
 }

@@ -2,25 +2,16 @@ package sink
 
 import (
 	"context"
+	"database/sql"
 	"fmt"
+	"log/slog"
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
-	"seikan/engine/connector/jdbc/sqltext"
+	"seikan/engine/connector/jdbc/schema"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
 )
-
-// definitions are those of the stored tables that a source reads, for create_constraints.
-type definitions struct {
-	*dialect.Definitions
-	flavor sqltext.Flavor
-	sinks  []*sink        // of Tables
-	at     map[string]int // positions in Tables, by input table
-	names  map[string]int // how many tables, indexes and constraints have each name, in lower case
-
-	referenced map[int][]dialect.ForeignKey // by their parents
-}
 
 // chooseConstraints rejects create_constraints where it cannot work.
 func (s *sink) chooseConstraints(opts *option.Values) error {
@@ -45,7 +36,7 @@ func (s *sink) chooseConstraints(opts *option.Values) error {
 }
 
 // definitions reads them from the source, once.
-func (b *block) definitions(ctx context.Context) (*definitions, error) {
+func (b *block) definitions(ctx context.Context) (*schema.Definitions, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.defined != nil {
@@ -55,51 +46,61 @@ func (b *block) definitions(ctx context.Context) (*definitions, error) {
 	if err != nil {
 		return nil, fmt.Errorf("reading the definitions of the source's tables: %w", err)
 	}
-	out := &definitions{
-		Definitions: defined,
-		flavor:      b.defining.Dialect().(dialect.Definer).Flavor(),
-		at:          map[string]int{},
-		names:       map[string]int{},
-		referenced:  map[int][]dialect.ForeignKey{},
-	}
+	tables := make([]*schema.Table, len(inputs))
 	for i, name := range inputs {
-		out.at[name] = i
-		out.sinks = append(out.sinks, b.byInput[name])
+		tables[i] = &b.byInput[name].Table
 	}
-	out.index()
-	b.defined = out
-	return out, nil
+	flavor := b.defining.Dialect().(dialect.Definer).Flavor()
+	b.defined = schema.NewDefinitions(defined, flavor, tables, b.follows())
+	return b.defined, nil
 }
 
-func (d *definitions) index() {
-	count := func(name string) { d.names[strings.ToLower(name)]++ }
-	for i, t := range d.Tables {
-		count(d.sinks[i].Path.Table)
-		for _, k := range d.sinks[i].Input.Constraints {
-			count(k.Name)
-		}
-		for _, c := range t.Checks {
-			count(c.Name)
-		}
-		for _, k := range t.ForeignKeys {
-			count("foreign key " + k.Name) // MySQL gives the index of a foreign key the same name
-			d.referenced[k.To] = append(d.referenced[k.To], k)
-		}
+// tablesOf returns the target tables of sinks.
+func tablesOf(sinks []*sink) []*schema.Table {
+	tables := make([]*schema.Table, len(sinks))
+	for i, s := range sinks {
+		tables[i] = &s.Table
 	}
+	return tables
 }
 
-// of returns the definition of a sink's input. It is empty for a query, and if d is nil.
-func (d *definitions) of(s *sink) dialect.TableDefinition {
-	if d != nil {
-		if i, stored := d.at[s.Input.Table()]; stored {
-			return d.Tables[i]
-		}
+// prepareDefinitions creates what the missing tables need, such as types, once for all calls of PrepareTables.
+func (j *joined) prepareDefinitions(ctx context.Context, conn *sql.Conn, log *slog.Logger) error {
+	if j.defined.Load() {
+		return nil
 	}
-	return dialect.TableDefinition{}
+	if err := j.checkApart(); err != nil {
+		return err
+	}
+	defined, err := j.first.block.definitions(ctx)
+	if err != nil {
+		return err
+	}
+	err = defined.Prepare(ctx, conn, tablesOf(j.tables), log)
+	j.defined.Store(err == nil)
+	return err
 }
 
-// native reports whether a sink's database takes the source's SQL.
-func (d *definitions) native(s *sink) bool { return s.Dialect.(dialect.Definer).Flavor() == d.flavor }
+// createIncomplete creates the table for create_constraints.
+func (s *sink) createIncomplete(ctx context.Context, conn *sql.Conn) error {
+	defined, err := s.block.definitions(ctx)
+	if err != nil {
+		return err
+	}
+	return s.CreateIncomplete(ctx, conn, defined, s.staging("").Path)
+}
+
+// emptyIfIncomplete deletes the rows of a table that an unfinished job has created, and reports whether it was one.
+func (s *sink) emptyIfIncomplete(ctx context.Context, conn *sql.Conn) (bool, error) {
+	incomplete, err := s.IsIncomplete(ctx, conn)
+	if err != nil || !incomplete || !s.constraints {
+		return false, err
+	}
+	if s.Log != nil {
+		s.Log.Warn("an unfinished copy has created this table, which has no key; its rows are deleted and copied again", "table", s.table())
+	}
+	return true, dialect.ExecAll(ctx, conn, s.Dialect, s.Dialect.Truncate(s.Dialect.Table(s.Path)))
+}
 
 // checkApart fails if two input tables have one target, which cannot have the definitions of both.
 func (j *joined) checkApart() error {
@@ -125,7 +126,7 @@ func (j *joined) checkApart() error {
 // warnOfDefaults says once that created tables lack what an application needs.
 func (s *sink) warnOfDefaults() {
 	source := s.block.source
-	if source == nil || s.runLog == nil || s.constraints {
+	if source == nil || s.Log == nil || s.constraints {
 		return
 	}
 	bridged := source.Bridged() || s.c.Bridged
@@ -135,7 +136,7 @@ func (s *sink) warnOfDefaults() {
 			if !bridged {
 				text += "; create_constraints = true adds them, and so does seikan copy between two databases"
 			}
-			s.runLog.Warn(text, "table", s.Input.Table())
+			s.Log.Warn(text, "table", s.Input.Table())
 		})
 	}
 }

@@ -1,12 +1,12 @@
 package sink
 
 import (
-	"cmp"
 	"context"
 	"crypto/rand"
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/connector/jdbc/ledger"
 )
 
 // claimed is how the names of writers begin in the ledger's column session.
@@ -14,16 +14,14 @@ const claimed = "seikan "
 
 // evictOlder ends the sessions of older attempts and gives this one a name. Whatever the older ones did since their last commit is rolled
 // back, and their ledger rows are taken next, so that they cannot continue. The database may forbid all of that: then this attempt waits.
-func (s *session) evictOlder(ctx context.Context, l *ledger) (err error) {
+func (s *session) evictOlder(ctx context.Context, l *ledger.Ledger) error {
 	e, ok := s.d.(dialect.Evictor)
 	if !ok {
 		return nil
 	}
-	var older map[string]bool
-	if l.attempt > 1 {
-		if older, err = l.texts(ctx, s.conn, "session", "attempt <", l.attempt); err != nil {
-			return err
-		}
+	older, err := l.OlderSessions(ctx, s.conn)
+	if err != nil {
+		return err
 	}
 	for name := range older {
 		if !strings.HasPrefix(name, claimed) {
@@ -35,6 +33,8 @@ func (s *session) evictOlder(ctx context.Context, l *ledger) (err error) {
 		}
 	}
 	s.claim(ctx, claimed+rand.Text())
-	l.session = cmp.Or(s.name, l.session)
+	if s.name != "" {
+		l.SetSession(s.name)
+	}
 	return ctx.Err()
 }

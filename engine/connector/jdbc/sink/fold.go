@@ -70,7 +70,7 @@ func (w *tableWriter) lastStates() (deletes, upserts, partial []dialect.Piece) {
 				gone = append(gone, row)
 			case kind != record.Delete:
 				there = append(there, row)
-			case w.s.notNull:
+			case w.s.NotNull:
 				w.refuse(b, row, errNullKey)
 			}
 		}

@@ -25,7 +25,7 @@ func (w *writer) followLog(ctx context.Context, b *record.Batch) error {
 		}
 		w.log = b.Split
 	}
-	if !w.holds || !b.Consistent || w.continues || w.positions.withinBatch() {
+	if !w.holds || !b.Consistent || w.continues || w.positions.WithinBatch() {
 		return nil
 	}
 	if err := errors.Join(w.flush(ctx), w.revive(ctx)); err != nil {

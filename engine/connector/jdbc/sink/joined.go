@@ -85,4 +85,4 @@ func (w singleResumer) Resume(ctx context.Context, split string) (record.Positio
 
 func (w singleResumer) StoredRows(split string) int64 { return resumer{w.writer}.StoredRows(split)[0] }
 
-func (w singleResumer) NewRows() int64 { return w.positions.taken }
+func (w singleResumer) NewRows() int64 { return w.positions.NewRows() }

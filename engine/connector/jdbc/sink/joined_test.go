@@ -10,6 +10,7 @@ import (
 
 	"seikan/appliance/testbed/wait"
 	"seikan/engine/connector/jdbc/jdbctest"
+	"seikan/engine/connector/jdbc/ledger"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
 	"seikan/engine/record"
@@ -143,7 +144,7 @@ func TestASplitThatWasNotLookedUpIsFenced(t *testing.T) {
 	m.resumesAt(old, 1, "second", 0)
 	m.put(old, 1, "second", 0, 5)
 	m.resumesAt(m.writer(plugintest.Task(t, 2)), 1, "second", 0)
-	if _, err := old.Prepare(t.Context(), record.Barrier{}); !errors.Is(err, ErrFenced) {
+	if _, err := old.Prepare(t.Context(), record.Barrier{}); !errors.Is(err, ledger.ErrFenced) {
 		t.Errorf("the old attempt: %v", err)
 	}
 	m.counts("0", "0")

@@ -10,6 +10,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 
 	"seikan/engine/connector/jdbc/jdbctest"
+	"seikan/engine/connector/jdbc/ledger"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
 	"seikan/engine/record"
@@ -235,14 +236,14 @@ func TestAnOlderAttemptWritesNothingMore(t *testing.T) {
 	}
 	_, err = w.Prepare(t.Context(), record.Barrier{})
 	jdbctest.WantError(t, err, "newer attempt", "attempt 2", "this is attempt 1", "seikan_ledger")
-	if !errors.Is(err, ErrFenced) {
+	if !errors.Is(err, ledger.ErrFenced) {
 		t.Error("the error is not ErrFenced")
 	}
 	_, _, err = w.(plugin.Resumer).Resume(t.Context(), "s")
 	jdbctest.WantError(t, err, "newer attempt")
 	jdbctest.WantRows(t, jdbctest.Rows(t, path, "SELECT count(*) FROM t"), "3")
 	// Save modes of an old attempt are too late, as well.
-	if err := s.(plugin.TablePreparer).PrepareTable(t.Context(), old); !errors.Is(err, ErrFenced) {
+	if err := s.(plugin.TablePreparer).PrepareTable(t.Context(), old); !errors.Is(err, ledger.ErrFenced) {
 		t.Errorf("an old attempt prepared the table: %v", err)
 	}
 }

@@ -20,7 +20,7 @@ func (s *sink) warnOfLooseKey(ctx context.Context, conn *sql.Conn, info *dialect
 		return nil
 	}
 	for _, k := range s.Keys {
-		in, stored := s.Input.Columns[k], s.storedColumn(info, k)
+		in, stored := s.Input.Columns[k], s.StoredColumn(info, k)
 		if stored == nil || in.Type.Kind != record.String || in.Source == "uuid" || in.Numeral != nil { // these have one text for each value
 			continue
 		}
@@ -53,8 +53,8 @@ func (s *sink) warnOfSharedTarget(sinks []plugin.Sink) {
 		}
 		inputs = append(inputs, other.Input.Table())
 	}
-	if len(inputs) > 1 && s.runLog != nil {
-		s.runLog.Warn("several tables are written to one, where rows with equal keys replace each other; to keep them apart, use ${schema_name} or ${database_name} in the option table",
+	if len(inputs) > 1 && s.Log != nil {
+		s.Log.Warn("several tables are written to one, where rows with equal keys replace each other; to keep them apart, use ${schema_name} or ${database_name} in the option table",
 			"tables", strings.Join(inputs, ", "), "target", s.table())
 	}
 }

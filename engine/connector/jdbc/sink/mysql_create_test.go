@@ -56,7 +56,7 @@ func TestMySQLTablesAreSizedAsAWhole(t *testing.T) {
 			}
 			s := mustSink(t, db, c.schema, "generate_sink_sql = true\n table = t_"+name+"\n primary_keys = ["+c.key+"]")
 			var log bytes.Buffer
-			s.(*sink).runLog = slog.New(slog.NewTextHandler(&log, nil))
+			s.(*sink).Log = slog.New(slog.NewTextHandler(&log, nil))
 			row := func(id string) string {
 				return "+I|" + id + strings.Repeat("|"+strings.Repeat("😀", c.size-1)+id, len(texts))
 			}

@@ -10,20 +10,19 @@ import (
 
 	"seikan/engine/connector/jdbc/connection"
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/connector/jdbc/ledger"
+	"seikan/engine/connector/jdbc/schema"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
-
-// saveModeSplit is the ledger row for the save modes. Splits never have an empty ID.
-const saveModeSplit = ""
 
 // preparation applies the save modes of some tables on one connection.
 type preparation struct {
 	d       dialect.Dialect
 	conn    *sql.Conn
 	task    plugin.Task
-	ledger  *ledger // may be nil
+	ledger  *ledger.Ledger // may be nil
 	allowed func() error
 }
 
@@ -93,7 +92,7 @@ func (p *preparation) prepare(ctx context.Context, sinks []*sink) error {
 		return err
 	}
 	if sinks[0].constraints && slices.Contains(infos, nil) {
-		if err := openIncomplete(ctx, p.conn, p.d); err != nil {
+		if err := schema.OpenIncompleteList(ctx, p.conn, p.d); err != nil {
 			return err
 		}
 	}
@@ -108,7 +107,7 @@ func (p *preparation) prepare(ctx context.Context, sinks []*sink) error {
 			err = p.createSchema(ctx, s, schemas)
 		}
 		if err == nil && infos[i] != nil && s.evolves {
-			infos[i], err = s.evolveTable(ctx, p.conn, infos[i], p.task.Log)
+			infos[i], err = s.Evolve(ctx, p.conn, infos[i], p.task.Log)
 		}
 		if err == nil && s.schemaMode != recreateSchema {
 			err = s.warnOfLooseKey(ctx, p.conn, infos[i], p.task.Log)
@@ -182,13 +181,5 @@ func (p *preparation) prepareOnce(ctx context.Context, s *sink, info *dialect.Ta
 	if p.ledger == nil || s.stages() || fenced && (s.dataMode == appendData || s.dataMode == upsertData) { // repeating these does no harm
 		return s.saveModes(ctx, p.conn, info)
 	}
-	row := &ledgerRow{table: p.ledger.tableName(s.Input.Table()), split: saveModeSplit}
-	if err := p.ledger.take(ctx, p.conn, row); err != nil || row.at.Done {
-		return err
-	}
-	if err := s.saveModes(ctx, p.conn, info); err != nil {
-		return err
-	}
-	row.at.Done = true
-	return p.ledger.store(ctx, p.conn, []*ledgerRow{row})
+	return p.ledger.ApplySaveModesOnce(ctx, p.conn, s.Input.Table(), func() error { return s.saveModes(ctx, p.conn, info) })
 }

@@ -47,11 +47,11 @@ func partsOf(t *testing.T, product jdbcurl.Product) []jdbctest.Part {
 	out = append(out, jdbctest.Part{Name: "types", Text: strings.Join(types, "\n")}, jdbctest.Part{Name: "types of keys", Text: or(strings.Join(keys, "\n"), "the same")})
 
 	var known dialect.Collations
-	if s.collates() {
+	if s.DeclaresCollations() {
 		known = dialect.Collations{}
 	}
 	create := func(s *sink) string {
-		list, err := s.createTable(known)
+		list, err := s.PortableCreateStatements(known)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -89,7 +89,7 @@ func partsOf(t *testing.T, product jdbcurl.Product) []jdbctest.Part {
 		if c.Kind == record.ModifyColumn {
 			table = jdbctest.SchemaOf("name int")
 		}
-		statements, err := s.alterations(table, c, known)
+		statements, err := s.Alterations(table, c, known)
 		if err != nil {
 			t.Fatal(err)
 		}

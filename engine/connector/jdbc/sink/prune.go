@@ -44,13 +44,12 @@ func (s *sink) keyTable(job string, pass int) *sink {
 	hash := sha256.Sum256(fmt.Appendf(nil, "%s\x00%d", s.key(), pass))
 	suffix := fmt.Sprintf("%s%x", keyTableMark(job), hash[:4])
 	out.Path.Table = dialect.Shortened(s.Path.Table, s.Dialect.MaxName()-len(suffix)) + suffix
-	out.stagedFor = s.Path.String()
+	out.StagedFor = s.Path.String()
 	out.Columns = s.Names(s.Keys)
 	out.Keys = nil
 	out.Computed = nil
 	out.Info = nil
-	out.linkedColumns = nil
-	out.index = false
+	out.CreatesIndexes = false
 	var columns []record.Column
 	for i, k := range s.Keys {
 		columns = append(columns, s.Input.Columns[k])
@@ -195,7 +194,7 @@ func (w *tableWriter) createKeyTable(ctx context.Context, s, keys *sink) error {
 	}
 	declared := *keys
 	declared.Input = &record.Schema{Catalog: w.d.Name(), Path: keys.Input.Path}
-	declared.runLog = nil
+	declared.Log = nil
 	for _, name := range keys.Columns {
 		i := slices.IndexFunc(infos[0].Schema.Columns, func(c record.Column) bool { return w.d.SameName(c.Name, name) })
 		if i < 0 { // the table is about to be recreated, or the first row will fail
@@ -205,7 +204,7 @@ func (w *tableWriter) createKeyTable(ctx context.Context, s, keys *sink) error {
 		c.Default, c.Comment = nil, ""
 		declared.Input.Columns = append(declared.Input.Columns, c)
 	}
-	statements, err := declared.createTableOn(ctx, w.conn)
+	statements, err := declared.CreateStatements(ctx, w.conn)
 	if err == nil {
 		err = dialect.ExecAll(ctx, w.conn, w.d, statements...)
 	}

@@ -66,7 +66,7 @@ func (s *sink) RetrySink() plugin.Sink {
 	out.joins = false
 	out.ledger = ""
 	out.required = false
-	out.log = nil
+	out.checkLog = nil
 	return &out
 }
 

@@ -54,13 +54,13 @@ func (s *sink) staging(job string) *sink {
 	out := *s
 	hash := sha256.Sum256([]byte(job + "\x00" + s.key()))
 	out.Path.Table = fmt.Sprintf("%s_seikan_new_%x", dialect.Shortened(s.Path.Table, s.Dialect.MaxName()-len("_seikan_new_")-8), hash[:4])
-	out.stagedFor = s.Path.String()
+	out.StagedFor = s.Path.String()
 	return &out
 }
 
 // replacement describes how a job replaces the rows of the table.
 func (s *sink) replacement(job string) dialect.Replacement {
-	return dialect.Replacement{Dialect: s.Dialect, Table: s.Path, Staging: s.staging(job).Path, Key: s.key(), Job: job, Recreate: s.schemaMode == recreateSchema, Log: s.runLog}
+	return dialect.Replacement{Dialect: s.Dialect, Table: s.Path, Staging: s.staging(job).Path, Key: s.key(), Job: job, Recreate: s.schemaMode == recreateSchema, Log: s.Log}
 }
 
 // key identifies the table in its database. It is in lower case, as in the markers of earlier versions, unless another table of the job
@@ -89,7 +89,7 @@ func (s *sink) createStaging(ctx context.Context, conn *sql.Conn, staging *sink)
 	}
 	var statements []string
 	if s.schemaMode == recreateSchema {
-		if statements, err = staging.createTableOn(ctx, conn); err == nil { // other indexes are created with the table itself
+		if statements, err = staging.CreateStatements(ctx, conn); err == nil { // other indexes are created with the table itself
 			statements = slices.DeleteFunc(statements, func(s string) bool { return strings.HasPrefix(s, "CREATE INDEX") })
 		}
 	} else if info, err = s.Dialect.Describe(ctx, conn, s.Path); err == nil {
@@ -137,7 +137,7 @@ func (s *sink) publish(ctx context.Context, conn *sql.Conn, task plugin.Task, mo
 	}
 	var create, statements []string
 	if s.schemaMode == recreateSchema {
-		if create, err = s.createTable(nil); err != nil {
+		if create, err = s.PortableCreateStatements(nil); err != nil {
 			return err
 		}
 	}
@@ -262,7 +262,7 @@ func (s *sink) dropStaged(ctx context.Context, conn *sql.Conn, task plugin.Task,
 		return err
 	}
 	if s.ledger != "" {
-		if err := newLedger(s, task).forget(ctx, conn, s.Input.Table()); err != nil {
+		if err := s.newLedger(task).Forget(ctx, conn, s.Input.Table()); err != nil {
 			return err
 		}
 	}

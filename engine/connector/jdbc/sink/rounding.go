@@ -33,15 +33,6 @@ type narrowColumn struct {
 	numericKey bool // the test is one of numericKeyTests
 }
 
-// storedColumn returns the definition of the column that input column i is written to, or nil.
-func (s *sink) storedColumn(info *dialect.TableInfo, i int) *record.Column {
-	at := slices.IndexFunc(info.Schema.Columns, func(c record.Column) bool { return s.Dialect.SameName(c.Name, s.Columns[i]) })
-	if at < 0 {
-		return nil
-	}
-	return &info.Schema.Columns[at]
-}
-
 // narrowColumns returns the columns whose values must be tested. info is nil if the sink has yet to create the table.
 func (s *sink) narrowColumns(info *dialect.TableInfo) (out []*narrowColumn) {
 	d, ok := s.Dialect.(dialect.Rounder)
@@ -52,12 +43,12 @@ func (s *sink) narrowColumns(info *dialect.TableInfo) (out []*narrowColumn) {
 		in, declared := s.Input.Columns[i], ""
 		var stored *record.Column
 		if info == nil {
-			declared, _ = s.Dialect.Declare(s.native(in)) // see supports
+			declared, _ = s.Dialect.Declare(s.WithoutForeignType(in)) // see supports
 			declared = cmp.Or(in.Sink, declared)
-		} else if stored = s.storedColumn(info, i); stored != nil {
+		} else if stored = s.StoredColumn(info, i); stored != nil {
 			declared = stored.Source
 		}
-		if s.keepsType(i, declared) || in.Type.Kind == record.String && s.native(in).Source == declared { // the values have this very type
+		if s.keepsType(i, declared) || in.Type.Kind == record.String && s.WithoutForeignType(in).Source == declared { // the values have this very type
 			continue
 		}
 		p := d.Precision(declared)

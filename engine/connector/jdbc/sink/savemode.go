@@ -5,13 +5,10 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
-	"slices"
-	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin/savemode"
-	"seikan/engine/record"
 )
 
 // The save modes.
@@ -47,7 +44,7 @@ func (s *sink) saveModes(ctx context.Context, conn *sql.Conn, info *dialect.Tabl
 		if s.schemaMode == recreateSchema {
 			return nil
 		}
-		return retry.Permanent(s.fits(info))
+		return retry.Permanent(s.CheckFits(info))
 	}
 	switch s.schemaMode {
 	case recreateSchema:
@@ -72,7 +69,7 @@ func (s *sink) saveModes(ctx context.Context, conn *sql.Conn, info *dialect.Tabl
 		}
 	case create:
 		s.warnOfDefaults()
-		statements, err := s.createTableOn(ctx, conn)
+		statements, err := s.CreateStatements(ctx, conn)
 		if err != nil {
 			return err
 		}
@@ -82,7 +79,7 @@ func (s *sink) saveModes(ctx context.Context, conn *sql.Conn, info *dialect.Tabl
 			}
 		}
 	case exists && !s.redefined:
-		if err := s.fits(info); err != nil {
+		if err := s.CheckFits(info); err != nil {
 			return retry.Permanent(err)
 		}
 	}
@@ -120,53 +117,12 @@ func (s *sink) saveData(ctx context.Context, conn *sql.Conn, exec func(string) e
 			"(seikan copy --replace, or data_save_mode = %s)", s.Path, dropData))
 	}
 	s.block.warnedOfRows.Do(func() {
-		if s.runLog != nil && s.block.mirror && s.block.captured {
-			s.runLog.Warn("tables already have rows: they are updated by key, and mirror deletes those that the source lacks", "first", s.table())
-		} else if s.runLog != nil {
-			s.runLog.Warn("tables already have rows: those with a key of the source are updated, and the others stay. To delete them, use seikan copy --replace, "+
+		if s.Log != nil && s.block.mirror && s.block.captured {
+			s.Log.Warn("tables already have rows: they are updated by key, and mirror deletes those that the source lacks", "first", s.table())
+		} else if s.Log != nil {
+			s.Log.Warn("tables already have rows: those with a key of the source are updated, and the others stay. To delete them, use seikan copy --replace, "+
 				"or data_save_mode = "+dropData, "first", s.table())
 		}
 	})
 	return nil
-}
-
-// fits checks that an existing table can store the rows.
-func (s *sink) fits(info *dialect.TableInfo) error {
-	var missing []string
-	other := false // the column exists in another case
-	for _, name := range s.Columns {
-		if !slices.ContainsFunc(info.Schema.Columns, func(c record.Column) bool { return s.Dialect.SameName(c.Name, name) }) {
-			missing = append(missing, name)
-			other = other || slices.ContainsFunc(info.Schema.Columns, func(c record.Column) bool { return strings.EqualFold(c.Name, name) })
-		}
-	}
-	if other {
-		return fmt.Errorf("table %s has no column %s; it has %s. Names must have the same case: set field_ide, or rename the column in a transform",
-			s.Path, strings.Join(missing, ", "), strings.Join(info.Schema.Names(), ", "))
-	}
-	if len(missing) > 0 {
-		return fmt.Errorf("table %s has no column %s; it has %s. To add it, set evolve_schema = true, or leave it out in a transform",
-			s.Path, strings.Join(missing, ", "), strings.Join(info.Schema.Names(), ", "))
-	}
-	if len(s.Keys) == 0 || !s.Upsert || s.InsertOnly {
-		return nil
-	}
-	keys := fold(s.Names(s.Keys))
-	for _, k := range dialect.KeysOf(info.Schema) {
-		if slices.Equal(fold(k), keys) {
-			return nil
-		}
-	}
-	return fmt.Errorf("table %s has no primary key or unique index on (%s), so rows cannot be upserted by it; create one, name another in primary_keys, or set enable_upsert = false",
-		s.Path, strings.Join(s.Names(s.Keys), ", "))
-}
-
-// fold normalizes a list of columns for comparison, ignoring order and case.
-func fold(names []string) []string {
-	out := make([]string, len(names))
-	for i, n := range names {
-		out[i] = strings.ToLower(n)
-	}
-	slices.Sort(out)
-	return out
 }

@@ -10,6 +10,7 @@ import (
 
 	"seikan/engine/connector/jdbc/connection"
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/connector/jdbc/schema"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -47,12 +48,10 @@ const freshRows = 16384
 
 // sink writes one table.
 type sink struct {
-	dialect.Target
+	schema.Table
 	c connection.Config
 
-	ide     string // case of table and column names
-	notNull bool   // rows with a null key are rejected
-	own     *userStatement
+	own *userStatement
 
 	namedKey bool // the option primary_keys names the key, so it does not follow that of the input
 
@@ -66,25 +65,22 @@ type sink struct {
 	ledgerOption string // ledger_table, whether or not a ledger is kept
 	required     bool   // the job file asks for exactly-once; otherwise, the ledger is kept if the job may do so
 
-	tables []string     // of the whole input
-	log    *slog.Logger // for warnings of a job that is only checked; otherwise nil
-	runLog *slog.Logger // for warnings outside a task; may be nil
+	tables   []string     // of the whole input
+	checkLog *slog.Logger // for warnings of a job that is only checked; otherwise nil
 
 	redefined bool // see plugin.Task.Redefined
 
 	schemaMode, dataMode, customSQL string
-	evolves                         bool // see evolveTable
-	index, constraints              bool
-	linkedColumns                   []int // input columns that are declared like those of keys, see withKeyTypes
+	evolves                         bool // see Evolve
+	constraints                     bool
 	block                           *block
 
 	correctsInstants bool // see instants.go
 
-	exactKey    bool   // see key
-	joins       bool   // another of these sinks replaces the old rows
-	sharing     int    // number of sinks of the job that write to the table, including this one; 0 if not known
-	needsTarget bool   // see plugin.Job.NeedsTargets
-	stagedFor   string // target is the staging table of this one
+	exactKey    bool // see key
+	joins       bool // another of these sinks replaces the old rows
+	sharing     int  // number of sinks of the job that write to the table, including this one; 0 if not known
+	needsTarget bool // see plugin.Job.NeedsTargets
 }
 
 // New implements plugin.SinkFactory.New. It validates the options for one input table without connecting.
@@ -101,11 +97,27 @@ func New(_ context.Context, job plugin.Job, input *record.Schema, opts *option.V
 	if err := c.Check(d, log); err != nil {
 		return nil, connection.Blame(opts, "url", err)
 	}
-	s := &sink{c: c, Target: dialect.Target{Dialect: d, Input: input, Upsert: opts.Bool("enable_upsert"), InsertOnly: opts.Bool("support_upsert_by_insert_only")},
-		batchRows: freshRows, grows: !opts.Given("batch_size"), retries: int(opts.Int("max_retries")), index: opts.Bool("create_index"),
-		tables: job.Tables, schemaMode: opts.String("schema_save_mode"), dataMode: opts.String("data_save_mode"), customSQL: opts.String("custom_sql")}
-	s.rounding = opts.String("rounding")
-	s.runLog = job.Log
+	s := &sink{
+		Table: schema.Table{
+			Target: dialect.Target{
+				Dialect:    d,
+				Input:      input,
+				Upsert:     opts.Bool("enable_upsert"),
+				InsertOnly: opts.Bool("support_upsert_by_insert_only"),
+			},
+			CreatesIndexes: opts.Bool("create_index"),
+			Log:            job.Log,
+		},
+		c:          c,
+		rounding:   opts.String("rounding"),
+		batchRows:  freshRows,
+		grows:      !opts.Given("batch_size"),
+		retries:    int(opts.Int("max_retries")),
+		tables:     job.Tables,
+		schemaMode: opts.String("schema_save_mode"),
+		dataMode:   opts.String("data_save_mode"),
+		customSQL:  opts.String("custom_sql"),
+	}
 	s.UpdatesKey = s.dataMode == upsertData
 	s.correctsInstants = job.Upgraded("0.3.0")
 	s.evolves = opts.Bool("evolve_schema") && s.schemaMode != recreateSchema
@@ -129,19 +141,19 @@ func New(_ context.Context, job plugin.Job, input *record.Schema, opts *option.V
 		opts.Ignore("custom_sql", "it is run only with data_save_mode = "+customProcessing)
 	}
 	if job.ID == "" && job.Log != nil {
-		s.log, s.needsTarget = job.Log, job.NeedsTargets
+		s.checkLog, s.needsTarget = job.Log, job.NeedsTargets
 	}
 	return s, nil
 }
 
 // choose determines the target, its key and the statement.
 func (s *sink) choose(opts *option.Values) error {
-	s.ide = opts.String("field_ide")
+	s.NameCase = opts.String("field_ide")
 	if d, ok := s.Dialect.(dialect.Bridged); ok && d.UpperCase() && !opts.Given("field_ide") {
-		s.ide = "UPPERCASE"
+		s.NameCase = "UPPERCASE"
 	}
 	for _, name := range s.Input.Names() {
-		s.Columns = append(s.Columns, s.columnName(name))
+		s.Columns = append(s.Columns, s.ColumnName(name))
 	}
 	if err := s.path(opts); err != nil {
 		return err
@@ -149,7 +161,7 @@ func (s *sink) choose(opts *option.Values) error {
 	query := ownQuery(opts)
 	switch {
 	case generates(opts):
-		if err := s.checkCutNames(); err != nil {
+		if err := s.CheckTruncatedNames(); err != nil {
 			return err
 		}
 		return s.chooseKey(opts)
@@ -195,27 +207,17 @@ func (s *sink) path(opts *option.Values) error {
 		return opts.Problem("table", "", "no table is named, and the input has no name either")
 	}
 	table = opts.String("tablePrefix") + table + opts.String("tableSuffix")
-	s.Path = record.TablePath{Database: database, Schema: schema, Table: cased(table, s.ide)}
+	s.Path = record.TablePath{Database: database, Schema: schema, Table: s.Cased(table)}
 	return nil
-}
-
-func cased(name, ide string) string {
-	switch ide {
-	case "UPPERCASE":
-		return strings.ToUpper(name)
-	case "LOWERCASE":
-		return strings.ToLower(name)
-	}
-	return name
 }
 
 func (s *sink) chooseKey(opts *option.Values) error {
 	names := opts.List("primary_keys")
 	switch {
 	case len(names) > 0 && !placeholder(names):
-		s.notNull, s.namedKey = true, true
+		s.NotNull, s.namedKey = true, true
 	case s.Input.PrimaryKey != nil:
-		names, s.notNull = s.Input.PrimaryKey.Columns, true
+		names, s.NotNull = s.Input.PrimaryKey.Columns, true
 	default:
 		names = nil
 		if keys := dialect.KeysOf(s.Input); len(keys) > 0 {
@@ -260,23 +262,12 @@ func (s *sink) supports(columns []int) error {
 	return nil
 }
 
-// native returns a column without the type name of another kind of database.
-func (s *sink) native(c record.Column) record.Column {
-	if s.Input.Catalog != s.Dialect.Name() && !c.Verbatim {
-		c.Source = ""
-	}
-	return c
-}
-
 // table returns the name of the target for messages.
 func (s *sink) table() string {
 	if s.own != nil {
 		return "the query's table"
 	}
-	if s.stagedFor != "" {
-		return s.stagedFor
-	}
-	return s.Path.String()
+	return s.Name()
 }
 
 // NodeBound implements plugin.NodeBound.
@@ -291,4 +282,17 @@ func System(opts *option.Values) string {
 		return v.System()
 	}
 	return ""
+}
+
+// splitTable splits the option table into schema and table. Dots in the names of the input table and its schema, which a placeholder has put
+// there, do not split it.
+func splitTable(name string, input record.TablePath) (schema, table string) {
+	if schema, ok := strings.CutSuffix(name, "."+input.Table); ok && schema == input.Schema {
+		return schema, input.Table
+	}
+	dot := strings.IndexByte(name, '.')
+	if at := strings.LastIndex(name, input.Table); dot < 0 || at >= 0 && dot >= at && dot < at+len(input.Table) {
+		return "", name
+	}
+	return name[:dot], name[dot+1:]
 }

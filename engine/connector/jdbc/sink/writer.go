@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/connector/jdbc/ledger"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -28,7 +29,7 @@ type writer struct {
 	first     *sink // see joined
 	sinks     []*sink
 	tables    []*tableWriter
-	positions *positions // nil without a ledger
+	positions *ledger.Positions // nil without a ledger
 
 	waiting []*tableWriter // tables with buffered rows, in the order of their first ones
 	rows    int
@@ -96,19 +97,28 @@ func (w *writer) setUp(ctx context.Context, tables []*sink, states [][]plugin.St
 	if err := w.evictOlder(ctx, l); err != nil {
 		return err
 	}
+	inputs := make([]string, len(w.tables))
+	for i, t := range w.tables {
+		inputs[i] = t.s.Input.Table()
+	}
 	if slices.ContainsFunc(w.tables, (*tableWriter).stages) {
-		emptied, err := l.savedModes(ctx, w.conn)
+		emptied, err := l.SaveModesApplied(ctx, w.conn, inputs)
 		if err != nil {
 			return err
 		}
-		for _, t := range w.tables {
-			if emptied[l.tableName(t.s.Input.Table())] { // by an earlier version, which deleted the old rows first
+		for i, t := range w.tables {
+			if emptied[i] { // by an earlier version, which deleted the old rows first
 				t.stager = nil
 			}
 		}
 	}
-	w.positions = newPositions(l, w.tables)
-	w.record = func(ctx context.Context) error { return w.positions.store(ctx, w.conn) }
+	w.positions = l.Positions(ledger.Writer{
+		Tables:   inputs,
+		Partial:  len(w.tables) < len(w.tables[0].s.tables),
+		Staged:   slices.ContainsFunc(w.tables, (*tableWriter).stages),
+		Transact: w.resumeTransaction,
+	})
+	w.record = func(ctx context.Context) error { return w.positions.Store(ctx, w.conn) }
 	return nil
 }
 
@@ -123,7 +133,7 @@ func (w *writer) Write(ctx context.Context, table int, b *record.Batch) error {
 			return err
 		}
 	}
-	if table != plugin.AllTables && w.tables[table].rows == 0 && len(w.waiting) >= tablesPerTransaction && !w.continues && !w.positions.withinBatch() {
+	if table != plugin.AllTables && w.tables[table].rows == 0 && len(w.waiting) >= tablesPerTransaction && !w.continues && !w.positions.WithinBatch() {
 		if err := w.flush(ctx); err != nil {
 			return err
 		}
@@ -273,7 +283,7 @@ func (w *writer) revive(ctx context.Context) error {
 
 // flush writes all buffered rows and their positions. If the database has savepoints, it does so in one transaction.
 func (w *writer) flush(ctx context.Context) error {
-	if len(w.waiting) == 0 && !w.positions.moved() {
+	if len(w.waiting) == 0 && !w.positions.Moved() {
 		return nil
 	}
 	began := time.Now()
@@ -311,7 +321,7 @@ func (w *writer) flush(ctx context.Context) error {
 		return err
 	}
 	w.pace = w.pace.after(began, time.Now(), grows)
-	w.positions.committed()
+	w.positions.Committed()
 	err = w.closeUnused()
 	w.waiting = w.waiting[:0]
 	w.arrivals = nil

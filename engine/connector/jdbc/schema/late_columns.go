@@ -1,4 +1,4 @@
-package sink
+package schema
 
 import (
 	"context"
@@ -13,20 +13,20 @@ import (
 
 // updateColumns gives the columns of a job that has followed changes the defaults and NOT NULL constraints that the source has by now.
 // Schema changes carry only what the rows need.
-func (c *completion) updateColumns(ctx context.Context) error {
-	if !c.first.block.follows() || len(c.designs) == 0 {
+func (c *Completion) updateColumns(ctx context.Context) error {
+	if !c.Definitions.follows || len(c.designs) == 0 {
 		return nil
 	}
-	d := c.first.Dialect
+	d := c.Tables[0].Dialect
 	paths := make([]record.TablePath, len(c.designs))
 	for i, g := range c.designs {
 		paths[i] = g.s.Path
 	}
-	defined, err := d.(dialect.Definer).Define(ctx, c.conn, paths, false)
+	defined, err := d.(dialect.Definer).Define(ctx, c.Conn, paths, false)
 	if err != nil {
 		return err
 	}
-	infos, err := dialect.DescribeAll(ctx, c.conn, d, paths)
+	infos, err := dialect.DescribeAll(ctx, c.Conn, d, paths)
 	if err != nil {
 		return err
 	}
@@ -37,7 +37,7 @@ func (c *completion) updateColumns(ctx context.Context) error {
 		for _, u := range g.columnUpdates(infos[i].Schema, defined.Tables[i].Clauses) {
 			reason := "it was added to the source after the table was created"
 			if u.statement != "" {
-				if reason, err = refusal(ctx, c.conn, d, u.statement); err != nil {
+				if reason, err = refusal(ctx, c.Conn, d, u.statement); err != nil {
 					return err
 				}
 			}

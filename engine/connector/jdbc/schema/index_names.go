@@ -1,4 +1,4 @@
-package sink
+package schema
 
 import (
 	"context"
@@ -18,7 +18,7 @@ import (
 func (g *design) substitute(a addition) (addition, bool) {
 	name := dialect.IndexName(g.s.Dialect, g.s.Path.Table, a.name)
 	used := slices.ContainsFunc(g.source.Indexes, func(i dialect.Index) bool { return i.Name == name })
-	if !a.index || !g.s.block.follows() || g.flavor == sqltext.MySQL || used {
+	if !a.index || !g.defined.follows || g.flavor == sqltext.MySQL || used {
 		return a, false
 	}
 	out := a

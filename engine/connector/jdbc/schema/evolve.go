@@ -1,4 +1,4 @@
-package sink
+package schema
 
 import (
 	"cmp"
@@ -14,19 +14,19 @@ import (
 	"seikan/engine/record"
 )
 
-// evolveTable adds the input columns that the target lacks, and widens those that are narrower than the input's. It returns the new definition.
-func (s *sink) evolveTable(ctx context.Context, conn *sql.Conn, info *dialect.TableInfo, log *slog.Logger) (*dialect.TableInfo, error) {
+// Evolve adds the input columns that the target lacks, and widens those that are narrower than the input's. It returns the new definition.
+func (s *Table) Evolve(ctx context.Context, conn *sql.Conn, info *dialect.TableInfo, log *slog.Logger) (*dialect.TableInfo, error) {
 	known, err := s.collations(ctx, conn)
 	if err != nil {
 		return nil, err
 	}
 	for i, c := range s.Input.Columns {
 		var statements []string
-		if stored := s.storedColumn(info, i); stored != nil {
+		if stored := s.StoredColumn(info, i); stored != nil {
 			statements, err = s.widening(ctx, conn, info, *stored, c)
-		} else if !slices.ContainsFunc(info.Schema.Names(), func(name string) bool { return strings.EqualFold(name, s.Columns[i]) }) { // see fits
+		} else if !slices.ContainsFunc(info.Schema.Names(), func(name string) bool { return strings.EqualFold(name, s.Columns[i]) }) { // see CheckFits
 			c.NotNull, c.Default = false, nil // the old rows have no value
-			statements, err = s.alterations(info.Schema, record.ColumnChange{Kind: record.AddColumn, Column: c}, known)
+			statements, err = s.Alterations(info.Schema, record.ColumnChange{Kind: record.AddColumn, Column: c}, known)
 		}
 		if err == nil && len(statements) == 0 {
 			continue
@@ -40,15 +40,15 @@ func (s *sink) evolveTable(ctx context.Context, conn *sql.Conn, info *dialect.Ta
 		if info, err = s.Dialect.Describe(ctx, conn, s.Path); err != nil || info == nil {
 			return nil, err
 		}
-		if now := s.storedColumn(info, i); now != nil {
-			log.Warn("a column was added or widened for the new rows", "table", s.table(), "column", now.Name, "type", now.Source)
+		if now := s.StoredColumn(info, i); now != nil {
+			log.Warn("a column was added or widened for the new rows", "table", s.Name(), "column", now.Name, "type", now.Source)
 		}
 	}
 	return info, nil
 }
 
 // widening returns the statements after which a stored column holds the values of an input column.
-func (s *sink) widening(ctx context.Context, conn *sql.Conn, info *dialect.TableInfo, stored, in record.Column) ([]string, error) {
+func (s *Table) widening(ctx context.Context, conn *sql.Conn, info *dialect.TableInfo, stored, in record.Column) ([]string, error) {
 	wide, needed := s.widened(stored, in)
 	if !needed || slices.Contains(info.Generated, stored.Name) {
 		return nil, nil
@@ -71,7 +71,7 @@ func (s *sink) widening(ctx context.Context, conn *sql.Conn, info *dialect.Table
 }
 
 // widened returns a stored column with a type that holds the values of an input column, and whether that is another type.
-func (s *sink) widened(stored, in record.Column) (wide record.Column, needed bool) {
+func (s *Table) widened(stored, in record.Column) (wide record.Column, needed bool) {
 	var kept dialect.Precision
 	if d, ok := s.Dialect.(dialect.Rounder); ok {
 		kept = d.Precision(stored.Source)

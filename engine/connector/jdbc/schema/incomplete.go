@@ -1,4 +1,4 @@
-package sink
+package schema
 
 import (
 	"context"
@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"log/slog"
 	"slices"
 	"strings"
 
@@ -16,13 +15,13 @@ import (
 	"seikan/engine/record"
 )
 
-// incompleteID identifies the table in that list.
-func (s *sink) incompleteID() string {
+// incompleteID identifies the table in dialect.IncompleteList.
+func (s *Table) incompleteID() string {
 	return fmt.Sprintf("%x", sha256.Sum256([]byte(s.Dialect.Table(s.Path))))
 }
 
 // design returns the design of the table on this server.
-func (s *sink) design(ctx context.Context, conn *sql.Conn, defined *definitions) (*design, error) {
+func (s *Table) design(ctx context.Context, conn *sql.Conn, defined *Definitions) (*design, error) {
 	known, err := s.collations(ctx, conn)
 	if err != nil {
 		return nil, err
@@ -42,7 +41,7 @@ func (s *sink) design(ctx context.Context, conn *sql.Conn, defined *definitions)
 const keyCharacters = 700
 
 // withKeyTypes returns a sink whose columns can be in the foreign keys and checks of the source. MySQL needs a length, and one collation on both sides.
-func (s *sink) withKeyTypes(defined *definitions) *sink {
+func (s *Table) withKeyTypes(defined *Definitions) *Table {
 	at, stored := defined.at[s.Input.Table()]
 	if !stored || defined.native(s) || s.Dialect.(dialect.Definer).Flavor() != sqltext.MySQL {
 		return s
@@ -56,17 +55,17 @@ func (s *sink) withKeyTypes(defined *definitions) *sink {
 			}
 		}
 	}
-	for _, c := range defined.Tables[at].Clauses {
+	for _, c := range defined.source.Tables[at].Clauses {
 		if c.Kind == dialect.Enumeration {
 			limit(c.Column, 63) // of a label in PostgreSQL
 		}
 	}
-	for _, c := range defined.Tables[at].Checks { // the default collation would ignore case in them
+	for _, c := range defined.source.Tables[at].Checks { // the default collation would ignore case in them
 		for _, t := range append(sqltext.Scan(c.Condition, defined.flavor), sqltext.Token{Text: c.Column}) {
 			out.linkedColumns = append(slices.Clip(out.linkedColumns), s.inputIndex(t.Name()))
 		}
 	}
-	for _, k := range defined.Tables[at].ForeignKeys {
+	for _, k := range defined.source.Tables[at].ForeignKeys {
 		for _, name := range k.Columns {
 			limit(name, keyCharacters/len(k.Columns))
 		}
@@ -80,104 +79,24 @@ func (s *sink) withKeyTypes(defined *definitions) *sink {
 	return &out
 }
 
-// createObjects creates or sets objects that do not exist, outside a transaction, and returns those that the database refuses.
-func createObjects(ctx context.Context, conn *sql.Conn, d dialect.Dialect, objects []dialect.Object, table string) (leftOut []string, err error) {
-	for _, o := range objects {
-		var exists bool
-		if o.Exists != "" {
-			if err := conn.QueryRowContext(ctx, o.Exists).Scan(&exists); err != nil && d.Classify(err) != dialect.Permanent {
-				return nil, dialect.Failed(d, err, o.Exists)
-			}
-		}
-		if exists {
-			continue
-		}
-		reason, err := refusal(ctx, conn, d, o.Statement(table))
-		if err != nil {
-			return nil, err
-		}
-		if reason != "" {
-			leftOut = append(leftOut, o.About+": "+reason)
-		}
-	}
-	return leftOut, nil
-}
-
-// prepareDefinitions creates what the missing tables need, such as types. What the database refuses is reported when the job ends.
-func (j *joined) prepareDefinitions(ctx context.Context, conn *sql.Conn, log *slog.Logger) error {
-	d := j.first.Dialect
-	if j.defined.Load() {
-		return nil
-	}
-	if err := j.checkApart(); err != nil {
-		return err
-	}
-	defined, err := j.first.block.definitions(ctx)
-	if err != nil {
-		return err
-	}
-	infos, err := dialect.DescribeAll(ctx, conn, d, pathsOf(j.tables))
-	if err == nil && slices.Contains(infos, nil) && defined.native(j.first) {
-		_, err = createObjects(ctx, conn, d, defined.Before, "")
-	}
-	if err == nil {
-		err = j.warnOfTriggers(ctx, conn, infos, log)
-	}
-	j.defined.Store(err == nil)
-	return err
-}
-
-// warnOfTriggers names the triggers of the tables that exist.
-func (j *joined) warnOfTriggers(ctx context.Context, conn *sql.Conn, infos []*dialect.TableInfo, log *slog.Logger) error {
-	var paths []record.TablePath
-	for i, info := range infos {
-		if info != nil {
-			paths = append(paths, j.tables[i].Path)
-		}
-	}
-	if paths == nil {
-		return nil
-	}
-	target, err := j.first.Dialect.(dialect.Definer).Define(ctx, conn, paths, false)
-	if err != nil {
-		return err
-	}
-	for i, t := range target.Tables {
-		triggers := slices.DeleteFunc(t.LeftOut, func(about string) bool {
-			return !strings.HasPrefix(about, "trigger ") && !strings.HasPrefix(about, "rule ")
-		})
-		if len(triggers) > 0 {
-			log.Warn("the table has triggers, which may change the copied rows or other tables; disable them during the copy, or check the result with seikan verify",
-				"table", paths[i].String(), "triggers", strings.Join(triggers, ", "))
-		}
-	}
-	return nil
-}
-
-// emptyIfIncomplete deletes the rows of a table that an unfinished job has created, and reports whether it was one.
-func (s *sink) emptyIfIncomplete(ctx context.Context, conn *sql.Conn) (bool, error) {
+// IsIncomplete reports whether a job has created the table with CreateIncomplete, and none has completed it.
+func (s *Table) IsIncomplete(ctx context.Context, conn *sql.Conn) (bool, error) {
 	listed, err := incompleteTables(ctx, conn, s.Dialect)
-	if _, unfinished := listed[s.incompleteID()]; err != nil || !unfinished || !s.constraints {
-		return false, err
-	}
-	if s.runLog != nil {
-		s.runLog.Warn("an unfinished copy has created this table, which has no key; its rows are deleted and copied again", "table", s.table())
-	}
-	return true, dialect.ExecAll(ctx, conn, s.Dialect, s.Dialect.Truncate(s.Dialect.Table(s.Path)))
+	_, incomplete := listed[s.incompleteID()]
+	return incomplete, err
 }
 
-// createIncomplete creates the table without what follows the load, and lists it as incomplete.
-func (s *sink) createIncomplete(ctx context.Context, conn *sql.Conn) error {
+// CreateIncomplete creates the table without the indexes and constraints that follow the load, and lists it as incomplete.
+// The caller must have called OpenIncompleteList. If DDL is not transactional, definitions are tried out under the
+// name scratch.
+func (s *Table) CreateIncomplete(ctx context.Context, conn *sql.Conn, defined *Definitions, scratch record.TablePath) error {
 	d := s.Dialect
-	defined, err := s.block.definitions(ctx)
-	if err != nil {
-		return err
-	}
 	g, err := s.design(ctx, conn, defined)
 	if err != nil {
 		return err
 	}
 	g.creating = true
+	g.scratch = scratch
 	for _, o := range g.before {
 		if err := dialect.ExecAll(ctx, conn, d, o.SQL); err != nil {
 			return err
@@ -189,7 +108,7 @@ func (s *sink) createIncomplete(ctx context.Context, conn *sql.Conn) error {
 	if err := g.create(ctx, conn); err != nil {
 		return err
 	}
-	if s.block.follows() { // the job may never end, so the table gets the indexes that it would get without create_constraints
+	if defined.follows { // the job may never end, so the table gets the indexes that it would get without create_constraints
 		return g.add(ctx, conn, slices.DeleteFunc(g.indexes, func(a addition) bool {
 			return g.native && !slices.ContainsFunc(s.Input.Constraints, func(k record.ConstraintKey) bool { return k.Name == a.name })
 		}))
@@ -249,7 +168,9 @@ func (g *design) try(ctx context.Context, conn *sql.Conn, parts []tablePart, kee
 		commit = nil
 		undo = nil
 		if !keep { // after a kill, the table must not look finished
-			s = s.staging("")
+			trial := *s
+			trial.Path = g.scratch
+			s = &trial
 			undo = []string{"DROP TABLE IF EXISTS " + d.Table(s.Path)}
 			begin = undo
 		}
@@ -274,8 +195,8 @@ func (g *design) try(ctx context.Context, conn *sql.Conn, parts []tablePart, kee
 	return reason, dialect.ExecAll(ctx, conn, d, undo...)
 }
 
-// openIncomplete creates the list, and keeps other jobs from dropping it until the transaction ends.
-func openIncomplete(ctx context.Context, conn *sql.Conn, d dialect.Dialect) error {
+// OpenIncompleteList creates the list, and keeps other jobs from dropping it until the transaction ends.
+func OpenIncompleteList(ctx context.Context, conn *sql.Conn, d dialect.Dialect) error {
 	if err := (dialect.Replacement{Dialect: d}).Lock(ctx, conn, dialect.IncompleteList, true); err != nil {
 		return err
 	}
@@ -283,7 +204,7 @@ func openIncomplete(ctx context.Context, conn *sql.Conn, d dialect.Dialect) erro
 }
 
 // listIncomplete lists the table, with the parts that the database has refused.
-func (s *sink) listIncomplete(ctx context.Context, conn *sql.Conn, refused []string) error {
+func (s *Table) listIncomplete(ctx context.Context, conn *sql.Conn, refused []string) error {
 	d := s.Dialect
 	notes, err := json.Marshal(refused)
 	if err != nil {
@@ -310,13 +231,13 @@ func incompleteTables(ctx context.Context, conn *sql.Conn, d dialect.Dialect) (m
 }
 
 // unlistIncomplete removes tables from the list, and drops that if it is empty.
-func unlistIncomplete(ctx context.Context, conn *sql.Conn, d dialect.Dialect, sinks []*sink) error {
+func unlistIncomplete(ctx context.Context, conn *sql.Conn, d dialect.Dialect, tables []*Table) error {
 	list := d.Quote(dialect.IncompleteList)
 	return dialect.InTransaction(ctx, context.WithoutCancel(ctx), conn, d, func(ctx context.Context) error {
 		if err := (dialect.Replacement{Dialect: d}).Lock(ctx, conn, dialect.IncompleteList, false); err != nil {
 			return err
 		}
-		for some := range slices.Chunk(sinks, 500) {
+		for some := range slices.Chunk(tables, 500) {
 			remove := "DELETE FROM " + list + " WHERE id IN (''"
 			for _, s := range some {
 				remove += ", '" + s.incompleteID() + "'"

@@ -1,4 +1,4 @@
-package sink
+package schema
 
 import (
 	"cmp"
@@ -11,7 +11,7 @@ import (
 )
 
 // withNativeTypes returns a sink that declares verbatim columns as their source does, as far as the server can.
-func (s *sink) withNativeTypes(ctx context.Context, conn *sql.Conn) (*sink, error) {
+func (s *Table) withNativeTypes(ctx context.Context, conn *sql.Conn) (*Table, error) {
 	if _, ok := s.Dialect.(dialect.NativeDeclarer); !ok || slices.ContainsFunc(s.Input.Columns, func(c record.Column) bool { return !c.Verbatim }) {
 		return s, nil
 	}
@@ -25,15 +25,15 @@ func (s *sink) withNativeTypes(ctx context.Context, conn *sql.Conn) (*sink, erro
 }
 
 // nativeColumns returns verbatim columns with the types that the target declares for them.
-func (s *sink) nativeColumns(ctx context.Context, conn *sql.Conn, columns []record.Column) ([]record.Column, error) {
+func (s *Table) nativeColumns(ctx context.Context, conn *sql.Conn, columns []record.Column) ([]record.Column, error) {
 	d, ok := s.Dialect.(dialect.NativeDeclarer)
 	if !ok {
 		return columns, nil
 	}
 	types, err := d.DeclareNative(ctx, conn, columns, func(column, missing, instead string) {
-		if s.runLog != nil {
-			s.runLog.Warn("the target database lacks a type or collation of the source; to keep it, create it there before the table",
-				"table", s.table(), "column", column, "missing", missing, "instead", instead)
+		if s.Log != nil {
+			s.Log.Warn("the target database lacks a type or collation of the source; to keep it, create it there before the table",
+				"table", s.Name(), "column", column, "missing", missing, "instead", instead)
 		}
 	})
 	if err != nil {

@@ -1,4 +1,4 @@
-package sink
+package schema
 
 import (
 	"cmp"
@@ -14,14 +14,15 @@ import (
 // design says how a created table gets the definition of its source. Making one is a pure function, so that the attempt which completes
 // a table finds the same one as the attempt which has created it.
 type design struct {
-	s       *sink
-	defined *definitions
+	s       *Table
+	defined *Definitions
 	source  dialect.TableDefinition
 	layout  *dialect.Layout
 	native  bool
 	flavor  sqltext.Flavor // of the target
 
-	creating bool // the statements run in the transaction of the save modes, if DDL is transactional
+	creating bool             // the statements run in the transaction of the save modes, if DDL is transactional
+	scratch  record.TablePath // see CreateIncomplete
 
 	before      []dialect.Object // the table is created
 	parts       []tablePart      // of CREATE TABLE
@@ -54,7 +55,7 @@ type addition struct {
 const untranslated = ": it cannot be translated"
 
 // newDesign returns the design of a sink whose input has the types of its layout. warnings are those of the layout.
-func newDesign(s *sink, defined *definitions, layout *dialect.Layout, warnings []string) *design {
+func newDesign(s *Table, defined *Definitions, layout *dialect.Layout, warnings []string) *design {
 	g := &design{s: s, defined: defined, source: defined.of(s), layout: layout, native: defined.native(s), flavor: s.Dialect.(dialect.Definer).Flavor()}
 	g.leftOut = slices.Clone(g.source.LeftOut)
 	if g.native {
@@ -66,7 +67,7 @@ func newDesign(s *sink, defined *definitions, layout *dialect.Layout, warnings [
 	for _, c := range g.source.Clauses {
 		if i := s.inputIndex(c.Column); i >= 0 {
 			g.addClause(i, c)
-		} else if s.block.follows() { // the log does not have it
+		} else if defined.follows { // the log does not have it
 			g.leftOut = append(g.leftOut, "column "+c.Column)
 		}
 	}
@@ -81,7 +82,7 @@ func newDesign(s *sink, defined *definitions, layout *dialect.Layout, warnings [
 }
 
 // inputIndex returns the input column that a definition names, or -1.
-func (s *sink) inputIndex(name string) int {
+func (s *Table) inputIndex(name string) int {
 	if i := s.Input.Index(name); i >= 0 {
 		return i
 	}
@@ -89,7 +90,7 @@ func (s *sink) inputIndex(name string) int {
 }
 
 // targetColumns returns the quoted names that columns of the source have in the table.
-func (s *sink) targetColumns(names []string) string {
+func (s *Table) targetColumns(names []string) string {
 	out := make([]string, len(names))
 	for n, name := range names {
 		if i := s.inputIndex(name); i >= 0 {
@@ -190,7 +191,7 @@ func (g *design) created(index dialect.Index) bool {
 
 func (g *design) addIndexes() {
 	s, table := g.s, g.s.Dialect.Table(g.s.Path)
-	if !s.index {
+	if !s.CreatesIndexes {
 		return
 	}
 	for _, index := range g.source.Indexes {
@@ -225,7 +226,7 @@ func (g *design) addForeignKey(n int, k dialect.ForeignKey) {
 		g.leftOut = append(g.leftOut, fmt.Sprintf("%s: table %s is not copied", about, k.ParentPath))
 		return
 	}
-	parent, options := g.defined.sinks[k.To], k.Options
+	parent, options := g.defined.targets[k.To], k.Options
 	if k.ParentColumns == nil && parent.Input.PrimaryKey != nil {
 		k.ParentColumns = parent.Input.PrimaryKey.Columns
 	}

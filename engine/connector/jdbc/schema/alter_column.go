@@ -1,4 +1,4 @@
-package sink
+package schema
 
 import (
 	"cmp"
@@ -11,12 +11,12 @@ import (
 	"seikan/engine/record"
 )
 
-// alterations returns the statements that apply a change to the target, whose columns are those of table. There are none if it has the
+// Alterations returns the statements that apply a change to the target, whose columns are those of table. There are none if it has the
 // change already: each writer applies it, and a restarted job does so again.
-func (s *sink) alterations(table *record.Schema, change record.ColumnChange, known dialect.Collations) ([]string, error) {
-	c := s.native(change.Column)
-	before := s.columnName(change.OldName)
-	after := s.columnName(c.Name)
+func (s *Table) Alterations(table *record.Schema, change record.ColumnChange, known dialect.Collations) ([]string, error) {
+	c := s.WithoutForeignType(change.Column)
+	before := s.ColumnName(change.OldName)
+	after := s.ColumnName(c.Name)
 	find := func(name string) int {
 		return slices.IndexFunc(table.Columns, func(t record.Column) bool { return s.Dialect.SameName(t.Name, name) })
 	}
@@ -53,14 +53,14 @@ func (s *sink) alterations(table *record.Schema, change record.ColumnChange, kno
 }
 
 // addition adds a column. Its default fills the rows that exist, as it did in the source, where no change of a row tells of that.
-func (s *sink) addition(alter string, c record.Column) ([]string, error) {
+func (s *Table) addition(alter string, c record.Column) ([]string, error) {
 	typ, err := s.declared(c, false)
 	if err != nil {
 		return nil, err
 	}
 	value, filled := dialect.DefaultValue(c, typ)
 	line := alter + " ADD COLUMN " + s.Dialect.Quote(c.Name) + " " + typ + dialect.Collate(typ, c.Collation)
-	if s.c.Bridged {
+	if dialect.IsBridged(s.Dialect) {
 		if filled {
 			return nil, retry.Permanent(fmt.Errorf("adding column %s with a default is not implemented for %s; add it to table %s yourself", c.Name, s.Dialect.Name(), s.Path))
 		}
@@ -82,7 +82,7 @@ func (s *sink) addition(alter string, c record.Column) ([]string, error) {
 }
 
 // declared returns the type of a column, which may differ in a key.
-func (s *sink) declared(c record.Column, key bool) (string, error) {
+func (s *Table) declared(c record.Column, key bool) (string, error) {
 	if c.Verbatim && c.Sink != "" {
 		return c.Sink, nil
 	}
@@ -92,12 +92,12 @@ func (s *sink) declared(c record.Column, key bool) (string, error) {
 	return s.Dialect.Declare(c)
 }
 
-func (s *sink) isKey(name string) bool {
+func (s *Table) isKey(name string) bool {
 	return slices.ContainsFunc(s.Names(s.Keys), func(k string) bool { return s.Dialect.SameName(k, name) })
 }
 
 // modification gives a column of the target another type. A column that may have nulls keeps them, since the target may have some.
-func (s *sink) modification(is, c record.Column, key bool) ([]string, error) {
+func (s *Table) modification(is, c record.Column, key bool) ([]string, error) {
 	c.NotNull = is.NotNull && (c.NotNull || key)
 	typ, err := s.declared(c, key)
 	if err != nil {
@@ -120,7 +120,7 @@ func (s *sink) modification(is, c record.Column, key bool) ([]string, error) {
 }
 
 // hasType reports whether a column of the target has the type typ, which was declared for c.
-func (s *sink) hasType(is, c record.Column, typ string, key bool) bool {
+func (s *Table) hasType(is, c record.Column, typ string, key bool) bool {
 	if c.Verbatim && c.Sink != "" {
 		return is.Source == c.Source && is.Native == c.Native
 	}

@@ -1,4 +1,4 @@
-package sink
+package schema
 
 import (
 	"cmp"
@@ -13,8 +13,8 @@ import (
 	"seikan/engine/record"
 )
 
-// createTableOn returns the statements that create the target table and its indexes on this server.
-func (s *sink) createTableOn(ctx context.Context, conn *sql.Conn) ([]string, error) {
+// CreateStatements returns the statements that create the target table and its indexes on this server.
+func (s *Table) CreateStatements(ctx context.Context, conn *sql.Conn) ([]string, error) {
 	known, err := s.collations(ctx, conn)
 	if err != nil {
 		return nil, err
@@ -29,8 +29,8 @@ func (s *sink) createTableOn(ctx context.Context, conn *sql.Conn) ([]string, err
 	return s.createStatements(ctx, conn, layout, nil)
 }
 
-// createTable is createTableOn for a server that has every type.
-func (s *sink) createTable(known dialect.Collations) ([]string, error) {
+// PortableCreateStatements is CreateStatements for a server that has every type.
+func (s *Table) PortableCreateStatements(known dialect.Collations) ([]string, error) {
 	layout, err := s.loggedLayout(known)
 	if err != nil {
 		return nil, err
@@ -39,7 +39,7 @@ func (s *sink) createTable(known dialect.Collations) ([]string, error) {
 }
 
 // createStatements returns the statements of declare, with the options that the table needs on this server.
-func (s *sink) createStatements(ctx context.Context, conn *sql.Conn, layout *dialect.Layout, parts []tablePart) ([]string, error) {
+func (s *Table) createStatements(ctx context.Context, conn *sql.Conn, layout *dialect.Layout, parts []tablePart) ([]string, error) {
 	out := s.declare(layout, parts)
 	d, ok := s.Dialect.(dialect.KeyDeclarer)
 	if _, own := s.Dialect.(dialect.TableShaper); own || !ok {
@@ -54,7 +54,7 @@ func (s *sink) createStatements(ctx context.Context, conn *sql.Conn, layout *dia
 }
 
 // declare returns the statements that create the target table with a layout and some parts of a design.
-func (s *sink) declare(layout *dialect.Layout, parts []tablePart) []string {
+func (s *Table) declare(layout *dialect.Layout, parts []tablePart) []string {
 	var all tablePart
 	var more []string
 	types, clauses := map[int]string{}, map[int]string{}
@@ -75,7 +75,7 @@ func (s *sink) declare(layout *dialect.Layout, parts []tablePart) []string {
 		typ := cmp.Or(types[i], layout.Columns[i].Type)
 		line := s.Dialect.Quote(s.Columns[i]) + " " + typ + dialect.Collate(typ, layout.Columns[i].Collation) + clauses[i]
 		switch {
-		case c.NotNull || s.notNull && slices.Contains(s.Keys, i):
+		case c.NotNull || s.NotNull && slices.Contains(s.Keys, i):
 			line += " NOT NULL"
 		case restricts && c.Sink == "" && strings.HasPrefix(strings.ToLower(typ), "timestamp"): // older servers of MySQL would store the current time for null
 			line += " NULL"
@@ -94,7 +94,7 @@ func (s *sink) declare(layout *dialect.Layout, parts []tablePart) []string {
 		after = append(after, all.keyIndex)
 	case len(keys) > 0:
 		kind := "UNIQUE ("
-		if s.notNull {
+		if s.NotNull {
 			kind = "PRIMARY KEY ("
 		}
 		lines = append(lines, kind+strings.Join(keys, ", ")+spaced(all.keyOption)+")")
@@ -138,15 +138,15 @@ func spaced(text string) string {
 }
 
 // inKey reports whether a column is in the key of the table that the sink creates, or in a unique index.
-func (s *sink) inKey(i int) bool {
+func (s *Table) inKey(i int) bool {
 	_, own := s.Dialect.(dialect.TableShaper)
-	return slices.Contains(s.Keys, i) || slices.Contains(s.linkedColumns, i) || s.index && !own && slices.ContainsFunc(s.Input.Constraints, func(k record.ConstraintKey) bool {
+	return slices.Contains(s.Keys, i) || slices.Contains(s.linkedColumns, i) || s.CreatesIndexes && !own && slices.ContainsFunc(s.Input.Constraints, func(k record.ConstraintKey) bool {
 		return k.Kind == record.UniqueKey && slices.ContainsFunc(k.Columns, func(c record.KeyColumn) bool { return c.Name == s.Input.Columns[i].Name })
 	})
 }
 
 // withTypesOf returns the sink with input columns whose types this server has.
-func (s *sink) withTypesOf(ctx context.Context, conn *sql.Conn) (*sink, error) {
+func (s *Table) withTypesOf(ctx context.Context, conn *sql.Conn) (*Table, error) {
 	s, err := s.withNativeTypes(ctx, conn)
 	if err != nil {
 		return nil, err
@@ -166,26 +166,26 @@ func (s *sink) withTypesOf(ctx context.Context, conn *sql.Conn) (*sink, error) {
 }
 
 // substitute returns an input column with a type that this server has.
-func (s *sink) substitute(ctx context.Context, conn *sql.Conn, c record.Column) (record.Column, error) {
-	if d, ok := s.Dialect.(dialect.TypeSubstituter); ok && s.native(c).Source != "" {
+func (s *Table) substitute(ctx context.Context, conn *sql.Conn, c record.Column) (record.Column, error) {
+	if d, ok := s.Dialect.(dialect.TypeSubstituter); ok && s.WithoutForeignType(c).Source != "" {
 		return d.Substitute(ctx, conn, s.Path, c)
 	}
 	return c, nil
 }
 
 // loggedLayout is layout with its warnings in the log.
-func (s *sink) loggedLayout(known dialect.Collations) (*dialect.Layout, error) {
+func (s *Table) loggedLayout(known dialect.Collations) (*dialect.Layout, error) {
 	t, warnings, err := s.layout(known)
-	if s.runLog != nil {
+	if s.Log != nil {
 		for _, text := range warnings {
-			s.runLog.Warn(text, "table", s.table())
+			s.Log.Warn(text, "table", s.Name())
 		}
 	}
 	return t, err
 }
 
 // layout returns the columns and indexes of the table that the sink creates, and a warning for each key that it lacks.
-func (s *sink) layout(known dialect.Collations) (_ *dialect.Layout, warnings []string, _ error) {
+func (s *Table) layout(known dialect.Collations) (_ *dialect.Layout, warnings []string, _ error) {
 	t := &dialect.Layout{Key: s.Keys}
 	for i, c := range s.Input.Columns {
 		typ, err := s.columnType(i)
@@ -211,7 +211,7 @@ func (s *sink) layout(known dialect.Collations) (_ *dialect.Layout, warnings []s
 		case k.Kind == record.PrefixKey:
 			warnings = append(warnings, fmt.Sprintf("key %s is not created, because it is on a prefix of (%s); to upsert by these columns, name them in primary_keys",
 				k.Name, strings.Join(s.Names(columns), ", ")))
-		case s.index && (k.Kind == record.UniqueKey || k.Kind == record.IndexKey):
+		case s.CreatesIndexes && (k.Kind == record.UniqueKey || k.Kind == record.IndexKey):
 			t.Indexes = append(t.Indexes, index)
 		}
 	}
@@ -222,7 +222,7 @@ func (s *sink) layout(known dialect.Collations) (_ *dialect.Layout, warnings []s
 }
 
 // textNumberWarnings names the decimal columns outside of keys that the sink declares as text.
-func (s *sink) textNumberWarnings() []string {
+func (s *Table) textNumberWarnings() []string {
 	d, ok := s.Dialect.(dialect.NumberLimiter)
 	if !ok {
 		return nil
@@ -242,7 +242,7 @@ func (s *sink) textNumberWarnings() []string {
 }
 
 // columnType returns the type of an input column, regardless of the others.
-func (s *sink) columnType(i int) (string, error) {
+func (s *Table) columnType(i int) (string, error) {
 	c := s.Input.Columns[i]
 	restricted, restricts := s.Dialect.(dialect.KeyDeclarer)
 	_, fits := s.Dialect.(dialect.TableFitter)
@@ -255,11 +255,11 @@ func (s *sink) columnType(i int) (string, error) {
 		length := int64(36)
 		c.Length = &length
 	}
-	return s.Dialect.Declare(s.native(c))
+	return s.Dialect.Declare(s.WithoutForeignType(c))
 }
 
 // indexColumns returns the column list of an index, in parentheses.
-func (s *sink) indexColumns(index dialect.LayoutIndex) string {
+func (s *Table) indexColumns(index dialect.LayoutIndex) string {
 	columns := make([]string, len(index.Parts))
 	for n, p := range index.Parts {
 		columns[n] = s.Dialect.Quote(s.Columns[p.Column])

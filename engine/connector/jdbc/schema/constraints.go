@@ -1,10 +1,11 @@
-package sink
+package schema
 
 import (
 	"context"
 	"database/sql"
 	"errors"
 	"fmt"
+	"log/slog"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -17,74 +18,80 @@ import (
 	"seikan/engine/record"
 )
 
-// completion adds indexes and constraints to the loaded tables that are listed as incomplete. It can be repeated after a failure.
-type completion struct {
-	*joined
-	conn    *sql.Conn
-	task    plugin.Task
-	defined *definitions
-	designs []*design
+// Completion adds indexes and constraints to the loaded tables that are listed as incomplete.
+type Completion struct {
+	Tables      []*Table // in one database; at least one
+	Definitions *Definitions
+	Conn        *sql.Conn
+	Log         *slog.Logger
+
+	// Indexes are built on up to Parallelism connections: Conn, and others that are opened with Connection.
+	Parallelism int
+	Connection  connection.Config
+
+	designs []*design // of the incomplete tables
 }
 
-func (c *completion) run(ctx context.Context) error {
-	d := c.first.Dialect
-	listed, err := incompleteTables(ctx, c.conn, d)
+// Run completes the tables, and logs the definitions that the database refuses. After a failure, a new Completion can repeat it.
+func (c *Completion) Run(ctx context.Context) error {
+	d := c.Tables[0].Dialect
+	listed, err := incompleteTables(ctx, c.Conn, d)
 	if err != nil {
 		return err
 	}
-	var created []*sink
-	for _, s := range c.tables {
+	var created []*Table
+	for _, s := range c.Tables {
 		refused, isListed := listed[s.incompleteID()]
 		if !isListed {
 			continue
 		}
-		g := &design{s: s, leftOut: c.defined.of(s).LeftOut}
+		g := &design{s: s, defined: c.Definitions, leftOut: c.Definitions.of(s).LeftOut}
 		if c.hasAdditions(s) { // which saves a query for each plain table
 			quiet := *s
-			quiet.runLog = nil // it has warned when it created the table
-			if g, err = quiet.design(ctx, c.conn, c.defined); err != nil {
+			quiet.Log = nil // it has warned when it created the table
+			if g, err = quiet.design(ctx, c.Conn, c.Definitions); err != nil {
 				return err
 			}
 		}
 		g.leftOut = slices.Concat(g.leftOut, refused)
 		created, c.designs = append(created, s), append(c.designs, g)
 	}
-	if n := len(c.tables) - len(created); n > 0 {
-		c.task.Log.Info("tables that existed keep their own defaults, indexes and constraints", "tables", n)
+	if n := len(c.Tables) - len(created); n > 0 {
+		c.Log.Info("tables that existed keep their own defaults, indexes and constraints", "tables", n)
 	}
 	leftOut, err := c.add(ctx)
 	if err != nil {
 		return err
 	}
 	if checker, ok := d.(dialect.LateChecker); ok {
-		violations, err := checker.Violations(ctx, c.conn, pathsOf(c.tables))
+		violations, err := checker.Violations(ctx, c.Conn, pathsOf(c.Tables))
 		if err != nil {
 			return err
 		}
 		for _, text := range violations {
-			c.task.Log.Warn("a foreign key is violated: " + text)
+			c.Log.Warn("a foreign key is violated: " + text)
 		}
 	}
 	if len(leftOut) > 0 {
-		c.task.Log.Warn("the target lacks some definitions of the source", "left_out", plugin.SkippedObjects(leftOut))
+		c.Log.Warn("the target lacks some definitions of the source", "left_out", plugin.SkippedObjects(leftOut))
 	}
 	if listed == nil {
 		return nil
 	}
-	return unlistIncomplete(ctx, c.conn, d, created)
+	return unlistIncomplete(ctx, c.Conn, d, created)
 }
 
-func (c *completion) hasAdditions(s *sink) bool {
-	t := c.defined.of(s)
+func (c *Completion) hasAdditions(s *Table) bool {
+	t := c.Definitions.of(s)
 	return len(s.Input.Constraints)+len(t.Clauses)+len(t.Checks)+len(t.Indexes)+len(t.ForeignKeys)+len(t.After) > 0
 }
 
 // add adds all that follows the load, and returns what the target lacks.
-func (c *completion) add(ctx context.Context) (leftOut []string, err error) {
-	d, native := c.first.Dialect, c.defined.native(c.first)
+func (c *Completion) add(ctx context.Context) (leftOut []string, err error) {
+	d, native := c.Tables[0].Dialect, c.Definitions.native(c.Tables[0])
 	if len(c.designs) > 0 {
-		c.task.Log.Info("adding indexes and constraints", "tables", len(c.designs))
-		leftOut = slices.Clone(c.defined.LeftOut)
+		c.Log.Info("adding indexes and constraints", "tables", len(c.designs))
+		leftOut = slices.Clone(c.Definitions.source.LeftOut)
 	}
 	if err := c.updateColumns(ctx); err != nil {
 		return nil, err
@@ -93,10 +100,10 @@ func (c *completion) add(ctx context.Context) (leftOut []string, err error) {
 		return nil, err
 	}
 	for _, g := range c.designs { // one at a time, because a foreign key locks two tables
-		if err := g.add(ctx, c.conn, g.constraints); err != nil {
+		if err := g.add(ctx, c.Conn, g.constraints); err != nil {
 			return nil, err
 		}
-		refused, err := createObjects(ctx, c.conn, d, g.after, d.Table(g.s.Path))
+		refused, err := createObjects(ctx, c.Conn, d, g.after, d.Table(g.s.Path))
 		if err != nil {
 			return nil, err
 		}
@@ -105,7 +112,7 @@ func (c *completion) add(ctx context.Context) (leftOut []string, err error) {
 		}
 	}
 	var objects []dialect.Object
-	for _, o := range c.defined.Before {
+	for _, o := range c.Definitions.source.Before {
 		switch {
 		case len(c.designs) == 0:
 		case native:
@@ -115,14 +122,14 @@ func (c *completion) add(ctx context.Context) (leftOut []string, err error) {
 		}
 	}
 	if native {
-		objects = append(objects, c.defined.After...)
+		objects = append(objects, c.Definitions.source.After...)
 	}
-	refused, err := createObjects(ctx, c.conn, d, objects, "")
+	refused, err := createObjects(ctx, c.Conn, d, objects, "")
 	return append(leftOut, refused...), err
 }
 
 // addIndexes uses as many connections as the job has writers.
-func (c *completion) addIndexes(ctx context.Context) error {
+func (c *Completion) addIndexes(ctx context.Context) error {
 	waiting := slices.DeleteFunc(slices.Clone(c.designs), func(g *design) bool { return len(g.indexes) == 0 })
 	group, ctx := errgroup.WithContext(ctx)
 	var taken atomic.Int64
@@ -132,10 +139,10 @@ func (c *completion) addIndexes(ctx context.Context) error {
 		}
 		return err
 	}
-	group.Go(func() error { return work(c.conn) })
-	for i := 1; i < min(c.task.Parallelism, len(waiting)) && c.first.c.Target != nil; i++ {
+	group.Go(func() error { return work(c.Conn) })
+	for i := 1; i < min(c.Parallelism, len(waiting)) && c.Connection.Target != nil; i++ {
 		group.Go(func() error {
-			db, conn, err := connection.Open(ctx, c.first.Dialect, c.first.c)
+			db, conn, err := connection.Open(ctx, c.Tables[0].Dialect, c.Connection)
 			if err != nil {
 				return nil // the others do its work
 			}
@@ -221,7 +228,7 @@ func (g *design) refusal(ctx context.Context, conn *sql.Conn, statement string) 
 }
 
 // namesInTarget returns the names of the table's indexes and constraints.
-func (s *sink) namesInTarget(ctx context.Context, conn *sql.Conn) (map[string]bool, error) {
+func (s *Table) namesInTarget(ctx context.Context, conn *sql.Conn) (map[string]bool, error) {
 	defined, err := s.Dialect.(dialect.Definer).Define(ctx, conn, []record.TablePath{s.Path}, false)
 	if err != nil {
 		return nil, err

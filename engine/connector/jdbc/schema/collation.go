@@ -1,4 +1,4 @@
-package sink
+package schema
 
 import (
 	"context"
@@ -7,15 +7,15 @@ import (
 	"seikan/engine/connector/jdbc/dialect"
 )
 
-// collates reports whether the sink declares the collations of columns.
-func (s *sink) collates() bool {
+// DeclaresCollations reports whether the sink declares the collations of columns.
+func (s *Table) DeclaresCollations() bool {
 	_, mysql := s.Dialect.(dialect.KeyDeclarer)
 	_, own := s.Dialect.(dialect.TableShaper)
 	return mysql && !own
 }
 
-func (s *sink) collations(ctx context.Context, conn *sql.Conn) (dialect.Collations, error) {
-	if !s.collates() {
+func (s *Table) collations(ctx context.Context, conn *sql.Conn) (dialect.Collations, error) {
+	if !s.DeclaresCollations() {
 		return nil, nil
 	}
 	const list = "SELECT collation_name FROM information_schema.collations"

@@ -1,0 +1,92 @@
+package ledger
+
+import (
+	"context"
+	"database/sql"
+	"fmt"
+	"slices"
+	"strings"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/record"
+)
+
+// Create creates the table if it does not exist.
+func (l *Ledger) Create(ctx context.Context, conn *sql.Conn) error {
+	var err error
+	if l.session, err = l.d.Session(ctx, conn); err != nil {
+		return fmt.Errorf("finding the id of the database session: %w", err)
+	}
+	info, err := l.d.Describe(ctx, conn, record.TablePath{Table: l.name})
+	if err != nil || countsRows(info) {
+		return err
+	}
+	ddl := l.d.LedgerDDL(l.name)
+	if info != nil { // created by an earlier version, which did not count written rows
+		ddl = "ALTER TABLE " + l.d.Quote(l.name) + " ADD COLUMN written_rows INTEGER NOT NULL DEFAULT 0"
+	}
+	if _, err := conn.ExecContext(ctx, ddl); err != nil {
+		// Another writer may have been faster.
+		if info, again := l.d.Describe(ctx, conn, record.TablePath{Table: l.name}); again == nil && countsRows(info) {
+			return nil
+		}
+		return dialect.Failed(l.d, err, ddl)
+	}
+	return nil
+}
+
+// countsRows reports whether a ledger exists, and has its newest column.
+func countsRows(info *dialect.TableInfo) bool {
+	return info != nil && slices.ContainsFunc(info.Schema.Names(), func(name string) bool {
+		return strings.ToLower(name) == "written_rows"
+	})
+}
+
+// Denied returns why the job's user may not keep a ledger, or nil. It changes nothing.
+func Denied(ctx context.Context, conn *sql.Conn, d dialect.Dialect, name string) (denied, err error) {
+	info, err := d.Describe(ctx, conn, record.TablePath{Table: name})
+	if err == nil && info != nil {
+		table := d.Quote(name)
+		err = dialect.ExecAll(ctx, conn, d, fmt.Sprintf("UPDATE %s SET attempt = attempt WHERE 1 = 0", table),
+			fmt.Sprintf("INSERT INTO %s SELECT * FROM %s WHERE 1 = 0", table, table))
+	} else if creator, ok := d.(dialect.LedgerCreator); ok && err == nil {
+		err = creator.MayCreate(ctx, conn, name)
+	}
+	if err != nil && d.Classify(err) == dialect.Permanent {
+		return err, nil
+	}
+	return nil, err
+}
+
+// Forget removes the positions of an input table whose rows were staged and dropped.
+func (l *Ledger) Forget(ctx context.Context, conn *sql.Conn, table string) error {
+	info, err := l.d.Describe(ctx, conn, record.TablePath{Table: l.name})
+	if err != nil || info == nil {
+		return err
+	}
+	// DELETE would need one more privilege.
+	where, args := l.where(nil, "table_name =", l.tableName(table))
+	_, err = l.exec(ctx, conn, "UPDATE "+l.d.Quote(l.name)+" SET position_rows = 0, token = NULL, done = 0, written_rows = 0"+where, args...)
+	return err
+}
+
+// Finish deletes the rows of the sink, inside a transaction.
+func (l *Ledger) Finish(ctx context.Context, conn *sql.Conn) error {
+	info, err := l.d.Describe(ctx, conn, record.TablePath{Table: l.name})
+	if err != nil || info == nil {
+		return err
+	}
+	table := l.d.Quote(l.name)
+	where, args := l.where(nil)
+	_, err = l.exec(ctx, conn, "DELETE FROM "+table+where, args...)
+	if err != nil || !l.dropped {
+		return err
+	}
+	var used bool
+	ask := "SELECT EXISTS (SELECT 1 FROM " + table + ")"
+	if err := conn.QueryRowContext(ctx, ask).Scan(&used); err != nil || used {
+		return dialect.Failed(l.d, err, ask)
+	}
+	_, err = l.exec(ctx, conn, "DROP TABLE "+table)
+	return err
+}

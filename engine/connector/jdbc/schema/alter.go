@@ -1,0 +1,82 @@
+package schema
+
+import (
+	"context"
+	"database/sql"
+	"slices"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/record"
+)
+
+// Transact runs do in a transaction on the connection that the caller has passed with it.
+type Transact func(ctx context.Context, do func(context.Context) error) error
+
+// Alter applies column changes to the table, in one transaction if DDL is transactional. It skips the changes that the
+// table has, and succeeds if another writer applies them at the same time.
+func (s *Table) Alter(ctx context.Context, conn *sql.Conn, transact Transact, changes []record.ColumnChange) error {
+	if !s.Dialect.TransactionalDDL() {
+		for one := range slices.Chunk(changes, 1) {
+			if err := s.applyChanges(ctx, conn, one); err != nil && !s.hasChanges(ctx, conn, one) {
+				return err
+			}
+		}
+		return nil
+	}
+	err := transact(ctx, func(ctx context.Context) error { return s.applyChanges(ctx, conn, changes) })
+	if err != nil && s.hasChanges(ctx, conn, changes) {
+		return nil
+	}
+	return err
+}
+
+func (s *Table) applyChanges(ctx context.Context, conn *sql.Conn, changes []record.ColumnChange) error {
+	for _, c := range changes {
+		statements, err := s.PendingAlterations(ctx, conn, c)
+		if err != nil {
+			return err
+		}
+		for _, statement := range statements {
+			if err := dialect.ExecAll(ctx, conn, s.Dialect, statement); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// hasChanges reports whether the table has all changes.
+func (s *Table) hasChanges(ctx context.Context, conn *sql.Conn, changes []record.ColumnChange) bool {
+	return !slices.ContainsFunc(changes, func(c record.ColumnChange) bool {
+		statements, err := s.PendingAlterations(ctx, conn, c)
+		return err != nil || len(statements) > 0
+	})
+}
+
+// PendingAlterations returns the statements for a change that the target does not have yet.
+func (s *Table) PendingAlterations(ctx context.Context, conn *sql.Conn, c record.ColumnChange) ([]string, error) {
+	table, err := s.definition(ctx, conn)
+	if err != nil {
+		return nil, err
+	}
+	known, err := s.collations(ctx, conn)
+	if err != nil {
+		return nil, err
+	}
+	if c.Column.Verbatim {
+		native, err := s.nativeColumns(ctx, conn, []record.Column{c.Column})
+		if err != nil {
+			return nil, err
+		}
+		c.Column = native[0]
+	}
+	if c.Column, err = s.substitute(ctx, conn, c.Column); err != nil {
+		return nil, err
+	}
+	statements, err := s.Alterations(table, c, known)
+	if err != nil {
+		return nil, retry.Permanent(err)
+	}
+	return statements, nil
+}

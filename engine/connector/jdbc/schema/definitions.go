@@ -1,0 +1,135 @@
+package schema
+
+import (
+	"context"
+	"database/sql"
+	"log/slog"
+	"slices"
+	"strings"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/connector/jdbc/sqltext"
+	"seikan/engine/record"
+)
+
+// Definitions are the definitions of the stored tables that a source reads, for create_constraints.
+type Definitions struct {
+	source  *dialect.Definitions
+	flavor  sqltext.Flavor // of the source
+	follows bool           // the source follows changes, so the job may never end
+	targets []*Table       // by position in source.Tables
+
+	at         map[string]int               // positions in source.Tables, by input table
+	names      map[string]int               // how many tables, indexes and constraints have each name, in lower case
+	referenced map[int][]dialect.ForeignKey // by the position of the parent table
+}
+
+// NewDefinitions relates the definitions of a source, whose SQL has the given flavor, to the target of each of its
+// tables. follows says that the rows come from change data capture.
+func NewDefinitions(source *dialect.Definitions, flavor sqltext.Flavor, targets []*Table, follows bool) *Definitions {
+	d := &Definitions{
+		source:     source,
+		flavor:     flavor,
+		follows:    follows,
+		targets:    targets,
+		at:         map[string]int{},
+		names:      map[string]int{},
+		referenced: map[int][]dialect.ForeignKey{},
+	}
+	count := func(name string) { d.names[strings.ToLower(name)]++ }
+	for i, defined := range source.Tables {
+		target := targets[i]
+		d.at[target.Input.Table()] = i
+		count(target.Path.Table)
+		for _, k := range target.Input.Constraints {
+			count(k.Name)
+		}
+		for _, c := range defined.Checks {
+			count(c.Name)
+		}
+		for _, k := range defined.ForeignKeys {
+			count("foreign key " + k.Name) // MySQL gives the index of a foreign key the same name
+			d.referenced[k.To] = append(d.referenced[k.To], k)
+		}
+	}
+	return d
+}
+
+// of returns the definition of a table's input. It is empty for a query, and if d is nil.
+func (d *Definitions) of(t *Table) dialect.TableDefinition {
+	if d != nil {
+		if i, stored := d.at[t.Input.Table()]; stored {
+			return d.source.Tables[i]
+		}
+	}
+	return dialect.TableDefinition{}
+}
+
+// native reports whether the database of a table accepts the source's SQL.
+func (d *Definitions) native(t *Table) bool { return t.Dialect.(dialect.Definer).Flavor() == d.flavor }
+
+// Prepare creates the objects that the missing ones among some tables need, such as types, and warns of the triggers of
+// the others. Objects that the database refuses are reported by Completion.Run.
+func (d *Definitions) Prepare(ctx context.Context, conn *sql.Conn, tables []*Table, log *slog.Logger) error {
+	first := tables[0]
+	infos, err := dialect.DescribeAll(ctx, conn, first.Dialect, pathsOf(tables))
+	if err != nil {
+		return err
+	}
+	if slices.Contains(infos, nil) && d.native(first) {
+		if _, err := createObjects(ctx, conn, first.Dialect, d.source.Before, ""); err != nil {
+			return err
+		}
+	}
+	return warnOfTriggers(ctx, conn, tables, infos, log)
+}
+
+// warnOfTriggers names the triggers of the tables that exist.
+func warnOfTriggers(ctx context.Context, conn *sql.Conn, tables []*Table, infos []*dialect.TableInfo, log *slog.Logger) error {
+	var paths []record.TablePath
+	for i, info := range infos {
+		if info != nil {
+			paths = append(paths, tables[i].Path)
+		}
+	}
+	if paths == nil {
+		return nil
+	}
+	target, err := tables[0].Dialect.(dialect.Definer).Define(ctx, conn, paths, false)
+	if err != nil {
+		return err
+	}
+	for i, t := range target.Tables {
+		triggers := slices.DeleteFunc(t.LeftOut, func(about string) bool {
+			return !strings.HasPrefix(about, "trigger ") && !strings.HasPrefix(about, "rule ")
+		})
+		if len(triggers) > 0 {
+			log.Warn("the table has triggers, which may change the copied rows or other tables; disable them during the copy, or check the result with seikan verify",
+				"table", paths[i].String(), "triggers", strings.Join(triggers, ", "))
+		}
+	}
+	return nil
+}
+
+// createObjects creates or sets objects that do not exist, outside a transaction, and returns those that the database refuses.
+func createObjects(ctx context.Context, conn *sql.Conn, d dialect.Dialect, objects []dialect.Object, table string) (leftOut []string, err error) {
+	for _, o := range objects {
+		var exists bool
+		if o.Exists != "" {
+			if err := conn.QueryRowContext(ctx, o.Exists).Scan(&exists); err != nil && d.Classify(err) != dialect.Permanent {
+				return nil, dialect.Failed(d, err, o.Exists)
+			}
+		}
+		if exists {
+			continue
+		}
+		reason, err := refusal(ctx, conn, d, o.Statement(table))
+		if err != nil {
+			return nil, err
+		}
+		if reason != "" {
+			leftOut = append(leftOut, o.About+": "+reason)
+		}
+	}
+	return leftOut, nil
+}

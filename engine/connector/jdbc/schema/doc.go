@@ -1,0 +1,10 @@
+// Package schema designs, creates and alters the target tables of the Jdbc sink.
+//
+// Start with Table. Its statements for a new table are in create.go; alter.go follows a schema change of the input, and
+// evolve.go widens an existing table. With create_constraints, a table also gets the Definitions of its source: design.go
+// translates them, Table.CreateIncomplete creates the table for the load, and Completion adds indexes and constraints
+// afterwards.
+//
+// The package never writes or deletes rows of a target table and never drops one. It does not know the save modes: the
+// sink decides when a table is created or altered.
+package schema

@@ -1,0 +1,48 @@
+package schema
+
+import (
+	"fmt"
+	"strings"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/retry"
+)
+
+// ColumnName returns the name that an input column has in the table.
+func (s *Table) ColumnName(input string) string {
+	name := s.Cased(input)
+	if d, ok := s.Dialect.(dialect.NameLimiter); ok {
+		return d.ColumnName(name)
+	}
+	return name
+}
+
+// CheckTruncatedNames reports columns whose names are too long for the database. It fails if two of them become one.
+func (s *Table) CheckTruncatedNames() error {
+	for i, c := range s.Input.Columns {
+		if s.Columns[i] == s.Cased(c.Name) {
+			continue
+		}
+		for k, other := range s.Columns {
+			if k != i && s.Dialect.SameName(other, s.Columns[i]) {
+				return retry.Permanent(fmt.Errorf("table %s: the name of column %s is too long for %s, and when truncated collides with %s; rename one in a transform",
+					s.Input.Table(), c.Name, s.Dialect.Name(), s.Input.Columns[k].Name))
+			}
+		}
+		if s.Log != nil {
+			s.Log.Warn("the name of a column is too long for "+s.Dialect.Name()+" and is truncated", "table", s.Name(), "column", c.Name, "name", s.Columns[i])
+		}
+	}
+	return nil
+}
+
+// Cased returns a name of a table or a column in the case that NameCase asks for.
+func (s *Table) Cased(name string) string {
+	switch s.NameCase {
+	case "UPPERCASE":
+		return strings.ToUpper(name)
+	case "LOWERCASE":
+		return strings.ToLower(name)
+	}
+	return name
+}

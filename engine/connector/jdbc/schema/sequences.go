@@ -1,0 +1,46 @@
+package schema
+
+import (
+	"context"
+	"database/sql"
+	"log/slog"
+	"slices"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/retry"
+)
+
+// AdvanceSequences lets the application insert rows after those of the job. It fails only if a retry may help. defined may be nil.
+func AdvanceSequences(ctx context.Context, conn *sql.Conn, tables []*Table, defined *Definitions, log *slog.Logger) error {
+	d, ok := tables[0].Dialect.(dialect.SequenceAdvancer)
+	if !ok {
+		return nil
+	}
+	advances, err := d.Advances(ctx, conn, pathsOf(tables), func(table int, column string) (*int64, bool) {
+		s := tables[table]
+		i := slices.IndexFunc(s.Columns, func(c string) bool { return s.Dialect.SameName(c, column) })
+		if i < 0 && column != "" {
+			return nil, false
+		}
+		for _, c := range defined.of(s).Clauses {
+			if c.Kind == dialect.AutoIncrement && (i < 0 || c.Column == s.Input.Columns[i].Name) {
+				return c.Last, true
+			}
+		}
+		return nil, true
+	})
+	if retry.IsPermanent(err) { // the rows are complete
+		log.Warn("cannot find the sequences of the tables, so they are not advanced and inserts may fail", "reason", err)
+		return nil
+	}
+	for _, o := range advances {
+		reason, err := refusal(ctx, conn, tables[0].Dialect, o.SQL)
+		if err != nil {
+			return err
+		}
+		if reason != "" {
+			log.Warn("cannot advance a sequence past the copied keys, so inserts may fail; run the statement as a user with the required privilege", "statement", o.SQL, "reason", reason)
+		}
+	}
+	return err
+}

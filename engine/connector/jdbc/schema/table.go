@@ -1,0 +1,124 @@
+package schema
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"fmt"
+	"log/slog"
+	"slices"
+	"strings"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/record"
+)
+
+// Table is a target table and the mapping of one input table to it. Methods do not modify a Table, so writers may share one.
+type Table struct {
+	dialect.Target
+
+	NameCase       string       // the option field_ide: "UPPERCASE", "LOWERCASE", or anything else to keep names
+	NotNull        bool         // the key is a primary key, so rows with a null key are rejected
+	CreatesIndexes bool         // a created table gets the indexes of its input
+	StagedFor      string       // if not empty, the table is a working table of the target with this name
+	Log            *slog.Logger // for warnings outside a task; may be nil
+
+	linkedColumns []int // input columns that are declared like those of keys, see withKeyTypes
+}
+
+// Name returns the name of the table for messages. A working table goes by the name of its target.
+func (s *Table) Name() string { return cmp.Or(s.StagedFor, s.Path.String()) }
+
+// WithoutForeignType returns a column without the type name of another kind of database.
+func (s *Table) WithoutForeignType(c record.Column) record.Column {
+	if s.Input.Catalog != s.Dialect.Name() && !c.Verbatim {
+		c.Source = ""
+	}
+	return c
+}
+
+// StoredColumn returns the definition of the column that input column i is written to, or nil.
+func (s *Table) StoredColumn(info *dialect.TableInfo, i int) *record.Column {
+	at := slices.IndexFunc(info.Schema.Columns, func(c record.Column) bool { return s.Dialect.SameName(c.Name, s.Columns[i]) })
+	if at < 0 {
+		return nil
+	}
+	return &info.Schema.Columns[at]
+}
+
+// definition returns the columns and keys that the target has now.
+func (s *Table) definition(ctx context.Context, conn *sql.Conn) (*record.Schema, error) {
+	info, err := s.Dialect.Describe(ctx, conn, s.Path)
+	if err != nil {
+		return nil, err
+	}
+	if info == nil {
+		return nil, retry.Permanent(fmt.Errorf("table %s no longer exists", s.Path))
+	}
+	return info.Schema, nil
+}
+
+// CheckFits checks that an existing table can store the rows.
+func (s *Table) CheckFits(info *dialect.TableInfo) error {
+	var missing []string
+	other := false // the column exists in another case
+	for _, name := range s.Columns {
+		if !slices.ContainsFunc(info.Schema.Columns, func(c record.Column) bool { return s.Dialect.SameName(c.Name, name) }) {
+			missing = append(missing, name)
+			other = other || slices.ContainsFunc(info.Schema.Columns, func(c record.Column) bool { return strings.EqualFold(c.Name, name) })
+		}
+	}
+	if other {
+		return fmt.Errorf("table %s has no column %s; it has %s. Names must have the same case: set field_ide, or rename the column in a transform",
+			s.Path, strings.Join(missing, ", "), strings.Join(info.Schema.Names(), ", "))
+	}
+	if len(missing) > 0 {
+		return fmt.Errorf("table %s has no column %s; it has %s. To add it, set evolve_schema = true, or leave it out in a transform",
+			s.Path, strings.Join(missing, ", "), strings.Join(info.Schema.Names(), ", "))
+	}
+	if len(s.Keys) == 0 || !s.Upsert || s.InsertOnly {
+		return nil
+	}
+	keys := fold(s.Names(s.Keys))
+	for _, k := range dialect.KeysOf(info.Schema) {
+		if slices.Equal(fold(k), keys) {
+			return nil
+		}
+	}
+	return fmt.Errorf("table %s has no primary key or unique index on (%s), so rows cannot be upserted by it; create one, name another in primary_keys, or set enable_upsert = false",
+		s.Path, strings.Join(s.Names(s.Keys), ", "))
+}
+
+// fold normalizes a list of columns for comparison, ignoring order and case.
+func fold(names []string) []string {
+	out := make([]string, len(names))
+	for i, n := range names {
+		out[i] = strings.ToLower(n)
+	}
+	slices.Sort(out)
+	return out
+}
+
+// refusal runs a statement and returns why the database refuses it, or "". The error is one that a retry may fix.
+func refusal(ctx context.Context, conn *sql.Conn, d dialect.Dialect, statement string) (reason string, _ error) {
+	for try := 1; ; try++ {
+		_, err := conn.ExecContext(ctx, statement)
+		switch kind := d.Classify(err); {
+		case err == nil:
+			return "", nil
+		case kind == dialect.Permanent || kind == dialect.RejectedRow:
+			return err.Error(), nil
+		case kind != dialect.Raced || try == dialect.MaxRaces || d.TransactionalDDL():
+			return "", dialect.Failed(d, err, statement)
+		}
+	}
+}
+
+func pathsOf(tables []*Table) []record.TablePath {
+	paths := make([]record.TablePath, len(tables))
+	for i, t := range tables {
+		paths[i] = t.Path
+	}
+	return paths
+}
