@@ -1,5 +1,8 @@
-// Package bulk turns an encoder and a sender into a sink. It batches the rows of all tables, keeps the last change per key, retries,
-// and reports rejected rows. Every row is sent before a checkpoint completes, so delivery is at-least-once.
+// Package bulk turns an encoder and a sender into a sink. It batches the rows of all tables, keeps the last change per
+// key, retries, and reports rejected rows. Start with Sink (sink.go); writer.go follows a row from there.
+//
+// A writer never has two requests in flight, so the changes of a key keep their order. It never lets a checkpoint pass
+// before the target has acknowledged every row that was not rejected, so delivery is at-least-once.
 package bulk
 
 import (

@@ -19,7 +19,10 @@ type Template []string
 func ParseTemplate(text string, column *regexp.Regexp) (t Template) {
 	at := 0
 	for _, m := range column.FindAllStringSubmatchIndex(text, -1) {
-		t, at = append(t, text[at:m[0]], text[m[2]:m[3]]), m[1]
+		literal := text[at:m[0]]
+		name := text[m[2]:m[3]]
+		t = append(t, literal, name)
+		at = m[1]
 	}
 	return append(t, text[at:])
 }
@@ -38,10 +41,11 @@ func JoinColumns(names []string, separator string) (t Template) {
 // Columns returns the positions of the template's columns in a table.
 func (t Template) Columns(table *record.Schema) (columns []int, err error) {
 	for i := 1; i < len(t); i += 2 {
-		columns = append(columns, table.Index(t[i]))
-		if columns[i/2] < 0 {
+		column := table.Index(t[i])
+		if column < 0 {
 			return nil, fmt.Errorf("there is no column %q; the columns are %s", t[i], strings.Join(table.Names(), ", "))
 		}
+		columns = append(columns, column)
 	}
 	return columns, nil
 }
@@ -50,6 +54,9 @@ func (t Template) Columns(table *record.Schema) (columns []int, err error) {
 // ambiguous, unless nil, is called if a value contains the text that separates it from the next one.
 func (t Template) Bind(b *record.Batch, ambiguous func()) (func(row int) ([]byte, error), error) {
 	columns, err := t.Columns(b.Schema)
+	if err != nil {
+		return nil, err
+	}
 	var printers []func([]byte, int) []byte
 	for _, c := range columns {
 		printers = append(printers, textvalue.Bind(b.Schema.Columns[c].Type, textvalue.Options{}, b.Data.Column(c)))
@@ -58,21 +65,23 @@ func (t Template) Bind(b *record.Batch, ambiguous func()) (func(row int) ([]byte
 	return func(row int) ([]byte, error) {
 		text = text[:0]
 		for i, part := range t {
-			switch {
-			case i%2 == 0:
+			if isLiteral := i%2 == 0; isLiteral {
 				text = append(text, part...)
-			case b.Data.Column(columns[i/2]).IsNull(row):
+				continue
+			}
+			nth := i / 2 // among the columns of the template
+			if b.Data.Column(columns[nth]).IsNull(row) {
 				return nil, fmt.Errorf("column %q must not be null", part)
-			default:
-				start := len(text)
-				text = printers[i/2](text, row)
-				if ambiguous != nil && i+2 < len(t) && bytes.Contains(text[start:], []byte(t[i+1])) {
-					ambiguous()
-				}
+			}
+			start := len(text)
+			text = printers[nth](text, row)
+			hasNext := nth+1 < len(columns)
+			if ambiguous != nil && hasNext && bytes.Contains(text[start:], []byte(t[i+1])) {
+				ambiguous()
 			}
 		}
 		return text, nil
-	}, err
+	}, nil
 }
 
 // WarnOfCollisions returns the argument ambiguous of Bind for a key. It logs once.

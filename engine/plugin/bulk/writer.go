@@ -10,6 +10,7 @@ import (
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 	"seikan/engine/record/fold"
+	"seikan/engine/record/schemadiff"
 )
 
 // maxBytes is the size at which a request is sent, whatever its number of rows.
@@ -20,6 +21,22 @@ type request struct {
 	changes []Change
 	data    []byte // backs Change.Data
 	batches []*record.Batch
+}
+
+// full reports whether the request must be sent. Batches count too, because replaced changes still retain theirs.
+func (r *request) full(maxChanges int) bool {
+	return len(r.changes) >= maxChanges || len(r.data) >= maxBytes || len(r.batches) >= plugin.BatchRows
+}
+
+// store copies the data of c into the request, and retains its batch.
+func (r *request) store(c *Change) {
+	if len(r.batches) == 0 || r.batches[len(r.batches)-1] != c.batch {
+		c.batch.Retain()
+		r.batches = append(r.batches, c.batch)
+	}
+	start := len(r.data)
+	r.data = append(r.data, c.Data...)
+	c.Data = slices.Clip(r.data[start:])
 }
 
 func (r *request) reset() {
@@ -43,8 +60,8 @@ type writer struct {
 	scratch  []byte
 	buffered []int64 // changes of each table that the target has not acknowledged
 
-	// While sent is not nil, another goroutine owns the fields below it.
-	sent     chan error
+	// While inFlight is not nil, another goroutine owns the fields below it.
+	inFlight chan error
 	sending  request
 	sender   Sender
 	rejected []Change
@@ -65,18 +82,19 @@ func (w *writer) Write(ctx context.Context, table int, b *record.Batch) error {
 			w.warnings.Warn(w.task.Log, "kinds", "the target is append-only, so updates and deletes are sent like inserts; the transform RowKindExtractor adds a column that tells them apart")
 			kind = record.Insert
 		}
-		c, err := encode(w.scratch[:0], row, kind == record.Delete || kind == record.UpdateBefore)
+		remove := kind == record.Delete || kind == record.UpdateBefore
+		c, err := encode(w.scratch[:0], row, remove)
 		c.batch = b
 		c.table = table
 		c.row = row
 		w.scratch = c.Data
-		switch {
-		case kind == record.UpdateBefore && keepsOldRow(c, encode):
+		if kind == record.UpdateBefore && keepsOldRow(c, encode) {
 			continue
-		case err != nil:
+		}
+		if err != nil {
 			c.Err = err
 			err = w.reject(ctx, c)
-		default:
+		} else {
 			err = w.add(ctx, c)
 		}
 		if err != nil {
@@ -105,12 +123,7 @@ func (w *writer) add(ctx context.Context, c Change) error {
 		}
 		replaces = false
 	}
-	if len(r.batches) == 0 || r.batches[len(r.batches)-1] != c.batch {
-		c.batch.Retain()
-		r.batches = append(r.batches, c.batch)
-	}
-	r.data = append(r.data, c.Data...)
-	c.Data = slices.Clip(r.data[len(r.data)-len(c.Data):])
+	r.store(&c)
 	if replaces {
 		r.changes[at] = c
 	} else {
@@ -121,7 +134,7 @@ func (w *writer) add(ctx context.Context, c Change) error {
 	if c.Key != "" {
 		w.byKey.Put(c.Key, at)
 	}
-	if len(r.changes) >= cmp.Or(w.tables[0].MaxRows, plugin.BatchRows) || len(r.data) >= maxBytes || len(r.batches) >= plugin.BatchRows {
+	if r.full(cmp.Or(w.tables[0].MaxRows, plugin.BatchRows)) {
 		return w.send(ctx)
 	}
 	return nil
@@ -135,11 +148,12 @@ func (w *writer) send(ctx context.Context) error {
 	w.filling, w.sending = w.sending, w.filling
 	w.byKey.Reset()
 	sent := make(chan error, 1)
-	w.sent = sent
+	w.inFlight = sent
 	go func() { sent <- w.deliver(w.sending.changes) }()
 	return nil
 }
 
+// deliver sends changes until each is acknowledged or rejected, or the retries end. It runs beside Write.
 func (w *writer) deliver(pending []Change) error {
 	s := w.tables[0]
 	policy := *cmp.Or(s.Retry, new(retry.Outage(nil)))
@@ -157,7 +171,7 @@ func (w *writer) deliver(pending []Change) error {
 		}
 		err := w.sender.Send(w.ctx, pending)
 		if err == nil {
-			pending, err = w.failures(pending)
+			pending, err = w.sortFailures(pending)
 		}
 		if err != nil {
 			_ = w.sender.Close() // the connection may be broken
@@ -167,15 +181,17 @@ func (w *writer) deliver(pending []Change) error {
 	})
 }
 
-// failures records the rejected changes, and returns those to send again with one of their errors.
-func (w *writer) failures(changes []Change) (again []Change, err error) {
+// sortFailures records the rejected changes, and returns those to send again with one of their errors.
+func (w *writer) sortFailures(changes []Change) (again []Change, err error) {
 	for i := range changes {
-		switch c := &changes[i]; {
-		case c.Err == nil:
+		c := &changes[i]
+		switch {
+		case c.Err == nil: // acknowledged
 		case retry.IsPermanent(c.Err):
 			w.rejected = append(w.rejected, *c)
 		default:
-			again, err = append(again, *c), c.Err
+			again = append(again, *c)
+			err = c.Err
 		}
 	}
 	return again, err
@@ -183,14 +199,14 @@ func (w *writer) failures(changes []Change) (again []Change, err error) {
 
 // await waits for the request in flight, and reports its rejected rows.
 func (w *writer) await(ctx context.Context) (err error) {
-	if w.sent == nil {
+	if w.inFlight == nil {
 		return nil
 	}
 	select {
 	case <-ctx.Done():
 		return ctx.Err()
-	case err = <-w.sent:
-		w.sent = nil
+	case err = <-w.inFlight:
+		w.inFlight = nil
 	}
 	if err != nil {
 		return fmt.Errorf("write to %s: %w", w.tables[w.sending.changes[0].table].Name, err)
@@ -210,10 +226,16 @@ func (w *writer) await(ctx context.Context) (err error) {
 
 func (w *writer) reject(ctx context.Context, c Change) error {
 	b := c.batch
-	return w.task.Dirty(ctx, plugin.DirtyRow{Raw: b.RowText(c.row), Err: retry.Permanent(fmt.Errorf("%s: %w", w.tables[c.table].Name, c.Err)),
-		Table: b.Schema.Table(), Split: b.Split, At: record.Position{Rows: b.Ordinal(c.row)}})
+	return w.task.Dirty(ctx, plugin.DirtyRow{
+		Raw:   b.RowText(c.row),
+		Err:   retry.Permanent(fmt.Errorf("%s: %w", w.tables[c.table].Name, c.Err)),
+		Table: b.Schema.Table(),
+		Split: b.Split,
+		At:    record.Position{Rows: b.Ordinal(c.row)},
+	})
 }
 
+// drain sends all changes and waits for the result.
 func (w *writer) drain(ctx context.Context) error {
 	if err := w.send(ctx); err != nil {
 		return err
@@ -236,7 +258,7 @@ func (w *writer) Buffered(table int) int64 { return w.buffered[table] }
 
 func (w *writer) ChangeSchema(_ context.Context, table int, change *record.SchemaChange) error {
 	s := w.tables[table]
-	if len(s.KeyColumns) > 0 && slices.ContainsFunc(change.Changes, func(c record.ColumnChange) bool { return c.Kind == record.ChangeKey }) {
+	if len(s.KeyColumns) > 0 && schemadiff.Has(change.Changes, record.ChangeKey) {
 		return retry.Permanent(fmt.Errorf("%s: the primary key of %s has changed; copy the table again with the new key", s.Name, change.After.Table()))
 	}
 	w.task.Log.Warn("the columns of a table have changed; rows that are already in the target keep their old fields", "table", change.After.Table(), "target", s.Name)
@@ -245,10 +267,10 @@ func (w *writer) ChangeSchema(_ context.Context, table int, change *record.Schem
 
 func (w *writer) Close() error {
 	w.cancel()
-	if w.sent != nil {
-		<-w.sent
+	if w.inFlight != nil {
+		<-w.inFlight
 	}
-	w.sent = nil
+	w.inFlight = nil
 	w.filling.reset()
 	w.sending.reset()
 	if w.sender == nil {

@@ -46,7 +46,11 @@ func TestChangesSurviveFailures(t *testing.T) {
 		for from := int64(0); from < 5000; from += 50 {
 			b := plugintest.Batch(plugintest.Schema(), "s", from, from+50)
 			for row := range b.Rows() {
-				b.Kinds = append(b.Kinds, []record.RowKind{record.Insert, record.Delete}[changes.IntN(2)])
+				kind := record.Insert
+				if changes.IntN(2) == 1 {
+					kind = record.Delete
+				}
+				b.Kinds = append(b.Kinds, kind)
 				want[keyOf(b.Ordinal(row))] = fmt.Sprint(b.Ordinal(row), b.Kinds[row] == record.Delete)
 			}
 			written := w.Write(t.Context(), 0, b)

@@ -15,13 +15,13 @@ import (
 
 // ChangeSchema alters the target like the source. A restart or another writer may repeat a change, so each step first looks at the table.
 func (w *Writer) ChangeSchema(ctx context.Context, table int, change *record.SchemaChange) error {
-	if err := w.drain(ctx, always); err != nil {
+	if err := w.drain(ctx, allQueues); err != nil {
 		return err
 	}
 	in := w.inputs[table]
-	in.sink = in.sink.with(change.After)
+	in.sink = in.sink.withInput(change.After)
 	e := evolution{Sink: in.sink, change: change}
-	for _, other := range in.queue.sharers {
+	for _, other := range in.queue.inputs {
 		other.bound = nil
 		if other != in {
 			e.shards = append(e.shards, other.sink.Input)
@@ -42,7 +42,8 @@ type evolution struct {
 	shards []*record.Schema // the other inputs of the target
 }
 
-func manually(problem string, args ...any) error {
+// manualChangeError is the error for a change that the sink cannot follow.
+func manualChangeError(problem string, args ...any) error {
 	return retry.Permanent(fmt.Errorf(problem+"; alter the table yourself, then resync it", args...))
 }
 
@@ -57,8 +58,9 @@ func (e evolution) apply(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if c.Kind == record.ChangeKey && e.followsKey && e.Input.PrimaryKey != nil && e.Upsert && !SameSet(t.Key, e.KeyNames) ||
-			len(steps) > 0 && slices.Contains(t.Key, steps[0].Column) {
+		changesKey := c.Kind == record.ChangeKey && e.needsOtherKey(t)
+		altersKeyColumn := len(steps) > 0 && slices.Contains(t.Key, steps[0].Column)
+		if changesKey || altersKeyColumn {
 			rebuild = true
 			continue
 		}
@@ -74,41 +76,70 @@ func (e evolution) apply(ctx context.Context) error {
 	return nil
 }
 
+// needsOtherKey reports whether rows must be replaced by another key than that of t.
+func (e evolution) needsOtherKey(t *Table) bool {
+	return e.followsKey && e.Input.PrimaryKey != nil && e.Upsert && !SameSet(t.Key, e.KeyNames)
+}
+
 // steps returns what remains to be done for a change of a column.
 func (e evolution) steps(t *Table, c record.ColumnChange) ([]Alteration, error) {
-	old, current := t.Find(c.OldName), t.Find(c.Column.Name)
 	switch c.Kind {
 	case record.AddColumn:
-		if current == nil {
+		if t.Find(c.Column.Name) == nil {
 			return e.addition(c.Column)
 		}
 	case record.DropColumn:
-		needed := slices.ContainsFunc(e.shards, func(s *record.Schema) bool { return s.Index(c.OldName) >= 0 })
-		replaced := slices.ContainsFunc(e.change.Changes, func(r record.ColumnChange) bool {
-			return r.Kind == record.RenameColumn && r.Column.Name == c.OldName && t.Find(r.OldName) == nil
-		})
-		if old != nil && !needed && !replaced {
-			return []Alteration{{Kind: c.Kind, Column: old.Name}}, nil
-		}
+		return e.removal(t, c), nil
 	case record.RenameColumn:
-		reused := e.Input.Index(c.OldName) >= 0
-		if old != nil && current == nil && !(reused && e.change.Before.Index(c.Column.Name) >= 0) {
-			renamed := *old
-			renamed.Name = e.cased(c.Column.Name)
-			steps, err := e.modification(&renamed, c)
-			return slices.Insert(steps, 0, Alteration{Kind: c.Kind, Column: old.Name, NewName: renamed.Name}), err
-		}
-		if old != nil && old != current && (!reused || e.change.Before.Index(c.Column.Name) >= 0) {
-			return nil, manually("column %s cannot be renamed to %s, because both names are in use", old.Name, c.Column.Name)
-		}
-		fallthrough
+		return e.renaming(t, c)
 	case record.ModifyColumn:
-		if current != nil {
-			return e.modification(current, c)
-		}
-		if e.change.Disposable { // the replacement of the column was interrupted
-			return e.addition(c.Column)
-		}
+		return e.redefinition(t, c)
+	}
+	return nil, nil
+}
+
+// removal keeps a column that another shard still fills, or whose name a renamed column has taken already.
+func (e evolution) removal(t *Table, c record.ColumnChange) []Alteration {
+	old := t.Find(c.OldName)
+	needed := slices.ContainsFunc(e.shards, func(s *record.Schema) bool { return s.Index(c.OldName) >= 0 })
+	replaced := slices.ContainsFunc(e.change.Changes, func(r record.ColumnChange) bool {
+		return r.Kind == record.RenameColumn && r.Column.Name == c.OldName && t.Find(r.OldName) == nil
+	})
+	if old == nil || needed || replaced {
+		return nil
+	}
+	return []Alteration{{Kind: c.Kind, Column: old.Name}}
+}
+
+// renaming renames a column unless that has been done, and then changes its type if necessary.
+func (e evolution) renaming(t *Table, c record.ColumnChange) ([]Alteration, error) {
+	old := t.Find(c.OldName)
+	current := t.Find(c.Column.Name)
+	if old == nil || old == current {
+		return e.redefinition(t, c)
+	}
+	oldNameReused := e.Input.Index(c.OldName) >= 0
+	newNameWasTaken := e.change.Before.Index(c.Column.Name) >= 0
+	swapped := oldNameReused && newNameWasTaken
+	if current == nil && !swapped {
+		renamed := *old
+		renamed.Name = e.targetName(c.Column.Name)
+		steps, err := e.modification(&renamed, c)
+		return slices.Insert(steps, 0, Alteration{Kind: c.Kind, Column: old.Name, NewName: renamed.Name}), err
+	}
+	if oldNameReused && !newNameWasTaken { // the column was renamed, and a new one has its old name
+		return e.redefinition(t, c)
+	}
+	return nil, manualChangeError("column %s cannot be renamed to %s, because both names are in use", old.Name, c.Column.Name)
+}
+
+// redefinition changes the type of a column that has its new name.
+func (e evolution) redefinition(t *Table, c record.ColumnChange) ([]Alteration, error) {
+	if current := t.Find(c.Column.Name); current != nil {
+		return e.modification(current, c)
+	}
+	if e.change.Disposable { // the replacement of the column was interrupted
+		return e.addition(c.Column)
 	}
 	return nil, nil
 }
@@ -116,44 +147,65 @@ func (e evolution) steps(t *Table, c record.ColumnChange) ([]Alteration, error) 
 // addition gives existing rows the value that they have in the source. If that is no constant, the source copies the table again.
 func (e evolution) addition(c record.Column) ([]Alteration, error) {
 	declared, err := e.declare(c, false)
-	a := Alteration{Kind: record.AddColumn, Column: e.cased(c.Name), Declared: declared}
+	a := Alteration{Kind: record.AddColumn, Column: e.targetName(c.Name), Declared: declared}
 	if c.Default != nil && e.shards == nil && c.Type.Kind != record.Bytes {
 		a.Default = Literal(fmt.Sprint(c.Default))
 	}
 	return []Alteration{a}, err
 }
 
-// modification widens a column. Servers convert other values silently, so such a column is replaced if its rows are copied again.
+// modification widens a column. Servers convert other values silently, so for other changes the column is replaced if
+// its rows are copied again.
 func (e evolution) modification(stored *fit.Column, c record.ColumnChange) ([]Alteration, error) {
 	key := slices.Contains(e.KeyNames, c.Column.Name)
 	declared, err := e.declare(c.Column, key)
-	from, to := stored.Type, c.Column.Type
-	longer := true
+	if err != nil || strings.EqualFold(declared, stored.Declared) {
+		return nil, err
+	}
+	shortened := false
 	if i := e.change.Before.Index(c.OldName); i >= 0 {
 		before := e.change.Before.Columns[i]
-		if was, _ := e.declare(before, key); was == declared && (key || !stored.NotNull || c.Column.NotNull) {
-			return nil, err
+		declaredBefore, _ := e.declare(before, key)
+		needsNulls := !key && stored.NotNull && !c.Column.NotNull
+		if declaredBefore == declared && !needsNulls {
+			return nil, nil
 		}
-		longer = to.Kind != record.String || c.Column.Length == nil || before.Length == nil || *c.Column.Length >= *before.Length
+		shortened = shortens(before, c.Column)
 	}
-	if from.Kind == record.TimestampTZ && to.Kind == record.Timestamp || from.Kind == record.Timestamp && to.Kind == record.TimestampTZ {
+	from, to := stored.Type, c.Column.Type
+	if isTimestamp(from.Kind) && isTimestamp(to.Kind) {
 		from.Kind = to.Kind // the server has one type for both
 	}
-	switch wider := record.Wider(from, to); {
-	case err != nil || strings.EqualFold(declared, stored.Declared):
-		return nil, err
-	case e.change.Disposable && e.shards == nil && from.Kind != to.Kind && !(from.Kind.Integer() && to.Kind.Integer()):
-	case wider.Equal(to) && longer:
+	wider := record.Wider(from, to)
+	replaceable := e.change.Disposable && e.shards == nil
+	sameFamily := from.Kind == to.Kind || from.Kind.Integer() && to.Kind.Integer()
+	replacement := []Alteration{
+		{Kind: record.DropColumn, Column: stored.Name},
+		{Kind: record.AddColumn, Column: stored.Name, Declared: declared},
+	}
+	switch {
+	case replaceable && !sameFamily:
+		return replacement, nil
+	case wider.Equal(to) && !shortened:
 		return []Alteration{{Kind: record.ModifyColumn, Column: stored.Name, Declared: declared}}, nil
 	case wider.Equal(from):
 		return nil, nil
-	case !e.change.Disposable || e.shards != nil:
-		c.Column.Type, c.Column.Length = wider, nil
-		declared, err = e.declare(c.Column, key)
-		return []Alteration{{Kind: record.ModifyColumn, Column: stored.Name, Declared: declared}}, err
+	case replaceable:
+		return replacement, nil
 	}
-	return []Alteration{{Kind: record.DropColumn, Column: stored.Name}, {Kind: record.AddColumn, Column: stored.Name, Declared: declared}}, nil
+	widened := c.Column
+	widened.Type = wider
+	widened.Length = nil
+	declared, err = e.declare(widened, key)
+	return []Alteration{{Kind: record.ModifyColumn, Column: stored.Name, Declared: declared}}, err
 }
+
+// shortens reports whether a text column has a smaller length than before.
+func shortens(before, after record.Column) bool {
+	return after.Type.Kind == record.String && after.Length != nil && before.Length != nil && *after.Length < *before.Length
+}
+
+func isTimestamp(k record.Kind) bool { return k == record.Timestamp || k == record.TimestampTZ }
 
 // rebuild changes the key, or one of its columns, by copying the table.
 func (e evolution) rebuild(ctx context.Context) error {
@@ -162,28 +214,40 @@ func (e evolution) rebuild(ctx context.Context) error {
 		return err
 	}
 	rebuilder, able := e.Server.(Rebuilder)
-	foreign := slices.ContainsFunc(t.Columns, func(c fit.Column) bool { return e.Input.Index(c.Name) < 0 && e.change.Before.Index(c.Name) < 0 })
-	if !able || !t.Rebuildable || foreign || e.shards != nil || e.Options.Given(TemplateKey) {
-		return manually("the key of the target cannot be changed in place")
-	}
-	from := e.Input.Names()
-	for _, c := range e.change.Changes {
-		if i := e.Input.Index(c.Column.Name); i >= 0 && c.Kind == record.RenameColumn && t.Find(from[i]) == nil {
-			from[i] = c.OldName
-		}
-	}
-	if e.change.Disposable {
-		from = nil
+	hasOwnColumns := slices.ContainsFunc(t.Columns, func(c fit.Column) bool {
+		return e.Input.Index(c.Name) < 0 && e.change.Before.Index(c.Name) < 0
+	})
+	customized := !t.Rebuildable || hasOwnColumns || e.Options.Given(TemplateKey)
+	if !able || customized || e.shards != nil {
+		return manualChangeError("the key of the target cannot be changed in place")
 	}
 	next := target{e.workTable("new")}
+	from := e.columnsToCopy(t)
 	if from != nil {
 		next.rebuilt = t
 	}
 	if err := next.Drop(ctx); err != nil {
 		return err
 	}
-	if err = next.Create(ctx); err == nil {
+	err = next.Create(ctx)
+	if err == nil {
 		err = rebuilder.Rebuild(ctx, t, next.Path, e.Input.Names(), from)
 	}
-	return cmp.Or(err, next.Drop(ctx))
+	dropErr := next.Drop(ctx) // after a swap, this is the old table
+	return cmp.Or(err, dropErr)
+}
+
+// columnsToCopy returns the name in t of each input column, or nil if the source copies all rows again.
+func (e evolution) columnsToCopy(t *Table) []string {
+	if e.change.Disposable {
+		return nil
+	}
+	names := e.Input.Names()
+	for _, c := range e.change.Changes {
+		i := e.Input.Index(c.Column.Name)
+		if c.Kind == record.RenameColumn && i >= 0 && t.Find(names[i]) == nil {
+			names[i] = c.OldName
+		}
+	}
+	return names
 }

@@ -20,8 +20,10 @@ type binding struct {
 	table *Table
 }
 
+// bind maps the input of s to t. It fails if t cannot take one of the columns.
 func (s *Sink) bind(t *Table) (*binding, error) {
-	b := &binding{sink: s, table: t, Table: fit.Table{Key: s.Key(), KeyHint: s.KeyHint, Schema: &record.Schema{Path: s.Input.Path}}}
+	b := &binding{sink: s, table: t}
+	b.Table = fit.Table{Key: s.Key(), KeyHint: s.KeyHint, Schema: &record.Schema{Path: s.Input.Path}}
 	if slices.Contains(b.Key, -1) {
 		return nil, retry.Permanent(fmt.Errorf("table %s lacks a column of the key (%s)", s.Input.Table(), strings.Join(s.KeyNames, ", ")))
 	}
@@ -35,7 +37,8 @@ func (s *Sink) bind(t *Table) (*binding, error) {
 		}
 		c := stored.For(in.Type)
 		if shift, found := s.shiftOf(t, in, c); found {
-			c, b.Shifts = c.Correcting(shift), append(b.Shifts, shift)
+			c = c.Correcting(shift)
+			b.Shifts = append(b.Shifts, shift)
 		}
 		c.NotNull = c.NotNull || slices.Contains(b.Key, i)
 		b.Columns = append(b.Columns, c)
@@ -43,6 +46,11 @@ func (s *Sink) bind(t *Table) (*binding, error) {
 	}
 	b.Schema.Freeze()
 	return b, nil
+}
+
+// sameLayout reports whether the rows of both bindings can be in one load.
+func (b *binding) sameLayout(other *binding) bool {
+	return b == other || b.Schema.SameRow(other.Schema) && slices.Equal(b.Key, other.Key)
 }
 
 // lastPerKey replaces the batches of a load by batches with only the last row of each key.
@@ -80,34 +88,48 @@ func (l Load) keyOf(b *record.Batch) fold.KeyFunc {
 	}
 }
 
-// Select returns the load with some rows, by their number or kind, and some columns, or all if that is nil. The caller releases the result.
+// Select returns a load with the wanted rows, which are numbered across all batches. It has the given columns, or all
+// if columns is nil. The caller releases the result.
 func (l Load) Select(columns []int, wanted func(row int, kind record.RowKind) bool) (Load, error) {
-	all, row := l.Rows, 0
-	l.Rows = nil
-	for _, b := range all {
+	out := l
+	out.Rows = nil
+	row := 0
+	for _, b := range l.Rows {
 		keep := make([]bool, b.Rows())
 		for i := range keep {
 			keep[i] = wanted(row, b.Kind(i))
 			row++
 		}
-		pick := record.Filter
-		if columns != nil {
-			var picked []record.Column
-			for _, c := range columns {
-				picked = append(picked, b.Schema.Columns[c])
-			}
-			pick = func(b *record.Batch, keep []bool) (*record.Batch, error) {
-				return record.Pick(b, b.Schema.WithColumns(picked), columns, keep)
-			}
-		}
-		kept, err := pick(b, keep)
+		kept, err := pick(b, columns, keep)
 		if err != nil {
-			l.Release()
+			out.Release()
 			return Load{}, err
 		}
-		l.Rows = append(l.Rows, kept)
+		out.Rows = append(out.Rows, kept)
 	}
-	return l, nil
+	return out, nil
+}
+
+// pick is Load.Select for one batch.
+func pick(b *record.Batch, columns []int, keep []bool) (*record.Batch, error) {
+	if columns == nil {
+		return record.Filter(b, keep)
+	}
+	var picked []record.Column
+	for _, c := range columns {
+		picked = append(picked, b.Schema.Columns[c])
+	}
+	return record.Pick(b, b.Schema.WithColumns(picked), columns, keep)
+}
+
+// locate returns the batch that has a row of the load, and the row's index in that batch.
+func (l Load) locate(row int) (*record.Batch, int) {
+	batch := 0
+	for row >= l.Rows[batch].Rows() {
+		row -= l.Rows[batch].Rows()
+		batch++
+	}
+	return l.Rows[batch], row
 }
 
 // Release releases the rows.

@@ -8,7 +8,8 @@ import (
 	"seikan/engine/record"
 )
 
-// ExactInstants in the comment of a key column says that the column was created for the right instants, see fit.Shift.InKey.
+// ExactInstants in the comment of a key column says that the column was created for instants that are not shifted. See
+// fit.Shift.InKey.
 const ExactInstants = "[seikan: exact instants]"
 
 // shiftOf returns the shift of an input column in a column of t, or false if there is none.

@@ -13,7 +13,8 @@ import (
 // During a pass of a resync, the key of each row is also loaded into a key table. At its end, the rows whose keys are not there are
 // deleted. A table that is empty when the pass begins has no key table.
 
-// workTable returns s for a table beside its own.
+// workTable returns a copy of s for a temporary table in the same database. Its name depends only on the target, kind
+// and id, so that a restarted job finds the table again.
 func (s *Sink) workTable(kind string, id ...any) *Sink {
 	work := *s
 	work.Path.Table = fmt.Sprintf("%.30s_seikan_%s_%.6x", s.Path.Table, kind, sha256.Sum256(fmt.Append(nil, s.Path, id)))
@@ -22,13 +23,16 @@ func (s *Sink) workTable(kind string, id ...any) *Sink {
 
 // Act implements plugin.TableActionWriter.
 func (w *Writer) Act(ctx context.Context, table int, action record.TableAction) error {
-	if err := w.drain(ctx, always); err != nil {
+	if err := w.drain(ctx, allQueues); err != nil {
 		return err
 	}
 	s := w.inputs[table].sink
-	return s.fail(retry.Outage(w.task.Log).Do(ctx, func() error { return s.act(ctx, action.Kind, s.workTable("keys", w.task.JobID, action.Pass)) }))
+	keys := s.workTable("keys", w.task.JobID, action.Pass)
+	err := retry.Outage(w.task.Log).Do(ctx, func() error { return s.act(ctx, action.Kind, keys) })
+	return s.tableError(err)
 }
 
+// act applies an action to the target. Every action of a pass drops the old key table, so each can be repeated.
 func (s *Sink) act(ctx context.Context, kind record.ActionKind, keys *Sink) error {
 	t, err := s.Server.Describe(ctx, s.Path)
 	if t == nil {
@@ -38,15 +42,27 @@ func (s *Sink) act(ctx context.Context, kind record.ActionKind, keys *Sink) erro
 		return s.Server.Truncate(ctx, t)
 	}
 	recorded, err := s.Server.Describe(ctx, keys.Path)
-	if recorded != nil && kind == record.EndPass {
-		err = s.Server.Prune(ctx, t, recorded)
-	}
-	if recorded != nil && err == nil {
-		err = target{keys}.Drop(ctx)
-	}
-	if err != nil || kind != record.BeginPass {
+	if err != nil {
 		return err
 	}
+	if recorded != nil {
+		if kind == record.EndPass {
+			if err := s.Server.Prune(ctx, t, recorded); err != nil {
+				return err
+			}
+		}
+		if err := (target{keys}).Drop(ctx); err != nil {
+			return err
+		}
+	}
+	if kind == record.BeginPass {
+		return s.createKeyTable(ctx, t, keys.Path)
+	}
+	return nil
+}
+
+// createKeyTable creates the key table of a pass, unless t is empty.
+func (s *Sink) createKeyTable(ctx context.Context, t *Table, path record.TablePath) error {
 	if found, err := s.hasRows(ctx); !found {
 		return err
 	}
@@ -58,7 +74,7 @@ func (s *Sink) act(ctx context.Context, kind record.ActionKind, keys *Sink) erro
 		}
 		columns = append(columns, c.Name)
 	}
-	return s.Server.CreateKeyTable(ctx, t, keys.Path, columns)
+	return s.Server.CreateKeyTable(ctx, t, path, columns)
 }
 
 // recordKeys loads the keys of rows that belong to a pass.
@@ -81,6 +97,7 @@ func (w *Writer) recordKeys(ctx context.Context, p pending) error {
 	if err != nil || keys.Len() == 0 {
 		return err
 	}
-	keys.Table, keys.Key = t, nil
+	keys.Table = t
+	keys.Key = nil // the key table accepts duplicates
 	return w.load(ctx, keys)
 }

@@ -48,8 +48,8 @@ func CopyOptions(r plugin.WriteRequest) (*conf.Node, error) {
 	return block, nil
 }
 
-// check fails if the rows cannot be written to t or, if that is nil or will be dropped, to a new table.
-func (s *Sink) check(t *Table) (err error) {
+// checkWritable fails if the rows cannot be written to t or, if that is nil or will be dropped, to a new table.
+func (s *Sink) checkWritable(t *Table) (err error) {
 	if t == nil || s.Recreates() {
 		_, err = s.CreateStatement()
 	} else {
@@ -66,7 +66,7 @@ func (s *Sink) PrepareTable(ctx context.Context, task plugin.Task) error {
 		}
 	}
 	if s.Deletes() {
-		if err := s.check(s.Stored); err != nil {
+		if err := s.checkWritable(s.Stored); err != nil {
 			return err
 		}
 	}

@@ -1,5 +1,3 @@
-// Package warehouse is the sink that ClickHouse, Doris and StarRocks share. It creates and alters tables, checks each value against its
-// column, and turns the rows of all tables into large loads with the last change per key. A connector adds a Server.
 package warehouse
 
 import (
@@ -48,7 +46,8 @@ type Server interface {
 
 // Rebuilder is a Server that can replace a table in order to change its key.
 type Rebuilder interface {
-	// Rebuild fills the columns of the empty table next with those of t that are named in from, unless that is nil. It then swaps the tables.
+	// Rebuild copies the columns of t that from names into the given columns of the empty table next, and then swaps
+	// the tables. If from is nil, it copies nothing.
 	Rebuild(ctx context.Context, t *Table, next record.TablePath, columns, from []string) error
 }
 
@@ -69,13 +68,17 @@ type Table struct {
 }
 
 // Find returns the column with a name, or else the only one whose name differs in case, or nil.
-func (t *Table) Find(name string) (found *fit.Column) {
+func (t *Table) Find(name string) *fit.Column {
+	var found *fit.Column
 	matches := 0
 	for i := range t.Columns {
-		if c := &t.Columns[i]; c.Name == name {
+		c := &t.Columns[i]
+		if c.Name == name {
 			return c
-		} else if strings.EqualFold(c.Name, name) {
-			found, matches = c, matches+1
+		}
+		if strings.EqualFold(c.Name, name) {
+			found = c
+			matches++
 		}
 	}
 	if matches > 1 {
@@ -127,8 +130,9 @@ func (r *Refusal) Error() string { return r.Err.Error() }
 // Limits shape the loads of a writer.
 type Limits struct {
 	Rows  int   // of a load; the last batch may exceed it
-	Bytes int64 // that all tables have waiting
-	// Paced makes a load wait until a second after the table's previous one. Otherwise, only loads for an idle source keep that distance.
+	Bytes int64 // of the waiting rows of all tables
+	// Paced makes each load wait until a second after the table's previous load. Otherwise, only the loads for an idle
+	// source wait.
 	Paced bool
 }
 

@@ -45,7 +45,7 @@ type Sink struct {
 	Stored *Table
 
 	block      *block
-	rebuilt    *Table // whose rows the table that s creates will get; or nil
+	rebuilt    *Table // the table whose rows are copied into the one that s creates, or nil
 	followsKey bool   // KeyNames were the primary key of the planned input
 }
 
@@ -72,8 +72,11 @@ func NewSink(job plugin.Job, table *record.Schema, opts *option.Values, server S
 	s.Preparer = savemode.New(opts, target{s})
 	s.Upsert = c.Upsert && len(c.KeyNames) > 0
 	s.followsKey = SameSet(c.KeyNames, schemadiff.Key(table))
-	_, _ = opts.String("custom_sql"), opts.String(TemplateKey) // PrepareTable reads them; see option.Values.Unused
-	s.block.tables, s.block.inputs[c.Path] = append(s.block.tables, s), append(s.block.inputs[c.Path], s)
+	// PrepareTable reads these options later. Reading them here keeps them out of option.Values.Unused.
+	_ = opts.String("custom_sql")
+	_ = opts.String(TemplateKey)
+	s.block.tables = append(s.block.tables, s)
+	s.block.inputs[c.Path] = append(s.block.inputs[c.Path], s)
 	return s, nil
 }
 
@@ -94,10 +97,12 @@ func (s *Sink) Guarantee(ctx context.Context) (g plugin.Guarantee, err error) {
 		g, err = s.Server.ExactlyOnce(ctx, s.Tables())
 		return err
 	})
-	if err != nil && (s.Job.ID != "" || s.Job.NeedsTargets || retry.IsPermanent(err)) {
+	needsServer := s.Job.ID != "" || s.Job.NeedsTargets
+	if err != nil && (needsServer || retry.IsPermanent(err)) {
 		return g, err
 	}
-	if g == plugin.AtLeastOnce && !slices.ContainsFunc(s.Tables(), func(t *Sink) bool { return !t.Upsert }) {
+	someAppend := slices.ContainsFunc(s.Tables(), func(t *Sink) bool { return !t.Upsert })
+	if g == plugin.AtLeastOnce && !someAppend {
 		g = plugin.Idempotent
 	}
 	s.block.guarantee = &g
@@ -157,7 +162,8 @@ func (s *Sink) ReadBack(*option.Values) (plugin.ReadBackConfig, error) {
 	return c, nil
 }
 
-// Inspect implements plugin.TargetInspector. It reports only the text columns, into which a copy must not reformat dates or numbers.
+// Inspect implements plugin.TargetInspector. It reports the text columns, into which a copy must not reformat dates or
+// numbers, and the names of the decimal columns.
 func (s *Sink) Inspect(ctx context.Context) (info plugin.TargetInfo, _ error) {
 	stored, err := s.Server.Describe(ctx, s.Path)
 	if stored == nil || s.Recreates() {
@@ -175,8 +181,8 @@ func (s *Sink) Inspect(ctx context.Context) (info plugin.TargetInfo, _ error) {
 	return info, err
 }
 
-// with returns s for another definition of its input.
-func (s *Sink) with(input *record.Schema) *Sink {
+// withInput returns s for another definition of its input.
+func (s *Sink) withInput(input *record.Schema) *Sink {
 	next := *s
 	next.Input = input.Named(s.Input.Path)
 	if input.PrimaryKey != nil && s.KeyNames != nil && s.followsKey {
@@ -224,7 +230,7 @@ func (j joined) Finished(ctx context.Context, task plugin.Task) error {
 // CheckTarget implements plugin.TargetChecker.
 func (j joined) CheckTarget(context.Context) error {
 	for _, s := range j {
-		if err := s.check(s.Stored); err != nil {
+		if err := s.checkWritable(s.Stored); err != nil {
 			return err
 		}
 		if s.Stored == nil || s.Recreates() {

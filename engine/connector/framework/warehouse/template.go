@@ -30,7 +30,8 @@ func SplitCall(text string) (before string, items []string, after string) {
 		case c == '(':
 			depth++
 			if depth == 1 {
-				before, start = text[:i], i+1
+				before = text[:i]
+				start = i + 1
 			}
 		case depth == 1 && (c == ',' || c == ')'):
 			items = append(items, strings.TrimSpace(text[start:i]))
@@ -45,6 +46,7 @@ func SplitCall(text string) (before string, items []string, after string) {
 	return text, nil, ""
 }
 
+// otherColumns stands for the columns that a template does not name.
 const otherColumns = "${rowtype_fields}"
 
 var (
@@ -66,47 +68,64 @@ func (s *Sink) CreateStatement() (string, error) {
 	if items == nil {
 		return s.fill(template, keys), nil
 	}
-	var definitions []string
-	var err error
-	defined, others := map[string]bool{}, -1
+	definitions, err := s.definitions(items, template, keys)
+	list := "(\n  " + strings.Join(definitions, ",\n  ") + "\n)"
+	return s.fill(head, keys) + list + s.fill(tail, keys), err
+}
+
+// definitions expands the items in the column list of a template. Each column is defined once, where the template
+// first names it, and otherwise at otherColumns. The error is that of the first column that cannot be declared.
+func (s *Sink) definitions(items []string, template string, keys map[string][]string) ([]string, error) {
+	var firstErr error
+	defined := map[string]bool{}
 	define := func(names ...string) (out []string) {
 		for _, name := range names {
-			if !defined[name] {
-				text, invalid := s.definition(name, template, keys)
-				out = append(out, text)
-				err = cmp.Or(err, invalid)
-				defined[name] = true
+			if defined[name] {
+				continue
 			}
+			text, err := s.definition(name, template, keys)
+			out = append(out, text)
+			firstErr = cmp.Or(firstErr, err)
+			defined[name] = true
 		}
 		return out
 	}
+	var definitions []string
+	othersAt := -1
 	for _, item := range items {
-		switch m := leadingName.FindStringSubmatch(item); {
-		case m == nil:
+		m := leadingName.FindStringSubmatch(item)
+		if m == nil {
+			continue
+		}
+		name := cmp.Or(m[1], m[2]) // with or without backticks
+		lacksType := m[0] == item
+		switch {
 		case item == otherColumns:
-			others = len(definitions)
+			othersAt = len(definitions)
 		case keys[item] != nil:
 			definitions = append(definitions, define(keys[item]...)...)
-		case m[0] == item && s.Input.Index(m[1]+m[2]) >= 0:
-			definitions = append(definitions, define(m[1]+m[2])...)
+		case lacksType && s.Input.Index(name) >= 0:
+			definitions = append(definitions, define(name)...)
 		default:
 			definitions = append(definitions, s.fill(item, keys))
-			defined[m[1]+m[2]] = true
+			defined[name] = true
 		}
 	}
-	if others >= 0 {
-		definitions = slices.Insert(definitions, others, define(s.Input.Names()...)...)
+	if othersAt >= 0 {
+		definitions = slices.Insert(definitions, othersAt, define(s.Input.Names()...)...)
 	}
-	return s.fill(head, keys) + "(\n  " + strings.Join(definitions, ",\n  ") + "\n)" + s.fill(tail, keys), err
+	return definitions, firstErr
 }
 
+// templateKeys returns the columns of each placeholder that stands for a key.
 func (s *Sink) templateKeys() map[string][]string {
 	primary := s.KeyNames
 	if len(primary) == 0 {
 		primary = schemadiff.Key(s.Input)
 	}
 	var unique []string
-	if i := slices.IndexFunc(s.Input.Constraints, func(k record.ConstraintKey) bool { return k.Kind == record.UniqueKey }); i >= 0 {
+	isUnique := func(k record.ConstraintKey) bool { return k.Kind == record.UniqueKey }
+	if i := slices.IndexFunc(s.Input.Constraints, isUnique); i >= 0 {
 		for _, c := range s.Input.Constraints[i].Columns {
 			unique = append(unique, c.Name)
 		}
@@ -114,13 +133,17 @@ func (s *Sink) templateKeys() map[string][]string {
 	return map[string][]string{"${rowtype_primary_key}": primary, "${rowtype_unique_key}": unique, "${rowtype_duplicate_key}": primary}
 }
 
+// definition returns the name, type and comment of an input column in a CREATE TABLE statement.
 func (s *Sink) definition(name, template string, keys map[string][]string) (string, error) {
-	i, key := s.Input.Index(name), slices.Contains(s.KeyNames, name)
+	i := s.Input.Index(name)
 	if i < 0 {
 		return "", retry.Permanent(fmt.Errorf("table %s has no key column %s", s.Input.Table(), name))
 	}
-	for placeholder, columns := range keys {
-		key = key || slices.Contains(columns, name) && strings.Contains(template, placeholder)
+	key := slices.Contains(s.KeyNames, name)
+	for keyPlaceholder, columns := range keys {
+		if slices.Contains(columns, name) && strings.Contains(template, keyPlaceholder) {
+			key = true
+		}
 	}
 	c := s.Input.Columns[i]
 	declared, err := s.declare(c, key)
@@ -130,7 +153,7 @@ func (s *Sink) definition(name, template string, keys map[string][]string) (stri
 	if c.Comment != "" {
 		declared += " COMMENT " + Literal(c.Comment)
 	}
-	return s.Server.Quote(s.cased(name)) + " " + declared, err
+	return s.Server.Quote(s.targetName(name)) + " " + declared, err
 }
 
 // declare leaves the columns of a captured table nullable, because its deletes may have only the key.
@@ -143,7 +166,7 @@ func (s *Sink) declare(c record.Column, key bool) (string, error) {
 	return declared, retry.Permanent(err)
 }
 
-func (s *Sink) cased(name string) string {
+func (s *Sink) targetName(name string) string {
 	if s.LowerCase {
 		return strings.ToLower(name)
 	}
@@ -156,16 +179,18 @@ func (s *Sink) fill(text string, keys map[string][]string) string {
 	var out strings.Builder
 	done := 0
 	for _, at := range placeholder.FindAllStringIndex(text, -1) {
-		name := text[at[0]:at[1]]
-		within := func(quote string) bool { return strings.Count(text[:at[0]], quote)%2 == 1 }
+		start, end := at[0], at[1]
+		name := text[start:end]
+		within := func(quote string) bool { return strings.Count(text[:start], quote)%2 == 1 }
 		value, known := values[name]
-		switch quoted := s.Server.Quote(value); {
+		quoted := s.Server.Quote(value)
+		switch {
 		case keys[name] != nil:
-			value = s.cased(QuoteAll(s.Server, keys[name]))
+			value = s.targetName(QuoteAll(s.Server, keys[name]))
 		case !known:
 			value = name
 		case within("`"):
-			value = quoted[1 : len(quoted)-1]
+			value = quoted[1 : len(quoted)-1] // escaped, without the backticks
 		case within("'"), within(`"`):
 			value = strings.ReplaceAll(escapes.Replace(value), `"`, `\"`)
 		case name == "${comment}":
@@ -173,8 +198,8 @@ func (s *Sink) fill(text string, keys map[string][]string) string {
 		case !plainName.MatchString(value):
 			value = quoted
 		}
-		out.WriteString(text[done:at[0]] + value)
-		done = at[1]
+		out.WriteString(text[done:start] + value)
+		done = end
 	}
 	return out.String() + text[done:]
 }

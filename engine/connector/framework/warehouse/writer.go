@@ -3,7 +3,6 @@ package warehouse
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"math"
@@ -38,41 +37,42 @@ type Writer struct {
 	warnings       plugin.WarnOnce
 	allowsRejected bool
 
-	waiting []*queue        // those with rows
-	bytes   int64           // of their rows
+	waiting []*queue        // the queues with rows
+	bytes   int64           // size of the waiting rows
 	parts   []*record.Batch // waiting batches whose range of the split continues, see record.Batch.Part
 	full    bool            // a queue has reached Limits.Rows
 
 	ctx       context.Context // of the loads
 	cancel    context.CancelFunc
-	inFlight  chan error // nil if nothing is
+	inFlight  chan error // gets the result of the loads in flight; nil if there are none
 	rejecting sync.Mutex
 }
 
 // input is the state of one table of the job.
 type input struct {
-	sink     *Sink
-	queue    *queue
-	bound    *binding // nil until the next batch
-	seen     *record.Schema
-	shifts   []fit.Shift // of which the writer has warned
-	buffered atomic.Int64
+	sink        *Sink
+	queue       *queue
+	bound       *binding // nil until the next batch
+	boundSchema *record.Schema
+	shifts      []fit.Shift // of which the writer has warned
+	buffered    atomic.Int64
 }
 
 // queue has the waiting rows for one target table, of all its inputs in order.
 type queue struct {
 	pending
-	sharers []*input
+	inputs  []*input
 	sent    time.Time // when its last load was dispatched
 	started time.Time // when its last load began; only loads use it
 }
 
+// pending is a load that is being collected or sent.
 type pending struct {
 	Load
 	bound  *binding
 	rows   int
 	bytes  int64
-	counts map[*input]int64
+	counts map[*input]int64 // rows of each input
 }
 
 // NewWriter returns the writer of some tables.
@@ -84,13 +84,14 @@ func NewWriter(ctx context.Context, task plugin.Task, tables []*Sink, limits Lim
 		q := cmp.Or(queues[s.Path], &queue{})
 		in := &input{sink: s, queue: q}
 		w.inputs = append(w.inputs, in)
-		q.sharers = append(q.sharers, in)
+		q.inputs = append(q.inputs, in)
 		queues[s.Path] = q
 	}
 	return w
 }
 
-func (s *Sink) fail(err error) error {
+// tableError attributes an error to the table of s. It returns nil for nil.
+func (s *Sink) tableError(err error) error {
 	if err == nil {
 		return nil
 	}
@@ -104,7 +105,7 @@ func (w *Writer) Write(ctx context.Context, table int, b *record.Batch) error {
 			return err
 		}
 	}
-	if len(w.parts) > 0 && !b.To.After(b.From) {
+	if len(w.parts) > 0 && !b.To.After(b.From) { // the rest of the range must be in the same load
 		return nil
 	}
 	for _, part := range w.parts {
@@ -114,9 +115,9 @@ func (w *Writer) Write(ctx context.Context, table int, b *record.Batch) error {
 	if !w.full && w.bytes < w.limits.Bytes {
 		return nil
 	}
-	large := int64(math.MaxInt64)
 	w.full = false
-	if w.bytes >= w.limits.Bytes {
+	large := int64(math.MaxInt64)
+	if w.bytes >= w.limits.Bytes { // load the queues with at least half the average size
 		large = w.bytes / int64(2*len(w.waiting))
 	}
 	return w.send(ctx, func(q *queue) bool { return q.rows >= w.limits.Rows || q.bytes >= large })
@@ -124,42 +125,61 @@ func (w *Writer) Write(ctx context.Context, table int, b *record.Batch) error {
 
 // binding returns how to convert the rows of a schema. Another writer may have altered the table for it.
 func (w *Writer) binding(ctx context.Context, in *input, schema *record.Schema) (*binding, error) {
-	if in.bound != nil && (schema == in.seen || schema.Version == in.seen.Version && schema.SameRow(in.seen) && schema.SameZones(in.seen) && slices.Equal(schemadiff.Key(schema), schemadiff.Key(in.seen))) {
+	if in.bound != nil && sameDefinition(schema, in.boundSchema) {
 		return in.bound, nil
 	}
-	in.sink, in.seen = in.sink.with(schema), schema
+	in.sink = in.sink.withInput(schema)
+	in.boundSchema = schema
 	err := retry.Outage(w.task.Log).Do(ctx, func() error {
 		t, err := in.sink.describe(ctx)
-		if err == nil {
-			in.bound, err = in.sink.bind(t)
+		if err != nil {
+			return err
 		}
+		in.bound, err = in.sink.bind(t)
 		return err
 	})
-	if err == nil && !slices.EqualFunc(in.shifts, in.bound.Shifts, fit.Shift.Equal) {
+	if err != nil {
+		return nil, in.sink.tableError(err)
+	}
+	if !slices.EqualFunc(in.shifts, in.bound.Shifts, fit.Shift.Equal) {
 		in.shifts = in.bound.Shifts
 		in.bound.warnOfShifts(w.task.Log)
 	}
-	return in.bound, in.sink.fail(err)
+	return in.bound, nil
 }
 
+// sameDefinition reports whether one binding serves both schemas.
+func sameDefinition(a, b *record.Schema) bool {
+	if a == b {
+		return true
+	}
+	return a.Version == b.Version && a.SameRow(b) && a.SameZones(b) && slices.Equal(schemadiff.Key(a), schemadiff.Key(b))
+}
+
+// enqueue converts a batch, adds it to the queue of its target, and rejects the rows that do not fit.
 func (w *Writer) enqueue(ctx context.Context, table int, b *record.Batch) error {
 	in := w.inputs[table]
 	q := in.queue
 	bound, err := w.binding(ctx, in, b.Schema)
-	if err == nil && q.bound != nil && q.bound != bound && !(q.bound.Schema.SameRow(bound.Schema) && slices.Equal(q.bound.Key, bound.Key)) {
-		err = w.send(ctx, func(other *queue) bool { return other == q })
-	}
 	if err != nil {
 		return err
 	}
+	if q.bound != nil && !q.bound.sameLayout(bound) {
+		if err := w.send(ctx, func(other *queue) bool { return other == q }); err != nil {
+			return err
+		}
+	}
 	rows, rejected, err := bound.Convert(b, func(column string) {
-		w.warnings.Warn(w.task.Log, in.sink.Path.String()+" "+column, "the target's type cannot be null, so null is stored as an empty value", "table", in.sink.Path.String(), "column", column)
+		path := in.sink.Path.String()
+		w.warnings.Warn(w.task.Log, path+" "+column, "the target's type cannot be null, so null is stored as an empty value",
+			"table", path, "column", column)
 	})
 	if err != nil {
 		return err
 	}
 	if q.Rows == nil {
-		q.pending, w.waiting = pending{Load: Load{Table: bound.table, Input: table}, bound: bound, counts: map[*input]int64{}}, append(w.waiting, q)
+		q.pending = pending{Load: Load{Table: bound.table, Input: table}, bound: bound, counts: map[*input]int64{}}
+		w.waiting = append(w.waiting, q)
 	}
 	if in.sink.Upsert || rows.Kinds != nil {
 		q.Key = bound.Key
@@ -169,9 +189,9 @@ func (w *Writer) enqueue(ctx context.Context, table int, b *record.Batch) error 
 	}
 	size := rows.Bytes + int64(columnOverhead*len(bound.Columns))
 	q.Rows = append(q.Rows, rows)
-	q.rows = q.rows + rows.Rows()
-	q.bytes = q.bytes + size
-	w.bytes = w.bytes + size
+	q.rows += rows.Rows()
+	q.bytes += size
+	w.bytes += size
 	w.full = w.full || q.rows >= w.limits.Rows
 	q.counts[in] += int64(rows.Rows())
 	in.buffered.Add(int64(rows.Rows()))
@@ -183,11 +203,17 @@ func (w *Writer) enqueue(ctx context.Context, table int, b *record.Batch) error 
 	return nil
 }
 
+// reject reports a row to the task. Write and the loads in flight may call it at the same time.
 func (w *Writer) reject(ctx context.Context, target record.TablePath, b *record.Batch, row int, reason error) error {
 	w.rejecting.Lock()
 	defer w.rejecting.Unlock()
-	return w.task.Dirty(ctx, plugin.DirtyRow{Raw: b.RowText(row), Err: retry.Permanent(fmt.Errorf("table %s, %w", target, reason)),
-		Table: b.Schema.Table(), Split: b.Split, At: record.Position{Rows: b.Ordinal(row)}})
+	return w.task.Dirty(ctx, plugin.DirtyRow{
+		Raw:   b.RowText(row),
+		Err:   retry.Permanent(fmt.Errorf("table %s, %w", target, reason)),
+		Table: b.Schema.Table(),
+		Split: b.Split,
+		At:    record.Position{Rows: b.Ordinal(row)},
+	})
 }
 
 // send starts the loads of some queues, after the previous loads have succeeded.
@@ -196,29 +222,31 @@ func (w *Writer) send(ctx context.Context, due func(*queue) bool) error {
 		return err
 	}
 	loads := map[*queue]pending{}
-	w.waiting = slices.DeleteFunc(w.waiting, func(q *queue) bool {
-		if due(q) {
-			w.parts = slices.DeleteFunc(w.parts, func(b *record.Batch) bool { return slices.Contains(q.Rows, b) })
-			w.bytes -= q.bytes
-			loads[q] = q.pending
-			q.pending = pending{}
-			q.sent = w.task.Now()
+	for _, q := range w.waiting {
+		if !due(q) {
+			continue
 		}
-		return q.Rows == nil
-	})
+		w.parts = slices.DeleteFunc(w.parts, func(b *record.Batch) bool { return slices.Contains(q.Rows, b) })
+		w.bytes -= q.bytes
+		loads[q] = q.pending
+		q.pending = pending{}
+		q.sent = w.task.Now()
+	}
+	w.waiting = slices.DeleteFunc(w.waiting, func(q *queue) bool { return q.Rows == nil })
 	done := make(chan error, 1)
 	w.inFlight = done
 	go func() {
 		group, ctx := errgroup.WithContext(w.ctx)
 		group.SetLimit(loadsAtOnce)
 		for q, p := range loads {
-			group.Go(func() error { return p.bound.sink.fail(w.deliver(ctx, q, p)) })
+			group.Go(func() error { return p.bound.sink.tableError(w.deliver(ctx, q, p)) })
 		}
 		done <- group.Wait()
 	}()
 	return nil
 }
 
+// await waits for the loads in flight.
 func (w *Writer) await(ctx context.Context) error {
 	if w.inFlight == nil {
 		return nil
@@ -232,72 +260,7 @@ func (w *Writer) await(ctx context.Context) error {
 	}
 }
 
-func (w *Writer) deliver(ctx context.Context, q *queue, p pending) error {
-	defer p.Release()
-	if p.Key != nil {
-		if err := lastPerKey(p.Load); err != nil {
-			return err
-		}
-	}
-	if w.limits.Paced {
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-time.After(min(interval, q.started.Add(interval).Sub(w.task.Now()))):
-		}
-	}
-	if err := w.recordKeys(ctx, p); err != nil {
-		return err
-	}
-	q.started = w.task.Now()
-	if err := w.loadAccepted(ctx, p.Load); err != nil {
-		return err
-	}
-	for in, n := range p.counts {
-		in.buffered.Add(-n)
-	}
-	return nil
-}
-
-// loadAccepted loads the rows that the server accepts, and rejects the others.
-func (w *Writer) loadAccepted(ctx context.Context, l Load) error {
-	n := l.Len()
-	if n == 0 {
-		return nil
-	}
-	err := w.load(ctx, l)
-	refusal, refused := errors.AsType[*Refusal](err)
-	switch {
-	case !refused:
-		return err
-	case refusal.Row >= n, refusal.Row < 0 && n > 1 && !w.allowsRejected:
-		return retry.Permanent(refusal.Err)
-	case refusal.Row < 0 && n > 1:
-		if err := w.loadSome(ctx, l, func(row int, _ record.RowKind) bool { return row < n/2 }); err != nil {
-			return err
-		}
-		return w.loadSome(ctx, l, func(row int, _ record.RowKind) bool { return row >= n/2 })
-	}
-	bad := max(refusal.Row, 0)
-	batch, row := 0, bad
-	for ; row >= l.Rows[batch].Rows(); batch++ {
-		row -= l.Rows[batch].Rows()
-	}
-	if err := w.reject(ctx, l.Table.Path, l.Rows[batch], row, refusal.Err); err != nil {
-		return err
-	}
-	return w.loadSome(ctx, l, func(row int, _ record.RowKind) bool { return row != bad })
-}
-
-func (w *Writer) loadSome(ctx context.Context, l Load, wanted func(int, record.RowKind) bool) error {
-	some, err := l.Select(nil, wanted)
-	if err != nil {
-		return err
-	}
-	defer some.Release()
-	return w.loadAccepted(ctx, some)
-}
-
+// drain loads some queues and waits for the result.
 func (w *Writer) drain(ctx context.Context, due func(*queue) bool) error {
 	if err := w.send(ctx, due); err != nil {
 		return err
@@ -305,7 +268,7 @@ func (w *Writer) drain(ctx context.Context, due func(*queue) bool) error {
 	return w.await(ctx)
 }
 
-func always(*queue) bool { return true }
+func allQueues(*queue) bool { return true }
 
 // Flush loads the tables that have had no load for a second.
 func (w *Writer) Flush(ctx context.Context) error {
@@ -317,7 +280,7 @@ func (w *Writer) Postponed() bool { return len(w.waiting) > 0 }
 
 // Prepare loads all rows. Its entries are empty.
 func (w *Writer) Prepare(ctx context.Context, _ record.Barrier) ([]plugin.Prepared, error) {
-	return make([]plugin.Prepared, len(w.inputs)), w.drain(ctx, always)
+	return make([]plugin.Prepared, len(w.inputs)), w.drain(ctx, allQueues)
 }
 
 // Buffered implements plugin.MultiTableBuffered.
