@@ -36,7 +36,7 @@ type Adoption struct {
 // Adopt decides for one pipeline: the newest valid manifest of the run is adopted if it is newer than every
 // COMPLETED row. Checkpoints whose row is ABORTED stay aborted.
 func Adopt(rows []state.Checkpoint, runID string, found []Found) (a Adoption) {
-	newest, aborted := completed(rows)
+	newest, aborted := summarizeRows(rows)
 	found = slices.Clone(found)
 	slices.SortFunc(found, func(x, y Found) int {
 		return cmp.Or(cmp.Compare(y.Checkpoint, x.Checkpoint), cmp.Compare(y.Attempt, x.Attempt))
@@ -56,7 +56,7 @@ func Adopt(rows []state.Checkpoint, runID string, found []Found) (a Adoption) {
 	return a
 }
 
-func completed(rows []state.Checkpoint) (newest int64, aborted map[int64]bool) {
+func summarizeRows(rows []state.Checkpoint) (newest int64, aborted map[int64]bool) {
 	aborted = map[int64]bool{}
 	for _, c := range rows {
 		switch c.Status {
@@ -153,10 +153,10 @@ func adoptJob(ctx context.Context, jobs *state.Jobs, reader *manifestReader, job
 	there := map[string]bool{}
 	for _, s := range stored {
 		there[s.Name] = true
-		if newest, aborted := completed(ofPipeline[s.Pipeline]); s.Checkpoint <= newest || aborted[s.Checkpoint] {
+		if newest, aborted := summarizeRows(ofPipeline[s.Pipeline]); s.Checkpoint <= newest || aborted[s.Checkpoint] {
 			continue // too old to matter, so it is not read
 		}
-		f, err := find(ctx, reader, s)
+		f, err := examine(ctx, reader, s)
 		if err != nil {
 			return err
 		}
@@ -189,7 +189,7 @@ func adoptJob(ctx context.Context, jobs *state.Jobs, reader *manifestReader, job
 // warnManifestMissing warns if the manifest of a job's newest checkpoint was deleted: the job may have ended
 // after the backup, and now runs again from there.
 func warnManifestMissing(log *slog.Logger, jobID string, pipeline int, rows []state.Checkpoint, newer []Found, there map[string]bool) {
-	newest, _ := completed(rows)
+	newest, _ := summarizeRows(rows)
 	for _, c := range rows {
 		if c.ID == newest && c.Status == state.CheckpointCompleted && len(newer) == 0 && !there[c.Manifest.Name] {
 			log.Warn("the manifest of the newest checkpoint was deleted; if the job had ended after the backup, rows written since that checkpoint may be duplicated",
@@ -198,14 +198,14 @@ func warnManifestMissing(log *slog.Logger, jobID string, pipeline int, rows []st
 	}
 }
 
-// find reads a manifest and its state blobs. Only a failing storage, or a manifest of a newer version, is
+// examine reads a manifest and its state blobs. Only a failing storage, or a manifest of a newer version, is
 // returned as an error.
-func find(ctx context.Context, reader *manifestReader, s Object) (Found, error) {
+func examine(ctx context.Context, reader *manifestReader, s Object) (Found, error) {
 	var m *Manifest
 	var i Inspection
 	var data []byte
 	err := reader.read(ctx, s.Name, func() (err error) {
-		if m, i, data, err = read(ctx, reader.blobs, s.Name); err == nil {
+		if m, i, data, err = readManifest(ctx, reader.blobs, s.Name); err == nil {
 			err = verifyStateBlobs(ctx, reader.blobs, m)
 		}
 		return err

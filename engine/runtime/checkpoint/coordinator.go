@@ -75,8 +75,8 @@ type Coordinator struct {
 	mu       sync.Mutex
 	inbox    []Event
 	wake     chan struct{}
-	started  sync.Once
-	storedMu sync.Mutex
+	initOnce sync.Once
+	refsMu   sync.Mutex
 	refs     map[int64]Ref
 
 	lastReason  string       // why the previous checkpoint failed; only Run uses it
@@ -85,7 +85,7 @@ type Coordinator struct {
 }
 
 func (c *Coordinator) init() {
-	c.started.Do(func() {
+	c.initOnce.Do(func() {
 		c.wake = make(chan struct{}, 1)
 		c.refs = map[int64]Ref{}
 	})
@@ -103,7 +103,7 @@ func (c *Coordinator) Tell(e Event) {
 	}
 }
 
-func (c *Coordinator) take() []Event {
+func (c *Coordinator) takeEvents() []Event {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	mail := c.inbox
@@ -136,7 +136,7 @@ func (c *Coordinator) Run(ctx context.Context) (record.BarrierKind, error) {
 			c.Tell(Tick{})
 			continue
 		}
-		for _, e := range c.take() {
+		for _, e := range c.takeEvents() {
 			for _, d := range protocol.Step(clock(), e) {
 				switch d := d.(type) {
 				case Finish:
@@ -158,7 +158,7 @@ func (c *Coordinator) Run(ctx context.Context) (record.BarrierKind, error) {
 						work.Go(func() { c.commit(ctx) })
 					}
 				default:
-					work.Go(func() { c.act(ctx, d) })
+					work.Go(func() { c.carryOutWrite(ctx, d) })
 				}
 			}
 		}
@@ -175,7 +175,7 @@ func tickEvery(cfg Config) time.Duration {
 	return max(every, 5*time.Millisecond)
 }
 
-func (c *Coordinator) act(ctx context.Context, d Decision) {
+func (c *Coordinator) carryOutWrite(ctx context.Context, d Decision) {
 	switch d := d.(type) {
 	case Allocate:
 		failpoint.Point("checkpoint.begin.before")
@@ -192,15 +192,15 @@ func (c *Coordinator) act(ctx context.Context, d Decision) {
 			c.Tell(Failed{Checkpoint: d.Manifest.Checkpoint, Err: err})
 			return
 		}
-		c.storedMu.Lock()
+		c.refsMu.Lock()
 		c.refs[d.Manifest.Checkpoint] = ref
-		c.storedMu.Unlock()
+		c.refsMu.Unlock()
 		c.Tell(Stored{d.Manifest.Checkpoint})
 	case Record:
-		c.storedMu.Lock()
+		c.refsMu.Lock()
 		ref := c.refs[d.Checkpoint]
 		delete(c.refs, d.Checkpoint)
-		c.storedMu.Unlock()
+		c.refsMu.Unlock()
 		failpoint.Point("row.complete.before")
 		err := c.Rows.Complete(ctx, d.Checkpoint, ref)
 		failpoint.Point("row.complete.after")
@@ -233,7 +233,7 @@ func (c *Coordinator) store(ctx context.Context, d Store) (Ref, error) {
 	m.Owner = o.Owner
 	m.Dialect = o.Dialect
 	pieces := StateBlobs{Blobs: c.Blobs, JobID: m.JobID, Pipeline: m.Pipeline, Attempt: m.Attempt, Limit: c.StateBlobLimit}
-	if err := pieces.enumeration(ctx, m.Checkpoint, &m.Enumeration); err != nil {
+	if err := pieces.saveEnumeration(ctx, m.Checkpoint, &m.Enumeration); err != nil {
 		return Ref{}, err
 	}
 	data, err := m.Encode()
@@ -318,14 +318,14 @@ func (c *Coordinator) commit(ctx context.Context) {
 
 const (
 	firstWait = 100 * time.Millisecond
-	// commitsWithin is how long a commit may take before a warning is logged. It is never canceled, since it
+	// slowCommit is how long a commit may take before a warning is logged. It is never canceled, since it
 	// may have much data to move.
-	commitsWithin = time.Minute
+	slowCommit = time.Minute
 )
 
 func (c *Coordinator) tryCommit(ctx context.Context, d *CommitAll) error {
-	slow := time.AfterFunc(commitsWithin, func() {
-		c.Log.Warn("commit is slow; later checkpoints are committed after it", "checkpoint", d.Checkpoint, "commits", len(d.Commits), "running_for", commitsWithin)
+	slow := time.AfterFunc(slowCommit, func() {
+		c.Log.Warn("commit is slow; later checkpoints are committed after it", "checkpoint", d.Checkpoint, "commits", len(d.Commits), "running_for", slowCommit)
 	})
 	defer slow.Stop()
 	failpoint.Point("commit.before")

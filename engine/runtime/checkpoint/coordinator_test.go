@@ -239,7 +239,7 @@ func TestFailedFinalCheckpointIsRetriedAfterAPause(t *testing.T) {
 	p := NewProtocol(Config{Subtasks: 1, Tolerable: 10}, 0)
 	now := time.Duration(0)
 	p.Step(now, Drained{})
-	for id, pause := range []time.Duration{time.Second, 2 * time.Second, 4 * time.Second, 8 * time.Second, 16 * time.Second, longestPause, longestPause} {
+	for id, pause := range []time.Duration{time.Second, 2 * time.Second, 4 * time.Second, 8 * time.Second, 16 * time.Second, maxRetryPause, maxRetryPause} {
 		if out := p.Step(now, Failed{Err: errors.New("away"), Try: int64(id + 1)}); len(out) == 0 {
 			t.Fatal("the failure is not noticed")
 		}

@@ -39,7 +39,7 @@ func DialectOf(ctx context.Context, jobs *state.Jobs, blobs storage.Store, jobID
 		if c.Status != state.CheckpointCompleted || seen[c.PipelineID] {
 			continue
 		}
-		m, err := load(ctx, jobs, blobs, c.Key)
+		m, err := loadManifest(ctx, jobs, blobs, c.Key)
 		switch {
 		case errors.Is(err, ErrDamaged), errors.Is(err, storage.ErrNotExist), errors.Is(err, state.ErrNotFound):
 			continue // the restore reports it, and takes an older one

@@ -41,11 +41,11 @@ func (s Object) Key() state.Key {
 	return state.Key{JobID: s.JobID, PipelineID: int64(s.Pipeline), ID: s.Checkpoint}
 }
 
-var manifestRule = regexp.MustCompile(`^seikan/([^/]+)/(\d{1,9})/(\d{12,18})-(\d{1,18})\.manifest$`)
+var manifestPattern = regexp.MustCompile(`^seikan/([^/]+)/(\d{1,9})/(\d{12,18})-(\d{1,18})\.manifest$`)
 
 // ParseName parses the name of a manifest; false for other objects.
 func ParseName(name string) (Object, bool) {
-	m := manifestRule.FindStringSubmatch(name)
+	m := manifestPattern.FindStringSubmatch(name)
 	if m == nil {
 		return Object{}, false
 	}
@@ -57,11 +57,11 @@ func ParseName(name string) (Object, bool) {
 	return s, ManifestName(&Manifest{JobID: s.JobID, Pipeline: s.Pipeline, Checkpoint: s.Checkpoint, Attempt: s.Attempt}) == name
 }
 
-var pieceRule = regexp.MustCompile(`^seikan/([^/]+)/(\d{1,9})/(\d{12,18})-(\d{1,18})\.(enumerator|splits|writer|commit)((?:-\d{1,9})*)\.state$`)
+var stateBlobPattern = regexp.MustCompile(`^seikan/([^/]+)/(\d{1,9})/(\d{12,18})-(\d{1,18})\.(enumerator|splits|writer|commit)((?:-\d{1,9})*)\.state$`)
 
 // ParseStateBlob parses the name of a state blob; false for other objects.
 func ParseStateBlob(name string) (Object, bool) {
-	m := pieceRule.FindStringSubmatch(name)
+	m := stateBlobPattern.FindStringSubmatch(name)
 	if m == nil {
 		return Object{}, false
 	}
@@ -143,7 +143,7 @@ func Inspect(ctx context.Context, blobs storage.Store, name string) (Inspection,
 }
 
 func inspect(ctx context.Context, blobs storage.Store, name string) (*Manifest, Inspection, error) {
-	m, i, _, err := read(ctx, blobs, name)
+	m, i, _, err := readManifest(ctx, blobs, name)
 	if err != nil {
 		return nil, i, fmt.Errorf("manifest %s: %w", name, err)
 	}
@@ -175,8 +175,8 @@ func inspect(ctx context.Context, blobs storage.Store, name string) (*Manifest, 
 	return m, i, nil
 }
 
-// read returns the manifest with a name, its description and its bytes.
-func read(ctx context.Context, blobs storage.Store, name string) (m *Manifest, i Inspection, data []byte, err error) {
+// readManifest returns the manifest with a name, its description and its bytes.
+func readManifest(ctx context.Context, blobs storage.Store, name string) (m *Manifest, i Inspection, data []byte, err error) {
 	s, ok := ParseName(name)
 	if !ok {
 		return nil, i, nil, fmt.Errorf("expected a name like %s", ManifestName(&Manifest{JobID: "JOB", Pipeline: 1, Checkpoint: 1, Attempt: 1}))
@@ -215,7 +215,7 @@ func Verify(ctx context.Context, jobs *state.Jobs, blobs storage.Store, key stat
 	switch {
 	case errors.Is(err, storage.ErrNotExist) && c.Manifest.Inline != nil:
 		gone := err
-		if m, err = load(ctx, jobs, blobs, key); err == nil {
+		if m, err = loadManifest(ctx, jobs, blobs, key); err == nil {
 			err = verifyStateBlobs(ctx, blobs, m)
 		}
 		if err != nil {
@@ -238,7 +238,7 @@ func verifyStateBlobs(ctx context.Context, blobs storage.Store, m *Manifest) err
 		if o, ok := ParseStateBlob(p.Name); !ok || o.JobID != m.JobID || o.Pipeline != m.Pipeline {
 			return fmt.Errorf("%w: state blob %q belongs to another pipeline", ErrDamaged, p.Name)
 		}
-		if err := verify(ctx, blobs, p); err != nil {
+		if err := verifyStateBlob(ctx, blobs, p); err != nil {
 			return err
 		}
 	}

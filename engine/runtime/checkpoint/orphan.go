@@ -31,7 +31,9 @@ func newStateBlobSweep(jobs *state.Jobs, blobs storage.Store, log *slog.Logger, 
 		f.restored = s.own.restored()
 		return f, err
 	}
-	s.load = func(ctx context.Context, key state.Key) (*Manifest, error) { return load(ctx, jobs, blobs, key) }
+	s.load = func(ctx context.Context, key state.Key) (*Manifest, error) {
+		return loadManifest(ctx, jobs, blobs, key)
+	}
 	return s
 }
 
@@ -59,9 +61,9 @@ func (s *stateBlobSweep) run(ctx context.Context, prefix, jobID string, dropped 
 		case v == removeUnlessNamed:
 			dead[p.Pipeline] = append(dead[p.Pipeline], p)
 		case !tell:
-		case v == report && s.out.isForeign(p):
+		case v == report && s.out.noteIfForeign(p):
 		case v == report:
-			s.out.leave(storage.Info{Name: p.Name, Size: p.Size}, why)
+			s.out.leaveAlone(storage.Info{Name: p.Name, Size: p.Size}, why)
 		default:
 			s.out.Kept++
 		}
@@ -94,7 +96,7 @@ func judgeStateBlob(p Object, f jobState, dropped bool) (v verdict, why string) 
 		return removeUnlessNamed, ""
 	case row && c.Status == state.CheckpointCompleted:
 		return keep, ""
-	case !f.restored && !f.own(p):
+	case !f.restored && !f.assigned(p):
 		return report, "its job never had this attempt"
 	case !row && f.restored && (f.status.Ended() || p.Checkpoint > newest):
 		return report, "the restored state does not know its checkpoint"
@@ -137,7 +139,7 @@ func (s *stateBlobSweep) delete(ctx context.Context, pipeline int, pieces []Obje
 		if _, row := f.row(o); row || o.Pipeline != pipeline {
 			continue
 		}
-		m, _, _, err := read(ctx, s.blobs, o.Name) // the Sweeper keeps it if it is a savepoint
+		m, _, _, err := readManifest(ctx, s.blobs, o.Name) // the Sweeper keeps it if it is a savepoint
 		var failed *storage.Error
 		switch {
 		case err == nil:
@@ -152,8 +154,8 @@ func (s *stateBlobSweep) delete(ctx context.Context, pipeline int, pieces []Obje
 		}
 	}
 	all := len(pieces)
-	pieces = slices.DeleteFunc(pieces, func(p Object) bool { return named[p.Name] || shared && !f.own(p) })
-	for batch := range slices.Chunk(pieces, atOnce) {
+	pieces = slices.DeleteFunc(pieces, func(p Object) bool { return named[p.Name] || shared && !f.assigned(p) })
+	for batch := range slices.Chunk(pieces, deleteBatchSize) {
 		var names []string
 		size := int64(0)
 		for _, p := range batch {

@@ -33,7 +33,7 @@ func (p *sweepFixture) acknowledge(id int64) {
 func (p *sweepFixture) whole(when string) {
 	p.t.Helper()
 	for _, c := range must[[]state.Checkpoint](p.t)(p.jobs.CompletedCheckpoints(p.t.Context(), "1", 1)) {
-		m, err := load(p.t.Context(), p.jobs, p.blobs, c.Key)
+		m, err := loadManifest(p.t.Context(), p.jobs, p.blobs, c.Key)
 		if err == nil {
 			err = verifyStateBlobs(p.t.Context(), p.blobs, m)
 		}

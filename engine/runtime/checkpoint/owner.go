@@ -59,8 +59,8 @@ func (n foreignClusters) sorted() (all []ForeignCluster) {
 	return all
 }
 
-// maxAsked limits how many manifests are read to find other clusters.
-const maxAsked = 100
+// maxInspected limits how many manifests are read to find other clusters.
+const maxInspected = 100
 
 // ForeignClusters finds other clusters by the newest manifests of jobs that this cluster does not know. It is a
 // quick check; Run finds all of them.
@@ -73,7 +73,7 @@ func (s Sweeper) ForeignClusters(ctx context.Context) ([]ForeignCluster, error) 
 	err = eachPage(ctx, s.Blobs, Root, func(l listing) error {
 		for of := range byJob(l.manifests) {
 			newest := of[len(of)-1]
-			if _, err := s.Jobs.Job(ctx, newest.JobID); !errors.Is(err, state.ErrNotFound) || asked == maxAsked {
+			if _, err := s.Jobs.Job(ctx, newest.JobID); !errors.Is(err, state.ErrNotFound) || asked == maxInspected {
 				continue
 			}
 			asked++

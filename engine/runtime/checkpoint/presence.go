@@ -26,11 +26,11 @@ func Present(ctx context.Context, jobs *state.Jobs, blobs storage.Store, jobID s
 		return p, fmt.Errorf("find the newest checkpoint of job %s: %w", jobID, err)
 	}
 	if c.Manifest.Inline == nil {
-		if err := p.look(ctx, blobs, c.Manifest.Name); err != nil || p.Missing != "" {
+		if err := p.check(ctx, blobs, c.Manifest.Name); err != nil || p.Missing != "" {
 			return p, err
 		}
 	}
-	m, err := manifest(ctx, blobs, c)
+	m, err := manifestOfRow(ctx, blobs, c)
 	if errors.Is(err, ErrDamaged) || errors.Is(err, ErrVersion) {
 		return p, nil // it is there, which is all that is asked here
 	}
@@ -38,14 +38,14 @@ func Present(ctx context.Context, jobs *state.Jobs, blobs storage.Store, jobID s
 		return p, err
 	}
 	for _, b := range m.StateBlobs() {
-		if err := p.look(ctx, blobs, b.Name); err != nil {
+		if err := p.check(ctx, blobs, b.Name); err != nil {
 			return p, err
 		}
 	}
 	return p, nil
 }
 
-func (p *Presence) look(ctx context.Context, blobs storage.Store, name string) error {
+func (p *Presence) check(ctx context.Context, blobs storage.Store, name string) error {
 	_, err := blobs.Stat(ctx, name)
 	switch {
 	case err == nil:

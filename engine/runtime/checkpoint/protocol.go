@@ -154,42 +154,42 @@ func (Finish) decision()    {}
 // Protocol decides when a checkpoint is started, completed or aborted. It is pure: events go in, decisions come
 // out. One checkpoint is pending at a time.
 type Protocol struct {
-	cfg         Config
-	due         time.Duration // next periodic checkpoint
-	drained     bool
-	savepoint   bool
-	moving      bool
-	wanted      int64 // the number that a completed checkpoint must have reached for the source to continue
-	pending     *pending
-	tries       int64         // number of Allocates so far
-	failures    int           // in a row
-	pause       time.Duration // no final checkpoint before this time
-	uncommitted []Commit      // work of recorded checkpoints whose commit is not acknowledged, oldest first
-	recorded    int64         // newest completed checkpoint
-	committed   int64         // all commits up to this checkpoint are acknowledged
-	final       record.BarrierKind
-	ended       bool
+	cfg          Config
+	nextPeriodic time.Duration // next periodic checkpoint
+	drained      bool
+	savepoint    bool
+	moving       bool
+	wanted       int64 // the number that a completed checkpoint must have reached for the source to continue
+	pending      *pending
+	tries        int64         // number of Allocates so far
+	failures     int           // in a row
+	notBefore    time.Duration // no final checkpoint before this time
+	uncommitted  []Commit      // work of recorded checkpoints whose commit is not acknowledged, oldest first
+	recorded     int64         // newest completed checkpoint
+	committed    int64         // all commits up to this checkpoint are acknowledged
+	final        record.BarrierKind
+	ended        bool
 }
 
 type pending struct {
-	id       int64
-	try      int64 // of its Allocate
-	kind     record.BarrierKind
-	last     bool // readers stop after it
-	since    time.Duration
-	warned   int
-	acked    map[int]bool
-	splits   []plugin.Split
-	lists    []StateBlob // further splits
-	writers  []WriterState
-	commits  []Commit
-	counters map[string]int64
-	step     step
+	id         int64
+	try        int64 // of its Allocate
+	kind       record.BarrierKind
+	last       bool // readers stop after it
+	since      time.Duration
+	timeouts   int
+	acked      map[int]bool
+	splits     []plugin.Split
+	splitLists []StateBlob // further splits
+	writers    []WriterState
+	commits    []Commit
+	counters   map[string]int64
+	step       step
 }
 
-// longestPause is the longest delay before a final checkpoint is retried. It has no interval, and a storage
+// maxRetryPause is the longest delay before a final checkpoint is retried. It has no interval, and a storage
 // that fails at once needs time to recover.
-const longestPause = 20 * time.Second
+const maxRetryPause = 20 * time.Second
 
 type step uint8
 
@@ -203,7 +203,7 @@ const (
 
 // NewProtocol starts a protocol at time now.
 func NewProtocol(cfg Config, now time.Duration) *Protocol {
-	return &Protocol{cfg: cfg, due: now + cfg.Interval}
+	return &Protocol{cfg: cfg, nextPeriodic: now + cfg.Interval}
 }
 
 // Pending is the number of the pending checkpoint, or 0.
@@ -222,7 +222,7 @@ func (p *Protocol) Step(now time.Duration, e Event) []Decision {
 	var out []Decision
 	switch e := e.(type) {
 	case Tick:
-		out = p.expire(now)
+		out = p.checkTimeout(now)
 	case Broken:
 		return p.fail(e.Err)
 	case Drained:
@@ -246,21 +246,21 @@ func (p *Protocol) Step(now time.Duration, e Event) []Decision {
 	case Ack:
 		out = p.ack(now, e)
 	case Enumerated:
-		if q := p.at(e.Checkpoint, enumerating); q != nil {
+		if q := p.pendingAt(e.Checkpoint, enumerating); q != nil {
 			q.step = storing
 			e.Enumeration.Splits = append(e.Enumeration.Splits, q.splits...)
-			e.Enumeration.SplitLists = append(e.Enumeration.SplitLists, q.lists...)
+			e.Enumeration.SplitLists = append(e.Enumeration.SplitLists, q.splitLists...)
 			m := &Manifest{Checkpoint: q.id, Kind: q.kind, Parallelism: p.cfg.Subtasks,
 				Enumeration: e.Enumeration, Writers: q.writers, Commits: slices.Concat(p.uncommitted, q.commits), Counters: q.counters}
-			out = append(out, Store{m, p.left(now, q)})
+			out = append(out, Store{m, p.timeLeft(now, q)})
 		}
 	case Stored:
-		if q := p.at(e.Checkpoint, storing); q != nil {
+		if q := p.pendingAt(e.Checkpoint, storing); q != nil {
 			q.step = recording
 			out = append(out, Record{q.id})
 		}
 	case Recorded:
-		if q := p.at(e.Checkpoint, recording); q != nil {
+		if q := p.pendingAt(e.Checkpoint, recording); q != nil {
 			out = p.complete(now, q)
 		}
 	case Failed:
@@ -285,7 +285,7 @@ func (q *pending) barrier() record.Barrier {
 	return b
 }
 
-func (p *Protocol) at(checkpoint int64, s step) *pending {
+func (p *Protocol) pendingAt(checkpoint int64, s step) *pending {
 	if q := p.pending; q != nil && q.id == checkpoint && q.step == s {
 		return q
 	}
@@ -299,7 +299,7 @@ func (p *Protocol) trigger(now time.Duration) []Decision {
 	}
 	var kind record.BarrierKind
 	switch {
-	case (p.savepoint || p.drained || p.moving || p.recorded < p.wanted) && now < p.pause:
+	case (p.savepoint || p.drained || p.moving || p.recorded < p.wanted) && now < p.notBefore:
 		return nil
 	case p.savepoint:
 		kind = record.Savepoint
@@ -307,7 +307,7 @@ func (p *Protocol) trigger(now time.Duration) []Decision {
 		kind = record.CompletedPoint
 	case p.moving, p.recorded < p.wanted:
 		kind = record.Checkpoint
-	case p.cfg.Interval > 0 && now >= p.due:
+	case p.cfg.Interval > 0 && now >= p.nextPeriodic:
 		kind = record.Checkpoint
 	default:
 		return nil
@@ -323,7 +323,7 @@ func (p *Protocol) trigger(now time.Duration) []Decision {
 // ack takes a subtask's answer to a barrier. Answers to an aborted checkpoint are ignored, because the subtask
 // reports the same work again with the next one.
 func (p *Protocol) ack(now time.Duration, e Ack) []Decision {
-	q := p.at(e.Checkpoint, collecting)
+	q := p.pendingAt(e.Checkpoint, collecting)
 	if q == nil || q.acked[e.Subtask] {
 		return nil
 	}
@@ -332,7 +332,7 @@ func (p *Protocol) ack(now time.Duration, e Ack) []Decision {
 	}
 	q.acked[e.Subtask] = true
 	q.splits = append(q.splits, e.Splits...)
-	q.lists = append(q.lists, e.SplitLists...)
+	q.splitLists = append(q.splitLists, e.SplitLists...)
 	q.writers = append(q.writers, e.Writers...)
 	for _, c := range e.Commits {
 		// A recorded checkpoint holds everything its subtasks had prepared. A subtask that does not know this
@@ -354,10 +354,10 @@ func (p *Protocol) ack(now time.Duration, e Ack) []Decision {
 func (p *Protocol) complete(now time.Duration, q *pending) []Decision {
 	p.pending = nil
 	p.failures = 0
-	p.pause = 0
+	p.notBefore = 0
 	p.recorded = q.id
 	p.uncommitted = append(p.uncommitted, q.commits...)
-	p.due = now + p.cfg.Interval
+	p.nextPeriodic = now + p.cfg.Interval
 	if q.last {
 		p.final = q.kind
 	}
@@ -378,20 +378,20 @@ func (p *Protocol) acknowledge(checkpoint int64) []Decision {
 	return []Decision{Finish{p.final}}
 }
 
-// left is how much longer a checkpoint may take, 0 without a timeout.
-func (p *Protocol) left(now time.Duration, q *pending) time.Duration {
+// timeLeft is how much longer a checkpoint may take, 0 without a timeout.
+func (p *Protocol) timeLeft(now time.Duration, q *pending) time.Duration {
 	if p.cfg.Timeout <= 0 {
 		return 0
 	}
-	return max(1, q.since+p.cfg.Timeout*time.Duration(q.warned+1)-now)
+	return max(1, q.since+p.cfg.Timeout*time.Duration(q.timeouts+1)-now)
 }
 
-func (p *Protocol) expire(now time.Duration) []Decision {
+func (p *Protocol) checkTimeout(now time.Duration) []Decision {
 	q := p.pending
 	if q == nil || p.cfg.Timeout <= 0 {
 		return nil
 	}
-	limit := p.cfg.Timeout * time.Duration(q.warned+1)
+	limit := p.cfg.Timeout * time.Duration(q.timeouts+1)
 	if q.step == storing { // the storage is about to fail with an error that says more
 		limit += p.cfg.Timeout / 2
 	}
@@ -404,8 +404,8 @@ func (p *Protocol) expire(now time.Duration) []Decision {
 	}
 	// Readers have stopped at a final barrier, and aborting it would undo their work, so it gets several
 	// timeouts.
-	q.warned++
-	if q.warned > p.cfg.Tolerable {
+	q.timeouts++
+	if q.timeouts > p.cfg.Tolerable {
 		return append(p.abort(now, reason), p.fail(fmt.Errorf("%s %d: %s", q.kind, q.id, reason))...)
 	}
 	return []Decision{Warn{q.id, p.waiting(), reason}}
@@ -415,9 +415,9 @@ func (p *Protocol) abort(now time.Duration, reason string) []Decision {
 	q := p.pending
 	p.pending = nil
 	p.failures++
-	p.due = now + p.cfg.Interval
-	p.pause = now + min(time.Second<<min(p.failures-1, 5), longestPause)
-	out := []Decision{Warn{q.id, waitingOf(q, p.cfg.Subtasks), reason}}
+	p.nextPeriodic = now + p.cfg.Interval
+	p.notBefore = now + min(time.Second<<min(p.failures-1, 5), maxRetryPause)
+	out := []Decision{Warn{q.id, unackedSubtasks(q, p.cfg.Subtasks), reason}}
 	if q.id != 0 {
 		out = append(out, Abort{q.id, reason})
 	}
@@ -435,9 +435,9 @@ func (p *Protocol) fail(err error) []Decision {
 	return []Decision{Fail{err}}
 }
 
-func (p *Protocol) waiting() []int { return waitingOf(p.pending, p.cfg.Subtasks) }
+func (p *Protocol) waiting() []int { return unackedSubtasks(p.pending, p.cfg.Subtasks) }
 
-func waitingOf(q *pending, subtasks int) []int {
+func unackedSubtasks(q *pending, subtasks int) []int {
 	if q.step != collecting {
 		return nil
 	}

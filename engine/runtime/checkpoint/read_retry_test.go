@@ -44,7 +44,7 @@ func TestUnreadableManifestDelaysRecoveryForAMinute(t *testing.T) {
 		for _, down := range []bool{true, false} {
 			began := time.Now()
 			reader := &manifestReader{blobs: withheld{blobs, name, down}, log: slog.New(slog.DiscardHandler)}
-			f, err := find(t.Context(), reader, object)
+			f, err := examine(t.Context(), reader, object)
 			switch took := time.Since(began); {
 			case down && (!errors.Is(err, syscall.EACCES) || took > 0):
 				t.Errorf("a storage that gives nothing: %+v, %v after %v", f, err, took)
@@ -55,7 +55,7 @@ func TestUnreadableManifestDelaysRecoveryForAMinute(t *testing.T) {
 				continue
 			}
 			began = time.Now()
-			if f, err := find(t.Context(), reader, object); err != nil || f.Err == nil || time.Since(began) > unreadableAfter/10 {
+			if f, err := examine(t.Context(), reader, object); err != nil || f.Err == nil || time.Since(began) > unreadableAfter/10 {
 				t.Errorf("the next one has a time of its own: %+v, %v after %v", f, err, time.Since(began))
 			}
 		}

@@ -46,7 +46,7 @@ func (k Retention) DiscardUnrecorded(ctx context.Context, jobID string, pipeline
 			break
 		}
 		if c.Status == state.CheckpointAborted && c.Manifest.Name == "" {
-			names = append(names, manifestOf(c))
+			names = append(names, manifestNameOf(c))
 		}
 	}
 	if err == nil && len(names) > 0 {
@@ -89,8 +89,8 @@ func (k Retention) DropAll(ctx context.Context, jobID string, ended ...state.Sta
 }
 
 const (
-	// atOnce is how many rows one write deletes, and how many objects one request.
-	atOnce = 200
+	// deleteBatchSize is how many rows one write deletes, and how many objects one request.
+	deleteBatchSize = 200
 	// dropWithin limits the wait for a storage that does not respond, and with it the end of a job. What
 	// remains is found by the next Prune or Sweeper.
 	dropWithin = 30 * time.Second
@@ -100,7 +100,7 @@ const (
 // blob, and no state blob is forgotten: rows of COMPLETED checkpoints go before the state blobs, rows of
 // ABORTED ones after them.
 func (k Retention) drop(ctx context.Context, jobID string, pipeline int64, cs []state.Checkpoint) {
-	for batch := range slices.Chunk(cs, atOnce) {
+	for batch := range slices.Chunk(cs, deleteBatchSize) {
 		var completed, aborted []int64
 		var names []string
 		var objects []Object
@@ -111,7 +111,7 @@ func (k Retention) drop(ctx context.Context, jobID string, pipeline int64, cs []
 			} else {
 				aborted = append(aborted, c.ID)
 			}
-			names = append(names, manifestOf(c))
+			names = append(names, manifestNameOf(c))
 		}
 		k.Jobs.Dropping(batch)
 		failpoint.Point("checkpoints.drop.before")
@@ -139,8 +139,8 @@ func (k Retention) drop(ctx context.Context, jobID string, pipeline int64, cs []
 	}
 }
 
-// manifestOf is the name of a checkpoint's manifest. An aborted checkpoint may have stored one.
-func manifestOf(c state.Checkpoint) string {
+// manifestNameOf is the name of a checkpoint's manifest. An aborted checkpoint may have stored one.
+func manifestNameOf(c state.Checkpoint) string {
 	if c.Manifest.Name != "" {
 		return c.Manifest.Name
 	}
@@ -148,13 +148,13 @@ func manifestOf(c state.Checkpoint) string {
 }
 
 func objectOf(c state.Checkpoint) Object {
-	return Object{Name: manifestOf(c), JobID: c.JobID, Pipeline: int(c.PipelineID), Checkpoint: c.ID, Attempt: c.Attempt}
+	return Object{Name: manifestNameOf(c), JobID: c.JobID, Pipeline: int(c.PipelineID), Checkpoint: c.ID, Attempt: c.Attempt}
 }
 
 // Delete deletes a checkpoint that is not PENDING, of any kind: its manifest, its row and the state blobs that
 // no other needs. The caller makes sure that it has no uncommitted work.
 func (k Retention) Delete(ctx context.Context, c state.Checkpoint) error {
-	if err := k.deleteBlobs(ctx, []string{manifestOf(c)}); err != nil {
+	if err := k.deleteBlobs(ctx, []string{manifestNameOf(c)}); err != nil {
 		return err
 	}
 	completed := c.Status == state.CheckpointCompleted

@@ -69,7 +69,7 @@ func Newest(ctx context.Context, jobs *state.Jobs, blobs storage.Store, jobID st
 	for _, c := range all {
 		var m *Manifest
 		err := reader.read(ctx, c.Manifest.Name, func() (err error) {
-			if m, err = load(ctx, jobs, blobs, c.Key); err == nil {
+			if m, err = loadManifest(ctx, jobs, blobs, c.Key); err == nil {
 				err = verifyStateBlobs(ctx, blobs, m)
 			}
 			return err
@@ -125,7 +125,7 @@ func Counters(ctx context.Context, jobs *state.Jobs, blobs storage.Store, jobID 
 	c, err := jobs.LatestCheckpoint(ctx, jobID, int64(pipeline))
 	var m *Manifest
 	if err == nil {
-		m, err = manifest(ctx, blobs, c)
+		m, err = manifestOfRow(ctx, blobs, c)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("read the counters of pipeline %d of job %s: %w", pipeline, jobID, err)
@@ -147,7 +147,7 @@ func Readable(ctx context.Context, jobs *state.Jobs, blobs storage.Store, jobID 
 		if c.ID != n || c.Status != state.CheckpointCompleted {
 			continue
 		}
-		m, err := load(ctx, jobs, blobs, c.Key)
+		m, err := loadManifest(ctx, jobs, blobs, c.Key)
 		if err == nil {
 			err = verifyStateBlobs(ctx, blobs, m)
 		}
@@ -158,17 +158,17 @@ func Readable(ctx context.Context, jobs *state.Jobs, blobs storage.Store, jobID 
 	return nil
 }
 
-// load reads a manifest from its row or the storage and checks it against the row.
-func load(ctx context.Context, jobs *state.Jobs, blobs storage.Store, key state.Key) (*Manifest, error) {
+// loadManifest reads a manifest from its row or the storage and checks it against the row.
+func loadManifest(ctx context.Context, jobs *state.Jobs, blobs storage.Store, key state.Key) (*Manifest, error) {
 	c, err := jobs.Checkpoint(ctx, key)
 	if err != nil {
 		return nil, err
 	}
-	return manifest(ctx, blobs, c)
+	return manifestOfRow(ctx, blobs, c)
 }
 
-// manifest reads the manifest of a row that includes its inline copy.
-func manifest(ctx context.Context, blobs storage.Store, c state.Checkpoint) (*Manifest, error) {
+// manifestOfRow reads the manifest of a row that includes its inline copy.
+func manifestOfRow(ctx context.Context, blobs storage.Store, c state.Checkpoint) (*Manifest, error) {
 	data := c.Manifest.Inline
 	if data == nil {
 		r, err := blobs.Get(ctx, c.Manifest.Name, 0, -1)

@@ -65,7 +65,7 @@ func (b *simBlobs) put(m *Manifest, attempt int64) error {
 	m.Pipeline = 1
 	m.Attempt = attempt
 	ctx := context.Background()
-	if err := b.pieces(attempt).enumeration(ctx, m.Checkpoint, &m.Enumeration); err != nil {
+	if err := b.pieces(attempt).saveEnumeration(ctx, m.Checkpoint, &m.Enumeration); err != nil {
 		return err
 	}
 	data, err := m.Encode()

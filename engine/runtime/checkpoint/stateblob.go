@@ -60,37 +60,37 @@ func stateBlobName(o Object, what part, of string) string {
 // WriterOf moves the state of a writer to a state blob if it is large. table is the position of its table in the sink.
 func (p StateBlobs) WriterOf(ctx context.Context, checkpoint int64, w *WriterState, table int) error {
 	of := fmt.Sprintf("-%d-%d-%d-%d", w.Sink, w.Subtask, w.Replica, table)
-	return p.move(ctx, checkpoint, partWriter, of, &w.State, &w.Blob)
+	return p.moveIfLarge(ctx, checkpoint, partWriter, of, &w.State, &w.Blob)
 }
 
 // CommitOf saves the state of prepared work; of tells it apart from other work of the same checkpoint.
 func (p StateBlobs) CommitOf(ctx context.Context, checkpoint int64, c *Commit, of string) error {
-	return p.move(ctx, checkpoint, partCommit, "-"+of, &c.State, &c.Blob)
+	return p.moveIfLarge(ctx, checkpoint, partCommit, "-"+of, &c.State, &c.Blob)
 }
 
 // SplitsOf saves a long list of splits as a state blob. It returns nil if the list is short or state blobs are
 // not allowed.
 func (p StateBlobs) SplitsOf(ctx context.Context, checkpoint int64, subtask int, splits []plugin.Split) (*StateBlob, error) {
-	return p.splits(ctx, checkpoint, fmt.Sprintf("-%d", subtask), splits)
+	return p.saveSplits(ctx, checkpoint, fmt.Sprintf("-%d", subtask), splits)
 }
 
-// enumeration saves the large parts of e and replaces them by references.
-func (p StateBlobs) enumeration(ctx context.Context, checkpoint int64, e *Enumeration) error {
+// saveEnumeration saves the large parts of e and replaces them by references.
+func (p StateBlobs) saveEnumeration(ctx context.Context, checkpoint int64, e *Enumeration) error {
 	if e.State != nil {
 		s := *e.State // copied, because the enumerator keeps using its own
-		if err := p.move(ctx, checkpoint, partEnumerator, "", &s, &e.Blob); err != nil {
+		if err := p.moveIfLarge(ctx, checkpoint, partEnumerator, "", &s, &e.Blob); err != nil {
 			return err
 		}
 		e.State = &s
 	}
-	list, err := p.splits(ctx, checkpoint, "", e.Splits)
+	list, err := p.saveSplits(ctx, checkpoint, "", e.Splits)
 	if err == nil && list != nil {
 		e.Splits, e.SplitLists = nil, append(e.SplitLists, *list)
 	}
 	return err
 }
 
-func (p StateBlobs) move(ctx context.Context, checkpoint int64, what part, of string, s *plugin.State, piece **StateBlob) error {
+func (p StateBlobs) moveIfLarge(ctx context.Context, checkpoint int64, what part, of string, s *plugin.State, piece **StateBlob) error {
 	if p.Limit <= 0 || len(s.Data) <= p.Limit {
 		return nil
 	}
@@ -104,8 +104,8 @@ func (p StateBlobs) move(ctx context.Context, checkpoint int64, what part, of st
 	return nil
 }
 
-// splits writes one split per line.
-func (p StateBlobs) splits(ctx context.Context, checkpoint int64, of string, splits []plugin.Split) (*StateBlob, error) {
+// saveSplits writes one split per line.
+func (p StateBlobs) saveSplits(ctx context.Context, checkpoint int64, of string, splits []plugin.Split) (*StateBlob, error) {
 	size := 0
 	for _, s := range splits {
 		size += len(s.ID) + len(s.Table) + 4*(len(s.Data)+len(s.At.Token))/3 + 48
@@ -113,7 +113,7 @@ func (p StateBlobs) splits(ctx context.Context, checkpoint int64, of string, spl
 	if p.Limit <= 0 || size <= p.Limit {
 		return nil, nil
 	}
-	out, err := p.begin(ctx, checkpoint, partSplits, of), error(nil)
+	out, err := p.beginUpload(ctx, checkpoint, partSplits, of), error(nil)
 	encoder := json.NewEncoder(out)
 	for i := range splits {
 		if err = encoder.Encode(&splits[i]); err != nil {
@@ -127,32 +127,32 @@ func (p StateBlobs) splits(ctx context.Context, checkpoint int64, of string, spl
 	return piece, err
 }
 
-// outletBuffer is the size in bytes of the buffer before the storage.
-const outletBuffer = 256 << 10
+// uploadBuffer is the size in bytes of the buffer before the storage.
+const uploadBuffer = 256 << 10
 
 // blobUpload writes a state blob to the storage while it is being produced.
 type blobUpload struct {
 	*bufio.Writer
-	pipe *io.PipeWriter
-	sum  hash.Hash
-	put  chan stored
+	pipe   *io.PipeWriter
+	sum    hash.Hash
+	result chan uploadResult
 }
 
-type stored struct {
-	piece *StateBlob
-	err   error
+type uploadResult struct {
+	blob *StateBlob
+	err  error
 }
 
-var errTakesNoMore = errors.New("the storage stopped reading")
+var errStorageStopped = errors.New("the storage stopped reading")
 
-func (p StateBlobs) begin(ctx context.Context, checkpoint int64, what part, of string) *blobUpload {
+func (p StateBlobs) beginUpload(ctx context.Context, checkpoint int64, what part, of string) *blobUpload {
 	r, w := io.Pipe()
-	o := &blobUpload{pipe: w, sum: sha256.New(), put: make(chan stored, 1)}
-	o.Writer = bufio.NewWriterSize(io.MultiWriter(o.sum, w), outletBuffer)
+	o := &blobUpload{pipe: w, sum: sha256.New(), result: make(chan uploadResult, 1)}
+	o.Writer = bufio.NewWriterSize(io.MultiWriter(o.sum, w), uploadBuffer)
 	go func() {
 		piece, err := p.put(ctx, checkpoint, what, of, r)
-		_ = r.CloseWithError(errTakesNoMore) // always nil; a writer that is still busy gets errTakesNoMore
-		o.put <- stored{piece, err}
+		_ = r.CloseWithError(errStorageStopped) // always nil; a writer that is still busy gets errTakesNoMore
+		o.result <- uploadResult{piece, err}
 	}()
 	return o
 }
@@ -163,15 +163,15 @@ func (o *blobUpload) end(err error) (*StateBlob, error) {
 		err = o.Flush()
 	}
 	_ = o.pipe.CloseWithError(err) // always nil
-	s := <-o.put
+	s := <-o.result
 	switch {
 	case s.err != nil && (err == nil || !errors.Is(s.err, err)): // its own error, which is the reason that writing stopped
 		return nil, s.err
 	case err != nil:
 		return nil, err
 	}
-	s.piece.SHA256 = hex.EncodeToString(o.sum.Sum(nil))
-	return s.piece, nil
+	s.blob.SHA256 = hex.EncodeToString(o.sum.Sum(nil))
+	return s.blob, nil
 }
 
 // put stores a state blob and returns it without its checksum.
@@ -182,7 +182,7 @@ func (p StateBlobs) put(ctx context.Context, checkpoint int64, what part, of str
 		defer cancel()
 	}
 	name := stateBlobName(Object{JobID: p.JobID, Pipeline: p.Pipeline, Checkpoint: checkpoint, Attempt: p.Attempt}, what, of)
-	counted := &counter{r: r}
+	counted := &countingReader{r: r}
 	_, err := p.Blobs.Put(ctx, name, counted)
 	if err != nil {
 		if cause := context.Cause(ctx); cause != nil && !errors.Is(err, cause) {
@@ -193,12 +193,12 @@ func (p StateBlobs) put(ctx context.Context, checkpoint int64, what part, of str
 	return &StateBlob{Name: name, Size: counted.n}, nil
 }
 
-type counter struct {
+type countingReader struct {
 	r io.Reader
 	n int64
 }
 
-func (c *counter) Read(b []byte) (int, error) {
+func (c *countingReader) Read(b []byte) (int, error) {
 	n, err := c.r.Read(b)
 	c.n += int64(n)
 	return n, err
@@ -206,51 +206,51 @@ func (c *counter) Read(b []byte) (int, error) {
 
 // openStateBlob reads a state blob. At its end the reader returns ErrDamaged instead of io.EOF if the content
 // was changed.
-func openStateBlob(ctx context.Context, blobs storage.Store, p *StateBlob) (*checked, error) {
+func openStateBlob(ctx context.Context, blobs storage.Store, p *StateBlob) (*verifyingReader, error) {
 	r, err := blobs.Get(ctx, p.Name, 0, -1)
 	if err != nil {
 		return nil, err
 	}
-	return &checked{Closer: r, r: r, sum: sha256.New(), piece: p}, nil
+	return &verifyingReader{Closer: r, r: r, sum: sha256.New(), blob: p}, nil
 }
 
-// checked compares a state blob with its expected size and checksum.
-type checked struct {
+// verifyingReader compares a state blob with its expected size and checksum.
+type verifyingReader struct {
 	io.Closer
-	r     io.Reader
-	sum   hash.Hash
-	n     int64
-	piece *StateBlob
+	r    io.Reader
+	sum  hash.Hash
+	n    int64
+	blob *StateBlob
 }
 
-func (c *checked) Read(b []byte) (int, error) {
+func (c *verifyingReader) Read(b []byte) (int, error) {
 	n, err := c.r.Read(b)
 	c.n += int64(n)
 	_, _ = c.sum.Write(b[:n]) // a hash never fails
-	if err != io.EOF && c.n <= c.piece.Size {
+	if err != io.EOF && c.n <= c.blob.Size {
 		return n, err
 	}
 	switch {
-	case c.n != c.piece.Size:
+	case c.n != c.blob.Size:
 		more := ""
-		if c.n > c.piece.Size {
+		if c.n > c.blob.Size {
 			more = " or more"
 		}
-		return n, fmt.Errorf("%w: state blob %s has %d bytes%s, not %d", ErrDamaged, c.piece.Name, c.n, more, c.piece.Size)
-	case hex.EncodeToString(c.sum.Sum(nil)) != c.piece.SHA256:
-		return n, fmt.Errorf("%w: the checksum of state blob %s is wrong", ErrDamaged, c.piece.Name)
+		return n, fmt.Errorf("%w: state blob %s has %d bytes%s, not %d", ErrDamaged, c.blob.Name, c.n, more, c.blob.Size)
+	case hex.EncodeToString(c.sum.Sum(nil)) != c.blob.SHA256:
+		return n, fmt.Errorf("%w: the checksum of state blob %s is wrong", ErrDamaged, c.blob.Name)
 	}
 	return n, io.EOF
 }
 
 // finish reads the rest, so that everything is compared, and closes.
-func (c *checked) finish() error {
+func (c *verifyingReader) finish() error {
 	_, err := io.CopyBuffer(io.Discard, struct{ io.Reader }{c}, make([]byte, 256<<10))
 	return errors.Join(err, c.Close())
 }
 
-// verify reads a state blob only to check it.
-func verify(ctx context.Context, blobs storage.Store, p *StateBlob) error {
+// verifyStateBlob reads a state blob only to check it.
+func verifyStateBlob(ctx context.Context, blobs storage.Store, p *StateBlob) error {
 	r, err := openStateBlob(ctx, blobs, p)
 	if err == nil {
 		err = r.finish()
@@ -261,8 +261,8 @@ func verify(ctx context.Context, blobs storage.Store, p *StateBlob) error {
 	return err
 }
 
-// fetch loads the data of s from a state blob, if it has one.
-func fetch(ctx context.Context, blobs storage.Store, s *plugin.State, p *StateBlob) error {
+// loadStateBlob loads the data of s from a state blob, if it has one.
+func loadStateBlob(ctx context.Context, blobs storage.Store, s *plugin.State, p *StateBlob) error {
 	if p == nil {
 		return nil
 	}
@@ -284,7 +284,7 @@ func (p StateBlobs) LoadCommits(ctx context.Context, commits []Commit) ([]plugin
 	out := make([]plugin.State, len(commits))
 	for i, c := range commits {
 		out[i] = c.State
-		if err := fetch(ctx, p.Blobs, &out[i], c.Blob); err != nil {
+		if err := loadStateBlob(ctx, p.Blobs, &out[i], c.Blob); err != nil {
 			return nil, fmt.Errorf("read the uncommitted work of checkpoint %d: %w", c.Checkpoint, err)
 		}
 	}
@@ -294,7 +294,7 @@ func (p StateBlobs) LoadCommits(ctx context.Context, commits []Commit) ([]plugin
 // LoadWriter returns the saved state of a writer.
 func (p StateBlobs) LoadWriter(ctx context.Context, w WriterState) (plugin.State, error) {
 	s := w.State
-	if err := fetch(ctx, p.Blobs, &s, w.Blob); err != nil {
+	if err := loadStateBlob(ctx, p.Blobs, &s, w.Blob); err != nil {
 		return s, fmt.Errorf("read the state of a writer: %w", err)
 	}
 	return s, nil
@@ -304,7 +304,7 @@ func (p StateBlobs) LoadWriter(ctx context.Context, w WriterState) (plugin.State
 func (p StateBlobs) LoadEnumeration(ctx context.Context, e Enumeration) (Enumeration, error) {
 	if e.State != nil && e.Blob != nil {
 		s := *e.State
-		if err := fetch(ctx, p.Blobs, &s, e.Blob); err != nil {
+		if err := loadStateBlob(ctx, p.Blobs, &s, e.Blob); err != nil {
 			return e, fmt.Errorf("read the enumerator's state: %w", err)
 		}
 		e.State, e.Blob = &s, nil

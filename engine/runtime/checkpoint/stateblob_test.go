@@ -30,7 +30,7 @@ func pieced(t *testing.T, blobs storage.Store, job string, checkpoint int64) *Ma
 	for i := range 20 {
 		m.Enumeration.Splits = append(m.Enumeration.Splits, plugin.Split{ID: fmt.Sprint(i), Data: []byte{1}, At: record.Position{Rows: int64(i)}})
 	}
-	err := errors.Join(p.enumeration(ctx, checkpoint, &m.Enumeration), p.WriterOf(ctx, checkpoint, &m.Writers[0], 0),
+	err := errors.Join(p.saveEnumeration(ctx, checkpoint, &m.Enumeration), p.WriterOf(ctx, checkpoint, &m.Writers[0], 0),
 		p.WriterOf(ctx, checkpoint, &m.Writers[1], 1), p.WriterOf(ctx, checkpoint, &m.Writers[2], 2),
 		p.CommitOf(ctx, checkpoint, &m.Commits[0], "0-0-0-0"), p.CommitOf(ctx, checkpoint, &m.Commits[1], "0-0-0-1"))
 	if err != nil {
@@ -78,7 +78,7 @@ func TestSmallStateMakesManifestVersion1(t *testing.T) {
 		p := StateBlobs{Blobs: blobs, JobID: "1", Pipeline: 1, Attempt: 1, Limit: limit}
 		m := sample()
 		m.Enumeration.State.Data = data("e", 500_000)
-		if err := p.enumeration(t.Context(), 7, &m.Enumeration); err != nil {
+		if err := p.saveEnumeration(t.Context(), 7, &m.Enumeration); err != nil {
 			t.Fatal(err)
 		}
 		if got := must[*Manifest](t)(Decode(must[[]byte](t)(m.Encode()))); got.Version != 1 || len(got.Enumeration.State.Data) != 500_000 {
@@ -120,7 +120,7 @@ func TestIncompleteStateBlobIsNotStored(t *testing.T) {
 	t.Parallel()
 	p := StateBlobs{Blobs: storagetest.NewMemory(), JobID: "1", Pipeline: 1, Limit: 100}
 	broken := errors.New("broken")
-	upload := p.begin(t.Context(), 7, partSplits, "")
+	upload := p.beginUpload(t.Context(), 7, partSplits, "")
 	must[int](t)(upload.Write(data("s", 1<<20)))
 	if _, err := upload.end(broken); !errors.Is(err, broken) || errors.Is(err, ErrNotStored) {
 		t.Errorf("a producer that fails: %v", err)

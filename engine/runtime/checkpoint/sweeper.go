@@ -37,8 +37,8 @@ type Sweep struct {
 // maxUnknown limits what one pass remembers, reports and inspects.
 const maxUnknown = 1000
 
-// leave counts an object that the state does not know, grouped by job and reason.
-func (s *Sweep) leave(o storage.Info, why string) {
+// leaveAlone counts an object that the state does not know, grouped by job and reason.
+func (s *Sweep) leaveAlone(o storage.Info, why string) {
 	s.Left++
 	job, _, _ := strings.Cut(strings.TrimPrefix(o.Name, Root), "/")
 	for i := len(s.Unknown) - 1; i >= 0 && s.Unknown[i].Job == job; i-- {
@@ -58,8 +58,8 @@ type origin struct {
 	attempt int64
 }
 
-// isForeign says whether an object is known to belong to another cluster.
-func (s *Sweep) isForeign(o Object) bool {
+// noteIfForeign says whether an object is known to belong to another cluster.
+func (s *Sweep) noteIfForeign(o Object) bool {
 	owner := s.owners[origin{o.JobID, o.Attempt}]
 	if owner != nil {
 		s.foreign.add(*owner, o.JobID)
@@ -78,13 +78,13 @@ type Unknown struct {
 
 // jobState is what the state knows of one job.
 type jobState struct {
-	known    bool // it has a row
-	restored bool // the state came from a backup, so it may lack later runs
-	status   state.Status
-	rows     map[state.Key]state.Checkpoint
-	newest   map[int64]int64 // newest COMPLETED checkpoint by pipeline
-	after    int64           // attempts of all pipelines have higher numbers
-	attempts map[int64]int64 // present attempt by pipeline
+	known       bool // it has a row
+	restored    bool // the state came from a backup, so it may lack later runs
+	status      state.Status
+	rows        map[state.Key]state.Checkpoint
+	newest      map[int64]int64 // newest COMPLETED checkpoint by pipeline
+	attemptBase int64           // attempts of all pipelines have higher numbers
+	attempts    map[int64]int64 // present attempt by pipeline
 }
 
 // row returns the row of the checkpoint that an object was written for. A row with another attempt belongs to
@@ -94,10 +94,10 @@ func (f jobState) row(o Object) (c state.Checkpoint, found bool) {
 	return c, found && c.Attempt == o.Attempt
 }
 
-// own says whether this state has assigned the attempt of an object, since it was created or restored.
-func (f jobState) own(o Object) bool {
+// assigned says whether this state has assigned the attempt of an object, since it was created or restored.
+func (f jobState) assigned(o Object) bool {
 	_, row := f.row(o)
-	return row || o.Attempt > f.after && o.Attempt <= f.attempts[int64(o.Pipeline)]
+	return row || o.Attempt > f.attemptBase && o.Attempt <= f.attempts[int64(o.Pipeline)]
 }
 
 type verdict uint8
@@ -112,9 +112,9 @@ const (
 	report
 )
 
-// judge decides about one manifest. The listing must be older than the job state, because a row exists before
+// judgeManifest decides about one manifest. The listing must be older than the job state, because a row exists before
 // its manifest.
-func judge(s Object, f jobState) (v verdict, why string) {
+func judgeManifest(s Object, f jobState) (v verdict, why string) {
 	c, row := f.row(s)
 	other, taken := f.rows[s.Key()]
 	over := f.status == state.Finished || f.status == state.Canceled
@@ -158,10 +158,10 @@ func (s Sweeper) Run(ctx context.Context) (out Sweep, err error) {
 	done := ""
 	err = eachPage(ctx, s.Blobs, Root, func(l listing) error {
 		for _, o := range l.others {
-			out.leave(o, "it is not the name of a manifest")
+			out.leaveAlone(o, "it is not the name of a manifest")
 		}
 		for manifests := range byJob(l.manifests) {
-			if err := s.job(ctx, manifests, own, pieces, &out); err != nil {
+			if err := s.sweepJob(ctx, manifests, own, pieces, &out); err != nil {
 				return err
 			}
 		}
@@ -203,7 +203,7 @@ func byJob(all []Object) iter.Seq[[]Object] {
 	}
 }
 
-func (s Sweeper) job(ctx context.Context, manifests []Object, own incarnations, pieces *stateBlobSweep, out *Sweep) error {
+func (s Sweeper) sweepJob(ctx context.Context, manifests []Object, own incarnations, pieces *stateBlobSweep, out *Sweep) error {
 	id := manifests[0].JobID
 	f, err := readJobState(ctx, s.Jobs, id)
 	if err != nil {
@@ -225,7 +225,7 @@ func (s Sweeper) job(ctx context.Context, manifests []Object, own incarnations, 
 	f.restored = own.restored()
 	var removed []Object
 	for _, m := range manifests {
-		v, why := judge(m, f)
+		v, why := judgeManifest(m, f)
 		if v == removeUnlessSavepoint || v == report {
 			if v, why, err = s.judgeByManifest(ctx, m, v, why, own, out); err != nil {
 				return err
@@ -242,16 +242,16 @@ func (s Sweeper) job(ctx context.Context, manifests []Object, own incarnations, 
 			out.Bytes = out.Bytes + m.Size
 			s.Log.Info("deleted old manifest", "manifest", m.Name, "reason", why)
 		case report:
-			out.leave(storage.Info{Name: m.Name, Size: m.Size}, why)
+			out.leaveAlone(storage.Info{Name: m.Name, Size: m.Size}, why)
 		case keep:
 			out.Kept++
 		}
 	}
-	return s.forget(ctx, id, removed, f, pieces)
+	return s.deleteRemains(ctx, id, removed, f, pieces)
 }
 
-// forget deletes the state blobs and then the rows of deleted manifests.
-func (s Sweeper) forget(ctx context.Context, id string, removed []Object, f jobState, pieces *stateBlobSweep) error {
+// deleteRemains deletes the state blobs and then the rows of deleted manifests.
+func (s Sweeper) deleteRemains(ctx context.Context, id string, removed []Object, f jobState, pieces *stateBlobSweep) error {
 	if len(removed) == 0 {
 		return nil
 	}
@@ -281,7 +281,7 @@ func readJobState(ctx context.Context, jobs *state.Jobs, id string) (f jobState,
 		return f, err
 	}
 	rows, err := jobs.Checkpoints(ctx, id, 100000)
-	f = jobState{known: true, status: job.Status, after: job.Attempt, rows: map[state.Key]state.Checkpoint{}, newest: map[int64]int64{}, attempts: map[int64]int64{}}
+	f = jobState{known: true, status: job.Status, attemptBase: job.Attempt, rows: map[state.Key]state.Checkpoint{}, newest: map[int64]int64{}, attempts: map[int64]int64{}}
 	for _, p := range pipelines {
 		f.attempts[p.ID] = p.Attempt
 	}
@@ -297,7 +297,7 @@ func readJobState(ctx context.Context, jobs *state.Jobs, id string) (f jobState,
 // judgeByManifest reads a manifest without a row: another cluster's is left alone, and so is a savepoint, which
 // belongs to the user. To report unknown objects, one manifest per attempt is read.
 func (s Sweeper) judgeByManifest(ctx context.Context, m Object, v verdict, why string, own incarnations, out *Sweep) (verdict, string, error) {
-	if out.isForeign(m) {
+	if out.noteIfForeign(m) {
 		return foreignCluster, "", nil
 	}
 	by := origin{m.JobID, m.Attempt}
@@ -313,7 +313,7 @@ func (s Sweeper) judgeByManifest(ctx context.Context, m Object, v verdict, why s
 		return vanished, "", err
 	case err == nil && own.foreign(i.Owner):
 		out.owners[by] = i.Owner
-		out.isForeign(m)
+		out.noteIfForeign(m)
 		return foreignCluster, "", nil
 	}
 	out.owners[by] = nil

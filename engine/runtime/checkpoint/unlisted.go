@@ -12,9 +12,9 @@ import (
 	"seikan/storage"
 )
 
-// looksAhead is how many checkpoint numbers are tried after the newest known one, since one in a row may have
+// lookAhead is how many checkpoint numbers are tried after the newest known one, since one in a row may have
 // been aborted. Jobs wait for this, and Swift is slow to say that an object does not exist.
-const looksAhead = 2
+const lookAhead = 2
 
 // unlisted finds manifests of a job that the storage has but does not list yet, by trying their names:
 // checkpoints and attempts are numbered consecutively. It starts after the newest checkpoint that is known to
@@ -46,8 +46,8 @@ func unlisted(ctx context.Context, blobs storage.Store, jobID string, rows map[i
 		}
 	}
 	for pipeline, p := range pipelines {
-		next := max(p.complete+1, p.highest-looksAhead)
-		for until := p.highest + looksAhead; next <= until; {
+		next := max(p.complete+1, p.highest-lookAhead)
+		for until := p.highest + lookAhead; next <= until; {
 			found, err := probe(ctx, blobs, jobID, pipeline, next, until, p.attempt, listed)
 			if err != nil {
 				return nil, err
@@ -55,7 +55,7 @@ func unlisted(ctx context.Context, blobs storage.Store, jobID string, rows map[i
 			next = until + 1
 			for _, o := range found {
 				all = append(all, o)
-				until = max(until, o.Checkpoint+looksAhead)
+				until = max(until, o.Checkpoint+lookAhead)
 			}
 		}
 	}
