@@ -56,6 +56,7 @@ func Adopt(rows []state.Checkpoint, runID string, found []Found) (a Adoption) {
 	return a
 }
 
+// summarizeRows returns the number of a pipeline's newest COMPLETED checkpoint, and the numbers of the ABORTED ones.
 func summarizeRows(rows []state.Checkpoint) (newest int64, aborted map[int64]bool) {
 	aborted = map[int64]bool{}
 	for _, c := range rows {
@@ -86,11 +87,13 @@ func Highest(ctx context.Context, blobs storage.Store) (attempt, checkpoint int6
 // that this is done, so that repeating it changes nothing. It fails while the storage cannot be read.
 func Recover(ctx context.Context, jobs *state.Jobs, blobs storage.Store, incarnation, backup string, log *slog.Logger) error {
 	attempt, checkpoint, err := Highest(ctx, blobs)
-	if err == nil {
-		failpoint.Point("restored.before")
-		err = jobs.AfterRestore(ctx, state.RestoredState{Incarnation: incarnation, From: backup, Attempt: attempt, Checkpoint: checkpoint})
-		failpoint.Point("restored.after")
+	if err != nil {
+		return fmt.Errorf("recover from backup %s: %w", backup, err)
 	}
+	restored := state.RestoredState{Incarnation: incarnation, From: backup, Attempt: attempt, Checkpoint: checkpoint}
+	failpoint.Point("restored.before")
+	err = jobs.AfterRestore(ctx, restored)
+	failpoint.Point("restored.after")
 	if err != nil {
 		return fmt.Errorf("recover from backup %s: %w", backup, err)
 	}
@@ -103,11 +106,11 @@ func Recover(ctx context.Context, jobs *state.Jobs, blobs storage.Store, incarna
 // FinishRecovery completes a Recover that was interrupted by a crash. A new master calls it first; without
 // anything to complete it changes nothing.
 func FinishRecovery(ctx context.Context, jobs *state.Jobs, blobs storage.Store, log *slog.Logger) error {
-	i, err := jobs.Incarnation(ctx)
-	if errors.Is(err, state.ErrNotFound) || err == nil && i.Settled {
+	incarnation, err := jobs.Incarnation(ctx)
+	if errors.Is(err, state.ErrNotFound) {
 		return nil
 	}
-	if err != nil {
+	if err != nil || incarnation.Settled {
 		return err
 	}
 	reader := &manifestReader{blobs: blobs, log: log}
@@ -123,37 +126,38 @@ func FinishRecovery(ctx context.Context, jobs *state.Jobs, blobs storage.Store, 
 		}
 		after = next
 		if after == "" {
-			return jobs.Settle(ctx, i.ID)
+			return jobs.Settle(ctx, incarnation.ID)
 		}
 	}
 }
 
+// adoptJob records, for each pipeline of a job, the newest usable checkpoint that only the storage knows.
 func adoptJob(ctx context.Context, jobs *state.Jobs, reader *manifestReader, job state.Job) error {
-	blobs, log := reader.blobs, reader.log
+	blobs := reader.blobs
 	stored, err := OfJob(ctx, blobs, job.ID)
 	if err != nil {
 		return err
 	}
-	rows, err := jobs.Checkpoints(ctx, job.ID, 100000)
+	rows, err := jobs.Checkpoints(ctx, job.ID, maxCheckpoints)
 	if err != nil {
 		return err
 	}
-	ofPipeline := map[int][]state.Checkpoint{}
+	rowsByPipeline := map[int][]state.Checkpoint{}
 	for _, c := range rows {
-		ofPipeline[int(c.PipelineID)] = append(ofPipeline[int(c.PipelineID)], c)
+		rowsByPipeline[int(c.PipelineID)] = append(rowsByPipeline[int(c.PipelineID)], c)
 	}
 	if storage.ListingsLag(blobs) {
-		more, err := unlisted(ctx, blobs, job.ID, ofPipeline, stored)
+		more, err := unlisted(ctx, blobs, job.ID, rowsByPipeline, stored)
 		if err != nil {
 			return err
 		}
 		stored = append(stored, more...)
 	}
 	found := map[int][]Found{}
-	there := map[string]bool{}
+	onStorage := map[string]bool{}
 	for _, s := range stored {
-		there[s.Name] = true
-		if newest, aborted := summarizeRows(ofPipeline[s.Pipeline]); s.Checkpoint <= newest || aborted[s.Checkpoint] {
+		onStorage[s.Name] = true
+		if newest, aborted := summarizeRows(rowsByPipeline[s.Pipeline]); s.Checkpoint <= newest || aborted[s.Checkpoint] {
 			continue // too old to matter, so it is not read
 		}
 		f, err := examine(ctx, reader, s)
@@ -163,35 +167,47 @@ func adoptJob(ctx context.Context, jobs *state.Jobs, reader *manifestReader, job
 		found[s.Pipeline] = append(found[s.Pipeline], f)
 	}
 	for pipeline, all := range found {
-		a := Adopt(ofPipeline[pipeline], job.RunID, all)
-		for _, f := range a.Damaged {
-			log.Error("cannot use a checkpoint that is newer than the backup; rows written since the one before it may be duplicated",
-				"job", job.ID, "pipeline", pipeline, "checkpoint", f.Checkpoint, "manifest", f.Name, "error", f.Err)
-		}
-		if a.Take == nil {
-			continue
-		}
-		f := a.Take
-		m := state.Manifest{Name: f.Name, Size: f.Size, Checksum: f.Sum, Inline: f.Bytes}
-		failpoint.Point("adopt.before")
-		if err := jobs.AdoptCheckpoint(ctx, state.Checkpoint{Key: f.Key(), Kind: f.Kind, RunID: f.RunID, Attempt: f.Attempt, Manifest: m}); err != nil {
+		adoption := Adopt(rowsByPipeline[pipeline], job.RunID, all)
+		if err := adoption.record(ctx, jobs, job.ID, pipeline, reader.log); err != nil {
 			return err
 		}
-		failpoint.Point("adopt.after")
-		log.Info("restoring from a checkpoint that is newer than the backup", "job", job.ID, "pipeline", pipeline, "checkpoint", f.Checkpoint)
 	}
-	for pipeline, all := range ofPipeline {
-		warnManifestMissing(log, job.ID, pipeline, all, found[pipeline], there)
+	for pipeline, all := range rowsByPipeline {
+		warnManifestMissing(reader.log, job.ID, pipeline, all, found[pipeline], onStorage)
 	}
+	return nil
+}
+
+// record logs the damaged checkpoints of an adoption, and stores the row of the adopted one.
+func (a Adoption) record(ctx context.Context, jobs *state.Jobs, jobID string, pipeline int, log *slog.Logger) error {
+	for _, f := range a.Damaged {
+		log.Error("cannot use a checkpoint that is newer than the backup; rows written since the one before it may be duplicated",
+			"job", jobID, "pipeline", pipeline, "checkpoint", f.Checkpoint, "manifest", f.Name, "error", f.Err)
+	}
+	f := a.Take
+	if f == nil {
+		return nil
+	}
+	manifest := state.Manifest{Name: f.Name, Size: f.Size, Checksum: f.Sum, Inline: f.Bytes}
+	row := state.Checkpoint{Key: f.Key(), Kind: f.Kind, RunID: f.RunID, Attempt: f.Attempt, Manifest: manifest}
+	failpoint.Point("adopt.before")
+	if err := jobs.AdoptCheckpoint(ctx, row); err != nil {
+		return err
+	}
+	failpoint.Point("adopt.after")
+	log.Info("restoring from a checkpoint that is newer than the backup",
+		"job", jobID, "pipeline", pipeline, "checkpoint", f.Checkpoint)
 	return nil
 }
 
 // warnManifestMissing warns if the manifest of a job's newest checkpoint was deleted: the job may have ended
 // after the backup, and now runs again from there.
-func warnManifestMissing(log *slog.Logger, jobID string, pipeline int, rows []state.Checkpoint, newer []Found, there map[string]bool) {
+func warnManifestMissing(
+	log *slog.Logger, jobID string, pipeline int, rows []state.Checkpoint, newer []Found, onStorage map[string]bool,
+) {
 	newest, _ := summarizeRows(rows)
 	for _, c := range rows {
-		if c.ID == newest && c.Status == state.CheckpointCompleted && len(newer) == 0 && !there[c.Manifest.Name] {
+		if c.ID == newest && c.Status == state.CheckpointCompleted && len(newer) == 0 && !onStorage[c.Manifest.Name] {
 			log.Warn("the manifest of the newest checkpoint was deleted; if the job had ended after the backup, rows written since that checkpoint may be duplicated",
 				"job", jobID, "pipeline", pipeline, "checkpoint", newest)
 		}
@@ -205,13 +221,13 @@ func examine(ctx context.Context, reader *manifestReader, s Object) (Found, erro
 	var i Inspection
 	var data []byte
 	err := reader.read(ctx, s.Name, func() (err error) {
-		if m, i, data, err = readManifest(ctx, reader.blobs, s.Name); err == nil {
-			err = verifyStateBlobs(ctx, reader.blobs, m)
+		m, i, data, err = readManifest(ctx, reader.blobs, s.Name)
+		if err != nil {
+			return err
 		}
-		return err
+		return verifyStateBlobs(ctx, reader.blobs, m)
 	})
 	f := Found{Object: s, Sum: i.SHA256}
-	var failed *storage.Error
 	switch {
 	case err == nil:
 		f.RunID = m.RunID
@@ -220,7 +236,7 @@ func examine(ctx context.Context, reader *manifestReader, s Object) (Found, erro
 		if f.Size <= InlineLimit {
 			f.Bytes = data
 		}
-	case errors.As(err, &failed) && !errors.Is(err, storage.ErrNotExist), errors.Is(err, ErrVersion):
+	case storageFailed(err), errors.Is(err, ErrVersion):
 		return f, fmt.Errorf("manifest %s: %w", s.Name, err)
 	default:
 		f.Err = err

@@ -1,16 +1,9 @@
-// Package checkpoint saves a running pipeline so that it can be restored. The Coordinator (coordinator.go)
-// takes checkpoints and commits the sinks' prepared work; start reading at its Run. What to do next is decided
-// by the Protocol (protocol.go), which is pure. manifest.go has what is stored, rows.go finds the checkpoint to
-// restore, and retention.go and sweeper.go delete old ones.
 package checkpoint
 
 import (
 	"bytes"
 	"cmp"
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
-	"errors"
 	"fmt"
 	"log/slog"
 	"sync"
@@ -40,7 +33,9 @@ const InlineLimit = 32 << 10
 type Rows interface {
 	// Begin returns the next checkpoint number, and acknowledges all commits up to checkpoint acknowledged.
 	Begin(ctx context.Context, kind record.BarrierKind, acknowledged int64) (int64, error)
+	// Complete records a checkpoint as COMPLETED, with its manifest. This is the commit point.
 	Complete(ctx context.Context, checkpoint int64, ref Ref) error
+	// Abort records a checkpoint as ABORTED.
 	Abort(ctx context.Context, checkpoint int64, reason string) error
 	// Acknowledge records that all commits up to checkpoint are done.
 	Acknowledge(ctx context.Context, checkpoint int64) error
@@ -48,11 +43,16 @@ type Rows interface {
 
 // Tasks is the running pipeline as the coordinator sees it.
 type Tasks interface {
+	// Barrier sends a barrier to every subtask.
 	Barrier(b record.Barrier)
+	// Enumerate returns what is left to read, once every reader has passed the checkpoint's barrier.
 	Enumerate(checkpoint int64) Enumeration
+	// Complete tells the tasks that a checkpoint is recorded.
 	Complete(checkpoint int64)
+	// Commit publishes prepared work. It may be called again with work that it has published already.
 	Commit(ctx context.Context, commits []Commit) error
-	// Committed indicates that the sinks have committed everything up to a checkpoint. Calls come in order, and may skip checkpoints.
+	// Committed indicates that the sinks have committed everything up to a checkpoint. Calls come in order, and may
+	// skip checkpoints.
 	Committed(checkpoint int64)
 	// Activity describes what a subtask is doing, for warnings that it has not responded.
 	Activity(subtask int) string
@@ -67,21 +67,22 @@ type Coordinator struct {
 	Tasks     Tasks
 	Log       *slog.Logger
 	Permanent func(error) bool // whether retrying a failed Commit is useless
-	// StateBlobLimit is the size in bytes above which the enumerator's state is stored as a StateBlob; 0:
-	// never.
+	// StateBlobLimit is the size in bytes above which the enumerator's state is stored as a StateBlob, or 0 for never.
 	StateBlobLimit int
 	TickOrigin     time.Time // see state.Jobs.TickOrigin; default: the start of Run
 
-	mu       sync.Mutex
-	inbox    []Event
-	wake     chan struct{}
 	initOnce sync.Once
-	refsMu   sync.Mutex
-	refs     map[int64]Ref
+	wake     chan struct{} // signals that inbox has grown
 
-	lastReason  string       // why the previous checkpoint failed; only Run uses it
-	uncommitted *CommitAll   // newest commits to make; nil if none are in progress
-	settled     atomic.Int64 // newest checkpoint recorded without commits
+	mu          sync.Mutex
+	inbox       []Event
+	uncommitted *CommitAll // the newest commits to make; nil while commit does not run
+
+	refsMu sync.Mutex
+	refs   map[int64]Ref // of the manifests that are stored and not yet recorded, by checkpoint
+
+	lastReason string       // why the previous checkpoint failed; only Run uses it
+	settled    atomic.Int64 // the newest checkpoint that was recorded without commits
 }
 
 func (c *Coordinator) init() {
@@ -106,9 +107,9 @@ func (c *Coordinator) Tell(e Event) {
 func (c *Coordinator) takeEvents() []Event {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	mail := c.inbox
+	events := c.inbox
 	c.inbox = nil
-	return mail
+	return events
 }
 
 // Run passes events to the protocol and carries out its decisions until the pipeline has finished or failed, or
@@ -122,7 +123,8 @@ func (c *Coordinator) Run(ctx context.Context) (record.BarrierKind, error) {
 	base := time.Now()
 	clock := func() time.Duration { return time.Since(base) }
 	protocol := NewProtocol(c.Config, clock())
-	every, origin := tickEvery(c.Config), cmp.Or(c.TickOrigin, base)
+	every := tickEvery(c.Config)
+	origin := cmp.Or(c.TickOrigin, base)
 	untilTick := func() time.Duration { return every - time.Since(origin)%every }
 	tick := time.NewTimer(untilTick())
 	defer tick.Stop()
@@ -143,28 +145,44 @@ func (c *Coordinator) Run(ctx context.Context) (record.BarrierKind, error) {
 					return d.Kind, nil
 				case Fail:
 					return "", d.Err
-				case Warn:
-					c.warn(d)
-				case Send:
-					c.Tasks.Barrier(d.Barrier)
-					failpoint.Point("barrier.sent")
-				case Complete:
-					c.lastReason = ""
-					c.Tasks.Complete(d.Checkpoint)
-				case Enumerate:
-					c.Tell(Enumerated{d.Checkpoint, c.Tasks.Enumerate(d.Checkpoint)})
-				case CommitAll:
-					if c.queueCommits(&d) {
-						work.Go(func() { c.commit(ctx) })
-					}
 				default:
-					work.Go(func() { c.carryOutWrite(ctx, d) })
+					c.carryOut(ctx, d, &work)
 				}
 			}
 		}
 	}
 }
 
+// carryOut carries out a decision. Whatever waits for the state store, the storage or a sink runs as a goroutine of
+// work, and reports its outcome as an event.
+func (c *Coordinator) carryOut(ctx context.Context, d Decision, work *sync.WaitGroup) {
+	switch d := d.(type) {
+	case Allocate:
+		work.Go(func() { c.allocate(ctx, d) })
+	case Send:
+		c.Tasks.Barrier(d.Barrier)
+		failpoint.Point("barrier.sent")
+	case Enumerate:
+		c.Tell(Enumerated{d.Checkpoint, c.Tasks.Enumerate(d.Checkpoint)})
+	case Store:
+		work.Go(func() { c.store(ctx, d) })
+	case Record:
+		work.Go(func() { c.record(ctx, d) })
+	case Complete:
+		c.lastReason = ""
+		c.Tasks.Complete(d.Checkpoint)
+	case CommitAll:
+		if idle := c.queueCommits(&d); idle {
+			work.Go(func() { c.commit(ctx) })
+		}
+	case Abort:
+		work.Go(func() { c.abort(ctx, d) })
+	case Warn:
+		c.warn(d)
+	}
+}
+
+// tickEvery returns how often the protocol must be told the time to keep its interval and its timeout.
 func tickEvery(cfg Config) time.Duration {
 	every := time.Second
 	for _, d := range []time.Duration{cfg.Interval, cfg.Timeout} {
@@ -175,65 +193,77 @@ func tickEvery(cfg Config) time.Duration {
 	return max(every, 5*time.Millisecond)
 }
 
-func (c *Coordinator) carryOutWrite(ctx context.Context, d Decision) {
-	switch d := d.(type) {
-	case Allocate:
-		failpoint.Point("checkpoint.begin.before")
-		id, err := c.Rows.Begin(ctx, d.Kind, d.Acknowledged)
-		failpoint.Point("checkpoint.begin.after")
-		if err != nil {
-			c.Tell(Failed{Err: fmt.Errorf("begin a %s: %w", d.Kind, err), Try: d.Try})
-			return
-		}
-		c.Tell(Allocated{id, d.Try})
-	case Store:
-		ref, err := c.store(ctx, d)
-		if err != nil {
-			c.Tell(Failed{Checkpoint: d.Manifest.Checkpoint, Err: err})
-			return
-		}
-		c.refsMu.Lock()
-		c.refs[d.Manifest.Checkpoint] = ref
-		c.refsMu.Unlock()
-		c.Tell(Stored{d.Manifest.Checkpoint})
-	case Record:
-		c.refsMu.Lock()
-		ref := c.refs[d.Checkpoint]
-		delete(c.refs, d.Checkpoint)
-		c.refsMu.Unlock()
-		failpoint.Point("row.complete.before")
-		err := c.Rows.Complete(ctx, d.Checkpoint, ref)
-		failpoint.Point("row.complete.after")
-		if err != nil {
-			c.Tell(Failed{Checkpoint: d.Checkpoint, Err: fmt.Errorf("record checkpoint %d: %w", d.Checkpoint, err)})
-			return
-		}
-		if ref.Settled {
-			c.settled.Store(d.Checkpoint)
-		}
-		c.Tell(Recorded(d))
-	case Abort:
-		if err := c.Rows.Abort(ctx, d.Checkpoint, d.Reason); err != nil && ctx.Err() == nil {
-			c.Log.Warn("cannot mark checkpoint as aborted", "checkpoint", d.Checkpoint, "error", err)
-		}
+func (c *Coordinator) allocate(ctx context.Context, d Allocate) {
+	failpoint.Point("checkpoint.begin.before")
+	id, err := c.Rows.Begin(ctx, d.Kind, d.Acknowledged)
+	failpoint.Point("checkpoint.begin.after")
+	if err != nil {
+		c.Tell(Failed{Err: fmt.Errorf("begin a %s: %w", d.Kind, err), Try: d.Try})
+		return
+	}
+	c.Tell(Allocated{id, d.Try})
+}
+
+func (c *Coordinator) store(ctx context.Context, d Store) {
+	id := d.Manifest.Checkpoint
+	ref, err := c.putManifest(ctx, d)
+	if err != nil {
+		c.Tell(Failed{Checkpoint: id, Err: err})
+		return
+	}
+	c.refsMu.Lock()
+	c.refs[id] = ref
+	c.refsMu.Unlock()
+	c.Tell(Stored{id})
+}
+
+// record passes the commit point of a checkpoint.
+func (c *Coordinator) record(ctx context.Context, d Record) {
+	c.refsMu.Lock()
+	ref := c.refs[d.Checkpoint]
+	delete(c.refs, d.Checkpoint)
+	c.refsMu.Unlock()
+	failpoint.Point("row.complete.before")
+	err := c.Rows.Complete(ctx, d.Checkpoint, ref)
+	failpoint.Point("row.complete.after")
+	if err != nil {
+		c.Tell(Failed{Checkpoint: d.Checkpoint, Err: fmt.Errorf("record checkpoint %d: %w", d.Checkpoint, err)})
+		return
+	}
+	if ref.Settled {
+		c.settled.Store(d.Checkpoint)
+	}
+	c.Tell(Recorded(d))
+}
+
+func (c *Coordinator) abort(ctx context.Context, d Abort) {
+	if err := c.Rows.Abort(ctx, d.Checkpoint, d.Reason); err != nil && ctx.Err() == nil {
+		c.Log.Warn("cannot mark checkpoint as aborted", "checkpoint", d.Checkpoint, "error", err)
 	}
 }
 
-func (c *Coordinator) store(ctx context.Context, d Store) (Ref, error) {
+// putManifest completes a manifest and writes it to the storage, after the state blobs of its enumeration.
+func (c *Coordinator) putManifest(ctx context.Context, d Store) (Ref, error) {
 	if d.Within > 0 {
 		var cancel func()
-		ctx, cancel = context.WithTimeoutCause(ctx, d.Within, fmt.Errorf("no response within %v", d.Within.Round(time.Millisecond)))
+		ctx, cancel = withResponseTimeout(ctx, d.Within)
 		defer cancel()
 	}
-	m, o := d.Manifest, c.Origin
-	m.JobID = o.JobID
-	m.RunID = o.RunID
-	m.Pipeline = o.Pipeline
-	m.Attempt = o.Attempt
-	m.Owner = o.Owner
-	m.Dialect = o.Dialect
-	pieces := StateBlobs{Blobs: c.Blobs, JobID: m.JobID, Pipeline: m.Pipeline, Attempt: m.Attempt, Limit: c.StateBlobLimit}
-	if err := pieces.saveEnumeration(ctx, m.Checkpoint, &m.Enumeration); err != nil {
+	m := d.Manifest
+	m.JobID = c.Origin.JobID
+	m.RunID = c.Origin.RunID
+	m.Pipeline = c.Origin.Pipeline
+	m.Attempt = c.Origin.Attempt
+	m.Owner = c.Origin.Owner
+	m.Dialect = c.Origin.Dialect
+	stateBlobs := StateBlobs{
+		Blobs:    c.Blobs,
+		JobID:    m.JobID,
+		Pipeline: m.Pipeline,
+		Attempt:  m.Attempt,
+		Limit:    c.StateBlobLimit,
+	}
+	if err := stateBlobs.saveEnumeration(ctx, m.Checkpoint, &m.Enumeration); err != nil {
 		return Ref{}, err
 	}
 	data, err := m.Encode()
@@ -245,23 +275,13 @@ func (c *Coordinator) store(ctx context.Context, d Store) (Ref, error) {
 	_, err = c.Blobs.Put(ctx, name, bytes.NewReader(data))
 	failpoint.Point("manifest.put.after")
 	if err != nil {
-		if cause := context.Cause(ctx); cause != nil && !errors.Is(err, cause) {
-			err = fmt.Errorf("%w: %w", cause, err)
-		}
-		return Ref{}, fmt.Errorf("store the manifest of checkpoint %d: %w", m.Checkpoint, err)
+		return Ref{}, fmt.Errorf("store the manifest of checkpoint %d: %w", m.Checkpoint, withCause(ctx, err))
 	}
-	sum := sha256.Sum256(data)
-	ref := Ref{Name: name, Size: int64(len(data)), SHA256: hex.EncodeToString(sum[:]), Settled: len(m.Commits) == 0}
+	ref := Ref{Name: name, Size: int64(len(data)), SHA256: checksum(data), Settled: len(m.Commits) == 0}
 	if len(data) <= InlineLimit {
 		ref.Inline = data
 	}
 	return ref, nil
-}
-
-// ManifestName is the name of a manifest on the storage. Job, pipeline, checkpoint and attempt make it unique,
-// so that nothing is ever overwritten.
-func ManifestName(m *Manifest) string {
-	return fmt.Sprintf("seikan/%s/%d/%012d-%d.manifest", m.JobID, m.Pipeline, m.Checkpoint, m.Attempt)
 }
 
 // queueCommits replaces the commits to make: a newer list contains everything in the earlier ones that is not
@@ -323,20 +343,28 @@ const (
 	slowCommit = time.Minute
 )
 
+// tryCommit commits once, and acknowledges that in the rows if no later checkpoint will.
 func (c *Coordinator) tryCommit(ctx context.Context, d *CommitAll) error {
 	slow := time.AfterFunc(slowCommit, func() {
-		c.Log.Warn("commit is slow; later checkpoints are committed after it", "checkpoint", d.Checkpoint, "commits", len(d.Commits), "running_for", slowCommit)
+		c.Log.Warn("commit is slow; later checkpoints are committed after it",
+			"checkpoint", d.Checkpoint, "commits", len(d.Commits), "running_for", slowCommit)
 	})
 	defer slow.Stop()
 	failpoint.Point("commit.before")
 	err := c.Tasks.Commit(ctx, d.Commits)
 	failpoint.Point("commit.after")
-	if err == nil && d.Acknowledge && c.settled.Load() != d.Checkpoint {
-		err = c.Rows.Acknowledge(ctx, d.Checkpoint)
+	if err != nil {
+		return err
 	}
-	return err
+	alreadySettled := c.settled.Load() == d.Checkpoint
+	if !d.Acknowledge || alreadySettled {
+		return nil
+	}
+	return c.Rows.Acknowledge(ctx, d.Checkpoint)
 }
 
+// warn logs the subtasks that a checkpoint waits for, or else why it has failed. A repeated reason is logged at debug
+// level.
 func (c *Coordinator) warn(w Warn) {
 	if len(w.Waiting) == 0 {
 		level := slog.LevelWarn
@@ -348,6 +376,7 @@ func (c *Coordinator) warn(w Warn) {
 		return
 	}
 	for _, s := range w.Waiting {
-		c.Log.Warn("checkpoint is waiting for a subtask", "checkpoint", w.Checkpoint, "subtask", s, "activity", c.Tasks.Activity(s), "reason", w.Reason)
+		c.Log.Warn("checkpoint is waiting for a subtask",
+			"checkpoint", w.Checkpoint, "subtask", s, "activity", c.Tasks.Activity(s), "reason", w.Reason)
 	}
 }

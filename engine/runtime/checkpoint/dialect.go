@@ -9,13 +9,13 @@ import (
 	"seikan/storage"
 )
 
-// Dialect is the version of the rules that decide what a job writes. A pipeline keeps the rules under which it first wrote rows,
-// because its targets have those types and keys.
+// Dialect is the version of the rules that decide what a job writes. A pipeline keeps the rules under which it first
+// wrote rows, because its targets have those types and keys.
 type Dialect int
 
-// The dialects, by the release that introduced them. Manifests of release 031d948 have none.
+// The dialects, by the release that introduced them. Releases of format 1 recorded none.
 const (
-	// TypesDialect, of release 001bff20, changed the types of computed columns.
+	// TypesDialect, which came with format 2, changed the types of computed columns.
 	TypesDialect Dialect = 2
 	// KeysDialect, of release 0.3.0, changed the default keys and upserts of sinks.
 	KeysDialect Dialect = 3
@@ -27,7 +27,8 @@ func (d Dialect) OldTypes() bool { return d < TypesDialect }
 // OldDefaults returns plugin.Job.OldDefaults for a job with this dialect.
 func (d Dialect) OldDefaults() bool { return d < KeysDialect }
 
-// DialectOf returns the oldest dialect of the checkpoints from which a job continues, or the newest dialect if there are none.
+// DialectOf returns the oldest dialect of the checkpoints from which a job continues, or the newest dialect if there
+// are none.
 func DialectOf(ctx context.Context, jobs *state.Jobs, blobs storage.Store, jobID string) (Dialect, error) {
 	all, err := jobs.Checkpoints(ctx, jobID, maxCheckpoints)
 	if err != nil {

@@ -16,8 +16,14 @@ func (c *Coordinator) SaveSplits(ctx context.Context, e Enumeration) error {
 	if err != nil {
 		return fmt.Errorf("begin a checkpoint with the splits: %w", err)
 	}
-	m := &Manifest{Checkpoint: id, Kind: record.Checkpoint, Parallelism: c.Config.Subtasks, Enumeration: e, Counters: maps.Clone(c.Config.Counters)}
-	ref, err := c.store(ctx, Store{m, c.Config.Timeout})
+	m := &Manifest{
+		Checkpoint:  id,
+		Kind:        record.Checkpoint,
+		Parallelism: c.Config.Subtasks,
+		Enumeration: e,
+		Counters:    maps.Clone(c.Config.Counters),
+	}
+	ref, err := c.putManifest(ctx, Store{Manifest: m, Within: c.Config.Timeout})
 	if err != nil {
 		return errors.Join(err, c.Rows.Abort(ctx, id, err.Error()))
 	}

@@ -2,8 +2,6 @@ package checkpoint
 
 import (
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"io"
@@ -45,32 +43,43 @@ var manifestPattern = regexp.MustCompile(`^seikan/([^/]+)/(\d{1,9})/(\d{12,18})-
 
 // ParseName parses the name of a manifest; false for other objects.
 func ParseName(name string) (Object, bool) {
-	m := manifestPattern.FindStringSubmatch(name)
-	if m == nil {
+	match := manifestPattern.FindStringSubmatch(name)
+	if match == nil {
 		return Object{}, false
 	}
-	number := func(s string) int64 {
-		n, _ := strconv.ParseInt(s, 10, 64)
-		return n
-	} // digits, by the pattern
-	s := Object{Name: name, JobID: m[1], Pipeline: int(number(m[2])), Checkpoint: number(m[3]), Attempt: number(m[4])}
-	return s, ManifestName(&Manifest{JobID: s.JobID, Pipeline: s.Pipeline, Checkpoint: s.Checkpoint, Attempt: s.Attempt}) == name
+	o := objectFromMatch(match)
+	canonical := ManifestName(&Manifest{JobID: o.JobID, Pipeline: o.Pipeline, Checkpoint: o.Checkpoint, Attempt: o.Attempt})
+	return o, name == canonical
 }
 
-var stateBlobPattern = regexp.MustCompile(`^seikan/([^/]+)/(\d{1,9})/(\d{12,18})-(\d{1,18})\.(enumerator|splits|writer|commit)((?:-\d{1,9})*)\.state$`)
+// objectFromMatch converts the first groups of manifestPattern or stateBlobPattern: job, pipeline, checkpoint, attempt.
+func objectFromMatch(match []string) Object {
+	number := func(digits string) int64 {
+		n, _ := strconv.ParseInt(digits, 10, 64) // the patterns admit only numbers that fit
+		return n
+	}
+	return Object{
+		Name:       match[0],
+		JobID:      match[1],
+		Pipeline:   int(number(match[2])),
+		Checkpoint: number(match[3]),
+		Attempt:    number(match[4]),
+	}
+}
+
+var stateBlobPattern = regexp.MustCompile(`^seikan/([^/]+)/(\d{1,9})/(\d{12,18})-(\d{1,18})` +
+	`\.(enumerator|splits|writer|commit)((?:-\d{1,9})*)\.state$`)
 
 // ParseStateBlob parses the name of a state blob; false for other objects.
 func ParseStateBlob(name string) (Object, bool) {
-	m := stateBlobPattern.FindStringSubmatch(name)
-	if m == nil {
+	match := stateBlobPattern.FindStringSubmatch(name)
+	if match == nil {
 		return Object{}, false
 	}
-	number := func(s string) int64 {
-		n, _ := strconv.ParseInt(s, 10, 64)
-		return n
-	} // digits, by the pattern
-	o := Object{Name: name, JobID: m[1], Pipeline: int(number(m[2])), Checkpoint: number(m[3]), Attempt: number(m[4]), part: part(m[5])}
-	return o, stateBlobName(o, o.part, m[6]) == name
+	o := objectFromMatch(match)
+	o.part = part(match[5])
+	suffix := match[6]
+	return o, name == stateBlobName(o, o.part, suffix)
 }
 
 // listing is one page of objects on the storage.
@@ -165,11 +174,11 @@ func inspect(ctx context.Context, blobs storage.Store, name string) (*Manifest, 
 	for _, c := range m.Commits {
 		i.StateBytes += int64(len(c.State.Data))
 	}
-	for _, p := range m.StateBlobs() {
-		i.StateBlobs = i.StateBlobs + 1
-		i.StateBlobBytes = i.StateBlobBytes + p.Size
-		if p.Items == 0 {
-			i.StateBytes += p.Size
+	for _, blob := range m.StateBlobs() {
+		i.StateBlobs++
+		i.StateBlobBytes += blob.Size
+		if blob.Items == 0 { // not a list of splits
+			i.StateBytes += blob.Size
 		}
 	}
 	return m, i, nil
@@ -179,7 +188,8 @@ func inspect(ctx context.Context, blobs storage.Store, name string) (*Manifest, 
 func readManifest(ctx context.Context, blobs storage.Store, name string) (m *Manifest, i Inspection, data []byte, err error) {
 	s, ok := ParseName(name)
 	if !ok {
-		return nil, i, nil, fmt.Errorf("expected a name like %s", ManifestName(&Manifest{JobID: "JOB", Pipeline: 1, Checkpoint: 1, Attempt: 1}))
+		example := ManifestName(&Manifest{JobID: "JOB", Pipeline: 1, Checkpoint: 1, Attempt: 1})
+		return nil, i, nil, fmt.Errorf("expected a name like %s", example)
 	}
 	i.Object = s
 	r, err := blobs.Get(ctx, name, 0, maxManifest)
@@ -190,13 +200,14 @@ func readManifest(ctx context.Context, blobs storage.Store, name string) (m *Man
 	if err = errors.Join(err, r.Close()); err != nil {
 		return nil, i, nil, err
 	}
-	sum := sha256.Sum256(data)
-	i.Size, i.SHA256 = int64(len(data)), hex.EncodeToString(sum[:])
+	i.Size = int64(len(data))
+	i.SHA256 = checksum(data)
 	if m, err = Decode(data); err != nil {
 		return nil, i, nil, err
 	}
 	if m.JobID != s.JobID || m.Pipeline != s.Pipeline || m.Checkpoint != s.Checkpoint || m.Attempt != s.Attempt {
-		return nil, i, nil, fmt.Errorf("%w: it contains checkpoint %d of pipeline %d of job %s, attempt %d, which does not match its name", ErrDamaged, m.Checkpoint, m.Pipeline, m.JobID, m.Attempt)
+		return nil, i, nil, fmt.Errorf("%w: it contains checkpoint %d of pipeline %d of job %s, attempt %d, which does not match its name",
+			ErrDamaged, m.Checkpoint, m.Pipeline, m.JobID, m.Attempt)
 	}
 	return m, i, data, nil
 }
@@ -214,14 +225,10 @@ func Verify(ctx context.Context, jobs *state.Jobs, blobs storage.Store, key stat
 	m, i, err := inspect(ctx, blobs, c.Manifest.Name)
 	switch {
 	case errors.Is(err, storage.ErrNotExist) && c.Manifest.Inline != nil:
-		gone := err
-		if m, err = loadManifest(ctx, jobs, blobs, key); err == nil {
-			err = verifyStateBlobs(ctx, blobs, m)
-		}
-		if err != nil {
+		if _, err := loadVerified(ctx, jobs, blobs, key); err != nil {
 			return i, err
 		}
-		return i, fmt.Errorf("%v can still be restored from the copy in its row: %w", key, gone)
+		return i, fmt.Errorf("%v can still be restored from the copy in its row: %w", key, err)
 	case err != nil:
 		return i, err
 	case i.Size != c.Manifest.Size || i.SHA256 != c.Manifest.Checksum:
@@ -234,11 +241,11 @@ func Verify(ctx context.Context, jobs *state.Jobs, blobs storage.Store, key stat
 
 // verifyStateBlobs checks the state blobs of a manifest. ErrDamaged names the one that is damaged or missing.
 func verifyStateBlobs(ctx context.Context, blobs storage.Store, m *Manifest) error {
-	for _, p := range m.StateBlobs() {
-		if o, ok := ParseStateBlob(p.Name); !ok || o.JobID != m.JobID || o.Pipeline != m.Pipeline {
-			return fmt.Errorf("%w: state blob %q belongs to another pipeline", ErrDamaged, p.Name)
+	for _, blob := range m.StateBlobs() {
+		if o, ok := ParseStateBlob(blob.Name); !ok || o.JobID != m.JobID || o.Pipeline != m.Pipeline {
+			return fmt.Errorf("%w: state blob %q belongs to another pipeline", ErrDamaged, blob.Name)
 		}
-		if err := verifyStateBlob(ctx, blobs, p); err != nil {
+		if err := verifyStateBlob(ctx, blobs, blob); err != nil {
 			return err
 		}
 	}

@@ -116,6 +116,7 @@ func (m *Manifest) version() int {
 	return 1
 }
 
+// magic begins every stored manifest.
 var magic = []byte("SEIKANCP")
 
 // ErrDamaged indicates that stored bytes are not the manifest that was written.
@@ -139,13 +140,13 @@ func (m *Manifest) Encode() ([]byte, error) {
 
 // Decode parses the stored form. Any changed or missing byte is ErrDamaged; the error may also be ErrVersion.
 func Decode(data []byte) (*Manifest, error) {
-	head := len(magic) + 8
-	if len(data) < head+sha256.Size || !bytes.Equal(data[:len(magic)], magic) {
+	headerSize := len(magic) + 8
+	if len(data) < headerSize+sha256.Size || !bytes.Equal(data[:len(magic)], magic) {
 		return nil, fmt.Errorf("%w: it is truncated or not a manifest", ErrDamaged)
 	}
-	signed := data[:len(data)-sha256.Size]
+	covered := data[:len(data)-sha256.Size]
 	sum := data[len(data)-sha256.Size:]
-	if got := sha256.Sum256(signed); !bytes.Equal(got[:], sum) {
+	if got := sha256.Sum256(covered); !bytes.Equal(got[:], sum) {
 		return nil, fmt.Errorf("%w: its checksum is wrong", ErrDamaged)
 	}
 	version := binary.BigEndian.Uint32(data[len(magic):])
@@ -157,12 +158,18 @@ func Decode(data []byte) (*Manifest, error) {
 		return nil, fmt.Errorf("%w: it has format %d, and formats %d to %d are supported. Restore it with the seikan that wrote it, then take a savepoint with the next release",
 			ErrVersion, version, OldestManifest, ManifestVersion)
 	}
-	if n := binary.BigEndian.Uint32(data[len(magic)+4:]); int(n) != len(signed)-head {
+	if n := binary.BigEndian.Uint32(data[len(magic)+4:]); int(n) != len(covered)-headerSize {
 		return nil, fmt.Errorf("%w: its length is wrong", ErrDamaged)
 	}
 	var m Manifest
-	if err := json.Unmarshal(signed[head:], &m); err != nil {
+	if err := json.Unmarshal(covered[headerSize:], &m); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrDamaged, err)
 	}
 	return &m, nil
+}
+
+// ManifestName is the name of a manifest on the storage. Job, pipeline, checkpoint and attempt make it unique,
+// so that nothing is ever overwritten.
+func ManifestName(m *Manifest) string {
+	return fmt.Sprintf("seikan/%s/%d/%012d-%d.manifest", m.JobID, m.Pipeline, m.Checkpoint, m.Attempt)
 }

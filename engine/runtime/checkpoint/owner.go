@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"seikan/db/state"
-	"seikan/storage"
 )
 
 // Several clusters may keep their checkpoints in the same place, by mistake or because SeaTunnel allows it. A
@@ -69,17 +68,19 @@ func (s Sweeper) ForeignClusters(ctx context.Context) ([]ForeignCluster, error) 
 	if err != nil || len(own) == 0 {
 		return nil, err
 	}
-	found, asked := foreignClusters{}, 0
+	found := foreignClusters{}
+	inspected := 0
 	err = eachPage(ctx, s.Blobs, Root, func(l listing) error {
-		for of := range byJob(l.manifests) {
-			newest := of[len(of)-1]
-			if _, err := s.Jobs.Job(ctx, newest.JobID); !errors.Is(err, state.ErrNotFound) || asked == maxInspected {
+		for manifests := range byJob(l.manifests) {
+			newest := manifests[len(manifests)-1]
+			_, err := s.Jobs.Job(ctx, newest.JobID)
+			unknownJob := errors.Is(err, state.ErrNotFound)
+			if !unknownJob || inspected == maxInspected {
 				continue
 			}
-			asked++
+			inspected++
 			i, err := Inspect(ctx, s.Blobs, newest.Name)
-			var failed *storage.Error
-			if errors.As(err, &failed) && !errors.Is(err, storage.ErrNotExist) {
+			if storageFailed(err) {
 				return err
 			}
 			if err == nil && own.foreign(i.Owner) {

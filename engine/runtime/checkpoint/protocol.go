@@ -21,176 +21,54 @@ type Config struct {
 	Counters map[string]int64
 }
 
-// Event is something that has happened.
-type Event interface{ event() }
-
-type (
-	// Tick indicates that time has passed.
-	Tick struct{}
-	// Allocated: the store has returned the next checkpoint number, whose row is PENDING. Try is copied from
-	// the Allocate that it answers.
-	Allocated struct{ Checkpoint, Try int64 }
-	// Ack: a subtask has passed the barrier and prepared everything before it. Commits is all its prepared work
-	// that no recorded checkpoint is known to hold, including that of aborted ones.
-	Ack struct {
-		Checkpoint int64            `json:"checkpoint"`
-		Subtask    int              `json:"subtask"`
-		Splits     []plugin.Split   `json:"splits,omitempty"` // those its reader had not finished at the barrier
-		Writers    []WriterState    `json:"writers,omitempty"`
-		Commits    []Commit         `json:"commits,omitempty"`
-		Counters   map[string]int64 `json:"counters,omitempty"`    // of this attempt, at the barrier
-		SplitLists []StateBlob      `json:"split_lists,omitempty"` // further Splits
-		// Failed says why the checkpoint cannot be completed: some state could not be stored. Prepared work is
-		// reported again with the next checkpoint.
-		Failed string `json:"failed,omitempty"`
-	}
-	// Enumerated: what was left to read at the barrier.
-	Enumerated struct {
-		Checkpoint  int64
-		Enumeration Enumeration
-	}
-	// Stored: the manifest is durable.
-	Stored struct{ Checkpoint int64 }
-	// Recorded: the row says COMPLETED. This is the commit point.
-	Recorded struct{ Checkpoint int64 }
-	// Failed: a step of the checkpoint has failed and will have no effect. Without a checkpoint number it was
-	// the Allocate with this Try.
-	Failed struct {
-		Checkpoint int64
-		Err        error
-		Try        int64
-	}
-	// Committed: commits first reported up to and including this checkpoint are acknowledged.
-	Committed struct{ Checkpoint int64 }
-	// Broken: the attempt cannot continue, and retrying is useless.
-	Broken struct{ Err error }
-	// Drained: every split has been read and no more will come.
-	Drained struct{}
-	// SavepointAsked: the user wants to stop the job with a savepoint.
-	SavepointAsked struct{}
-	// MoveAsked: the pipeline should move to other nodes, from a checkpoint after which its readers stop.
-	// (Invariant 9)
-	MoveAsked struct{}
-	// Wanted: the source continues when a checkpoint with a higher number than After is complete.
-	Wanted struct{ After int64 }
-)
-
-func (Tick) event()           {}
-func (Allocated) event()      {}
-func (Ack) event()            {}
-func (Enumerated) event()     {}
-func (Stored) event()         {}
-func (Recorded) event()       {}
-func (Failed) event()         {}
-func (Committed) event()      {}
-func (Broken) event()         {}
-func (Drained) event()        {}
-func (SavepointAsked) event() {}
-func (MoveAsked) event()      {}
-func (Wanted) event()         {}
-
-// Decision is something that the coordinator must do.
-type Decision interface{ decision() }
-
-type (
-	// Allocate the next checkpoint number, never used before. The same write acknowledges the commits up to
-	// Acknowledged. Try distinguishes the answer from a late one to an earlier Allocate.
-	Allocate struct {
-		Kind         record.BarrierKind
-		Acknowledged int64
-		Try          int64
-	}
-	// Send the barrier to every subtask.
-	Send struct{ Barrier record.Barrier }
-	// Enumerate: take a snapshot of the enumeration, now that every reader has passed the barrier.
-	Enumerate struct{ Checkpoint int64 }
-	// Store the manifest, to which the coordinator adds the identity fields. It must fail once Within has
-	// passed (0: no limit) and say what it waited for.
-	Store struct {
-		Manifest *Manifest
-		Within   time.Duration
-	}
-	// Record the checkpoint as COMPLETED in its row.
-	Record struct{ Checkpoint int64 }
-	// CommitAll makes prepared work visible and is retried until it succeeds. The acknowledgement can wait for
-	// the next Allocate, except after the last checkpoint of an attempt.
-	CommitAll struct {
-		Checkpoint  int64
-		Commits     []Commit
-		Acknowledge bool
-	}
-	// Complete tells the tasks that the checkpoint is complete.
-	Complete struct{ Checkpoint int64 }
-	// Abort marks the checkpoint as aborted. Nothing prepared is undone.
-	Abort struct {
-		Checkpoint int64
-		Reason     string
-	}
-	// Warn that subtasks have not responded.
-	Warn struct {
-		Checkpoint int64
-		Waiting    []int // subtasks
-		Reason     string
-	}
-	// Fail ends the attempt.
-	Fail struct{ Err error }
-	// Finish the pipeline: its final checkpoint is complete and committed. With the kind Checkpoint only the
-	// attempt ends, see MoveAsked.
-	Finish struct{ Kind record.BarrierKind }
-)
-
-func (Allocate) decision()  {}
-func (Send) decision()      {}
-func (Enumerate) decision() {}
-func (Store) decision()     {}
-func (Record) decision()    {}
-func (CommitAll) decision() {}
-func (Complete) decision()  {}
-func (Abort) decision()     {}
-func (Warn) decision()      {}
-func (Fail) decision()      {}
-func (Finish) decision()    {}
-
 // Protocol decides when a checkpoint is started, completed or aborted. It is pure: events go in, decisions come
 // out. One checkpoint is pending at a time.
 type Protocol struct {
-	cfg          Config
-	nextPeriodic time.Duration // next periodic checkpoint
+	cfg Config
+
+	// The reasons to take a checkpoint.
+	nextPeriodic time.Duration // when the next periodic one is due
 	drained      bool
 	savepoint    bool
 	moving       bool
 	wanted       int64 // the number that a completed checkpoint must have reached for the source to continue
-	pending      *pending
-	tries        int64         // number of Allocates so far
-	failures     int           // in a row
-	notBefore    time.Duration // no final checkpoint before this time
-	uncommitted  []Commit      // work of recorded checkpoints whose commit is not acknowledged, oldest first
-	recorded     int64         // newest completed checkpoint
-	committed    int64         // all commits up to this checkpoint are acknowledged
-	final        record.BarrierKind
-	ended        bool
+
+	pending   *pending      // nil between checkpoints
+	tries     int64         // number of Allocates so far
+	failures  int           // of checkpoints in a row
+	notBefore time.Duration // after a failure, no requested checkpoint starts before this time
+
+	uncommitted []Commit           // work of recorded checkpoints whose commit is not acknowledged, oldest first
+	recorded    int64              // the newest completed checkpoint
+	committed   int64              // all commits up to this checkpoint are acknowledged
+	final       record.BarrierKind // the kind of the attempt's last checkpoint, once that is recorded
+	ended       bool               // Finish or Fail was decided
 }
 
+// pending is the checkpoint that is being taken.
 type pending struct {
-	id         int64
-	try        int64 // of its Allocate
-	kind       record.BarrierKind
-	last       bool // readers stop after it
-	since      time.Duration
-	timeouts   int
-	acked      map[int]bool
+	id       int64 // 0 until it is allocated
+	try      int64 // of its Allocate
+	kind     record.BarrierKind
+	last     bool // readers stop after it
+	step     step
+	since    time.Duration
+	timeouts int // how often a last checkpoint has timed out
+
+	// What the subtasks have acknowledged so far.
+	acked      map[int]bool // by subtask
 	splits     []plugin.Split
 	splitLists []StateBlob // further splits
 	writers    []WriterState
 	commits    []Commit
 	counters   map[string]int64
-	step       step
 }
 
-// maxRetryPause is the longest delay before a final checkpoint is retried. It has no interval, and a storage
-// that fails at once needs time to recover.
+// maxRetryPause is the longest delay before a requested checkpoint is retried. Such a checkpoint does not wait for the
+// interval, and a storage that fails at once needs time to recover.
 const maxRetryPause = 20 * time.Second
 
+// step is what a pending checkpoint waits for.
 type step uint8
 
 const (
@@ -214,17 +92,20 @@ func (p *Protocol) Pending() int64 {
 	return p.pending.id
 }
 
-// Step takes one event and returns what to do.
+// Step takes one event and returns what to do, in order. It ignores late answers about an aborted checkpoint.
 func (p *Protocol) Step(now time.Duration, e Event) []Decision {
 	if p.ended {
 		return nil
 	}
-	var out []Decision
+	decisions := p.handle(now, e)
+	if p.ended {
+		return decisions
+	}
+	return append(decisions, p.trigger(now)...)
+}
+
+func (p *Protocol) handle(now time.Duration, e Event) []Decision {
 	switch e := e.(type) {
-	case Tick:
-		out = p.checkTimeout(now)
-	case Broken:
-		return p.fail(e.Err)
 	case Drained:
 		p.drained = true
 	case SavepointAsked:
@@ -233,61 +114,60 @@ func (p *Protocol) Step(now time.Duration, e Event) []Decision {
 		p.moving = true
 	case Wanted:
 		p.wanted = max(p.wanted, e.After+1)
+
+	// The steps of a checkpoint, in order.
 	case Allocated:
-		q := p.pending
-		if q == nil || q.step != allocating || q.try != e.Try {
-			out = append(out, Abort{e.Checkpoint, "aborted before its number was known"}) // its kind may differ from that of q
-			break
-		}
-		q.id = e.Checkpoint
-		q.step = collecting
-		q.since = now
-		out = append(out, Send{q.barrier()})
+		return p.allocated(now, e)
 	case Ack:
-		out = p.ack(now, e)
+		return p.ack(now, e)
 	case Enumerated:
-		if q := p.pendingAt(e.Checkpoint, enumerating); q != nil {
-			q.step = storing
-			e.Enumeration.Splits = append(e.Enumeration.Splits, q.splits...)
-			e.Enumeration.SplitLists = append(e.Enumeration.SplitLists, q.splitLists...)
-			m := &Manifest{Checkpoint: q.id, Kind: q.kind, Parallelism: p.cfg.Subtasks,
-				Enumeration: e.Enumeration, Writers: q.writers, Commits: slices.Concat(p.uncommitted, q.commits), Counters: q.counters}
-			out = append(out, Store{m, p.timeLeft(now, q)})
-		}
+		return p.enumerated(now, e)
 	case Stored:
-		if q := p.pendingAt(e.Checkpoint, storing); q != nil {
-			q.step = recording
-			out = append(out, Record{q.id})
+		if cp := p.pendingAt(e.Checkpoint, storing); cp != nil {
+			cp.step = recording
+			return []Decision{Record{cp.id}}
 		}
 	case Recorded:
-		if q := p.pendingAt(e.Checkpoint, recording); q != nil {
-			out = p.complete(now, q)
-		}
-	case Failed:
-		if q := p.pending; q != nil && q.id == e.Checkpoint && (q.id != 0 || q.try == e.Try) {
-			out = p.abort(now, e.Err.Error())
+		if cp := p.pendingAt(e.Checkpoint, recording); cp != nil {
+			return p.complete(now, cp)
 		}
 	case Committed:
-		out = p.acknowledge(e.Checkpoint)
+		return p.acknowledge(e.Checkpoint)
+
+	case Tick:
+		return p.checkTimeout(now)
+	case Failed:
+		if p.concernsPending(e) {
+			return p.abort(now, e.Err.Error())
+		}
+	case Broken:
+		return p.fail(e.Err)
 	}
-	if p.ended {
-		return out
-	}
-	return append(out, p.trigger(now)...)
+	return nil
 }
 
-// barrier is what subtasks receive. To them a move is the same as a savepoint.
-func (q *pending) barrier() record.Barrier {
-	b := record.Barrier{Checkpoint: q.id, Kind: q.kind}
-	if q.last && !q.kind.Final() {
+// concernsPending reports whether a failure is that of the pending checkpoint.
+func (p *Protocol) concernsPending(e Failed) bool {
+	cp := p.pending
+	if cp == nil || cp.id != e.Checkpoint {
+		return false
+	}
+	return cp.id != 0 || cp.try == e.Try
+}
+
+// barrier returns the barrier that subtasks receive. To them a move is the same as a savepoint.
+func (cp *pending) barrier() record.Barrier {
+	b := record.Barrier{Checkpoint: cp.id, Kind: cp.kind}
+	if cp.last && !cp.kind.Final() {
 		b.Kind = record.Savepoint
 	}
 	return b
 }
 
+// pendingAt returns the pending checkpoint if it has this number and is at this step, or else nil.
 func (p *Protocol) pendingAt(checkpoint int64, s step) *pending {
-	if q := p.pending; q != nil && q.id == checkpoint && q.step == s {
-		return q
+	if cp := p.pending; cp != nil && cp.id == checkpoint && cp.step == s {
+		return cp
 	}
 	return nil
 }
@@ -297,77 +177,130 @@ func (p *Protocol) trigger(now time.Duration) []Decision {
 	if p.pending != nil || p.final != "" {
 		return nil
 	}
-	var kind record.BarrierKind
-	switch {
-	case (p.savepoint || p.drained || p.moving || p.recorded < p.wanted) && now < p.notBefore:
-		return nil
-	case p.savepoint:
-		kind = record.Savepoint
-	case p.drained:
-		kind = record.CompletedPoint
-	case p.moving, p.recorded < p.wanted:
-		kind = record.Checkpoint
-	case p.cfg.Interval > 0 && now >= p.nextPeriodic:
-		kind = record.Checkpoint
-	default:
+	kind, due := p.dueKind(now)
+	if !due {
 		return nil
 	}
+	counters := map[string]int64{}
+	maps.Copy(counters, p.cfg.Counters)
 	p.tries++
-	p.pending = &pending{try: p.tries, kind: kind, last: kind.Final() || p.moving, since: now, acked: map[int]bool{}, counters: maps.Clone(p.cfg.Counters)}
-	if p.pending.counters == nil {
-		p.pending.counters = map[string]int64{}
+	p.pending = &pending{
+		try:      p.tries,
+		kind:     kind,
+		last:     kind.Final() || p.moving,
+		since:    now,
+		acked:    map[int]bool{},
+		counters: counters,
+		step:     allocating,
 	}
-	return []Decision{Allocate{kind, p.committed, p.tries}}
+	return []Decision{Allocate{Kind: kind, Acknowledged: p.committed, Try: p.tries}}
+}
+
+// dueKind returns the kind of checkpoint that is due, if one is.
+func (p *Protocol) dueKind(now time.Duration) (kind record.BarrierKind, due bool) {
+	sourceWaits := p.recorded < p.wanted
+	requested := p.savepoint || p.drained || p.moving || sourceWaits
+	switch {
+	case requested && now < p.notBefore:
+		return "", false
+	case p.savepoint:
+		return record.Savepoint, true
+	case p.drained:
+		return record.CompletedPoint, true
+	case requested:
+		return record.Checkpoint, true
+	case p.cfg.Interval > 0 && now >= p.nextPeriodic:
+		return record.Checkpoint, true
+	}
+	return "", false
+}
+
+// allocated sends the barrier of a checkpoint that has got its number.
+func (p *Protocol) allocated(now time.Duration, e Allocated) []Decision {
+	cp := p.pending
+	if cp == nil || cp.step != allocating || cp.try != e.Try {
+		// The pending checkpoint must not take over this number, whose row may have another kind.
+		return []Decision{Abort{e.Checkpoint, "aborted before its number was known"}}
+	}
+	cp.id = e.Checkpoint
+	cp.step = collecting
+	cp.since = now
+	return []Decision{Send{cp.barrier()}}
 }
 
 // ack takes a subtask's answer to a barrier. Answers to an aborted checkpoint are ignored, because the subtask
 // reports the same work again with the next one.
 func (p *Protocol) ack(now time.Duration, e Ack) []Decision {
-	q := p.pendingAt(e.Checkpoint, collecting)
-	if q == nil || q.acked[e.Subtask] {
+	cp := p.pendingAt(e.Checkpoint, collecting)
+	if cp == nil || cp.acked[e.Subtask] {
 		return nil
 	}
 	if e.Failed != "" {
 		return p.abort(now, fmt.Sprintf("subtask %d: %s", e.Subtask, e.Failed))
 	}
-	q.acked[e.Subtask] = true
-	q.splits = append(q.splits, e.Splits...)
-	q.splitLists = append(q.splitLists, e.SplitLists...)
-	q.writers = append(q.writers, e.Writers...)
+	cp.acked[e.Subtask] = true
+	cp.splits = append(cp.splits, e.Splits...)
+	cp.splitLists = append(cp.splitLists, e.SplitLists...)
+	cp.writers = append(cp.writers, e.Writers...)
 	for _, c := range e.Commits {
 		// A recorded checkpoint holds everything its subtasks had prepared. A subtask that does not know this
 		// yet reports the same work again.
 		if c.Checkpoint > p.recorded {
-			q.commits = append(q.commits, c)
+			cp.commits = append(cp.commits, c)
 		}
 	}
 	for k, n := range e.Counters {
-		q.counters[k] += n
+		cp.counters[k] += n
 	}
-	if len(q.acked) < p.cfg.Subtasks {
+	if len(cp.acked) < p.cfg.Subtasks {
 		return nil
 	}
-	q.step = enumerating
-	return []Decision{Enumerate{q.id}}
+	cp.step = enumerating
+	return []Decision{Enumerate{cp.id}}
 }
 
-func (p *Protocol) complete(now time.Duration, q *pending) []Decision {
+// enumerated assembles the manifest. It lists the uncommitted work of earlier checkpoints too, so that a restore needs
+// only the newest manifest.
+func (p *Protocol) enumerated(now time.Duration, e Enumerated) []Decision {
+	cp := p.pendingAt(e.Checkpoint, enumerating)
+	if cp == nil {
+		return nil
+	}
+	cp.step = storing
+	enumeration := e.Enumeration
+	enumeration.Splits = append(enumeration.Splits, cp.splits...)
+	enumeration.SplitLists = append(enumeration.SplitLists, cp.splitLists...)
+	m := &Manifest{
+		Checkpoint:  cp.id,
+		Kind:        cp.kind,
+		Parallelism: p.cfg.Subtasks,
+		Enumeration: enumeration,
+		Writers:     cp.writers,
+		Commits:     slices.Concat(p.uncommitted, cp.commits),
+		Counters:    cp.counters,
+	}
+	return []Decision{Store{Manifest: m, Within: p.timeLeft(now, cp)}}
+}
+
+// complete has the work of a recorded checkpoint committed.
+func (p *Protocol) complete(now time.Duration, cp *pending) []Decision {
 	p.pending = nil
 	p.failures = 0
 	p.notBefore = 0
-	p.recorded = q.id
-	p.uncommitted = append(p.uncommitted, q.commits...)
+	p.recorded = cp.id
+	p.uncommitted = append(p.uncommitted, cp.commits...)
 	p.nextPeriodic = now + p.cfg.Interval
-	if q.last {
-		p.final = q.kind
+	if cp.last {
+		p.final = cp.kind
 	}
-	out := []Decision{Complete{q.id}}
 	// Invariant 2: commits are made only for work that a recorded checkpoint holds. Even without any, the row
 	// has to be acknowledged.
-	return append(out, CommitAll{q.id, slices.Clone(p.uncommitted), q.last})
+	commit := CommitAll{Checkpoint: cp.id, Commits: slices.Clone(p.uncommitted), Acknowledge: cp.last}
+	return []Decision{Complete{cp.id}, commit}
 }
 
-// acknowledge removes commits that are done: those of checkpoints up to this one.
+// acknowledge forgets the work of the checkpoints up to this one, which is committed. It finishes the pipeline if that
+// includes the last checkpoint.
 func (p *Protocol) acknowledge(checkpoint int64) []Decision {
 	p.committed = max(p.committed, checkpoint)
 	p.uncommitted = slices.DeleteFunc(p.uncommitted, func(c Commit) bool { return c.Checkpoint <= checkpoint })
@@ -379,54 +312,66 @@ func (p *Protocol) acknowledge(checkpoint int64) []Decision {
 }
 
 // timeLeft is how much longer a checkpoint may take, 0 without a timeout.
-func (p *Protocol) timeLeft(now time.Duration, q *pending) time.Duration {
+func (p *Protocol) timeLeft(now time.Duration, cp *pending) time.Duration {
 	if p.cfg.Timeout <= 0 {
 		return 0
 	}
-	return max(1, q.since+p.cfg.Timeout*time.Duration(q.timeouts+1)-now)
+	return max(time.Nanosecond, cp.since+p.timeLimit(cp)-now)
 }
 
+// timeLimit is how long a checkpoint may take in all. Each timeout that a last checkpoint survives extends it.
+func (p *Protocol) timeLimit(cp *pending) time.Duration {
+	return p.cfg.Timeout * time.Duration(cp.timeouts+1)
+}
+
+// checkTimeout aborts the pending checkpoint if it has taken too long.
 func (p *Protocol) checkTimeout(now time.Duration) []Decision {
-	q := p.pending
-	if q == nil || p.cfg.Timeout <= 0 {
+	cp := p.pending
+	if cp == nil || p.cfg.Timeout <= 0 {
 		return nil
 	}
-	limit := p.cfg.Timeout * time.Duration(q.timeouts+1)
-	if q.step == storing { // the storage is about to fail with an error that says more
+	limit := p.timeLimit(cp)
+	if cp.step == storing { // the storage is about to fail with an error that says more
 		limit += p.cfg.Timeout / 2
 	}
-	if now-q.since < limit {
+	if now-cp.since < limit {
 		return nil
 	}
-	reason := "Checkpoint expired before completing. Please increase checkpoint timeout in the seatunnel.yaml or jobConfig env."
-	if !q.last {
+	const reason = "Checkpoint expired before completing. " +
+		"Please increase checkpoint timeout in the seatunnel.yaml or jobConfig env."
+	if !cp.last {
 		return p.abort(now, reason)
 	}
-	// Readers have stopped at a final barrier, and aborting it would undo their work, so it gets several
-	// timeouts.
-	q.timeouts++
-	if q.timeouts > p.cfg.Tolerable {
-		return append(p.abort(now, reason), p.fail(fmt.Errorf("%s %d: %s", q.kind, q.id, reason))...)
+	// Readers have stopped at a final barrier, and aborting it would undo their work, so it gets several timeouts.
+	cp.timeouts++
+	if cp.timeouts <= p.cfg.Tolerable {
+		return []Decision{Warn{cp.id, unackedSubtasks(cp, p.cfg.Subtasks), reason}}
 	}
-	return []Decision{Warn{q.id, p.waiting(), reason}}
+	decisions := p.abort(now, reason)
+	return append(decisions, p.fail(fmt.Errorf("%s %d: %s", cp.kind, cp.id, reason))...)
 }
 
+// abort gives up the pending checkpoint, and fails the attempt if too many have failed in a row. It undoes nothing.
+// (Invariant 3)
 func (p *Protocol) abort(now time.Duration, reason string) []Decision {
-	q := p.pending
+	cp := p.pending
 	p.pending = nil
 	p.failures++
 	p.nextPeriodic = now + p.cfg.Interval
-	p.notBefore = now + min(time.Second<<min(p.failures-1, 5), maxRetryPause)
-	out := []Decision{Warn{q.id, unackedSubtasks(q, p.cfg.Subtasks), reason}}
-	if q.id != 0 {
-		out = append(out, Abort{q.id, reason})
+	backoff := time.Second << min(p.failures-1, 5)
+	p.notBefore = now + min(backoff, maxRetryPause)
+	decisions := []Decision{Warn{cp.id, unackedSubtasks(cp, p.cfg.Subtasks), reason}}
+	if cp.id != 0 {
+		decisions = append(decisions, Abort{cp.id, reason})
 	}
-	if p.failures > p.cfg.Tolerable {
-		return append(out, p.fail(fmt.Errorf("%d checkpoints failed in a row, the last (%s %d): %s", p.failures, q.kind, q.id, reason))...)
+	if p.failures <= p.cfg.Tolerable {
+		return decisions
 	}
-	return out
+	err := fmt.Errorf("%d checkpoints failed in a row, the last (%s %d): %s", p.failures, cp.kind, cp.id, reason)
+	return append(decisions, p.fail(err)...)
 }
 
+// fail ends the attempt, unless it has ended already.
 func (p *Protocol) fail(err error) []Decision {
 	if p.ended {
 		return nil
@@ -435,15 +380,14 @@ func (p *Protocol) fail(err error) []Decision {
 	return []Decision{Fail{err}}
 }
 
-func (p *Protocol) waiting() []int { return unackedSubtasks(p.pending, p.cfg.Subtasks) }
-
-func unackedSubtasks(q *pending, subtasks int) []int {
-	if q.step != collecting {
+// unackedSubtasks returns the subtasks for which a checkpoint waits.
+func unackedSubtasks(cp *pending, subtasks int) []int {
+	if cp.step != collecting {
 		return nil
 	}
 	var out []int
 	for i := range subtasks {
-		if !q.acked[i] {
+		if !cp.acked[i] {
 			out = append(out, i)
 		}
 	}

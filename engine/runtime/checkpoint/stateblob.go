@@ -11,6 +11,7 @@ import (
 	"fmt"
 	"hash"
 	"io"
+	"slices"
 	"time"
 
 	"seikan/engine/plugin"
@@ -53,19 +54,20 @@ const (
 	partCommit     part = "commit"
 )
 
-func stateBlobName(o Object, what part, of string) string {
-	return fmt.Sprintf("%s%s/%d/%012d-%d.%s%s.state", Root, o.JobID, o.Pipeline, o.Checkpoint, o.Attempt, what, of)
+func stateBlobName(o Object, what part, suffix string) string {
+	return fmt.Sprintf("%s%s/%d/%012d-%d.%s%s.state", Root, o.JobID, o.Pipeline, o.Checkpoint, o.Attempt, what, suffix)
 }
 
 // WriterOf moves the state of a writer to a state blob if it is large. table is the position of its table in the sink.
 func (p StateBlobs) WriterOf(ctx context.Context, checkpoint int64, w *WriterState, table int) error {
-	of := fmt.Sprintf("-%d-%d-%d-%d", w.Sink, w.Subtask, w.Replica, table)
-	return p.moveIfLarge(ctx, checkpoint, partWriter, of, &w.State, &w.Blob)
+	suffix := fmt.Sprintf("-%d-%d-%d-%d", w.Sink, w.Subtask, w.Replica, table)
+	return p.moveIfLarge(ctx, checkpoint, partWriter, suffix, &w.State, &w.Blob)
 }
 
-// CommitOf saves the state of prepared work; of tells it apart from other work of the same checkpoint.
-func (p StateBlobs) CommitOf(ctx context.Context, checkpoint int64, c *Commit, of string) error {
-	return p.moveIfLarge(ctx, checkpoint, partCommit, "-"+of, &c.State, &c.Blob)
+// CommitOf moves the state of prepared work to a state blob if it is large. The suffix of its name tells it apart from
+// other work of the same checkpoint.
+func (p StateBlobs) CommitOf(ctx context.Context, checkpoint int64, c *Commit, suffix string) error {
+	return p.moveIfLarge(ctx, checkpoint, partCommit, "-"+suffix, &c.State, &c.Blob)
 }
 
 // SplitsOf saves a long list of splits as a state blob. It returns nil if the list is short or state blobs are
@@ -84,47 +86,63 @@ func (p StateBlobs) saveEnumeration(ctx context.Context, checkpoint int64, e *En
 		e.State = &s
 	}
 	list, err := p.saveSplits(ctx, checkpoint, "", e.Splits)
-	if err == nil && list != nil {
-		e.Splits, e.SplitLists = nil, append(e.SplitLists, *list)
-	}
-	return err
-}
-
-func (p StateBlobs) moveIfLarge(ctx context.Context, checkpoint int64, what part, of string, s *plugin.State, piece **StateBlob) error {
-	if p.Limit <= 0 || len(s.Data) <= p.Limit {
-		return nil
-	}
-	sum := sha256.Sum256(s.Data)
-	saved, err := p.put(ctx, checkpoint, what, of, bytes.NewReader(s.Data))
-	if err != nil {
+	if err != nil || list == nil {
 		return err
 	}
-	saved.SHA256 = hex.EncodeToString(sum[:])
-	*piece, s.Data = saved, nil
+	e.Splits = nil
+	e.SplitLists = append(e.SplitLists, *list)
 	return nil
 }
 
-// saveSplits writes one split per line.
-func (p StateBlobs) saveSplits(ctx context.Context, checkpoint int64, of string, splits []plugin.Split) (*StateBlob, error) {
-	size := 0
-	for _, s := range splits {
-		size += len(s.ID) + len(s.Table) + 4*(len(s.Data)+len(s.At.Token))/3 + 48
+// moveIfLarge stores the data of s as a state blob if it exceeds the limit, and then replaces it with a reference in ref.
+func (p StateBlobs) moveIfLarge(
+	ctx context.Context, checkpoint int64, what part, suffix string, s *plugin.State, ref **StateBlob,
+) error {
+	if p.Limit <= 0 || len(s.Data) <= p.Limit {
+		return nil
 	}
-	if p.Limit <= 0 || size <= p.Limit {
+	sum := checksum(s.Data)
+	blob, err := p.put(ctx, checkpoint, what, suffix, bytes.NewReader(s.Data))
+	if err != nil {
+		return err
+	}
+	blob.SHA256 = sum
+	*ref = blob
+	s.Data = nil
+	return nil
+}
+
+// saveSplits stores splits as a state blob, one on each line, if they exceed the limit. Otherwise it returns nil.
+func (p StateBlobs) saveSplits(ctx context.Context, checkpoint int64, suffix string, splits []plugin.Split) (*StateBlob, error) {
+	if p.Limit <= 0 || encodedSize(splits) <= p.Limit {
 		return nil, nil
 	}
-	out, err := p.beginUpload(ctx, checkpoint, partSplits, of), error(nil)
-	encoder := json.NewEncoder(out)
+	upload := p.beginUpload(ctx, checkpoint, partSplits, suffix)
+	blob, err := upload.end(encodeSplits(upload, splits))
+	if err != nil {
+		return nil, err
+	}
+	blob.Items = len(splits)
+	return blob, nil
+}
+
+// encodedSize estimates the size of splits as JSON, in which bytes are base64.
+func encodedSize(splits []plugin.Split) (size int) {
+	const keysAndPunctuation = 48
+	for _, s := range splits {
+		size += len(s.ID) + len(s.Table) + 4*(len(s.Data)+len(s.At.Token))/3 + keysAndPunctuation
+	}
+	return size
+}
+
+func encodeSplits(w io.Writer, splits []plugin.Split) error {
+	encoder := json.NewEncoder(w)
 	for i := range splits {
-		if err = encoder.Encode(&splits[i]); err != nil {
-			break
+		if err := encoder.Encode(&splits[i]); err != nil {
+			return err
 		}
 	}
-	piece, err := out.end(err)
-	if err == nil {
-		piece.Items = len(splits)
-	}
-	return piece, err
+	return nil
 }
 
 // uploadBuffer is the size in bytes of the buffer before the storage.
@@ -145,50 +163,48 @@ type uploadResult struct {
 
 var errStorageStopped = errors.New("the storage stopped reading")
 
-func (p StateBlobs) beginUpload(ctx context.Context, checkpoint int64, what part, of string) *blobUpload {
+// beginUpload starts to store a state blob. The caller writes its content and then calls end.
+func (p StateBlobs) beginUpload(ctx context.Context, checkpoint int64, what part, suffix string) *blobUpload {
 	r, w := io.Pipe()
-	o := &blobUpload{pipe: w, sum: sha256.New(), result: make(chan uploadResult, 1)}
-	o.Writer = bufio.NewWriterSize(io.MultiWriter(o.sum, w), uploadBuffer)
+	u := &blobUpload{pipe: w, sum: sha256.New(), result: make(chan uploadResult, 1)}
+	u.Writer = bufio.NewWriterSize(io.MultiWriter(u.sum, w), uploadBuffer)
 	go func() {
-		piece, err := p.put(ctx, checkpoint, what, of, r)
+		blob, err := p.put(ctx, checkpoint, what, suffix, r)
 		_ = r.CloseWithError(errStorageStopped) // always nil; a writer that is still busy gets errTakesNoMore
-		o.result <- uploadResult{piece, err}
+		u.result <- uploadResult{blob, err}
 	}()
-	return o
+	return u
 }
 
 // end waits for the storage. If err is not nil, the state was not complete and is not stored.
-func (o *blobUpload) end(err error) (*StateBlob, error) {
+func (u *blobUpload) end(err error) (*StateBlob, error) {
 	if err == nil {
-		err = o.Flush()
+		err = u.Flush()
 	}
-	_ = o.pipe.CloseWithError(err) // always nil
-	s := <-o.result
+	_ = u.pipe.CloseWithError(err) // always nil
+	result := <-u.result
 	switch {
-	case s.err != nil && (err == nil || !errors.Is(s.err, err)): // its own error, which is the reason that writing stopped
-		return nil, s.err
+	case result.err != nil && (err == nil || !errors.Is(result.err, err)): // the storage's own error is why writing stopped
+		return nil, result.err
 	case err != nil:
 		return nil, err
 	}
-	s.blob.SHA256 = hex.EncodeToString(o.sum.Sum(nil))
-	return s.blob, nil
+	result.blob.SHA256 = hex.EncodeToString(u.sum.Sum(nil))
+	return result.blob, nil
 }
 
 // put stores a state blob and returns it without its checksum.
-func (p StateBlobs) put(ctx context.Context, checkpoint int64, what part, of string, r io.Reader) (*StateBlob, error) {
+func (p StateBlobs) put(ctx context.Context, checkpoint int64, what part, suffix string, r io.Reader) (*StateBlob, error) {
 	if p.Timeout > 0 {
 		var cancel func()
-		ctx, cancel = context.WithTimeoutCause(ctx, p.Timeout, fmt.Errorf("no response within %v", p.Timeout.Round(time.Millisecond)))
+		ctx, cancel = withResponseTimeout(ctx, p.Timeout)
 		defer cancel()
 	}
-	name := stateBlobName(Object{JobID: p.JobID, Pipeline: p.Pipeline, Checkpoint: checkpoint, Attempt: p.Attempt}, what, of)
+	object := Object{JobID: p.JobID, Pipeline: p.Pipeline, Checkpoint: checkpoint, Attempt: p.Attempt}
+	name := stateBlobName(object, what, suffix)
 	counted := &countingReader{r: r}
-	_, err := p.Blobs.Put(ctx, name, counted)
-	if err != nil {
-		if cause := context.Cause(ctx); cause != nil && !errors.Is(err, cause) {
-			err = fmt.Errorf("%w: %w", cause, err)
-		}
-		return nil, fmt.Errorf("%w with checkpoint %d: %w", ErrNotStored, checkpoint, err)
+	if _, err := p.Blobs.Put(ctx, name, counted); err != nil {
+		return nil, fmt.Errorf("%w with checkpoint %d: %w", ErrNotStored, checkpoint, withCause(ctx, err))
 	}
 	return &StateBlob{Name: name, Size: counted.n}, nil
 }
@@ -206,12 +222,12 @@ func (c *countingReader) Read(b []byte) (int, error) {
 
 // openStateBlob reads a state blob. At its end the reader returns ErrDamaged instead of io.EOF if the content
 // was changed.
-func openStateBlob(ctx context.Context, blobs storage.Store, p *StateBlob) (*verifyingReader, error) {
-	r, err := blobs.Get(ctx, p.Name, 0, -1)
+func openStateBlob(ctx context.Context, blobs storage.Store, blob *StateBlob) (*verifyingReader, error) {
+	r, err := blobs.Get(ctx, blob.Name, 0, -1)
 	if err != nil {
 		return nil, err
 	}
-	return &verifyingReader{Closer: r, r: r, sum: sha256.New(), blob: p}, nil
+	return &verifyingReader{Closer: r, r: r, sum: sha256.New(), blob: blob}, nil
 }
 
 // verifyingReader compares a state blob with its expected size and checksum.
@@ -250,27 +266,29 @@ func (c *verifyingReader) finish() error {
 }
 
 // verifyStateBlob reads a state blob only to check it.
-func verifyStateBlob(ctx context.Context, blobs storage.Store, p *StateBlob) error {
-	r, err := openStateBlob(ctx, blobs, p)
+func verifyStateBlob(ctx context.Context, blobs storage.Store, blob *StateBlob) error {
+	r, err := openStateBlob(ctx, blobs, blob)
 	if err == nil {
 		err = r.finish()
 	}
 	if errors.Is(err, storage.ErrNotExist) {
-		return &missingError{p.Name, blobs.String()}
+		return &missingError{blob.Name, blobs.String()}
 	}
 	return err
 }
 
 // loadStateBlob loads the data of s from a state blob, if it has one.
-func loadStateBlob(ctx context.Context, blobs storage.Store, s *plugin.State, p *StateBlob) error {
-	if p == nil {
+func loadStateBlob(ctx context.Context, blobs storage.Store, s *plugin.State, blob *StateBlob) error {
+	if blob == nil {
 		return nil
 	}
-	r, err := openStateBlob(ctx, blobs, p)
+	r, err := openStateBlob(ctx, blobs, blob)
 	if err != nil {
 		return err
 	}
-	data := bytes.NewBuffer(make([]byte, 0, max(0, min(p.Size, 1<<30))+bytes.MinRead)) // a damaged size must not allocate more
+	const maxPrealloc = 1 << 30 // a damaged size must not allocate more
+	capacity := max(0, min(blob.Size, maxPrealloc)) + bytes.MinRead
+	data := bytes.NewBuffer(make([]byte, 0, capacity))
 	_, err = data.ReadFrom(r)
 	if err = errors.Join(err, r.Close()); err != nil {
 		return err
@@ -307,9 +325,10 @@ func (p StateBlobs) LoadEnumeration(ctx context.Context, e Enumeration) (Enumera
 		if err := loadStateBlob(ctx, p.Blobs, &s, e.Blob); err != nil {
 			return e, fmt.Errorf("read the enumerator's state: %w", err)
 		}
-		e.State, e.Blob = &s, nil
+		e.State = &s
+		e.Blob = nil
 	}
-	splits := e.Splits[:len(e.Splits):len(e.Splits)]
+	splits := slices.Clip(e.Splits) // append must not write into the caller's array
 	for _, list := range e.SplitLists {
 		more, err := loadSplits(ctx, p.Blobs, &list)
 		if err != nil {
@@ -317,22 +336,25 @@ func (p StateBlobs) LoadEnumeration(ctx context.Context, e Enumeration) (Enumera
 		}
 		splits = append(splits, more...)
 	}
-	e.Splits, e.SplitLists = splits, nil
+	e.Splits = splits
+	e.SplitLists = nil
 	return e, nil
 }
 
-func loadSplits(ctx context.Context, blobs storage.Store, p *StateBlob) (out []plugin.Split, err error) {
-	r, err := openStateBlob(ctx, blobs, p)
+func loadSplits(ctx context.Context, blobs storage.Store, blob *StateBlob) (out []plugin.Split, err error) {
+	r, err := openStateBlob(ctx, blobs, blob)
 	if err != nil {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, r.finish()) }()
-	for in := json.NewDecoder(r); ; {
+	decoder := json.NewDecoder(r)
+	for {
 		var s plugin.Split
-		switch err := in.Decode(&s); {
-		case err == io.EOF:
+		err := decoder.Decode(&s)
+		if err == io.EOF {
 			return out, nil
-		case err != nil:
+		}
+		if err != nil {
 			return nil, err
 		}
 		out = append(out, s)

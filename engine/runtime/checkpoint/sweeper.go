@@ -43,12 +43,13 @@ func (s *Sweep) leaveAlone(o storage.Info, why string) {
 	job, _, _ := strings.Cut(strings.TrimPrefix(o.Name, Root), "/")
 	for i := len(s.Unknown) - 1; i >= 0 && s.Unknown[i].Job == job; i-- {
 		if u := &s.Unknown[i]; u.Why == why {
-			u.Objects, u.Size = u.Objects+1, u.Size+o.Size
+			u.Objects++
+			u.Size += o.Size
 			return
 		}
 	}
 	if len(s.Unknown) < maxUnknown {
-		s.Unknown = append(s.Unknown, Unknown{job, o.Name, 1, o.Size, why})
+		s.Unknown = append(s.Unknown, Unknown{Job: job, Name: o.Name, Objects: 1, Size: o.Size, Why: why})
 	}
 }
 
@@ -58,7 +59,7 @@ type origin struct {
 	attempt int64
 }
 
-// noteIfForeign says whether an object is known to belong to another cluster.
+// noteIfForeign reports whether an object is known to belong to another cluster, and adds that cluster to the result.
 func (s *Sweep) noteIfForeign(o Object) bool {
 	owner := s.owners[origin{o.JobID, o.Attempt}]
 	if owner != nil {
@@ -89,17 +90,25 @@ type jobState struct {
 
 // row returns the row of the checkpoint that an object was written for. A row with another attempt belongs to
 // another cluster's object.
-func (f jobState) row(o Object) (c state.Checkpoint, found bool) {
-	c, found = f.rows[o.Key()]
+func (s jobState) row(o Object) (c state.Checkpoint, found bool) {
+	c, found = s.rows[o.Key()]
 	return c, found && c.Attempt == o.Attempt
 }
 
-// assigned says whether this state has assigned the attempt of an object, since it was created or restored.
-func (f jobState) assigned(o Object) bool {
-	_, row := f.row(o)
-	return row || o.Attempt > f.attemptBase && o.Attempt <= f.attempts[int64(o.Pipeline)]
+// assigned reports whether this state has assigned the attempt of an object, since it was created or restored.
+func (s jobState) assigned(o Object) bool {
+	if _, hasRow := s.row(o); hasRow {
+		return true
+	}
+	return s.attemptBase < o.Attempt && o.Attempt <= s.attempts[int64(o.Pipeline)]
 }
 
+// needsNoCheckpoints reports whether the job has ended in a way from which it is not restored, except by a savepoint.
+func (s jobState) needsNoCheckpoints() bool {
+	return s.status == state.Finished || s.status == state.Canceled
+}
+
+// verdict is what a sweep does with an object.
 type verdict uint8
 
 const (
@@ -109,38 +118,45 @@ const (
 	remove
 	removeUnlessSavepoint // no row, so its manifest must be read first
 	removeUnlessNamed     // a state blob, unless a remaining manifest refers to it
-	report
+	report                // the state does not know it, so it is kept and reported
 )
 
 // judgeManifest decides about one manifest. The listing must be older than the job state, because a row exists before
 // its manifest.
-func judgeManifest(s Object, f jobState) (v verdict, why string) {
-	c, row := f.row(s)
-	other, taken := f.rows[s.Key()]
-	over := f.status == state.Finished || f.status == state.Canceled
-	switch {
-	case !f.known:
+func judgeManifest(m Object, job jobState) (v verdict, why string) {
+	if !job.known {
 		return report, "the job is unknown"
-	case taken && !row:
-		return report, fmt.Sprintf("its checkpoint belongs to attempt %d", other.Attempt)
-	case row && c.Status == state.CheckpointCompleted && c.Manifest.Name != s.Name:
-		return report, "its checkpoint has another manifest, " + c.Manifest.Name
-	case row && c.Status == state.CheckpointCompleted && (c.Kind == state.Savepoint || !over):
-		return keep, ""
-	case row && c.Status == state.CheckpointPending && !over:
-		return keep, ""
-	case row && c.Status == state.CheckpointAborted:
-		return remove, "its checkpoint was aborted"
-	case row:
-		return remove, "its job has ended " + string(f.status)
-	case over && f.restored:
-		return report, "its job has ended " + string(f.status) + " as far as the restored state knows"
-	case over:
-		return removeUnlessSavepoint, "its job has ended " + string(f.status)
-	case s.Checkpoint < f.newest[int64(s.Pipeline)]:
+	}
+	if row, found := job.rows[m.Key()]; found {
+		return judgeByRow(m, row, job)
+	}
+	switch {
+	case job.needsNoCheckpoints() && job.restored:
+		return report, "its job has ended " + string(job.status) + " as far as the restored state knows"
+	case job.needsNoCheckpoints():
+		return removeUnlessSavepoint, "its job has ended " + string(job.status)
+	case m.Checkpoint < job.newest[int64(m.Pipeline)]:
 		return removeUnlessSavepoint, "replaced by a newer checkpoint"
 	}
 	return report, "its checkpoint is newer than any known one"
+}
+
+// judgeByRow decides about a manifest whose checkpoint number has a row.
+func judgeByRow(m Object, row state.Checkpoint, job jobState) (v verdict, why string) {
+	completed := row.Status == state.CheckpointCompleted
+	switch {
+	case row.Attempt != m.Attempt:
+		return report, fmt.Sprintf("its checkpoint belongs to attempt %d", row.Attempt)
+	case completed && row.Manifest.Name != m.Name:
+		return report, "its checkpoint has another manifest, " + row.Manifest.Name
+	case completed && (row.Kind == state.Savepoint || !job.needsNoCheckpoints()):
+		return keep, ""
+	case row.Status == state.CheckpointPending && !job.needsNoCheckpoints():
+		return keep, ""
+	case row.Status == state.CheckpointAborted:
+		return remove, "its checkpoint was aborted"
+	}
+	return remove, "its job has ended " + string(job.status)
 }
 
 // Run makes one pass. After an error, the result says what was done before it.
@@ -150,28 +166,34 @@ func (s Sweeper) Run(ctx context.Context) (out Sweep, err error) {
 		return out, fmt.Errorf("sweep the checkpoint storage: %w", err)
 	}
 	if n := len(own); n > 0 && !own[n-1].Settled {
-		return out, fmt.Errorf("sweep the checkpoint storage: %w: recovery from backup %s is not complete", state.ErrConflict, own[n-1].RestoredFrom)
+		return out, fmt.Errorf("sweep the checkpoint storage: %w: recovery from backup %s is not complete",
+			state.ErrConflict, own[n-1].RestoredFrom)
 	}
-	out.foreign, out.owners = foreignClusters{}, map[origin]*Owner{}
+	out.foreign = foreignClusters{}
+	out.owners = map[origin]*Owner{}
 	defer func() { out.Others = out.foreign.sorted() }()
-	pieces := newStateBlobSweep(s.Jobs, s.Blobs, s.Log, &out)
-	done := ""
+	blobSweep := newStateBlobSweep(s.Jobs, s.Blobs, s.Log, &out)
+	lastSwept := ""
 	err = eachPage(ctx, s.Blobs, Root, func(l listing) error {
 		for _, o := range l.others {
 			out.leaveAlone(o, "it is not the name of a manifest")
 		}
 		for manifests := range byJob(l.manifests) {
-			if err := s.sweepJob(ctx, manifests, own, pieces, &out); err != nil {
+			if err := s.sweepJob(ctx, manifests, own, blobSweep, &out); err != nil {
 				return err
 			}
 		}
-		for of := range byJob(l.stateBlobs) { // all of a job at once, because they are compared with all its manifests
-			if id := of[0].JobID; id != done {
-				if err := pieces.run(ctx, Root+id+"/", id, nil, true); err != nil {
-					return err
-				}
-				done = id
+		// A job's state blobs are swept all at once, even if they span pages, because they are compared with all its
+		// manifests.
+		for stateBlobs := range byJob(l.stateBlobs) {
+			id := stateBlobs[0].JobID
+			if id == lastSwept {
+				continue
 			}
+			if err := blobSweep.run(ctx, Root+id+"/", id, nil, true); err != nil {
+				return err
+			}
+			lastSwept = id
 		}
 		return nil
 	})
@@ -179,7 +201,8 @@ func (s Sweeper) Run(ctx context.Context) (out Sweep, err error) {
 		return out, fmt.Errorf("sweep the checkpoint storage: %w", err)
 	}
 	for _, u := range out.Unknown {
-		s.Log.Warn("unknown objects on the checkpoint storage; they are kept", "job", u.Job, "objects", u.Objects, "bytes", u.Size, "first", u.Name, "reason", u.Why)
+		s.Log.Warn("unknown objects on the checkpoint storage; they are kept",
+			"job", u.Job, "objects", u.Objects, "bytes", u.Size, "first", u.Name, "reason", u.Why)
 	}
 	if len(out.Unknown) == maxUnknown {
 		s.Log.Warn("more unknown objects on the checkpoint storage than are listed", "objects", out.Left)
@@ -203,29 +226,25 @@ func byJob(all []Object) iter.Seq[[]Object] {
 	}
 }
 
-func (s Sweeper) sweepJob(ctx context.Context, manifests []Object, own incarnations, pieces *stateBlobSweep, out *Sweep) error {
+// sweepJob applies the retention to one job, and then deletes, keeps or reports each of its listed manifests.
+func (s Sweeper) sweepJob(
+	ctx context.Context, manifests []Object, own incarnations, blobSweep *stateBlobSweep, out *Sweep,
+) error {
 	id := manifests[0].JobID
-	f, err := readJobState(ctx, s.Jobs, id)
+	job, err := readJobState(ctx, s.Jobs, id)
 	if err != nil {
 		return err
 	}
-	if f.status == state.Finished || f.status == state.Canceled { // so that a restart does not use what is being deleted
-		err := s.Jobs.DiscardCheckpoints(ctx, id, state.Finished, state.Canceled)
-		if err != nil && !errors.Is(err, state.ErrConflict) && !errors.Is(err, state.ErrNotFound) {
-			return err
-		}
-	} else {
-		for pipeline, newest := range f.newest {
-			Retention(s).Prune(ctx, id, int(pipeline), newest)
-		}
-	}
-	if f, err = readJobState(ctx, s.Jobs, id); err != nil {
+	if err := s.applyRetention(ctx, id, job); err != nil {
 		return err
 	}
-	f.restored = own.restored()
+	if job, err = readJobState(ctx, s.Jobs, id); err != nil {
+		return err
+	}
+	job.restored = own.restored()
 	var removed []Object
 	for _, m := range manifests {
-		v, why := judgeManifest(m, f)
+		v, why := judgeManifest(m, job)
 		if v == removeUnlessSavepoint || v == report {
 			if v, why, err = s.judgeByManifest(ctx, m, v, why, own, out); err != nil {
 				return err
@@ -239,7 +258,7 @@ func (s Sweeper) sweepJob(ctx context.Context, manifests []Object, own incarnati
 			}
 			removed = append(removed, m)
 			out.Deleted = append(out.Deleted, m.Name)
-			out.Bytes = out.Bytes + m.Size
+			out.Bytes += m.Size
 			s.Log.Info("deleted old manifest", "manifest", m.Name, "reason", why)
 		case report:
 			out.leaveAlone(storage.Info{Name: m.Name, Size: m.Size}, why)
@@ -247,82 +266,111 @@ func (s Sweeper) sweepJob(ctx context.Context, manifests []Object, own incarnati
 			out.Kept++
 		}
 	}
-	return s.deleteRemains(ctx, id, removed, f, pieces)
+	return s.deleteRemains(ctx, id, removed, job, blobSweep)
+}
+
+// applyRetention prunes the checkpoints of a job that may be restored, and aborts those of any other job, so that a
+// restart does not use a checkpoint that is being deleted.
+func (s Sweeper) applyRetention(ctx context.Context, id string, job jobState) error {
+	if !job.needsNoCheckpoints() {
+		for pipeline, newest := range job.newest {
+			Retention(s).Prune(ctx, id, int(pipeline), newest)
+		}
+		return nil
+	}
+	err := s.Jobs.DiscardCheckpoints(ctx, id, state.Finished, state.Canceled)
+	if errors.Is(err, state.ErrConflict) || errors.Is(err, state.ErrNotFound) {
+		return nil // the job was restarted or deleted
+	}
+	return err
 }
 
 // deleteRemains deletes the state blobs and then the rows of deleted manifests.
-func (s Sweeper) deleteRemains(ctx context.Context, id string, removed []Object, f jobState, pieces *stateBlobSweep) error {
+func (s Sweeper) deleteRemains(ctx context.Context, id string, removed []Object, job jobState, blobSweep *stateBlobSweep) error {
 	if len(removed) == 0 {
 		return nil
 	}
-	if err := pieces.run(ctx, Root+id+"/", id, removed, false); err != nil {
+	if err := blobSweep.run(ctx, Root+id+"/", id, removed, false); err != nil {
 		return err
 	}
 	for _, m := range removed {
-		if c, row := f.row(m); row && c.Status != state.CheckpointPending {
-			if err := s.Jobs.DeleteCheckpoint(ctx, c.Key); err != nil && !errors.Is(err, state.ErrUnacknowledged) && !errors.Is(err, state.ErrConflict) {
-				return err
-			}
+		c, hasRow := job.row(m)
+		if !hasRow || c.Status == state.CheckpointPending {
+			continue
+		}
+		err := s.Jobs.DeleteCheckpoint(ctx, c.Key)
+		if err != nil && !errors.Is(err, state.ErrUnacknowledged) && !errors.Is(err, state.ErrConflict) {
+			return err
 		}
 	}
 	return nil
 }
 
-func readJobState(ctx context.Context, jobs *state.Jobs, id string) (f jobState, err error) {
+func readJobState(ctx context.Context, jobs *state.Jobs, id string) (out jobState, err error) {
 	job, err := jobs.Job(ctx, id)
 	if errors.Is(err, state.ErrNotFound) {
-		return f, nil
+		return out, nil
 	}
 	if err != nil {
-		return f, err
+		return out, err
 	}
-	pipelines, err := jobs.Pipelines(ctx, id) // before the rows, which then include everything that earlier attempts completed
+	// The pipelines are read first, so that the checkpoints include everything that earlier attempts completed.
+	pipelines, err := jobs.Pipelines(ctx, id)
 	if err != nil {
-		return f, err
+		return out, err
 	}
-	rows, err := jobs.Checkpoints(ctx, id, 100000)
-	f = jobState{known: true, status: job.Status, attemptBase: job.Attempt, rows: map[state.Key]state.Checkpoint{}, newest: map[int64]int64{}, attempts: map[int64]int64{}}
+	rows, err := jobs.Checkpoints(ctx, id, maxCheckpoints)
+	out = jobState{
+		known:       true,
+		status:      job.Status,
+		attemptBase: job.Attempt,
+		rows:        map[state.Key]state.Checkpoint{},
+		newest:      map[int64]int64{},
+		attempts:    map[int64]int64{},
+	}
 	for _, p := range pipelines {
-		f.attempts[p.ID] = p.Attempt
+		out.attempts[p.ID] = p.Attempt
 	}
 	for _, c := range rows {
-		f.rows[c.Key] = c
+		out.rows[c.Key] = c
 		if c.Status == state.CheckpointCompleted {
-			f.newest[c.PipelineID] = max(f.newest[c.PipelineID], c.ID)
+			out.newest[c.PipelineID] = max(out.newest[c.PipelineID], c.ID)
 		}
 	}
-	return f, err
+	return out, err
 }
 
 // judgeByManifest reads a manifest without a row: another cluster's is left alone, and so is a savepoint, which
 // belongs to the user. To report unknown objects, one manifest per attempt is read.
-func (s Sweeper) judgeByManifest(ctx context.Context, m Object, v verdict, why string, own incarnations, out *Sweep) (verdict, string, error) {
+func (s Sweeper) judgeByManifest(
+	ctx context.Context, m Object, v verdict, why string, own incarnations, out *Sweep,
+) (verdict, string, error) {
 	if out.noteIfForeign(m) {
 		return foreignCluster, "", nil
 	}
-	by := origin{m.JobID, m.Attempt}
-	if _, asked := out.owners[by]; v == report && (asked || len(out.owners) >= maxUnknown) {
+	writer := origin{m.JobID, m.Attempt}
+	_, inspected := out.owners[writer]
+	if v == report && (inspected || len(out.owners) >= maxUnknown) {
 		return v, why, nil
 	}
-	i, err := Inspect(ctx, s.Blobs, m.Name)
-	var failed *storage.Error
+	inspection, err := Inspect(ctx, s.Blobs, m.Name)
 	switch {
 	case errors.Is(err, storage.ErrNotExist):
 		return vanished, "", nil
-	case errors.As(err, &failed):
+	case storageFailed(err):
 		return vanished, "", err
-	case err == nil && own.foreign(i.Owner):
-		out.owners[by] = i.Owner
+	case err == nil && own.foreign(inspection.Owner):
+		out.owners[writer] = inspection.Owner
 		out.noteIfForeign(m)
 		return foreignCluster, "", nil
 	}
-	out.owners[by] = nil
+	out.owners[writer] = nil
 	switch {
 	case v == report:
 		return v, why, nil
 	case err != nil:
 		return report, "it cannot be read: " + strings.TrimPrefix(err.Error(), "manifest "+m.Name+": "), nil
-	case i.Kind == state.Savepoint:
+	case inspection.Kind == state.Savepoint:
 		return report, "it is a savepoint without a row", nil
 	}
 	return remove, why, nil

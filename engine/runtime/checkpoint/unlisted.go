@@ -12,16 +12,22 @@ import (
 	"seikan/storage"
 )
 
-// lookAhead is how many checkpoint numbers are tried after the newest known one, since one in a row may have
-// been aborted. Jobs wait for this, and Swift is slow to say that an object does not exist.
+// lookAhead is how many checkpoint numbers are tried after the newest known one: more than one, since a checkpoint may
+// have been aborted, but few, since jobs wait for this and Swift is slow to say that an object does not exist.
 const lookAhead = 2
 
 // unlisted finds manifests of a job that the storage has but does not list yet, by trying their names:
 // checkpoints and attempts are numbered consecutively. It starts after the newest checkpoint that is known to
 // be complete or is listed, and tries the known attempt and the next one. Pipelines of which nothing is known
 // are not found.
-func unlisted(ctx context.Context, blobs storage.Store, jobID string, rows map[int][]state.Checkpoint, stored []Object) (all []Object, err error) {
-	type seen struct{ complete, highest, attempt int64 }
+func unlisted(
+	ctx context.Context, blobs storage.Store, jobID string, rows map[int][]state.Checkpoint, stored []Object,
+) (all []Object, err error) {
+	type seen struct {
+		complete int64 // the newest checkpoint that is listed or COMPLETED
+		highest  int64 // the newest checkpoint of any status
+		attempt  int64 // the newest attempt
+	}
 	pipelines := map[int]*seen{}
 	note := func(pipeline int, id, attempt int64, complete bool) {
 		p := pipelines[pipeline]
@@ -63,7 +69,9 @@ func unlisted(ctx context.Context, blobs storage.Store, jobID string, rows map[i
 }
 
 // probe tries the names of the manifests from one checkpoint to another, for an attempt and the next one.
-func probe(ctx context.Context, blobs storage.Store, jobID string, pipeline int, from, to, attempt int64, listed map[string]bool) (found []Object, err error) {
+func probe(
+	ctx context.Context, blobs storage.Store, jobID string, pipeline int, from, to, attempt int64, listed map[string]bool,
+) (found []Object, err error) {
 	var mu sync.Mutex
 	g, ctx := errgroup.WithContext(ctx)
 	g.SetLimit(8)
