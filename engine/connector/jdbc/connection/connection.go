@@ -126,7 +126,7 @@ func (c Config) OnServer() bool { return c.Target != nil || c.Bridged }
 
 // Elsewhere reports whether a table path names a database that the connection cannot reach.
 func (c Config) Elsewhere(d dialect.Dialect, database string) bool {
-	return d.SchemaFirst() && database != "" && c.Target != nil && c.Target.Database != "" && database != c.Target.Database
+	return d.Traits().SchemaFirst && database != "" && c.Target != nil && c.Target.Database != "" && database != c.Target.Database
 }
 
 // Resolve reads the URL of a database on a server.

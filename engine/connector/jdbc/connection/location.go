@@ -21,7 +21,7 @@ func (c Config) Dataset(d dialect.Dialect, table record.TablePath) plugin.Datase
 // qualified returns a table with its schema, or with its database if there are no schemas.
 func (c Config) qualified(d dialect.Dialect, table record.TablePath) record.TablePath {
 	id := record.TablePath{Schema: d.DefaultSchema(c.Endpoint), Table: table.Table}
-	if !d.SchemaFirst() && table.Database != "" {
+	if !d.Traits().SchemaFirst && table.Database != "" {
 		table.Schema = table.Database
 	}
 	if (id.Schema != "" || c.Target != nil) && table.Schema != "" {

@@ -14,6 +14,11 @@ import (
 // call those of the embedding type, so a dialect that overrides Quote also overrides Table, and one that overrides Parameter also Compared.
 type ANSI struct{}
 
+// Traits are those of the SQL standard, with the limit on parameters that most protocols have.
+func (ANSI) Traits() Traits {
+	return Traits{SchemaFirst: true, MaxParameters: 65535, RowComparisons: true, Savepoints: true, Typed: true}
+}
+
 // File is empty: the database is on a server.
 func (ANSI) File(Endpoint) string { return "" }
 
@@ -32,14 +37,8 @@ func (ANSI) Running(ctx context.Context) context.Context { return ctx }
 // Quote uses double quotes.
 func (ANSI) Quote(name string) string { return `"` + strings.ReplaceAll(name, `"`, `""`) + `"` }
 
-// SchemaFirst reads a name of two parts as schema.table.
-func (ANSI) SchemaFirst() bool { return true }
-
 // DefaultSchema is unknown.
 func (ANSI) DefaultSchema(Endpoint) string { return "" }
-
-// MaxName is unlimited.
-func (ANSI) MaxName() int { return 0 }
 
 // SameName compares exactly, since names are always quoted.
 func (ANSI) SameName(a, b string) bool { return a == b }
@@ -49,9 +48,6 @@ func (ANSI) Parameter(int) string { return "?" }
 
 // Compared is a question mark without a cast.
 func (ANSI) Compared(int, record.Column) string { return "?" }
-
-// MaxParameters is the limit of most protocols.
-func (ANSI) MaxParameters() int { return 65535 }
 
 // Selected reads the column as it is.
 func (ANSI) Selected(expr string, _ record.Column) string { return expr }
@@ -76,15 +72,6 @@ func (ANSI) Truncate(table string) string { return "TRUNCATE TABLE " + table }
 // Begin uses START TRANSACTION.
 func (ANSI) Begin() string { return "START TRANSACTION" }
 
-// Savepoints is true.
-func (ANSI) Savepoints() bool { return true }
-
-// AbortsOnError is false: only the failed statement is undone.
-func (ANSI) AbortsOnError() bool { return false }
-
-// TransactionalDDL is false.
-func (ANSI) TransactionalDDL() bool { return false }
-
 // Guard takes no lock.
 func (ANSI) Guard(string, bool) string { return "" }
 
@@ -93,9 +80,6 @@ func (ANSI) LedgerDDL(string) string { return "" }
 
 // Session does not identify the session.
 func (ANSI) Session(context.Context, *sql.Conn) (string, error) { return "", nil }
-
-// Typed is true.
-func (ANSI) Typed() bool { return true }
 
 // AltersText is false.
 func (ANSI) AltersText(record.Column) bool { return false }

@@ -18,8 +18,6 @@ type Bridged interface {
 	AllowNull(table, column string) string
 	// Sortable reports whether ORDER BY takes a column.
 	Sortable(c record.Column) bool
-	// UpperCase reports whether field_ide is UPPERCASE by default.
-	UpperCase() bool
 }
 
 // IsBridged reports whether d is Bridged.

@@ -11,11 +11,6 @@ import (
 	"seikan/engine/record/textvalue"
 )
 
-// Columnwise is a dialect that cannot compare several columns at once, as in (a, b) >= (1, 2).
-type Columnwise interface {
-	Columnwise()
-}
-
 // TableShaper is a dialect that creates tables in its own way.
 type TableShaper interface {
 	// Shape returns the statements that create a table.
@@ -53,12 +48,6 @@ type Collator interface {
 type IndexReader interface {
 	// PreferIndex applies to the next query of conn, which reads a range of the column.
 	PreferIndex(ctx context.Context, conn *sql.Conn, path record.TablePath, column string) error
-}
-
-// OrderKeeper is a dialect whose database may ignore the ORDER BY clause of a subquery.
-type OrderKeeper interface {
-	// KeepOrder returns what must follow the clause to prevent that.
-	KeepOrder() string
 }
 
 // RowSecurity is a dialect whose database may hide rows from a user without an error.
@@ -144,8 +133,6 @@ type SnapshotSharer interface {
 	Gather(ctx context.Context, conn *sql.Conn, task plugin.Task) error
 	// Share takes the snapshot. It lasts until conn is closed.
 	Share(ctx context.Context, conn *sql.Conn, tables []string, task plugin.Task) (id string, err error)
-	// Early reports whether readers join when they start, and keep their session. Others join for each split.
-	Early() bool
 	// Join lets a reader's session read from the snapshot until its transaction ends.
 	Join(ctx context.Context, conn *sql.Conn, id string, task plugin.Task) error
 }

@@ -13,10 +13,14 @@ import (
 	"seikan/engine/record"
 )
 
-// Dialect has everything that is specific to one database. A dialect embeds ANSI and implements at least Name, Open, Location, Ascending,
-// Hash, Version, Tables, Describe, DescribeQuery, Declare, Retype, ReadRows, Binder and Classify. What only some databases can do is in
-// the optional interfaces of capabilities.go and bulk.go.
+// Dialect has everything that is specific to one database. A dialect embeds ANSI and implements at least Name, Open,
+// Location, Ascending, Hash, Version, Tables, Describe, DescribeQuery, Declare, Retype, ReadRows, Binder and Classify.
+// Constant facts are fields of Traits. Behavior that only some databases have is in optional interfaces, such as those of
+// capabilities.go and bulk.go.
 type Dialect interface {
+	// Traits returns the constant facts about the database.
+	Traits() Traits
+
 	Driver
 	Syntax
 	Transactions
@@ -57,10 +61,6 @@ type Syntax interface {
 	Quote(name string) string
 	// Table returns the quoted name of a table for use in statements.
 	Table(path record.TablePath) string
-	// SchemaFirst reports whether a name of two parts is schema.table, and not database.table.
-	SchemaFirst() bool
-	// MaxName is the maximum length of a table's name in bytes, or 0.
-	MaxName() int
 	// SameName compares names of columns as the database does.
 	SameName(a, b string) bool
 	// Parameter returns the placeholder of argument n, counted from 1.
@@ -68,8 +68,6 @@ type Syntax interface {
 	// Compared is Parameter for an argument that is compared with a column, which may need a CAST to compare exactly. If c has a name,
 	// the result may refer to the column by it.
 	Compared(n int, c record.Column) string
-	// MaxParameters is the maximum number of arguments of a statement.
-	MaxParameters() int
 	// Selected returns the expression that reads a column as stored.
 	Selected(expr string, c record.Column) string
 	// Extreme returns the query for the least or greatest value of a column.
@@ -89,12 +87,6 @@ type Syntax interface {
 type Transactions interface {
 	// Begin returns the statement that starts a write transaction, or "" if the database has none: each statement is final.
 	Begin() string
-	// Savepoints reports whether a part of a transaction can be rolled back.
-	Savepoints() bool
-	// AbortsOnError reports whether a transaction can only be rolled back after a failed statement.
-	AbortsOnError() bool
-	// TransactionalDDL reports whether CREATE and DROP can be rolled back.
-	TransactionalDDL() bool
 	// Guard returns the statement that takes a lock until the transaction ends, or "" if there is only one writer at a time.
 	Guard(key string, shared bool) string
 	// LedgerDDL returns the statement that creates the ledger, or "" if the database cannot keep one. A ledger needs savepoints.
@@ -135,8 +127,6 @@ type Types interface {
 	Binder(t record.Type) (func(column arrow.Array) Cell, error)
 	// Constant returns a default value for a column of a type from Declare as SQL.
 	Constant(value, typ string) string
-	// Typed reports whether the values of a column always have its type.
-	Typed() bool
 	// AltersText reports whether a column of texts does not keep all of them.
 	AltersText(c record.Column) bool
 }

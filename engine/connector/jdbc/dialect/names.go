@@ -25,11 +25,6 @@ type KeyComparer interface {
 	LooseComparison(ctx context.Context, conn *sql.Conn, path record.TablePath, c record.Column) (string, error)
 }
 
-// BackslashEscaper is a dialect in which a backslash escapes the next character of a string literal.
-type BackslashEscaper interface {
-	BackslashEscapes()
-}
-
 // ColumnLocator is a dialect whose errors about a value may lack the column in their text.
 type ColumnLocator interface {
 	// Locate returns the name of the column or the number of the statement's parameter, counted from 1, as far as err tells.

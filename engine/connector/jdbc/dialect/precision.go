@@ -72,9 +72,3 @@ func PrecisionOf(declared string, seconds int) Precision {
 	}
 	return Precision{}
 }
-
-// NumberLimiter is a Dialect that declares wide decimals as text, because its numbers would round them.
-type NumberLimiter interface {
-	// NumberDigits returns the greatest precision of a decimal that is declared as a number.
-	NumberDigits() int
-}

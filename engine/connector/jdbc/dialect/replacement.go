@@ -61,7 +61,7 @@ func (r Replacement) Mark(ctx context.Context, conn *sql.Conn, done string) erro
 		return err
 	}
 	table := r.Dialect.Quote(Markers)
-	if r.Dialect.TransactionalDDL() {
+	if r.Dialect.Traits().TransactionalDDL {
 		if err := ExecAll(ctx, conn, r.Dialect, CreateMarkers(r.Dialect)); err != nil {
 			return err
 		}
@@ -85,7 +85,7 @@ func (r Replacement) Unmark(ctx context.Context, conn *sql.Conn) error {
 	if _, err := conn.ExecContext(ctx, remove, r.Key); err != nil {
 		return Failed(r.Dialect, err, remove)
 	}
-	if !r.Dialect.TransactionalDDL() {
+	if !r.Dialect.Traits().TransactionalDDL {
 		return nil // see publisher.tidy
 	}
 	count := "SELECT COUNT(*) FROM " + table

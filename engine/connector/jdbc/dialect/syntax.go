@@ -54,7 +54,7 @@ func Shortened(name string, size int) string {
 // IndexName returns a name for an index that a server does not have to cut.
 func IndexName(d Dialect, table, name string) string {
 	full := table + "_" + name
-	if limit := d.MaxName(); limit > 0 && len(full) > limit {
+	if limit := d.Traits().MaxName; limit > 0 && len(full) > limit {
 		hash := sha256.Sum256([]byte(full))
 		return fmt.Sprintf("%s_%x", Shortened(full, limit-9), hash[:4])
 	}

@@ -56,6 +56,15 @@ func New(o Options) dialect.Dialect {
 
 func (d *database) Name() string { return d.name }
 
+func (d *database) Traits() dialect.Traits {
+	t := d.ANSI.Traits()
+	t.SchemaFirst = !d.schemaless
+	t.UpperCase = d.product == db2 // SeaTunnel does not quote its names
+	t.RowComparisons = false
+	t.AbortsOnError = true // a failed batch may have written any of its rows
+	return t
+}
+
 func (d *database) Open(c dialect.Endpoint) (*sql.DB, error) {
 	o := d.options
 	config := bridge.Config{Job: o.Job, URL: c.URL, Class: cmp.Or(o.Class, d.class), Jar: d.jar, Properties: map[string]string{}, JavaTime: d.javaTime, TypedNulls: d.product == sqlServer,

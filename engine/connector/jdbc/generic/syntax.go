@@ -35,20 +35,12 @@ func (d *database) Table(path record.TablePath) string {
 	return d.Quote(path.Database) + "." + name
 }
 
-func (d *database) SchemaFirst() bool { return !d.schemaless }
 func (d *database) SameName(a, b string) bool {
 	return a == b || d.ignoresCase && strings.EqualFold(a, b)
 }
-func (*database) Columnwise() {}
-
-// UpperCase is true for Db2, whose names SeaTunnel does not quote.
-func (d *database) UpperCase() bool { return d.product == db2 }
 
 // Hash is never used, see dialect.Bridged.
 func (*database) Hash(string, int) string { return "" }
-
-// AbortsOnError is true because a failed batch may have written any of its rows.
-func (*database) AbortsOnError() bool { return true }
 
 func (d *database) Compared(n int, c record.Column) string {
 	if c.Name == "" {

@@ -17,11 +17,17 @@ import (
 // of a table with a unique key.
 type dorisDialect struct{ variant }
 
+func (d dorisDialect) Traits() dialect.Traits {
+	t := d.variant.Traits()
+	t.RowComparisons = false
+	t.Savepoints = false
+	t.DeclaresCollations = false
+	return t
+}
+
 func (dorisDialect) Begin() string                    { return "" }
-func (dorisDialect) Savepoints() bool                 { return false }
 func (dorisDialect) Upsert([]string, []string) string { return "" }
 func (dorisDialect) LedgerDDL(string) string          { return "" }
-func (dorisDialect) Columnwise()                      {}
 
 // Ascending and exact compare texts by their bytes, as Doris always does.
 func (dorisDialect) Ascending(expr string, _ record.Column, _ bool) string { return expr }

@@ -31,6 +31,13 @@ func New(t *jdbcurl.Target) dialect.Dialect {
 // server is MySQL or MariaDB itself. It has the capabilities that databases with the same protocol lack.
 type server struct{ family }
 
+func (d server) Traits() dialect.Traits {
+	t := d.family.Traits()
+	t.KeepOrder = "LIMIT 18446744073709551615" // MariaDB ignores ORDER BY in a subquery without LIMIT, and MySQL may
+	t.JoinsSnapshotEarly = true
+	return t
+}
+
 // family is what MySQL shares with the databases that speak its protocol. It connects through go-sql-driver.
 type family struct {
 	dialect.ANSI
@@ -38,6 +45,15 @@ type family struct {
 }
 
 func (d family) Name() string { return string(d.target.Product) }
+
+func (d family) Traits() dialect.Traits {
+	t := d.ANSI.Traits()
+	t.SchemaFirst = false
+	t.MaxName = 64 // in characters
+	t.BackslashEscapes = true
+	t.DeclaresCollations = true
+	return t
+}
 
 func (family) Quote(name string) string {
 	return "`" + strings.ReplaceAll(name, "`", "``") + "`"
@@ -51,14 +67,9 @@ func (d family) Table(path record.TablePath) string {
 	return d.Quote(path.Table)
 }
 
-func (family) SchemaFirst() bool { return false }
-
 func (family) SameName(a, b string) bool { return strings.EqualFold(a, b) }
 
 func (family) DefaultSchema(c dialect.Endpoint) string { return c.Target.Database }
-
-// MaxName is the length in characters.
-func (family) MaxName() int { return 64 }
 
 // Compared gives the argument the type of the column. Otherwise, a decimal number and a text are compared as floating-point
 // numbers, and different ones would be equal.

@@ -19,8 +19,6 @@ import (
 // MySQL cannot hand a snapshot to another session, so all readers take theirs while nobody can write to the tables. They agree on
 // the moment by named locks of the server: each reader holds one while it waits for the gate.
 
-func (server) Early() bool { return true }
-
 // gate is the name of the lock that the readers of an attempt wait for.
 func gate(task plugin.Task) string {
 	h := fnv.New64a()

@@ -10,13 +10,10 @@ import (
 	"seikan/engine/record"
 )
 
-// BackslashEscapes implements dialect.BackslashEscaper.
-func (family) BackslashEscapes() {}
-
 // ColumnName implements dialect.NameLimiter. A name must not end with a space.
 func (d server) ColumnName(name string) string {
-	if characters := []rune(name); len(characters) > d.MaxName() {
-		return strings.TrimRight(string(characters[:d.MaxName()]), " ")
+	if characters := []rune(name); len(characters) > d.Traits().MaxName {
+		return strings.TrimRight(string(characters[:d.Traits().MaxName]), " ")
 	}
 	return name
 }

@@ -15,11 +15,14 @@ import (
 // cockroachDialect is for CockroachDB. Advisory locks do nothing there, so transactions are serializable instead.
 type cockroachDialect struct{ variant }
 
+func (d cockroachDialect) Traits() dialect.Traits {
+	t := d.variant.Traits()
+	t.TransactionalDDL = false // a change of a table may fail after the COMMIT
+	return t
+}
+
 func (cockroachDialect) Begin() string             { return "BEGIN ISOLATION LEVEL SERIALIZABLE" }
 func (cockroachDialect) Guard(string, bool) string { return "" }
-
-// TransactionalDDL is false, because a change of a table may fail after the COMMIT.
-func (cockroachDialect) TransactionalDDL() bool { return false }
 
 // Bulk returns nil: COPY needs an administrator.
 func (cockroachDialect) Bulk(context.Context, *sql.Conn, *dialect.Target) (dialect.BulkTable, error) {

@@ -48,6 +48,14 @@ type family struct {
 
 func (d family) Name() string { return string(d.target.Product) }
 
+func (d family) Traits() dialect.Traits {
+	t := d.ANSI.Traits()
+	t.MaxName = 63 // NAMEDATALEN - 1; the server truncates longer names
+	t.AbortsOnError = true
+	t.TransactionalDDL = true
+	return t
+}
+
 // pgSettings are the settings of each session. Values are read as texts, so their form must not depend on the server.
 const pgSettings = "SET extra_float_digits = 3; SET bytea_output = 'hex'; SET intervalstyle = 'postgres'; SET standard_conforming_strings = on"
 
@@ -123,9 +131,6 @@ func pgConfig(c dialect.Endpoint) (*pgconn.Config, error) {
 	return config, nil
 }
 
-// MaxName is NAMEDATALEN - 1. The server cuts longer names.
-func (family) MaxName() int { return 63 }
-
 func (family) Parameter(n int) string { return fmt.Sprintf("$%d", n) }
 
 func (d family) Compared(n int, _ record.Column) string { return d.Parameter(n) }
@@ -158,9 +163,7 @@ func (family) Hash(expr string, parts int) string {
 
 // Begin does not rely on the server's default. With REPEATABLE READ, an older attempt would fail instead of finding its
 // ledger row taken.
-func (family) Begin() string          { return "BEGIN ISOLATION LEVEL READ COMMITTED" }
-func (family) AbortsOnError() bool    { return true }
-func (family) TransactionalDDL() bool { return true }
+func (family) Begin() string { return "BEGIN ISOLATION LEVEL READ COMMITTED" }
 
 func (family) Guard(key string, shared bool) string {
 	function := "pg_advisory_xact_lock"

@@ -19,14 +19,19 @@ import (
 // keep a ledger.
 type redshiftDialect struct{ variant }
 
-func (redshiftDialect) Savepoints() bool                 { return false }
-func (redshiftDialect) TransactionalDDL() bool           { return false }
+func (d redshiftDialect) Traits() dialect.Traits {
+	t := d.variant.Traits()
+	t.MaxName = 127
+	t.MaxParameters = 32767
+	t.RowComparisons = false
+	t.Savepoints = false
+	t.TransactionalDDL = false
+	return t
+}
+
 func (redshiftDialect) Guard(string, bool) string        { return "" }
 func (redshiftDialect) Upsert([]string, []string) string { return "" }
 func (redshiftDialect) LedgerDDL(string) string          { return "" }
-func (redshiftDialect) Columnwise()                      {}
-func (redshiftDialect) MaxParameters() int               { return 32767 }
-func (redshiftDialect) MaxName() int                     { return 127 }
 func (redshiftDialect) SameName(a, b string) bool        { return strings.EqualFold(a, b) }
 func (redshiftDialect) Bulk(context.Context, *sql.Conn, *dialect.Target) (dialect.BulkTable, error) {
 	return nil, nil

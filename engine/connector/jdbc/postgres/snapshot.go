@@ -11,7 +11,6 @@ import (
 )
 
 func (server) Gather(context.Context, *sql.Conn, plugin.Task) error { return nil }
-func (server) Early() bool                                          { return false }
 
 // Share also locks the tables against changes of their definition, and against VACUUM FULL, which moves rows.
 func (d server) Share(ctx context.Context, conn *sql.Conn, tables []string, _ plugin.Task) (id string, err error) {

@@ -55,7 +55,7 @@ func (d family) rename(ctx context.Context, conn *sql.Conn, from, to record.Tabl
 		}
 		if ok {
 			old := d.Table(record.TablePath{Schema: from.Schema, Table: name})
-			out = append(out, "ALTER INDEX "+old+" RENAME TO "+d.Quote(dialect.Shortened(to.Table, d.MaxName()-len(end))+end))
+			out = append(out, "ALTER INDEX "+old+" RENAME TO "+d.Quote(dialect.Shortened(to.Table, d.Traits().MaxName-len(end))+end))
 		}
 	}
 	for _, statement := range create[1:] {

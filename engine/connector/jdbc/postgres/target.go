@@ -15,7 +15,7 @@ import (
 )
 
 // ColumnName implements dialect.NameLimiter. It cuts a name as the server does.
-func (d server) ColumnName(name string) string { return dialect.Shortened(name, d.MaxName()) }
+func (d server) ColumnName(name string) string { return dialect.Shortened(name, d.Traits().MaxName) }
 
 // CreateSchema implements dialect.SchemaCreator. IF NOT EXISTS alone would need the privilege, and fail if two jobs run it at once.
 func (d server) CreateSchema(ctx context.Context, conn *sql.Conn, path record.TablePath) error {

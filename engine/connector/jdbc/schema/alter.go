@@ -16,7 +16,7 @@ type Transact func(ctx context.Context, do func(context.Context) error) error
 // Alter applies column changes to the table, in one transaction if DDL is transactional. It skips the changes that the
 // table has, and succeeds if another writer applies them at the same time.
 func (s *Table) Alter(ctx context.Context, conn *sql.Conn, transact Transact, changes []record.ColumnChange) error {
-	if !s.Dialect.TransactionalDDL() {
+	if !s.Dialect.Traits().TransactionalDDL {
 		for one := range slices.Chunk(changes, 1) {
 			if err := s.applyChanges(ctx, conn, one); err != nil && !s.hasChanges(ctx, conn, one) {
 				return err

@@ -7,15 +7,8 @@ import (
 	"seikan/engine/connector/jdbc/dialect"
 )
 
-// DeclaresCollations reports whether the sink declares the collations of columns.
-func (s *Table) DeclaresCollations() bool {
-	_, mysql := s.Dialect.(dialect.KeyDeclarer)
-	_, own := s.Dialect.(dialect.TableShaper)
-	return mysql && !own
-}
-
 func (s *Table) collations(ctx context.Context, conn *sql.Conn) (dialect.Collations, error) {
-	if !s.DeclaresCollations() {
+	if !s.Dialect.Traits().DeclaresCollations {
 		return nil, nil
 	}
 	const list = "SELECT collation_name FROM information_schema.collations"

@@ -211,7 +211,7 @@ func (g *design) statement(a addition) string {
 // refusal is the function refusal for a statement that may run in a transaction, which PostgreSQL aborts after any error.
 func (g *design) refusal(ctx context.Context, conn *sql.Conn, statement string) (string, error) {
 	d := g.s.Dialect
-	if !g.creating || !d.TransactionalDDL() {
+	if !g.creating || !d.Traits().TransactionalDDL {
 		return refusal(ctx, conn, d, statement)
 	}
 	if err := dialect.ExecAll(ctx, conn, d, "SAVEPOINT seikan_add"); err != nil {

@@ -107,7 +107,7 @@ func (s *Table) declare(layout *dialect.Layout, parts []tablePart) []string {
 			kind = "UNIQUE INDEX "
 		}
 		if restricts { // a table must not be seen without its keys, and CREATE INDEX would come later
-			lines = append(lines, kind+s.Dialect.Quote(dialect.Shortened(name, s.Dialect.MaxName()))+list)
+			lines = append(lines, kind+s.Dialect.Quote(dialect.Shortened(name, s.Dialect.Traits().MaxName))+list)
 			continue
 		}
 		// Index names must be unique within a database.
@@ -223,13 +223,13 @@ func (s *Table) layout(known dialect.Collations) (_ *dialect.Layout, warnings []
 
 // textNumberWarnings names the decimal columns outside of keys that the sink declares as text.
 func (s *Table) textNumberWarnings() []string {
-	d, ok := s.Dialect.(dialect.NumberLimiter)
-	if !ok {
+	digits := s.Dialect.Traits().NumberDigits
+	if digits == 0 {
 		return nil
 	}
 	var names []string
 	for i, c := range s.Input.Columns {
-		wide := c.Numeral != nil || c.Type.Kind == record.Decimal && c.Type.Precision > d.NumberDigits()
+		wide := c.Numeral != nil || c.Type.Kind == record.Decimal && c.Type.Precision > digits
 		if wide && c.Sink == "" && !s.inKey(i) {
 			names = append(names, s.Columns[i])
 		}
@@ -238,7 +238,7 @@ func (s *Table) textNumberWarnings() []string {
 		return nil
 	}
 	return []string{fmt.Sprintf("decimals that may have more than %d digits are stored as text, and compare as text: %s. "+
-		"If their values have fewer digits, create the table with DECIMAL columns first, or set their type with DefineSinkType", d.NumberDigits(), dialect.FirstNames(names))}
+		"If their values have fewer digits, create the table with DECIMAL columns first, or set their type with DefineSinkType", digits, dialect.FirstNames(names))}
 }
 
 // columnType returns the type of an input column, regardless of the others.

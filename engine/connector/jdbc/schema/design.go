@@ -159,7 +159,7 @@ func (g *design) addClause(i int, c dialect.ColumnClause) {
 // name returns the name of an index or a constraint in the target. Databases differ in where it must be unique, so it keeps the source's
 // name only if nothing else has that. class is the prefix by which it is counted.
 func (g *design) name(class, name, otherwise string) string {
-	limit := g.s.Dialect.MaxName()
+	limit := g.s.Dialect.Traits().MaxName
 	unique := g.defined.names[strings.ToLower(class+name)] == 1 && (limit == 0 || len(name) <= limit)
 	switch {
 	case name == "" || strings.HasPrefix(name, "sqlite_"):

@@ -163,7 +163,7 @@ func (g *design) try(ctx context.Context, conn *sql.Conn, parts []tablePart, kee
 	begin := []string{"SAVEPOINT seikan_create"}
 	commit := []string{"RELEASE SAVEPOINT seikan_create"}
 	undo := []string{"ROLLBACK TO SAVEPOINT seikan_create", "RELEASE SAVEPOINT seikan_create"}
-	if !d.TransactionalDDL() {
+	if !d.Traits().TransactionalDDL {
 		begin = nil
 		commit = nil
 		undo = nil

@@ -109,7 +109,7 @@ func refusal(ctx context.Context, conn *sql.Conn, d dialect.Dialect, statement s
 			return "", nil
 		case kind == dialect.Permanent || kind == dialect.RejectedRow:
 			return err.Error(), nil
-		case kind != dialect.Raced || try == dialect.MaxRaces || d.TransactionalDDL():
+		case kind != dialect.Raced || try == dialect.MaxRaces || d.Traits().TransactionalDDL:
 			return "", dialect.Failed(d, err, statement)
 		}
 	}

@@ -103,7 +103,7 @@ func (w *tableWriter) putAll(ctx context.Context, table dialect.BulkTable, piece
 		if again := w.anotherWay(err); again != nil {
 			return again
 		}
-		if !w.careful && w.s.Dialect.AbortsOnError() {
+		if !w.careful && w.s.Dialect.Traits().AbortsOnError {
 			return w.carefully(err)
 		}
 		w.rejected = w.rejected[:known]

@@ -108,7 +108,7 @@ func (j *joined) checkApart() error {
 	seen := map[string]*sink{}
 	for _, s := range j.tables {
 		path := s.Path
-		if limit := d.MaxName(); limit > 0 {
+		if limit := d.Traits().MaxName; limit > 0 {
 			path.Table = dialect.Shortened(path.Table, limit)
 		}
 		name := d.Table(path)

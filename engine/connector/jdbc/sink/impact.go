@@ -96,9 +96,7 @@ func (s *sink) Inspect(ctx context.Context) (plugin.TargetInfo, error) {
 		declared, err := s.Dialect.Declare(record.Column{Type: t})
 		return err == nil && (!rounds || !t.Nanos() && t.Kind != record.Decimal || exactTest(t, d.Precision(declared)) == nil)
 	}}
-	if d, ok := s.Dialect.(dialect.NumberLimiter); ok {
-		out.NumberDigits = d.NumberDigits()
-	}
+	out.NumberDigits = s.Dialect.Traits().NumberDigits
 	c := s.c
 	c.Write = false
 	c.Probe = true

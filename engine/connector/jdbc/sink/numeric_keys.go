@@ -20,7 +20,7 @@ var numberType = regexp.MustCompile(`(?i)^(numeric|number|dec|money)`)
 // would be one key. stored is nil if the sink has yet to create the table.
 func (s *sink) numericKeyTests(i int, stored *record.Column, declared string, p dialect.Precision) []*narrowColumn {
 	in := s.Input.Columns[i]
-	numeric := p.Kind == record.Decimal && !p.Array || stored != nil && stored.Type.Kind.Numeric() && s.Dialect.Typed()
+	numeric := p.Kind == record.Decimal && !p.Array || stored != nil && stored.Type.Kind.Numeric() && s.Dialect.Traits().Typed
 	if !numeric || in.Type.Kind != record.String || in.Numeral != nil || in.Verbatim && numberType.MatchString(in.Source) {
 		return nil
 	}
@@ -33,7 +33,7 @@ func (s *sink) numericKeyTests(i int, stored *record.Column, declared string, p 
 		}
 		return c
 	}
-	typed := s.Dialect.Typed()
+	typed := s.Dialect.Traits().Typed
 	plain := func(text []byte) bool { return plainNumber(text) || !readsAsNumber(text, typed) }
 	sameScale := func(text []byte) bool { return !plainNumber(text) || keepsScale(text, p) }
 	if s.rounding == roundAllow {

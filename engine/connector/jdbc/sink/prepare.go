@@ -64,13 +64,13 @@ func (j *joined) PrepareTables(ctx context.Context, task plugin.Task, tables []i
 // prepareAll uses one transaction for all tables, unless DDL or the job's own SQL could end it.
 func (p *preparation) prepareAll(ctx context.Context, sinks []*sink) error {
 	together := len(sinks)
-	if !p.d.TransactionalDDL() || sinks[0].dataMode == customProcessing {
+	if !p.d.Traits().TransactionalDDL || sinks[0].dataMode == customProcessing {
 		together = 1
 	}
 	for some := range slices.Chunk(sinks, together) {
 		prepare := func(ctx context.Context) error { return p.prepare(ctx, some) }
 		var err error
-		if p.d.TransactionalDDL() {
+		if p.d.Traits().TransactionalDDL {
 			err = dialect.InTransaction(ctx, context.WithoutCancel(ctx), p.conn, p.d, prepare)
 		} else {
 			for try := 1; ; try++ { // another sink may create the table at the same time

@@ -23,7 +23,7 @@ import (
 
 // Prunable implements plugin.Pruner.
 func (s *sink) Prunable() string {
-	if !s.Overwrites() || s.sharing > 1 || !s.Dialect.Savepoints() {
+	if !s.Overwrites() || s.sharing > 1 || !s.Dialect.Traits().Savepoints {
 		return ""
 	}
 	return s.Path.String()
@@ -43,7 +43,7 @@ func (s *sink) keyTable(job string, pass int) *sink {
 	out := *s
 	hash := sha256.Sum256(fmt.Appendf(nil, "%s\x00%d", s.key(), pass))
 	suffix := fmt.Sprintf("%s%x", keyTableMark(job), hash[:4])
-	out.Path.Table = dialect.Shortened(s.Path.Table, s.Dialect.MaxName()-len(suffix)) + suffix
+	out.Path.Table = dialect.Shortened(s.Path.Table, s.Dialect.Traits().MaxName-len(suffix)) + suffix
 	out.StagedFor = s.Path.String()
 	out.Columns = s.Names(s.Keys)
 	out.Keys = nil
@@ -306,7 +306,7 @@ func (j *joined) dropKeyTables(ctx context.Context, conn *sql.Conn, job string) 
 	d := j.first.Dialect
 	names, err := dialect.StoredTables(ctx, conn, d)
 	for _, name := range names {
-		if path, invalid := record.ParseTablePath(name, d.SchemaFirst()); invalid == nil && strings.Contains(path.Table, keyTableMark(job)) {
+		if path, invalid := record.ParseTablePath(name, d.Traits().SchemaFirst); invalid == nil && strings.Contains(path.Table, keyTableMark(job)) {
 			err = errors.Join(err, dialect.ExecAll(ctx, conn, d, "DROP TABLE "+d.Table(path)))
 		}
 	}

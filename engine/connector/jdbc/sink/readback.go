@@ -25,7 +25,7 @@ func (s *sink) ReadBack(opts *option.Values) (plugin.ReadBackConfig, error) {
 			return w, opts.Problem("query", "insert into t (a, b) values (?, ?)", "cannot determine the target table and columns from the statement")
 		}
 		at = "query"
-	} else if s.Dialect.SchemaFirst() || s.Dialect.File(s.c.Endpoint) != "" { // the connection reaches only one database
+	} else if s.Dialect.Traits().SchemaFirst || s.Dialect.File(s.c.Endpoint) != "" { // the connection reaches only one database
 		path.Database = ""
 	}
 	w.Plugin = "Jdbc"
@@ -92,7 +92,7 @@ func (o *userStatement) inserts(d dialect.Dialect, columns int) (table record.Ta
 	for i, p := range parts {
 		parts[i] = plainName(d, p)
 	}
-	table, err := record.ParseTablePath(strings.Join(parts, "."), d.SchemaFirst())
+	table, err := record.ParseTablePath(strings.Join(parts, "."), d.Traits().SchemaFirst)
 	how := strings.ToLower(m[1])
 	rest := strings.ToLower(o.pieces[last])
 	updates = strings.HasSuffix(how, "replace") || strings.Contains(rest, "on duplicate key update") || strings.Contains(rest, "do update")

@@ -53,7 +53,7 @@ func (s *sink) ShareTarget(sinks []plugin.Sink) {
 func (s *sink) staging(job string) *sink {
 	out := *s
 	hash := sha256.Sum256([]byte(job + "\x00" + s.key()))
-	out.Path.Table = fmt.Sprintf("%s_seikan_new_%x", dialect.Shortened(s.Path.Table, s.Dialect.MaxName()-len("_seikan_new_")-8), hash[:4])
+	out.Path.Table = fmt.Sprintf("%s_seikan_new_%x", dialect.Shortened(s.Path.Table, s.Dialect.Traits().MaxName-len("_seikan_new_")-8), hash[:4])
 	out.StagedFor = s.Path.String()
 	return &out
 }
@@ -102,7 +102,7 @@ func (s *sink) createStaging(ctx context.Context, conn *sql.Conn, staging *sink)
 		return false, err
 	}
 	err = dialect.ExecAll(ctx, conn, s.Dialect, statements...)
-	if err != nil || !s.Dialect.TransactionalDDL() { // another writer may have just created it, or it has ended the transaction
+	if err != nil || !s.Dialect.Traits().TransactionalDDL { // another writer may have just created it, or it has ended the transaction
 		return true, errors.Join(dialect.ErrRaced, err)
 	}
 	return true, nil

@@ -149,7 +149,7 @@ func New(_ context.Context, job plugin.Job, input *record.Schema, opts *option.V
 // choose determines the target, its key and the statement.
 func (s *sink) choose(opts *option.Values) error {
 	s.NameCase = opts.String("field_ide")
-	if d, ok := s.Dialect.(dialect.Bridged); ok && d.UpperCase() && !opts.Given("field_ide") {
+	if s.Dialect.Traits().UpperCase && !opts.Given("field_ide") {
 		s.NameCase = "UPPERCASE"
 	}
 	for _, name := range s.Input.Names() {
@@ -256,8 +256,8 @@ func (s *sink) supports(columns []int) error {
 			return retry.Permanent(fmt.Errorf("table %s: %w", s.inputName(), err))
 		}
 	}
-	if s.own == nil && len(columns) > s.Dialect.MaxParameters() {
-		return retry.Permanent(fmt.Errorf("table %s has %d columns; %s takes at most %d per statement", s.inputName(), len(columns), s.Dialect.Name(), s.Dialect.MaxParameters()))
+	if s.own == nil && len(columns) > s.Dialect.Traits().MaxParameters {
+		return retry.Permanent(fmt.Errorf("table %s has %d columns; %s takes at most %d per statement", s.inputName(), len(columns), s.Dialect.Name(), s.Dialect.Traits().MaxParameters))
 	}
 	return nil
 }

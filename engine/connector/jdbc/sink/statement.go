@@ -32,7 +32,7 @@ func (s *sink) rowsPerStatement(v verb) []int {
 	if v == change || v == remove && !s.deletesFirst() || s.own != nil {
 		return []int{1}
 	}
-	maxRows := min(maxStatementRows, s.Dialect.MaxParameters()/len(s.Columns), max(maxStatementParameters/len(s.Columns), 1))
+	maxRows := min(maxStatementRows, s.Dialect.Traits().MaxParameters/len(s.Columns), max(maxStatementParameters/len(s.Columns), 1))
 	var sizes []int
 	for n := maxRows; n > 1; n /= 8 {
 		sizes = append(sizes, n)

@@ -81,7 +81,7 @@ func (w *writer) writeAll(ctx context.Context, units []*unit, tables []*tableWri
 	}
 	for i, u := range units {
 		write := w.writeUnit
-		if w.nests && w.d.Savepoints() && !w.c.Bridged && (i > 0 || u.ordered) { // else repeating the whole transaction costs no more, or savepoints may not nest
+		if w.nests && w.d.Traits().Savepoints && !w.c.Bridged && (i > 0 || u.ordered) { // else repeating the whole transaction costs no more, or savepoints may not nest
 			write = w.writeNested
 		}
 		if err := write(ctx, u); err != nil {

@@ -13,7 +13,7 @@ func (s *sink) possible(opts *option.Values) error {
 	case s.ledger != "" && s.Dialect.LedgerDDL(s.ledger) == "":
 		return opts.Problem("is_exactly_once", "false",
 			"%s cannot store positions in the same transaction as the rows; with primary_keys, a row that is written twice replaces itself", s.Dialect.Name())
-	case s.stages() && (!stages || s.Dialect.Begin() == "" || !publishes && !s.Dialect.TransactionalDDL()):
+	case s.stages() && (!stages || s.Dialect.Begin() == "" || !publishes && !s.Dialect.Traits().TransactionalDDL):
 		key := "data_save_mode"
 		if s.schemaMode == recreateSchema {
 			key = "schema_save_mode"

@@ -98,7 +98,7 @@ func (w *tableWriter) moveRow(ctx context.Context, b *record.Batch, row int) (bo
 	s := w.s
 	old, oldInvalid := w.values(b, row, s.Keys)
 	next, nextInvalid := w.values(b, row+1, s.Keys)
-	if oldInvalid != nil || nextInvalid != nil || !w.d.Savepoints() { // the delete or the insert is rejected
+	if oldInvalid != nil || nextInvalid != nil || !w.d.Traits().Savepoints { // the delete or the insert is rejected
 		return false, nil
 	}
 	if err := w.exec(ctx, "SAVEPOINT seikan_move"); err != nil {

@@ -17,7 +17,7 @@ type userStatement struct {
 
 // parseUserStatement finds the parameters, ? or :column, outside strings, quoted names and comments.
 func parseUserStatement(d dialect.Dialect, query string, input *record.Schema) (*userStatement, error) {
-	_, backslashes := d.(dialect.BackslashEscaper)
+	backslashes := d.Traits().BackslashEscapes
 	numbered := d.Parameter(1) != "?"
 	out, err := splitStatement(query, input, backslashes, numbered)
 	if err != nil && backslashes { // the server may have NO_BACKSLASH_ESCAPES

@@ -177,7 +177,7 @@ func (w *tableWriter) begin(ctx context.Context) error {
 	w.collisions = nil
 	w.inserts = w.inserts[:0]
 	w.careful = w.careful || w.holder != nil
-	if w.d.Savepoints() && (w.careful || !w.d.AbortsOnError()) { // see transactionOpen
+	if w.d.Traits().Savepoints && (w.careful || !w.d.Traits().AbortsOnError) { // see transactionOpen
 		return w.exec(ctx, "SAVEPOINT seikan_rows")
 	}
 	return nil
@@ -218,7 +218,7 @@ func (w *tableWriter) carefully(refused error) error {
 
 // savepoint prepares for a statement that may fail.
 func (w *tableWriter) savepoint(ctx context.Context) error {
-	if !w.careful || !w.s.Dialect.Savepoints() || !w.s.Dialect.AbortsOnError() {
+	if !w.careful || !w.s.Dialect.Traits().Savepoints || !w.s.Dialect.Traits().AbortsOnError {
 		return nil
 	}
 	return w.exec(ctx, "RELEASE SAVEPOINT seikan_rows; SAVEPOINT seikan_rows")
@@ -236,7 +236,7 @@ func (w *tableWriter) attempt(ctx context.Context, p *prepared) error {
 	if again := w.anotherWay(err); again != nil {
 		return again
 	}
-	if !w.careful && w.s.Dialect.AbortsOnError() {
+	if !w.careful && w.s.Dialect.Traits().AbortsOnError {
 		return w.carefully(err)
 	}
 	return err
@@ -245,13 +245,13 @@ func (w *tableWriter) attempt(ctx context.Context, p *prepared) error {
 // transactionOpen checks that the transaction is still open after a failed statement. With SQLite's ON CONFLICT ROLLBACK
 // it is not, and further statements would be committed one by one.
 func (w *tableWriter) transactionOpen(ctx context.Context, cause error) error {
-	if !w.s.Dialect.Savepoints() {
-		if !w.s.Dialect.AbortsOnError() {
+	if !w.s.Dialect.Traits().Savepoints {
+		if !w.s.Dialect.Traits().AbortsOnError {
 			return nil
 		}
 		return fmt.Errorf("%w; %s has no savepoints, so no row of the transaction can be skipped", cause, w.s.Dialect.Name())
 	}
-	if w.s.Dialect.AbortsOnError() {
+	if w.s.Dialect.Traits().AbortsOnError {
 		return w.exec(ctx, "ROLLBACK TO SAVEPOINT seikan_rows")
 	}
 	if err := w.exec(ctx, "RELEASE SAVEPOINT seikan_rows"); err != nil {

@@ -309,7 +309,7 @@ func (w *writer) flush(ctx context.Context) error {
 			}
 		}
 	}
-	if w.d.Savepoints() {
+	if w.d.Traits().Savepoints {
 		commit(nil, w.waiting)
 	} else { // a table could not be repeated alone; such a database keeps no ledger
 		for _, u := range w.units() {

@@ -39,7 +39,7 @@ func (p *planner) byPages(ctx context.Context) ([]bounds, int64, error) {
 
 // size is the number of rows for a split.
 func (p *planner) size(ctx context.Context, rows int64) (int64, error) {
-	if p.how.given || !p.d.Typed() {
+	if p.how.given || !p.d.Traits().Typed {
 		return p.how.size, nil
 	}
 	readers := max(p.how.parallelism, 1)

@@ -151,7 +151,7 @@ func (p *planner) extent(ctx context.Context) (low, high driver.Value, err error
 		if err != nil {
 			return nil, nil, err
 		}
-		if _, text := minimum.(string); text && !p.d.Typed() {
+		if _, text := minimum.(string); text && !p.d.Traits().Typed {
 			return nil, nil, retry.Permanent(fmt.Errorf("partition_column %s holds its numbers as text, which do not compare as numbers; omit the bounds and use where_condition", p.t.column.name))
 		}
 	}
@@ -227,7 +227,7 @@ const firstYear = 1901
 
 // even divides [low, high] into ranges of equal width. The first and last range are unbounded.
 func (p *planner) even(low, high driver.Value, parts int) ([]bounds, error) {
-	if p.t.column.typ.Kind == record.Decimal && p.d.Typed() {
+	if p.t.column.typ.Kind == record.Decimal && p.d.Traits().Typed {
 		low, high = approximate(low), approximate(high)
 		if low == nil || high == nil {
 			return []bounds{{}}, nil

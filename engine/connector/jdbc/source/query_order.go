@@ -28,8 +28,8 @@ func (t *table) keepOrder(d dialect.Dialect, query, condition string) {
 			text += fmt.Sprint(", ", o.index+1)
 		}
 	}
-	if k, ok := d.(dialect.OrderKeeper); ok && rest.find(0, "LIMIT", "OFFSET", "FETCH") == len(rest) {
-		text += " " + k.KeepOrder()
+	if keep := d.Traits().KeepOrder; keep != "" && rest.find(0, "LIMIT", "OFFSET", "FETCH") == len(rest) {
+		text += " " + keep
 	}
 	t.sorted = filtered("("+text+query[end:]+"\n)", condition) + " tmp"
 }

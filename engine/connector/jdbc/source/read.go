@@ -282,7 +282,7 @@ func (s *splitReader) after(first int) (text string, args []any, skip rowSkipper
 		return "", nil, skip, retry.Permanent(fmt.Errorf("position of split %s has %d key columns, the table's order %d; the table's key has changed", s.split.ID, len(p.Key), len(s.order)))
 	}
 	d := s.r.s.d
-	if _, ok := d.(dialect.Columnwise); ok && len(p.Key) > 1 && !slices.ContainsFunc(p.Key, func(k stored) bool { return k.v == nil }) {
+	if !d.Traits().RowComparisons && len(p.Key) > 1 && !slices.ContainsFunc(p.Key, func(k stored) bool { return k.v == nil }) {
 		skip.same = p.Same
 		for _, k := range p.Key {
 			skip.key = append(skip.key, k.v)

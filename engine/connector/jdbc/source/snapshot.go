@@ -23,11 +23,11 @@ type shared struct {
 
 // canShare reports a consistent_snapshot that the database does not have.
 func canShare(d dialect.Dialect, c connection.Config, opts *option.Values, parallelism int) error {
-	how, ok := d.(dialect.SnapshotSharer)
+	_, ok := d.(dialect.SnapshotSharer)
 	switch {
 	case !ok:
 		return opts.Problem("consistent_snapshot", "false", "the readers of %s cannot share a snapshot", d.Name())
-	case how.Early() && c.Readers > 0 && c.Readers < parallelism:
+	case d.Traits().JoinsSnapshotEarly && c.Readers > 0 && c.Readers < parallelism:
 		return opts.Problem("max_connections", fmt.Sprint(parallelism), "with consistent_snapshot, each of the %d readers needs its own connection in %s", parallelism, d.Name())
 	}
 	return nil

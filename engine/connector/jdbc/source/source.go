@@ -339,7 +339,7 @@ func (s *Source) Reader(ctx context.Context, task plugin.Task) (plugin.Reader, e
 	}
 	r := &reader{s: s, task: task, db: db}
 	r.Reader = plugin.SequentialReader(r.open)
-	if d, ok := s.d.(dialect.SnapshotSharer); ok && s.snapshot && d.Early() {
+	if d, ok := s.d.(dialect.SnapshotSharer); ok && s.snapshot && s.d.Traits().JoinsSnapshotEarly {
 		r.seat = r.takeSeat(ctx, d)
 	}
 	if s.preferred != nil {

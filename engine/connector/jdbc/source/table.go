@@ -130,7 +130,7 @@ func tablesOf(ctx context.Context, conn *sql.Conn, d dialect.Dialect, c connecti
 func describeNamed(ctx context.Context, conn *sql.Conn, d dialect.Dialect, named []namedTable) (map[record.TablePath]*dialect.TableInfo, error) {
 	var paths []record.TablePath
 	for _, n := range named {
-		if path, err := record.ParseTablePath(n.name, d.SchemaFirst()); err == nil && path.Table != "" && strings.TrimSpace(n.block.String("query")) == "" {
+		if path, err := record.ParseTablePath(n.name, d.Traits().SchemaFirst); err == nil && path.Table != "" && strings.TrimSpace(n.block.String("query")) == "" {
 			paths = append(paths, path)
 		}
 	}
@@ -147,7 +147,7 @@ func describeNamed(ctx context.Context, conn *sql.Conn, d dialect.Dialect, named
 
 func tableOf(ctx context.Context, conn *sql.Conn, d dialect.Dialect, opts *option.Values, n namedTable, infos map[record.TablePath]*dialect.TableInfo, condition string) (*table, error) {
 	block := n.block
-	path, err := record.ParseTablePath(n.name, d.SchemaFirst())
+	path, err := record.ParseTablePath(n.name, d.Traits().SchemaFirst)
 	if err != nil {
 		return nil, block.Problem("table_path", "", "%v", err)
 	}
@@ -225,7 +225,7 @@ func (t *table) fromCatalog(ctx context.Context, conn *sql.Conn, d dialect.Diale
 	t.generated = info.Generated
 	t.parent = info.Parent
 	t.key = notNullKey(info.Schema)
-	if !d.Typed() {
+	if !d.Traits().Typed {
 		t.forms = new(sync.Map)
 	}
 	t.unique = len(t.key) > 0

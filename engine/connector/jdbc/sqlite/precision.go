@@ -13,6 +13,3 @@ func (files) Precision(declared string) dialect.Precision {
 	}
 	return dialect.Precision{Kind: record.Decimal, Bits: 64, Integers: a == numericAffinity}
 }
-
-// NumberDigits implements dialect.NumberLimiter.
-func (files) NumberDigits() int { return exactDigits }

@@ -49,6 +49,16 @@ type files struct{ dialect.ANSI }
 
 func (files) Name() string { return "SQLite" }
 
+func (d files) Traits() dialect.Traits {
+	t := d.ANSI.Traits()
+	t.SchemaFirst = false
+	t.MaxParameters = 32766 // SQLITE_MAX_VARIABLE_NUMBER
+	t.TransactionalDDL = true
+	t.Typed = false
+	t.NumberDigits = exactDigits
+	return t
+}
+
 // sqlitePragmas are the properties that are set as pragmas on each connection, as in sqlite-jdbc.
 var sqlitePragmas = []string{"application_id", "auto_vacuum", "busy_timeout", "cache_size", "case_sensitive_like", "defer_foreign_keys",
 	"encoding", "foreign_keys", "journal_mode", "journal_size_limit", "locking_mode", "mmap_size", "page_size", "query_only",
@@ -171,11 +181,7 @@ func (files) Open(c dialect.Endpoint) (*sql.DB, error) {
 // Table omits the name of the database, because a SQLite file is a single database.
 func (d files) Table(path record.TablePath) string { return d.Quote(path.Table) }
 
-func (files) SchemaFirst() bool         { return false }
 func (files) SameName(a, b string) bool { return strings.EqualFold(a, b) }
-
-// MaxParameters is SQLITE_MAX_VARIABLE_NUMBER.
-func (files) MaxParameters() int { return 32766 }
 
 // Selected hides declared date types from the driver, which would convert texts to time.Time.
 func (files) Selected(expr string, c record.Column) string {
@@ -192,8 +198,6 @@ func (files) Ascending(expr string, _ record.Column, exact bool) string {
 	return expr
 }
 
-func (files) Typed() bool { return false }
-
 func (files) Hash(expr string, parts int) string {
 	return fmt.Sprintf("seikan_hash(%s, %d)", expr, parts)
 }
@@ -204,8 +208,6 @@ func (files) Begin() string { return "BEGIN IMMEDIATE" }
 // statement, which takes longer than the statement. Waiting for locks happens in BEGIN IMMEDIATE, which can be
 // canceled.
 func (files) Running(ctx context.Context) context.Context { return context.WithoutCancel(ctx) }
-
-func (files) TransactionalDDL() bool { return true }
 
 func (d files) Upsert(keys, others []string) string { return dialect.OnConflict(d, keys, others) }
 

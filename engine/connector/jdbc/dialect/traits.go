@@ -1,0 +1,39 @@
+package dialect
+
+// Traits are the constant facts about a database. A dialect starts from those of the dialect that it embeds and changes
+// the ones that differ.
+type Traits struct {
+	// SchemaFirst says that a name of two parts is schema.table, and not database.table.
+	SchemaFirst bool
+	// MaxName is the maximum length of a table's name in bytes, or 0 if there is no limit.
+	MaxName int
+	// UpperCase says that field_ide is UPPERCASE by default.
+	UpperCase bool
+
+	// MaxParameters is the maximum number of arguments of a statement.
+	MaxParameters int
+	// BackslashEscapes says that a backslash escapes the next character of a string literal.
+	BackslashEscapes bool
+	// RowComparisons says that several columns can be compared at once, as in (a, b) >= (1, 2).
+	RowComparisons bool
+	// KeepOrder must follow the ORDER BY clause of a subquery so that the database does not ignore it. It may be empty.
+	KeepOrder string
+
+	// Savepoints says that a part of a transaction can be rolled back.
+	Savepoints bool
+	// AbortsOnError says that a transaction can only be rolled back after a failed statement.
+	AbortsOnError bool
+	// TransactionalDDL says that CREATE and DROP can be rolled back.
+	TransactionalDDL bool
+	// JoinsSnapshotEarly says that the readers of a SnapshotSharer join the snapshot when they start, and keep their
+	// session. Otherwise, they join it for each split.
+	JoinsSnapshotEarly bool
+
+	// Typed says that the values of a column always have its type.
+	Typed bool
+	// NumberDigits is the greatest precision of a decimal that is declared as a number. Wider ones are declared as text,
+	// because the database would round them. It is 0 if all decimals are numbers.
+	NumberDigits int
+	// DeclaresCollations says that the text columns of a created table get a collation.
+	DeclaresCollations bool
+}
