@@ -81,7 +81,7 @@ func (r verifyRequest) run(ctx context.Context, t *terminal, what string) int {
 	}
 	file, err := t.loadJob(ctx, what, r.variables)
 	common := plugin.Job{FindConnection: t.findConnection, Log: slog.New(newLogHandler(t, slog.LevelError))}
-	common.Connections = connpool.New(connpool.Idle, connpool.Most, common.Log)
+	common.Connections = connpool.New(connpool.IdleTimeout, connpool.MaxIdle, common.Log)
 	defer common.Connections.Close()
 	var p *plan.Plan
 	if err == nil {

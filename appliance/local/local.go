@@ -186,7 +186,7 @@ func (l *State) SubmitIf(ctx context.Context, r submit.Request, file *job.File, 
 		return nil, nil, nil, err
 	}
 	// The job's tasks share connections: a committer, for example, needs one for each table.
-	pool := connpool.New(connpool.Idle, connpool.Most, m.Log)
+	pool := connpool.New(connpool.IdleTimeout, connpool.MaxIdle, m.Log)
 	defer func() {
 		if err != nil {
 			pool.Close()

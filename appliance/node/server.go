@@ -105,7 +105,7 @@ func Start(ctx context.Context, o StartOptions) (s *Server, err error) {
 	s.scheduleHandlers(s.admin)
 	s.serviceHandlers(s.admin)
 	if o.Config.KeepWarm {
-		s.jobAPI.warm = connpool.New(connpool.Idle, connpool.Most, o.Log)
+		s.jobAPI.warm = connpool.New(connpool.IdleTimeout, connpool.MaxIdle, o.Log)
 	}
 	explainOnce(o.Config, o.Log)
 	s.placement.tags.set(o.Config.Tags)

@@ -9,7 +9,6 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/decimal128"
 
 	"seikan/engine/record"
-	"seikan/engine/record/textvalue"
 )
 
 // extremes finds the smallest and the largest value of a column.
@@ -40,23 +39,23 @@ func extremesOf(t record.Type) extremes {
 	case record.Timestamp, record.TimestampTZ:
 		return ordered((*array.Timestamp).Value)
 	case record.Decimal:
-		return &between[*array.Decimal128, decimal128.Num]{value: (*array.Decimal128).Value, compare: decimal128.Num.Cmp}
+		return &orderedExtremes[*array.Decimal128, decimal128.Num]{value: (*array.Decimal128).Value, compare: decimal128.Num.Cmp}
 	case record.String:
-		return &between[*array.String, string]{value: (*array.String).Value, compare: strings.Compare, keep: strings.Clone}
+		return &orderedExtremes[*array.String, string]{value: (*array.String).Value, compare: strings.Compare, keep: strings.Clone}
 	}
-	return none{}
+	return noExtremes{}
 }
 
 func ordered[A arrow.Array, T cmp.Ordered](value func(A, int) T) extremes {
-	return &between[A, T]{value: value, compare: cmp.Compare[T]}
+	return &orderedExtremes[A, T]{value: value, compare: cmp.Compare[T]}
 }
 
-type none struct{}
+type noExtremes struct{}
 
-func (none) add(arrow.Array)                  {}
-func (none) texts(record.Type) (_, _ *string) { return nil, nil }
+func (noExtremes) add(arrow.Array)                  {}
+func (noExtremes) texts(record.Type) (_, _ *string) { return nil, nil }
 
-type between[A arrow.Array, T any] struct {
+type orderedExtremes[A arrow.Array, T any] struct {
 	value   func(A, int) T
 	compare func(a, b T) int
 	keep    func(T) T // copies a value that belongs to a batch; may be nil
@@ -66,7 +65,7 @@ type between[A arrow.Array, T any] struct {
 	low, high         arrow.Array // with the value alone
 }
 
-func (e *between[A, T]) add(column arrow.Array) {
+func (e *orderedExtremes[A, T]) add(column arrow.Array) {
 	values := column.(A)
 	low, high := -1, -1
 	for i := range column.Len() {
@@ -90,7 +89,7 @@ func (e *between[A, T]) add(column arrow.Array) {
 }
 
 // hold keeps a new extreme beyond the life of its batch.
-func (e *between[A, T]) hold(column arrow.Array, at int, old arrow.Array, value T) (arrow.Array, T) {
+func (e *orderedExtremes[A, T]) hold(column arrow.Array, at int, old arrow.Array, value T) (arrow.Array, T) {
 	if at < 0 {
 		return old, value
 	}
@@ -103,14 +102,11 @@ func (e *between[A, T]) hold(column arrow.Array, at int, old arrow.Array, value 
 	return array.NewSlice(column, int64(at), int64(at)+1), value
 }
 
-func (e *between[A, T]) texts(t record.Type) (smallest, largest *string) {
+func (e *orderedExtremes[A, T]) texts(t record.Type) (smallest, largest *string) {
 	if !e.found {
 		return nil, nil
 	}
-	texts := make([]string, 2)
-	for i, value := range []arrow.Array{e.low, e.high} {
-		texts[i] = string(textvalue.Bind(t, textvalue.Options{}, value)(nil, 0))
-		value.Release()
-	}
-	return &texts[0], &texts[1]
+	defer e.low.Release()
+	defer e.high.Release()
+	return textOf(t, e.low, 0), textOf(t, e.high, 0)
 }

@@ -1,10 +1,14 @@
 // Package profile shows what the data of a source is like: types, nulls, smallest and largest values, and the first rows.
+//
+// Start with Of. The package only reads, and a rejected row is counted instead of failing the profile.
 package profile
 
 import (
 	"context"
 	"log/slog"
 	"time"
+
+	"github.com/apache/arrow-go/v18/arrow"
 
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -45,18 +49,16 @@ func Of(ctx context.Context, source plugin.Source, size int64, log *slog.Logger)
 		for _, c := range s.Columns {
 			t.Columns = append(t.Columns, Column{Name: c.Name, Type: c.Type, extremes: extremesOf(c.Type)})
 		}
-		tables, byName[t.Name] = append(tables, t), t
+		tables = append(tables, t)
+		byName[t.Name] = t
 	}
-	task := plugin.Task{Action: "profile", Parallelism: 1, Attempt: 1, Log: log, Now: time.Now,
-		Dirty: func(_ context.Context, row plugin.DirtyRow) error {
-			if t := byName[row.Table]; t != nil {
-				t.Rejected++
-				if t.Problem == nil {
-					t.Problem = row.Err
-				}
-			}
-			return nil
-		}}
+	task := plugin.Task{Action: "profile", Parallelism: 1, Attempt: 1, Log: log, Now: time.Now}
+	task.Dirty = func(_ context.Context, row plugin.DirtyRow) error {
+		if t := byName[row.Table]; t != nil {
+			t.reject(row)
+		}
+		return nil
+	}
 	all, err := plugin.ReadSample(ctx, task, source, size, func(b *record.Batch) {
 		if t := byName[b.Schema.Table()]; t != nil {
 			t.add(b)
@@ -72,9 +74,23 @@ func Of(ctx context.Context, source plugin.Source, size int64, log *slog.Logger)
 	return tables, err
 }
 
+func (t *Table) reject(row plugin.DirtyRow) {
+	t.Rejected++
+	if t.Problem == nil {
+		t.Problem = row.Err
+	}
+}
+
+// textOf returns the text of a value that is not null.
+func textOf(t record.Type, values arrow.Array, row int) *string {
+	appendText := textvalue.Bind(t, textvalue.Options{}, values)
+	return new(string(appendText(nil, row)))
+}
+
 func (t *Table) add(b *record.Batch) {
 	for i := range t.Columns {
-		c, values := &t.Columns[i], b.Data.Column(i)
+		c := &t.Columns[i]
+		values := b.Data.Column(i)
 		c.Nulls += int64(values.NullN())
 		c.extremes.add(values)
 	}
@@ -82,8 +98,7 @@ func (t *Table) add(b *record.Batch) {
 		cells := make([]*string, len(t.Columns))
 		for i, c := range t.Columns {
 			if values := b.Data.Column(i); values.IsValid(row) {
-				text := string(textvalue.Bind(c.Type, textvalue.Options{}, values)(nil, row))
-				cells[i] = &text
+				cells[i] = textOf(c.Type, values, row)
 			}
 		}
 		t.First = append(t.First, cells)

@@ -1,4 +1,6 @@
 // Package upload keeps the files that people upload for a job in the checkpoint storage, where all nodes can read them.
+//
+// Start with Store.Put. The name that a user gives to a file never becomes part of a name in the storage.
 package upload
 
 import (
@@ -41,26 +43,38 @@ var (
 // Put stores a file of at most MaxBytes, and returns the path by which a LocalFile source reads it.
 func (s *Store) Put(ctx context.Context, name string, content io.Reader) (string, error) {
 	all, err := storage.All(ctx, s.Blobs, root)
+	if err != nil {
+		return "", err
+	}
 	var total int64
 	for _, o := range all {
 		total += o.Size
 	}
-	if err != nil || total > maxTotal {
-		return "", cmp.Or(err, ErrFull)
+	if total > maxTotal {
+		return "", ErrFull
 	}
 	id := rand.Text()
 	_, err = s.Blobs.Put(ctx, root+id, content)
-	return plugin.UploadPrefix + id + "/" + cmp.Or(strings.TrimLeft(unsafeInName.ReplaceAllString(name, "_"), "._"), "file"), err
+	return plugin.UploadPrefix + id + "/" + safeName(name), err
 }
 
+// safeName returns the name of a file without characters that have a meaning in paths and job files.
+func safeName(name string) string {
+	name = unsafeInName.ReplaceAllString(name, "_")
+	return cmp.Or(strings.TrimLeft(name, "._"), "file")
+}
+
+var errMissing = fmt.Errorf("%w; upload it again", fs.ErrNotExist)
+
 // Read is plugin.Job.ReadUpload.
-func (s *Store) Read(ctx context.Context, path string) (data []byte, err error) {
-	err = storage.ErrNotExist
-	if validPath.MatchString(path) {
-		data, err = storage.ReadAll(ctx, s.Blobs, root+validPath.FindStringSubmatch(path)[1])
+func (s *Store) Read(ctx context.Context, path string) ([]byte, error) {
+	match := validPath.FindStringSubmatch(path)
+	if match == nil {
+		return nil, errMissing
 	}
+	data, err := storage.ReadAll(ctx, s.Blobs, root+match[1])
 	if errors.Is(err, storage.ErrNotExist) {
-		err = fmt.Errorf("%w; upload it again", fs.ErrNotExist)
+		return nil, errMissing
 	}
 	return data, err
 }
@@ -68,14 +82,23 @@ func (s *Store) Read(ctx context.Context, path string) (data []byte, err error) 
 // Expire deletes the files that no job mentions.
 func (s *Store) Expire(ctx context.Context, now time.Time, mentioned func(context.Context, string) (bool, error)) error {
 	all, err := storage.All(ctx, s.Blobs, root)
+	if err != nil {
+		return err
+	}
 	for _, o := range all {
-		used := now.Sub(o.ModTime) < unusedFor
-		if err == nil && !used {
-			used, err = mentioned(ctx, strings.TrimPrefix(o.Name, root))
+		if now.Sub(o.ModTime) < unusedFor {
+			continue
 		}
-		if err == nil && !used {
-			err = s.Blobs.Delete(ctx, o.Name)
+		used, err := mentioned(ctx, strings.TrimPrefix(o.Name, root))
+		if err != nil {
+			return err
+		}
+		if used {
+			continue
+		}
+		if err := s.Blobs.Delete(ctx, o.Name); err != nil {
+			return err
 		}
 	}
-	return err
+	return nil
 }

@@ -1,5 +1,7 @@
 // Package connpool keeps what is slow to open, such as connections to a database, for the next job
 // that opens the same: SeaTunnel's classloader-cache-mode.
+//
+// Start with Open. A pool must never close a resource that has a user, or keep credentials in a Key.
 package connpool
 
 import (
@@ -23,42 +25,42 @@ type Resource interface {
 }
 
 const (
-	// Idle is how long a node keeps a resource without a user.
-	Idle = 5 * time.Minute
-	// Most is how many resources without a user a node keeps; the one idle longest is closed first.
-	Most = 32
+	// IdleTimeout is how long a node keeps a resource without a user.
+	IdleTimeout = 5 * time.Minute
+	// MaxIdle is how many resources without a user a node keeps; the one idle longest is closed first.
+	MaxIdle = 32
 
-	restWithin = 5 * time.Second // for Rest
+	restTimeout = 5 * time.Second // for Rest
 )
 
 // Pool shares resources and keeps them open for a while after their last user. A nil Pool shares
 // and keeps nothing. It is safe for concurrent use.
 type Pool struct {
-	idle time.Duration
-	most int
-	log  *slog.Logger
+	idleTimeout time.Duration
+	maxIdle     int
+	log         *slog.Logger
 
 	mu     sync.Mutex
 	kept   map[Key]*entry
 	closed bool
 }
 
-// New makes a pool that keeps at most that many resources without a user, each for idle. Resources
+// New makes a pool that keeps at most maxIdle resources without a user, each for idleTimeout. Resources
 // that fail to close are logged.
-func New(idle time.Duration, most int, log *slog.Logger) *Pool {
-	return &Pool{idle: idle, most: most, log: log, kept: map[Key]*entry{}}
+func New(idleTimeout time.Duration, maxIdle int, log *slog.Logger) *Pool {
+	return &Pool{idleTimeout: idleTimeout, maxIdle: maxIdle, log: log, kept: map[Key]*entry{}}
 }
 
 // entry is a resource of the pool. turn is held while Open, Wake or Rest runs; mu of the pool guards
 // the other fields.
 type entry struct {
-	key      Key
-	turn     chan struct{}
-	resource Resource // nil until it is open; written with turn and mu held
-	users    int      // including those waiting for turn
-	dropped  bool     // no longer in kept: closed with its last lease
-	idleFrom time.Time
-	timer    *time.Timer // running while it has no user
+	key       Key
+	turn      chan struct{}
+	resource  Resource // nil until it is open; written with turn and mu held
+	users     int      // including those waiting for turn
+	dropped   bool     // no longer in kept: closed with its last lease
+	idleSince time.Time
+	timer     *time.Timer // running while it has no user
 }
 
 // Lease is a user's hold on a resource.
@@ -110,17 +112,18 @@ var errStale = errors.New("the resource is no longer usable")
 // use opens or wakes the resource of e, whose turn is held.
 func use[R Resource](ctx context.Context, p *Pool, e *entry, open func(ctx context.Context) (R, error)) (r R, err error) {
 	p.mu.Lock()
-	there, dropped := e.resource, e.dropped
+	kept := e.resource
+	dropped := e.dropped
 	p.mu.Unlock()
 	switch {
 	case dropped:
 		return r, errStale
-	case there != nil:
-		if err := there.Wake(ctx); err != nil {
+	case kept != nil:
+		if err := kept.Wake(ctx); err != nil {
 			p.forget(e)
 			return r, errStale
 		}
-		return there.(R), nil
+		return kept.(R), nil
 	}
 	if r, err = open(ctx); err != nil {
 		p.forget(e)
@@ -151,7 +154,7 @@ func (p *Pool) take(key Key) *entry {
 	return e
 }
 
-// forget takes e out of the pool. Those who use it keep it.
+// forget takes e out of the pool. Its current users keep the resource.
 func (p *Pool) forget(e *entry) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -176,10 +179,11 @@ func (p *Pool) leave(e *entry) error {
 		p.mu.Unlock()
 		return nil
 	}
-	resource, keep := e.resource, !e.dropped && !p.closed
+	resource := e.resource
+	keep := !e.dropped && !p.closed
 	p.mu.Unlock()
 	if resource != nil && keep {
-		ctx, cancel := context.WithTimeout(context.Background(), restWithin)
+		ctx, cancel := context.WithTimeout(context.Background(), restTimeout)
 		keep = resource.Rest(ctx) == nil
 		cancel()
 	}
@@ -191,8 +195,8 @@ func (p *Pool) leave(e *entry) error {
 	last := e.users == 0 && e.dropped
 	var surplus *entry
 	if e.users == 0 && !e.dropped {
-		e.idleFrom = time.Now()
-		e.timer = time.AfterFunc(p.idle, func() { p.expire(e) })
+		e.idleSince = time.Now()
+		e.timer = time.AfterFunc(p.idleTimeout, func() { p.expire(e) })
 		surplus = p.surplus()
 	}
 	p.mu.Unlock()
@@ -214,11 +218,11 @@ func (p *Pool) surplus() *entry {
 			continue
 		}
 		idle++
-		if oldest == nil || e.idleFrom.Before(oldest.idleFrom) {
+		if oldest == nil || e.idleSince.Before(oldest.idleSince) {
 			oldest = e
 		}
 	}
-	if idle <= p.most {
+	if idle <= p.maxIdle {
 		return nil
 	}
 	oldest.timer.Stop()

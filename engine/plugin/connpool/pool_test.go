@@ -87,16 +87,16 @@ var there = KeyOf("Test", "there")
 func TestNextJobReusesResource(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		b, p := &book{}, New(Idle, Most, slog.New(slog.DiscardHandler))
+		b, p := &book{}, New(IdleTimeout, MaxIdle, slog.New(slog.DiscardHandler))
 		defer p.Close()
 		first, too := lease(t, p, there, b), lease(t, p, there, b)
 		give(t, first, first, too) // giving back twice is giving back once
-		time.Sleep(Idle - time.Second)
+		time.Sleep(IdleTimeout - time.Second)
 		give(t, lease(t, p, there, b))
 		b.is(t, 1, 0)
 		give(t, lease(t, p, KeyOf("Test", "elsewhere"), b))
 		b.is(t, 2, 0)
-		time.Sleep(Idle + time.Second)
+		time.Sleep(IdleTimeout + time.Second)
 		synctest.Wait()
 		b.is(t, 2, 2)
 	})
@@ -114,10 +114,10 @@ func TestNilPoolOpensOneResourcePerLease(t *testing.T) {
 func TestResourceInUseDoesNotExpire(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		b, p := &book{}, New(Idle, Most, slog.New(slog.DiscardHandler))
+		b, p := &book{}, New(IdleTimeout, MaxIdle, slog.New(slog.DiscardHandler))
 		long := lease(t, p, there, b)
 		give(t, lease(t, p, there, b))
-		time.Sleep(2 * Idle)
+		time.Sleep(2 * IdleTimeout)
 		synctest.Wait()
 		b.is(t, 1, 0)
 		p.Close()
@@ -131,7 +131,7 @@ func TestResourceInUseDoesNotExpire(t *testing.T) {
 
 func TestResourceThatFailsToWakeIsReplaced(t *testing.T) {
 	t.Parallel()
-	b, p := &book{}, New(Idle, Most, slog.New(slog.DiscardHandler))
+	b, p := &book{}, New(IdleTimeout, MaxIdle, slog.New(slog.DiscardHandler))
 	defer p.Close()
 	long := lease(t, p, there, b)
 	long.Resource.broken = true
@@ -148,7 +148,7 @@ func TestResourceThatFailsToWakeIsReplaced(t *testing.T) {
 
 func TestResourceThatFailsToRestIsClosed(t *testing.T) {
 	t.Parallel()
-	b, p := &book{}, New(Idle, Most, slog.New(slog.DiscardHandler))
+	b, p := &book{}, New(IdleTimeout, MaxIdle, slog.New(slog.DiscardHandler))
 	defer p.Close()
 	l := lease(t, p, there, b)
 	l.Resource.unsettled = true
@@ -161,7 +161,7 @@ func TestResourceThatFailsToRestIsClosed(t *testing.T) {
 func TestLongestIdleResourceIsClosedFirst(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		b, p := &book{}, New(Idle, 2, slog.New(slog.DiscardHandler))
+		b, p := &book{}, New(IdleTimeout, 2, slog.New(slog.DiscardHandler))
 		key := func(i int) Key { return KeyOf("Test", fmt.Sprint(i)) }
 		used := lease(t, p, key(9), b) // does not count
 		for i := range 3 {
@@ -180,7 +180,7 @@ func TestLongestIdleResourceIsClosedFirst(t *testing.T) {
 
 func TestConcurrentUsersShareOneResource(t *testing.T) {
 	t.Parallel()
-	b, p := &book{}, New(Idle, Most, slog.New(slog.DiscardHandler))
+	b, p := &book{}, New(IdleTimeout, MaxIdle, slog.New(slog.DiscardHandler))
 	var users sync.WaitGroup
 	for range 16 {
 		users.Go(func() {
@@ -202,7 +202,7 @@ func TestConcurrentUsersShareOneResource(t *testing.T) {
 
 func TestEachUserGetsItsOwnOpenError(t *testing.T) {
 	t.Parallel()
-	p := New(Idle, Most, slog.New(slog.DiscardHandler))
+	p := New(IdleTimeout, MaxIdle, slog.New(slog.DiscardHandler))
 	for range 2 {
 		_, err := Open(t.Context(), p, there, func(context.Context) (*line, error) { return nil, errors.New("refused") })
 		if err == nil || !strings.Contains(err.Error(), "refused") {

@@ -13,7 +13,6 @@ import (
 	"net"
 	"net/http"
 	"net/url"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -28,14 +27,24 @@ const MaxResponse = 256 << 20
 // NewClient returns a client that honors the proxy variables. It follows a redirect to another origin only for GET, and then
 // without the request's headers. It follows no redirect that would drop a request's body.
 func NewClient(config *tls.Config, connect, request time.Duration) *http.Client {
-	return &http.Client{Timeout: request, CheckRedirect: checkRedirect, Transport: &http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: config,
-		DialContext: (&net.Dialer{Timeout: connect}).DialContext, TLSHandshakeTimeout: connect, IdleConnTimeout: 30 * time.Second, MaxIdleConnsPerHost: 16}}
+	transport := &http.Transport{
+		Proxy:               http.ProxyFromEnvironment,
+		DialContext:         (&net.Dialer{Timeout: connect}).DialContext,
+		TLSClientConfig:     config,
+		TLSHandshakeTimeout: connect,
+		IdleConnTimeout:     30 * time.Second,
+		MaxIdleConnsPerHost: 16,
+	}
+	return &http.Client{Timeout: request, CheckRedirect: checkRedirect, Transport: transport}
 }
 
 func checkRedirect(next *http.Request, via []*http.Request) error {
+	const maxRedirects = 10
 	first := via[0]
 	foreign := !SameOrigin(first.URL, next.URL)
-	if len(via) == 10 || next.Method != first.Method || foreign && first.Method != http.MethodGet {
+	dropsBody := next.Method != first.Method
+	sendsDataElsewhere := foreign && first.Method != http.MethodGet
+	if len(via) == maxRedirects || dropsBody || sendsDataElsewhere {
 		return http.ErrUseLastResponse
 	}
 	if foreign {
@@ -46,11 +55,12 @@ func checkRedirect(next *http.Request, via []*http.Request) error {
 
 // SameOrigin reports whether two URLs have the same scheme, host and port.
 func SameOrigin(a, b *url.URL) bool {
-	port := func(u *url.URL) string {
-		return cmp.Or(u.Port(), map[string]string{"http": "80", "https": "443"}[u.Scheme])
-	}
-	return a.Scheme == b.Scheme && strings.EqualFold(a.Hostname(), b.Hostname()) && port(a) == port(b)
+	return a.Scheme == b.Scheme && strings.EqualFold(a.Hostname(), b.Hostname()) && portOf(a) == portOf(b)
 }
+
+var defaultPorts = map[string]string{"http": "80", "https": "443"}
+
+func portOf(u *url.URL) string { return cmp.Or(u.Port(), defaultPorts[u.Scheme]) }
 
 // ParseURL parses an HTTP or HTTPS URL. The error does not quote the URL, which may be a secret.
 func ParseURL(text string) (*url.URL, error) {
@@ -148,17 +158,23 @@ func (r Request) Open(ctx context.Context, client *http.Client) (*http.Response,
 	if response.StatusCode/100 == 2 {
 		return response, nil
 	}
+	return nil, r.refusal(u, response)
+}
+
+// refusal reads a response whose status is not 2xx, and returns its error.
+func (r Request) refusal(u *url.URL, response *http.Response) error {
 	body, err := readBody(response)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	status := response.StatusCode
 	pause := retryAfter(response.Header, time.Now())
 	err = statusError{fmt.Errorf("%s: %s %.500s", u.Host, response.Status, r.mask(u, body)), status}
-	if status >= 500 || status == http.StatusTooManyRequests || status == http.StatusRequestTimeout || status == http.StatusForbidden && pause > 0 {
-		return nil, retry.After(err, pause)
+	throttled := status == http.StatusTooManyRequests || status == http.StatusForbidden && pause > 0
+	if throttled || status >= 500 || status == http.StatusRequestTimeout {
+		return retry.After(err, pause)
 	}
-	return nil, retry.Permanent(err)
+	return retry.Permanent(err)
 }
 
 // Mask returns a part of the response to r on one line, and without the secrets of r, so that a message can quote it.
@@ -173,18 +189,28 @@ func (r Request) Mask(text []byte) string {
 func (r Request) mask(u *url.URL, body []byte) string {
 	const shortestSecret = 6
 	text := string(body[:min(len(body), 16<<10)])
-	password, _ := u.User.Password()
-	query := u.Query()
-	if r.PublicQuery {
-		query = nil
-	}
-	values := slices.Concat(slices.Collect(maps.Values(r.Header)), slices.Collect(maps.Values(query)), [][]string{r.Secrets, {password, BasicAuth(u.User.Username(), password)}})
-	for word := range strings.FieldsSeq(strings.Join(slices.Concat(values...), " ")) {
+	for word := range strings.FieldsSeq(strings.Join(r.secrets(u), " ")) {
 		if len(word) >= shortestSecret {
 			text = strings.NewReplacer(word, secret.Masked, url.QueryEscape(word), secret.Masked).Replace(text)
 		}
 	}
 	return strings.Join(strings.Fields(text), " ")
+}
+
+// secrets returns all values of the request that may be secret.
+func (r Request) secrets(u *url.URL) []string {
+	var out []string
+	for _, values := range r.Header {
+		out = append(out, values...)
+	}
+	if !r.PublicQuery {
+		for _, values := range u.Query() {
+			out = append(out, values...)
+		}
+	}
+	out = append(out, r.Secrets...)
+	password, _ := u.User.Password()
+	return append(out, password, BasicAuth(u.User.Username(), password))
 }
 
 // retryAfter returns the pause that a response asks for, at most an hour.

@@ -4,6 +4,9 @@
 // A run reserves what it will deliver before it reads (a claim), and adds the claim to the list once the last checkpoint
 // is committed and before the job is finished. So after a crash at any point either the list has it, or the job has not
 // finished and must be resumed first.
+//
+// Start with List.Claim and List.Finish; verdictOn decides about the claims of other runs. An item must never enter the
+// list before its rows are committed.
 package incremental
 
 import (
@@ -73,9 +76,9 @@ func (l *List) Known(ctx context.Context) (func(key string) (string, bool), erro
 
 // refresh reads the parts of the list that are new. Except for the first time, it returns their items.
 func (l *List) refresh(ctx context.Context) (items, error) {
-	later := l.parts != nil
+	isFirst := l.parts == nil
 	for {
-		names, err := list(ctx, l.Blobs, l.folder+partsOf)
+		names, err := list(ctx, l.Blobs, l.folder+partsFolder)
 		if err != nil {
 			return nil, err
 		}
@@ -85,7 +88,7 @@ func (l *List) refresh(ctx context.Context) (items, error) {
 		}
 		var gone bool
 		for _, name := range names {
-			if l.parts[name] || l.ownRun(name) {
+			if l.parts[name] || l.isOfOtherPipeline(name) {
 				continue
 			}
 			part, err := read(ctx, l.Blobs, name)
@@ -102,7 +105,7 @@ func (l *List) refresh(ctx context.Context) (items, error) {
 			} else {
 				l.known.merge(part)
 			}
-			if later {
+			if !isFirst {
 				fresh.merge(part)
 			}
 		}
@@ -112,8 +115,8 @@ func (l *List) refresh(ctx context.Context) (items, error) {
 	}
 }
 
-// ownRun reports whether a part was written by another pipeline of this run. Each source has its own new data.
-func (l *List) ownRun(name string) bool {
+// isOfOtherPipeline reports whether a part was written by another pipeline of this run. Each source has its own new data.
+func (l *List) isOfOtherPipeline(name string) bool {
 	job, pipeline, ok := owner(name)
 	return ok && job == l.JobID && pipeline != l.Pipeline
 }
@@ -128,14 +131,14 @@ func (l *List) Claim(ctx context.Context, wanted map[string]string) (map[string]
 	for key, version := range wanted {
 		mine[key] = item{version: version}
 	}
-	if err := write(ctx, l.Blobs, l.claim(), mine); err != nil {
+	if err := write(ctx, l.Blobs, l.claimName(), mine); err != nil {
 		return nil, err
 	}
 	order, err := l.Jobs.Reserve(ctx, l.JobID, l.Pipeline)
 	if err != nil {
 		return nil, err
 	}
-	if err := l.yield(ctx, mine, order); err != nil {
+	if err := l.dropClaimedByOthers(ctx, mine, order); err != nil {
 		return nil, err
 	}
 	fresh, err := l.refresh(ctx) // a run that has just finished has no claim any more
@@ -143,22 +146,18 @@ func (l *List) Claim(ctx context.Context, wanted map[string]string) (map[string]
 		return nil, err
 	}
 	maps.DeleteFunc(mine, func(key string, _ item) bool {
-		_, is := fresh[key]
-		return is
+		_, delivered := fresh[key]
+		return delivered
 	})
-	out := make(map[string]string, len(mine))
-	for key, i := range mine {
-		out[key] = i.version
-	}
 	if len(mine) < len(wanted) {
-		err = write(ctx, l.Blobs, l.claim(), mine)
+		err = write(ctx, l.Blobs, l.claimName(), mine)
 	}
-	return out, err
+	return mine.versions(), err
 }
 
-// yield removes from mine what other runs have claimed before.
-func (l *List) yield(ctx context.Context, mine items, order int64) error {
-	names, err := list(ctx, l.Blobs, l.folder+claimsOf)
+// dropClaimedByOthers removes from mine what other runs have claimed before.
+func (l *List) dropClaimedByOthers(ctx context.Context, mine items, order int64) error {
+	names, err := list(ctx, l.Blobs, l.folder+claimsFolder)
 	if err != nil {
 		return err
 	}
@@ -171,8 +170,8 @@ func (l *List) yield(ctx context.Context, mine items, order int64) error {
 		if err != nil {
 			return err
 		}
-		what := judge(r, order)
-		if what == ignore {
+		verdict := verdictOn(r, order)
+		if verdict == ignore {
 			continue
 		}
 		theirs, err := read(ctx, l.Blobs, name)
@@ -191,8 +190,8 @@ func (l *List) yield(ctx context.Context, mine items, order int64) error {
 		}
 		switch {
 		case common == 0:
-		case what == unfinished:
-			return l.unfinished(ctx, r)
+		case verdict == unfinished:
+			return l.unfinishedError(ctx, r)
 		default:
 			l.Log.Info("another run of this job delivers a part of the new data", "other", job, "count", common)
 		}
@@ -200,7 +199,7 @@ func (l *List) yield(ctx context.Context, mine items, order int64) error {
 	return nil
 }
 
-func (l *List) unfinished(ctx context.Context, r run) error {
+func (l *List) unfinishedError(ctx context.Context, r run) error {
 	resume := "seikan job restore " + r.job.ID
 	if e, found, err := l.Jobs.Command(ctx, r.job.ID); err == nil && found {
 		resume = strings.Replace(e.Message, "seatunnel.sh -m local -c", "seikan run", 1) + " --restore " + r.job.ID
@@ -211,7 +210,7 @@ func (l *List) unfinished(ctx context.Context, r run) error {
 // Check returns an error if an earlier run must be resumed before a new one can start. It is for runs that are not recorded
 // yet, whose name or file is given, so that the last run is still the one to resume.
 func (l *List) Check(ctx context.Context, name, file string) error {
-	names, err := list(ctx, l.Blobs, folderOf(name, file)+claimsOf)
+	names, err := list(ctx, l.Blobs, folderOf(name, file)+claimsFolder)
 	if err != nil {
 		return err
 	}
@@ -221,8 +220,8 @@ func (l *List) Check(ctx context.Context, name, file string) error {
 		if err != nil {
 			return err
 		}
-		if judge(r, math.MaxInt64) == unfinished {
-			return l.unfinished(ctx, r)
+		if verdictOn(r, math.MaxInt64) == unfinished {
+			return l.unfinishedError(ctx, r)
 		}
 	}
 	return nil
@@ -233,23 +232,19 @@ func (l *List) Claimed(ctx context.Context) (map[string]string, error) {
 	if err := l.open(ctx); err != nil {
 		return nil, err
 	}
-	mine, err := read(ctx, l.Blobs, l.claim())
-	out := map[string]string{}
-	for key, i := range mine {
-		out[key] = i.version
-	}
-	return out, err
+	mine, err := read(ctx, l.Blobs, l.claimName())
+	return mine.versions(), err
 }
 
-// mostParts is how many parts a list has before they are merged.
-const mostParts = 16
+// maxParts is how many parts a list has before they are merged.
+const maxParts = 16
 
 // Finish adds the claim to the list. Calling it again changes nothing.
 func (l *List) Finish(ctx context.Context) error {
 	if err := l.open(ctx); err != nil {
 		return err
 	}
-	mine, err := read(ctx, l.Blobs, l.claim())
+	mine, err := read(ctx, l.Blobs, l.claimName())
 	if errors.Is(err, storage.ErrNotExist) { // nothing was new, or an earlier call has finished
 		return nil
 	}
@@ -260,32 +255,41 @@ func (l *List) Finish(ctx context.Context) error {
 	for key, i := range mine {
 		mine[key] = item{version: i.version, at: at}
 	}
-	var merged []string
-	if names, err := list(ctx, l.Blobs, l.folder+partsOf); err != nil {
+	merged, err := l.mergeParts(ctx, mine)
+	if err != nil {
 		return err
-	} else if len(names) >= mostParts {
-		for _, name := range names {
-			part, err := read(ctx, l.Blobs, name)
-			if errors.Is(err, storage.ErrNotExist) {
-				continue // in a part that another run has just written
-			}
-			if err != nil {
-				return err
-			}
-			mine.merge(part)
-			merged = append(merged, name)
-		}
 	}
 	if len(mine) > 0 {
-		if err := write(ctx, l.Blobs, fmt.Sprintf("%s%s%013d-%s-%d", l.folder, partsOf, at, l.JobID, l.Pipeline), mine); err != nil {
+		name := fmt.Sprintf("%s%s%013d-%s-%d", l.folder, partsFolder, at, l.JobID, l.Pipeline)
+		if err := write(ctx, l.Blobs, name, mine); err != nil {
 			return err
 		}
 	}
-	return l.Blobs.Delete(ctx, append(merged, l.claim())...)
+	return l.Blobs.Delete(ctx, append(merged, l.claimName())...)
 }
 
-func (l *List) claim() string {
-	return fmt.Sprintf("%s%s%s-%d", l.folder, claimsOf, l.JobID, l.Pipeline)
+// mergeParts adds all parts of the list to into if there are too many, and returns their names.
+func (l *List) mergeParts(ctx context.Context, into items) (merged []string, _ error) {
+	names, err := list(ctx, l.Blobs, l.folder+partsFolder)
+	if err != nil || len(names) < maxParts {
+		return nil, err
+	}
+	for _, name := range names {
+		part, err := read(ctx, l.Blobs, name)
+		if errors.Is(err, storage.ErrNotExist) {
+			continue // in a part that another run has just written
+		}
+		if err != nil {
+			return nil, err
+		}
+		into.merge(part)
+		merged = append(merged, name)
+	}
+	return merged, nil
+}
+
+func (l *List) claimName() string {
+	return fmt.Sprintf("%s%s%s-%d", l.folder, claimsFolder, l.JobID, l.Pipeline)
 }
 
 // Forget deletes the list of a job, given by its name or the path of its file. It returns false if there is none. No run may

@@ -133,14 +133,14 @@ func TestRunsOfAJobShareTheList(t *testing.T) {
 // TestPartsAreMerged: a job that runs every minute must not have to read half a million objects.
 func TestPartsAreMerged(t *testing.T) {
 	j := newJob(t)
-	const runs = 2*mostParts + 3
+	const runs = 2*maxParts + 3
 	for i := range runs {
 		l := j.run(fmt.Sprint(i+1), "sales")
 		j.claims(l, fmt.Sprint("file", i))
 		j.ends(l, state.Finished)
 	}
 	names, err := list(t.Context(), j.list.Blobs, Root)
-	if err != nil || len(names) > mostParts {
+	if err != nil || len(names) > maxParts {
 		t.Errorf("%d objects, %v", len(names), err)
 	}
 	if got := strings.Count(j.knows(j.run("99", "sales")), "file"); got != runs {
@@ -157,16 +157,16 @@ func TestJudge(t *testing.T) {
 	}{
 		"expired":                          {run{}, ignore},
 		"finished":                         {run{known: true, job: in(state.Finished), committed: true}, ignore},
-		"running, claimed before":          {run{known: true, job: in(state.Running), order: 4}, busy},
-		"running, claimed after":           {run{known: true, job: in(state.Running), order: 6}, ignore},
+		"running, claimed before":          {run{known: true, job: in(state.Running), claimOrder: 4}, busy},
+		"running, claimed after":           {run{known: true, job: in(state.Running), claimOrder: 6}, ignore},
 		"running, claim not recorded":      {run{known: true, job: in(state.Running)}, ignore},
-		"failed without a trace":           {run{known: true, job: in(state.Failed), order: 4}, ignore},
-		"failed, rows are in the target":   {run{known: true, job: in(state.Failed), order: 4, direct: true}, unfinished},
-		"failed after a checkpoint":        {run{known: true, job: in(state.Failed), order: 4, committed: true}, unfinished},
-		"savepoint":                        {run{known: true, job: in(state.SavepointDone), order: 4, committed: true}, unfinished},
-		"canceled before its first commit": {run{known: true, job: in(state.Canceled), order: 4}, ignore},
+		"failed without a trace":           {run{known: true, job: in(state.Failed), claimOrder: 4}, ignore},
+		"failed, rows are in the target":   {run{known: true, job: in(state.Failed), claimOrder: 4, direct: true}, unfinished},
+		"failed after a checkpoint":        {run{known: true, job: in(state.Failed), claimOrder: 4, committed: true}, unfinished},
+		"savepoint":                        {run{known: true, job: in(state.SavepointDone), claimOrder: 4, committed: true}, unfinished},
+		"canceled before its first commit": {run{known: true, job: in(state.Canceled), claimOrder: 4}, ignore},
 	} {
-		if got := judge(c.run, 5); got != c.want {
+		if got := verdictOn(c.run, 5); got != c.want {
 			t.Errorf("%s: %v, not %v", name, got, c.want)
 		}
 	}

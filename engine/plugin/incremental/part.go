@@ -24,8 +24,8 @@ import (
 const Root = "seikan-delivered/"
 
 const (
-	partsOf  = "parts/"  // the list
-	claimsOf = "claims/" // what runs have reserved
+	partsFolder  = "parts/"  // the list
+	claimsFolder = "claims/" // what runs have reserved
 )
 
 // header begins every object.
@@ -41,10 +41,19 @@ type items map[string]item
 // merge adds other items. Of two with the same key, the one delivered last stays.
 func (all items) merge(more items) {
 	for key, i := range more {
-		if old, is := all[key]; !is || i.at >= old.at {
+		if old, found := all[key]; !found || i.at >= old.at {
 			all[key] = i
 		}
 	}
+}
+
+// versions returns the version of each key.
+func (all items) versions() map[string]string {
+	out := make(map[string]string, len(all))
+	for key, i := range all {
+		out[key] = i.version
+	}
+	return out
 }
 
 func folderOf(name, file string) string {
@@ -79,7 +88,10 @@ func list(ctx context.Context, blobs storage.Store, folder string) (names []stri
 	}
 }
 
-var escape, unescape = strings.NewReplacer(`\`, `\\`, "\n", `\n`), strings.NewReplacer(`\\`, `\`, `\n`, "\n")
+var (
+	escape   = strings.NewReplacer(`\`, `\\`, "\n", `\n`)
+	unescape = strings.NewReplacer(`\\`, `\`, `\n`, "\n")
+)
 
 // write stores items as compressed lines: time, version and key.
 func write(ctx context.Context, blobs storage.Store, name string, all items) error {
@@ -118,13 +130,10 @@ func read(ctx context.Context, blobs storage.Store, name string) (items, error) 
 	out := items{}
 	lines := bufio.NewScanner(z)
 	lines.Buffer(nil, 1<<20)
-	for first := true; lines.Scan(); first = false {
-		if first {
-			if lines.Text() != header {
-				return nil, damaged(fmt.Errorf("expected %q, got %q; a newer version may have written it", header, lines.Text()))
-			}
-			continue
-		}
+	if lines.Scan() && lines.Text() != header {
+		return nil, damaged(fmt.Errorf("expected %q, got %q; a newer version may have written it", header, lines.Text()))
+	}
+	for lines.Scan() {
 		at, rest, _ := strings.Cut(lines.Text(), "\t")
 		version, key, ok := strings.Cut(rest, "\t")
 		ms, err := strconv.ParseInt(at, 10, 64)

@@ -26,7 +26,9 @@ func MaskName(ctx context.Context, jobs *state.Jobs, blobs storage.Store, name s
 	if err != nil {
 		return false, err
 	}
-	if slices.Contains(modes, "BATCH") || len(modes) > 0 && len(old) > 0 { // a streaming job without a list would be waited for forever
+	// A streaming job without a list would be waited for forever.
+	mayStillWrite := slices.Contains(modes, "BATCH") || len(modes) > 0 && len(old) > 0
+	if mayStillWrite {
 		return false, nil
 	}
 	// The old list goes first: if it outlived the rows, a later call would copy it over newer claims.
@@ -50,10 +52,10 @@ func Copy(ctx context.Context, blobs storage.Store, from, to string) ([]string, 
 		if errors.Is(err, storage.ErrNotExist) { // a run has merged it into a new part
 			return Copy(ctx, blobs, from, to)
 		}
-		if err == nil {
-			err = write(ctx, blobs, target+strings.TrimPrefix(name, source), all)
-		}
 		if err != nil {
+			return nil, err
+		}
+		if err := write(ctx, blobs, target+strings.TrimPrefix(name, source), all); err != nil {
 			return nil, err
 		}
 	}

@@ -10,11 +10,11 @@ import (
 
 // run is what is known of a run with a claim.
 type run struct {
-	job       state.Job
-	known     bool  // it is in the history
-	order     int64 // number of its claim, 0: not recorded yet
-	direct    bool  // its sinks publish rows before a checkpoint, and a repeated row is an additional one
-	committed bool  // it may have committed a checkpoint
+	job        state.Job
+	known      bool  // it is in the history
+	claimOrder int64 // number of its claim, 0: not recorded yet
+	direct     bool  // its sinks publish rows before a checkpoint, and a repeated row is an additional one
+	committed  bool  // it may have committed a checkpoint
 }
 
 type verdict uint8
@@ -25,13 +25,13 @@ const (
 	unfinished                // the run may have delivered a part of it
 )
 
-// judge decides about the claim of another run, for a claim with the number order.
-func judge(r run, order int64) verdict {
+// verdictOn decides about the claim of another run, for a claim with the number order.
+func verdictOn(r run, order int64) verdict {
 	switch {
 	case !r.known, r.job.Status == state.Finished:
 		return ignore
 	case !r.job.Status.Ended():
-		if r.order == 0 || r.order > order { // it will see this claim
+		if r.claimOrder == 0 || r.claimOrder > order { // it will see this claim
 			return ignore
 		}
 		return busy
@@ -42,7 +42,7 @@ func judge(r run, order int64) verdict {
 }
 
 func (l *List) runOf(ctx context.Context, id string, pipeline int) (r run, err error) {
-	r.order, err = l.Jobs.Reserved(ctx, id, pipeline) // before the status: a run that ends in between has a claim or a part
+	r.claimOrder, err = l.Jobs.Reserved(ctx, id, pipeline) // before the status: a run that ends in between has a claim or a part
 	if err != nil {
 		return r, err
 	}
@@ -73,7 +73,9 @@ func (l *List) runOf(ctx context.Context, id string, pipeline int) (r run, err e
 	}
 	pipelines, err := l.Jobs.Pipelines(ctx, id)
 	for _, p := range pipelines {
-		r.committed = r.committed || p.ID == int64(pipeline) && p.LastCheckpoint > 0
+		if p.ID == int64(pipeline) && p.LastCheckpoint > 0 {
+			r.committed = true
+		}
 	}
 	return r, err
 }

@@ -1,4 +1,6 @@
 // Package location identifies files and directories, whatever name or link leads to them.
+//
+// Start with Within. The package never changes a file. Identities are comparable only on the same machine.
 package location
 
 import (
@@ -18,20 +20,7 @@ func Within(path string) []string {
 	if abs, err := filepath.Abs(path); err == nil {
 		path = abs
 	}
-	var missing []string
-	for {
-		real, err := filepath.EvalSymlinks(path)
-		if err == nil {
-			path = real
-			break
-		}
-		parent := filepath.Dir(path)
-		if !errors.Is(err, fs.ErrNotExist) || parent == path {
-			break
-		}
-		missing = append(missing, filepath.Base(path))
-		path = parent
-	}
+	path, missing := existingAncestor(path)
 	var out []string
 	for p := path; ; p = filepath.Dir(p) {
 		out = append(out, identity(p))
@@ -44,6 +33,23 @@ func Within(path string) []string {
 		out = append(out, out[len(out)-1]+"/"+name)
 	}
 	return out
+}
+
+// existingAncestor returns the longest part of a path that exists, with links resolved, and the names after that part,
+// innermost first.
+func existingAncestor(path string) (existing string, missing []string) {
+	for {
+		resolved, err := filepath.EvalSymlinks(path)
+		if err == nil {
+			return resolved, missing
+		}
+		parent := filepath.Dir(path)
+		if !errors.Is(err, fs.ErrNotExist) || parent == path {
+			return path, missing
+		}
+		missing = append(missing, filepath.Base(path))
+		path = parent
+	}
 }
 
 // identity also recognizes a directory that is mounted in several places.

@@ -1,4 +1,7 @@
 // Package notify speaks the protocols of chat robots and mail servers, for alert channels and sinks.
+//
+// Start with Mailer.Send for email and RobotError for chats. The package never retries: it marks errors for the
+// retry.Policy of its caller.
 package notify
 
 import (
@@ -36,7 +39,8 @@ func SignDingTalk(webhook, secret string, now time.Time) string {
 	if err != nil || secret == "" {
 		return webhook
 	}
-	query, at := u.Query(), strconv.FormatInt(now.UnixMilli(), 10)
+	query := u.Query()
+	at := strconv.FormatInt(now.UnixMilli(), 10)
 	query.Set("timestamp", at)
 	query.Set("sign", base64.StdEncoding.EncodeToString(Sign(secret, at+"\n"+secret)))
 	u.RawQuery = query.Encode()
@@ -52,13 +56,16 @@ func RobotError(body []byte) error {
 		Errcode, Code *int
 		OK            bool
 	}
-	invalid := json.Unmarshal(body, &response)
-	code := *cmp.Or(response.Errcode, response.Code, new(-1))
-	err := fmt.Errorf("the message was not accepted: %.300s", body)
-	switch {
-	case invalid == nil && (code == 0 || response.OK):
+	isJSON := json.Unmarshal(body, &response) == nil
+	code := -1
+	if given := cmp.Or(response.Errcode, response.Code); given != nil {
+		code = *given
+	}
+	if isJSON && (code == 0 || response.OK) {
 		return nil
-	case slices.Contains(rateLimited, code):
+	}
+	err := fmt.Errorf("the message was not accepted: %.300s", body)
+	if slices.Contains(rateLimited, code) {
 		return retry.After(err, 30*time.Second)
 	}
 	return retry.Permanent(err)

@@ -41,25 +41,32 @@ type Mail struct {
 
 // Send returns when the server has accepted the message for all recipients.
 func (s Mailer) Send(ctx context.Context, m Mail, now time.Time) error {
-	conn, err := new(net.Dialer).DialContext(ctx, "tcp", s.Server)
+	err := s.send(ctx, m, now)
 	if err == nil {
-		defer conn.Close()
-		defer context.AfterFunc(ctx, func() { conn.Close() })()
-		var client *smtp.Client
-		if client, err = s.logIn(conn); err == nil {
-			err = s.transmit(client, m, now)
-		}
+		return nil
 	}
-	if err != nil && ctx.Err() != nil {
+	if ctx.Err() != nil {
 		err = errors.New("no answer; port 465 needs the security tls, and port 587 starttls")
 	}
 	if refusal, ok := errors.AsType[*smtp.SMTPError](err); ok && !refusal.Temporary() {
 		err = retry.Permanent(err)
 	}
+	return fmt.Errorf("send the email through %s: %w", s.Server, err)
+}
+
+func (s Mailer) send(ctx context.Context, m Mail, now time.Time) error {
+	conn, err := new(net.Dialer).DialContext(ctx, "tcp", s.Server)
 	if err != nil {
-		return fmt.Errorf("send the email through %s: %w", s.Server, err)
+		return err
 	}
-	return nil
+	defer conn.Close()
+	stop := context.AfterFunc(ctx, func() { conn.Close() })
+	defer stop()
+	client, err := s.logIn(conn)
+	if err != nil {
+		return err
+	}
+	return s.transmit(client, m, now)
 }
 
 func (s Mailer) logIn(conn net.Conn) (client *smtp.Client, err error) {
@@ -87,9 +94,12 @@ func (s Mailer) logIn(conn net.Conn) (client *smtp.Client, err error) {
 }
 
 func (s Mailer) transmit(client *smtp.Client, m Mail, now time.Time) error {
-	from, invalid := mail.ParseAddress(s.From)
+	from, err := mail.ParseAddress(s.From)
+	if err != nil {
+		return err
+	}
 	to, err := mail.ParseAddressList(s.To)
-	if err = cmp.Or(invalid, err); err != nil {
+	if err != nil {
 		return err
 	}
 	var addresses, shown []string
@@ -98,8 +108,12 @@ func (s Mailer) transmit(client *smtp.Client, m Mail, now time.Time) error {
 		shown = append(shown, a.String())
 	}
 	var text bytes.Buffer
-	fmt.Fprintf(&text, "From: %s\r\nTo: %s\r\nSubject: %s\r\nDate: %s\r\nMessage-ID: <%s%s>\r\n", from, strings.Join(shown, ",\r\n "),
-		mime.BEncoding.Encode("utf-8", m.Subject), now.Format(time.RFC1123Z), m.ID, from.Address[strings.LastIndexByte(from.Address, '@'):])
+	atDomain := from.Address[strings.LastIndexByte(from.Address, '@'):]
+	fmt.Fprintf(&text, "From: %s\r\n", from)
+	fmt.Fprintf(&text, "To: %s\r\n", strings.Join(shown, ",\r\n "))
+	fmt.Fprintf(&text, "Subject: %s\r\n", mime.BEncoding.Encode("utf-8", m.Subject))
+	fmt.Fprintf(&text, "Date: %s\r\n", now.Format(time.RFC1123Z))
+	fmt.Fprintf(&text, "Message-ID: <%s%s>\r\n", m.ID, atDomain)
 	text.WriteString("Auto-Submitted: auto-generated\r\nMIME-Version: 1.0\r\n")
 	m.writeContent(&text)
 	if err := client.SendMail(from.Address, addresses, &text); err != nil {
@@ -117,13 +131,13 @@ func (m Mail) writeContent(text *bytes.Buffer) {
 	text.WriteString("Content-Type: text/plain; charset=utf-8\r\nContent-Transfer-Encoding: quoted-printable\r\n\r\n")
 	body := quotedprintable.NewWriter(text)
 	fmt.Fprintln(body, m.Text)
-	_ = body.Close()
-	if m.CSVName == "" { // a buffer cannot fail
+	_ = body.Close() // a buffer cannot fail
+	if m.CSVName == "" {
 		return
 	}
 	fmt.Fprintf(text, "\r\n--%s\r\nContent-Type: text/csv; charset=utf-8\r\nContent-Transfer-Encoding: base64\r\nContent-Disposition: %s\r\n\r\n",
 		boundary, mime.FormatMediaType("attachment", map[string]string{"filename": m.CSVName}))
-	for line := range slices.Chunk(m.CSV, 57) {
+	for line := range slices.Chunk(m.CSV, 57) { // 76 characters in base64
 		text.WriteString(base64.StdEncoding.EncodeToString(line) + "\r\n")
 	}
 	text.WriteString("--" + boundary + "--\r\n")

@@ -1,9 +1,10 @@
 // Package pathguard keeps jobs away from a node's own files. Without it, whoever may run a job could
 // read the cluster key through it, or overwrite the node's state.
+//
+// Start with Paths.Path. A path must never be judged by its spelling alone: links are resolved first.
 package pathguard
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -43,7 +44,10 @@ func (p Paths) Within(dirs ...string) Paths { return slices.Clone(p).with(dirs, 
 
 func (p Paths) with(paths []string, allowed bool) Paths {
 	for _, path := range paths {
-		if abs, err := filepath.Abs(path); path != "" && err == nil {
+		if path == "" {
+			continue
+		}
+		if abs, err := filepath.Abs(path); err == nil {
 			p = append(p, rule{resolve(abs), allowed})
 		}
 	}
@@ -63,12 +67,13 @@ func (p Paths) File(f *os.File) error {
 }
 
 // Path refuses a path that is protected or is in a protected directory.
-func (p Paths) Path(op, path string) error { return p.path(op, path, false) }
+func (p Paths) Path(op, path string) error { return p.check(op, path, false) }
 
 // Tree refuses what Path does, and directories that contain a protected path.
-func (p Paths) Tree(op, path string) error { return p.path(op, path, true) }
+func (p Paths) Tree(op, path string) error { return p.check(op, path, true) }
 
-func (p Paths) path(op, path string, above bool) error {
+// check resolves a path and applies the rules. With tree, a directory that contains a protected path is refused, too.
+func (p Paths) check(op, path string, tree bool) error {
 	if len(p) == 0 {
 		return nil
 	}
@@ -80,24 +85,32 @@ func (p Paths) path(op, path string, above bool) error {
 		path = dir + "/" + path
 	}
 	// Callers may or may not clean the path, and .. after a link leads to another place in each case.
-	return cmp.Or(p.refuse(op, resolve(filepath.Clean(path)), above), p.refuse(op, resolve(path), above))
+	if err := p.refuse(op, resolve(filepath.Clean(path)), tree); err != nil {
+		return err
+	}
+	return p.refuse(op, resolve(path), tree)
 }
 
-func (p Paths) refuse(op, path string, above bool) error {
+// refuse applies the rules to a resolved path.
+func (p Paths) refuse(op, path string, tree bool) error {
 	var allowed []string
 	for _, r := range p {
-		if dir := r.path; r.allowed {
-			allowed = append(allowed, dir)
-		} else if within(path, dir) || above && within(dir, path) {
-			return &Error{Protected: dir, PathError: fs.PathError{Op: op, Path: path, Err: fmt.Errorf(
-				"%s holds configuration, keys or state of this node, which jobs must not reach; keep data elsewhere: %w", dir, fs.ErrPermission)}}
+		if r.allowed {
+			allowed = append(allowed, r.path)
+			continue
+		}
+		if within(path, r.path) || tree && within(r.path, path) {
+			why := fmt.Errorf("%s holds configuration, keys or state of this node, which jobs must not reach; keep data elsewhere: %w",
+				r.path, fs.ErrPermission)
+			return &Error{Protected: r.path, PathError: fs.PathError{Op: op, Path: path, Err: why}}
 		}
 	}
-	if len(allowed) > 0 && !slices.ContainsFunc(allowed, func(dir string) bool { return within(path, dir) }) {
-		return &Error{PathError: fs.PathError{Op: op, Path: path, Err: fmt.Errorf(
-			"jobs may only use files in %s; an admin can add folders to seatunnel.seikan.allowed-folders: %w", strings.Join(allowed, ", "), fs.ErrPermission)}}
+	if len(allowed) == 0 || slices.ContainsFunc(allowed, func(dir string) bool { return within(path, dir) }) {
+		return nil
 	}
-	return nil
+	why := fmt.Errorf("jobs may only use files in %s; an admin can add folders to seatunnel.seikan.allowed-folders: %w",
+		strings.Join(allowed, ", "), fs.ErrPermission)
+	return &Error{PathError: fs.PathError{Op: op, Path: path, Err: why}}
 }
 
 func within(path, dir string) bool {

@@ -57,7 +57,7 @@ func (c Config) Lease(ctx context.Context, d dialect.Dialect) (*Lease, error) {
 		}
 		if c.Pool != nil {
 			b.SetMaxIdleConns(idleSessions)
-			b.SetConnMaxIdleTime(connpool.Idle)
+			b.SetConnMaxIdleTime(connpool.IdleTimeout)
 		}
 		return b, nil
 	})

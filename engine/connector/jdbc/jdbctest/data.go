@@ -14,7 +14,7 @@ import (
 
 // PoolingJob returns a job on a node that keeps connections for the next job.
 func PoolingJob(t *testing.T) plugin.Job {
-	p := connpool.New(connpool.Idle, connpool.Most, slog.New(slog.DiscardHandler))
+	p := connpool.New(connpool.IdleTimeout, connpool.MaxIdle, slog.New(slog.DiscardHandler))
 	t.Cleanup(p.Close)
 	j := Job(t)
 	j.Connections = p
