@@ -4,6 +4,8 @@ import (
 	"context"
 	"database/sql"
 	"errors"
+
+	"seikan/engine/foundation/retry"
 )
 
 // ErrRaced means that another session was faster, and that the transaction will find what it did if it is repeated.
@@ -15,12 +17,18 @@ const MaxRaces = 10
 // InTransaction runs do between BEGIN and COMMIT, again if another session was faster. If it fails, it runs ROLLBACK with
 // the context rescue, because that is also required while the task is being stopped.
 func InTransaction(ctx, rescue context.Context, conn *sql.Conn, d Dialect, do func(ctx context.Context) error) error {
-	for try := 1; ; try++ {
+	return RetryRaces(ctx, func() (bool, error) {
 		err := transaction(ctx, rescue, conn, d, do)
-		if err == nil || try == MaxRaces || d.Begin() == "" || !errors.Is(err, ErrRaced) && d.Classify(err) != Raced {
-			return err
+		if err == nil || d.Begin() == "" {
+			return false, err
 		}
-	}
+		return errors.Is(err, ErrRaced) || d.Classify(err) == Raced, err
+	})
+}
+
+// RetryRaces repeats an attempt at once while it loses against another session, up to MaxRaces attempts in all.
+func RetryRaces(ctx context.Context, attempt func() (raced bool, err error)) error {
+	return retry.Policy{Attempts: MaxRaces, Interrupted: retry.ContextError}.While(ctx, attempt)
 }
 
 func transaction(ctx, rescue context.Context, conn *sql.Conn, d Dialect, do func(ctx context.Context) error) (err error) {

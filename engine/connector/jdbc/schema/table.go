@@ -102,17 +102,19 @@ func fold(names []string) []string {
 
 // refusal runs a statement and returns why the database refuses it, or "". The error is one that a retry may fix.
 func refusal(ctx context.Context, conn *sql.Conn, d dialect.Dialect, statement string) (reason string, _ error) {
-	for try := 1; ; try++ {
+	err := dialect.RetryRaces(ctx, func() (bool, error) {
 		_, err := conn.ExecContext(ctx, statement)
-		switch kind := d.Classify(err); {
-		case err == nil:
-			return "", nil
-		case kind == dialect.Permanent || kind == dialect.RejectedRow:
-			return err.Error(), nil
-		case kind != dialect.Raced || try == dialect.MaxRaces || d.Traits().TransactionalDDL:
-			return "", dialect.Failed(d, err, statement)
+		if err == nil {
+			return false, nil
 		}
-	}
+		kind := d.Classify(err)
+		if kind == dialect.Permanent || kind == dialect.RejectedRow {
+			reason = err.Error()
+			return false, nil
+		}
+		return kind == dialect.Raced && !d.Traits().TransactionalDDL, dialect.Failed(d, err, statement)
+	})
+	return reason, err
 }
 
 func pathsOf(tables []*Table) []record.TablePath {

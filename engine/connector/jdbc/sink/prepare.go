@@ -73,11 +73,10 @@ func (p *preparation) prepareAll(ctx context.Context, sinks []*sink) error {
 		if p.d.Traits().TransactionalDDL {
 			err = dialect.InTransaction(ctx, context.WithoutCancel(ctx), p.conn, p.d, prepare)
 		} else {
-			for try := 1; ; try++ { // another sink may create the table at the same time
-				if err = prepare(ctx); err == nil || try == dialect.MaxRaces || p.d.Classify(err) != dialect.Raced {
-					break
-				}
-			}
+			err = dialect.RetryRaces(ctx, func() (bool, error) { // another sink may create the table at the same time
+				err := prepare(ctx)
+				return err != nil && p.d.Classify(err) == dialect.Raced, err
+			})
 		}
 		if err != nil {
 			return err

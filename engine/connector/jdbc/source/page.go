@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
@@ -69,30 +70,46 @@ func (c *Capture) current(ctx context.Context, name string, key *record.PrimaryK
 
 // Page reads the rows of a table that follow after, which is the Next of the previous page or nil. It may repeat the last row of that page.
 // The rows have the visible columns of t; if the table has others, the error is a ChangedError.
-func (c *Capture) Page(ctx context.Context, t *record.Schema, after []byte) (*cdc.Page, error) {
-	for try := 1; ; try++ { // the table may change between its description and the query
-		s, err := c.current(ctx, t.Table(), t.PrimaryKey)
+func (c *Capture) Page(ctx context.Context, t *record.Schema, after []byte) (page *cdc.Page, err error) {
+	// The table may change between its description and the query, which then fails or rejects rows.
+	repeated := false
+	policy := retry.Policy{Attempts: 3, OnRetry: func(error, time.Duration) {
+		if page != nil {
+			page.Release()
+		}
+		page = nil
+		repeated = true
+	}}
+	err = policy.While(context.WithoutCancel(ctx), func() (bool, error) { // the queries notice the end of ctx
+		s, err := c.unchanged(ctx, t)
 		if err != nil {
-			return nil, err
+			return false, err
 		}
-		if s == nil {
-			return nil, &cdc.ChangedError{}
+		if page, err = s.page(ctx, c.Visible(t), after); err != nil {
+			return retry.IsPermanent(err), err
 		}
-		now := s.tables[0]
-		if !sameColumns(t, now.logged) {
-			return nil, &cdc.ChangedError{Now: now.logged}
-		}
-		if len(now.key) == 0 {
-			return nil, retry.Permanent(fmt.Errorf("table %s has no key", t.Table()))
-		}
-		p, err := s.page(ctx, c.Visible(t), after)
-		if try == 3 || !retry.IsPermanent(err) && (err != nil || len(p.Rejected) == 0 || try > 1) {
-			return p, err
-		}
-		if p != nil {
-			p.Release()
-		}
+		return len(page.Rejected) > 0 && !repeated, nil
+	})
+	return page, err
+}
+
+// unchanged returns a source for a table that still has a key and the columns of t.
+func (c *Capture) unchanged(ctx context.Context, t *record.Schema) (*Source, error) {
+	s, err := c.current(ctx, t.Table(), t.PrimaryKey)
+	if err != nil {
+		return nil, err
 	}
+	if s == nil {
+		return nil, &cdc.ChangedError{}
+	}
+	now := s.tables[0]
+	if !sameColumns(t, now.logged) {
+		return nil, &cdc.ChangedError{Now: now.logged}
+	}
+	if len(now.key) == 0 {
+		return nil, retry.Permanent(fmt.Errorf("table %s has no key", t.Table()))
+	}
+	return s, nil
 }
 
 // sameColumns reports whether two definitions have the same key, and the same names and types in any order.

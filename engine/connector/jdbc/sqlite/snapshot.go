@@ -6,6 +6,7 @@ import (
 	"errors"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
 )
 
@@ -24,17 +25,17 @@ func (d files) OpenSnapshot(ctx context.Context, sessions []*sql.Conn) error {
 	if mode != "wal" {
 		return dialect.ErrBlocksWriters
 	}
-	for range snapshotTries {
+	return retry.Policy{Attempts: snapshotTries, Interrupted: retry.ContextError}.While(ctx, func() (bool, error) {
 		if same, err := d.beginAll(ctx, sessions); err != nil || same {
-			return err
+			return false, err
 		}
 		for _, conn := range sessions {
 			if _, err := conn.ExecContext(ctx, "ROLLBACK"); err != nil {
-				return dialect.Failed(d, err, "ROLLBACK")
+				return false, dialect.Failed(d, err, "ROLLBACK")
 			}
 		}
-	}
-	return errors.New("the database changes too often for several readers to agree on a snapshot; set parallelism = 1")
+		return true, errors.New("the database changes too often for several readers to agree on a snapshot; set parallelism = 1")
+	})
 }
 
 // beginAll begins a read transaction in each session, and reports whether nothing was committed meanwhile. Only the values of
