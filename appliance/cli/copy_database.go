@@ -18,6 +18,7 @@ import (
 	"seikan/engine/manage/jobgen"
 	"seikan/engine/manage/submit"
 	"seikan/engine/plugin"
+	"seikan/engine/runtime/task"
 )
 
 // copyDatabase copies the tables of a database. The same command resumes a copy that was interrupted.
@@ -134,22 +135,13 @@ func (r *copyRequest) databaseName(from, to jobgen.Endpoint) string {
 	return strings.Join(words, " ")
 }
 
-// leftOutHandler keeps the list of what a sink has left out, for the end of the output, and passes on all other records.
-type leftOutHandler struct {
-	slog.Handler
-	list *plugin.SkippedObjects
-}
-
-func (h leftOutHandler) WithAttrs(attrs []slog.Attr) slog.Handler {
-	return leftOutHandler{h.Handler.WithAttrs(attrs), h.list}
-}
-
-func (h leftOutHandler) Handle(ctx context.Context, r slog.Record) error {
-	for a := range r.Attrs {
-		if list, ok := a.Value.Any().(plugin.SkippedObjects); ok {
-			*h.list = list
-			return nil
+// keepSkipped returns a master.Local.Skipped that keeps the objects in list, for the end of the output. logFile gets them at
+// once; it may be nil.
+func keepSkipped(list *plugin.SkippedObjects, logFile *slog.Logger) func(string, int, plugin.SkippedObjects) {
+	return func(jobID string, pipeline int, objects plugin.SkippedObjects) {
+		*list = objects
+		if logFile != nil {
+			task.LogSkipped(logFile.With("job", jobID, "pipeline", pipeline), objects)
 		}
 	}
-	return h.Handler.Handle(ctx, r)
 }

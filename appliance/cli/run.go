@@ -149,9 +149,6 @@ func (r runRequest) log(t *terminal) *slog.Logger {
 	if r.quiet {
 		h.Level = slog.LevelWarn
 	}
-	if r.leftOut != nil {
-		return slog.New(leftOutHandler{h, r.leftOut})
-	}
 	return slog.New(h)
 }
 
@@ -207,6 +204,9 @@ func runJob(ctx context.Context, t *terminal, r runRequest) int {
 			t.show(err, nil)
 		}
 	}()
+	if r.leftOut != nil {
+		l.Master.Skipped = keepSkipped(r.leftOut, t.log)
+	}
 	if !r.console {
 		return runOn(ctx, t, l, file, r, log, func(*master.LocalRun) {})
 	}

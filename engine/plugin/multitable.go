@@ -41,11 +41,11 @@ type TargetChecker interface {
 // Completer is a MultiTableSink with work that must follow all rows, such as adding constraints.
 type Completer interface {
 	// Complete is called when all rows of a pipeline are committed. It may take long. After an error the pipeline restarts, so it
-	// must be idempotent.
-	Complete(ctx context.Context, task Task) error
+	// must be idempotent. The engine reports the skipped objects to the user, also after an error.
+	Complete(ctx context.Context, task Task) (SkippedObjects, error)
 }
 
-// SkippedObjects lists the objects that were not copied, such as views. A Completer logs it as the value of an attribute of one warning.
+// SkippedObjects lists the objects that were not copied, such as views.
 type SkippedObjects []string
 
 // String separates the items by semicolons.

@@ -48,6 +48,8 @@ type CoordinatorConfig struct {
 	StoreTables func(context.Context, plugin.TableReport) error
 	// Delivered remembers what the job delivers, for a source that reads only what is new; else nil.
 	Delivered *incremental.List
+	// Skipped gets the objects that a sink has left out; nil: LogSkipped.
+	Skipped func(plugin.SkippedObjects)
 }
 
 // SubtaskHandle is a subtask as its coordinator sees it, in this process or on another node.
@@ -229,20 +231,6 @@ func (pc *PipelineCoordinator) Run(ctx context.Context) (kind record.BarrierKind
 		failpoint.Point("delivered.after")
 	}
 	return kind, err
-}
-
-// completeSinks lets the sinks do what must follow all rows.
-func (pc *PipelineCoordinator) completeSinks(ctx context.Context) error {
-	for i, s := range pc.sinks() {
-		for _, g := range s.Groups() {
-			if c, ok := g.Joined.(plugin.Completer); ok {
-				if err := c.Complete(ctx, pc.task(s.Action)); err != nil {
-					return pc.atSink(fmt.Errorf("%s: %w", s.Action, err), i)
-				}
-			}
-		}
-	}
-	return nil
 }
 
 // removeNotes tells the sinks that the pipeline has finished. The job does not wait for them for long.

@@ -32,12 +32,13 @@ type Completion struct {
 	designs []*design // of the incomplete tables
 }
 
-// Run completes the tables, and logs the definitions that the database refuses. After a failure, a new Completion can repeat it.
-func (c *Completion) Run(ctx context.Context) error {
+// Run completes the tables, and returns the definitions that the target lacks, also if only the last step fails.
+// After a failure, a new Completion can repeat it.
+func (c *Completion) Run(ctx context.Context) (plugin.SkippedObjects, error) {
 	d := c.Tables[0].Dialect
 	listed, err := incompleteTables(ctx, c.Conn, d)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	var created []*Table
 	for _, s := range c.Tables {
@@ -50,7 +51,7 @@ func (c *Completion) Run(ctx context.Context) error {
 			quiet := *s
 			quiet.Log = nil // it has warned when it created the table
 			if g, err = quiet.design(ctx, c.Conn, c.Definitions); err != nil {
-				return err
+				return nil, err
 			}
 		}
 		g.leftOut = slices.Concat(g.leftOut, refused)
@@ -61,24 +62,21 @@ func (c *Completion) Run(ctx context.Context) error {
 	}
 	leftOut, err := c.add(ctx)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if checker, ok := d.(dialect.LateChecker); ok {
 		violations, err := checker.Violations(ctx, c.Conn, pathsOf(c.Tables))
 		if err != nil {
-			return err
+			return nil, err
 		}
 		for _, text := range violations {
 			c.Log.Warn("a foreign key is violated: " + text)
 		}
 	}
-	if len(leftOut) > 0 {
-		c.Log.Warn("the target lacks some definitions of the source", "left_out", plugin.SkippedObjects(leftOut))
-	}
 	if listed == nil {
-		return nil
+		return leftOut, nil
 	}
-	return unlistIncomplete(ctx, c.Conn, d, created)
+	return leftOut, unlistIncomplete(ctx, c.Conn, d, created)
 }
 
 func (c *Completion) hasAdditions(s *Table) bool {

@@ -1,0 +1,42 @@
+package task
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+
+	"seikan/engine/plugin"
+)
+
+// completeSinks lets the sinks do what must follow all rows.
+func (pc *PipelineCoordinator) completeSinks(ctx context.Context) error {
+	for i, s := range pc.sinks() {
+		for _, g := range s.Groups() {
+			completer, ok := g.Joined.(plugin.Completer)
+			if !ok {
+				continue
+			}
+			skipped, err := completer.Complete(ctx, pc.task(s.Action))
+			pc.reportSkipped(skipped)
+			if err != nil {
+				return pc.atSink(fmt.Errorf("%s: %w", s.Action, err), i)
+			}
+		}
+	}
+	return nil
+}
+
+// LogSkipped warns of the objects that a sink has left out.
+func LogSkipped(log *slog.Logger, skipped plugin.SkippedObjects) {
+	log.Warn("the target lacks some definitions of the source", "left_out", skipped)
+}
+
+func (pc *PipelineCoordinator) reportSkipped(skipped plugin.SkippedObjects) {
+	switch {
+	case len(skipped) == 0:
+	case pc.cfg.Skipped != nil:
+		pc.cfg.Skipped(skipped)
+	default:
+		LogSkipped(pc.cfg.Log, skipped)
+	}
+}
