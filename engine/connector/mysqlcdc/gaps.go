@@ -12,7 +12,7 @@ import (
 // gap reports changes that the log will not have. It rejects a mirror, and warns other jobs.
 func (i *inspection) gap(option, help, format string, args ...any) {
 	if i.db.mirror {
-		i.Wrong(option, help, format, args...)
+		i.Reject(option, help, format, args...)
 	} else {
 		i.warnAlways(option, help, format, args...)
 	}

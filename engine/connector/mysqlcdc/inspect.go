@@ -63,7 +63,7 @@ func (i *inspection) tables(ctx context.Context, tables []*record.Schema) error 
 func (i *inspection) settings() {
 	v := i.db.variables
 	if v["log_bin"] != "ON" {
-		i.Wrong("base-url", "set log_bin = binlog, server_id = 1 and binlog_format = ROW in the section [mysqld] of its configuration; then restart the server", "binary logging is disabled on the server")
+		i.Reject("base-url", "set log_bin = binlog, server_id = 1 and binlog_format = ROW in the section [mysqld] of its configuration; then restart the server", "binary logging is disabled on the server")
 		return
 	}
 	for _, s := range []struct{ name, want, what string }{
@@ -72,7 +72,7 @@ func (i *inspection) settings() {
 		{"binlog_row_value_options", "", "the log has only parts of changed JSON values"},
 	} {
 		if value, known := v[s.name]; known && !strings.EqualFold(value, s.want) {
-			i.Wrong("base-url", fmt.Sprintf("SET GLOBAL %s = '%s'; open sessions keep the old value, so reconnect applications, and set it in the configuration as well", s.name, s.want), "%s: %s is %s", s.what, s.name, value)
+			i.Reject("base-url", fmt.Sprintf("SET GLOBAL %s = '%s'; open sessions keep the old value, so reconnect applications, and set it in the configuration as well", s.name, s.want), "%s: %s is %s", s.what, s.name, value)
 		}
 	}
 	if value, known := v["binlog_row_metadata"]; known && value != "FULL" {
@@ -94,7 +94,7 @@ func (i *inspection) rights(ctx context.Context) error {
 		return err
 	}
 	user := i.Options.String("username")
-	i.Wrong("username", "GRANT REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO '"+user+"'@'%'", "user %s may not read the server's log", user)
+	i.Reject("username", "GRANT REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO '"+user+"'@'%'", "user %s may not read the server's log", user)
 	return nil
 }
 
@@ -125,10 +125,10 @@ func (i *inspection) table(ctx context.Context, conn *sql.Conn, option string, t
 	if len(rows) > 0 {
 		switch kind, engine := rows[0][0], rows[0][1]; {
 		case strings.Contains(kind, "VIEW"):
-			i.Wrong(option, "", "%s is a view, whose changes are not in the log; name its base tables", t.Table())
+			i.Reject(option, "", "%s is a view, whose changes are not in the log; name its base tables", t.Table())
 			return nil
 		case kind == "SYSTEM VERSIONED":
-			i.Wrong(option, "exclude it, and copy it with the Jdbc source", "table %s is system-versioned, so the log mixes historical and current rows", t.Table())
+			i.Reject(option, "exclude it, and copy it with the Jdbc source", "table %s is system-versioned, so the log mixes historical and current rows", t.Table())
 		case !slices.Contains([]string{"InnoDB", "RocksDB", "TokuDB", "ndbcluster"}, engine):
 			i.Warn(option, "ALTER TABLE "+name+" ENGINE = InnoDB", "table %s has the engine %s, which has no snapshots: changes during the copy may arrive twice", t.Table(), engine)
 		}
@@ -140,7 +140,7 @@ func (i *inspection) table(ctx context.Context, conn *sql.Conn, option string, t
 			return err
 		}
 		user := i.Options.String("username")
-		i.Wrong("username", "GRANT SELECT ON "+name+" TO '"+user+"'@'%'", "user %s may not read all columns of table %s", user, t.Table())
+		i.Reject("username", "GRANT SELECT ON "+name+" TO '"+user+"'@'%'", "user %s may not read all columns of table %s", user, t.Table())
 	}
 	return i.cascades(ctx, conn, option, t)
 }

@@ -40,7 +40,7 @@ func (i *inspection) slot(ctx context.Context, conn *sql.Conn) error {
 		return err
 	}
 	if why, help := db.refusal(s); why != "" {
-		i.Wrong("slot.name", help, "%s", why)
+		i.Reject("slot.name", help, "%s", why)
 	} else if db.identity != "" && db.continues(s) && !db.resumes && !db.keep && s.owner.job != db.job {
 		i.Warn("slot.name", "each job needs its own slot.name", "the job continues with slot %s, which exists; a job that used it before can no longer be restored", db.slot)
 	}
@@ -95,13 +95,13 @@ func (i *inspection) server(ctx context.Context, conn *sql.Conn) error {
 		return i.db.conn.Failed(err, ask)
 	}
 	if level != "logical" {
-		i.Wrong("base-url", "ALTER SYSTEM SET wal_level = logical; then restart the server", "logical decoding is disabled: wal_level is %s, not logical", level)
+		i.Reject("base-url", "ALTER SYSTEM SET wal_level = logical; then restart the server", "logical decoding is disabled: wal_level is %s, not logical", level)
 	}
 	if !may {
-		i.Wrong("username", "ALTER ROLE "+quoted(user)+" REPLICATION", "user %s may not read the log", user)
+		i.Reject("username", "ALTER ROLE "+quoted(user)+" REPLICATION", "user %s may not read the log", user)
 	}
 	if free <= 0 && !exists {
-		i.Wrong("slot.name", "drop one that is not needed: SELECT slot_name, active FROM pg_replication_slots; or ALTER SYSTEM SET max_replication_slots, and restart the server",
+		i.Reject("slot.name", "drop one that is not needed: SELECT slot_name, active FROM pg_replication_slots; or ALTER SYSTEM SET max_replication_slots, and restart the server",
 			"all replication slots of the server are in use")
 	}
 	if keeps == "-1" {
@@ -171,19 +171,19 @@ func (i *inspection) table(t *record.Schema, e *entry, f tableFacts) {
 	h, before := hazardOf(f.identities), len(i.Errors)
 	switch {
 	case f.root != "":
-		i.Wrong(option, "name "+f.root, "table %s is a partition, whose changes are in the log of the whole table", name)
+		i.Reject(option, "name "+f.root, "table %s is a partition, whose changes are in the log of the whole table", name)
 	case e.Kind != "r" && e.Kind != "p":
-		i.Wrong(option, "", "%s is not a table, so its changes are not in the log", name)
+		i.Reject(option, "", "%s is not a table, so its changes are not in the log", name)
 	case e.Kind == "r" && !e.Parts[0].Logged:
-		i.Wrong(option, "ALTER TABLE "+name+" SET LOGGED", "table %s is unlogged, so its changes are not in the log", name)
+		i.Reject(option, "ALTER TABLE "+name+" SET LOGGED", "table %s is unlogged, so its changes are not in the log", name)
 	case !f.readable:
-		i.Wrong("username", "GRANT SELECT ON "+name+" TO "+quoted(i.db.user), "user %s may not read table %s", i.db.user, name)
+		i.Reject("username", "GRANT SELECT ON "+name+" TO "+quoted(i.db.user), "user %s may not read table %s", i.db.user, name)
 	case t.PrimaryKey == nil && (h == nil || !i.AcceptsKeyless()):
 		i.Keyless(option, name, t)
 	case t.PrimaryKey != nil && f.identity != "f" && slices.ContainsFunc(t.PrimaryKey.Columns, func(c string) bool { return !slices.Contains(f.identified, c) }):
-		i.Wrong(option, identify, "the log does not have the key (%s) of rows that are changed in table %s", strings.Join(t.PrimaryKey.Columns, ", "), name)
+		i.Reject(option, identify, "the log does not have the key (%s) of rows that are changed in table %s", strings.Join(t.PrimaryKey.Columns, ", "), name)
 	case h != nil && e.Publication.Member == "":
-		i.Wrong(option, h.help, wouldBlock, name, h.reason)
+		i.Reject(option, h.help, wouldBlock, name, h.reason)
 	case h != nil: // rejecting the job would not help the application, which may only insert
 		i.Warn(option, h.help, "table %s is already published, so UPDATE and DELETE on it fail: %s", name, h.reason)
 	case e.Kind == "p" && !f.keyed:
@@ -199,14 +199,14 @@ func (i *inspection) table(t *record.Schema, e *entry, f tableFacts) {
 			g.option = option
 		}
 		if i.db.mirror {
-			i.Wrong(g.option, g.help, "%s", g.text)
+			i.Reject(g.option, g.help, "%s", g.text)
 		} else {
 			i.incomplete(g)
 		}
 	}
 	// A running job inspects only its new tables.
 	if i.db.mirror && !i.Quiet && slices.ContainsFunc(e.Children, func(oid uint32) bool { return !i.oids[oid] }) {
-		i.Wrong(option, "name the inheriting tables as well; each copy then has the rows of its own table", "other tables inherit from table %s, and the job does not copy them", name)
+		i.Reject(option, "name the inheriting tables as well; each copy then has the rows of its own table", "other tables inherit from table %s, and the job does not copy them", name)
 	}
 	for _, a := range e.Attributes {
 		if a.Generated {
@@ -230,7 +230,7 @@ func (i *inspection) incomplete(g gap) {
 func (i *inspection) publication(ctx context.Context, conn *sql.Conn, exists bool, lacking []*record.Schema, owned bool) error {
 	statement := i.db.publication.statement(exists, lacking)
 	if !i.db.publication.own {
-		i.Wrong("debezium", statement, "publication %s lacks tables of the job, and publication.autocreate.mode is disabled", i.db.publication.name)
+		i.Reject("debezium", statement, "publication %s lacks tables of the job, and publication.autocreate.mode is disabled", i.db.publication.name)
 		return nil
 	}
 	may, err := i.db.ownsPublication(ctx, conn)
@@ -238,7 +238,7 @@ func (i *inspection) publication(ctx context.Context, conn *sql.Conn, exists boo
 		err = i.db.ask(ctx, conn, &may, "SELECT has_database_privilege(current_database(), 'CREATE')")
 	}
 	if err == nil && (!may || !owned) {
-		i.Wrong("username", "an administrator can do so: "+statement,
+		i.Reject("username", "an administrator can do so: "+statement,
 			"the user may not publish the changes of the tables: this requires their owner, who also owns the publication or, to create it, has the privilege CREATE on the database")
 	}
 	return err

@@ -30,21 +30,21 @@ func (w *window) release() {
 
 // collector turns events of the log into windows.
 type collector struct {
-	f      *follower
-	tables []*rows
-	from   record.Position
-	rows   int
-	bytes  int
-	bad    []plugin.DirtyRow
+	follower *follower
+	tables   []*tableRows
+	from     record.Position
+	rows     int
+	bytes    int
+	rejected []plugin.DirtyRow
 
-	changed    []*rows // the tables that have rows in the window, in the order of their first ones
-	most       int     // rows of one of them
-	continues  bool    // the last window has ended within a transaction
-	consistent bool    // the window begins after the snapshots
+	changed    []*tableRows // the tables that have rows in the window, in the order of their first ones
+	mostRows   int          // rows of one of them
+	continues  bool         // the last window has ended within a transaction
+	consistent bool         // the window begins after the snapshots
 }
 
-// rows are those of one table in the current window.
-type rows struct {
+// tableRows are those of one table in the current window.
+type tableRows struct {
 	schema   *record.Schema
 	output   output
 	key      []int
@@ -58,14 +58,14 @@ type rows struct {
 }
 
 func newCollector(f *follower, log Log) (*collector, error) {
-	c := &collector{f: f, continues: f.at.Skip > 0}
-	for i, t := range f.sec.Tables {
+	c := &collector{follower: f, continues: f.at.Skip > 0}
+	for i, t := range f.section.Tables {
 		d, err := log.Decoder(i)
 		if err != nil {
 			c.release()
-			return nil, ofTable(t.Table(), retry.Permanent(fmt.Errorf("table %s: %w", t.Table(), err)))
+			return nil, tableError(t.Table(), retry.Permanent(fmt.Errorf("table %s: %w", t.Table(), err)))
 		}
-		r := &rows{schema: f.r.s.withZones(t), decoder: d, output: f.outputs[i]}
+		r := &tableRows{schema: f.reader.source.withZones(t), decoder: d, output: f.outputs[i]}
 		r.misfits, _ = d.(MisfitDecoder)
 		if t.PrimaryKey != nil {
 			for _, name := range t.PrimaryKey.Columns {
@@ -74,7 +74,7 @@ func newCollector(f *follower, log Log) (*collector, error) {
 		}
 		c.tables = append(c.tables, r)
 	}
-	c.consistent = c.passed()
+	c.consistent = c.pastSnapshots()
 	var err error
 	c.from, err = c.position(nil)
 	return c, err
@@ -86,23 +86,23 @@ func (c *collector) release() {
 	}
 }
 
-// passed reports whether the log has been read beyond all snapshots of the tables, and to the end of a transaction.
-func (c *collector) passed() bool {
-	sec := c.f.sec
+// pastSnapshots reports whether the log has been read beyond all snapshots of the tables, and to the end of a transaction.
+func (c *collector) pastSnapshots() bool {
+	sec := c.follower.section
 	for _, state := range sec.States {
 		if state.Pass != 0 {
 			return false
 		}
 	}
-	return c.f.at.Skip == 0 && !sec.CopyAgain && (sec.Until == "" || c.f.r.s.db.Reached(c.f.at.Offset, sec.Until))
+	return c.follower.at.Skip == 0 && !sec.CopyAgain && (sec.Until == "" || c.follower.reader.source.db.Reached(c.follower.at.Offset, sec.Until))
 }
 
 // position returns where the log has been read to.
 func (c *collector) position(end *endReason) (record.Position, error) {
-	at := c.f.at
+	at := c.follower.at
 	at.Next = end
 	token, err := json.Marshal(at)
-	return record.Position{Rows: c.f.rows, Token: token, Done: end != nil}, err
+	return record.Position{Rows: c.follower.rows, Token: token, Done: end != nil}, err
 }
 
 // A window grows with its tables, because batches and statements with few rows are expensive.
@@ -114,14 +114,14 @@ const (
 
 // full reports whether the window is large enough. It rather ends between two transactions.
 func (c *collector) full() bool {
-	task := &c.f.r.task
-	rows := c.most
+	task := &c.follower.reader.task
+	rows := c.mostRows
 	maxRows := task.MaxRows()
 	maxBytes := min(plugin.BatchBytes+len(c.changed)*tableBytes, windowBytes)
 	if task.BatchRows > 0 { // barriers wait for the whole window
 		rows = c.rows
 	}
-	if c.f.at.Skip > 0 {
+	if c.follower.at.Skip > 0 {
 		return rows >= maxRows || c.bytes >= maxBytes+plugin.BatchBytes
 	}
 	return c.continues || rows >= maxRows/2 || c.bytes >= maxBytes || len(c.changed) >= windowTables
@@ -130,8 +130,8 @@ func (c *collector) full() bool {
 // change adds the rows of an event, unless they have been read before.
 func (c *collector) change(e *Event) {
 	r := c.tables[e.Table]
-	if n := e.rows(); c.f.seen+n <= c.f.skip { // perhaps with other columns
-		c.f.seen += n
+	if n := e.rows(); c.follower.seen+n <= c.follower.skip { // perhaps with other columns
+		c.follower.seen += n
 		return
 	}
 	before, after := record.UpdateBefore, record.UpdateAfter
@@ -151,18 +151,18 @@ func (c *collector) change(e *Event) {
 		if one.row == nil {
 			continue
 		}
-		c.f.seen++
-		if c.f.seen <= c.f.skip {
+		c.follower.seen++
+		if c.follower.seen <= c.follower.skip {
 			continue
 		}
-		c.f.rows++
-		c.f.at.Skip = c.f.seen
-		if c.f.muted[e.Table] || e.Gone && one.kind != record.Delete {
+		c.follower.rows++
+		c.follower.at.Skip = c.follower.seen
+		if c.follower.muted[e.Table] || e.Gone && one.kind != record.Delete {
 			continue
 		}
-		if j := c.f.judges[e.Table]; j == nil || !j.done(&c.f.current, r.decoder, one.row) {
+		if j := c.follower.filters[e.Table]; j == nil || !j.hasChange(&c.follower.current, r.decoder, one.row) {
 			c.add(r, one.kind, one.row)
-			if one.kind == record.Delete && e.Survivor != nil && c.f.r.task.Overwrites { // the delete takes it along
+			if one.kind == record.Delete && e.Survivor != nil && c.follower.reader.task.Overwrites { // the delete takes it along
 				c.add(r, record.Insert, e.Survivor)
 			}
 		}
@@ -176,7 +176,7 @@ func (c *collector) change(e *Event) {
 }
 
 // note returns the note of a row of the window.
-func (r *rows) note(row int) *record.RowNote {
+func (r *tableRows) note(row int) *record.RowNote {
 	if row >= len(r.notes) {
 		r.notes = append(r.notes, make([]record.RowNote, row+1-len(r.notes))...)
 	}
@@ -206,7 +206,7 @@ func (e *Event) rows() (n int64) {
 	return n
 }
 
-func (r *rows) moved(e *Event) bool {
+func (r *tableRows) moved(e *Event) bool {
 	for _, k := range r.key {
 		if !bytes.Equal(e.Before[k], e.After[k]) {
 			return true
@@ -215,30 +215,30 @@ func (r *rows) moved(e *Event) bool {
 	return false
 }
 
-func (c *collector) add(r *rows, kind record.RowKind, row [][]byte) {
+func (c *collector) add(r *tableRows, kind record.RowKind, row [][]byte) {
 	for _, v := range row {
 		c.bytes += len(v) + 8
 	}
 	if len(r.kinds) == 0 {
 		c.changed = append(c.changed, r)
 	}
-	c.rows, c.most = c.rows+1, max(c.most, len(r.kinds)+1)
+	c.rows, c.mostRows = c.rows+1, max(c.mostRows, len(r.kinds)+1)
 	r.kinds = append(r.kinds, kind)
-	r.ordinals = append(r.ordinals, c.f.rows)
-	r.times = append(r.times, c.f.current.Time.UnixMilli())
+	r.ordinals = append(r.ordinals, c.follower.rows)
+	r.times = append(r.times, c.follower.current.Time.UnixMilli())
 	if err := r.decoder.Add(row); err != nil {
 		r.rejected = append(r.rejected, len(r.kinds)-1)
-		c.bad = append(c.bad, plugin.DirtyRow{Raw: r.text(row), Err: retry.Permanent(fmt.Errorf("table %s, %w", r.schema.Table(), err)),
-			Table: r.schema.Table(), Split: c.f.split.ID, At: record.Position{Rows: c.f.rows}})
+		c.rejected = append(c.rejected, plugin.DirtyRow{Raw: r.text(row), Err: retry.Permanent(fmt.Errorf("table %s, %w", r.schema.Table(), err)),
+			Table: r.schema.Table(), Split: c.follower.split.ID, At: record.Position{Rows: c.follower.rows}})
 	}
 	if r.misfits != nil && r.misfits.Misfit() != "" {
-		c.f.noteMisfit(r.schema.Table(), r.misfits.Misfit())
+		c.follower.noteMisfit(r.schema.Table(), r.misfits.Misfit())
 		r.misfits = nil
 	}
 }
 
 // text describes a row for the report of a rejected row.
-func (r *rows) text(row [][]byte) []byte {
+func (r *tableRows) text(row [][]byte) []byte {
 	if p, ok := r.decoder.(RowPrinter); ok {
 		return p.RowText(row)
 	}
@@ -258,14 +258,14 @@ func (c *collector) flush(ctx context.Context, end *endReason) error {
 	if err != nil {
 		return err
 	}
-	w := &window{rejected: c.bad}
+	w := &window{rejected: c.rejected}
 	for _, r := range c.changed {
 		b, err := r.batch()
 		if err != nil {
 			w.release()
 			return err
 		}
-		b.Split = c.f.split.ID
+		b.Split = c.follower.split.ID
 		b.From = c.from
 		b.To = c.from
 		b.Continues = true
@@ -274,26 +274,26 @@ func (c *collector) flush(ctx context.Context, end *endReason) error {
 	if len(w.events) == 1 {
 		w.events[0].Batch.To = to
 	} else { // the position moves when the rows of all tables are there
-		w.events = append(w.events, record.Event{Batch: &record.Batch{Split: c.f.split.ID, From: c.from, To: to}})
+		w.events = append(w.events, record.Event{Batch: &record.Batch{Split: c.follower.split.ID, From: c.from, To: to}})
 	}
-	c.continues = c.f.at.Skip > 0 && end == nil
+	c.continues = c.follower.at.Skip > 0 && end == nil
 	w.events[len(w.events)-1].Batch.Continues = c.continues
 	for _, e := range w.events {
 		e.Batch.Consistent = c.consistent
 	}
-	c.consistent = c.consistent || c.passed()
+	c.consistent = c.consistent || c.pastSnapshots()
 	c.from = to
 	c.rows = 0
 	c.bytes = 0
-	c.bad = nil
+	c.rejected = nil
 	c.changed = c.changed[:0]
-	c.most = 0
-	c.f.send(ctx, w)
+	c.mostRows = 0
+	c.follower.send(ctx, w)
 	return ctx.Err()
 }
 
 // batch returns the rows of a table.
-func (r *rows) batch() (*record.Batch, error) {
+func (r *tableRows) batch() (*record.Batch, error) {
 	schema, data := r.schema, r.decoder.Build()
 	if p := r.output.projection; p != nil {
 		schema, data = p.to, p.apply(data)

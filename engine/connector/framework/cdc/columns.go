@@ -98,8 +98,8 @@ func (p *projection) batch(b *record.Batch) *record.Batch {
 	return b.With(p.to, p.apply(b.Data))
 }
 
-// replace returns a copy of schemas with another one for its table.
-func replace(schemas []*record.Schema, s *record.Schema) []*record.Schema {
+// withTable returns a copy of schemas with another one for its table.
+func withTable(schemas []*record.Schema, s *record.Schema) []*record.Schema {
 	out := slices.Clone(schemas)
 	if i := indexOf(out, s.Table()); i >= 0 {
 		out[i] = s

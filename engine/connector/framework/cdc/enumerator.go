@@ -40,7 +40,7 @@ type progress struct {
 }
 
 type enumerator struct {
-	s        *source
+	source   *source
 	task     plugin.Task
 	snapshot plugin.Enumerator // nil if all splits of tables have been found
 	outdated bool              // the job needs a new plan
@@ -49,7 +49,7 @@ type enumerator struct {
 }
 
 func (s *source) Enumerator(ctx context.Context, task plugin.Task, state *plugin.State) (plugin.Enumerator, error) {
-	e := &enumerator{s: s, task: task, log: cmp.Or(task.Log, slog.New(slog.DiscardHandler))}
+	e := &enumerator{source: s, task: task, log: cmp.Or(task.Log, slog.New(slog.DiscardHandler))}
 	if state == nil {
 		return e, e.start(ctx)
 	}
@@ -68,30 +68,30 @@ func (s *source) Enumerator(ctx context.Context, task plugin.Task, state *plugin
 	if e.Next != nil {
 		e.Next.restoreDefaults()
 	}
-	return e, e.plan(ctx)
+	return e, e.openSnapshot(ctx)
 }
 
 // start decides where the log begins.
 func (e *enumerator) start(ctx context.Context) (err error) {
-	e.Tables = e.s.capture.Tables()
+	e.Tables = e.source.capture.Tables()
 	if e.task.First == 0 { // a preview reads only the tables
-		if e.From.Offset, err = e.s.db.Prepare(ctx, e.Tables); err != nil {
+		if e.From.Offset, err = e.source.db.Prepare(ctx, e.Tables); err != nil {
 			return fmt.Errorf("prepare the database's log: %w", err)
 		}
 	}
 	first := &section{From: e.From, Tables: e.Tables, Unread: true}
-	if err := e.reconcile(ctx, first, e.Tables, e.s.start == nil); err != nil {
+	if err := e.reconcile(ctx, first, e.Tables, e.source.start == nil); err != nil {
 		return err
 	}
-	if e.s.start != nil {
-		if e.From.Offset, err = e.s.start(ctx, e.From.Offset); err != nil {
+	if e.source.start != nil {
+		if e.From.Offset, err = e.source.start(ctx, e.From.Offset); err != nil {
 			return err
 		}
 		e.Kept = first.Kept
-		return e.follow(ctx)
+		return e.prepareFollowing(ctx)
 	}
 	for _, t := range e.Tables { // the target of a mirror may have other rows
-		if name := t.Table(); e.task.First == 0 && e.task.Completes && e.s.rules(e.task, name, false).clears() {
+		if name := t.Table(); e.task.First == 0 && e.task.Completes && e.source.rules(e.task, name, false).clears() {
 			first.States.set(name, tableState{Pass: 1, Prune: true})
 			first.Actions = append(first.Actions, record.TableAction{Kind: record.BeginPass, Table: name, Pass: 1})
 		}
@@ -113,7 +113,7 @@ func (e *enumerator) read(ctx context.Context, tables []*record.Schema) error {
 	for _, t := range tables {
 		e.Reading = append(e.Reading, t.Table())
 	}
-	return e.plan(ctx)
+	return e.openSnapshot(ctx)
 }
 
 // readBefore reads tables before the next section of the log.
@@ -127,17 +127,17 @@ func (e *enumerator) readBefore(ctx context.Context, next *section, tables []*re
 	return e.read(ctx, tables)
 }
 
-// plan opens the enumerator of the tables that are read now.
-func (e *enumerator) plan(ctx context.Context) (err error) {
+// openSnapshot opens the enumerator of the tables that are read now.
+func (e *enumerator) openSnapshot(ctx context.Context) (err error) {
 	for _, table := range e.Reading {
-		if e.s.planned[table] == nil {
+		if e.source.planned[table] == nil {
 			e.From.omit(table)
 		}
 	}
 	if len(e.Reading) == 0 || e.Planned {
 		return nil
 	}
-	e.snapshot, err = e.s.capture.Only(ctx, e.Reading, e.task, e.Plan)
+	e.snapshot, err = e.source.capture.Only(ctx, e.Reading, e.task, e.Plan)
 	return err
 }
 
@@ -152,7 +152,7 @@ func (e *enumerator) Discover(ctx context.Context) (plugin.Discovery, error) {
 			if e.Section > 0 { // a table that comes back may get the same splits again
 				d.Splits[i].ID += fmt.Sprintf("@%d", e.Section)
 			}
-			if err := e.wrap(&d.Splits[i], e.s.capture.Visible(tables[d.Splits[i].Table])); err != nil {
+			if err := e.wrapSplit(&d.Splits[i], e.source.capture.Visible(tables[d.Splits[i].Table])); err != nil {
 				return d, err
 			}
 			e.Unread[d.Splits[i].ID] = true
@@ -168,15 +168,15 @@ func (e *enumerator) Discover(ctx context.Context) (plugin.Discovery, error) {
 		if err != nil || len(e.Unread) > 0 {
 			return d, err
 		}
-		return d, e.follow(ctx)
+		return d, e.prepareFollowing(ctx)
 	}
 	if e.Paused != nil {
-		if err := e.turn(ctx, *e.Paused); err != nil {
+		if err := e.advance(ctx, *e.Paused); err != nil {
 			return plugin.Discovery{}, err
 		}
 	}
 	if e.Next != nil {
-		split, err := e.issue()
+		split, err := e.issueSection()
 		return plugin.Discovery{Splits: []plugin.Split{split}, Replan: e.outdated}, err
 	}
 	return plugin.Discovery{Done: e.Stopped, Again: time.Minute}, nil // SplitsRead is called before
@@ -186,13 +186,13 @@ func (e *enumerator) Discover(ctx context.Context) (plugin.Discovery, error) {
 func (e *enumerator) SplitsRead(ctx context.Context, splits []plugin.Split) error {
 	for _, s := range splits {
 		if s.Table == "" {
-			if err := e.turn(ctx, s); err != nil {
+			if err := e.advance(ctx, s); err != nil {
 				return err
 			}
 			continue
 		}
 		delete(e.Unread, s.ID)
-		if e.s.planned[s.Table] == nil || string(s.At.Token) == omittedSplit {
+		if e.source.planned[s.Table] == nil || string(s.At.Token) == omittedSplit {
 			e.From.omit(s.Table)
 			continue
 		}
@@ -206,33 +206,33 @@ func (e *enumerator) SplitsRead(ctx context.Context, splits []plugin.Split) erro
 		}
 	}
 	if len(e.Reading) > 0 && e.Planned && len(e.Unread) == 0 {
-		return e.follow(ctx)
+		return e.prepareFollowing(ctx)
 	}
 	return nil
 }
 
-// follow makes the next section of the log, once the tables have been read.
-func (e *enumerator) follow(ctx context.Context) (err error) {
+// prepareFollowing makes the next section of the log, once the tables have been read.
+func (e *enumerator) prepareFollowing(ctx context.Context) (err error) {
 	next := &section{From: e.From, Tables: e.Tables, Kept: e.Kept, States: e.States, Handled: e.Handled, Actions: e.Actions}
 	if len(e.Read) > 0 {
-		if next.Until, err = e.s.db.End(ctx); err != nil {
+		if next.Until, err = e.source.db.End(ctx); err != nil {
 			return err
 		}
 	}
-	if len(e.Read) > 0 && e.s.db.Exact() {
+	if len(e.Read) > 0 && e.source.db.Exact() {
 		read := map[string][]Piece{}
 		for _, s := range e.Read {
 			if _, stale := e.Stale[s.Table]; stale { // the target has older rows, whose deletion a snapshot may contain
 				continue
 			}
 			// Unless each row is written once, the target may have rows that no snapshot had. Changes correct them if it has a key.
-			if e.From.omits(s.Table) || !e.task.ExactlyOnce && e.s.planned[s.Table].PrimaryKey != nil {
+			if e.From.omits(s.Table) || !e.task.ExactlyOnce && e.source.planned[s.Table].PrimaryKey != nil {
 				continue
 			}
-			if _, err := unwrap(&s); err != nil {
+			if _, err := unwrapSplit(&s); err != nil {
 				return err
 			}
-			p, err := e.s.capture.Pieces(s)
+			p, err := e.source.capture.Pieces(s)
 			if err != nil {
 				return err
 			}
@@ -243,14 +243,14 @@ func (e *enumerator) follow(ctx context.Context) (err error) {
 		}
 		tables := byName(e.Tables)
 		for name, p := range read {
-			if e.s.mirror && e.task.Overwrites && tables[name].HasUniqueKey() { // a row may displace a newer one, which its changes bring back
+			if e.source.mirror && e.task.Overwrites && tables[name].HasUniqueKey() { // a row may displace a newer one, which its changes bring back
 				continue
 			}
-			next.Pieces[name] = piecesOf(tables[name], e.s.capture.Order(name), p)
+			next.Pieces[name] = piecesOf(tables[name], e.source.capture.Order(name), p)
 		}
 	}
-	if e.s.stop != nil {
-		if next.Stop, err = e.s.stop(ctx); err != nil {
+	if e.source.stop != nil {
+		if next.Stop, err = e.source.stop(ctx); err != nil {
 			return err
 		}
 	}

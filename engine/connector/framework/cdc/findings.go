@@ -12,8 +12,8 @@ type Findings struct {
 	Quiet   bool // warnings are left out, because the job runs already
 }
 
-// Wrong adds what keeps the job from running.
-func (f *Findings) Wrong(option, help, format string, args ...any) {
+// Reject adds what keeps the job from running.
+func (f *Findings) Reject(option, help, format string, args ...any) {
 	p := f.Options.Problem(option, "", format, args...)
 	p.Help = help
 	f.Errors.Add(p)

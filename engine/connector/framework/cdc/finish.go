@@ -15,33 +15,33 @@ func (s *source) Finish() { s.finishing = true }
 // finishAtEnd lets the source end where the log ends now, unless the section has other work to do first. It fails if a table needs a resync,
 // because the job could not be restored for that afterwards.
 func (f *follower) finishAtEnd(ctx context.Context) (err error) {
-	if f.copier.active() || f.sec.CopyAgain || f.due || f.revival != "" || len(f.at.Incidents) > 0 { // another section follows
+	if f.copier.active() || f.section.CopyAgain || f.endDue || f.revival != "" || len(f.at.Incidents) > 0 { // another section follows
 		return nil
 	}
 	var differing []string
-	for _, name := range f.sec.States.names() {
-		if s := f.sec.States[name]; s.Failure+s.Differs != "" {
+	for _, name := range f.section.States.names() {
+		if s := f.section.States[name]; s.Failure+s.Differs != "" {
 			differing = append(differing, fmt.Sprintf("\n  %s: %s", name, cmp.Or(s.Failure, s.Differs)))
 		}
 	}
 	if len(differing) > 0 {
 		return retry.Permanent(fmt.Errorf("the job cannot finish until these tables are resynced or excluded:%s", strings.Join(differing, "")))
 	}
-	if c, ok := f.r.s.capture.(Cascader); ok && !f.r.cascadesCopied {
+	if c, ok := f.reader.source.capture.(Cascader); ok && !f.reader.cascadesCopied {
 		tables, err := c.Cascading(ctx)
-		f.r.cascadesCopied = true
+		f.reader.cascadesCopied = true
 		if err != nil {
 			return err
 		}
 		for _, name := range tables {
-			f.note(tableEvent{Table: name, Effect: Adds | Removes, What: "the log lacks what its foreign keys have changed"})
+			f.noteIncident(incident{Table: name, Effect: Adds | Removes, What: "the log lacks what its foreign keys have changed"})
 		}
-		f.due = len(tables) > 0
-		if f.due {
+		f.endDue = len(tables) > 0
+		if f.endDue {
 			return nil
 		}
 	}
-	f.finish, err = f.r.s.db.End(ctx)
+	f.finish, err = f.reader.source.db.End(ctx)
 	return err
 }
 
@@ -49,7 +49,7 @@ func (f *follower) finishAtEnd(ctx context.Context) (err error) {
 // PostgreSQL's log reports them after the marker that its own call of End commits, so the end must lie a whole marker later.
 func (f *follower) postponeFinish(ctx context.Context) error {
 	for range 2 {
-		end, err := f.r.s.db.End(ctx)
+		end, err := f.reader.source.db.End(ctx)
 		if err != nil {
 			return err
 		}

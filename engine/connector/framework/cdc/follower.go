@@ -19,9 +19,9 @@ import (
 type follower struct {
 	behind bool // the last rows that poll returned were older than caughtUp
 
-	r     *reader
-	split plugin.Split
-	sec   *section
+	reader  *reader
+	split   plugin.Split
+	section *section
 
 	at      positionToken // what has been read
 	rows    int64         // number of rows of the section up to there
@@ -30,9 +30,9 @@ type follower struct {
 	outputs []output      // by table
 	muted   []bool        // by table; its rows are omitted
 	copier  *copier
-	judges  []*snapshotFilter // by table; nil for those without snapshots
+	filters []*snapshotFilter // by table; nil for those without snapshots
 	current Transaction
-	due     bool // the section ends at the next end of a transaction
+	endDue  bool // the section ends at the next end of a transaction
 	// regroup is where the section ends because the job has other tables. It is the end of the log when the reader learned of them: no
 	// writer has rows from after it.
 	regroup atomic.Pointer[Offset]
@@ -50,42 +50,42 @@ type follower struct {
 }
 
 const (
-	maxWait = 500 * time.Millisecond // for which Poll waits
-	quiet   = time.Second            // how often the position moves while the tables do not change
-	patient = 30 * time.Second       // for which a lost connection is restored
+	pollTimeout       = 500 * time.Millisecond // for which Poll waits
+	idleFlushInterval = time.Second            // how often the position moves while the tables do not change
+	reconnectTimeout  = 30 * time.Second       // for which a lost connection is restored
 )
 
 // follow starts to read a section at the position of its split.
 func (r *reader) follow(ctx context.Context, split plugin.Split, sec *section) (*follower, error) {
-	f := &follower{r: r, split: split, sec: sec, at: sec.From, rows: split.At.Rows, out: make(chan *window, 1)}
+	f := &follower{reader: r, split: split, section: sec, at: sec.From, rows: split.At.Rows, out: make(chan *window, 1)}
 	f.muted = make([]bool, len(sec.Tables))
 	for i, t := range sec.Tables {
 		f.muted[i] = sec.States[t.Table()].Failure != ""
-		f.due = f.due || f.muted[i] // the table leaves the log
+		f.endDue = f.endDue || f.muted[i] // the table leaves the log
 	}
 	for _, in := range f.at.Incidents {
-		f.note(in)
+		f.noteIncident(in)
 	}
 	if err := f.noteRequests(ctx); err != nil {
 		return nil, err
 	}
-	f.due = f.due || len(f.at.Options) > 0
+	f.endDue = f.endDue || len(f.at.Options) > 0
 	events, err := f.open()
 	if err != nil {
 		return nil, err
 	}
 	f.events = events
-	f.due = f.due || len(f.at.Incidents) > 0 && len(split.At.Token) == 0
+	f.endDue = f.endDue || len(f.at.Incidents) > 0 && len(split.At.Token) == 0
 	f.copier = newCopier(f)
 	if sec.Brief && len(split.At.Token) == 0 {
 		return f, f.endAtOnce()
 	}
-	same := sec.delivers(r.s.capture.Tables())
+	same := sec.delivers(r.source.capture.Tables())
 	if !same {
 		if err := f.regroupAtEnd(ctx); err != nil {
 			return nil, err
 		}
-	} else if r.s.finishing {
+	} else if r.source.finishing {
 		if err := f.finishAtEnd(ctx); err != nil {
 			return nil, err
 		}
@@ -96,7 +96,7 @@ func (r *reader) follow(ctx context.Context, split plugin.Split, sec *section) (
 		defer close(f.out)
 		f.run(ctx)
 	})
-	if p := r.s.pattern; same && p != nil && p.every > 0 && sec.Stop == "" {
+	if p := r.source.pattern; same && p != nil && p.every > 0 && sec.Stop == "" {
 		f.ended.Go(func() { f.watch(ctx) })
 	}
 	return f, nil
@@ -105,7 +105,7 @@ func (r *reader) follow(ctx context.Context, split plugin.Split, sec *section) (
 // endAtOnce ends the section after the events that precede its rows.
 func (f *follower) endAtOnce() error {
 	at := f.at
-	at.Next = &endReason{Fixed: f.r.fixed()}
+	at.Next = &endReason{Fixed: f.reader.fixedColumns()}
 	token, err := json.Marshal(at)
 	f.events = append(f.events, record.Event{Batch: &record.Batch{Split: f.split.ID, From: f.split.At, To: record.Position{Token: token, Done: true}}})
 	f.cancel = func() {}
@@ -115,15 +115,15 @@ func (f *follower) endAtOnce() error {
 
 // regroupAtEnd lets the section end where the log ends now.
 func (f *follower) regroupAtEnd(ctx context.Context) error {
-	end, err := f.r.s.db.End(ctx)
+	end, err := f.reader.source.db.End(ctx)
 	if err == nil {
 		f.regroup.Store(&end)
 	}
 	return err
 }
 
-// caughtUp is the age up to which changes count as current. MySQL logs whole seconds.
-const caughtUp = 2 * time.Second
+// maxCurrentAge is the age up to which changes count as current. MySQL logs whole seconds.
+const maxCurrentAge = 2 * time.Second
 
 func (f *follower) poll(ctx context.Context) (record.Event, error) {
 	if len(f.events) == 0 {
@@ -131,7 +131,7 @@ func (f *follower) poll(ctx context.Context) (record.Event, error) {
 			defer clock.Idle(ctx)()
 		} // otherwise the wait is for decoding
 		f.behind = false
-		timer := time.NewTimer(maxWait)
+		timer := time.NewTimer(pollTimeout)
 		defer timer.Stop()
 		select {
 		case <-ctx.Done():
@@ -143,9 +143,9 @@ func (f *follower) poll(ctx context.Context) (record.Event, error) {
 				return record.Event{}, errors.New("the log has ended")
 			}
 			for _, row := range w.rejected {
-				if err := f.r.task.Dirty(ctx, row); err != nil {
+				if err := f.reader.task.Dirty(ctx, row); err != nil {
 					w.release()
-					return record.Event{}, ofTable(row.Table, err)
+					return record.Event{}, tableError(row.Table, err)
 				}
 			}
 			if w.err != nil {
@@ -160,10 +160,10 @@ func (f *follower) poll(ctx context.Context) (record.Event, error) {
 	e := f.events[0]
 	f.events = f.events[1:]
 	if b := e.Batch; b != nil && b.Events != nil {
-		f.behind = time.Since(b.Events.Max) > caughtUp
+		f.behind = time.Since(b.Events.Max) > maxCurrentAge
 	}
-	if b := e.Batch; b != nil && b.Schema != nil && len(f.sec.States) > 0 {
-		b.Pass = f.sec.States[b.Schema.Table()].tag()
+	if b := e.Batch; b != nil && b.Schema != nil && len(f.section.States) > 0 {
+		b.Pass = f.section.States[b.Schema.Table()].pruningPass()
 	}
 	return e, nil
 }
@@ -204,12 +204,12 @@ func (f *follower) run(ctx context.Context) {
 			failures = 0
 		}
 		failures++
-		if retry.IsPermanent(err) || time.Since(lost) > patient {
+		if retry.IsPermanent(err) || time.Since(lost) > reconnectTimeout {
 			f.send(ctx, &window{err: err})
 			return false, nil
 		}
-		if f.r.task.Log != nil {
-			f.r.task.Log.Info("lost the connection to the database's log; reconnecting", "error", err)
+		if f.reader.task.Log != nil {
+			f.reader.task.Log.Info("lost the connection to the database's log; reconnecting", "error", err)
 		}
 		return true, err
 	})
@@ -227,7 +227,7 @@ func (f *follower) send(ctx context.Context, w *window) bool {
 
 // session opens the log and reads it. It returns nil at the end of the section.
 func (f *follower) session(ctx context.Context) (err error) {
-	log, err := f.r.s.db.Open(ctx, f.at.Offset, f.at.withOptions(f.sec.Tables))
+	log, err := f.reader.source.db.Open(ctx, f.at.Offset, f.at.withOptions(f.section.Tables))
 	if err != nil {
 		return err
 	}
@@ -253,11 +253,11 @@ func (f *follower) session(ctx context.Context) (err error) {
 	asked := time.Now()
 	opening := f.finish != ""
 	inside := f.at.Skip > 0
-	clearing := slices.ContainsFunc(f.at.Incidents, func(in tableEvent) bool { return in.Cleared })
+	clearing := slices.ContainsFunc(f.at.Incidents, func(in incident) bool { return in.Cleared })
 	resuming := inside // the transaction that was read in part has not begun again
 	for {
-		wait := maxWait
-		if c.rows > 0 || clearing || f.due || f.copier.active() {
+		wait := pollTimeout
+		if c.rows > 0 || clearing || f.endDue || f.copier.active() {
 			wait = plugin.Linger
 		}
 		e, err := log.Next(ctx, wait)
@@ -279,36 +279,36 @@ func (f *follower) session(ctx context.Context) (err error) {
 		case clearing && (e == nil || !boundary && e.Kind != Cleared): // the event is read again, after the target has deleted the rows
 			end = &endReason{}
 		case e == nil:
-			if (f.regroup.Load() != nil || f.sec.CopyAgain || f.finish != "") && !inside { // the log may have been at its end already
+			if (f.regroup.Load() != nil || f.section.CopyAgain || f.finish != "") && !inside { // the log may have been at its end already
 				end = f.endAt(f.at.Offset)
 			}
 		case e.Kind == Begin:
 			f.current = e.Transaction
 			f.seen = 0
 			inside = true
-			f.r.deliver(e.Transaction)
+			f.reader.rememberDelivered(e.Transaction)
 			end = f.endAt(e.Transaction.At)
-			for _, j := range f.judges {
+			for _, j := range f.filters {
 				if j != nil {
 					j.begin()
 				}
 			}
 		case boundary:
 			f.moveTo(e.Offset)
-			inside, f.due = false, f.due || len(f.at.Incidents) > 0
+			inside, f.endDue = false, f.endDue || len(f.at.Incidents) > 0
 			end = f.endAt(e.Offset)
 		case e.Kind == Columns:
-			end = f.changed(e)
+			end = f.onColumns(e)
 			if e.Offset != "" {
 				f.moveTo(e.Offset)
-				f.due = f.due || len(f.at.Incidents) > 0
+				f.endDue = f.endDue || len(f.at.Incidents) > 0
 			}
 		case e.Kind == Cleared:
-			clearing = f.cleared(e) || clearing
+			clearing = f.onCleared(e) || clearing
 		case e.Kind == Altered:
-			f.altered(e.Table, e.Effect, e.Statement)
+			f.onAltered(e.Table, e.Effect, e.Statement)
 		case e.Kind == Broken:
-			if err := f.broken(e); err != nil {
+			if err := f.onBroken(e); err != nil {
 				return errors.Join(err, c.flush(ctx, nil))
 			}
 		default:
@@ -317,14 +317,14 @@ func (f *follower) session(ctx context.Context) (err error) {
 				f.at.Cleared = nil
 			}
 		}
-		if boundary && time.Since(asked) > maxWait/2 {
+		if boundary && time.Since(asked) > pollTimeout/2 {
 			asked = time.Now()
 			if err := f.noteRequests(ctx); err != nil {
 				return errors.Join(err, c.flush(ctx, nil))
 			}
 		}
 		switch {
-		case end != nil && end.Stopped && len(f.at.Incidents) > 0, end == nil && boundary && f.due:
+		case end != nil && end.Stopped && len(f.at.Incidents) > 0, end == nil && boundary && f.endDue:
 			end = &endReason{}
 		case end == nil && boundary && f.copier.active() && len(f.at.Incidents) == 0:
 			if end, err = f.copyPage(ctx, c); err != nil {
@@ -332,9 +332,9 @@ func (f *follower) session(ctx context.Context) (err error) {
 			}
 		}
 		if end != nil {
-			end.Fixed = f.r.fixed()
+			end.Fixed = f.reader.fixedColumns()
 		}
-		idle := (e == nil || boundary) && time.Since(moved) > quiet
+		idle := (e == nil || boundary) && time.Since(moved) > idleFlushInterval
 		pause := idle || (e == nil || e.Kind == Idle) && c.rows > 0
 		if end != nil || c.full() || pause && len(f.out) == 0 { // while the targets are busy, the window grows
 			if err := c.flush(ctx, end); err != nil || end != nil {
@@ -357,13 +357,13 @@ func (f *follower) moveTo(at Offset) {
 
 // endAt returns why the section ends before the transaction at this place, or nil. It must end there each time it is read.
 func (f *follower) endAt(at Offset) *endReason {
-	switch db, regroup := f.r.s.db, f.regroup.Load(); {
-	case f.sec.Until != "" && !db.Reached(at, f.sec.Until):
-	case f.sec.Stop != "" && db.Reached(at, f.sec.Stop), f.finish != "" && db.Reached(at, f.finish):
+	switch db, regroup := f.reader.source.db, f.regroup.Load(); {
+	case f.section.Until != "" && !db.Reached(at, f.section.Until):
+	case f.section.Stop != "" && db.Reached(at, f.section.Stop), f.finish != "" && db.Reached(at, f.finish):
 		return &endReason{Stopped: true}
 	case regroup != nil && db.Reached(f.at.Offset, *regroup): // the position may lag behind at, and older rows of new tables may have other columns
 		return &endReason{Tables: true}
-	case f.sec.Pieces != nil || f.sec.CopyAgain:
+	case f.section.Pieces != nil || f.section.CopyAgain:
 		return &endReason{Passed: true}
 	}
 	return nil

@@ -14,8 +14,8 @@ import (
 	"seikan/engine/record/schemadiff"
 )
 
-// note records an incident in the position. The section ends at the next end of a transaction, and the enumerator decides what follows.
-func (f *follower) note(in tableEvent) {
+// noteIncident records an incident in the position. The section ends at the next end of a transaction, and the enumerator decides what follows.
+func (f *follower) noteIncident(in incident) {
 	if in.Failed {
 		f.mute(in.Table)
 	}
@@ -26,7 +26,7 @@ func (f *follower) note(in tableEvent) {
 
 // mute omits the rows of a table from here on.
 func (f *follower) mute(table string) {
-	if i := indexOf(f.sec.Tables, table); i >= 0 {
+	if i := indexOf(f.section.Tables, table); i >= 0 {
 		f.muted[i] = true
 	}
 }
@@ -36,25 +36,25 @@ func (f *follower) mute(table string) {
 // A failed table returns to the log with its present definition, which older rows may not have. So its resync waits until the log has been
 // read to its end, unless a table must be stopped first.
 func (f *follower) noteRequests(ctx context.Context) (err error) {
-	if f.r.task.Requests == nil {
+	if f.reader.task.Requests == nil {
 		return nil
 	}
-	requests := slices.DeleteFunc(slices.Clone(f.r.task.Requests()), func(r plugin.TableRequest) bool { return r.Number <= f.sec.Handled })
-	revives := slices.ContainsFunc(requests, func(r plugin.TableRequest) bool { return f.sec.States[r.Table].Failure != "" })
+	requests := slices.DeleteFunc(slices.Clone(f.reader.task.Requests()), func(r plugin.TableRequest) bool { return r.Number <= f.section.Handled })
+	revives := slices.ContainsFunc(requests, func(r plugin.TableRequest) bool { return f.section.States[r.Table].Failure != "" })
 	if revives && !slices.ContainsFunc(requests, func(r plugin.TableRequest) bool { return r.Failure != "" }) {
 		if f.revival == "" {
-			if f.revival, err = f.r.s.db.End(ctx); err != nil {
+			if f.revival, err = f.reader.source.db.End(ctx); err != nil {
 				f.revival = ""
 				return err
 			}
 		}
-		if !f.r.s.db.Reached(f.at.Offset, f.revival) {
+		if !f.reader.source.db.Reached(f.at.Offset, f.revival) {
 			return nil
 		}
 	}
 	for _, r := range requests {
-		f.due = true
-		f.note(tableEvent{Table: r.Table, Request: r.Number, Prune: r.Prune, Failed: r.Failure != "", What: r.Failure})
+		f.endDue = true
+		f.noteIncident(incident{Table: r.Table, Request: r.Number, Prune: r.Prune, Failed: r.Failure != "", What: r.Failure})
 	}
 	return nil
 }
@@ -74,20 +74,20 @@ func (r *reader) stopped(table string) bool {
 
 // fail stops a table of a job that mirrors. For other jobs, it returns the error.
 func (f *follower) fail(table string, err error) error {
-	if !f.r.s.mirror {
+	if !f.reader.source.mirror {
 		return retry.Permanent(err)
 	}
-	f.note(tableEvent{Table: table, Failed: true, What: err.Error()})
+	f.noteIncident(incident{Table: table, Failed: true, What: err.Error()})
 	return nil
 }
 
-// broken handles an event that the log cannot decode.
-func (f *follower) broken(e *Event) error {
+// onBroken handles an event that the log cannot decode.
+func (f *follower) onBroken(e *Event) error {
 	if f.muted[e.Table] {
 		return nil
 	}
-	name, err := f.sec.Tables[e.Table].Table(), e.Err
-	if !f.r.s.mirror {
+	name, err := f.section.Tables[e.Table].Table(), e.Err
+	if !f.reader.source.mirror {
 		err = fmt.Errorf("%w; then submit the job again to copy table %s again", err, name)
 	}
 	return f.fail(name, err)
@@ -96,43 +96,43 @@ func (f *follower) broken(e *Event) error {
 // repeated reports whether an event without rows lies before the position from which the log was opened.
 func (f *follower) repeated() bool { return f.seen < f.skip }
 
-// cleared handles a TRUNCATE. It reports whether the section must end before the next row.
-func (f *follower) cleared(e *Event) bool {
-	name := f.sec.Tables[e.Table].Table()
-	if f.repeated() || f.muted[e.Table] || f.r.s.ignoresTruncate || slices.Contains(f.at.Cleared, name) {
+// onCleared handles a TRUNCATE. It reports whether the section must end before the next row.
+func (f *follower) onCleared(e *Event) bool {
+	name := f.section.Tables[e.Table].Table()
+	if f.repeated() || f.muted[e.Table] || f.reader.source.ignoresTruncate || slices.Contains(f.at.Cleared, name) {
 		return false
 	}
-	in := tableEvent{Table: name, What: abridged(cmp.Or(e.Statement, "TRUNCATE"))}
-	in.Cleared = f.r.rules(name).clears()
+	in := incident{Table: name, What: abridged(cmp.Or(e.Statement, "TRUNCATE"))}
+	in.Cleared = f.reader.rules(name).clears()
 	if in.Cleared {
 		f.at.Cleared = append(slices.Clip(f.at.Cleared), name)
 	} else {
 		in.Effect = Removes
 	}
-	f.note(in)
+	f.noteIncident(in)
 	return in.Cleared
 }
 
-// altered records the effect of a statement on the rows of a table.
-func (f *follower) altered(table int, effect Effect, what string) {
-	name := f.sec.Tables[table].Table()
+// onAltered records the effect of a statement on the rows of a table.
+func (f *follower) onAltered(table int, effect Effect, what string) {
+	name := f.section.Tables[table].Table()
 	if slices.Contains(f.at.Cleared, name) { // the table is empty
 		effect &= Adds
 	}
 	if effect != 0 && !f.repeated() && !f.muted[table] {
-		f.note(tableEvent{Table: name, Effect: effect, What: abridged(cmp.Or(what, "its rows have changed without row events"))})
+		f.noteIncident(incident{Table: name, Effect: effect, What: abridged(cmp.Or(what, "its rows have changed without row events"))})
 	}
 }
 
-// changed returns the end of the section if a table has another definition from here on.
-func (f *follower) changed(e *Event) *endReason {
-	t := f.sec.Tables[e.Table]
+// onColumns returns the end of the section if a table has another definition from here on.
+func (f *follower) onColumns(e *Event) *endReason {
+	t := f.section.Tables[e.Table]
 	same := t.SameRow(e.Schema)
 	if f.repeated() && (!same || len(e.Redefined) == 0) { // the log repeats what is known, also from before a change in the same transaction
 		return nil
 	}
 	after := *e.Schema
-	if f.r.s.capture.NamedKey(t.Table()) && t.PrimaryKey != nil {
+	if f.reader.source.capture.NamedKey(t.Table()) && t.PrimaryKey != nil {
 		after.PrimaryKey = renamedKey(t.PrimaryKey, e)
 	}
 	known := slices.Clone(e.Changes)
@@ -147,7 +147,7 @@ func (f *follower) changed(e *Event) *endReason {
 	}
 	if sameDefinition(t, &compared) && len(e.Redefined) == 0 && (e.Offset == "" || len(known) == 0) {
 		f.noteOptions(t, after.Options)
-		f.altered(e.Table, e.Effect, e.Statement)
+		f.onAltered(e.Table, e.Effect, e.Statement)
 		return nil
 	}
 	out := &endReason{Table: e.Table, Before: t, Schema: after.Freeze(), Changes: schemadiff.Complete(t, &after, known), Statement: e.Statement}
@@ -155,18 +155,18 @@ func (f *follower) changed(e *Event) *endReason {
 		return c.Kind != record.ModifyColumn && c.Kind != record.DropUnique
 	})
 	effect := effectOf(out, e.Effect)
-	if _, visible := f.r.s.visibleChanges(t, out.Schema, out.Changes); schemadiff.Has(visible, record.AddColumn) && !schemadiff.Has(out.Changes, record.AddColumn) {
+	if _, visible := f.reader.source.visibleChanges(t, out.Schema, out.Changes); schemadiff.Has(visible, record.AddColumn) && !schemadiff.Has(out.Changes, record.AddColumn) {
 		effect |= Rewrites // an excluded column has got a name that is copied
 	}
-	if shares := f.r.task.Shares; shares != nil && shares(t.Table()) && f.r.s.changes == Evolve && schemadiff.Has(out.Changes, record.AddColumn) {
+	if shares := f.reader.task.Shares; shares != nil && shares(t.Table()) && f.reader.source.changes == Evolve && schemadiff.Has(out.Changes, record.AddColumn) {
 		effect |= Rewrites // another table may have added the column with another default
 	}
-	f.altered(e.Table, effect, out.described())
-	if name := t.Table(); f.sec.States[name].Pass != 0 && !f.at.Pages[name].Done && len(out.Changes) > 0 { // its position and its recorded keys may not fit
-		f.note(tableEvent{Table: name, Missing: true, What: abridged(out.described())})
+	f.onAltered(e.Table, effect, out.described())
+	if name := t.Table(); f.section.States[name].Pass != 0 && !f.at.Pages[name].Done && len(out.Changes) > 0 { // its position and its recorded keys may not fit
+		f.noteIncident(incident{Table: name, Missing: true, What: abridged(out.described())})
 	}
 	if t.PrimaryKey != nil && after.PrimaryKey == nil {
-		f.note(tableEvent{Table: t.Table(), Differs: true, What: lostKey})
+		f.noteIncident(incident{Table: t.Table(), Differs: true, What: lostKey})
 	}
 	return out
 }

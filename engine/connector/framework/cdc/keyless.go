@@ -17,16 +17,16 @@ func (f *Findings) Keyless(option, name string, t *record.Schema) {
 		f.Warn(option, help, "table %s has no primary key, so it is append-only: an update or a delete puts it out of sync", t.Table())
 		return
 	}
-	f.Wrong(option, help+"; or set "+keylessTables+" = append to copy only inserts", "table %s has no primary key, so changes cannot be matched to rows", t.Table())
+	f.Reject(option, help+"; or set "+keylessTables+" = append to copy only inserts", "table %s has no primary key, so changes cannot be matched to rows", t.Table())
 }
 
 // appendOnly reports whether the target cannot find the rows of a table. Records of Debezium say what has changed.
 func (f *follower) appendOnly(table int) bool {
-	t := f.sec.Tables[table]
-	if t.PrimaryKey != nil || f.muted[table] || f.r.task.Overwrites || f.r.records != nil {
+	t := f.section.Tables[table]
+	if t.PrimaryKey != nil || f.muted[table] || f.reader.task.Overwrites || f.reader.records != nil {
 		return false
 	}
-	planned := f.r.s.planned[t.Table()]
+	planned := f.reader.source.planned[t.Table()]
 	return planned != nil && planned.PrimaryKey == nil // otherwise, the target keeps the key that the table had
 }
 
@@ -39,7 +39,7 @@ func (f *follower) add(c *collector, e *Event) {
 	f.muted[e.Table] = true
 	c.change(e)
 	f.muted[e.Table] = false
-	if name := f.sec.Tables[e.Table].Table(); f.sec.States[name].Differs == "" {
-		f.note(tableEvent{Table: name, Differs: true, What: "rows were updated or deleted, and the table has no key by which the target could find them"})
+	if name := f.section.Tables[e.Table].Table(); f.section.States[name].Differs == "" {
+		f.noteIncident(incident{Table: name, Differs: true, What: "rows were updated or deleted, and the table has no key by which the target could find them"})
 	}
 }

@@ -23,14 +23,14 @@ const misfitAdvice = "correct these values in the source and run seikan job resy
 
 // noteMisfit puts a table out of sync, unless reason is "" or it is out of sync already.
 func (f *follower) noteMisfit(table, reason string) {
-	if reason != "" && f.sec.States[table].Differs == "" {
-		f.note(tableEvent{Table: table, Misfit: true, What: reason})
+	if reason != "" && f.section.States[table].Differs == "" {
+		f.noteIncident(incident{Table: table, Misfit: true, What: reason})
 	}
 }
 
 // noteMisfit puts the table of a split of its first copy out of sync if a value did not fit.
 func (e *enumerator) noteMisfit(split plugin.Split) {
-	c, ok := e.s.capture.(MisfitCapture)
+	c, ok := e.source.capture.(MisfitCapture)
 	state := e.States[split.Table]
 	if !ok || state.Differs != "" {
 		return

@@ -12,8 +12,8 @@ import (
 	"seikan/engine/record"
 )
 
-// turn makes what follows a section of the log.
-func (e *enumerator) turn(ctx context.Context, ended plugin.Split) error {
+// advance makes what follows a section of the log.
+func (e *enumerator) advance(ctx context.Context, ended plugin.Split) error {
 	var end positionToken
 	if err := decode(ended.At.Token, &end, "position", ended.ID); err != nil {
 		return err
@@ -36,7 +36,7 @@ func (e *enumerator) turn(ctx context.Context, ended plugin.Split) error {
 	next.Brief = false
 	next.Unread = false
 	next.CopyAgain = false
-	if e.s.changes == Evolve { // the target has got the columns of last.Tables
+	if e.source.changes == Evolve { // the target has got the columns of last.Tables
 		next.Kept = nil
 	}
 	if t.Passed || t.Tables {
@@ -44,7 +44,7 @@ func (e *enumerator) turn(ctx context.Context, ended plugin.Split) error {
 	}
 	if t.Schema != nil {
 		restoreDefaults(t.Schema)
-		if ready, err := e.change(&next, t); !ready || err != nil {
+		if ready, err := e.applyColumnChange(&next, t); !ready || err != nil {
 			e.Paused = &ended
 			return err
 		}
@@ -55,42 +55,42 @@ func (e *enumerator) turn(ctx context.Context, ended plugin.Split) error {
 		return e.readBefore(ctx, &next, next.Tables)
 	}
 	end.Incidents = append(e.takeStale(), end.Incidents...)
-	if err := e.review(ctx, &last, &next, end); err != nil {
+	if err := e.applyIncidents(ctx, &last, &next, end); err != nil {
 		return err
 	}
 	if t.Tables {
-		e.outdated = e.s.pattern != nil && next.delivers(e.s.capture.Tables()) // the reader knows of tables that the plan lacks
+		e.outdated = e.source.pattern != nil && next.delivers(e.source.capture.Tables()) // the reader knows of tables that the plan lacks
 		return e.regroup(ctx, &next)
 	}
 	e.Next = &next
 	return nil
 }
 
-// change gives a table another definition from the next section on. ready is false if the job has to wait.
-func (e *enumerator) change(next *section, t *endReason) (ready bool, err error) {
+// applyColumnChange gives a table another definition from the next section on. ready is false if the job has to wait.
+func (e *enumerator) applyColumnChange(next *section, t *endReason) (ready bool, err error) {
 	before := next.Tables[t.Table]
 	name := before.Table()
 	t.Before = before
 	switch {
 	case next.States[name].Failure != "":
 	case t.SameRow: // the rows still fit the target, so no policy stops the job
-		if e.s.changes == Evolve && len(t.Changes) > 0 {
+		if e.source.changes == Evolve && len(t.Changes) > 0 {
 			next.Changed = t
 		}
-		next.Tables = replace(next.Tables, t.Schema)
+		next.Tables = withTable(next.Tables, t.Schema)
 		return true, nil
-	case e.s.changes == Freeze:
+	case e.source.changes == Freeze:
 		return false, retry.Permanent(fmt.Errorf("the columns of table %s have changed (%s), and schema-changes.policy is freeze: restore the job with evolve, to change the target as well, or with discard, to keep it as it is", name, t.described()))
-	case e.s.changes == Pause:
+	case e.source.changes == Pause:
 		e.log.Warn("the columns of a table have changed, and the job waits: stop it with a savepoint, and restore it with schema-changes.policy = evolve or discard", "table", name, "change", t.described())
 		return false, nil
-	case e.s.changes == Discard:
+	case e.source.changes == Discard:
 		e.log.Warn("the columns of a table have changed, and the target keeps its own (schema-changes.policy = discard)", "table", name, "change", t.described())
 		next.keep(before)
 	default:
 		next.Changed = t
 	}
-	next.Tables = replace(next.Tables, t.Schema)
+	next.Tables = withTable(next.Tables, t.Schema)
 	if s := next.States[name]; s.Differs == lostKey && t.Schema.PrimaryKey != nil { // the new key starts a resync, or puts it out of sync again
 		s.Differs = ""
 		next.States.set(name, s)
@@ -107,32 +107,32 @@ func (e *enumerator) change(next *section, t *endReason) (ready bool, err error)
 func (e *enumerator) regroup(ctx context.Context, next *section) error {
 	var tables, added, first []*record.Schema
 	for _, t := range next.Tables {
-		if e.s.planned[t.Table()] != nil && !next.From.omits(t.Table()) {
+		if e.source.planned[t.Table()] != nil && !next.From.omits(t.Table()) {
 			tables = append(tables, t)
 		} else if next.States[t.Table()].Failure == "" && !slices.Contains(e.Removed, t.Table()) {
 			e.Removed = append(e.Removed, t.Table())
-			e.leave(t)
+			e.rememberDefinition(t)
 			e.warnIfGone(next, t.Table())
 		}
 	}
 	staying := byName(tables)
 	for _, name := range next.States.names() {
-		if e.s.planned[name] == nil || staying[name] == nil && next.States[name].Failure == "" {
-			e.leave(next.States[name].Target)
+		if e.source.planned[name] == nil || staying[name] == nil && next.States[name].Failure == "" {
+			e.rememberDefinition(next.States[name].Target)
 			delete(next.States, name)
 			delete(next.From.Pages, name)
 		}
 	}
 	next.Kept = maps.Clone(next.Kept)
 	maps.DeleteFunc(next.Kept, func(name string, _ *record.Schema) bool { return staying[name] == nil })
-	for _, t := range e.s.capture.Tables() {
+	for _, t := range e.source.capture.Tables() {
 		if staying[t.Table()] == nil && next.States[t.Table()].Failure == "" {
 			tables, added = append(tables, t), append(added, t)
 		}
 	}
 	next.Tables, next.From.Omitted = tables, nil
 	if len(added) > 0 {
-		if _, err := e.s.db.Prepare(ctx, tables); err != nil {
+		if _, err := e.source.db.Prepare(ctx, tables); err != nil {
 			return fmt.Errorf("add tables to the database's log: %w", err)
 		}
 	}
@@ -141,7 +141,7 @@ func (e *enumerator) regroup(ctx context.Context, next *section) error {
 	}
 	for _, t := range added {
 		// Nodes of release 001bff20 know no passes. A target that does not overwrite needs each change once.
-		in := tableEvent{Table: t.Table(), Missing: e.task.Completes && e.s.rules(e.task, t.Table(), false).overwrites, What: "it was added to the job"}
+		in := incident{Table: t.Table(), Missing: e.task.Completes && e.source.rules(e.task, t.Table(), false).overwrites, What: "it was added to the job"}
 		if i := slices.Index(e.Removed, in.Table); i >= 0 {
 			e.Removed = slices.Delete(e.Removed, i, i+1)
 			in.Effect = Removes
@@ -151,7 +151,7 @@ func (e *enumerator) regroup(ctx context.Context, next *section) error {
 			first = append(first, t)
 		}
 		if in.Missing || in.Effect != 0 {
-			e.apply(next, next, in, false)
+			e.applyIncident(next, next, in, false)
 		}
 	}
 	if len(first) > 0 {
@@ -163,15 +163,15 @@ func (e *enumerator) regroup(ctx context.Context, next *section) error {
 
 // warnIfGone tells the user of a table that the pattern no longer finds, unless the log has reported that already.
 func (e *enumerator) warnIfGone(next *section, table string) {
-	if e.s.pattern != nil && e.s.planned[table] == nil && next.States[table].Differs == "" {
+	if e.source.pattern != nil && e.source.planned[table] == nil && next.States[table].Differs == "" {
 		e.log.Warn("the table was dropped, renamed or excluded; its target keeps its rows and gets no more changes", "table", table)
 	}
 }
 
-// issue returns the split of the next section.
-func (e *enumerator) issue() (plugin.Split, error) {
+// issueSection returns the split of the next section.
+func (e *enumerator) issueSection() (plugin.Split, error) {
 	next := e.Next
-	next.Brief = next.Changed != nil || len(next.Actions) > 0 || len(next.Kept) > 0 && e.s.changes == Evolve
+	next.Brief = next.Changed != nil || len(next.Actions) > 0 || len(next.Kept) > 0 && e.source.changes == Evolve
 	e.Tables = next.Tables
 	e.Kept = next.Kept
 	e.States = maps.Clone(next.States)
@@ -190,9 +190,9 @@ func (e *enumerator) issue() (plugin.Split, error) {
 }
 
 // takeStale returns an incident for each table whose first copy was given up, see reader.giveUp.
-func (e *enumerator) takeStale() (out []tableEvent) {
+func (e *enumerator) takeStale() (out []incident) {
 	for _, name := range slices.Sorted(maps.Keys(e.Stale)) {
-		out = append(out, tableEvent{Table: name, Missing: true, What: "its columns changed while it was copied"})
+		out = append(out, incident{Table: name, Missing: true, What: "its columns changed while it was copied"})
 	}
 	e.Stale = nil
 	return out

@@ -17,12 +17,12 @@ type output struct {
 	projection *projection          // nil if the rows have the columns of the log
 }
 
-// fixed reports whether the rows must have the columns of the plan.
-func (r *reader) fixed() bool {
-	return r.records == nil && (r.task.FixedColumns || r.task.Transformed && r.s.changes != Evolve)
+// fixedColumns reports whether the rows must have the columns of the plan.
+func (r *reader) fixedColumns() bool {
+	return r.records == nil && (r.task.FixedColumns || r.task.Transformed && r.source.changes != Evolve)
 }
 
-func (r *reader) rules(table string) rules { return r.s.rules(r.task, table, r.fixed()) }
+func (r *reader) rules(table string) rules { return r.source.rules(r.task, table, r.fixedColumns()) }
 
 // output decides which columns the rows of a table get, and tells the writers.
 func (r *reader) output(sec *section, table int) (out output, err error) {
@@ -31,31 +31,31 @@ func (r *reader) output(sec *section, table int) (out output, err error) {
 	known := r.tables[name]
 	to := t
 	kept := sec.Kept[name]
-	change := record.SchemaChange{Before: known, Disposable: r.s.mirror && sec.States[name].Prune}
-	if c := sec.Changed; c != nil && c.Schema.Table() == name && !(c.SameRow && r.fixed()) {
+	change := record.SchemaChange{Before: known, Disposable: r.source.mirror && sec.States[name].Prune}
+	if c := sec.Changed; c != nil && c.Schema.Table() == name && !(c.SameRow && r.fixedColumns()) {
 		change.Changes, change.Statement = c.Changes, c.Statement
 		if c.Before != nil {
 			change.Before = c.Before
 		}
 	}
-	evolves := r.s.changes == Evolve
-	if kept != nil && evolves && !r.fixed() {
+	evolves := r.source.changes == Evolve
+	if kept != nil && evolves && !r.fixedColumns() {
 		change.Before = kept
 		change.Changes = schemadiff.Between(kept, t)
 	}
-	change.Before, change.Changes = r.s.visibleChanges(change.Before, t, change.Changes)
+	change.Before, change.Changes = r.source.visibleChanges(change.Before, t, change.Changes)
 	switch {
-	case r.fixed() && evolves && len(change.Changes) > 0:
+	case r.fixedColumns() && evolves && len(change.Changes) > 0:
 		return out, fmt.Errorf("the columns of table %s have changed (%s), and a transform or the sink cannot pass this on: change the target yourself, and restore the job with schema-changes.policy = discard",
 			name, sec.Changed.described())
-	case r.fixed():
+	case r.fixedColumns():
 		to = known
 	case kept != nil && !evolves:
 		to, change.Changes = kept, nil
 	}
-	to = r.s.withZones(r.s.capture.Visible(to))
+	to = r.source.withZones(r.source.capture.Visible(to))
 	out.schema = to
-	if len(change.Changes) > 0 && !r.fixed() || !sameShape(known, to) {
+	if len(change.Changes) > 0 && !r.fixedColumns() || !sameShape(known, to) {
 		change.After, out.change = to, &change
 		r.tables[name] = to
 	}
@@ -95,13 +95,13 @@ func sameShape(a, b *record.Schema) bool {
 
 // open prepares the tables of a section, and returns the events that precede its rows.
 func (f *follower) open() (events []record.Event, err error) {
-	r, sec := f.r, f.sec
+	r, sec := f.reader, f.section
 	var changes []record.Event
 	f.outputs = make([]output, len(sec.Tables))
-	f.judges = make([]*snapshotFilter, len(sec.Tables))
+	f.filters = make([]*snapshotFilter, len(sec.Tables))
 	for i, t := range sec.Tables {
 		name := t.Table()
-		if err := r.s.pattern.checkNotLeftOut(name); err != nil && !f.muted[i] {
+		if err := r.source.pattern.checkNotLeftOut(name); err != nil && !f.muted[i] {
 			if err := f.fail(name, err); err != nil {
 				return nil, err
 			}
@@ -110,7 +110,7 @@ func (f *follower) open() (events []record.Event, err error) {
 		if f.muted[i] {
 			continue
 		}
-		if r.s.planned[name] == nil || sec.From.omits(name) {
+		if r.source.planned[name] == nil || sec.From.omits(name) {
 			f.muted[i] = true
 			f.at.omit(name)
 			continue
@@ -128,11 +128,11 @@ func (f *follower) open() (events []record.Event, err error) {
 		default:
 			changes = append(changes, record.Event{Change: c})
 			if sec.Kept[name] != nil && !sec.Brief { // the policy was discard until this restore
-				f.note(tableEvent{Table: name, Effect: Rewrites, What: "the target gets columns that it did not have: " + schemadiff.Describe(c.Changes)})
+				f.noteIncident(incident{Table: name, Effect: Rewrites, What: "the target gets columns that it did not have: " + schemadiff.Describe(c.Changes)})
 			}
 		}
 		if p := sec.Pieces[name]; p != nil {
-			if f.judges[i], err = newJudge(r.s.db, t, p); err != nil {
+			if f.filters[i], err = newSnapshotFilter(r.source.db, t, p); err != nil {
 				return nil, retry.Permanent(err)
 			}
 		}
@@ -151,15 +151,15 @@ func (f *follower) open() (events []record.Event, err error) {
 // actions returns those of the section's actions that are due. A pass that begins and ends in one section never reaches the target.
 func (f *follower) actions() (out []record.TableAction) {
 	if len(f.split.At.Token) > 0 { // a node of release 001bff20 has read on without them
-		for _, a := range f.sec.Actions {
-			f.note(tableEvent{Table: a.Table, Differs: true, What: "a node of an earlier release could not delete rows from the target"})
+		for _, a := range f.section.Actions {
+			f.noteIncident(incident{Table: a.Table, Differs: true, What: "a node of an earlier release could not delete rows from the target"})
 		}
 		return nil
 	}
-	index := indexes(f.sec.Tables)
-	for _, a := range f.sec.Actions {
+	index := indexes(f.section.Tables)
+	for _, a := range f.section.Actions {
 		i, found := index[a.Table]
-		if found && !f.muted[i] && (a.Kind != record.BeginPass || f.sec.States[a.Table].Pass == a.Pass && f.sec.States[a.Table].Prune) {
+		if found && !f.muted[i] && (a.Kind != record.BeginPass || f.section.States[a.Table].Pass == a.Pass && f.section.States[a.Table].Prune) {
 			out = append(out, a)
 		}
 	}

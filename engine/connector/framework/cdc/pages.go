@@ -17,8 +17,8 @@ import (
 // two transactions. The page is at least as new as every change before it, and each newer change follows it in the log, so a target that
 // overwrites rows by their key ends up with the newest version of each row.
 
-// page is how far a pass has copied its table.
-type page struct {
+// passProgress is how far a pass has copied its table.
+type passProgress struct {
 	After []byte `json:"after,omitempty"` // see Capture.Page
 	Done  bool   `json:"done,omitempty"`
 }
@@ -40,9 +40,9 @@ const reportAfter = 5 * time.Second
 
 func newCopier(f *follower) *copier {
 	c := &copier{began: time.Now()}
-	for i, t := range f.sec.Tables {
+	for i, t := range f.section.Tables {
 		switch name := t.Table(); {
-		case f.sec.States[name].Pass == 0 || f.muted[i]:
+		case f.section.States[name].Pass == 0 || f.muted[i]:
 		case f.at.Pages[name].Done:
 			c.done = true
 		default:
@@ -56,7 +56,7 @@ func (c *copier) active() bool { return len(c.tables) > 0 || c.done }
 
 // copyPage delivers a page if the log has been read far enough. It is called between two transactions, and may end the section.
 func (f *follower) copyPage(ctx context.Context, out *collector) (end *endReason, err error) {
-	c, db := f.copier, f.r.s.db
+	c, db := f.copier, f.reader.source.db
 	if c.end == "" {
 		if c.end, err = db.End(ctx); err != nil {
 			return nil, err
@@ -70,21 +70,21 @@ func (f *follower) copyPage(ctx context.Context, out *collector) (end *endReason
 		return &endReason{}, nil
 	}
 	table := c.tables[0]
-	t := f.sec.Tables[table]
-	p, err := f.r.s.capture.Page(ctx, t, f.at.Pages[t.Table()].After)
+	t := f.section.Tables[table]
+	p, err := f.reader.source.capture.Page(ctx, t, f.at.Pages[t.Table()].After)
 	var changed *ChangedError
 	switch {
 	case errors.As(err, &changed):
 		return f.awaitChange(table, changed.Now), nil
 	case retry.IsPermanent(err):
-		f.note(tableEvent{Table: t.Table(), Differs: true, What: "it cannot be copied: " + err.Error()})
+		f.noteIncident(incident{Table: t.Table(), Differs: true, What: "it cannot be copied: " + err.Error()})
 		return &endReason{}, nil
 	case err != nil:
 		return nil, err
 	}
 	defer p.Release()
 	c.awaited, c.missing = nil, false
-	if current, err := f.r.containsDelivered(p.Snapshot); err != nil || !current {
+	if current, err := f.reader.containsDelivered(p.Snapshot); err != nil || !current {
 		return nil, err
 	}
 	if err := out.flush(ctx, nil); err != nil {
@@ -92,9 +92,9 @@ func (f *follower) copyPage(ctx context.Context, out *collector) (end *endReason
 	}
 	f.at.Pages = maps.Clone(f.at.Pages)
 	if f.at.Pages == nil {
-		f.at.Pages = map[string]page{}
+		f.at.Pages = map[string]passProgress{}
 	}
-	f.at.Pages[t.Table()] = (page{After: p.Next, Done: p.Next == nil})
+	f.at.Pages[t.Table()] = (passProgress{After: p.Next, Done: p.Next == nil})
 	if p.Next == nil {
 		c.tables, c.done = c.tables[1:], true
 	}
@@ -105,27 +105,27 @@ func (f *follower) copyPage(ctx context.Context, out *collector) (end *endReason
 // awaitChange lets the log bring a table to the definition that the catalog has, which is nil if the table is gone. If the log has been read
 // to its end without saying so, the section ends with that definition.
 func (f *follower) awaitChange(table int, now *record.Schema) *endReason {
-	c, t := f.copier, f.sec.Tables[table]
+	c, t := f.copier, f.section.Tables[table]
 	passed := now == nil && c.missing || now != nil && c.awaited != nil && c.awaited.SameRow(now)
 	c.awaited, c.missing = now, now == nil
 	switch {
 	case !passed:
 		return nil
 	case now == nil:
-		f.note(tableEvent{Table: t.Table(), Effect: Drops, What: "the table no longer exists in the source"})
+		f.noteIncident(incident{Table: t.Table(), Effect: Drops, What: "the table no longer exists in the source"})
 		return &endReason{}
 	}
 	end := &endReason{Table: table, Before: t, Schema: now, Changes: schemadiff.Between(t, now)}
-	f.note(tableEvent{Table: t.Table(), Missing: true, What: end.described()})
+	f.noteIncident(incident{Table: t.Table(), Missing: true, What: end.described()})
 	return end
 }
 
 // sendPage passes on the rows of a page, and then the position after it.
 func (f *follower) sendPage(ctx context.Context, out *collector, table int, p *Page) error {
-	t := f.sec.Tables[table]
-	projection, err := project(f.r.s.capture.Visible(t), f.outputs[table].schema)
+	t := f.section.Tables[table]
+	projection, err := project(f.reader.source.capture.Visible(t), f.outputs[table].schema)
 	if err != nil {
-		return ofTable(t.Table(), retry.Permanent(err))
+		return tableError(t.Table(), retry.Permanent(err))
 	}
 	w := &window{rejected: p.Rejected}
 	for _, b := range p.Batches {
@@ -155,8 +155,8 @@ func (f *follower) sendPage(ctx context.Context, out *collector, table int, p *P
 // maxDelivered limits the transactions that a reader remembers. Only those whose sessions are still waiting can be invisible.
 const maxDelivered = 1024
 
-// deliver remembers a transaction of the log.
-func (r *reader) deliver(t Transaction) {
+// rememberDelivered remembers a transaction of the log.
+func (r *reader) rememberDelivered(t Transaction) {
 	if len(r.delivered) == 2*maxDelivered {
 		r.delivered = r.delivered[:copy(r.delivered, r.delivered[maxDelivered:])]
 	}
@@ -168,10 +168,10 @@ func (r *reader) deliver(t Transaction) {
 // containsDelivered reports whether a snapshot has the transactions that the log has given. The log has a commit before other sessions see
 // it, for long if a synchronous standby is late.
 func (r *reader) containsDelivered(snapshot string) (bool, error) {
-	if snapshot == "" || !r.s.db.Exact() {
+	if snapshot == "" || !r.source.db.Exact() {
 		return true, nil
 	}
-	contains, err := r.s.db.Contains(snapshot)
+	contains, err := r.source.db.Contains(snapshot)
 	if err != nil {
 		return false, err
 	}

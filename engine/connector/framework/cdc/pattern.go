@@ -170,7 +170,7 @@ func (p *Pattern) changes(ctx context.Context, known []string, log *slog.Logger)
 
 // watch ends the section once other tables match the pattern.
 func (f *follower) watch(ctx context.Context) {
-	s, log := f.r.s, f.r.task.Log
+	s, log := f.reader.source, f.reader.task.Log
 	if log == nil {
 		log = slog.New(slog.DiscardHandler)
 	}

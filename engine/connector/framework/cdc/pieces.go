@@ -31,7 +31,7 @@ func piecesOf(t *record.Schema, order []string, read []Piece) *pieces {
 		key, ok := []byte{}, true
 		for i, v := range p.From {
 			c := t.Columns[t.Index(order[i])]
-			if key, ok = sortable(key, c.Type, v); !ok {
+			if key, ok = appendSortable(key, c.Type, v); !ok {
 				break
 			}
 		}
@@ -55,9 +55,9 @@ func piecesOf(t *record.Schema, order []string, read []Piece) *pieces {
 	return out
 }
 
-// sortable appends a value of a key in bytes that sort like the database sorts it, with the same length for all values. It returns
+// appendSortable appends a value of a key in bytes that sort like the database sorts it, with the same length for all values. It returns
 // false for types of which only the database knows the order, such as texts.
-func sortable(key []byte, t record.Type, v any) ([]byte, bool) {
+func appendSortable(key []byte, t record.Type, v any) ([]byte, bool) {
 	var n int64
 	var high uint64 // above math.MaxInt64
 	if t.Kind.Integer() || t.Kind == record.Decimal && t.Scale == 0 && t.Precision <= 20 {
@@ -111,7 +111,7 @@ type snapshotFilter struct {
 	key   []byte
 }
 
-func newJudge(db Database, t *record.Schema, p *pieces) (*snapshotFilter, error) {
+func newSnapshotFilter(db Database, t *record.Schema, p *pieces) (*snapshotFilter, error) {
 	j := &snapshotFilter{pieces: p, known: make([]uint8, len(p.Snapshots))}
 	for _, name := range p.Order {
 		i := t.Index(name)
@@ -137,36 +137,36 @@ func newJudge(db Database, t *record.Schema, p *pieces) (*snapshotFilter, error)
 // begin is called at the start of each transaction.
 func (j *snapshotFilter) begin() { clear(j.known) }
 
-// done reports whether the snapshot that has a row already contains what the transaction does to it.
-func (j *snapshotFilter) done(t *Transaction, d Decoder, row [][]byte) bool {
+// hasChange reports whether the snapshot that has a row already contains what the transaction does to it.
+func (j *snapshotFilter) hasChange(t *Transaction, d Decoder, row [][]byte) bool {
 	if len(j.pieces.From) == 0 {
-		return j.all(t)
+		return j.inAllSnapshots(t)
 	}
 	j.key = j.key[:0]
 	for i, c := range j.columns {
 		var ok bool
-		if j.key, ok = sortable(j.key, j.types[i], d.Key(c, row[c])); !ok {
-			return j.all(t)
+		if j.key, ok = appendSortable(j.key, j.types[i], d.Key(c, row[c])); !ok {
+			return j.inAllSnapshots(t)
 		}
 	}
 	at, exact := slices.BinarySearchFunc(j.pieces.From, j.key, bytes.Compare)
 	if !exact {
 		at--
 	}
-	return at >= 0 && j.in(t, at)
+	return at >= 0 && j.inSnapshot(t, at)
 }
 
-// all reports whether all snapshots contain the transaction. If only some do, the change is written again, which an upsert does not notice.
-func (j *snapshotFilter) all(t *Transaction) bool {
+// inAllSnapshots reports whether all snapshots contain the transaction. If only some do, the change is written again, which an upsert does not notice.
+func (j *snapshotFilter) inAllSnapshots(t *Transaction) bool {
 	for i := range j.contains {
-		if !j.in(t, i) {
+		if !j.inSnapshot(t, i) {
 			return false
 		}
 	}
 	return len(j.contains) > 0
 }
 
-func (j *snapshotFilter) in(t *Transaction, snapshot int) bool {
+func (j *snapshotFilter) inSnapshot(t *Transaction, snapshot int) bool {
 	if j.known[snapshot] == 0 {
 		j.known[snapshot] = 2
 		if j.contains[snapshot](t) {

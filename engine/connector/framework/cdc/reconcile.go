@@ -17,7 +17,7 @@ const maxLeft = 100
 
 // reconcile notes in a section the definitions that the targets of joining tables have. copied indicates that their rows are read.
 func (e *enumerator) reconcile(ctx context.Context, next *section, tables []*record.Schema, copied bool) error {
-	if !e.s.evolves() || !e.task.Completes || e.task.Prepared == nil || len(tables) == 0 {
+	if !e.source.evolves() || !e.task.Completes || e.task.Prepared == nil || len(tables) == 0 {
 		return nil
 	}
 	prepared, err := e.task.Prepared(ctx)
@@ -25,16 +25,16 @@ func (e *enumerator) reconcile(ctx context.Context, next *section, tables []*rec
 		return err
 	}
 	for _, t := range tables {
-		name, now := t.Table(), e.s.capture.Visible(t)
-		replaced := copied && e.s.rules(e.task, name, false).clears() // no value that the target has now will remain
+		name, now := t.Table(), e.source.capture.Visible(t)
+		replaced := copied && e.source.rules(e.task, name, false).clears() // no value that the target has now will remain
 		candidates := prepared[name]
-		if left := e.takeLeft(name); left != nil || slices.Contains(e.Removed, name) {
+		if left := e.takeRemembered(name); left != nil || slices.Contains(e.Removed, name) {
 			if !replaced { // the table may be another one, and the target keeps the rows of both
 				continue
 			}
 			candidates = left
 		}
-		before := former(candidates, now)
+		before := formerDefinition(candidates, now)
 		if before == nil {
 			continue
 		}
@@ -50,12 +50,12 @@ func (e *enumerator) reconcile(ctx context.Context, next *section, tables []*rec
 	return nil
 }
 
-// leave notes a definition that the target of a table may have when the table returns to the job. t may be nil.
-func (e *enumerator) leave(t *record.Schema) {
-	if t == nil || !e.s.evolves() {
+// rememberDefinition notes a definition that the target of a table may have when the table returns to the job. t may be nil.
+func (e *enumerator) rememberDefinition(t *record.Schema) {
+	if t == nil || !e.source.evolves() {
 		return
 	}
-	plain := *e.s.capture.Visible(t)
+	plain := *e.source.capture.Visible(t)
 	plain.Options = nil
 	e.Left = append(e.Left, &plain)
 	e.Left = e.Left[max(0, len(e.Left)-maxLeft):]
@@ -64,12 +64,12 @@ func (e *enumerator) leave(t *record.Schema) {
 // noteOmittedChanges notes the definitions that targets keep because a section has omitted their tables.
 func (e *enumerator) noteOmittedChanges(last *section, omitted []string) {
 	for _, name := range omitted {
-		e.leave(cmp.Or(last.Kept[name], last.changedFrom(name)))
+		e.rememberDefinition(cmp.Or(last.Kept[name], last.changedFrom(name)))
 	}
 }
 
-// takeLeft returns and forgets what leave has noted of a table.
-func (e *enumerator) takeLeft(table string) (definitions []*record.Schema) {
+// takeRemembered returns and forgets what leave has noted of a table.
+func (e *enumerator) takeRemembered(table string) (definitions []*record.Schema) {
 	var others []*record.Schema
 	for _, t := range e.Left {
 		if t.Table() == table {
@@ -82,9 +82,9 @@ func (e *enumerator) takeLeft(table string) (definitions []*record.Schema) {
 	return definitions
 }
 
-// former returns a definition whose changes to now include those of every candidate, or nil if there are none. Sinks skip the changes that
+// formerDefinition returns a definition whose changes to now include those of every candidate, or nil if there are none. Sinks skip the changes that
 // their target already has, so it does not matter which of the candidates that is.
-func former(candidates []*record.Schema, now *record.Schema) *record.Schema {
+func formerDefinition(candidates []*record.Schema, now *record.Schema) *record.Schema {
 	var out *record.Schema
 	for _, c := range candidates {
 		switch changes := schemadiff.Between(c, now); {

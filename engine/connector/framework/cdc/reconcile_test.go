@@ -22,7 +22,7 @@ func TestTheFormerDefinitionSuitsEveryCandidate(t *testing.T) {
 		"c is gone, b has another type": {table(a, b, c), table(a, shortB)},
 	} {
 		got := ""
-		if before := former(candidates, now); before != nil {
+		if before := formerDefinition(candidates, now); before != nil {
 			got = schemadiff.Describe(schemadiff.Between(before, now))
 		}
 		if got != want {

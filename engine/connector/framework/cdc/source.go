@@ -126,12 +126,12 @@ func (s *source) RetainedLog() plugin.RetainedLog {
 
 // reader reads splits of the snapshot, and sections of the log.
 type reader struct {
-	s        *source
+	source   *source
 	task     plugin.Task
 	snapshot plugin.Reader             // of the Capture
 	split    plugin.Split              // of a table, as far as it has been read
 	tables   map[string]*record.Schema // as the writers know them
-	log      *follower                 // nil while it reads the snapshot
+	follower *follower                 // nil while it reads the snapshot
 	ended    []*record.Batch           // the ends of splits that are not read on
 
 	change     *record.SchemaChange // comes before the next rows of a snapshot; nil if the writers know their columns
@@ -149,7 +149,7 @@ func (s *source) Reader(ctx context.Context, task plugin.Task) (plugin.Reader, e
 	if err != nil {
 		return nil, err
 	}
-	r := &reader{s: s, task: task, snapshot: snapshot, tables: map[string]*record.Schema{}}
+	r := &reader{source: s, task: task, snapshot: snapshot, tables: map[string]*record.Schema{}}
 	for _, t := range s.visible {
 		r.tables[t.Table()] = t
 	}
@@ -162,17 +162,17 @@ func (s *source) Reader(ctx context.Context, task plugin.Task) (plugin.Reader, e
 
 func (r *reader) Add(ctx context.Context, split plugin.Split) error {
 	switch {
-	case split.Table != "" && r.s.planned[split.Table] == nil: // the job has it no more
-		r.end(split, []byte(omittedSplit))
-		return r.s.pattern.checkNotLeftOut(split.Table)
+	case split.Table != "" && r.source.planned[split.Table] == nil: // the job has it no more
+		r.endSplit(split, []byte(omittedSplit))
+		return r.source.pattern.checkNotLeftOut(split.Table)
 	case split.Table != "":
-		return ofTable(split.Table, r.begin(ctx, split))
+		return tableError(split.Table, r.beginTableSplit(ctx, split))
 	}
 	sec, err := sectionOf(split)
 	if err != nil {
 		return err
 	}
-	r.log, err = r.follow(ctx, split, sec)
+	r.follower, err = r.follow(ctx, split, sec)
 	return err
 }
 
@@ -182,8 +182,8 @@ func (r *reader) warn(message string, attributes ...any) {
 	}
 }
 
-// end ends a split where it is.
-func (r *reader) end(s plugin.Split, token []byte) {
+// endSplit ends a split where it is.
+func (r *reader) endSplit(s plugin.Split, token []byte) {
 	r.ended = append(r.ended, &record.Batch{Split: s.ID, From: s.At, To: record.Position{Rows: s.At.Rows, Token: token, Done: true}})
 }
 
@@ -214,16 +214,16 @@ func (r *reader) poll(ctx context.Context) (record.Event, error) {
 		r.change = nil
 		return e, nil
 	}
-	if r.log == nil {
+	if r.follower == nil {
 		return r.pollTable(ctx)
 	}
-	e, err := r.log.poll(ctx)
+	e, err := r.follower.poll(ctx)
 	if e.Batch != nil {
 		e.Batch.FromLog = true
 	}
 	if e.Batch != nil && e.Batch.To.Done {
-		err = r.log.close()
-		r.log = nil
+		err = r.follower.close()
+		r.follower = nil
 	}
 	return e, err
 }
@@ -231,22 +231,22 @@ func (r *reader) poll(ctx context.Context) (record.Event, error) {
 // CheckpointComplete implements plugin.CheckpointListener. The database may forget what the checkpoint contains.
 func (r *reader) CheckpointComplete(_ context.Context, _ int64, splits []plugin.Split) error {
 	for _, s := range splits {
-		if s.Table != "" || r.log == nil || len(s.At.Token) == 0 {
+		if s.Table != "" || r.follower == nil || len(s.At.Token) == 0 {
 			continue
 		}
 		var at positionToken
 		if err := decode(s.At.Token, &at, "position", s.ID); err != nil {
 			return err
 		}
-		r.log.confirm(at.Offset)
+		r.follower.confirm(at.Offset)
 	}
 	return nil
 }
 
 func (r *reader) Close() error {
 	err := r.snapshot.Close()
-	if r.log != nil {
-		err = r.log.close()
+	if r.follower != nil {
+		err = r.follower.close()
 	}
 	return err
 }

@@ -21,11 +21,11 @@ type positionToken struct {
 	// Cleared are the tables whose TRUNCATE at exactly this place has been read.
 	Cleared []string `json:"cleared,omitempty"`
 	// Pages is how far the passes have come, by table.
-	Pages map[string]page `json:"pages,omitempty"`
+	Pages map[string]passProgress `json:"pages,omitempty"`
 	// Options replace those of the section's tables, by table. See facts.go.
 	Options map[string]map[string]string `json:"options,omitempty"`
 	// Incidents are those of the section so far.
-	Incidents []tableEvent `json:"incidents,omitempty"`
+	Incidents []incident `json:"incidents,omitempty"`
 	// Next is set at the end of a split, if something changes there.
 	Next *endReason `json:"next,omitempty"`
 }

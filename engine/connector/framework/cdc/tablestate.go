@@ -22,16 +22,16 @@ type tableState struct {
 	Prune bool   `json:"prune,omitempty"` // the pass ends by deleting the rows that it has not written
 }
 
-// tag returns the record.Batch.Pass of the table's rows.
-func (s tableState) tag() int {
+// pruningPass returns the record.Batch.Pass of the table's rows.
+func (s tableState) pruningPass() int {
 	if s.Prune {
 		return s.Pass
 	}
 	return 0
 }
 
-// tableEvent is something that may change the state of a table: an event of the log, or a request.
-type tableEvent struct {
+// incident is something that may change the state of a table: an event of the log, or a request.
+type incident struct {
 	Table string `json:"table"`
 	What  string `json:"what,omitempty"` // a statement, or an error
 
@@ -59,11 +59,11 @@ type rules struct {
 func (r rules) clears() bool { return r.mirror && r.prunable }
 
 // after returns the state of a table after an incident. A new pass gets the number pass.
-func (s tableState) after(in tableEvent, r rules, pass int) tableState {
+func (s tableState) after(in incident, r rules, pass int) tableState {
 	prunes := r.clears()
 	switch {
 	case in.Failed:
-		return tableState{Failure: cmp.Or(s.Failure, in.What), Target: s.Target, Abandoned: cmp.Or(s.tag(), s.Abandoned)}
+		return tableState{Failure: cmp.Or(s.Failure, in.What), Target: s.Target, Abandoned: cmp.Or(s.pruningPass(), s.Abandoned)}
 	case in.Request > 0:
 		return tableState{Pass: pass, Cause: "a resync was requested", Prune: in.Prune && r.prunable}
 	case s.Failure != "":
@@ -118,10 +118,10 @@ func (all tableStates) names() []string { return slices.Sorted(maps.Keys(all)) }
 
 // passActions returns what the target must do when the pass of a table changes. finished says that the old one has copied all rows.
 func passActions(table string, before, after tableState, finished bool) (out []record.TableAction) {
-	if before.tag() == after.tag() && before.Abandoned == 0 {
+	if before.pruningPass() == after.pruningPass() && before.Abandoned == 0 {
 		return nil
 	}
-	if pass := cmp.Or(before.tag(), before.Abandoned); pass != 0 {
+	if pass := cmp.Or(before.pruningPass(), before.Abandoned); pass != 0 {
 		kind := record.AbandonPass
 		if finished {
 			kind = record.EndPass

@@ -12,29 +12,29 @@ func TestStateAfterAnIncident(t *testing.T) {
 	mirror := rules{mirror: true, overwrites: true, prunable: true}
 	shared := rules{mirror: true, overwrites: true}
 	archive := rules{overwrites: true, prunable: true, evolves: true, ignoresBulk: true}
-	swap := tableEvent{Effect: Rewrites | Adds | Removes, What: "swap"}
+	swap := incident{Effect: Rewrites | Adds | Removes, What: "swap"}
 	const kept = "swap; the target keeps the rows that the source no longer has"
 	for name, c := range map[string]struct {
 		before tableState
-		in     tableEvent
+		in     incident
 		rules  rules
 		want   tableState
 	}{
 		"a swap is reported":                    {in: swap, rules: plain, want: tableState{Differs: "swap"}},
 		"schema changes copy, but never delete": {in: swap, rules: evolving, want: tableState{Differs: kept, Pass: 7, Cause: "swap"}},
-		"a rewrite loses no rows":               {in: tableEvent{Effect: Rewrites}, rules: evolving, want: tableState{Pass: 7}},
-		"a new partition is only reported":      {in: tableEvent{Effect: Adds, What: "attach"}, rules: evolving, want: tableState{Differs: "attach"}},
+		"a rewrite loses no rows":               {in: incident{Effect: Rewrites}, rules: evolving, want: tableState{Pass: 7}},
+		"a new partition is only reported":      {in: incident{Effect: Adds, What: "attach"}, rules: evolving, want: tableState{Differs: "attach"}},
 		"a mirror deletes":                      {before: tableState{Differs: "old"}, in: swap, rules: mirror, want: tableState{Pass: 7, Cause: "swap", Prune: true}},
 		"but not from a shared target":          {in: swap, rules: shared, want: tableState{Differs: kept, Pass: 7, Cause: "swap"}},
 		"files are not written again":           {in: swap, rules: rules{mirror: true}, want: tableState{Differs: "swap"}},
-		"an archive ignores bulk changes":       {in: tableEvent{Effect: Removes}, rules: archive},
+		"an archive ignores bulk changes":       {in: incident{Effect: Removes}, rules: archive},
 		"and follows rewrites":                  {in: swap, rules: archive, want: tableState{Pass: 7, Cause: "swap"}},
-		"a dropped table keeps its rows":        {in: tableEvent{Effect: Drops, What: "drop"}, rules: mirror, want: tableState{Differs: "drop"}},
-		"an applied TRUNCATE ends a pass":       {before: tableState{Differs: "drop", Pass: 3, Prune: true}, in: tableEvent{Cleared: true}, rules: mirror},
-		"a misfit lets a pass continue":         {before: tableState{Pass: 3, Prune: true}, in: tableEvent{Misfit: true, What: "n"}, rules: mirror, want: tableState{Differs: "n", Pass: 3, Prune: true}},
-		"a failure abandons a pass":             {before: tableState{Pass: 3, Prune: true}, in: tableEvent{Failed: true, What: "bad"}, rules: mirror, want: tableState{Failure: "bad", Abandoned: 3}},
+		"a dropped table keeps its rows":        {in: incident{Effect: Drops, What: "drop"}, rules: mirror, want: tableState{Differs: "drop"}},
+		"an applied TRUNCATE ends a pass":       {before: tableState{Differs: "drop", Pass: 3, Prune: true}, in: incident{Cleared: true}, rules: mirror},
+		"a misfit lets a pass continue":         {before: tableState{Pass: 3, Prune: true}, in: incident{Misfit: true, What: "n"}, rules: mirror, want: tableState{Differs: "n", Pass: 3, Prune: true}},
+		"a failure abandons a pass":             {before: tableState{Pass: 3, Prune: true}, in: incident{Failed: true, What: "bad"}, rules: mirror, want: tableState{Failure: "bad", Abandoned: 3}},
 		"a failed table stays failed":           {before: tableState{Failure: "bad"}, in: swap, rules: mirror, want: tableState{Failure: "bad"}},
-		"until a request": {before: tableState{Failure: "bad"}, in: tableEvent{Request: 1, Prune: true}, rules: shared,
+		"until a request": {before: tableState{Failure: "bad"}, in: incident{Request: 1, Prune: true}, rules: shared,
 			want: tableState{Pass: 7, Cause: "a resync was requested"}},
 	} {
 		if got := c.before.after(c.in, c.rules, 7); got != c.want {

@@ -11,9 +11,9 @@ import (
 	"seikan/engine/record"
 )
 
-// part is the Data of a split of a table. All splits of a table are read with the columns that it had at first, also if the job restarts
+// tableSplit is the Data of a split of a table. All splits of a table are read with the columns that it had at first, also if the job restarts
 // after they have changed: the target gets the change from the log.
-type part struct {
+type tableSplit struct {
 	Columns []string `json:"columns"`
 	Data    []byte   `json:"data"`            // of the Capture
 	Again   bool     `json:"again,omitempty"` // release 001bff20 has planned it for a stale table
@@ -23,21 +23,21 @@ type part struct {
 // givenUp is the token at the end of a split that was not read completely. Its table is stale, and is copied again by a pass.
 const givenUp = `{"given_up":true}`
 
-func (e *enumerator) wrap(split *plugin.Split, t *record.Schema) (err error) {
-	split.Data, err = json.Marshal(part{Columns: t.Names(), Data: split.Data, Pass: e.States[split.Table].tag()})
+func (e *enumerator) wrapSplit(split *plugin.Split, t *record.Schema) (err error) {
+	split.Data, err = json.Marshal(tableSplit{Columns: t.Names(), Data: split.Data, Pass: e.States[split.Table].pruningPass()})
 	return err
 }
 
-// unwrap gives a split the Data of the Capture again.
-func unwrap(split *plugin.Split) (p part, err error) {
+// unwrapSplit gives a split the Data of the Capture again.
+func unwrapSplit(split *plugin.Split) (p tableSplit, err error) {
 	err = decode(split.Data, &p, "data", split.ID)
 	split.Data = p.Data
 	return p, err
 }
 
-// begin starts to read a split of a table.
-func (r *reader) begin(ctx context.Context, split plugin.Split) error {
-	p, err := unwrap(&split)
+// beginTableSplit starts to read a split of a table.
+func (r *reader) beginTableSplit(ctx context.Context, split plugin.Split) error {
+	p, err := unwrapSplit(&split)
 	if err != nil {
 		return err
 	}
@@ -45,19 +45,19 @@ func (r *reader) begin(ctx context.Context, split plugin.Split) error {
 	r.projection = nil
 	r.pass = p.Pass
 	if p.Again || r.stopped(split.Table) {
-		r.end(split, []byte(givenUp))
+		r.endSplit(split, []byte(givenUp))
 		return nil
 	}
-	if r.fixed() {
+	if r.fixedColumns() {
 		return r.snapshot.Add(ctx, split)
 	}
-	all := r.s.capture.Visible(r.s.planned[split.Table])
+	all := r.source.capture.Visible(r.source.planned[split.Table])
 	var columns []record.Column
 	for _, name := range p.Columns {
 		switch i := all.Index(name); {
 		case i >= 0:
 			columns = append(columns, all.Columns[i])
-		case r.s.planned[split.Table].Index(name) < 0: // else the job was restored without it
+		case r.source.planned[split.Table].Index(name) < 0: // else the job was restored without it
 			return r.giveUp(name)
 		}
 	}
@@ -74,7 +74,7 @@ func (r *reader) begin(ctx context.Context, split plugin.Split) error {
 
 // reopen replaces the reader of tables after an error.
 func (r *reader) reopen(ctx context.Context) error {
-	next, err := r.s.capture.Reader(ctx, r.task)
+	next, err := r.source.capture.Reader(ctx, r.task)
 	if err != nil {
 		return err
 	}
@@ -87,10 +87,10 @@ func (r *reader) reopen(ctx context.Context) error {
 func (r *reader) pollTable(ctx context.Context) (record.Event, error) {
 	e, err := r.snapshot.Poll(ctx)
 	if retry.IsPermanent(err) {
-		if !r.fixed() {
+		if !r.fixedColumns() {
 			err = r.giveUpIfColumnIsGone(ctx, err)
 		}
-		return e, ofTable(r.split.Table, err)
+		return e, tableError(r.split.Table, err)
 	}
 	if e.Batch == nil {
 		return e, err
@@ -104,14 +104,14 @@ func (r *reader) pollTable(ctx context.Context) (record.Event, error) {
 
 // giveUpIfColumnIsGone returns the cause of a failed read if the table still has all its columns.
 func (r *reader) giveUpIfColumnIsGone(ctx context.Context, cause error) error {
-	now, err := r.s.capture.Current(ctx, r.split.Table)
+	now, err := r.source.capture.Current(ctx, r.split.Table)
 	if retry.IsPermanent(err) {
 		return cause
 	}
 	if err != nil {
 		return err
 	}
-	for _, name := range r.s.capture.Visible(r.s.planned[r.split.Table]).Names() {
+	for _, name := range r.source.capture.Visible(r.source.planned[r.split.Table]).Names() {
 		if now.Index(name) < 0 {
 			return errors.Join(r.giveUp(name), r.reopen(ctx))
 		}
@@ -126,12 +126,12 @@ func (r *reader) giveUp(column string) error {
 		return retry.Permanent(fmt.Errorf("column %s of table %s was dropped or renamed while the table was copied: submit the job again", column, r.split.Table))
 	}
 	r.warn("a column was dropped or renamed while its table was copied; the table will be copied again", "table", r.split.Table)
-	r.end(r.split, []byte(givenUp))
+	r.endSplit(r.split, []byte(givenUp))
 	return nil
 }
 
-// ofTable marks an error, which may be nil, as one of a single table.
-func ofTable(table string, err error) error {
+// tableError marks an error, which may be nil, as one of a single table.
+func tableError(table string, err error) error {
 	if err == nil {
 		return nil
 	}

@@ -15,7 +15,7 @@ func (f *follower) noteOptions(t *record.Schema, options map[string]string) {
 	if f.at.Options == nil {
 		f.at.Options = map[string]map[string]string{}
 	}
-	f.at.Options[t.Table()], f.due = options, true
+	f.at.Options[t.Table()], f.endDue = options, true
 }
 
 // withOptions returns tables with the Options that they have at a place.

@@ -40,8 +40,8 @@ func (s *source) noResync(table string) string {
 	return ""
 }
 
-// review gives the next section the states that follow from the end of the last one.
-func (e *enumerator) review(ctx context.Context, last, next *section, end positionToken) error {
+// applyIncidents gives the next section the states that follow from the end of the last one.
+func (e *enumerator) applyIncidents(ctx context.Context, last, next *section, end positionToken) error {
 	for _, name := range next.States.names() {
 		if s := next.States[name]; s.Pass != 0 && next.From.Pages[name].Done {
 			e.finishPass(next, name)
@@ -49,7 +49,7 @@ func (e *enumerator) review(ctx context.Context, last, next *section, end positi
 	}
 	for _, in := range end.Incidents {
 		next.Handled = max(next.Handled, in.Request)
-		if e.s.planned[in.Table] == nil {
+		if e.source.planned[in.Table] == nil {
 			continue
 		}
 		if in.Request > 0 && !in.Failed {
@@ -61,7 +61,7 @@ func (e *enumerator) review(ctx context.Context, last, next *section, end positi
 				continue
 			}
 		}
-		e.apply(last, next, in, end.Next.Fixed)
+		e.applyIncident(last, next, in, end.Next.Fixed)
 	}
 	if next.From.Skip == 0 { // within a transaction, the rows of all its tables are counted
 		next.Tables = slices.DeleteFunc(slices.Clone(next.Tables), func(t *record.Schema) bool { return next.States[t.Table()].Failure != "" })
@@ -81,14 +81,14 @@ func (e *enumerator) finishPass(next *section, table string) {
 	}
 }
 
-// apply changes the state of a table, and tells the user.
-func (e *enumerator) apply(last, next *section, in tableEvent, fixed bool) {
+// applyIncident changes the state of a table, and tells the user.
+func (e *enumerator) applyIncident(last, next *section, in incident, fixed bool) {
 	name, before := in.Table, next.States[in.Table]
 	at := indexOf(next.Tables, name)
 	if at < 0 && !in.Failed {
 		return
 	}
-	after := before.after(in, e.s.rules(e.task, name, fixed), e.Section+1)
+	after := before.after(in, e.source.rules(e.task, name, fixed), e.Section+1)
 	if after.Failure != "" && before.Failure == "" && at >= 0 {
 		after.Target = cmp.Or(last.changedFrom(name), last.Kept[name], next.changedFrom(name), next.Tables[at])
 		if next.changedFrom(name) != nil {
@@ -108,7 +108,7 @@ func (e *enumerator) apply(last, next *section, in tableEvent, fixed bool) {
 	next.States.set(name, after)
 
 	advice := "seikan job resync copies it again"
-	if why := e.s.noResync(name); why != "" {
+	if why := e.source.noResync(name); why != "" {
 		advice = why
 	}
 	if in.Misfit {
@@ -141,7 +141,7 @@ func (s *section) changedFrom(table string) *record.Schema {
 
 // revive prepares a requested resync: a failed table returns to the log with its present definition. It reports whether the table can be copied.
 func (e *enumerator) revive(ctx context.Context, next *section, table string) (ready bool, err error) {
-	if why := e.s.noResync(table); why != "" {
+	if why := e.source.noResync(table); why != "" {
 		e.log.Warn("the table cannot be resynced", "table", table, "reason", why)
 		return false, nil
 	}
@@ -149,9 +149,9 @@ func (e *enumerator) revive(ctx context.Context, next *section, table string) (r
 	if state.Failure == "" || indexOf(next.Tables, table) >= 0 {
 		return true, nil
 	}
-	now, err := e.s.capture.Current(ctx, table)
+	now, err := e.source.capture.Current(ctx, table)
 	if err == nil {
-		_, err = e.s.db.Prepare(ctx, append(slices.Clip(next.Tables), now))
+		_, err = e.source.db.Prepare(ctx, append(slices.Clip(next.Tables), now))
 	}
 	if retry.IsPermanent(err) {
 		state.Failure = err.Error()
@@ -188,10 +188,10 @@ func (e *enumerator) TableReport() plugin.TableReport {
 	for _, name := range e.Reading {
 		reading[name] = true
 	}
-	for _, t := range e.s.capture.Tables() {
+	for _, t := range e.source.capture.Tables() {
 		name := t.Table()
 		s := e.States[name]
-		status := plugin.TableStatus{Table: name, State: plugin.TableFollowing, Prunes: prunes(e.task, name), NoResync: e.s.noResync(name)}
+		status := plugin.TableStatus{Table: name, State: plugin.TableFollowing, Prunes: prunes(e.task, name), NoResync: e.source.noResync(name)}
 		switch kept := e.Kept[name]; {
 		case s.Failure != "":
 			status.State, status.Reason = plugin.TableFailed, s.Failure
@@ -201,8 +201,8 @@ func (e *enumerator) TableReport() plugin.TableReport {
 			status.State, status.Reason = plugin.TableCopying, s.Cause
 		case s.Differs != "":
 			status.State, status.Reason = plugin.TableOutOfSync, s.Differs
-		case kept != nil && e.s.changes != Evolve && !e.s.chosePolicy:
-			if changes := schemadiff.Between(e.s.capture.Visible(kept), e.s.capture.Visible(current[name])); len(changes) > 0 {
+		case kept != nil && e.source.changes != Evolve && !e.source.chosePolicy:
+			if changes := schemadiff.Between(e.source.capture.Visible(kept), e.source.capture.Visible(current[name])); len(changes) > 0 {
 				status.State = plugin.TableOutOfSync
 				status.Reason = "the target keeps its columns (" + schemadiff.Describe(changes) + "); restore the job with schema-changes.policy = evolve, or with discard if that is intended"
 			}
