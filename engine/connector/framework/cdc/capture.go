@@ -12,13 +12,13 @@ type Capture interface {
 	plugin.Source
 	// Order returns the columns by which a table is read, or nothing if it is read without an order.
 	Order(table string) []string
-	// Pieces returns the snapshots from which a split was read that has ended.
+	// Pieces returns the snapshots from which a finished split was read.
 	Pieces(split plugin.Split) ([]Piece, error)
 	// Only returns an enumerator for some of the tables.
 	Only(ctx context.Context, tables []string, task plugin.Task, state *plugin.State) (plugin.Enumerator, error)
 	// Current returns the definition that a table has now.
 	Current(ctx context.Context, table string) (*record.Schema, error)
-	// Visible returns a table without the columns that the job leaves out, which no batch has. It returns t if there are none.
+	// Visible returns a table without its excluded columns, as in batches. It returns t if no column is excluded.
 	Visible(t *record.Schema) *record.Schema
 	// NamedKey reports whether the job names the key of a table, so that it does not follow the primary key.
 	NamedKey(table string) bool
@@ -36,8 +36,8 @@ type CapturedTable struct {
 
 // Piece is a part of a table that was read from one snapshot. It ends where the next one begins.
 type Piece struct {
-	// From are the first values of the columns in Capture.Order, or fewer of them, or none for the start of the table. The piece begins with
-	// them or, if After is set, behind them.
+	// From is the lower bound: values for a prefix of the columns in Capture.Order, or none for the start of the table.
+	// The bound is exclusive if After is set.
 	From     []any
 	After    bool
 	Snapshot string
@@ -59,7 +59,7 @@ func (p *Page) Release() {
 	}
 }
 
-// ChangedError indicates that a table has other columns than a page was asked for.
+// ChangedError indicates that a table no longer has the columns with which Capture.Page was called.
 type ChangedError struct {
 	Now *record.Schema // nil if the table does not exist
 }
@@ -67,7 +67,7 @@ type ChangedError struct {
 // Error implements error.
 func (*ChangedError) Error() string { return "the columns of the table have changed" }
 
-// Cascader is a Capture whose log may lack what foreign keys change.
+// Cascader is a Capture whose log may lack the changes that cascading foreign keys make.
 type Cascader interface {
 	// Cascading returns the tables whose rows may change in this way.
 	Cascading(ctx context.Context) ([]string, error)
@@ -86,7 +86,7 @@ func (s *source) withZones(t *record.Schema) *record.Schema {
 	return t
 }
 
-// CaptureOf returns what reads the tables of a result of NewSource, and nil for any other source.
+// CaptureOf returns the Capture of a result of NewSource, and nil for any other source.
 func CaptureOf(s plugin.Source) Capture {
 	if s, ok := s.(*source); ok {
 		return s.capture

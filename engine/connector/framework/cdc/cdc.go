@@ -1,15 +1,3 @@
-// Package cdc copies tables and then follows their changes in the database's log. Connectors such as MySQL-CDC add what is
-// particular about their database: a Database and its Log.
-//
-// Tables are read while they change, in parts with a snapshot each, and the log is read from before the first snapshot. Each
-// snapshot knows which transactions it contains. So each change in the log is judged by itself: it is left out if the snapshot of
-// the part that has its row contains its transaction. That needs no locks, and each change arrives once (pieces.go).
-//
-// The log is read as one split for all tables. It ends where something changes that all nodes must know, such as the columns of a
-// table; the enumerator then makes the next one (enumerator.go).
-//
-// What the log cannot express as rows is an incident (incidents.go). It changes the state of its table (tablestate.go), which may be copied
-// again while the log is read (pages.go).
 package cdc
 
 import (
@@ -21,13 +9,14 @@ import (
 	"seikan/engine/record"
 )
 
-// Offset is a place in the log, between two transactions. Only the Database understands its text.
+// Offset is a position in the log, between two transactions. Only the Database understands its text.
 type Offset string
 
 // Database is what change data capture needs to know of a kind of database.
 type Database interface {
-	// Prepare lets the log keep the changes of these tables from here on, and returns its end. It is repeated after a restart
-	// without a checkpoint, and returns an earlier place then, or the same one. It may replace tables by copies with other Options.
+	// Prepare makes the log retain the changes of the tables from here on, and returns the end of the log. After a restart
+	// without a checkpoint, Prepare is called again and returns the same or an earlier offset. It may replace elements of
+	// tables by copies with other Options.
 	Prepare(ctx context.Context, tables []*record.Schema) (Offset, error)
 	// End returns the end of the log.
 	End(ctx context.Context) (Offset, error)
@@ -37,7 +26,7 @@ type Database interface {
 	Contains(snapshot string) (func(t *Transaction) bool, error)
 	// Exact reports whether Contains is exact. Otherwise all changes since Prepare are written again.
 	Exact() bool
-	// Open opens the log. The tables have their columns as of this place.
+	// Open opens the log at an offset. tables has the definitions as of that offset.
 	Open(ctx context.Context, from Offset, tables []*record.Schema) (Log, error)
 }
 
@@ -48,8 +37,9 @@ type Log interface {
 	Next(ctx context.Context, wait time.Duration) (*Event, error)
 	// Decoder returns a new decoder for the rows of a table.
 	Decoder(table int) (Decoder, error)
-	// Confirm indicates that the job does not need what is before an offset. It does not wait for the database.
+	// Confirm tells the database that the job does not need the log before an offset. It does not wait for the database.
 	Confirm(at Offset)
+	// Close closes the connection.
 	Close() error
 }
 
@@ -63,6 +53,7 @@ type Decoder interface {
 	Build() arrow.RecordBatch
 	// Text describes a value for the report of a rejected row.
 	Text(column int, value []byte) string
+	// Release frees the buffered rows.
 	Release()
 }
 
@@ -72,7 +63,7 @@ type RowPrinter interface {
 	RowText(row [][]byte) []byte
 }
 
-// EventKind is what an Event says.
+// EventKind is the type of an Event.
 type EventKind uint8
 
 // The kinds of events.
@@ -104,7 +95,7 @@ const (
 type Event struct {
 	Kind          EventKind
 	Transaction   Transaction
-	Table         int // among those given to Open
+	Table         int // index into the tables given to Open
 	Before, After [][]byte
 	Gone          bool     // Update: After lacks values and is left out, because a later event deletes the row or changes its key
 	Unchanged     []int    // Update: the columns of After that are nil because they keep their values, see PartialLog
@@ -116,8 +107,8 @@ type Event struct {
 	Effect        Effect                // Columns, Altered
 	Adopted       bool                  // Columns: the log already uses the new Options, so it need not be opened again for them
 	Err           error                 // Broken: what was found, without advice on how to copy the table again
-	// Redefined are, for Columns, those that keep their name and type but have other values from here on, such as an enumeration with
-	// other members. The log must be opened with them, whatever the policy for schema changes is.
+	// Redefined lists, for Columns, the columns that keep their name and type but have other values from here on, such as an
+	// enumeration with new members. The log must be reopened with these definitions under every policy for schema changes.
 	Redefined []record.ColumnChange
 }
 

@@ -13,7 +13,7 @@ import (
 	"seikan/engine/record"
 )
 
-// window is what Poll returns next: the rows of all tables between two positions.
+// window holds the rows of all tables between two positions.
 type window struct {
 	events   []record.Event
 	rejected []plugin.DirtyRow
@@ -32,24 +32,25 @@ func (w *window) release() {
 type collector struct {
 	follower *follower
 	tables   []*tableRows
-	from     record.Position
-	rows     int
-	bytes    int
-	rejected []plugin.DirtyRow
 
-	changed    []*tableRows // the tables that have rows in the window, in the order of their first ones
-	mostRows   int          // rows of one of them
-	continues  bool         // the last window has ended within a transaction
+	// The current window:
+	from       record.Position
+	rows       int
+	bytes      int
+	rejected   []plugin.DirtyRow
+	changed    []*tableRows // the tables that have rows, in the order of their first rows
+	mostRows   int          // the largest number of rows of one table
+	continues  bool         // the previous window ended within a transaction
 	consistent bool         // the window begins after the snapshots
 }
 
-// tableRows are those of one table in the current window.
+// tableRows holds the rows of one table in the current window.
 type tableRows struct {
 	schema   *record.Schema
 	output   output
 	key      []int
 	decoder  Decoder
-	misfits  MisfitDecoder // nil if the decoder is none, or has reported one
+	misfits  MisfitDecoder // nil if the decoder is no MisfitDecoder, or has reported a misfit
 	kinds    []record.RowKind
 	notes    []record.RowNote // up to the last row that has one
 	ordinals []int64
@@ -88,13 +89,16 @@ func (c *collector) release() {
 
 // pastSnapshots reports whether the log has been read beyond all snapshots of the tables, and to the end of a transaction.
 func (c *collector) pastSnapshots() bool {
-	sec := c.follower.section
-	for _, state := range sec.States {
+	f := c.follower
+	for _, state := range f.section.States {
 		if state.Pass != 0 {
 			return false
 		}
 	}
-	return c.follower.at.Skip == 0 && !sec.CopyAgain && (sec.Until == "" || c.follower.reader.source.db.Reached(c.follower.at.Offset, sec.Until))
+	if f.at.Skip > 0 || f.section.CopyAgain {
+		return false
+	}
+	return f.section.Until == "" || f.reader.source.db.Reached(f.at.Offset, f.section.Until)
 }
 
 // position returns where the log has been read to.
@@ -112,7 +116,8 @@ const (
 	windowTables = 1024 // a target locks them all in one transaction
 )
 
-// full reports whether the window is large enough. It rather ends between two transactions.
+// full reports whether the window is large enough. The limits are higher within a transaction, so that most
+// windows end between two transactions.
 func (c *collector) full() bool {
 	task := &c.follower.reader.task
 	rows := c.mostRows
@@ -127,11 +132,12 @@ func (c *collector) full() bool {
 	return c.continues || rows >= maxRows/2 || c.bytes >= maxBytes || len(c.changed) >= windowTables
 }
 
-// change adds the rows of an event, unless they have been read before.
+// change adds the rows of an event, unless an earlier session has read them.
 func (c *collector) change(e *Event) {
+	f := c.follower
 	r := c.tables[e.Table]
-	if n := e.rows(); c.follower.seen+n <= c.follower.skip { // perhaps with other columns
-		c.follower.seen += n
+	if n := e.rows(); f.seen+n <= f.skip { // do not inspect the rows: they may have other columns
+		f.seen += n
 		return
 	}
 	before, after := record.UpdateBefore, record.UpdateAfter
@@ -140,38 +146,43 @@ func (c *collector) change(e *Event) {
 		after = record.Insert
 	case e.Kind == Delete:
 		before = record.Delete
-	case e.Before != nil && r.moved(e): // a key that changes is another row
+	case e.Before != nil && r.keyChanged(e): // a row with another key is another row
 		before, after = record.Delete, record.Insert
 	}
 	first := len(r.kinds)
-	for _, one := range []struct {
-		kind record.RowKind
-		row  [][]byte
-	}{{before, e.Before}, {after, e.After}} {
-		if one.row == nil {
-			continue
-		}
-		c.follower.seen++
-		if c.follower.seen <= c.follower.skip {
-			continue
-		}
-		c.follower.rows++
-		c.follower.at.Skip = c.follower.seen
-		if c.follower.muted[e.Table] || e.Gone && one.kind != record.Delete {
-			continue
-		}
-		if j := c.follower.filters[e.Table]; j == nil || !j.hasChange(&c.follower.current, r.decoder, one.row) {
-			c.add(r, one.kind, one.row)
-			if one.kind == record.Delete && e.Survivor != nil && c.follower.reader.task.Overwrites { // the delete takes it along
-				c.add(r, record.Insert, e.Survivor)
-			}
-		}
+	if e.Before != nil {
+		c.take(e, before, e.Before)
+	}
+	if e.After != nil {
+		c.take(e, after, e.After)
 	}
 	switch added := len(r.kinds) - first; {
 	case added == 2 && before == record.Delete && e.Survivor == nil:
 		r.note(first).Moved = true
 	case added > 0 && len(e.Unchanged) > 0:
 		r.note(first + added - 1).Unchanged = r.output.projection.places(e.Unchanged)
+	}
+}
+
+// take counts one row of an event, and adds the row unless it is skipped, muted or contained in a snapshot.
+func (c *collector) take(e *Event, kind record.RowKind, row [][]byte) {
+	f := c.follower
+	f.seen++
+	if f.seen <= f.skip {
+		return
+	}
+	f.rows++
+	f.at.Skip = f.seen
+	if f.muted[e.Table] || e.Gone && kind != record.Delete {
+		return
+	}
+	r := c.tables[e.Table]
+	if filter := f.filters[e.Table]; filter != nil && filter.hasChange(&f.current, r.decoder, row) {
+		return
+	}
+	c.add(r, kind, row)
+	if kind == record.Delete && e.Survivor != nil && f.reader.task.Overwrites { // the delete by key removes the survivor too
+		c.add(r, record.Insert, e.Survivor)
 	}
 }
 
@@ -183,7 +194,7 @@ func (r *tableRows) note(row int) *record.RowNote {
 	return &r.notes[row]
 }
 
-// places returns where the rows of p, which may be nil, have some columns of the log.
+// places maps column indexes of the log to column indexes after the projection. p may be nil.
 func (p *projection) places(columns []int) (out []int) {
 	if p == nil {
 		return slices.Clone(columns)
@@ -198,15 +209,17 @@ func (p *projection) places(columns []int) (out []int) {
 
 // rows returns the number of rows that an event has.
 func (e *Event) rows() (n int64) {
-	for _, row := range [][][]byte{e.Before, e.After} {
-		if row != nil {
-			n++
-		}
+	if e.Before != nil {
+		n++
+	}
+	if e.After != nil {
+		n++
 	}
 	return n
 }
 
-func (r *tableRows) moved(e *Event) bool {
+// keyChanged reports whether an update changes the primary key.
+func (r *tableRows) keyChanged(e *Event) bool {
 	for _, k := range r.key {
 		if !bytes.Equal(e.Before[k], e.After[k]) {
 			return true
@@ -222,14 +235,20 @@ func (c *collector) add(r *tableRows, kind record.RowKind, row [][]byte) {
 	if len(r.kinds) == 0 {
 		c.changed = append(c.changed, r)
 	}
-	c.rows, c.mostRows = c.rows+1, max(c.mostRows, len(r.kinds)+1)
+	c.rows++
+	c.mostRows = max(c.mostRows, len(r.kinds)+1)
 	r.kinds = append(r.kinds, kind)
 	r.ordinals = append(r.ordinals, c.follower.rows)
 	r.times = append(r.times, c.follower.current.Time.UnixMilli())
 	if err := r.decoder.Add(row); err != nil {
 		r.rejected = append(r.rejected, len(r.kinds)-1)
-		c.rejected = append(c.rejected, plugin.DirtyRow{Raw: r.text(row), Err: retry.Permanent(fmt.Errorf("table %s, %w", r.schema.Table(), err)),
-			Table: r.schema.Table(), Split: c.follower.split.ID, At: record.Position{Rows: c.follower.rows}})
+		c.rejected = append(c.rejected, plugin.DirtyRow{
+			Raw:   r.text(row),
+			Err:   retry.Permanent(fmt.Errorf("table %s, %w", r.schema.Table(), err)),
+			Table: r.schema.Table(),
+			Split: c.follower.split.ID,
+			At:    record.Position{Rows: c.follower.rows},
+		})
 	}
 	if r.misfits != nil && r.misfits.Misfit() != "" {
 		c.follower.noteMisfit(r.schema.Table(), r.misfits.Misfit())

@@ -35,7 +35,7 @@ func PolicyOf(opts *option.Values, evolves bool) Policy {
 	return Discard
 }
 
-// described says what has changed, for people.
+// described describes the change for messages.
 func (t *endReason) described() string {
 	if t.Statement != "" {
 		return t.Statement
@@ -46,10 +46,10 @@ func (t *endReason) described() string {
 // projection gives rows the columns that the target has, by name.
 type projection struct {
 	to      *record.Schema
-	columns []int // of the log; -1 for those that it does not have
+	columns []int // for each column of to, its index in the log, or -1
 }
 
-// project returns nil if nothing has to be done.
+// project returns the projection between two definitions, or nil if their rows are the same.
 func project(from, to *record.Schema) (*projection, error) {
 	if from.SameRow(to) {
 		return nil, nil
@@ -76,7 +76,7 @@ func (p *projection) missing() (names []string) {
 	return names
 }
 
-// apply takes over data.
+// apply returns data with the columns of p. It takes ownership of data.
 func (p *projection) apply(data arrow.RecordBatch) arrow.RecordBatch {
 	defer data.Release()
 	columns := make([]arrow.Array, len(p.columns))
@@ -91,14 +91,14 @@ func (p *projection) apply(data arrow.RecordBatch) arrow.RecordBatch {
 	return array.NewRecordBatch(p.to.Arrow(), columns, data.NumRows())
 }
 
-// batch returns b with the columns of p. It takes over b.
+// batch returns b with the columns of p. It takes ownership of b.
 func (p *projection) batch(b *record.Batch) *record.Batch {
 	defer b.Release()
 	b.Data.Retain()
 	return b.With(p.to, p.apply(b.Data))
 }
 
-// withTable returns a copy of schemas with another one for its table.
+// withTable returns a copy of schemas in which s replaces the definition of its table.
 func withTable(schemas []*record.Schema, s *record.Schema) []*record.Schema {
 	out := slices.Clone(schemas)
 	if i := indexOf(out, s.Table()); i >= 0 {

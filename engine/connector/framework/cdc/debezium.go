@@ -54,6 +54,14 @@ var unsupportedOptions = []unsupported{
 	{key: regexp.MustCompile(`^schema-changes\.(include|exclude)$`), instead: "schema-changes.policy applies to all kinds of changes"},
 }
 
+// matches reports whether an option of a block is u, with a value that would change the job's rows.
+func (u unsupported) matches(opts *option.Values, key, value string) bool {
+	if key == "debezium.snapshot.mode" && opts.String("startup.mode") != "initial" && value != "initial_only" {
+		return false // the job takes no snapshot
+	}
+	return u.key.MatchString(key) && !slices.Contains(u.harmless, value) && (!u.records || WritesRecords(opts))
+}
+
 // checkUnsupported refuses the options that would change rows if they were understood. A job that is already running only gets a warning.
 func checkUnsupported(job plugin.Job, opts *option.Values) error {
 	var problems conf.Diagnostics
@@ -73,17 +81,16 @@ func checkUnsupported(job plugin.Job, opts *option.Values) error {
 				walk(key+".", f.Value)
 				continue
 			}
-			value := strings.ToLower(f.Value.Text)
 			for _, u := range unsupportedOptions {
-				late := key == "debezium.snapshot.mode" && opts.String("startup.mode") != "initial" && value != "initial_only"
-				if u.key.MatchString(key) && !slices.Contains(u.harmless, value) && !late && (!u.records || WritesRecords(opts)) {
+				if u.matches(opts, key, strings.ToLower(f.Value.Text)) {
 					refuse(f.KeyPos, key, u.instead)
 				}
 			}
 		}
 	}
 	walk("", opts.Raw())
-	if d := opts.Object("debezium"); d != nil && slices.ContainsFunc(skippedOperations(opts), func(op string) bool { return op != "t" && op != "none" }) {
+	isRowOperation := func(op string) bool { return op != "t" && op != "none" }
+	if d := opts.Object("debezium"); d != nil && slices.ContainsFunc(skippedOperations(opts), isRowOperation) {
 		refuse(d.KeyPos("skipped.operations"), "debezium.skipped.operations", "leave out inserts, updates or deletes with the FilterRowKind transform")
 	}
 	return problems.Err()
@@ -129,10 +136,11 @@ func excludedColumns(opts *option.Values) (func(table *record.Schema, column str
 	}, nil
 }
 
-// checkExcluded warns of an option for columns that leaves none out, which may be meant to hide secrets.
+// checkExcluded warns if column.exclude.list matches no column, because the list may be meant to hide secrets.
 func checkExcluded(opts *option.Values, capture Capture) {
 	d := opts.Object("debezium")
-	if d == nil || d.String("column.exclude.list") == "" || slices.ContainsFunc(capture.Tables(), func(t *record.Schema) bool { return capture.Visible(t) != t }) {
+	losesColumns := func(t *record.Schema) bool { return capture.Visible(t) != t }
+	if d == nil || d.String("column.exclude.list") == "" || slices.ContainsFunc(capture.Tables(), losesColumns) {
 		return
 	}
 	p := d.Problem("column.exclude.list", "", "matches no column, so all of them are copied")

@@ -20,19 +20,19 @@ type progress struct {
 	Tables  []*record.Schema          `json:"tables"`            // with their columns there
 	Kept    map[string]*record.Schema `json:"kept,omitempty"`    // see section
 	Reading []string                  `json:"reading,omitempty"` // tables whose snapshots are read now; none while the log is read
-	Plan    *plugin.State             `json:"plan,omitempty"`    // of the enumerator of their splits
+	Plan    *plugin.State             `json:"plan,omitempty"`    // state of the Capture's enumerator for those tables
 	Planned bool                      `json:"planned,omitempty"` // all of their splits have been found
-	Unread  map[string]bool           `json:"unread,omitempty"`  // IDs of splits
-	Read    []plugin.Split            `json:"read,omitempty"`    // the others, with their ends
+	Unread  map[string]bool           `json:"unread,omitempty"`  // IDs of the unfinished splits
+	Read    []plugin.Split            `json:"read,omitempty"`    // the finished splits, with their final positions
 	Section int                       `json:"section,omitempty"` // number of the newest section of the log
-	Next    *section                  `json:"next,omitempty"`    // follows it
+	Next    *section                  `json:"next,omitempty"`    // the section after that one, until it is issued
 	Paused  *plugin.Split             `json:"paused,omitempty"`  // a section after which columns change, see Pause
 	Stale   map[string]string         `json:"stale,omitempty"`   // tables whose splits were given up, see reader.giveUp
 	Removed []string                  `json:"removed,omitempty"` // tables that the job once had; their targets have missed changes since
-	Left    []*record.Schema          `json:"left,omitempty"`    // definitions that those targets may have, see leave
+	Left    []*record.Schema          `json:"left,omitempty"`    // definitions that those targets may have, see rememberDefinition
 	Stopped bool                      `json:"stopped,omitempty"`
 
-	// Tables, Kept and these are copies of the newest section's, for TableReport and for the section after the tables that are read.
+	// Tables, Kept and the following fields are copies of the newest section's, for TableReport and for the section after the tables that are read.
 	States  tableStates          `json:"states,omitempty"`
 	Handled int64                `json:"handled,omitempty"`
 	Actions []record.TableAction `json:"actions,omitempty"` // wait for that section
@@ -74,7 +74,8 @@ func (s *source) Enumerator(ctx context.Context, task plugin.Task, state *plugin
 // start decides where the log begins.
 func (e *enumerator) start(ctx context.Context) (err error) {
 	e.Tables = e.source.capture.Tables()
-	if e.task.First == 0 { // a preview reads only the tables
+	preview := e.task.First != 0
+	if !preview { // a preview reads only the tables
 		if e.From.Offset, err = e.source.db.Prepare(ctx, e.Tables); err != nil {
 			return fmt.Errorf("prepare the database's log: %w", err)
 		}
@@ -91,7 +92,8 @@ func (e *enumerator) start(ctx context.Context) (err error) {
 		return e.prepareFollowing(ctx)
 	}
 	for _, t := range e.Tables { // the target of a mirror may have other rows
-		if name := t.Table(); e.task.First == 0 && e.task.Completes && e.source.rules(e.task, name, false).clears() {
+		name := t.Table()
+		if !preview && e.task.Completes && e.source.rules(e.task, name, false).clears() {
 			first.States.set(name, tableState{Pass: 1, Prune: true})
 			first.Actions = append(first.Actions, record.TableAction{Kind: record.BeginPass, Table: name, Pass: 1})
 		}
@@ -143,32 +145,7 @@ func (e *enumerator) openSnapshot(ctx context.Context) (err error) {
 
 func (e *enumerator) Discover(ctx context.Context) (plugin.Discovery, error) {
 	if e.snapshot != nil {
-		d, err := e.snapshot.Discover(ctx)
-		if err != nil { // a table may have been altered or replaced, which the next plan will see
-			return d, retry.Transient(err)
-		}
-		tables := byName(e.Tables)
-		for i := range d.Splits {
-			if e.Section > 0 { // a table that comes back may get the same splits again
-				d.Splits[i].ID += fmt.Sprintf("@%d", e.Section)
-			}
-			if err := e.wrapSplit(&d.Splits[i], e.source.capture.Visible(tables[d.Splits[i].Table])); err != nil {
-				return d, err
-			}
-			e.Unread[d.Splits[i].ID] = true
-		}
-		if !d.Done {
-			return d, nil
-		}
-		d.Done = false
-		e.Planned = true
-		e.Plan = nil
-		err = e.snapshot.Close()
-		e.snapshot = nil
-		if err != nil || len(e.Unread) > 0 {
-			return d, err
-		}
-		return d, e.prepareFollowing(ctx)
+		return e.discoverTableSplits(ctx)
 	}
 	if e.Paused != nil {
 		if err := e.advance(ctx, *e.Paused); err != nil {
@@ -180,6 +157,37 @@ func (e *enumerator) Discover(ctx context.Context) (plugin.Discovery, error) {
 		return plugin.Discovery{Splits: []plugin.Split{split}, Replan: e.outdated}, err
 	}
 	return plugin.Discovery{Done: e.Stopped, Again: time.Minute}, nil // SplitsRead is called before
+}
+
+// discoverTableSplits returns the next splits of the tables that are being read.
+func (e *enumerator) discoverTableSplits(ctx context.Context) (plugin.Discovery, error) {
+	found, err := e.snapshot.Discover(ctx)
+	if err != nil { // a table may have been altered or replaced, which the next plan will see
+		return found, retry.Transient(err)
+	}
+	tables := byName(e.Tables)
+	for i := range found.Splits {
+		split := &found.Splits[i]
+		if e.Section > 0 { // a table that comes back may get the same splits again
+			split.ID += fmt.Sprintf("@%d", e.Section)
+		}
+		if err := e.wrapSplit(split, e.source.capture.Visible(tables[split.Table])); err != nil {
+			return found, err
+		}
+		e.Unread[split.ID] = true
+	}
+	if !found.Done {
+		return found, nil
+	}
+	found.Done = false // the log follows
+	e.Planned = true
+	e.Plan = nil
+	err = e.snapshot.Close()
+	e.snapshot = nil
+	if err != nil || len(e.Unread) > 0 {
+		return found, err
+	}
+	return found, e.prepareFollowing(ctx)
 }
 
 // SplitsRead implements plugin.SplitListener.
@@ -218,35 +226,8 @@ func (e *enumerator) prepareFollowing(ctx context.Context) (err error) {
 		if next.Until, err = e.source.db.End(ctx); err != nil {
 			return err
 		}
-	}
-	if len(e.Read) > 0 && e.source.db.Exact() {
-		read := map[string][]Piece{}
-		for _, s := range e.Read {
-			if _, stale := e.Stale[s.Table]; stale { // the target has older rows, whose deletion a snapshot may contain
-				continue
-			}
-			// Unless each row is written once, the target may have rows that no snapshot had. Changes correct them if it has a key.
-			if e.From.omits(s.Table) || !e.task.ExactlyOnce && e.source.planned[s.Table].PrimaryKey != nil {
-				continue
-			}
-			if _, err := unwrapSplit(&s); err != nil {
-				return err
-			}
-			p, err := e.source.capture.Pieces(s)
-			if err != nil {
-				return err
-			}
-			read[s.Table] = append(read[s.Table], p...)
-		}
-		if len(read) > 0 || e.task.ExactlyOnce {
-			next.Pieces = map[string]*pieces{}
-		}
-		tables := byName(e.Tables)
-		for name, p := range read {
-			if e.source.mirror && e.task.Overwrites && tables[name].HasUniqueKey() { // a row may displace a newer one, which its changes bring back
-				continue
-			}
-			next.Pieces[name] = piecesOf(tables[name], e.source.capture.Order(name), p)
+		if next.Pieces, err = e.snapshotPieces(); err != nil {
+			return err
 		}
 	}
 	if e.source.stop != nil {
@@ -265,6 +246,52 @@ func (e *enumerator) prepareFollowing(ctx context.Context) (err error) {
 	e.Read = nil
 	e.Actions = nil
 	return nil
+}
+
+// snapshotPieces returns, by table, the snapshots against which the changes in the log are filtered.
+func (e *enumerator) snapshotPieces() (map[string]*pieces, error) {
+	if !e.source.db.Exact() {
+		return nil, nil
+	}
+	read := map[string][]Piece{}
+	for _, split := range e.Read {
+		if e.needsAllChanges(split.Table) {
+			continue
+		}
+		if _, err := unwrapSplit(&split); err != nil {
+			return nil, err
+		}
+		p, err := e.source.capture.Pieces(split)
+		if err != nil {
+			return nil, err
+		}
+		read[split.Table] = append(read[split.Table], p...)
+	}
+	if len(read) == 0 && !e.task.ExactlyOnce {
+		return nil, nil
+	}
+	out := map[string]*pieces{} // even an empty map ends the section after the snapshots, see follower.endAt
+	tables := byName(e.Tables)
+	for name, p := range read {
+		// With a unique key, a row may displace a newer one, which only the newer row's changes bring back.
+		mayDisplace := e.source.mirror && e.task.Overwrites && tables[name].HasUniqueKey()
+		if !mayDisplace {
+			out[name] = piecesOf(tables[name], e.source.capture.Order(name), p)
+		}
+	}
+	return out, nil
+}
+
+// needsAllChanges reports whether the target of a table may differ from its snapshots, so that no change may be filtered.
+func (e *enumerator) needsAllChanges(table string) bool {
+	if _, stale := e.Stale[table]; stale { // the target has older rows, whose deletion a snapshot may contain
+		return true
+	}
+	if e.From.omits(table) {
+		return true
+	}
+	// Unless each row is written once, the target may have rows that no snapshot had. With a key, the changes correct them.
+	return !e.task.ExactlyOnce && e.source.planned[table].PrimaryKey != nil
 }
 
 func (e *enumerator) Snapshot() (plugin.State, error) {

@@ -5,21 +5,21 @@ import (
 	"seikan/engine/jobfile/option"
 )
 
-// Findings are what the server or the tables lack, found out before a job starts. Each has the statement that helps.
+// Findings collects problems with the server or the tables before a job starts. The help of each names the fix.
 type Findings struct {
 	Options *option.Values
 	Errors  conf.Diagnostics
-	Quiet   bool // warnings are left out, because the job runs already
+	Quiet   bool // warnings are left out, because the job is already running
 }
 
-// Reject adds what keeps the job from running.
+// Reject adds an error, which keeps the job from running.
 func (f *Findings) Reject(option, help, format string, args ...any) {
 	p := f.Options.Problem(option, "", format, args...)
 	p.Help = help
 	f.Errors.Add(p)
 }
 
-// Warn adds what may cause trouble later.
+// Warn adds a warning, unless f.Quiet is set.
 func (f *Findings) Warn(option, help, format string, args ...any) {
 	if f.Quiet {
 		return

@@ -15,12 +15,13 @@ func (s *source) Finish() { s.finishing = true }
 // finishAtEnd lets the source end where the log ends now, unless the section has other work to do first. It fails if a table needs a resync,
 // because the job could not be restored for that afterwards.
 func (f *follower) finishAtEnd(ctx context.Context) (err error) {
-	if f.copier.active() || f.section.CopyAgain || f.endDue || f.revival != "" || len(f.at.Incidents) > 0 { // another section follows
+	isCopying := f.copier.active() || f.section.CopyAgain
+	if isCopying || f.endDue || f.revival != "" || len(f.at.Incidents) > 0 { // another section follows
 		return nil
 	}
 	var differing []string
 	for _, name := range f.section.States.names() {
-		if s := f.section.States[name]; s.Failure+s.Differs != "" {
+		if s := f.section.States[name]; s.Failure != "" || s.Differs != "" {
 			differing = append(differing, fmt.Sprintf("\n  %s: %s", name, cmp.Or(s.Failure, s.Differs)))
 		}
 	}

@@ -35,18 +35,21 @@ func (f *follower) mute(table string) {
 //
 // A failed table returns to the log with its present definition, which older rows may not have. So its resync waits until the log has been
 // read to its end, unless a table must be stopped first.
-func (f *follower) noteRequests(ctx context.Context) (err error) {
+func (f *follower) noteRequests(ctx context.Context) error {
 	if f.reader.task.Requests == nil {
 		return nil
 	}
-	requests := slices.DeleteFunc(slices.Clone(f.reader.task.Requests()), func(r plugin.TableRequest) bool { return r.Number <= f.section.Handled })
-	revives := slices.ContainsFunc(requests, func(r plugin.TableRequest) bool { return f.section.States[r.Table].Failure != "" })
-	if revives && !slices.ContainsFunc(requests, func(r plugin.TableRequest) bool { return r.Failure != "" }) {
+	requests := slices.Clone(f.reader.task.Requests())
+	requests = slices.DeleteFunc(requests, func(r plugin.TableRequest) bool { return r.Number <= f.section.Handled })
+	revives := slices.ContainsFunc(requests, func(r plugin.TableRequest) bool { return f.section.failed(r.Table) })
+	stops := slices.ContainsFunc(requests, func(r plugin.TableRequest) bool { return r.Failure != "" })
+	if revives && !stops {
 		if f.revival == "" {
-			if f.revival, err = f.reader.source.db.End(ctx); err != nil {
-				f.revival = ""
+			end, err := f.reader.source.db.End(ctx)
+			if err != nil {
 				return err
 			}
+			f.revival = end
 		}
 		if !f.reader.source.db.Reached(f.at.Offset, f.revival) {
 			return nil
@@ -86,7 +89,8 @@ func (f *follower) onBroken(e *Event) error {
 	if f.muted[e.Table] {
 		return nil
 	}
-	name, err := f.section.Tables[e.Table].Table(), e.Err
+	name := f.section.Tables[e.Table].Table()
+	err := e.Err
 	if !f.reader.source.mirror {
 		err = fmt.Errorf("%w; then submit the job again to copy table %s again", err, name)
 	}
@@ -124,7 +128,7 @@ func (f *follower) onAltered(table int, effect Effect, what string) {
 	}
 }
 
-// onColumns returns the end of the section if a table has another definition from here on.
+// onColumns handles a Columns event. It returns the end of the section if the table has another definition from here on.
 func (f *follower) onColumns(e *Event) *endReason {
 	t := f.section.Tables[e.Table]
 	same := t.SameRow(e.Schema)
@@ -135,17 +139,13 @@ func (f *follower) onColumns(e *Event) *endReason {
 	if f.reader.source.capture.NamedKey(t.Table()) && t.PrimaryKey != nil {
 		after.PrimaryKey = renamedKey(t.PrimaryKey, e)
 	}
-	known := slices.Clone(e.Changes)
-	for _, r := range e.Redefined {
-		if !slices.ContainsFunc(known, func(c record.ColumnChange) bool { return c.Column.Name == r.Column.Name }) {
-			known = append(known, r)
-		}
-	}
+	known := e.knownChanges()
 	compared := after
 	if e.Adopted {
 		compared.Options = t.Options
 	}
-	if sameDefinition(t, &compared) && len(e.Redefined) == 0 && (e.Offset == "" || len(known) == 0) {
+	namesChanges := len(e.Redefined) > 0 || e.Offset != "" && len(known) > 0
+	if sameDefinition(t, &compared) && !namesChanges {
 		f.noteOptions(t, after.Options)
 		f.onAltered(e.Table, e.Effect, e.Statement)
 		return nil
@@ -155,15 +155,13 @@ func (f *follower) onColumns(e *Event) *endReason {
 		return c.Kind != record.ModifyColumn && c.Kind != record.DropUnique
 	})
 	effect := effectOf(out, e.Effect)
-	if _, visible := f.reader.source.visibleChanges(t, out.Schema, out.Changes); schemadiff.Has(visible, record.AddColumn) && !schemadiff.Has(out.Changes, record.AddColumn) {
-		effect |= Rewrites // an excluded column has got a name that is copied
-	}
-	if shares := f.reader.task.Shares; shares != nil && shares(t.Table()) && f.reader.source.changes == Evolve && schemadiff.Has(out.Changes, record.AddColumn) {
-		effect |= Rewrites // another table may have added the column with another default
+	if f.addsUnknownValues(out) {
+		effect |= Rewrites
 	}
 	f.onAltered(e.Table, effect, out.described())
-	if name := t.Table(); f.section.States[name].Pass != 0 && !f.at.Pages[name].Done && len(out.Changes) > 0 { // its position and its recorded keys may not fit
-		f.noteIncident(incident{Table: name, Missing: true, What: abridged(out.described())})
+	inPass := f.section.States[t.Table()].Pass != 0 && !f.at.Pages[t.Table()].Done
+	if inPass && len(out.Changes) > 0 { // the position and the recorded keys of the pass may not fit any more
+		f.noteIncident(incident{Table: t.Table(), Missing: true, What: abridged(out.described())})
 	}
 	if t.PrimaryKey != nil && after.PrimaryKey == nil {
 		f.noteIncident(incident{Table: t.Table(), Differs: true, What: lostKey})
@@ -171,10 +169,34 @@ func (f *follower) onColumns(e *Event) *endReason {
 	return out
 }
 
+// knownChanges returns the Changes of an event, and the Redefined columns that are not among them.
+func (e *Event) knownChanges() []record.ColumnChange {
+	known := slices.Clone(e.Changes)
+	for _, r := range e.Redefined {
+		if !slices.ContainsFunc(known, func(c record.ColumnChange) bool { return c.Column.Name == r.Column.Name }) {
+			known = append(known, r)
+		}
+	}
+	return known
+}
+
+// addsUnknownValues reports whether a change gives the target a column whose values for existing rows it cannot derive.
+func (f *follower) addsUnknownValues(change *endReason) bool {
+	source := f.reader.source
+	if !schemadiff.Has(change.Changes, record.AddColumn) {
+		// An excluded column may have been renamed to a name that is copied.
+		_, visible := source.visibleChanges(change.Before, change.Schema, change.Changes)
+		return schemadiff.Has(visible, record.AddColumn)
+	}
+	// Another table with the same target may have added the column with another default.
+	shares := f.reader.task.Shares
+	return shares != nil && shares(change.Before.Table()) && source.changes == Evolve
+}
+
 // lostKey is why a table is out of sync until it has a primary key again.
 const lostKey = "its primary key was dropped, so rows with the same values in these columns replace each other in the target"
 
-// effectOf adds to the effect that the log reports what follows from the changes.
+// effectOf returns the effect that the log reports, plus the effects that follow from the column changes.
 func effectOf(t *endReason, effect Effect) Effect {
 	key := schemadiff.Key(t.Schema)
 	for _, c := range t.Changes {

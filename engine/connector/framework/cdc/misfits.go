@@ -14,7 +14,7 @@ type MisfitDecoder interface {
 
 // MisfitCapture is a Capture that delivers a row although a value does not fit its column.
 type MisfitCapture interface {
-	// Misfit is that of a MisfitDecoder, for a split that has ended.
+	// Misfit is like MisfitDecoder.Misfit, for a finished split.
 	Misfit(split plugin.Split) string
 }
 

@@ -12,7 +12,7 @@ import (
 	"seikan/engine/record"
 )
 
-// advance makes what follows a section of the log.
+// advance prepares what follows a finished section: the next section, or the snapshots of new tables.
 func (e *enumerator) advance(ctx context.Context, ended plugin.Split) error {
 	var end positionToken
 	if err := decode(ended.At.Token, &end, "position", ended.ID); err != nil {
@@ -23,8 +23,8 @@ func (e *enumerator) advance(ctx context.Context, ended plugin.Split) error {
 		return err
 	}
 	last.restoreDefaults()
-	t := end.Next
-	if t == nil || t.Stopped {
+	reason := end.Next
+	if reason == nil || reason.Stopped {
 		e.Stopped = true
 		return nil
 	}
@@ -39,12 +39,12 @@ func (e *enumerator) advance(ctx context.Context, ended plugin.Split) error {
 	if e.source.changes == Evolve { // the target has got the columns of last.Tables
 		next.Kept = nil
 	}
-	if t.Passed || t.Tables {
+	if reason.Passed || reason.Tables {
 		next.Pieces = nil
 	}
-	if t.Schema != nil {
-		restoreDefaults(t.Schema)
-		if ready, err := e.applyColumnChange(&next, t); !ready || err != nil {
+	if reason.Schema != nil {
+		restoreDefaults(reason.Schema)
+		if ready, err := e.applyColumnChange(&next, reason); !ready || err != nil {
 			e.Paused = &ended
 			return err
 		}
@@ -58,7 +58,7 @@ func (e *enumerator) advance(ctx context.Context, ended plugin.Split) error {
 	if err := e.applyIncidents(ctx, &last, &next, end); err != nil {
 		return err
 	}
-	if t.Tables {
+	if reason.Tables {
 		e.outdated = e.source.pattern != nil && next.delivers(e.source.capture.Tables()) // the reader knows of tables that the plan lacks
 		return e.regroup(ctx, &next)
 	}
@@ -67,31 +67,31 @@ func (e *enumerator) advance(ctx context.Context, ended plugin.Split) error {
 }
 
 // applyColumnChange gives a table another definition from the next section on. ready is false if the job has to wait.
-func (e *enumerator) applyColumnChange(next *section, t *endReason) (ready bool, err error) {
-	before := next.Tables[t.Table]
+func (e *enumerator) applyColumnChange(next *section, reason *endReason) (ready bool, err error) {
+	before := next.Tables[reason.Table]
 	name := before.Table()
-	t.Before = before
+	reason.Before = before
 	switch {
-	case next.States[name].Failure != "":
-	case t.SameRow: // the rows still fit the target, so no policy stops the job
-		if e.source.changes == Evolve && len(t.Changes) > 0 {
-			next.Changed = t
+	case next.failed(name): // no policy applies, because the target gets no changes
+	case reason.SameRow: // the rows still fit the target, so no policy stops the job
+		if e.source.changes == Evolve && len(reason.Changes) > 0 {
+			next.Changed = reason
 		}
-		next.Tables = withTable(next.Tables, t.Schema)
+		next.Tables = withTable(next.Tables, reason.Schema)
 		return true, nil
 	case e.source.changes == Freeze:
-		return false, retry.Permanent(fmt.Errorf("the columns of table %s have changed (%s), and schema-changes.policy is freeze: restore the job with evolve, to change the target as well, or with discard, to keep it as it is", name, t.described()))
+		return false, retry.Permanent(fmt.Errorf("the columns of table %s have changed (%s), and schema-changes.policy is freeze: restore the job with evolve, to change the target as well, or with discard, to keep it as it is", name, reason.described()))
 	case e.source.changes == Pause:
-		e.log.Warn("the columns of a table have changed, and the job waits: stop it with a savepoint, and restore it with schema-changes.policy = evolve or discard", "table", name, "change", t.described())
+		e.log.Warn("the columns of a table have changed, and the job waits: stop it with a savepoint, and restore it with schema-changes.policy = evolve or discard", "table", name, "change", reason.described())
 		return false, nil
 	case e.source.changes == Discard:
-		e.log.Warn("the columns of a table have changed, and the target keeps its own (schema-changes.policy = discard)", "table", name, "change", t.described())
+		e.log.Warn("the columns of a table have changed, and the target keeps its own (schema-changes.policy = discard)", "table", name, "change", reason.described())
 		next.keep(before)
 	default:
-		next.Changed = t
+		next.Changed = reason
 	}
-	next.Tables = withTable(next.Tables, t.Schema)
-	if s := next.States[name]; s.Differs == lostKey && t.Schema.PrimaryKey != nil { // the new key starts a resync, or puts it out of sync again
+	next.Tables = withTable(next.Tables, reason.Schema)
+	if s := next.States[name]; s.Differs == lostKey && reason.Schema.PrimaryKey != nil { // the new key starts a resync, or puts it out of sync again
 		s.Differs = ""
 		next.States.set(name, s)
 	}
@@ -103,21 +103,55 @@ func (e *enumerator) applyColumnChange(next *section, t *endReason) (ready bool,
 	return true, nil
 }
 
-// regroup continues with the tables that the job has now. New ones are copied beside the log, or else before it.
+// regroup continues with the tables that the job has now. A new table is copied by a pass if its target allows that,
+// and otherwise before the next section.
 func (e *enumerator) regroup(ctx context.Context, next *section) error {
-	var tables, added, first []*record.Schema
+	tables := e.dropRemovedTables(next)
+	staying := byName(tables)
+	var added []*record.Schema
+	for _, t := range e.source.capture.Tables() {
+		if staying[t.Table()] == nil && !next.failed(t.Table()) {
+			added = append(added, t)
+		}
+	}
+	next.Tables = append(tables, added...)
+	next.From.Omitted = nil
+	if len(added) > 0 {
+		if _, err := e.source.db.Prepare(ctx, next.Tables); err != nil {
+			return fmt.Errorf("add tables to the database's log: %w", err)
+		}
+	}
+	if err := e.reconcile(ctx, next, added, true); err != nil {
+		return err
+	}
+	var readFirst []*record.Schema
+	for _, t := range added {
+		if byPass := e.admit(next, t.Table()); !byPass {
+			readFirst = append(readFirst, t)
+		}
+	}
+	if len(readFirst) > 0 {
+		return e.readBefore(ctx, next, readFirst)
+	}
+	e.Next = next
+	return nil
+}
+
+// dropRemovedTables removes the state of the tables that the job has lost from a section, and returns the other tables.
+func (e *enumerator) dropRemovedTables(next *section) (tables []*record.Schema) {
 	for _, t := range next.Tables {
-		if e.source.planned[t.Table()] != nil && !next.From.omits(t.Table()) {
+		name := t.Table()
+		if e.source.planned[name] != nil && !next.From.omits(name) {
 			tables = append(tables, t)
-		} else if next.States[t.Table()].Failure == "" && !slices.Contains(e.Removed, t.Table()) {
-			e.Removed = append(e.Removed, t.Table())
+		} else if !next.failed(name) && !slices.Contains(e.Removed, name) {
+			e.Removed = append(e.Removed, name)
 			e.rememberDefinition(t)
-			e.warnIfGone(next, t.Table())
+			e.warnIfGone(next, name)
 		}
 	}
 	staying := byName(tables)
 	for _, name := range next.States.names() {
-		if e.source.planned[name] == nil || staying[name] == nil && next.States[name].Failure == "" {
+		if e.source.planned[name] == nil || staying[name] == nil && !next.failed(name) {
 			e.rememberDefinition(next.States[name].Target)
 			delete(next.States, name)
 			delete(next.From.Pages, name)
@@ -125,40 +159,23 @@ func (e *enumerator) regroup(ctx context.Context, next *section) error {
 	}
 	next.Kept = maps.Clone(next.Kept)
 	maps.DeleteFunc(next.Kept, func(name string, _ *record.Schema) bool { return staying[name] == nil })
-	for _, t := range e.source.capture.Tables() {
-		if staying[t.Table()] == nil && next.States[t.Table()].Failure == "" {
-			tables, added = append(tables, t), append(added, t)
-		}
+	return tables
+}
+
+// admit gives a table that joins the job its state. It reports whether a pass copies the table.
+func (e *enumerator) admit(next *section, table string) (byPass bool) {
+	// Nodes that write format 2 know no passes. A target that does not overwrite needs each change exactly once.
+	byPass = e.task.Completes && e.source.rules(e.task, table, false).overwrites
+	in := incident{Table: table, Missing: byPass, What: "it was added to the job"}
+	if i := slices.Index(e.Removed, table); i >= 0 {
+		e.Removed = slices.Delete(e.Removed, i, i+1)
+		in.Effect = Removes
+		in.What = "it was removed from the job and added again"
 	}
-	next.Tables, next.From.Omitted = tables, nil
-	if len(added) > 0 {
-		if _, err := e.source.db.Prepare(ctx, tables); err != nil {
-			return fmt.Errorf("add tables to the database's log: %w", err)
-		}
+	if byPass || in.Effect != 0 {
+		e.applyIncident(next, next, in, false)
 	}
-	if err := e.reconcile(ctx, next, added, true); err != nil {
-		return err
-	}
-	for _, t := range added {
-		// Nodes of release 001bff20 know no passes. A target that does not overwrite needs each change once.
-		in := incident{Table: t.Table(), Missing: e.task.Completes && e.source.rules(e.task, t.Table(), false).overwrites, What: "it was added to the job"}
-		if i := slices.Index(e.Removed, in.Table); i >= 0 {
-			e.Removed = slices.Delete(e.Removed, i, i+1)
-			in.Effect = Removes
-			in.What = "it was removed from the job and added again"
-		}
-		if !in.Missing {
-			first = append(first, t)
-		}
-		if in.Missing || in.Effect != 0 {
-			e.applyIncident(next, next, in, false)
-		}
-	}
-	if len(first) > 0 {
-		return e.readBefore(ctx, next, first)
-	}
-	e.Next = next
-	return nil
+	return byPass
 }
 
 // warnIfGone tells the user of a table that the pattern no longer finds, unless the log has reported that already.

@@ -26,6 +26,7 @@ func (p *positionToken) omit(table string) {
 // delivers reports whether the section has exactly these tables, apart from failed ones, and omits none of them.
 func (s *section) delivers(tables []*record.Schema) bool {
 	own, wanted := byName(s.Tables), byName(tables)
-	return len(s.From.Omitted) == 0 && !slices.ContainsFunc(s.Tables, func(t *record.Schema) bool { return wanted[t.Table()] == nil }) &&
-		!slices.ContainsFunc(tables, func(t *record.Schema) bool { return own[t.Table()] == nil && s.States[t.Table()].Failure == "" })
+	hasExtra := slices.ContainsFunc(s.Tables, func(t *record.Schema) bool { return wanted[t.Table()] == nil })
+	lacksOne := slices.ContainsFunc(tables, func(t *record.Schema) bool { return own[t.Table()] == nil && !s.failed(t.Table()) })
+	return len(s.From.Omitted) == 0 && !hasExtra && !lacksOne
 }

@@ -6,7 +6,7 @@ import (
 
 const bulkChanges = "bulk-changes"
 
-// Options are those of the connectors for relational databases. A connector adds its own.
+// Options are shared by the connectors for relational databases. A connector adds its own.
 var Options = []option.Option{
 	{Key: "base-url", Group: option.Connection, Main: true, Aliases: []string{"url"}, AnyName: true, KeyWins: true, Doc: "JDBC URL of the database."},
 	{Key: "driver", Group: option.Connection, Doc: "Java driver class.", NoEffect: "the driver is built in."},

@@ -29,34 +29,38 @@ func (r *reader) output(sec *section, table int) (out output, err error) {
 	t := sec.Tables[table]
 	name := t.Table()
 	known := r.tables[name]
+	fixed := r.fixedColumns()
 	to := t
 	kept := sec.Kept[name]
 	change := record.SchemaChange{Before: known, Disposable: r.source.mirror && sec.States[name].Prune}
-	if c := sec.Changed; c != nil && c.Schema.Table() == name && !(c.SameRow && r.fixedColumns()) {
-		change.Changes, change.Statement = c.Changes, c.Statement
+	if c := sec.Changed; c != nil && c.Schema.Table() == name && !(c.SameRow && fixed) {
+		change.Changes = c.Changes
+		change.Statement = c.Statement
 		if c.Before != nil {
 			change.Before = c.Before
 		}
 	}
 	evolves := r.source.changes == Evolve
-	if kept != nil && evolves && !r.fixedColumns() {
+	if kept != nil && evolves && !fixed {
 		change.Before = kept
 		change.Changes = schemadiff.Between(kept, t)
 	}
 	change.Before, change.Changes = r.source.visibleChanges(change.Before, t, change.Changes)
 	switch {
-	case r.fixedColumns() && evolves && len(change.Changes) > 0:
+	case fixed && evolves && len(change.Changes) > 0:
 		return out, fmt.Errorf("the columns of table %s have changed (%s), and a transform or the sink cannot pass this on: change the target yourself, and restore the job with schema-changes.policy = discard",
 			name, sec.Changed.described())
-	case r.fixedColumns():
+	case fixed:
 		to = known
 	case kept != nil && !evolves:
-		to, change.Changes = kept, nil
+		to = kept
+		change.Changes = nil
 	}
 	to = r.source.withZones(r.source.capture.Visible(to))
 	out.schema = to
-	if len(change.Changes) > 0 && !r.fixedColumns() || !sameShape(known, to) {
-		change.After, out.change = to, &change
+	if len(change.Changes) > 0 && !fixed || !sameShape(known, to) {
+		change.After = to
+		out.change = &change
 		r.tables[name] = to
 	}
 	if out.projection, err = project(t, to); err != nil || out.projection == nil {
@@ -94,74 +98,86 @@ func sameShape(a, b *record.Schema) bool {
 }
 
 // open prepares the tables of a section, and returns the events that precede its rows.
-func (f *follower) open() (events []record.Event, err error) {
-	r, sec := f.reader, f.section
-	var changes []record.Event
-	f.outputs = make([]output, len(sec.Tables))
-	f.filters = make([]*snapshotFilter, len(sec.Tables))
-	for i, t := range sec.Tables {
-		name := t.Table()
-		if err := r.source.pattern.checkNotLeftOut(name); err != nil && !f.muted[i] {
-			if err := f.fail(name, err); err != nil {
-				return nil, err
-			}
+func (f *follower) open() ([]record.Event, error) {
+	tables := f.section.Tables
+	f.outputs = make([]output, len(tables))
+	f.filters = make([]*snapshotFilter, len(tables))
+	var events, changes, passStarts []record.Event
+	for i := range tables {
+		change, err := f.openTable(i)
+		switch {
+		case err != nil:
+			return nil, err
+		case change == nil:
 			continue
-		}
-		if f.muted[i] {
-			continue
-		}
-		if r.source.planned[name] == nil || sec.From.omits(name) {
-			f.muted[i] = true
-			f.at.omit(name)
-			continue
-		}
-		if f.outputs[i], err = r.output(sec, i); err != nil {
-			if err := f.fail(name, err); err != nil {
-				return nil, err
-			}
-			continue
-		}
-		switch c := f.outputs[i].change; {
-		case c == nil:
-		case len(c.Changes) == 0: // first, because a sink with merged tables looks at the others when one changes
-			events = append(events, record.Event{Change: c})
+		case len(change.Changes) == 0: // first, because a sink with merged tables looks at the others when one changes
+			events = append(events, record.Event{Change: change})
 		default:
-			changes = append(changes, record.Event{Change: c})
-			if sec.Kept[name] != nil && !sec.Brief { // the policy was discard until this restore
-				f.noteIncident(incident{Table: name, Effect: Rewrites, What: "the target gets columns that it did not have: " + schemadiff.Describe(c.Changes)})
-			}
-		}
-		if p := sec.Pieces[name]; p != nil {
-			if f.filters[i], err = newSnapshotFilter(r.source.db, t, p); err != nil {
-				return nil, retry.Permanent(err)
-			}
+			changes = append(changes, record.Event{Change: change})
 		}
 	}
-	var begins []record.Event
 	for _, a := range f.actions() {
-		if a.Kind == record.BeginPass { // it needs the new key
-			begins = append(begins, record.Event{Action: &a})
+		if a.Kind == record.BeginPass { // last, because a pass needs the new key
+			passStarts = append(passStarts, record.Event{Action: &a})
 		} else {
 			events = append(events, record.Event{Action: &a})
 		}
 	}
-	return slices.Concat(events, changes, begins), nil
+	return slices.Concat(events, changes, passStarts), nil
 }
 
-// actions returns those of the section's actions that are due. A pass that begins and ends in one section never reaches the target.
-func (f *follower) actions() (out []record.TableAction) {
-	if len(f.split.At.Token) > 0 { // a node of release 001bff20 has read on without them
-		for _, a := range f.section.Actions {
+// openTable sets up the output and the snapshot filter of a table, or mutes the table. It returns the schema change that
+// the writers need before the table's rows, or nil.
+func (f *follower) openTable(table int) (change *record.SchemaChange, err error) {
+	if f.muted[table] {
+		return nil, nil
+	}
+	source, sec := f.reader.source, f.section
+	name := sec.Tables[table].Table()
+	if err := source.pattern.checkNotLeftOut(name); err != nil {
+		return nil, f.fail(name, err)
+	}
+	if source.planned[name] == nil || sec.From.omits(name) {
+		f.muted[table] = true
+		f.at.omit(name)
+		return nil, nil
+	}
+	if f.outputs[table], err = f.reader.output(sec, table); err != nil {
+		return nil, f.fail(name, err)
+	}
+	change = f.outputs[table].change
+	wasDiscarding := sec.Kept[name] != nil && !sec.Brief // the policy was discard until this restore
+	if change != nil && len(change.Changes) > 0 && wasDiscarding {
+		what := "the target gets columns that it did not have: " + schemadiff.Describe(change.Changes)
+		f.noteIncident(incident{Table: name, Effect: Rewrites, What: what})
+	}
+	if p := sec.Pieces[name]; p != nil {
+		if f.filters[table], err = newSnapshotFilter(source.db, sec.Tables[table], p); err != nil {
+			return nil, retry.Permanent(err)
+		}
+	}
+	return change, nil
+}
+
+// actions returns the section's actions that are due. A pass that begins and ends in one section never reaches the target.
+func (f *follower) actions() (due []record.TableAction) {
+	sec := f.section
+	if len(f.split.At.Token) > 0 { // a node that writes format 2 has read on without the actions
+		for _, a := range sec.Actions {
 			f.noteIncident(incident{Table: a.Table, Differs: true, What: "a node of an earlier release could not delete rows from the target"})
 		}
 		return nil
 	}
-	index := indexes(f.section.Tables)
-	for _, a := range f.section.Actions {
-		i, found := index[a.Table]
-		if found && !f.muted[i] && (a.Kind != record.BeginPass || f.section.States[a.Table].Pass == a.Pass && f.section.States[a.Table].Prune) {
-			out = append(out, a)
+	index := indexes(sec.Tables)
+	for _, a := range sec.Actions {
+		if i, found := index[a.Table]; !found || f.muted[i] {
+			continue
+		}
+		state := sec.States[a.Table]
+		passIsCurrent := state.Pass == a.Pass && state.Prune
+		if a.Kind != record.BeginPass || passIsCurrent {
+			due = append(due, a)
 		}
 	}
-	return out
+	return due
 }

@@ -25,7 +25,7 @@ type passProgress struct {
 
 // copier reads the pages of a section's passes, one table after the other.
 type copier struct {
-	tables []int     // that have pages left
+	tables []int     // indexes of the tables that have pages left
 	end    Offset    // the log is read up to here before the next page; "" if that is not known yet
 	began  time.Time // of the section
 	done   bool      // a table has been copied completely
@@ -41,11 +41,12 @@ const reportAfter = 5 * time.Second
 func newCopier(f *follower) *copier {
 	c := &copier{began: time.Now()}
 	for i, t := range f.section.Tables {
-		switch name := t.Table(); {
-		case f.section.States[name].Pass == 0 || f.muted[i]:
-		case f.at.Pages[name].Done:
+		if f.section.States[t.Table()].Pass == 0 || f.muted[i] {
+			continue
+		}
+		if f.at.Pages[t.Table()].Done {
 			c.done = true
-		default:
+		} else {
 			c.tables = append(c.tables, i)
 		}
 	}
@@ -56,7 +57,8 @@ func (c *copier) active() bool { return len(c.tables) > 0 || c.done }
 
 // copyPage delivers a page if the log has been read far enough. It is called between two transactions, and may end the section.
 func (f *follower) copyPage(ctx context.Context, out *collector) (end *endReason, err error) {
-	c, db := f.copier, f.reader.source.db
+	c := f.copier
+	db := f.reader.source.db
 	if c.end == "" {
 		if c.end, err = db.End(ctx); err != nil {
 			return nil, err
@@ -83,7 +85,8 @@ func (f *follower) copyPage(ctx context.Context, out *collector) (end *endReason
 		return nil, err
 	}
 	defer p.Release()
-	c.awaited, c.missing = nil, false
+	c.awaited = nil
+	c.missing = false
 	if current, err := f.reader.containsDelivered(p.Snapshot); err != nil || !current {
 		return nil, err
 	}
@@ -94,9 +97,10 @@ func (f *follower) copyPage(ctx context.Context, out *collector) (end *endReason
 	if f.at.Pages == nil {
 		f.at.Pages = map[string]passProgress{}
 	}
-	f.at.Pages[t.Table()] = (passProgress{After: p.Next, Done: p.Next == nil})
+	f.at.Pages[t.Table()] = passProgress{After: p.Next, Done: p.Next == nil}
 	if p.Next == nil {
-		c.tables, c.done = c.tables[1:], true
+		c.tables = c.tables[1:]
+		c.done = true
 	}
 	f.noteMisfit(t.Table(), p.Misfit)
 	return nil, f.sendPage(ctx, out, table, p)
@@ -105,11 +109,13 @@ func (f *follower) copyPage(ctx context.Context, out *collector) (end *endReason
 // awaitChange lets the log bring a table to the definition that the catalog has, which is nil if the table is gone. If the log has been read
 // to its end without saying so, the section ends with that definition.
 func (f *follower) awaitChange(table int, now *record.Schema) *endReason {
-	c, t := f.copier, f.section.Tables[table]
-	passed := now == nil && c.missing || now != nil && c.awaited != nil && c.awaited.SameRow(now)
-	c.awaited, c.missing = now, now == nil
+	c := f.copier
+	t := f.section.Tables[table]
+	seenBefore := now == nil && c.missing || now != nil && c.awaited != nil && c.awaited.SameRow(now)
+	c.awaited = now
+	c.missing = now == nil
 	switch {
-	case !passed:
+	case !seenBefore:
 		return nil
 	case now == nil:
 		f.noteIncident(incident{Table: t.Table(), Effect: Drops, What: "the table no longer exists in the source"})
@@ -155,18 +161,18 @@ func (f *follower) sendPage(ctx context.Context, out *collector, table int, p *P
 // maxDelivered limits the transactions that a reader remembers. Only those whose sessions are still waiting can be invisible.
 const maxDelivered = 1024
 
-// rememberDelivered remembers a transaction of the log.
+// rememberDelivered records a transaction for containsDelivered.
 func (r *reader) rememberDelivered(t Transaction) {
 	if len(r.delivered) == 2*maxDelivered {
-		r.delivered = r.delivered[:copy(r.delivered, r.delivered[maxDelivered:])]
+		r.delivered = slices.Delete(r.delivered, 0, maxDelivered)
 	}
 	if t.Number != 0 || t.Name != "" {
 		r.delivered = append(r.delivered, t)
 	}
 }
 
-// containsDelivered reports whether a snapshot has the transactions that the log has given. The log has a commit before other sessions see
-// it, for long if a synchronous standby is late.
+// containsDelivered reports whether a snapshot contains all transactions that the log has delivered. A commit is in the
+// log before it is visible to other sessions, and a late synchronous standby can make that interval long.
 func (r *reader) containsDelivered(snapshot string) (bool, error) {
 	if snapshot == "" || !r.source.db.Exact() {
 		return true, nil

@@ -30,8 +30,8 @@ type Pattern struct {
 	list    func(ctx context.Context) ([]CapturedTable, error)
 	inspect func(ctx context.Context, tables []CapturedTable) error // see Catalog.Inspect
 	every   time.Duration
-	leftOut map[string]error // of the plan
-	warned  sync.Map         // names of tables
+	leftOut map[string]error // why the plan lacks a matching table, by name
+	warned  sync.Map         // names of the left-out tables that were logged
 }
 
 // NewPattern returns the pattern of a database that can follow all tables that it lists. With an interval of 0, a running job does not look for others.
@@ -39,12 +39,13 @@ func NewPattern(list func(ctx context.Context) ([]CapturedTable, error), every t
 	return &Pattern{list: list, every: every, inspect: func(context.Context, []CapturedTable) error { return nil }}
 }
 
-// OpenCapture returns what reads some tables. excluded reports whether the job leaves a column out, and may be nil.
+// OpenCapture returns a Capture for some tables. excluded reports whether the job leaves a column out, and may be nil.
 type OpenCapture func(ctx context.Context, tables []CapturedTable, excluded func(table *record.Schema, column string) bool) (Capture, error)
 
-// NewCapture returns what reads the tables of a job, and its pattern, or nil. A job that runs does not fail because somebody has created a
-// table that matches and cannot be followed, such as one without a key: that is left out.
-// opts include Options. missing reports whether an error of open says that a table does not exist.
+// NewCapture returns the Capture for the tables of a job, and the job's Pattern if it has one. A running job does not
+// fail because of a new matching table that cannot be followed, such as one without a key: the table is left out.
+// The spec of opts must include Options.
+// missing reports whether an error of open says that a table does not exist.
 func NewCapture(ctx context.Context, job plugin.Job, opts *option.Values, c Catalog, missing func(error) bool, open OpenCapture) (Capture, *Pattern, error) {
 	if err := checkUnsupported(job, opts); err != nil {
 		return nil, nil, err
@@ -94,7 +95,7 @@ const (
 	listPause    = 100 * time.Millisecond
 )
 
-// leaveOut returns the tables for the plan of a running job.
+// leaveOut returns the tables that a running job can follow. It fails if all tables are left out.
 func (p *Pattern) leaveOut(ctx context.Context, tables []CapturedTable) ([]CapturedTable, error) {
 	p.leftOut = map[string]error{}
 	tables, err := p.usable(ctx, tables, p.leftOut)
@@ -109,7 +110,8 @@ func (p *Pattern) missesTable(missing func(error) bool) bool {
 	return p != nil && slices.ContainsFunc(slices.Collect(maps.Values(p.leftOut)), missing)
 }
 
-// usable returns the tables that can be followed, and notes why the others cannot.
+// usable returns the tables that can be followed, and records in leftOut why the others cannot. It finds those by
+// bisection, so that the usual case needs one inspection.
 func (p *Pattern) usable(ctx context.Context, tables []CapturedTable, leftOut map[string]error) ([]CapturedTable, error) {
 	if len(tables) == 0 {
 		return nil, nil
@@ -181,7 +183,8 @@ func (f *follower) watch(ctx context.Context) {
 	for clock.Sleep(ctx, s.pattern.every) == nil {
 		added, gone, err := s.pattern.changes(ctx, known, log)
 		if err == nil && len(added)+len(gone) > 0 {
-			if err = f.regroupAtEnd(ctx); err == nil {
+			err = f.regroupAtEnd(ctx)
+			if err == nil {
 				log.Info("other tables match table-pattern; the job continues with them", "new", added, "gone", gone)
 				return
 			}

@@ -18,7 +18,8 @@ type pieces struct {
 	Snapshots []string `json:"snapshots"`
 }
 
-// piecesOf arranges what was read of a table.
+// piecesOf sorts the pieces of a table by their lower bounds. If the bounds cannot be compared, it keeps only the
+// distinct snapshots.
 func piecesOf(t *record.Schema, order []string, read []Piece) *pieces {
 	out := &pieces{Order: order}
 	type start struct {
@@ -28,17 +29,7 @@ func piecesOf(t *record.Schema, order []string, read []Piece) *pieces {
 	var starts []start
 	for _, p := range read {
 		out.Snapshots = append(out.Snapshots, p.Snapshot)
-		key, ok := []byte{}, true
-		for i, v := range p.From {
-			c := t.Columns[t.Index(order[i])]
-			if key, ok = appendSortable(key, c.Type, v); !ok {
-				break
-			}
-		}
-		if ok {
-			if p.After {
-				key = append(key, 0)
-			}
+		if key, ok := lowerBound(t, order, p); ok {
 			starts = append(starts, start{key, p.Snapshot})
 		}
 	}
@@ -55,44 +46,34 @@ func piecesOf(t *record.Schema, order []string, read []Piece) *pieces {
 	return out
 }
 
-// appendSortable appends a value of a key in bytes that sort like the database sorts it, with the same length for all values. It returns
-// false for types of which only the database knows the order, such as texts.
+// lowerBound returns the first key of a piece as sortable bytes, or false if its values have no known order.
+func lowerBound(t *record.Schema, order []string, p Piece) (key []byte, ok bool) {
+	key = []byte{}
+	for i, v := range p.From {
+		column := t.Columns[t.Index(order[i])]
+		if key, ok = appendSortable(key, column.Type, v); !ok {
+			return nil, false
+		}
+	}
+	if p.After {
+		key = append(key, 0)
+	}
+	return key, true
+}
+
+// appendSortable appends a fixed-length encoding of a key value, whose bytes sort as the database sorts the values. It
+// returns false for types whose order only the database knows, such as text.
 func appendSortable(key []byte, t record.Type, v any) ([]byte, bool) {
-	var n int64
-	var high uint64 // above math.MaxInt64
 	if t.Kind.Integer() || t.Kind == record.Decimal && t.Scale == 0 && t.Precision <= 20 {
-		switch x := v.(type) {
-		case int64:
-			n = x
-		case uint64:
-			n, high = int64(x), x
-		case string:
-			var err error
-			if n, err = strconv.ParseInt(x, 10, 64); err != nil {
-				if high, err = strconv.ParseUint(x, 10, 64); err != nil {
-					return key, false
-				}
-				n = int64(high)
-			}
-		case []byte: // PostgreSQL's binary format
-			switch len(x) {
-			case 2:
-				n = int64(int16(binary.BigEndian.Uint16(x)))
-			case 4:
-				n = int64(int32(binary.BigEndian.Uint32(x)))
-			case 8:
-				n = int64(binary.BigEndian.Uint64(x))
-			default:
-				return key, false
-			}
-		default:
+		bits, negative, ok := integerBits(v)
+		if !ok {
 			return key, false
 		}
-		sign := byte(0)
-		if n >= 0 || high > 0 {
-			sign = 1
+		sign := byte(1)
+		if negative {
+			sign = 0
 		}
-		return binary.BigEndian.AppendUint64(append(key, sign), uint64(n)), true
+		return binary.BigEndian.AppendUint64(append(key, sign), bits), true
 	}
 	if x, ok := v.([]byte); ok && len(x) == 16 && t.Kind == record.String { // a UUID
 		return append(key, x...), true
@@ -100,78 +81,120 @@ func appendSortable(key []byte, t record.Type, v any) ([]byte, bool) {
 	return key, false
 }
 
+// integerBits returns the two's complement of a signed or unsigned integer, which may be text or in PostgreSQL's binary
+// format.
+func integerBits(v any) (bits uint64, negative, ok bool) {
+	var n int64
+	switch x := v.(type) {
+	case int64:
+		n = x
+	case uint64:
+		return x, false, true
+	case string:
+		var err error
+		if n, err = strconv.ParseInt(x, 10, 64); err != nil {
+			bits, err = strconv.ParseUint(x, 10, 64)
+			return bits, false, err == nil
+		}
+	case []byte:
+		switch len(x) {
+		case 2:
+			n = int64(int16(binary.BigEndian.Uint16(x)))
+		case 4:
+			n = int64(int32(binary.BigEndian.Uint32(x)))
+		case 8:
+			n = int64(binary.BigEndian.Uint64(x))
+		default:
+			return 0, false, false
+		}
+	default:
+		return 0, false, false
+	}
+	return uint64(n), n < 0, true
+}
+
 // snapshotFilter decides which changes of a table are in its snapshots already.
 type snapshotFilter struct {
 	pieces   *pieces
-	columns  []int // of the order
-	types    []record.Type
-	contains []func(*Transaction) bool // by snapshot of pieces
-	// known has the answers for the current transaction: 1 for true, 2 for false.
-	known []uint8
-	key   []byte
+	columns  []int                     // indexes of pieces.Order
+	types    []record.Type             // of those columns
+	contains []func(*Transaction) bool // by snapshot
+	cache    []containment             // by snapshot, for the current transaction
+	key      []byte                    // buffer
 }
 
+// containment says whether a snapshot contains a transaction.
+type containment uint8
+
+const (
+	notChecked containment = iota
+	contained
+	notContained
+)
+
 func newSnapshotFilter(db Database, t *record.Schema, p *pieces) (*snapshotFilter, error) {
-	j := &snapshotFilter{pieces: p, known: make([]uint8, len(p.Snapshots))}
+	f := &snapshotFilter{pieces: p, cache: make([]containment, len(p.Snapshots))}
 	for _, name := range p.Order {
 		i := t.Index(name)
 		if i < 0 {
 			return nil, fmt.Errorf("table %s no longer has column %s, by which the snapshot was split", t.Table(), name)
 		}
-		j.columns = append(j.columns, i)
-		j.types = append(j.types, t.Columns[i].Type)
+		f.columns = append(f.columns, i)
+		f.types = append(f.types, t.Columns[i].Type)
 	}
-	for _, s := range p.Snapshots {
-		f := func(*Transaction) bool { return false }
-		if s != "" {
-			var err error
-			if f, err = db.Contains(s); err != nil {
-				return nil, err
-			}
+	for _, snapshot := range p.Snapshots {
+		if snapshot == "" {
+			f.contains = append(f.contains, func(*Transaction) bool { return false })
+			continue
 		}
-		j.contains = append(j.contains, f)
+		contains, err := db.Contains(snapshot)
+		if err != nil {
+			return nil, err
+		}
+		f.contains = append(f.contains, contains)
 	}
-	return j, nil
+	return f, nil
 }
 
-// begin is called at the start of each transaction.
-func (j *snapshotFilter) begin() { clear(j.known) }
+// begin must be called at the start of each transaction.
+func (f *snapshotFilter) begin() { clear(f.cache) }
 
-// hasChange reports whether the snapshot that has a row already contains what the transaction does to it.
-func (j *snapshotFilter) hasChange(t *Transaction, d Decoder, row [][]byte) bool {
-	if len(j.pieces.From) == 0 {
-		return j.inAllSnapshots(t)
+// hasChange reports whether the snapshot from which a row was read already contains the transaction.
+func (f *snapshotFilter) hasChange(t *Transaction, d Decoder, row [][]byte) bool {
+	if len(f.pieces.From) == 0 {
+		return f.inAllSnapshots(t)
 	}
-	j.key = j.key[:0]
-	for i, c := range j.columns {
+	f.key = f.key[:0]
+	for i, c := range f.columns {
 		var ok bool
-		if j.key, ok = appendSortable(j.key, j.types[i], d.Key(c, row[c])); !ok {
-			return j.inAllSnapshots(t)
+		if f.key, ok = appendSortable(f.key, f.types[i], d.Key(c, row[c])); !ok {
+			return f.inAllSnapshots(t)
 		}
 	}
-	at, exact := slices.BinarySearchFunc(j.pieces.From, j.key, bytes.Compare)
+	piece, exact := slices.BinarySearchFunc(f.pieces.From, f.key, bytes.Compare)
 	if !exact {
-		at--
+		piece--
 	}
-	return at >= 0 && j.inSnapshot(t, at)
+	return piece >= 0 && f.inSnapshot(t, piece)
 }
 
-// inAllSnapshots reports whether all snapshots contain the transaction. If only some do, the change is written again, which an upsert does not notice.
-func (j *snapshotFilter) inAllSnapshots(t *Transaction) bool {
-	for i := range j.contains {
-		if !j.inSnapshot(t, i) {
+// inAllSnapshots reports whether all snapshots contain the transaction. If only some do, the change is written again,
+// which is harmless for an upsert.
+func (f *snapshotFilter) inAllSnapshots(t *Transaction) bool {
+	for i := range f.contains {
+		if !f.inSnapshot(t, i) {
 			return false
 		}
 	}
-	return len(j.contains) > 0
+	return len(f.contains) > 0
 }
 
-func (j *snapshotFilter) inSnapshot(t *Transaction, snapshot int) bool {
-	if j.known[snapshot] == 0 {
-		j.known[snapshot] = 2
-		if j.contains[snapshot](t) {
-			j.known[snapshot] = 1
+func (f *snapshotFilter) inSnapshot(t *Transaction, snapshot int) bool {
+	if f.cache[snapshot] == notChecked {
+		f.cache[snapshot] = notContained
+		if f.contains[snapshot](t) {
+			f.cache[snapshot] = contained
 		}
 	}
-	return j.known[snapshot] == 1
+	return f.cache[snapshot] == contained
 }

@@ -25,7 +25,8 @@ func (e *enumerator) reconcile(ctx context.Context, next *section, tables []*rec
 		return err
 	}
 	for _, t := range tables {
-		name, now := t.Table(), e.source.capture.Visible(t)
+		name := t.Table()
+		now := e.source.capture.Visible(t)
 		replaced := copied && e.source.rules(e.task, name, false).clears() // no value that the target has now will remain
 		candidates := prepared[name]
 		if left := e.takeRemembered(name); left != nil || slices.Contains(e.Removed, name) {
@@ -68,7 +69,7 @@ func (e *enumerator) noteOmittedChanges(last *section, omitted []string) {
 	}
 }
 
-// takeRemembered returns and forgets what leave has noted of a table.
+// takeRemembered returns and forgets the definitions of a table that rememberDefinition has recorded.
 func (e *enumerator) takeRemembered(table string) (definitions []*record.Schema) {
 	var others []*record.Schema
 	for _, t := range e.Left {

@@ -40,7 +40,7 @@ func (s *source) noResync(table string) string {
 	return ""
 }
 
-// applyIncidents gives the next section the states that follow from the end of the last one.
+// applyIncidents gives the next section the table states that result from the passes and incidents of the last one.
 func (e *enumerator) applyIncidents(ctx context.Context, last, next *section, end positionToken) error {
 	for _, name := range next.States.names() {
 		if s := next.States[name]; s.Pass != 0 && next.From.Pages[name].Done {
@@ -64,7 +64,7 @@ func (e *enumerator) applyIncidents(ctx context.Context, last, next *section, en
 		e.applyIncident(last, next, in, end.Next.Fixed)
 	}
 	if next.From.Skip == 0 { // within a transaction, the rows of all its tables are counted
-		next.Tables = slices.DeleteFunc(slices.Clone(next.Tables), func(t *record.Schema) bool { return next.States[t.Table()].Failure != "" })
+		next.Tables = slices.DeleteFunc(slices.Clone(next.Tables), func(t *record.Schema) bool { return next.failed(t.Table()) })
 	}
 	return nil
 }
@@ -81,9 +81,10 @@ func (e *enumerator) finishPass(next *section, table string) {
 	}
 }
 
-// applyIncident changes the state of a table, and tells the user.
+// applyIncident gives a table its state in the next section, and adds the actions that its target needs.
 func (e *enumerator) applyIncident(last, next *section, in incident, fixed bool) {
-	name, before := in.Table, next.States[in.Table]
+	name := in.Table
+	before := next.States[name]
 	at := indexOf(next.Tables, name)
 	if at < 0 && !in.Failed {
 		return
@@ -106,7 +107,12 @@ func (e *enumerator) applyIncident(last, next *section, in incident, fixed bool)
 		next.Actions = append(next.Actions, passActions(name, before, after, false)...)
 	}
 	next.States.set(name, after)
+	e.logTransition(in, before, after)
+}
 
+// logTransition tells the user what an incident has done to the state of its table.
+func (e *enumerator) logTransition(in incident, before, after tableState) {
+	name := in.Table
 	advice := "seikan job resync copies it again"
 	if why := e.source.noResync(name); why != "" {
 		advice = why
@@ -170,7 +176,7 @@ func (e *enumerator) revive(ctx context.Context, next *section, table string) (r
 	return true, nil
 }
 
-// keep notes the definition that the target of a table has, unless an older one is noted.
+// keep records the definition that the target of a table has, unless an older one is recorded.
 func (s *section) keep(t *record.Schema) {
 	if s.Kept[t.Table()] == nil {
 		s.Kept = maps.Clone(s.Kept)
@@ -179,38 +185,4 @@ func (s *section) keep(t *record.Schema) {
 		}
 		s.Kept[t.Table()] = t
 	}
-}
-
-// TableReport implements plugin.TableReporter.
-func (e *enumerator) TableReport() plugin.TableReport {
-	out := plugin.TableReport{Handled: e.Handled}
-	current, reading := byName(e.Tables), map[string]bool{}
-	for _, name := range e.Reading {
-		reading[name] = true
-	}
-	for _, t := range e.source.capture.Tables() {
-		name := t.Table()
-		s := e.States[name]
-		status := plugin.TableStatus{Table: name, State: plugin.TableFollowing, Prunes: prunes(e.task, name), NoResync: e.source.noResync(name)}
-		switch kept := e.Kept[name]; {
-		case s.Failure != "":
-			status.State, status.Reason = plugin.TableFailed, s.Failure
-		case current[name] == nil:
-			status.State = plugin.TableWaiting
-		case s.Pass != 0 || reading[name] || slices.Contains(e.Pruning, name):
-			status.State, status.Reason = plugin.TableCopying, s.Cause
-		case s.Differs != "":
-			status.State, status.Reason = plugin.TableOutOfSync, s.Differs
-		case kept != nil && e.source.changes != Evolve && !e.source.chosePolicy:
-			if changes := schemadiff.Between(e.source.capture.Visible(kept), e.source.capture.Visible(current[name])); len(changes) > 0 {
-				status.State = plugin.TableOutOfSync
-				status.Reason = "the target keeps its columns (" + schemadiff.Describe(changes) + "); restore the job with schema-changes.policy = evolve, or with discard if that is intended"
-			}
-		}
-		if e.Stopped && status.State == plugin.TableFollowing {
-			status.State = plugin.TableDone
-		}
-		out.Tables = append(out.Tables, status)
-	}
-	return out
 }

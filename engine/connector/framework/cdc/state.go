@@ -22,18 +22,18 @@ type positionToken struct {
 	Cleared []string `json:"cleared,omitempty"`
 	// Pages is how far the passes have come, by table.
 	Pages map[string]passProgress `json:"pages,omitempty"`
-	// Options replace those of the section's tables, by table. See facts.go.
+	// Options overrides record.Schema.Options of the section's tables, by table. See tableoptions.go.
 	Options map[string]map[string]string `json:"options,omitempty"`
-	// Incidents are those of the section so far.
+	// Incidents lists the incidents of the section so far.
 	Incidents []incident `json:"incidents,omitempty"`
 	// Next is set at the end of a split, if something changes there.
 	Next *endReason `json:"next,omitempty"`
 }
 
-// endReason is why a part of the log ends.
+// endReason says why a section ends. The zero value only lets the enumerator handle the incidents.
 type endReason struct {
-	Table     int                   `json:"table"`            // whose columns change
-	Before    *record.Schema        `json:"before,omitempty"` // nil if release 001bff20 has stored it
+	Table     int                   `json:"table"`            // index of the table whose columns change
+	Before    *record.Schema        `json:"before,omitempty"` // nil in format 2
 	Schema    *record.Schema        `json:"schema,omitempty"`
 	Changes   []record.ColumnChange `json:"changes,omitempty"`
 	Statement string                `json:"statement,omitempty"`
@@ -44,29 +44,33 @@ type endReason struct {
 	Fixed     bool                  `json:"fixed,omitempty"` // the targets cannot follow schema changes
 }
 
-// section is a part of the log, the Data of its split.
+// section is a stretch of the log. It is stored as the Data of its split.
 type section struct {
 	From   positionToken    `json:"from"`
 	Tables []*record.Schema `json:"tables"` // with their columns at From
-	// Kept are the columns of tables that the target has, where they differ from Tables.
+	// Kept has the definitions that the targets have, where they differ from Tables.
 	Kept map[string]*record.Schema `json:"kept,omitempty"`
-	// Changed is the change of columns with which it begins. It may have been applied already.
+	// Changed is the change of columns with which the section begins. The change may have been applied already.
 	Changed *endReason `json:"changed,omitempty"`
 	// Until is where the log has passed all snapshots. Before, the tables are not as they were at any one moment.
 	Until Offset `json:"until,omitempty"`
-	// Pieces are the snapshots of each table. They matter until then.
+	// Pieces are the snapshots of each table. They matter up to Until.
 	Pieces    map[string]*pieces `json:"pieces,omitempty"`
-	CopyAgain bool               `json:"again,omitempty"` // it ends at Until, because tables are stale
+	CopyAgain bool               `json:"again,omitempty"` // the section ends at Until, because tables are stale
 	Stop      Offset             `json:"stop,omitempty"`  // where the job ends
 
 	States  tableStates          `json:"states,omitempty"`
 	Handled int64                `json:"handled,omitempty"` // the number of the newest request that States reflects
 	Actions []record.TableAction `json:"actions,omitempty"`
-	// Brief indicates that it has no rows, only Changed and Actions. So these can be repeated after a restart, and no writer is ahead of another.
+	// Brief indicates that the section has no rows, only Changed and Actions. A restart can then repeat both, and no writer
+	// is ahead of another.
 	Brief bool `json:"brief,omitempty"`
 	// Unread indicates that the tables are read after this section, which is the first one.
 	Unread bool `json:"unread,omitempty"`
 }
+
+// failed reports whether a table has failed, so that its rows are not delivered.
+func (s *section) failed(table string) bool { return s.States[table].Failure != "" }
 
 func decode(text []byte, into any, what, split string) error {
 	d := json.NewDecoder(bytes.NewReader(text))
@@ -112,7 +116,7 @@ func (s *section) restoreDefaults() {
 	}
 }
 
-// restoreDefaults gives default values the type again that JSON does not keep, and prepares t to be shared.
+// restoreDefaults restores the types of default values, which JSON loses, and prepares t to be shared.
 func restoreDefaults(t *record.Schema) {
 	for i := range t.Columns {
 		restoreDefault(&t.Columns[i])
@@ -163,9 +167,10 @@ func savedProgress(ctx context.Context, job plugin.Job) (saved progress, _ error
 		return saved, nil
 	}
 	state, err := job.Saved(ctx, job.Pipeline)
-	if err == nil && state != nil {
-		err = decode(state.Data, &saved, "state", "enumerator")
+	if err != nil || state == nil {
+		return saved, err
 	}
+	err = decode(state.Data, &saved, "state", "enumerator")
 	return saved, err
 }
 

@@ -7,7 +7,7 @@ import (
 	"seikan/engine/record"
 )
 
-// noteOptions keeps the new Options of a table in the position, so that one section ends for those of many tables.
+// noteOptions records the new Options of a table in the position, so that the changes to many tables end only one section.
 func (f *follower) noteOptions(t *record.Schema, options map[string]string) {
 	if maps.Equal(t.Options, options) && f.at.Options[t.Table()] == nil {
 		return
@@ -15,10 +15,11 @@ func (f *follower) noteOptions(t *record.Schema, options map[string]string) {
 	if f.at.Options == nil {
 		f.at.Options = map[string]map[string]string{}
 	}
-	f.at.Options[t.Table()], f.endDue = options, true
+	f.at.Options[t.Table()] = options
+	f.endDue = true
 }
 
-// withOptions returns tables with the Options that they have at a place.
+// withOptions returns tables with the Options that they have at the position.
 func (p *positionToken) withOptions(tables []*record.Schema) []*record.Schema {
 	if len(p.Options) == 0 {
 		return tables
@@ -27,7 +28,8 @@ func (p *positionToken) withOptions(tables []*record.Schema) []*record.Schema {
 	for i, t := range out {
 		if options := p.Options[t.Table()]; options != nil {
 			changed := *t
-			changed.Options, out[i] = options, &changed
+			changed.Options = options
+			out[i] = &changed
 		}
 	}
 	return out

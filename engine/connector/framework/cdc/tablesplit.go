@@ -16,19 +16,20 @@ import (
 type tableSplit struct {
 	Columns []string `json:"columns"`
 	Data    []byte   `json:"data"`            // of the Capture
-	Again   bool     `json:"again,omitempty"` // release 001bff20 has planned it for a stale table
+	Again   bool     `json:"again,omitempty"` // format 2 only: the split repeats a stale table
 	Pass    int      `json:"pass,omitempty"`  // see record.Batch.Pass
 }
 
 // givenUp is the token at the end of a split that was not read completely. Its table is stale, and is copied again by a pass.
 const givenUp = `{"given_up":true}`
 
+// wrapSplit replaces the Data of a split by a tableSplit.
 func (e *enumerator) wrapSplit(split *plugin.Split, t *record.Schema) (err error) {
 	split.Data, err = json.Marshal(tableSplit{Columns: t.Names(), Data: split.Data, Pass: e.States[split.Table].pruningPass()})
 	return err
 }
 
-// unwrapSplit gives a split the Data of the Capture again.
+// unwrapSplit restores the Data that the Capture gave a split.
 func unwrapSplit(split *plugin.Split) (p tableSplit, err error) {
 	err = decode(split.Data, &p, "data", split.ID)
 	split.Data = p.Data
@@ -95,7 +96,8 @@ func (r *reader) pollTable(ctx context.Context) (record.Event, error) {
 	if e.Batch == nil {
 		return e, err
 	}
-	r.split.At, e.Batch.Pass = e.Batch.To, r.pass
+	r.split.At = e.Batch.To
+	e.Batch.Pass = r.pass
 	if r.projection != nil && e.Batch.Data != nil {
 		e.Batch = r.projection.batch(e.Batch)
 	}
@@ -130,7 +132,7 @@ func (r *reader) giveUp(column string) error {
 	return nil
 }
 
-// tableError marks an error, which may be nil, as one of a single table.
+// tableError attributes an error to a single table. It returns nil for nil.
 func tableError(table string, err error) error {
 	if err == nil {
 		return nil

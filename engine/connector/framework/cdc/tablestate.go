@@ -9,7 +9,7 @@ import (
 	"seikan/engine/record"
 )
 
-// tableState is how the target of a table differs from one that simply follows the log. The zero value is such a table.
+// tableState is the synchronization state of a table. In the zero state, the target simply follows the log.
 type tableState struct {
 	Differs string `json:"differs,omitempty"` // why the table is out of sync, even after its pass
 	Failure string `json:"failure,omitempty"` // why its rows are not delivered
@@ -46,7 +46,7 @@ type incident struct {
 	Prune   bool  `json:"prune,omitempty"`
 }
 
-// rules are what the job file and the target say about one table.
+// rules holds the settings of the job and the abilities of the target for one table.
 type rules struct {
 	mirror      bool
 	evolves     bool // the target follows schema changes
@@ -80,16 +80,18 @@ func (s tableState) after(in incident, r rules, pass int) tableState {
 	if r.ignoresBulk {
 		effect &= Rewrites
 	}
+	copiesAgain := r.overwrites && (r.mirror || r.evolves && effect&Rewrites != 0)
 	switch {
 	case effect == 0 && !in.Missing:
 		return s
-	case !in.Missing && !(r.overwrites && (r.mirror || r.evolves && effect&Rewrites != 0)):
+	case !in.Missing && !copiesAgain:
 		s.Differs = cmp.Or(s.Differs, in.What)
 		return s
 	case prunes:
 		s.Differs = ""
 	case s.Prune: // a requested pass starts again
-		prunes, s.Differs = true, ""
+		prunes = true
+		s.Differs = ""
 	case effect&Removes != 0:
 		s.Differs = cmp.Or(s.Differs, in.What+"; the target keeps the rows that the source no longer has")
 	}

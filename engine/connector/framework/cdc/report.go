@@ -1,0 +1,43 @@
+package cdc
+
+import (
+	"slices"
+
+	"seikan/engine/plugin"
+	"seikan/engine/record/schemadiff"
+)
+
+// TableReport implements plugin.TableReporter.
+func (e *enumerator) TableReport() plugin.TableReport {
+	out := plugin.TableReport{Handled: e.Handled}
+	current := byName(e.Tables)
+	reading := map[string]bool{}
+	for _, name := range e.Reading {
+		reading[name] = true
+	}
+	for _, t := range e.source.capture.Tables() {
+		name := t.Table()
+		s := e.States[name]
+		status := plugin.TableStatus{Table: name, State: plugin.TableFollowing, Prunes: prunes(e.task, name), NoResync: e.source.noResync(name)}
+		switch kept := e.Kept[name]; {
+		case s.Failure != "":
+			status.State, status.Reason = plugin.TableFailed, s.Failure
+		case current[name] == nil:
+			status.State = plugin.TableWaiting
+		case s.Pass != 0 || reading[name] || slices.Contains(e.Pruning, name):
+			status.State, status.Reason = plugin.TableCopying, s.Cause
+		case s.Differs != "":
+			status.State, status.Reason = plugin.TableOutOfSync, s.Differs
+		case kept != nil && e.source.changes != Evolve && !e.source.chosePolicy:
+			if changes := schemadiff.Between(e.source.capture.Visible(kept), e.source.capture.Visible(current[name])); len(changes) > 0 {
+				status.State = plugin.TableOutOfSync
+				status.Reason = "the target keeps its columns (" + schemadiff.Describe(changes) + "); restore the job with schema-changes.policy = evolve, or with discard if that is intended"
+			}
+		}
+		if e.Stopped && status.State == plugin.TableFollowing {
+			status.State = plugin.TableDone
+		}
+		out.Tables = append(out.Tables, status)
+	}
+	return out
+}

@@ -1,0 +1,234 @@
+package cdc
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"seikan/engine/plugin"
+)
+
+// session reads a section over one connection to the log. After a lost connection, the follower starts another session.
+type session struct {
+	follower  *follower
+	log       Log
+	collector *collector
+
+	lastFlush        time.Time
+	lastRequestCheck time.Time
+
+	inTransaction bool
+	resuming      bool // the log has not yet repeated the transaction that an earlier session read in part
+	mustPostpone  bool // follower.postponeFinish is due at the next transaction boundary
+	clearing      bool // a TRUNCATE has been read, and the target must apply it before further rows
+}
+
+// runSession opens the log and reads it. It returns nil at the end of the section.
+func (f *follower) runSession(ctx context.Context) (err error) {
+	log, err := f.reader.source.db.Open(ctx, f.at.Offset, f.at.withOptions(f.section.Tables))
+	if err != nil {
+		return err
+	}
+	f.attach(log)
+	defer func() { err = errors.Join(err, f.detach()) }()
+	c, err := newCollector(f, log)
+	if err != nil {
+		return err
+	}
+	defer c.release()
+	f.skip = f.at.Skip
+	f.seen = 0
+	s := &session{
+		follower:         f,
+		log:              log,
+		collector:        c,
+		lastFlush:        time.Now(),
+		lastRequestCheck: time.Now(),
+		inTransaction:    f.at.Skip > 0,
+		resuming:         f.at.Skip > 0,
+		mustPostpone:     f.finish != "",
+		clearing:         slices.ContainsFunc(f.at.Incidents, func(in incident) bool { return in.Cleared }),
+	}
+	return s.run(ctx)
+}
+
+// attach makes log the connection that receives confirmations, and repeats the last one.
+func (f *follower) attach(log Log) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.log = log
+	if f.confirmed != "" {
+		log.Confirm(f.confirmed)
+	}
+}
+
+// detach closes the connection.
+func (f *follower) detach() error {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	log := f.log
+	f.log = nil
+	return log.Close()
+}
+
+// run handles events until the section ends. After an error, it still passes on the rows that it has collected,
+// because the follower's position includes them.
+func (s *session) run(ctx context.Context) error {
+	for {
+		e, err := s.next(ctx)
+		if err != nil {
+			return errors.Join(err, s.collector.flush(ctx, nil))
+		}
+		boundary := s.isBoundary(e)
+		end, err := s.handle(e, boundary)
+		if err == nil && boundary {
+			end, err = s.betweenTransactions(ctx, end)
+		}
+		if err != nil {
+			return errors.Join(err, s.collector.flush(ctx, nil))
+		}
+		if end != nil {
+			return s.endSection(ctx, end)
+		}
+		if s.shouldFlush(e, boundary) {
+			if err := s.collector.flush(ctx, nil); err != nil {
+				return err
+			}
+			s.lastFlush = time.Now()
+		}
+	}
+}
+
+// next returns the next event, or nil if the log has none for a while.
+func (s *session) next(ctx context.Context) (*Event, error) {
+	f := s.follower
+	wait := pollTimeout
+	if s.collector.rows > 0 || s.clearing || f.endDue || f.copier.active() {
+		wait = plugin.Linger
+	}
+	for {
+		e, err := s.log.Next(ctx, wait)
+		if err != nil || e == nil {
+			return nil, err
+		}
+		if s.resuming && e.Kind == Idle { // moving the position to this keepalive would forget the rows to skip
+			continue
+		}
+		s.resuming = false
+		if s.mustPostpone && (e.Kind == Begin || e.Kind == Commit || e.Kind == Idle) {
+			s.mustPostpone = e.Kind == Begin
+			return e, f.postponeFinish(ctx)
+		}
+		return e, nil
+	}
+}
+
+// isBoundary reports whether the log is between two transactions after an event, which may be nil.
+func (s *session) isBoundary(e *Event) bool {
+	if e == nil {
+		return !s.inTransaction
+	}
+	return e.Kind == Commit || e.Kind == Idle
+}
+
+// handle applies an event, which may be nil. It returns why the section ends there, or nil.
+func (s *session) handle(e *Event, boundary bool) (*endReason, error) {
+	f := s.follower
+	if s.clearing && (e == nil || !boundary && e.Kind != Cleared) {
+		return &endReason{}, nil // the next section reads the event again, after the target has deleted the rows
+	}
+	if e == nil {
+		awaitsOffset := f.regroup.Load() != nil || f.section.CopyAgain || f.finish != ""
+		if awaitsOffset && boundary { // the log may have been at that offset from the start
+			return f.endAt(f.at.Offset), nil
+		}
+		return nil, nil
+	}
+	switch e.Kind {
+	case Begin:
+		return s.begin(e.Transaction), nil
+	case Commit, Idle:
+		s.inTransaction = false
+		f.moveTo(e.Offset)
+		f.endIfIncidents()
+		return f.endAt(e.Offset), nil
+	case Columns:
+		end := f.onColumns(e)
+		if e.Offset != "" {
+			f.moveTo(e.Offset)
+			f.endIfIncidents()
+		}
+		return end, nil
+	case Cleared:
+		if f.onCleared(e) {
+			s.clearing = true
+		}
+	case Altered:
+		f.onAltered(e.Table, e.Effect, e.Statement)
+	case Broken:
+		return nil, f.onBroken(e)
+	default:
+		f.add(s.collector, e)
+		if f.seen > f.skip {
+			f.at.Cleared = nil
+		}
+	}
+	return nil, nil
+}
+
+// begin starts a transaction. It returns why the section ends before the transaction, or nil.
+func (s *session) begin(t Transaction) *endReason {
+	f := s.follower
+	s.inTransaction = true
+	f.current = t
+	f.seen = 0
+	f.reader.rememberDelivered(t)
+	for _, filter := range f.filters {
+		if filter != nil {
+			filter.begin()
+		}
+	}
+	return f.endAt(t.At)
+}
+
+// betweenTransactions looks for requests and, unless the section ends, copies a page. end is the result of handle. It
+// returns why the section ends, or nil.
+func (s *session) betweenTransactions(ctx context.Context, end *endReason) (*endReason, error) {
+	f := s.follower
+	if time.Since(s.lastRequestCheck) > pollTimeout/2 {
+		s.lastRequestCheck = time.Now()
+		if err := f.noteRequests(ctx); err != nil {
+			return nil, err
+		}
+	}
+	switch {
+	case end != nil:
+		return end, nil
+	case f.endDue:
+		return &endReason{}, nil
+	case f.copier.active() && len(f.at.Incidents) == 0:
+		return f.copyPage(ctx, s.collector)
+	}
+	return nil, nil
+}
+
+// endSection passes on the last window of the section.
+func (s *session) endSection(ctx context.Context, end *endReason) error {
+	f := s.follower
+	if end.Stopped && len(f.at.Incidents) > 0 { // the enumerator must handle the incidents before the source stops
+		end = &endReason{}
+	}
+	end.Fixed = f.reader.fixedColumns()
+	return s.collector.flush(ctx, end)
+}
+
+// shouldFlush reports whether to pass on the window after an event, which may be nil.
+func (s *session) shouldFlush(e *Event, boundary bool) bool {
+	if s.collector.full() {
+		return true
+	}
+	positionIsOld := (e == nil || boundary) && time.Since(s.lastFlush) > idleFlushInterval
+	logIsDrained := (e == nil || e.Kind == Idle) && s.collector.rows > 0
+	return (positionIsOld || logIsDrained) && len(s.follower.out) == 0 // while the targets are busy, the window grows
+}
