@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// alternatives say what does the job of unsupported plugins, or a part of it.
+// alternatives has advice on what to use instead of unsupported plugins. names is separated by spaces.
 var alternatives = []struct{ names, advice string }{
 	{"DynamicCompile", "The transforms `Script` and `Sql` compute columns and filter rows."},
 	{"ActiveMQ AmazonSqs", "The closest connector is `RabbitMQ`. It needs a bridge, because it speaks only AMQP 0-9-1."},

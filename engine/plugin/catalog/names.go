@@ -2,10 +2,10 @@ package catalog
 
 import "strings"
 
-// Category is what kind of system a connector is for.
+// Category is the kind of system that a connector is for.
 type Category string
 
-// The categories, in the order of lists.
+// The categories.
 const (
 	Databases  Category = "databases" // with warehouses, table formats and caches
 	Queues     Category = "queues"
@@ -16,10 +16,10 @@ const (
 	Transforms Category = "transforms"
 )
 
-// Categories lists the categories in the order of lists.
+// Categories lists the categories in display order.
 var Categories = []Category{Databases, Queues, Files, Search, Services, Testing, Transforms}
 
-// connectors are those of SeaTunnel 2.3.9. Each one that is compiled in is supported.
+// connectors lists the connectors of SeaTunnel 2.3.9, whether this build supports them or not.
 var connectors = []struct {
 	category       Category
 	sources, sinks string
@@ -44,7 +44,7 @@ var connectors = []struct {
 	{Testing, `FakeSource`, `Assert Console`},
 }
 
-// transforms are those of SeaTunnel 2.3.9 that not every build of Seikan has.
+// transforms lists the transforms of SeaTunnel 2.3.9 that a build of Seikan may lack.
 const transforms = `DynamicCompile`
 
 // find returns the category and the name, as SeaTunnel writes it, of a plugin that SeaTunnel has.

@@ -20,6 +20,7 @@ type Item struct {
 	Err   error  // rejects the item
 }
 
+// page is what one call of Emit or EmitRows passes to the reader.
 type page struct {
 	items    []Item
 	token    []byte
@@ -57,6 +58,7 @@ func (o *Output) emit(p page) error {
 // pollTimeout is how long a barrier may have to wait for an idle reader.
 const pollTimeout = 100 * time.Millisecond
 
+// splitReader cuts the pages that Source.Read emits into batches.
 type splitReader struct {
 	task    plugin.Task
 	split   plugin.Split
@@ -65,8 +67,8 @@ type splitReader struct {
 	cancel  context.CancelFunc
 	pages   chan page
 	err     error // of Source.Read, once pages is closed
-	rest    page
-	taken   int // rows of rest that have been returned
+	rest    page  // the part of the current page that has not been returned
+	taken   int   // rows of rest that have been returned
 }
 
 func (r *splitReader) Next(ctx context.Context) (*record.Batch, error) {
@@ -78,10 +80,7 @@ func (r *splitReader) Next(ctx context.Context) (*record.Batch, error) {
 	if r.rest.rows != nil {
 		return r.nextRows(ctx)
 	}
-	n := 0
-	for size := 0; n < min(len(r.rest.items), r.task.MaxRows()) && size < plugin.BatchBytes; n++ {
-		size += len(r.rest.items[n].Text)
-	}
+	n := batchLength(r.rest.items, r.task.MaxRows())
 	items := r.rest.items[:n]
 	r.rest.items = r.rest.items[n:]
 	if len(r.rest.items) == 0 && r.rest.token != nil {
@@ -90,14 +89,27 @@ func (r *splitReader) Next(ctx context.Context) (*record.Batch, error) {
 	return r.decode(ctx, items)
 }
 
+// batchLength returns how many of the first items make up a batch.
+func batchLength(items []Item, maxRows int) int {
+	n, size := 0, 0
+	for n < len(items) && n < maxRows && size < plugin.BatchBytes {
+		size += len(items[n].Text)
+		n++
+	}
+	return n
+}
+
+// nextRows returns the next slice of a page from EmitRows, without its rejected rows.
 func (r *splitReader) nextRows(ctx context.Context) (*record.Batch, error) {
-	p, from := r.rest, r.taken
+	p := r.rest
+	from := r.taken
 	r.taken = min(p.rows.Rows(), from+r.task.MaxRows())
 	b := record.NewBatch(r.table, p.rows.Data.NewSlice(int64(from), int64(r.taken)))
 	defer b.Release()
 	if r.taken == p.rows.Rows() {
 		p.rows.Release()
-		r.rest, r.taken = (page{}), 0
+		r.rest = page{}
+		r.taken = 0
 		if p.token != nil {
 			r.split.At.Token = p.token
 		}
@@ -111,7 +123,7 @@ func (r *splitReader) nextRows(ctx context.Context) (*record.Batch, error) {
 		if keep[i] {
 			continue
 		}
-		if err := r.task.Dirty(ctx, plugin.DirtyRow{Raw: b.RowText(i), Err: retry.Permanent(reason), Table: r.table.Table(), Split: r.split.ID, At: r.split.At}); err != nil {
+		if err := r.reject(ctx, b.RowText(i), reason); err != nil {
 			return nil, err
 		}
 	}
@@ -119,6 +131,18 @@ func (r *splitReader) nextRows(ctx context.Context) (*record.Batch, error) {
 	return record.Filter(b, keep)
 }
 
+// reject reports the row at the current position.
+func (r *splitReader) reject(ctx context.Context, raw []byte, reason error) error {
+	return r.task.Dirty(ctx, plugin.DirtyRow{
+		Raw:   raw,
+		Err:   retry.Permanent(reason),
+		Table: r.table.Table(),
+		Split: r.split.ID,
+		At:    r.split.At,
+	})
+}
+
+// await waits up to pollTimeout for the next page.
 func (r *splitReader) await(ctx context.Context) (arrived bool, err error) {
 	defer clock.Idle(ctx)()
 	select {
@@ -135,17 +159,22 @@ func (r *splitReader) await(ctx context.Context) (arrived bool, err error) {
 	return arrived, ctx.Err()
 }
 
+// decode returns the rows of the valid items, and rejects the other items.
 func (r *splitReader) decode(ctx context.Context, items []Item) (*record.Batch, error) {
 	messages := make([]plugin.Message, 0, len(items))
 	valid := make([]*Item, 0, len(items))
-	_, whole := r.decoder.(text)
+	_, acceptsEmpty := r.decoder.(text)
 	for i := range items {
-		if item := &items[i]; item.Err == nil && !whole && len(bytes.TrimSpace(item.Text)) == 0 {
-			item.Err = errors.New("the value is empty")
-		} else if item.Err == nil {
-			messages = append(messages, plugin.Message{Value: item.Text})
-			valid = append(valid, item)
+		item := &items[i]
+		if item.Err != nil {
+			continue
 		}
+		if !acceptsEmpty && len(bytes.TrimSpace(item.Text)) == 0 {
+			item.Err = errors.New("the value is empty")
+			continue
+		}
+		messages = append(messages, plugin.Message{Value: item.Text})
+		valid = append(valid, item)
 	}
 	decoded, err := r.decoder.Decode(ctx, messages)
 	if err != nil {
@@ -165,8 +194,7 @@ func (r *splitReader) decode(ctx context.Context, items []Item) (*record.Batch, 
 			continue
 		}
 		r.split.At.Rows++
-		row := plugin.DirtyRow{Raw: item.Text, Err: retry.Permanent(fmt.Errorf("%s: %w", item.Where, item.Err)), Table: r.table.Table(), Split: r.split.ID, At: r.split.At}
-		if err := r.task.Dirty(ctx, row); err != nil {
+		if err := r.reject(ctx, item.Text, fmt.Errorf("%s: %w", item.Where, item.Err)); err != nil {
 			b.Release()
 			return nil, err
 		}
@@ -177,7 +205,7 @@ func (r *splitReader) decode(ctx context.Context, items []Item) (*record.Batch, 
 
 func (r *splitReader) Close() error {
 	r.cancel()
-	for range r.pages {
+	for range r.pages { // until Source.Read has returned
 	}
 	return nil
 }

@@ -52,6 +52,7 @@ func Text(column string) plugin.MessageReading {
 // Typed returns the reading of a table whose rows are passed to Output.EmitRows.
 func Typed(table *record.Schema) plugin.MessageReading { return text{table} }
 
+// text is the reading and the decoder of a table with one STRING column.
 type text struct{ table *record.Schema }
 
 func (t text) Schema() *record.Schema { return t.table }
@@ -78,7 +79,8 @@ func InspectJSON(ctx context.Context, log *slog.Logger, source plugin.Source, op
 	if err != nil {
 		return false, err
 	}
-	values, objects := infer.NewTable(given), true
+	values := infer.NewTable(given)
+	objects := true
 	task := plugin.Task{Action: "look", Parallelism: 1, Attempt: 1, Log: log, Now: time.Now,
 		Dirty: func(context.Context, plugin.DirtyRow) error {
 			found.Rejects = true
@@ -115,7 +117,7 @@ func CheckFields(text []byte, table *record.Schema) error {
 	_, stopped := textvalue.JSONMembers(text, 0, func(name, _ []byte) error {
 		names = append(names, string(name))
 		if slices.ContainsFunc(table.Columns, func(c record.Column) bool { return strings.EqualFold(c.Name, string(name)) }) {
-			return io.EOF
+			return io.EOF // stops the scan
 		}
 		return nil
 	})

@@ -1,5 +1,3 @@
-// Package scan turns a function that reads a split into a source. It provides the enumerator, positions, batches and rejected rows,
-// and lets checkpoints pass while the function waits for its server.
 package scan
 
 import (
@@ -52,6 +50,7 @@ func (s *Source) Enumerator(_ context.Context, task plugin.Task, state *plugin.S
 	return e, nil
 }
 
+// enumerator lists all splits at once. Its exported fields are its state in a checkpoint.
 type enumerator struct {
 	source *Source
 	task   plugin.Task
@@ -61,11 +60,12 @@ type enumerator struct {
 }
 
 func (e *enumerator) Discover(ctx context.Context) (found plugin.Discovery, err error) {
-	switch {
-	case e.Listed:
-	case e.source.Splits == nil:
+	if e.Listed {
+		return plugin.Discovery{Done: true}, nil
+	}
+	if e.source.Splits == nil {
 		found.Splits = []plugin.Split{{ID: "all"}}
-	default:
+	} else {
 		err = retry.Outage(e.task.Log).Do(ctx, func() (err error) {
 			found.Splits, err = e.source.Splits(ctx)
 			return err
@@ -74,7 +74,8 @@ func (e *enumerator) Discover(ctx context.Context) (found plugin.Discovery, err 
 	for i := range found.Splits {
 		found.Splits[i].Table = cmp.Or(found.Splits[i].Table, e.source.Readings[0].Schema().Table())
 	}
-	e.Listed, found.Done = err == nil, err == nil
+	e.Listed = err == nil
+	found.Done = e.Listed
 	return found, err
 }
 
@@ -100,7 +101,7 @@ func (s *Source) Reader(_ context.Context, task plugin.Task) (plugin.Reader, err
 		r := &splitReader{task: task, split: split, table: s.Readings[i].Schema(), decoder: decoder, pages: make(chan page), cancel: cancel}
 		go func() {
 			defer close(r.pages)
-			r.err = s.Read(ctx, split, &Output{task, ctx, r.pages})
+			r.err = s.Read(ctx, split, &Output{Task: task, ctx: ctx, pages: r.pages})
 		}()
 		return r, nil
 	}), nil

@@ -1,7 +1,0 @@
-package scan
-
-import "seikan/engine/plugin"
-
-var (
-	_ plugin.SplitListener = (*incremental)(nil)
-)
