@@ -1,4 +1,6 @@
-// Package cdctest runs sources for change data capture in tests, without an engine.
+// Package cdctest runs sources for change data capture in tests, without an engine. Start reading at [Run], which
+// drives an enumerator and a reader step by step. The other files have checks that the connectors share. Only tests may
+// import the package.
 package cdctest
 
 import (
@@ -16,7 +18,7 @@ import (
 // Run is a source that is being read by one reader.
 type Run struct {
 	Source plugin.Source
-	// Changes are those of columns so far.
+	// Changes lists the schema changes that have been read.
 	Changes []*record.SchemaChange
 	// Done indicates that the source has nothing more to read.
 	Done bool
@@ -77,7 +79,8 @@ func StartJob(t testing.TB, job plugin.Job, name, block string, from *Saved) *Ru
 	task.ExactlyOnce = true
 	var state *plugin.State
 	if from != nil {
-		state, r.splits = &from.State, slices.Clone(from.Splits)
+		state = &from.State
+		r.splits = slices.Clone(from.Splits)
 	}
 	if r.enumerator, err = source.Enumerator(t.Context(), task, state); err != nil {
 		t.Fatal(err)

@@ -1,4 +1,5 @@
-// Package relational connects change data capture to databases whose tables are read with SQL.
+// Package relational connects package cdc to databases whose tables are read with SQL, through the Jdbc source. Start
+// reading at [NewCapture]. The package only chooses tables and opens their Capture; it never reads the log.
 package relational
 
 import (
@@ -19,18 +20,21 @@ import (
 
 // NewCapture is cdc.NewCapture for the tables of a connection.
 func NewCapture(ctx context.Context, job plugin.Job, opts *option.Values, conn *jdbcsource.Connection, o jdbcsource.CaptureOptions, c cdc.Catalog) (*jdbcsource.Capture, *cdc.Pattern, error) {
-	capture, pattern, err := cdc.NewCapture(ctx, job, opts, c, jdbcsource.IsMissingTable, func(ctx context.Context, tables []cdc.CapturedTable, excluded func(*record.Schema, string) bool) (cdc.Capture, error) {
+	open := func(ctx context.Context, tables []cdc.CapturedTable, excluded func(*record.Schema, string) bool) (cdc.Capture, error) {
 		some := o
-		some.Tables, some.Excluded = tables, excluded
+		some.Tables = tables
+		some.Excluded = excluded
 		return jdbcsource.NewCapture(ctx, job, conn, some)
-	})
+	}
+	capture, pattern, err := cdc.NewCapture(ctx, job, opts, c, jdbcsource.IsMissingTable, open)
 	if err != nil {
 		return nil, nil, err
 	}
 	return capture.(*jdbcsource.Capture), pattern, nil
 }
 
-// CaptureOptions returns what the options say about the connection. properties are those that the connector adds.
+// CaptureOptions returns what the options say about the connection. properties holds the connector's own
+// connection properties, and may be modified.
 func CaptureOptions(opts *option.Values, properties map[string]string) jdbcsource.CaptureOptions {
 	out := jdbcsource.CaptureOptions{URL: strings.TrimSpace(opts.String("base-url")), User: opts.String("username"), Password: opts.String("password"),
 		Timeout: time.Duration(opts.Int("connect.timeout.ms")) * time.Millisecond, Properties: properties}
@@ -72,20 +76,24 @@ func ChooseTables(ctx context.Context, conn *jdbcsource.Connection, opts *option
 		opts.Ignore("table-exclude-pattern", "it applies to the tables that table-pattern finds")
 		return out, nil
 	}
-	pattern, err := regexp.Compile("^(?:" + text + ")$")
+	pattern, err := compilePattern(opts, "table-pattern")
 	if err != nil {
-		return nil, opts.Problem("table-pattern", `a regular expression, such as shop\\.order_\\d+`, "%q is not a valid regular expression", text)
+		return nil, err
 	}
-	excluded, err := regexp.Compile("^(?:" + opts.String("table-exclude-pattern") + ")$")
+	excluded, err := compilePattern(opts, "table-exclude-pattern")
 	if err != nil {
-		return nil, opts.Problem("table-exclude-pattern", `a regular expression, such as shop\\.order_\\d+`, "%q is not a valid regular expression", opts.String("table-exclude-pattern"))
+		return nil, err
 	}
 	names, err := conn.Tables(ctx)
 	if err != nil {
 		return nil, err
 	}
 	for _, name := range names {
-		if path, err := record.ParseTablePath(name, schemaFirst); err == nil && pattern.MatchString(full(path).String()) && !excluded.MatchString(full(path).String()) {
+		path, err := record.ParseTablePath(name, schemaFirst)
+		if err != nil {
+			continue
+		}
+		if fullName := full(path).String(); pattern.MatchString(fullName) && !excluded.MatchString(fullName) {
 			add(path)
 		}
 	}
@@ -93,4 +101,14 @@ func ChooseTables(ctx context.Context, conn *jdbcsource.Connection, opts *option
 		return nil, retry.Permanent(fmt.Errorf("none of the %d tables in %s matches table-pattern %s", len(names), conn.Shown(), text))
 	}
 	return out, nil
+}
+
+// compilePattern returns the regular expression in an option, anchored to match whole names.
+func compilePattern(opts *option.Values, key string) (*regexp.Regexp, error) {
+	text := opts.String(key)
+	pattern, err := regexp.Compile("^(?:" + text + ")$")
+	if err != nil {
+		return nil, opts.Problem(key, `a regular expression, such as shop\\.order_\\d+`, "%q is not a valid regular expression", text)
+	}
+	return pattern, nil
 }
