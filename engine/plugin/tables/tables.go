@@ -36,13 +36,14 @@ func DuplicateAt(key, label string) DuplicateFunc {
 // Parse returns the list of a block, which has at least one entry.
 func (s Syntax) Parse(block *option.Values) (*List, error) {
 	entries := s.Listed(block)
-	if len(entries) == 0 {
+	explicit := len(entries) > 0
+	if !explicit {
 		if s.EmptyLabel != "" && block.Given(s.Key) {
 			return nil, block.Problem(s.Key, s.EmptyLabel, "the list is empty")
 		}
 		entries = []Entry{Single(block)}
 	}
-	return &List{Entries: entries, duplicate: s.Duplicate, names: map[string]bool{}}, nil
+	return &List{Entries: entries, Explicit: explicit, duplicate: s.Duplicate, names: map[string]bool{}}, nil
 }
 
 // Listed returns only the entries that are written in the list. There may be none.
@@ -56,7 +57,8 @@ func (s Syntax) Listed(block *option.Values) []Entry {
 
 // List holds the entries of a block, in file order, and the table names that are taken.
 type List struct {
-	Entries []Entry
+	Entries  []Entry
+	Explicit bool // false if the block is its own only entry
 
 	duplicate DuplicateFunc
 	names     map[string]bool

@@ -33,6 +33,9 @@ func claimAll(syntax Syntax, block *option.Values) (string, error) {
 		return "", err
 	}
 	var names []string
+	if !list.Explicit {
+		names = append(names, "block")
+	}
 	for _, entry := range list.Entries {
 		name := entry.Own.String("table")
 		if err := list.Claim(entry.Own, name); err != nil {
@@ -46,11 +49,11 @@ func claimAll(syntax Syntax, block *option.Values) (string, error) {
 func TestListsAndTheirErrors(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ name, emptyLabel, block, want string }{
-		{"no list", "", "table = a", "a"},
-		{"no list, where an empty one is an error", "one table", "table = a", "a"},
+		{"no list", "", "table = a", "block a"},
+		{"no list, where an empty one is an error", "one table", "table = a", "block a"},
 		{"file order", "", "table_list = [{table = b}, {table = a}]", "b a"},
 		{"the list hides the block", "", "table = a, table_list = [{table = b}]", "b"},
-		{"an empty list counts as none", "", "table = a, table_list = []", "a"},
+		{"an empty list counts as none", "", "table = a, table_list = []", "block a"},
 		{"an empty list is an error", "one table", "table = a\ntable_list = []", "line 2, table_list: the list is empty (one table)"},
 		{"duplicate", "", "table_list = [{table = a},\n{table = b},\n{table = a}]", `line 3, table_list.table: two tables are called "a" (rename it)`},
 		{"names are case-sensitive", "", "table_list = [{table = a}, {table = A}]", "a A"},

@@ -10,6 +10,7 @@ import (
 	"seikan/engine/connector/jdbc/connection"
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/jobfile/option"
+	"seikan/engine/plugin/tables"
 	"seikan/engine/record"
 )
 
@@ -22,11 +23,12 @@ type namedTable struct {
 var ownTable = regexp.MustCompile(dialect.OwnTables)
 
 // namedTables replaces each pattern by the tables that match it, in alphabetical order. The first pattern that matches a table takes it.
-func namedTables(ctx context.Context, conn *sql.Conn, d dialect.Dialect, c connection.Config, blocks []*option.Values) ([]namedTable, error) {
+func namedTables(ctx context.Context, conn *sql.Conn, d dialect.Dialect, c connection.Config, entries []tables.Entry) ([]namedTable, error) {
 	var out []namedTable
 	var all []string
 	matched := map[string]bool{}
-	for _, block := range blocks {
+	for _, entry := range entries {
+		block := entry.Own
 		name := strings.TrimSpace(block.String("table_path"))
 		if !block.Bool("use_regex") {
 			out = append(out, namedTable{block, name})

@@ -18,6 +18,7 @@ import (
 	"seikan/engine/foundation/retry"
 	"seikan/engine/foundation/spelling"
 	"seikan/engine/jobfile/option"
+	"seikan/engine/plugin/tables"
 	"seikan/engine/record"
 )
 
@@ -68,25 +69,32 @@ func splittable(t record.Type) bool {
 	return t.Kind.Numeric() || t.Kind == record.String || t.Kind == record.Date
 }
 
+var tableList = tables.Syntax{
+	Key: "table_list",
+	Duplicate: func(at *option.Values, name string) error {
+		return at.Problem("table_list", "each table_path once", "table %s is listed twice", name)
+	},
+}
+
 // tablesOf returns the tables that a source block selects.
 func tablesOf(ctx context.Context, conn *sql.Conn, d dialect.Dialect, c connection.Config, opts *option.Values) ([]*table, error) {
 	condition := strings.TrimSpace(opts.String("where_condition"))
 	if condition != "" && !strings.HasPrefix(strings.ToLower(condition), "where") {
 		return nil, opts.Problem("where_condition", "where id > 100", "must start with where")
 	}
-	blocks := opts.Objects("table_list")
+	list, err := tableList.Parse(opts)
+	if err != nil {
+		return nil, err
+	}
 	single := opts.Given("table_path") || opts.Given("query")
 	switch {
-	case len(blocks) > 0 && single:
+	case list.Explicit && single:
 		return nil, opts.Problem("table_list", "", "Please configure either `table_list` or `table_path`/`query`, not both")
-	case len(blocks) == 0 && !single:
+	case !list.Explicit && !single:
 		return nil, opts.Problem("table_path", "", "one of query, table_path and table_list must be given")
-	case len(blocks) == 0:
-		blocks = []*option.Values{opts}
 	}
 	var out []*table
-	seen := map[string]bool{}
-	named, err := namedTables(ctx, conn, d, c, blocks)
+	named, err := namedTables(ctx, conn, d, c, list.Entries)
 	if err == nil {
 		named, err = withoutExcluded(d, c, opts, named)
 	}
@@ -117,10 +125,9 @@ func tablesOf(ctx context.Context, conn *sql.Conn, d dialect.Dialect, c connecti
 		if b, ok := d.(dialect.Bridged); ok && !t.unique {
 			t.unsortable = slices.ContainsFunc(t.schema.Columns, func(c record.Column) bool { return !b.Sortable(c) })
 		}
-		if seen[t.schema.Table()] {
-			return nil, opts.Problem("table_list", "each table_path once", "table %s is listed twice", t.schema.Table())
+		if err := list.Claim(opts, t.schema.Table()); err != nil {
+			return nil, err
 		}
-		seen[t.schema.Table()] = true
 		out = append(out, t)
 	}
 	return out, nil

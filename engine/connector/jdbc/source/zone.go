@@ -10,13 +10,15 @@ import (
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin/fit"
+	"seikan/engine/plugin/tables"
 	"seikan/engine/record"
 )
 
 // hasOwnSQL reports whether the options of a source have SQL, whose meaning may depend on the zone of the session.
 func hasOwnSQL(opts *option.Values) bool {
-	query := func(block *option.Values) bool { return strings.TrimSpace(block.String("query")) != "" }
-	return query(opts) || strings.TrimSpace(opts.String("where_condition")) != "" || slices.ContainsFunc(opts.Objects("table_list"), query)
+	hasQuery := func(entry tables.Entry) bool { return strings.TrimSpace(entry.Own.String("query")) != "" }
+	return hasQuery(tables.Single(opts)) || strings.TrimSpace(opts.String("where_condition")) != "" ||
+		slices.ContainsFunc(tableList.Listed(opts), hasQuery)
 }
 
 // markLocalTimes notes the zone in the columns that show instants as local times.
