@@ -12,6 +12,7 @@ import (
 	"seikan/engine/connector/jdbc/schema"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/savemode"
 )
 
 // Complete implements plugin.Completer. It writes the rows that were held back, adds the constraints of the tables that the job has
@@ -56,7 +57,7 @@ func (j *joined) Complete(ctx context.Context, task plugin.Task) (_ plugin.Skipp
 // checkResumed fails if a table has lost rows that the ledger counts as written, as when it was emptied before the job was resumed.
 func (j *joined) checkResumed(ctx context.Context, conn *sql.Conn, task plugin.Task) error {
 	first, d := j.first, j.first.Dialect
-	if task.Attempt <= 1 || first.dataMode != upsertData || first.block.rejects || first.block.source == nil {
+	if task.Attempt <= 1 || first.modes.DataStep() != savemode.RequireKey || first.block.rejects || first.block.source == nil {
 		return nil
 	}
 	l, _, err := first.keepLedger(ctx, conn, task)

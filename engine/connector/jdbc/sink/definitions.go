@@ -11,6 +11,7 @@ import (
 	"seikan/engine/connector/jdbc/schema"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
+	"seikan/engine/plugin/savemode"
 )
 
 // chooseConstraints rejects create_constraints where it cannot work.
@@ -29,8 +30,8 @@ func (s *sink) chooseConstraints(opts *option.Values) error {
 			return opts.Problem(key, "false", "works between PostgreSQL, MySQL, MariaDB and SQLite, and not with %s", d.Name())
 		}
 	}
-	if s.schemaMode != createWhenNotExist {
-		return opts.Problem(key, "schema_save_mode = "+createWhenNotExist, "does not work with %s", s.schemaMode)
+	if !s.modes.Creates() || s.modes.Recreates() {
+		return opts.Problem(key, "schema_save_mode = "+savemode.CreateIfMissing, "does not work with %s", s.modes.SchemaMode)
 	}
 	return nil
 }
@@ -112,7 +113,7 @@ func (j *joined) checkApart() error {
 			path.Table = dialect.Shortened(path.Table, limit)
 		}
 		name := d.Table(path)
-		if d.SameName("a", "A") && (s.c.Target == nil || s.replaces()) { // SQLite ignores case, and so may MySQL, see key
+		if d.SameName("a", "A") && (s.c.Target == nil || s.modes.Deletes()) { // SQLite ignores case, and so may MySQL, see key
 			name = strings.ToLower(name)
 		}
 		if other := seen[name]; other != nil {

@@ -49,7 +49,7 @@ func (s *sink) Impact(ctx context.Context) plugin.TargetImpact {
 
 // missing returns the names of the tables that the job needs and creates.
 func (s *sink) missing(exists func(record.TablePath) bool) (names []string) {
-	if s.own == nil && (s.schemaMode == recreateSchema || s.schemaMode == createWhenNotExist) && !exists(s.Path) {
+	if s.own == nil && s.modes.Creates() && !exists(s.Path) {
 		names = append(names, s.Path.Table)
 	}
 	if s.ledger != "" && !exists(record.TablePath{Table: s.ledger}) {
@@ -63,8 +63,8 @@ func (s *sink) empty(ctx context.Context, conn *sql.Conn) bool {
 	if info, err := s.Dialect.Describe(ctx, conn, s.Path); err != nil || info == nil {
 		return err == nil
 	}
-	var one int
-	return errors.Is(conn.QueryRowContext(ctx, s.Dialect.First("SELECT 1 FROM "+s.Dialect.Table(s.Path), 1)).Scan(&one), sql.ErrNoRows)
+	found, err := s.hasRows(ctx, conn)
+	return !found && err == nil
 }
 
 // CountRows implements plugin.RowCounter.
@@ -102,7 +102,7 @@ func (s *sink) Inspect(ctx context.Context) (plugin.TargetInfo, error) {
 	c.Probe = true
 	c.Pool = nil
 	file := s.Dialect.File(c.Endpoint)
-	if _, err := os.Stat(file); file != "" && err != nil || s.own != nil || s.schemaMode == recreateSchema {
+	if _, err := os.Stat(file); file != "" && err != nil || s.own != nil || s.modes.Recreates() {
 		out.New = s.own == nil
 		return out, nil
 	}

@@ -38,7 +38,7 @@ func (s *sink) shifts(table *record.Schema, names []string) (out []shift) {
 		if at < 0 || !s.holdsInstants(table.Columns[at]) {
 			continue
 		}
-		found.InKey = s.schemaMode != recreateSchema && (slices.Contains(s.Keys, i) || inUniqueKey(table, table.Columns[at].Name))
+		found.InKey = !s.modes.Recreates() && (slices.Contains(s.Keys, i) || inUniqueKey(table, table.Columns[at].Name))
 		out = append(out, shift{found, i})
 	}
 	return out

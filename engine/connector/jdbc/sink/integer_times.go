@@ -13,6 +13,7 @@ import (
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/sqlite"
 	"seikan/engine/foundation/retry"
+	"seikan/engine/plugin/savemode"
 	"seikan/engine/record"
 )
 
@@ -54,7 +55,7 @@ func (w *tableWriter) checkMisreadKeys(ctx context.Context) error {
 		if some {
 			return retry.Permanent(fmt.Errorf("all values of key column %s are in early 1970, where earlier versions put the Unix seconds of SQLite, "+
 				"so the rows would be doubled; replace them once with data_save_mode = %s (copy --replace), or set %s = %s in the source to keep the wrong dates",
-				stored.Name, dropData, dialect.TimeUnitOption.Key, dialect.UnitMilliseconds))
+				stored.Name, savemode.DropData, dialect.TimeUnitOption.Key, dialect.UnitMilliseconds))
 		}
 	}
 	w.keysDated = true

@@ -33,7 +33,7 @@ func (s *sink) Join(tables []plugin.Sink) plugin.MultiTableSink {
 // PreparesConcurrently implements plugin.MultiTablePreparer. Transactions lock the tables that they prepare; a file has only one lock, and
 // the job's own SQL runs in the order of the tables.
 func (j *joined) PreparesConcurrently() bool {
-	return j.first.Dialect.Guard("", false) != "" && j.first.dataMode != customProcessing
+	return j.first.Dialect.Guard("", false) != "" && !j.first.runsCustomSQL()
 }
 
 func (s *sink) alone() *joined { return &joined{first: s, tables: []*sink{s}} }

@@ -34,7 +34,7 @@ func foreignKeys(ctx context.Context, conn *sql.Conn, sinks []*sink) ([]dialect.
 func linked(sinks []*sink, keys []dialect.ForeignKey) (out []int) {
 	for _, k := range keys {
 		for _, i := range []int{k.From, k.To} {
-			if k.To != dialect.Outside && i != dialect.Outside && sinks[i].stages() && sinks[i].schemaMode != recreateSchema && sinks[i].sharing <= 1 {
+			if k.To != dialect.Outside && i != dialect.Outside && sinks[i].stages() && !sinks[i].modes.Recreates() && sinks[i].sharing <= 1 {
 				out = append(out, i)
 			}
 		}
@@ -131,7 +131,7 @@ func replacingMove(ctx context.Context, conn *sql.Conn, r dialect.Replacement, i
 
 // replacingAlone returns the move that replaces the rows of the table while others keep referring to them, or nil if none does.
 func (s *sink) replacingAlone(ctx context.Context, conn *sql.Conn, task plugin.Task) (*dialect.Moves, error) {
-	if s.schemaMode == recreateSchema {
+	if s.modes.Recreates() {
 		return nil, nil
 	}
 	r := s.replacement(task.JobID)

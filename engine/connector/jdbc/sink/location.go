@@ -17,7 +17,7 @@ func (s *sink) NameOf(string) (system, name string) {
 
 // Replaces implements plugin.DataReplacer.
 func (s *sink) Replaces(context.Context) []plugin.Dataset {
-	if s.own != nil || s.schemaMode != recreateSchema && s.dataMode != dropData {
+	if s.own != nil || !s.modes.Deletes() {
 		return nil
 	}
 	return []plugin.Dataset{s.c.Dataset(s.Dialect, s.Path)}

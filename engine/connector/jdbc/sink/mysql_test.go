@@ -10,6 +10,7 @@ import (
 	"seikan/engine/connector/jdbc/jdbctest"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
+	"seikan/engine/plugin/savemode"
 	"seikan/engine/record"
 )
 
@@ -173,6 +174,6 @@ func TestMySQLReplacesRowsOfConnectedTables(t *testing.T) {
 		noTraces(t, db)
 		again := mustSink(t, db, plugintest.Schema(), generated+"schema_save_mode = RECREATE_SCHEMA")
 		b := start(t, again, "2", 0, nil)
-		jdbctest.WantError(t, b.committer.Commit(t.Context(), b.prepare(record.CompletedPoint, 0, 1)), "foreign keys", dropData)
+		jdbctest.WantError(t, b.committer.Commit(t.Context(), b.prepare(record.CompletedPoint, 0, 1)), "foreign keys", savemode.DropData)
 	})
 }

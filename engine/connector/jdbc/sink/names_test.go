@@ -12,6 +12,7 @@ import (
 	"seikan/engine/connector/jdbc/jdbctest"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
+	"seikan/engine/plugin/savemode"
 	"seikan/engine/record"
 )
 
@@ -70,7 +71,7 @@ func TestAMissingSchemaIsCreated(t *testing.T) {
 	onServers(t, func(t *testing.T, db string) {
 		schema := fmt.Sprintf("t%d_%d", os.Getpid(), jdbctest.Schemas.Add(1))
 		option := "generate_sink_sql = true\n table = \"" + schema + ".t\"\n"
-		jdbctest.WantError(t, write(t, mustSink(t, db, in, option+"schema_save_mode = "+errorWhenNotExist), plugintest.Task(t, 1)), "not exist")
+		jdbctest.WantError(t, write(t, mustSink(t, db, in, option+"schema_save_mode = "+savemode.ErrorIfMissing), plugintest.Task(t, 1)), "not exist")
 		if err := write(t, mustSink(t, db, in, option), plugintest.Task(t, 1), batch(t, in, "+I|1")); err != nil {
 			t.Fatal(err)
 		}

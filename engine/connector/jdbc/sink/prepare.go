@@ -14,6 +14,7 @@ import (
 	"seikan/engine/connector/jdbc/schema"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/savemode"
 	"seikan/engine/record"
 )
 
@@ -45,7 +46,7 @@ func (j *joined) PrepareTables(ctx context.Context, task plugin.Task, tables []i
 	if err = checkZones(ctx, conn, sinks); err == nil && first.constraints {
 		err = j.prepareDefinitions(ctx, conn, task.Log)
 	}
-	if err == nil && (first.own == nil || first.dataMode == customProcessing) {
+	if err == nil && (first.own == nil || first.runsCustomSQL()) {
 		var denied error
 		p.ledger, denied, err = first.keepLedger(ctx, conn, task)
 		if denied != nil && tables[0] == 0 { // once for all tables
@@ -58,13 +59,13 @@ func (j *joined) PrepareTables(ctx context.Context, task plugin.Task, tables []i
 	if err == nil && first.own != nil {
 		err = warnOfAlteredText(ctx, conn, sinks, task.Log)
 	}
-	return errors.Join(err, connection.Release(conn, err == nil && first.dataMode != customProcessing), db.Close())
+	return errors.Join(err, connection.Release(conn, err == nil && !first.runsCustomSQL()), db.Close())
 }
 
 // prepareAll uses one transaction for all tables, unless DDL or the job's own SQL could end it.
 func (p *preparation) prepareAll(ctx context.Context, sinks []*sink) error {
 	together := len(sinks)
-	if !p.d.Traits().TransactionalDDL || sinks[0].dataMode == customProcessing {
+	if !p.d.Traits().TransactionalDDL || sinks[0].runsCustomSQL() {
 		together = 1
 	}
 	for some := range slices.Chunk(sinks, together) {
@@ -108,7 +109,7 @@ func (p *preparation) prepare(ctx context.Context, sinks []*sink) error {
 		if err == nil && infos[i] != nil && s.evolves {
 			infos[i], err = s.Evolve(ctx, p.conn, infos[i], p.task.Log)
 		}
-		if err == nil && s.schemaMode != recreateSchema {
+		if err == nil && !s.modes.Recreates() {
 			err = s.warnOfLooseKey(ctx, p.conn, infos[i], p.task.Log)
 		}
 		if err == nil {
@@ -118,7 +119,7 @@ func (p *preparation) prepare(ctx context.Context, sinks []*sink) error {
 			return fmt.Errorf("prepare %s: %w", strings.TrimSpace("table "+s.Input.Table()), err)
 		}
 		prepared[s.key()] = true
-		if s.schemaMode != recreateSchema {
+		if !s.modes.Recreates() {
 			s.warnOfAlteredText(infos[i], p.task.Log)
 		}
 	}
@@ -129,7 +130,7 @@ func (p *preparation) prepare(ctx context.Context, sinks []*sink) error {
 func (p *preparation) createSchema(ctx context.Context, s *sink, known map[record.TablePath]bool) error {
 	schema := record.TablePath{Database: s.Path.Database, Schema: s.Path.Schema}
 	d, ok := p.d.(dialect.SchemaCreator)
-	if !ok || known[schema] || s.own != nil || s.schemaMode != createWhenNotExist && s.schemaMode != recreateSchema {
+	if !ok || known[schema] || s.own != nil || !s.modes.Creates() {
 		return nil
 	}
 	known[schema] = true
@@ -164,7 +165,7 @@ func (p *preparation) prepareOnce(ctx context.Context, s *sink, info *dialect.Ta
 	switch {
 	case s.c.Bridged && s.joins && s.sharing > 1:
 		return retry.Permanent(fmt.Errorf("several tables are written to %s, and each would delete the rows of the others; empty it before the job, and append", s.Path))
-	case !s.replaces() || s.stages() || s.own != nil:
+	case !s.modes.Deletes() || s.stages() || s.own != nil:
 	case s.c.Bridged:
 		if info != nil {
 			p.task.Log.Warn("the old rows are deleted before the job has new ones, because a JDBC driver cannot replace them atomically", "table", s.table())
@@ -177,8 +178,10 @@ func (p *preparation) prepareOnce(ctx context.Context, s *sink, info *dialect.Ta
 		unchecked.redefined = true
 		s = &unchecked
 	}
-	if p.ledger == nil || s.stages() || fenced && (s.dataMode == appendData || s.dataMode == upsertData) { // repeating these does no harm
-		return s.saveModes(ctx, p.conn, info)
+	step := s.modes.DataStep()
+	harmlessToRepeat := step == savemode.KeepRows || step == savemode.RequireKey
+	if p.ledger == nil || s.stages() || fenced && harmlessToRepeat {
+		return s.applySaveModes(ctx, p.conn, info)
 	}
-	return p.ledger.ApplySaveModesOnce(ctx, p.conn, s.Input.Table(), func() error { return s.saveModes(ctx, p.conn, info) })
+	return p.ledger.ApplySaveModesOnce(ctx, p.conn, s.Input.Table(), func() error { return s.applySaveModes(ctx, p.conn, info) })
 }

@@ -11,6 +11,7 @@ import (
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/savemode"
 	"seikan/engine/record"
 )
 
@@ -60,8 +61,7 @@ func (s *sink) RepairSink() (plugin.Sink, error) {
 // RetrySink implements plugin.RepairableSink.
 func (s *sink) RetrySink() plugin.Sink {
 	out := *s
-	out.schemaMode = ignoreSchema
-	out.dataMode = appendData
+	out.modes = savemode.Modes{SchemaMode: savemode.Ignore, DataMode: savemode.AppendData}
 	out.customSQL = ""
 	out.joins = false
 	out.ledger = ""

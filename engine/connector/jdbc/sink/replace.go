@@ -22,10 +22,8 @@ import (
 
 // stages reports whether the rows are staged.
 func (s *sink) stages() bool {
-	return s.own == nil && (s.replaces() || s.joins) && s.dataMode != customProcessing && !s.c.Bridged
+	return s.own == nil && (s.modes.Deletes() || s.joins) && !s.runsCustomSQL() && !s.c.Bridged
 }
-
-func (s *sink) replaces() bool { return s.schemaMode == recreateSchema || s.dataMode == dropData }
 
 // TargetKey implements plugin.SharedTargetSink.
 func (s *sink) TargetKey() string {
@@ -44,7 +42,7 @@ func (s *sink) ShareTarget(sinks []plugin.Sink) {
 			s.exactKey = true
 		default:
 			s.sharing++
-			s.joins = s.joins || other.replaces()
+			s.joins = s.joins || other.modes.Deletes()
 		}
 	}
 }
@@ -60,7 +58,7 @@ func (s *sink) staging(job string) *sink {
 
 // replacement describes how a job replaces the rows of the table.
 func (s *sink) replacement(job string) dialect.Replacement {
-	return dialect.Replacement{Dialect: s.Dialect, Table: s.Path, Staging: s.staging(job).Path, Key: s.key(), Job: job, Recreate: s.schemaMode == recreateSchema, Log: s.Log}
+	return dialect.Replacement{Dialect: s.Dialect, Table: s.Path, Staging: s.staging(job).Path, Key: s.key(), Job: job, Recreate: s.modes.Recreates(), Log: s.Log}
 }
 
 // key identifies the table in its database. It is in lower case, as in the markers of earlier versions, unless another table of the job
@@ -88,7 +86,7 @@ func (s *sink) createStaging(ctx context.Context, conn *sql.Conn, staging *sink)
 		return true, err
 	}
 	var statements []string
-	if s.schemaMode == recreateSchema {
+	if s.modes.Recreates() {
 		if statements, err = staging.CreateStatements(ctx, conn); err == nil { // other indexes are created with the table itself
 			statements = slices.DeleteFunc(statements, func(s string) bool { return strings.HasPrefix(s, "CREATE INDEX") })
 		}
@@ -136,7 +134,7 @@ func (s *sink) publish(ctx context.Context, conn *sql.Conn, task plugin.Task, mo
 		return err
 	}
 	var create, statements []string
-	if s.schemaMode == recreateSchema {
+	if s.modes.Recreates() {
 		if create, err = s.PortableCreateStatements(nil); err != nil {
 			return err
 		}

@@ -8,121 +8,148 @@ import (
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin/savemode"
 )
 
-// The save modes.
-const (
-	recreateSchema     = savemode.Recreate
-	createWhenNotExist = savemode.CreateIfMissing
-	errorWhenNotExist  = savemode.ErrorIfMissing
-	ignoreSchema       = savemode.Ignore
-
-	dropData            = savemode.DropData
-	appendData          = savemode.AppendData
-	customProcessing    = "CUSTOM_PROCESSING"
-	errorWhenDataExists = savemode.ErrorIfData
-
-	upsertData = "UPSERT_DATA" // Seikan's own
-)
-
-// saveModes applies the save modes. info is nil if the table does not exist.
-func (s *sink) saveModes(ctx context.Context, conn *sql.Conn, info *dialect.TableInfo) error {
-	exec := func(statement string) error {
-		if _, err := conn.ExecContext(ctx, statement); err != nil {
-			return dialect.Failed(s.Dialect, err, statement)
-		}
-		return nil
+// applySaveModes carries out the plan for a table. info is nil if the table does not exist.
+func (s *sink) applySaveModes(ctx context.Context, conn *sql.Conn, info *dialect.TableInfo) error {
+	if s.own != nil { // the job names no table, so only custom_sql applies
+		return s.execute(ctx, conn, s.customSQL)
 	}
-	if s.own != nil {
-		return exec(s.customSQL)
-	}
-	table := s.Dialect.Table(s.Path)
 	exists := info != nil
-	create := !exists
-	if s.stages() && exists { // old rows are replaced when new ones are published
-		if s.schemaMode == recreateSchema {
-			return nil
-		}
-		return retry.Permanent(s.CheckFits(info))
+	// Another sink may create the table at the same time, so a new table is not assumed to be empty.
+	plan := savemode.Decide(s.modes, savemode.Facts{Exists: exists, ReplacedOnCommit: s.stages(), NewMayHaveRows: true})
+	if err := s.applySchemaStep(ctx, conn, plan.Schema); err != nil {
+		return err
 	}
-	switch s.schemaMode {
-	case recreateSchema:
-		if exists {
-			if err := exec("DROP TABLE " + table); err != nil {
-				return err
-			}
-		}
-		create = true
-	case errorWhenNotExist:
-		if !exists {
-			//lint:ignore ST1005 SeaTunnel's own words
-			return retry.Permanent(fmt.Errorf("The sink table not exist: %s; create it, or set schema_save_mode = %s", s.Path, createWhenNotExist))
-		}
-	case ignoreSchema:
-		create = false
-	}
-	switch {
-	case create && s.constraints:
-		if err := s.createIncomplete(ctx, conn); err != nil {
-			return err
-		}
-	case create:
-		s.warnOfDefaults()
-		statements, err := s.CreateStatements(ctx, conn)
-		if err != nil {
-			return err
-		}
-		for _, ddl := range statements {
-			if err := exec(ddl); err != nil {
-				return err
-			}
-		}
-	case exists && !s.redefined:
+	keepsTable := exists && !s.modes.Recreates()
+	if keepsTable && (s.stages() || !s.redefined) {
 		if err := s.CheckFits(info); err != nil {
 			return retry.Permanent(err)
 		}
 	}
-	if create && s.dataMode == upsertData {
-		return nil
-	}
-	return s.saveData(ctx, conn, exec, exists || create)
-}
-
-func (s *sink) saveData(ctx context.Context, conn *sql.Conn, exec func(string) error, exists bool) error {
-	table := s.Dialect.Table(s.Path)
-	switch {
-	case s.dataMode == customProcessing:
-		return exec(s.customSQL)
-	case s.dataMode == dropData && exists:
-		return exec(s.Dialect.Truncate(table))
-	case !exists || s.dataMode != errorWhenDataExists && s.dataMode != upsertData:
-		return nil
-	}
-	var one int
-	statement := s.Dialect.First("SELECT 1 FROM "+table, 1)
-	switch err := conn.QueryRowContext(ctx, statement).Scan(&one); {
-	case errors.Is(err, sql.ErrNoRows):
-		return nil
-	case err != nil:
-		return dialect.Failed(s.Dialect, err, statement)
-	case s.dataMode == errorWhenDataExists:
-		//lint:ignore ST1005 SeaTunnel's own words
-		return retry.Permanent(fmt.Errorf("The target data source already has data: %s; empty it, or set data_save_mode = %s or %s", s.Path, appendData, dropData))
-	case !s.Overwrites():
-		if emptied, err := s.emptyIfIncomplete(ctx, conn); emptied || err != nil {
-			return err
+	switch plan.Data {
+	case savemode.RunCustomSQL:
+		return s.execute(ctx, conn, s.customSQL)
+	case savemode.DeleteRows:
+		return s.execute(ctx, conn, s.Dialect.Truncate(s.Dialect.Table(s.Path)))
+	case savemode.RequireEmpty:
+		return s.requireEmpty(ctx, conn)
+	case savemode.RequireKey:
+		if keepsTable { // saves a query for each table of a first copy
+			return s.requireKey(ctx, conn)
 		}
-		return retry.Permanent(fmt.Errorf("table %s has rows, and no key by which the new ones could replace them; empty it, or replace its rows "+
-			"(seikan copy --replace, or data_save_mode = %s)", s.Path, dropData))
 	}
-	s.block.warnedOfRows.Do(func() {
-		if s.Log != nil && s.block.mirror && s.block.captured {
-			s.Log.Warn("tables already have rows: they are updated by key, and mirror deletes those that the source lacks", "first", s.table())
-		} else if s.Log != nil {
-			s.Log.Warn("tables already have rows: those with a key of the source are updated, and the others stay. To delete them, use seikan copy --replace, "+
-				"or data_save_mode = "+dropData, "first", s.table())
-		}
-	})
 	return nil
 }
+
+func (s *sink) applySchemaStep(ctx context.Context, conn *sql.Conn, step savemode.SchemaStep) error {
+	switch step {
+	case savemode.FailMissing:
+		//lint:ignore ST1005 SeaTunnel's own words
+		return retry.Permanent(fmt.Errorf("The sink table not exist: %s; create it, or set schema_save_mode = %s",
+			s.Path, savemode.CreateIfMissing))
+	case savemode.CreateTarget:
+		return s.createTarget(ctx, conn)
+	case savemode.RecreateTarget:
+		if err := s.execute(ctx, conn, "DROP TABLE "+s.Dialect.Table(s.Path)); err != nil {
+			return err
+		}
+		return s.createTarget(ctx, conn)
+	}
+	return nil
+}
+
+func (s *sink) createTarget(ctx context.Context, conn *sql.Conn) error {
+	if s.constraints {
+		return s.createIncomplete(ctx, conn)
+	}
+	s.warnOfDefaults()
+	statements, err := s.CreateStatements(ctx, conn)
+	if err != nil {
+		return err
+	}
+	for _, statement := range statements {
+		if err := s.execute(ctx, conn, statement); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (s *sink) requireEmpty(ctx context.Context, conn *sql.Conn) error {
+	if found, err := s.hasRows(ctx, conn); !found {
+		return err
+	}
+	//lint:ignore ST1005 SeaTunnel's own words
+	return retry.Permanent(fmt.Errorf("The target data source already has data: %s; empty it, or set data_save_mode = %s or %s",
+		s.Path, savemode.AppendData, savemode.DropData))
+}
+
+// requireKey fails if the table has rows that new ones could not replace. If an unfinished copy has created the table,
+// requireKey deletes those rows instead.
+func (s *sink) requireKey(ctx context.Context, conn *sql.Conn) error {
+	if found, err := s.hasRows(ctx, conn); !found {
+		return err
+	}
+	if s.Overwrites() {
+		s.block.warnedOfRows.Do(s.warnOfExistingRows)
+		return nil
+	}
+	if emptied, err := s.emptyIfIncomplete(ctx, conn); emptied || err != nil {
+		return err
+	}
+	return retry.Permanent(fmt.Errorf("table %s has rows, and no key by which the new ones could replace them; empty it, or replace its rows "+
+		"(seikan copy --replace, or data_save_mode = %s)", s.Path, savemode.DropData))
+}
+
+func (s *sink) warnOfExistingRows() {
+	if s.Log == nil {
+		return
+	}
+	if s.block.mirror && s.block.captured {
+		s.Log.Warn("tables already have rows: they are updated by key, and mirror deletes those that the source lacks", "first", s.table())
+		return
+	}
+	s.Log.Warn("tables already have rows: those with a key of the source are updated, and the others stay. To delete them, use seikan copy --replace, "+
+		"or data_save_mode = "+savemode.DropData, "first", s.table())
+}
+
+// hasRows reports whether the table has a row. It returns false with an error.
+func (s *sink) hasRows(ctx context.Context, conn *sql.Conn) (bool, error) {
+	var one int
+	statement := s.Dialect.First("SELECT 1 FROM "+s.Dialect.Table(s.Path), 1)
+	err := conn.QueryRowContext(ctx, statement).Scan(&one)
+	if errors.Is(err, sql.ErrNoRows) {
+		return false, nil
+	}
+	if err != nil {
+		return false, dialect.Failed(s.Dialect, err, statement)
+	}
+	return true, nil
+}
+
+func (s *sink) execute(ctx context.Context, conn *sql.Conn, statement string) error {
+	if _, err := conn.ExecContext(ctx, statement); err != nil {
+		return dialect.Failed(s.Dialect, err, statement)
+	}
+	return nil
+}
+
+// checkModesWithoutTable refuses the modes that need a table, for a sink whose query names none.
+func (s *sink) checkModesWithoutTable(opts *option.Values) error {
+	refuse := func(key, mode string) error {
+		label := "use generate_sink_sql and table, or data_save_mode = " + savemode.CustomProcessing + " with custom_sql"
+		return opts.Problem(key, label, "%s needs a table, and query names none", mode)
+	}
+	if s.modes.Recreates() || s.modes.RequiresTarget() {
+		return refuse("schema_save_mode", s.modes.SchemaMode)
+	}
+	if s.modes.DataStep() != savemode.KeepRows && !s.runsCustomSQL() {
+		return refuse("data_save_mode", s.modes.DataMode)
+	}
+	return nil
+}
+
+func (s *sink) runsCustomSQL() bool { return s.modes.DataStep() == savemode.RunCustomSQL }

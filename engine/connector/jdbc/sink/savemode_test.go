@@ -9,6 +9,7 @@ import (
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
+	"seikan/engine/plugin/savemode"
 	"seikan/engine/record"
 )
 
@@ -19,22 +20,22 @@ func TestSaveModes(t *testing.T) {
 		schema, data string
 		want         string // rows of t afterwards, "none" if the table must not exist, or a part of the error
 	}{
-		{"missing", createWhenNotExist, appendData, "0"},
-		{"missing", recreateSchema, dropData, "0"},
-		{"missing", errorWhenNotExist, appendData, "The sink table not exist"},
-		{"missing", ignoreSchema, appendData, "none"},
-		{"missing", ignoreSchema, dropData, "none"},
-		{"missing", ignoreSchema, errorWhenDataExists, "none"},
-		{"missing", createWhenNotExist, errorWhenDataExists, "0"},
-		{"empty", createWhenNotExist, errorWhenDataExists, "0"},
-		{"full", createWhenNotExist, appendData, "2"},
-		{"full", errorWhenNotExist, appendData, "2"},
-		{"full", ignoreSchema, appendData, "2"},
-		{"full", recreateSchema, appendData, "0"},
-		{"full", recreateSchema, errorWhenDataExists, "0"},
-		{"full", createWhenNotExist, dropData, "0"},
-		{"full", createWhenNotExist, errorWhenDataExists, "The target data source already has data"},
-		{"full", createWhenNotExist, customProcessing, "1"},
+		{"missing", savemode.CreateIfMissing, savemode.AppendData, "0"},
+		{"missing", savemode.Recreate, savemode.DropData, "0"},
+		{"missing", savemode.ErrorIfMissing, savemode.AppendData, "The sink table not exist"},
+		{"missing", savemode.Ignore, savemode.AppendData, "none"},
+		{"missing", savemode.Ignore, savemode.DropData, "none"},
+		{"missing", savemode.Ignore, savemode.ErrorIfData, "none"},
+		{"missing", savemode.CreateIfMissing, savemode.ErrorIfData, "0"},
+		{"empty", savemode.CreateIfMissing, savemode.ErrorIfData, "0"},
+		{"full", savemode.CreateIfMissing, savemode.AppendData, "2"},
+		{"full", savemode.ErrorIfMissing, savemode.AppendData, "2"},
+		{"full", savemode.Ignore, savemode.AppendData, "2"},
+		{"full", savemode.Recreate, savemode.AppendData, "0"},
+		{"full", savemode.Recreate, savemode.ErrorIfData, "0"},
+		{"full", savemode.CreateIfMissing, savemode.DropData, "0"},
+		{"full", savemode.CreateIfMissing, savemode.ErrorIfData, "The target data source already has data"},
+		{"full", savemode.CreateIfMissing, savemode.CustomProcessing, "1"},
 	} {
 		for _, ledger := range []bool{false, true} {
 			name := fmt.Sprintf("%s/%s/%s/ledger=%v", c.table, c.schema, c.data, ledger)
@@ -60,7 +61,7 @@ func TestSaveModes(t *testing.T) {
 					}
 					return
 				}
-				if c.table == "full" && c.data != customProcessing {
+				if c.table == "full" && c.data != savemode.CustomProcessing {
 					jdbctest.WantRows(t, jdbctest.Rows(t, path, "SELECT count(*) FROM t"), "2") // until there is something in their place
 				}
 				if err := write(t, s.(plugin.Sink), plugintest.Task(t, 3)); err != nil {

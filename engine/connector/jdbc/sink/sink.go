@@ -14,6 +14,7 @@ import (
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/savemode"
 	"seikan/engine/record"
 )
 
@@ -70,10 +71,11 @@ type sink struct {
 
 	redefined bool // see plugin.Task.Redefined
 
-	schemaMode, dataMode, customSQL string
-	evolves                         bool // see Evolve
-	constraints                     bool
-	block                           *block
+	modes       savemode.Modes
+	customSQL   string
+	evolves     bool // see Evolve
+	constraints bool
+	block       *block
 
 	correctsInstants bool // see instants.go
 
@@ -108,19 +110,18 @@ func New(_ context.Context, job plugin.Job, input *record.Schema, opts *option.V
 			CreatesIndexes: opts.Bool("create_index"),
 			Log:            job.Log,
 		},
-		c:          c,
-		rounding:   opts.String("rounding"),
-		batchRows:  freshRows,
-		grows:      !opts.Given("batch_size"),
-		retries:    int(opts.Int("max_retries")),
-		tables:     job.Tables,
-		schemaMode: opts.String("schema_save_mode"),
-		dataMode:   opts.String("data_save_mode"),
-		customSQL:  opts.String("custom_sql"),
+		c:         c,
+		rounding:  opts.String("rounding"),
+		batchRows: freshRows,
+		grows:     !opts.Given("batch_size"),
+		retries:   int(opts.Int("max_retries")),
+		tables:    job.Tables,
+		modes:     savemode.Read(opts),
+		customSQL: opts.String("custom_sql"),
 	}
-	s.UpdatesKey = s.dataMode == upsertData
+	s.UpdatesKey = s.modes.DataStep() == savemode.RequireKey
 	s.correctsInstants = job.Upgraded("0.3.0")
-	s.evolves = opts.Bool("evolve_schema") && s.schemaMode != recreateSchema
+	s.evolves = opts.Bool("evolve_schema") && !s.modes.Recreates()
 	if opts.Given("batch_size") {
 		s.batchRows = int(opts.Int("batch_size"))
 	}
@@ -137,8 +138,8 @@ func New(_ context.Context, job plugin.Job, input *record.Schema, opts *option.V
 	if err := s.chooseConstraints(opts); err != nil {
 		return nil, err
 	}
-	if s.dataMode != customProcessing {
-		opts.Ignore("custom_sql", "it is run only with data_save_mode = "+customProcessing)
+	if !s.runsCustomSQL() {
+		opts.Ignore("custom_sql", "it is run only with data_save_mode = "+savemode.CustomProcessing)
 	}
 	if job.ID == "" && job.Log != nil {
 		s.checkLog, s.needsTarget = job.Log, job.NeedsTargets
@@ -174,10 +175,8 @@ func (s *sink) choose(opts *option.Values) error {
 			}
 		}
 	}
-	for _, key := range []string{"schema_save_mode", "data_save_mode"} {
-		if mode := opts.String(key); slices.Contains([]string{recreateSchema, errorWhenNotExist, dropData, upsertData, errorWhenDataExists}, mode) {
-			return opts.Problem(key, "use generate_sink_sql and table, or data_save_mode = "+customProcessing+" with custom_sql", "%s needs a table, and query names none", mode)
-		}
+	if err := s.checkModesWithoutTable(opts); err != nil {
+		return err
 	}
 	var err error
 	if s.own, err = parseUserStatement(s.Dialect, query, s.Input); err != nil {

@@ -3,10 +3,16 @@ package sink
 import (
 	"seikan/engine/connector/jdbc/connection"
 	"seikan/engine/jobfile/option"
+	"seikan/engine/plugin/savemode"
 )
 
 // Spec returns the options of the sink.
 func Spec() *option.Spec {
+	schemaMode := savemode.SchemaOption()
+	schemaMode.Doc = "What to do with the table; only with generate_sink_sql. RECREATE_SCHEMA replaces it when the job publishes its first rows; the other modes apply before the job starts."
+	dataMode := savemode.DataOption()
+	dataMode.Choices = []string{savemode.DropData, savemode.AppendData, savemode.CustomProcessing, savemode.ErrorIfData, savemode.UpsertData}
+	dataMode.Doc = "What to do with existing rows. DROP_DATA replaces them when the job publishes its first rows; the other modes apply before the job starts. UPSERT_DATA is like APPEND_DATA, but fails if a table without a key has rows. With `query`, only APPEND_DATA and CUSTOM_PROCESSING are allowed."
 	s := &option.Spec{
 		Name:    "Jdbc",
 		Summary: "Writes tables of SQL databases.",
@@ -19,7 +25,7 @@ func Spec() *option.Spec {
 			connection.Supported,
 		Rules: []option.Rule{
 			option.Required("url"),
-			option.RequiredIf("data_save_mode", []string{customProcessing}, "custom_sql"),
+			option.RequiredIf("data_save_mode", []string{savemode.CustomProcessing}, "custom_sql"),
 		},
 		Example: `Jdbc {
   url = "jdbc:sqlite:/data/shop.db"
@@ -55,8 +61,8 @@ func Spec() *option.Spec {
 		{Key: "create_index", Group: option.Table, OnlyWith: "generate_sink_sql = true", Type: option.Bool, Default: true, Doc: "Create the input table's indexes with the table."},
 		{Key: "create_constraints", Group: option.Table, OnlyWith: "generate_sink_sql = true", Type: option.Bool, Default: false, Doc: "Tables that the job creates also get the defaults, sequences, checks and foreign keys of a Jdbc or change data capture source. Constraints are added when the job finishes, and skipped objects are listed at the end."},
 		{Key: "evolve_schema", Group: option.Table, OnlyWith: "generate_sink_sql = true", Type: option.Bool, Default: false, Doc: "Before the job starts, add the input columns that the table lacks, and widen those whose type is narrower than that of the input. A column becomes text if no other type holds both."},
-		{Key: "schema_save_mode", Group: option.Table, Type: option.Enum, Default: createWhenNotExist, Choices: []string{recreateSchema, createWhenNotExist, errorWhenNotExist, ignoreSchema}, Doc: "What to do with the table; only with generate_sink_sql. RECREATE_SCHEMA replaces it when the job publishes its first rows; the other modes apply before the job starts."},
-		{Key: "data_save_mode", Group: option.Table, Main: true, Type: option.Enum, Default: appendData, Choices: []string{dropData, appendData, customProcessing, errorWhenDataExists, upsertData}, Doc: "What to do with existing rows. DROP_DATA replaces them when the job publishes its first rows; the other modes apply before the job starts. UPSERT_DATA is like APPEND_DATA, but fails if a table without a key has rows. With `query`, only APPEND_DATA and CUSTOM_PROCESSING are allowed."},
+		schemaMode,
+		dataMode,
 		{Key: "custom_sql", Group: option.Table, Doc: "SQL to run before the job starts, with data_save_mode CUSTOM_PROCESSING."},
 		{Key: "multi_table_sink_replica", Group: option.Writing, Type: option.Int, Default: int64(1), Min: 1, Max: 1024, Doc: "Writers per table and subtask."},
 	})

@@ -3,6 +3,7 @@ package sink
 import (
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/jobfile/option"
+	"seikan/engine/plugin/savemode"
 )
 
 // possible reports an option that asks for something that the database cannot do, before the job starts.
@@ -15,10 +16,10 @@ func (s *sink) possible(opts *option.Values) error {
 			"%s cannot store positions in the same transaction as the rows; with primary_keys, a row that is written twice replaces itself", s.Dialect.Name())
 	case s.stages() && (!stages || s.Dialect.Begin() == "" || !publishes && !s.Dialect.Traits().TransactionalDDL):
 		key := "data_save_mode"
-		if s.schemaMode == recreateSchema {
+		if s.modes.Recreates() {
 			key = "schema_save_mode"
 		}
-		return opts.Problem(key, "data_save_mode = "+customProcessing,
+		return opts.Problem(key, "data_save_mode = "+savemode.CustomProcessing,
 			`%s cannot replace the rows of a table atomically; to delete the old ones when the job starts, set custom_sql = "TRUNCATE TABLE %s"`, s.Dialect.Name(), s.Path)
 	}
 	return nil

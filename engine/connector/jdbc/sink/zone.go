@@ -41,7 +41,7 @@ func (s *sink) checkZone(conn *sql.Conn, info *dialect.TableInfo) error {
 	refuse := func(column string) error {
 		return retry.Permanent(fmt.Errorf("table %s: column %s is a timestamp, and %w", s.table(), column, reason))
 	}
-	if info == nil || s.schemaMode == recreateSchema {
+	if info == nil || s.modes.Recreates() {
 		for i, c := range s.Input.Columns {
 			if declared, err := s.Dialect.Declare(c); err == nil && strings.HasPrefix(strings.ToLower(cmp.Or(c.Sink, declared)), "timestamp") {
 				return refuse(s.Columns[i])
