@@ -8,11 +8,12 @@ import (
 
 // SinkGroup is a set of tables of a SinkNode that share a writer.
 type SinkGroup struct {
-	Tables []int                 // positions in SinkNode.Tables
-	Joined plugin.MultiTableSink // nil for a table whose sink is no plugin.JoinableSink; it is the only one of its group
+	Tables []int // positions in SinkNode.Tables
+	Joined plugin.JoinedSink
 }
 
-// Groups divides the tables by their writers, in the order of their first tables.
+// Groups divides the tables by their writers, in the order of their first tables. A table whose sink is no
+// plugin.JoinableSink has a group of its own.
 func (s *SinkNode) Groups() []SinkGroup {
 	var groups []SinkGroup
 	byKey := map[string]int{}
@@ -27,12 +28,12 @@ func (s *SinkNode) Groups() []SinkGroup {
 		}
 		groups = append(groups, SinkGroup{Tables: []int{i}})
 	}
-	for _, g := range byKey {
+	for g := range groups {
 		var sinks []plugin.Sink
 		for _, i := range groups[g].Tables {
 			sinks = append(sinks, s.Tables[i].Sink)
 		}
-		groups[g].Joined = sinks[0].(plugin.JoinableSink).Join(sinks)
+		groups[g].Joined = sinks[0].Join(sinks)
 	}
 	return groups
 }

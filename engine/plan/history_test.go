@@ -18,6 +18,8 @@ type probe struct {
 	job plugin.Job
 }
 
+func (probe) Join([]plugin.Sink) plugin.JoinedSink { return nil }
+
 func init() {
 	plugin.RegisterSink(&plugin.SinkFactory{
 		Spec: &option.Spec{Name: "Probe"},

@@ -49,7 +49,6 @@ type (
 		Sink
 
 		DataReplacer
-		Finisher
 		GuaranteeReporter
 		ImpactReporter
 		JoinableSink
@@ -66,40 +65,30 @@ type (
 	}
 
 	_ interface {
+		JoinedSink
+
+		Completer
+		Finisher
+		JoinedPreparer
+		SinkReleaser
+		TargetChecker
+	}
+
+	_ interface {
 		Writer
 
 		BufferedWriter
 		Flusher
 		Interrupter
+		PacedFlusher
 		Resumer
 		SchemaChanger
+		TableActionWriter
 	}
 
 	_ interface {
 		Committer
 
 		Interrupter
-	}
-
-	_ interface {
-		MultiTableSink
-
-		Completer
-		Finisher
-		MultiTablePreparer
-		SinkReleaser
-		TargetChecker
-	}
-
-	_ interface {
-		MultiTableWriter
-
-		Flusher
-		Interrupter
-		MultiTableBuffered
-		MultiTableResumer
-		MultiTableSchemaChanger
-		PacedFlusher
-		TableActionWriter
 	}
 )

@@ -53,13 +53,22 @@ type GuaranteeReporter interface {
 	Overwrites() bool
 }
 
-// Sink writes one table.
+// Sink is the target of one table. Its rows are written by a Writer of the JoinedSink that Join returns.
 type Sink interface {
-	// Writer is called once per subtask and replica. states are those of its predecessors, oldest
-	// first; a fresh start has none.
-	Writer(ctx context.Context, task Task, states []State) (Writer, error)
+	// Join returns the sink of tables that share a writer, of which this one is the first. Only a JoinableSink is
+	// given other tables than its own. Join does not connect, and may be called repeatedly.
+	Join(tables []Sink) JoinedSink
 	// Committer is called once per job. It returns nil if the sink has nothing to commit.
 	Committer(ctx context.Context, task Task) (Committer, error)
+}
+
+// JoinableSink is a Sink that shares one writer with the sinks of other tables, and so connections, transactions,
+// buffers and open files. Each table keeps its own Committer.
+type JoinableSink interface {
+	Sink
+	// JoinKey is equal for the tables of a sink block that can share a writer. Placeholders may send tables to
+	// different servers.
+	JoinKey() string
 }
 
 // NodeBound is a Sink whose target may be seen by one node only.
@@ -69,12 +78,6 @@ type NodeBound interface{ NodeBound() NodeAffinity }
 // once, before any reader starts. It must be idempotent.
 type TablePreparer interface {
 	PrepareTable(ctx context.Context, task Task) error
-}
-
-// Finisher is a Sink that keeps bookkeeping data in its target while a job runs.
-type Finisher interface {
-	// Finished removes them. It is called when all rows of a pipeline are written and committed; an error is only logged.
-	Finished(ctx context.Context, task Task) error
 }
 
 // DataReplacer is a Sink that deletes what its target holds, such as by a save mode. It returns nothing if the options
@@ -100,56 +103,6 @@ type SharedTargetSink interface {
 	TargetKey() string
 	// ShareTarget is called once, before anything else, with one entry for each committer of the job that has the same key, including its own.
 	ShareTarget(sinks []Sink)
-}
-
-// Prepared is what a writer returns for a barrier.
-type Prepared struct {
-	Commits []State // for the committer, once the checkpoint is complete
-	Writer  State   // for the writer that replaces this one after a restart
-}
-
-// Writer writes batches of one table. Its methods are called from one goroutine.
-type Writer interface {
-	// Write writes the rows of b. Call b.Retain to use b after the call. If b only has a new position of its split, b.Data is nil.
-	Write(ctx context.Context, b *record.Batch) error
-	// Prepare makes everything written so far durable: ready to commit, or committed.
-	Prepare(ctx context.Context, barrier record.Barrier) (Prepared, error)
-	// Close frees what the writer holds. Rows not prepared are dropped.
-	Close() error
-}
-
-// Resumer is a Writer whose target stores positions. It drops rows that the target already has.
-type Resumer interface {
-	// Resume is called before a split's rows. It fences older attempts and returns the position up to
-	// which the target has this split.
-	Resume(ctx context.Context, split string) (record.Position, bool, error)
-	// StoredRows returns how many rows of a resumed split the target has, including those of earlier attempts.
-	// It is called after Resume and Prepare, until the split's last batch is written.
-	StoredRows(split string) int64
-	// NewRows returns how many rows this writer was given that the target did not have.
-	NewRows() int64
-}
-
-// BufferedWriter is a Writer that writes to the target before a checkpoint. It returns how many rows it was given that are not
-// in the target yet. They are no longer counted as written when the writer is closed.
-type BufferedWriter interface{ Buffered() int64 }
-
-// Flusher is a Writer that collects rows before it writes them to the target.
-type Flusher interface {
-	// Flush writes them. It is called when an unbounded source has no more rows for the moment, so that changes arrive soon.
-	Flush(ctx context.Context) error
-}
-
-// PacedFlusher is a Flusher that may postpone rows, to spare its target frequent writes.
-type PacedFlusher interface {
-	Flusher
-	// Postponed reports whether the last Flush has left rows. Flush is then called again soon.
-	Postponed() bool
-}
-
-// SchemaChanger is a Writer that can follow its table's schema.
-type SchemaChanger interface {
-	ChangeSchema(ctx context.Context, change *record.SchemaChange) error
 }
 
 // Committer makes prepared rows visible. Its methods must be idempotent: they are repeated with the

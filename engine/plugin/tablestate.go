@@ -80,7 +80,7 @@ type RowCounter interface {
 	CountRows(ctx context.Context) (int64, error)
 }
 
-// TableActionWriter is a MultiTableWriter that deletes rows without being given their keys.
+// TableActionWriter is a Writer that deletes rows without being given their keys.
 type TableActionWriter interface {
 	// Act applies an action by the next Write or Prepare. Only one writer gets it, and no writer has rows between the checkpoints before and after it.
 	// It is repeated after a restart.

@@ -54,7 +54,9 @@ func (s *stubborn) Enumerator(context.Context, plugin.Task, *plugin.State) (plug
 	return nothing{}, nil
 }
 func (s *stubborn) Reader(context.Context, plugin.Task) (plugin.Reader, error) { return nothing{}, nil }
-func (s *stubborn) Writer(context.Context, plugin.Task, []plugin.State) (plugin.Writer, error) {
+func (s *stubborn) Join([]plugin.Sink) plugin.JoinedSink                       { return s }
+
+func (s *stubborn) Writer(context.Context, plugin.Task, [][]plugin.State) (plugin.Writer, error) {
 	return nothing{}, nil
 }
 func (s *stubborn) Committer(context.Context, plugin.Task) (plugin.Committer, error) { return nil, nil }
@@ -74,12 +76,12 @@ type nothing struct{}
 func (nothing) Discover(context.Context) (plugin.Discovery, error) {
 	return plugin.Discovery{Done: true}, nil
 }
-func (nothing) Snapshot() (plugin.State, error)            { return plugin.State{}, nil }
-func (nothing) Add(context.Context, plugin.Split) error    { return nil }
-func (nothing) Poll(context.Context) (record.Event, error) { return record.Event{}, nil }
-func (nothing) Write(context.Context, *record.Batch) error { return nil }
-func (nothing) Prepare(context.Context, record.Barrier) (plugin.Prepared, error) {
-	return plugin.Prepared{}, nil
+func (nothing) Snapshot() (plugin.State, error)                 { return plugin.State{}, nil }
+func (nothing) Add(context.Context, plugin.Split) error         { return nil }
+func (nothing) Poll(context.Context) (record.Event, error)      { return record.Event{}, nil }
+func (nothing) Write(context.Context, int, *record.Batch) error { return nil }
+func (nothing) Prepare(context.Context, record.Barrier) ([]plugin.Prepared, error) {
+	return make([]plugin.Prepared, 1), nil
 }
 func (nothing) Close() error { return nil }
 

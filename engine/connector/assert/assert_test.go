@@ -12,6 +12,7 @@ import (
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/plugintest"
 	"seikan/engine/record"
 )
 
@@ -94,13 +95,13 @@ func TestFieldRules(t *testing.T) {
 			t.Errorf("%s %s: %v", c.typ, c.rule, err)
 			continue
 		}
-		w, _ := sink.Writer(context.Background(), plugin.Task{}, nil)
+		w, _ := plugin.OpenWriter(context.Background(), sink, plugin.Task{}, nil)
 		rows := batch(t, s, fmt.Sprintf(`[{"before": 1, "v": %s}, {"before": 2, "v": %s}, {"before": 3, "v": %s}]`, c.good, c.good, c.bad))
-		if err := w.Write(context.Background(), rows.Slice(0, 2)); err != nil {
+		if err := w.Write(context.Background(), 0, rows.Slice(0, 2)); err != nil {
 			t.Errorf("%s %s: %v", c.typ, c.rule, err)
 		}
 		for _, b := range []*record.Batch{rows, rows.Slice(2, 3)} {
-			err = w.Write(context.Background(), b)
+			err = w.Write(context.Background(), 0, b)
 			if err == nil {
 				t.Errorf("%s %s let %s pass", c.typ, c.rule, c.bad)
 				continue
@@ -135,8 +136,8 @@ func TestTypeIsThatOfTheValue(t *testing.T) {
 			t.Errorf("%s on %s: %v", c.typ, c.column, err)
 			continue
 		}
-		w, _ := sink.Writer(context.Background(), plugin.Task{}, nil)
-		if err := w.Write(context.Background(), batch(t, s, `[{"v": `+c.good+`}]`)); err != nil {
+		w, _ := plugin.OpenWriter(context.Background(), sink, plugin.Task{}, nil)
+		if err := w.Write(context.Background(), 0, batch(t, s, `[{"v": `+c.good+`}]`)); err != nil {
 			t.Errorf("%s on %s: %v", c.typ, c.column, err)
 		}
 		if c.bad == "" {
@@ -144,7 +145,7 @@ func TestTypeIsThatOfTheValue(t *testing.T) {
 		}
 		rows := batch(t, s, fmt.Sprintf(`[{"v": %s}, {"v": %s}]`, c.good, c.bad))
 		for _, b := range []*record.Batch{rows, rows.Slice(1, 2)} {
-			if err := w.Write(context.Background(), b); err == nil || !strings.Contains(err.Error(), "failed rule: v: field_type = ") {
+			if err := w.Write(context.Background(), 0, b); err == nil || !strings.Contains(err.Error(), "failed rule: v: field_type = ") {
 				t.Errorf("%s on %s, %s: %v", c.typ, c.column, c.bad, err)
 			}
 		}
@@ -159,8 +160,8 @@ func TestColumnOfTypeNullHasNoValues(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		w, _ := sink.Writer(context.Background(), plugin.Task{}, nil)
-		if err := w.Write(context.Background(), batch(t, s, `[{"v": null}]`)); (err == nil) != ok || err != nil && !strings.Contains(err.Error(), "fields=[null]") {
+		w, _ := plugin.OpenWriter(context.Background(), sink, plugin.Task{}, nil)
+		if err := w.Write(context.Background(), 0, batch(t, s, `[{"v": null}]`)); (err == nil) != ok || err != nil && !strings.Contains(err.Error(), "fields=[null]") {
 			t.Errorf("%s: %v", rule, err)
 		}
 	}
@@ -183,12 +184,12 @@ func TestRowsAreCountedOverAllSubtasksAtTheEnd(t *testing.T) {
 		}
 		var early, last []plugin.State
 		for subtask := range 3 {
-			w, _ := sink.Writer(context.Background(), plugin.Task{Subtask: subtask}, nil)
+			w, _ := plugin.OpenWriter(context.Background(), sink, plugin.Task{Subtask: subtask}, nil)
 			for i, kind := range []record.BarrierKind{record.Checkpoint, record.CompletedPoint} {
-				if err := w.Write(context.Background(), batch(t, s, `[{"id": 1}]`)); err != nil {
+				if err := w.Write(context.Background(), 0, batch(t, s, `[{"id": 1}]`)); err != nil {
 					t.Fatal(err)
 				}
-				p, err := w.Prepare(context.Background(), record.Barrier{Checkpoint: int64(i + 1), Kind: kind})
+				p, err := plugintest.Prepare(context.Background(), w, record.Barrier{Checkpoint: int64(i + 1), Kind: kind})
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -227,22 +228,22 @@ func TestCountContinuesAfterARestore(t *testing.T) {
 	}
 	var states []plugin.State
 	for subtask := range 2 { // restore the states of two writers in one
-		w, _ := sink.Writer(context.Background(), plugin.Task{Subtask: subtask}, nil)
-		_ = w.Write(context.Background(), batch(t, s, `[{"id": 1}]`))
-		p, _ := w.Prepare(context.Background(), record.Barrier{Checkpoint: 1, Kind: record.Savepoint})
+		w, _ := plugin.OpenWriter(context.Background(), sink, plugin.Task{Subtask: subtask}, nil)
+		_ = w.Write(context.Background(), 0, batch(t, s, `[{"id": 1}]`))
+		p, _ := plugintest.Prepare(context.Background(), w, record.Barrier{Checkpoint: 1, Kind: record.Savepoint})
 		states = append(states, p.Writer)
 	}
-	w, err := sink.Writer(context.Background(), plugin.Task{}, states)
+	w, err := plugin.OpenWriter(context.Background(), sink, plugin.Task{}, states)
 	if err != nil {
 		t.Fatal(err)
 	}
-	_ = w.Write(context.Background(), batch(t, s, `[{"id": 1}]`))
-	p, _ := w.Prepare(context.Background(), record.Barrier{Checkpoint: 2, Kind: record.CompletedPoint})
+	_ = w.Write(context.Background(), 0, batch(t, s, `[{"id": 1}]`))
+	p, _ := plugintest.Prepare(context.Background(), w, record.Barrier{Checkpoint: 2, Kind: record.CompletedPoint})
 	c, _ := sink.Committer(context.Background(), plugin.Task{})
 	if err := c.Recover(context.Background(), p.Commits); err != nil {
 		t.Error(err)
 	}
-	if err := w.Write(context.Background(), batch(t, s, `[{"id": 1}]`)); err == nil || !retry.IsPermanent(err) {
+	if err := w.Write(context.Background(), 0, batch(t, s, `[{"id": 1}]`)); err == nil || !retry.IsPermanent(err) {
 		t.Errorf("a subtask went over MAX_ROW unnoticed: %v", err)
 	}
 }
@@ -260,8 +261,8 @@ func TestRulesOfATable(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		w, _ := sink.Writer(context.Background(), plugin.Task{}, nil)
-		if err := w.Write(context.Background(), one); (err == nil) != ok {
+		w, _ := plugin.OpenWriter(context.Background(), sink, plugin.Task{}, nil)
+		if err := w.Write(context.Background(), 0, one); (err == nil) != ok {
 			t.Errorf("table %s: %v", path, err)
 		}
 	}

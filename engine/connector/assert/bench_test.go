@@ -38,14 +38,14 @@ func BenchmarkFakeSourceToAssert(b *testing.B) {
 			if err != nil {
 				b.Fatal(err)
 			}
-			w, _ := sink.Writer(b.Context(), task, nil)
+			w, _ := plugin.OpenWriter(b.Context(), sink, task, nil)
 			rows := 0
 			for b.Loop() {
 				ev, err := r.Poll(b.Context())
 				if err != nil {
 					b.Fatal(err)
 				}
-				if err := w.Write(b.Context(), ev.Batch); err != nil {
+				if err := w.Write(b.Context(), 0, ev.Batch); err != nil {
 					b.Fatal(err)
 				}
 				rows += ev.Batch.Rows()

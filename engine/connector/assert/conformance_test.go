@@ -17,8 +17,10 @@ type watched struct {
 	names *[]string
 }
 
-func (s watched) Writer(ctx context.Context, task plugin.Task, states []plugin.State) (plugin.Writer, error) {
-	w, err := s.Sink.Writer(ctx, task, states)
+func (s watched) Join([]plugin.Sink) plugin.JoinedSink { return s }
+
+func (s watched) Writer(ctx context.Context, task plugin.Task, states [][]plugin.State) (plugin.Writer, error) {
+	w, err := plugin.OpenWriter(ctx, s.Sink, task, states[0])
 	return watchedWriter{w, s.names}, err
 }
 
@@ -27,8 +29,8 @@ type watchedWriter struct {
 	names *[]string
 }
 
-func (w watchedWriter) Write(ctx context.Context, b *record.Batch) error {
-	if err := w.Writer.Write(ctx, b); err != nil {
+func (w watchedWriter) Write(ctx context.Context, table int, b *record.Batch) error {
+	if err := w.Writer.Write(ctx, table, b); err != nil {
 		return err
 	}
 	for i := range b.Rows() {

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/plugintest"
 	"seikan/engine/record"
 )
 
@@ -33,19 +34,19 @@ func TestOnlyTheExpectedRowsMayArrive(t *testing.T) {
 		var commits []plugin.State
 		all := batch(t, s, rows)
 		for subtask := range 2 { // each writes a row, restarts, and ends
-			w, _ := sink.Writer(ctx, plugin.Task{Subtask: subtask}, nil)
-			if err := w.Write(ctx, all.Slice(subtask, subtask+1)); err != nil {
+			w, _ := plugin.OpenWriter(ctx, sink, plugin.Task{Subtask: subtask}, nil)
+			if err := w.Write(ctx, 0, all.Slice(subtask, subtask+1)); err != nil {
 				t.Fatal(err)
 			}
-			saved, err := w.Prepare(ctx, record.Barrier{Checkpoint: 1})
+			saved, err := plugintest.Prepare(ctx, w, record.Barrier{Checkpoint: 1})
 			if err != nil {
 				t.Fatal(err)
 			}
-			w, err = sink.Writer(ctx, plugin.Task{Subtask: subtask}, []plugin.State{saved.Writer})
+			w, err = plugin.OpenWriter(ctx, sink, plugin.Task{Subtask: subtask}, []plugin.State{saved.Writer})
 			if err != nil {
 				t.Fatal(err)
 			}
-			end, err := w.Prepare(ctx, record.Barrier{Checkpoint: 2, Kind: record.CompletedPoint})
+			end, err := plugintest.Prepare(ctx, w, record.Barrier{Checkpoint: 2, Kind: record.CompletedPoint})
 			if err != nil {
 				t.Fatal(err)
 			}

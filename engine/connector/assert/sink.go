@@ -66,9 +66,12 @@ func checkTables(opts *option.Values, tables []string) error {
 	return nil
 }
 
-func (s *sink) Writer(_ context.Context, task plugin.Task, states []plugin.State) (plugin.Writer, error) {
+// Join implements plugin.Sink. Each table has its own writer.
+func (s *sink) Join([]plugin.Sink) plugin.JoinedSink { return s }
+
+func (s *sink) Writer(_ context.Context, task plugin.Task, states [][]plugin.State) (plugin.Writer, error) {
 	w := &writer{sink: s, subtask: task.Subtask, replica: task.Replica}
-	for _, state := range states {
+	for _, state := range states[0] {
 		var saved rowCount
 		if err := json.Unmarshal(state.Data, &saved); err != nil {
 			return nil, fmt.Errorf("reading the row count of table %s from the checkpoint: %w", s.schema.Table(), err)
@@ -100,7 +103,7 @@ type writer struct {
 	arrived          receivedRows
 }
 
-func (w *writer) Write(_ context.Context, b *record.Batch) error {
+func (w *writer) Write(_ context.Context, _ int, b *record.Batch) error {
 	if b.Rows() == 0 { // the end of a split
 		return nil
 	}
@@ -123,17 +126,17 @@ func (w *writer) Write(_ context.Context, b *record.Batch) error {
 	return nil
 }
 
-func (w *writer) Prepare(_ context.Context, barrier record.Barrier) (plugin.Prepared, error) {
+func (w *writer) Prepare(_ context.Context, barrier record.Barrier) ([]plugin.Prepared, error) {
 	count := rowCount{Rows: w.rows, Subtask: w.subtask, Replica: w.replica, Checkpoint: barrier.Checkpoint, Kind: barrier.Kind}
 	if w.rules.exact != nil {
 		count.Arrived = &w.arrived
 	}
 	data, err := json.Marshal(count)
 	if err != nil {
-		return plugin.Prepared{}, fmt.Errorf("saving the row count of table %s: %w", w.schema.Table(), err)
+		return nil, fmt.Errorf("saving the row count of table %s: %w", w.schema.Table(), err)
 	}
 	state := plugin.State{Version: 1, Data: data}
-	return plugin.Prepared{Commits: []plugin.State{state}, Writer: state}, nil
+	return []plugin.Prepared{{Commits: []plugin.State{state}, Writer: state}}, nil
 }
 
 func (w *writer) Close() error { return nil }

@@ -25,7 +25,7 @@ type ledgerWriter struct {
 	positions map[string]position // by key
 }
 
-var _ plugin.MultiTableResumer = (*ledgerWriter)(nil)
+var _ plugin.Resumer = (*ledgerWriter)(nil)
 
 func (w *ledgerWriter) key(table *record.Schema, split string) string {
 	return fmt.Sprintf("%d %q %q", w.ledger.task.Replica, table.Table(), split)

@@ -144,7 +144,7 @@ func sortsBeyondKey(t *warehouse.Sink) bool {
 	})
 }
 
-func (s *server) Writer(ctx context.Context, task plugin.Task, tables []*warehouse.Sink, _ [][]plugin.State) (plugin.MultiTableWriter, error) {
+func (s *server) Writer(ctx context.Context, task plugin.Task, tables []*warehouse.Sink, _ [][]plugin.State) (plugin.Writer, error) {
 	l := &loader{server: s, retry: retry.Outage(task.Log)}
 	limits := warehouse.Limits{Rows: s.rows, Bytes: maxBytes}
 	if s.ledger.Table == "" {

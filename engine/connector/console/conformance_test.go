@@ -17,9 +17,11 @@ type logged struct {
 	log *slog.Logger
 }
 
-func (s logged) Writer(ctx context.Context, task plugin.Task, states []plugin.State) (plugin.Writer, error) {
+func (s logged) Join([]plugin.Sink) plugin.JoinedSink { return s }
+
+func (s logged) Writer(ctx context.Context, task plugin.Task, states [][]plugin.State) (plugin.Writer, error) {
 	task.Log = s.log
-	return s.Sink.Writer(ctx, task, states)
+	return plugin.OpenWriter(ctx, s.Sink, task, states[0])
 }
 
 func names(log *bytes.Buffer) []string {

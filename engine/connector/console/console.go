@@ -57,8 +57,11 @@ func open(_ context.Context, _ plugin.Job, table *record.Schema, opts *option.Va
 	}, nil
 }
 
+// Join returns the sink itself: it is no plugin.JoinableSink, so each table has its own writer.
+func (s *sink) Join([]plugin.Sink) plugin.JoinedSink { return s }
+
 // Writer returns the writer of one subtask. It has no state to restore.
-func (s *sink) Writer(ctx context.Context, task plugin.Task, _ []plugin.State) (plugin.Writer, error) {
+func (s *sink) Writer(ctx context.Context, task plugin.Task, _ [][]plugin.State) (plugin.Writer, error) {
 	w := &writer{sink: s, log: task.Log, subtask: task.Subtask}
 	w.setSchema(s.schema)
 	w.log.InfoContext(ctx, "output rowType: "+rowType(s.schema))
@@ -88,7 +91,7 @@ func (w *writer) setSchema(schema *record.Schema) {
 }
 
 // Write prints the rows of a batch. It returns early when the task is stopped during a delay.
-func (w *writer) Write(ctx context.Context, b *record.Batch) error {
+func (w *writer) Write(ctx context.Context, _ int, b *record.Batch) error {
 	if w.delay == 0 && (!w.print || !w.log.Enabled(ctx, slog.LevelInfo)) {
 		w.rows += int64(b.Rows())
 		return nil
@@ -128,16 +131,16 @@ func (w *writer) format(b *record.Batch, row int) string {
 }
 
 // ChangeSchema implements plugin.SchemaChanger: the rows that follow have other columns.
-func (w *writer) ChangeSchema(ctx context.Context, change *record.SchemaChange) error {
+func (w *writer) ChangeSchema(ctx context.Context, _ int, change *record.SchemaChange) error {
 	w.log.InfoContext(ctx, "changed rowType before: "+rowType(change.Before))
 	w.log.InfoContext(ctx, "changed rowType after: "+rowType(change.After))
 	w.setSchema(change.After)
 	return nil
 }
 
-// Prepare is called at each checkpoint. Every row is printed already, so there is nothing to save.
-func (w *writer) Prepare(context.Context, record.Barrier) (plugin.Prepared, error) {
-	return plugin.Prepared{}, nil
+// Prepare is called at each checkpoint. Every row is printed already, so its table has nothing to save.
+func (w *writer) Prepare(context.Context, record.Barrier) ([]plugin.Prepared, error) {
+	return make([]plugin.Prepared, 1), nil
 }
 
 // Close has nothing to free.

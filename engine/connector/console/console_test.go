@@ -41,12 +41,12 @@ func write(t *testing.T, options string, schema *record.Schema, level slog.Level
 		t.Fatal(err)
 	}
 	log, out := messages(level)
-	w, err := sink.Writer(context.Background(), plugin.Task{Subtask: 2, Log: log}, nil)
+	w, err := plugin.OpenWriter(context.Background(), sink, plugin.Task{Subtask: 2, Log: log}, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, b := range batches {
-		if err := w.Write(context.Background(), b); err != nil {
+		if err := w.Write(context.Background(), 0, b); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -145,10 +145,10 @@ func TestSchemaChangeIsLoggedAndFollowed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := w.(plugin.SchemaChanger).ChangeSchema(context.Background(), &record.SchemaChange{Before: before, After: after}); err != nil {
+	if err := w.(plugin.SchemaChanger).ChangeSchema(context.Background(), 0, &record.SchemaChange{Before: before, After: after}); err != nil {
 		t.Fatal(err)
 	}
-	if err := w.Write(context.Background(), batch(t, after, `[{"id": 1, "name": "n"}]`)); err != nil {
+	if err := w.Write(context.Background(), 0, batch(t, after, `[{"id": 1, "name": "n"}]`)); err != nil {
 		t.Fatal(err)
 	}
 	for _, want := range []string{"changed rowType before: id<INT>\"", "changed rowType after: id<INT>, name<STRING>", "INSERT : 1, n"} {
@@ -165,7 +165,7 @@ func TestDelayEndsWithTheJob(t *testing.T) {
 	cancel()
 	log, _ := messages(slog.LevelInfo)
 	w, _ := (&sink{schema: s, delay: 1 << 50}).Writer(ctx, plugin.Task{Log: log}, nil)
-	if err := w.Write(ctx, batch(t, s, `[{"id": 1}]`)); err == nil {
+	if err := w.Write(ctx, 0, batch(t, s, `[{"id": 1}]`)); err == nil {
 		t.Error("a cancelled job waited for its delay")
 	}
 }

@@ -2,7 +2,6 @@ package hive
 
 import (
 	"context"
-	"errors"
 
 	"github.com/apache/arrow-go/v18/arrow/array"
 
@@ -13,18 +12,13 @@ import (
 	"seikan/engine/record"
 )
 
-// Writer fails: the engine writes through Join.
-func (*sink) Writer(context.Context, plugin.Task, []plugin.State) (plugin.Writer, error) {
-	return nil, errors.ErrUnsupported
-}
-
 func (*sink) JoinKey() string { return "" }
 
-func (*sink) Join(tables []plugin.Sink) plugin.MultiTableSink { return joined(tables) }
+func (*sink) Join(tables []plugin.Sink) plugin.JoinedSink { return joined(tables) }
 
 type joined []plugin.Sink
 
-func (j joined) Writer(ctx context.Context, task plugin.Task, states [][]plugin.State) (_ plugin.MultiTableWriter, err error) {
+func (j joined) Writer(ctx context.Context, task plugin.Task, states [][]plugin.State) (_ plugin.Writer, err error) {
 	w := &writer{task: task, sinks: j}
 	var outputs []file.Table
 	for _, s := range j {
@@ -38,7 +32,7 @@ func (j joined) Writer(ctx context.Context, task plugin.Task, states [][]plugin.
 		w.targets = append(w.targets, t)
 		outputs = append(outputs, t.output)
 	}
-	if w.MultiTableWriter, err = file.JoinTables(outputs).Writer(ctx, task, states); err != nil {
+	if w.Writer, err = file.JoinTables(outputs).Writer(ctx, task, states); err != nil {
 		return nil, err
 	}
 	return w, nil
@@ -46,7 +40,7 @@ func (j joined) Writer(ctx context.Context, task plugin.Task, states [][]plugin.
 
 // writer converts rows for the writer of the file connectors.
 type writer struct {
-	plugin.MultiTableWriter
+	plugin.Writer
 	task    plugin.Task
 	sinks   joined
 	targets []*target
@@ -68,7 +62,7 @@ func (w *writer) Write(ctx context.Context, table int, b *record.Batch) error {
 			w.warned.Warn(w.task.Log, t.String(), "empty values of a partition key go to "+metastore.DefaultPartition+" and become null", "table", t.path.String(), "key", t.PartitionKeys[i].Name)
 		}
 	}
-	return w.MultiTableWriter.Write(ctx, table, b)
+	return w.Writer.Write(ctx, table, b)
 }
 
 func hasDefaultValue(texts *array.String) bool {
@@ -82,7 +76,7 @@ func hasDefaultValue(texts *array.String) bool {
 
 // Prepare refuses partitions that cannot take the files, because a commit must not fail once its checkpoint is complete.
 func (w *writer) Prepare(ctx context.Context, barrier record.Barrier) ([]plugin.Prepared, error) {
-	prepared, err := w.MultiTableWriter.Prepare(ctx, barrier)
+	prepared, err := w.Writer.Prepare(ctx, barrier)
 	for i := 0; err == nil && i < len(prepared); i++ {
 		t := w.targets[i]
 		var names []string

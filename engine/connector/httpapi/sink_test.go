@@ -42,7 +42,7 @@ func TestSlackWithAToken(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	w, _ := sink.(plugin.JoinableSink).Join([]plugin.Sink{sink}).Writer(t.Context(), plugintest.Task(t, 1), nil)
+	w, _ := sink.Join([]plugin.Sink{sink}).Writer(t.Context(), plugintest.Task(t, 1), nil)
 	defer w.Close()
 	err = cmp.Or(w.Write(t.Context(), 0, plugintest.Batch(plugintest.Schema(), "s", 0, 1)), w.(plugin.Flusher).Flush(t.Context()))
 	if !retry.IsPermanent(err) || !strings.Contains(err.Error(), "channel_not_found") {

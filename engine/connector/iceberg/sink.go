@@ -213,18 +213,13 @@ func (s *sink) Inspect(ctx context.Context) (info plugin.TargetInfo, _ error) {
 	return info, err
 }
 
-// Writer fails: the engine writes through Join.
-func (*sink) Writer(context.Context, plugin.Task, []plugin.State) (plugin.Writer, error) {
-	return nil, errors.ErrUnsupported
-}
-
 func (s *sink) Committer(_ context.Context, task plugin.Task) (plugin.Committer, error) {
 	return &committer{sink: s, task: task}, nil
 }
 
 func (*sink) JoinKey() string { return "" }
 
-func (*sink) Join(tables []plugin.Sink) plugin.MultiTableSink {
+func (*sink) Join(tables []plugin.Sink) plugin.JoinedSink {
 	all := make(joined, len(tables))
 	for i, t := range tables {
 		all[i] = t.(*sink)

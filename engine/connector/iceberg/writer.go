@@ -47,11 +47,11 @@ type output struct {
 }
 
 var (
-	_ plugin.MultiTableSchemaChanger = (*writer)(nil)
-	_ plugin.TableActionWriter       = (*writer)(nil)
+	_ plugin.SchemaChanger     = (*writer)(nil)
+	_ plugin.TableActionWriter = (*writer)(nil)
 )
 
-func (j joined) Writer(ctx context.Context, task plugin.Task, states [][]plugin.State) (plugin.MultiTableWriter, error) {
+func (j joined) Writer(ctx context.Context, task plugin.Task, states [][]plugin.State) (plugin.Writer, error) {
 	w := &writer{task: task, inputs: j}
 	byName := map[catalog.Name]*output{}
 	w.ctx, w.cancel = context.WithCancel(context.WithoutCancel(ctx))

@@ -4,7 +4,7 @@ import "seikan/engine/plugin"
 
 var (
 	_ plugin.CheckpointListener = (*reader)(nil)
-	_ plugin.Finisher           = (*sink)(nil)
+	_ plugin.Finisher           = transactional{}
 	_ plugin.TableNamer         = (*sink)(nil)
 	_ plugin.TablePreparer      = (*sink)(nil)
 	_ plugin.EndAcknowledger    = (*source)(nil)
@@ -14,6 +14,4 @@ var (
 	_ plugin.Interrupter        = (*transactionWriter)(nil)
 	_ plugin.Resumer            = (*transactionWriter)(nil)
 	_ plugin.SchemaChanger      = (*transactionWriter)(nil)
-	_ plugin.BufferedWriter     = (*writer)(nil)
-	_ plugin.SchemaChanger      = (*writer)(nil)
 )

@@ -109,13 +109,13 @@ func TestNativeCopyToFewerPartitionsKeepsTheOrder(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	w, err := s.Writer(t.Context(), task, nil)
+	w, err := plugin.OpenWriter(t.Context(), s, task, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer w.Close()
 	from := b.source(plugin.Job{}, "format = native, start_mode = earliest, topic = "+topic)
-	if err := plugin.ReadAll(t.Context(), from, task, func(rows *record.Batch) error { return w.Write(t.Context(), rows) }); err != nil {
+	if err := plugin.ReadAll(t.Context(), from, task, func(rows *record.Batch) error { return w.Write(t.Context(), 0, rows) }); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := w.Prepare(t.Context(), record.Barrier{}); err != nil {

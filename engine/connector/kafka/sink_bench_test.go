@@ -38,7 +38,7 @@ func BenchmarkSink(b *testing.B) {
 			if err != nil {
 				b.Fatal(err)
 			}
-			w, err := s.Writer(b.Context(), plugintest.Task(b, 1), nil)
+			w, err := plugin.OpenWriter(b.Context(), s, plugintest.Task(b, 1), nil)
 			if err != nil {
 				b.Fatal(err)
 			}
@@ -48,7 +48,7 @@ func BenchmarkSink(b *testing.B) {
 				next := *batch
 				next.From.Rows, next.To.Rows = at, at+plugin.BatchRows
 				at = next.To.Rows
-				if err := w.Write(b.Context(), &next); err != nil {
+				if err := w.Write(b.Context(), 0, &next); err != nil {
 					b.Fatal(err)
 				}
 			}

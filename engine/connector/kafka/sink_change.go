@@ -8,7 +8,7 @@ import (
 )
 
 // ChangeSchema implements plugin.SchemaChanger. The next messages have the new columns.
-func (w *writer) ChangeSchema(ctx context.Context, change *record.SchemaChange) error {
+func (w *transactionWriter) ChangeSchema(ctx context.Context, _ int, change *record.SchemaChange) error {
 	s, err := w.s.changed(ctx, change.After)
 	if err != nil {
 		return retry.Permanent(err)

@@ -15,7 +15,7 @@ func TestNextMessageHasTheNewColumns(t *testing.T) {
 	t.Parallel()
 	for _, options := range []string{"", "semantics = EXACTLY_ONCE"} {
 		g := newTarget(t, 1)
-		w, err := g.sink(options).Writer(t.Context(), plugintest.Task(t, 1), nil)
+		w, err := plugin.OpenWriter(t.Context(), g.sink(options), plugintest.Task(t, 1), nil)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -28,13 +28,13 @@ func TestNextMessageHasTheNewColumns(t *testing.T) {
 		before.Data.Retain()
 		defer after.Release()
 		after.From, after.To = before.To, record.Position{Rows: 2}
-		if err := w.Write(t.Context(), before); err != nil {
+		if err := w.Write(t.Context(), 0, before); err != nil {
 			t.Fatal(err)
 		}
-		if err := w.(plugin.SchemaChanger).ChangeSchema(t.Context(), &record.SchemaChange{Before: before.Schema, After: after.Schema}); err != nil {
+		if err := w.(plugin.SchemaChanger).ChangeSchema(t.Context(), 0, &record.SchemaChange{Before: before.Schema, After: after.Schema}); err != nil {
 			t.Fatal(err)
 		}
-		if err := w.Write(t.Context(), after); err != nil {
+		if err := w.Write(t.Context(), 0, after); err != nil {
 			t.Fatal(err)
 		}
 		if _, err := w.Prepare(t.Context(), record.Barrier{Checkpoint: 1}); err != nil {

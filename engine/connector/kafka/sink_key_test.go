@@ -47,7 +47,7 @@ func TestChangesOfARowStayInOnePartition(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			w, err := s.Writer(t.Context(), task, nil)
+			w, err := plugin.OpenWriter(t.Context(), s, task, nil)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -56,7 +56,7 @@ func TestChangesOfARowStayInOnePartition(t *testing.T) {
 			defer b.Release()
 			b.Kinds = []record.RowKind{record.UpdateAfter}
 			for range changes {
-				if err := w.Write(t.Context(), b); err != nil {
+				if err := w.Write(t.Context(), 0, b); err != nil {
 					t.Fatal(err)
 				}
 				if _, err := w.Prepare(t.Context(), record.Barrier{}); err != nil { // messages without a key then change the partition

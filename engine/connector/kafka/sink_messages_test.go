@@ -50,9 +50,9 @@ func (g *target) written(t *testing.T, options string, b *record.Batch) (rejecte
 	if err := s.(plugin.TablePreparer).PrepareTable(t.Context(), task); err != nil {
 		t.Fatal(err)
 	}
-	w, err := s.Writer(t.Context(), task, nil)
+	w, err := plugin.OpenWriter(t.Context(), s, task, nil)
 	if err == nil {
-		err = w.Write(t.Context(), b)
+		err = w.Write(t.Context(), 0, b)
 	}
 	if err == nil {
 		_, err = w.Prepare(t.Context(), record.Barrier{})

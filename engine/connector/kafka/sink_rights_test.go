@@ -92,14 +92,14 @@ func (g *target) writesOnce(t *testing.T, options string) error {
 			return err
 		}
 	}
-	w, err := s.Writer(t.Context(), task, nil)
+	w, err := plugin.OpenWriter(t.Context(), s, task, nil)
 	if err != nil {
 		return err
 	}
 	defer w.Close()
 	b := plugintest.Batch(plugintest.Schema(), "s", 0, 3)
 	defer b.Release()
-	if err := w.Write(t.Context(), b); err != nil {
+	if err := w.Write(t.Context(), 0, b); err != nil {
 		return err
 	}
 	_, err = w.Prepare(t.Context(), record.Barrier{})

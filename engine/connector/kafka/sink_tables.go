@@ -18,16 +18,14 @@ import (
 )
 
 var (
-	_ plugin.JoinableSink            = joinable{}
-	_ plugin.MultiTablePreparer      = joined{}
-	_ plugin.MultiTableBuffered      = (*joinedWriter)(nil)
-	_ plugin.MultiTableSchemaChanger = (*joinedWriter)(nil)
+	_ plugin.JoinableSink   = (*sink)(nil)
+	_ plugin.JoinedPreparer = joined{}
+	_ plugin.BufferedWriter = (*joinedWriter)(nil)
+	_ plugin.SchemaChanger  = (*joinedWriter)(nil)
 )
 
-// joinable is a sink that shares a client with other tables. One with transactions cannot: its IDs and positions are per table.
-type joinable struct{ *sink }
-
-// newSharingSink returns a sink that shares the topics of the previous table, if one client can write both.
+// newSharingSink returns a sink that shares the topics of the previous table, if one client can write both. A sink
+// with transactions shares nothing: its IDs and positions are per table.
 func newSharingSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *option.Values) (plugin.Sink, error) {
 	made, err := newSink(ctx, job, table, opts)
 	if err != nil {
@@ -37,10 +35,10 @@ func newSharingSink(ctx context.Context, job plugin.Job, table *record.Schema, o
 	if s.exactlyOnce {
 		return s, nil
 	}
-	if previous, ok := job.Previous.(joinable); ok && s.sameClient(previous.sink) {
+	if previous, ok := job.Previous.(*sink); ok && !previous.exactlyOnce && s.sameClient(previous) {
 		s.c, s.topics = previous.c, previous.topics
 	}
-	return joinable{s}, nil
+	return s, nil
 }
 
 // sameClient compares the settings of the client that placeholders can change.
@@ -49,14 +47,17 @@ func (s *sink) sameClient(other *sink) bool {
 		maps.EqualFunc(s.c.config.given, other.c.config.given, func(a, b option.Pair) bool { return a.Value == b.Value })
 }
 
-// JoinKey implements plugin.JoinableSink.
-func (s joinable) JoinKey() string { return fmt.Sprintf("%p", s.topics) }
+// JoinKey implements plugin.JoinableSink. It is equal for the sinks that newSharingSink gave the same topics.
+func (s *sink) JoinKey() string { return fmt.Sprintf("%p", s.topics) }
 
-// Join implements plugin.JoinableSink.
-func (joinable) Join(tables []plugin.Sink) plugin.MultiTableSink {
+// Join implements plugin.Sink.
+func (s *sink) Join(tables []plugin.Sink) plugin.JoinedSink {
+	if s.exactlyOnce {
+		return transactional{s}
+	}
 	all := make(joined, len(tables))
 	for i, table := range tables {
-		all[i] = table.(joinable).sink
+		all[i] = table.(*sink)
 	}
 	return all
 }
@@ -64,7 +65,7 @@ func (joinable) Join(tables []plugin.Sink) plugin.MultiTableSink {
 // joined are the sinks of tables that share a client.
 type joined []*sink
 
-// PrepareTables implements plugin.MultiTablePreparer.
+// PrepareTables implements plugin.JoinedPreparer.
 func (j joined) PrepareTables(ctx context.Context, _ plugin.Task, tables []int, allowed func() error) error {
 	client, err := j[0].c.open(ctx)
 	if err != nil {
@@ -85,11 +86,11 @@ func (j joined) PrepareTables(ctx context.Context, _ plugin.Task, tables []int, 
 	return nil
 }
 
-// PreparesConcurrently implements plugin.MultiTablePreparer.
+// PreparesConcurrently implements plugin.JoinedPreparer.
 func (joined) PreparesConcurrently() bool { return false }
 
-// Writer implements plugin.MultiTableSink.
-func (j joined) Writer(ctx context.Context, task plugin.Task, _ [][]plugin.State) (plugin.MultiTableWriter, error) {
+// Writer implements plugin.JoinedSink.
+func (j joined) Writer(ctx context.Context, task plugin.Task, _ [][]plugin.State) (plugin.Writer, error) {
 	w, err := j[0].plainWriter(ctx, task)
 	if err != nil {
 		return nil, err
@@ -105,7 +106,7 @@ type joinedWriter struct {
 	buffered  []atomic.Int64
 }
 
-// Write implements plugin.MultiTableWriter.
+// Write implements plugin.Writer.
 func (w *joinedWriter) Write(ctx context.Context, table int, b *record.Batch) error {
 	if err := w.shared.err(); err != nil || b.Rows() == 0 {
 		return err
@@ -145,7 +146,7 @@ func (w *joinedWriter) encode(ctx context.Context, table int, b *record.Batch) (
 	return w.encodings[table].encode(ctx, b)
 }
 
-// ChangeSchema implements plugin.MultiTableSchemaChanger.
+// ChangeSchema implements plugin.SchemaChanger.
 func (w *joinedWriter) ChangeSchema(ctx context.Context, table int, change *record.SchemaChange) error {
 	next, err := w.sinks[table].changed(ctx, change.After)
 	if err != nil {
@@ -155,13 +156,13 @@ func (w *joinedWriter) ChangeSchema(ctx context.Context, table int, change *reco
 	return nil
 }
 
-// Prepare implements plugin.MultiTableWriter.
+// Prepare implements plugin.Writer.
 func (w *joinedWriter) Prepare(ctx context.Context, _ record.Barrier) ([]plugin.Prepared, error) {
 	return make([]plugin.Prepared, len(w.sinks)), w.shared.flush(ctx)
 }
 
-// Buffered implements plugin.MultiTableBuffered.
+// Buffered implements plugin.BufferedWriter.
 func (w *joinedWriter) Buffered(table int) int64 { return w.buffered[table].Load() }
 
-// Close implements plugin.MultiTableWriter.
+// Close implements plugin.Writer.
 func (w *joinedWriter) Close() error { return w.shared.Close() }

@@ -25,7 +25,7 @@ func TestSharedWriterChangesTheSchemaOfOneTable(t *testing.T) {
 		}
 		sinks, job.Previous = append(sinks, s), s
 	}
-	w, err := sinks[0].(joinable).Join(sinks).Writer(ctx, task, nil)
+	w, err := sinks[0].Join(sinks).Writer(ctx, task, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -105,11 +105,8 @@ func (f fence) Close() error {
 }
 
 // Finished implements plugin.Finisher.
-func (s *sink) Finished(ctx context.Context, task plugin.Task) error {
-	if !s.exactlyOnce {
-		return nil
-	}
-	p, err := s.positions(ctx, task)
+func (t transactional) Finished(ctx context.Context, task plugin.Task) error {
+	p, err := t.table.positions(ctx, task)
 	if err != nil {
 		return err
 	}

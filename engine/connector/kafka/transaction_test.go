@@ -58,7 +58,7 @@ func (a *attempt) start() *attempt {
 func (a *attempt) writer(subtask int) *transactionWriter {
 	a.t.Helper()
 	a.task.Subtask = subtask
-	w, err := a.sink.Writer(a.t.Context(), a.task, nil)
+	w, err := plugin.OpenWriter(a.t.Context(), a.sink, a.task, nil)
 	if err != nil {
 		a.t.Fatal(err)
 	}
@@ -78,7 +78,7 @@ func write(t *testing.T, w *transactionWriter, split string, from, to int64) {
 	t.Helper()
 	b := plugintest.Batch(plugintest.Schema(), split, from, to)
 	defer b.Release()
-	if err := w.Write(t.Context(), b); err != nil {
+	if err := w.Write(t.Context(), 0, b); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -123,7 +123,7 @@ func TestAPausedWriterCommitsNothing(t *testing.T) {
 				t.Fatal(err)
 			}
 			w := g.attempt(t, 2).start().writer(0)
-			if at, found, err := w.Resume(t.Context(), "s"); found || err != nil {
+			if at, found, err := w.Resume(t.Context(), 0, "s"); found || err != nil {
 				t.Fatalf("the new attempt continues at %v (%v)", at, err)
 			}
 			write(t, w, "s", 0, 3)
@@ -147,7 +147,7 @@ func TestAWriterThatStartsTooLateStops(t *testing.T) {
 	old := g.attempt(t, 1).start()
 	w := g.attempt(t, 2).start().writer(0)
 	leaveOpen(t, w, "s", 0, 5)
-	if _, err := old.sink.Writer(t.Context(), old.task, nil); !errors.Is(err, ErrFenced) {
+	if _, err := plugin.OpenWriter(t.Context(), old.sink, old.task, nil); !errors.Is(err, ErrFenced) {
 		t.Fatalf("the old writer has started: %v", err)
 	}
 	if err := prepare(t, w); err == nil || errors.Is(err, ErrFenced) {
@@ -183,7 +183,7 @@ func TestARecoveryThatIsTooLateStops(t *testing.T) {
 		t.Fatal("a transaction was committed that had been aborted")
 	}
 	w = g.attempt(t, 3).start().writer(0)
-	if at, _, err := w.Resume(t.Context(), "s"); at.Rows != 5 || err != nil {
+	if at, _, err := w.Resume(t.Context(), 0, "s"); at.Rows != 5 || err != nil {
 		t.Fatalf("the job continues at %v (%v), want 5", at, err)
 	}
 	write(t, w, "s", 5, 8)
@@ -200,7 +200,7 @@ func TestATransactionDoesNotWaitForRows(t *testing.T) {
 	w := g.attempt(t, 1).start().writer(0)
 	write(t, w, "s", 0, 5)
 	wait.Arrived(t, "the rows", func() bool { return len(g.names(t)) == 5 })
-	if n := w.Buffered(); n != 0 {
+	if n := w.Buffered(0); n != 0 {
 		t.Errorf("%d rows are still counted as not written", n)
 	}
 	if err := prepare(t, w); err != nil {
@@ -227,7 +227,7 @@ func TestAFinishedJobLeavesNoGroups(t *testing.T) {
 	if n := groups(); n != 2 {
 		t.Errorf("%d groups, want one for the split and one for the attempt", n)
 	}
-	if err := a.sink.(plugin.Finisher).Finished(t.Context(), a.task); err != nil {
+	if err := a.sink.Join([]plugin.Sink{a.sink}).(plugin.Finisher).Finished(t.Context(), a.task); err != nil {
 		t.Fatal(err)
 	}
 	if n := groups(); n != 0 {

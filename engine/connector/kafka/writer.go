@@ -11,7 +11,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"seikan/engine/plugin"
-	"seikan/engine/record"
 )
 
 const (
@@ -21,7 +20,7 @@ const (
 	deliverWithin = 2 * time.Minute
 )
 
-// writer writes messages. While the broker stores them, it encodes the next ones.
+// writer sends the messages of a joinedWriter or a transactionWriter. While the broker stores them, the next ones are encoded.
 type writer struct {
 	encoding   // replaced by a schema change, so only the task's goroutine may use it
 	connection *connection
@@ -30,14 +29,6 @@ type writer struct {
 	failed     atomic.Pointer[error] // the first error of a message
 	stored     atomic.Int64          // number of messages that Kafka has
 	closed     chan struct{}
-}
-
-// Writer implements plugin.Sink.
-func (s *sink) Writer(ctx context.Context, task plugin.Task, _ []plugin.State) (plugin.Writer, error) {
-	if s.exactlyOnce {
-		return s.transactionWriter(ctx, task)
-	}
-	return s.plainWriter(ctx, task)
 }
 
 func (s *sink) plainWriter(ctx context.Context, task plugin.Task, more ...kgo.Opt) (*writer, error) {
@@ -75,16 +66,6 @@ func (w *writer) watch() {
 	}
 	w.fail(fmt.Errorf("no message has reached Kafka for %s: the partition leaders are not responding", limit))
 	w.client.Close()
-}
-
-// Write implements plugin.Writer.
-func (w *writer) Write(ctx context.Context, b *record.Batch) error {
-	if err := w.err(); err != nil || b.Rows() == 0 {
-		return err
-	}
-	records, err := w.encode(ctx, b)
-	w.send(ctx, records)
-	return err
 }
 
 // send takes over the records of encode.
@@ -130,15 +111,7 @@ func (w *writer) flush(ctx context.Context) error {
 	return errors.Join(w.pacer.wait(ctx), w.client.Flush(ctx), w.err())
 }
 
-// Prepare implements plugin.Writer.
-func (w *writer) Prepare(ctx context.Context, _ record.Barrier) (plugin.Prepared, error) {
-	return plugin.Prepared{}, w.flush(ctx)
-}
-
-// Buffered implements plugin.BufferedWriter.
-func (w *writer) Buffered() int64 { return w.client.BufferedProduceRecords() + w.pacer.pending.Load() }
-
-// Close implements plugin.Writer.
+// Close closes the client.
 func (w *writer) Close() error {
 	close(w.closed)
 	w.client.Close()

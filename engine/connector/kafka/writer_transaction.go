@@ -47,7 +47,12 @@ type transactionWriter struct {
 	end     context.CancelFunc
 }
 
-func (s *sink) transactionWriter(ctx context.Context, task plugin.Task) (plugin.Writer, error) {
+// transactional is the plugin.JoinedSink of a table that is written in transactions.
+type transactional struct{ table *sink }
+
+// Writer implements plugin.JoinedSink.
+func (t transactional) Writer(ctx context.Context, task plugin.Task, _ [][]plugin.State) (plugin.Writer, error) {
+	s := t.table
 	p, err := s.positions(ctx, task)
 	if err != nil {
 		return nil, err
@@ -88,7 +93,7 @@ func (w *transactionWriter) producer(ctx context.Context) (transaction, error) {
 }
 
 // Resume implements plugin.Resumer.
-func (w *transactionWriter) Resume(ctx context.Context, split string) (record.Position, bool, error) {
+func (w *transactionWriter) Resume(ctx context.Context, _ int, split string) (record.Position, bool, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.resume(ctx, split)
@@ -108,17 +113,17 @@ func (w *transactionWriter) resume(ctx context.Context, split string) (record.Po
 }
 
 // StoredRows implements plugin.Resumer.
-func (w *transactionWriter) StoredRows(split string) int64 {
+func (w *transactionWriter) StoredRows(split string) map[int]int64 {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.splits[split].rows
+	return map[int]int64{0: w.splits[split].rows}
 }
 
 // NewRows implements plugin.Resumer.
 func (w *transactionWriter) NewRows() int64 { return w.taken }
 
 // Write implements plugin.Writer.
-func (w *transactionWriter) Write(ctx context.Context, b *record.Batch) error {
+func (w *transactionWriter) Write(ctx context.Context, _ int, b *record.Batch) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.broken != nil {
@@ -259,17 +264,17 @@ func (w *transactionWriter) explain(ctx context.Context, err error) error {
 }
 
 // Prepare implements plugin.Writer.
-func (w *transactionWriter) Prepare(ctx context.Context, _ record.Barrier) (plugin.Prepared, error) {
+func (w *transactionWriter) Prepare(ctx context.Context, _ record.Barrier) ([]plugin.Prepared, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.broken != nil {
-		return plugin.Prepared{}, w.broken
+		return nil, w.broken
 	}
-	return plugin.Prepared{}, w.commit(ctx)
+	return make([]plugin.Prepared, 1), w.commit(ctx)
 }
 
 // Buffered implements plugin.BufferedWriter.
-func (w *transactionWriter) Buffered() int64 {
+func (w *transactionWriter) Buffered(int) int64 {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return int64(w.rows)

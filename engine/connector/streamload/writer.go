@@ -27,9 +27,9 @@ type writer struct {
 }
 
 var (
-	_ plugin.MultiTableSchemaChanger = (*writer)(nil)
-	_ plugin.PacedFlusher            = (*writer)(nil)
-	_ plugin.TableActionWriter       = (*writer)(nil)
+	_ plugin.SchemaChanger     = (*writer)(nil)
+	_ plugin.PacedFlusher      = (*writer)(nil)
+	_ plugin.TableActionWriter = (*writer)(nil)
 )
 
 // stage has the loads of a table that await a checkpoint. They run one at a time.
@@ -38,7 +38,7 @@ type stage struct {
 	prepared []transaction
 }
 
-func (s *server) Writer(ctx context.Context, task plugin.Task, tables []*warehouse.Sink, states [][]plugin.State) (plugin.MultiTableWriter, error) {
+func (s *server) Writer(ctx context.Context, task plugin.Task, tables []*warehouse.Sink, states [][]plugin.State) (plugin.Writer, error) {
 	w := &writer{server: s, log: task.Log, stages: make([]*stage, len(tables))}
 	for i, t := range tables {
 		if !s.stages(t) {

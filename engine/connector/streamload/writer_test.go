@@ -50,7 +50,7 @@ func batchOf(schema *record.Schema, rows string) *record.Batch {
 }
 
 // writer creates a table and opens its writer, whose clock runs so fast that no load has to wait.
-func (c cluster) writer(t testing.TB, schema *record.Schema, options string) plugin.MultiTableWriter {
+func (c cluster) writer(t testing.TB, schema *record.Schema, options string) plugin.Writer {
 	factory, _ := plugin.FindSink(c.product)
 	opts, problems := factory.Spec.Parse(parse(c.block(options)).Fields[0].Value)
 	task := plugintest.Task(t, 1)
@@ -61,7 +61,7 @@ func (c cluster) writer(t testing.TB, schema *record.Schema, options string) plu
 	if err := sink.(plugin.TablePreparer).PrepareTable(t.Context(), task); err != nil {
 		t.Fatal(err)
 	}
-	w := must(sink.(plugin.JoinableSink).Join([]plugin.Sink{sink}).Writer(t.Context(), task, make([][]plugin.State, 1)))
+	w := must(sink.Join([]plugin.Sink{sink}).Writer(t.Context(), task, make([][]plugin.State, 1)))
 	t.Cleanup(func() { _ = w.Close() })
 	return w
 }
@@ -82,10 +82,10 @@ func TestStatementsOfCreationSchemaChangesAndResync(t *testing.T) {
 		change := func(fields string, change record.ColumnChange) error {
 			s := &record.SchemaChange{Before: schema, After: schemaOf("fields { id = bigint, " + fields + " }" + keyed), Changes: []record.ColumnChange{change}}
 			schema = s.After
-			if err := w.(plugin.MultiTableSchemaChanger).ChangeSchema(ctx, 0, s); err != nil {
+			if err := w.(plugin.SchemaChanger).ChangeSchema(ctx, 0, s); err != nil {
 				return err
 			}
-			return w.(plugin.MultiTableSchemaChanger).ChangeSchema(ctx, 0, s) // as after a restart
+			return w.(plugin.SchemaChanger).ChangeSchema(ctx, 0, s) // as after a restart
 		}
 		c.Must(cmp.Or(w.Write(ctx, 0, batchOf(schema, contract.Numbered(1, 1))),
 			change("name = string", record.ColumnChange{Kind: record.DropColumn, OldName: "old"}),
@@ -128,7 +128,7 @@ func TestAnUncommittedLoadFailsASchemaChangeInsteadOfBlockingIt(t *testing.T) {
 	w := c.writer(t, before, "table = t"+twoPhase)
 	c.Must(w.Write(t.Context(), 0, batchOf(before, contract.Numbered(1, 1))))
 	change := &record.SchemaChange{Before: before, After: schemaOf("fields { id = bigint }"), Changes: []record.ColumnChange{{Kind: record.DropColumn, OldName: "name"}}}
-	if err := w.(plugin.MultiTableSchemaChanger).ChangeSchema(t.Context(), 0, change); !strings.Contains(fmt.Sprint(err), "uncommitted loads") {
+	if err := w.(plugin.SchemaChanger).ChangeSchema(t.Context(), 0, change); !strings.Contains(fmt.Sprint(err), "uncommitted loads") {
 		t.Error(err)
 	}
 }

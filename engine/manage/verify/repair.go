@@ -61,7 +61,7 @@ func (c *Comparison) Repair(ctx context.Context) error {
 
 // repair writes the suspects of a target.
 func (c *Comparison) repair(ctx context.Context, t *target, task plugin.Task) (err error) {
-	w, err := t.repairing.Writer(ctx, task, nil)
+	w, err := plugin.OpenWriter(ctx, t.repairing, task, nil)
 	if err != nil {
 		return err
 	}
@@ -83,7 +83,7 @@ func (c *Comparison) repair(ctx context.Context, t *target, task plugin.Task) (e
 		batches, err := t.table.corrections(t.input)
 		if err == nil {
 			for _, b := range batches {
-				if err = w.Write(ctx, b); err != nil {
+				if err = w.Write(ctx, 0, b); err != nil {
 					break
 				}
 			}

@@ -175,7 +175,7 @@ func (c *Comparison) replay(ctx context.Context, t *target, rows []retried, prob
 	for key, inSource := range t.table.source.values {
 		missing[key] = unmatched(inSource, present[key])
 	}
-	w, err := t.retrying.Writer(ctx, c.refusals(t, func(key uint64, reason error) { reasons[key] = reason }), nil)
+	w, err := plugin.OpenWriter(ctx, t.retrying, c.refusals(t, func(key uint64, reason error) { reasons[key] = reason }), nil)
 	if err != nil {
 		return err
 	}
@@ -191,7 +191,7 @@ func (c *Comparison) replay(ctx context.Context, t *target, rows []retried, prob
 			problems[r.id] = errOtherVersion
 		default:
 			missing[r.key] = slices.Delete(missing[r.key], at, at+1)
-			if err := w.Write(ctx, r.batch); err != nil {
+			if err := w.Write(ctx, 0, r.batch); err != nil {
 				return err
 			}
 		}

@@ -7,7 +7,6 @@ package bulk
 
 import (
 	"context"
-	"errors"
 
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
@@ -94,11 +93,6 @@ func Texts(b *record.Batch, null string) func(row int) []string {
 	}
 }
 
-// Writer fails: the engine writes through Join.
-func (*Sink) Writer(context.Context, plugin.Task, []plugin.State) (plugin.Writer, error) {
-	return nil, errors.ErrUnsupported
-}
-
 // Committer returns nil, because sent rows are final.
 func (*Sink) Committer(context.Context, plugin.Task) (plugin.Committer, error) { return nil, nil }
 
@@ -114,8 +108,8 @@ func (s *Sink) NameOf(string) (system, name string) { return s.Server, s.Name }
 // JoinKey implements plugin.JoinableSink.
 func (s *Sink) JoinKey() string { return s.Server + " " + s.SenderKey }
 
-// Join implements plugin.JoinableSink.
-func (*Sink) Join(tables []plugin.Sink) plugin.MultiTableSink {
+// Join implements plugin.Sink.
+func (*Sink) Join(tables []plugin.Sink) plugin.JoinedSink {
 	all := &joined{}
 	for _, t := range tables {
 		all.tables = append(all.tables, t.(interface{ embedded() *Sink }).embedded())
@@ -127,7 +121,7 @@ func (s *Sink) embedded() *Sink { return s }
 
 type joined struct{ tables []*Sink }
 
-func (j *joined) Writer(ctx context.Context, task plugin.Task, _ [][]plugin.State) (plugin.MultiTableWriter, error) {
+func (j *joined) Writer(ctx context.Context, task plugin.Task, _ [][]plugin.State) (plugin.Writer, error) {
 	w := &writer{tables: j.tables, task: task, buffered: make([]int64, len(j.tables))}
 	w.ctx, w.cancel = context.WithCancel(context.WithoutCancel(ctx))
 	return w, nil

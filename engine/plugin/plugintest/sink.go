@@ -1,6 +1,7 @@
 package plugintest
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"testing"
@@ -37,6 +38,18 @@ func Sink(t *testing.T, c func(t *testing.T) SinkCase) {
 	}
 }
 
+// Prepare prepares a writer of one table, such as that of plugin.OpenWriter, and returns the entry of this table.
+func Prepare(ctx context.Context, w plugin.Writer, barrier record.Barrier) (plugin.Prepared, error) {
+	tables, err := w.Prepare(ctx, barrier)
+	if err != nil {
+		return plugin.Prepared{}, err
+	}
+	if len(tables) != 1 {
+		return plugin.Prepared{}, fmt.Errorf("the writer of one table returned %d entries", len(tables))
+	}
+	return tables[0], nil
+}
+
 const split = "conformance-split"
 
 var (
@@ -66,10 +79,10 @@ func begin(t *testing.T, c SinkCase, attempt int64, pending []plugin.State, stat
 	if r.committer != nil {
 		r.must("recover", r.committer.Recover(t.Context(), pending))
 	}
-	r.writer, err = s.Writer(t.Context(), r.task, states)
+	r.writer, err = plugin.OpenWriter(t.Context(), s, r.task, states)
 	r.must("writer", err)
 	if k, ok := r.writer.(plugin.Resumer); ok {
-		_, _, err := k.Resume(t.Context(), split)
+		_, _, err := k.Resume(t.Context(), 0, split)
 		r.must("resume", err)
 	}
 	return r
@@ -86,12 +99,12 @@ func (r *run) write(from, to int64) {
 	r.t.Helper()
 	b := Batch(Schema(), split, from, to)
 	defer b.Release()
-	r.must("write", r.writer.Write(r.t.Context(), b))
+	r.must("write", r.writer.Write(r.t.Context(), 0, b))
 }
 
 func (r *run) prepare(b record.Barrier) plugin.Prepared {
 	r.t.Helper()
-	p, err := r.writer.Prepare(r.t.Context(), b)
+	p, err := Prepare(r.t.Context(), r.writer, b)
 	r.must("prepare", err)
 	return p
 }
@@ -129,7 +142,7 @@ func arrive(t *testing.T, c SinkCase) {
 	r := begin(t, c, 1, nil)
 	r.write(0, 10)
 	r.write(10, 11)
-	r.must("progress", r.writer.Write(t.Context(), End(Schema(), split, 11)))
+	r.must("progress", r.writer.Write(t.Context(), plugin.AllTables, End(nil, split, 11)))
 	r.commit(r.prepare(last).Commits)
 	r.close()
 	expect(t, c, 11)
@@ -221,13 +234,13 @@ func ledger(t *testing.T, c SinkCase) {
 	r.write(0, 5)
 	r.prepare(timed)
 	next := begin(t, c, 2, nil)
-	at, known, err := next.writer.(plugin.Resumer).Resume(t.Context(), split)
+	at, known, err := next.writer.(plugin.Resumer).Resume(t.Context(), 0, split)
 	next.must("resume", err)
 	if !known || at.Rows != 5 {
 		t.Fatalf("the ledger says %v (known %v), want row 5", at, known)
 	}
 	k := next.writer.(plugin.Resumer)
-	if n := k.StoredRows(split); n != 5 {
+	if n := k.StoredRows(split)[0]; n != 5 {
 		t.Fatalf("the ledger holds %d rows, want 5", n)
 	}
 	next.write(3, 9) // a reader may begin earlier; rows at or before the position are dropped
@@ -235,15 +248,15 @@ func ledger(t *testing.T, c SinkCase) {
 		t.Fatalf("the writer took %d rows, want 4", n)
 	}
 	next.prepare(timed)
-	if n := k.StoredRows(split); n != 9 {
+	if n := k.StoredRows(split)[0]; n != 9 {
 		t.Fatalf("the ledger holds %d rows, want 9", n)
 	}
-	next.must("end", next.writer.Write(t.Context(), End(Schema(), split, 9)))
+	next.must("end", next.writer.Write(t.Context(), plugin.AllTables, End(nil, split, 9)))
 	next.prepare(last)
 	third := begin(t, c, 3, nil)
-	at, known, err = third.writer.(plugin.Resumer).Resume(t.Context(), split)
+	at, known, err = third.writer.(plugin.Resumer).Resume(t.Context(), 0, split)
 	third.must("resume", err)
-	if n := third.writer.(plugin.Resumer).StoredRows(split); !known || at.Rows != 9 || !at.Done || n != 9 {
+	if n := third.writer.(plugin.Resumer).StoredRows(split)[0]; !known || at.Rows != 9 || !at.Done || n != 9 {
 		t.Fatalf("the ledger says %+v (known %v, %d rows), want row 9, done", at, known, n)
 	}
 	third.close()

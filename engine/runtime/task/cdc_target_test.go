@@ -82,7 +82,9 @@ type simulatedSink struct {
 	schema *record.Schema
 }
 
-func (s *simulatedSink) Writer(_ context.Context, task plugin.Task, _ []plugin.State) (plugin.Writer, error) {
+func (s *simulatedSink) Join([]plugin.Sink) plugin.JoinedSink { return s }
+
+func (s *simulatedSink) Writer(_ context.Context, task plugin.Task, _ [][]plugin.State) (plugin.Writer, error) {
 	w := &simulatedWriter{target: s.simulatedTarget, task: task, schema: s.schema, at: map[string]record.Position{}}
 	if s.guarantee == plugin.Ledger {
 		return &simulatedLedger{w}, nil
@@ -110,7 +112,10 @@ func (w *simulatedWriter) collect(b *record.Batch) {
 	w.taken += int64(b.Rows())
 }
 
-func (w *simulatedWriter) Write(_ context.Context, b *record.Batch) error {
+func (w *simulatedWriter) Write(_ context.Context, table int, b *record.Batch) error {
+	if table == plugin.AllTables {
+		return nil
+	}
 	if !b.Schema.SameRow(w.schema) {
 		return retry.Permanent(fmt.Errorf("rows of table %s with the columns %v, not %v", b.Schema.Table(), b.Schema.Names(), w.schema.Names()))
 	}
@@ -128,7 +133,7 @@ func (w *simulatedWriter) flush() {
 	w.rows = nil
 }
 
-func (w *simulatedWriter) ChangeSchema(_ context.Context, c *record.SchemaChange) error {
+func (w *simulatedWriter) ChangeSchema(_ context.Context, _ int, c *record.SchemaChange) error {
 	w.schema = c.After
 	for _, one := range c.Changes {
 		if one.Kind == record.DropColumn {
@@ -143,18 +148,18 @@ type simulatedCommit struct {
 	Rows        []targetChange
 }
 
-func (w *simulatedWriter) Prepare(_ context.Context, b record.Barrier) (plugin.Prepared, error) {
+func (w *simulatedWriter) Prepare(_ context.Context, b record.Barrier) ([]plugin.Prepared, error) {
 	if w.target.guarantee != plugin.TwoPhaseCommit {
 		w.flush()
-		return plugin.Prepared{}, nil
+		return make([]plugin.Prepared, 1), nil
 	}
 	if len(w.rows) == 0 {
-		return plugin.Prepared{}, nil
+		return make([]plugin.Prepared, 1), nil
 	}
 	name := fmt.Sprintf("%d-%d-%d-%s", w.task.Attempt, w.task.Subtask, b.Checkpoint, w.schema.Table())
 	data, err := json.Marshal(simulatedCommit{name, w.schema.Table(), w.rows})
 	w.rows = nil
-	return plugin.Prepared{Commits: []plugin.State{{Version: 1, Data: data}}}, err
+	return []plugin.Prepared{{Commits: []plugin.State{{Version: 1, Data: data}}}}, err
 }
 
 func (w *simulatedWriter) Close() error { return nil }
@@ -187,7 +192,7 @@ func (w *simulatedLedger) key(split string) string {
 	return fmt.Sprint(split, "/", w.schema.Table(), "/", w.task.Replica)
 }
 
-func (w *simulatedLedger) Resume(_ context.Context, split string) (record.Position, bool, error) {
+func (w *simulatedLedger) Resume(_ context.Context, _ int, split string) (record.Position, bool, error) {
 	w.target.mu.Lock()
 	defer w.target.mu.Unlock()
 	p, ok := w.target.ledger[w.key(split)]
@@ -195,13 +200,13 @@ func (w *simulatedLedger) Resume(_ context.Context, split string) (record.Positi
 	return p, ok, nil
 }
 
-func (w *simulatedLedger) StoredRows(string) int64 { return 0 }
-func (w *simulatedLedger) NewRows() int64          { return w.taken }
+func (w *simulatedLedger) StoredRows(string) map[int]int64 { return nil }
+func (w *simulatedLedger) NewRows() int64                  { return w.taken }
 
-func (w *simulatedLedger) Write(ctx context.Context, b *record.Batch) error {
+func (w *simulatedLedger) Write(ctx context.Context, _ int, b *record.Batch) error {
 	at, known := w.at[b.Split]
 	if !known {
-		at, _, _ = w.Resume(ctx, b.Split)
+		at, _, _ = w.Resume(ctx, 0, b.Split)
 	}
 	if !b.To.After(at) && !b.IsPart() {
 		return nil
@@ -232,7 +237,7 @@ func (w *simulatedLedger) flush() {
 	}
 }
 
-func (w *simulatedLedger) Prepare(context.Context, record.Barrier) (plugin.Prepared, error) {
+func (w *simulatedLedger) Prepare(context.Context, record.Barrier) ([]plugin.Prepared, error) {
 	w.flush()
-	return plugin.Prepared{}, nil
+	return make([]plugin.Prepared, 1), nil
 }

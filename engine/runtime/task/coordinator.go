@@ -1,7 +1,6 @@
 package task
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -239,7 +238,7 @@ func (pc *PipelineCoordinator) removeNotes(ctx context.Context) {
 	defer cancel()
 	for _, s := range pc.sinks() {
 		for _, g := range s.Groups() {
-			if f, ok := cmp.Or[any](g.Joined, s.Tables[g.Tables[0]].Sink).(plugin.Finisher); ok {
+			if f, ok := g.Joined.(plugin.Finisher); ok {
 				if err := f.Finished(ctx, pc.task(s.Action)); err != nil {
 					pc.cfg.Log.Info("the job's bookkeeping could not be removed from its target", "sink", s.Action, "error", err)
 				}

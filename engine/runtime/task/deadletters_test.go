@@ -26,7 +26,9 @@ type letters struct{ *fakeSink }
 
 type letterWriter struct{ *fakeWriter }
 
-func (l letters) Writer(ctx context.Context, task plugin.Task, states []plugin.State) (plugin.Writer, error) {
+func (l letters) Join([]plugin.Sink) plugin.JoinedSink { return l }
+
+func (l letters) Writer(ctx context.Context, task plugin.Task, states [][]plugin.State) (plugin.Writer, error) {
 	w, err := l.fakeSink.Writer(ctx, task, states)
 	if err != nil {
 		return nil, err
@@ -34,7 +36,7 @@ func (l letters) Writer(ctx context.Context, task plugin.Task, states []plugin.S
 	return letterWriter{w.(*fakeWriter)}, nil
 }
 
-func (w letterWriter) Write(_ context.Context, b *record.Batch) error {
+func (w letterWriter) Write(_ context.Context, _ int, b *record.Batch) error {
 	w.sink.mu.Lock()
 	defer w.sink.mu.Unlock()
 	for i := range b.Rows() {

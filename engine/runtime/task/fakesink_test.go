@@ -44,7 +44,9 @@ type fakeWriter struct {
 	taken   int64
 }
 
-func (s *fakeSink) Writer(_ context.Context, task plugin.Task, _ []plugin.State) (plugin.Writer, error) {
+func (s *fakeSink) Join([]plugin.Sink) plugin.JoinedSink { return s }
+
+func (s *fakeSink) Writer(_ context.Context, task plugin.Task, _ [][]plugin.State) (plugin.Writer, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.open++
@@ -72,7 +74,7 @@ func (w *fakeWriter) hear(format string, args ...any) {
 	w.sink.heard = append(w.sink.heard, fmt.Sprintf(format, args...))
 }
 
-func (w *fakeWriter) Write(ctx context.Context, b *record.Batch) error {
+func (w *fakeWriter) Write(ctx context.Context, _ int, b *record.Batch) error {
 	if w.sink.write != nil {
 		if err := w.sink.write(ctx, w); err != nil {
 			return err
@@ -111,22 +113,22 @@ func (w *fakeWriter) Write(ctx context.Context, b *record.Batch) error {
 	return nil
 }
 
-func (w *fakeWriter) Prepare(ctx context.Context, b record.Barrier) (plugin.Prepared, error) {
+func (w *fakeWriter) Prepare(ctx context.Context, b record.Barrier) ([]plugin.Prepared, error) {
 	if w.sink.prepare != nil {
 		if err := w.sink.prepare(ctx, w); err != nil {
-			return plugin.Prepared{}, err
+			return nil, err
 		}
 	}
 	w.sink.mu.Lock()
 	defer w.sink.mu.Unlock()
 	w.hear("barrier %d", b.Checkpoint)
 	if w.sink.guarantee != plugin.TwoPhaseCommit || len(w.ids) == 0 {
-		return plugin.Prepared{}, nil
+		return make([]plugin.Prepared, 1), nil
 	}
 	w.prepare++
 	data, err := json.Marshal(transaction{fmt.Sprintf("%d-%d-%d-%d-%s", w.task.Attempt, w.task.Subtask, w.task.Replica, w.prepare, w.task.Action), w.ids})
 	w.ids = nil
-	return plugin.Prepared{Commits: []plugin.State{{Version: 1, Data: data}}}, err
+	return []plugin.Prepared{{Commits: []plugin.State{{Version: 1, Data: data}}}}, err
 }
 
 func (w *fakeWriter) Close() error {
@@ -138,24 +140,24 @@ func (w *fakeWriter) Close() error {
 
 type ledgerWriter struct{ *fakeWriter }
 
-func (w ledgerWriter) Resume(_ context.Context, split string) (record.Position, bool, error) {
+func (w ledgerWriter) Resume(_ context.Context, _ int, split string) (record.Position, bool, error) {
 	w.sink.mu.Lock()
 	defer w.sink.mu.Unlock()
 	p, ok := w.sink.ledger[fmt.Sprint(split, "/", w.task.Replica)]
 	return p, ok, nil
 }
 
-func (w ledgerWriter) StoredRows(split string) int64 {
+func (w ledgerWriter) StoredRows(split string) map[int]int64 {
 	w.sink.mu.Lock()
 	defer w.sink.mu.Unlock()
-	return w.sink.held[fmt.Sprint(split, "/", w.task.Replica)]
+	return map[int]int64{0: w.sink.held[fmt.Sprint(split, "/", w.task.Replica)]}
 }
 
 func (w ledgerWriter) NewRows() int64 { return w.taken }
 
 type followingWriter struct{ *fakeWriter }
 
-func (w followingWriter) ChangeSchema(_ context.Context, c *record.SchemaChange) error {
+func (w followingWriter) ChangeSchema(_ context.Context, _ int, c *record.SchemaChange) error {
 	w.sink.mu.Lock()
 	defer w.sink.mu.Unlock()
 	w.hear("change to %d columns", len(c.After.Columns))

@@ -60,7 +60,7 @@ func (r *sinkRunner) flush(ctx context.Context, timer *flushTimer) error {
 	r.activity.Store("writing")
 	defer r.meter.enter(r.meter.enter(writing))
 	for _, g := range r.groups {
-		if f, ok := g.plugin.(plugin.Flusher); ok {
+		if f, ok := g.writer.(plugin.Flusher); ok {
 			if err := f.Flush(ctx); err != nil {
 				return r.wrap(g, err)
 			}

@@ -50,7 +50,7 @@ func (c *Subtask) interrupt() {
 
 func (r *sinkRunner) interrupt() {
 	for _, g := range r.groups {
-		interrupt(g.plugin)
+		interrupt(g.writer)
 	}
 }
 

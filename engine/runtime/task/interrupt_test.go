@@ -75,7 +75,9 @@ func (e hangingEnumerator) Discover(context.Context) (plugin.Discovery, error) {
 	return plugin.Discovery{}, e.wait()
 }
 
-func (s hangingSink) Writer(ctx context.Context, task plugin.Task, states []plugin.State) (plugin.Writer, error) {
+func (s hangingSink) Join([]plugin.Sink) plugin.JoinedSink { return s }
+
+func (s hangingSink) Writer(ctx context.Context, task plugin.Task, states [][]plugin.State) (plugin.Writer, error) {
 	w, err := s.fakeSink.Writer(ctx, task, states)
 	if s.in == "writer" {
 		return hangingWriter{w, s.hang}, err
@@ -91,7 +93,7 @@ func (s hangingSink) Committer(ctx context.Context, task plugin.Task) (plugin.Co
 	return c, err
 }
 
-func (w hangingWriter) Write(context.Context, *record.Batch) error { return w.wait() }
+func (w hangingWriter) Write(context.Context, int, *record.Batch) error { return w.wait() }
 
 func (c hangingCommitter) Recover(context.Context, []plugin.State) error { return c.wait() }
 

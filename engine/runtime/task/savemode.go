@@ -103,7 +103,7 @@ func saveModesOfSink(ctx context.Context, jobs *state.Jobs, p *plan.Pipeline, s 
 			}
 			return jobs.MarkSaveMode(ctx, task.JobID, sink, names...)
 		}
-		preparer, ok := g.Joined.(plugin.MultiTablePreparer)
+		preparer, ok := g.Joined.(plugin.JoinedPreparer)
 		concurrent := ok && preparer.PreparesConcurrently()
 		rest, restCtx := errgroup.WithContext(ctx)
 		rest.SetLimit(max(task.Parallelism, 1))
@@ -123,7 +123,7 @@ func saveModesOfSink(ctx context.Context, jobs *state.Jobs, p *plan.Pipeline, s 
 
 // prepareTables applies the save modes of some tables of a group, together if its sink can do that.
 func prepareTables(ctx context.Context, s *plan.SinkNode, g plan.SinkGroup, task plugin.Task, tables []int, allowed func() error) error {
-	if preparer, ok := g.Joined.(plugin.MultiTablePreparer); ok {
+	if preparer, ok := g.Joined.(plugin.JoinedPreparer); ok {
 		return preparer.PrepareTables(ctx, task, tables, allowed)
 	}
 	for _, index := range tables {

@@ -309,7 +309,7 @@ func (r *sinkRunner) change(ctx context.Context, change *record.SchemaChange) er
 
 func (r *sinkRunner) act(ctx context.Context, action record.TableAction) error {
 	t := r.tables[action.Table]
-	actor, ok := t.group.plugin.(plugin.TableActionWriter)
+	actor, ok := t.group.writer.(plugin.TableActionWriter)
 	if !ok { // the job was restored with another sink
 		return retry.Permanent(fmt.Errorf("%s cannot delete the rows of table %s; restore the job with its old sink", r.node.Action, action.Table))
 	}

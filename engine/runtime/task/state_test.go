@@ -21,9 +21,11 @@ import (
 // memorySink is a sink whose target is the state of its writers: every row they took.
 type memorySink struct{ *fakeSink }
 
-func (s memorySink) Writer(ctx context.Context, task plugin.Task, states []plugin.State) (plugin.Writer, error) {
+func (s memorySink) Join([]plugin.Sink) plugin.JoinedSink { return s }
+
+func (s memorySink) Writer(ctx context.Context, task plugin.Task, states [][]plugin.State) (plugin.Writer, error) {
 	w, err := s.fakeSink.Writer(ctx, task, nil)
-	return &memoryWriter{Writer: w, ids: savedIDs(states...)}, err
+	return &memoryWriter{Writer: w, ids: savedIDs(states[0]...)}, err
 }
 
 type memoryWriter struct {
@@ -31,16 +33,16 @@ type memoryWriter struct {
 	ids []int64
 }
 
-func (w *memoryWriter) Write(ctx context.Context, b *record.Batch) error {
+func (w *memoryWriter) Write(ctx context.Context, table int, b *record.Batch) error {
 	if b.Rows() > 0 {
 		w.ids = append(w.ids, b.Data.Column(0).(*array.Int64).Int64Values()...)
 	}
-	return w.Writer.Write(ctx, b)
+	return w.Writer.Write(ctx, table, b)
 }
 
-func (w *memoryWriter) Prepare(context.Context, record.Barrier) (plugin.Prepared, error) {
+func (w *memoryWriter) Prepare(context.Context, record.Barrier) ([]plugin.Prepared, error) {
 	data, err := binary.Append(nil, binary.BigEndian, w.ids)
-	return plugin.Prepared{Writer: plugin.State{Version: 1, Data: data}}, err
+	return []plugin.Prepared{{Writer: plugin.State{Version: 1, Data: data}}}, err
 }
 
 // savedIDs decodes the states of memoryWriters.

@@ -10,7 +10,6 @@ import (
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
-	"seikan/engine/record"
 )
 
 var errStreamedState = errors.New("the checkpoint has streamed state of this sink, which this version cannot restore")
@@ -18,13 +17,12 @@ var errStreamedState = errors.New("the checkpoint has streamed state of this sin
 // groupWriter is the writer of tables that share one, see plan.SinkGroup.
 type groupWriter struct {
 	tables []*sinkTable
-	writer plugin.MultiTableWriter
-	plugin any // the plugin's own writer, for the optional interfaces that both kinds of writers share
+	writer plugin.Writer
 
 	// The same writer, or nil.
-	ledger   plugin.MultiTableResumer
-	buffered plugin.MultiTableBuffered
-	changer  plugin.MultiTableSchemaChanger
+	ledger   plugin.Resumer
+	buffered plugin.BufferedWriter
+	changer  plugin.SchemaChanger
 }
 
 // sinkTable is one table of a sinkRunner.
@@ -91,28 +89,15 @@ func (r *sinkRunner) openGroup(ctx context.Context, task plugin.Task, group plan
 		g.tables = append(g.tables, t)
 		saved = append(saved, states[t.name])
 	}
-	if group.Joined != nil {
-		w, err := group.Joined.Writer(ctx, task, saved)
-		g.writer, g.plugin = w, w
-		g.ledger, _ = w.(plugin.MultiTableResumer)
-		g.buffered, _ = w.(plugin.MultiTableBuffered)
-		g.changer, _ = w.(plugin.MultiTableSchemaChanger)
-		return g, err
+	w, err := group.Joined.Writer(ctx, task, saved)
+	if err != nil {
+		return nil, err
 	}
-	table := r.node.Tables[group.Tables[0]]
-	w, err := table.Sink.Writer(ctx, task, saved[0])
-	one := &singleTable{writer: w, schema: table.Schema}
-	g.writer, g.plugin = one, w
-	if _, ok := w.(plugin.Resumer); ok {
-		g.ledger = one
-	}
-	if _, ok := w.(plugin.BufferedWriter); ok {
-		g.buffered = one
-	}
-	if _, ok := w.(plugin.SchemaChanger); ok {
-		g.changer = one
-	}
-	return g, err
+	g.writer = w
+	g.ledger, _ = w.(plugin.Resumer)
+	g.buffered, _ = w.(plugin.BufferedWriter)
+	g.changer, _ = w.(plugin.SchemaChanger)
+	return g, nil
 }
 
 // bufferedRows returns how many rows of a table the writer has that are not in the target yet, as far as it tells.
@@ -121,46 +106,4 @@ func (g *groupWriter) bufferedRows(t *sinkTable) int64 {
 		return 0
 	}
 	return g.buffered.Buffered(t.index)
-}
-
-// singleTable adapts the writer of one table to the multi-table interfaces. A method may only be called if the writer has its counterpart.
-type singleTable struct {
-	writer plugin.Writer
-	schema *record.Schema
-}
-
-func (s *singleTable) Write(ctx context.Context, table int, b *record.Batch) error {
-	if table == plugin.AllTables {
-		empty := *b
-		empty.Schema = s.schema
-		b = &empty
-	}
-	return s.writer.Write(ctx, b)
-}
-
-func (s *singleTable) Prepare(ctx context.Context, barrier record.Barrier) ([]plugin.Prepared, error) {
-	p, err := s.writer.Prepare(ctx, barrier)
-	return []plugin.Prepared{p}, err
-}
-
-func (s *singleTable) Close() error { return s.writer.Close() }
-
-func (s *singleTable) Resume(ctx context.Context, _ int, split string) (record.Position, bool, error) {
-	return s.writer.(plugin.Resumer).Resume(ctx, split)
-}
-
-func (s *singleTable) StoredRows(split string) map[int]int64 {
-	return map[int]int64{0: s.writer.(plugin.Resumer).StoredRows(split)}
-}
-
-func (s *singleTable) NewRows() int64 { return s.writer.(plugin.Resumer).NewRows() }
-
-func (s *singleTable) Buffered(int) int64 { return s.writer.(plugin.BufferedWriter).Buffered() }
-
-func (s *singleTable) ChangeSchema(ctx context.Context, _ int, change *record.SchemaChange) error {
-	if err := s.writer.(plugin.SchemaChanger).ChangeSchema(ctx, change); err != nil {
-		return err
-	}
-	s.schema = change.After
-	return nil
 }

@@ -40,7 +40,7 @@ func copyAll(b *testing.B, src plugin.Source, sink plugin.Sink, task plugin.Task
 	if err != nil {
 		b.Fatal(err)
 	}
-	w, err := sink.Writer(b.Context(), task, nil)
+	w, err := plugin.OpenWriter(b.Context(), sink, task, nil)
 	if err != nil {
 		b.Fatal(err)
 	}
@@ -54,7 +54,7 @@ func copyAll(b *testing.B, src plugin.Source, sink plugin.Sink, task plugin.Task
 		if err != nil {
 			b.Fatal(err)
 		}
-		if err := w.Write(b.Context(), e.Batch); err != nil {
+		if err := w.Write(b.Context(), 0, e.Batch); err != nil {
 			b.Fatal(err)
 		}
 		if e.Batch.To.Done {
@@ -62,7 +62,7 @@ func copyAll(b *testing.B, src plugin.Source, sink plugin.Sink, task plugin.Task
 		}
 		e.Batch.Release()
 	}
-	p, err := w.Prepare(b.Context(), record.Barrier{Checkpoint: 1, Kind: record.CompletedPoint})
+	p, err := plugintest.Prepare(b.Context(), w, record.Barrier{Checkpoint: 1, Kind: record.CompletedPoint})
 	if err != nil {
 		b.Fatal(err)
 	}

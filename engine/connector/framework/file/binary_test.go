@@ -33,7 +33,7 @@ func TestBinaryFilesAcrossCheckpoints(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		w, err := sink.Writer(t.Context(), task, nil)
+		w, err := plugin.OpenWriter(t.Context(), sink, task, nil)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -44,7 +44,7 @@ func TestBinaryFilesAcrossCheckpoints(t *testing.T) {
 				t.Fatal(err)
 			}
 			defer e.Batch.Release()
-			if err := w.Write(t.Context(), e.Batch); err != nil {
+			if err := w.Write(t.Context(), 0, e.Batch); err != nil {
 				t.Fatal(err)
 			}
 			return e.Batch.To.Done
@@ -55,7 +55,7 @@ func TestBinaryFilesAcrossCheckpoints(t *testing.T) {
 				done++
 			}
 			barrier.Checkpoint++
-			p, err := w.Prepare(t.Context(), barrier)
+			p, err := plugintest.Prepare(t.Context(), w, barrier)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -64,7 +64,7 @@ func TestBinaryFilesAcrossCheckpoints(t *testing.T) {
 				if err := c.Recover(t.Context(), p.Commits); err != nil {
 					t.Fatal(err)
 				}
-				if w, err = sink.Writer(t.Context(), task, []plugin.State{p.Writer}); err != nil {
+				if w, err = plugin.OpenWriter(t.Context(), sink, task, []plugin.State{p.Writer}); err != nil {
 					t.Fatal(err)
 				}
 			} else if err := c.Commit(t.Context(), append(p.Commits, p.Commits...)); err != nil {
@@ -90,22 +90,22 @@ func TestBinaryRowsStayBelowPath(t *testing.T) {
 	src := mustSource(t, dir, "path = \"$DIR/in\"\nfile_format_type = binary")
 	sink := mustSink(t, src.Tables()[0], dir, "path = \"$DIR/out\"\nfile_format_type = binary")
 	for name, word := range map[string]string{"../x": "outside", "/etc/x": "outside", "": "outside", ".": "outside", "a/../../b": "outside"} {
-		w, err := sink.Writer(t.Context(), plugintest.Task(t, 1), nil)
+		w, err := plugin.OpenWriter(t.Context(), sink, plugintest.Task(t, 1), nil)
 		if err != nil {
 			t.Fatal(err)
 		}
 		b := binaryRow(src.Tables()[0], name, 0)
-		wrong(t, w.Write(t.Context(), b), word)
+		wrong(t, w.Write(t.Context(), 0, b), word)
 		b.Release()
 		w.Close()
 	}
-	w, err := sink.Writer(t.Context(), plugintest.Task(t, 1), nil)
+	w, err := plugin.OpenWriter(t.Context(), sink, plugintest.Task(t, 1), nil)
 	if err != nil {
 		t.Fatal(err)
 	}
 	b := binaryRow(src.Tables()[0], "ok", 3)
 	defer b.Release()
-	wrong(t, w.Write(t.Context(), b), "part 3", "missing")
+	wrong(t, w.Write(t.Context(), 0, b), "part 3", "missing")
 	w.Close()
 }
 

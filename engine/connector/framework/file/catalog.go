@@ -60,7 +60,7 @@ func NewTable(c TableConfig) Table {
 }
 
 // JoinTables returns the sink that writes tables within one budget. Its writers cannot follow schema changes.
-func JoinTables(tables []Table) plugin.MultiTableSink {
+func JoinTables(tables []Table) plugin.JoinedSink {
 	j := make(joined, len(tables))
 	for i, t := range tables {
 		j[i] = t.sink

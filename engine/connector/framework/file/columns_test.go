@@ -16,7 +16,7 @@ func TestNextFileHasTheNewColumns(t *testing.T) {
 	dir := t.TempDir()
 	s := mustSink(t, cities(), dir, csvOut+"enable_header_write = true")
 	task := plugintest.Task(t, 1)
-	w, err := s.Writer(t.Context(), task, nil)
+	w, err := plugin.OpenWriter(t.Context(), s, task, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -27,13 +27,13 @@ func TestNextFileHasTheNewColumns(t *testing.T) {
 	renamed := before.With(cities().WithColumns(columns), before.Data)
 	before.Data.Retain()
 	defer renamed.Release()
-	if err := w.Write(t.Context(), before); err != nil {
+	if err := w.Write(t.Context(), 0, before); err != nil {
 		t.Fatal(err)
 	}
-	if err := w.(plugin.SchemaChanger).ChangeSchema(t.Context(), &record.SchemaChange{Before: cities(), After: renamed.Schema}); err != nil {
+	if err := w.(plugin.SchemaChanger).ChangeSchema(t.Context(), 0, &record.SchemaChange{Before: cities(), After: renamed.Schema}); err != nil {
 		t.Fatal(err)
 	}
-	if err := w.Write(t.Context(), renamed); err != nil {
+	if err := w.Write(t.Context(), 0, renamed); err != nil {
 		t.Fatal(err)
 	}
 	finish(t, s, w, task)

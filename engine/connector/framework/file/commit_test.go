@@ -26,16 +26,16 @@ import (
 // prepared writes rows 1 to 5 and prepares the transaction.
 func prepared(t *testing.T, s plugin.Sink, task plugin.Task) (plugin.Writer, plugin.Prepared) {
 	t.Helper()
-	w, err := s.Writer(t.Context(), task, nil)
+	w, err := plugin.OpenWriter(t.Context(), s, task, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
 	b := plugintest.Batch(plugintest.Schema(), "s", 0, 5)
 	defer b.Release()
-	if err := w.Write(t.Context(), b); err != nil {
+	if err := w.Write(t.Context(), 0, b); err != nil {
 		t.Fatal(err)
 	}
-	p, err := w.Prepare(t.Context(), record.Barrier{Checkpoint: 1, Kind: record.Checkpoint})
+	p, err := plugintest.Prepare(t.Context(), w, record.Barrier{Checkpoint: 1, Kind: record.Checkpoint})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -148,7 +148,7 @@ func TestCloseRemovesUnpreparedFiles(t *testing.T) {
 	w, _ := prepared(t, s, plugintest.Task(t, 1))
 	b := plugintest.Batch(plugintest.Schema(), "s", 5, 9)
 	defer b.Release()
-	if err := w.Write(t.Context(), b); err != nil {
+	if err := w.Write(t.Context(), 0, b); err != nil {
 		t.Fatal(err)
 	}
 	if n := len(tree(t, filepath.Join(dir, "tmp"))); n != 2 {
@@ -167,7 +167,7 @@ func TestUnwritableTarget(t *testing.T) {
 	dir := t.TempDir()
 	put(t, dir, map[string]string{"out": "a file"})
 	s := mustSink(t, plugintest.Schema(), dir, "path = \"$DIR/out/below\"")
-	_, err := s.Writer(t.Context(), plugintest.Task(t, 1), nil)
+	_, err := plugin.OpenWriter(t.Context(), s, plugintest.Task(t, 1), nil)
 	wrong(t, err, dir+"/out/below", "not a directory")
 	if !retry.IsPermanent(err) {
 		t.Error("it would be tried again")
@@ -238,7 +238,7 @@ func TestFullDiskKeepsCommittedFiles(t *testing.T) {
 	defer big.Release()
 	var err error
 	for i := 0; i < 100 && err == nil; i++ {
-		err = w.Write(t.Context(), big)
+		err = w.Write(t.Context(), 0, big)
 	}
 	wrong(t, err, mnt+"/tmp/seatunnel", "no space left", "free space")
 	if !errors.Is(err, syscall.ENOSPC) || retry.IsPermanent(err) {
@@ -295,12 +295,12 @@ func TestPrepareReportsDiskErrors(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		w, err := s.Writer(t.Context(), plugintest.Task(t, 1), nil)
+		w, err := plugin.OpenWriter(t.Context(), s, plugintest.Task(t, 1), nil)
 		if err != nil {
 			t.Fatal(err)
 		}
 		b := plugintest.Batch(plugintest.Schema(), "s", 0, 5)
-		err = w.Write(t.Context(), b)
+		err = w.Write(t.Context(), 0, b)
 		b.Release()
 		if err == nil {
 			_, err = w.Prepare(t.Context(), record.Barrier{Checkpoint: 1, Kind: record.Checkpoint})
@@ -322,7 +322,7 @@ func TestUpdatesAndDeletesAreWrittenWithAWarning(t *testing.T) {
 	var log bytes.Buffer
 	task := plugintest.Task(t, 1)
 	task.Log = slog.New(slog.NewTextHandler(&log, nil))
-	w, err := s.Writer(t.Context(), task, nil)
+	w, err := plugin.OpenWriter(t.Context(), s, task, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -330,7 +330,7 @@ func TestUpdatesAndDeletesAreWrittenWithAWarning(t *testing.T) {
 	defer b.Release()
 	b.Kinds = []record.RowKind{record.Insert, record.Delete}
 	for range 2 {
-		if err := w.Write(t.Context(), b); err != nil {
+		if err := w.Write(t.Context(), 0, b); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -77,7 +77,7 @@ func copied(t *testing.T, dir, job, options string) error {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if err := a.writer.Write(t.Context(), e.Batch); err != nil {
+			if err := a.writer.Write(t.Context(), 0, e.Batch); err != nil {
 				t.Fatal(err)
 			}
 			done = e.Batch.To.Done

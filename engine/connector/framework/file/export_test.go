@@ -6,7 +6,7 @@ import "seikan/engine/plugin"
 const MaxDescriptors = maxOpen + syncsAtOnce
 
 // LimitMemory replaces the limits maxBuffered and maxIdle of a writer.
-func LimitMemory(w plugin.MultiTableWriter, buffered, idle int64) {
+func LimitMemory(w plugin.Writer, buffered, idle int64) {
 	b := w.(*joinedWriter).budget
 	b.maxBuffered, b.maxIdle = buffered, idle
 }

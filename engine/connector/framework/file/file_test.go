@@ -182,14 +182,14 @@ func rowsOf(t testing.TB, s plugin.Source) []string {
 func writeAll(t testing.TB, s plugin.Sink, table *record.Schema, n int64) {
 	t.Helper()
 	task := plugintest.Task(t, 1)
-	w, err := s.Writer(t.Context(), task, nil)
+	w, err := plugin.OpenWriter(t.Context(), s, task, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if n > 0 {
 		b := plugintest.Batch(table, "s", 0, n)
 		defer b.Release()
-		if err := w.Write(t.Context(), b); err != nil {
+		if err := w.Write(t.Context(), 0, b); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -199,7 +199,7 @@ func writeAll(t testing.TB, s plugin.Sink, table *record.Schema, n int64) {
 // finish takes the last barrier and commits.
 func finish(t testing.TB, s plugin.Sink, w plugin.Writer, task plugin.Task) {
 	t.Helper()
-	p, err := w.Prepare(t.Context(), record.Barrier{Checkpoint: 9, Kind: record.CompletedPoint})
+	p, err := plugintest.Prepare(t.Context(), w, record.Barrier{Checkpoint: 9, Kind: record.CompletedPoint})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -11,8 +11,8 @@ import (
 // JoinKey implements plugin.JoinableSink. All tables share the limits of a writer, even if they are on different servers.
 func (s *sink) JoinKey() string { return "" }
 
-// Join implements plugin.JoinableSink.
-func (s *sink) Join(tables []plugin.Sink) plugin.MultiTableSink {
+// Join implements plugin.Sink.
+func (s *sink) Join(tables []plugin.Sink) plugin.JoinedSink {
 	j := make(joined, len(tables))
 	for i, t := range tables {
 		j[i] = t.(*sink)
@@ -23,9 +23,9 @@ func (s *sink) Join(tables []plugin.Sink) plugin.MultiTableSink {
 // joined is the sink of all tables of a block.
 type joined []*sink
 
-// Writer implements plugin.MultiTableSink. It examines the directory of the first table at once, so that a job that cannot write at
+// Writer implements plugin.JoinedSink. It examines the directory of the first table at once, so that a job that cannot write at
 // all fails even without rows. Other tables access the file system when their first row arrives.
-func (j joined) Writer(ctx context.Context, task plugin.Task, states [][]plugin.State) (plugin.MultiTableWriter, error) {
+func (j joined) Writer(ctx context.Context, task plugin.Task, states [][]plugin.State) (plugin.Writer, error) {
 	m := &joinedWriter{budget: newBudget(len(j)), background: context.WithoutCancel(ctx)}
 	for i, s := range j {
 		w, err := s.newWriter(task, m.budget, states[i])
@@ -61,7 +61,7 @@ func (m *joinedWriter) Write(ctx context.Context, table int, b *record.Batch) er
 	return w.wrap(m.budget.trim(w))
 }
 
-// ChangeSchema implements plugin.MultiTableSchemaChanger.
+// ChangeSchema implements plugin.SchemaChanger.
 func (m *joinedWriter) ChangeSchema(ctx context.Context, table int, change *record.SchemaChange) error {
 	return m.tables[table].wrap(m.tables[table].changeSchema(ctx, change))
 }
@@ -100,32 +100,4 @@ func (m *joinedWriter) Close() error {
 		first = cmp.Or(first, w.wrap(w.discard(m.background)))
 	}
 	return first
-}
-
-// Writer implements plugin.Sink.
-func (s *sink) Writer(ctx context.Context, task plugin.Task, states []plugin.State) (plugin.Writer, error) {
-	w, err := joined{s}.Writer(ctx, task, [][]plugin.State{states})
-	if err != nil {
-		return nil, err
-	}
-	return singleWriter{w.(*joinedWriter)}, nil
-}
-
-// singleWriter is a joinedWriter with one table.
-type singleWriter struct{ *joinedWriter }
-
-func (w singleWriter) Write(ctx context.Context, b *record.Batch) error {
-	return w.joinedWriter.Write(ctx, 0, b)
-}
-
-func (w singleWriter) Prepare(ctx context.Context, barrier record.Barrier) (plugin.Prepared, error) {
-	all, err := w.joinedWriter.Prepare(ctx, barrier)
-	if err != nil {
-		return plugin.Prepared{}, err
-	}
-	return all[0], nil
-}
-
-func (w singleWriter) ChangeSchema(ctx context.Context, change *record.SchemaChange) error {
-	return w.joinedWriter.ChangeSchema(ctx, 0, change)
 }

@@ -64,7 +64,7 @@ type block struct {
 	schemas []*record.Schema
 	sinks   []plugin.Sink
 	task    plugin.Task
-	writer  plugin.MultiTableWriter
+	writer  plugin.Writer
 	want    map[string][]string // cities by table
 }
 
@@ -97,7 +97,7 @@ func (b *block) start(checkpoint []plugin.Prepared) {
 		states[i] = []plugin.State{p.Writer}
 	}
 	var err error
-	b.writer, err = b.sinks[0].(plugin.JoinableSink).Join(b.sinks).Writer(b.t.Context(), b.task, states)
+	b.writer, err = b.sinks[0].Join(b.sinks).Writer(b.t.Context(), b.task, states)
 	b.must(err)
 }
 

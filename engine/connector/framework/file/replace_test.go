@@ -44,7 +44,7 @@ func open(t *testing.T, s plugin.Sink, job string, subtask int, states ...plugin
 	g.task.RunID = "run " + job
 	g.task.Subtask = subtask
 	var err error
-	if g.writer, err = s.Writer(t.Context(), g.task, states); err != nil {
+	if g.writer, err = plugin.OpenWriter(t.Context(), s, g.task, states); err != nil {
 		t.Fatal(err)
 	}
 	if g.committer, err = s.Committer(t.Context(), g.task); err != nil {
@@ -59,12 +59,12 @@ func (g *stage) prepare(kind record.BarrierKind, rows ...string) []plugin.State 
 	if len(rows) > 0 {
 		b := cityRows(cities(), rows...)
 		defer b.Release()
-		if err := g.writer.Write(g.t.Context(), b); err != nil {
+		if err := g.writer.Write(g.t.Context(), 0, b); err != nil {
 			g.t.Fatal(err)
 		}
 	}
 	g.at++
-	p, err := g.writer.Prepare(g.t.Context(), record.Barrier{Checkpoint: g.at, Kind: kind})
+	p, err := plugintest.Prepare(g.t.Context(), g.writer, record.Barrier{Checkpoint: g.at, Kind: kind})
 	if err != nil {
 		g.t.Fatal(err)
 	}

@@ -48,13 +48,13 @@ func cityRows(schema *record.Schema, names ...string) *record.Batch {
 func writeCities(t *testing.T, s plugin.Sink, batches ...[]string) {
 	t.Helper()
 	task := plugintest.Task(t, 1)
-	w, err := s.Writer(t.Context(), task, nil)
+	w, err := plugin.OpenWriter(t.Context(), s, task, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, names := range batches {
 		b := cityRows(cities(), names...)
-		if err := w.Write(t.Context(), b); err != nil {
+		if err := w.Write(t.Context(), 0, b); err != nil {
 			t.Fatal(err)
 		}
 		b.Release()
@@ -159,12 +159,12 @@ func TestFileNames(t *testing.T) {
 		s := mustSink(t, plugintest.Schema(), dir, csvOut+c.options)
 		task := plugintest.Task(t, 7)
 		task.Now = func() time.Time { return time.Date(2024, 3, 5, 6, 7, 8, 90e6, time.UTC) }
-		w, err := s.Writer(t.Context(), task, nil)
+		w, err := plugin.OpenWriter(t.Context(), s, task, nil)
 		if err != nil {
 			t.Fatal(err)
 		}
 		b := plugintest.Batch(plugintest.Schema(), "s", 0, 3)
-		if err := w.Write(t.Context(), b); err != nil {
+		if err := w.Write(t.Context(), 0, b); err != nil {
 			t.Fatal(err)
 		}
 		b.Release()
@@ -198,16 +198,16 @@ func TestFixedNameKeepsFilesOfSameRun(t *testing.T) {
 			task.Subtask, task.Parallelism = subtask, 2
 			var states []plugin.State
 			for checkpoint := range int64(2) {
-				w, err := s.Writer(t.Context(), task, states) // a restart in between
+				w, err := plugin.OpenWriter(t.Context(), s, task, states) // a restart in between
 				if err != nil {
 					t.Fatal(err)
 				}
 				b := plugintest.Batch(plugintest.Schema(), "s", 0, 5)
-				if err := w.Write(t.Context(), b); err != nil {
+				if err := w.Write(t.Context(), 0, b); err != nil {
 					t.Fatal(err)
 				}
 				b.Release()
-				p, err := w.Prepare(t.Context(), record.Barrier{Checkpoint: checkpoint + 1, Kind: record.Checkpoint})
+				p, err := plugintest.Prepare(t.Context(), w, record.Barrier{Checkpoint: checkpoint + 1, Kind: record.Checkpoint})
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -391,12 +391,12 @@ func TestRowsThatTheCharacterSetLacksAreRejected(t *testing.T) {
 			rejected = append(rejected, row.Err.Error())
 			return nil
 		}
-		w, err := s.Writer(t.Context(), task, nil)
+		w, err := plugin.OpenWriter(t.Context(), s, task, nil)
 		if err != nil {
 			t.Fatal(err)
 		}
 		b := cityRows(cities(), "Rome", "m³", "北京")
-		if err := w.Write(t.Context(), b); err != nil {
+		if err := w.Write(t.Context(), 0, b); err != nil {
 			t.Fatal(err)
 		}
 		b.Release()

@@ -37,7 +37,7 @@ type Server interface {
 	// plugin.AtLeastOnce. It is called at most once while the job is planned, unless it fails.
 	ExactlyOnce(ctx context.Context, tables []*Sink) (plugin.Guarantee, error)
 	// Writer returns the result of NewWriter, or a wrapper of it.
-	Writer(ctx context.Context, task plugin.Task, tables []*Sink, states [][]plugin.State) (plugin.MultiTableWriter, error)
+	Writer(ctx context.Context, task plugin.Task, tables []*Sink, states [][]plugin.State) (plugin.Writer, error)
 	// Committer is called for each table, and may return nil.
 	Committer(task plugin.Task, s *Sink) plugin.Committer
 	// ReadBack returns the name and the options of the source that reads the table of s.

@@ -2,7 +2,6 @@ package warehouse
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"strconv"
 	"sync"
@@ -191,11 +190,6 @@ func (s *Sink) withInput(input *record.Schema) *Sink {
 	return &next
 }
 
-// Writer fails: the engine writes through Join.
-func (*Sink) Writer(context.Context, plugin.Task, []plugin.State) (plugin.Writer, error) {
-	return nil, errors.ErrUnsupported
-}
-
 // Committer implements plugin.Sink.
 func (s *Sink) Committer(_ context.Context, task plugin.Task) (plugin.Committer, error) {
 	return s.Server.Committer(task, s), nil
@@ -204,8 +198,8 @@ func (s *Sink) Committer(_ context.Context, task plugin.Task) (plugin.Committer,
 // JoinKey implements plugin.JoinableSink.
 func (*Sink) JoinKey() string { return "" }
 
-// Join implements plugin.JoinableSink.
-func (*Sink) Join(tables []plugin.Sink) plugin.MultiTableSink {
+// Join implements plugin.Sink.
+func (*Sink) Join(tables []plugin.Sink) plugin.JoinedSink {
 	all := make(joined, len(tables))
 	for i, t := range tables {
 		all[i] = t.(*Sink)
@@ -215,7 +209,7 @@ func (*Sink) Join(tables []plugin.Sink) plugin.MultiTableSink {
 
 type joined []*Sink
 
-func (j joined) Writer(ctx context.Context, task plugin.Task, states [][]plugin.State) (plugin.MultiTableWriter, error) {
+func (j joined) Writer(ctx context.Context, task plugin.Task, states [][]plugin.State) (plugin.Writer, error) {
 	return j[0].Server.Writer(ctx, task, j, states)
 }
 

@@ -28,7 +28,7 @@ const (
 	columnOverhead = 512
 )
 
-// Writer collects rows while its previous loads are in flight. It is a plugin.MultiTableWriter.
+// Writer collects rows while its previous loads are in flight. It is a plugin.Writer.
 type Writer struct {
 	task           plugin.Task
 	limits         Limits
@@ -98,7 +98,7 @@ func (s *Sink) tableError(err error) error {
 	return &plugin.TableError{Table: s.Input.Table(), Err: fmt.Errorf("write to %s: %w", s.Path, err)}
 }
 
-// Write implements plugin.MultiTableWriter.
+// Write implements plugin.Writer.
 func (w *Writer) Write(ctx context.Context, table int, b *record.Batch) error {
 	if b.Rows() > 0 {
 		if err := w.enqueue(ctx, table, b); err != nil {
@@ -283,7 +283,7 @@ func (w *Writer) Prepare(ctx context.Context, _ record.Barrier) ([]plugin.Prepar
 	return make([]plugin.Prepared, len(w.inputs)), w.drain(ctx, allQueues)
 }
 
-// Buffered implements plugin.MultiTableBuffered.
+// Buffered implements plugin.BufferedWriter.
 func (w *Writer) Buffered(table int) int64 { return w.inputs[table].buffered.Load() }
 
 // Close cancels the loads in flight, and drops the waiting rows.

@@ -29,14 +29,14 @@ func TestWritersFollowTheirTablesColumns(t *testing.T) {
 	}
 	var writers []plugin.Writer
 	for i, split := range []string{"s0", "s1"} {
-		w, err := s.Writer(t.Context(), task, nil)
+		w, err := plugin.OpenWriter(t.Context(), s, task, nil)
 		if err != nil {
 			t.Fatal(err)
 		}
 		defer w.Close()
 		b := batch(t, before, []string{"+I|1|x|1|1", "+I|2|y|2|2"}[i])
 		b.Split = split
-		if err := w.Write(t.Context(), b); err != nil {
+		if err := w.Write(t.Context(), 0, b); err != nil {
 			t.Fatal(err)
 		}
 		if _, err := w.Prepare(t.Context(), record.Barrier{Kind: record.SchemaBefore}); err != nil {
@@ -45,14 +45,14 @@ func TestWritersFollowTheirTablesColumns(t *testing.T) {
 		writers = append(writers, w)
 	}
 	for i, w := range writers {
-		if err := w.(plugin.SchemaChanger).ChangeSchema(t.Context(), change); err != nil {
+		if err := w.(plugin.SchemaChanger).ChangeSchema(t.Context(), 0, change); err != nil {
 			t.Fatal(err)
 		}
 		b := batch(t, after, []string{"+U|1|1.5|1|0.5", "+I|3|3|3|3"}[i])
 		b.Split = []string{"s0", "s1"}[i]
 		b.From = record.Position{Rows: 1}
 		b.To = record.Position{Rows: 2}
-		if err := w.Write(t.Context(), b); err != nil {
+		if err := w.Write(t.Context(), 0, b); err != nil {
 			t.Fatal(err)
 		}
 		if _, err := w.Prepare(t.Context(), record.Barrier{}); err != nil {
@@ -74,12 +74,12 @@ func TestChangesThatCannotBeFollowedAreErrors(t *testing.T) {
 	} {
 		path := t.TempDir() + "/out.db"
 		jdbctest.Exec(t, path, "CREATE TABLE t (id INT PRIMARY KEY, a TEXT)")
-		w, err := mustSink(t, path, before, text).Writer(t.Context(), plugintest.Task(t, 1), nil)
+		w, err := plugin.OpenWriter(t.Context(), mustSink(t, path, before, text), plugintest.Task(t, 1), nil)
 		if err != nil {
 			t.Fatal(err)
 		}
 		defer w.Close()
-		err = w.(plugin.SchemaChanger).ChangeSchema(t.Context(), change)
+		err = w.(plugin.SchemaChanger).ChangeSchema(t.Context(), 0, change)
 		jdbctest.WantError(t, err, want, "DROP id")
 	}
 }
@@ -97,7 +97,7 @@ func TestRowsWithOtherColumnsAlone(t *testing.T) {
 		if err := s.(plugin.TablePreparer).PrepareTable(t.Context(), task); err != nil {
 			t.Fatal(err)
 		}
-		w, err := s.Writer(t.Context(), task, nil)
+		w, err := plugin.OpenWriter(t.Context(), s, task, nil)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -105,17 +105,17 @@ func TestRowsWithOtherColumnsAlone(t *testing.T) {
 		var commits []plugin.State
 		put := func(b *record.Batch, barrier record.Barrier) {
 			defer b.Release()
-			if err := w.Write(t.Context(), b); err != nil {
+			if err := w.Write(t.Context(), 0, b); err != nil {
 				t.Fatal(err)
 			}
-			p, err := w.Prepare(t.Context(), barrier)
+			p, err := plugintest.Prepare(t.Context(), w, barrier)
 			if err != nil {
 				t.Fatal(err)
 			}
 			commits = append(commits, p.Commits...)
 		}
 		put(batch(t, before, "+I|1|x|1", "+I|2|y|2"), record.Barrier{})
-		if err := w.(plugin.SchemaChanger).ChangeSchema(t.Context(), &record.SchemaChange{Before: before, After: after}); err != nil {
+		if err := w.(plugin.SchemaChanger).ChangeSchema(t.Context(), 0, &record.SchemaChange{Before: before, After: after}); err != nil {
 			t.Fatal(err)
 		}
 		put(batch(t, after, "+U|1|5", "+I|3|3"), record.Barrier{Kind: record.CompletedPoint})

@@ -17,30 +17,30 @@ import (
 // anything left to do.
 func altered(t *testing.T, db string, before, after *record.Schema, changes ...record.ColumnChange) error {
 	t.Helper()
-	w, err := mustSink(t, db, before, generated+"primary_keys = [id]").Writer(t.Context(), plugintest.Task(t, 1), nil)
+	w, err := plugin.OpenWriter(t.Context(), mustSink(t, db, before, generated+"primary_keys = [id]"), plugintest.Task(t, 1), nil)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer w.Close()
-	if err := w.(plugin.SchemaChanger).ChangeSchema(t.Context(), &record.SchemaChange{Before: before, After: after, Changes: changes}); err != nil {
+	if err := w.(plugin.SchemaChanger).ChangeSchema(t.Context(), 0, &record.SchemaChange{Before: before, After: after, Changes: changes}); err != nil {
 		return err
 	}
-	again, err := mustSink(t, db, before, generated+"primary_keys = [id]").Writer(t.Context(), plugintest.Task(t, 2), nil)
+	again, err := plugin.OpenWriter(t.Context(), mustSink(t, db, before, generated+"primary_keys = [id]"), plugintest.Task(t, 2), nil)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer again.Close()
 	for _, c := range changes {
-		if left, err := again.(singleWriter).tables[0].s.PendingAlterations(context.Background(), again.(singleWriter).conn, c); err != nil || len(left) > 0 {
+		if left, err := again.(*writer).tables[0].s.PendingAlterations(context.Background(), again.(*writer).conn, c); err != nil || len(left) > 0 {
 			t.Errorf("the second time, %s of %s needs %q, %v", c.Kind, c.Column.Name, left, err)
 		}
 	}
-	if err := again.(plugin.SchemaChanger).ChangeSchema(t.Context(), &record.SchemaChange{Before: before, After: after, Changes: changes}); err != nil {
+	if err := again.(plugin.SchemaChanger).ChangeSchema(t.Context(), 0, &record.SchemaChange{Before: before, After: after, Changes: changes}); err != nil {
 		return err
 	}
 	b := batch(t, after, "+U|1"+strings.Repeat("|∅", len(after.Columns)-1))
 	defer b.Release()
-	if err := again.Write(t.Context(), b); err != nil {
+	if err := again.Write(t.Context(), 0, b); err != nil {
 		return err
 	}
 	_, err = again.Prepare(t.Context(), record.Barrier{})

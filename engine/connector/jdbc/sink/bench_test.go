@@ -62,7 +62,7 @@ func BenchmarkWrite(b *testing.B) {
 			if err := s.(plugin.TablePreparer).PrepareTable(b.Context(), plugintest.Task(b, 1)); err != nil {
 				b.Fatal(err)
 			}
-			w, err := s.Writer(b.Context(), plugintest.Task(b, 1), nil)
+			w, err := plugin.OpenWriter(b.Context(), s, plugintest.Task(b, 1), nil)
 			if err != nil {
 				b.Fatal(err)
 			}
@@ -73,7 +73,7 @@ func BenchmarkWrite(b *testing.B) {
 			}
 			b.ResetTimer()
 			for _, batch := range batches {
-				if err := w.Write(b.Context(), batch); err != nil {
+				if err := w.Write(b.Context(), 0, batch); err != nil {
 					b.Fatal(err)
 				}
 				batch.Release()

@@ -65,7 +65,7 @@ func pipe(t *testing.T, j plugin.Job, from, to, sourceOptions, sinkOptions strin
 		t.Fatal(err)
 	}
 	defer r.Close()
-	w, err := out.Writer(t.Context(), task, nil)
+	w, err := plugin.OpenWriter(t.Context(), out, task, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -79,7 +79,7 @@ func pipe(t *testing.T, j plugin.Job, from, to, sourceOptions, sinkOptions strin
 				t.Fatal(err)
 			}
 			if e.Batch != nil {
-				if err := w.Write(t.Context(), e.Batch); err != nil {
+				if err := w.Write(t.Context(), 0, e.Batch); err != nil {
 					t.Fatal(err)
 				}
 				done = e.Batch.To.Done

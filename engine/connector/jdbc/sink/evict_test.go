@@ -27,23 +27,23 @@ func TestALostWriterBlocksNobody(t *testing.T) {
 				db := create(t)
 				jdbctest.Exec(t, db, "CREATE TABLE t (id BIGINT PRIMARY KEY, name VARCHAR(50))")
 				s := mustSink(t, db, plugintest.Schema(), exactlyOnce)
-				write := func(attempt int64, from, to int64) singleResumer {
-					w, err := s.Writer(t.Context(), plugintest.Task(t, attempt), nil)
+				write := func(attempt int64, from, to int64) resumer {
+					w, err := plugin.OpenWriter(t.Context(), s, plugintest.Task(t, attempt), nil)
 					if err != nil {
 						t.Fatal(err)
 					}
-					at, _, err := w.(plugin.Resumer).Resume(t.Context(), "s")
+					at, _, err := w.(plugin.Resumer).Resume(t.Context(), 0, "s")
 					if err != nil || at.Rows != from {
 						t.Fatalf("attempt %d resumes at %d, expected %d: %v", attempt, at.Rows, from, err)
 					}
 					b := plugintest.Batch(plugintest.Schema(), "s", from, to)
 					defer b.Release()
-					if err := w.Write(t.Context(), b); err != nil {
+					if err := w.Write(t.Context(), 0, b); err != nil {
 						t.Fatal(err)
 					}
-					return w.(singleResumer)
+					return w.(resumer)
 				}
-				prepare := func(w singleResumer) error {
+				prepare := func(w resumer) error {
 					_, err := w.Prepare(t.Context(), record.Barrier{Kind: record.Checkpoint})
 					return err
 				}
@@ -83,7 +83,7 @@ func TestALostWriterBlocksNobody(t *testing.T) {
 				if err := <-ended; err == nil {
 					t.Error("the lost writer has committed")
 				}
-				for _, w := range []singleResumer{lost, next} {
+				for _, w := range []resumer{lost, next} {
 					if err := w.Close(); err != nil {
 						t.Error(err)
 					}

@@ -42,7 +42,7 @@ func BenchmarkChanges(b *testing.B) {
 				if err := s.(plugin.TablePreparer).PrepareTable(b.Context(), plugintest.Task(b, 1)); err != nil {
 					b.Fatal(err)
 				}
-				w, err := s.Writer(b.Context(), plugintest.Task(b, 1), nil)
+				w, err := plugin.OpenWriter(b.Context(), s, plugintest.Task(b, 1), nil)
 				if err != nil {
 					b.Fatal(err)
 				}
@@ -54,7 +54,7 @@ func BenchmarkChanges(b *testing.B) {
 				}
 				for at := int64(0); at < benchRows; at += 4096 {
 					batch := fives(five(), at, min(at+4096, benchRows))
-					if err := w.Write(b.Context(), batch); err != nil {
+					if err := w.Write(b.Context(), 0, batch); err != nil {
 						b.Fatal(err)
 					}
 					batch.Release()
@@ -64,7 +64,7 @@ func BenchmarkChanges(b *testing.B) {
 					jdbctest.Exec(b, db, "VACUUM ANALYZE t")
 				}
 				var session int
-				if err := w.(singleWriter).conn.QueryRowContext(b.Context(), sessions).Scan(&session); err != nil {
+				if err := w.(*writer).conn.QueryRowContext(b.Context(), sessions).Scan(&session); err != nil {
 					b.Fatal(err)
 				}
 				random := rand.New(rand.NewPCG(1, 1))
@@ -95,7 +95,7 @@ func BenchmarkChanges(b *testing.B) {
 					before := cpu(b, session)
 					b.StartTimer()
 					for _, batch := range batches {
-						if err := w.Write(b.Context(), batch); err != nil {
+						if err := w.Write(b.Context(), 0, batch); err != nil {
 							b.Fatal(err)
 						}
 						batch.Release()

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"seikan/engine/connector/jdbc/jdbctest"
+	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
 	"seikan/engine/record"
 )
@@ -32,7 +33,7 @@ func TestAHistoryOfChanges(t *testing.T) {
 			in := jdbctest.SchemaOf(key, "part int", "name string")
 			jdbctest.Exec(t, db, "CREATE TABLE "+name+" (id "+map[string]string{"numbers": "bigint", "texts": "varchar(20)"}[name]+" NOT NULL, part int NOT NULL, name varchar(20), PRIMARY KEY (id, part))")
 			s := mustSink(t, db, in, "generate_sink_sql = true\n primary_keys = [id, part]\n table = "+name)
-			w, err := s.Writer(t.Context(), plugintest.Task(t, 1), nil)
+			w, err := plugin.OpenWriter(t.Context(), s, plugintest.Task(t, 1), nil)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -68,7 +69,7 @@ func TestAHistoryOfChanges(t *testing.T) {
 				half := len(lines) / 2
 				for _, part := range [][]string{lines[:half], lines[half:]} {
 					b := batch(t, in, part...)
-					if err := w.Write(t.Context(), b); err != nil {
+					if err := w.Write(t.Context(), 0, b); err != nil {
 						t.Fatal(err)
 					}
 					b.Release()
@@ -233,7 +234,7 @@ func TestWritersOfTheSameKeys(t *testing.T) {
 		jdbctest.Exec(t, db, "CREATE TABLE t (id int PRIMARY KEY, name varchar(20))")
 		var writers sync.WaitGroup
 		for n := range 3 {
-			w, err := mustSink(t, db, in, generated+"primary_keys = [id]").Writer(t.Context(), plugintest.Task(t, 1), nil)
+			w, err := plugin.OpenWriter(t.Context(), mustSink(t, db, in, generated+"primary_keys = [id]"), plugintest.Task(t, 1), nil)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -245,7 +246,7 @@ func TestWritersOfTheSameKeys(t *testing.T) {
 						lines = append(lines, fmt.Sprintf("%s|%d|w%d", []string{"+U", "-D"}[(k+n+i)%2], (k*(2*n+7))%40, n))
 					}
 					b := batch(t, in, append(lines, fmt.Sprintf("+I|%d|w%d", 100+10*n+i, n))...)
-					err := w.Write(t.Context(), b)
+					err := w.Write(t.Context(), 0, b)
 					b.Release()
 					if err == nil {
 						_, err = w.Prepare(t.Context(), record.Barrier{})

@@ -48,7 +48,7 @@ func prepareMany(t *testing.T, db string, n int, text string) manyTables {
 		sinks = append(sinks, mustSink(t, db, in, "generate_sink_sql = true\nis_exactly_once = true\n"+text))
 		all = append(all, i)
 	}
-	m := manyTables{t, sinks[0].(plugin.JoinableSink).Join(sinks).(*joined), db}
+	m := manyTables{t, sinks[0].Join(sinks).(*joined), db}
 	m.must(m.PrepareTables(t.Context(), plugintest.Task(t, 1), all, func() error { return nil }))
 	return m
 }

@@ -47,7 +47,7 @@ func TestNothingStaysOpenAfterAFailure(t *testing.T) {
 			return err
 		},
 		"the ledger is no ledger": func(t *testing.T, path string) error {
-			_, err := mustSink(t, path, plugintest.Schema(), exactlyOnce+"ledger_table = v").Writer(t.Context(), task, nil)
+			_, err := plugin.OpenWriter(t.Context(), mustSink(t, path, plugintest.Schema(), exactlyOnce+"ledger_table = v"), task, nil)
 			return err
 		},
 		"a save mode is refused": func(t *testing.T, path string) error {
@@ -103,7 +103,7 @@ func TestASinkSaysWhyAFileCannotBeOpened(t *testing.T) {
 		dir:                "is a directory; name a file in it",
 		dir + "/no/out.db": "directory " + dir + "/no not found; create it",
 	} {
-		_, err := mustSink(t, path, plugintest.Schema(), generated).Writer(t.Context(), plugintest.Task(t, 1), nil)
+		_, err := plugin.OpenWriter(t.Context(), mustSink(t, path, plugintest.Schema(), generated), plugintest.Task(t, 1), nil)
 		jdbctest.WantError(t, err, want, "jdbc:sqlite:"+path)
 		if !retry.IsPermanent(err) {
 			t.Errorf("%v: would be tried again", err)

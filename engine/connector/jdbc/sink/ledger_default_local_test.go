@@ -32,7 +32,7 @@ func TestOnlyASourceWithPositionsNeedsALedger(t *testing.T) {
 		if got, err := s.(plugin.GuaranteeReporter).Guarantee(t.Context()); got != plugin.Idempotent || err != nil {
 			t.Errorf("%s: %s", name, got)
 		}
-		w, err := s.Writer(t.Context(), plugintest.Task(t, 1), nil)
+		w, err := plugin.OpenWriter(t.Context(), s, plugintest.Task(t, 1), nil)
 		if err != nil {
 			t.Fatal(err)
 		}

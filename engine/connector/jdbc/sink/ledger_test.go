@@ -36,13 +36,13 @@ func (c copier) run(attempt int64, splits []plugin.Split, flushes int) (finished
 		t.Fatal(err)
 	}
 	defer r.Close()
-	w, err := c.sink.Writer(t.Context(), task, nil)
+	w, err := plugin.OpenWriter(t.Context(), c.sink, task, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer w.Close()
 	for _, split := range splits {
-		at, known, err := w.(plugin.Resumer).Resume(t.Context(), split.ID)
+		at, known, err := w.(plugin.Resumer).Resume(t.Context(), 0, split.ID)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -67,7 +67,7 @@ func (c copier) run(attempt int64, splits []plugin.Split, flushes int) (finished
 			if c.write != nil {
 				killed, err = c.write(w, e.Batch)
 			} else {
-				err = w.Write(t.Context(), e.Batch)
+				err = w.Write(t.Context(), 0, e.Batch)
 			}
 			if err != nil {
 				t.Fatal(err)
@@ -78,7 +78,7 @@ func (c copier) run(attempt int64, splits []plugin.Split, flushes int) (finished
 			}
 			done = e.Batch.To.Done
 			e.Batch.Release()
-			if w.(plugin.BufferedWriter).Buffered() == 0 && !done {
+			if w.(plugin.BufferedWriter).Buffered(0) == 0 && !done {
 				flushes--
 				if flushes == 0 {
 					return false
@@ -132,14 +132,14 @@ func TestRowsThatComeFromOneAreWrittenTogether(t *testing.T) {
 	batches, kills := 0, 0
 	c := copier{t: t, source: source, sink: mustSink(t, out, schema, exactlyOnce+"batch_size = 100"), write: func(w plugin.Writer, b *record.Batch) (bool, error) {
 		if b.Rows() == 0 {
-			return false, w.Write(t.Context(), b)
+			return false, w.Write(t.Context(), 0, b)
 		}
 		all := expanded(t, b, 3)
 		defer all.Release()
 		cut := all.Rows()/2 + 1
 		first := all.Slice(0, cut).Part()
 		defer first.Release()
-		if err := w.Write(t.Context(), first); err != nil {
+		if err := w.Write(t.Context(), 0, first); err != nil {
 			return false, err
 		}
 		batches++
@@ -149,7 +149,7 @@ func TestRowsThatComeFromOneAreWrittenTogether(t *testing.T) {
 		}
 		rest := all.Slice(cut, all.Rows())
 		defer rest.Release()
-		return false, w.Write(t.Context(), rest)
+		return false, w.Write(t.Context(), 0, rest)
 	}}
 	if err := c.sink.(plugin.TablePreparer).PrepareTable(t.Context(), plugintest.Task(t, 1)); err != nil {
 		t.Fatal(err)
@@ -221,14 +221,14 @@ func TestAnOlderAttemptWritesNothingMore(t *testing.T) {
 	if err := s.(plugin.TablePreparer).PrepareTable(t.Context(), old); err != nil {
 		t.Fatal(err)
 	}
-	w, err := s.Writer(t.Context(), old, nil)
+	w, err := plugin.OpenWriter(t.Context(), s, old, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer w.Close()
 	b := plugintest.Batch(plugintest.Schema(), "s", 0, 5)
 	defer b.Release()
-	if err := w.Write(t.Context(), b); err != nil {
+	if err := w.Write(t.Context(), 0, b); err != nil {
 		t.Fatal(err)
 	}
 	if err := write(t, s, newer, plugintest.Batch(plugintest.Schema(), "s", 0, 3)); err != nil {
@@ -239,7 +239,7 @@ func TestAnOlderAttemptWritesNothingMore(t *testing.T) {
 	if !errors.Is(err, ledger.ErrFenced) {
 		t.Error("the error is not ErrFenced")
 	}
-	_, _, err = w.(plugin.Resumer).Resume(t.Context(), "s")
+	_, _, err = w.(plugin.Resumer).Resume(t.Context(), 0, "s")
 	jdbctest.WantError(t, err, "newer attempt")
 	jdbctest.WantRows(t, jdbctest.Rows(t, path, "SELECT count(*) FROM t"), "3")
 	// Save modes of an old attempt are too late, as well.
@@ -291,13 +291,13 @@ func TestFinishedRunsLeaveNoPositions(t *testing.T) {
 	}
 	finish(first, "1")
 	jdbctest.WantRows(t, jdbctest.Rows(t, path, "SELECT DISTINCT run_id FROM seikan_ledger"), "2")
-	w, err := s.Writer(t.Context(), first, nil)
+	w, err := plugin.OpenWriter(t.Context(), s, first, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
 	finish(second, "0")
 	finish(second, "0")
-	if _, _, err := w.(plugin.Resumer).Resume(t.Context(), "s"); err != nil { // it has seen the table before it was dropped
+	if _, _, err := w.(plugin.Resumer).Resume(t.Context(), 0, "s"); err != nil { // it has seen the table before it was dropped
 		t.Error(err)
 	}
 	if err := w.Close(); err != nil {

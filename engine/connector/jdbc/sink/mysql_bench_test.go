@@ -19,7 +19,7 @@ func BenchmarkMySQL(b *testing.B) {
 			if err := s.(plugin.TablePreparer).PrepareTable(b.Context(), plugintest.Task(b, 1)); err != nil {
 				b.Fatal(err)
 			}
-			w, err := s.Writer(b.Context(), plugintest.Task(b, 1), nil)
+			w, err := plugin.OpenWriter(b.Context(), s, plugintest.Task(b, 1), nil)
 			if err != nil {
 				b.Fatal(err)
 			}
@@ -27,7 +27,7 @@ func BenchmarkMySQL(b *testing.B) {
 			b.ResetTimer()
 			for at := int64(0); at < int64(b.N); at += 4096 {
 				batch := fives(five(), at, min(at+4096, int64(b.N)))
-				if err := w.Write(b.Context(), batch); err != nil {
+				if err := w.Write(b.Context(), 0, batch); err != nil {
 					b.Fatal(err)
 				}
 				batch.Release()

@@ -63,7 +63,7 @@ func TestAlteredColumnsKeepOrFollowTheirCollation(t *testing.T) {
 		if err := s.(plugin.TablePreparer).PrepareTable(t.Context(), task); err != nil {
 			t.Fatal(err)
 		}
-		w, err := s.Writer(t.Context(), task, nil)
+		w, err := plugin.OpenWriter(t.Context(), s, task, nil)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -76,7 +76,7 @@ func TestAlteredColumnsKeepOrFollowTheirCollation(t *testing.T) {
 			c := schema.Columns[0]
 			c.Source, c.Collation = step.source, step.collation
 			change := &record.SchemaChange{Before: schema, After: schema.WithColumns([]record.Column{c}), Changes: []record.ColumnChange{{Kind: record.ModifyColumn, OldName: "k", Column: c}}}
-			if err := w.(plugin.SchemaChanger).ChangeSchema(t.Context(), change); err != nil {
+			if err := w.(plugin.SchemaChanger).ChangeSchema(t.Context(), 0, change); err != nil {
 				t.Fatal(err)
 			}
 			jdbctest.WantRows(t, jdbctest.Rows(t, db, keyCollation+"'t' AND column_type = '"+step.source+"'"), step.want)

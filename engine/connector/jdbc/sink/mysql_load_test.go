@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"seikan/engine/connector/jdbc/jdbctest"
+	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
 
@@ -16,14 +17,14 @@ func loaded(t *testing.T, db, text string, schema *record.Schema, lines ...strin
 	t.Helper()
 	task, bad := jdbctest.Tolerant(t)
 	s := mustSink(t, db, schema, text)
-	w, err := s.Writer(t.Context(), task, nil)
+	w, err := plugin.OpenWriter(t.Context(), s, task, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer w.Close()
 	b := batch(t, schema, lines...)
 	defer b.Release()
-	if err := w.Write(t.Context(), b); err != nil {
+	if err := w.Write(t.Context(), 0, b); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := w.Prepare(t.Context(), record.Barrier{Kind: record.CompletedPoint}); err != nil {
@@ -33,7 +34,7 @@ func loaded(t *testing.T, db, text string, schema *record.Schema, lines ...strin
 		refused = append(refused, string(row.Raw)+": "+row.Err.Error())
 	}
 	for name, count := range map[string]*int{"Com_load": &loads, "Com_insert": &inserts} {
-		if err := w.(singleWriter).conn.QueryRowContext(t.Context(), "SHOW SESSION STATUS LIKE '"+name+"'").Scan(&name, count); err != nil {
+		if err := w.(*writer).conn.QueryRowContext(t.Context(), "SHOW SESSION STATUS LIKE '"+name+"'").Scan(&name, count); err != nil {
 			t.Fatal(err)
 		}
 	}

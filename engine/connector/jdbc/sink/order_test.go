@@ -20,7 +20,7 @@ import (
 type replica struct {
 	*testing.T
 	db         string
-	w          plugin.MultiTableWriter
+	w          plugin.Writer
 	inputs     []*record.Schema
 	at         int64
 	consistent bool
@@ -51,7 +51,7 @@ func newReplica(t *testing.T, db string, mirror bool, text string, tables ...str
 	task := plugintest.Task(t, 1)
 	task.Completes = true
 	var err error
-	r.w, err = sinks[0].(plugin.JoinableSink).Join(sinks).Writer(t.Context(), task, make([][]plugin.State, len(sinks)))
+	r.w, err = sinks[0].Join(sinks).Writer(t.Context(), task, make([][]plugin.State, len(sinks)))
 	r.must(err)
 	t.Cleanup(func() { r.w.Close() })
 	return r

@@ -27,7 +27,7 @@ type preparation struct {
 	allowed func() error
 }
 
-// PrepareTables implements plugin.MultiTablePreparer. With a ledger, the save modes take effect once per run, no matter how often it is
+// PrepareTables implements plugin.JoinedPreparer. With a ledger, the save modes take effect once per run, no matter how often it is
 // called, and never after a newer attempt has applied them.
 func (j *joined) PrepareTables(ctx context.Context, task plugin.Task, tables []int, allowed func() error) error {
 	first := j.first

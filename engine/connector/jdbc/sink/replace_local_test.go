@@ -41,7 +41,7 @@ func start(t *testing.T, s plugin.Sink, job string, subtask int, pending []plugi
 			t.Fatal(err)
 		}
 	}
-	if r.writer, err = s.Writer(t.Context(), r.task, states); err != nil {
+	if r.writer, err = plugin.OpenWriter(t.Context(), s, r.task, states); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { r.writer.Close() })
@@ -52,11 +52,11 @@ func (r *run) prepare(kind record.BarrierKind, from, to int64) []plugin.State {
 	r.t.Helper()
 	b := plugintest.Batch(plugintest.Schema(), "s", from, to)
 	defer b.Release()
-	if err := r.writer.Write(r.t.Context(), b); err != nil {
+	if err := r.writer.Write(r.t.Context(), 0, b); err != nil {
 		r.t.Fatal(err)
 	}
 	r.at++
-	p, err := r.writer.Prepare(r.t.Context(), record.Barrier{Checkpoint: r.at, Kind: kind})
+	p, err := plugintest.Prepare(r.t.Context(), r.writer, record.Barrier{Checkpoint: r.at, Kind: kind})
 	if err != nil {
 		r.t.Fatal(err)
 	}

@@ -151,7 +151,7 @@ func TestOfOverlappingRunsTheLaterReplacesAllRows(t *testing.T) {
 		b.commit(b.prepare(record.CompletedPoint, 5, 8))
 		more := plugintest.Batch(plugintest.Schema(), "s", 3, 4)
 		defer more.Release()
-		jdbctest.WantError(t, a.writer.Write(t.Context(), more), "another job has replaced", "job (3)")
+		jdbctest.WantError(t, a.writer.Write(t.Context(), 0, more), "another job has replaced", "job (3)")
 		jdbctest.WantRows(t, idsOf(t, path), "6 7 8")
 	})
 }

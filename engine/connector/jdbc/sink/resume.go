@@ -13,16 +13,16 @@ import (
 // resumer is a writer with a ledger.
 type resumer struct{ *writer }
 
-// Resume implements plugin.MultiTableResumer.
+// Resume implements plugin.Resumer.
 func (w resumer) Resume(ctx context.Context, table int, split string) (record.Position, bool, error) {
 	at, err := w.positions.Resume(ctx, table, split)
 	return at, at.Rows > 0 || at.Done, err
 }
 
-// StoredRows implements plugin.MultiTableResumer.
+// StoredRows implements plugin.Resumer.
 func (w resumer) StoredRows(split string) map[int]int64 { return w.positions.StoredRows(split) }
 
-// NewRows implements plugin.MultiTableResumer.
+// NewRows implements plugin.Resumer.
 func (w resumer) NewRows() int64 { return w.positions.NewRows() }
 
 // resumeTransaction is ledger.Writer.Transact.

@@ -84,18 +84,18 @@ func write(t testing.TB, s plugin.Sink, task plugin.Task, batches ...*record.Bat
 	if err := s.(plugin.TablePreparer).PrepareTable(t.Context(), task); err != nil {
 		return err
 	}
-	w, err := s.Writer(t.Context(), task, nil)
+	w, err := plugin.OpenWriter(t.Context(), s, task, nil)
 	if err != nil {
 		return err
 	}
 	defer w.Close()
 	for _, b := range batches {
-		if err := w.Write(t.Context(), b); err != nil {
+		if err := w.Write(t.Context(), 0, b); err != nil {
 			return err
 		}
 		b.Release()
 	}
-	p, err := w.Prepare(t.Context(), record.Barrier{Kind: record.CompletedPoint})
+	p, err := plugintest.Prepare(t.Context(), w, record.Barrier{Kind: record.CompletedPoint})
 	if err != nil {
 		return err
 	}
@@ -265,7 +265,7 @@ func TestWritersOfOneFileTakeTurns(t *testing.T) {
 		wait.Go(func() {
 			task := plugintest.Task(t, 1)
 			task.Subtask = i
-			w, err := s.Writer(t.Context(), task, nil)
+			w, err := plugin.OpenWriter(t.Context(), s, task, nil)
 			if err != nil {
 				t.Error(err)
 				return
@@ -274,7 +274,7 @@ func TestWritersOfOneFileTakeTurns(t *testing.T) {
 			split := fmt.Sprint("s", i)
 			for from := int64(0); from < 5000; from += 1000 {
 				b := plugintest.Batch(plugintest.Schema(), split, from, from+1000)
-				if err := w.Write(t.Context(), b); err != nil {
+				if err := w.Write(t.Context(), 0, b); err != nil {
 					t.Error(err)
 				}
 				b.Release()

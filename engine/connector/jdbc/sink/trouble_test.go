@@ -112,19 +112,19 @@ func TestACommitWithoutAnAnswerIsNotRepeated(t *testing.T) {
 			t.Fatal(err)
 		}
 		attempt := func(n int64) (record.Position, error) {
-			w, err := s.Writer(t.Context(), plugintest.Task(t, n), nil)
+			w, err := plugin.OpenWriter(t.Context(), s, plugintest.Task(t, n), nil)
 			if err != nil {
 				t.Fatal(err)
 			}
 			defer w.Close()
-			at, _, err := w.(plugin.Resumer).Resume(t.Context(), "s")
+			at, _, err := w.(plugin.Resumer).Resume(t.Context(), 0, "s")
 			if err != nil {
 				t.Fatal(err)
 			}
 			l.cut.Store(n == 1)
 			b := batch(t, in, "+I|1|a", "+I|2|b")
 			defer b.Release()
-			if err := w.Write(t.Context(), b); err != nil {
+			if err := w.Write(t.Context(), 0, b); err != nil {
 				t.Fatal(err)
 			}
 			_, err = w.Prepare(t.Context(), record.Barrier{Kind: record.CompletedPoint})

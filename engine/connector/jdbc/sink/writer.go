@@ -54,8 +54,8 @@ type writer struct {
 	record func(ctx context.Context) error // stores the positions inside the transaction; may be nil
 }
 
-// Writer implements plugin.MultiTableSink.
-func (j *joined) Writer(ctx context.Context, task plugin.Task, states [][]plugin.State) (plugin.MultiTableWriter, error) {
+// Writer implements plugin.JoinedSink.
+func (j *joined) Writer(ctx context.Context, task plugin.Task, states [][]plugin.State) (plugin.Writer, error) {
 	w, err := j.newWriter(ctx, task, states)
 	switch {
 	case err != nil:
@@ -122,7 +122,7 @@ func (w *writer) setUp(ctx context.Context, tables []*sink, states [][]plugin.St
 	return nil
 }
 
-// Write implements plugin.MultiTableWriter.
+// Write implements plugin.Writer.
 func (w *writer) Write(ctx context.Context, table int, b *record.Batch) error {
 	if err := w.act(ctx); err != nil { // a restart does not repeat actions once the ledger has a position after them
 		return err
@@ -178,7 +178,7 @@ func (w *writer) flushIfFull(ctx context.Context, last *record.Batch) error {
 	return nil
 }
 
-// Prepare implements plugin.MultiTableWriter.
+// Prepare implements plugin.Writer.
 func (w *writer) Prepare(ctx context.Context, barrier record.Barrier) ([]plugin.Prepared, error) {
 	if err := w.flush(ctx); err != nil {
 		return nil, err
@@ -226,10 +226,10 @@ func (w *writer) Flush(ctx context.Context) error {
 	return w.flush(ctx)
 }
 
-// Buffered implements plugin.MultiTableBuffered.
+// Buffered implements plugin.BufferedWriter.
 func (w *writer) Buffered(table int) int64 { return int64(w.tables[table].rows) }
 
-// ChangeSchema implements plugin.MultiTableSchemaChanger.
+// ChangeSchema implements plugin.SchemaChanger.
 func (w *writer) ChangeSchema(ctx context.Context, table int, change *record.SchemaChange) error {
 	if err := w.flush(ctx); err != nil {
 		return err
@@ -258,7 +258,7 @@ func (w *writer) ChangeSchema(ctx context.Context, table int, change *record.Sch
 	return t.blame(t.changeSchema(ctx, change, others))
 }
 
-// Close implements plugin.MultiTableWriter.
+// Close implements plugin.Writer.
 func (w *writer) Close() (err error) {
 	for _, t := range w.waiting {
 		t.release()

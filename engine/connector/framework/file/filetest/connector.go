@@ -267,12 +267,12 @@ func write(t testing.TB, s plugin.Sink, n int64) {
 		}
 	}
 	must(s.(plugin.TablePreparer).PrepareTable(t.Context(), task))
-	w, err := s.Writer(t.Context(), task, nil)
+	w, err := plugin.OpenWriter(t.Context(), s, task, nil)
 	must(err)
 	b := plugintest.Batch(plugintest.Schema(), "s", 0, n)
 	defer b.Release()
-	must(w.Write(t.Context(), b))
-	p, err := w.Prepare(t.Context(), record.Barrier{Checkpoint: 9, Kind: record.CompletedPoint})
+	must(w.Write(t.Context(), 0, b))
+	p, err := plugintest.Prepare(t.Context(), w, record.Barrier{Checkpoint: 9, Kind: record.CompletedPoint})
 	must(err)
 	committer, err := s.Committer(t.Context(), task)
 	must(err)

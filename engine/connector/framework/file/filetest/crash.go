@@ -79,7 +79,7 @@ func (c Case) play(t *testing.T, r *rand.Rand, dir, options string, rows int64) 
 		committer, err := s.Committer(t.Context(), task)
 		must(err)
 		must(committer.Recover(t.Context(), kept.pending))
-		w, err := s.Writer(t.Context(), task, kept.writer)
+		w, err := plugin.OpenWriter(t.Context(), s, task, kept.writer)
 		must(err)
 		kept.pending = nil
 		return &attempt{writer: w, committer: committer, rows: kept.rows}
@@ -88,11 +88,11 @@ func (c Case) play(t *testing.T, r *rand.Rand, dir, options string, rows int64) 
 		b := plugintest.Batch(schema, "s", a.rows, a.rows+n)
 		defer b.Release()
 		a.rows += n
-		return a.writer.Write(t.Context(), b)
+		return a.writer.Write(t.Context(), 0, b)
 	}
 	prepare := func(a *attempt, kind record.BarrierKind) (plugin.Prepared, error) {
 		checkpoint++ // numbers are never reused
-		p, err := a.writer.Prepare(t.Context(), record.Barrier{Checkpoint: checkpoint, Kind: kind})
+		p, err := plugintest.Prepare(t.Context(), a.writer, record.Barrier{Checkpoint: checkpoint, Kind: kind})
 		a.reported = append(a.reported, p.Commits...)
 		return p, err
 	}

@@ -1,0 +1,54 @@
+package plugin
+
+import (
+	"context"
+	"strings"
+)
+
+// JoinedSink is the target of one or more tables that share a writer. They are numbered from 0, in the order given to
+// Sink.Join.
+type JoinedSink interface {
+	// Writer is called once per subtask and replica. states has, by table, the states of its predecessors, oldest
+	// first. At a fresh start the tables have none.
+	Writer(ctx context.Context, task Task, states [][]State) (Writer, error)
+}
+
+// JoinedPreparer is a JoinedSink that applies the save modes of its tables, which are TablePreparers, together.
+type JoinedPreparer interface {
+	// PrepareTables is TablePreparer.PrepareTable for some of the tables. It calls allowed before it changes each one, and stops if that
+	// fails. Its errors name their table.
+	PrepareTables(ctx context.Context, task Task, tables []int, allowed func() error) error
+	// PreparesConcurrently reports whether PrepareTables may be called for other tables at the same time, after the first call has returned.
+	PreparesConcurrently() bool
+}
+
+// TargetChecker is a JoinedSink that examines its target when a job file is only checked.
+type TargetChecker interface {
+	// CheckTarget changes nothing. An error means that the job cannot write; warnings go to Job.Log.
+	CheckTarget(ctx context.Context) error
+}
+
+// Completer is a JoinedSink with work that must follow all rows, such as adding constraints.
+type Completer interface {
+	// Complete is called when all rows of a pipeline are committed. It may take long. After an error the pipeline restarts, so it
+	// must be idempotent.
+	Complete(ctx context.Context, task Task) error
+}
+
+// SkippedObjects lists the objects that were not copied, such as views. A Completer logs it as the value of an attribute of one warning.
+type SkippedObjects []string
+
+// String separates the items by semicolons.
+func (l SkippedObjects) String() string { return strings.Join(l, "; ") }
+
+// Finisher is a JoinedSink that keeps bookkeeping data in its target while a job runs.
+type Finisher interface {
+	// Finished removes that data. It is called when all rows of a pipeline are committed; an error is only logged.
+	Finished(ctx context.Context, task Task) error
+}
+
+// SinkReleaser is a JoinedSink that keeps uncommitted rows in its target for a restore.
+type SinkReleaser interface {
+	// Release removes them. It is called when the job was canceled without a savepoint, or a new one has taken its place; an error is only logged.
+	Release(ctx context.Context, task Task) error
+}
