@@ -248,7 +248,7 @@ func (b *builder) pipelines(sources, order, sinks []*node) *Plan {
 		b.replacesEarlier(plan)
 		b.warnOfMissedRows(plan)
 		b.warnOfFixedColumns(plan)
-		b.guarantees(plan)
+		b.checkGuarantees(plan)
 		for i, p := range plan.Pipelines {
 			b.announceKeys(p)
 			if err := b.changes(p); err != nil {

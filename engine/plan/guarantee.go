@@ -75,30 +75,35 @@ func (s *SinkNode) settle(ctx context.Context) (err error) {
 	return nil
 }
 
-// guarantees rejects jobs that require a guarantee that cannot be met.
-func (b *builder) guarantees(plan *Plan) {
+// checkGuarantees rejects jobs that require a guarantee that cannot be met.
+func (b *builder) checkGuarantees(plan *Plan) {
 	for _, p := range plan.Pipelines {
 		for _, s := range p.Sinks {
-			d := p.Deliver(s)
-			if d.ExactlyOnce || s.Guarantee < plugin.TwoPhaseCommit || s.Guarantee == plugin.TwoPhaseCommit && !asks(s) {
+			delivery := p.Deliver(s)
+			if delivery.ExactlyOnce || !s.requiresExactlyOnce() {
 				continue
 			}
 			at := s.Tables[0].Options.Pos()
-			if asks(s) {
-				at = s.Tables[0].Options.KeyPos("is_exactly_once")
+			if s.exactlyOnceGiven() {
+				at = s.Tables[0].Options.KeyPos(s.Factory.ExactlyOnceOption)
 			}
-			problem := conf.Diagnostic{Code: "CFG-070", Pos: at, Warning: b.env.BestEffort,
-				Message: fmt.Sprintf("%s → %s cannot be exactly-once: %s", p.Source.Action, s.Action, d.Reason),
-				Help:    "turn the sink's exactly-once option off, or accept repeated rows with env { guarantee = best-effort }"}
-			b.problems.Add(problem)
+			b.problems.Add(conf.Diagnostic{Code: "CFG-070", Pos: at, Warning: b.env.BestEffort,
+				Message: fmt.Sprintf("%s → %s cannot be exactly-once: %s", p.Source.Action, s.Action, delivery.Reason),
+				Help:    "turn the sink's exactly-once option off, or accept repeated rows with env { guarantee = best-effort }"})
 		}
 	}
 }
 
-// asks reports whether the job file enables exactly-once for a sink that does not do so by default.
-func asks(s *SinkNode) bool {
-	o := s.Tables[0].Options
-	return s.Factory.Spec.Find("is_exactly_once") != nil && o.Given("is_exactly_once") && o.Bool("is_exactly_once")
+// requiresExactlyOnce reports whether it is a problem if rows do not reach the sink exactly once. A sink that merely
+// stages its rows by default accepts that.
+func (s *SinkNode) requiresExactlyOnce() bool {
+	return s.Guarantee == plugin.Ledger || s.Guarantee == plugin.TwoPhaseCommit && s.exactlyOnceGiven()
+}
+
+// exactlyOnceGiven reports whether the job file turns the sink's exactly-once option on.
+func (s *SinkNode) exactlyOnceGiven() bool {
+	key, options := s.Factory.ExactlyOnceOption, s.Tables[0].Options
+	return key != "" && options.Given(key) && options.Bool(key)
 }
 
 // DirtySchema returns the schema of the rows that dirty.sink receives.

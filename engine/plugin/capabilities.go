@@ -1,7 +1,7 @@
 package plugin
 
-// The optional interfaces of connectors, each group below the interface that it extends. The engine finds them by type assertion, so a
-// wrong signature silently disables one. A connector therefore asserts those that it implements:
+// The optional interfaces of connectors, each group below the interface that it extends. The engine finds them by type
+// assertion, so a wrong signature silently disables one. A connector therefore asserts those that it implements:
 //
 //	var _ plugin.Flusher = (*writer)(nil)
 type (

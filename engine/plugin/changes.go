@@ -6,11 +6,13 @@ import (
 	"seikan/engine/record"
 )
 
-// ChangeSource is a Source for change data capture: it takes a snapshot, then streams the database's log. See record.Batch.FromLog.
+// ChangeSource is a Source for change data capture: it takes a snapshot, then streams the database's log. See
+// record.Batch.FromLog.
 type ChangeSource interface {
 	// OldRows describes the tables whose deletes and old rows lack columns, by name. It may connect.
 	OldRows(ctx context.Context) (map[string]OldRows, error)
-	// OmitUnchanged allows updates of some tables to leave out values, see record.RowNote.Unchanged. It is called before any reader is opened.
+	// OmitUnchanged allows updates of some tables to leave out values, see record.RowNote.Unchanged. It is called
+	// before any reader is opened.
 	OmitUnchanged(tables []string)
 }
 
@@ -38,8 +40,8 @@ type HistoryTransform interface {
 	RecordsChanges()
 }
 
-// ColumnDeriver is a Transform that knows where its columns come from. For other transforms, a column is taken to come from the one with its
-// name or its place in the primary key, and otherwise from all.
+// ColumnDeriver is a Transform that knows where its columns come from. For other transforms, a column is taken to come
+// from the one with its name or its place in the primary key, and otherwise from all.
 type ColumnDeriver interface {
 	// DerivedFrom returns the input columns from which a column of Schema is computed.
 	DerivedFrom(column int) []int

@@ -10,8 +10,9 @@ import (
 	"seikan/engine/jobfile/option"
 )
 
-// ConnectFunc tests the connection of a block, for the console's forms. opts has the options of the group
-// Connection alone, see option.Spec.ForConnection. It reads names only, never rows, and changes nothing. search limits Tables to names that contain it, ignoring case.
+// ConnectFunc tests the connection of a block, for the console's forms. opts has the options of the group Connection
+// alone, see option.Spec.ForConnection. It reads names only, never rows, and changes nothing. search limits Tables to
+// names that contain it, ignoring case.
 type ConnectFunc func(ctx context.Context, job Job, opts *option.Values, search string) (Connection, error)
 
 // MaxTables is how many names a Connection has at most.
@@ -25,7 +26,7 @@ type Connection struct {
 	Option string   // the option that takes one of Tables as it is written there; "" if none does
 }
 
-// List sets Tables and More.
+// List sorts names, and sets Tables and More from them.
 func (c *Connection) List(names []string) {
 	slices.Sort(names)
 	c.Tables = names[:min(len(names), MaxTables)]
@@ -37,7 +38,8 @@ func MatchesSearch(name, search string) bool {
 	return strings.Contains(strings.ToLower(name), strings.ToLower(search))
 }
 
-// Resolve returns a block with the options of its named connection, if it has one. The error has the position of the reference.
+// Resolve returns a block with the options of its named connection, if it has one. The error has the position of the
+// reference.
 func (j Job) Resolve(ctx context.Context, spec *option.Spec, block *conf.Node) (*conf.Node, error) {
 	name := spec.ConnectionName(block)
 	if name == "" {

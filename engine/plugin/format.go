@@ -15,7 +15,8 @@ import (
 // in an archive.
 var ErrNotSeekable = errors.New("the content is a stream")
 
-// PiecesPerTask is about how many pieces of a source's files each of its readers gets, so that they end at about the same time.
+// PiecesPerTask is about how many pieces of a source's files each of its readers gets, so that they end at about the
+// same time.
 const PiecesPerTask = 4
 
 // File is one input file as a format sees it, decompressed.
@@ -41,9 +42,11 @@ type ReaderAtCloser interface {
 
 // Prefetcher is a ReaderAtCloser that fetches data before it is read.
 type Prefetcher interface {
-	// PrefetchUntil indicates that the reads from now on will probably end at an offset, so that nothing after it is fetched for them.
+	// PrefetchUntil indicates that the reads from now on will probably end at an offset, so that nothing after it is
+	// fetched for them.
 	PrefetchUntil(offset int64)
-	// Prefetch indicates that these ranges, and no others, are about to be read concurrently, each from its start to its end.
+	// Prefetch indicates that these ranges, and no others, are about to be read concurrently, each from its start to
+	// its end.
 	Prefetch(ranges []Range)
 }
 
@@ -63,8 +66,8 @@ func PrefetchUntil(r io.ReaderAt, offset int64) {
 
 // IsRemote reports whether r reads from a server, where reading a part twice costs about as much as parsing it.
 func IsRemote(r io.ReaderAt) bool {
-	told, ok := r.(interface{ Remote() bool })
-	return ok && told.Remote()
+	file, ok := r.(interface{ Remote() bool })
+	return ok && file.Remote()
 }
 
 // IsUnavailable reports whether a file could not be opened, rather than its content being wrong. If a format only looks
@@ -115,6 +118,7 @@ type FileReading interface {
 type FileWriting interface {
 	// Extension is codec suffix and format suffix: ".snappy.parquet".
 	Extension() string
+	// Create returns the encoder of a new file that is written to w.
 	Create(w io.Writer) (FileEncoder, error)
 }
 

@@ -54,7 +54,8 @@ type Recognized struct {
 	Optional int           // see infer.Header
 	// Observed indicates that the values are in Probe.Values. Otherwise, they are read as strings to find their types.
 	Observed bool
-	// Partial indicates that Probe.Size was too small, and that a reader would not notice if the rest of the file had other columns.
+	// Partial indicates that Probe.Size was too small, and that a reader would not notice if the rest of the file had
+	// other columns.
 	Partial   bool
 	Encoding  string   // character set of text files
 	Delimiter string   // between the fields, or ""
@@ -75,7 +76,8 @@ type mismatch struct{ error }
 
 func (m mismatch) Unwrap() error { return m.error }
 
-// Mismatch marks the error for data that does not fit the schema or the options of a source, which may have been inferred from a sample.
+// Mismatch marks the error for data that does not fit the schema or the options of a source, which may have been
+// inferred from a sample.
 func Mismatch(err error) error { return mismatch{err} }
 
 // MismatchOf returns the error in a chain that was marked by Mismatch, or nil.
@@ -86,18 +88,20 @@ func MismatchOf(err error) error {
 
 // Sampler is a Source that chooses what to read of large data, so that a sample shows all of it.
 type Sampler interface {
-	// Sample returns splits from which to read about size bytes, each as many. all says that the splits are all there are.
+	// Sample returns splits from which to read about size bytes in equal shares. all says that the splits are all there
+	// are.
 	Sample(ctx context.Context, size int64) (splits []Split, all bool, err error)
 }
 
-// ReadSample reads about size bytes of a source. all says that these were all rows.
-func ReadSample(ctx context.Context, task Task, s Source, size int64, see func(*record.Batch)) (all bool, err error) {
+// ReadSample passes about size bytes of a source to yield. all says that these were all rows.
+func ReadSample(ctx context.Context, task Task, s Source, size int64, yield func(*record.Batch)) (all bool, err error) {
 	splits, all, err := sampleSplits(ctx, task, s, size)
 	if err != nil {
 		return false, err
 	}
 	for i, split := range splits {
-		n, ended, err := readSome(ctx, task, s, split, size/int64(len(splits)-i), see)
+		share := size / int64(len(splits)-i) // what earlier splits did not use is left for the others
+		n, ended, err := readSome(ctx, task, s, split, share, yield)
 		if err != nil {
 			return false, err
 		}
@@ -107,6 +111,7 @@ func ReadSample(ctx context.Context, task Task, s Source, size int64, see func(*
 	return all, nil
 }
 
+// sampleSplits returns the splits from which to take a sample, and whether the source has no others.
 func sampleSplits(ctx context.Context, task Task, s Source, size int64) ([]Split, bool, error) {
 	if sampler, ok := s.(Sampler); ok {
 		return sampler.Sample(ctx, size)
@@ -125,7 +130,7 @@ func sampleSplits(ctx context.Context, task Task, s Source, size int64) ([]Split
 }
 
 // readSome reads a split until it has read size bytes. It returns their number, and whether the split has ended.
-func readSome(ctx context.Context, task Task, s Source, split Split, size int64, see func(*record.Batch)) (n int64, ended bool, err error) {
+func readSome(ctx context.Context, task Task, s Source, split Split, size int64, yield func(*record.Batch)) (n int64, ended bool, err error) {
 	r, err := s.Reader(ctx, task)
 	if err != nil {
 		return 0, false, err
@@ -135,10 +140,7 @@ func readSome(ctx context.Context, task Task, s Source, split Split, size int64,
 		return 0, false, err
 	}
 	for n < size && !ended {
-		e, err := r.Poll(ctx)
-		if err == nil {
-			err = ctx.Err()
-		}
+		e, err := poll(ctx, r)
 		if err != nil {
 			return n, false, fmt.Errorf("read a sample: %w", err)
 		}
@@ -146,7 +148,7 @@ func readSome(ctx context.Context, task Task, s Source, split Split, size int64,
 			continue
 		}
 		if e.Batch.Rows() > 0 {
-			see(e.Batch)
+			yield(e.Batch)
 			n += e.Batch.Bytes
 		}
 		ended = e.Batch.To.Done

@@ -15,10 +15,11 @@ type JoinedSink interface {
 
 // JoinedPreparer is a JoinedSink that applies the save modes of its tables, which are TablePreparers, together.
 type JoinedPreparer interface {
-	// PrepareTables is TablePreparer.PrepareTable for some of the tables. It calls allowed before it changes each one, and stops if that
-	// fails. Its errors name their table.
+	// PrepareTables is TablePreparer.PrepareTable for some of the tables. It calls allowed before it changes each one,
+	// and stops if that fails. Its errors name their table.
 	PrepareTables(ctx context.Context, task Task, tables []int, allowed func() error) error
-	// PreparesConcurrently reports whether PrepareTables may be called for other tables at the same time, after the first call has returned.
+	// PreparesConcurrently reports whether PrepareTables may be called for other tables at the same time, after the
+	// first call has returned.
 	PreparesConcurrently() bool
 }
 
@@ -30,12 +31,12 @@ type TargetChecker interface {
 
 // Completer is a JoinedSink with work that must follow all rows, such as adding constraints.
 type Completer interface {
-	// Complete is called when all rows of a pipeline are committed. It may take long. After an error the pipeline restarts, so it
-	// must be idempotent.
-	Complete(ctx context.Context, task Task) error
+	// Complete is called when all rows of a pipeline are committed. It may take long. After an error the pipeline
+	// restarts, so it must be idempotent. The engine reports the skipped objects to the user, also after an error.
+	Complete(ctx context.Context, task Task) (SkippedObjects, error)
 }
 
-// SkippedObjects lists the objects that were not copied, such as views. A Completer logs it as the value of an attribute of one warning.
+// SkippedObjects lists the objects that were not copied, such as views.
 type SkippedObjects []string
 
 // String separates the items by semicolons.
@@ -49,6 +50,7 @@ type Finisher interface {
 
 // SinkReleaser is a JoinedSink that keeps uncommitted rows in its target for a restore.
 type SinkReleaser interface {
-	// Release removes them. It is called when the job was canceled without a savepoint, or a new one has taken its place; an error is only logged.
+	// Release removes these rows. It is called when the job was canceled without a savepoint, or a new one has taken
+	// its place; an error is only logged.
 	Release(ctx context.Context, task Task) error
 }

@@ -37,18 +37,18 @@ type MessageFormat interface {
 	// share are the same option.Option.
 	ReadOptions() []option.Option
 	WriteOptions() []option.Option
-	// Reading checks the options of a source. declared is the job's schema, nil without one. topic is one of the topics to read;
-	// a schema registry has the schemas by topic. It may be "" while a job file is only checked.
+	// Reading checks the options of a source. declared is the job's schema, nil without one. topic is one of the topics
+	// to read; a schema registry has the schemas by topic. It may be "" while a job file is only checked.
 	Reading(ctx context.Context, job Job, opts *option.Values, declared *record.Schema, topic string) (MessageReading, error)
-	// Writing checks the options of a sink and whether messages can hold the schema. part tells keys from values: a sink whose
-	// messages have keys asks for both.
+	// Writing checks the options of a sink and whether messages can hold the schema. part tells keys from values: a
+	// sink whose messages have keys asks for both.
 	Writing(ctx context.Context, job Job, opts *option.Values, schema *record.Schema, topic string, part MessagePart) (MessageWriting, error)
 }
 
 // MessageInferrer is a MessageFormat whose messages say which columns they have. Sources use it for jobs without a schema.
 type MessageInferrer interface {
-	// Infer returns the columns of the first messages of a topic. The result is passed to Reading. If the messages do not have their
-	// columns, or there are none, it returns an error that asks for a schema.
+	// Infer returns the columns of the first messages of a topic. The result is passed to Reading. If the messages do
+	// not have their columns, or there are none, it returns an error that asks for a schema.
 	Infer(ctx context.Context, job Job, opts *option.Values, topic string, first []Message) (*record.Schema, error)
 }
 
@@ -79,8 +79,8 @@ type MessageDecoder interface {
 type Decoded struct {
 	Data  arrow.RecordBatch // nil if there are no rows; the caller releases it
 	Kinds []record.RowKind  // of each row; nil if all are inserts
-	// Of has the index of the message of each row, in ascending order; nil if message i is row i. A message may have several rows,
-	// or none.
+	// Of has the index of the message of each row, in ascending order; nil if message i is row i. A message may have
+	// several rows, or none.
 	Of       []int32
 	Rejected []RejectedMessage // in ascending order; they have no rows
 }
@@ -99,7 +99,7 @@ type MessageWriting interface {
 
 // MessageEncoder converts rows to messages.
 type MessageEncoder interface {
-	// Encode sets Value of messages[i] for each row i of b, and Key, Headers and Topic if the format decides on them. The values share
-	// one new buffer, which the caller may keep. rejected has the rows that cannot be written.
+	// Encode sets Value of messages[i] for each row i of b, and Key, Headers and Topic if the format decides on them.
+	// The values share one new buffer, which the caller may keep. rejected has the rows that cannot be written.
 	Encode(ctx context.Context, b *record.Batch, messages []Message) (rejected map[int]error, err error)
 }

@@ -11,8 +11,8 @@ import (
 	"seikan/engine/record"
 )
 
-// ReadAll passes all rows of a bounded source to see, without changing anything. The batches are valid during the call.
-func ReadAll(ctx context.Context, s Source, task Task, see func(*record.Batch) error) (err error) {
+// ReadAll passes all rows of a bounded source to yield, without changing anything. The batches are valid during the call.
+func ReadAll(ctx context.Context, s Source, task Task, yield func(*record.Batch) error) (err error) {
 	e, err := s.Enumerator(ctx, task, nil)
 	if err != nil {
 		return err
@@ -32,7 +32,7 @@ func ReadAll(ctx context.Context, s Source, task Task, see func(*record.Batch) e
 			if err := r.Add(ctx, split); err != nil {
 				return err
 			}
-			if err := readSplit(ctx, r, see); err != nil {
+			if err := readSplit(ctx, r, yield); err != nil {
 				return err
 			}
 		}
@@ -42,12 +42,19 @@ func ReadAll(ctx context.Context, s Source, task Task, see func(*record.Batch) e
 	}
 }
 
-func readSplit(ctx context.Context, r Reader, see func(*record.Batch) error) error {
+// poll is Reader.Poll, but fails once ctx has ended, even if the reader does not notice.
+func poll(ctx context.Context, r Reader) (record.Event, error) {
+	e, err := r.Poll(ctx)
+	if err != nil {
+		return e, err
+	}
+	return e, ctx.Err()
+}
+
+// readSplit passes the rows of the reader's only split to see.
+func readSplit(ctx context.Context, r Reader, yield func(*record.Batch) error) error {
 	for {
-		e, err := r.Poll(ctx)
-		if err == nil {
-			err = ctx.Err()
-		}
+		e, err := poll(ctx, r)
 		if err != nil {
 			return err
 		}
@@ -55,7 +62,7 @@ func readSplit(ctx context.Context, r Reader, see func(*record.Batch) error) err
 			continue
 		}
 		if e.Batch.Rows() > 0 {
-			err = see(e.Batch)
+			err = yield(e.Batch)
 		}
 		done := e.Batch.To.Done
 		e.Batch.Release()
@@ -73,8 +80,8 @@ type ReadableSink interface {
 
 // RepairableSink is a ReadableSink that can correct single rows of its target, also while the job runs.
 type RepairableSink interface {
-	// RepairSink returns a sink that replaces and deletes rows by their key. It leaves everything else in the target alone, such as
-	// the ledger of the job. The error says why the sink cannot do that.
+	// RepairSink returns a sink that replaces and deletes rows by their key. It leaves everything else in the target
+	// alone, such as the ledger of the job. The error says why the sink cannot do that.
 	RepairSink() (Sink, error)
 	// RetrySink is RepairSink for rejected rows: the sink writes them as the job would, with or without a key.
 	RetrySink() Sink

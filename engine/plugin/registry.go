@@ -98,7 +98,8 @@ func Specs(kind string) []*option.Spec {
 
 var chineseTexts []string
 
-// RegisterChinese registers the content of a plugin's zh.txt: pairs of lines, first English, then Chinese. Call it from init.
+// RegisterChinese registers the content of a plugin's zh.txt: pairs of lines, first English, then Chinese. Call it from
+// init.
 func RegisterChinese(texts string) { chineseTexts = append(chineseTexts, texts) }
 
 // ChineseTexts returns what RegisterChinese was given.

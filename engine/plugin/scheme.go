@@ -14,14 +14,17 @@ type Scheme struct {
 	Plugin string   // name of the source and the sink
 	Names  []string // the part before the colon, in lower case; none if only named connections lead to the data
 	Form   string   // for messages: "s3://BUCKET/PATH"
-	// Parse reads a URL. It may look at the environment and the files of the user, so a node must not call it for someone else.
+	// Parse reads a URL. It may look at the environment and the files of the user, so a node must not call it for
+	// someone else.
 	Parse func(url string) (Location, error)
-	// PasswordKey is the option that gets the value of the environment variable PasswordVariable if the URL has no password. Both may be "".
+	// PasswordKey is the option that gets the value of the environment variable PasswordVariable if the URL has no
+	// password. Both may be "".
 	PasswordKey, PasswordVariable string
 
 	// Read returns the options with which the source reads all of a table and changes nothing. It is nil for files.
 	Read func(table string) *conf.Node
-	// ReadTables returns the source that reads several tables, and its options. It is nil for Jdbc, and if a copy can only read one table.
+	// ReadTables returns the source that reads several tables, and its options. It is nil for Jdbc, and if a copy can
+	// only read one table.
 	ReadTables func(ReadRequest) (source string, options *conf.Node, err error)
 	// Write returns the options of the sink. It is nil for files.
 	Write func(WriteRequest) (*conf.Node, error)
@@ -68,16 +71,20 @@ func RegisterScheme(s *Scheme) { schemes = append(schemes, s) }
 
 // FindScheme returns the scheme with the given name, ignoring case, or nil.
 func FindScheme(name string) *Scheme {
-	if i := slices.IndexFunc(schemes, func(s *Scheme) bool { return slices.Contains(s.Names, strings.ToLower(name)) }); i >= 0 {
-		return schemes[i]
+	for _, s := range schemes {
+		if slices.Contains(s.Names, strings.ToLower(name)) {
+			return s
+		}
 	}
 	return nil
 }
 
 // SchemeOf returns the scheme of a connector, or nil.
 func SchemeOf(plugin string) *Scheme {
-	if i := slices.IndexFunc(schemes, func(s *Scheme) bool { return s.Plugin == plugin }); i >= 0 {
-		return schemes[i]
+	for _, s := range schemes {
+		if s.Plugin == plugin {
+			return s
+		}
 	}
 	return nil
 }
@@ -109,7 +116,8 @@ type TargetInfo struct {
 	// New indicates that the sink creates the table.
 	New     bool
 	HasRows bool
-	// NumberDigits is the greatest precision of a decimal that a new column stores as a number, or 0 if there is no such limit.
+	// NumberDigits is the greatest precision of a decimal that a new column stores as a number, or 0 if there is no
+	// such limit.
 	NumberDigits int
 	// Holds reports whether a new column of a type keeps all values of that type.
 	Holds func(record.Type) bool

@@ -22,11 +22,11 @@ type RestrictedSource interface {
 
 // VerbatimSource is a Source that may deliver values as their text, see Job.TargetSystem.
 type VerbatimSource interface {
-	// Logical returns a table with the types that it has for other targets, and the TargetSystem for which it is read. The schema
-	// is nil if the table is not read verbatim.
+	// Logical returns a table with the types that it has for other targets, and the TargetSystem for which it is read.
+	// The schema is nil if the table is not read verbatim.
 	Logical(table string) (s *record.Schema, system string)
-	// Printer returns the function that appends the values of a column of Tables as text, or nil if textvalue.Printer does. A column may have
-	// values that its type lacks, which are printed as NaN, infinity and -infinity.
+	// Printer returns the function that appends the values of a column of Tables as text, or nil if textvalue.Printer
+	// does. A column may have values that its type lacks, which are printed as NaN, infinity and -infinity.
 	Printer(c record.Column) func(dst []byte, values arrow.Array, row int) []byte
 	// Literals returns how to interpret a column of Tables whose values have any type, or nil for other columns.
 	Literals(c record.Column) Literals
@@ -59,8 +59,10 @@ type RowSubset struct {
 	From, To string   // From <= value < To, for whole numbers and dates such as 2024-12-31; an empty one is open
 }
 
-// CorrectedSource is a Source that may return other values than an earlier release did. In a key, they would put each row next to its old copy.
+// CorrectedSource is a Source that may return other values than an earlier release did. In a key, they would put each
+// row next to its old copy.
 type CorrectedSource interface {
-	// UsedAsKey says that a sink finds the rows of an earlier run by some columns of a table. It is called before the source is read.
+	// UsedAsKey says that a sink finds the rows of an earlier run by some columns of a table. It is called before the
+	// source is read.
 	UsedAsKey(table string, columns []string, by Sink)
 }

@@ -9,10 +9,12 @@ import (
 // Sensitive reports whether an option of a plugin holds a secret; the parts of key, joined by dots, lead
 // into nested options. Plugin names match case-insensitively, as in job files.
 func Sensitive(name, key string) bool {
-	source, isSource := FindSource(name)
-	transform, isTransform := FindTransform(name)
-	sink, isSink := FindSink(name)
-	return isSource && secretIn(source.Spec.Options, key) || isTransform && secretIn(transform.Spec.Options, key) || isSink && secretIn(sink.Spec.Options, key)
+	for _, kind := range []string{"source", "transform", "sink"} {
+		if spec := FindSpec(kind, name); spec != nil && secretIn(spec.Options, key) {
+			return true
+		}
+	}
+	return false
 }
 
 // secretIn looks for key among options, whose own keys may hold dots.

@@ -10,14 +10,17 @@ import (
 // SinkFactory describes a sink plugin to the registry.
 type SinkFactory struct {
 	Spec *option.Spec // name and options, for job files, checks, reference pages and forms
-	// Guarantee tells from the options what the sink can guarantee. The plan prints it.
+	// Guarantee tells from the options what the sink can guarantee. nil stands for AtLeastOnce.
 	Guarantee func(opts *option.Values) Guarantee
+	// ExactlyOnceOption is the key of the Bool option with which a job file demands exactly-once delivery, or "". The
+	// plan points to it if the source cannot keep that guarantee.
+	ExactlyOnceOption string
 	// MultiTable indicates that SeaTunnel runs the plugin as a MultiTableSink.
 	MultiTable bool
 	// Committer indicates that the plugin has an aggregated committer, which takes a slot.
 	Committer bool
-	// System returns the kind of system to which the sink passes values on in that system's own text form, or "". See Job.TargetSystem.
-	// The options may have placeholders. It may be nil.
+	// System returns the kind of system to which the sink passes values on in that system's own text form, or "". See
+	// Job.TargetSystem. The options may have placeholders. It may be nil.
 	System func(opts *option.Values) string
 	// New makes the sink of one table. Placeholders in opts are already replaced.
 	New func(ctx context.Context, job Job, table *record.Schema, opts *option.Values) (Sink, error)
@@ -46,8 +49,8 @@ func (g Guarantee) String() string {
 
 // GuaranteeReporter is a Sink whose target decides, together with its options, what it can guarantee.
 type GuaranteeReporter interface {
-	// Guarantee may ask the target. A plan calls it for the first table of each sink. An error means that the job cannot write
-	// to the target.
+	// Guarantee may ask the target. A plan calls it for the first table of each sink. An error means that the job
+	// cannot write to the target.
 	Guarantee(ctx context.Context) (Guarantee, error)
 	// Overwrites reports whether a row that is written again replaces itself by its key.
 	Overwrites() bool
@@ -72,17 +75,20 @@ type JoinableSink interface {
 }
 
 // NodeBound is a Sink whose target may be seen by one node only.
-type NodeBound interface{ NodeBound() NodeAffinity }
+type NodeBound interface {
+	// NodeBound returns the zero value if all nodes reach the target.
+	NodeBound() NodeAffinity
+}
 
-// TablePreparer is a Sink with save modes: PrepareTable creates, empties or checks the target
-// once, before any reader starts. It must be idempotent.
+// TablePreparer is a Sink with save modes. See JoinedPreparer for sinks that prepare many tables at once.
 type TablePreparer interface {
+	// PrepareTable creates, empties or checks the target once, before any reader starts. It must be idempotent.
 	PrepareTable(ctx context.Context, task Task) error
 }
 
-// DataReplacer is a Sink that deletes what its target holds, such as by a save mode. It returns nothing if the options
-// keep the old data.
+// DataReplacer is a Sink that deletes what its target holds, such as by a save mode.
 type DataReplacer interface {
+	// Replaces returns the data that the sink deletes, or nothing if the options keep the old data.
 	Replaces(ctx context.Context) []Dataset
 }
 
@@ -101,13 +107,16 @@ type ImpactReporter interface {
 type SharedTargetSink interface {
 	// TargetKey is equal for sinks that may write to the same target.
 	TargetKey() string
-	// ShareTarget is called once, before anything else, with one entry for each committer of the job that has the same key, including its own.
+	// ShareTarget is called once, before anything else, with one entry for each committer of the job that has the same
+	// key, including its own.
 	ShareTarget(sinks []Sink)
 }
 
 // Committer makes prepared rows visible. Its methods must be idempotent: they are repeated with the
 // same or overlapping lists.
 type Committer interface {
+	// Commit publishes the Prepared.Commits of completed checkpoints, oldest first. It has no time limit. After an
+	// error it is called again, unless the error is permanent (retry.Permanent).
 	Commit(ctx context.Context, commits []State) error
 	// Recover runs before the writers of a new attempt start. It commits pending and removes everything
 	// else that earlier attempts of this run left behind.

@@ -2,7 +2,8 @@ package plugin
 
 import "context"
 
-// ReplicationSlot is what a server keeps for a source, so that its job can be restored. The server retains its log as long as the slot exists.
+// ReplicationSlot is what a server keeps for a source, so that its job can be restored. The server retains its log as
+// long as the slot exists.
 type ReplicationSlot struct {
 	Name   string
 	Server string // the addresses of the server, without a login

@@ -1,5 +1,3 @@
-// Package plugin holds the interfaces between the engine and its connectors, transforms and
-// formats, and the registry of those compiled in.
 package plugin
 
 import (
@@ -26,7 +24,8 @@ type SourceFactory struct {
 	Connect ConnectFunc
 	// Inspect is nil if the data is self-describing, as database tables are.
 	Inspect InspectFunc
-	// Slot returns the replication slot that the options name, without connecting. It is nil if the server keeps nothing for a job.
+	// Slot returns the replication slot that the options name, without connecting. It is nil if the server keeps
+	// nothing for a job.
 	Slot func(job Job, opts *option.Values) (ReplicationSlot, error)
 }
 
@@ -34,6 +33,7 @@ type SourceFactory struct {
 type Source interface {
 	// Tables returns the schemas of the tables it reads, at least one.
 	Tables() []*record.Schema
+	// Traits returns the properties from which the plan derives its guarantees.
 	Traits() SourceTraits
 	// Enumerator is called once per job. state is the last result of Snapshot, nil at a fresh start.
 	Enumerator(ctx context.Context, task Task, state *State) (Enumerator, error)
@@ -43,17 +43,18 @@ type Source interface {
 
 // Locator is a Source that can find the location of a row it has read, for the errors of transforms.
 type Locator interface {
-	// Locate returns the location of the row that follows skip rows after split.At, such as "orders.csv, line 4", or "" if it is
-	// not known. It may read the data again.
+	// Locate returns the location of the row that follows skip rows after split.At, such as "orders.csv, line 4", or ""
+	// if it is not known. It may read the data again.
 	Locate(ctx context.Context, split Split, skip int64) (string, error)
 }
 
 // Releaser is a Source whose server retains a resource, such as a replication slot, so that the job can be restored.
 type Releaser interface {
-	// Release is called when the job was canceled, which deletes its checkpoints. It frees what is kept, unless saved says that the
-	// job has a savepoint. The error says why something stays, and is only logged.
+	// Release is called when the job was canceled, which deletes its checkpoints. It frees the resource, unless saved
+	// says that the job has a savepoint. The error says why the resource stays, and is only logged.
 	Release(ctx context.Context, saved bool) error
-	// Retained names what the server keeps and says how to drop it by hand, or is "" if it keeps nothing. It does not connect.
+	// Retained names what the server keeps and says how to drop it by hand, or is "" if it keeps nothing. It does not
+	// connect.
 	Retained() string
 }
 
@@ -68,7 +69,8 @@ type SourceTraits struct {
 	Varies     bool // an Enumerator that starts again may divide the same data into other splits
 	OnlyNew    bool // it leaves out what earlier runs of the job have delivered (Task.History)
 	Consumes   bool // its server deletes the rows of each committed checkpoint
-	// FindsTables indicates that its tables are those that exist when it is made. So the job is planned again for each attempt.
+	// FindsTables indicates that its tables are those that exist when it is made. So the job is planned again for each
+	// attempt.
 	FindsTables bool
 	// Evolves indicates that its readers pass on changes of columns, and fail if transforms or sinks cannot follow them.
 	Evolves bool
@@ -86,7 +88,8 @@ type Dataset struct {
 	Within []string
 }
 
-// IncrementalSource is a Source with the trait OnlyNew that can find all new rows only by reading some old ones again, see Task.Overwrites.
+// IncrementalSource is a Source with the trait OnlyNew that can find all new rows only by reading some old ones again,
+// see Task.Overwrites.
 type IncrementalSource interface {
 	// AppendWarning says which rows it may miss if a target does not replace rows by their key, or returns "".
 	AppendWarning() string
@@ -94,13 +97,14 @@ type IncrementalSource interface {
 
 // TableNamer is a Source or a Sink that knows what its tables are called in their system, for lineage.
 type TableNamer interface {
-	// NameOf returns the table, topic or path behind a table of the job, and the address of its system. An empty system stands for the
-	// first connection option. It does not connect.
+	// NameOf returns the table, topic or path behind a table of the job, and the address of its system. An empty system
+	// stands for the first connection option. It does not connect.
 	NameOf(table string) (system, name string)
 }
 
 // DataReader is a Source that knows what it reads. The plan rejects a job that replaces it.
 type DataReader interface {
+	// Reads returns the files or tables that the source reads.
 	Reads(ctx context.Context) []Dataset
 }
 
@@ -137,15 +141,17 @@ type Discovery struct {
 	// Again is when to call Discover again, unless Done. 0 means at once if splits were found, and
 	// otherwise in a second.
 	Again time.Duration
-	// Replan indicates that a source with the trait FindsTables would find other tables now. The pipeline takes a checkpoint, and
-	// continues from it with a new plan.
+	// Replan indicates that a source with the trait FindsTables would find other tables now. The pipeline takes a
+	// checkpoint, and continues from it with a new plan.
 	Replan bool
 }
 
 // Enumerator finds splits. The engine saves those it returned; Snapshot saves only what Discover needs
 // to continue.
 type Enumerator interface {
+	// Discover returns splits that it has not returned before, and says when to call it again.
 	Discover(ctx context.Context) (Discovery, error)
+	// Snapshot returns the state after the last Discover, for Source.Enumerator after a restart.
 	Snapshot() (State, error)
 	Close() error
 }
@@ -153,8 +159,8 @@ type Enumerator interface {
 // SplitListener is an Enumerator that learns which splits have been read, and where they ended: change data capture
 // continues each part of a table in the log from there.
 type SplitListener interface {
-	// SplitsRead is called between calls of Discover, which then follows at once. At of each split is its end. All of its rows are in
-	// a completed checkpoint. Nothing is reported after Discover has returned Done.
+	// SplitsRead is called between calls of Discover, which then follows at once. At of each split is its end. All of
+	// its rows are in a completed checkpoint. Nothing is reported after Discover has returned Done.
 	SplitsRead(ctx context.Context, splits []Split) error
 }
 
@@ -169,30 +175,31 @@ type Reader interface {
 	Close() error
 }
 
-// CheckpointListener is a Reader that is notified of completed checkpoints once the sinks have committed them, to commit consumer
-// offsets or acknowledge messages.
+// CheckpointListener is a Reader that is notified of completed checkpoints once the sinks have committed them, to
+// commit consumer offsets or acknowledge messages.
 type CheckpointListener interface {
-	// CheckpointComplete gets the splits with their positions in the checkpoint, including those that have been read to their end
-	// since the last call. It is called for the last checkpoint of a job as well, and should not keep the reader waiting.
+	// CheckpointComplete gets the splits with their positions in the checkpoint, including those that have been read to
+	// their end since the last call. It is called for the last checkpoint of a job as well, and should not keep the
+	// reader waiting.
 	CheckpointComplete(ctx context.Context, checkpoint int64, splits []Split) error
 }
 
 // EndAcknowledger is a Source whose readers are CheckpointListeners, and that can acknowledge all of its rows without them.
 type EndAcknowledger interface {
-	// AcknowledgeEnd is called when a pipeline that was restored has finished and the sinks have committed. state is the last one
-	// of the enumerator. The error is only logged.
+	// AcknowledgeEnd is called when a pipeline that was restored has finished and the sinks have committed. state is
+	// the last one of the enumerator. The error is only logged.
 	AcknowledgeEnd(ctx context.Context, state State) error
 }
 
-// When a reader closes a batch.
+// A reader closes a batch at BatchRows rows or BatchBytes bytes, or after Linger without a new row.
 const (
 	BatchRows  = 4096
 	BatchBytes = 1 << 20
 	Linger     = 5 * time.Millisecond
 )
 
-// RowLocator is a SplitReader that can find the location of a row, see Locator. Locate is called at most once, instead of Next. It
-// returns ErrEnd if the split has no such row.
+// RowLocator is a SplitReader that can find the location of a row, see Locator. Locate is called at most once, instead
+// of Next. It returns ErrEnd if the split has no such row.
 type RowLocator interface {
 	Locate(ctx context.Context, skip int64) (string, error)
 }

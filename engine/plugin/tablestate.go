@@ -24,7 +24,8 @@ type TableStatus struct {
 	Table  string     `json:"table"`
 	State  TableState `json:"state"`
 	Reason string     `json:"reason,omitempty"` // why it is out of sync, has failed, or is copied again
-	// Prunes names the target tables from which a resync can delete the rows that the source does not have. See Task.Prunes.
+	// Prunes names the target tables from which a resync can delete the rows that the source does not have. See
+	// Task.Prunes.
 	Prunes []string `json:"prunes,omitempty"`
 	// NoResync says why the table cannot be resynced, or is "".
 	NoResync string `json:"no_resync,omitempty"`
@@ -37,7 +38,8 @@ type TableReport struct {
 	Handled int64 `json:"handled,omitempty"`
 }
 
-// TableReporter is an Enumerator of a source with the trait Resyncs. TableReport is called after each Snapshot, and describes that state.
+// TableReporter is an Enumerator of a source with the trait Resyncs. TableReport is called after each Snapshot, and
+// describes that state.
 type TableReporter interface {
 	TableReport() TableReport
 }
@@ -52,8 +54,8 @@ type TableRequest struct {
 	Failure string `json:"failure,omitempty"`
 }
 
-// TableError is an error that concerns only one table of a plugin's input, or of a source. With env.mirror, a permanent one stops that
-// table, and the others continue.
+// TableError is an error that concerns only one table of a plugin's input, or of a source. With env.mirror, a permanent
+// one stops that table, and the others continue.
 type TableError struct {
 	Table string
 	Err   error
@@ -67,7 +69,8 @@ func (e *TableError) Unwrap() error { return e.Err }
 
 // Pruner is a Sink whose writer is a TableActionWriter.
 type Pruner interface {
-	// Prunable returns the name of the target table if all its rows come from this sink, so that they may be deleted for it. Otherwise it returns "".
+	// Prunable returns the name of the target table if all its rows come from this sink, so that they may be deleted
+	// for it. Otherwise it returns "".
 	Prunable() string
 	// Shared reports whether other tables of the job have the same target table.
 	Shared() bool
@@ -75,14 +78,14 @@ type Pruner interface {
 
 // RowCounter is a Pruner that can tell, before a job starts, how many rows are at stake.
 type RowCounter interface {
-	// CountRows returns the number of rows in the target table, or 0 if it does not exist. The number may include deleted rows that
-	// the target has not yet compacted. It changes nothing.
+	// CountRows returns the number of rows in the target table, or 0 if it does not exist. The number may include
+	// deleted rows that the target has not yet compacted. It changes nothing.
 	CountRows(ctx context.Context) (int64, error)
 }
 
 // TableActionWriter is a Writer that deletes rows without being given their keys.
 type TableActionWriter interface {
-	// Act applies an action by the next Write or Prepare. Only one writer gets it, and no writer has rows between the checkpoints before and after it.
-	// It is repeated after a restart.
+	// Act applies an action by the next Write or Prepare. Only one writer gets it, and no writer has rows between the
+	// checkpoints before and after it. It is repeated after a restart.
 	Act(ctx context.Context, table int, action record.TableAction) error
 }

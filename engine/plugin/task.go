@@ -23,7 +23,8 @@ type Job struct {
 	ConfigDir   string     // directory of the job file, for relative paths of included files
 	Env         *conf.Node // the env block, variables replaced
 	Log         *slog.Logger
-	// Previous is, for a sink, the one that was made for the preceding table of the same block, or nil. It may have something to share.
+	// Previous is, for a sink, the one that was made for the preceding table of the same block, or nil. It may have
+	// something to share.
 	Previous Sink
 	// Source is, for a sink, the source from which all its rows come unchanged, or nil.
 	Source Source
@@ -31,38 +32,44 @@ type Job struct {
 	Mirror bool
 	// Captured indicates that the source of a sink is a ChangeSource.
 	Captured bool
-	// History indicates that the rows of a sink have passed a HistoryTransform, so that their primary key does not identify them.
+	// History indicates that the rows of a sink have passed a HistoryTransform, so that their primary key does not
+	// identify them.
 	History bool
-	// Consumed indicates that the source of a sink has the trait Consumes, so the sink must not postpone rows beyond their checkpoint.
+	// Consumed indicates that the source of a sink has the trait Consumes, so the sink must not postpone rows beyond
+	// their checkpoint.
 	Consumed bool
 	// AllowsRejected indicates that env.dirty lets the job continue after a rejected row.
 	AllowsRejected bool
 	// Replayable indicates that the source of a sink gives the same rows again from the same position, see SourceTraits.
 	Replayable bool
-	// TargetSystem is the SinkFactory.System of all sinks of a source, if they have the same and there is no transform in between. A source
-	// of that kind may deliver values that no column type can hold as their text.
+	// TargetSystem is the SinkFactory.System of all sinks of a source, if they have the same and there is no transform
+	// in between. A source of that kind may deliver values that no column type can hold as their text.
 	TargetSystem string
-	// Started indicates that the job is running or starts again. Its plugins wait for a server that does not answer, because it may be
-	// restarting. The person who submits a job learns of that at once.
+	// Started indicates that the job is running or starts again. Its plugins wait for a server that does not answer,
+	// because it may be restarting. The person who submits a job learns of that at once.
 	Started bool
-	// NeedsTargets indicates that a check fails if a sink cannot reach its target. Otherwise, the job waits for it when it runs.
+	// NeedsTargets indicates that a check fails if a sink cannot reach its target. Otherwise, the job waits for it when
+	// it runs.
 	NeedsTargets bool
-	// OldTypes indicates that the job continues what release 031d948 began to write: computed columns keep their types.
+	// OldTypes indicates that the job continues what a release with format 1 began to write: computed columns keep
+	// their types.
 	OldTypes bool
-	// OldDefaults indicates that the job continues what a release before 0.3.0 began to write: sinks keep their default keys and upserts.
+	// OldDefaults indicates that the job continues what a release before 0.3.0 began to write: sinks keep their default
+	// keys and upserts.
 	OldDefaults bool
-	// OldestRelease is the release of the cluster's oldest node when the run was planned; "" without a cluster. See Upgraded.
+	// OldestRelease is the release of the cluster's oldest node when the run was planned; "" without a cluster. See
+	// Upgraded.
 	OldestRelease string
 	// Pipeline is the number of a source's pipeline, from 1.
 	Pipeline int
-	// Saved returns the state of a pipeline's enumerator in the checkpoint from which the job continues, or nil if there is none.
-	// Saved is nil while a file is only checked.
+	// Saved returns the state of a pipeline's enumerator in the checkpoint from which the job continues, or nil if
+	// there is none. Saved is nil while a file is only checked.
 	Saved func(ctx context.Context, pipeline int) (*State, error)
-	// Identity returns what all submits of the same job have in common: its name, or else the path of its file. It returns "" for a job
-	// with neither. Identity is nil while a file is only checked.
+	// Identity returns what all submits of the same job have in common: its name, or else the path of its file. It
+	// returns "" for a job with neither. Identity is nil while a file is only checked.
 	Identity func(ctx context.Context) (string, error)
-	// Reserve claims for a source what it cannot share, such as a replication slot. It returns false if another source of the job has
-	// done so. It may be nil.
+	// Reserve claims for a source what it cannot share, such as a replication slot. It returns false if another source
+	// of the job has done so. It may be nil.
 	Reserve func(resource string) bool
 
 	// FindConnection returns the plugin and the options of a named connection. nil finds none.
@@ -78,8 +85,9 @@ type Job struct {
 	Connections *connpool.Pool
 }
 
-// Upgraded reports whether all nodes ran at least a release when the run was planned. A default that the release has changed
-// applies only then. The answer is the same for all tasks of a run, also after a failover, and always true without a cluster.
+// Upgraded reports whether all nodes ran at least a release when the run was planned. A default that the release has
+// changed applies only then. The answer is the same for all tasks of a run, also after a failover, and always true
+// without a cluster.
 func (j Job) Upgraded(to string) bool {
 	return j.OldestRelease == "" || !release.Before(j.OldestRelease, to)
 }
@@ -108,26 +116,30 @@ type Task struct {
 	Committed bool
 	// Completes indicates that a Completer is called whichever node ends the job. Earlier releases do not call it.
 	Completes bool
-	// FixedColumns indicates that the rows of a reader must have the columns of Source.Tables: transforms or sinks cannot follow others.
+	// FixedColumns indicates that the rows of a reader must have the columns of Source.Tables: transforms or sinks
+	// cannot follow others.
 	FixedColumns bool
 	// Transformed indicates that the rows of a reader pass through transforms, which are made again for each SchemaChange.
 	Transformed bool
-	// Redefined indicates, for the save modes, that an interrupted attempt may have created the tables with other columns or keys. Schema
-	// changes precede the rows then.
+	// Redefined indicates, for the save modes, that an interrupted attempt may have created the tables with other
+	// columns or keys. Schema changes precede the rows then.
 	Redefined bool
 	Log       *slog.Logger
 	Now       func() time.Time
 	// Dirty rejects a row that cannot be read, converted or written. It returns nil if the job's limits
 	// (env.dirty) allow one more rejected row, else the error to fail with.
 	Dirty func(ctx context.Context, row DirtyRow) error
-	// Requests returns the requests for the tables of a source with the trait Resyncs, oldest first; it may include handled ones. It is cheap,
-	// safe for concurrent use, and complete when a reader is opened. It is nil if nobody can make requests.
+	// Requests returns the requests for the tables of a source with the trait Resyncs, oldest first; it may include
+	// handled ones. It is cheap, safe for concurrent use, and complete when a reader is opened. It is nil if nobody can
+	// make requests.
 	Requests func() []TableRequest
-	// Prunes returns the names of the targets of a source's table if all of them are Pruners that get no rows of other tables, else nil. It may be nil.
+	// Prunes returns the names of the targets of a source's table if all of them are Pruners that get no rows of other
+	// tables, else nil. It may be nil.
 	Prunes func(table string) []string
 	// Shares reports whether a target of a source's table is a Pruner that is Shared. It may be nil.
 	Shares func(table string) bool
-	// Prepared returns, by table, the definitions of a source with the trait Evolves with which the job has begun to prepare targets. It may be nil.
+	// Prepared returns, by table, the definitions of a source with the trait Evolves with which the job has begun to
+	// prepare targets. It may be nil.
 	Prepared func(ctx context.Context) (map[string][]*record.Schema, error)
 	// Replaces reports whether the rows of a reader take the place of what a target holds, see DataReplacer. It may be nil.
 	Replaces func(ctx context.Context) bool
@@ -135,7 +147,8 @@ type Task struct {
 	History DeliveryHistory
 }
 
-// DeliveryHistory records what earlier runs of the same job have delivered: items with a key, such as the path of a file, and a version.
+// DeliveryHistory records what earlier runs of the same job have delivered: items with a key, such as the path of a
+// file, and a version.
 type DeliveryHistory interface {
 	// Known returns a function that tells the version in which an item was delivered, and false if it was not.
 	Known(ctx context.Context) (func(key string) (version string, known bool), error)
@@ -165,8 +178,8 @@ type DirtyRow struct {
 	Table  string
 	Split  string
 	At     record.Position
-	// Locate finds the row in the source, if Err does not name its location: "orders.csv, line 4", or "" if it is not known. It may
-	// read data again. The engine sets it for transforms.
+	// Locate finds the row in the source, if Err does not name its location: "orders.csv, line 4", or "" if it is not
+	// known. It may read data again. The engine sets it for transforms.
 	Locate func(ctx context.Context) string
 }
 

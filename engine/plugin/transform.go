@@ -17,8 +17,8 @@ type TransformFactory struct {
 
 // Transform maps batches of one table to batches. It is used by one goroutine at a time.
 type Transform interface {
-	// Schema returns the schema of the batches that Apply returns, or nil if the transform drops the whole table. Then Apply
-	// is not called.
+	// Schema returns the schema of the batches that Apply returns, or nil if the transform drops the whole table. Then
+	// Apply is not called.
 	Schema() *record.Schema
 	// Apply returns a batch that the caller releases; in stays the caller's too. It may drop rows (see
 	// record.Filter), and replace a row by several, which keep its ordinal. Rows that cannot be computed go to task.Dirty.
@@ -26,9 +26,10 @@ type Transform interface {
 	Close() error
 }
 
-// SlowTransform is a Transform that waits for an external service, such as a language model, perhaps for minutes. Checkpoints do not
-// wait for it: a barrier overtakes the batch that Apply works on, and after a restart from that checkpoint the whole
-// batch is read again. If a savepoint ends the job, the context of Apply ends and its result is dropped.
+// SlowTransform is a Transform that waits for an external service, such as a language model, perhaps for minutes.
+// Checkpoints do not wait for it: a barrier overtakes the batch that Apply works on, and after a restart from that
+// checkpoint the whole batch is read again. If a savepoint ends the job, the context of Apply ends and its result is
+// dropped.
 type SlowTransform interface {
 	Transform
 	// BatchRows returns the most rows that the reader may put into a batch: enough to keep Apply busy, and few, because
@@ -39,8 +40,9 @@ type SlowTransform interface {
 // RowMultiplier is a Transform that returns many rows for one, perhaps more than fit into memory.
 type RowMultiplier interface {
 	Transform
-	// Multiply is called in place of Apply. It passes the rows to yield in batches of the usual size, at least one, which yield
-	// releases. Each covers the same range of the split as in; a row may continue in the next batch, unless it is part of an update.
+	// Multiply is called in place of Apply. It passes the rows to yield in batches of the usual size, at least one,
+	// which yield releases. Each covers the same range of the split as in; a row may continue in the next batch, unless
+	// it is part of an update.
 	Multiply(ctx context.Context, task Task, in *record.Batch, yield func(*record.Batch) error) error
 }
 
@@ -49,8 +51,8 @@ type Router interface {
 	Transform
 	// Schemas returns the schemas of the batches that Route returns, in the same order. Schema is the first of them.
 	Schemas() []*record.Schema
-	// Route is called in place of Apply. It returns a batch for each table, also for those without rows: a sink keeps a position for
-	// each table.
+	// Route is called in place of Apply. It returns a batch for each table, also for those without rows: a sink keeps a
+	// position for each table.
 	Route(ctx context.Context, task Task, in *record.Batch) ([]*record.Batch, error)
 }
 
@@ -72,7 +74,7 @@ const (
 	TablePath       = "table_path" // in table_transform
 )
 
-// perTable adds these options to a spec.
+// perTable adds TableMatchRegex and TableTransform to the spec of a transform.
 func perTable(spec *option.Spec) {
 	own := append([]option.Option{{Key: TablePath, Main: true, Type: option.String, Group: option.Table,
 		Doc: "The table, as `database.table` or `database.schema.table`."}}, spec.Options...)

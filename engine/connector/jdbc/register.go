@@ -11,11 +11,12 @@ import (
 func init() {
 	plugin.RegisterSource(&plugin.SourceFactory{Spec: source.Spec(), New: source.New, Connect: connection.Prober(false)})
 	plugin.RegisterSink(&plugin.SinkFactory{
-		Spec:       sink.Spec(),
-		Guarantee:  sink.Guarantee,
-		MultiTable: true,
-		System:     sink.System,
-		New:        sink.New,
-		Connect:    connection.Prober(true),
+		Spec:              sink.Spec(),
+		Guarantee:         sink.Guarantee,
+		MultiTable:        true,
+		ExactlyOnceOption: "is_exactly_once",
+		System:            sink.System,
+		New:               sink.New,
+		Connect:           connection.Prober(true),
 	})
 }

@@ -1,5 +1,9 @@
 // Package plugintest holds the conformance suites: what every source, sink and transform must
-// do, whatever system it speaks to.
+// do, whatever system it speaks to. Start with the function Source, Sink or Transform, in the file of that name;
+// batch.go has the tasks, schemas and batches that the tests of connectors share.
+//
+// The suites call a plugin as the engine does, but must never depend on the runtime or on a connector. Only tests and
+// their helpers import this package.
 package plugintest
 
 import (
@@ -70,7 +74,7 @@ func Batch(schema *record.Schema, split string, from, to int64) *record.Batch {
 	return out
 }
 
-// End is the event that ends a split after rows rows.
+// End returns the batch without rows that ends a split after the given number of rows. schema may be nil.
 func End(schema *record.Schema, split string, rows int64) *record.Batch {
 	return &record.Batch{Schema: schema, Split: split, From: record.Position{Rows: rows}, To: record.Position{Rows: rows, Done: true}}
 }

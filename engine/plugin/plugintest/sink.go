@@ -22,19 +22,19 @@ type SinkCase struct {
 
 // Sink runs the suite for sinks. Each part has its own target, by t's name.
 func Sink(t *testing.T, c func(t *testing.T) SinkCase) {
-	t.Run("RowsArriveOnceAfterTheFinalBarrier", func(t *testing.T) { arrive(t, c(t)) })
-	t.Run("ABarrierWithoutRowsIsFine", func(t *testing.T) { empty(t, c(t)) })
-	t.Run("CommitMayBeRepeated", func(t *testing.T) { repeat(t, c(t)) })
-	t.Run("SeveralCheckpointsAddUp", func(t *testing.T) { several(t, c(t)) })
-	if g := c(t).Guarantee; g == plugin.TwoPhaseCommit {
-		t.Run("NothingShowsBeforeCommit", func(t *testing.T) { hidden(t, c(t)) })
-		t.Run("PreparedWorkSurvivesACrash", func(t *testing.T) { recovered(t, c(t)) })
-		t.Run("UnpreparedWorkIsClearedAway", func(t *testing.T) { cleared(t, c(t)) })
-		t.Run("ALateCommitOfAnOldAttemptHasNoEffect", func(t *testing.T) { late(t, c(t)) })
-	}
-	if g := c(t).Guarantee; g == plugin.Ledger {
-		t.Run("TheLedgerTellsWhereToGoOn", func(t *testing.T) { ledger(t, c(t)) })
-		t.Run("AnOlderAttemptIsFenced", func(t *testing.T) { fenced(t, c(t)) })
+	t.Run("RowsArriveOnceAfterTheFinalBarrier", func(t *testing.T) { rowsArrive(t, c(t)) })
+	t.Run("ABarrierWithoutRowsIsFine", func(t *testing.T) { barrierWithoutRows(t, c(t)) })
+	t.Run("CommitMayBeRepeated", func(t *testing.T) { repeatedCommit(t, c(t)) })
+	t.Run("SeveralCheckpointsAddUp", func(t *testing.T) { severalCheckpoints(t, c(t)) })
+	switch c(t).Guarantee {
+	case plugin.TwoPhaseCommit:
+		t.Run("NothingShowsBeforeCommit", func(t *testing.T) { hiddenUntilCommit(t, c(t)) })
+		t.Run("PreparedWorkSurvivesACrash", func(t *testing.T) { preparedWorkIsRecovered(t, c(t)) })
+		t.Run("UnpreparedWorkIsClearedAway", func(t *testing.T) { unpreparedWorkIsCleared(t, c(t)) })
+		t.Run("ALateCommitOfAnOldAttemptHasNoEffect", func(t *testing.T) { lateCommit(t, c(t)) })
+	case plugin.Ledger:
+		t.Run("TheLedgerTellsWhereToGoOn", func(t *testing.T) { ledgerResumes(t, c(t)) })
+		t.Run("AnOlderAttemptIsFenced", func(t *testing.T) { olderAttemptIsFenced(t, c(t)) })
 	}
 }
 
@@ -53,8 +53,8 @@ func Prepare(ctx context.Context, w plugin.Writer, barrier record.Barrier) (plug
 const split = "conformance-split"
 
 var (
-	timed = record.Barrier{Checkpoint: 1, Kind: record.Checkpoint}
-	last  = record.Barrier{Checkpoint: 2, Kind: record.CompletedPoint}
+	periodic = record.Barrier{Checkpoint: 1, Kind: record.Checkpoint}
+	final    = record.Barrier{Checkpoint: 2, Kind: record.CompletedPoint}
 )
 
 // run is one attempt on a sink.
@@ -124,7 +124,8 @@ func (r *run) close() {
 	}
 }
 
-func expect(t *testing.T, c SinkCase, n int) {
+// expectRows checks that the target has rows 1 to n, each once.
+func expectRows(t *testing.T, c SinkCase, n int) {
 	t.Helper()
 	got := c.Names(t)
 	want := make([]string, n)
@@ -138,101 +139,101 @@ func expect(t *testing.T, c SinkCase, n int) {
 	}
 }
 
-func arrive(t *testing.T, c SinkCase) {
+func rowsArrive(t *testing.T, c SinkCase) {
 	r := begin(t, c, 1, nil)
 	r.write(0, 10)
 	r.write(10, 11)
 	r.must("progress", r.writer.Write(t.Context(), plugin.AllTables, End(nil, split, 11)))
-	r.commit(r.prepare(last).Commits)
+	r.commit(r.prepare(final).Commits)
 	r.close()
-	expect(t, c, 11)
+	expectRows(t, c, 11)
 }
 
-func empty(t *testing.T, c SinkCase) {
+func barrierWithoutRows(t *testing.T, c SinkCase) {
 	r := begin(t, c, 1, nil)
-	r.commit(r.prepare(timed).Commits)
-	r.commit(r.prepare(last).Commits)
+	r.commit(r.prepare(periodic).Commits)
+	r.commit(r.prepare(final).Commits)
 	r.close()
-	expect(t, c, 0)
+	expectRows(t, c, 0)
 }
 
-func repeat(t *testing.T, c SinkCase) {
+func repeatedCommit(t *testing.T, c SinkCase) {
 	r := begin(t, c, 1, nil)
 	r.write(0, 5)
-	p := r.prepare(last)
+	p := r.prepare(final)
 	r.commit(p.Commits)
 	r.commit(p.Commits)
 	r.commit(slices.Concat(p.Commits, p.Commits))
 	r.close()
-	expect(t, c, 5)
+	expectRows(t, c, 5)
 }
 
-func several(t *testing.T, c SinkCase) {
+func severalCheckpoints(t *testing.T, c SinkCase) {
 	r := begin(t, c, 1, nil)
 	r.write(0, 5)
-	p1 := r.prepare(timed)
+	p1 := r.prepare(periodic)
 	r.write(5, 9)
 	r.commit(p1.Commits)
-	p2 := r.prepare(last)
+	p2 := r.prepare(final)
 	r.commit(slices.Concat(p1.Commits, p2.Commits)) // an acknowledgement of the first got lost
 	r.close()
-	expect(t, c, 9)
+	expectRows(t, c, 9)
 }
 
-func hidden(t *testing.T, c SinkCase) {
+func hiddenUntilCommit(t *testing.T, c SinkCase) {
 	r := begin(t, c, 1, nil)
 	r.write(0, 5)
-	expect(t, c, 0)
-	p := r.prepare(timed)
-	expect(t, c, 0)
+	expectRows(t, c, 0)
+	p := r.prepare(periodic)
+	expectRows(t, c, 0)
 	r.commit(p.Commits)
-	expect(t, c, 5)
+	expectRows(t, c, 5)
 	r.close()
 }
 
-func recovered(t *testing.T, c SinkCase) {
+func preparedWorkIsRecovered(t *testing.T, c SinkCase) {
 	r := begin(t, c, 1, nil)
 	r.write(0, 5)
-	p := r.prepare(timed)
+	p := r.prepare(periodic)
 	r.write(5, 7) // lost with the crash; the source gives them again
 	next := begin(t, c, 2, p.Commits, p.Writer)
-	expect(t, c, 5)
+	expectRows(t, c, 5)
 	next.write(5, 9)
-	next.commit(next.prepare(last).Commits)
+	next.commit(next.prepare(final).Commits)
 	next.close()
-	expect(t, c, 9)
+	expectRows(t, c, 9)
 }
 
-func cleared(t *testing.T, c SinkCase) {
+func unpreparedWorkIsCleared(t *testing.T, c SinkCase) {
 	r := begin(t, c, 1, nil)
 	r.write(0, 5)
-	r.prepare(timed) // its checkpoint was never recorded
+	r.prepare(periodic) // its checkpoint was never recorded
 	next := begin(t, c, 2, nil)
 	next.write(0, 5)
-	next.commit(next.prepare(last).Commits)
+	next.commit(next.prepare(final).Commits)
 	next.close()
-	expect(t, c, 5)
+	expectRows(t, c, 5)
 }
 
-func late(t *testing.T, c SinkCase) {
+func lateCommit(t *testing.T, c SinkCase) {
 	r := begin(t, c, 1, nil)
 	r.write(0, 5)
-	p := r.prepare(timed)
+	p := r.prepare(periodic)
 	next := begin(t, c, 2, nil)
 	next.write(0, 5)
-	done := next.prepare(last)
+	done := next.prepare(final)
 	next.commit(done.Commits)
 	if r.committer != nil {
 		_ = r.committer.Commit(t.Context(), p.Commits) // may fail; must not add rows
 	}
 	next.close()
-	expect(t, c, 5)
+	expectRows(t, c, 5)
 }
 
-func ledger(t *testing.T, c SinkCase) {
+func ledgerResumes(t *testing.T, c SinkCase) {
 	r := begin(t, c, 1, nil)
 	r.write(0, 5)
-	r.prepare(timed)
+	r.prepare(periodic)
 	next := begin(t, c, 2, nil)
 	at, known, err := next.writer.(plugin.Resumer).Resume(t.Context(), 0, split)
 	next.must("resume", err)
@@ -247,12 +248,12 @@ func ledger(t *testing.T, c SinkCase) {
 	if n := k.NewRows(); n != 4 {
 		t.Fatalf("the writer took %d rows, want 4", n)
 	}
-	next.prepare(timed)
+	next.prepare(periodic)
 	if n := k.StoredRows(split)[0]; n != 9 {
 		t.Fatalf("the ledger holds %d rows, want 9", n)
 	}
 	next.must("end", next.writer.Write(t.Context(), plugin.AllTables, End(nil, split, 9)))
-	next.prepare(last)
+	next.prepare(final)
 	third := begin(t, c, 3, nil)
 	at, known, err = third.writer.(plugin.Resumer).Resume(t.Context(), 0, split)
 	third.must("resume", err)
@@ -260,19 +261,19 @@ func ledger(t *testing.T, c SinkCase) {
 		t.Fatalf("the ledger says %+v (known %v, %d rows), want row 9, done", at, known, n)
 	}
 	third.close()
-	expect(t, c, 9)
+	expectRows(t, c, 9)
 }
 
-func fenced(t *testing.T, c SinkCase) {
+func olderAttemptIsFenced(t *testing.T, c SinkCase) {
 	r := begin(t, c, 1, nil)
 	r.write(0, 5)
 	next := begin(t, c, 2, nil)
 	next.write(0, 5)
-	next.prepare(last)
-	_, err := r.writer.Prepare(t.Context(), timed)
+	next.prepare(final)
+	_, err := r.writer.Prepare(t.Context(), periodic)
 	if err == nil {
 		t.Fatal("an attempt whose split was taken over prepared its rows all the same")
 	}
 	next.close()
-	expect(t, c, 5)
+	expectRows(t, c, 5)
 }

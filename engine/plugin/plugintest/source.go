@@ -22,12 +22,12 @@ type SourceCase struct {
 // Source runs the suite for sources.
 func Source(t *testing.T, c SourceCase) {
 	c.Parallelism = max(c.Parallelism, 1)
-	t.Run("EverySchemaMatchesItsBatches", func(t *testing.T) { c.schemas(t) })
-	t.Run("SplitsHaveTheSameIDsAgain", func(t *testing.T) { c.stable(t) })
-	t.Run("EveryRowComesOnceAndPositionsJoin", func(t *testing.T) { c.once(t) })
-	t.Run("ReadingGoesOnFromEveryPosition", func(t *testing.T) { c.resume(t) })
-	t.Run("AnEnumeratorGoesOnFromItsSnapshot", func(t *testing.T) { c.enumerator(t) })
-	t.Run("ACancelledContextEndsPoll", func(t *testing.T) { c.cancel(t) })
+	t.Run("EverySchemaMatchesItsBatches", func(t *testing.T) { c.schemasAreNamed(t) })
+	t.Run("SplitsHaveTheSameIDsAgain", func(t *testing.T) { c.splitIDsAreStable(t) })
+	t.Run("EveryRowComesOnceAndPositionsJoin", func(t *testing.T) { c.rowsComeOnce(t) })
+	t.Run("ReadingGoesOnFromEveryPosition", func(t *testing.T) { c.readingResumes(t) })
+	t.Run("AnEnumeratorGoesOnFromItsSnapshot", func(t *testing.T) { c.enumeratorResumes(t) })
+	t.Run("ACancelledContextEndsPoll", func(t *testing.T) { c.cancelEndsPoll(t) })
 }
 
 func (c SourceCase) task(t *testing.T) plugin.Task {
@@ -36,6 +36,7 @@ func (c SourceCase) task(t *testing.T) plugin.Task {
 	return task
 }
 
+// splits runs an enumerator until it has nothing more, and returns its splits and its state.
 func (c SourceCase) splits(t *testing.T, s plugin.Source, state *plugin.State) ([]plugin.Split, plugin.State) {
 	t.Helper()
 	e, err := s.Enumerator(t.Context(), c.task(t), state)
@@ -61,14 +62,14 @@ func (c SourceCase) splits(t *testing.T, s plugin.Source, state *plugin.State) (
 	return out, st
 }
 
-// seam is the end of a batch: its position, and how many rows came before it.
-type seam struct {
+// batchEnd is the end of a batch: its position, and how many rows came before it.
+type batchEnd struct {
 	at   record.Position
 	rows int
 }
 
 // read reads one split from its position to its end.
-func (c SourceCase) read(t *testing.T, s plugin.Source, split plugin.Split) (rows []string, ends []seam) {
+func (c SourceCase) read(t *testing.T, s plugin.Source, split plugin.Split) (rows []string, ends []batchEnd) {
 	t.Helper()
 	task := c.task(t)
 	if split.Owner > 0 {
@@ -99,17 +100,17 @@ func (c SourceCase) read(t *testing.T, s plugin.Source, split plugin.Split) (row
 			t.Fatalf("split %s: a batch of %d rows from %d to %d follows position %d", split.ID, b.Rows(), b.From.Rows, b.To.Rows, at.Rows)
 		}
 		if b.Rows() > 0 {
-			c.check(t, s, b)
+			c.checkBatch(t, s, b)
 			rows = append(rows, Rows(b)...)
 		}
 		at = b.To
-		ends = append(ends, seam{at, len(rows)})
+		ends = append(ends, batchEnd{at, len(rows)})
 		b.Release()
 	}
 	return rows, ends
 }
 
-func (c SourceCase) check(t *testing.T, s plugin.Source, b *record.Batch) {
+func (c SourceCase) checkBatch(t *testing.T, s plugin.Source, b *record.Batch) {
 	t.Helper()
 	i := slices.IndexFunc(s.Tables(), func(o *record.Schema) bool { return o.Table() == b.Schema.Table() })
 	if i < 0 {
@@ -126,7 +127,7 @@ func (c SourceCase) check(t *testing.T, s plugin.Source, b *record.Batch) {
 	}
 }
 
-func (c SourceCase) schemas(t *testing.T) {
+func (c SourceCase) schemasAreNamed(t *testing.T) {
 	s := c.New(t)
 	if len(s.Tables()) == 0 {
 		t.Fatal("the source names no table")
@@ -140,7 +141,7 @@ func (c SourceCase) schemas(t *testing.T) {
 	}
 }
 
-func (c SourceCase) stable(t *testing.T) {
+func (c SourceCase) splitIDsAreStable(t *testing.T) {
 	a, _ := c.splits(t, c.New(t), nil)
 	b, _ := c.splits(t, c.New(t), nil)
 	if !slices.EqualFunc(a, b, func(x, y plugin.Split) bool { return x.ID == y.ID }) {
@@ -155,7 +156,7 @@ func (c SourceCase) stable(t *testing.T) {
 	}
 }
 
-func (c SourceCase) once(t *testing.T) {
+func (c SourceCase) rowsComeOnce(t *testing.T) {
 	s := c.New(t)
 	splits, _ := c.splits(t, s, nil)
 	n := 0
@@ -168,7 +169,7 @@ func (c SourceCase) once(t *testing.T) {
 	}
 }
 
-func (c SourceCase) resume(t *testing.T) {
+func (c SourceCase) readingResumes(t *testing.T) {
 	s := c.New(t)
 	if !s.Traits().Replayable {
 		t.Skip("the source's rows are not a function of the position")
@@ -177,7 +178,8 @@ func (c SourceCase) resume(t *testing.T) {
 	for _, split := range splits {
 		whole, ends := c.read(t, s, split)
 		for i, e := range ends {
-			if e.at.Done || i > 3 && i < len(ends)-3 { // the first and the last are where it goes wrong
+			inMiddle := i > 3 && i < len(ends)-3 // mistakes show at the first and the last batches
+			if e.at.Done || inMiddle {
 				continue
 			}
 			part := split
@@ -189,7 +191,7 @@ func (c SourceCase) resume(t *testing.T) {
 	}
 }
 
-func (c SourceCase) enumerator(t *testing.T) {
+func (c SourceCase) enumeratorResumes(t *testing.T) {
 	first, state := c.splits(t, c.New(t), nil)
 	again, _ := c.splits(t, c.New(t), &state)
 	for _, s := range again {
@@ -199,7 +201,7 @@ func (c SourceCase) enumerator(t *testing.T) {
 	}
 }
 
-func (c SourceCase) cancel(t *testing.T) {
+func (c SourceCase) cancelEndsPoll(t *testing.T) {
 	s := c.New(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	r, err := s.Reader(ctx, c.task(t))

@@ -38,11 +38,11 @@ func Transform(t *testing.T, c TransformCase) {
 		}
 		last := in.From.Rows + 1
 		for i := range out.Rows() { // several rows may come from one
-			if n := out.Ordinal(i); n < last || n > in.To.Rows {
+			n := out.Ordinal(i)
+			if n < last || n > in.To.Rows {
 				t.Fatalf("row %d says it is number %d of the split", i, n)
-			} else {
-				last = n
 			}
+			last = n
 		}
 	})
 	t.Run("TheInputStaysAsItWas", func(t *testing.T) {
