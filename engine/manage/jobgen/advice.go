@@ -37,27 +37,43 @@ var (
 
 // AsFlags rewrites the advice in a message, which connectors give for job files, so that it names the flags of copy and look.
 func AsFlags(message string) string {
-	message = setAdvice.ReplaceAllStringFunc(flagsFor.Replace(message), func(advice string) string {
-		m := setAdvice.FindStringSubmatch(advice)
-		verb := m[2]
-		key := m[3]
-		value := m[5]
-		if value == "" && !strings.EqualFold(verb, "set") || !slices.ContainsFunc(plugin.Specs(""), func(s *option.Spec) bool { return s.At(key) != nil }) {
-			return advice
-		}
-		if plain, err := strconv.Unquote(value); err == nil && !strings.ContainsFunc(plain, unicode.IsControl) {
-			value = plain
-		} else {
-			value = cmp.Or(strings.Trim(value, `"`), "VALUE")
-		}
-		return m[1] + cmp.Or(map[string]string{"set": "use", "Set": "Use"}[verb], verb) + " --set " + infer.ShellWord(key+"="+value)
-	})
+	message = flagsFor.Replace(message)
+	message = setAdvice.ReplaceAllStringFunc(message, asSetFlag)
 	message = optionAdvice.ReplaceAllString(message, "with --set $1=VALUE")
 	var path []string
 	for _, m := range columnName.FindAllStringSubmatch(message, -1) {
 		path = append(path, m[1])
 	}
+	column := cmp.Or(strings.Join(path, "."), "COLUMN")
 	return typeAdvice.ReplaceAllStringFunc(message, func(advice string) string {
-		return "use --type " + infer.ShellWord(cmp.Or(strings.Join(path, "."), "COLUMN")+"="+typeAdvice.FindStringSubmatch(advice)[1])
+		typeName := typeAdvice.FindStringSubmatch(advice)[1]
+		return "use --type " + infer.ShellWord(column+"="+typeName)
 	})
+}
+
+// asSetFlag rewrites a match of setAdvice, unless it is not about an option.
+func asSetFlag(advice string) string {
+	m := setAdvice.FindStringSubmatch(advice)
+	before := m[1]
+	verb := m[2]
+	key := m[3]
+	value := m[5]
+	if value == "" && !strings.EqualFold(verb, "set") {
+		return advice
+	}
+	if !slices.ContainsFunc(plugin.Specs(""), func(s *option.Spec) bool { return s.At(key) != nil }) {
+		return advice
+	}
+	if plain, err := strconv.Unquote(value); err == nil && !strings.ContainsFunc(plain, unicode.IsControl) {
+		value = plain
+	} else {
+		value = cmp.Or(strings.Trim(value, `"`), "VALUE")
+	}
+	switch verb {
+	case "set":
+		verb = "use"
+	case "Set":
+		verb = "Use"
+	}
+	return before + verb + " --set " + infer.ShellWord(key+"="+value)
 }

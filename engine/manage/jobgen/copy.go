@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/connector/framework/file"
 	"seikan/engine/format/excel"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
@@ -16,7 +15,6 @@ import (
 	"seikan/engine/record"
 	"seikan/engine/record/infer"
 	"seikan/engine/record/textvalue"
-	"seikan/engine/transform/expr/syntax"
 )
 
 // Copy copies one table, or the sheets of a workbook, from one place to another.
@@ -71,12 +69,15 @@ func (c Copy) draft(ctx context.Context, size int64, printed bool) (*Job, error)
 		t, err := c.look(ctx, from, size, printed)
 		if errors.Is(err, errNoColumns) && len(places) > 1 {
 			continue
-		} else if err != nil {
+		}
+		if err != nil {
 			return nil, err
 		}
 		j.tables = append(j.tables, t)
 		j.Notes = append(j.Notes, t.Notes...)
-		j.Provisional = j.Provisional || t.Sampled && !printed
+		if t.Sampled && !printed {
+			j.Provisional = true
+		}
 	}
 	if len(j.tables) == 0 {
 		return nil, errNoColumns
@@ -97,14 +98,15 @@ func (c Copy) sheets(ctx context.Context, j *Job) (places []Endpoint, _ error) {
 		return nil, err
 	}
 	for _, sheet := range s.Sheets {
-		if len(s.Sheets) > 1 && (c.To.Table == "" || strings.EqualFold(sheet, c.To.Name())) {
-			p := c.From
-			p.Table = strings.ReplaceAll(sheet, ".", "_")
-			p.Settings = append(slices.Clip(p.Settings), conf.Entry(excel.SheetName.Key, sheet))
-			places = append(places, p)
-		} else {
+		wanted := c.To.Table == "" || strings.EqualFold(sheet, c.To.Name())
+		if len(s.Sheets) == 1 || !wanted {
 			s.Hidden = append(s.Hidden, sheet)
+			continue
 		}
+		p := c.From
+		p.Table = strings.ReplaceAll(sheet, ".", "_")
+		p.Settings = append(slices.Clip(p.Settings), conf.Entry(excel.SheetName.Key, sheet))
+		places = append(places, p)
 	}
 	switch {
 	case len(places) == 0:
@@ -121,36 +123,24 @@ func (c Copy) sheets(ctx context.Context, j *Job) (places []Endpoint, _ error) {
 func (c Copy) look(ctx context.Context, from Endpoint, size int64, printed bool) (t table, err error) {
 	t.name = from.Name()
 	var notes []string
-	if t.stored, err = c.To.inspect(ctx, cmp.Or(c.To.Table, t.name)); err != nil && printed { // the job may run elsewhere
+	if t.stored, err = c.To.inspect(ctx, cmp.Or(c.To.Table, t.name)); err != nil {
+		if !printed { // a printed job may run elsewhere
+			return t, err
+		}
 		notes = []string{fmt.Sprintf("The types do not depend on the target, which cannot be read: %v", err)}
-	} else if err != nil {
-		return t, err
 	}
-	target := infer.Target{Types: c.Types, Evolves: c.Evolve || c.To.sets("evolve_schema"), Holds: t.stored.Holds}
-	if c.Query == "" { // otherwise, the columns of the target are not those of the source
-		target.Existing = t.stored.Columns
-		target.Flat = c.flat()
-		target.Verbatim = c.verbatim()
-	}
-	if k, _ := kindOf(c.To.Path, c.Format); k.format == "orc" { // which stores a time of day as a timestamp, and is read in microseconds
-		target.Holds = func(t record.Type) bool { return t.Kind != record.Time && !t.Nanos() }
-	}
-	target.Keys = c.keys()
-	target.NumberDigits = t.stored.NumberDigits
-	described := c.lazyTarget(ctx, t.stored)
-	target.Decimal = c.decimalColumns(described)
-	if !printed {
-		target.InFiles = c.typesInFiles(described)
-		target.Strictness = textvalue.Literal
-	}
+	target := c.inferTarget(ctx, t.stored, printed)
 	for {
 		t.Inspection, err = Inspect(ctx, from, size, target)
-		switch {
-		case err != nil:
+		if err != nil {
 			return t, err
-		case t.Source == nil:
+		}
+		if t.Source == nil {
 			return t, t.SeveralTables()
-		case (t.Partial || t.Sampled && t.declared.Respelled) && !printed && size != plugin.WholeData:
+		}
+		needsAllRows := t.Partial || t.Sampled && t.declared.Respelled
+		switch {
+		case needsAllRows && !printed && size != plugin.WholeData:
 			size = plugin.WholeData
 		case t.Sampled && t.declared.Undecided && size < LargeSample:
 			size = LargeSample
@@ -161,12 +151,37 @@ func (c Copy) look(ctx context.Context, from Endpoint, size int64, printed bool)
 	}
 }
 
+// inferTarget describes the target for the inference of types.
+func (c Copy) inferTarget(ctx context.Context, stored plugin.TargetInfo, printed bool) infer.Target {
+	target := infer.Target{Types: c.Types, Evolves: c.Evolve || c.To.sets("evolve_schema"), Holds: stored.Holds}
+	if c.Query == "" { // otherwise, the columns of the target are not those of the source
+		target.Existing = stored.Columns
+		target.Flat = c.flat()
+		target.Verbatim = c.verbatim()
+	}
+	if k, _ := kindOf(c.To.Path, c.Format); k.format == "orc" { // which stores a time of day as a timestamp, and is read in microseconds
+		target.Holds = func(t record.Type) bool { return t.Kind != record.Time && !t.Nanos() }
+	}
+	target.Keys = c.keys()
+	target.NumberDigits = stored.NumberDigits
+	described := c.lazyTarget(ctx, stored)
+	target.Decimal = c.decimalColumns(described)
+	if !printed {
+		target.InFiles = c.typesInFiles(described)
+		target.Strictness = textvalue.Literal
+	}
+	return target
+}
+
 // formatNotes names the columns that the format of the source or the target does not keep exactly.
 func (c Copy) formatNotes(s *Inspection) (notes []string) {
 	for _, column := range s.Source.Tables()[0].Columns {
-		switch t := column.Type; {
-		case s.Format == "orc" && (t.Kind == record.Timestamp || t.Kind == record.TimestampTZ) && !t.Nanos():
-			notes = append(notes, fmt.Sprintf("Column %s is read in microseconds. If it has nanoseconds, use --type %s.", column.Name, infer.ShellWord(column.Name+"="+t.Text()+"(9)")))
+		t := column.Type
+		isTimestamp := t.Kind == record.Timestamp || t.Kind == record.TimestampTZ
+		switch {
+		case s.Format == "orc" && isTimestamp && !t.Nanos():
+			inNanos := infer.ShellWord(column.Name + "=" + t.Text() + "(9)")
+			notes = append(notes, fmt.Sprintf("Column %s is read in microseconds. If it has nanoseconds, use --type %s.", column.Name, inNanos))
 		case t.Kind == record.Bytes && c.To.hasFiles() && c.flat():
 			notes = append(notes, fmt.Sprintf("Column %s has bytes, for which this format has no type. json and parquet files keep them exactly.", column.Name))
 		}
@@ -182,72 +197,17 @@ func (c Copy) flat() bool {
 
 // verbatim returns which values the target writes as text, unless the user has asked for a format.
 func (c Copy) verbatim() infer.Verbatim {
+	setsValueFormat := slices.ContainsFunc(textvalue.FormatOptions(), func(o option.Option) bool { return c.To.sets(o.Key) })
+	setsFileFormat := c.To.sets("file_name") || c.To.sets("file_format_type") || c.To.sets("csv_string_quote_mode")
+	if !c.To.hasFiles() || columnInName.MatchString(c.To.Path) || setsValueFormat || setsFileFormat {
+		return infer.VerbatimNone
+	}
 	k, _ := kindOf(c.To.Path, c.Format)
 	switch {
-	case !c.To.hasFiles(), columnInName.MatchString(c.To.Path),
-		slices.ContainsFunc(textvalue.FormatOptions(), func(o option.Option) bool { return c.To.sets(o.Key) }), c.To.sets("file_name"), c.To.sets("file_format_type"), c.To.sets("csv_string_quote_mode"):
 	case k.format == "json":
 		return infer.VerbatimStrings
 	case k.flat && k.format != "excel":
 		return infer.VerbatimAll
 	}
 	return infer.VerbatimNone
-}
-
-// write sets the text of a job.
-func (c Copy) write(j *Job, printed bool) error {
-	first := j.tables[0]
-	name := first.name
-	if query, err := syntax.ParseSelect(c.Query); err == nil { // there is only one table, whatever the query calls it
-		name = query.From
-	}
-	source, notes := first.SourceBlock(name, printed)
-	c.Table = cmp.Or(c.To.Table, first.name)
-	if len(j.tables) > 1 {
-		list := &conf.Node{Kind: conf.List}
-		for _, t := range j.tables {
-			block, _ := t.SourceBlock(t.name, printed)
-			list.Items = append(list.Items, block)
-		}
-		source = conf.ObjectOf("tables_configs", list)
-		c.Table = "${table_name}"
-	}
-	if c.Snapshot && first.Plugin == "Jdbc" {
-		preferSnapshot(source)
-	}
-	for _, f := range c.From.Settings { // such as field_delimiter, for a copy from parquet to csv
-		if c.From.hasFiles() && file.IgnoresOption(first.Format, f.Key) && !c.To.sets(f.Key) && plugin.FindSpec("sink", c.To.Scheme.Plugin).Find(f.Key) != nil {
-			source.Remove(f.Key)
-			c.To.Settings = append(slices.Clip(c.To.Settings), f)
-		}
-	}
-	j.Notes = append(j.Notes, notes...)
-	if printed {
-		j.Notes = append(j.Notes, c.To.HidePassword("TARGET_PASSWORD")...)
-	}
-	if key := first.Source.Tables()[0].PrimaryKey; c.Query == "" && key != nil {
-		c.SourceKey = key.Columns
-	} else if c.Query == "" && first.Key != "" && len(c.Keys) == 0 && c.To.Scheme.Flat {
-		c.Keys = []string{first.Key}
-	}
-	sink, err := c.To.sinkBlock(c.WriteRequest)
-	if err != nil {
-		return err
-	}
-	env := conf.ObjectOf("job.name", c.Name, "job.mode", "BATCH")
-	apply(env, c.Env)
-	root := &conf.Node{Kind: conf.Object, Fields: []*conf.Field{conf.Entry("env", env), section("source", first.Plugin, source)}}
-	if c.Query == "" && c.flat() {
-		c.Query = first.FlatQuery(first.name, first.stored.Columns)
-	}
-	steps := transforms(c.Query, first.numbers)
-	if len(steps) > 0 {
-		root.Fields = append(root.Fields, conf.Entry("transform", &conf.Node{Kind: conf.List, Items: steps}))
-	}
-	if len(steps) > 1 {
-		chain(name, slices.Concat([]*conf.Node{source}, steps, []*conf.Node{sink}))
-	}
-	root.Fields = append(root.Fields, section("sink", c.To.Scheme.Plugin, sink))
-	j.Text = conf.Format(root)
-	return nil
 }

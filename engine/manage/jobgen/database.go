@@ -50,20 +50,26 @@ func (p Endpoint) TakesTables() bool {
 
 // Absolute returns the path or the URL of a place, which does not depend on the working directory.
 func (p Endpoint) Absolute() string {
-	prefix, path := "", p.Path
 	if file, ok := strings.CutPrefix(p.URL, sqlite); ok {
-		prefix, path = sqlite, file
-	} else if p.URL != "" {
+		return sqlite + absolutePath(file)
+	}
+	switch {
+	case p.URL != "":
 		return p.URL
-	} else if !p.hasFiles() {
+	case !p.hasFiles():
 		return p.Scheme.Plugin + ":" + p.address()
-	} else if !p.IsLocal() {
+	case !p.IsLocal():
 		return p.Scheme.Names[0] + ":" + p.Options.Fields[0].Value.Text + p.Path
 	}
+	return absolutePath(p.Path)
+}
+
+// absolutePath returns path itself if the working directory is unknown.
+func absolutePath(path string) string {
 	if absolute, err := filepath.Abs(path); err == nil {
-		path = absolute
+		return absolute
 	}
-	return prefix + path
+	return path
 }
 
 // address joins the options of the connection that are not secret.
@@ -82,15 +88,9 @@ func (p Endpoint) Same(ctx context.Context, other Endpoint) bool {
 	if p.URL == "" {
 		return p.Absolute() == other.Absolute()
 	}
-	a, isServer, _ := jdbcurl.Parse(p.URL, nil)
-	b, both, _ := jdbcurl.Parse(other.URL, nil)
-	if !isServer || !both || a == nil || b == nil {
-		file := func(p Endpoint) os.FileInfo {
-			path, _, _ := strings.Cut(strings.TrimPrefix(p.URL, sqlite), "?")
-			info, _ := os.Stat(path)
-			return info
-		}
-		return os.SameFile(file(p), file(other))
+	a, b := p.server(), other.server()
+	if a == nil || b == nil {
+		return os.SameFile(p.sqliteFile(), other.sqliteFile())
 	}
 	if a.Database != b.Database || !slices.Equal(a.Schemas, b.Schemas) || a.Hosts[0].Port != b.Hosts[0].Port {
 		return false
@@ -98,6 +98,22 @@ func (p Endpoint) Same(ctx context.Context, other Endpoint) bool {
 	here, _ := net.DefaultResolver.LookupHost(ctx, a.Hosts[0].Name) // the job reports an unknown host
 	there, _ := net.DefaultResolver.LookupHost(ctx, b.Hosts[0].Name)
 	return slices.ContainsFunc(here, func(address string) bool { return slices.Contains(there, address) })
+}
+
+// server returns the parsed URL of a database server, or nil for other places and invalid URLs.
+func (p Endpoint) server() *jdbcurl.Target {
+	t, isServer, _ := jdbcurl.Parse(p.URL, nil)
+	if !isServer {
+		return nil
+	}
+	return t
+}
+
+// sqliteFile returns the file of a SQLite database, or nil if it does not exist.
+func (p Endpoint) sqliteFile() os.FileInfo {
+	path, _, _ := strings.Cut(strings.TrimPrefix(p.URL, sqlite), "?")
+	info, _ := os.Stat(path)
+	return info
 }
 
 const (
@@ -110,7 +126,7 @@ const (
 // Text returns the job file.
 func (d Database) Text() ([]byte, error) {
 	for _, p := range []Endpoint{d.From, d.To} {
-		if t, isServer, _ := jdbcurl.Parse(p.URL, nil); isServer && t != nil && t.Product.MySQLProtocol() && t.Database == "" {
+		if t := p.server(); t != nil && t.Product.MySQLProtocol() && t.Database == "" {
 			return nil, errors.New("the MySQL URL names no database; expected mysql://HOST/DATABASE")
 		}
 	}
@@ -118,36 +134,9 @@ func (d Database) Text() ([]byte, error) {
 		return d.followText()
 	}
 	env := conf.ObjectOf("job.name", d.Name, "job.mode", "BATCH")
-	var sink *conf.Field
-	if d.To.StoresTables() {
-		table := "${table_flat_name}"
-		if d.From.URL == "" {
-			table = "${table_name}"
-		} else if d.keepsSchemas() {
-			table = "${schema_name}.${table_name}"
-		}
-		var err error
-		if sink, err = d.databaseSink(table); err != nil {
-			return nil, err
-		}
-		if !strings.HasPrefix(d.To.URL, sqlite) {
-			env.Fields = append(env.Fields, conf.Entry("parallelism", databaseReaders))
-		}
-	} else {
-		folder := d.To
-		folder.Path = filepath.Join(d.To.Path, "${table_full_name}") + "/"
-		block, err := folder.sinkBlock(plugin.WriteRequest{Replace: d.Replace, Evolve: d.Evolve, Format: d.Format})
-		if err != nil {
-			return nil, err
-		}
-		sink = section("sink", d.To.Scheme.Plugin, block)
-		block.Fields = append(block.Fields, conf.Entry("create_empty_file_when_no_data", true))
-		if !d.Replace { // a checkpoint would replace the old files early
-			if !d.To.sets("data_save_mode") {
-				block.Put("data_save_mode", "ERROR_WHEN_DATA_EXISTS")
-			}
-			env.Fields = append(env.Fields, conf.Entry("checkpoint.interval", folderCheckpointMS))
-		}
+	sink, err := d.batchSink(env)
+	if err != nil {
+		return nil, err
 	}
 	name, source, err := d.tablesSource(false)
 	if err != nil {
@@ -157,7 +146,42 @@ func (d Database) Text() ([]byte, error) {
 		preferSnapshot(source)
 	}
 	apply(env, d.Env)
-	return conf.Format(&conf.Node{Kind: conf.Object, Fields: []*conf.Field{conf.Entry("env", env), section("source", name, source), sink}}), nil
+	return formatFields(conf.Entry("env", env), section("source", name, source), sink), nil
+}
+
+// batchSink returns the sink section of a copy that does not follow changes, and adds what that sink needs to env.
+func (d Database) batchSink(env *conf.Node) (*conf.Field, error) {
+	if !d.To.StoresTables() {
+		if !d.Replace { // a checkpoint would replace the old files early
+			env.Fields = append(env.Fields, conf.Entry("checkpoint.interval", folderCheckpointMS))
+		}
+		return d.folderSink()
+	}
+	if !strings.HasPrefix(d.To.URL, sqlite) {
+		env.Fields = append(env.Fields, conf.Entry("parallelism", databaseReaders))
+	}
+	switch {
+	case d.From.URL == "":
+		return d.databaseSink("${table_name}")
+	case d.keepsSchemas():
+		return d.databaseSink("${schema_name}.${table_name}")
+	}
+	return d.databaseSink("${table_flat_name}")
+}
+
+// folderSink returns the sink section that writes each table to its own folder.
+func (d Database) folderSink() (*conf.Field, error) {
+	folder := d.To
+	folder.Path = filepath.Join(d.To.Path, "${table_full_name}") + "/"
+	block, err := folder.sinkBlock(plugin.WriteRequest{Replace: d.Replace, Evolve: d.Evolve, Format: d.Format})
+	if err != nil {
+		return nil, err
+	}
+	block.Fields = append(block.Fields, conf.Entry("create_empty_file_when_no_data", true))
+	if !d.Replace && !d.To.sets("data_save_mode") {
+		block.Put("data_save_mode", "ERROR_WHEN_DATA_EXISTS")
+	}
+	return section("sink", d.To.Scheme.Plugin, block), nil
 }
 
 var wildcards = strings.NewReplacer(`\*`, ".*", `\?`, ".")
@@ -221,8 +245,8 @@ func (d Database) createsConstraints() bool {
 
 // keepsSchemas reports whether the target has schemas within a database.
 func (d Database) keepsSchemas() bool {
-	t, isServer, _ := jdbcurl.Parse(d.To.URL, nil)
-	return isServer && t != nil && !connection.UsesBridge(d.To.URL) && !t.Product.MySQLProtocol()
+	t := d.To.server()
+	return t != nil && !connection.UsesBridge(d.To.URL) && !t.Product.MySQLProtocol()
 }
 
 func (d Database) databaseSink(table string) (*conf.Field, error) {
@@ -247,8 +271,11 @@ func (d Database) databaseSink(table string) (*conf.Field, error) {
 // Check fails if two tables may get one name in the target, or if the name of one cannot be that of a folder within it. It warns of columns
 // that text files cannot hold exactly.
 func (d Database) Check(ctx context.Context) (warnings []string, _ error) {
-	apart := d.From.URL != "" && d.To.URL != "" && (d.createsConstraints() || d.keepsSchemas()) // with create_constraints, the sink keeps them apart
-	if apart && !(d.Follow && len(d.Tables) > 1) {                                              // change data capture would pass over a pattern that matches nothing
+	// With create_constraints, the sink keeps the names apart.
+	namesStayApart := d.From.URL != "" && d.To.URL != "" && (d.createsConstraints() || d.keepsSchemas())
+	// Change data capture would pass over a pattern that matches nothing.
+	mustCheckPatterns := d.Follow && len(d.Tables) > 1
+	if namesStayApart && !mustCheckPatterns {
 		return nil, nil
 	}
 	reader, block, err := d.tablesSource(false)
@@ -261,34 +288,65 @@ func (d Database) Check(ctx context.Context) (warnings []string, _ error) {
 		return nil, nil // the job reports them
 	}
 	source, err := factory.New(ctx, unlogged, opts)
-	if err != nil || apart {
+	if err != nil || namesStayApart {
 		return nil, err
 	}
+	if err := d.checkPatterns(source.Tables()); err != nil {
+		return nil, err
+	}
+	if err := d.checkNames(source.Tables()); err != nil {
+		return nil, err
+	}
+	return d.bytesWarnings(source.Tables()), nil
+}
+
+// checkPatterns fails if a pattern matches no table.
+func (d Database) checkPatterns(tables []*record.Schema) error {
+	if d.From.URL != "" { // Jdbc reports it itself
+		return nil
+	}
 	for _, pattern := range d.Tables {
-		matches := regexp.MustCompile("^" + expression(pattern) + "$").MatchString
-		if d.From.URL == "" && !slices.ContainsFunc(source.Tables(), func(t *record.Schema) bool { return matches(t.Path.Table) }) { // Jdbc reports it itself
-			return nil, fmt.Errorf("no table matches %s", pattern)
+		whole := regexp.MustCompile("^" + expression(pattern) + "$")
+		if !slices.ContainsFunc(tables, func(t *record.Schema) bool { return whole.MatchString(t.Path.Table) }) {
+			return fmt.Errorf("no table matches %s", pattern)
 		}
 	}
+	return nil
+}
+
+// checkNames fails unless each table gets a valid name of its own in the target.
+func (d Database) checkNames(tables []*record.Schema) error {
 	seen := map[string]string{}
-	for _, t := range source.Tables() {
+	for _, t := range tables {
 		name := t.Table()
 		if d.To.StoresTables() {
 			name = strings.ToLower(strings.TrimPrefix(t.Path.Schema+"_"+t.Path.Table, "_"))
 		} else if !isFolderName(t.Path) {
-			return nil, fmt.Errorf("table %q cannot be used as a folder name; skip it with --exclude, and copy it to a file", t.Table())
+			return fmt.Errorf("table %q cannot be used as a folder name; skip it with --exclude, and copy it to a file", t.Table())
 		}
 		if other, taken := seen[name]; taken {
-			return nil, fmt.Errorf("tables %s and %s would both be written to %s; exclude one of them, and copy it under another name", other, t.Table(), name)
+			return fmt.Errorf("tables %s and %s would both be written to %s; exclude one of them, and copy it under another name",
+				other, t.Table(), name)
 		}
 		seen[name] = t.Table()
+	}
+	return nil
+}
+
+// bytesWarnings names the binary columns if the target is a folder of text files.
+func (d Database) bytesWarnings(tables []*record.Schema) (warnings []string) {
+	if !d.To.hasFiles() || slices.Contains([]string{"parquet", "orc", "json"}, d.Format) {
+		return nil
+	}
+	for _, t := range tables {
 		for _, c := range t.Columns {
-			if d.To.hasFiles() && !slices.Contains([]string{"parquet", "orc", "json"}, d.Format) && c.Type.Kind == record.Bytes {
-				warnings = append(warnings, fmt.Sprintf("table %s, column %s: these files cannot hold every %s exactly; --format parquet can", t.Table(), c.Name, c.Type))
+			if c.Type.Kind == record.Bytes {
+				warnings = append(warnings, fmt.Sprintf("table %s, column %s: these files cannot hold every %s exactly; --format parquet can",
+					t.Table(), c.Name, c.Type))
 			}
 		}
 	}
-	return warnings, nil
+	return warnings
 }
 
 func isFolderName(table record.TablePath) bool {

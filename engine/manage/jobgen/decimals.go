@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"time"
 
 	"github.com/apache/arrow-go/v18/arrow"
 
@@ -147,8 +146,7 @@ func (c Copy) fittingDecimals(ctx context.Context, t table, size int64) []record
 	}
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	task := plugin.Task{Action: "check", Parallelism: 1, Attempt: 1, Log: unlogged.Log, Now: time.Now,
-		Dirty: func(_ context.Context, row plugin.DirtyRow) error { return row.Err }}
+	task := checkTask(func(row plugin.DirtyRow) error { return row.Err })
 	_, err := plugin.ReadSample(ctx, task, t.Source, size, func(b *record.Batch) {
 		fitting = slices.DeleteFunc(fitting, func(column record.Column) bool {
 			return mostDigits(b.Data.Column(schema.Index(column.Name)), column.Type) > t.stored.NumberDigits

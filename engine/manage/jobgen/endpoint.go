@@ -1,4 +1,3 @@
-// Package jobgen writes job files for people who only say where the data is and where it should go.
 package jobgen
 
 import (
@@ -117,15 +116,18 @@ func apply(block *conf.Node, settings []*conf.Field) {
 }
 
 // sets reports whether the user has set an option.
-func (p Endpoint) sets(key string) bool {
-	return slices.ContainsFunc(p.Settings, func(f *conf.Field) bool { return f.Key == key })
+func (p Endpoint) sets(key string) bool { return hasKey(p.Settings, key) }
+
+func hasKey(fields []*conf.Field, key string) bool {
+	return slices.ContainsFunc(fields, func(f *conf.Field) bool { return f.Key == key })
 }
 
 // sourceBlock returns the options of the source that reads the place.
 func (p Endpoint) sourceBlock() *conf.Node {
-	_, missing := os.Stat(p.Path)
+	_, statErr := os.Stat(p.Path)
+	existsAsWritten := statErr == nil && p.IsLocal()
 	switch {
-	case p.hasFiles() && (missing != nil || !p.IsLocal()) && strings.ContainsAny(p.Path, "*?"):
+	case p.hasFiles() && !existsAsWritten && strings.ContainsAny(p.Path, "*?"):
 		return p.block(globOptions(p.Path))
 	case p.hasFiles():
 		return p.block(conf.ObjectOf("path", p.Path))
@@ -179,14 +181,21 @@ func (p Endpoint) Name() string {
 		}
 	}
 	name, _, _ = strings.Cut(name, ".")
-	name = strings.Trim(strings.Map(func(r rune) rune {
-		if r < 0x80 && !(r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9') {
-			return '_'
-		}
-		return r
-	}, name), "_")
+	name = strings.Trim(strings.Map(underscoreForSymbol, name), "_")
 	if name == "" || p.Stream {
 		return "rows"
 	}
 	return name
 }
+
+// underscoreForSymbol replaces the ASCII characters other than letters and digits.
+func underscoreForSymbol(r rune) rune {
+	if r >= 0x80 || isASCIILetter(r) || isASCIIDigit(r) {
+		return r
+	}
+	return '_'
+}
+
+func isASCIILetter(r rune) bool { return r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' }
+
+func isASCIIDigit(r rune) bool { return r >= '0' && r <= '9' }

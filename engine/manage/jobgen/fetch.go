@@ -65,13 +65,14 @@ func (p Endpoint) IsTemporary() bool { return p.Stream || p.Download != "" }
 
 // Origin names a temporary place. It leaves out the user and the parameters of a URL, which may be secret.
 func (p Endpoint) Origin() string {
-	switch at, err := url.Parse(p.Download); {
-	case p.Stream:
+	if p.Stream {
 		return "standard input"
-	case err == nil:
-		return at.Scheme + "://" + at.Host + at.EscapedPath()
 	}
-	return "the URL"
+	at, err := url.Parse(p.Download)
+	if err != nil {
+		return "the URL"
+	}
+	return at.Scheme + "://" + at.Host + at.EscapedPath()
 }
 
 func download(ctx context.Context, address string, to io.Writer) error {
@@ -94,7 +95,7 @@ func download(ctx context.Context, address string, to io.Writer) error {
 	}
 	for first := true; ; first = false {
 		data, err := body.Peek(body.Size())
-		if start := bytes.ToLower(bytes.TrimSpace(data[:min(len(data), 64)])); first && (bytes.HasPrefix(start, []byte("<!doctype html")) || bytes.HasPrefix(start, []byte("<html"))) {
+		if first && isWebPage(data) {
 			return errors.New("the server answered with a web page, such as a login or a preview; use the URL of the file itself")
 		}
 		if _, err := to.Write(data); err != nil {
@@ -103,9 +104,17 @@ func download(ctx context.Context, address string, to io.Writer) error {
 		_, _ = body.Discard(len(data))
 		if err == io.EOF { // the bytes are buffered
 			return nil
-		} else if err != nil {
+		}
+		if err != nil {
 			return err
 		}
 		stall.Reset(stallTime)
 	}
+}
+
+// isWebPage reports whether data begins like HTML.
+func isWebPage(data []byte) bool {
+	start := bytes.TrimSpace(data[:min(len(data), 64)])
+	start = bytes.ToLower(start)
+	return bytes.HasPrefix(start, []byte("<!doctype html")) || bytes.HasPrefix(start, []byte("<html"))
 }

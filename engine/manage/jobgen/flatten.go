@@ -16,7 +16,8 @@ func (s *Inspection) FlatQuery(table string, existing []record.Column) string {
 	nested := false
 	var add func(expression, name string, t record.Type)
 	add = func(expression, name string, t record.Type) {
-		if t.Kind == record.Row && !slices.ContainsFunc(existing, func(c record.Column) bool { return strings.EqualFold(c.Name, name) }) {
+		hasName := func(c record.Column) bool { return strings.EqualFold(c.Name, name) }
+		if t.Kind == record.Row && !slices.ContainsFunc(existing, hasName) {
 			nested = true
 			for _, f := range t.Fields {
 				add(expression+"."+quoted(f.Name), name+"_"+f.Name, f.Type)
@@ -44,7 +45,8 @@ func (s *Inspection) FlatQuery(table string, existing []record.Column) string {
 // quoted writes a name for a query, in backquotes unless it is plain.
 func quoted(name string) string {
 	for i, r := range name {
-		if r != '_' && (r < 'a' || r > 'z') && (r < 'A' || r > 'Z') && (i == 0 || r < '0' || r > '9') {
+		plain := r == '_' || isASCIILetter(r) || i > 0 && isASCIIDigit(r)
+		if !plain {
 			return "`" + name + "`"
 		}
 	}

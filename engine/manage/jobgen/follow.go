@@ -66,22 +66,15 @@ func (d Database) followText() ([]byte, error) {
 		}
 		prefix += "(" + regexp.QuoteMeta(schema+".") + ")?"
 	}
-	// The source matches full names. A pattern may leave out the database and the default schema.
-	anyOf := func(patterns []string) string {
-		expressions := make([]string, len(patterns))
-		for i, pattern := range patterns {
-			expressions[i] = expression(pattern)
-		}
-		return "(" + prefix + ")?(" + strings.Join(expressions, "|") + ")"
-	}
-	tables, excluded := ".*", ".*("+dialect.OwnTables+")"
-	if d.Tables != nil {
-		tables = anyOf(d.Tables)
-	}
-	if d.Exclude != nil {
-		excluded = anyOf(d.Exclude) + "|" + excluded
-	}
-	source := conf.ObjectOf("base-url", d.From.URL, "username", t.User, "password", t.Password, "table-pattern", tables, "table-exclude-pattern", excluded, "schema-changes.enabled", true)
+	tables, excluded := d.followPatterns(prefix)
+	source := conf.ObjectOf(
+		"base-url", d.From.URL,
+		"username", t.User,
+		"password", t.Password,
+		"table-pattern", tables,
+		"table-exclude-pattern", excluded,
+		"schema-changes.enabled", true,
+	)
 	if d.Names != nil {
 		source.Remove("table-pattern")
 		source.Remove("table-exclude-pattern")
@@ -103,6 +96,28 @@ func (d Database) followText() ([]byte, error) {
 	return d.followJob(plugin, source, table)
 }
 
+// followPatterns returns the regular expressions of the tables to follow and to skip. prefix matches the database and
+// the default schema.
+func (d Database) followPatterns(prefix string) (tables, excluded string) {
+	// The source matches full names. A pattern may leave out the database and the default schema.
+	anyOf := func(patterns []string) string {
+		expressions := make([]string, len(patterns))
+		for i, pattern := range patterns {
+			expressions[i] = expression(pattern)
+		}
+		return "(" + prefix + ")?(" + strings.Join(expressions, "|") + ")"
+	}
+	tables = ".*"
+	excluded = ".*(" + dialect.OwnTables + ")"
+	if d.Tables != nil {
+		tables = anyOf(d.Tables)
+	}
+	if d.Exclude != nil {
+		excluded = anyOf(d.Exclude) + "|" + excluded
+	}
+	return tables, excluded
+}
+
 // followJob returns the job file that keeps the target's tables, whose name has placeholders, in sync with a source.
 func (d Database) followJob(plugin string, source *conf.Node, table string) ([]byte, error) {
 	env := conf.ObjectOf("job.name", d.Name, "job.mode", "STREAMING", "mirror", true)
@@ -115,5 +130,5 @@ func (d Database) followJob(plugin string, source *conf.Node, table string) ([]b
 	}
 	apply(env, d.Env)
 	apply(source, d.From.Settings)
-	return conf.Format(&conf.Node{Kind: conf.Object, Fields: []*conf.Field{conf.Entry("env", env), section("source", plugin, source), sink}}), nil
+	return formatFields(conf.Entry("env", env), section("source", plugin, source), sink), nil
 }

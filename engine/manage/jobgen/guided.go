@@ -1,7 +1,6 @@
 package jobgen
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,7 +9,6 @@ import (
 	"strings"
 
 	"seikan/engine/jobfile/conf"
-	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 )
 
@@ -52,7 +50,7 @@ func (g Guided) Text(ctx context.Context, from, to Endpoint) (string, error) {
 		return "", errors.New("existing: expected keep, replace or stop")
 	case to.hasFiles() && path.Clean("/"+g.Within) == "/":
 		return "", errors.New("name a folder in the target")
-	case g.Existing == "stop" && cmp.Or(plugin.FindSpec("sink", to.Scheme.Plugin), &option.Spec{}).Find("data_save_mode") == nil:
+	case g.Existing == "stop" && !to.hasSaveModes():
 		return "", fmt.Errorf("a %s target cannot be checked for existing rows", to.Scheme.Plugin)
 	case g.Existing == "stop":
 		to.Settings = []*conf.Field{conf.Entry("data_save_mode", "ERROR_WHEN_DATA_EXISTS")}
@@ -74,8 +72,23 @@ func (g Guided) Text(ctx context.Context, from, to Endpoint) (string, error) {
 	return WithConnections(text, from, to)
 }
 
+func (p Endpoint) hasSaveModes() bool {
+	spec := plugin.FindSpec("sink", p.Scheme.Plugin)
+	return spec != nil && spec.Find("data_save_mode") != nil
+}
+
 func (g Guided) database(ctx context.Context, from, to Endpoint) ([]byte, error) {
-	d := Database{Name: g.Name, From: from, To: to, Names: g.Tables, Replace: g.Existing == "replace", Constraints: true, Follow: g.Follow, Format: g.Format, Env: g.env()}
+	d := Database{
+		Name:        g.Name,
+		From:        from,
+		To:          to,
+		Names:       g.Tables,
+		Replace:     g.Existing == "replace",
+		Constraints: true,
+		Follow:      g.Follow,
+		Format:      g.Format,
+		Env:         g.env(),
+	}
 	if g.Follow && !d.Replace {
 		d.Env = append(d.Env, conf.Entry("mirror", false)) // it would delete the rows that the source lacks
 	}
@@ -108,7 +121,8 @@ func (g Guided) oneTable(ctx context.Context, from, to Endpoint) ([]byte, error)
 	if !to.hasFiles() {
 		to.Table = g.Within
 	}
-	j, err := Copy{Name: g.Name, From: from, To: to, Env: g.env(), WriteRequest: plugin.WriteRequest{Replace: g.Existing == "replace", Format: g.Format}}.Print(ctx)
+	request := plugin.WriteRequest{Replace: g.Existing == "replace", Format: g.Format}
+	j, err := Copy{Name: g.Name, From: from, To: to, Env: g.env(), WriteRequest: request}.Print(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -135,30 +149,28 @@ type CatalogTable struct {
 func (p Endpoint) Catalog(ctx context.Context, job plugin.Job, list bool) (Catalog, error) {
 	out := Catalog{Kind: "topics", Tables: []CatalogTable{}}
 	d := Database{From: p, To: p}
-	if p.hasFiles() {
-		out.Kind, list = "files", false
-	} else if p.IsDatabase() {
-		_, unfollowed := d.followed()
+	switch {
+	case p.hasFiles():
+		out.Kind = "files"
+		return out, nil
+	case p.IsDatabase():
+		_, cannotFollow := d.followed()
 		out.Kind = "database"
 		out.Schemas = d.keepsSchemas()
-		out.Follows = unfollowed == nil || p.Scheme.ReadTables != nil
-	} else if p.StoresTables() {
+		out.Follows = cannotFollow == nil || p.Scheme.ReadTables != nil
+	case p.StoresTables():
 		out.Kind = "warehouse"
 	}
 	if !list {
 		return out, nil
 	}
 	factory, _ := plugin.FindSource(p.Scheme.Plugin)
-	job.Log, job.Parallelism = unlogged.Log, 1
-	if options, problems := factory.Spec.Parse(d.source()); p.URL != "" && p.IsDatabase() && problems.Err() == nil {
-		if source, err := factory.New(ctx, job, options); err == nil { // otherwise the names alone let the user avoid the table at fault
-			for _, t := range source.Tables() {
-				table := CatalogTable{Name: t.Path.Quoted(), Keyless: t.PrimaryKey == nil}
-				if !table.Keyless {
-					table.Key = t.PrimaryKey.Columns
-				}
-				out.Tables = append(out.Tables, table)
-			}
+	job.Log = unlogged.Log
+	job.Parallelism = 1
+	if p.URL != "" && p.IsDatabase() {
+		// If a table cannot be described, the names alone let the user avoid it.
+		if tables, ok := d.tablesWithKeys(ctx, job); ok {
+			out.Tables = append(out.Tables, tables...)
 			return out, nil
 		}
 	}
@@ -172,4 +184,25 @@ func (p Endpoint) Catalog(ctx context.Context, job plugin.Job, list bool) (Catal
 	}
 	out.More = found.More
 	return out, err
+}
+
+// tablesWithKeys describes the tables of a Jdbc source, or returns false.
+func (d Database) tablesWithKeys(ctx context.Context, job plugin.Job) (tables []CatalogTable, ok bool) {
+	factory, _ := plugin.FindSource(d.From.Scheme.Plugin)
+	options, problems := factory.Spec.Parse(d.source())
+	if problems.Err() != nil {
+		return nil, false
+	}
+	source, err := factory.New(ctx, job, options)
+	if err != nil {
+		return nil, false
+	}
+	for _, t := range source.Tables() {
+		table := CatalogTable{Name: t.Path.Quoted(), Keyless: t.PrimaryKey == nil}
+		if !table.Keyless {
+			table.Key = t.PrimaryKey.Columns
+		}
+		tables = append(tables, table)
+	}
+	return tables, true
 }

@@ -56,7 +56,8 @@ func Inspect(ctx context.Context, place Endpoint, size int64, target infer.Targe
 	if err != nil || s.Block == nil {
 		return s, err
 	}
-	if others := slices.DeleteFunc(slices.Concat(s.Sheets, s.Hidden), func(name string) bool { return name == s.Sheet }); len(others) > 0 && !place.sets(excel.SheetName.Key) {
+	others := slices.DeleteFunc(slices.Concat(s.Sheets, s.Hidden), func(name string) bool { return name == s.Sheet })
+	if len(others) > 0 && !place.sets(excel.SheetName.Key) {
 		s.Notes = append(s.Notes, fmt.Sprintf("Only sheet %s is read. These sheets are skipped: %s. To choose one, set sheet_name = %q. A copy to a database without a table reads all sheets.",
 			s.Sheet, infer.List(others), others[0]))
 	}
@@ -72,7 +73,8 @@ func survey(ctx context.Context, place Endpoint, size int64) (*Inspection, error
 			return nil, location.ExplainRelative(err)
 		}
 	}
-	switch factory, _ := plugin.FindSource(s.Plugin); {
+	factory, _ := plugin.FindSource(s.Plugin)
+	switch {
 	case !place.hasFiles() && place.Table == "" && !place.sets("query"):
 		opts, problems := factory.Spec.ForConnection().Parse(block)
 		if err := problems.Err(); err != nil {
@@ -98,10 +100,12 @@ func survey(ctx context.Context, place Endpoint, size int64) (*Inspection, error
 // open completes the block for a target, and sets Source.
 func (s *Inspection) open(ctx context.Context, target infer.Target) (err error) {
 	target.Strictness = max(target.Strictness, textvalue.Exact)
-	if !s.Sampled || s.place.sets(textvalue.StrictnessOption.Key) {
+	userChose := s.place.sets(textvalue.StrictnessOption.Key)
+	if !s.Sampled || userChose {
 		target.Strictness = textvalue.Exact
 	}
-	if (s.Values != nil || s.Format == "parquet" && target.Existing == nil) && !s.place.sets(textvalue.StrictnessOption.Key) {
+	hasStrictness := s.Values != nil || s.Format == "parquet" && target.Existing == nil
+	if hasStrictness && !userChose {
 		s.Block.Put(textvalue.StrictnessOption.Key, target.Strictness.String())
 	}
 	if s.Values == nil || s.place.sets("schema") {
@@ -159,7 +163,7 @@ func (s *Inspection) newSource(ctx context.Context) (plugin.Source, error) {
 	return factory.New(ctx, s.place.job(), opts)
 }
 
-// SeveralTables returns the error for a sight without a Source, where one table is needed.
+// SeveralTables returns the error for an Inspection without a Source, where one table is needed.
 func (s *Inspection) SeveralTables() error {
 	all := ""
 	if s.place.IsDatabase() {

@@ -20,7 +20,8 @@ type Password struct {
 }
 
 // FindPassword looks for a password where psql and mysql do, if the place is a server whose URL has none: in PGPASSWORD and the password
-// file, in MYSQL_PWD, or in the variable of its scheme. It is for the person who runs a command; a node must not lend its own to a job. The error says why a file is ignored.
+// file, in MYSQL_PWD, or in the variable of its scheme. It is for the person who runs a command; a node must not lend its
+// own to a job. The error says why a file is ignored.
 func (p *Endpoint) FindPassword() error {
 	if p.Connection != "" {
 		return nil

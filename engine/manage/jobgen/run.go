@@ -31,7 +31,8 @@ type Runner struct {
 
 // Run copies the data. The source must have been fetched. A file appears, and a stream gets its rows, when all of them are written.
 func (c Copy) Run(ctx context.Context, r Runner) error {
-	if (c.To.Stream || c.To.IsFile()) && slices.ContainsFunc(c.Env, func(f *conf.Field) bool { return f.Key == "parallelism" || f.Key == "checkpoint.interval" }) {
+	singleFile := c.To.Stream || c.To.IsFile()
+	if singleFile && (hasKey(c.Env, "parallelism") || hasKey(c.Env, "checkpoint.interval")) {
 		return usage("a single file is written by one writer at once; for parallelism or checkpoints, copy to a folder")
 	}
 	switch {
@@ -50,7 +51,8 @@ func (c Copy) run(ctx context.Context, r Runner) error {
 	if c.To.hasFiles() && len(c.Env) == 0 && !c.From.sets(textvalue.StrictnessOption.Key) {
 		size = FirstSample
 	}
-	for noted := map[string]bool{}; ; size = plugin.WholeData {
+	noted := map[string]bool{}
+	for {
 		j, err := c.draft(ctx, size, false)
 		if err != nil {
 			return err
@@ -72,6 +74,7 @@ func (c Copy) run(ctx context.Context, r Runner) error {
 		}
 		cause := advice.Without(plugin.MismatchOf(err))
 		r.Note("The sample was not representative: " + cause + ". Nothing was written. The copy starts over, with columns that fit all rows.")
+		size = plugin.WholeData
 	}
 }
 
@@ -79,25 +82,36 @@ func (c Copy) run(ctx context.Context, r Runner) error {
 func (c Copy) check(ctx context.Context, t table, r Runner) error {
 	tolerant := slices.ContainsFunc(c.Env, func(f *conf.Field) bool { return strings.HasPrefix(f.Key, "dirty") })
 	if !c.To.hasFiles() && !tolerant && (t.Rejects || t.declared.Unproven) {
-		task := plugin.Task{Action: "check", Parallelism: 1, Attempt: 1, Log: unlogged.Log, Now: time.Now,
-			Dirty: func(_ context.Context, row plugin.DirtyRow) error {
-				if t.Rejects || t.stored.Columns == nil || c.Evolve {
-					return fmt.Errorf("%w\n  nothing was written; %s", row.Err, SkipAdvice)
-				}
-				cause := advice.WithoutColumnType(row.Err)
-				return fmt.Errorf("%s\n  nothing was written. The types are those of the table: use --evolve to widen them, or --type COLUMN=TYPE to convert anyway; %s", cause, SkipAdvice)
-			}}
+		task := checkTask(func(row plugin.DirtyRow) error { return c.rejection(t, row.Err) })
 		if err := plugin.ReadAll(ctx, t.Source, task, func(*record.Batch) error { return nil }); err != nil {
 			return err
 		}
 	}
 	source := t.Source.Tables()[0]
 	keyed := len(c.Keys) > 0 || c.To.sets("primary_keys") || source.PrimaryKey != nil || source.HasUniqueKey()
-	if t.stored.HasRows && !keyed && !c.Replace && !c.To.sets("data_save_mode") && !t.Source.Traits().OnlyNew {
+	appends := !keyed && !c.Replace && !c.To.sets("data_save_mode")
+	if t.stored.HasRows && appends && !t.Source.Traits().OnlyNew {
 		r.Warn(fmt.Sprintf("table %s already has rows, and this copy adds its rows even if they are the same; use --key COLUMN to update them, or --replace to replace them",
 			cmp.Or(c.To.Table, t.name)))
 	}
 	return nil
+}
+
+// checkTask returns a task that reads a source outside a job. reject returns the error for a rejected row.
+func checkTask(reject func(plugin.DirtyRow) error) plugin.Task {
+	task := plugin.Task{Action: "check", Parallelism: 1, Attempt: 1, Log: unlogged.Log, Now: time.Now}
+	task.Dirty = func(_ context.Context, row plugin.DirtyRow) error { return reject(row) }
+	return task
+}
+
+// rejection returns the error of a copy whose check has found a row that cannot be read.
+func (c Copy) rejection(t table, cause error) error {
+	typesOfTarget := !t.Rejects && t.stored.Columns != nil && !c.Evolve
+	if !typesOfTarget {
+		return fmt.Errorf("%w\n  nothing was written; %s", cause, SkipAdvice)
+	}
+	return fmt.Errorf("%s\n  nothing was written. The types are those of the table: use --evolve to widen them, or --type COLUMN=TYPE to convert anyway; %s",
+		advice.WithoutColumnType(cause), SkipAdvice)
 }
 
 // SkipAdvice says how a copy gets past rows that cannot be read.

@@ -24,7 +24,8 @@ func usage(format string, args ...any) error { return UsageError{fmt.Errorf(form
 func ParseTypes(pairs []string) (map[string]record.Type, error) {
 	types := map[string]record.Type{}
 	for _, pair := range pairs {
-		at := strings.LastIndexByte(pair[:strings.IndexByte(pair+"{", '{')], '=')
+		beforeFields, _, _ := strings.Cut(pair, "{") // the fields of a row type have = too
+		at := strings.LastIndexByte(beforeFields, '=')
 		if at < 1 {
 			return nil, usage("--type %s: expected COLUMN=TYPE, such as zip=string", pair)
 		}
@@ -37,14 +38,30 @@ func ParseTypes(pairs []string) (map[string]record.Type, error) {
 	return types, nil
 }
 
+// owner is a block of the job file that takes settings.
+type owner struct {
+	prefix   string
+	spec     *option.Spec
+	settings *[]*conf.Field
+}
+
+// unknownOption returns the error for a key that no owner has. source is the name of the source's plugin.
+func unknownOption(key string, owners []owner, source string) error {
+	var keys []string
+	for _, o := range owners {
+		for _, known := range o.spec.Options {
+			keys = append(keys, known.Key, o.prefix+known.Key)
+		}
+	}
+	if near := option.Nearest(key, keys); near != "" {
+		return usage("--set %s: there is no such option; did you mean %s?", key, near)
+	}
+	return usage("--set %s: there is no such option; seikan connectors %s lists those of the source", key, source)
+}
+
 // ParseSettings reads the values of --set into the Settings of two places, and returns those for env. to is nil if there is no target.
 // A key is for the source if that has such an option, and otherwise for the sink, unless it begins with "source.", "sink." or "env.".
 func ParseSettings(pairs []string, from, to *Endpoint) (env []*conf.Field, _ error) {
-	type owner struct {
-		prefix   string
-		spec     *option.Spec
-		settings *[]*conf.Field
-	}
 	owners := []owner{{"source.", plugin.FindSpec("source", from.Scheme.Plugin), &from.Settings}}
 	if to != nil {
 		owners = append(owners, owner{"sink.", plugin.FindSpec("sink", to.Scheme.Plugin), &to.Settings}, owner{"env.", plan.EnvSpec, &env})
@@ -60,29 +77,22 @@ func ParseSettings(pairs []string, from, to *Endpoint) (env []*conf.Field, _ err
 		}
 		i := slices.IndexFunc(owners, func(o owner) bool { return o.spec.At(strings.TrimPrefix(key, o.prefix)) != nil })
 		if i < 0 {
-			var keys []string
-			for _, o := range owners {
-				for _, known := range o.spec.Options {
-					keys = append(keys, known.Key, o.prefix+known.Key)
-				}
-			}
-			if near := option.Nearest(key, keys); near != "" {
-				return nil, usage("--set %s: there is no such option; did you mean %s?", key, near)
-			}
-			return nil, usage("--set %s: there is no such option; seikan connectors %s lists those of the source", key, from.Scheme.Plugin)
+			return nil, unknownOption(key, owners, from.Scheme.Plugin)
 		}
-		block := &conf.Node{Kind: conf.Object, Fields: *owners[i].settings}
-		if err := set(block, owners[i].spec, strings.TrimPrefix(key, owners[i].prefix), text); err != nil {
+		o := owners[i]
+		block := &conf.Node{Kind: conf.Object, Fields: *o.settings}
+		if err := set(block, o.spec, strings.TrimPrefix(key, o.prefix), text); err != nil {
 			return nil, usage("--set %s: %w", key, err)
 		}
-		*owners[i].settings = block.Fields
+		*o.settings = block.Fields
 	}
 	return env, nil
 }
 
 // set adds an option, or a part of one, to a block. Lists and blocks are written as in a job file.
 func set(block *conf.Node, spec *option.Spec, key, text string) error {
-	value, o := conf.TextAt(conf.Pos{}, text), spec.Find(key)
+	value := conf.TextAt(conf.Pos{}, text)
+	o := spec.Find(key)
 	switch {
 	case o == nil:
 		outer := key

@@ -95,7 +95,10 @@ func (f *starter) options(s *option.Spec) {
 				needed[k] = true
 			}
 		case r.NeedsOne():
-			key := r.Keys()[max(0, slices.IndexFunc(r.Keys(), given))]
+			key := r.Keys()[0]
+			if i := slices.IndexFunc(r.Keys(), given); i >= 0 {
+				key = r.Keys()[i]
+			}
 			needed[key] = true
 		}
 	}
@@ -121,10 +124,12 @@ func (f *starter) option(o *option.Option, example *conf.Field, needed bool) {
 		doc = fillIn + ". " + doc
 	}
 	f.WriteString("\n")
-	f.line("# " + strings.ReplaceAll(option.Wrap(strings.TrimSpace(doc), "", 110-len(f.indent)), "\n", "\n"+f.indent+"# "))
+	wrapped := option.Wrap(strings.TrimSpace(doc), "", 110-len(f.indent))
+	f.line("# " + strings.ReplaceAll(wrapped, "\n", "\n"+f.indent+"# "))
 	switch {
 	case example != nil:
-		text := strings.TrimRight(string(conf.Format(&conf.Node{Kind: conf.Object, Fields: []*conf.Field{{Key: o.Key, Value: example.Value}}})), "\n")
+		formatted := formatFields(&conf.Field{Key: o.Key, Value: example.Value})
+		text := strings.TrimRight(string(formatted), "\n")
 		f.line(strings.ReplaceAll(text, "\n", "\n"+f.indent))
 	case needed:
 		f.line(o.Key + " = " + valueText(o))
@@ -187,5 +192,7 @@ func fields(o *option.Option) string {
 			may = append(may, c.Key+" = "+valueText(c))
 		}
 	}
-	return strings.Join(append(must, may[:min(len(may), max(few-len(must), 0))]...), ", ")
+	room := max(few-len(must), 0)
+	may = may[:min(len(may), room)]
+	return strings.Join(append(must, may...), ", ")
 }

@@ -54,14 +54,14 @@ func (p Endpoint) fileOptions(r plugin.WriteRequest) (*conf.Node, error) {
 	}
 	block := conf.ObjectOf("path", dir, "file_format_type", kind.format)
 	add := func(pairs ...any) { block.Fields = append(block.Fields, conf.ObjectOf(pairs...).Fields...) }
-	// The default may be on another file system, and the user may have no rights elsewhere.
-	add("tmp_path", path.Join(path.Dir(strings.Split(dir+"/", "${")[0]+"x"), ".seikan-tmp"))
+	add("tmp_path", stagingFolder(dir))
 	if kind.delimiter != "" {
 		add("field_delimiter", kind.delimiter)
 	}
 	switch kind.format { // the defaults are SeaTunnel's, which lose something
 	case "csv", "text":
-		add(textvalue.DateTimeFormatOption.Key, textvalue.ExactDateTime, textvalue.TimeFormatOption.Key, textvalue.ExactTime, "nested_format", "JSON", "enable_header_write", kind.format == "csv")
+		add(textvalue.DateTimeFormatOption.Key, textvalue.ExactDateTime, textvalue.TimeFormatOption.Key, textvalue.ExactTime)
+		add("nested_format", "JSON", "enable_header_write", kind.format == "csv")
 	case "xml":
 		add("xml_use_attr_format", false, "xml_omit_null", true)
 	case "parquet":
@@ -70,7 +70,8 @@ func (p Endpoint) fileOptions(r plugin.WriteRequest) (*conf.Node, error) {
 	if kind.codec != "" {
 		add("compress_codec", kind.codec)
 	}
-	switch stem := strings.TrimSuffix(name, kind.extension); {
+	stem := strings.TrimSuffix(name, kind.extension)
+	switch {
 	case p.IsFile():
 		add("custom_filename", true, "file_name_expression", stem, "is_enable_transaction", false, "filename_extension", kind.extension,
 			"single_file_mode", true, "create_empty_file_when_no_data", true)
@@ -82,6 +83,14 @@ func (p Endpoint) fileOptions(r plugin.WriteRequest) (*conf.Node, error) {
 		add("data_save_mode", "DROP_DATA")
 	}
 	return block, nil
+}
+
+// stagingFolder returns the tmp_path for a folder whose name may have placeholders: it is inside the deepest folder that
+// has none. The default may be on another file system, and the user may have no rights elsewhere.
+func stagingFolder(dir string) string {
+	fixed, _, _ := strings.Cut(dir+"/", "${")
+	parent, _ := path.Split(fixed)
+	return path.Join(parent, ".seikan-tmp")
 }
 
 // inspect returns what a table of the place holds now. It is empty for sinks whose target has no columns of its own.
@@ -100,7 +109,8 @@ func (p Endpoint) inspect(ctx context.Context, table string) (plugin.TargetInfo,
 	if err := problems.Err(); err != nil {
 		return plugin.TargetInfo{}, err
 	}
-	sink, err := factory.New(ctx, unlogged, (&record.Schema{Path: record.TablePath{Table: table}}).Freeze(), opts)
+	input := &record.Schema{Path: record.TablePath{Table: table}}
+	sink, err := factory.New(ctx, unlogged, input.Freeze(), opts)
 	if inspector, ok := sink.(plugin.TargetInspector); ok && err == nil {
 		return inspector.Inspect(ctx)
 	}

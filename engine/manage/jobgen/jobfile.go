@@ -1,0 +1,102 @@
+package jobgen
+
+import (
+	"cmp"
+	"slices"
+
+	"seikan/engine/connector/framework/file"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/plugin"
+	"seikan/engine/transform/expr/syntax"
+)
+
+// write sets the text of a job. It works on its own copy of c.
+func (c Copy) write(j *Job, printed bool) error {
+	first := j.tables[0]
+	name := first.name
+	if query, err := syntax.ParseSelect(c.Query); err == nil { // there is only one table, whatever the query calls it
+		name = query.From
+	}
+	source, notes := first.SourceBlock(name, printed)
+	c.Table = cmp.Or(c.To.Table, first.name)
+	if len(j.tables) > 1 {
+		source = tablesConfigs(j.tables, printed)
+		c.Table = "${table_name}"
+	}
+	if c.Snapshot && first.Plugin == "Jdbc" {
+		preferSnapshot(source)
+	}
+	c.To.Settings = c.moveSettingsToSink(source, first.Format)
+	j.Notes = append(j.Notes, notes...)
+	if printed {
+		j.Notes = append(j.Notes, c.To.HidePassword("TARGET_PASSWORD")...)
+	}
+
+	sink, err := c.To.sinkBlock(c.keyedRequest(first))
+	if err != nil {
+		return err
+	}
+	env := conf.ObjectOf("job.name", c.Name, "job.mode", "BATCH")
+	apply(env, c.Env)
+	sections := []*conf.Field{conf.Entry("env", env), section("source", first.Plugin, source)}
+	if c.Query == "" && c.flat() {
+		c.Query = first.FlatQuery(first.name, first.stored.Columns)
+	}
+	steps := transforms(c.Query, first.numbers)
+	if len(steps) > 0 {
+		sections = append(sections, conf.Entry("transform", &conf.Node{Kind: conf.List, Items: steps}))
+	}
+	if len(steps) > 1 {
+		chain(name, slices.Concat([]*conf.Node{source}, steps, []*conf.Node{sink}))
+	}
+	sections = append(sections, section("sink", c.To.Scheme.Plugin, sink))
+	j.Text = formatFields(sections...)
+	return nil
+}
+
+// tablesConfigs returns the block of a source that reads several tables.
+func tablesConfigs(tables []table, printed bool) *conf.Node {
+	list := &conf.Node{Kind: conf.List}
+	for _, t := range tables {
+		block, _ := t.SourceBlock(t.name, printed)
+		list.Items = append(list.Items, block)
+	}
+	return conf.ObjectOf("tables_configs", list)
+}
+
+// moveSettingsToSink removes from source the user's settings that its format ignores and the sink knows, such as
+// field_delimiter in a copy from parquet to csv. It returns the settings of the sink with these added.
+func (c Copy) moveSettingsToSink(source *conf.Node, format string) []*conf.Field {
+	if !c.From.hasFiles() {
+		return c.To.Settings
+	}
+	for _, f := range c.From.Settings {
+		if !file.IgnoresOption(format, f.Key) || c.To.sets(f.Key) {
+			continue
+		}
+		if plugin.FindSpec("sink", c.To.Scheme.Plugin).Find(f.Key) != nil {
+			source.Remove(f.Key)
+			c.To.Settings = append(slices.Clip(c.To.Settings), f)
+		}
+	}
+	return c.To.Settings
+}
+
+// keyedRequest returns the WriteRequest of the copy with the key that a table has, or seems to have.
+func (c Copy) keyedRequest(t table) plugin.WriteRequest {
+	request := c.WriteRequest
+	key := t.Source.Tables()[0].PrimaryKey
+	switch {
+	case c.Query != "": // its result may lack the key
+	case key != nil:
+		request.SourceKey = key.Columns
+	case t.Key != "" && len(c.Keys) == 0 && c.To.Scheme.Flat:
+		request.Keys = []string{t.Key}
+	}
+	return request
+}
+
+// formatFields returns the text of some fields at the top level of a job file.
+func formatFields(fields ...*conf.Field) []byte {
+	return conf.Format(&conf.Node{Kind: conf.Object, Fields: fields})
+}
