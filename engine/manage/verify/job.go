@@ -35,17 +35,17 @@ type Compared struct {
 // target is a table or a directory that a job writes.
 type target struct {
 	sink, place  string
-	at           string // identifies it
+	identity     string // identifies it
 	input        *record.Schema
 	names        []string // in the target, of the columns of input; nil: the same
 	source       plugin.Source
 	from         []sourceTable
 	table        *Table
 	streams      int         // number of streams that it gets
-	retrying     plugin.Sink // nil if it cannot write single rows
-	repairing    plugin.Sink
-	unrepairable error   // why repairing is nil
-	parts        *copied // nil if it can only be read as a whole
+	retrySink    plugin.Sink // nil if it cannot write single rows
+	repairSink   plugin.Sink
+	unrepairable error       // why repairing is nil
+	parts        *partReader // nil if it can only be read as a whole
 	active       bool
 }
 
@@ -59,7 +59,7 @@ type stream struct {
 type Comparison struct {
 	wait    time.Duration
 	perRow  time.Duration // see throttle
-	p       *plan.Plan
+	plan    *plan.Plan
 	common  plugin.Job
 	sources []plugin.Source // of the pipelines
 	targets []*target
@@ -68,7 +68,7 @@ type Comparison struct {
 
 // Job compares what a job would write now with what its targets have. Nothing is written.
 func Job(ctx context.Context, p *plan.Plan, common plugin.Job, o Options) (*Comparison, error) {
-	c := &Comparison{p: p, common: common, wait: o.Wait}
+	c := &Comparison{plan: p, common: common, wait: o.Wait}
 	if o.RowsPerSecond > 0 {
 		c.perRow = time.Second / time.Duration(o.RowsPerSecond)
 	}
@@ -97,10 +97,10 @@ func (c *Comparison) Results() []Compared {
 
 // open finds the targets of the job and how to read them.
 func (c *Comparison) open(ctx context.Context, o Options) error {
-	c.streams = make([]map[stream]*target, len(c.p.Pipelines))
+	c.streams = make([]map[stream]*target, len(c.plan.Pipelines))
 	var unreadable []string
-	for i, pipeline := range c.p.Pipelines {
-		source, err := ending(ctx, pipeline.Source)
+	for i, pipeline := range c.plan.Pipelines {
+		source, err := boundedSource(ctx, pipeline.Source)
 		if err != nil {
 			return err
 		}
@@ -118,14 +118,14 @@ func (c *Comparison) open(ctx context.Context, o Options) error {
 					return err
 				}
 				at := written.Plugin + " " + string(conf.JSON(written.Block))
-				known := slices.IndexFunc(c.targets, func(t *target) bool { return t.at == at })
+				known := slices.IndexFunc(c.targets, func(t *target) bool { return t.identity == at })
 				if known < 0 {
-					t, err := open(ctx, c.common, source, st.Schema, written, o)
+					t, err := openTarget(ctx, c.common, source, st.Schema, written, o)
 					if err != nil {
 						return fmt.Errorf("%s: %w", sink.Action, err)
 					}
-					t.at = at
-					t.choose(st.Sink, written, len(o.Keys) > 0)
+					t.identity = at
+					t.chooseSinks(st.Sink, written, len(o.Keys) > 0)
 					known, c.targets = len(c.targets), append(c.targets, t)
 				} else if !c.targets[known].input.SameRow(st.Schema) {
 					return fmt.Errorf("%s: several inputs with different columns are in %s", sink.Action, written.Name)
@@ -140,7 +140,7 @@ func (c *Comparison) open(ctx context.Context, o Options) error {
 				for _, name := range origins(pipeline, sink.Inputs, st.Table, len(sink.Tables) == 1) {
 					t.from = append(t.from, sourceTable{source, name})
 				}
-				t.parts = copyOf(pipeline, source, sink, st.Table, t)
+				t.parts = newPartReader(pipeline, source, sink, st.Table, t)
 			}
 		}
 	}
@@ -150,8 +150,8 @@ func (c *Comparison) open(ctx context.Context, o Options) error {
 	return nil
 }
 
-// choose determines whether the target can be repaired.
-func (t *target) choose(sink plugin.Sink, w plugin.ReadBackConfig, ownKeys bool) {
+// chooseSinks determines whether the target can be repaired.
+func (t *target) chooseSinks(sink plugin.Sink, w plugin.ReadBackConfig, ownKeys bool) {
 	r, ok := sink.(plugin.RepairableSink)
 	switch {
 	case !ok:
@@ -159,15 +159,15 @@ func (t *target) choose(sink plugin.Sink, w plugin.ReadBackConfig, ownKeys bool)
 	case ownKeys:
 		t.unrepairable = errors.New("rows are replaced by the key of the job; omit --key")
 	case t.table.shiftedKey != nil:
-		t.retrying, t.unrepairable = r.RetrySink(), t.table.shiftedKey
+		t.retrySink, t.unrepairable = r.RetrySink(), t.table.shiftedKey
 	default:
-		t.retrying = r.RetrySink()
-		t.repairing, t.unrepairable = r.RepairSink()
+		t.retrySink = r.RetrySink()
+		t.repairSink, t.unrepairable = r.RepairSink()
 	}
 }
 
-// ending returns a source that reads the tables of n as they are now.
-func ending(ctx context.Context, n *plan.SourceNode) (plugin.Source, error) {
+// boundedSource returns a source that reads the tables of n as they are now.
+func boundedSource(ctx context.Context, n *plan.SourceNode) (plugin.Source, error) {
 	if current, ok := n.Source.(plugin.SnapshotSource); ok {
 		source, err := current.Snapshot(ctx)
 		if err != nil {
@@ -184,8 +184,8 @@ func ending(ctx context.Context, n *plan.SourceNode) (plugin.Source, error) {
 // schemalessSource is a source that needs more than the types of a sink's input to read back what the sink has made of it.
 type schemalessSource interface{ ReadAs(input *record.Schema) }
 
-// open opens what a sink has written. It is read verbatim if the rows of from are.
-func open(ctx context.Context, common plugin.Job, from plugin.Source, input *record.Schema, w plugin.ReadBackConfig, o Options) (*target, error) {
+// openTarget opens what a sink has written. It is read verbatim if the rows of from are.
+func openTarget(ctx context.Context, common plugin.Job, from plugin.Source, input *record.Schema, w plugin.ReadBackConfig, o Options) (*target, error) {
 	factory, ok := plugin.FindSource(w.Plugin)
 	if !ok {
 		return nil, fmt.Errorf("there is no source %s", w.Plugin)
@@ -229,7 +229,7 @@ func open(ctx context.Context, common plugin.Job, from plugin.Source, input *rec
 	table.compareByMeaning(logical, theirs)
 	table.compareInZones(w.Zone, input, logical, theirs)
 	if o.Wait > 0 || o.Repair {
-		table.most = max(table.most, heldKeys)
+		table.maxKeys = max(table.maxKeys, heldKeys)
 	}
 	return &target{sink: w.Plugin, place: w.Name, input: input, names: w.Columns, source: source, table: table, active: true}, nil
 }

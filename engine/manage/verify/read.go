@@ -23,7 +23,7 @@ func (c *Comparison) compare(ctx context.Context) error {
 		t.active = true
 		if t.parts != nil && t.streams == 1 {
 			err := c.byParts(ctx, t)
-			if err != nil && !errors.Is(err, errWhole) {
+			if err != nil && !errors.Is(err, errCompareWhole) {
 				return err
 			}
 			t.active = err != nil
@@ -75,7 +75,7 @@ func (c *Comparison) readAll(ctx context.Context) error {
 }
 
 func (c *Comparison) readSources(ctx context.Context) error {
-	for i, pipeline := range c.p.Pipelines {
+	for i, pipeline := range c.plan.Pipelines {
 		needed := false
 		for _, t := range c.streams[i] {
 			needed = needed || t.active
@@ -84,7 +84,7 @@ func (c *Comparison) readSources(ctx context.Context) error {
 			continue
 		}
 		rejected := func(row plugin.DirtyRow) { rejectInSource(c.streams[i], row) }
-		err := task.Scan(ctx, c.p, pipeline, c.sources[i], rejected, func(sink *plan.SinkNode, b *record.Batch) error {
+		err := task.Scan(ctx, c.plan, pipeline, c.sources[i], rejected, func(sink *plan.SinkNode, b *record.Batch) error {
 			t := c.streams[i][stream{sink, ""}]
 			if t == nil {
 				t = c.streams[i][stream{sink, b.Schema.Table()}]

@@ -16,7 +16,7 @@ const (
 	heldKeys  = 100_000
 	firstWait = 200 * time.Millisecond
 	// longestWait, times Options.Wait, is how long rows are looked at that keep changing.
-	longestWait = 10
+	maxWaitFactor = 10
 )
 
 // DefaultWait returns how long the job of a plan may take to write a change, for Options.Wait.
@@ -36,7 +36,7 @@ func (c *Comparison) lookAgain(ctx context.Context, wait time.Duration) error {
 		for _, t := range c.targets {
 			left += t.table.unsettled(wait, progress)
 		}
-		if left == 0 || time.Since(began) > longestWait*wait {
+		if left == 0 || time.Since(began) > maxWaitFactor*wait {
 			break
 		}
 		select {
@@ -58,7 +58,7 @@ func (c *Comparison) lookAgain(ctx context.Context, wait time.Duration) error {
 		}
 	}
 	for _, t := range c.targets {
-		t.table.leaveOut(wait)
+		t.table.excludeChanging(wait)
 	}
 	return nil
 }
@@ -76,7 +76,7 @@ func (c *Comparison) lookAt(ctx context.Context, t *target, keys []uint64) error
 		if err == nil {
 			t.table.settle()
 		}
-		if !errors.Is(err, errWhole) {
+		if !errors.Is(err, errCompareWhole) {
 			return err
 		}
 		t.parts = nil
@@ -102,8 +102,8 @@ func (t *Table) unsettled(wait time.Duration, progress time.Time) int {
 	return n
 }
 
-// leaveOut counts the rows that never stopped changing apart from the differences.
-func (t *Table) leaveOut(wait time.Duration) {
+// excludeChanging counts the rows that never stopped changing apart from the differences.
+func (t *Table) excludeChanging(wait time.Duration) {
 	for key, s := range t.suspects {
 		if time.Since(s.since) < wait {
 			t.recount(key, count{})

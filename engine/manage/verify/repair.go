@@ -20,8 +20,8 @@ import (
 const (
 	// repairedKeys is the number of rows that are read again and written at a time. The fewer, the less they change in between.
 	repairedKeys = 500
-	// repairs is how often rows are written again if the job has overtaken the repair.
-	repairs = 3
+	// maxRepairs is how often rows are written again if the job has overtaken the repair.
+	maxRepairs = 3
 )
 
 // Repair writes the rows that differ to the targets, with the sinks of the job, and looks again. Each row is read again right
@@ -35,7 +35,7 @@ func (c *Comparison) Repair(ctx context.Context) error {
 			return fmt.Errorf("%s cannot be repaired: the rows that only the target has may be rejected rows of the source: %s", t.place, r.SourceRejected.First)
 		}
 	}
-	for range repairs {
+	for range maxRepairs {
 		left := 0
 		for _, t := range c.targets {
 			if len(t.table.suspects) == 0 {
@@ -61,7 +61,7 @@ func (c *Comparison) Repair(ctx context.Context) error {
 
 // repair writes the suspects of a target.
 func (c *Comparison) repair(ctx context.Context, t *target, task plugin.Task) (err error) {
-	w, err := plugin.OpenWriter(ctx, t.repairing, task, nil)
+	w, err := plugin.OpenWriter(ctx, t.repairSink, task, nil)
 	if err != nil {
 		return err
 	}

@@ -53,7 +53,7 @@ type Change struct {
 type suspect struct {
 	lookup         *string   // its value in Table.lookup
 	source, target int       // number of rows that the other side does not have
-	theirs         uint64    // sum of the hashes of the target's rows
+	targetHash     uint64    // sum of the hashes of the target's rows
 	since          time.Time // when the target got these rows, as far as known
 	rows           []Row     // nil if they are not shown
 }
@@ -69,7 +69,7 @@ func (t *Table) settle() {
 			next.lookup = r.lookup
 		}
 		for _, r := range theirs {
-			next.theirs += r.row
+			next.targetHash += r.row
 		}
 		mine, theirs = unmatched(mine, theirs), unmatched(theirs, mine)
 		next.source, next.target = len(mine), len(theirs)
@@ -78,7 +78,7 @@ func (t *Table) settle() {
 			delete(t.counted, key)
 			continue
 		}
-		if before := t.suspects[key]; before != nil && before.theirs == next.theirs {
+		if before := t.suspects[key]; before != nil && before.targetHash == next.targetHash {
 			next.since = before.since
 		}
 		next.rows = t.describe(mine, theirs)
@@ -115,7 +115,7 @@ func (t *Table) describe(mine, theirs []cells) (out []Row) {
 // Result returns the differences, once all rounds are over.
 func (t *Table) Result() *Result {
 	r := t.result
-	r.Differing, r.Rows = t.beyond+int64(len(t.suspects)), nil
+	r.Differing, r.Rows = t.unremembered+int64(len(t.suspects)), nil
 	shown := make([][]Row, 0, len(t.suspects))
 	for _, s := range t.suspects {
 		switch {
@@ -181,7 +181,7 @@ func (t *Table) changes(mine, theirs cells) []Change {
 // compareValues sorts numbers by their size, as far as their texts tell.
 func compareValues(a, b Value) int {
 	if a.Text == nil || b.Text == nil {
-		return cmp.Compare(len(show(a)), len(show(b)))
+		return cmp.Compare(len(textOrEmpty(a)), len(textOrEmpty(b)))
 	}
 	if c := cmp.Compare(len(*a.Text), len(*b.Text)); c != 0 && digitsOnly(*a.Text) && digitsOnly(*b.Text) {
 		return c
@@ -189,7 +189,7 @@ func compareValues(a, b Value) int {
 	return cmp.Compare(*a.Text, *b.Text)
 }
 
-func show(v Value) string {
+func textOrEmpty(v Value) string {
 	if v.Text == nil {
 		return ""
 	}

@@ -23,7 +23,7 @@ var (
 // row by an older version: if source and target are tables with a key, it copies the source's present row as Repair does, and otherwise it
 // adds only rows that the source still has and the target lacks.
 func Retry(ctx context.Context, p *plan.Plan, common plugin.Job, rows []rejected.Row) (map[string]error, error) {
-	c := &Comparison{p: p, common: common}
+	c := &Comparison{plan: p, common: common}
 	problems := map[string]error{}
 	if !slices.ContainsFunc(rows, func(r rejected.Row) bool { return r.Values != nil }) {
 		return nil, errNotFromSink
@@ -78,7 +78,7 @@ func (c *Comparison) targetOf(row rejected.Row) *target {
 		return nil
 	}
 	for s, t := range c.streams[row.Pipeline-1] {
-		if s.sink.Action == row.Action && t.retrying != nil && slices.ContainsFunc(s.sink.Tables, func(st plan.SinkTable) bool { return st.Table == row.Table }) && (s.table == "" || s.table == row.Table) {
+		if s.sink.Action == row.Action && t.retrySink != nil && slices.ContainsFunc(s.sink.Tables, func(st plan.SinkTable) bool { return st.Table == row.Table }) && (s.table == "" || s.table == row.Table) {
 			return t
 		}
 	}
@@ -86,7 +86,7 @@ func (c *Comparison) targetOf(row rejected.Row) *target {
 }
 
 // rereads reports whether the present version of a row can be read from the source and written by its key.
-func (t *target) rereads() bool { return t.repairing != nil && t.parts != nil && t.streams == 1 }
+func (t *target) rereads() bool { return t.repairSink != nil && t.parts != nil && t.streams == 1 }
 
 // beginRetry starts a round in which the source has the rejected rows.
 func (t *Table) beginRetry(rows []retried) {
@@ -134,7 +134,7 @@ func (c *Comparison) refresh(ctx context.Context, t *target, rows []retried, pro
 		for key, s := range t.table.suspects {
 			if s.source == 0 && !deleted[key] {
 				reasons[key] = errors.New("the source no longer has this row, but the target does; repair the table, or delete the row")
-			} else if try == repairs {
+			} else if try == maxRepairs {
 				reasons[key] = cmp.Or(reasons[key], errors.New("the row was written, but the target differs from the source"))
 			}
 			if reasons[key] != nil {
@@ -154,7 +154,7 @@ func (c *Comparison) refresh(ctx context.Context, t *target, rows []retried, pro
 
 // replay inserts the rows that the source still has and whose key the target lacks. It reads both in full.
 func (c *Comparison) replay(ctx context.Context, t *target, rows []retried, problems map[string]error) (err error) {
-	if c.p.Env.Streaming || slices.ContainsFunc(rows, func(r retried) bool { return r.kind != record.Insert }) {
+	if c.plan.Env.Streaming || slices.ContainsFunc(rows, func(r retried) bool { return r.kind != record.Insert }) {
 		return errors.New("the row may have changed since, and the source cannot be read by its key; copy the table again")
 	}
 	hashes := map[string]uint64{}
@@ -175,7 +175,7 @@ func (c *Comparison) replay(ctx context.Context, t *target, rows []retried, prob
 	for key, inSource := range t.table.source.values {
 		missing[key] = unmatched(inSource, present[key])
 	}
-	w, err := plugin.OpenWriter(ctx, t.retrying, c.refusals(t, func(key uint64, reason error) { reasons[key] = reason }), nil)
+	w, err := plugin.OpenWriter(ctx, t.retrySink, c.refusals(t, func(key uint64, reason error) { reasons[key] = reason }), nil)
 	if err != nil {
 		return err
 	}

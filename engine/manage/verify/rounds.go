@@ -15,7 +15,7 @@ func (t *Table) Next() bool {
 			t.result.Source += t.source.sums[i].rows
 			t.result.Target += t.target.sums[i].rows
 			if t.source.sums[i] != t.target.sums[i] {
-				t.differ = append(t.differ, i)
+				t.differingBuckets = append(t.differingBuckets, i)
 			}
 		}
 	case locating:
@@ -26,11 +26,11 @@ func (t *Table) Next() bool {
 		return false
 	}
 	switch {
-	case len(t.differ) > 0 && len(t.found) < t.most:
-		t.choose()
+	case len(t.differingBuckets) > 0 && len(t.found) < t.maxKeys:
+		t.chooseBuckets()
 		t.phase = locating
 	case len(t.found) > 0:
-		t.result.More = len(t.differ) > 0
+		t.result.More = len(t.differingBuckets) > 0
 		t.fetch()
 	default:
 		t.phase = finished
@@ -44,19 +44,19 @@ func (t *Table) fetch() {
 	t.source.values, t.target.values = map[uint64][]cells{}, map[uint64][]cells{}
 }
 
-// choose selects the buckets for the next round, as many as fit into memory.
-func (t *Table) choose() {
+// chooseBuckets selects the buckets for the next round, as many as fit into memory.
+func (t *Table) chooseBuckets() {
 	t.wanted = make([]bool, buckets)
 	rows, n := int64(0), 0
-	for _, b := range t.differ {
+	for _, b := range t.differingBuckets {
 		rows += t.source.sums[b].rows + t.target.sums[b].rows
-		if rows > t.room && n > 0 {
+		if rows > t.maxRows && n > 0 {
 			break
 		}
 		t.wanted[b] = true
 		n++
 	}
-	t.differ = t.differ[n:]
+	t.differingBuckets = t.differingBuckets[n:]
 }
 
 // locate finds the keys that differ among the rows of this round.
@@ -73,28 +73,28 @@ func (t *Table) locate() {
 			key = b[0].key
 		}
 		var mine, theirs []hashed
-		mine, a = cut(a, key)
-		theirs, b = cut(b, key)
-		all, repeated := len(mine), t.repeated(key, mine)
-		mine = t.valid(key, mine)
+		mine, a = cutKey(a, key)
+		theirs, b = cutKey(b, key)
+		all, repeated := len(mine), t.countReplaced(key, mine)
+		mine = t.expectedRows(key, mine)
 		t.result.Repeated += int64(repeated)
 		t.result.Source -= int64(all - repeated - len(mine)) // changes of a row are not further rows
-		theirs = rest(theirs)
-		if same(mine, theirs) {
+		theirs = withoutDeletes(theirs)
+		if sameRows(mine, theirs) {
 			continue
 		}
-		if len(t.found)+len(t.suspects) < t.most {
+		if len(t.found)+len(t.suspects) < t.maxKeys {
 			t.found[key] = len(t.found)
 			t.counted[key] = count{len(mine), len(theirs)}
 		} else {
-			t.beyond++
+			t.unremembered++
 		}
 	}
 	t.source.rows, t.target.rows = nil, nil
 }
 
-// cut splits off the rows with a key.
-func cut(rows []hashed, key uint64) (with, without []hashed) {
+// cutKey splits off the rows with a key.
+func cutKey(rows []hashed, key uint64) (with, without []hashed) {
 	n := 0
 	for n < len(rows) && rows[n].key == key {
 		n++
@@ -102,8 +102,8 @@ func cut(rows []hashed, key uint64) (with, without []hashed) {
 	return rows[:n], rows[n:]
 }
 
-// repeated returns how many of the source's rows with the same key are replaced by a row that is not a change of them.
-func (t *Table) repeated(key uint64, rows []hashed) (n int) {
+// countReplaced returns how many of the source's rows with the same key are replaced by a row that is not a change of them.
+func (t *Table) countReplaced(key uint64, rows []hashed) (n int) {
 	for i := 1; i < len(rows) && t.replaces(key); i++ {
 		if rows[i].kind == record.Insert && rows[i-1].kind != record.Delete {
 			n++
@@ -112,20 +112,20 @@ func (t *Table) repeated(key uint64, rows []hashed) (n int) {
 	return n
 }
 
-// valid returns those of the source's rows with the same key that the target should have.
-func (t *Table) valid(key uint64, rows []hashed) []hashed {
+// expectedRows returns those of the source's rows with the same key that the target should have.
+func (t *Table) expectedRows(key uint64, rows []hashed) []hashed {
 	if t.replaces(key) && len(rows) > 0 {
 		rows = rows[len(rows)-1:]
 	}
-	return rest(rows)
+	return withoutDeletes(rows)
 }
 
-func rest(rows []hashed) []hashed {
+func withoutDeletes(rows []hashed) []hashed {
 	return slices.DeleteFunc(rows, func(r hashed) bool { return r.kind == record.Delete })
 }
 
-// same compares rows in any order.
-func same(a, b []hashed) bool {
+// sameRows compares rows in any order.
+func sameRows(a, b []hashed) bool {
 	byRow := func(a, b hashed) int { return cmp.Compare(a.row, b.row) }
 	slices.SortFunc(a, byRow)
 	slices.SortFunc(b, byRow)

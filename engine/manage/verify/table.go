@@ -49,24 +49,24 @@ const (
 
 // Table is the comparison of one table. Source and Target may be called at the same time, each from one goroutine.
 type Table struct {
-	columns        []column
-	updates        bool  // later rows replace earlier ones with the same key
-	limit          int   // the most keys with values in the result
-	most           int   // the most keys to remember
-	room           int64 // heldRows
-	source, target side
-	phase          phase
-	differ         []int               // buckets that are left to look at
-	wanted         []bool              // those of this round; nil: all
-	found          map[uint64]int      // keys that differ in this round, with their order
-	suspects       map[uint64]*suspect // those that differed when their values were read
-	counted        map[uint64]count    // what the keys in found and suspects add to the numbers in result
-	inPart         bool                // between beginPart and endPart
-	beyond         int64               // number of keys that differ and are not remembered
-	lookup         int                 // the column by which single rows can be read again
-	result         Result
-	shiftedKey     error // why rows cannot be repaired, see noteShiftedKey
-	unreadable     error // why the last row was rejected, in any round
+	columns          []column
+	updates          bool  // later rows replace earlier ones with the same key
+	limit            int   // the most keys with values in the result
+	maxKeys          int   // the most keys to remember
+	maxRows          int64 // heldRows
+	source, target   side
+	phase            phase
+	differingBuckets []int               // buckets that are left to look at
+	wanted           []bool              // those of this round; nil: all
+	found            map[uint64]int      // keys that differ in this round, with their order
+	suspects         map[uint64]*suspect // those that differed when their values were read
+	counted          map[uint64]count    // what the keys in found and suspects add to the numbers in result
+	inPart           bool                // between beginPart and endPart
+	unremembered     int64               // number of keys that differ and are not remembered
+	lookup           int                 // the column by which single rows can be read again
+	result           Result
+	shiftedKey       error // why rows cannot be repaired, see noteShiftedKey
+	unreadable       error // why the last row was rejected, in any round
 }
 
 // side is the source or the target.
@@ -105,7 +105,7 @@ type count struct{ source, target int }
 // if they are the same. keys are columns of source; without any, rows are the same or not. The values of up to limit keys that
 // differ are returned.
 func New(source, target *record.Schema, names, keys []string, updates bool, limit int) (*Table, error) {
-	t := &Table{updates: updates && len(keys) > 0, limit: limit, most: limit, room: heldRows, found: map[uint64]int{}, suspects: map[uint64]*suspect{},
+	t := &Table{updates: updates && len(keys) > 0, limit: limit, maxKeys: limit, maxRows: heldRows, found: map[uint64]int{}, suspects: map[uint64]*suspect{},
 		counted: map[uint64]count{}}
 	for i, c := range source.Columns {
 		name := c.Name

@@ -25,11 +25,11 @@ func compared(t *testing.T, table *Table, source, target []*record.Batch) string
 	for _, row := range r.Rows {
 		line := ""
 		for _, k := range row.Key {
-			line += show(k) + " "
+			line += textOrEmpty(k) + " "
 		}
 		line += row.Only
 		for _, c := range row.Changes {
-			line += fmt.Sprintf("%s %s|%s", c.Column, show(Value{Text: c.Source}), show(Value{Text: c.Target}))
+			line += fmt.Sprintf("%s %s|%s", c.Column, textOrEmpty(Value{Text: c.Source}), textOrEmpty(Value{Text: c.Target}))
 		}
 		lines = append(lines, line)
 	}
@@ -100,7 +100,7 @@ func TestManyDifferences(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		table.room = 1000
+		table.maxRows = 1000
 		compared(t, table, []*record.Batch{transformtest.Batch(t, s, "["+strings.Join(source, ",")+"]")}, []*record.Batch{transformtest.Batch(t, s, "["+strings.Join(target, ",")+"]")})
 		if r := table.Result(); r.More != more || len(r.Rows) != min(limit, 2500) || !more && r.Differing != 2500 {
 			t.Errorf("limit %d: %d differ, %d shown, more: %t", limit, r.Differing, len(r.Rows), r.More)

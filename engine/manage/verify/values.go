@@ -41,15 +41,15 @@ func (s *side) fetch(t *Table, b *record.Batch, row int, key uint64, deleted boo
 	if t.found[key] < t.limit {
 		for i := range t.columns {
 			col := b.Data.Column(s.index[i])
-			out.hashes = append(out.hashes, one(s.hash[i], col, row))
+			out.hashes = append(out.hashes, hashOne(s.hash[i], col, row))
 			out.texts = append(out.texts, s.withZone(i, shortened(textOf(s.printer(i), col, row))))
 		}
 	}
 	s.values[key] = append(held, out)
 }
 
-// one returns the hash of a single value.
-func one(hash hashing, col arrow.Array, row int) uint64 {
+// hashOne returns the hash of a single value.
+func hashOne(hash hashing, col arrow.Array, row int) uint64 {
 	value := array.NewSlice(col, int64(row), int64(row)+1)
 	defer value.Release()
 	out := []uint64{0}

@@ -62,7 +62,7 @@ func (t *Table) compareByMeaning(source, target *record.Schema) {
 		}
 		a, b := t.source.types[i], t.target.types[i]
 		special := t.source.special[i] != nil || t.target.special[i] != nil
-		if special && a.Kind.Temporal() && b.Kind.Temporal() && (a.Kind != b.Kind || min(digits(a), digits(b)) < 6) {
+		if special && a.Kind.Temporal() && b.Kind.Temporal() && (a.Kind != b.Kind || min(fractionDigits(a), fractionDigits(b)) < 6) {
 			t.source.hash[i], t.target.hash[i] = t.source.withInfinities(i), t.target.withInfinities(i)
 			continue
 		}
@@ -103,7 +103,7 @@ func (s *side) withInfinities(i int) hashing {
 func (s *side) numerals(column, bits int) hashing {
 	t, print := s.types[column], s.printer(column)
 	if t.Kind == record.Boolean {
-		value := integer(t)
+		value := integerValue(t)
 		print = func(text []byte, col arrow.Array, i int) []byte { return strconv.AppendInt(text, value(col, i), 10) }
 	}
 	return func(col arrow.Array, rows []uint64) {

@@ -58,7 +58,7 @@ func floatBits(a, b record.Type) int {
 // rounded reports whether hashingOf ignores digits that a column of the source has.
 func rounded(source, target record.Type) bool {
 	if source.Kind.Temporal() && target.Kind.Temporal() {
-		return source.Kind != record.Date && !target.Nanos() && digits(target) < digits(source)
+		return source.Kind != record.Date && !target.Nanos() && fractionDigits(target) < fractionDigits(source)
 	}
 	switch source.Kind {
 	case record.Decimal, record.BigInt:
@@ -71,8 +71,8 @@ func rounded(source, target record.Type) bool {
 
 func nested(t record.Type) bool { return t.Elem != nil || t.Fields != nil || t.Kind > record.Row }
 
-// null is the hash of a null.
-const null = 0x6a09e667f3bcc909
+// nullHash is the hash of a null.
+const nullHash = 0x6a09e667f3bcc909
 
 // mix adds a value to a hash.
 func mix(h, v uint64) uint64 {
@@ -87,7 +87,7 @@ func eachValue[A arrow.Array](hash func(col A, row int) uint64) hashing {
 		typed, ok := col.(A)
 		for i := range rows {
 			if !ok || !limit.Valid(col, i) {
-				rows[i] = mix(rows[i], null)
+				rows[i] = mix(rows[i], nullHash)
 			} else {
 				rows[i] = mix(rows[i], hash(typed, i))
 			}
@@ -96,12 +96,12 @@ func eachValue[A arrow.Array](hash func(col A, row int) uint64) hashing {
 }
 
 func integers(t record.Type) hashing {
-	value := integer(t)
+	value := integerValue(t)
 	return eachValue(func(col arrow.Array, i int) uint64 { return uint64(value(col, i)) })
 }
 
-// integer returns a function for the values of an integer or a boolean type.
-func integer(t record.Type) func(arrow.Array, int) int64 {
+// integerValue returns a function for the values of an integer or a boolean type.
+func integerValue(t record.Type) func(arrow.Array, int) int64 {
 	switch t.Kind {
 	case record.Boolean:
 		return func(col arrow.Array, i int) int64 {
@@ -132,7 +132,7 @@ func floats(t record.Type, single bool) hashing {
 			return col.(*array.Decimal128).Value(i).ToFloat64(int32(t.Scale))
 		}
 	default:
-		whole := integer(t)
+		whole := integerValue(t)
 		value = func(col arrow.Array, i int) float64 { return float64(whole(col, i)) }
 	}
 	return eachValue(func(col arrow.Array, i int) uint64 {
@@ -153,13 +153,13 @@ func floats(t record.Type, single bool) hashing {
 // decimals hashes numbers without the zeros at their end.
 func decimals(t record.Type) hashing {
 	if t.Kind != record.Decimal {
-		value := integer(t)
-		return eachValue(func(col arrow.Array, i int) uint64 { return decimal(decimal128.FromI64(value(col, i)), 0) })
+		value := integerValue(t)
+		return eachValue(func(col arrow.Array, i int) uint64 { return hashDecimal(decimal128.FromI64(value(col, i)), 0) })
 	}
-	return eachValue(func(col *array.Decimal128, i int) uint64 { return decimal(col.Value(i), t.Scale) })
+	return eachValue(func(col *array.Decimal128, i int) uint64 { return hashDecimal(col.Value(i), t.Scale) })
 }
 
-func decimal(n decimal128.Num, scale int) uint64 {
+func hashDecimal(n decimal128.Num, scale int) uint64 {
 	if n == (decimal128.Num{}) {
 		return 0
 	}
@@ -187,7 +187,7 @@ const dayMicros = 86_400_000_000
 func instants(own, other record.Type) hashing {
 	both := own.Nanos() && other.Nanos()
 	unit := int64(1)
-	for digits := min(digits(own), digits(other)); digits < 6; digits++ {
+	for digits := min(fractionDigits(own), fractionDigits(other)); digits < 6; digits++ {
 		unit *= 10
 	}
 	return eachValue(func(col arrow.Array, i int) uint64 {
@@ -204,20 +204,20 @@ func instants(own, other record.Type) hashing {
 			return uint64(v)
 		}
 		if own.Nanos() && own.Kind != record.Date {
-			v = floor(v, 1000)
+			v = floorDivide(v, 1000)
 		}
-		return uint64(floor(v, unit))
+		return uint64(floorDivide(v, unit))
 	})
 }
 
-func digits(t record.Type) int {
+func fractionDigits(t record.Type) int {
 	if t.Scale == 0 || t.Kind == record.Date {
 		return 6
 	}
 	return t.Scale
 }
 
-func floor(v, unit int64) int64 {
+func floorDivide(v, unit int64) int64 {
 	q := v / unit
 	if v%unit < 0 {
 		q--
@@ -254,12 +254,12 @@ func documents(t record.Type) hashing {
 		var text []byte
 		eachValue(func(col arrow.Array, i int) uint64 {
 			text = print(text[:0], col, i)
-			return maphash.Bytes(seed, sorted(text))
+			return maphash.Bytes(seed, withSortedKeys(text))
 		})(col, rows)
 	}
 }
 
-func sorted(text []byte) []byte {
+func withSortedKeys(text []byte) []byte {
 	d := json.NewDecoder(bytes.NewReader(text))
 	d.UseNumber()
 	var tree any

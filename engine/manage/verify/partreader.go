@@ -22,12 +22,12 @@ import (
 // partRows is the number of rows that are compared at a time.
 const partRows = 100_000
 
-// errWhole means that a table cannot be compared in parts: the transforms change the values by which it is divided, or its
+// errCompareWhole means that a table cannot be compared in parts: the transforms change the values by which it is divided, or its
 // database orders them in its own way.
-var errWhole = errors.New("the table must be compared as a whole")
+var errCompareWhole = errors.New("the table must be compared as a whole")
 
-// copied is a target with the rows of a single table, both of which can be read in parts.
-type copied struct {
+// partReader is a target with the rows of a single table, both of which can be read in parts.
+type partReader struct {
 	pipeline     *plan.Pipeline
 	sink         *plan.SinkNode
 	table        string // as the rows of the sink name it; "" for all
@@ -38,9 +38,9 @@ type copied struct {
 	types        []record.Type
 }
 
-// copyOf returns how to read t in parts, or nil.
-func copyOf(pipeline *plan.Pipeline, source plugin.Source, sink *plan.SinkNode, table string, t *target) *copied {
-	c := &copied{pipeline: pipeline, sink: sink, table: table, input: t.input.Names(), names: t.names}
+// newPartReader returns how to read t in parts, or nil.
+func newPartReader(pipeline *plan.Pipeline, source plugin.Source, sink *plan.SinkNode, table string, t *target) *partReader {
+	c := &partReader{pipeline: pipeline, sink: sink, table: table, input: t.input.Names(), names: t.names}
 	var ok, too bool
 	c.source, ok = source.(plugin.Selector)
 	c.target, too = t.source.(plugin.Selector)
@@ -100,7 +100,7 @@ func (c *Comparison) byParts(ctx context.Context, t *target) (err error) {
 		for _, split := range found.Splits {
 			part, ok := divided.PartOf(split)
 			if !ok || !part.Null && (last || part.From != next) {
-				return errWhole
+				return errCompareWhole
 			}
 			if !part.Null {
 				next, last = part.To, part.To == ""
@@ -111,7 +111,7 @@ func (c *Comparison) byParts(ctx context.Context, t *target) (err error) {
 		}
 		switch {
 		case found.Done && !last:
-			return errWhole
+			return errCompareWhole
 		case found.Done:
 			return nil
 		}
@@ -124,7 +124,7 @@ func (c *Comparison) comparePart(ctx context.Context, t *target, part plugin.Row
 		return err
 	}
 	if len(t.table.source.rows)+len(t.table.target.rows) > heldRows {
-		return errWhole // the statistics of the database were wrong
+		return errCompareWhole // the statistics of the database were wrong
 	}
 	if t.table.endPart() {
 		if err := c.readPart(ctx, t, part); err != nil {
@@ -145,28 +145,28 @@ func (c *Comparison) readPart(ctx context.Context, t *target, part plugin.RowSub
 	if ok && part.Column != "" {
 		column = p.column(part.Column, t.table)
 		if column < 0 {
-			return errWhole
+			return errCompareWhole
 		}
 		theirs.Column = p.names[column]
-		inside, ok = within(part, p.types[column])
+		inside, ok = membership(part, p.types[column])
 	}
 	var target plugin.Source
 	if ok {
 		target, ok = p.target.Select(p.target.Tables()[0].Table(), theirs)
 	}
 	if !ok {
-		return errWhole
+		return errCompareWhole
 	}
 	both, ctx := errgroup.WithContext(ctx)
 	both.Go(func() error {
 		rejected := func(row plugin.DirtyRow) { t.table.reject(&t.table.result.SourceRejected, row) }
-		err := task.Scan(ctx, c.p, p.pipeline, source, rejected, func(sink *plan.SinkNode, b *record.Batch) error {
+		err := task.Scan(ctx, c.plan, p.pipeline, source, rejected, func(sink *plan.SinkNode, b *record.Batch) error {
 			if sink != p.sink || p.table != "" && b.Schema.Table() != p.table {
 				return nil
 			}
 			for i := range b.Rows() {
 				if column >= 0 && !inside(b.Data.Column(column), i) {
-					return errWhole
+					return errCompareWhole
 				}
 			}
 			t.table.Source(b)
@@ -183,7 +183,7 @@ func (c *Comparison) readPart(ctx context.Context, t *target, part plugin.RowSub
 
 // column returns the column of the sink's input that seems to have the values of a column of the source, or -1. Whether that is
 // so shows in the rows.
-func (p *copied) column(name string, t *Table) int {
+func (p *partReader) column(name string, t *Table) int {
 	if i := slices.Index(p.input, name); i >= 0 {
 		return i
 	}
@@ -194,7 +194,7 @@ func (p *copied) column(name string, t *Table) int {
 }
 
 // sourceColumn returns the column of the source that seems to have the values of the lookup column.
-func (p *copied) sourceColumn(t *Table) string {
+func (p *partReader) sourceColumn(t *Table) string {
 	name := t.columns[t.lookup].name
 	for _, s := range p.source.Tables() {
 		if s.Table() != p.from {
@@ -210,8 +210,8 @@ func (p *copied) sourceColumn(t *Table) string {
 	return name
 }
 
-// within returns a function that reports whether a value belongs to a part, or false if that cannot be told for the type.
-func within(p plugin.RowSubset, t record.Type) (func(arrow.Array, int) bool, bool) {
+// membership returns a function that reports whether a value belongs to a part, or false if that cannot be told for the type.
+func membership(p plugin.RowSubset, t record.Type) (func(arrow.Array, int) bool, bool) {
 	if p.Null {
 		return func(col arrow.Array, i int) bool { return col.IsNull(i) }, true
 	}
@@ -234,7 +234,7 @@ func within(p plugin.RowSubset, t record.Type) (func(arrow.Array, int) bool, boo
 	}
 	switch {
 	case t.Kind.Integer():
-		value = integer(t)
+		value = integerValue(t)
 	case t.Kind == record.Date:
 		value = func(col arrow.Array, i int) int64 { return int64(col.(*array.Date32).Value(i)) }
 		parse = func(text string) (int64, bool) {
