@@ -143,7 +143,7 @@ func floats(t record.Type, single bool) hashing {
 		switch {
 		case v == 0: // there are two zeros
 			return 0
-		case v != v:
+		case math.IsNaN(v):
 			return 1
 		}
 		return math.Float64bits(v)
@@ -185,7 +185,7 @@ const dayMicros = 86_400_000_000
 
 // instants hashes dates and times with as many digits after the second as both sides have.
 func instants(own, other record.Type) hashing {
-	both := own.Nanos() && other.Nanos()
+	bothNanos := own.Nanos() && other.Nanos()
 	unit := int64(1)
 	for digits := min(fractionDigits(own), fractionDigits(other)); digits < 6; digits++ {
 		unit *= 10
@@ -200,7 +200,7 @@ func instants(own, other record.Type) hashing {
 		case *array.Timestamp:
 			v = int64(col.Value(i))
 		}
-		if both {
+		if bothNanos {
 			return uint64(v)
 		}
 		if own.Nanos() && own.Kind != record.Date {

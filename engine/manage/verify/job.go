@@ -35,7 +35,7 @@ type Compared struct {
 // target is a table or a directory that a job writes.
 type target struct {
 	sink, place  string
-	identity     string // identifies it
+	identity     string // the plugin and the options that read it
 	input        *record.Schema
 	names        []string // in the target, of the columns of input; nil: the same
 	source       plugin.Source
@@ -44,7 +44,7 @@ type target struct {
 	streams      int         // number of streams that it gets
 	retrySink    plugin.Sink // nil if it cannot write single rows
 	repairSink   plugin.Sink
-	unrepairable error       // why repairing is nil
+	unrepairable error       // why repairSink is nil
 	parts        *partReader // nil if it can only be read as a whole
 	active       bool
 }
@@ -113,31 +113,18 @@ func (c *Comparison) open(ctx context.Context, o Options) error {
 					unreadable = append(unreadable, sink.Factory.Spec.Name)
 					continue
 				}
-				written, err := readable.ReadBack(st.Options)
+				t, err := c.findOrOpen(ctx, source, sink, st, readable, o)
 				if err != nil {
 					return err
 				}
-				at := written.Plugin + " " + string(conf.JSON(written.Block))
-				known := slices.IndexFunc(c.targets, func(t *target) bool { return t.identity == at })
-				if known < 0 {
-					t, err := openTarget(ctx, c.common, source, st.Schema, written, o)
-					if err != nil {
-						return fmt.Errorf("%s: %w", sink.Action, err)
-					}
-					t.identity = at
-					t.chooseSinks(st.Sink, written, len(o.Keys) > 0)
-					known, c.targets = len(c.targets), append(c.targets, t)
-				} else if !c.targets[known].input.SameRow(st.Schema) {
-					return fmt.Errorf("%s: several inputs with different columns are in %s", sink.Action, written.Name)
+				onlyTable := len(sink.Tables) == 1
+				key := stream{sink, st.Table}
+				if onlyTable {
+					key.table = ""
 				}
-				name := st.Table
-				if len(sink.Tables) == 1 {
-					name = ""
-				}
-				t := c.targets[known]
-				c.streams[i][stream{sink, name}] = t
+				c.streams[i][key] = t
 				t.streams++
-				for _, name := range origins(pipeline, sink.Inputs, st.Table, len(sink.Tables) == 1) {
+				for _, name := range origins(pipeline, sink.Inputs, st.Table, onlyTable) {
 					t.from = append(t.from, sourceTable{source, name})
 				}
 				t.parts = newPartReader(pipeline, source, sink, st.Table, t)
@@ -150,8 +137,36 @@ func (c *Comparison) open(ctx context.Context, o Options) error {
 	return nil
 }
 
+// findOrOpen returns the target of a table of a sink. Tables that are written to the same place share one.
+func (c *Comparison) findOrOpen(
+	ctx context.Context, source plugin.Source, sink *plan.SinkNode, st plan.SinkTable, readable plugin.ReadableSink, o Options,
+) (*target, error) {
+	written, err := readable.ReadBack(st.Options)
+	if err != nil {
+		return nil, err
+	}
+	identity := written.Plugin + " " + string(conf.JSON(written.Block))
+	for _, t := range c.targets {
+		if t.identity != identity {
+			continue
+		}
+		if !t.input.SameRow(st.Schema) {
+			return nil, fmt.Errorf("%s: several inputs with different columns are in %s", sink.Action, written.Name)
+		}
+		return t, nil
+	}
+	t, err := openTarget(ctx, c.common, source, st.Schema, written, o)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", sink.Action, err)
+	}
+	t.identity = identity
+	t.chooseSinks(st.Sink, len(o.Keys) > 0)
+	c.targets = append(c.targets, t)
+	return t, nil
+}
+
 // chooseSinks determines whether the target can be repaired.
-func (t *target) chooseSinks(sink plugin.Sink, w plugin.ReadBackConfig, ownKeys bool) {
+func (t *target) chooseSinks(sink plugin.Sink, ownKeys bool) {
 	r, ok := sink.(plugin.RepairableSink)
 	switch {
 	case !ok:
@@ -159,7 +174,8 @@ func (t *target) chooseSinks(sink plugin.Sink, w plugin.ReadBackConfig, ownKeys 
 	case ownKeys:
 		t.unrepairable = errors.New("rows are replaced by the key of the job; omit --key")
 	case t.table.shiftedKey != nil:
-		t.retrySink, t.unrepairable = r.RetrySink(), t.table.shiftedKey
+		t.retrySink = r.RetrySink()
+		t.unrepairable = t.table.shiftedKey
 	default:
 		t.retrySink = r.RetrySink()
 		t.repairSink, t.unrepairable = r.RepairSink()
@@ -195,7 +211,8 @@ func openTarget(ctx context.Context, common plugin.Job, from plugin.Source, inpu
 		return nil, err
 	}
 	logical, system := logicalOf(from, input)
-	common.Parallelism, common.TargetSystem = 1, system
+	common.Parallelism = 1
+	common.TargetSystem = system
 	source, err := factory.New(ctx, common, opts)
 	if err != nil {
 		return nil, err
@@ -209,13 +226,7 @@ func openTarget(ctx context.Context, common plugin.Job, from plugin.Source, inpu
 	}
 	keys := o.Keys
 	if len(keys) == 0 {
-		keys = w.Key
-	}
-	if len(keys) == 0 && columns.PrimaryKey != nil {
-		keys = inputNames(input, w.Columns, columns.PrimaryKey.Columns)
-	}
-	if pk := input.PrimaryKey; len(keys) == 0 && pk != nil && !slices.ContainsFunc(pk.Columns, func(c string) bool { return columns.Index(c) < 0 }) {
-		keys = pk.Columns
+		keys = knownKey(input, columns, w)
 	}
 	table, err := New(input, columns, w.Columns, keys, w.Updates, o.Limit)
 	if err != nil {
@@ -232,6 +243,23 @@ func openTarget(ctx context.Context, common plugin.Job, from plugin.Source, inpu
 		table.maxKeys = max(table.maxKeys, heldKeys)
 	}
 	return &target{sink: w.Plugin, place: w.Name, input: input, names: w.Columns, source: source, table: table, active: true}, nil
+}
+
+// knownKey returns the columns of the input that identify a row, as the sink, the target or the input declares them.
+func knownKey(input, stored *record.Schema, w plugin.ReadBackConfig) []string {
+	if len(w.Key) > 0 {
+		return w.Key
+	}
+	if stored.PrimaryKey != nil {
+		if keys := inputNames(input, w.Columns, stored.PrimaryKey.Columns); len(keys) > 0 {
+			return keys
+		}
+	}
+	notStored := func(name string) bool { return stored.Index(name) < 0 }
+	if key := input.PrimaryKey; key != nil && !slices.ContainsFunc(key.Columns, notStored) {
+		return key.Columns
+	}
+	return nil
 }
 
 // inputNames returns the names in the input of columns of the target, or nothing if it does not have all of them.

@@ -22,7 +22,8 @@ func (t *Table) compareLiterals(i int, own, other record.Column) bool {
 		return true
 	}
 	t.noteRounding(own, other)
-	t.source.hash[i], t.target.hash[i] = converted(mine, own.Type, other.Type), converted(theirs, other.Type, own.Type)
+	t.source.hash[i] = converted(mine, own.Type, other.Type)
+	t.target.hash[i] = converted(theirs, other.Type, own.Type)
 	return true
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -26,7 +27,7 @@ const partRows = 100_000
 // database orders them in its own way.
 var errCompareWhole = errors.New("the table must be compared as a whole")
 
-// partReader is a target with the rows of a single table, both of which can be read in parts.
+// partReader reads a table of the source and the target that has its rows in parts.
 type partReader struct {
 	pipeline     *plan.Pipeline
 	sink         *plan.SinkNode
@@ -40,15 +41,22 @@ type partReader struct {
 
 // newPartReader returns how to read t in parts, or nil.
 func newPartReader(pipeline *plan.Pipeline, source plugin.Source, sink *plan.SinkNode, table string, t *target) *partReader {
-	c := &partReader{pipeline: pipeline, sink: sink, table: table, input: t.input.Names(), names: t.names}
-	var ok, too bool
-	c.source, ok = source.(plugin.Selector)
-	c.target, too = t.source.(plugin.Selector)
+	sourceSelector, sourceHasParts := source.(plugin.Selector)
+	targetSelector, targetHasParts := t.source.(plugin.Selector)
 	from := origins(pipeline, sink.Inputs, table, len(sink.Tables) == 1)
-	if !ok || !too || len(from) != 1 {
+	if !sourceHasParts || !targetHasParts || len(from) != 1 {
 		return nil
 	}
-	c.from = from[0]
+	c := &partReader{
+		pipeline: pipeline,
+		sink:     sink,
+		table:    table,
+		source:   sourceSelector,
+		from:     from[0],
+		target:   targetSelector,
+		input:    t.input.Names(),
+		names:    t.names,
+	}
 	if len(sink.Tables) == 1 {
 		c.table = ""
 	}
@@ -62,10 +70,11 @@ func newPartReader(pipeline *plan.Pipeline, source plugin.Source, sink *plan.Sin
 }
 
 // origins returns the tables of the source whose rows reach a table, from some vertices of a pipeline.
-func origins(p *plan.Pipeline, vertices []int, table string, any bool) (out []string) {
+// With anyTable, the name of the table does not matter.
+func origins(p *plan.Pipeline, vertices []int, table string, anyTable bool) (out []string) {
 	for _, v := range vertices {
 		for _, s := range p.Vertex(v) {
-			if !any && s.Table() != table {
+			if !anyTable && s.Table() != table {
 				continue
 			}
 			if v == 0 {
@@ -99,11 +108,15 @@ func (c *Comparison) byParts(ctx context.Context, t *target) (err error) {
 		}
 		for _, split := range found.Splits {
 			part, ok := divided.PartOf(split)
-			if !ok || !part.Null && (last || part.From != next) {
+			if !ok {
 				return errCompareWhole
 			}
 			if !part.Null {
-				next, last = part.To, part.To == ""
+				if last || part.From != next { // the ranges overlap or have a gap
+					return errCompareWhole
+				}
+				next = part.To
+				last = part.To == ""
 			}
 			if err := c.comparePart(ctx, t, part); err != nil {
 				return err
@@ -139,24 +152,26 @@ func (c *Comparison) comparePart(ctx context.Context, t *target, part plugin.Row
 func (c *Comparison) readPart(ctx context.Context, t *target, part plugin.RowSubset) error {
 	p := t.parts
 	source, ok := p.source.Select(p.from, part)
-	theirs := part
-	inside := func(arrow.Array, int) bool { return true }
-	column := -1
-	if ok && part.Column != "" {
-		column = p.column(part.Column, t.table)
-		if column < 0 {
-			return errCompareWhole
-		}
-		theirs.Column = p.names[column]
-		inside, ok = membership(part, p.types[column])
-	}
-	var target plugin.Source
-	if ok {
-		target, ok = p.target.Select(p.target.Tables()[0].Table(), theirs)
-	}
 	if !ok {
 		return errCompareWhole
 	}
+	targetPart := part
+	column := -1
+	var inside func(arrow.Array, int) bool
+	if part.Column != "" {
+		if column = p.column(part.Column, t.table); column < 0 {
+			return errCompareWhole
+		}
+		targetPart.Column = p.names[column]
+		if inside, ok = membership(part, p.types[column]); !ok {
+			return errCompareWhole
+		}
+	}
+	target, ok := p.target.Select(p.target.Tables()[0].Table(), targetPart)
+	if !ok {
+		return errCompareWhole
+	}
+
 	both, ctx := errgroup.WithContext(ctx)
 	both.Go(func() error {
 		rejected := func(row plugin.DirtyRow) { t.table.reject(&t.table.result.SourceRejected, row) }
@@ -249,9 +264,9 @@ func membership(p plugin.RowSubset, t record.Type) (func(arrow.Array, int) bool,
 	default:
 		return nil, false
 	}
-	from, fok := parse(p.From)
-	to, tok := parse(p.To)
-	if !fok && p.From != "" || !tok && p.To != "" {
+	from, hasFrom := parse(p.From)
+	to, hasTo := parse(p.To)
+	if !hasFrom && p.From != "" || !hasTo && p.To != "" {
 		return nil, false
 	}
 	return func(col arrow.Array, i int) bool {
@@ -272,7 +287,7 @@ func clamp(high int64, low uint64) int64 {
 	case high == int64(low)>>63:
 		return int64(low)
 	case high < 0:
-		return -1 << 63
+		return math.MinInt64
 	}
-	return 1<<63 - 1
+	return math.MaxInt64
 }

@@ -18,23 +18,24 @@ import (
 
 // compare finds the rows that differ.
 func (c *Comparison) compare(ctx context.Context) error {
-	whole := false
+	someAsWhole := false
 	for _, t := range c.targets {
 		t.active = true
 		if t.parts != nil && t.streams == 1 {
 			err := c.byParts(ctx, t)
-			if err != nil && !errors.Is(err, errCompareWhole) {
+			if err == nil {
+				t.active = false
+				continue
+			}
+			if !errors.Is(err, errCompareWhole) {
 				return err
 			}
-			t.active = err != nil
-			if t.active {
-				t.parts = nil
-				t.table.reset()
-			}
+			t.parts = nil
+			t.table.reset()
 		}
-		whole = whole || t.active
+		someAsWhole = true
 	}
-	if whole {
+	if someAsWhole {
 		return c.rounds(ctx)
 	}
 	return nil

@@ -44,8 +44,16 @@ func (c *Comparison) Record(began time.Time, repaired bool, err error) Record {
 	}
 	for _, t := range c.targets {
 		r := t.table.Result()
-		one := TargetRecord{Target: t.place, SourceRows: r.Source, TargetRows: r.Target, Missing: r.Missed + r.Repeated + r.SourceRejected.Rows,
-			Changed: r.Changed, Extra: r.Extra, Changing: r.Changing, More: r.More || r.TargetRejected.Rows > 0}
+		one := TargetRecord{
+			Target:     t.place,
+			SourceRows: r.Source,
+			TargetRows: r.Target,
+			Missing:    r.Missed + r.Repeated + r.SourceRejected.Rows,
+			Changed:    r.Changed,
+			Extra:      r.Extra,
+			Changing:   r.Changing,
+			More:       r.More || r.TargetRejected.Rows > 0,
+		}
 		for _, from := range t.from {
 			one.Tables = append(one.Tables, from.name)
 		}

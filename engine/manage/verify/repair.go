@@ -80,21 +80,29 @@ func (c *Comparison) repair(ctx context.Context, t *target, task plugin.Task) (e
 			t.table.dropRows()
 			return err
 		}
-		batches, err := t.table.corrections(t.input)
-		if err == nil {
-			for _, b := range batches {
-				if err = w.Write(ctx, 0, b); err != nil {
-					break
-				}
-			}
+		if err := t.writeCorrections(ctx, w); err != nil {
+			return err
 		}
+		if _, err := w.Prepare(ctx, record.Barrier{}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// writeCorrections writes the corrections of the rows that the last look has kept.
+func (t *target) writeCorrections(ctx context.Context, w plugin.Writer) error {
+	batches, err := t.table.corrections(t.input)
+	defer func() {
 		for _, b := range batches {
 			b.Release()
 		}
-		if err == nil {
-			_, err = w.Prepare(ctx, record.Barrier{})
-		}
-		if err != nil {
+	}()
+	if err != nil {
+		return err
+	}
+	for _, b := range batches {
+		if err := w.Write(ctx, 0, b); err != nil {
 			return err
 		}
 	}
@@ -103,12 +111,11 @@ func (c *Comparison) repair(ctx context.Context, t *target, task plugin.Task) (e
 
 // keepRows keeps the rows of b whose keys differ.
 func (s *side) keepRows(t *Table, b *record.Batch) {
-	keep, some := make([]bool, b.Rows()), false
+	keep := make([]bool, b.Rows())
 	for i, key := range s.keys {
 		_, keep[i] = t.found[key]
-		some = some || keep[i]
 	}
-	if !some {
+	if !slices.Contains(keep, true) {
 		return
 	}
 	if kept, err := record.Filter(b, keep); err == nil { // it fails only for types that no column has

@@ -115,7 +115,8 @@ func (t *Table) describe(mine, theirs []cells) (out []Row) {
 // Result returns the differences, once all rounds are over.
 func (t *Table) Result() *Result {
 	r := t.result
-	r.Differing, r.Rows = t.unremembered+int64(len(t.suspects)), nil
+	r.Differing = t.unremembered + int64(len(t.suspects))
+	r.Rows = nil
 	shown := make([][]Row, 0, len(t.suspects))
 	for _, s := range t.suspects {
 		switch {

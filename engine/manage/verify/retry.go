@@ -39,8 +39,13 @@ func Retry(ctx context.Context, p *plan.Plan, common plugin.Job, rows []rejected
 			continue
 		}
 		b, missing, err := record.DecodeRow(t.input, row.Values)
-		if err != nil || slices.ContainsFunc(missing, func(name string) bool { return !t.rereads() || slices.Contains(t.table.result.Keys, name) }) {
-			problems[row.ID] = cmp.Or(err, fmt.Errorf("these columns have changed since: %s", strings.Join(missing, ", ")))
+		if err != nil {
+			problems[row.ID] = err
+			continue
+		}
+		needed := func(column string) bool { return !t.rereads() || slices.Contains(t.table.result.Keys, column) }
+		if slices.ContainsFunc(missing, needed) {
+			problems[row.ID] = fmt.Errorf("these columns have changed since: %s", strings.Join(missing, ", "))
 			continue
 		}
 		defer b.Release()
@@ -78,7 +83,11 @@ func (c *Comparison) targetOf(row rejected.Row) *target {
 		return nil
 	}
 	for s, t := range c.streams[row.Pipeline-1] {
-		if s.sink.Action == row.Action && t.retrySink != nil && slices.ContainsFunc(s.sink.Tables, func(st plan.SinkTable) bool { return st.Table == row.Table }) && (s.table == "" || s.table == row.Table) {
+		if s.sink.Action != row.Action || t.retrySink == nil {
+			continue
+		}
+		sinkHasTable := slices.ContainsFunc(s.sink.Tables, func(st plan.SinkTable) bool { return st.Table == row.Table })
+		if sinkHasTable && (s.table == "" || s.table == row.Table) {
 			return t
 		}
 	}
@@ -99,8 +108,8 @@ func (t *Table) beginRetry(rows []retried) {
 	}
 }
 
-// refusals returns a task whose writer passes each refused row to do, by the hash of its key.
-func (c *Comparison) refusals(t *target, do func(key uint64, reason error)) plugin.Task {
+// refusals returns a task whose writer notes in reasons why it refuses a row, by the hash of its key.
+func (c *Comparison) refusals(t *target, reasons map[uint64]error) plugin.Task {
 	task := c.task("retry")
 	task.Dirty = func(_ context.Context, row plugin.DirtyRow) error {
 		b, _, err := record.DecodeRow(t.input, row.Values)
@@ -110,7 +119,7 @@ func (c *Comparison) refusals(t *target, do func(key uint64, reason error)) plug
 		defer b.Release()
 		hasher := side{index: t.table.source.index, hash: t.table.source.hash}
 		hasher.hashBatch(t.table, b)
-		do(hasher.keys[0], row.Err)
+		reasons[hasher.keys[0]] = row.Err
 		return nil
 	}
 	return task
@@ -142,7 +151,7 @@ func (c *Comparison) refresh(ctx context.Context, t *target, rows []retried, pro
 			}
 			deleted[key] = true // if the source deletes the row while it is written
 		}
-		if err := c.repair(ctx, t, c.refusals(t, func(key uint64, reason error) { reasons[key] = reason })); err != nil {
+		if err := c.repair(ctx, t, c.refusals(t, reasons)); err != nil {
 			return err
 		}
 	}
@@ -175,14 +184,15 @@ func (c *Comparison) replay(ctx context.Context, t *target, rows []retried, prob
 	for key, inSource := range t.table.source.values {
 		missing[key] = unmatched(inSource, present[key])
 	}
-	w, err := plugin.OpenWriter(ctx, t.retrySink, c.refusals(t, func(key uint64, reason error) { reasons[key] = reason }), nil)
+	w, err := plugin.OpenWriter(ctx, t.retrySink, c.refusals(t, reasons), nil)
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, w.Close()) }()
 	for _, r := range slices.Backward(rows) {
 		same := func(c cells) bool { return c.row == hashes[r.id] }
-		switch at := slices.IndexFunc(missing[r.key], same); {
+		at := slices.IndexFunc(missing[r.key], same)
+		switch {
 		case at < 0 && slices.ContainsFunc(present[r.key], same):
 			problems[r.id] = errors.New("the target has an identical row; discard this one")
 		case at < 0:

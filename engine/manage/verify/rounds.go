@@ -75,7 +75,8 @@ func (t *Table) locate() {
 		var mine, theirs []hashed
 		mine, a = cutKey(a, key)
 		theirs, b = cutKey(b, key)
-		all, repeated := len(mine), t.countReplaced(key, mine)
+		all := len(mine)
+		repeated := t.countReplaced(key, mine)
 		mine = t.expectedRows(key, mine)
 		t.result.Repeated += int64(repeated)
 		t.result.Source -= int64(all - repeated - len(mine)) // changes of a row are not further rows
@@ -104,7 +105,10 @@ func cutKey(rows []hashed, key uint64) (with, without []hashed) {
 
 // countReplaced returns how many of the source's rows with the same key are replaced by a row that is not a change of them.
 func (t *Table) countReplaced(key uint64, rows []hashed) (n int) {
-	for i := 1; i < len(rows) && t.replaces(key); i++ {
+	if !t.replaces(key) {
+		return 0
+	}
+	for i := 1; i < len(rows); i++ {
 		if rows[i].kind == record.Insert && rows[i-1].kind != record.Delete {
 			n++
 		}
@@ -112,7 +116,7 @@ func (t *Table) countReplaced(key uint64, rows []hashed) (n int) {
 	return n
 }
 
-// expectedRows returns those of the source's rows with the same key that the target should have.
+// expectedRows returns the rows that the target should have, given the source's rows with one key.
 func (t *Table) expectedRows(key uint64, rows []hashed) []hashed {
 	if t.replaces(key) && len(rows) > 0 {
 		rows = rows[len(rows)-1:]

@@ -1,12 +1,3 @@
-// Package verify compares what a job has written with what it would write now. It hashes the rows of both sides and
-// reads them again where the hashes differ, so its memory does not depend on their number.
-//
-// Tables that both sides can read by ranges of a key are compared range by range. Other ones are given to a Table as a whole,
-// several times: in the first round it adds up the hashes of the rows in each bucket of keys; in the next ones it keeps the hashes
-// of single rows, for the buckets that differ, and finds the keys that differ; in the last one it gets the values of these rows.
-//
-// While a job runs, its target is always a little behind. So rows that differ are looked at again, until they are equal or the
-// job has had enough time to write them.
 package verify
 
 import (
@@ -57,9 +48,9 @@ type Table struct {
 	source, target   side
 	phase            phase
 	differingBuckets []int               // buckets that are left to look at
-	wanted           []bool              // those of this round; nil: all
+	wanted           []bool              // the buckets of this round; nil: all
 	found            map[uint64]int      // keys that differ in this round, with their order
-	suspects         map[uint64]*suspect // those that differed when their values were read
+	suspects         map[uint64]*suspect // keys that differed when their values were read
 	counted          map[uint64]count    // what the keys in found and suspects add to the numbers in result
 	inPart           bool                // between beginPart and endPart
 	unremembered     int64               // number of keys that differ and are not remembered
@@ -105,8 +96,15 @@ type count struct{ source, target int }
 // if they are the same. keys are columns of source; without any, rows are the same or not. The values of up to limit keys that
 // differ are returned.
 func New(source, target *record.Schema, names, keys []string, updates bool, limit int) (*Table, error) {
-	t := &Table{updates: updates && len(keys) > 0, limit: limit, maxKeys: limit, maxRows: heldRows, found: map[uint64]int{}, suspects: map[uint64]*suspect{},
-		counted: map[uint64]count{}}
+	t := &Table{
+		updates:  updates && len(keys) > 0,
+		limit:    limit,
+		maxKeys:  limit,
+		maxRows:  heldRows,
+		found:    map[uint64]int{},
+		suspects: map[uint64]*suspect{},
+		counted:  map[uint64]count{},
+	}
 	for i, c := range source.Columns {
 		name := c.Name
 		if names != nil {
@@ -121,7 +119,8 @@ func New(source, target *record.Schema, names, keys []string, updates bool, limi
 			continue
 		}
 		own, other := c.Type, target.Columns[j].Type
-		t.columns = append(t.columns, column{c.Name, len(keys) == 0 || slices.Contains(keys, c.Name)})
+		isKey := len(keys) == 0 || slices.Contains(keys, c.Name)
+		t.columns = append(t.columns, column{name: c.Name, key: isKey})
 		if rounded(own, other) {
 			t.result.Rounded = append(t.result.Rounded, c.Name)
 		}

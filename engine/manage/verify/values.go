@@ -42,7 +42,8 @@ func (s *side) fetch(t *Table, b *record.Batch, row int, key uint64, deleted boo
 		for i := range t.columns {
 			col := b.Data.Column(s.index[i])
 			out.hashes = append(out.hashes, hashOne(s.hash[i], col, row))
-			out.texts = append(out.texts, s.withZone(i, shortened(textOf(s.printer(i), col, row))))
+			text := shortened(textOf(s.printer(i), col, row))
+			out.texts = append(out.texts, s.withZone(i, text))
 		}
 	}
 	s.values[key] = append(held, out)

@@ -62,20 +62,27 @@ func (t *Table) compareByMeaning(source, target *record.Schema) {
 		}
 		a, b := t.source.types[i], t.target.types[i]
 		special := t.source.special[i] != nil || t.target.special[i] != nil
-		if special && a.Kind.Temporal() && b.Kind.Temporal() && (a.Kind != b.Kind || min(fractionDigits(a), fractionDigits(b)) < 6) {
-			t.source.hash[i], t.target.hash[i] = t.source.withInfinities(i), t.target.withInfinities(i)
+		bothTemporal := a.Kind.Temporal() && b.Kind.Temporal()
+		if special && bothTemporal && (a.Kind != b.Kind || min(fractionDigits(a), fractionDigits(b)) < 6) {
+			t.source.hash[i] = t.source.withInfinities(i)
+			t.target.hash[i] = t.target.withInfinities(i)
 			continue
 		}
-		if a.Kind == own.Type.Kind && b.Kind == other.Type.Kind && !(special && numeric(a) && numeric(b)) || own.Source == other.Source && own.Type.Kind != record.TimestampTZ {
+		specialNumbers := special && numeric(a) && numeric(b)
+		readAsUsual := a.Kind == own.Type.Kind && b.Kind == other.Type.Kind && !specialNumbers
+		sameSpelling := own.Source == other.Source && own.Type.Kind != record.TimestampTZ
+		if readAsUsual || sameSpelling {
 			continue
 		}
 		t.noteRounding(own, other)
 		switch {
 		case numeric(own.Type) && numeric(other.Type):
 			bits := floatBits(own.Type, other.Type)
-			t.source.hash[i], t.target.hash[i] = t.source.numerals(i, bits), t.target.numerals(i, bits)
+			t.source.hash[i] = t.source.numerals(i, bits)
+			t.target.hash[i] = t.target.numerals(i, bits)
 		case own.Type.Kind.Temporal() && other.Type.Kind.Temporal():
-			t.source.hash[i], t.target.hash[i] = parsed(a, own.Type, other.Type), parsed(b, other.Type, own.Type)
+			t.source.hash[i] = parsed(a, own.Type, other.Type)
+			t.target.hash[i] = parsed(b, other.Type, own.Type)
 		}
 	}
 }
