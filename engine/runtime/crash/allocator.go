@@ -10,8 +10,8 @@ import (
 // largeBuffer is the size from which a buffer is traced to its job. Ordinary batches are smaller, and count while they are queued.
 const largeBuffer = 4 << 20
 
-// started is the Recorder of this process, or nil.
-var started atomic.Pointer[Recorder]
+// active is the Recorder of this process, or nil.
+var active atomic.Pointer[Recorder]
 
 func init() { memory.DefaultAllocator = tracingAllocator{memory.DefaultAllocator} }
 
@@ -21,7 +21,7 @@ type tracingAllocator struct{ memory.Allocator }
 func (a tracingAllocator) Allocate(size int) []byte {
 	buffer := a.Allocator.Allocate(size)
 	if size >= largeBuffer {
-		started.Load().trace(buffer)
+		active.Load().trace(buffer)
 	}
 	return buffer
 }

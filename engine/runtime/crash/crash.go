@@ -58,7 +58,7 @@ func Previous(dir string) (Crash, bool) {
 		return Crash{}, false
 	}
 	output, printed := readEvidence(filepath.Join(dir, outputFile))
-	out := judge(last, string(output), readOOMKills())
+	out := blame(last, string(output), readOOMKills())
 	out.Process = last.Process
 	out.At = written
 	if len(output) > 0 {
@@ -87,9 +87,9 @@ var (
 	allocation = regexp.MustCompile(`(?m)^runtime\.mallocgc\(0x([0-9a-f]{1,12}),`)
 )
 
-// judge returns the job that a crash points to, with the cause; JobID is empty if there is none. output is what the runtime has
+// blame returns the job that a crash points to, with the cause; JobID is empty if there is none. output is what the runtime has
 // printed, and now is the kernel's count after the crash.
-func judge(last journal, output string, now *oomKills) Crash {
+func blame(last journal, output string, now *oomKills) Crash {
 	if output == "" {
 		if !now.roseSince(last.Kills) { // any other kill, or a regular stop
 			return Crash{}
@@ -103,7 +103,7 @@ func judge(last journal, output string, now *oomKills) Crash {
 	if !outOfMemory.MatchString(stack) {
 		return Crash{JobID: jobOf(stack), Cause: Panic, Stack: stack}
 	}
-	out := last.blameForMemory(requests(output))
+	out := last.blameForMemory(pendingAllocations(output))
 	out.Stack = stack
 	return out
 }
@@ -132,8 +132,8 @@ func jobOf(stack string) string {
 	return found[1]
 }
 
-// requests returns how many bytes each job was allocating when the runtime printed its stacks.
-func requests(output string) map[string]int64 {
+// pendingAllocations returns how many bytes each job was allocating when the runtime printed its stacks.
+func pendingAllocations(output string) map[string]int64 {
 	out := map[string]int64{}
 	for stack := range strings.SplitSeq(output, "\n\n") {
 		id, size := jobOf(stack), allocation.FindStringSubmatch(stack)

@@ -120,7 +120,7 @@ func TestAKillCountsOnlyIfTheKernelLackedMemory(t *testing.T) {
 		"a reboot":              {journal{Alone: "a", Kills: before}, &oomKills{"later", 5}, ""},
 		"no count":              {journal{Alone: "a", Kills: before}, nil, ""},
 	} {
-		if got := judge(c.last, "", c.now); got.JobID != c.want {
+		if got := blame(c.last, "", c.now); got.JobID != c.want {
 			t.Errorf("%s: job %q, not %q", name, got.JobID, c.want)
 		}
 	}

@@ -63,7 +63,7 @@ func (r *Recorder) Start(dir string) error {
 	r.file = file
 	r.mu.Unlock()
 	r.record()
-	started.Store(r)
+	active.Store(r)
 	return os.Setenv("GODEBUG", strings.TrimPrefix(os.Getenv("GODEBUG")+",tracebacklabels=1", ","))
 }
 

@@ -45,8 +45,8 @@ type Result struct {
 }
 
 var (
-	audited = map[string]string{"list": state.RejectedViewed, "retry": state.RejectedRetried, "discard": state.RejectedDiscarded}
-	jobID   = regexp.MustCompile(`^-?\d+$`)
+	auditActions = map[string]string{"list": state.RejectedViewed, "retry": state.RejectedRetried, "discard": state.RejectedDiscarded}
+	validJobID   = regexp.MustCompile(`^-?\d+$`)
 )
 
 // Do carries out a request on a cluster.
@@ -59,7 +59,7 @@ func (s *Service) Do(ctx context.Context, r Request) (Result, error) {
 
 // DoHere carries out a request in this process, one change at a time.
 func (s *Service) DoHere(ctx context.Context, r Request) (out Result, err error) {
-	if audited[r.Action] == "" || !jobID.MatchString(r.JobID) {
+	if auditActions[r.Action] == "" || !validJobID.MatchString(r.JobID) {
 		return out, fmt.Errorf("%w: expected the ID of a job, and the action list, retry or discard", state.ErrNotFound)
 	}
 	if r.Action != "list" {
@@ -72,7 +72,7 @@ func (s *Service) DoHere(ctx context.Context, r Request) (out Result, err error)
 		return out, err
 	}
 	by, _ := state.ActorOf(ctx)
-	if err := s.Jobs.Audit(ctx, audited[r.Action], r.JobID, state.AuditDetail{Actor: by, Data: strconv.Itoa(len(out.Rows))}); err != nil {
+	if err := s.Jobs.Audit(ctx, auditActions[r.Action], r.JobID, state.AuditDetail{Actor: by, Data: strconv.Itoa(len(out.Rows))}); err != nil {
 		return Result{}, err
 	}
 	var problems map[string]error

@@ -52,8 +52,8 @@ func put(ctx context.Context, blobs storage.Store, jobID string, rows []Row) err
 	return err
 }
 
-// describe returns the time of the newest row of an object and the number of its rows, which is 0 for a foreign object.
-func describe(o storage.Info) (atMS, rows int64) {
+// parseName returns the time of the newest row of an object and the number of its rows, which is 0 for a foreign object.
+func parseName(o storage.Info) (atMS, rows int64) {
 	_, _ = fmt.Sscanf(path.Base(o.Name), "%d-%d-", &atMS, &rows)
 	return atMS, rows
 }
@@ -107,7 +107,7 @@ func remove(ctx context.Context, blobs storage.Store, jobID string, objects []ob
 func Expire(ctx context.Context, blobs storage.Store, now time.Time) error {
 	all, err := storage.All(ctx, blobs, root)
 	for _, o := range all {
-		if at, rows := describe(o); err == nil && rows > 0 && now.Sub(time.UnixMilli(at)) > MaxAge {
+		if at, rows := parseName(o); err == nil && rows > 0 && now.Sub(time.UnixMilli(at)) > MaxAge {
 			err = blobs.Delete(ctx, o.Name)
 		}
 	}

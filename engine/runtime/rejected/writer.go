@@ -93,7 +93,7 @@ func (w *Writer) recount(ctx context.Context) {
 	if all, err := storage.All(ctx, w.Blobs, folder(w.JobID)); err == nil {
 		w.rows, w.bytes = 0, 0
 		for _, o := range all {
-			_, rows := describe(o)
+			_, rows := parseName(o)
 			w.rows, w.bytes = w.rows+rows, w.bytes+o.Size
 		}
 	}

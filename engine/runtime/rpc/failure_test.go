@@ -19,7 +19,7 @@ func TestFailuresHaveNoWordsOfGRPC(t *testing.T) {
 		{status.Error(codes.Unavailable, "error reading from server: EOF"), "the node does not respond: error reading from server: EOF"},
 		{errors.New("closed"), "closed"},
 	} {
-		got := plain(c.err)
+		got := plainError(c.err)
 		if got.Error() != c.want || !errors.Is(got, c.err) {
 			t.Errorf("%v becomes %v, want %s", c.err, got, c.want)
 		}

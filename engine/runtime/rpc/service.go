@@ -66,7 +66,7 @@ type Handler interface {
 
 const serviceName = "seikan.Node"
 
-var desc = grpc.ServiceDesc{
+var serviceDesc = grpc.ServiceDesc{
 	ServiceName: serviceName,
 	HandlerType: (*Handler)(nil),
 	Methods: []grpc.MethodDesc{{MethodName: "Ask", Handler: func(h any, ctx context.Context, decode func(any) error, _ grpc.UnaryServerInterceptor) (any, error) {
@@ -87,17 +87,17 @@ var desc = grpc.ServiceDesc{
 }
 
 // Register adds a node's handler to a gRPC server.
-func Register(s *grpc.Server, h Handler) { s.RegisterService(&desc, h) }
+func Register(s *grpc.Server, h Handler) { s.RegisterService(&serviceDesc, h) }
 
 // OpenSession opens a worker's session with the master.
 func OpenSession(ctx context.Context, conn grpc.ClientConnInterface) (Stream[Report, DesiredTasks], error) {
-	s, err := conn.NewStream(ctx, &desc.Streams[0], "/"+serviceName+"/Session", Call)
+	s, err := conn.NewStream(ctx, &serviceDesc.Streams[0], "/"+serviceName+"/Session", Call)
 	return Stream[Report, DesiredTasks]{s}, err
 }
 
 // OpenLink opens a subtask's link to the node of its coordinator.
 func OpenLink(ctx context.Context, conn grpc.ClientConnInterface) (Stream[SubtaskMessage, CoordinatorMessage], error) {
-	s, err := conn.NewStream(ctx, &desc.Streams[1], "/"+serviceName+"/Link", Call)
+	s, err := conn.NewStream(ctx, &serviceDesc.Streams[1], "/"+serviceName+"/Link", Call)
 	return Stream[SubtaskMessage, CoordinatorMessage]{s}, err
 }
 
@@ -109,7 +109,7 @@ func Ask(ctx context.Context, conn grpc.ClientConnInterface, method string, ques
 	}
 	var r Reply
 	if err := conn.Invoke(ctx, "/"+serviceName+"/Ask", &Question{Method: method, Body: body}, &r, Call); err != nil {
-		return plain(err)
+		return plainError(err)
 	}
 	if reply == nil {
 		return nil

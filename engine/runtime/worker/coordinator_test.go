@@ -21,7 +21,7 @@ func TestSubtaskWaitsForItsCoordinator(t *testing.T) {
 		w.now = time.Now
 		chain := rpc.TaskKey{JobID: "1", Pipeline: 1, Attempt: 2, Role: rpc.Subtask, Subtask: 1}
 		type answer struct {
-			r   *running
+			r   *runningTask
 			err error
 		}
 		answers := make(chan answer, 1)
@@ -35,7 +35,7 @@ func TestSubtaskWaitsForItsCoordinator(t *testing.T) {
 		}
 		go ask()
 		time.Sleep(coordinatorWait / 2)
-		head := &running{w: w, spec: rpc.TaskSpec{TaskKey: chain}, changed: make(chan struct{}), ended: make(chan struct{}), state: rpc.Starting}
+		head := &runningTask{w: w, spec: rpc.TaskSpec{TaskKey: chain}, prepareDone: make(chan struct{}), ended: make(chan struct{}), state: rpc.Starting}
 		key := chain
 		key.Role, key.Subtask = rpc.Coordinator, 0
 		w.mu.Lock() // as obey does
@@ -43,7 +43,7 @@ func TestSubtaskWaitsForItsCoordinator(t *testing.T) {
 		close(w.tasksStarted)
 		w.tasksStarted = make(chan struct{})
 		w.mu.Unlock()
-		close(head.changed)
+		close(head.prepareDone)
 		if a := <-answers; a.err != nil || a.r != head {
 			t.Errorf("%v with a head", a.err)
 		}
@@ -58,7 +58,7 @@ func TestUnreachableCoordinatorIsReported(t *testing.T) {
 			tries++
 			return nil, errors.New("this node is of an older version")
 		}})
-		r := &running{w: w, spec: rpc.TaskSpec{CoordinatorAddr: "h1:5801"}, state: rpc.Starting}
+		r := &runningTask{w: w, spec: rpc.TaskSpec{CoordinatorAddr: "h1:5801"}, state: rpc.Starting}
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
 		done := make(chan error, 1)

@@ -37,11 +37,11 @@ func (w *Worker) Drain(ctx context.Context, patience time.Duration) error {
 		case <-ctx.Done():
 		}
 	}()
-	w.poke()
+	w.reportSoon()
 	if !running {
 		return nil
 	}
-	err := w.drained(ctx, patience)
+	err := w.awaitTasks(ctx, patience)
 	if ctx.Err() != nil {
 		return context.Cause(ctx)
 	}
@@ -95,8 +95,8 @@ func (w *Worker) noteIdle(r *rpc.Report, sent *sendTimes) {
 	}
 }
 
-// drained waits until no task runs any more.
-func (w *Worker) drained(ctx context.Context, within time.Duration) error {
+// awaitTasks waits until no task runs any more.
+func (w *Worker) awaitTasks(ctx context.Context, within time.Duration) error {
 	ctx, cancel := context.WithTimeout(ctx, within)
 	defer cancel()
 	w.mu.Lock()

@@ -12,12 +12,12 @@ import (
 )
 
 // draining is a worker that runs one task, which ends when it is told to.
-func draining(t *testing.T) (w *Worker, r *running) {
+func draining(t *testing.T) (w *Worker, r *runningTask) {
 	t.Helper()
 	w = New(Config{Info: func() rpc.NodeInfo { return rpc.NodeInfo{} }, Log: slog.New(slog.DiscardHandler)})
 	w.now = time.Now
 	ctx, cancel := context.WithCancelCause(t.Context())
-	r = &running{w: w, log: w.cfg.Log, cancel: cancel, state: rpc.Running, ended: make(chan struct{})}
+	r = &runningTask{w: w, log: w.cfg.Log, cancel: cancel, state: rpc.Running, ended: make(chan struct{})}
 	w.tasks[rpc.TaskKey{JobID: "1"}] = r
 	go func() {
 		<-ctx.Done()
@@ -29,7 +29,7 @@ func draining(t *testing.T) (w *Worker, r *running) {
 	return w, r
 }
 
-func (r *running) isTold() bool {
+func (r *runningTask) isTold() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.stopRequested

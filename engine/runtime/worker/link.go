@@ -31,7 +31,7 @@ type remoteCoordinator struct {
 	mu                sync.Mutex
 	changed           chan struct{}
 	broken            error
-	over              chan struct{} // closed when the stream ends
+	closed            chan struct{} // closed when the stream ends
 }
 
 func (h *remoteCoordinator) send(u rpc.SubtaskMessage) error {
@@ -49,7 +49,7 @@ func (h *remoteCoordinator) Next(ctx context.Context, _ int, passed int64) (plug
 	select {
 	case <-ctx.Done():
 		return plugin.Split{}, false, ctx.Err()
-	case <-h.over:
+	case <-h.closed:
 		return plugin.Split{}, false, h.broken
 	case s := <-h.replies:
 		if s == nil {
@@ -79,7 +79,7 @@ func (h *remoteCoordinator) Finished(split string, end record.Position, passed i
 }
 
 // runSubtask connects to the coordinator and runs the subtask until the coordinator ends it.
-func (r *running) runSubtask(ctx context.Context, shared *planned) error {
+func (r *runningTask) runSubtask(ctx context.Context, shared *sharedPlan) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	coordinator, welcome, err := r.connect(ctx)
@@ -91,7 +91,7 @@ func (r *running) runSubtask(ctx context.Context, shared *planned) error {
 	}
 	counters := task.NewCounters(nil)
 	subtask := task.NewSubtask(task.SubtaskConfig{Pipeline: shared.plan.Pipelines[r.spec.Pipeline-1], Env: shared.plan.Env, Dirty: shared.plan.Dirty,
-		Task: r.identity(shared), Splits: coordinator, Writers: welcome.Writers, StateBlobs: r.stateBlobs(shared, welcome.StateBlobLimit), Budget: shared.budget, Counters: counters, Bad: shared.bad, Interval: r.w.cfg.Interval, FirstVertex: shared.plan.FirstVertex(r.spec.Pipeline),
+		Task: r.identity(shared), Splits: coordinator, Writers: welcome.Writers, StateBlobs: r.stateBlobs(shared, welcome.StateBlobLimit), Budget: shared.budget, Counters: counters, Bad: shared.badRows, Interval: r.w.cfg.Interval, FirstVertex: shared.plan.FirstVertex(r.spec.Pipeline),
 		Ack: func(a checkpoint.Ack) {
 			coordinator.answered.Store(a.Checkpoint)
 			_ = coordinator.send(rpc.SubtaskMessage{Kind: rpc.Answer, Ack: &a})
@@ -100,9 +100,9 @@ func (r *running) runSubtask(ctx context.Context, shared *planned) error {
 	r.subtask, r.counters = subtask, counters
 	r.mu.Unlock()
 	go func() { cancel(coordinator.receive(subtask)) }()
-	r.set(rpc.Running)
+	r.setState(rpc.Running)
 	err = subtask.Run(ctx)
-	shared.bad.Forget(task.Sum(counters.Map(), "DirtyCount"))
+	shared.badRows.Forget(task.Sum(counters.Map(), "DirtyCount"))
 	switch cause := context.Cause(ctx); {
 	case errors.Is(cause, errEnd):
 		if errors.Is(err, context.Canceled) {
@@ -123,8 +123,8 @@ var (
 )
 
 // connect connects to the coordinator, which may still be starting.
-func (r *running) connect(ctx context.Context) (coordinator *remoteCoordinator, welcome *rpc.Welcome, err error) {
-	policy := retry.Policy{First: linkAgain, Max: 20 * linkAgain}
+func (r *runningTask) connect(ctx context.Context) (coordinator *remoteCoordinator, welcome *rpc.Welcome, err error) {
+	policy := retry.Policy{First: firstLinkPause, Max: 20 * firstLinkPause}
 	err = policy.While(ctx, func() (again bool, err error) {
 		if coordinator, welcome, err = r.openLink(ctx); err != nil {
 			err = fmt.Errorf("connect to the pipeline's coordinator at %s: %w", r.spec.CoordinatorAddr, err)
@@ -140,10 +140,10 @@ func (r *running) connect(ctx context.Context) (coordinator *remoteCoordinator, 
 	return coordinator, welcome, nil
 }
 
-// linkAgain is the first pause before connecting again; later pauses grow.
-const linkAgain = 20 * time.Millisecond
+// firstLinkPause is the first pause before connecting again; later pauses grow.
+const firstLinkPause = 20 * time.Millisecond
 
-func (r *running) openLink(ctx context.Context) (*remoteCoordinator, *rpc.Welcome, error) {
+func (r *runningTask) openLink(ctx context.Context) (*remoteCoordinator, *rpc.Welcome, error) {
 	conn, err := r.w.cfg.Dial(r.spec.CoordinatorAddr)
 	if err != nil {
 		return nil, nil, err
@@ -152,7 +152,7 @@ func (r *running) openLink(ctx context.Context) (*remoteCoordinator, *rpc.Welcom
 	if err != nil {
 		return nil, nil, err
 	}
-	h := &remoteCoordinator{key: r.spec.TaskKey, stream: stream, replies: make(chan *plugin.Split, 1), changed: make(chan struct{}), over: make(chan struct{})}
+	h := &remoteCoordinator{key: r.spec.TaskKey, stream: stream, replies: make(chan *plugin.Split, 1), changed: make(chan struct{}), closed: make(chan struct{})}
 	if err := h.send(rpc.SubtaskMessage{Kind: rpc.Hello, StateBlobs: true}); err != nil {
 		return nil, nil, err
 	}
@@ -168,7 +168,7 @@ func (r *running) openLink(ctx context.Context) (*remoteCoordinator, *rpc.Welcom
 
 // receive carries out the coordinator's messages until the link ends, and returns the reason.
 func (h *remoteCoordinator) receive(subtask *task.Subtask) error {
-	defer close(h.over)
+	defer close(h.closed)
 	for {
 		d, err := h.stream.Recv()
 		if err != nil {
@@ -301,7 +301,7 @@ func welcomeFor(hello *rpc.SubtaskMessage, writers []checkpoint.WriterState, lim
 }
 
 // forwardChanges tells the subtask when there may be new splits, and ends it when the pipeline has finished.
-func (c *remoteSubtask) forwardChanges(ctx context.Context, h *task.PipelineCoordinator, r *running) {
+func (c *remoteSubtask) forwardChanges(ctx context.Context, h *task.PipelineCoordinator, r *runningTask) {
 	for {
 		changed := h.Splits().Changed()
 		if c.send(rpc.CoordinatorMessage{Changed: true}) != nil {

@@ -19,54 +19,54 @@ type planKey struct {
 	runNo int64
 }
 
-// planned is a job's plan, with what its tasks on this node share. No task owns it, so stopping one takes
+// sharedPlan is a job's plan, with what its tasks on this node share. No task owns it, so stopping one takes
 // nothing from the others.
-type planned struct {
-	done   chan struct{} // closed when the other fields are set
-	plan   *plan.Plan
-	err    error
-	budget *task.Budget
-	bad    *task.BadRows
+type sharedPlan struct {
+	done    chan struct{} // closed when the other fields are set
+	plan    *plan.Plan
+	err     error
+	budget  *task.Budget
+	badRows *task.BadRows
 
-	first   rpc.TaskKey // the task for which it was made
-	waiting int         // number of tasks; this and left are guarded by Worker.mu
-	left    bool
-	cancel  context.CancelFunc
+	madeFor   rpc.TaskKey // the task for which it was made
+	waiting   int         // number of tasks; this and left are guarded by Worker.mu
+	abandoned bool
+	cancel    context.CancelFunc
 }
 
 // failed says that there will be no plan, so that another one must be made.
-func (p *planned) failed() bool {
+func (p *sharedPlan) failed() bool {
 	select {
 	case <-p.done:
 		return p.err != nil
 	default:
-		return p.left
+		return p.abandoned
 	}
 }
 
 // outdated says that the plan was made for a different attempt than that of a task whose tables or named connections may have changed.
-func (p *planned) outdated(t rpc.TaskKey) bool {
+func (p *sharedPlan) outdated(t rpc.TaskKey) bool {
 	select {
 	case <-p.done:
 	default:
 		return false
 	}
-	if p.err != nil || t.Pipeline < 1 || t.Pipeline > len(p.plan.Pipelines) || t.Pipeline == p.first.Pipeline && t.Attempt == p.first.Attempt {
+	if p.err != nil || t.Pipeline < 1 || t.Pipeline > len(p.plan.Pipelines) || t.Pipeline == p.madeFor.Pipeline && t.Attempt == p.madeFor.Attempt {
 		return false
 	}
 	return p.plan.UsesConnections || p.plan.Pipelines[t.Pipeline-1].Source.Source.Traits().FindsTables
 }
 
-// shared returns what the tasks of a job's run share on this node; w.mu is held. The task then waits in
+// acquirePlan returns what the tasks of a job's run share on this node; w.mu is held. The task then waits in
 // planFor.
-func (w *Worker) shared(spec rpc.TaskSpec) *planned {
+func (w *Worker) acquirePlan(spec rpc.TaskSpec) *sharedPlan {
 	key := planKey{spec.JobID, spec.RunID, spec.RunNo}
 	p := w.plans[key]
 	if outdated := p != nil && p.outdated(spec.TaskKey); p == nil || p.failed() || outdated {
 		ctx, cancel := context.WithCancel(context.Background())
-		next := &planned{done: make(chan struct{}), first: spec.TaskKey, cancel: cancel}
+		next := &sharedPlan{done: make(chan struct{}), madeFor: spec.TaskKey, cancel: cancel}
 		if outdated { // the job's other pipelines still share this budget and this count of rejected rows
-			next.budget, next.bad = p.budget, p.bad
+			next.budget, next.badRows = p.budget, p.badRows
 		}
 		p = next
 		w.plans[key] = p
@@ -80,7 +80,7 @@ func (w *Worker) shared(spec rpc.TaskSpec) *planned {
 	return p
 }
 
-func (w *Worker) makePlan(ctx context.Context, p *planned, jobID string) error {
+func (w *Worker) makePlan(ctx context.Context, p *sharedPlan, jobID string) error {
 	job, err := w.cfg.Jobs.Job(ctx, jobID)
 	if err != nil {
 		return err
@@ -93,13 +93,13 @@ func (w *Worker) makePlan(ctx context.Context, p *planned, jobID string) error {
 	p.plan = built
 	if p.budget == nil {
 		p.budget = task.NewBudget(built.Env.MemoryBytes)
-		p.bad = task.NewBadRows(built.Env.Dirty, log, w.cfg.Blobs, jobID)
+		p.badRows = task.NewBadRows(built.Env.Dirty, log, w.cfg.Blobs, jobID)
 	}
 	return nil
 }
 
-// planFor waits for the plan. Planning is canceled when no task waits for it any more.
-func (w *Worker) planFor(ctx context.Context, p *planned, spec rpc.TaskSpec) error {
+// awaitPlan waits for the plan. Planning is canceled when no task waits for it any more.
+func (w *Worker) awaitPlan(ctx context.Context, p *sharedPlan, spec rpc.TaskSpec) error {
 	var err error
 	select {
 	case <-p.done:
@@ -111,7 +111,7 @@ func (w *Worker) planFor(ctx context.Context, p *planned, spec rpc.TaskSpec) err
 	defer w.mu.Unlock()
 	p.waiting--
 	if p.waiting == 0 && errors.Is(err, errNotPlanned) {
-		p.left = true
+		p.abandoned = true
 		p.cancel()
 	}
 	if err != nil {
@@ -129,7 +129,7 @@ func (w *Worker) forgetPlan(key rpc.TaskKey) {
 			return
 		}
 	}
-	maps.DeleteFunc(w.plans, func(k planKey, _ *planned) bool { return k.job == key.JobID })
+	maps.DeleteFunc(w.plans, func(k planKey, _ *sharedPlan) bool { return k.job == key.JobID })
 }
 
 // QueuedBytes returns how many bytes each job holds in its queues on this node.

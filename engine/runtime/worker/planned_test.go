@@ -44,10 +44,10 @@ func (anyJob) Query(context.Context, db.Statement) (*db.Rows, error) {
 // wants has a task wait for its plan.
 func wants(ctx context.Context, w *Worker, spec rpc.TaskSpec) <-chan error {
 	w.mu.Lock()
-	p := w.shared(spec)
+	p := w.acquirePlan(spec)
 	w.mu.Unlock()
 	out := make(chan error, 1)
-	go func() { out <- w.planFor(ctx, p, spec) }()
+	go func() { out <- w.awaitPlan(ctx, p, spec) }()
 	return out
 }
 
@@ -121,9 +121,9 @@ func TestChangedPlanFailsOnlyTheTask(t *testing.T) {
 		w, _, _ := planning(t)
 		spec := rpc.TaskSpec{TaskKey: rpc.TaskKey{JobID: "1", Pipeline: 2, Role: rpc.Subtask}}
 		w.mu.Lock()
-		p := w.shared(spec)
+		p := w.acquirePlan(spec)
 		w.mu.Unlock()
-		r := &running{w: w, spec: spec, log: w.cfg.Log}
+		r := &runningTask{w: w, spec: spec, log: w.cfg.Log}
 		if _, err := r.run(t.Context(), p); err == nil || !strings.Contains(err.Error(), "has no pipeline 2") {
 			t.Error(err)
 		}

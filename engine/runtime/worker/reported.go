@@ -11,9 +11,9 @@ import (
 
 // reportWaiter waits until the master knows the node's present state.
 type reportWaiter struct {
-	in    *sendTimes // the session that reports it
-	seq   uint64     // first report of that session made since
-	heard chan struct{}
+	session *sendTimes // the session that reports it
+	seq     uint64     // first report of that session made since
+	heard   chan struct{}
 }
 
 // WaitReported reports at once and returns when the master has received what Config.Info returns now.
@@ -22,7 +22,7 @@ func (w *Worker) WaitReported(ctx context.Context) error {
 	w.mu.Lock()
 	w.reportWaiters = append(w.reportWaiters, t)
 	w.mu.Unlock()
-	w.poke()
+	w.reportSoon()
 	select {
 	case <-t.heard:
 		return nil
@@ -35,7 +35,7 @@ func (w *Worker) WaitReported(ctx context.Context) error {
 }
 
 // Report makes the worker report to the master soon.
-func (w *Worker) Report() { w.poke() }
+func (w *Worker) Report() { w.reportSoon() }
 
 // nextReport makes the next report of a session.
 func (w *Worker) nextReport(sent *sendTimes) *rpc.Report {
@@ -45,15 +45,15 @@ func (w *Worker) nextReport(sent *sendTimes) *rpc.Report {
 	r := w.report()
 	r.Seq = sent.next(w.now())
 	w.noteIdle(r, sent)
-	if now := w.now(); now.Sub(sent.load) >= loadEvery(len(r.Tasks)) {
-		sent.load = now
+	if now := w.now(); now.Sub(sent.lastLoad) >= loadEvery(len(r.Tasks)) {
+		sent.lastLoad = now
 		w.addLoad(r)
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, t := range before {
-		if t.in != sent {
-			t.in, t.seq = sent, r.Seq
+		if t.session != sent {
+			t.session, t.seq = sent, r.Seq
 		}
 	}
 	return r
@@ -78,7 +78,7 @@ func (w *Worker) addLoad(r *rpc.Report) {
 // reportAnswered ends the waits for report seq of a session, which the master has answered; w.mu is held.
 func (w *Worker) reportAnswered(sent *sendTimes, seq uint64) {
 	w.reportWaiters = slices.DeleteFunc(w.reportWaiters, func(t *reportWaiter) bool {
-		heard := t.in == sent && seq >= t.seq
+		heard := t.session == sent && seq >= t.seq
 		if heard {
 			close(t.heard)
 		}

@@ -17,8 +17,8 @@ import (
 	"seikan/engine/runtime/task"
 )
 
-// running is one task on this node.
-type running struct {
+// runningTask is one task on this node.
+type runningTask struct {
 	w        *Worker
 	spec     rpc.TaskSpec
 	assigned time.Time
@@ -28,34 +28,34 @@ type running struct {
 
 	tableRequests func() []plugin.TableRequest // only the task's own goroutine uses it
 
-	mu            sync.Mutex
-	state         rpc.TaskState
-	err           error
-	failure       *state.Failure // details of err
-	waitingFor    string         // what keeps it from running
-	kind          record.BarrierKind
-	stopRequested bool                            // asked to stop
-	request       func(*task.PipelineCoordinator) // savepoint or move requested by the master
-	coordinator   *task.PipelineCoordinator
-	ready         bool     // coordinator only: Link may serve subtasks
-	tables        []string // coordinator only: see rpc.Welcome
-	changed       chan struct{}
-	subtask       *task.Subtask
-	counters      *task.Counters
-	inherited     map[string]int64
+	mu               sync.Mutex
+	state            rpc.TaskState
+	err              error
+	failure          *state.Failure // details of err
+	waitingFor       string         // what keeps it from running
+	kind             record.BarrierKind
+	stopRequested    bool                            // asked to stop
+	request          func(*task.PipelineCoordinator) // savepoint or move requested by the master
+	coordinator      *task.PipelineCoordinator
+	ready            bool     // coordinator only: Link may serve subtasks
+	tables           []string // coordinator only: see rpc.Welcome
+	prepareDone      chan struct{}
+	subtask          *task.Subtask
+	counters         *task.Counters
+	restoredCounters map[string]int64
 }
 
 var errStopped = errors.New("the task was stopped")
 
-// stopsWithin is how long a task may take to stop before a warning is logged.
-const stopsWithin = 10 * time.Second
+// slowStop is how long a task may take to stop before a warning is logged.
+const slowStop = 10 * time.Second
 
 // start starts a task; w.mu is held.
-func (w *Worker) start(spec rpc.TaskSpec) *running {
+func (w *Worker) start(spec rpc.TaskSpec) *runningTask {
 	ctx, cancel := context.WithCancelCause(context.Background())
 	log := w.cfg.JobLog(spec.JobID).With("pipeline", spec.Pipeline, "attempt", spec.Attempt)
-	r := &running{w: w, spec: spec, assigned: time.Now(), log: log, cancel: cancel, ended: make(chan struct{}), state: rpc.Starting, changed: make(chan struct{})}
-	shared := w.shared(spec)
+	r := &runningTask{w: w, spec: spec, assigned: time.Now(), log: log, cancel: cancel, ended: make(chan struct{}), state: rpc.Starting, prepareDone: make(chan struct{})}
+	shared := w.acquirePlan(spec)
 	go func() {
 		var kind record.BarrierKind
 		leave := w.cfg.Crashes.Enter(spec.JobID)
@@ -82,7 +82,7 @@ func (w *Worker) start(spec rpc.TaskSpec) *running {
 		}
 		r.mu.Unlock()
 		close(r.ended)
-		w.poke()
+		w.reportSoon()
 		last := r.report()
 		last.Load = r.load()
 		w.cfg.Ended(last)
@@ -93,8 +93,8 @@ func (w *Worker) start(spec rpc.TaskSpec) *running {
 	return r
 }
 
-func (r *running) run(ctx context.Context, shared *planned) (record.BarrierKind, error) {
-	if err := r.w.planFor(ctx, shared, r.spec); err != nil {
+func (r *runningTask) run(ctx context.Context, shared *sharedPlan) (record.BarrierKind, error) {
+	if err := r.w.awaitPlan(ctx, shared, r.spec); err != nil {
 		return "", err
 	}
 	if have := len(shared.plan.Pipelines); r.spec.Pipeline > have {
@@ -112,7 +112,7 @@ func (r *running) run(ctx context.Context, shared *planned) (record.BarrierKind,
 }
 
 // runPipeline runs the coordinator or a subtask.
-func (r *running) runPipeline(ctx context.Context, shared *planned) (kind record.BarrierKind, err error) {
+func (r *runningTask) runPipeline(ctx context.Context, shared *sharedPlan) (kind record.BarrierKind, err error) {
 	watching, stop := context.WithCancel(ctx)
 	defer stop()
 	env := r.w.environment()
@@ -127,17 +127,17 @@ func (r *running) runPipeline(ctx context.Context, shared *planned) (kind record
 	return kind, env.StopFailedTable(ctx, shared.plan, r.identity(shared), err)
 }
 
-func (r *running) set(s rpc.TaskState) {
+func (r *runningTask) setState(s rpc.TaskState) {
 	r.mu.Lock()
 	r.state = s
 	r.mu.Unlock()
-	r.w.poke()
+	r.w.reportSoon()
 	if s == rpc.Running {
 		r.w.cfg.Event(r.spec, true)
 	}
 }
 
-func (r *running) stop(reason string) {
+func (r *runningTask) stop(reason string) {
 	r.mu.Lock()
 	first := !r.stopRequested && !r.state.Ended()
 	r.stopRequested = r.stopRequested || first
@@ -145,7 +145,7 @@ func (r *running) stop(reason string) {
 	if first {
 		r.log.Info("stopping task", "task", r.spec.Title(), "reason", reason)
 		r.cancel(errStopped)
-		time.AfterFunc(stopsWithin, func() {
+		time.AfterFunc(slowStop, func() {
 			if !r.Ended() {
 				r.log.Warn("task did not stop in time; it will be abandoned, and its attempt is fenced off",
 					"task", r.spec.Title(), "activity", r.report().Activity)
@@ -155,7 +155,7 @@ func (r *running) stop(reason string) {
 }
 
 // askCoordinator passes a request to the coordinator, now or once it runs. Repeated requests have no effect.
-func (r *running) askCoordinator(request func(*task.PipelineCoordinator)) {
+func (r *runningTask) askCoordinator(request func(*task.PipelineCoordinator)) {
 	r.mu.Lock()
 	h := r.coordinator
 	r.request = request
@@ -166,22 +166,22 @@ func (r *running) askCoordinator(request func(*task.PipelineCoordinator)) {
 }
 
 // Ended says whether the task is over.
-func (r *running) Ended() bool {
+func (r *runningTask) Ended() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.state.Ended()
 }
 
-func (r *running) setWaitingFor(what string) {
+func (r *runningTask) setWaitingFor(what string) {
 	r.mu.Lock()
 	r.waitingFor = what
 	r.mu.Unlock()
 }
 
-func (r *running) report() rpc.TaskReport {
+func (r *runningTask) report() rpc.TaskReport {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	out := rpc.TaskReport{TaskKey: r.spec.TaskKey, Slots: r.spec.Slots, Assigned: r.assigned, State: r.state, Kind: r.kind, Activity: r.waitingFor, Counters: r.inherited}
+	out := rpc.TaskReport{TaskKey: r.spec.TaskKey, Slots: r.spec.Slots, Assigned: r.assigned, State: r.state, Kind: r.kind, Activity: r.waitingFor, Counters: r.restoredCounters}
 	if r.err != nil {
 		out.Error = r.err.Error()
 		out.Permanent = retry.IsPermanent(r.err)
@@ -201,7 +201,7 @@ func (r *running) report() rpc.TaskReport {
 }
 
 // load is what the vertices of a subtask have done, nil for other tasks.
-func (r *running) load() []rpc.Load {
+func (r *runningTask) load() []rpc.Load {
 	r.mu.Lock()
 	subtask := r.subtask
 	r.mu.Unlock()
@@ -211,7 +211,7 @@ func (r *running) load() []rpc.Load {
 	return subtask.Load()
 }
 
-func (r *running) progress() *rpc.Progress {
+func (r *runningTask) progress() *rpc.Progress {
 	r.mu.Lock()
 	subtask, coordinator := r.subtask, r.coordinator
 	r.mu.Unlock()
@@ -224,7 +224,7 @@ func (r *running) progress() *rpc.Progress {
 	return nil
 }
 
-func (r *running) identity(shared *planned) plugin.Task {
+func (r *runningTask) identity(shared *sharedPlan) plugin.Task {
 	t := plugin.Task{JobID: r.spec.JobID, RunID: r.spec.RunID, Pipeline: r.spec.Pipeline, Attempt: r.spec.Attempt, Subtask: r.spec.Subtask, Completes: r.spec.Completes,
 		Requests: r.tableRequests, Log: r.log, Now: now}
 	if r.spec.Pipeline > 0 {
@@ -233,13 +233,13 @@ func (r *running) identity(shared *planned) plugin.Task {
 	return t
 }
 
-func (r *running) prepare(ctx context.Context, shared *planned) error {
-	r.set(rpc.Running)
-	return task.SaveModes(ctx, r.w.cfg.Jobs, shared.plan, r.identity(shared), r.w.leased(ctx))
+func (r *runningTask) prepare(ctx context.Context, shared *sharedPlan) error {
+	r.setState(rpc.Running)
+	return task.SaveModes(ctx, r.w.cfg.Jobs, shared.plan, r.identity(shared), r.w.leaseCheck(ctx))
 }
 
-// leased returns a function that fails once the node has lost its lease.
-func (w *Worker) leased(ctx context.Context) func() error {
+// leaseCheck returns a function that fails once the node has lost its lease.
+func (w *Worker) leaseCheck(ctx context.Context) func() error {
 	return func() error {
 		w.mu.Lock()
 		defer w.mu.Unlock()
@@ -256,7 +256,7 @@ func (w *Worker) environment() task.Environment {
 }
 
 // coordinatorConfig is what the pipeline's coordinator starts from.
-func (r *running) coordinatorConfig(ctx context.Context, shared *planned, restore bool) (task.CoordinatorConfig, error) {
+func (r *runningTask) coordinatorConfig(ctx context.Context, shared *sharedPlan, restore bool) (task.CoordinatorConfig, error) {
 	limit := 0
 	if r.spec.StateBlobs {
 		limit = checkpoint.StateBlobLimit
@@ -264,25 +264,25 @@ func (r *running) coordinatorConfig(ctx context.Context, shared *planned, restor
 	cfg, err := r.w.environment().Coordinator(ctx, shared.plan, r.identity(shared), limit, restore)
 	if cfg.Manifest != nil {
 		r.mu.Lock()
-		r.inherited = cfg.Manifest.Counters
+		r.restoredCounters = cfg.Manifest.Counters
 		r.mu.Unlock()
 	}
 	return cfg, err
 }
 
 // stateBlobs stores and reads a subtask's large state. Its coordinator sets the limit.
-func (r *running) stateBlobs(shared *planned, limit int) checkpoint.StateBlobs {
+func (r *runningTask) stateBlobs(shared *sharedPlan, limit int) checkpoint.StateBlobs {
 	return checkpoint.StateBlobs{Blobs: r.w.cfg.Blobs, JobID: r.spec.JobID, Pipeline: r.spec.Pipeline, Attempt: r.spec.Attempt, Limit: limit, Timeout: r.w.environment().CheckpointTimeout(shared.plan)}
 }
 
-func (r *running) runCoordinator(ctx context.Context, shared *planned) (kind record.BarrierKind, err error) {
+func (r *runningTask) runCoordinator(ctx context.Context, shared *sharedPlan) (kind record.BarrierKind, err error) {
 	cfg, err := r.coordinatorConfig(ctx, shared, r.spec.Restore)
 	if err != nil {
 		return "", err
 	}
 	tables := cfg.Pipeline.FoundTables()
 	if tables != nil {
-		if err := task.SaveModesOf(ctx, r.w.cfg.Jobs, shared.plan, cfg.Pipeline, r.identity(shared), r.w.leased(ctx)); err != nil {
+		if err := task.SaveModesOf(ctx, r.w.cfg.Jobs, shared.plan, cfg.Pipeline, r.identity(shared), r.w.leaseCheck(ctx)); err != nil {
 			return "", err
 		}
 	}
@@ -296,22 +296,22 @@ func (r *running) runCoordinator(ctx context.Context, shared *planned) (kind rec
 	r.ready = true
 	r.tables = tables
 	request := r.request
-	close(r.changed) // Link may serve subtasks now
+	close(r.prepareDone) // Link may serve subtasks now
 	r.mu.Unlock()
 	if request != nil {
 		request(h)
 	}
-	r.set(rpc.Running)
+	r.setState(rpc.Running)
 	return h.Run(ctx)
 }
 
 // settle commits the uncommitted work of the newest checkpoint and clears what is staged beyond it.
-func (r *running) settle(ctx context.Context, shared *planned) error {
+func (r *runningTask) settle(ctx context.Context, shared *sharedPlan) error {
 	cfg, err := r.coordinatorConfig(ctx, shared, true)
 	if err != nil {
 		return err
 	}
-	r.set(rpc.Running)
+	r.setState(rpc.Running)
 	h := task.NewPipelineCoordinator(cfg)
 	if err = errors.Join(h.Settle(ctx), h.Close()); err == nil && r.spec.Canceled {
 		r.w.environment().Release(ctx, cfg)
@@ -324,7 +324,7 @@ func (r *running) settle(ctx context.Context, shared *planned) error {
 const coordinatorWait = time.Second
 
 // coordinatorFor returns the coordinator of a subtask's pipeline once it is prepared.
-func (w *Worker) coordinatorFor(ctx context.Context, subtask rpc.TaskKey) (*running, error) {
+func (w *Worker) coordinatorFor(ctx context.Context, subtask rpc.TaskKey) (*runningTask, error) {
 	key := subtask
 	key.Role, key.Subtask = rpc.Coordinator, 0
 	patience := time.NewTimer(coordinatorWait)
@@ -334,7 +334,7 @@ func (w *Worker) coordinatorFor(ctx context.Context, subtask rpc.TaskKey) (*runn
 		r, news := w.tasks[key], w.tasksStarted
 		w.mu.Unlock()
 		if r != nil {
-			return r.prepared(ctx)
+			return r.awaitPrepared(ctx)
 		}
 		select {
 		case <-ctx.Done():
@@ -346,14 +346,14 @@ func (w *Worker) coordinatorFor(ctx context.Context, subtask rpc.TaskKey) (*runn
 	}
 }
 
-// prepared waits until the coordinator is prepared.
-func (r *running) prepared(ctx context.Context) (*running, error) {
+// awaitPrepared waits until the coordinator is prepared.
+func (r *runningTask) awaitPrepared(ctx context.Context) (*runningTask, error) {
 	select {
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	case <-r.ended:
 		return nil, fmt.Errorf("the coordinator of pipeline %d, attempt %d of job %s has ended", r.spec.Pipeline, r.spec.Attempt, r.spec.JobID)
-	case <-r.changed:
+	case <-r.prepareDone:
 		return r, nil
 	}
 }

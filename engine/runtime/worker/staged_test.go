@@ -114,7 +114,7 @@ func TestReturningNodeClearsStagedWorkOfEndedJobs(t *testing.T) {
 			sinks := []*plan.SinkNode{{Action: "Sink[0]", Tables: []plan.SinkTable{{Sink: s}}}}
 			return &plan.Plan{Pipelines: []*plan.Pipeline{{ID: 1, Parallelism: 1, Sinks: sinks}, {ID: 2, Parallelism: 1, Sinks: sinks}}}, broken
 		}})
-	hung := &running{state: rpc.Running}
+	hung := &runningTask{state: rpc.Running}
 	w.tasks[rpc.TaskKey{JobID: "runs still"}] = hung
 	want := func(cleared ...string) {
 		t.Helper()
@@ -200,9 +200,9 @@ func TestManifestIsDeletedBeforeItsStagedWork(t *testing.T) {
 	must(err)
 	s := &seeing{blobs: blobs}
 	w := New(Config{Info: func() rpc.NodeInfo { return rpc.NodeInfo{} }, Jobs: jobs, Blobs: blobs, Log: slog.New(slog.DiscardHandler)})
-	r := &running{w: w, log: w.cfg.Log, spec: rpc.TaskSpec{TaskKey: rpc.TaskKey{JobID: "1", Pipeline: 1, Attempt: p.Attempt}}, changed: make(chan struct{})}
+	r := &runningTask{w: w, log: w.cfg.Log, spec: rpc.TaskSpec{TaskKey: rpc.TaskKey{JobID: "1", Pipeline: 1, Attempt: p.Attempt}}, prepareDone: make(chan struct{})}
 	sinks := []*plan.SinkNode{{Action: "Sink[0]", Tables: []plan.SinkTable{{Sink: s}}}}
-	must(r.settle(ctx, &planned{plan: &plan.Plan{Pipelines: []*plan.Pipeline{{ID: 1, Parallelism: 1, Sinks: sinks}}}}))
+	must(r.settle(ctx, &sharedPlan{plan: &plan.Plan{Pipelines: []*plan.Pipeline{{ID: 1, Parallelism: 1, Sinks: sinks}}}}))
 	if !slices.Equal(s.seen, names[:1]) {
 		t.Errorf("when staged work is cleared there are %q, want %q", s.seen, names[:1])
 	}

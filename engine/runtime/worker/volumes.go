@@ -11,8 +11,8 @@ type volumes struct {
 	names map[string]string
 	// resolving has the paths being resolved, which never ends on a mount that hangs. true: the path was asked
 	// for again since, so that the result may be outdated.
-	resolving map[string]bool
-	again     time.Time // when all are resolved again, since something may have been mounted
+	resolving   map[string]bool
+	nextRefresh time.Time // when all are resolved again, since something may have been mounted
 }
 
 const resolveEvery = 2 * time.Second
@@ -35,13 +35,13 @@ func (w *Worker) askVolumes(paths []string) {
 			w.resolveVolume(path)
 		}
 	}
-	v.again = w.now().Add(resolveEvery)
+	v.nextRefresh = w.now().Add(resolveEvery)
 }
 
 // refreshVolumes resolves the paths again when that is due; w.mu is held.
 func (w *Worker) refreshVolumes() {
-	if v := &w.volumes; len(v.asked) > 0 && w.now().After(v.again) {
-		v.again = w.now().Add(resolveEvery)
+	if v := &w.volumes; len(v.asked) > 0 && w.now().After(v.nextRefresh) {
+		v.nextRefresh = w.now().Add(resolveEvery)
 		for _, path := range v.asked {
 			if _, busy := v.resolving[path]; !busy {
 				w.resolveVolume(path)
@@ -73,7 +73,7 @@ func (w *Worker) resolveVolume(path string) {
 			w.resolveVolume(path)
 		case !told || old != name:
 			v.names[path] = name
-			w.poke()
+			w.reportSoon()
 		}
 	}()
 }

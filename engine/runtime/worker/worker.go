@@ -65,8 +65,8 @@ type Config struct {
 type Worker struct {
 	cfg          Config
 	mu           sync.Mutex
-	tasks        map[rpc.TaskKey]*running
-	plans        map[planKey]*planned
+	tasks        map[rpc.TaskKey]*runningTask
+	plans        map[planKey]*sharedPlan
 	rules        Rules
 	volumes      volumes
 	now          func() time.Time // the clock of leases
@@ -105,7 +105,7 @@ func New(cfg Config) *Worker {
 	if cfg.Ended == nil {
 		cfg.Ended = func(rpc.TaskReport) {}
 	}
-	w := &Worker{cfg: cfg, tasks: map[rpc.TaskKey]*running{}, plans: map[planKey]*planned{}, now: leaseClock, wake: make(chan struct{}, 1), checkLease: make(chan struct{}, 1), tasksStarted: make(chan struct{}), began: time.Now()}
+	w := &Worker{cfg: cfg, tasks: map[rpc.TaskKey]*runningTask{}, plans: map[planKey]*sharedPlan{}, now: leaseClock, wake: make(chan struct{}, 1), checkLease: make(chan struct{}, 1), tasksStarted: make(chan struct{}), began: time.Now()}
 	if cfg.Jobs != nil {
 		w.cfg.Jobs = cfg.Jobs.Batched(func() time.Duration { return min(w.linger()/4, 100*time.Millisecond) })
 	}
@@ -126,8 +126,8 @@ func (w *Worker) SinceLastStep() time.Duration {
 // Renewed returns how often the lease was renewed.
 func (w *Worker) Renewed() int64 { return w.renewed.Load() }
 
-// poke makes the session send a report soon.
-func (w *Worker) poke() {
+// reportSoon makes the session send a report soon.
+func (w *Worker) reportSoon() {
 	select {
 	case w.wake <- struct{}{}:
 	default:
@@ -152,7 +152,7 @@ func (w *Worker) Run(ctx context.Context) error {
 	stop()
 	wg.Wait()
 	w.stopAll("the node is stopping")
-	return w.drained(context.WithoutCancel(ctx), 30*time.Second)
+	return w.awaitTasks(context.WithoutCancel(ctx), 30*time.Second)
 }
 
 const (
@@ -161,8 +161,8 @@ const (
 	firstRenewal = 50 * time.Millisecond
 )
 
-// renewal is how often to report: every second, or four times per lease if leases are short.
-func (w *Worker) renewal() time.Duration {
+// reportInterval is how often to report: every second, or four times per lease if leases are short.
+func (w *Worker) reportInterval() time.Duration {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	switch l := w.rules.Lease(); {
@@ -185,7 +185,7 @@ func (w *Worker) session(ctx context.Context) error {
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	go w.leaveWith(ctx, cancel, addr)
+	go w.cancelOnNewMaster(ctx, cancel, addr)
 	stream, err := rpc.OpenSession(ctx, conn)
 	if err != nil {
 		return err
@@ -205,7 +205,7 @@ func (w *Worker) session(ctx context.Context) error {
 	tick := time.NewTicker(firstRenewal)
 	defer tick.Stop()
 	for {
-		every := w.renewal() // the first answer tells how long a lease is
+		every := w.reportInterval() // the first answer tells how long a lease is
 		if err := stream.Send(w.nextReport(sent)); err != nil {
 			return err
 		}
@@ -222,9 +222,9 @@ func (w *Worker) session(ctx context.Context) error {
 	}
 }
 
-// leaveWith ends a session when another node becomes master. The old master's host may not respond at all, and
+// cancelOnNewMaster ends a session when another node becomes master. The old master's host may not respond at all, and
 // connecting to it would outlast the lease.
-func (w *Worker) leaveWith(ctx context.Context, cancel context.CancelFunc, addr string) {
+func (w *Worker) cancelOnNewMaster(ctx context.Context, cancel context.CancelFunc, addr string) {
 	changes, over := w.cfg.MasterChanges()
 	defer over()
 	for {
@@ -245,8 +245,8 @@ type sendTimes struct {
 	mu  sync.Mutex
 	seq uint64
 	at  map[uint64]time.Time
-	// load is when a report had the load of the tasks. Only the session's sender uses it.
-	load time.Time
+	// lastLoad is when a report had the load of the tasks. Only the session's sender uses it.
+	lastLoad time.Time
 }
 
 func (s *sendTimes) next(now time.Time) uint64 {
@@ -272,7 +272,7 @@ func (w *Worker) apply(o *rpc.DesiredTasks, sent *sendTimes) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if o.Epoch > w.rules.Epoch() {
-		w.poke() // a new master counts on a worker only once it has shown the new epoch
+		w.reportSoon() // a new master counts on a worker only once it has shown the new epoch
 	}
 	until := w.rules.Expires()
 	accepted, lapsed, start := w.rules.Accept(o, at, w.now())
@@ -328,7 +328,7 @@ func (w *Worker) reconcile(specs []rpc.TaskSpec, may bool) {
 		w.forgetPlan(key)
 	}
 	if len(start)+len(stop)+len(forget) > 0 {
-		w.poke() // the master waits until it is applied
+		w.reportSoon() // the master waits until it is applied
 	}
 }
 
