@@ -27,10 +27,10 @@ func incarnationsOf(ctx context.Context, jobs *state.Jobs) (incarnations, error)
 	return jobs.Incarnations(ctx)
 }
 
-// restored says that the state came from a backup, so that it may lack later runs.
+// restored reports whether the state came from a backup, so that it may lack later runs.
 func (l incarnations) restored() bool { return len(l) > 0 && l[len(l)-1].RestoredFrom != "" }
 
-// foreign says that another cluster wrote a manifest. Manifests without an owner come from older versions or
+// foreign reports whether another cluster wrote a manifest. Manifests without an owner come from older versions or
 // from local mode.
 func (l incarnations) foreign(o *Owner) bool {
 	return o != nil && len(l) > 0 && !slices.ContainsFunc(l, func(i state.Incarnation) bool { return i.ID == o.Cluster })

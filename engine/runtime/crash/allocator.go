@@ -7,7 +7,8 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/memory"
 )
 
-// largeBuffer is the size from which a buffer is traced to its job. Ordinary batches are smaller, and count while they are queued.
+// largeBuffer is the size from which a buffer is traced to its job. Ordinary batches are smaller, and count while they
+// are queued.
 const largeBuffer = 4 << 20
 
 // active is the Recorder of this process, or nil.

@@ -1,5 +1,9 @@
-// Package crash finds the job that has crashed a node. A Recorder leaves evidence on disk while the process runs, and Previous reads it
-// when the node starts again.
+// Package crash finds the job that has crashed a node. A [Recorder] leaves evidence on disk while the process runs
+// (recorder.go), and [Previous] reads it when the node starts again. Start reading at Previous. allocator.go traces
+// large buffers to their jobs, and kernel.go detects that the kernel has killed a process for lack of memory.
+//
+// A job that is blamed repeatedly fails, so a job must never be blamed for a regular stop, a signal from outside, or
+// merely because it shared the node with the job that exhausted the memory.
 package crash
 
 import (
@@ -50,7 +54,8 @@ type journal struct {
 	Kills *oomKills `json:"kills,omitempty"`
 }
 
-// Previous returns the crash of the process that has last recorded in dir, if it points to a job. Call it before Recorder.Start.
+// Previous returns the crash of the process that has last recorded in dir, if it points to a job. Call it before
+// Recorder.Start.
 func Previous(dir string) (Crash, bool) {
 	var last journal
 	text, written := readEvidence(filepath.Join(dir, journalFile))
@@ -81,14 +86,15 @@ var (
 	// goroutineHeader matches the first line of a stack. Goroutine 0 is the runtime's own.
 	goroutineHeader = regexp.MustCompile(`(?m)^goroutine [1-9].*\]:$`)
 	jobLabel        = regexp.MustCompile(`labels:\{.*"` + label + `": "([^"]*)"`)
-	// outOfMemory matches the functions in which the runtime gives up for lack of memory. It does not copy its message to the crash output.
+	// outOfMemory matches the functions in which the runtime gives up for lack of memory. It does not copy its message
+	// to the crash output.
 	outOfMemory = regexp.MustCompile(`(?m)^runtime\.throw\(.*\n.*\nruntime\.(sysMap|sysUsed|\(\*mcache\)\.|\(\*mheap\)\.sysAlloc|\(\*pageAlloc\)\.grow|` +
 		`persistentalloc|stackalloc|stackpoolalloc|newArenaMayUnlock|getempty|recordspan)`)
 	allocation = regexp.MustCompile(`(?m)^runtime\.mallocgc\(0x([0-9a-f]{1,12}),`)
 )
 
-// blame returns the job that a crash points to, with the cause; JobID is empty if there is none. output is what the runtime has
-// printed, and now is the kernel's count after the crash.
+// blame returns the job that a crash points to, with the cause; JobID is empty if there is none. output is what the
+// runtime has printed, and now is the kernel's count after the crash.
 func blame(last journal, output string, now *oomKills) Crash {
 	if output == "" {
 		if !now.roseSince(last.Kills) { // any other kill, or a regular stop
@@ -108,7 +114,8 @@ func blame(last journal, output string, now *oomKills) Crash {
 	return out
 }
 
-// sentSignal reports whether the runtime has printed its stacks because of a signal from outside, such as a watchdog's SIGABRT.
+// sentSignal reports whether the runtime has printed its stacks because of a signal from outside, such as a watchdog's
+// SIGABRT.
 func sentSignal(output string) bool {
 	faultInC := strings.HasPrefix(output, "SIGSEGV") && strings.Contains(output, "signal arrived during cgo execution")
 	return strings.HasPrefix(output, "SIG") && !faultInC
@@ -136,7 +143,8 @@ func jobOf(stack string) string {
 func pendingAllocations(output string) map[string]int64 {
 	out := map[string]int64{}
 	for stack := range strings.SplitSeq(output, "\n\n") {
-		id, size := jobOf(stack), allocation.FindStringSubmatch(stack)
+		id := jobOf(stack)
+		size := allocation.FindStringSubmatch(stack)
 		if id != "" && size != nil {
 			bytes, _ := strconv.ParseInt(size[1], 16, 64) // the expression limits the digits
 			out[id] += bytes
@@ -153,15 +161,19 @@ func (j journal) blameForMemory(requested map[string]int64) Crash {
 	if j.Alone != "" {
 		return Crash{JobID: j.Alone, Cause: RanAlone}
 	}
-	largest, most := "", int64(0)
-	for _, id := range slices.Concat(slices.Sorted(maps.Keys(j.Held)), slices.Sorted(maps.Keys(requested))) {
+	var largest string
+	var most int64
+	candidates := slices.Concat(slices.Sorted(maps.Keys(j.Held)), slices.Sorted(maps.Keys(requested)))
+	for _, id := range candidates {
 		if held := j.Held[id] + requested[id]; held > most {
-			largest, most = id, held
+			largest = id
+			most = held
 		}
 	}
-	// Memory inside a driver cannot be traced to its job. If there is much of it, the job that is known to hold the most may only
-	// have shared the node.
-	significant := 3*most >= j.Memory-j.Known || requested[largest] >= hugeRequest
+	// Memory inside a driver cannot be traced to its job. If there is much of it, the job that is known to hold the
+	// most may only have shared the node.
+	untraced := j.Memory - j.Known
+	significant := 3*most >= untraced || requested[largest] >= hugeRequest
 	if most < memoryStep || !significant {
 		return Crash{}
 	}

@@ -11,8 +11,8 @@ import (
 	"github.com/KimMachineGun/automemlimit/memlimit"
 )
 
-// oomKills is how many processes the kernel has killed for lack of memory since it has booted. Such a kill leaves no other trace that an
-// unprivileged process can read: its control group is gone when it starts again.
+// oomKills is how many processes the kernel has killed for lack of memory since it has booted. Such a kill leaves no
+// other trace that an unprivileged process can read: its control group is gone when it starts again.
 type oomKills struct {
 	Boot  string `json:"boot"`
 	Count int64  `json:"count"`
@@ -28,6 +28,7 @@ func readOOMKills() *oomKills {
 	return &oomKills{Boot: strings.TrimSpace(string(boot)), Count: count}
 }
 
+// roseSince reports whether the kernel has killed a process since an earlier reading in the same boot.
 func (k *oomKills) roseSince(before *oomKills) bool {
 	return k != nil && before != nil && k.Boot == before.Boot && k.Count > before.Count
 }
@@ -41,6 +42,7 @@ func procValue(path, name string) (int64, bool) {
 	return value, err == nil
 }
 
+// groupLimit returns the memory limit of the process's control group, in bytes.
 var groupLimit = sync.OnceValue(func() int64 {
 	limit, err := memlimit.FromCgroup()
 	if err != nil {
@@ -49,10 +51,13 @@ var groupLimit = sync.OnceValue(func() int64 {
 	return int64(min(limit, math.MaxInt64))
 })
 
-// mayBeKilled reports whether a process with this much memory uses at least half of what its control group or the machine can give it.
+// mayBeKilled reports whether a process with this much memory uses at least half of what its control group or the
+// machine can give it.
 func mayBeKilled(memory int64) bool {
 	availableKB, known := procValue("/proc/meminfo", "MemAvailable:")
-	return memory >= groupLimit()/2 || known && memory >= availableKB<<10
+	nearGroupLimit := memory >= groupLimit()/2
+	nearMachineLimit := known && memory >= availableKB<<10
+	return nearGroupLimit || nearMachineLimit
 }
 
 // processMemory returns how many bytes the Go runtime has taken from the system.

@@ -46,7 +46,13 @@ type Recorder struct {
 
 // NewRecorder returns the Recorder of a process. The name must differ from that of every other process.
 func NewRecorder(process string) *Recorder {
-	return &Recorder{process: process, ready: make(chan struct{}), entered: make(chan struct{}, 1), jobs: map[string]int{}, buffers: map[string]int64{}}
+	return &Recorder{
+		process: process,
+		ready:   make(chan struct{}),
+		entered: make(chan struct{}, 1),
+		jobs:    map[string]int{},
+		buffers: map[string]int64{},
+	}
 }
 
 // Start replaces the evidence in dir with that of this process. Jobs may enter afterwards, even if it fails.
@@ -64,7 +70,9 @@ func (r *Recorder) Start(dir string) error {
 	r.mu.Unlock()
 	r.record()
 	active.Store(r)
-	return os.Setenv("GODEBUG", strings.TrimPrefix(os.Getenv("GODEBUG")+",tracebacklabels=1", ","))
+	// With this setting, the runtime prints the labels of goroutines in their stacks.
+	godebug := strings.TrimPrefix(os.Getenv("GODEBUG")+",tracebacklabels=1", ",")
+	return os.Setenv("GODEBUG", godebug)
 }
 
 // createEvidence directs the runtime's crash output to an empty file, and returns the empty journal.
@@ -80,8 +88,9 @@ func createEvidence(dir string) (*os.File, error) {
 	return os.OpenFile(filepath.Join(dir, journalFile), flags, 0o600)
 }
 
-// Enter assigns the calling goroutine, and all that it starts, to a job. The job counts as running until the same goroutine calls leave.
-// Enter waits for Start, so that no job can crash the process before the previous crash is reported.
+// Enter assigns the calling goroutine, and all that it starts, to a job. The job counts as running until the same
+// goroutine calls leave. Enter waits for Start, so that no job can crash the process before the previous crash is
+// reported.
 func (r *Recorder) Enter(jobID string) (leave func()) {
 	if r == nil {
 		return func() {}
@@ -99,6 +108,7 @@ func (r *Recorder) Enter(jobID string) (leave func()) {
 	}
 }
 
+// count changes how often a job has entered, and writes the journal if that changes whether a job runs alone.
 func (r *Recorder) count(jobID string, change int) {
 	r.mu.Lock()
 	before := len(r.jobs)
@@ -125,9 +135,12 @@ func (r *Recorder) Watch(ctx context.Context, queued func() map[string]int64) {
 		idle := len(r.jobs) == 0
 		r.mu.Unlock()
 		r.record()
-		next, entered := time.After(sampleEvery), (<-chan struct{})(nil)
+		var next <-chan time.Time
+		var entered <-chan struct{}
 		if idle {
-			next, entered = nil, r.entered
+			entered = r.entered
+		} else {
+			next = time.After(sampleEvery)
 		}
 		select {
 		case <-ctx.Done():
@@ -145,9 +158,10 @@ func (r *Recorder) record() {
 	if r.file == nil {
 		return
 	}
-	now := r.journal()
-	text, _ := json.Marshal(now)                          // it has only strings and numbers
-	if bytes.Equal(text, r.written) && now.Kills == nil { // else the time of the last write may become that of a kill
+	current := r.journal()
+	text, _ := json.Marshal(current) // it has only strings and numbers
+	// While a kill is likely, even an unchanged journal is written: its time becomes that of the crash.
+	if bytes.Equal(text, r.written) && current.Kills == nil {
 		return
 	}
 	padding := bytes.Repeat([]byte(" "), max(0, journalSize-len(text)))

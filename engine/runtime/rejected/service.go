@@ -45,8 +45,12 @@ type Result struct {
 }
 
 var (
-	auditActions = map[string]string{"list": state.RejectedViewed, "retry": state.RejectedRetried, "discard": state.RejectedDiscarded}
-	validJobID   = regexp.MustCompile(`^-?\d+$`)
+	auditActions = map[string]string{
+		"list":    state.RejectedViewed,
+		"retry":   state.RejectedRetried,
+		"discard": state.RejectedDiscarded,
+	}
+	validJobID = regexp.MustCompile(`^-?\d+$`)
 )
 
 // Do carries out a request on a cluster.
@@ -72,7 +76,8 @@ func (s *Service) DoHere(ctx context.Context, r Request) (out Result, err error)
 		return out, err
 	}
 	by, _ := state.ActorOf(ctx)
-	if err := s.Jobs.Audit(ctx, auditActions[r.Action], r.JobID, state.AuditDetail{Actor: by, Data: strconv.Itoa(len(out.Rows))}); err != nil {
+	detail := state.AuditDetail{Actor: by, Data: strconv.Itoa(len(out.Rows))}
+	if err := s.Jobs.Audit(ctx, auditActions[r.Action], r.JobID, detail); err != nil {
 		return Result{}, err
 	}
 	var problems map[string]error
@@ -92,7 +97,8 @@ func (s *Service) DoHere(ctx context.Context, r Request) (out Result, err error)
 		}
 	}
 	out.Rows = slices.DeleteFunc(out.Rows, func(row Row) bool { return done[row.ID] })
-	out.Total, out.Removed = len(out.Rows), len(done)
+	out.Total = len(out.Rows)
+	out.Removed = len(done)
 	if r.Limit > 0 {
 		out.Rows = out.Rows[:min(out.Total, r.Limit)]
 	}
@@ -102,14 +108,21 @@ func (s *Service) DoHere(ctx context.Context, r Request) (out Result, err error)
 	return out, err
 }
 
+// selected returns the rows that the request selects, the newest first. A row that was rejected again appears once.
 func (r Request) selected(objects []object) []Row {
 	out := []Row{}
 	seen := map[string]bool{}
 	search := strings.ToLower(r.Search)
 	for _, o := range slices.Backward(objects) {
 		for _, row := range slices.Backward(o.rows) {
-			if !seen[row.ID] && (r.IDs == nil || slices.Contains(r.IDs, row.ID)) && (r.UntilMS == 0 || row.AtMS <= r.UntilMS) && strings.Contains(strings.ToLower(row.Table+"\n"+row.Reason), search) {
-				out, seen[row.ID] = append(out, row), true
+			listed := r.IDs == nil || slices.Contains(r.IDs, row.ID)
+			oldEnough := r.UntilMS == 0 || row.AtMS <= r.UntilMS
+			if seen[row.ID] || !listed || !oldEnough {
+				continue
+			}
+			if strings.Contains(strings.ToLower(row.Table+"\n"+row.Reason), search) {
+				seen[row.ID] = true
+				out = append(out, row)
 			}
 		}
 	}

@@ -1,4 +1,10 @@
 // Package rejected keeps the rows that jobs reject in the checkpoint storage, for people to inspect, retry or discard.
+//
+// Start reading at [Writer.Add] in writer.go, which tasks call, and then at [Service.DoHere] in service.go, which
+// serves people. store.go has the stored format.
+//
+// A row must never be deleted unless it was written to its target, discarded on request, or is older than [MaxAge]. No
+// row is shown, retried or discarded before the audit log has recorded the request.
 package rejected
 
 import (
@@ -44,11 +50,15 @@ type Row struct {
 
 func folder(jobID string) string { return root + jobID + "/" }
 
+// put stores rows, oldest first, as a new object.
 func put(ctx context.Context, blobs storage.Store, jobID string, rows []Row) error {
 	data, err := json.Marshal(rows)
-	if err == nil {
-		_, err = blobs.Put(ctx, fmt.Sprintf("%s%d-%d-%s.json", folder(jobID), rows[len(rows)-1].AtMS, len(rows), state.RandomID()), bytes.NewReader(data))
+	if err != nil {
+		return err
 	}
+	newest := rows[len(rows)-1]
+	name := fmt.Sprintf("%s%d-%d-%s.json", folder(jobID), newest.AtMS, len(rows), state.RandomID())
+	_, err = blobs.Put(ctx, name, bytes.NewReader(data))
 	return err
 }
 
@@ -106,10 +116,17 @@ func remove(ctx context.Context, blobs storage.Store, jobID string, objects []ob
 // Expire deletes the rows of all jobs that are older than MaxAge.
 func Expire(ctx context.Context, blobs storage.Store, now time.Time) error {
 	all, err := storage.All(ctx, blobs, root)
+	if err != nil {
+		return err
+	}
 	for _, o := range all {
-		if at, rows := parseName(o); err == nil && rows > 0 && now.Sub(time.UnixMilli(at)) > MaxAge {
-			err = blobs.Delete(ctx, o.Name)
+		newestMS, rows := parseName(o)
+		if rows <= 0 || now.Sub(time.UnixMilli(newestMS)) <= MaxAge {
+			continue
+		}
+		if err := blobs.Delete(ctx, o.Name); err != nil {
+			return err
 		}
 	}
-	return err
+	return nil
 }

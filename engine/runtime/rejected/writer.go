@@ -19,20 +19,22 @@ import (
 )
 
 // ErrFull says that a job has MaxRows or MaxBytes of kept rows.
-var ErrFull = fmt.Errorf("the job has %d rejected rows or %d MiB of them; retry or discard them with seikan job rejected", MaxRows, MaxBytes>>20)
+var ErrFull = fmt.Errorf("the job has %d rejected rows or %d MiB of them; retry or discard them with seikan job rejected",
+	MaxRows, MaxBytes>>20)
 
 // Writer keeps the rows that a job rejects on one node. It is safe for concurrent use.
 type Writer struct {
 	Blobs storage.Store
 	JobID string
-	// Durable stores each row at once: a ledger may pass a row before the next checkpoint, and a restart does not read it again.
+	// Durable stores each row at once: a ledger may pass a row before the next checkpoint, and a restart does not read
+	// it again.
 	Durable bool
 
 	mu          sync.Mutex
 	pending     []Row
-	rows, bytes int64 // of the job, including pending
-	counted     time.Time
-	last        int64 // Row.Order
+	rows, bytes int64     // of the job, including pending
+	counted     time.Time // when rows and bytes were last counted on the storage
+	last        int64     // the Order of the newest row
 }
 
 const (
@@ -41,14 +43,16 @@ const (
 	storeWithin  = 10 * time.Second
 )
 
-var columnName = regexp.MustCompile(`(?i)\b(?:column|field) (?:["']([^"']+)["']|([^\s:,]+)[:,])|NULL constraint failed: \S+\.(\S+)`)
+// columnName finds the column in the error messages of databases and formats.
+var columnName = regexp.MustCompile(
+	`(?i)\b(?:column|field) (?:["']([^"']+)["']|([^\s:,]+)[:,])|NULL constraint failed: \S+\.(\S+)`)
 
 // Add keeps a row that a task has rejected. After an error, the row is not kept.
 func (w *Writer) Add(ctx context.Context, task plugin.Task, dirty plugin.DirtyRow) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	now := task.Now()
-	size := int64(len(dirty.Raw) + len(dirty.Values)*4/3)
+	size := int64(len(dirty.Raw) + len(dirty.Values)*4/3) // Values are stored as base64
 	if len(w.pending) == 0 && now.Sub(w.counted) > recountEvery {
 		w.recount(ctx)
 		w.counted = task.Now()
@@ -58,8 +62,8 @@ func (w *Writer) Add(ctx context.Context, task plugin.Task, dirty plugin.DirtyRo
 	}
 	w.last = max(now.UnixMicro(), w.last+1)
 	w.pending = append(w.pending, rowOf(task, dirty, w.last))
-	w.rows = w.rows + 1
-	w.bytes = w.bytes + size
+	w.rows++
+	w.bytes += size
 	if w.Durable {
 		defer func() { w.pending = nil }()
 		return w.flush(ctx)
@@ -71,9 +75,20 @@ func (w *Writer) Add(ctx context.Context, task plugin.Task, dirty plugin.DirtyRo
 }
 
 func rowOf(task plugin.Task, dirty plugin.DirtyRow, order int64) Row {
-	id := sha256.Sum256(fmt.Appendf(nil, "%d %q %q %q %d %s", task.Pipeline, task.Action, dirty.Table, dirty.Split, dirty.At.Rows, dirty.Raw))
-	row := Row{ID: hex.EncodeToString(id[:8]), AtMS: order / 1000, Order: order, Table: dirty.Table, Reason: secret.Mask(dirty.Err.Error()), Text: string(dirty.Raw),
-		Pipeline: task.Pipeline, Action: task.Action, Values: dirty.Values}
+	origin := fmt.Appendf(nil, "%d %q %q %q %d %s",
+		task.Pipeline, task.Action, dirty.Table, dirty.Split, dirty.At.Rows, dirty.Raw)
+	id := sha256.Sum256(origin)
+	row := Row{
+		ID:       hex.EncodeToString(id[:8]),
+		AtMS:     order / 1000,
+		Order:    order,
+		Table:    dirty.Table,
+		Reason:   secret.Mask(dirty.Err.Error()),
+		Text:     string(dirty.Raw),
+		Pipeline: task.Pipeline,
+		Action:   task.Action,
+		Values:   dirty.Values,
+	}
 	if len(row.Values) > 0 && record.RowKind(row.Values[0]) == record.Delete {
 		row.Text = "DELETE " + row.Text
 	}
@@ -86,16 +101,20 @@ func rowOf(task plugin.Task, dirty plugin.DirtyRow, order int64) Row {
 	return row
 }
 
-// recount keeps the old numbers during an outage.
+// recount counts the job's rows and bytes on the storage. It keeps the old numbers during an outage.
 func (w *Writer) recount(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, storeWithin)
 	defer cancel()
-	if all, err := storage.All(ctx, w.Blobs, folder(w.JobID)); err == nil {
-		w.rows, w.bytes = 0, 0
-		for _, o := range all {
-			_, rows := parseName(o)
-			w.rows, w.bytes = w.rows+rows, w.bytes+o.Size
-		}
+	all, err := storage.All(ctx, w.Blobs, folder(w.JobID))
+	if err != nil {
+		return
+	}
+	w.rows = 0
+	w.bytes = 0
+	for _, o := range all {
+		_, rows := parseName(o)
+		w.rows += rows
+		w.bytes += o.Size
 	}
 }
 

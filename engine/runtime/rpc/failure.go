@@ -7,8 +7,8 @@ import (
 	"google.golang.org/grpc/status"
 )
 
-// askError is an error of a question in the words of the node that answered, or in plain ones if none did. gRPC's own
-// text is for programmers.
+// askError is an error of Ask, in the words of the node that answered, or in plain words if none did. gRPC's own text
+// is for programmers.
 type askError struct {
 	text string
 	err  error
@@ -20,6 +20,7 @@ func (f askError) Unwrap() error { return f.err }
 // dialError matches what gRPC says of a node that it cannot connect to; the group is why.
 var dialError = regexp.MustCompile(`^connection error: desc = "transport: [^:]*: (.*)"$`)
 
+// plainError rewords a gRPC status for users. The result wraps err.
 func plainError(err error) error {
 	s, ok := status.FromError(err)
 	switch {

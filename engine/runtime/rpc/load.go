@@ -22,17 +22,19 @@ type Load struct {
 	// Blocking is how many microseconds the vertices before it waited for a place in its queue.
 	Blocking int64 `json:"blocking_us,omitempty"`
 	BytesIn  int64 `json:"bytes_in,omitempty"` // size of RowsIn
-	// Lag is the age in milliseconds of the oldest row that a sink has yet to write, counted from when it was read or, where the source
-	// knows it, changed. It is 0 if there is none, and -1 if unknown.
+	// Lag is the age in milliseconds of the oldest row that a sink has yet to write, counted from when it was read or,
+	// where the source knows it, changed. It is 0 if there is none, and -1 if unknown.
 	Lag int64 `json:"lag_ms,omitempty"`
-	// Stalled is for how many milliseconds rows have waited for a sink that has written none; 0 below the limit for a stall.
+	// Stalled is for how many milliseconds rows have waited for a sink that has written none; 0 below the limit for a
+	// stall.
 	Stalled int64              `json:"stalled_ms,omitempty"`
 	Log     plugin.RetainedLog `json:"log,omitzero"` // of a source
 }
 
 // Progress is what a task knows about the tables of its source.
 type Progress struct {
-	// Tables are by name. A coordinator lists those that have yet to be copied, and a subtask those that it copies or has yet to write.
+	// Tables are by name. A coordinator lists those that have yet to be copied, and a subtask those that it copies or
+	// has yet to write.
 	Tables map[string]TableProgress `json:"tables,omitempty"`
 	// Unread is the lag in milliseconds of the changes that the sinks have not received, which may be of any table.
 	Unread int64 `json:"unread_ms,omitempty"`
@@ -61,7 +63,13 @@ func (p *Progress) AddTable(name string, t TableProgress) {
 		p.Tables = map[string]TableProgress{}
 	}
 	had := p.Tables[name]
-	p.Tables[name] = TableProgress{had.Pending || t.Pending, had.Estimate + t.Estimate, had.Copied + t.Copied, max(had.Copying, t.Copying), max(had.Lag, t.Lag)}
+	p.Tables[name] = TableProgress{
+		Pending:  had.Pending || t.Pending,
+		Estimate: had.Estimate + t.Estimate,
+		Copied:   had.Copied + t.Copied,
+		Copying:  max(had.Copying, t.Copying),
+		Lag:      max(had.Lag, t.Lag),
+	}
 }
 
 // SteadyAfter is how long a copy must have run before its throughput predicts its end.
@@ -72,5 +80,7 @@ func (t TableProgress) Left() time.Duration {
 	if t.Copying < SteadyAfter.Milliseconds() || t.Copied == 0 {
 		return 0
 	}
-	return time.Duration(float64(max(0, t.Estimate-t.Copied))/float64(t.Copied)*float64(t.Copying)) * time.Millisecond
+	remaining := max(0, t.Estimate-t.Copied)
+	leftMS := float64(remaining) / float64(t.Copied) * float64(t.Copying)
+	return time.Duration(leftMS) * time.Millisecond
 }

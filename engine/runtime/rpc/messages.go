@@ -1,6 +1,12 @@
 // Package rpc has the messages that nodes exchange about jobs: in a worker's session with the master, and in a
-// subtask's link to its pipeline's coordinator. They are JSON in gRPC frames: few and small (rows never travel
-// between nodes), readable by people, and nodes of other versions ignore fields they do not know.
+// subtask's link to its pipeline's coordinator. They are JSON in gRPC frames: few and small, readable by people, and
+// nodes of other versions ignore fields they do not know.
+//
+// Start reading at [Report] and [DesiredTasks], the two messages of a session. [SubtaskMessage] and
+// [CoordinatorMessage] are those of a link, and service.go has the gRPC service.
+//
+// Two releases run side by side during an upgrade, so the JSON name and the meaning of a field must never change, and a
+// missing field must mean what older nodes do. Batches of rows never travel between nodes.
 package rpc
 
 import (
@@ -50,13 +56,16 @@ func (k TaskKey) Title() string {
 type TaskSpec struct {
 	TaskKey
 	RunID           string `json:"run"`
-	RunNo           int64  `json:"run_no,omitempty"`    // a run's job text never changes; 0: not told
-	Slots           int    `json:"slots,omitempty"`     // slots it takes
+	RunNo           int64  `json:"run_no,omitempty"`    // a run's job text never changes; 0 from older masters
+	Slots           int    `json:"slots,omitempty"`     // how many slots the task takes
 	CoordinatorAddr string `json:"head_addr,omitempty"` // where a subtask finds its coordinator
 	Restore         bool   `json:"restore,omitempty"`   // start from the newest checkpoint
-	Savepoint       bool   `json:"savepoint,omitempty"` // a coordinator should take a savepoint and end
-	Move            bool   `json:"move,omitempty"`      // a coordinator should take a checkpoint and end, so that the pipeline can move to other nodes
-	Canceled        bool   `json:"canceled,omitempty"`  // a task that settles should release what the source keeps for a restore
+	// Savepoint tells a coordinator to take a savepoint and end.
+	Savepoint bool `json:"savepoint,omitempty"`
+	// Move tells a coordinator to take a checkpoint and end, so that the pipeline can move to other nodes.
+	Move bool `json:"move,omitempty"`
+	// Canceled tells a settle task to release what the source keeps for a restore.
+	Canceled bool `json:"canceled,omitempty"`
 	// StateBlobs allows the coordinator's checkpoints to store large state in separate objects: every node can
 	// read them. (checkpoint.StateBlob)
 	StateBlobs bool `json:"pieces,omitempty"`
@@ -76,7 +85,7 @@ const (
 	Stopped  TaskState = "STOPPED" // on request
 )
 
-// Ended says whether the task is over.
+// Ended reports whether the task is over.
 func (s TaskState) Ended() bool { return s == Finished || s == Failed || s == Stopped }
 
 // TaskReport is what a worker reports of a task.
@@ -90,13 +99,14 @@ type TaskReport struct {
 	Kind      record.BarrierKind `json:"kind,omitempty"`      // how a coordinator finished
 	Replan    bool               `json:"replan,omitempty"`    // it has ended because the source has other tables now
 	// TableStopped indicates that Replan is because of the table in Error, which has failed.
-	TableStopped bool             `json:"table_stopped,omitempty"`
-	Activity     string           `json:"doing,omitempty"`
-	Slots        int              `json:"slots,omitempty"`    // of its TaskSpec
-	Counters     map[string]int64 `json:"counters,omitempty"` // of a subtask: of its attempt; of a coordinator: of earlier attempts
-	Dirty        int64            `json:"dirty,omitempty"`
-	Load         []Load           `json:"load,omitempty"`     // of a subtask
-	Progress     *Progress        `json:"progress,omitempty"` // in the same reports as Load
+	TableStopped bool   `json:"table_stopped,omitempty"`
+	Activity     string `json:"doing,omitempty"`
+	Slots        int    `json:"slots,omitempty"` // of its TaskSpec
+	// Counters are those of the present attempt for a subtask, and those of earlier attempts for a coordinator.
+	Counters map[string]int64 `json:"counters,omitempty"`
+	Dirty    int64            `json:"dirty,omitempty"`
+	Load     []Load           `json:"load,omitempty"`     // of a subtask
+	Progress *Progress        `json:"progress,omitempty"` // in the same reports as Load
 	// SinceGeneration is the first generation of desired tasks made after the master knew of the task's end.
 	SinceGeneration uint64    `json:"-"`
 	Assigned        time.Time `json:"-"` // when its worker received it
@@ -119,17 +129,17 @@ type NodeInfo struct {
 	// Files identifies the file tree that the node sees: nodes with the same value see the same files. ""
 	// matches no other node.
 	Files string `json:"files,omitempty"`
-	// StateBlobs: its program reads checkpoints with state in separate objects.
+	// StateBlobs indicates that the node reads checkpoints with state in separate objects.
 	StateBlobs bool `json:"pieces,omitempty"`
-	// ReplacesAtCommit: its program replaces old data in the first commit of a job, not at its start.
+	// ReplacesAtCommit indicates that the node replaces old data in the first commit of a job, not at its start.
 	ReplacesAtCommit bool `json:"replaces_at_commit,omitempty"`
-	// Completes: its program calls a plugin.Completer at the end of a pipeline.
+	// Completes indicates that the node calls a plugin.Completer at the end of a pipeline.
 	Completes bool `json:"completes,omitempty"`
-	// Resyncs: its program knows env.mirror, and serves plugin.Task.Requests.
+	// Resyncs indicates that the node knows env.mirror, and serves plugin.Task.Requests.
 	Resyncs bool `json:"resyncs,omitempty"`
-	// SavedJobs: its program knows named connections, alerts, and saved jobs without a schedule.
+	// SavedJobs indicates that the node knows named connections, alerts, and saved jobs without a schedule.
 	SavedJobs bool `json:"saved_jobs,omitempty"`
-	// Volumes: its program answers DesiredTasks.Paths.
+	// Volumes indicates that the node answers DesiredTasks.Paths.
 	Volumes bool `json:"volumes,omitempty"`
 	// CheckpointFolder identifies the directory that holds its checkpoints; "" if that is unknown or a service.
 	CheckpointFolder string `json:"checkpoint_folder,omitempty"`
@@ -151,8 +161,8 @@ type Report struct {
 	Volumes map[string]string `json:"volumes,omitempty"`
 }
 
-// Linger is how long changes are collected after a Report or DesiredTasks with this many tasks. Each message lists all tasks, so the time
-// grows with their number. It is 0 for a few.
+// Linger is how long changes are collected after a Report or DesiredTasks with this many tasks. Each message lists all
+// tasks, so the time grows with their number. It is 0 for a few.
 func Linger(tasks int) time.Duration { return time.Duration(tasks/20) * 30 * time.Millisecond }
 
 // NetworkVolume is the prefix of volumes on another machine.

@@ -69,21 +69,33 @@ const serviceName = "seikan.Node"
 var serviceDesc = grpc.ServiceDesc{
 	ServiceName: serviceName,
 	HandlerType: (*Handler)(nil),
-	Methods: []grpc.MethodDesc{{MethodName: "Ask", Handler: func(h any, ctx context.Context, decode func(any) error, _ grpc.UnaryServerInterceptor) (any, error) {
-		q := new(Question)
-		if err := decode(q); err != nil {
-			return nil, err
-		}
-		return h.(Handler).Ask(ctx, q)
-	}}},
+	Methods:     []grpc.MethodDesc{{MethodName: "Ask", Handler: serveAsk}},
 	Streams: []grpc.StreamDesc{
-		{StreamName: "Session", ServerStreams: true, ClientStreams: true, Handler: func(h any, s grpc.ServerStream) error {
-			return h.(Handler).Session(Stream[DesiredTasks, Report]{s})
-		}},
-		{StreamName: "Link", ServerStreams: true, ClientStreams: true, Handler: func(h any, s grpc.ServerStream) error {
-			return h.(Handler).Link(Stream[CoordinatorMessage, SubtaskMessage]{s})
-		}},
+		sessionStream: {StreamName: "Session", ServerStreams: true, ClientStreams: true, Handler: serveSession},
+		linkStream:    {StreamName: "Link", ServerStreams: true, ClientStreams: true, Handler: serveLink},
 	},
+}
+
+// The indexes of the streams in serviceDesc.
+const (
+	sessionStream = iota
+	linkStream
+)
+
+func serveAsk(h any, ctx context.Context, decode func(any) error, _ grpc.UnaryServerInterceptor) (any, error) {
+	q := new(Question)
+	if err := decode(q); err != nil {
+		return nil, err
+	}
+	return h.(Handler).Ask(ctx, q)
+}
+
+func serveSession(h any, s grpc.ServerStream) error {
+	return h.(Handler).Session(Stream[DesiredTasks, Report]{s})
+}
+
+func serveLink(h any, s grpc.ServerStream) error {
+	return h.(Handler).Link(Stream[CoordinatorMessage, SubtaskMessage]{s})
 }
 
 // Register adds a node's handler to a gRPC server.
@@ -91,13 +103,13 @@ func Register(s *grpc.Server, h Handler) { s.RegisterService(&serviceDesc, h) }
 
 // OpenSession opens a worker's session with the master.
 func OpenSession(ctx context.Context, conn grpc.ClientConnInterface) (Stream[Report, DesiredTasks], error) {
-	s, err := conn.NewStream(ctx, &serviceDesc.Streams[0], "/"+serviceName+"/Session", Call)
+	s, err := conn.NewStream(ctx, &serviceDesc.Streams[sessionStream], "/"+serviceName+"/Session", Call)
 	return Stream[Report, DesiredTasks]{s}, err
 }
 
 // OpenLink opens a subtask's link to the node of its coordinator.
 func OpenLink(ctx context.Context, conn grpc.ClientConnInterface) (Stream[SubtaskMessage, CoordinatorMessage], error) {
-	s, err := conn.NewStream(ctx, &serviceDesc.Streams[1], "/"+serviceName+"/Link", Call)
+	s, err := conn.NewStream(ctx, &serviceDesc.Streams[linkStream], "/"+serviceName+"/Link", Call)
 	return Stream[SubtaskMessage, CoordinatorMessage]{s}, err
 }
 

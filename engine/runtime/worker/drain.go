@@ -12,23 +12,20 @@ import (
 )
 
 // Drain accepts no more tasks and tells the master, which moves the running ones from a checkpoint. Tasks that
-// still run after patience are stopped. Drain returns when the master knows that nothing runs here any more, so
+// still run after the grace period are stopped. Drain returns when the master knows that nothing runs here any more, so
 // that all tasks can restart on other nodes without waiting for the lease.
-func (w *Worker) Drain(ctx context.Context, patience time.Duration) error {
+func (w *Worker) Drain(ctx context.Context, grace time.Duration) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	w.mu.Lock()
-	running := false
-	for _, r := range w.tasks {
-		running = running || !r.Ended()
-	}
+	running := w.busy()
 	if !w.draining { // else this call waits for the same end as the earlier one
-		w.draining, w.resumed = true, make(chan struct{})
-		w.idle.in = nil
-		w.idle.seq = 0
-		w.idle.heard = make(chan struct{})
+		w.draining = true
+		w.resumed = make(chan struct{})
+		w.idle = reportWaiter{heard: make(chan struct{})}
 	}
-	heard, resumed := w.idle.heard, w.resumed
+	heard := w.idle.heard
+	resumed := w.resumed
 	w.mu.Unlock()
 	go func() {
 		select {
@@ -41,7 +38,7 @@ func (w *Worker) Drain(ctx context.Context, patience time.Duration) error {
 	if !running {
 		return nil
 	}
-	err := w.awaitTasks(ctx, patience)
+	err := w.awaitTasks(ctx, grace)
 	if ctx.Err() != nil {
 		return context.Cause(ctx)
 	}
@@ -49,6 +46,11 @@ func (w *Worker) Drain(ctx context.Context, patience time.Duration) error {
 		w.cfg.Log.Warn("node is draining: stopping tasks without a checkpoint", "error", err)
 	}
 	w.stopAll("the node is draining")
+	return w.awaitHeard(ctx, heard)
+}
+
+// awaitHeard waits until the master has received a report, or the lease has expired.
+func (w *Worker) awaitHeard(ctx context.Context, heard <-chan struct{}) error {
 	tick := time.NewTicker(100 * time.Millisecond)
 	defer tick.Stop()
 	for {
@@ -76,7 +78,8 @@ func (w *Worker) Resume() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.draining {
-		w.draining, w.idle.in = false, nil
+		w.draining = false
+		w.idle.session = nil
 		close(w.resumed)
 	}
 }
@@ -85,13 +88,17 @@ func (w *Worker) Resume() {
 func (w *Worker) noteIdle(r *rpc.Report, sent *sendTimes) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if !w.draining || w.idle.in == sent || slices.ContainsFunc(r.Tasks, func(t rpc.TaskReport) bool { return !t.State.Ended() }) {
+	if !w.draining || w.idle.session == sent {
+		return
+	}
+	if slices.ContainsFunc(r.Tasks, func(t rpc.TaskReport) bool { return !t.State.Ended() }) {
 		return
 	}
 	select {
-	case <-w.idle.heard:
+	case <-w.idle.heard: // an earlier session has told the master
 	default:
-		w.idle.in, w.idle.seq = sent, r.Seq
+		w.idle.session = sent
+		w.idle.seq = r.Seq
 	}
 }
 

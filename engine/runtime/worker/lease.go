@@ -5,13 +5,11 @@ import (
 	"time"
 )
 
-// How often the lease is checked. While tasks run, often: the system may have slept, so that the lease expired
-// without a timer firing. Without tasks nothing depends on it. Once it has expired, remaining tasks are told to
-// stop again.
+// How often the lease is checked.
 const (
-	checkIdle   = time.Second
-	checkBusy   = 250 * time.Millisecond
-	checkLapsed = 20 * time.Millisecond
+	checkIdle   = time.Second            // without tasks, nothing depends on it
+	checkBusy   = 250 * time.Millisecond // a lease can expire while the system sleeps, without a timer firing
+	checkLapsed = 20 * time.Millisecond  // after it has expired, the remaining tasks are told to stop again
 )
 
 // watchLease stops all tasks shortly before the lease expires, so that they have stopped when it does.
@@ -19,7 +17,7 @@ const (
 func (w *Worker) watchLease(ctx context.Context) {
 	timer := time.NewTimer(0)
 	defer timer.Stop()
-	lost := false
+	wasLapsed := false
 	for {
 		select {
 		case <-ctx.Done():
@@ -30,28 +28,35 @@ func (w *Worker) watchLease(ctx context.Context) {
 		w.mu.Lock()
 		w.lastCheck.Store(int64(time.Since(w.began)))
 		lapsed := w.rules.Lapsed(w.now())
-		if lapsed && !lost {
+		if lapsed && !wasLapsed {
 			w.cfg.Log.Warn("lease expired without contact with a master; stopping all tasks on this node")
 		}
-		lost = lapsed
-		if lost {
+		wasLapsed = lapsed
+		if lapsed {
 			w.stopTasks("the lease ran out")
 		}
-		next := checkIdle
-		if w.busy() {
-			next = checkBusy
-		}
-		if ends := w.rules.Expires(); !lost && !ends.IsZero() { // a renewal only extends it
-			next = min(next, max(ends.Sub(w.now()), time.Millisecond))
-		} else if lost && next == checkBusy {
-			next = checkLapsed
-		}
-		timer.Reset(next)
+		timer.Reset(w.untilNextCheck(lapsed))
 		w.mu.Unlock()
 	}
 }
 
-// busy says whether any task is still running; w.mu is held.
+// untilNextCheck returns how long watchLease may sleep; w.mu is held.
+func (w *Worker) untilNextCheck(lapsed bool) time.Duration {
+	busy := w.busy()
+	if lapsed && busy {
+		return checkLapsed
+	}
+	wait := checkIdle
+	if busy {
+		wait = checkBusy
+	}
+	if expires := w.rules.Expires(); !lapsed && !expires.IsZero() { // a renewal can only make this later
+		wait = min(wait, max(expires.Sub(w.now()), time.Millisecond))
+	}
+	return wait
+}
+
+// busy reports whether any task is still running; w.mu is held.
 func (w *Worker) busy() bool {
 	for _, r := range w.tasks {
 		if !r.Ended() {

@@ -28,13 +28,15 @@ type sharedPlan struct {
 	budget  *task.Budget
 	badRows *task.BadRows
 
-	madeFor   rpc.TaskKey // the task for which it was made
-	waiting   int         // number of tasks; this and left are guarded by Worker.mu
-	abandoned bool
-	cancel    context.CancelFunc
+	madeFor rpc.TaskKey // the task that needed the plan first
+	cancel  context.CancelFunc
+
+	// These are guarded by Worker.mu.
+	waiting   int  // number of tasks that wait for the plan
+	abandoned bool // planning was canceled because no task waited any more
 }
 
-// failed says that there will be no plan, so that another one must be made.
+// failed reports whether there will be no plan, so that another one must be made.
 func (p *sharedPlan) failed() bool {
 	select {
 	case <-p.done:
@@ -44,39 +46,45 @@ func (p *sharedPlan) failed() bool {
 	}
 }
 
-// outdated says that the plan was made for a different attempt than that of a task whose tables or named connections may have changed.
+// outdated reports whether the plan was made for a different attempt than that of a task whose tables or named connections
+// may have changed.
 func (p *sharedPlan) outdated(t rpc.TaskKey) bool {
 	select {
 	case <-p.done:
 	default:
 		return false
 	}
-	if p.err != nil || t.Pipeline < 1 || t.Pipeline > len(p.plan.Pipelines) || t.Pipeline == p.madeFor.Pipeline && t.Attempt == p.madeFor.Attempt {
+	if p.err != nil || t.Pipeline < 1 || t.Pipeline > len(p.plan.Pipelines) {
+		return false
+	}
+	if t.Pipeline == p.madeFor.Pipeline && t.Attempt == p.madeFor.Attempt {
 		return false
 	}
 	return p.plan.UsesConnections || p.plan.Pipelines[t.Pipeline-1].Source.Source.Traits().FindsTables
 }
 
-// acquirePlan returns what the tasks of a job's run share on this node; w.mu is held. The task then waits in
-// planFor.
+// acquirePlan returns what the tasks of a job's run share on this node, and starts to plan the job if necessary; w.mu is
+// held. The task must then call awaitPlan.
 func (w *Worker) acquirePlan(spec rpc.TaskSpec) *sharedPlan {
 	key := planKey{spec.JobID, spec.RunID, spec.RunNo}
-	p := w.plans[key]
-	if outdated := p != nil && p.outdated(spec.TaskKey); p == nil || p.failed() || outdated {
-		ctx, cancel := context.WithCancel(context.Background())
-		next := &sharedPlan{done: make(chan struct{}), madeFor: spec.TaskKey, cancel: cancel}
-		if outdated { // the job's other pipelines still share this budget and this count of rejected rows
-			next.budget, next.badRows = p.budget, p.badRows
-		}
-		p = next
-		w.plans[key] = p
-		go func() {
-			defer cancel()
-			defer close(p.done)
-			p.err = task.CatchPanic(w.cfg.Log, func() error { return w.makePlan(ctx, p, spec.JobID) })
-		}()
+	old := w.plans[key]
+	outdated := old != nil && old.outdated(spec.TaskKey)
+	if old != nil && !old.failed() && !outdated {
+		old.waiting++
+		return old
 	}
-	p.waiting++
+	ctx, cancel := context.WithCancel(context.Background())
+	p := &sharedPlan{done: make(chan struct{}), madeFor: spec.TaskKey, cancel: cancel, waiting: 1}
+	if outdated { // the job's other pipelines still share this budget and this count of rejected rows
+		p.budget = old.budget
+		p.badRows = old.badRows
+	}
+	w.plans[key] = p
+	go func() {
+		defer cancel()
+		defer close(p.done)
+		p.err = task.CatchPanic(w.cfg.Log, func() error { return w.makePlan(ctx, p, spec.JobID) })
+	}()
 	return p
 }
 

@@ -9,28 +9,33 @@ import (
 	"seikan/engine/runtime/rpc"
 )
 
-// reportWaiter waits until the master knows the node's present state.
+// reportWaiter waits until the master has received a report with the node's present state.
 type reportWaiter struct {
-	session *sendTimes // the session that reports it
-	seq     uint64     // first report of that session made since
-	heard   chan struct{}
+	session *sendTimes    // the session that sends the report; nil until there is one
+	seq     uint64        // the report's number in that session
+	heard   chan struct{} // closed when the master has answered it
+}
+
+// answeredBy reports whether the answer to report seq of a session ends the wait.
+func (r *reportWaiter) answeredBy(session *sendTimes, seq uint64) bool {
+	return r.session == session && seq >= r.seq
 }
 
 // WaitReported reports at once and returns when the master has received what Config.Info returns now.
 func (w *Worker) WaitReported(ctx context.Context) error {
-	t := &reportWaiter{heard: make(chan struct{})}
+	waiter := &reportWaiter{heard: make(chan struct{})}
 	w.mu.Lock()
-	w.reportWaiters = append(w.reportWaiters, t)
+	w.reportWaiters = append(w.reportWaiters, waiter)
 	w.mu.Unlock()
 	w.reportSoon()
 	select {
-	case <-t.heard:
+	case <-waiter.heard:
 		return nil
 	case <-ctx.Done():
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.reportWaiters = slices.DeleteFunc(w.reportWaiters, func(other *reportWaiter) bool { return other == t })
+	w.reportWaiters = slices.DeleteFunc(w.reportWaiters, func(other *reportWaiter) bool { return other == waiter })
 	return fmt.Errorf("wait for the master's answer: %w", context.Cause(ctx))
 }
 
@@ -40,7 +45,7 @@ func (w *Worker) Report() { w.reportSoon() }
 // nextReport makes the next report of a session.
 func (w *Worker) nextReport(sent *sendTimes) *rpc.Report {
 	w.mu.Lock()
-	before := slices.Clone(w.reportWaiters) // a later waiter may have changed what this report does not contain
+	waiters := slices.Clone(w.reportWaiters) // a later waiter may have changed what this report does not contain
 	w.mu.Unlock()
 	r := w.report()
 	r.Seq = sent.next(w.now())
@@ -51,9 +56,10 @@ func (w *Worker) nextReport(sent *sendTimes) *rpc.Report {
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	for _, t := range before {
-		if t.session != sent {
-			t.session, t.seq = sent, r.Seq
+	for _, waiter := range waiters {
+		if waiter.session != sent {
+			waiter.session = sent
+			waiter.seq = r.Seq
 		}
 	}
 	return r
@@ -70,17 +76,18 @@ func (w *Worker) addLoad(r *rpc.Report) {
 	defer w.mu.Unlock()
 	for i, t := range r.Tasks {
 		if s := w.tasks[t.TaskKey]; s != nil && t.State == rpc.Running {
-			r.Tasks[i].Load, r.Tasks[i].Progress = s.load(), s.progress()
+			r.Tasks[i].Load = s.load()
+			r.Tasks[i].Progress = s.progress()
 		}
 	}
 }
 
 // reportAnswered ends the waits for report seq of a session, which the master has answered; w.mu is held.
 func (w *Worker) reportAnswered(sent *sendTimes, seq uint64) {
-	w.reportWaiters = slices.DeleteFunc(w.reportWaiters, func(t *reportWaiter) bool {
-		heard := t.session == sent && seq >= t.seq
+	w.reportWaiters = slices.DeleteFunc(w.reportWaiters, func(waiter *reportWaiter) bool {
+		heard := waiter.answeredBy(sent, seq)
 		if heard {
-			close(t.heard)
+			close(waiter.heard)
 		}
 		return heard
 	})

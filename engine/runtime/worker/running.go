@@ -28,21 +28,24 @@ type runningTask struct {
 
 	tableRequests func() []plugin.TableRequest // only the task's own goroutine uses it
 
-	mu               sync.Mutex
-	state            rpc.TaskState
-	err              error
-	failure          *state.Failure // details of err
-	waitingFor       string         // what keeps it from running
-	kind             record.BarrierKind
-	stopRequested    bool                            // asked to stop
-	request          func(*task.PipelineCoordinator) // savepoint or move requested by the master
+	mu            sync.Mutex
+	state         rpc.TaskState
+	err           error
+	failure       *state.Failure     // details of err
+	waitingFor    string             // what keeps the task from running
+	kind          record.BarrierKind // of a finished coordinator's last checkpoint
+	stopRequested bool
+
+	// Of a coordinator, and restoredCounters also of a settle task.
 	coordinator      *task.PipelineCoordinator
-	ready            bool     // coordinator only: Link may serve subtasks
-	tables           []string // coordinator only: see rpc.Welcome
-	prepareDone      chan struct{}
-	subtask          *task.Subtask
-	counters         *task.Counters
-	restoredCounters map[string]int64
+	request          func(*task.PipelineCoordinator) // a savepoint or a move that the master has requested
+	prepareDone      chan struct{}                   // closed when Link may serve subtasks
+	tables           []string                        // see rpc.Welcome
+	restoredCounters map[string]int64                // of earlier attempts
+
+	// Of a subtask.
+	subtask  *task.Subtask
+	counters *task.Counters
 }
 
 var errStopped = errors.New("the task was stopped")
@@ -54,51 +57,73 @@ const slowStop = 10 * time.Second
 func (w *Worker) start(spec rpc.TaskSpec) *runningTask {
 	ctx, cancel := context.WithCancelCause(context.Background())
 	log := w.cfg.JobLog(spec.JobID).With("pipeline", spec.Pipeline, "attempt", spec.Attempt)
-	r := &runningTask{w: w, spec: spec, assigned: time.Now(), log: log, cancel: cancel, ended: make(chan struct{}), state: rpc.Starting, prepareDone: make(chan struct{})}
+	r := &runningTask{
+		w:           w,
+		spec:        spec,
+		assigned:    time.Now(),
+		log:         log,
+		cancel:      cancel,
+		ended:       make(chan struct{}),
+		state:       rpc.Starting,
+		prepareDone: make(chan struct{}),
+	}
 	shared := w.acquirePlan(spec)
-	go func() {
-		var kind record.BarrierKind
-		leave := w.cfg.Crashes.Enter(spec.JobID)
-		err := task.CatchPanic(log, func() (err error) {
-			kind, err = r.run(ctx, shared)
-			return err
-		})
-		leave()
-		r.mu.Lock()
-		worked := r.state == rpc.Running
-		switch {
-		case r.stopRequested:
-			r.state = rpc.Stopped
-		case err != nil:
-			r.state, r.err = rpc.Failed, w.cfg.Explain(err)
-			r.failure = task.Describe(r.err)
-			if errors.Is(err, errLink) { // not the vertex's fault that was working
-				r.failure.Vertex = 0
-				r.failure.Plugin = ""
-				r.failure.Line = 0
-			}
-		default:
-			r.state, r.kind = rpc.Finished, kind
-		}
-		r.mu.Unlock()
-		close(r.ended)
-		w.reportSoon()
-		last := r.report()
-		last.Load = r.load()
-		w.cfg.Ended(last)
-		if worked {
-			w.cfg.Event(spec, false)
-		}
-	}()
+	go r.runToEnd(ctx, shared)
 	return r
 }
 
+// runToEnd is the goroutine of a task.
+func (r *runningTask) runToEnd(ctx context.Context, shared *sharedPlan) {
+	var kind record.BarrierKind
+	leave := r.w.cfg.Crashes.Enter(r.spec.JobID)
+	err := task.CatchPanic(r.log, func() (err error) {
+		kind, err = r.run(ctx, shared)
+		return err
+	})
+	leave()
+	wasRunning := r.setOutcome(kind, err)
+	close(r.ended)
+	r.w.reportSoon()
+	last := r.report()
+	last.Load = r.load()
+	r.w.cfg.Ended(last)
+	if wasRunning {
+		r.w.cfg.Event(r.spec, false)
+	}
+}
+
+// setOutcome gives the task its final state, and reports whether the task had reached RUNNING.
+func (r *runningTask) setOutcome(kind record.BarrierKind, err error) (wasRunning bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	wasRunning = r.state == rpc.Running
+	switch {
+	case r.stopRequested:
+		r.state = rpc.Stopped
+	case err != nil:
+		r.state = rpc.Failed
+		r.err = r.w.cfg.Explain(err)
+		r.failure = task.Describe(r.err)
+		if errors.Is(err, errLink) { // the vertex that was working is not to blame
+			r.failure.Vertex = 0
+			r.failure.Plugin = ""
+			r.failure.Line = 0
+		}
+	default:
+		r.state = rpc.Finished
+		r.kind = kind
+	}
+	return wasRunning
+}
+
+// run waits for the job's plan, and then does the work of the task's role.
 func (r *runningTask) run(ctx context.Context, shared *sharedPlan) (record.BarrierKind, error) {
 	if err := r.w.awaitPlan(ctx, shared, r.spec); err != nil {
 		return "", err
 	}
 	if have := len(shared.plan.Pipelines); r.spec.Pipeline > have {
-		return "", fmt.Errorf("the plan has no pipeline %d, but %d: what the job reads or writes has changed since it was submitted", r.spec.Pipeline, have)
+		return "", fmt.Errorf("the plan has no pipeline %d, but %d: what the job reads or writes has changed since it was submitted",
+			r.spec.Pipeline, have)
 	}
 	switch r.spec.Role {
 	case rpc.Prepare:
@@ -137,35 +162,38 @@ func (r *runningTask) setState(s rpc.TaskState) {
 	}
 }
 
+// stop asks the task to stop, unless it has ended or was asked before. It does not wait.
 func (r *runningTask) stop(reason string) {
 	r.mu.Lock()
-	first := !r.stopRequested && !r.state.Ended()
-	r.stopRequested = r.stopRequested || first
-	r.mu.Unlock()
-	if first {
-		r.log.Info("stopping task", "task", r.spec.Title(), "reason", reason)
-		r.cancel(errStopped)
-		time.AfterFunc(slowStop, func() {
-			if !r.Ended() {
-				r.log.Warn("task did not stop in time; it will be abandoned, and its attempt is fenced off",
-					"task", r.spec.Title(), "activity", r.report().Activity)
-			}
-		})
+	if r.stopRequested || r.state.Ended() {
+		r.mu.Unlock()
+		return
 	}
+	r.stopRequested = true
+	r.mu.Unlock()
+
+	r.log.Info("stopping task", "task", r.spec.Title(), "reason", reason)
+	r.cancel(errStopped)
+	time.AfterFunc(slowStop, func() {
+		if !r.Ended() {
+			r.log.Warn("task did not stop in time; it will be abandoned, and its attempt is fenced off",
+				"task", r.spec.Title(), "activity", r.report().Activity)
+		}
+	})
 }
 
 // askCoordinator passes a request to the coordinator, now or once it runs. Repeated requests have no effect.
 func (r *runningTask) askCoordinator(request func(*task.PipelineCoordinator)) {
 	r.mu.Lock()
-	h := r.coordinator
+	coordinator := r.coordinator
 	r.request = request
 	r.mu.Unlock()
-	if h != nil {
-		request(h)
+	if coordinator != nil {
+		request(coordinator)
 	}
 }
 
-// Ended says whether the task is over.
+// Ended reports whether the task is over.
 func (r *runningTask) Ended() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -181,7 +209,15 @@ func (r *runningTask) setWaitingFor(what string) {
 func (r *runningTask) report() rpc.TaskReport {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	out := rpc.TaskReport{TaskKey: r.spec.TaskKey, Slots: r.spec.Slots, Assigned: r.assigned, State: r.state, Kind: r.kind, Activity: r.waitingFor, Counters: r.restoredCounters}
+	out := rpc.TaskReport{
+		TaskKey:  r.spec.TaskKey,
+		Slots:    r.spec.Slots,
+		Assigned: r.assigned,
+		State:    r.state,
+		Kind:     r.kind,
+		Activity: r.waitingFor,
+		Counters: r.restoredCounters,
+	}
 	if r.err != nil {
 		out.Error = r.err.Error()
 		out.Permanent = retry.IsPermanent(r.err)
@@ -213,7 +249,8 @@ func (r *runningTask) load() []rpc.Load {
 
 func (r *runningTask) progress() *rpc.Progress {
 	r.mu.Lock()
-	subtask, coordinator := r.subtask, r.coordinator
+	subtask := r.subtask
+	coordinator := r.coordinator
 	r.mu.Unlock()
 	switch {
 	case subtask != nil:
@@ -224,15 +261,26 @@ func (r *runningTask) progress() *rpc.Progress {
 	return nil
 }
 
+// identity returns what plugins are told about the task.
 func (r *runningTask) identity(shared *sharedPlan) plugin.Task {
-	t := plugin.Task{JobID: r.spec.JobID, RunID: r.spec.RunID, Pipeline: r.spec.Pipeline, Attempt: r.spec.Attempt, Subtask: r.spec.Subtask, Completes: r.spec.Completes,
-		Requests: r.tableRequests, Log: r.log, Now: now}
+	t := plugin.Task{
+		JobID:     r.spec.JobID,
+		RunID:     r.spec.RunID,
+		Pipeline:  r.spec.Pipeline,
+		Attempt:   r.spec.Attempt,
+		Subtask:   r.spec.Subtask,
+		Completes: r.spec.Completes,
+		Requests:  r.tableRequests,
+		Log:       r.log,
+		Now:       now,
+	}
 	if r.spec.Pipeline > 0 {
 		t.Parallelism = shared.plan.Pipelines[r.spec.Pipeline-1].Parallelism
 	}
 	return t
 }
 
+// prepare runs the job's save modes.
 func (r *runningTask) prepare(ctx context.Context, shared *sharedPlan) error {
 	r.setState(rpc.Running)
 	return task.SaveModes(ctx, r.w.cfg.Jobs, shared.plan, r.identity(shared), r.w.leaseCheck(ctx))
@@ -252,7 +300,14 @@ func (w *Worker) leaseCheck(ctx context.Context) func() error {
 
 // environment is what this node provides for the pipeline.
 func (w *Worker) environment() task.Environment {
-	return task.Environment{Jobs: w.cfg.Jobs, Blobs: w.cfg.Blobs, Owner: w.cfg.Owner(), Interval: w.cfg.Interval, Timeout: w.cfg.Timeout, Retained: w.cfg.Retained}
+	return task.Environment{
+		Jobs:     w.cfg.Jobs,
+		Blobs:    w.cfg.Blobs,
+		Owner:    w.cfg.Owner(),
+		Interval: w.cfg.Interval,
+		Timeout:  w.cfg.Timeout,
+		Retained: w.cfg.Retained,
+	}
 }
 
 // coordinatorConfig is what the pipeline's coordinator starts from.
@@ -272,9 +327,18 @@ func (r *runningTask) coordinatorConfig(ctx context.Context, shared *sharedPlan,
 
 // stateBlobs stores and reads a subtask's large state. Its coordinator sets the limit.
 func (r *runningTask) stateBlobs(shared *sharedPlan, limit int) checkpoint.StateBlobs {
-	return checkpoint.StateBlobs{Blobs: r.w.cfg.Blobs, JobID: r.spec.JobID, Pipeline: r.spec.Pipeline, Attempt: r.spec.Attempt, Limit: limit, Timeout: r.w.environment().CheckpointTimeout(shared.plan)}
+	return checkpoint.StateBlobs{
+		Blobs:    r.w.cfg.Blobs,
+		JobID:    r.spec.JobID,
+		Pipeline: r.spec.Pipeline,
+		Attempt:  r.spec.Attempt,
+		Limit:    limit,
+		Timeout:  r.w.environment().CheckpointTimeout(shared.plan),
+	}
 }
 
+// runCoordinator commits what the restored checkpoint holds, lets the subtasks connect, and then runs the pipeline's
+// checkpoints to its end.
 func (r *runningTask) runCoordinator(ctx context.Context, shared *sharedPlan) (kind record.BarrierKind, err error) {
 	cfg, err := r.coordinatorConfig(ctx, shared, r.spec.Restore)
 	if err != nil {
@@ -282,27 +346,27 @@ func (r *runningTask) runCoordinator(ctx context.Context, shared *sharedPlan) (k
 	}
 	tables := cfg.Pipeline.FoundTables()
 	if tables != nil {
-		if err := task.SaveModesOf(ctx, r.w.cfg.Jobs, shared.plan, cfg.Pipeline, r.identity(shared), r.w.leaseCheck(ctx)); err != nil {
+		err := task.SaveModesOf(ctx, r.w.cfg.Jobs, shared.plan, cfg.Pipeline, r.identity(shared), r.w.leaseCheck(ctx))
+		if err != nil {
 			return "", err
 		}
 	}
-	h := task.NewPipelineCoordinator(cfg)
-	defer func() { err = errors.Join(err, h.Close()) }()
-	if err := h.Prepare(ctx); err != nil {
+	coordinator := task.NewPipelineCoordinator(cfg)
+	defer func() { err = errors.Join(err, coordinator.Close()) }()
+	if err := coordinator.Prepare(ctx); err != nil {
 		return "", err
 	}
 	r.mu.Lock()
-	r.coordinator = h
-	r.ready = true
+	r.coordinator = coordinator
 	r.tables = tables
 	request := r.request
 	close(r.prepareDone) // Link may serve subtasks now
 	r.mu.Unlock()
 	if request != nil {
-		request(h)
+		request(coordinator)
 	}
 	r.setState(rpc.Running)
-	return h.Run(ctx)
+	return coordinator.Run(ctx)
 }
 
 // settle commits the uncommitted work of the newest checkpoint and clears what is staged beyond it.
@@ -312,48 +376,13 @@ func (r *runningTask) settle(ctx context.Context, shared *sharedPlan) error {
 		return err
 	}
 	r.setState(rpc.Running)
-	h := task.NewPipelineCoordinator(cfg)
-	if err = errors.Join(h.Settle(ctx), h.Close()); err == nil && r.spec.Canceled {
+	coordinator := task.NewPipelineCoordinator(cfg)
+	settleErr := coordinator.Settle(ctx)
+	if err := errors.Join(settleErr, coordinator.Close()); err != nil {
+		return err
+	}
+	if r.spec.Canceled {
 		r.w.environment().Release(ctx, cfg)
 	}
-	return err
-}
-
-// coordinatorWait is how long a subtask waits for its coordinator to be started here: its own request may
-// arrive first.
-const coordinatorWait = time.Second
-
-// coordinatorFor returns the coordinator of a subtask's pipeline once it is prepared.
-func (w *Worker) coordinatorFor(ctx context.Context, subtask rpc.TaskKey) (*runningTask, error) {
-	key := subtask
-	key.Role, key.Subtask = rpc.Coordinator, 0
-	patience := time.NewTimer(coordinatorWait)
-	defer patience.Stop()
-	for {
-		w.mu.Lock()
-		r, news := w.tasks[key], w.tasksStarted
-		w.mu.Unlock()
-		if r != nil {
-			return r.awaitPrepared(ctx)
-		}
-		select {
-		case <-ctx.Done():
-			return nil, ctx.Err()
-		case <-news:
-		case <-patience.C:
-			return nil, fmt.Errorf("the coordinator of pipeline %d, attempt %d of job %s does not run on this node", subtask.Pipeline, subtask.Attempt, subtask.JobID)
-		}
-	}
-}
-
-// awaitPrepared waits until the coordinator is prepared.
-func (r *runningTask) awaitPrepared(ctx context.Context) (*runningTask, error) {
-	select {
-	case <-ctx.Done():
-		return nil, ctx.Err()
-	case <-r.ended:
-		return nil, fmt.Errorf("the coordinator of pipeline %d, attempt %d of job %s has ended", r.spec.Pipeline, r.spec.Attempt, r.spec.JobID)
-	case <-r.prepareDone:
-		return r, nil
-	}
+	return nil
 }

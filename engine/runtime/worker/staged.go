@@ -25,18 +25,18 @@ const (
 // clearStaged regularly removes what this node has staged for jobs that ended without it: it was offline when
 // they were settled, or one of their tasks hung here.
 func (w *Worker) clearStaged(ctx context.Context) {
-	told := map[string]bool{} // jobs that a warning was logged for
+	warned := map[string]bool{} // jobs that a warning was logged for
 	for wait := clearFirst; ; wait = clearEvery {
 		select {
 		case <-ctx.Done():
 			return
 		case <-time.After(wait):
 		}
-		w.clearOnce(ctx, told)
+		w.clearOnce(ctx, warned)
 	}
 }
 
-func (w *Worker) clearOnce(ctx context.Context, told map[string]bool) {
+func (w *Worker) clearOnce(ctx context.Context, warned map[string]bool) {
 	node := w.cfg.Info()
 	all, err := w.cfg.Jobs.UncleanedPipelines(ctx, node.ID, node.Addr, time.Now().Add(-clearFor), 1000)
 	if err != nil {
@@ -48,19 +48,21 @@ func (w *Worker) clearOnce(ctx context.Context, told map[string]bool) {
 			continue
 		}
 		log := w.cfg.JobLog(p.JobID).With("pipeline", p.ID, "attempt", p.Attempt)
-		switch err := task.CatchPanic(log, func() error { return w.clear(ctx, p) }); {
+		err := task.CatchPanic(log, func() error { return w.clear(ctx, p) })
+		switch {
 		case ctx.Err() != nil:
 			return
 		case err == nil:
 			log.Info("removed what the ended job had staged on this node")
-		case !told[p.JobID]:
-			told[p.JobID] = true
-			log.Warn("cannot remove what the ended job staged on this node; retrying", "error", err, "every", clearEvery, "for", clearFor)
+		case !warned[p.JobID]:
+			warned[p.JobID] = true
+			log.Warn("cannot remove what the ended job staged on this node; retrying",
+				"error", err, "every", clearEvery, "for", clearFor)
 		}
 	}
 }
 
-// runsJob says whether a task of a job is still running here.
+// runsJob reports whether a task of a job is still running here.
 func (w *Worker) runsJob(job string) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -75,14 +77,14 @@ func (w *Worker) runsJob(job string) bool {
 // clear removes what attempts of a pipeline up to p's have staged. If the job is restarted in the meantime, its
 // new attempts have higher numbers, and what its checkpoints hold is committed.
 func (w *Worker) clear(ctx context.Context, p state.Pipeline) error {
-	within, cancel := context.WithTimeout(ctx, clearWithin)
+	clearCtx, cancel := context.WithTimeout(ctx, clearWithin)
 	defer cancel()
-	job, err := w.cfg.Jobs.Job(within, p.JobID)
+	job, err := w.cfg.Jobs.Job(clearCtx, p.JobID)
 	if err != nil {
 		return err
 	}
 	log := w.cfg.JobLog(p.JobID)
-	built, err := w.cfg.Plan(within, job, log)
+	built, err := w.cfg.Plan(clearCtx, job, log)
 	if err != nil {
 		return fmt.Errorf("plan job %s: %w", p.JobID, err)
 	}
@@ -90,15 +92,29 @@ func (w *Worker) clear(ctx context.Context, p state.Pipeline) error {
 		return fmt.Errorf("job %s no longer has a pipeline %d", p.JobID, p.ID)
 	}
 	pipeline := built.Pipelines[p.ID-1]
-	keeper := checkpoint.Retention{Jobs: w.cfg.Jobs, Blobs: w.cfg.Blobs, Log: log}
-	h := task.NewPipelineCoordinator(task.CoordinatorConfig{Plan: built, Pipeline: pipeline, Log: log, DiscardUnrecorded: func(ctx context.Context) { keeper.DiscardUnrecorded(ctx, p.JobID, pipeline.ID) }, Task: plugin.Task{JobID: p.JobID, RunID: job.RunID,
-		Pipeline: pipeline.ID, Parallelism: pipeline.Parallelism, Attempt: p.Attempt + 1, Log: log, Now: now}})
-	err = h.Settle(within)
-	if closed := h.Close(); err == nil {
-		err = closed
+	retention := checkpoint.Retention{Jobs: w.cfg.Jobs, Blobs: w.cfg.Blobs, Log: log}
+	identity := plugin.Task{
+		JobID:       p.JobID,
+		RunID:       job.RunID,
+		Pipeline:    pipeline.ID,
+		Parallelism: pipeline.Parallelism,
+		Attempt:     p.Attempt + 1,
+		Log:         log,
+		Now:         now,
+	}
+	coordinator := task.NewPipelineCoordinator(task.CoordinatorConfig{
+		Plan:              built,
+		Pipeline:          pipeline,
+		Task:              identity,
+		Log:               log,
+		DiscardUnrecorded: func(ctx context.Context) { retention.DiscardUnrecorded(ctx, p.JobID, pipeline.ID) },
+	})
+	err = coordinator.Settle(clearCtx)
+	if closeErr := coordinator.Close(); err == nil {
+		err = closeErr
 	}
 	if err != nil {
 		return err
 	}
-	return w.cfg.Jobs.MarkCleaned(within, p)
+	return w.cfg.Jobs.MarkCleaned(clearCtx, p)
 }

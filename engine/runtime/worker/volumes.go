@@ -40,12 +40,14 @@ func (w *Worker) askVolumes(paths []string) {
 
 // refreshVolumes resolves the paths again when that is due; w.mu is held.
 func (w *Worker) refreshVolumes() {
-	if v := &w.volumes; len(v.asked) > 0 && w.now().After(v.nextRefresh) {
-		v.nextRefresh = w.now().Add(resolveEvery)
-		for _, path := range v.asked {
-			if _, busy := v.resolving[path]; !busy {
-				w.resolveVolume(path)
-			}
+	v := &w.volumes
+	if len(v.asked) == 0 || !w.now().After(v.nextRefresh) {
+		return
+	}
+	v.nextRefresh = w.now().Add(resolveEvery)
+	for _, path := range v.asked {
+		if _, busy := v.resolving[path]; !busy {
+			w.resolveVolume(path)
 		}
 	}
 }
@@ -54,7 +56,8 @@ func (w *Worker) refreshVolumes() {
 func (w *Worker) resolveVolume(path string) {
 	v := &w.volumes
 	if v.resolving == nil {
-		v.resolving, v.names = map[string]bool{}, map[string]string{}
+		v.resolving = map[string]bool{}
+		v.names = map[string]string{}
 	}
 	if _, busy := v.resolving[path]; busy {
 		v.resolving[path] = true
@@ -67,11 +70,12 @@ func (w *Worker) resolveVolume(path string) {
 		defer w.mu.Unlock()
 		stale := v.resolving[path]
 		delete(v.resolving, path)
-		switch old, told := v.names[path]; {
-		case !slices.Contains(v.asked, path):
+		old, known := v.names[path]
+		switch {
+		case !slices.Contains(v.asked, path): // the master has lost interest
 		case stale:
 			w.resolveVolume(path)
-		case !told || old != name:
+		case !known || old != name:
 			v.names[path] = name
 			w.reportSoon()
 		}

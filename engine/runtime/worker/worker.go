@@ -1,11 +1,7 @@
-// Package worker runs tasks on a node. It reports to the master, which answers with the tasks that should run
-// here; the worker starts missing ones, stops others (reconcile.go), and stops everything when its lease
-// expires (lease.go). Start reading at Worker.Run.
 package worker
 
 import (
 	"context"
-	"errors"
 	"log/slog"
 	"maps"
 	"slices"
@@ -16,7 +12,6 @@ import (
 	"google.golang.org/grpc"
 
 	"seikan/db/state"
-	"seikan/engine/foundation/clock"
 	"seikan/engine/plan"
 	"seikan/engine/runtime/checkpoint"
 	"seikan/engine/runtime/crash"
@@ -27,6 +22,7 @@ import (
 
 // Config is what a worker needs of its node.
 type Config struct {
+	// Info returns the present state of the node, for each report.
 	Info func() rpc.NodeInfo
 	Jobs *state.Jobs // forwards writes to the leader; checkpoint rows are fenced by attempts
 	// Blobs is the checkpoint storage.
@@ -44,8 +40,8 @@ type Config struct {
 	MasterChanges func() (changes <-chan struct{}, cancel func())
 	// Explain adds to a task's error what this host knows about it; nil adds nothing.
 	Explain func(error) error
-	// Volume names the volume that holds a path (see rpc.DesiredTasks). It may never return. nil: volumes are
-	// unknown.
+	// Volume names the volume that holds a path (see rpc.DesiredTasks). It may hang on a broken mount. If it is nil,
+	// volumes are unknown.
 	Volume func(path string) string
 	// Event is called when a task has started to work, and when it has ended after that. It must not block; may
 	// be nil.
@@ -63,29 +59,24 @@ type Config struct {
 
 // Worker runs the tasks of one node. Use New and Run.
 type Worker struct {
-	cfg          Config
-	mu           sync.Mutex
-	tasks        map[rpc.TaskKey]*runningTask
-	plans        map[planKey]*sharedPlan
-	rules        Rules
-	volumes      volumes
-	now          func() time.Time // the clock of leases
-	wake         chan struct{}
-	checkLease   chan struct{} // wakes watchLease
-	tasksStarted chan struct{} // closed when tasks have been started
-	began        time.Time
-	lastCheck    atomic.Int64 // nanoseconds since began, when the lease was last checked
+	cfg        Config
+	now        func() time.Time // the clock of leases
+	began      time.Time
+	wake       chan struct{} // makes the session send a report
+	checkLease chan struct{} // wakes watchLease
+	lastCheck  atomic.Int64  // nanoseconds since began, when the lease was last checked
+	renewed    atomic.Int64  // how often the lease was renewed
 
-	renewed       atomic.Int64
+	mu            sync.Mutex
+	tasks         map[rpc.TaskKey]*runningTask // including ended ones that the master still names
+	tasksStarted  chan struct{}                // closed and replaced when tasks have been started
+	plans         map[planKey]*sharedPlan
+	rules         Rules
+	volumes       volumes
 	reportWaiters []*reportWaiter
-
-	draining bool
-	resumed  chan struct{} // closed by Resume
-	idle     struct {      // the first report while draining in which all tasks have ended
-		in    *sendTimes
-		seq   uint64
-		heard chan struct{} // closed when the master has received it
-	}
+	draining      bool
+	resumed       chan struct{} // closed by Resume
+	idle          reportWaiter  // for the first report while draining in which all tasks have ended
 }
 
 // New makes a worker.
@@ -105,13 +96,24 @@ func New(cfg Config) *Worker {
 	if cfg.Ended == nil {
 		cfg.Ended = func(rpc.TaskReport) {}
 	}
-	w := &Worker{cfg: cfg, tasks: map[rpc.TaskKey]*runningTask{}, plans: map[planKey]*sharedPlan{}, now: leaseClock, wake: make(chan struct{}, 1), checkLease: make(chan struct{}, 1), tasksStarted: make(chan struct{}), began: time.Now()}
+	w := &Worker{
+		cfg:          cfg,
+		tasks:        map[rpc.TaskKey]*runningTask{},
+		plans:        map[planKey]*sharedPlan{},
+		now:          leaseClock,
+		wake:         make(chan struct{}, 1),
+		checkLease:   make(chan struct{}, 1),
+		tasksStarted: make(chan struct{}),
+		began:        time.Now(),
+	}
 	if cfg.Jobs != nil {
+		// The checkpoints of a node with many tasks share their writes.
 		w.cfg.Jobs = cfg.Jobs.Batched(func() time.Duration { return min(w.linger()/4, 100*time.Millisecond) })
 	}
 	return w
 }
 
+// linger returns how long changes are collected before they are reported. See rpc.Linger.
 func (w *Worker) linger() time.Duration {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -161,146 +163,42 @@ const (
 	firstRenewal = 50 * time.Millisecond
 )
 
-// reportInterval is how often to report: every second, or four times per lease if leases are short.
-func (w *Worker) reportInterval() time.Duration {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	switch l := w.rules.Lease(); {
-	case l <= 0:
-		return firstRenewal
-	default:
-		return min(renewEvery, l/4)
-	}
-}
-
-// session reports to the current master and applies its answers until the stream breaks.
-func (w *Worker) session(ctx context.Context) error {
-	addr := w.cfg.Master()
-	if addr == "" {
-		return errors.New("no master is known")
-	}
-	conn, err := w.cfg.Dial(addr)
-	if err != nil {
-		return err
-	}
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	go w.cancelOnNewMaster(ctx, cancel, addr)
-	stream, err := rpc.OpenSession(ctx, conn)
-	if err != nil {
-		return err
-	}
-	sent := &sendTimes{at: map[uint64]time.Time{}}
-	failed := make(chan error, 1)
-	go func() {
-		for {
-			order, err := stream.Recv()
-			if err != nil {
-				failed <- err
-				return
-			}
-			w.apply(order, sent)
-		}
-	}()
-	tick := time.NewTicker(firstRenewal)
-	defer tick.Stop()
-	for {
-		every := w.reportInterval() // the first answer tells how long a lease is
-		if err := stream.Send(w.nextReport(sent)); err != nil {
-			return err
-		}
-		tick.Reset(every)
-		_ = clock.Sleep(ctx, min(w.linger(), every)) // ctx is checked below
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case err := <-failed:
-			return err
-		case <-w.wake:
-		case <-tick.C:
-		}
-	}
-}
-
-// cancelOnNewMaster ends a session when another node becomes master. The old master's host may not respond at all, and
-// connecting to it would outlast the lease.
-func (w *Worker) cancelOnNewMaster(ctx context.Context, cancel context.CancelFunc, addr string) {
-	changes, over := w.cfg.MasterChanges()
-	defer over()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-changes:
-			if now := w.cfg.Master(); now != "" && now != addr {
-				cancel()
-				return
-			}
-		}
-	}
-}
-
-// sendTimes remembers when each report was sent, because leases count from then.
-type sendTimes struct {
-	mu  sync.Mutex
-	seq uint64
-	at  map[uint64]time.Time
-	// lastLoad is when a report had the load of the tasks. Only the session's sender uses it.
-	lastLoad time.Time
-}
-
-func (s *sendTimes) next(now time.Time) uint64 {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.seq++
-	s.at[s.seq] = now
-	return s.seq
-}
-
-// take returns when a report was sent, zero if that is not known any more.
-func (s *sendTimes) take(seq uint64) time.Time {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	t := s.at[seq]
-	maps.DeleteFunc(s.at, func(n uint64, _ time.Time) bool { return n < seq })
-	return t
-}
-
 // apply carries out an answer of the master as far as the rules allow.
-func (w *Worker) apply(o *rpc.DesiredTasks, sent *sendTimes) {
-	at := sent.take(o.Seq)
+func (w *Worker) apply(desired *rpc.DesiredTasks, sent *sendTimes) {
+	sentAt := sent.take(desired.Seq)
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if o.Epoch > w.rules.Epoch() {
+	if desired.Epoch > w.rules.Epoch() {
 		w.reportSoon() // a new master counts on a worker only once it has shown the new epoch
 	}
-	until := w.rules.Expires()
-	accepted, lapsed, start := w.rules.Accept(o, at, w.now())
-	if w.rules.Expires().After(until) {
+	oldExpiry := w.rules.Expires()
+	accepted, lapsed, mayStart := w.rules.Accept(desired, sentAt, w.now())
+	if w.rules.Expires().After(oldExpiry) {
 		w.renewed.Add(1)
 	}
-	w.reportAnswered(sent, o.Seq)
-	if w.draining && w.idle.in == sent && o.Seq >= w.idle.seq {
-		w.idle.in = nil
+	w.reportAnswered(sent, desired.Seq)
+	if w.draining && w.idle.answeredBy(sent, desired.Seq) {
+		w.idle.session = nil
 		close(w.idle.heard)
 	}
 	if lapsed {
 		w.stopTasks("the lease expired")
 	}
-	switch {
-	case !accepted:
-	case o.Deny != "":
-		w.cfg.Log.Error("the master rejected this node", "reason", o.Deny)
-	default:
-		w.askVolumes(o.Paths)
-		w.reconcile(o.Tasks, start)
+	if !accepted {
+		return
 	}
+	if desired.Deny != "" {
+		w.cfg.Log.Error("the master rejected this node", "reason", desired.Deny)
+		return
+	}
+	w.askVolumes(desired.Paths)
+	w.reconcile(desired.Tasks, mayStart)
 }
 
 // reconcile starts missing tasks, if allowed, and stops those that are not desired; w.mu is held.
-func (w *Worker) reconcile(specs []rpc.TaskSpec, may bool) {
+func (w *Worker) reconcile(specs []rpc.TaskSpec, mayStart bool) {
 	start, stop, forget := Reconcile(w.tasks, specs)
-	if may && !w.draining && len(start) > 0 {
+	if mayStart && !w.draining && len(start) > 0 {
 		for _, s := range start {
 			w.tasks[s.TaskKey] = w.start(s)
 		}
@@ -340,19 +238,22 @@ func (w *Worker) stopAll(reason string) {
 	w.stopTasks(reason)
 }
 
-func (w *Worker) stopTasks(reason string) { // w.mu is held
+// stopTasks is stopAll for a caller that holds w.mu.
+func (w *Worker) stopTasks(reason string) {
 	for _, r := range w.tasks {
 		r.stop(reason)
 	}
 }
 
+// report returns the present state of the node and its tasks, without their load.
 func (w *Worker) report() *rpc.Report {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	r := &rpc.Report{Node: w.cfg.Info(), Epoch: w.rules.Epoch(), ObservedGeneration: w.rules.ObservedGeneration()}
 	r.Node.Draining = r.Node.Draining || w.draining
 	w.refreshVolumes()
-	r.Node.Volumes, r.Volumes = true, maps.Clone(w.volumes.names)
+	r.Node.Volumes = true
+	r.Volumes = maps.Clone(w.volumes.names)
 	for _, t := range w.tasks {
 		r.Tasks = append(r.Tasks, t.report())
 	}
