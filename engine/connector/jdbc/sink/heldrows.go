@@ -34,7 +34,7 @@ func (w *tableWriter) mayHold() bool {
 	case s.block.captured:
 		return w.holder == nil && s.Upserts() && slices.ContainsFunc(w.pending, func(b *record.Batch) bool { return !b.Consistent })
 	}
-	return !s.block.streaming && !slices.ContainsFunc(w.pending, isChanges)
+	return !s.block.streaming && !w.changes
 }
 
 func isOrphan(d dialect.Dialect, err error) bool {

@@ -27,6 +27,7 @@ type tableWriter struct {
 
 	pending []*record.Batch
 	rows    int
+	changes bool // the order of the buffered rows matters, see isChanges
 
 	rejected []plugin.DirtyRow // rows rejected in the transaction
 	run      []int             // consecutive rows for the same kind of statement
@@ -155,7 +156,9 @@ func (w *tableWriter) release() {
 	for _, b := range w.pending {
 		b.Release()
 	}
-	w.pending, w.rows = nil, 0
+	w.pending = nil
+	w.rows = 0
+	w.changes = false
 }
 
 // writeRows writes the buffered rows.

@@ -165,7 +165,8 @@ func (w *writer) add(table int, b *record.Batch) {
 	b = t.s.rekeyed(b)
 	t.pending = append(t.pending, b)
 	w.arrivals = append(w.arrivals, bufferedBatch{table: t, batch: b, window: w.window})
-	w.changes = w.changes || isChanges(b)
+	t.changes = t.changes || isChanges(b)
+	w.changes = w.changes || t.changes
 	t.rows += b.Rows()
 	w.rows += b.Rows()
 	w.bytes += b.Bytes
