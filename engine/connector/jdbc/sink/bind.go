@@ -129,7 +129,7 @@ func (k *binding) oneByOne(ctx context.Context, v verb, rows []int) error {
 // refused rejects a row if the database did not accept it. Any other error is returned.
 func (k *binding) refused(ctx context.Context, row int, p *prepared, err error) error {
 	cause := dialect.Failed(k.w.s.Dialect, err, p.text)
-	if errors.Is(err, errAnotherWay) {
+	if isStrategyChange(err) {
 		return err
 	}
 	if k.w.s.Dialect.Classify(err) != dialect.RejectedRow {
@@ -143,7 +143,7 @@ func (k *binding) refuse(row int, err error) { k.w.refuse(k.b, row, err) }
 
 func (w *tableWriter) refuse(b *record.Batch, row int, err error) {
 	switch {
-	case w.fold.on && w.setApart(b, row):
+	case w.fold.active && w.setApart(b, row):
 	case w.displaces(err) && b.Note(row).Unchanged == nil && w.holder == nil:
 		w.collisions = append(w.collisions, collision{b, row, err})
 	default:
@@ -152,7 +152,7 @@ func (w *tableWriter) refuse(b *record.Batch, row int, err error) {
 }
 
 func (w *tableWriter) reject(b *record.Batch, row int, err error) {
-	if err = w.rejection(b, row, err); w.fold.kept && w.s.Dialect.Duplicate(err) {
+	if err = w.rejection(b, row, err); w.strategies.has(upsertInPlace) && w.s.Dialect.Duplicate(err) {
 		err = fmt.Errorf("%w; %s", err, notExchanged)
 	}
 	given := w.asGiven(b, row)

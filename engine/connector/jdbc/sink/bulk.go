@@ -28,7 +28,7 @@ func (w *tableWriter) bulkTable(ctx context.Context) (dialect.BulkTable, error) 
 // bulkFor returns the bulk writer for n rows, or nil if statements are better.
 func (w *tableWriter) bulkFor(ctx context.Context, n int) (dialect.BulkTable, error) {
 	table, err := w.bulkTable(ctx)
-	if c, ok := table.(dialect.ChangingTable); ok && w.fold.on && n > 1 && c.ForChanges() != nil {
+	if c, ok := table.(dialect.ChangingTable); ok && w.fold.active && n > 1 && c.ForChanges() != nil {
 		return c.ForChanges(), err
 	}
 	if n < minBulk {
@@ -100,11 +100,8 @@ func (w *tableWriter) putAll(ctx context.Context, table dialect.BulkTable, piece
 		if w.s.Dialect.Classify(err) != dialect.RejectedRow || errors.Is(err, dialect.ErrRaced) {
 			return err
 		}
-		if again := w.anotherWay(err); again != nil {
-			return again
-		}
-		if !w.careful && w.s.Dialect.Traits().AbortsOnError {
-			return w.carefully(err)
+		if err := w.escalateRefusal(err); isStrategyChange(err) {
+			return err
 		}
 		w.rejected = w.rejected[:known]
 		if err := w.transactionOpen(ctx, err); err != nil {

@@ -14,25 +14,14 @@ import (
 // What the database refuses is set apart: the rows of that key are then written in their order, so that the result is the same as
 // without folding.
 type folding struct {
-	on     bool
+	active bool // the running statements write folded rows
 	seen   map[string]struct{}
-	apart  map[string]struct{} // keys whose rows are written in their order
-	refill bool                // rows are deleted and inserted again, see refills
-	kept   bool                // that is not possible, see replaceable
-	never  bool                // the rows of the transaction are written in their order
-}
-
-func (f *folding) reset() {
-	f.on = false
-	f.refill = false
-	f.kept = false
-	f.never = false
-	clear(f.apart)
+	apart  map[string]struct{} // keys whose rows are written in their order, until the commit
 }
 
 // folds reports whether the transaction has changes that can be folded.
 func (w *tableWriter) folds() bool {
-	return w.s.own == nil && w.s.Upserts() && !w.fold.never && slices.ContainsFunc(w.pending, isChanges)
+	return w.s.own == nil && w.s.Upserts() && !w.strategies.has(unfold) && slices.ContainsFunc(w.pending, isChanges)
 }
 
 // lastStates returns the last whole row of each key in the order in which they came: those to delete, and those to write. partial are the
@@ -92,27 +81,22 @@ func prepend(pieces []dialect.Piece, b *record.Batch, rows []int) []dialect.Piec
 	return append(pieces, dialect.Piece{Batch: b, Rows: rows})
 }
 
+var errKeysConflated = errors.New("the target takes a deleted key for equal to a written one")
+
 // writeFolded writes the last row of each key: first the deletes, since a row that moved to another key is deleted under the old one,
 // and may have values that are unique.
 func (w *tableWriter) writeFolded(ctx context.Context) error {
-	if w.fold.refill {
-		possible, err := w.replaceable(ctx)
-		if err != nil {
-			return err
-		}
-		w.fold.refill, w.fold.kept = possible, !possible
+	refills, err := w.refills(ctx)
+	if err != nil {
+		return err
 	}
 	deletes, upserts, partial := w.lastStates()
-	apart := len(w.fold.apart)
-	w.fold.on = true
-	defer func() { w.fold.on = false }()
+	keysApart := len(w.fold.apart)
+	w.fold.active = true
+	defer func() { w.fold.active = false }()
 	deletes = w.exactPieces(deletes, remove)
-	if w.fold.refill {
-		if err := w.remove(ctx, upserts); err != nil {
-			if w.s.Dialect.Classify(err) == dialect.Permanent { // such as a missing privilege
-				w.fold.refill, w.fold.kept = false, true
-				return errors.Join(errAnotherWay, err)
-			}
+	if refills {
+		if err := w.removeForRefill(ctx, upserts); err != nil {
 			return err
 		}
 	}
@@ -123,16 +107,16 @@ func (w *tableWriter) writeFolded(ctx context.Context) error {
 	if err := w.insert(ctx); err != nil {
 		return err
 	}
-	if w.fold.refill && len(w.fold.apart) > apart { // their old rows were deleted
-		return errAnotherWay
+	if refills && len(w.fold.apart) > keysApart {
+		return w.escalate(refillLostRows, errRefillLostRows)
 	}
 	if len(deletes) > 0 && len(upserts) > 0 && !w.exactKeys() {
-		switch back, err := w.anyLeft(ctx, deletes); {
-		case err != nil:
+		conflated, err := w.anyLeft(ctx, deletes)
+		if err != nil {
 			return err
-		case back:
-			w.fold.never = true
-			return errAnotherWay
+		}
+		if conflated {
+			return w.escalate(keysConflated, errKeysConflated)
 		}
 	}
 	for _, p := range partial {
@@ -142,7 +126,7 @@ func (w *tableWriter) writeFolded(ctx context.Context) error {
 			}
 		}
 	}
-	w.fold.on = false
+	w.fold.active = false
 	return w.writeApart(ctx)
 }
 

@@ -38,8 +38,8 @@ func (w *tableWriter) remove(ctx context.Context, rows []dialect.Piece) error {
 		if err == nil || w.s.Dialect.Classify(err) != dialect.RejectedRow {
 			return err
 		}
-		if !w.careful && w.s.Dialect.Traits().AbortsOnError {
-			return w.carefully(err)
+		if err := w.escalate(bulkDeleteRefused, err); isStrategyChange(err) {
+			return err
 		}
 		if err := w.transactionOpen(ctx, err); err != nil { // such as for a foreign key: the statements will show which row it is
 			return err

@@ -5,17 +5,38 @@ import (
 	"errors"
 	"slices"
 
+	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/record"
 )
 
-// refills returns errAnotherWay if a row was refused because of a value that another row of the transaction may give away, as when two
-// rows exchange their e-mail addresses. No order of single changes can do that. So the rows are deleted first, and then inserted again.
-func (w *tableWriter) refills(refused error) error {
-	if !w.fold.on || w.fold.refill || w.fold.kept || w.s.Dialect.Begin() == "" || !w.s.Dialect.Duplicate(refused) {
-		return nil
+// A unique key may refuse a value that another row of the transaction gives away, as when two rows exchange their
+// e-mail addresses. No order of single changes can do that. A refill deletes the rows first, and inserts them again.
+
+var errRefillLostRows = errors.New("rows that were deleted for a refill cannot be inserted again")
+
+// refills reports whether the folded rows are deleted before they are written. If that would lose data, the table
+// falls back to upsertInPlace; nothing is written yet, so nothing has to be repeated.
+func (w *tableWriter) refills(ctx context.Context) (bool, error) {
+	if !w.strategies.has(refill) || w.strategies.has(upsertInPlace) {
+		return false, nil
 	}
-	w.fold.refill = true
-	return errors.Join(errAnotherWay, refused)
+	possible, err := w.replaceable(ctx)
+	if err != nil {
+		return false, err
+	}
+	if !possible {
+		w.strategies.add(upsertInPlace)
+	}
+	return possible, nil
+}
+
+// removeForRefill deletes the old versions of rows.
+func (w *tableWriter) removeForRefill(ctx context.Context, rows []dialect.Piece) error {
+	err := w.remove(ctx, rows)
+	if err != nil && w.d.Classify(err) == dialect.Permanent {
+		return w.escalate(refillForbidden, err)
+	}
+	return err
 }
 
 const notExchanged = "if two rows exchanged this value, they must be deleted temporarily, but the job's user may not do so, a foreign key refers " +

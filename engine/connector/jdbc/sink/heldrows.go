@@ -18,9 +18,6 @@ import (
 // are held back in a staging table from then on, with their positions in the ledger as usual. When the job has all rows, those of all
 // such tables are moved at once. A job whose rows arrive in a valid order pays nothing for this.
 
-// errOrphan ends a transaction, so that the writer can decide whether to hold back the rows of a table.
-var errOrphan = errors.New("a row references a missing row")
-
 // holding returns the sink that writes to the table of a job's held rows.
 func (s *sink) holding(job string) *sink { return s.staging("held " + job) }
 
@@ -29,7 +26,9 @@ func (s *sink) holding(job string) *sink { return s.staging("held " + job) }
 func (w *tableWriter) mayHold() bool {
 	s := w.s
 	switch {
-	case w.decided || !w.task.Completes || w.stages() || s.own != nil || s.sharing > 1 || s.block.rejects:
+	case w.held || w.stages() || s.StagedFor != "": // the rows go to a table of the job already
+		return false
+	case !w.task.Completes || s.own != nil || s.sharing > 1 || s.block.rejects:
 		return false
 	case s.block.captured:
 		return w.holder == nil && s.Upserts() && slices.ContainsFunc(w.pending, func(b *record.Batch) bool { return !b.Consistent })
@@ -42,39 +41,24 @@ func isOrphan(d dialect.Dialect, err error) bool {
 	return ok && linker.Orphan(err)
 }
 
-// anotherWay returns errAnotherWay if a row that was refused may be accepted when the transaction is written differently.
-func (w *tableWriter) anotherWay(refused error) error {
-	if w.holder != nil {
+// hold adopts holdRows for a table, between two transactions. Its rows are held only if it refers to a table of the
+// job. hasOrphan says that a foreign key of this very table has refused a row.
+func (w *writer) hold(ctx context.Context, t *tableWriter, hasOrphan bool) error {
+	if hasOrphan && !t.refers { // the foreign key may be new
+		w.tied = false
+	}
+	if err := w.tie(ctx); err != nil {
+		return err
+	}
+	t.strategies.add(holdRows)
+	if !t.refers {
 		return nil
 	}
-	if isOrphan(w.d, refused) && w.mayHold() {
-		return errors.Join(errAnotherWay, errOrphan, refused)
+	if err := t.startHolding(ctx); err != nil {
+		return err
 	}
-	if again := w.refills(refused); again != nil {
-		return again
-	}
-	return w.outOfOrder(refused)
-}
-
-// hold holds back the rows of those tables of a failed transaction that refer to a table of the job. It reports whether it is worth repeating.
-func (w *writer) hold(ctx context.Context, tables []*tableWriter) (again bool, err error) {
-	for _, t := range tables {
-		if w.writing != nil && w.writing != t || !t.mayHold() { // a deferred key fails at COMMIT, without a table
-			continue
-		}
-		w.tied = w.tied && (t.refers || w.writing == nil) // the foreign key may be new
-		if err := w.tie(ctx); err != nil {
-			return false, err
-		}
-		t.decided, again = true, true
-		if t.refers {
-			if err := t.startHolding(ctx); err != nil {
-				return false, err
-			}
-			w.holds = w.holds || t.holder != nil
-		}
-	}
-	return again, nil
+	w.holds = w.holds || t.holder != nil
+	return nil
 }
 
 func (w *tableWriter) startHolding(ctx context.Context) error {
@@ -138,7 +122,6 @@ func (w *writer) resumeHolding(ctx context.Context) error {
 		}
 		t.s = t.s.holding(w.task.JobID)
 		t.held = true
-		t.decided = true
 	}
 	return err
 }

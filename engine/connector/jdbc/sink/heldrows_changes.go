@@ -66,7 +66,7 @@ func (w *writer) findHolders(ctx context.Context) error {
 }
 
 func (w *tableWriter) newHolder() *tableWriter {
-	return &tableWriter{session: w.session, s: w.s.holding(w.task.JobID), described: w.described, narrow: w.narrow, decided: true}
+	return &tableWriter{session: w.session, s: w.s.holding(w.task.JobID), described: w.described, narrow: w.narrow}
 }
 
 // forgetHolders is called between two transactions.

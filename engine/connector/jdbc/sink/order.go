@@ -3,7 +3,6 @@ package sink
 import (
 	"cmp"
 	"context"
-	"errors"
 	"slices"
 
 	"seikan/engine/connector/jdbc/dialect"
@@ -17,7 +16,6 @@ import (
 // link is what tied tables share.
 type link struct {
 	foreign bool // they have foreign keys
-	strict  bool // the target has refused a step of the transaction, so each row is one
 }
 
 // tableRelations describes how a table is tied to others.
@@ -180,6 +178,7 @@ func (u *unit) steps() (out []*step) {
 		key    string
 	}
 	l := cmp.Or(u.tables[0].link, &link{})
+	oneByOne := slices.ContainsFunc(u.tables, func(t *tableWriter) bool { return t.strategies.has(sourceOrder) })
 	last, places := map[rowKey]change{}, map[int]int{}
 	keyers := make([]func([]byte, int) ([]byte, bool), len(u.arrivals))
 	for i, a := range u.arrivals {
@@ -200,7 +199,7 @@ func (u *unit) steps() (out []*step) {
 			continue
 		}
 		move := deletes && b.BeginsUpdate(r.from) && r.to < b.Rows() && t.referenced && t.s.Upserts() && t.holder == nil
-		if current == nil || current.move || move || l.strict || l.foreign && deletes != current.deletes || before.step == current && (other || seen && before.arrival > r.arrival) {
+		if current == nil || current.move || move || oneByOne || l.foreign && deletes != current.deletes || before.step == current && (other || seen && before.arrival > r.arrival) {
 			current = &step{deletes: deletes, move: move}
 			out = append(out, current)
 			clear(places)
@@ -216,12 +215,33 @@ func (u *unit) steps() (out []*step) {
 	return out
 }
 
-// writeStep writes parents before their children, and deletes them after.
-func (w *writer) writeStep(ctx context.Context, u *unit, s *step) error {
-	if p := s.spans[0]; s.move {
-		w.writing = u.arrivals[p.arrival].table
-		if moved, err := w.writing.moveRow(ctx, u.arrivals[p.arrival].batch, p.from); moved || err != nil {
+// write writes the buffered rows of the unit. Its errors name their table, see failedTable.
+func (u *unit) write(ctx context.Context) error {
+	if !u.ordered {
+		t := u.tables[0]
+		return inTable(t, t.writeRows(ctx))
+	}
+	for _, t := range u.tables {
+		if err := t.begin(ctx); err != nil {
+			return inTable(t, err)
+		}
+	}
+	for _, s := range u.steps() {
+		if err := u.writeStep(ctx, s); err != nil {
 			return err
+		}
+	}
+	return nil
+}
+
+// writeStep writes parents before their children, and deletes them after.
+func (u *unit) writeStep(ctx context.Context, s *step) error {
+	if s.move {
+		old := s.spans[0]
+		a := u.arrivals[old.arrival]
+		moved, err := a.table.moveRow(ctx, a.batch, old.from)
+		if moved || err != nil {
+			return inTable(a.table, err)
 		}
 	}
 	slices.SortFunc(s.spans, func(a, b span) int { return a.arrival - b.arrival })
@@ -242,40 +262,14 @@ func (w *writer) writeStep(ctx context.Context, u *unit, s *step) error {
 	}
 	for _, t := range tables {
 		all := t.pending
-		w.writing, t.pending = t, batches[t]
+		t.pending = batches[t]
 		err := t.writePending(ctx)
 		t.pending = all
 		if err != nil {
-			return err
+			return inTable(t, err)
 		}
 	}
 	return nil
-}
-
-// errOutOfOrder ends a transaction, so that the writer can write it in the order of the source.
-var errOutOfOrder = errors.New("a row may depend on one that is written later")
-
-// outOfOrder returns errOutOfOrder if a change was refused that may be accepted in its place in the source's order.
-func (w *tableWriter) outOfOrder(refused error) error {
-	helps := !w.untied && isOrphan(w.d, refused)
-	if w.link != nil {
-		helps = !w.link.strict && (isOrphan(w.d, refused) || w.d.Duplicate(refused))
-	}
-	if !helps || !slices.ContainsFunc(w.pending, isChanges) {
-		return nil
-	}
-	return errors.Join(errAnotherWay, errOutOfOrder, refused)
-}
-
-// keepOrder answers errOutOfOrder. The target may have foreign keys that it did not have before.
-func (w *writer) keepOrder(ctx context.Context) error {
-	t := w.writing
-	if t.link != nil {
-		t.link.strict = true
-		return nil
-	}
-	t.untied, w.tied = true, false
-	return w.tie(ctx)
 }
 
 // isChanges reports whether the order of the rows of b matters.

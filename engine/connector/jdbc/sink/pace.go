@@ -47,5 +47,5 @@ func (p commitPacer) after(began, ended time.Time, plain bool) commitPacer {
 // mayGrow reports whether the transaction that has just been written may be followed by a larger one.
 func (w *tableWriter) mayGrow() bool {
 	t, ok := w.bulk.(dialect.GrowingTable)
-	return ok && t.Grows() && w.s.grows && !w.careful
+	return ok && t.Grows() && w.s.grows && !w.strategies.has(savepointPerStatement)
 }

@@ -265,7 +265,7 @@ func (w *tableWriter) recordKeys(ctx context.Context) error {
 		}
 		w.keys.pass, w.keys.of = pass, s.Input
 		if info != nil {
-			w.keys.writer = &tableWriter{session: w.session, s: keys.withInfo(info), described: true, decided: true}
+			w.keys.writer = &tableWriter{session: w.session, s: keys.withInfo(info), described: true}
 		}
 	}
 	k := w.keys.writer

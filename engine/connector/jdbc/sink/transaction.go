@@ -1,153 +1,286 @@
 package sink
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 )
 
-// commit writes the rows of the waiting tables, or of the only unit that is given, in one transaction.
+// transaction writes buffered rows and their positions, in as many attempts as it takes to commit them once.
+type transaction struct {
+	w    *writer
+	only *unit // nil for all waiting tables
+
+	units  []*unit        // of the current attempt
+	tables []*tableWriter // of those units
+
+	// savepointPerUnit keeps the rows of other units when one is repeated. Transactions of changes are small and
+	// frequent, so they save these round trips until a unit has failed.
+	savepointPerUnit bool
+}
+
+// commit writes the rows of the waiting tables, or of the only unit that is given, in one transaction. It repeats a
+// transaction that finds a table locked, up to max_retries times.
 func (w *writer) commit(ctx context.Context, only *unit) error {
-	w.nests = !w.changes
-	for try := 0; ; try++ {
-		units := []*unit{only}
-		if only == nil {
-			units = w.units()
-		}
-		var tables []*tableWriter
-		for _, u := range units {
-			tables = append(tables, u.tables...)
-		}
-		w.writing = nil
-		err := w.transaction(ctx, func(ctx context.Context) error { return w.writeAll(ctx, units, tables) })
-		switch {
-		case errors.Is(err, errOutOfOrder):
-			err = cmp.Or(w.keepOrder(ctx), err)
-		case isOrphan(w.d, err):
-			again, failed := w.hold(ctx, tables)
-			err = cmp.Or(failed, err)
-			if again {
-				err = errAnotherWay
-			}
-		}
-		switch {
-		case err == nil:
+	tx := transaction{w: w, only: only, savepointPerUnit: !w.changes}
+	for tries := 1; ; tries++ {
+		err := tx.write(ctx)
+		if err == nil {
 			return nil
-		case errors.Is(err, errAnotherWay):
-			try--
-		case try < w.first.retries && w.d.Classify(err) == dialect.Locked:
-		case try > 0:
-			return w.writing.blame(fmt.Errorf("writing %s, %d times: %w", w.subject(tables), try+1, err))
-		default:
-			return w.writing.blame(fmt.Errorf("writing %s: %w", w.subject(tables), err))
+		}
+		if tries > w.first.retries || w.d.Classify(err) != dialect.Locked {
+			return tx.explain(err, tries)
 		}
 	}
 }
 
-// blame marks a permanent error as one that concerns only this table, unless w is nil.
-func (w *tableWriter) blame(err error) error {
-	if w == nil || !retry.IsPermanent(err) {
+// write commits the rows. It repeats an attempt only after a table has adopted a strategy, which nextStrategy allows
+// a limited number of times.
+func (tx *transaction) write(ctx context.Context) error {
+	for {
+		tx.divide()
+		failed := tx.w.transaction(ctx, tx.writeAll)
+		if failed == nil {
+			return nil
+		}
+		adopted, err := tx.changeStrategy(ctx, failed)
+		if err != nil {
+			return inTable(failedTable(failed), err)
+		}
+		if !adopted {
+			return failed
+		}
+	}
+}
+
+// divide finds the units of an attempt. A strategy may have changed the ties between the tables.
+func (tx *transaction) divide() {
+	if tx.only != nil {
+		tx.units = []*unit{tx.only}
+	} else {
+		tx.units = tx.w.units()
+	}
+	tx.tables = nil
+	for _, u := range tx.units {
+		tx.tables = append(tx.tables, u.tables...)
+	}
+}
+
+// changeStrategy answers the error of an attempt that is rolled back. It reports whether a strategy was adopted.
+func (tx *transaction) changeStrategy(ctx context.Context, failed error) (bool, error) {
+	table := failedTable(failed)
+	change, requested := errors.AsType[*strategyChange](failed)
+	if !requested {
+		return tx.holdOrphans(ctx, table, failed)
+	}
+	if err := tx.adopt(ctx, change); err != nil {
+		return false, err
+	}
+	if change.next.needsNewTransaction() {
+		return true, nil
+	}
+	_, err := tx.holdOrphans(ctx, table, change.cause) // the table may hold rows although the failed step could not
+	return true, err
+}
+
+// adopt makes a table use a strategy from the next attempt on. The failed attempt must be rolled back.
+func (tx *transaction) adopt(ctx context.Context, change *strategyChange) error {
+	w, t := tx.w, change.table
+	switch change.next {
+	case holdRows:
+		return w.hold(ctx, t, true)
+	case reloadForeignKeys:
+		t.strategies.add(reloadForeignKeys)
+		w.tied = false
+		return w.tie(ctx)
+	case sourceOrder:
+		for _, other := range tx.tables {
+			if other.link == t.link {
+				other.strategies.add(sourceOrder)
+			}
+		}
+	default:
+		t.strategies.add(change.next)
+	}
+	return nil
+}
+
+// holdOrphans adopts holdRows if a foreign key has failed the transaction, and reports whether a table did. failed is
+// nil for a deferred key, which fails at COMMIT: then every table may have the orphan.
+func (tx *transaction) holdOrphans(ctx context.Context, failed *tableWriter, cause error) (bool, error) {
+	if !isOrphan(tx.w.d, cause) {
+		return false, nil
+	}
+	suspects := tx.tables
+	if failed != nil {
+		suspects = []*tableWriter{failed}
+	}
+	adopted := false
+	for _, t := range suspects {
+		if nextStrategy(t.strategies, orphanTransaction, t.facts()) != holdRows {
+			continue
+		}
+		if err := tx.w.hold(ctx, t, failed != nil); err != nil {
+			return false, err
+		}
+		adopted = true
+	}
+	return adopted, nil
+}
+
+// writeAll is one attempt, between BEGIN and COMMIT. Rejected rows are reported last, so that one too many still
+// prevents the commit.
+func (tx *transaction) writeAll(ctx context.Context) error {
+	w := tx.w
+	for _, t := range tx.tables {
+		if !t.stages() {
+			continue
+		}
+		if err := t.choose(ctx); err != nil {
+			return inTable(t, err)
+		}
+	}
+	if err := tx.writeUnits(ctx); err != nil {
+		tx.savepointPerUnit = true
 		return err
 	}
-	return &plugin.TableError{Table: w.s.Input.Table(), Err: err}
-}
-
-// subject names what a failed transaction was writing.
-func (w *writer) subject(tables []*tableWriter) string {
-	switch {
-	case w.writing != nil:
-		return "table " + w.writing.s.table()
-	case len(tables) == 0:
-		return "ledger table " + w.first.ledger
-	case len(tables) == 1:
-		return "table " + tables[0].s.table()
-	}
-	return fmt.Sprintf("table %s and %d more", tables[0].s.table(), len(tables)-1)
-}
-
-func (w *writer) writeAll(ctx context.Context, units []*unit, tables []*tableWriter) error {
-	for _, w.writing = range tables {
-		if w.writing.stages() {
-			if err := w.writing.choose(ctx); err != nil {
-				return err
-			}
+	for _, t := range tx.tables {
+		if err := t.recordKeys(ctx); err != nil {
+			return inTable(t, err)
 		}
 	}
-	for i, u := range units {
-		write := w.writeUnit
-		if w.nests && w.d.Traits().Savepoints && !w.c.Bridged && (i > 0 || u.ordered) { // else repeating the whole transaction costs no more, or savepoints may not nest
-			write = w.writeNested
-		}
-		if err := write(ctx, u); err != nil {
-			w.nests = true
-			return err
-		}
-	}
-	for _, w.writing = range tables {
-		if err := w.writing.recordKeys(ctx); err != nil {
-			return err
-		}
-	}
-	w.writing = nil
 	if w.record != nil {
 		if err := w.record(ctx); err != nil {
 			return err
 		}
 	}
-	for _, w.writing = range tables {
-		for _, row := range w.writing.rejected {
+	for _, t := range tx.tables {
+		for _, row := range t.rejected {
 			if err := w.task.Dirty(ctx, row); err != nil {
+				return inTable(t, err)
+			}
+		}
+	}
+	return nil
+}
+
+func (tx *transaction) writeUnits(ctx context.Context) error {
+	savepointsNest := tx.w.d.Traits().Savepoints && !tx.w.c.Bridged
+	for i, u := range tx.units {
+		var err error
+		cheapToRepeat := i == 0 && !u.ordered // repeating the whole transaction costs no more
+		if tx.savepointPerUnit && savepointsNest && !cheapToRepeat {
+			err = tx.writeInSavepoint(ctx, u)
+		} else {
+			err = u.write(ctx)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// writeInSavepoint writes a unit, and repeats it alone after a lost race or with another strategy.
+func (tx *transaction) writeInSavepoint(ctx context.Context, u *unit) error {
+	w := tx.w
+	if err := w.exec(ctx, "SAVEPOINT seikan_table"); err != nil {
+		return inTable(u.tables[0], err)
+	}
+	racesLeft := dialect.MaxRaces * len(u.tables)
+	for {
+		failed := u.write(ctx)
+		if failed == nil {
+			break
+		}
+		var repeatable bool
+		change, requested := errors.AsType[*strategyChange](failed)
+		switch {
+		case requested:
+			repeatable = !change.next.needsNewTransaction()
+		case errors.Is(failed, dialect.ErrRaced):
+			racesLeft--
+			repeatable = racesLeft > 0
+		}
+		if !repeatable {
+			return failed
+		}
+		if err := w.exec(ctx, "ROLLBACK TO SAVEPOINT seikan_table"); err != nil {
+			return failed // the whole transaction is repeated instead
+		}
+		if requested {
+			if err := tx.adopt(ctx, change); err != nil {
 				return err
 			}
 		}
 	}
-	w.writing = nil
-	return nil
+	if len(w.waiting) <= tablesPerTransaction {
+		return nil
+	}
+	return inTable(u.tables[0], w.exec(ctx, "RELEASE SAVEPOINT seikan_table")) // each holds a lock in PostgreSQL
 }
 
-// writeUnit writes the buffered rows of a unit.
-func (w *writer) writeUnit(ctx context.Context, u *unit) error {
-	w.writing = u.tables[0]
-	if !u.ordered {
-		return w.writing.writeRows(ctx)
-	}
-	for _, w.writing = range u.tables {
-		if err := w.writing.begin(ctx); err != nil {
-			return err
-		}
-	}
-	for _, s := range u.steps() {
-		if err := w.writeStep(ctx, u, s); err != nil {
-			return err
-		}
-	}
-	return nil
+// tableFailure is an error of the statements of one table.
+type tableFailure struct {
+	table *tableWriter
+	err   error
 }
 
-// writeNested is writeUnit in a transaction that has rows of other tables. They stay if this unit must be written again.
-func (w *writer) writeNested(ctx context.Context, u *unit) error {
-	w.writing = u.tables[0]
-	if err := w.exec(ctx, "SAVEPOINT seikan_table"); err != nil {
+func (f *tableFailure) Error() string { return f.err.Error() }
+
+func (f *tableFailure) Unwrap() error { return f.err }
+
+// inTable notes in which table an error occurred. It returns err itself if either is nil.
+func inTable(t *tableWriter, err error) error {
+	if t == nil || err == nil {
 		return err
 	}
-	for races := 0; ; {
-		err := w.writeUnit(ctx, u)
-		switch {
-		case err == nil && len(w.waiting) > tablesPerTransaction: // each holds a lock in PostgreSQL
-			return w.exec(ctx, "RELEASE SAVEPOINT seikan_table")
-		case errors.Is(err, dialect.ErrRaced):
-			races++
-		case !errors.Is(err, errAnotherWay) || slices.ContainsFunc([]error{errOrphan, errOutOfOrder}, func(e error) bool { return errors.Is(err, e) }):
-			return err
-		}
-		if races == dialect.MaxRaces*len(u.tables) || w.exec(ctx, "ROLLBACK TO SAVEPOINT seikan_table") != nil {
-			return err
-		}
+	return &tableFailure{table: t, err: err}
+}
+
+// failedTable returns the table in which an error occurred, or nil if it concerns the whole transaction.
+func failedTable(err error) *tableWriter {
+	if f, ok := errors.AsType[*tableFailure](err); ok {
+		return f.table
 	}
+	return nil
+}
+
+// explain adds what the transaction was writing to its final error.
+func (tx *transaction) explain(err error, tries int) error {
+	t := failedTable(err)
+	subject := tx.subject(t)
+	if tries > 1 {
+		subject = fmt.Sprintf("%s, %d times", subject, tries)
+	}
+	err = fmt.Errorf("writing %s: %w", subject, err)
+	if t == nil {
+		return err
+	}
+	return t.blame(err)
+}
+
+// subject names the table that has failed or, if that is nil, all that the transaction writes.
+func (tx *transaction) subject(failed *tableWriter) string {
+	switch {
+	case failed != nil:
+		return "table " + failed.s.table()
+	case len(tx.tables) == 0:
+		return "ledger table " + tx.w.first.ledger
+	case len(tx.tables) == 1:
+		return "table " + tx.tables[0].s.table()
+	}
+	return fmt.Sprintf("table %s and %d more", tx.tables[0].s.table(), len(tx.tables)-1)
+}
+
+// blame marks a permanent error as one that concerns only this table.
+func (w *tableWriter) blame(err error) error {
+	if !retry.IsPermanent(err) {
+		return err
+	}
+	return &plugin.TableError{Table: w.s.Input.Table(), Err: err}
 }

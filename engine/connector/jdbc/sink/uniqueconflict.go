@@ -23,7 +23,7 @@ type collision struct {
 // displaces reports whether a row that was refused may replace another one.
 func (w *tableWriter) displaces(refused error) bool {
 	s := w.s
-	return s.block.mirror && s.block.captured && s.block.unchanged && s.sharing <= 1 && s.Upserts() && !w.fold.never && w.d.Duplicate(refused)
+	return s.block.mirror && s.block.captured && s.block.unchanged && s.sharing <= 1 && s.Upserts() && !w.strategies.has(unfold) && w.d.Duplicate(refused)
 }
 
 // displace deletes the rows with which others have collided. It returns those to write again, and rejects the rest.

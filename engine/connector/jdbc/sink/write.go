@@ -35,17 +35,17 @@ type tableWriter struct {
 	bulk     dialect.BulkTable // see bulkTable
 	bulkOf   *sink
 	warned   bool
-	careful  bool // each statement has a savepoint
 	fold     folding
 	keys     keyRecorder
 
+	strategies strategyUses // adopted for the current transaction, see strategy.go
+
 	tableRelations
-	untied     bool        // the foreign keys have been read again for this transaction, see keepOrder
 	collisions []collision // see uniqueconflict.go
 	displaced  bool
 
-	held, decided bool         // s is the table of held rows; it is known whether rows are held, see heldrows.go
-	holder        *tableWriter // writes the held rows of change data capture, see heldrows_changes.go; or nil
+	held   bool         // s is the table of held rows, see heldrows.go
+	holder *tableWriter // writes the held rows of change data capture, see heldrows_changes.go; or nil
 }
 
 func (w *tableWriter) stages() bool { return w.stager != nil }
@@ -135,17 +135,12 @@ func (w *tableWriter) closeStatements() (err error) {
 
 // committed ends the table's part of a transaction.
 func (w *tableWriter) committed() {
-	w.careful = false
+	w.resetStrategies()
 	w.rejected = nil
-	w.untied = false
-	w.fold.reset()
-	if w.link != nil {
-		w.link.strict = false
-	}
+	clear(w.fold.apart)
 	if w.holder != nil {
 		w.holder.committed()
 	}
-	w.decided = w.decided && !w.s.block.captured
 	if g := w.stager; g != nil && w.s == g.staging {
 		g.created, g.rows = true, true
 	}
@@ -179,8 +174,11 @@ func (w *tableWriter) begin(ctx context.Context) error {
 	w.rejected = nil
 	w.collisions = nil
 	w.inserts = w.inserts[:0]
-	w.careful = w.careful || w.holder != nil
-	if w.d.Traits().Savepoints && (w.careful || !w.d.Traits().AbortsOnError) { // see transactionOpen
+	if w.holder != nil { // writeHeld expects the table to refuse rows
+		w.strategies.add(savepointPerStatement)
+	}
+	survivesRefusal := w.strategies.has(savepointPerStatement) || !w.d.Traits().AbortsOnError
+	if w.d.Traits().Savepoints && survivesRefusal { // see transactionOpen
 		return w.exec(ctx, "SAVEPOINT seikan_rows")
 	}
 	return nil
@@ -210,18 +208,9 @@ func (w *tableWriter) writePending(ctx context.Context) error {
 	return w.insert(ctx)
 }
 
-// errAnotherWay means that the rows of a table must be written again. The writer has been told how: see tableWriter.careful and folding.
-var errAnotherWay = errors.New("the transaction needs a different write strategy")
-
-// carefully makes the transaction repeat with a savepoint for each statement, which usually is not worth its price.
-func (w *tableWriter) carefully(refused error) error {
-	w.careful = true
-	return errors.Join(errAnotherWay, refused)
-}
-
 // savepoint prepares for a statement that may fail.
 func (w *tableWriter) savepoint(ctx context.Context) error {
-	if !w.careful || !w.s.Dialect.Traits().Savepoints || !w.s.Dialect.Traits().AbortsOnError {
+	if !w.strategies.has(savepointPerStatement) || !w.d.Traits().Savepoints || !w.d.Traits().AbortsOnError {
 		return nil
 	}
 	return w.exec(ctx, "RELEASE SAVEPOINT seikan_rows; SAVEPOINT seikan_rows")
@@ -236,13 +225,7 @@ func (w *tableWriter) attempt(ctx context.Context, p *prepared) error {
 	if err == nil || w.s.Dialect.Classify(err) != dialect.RejectedRow {
 		return err
 	}
-	if again := w.anotherWay(err); again != nil {
-		return again
-	}
-	if !w.careful && w.s.Dialect.Traits().AbortsOnError {
-		return w.carefully(err)
-	}
-	return err
+	return w.escalateRefusal(err)
 }
 
 // transactionOpen checks that the transaction is still open after a failed statement. With SQLite's ON CONFLICT ROLLBACK
@@ -370,7 +353,7 @@ func (w *tableWriter) writeRun(ctx context.Context, b *record.Batch, v verb, row
 			if err = w.attempt(ctx, p); err == nil {
 				continue
 			}
-			if errors.Is(err, errAnotherWay) {
+			if isStrategyChange(err) {
 				return err
 			}
 			if n == 1 {

@@ -36,14 +36,12 @@ type writer struct {
 	bytes   int64
 	pace    commitPacer
 	open    map[*tableWriter]bool // tables that may have prepared statements and buffers
-	writing *tableWriter          // whose statements are running; nil for those of all tables
 
 	arrivals  []bufferedBatch // the buffered batches
 	window    int             // of the next one
 	changes   bool            // their order matters
 	continues bool            // they end within a transaction of the source
 	tied      bool            // the ties of the tables are known
-	nests     bool            // each unit of the transaction has a savepoint; changes do without until one has failed
 
 	postponed bool   // see postponeLinked
 	log       string // the split for which the holders are known, see heldrows_changes.go
