@@ -12,7 +12,8 @@ import (
 
 var _ cdc.Cascader = (*Capture)(nil)
 
-// Cascading returns the tables of MySQL whose rows a foreign key deletes or updates. The binary log may not have those changes.
+// Cascading returns the tables of MySQL whose rows a foreign key deletes or updates. The binary log may not have those
+// changes.
 func (c *Capture) Cascading(ctx context.Context) (tables []string, err error) {
 	d, ok := c.d.(dialect.Definer)
 	if !ok || !c.c.Target.Product.MySQLProtocol() {

@@ -6,6 +6,7 @@ import (
 	"database/sql/driver"
 	"encoding/json"
 	"fmt"
+	"slices"
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/foundation/retry"
@@ -18,23 +19,29 @@ type filler struct {
 	s      *splitReader
 	reader dialect.RowReader
 	keeper dialect.KeyKeeper // nil if the reader is none
-	rows   int
-	bytes  int
-	drop   []int // invalid rows of the batch
-	bad    []plugin.DirtyRow
-	at     record.Position
-	last   []driver.Value // order columns of the last row, or of the last one of the batch before if kept has newer ones
-	kept   [][]byte       // those of the last row, by keeper
-	spare  []byte
-	newer  bool
-	same   int64
+
+	// The current batch.
+	rows  int
+	bytes int
+	drop  []int // indexes of the invalid rows
+	bad   []plugin.DirtyRow
+	at    record.Position // where the batch begins
+
+	// The order columns of the last row. A keeper saves them without allocating, and batch converts them.
+	last        []driver.Value
+	kept        [][]byte // in the keeper's form
+	spare       []byte   // a buffer for the keeper
+	keptIsNewer bool     // last is outdated
+	same        int64    // number of rows up to the last one that have these values
 
 	checksum *checksum // nil unless the table has one
 	watched  []watchedKey
 }
 
 func (s *splitReader) newFiller(reader dialect.RowReader) *filler {
-	f := &filler{s: s, reader: reader, at: s.split.At, last: make([]driver.Value, len(s.order)), kept: make([][]byte, len(s.order))}
+	f := &filler{s: s, reader: reader, at: s.split.At}
+	f.last = make([]driver.Value, len(s.order))
+	f.kept = make([][]byte, len(s.order))
 	f.keeper, _ = reader.(dialect.KeyKeeper)
 	if s.t.checksummed {
 		f.checksum = &checksum{columns: len(s.t.schema.Columns)}
@@ -52,6 +59,7 @@ func (s *splitReader) newFiller(reader dialect.RowReader) *filler {
 
 func (f *filler) key(i int) driver.Value { return f.reader.Key(f.s.order[i].index) }
 
+// add appends the reader's current row to the batch.
 func (f *filler) add() {
 	size, wrong := f.reader.Add()
 	f.bytes += size
@@ -60,14 +68,24 @@ func (f *filler) add() {
 	}
 	f.same++
 	f.rows++
-	if wrong == nil {
-		f.watchKeys()
-	} else {
-		wrong = fmt.Errorf("table %s, %w", f.s.t.schema.Table(), wrong)
-		f.drop = append(f.drop, f.rows-1)
-		f.bad = append(f.bad, plugin.DirtyRow{Raw: f.text(), Err: retry.Permanent(wrong), Table: f.s.t.schema.Table(),
-			Split: f.s.split.ID, At: record.Position{Rows: f.at.Rows + int64(f.rows)}})
+	if wrong != nil {
+		f.reject(wrong)
+		return
 	}
+	f.watchKeys()
+}
+
+// reject marks the last row as invalid.
+func (f *filler) reject(reason error) {
+	table := f.s.t.schema.Table()
+	f.drop = append(f.drop, f.rows-1)
+	f.bad = append(f.bad, plugin.DirtyRow{
+		Raw:   f.text(),
+		Err:   retry.Permanent(fmt.Errorf("table %s, %w", table, reason)),
+		Table: table,
+		Split: f.s.split.ID,
+		At:    record.Position{Rows: f.at.Rows + int64(f.rows)},
+	})
 }
 
 // moved remembers the order columns of the row, and reports whether they differ from those of the row before.
@@ -92,7 +110,7 @@ func (f *filler) moved() bool {
 			f.spare = last
 		}
 	}
-	f.newer = true
+	f.keptIsNewer = true
 	return moved
 }
 
@@ -110,52 +128,61 @@ func (f *filler) text() []byte {
 
 // batch returns the current batch and starts a new one.
 func (f *filler) batch(ctx context.Context) (*record.Batch, []plugin.DirtyRow, error) {
-	if f.newer {
+	if f.keptIsNewer {
 		for i, v := range f.kept {
 			f.last[i] = f.keeper.Kept(f.s.order[i].index, v)
 		}
-		f.newer = false
+		f.keptIsNewer = false
 	}
 	b := record.NewBatch(f.s.t.schema, f.reader.Batch())
 	b.From = f.at
 	b.To = record.Position{Rows: f.at.Rows + int64(f.rows)}
-	if len(f.last) > 0 || f.checksum != nil {
-		p := positionToken{Key: make([]stored, len(f.last)), Same: f.same, Snapshots: f.s.snapshots}
-		for i, v := range f.last {
-			p.Key[i] = stored{v}
-		}
-		if f.s.sorted {
-			p.Key, p.Last = nil, p.Key
-		} else if len(f.last) == 0 {
-			p = positionToken{Sum: f.checksum.sum, Snapshots: f.s.snapshots}
-		}
-		token, err := json.Marshal(p)
-		if err != nil {
-			b.Release()
-			return nil, nil, err
-		}
-		b.To.Token = token
+	token, err := f.token()
+	if err != nil {
+		b.Release()
+		return nil, nil, err
 	}
-	bad := f.bad
+	b.To.Token = token
 	if len(f.drop) > 0 {
-		keep := make([]bool, f.rows)
-		for i := range keep {
-			keep[i] = true
-		}
-		for _, i := range f.drop {
-			keep[i] = false
-		}
-		filtered, err := record.Filter(b, keep)
+		valid, err := record.Filter(b, f.validRows())
 		b.Release()
 		if err != nil {
 			return nil, nil, err
 		}
-		b = filtered
+		b = valid
 	}
+	bad := f.bad
 	f.at = b.To
 	f.rows = 0
 	f.bytes = 0
 	f.drop = f.drop[:0]
 	f.bad = nil
 	return b, bad, nil
+}
+
+// token encodes what a reader needs to continue after the last row. It is nil if the number of rows is enough.
+func (f *filler) token() ([]byte, error) {
+	if len(f.last) == 0 && f.checksum == nil {
+		return nil, nil
+	}
+	values := make([]stored, len(f.last))
+	for i, v := range f.last {
+		values[i] = stored{v}
+	}
+	switch {
+	case f.s.sorted:
+		return json.Marshal(positionToken{Last: values, Same: f.same, Snapshots: f.s.snapshots})
+	case len(values) == 0:
+		return json.Marshal(positionToken{Sum: f.checksum.sum, Snapshots: f.s.snapshots})
+	}
+	return json.Marshal(positionToken{Key: values, Same: f.same, Snapshots: f.s.snapshots})
+}
+
+// validRows returns for each row of the batch whether it is valid.
+func (f *filler) validRows() []bool {
+	valid := slices.Repeat([]bool{true}, f.rows)
+	for _, i := range f.drop {
+		valid[i] = false
+	}
+	return valid
 }
