@@ -9,7 +9,6 @@ import (
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/foundation/retry"
-	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
 
@@ -140,23 +139,3 @@ func (k *binding) refused(ctx context.Context, row int, p *prepared, err error) 
 }
 
 func (k *binding) refuse(row int, err error) { k.w.refuse(k.b, row, err) }
-
-func (w *tableWriter) refuse(b *record.Batch, row int, err error) {
-	switch {
-	case w.fold.active && w.setApart(b, row):
-	case w.displaces(err) && b.Note(row).Unchanged == nil && w.holder == nil:
-		w.collisions = append(w.collisions, collision{b, row, err})
-	default:
-		w.reject(b, row, err)
-	}
-}
-
-func (w *tableWriter) reject(b *record.Batch, row int, err error) {
-	if err = w.rejection(b, row, err); w.strategies.has(upsertInPlace) && w.s.Dialect.Duplicate(err) {
-		err = fmt.Errorf("%w; %s", err, notExchanged)
-	}
-	given := w.asGiven(b, row)
-	defer given.Release()
-	w.rejected = append(w.rejected, plugin.DirtyRow{Raw: given.RowText(0), Values: given.EncodeRow(0), Err: retry.Permanent(fmt.Errorf("table %s: %w", w.s.table(), err)),
-		Table: w.s.Input.Table(), Split: b.Split, At: record.Position{Rows: b.Ordinal(row)}})
-}

@@ -9,8 +9,30 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
+
+func (w *tableWriter) refuse(b *record.Batch, row int, err error) {
+	switch {
+	case w.fold.active && w.setApart(b, row):
+	case w.displaces(err) && b.Note(row).Unchanged == nil && w.holder == nil:
+		w.collisions = append(w.collisions, collision{b, row, err})
+	default:
+		w.reject(b, row, err)
+	}
+}
+
+func (w *tableWriter) reject(b *record.Batch, row int, err error) {
+	if err = w.rejection(b, row, err); w.strategies.has(upsertInPlace) && w.s.Dialect.Duplicate(err) {
+		err = fmt.Errorf("%w; %s", err, notExchanged)
+	}
+	given := w.asGiven(b, row)
+	defer given.Release()
+	w.rejected = append(w.rejected, plugin.DirtyRow{Raw: given.RowText(0), Values: given.EncodeRow(0), Err: retry.Permanent(fmt.Errorf("table %s: %w", w.s.table(), err)),
+		Table: w.s.Input.Table(), Split: b.Split, At: record.Position{Rows: b.Ordinal(row)}})
+}
 
 // rejection rewrites the error of a statement that failed because of one row. It names the column instead of the statement.
 func (w *tableWriter) rejection(b *record.Batch, row int, err error) error {

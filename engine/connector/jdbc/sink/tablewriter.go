@@ -1,0 +1,155 @@
+package sink
+
+import (
+	"errors"
+	"slices"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+// tableWriter writes the rows of one table, inside the transactions of its writer.
+type tableWriter struct {
+	*session
+	s          *sink   // of the table that gets the rows, which may be the staging table
+	stager     *stager // nil if no old rows are replaced
+	described  bool    // s is adapted to the table's definition
+	narrow     []*narrowColumn
+	inspect    dialect.Inspect // see inspectPending
+	keysDated  bool            // checkMisreadKeys has passed
+	statements map[string]*prepared
+
+	shifts   []shift        // that the writer corrects, see instants.go
+	shiftsOf *record.Schema // the input for which they were found
+
+	pending []*record.Batch
+	rows    int
+	changes bool // the order of the buffered rows matters, see isChanges
+
+	rejected []plugin.DirtyRow // rows rejected in the transaction
+	run      []int             // consecutive rows for the same kind of statement
+	inserts  []dialect.Piece   // rows to insert, of several batches
+	bulk     dialect.BulkTable // see bulkTable
+	bulkOf   *sink
+	warned   bool
+	fold     folding
+	keys     keyRecorder
+
+	strategies strategyUses // adopted for the current transaction, see strategy.go
+
+	tableRelations
+	collisions []collision // see uniqueconflict.go
+	displaced  bool
+
+	held   bool         // s is the table of held rows, see heldrows.go
+	holder *tableWriter // writes the held rows of change data capture, see heldrows_changes.go; or nil
+}
+
+func (w *tableWriter) stages() bool { return w.stager != nil }
+
+// target returns the sink of the table itself, even while rows are staged.
+func (w *tableWriter) target() *sink {
+	if w.stages() {
+		return w.stager.table
+	}
+	return w.s
+}
+
+// update replaces the sinks of the table and of its staging table by what f makes of them.
+func (w *tableWriter) update(f func(s *sink) (*sink, error)) error {
+	after, err := f(w.target())
+	if err != nil {
+		return err
+	}
+	if g := w.stager; g != nil {
+		staged := w.s == g.staging
+		g.table, g.staging = after, after.staging(w.task.JobID)
+		if staged {
+			after = g.staging
+		}
+	}
+	return w.writeTo(after)
+}
+
+// adapt applies the definition of the table. info is nil if the table does not exist, or if the sink recreates it.
+func (w *tableWriter) adapt(info *dialect.TableInfo) error {
+	if err := w.target().checkZone(w.conn, info); err != nil {
+		return err
+	}
+	err := w.setInfo(info)
+	w.described, w.narrow = true, w.s.narrowColumns(info)
+	if w.holder != nil {
+		err = errors.Join(err, w.holder.closeStatements())
+		w.holder = w.newHolder()
+	}
+	return err
+}
+
+// setInfo gives the sink the definition, and leaves out the columns that the table does not let a job set.
+func (w *tableWriter) setInfo(info *dialect.TableInfo) error {
+	if info == nil {
+		return nil
+	}
+	return w.update(func(s *sink) (*sink, error) { return s.withInfo(info), nil })
+}
+
+func (s *sink) withInfo(info *dialect.TableInfo) *sink {
+	out := *s
+	out.Info, out.Computed = info, nil
+	for i, name := range s.Columns {
+		if slices.ContainsFunc(info.Generated, func(g string) bool { return s.Dialect.SameName(g, name) }) {
+			out.Computed = append(out.Computed, i)
+		}
+	}
+	return &out
+}
+
+// writeTo changes the table. Prepared statements name the old one.
+func (w *tableWriter) writeTo(s *sink) error {
+	if w.s == s {
+		return nil
+	}
+	w.s = s
+	return w.closeStatements()
+}
+
+// closeStatements frees what the table holds on the connection, and its buffers. They are made again when rows come.
+func (w *tableWriter) closeStatements() (err error) {
+	for _, p := range w.statements {
+		err = errors.Join(err, p.stmt.Close())
+	}
+	if w.holder != nil {
+		err = errors.Join(err, w.holder.closeStatements())
+	}
+	w.statements = nil
+	w.bulk = nil
+	w.bulkOf = nil
+	w.run = nil
+	w.inserts = nil
+	w.fold.seen = nil
+	return errors.Join(err, w.forgetKeys())
+}
+
+// committed ends the table's part of a transaction.
+func (w *tableWriter) committed() {
+	w.resetStrategies()
+	w.rejected = nil
+	clear(w.fold.apart)
+	if w.holder != nil {
+		w.holder.committed()
+	}
+	if g := w.stager; g != nil && w.s == g.staging {
+		g.created, g.rows = true, true
+	}
+	w.release()
+}
+
+func (w *tableWriter) release() {
+	for _, b := range w.pending {
+		b.Release()
+	}
+	w.pending = nil
+	w.rows = 0
+	w.changes = false
+}
