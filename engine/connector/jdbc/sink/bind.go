@@ -66,7 +66,7 @@ func (w *tableWriter) bind(b *record.Batch, v verb) (*binding, error) {
 
 // fill sets the arguments for up to n rows from the start of rows, and rejects invalid ones. It returns the rows that
 // it bound, which are fewer than n if there are no more.
-func (k *binding) fill(p *prepared, n int, rows *[]int) ([]int, error) {
+func (k *binding) fill(p *prepared, n int, rows *[]int) []int {
 	k.used = k.used[:0]
 	for len(k.used) < n && len(*rows) > 0 {
 		row := (*rows)[0]
@@ -77,7 +77,7 @@ func (k *binding) fill(p *prepared, n int, rows *[]int) ([]int, error) {
 		}
 		k.used = append(k.used, row)
 	}
-	return k.used, nil
+	return k.used
 }
 
 var errNullKey = errors.New("the key is null")
@@ -105,6 +105,26 @@ func (k *binding) row(p *prepared, at, row int) error {
 	return nil
 }
 
+// writeTogether runs a statement to which some rows are bound. If the database refuses it, it finds the invalid rows.
+func (k *binding) writeTogether(ctx context.Context, v verb, p *prepared, rows []int) error {
+	w := k.w
+	err := w.execute(ctx, p)
+	if err == nil || isStrategyChange(err) {
+		return err
+	}
+	if len(rows) == 1 {
+		return k.refused(ctx, rows[0], p, err)
+	}
+	cause := dialect.Failed(w.d, err, p.text)
+	if w.d.Classify(err) != dialect.RejectedRow {
+		return cause
+	}
+	if err := w.continueAfter(ctx, cause); err != nil {
+		return err
+	}
+	return k.oneByOne(ctx, v, rows)
+}
+
 // oneByOne retries rows that failed together one at a time, to find the invalid ones.
 func (k *binding) oneByOne(ctx context.Context, v verb, rows []int) error {
 	p, err := k.w.prepare(ctx, v, 1)
@@ -116,7 +136,7 @@ func (k *binding) oneByOne(ctx context.Context, v verb, rows []int) error {
 			k.refuse(row, err)
 			continue
 		}
-		if err := k.w.attempt(ctx, p); err != nil {
+		if err := k.w.execute(ctx, p); err != nil {
 			if err := k.refused(ctx, row, p, err); err != nil {
 				return err
 			}
@@ -127,15 +147,15 @@ func (k *binding) oneByOne(ctx context.Context, v verb, rows []int) error {
 
 // refused rejects a row if the database did not accept it. Any other error is returned.
 func (k *binding) refused(ctx context.Context, row int, p *prepared, err error) error {
-	cause := dialect.Failed(k.w.s.Dialect, err, p.text)
 	if isStrategyChange(err) {
 		return err
 	}
+	cause := dialect.Failed(k.w.s.Dialect, err, p.text)
 	if k.w.s.Dialect.Classify(err) != dialect.RejectedRow {
 		return cause
 	}
 	k.refuse(row, cause)
-	return k.w.transactionOpen(ctx, cause)
+	return k.w.continueAfter(ctx, cause)
 }
 
 func (k *binding) refuse(row int, err error) { k.w.refuse(k.b, row, err) }

@@ -8,7 +8,7 @@ import (
 	"seikan/engine/connector/jdbc/dialect"
 )
 
-// minBulk is the number of rows from which it pays to leave statements.
+// minBulk is the number of rows from which a bulk writer is faster than statements.
 const minBulk = 16
 
 // bulkTable returns the table's bulk writer, or nil.
@@ -37,17 +37,26 @@ func (w *tableWriter) bulkFor(ctx context.Context, n int) (dialect.BulkTable, er
 	return table, err
 }
 
-// insert writes the collected rows.
+// abandonBulk answers dialect.ErrNoBulk. The rows are repeated as after a lost race, with statements.
+func (w *tableWriter) abandonBulk(err error) error {
+	w.bulk = nil
+	return errors.Join(dialect.ErrRaced, err)
+}
+
+// insert writes the rows that are collected in inserts.
 func (w *tableWriter) insert(ctx context.Context) error {
 	pieces := w.exactPieces(w.inserts, put)
 	w.inserts = w.inserts[:0]
-	err := w.insertPieces(ctx, pieces)
-	for err == nil && len(w.collisions) > 0 {
-		if pieces, err = w.displace(ctx); err == nil {
-			err = w.insertPieces(ctx, pieces)
+	for {
+		err := w.insertPieces(ctx, pieces)
+		if err != nil || len(w.collisions) == 0 {
+			return err
+		}
+		pieces, err = w.displace(ctx) // returns a row only after it has deleted another
+		if err != nil {
+			return err
 		}
 	}
-	return err
 }
 
 func (w *tableWriter) insertPieces(ctx context.Context, pieces []dialect.Piece) error {
@@ -65,67 +74,77 @@ func (w *tableWriter) insertPieces(ctx context.Context, pieces []dialect.Piece) 
 		return w.putAll(ctx, table, pieces)
 	}
 	for _, p := range pieces {
-		if w.s.deletesFirst() || w.c.Bridged && w.s.Upserts() {
-			p.Rows = dialect.LastOfEach(p.Batch, w.s.Keys, slices.Clone(p.Rows))
-		}
-		if w.s.deletesFirst() {
-			known := len(w.rejected)
-			if err := w.writeRun(ctx, p.Batch, remove, p.Rows); err != nil {
-				return err
-			}
-			w.rejected = w.rejected[:known] // the INSERT rejects the same rows
-		}
-		if err := w.writeRun(ctx, p.Batch, put, p.Rows); err != nil {
+		if err := w.insertWithStatements(ctx, p); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// putAll writes rows, and sets those aside that the database refuses.
+func (w *tableWriter) insertWithStatements(ctx context.Context, p dialect.Piece) error {
+	deletesFirst := w.s.deletesFirst()
+	if deletesFirst || w.c.Bridged && w.s.Upserts() {
+		p.Rows = dialect.LastOfEach(p.Batch, w.s.Keys, slices.Clone(p.Rows))
+	}
+	if deletesFirst {
+		known := len(w.rejected)
+		if err := w.writeRun(ctx, p.Batch, remove, p.Rows); err != nil {
+			return err
+		}
+		w.rejected = w.rejected[:known] // the INSERT rejects the same rows
+	}
+	return w.writeRun(ctx, p.Batch, put, p.Rows)
+}
+
+// putAll writes rows in bulk. If the database refuses one, the rows before and after it are written separately; if it
+// does not say which one, the two halves are.
 func (w *tableWriter) putAll(ctx context.Context, table dialect.BulkTable, pieces []dialect.Piece) error {
 	for len(pieces) > 0 {
 		if err := w.savepoint(ctx); err != nil {
 			return err
 		}
 		known := len(w.rejected)
-		bad, err := table.Put(ctx, pieces, w.refuse)
-		if err == nil {
+		bad, refused := table.Put(ctx, pieces, w.refuse)
+		if refused == nil {
 			return nil
 		}
-		if errors.Is(err, dialect.ErrNoBulk) {
-			w.bulk = nil
-			return errors.Join(dialect.ErrRaced, err)
-		}
-		if w.s.Dialect.Classify(err) != dialect.RejectedRow || errors.Is(err, dialect.ErrRaced) {
+		if err := w.continueAfterPut(ctx, refused); err != nil {
 			return err
 		}
-		if err := w.escalateRefusal(err); isStrategyChange(err) {
-			return err
-		}
-		w.rejected = w.rejected[:known]
-		if err := w.transactionOpen(ctx, err); err != nil {
-			return err
-		}
+		w.rejected = w.rejected[:known] // Put will find these rows again
 		n := dialect.CountRows(pieces)
 		if n == 1 {
-			w.refuse(pieces[0].Batch, pieces[0].Rows[0], err)
+			w.refuse(pieces[0].Batch, pieces[0].Rows[0], refused)
 			return nil
 		}
-		exact := bad >= 0 && bad < n
-		if !exact {
+		located := bad >= 0 && bad < n
+		if !located {
 			bad = n / 2
 		}
 		before, after := dialect.CutPieces(pieces, bad)
 		if err := w.putAll(ctx, table, before); err != nil {
 			return err
 		}
-		if exact {
+		if located {
 			var one []dialect.Piece
 			one, after = dialect.CutPieces(after, 1)
-			w.refuse(one[0].Batch, one[0].Rows[0], err)
+			w.refuse(one[0].Batch, one[0].Rows[0], refused)
 		}
 		pieces = after
 	}
 	return nil
+}
+
+// continueAfterPut returns nil if a bulk write failed because of a row, and the transaction can go on without that row.
+func (w *tableWriter) continueAfterPut(ctx context.Context, err error) error {
+	if errors.Is(err, dialect.ErrNoBulk) {
+		return w.abandonBulk(err)
+	}
+	if w.d.Classify(err) != dialect.RejectedRow || errors.Is(err, dialect.ErrRaced) {
+		return err
+	}
+	if change := w.escalateRefusal(err); isStrategyChange(change) {
+		return change
+	}
+	return w.continueAfter(ctx, err)
 }

@@ -9,11 +9,12 @@ import (
 	"seikan/engine/connector/jdbc/ledger"
 )
 
-// claimed is how the names of writers begin in the ledger's column session.
-const claimed = "seikan "
+// sessionPrefix begins the names of writers in the ledger's column session.
+const sessionPrefix = "seikan "
 
-// evictOlder ends the sessions of older attempts and gives this one a name. Whatever the older ones did since their last commit is rolled
-// back, and their ledger rows are taken next, so that they cannot continue. The database may forbid all of that: then this attempt waits.
+// evictOlder ends the sessions of older attempts and gives this one a name. Whatever the older attempts did since their
+// last commit is rolled back, and their ledger rows are taken next, so that they cannot continue. If the database
+// forbids ending a session, this attempt waits for its locks.
 func (s *session) evictOlder(ctx context.Context, l *ledger.Ledger) error {
 	e, ok := s.d.(dialect.Evictor)
 	if !ok {
@@ -24,15 +25,16 @@ func (s *session) evictOlder(ctx context.Context, l *ledger.Ledger) error {
 		return err
 	}
 	for name := range older {
-		if !strings.HasPrefix(name, claimed) {
+		if !strings.HasPrefix(name, sessionPrefix) {
 			continue
 		}
 		if err := e.Evict(ctx, s.conn, name); err != nil {
-			s.task.Log.Warn("the session of an earlier attempt cannot be ended; if it still holds locks, this attempt waits for them", "error", dialect.Failed(s.d, err, "evict"))
+			s.task.Log.Warn("the session of an earlier attempt cannot be ended; if it still holds locks, this attempt waits for them",
+				"error", dialect.Failed(s.d, err, "evict"))
 			break
 		}
 	}
-	s.claim(ctx, claimed+rand.Text())
+	s.claim(ctx, sessionPrefix+rand.Text())
 	if s.name != "" {
 		l.SetSession(s.name)
 	}

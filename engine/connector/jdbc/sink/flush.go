@@ -17,35 +17,7 @@ func (w *writer) flush(ctx context.Context) error {
 		return nil
 	}
 	began := time.Now()
-	err := w.revive(ctx)
-	if err == nil {
-		err = w.openTables(ctx)
-	}
-	if err == nil {
-		err = w.correctInstants(ctx)
-	}
-	if err == nil && w.changes {
-		err = w.tie(ctx)
-	}
-	grows := !slices.ContainsFunc(w.waiting, (*tableWriter).folds)
-	commit := func(only *unit, tables []*tableWriter) {
-		if err == nil {
-			err = w.commit(ctx, only)
-		}
-		for _, t := range tables {
-			grows = grows && t.mayGrow()
-			if err == nil {
-				t.committed()
-			}
-		}
-	}
-	if w.d.Traits().Savepoints {
-		commit(nil, w.waiting)
-	} else { // a table could not be repeated alone; such a database keeps no ledger
-		for _, u := range w.units() {
-			commit(u, u.tables)
-		}
-	}
+	grows, err := w.commitWaiting(ctx)
 	if err != nil {
 		w.failed = true
 		return err
@@ -61,7 +33,53 @@ func (w *writer) flush(ctx context.Context) error {
 	return err
 }
 
-// openTables prepares the waiting tables for a transaction.
+// commitWaiting commits the rows of the waiting tables. It reports whether the next transaction may be larger.
+func (w *writer) commitWaiting(ctx context.Context) (grows bool, err error) {
+	if err := w.prepareWaiting(ctx); err != nil {
+		return false, err
+	}
+	grows = !slices.ContainsFunc(w.waiting, (*tableWriter).folds)
+	commit := func(only *unit, tables []*tableWriter) error {
+		if err := w.commit(ctx, only); err != nil {
+			return err
+		}
+		for _, t := range tables {
+			grows = grows && t.mayGrow()
+			t.committed()
+		}
+		return nil
+	}
+	if w.d.Traits().Savepoints {
+		err = commit(nil, w.waiting)
+		return grows, err
+	}
+	// Without savepoints, a unit could not be repeated alone. Such a database keeps no ledger.
+	for _, u := range w.units() {
+		if err := commit(u, u.tables); err != nil {
+			return false, err
+		}
+	}
+	return grows, nil
+}
+
+// prepareWaiting does what must precede the transaction of the waiting tables.
+func (w *writer) prepareWaiting(ctx context.Context) error {
+	if err := w.revive(ctx); err != nil {
+		return err
+	}
+	if err := w.openTables(ctx); err != nil {
+		return err
+	}
+	if err := w.correctInstants(ctx); err != nil {
+		return err
+	}
+	if !w.changes {
+		return nil
+	}
+	return w.tie(ctx)
+}
+
+// openTables adapts the waiting tables to their definitions, and creates their staging tables.
 func (w *writer) openTables(ctx context.Context) error {
 	var unknown []*tableWriter
 	var paths []record.TablePath
@@ -84,9 +102,12 @@ func (w *writer) openTables(ctx context.Context) error {
 			return t.blame(err)
 		}
 	}
+	if len(w.waiting) == 1 {
+		return nil
+	}
+	// In MySQL, creating a staging table would commit the rows of other tables. Elsewhere, writers could deadlock.
 	for _, t := range w.waiting {
-		// In MySQL, creating the staging table would commit the rows of other tables. Elsewhere, writers could deadlock.
-		if g := t.stager; g != nil && !g.created && !g.direct && len(w.waiting) > 1 {
+		if t.stages() && !t.stager.created && !t.stager.direct {
 			if err := t.openStaging(ctx); err != nil {
 				return t.blame(fmt.Errorf("writing table %s: %w", t.s.table(), err))
 			}

@@ -7,16 +7,24 @@ import (
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/record"
+	"seikan/engine/record/fold"
 )
 
-// folding is the state of a transaction of which only the last row of each key is written.
-//
-// What the database refuses is set apart: the rows of that key are then written in their order, so that the result is the same as
-// without folding.
+// Of the changes of a transaction, only the last one of each key is written. If the database refuses that row, its key
+// is set apart: all rows of the key are then written in their order, so that the result is the same as without folding.
+
+// folding is a table's state for that.
 type folding struct {
-	active bool // the running statements write folded rows
-	seen   map[string]struct{}
+	folder fold.Batches
+	active bool                // the running statements write folded rows
 	apart  map[string]struct{} // keys whose rows are written in their order, until the commit
+}
+
+// foldedRows are the rows that remain of a transaction, each list in the order of the source.
+type foldedRows struct {
+	deletes []dialect.Piece
+	upserts []dialect.Piece
+	partial []dialect.Piece // updates that leave out columns, and follow the last whole row of their key
 }
 
 // folds reports whether the transaction has changes that can be folded.
@@ -24,131 +32,144 @@ func (w *tableWriter) folds() bool {
 	return w.s.own == nil && w.s.Upserts() && !w.strategies.has(unfold) && slices.ContainsFunc(w.pending, isChanges)
 }
 
-// lastStates returns the last whole row of each key in the order in which they came: those to delete, and those to write. partial are the
-// updates after them that leave out columns.
-func (w *tableWriter) lastStates() (deletes, upserts, partial []dialect.Piece) {
-	if w.fold.seen == nil {
-		w.fold.seen = map[string]struct{}{}
-		w.fold.apart = map[string]struct{}{}
-	}
-	clear(w.fold.seen)
-	var buf []byte
-	for _, b := range slices.Backward(w.pending) {
-		key := dialect.Keyer(b, w.s.Keys)
-		var gone, there, some []int
-		for row := b.Rows() - 1; row >= 0; row-- {
-			kind := b.Kind(row)
-			if kind == record.UpdateBefore {
-				continue
-			}
-			var whole bool
-			if buf, whole = key(buf[:0], row); whole {
-				_, seen := w.fold.seen[string(buf)]
-				_, apart := w.fold.apart[string(buf)]
-				if seen || apart {
-					continue
-				}
-				if b.Note(row).Unchanged != nil {
-					some = append(some, row)
-					continue
-				}
-				w.fold.seen[string(buf)] = struct{}{}
-			}
-			switch {
-			case kind == record.Delete && whole:
-				gone = append(gone, row)
-			case kind != record.Delete:
-				there = append(there, row)
-			case w.s.NotNull:
-				w.refuse(b, row, errNullKey)
-			}
+// foldPending folds the buffered rows, except those of the keys that are set apart.
+func (w *tableWriter) foldPending() foldedRows {
+	var out foldedRows
+	keyOf := func(b *record.Batch) fold.KeyFunc { return dialect.Keyer(b, w.s.Keys) }
+	for s := range w.fold.folder.Survivors(w.pending, keyOf) {
+		b := w.pending[s.Batch]
+		switch {
+		case s.Whole && w.isApart(s.Key):
+		case s.Whole && b.Note(s.Row).Unchanged != nil:
+			out.partial = appendRow(out.partial, b, s.Row)
+		case b.Kind(s.Row) != record.Delete:
+			out.upserts = appendRow(out.upserts, b, s.Row)
+		case s.Whole:
+			out.deletes = appendRow(out.deletes, b, s.Row)
+		case w.s.NotNull:
+			w.refuse(b, s.Row, errNullKey)
 		}
-		deletes = prepend(deletes, b, gone)
-		upserts = prepend(upserts, b, there)
-		partial = prepend(partial, b, some)
 	}
-	slices.Reverse(deletes)
-	slices.Reverse(upserts)
-	slices.Reverse(partial)
-	return deletes, upserts, partial
+	reverseRows(out.deletes) // the survivors come newest first
+	reverseRows(out.upserts)
+	reverseRows(out.partial)
+	return out
 }
 
-func prepend(pieces []dialect.Piece, b *record.Batch, rows []int) []dialect.Piece {
-	if len(rows) == 0 {
-		return pieces
+// appendRow adds a row to the last piece, or to a new one if the last piece is of another batch.
+func appendRow(pieces []dialect.Piece, b *record.Batch, row int) []dialect.Piece {
+	if len(pieces) == 0 || pieces[len(pieces)-1].Batch != b {
+		pieces = append(pieces, dialect.Piece{Batch: b})
 	}
-	slices.Reverse(rows)
-	return append(pieces, dialect.Piece{Batch: b, Rows: rows})
+	last := &pieces[len(pieces)-1]
+	last.Rows = append(last.Rows, row)
+	return pieces
 }
 
-var errKeysConflated = errors.New("the target takes a deleted key for equal to a written one")
+func reverseRows(pieces []dialect.Piece) {
+	slices.Reverse(pieces)
+	for _, p := range pieces {
+		slices.Reverse(p.Rows)
+	}
+}
 
-// writeFolded writes the last row of each key: first the deletes, since a row that moved to another key is deleted under the old one,
-// and may have values that are unique.
+// writeFolded writes the last row of each key, and then all rows of the keys that are set apart.
 func (w *tableWriter) writeFolded(ctx context.Context) error {
 	refills, err := w.refills(ctx)
 	if err != nil {
 		return err
 	}
-	deletes, upserts, partial := w.lastStates()
-	keysApart := len(w.fold.apart)
+	rows := w.foldPending()
 	w.fold.active = true
-	defer func() { w.fold.active = false }()
-	deletes = w.exactPieces(deletes, remove)
+	err = w.writeLastRows(ctx, rows, refills)
+	w.fold.active = false
+	if err != nil {
+		return err
+	}
+	return w.writeApart(ctx)
+}
+
+// writeLastRows writes the deletes first, since a row that moved to another key is deleted under the old one, and may
+// have values that are unique.
+func (w *tableWriter) writeLastRows(ctx context.Context, rows foldedRows, refills bool) error {
+	keysApart := len(w.fold.apart)
+	rows.deletes = w.exactPieces(rows.deletes, remove)
 	if refills {
-		if err := w.removeForRefill(ctx, upserts); err != nil {
+		if err := w.removeForRefill(ctx, rows.upserts); err != nil {
 			return err
 		}
 	}
-	if err := w.remove(ctx, deletes); err != nil {
+	if err := w.remove(ctx, rows.deletes); err != nil {
 		return err
 	}
-	w.inserts = append(w.inserts, upserts...)
+	w.inserts = append(w.inserts, rows.upserts...)
 	if err := w.insert(ctx); err != nil {
 		return err
 	}
 	if refills && len(w.fold.apart) > keysApart {
 		return w.escalate(refillLostRows, errRefillLostRows)
 	}
-	if len(deletes) > 0 && len(upserts) > 0 && !w.exactKeys() {
-		conflated, err := w.anyLeft(ctx, deletes)
-		if err != nil {
-			return err
-		}
-		if conflated {
-			return w.escalate(keysConflated, errKeysConflated)
-		}
+	if err := w.checkKeysDiffer(ctx, rows); err != nil {
+		return err
 	}
-	for _, p := range partial {
+	for _, p := range rows.partial {
 		for _, row := range p.Rows {
 			if err := w.updateRow(ctx, p.Batch, row); err != nil {
 				return err
 			}
 		}
 	}
-	w.fold.active = false
-	return w.writeApart(ctx)
+	return nil
 }
 
-// setApart marks the key of a row that was refused. It returns false if the row has none.
-func (w *tableWriter) setApart(b *record.Batch, row int) bool {
-	key, whole := dialect.Keyer(b, w.s.Keys)(nil, row)
-	if whole {
-		w.fold.apart[string(key)] = struct{}{}
+var errKeysConflated = errors.New("the target takes a deleted key for equal to a written one")
+
+// checkKeysDiffer fails if a deleted key is in the table again. The target then takes it for equal to a written key,
+// so the order of the two changes matters.
+func (w *tableWriter) checkKeysDiffer(ctx context.Context, rows foldedRows) error {
+	if len(rows.deletes) == 0 || len(rows.upserts) == 0 || w.exactKeys() {
+		return nil
 	}
-	return whole
+	conflated, err := w.anyLeft(ctx, rows.deletes)
+	if err != nil || !conflated {
+		return err
+	}
+	return w.escalate(keysConflated, errKeysConflated)
 }
 
-// exactKeys reports whether the target takes only equal keys for equal. Texts may be equal although their letter case or trailing
-// blanks differ, and numbers and times may be rounded.
+// setApart marks the key of a row that was refused. It returns false if a column of the key is null.
+func (w *tableWriter) setApart(b *record.Batch, row int) bool {
+	appendKey := dialect.Keyer(b, w.s.Keys)
+	key, whole := appendKey(nil, row)
+	if !whole {
+		return false
+	}
+	if w.fold.apart == nil {
+		w.fold.apart = map[string]struct{}{}
+	}
+	w.fold.apart[string(key)] = struct{}{}
+	return true
+}
+
+func (w *tableWriter) isApart(key []byte) bool {
+	_, apart := w.fold.apart[string(key)]
+	return apart
+}
+
+// exactKeys reports whether the target takes only equal keys for equal. Texts may be equal although their letter case
+// or trailing blanks differ, and numbers and times may be rounded.
 func (w *tableWriter) exactKeys() bool {
-	return w.s.Dialect.Begin() == "" || !slices.ContainsFunc(w.s.Keys, func(k int) bool {
+	if w.d.Begin() == "" { // what is written could not be rolled back anyway
+		return true
+	}
+	for _, k := range w.s.Keys {
 		switch w.s.Input.Columns[k].Type.Kind {
 		case record.Boolean, record.TinyInt, record.SmallInt, record.Int, record.BigInt, record.Date:
+		default:
 			return false
 		}
-		return true
-	})
+	}
+	return true
 }
 
 // writeApart writes the rows of the keys that were set apart, one by one.
@@ -156,33 +177,34 @@ func (w *tableWriter) writeApart(ctx context.Context) error {
 	if len(w.fold.apart) == 0 {
 		return nil
 	}
-	var buf []byte
+	var key []byte
 	for _, b := range w.pending {
-		key := dialect.Keyer(b, w.s.Keys)
+		appendKey := dialect.Keyer(b, w.s.Keys)
 		for row := range b.Rows() {
 			var whole bool
-			buf, whole = key(buf[:0], row)
-			if _, apart := w.fold.apart[string(buf)]; !apart || !whole {
+			key, whole = appendKey(key[:0], row)
+			if !whole || !w.isApart(key) {
 				continue
 			}
-			v, any := w.verbOf(b, row)
-			if !any {
-				continue
-			}
-			var err error
-			switch v {
-			case put:
-				w.inserts = append(w.inserts, dialect.Piece{Batch: b, Rows: []int{row}})
-				err = w.insert(ctx)
-			case change:
-				err = w.updateRow(ctx, b, row)
-			default:
-				err = w.writeRun(ctx, b, v, []int{row})
-			}
-			if err != nil {
+			if err := w.writeRow(ctx, b, row); err != nil {
 				return err
 			}
 		}
 	}
 	return nil
+}
+
+// writeRow writes one row at once.
+func (w *tableWriter) writeRow(ctx context.Context, b *record.Batch, row int) error {
+	v, written := w.verbOf(b, row)
+	switch {
+	case !written:
+		return nil
+	case v == put:
+		w.inserts = append(w.inserts, dialect.Piece{Batch: b, Rows: []int{row}})
+		return w.insert(ctx)
+	case v == change:
+		return w.updateRow(ctx, b, row)
+	}
+	return w.writeRun(ctx, b, remove, []int{row})
 }

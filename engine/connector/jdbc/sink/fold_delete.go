@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/record"
 )
 
 // keyedTable returns the table's bulk writer if it should look for the keys of n rows, or nil.
@@ -17,33 +18,14 @@ func (w *tableWriter) keyedTable(ctx context.Context, n int) (dialect.KeyedTable
 	return nil, err
 }
 
-// remove deletes the rows with the keys of these.
+// remove deletes the rows of the table that have the keys of some buffered rows.
 func (w *tableWriter) remove(ctx context.Context, rows []dialect.Piece) error {
 	if len(rows) == 0 {
 		return nil
 	}
-	table, err := w.keyedTable(ctx, dialect.CountRows(rows))
-	if err != nil {
+	removed, err := w.removeInBulk(ctx, rows)
+	if err != nil || removed {
 		return err
-	}
-	if table != nil {
-		if err := w.savepoint(ctx); err != nil {
-			return err
-		}
-		err := table.Remove(ctx, rows, w.refuse)
-		if errors.Is(err, dialect.ErrNoBulk) {
-			w.bulk = nil
-			return errors.Join(dialect.ErrRaced, err)
-		}
-		if err == nil || w.s.Dialect.Classify(err) != dialect.RejectedRow {
-			return err
-		}
-		if err := w.escalate(bulkDeleteRefused, err); isStrategyChange(err) {
-			return err
-		}
-		if err := w.transactionOpen(ctx, err); err != nil { // such as for a foreign key: the statements will show which row it is
-			return err
-		}
 	}
 	for _, p := range rows {
 		if err := w.writeRun(ctx, p.Batch, remove, p.Rows); err != nil {
@@ -53,8 +35,32 @@ func (w *tableWriter) remove(ctx context.Context, rows []dialect.Piece) error {
 	return nil
 }
 
-// anyLeft reports whether the table still has a row with the key of a deleted one. Then the target takes it for equal to a key that was
-// written.
+// removeInBulk returns false if statements must delete the rows. After a refusal, for example by a foreign key, the
+// statements will show which row it is.
+func (w *tableWriter) removeInBulk(ctx context.Context, rows []dialect.Piece) (bool, error) {
+	table, err := w.keyedTable(ctx, dialect.CountRows(rows))
+	if err != nil || table == nil {
+		return false, err
+	}
+	if err := w.savepoint(ctx); err != nil {
+		return false, err
+	}
+	err = table.Remove(ctx, rows, w.refuse)
+	switch {
+	case err == nil:
+		return true, nil
+	case errors.Is(err, dialect.ErrNoBulk):
+		return false, w.abandonBulk(err)
+	case w.d.Classify(err) != dialect.RejectedRow:
+		return false, err
+	}
+	if change := w.escalate(bulkDeleteRefused, err); isStrategyChange(change) {
+		return false, change
+	}
+	return false, w.continueAfter(ctx, err)
+}
+
+// anyLeft reports whether the table has a row with the key of one of some deleted rows.
 func (w *tableWriter) anyLeft(ctx context.Context, rows []dialect.Piece) (bool, error) {
 	table, err := w.keyedTable(ctx, dialect.CountRows(rows))
 	if err != nil {
@@ -63,26 +69,20 @@ func (w *tableWriter) anyLeft(ctx context.Context, rows []dialect.Piece) (bool, 
 	if table != nil {
 		return table.Left(ctx, rows)
 	}
-	find := "SELECT COUNT(*)" + strings.TrimPrefix(w.s.statement(remove, 1), "DELETE")
+	count := "SELECT COUNT(*)" + strings.TrimPrefix(w.s.statement(remove, 1), "DELETE")
 	for _, p := range rows {
 		cells, err := w.cells(p.Batch, w.s.Keys)
 		if err != nil {
 			return false, err
 		}
-	next:
 		for _, row := range p.Rows {
-			args := make([]any, len(cells))
-			for i, cell := range cells {
-				if p.Batch.Data.Column(w.s.Keys[i]).IsNull(row) {
-					continue next
-				}
-				if args[i], err = cell(row); err != nil { // it was refused
-					continue next
-				}
+			key, valid := w.keyArguments(cells, p.Batch, row)
+			if !valid {
+				continue
 			}
 			var n int
-			if err := w.conn.QueryRowContext(ctx, find, args...).Scan(&n); err != nil {
-				return false, dialect.Failed(w.s.Dialect, err, find)
+			if err := w.conn.QueryRowContext(ctx, count, key...).Scan(&n); err != nil {
+				return false, dialect.Failed(w.d, err, count)
 			}
 			if n > 0 {
 				return true, nil
@@ -90,4 +90,20 @@ func (w *tableWriter) anyLeft(ctx context.Context, rows []dialect.Piece) (bool, 
 		}
 	}
 	return false, nil
+}
+
+// keyArguments returns the key of a row from the cells of the key, or false if a value is null or invalid.
+func (w *tableWriter) keyArguments(cells []dialect.Cell, b *record.Batch, row int) ([]any, bool) {
+	args := make([]any, len(cells))
+	for i, cell := range cells {
+		if b.Data.Column(w.s.Keys[i]).IsNull(row) {
+			return nil, false
+		}
+		value, err := cell(row)
+		if err != nil {
+			return nil, false
+		}
+		args[i] = value
+	}
+	return args, true
 }

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"seikan/engine/connector/jdbc/dialect"
-	"seikan/engine/record"
 )
 
 // A unique key may refuse a value that another row of the transaction gives away, as when two rows exchange their
@@ -39,22 +38,23 @@ func (w *tableWriter) removeForRefill(ctx context.Context, rows []dialect.Piece)
 	return err
 }
 
-const notExchanged = "if two rows exchanged this value, they must be deleted temporarily, but the job's user may not do so, a foreign key refers " +
-	"to the table, or the job does not write all of its columns; drop the unique key, or declare it DEFERRABLE INITIALLY DEFERRED in PostgreSQL"
+const notExchanged = "if two rows exchanged this value, they must be deleted temporarily, " +
+	"but the job's user may not do so, a foreign key refers to the table, or the job does not write all of its columns; " +
+	"drop the unique key, or declare it DEFERRABLE INITIALLY DEFERRED in PostgreSQL"
 
-// replaceable reports whether rows can be deleted and inserted again without a loss: no foreign key refers to them, and they have no
-// columns that the job does not write.
+// replaceable reports whether rows can be deleted and inserted again without a loss: no foreign key refers to them,
+// and they have no columns that the job does not write.
 func (w *tableWriter) replaceable(ctx context.Context) (bool, error) {
 	info, err := w.s.Dialect.Describe(ctx, w.conn, w.s.Path)
 	if err != nil || info == nil {
 		return false, err
 	}
 	written := w.s.Names(w.s.arguments(put))
-	if slices.ContainsFunc(info.Schema.Columns, func(c record.Column) bool {
+	for _, c := range info.Schema.Columns {
 		same := func(name string) bool { return w.s.Dialect.SameName(name, c.Name) }
-		return !slices.ContainsFunc(written, same) && !slices.ContainsFunc(info.Generated, same)
-	}) {
-		return false, nil
+		if !slices.ContainsFunc(written, same) && !slices.ContainsFunc(info.Generated, same) {
+			return false, nil
+		}
 	}
 	referenced, err := w.s.Dialect.Referenced(ctx, w.conn, w.s.Path)
 	return !referenced, err

@@ -14,15 +14,16 @@ import (
 	"seikan/engine/record"
 )
 
-// A row may arrive before the row that it refers to, in another table or in its own. When a foreign key refuses it, the rows of its table
-// are held back in a staging table from then on, with their positions in the ledger as usual. When the job has all rows, those of all
-// such tables are moved at once. A job whose rows arrive in a valid order pays nothing for this.
+// A row may arrive before the row that it refers to, in another table or in its own. When a foreign key refuses such
+// an orphan, the rows of its table are held back in a staging table from then on, with their positions in the ledger as
+// usual. When the job has all rows, those of all such tables are moved at once. A job whose rows arrive in a valid
+// order pays nothing for this.
 
 // holding returns the sink that writes to the table of a job's held rows.
 func (s *sink) holding(job string) *sink { return s.staging("held " + job) }
 
-// mayHold reports whether the table's rows can wait for the end of the job, if its foreign keys ask for it. Rows that are orphans even
-// then could no longer be rejected one by one.
+// mayHold reports whether the table's rows can wait for the end of the job. They cannot if the job allows rejected
+// rows, because rows that are still orphans at the end could not be rejected one by one.
 func (w *tableWriter) mayHold() bool {
 	s := w.s
 	switch {
@@ -31,7 +32,8 @@ func (w *tableWriter) mayHold() bool {
 	case !w.task.Completes || s.own != nil || s.sharing > 1 || s.block.rejects:
 		return false
 	case s.block.captured:
-		return w.holder == nil && s.Upserts() && slices.ContainsFunc(w.pending, func(b *record.Batch) bool { return !b.Consistent })
+		inconsistent := func(b *record.Batch) bool { return !b.Consistent }
+		return w.holder == nil && s.Upserts() && slices.ContainsFunc(w.pending, inconsistent)
 	}
 	return !s.block.streaming && !w.changes
 }
@@ -61,6 +63,7 @@ func (w *writer) hold(ctx context.Context, t *tableWriter, hasOrphan bool) error
 	return nil
 }
 
+// startHolding creates the staging table and sends the rows there.
 func (w *tableWriter) startHolding(ctx context.Context) error {
 	held := w.s.holding(w.task.JobID)
 	err := w.transaction(ctx, func(ctx context.Context) error {
@@ -70,26 +73,32 @@ func (w *tableWriter) startHolding(ctx context.Context) error {
 		_, err := w.s.createStaging(ctx, w.conn, held)
 		return err
 	})
-	switch {
-	case err == nil && w.s.block.captured:
-		w.task.Log.Info("rows arrive before the rows they reference, so they wait in a staging table until all tables are copied", "table", w.s.table(), "staging", held.Path.String())
-		w.holder = w.newHolder()
-		return nil
-	case err == nil:
-		w.task.Log.Info("rows arrive before the rows they reference, so they wait in a staging table until the job ends", "table", w.s.table(), "staging", held.Path.String())
-		w.held = true
-		return w.writeTo(held)
-	case retry.IsPermanent(err): // the row is rejected
-		w.task.Log.Warn("rows arrive before the rows they reference, and the job cannot create a staging table for them", "table", w.s.table(), "reason", err)
+	if retry.IsPermanent(err) { // the orphan is rejected
+		w.task.Log.Warn("rows arrive before the rows they reference, and the job cannot create a staging table for them",
+			"table", w.s.table(), "reason", err)
 		return nil
 	}
-	return err
+	if err != nil {
+		return err
+	}
+	if w.s.block.captured {
+		w.task.Log.Info("rows arrive before the rows they reference, so they wait in a staging table until all tables are copied",
+			"table", w.s.table(), "staging", held.Path.String())
+		w.holder = w.newHolder()
+		return nil
+	}
+	w.task.Log.Info("rows arrive before the rows they reference, so they wait in a staging table until the job ends",
+		"table", w.s.table(), "staging", held.Path.String())
+	w.held = true
+	return w.writeTo(held)
 }
 
 // stagedTables returns the indexes of the sinks whose staging table of a kind exists.
 func stagedTables(ctx context.Context, conn *sql.Conn, sinks []*sink, kind func(s *sink, job string) *sink, job string) (out []int, err error) {
 	first := sinks[0]
-	if _, ok := first.Dialect.(dialect.Linker); !ok || first.own != nil || first.block.streaming && !first.block.captured {
+	_, links := first.Dialect.(dialect.Linker)
+	endless := first.block.streaming && !first.block.captured
+	if !links || first.own != nil || endless {
 		return nil, nil
 	}
 	paths := make([]record.TablePath, len(sinks))
@@ -114,10 +123,10 @@ func (w *writer) resumeHolding(ctx context.Context) error {
 	for _, i := range held {
 		t := w.tables[i]
 		info, err := w.d.Describe(ctx, w.conn, t.s.Path)
-		if err == nil {
-			err = t.adapt(info)
-		}
 		if err != nil {
+			return err
+		}
+		if err := t.adapt(info); err != nil {
 			return err
 		}
 		t.s = t.s.holding(w.task.JobID)
@@ -151,20 +160,29 @@ func (j *joined) moveHeld(ctx context.Context, conn *sql.Conn, task plugin.Task)
 		moves.Tables = append(moves.Tables, m)
 		names = append(names, m.From.String())
 	}
-	if moves.ForeignKeys, err = foreignKeys(ctx, conn, j.tables); err == nil {
-		err = dialect.InTransaction(ctx, context.WithoutCancel(ctx), conn, d, func(ctx context.Context) error {
-			if j.first.block.captured {
-				if err := moves.Cascade(ctx, conn); err != nil {
-					return err
-				}
-			}
-			return d.(dialect.Linker).MoveTogether(ctx, conn, moves)
-		})
-	}
-	if err != nil {
-		return fmt.Errorf("writing the rows staged for a foreign key: %w. They stay in %s for a restore; drop that table if you start over", err, strings.Join(names, ", "))
+	if err := j.moveTogether(ctx, conn, moves); err != nil {
+		return fmt.Errorf("writing the rows staged for a foreign key: %w. They stay in %s for a restore; drop that table if you start over",
+			err, strings.Join(names, ", "))
 	}
 	return nil
+}
+
+// moveTogether completes moves with the foreign keys, and runs them in one transaction.
+func (j *joined) moveTogether(ctx context.Context, conn *sql.Conn, moves dialect.Moves) error {
+	keys, err := foreignKeys(ctx, conn, j.tables)
+	if err != nil {
+		return err
+	}
+	moves.ForeignKeys = keys
+	d := j.first.Dialect
+	return dialect.InTransaction(ctx, context.WithoutCancel(ctx), conn, d, func(ctx context.Context) error {
+		if j.first.block.captured {
+			if err := moves.Cascade(ctx, conn); err != nil {
+				return err
+			}
+		}
+		return d.(dialect.Linker).MoveTogether(ctx, conn, moves)
+	})
 }
 
 // Release implements plugin.SinkReleaser. A restore reads the dropped rows again, together with the other rows of their tables, so held rows
@@ -174,24 +192,38 @@ func (j *joined) Release(ctx context.Context, task plugin.Task) error {
 		return nil
 	}
 	return committer{j.first, task}.transaction(ctx, func(ctx context.Context, conn *sql.Conn) error {
-		var staged []int
-		var err error
-		if j.first.block.streaming {
-			err = j.dropKeyTables(ctx, conn, task.JobID)
-		} else {
-			staged, err = stagedTables(ctx, conn, j.tables, (*sink).staging, task.JobID)
-		}
-		for _, i := range staged {
-			err = errors.Join(err, j.tables[i].dropStaged(ctx, conn, task, j.tables[i].staging(task.JobID)))
-		}
-		held, unknown := stagedTables(ctx, conn, j.tables, (*sink).holding, task.JobID)
-		for _, i := range held {
-			if s := j.tables[i]; s.Overwrites() || s.stages() { // the latter is a later job that replaces all rows
-				err = errors.Join(err, s.dropStaged(ctx, conn, task, s.holding(task.JobID)))
-			} else {
-				task.Log.Warn("rows of a table without a key stay in a staging table; drop it unless you restore the job", "staging", s.holding(task.JobID).Path.String())
-			}
-		}
-		return errors.Join(err, unknown)
+		stagedErr := j.releaseStaged(ctx, conn, task)
+		heldErr := j.releaseHeld(ctx, conn, task)
+		return errors.Join(stagedErr, heldErr)
 	})
+}
+
+// releaseStaged drops the tables in which a job has collected keys or the replacement of old rows.
+func (j *joined) releaseStaged(ctx context.Context, conn *sql.Conn, task plugin.Task) error {
+	if j.first.block.streaming {
+		return j.dropKeyTables(ctx, conn, task.JobID)
+	}
+	staged, err := stagedTables(ctx, conn, j.tables, (*sink).staging, task.JobID)
+	for _, i := range staged {
+		s := j.tables[i]
+		err = errors.Join(err, s.dropStaged(ctx, conn, task, s.staging(task.JobID)))
+	}
+	return err
+}
+
+// releaseHeld drops the held rows that a restore can write again.
+func (j *joined) releaseHeld(ctx context.Context, conn *sql.Conn, task plugin.Task) error {
+	held, lookupErr := stagedTables(ctx, conn, j.tables, (*sink).holding, task.JobID)
+	var err error
+	for _, i := range held {
+		s := j.tables[i]
+		staging := s.holding(task.JobID)
+		if s.Overwrites() || s.stages() { // the latter is a later job that replaces all rows
+			err = errors.Join(err, s.dropStaged(ctx, conn, task, staging))
+			continue
+		}
+		task.Log.Warn("rows of a table without a key stay in a staging table; drop it unless you restore the job",
+			"staging", staging.Path.String())
+	}
+	return errors.Join(err, lookupErr)
 }

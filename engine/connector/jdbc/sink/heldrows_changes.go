@@ -4,17 +4,16 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/record"
 )
 
-// Change data capture copies each table at another moment, so foreign keys may refuse rows until the log has passed all snapshots. These
-// rows are held as in heldrows.go, and the changes of their tables are applied to the staging tables. The writer of the log moves them when the
-// source says that its tables are consistent. Staging tables are looked up again after each checkpoint, because other writers create
-// and drop them.
+// Change data capture copies each table at another moment, so foreign keys may refuse rows until the log has passed all
+// snapshots. These rows are held as in heldrows.go, and a holder applies the changes of their table to the staging
+// table. The writer of the log moves the rows when the source says that its tables are consistent. Staging tables are
+// looked up again after each checkpoint, because other writers create and drop them.
 
 // followLog is called before each batch of a log.
 func (w *writer) followLog(ctx context.Context, b *record.Batch) error {
@@ -25,13 +24,14 @@ func (w *writer) followLog(ctx context.Context, b *record.Batch) error {
 		}
 		w.log = b.Split
 	}
-	if !w.holds || !b.Consistent || w.continues || w.positions.WithinBatch() {
+	if !w.holds || !b.Consistent || !w.mayCommit() {
 		return nil
 	}
 	if err := errors.Join(w.flush(ctx), w.revive(ctx)); err != nil {
 		return err
 	}
-	if err := (&joined{first: w.first, tables: w.targets()}).moveHeld(ctx, w.conn, w.task); err != nil {
+	targets := &joined{first: w.first, tables: w.targets()}
+	if err := targets.moveHeld(ctx, w.conn, w.task); err != nil {
 		return err
 	}
 	return w.forgetHolders()
@@ -48,10 +48,13 @@ func (w *writer) findHolders(ctx context.Context) error {
 	if err := w.tie(ctx); err != nil {
 		return err
 	}
+	var children []*tableWriter
 	var sinks []*sink
-	children := slices.DeleteFunc(slices.Clone(w.tables), func(t *tableWriter) bool { return !t.refers })
-	for _, t := range children {
-		sinks = append(sinks, t.target())
+	for _, t := range w.tables {
+		if t.refers {
+			children = append(children, t)
+			sinks = append(sinks, t.target())
+		}
 	}
 	if sinks == nil {
 		return nil
@@ -59,7 +62,8 @@ func (w *writer) findHolders(ctx context.Context) error {
 	held, err := stagedTables(ctx, w.conn, sinks, (*sink).holding, w.task.JobID)
 	for _, i := range held {
 		if t := children[i]; t.holder == nil {
-			t.holder, w.holds = t.newHolder(), true
+			t.holder = t.newHolder()
+			w.holds = true
 		}
 	}
 	return err
@@ -80,12 +84,13 @@ func (w *writer) forgetHolders() (err error) {
 			t.holder = nil
 		}
 	}
-	w.holds, w.log = false, ""
+	w.holds = false
+	w.log = ""
 	return err
 }
 
-// writeHeld writes the buffered rows to the staging table. Older versions in the table itself follow as far as its foreign keys allow, so
-// that they do not refer to parents that are about to be deleted.
+// writeHeld writes the buffered rows to the staging table. Older versions in the table itself follow as far as its
+// foreign keys allow, so that they do not refer to parents that are about to be deleted.
 func (w *tableWriter) writeHeld(ctx context.Context) error {
 	for _, b := range w.pending {
 		for row, kind := range b.Kinds {
@@ -94,12 +99,7 @@ func (w *tableWriter) writeHeld(ctx context.Context) error {
 			case record.Delete:
 				err = w.writeRun(ctx, b, remove, []int{row})
 			case record.UpdateAfter:
-				known := len(w.rejected)
-				err = w.updateRow(ctx, b, row)
-				if err == nil && len(w.rejected) > known && b.Note(row).Unchanged != nil {
-					err = w.holdCopy(ctx, b, row)
-				}
-				w.rejected = w.rejected[:known]
+				err = w.updateOlderVersion(ctx, b, row)
 			}
 			if err != nil {
 				return err
@@ -113,8 +113,21 @@ func (w *tableWriter) writeHeld(ctx context.Context) error {
 	h.collisions = nil
 	h.inserts = h.inserts[:0]
 	err := h.writePending(ctx)
-	h.pending, w.rejected = nil, append(w.rejected, h.rejected...)
+	h.pending = nil
+	w.rejected = append(w.rejected, h.rejected...)
 	return err
+}
+
+// updateOlderVersion applies an update to the table itself. A refusal rejects nothing, because the holder gets the row.
+func (w *tableWriter) updateOlderVersion(ctx context.Context, b *record.Batch, row int) error {
+	known := len(w.rejected)
+	err := w.updateRow(ctx, b, row)
+	refused := len(w.rejected) > known
+	w.rejected = w.rejected[:known]
+	if err != nil || !refused || b.Note(row).Unchanged == nil {
+		return err
+	}
+	return w.holdCopy(ctx, b, row)
 }
 
 // holdCopy copies a row from the table to the staging table unless that has it, for an update that leaves out columns.
@@ -125,8 +138,10 @@ func (w *tableWriter) holdCopy(ctx context.Context, b *record.Batch, row int) er
 		return nil
 	}
 	columns := strings.Join(dialect.QuoteAll(w.d, s.Names(s.Stored())), ", ")
-	statement := fmt.Sprintf("INSERT INTO %s (%s)%s SELECT %[2]s FROM %[4]s WHERE %[5]s AND NOT EXISTS (SELECT 1 FROM %[1]s WHERE %[6]s)",
-		staging, columns, w.d.Overriding(), w.d.Table(s.Path), s.equals(s.Keys, 0, " AND "), s.equals(s.Keys, len(key), " AND "))
+	unheld := fmt.Sprintf("%s AND NOT EXISTS (SELECT 1 FROM %s WHERE %s)",
+		s.equals(s.Keys, 0, " AND "), staging, s.equals(s.Keys, len(key), " AND "))
+	statement := fmt.Sprintf("INSERT INTO %s (%s)%s SELECT %s FROM %s WHERE %s",
+		staging, columns, w.d.Overriding(), columns, w.d.Table(s.Path), unheld)
 	_, err = w.conn.ExecContext(ctx, statement, append(key, key...)...)
 	return dialect.Failed(w.d, err, statement)
 }

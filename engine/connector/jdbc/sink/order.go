@@ -9,22 +9,21 @@ import (
 	"seikan/engine/record"
 )
 
-// A transaction is written table by table, unless the order of changes matters across tables: if they have one target, or if foreign keys tie
-// their targets. Their rows are then divided into steps, in the order of the source. Within a step, the order does not matter, so it is
-// written like any transaction: folded, and in bulk.
+// A transaction is written table by table, unless the order of changes matters across tables: if they have one target,
+// or if foreign keys join their targets. Such tables are tied, and their rows form one unit, which is written in steps.
 
 // link is what tied tables share.
 type link struct {
-	foreign bool // they have foreign keys
+	hasForeignKeys bool
 }
 
 // tableRelations describes how a table is tied to others.
 type tableRelations struct {
-	link       *link        // nil if it is not
-	same       *tableWriter // the first one with the same target
+	link       *link        // nil if the table is not tied
+	same       *tableWriter // the first table with the same target
 	depth      int          // greater than that of the tables it refers to, except in a cycle
-	refers     bool         // to a table of the writer
-	referenced bool         // by one
+	refers     bool         // it refers to a table of the writer
+	referenced bool         // a table of the writer refers to it
 }
 
 // tie finds the tables that are tied.
@@ -36,56 +35,74 @@ func (w *writer) tie(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	join := func(a, b *tableWriter) {
-		from, to := b.link, cmp.Or(a.link, b.link, &link{})
-		a.link, b.link = to, to
-		if from != nil && from != to {
-			for _, t := range w.tables {
-				if t.link == from {
-					t.link = to
-				}
-			}
-		}
-	}
-	targets := map[string]*tableWriter{}
+	w.tieSharedTargets()
+	parents := w.tieForeignKeys(keys)
 	for _, t := range w.tables {
-		name := t.target().key()
-		if targets[name] == nil {
-			targets[name] = t
-		}
-		t.tableRelations = (tableRelations{same: targets[name]})
-		if t.same != t {
-			join(t.same, t)
-		}
-	}
-	parents := map[*tableWriter][]*tableWriter{}
-	for _, k := range keys {
-		if k.From != dialect.Outside && k.To != dialect.Outside {
-			child, parent := w.tables[k.From], w.tables[k.To]
-			join(parent, child)
-			child.refers = true
-			parent.referenced = true
-			parents[child] = append(parents[child], parent)
-		}
-	}
-	var descend func(t *tableWriter) int
-	descend = func(t *tableWriter) int {
-		above := parents[t]
-		delete(parents, t)
-		for _, parent := range above {
-			t.depth = max(t.depth, descend(parent)+1)
-		}
-		return t.depth
-	}
-	for _, t := range w.tables {
-		first := t.same
-		t.depth, t.referenced = descend(first), first.referenced
+		t.depth = t.same.findDepth(parents)
+		t.referenced = t.same.referenced
 		if t.referenced {
-			t.link.foreign = true
+			t.link.hasForeignKeys = true
 		}
 	}
 	w.tied = true
 	return nil
+}
+
+// tieSharedTargets forgets all ties, and ties the tables that have the same target.
+func (w *writer) tieSharedTargets() {
+	first := map[string]*tableWriter{}
+	for _, t := range w.tables {
+		name := t.target().key()
+		if first[name] == nil {
+			first[name] = t
+		}
+		t.tableRelations = tableRelations{same: first[name]}
+		if t.same != t {
+			w.joinLinks(t.same, t)
+		}
+	}
+}
+
+// tieForeignKeys ties the tables that refer to each other, and returns the parents of each table.
+func (w *writer) tieForeignKeys(keys []dialect.ForeignKey) map[*tableWriter][]*tableWriter {
+	parents := map[*tableWriter][]*tableWriter{}
+	for _, k := range keys {
+		if k.From == dialect.Outside || k.To == dialect.Outside {
+			continue
+		}
+		child, parent := w.tables[k.From], w.tables[k.To]
+		w.joinLinks(parent, child)
+		child.refers = true
+		parent.referenced = true
+		parents[child] = append(parents[child], parent)
+	}
+	return parents
+}
+
+// joinLinks gives two tables, and all that are tied to them, one link.
+func (w *writer) joinLinks(a, b *tableWriter) {
+	old := b.link
+	common := cmp.Or(a.link, b.link, &link{})
+	a.link = common
+	b.link = common
+	if old == nil || old == common {
+		return
+	}
+	for _, t := range w.tables {
+		if t.link == old {
+			t.link = common
+		}
+	}
+}
+
+// findDepth sets and returns the depth of the table. It removes each visited table from parents, which ends cycles.
+func (w *tableWriter) findDepth(parents map[*tableWriter][]*tableWriter) int {
+	above := parents[w]
+	delete(parents, w)
+	for _, parent := range above {
+		w.depth = max(w.depth, parent.findDepth(parents)+1)
+	}
+	return w.depth
 }
 
 // targets returns the sinks of the tables, with their current columns.
@@ -117,20 +134,24 @@ type unit struct {
 
 // units divides the waiting tables, in the order of their first rows.
 func (w *writer) units() (out []*unit) {
-	found := map[any]*unit{}
+	found := map[any]*unit{} // by link or by table
 	for _, a := range w.arrivals {
 		t := a.table
+		linked := t.link != nil && w.changes
 		var name any = t
-		if t.link != nil && w.changes {
+		if linked {
 			name = t.link
 		}
 		u := found[name]
 		if u == nil {
-			u = &unit{ordered: name != t}
-			found[name], out = u, append(out, u)
+			u = &unit{ordered: linked}
+			found[name] = u
+			out = append(out, u)
 		}
-		if n := len(u.arrivals); n > 0 && u.arrivals[n-1].window == a.window { // as when a transform merges tables
-			u.ordered = u.ordered || w.changes
+		n := len(u.arrivals)
+		interleaved := n > 0 && u.arrivals[n-1].window == a.window // as when a transform merges tables
+		if interleaved && w.changes {
+			u.ordered = true
 		}
 		u.arrivals = append(u.arrivals, a)
 		if a.batch == t.pending[0] && !slices.Contains(u.tables, t) {

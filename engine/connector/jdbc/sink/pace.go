@@ -14,8 +14,9 @@ const (
 	grownBytes    = 16 << 20
 )
 
-// commitPacer lets the transactions of a first load into PostgreSQL grow while the server is the slower side. At each commit, the session waits
-// until its log is on the disk; in a longer transaction, another process of the server has written most of it by then.
+// commitPacer lets the transactions of a first load into PostgreSQL grow while the server is the slower side. At each
+// commit, the session waits until its log is on the disk; in a longer transaction, another process of the server has
+// written most of the log by then.
 type commitPacer struct {
 	doublings int
 	committed time.Time // when the last transaction ended
@@ -26,7 +27,9 @@ func (p commitPacer) full(usual, rows int, bytes int64, endOfSplit bool) bool {
 	if endOfSplit { // no more rows may come, and these should not stay in memory
 		p.doublings = 0
 	}
-	return rows >= usual<<p.doublings || bytes >= min(int64(flushBytes)<<p.doublings, grownBytes)
+	maxRows := usual << p.doublings
+	maxBytes := min(int64(flushBytes)<<p.doublings, grownBytes)
+	return rows >= maxRows || bytes >= maxBytes
 }
 
 // after returns the pace after a transaction. plain says that it only added rows, none of which was rejected.

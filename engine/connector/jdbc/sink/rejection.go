@@ -14,24 +14,35 @@ import (
 	"seikan/engine/record"
 )
 
+// refuse takes a row that cannot be converted, or that the database has refused with no strategy left. The row gets
+// another chance if it was folded, or if it may displace an outdated row. Otherwise it is rejected.
 func (w *tableWriter) refuse(b *record.Batch, row int, err error) {
-	switch {
-	case w.fold.active && w.setApart(b, row):
-	case w.displaces(err) && b.Note(row).Unchanged == nil && w.holder == nil:
-		w.collisions = append(w.collisions, collision{b, row, err})
-	default:
-		w.reject(b, row, err)
+	if w.fold.active && w.setApart(b, row) {
+		return
 	}
+	if w.displaces(err) && b.Note(row).Unchanged == nil && w.holder == nil {
+		w.collisions = append(w.collisions, collision{b, row, err})
+		return
+	}
+	w.reject(b, row, err)
 }
 
+// reject gives up on a row. transaction.writeAll passes it to plugin.Task.Dirty before the commit.
 func (w *tableWriter) reject(b *record.Batch, row int, err error) {
-	if err = w.rejection(b, row, err); w.strategies.has(upsertInPlace) && w.s.Dialect.Duplicate(err) {
+	err = w.rejection(b, row, err)
+	if w.strategies.has(upsertInPlace) && w.d.Duplicate(err) {
 		err = fmt.Errorf("%w; %s", err, notExchanged)
 	}
 	given := w.asGiven(b, row)
 	defer given.Release()
-	w.rejected = append(w.rejected, plugin.DirtyRow{Raw: given.RowText(0), Values: given.EncodeRow(0), Err: retry.Permanent(fmt.Errorf("table %s: %w", w.s.table(), err)),
-		Table: w.s.Input.Table(), Split: b.Split, At: record.Position{Rows: b.Ordinal(row)}})
+	w.rejected = append(w.rejected, plugin.DirtyRow{
+		Raw:    given.RowText(0),
+		Values: given.EncodeRow(0),
+		Err:    retry.Permanent(fmt.Errorf("table %s: %w", w.s.table(), err)),
+		Table:  w.s.Input.Table(),
+		Split:  b.Split,
+		At:     record.Position{Rows: b.Ordinal(row)},
+	})
 }
 
 // rejection rewrites the error of a statement that failed because of one row. It names the column instead of the statement.
@@ -55,15 +66,27 @@ func (w *tableWriter) rejectedColumn(b *record.Batch, row int, failed *dialect.S
 	}
 	column, parameter := d.Locate(failed.Err)
 	for _, v := range []verb{put, change, remove} {
-		if columns := w.s.arguments(v); parameter > 0 && parameter <= len(columns) && w.s.statement(v, 1) == failed.Statement {
+		columns := w.s.arguments(v)
+		if parameter > 0 && parameter <= len(columns) && w.s.statement(v, 1) == failed.Statement {
 			return w.s.Columns[columns[parameter-1]]
 		}
 	}
-	for _, c := range w.narrow { // the error about a long text has only the type
-		text, ok := b.Data.Column(c.index).(*array.String)
-		if ok && column == "" && c.length > 0 && strings.Contains(failed.Err.Error(), c.declared) && utf8.RuneCountInString(text.Value(row)) > c.length {
+	if column != "" {
+		return column
+	}
+	return w.overlongColumn(b, row, failed.Err.Error())
+}
+
+// overlongColumn returns the column whose text is too long, for an error message that names only the type, or "".
+func (w *tableWriter) overlongColumn(b *record.Batch, row int, message string) string {
+	for _, c := range w.narrow {
+		text, isText := b.Data.Column(c.index).(*array.String)
+		if !isText || c.length <= 0 || !strings.Contains(message, c.declared) {
+			continue
+		}
+		if utf8.RuneCountInString(text.Value(row)) > c.length {
 			return w.s.Columns[c.index]
 		}
 	}
-	return column
+	return ""
 }

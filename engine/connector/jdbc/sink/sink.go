@@ -1,4 +1,3 @@
-// Package sink is the Jdbc sink, which writes tables of SQL databases.
 package sink
 
 import (

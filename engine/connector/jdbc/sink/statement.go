@@ -2,8 +2,10 @@ package sink
 
 import (
 	"context"
+	"database/sql"
 	"database/sql/driver"
 	"fmt"
+	"slices"
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
@@ -29,10 +31,12 @@ func (s *sink) rowsPerStatement(v verb) []int {
 	if s.c.Bridged && len(s.arguments(v)) > 0 {
 		return []int{1024, 256, 32, 4, 1}
 	}
-	if v == change || v == remove && !s.deletesFirst() || s.own != nil {
+	multiRow := v == put || v == remove && s.deletesFirst()
+	if !multiRow || s.own != nil {
 		return []int{1}
 	}
-	maxRows := min(maxStatementRows, s.Dialect.Traits().MaxParameters/len(s.Columns), max(maxStatementParameters/len(s.Columns), 1))
+	width := len(s.Columns)
+	maxRows := min(maxStatementRows, s.Dialect.Traits().MaxParameters/width, max(maxStatementParameters/width, 1))
 	var sizes []int
 	for n := maxRows; n > 1; n /= 8 {
 		sizes = append(sizes, n)
@@ -50,7 +54,7 @@ func (s *sink) arguments(v verb) []int {
 		if others := s.Others(); len(others) > 0 {
 			return append(others, s.Keys...)
 		}
-		return append(append([]int{}, s.Keys...), s.Keys...)
+		return slices.Concat(s.Keys, s.Keys)
 	case remove:
 		return s.Keys
 	}
@@ -67,11 +71,6 @@ func (s *sink) statement(v verb, n int) string {
 	if s.own != nil {
 		return s.own.text(s.Dialect)
 	}
-	next := 0
-	parameter := func() string {
-		next++
-		return s.Dialect.Parameter(next)
-	}
 	table := s.Dialect.Table(s.Path)
 	switch v {
 	case change:
@@ -79,7 +78,8 @@ func (s *sink) statement(v verb, n int) string {
 		if len(columns) == 0 {
 			columns = s.Keys // there is nothing to update, but the statement must be valid
 		}
-		return "UPDATE " + table + " SET " + s.equals(columns, 0, ", ") + " WHERE " + s.equals(s.Keys, len(columns), " AND ")
+		assignments := s.equals(columns, 0, ", ")
+		return "UPDATE " + table + " SET " + assignments + " WHERE " + s.equals(s.Keys, len(columns), " AND ")
 	case remove:
 		rows := make([]string, n)
 		for i := range rows {
@@ -87,9 +87,16 @@ func (s *sink) statement(v verb, n int) string {
 		}
 		return "DELETE FROM " + table + " WHERE " + strings.Join(rows, " OR ")
 	}
-	var b strings.Builder
+	return s.insertStatement(n)
+}
+
+// insertStatement returns the INSERT for n rows, which is an upsert if the table has a key.
+func (s *sink) insertStatement(n int) string {
+	d := s.Dialect
 	columns := s.arguments(put)
-	fmt.Fprintf(&b, "INSERT INTO %s (%s)%s VALUES ", table, strings.Join(dialect.QuoteAll(s.Dialect, s.Names(columns)), ", "), s.Dialect.Overriding())
+	names := strings.Join(dialect.QuoteAll(d, s.Names(columns)), ", ")
+	var b strings.Builder
+	fmt.Fprintf(&b, "INSERT INTO %s (%s)%s VALUES ", d.Table(s.Path), names, d.Overriding())
 	for row := range n {
 		if row > 0 {
 			b.WriteString(", ")
@@ -100,7 +107,7 @@ func (s *sink) statement(v verb, n int) string {
 			} else {
 				b.WriteString(", ")
 			}
-			b.WriteString(parameter())
+			b.WriteString(d.Parameter(row*len(columns) + i + 1))
 		}
 		b.WriteByte(')')
 	}
@@ -117,13 +124,13 @@ func (s *sink) equal(column, n int) string {
 	return s.Dialect.Quote(s.Columns[column]) + " = " + s.Dialect.Compared(n, c)
 }
 
-// equals joins the terms for some columns, whose arguments follow some others.
-func (s *sink) equals(columns []int, others int, between string) string {
+// equals joins the terms for some columns. Their arguments follow a number of earlier ones.
+func (s *sink) equals(columns []int, earlier int, separator string) string {
 	terms := make([]string, len(columns))
 	for i, c := range columns {
-		terms[i] = s.equal(c, others+i+1)
+		terms[i] = s.equal(c, earlier+i+1)
 	}
-	return strings.Join(terms, between)
+	return strings.Join(terms, separator)
 }
 
 // prepared is a prepared statement. It bypasses database/sql, which would copy and convert the arguments.
@@ -141,8 +148,8 @@ func (w *tableWriter) prepare(ctx context.Context, v verb, n int) (*prepared, er
 	}
 	width := len(w.s.arguments(v))
 	p := &prepared{args: make([]driver.NamedValue, n*width)}
-	bridged, batches := w.d.(dialect.Bridged)
-	if batches {
+	bridge, bridged := w.d.(dialect.Bridged)
+	if bridged { // the bridge runs the statement for one row n times
 		n = 1
 	}
 	p.text = w.s.statement(v, n)
@@ -156,17 +163,10 @@ func (w *tableWriter) prepare(ctx context.Context, v verb, n int) (*prepared, er
 		p.args[i].Ordinal = i%(n*width) + 1
 	}
 	var err error
-	if batches && v == put && w.s.own == nil {
-		p.stmt, p.text, err = bridged.PrepareInsert(w.conn, &w.s.Target)
+	if bridged && v == put && w.s.own == nil {
+		p.stmt, p.text, err = bridge.PrepareInsert(w.conn, &w.s.Target)
 	} else {
-		err = w.conn.Raw(func(c any) (err error) {
-			if pc, ok := c.(driver.ConnPrepareContext); ok {
-				p.stmt, err = pc.PrepareContext(ctx, p.text)
-			} else {
-				p.stmt, err = c.(driver.Conn).Prepare(p.text)
-			}
-			return err
-		})
+		p.stmt, err = prepareInDriver(ctx, w.conn, p.text)
 	}
 	if err != nil {
 		return nil, dialect.Failed(w.s.Dialect, err, p.text)
@@ -176,6 +176,18 @@ func (w *tableWriter) prepare(ctx context.Context, v verb, n int) (*prepared, er
 	}
 	w.statements[name] = p
 	return p, nil
+}
+
+func prepareInDriver(ctx context.Context, conn *sql.Conn, text string) (stmt driver.Stmt, err error) {
+	err = conn.Raw(func(c any) (err error) {
+		if withContext, ok := c.(driver.ConnPrepareContext); ok {
+			stmt, err = withContext.PrepareContext(ctx, text)
+		} else {
+			stmt, err = c.(driver.Conn).Prepare(text)
+		}
+		return err
+	})
+	return stmt, err
 }
 
 // run executes p with its arguments. The error is that of the driver.

@@ -7,7 +7,11 @@ import (
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/record"
+	"seikan/engine/record/fold"
 )
+
+// The changes of an ordered unit are divided into steps, in the order of the source. Within a step, the order does not
+// matter, so a step is written like any transaction: folded, and in bulk.
 
 // step has consecutive changes of a unit.
 type step struct {
@@ -35,25 +39,32 @@ func (u *unit) changesInOrder() (rows []span) {
 	return rows
 }
 
-// steps divides the changes. A step ends before a key that another table has changed in it. With foreign keys, it has either deletes or none.
+// rowKey identifies a row of a target.
+type rowKey struct {
+	target *tableWriter // see tableRelations.same
+	key    string
+}
+
+// keyChange is the last change of a key, and the step that has it.
+type keyChange struct {
+	step    *step
+	arrival int
+	deleted bool
+}
+
+// steps divides the changes. A step ends before a key that another table has changed in it. With foreign keys, a step
+// has either only deletes or none. With the strategy sourceOrder, each change is a step.
 func (u *unit) steps() (out []*step) {
-	type change struct {
-		step    *step
-		arrival int
-		deleted bool
-	}
-	type rowKey struct {
-		target *tableWriter
-		key    string
-	}
-	l := cmp.Or(u.tables[0].link, &link{})
+	link := u.tables[0].link
+	separatesDeletes := link != nil && link.hasForeignKeys
 	oneByOne := slices.ContainsFunc(u.tables, func(t *tableWriter) bool { return t.strategies.has(sourceOrder) })
-	last, places := map[rowKey]change{}, map[int]int{}
-	keyers := make([]func([]byte, int) ([]byte, bool), len(u.arrivals))
+	keyers := make([]fold.KeyFunc, len(u.arrivals))
 	for i, a := range u.arrivals {
 		keyers[i] = dialect.Keyer(a.batch, a.table.s.Keys)
 	}
-	var current *step
+	last := map[rowKey]keyChange{}
+	spanOf := map[int]int{} // for each arrival, its index in the spans of the current step
+	var current *step       // nil if the next change must begin a step
 	var buf []byte
 	for _, r := range u.changesInOrder() {
 		t, b := u.arrivals[r.arrival].table, u.arrivals[r.arrival].batch
@@ -62,26 +73,35 @@ func (u *unit) steps() (out []*step) {
 		key := rowKey{t.same, string(buf)}
 		before, seen := last[key]
 		seen = seen && len(t.s.Keys) > 0
-		other := seen && u.arrivals[before.arrival].table != t
-		if deletes && other && !before.deleted { // the row has moved to the other table, which has inserted it first
+		inOtherTable := seen && u.arrivals[before.arrival].table != t
+		if deletes && inOtherTable && !before.deleted { // the row has moved to the other table, which inserted it first
 			current = nil
 			continue
 		}
-		move := deletes && b.BeginsUpdate(r.from) && r.to < b.Rows() && t.referenced && t.s.Upserts() && t.holder == nil
-		if current == nil || current.move || move || oneByOne || l.foreign && deletes != current.deletes || before.step == current && (other || seen && before.arrival > r.arrival) {
+		move := deletes && t.movesKey(b, r.from)
+		inLaterBatch := seen && before.arrival > r.arrival // a step writes its batches in the order of their arrival
+		keyConflict := before.step == current && (inOtherTable || inLaterBatch)
+		fits := current != nil && !current.move && (!separatesDeletes || deletes == current.deletes)
+		if !fits || move || keyConflict || oneByOne {
 			current = &step{deletes: deletes, move: move}
 			out = append(out, current)
-			clear(places)
+			clear(spanOf)
 		}
-		last[key] = change{current, r.arrival, deletes}
-		if at, there := places[r.arrival]; there {
-			current.spans[at].to = r.to
+		last[key] = keyChange{current, r.arrival, deletes}
+		if i, found := spanOf[r.arrival]; found {
+			current.spans[i].to = r.to
 		} else {
-			places[r.arrival] = len(current.spans)
+			spanOf[r.arrival] = len(current.spans)
 			current.spans = append(current.spans, r)
 		}
 	}
 	return out
+}
+
+// movesKey reports whether a delete is the old row of an update of a key to which other rows may refer.
+func (w *tableWriter) movesKey(b *record.Batch, row int) bool {
+	isUpdate := b.BeginsUpdate(row) && row+1 < b.Rows()
+	return isUpdate && w.referenced && w.s.Upserts() && w.holder == nil
 }
 
 // writeStep writes parents before their children, and deletes them after.

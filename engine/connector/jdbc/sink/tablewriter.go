@@ -7,6 +7,7 @@ import (
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/record/fold"
 )
 
 // tableWriter writes the rows of one table, inside the transactions of its writer.
@@ -19,33 +20,35 @@ type tableWriter struct {
 	inspect    dialect.Inspect // see inspectPending
 	keysDated  bool            // checkMisreadKeys has passed
 	statements map[string]*prepared
+	bulk       dialect.BulkTable // see bulkTable
+	bulkOf     *sink             // for which bulk was made
+	keys       keyRecorder
 
 	shifts   []shift        // that the writer corrects, see instants.go
 	shiftsOf *record.Schema // the input for which they were found
 
-	pending []*record.Batch
-	rows    int
-	changes bool // the order of the buffered rows matters, see isChanges
-
-	rejected []plugin.DirtyRow // rows rejected in the transaction
-	run      []int             // consecutive rows for the same kind of statement
-	inserts  []dialect.Piece   // rows to insert, of several batches
-	bulk     dialect.BulkTable // see bulkTable
-	bulkOf   *sink
-	warned   bool
-	fold     folding
-	keys     keyRecorder
-
-	strategies strategyUses // adopted for the current transaction, see strategy.go
-
 	tableRelations
-	collisions []collision // see uniqueconflict.go
-	displaced  bool
-
 	held   bool         // s is the table of held rows, see heldrows.go
 	holder *tableWriter // writes the held rows of change data capture, see heldrows_changes.go; or nil
+
+	warnedOfAppends    bool // see verbOf
+	loggedDisplacement bool // see displace
+
+	// These last until the commit.
+	pending    []*record.Batch // the buffered rows; while a step is written, only those of the step
+	rows       int             // number of buffered rows
+	changes    bool            // their order matters, see isChanges
+	strategies strategyUses    // see strategy.go
+	fold       folding
+
+	// These last for one attempt.
+	rejected   []plugin.DirtyRow
+	collisions []collision     // see uniqueconflict.go
+	run        []int           // consecutive rows for the same kind of statement
+	inserts    []dialect.Piece // rows to insert, of several batches
 }
 
+// stages reports whether the job replaces the table's old rows, so that new ones may go to a staging table.
 func (w *tableWriter) stages() bool { return w.stager != nil }
 
 // target returns the sink of the table itself, even while rows are staged.
@@ -64,7 +67,8 @@ func (w *tableWriter) update(f func(s *sink) (*sink, error)) error {
 	}
 	if g := w.stager; g != nil {
 		staged := w.s == g.staging
-		g.table, g.staging = after, after.staging(w.task.JobID)
+		g.table = after
+		g.staging = after.staging(w.task.JobID)
 		if staged {
 			after = g.staging
 		}
@@ -78,7 +82,8 @@ func (w *tableWriter) adapt(info *dialect.TableInfo) error {
 		return err
 	}
 	err := w.setInfo(info)
-	w.described, w.narrow = true, w.s.narrowColumns(info)
+	w.described = true
+	w.narrow = w.s.narrowColumns(info)
 	if w.holder != nil {
 		err = errors.Join(err, w.holder.closeStatements())
 		w.holder = w.newHolder()
@@ -96,7 +101,8 @@ func (w *tableWriter) setInfo(info *dialect.TableInfo) error {
 
 func (s *sink) withInfo(info *dialect.TableInfo) *sink {
 	out := *s
-	out.Info, out.Computed = info, nil
+	out.Info = info
+	out.Computed = nil
 	for i, name := range s.Columns {
 		if slices.ContainsFunc(info.Generated, func(g string) bool { return s.Dialect.SameName(g, name) }) {
 			out.Computed = append(out.Computed, i)
@@ -127,7 +133,7 @@ func (w *tableWriter) closeStatements() (err error) {
 	w.bulkOf = nil
 	w.run = nil
 	w.inserts = nil
-	w.fold.seen = nil
+	w.fold.folder = fold.Batches{}
 	return errors.Join(err, w.forgetKeys())
 }
 
@@ -140,11 +146,13 @@ func (w *tableWriter) committed() {
 		w.holder.committed()
 	}
 	if g := w.stager; g != nil && w.s == g.staging {
-		g.created, g.rows = true, true
+		g.created = true
+		g.rows = true
 	}
 	w.release()
 }
 
+// release drops the buffered rows.
 func (w *tableWriter) release() {
 	for _, b := range w.pending {
 		b.Release()

@@ -21,7 +21,8 @@ func (s *sink) rekeyed(b *record.Batch) *record.Batch {
 	if len(s.Keys) == 0 || !slices.Contains(b.Kinds, record.UpdateBefore) {
 		return b
 	}
-	out, key := b, dialect.Keyer(b, s.Keys)
+	out := b
+	key := dialect.Keyer(b, s.Keys)
 	separate := func(row int) {
 		if out == b {
 			changed := *b
@@ -35,7 +36,7 @@ func (s *sink) rekeyed(b *record.Batch) *record.Batch {
 	for u := range b.Updates() {
 		switch {
 		case b.Kinds[u.Old] != record.UpdateBefore:
-		case u.End-u.Old == 2:
+		case u.End-u.Old == 2: // one old row and one new row
 			var whole bool
 			old, whole = key(old[:0], u.Old)
 			next, _ = key(next[:0], u.New)
@@ -45,7 +46,7 @@ func (s *sink) rekeyed(b *record.Batch) *record.Batch {
 				out.Notes[u.Old].Moved = true
 			}
 		case s.block.mirror: // the rows of LATERAL VIEW, of which some may be gone
-			sides := map[string]int{}
+			sides := map[string]int{} // the kinds that occur with each key, as bits
 			for row := u.Old; row < u.End; row++ {
 				old, _ = key(old[:0], row)
 				sides[string(old)] |= int(b.Kinds[row])
@@ -75,25 +76,33 @@ func (w *tableWriter) updateRow(ctx context.Context, b *record.Batch, row int) e
 	terms, invalid, err := d.ExactAssignments(ctx, w.conn, &some.Target, b, row)
 	if invalid != nil {
 		w.refuse(b, row, invalid)
-	}
-	if err != nil || invalid != nil {
 		return err
 	}
-	refused := len(w.rejected) + len(w.fold.apart)
-	if err := w.writeRun(ctx, b, change, []int{row}); err != nil || terms == nil || len(w.rejected)+len(w.fold.apart) > refused {
+	if err != nil {
 		return err
+	}
+	known := w.refusals()
+	if err := w.writeRun(ctx, b, change, []int{row}); err != nil {
+		return err
+	}
+	if terms == nil || w.refusals() > known {
+		return nil
 	}
 	key, err := w.values(b, row, some.Keys)
 	if err != nil {
 		return err
 	}
 	update := "UPDATE " + w.d.Table(some.Path) + " SET "
-	_, err = w.conn.ExecContext(ctx, update+strings.Join(terms, ", ")+" WHERE "+some.equals(some.Keys, 0, " AND "), key...)
+	statement := update + strings.Join(terms, ", ") + " WHERE " + some.equals(some.Keys, 0, " AND ")
+	_, err = w.conn.ExecContext(ctx, statement, key...)
 	return dialect.Failed(w.d, err, update+"…")
 }
 
-// moveRow gives a row of the table the key of the next row of b, so that foreign keys do what they did in the source. It returns false if
-// the database refuses that.
+// refusals returns a number that grows when a row is rejected or set apart.
+func (w *tableWriter) refusals() int { return len(w.rejected) + len(w.fold.apart) }
+
+// moveRow gives a row of the table the key of the next row of b, so that foreign keys do what they did in the source.
+// It returns false if the database refuses that.
 func (w *tableWriter) moveRow(ctx context.Context, b *record.Batch, row int) (bool, error) {
 	s := w.s
 	old, oldInvalid := w.values(b, row, s.Keys)
@@ -104,12 +113,13 @@ func (w *tableWriter) moveRow(ctx context.Context, b *record.Batch, row int) (bo
 	if err := w.exec(ctx, "SAVEPOINT seikan_move"); err != nil {
 		return false, err
 	}
-	statement := "UPDATE " + w.d.Table(s.Path) + " SET " + s.equals(s.Keys, 0, ", ") + " WHERE " + s.equals(s.Keys, len(s.Keys), " AND ")
+	assignments := s.equals(s.Keys, 0, ", ")
+	statement := "UPDATE " + w.d.Table(s.Path) + " SET " + assignments + " WHERE " + s.equals(s.Keys, len(s.Keys), " AND ")
 	_, err := w.conn.ExecContext(ctx, statement, append(next, old...)...)
-	switch kind := w.d.Classify(err); {
-	case err == nil:
+	if err == nil {
 		return true, w.exec(ctx, "RELEASE SAVEPOINT seikan_move")
-	case kind == dialect.RejectedRow || kind == dialect.Permanent:
+	}
+	if kind := w.d.Classify(err); kind == dialect.RejectedRow || kind == dialect.Permanent {
 		return false, w.exec(ctx, "ROLLBACK TO SAVEPOINT seikan_move")
 	}
 	return false, dialect.Failed(w.d, err, statement)

@@ -31,12 +31,13 @@ func (w *tableWriter) begin(ctx context.Context) error {
 		w.strategies.add(savepointPerStatement)
 	}
 	survivesRefusal := w.strategies.has(savepointPerStatement) || !w.d.Traits().AbortsOnError
-	if w.d.Traits().Savepoints && survivesRefusal { // see transactionOpen
+	if w.d.Traits().Savepoints && survivesRefusal { // see continueAfter
 		return w.exec(ctx, "SAVEPOINT seikan_rows")
 	}
 	return nil
 }
 
+// writePending writes the rows in pending, after begin.
 func (w *tableWriter) writePending(ctx context.Context) error {
 	if w.holder != nil {
 		return w.writeHeld(ctx)
@@ -69,29 +70,29 @@ func (w *tableWriter) savepoint(ctx context.Context) error {
 	return w.exec(ctx, "RELEASE SAVEPOINT seikan_rows; SAVEPOINT seikan_rows")
 }
 
-// attempt executes a statement.
-func (w *tableWriter) attempt(ctx context.Context, p *prepared) error {
+// execute runs a statement. It returns the driver's error, or a *strategyChange.
+func (w *tableWriter) execute(ctx context.Context, p *prepared) error {
 	if err := w.savepoint(ctx); err != nil {
 		return err
 	}
-	_, err := p.run(ctx, w.s.Dialect)
-	if err == nil || w.s.Dialect.Classify(err) != dialect.RejectedRow {
+	_, err := p.run(ctx, w.d)
+	if err == nil || w.d.Classify(err) != dialect.RejectedRow {
 		return err
 	}
 	return w.escalateRefusal(err)
 }
 
-// transactionOpen checks that the transaction is still open after a failed statement. With SQLite's ON CONFLICT ROLLBACK
-// it is not, and further statements would be committed one by one.
-func (w *tableWriter) transactionOpen(ctx context.Context, cause error) error {
-	if !w.s.Dialect.Traits().Savepoints {
-		if !w.s.Dialect.Traits().AbortsOnError {
-			return nil
-		}
-		return fmt.Errorf("%w; %s has no savepoints, so no row of the transaction can be skipped", cause, w.s.Dialect.Name())
-	}
-	if w.s.Dialect.Traits().AbortsOnError {
+// continueAfter makes the transaction usable again after a refused statement, or fails if it is lost. With SQLite's
+// ON CONFLICT ROLLBACK it is lost, and further statements would be committed one by one.
+func (w *tableWriter) continueAfter(ctx context.Context, cause error) error {
+	savepoints, aborted := w.d.Traits().Savepoints, w.d.Traits().AbortsOnError
+	switch {
+	case aborted && savepoints:
 		return w.exec(ctx, "ROLLBACK TO SAVEPOINT seikan_rows")
+	case aborted:
+		return fmt.Errorf("%w; %s has no savepoints, so no row of the transaction can be skipped", cause, w.d.Name())
+	case !savepoints:
+		return nil
 	}
 	if err := w.exec(ctx, "RELEASE SAVEPOINT seikan_rows"); err != nil {
 		return fmt.Errorf("%w; the database has rolled back the whole transaction, so individual rows cannot be skipped", cause)
@@ -103,9 +104,10 @@ func (w *tableWriter) transactionOpen(ctx context.Context, cause error) error {
 func (w *tableWriter) verbOf(b *record.Batch, i int) (verb, bool) {
 	s := w.s
 	if len(s.Keys) == 0 {
-		if k := b.Kind(i); k != record.Insert && k != record.UpdateAfter && !w.warned {
-			w.warned = true
-			w.task.Log.Warn("the table has no key: every change is appended as a new row", "table", s.table(), "kind", k.Short())
+		kind := b.Kind(i)
+		if kind != record.Insert && kind != record.UpdateAfter && !w.warnedOfAppends {
+			w.warnedOfAppends = true
+			w.task.Log.Warn("the table has no key: every change is appended as a new row", "table", s.table(), "kind", kind.Short())
 		}
 		return put, true
 	}
@@ -115,7 +117,8 @@ func (w *tableWriter) verbOf(b *record.Batch, i int) (verb, bool) {
 	case record.Delete:
 		return remove, true
 	case record.UpdateAfter:
-		if !s.Upsert && !s.InsertOnly || b.Note(i).Unchanged != nil {
+		putsUpdates := s.Upsert || s.InsertOnly
+		if !putsUpdates || b.Note(i).Unchanged != nil {
 			return change, true
 		}
 	}
@@ -136,8 +139,8 @@ func (w *tableWriter) writeBatch(ctx context.Context, b *record.Batch) error {
 	w.run = w.run[:0]
 	current := put
 	for i := range b.Rows() {
-		v, any := w.verbOf(b, i)
-		if !any {
+		v, written := w.verbOf(b, i)
+		if !written {
 			continue
 		}
 		if v != current && len(w.run) > 0 {
@@ -158,10 +161,10 @@ func (w *tableWriter) endRun(ctx context.Context, b *record.Batch, v verb) error
 		return nil
 	}
 	w.run = nil
-	if v == put && b.Kinds != nil && len(w.s.Keys) > 0 && w.s.Upsert && !w.s.InsertOnly {
-		rows = dialect.LastOfEach(b, w.s.Keys, rows)
-	}
 	if v == put {
+		if w.s.Upserts() {
+			rows = dialect.LastOfEach(b, w.s.Keys, rows)
+		}
 		w.inserts = append(w.inserts, dialect.Piece{Batch: b, Rows: rows})
 		return nil
 	}
@@ -169,7 +172,9 @@ func (w *tableWriter) endRun(ctx context.Context, b *record.Batch, v verb) error
 		return err
 	}
 	w.run = rows[:0]
-	if _, exact := w.d.(dialect.ExactAssigner); v == remove || b.Notes == nil && !exact {
+	_, assignsExactly := w.d.(dialect.ExactAssigner)
+	statementsDiffer := b.Notes != nil || assignsExactly
+	if v == remove || !statementsDiffer {
 		return w.writeRun(ctx, b, v, rows)
 	}
 	for _, row := range rows {
@@ -180,12 +185,13 @@ func (w *tableWriter) endRun(ctx context.Context, b *record.Batch, v verb) error
 	return nil
 }
 
+// writeRun writes rows with statements of one kind, each for as many rows as possible.
 func (w *tableWriter) writeRun(ctx context.Context, b *record.Batch, v verb, rows []int) error {
 	binding, err := w.bind(b, v)
 	if err != nil {
 		return err
 	}
-	if v != put { // insert has tested those
+	if v != put { // insert has tested its rows
 		rows = w.exactRows(b, v, rows)
 	}
 	sizes := w.s.rowsPerStatement(v)
@@ -198,32 +204,13 @@ func (w *tableWriter) writeRun(ctx context.Context, b *record.Batch, v verb, row
 		if err != nil {
 			return err
 		}
-		used, err := binding.fill(p, n, &rows)
+		bound := binding.fill(p, n, &rows)
+		if len(bound) == n {
+			err = binding.writeTogether(ctx, v, p, bound)
+		} else { // invalid rows have left too few for the statement
+			err = binding.oneByOne(ctx, v, bound)
+		}
 		if err != nil {
-			return err
-		}
-		if len(used) == n {
-			if err = w.attempt(ctx, p); err == nil {
-				continue
-			}
-			if isStrategyChange(err) {
-				return err
-			}
-			if n == 1 {
-				if err := binding.refused(ctx, used[0], p, err); err != nil {
-					return err
-				}
-				continue
-			}
-			cause := dialect.Failed(w.s.Dialect, err, p.text)
-			if w.s.Dialect.Classify(err) != dialect.RejectedRow {
-				return cause
-			}
-			if err := w.transactionOpen(ctx, cause); err != nil {
-				return err
-			}
-		}
-		if err := binding.oneByOne(ctx, v, used); err != nil {
 			return err
 		}
 	}

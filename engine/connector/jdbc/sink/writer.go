@@ -20,8 +20,8 @@ const (
 	transactionBytes = 32 << 20
 )
 
-// writer collects the batches of all its tables and writes them in shared transactions, table by table. No transaction stays open between
-// calls: with SQLite's single write lock, all other writers would wait for this writer's input.
+// writer collects the batches of all its tables and writes them in shared transactions, table by table. No transaction
+// stays open between calls: with SQLite's single write lock, all other writers would wait for this writer's input.
 type writer struct {
 	*session
 	first     *sink // see joined
@@ -36,14 +36,14 @@ type writer struct {
 	open    map[*tableWriter]bool // tables that may have prepared statements and buffers
 
 	arrivals  []bufferedBatch // the buffered batches
-	window    int             // of the next one
-	changes   bool            // their order matters
-	continues bool            // they end within a transaction of the source
+	window    int             // that the next batch gets, see bufferedBatch
+	changes   bool            // the order of the buffered rows matters
+	continues bool            // the buffered rows end within a transaction of the source
 	tied      bool            // the ties of the tables are known
 
 	postponed bool   // see postponeLinked
 	log       string // the split for which the holders are known, see heldrows_changes.go
-	holds     bool   // a table has one
+	holds     bool   // a table has a holder
 
 	actions []action // see prune.go
 
@@ -129,13 +129,16 @@ func (w *writer) Write(ctx context.Context, table int, b *record.Batch) error {
 			return err
 		}
 	}
-	if table != plugin.AllTables && w.tables[table].rows == 0 && len(w.waiting) >= tablesPerTransaction && !w.continues && !w.positions.WithinBatch() {
+	addsTable := table != plugin.AllTables && w.tables[table].rows == 0
+	if addsTable && len(w.waiting) >= tablesPerTransaction && w.mayCommit() {
 		if err := w.flush(ctx); err != nil {
 			return err
 		}
 	}
 	limit := int64(transactionBytes)
-	if b.Continues && b.Data != nil && !b.To.After(b.From) { // the next batch has rows of another table that came between these
+	// The next batch of the same window has rows of another table that came between these.
+	windowContinues := b.Continues && b.Data != nil && !b.To.After(b.From)
+	if windowContinues {
 		limit *= 2
 	} else {
 		defer func() { w.window++ }()
@@ -147,6 +150,9 @@ func (w *writer) Write(ctx context.Context, table int, b *record.Batch) error {
 	w.add(table, b)
 	return w.flushIfFull(ctx, b)
 }
+
+// mayCommit reports whether the buffered rows end with a whole batch and a whole transaction of the source.
+func (w *writer) mayCommit() bool { return !w.continues && !w.positions.WithinBatch() }
 
 // add buffers the rows of b.
 func (w *writer) add(table int, b *record.Batch) {
@@ -199,20 +205,27 @@ func (w *writer) Prepare(ctx context.Context, barrier record.Barrier) ([]plugin.
 			continue
 		}
 		var err error
-		if last { // without rows, the old ones are replaced by nothing
-			if err = w.revive(ctx); err == nil {
-				err = t.openStaging(ctx)
-			}
-		}
-		if err == nil {
-			out[i], err = t.stager.prepared(barrier, last)
-		}
+		out[i], err = w.prepareStaged(ctx, t, barrier, last)
 		if err != nil {
 			w.failed = true
 			return nil, fmt.Errorf("table %s: %w", t.s.table(), err)
 		}
 	}
 	return out, nil
+}
+
+// prepareStaged returns what the committer must publish of a table. last says that it must publish even no rows, which
+// takes an empty staging table.
+func (w *writer) prepareStaged(ctx context.Context, t *tableWriter, barrier record.Barrier, last bool) (plugin.Prepared, error) {
+	if last {
+		if err := w.revive(ctx); err != nil {
+			return plugin.Prepared{}, err
+		}
+		if err := t.openStaging(ctx); err != nil {
+			return plugin.Prepared{}, err
+		}
+	}
+	return t.stager.prepared(barrier, last)
 }
 
 // Flush implements plugin.Flusher.
