@@ -3,6 +3,7 @@ package fit
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/apache/arrow-go/v18/arrow/array"
@@ -32,6 +33,37 @@ func TestASliceRejectsOnlyItsOwnRows(t *testing.T) {
 		out, _ := to.Convert(array.NewSlice(b.NewArray(), 1, 4), from, func(row int, _ error) { rejected = append(rejected, row) })
 		if last := string(textvalue.AppendJSON(nil, to.Type, out, 2)); !slices.Equal(rejected, []int{1}) || last != fmt.Sprintf(format, -128) {
 			t.Errorf("%s: rows %v are rejected, and the last is %s", from, rejected, last)
+		}
+	}
+}
+
+func TestOnlyWholeNumbersInRangeBecomeIntegers(t *testing.T) {
+	for _, c := range []struct{ from, values, to, want string }{ // ! is a rejected row
+		{"bigint", `[127, 128, null, -128, -129]`, "tinyint", "127 ! (null) -128 !"},
+		{"int", `[32767, 32768]`, "smallint", "32767 !"},
+		{"bigint", `[2147483647, 2147483648]`, "int", "2147483647 !"},
+		{"tinyint", `[-1, null]`, "bigint", "-1 (null)"},
+		{"boolean", `[true, false, null]`, "int", "1 0 (null)"},
+		{"int", `[0, 1, 2, -1, null]`, "boolean", "false true ! ! (null)"},
+		{"double", `[2, 2.5, 1e19]`, "bigint", "2 ! !"},
+		{"decimal(5,2)", `["2.00", "2.01"]`, "int", "2 !"},
+		{"string", `["7", "07", "x", null]`, "int", "7 ! ! (null)"},
+		{"null", `[null]`, "int", "(null)"},
+	} {
+		from := typeOf(t, c.from)
+		to := Of("c", typeOf(t, c.to))
+		rejected := map[int]bool{}
+		out, _ := to.Convert(fromJSON(t, from.Arrow(), c.values), from, func(row int, _ error) { rejected[row] = true })
+		var got []string
+		for row := range out.Len() {
+			if rejected[row] {
+				got = append(got, "!")
+			} else {
+				got = append(got, out.ValueStr(row))
+			}
+		}
+		if !slices.Equal(got, strings.Fields(c.want)) {
+			t.Errorf("%s %s as %s: got %v, want %s", c.from, c.values, c.to, got, c.want)
 		}
 	}
 }

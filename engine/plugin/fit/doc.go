@@ -8,6 +8,7 @@
 //   - NewConverter (converter.go) converts any Arrow array, such as a column of a file, to a declared type. It refuses
 //     values that are out of range. Like a cast, it rounds to the nearest FLOAT or DOUBLE, and drops the parts of a
 //     time that the type lacks.
+//   - Precision (precision.go) converts nothing. It finds the values that a database would round when it converts them.
 //
 // Column and NewConverter share the loops in arrays.go and integers.go. Shift and Rezone (zone.go) correct local times
 // that a source and a target interpret in different zones.

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 )
 
@@ -172,12 +173,12 @@ var synonyms = map[string]string{"number": "decimal", "dec": "decimal", "money":
 	"float4": "real", "binary_float": "real", "float8": "double", "binary_double": "double",
 	"varchar2": "varchar", "nvarchar": "varchar", "nvarchar2": "varchar", "datetime2": "timestamp", "datetimeoffset": "timestamp", "smalldatetime": "timestamp", "seconddate": "timestamp"}
 
-func (d *database) Precision(declared string) dialect.Precision {
+func (d *database) Precision(declared string) fit.Precision {
 	name := baseName(declared)
 	known := cmp.Or(synonyms[name], name)
 	switch {
 	case name == "date" && d.product == oracle:
-		return dialect.Precision{Kind: record.Timestamp}
+		return fit.Precision{Kind: record.Timestamp}
 	case name == "float" && d.product != mysql:
 		known = "double"
 	}

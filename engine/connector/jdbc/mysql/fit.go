@@ -84,16 +84,16 @@ func (s storage) inRecord() int {
 }
 
 // Fit implements dialect.TableFitter.
-func (server) Fit(t *dialect.Layout) []string { return fit(t) }
+func (server) Fit(t *dialect.Layout) []string { return fitLayout(t) }
 
 // Fit implements dialect.TableFitter. A table that fits MySQL fits TiDB.
-func (tidbDialect) Fit(t *dialect.Layout) []string { return fit(t) }
+func (tidbDialect) Fit(t *dialect.Layout) []string { return fitLayout(t) }
 
 // Fit implements dialect.TableFitter. A table that fits MySQL fits OceanBase.
-func (oceanbaseDialect) Fit(t *dialect.Layout) []string { return fit(t) }
+func (oceanbaseDialect) Fit(t *dialect.Layout) []string { return fitLayout(t) }
 
-// fit makes a column shorter than in the source only if it is in the key.
-func fit(t *dialect.Layout) (warnings []string) {
+// fitLayout makes a column shorter than in the source only if it is in the key.
+func fitLayout(t *dialect.Layout) (warnings []string) {
 	for _, i := range t.Key {
 		if c := &t.Columns[i]; c.Type == "JSON" && !c.Fixed { // which no index takes
 			c.Type = "LONGTEXT"

@@ -1,9 +1,12 @@
 package mysql
 
-import "seikan/engine/connector/jdbc/dialect"
+import (
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/plugin/fit"
+)
 
 // Precision implements dialect.Rounder. The server rounds in the strict SQL mode, too.
-func (d server) Precision(declared string) dialect.Precision {
+func (d server) Precision(declared string) fit.Precision {
 	p := dialect.PrecisionOf(declared, 0)
 	p.Zone = d.target.Zone
 	return p

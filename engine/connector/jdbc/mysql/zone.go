@@ -10,7 +10,7 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
-	typefit "seikan/engine/plugin/fit"
+	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 )
 
@@ -24,7 +24,7 @@ func (c *mysqlConn) setZone(ctx context.Context, zone *time.Location) error {
 	if !errors.As(err, new(*mysql.MySQLError)) {
 		return err
 	}
-	if typefit.OffsetVaries(zone) {
+	if fit.OffsetVaries(zone) {
 		c.zoneErr = fmt.Errorf("serverTimezone is %s, which the server does not know; load the time zones into it with mysql_tzinfo_to_sql", zone)
 	}
 	now := time.Now().In(zone)

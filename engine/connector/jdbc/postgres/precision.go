@@ -4,10 +4,11 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/plugin/fit"
 )
 
 // Precision implements dialect.Rounder.
-func (d server) Precision(declared string) dialect.Precision {
+func (d server) Precision(declared string) fit.Precision {
 	p := dialect.PrecisionOf(declared, 6)
 	p.Array = strings.HasSuffix(declared, "[]")
 	p.Zone = d.target.Zone

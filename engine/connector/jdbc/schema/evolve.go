@@ -11,6 +11,7 @@ import (
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/foundation/retry"
+	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 )
 
@@ -72,7 +73,7 @@ func (s *Table) widening(ctx context.Context, conn *sql.Conn, info *dialect.Tabl
 
 // widened returns a stored column with a type that holds the values of an input column, and whether that is another type.
 func (s *Table) widened(stored, in record.Column) (wide record.Column, needed bool) {
-	var kept dialect.Precision
+	var kept fit.Precision
 	if d, ok := s.Dialect.(dialect.Rounder); ok {
 		kept = d.Precision(stored.Source)
 	}

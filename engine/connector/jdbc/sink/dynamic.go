@@ -8,11 +8,12 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 )
 
 // literalTest applies a test to the texts in a column of literals and, if integers is set, to the digits of its integers.
-func (s *sink) literalTest(c record.Column, test func(text []byte) bool, integers bool) valueTest {
+func (s *sink) literalTest(c record.Column, test fit.TextTest, integers bool) fit.ValueTest {
 	stored := s.Dialect.(dialect.DynamicTyper).Stored(c)
 	var buf []byte
 	return func(column arrow.Array, row int) bool {

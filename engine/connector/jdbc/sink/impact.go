@@ -94,7 +94,7 @@ func (s *sink) Inspect(ctx context.Context) (plugin.TargetInfo, error) {
 	out := plugin.TargetInfo{Holds: func(t record.Type) bool {
 		d, rounds := s.Dialect.(dialect.Rounder)
 		declared, err := s.Dialect.Declare(record.Column{Type: t})
-		return err == nil && (!rounds || !t.Nanos() && t.Kind != record.Decimal || exactTest(t, d.Precision(declared)) == nil)
+		return err == nil && (!rounds || !t.Nanos() && t.Kind != record.Decimal || d.Precision(declared).Test(t) == nil)
 	}}
 	out.NumberDigits = s.Dialect.Traits().NumberDigits
 	c := s.c

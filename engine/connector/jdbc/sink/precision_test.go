@@ -44,7 +44,7 @@ func TestValuesThatAColumnWouldRoundAreFound(t *testing.T) {
 		in := jdbctest.SchemaOf("v " + c.input)
 		p := dialect.PrecisionOf(c.declared, 0)
 		p.Array = strings.HasSuffix(c.declared, "[]")
-		test := exactTest(in.Columns[0].Type, p)
+		test := p.Test(in.Columns[0].Type)
 		if (test == nil) != (c.rounded == "") {
 			t.Errorf("%s in %s: tested = %v", c.input, c.declared, test != nil)
 		} else if test != nil {

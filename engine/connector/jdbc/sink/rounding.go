@@ -6,10 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/apache/arrow-go/v18/arrow"
-	"github.com/apache/arrow-go/v18/arrow/array"
-
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
 )
@@ -26,7 +24,7 @@ type narrowColumn struct {
 	index    int    // of the input column
 	declared string // type in the target
 	length   int    // of a varchar, or 0
-	exact    valueTest
+	exact    fit.ValueTest
 	allowed  bool // such values are written, with one warning
 	warned   bool
 
@@ -40,43 +38,66 @@ func (s *sink) narrowColumns(info *dialect.TableInfo) (out []*narrowColumn) {
 		return nil
 	}
 	for _, i := range s.Stored() {
-		in, declared := s.Input.Columns[i], ""
-		var stored *record.Column
-		if info == nil {
-			declared, _ = s.Dialect.Declare(s.WithoutForeignType(in)) // see supports
-			declared = cmp.Or(in.Sink, declared)
-		} else if stored = s.StoredColumn(info, i); stored != nil {
-			declared = stored.Source
-		}
-		if s.keepsType(i, declared) || in.Type.Kind == record.String && s.WithoutForeignType(in).Source == declared { // the values have this very type
+		in := s.Input.Columns[i]
+		declared, stored := s.declaredType(info, i)
+		isTextOfDeclaredType := in.Type.Kind == record.String && s.WithoutForeignType(in).Source == declared
+		if s.keepsType(i, declared) || isTextOfDeclaredType {
 			continue
 		}
 		p := d.Precision(declared)
-		exact := exactTest(in.Type, p)
-		if exact != nil && dialect.HasLiterals(s.Dialect, in) {
-			exact = s.literalTest(in, textTest(p), true)
-		}
-		if print := dialect.SpecialPrinterOf(s.Dialect, in); exact != nil && print != nil {
-			exact = orSpecial(exact, print)
-		}
-		if exact != nil {
-			allowed := s.rounding == roundAllow || s.rounding == roundAuto && !slices.Contains(s.Keys, i) && usualRounding(in.Type, p, s.Input.Catalog != "" && in.Source != "")
-			c := &narrowColumn{index: i, declared: declared, exact: exact, allowed: allowed}
-			if p.Kind == record.String {
-				c.length = p.Scale
-			}
+		if c := s.roundingTest(i, declared, p); c != nil {
 			out = append(out, c)
 		}
-		if s.rounding == roundReject && in.Type.Kind == record.String && in.Numeral == nil && p.Kind == record.Decimal && !slices.Contains(s.Keys, i) && stored != nil && stored.Type.Kind.Numeric() {
-			out = append(out, &narrowColumn{index: i, declared: declared, exact: func(column arrow.Array, row int) bool { // leading zeros
-				return textvalue.Exact.Allows(&record.Type{Kind: record.Decimal}, dialect.ViewBytes(column.(*array.String).Value(row)), textvalue.Untyped)
-			}})
-		}
-		if slices.Contains(s.Keys, i) {
+		textBecomesNumber := in.Type.Kind == record.String && in.Numeral == nil &&
+			p.Kind == record.Decimal && stored != nil && stored.Type.Kind.Numeric()
+		switch {
+		case slices.Contains(s.Keys, i):
 			out = append(out, s.numericKeyTests(i, stored, declared, p)...)
+		case textBecomesNumber && s.rounding == roundReject:
+			out = append(out, &narrowColumn{index: i, declared: declared, exact: fit.TextTest(fit.Unpadded).OnStrings()})
 		}
 	}
 	return out
+}
+
+// declaredType returns the type of the column that input column i is written to, and its definition if it exists.
+func (s *sink) declaredType(info *dialect.TableInfo, i int) (declared string, stored *record.Column) {
+	if info == nil {
+		in := s.Input.Columns[i]
+		declared, _ = s.Dialect.Declare(s.WithoutForeignType(in)) // see supports
+		return cmp.Or(in.Sink, declared), nil
+	}
+	if stored = s.StoredColumn(info, i); stored == nil {
+		return "", nil
+	}
+	return stored.Source, stored
+}
+
+// roundingTest returns the test for the values of input column i in a column of precision p, or nil if none is rounded.
+func (s *sink) roundingTest(i int, declared string, p fit.Precision) *narrowColumn {
+	in := s.Input.Columns[i]
+	exact := p.Test(in.Type)
+	if exact == nil {
+		return nil
+	}
+	if dialect.HasLiterals(s.Dialect, in) {
+		exact = s.literalTest(in, p.TextTest(), true)
+	}
+	if format := dialect.SpecialPrinterOf(s.Dialect, in); format != nil {
+		exact = exact.OrNotFinite(format)
+	}
+	c := &narrowColumn{index: i, declared: declared, exact: exact}
+	switch s.rounding {
+	case roundAllow:
+		c.allowed = true
+	case roundAuto:
+		fromDatabase := s.Input.Catalog != "" && in.Source != ""
+		c.allowed = !slices.Contains(s.Keys, i) && usualRounding(in.Type, p, fromDatabase)
+	}
+	if p.Kind == record.String {
+		c.length = p.Scale
+	}
+	return c
 }
 
 // keepsType reports whether input column i is read verbatim from a column that is declared in this way.
@@ -86,7 +107,7 @@ func (s *sink) keepsType(i int, declared string) bool {
 
 // usualRounding reports whether the digits that a column drops are likely to come from the input's type rather than from its data: those of
 // floating-point numbers in a DECIMAL and, unless a database has stored them, those of a DOUBLE in a FLOAT and fractional seconds.
-func usualRounding(t record.Type, p dialect.Precision, stored bool) bool {
+func usualRounding(t record.Type, p fit.Precision, stored bool) bool {
 	switch t.Kind {
 	case record.Float, record.Double:
 		return p.Fixed && p.Scale > 0 || !p.Fixed && !stored

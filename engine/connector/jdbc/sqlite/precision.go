@@ -1,15 +1,15 @@
 package sqlite
 
 import (
-	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 )
 
 // Precision implements dialect.Rounder. SQLite ignores declared sizes, so only the affinity counts.
-func (files) Precision(declared string) dialect.Precision {
+func (files) Precision(declared string) fit.Precision {
 	a := affinityOf(declared)
 	if !a.makesNumbers() {
-		return dialect.Precision{}
+		return fit.Precision{}
 	}
-	return dialect.Precision{Kind: record.Decimal, Bits: 64, Integers: a == numericAffinity}
+	return fit.Precision{Kind: record.Decimal, Bits: 64, Integers: a == numericAffinity}
 }
