@@ -10,7 +10,6 @@ import (
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
-	"seikan/engine/record/javacompat/regex"
 )
 
 // TransformNode is a transform. Transforms[i] is vertex i+1 of its pipeline.
@@ -235,75 +234,4 @@ func difference(a, b *record.Schema) string {
 		}
 	}
 	return fmt.Sprintf("one has the column %s, another does not", b.Columns[len(a.Columns)].Name)
-}
-
-// tableChoice says which options of a transform's block apply to each table: an entry of table_transform, those of the block
-// itself, or none.
-type tableChoice struct {
-	options  []*option.Values // as many as tables
-	warnings conf.Diagnostics
-}
-
-func chooseTables(o *option.Values, tables []*record.Schema) (*tableChoice, error) {
-	out := &tableChoice{options: make([]*option.Values, len(tables))}
-	names := make([]string, len(tables))
-	for i, t := range tables {
-		names[i] = t.Table()
-	}
-	matched, err := out.pattern(o, names)
-	if err != nil {
-		return nil, err
-	}
-	for _, single := range o.Objects(plugin.TableTransform) {
-		path := single.String(plugin.TablePath)
-		i := slices.Index(names, path)
-		if i < 0 {
-			single.ReadAll()
-			label := "the tables are " + strings.Join(names, ", ")
-			if near := option.Nearest(path, names); near != "" {
-				label = fmt.Sprintf("did you mean %q?", near)
-			}
-			out.warn(single, plugin.TablePath, label, "no table %q reaches this transform", path)
-			continue
-		}
-		out.options[i] = single
-	}
-	if !slices.Contains(out.options, o) {
-		o.ReadAll()
-		if matched && len(o.Objects(plugin.TableTransform)) > 0 && !o.Partial() {
-			out.warn(o, plugin.TableTransform, "each table has options of its own", "the other options of %s apply to no table", o.Owner())
-		}
-	}
-	return out, nil
-}
-
-// pattern applies the options of the block to the tables that table_match_regex matches.
-func (c *tableChoice) pattern(o *option.Values, names []string) (matched bool, err error) {
-	text := o.String(plugin.TableMatchRegex)
-	re, err := regex.Full(text, 0)
-	if err != nil {
-		return false, o.Problem(plugin.TableMatchRegex, "", "%s", err)
-	}
-	for i, name := range names {
-		ok := !o.Given(plugin.TableMatchRegex)
-		if !ok {
-			if ok, err = re.Match(name); err != nil {
-				return false, o.Problem(plugin.TableMatchRegex, "", "%s", err)
-			}
-		}
-		matched = matched || ok
-		if ok && !o.Partial() {
-			c.options[i] = o
-		}
-	}
-	if !matched {
-		c.warn(o, plugin.TableMatchRegex, "the tables are "+strings.Join(names, ", "), "the pattern matches no table, so all of them pass unchanged")
-	}
-	return matched, nil
-}
-
-func (c *tableChoice) warn(o *option.Values, key, label, format string, args ...any) {
-	p := o.Problem(key, label, format, args...)
-	p.Code, p.Warning = "CFG-013", true
-	c.warnings.Add(p)
 }

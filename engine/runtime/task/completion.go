@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"time"
 
 	"seikan/engine/plugin"
 )
@@ -38,5 +39,20 @@ func (pc *PipelineCoordinator) reportSkipped(skipped plugin.SkippedObjects) {
 		pc.cfg.Skipped(skipped)
 	default:
 		LogSkipped(pc.cfg.Log, skipped)
+	}
+}
+
+// removeNotes tells the sinks that the pipeline has finished. The job does not wait for them for long.
+func (pc *PipelineCoordinator) removeNotes(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
+	defer cancel()
+	for _, s := range pc.sinks() {
+		for _, g := range s.Groups() {
+			if f, ok := g.Joined.(plugin.Finisher); ok {
+				if err := f.Finished(ctx, pc.task(s.Action)); err != nil {
+					pc.cfg.Log.Info("the job's bookkeeping could not be removed from its target", "sink", s.Action, "error", err)
+				}
+			}
+		}
 	}
 }

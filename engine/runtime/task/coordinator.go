@@ -73,12 +73,6 @@ type PipelineCoordinator struct {
 	answers  map[int]map[string]int64 // counters in each subtask's newest ack
 }
 
-// target is one table of one sink.
-type target struct {
-	sink  int
-	table string
-}
-
 // NewPipelineCoordinator makes a coordinator; nothing is opened before Prepare.
 func NewPipelineCoordinator(cfg CoordinatorConfig) *PipelineCoordinator {
 	if cfg.Manifest == nil {
@@ -232,21 +226,6 @@ func (pc *PipelineCoordinator) Run(ctx context.Context) (kind record.BarrierKind
 	return kind, err
 }
 
-// removeNotes tells the sinks that the pipeline has finished. The job does not wait for them for long.
-func (pc *PipelineCoordinator) removeNotes(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
-	defer cancel()
-	for _, s := range pc.sinks() {
-		for _, g := range s.Groups() {
-			if f, ok := g.Joined.(plugin.Finisher); ok {
-				if err := f.Finished(ctx, pc.task(s.Action)); err != nil {
-					pc.cfg.Log.Info("the job's bookkeeping could not be removed from its target", "sink", s.Action, "error", err)
-				}
-			}
-		}
-	}
-}
-
 func (pc *PipelineCoordinator) run(ctx context.Context) (kind record.BarrierKind, err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -354,15 +333,6 @@ func (pc *PipelineCoordinator) task(action string) plugin.Task {
 	return t
 }
 
-func byTarget(commits []checkpoint.Commit) map[target][]checkpoint.Commit {
-	out := map[target][]checkpoint.Commit{}
-	for _, c := range commits {
-		key := target{c.Sink, c.Table}
-		out[key] = append(out[key], c)
-	}
-	return out
-}
-
 func (pc *PipelineCoordinator) each(f func(s SubtaskHandle)) {
 	pc.mu.Lock()
 	subtasks := slices.Clone(pc.subtasks)
@@ -392,39 +362,6 @@ func (pc *PipelineCoordinator) Complete(id int64) {
 	pc.enumeration.complete(id)
 	pc.enumeration.reports.complete(id)
 	replace(pc.completed, id)
-}
-
-// Committed tells the subtasks of a checkpoint. They learn of it no earlier, because readers then acknowledge its rows to their
-// source, and a new job would skip rows that were never published. (checkpoint.Tasks)
-func (pc *PipelineCoordinator) Committed(id int64) {
-	pc.each(func(s SubtaskHandle) { s.Complete(id) })
-}
-
-// Commit makes prepared work visible in the sinks. (checkpoint.Tasks)
-func (pc *PipelineCoordinator) Commit(ctx context.Context, commits []checkpoint.Commit) error {
-	err := CatchPanic(pc.cfg.Log, func() error { return pc.commit(ctx, commits) })
-	if errors.Is(err, errBug) { // else it would be retried forever
-		return retry.Permanent(err)
-	}
-	return err
-}
-
-func (pc *PipelineCoordinator) commit(ctx context.Context, commits []checkpoint.Commit) error {
-	targets := byTarget(commits)
-	for _, key := range slices.SortedFunc(maps.Keys(targets), func(x, y target) int { return x.sink - y.sink }) {
-		c, action := pc.committers[key], pc.sinks()[key.sink].Action
-		if c == nil {
-			return retry.Permanent(fmt.Errorf("%s has uncommitted work and no committer", action))
-		}
-		states, err := pc.StateBlobs().LoadCommits(ctx, targets[key])
-		if err == nil {
-			err = c.Commit(ctx, states)
-		}
-		if err != nil {
-			return pc.atSink(fmt.Errorf("%s: %w", action, err), key.sink)
-		}
-	}
-	return nil
 }
 
 // Activity describes what a subtask is doing. (checkpoint.Tasks)

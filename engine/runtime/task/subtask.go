@@ -6,7 +6,6 @@ package task
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -15,7 +14,6 @@ import (
 	"golang.org/x/sync/errgroup"
 	"golang.org/x/time/rate"
 
-	"seikan/engine/foundation/retry"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -88,13 +86,6 @@ type Subtask struct {
 	uncommitted []checkpoint.Commit // prepared work that no recorded checkpoint is known to hold
 }
 
-type partialAck struct {
-	ack     checkpoint.Ack
-	missing int
-	barrier record.Barrier
-	open    []string // splits that were being read at the barrier
-}
-
 type limits struct{ rows, bytes *rate.Limiter }
 
 // NewSubtask prepares a subtask; nothing is opened before Run.
@@ -117,17 +108,6 @@ func NewSubtask(cfg SubtaskConfig) *Subtask {
 
 // starting is the activity until all plugins are open.
 const starting = "starting"
-
-// Barrier requests a barrier; it replaces one that the subtask has not seen yet.
-func (c *Subtask) Barrier(b record.Barrier) { replace(c.barriers, b) }
-
-// Complete indicates that a checkpoint is recorded and committed: the subtask no longer reports the work prepared for it.
-func (c *Subtask) Complete(id int64) {
-	c.mu.Lock()
-	c.uncommitted = slices.DeleteFunc(c.uncommitted, func(k checkpoint.Commit) bool { return k.Checkpoint <= id })
-	c.mu.Unlock()
-	replace(c.complete, id)
-}
 
 func replace[T any](ch chan T, v T) {
 	for {
@@ -203,211 +183,6 @@ func (c *Subtask) located(err error, vertex int) error {
 }
 
 func (c *Subtask) sinkVertex(sink int) int { return 1 + len(c.cfg.Pipeline.Transforms) + sink }
-
-// task is the identity given to a plugin. Rows that it rejects are counted in counters, and belong after the
-// newest barrier that its goroutine has passed.
-func (c *Subtask) task(action string, replica int, counters *Counters, passed *atomic.Int64) plugin.Task {
-	t := c.cfg.Task
-	t.Action, t.Replica = action, replica
-	t.Dirty = func(ctx context.Context, row plugin.DirtyRow) error {
-		counters.Table(row.Table).Dirty.Add(1)
-		if err := c.cfg.Bad.Add(ctx, row); err != nil {
-			return err
-		}
-		if err := c.cfg.Bad.keep(ctx, t, row, counters.Table(row.Table)); err != nil {
-			return err
-		}
-		if c.dirty == nil || passed == &c.passed && c.batch.hold(row) {
-			return nil
-		}
-		return c.dirty.add(ctx, row, passed.Load())
-	}
-	if t.Log != nil {
-		t.Log = t.Log.With("action", action, "subtask", t.Subtask)
-	}
-	return t
-}
-
-func (c *Subtask) open(ctx context.Context) (err error) {
-	p := c.cfg.Pipeline
-	defer func() {
-		if err != nil {
-			_ = c.close() // the first error says more
-		}
-	}()
-	if err := c.openTransforms(ctx); err != nil {
-		return err
-	}
-	for i, s := range p.Sinks {
-		var rs []*sinkRunner
-		for replica := range s.Replicas {
-			r, err := c.runner(ctx, s, i, replica)
-			if err != nil {
-				return c.located(err, c.sinkVertex(i))
-			}
-			rs = append(rs, r)
-		}
-		c.runners = append(c.runners, rs)
-	}
-	if c.cfg.Dirty != nil {
-		r, err := c.runner(ctx, c.cfg.Dirty, len(p.Sinks), 0)
-		if err != nil {
-			return err
-		}
-		c.dirty = newDeadLetters(r, c.cfg.Dirty.Tables[0].Schema, c.cfg.Task.Now)
-	}
-	traits := p.Source.Source.Traits()
-	c.concurrent, c.unbounded = traits.Concurrent, traits.Unbounded
-	task := c.task(p.Source.Action, 0, c.reading, &c.passed)
-	reject := task.Dirty
-	task.Dirty = func(ctx context.Context, row plugin.DirtyRow) error {
-		c.reading.Table(row.Table).Read.Add(1) // it will be in no batch
-		return reject(ctx, row)
-	}
-	task.Transformed = len(p.Transforms) > 0
-	task.Prunes = p.Prunes
-	task.Shares = p.Shares
-	task.Replaces = p.Replaces
-	task.FixedColumns = p.Merges() != "" || slices.ContainsFunc(slices.Concat(c.runners...), func(r *sinkRunner) bool { return !r.follows() })
-	task.ReadAhead = max(c.cfg.Budget.size/int64(2*max(p.Parallelism, 1)), 1)
-	c.reader, err = p.Source.Source.Reader(ctx, task)
-	if err != nil {
-		return c.located(fmt.Errorf("%s: %w", p.Source.Action, err), 0)
-	}
-	if _, ok := c.reader.(plugin.CheckpointListener); ok {
-		c.positions = &savedPositions{at: map[int64][]plugin.Split{}}
-	}
-	return nil
-}
-
-func (c *Subtask) runner(ctx context.Context, s *plan.SinkNode, index, replica int) (*sinkRunner, error) {
-	budget := c.cfg.Budget
-	if s == c.cfg.Dirty {
-		budget = NewBudget(letterBytes)
-	}
-	r := &sinkRunner{subtask: c, node: s, index: index, replica: replica, queue: newQueue(budget), meter: newWriteMeter(c.cfg.Task.Now), counters: c.cfg.Counters.part()}
-	r.activity.Store("idle")
-	task := c.task(s.Action, replica, r.counters, &r.passed)
-	reject := task.Dirty
-	task.Dirty = func(ctx context.Context, row plugin.DirtyRow) error {
-		if t := r.find(row.Table); t != nil {
-			t.rejected.Add(1)
-		}
-		return reject(ctx, row)
-	}
-	if s == c.cfg.Dirty { // dead letters do not count as written, and one that cannot be written is an error
-		r.counters = NewCounters(nil)
-		task.Dirty = func(_ context.Context, row plugin.DirtyRow) error { return retry.Permanent(row.Err) }
-	}
-	if err := r.open(ctx, task); err != nil {
-		r.close()
-		return nil, err
-	}
-	return r, nil
-}
-
-func (c *Subtask) close() error {
-	var first error
-	keep := func(err error) {
-		if first == nil && err != nil {
-			first = err
-		}
-	}
-	if c.reader != nil {
-		keep(c.reader.Close())
-	}
-	for _, t := range c.transforms {
-		keep(t.close())
-	}
-	for _, rs := range c.runners {
-		for _, r := range rs {
-			keep(r.close())
-		}
-	}
-	if c.dirty != nil {
-		keep(c.dirty.runner.close())
-	}
-	return first
-}
-
-// collectAck adds one runner's part to the answer to a barrier, and sends it when it is complete. The dead
-// letters get the barrier last, because writers may add to them until they have prepared.
-func (c *Subtask) collectAck(ctx context.Context, b record.Barrier, writers []checkpoint.WriterState, commits []checkpoint.Commit, counts map[string]int64, failed error) error {
-	c.mu.Lock()
-	a := c.acks[b.Checkpoint]
-	if failed != nil {
-		a.ack.Failed = failed.Error()
-	}
-	a.ack.Writers = append(a.ack.Writers, writers...)
-	c.uncommitted = append(c.uncommitted, commits...)
-	for k, n := range counts {
-		a.ack.Counters[k] += n
-	}
-	a.missing--
-	missing := a.missing
-	if missing == 0 {
-		delete(c.acks, b.Checkpoint)
-		// Invariant 3: aborting a checkpoint undoes nothing; its work is reported again with the next one.
-		a.ack.Commits = slices.Clone(c.uncommitted)
-	}
-	c.mu.Unlock()
-	if missing == 1 && c.dirty != nil {
-		return c.dirty.barrier(ctx, b)
-	}
-	if missing == 0 {
-		c.cfg.Bad.flush(ctx)
-		c.cfg.Ack(a.ack)
-	}
-	return nil
-}
-
-// passBarrier saves the reader's positions and sends the barrier to every writer.
-func (c *Subtask) passBarrier(ctx context.Context, b record.Barrier) error {
-	if b.Checkpoint <= c.passed.Load() {
-		return nil
-	}
-	c.passed.Store(b.Checkpoint)
-	c.stopped = c.stopped || b.Kind.Final()
-	a := &partialAck{barrier: b, ack: checkpoint.Ack{Checkpoint: b.Checkpoint, Subtask: c.cfg.Task.Subtask, Counters: c.settledCounters()}}
-	a.open = slices.Clone(c.order)
-	for _, id := range c.order {
-		s := *c.splits[id]
-		s.Held = nil // the writers report it again
-		a.ack.Splits = append(a.ack.Splits, s)
-	}
-	c.positions.save(b.Checkpoint, a.ack.Splits)
-	switch list, err := c.cfg.StateBlobs.SplitsOf(ctx, b.Checkpoint, c.cfg.Task.Subtask, a.ack.Splits); {
-	case err != nil:
-		a.ack.Splits, a.ack.Failed = nil, err.Error()
-	case list != nil:
-		a.ack.Splits = nil
-		a.ack.SplitLists = []checkpoint.StateBlob{*list}
-	}
-	for _, rs := range c.runners {
-		a.missing += len(rs)
-	}
-	if c.dirty != nil {
-		a.missing++
-	}
-	c.mu.Lock()
-	c.acks[b.Checkpoint] = a
-	c.mu.Unlock()
-	for _, rs := range c.runners {
-		for _, r := range rs {
-			if err := r.queue.push(ctx, record.Event{Barrier: &b}); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
-}
-
-// openAt returns the splits that were being read at a barrier that is not answered yet.
-func (c *Subtask) openAt(checkpoint int64) []string {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return c.acks[checkpoint].open
-}
 
 func (c *Subtask) dropSplit(id string) {
 	delete(c.splits, id)

@@ -1,0 +1,47 @@
+package plan
+
+import (
+	"strings"
+
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/record"
+)
+
+// DirtySchema returns the schema of the rows that dirty.sink receives.
+func DirtySchema() *record.Schema {
+	return (&record.Schema{Path: record.TablePath{Table: "dirty"}, Columns: []record.Column{
+		{Name: "raw", Type: record.Of(record.Bytes)},
+		{Name: "error", Type: record.Of(record.String)},
+		{Name: "table_name", Type: record.Of(record.String)},
+		{Name: "split", Type: record.Of(record.String)},
+		{Name: "position", Type: record.Of(record.BigInt)},
+		{Name: "time", Type: record.Of(record.Timestamp)},
+	}}).Freeze()
+}
+
+// dirtyNode returns the node for the block of dirty.sink.
+func (b *builder) dirtyNode() *node {
+	block := b.env.Dirty.Sink
+	// Both { plugin_name = X … } and { X { … } } are valid.
+	if block.Get("plugin_name") == nil && len(block.Fields) == 1 && block.Fields[0].Value.Kind == conf.Object {
+		f := block.Fields[0]
+		inner := *f.Value
+		inner.Fields = append([]*conf.Field{{Key: "plugin_name", KeyPos: f.KeyPos, Value: &conf.Node{Kind: conf.String, Text: f.Key, Pos: f.KeyPos}}}, inner.Fields...)
+		block = &inner
+	}
+	return readNode("sink", -1, block, b.problems)
+}
+
+func (b *builder) dirtySink() *SinkNode {
+	n := b.dirtyNode()
+	if !n.canonical(b.problems) || !b.connect(n) {
+		return nil
+	}
+	schema := DirtySchema()
+	p := &Pipeline{Parallelism: b.env.Parallelism, Source: &SourceNode{Tables: []*record.Schema{schema}}}
+	sn := b.sink(n, p, []int{0})
+	if sn != nil {
+		sn.Action = "Dirty" + strings.TrimPrefix(sn.Action, "Sink[-1]")
+	}
+	return sn
+}

@@ -1,0 +1,130 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+	"seikan/engine/record/schemaconf"
+)
+
+// unions checks sinks with inputs from several plugins.
+func (b *builder) unions(sinks []*node) {
+	for _, n := range sinks {
+		if len(n.parents) < 2 {
+			continue
+		}
+		var first *record.Schema
+		for _, p := range n.parents {
+			tables := b.tables[p]
+			if len(tables) == 0 {
+				break // already reported
+			}
+			if len(tables) > 1 {
+				b.problems.Add(conf.Diagnostic{Code: "CFG-063", Pos: n.at, Message: n.title() + ": Sink don't support simultaneous writing of data from multi-table source and other sources."})
+				break
+			}
+			if first != nil && !first.SameRow(tables[0]) {
+				b.problems.Add(conf.Diagnostic{Code: "CFG-062", Pos: n.at, Message: n.title() + ": Transform/Sink don't support processing data with two different structures.", Label: "its inputs differ"})
+				break
+			}
+			first = tables[0]
+		}
+	}
+}
+
+func (b *builder) sink(n *node, p *Pipeline, inputs []int) *SinkNode {
+	f, _ := plugin.FindSink(n.name)
+	var tables []*record.Schema
+	seen := map[string]bool{}
+	for _, v := range inputs {
+		for _, t := range p.Vertex(v) {
+			if !seen[t.Table()] {
+				seen[t.Table()] = true
+				tables = append(tables, t)
+			}
+		}
+	}
+	sn := &SinkNode{Index: n.index, Connection: n.connection, Factory: f, Inputs: inputs, Replicas: 1}
+	label := "MultiTableSink"
+	if !f.MultiTable {
+		label = tables[0].Table()
+	}
+	sn.Action = fmt.Sprintf("Sink[%d]-%s-%s", n.index, n.name, label)
+	paths := make([]string, len(tables))
+	for i, t := range tables {
+		paths[i] = t.Table()
+	}
+	replayable := map[int]bool{} // by the number of replicas; asking the source may take as long as it has tables
+	consumed := p.Source.Source != nil && p.Source.Source.Traits().Consumes
+	histories := p.histories()
+	for _, t := range tables {
+		block := schemaconf.ResolvePlaceholders(n.block, t, excluded(f.Spec))
+		o, ok := b.parse(f.Spec, block)
+		if !ok {
+			return nil
+		}
+		if f.Spec.Find("multi_table_sink_replica") != nil {
+			sn.Replicas = max(1, int(o.Int("multi_table_sink_replica")))
+		}
+		j := b.job(p.Parallelism)
+		j.Tables = paths
+		j.AllowsRejected = b.env.Dirty.MaxCount != 0 || b.env.Dirty.MaxRatio != 0
+		_, j.Captured = p.Source.Source.(plugin.ChangeSource)
+		j.History = histories.reach(inputs, t.Table(), len(tables) == 1)
+		if len(n.parents) == 1 && inputs[0] == 0 {
+			j.Source = p.Source.Source
+		}
+		if len(sn.Tables) > 0 {
+			j.Previous = sn.Tables[len(sn.Tables)-1].Sink
+		}
+		if _, known := replayable[sn.Replicas]; !known {
+			replayable[sn.Replicas] = p.Source.Source != nil && p.replayable(sn.Replicas)
+		}
+		j.Replayable, j.Consumed = replayable[sn.Replicas], consumed
+		s, err := f.New(b.ctx, j, t, o)
+		if err != nil {
+			b.failed(n, err)
+			return nil
+		}
+		if f.Guarantee != nil {
+			sn.Guarantee = f.Guarantee(o)
+		}
+		sn.Tables = append(sn.Tables, SinkTable{Table: t.Table(), Schema: t, Options: o, Sink: s})
+	}
+	if b.common.ID == "" {
+		if err := sn.checkTargets(b.ctx); err != nil {
+			b.failed(n, err)
+			return nil
+		}
+	}
+	if err := sn.settle(b.ctx); err != nil {
+		b.problems.AddErr(n.at, about(n, err))
+		return nil
+	}
+	*b.problems = append(*b.problems, sn.unused()...)
+	return sn
+}
+
+// unused returns warnings about the options that no table of the sink uses.
+func (s *SinkNode) unused() conf.Diagnostics {
+	out := s.Tables[0].Options.Unused()
+	for _, t := range s.Tables[1:] {
+		here := t.Options.Unused()
+		out = slices.DeleteFunc(out, func(p conf.Diagnostic) bool { return !slices.Contains(here, p) })
+	}
+	return out
+}
+
+func excluded(spec *option.Spec) []string {
+	var keys []string
+	for _, o := range spec.Options {
+		if o.Excluded {
+			keys = append(keys, o.Key)
+		}
+	}
+	return keys
+}

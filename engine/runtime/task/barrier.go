@@ -1,0 +1,106 @@
+package task
+
+import (
+	"context"
+	"slices"
+
+	"seikan/engine/record"
+	"seikan/engine/runtime/checkpoint"
+)
+
+type partialAck struct {
+	ack     checkpoint.Ack
+	missing int
+	barrier record.Barrier
+	open    []string // splits that were being read at the barrier
+}
+
+// Barrier requests a barrier; it replaces one that the subtask has not seen yet.
+func (c *Subtask) Barrier(b record.Barrier) { replace(c.barriers, b) }
+
+// Complete indicates that a checkpoint is recorded and committed: the subtask no longer reports the work prepared for it.
+func (c *Subtask) Complete(id int64) {
+	c.mu.Lock()
+	c.uncommitted = slices.DeleteFunc(c.uncommitted, func(k checkpoint.Commit) bool { return k.Checkpoint <= id })
+	c.mu.Unlock()
+	replace(c.complete, id)
+}
+
+// passBarrier saves the reader's positions and sends the barrier to every writer.
+func (c *Subtask) passBarrier(ctx context.Context, b record.Barrier) error {
+	if b.Checkpoint <= c.passed.Load() {
+		return nil
+	}
+	c.passed.Store(b.Checkpoint)
+	c.stopped = c.stopped || b.Kind.Final()
+	a := &partialAck{barrier: b, ack: checkpoint.Ack{Checkpoint: b.Checkpoint, Subtask: c.cfg.Task.Subtask, Counters: c.settledCounters()}}
+	a.open = slices.Clone(c.order)
+	for _, id := range c.order {
+		s := *c.splits[id]
+		s.Held = nil // the writers report it again
+		a.ack.Splits = append(a.ack.Splits, s)
+	}
+	c.positions.save(b.Checkpoint, a.ack.Splits)
+	switch list, err := c.cfg.StateBlobs.SplitsOf(ctx, b.Checkpoint, c.cfg.Task.Subtask, a.ack.Splits); {
+	case err != nil:
+		a.ack.Splits, a.ack.Failed = nil, err.Error()
+	case list != nil:
+		a.ack.Splits = nil
+		a.ack.SplitLists = []checkpoint.StateBlob{*list}
+	}
+	for _, rs := range c.runners {
+		a.missing += len(rs)
+	}
+	if c.dirty != nil {
+		a.missing++
+	}
+	c.mu.Lock()
+	c.acks[b.Checkpoint] = a
+	c.mu.Unlock()
+	for _, rs := range c.runners {
+		for _, r := range rs {
+			if err := r.queue.push(ctx, record.Event{Barrier: &b}); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// collectAck adds one runner's part to the answer to a barrier, and sends it when it is complete. The dead
+// letters get the barrier last, because writers may add to them until they have prepared.
+func (c *Subtask) collectAck(ctx context.Context, b record.Barrier, writers []checkpoint.WriterState, commits []checkpoint.Commit, counts map[string]int64, failed error) error {
+	c.mu.Lock()
+	a := c.acks[b.Checkpoint]
+	if failed != nil {
+		a.ack.Failed = failed.Error()
+	}
+	a.ack.Writers = append(a.ack.Writers, writers...)
+	c.uncommitted = append(c.uncommitted, commits...)
+	for k, n := range counts {
+		a.ack.Counters[k] += n
+	}
+	a.missing--
+	missing := a.missing
+	if missing == 0 {
+		delete(c.acks, b.Checkpoint)
+		// Invariant 3: aborting a checkpoint undoes nothing; its work is reported again with the next one.
+		a.ack.Commits = slices.Clone(c.uncommitted)
+	}
+	c.mu.Unlock()
+	if missing == 1 && c.dirty != nil {
+		return c.dirty.barrier(ctx, b)
+	}
+	if missing == 0 {
+		c.cfg.Bad.flush(ctx)
+		c.cfg.Ack(a.ack)
+	}
+	return nil
+}
+
+// openAt returns the splits that were being read at a barrier that is not answered yet.
+func (c *Subtask) openAt(checkpoint int64) []string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.acks[checkpoint].open
+}

@@ -1,0 +1,60 @@
+package task
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	"seikan/engine/foundation/retry"
+	"seikan/engine/runtime/checkpoint"
+)
+
+// target is one table of one sink.
+type target struct {
+	sink  int
+	table string
+}
+
+func byTarget(commits []checkpoint.Commit) map[target][]checkpoint.Commit {
+	out := map[target][]checkpoint.Commit{}
+	for _, c := range commits {
+		key := target{c.Sink, c.Table}
+		out[key] = append(out[key], c)
+	}
+	return out
+}
+
+// Commit makes prepared work visible in the sinks. (checkpoint.Tasks)
+func (pc *PipelineCoordinator) Commit(ctx context.Context, commits []checkpoint.Commit) error {
+	err := CatchPanic(pc.cfg.Log, func() error { return pc.commit(ctx, commits) })
+	if errors.Is(err, errBug) { // else it would be retried forever
+		return retry.Permanent(err)
+	}
+	return err
+}
+
+func (pc *PipelineCoordinator) commit(ctx context.Context, commits []checkpoint.Commit) error {
+	targets := byTarget(commits)
+	for _, key := range slices.SortedFunc(maps.Keys(targets), func(x, y target) int { return x.sink - y.sink }) {
+		c, action := pc.committers[key], pc.sinks()[key.sink].Action
+		if c == nil {
+			return retry.Permanent(fmt.Errorf("%s has uncommitted work and no committer", action))
+		}
+		states, err := pc.StateBlobs().LoadCommits(ctx, targets[key])
+		if err == nil {
+			err = c.Commit(ctx, states)
+		}
+		if err != nil {
+			return pc.atSink(fmt.Errorf("%s: %w", action, err), key.sink)
+		}
+	}
+	return nil
+}
+
+// Committed tells the subtasks of a checkpoint. They learn of it no earlier, because readers then acknowledge its rows to their
+// source, and a new job would skip rows that were never published. (checkpoint.Tasks)
+func (pc *PipelineCoordinator) Committed(id int64) {
+	pc.each(func(s SubtaskHandle) { s.Complete(id) })
+}

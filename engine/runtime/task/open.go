@@ -1,0 +1,138 @@
+package task
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync/atomic"
+
+	"seikan/engine/foundation/retry"
+	"seikan/engine/plan"
+	"seikan/engine/plugin"
+)
+
+func (c *Subtask) open(ctx context.Context) (err error) {
+	p := c.cfg.Pipeline
+	defer func() {
+		if err != nil {
+			_ = c.close() // the first error says more
+		}
+	}()
+	if err := c.openTransforms(ctx); err != nil {
+		return err
+	}
+	for i, s := range p.Sinks {
+		var rs []*sinkRunner
+		for replica := range s.Replicas {
+			r, err := c.runner(ctx, s, i, replica)
+			if err != nil {
+				return c.located(err, c.sinkVertex(i))
+			}
+			rs = append(rs, r)
+		}
+		c.runners = append(c.runners, rs)
+	}
+	if c.cfg.Dirty != nil {
+		r, err := c.runner(ctx, c.cfg.Dirty, len(p.Sinks), 0)
+		if err != nil {
+			return err
+		}
+		c.dirty = newDeadLetters(r, c.cfg.Dirty.Tables[0].Schema, c.cfg.Task.Now)
+	}
+	traits := p.Source.Source.Traits()
+	c.concurrent, c.unbounded = traits.Concurrent, traits.Unbounded
+	task := c.task(p.Source.Action, 0, c.reading, &c.passed)
+	reject := task.Dirty
+	task.Dirty = func(ctx context.Context, row plugin.DirtyRow) error {
+		c.reading.Table(row.Table).Read.Add(1) // it will be in no batch
+		return reject(ctx, row)
+	}
+	task.Transformed = len(p.Transforms) > 0
+	task.Prunes = p.Prunes
+	task.Shares = p.Shares
+	task.Replaces = p.Replaces
+	task.FixedColumns = p.Merges() != "" || slices.ContainsFunc(slices.Concat(c.runners...), func(r *sinkRunner) bool { return !r.follows() })
+	task.ReadAhead = max(c.cfg.Budget.size/int64(2*max(p.Parallelism, 1)), 1)
+	c.reader, err = p.Source.Source.Reader(ctx, task)
+	if err != nil {
+		return c.located(fmt.Errorf("%s: %w", p.Source.Action, err), 0)
+	}
+	if _, ok := c.reader.(plugin.CheckpointListener); ok {
+		c.positions = &savedPositions{at: map[int64][]plugin.Split{}}
+	}
+	return nil
+}
+
+func (c *Subtask) runner(ctx context.Context, s *plan.SinkNode, index, replica int) (*sinkRunner, error) {
+	budget := c.cfg.Budget
+	if s == c.cfg.Dirty {
+		budget = NewBudget(letterBytes)
+	}
+	r := &sinkRunner{subtask: c, node: s, index: index, replica: replica, queue: newQueue(budget), meter: newWriteMeter(c.cfg.Task.Now), counters: c.cfg.Counters.part()}
+	r.activity.Store("idle")
+	task := c.task(s.Action, replica, r.counters, &r.passed)
+	reject := task.Dirty
+	task.Dirty = func(ctx context.Context, row plugin.DirtyRow) error {
+		if t := r.find(row.Table); t != nil {
+			t.rejected.Add(1)
+		}
+		return reject(ctx, row)
+	}
+	if s == c.cfg.Dirty { // dead letters do not count as written, and one that cannot be written is an error
+		r.counters = NewCounters(nil)
+		task.Dirty = func(_ context.Context, row plugin.DirtyRow) error { return retry.Permanent(row.Err) }
+	}
+	if err := r.open(ctx, task); err != nil {
+		r.close()
+		return nil, err
+	}
+	return r, nil
+}
+
+// task is the identity given to a plugin. Rows that it rejects are counted in counters, and belong after the
+// newest barrier that its goroutine has passed.
+func (c *Subtask) task(action string, replica int, counters *Counters, passed *atomic.Int64) plugin.Task {
+	t := c.cfg.Task
+	t.Action, t.Replica = action, replica
+	t.Dirty = func(ctx context.Context, row plugin.DirtyRow) error {
+		counters.Table(row.Table).Dirty.Add(1)
+		if err := c.cfg.Bad.Add(ctx, row); err != nil {
+			return err
+		}
+		if err := c.cfg.Bad.keep(ctx, t, row, counters.Table(row.Table)); err != nil {
+			return err
+		}
+		if c.dirty == nil || passed == &c.passed && c.batch.hold(row) {
+			return nil
+		}
+		return c.dirty.add(ctx, row, passed.Load())
+	}
+	if t.Log != nil {
+		t.Log = t.Log.With("action", action, "subtask", t.Subtask)
+	}
+	return t
+}
+
+func (c *Subtask) close() error {
+	var first error
+	keep := func(err error) {
+		if first == nil && err != nil {
+			first = err
+		}
+	}
+	if c.reader != nil {
+		keep(c.reader.Close())
+	}
+	for _, t := range c.transforms {
+		keep(t.close())
+	}
+	for _, rs := range c.runners {
+		for _, r := range rs {
+			keep(r.close())
+		}
+	}
+	if c.dirty != nil {
+		keep(c.dirty.runner.close())
+	}
+	return first
+}
