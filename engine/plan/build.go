@@ -41,30 +41,32 @@ func Build(ctx context.Context, file *job.File, common plugin.Job) (*Plan, error
 		tables: map[*node][]*record.Schema{}, source: map[*node]*SourceNode{}, transform: map[*node]*TransformNode{}}
 	known := true
 	for _, n := range slices.Concat(sources, transforms, sinks) {
-		known = n.canonical(&problems) && b.connect(n) && known
+		if !n.resolveName(&problems) || !b.resolveConnection(n) {
+			known = false
+		}
 	}
 	order := wire(sources, transforms, sinks, &problems)
 	wired := known && problems.Err() == nil
 	if wired {
-		b.sources(sources)
-		b.transforms(order)
+		b.planSources(sources)
+		b.planTransforms(order)
 	} else {
-		b.optionsOnly(slices.Concat(sources, transforms, sinks))
+		b.checkOptions(slices.Concat(sources, transforms, sinks))
 	}
 	var plan *Plan
 	switch {
 	case problems.Err() == nil:
-		plan = b.pipelines(sources, order, sinks)
+		plan = b.planPipelines(sources, order, sinks)
 	case wired:
-		b.unions(sinks)
-		b.optionsOnly(sinks)
+		b.checkUnions(sinks)
+		b.checkOptions(sinks)
 	}
 	if plan == nil && env.Dirty.Sink != nil {
-		if n := b.dirtyNode(); n.canonical(&problems) {
-			b.optionsOnly([]*node{n})
+		if n := b.dirtyNode(); n.resolveName(&problems) {
+			b.checkOptions([]*node{n})
 		}
 	}
-	problems = once(problems)
+	problems = withoutDuplicates(problems)
 	if err := problems.Err(); err != nil {
 		return nil, err
 	}
@@ -76,28 +78,30 @@ func Build(ctx context.Context, file *job.File, common plugin.Job) (*Plan, error
 	return plan, nil
 }
 
-// once removes duplicate problems: a sink is checked in every pipeline that leads to it.
-func once(problems conf.Diagnostics) conf.Diagnostics {
+// withoutDuplicates removes duplicate problems: a sink is checked in every pipeline that leads to it.
+func withoutDuplicates(problems conf.Diagnostics) conf.Diagnostics {
 	seen := map[conf.Diagnostic]bool{}
 	return slices.DeleteFunc(problems, func(p conf.Diagnostic) bool {
-		defer func() { seen[p] = true }()
-		return seen[p]
+		duplicate := seen[p]
+		seen[p] = true
+		return duplicate
 	})
 }
 
+// builder holds what Build knows so far. Its methods report to problems and continue where they can.
 type builder struct {
 	ctx         context.Context
 	env         Env
 	common      plugin.Job
 	problems    *conf.Diagnostics
 	connections []func(context.Context) bool // see Plan
-	tables      map[*node][]*record.Schema
+	tables      map[*node][]*record.Schema   // the output of each source and transform that has no errors
 	source      map[*node]*SourceNode
 	transform   map[*node]*TransformNode
 }
 
-// connect gives a node the options of its named connection, or reports why that is not possible.
-func (b *builder) connect(n *node) bool {
+// resolveConnection gives a node the options of its named connection, or reports why that is not possible.
+func (b *builder) resolveConnection(n *node) bool {
 	block, err := b.common.Resolve(b.ctx, n.spec(), n.block)
 	if err != nil {
 		b.problems.AddErr(n.at, err)
@@ -115,23 +119,25 @@ func (b *builder) connect(n *node) bool {
 	return true
 }
 
-func (b *builder) job(par int) plugin.Job {
+// job returns the plugin.Job for a plugin with the given parallelism.
+func (b *builder) job(parallelism int) plugin.Job {
 	j := b.common
-	j.Parallelism = par
+	j.Parallelism = parallelism
 	return j
 }
 
+// parse reads the options of a block and reports their problems. It returns false if there is an error.
 func (b *builder) parse(spec *option.Spec, block *conf.Node) (*option.Values, bool) {
 	o, ps := spec.Parse(block)
 	if ps.Err() != nil {
-		ps = append(ps, schemas(spec, o)...)
+		ps = append(ps, checkSchemaBlocks(spec, o)...)
 	}
 	*b.problems = append(*b.problems, ps...)
 	return o, ps.Err() == nil
 }
 
-// schemas checks the schema blocks of a plugin that will not be created, because creating it would check them.
-func schemas(spec *option.Spec, o *option.Values) conf.Diagnostics {
+// checkSchemaBlocks checks the schema blocks of a plugin that will not be created, because creating it would check them.
+func checkSchemaBlocks(spec *option.Spec, o *option.Values) conf.Diagnostics {
 	var problems conf.Diagnostics
 	for _, opt := range spec.Options {
 		if opt.Type != option.Schema {
@@ -145,11 +151,13 @@ func schemas(spec *option.Spec, o *option.Values) conf.Diagnostics {
 	return problems
 }
 
-func (b *builder) sources(nodes []*node) {
+// planSources creates the sources, which may connect to find their tables.
+func (b *builder) planSources(nodes []*node) {
 	reserved := map[string]bool{}
 	reserve := func(resource string) bool {
-		defer func() { reserved[resource] = true }()
-		return !reserved[resource]
+		free := !reserved[resource]
+		reserved[resource] = true
+		return free
 	}
 	for i, n := range nodes {
 		f, _ := plugin.FindSource(n.name)
@@ -163,15 +171,24 @@ func (b *builder) sources(nodes []*node) {
 		j.Reserve = reserve
 		src, err := f.New(b.ctx, j, o)
 		if err != nil {
-			b.failed(n, err)
+			b.reportFailure(n, err)
 			continue
 		}
 		if src.Traits().Unbounded && !b.env.Streaming {
-			b.problems.Add(conf.Diagnostic{Code: "CFG-060", Pos: n.at, Message: fmt.Sprintf("'%s' source don't support off-line job.", n.name), Label: "unbounded", Help: "set job.mode = STREAMING in env"})
+			b.problems.Add(conf.Diagnostic{Code: "CFG-060", Pos: n.at,
+				Message: fmt.Sprintf("'%s' source don't support off-line job.", n.name),
+				Label:   "unbounded", Help: "set job.mode = STREAMING in env"})
 			continue
 		}
 		*b.problems = append(*b.problems, o.Unused()...)
-		sn := &SourceNode{Action: fmt.Sprintf("Source[%d]-%s", n.index, n.name), Connection: n.connection, Factory: f, Options: o, Source: src, Tables: src.Tables()}
+		sn := &SourceNode{
+			Action:     fmt.Sprintf("Source[%d]-%s", n.index, n.name),
+			Connection: n.connection,
+			Factory:    f,
+			Options:    o,
+			Source:     src,
+			Tables:     src.Tables(),
+		}
 		for _, t := range sn.Tables {
 			t.Freeze()
 		}
@@ -179,16 +196,18 @@ func (b *builder) sources(nodes []*node) {
 	}
 }
 
-func about(n *node, err error) error {
+// withPluginName adds the kind and name of a plugin to its error.
+func withPluginName(n *node, err error) error {
 	if retry.IsPermanent(err) { // it has its own position, or needs none
 		return err
 	}
 	return fmt.Errorf("%s: %w", n.title(), err)
 }
 
-// failed reports that a plugin cannot be created. A retry may help if the plugin does not say that the error is permanent.
-func (b *builder) failed(n *node, err error) {
-	if err = about(n, err); retry.IsPermanent(err) {
+// reportFailure reports that a plugin cannot be created. A retry may help if the plugin does not say that the error is
+// permanent.
+func (b *builder) reportFailure(n *node, err error) {
+	if err = withPluginName(n, err); retry.IsPermanent(err) {
 		b.problems.AddErr(n.at, err)
 		return
 	}
@@ -196,65 +215,69 @@ func (b *builder) failed(n *node, err error) {
 }
 
 func (b *builder) parallelism(n *node) int {
-	if n.par > 0 {
-		return n.par
+	if n.parallelism > 0 {
+		return n.parallelism
 	}
 	return b.env.Parallelism
 }
 
-// optionsOnly checks the options of plugins that cannot be created yet, so that their problems are reported, too.
-func (b *builder) optionsOnly(nodes []*node) {
+// checkOptions checks the options of plugins that cannot be created yet, so that their problems are reported, too.
+func (b *builder) checkOptions(nodes []*node) {
 	for _, n := range nodes {
-		if spec := n.spec(); spec != nil {
-			if o, ok := b.parse(spec, n.block); ok {
-				*b.problems = append(*b.problems, schemas(spec, o)...)
-			}
+		spec := n.spec()
+		if spec == nil {
+			continue
+		}
+		if o, ok := b.parse(spec, n.block); ok {
+			*b.problems = append(*b.problems, checkSchemaBlocks(spec, o)...)
 		}
 	}
 }
 
-func (b *builder) pipelines(sources, order, sinks []*node) *Plan {
+// planPipelines makes a pipeline for each source, and checks the whole plan. order has the transforms in topological order.
+func (b *builder) planPipelines(sources, order, sinks []*node) *Plan {
 	plan := &Plan{Env: b.env}
-	b.unions(sinks)
-	for i, s := range sources {
-		p := &Pipeline{ID: i + 1, Parallelism: b.parallelism(s), Source: b.source[s]}
-		vertex := map[*node]int{s: 0}
-		for _, t := range order {
-			if in := present(t.parents, vertex); len(in) > 0 {
-				p.Transforms = append(p.Transforms, b.transform[t].within(p, in))
-				vertex[t] = len(p.Transforms)
-			}
-		}
-		for _, k := range sinks {
-			if len(present(k.parents, vertex)) > 0 {
-				p.sinks++
-			}
-		}
-		for _, k := range sinks {
-			if in := present(k.parents, vertex); len(in) > 0 {
-				if sn := b.sink(k, p, in); sn != nil {
-					p.Sinks = append(p.Sinks, sn)
-				}
-			}
-		}
-		plan.Pipelines = append(plan.Pipelines, p)
+	b.checkUnions(sinks)
+	for i, source := range sources {
+		plan.Pipelines = append(plan.Pipelines, b.planPipeline(i+1, source, order, sinks))
 	}
 	if b.env.Dirty.Sink != nil {
 		plan.Dirty = b.dirtySink()
 	}
-	if b.problems.Err() == nil {
-		introduce(plan)
-		b.replacesInput(plan)
-		b.replacesEarlier(plan)
-		b.warnOfMissedRows(plan)
-		b.warnOfFixedColumns(plan)
-		b.checkGuarantees(plan)
-		for i, p := range plan.Pipelines {
-			b.announceKeys(p)
-			if err := b.changes(p); err != nil {
-				b.failed(sources[i], err)
-			}
+	if b.problems.Err() != nil {
+		return plan
+	}
+	shareTargets(plan)
+	b.checkReplacedInputs(plan)
+	b.checkReplacedDeliveries(plan)
+	b.warnOfMissedRows(plan)
+	b.warnOfFixedColumns(plan)
+	b.checkGuarantees(plan)
+	for i, p := range plan.Pipelines {
+		b.announceKeys(p)
+		if err := b.checkChanges(p); err != nil {
+			b.reportFailure(sources[i], err)
 		}
 	}
 	return plan
+}
+
+// planPipeline returns a source with the transforms and the sinks that its rows reach.
+func (b *builder) planPipeline(id int, source *node, order, sinks []*node) *Pipeline {
+	p := &Pipeline{ID: id, Parallelism: b.parallelism(source), Source: b.source[source]}
+	vertex := map[*node]int{source: 0}
+	for _, t := range order {
+		if inputs := inputVertices(t.parents, vertex); len(inputs) > 0 {
+			p.Transforms = append(p.Transforms, b.transform[t].within(p, inputs))
+			vertex[t] = len(p.Transforms)
+		}
+	}
+	reached := slices.DeleteFunc(slices.Clone(sinks), func(n *node) bool { return len(inputVertices(n.parents, vertex)) == 0 })
+	p.sinkCount = len(reached)
+	for _, n := range reached {
+		if sink := b.planSink(n, p, inputVertices(n.parents, vertex)); sink != nil {
+			p.Sinks = append(p.Sinks, sink)
+		}
+	}
+	return p
 }

@@ -27,8 +27,9 @@ type oldValues struct {
 	at      conf.Pos
 }
 
-// changes reports the deletes and updates of a pipeline that would not reach its targets, and tells its source what they can do without.
-func (b *builder) changes(p *Pipeline) error {
+// checkChanges reports the deletes and updates of a pipeline that would not reach its targets, and tells its source
+// what they can do without.
+func (b *builder) checkChanges(p *Pipeline) error {
 	source, ok := p.Source.Source.(plugin.ChangeSource)
 	if !ok {
 		return nil
@@ -56,28 +57,36 @@ func (b *builder) changes(p *Pipeline) error {
 		}
 	}
 	for _, s := range p.Sinks {
-		tables := map[string]SinkTable{}
-		for _, t := range s.Tables {
-			tables[t.Table] = t
-		}
-		for _, in := range arriving(paths, s.Inputs) {
-			t := tables[in.table.Table()]
-			keyed, ok := t.Sink.(plugin.KeyedSink)
-			if !ok || len(keyed.Key()) == 0 {
-				continue
-			}
-			if in.mutable(keyed.Key()) {
-				needs = append(needs, oldValues{in, keyed.Key(), s.Action, t.Options.Pos()})
-			}
-			if in.leaves != nil && !b.env.Mirror {
-				b.problems.Add(conf.Diagnostic{Code: "CFG-074", Pos: in.leaves.Options.Pos(), Warning: true, Help: "set mirror = true in env to delete them",
-					Message: fmt.Sprintf("rows that no longer pass the filter of %s after an update stay in the target", in.leaves.Action)})
-			}
-		}
+		needs = append(needs, b.checkKeyedTargets(s, arriving(paths, s.Inputs))...)
 	}
-	return b.lackOldValues(source, needs)
+	return b.checkOldValues(source, needs)
 }
 
+// checkKeyedTargets returns the old values that the keys of a sink's tables need. It warns of filters that leave
+// outdated rows in these tables.
+func (b *builder) checkKeyedTargets(s *SinkNode, paths []changePath) (needs []oldValues) {
+	tables := map[string]SinkTable{}
+	for _, t := range s.Tables {
+		tables[t.Table] = t
+	}
+	for _, in := range paths {
+		t := tables[in.table.Table()]
+		keyed, ok := t.Sink.(plugin.KeyedSink)
+		if !ok || len(keyed.Key()) == 0 {
+			continue
+		}
+		if in.mutable(keyed.Key()) {
+			needs = append(needs, oldValues{in, keyed.Key(), s.Action, t.Options.Pos()})
+		}
+		if in.leaves != nil && !b.env.Mirror {
+			b.problems.Add(conf.Diagnostic{Code: "CFG-074", Pos: in.leaves.Options.Pos(), Warning: true, Help: "set mirror = true in env to delete them",
+				Message: fmt.Sprintf("rows that no longer pass the filter of %s after an update stay in the target", in.leaves.Action)})
+		}
+	}
+	return needs
+}
+
+// arriving returns the paths that leave some vertices.
 func arriving(paths [][]changePath, inputs []int) (out []changePath) {
 	for _, v := range inputs {
 		out = append(out, paths[v]...)
@@ -85,8 +94,8 @@ func arriving(paths [][]changePath, inputs []int) (out []changePath) {
 	return out
 }
 
-// lackOldValues reports the needs that the source does not meet.
-func (b *builder) lackOldValues(source plugin.ChangeSource, needs []oldValues) error {
+// checkOldValues reports the needs that the source does not meet.
+func (b *builder) checkOldValues(source plugin.ChangeSource, needs []oldValues) error {
 	if len(needs) == 0 {
 		return nil
 	}
@@ -100,7 +109,7 @@ func (b *builder) lackOldValues(source plugin.ChangeSource, needs []oldValues) e
 			old = plugin.OldRows{Columns: keyOf(n.source), Help: fmt.Sprintf("let UPDATE_BEFORE pass %s", n.withoutOld)}
 			lacks = true
 		}
-		if names := n.beyond(n.columns, old.Columns); lacks && len(names) > 0 {
+		if names := n.notDerivedFrom(n.columns, old.Columns); lacks && len(names) > 0 {
 			b.problems.Add(conf.Diagnostic{Code: "CFG-073", Pos: n.at, Warning: !b.env.Mirror, Help: old.Help,
 				Message: fmt.Sprintf("%s needs the old value of %s, which the changes of table %s lack, so outdated rows would stay in the target", n.action, strings.Join(names, ", "), n.source.Table())})
 		}
@@ -108,6 +117,7 @@ func (b *builder) lackOldValues(source plugin.ChangeSource, needs []oldValues) e
 	return nil
 }
 
+// keyOf returns the columns of the primary key, if there is one.
 func keyOf(s *record.Schema) []string {
 	if s.PrimaryKey == nil {
 		return nil
@@ -115,19 +125,21 @@ func keyOf(s *record.Schema) []string {
 	return s.PrimaryKey.Columns
 }
 
-// beyond returns the names of those columns that are not computed from some columns of the source alone.
-func (p changePath) beyond(columns []int, source []string) (names []string) {
+// notDerivedFrom returns the names of those columns that are not computed from some columns of the source alone.
+func (p changePath) notDerivedFrom(columns []int, source []string) (names []string) {
+	outside := func(origin int) bool { return !slices.Contains(source, p.source.Columns[origin].Name) }
 	for _, c := range columns {
-		if slices.ContainsFunc(p.origins[c], func(o int) bool { return !slices.Contains(source, p.source.Columns[o].Name) }) {
+		if slices.ContainsFunc(p.origins[c], outside) {
 			names = append(names, p.table.Columns[c].Name)
 		}
 	}
 	return names
 }
 
-// mutable reports whether an update can change one of the columns. An update of the source's key comes as a delete and an insert.
+// mutable reports whether an update can change one of the columns. An update of the source's key comes as a delete and
+// an insert.
 func (p changePath) mutable(columns []int) bool {
-	return p.source.PrimaryKey != nil && len(p.beyond(columns, keyOf(p.source))) > 0
+	return p.source.PrimaryKey != nil && len(p.notDerivedFrom(columns, keyOf(p.source))) > 0
 }
 
 // through returns the path behind a transform, unless it ends there, and the input columns by which the transform filters.
@@ -188,13 +200,13 @@ func derivedFrom(t plugin.Transform, in, out *record.Schema, column int) (from [
 	return from
 }
 
-// keepUnchanged returns the tables whose updates may leave out values. With another unique key, a sink may have to delete a row and
-// insert it again, which takes all values.
+// keepUnchanged returns the tables whose updates may leave out values. With another unique key, a sink may have to
+// delete a row and insert it again, which takes all values.
 func (p *Pipeline) keepUnchanged() (tables []string) {
 	if len(p.Transforms) > 0 {
 		return nil
 	}
-	able := map[string]int{}
+	able := map[string]int{} // by table, the number of sinks that can apply such updates
 	for _, s := range p.Sinks {
 		for _, t := range s.Tables {
 			k, ok := t.Sink.(plugin.KeyedSink)
@@ -202,7 +214,8 @@ func (p *Pipeline) keepUnchanged() (tables []string) {
 				continue
 			}
 			key := keyOf(t.Schema)
-			if len(key) == len(k.Key()) && !slices.ContainsFunc(k.Key(), func(c int) bool { return !slices.Contains(key, t.Schema.Columns[c].Name) }) {
+			outsideKey := func(c int) bool { return !slices.Contains(key, t.Schema.Columns[c].Name) }
+			if len(key) == len(k.Key()) && !slices.ContainsFunc(k.Key(), outsideKey) {
 				able[t.Table]++
 			}
 		}

@@ -91,7 +91,11 @@ func TestChangesThatWouldNotArrive(t *testing.T) {
 			}
 		}
 		for _, p := range problems {
-			got = append(got, map[bool]string{true: "warning ", false: "error "}[p.Warning]+p.Code)
+			severity := "error "
+			if p.Warning {
+				severity = "warning "
+			}
+			got = append(got, severity+p.Code)
 		}
 		slices.Sort(got)
 		if strings.Join(got, ", ") != c.want {

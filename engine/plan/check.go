@@ -19,7 +19,7 @@ func Review(file *job.File) conf.Diagnostics {
 	read := func(kind string, blocks []*conf.Node) (nodes []*node) {
 		for i, block := range blocks {
 			n := readNode(kind, i, block, &problems)
-			n.canonical(&problems)
+			n.resolveName(&problems)
 			nodes = append(nodes, n)
 		}
 		return nodes
@@ -28,6 +28,6 @@ func Review(file *job.File) conf.Diagnostics {
 	transforms := read("transform", file.Transform)
 	sinks := read("sink", file.Sink)
 	wire(sources, transforms, sinks, &problems)
-	b.optionsOnly(slices.Concat(sources, transforms, sinks))
-	return once(problems)
+	b.checkOptions(slices.Concat(sources, transforms, sinks))
+	return withoutDuplicates(problems)
 }

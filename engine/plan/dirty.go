@@ -26,20 +26,22 @@ func (b *builder) dirtyNode() *node {
 	if block.Get("plugin_name") == nil && len(block.Fields) == 1 && block.Fields[0].Value.Kind == conf.Object {
 		f := block.Fields[0]
 		inner := *f.Value
-		inner.Fields = append([]*conf.Field{{Key: "plugin_name", KeyPos: f.KeyPos, Value: &conf.Node{Kind: conf.String, Text: f.Key, Pos: f.KeyPos}}}, inner.Fields...)
+		name := &conf.Node{Kind: conf.String, Text: f.Key, Pos: f.KeyPos}
+		inner.Fields = append([]*conf.Field{{Key: "plugin_name", KeyPos: f.KeyPos, Value: name}}, inner.Fields...)
 		block = &inner
 	}
 	return readNode("sink", -1, block, b.problems)
 }
 
+// dirtySink creates dirty.sink, or returns nil after reporting an error.
 func (b *builder) dirtySink() *SinkNode {
 	n := b.dirtyNode()
-	if !n.canonical(b.problems) || !b.connect(n) {
+	if !n.resolveName(b.problems) || !b.resolveConnection(n) {
 		return nil
 	}
 	schema := DirtySchema()
 	p := &Pipeline{Parallelism: b.env.Parallelism, Source: &SourceNode{Tables: []*record.Schema{schema}}}
-	sn := b.sink(n, p, []int{0})
+	sn := b.planSink(n, p, []int{0})
 	if sn != nil {
 		sn.Action = "Dirty" + strings.TrimPrefix(sn.Action, "Sink[-1]")
 	}

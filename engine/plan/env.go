@@ -1,5 +1,3 @@
-// Package plan turns a job file into a Plan: a checked graph, divided into pipelines, with the schema of every edge
-// and the delivery guarantee of every path. Build is the entry point.
 package plan
 
 import (
@@ -77,7 +75,8 @@ func ParseEnv(v *conf.Node) (Env, conf.Diagnostics) {
 	o, problems := EnvSpec.Parse(v)
 	kept := problems[:0]
 	for _, p := range problems {
-		if p.Code != "CFG-012" || p.Label != "it is ignored" { // a misspelled key deserves a warning
+		unknownKey := p.Code == "CFG-012" && p.Label == "it is ignored" // a misspelled key has another label
+		if !unknownKey {
 			kept = append(kept, p)
 		}
 	}
@@ -99,9 +98,14 @@ func ParseEnv(v *conf.Node) (Env, conf.Diagnostics) {
 		BestEffort:         o.String("guarantee") == "best-effort",
 		Mirror:             o.Bool("mirror"),
 		MemoryBytes:        o.Int("memory.bytes"),
-		Dirty:              Dirty{MaxCount: o.Int("dirty.max-count"), MaxRatio: o.Double("dirty.max-ratio"), KeepAll: o.Bool("dirty.keep-all"), Sink: o.Tree("dirty.sink")},
-		Raw:                v,
-		tags:               map[string]string{},
+		Dirty: Dirty{
+			MaxCount: o.Int("dirty.max-count"),
+			MaxRatio: o.Double("dirty.max-ratio"),
+			KeepAll:  o.Bool("dirty.keep-all"),
+			Sink:     o.Tree("dirty.sink"),
+		},
+		Raw:  v,
+		tags: map[string]string{},
 	}
 	for _, p := range o.Map("tag_filter") {
 		env.tags[p.Key] = p.Value

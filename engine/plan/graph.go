@@ -2,6 +2,7 @@ package plan
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -13,19 +14,19 @@ import (
 
 // node is a plugin block of the job file while the graph is built.
 type node struct {
-	kind       string // source, transform, sink
-	index      int    // position in its list
-	name       string // plugin_name as registered
-	block      *conf.Node
-	connection string // the named one
-	inputs     []string
-	output     string
-	at         conf.Pos // of the block
-	inPos      conf.Pos
-	outPos     conf.Pos
-	par        int // parallelism option, 0 when absent
-	parents    []*node
-	reads      []*node // children, set by wire
+	kind        string // source, transform, sink
+	index       int    // position in its list
+	name        string // plugin_name as registered
+	block       *conf.Node
+	connection  string // the named one
+	inputs      []string
+	output      string
+	at          conf.Pos // of the block
+	inPos       conf.Pos
+	outPos      conf.Pos
+	parallelism int // parallelism option, 0 when absent
+	parents     []*node
+	children    []*node // set by wire, like parents
 }
 
 func (n *node) title() string { return n.kind + "(" + n.name + ")" }
@@ -46,37 +47,23 @@ func readNode(kind string, index int, block *conf.Node, problems *conf.Diagnosti
 		}
 	}
 	n := &node{kind: kind, index: index, block: block, at: block.Pos, name: o.String("plugin_name"),
-		output: o.String("plugin_output"), inputs: o.List("plugin_input"), par: int(o.Int("parallelism")),
+		output: o.String("plugin_output"), inputs: o.List("plugin_input"), parallelism: int(o.Int("parallelism")),
 		inPos: o.ValuePos("plugin_input"), outPos: o.ValuePos("plugin_output")}
 	if f := block.Get("plugin_name"); f != nil {
 		n.at = f.KeyPos
 	} else if n.name == "" {
-		problems.Add(conf.Diagnostic{Code: "CFG-080", Pos: block.Pos, Message: "a " + kind + " block without plugin_name", Label: "expected Name { … }"})
+		problems.Add(conf.Diagnostic{Code: "CFG-080", Pos: block.Pos,
+			Message: "a " + kind + " block without plugin_name",
+			Label:   "expected Name { … }"})
 	}
 	return n
 }
 
 // spec returns the spec of the node's plugin, or nil if there is none.
-func (n *node) spec() *option.Spec {
-	switch n.kind {
-	case "source":
-		if f, ok := plugin.FindSource(n.name); ok {
-			return f.Spec
-		}
-	case "transform":
-		if f, ok := plugin.FindTransform(n.name); ok {
-			return f.Spec
-		}
-	case "sink":
-		if f, ok := plugin.FindSink(n.name); ok {
-			return f.Spec
-		}
-	}
-	return nil
-}
+func (n *node) spec() *option.Spec { return plugin.FindSpec(n.kind, n.name) }
 
-// canonical replaces the plugin's name with its registered spelling.
-func (n *node) canonical(problems *conf.Diagnostics) bool {
+// resolveName replaces the plugin's name with its registered spelling. It returns false if there is no such plugin.
+func (n *node) resolveName(problems *conf.Diagnostics) bool {
 	spec := n.spec()
 	if spec != nil {
 		n.name = spec.Name
@@ -86,27 +73,34 @@ func (n *node) canonical(problems *conf.Diagnostics) bool {
 		return false
 	}
 	if missing, ok := catalog.Missing(n.kind, n.name); ok {
-		problems.Add(conf.Diagnostic{Code: "CFG-081", Pos: n.at, Message: fmt.Sprintf("the %s %s is not supported", n.kind, missing.Name), Label: "SeaTunnel has it, Seikan does not", Help: missing.Instead})
+		problems.Add(conf.Diagnostic{Code: "CFG-081", Pos: n.at,
+			Message: fmt.Sprintf("the %s %s is not supported", n.kind, missing.Name),
+			Label:   "SeaTunnel has it, Seikan does not", Help: missing.Instead})
 		return false
 	}
+	problems.Add(conf.Diagnostic{Code: "CFG-081", Pos: n.at,
+		Message: fmt.Sprintf("there is no %s called %q", n.kind, n.name),
+		Label:   n.suggestion(), Help: "seikan connectors lists what this build has"})
+	return false
+}
+
+// suggestion says what a block with an unknown plugin name may have meant, or returns "".
+func (n *node) suggestion() (label string) {
 	var names []string
 	for _, s := range plugin.Specs(n.kind) {
 		names = append(names, s.Name)
 	}
-	p := conf.Diagnostic{Code: "CFG-081", Pos: n.at, Message: fmt.Sprintf("there is no %s called %q", n.kind, n.name), Help: "seikan connectors lists what this build has"}
 	if near := option.Nearest(n.name, names); near != "" {
-		p.Label = fmt.Sprintf("did you mean %q?", near)
-	} else {
-		for _, other := range []string{"source", "transform", "sink"} {
-			for _, s := range plugin.Specs(other) {
-				if other != n.kind && strings.EqualFold(s.Name, n.name) {
-					p.Label = "this build has it as a " + other + " only"
-				}
+		return fmt.Sprintf("did you mean %q?", near)
+	}
+	for _, other := range []string{"source", "transform", "sink"} {
+		for _, s := range plugin.Specs(other) {
+			if other != n.kind && strings.EqualFold(s.Name, n.name) {
+				label = "this build has it as a " + other + " only"
 			}
 		}
 	}
-	problems.Add(p)
-	return false
+	return label
 }
 
 // wire connects the nodes by name, following the rules for simple and complex graphs. It returns the transforms in
@@ -115,65 +109,75 @@ func wire(sources, transforms, sinks []*node, problems *conf.Diagnostics) []*nod
 	if len(sources) == 1 && len(transforms) <= 1 && len(sinks) == 1 {
 		last := sources[0]
 		for _, t := range transforms {
-			connect(last, t)
+			addEdge(last, t)
 			last = t
 		}
-		connect(last, sinks[0])
+		addEdge(last, sinks[0])
 		return transforms
 	}
-	producers := map[string]*node{}
-	for _, n := range slices.Concat(sources, transforms) {
-		if n.output == "" {
-			problems.Add(conf.Diagnostic{Code: "CFG-082", Pos: n.at, Message: fmt.Sprintf("The %s is not configured with 'plugin_output' (result_table_name) option", n.title()), Label: "a job with more than one source, transform or sink names every edge"})
-			continue
-		}
-		if other := producers[n.output]; other != nil {
-			problems.Add(conf.Diagnostic{Code: "CFG-083", Pos: n.outPos, Message: fmt.Sprintf("The value of the 'plugin_output' (result_table_name) option of the (%s and %s) plugins is both '%s', and they must be different.", other.name, n.name, n.output)})
-			continue
-		}
-		producers[n.output] = n
-	}
+	producers := producersOf(slices.Concat(sources, transforms), problems)
 	for _, n := range slices.Concat(transforms, sinks) {
-		if len(n.inputs) == 0 {
-			problems.Add(conf.Diagnostic{Code: "CFG-084", Pos: n.at, Message: fmt.Sprintf("The %s is not configured with 'plugin_input' (source_table_name) option", n.title())})
-		}
-		for _, in := range n.inputs {
-			from := producers[in]
-			if from == nil {
-				p := conf.Diagnostic{Code: "CFG-085", Pos: n.inPos, Message: fmt.Sprintf("The 'plugin_input' (source_table_name) option configured in [%s] is incorrect, and the source/transform[%s] is not found.", n.name, in)}
-				if near := option.Nearest(in, names(producers)); near != "" {
-					p.Label = fmt.Sprintf("did you mean %q?", near)
-				}
-				problems.Add(p)
-				continue
-			}
-			if !slices.Contains(n.parents, from) {
-				connect(from, n)
-			}
-		}
+		connectInputs(n, producers, problems)
 	}
 	for _, n := range slices.Concat(sources, transforms) {
-		if n.output != "" && producers[n.output] == n && len(n.reads) == 0 {
-			problems.Add(conf.Diagnostic{Code: "CFG-086", Pos: n.outPos, Message: fmt.Sprintf("this table(%s) belonging to %s is not used.", n.output, n.title()), Label: "no transform or sink reads it"})
+		if n.output != "" && producers[n.output] == n && len(n.children) == 0 {
+			problems.Add(conf.Diagnostic{Code: "CFG-086", Pos: n.outPos,
+				Message: fmt.Sprintf("this table(%s) belonging to %s is not used.", n.output, n.title()),
+				Label:   "no transform or sink reads it"})
 		}
 	}
 	return sortTransforms(transforms, problems)
 }
 
-func connect(from, to *node) {
-	from.reads = append(from.reads, to)
+// producersOf returns nodes by their plugin_output.
+func producersOf(nodes []*node, problems *conf.Diagnostics) map[string]*node {
+	producers := map[string]*node{}
+	for _, n := range nodes {
+		if n.output == "" {
+			problems.Add(conf.Diagnostic{Code: "CFG-082", Pos: n.at,
+				Message: fmt.Sprintf("The %s is not configured with 'plugin_output' (result_table_name) option", n.title()),
+				Label:   "a job with more than one source, transform or sink names every edge"})
+			continue
+		}
+		if other := producers[n.output]; other != nil {
+			problems.Add(conf.Diagnostic{Code: "CFG-083", Pos: n.outPos,
+				Message: fmt.Sprintf("The value of the 'plugin_output' (result_table_name) option of the (%s and %s) plugins is both '%s', and they must be different.", other.name, n.name, n.output)})
+			continue
+		}
+		producers[n.output] = n
+	}
+	return producers
+}
+
+// connectInputs connects a node to the producers that its plugin_input names.
+func connectInputs(n *node, producers map[string]*node, problems *conf.Diagnostics) {
+	if len(n.inputs) == 0 {
+		problems.Add(conf.Diagnostic{Code: "CFG-084", Pos: n.at,
+			Message: fmt.Sprintf("The %s is not configured with 'plugin_input' (source_table_name) option", n.title())})
+	}
+	for _, in := range n.inputs {
+		from := producers[in]
+		if from == nil {
+			p := conf.Diagnostic{Code: "CFG-085", Pos: n.inPos,
+				Message: fmt.Sprintf("The 'plugin_input' (source_table_name) option configured in [%s] is incorrect, and the source/transform[%s] is not found.", n.name, in)}
+			if near := option.Nearest(in, slices.Sorted(maps.Keys(producers))); near != "" {
+				p.Label = fmt.Sprintf("did you mean %q?", near)
+			}
+			problems.Add(p)
+			continue
+		}
+		if !slices.Contains(n.parents, from) {
+			addEdge(from, n)
+		}
+	}
+}
+
+func addEdge(from, to *node) {
+	from.children = append(from.children, to)
 	to.parents = append(to.parents, from)
 }
 
-func names(m map[string]*node) []string {
-	out := make([]string, 0, len(m))
-	for k := range m {
-		out = append(out, k)
-	}
-	slices.Sort(out)
-	return out
-}
-
+// sortTransforms returns the transforms in topological order, and reports those that a cycle leaves out.
 func sortTransforms(transforms []*node, problems *conf.Diagnostics) []*node {
 	done := map[*node]bool{}
 	var order []*node
@@ -192,7 +196,9 @@ func sortTransforms(transforms []*node, problems *conf.Diagnostics) []*node {
 		if len(order) == before {
 			for _, t := range transforms {
 				if !done[t] {
-					problems.Add(conf.Diagnostic{Code: "CFG-087", Pos: t.inPos, Message: fmt.Sprintf("the transform(%s) indirectly reads its own output", t.name), Label: "a cycle"})
+					problems.Add(conf.Diagnostic{Code: "CFG-087", Pos: t.inPos,
+						Message: fmt.Sprintf("the transform(%s) indirectly reads its own output", t.name),
+						Label:   "a cycle"})
 				}
 			}
 			return order

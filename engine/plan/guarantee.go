@@ -15,12 +15,14 @@ type Delivery struct {
 	Reason      string
 }
 
-// replayable reports whether a sink can drop rows that it already has by their number. The rows of live tables have no lasting number. That
-// does not matter if a single writer gets all rows of a split: then the source continues where this writer stopped.
+// replayable reports whether a sink can drop rows that it already has by their number. The rows of live tables have no
+// lasting number. That does not matter if a single writer gets all rows of a split: then the source continues where
+// this writer stopped.
 func (p *Pipeline) replayable(replicas int) bool {
 	t := p.Source.Source.Traits()
-	single := max(p.sinks, len(p.Sinks)) < 2 && replicas < 2 && (len(p.Transforms) == 0 || len(p.Source.Source.Tables()) == 1)
-	return t.Replayable && (!t.Live || single)
+	oneSink := max(p.sinkCount, len(p.Sinks)) < 2 && replicas < 2
+	oneWriter := oneSink && (len(p.Transforms) == 0 || len(p.Source.Source.Tables()) == 1)
+	return t.Replayable && (!t.Live || oneWriter)
 }
 
 // ExactlyOnce reports whether all sinks of p write each row once.
@@ -54,8 +56,8 @@ func Deliver(t plugin.SourceTraits, g plugin.Guarantee) Delivery {
 	return Delivery{Reason: "rows since the last checkpoint may be written again after a failure"}
 }
 
-// settle asks the sink itself what it can guarantee, if it knows better than its options.
-func (s *SinkNode) settle(ctx context.Context) (err error) {
+// askGuarantee asks the sink itself what it can guarantee, if it knows better than its options.
+func (s *SinkNode) askGuarantee(ctx context.Context) (err error) {
 	s.Overwrites = s.Guarantee == plugin.Idempotent
 	for i, t := range s.Tables {
 		g, ok := t.Sink.(plugin.GuaranteeReporter)

@@ -14,8 +14,8 @@ func (p *Pipeline) histories() histories {
 		for _, table := range t.Tables {
 			history := table.history || all.reach(t.Inputs, table.Input.Table(), len(t.Tables) == 1)
 			for _, s := range table.Outputs {
-				others, merged := out[s.Table()]
-				out[s.Table()] = history && (others || !merged)
+				earlier, merged := out[s.Table()] // a merged table is a history only if all of its parts are
+				out[s.Table()] = history && (earlier || !merged)
 			}
 		}
 		all = append(all, out)
@@ -23,8 +23,8 @@ func (p *Pipeline) histories() histories {
 	return all
 }
 
-// reach reports whether some vertices return a table only as a history. With anyName, every table counts, because a plugin with one
-// table takes any name.
+// reach reports whether some vertices return a table only as a history. With anyName, every table counts, because a
+// plugin with one table takes any name.
 func (h histories) reach(vertices []int, table string, anyName bool) bool {
 	for _, v := range vertices {
 		if history, found := h[v][table]; found && !history {

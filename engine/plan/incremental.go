@@ -10,7 +10,8 @@ import (
 func (b *builder) warnOfMissedRows(plan *Plan) {
 	for _, p := range plan.Pipelines {
 		s, ok := p.Source.Source.(plugin.IncrementalSource)
-		if !ok || b.common.Log == nil || !slices.ContainsFunc(p.Sinks, func(s *SinkNode) bool { return !s.Overwrites }) {
+		appends := slices.ContainsFunc(p.Sinks, func(s *SinkNode) bool { return !s.Overwrites })
+		if !ok || !appends || b.common.Log == nil {
 			continue
 		}
 		if text := s.AppendWarning(); text != "" {

@@ -19,7 +19,7 @@ func (b *builder) announceKeys(p *Pipeline) {
 			if len(key) == 0 {
 				continue
 			}
-			if replacer, ok := to.Sink.(plugin.DataReplacer); ok && len(replacer.Replaces(b.ctx)) > 0 {
+			if len(to.replaces(b.ctx)) > 0 {
 				continue
 			}
 			renamed := slices.ContainsFunc(key, func(name string) bool { return table.Index(name) < 0 })

@@ -9,7 +9,10 @@ import (
 )
 
 // Target is a table of one of a pipeline's sinks.
-type Target struct{ Sink, Table int }
+type Target struct {
+	Sink  int // position in Pipeline.Sinks
+	Table int // position in SinkNode.Tables
+}
 
 // lineage says where the rows of the source's tables go.
 type lineage struct {
@@ -19,6 +22,7 @@ type lineage struct {
 	merges  int                   // the first vertex, counting sinks too, that merges tables; 0 if there is none
 }
 
+// traced returns the lineage, which is computed at the first call.
 func (p *Pipeline) traced() *lineage {
 	p.lineageOnce.Do(func() { p.lineage = trace(p) })
 	return p.lineage
@@ -29,11 +33,10 @@ func trace(p *Pipeline) *lineage {
 	for _, t := range p.Source.Tables {
 		l.origins[0][t.Table()] = []string{t.Table()}
 	}
-	merged := func(vertex int, origins []string) bool {
+	noteMerge := func(vertex int, origins []string) {
 		if len(origins) > 1 && l.merges == 0 {
 			l.merges = vertex
 		}
-		return len(origins) > 1
 	}
 	for i, t := range p.Transforms {
 		out := map[string][]string{}
@@ -41,7 +44,7 @@ func trace(p *Pipeline) *lineage {
 			from := l.reaching(t.Inputs, table.Input.Table(), len(t.Tables) == 1)
 			for _, s := range table.Outputs {
 				out[s.Table()] = append(out[s.Table()], from...)
-				merged(i+1, out[s.Table()])
+				noteMerge(i+1, out[s.Table()])
 			}
 		}
 		l.origins = append(l.origins, out)
@@ -49,7 +52,8 @@ func trace(p *Pipeline) *lineage {
 	for i, s := range p.Sinks {
 		for k, table := range s.Tables {
 			from := l.reaching(s.Inputs, table.Table, len(s.Tables) == 1)
-			l.shared[Target{i, k}] = merged(1+len(p.Transforms)+i, from)
+			noteMerge(1+len(p.Transforms)+i, from)
+			l.shared[Target{i, k}] = len(from) > 1
 			for _, origin := range from {
 				l.targets[origin] = append(l.targets[origin], Target{i, k})
 			}
@@ -58,7 +62,8 @@ func trace(p *Pipeline) *lineage {
 	return l
 }
 
-// reaching returns the origins of a table of some vertices. With all, every table counts, because a plugin with one table takes any name.
+// reaching returns the origins of a table of some vertices. With all, every table counts, because a plugin with one
+// table takes any name.
 func (l *lineage) reaching(vertices []int, table string, all bool) (out []string) {
 	for _, v := range vertices {
 		if !all {
@@ -100,8 +105,8 @@ func (p *Pipeline) Shares(table string) bool {
 	})
 }
 
-// Merges returns the action of the first transform or sink that takes the rows of several tables for those of one, or "". These tables
-// change their columns at different times, so schema changes cannot pass it.
+// Merges returns the action of the first transform or sink that takes the rows of several tables for those of one, or
+// "". These tables change their columns at different times, so schema changes cannot pass it.
 func (p *Pipeline) Merges() string {
 	switch v := p.traced().merges; {
 	case v == 0:
@@ -123,7 +128,8 @@ func (b *builder) warnOfFixedColumns(plan *Plan) {
 		if i := slices.IndexFunc(p.Transforms, func(t *TransformNode) bool { return t.Action == p.Merges() }); i >= 0 {
 			at = p.Transforms[i].Options.Pos()
 		}
-		b.problems.Add(conf.Diagnostic{Pos: at, Warning: true, Message: fmt.Sprintf("schema changes cannot pass %s, which merges tables", p.Merges()),
-			Help: "the job stops at the first change of columns; to follow them, merge the tables with the option table of a Jdbc sink"})
+		b.problems.Add(conf.Diagnostic{Pos: at, Warning: true,
+			Message: fmt.Sprintf("schema changes cannot pass %s, which merges tables", p.Merges()),
+			Help:    "the job stops at the first change of columns; to follow them, merge the tables with the option table of a Jdbc sink"})
 	}
 }

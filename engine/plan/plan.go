@@ -42,7 +42,7 @@ type Pipeline struct {
 	Transforms  []*TransformNode // in topological order
 	Sinks       []*SinkNode
 
-	sinks int // number of Sinks, while they are made
+	sinkCount int // how many Sinks there will be, for the guarantee of those that are made first
 
 	lineageOnce sync.Once
 	lineage     *lineage
@@ -51,7 +51,7 @@ type Pipeline struct {
 // SourceNode is the source of a pipeline; it is vertex 0.
 type SourceNode struct {
 	Action     string
-	Connection string // the named one, or ""
+	Connection string // name of the named connection, or ""
 	Factory    *plugin.SourceFactory
 	Options    *option.Values
 	Source     plugin.Source
@@ -62,7 +62,7 @@ type SourceNode struct {
 type SinkNode struct {
 	Action     string
 	Index      int    // position in the job file
-	Connection string // the named one, or ""
+	Connection string // name of the named connection, or ""
 	Factory    *plugin.SinkFactory
 	Inputs     []int // vertices it reads
 	Tables     []SinkTable
@@ -85,8 +85,8 @@ func (p *Plan) ConnectionChanged(ctx context.Context) bool {
 	return slices.ContainsFunc(p.connections, func(changed func(context.Context) bool) bool { return changed(ctx) })
 }
 
-// FirstVertex returns the ID that the source of a pipeline has in the job's graph. Its transforms and its sinks follow, and then
-// the next pipeline.
+// FirstVertex returns the ID that the source of a pipeline has in the job's graph. Its transforms and its sinks follow,
+// and then the next pipeline.
 func (p *Plan) FirstVertex(pipeline int) int {
 	id := 1
 	for _, pl := range p.Pipelines {
@@ -105,7 +105,8 @@ func (p *Pipeline) Vertex(i int) []*record.Schema {
 	return p.Transforms[i-1].Output()
 }
 
-// FoundTables returns the names of the tables of a source that finds them itself, else nil. All tasks of an attempt must have found the same.
+// FoundTables returns the names of the tables of a source that finds them itself, else nil. All tasks of an attempt
+// must have found the same.
 func (p *Pipeline) FoundTables() (names []string) {
 	if !p.Source.Source.Traits().FindsTables {
 		return nil

@@ -10,8 +10,8 @@ import (
 	"seikan/engine/plugin"
 )
 
-// introduce tells each sink which others the job has.
-func introduce(plan *Plan) {
+// shareTargets tells each plugin.SharedTargetSink which sinks of the job have the same target.
+func shareTargets(plan *Plan) {
 	var all []plugin.Sink
 	for _, p := range plan.Pipelines {
 		for _, s := range p.Sinks {
@@ -41,8 +41,8 @@ func introduce(plan *Plan) {
 	}
 }
 
-// replacesInput rejects jobs with a sink that replaces what one of their sources reads.
-func (b *builder) replacesInput(plan *Plan) {
+// checkReplacedInputs rejects jobs with a sink that replaces what one of their sources reads.
+func (b *builder) checkReplacedInputs(plan *Plan) {
 	type read struct {
 		action string
 		data   plugin.Dataset
@@ -68,11 +68,7 @@ func (b *builder) replacesInput(plan *Plan) {
 	for _, p := range plan.Pipelines {
 		for _, s := range preparedSinks(plan, p) {
 			for _, t := range s.Tables {
-				r, ok := t.Sink.(plugin.DataReplacer)
-				if !ok {
-					continue
-				}
-				for _, d := range r.Replaces(b.ctx) {
+				for _, d := range t.replaces(b.ctx) {
 					found, ok := reads()[d.Within[len(d.Within)-1]]
 					if !ok {
 						continue
@@ -87,15 +83,15 @@ func (b *builder) replacesInput(plan *Plan) {
 	}
 }
 
-// replacesEarlier rejects jobs that read only what is new, and replace by it everything that was delivered before.
-func (b *builder) replacesEarlier(plan *Plan) {
+// checkReplacedDeliveries rejects jobs that read only what is new, and replace by it everything that was delivered before.
+func (b *builder) checkReplacedDeliveries(plan *Plan) {
 	for _, p := range plan.Pipelines {
 		if !p.Source.Source.Traits().OnlyNew {
 			continue
 		}
 		for _, s := range p.Sinks {
 			for _, t := range s.Tables {
-				if r, ok := t.Sink.(plugin.DataReplacer); ok && len(r.Replaces(b.ctx)) > 0 {
+				if len(t.replaces(b.ctx)) > 0 {
 					b.problems.Add(conf.Diagnostic{Code: "CFG-072", Pos: t.Options.Pos(),
 						Message: fmt.Sprintf("%s would replace everything with the new data, because %s reads only what is new", s.Action, p.Source.Action),
 						Label:   "its save mode deletes the data of earlier runs",
@@ -110,7 +106,7 @@ func (b *builder) replacesEarlier(plan *Plan) {
 func (p *Pipeline) Replaces(ctx context.Context) bool {
 	for _, s := range p.Sinks {
 		for _, t := range s.Tables {
-			if r, ok := t.Sink.(plugin.DataReplacer); ok && len(r.Replaces(ctx)) > 0 {
+			if len(t.replaces(ctx)) > 0 {
 				return true
 			}
 		}
@@ -118,6 +114,15 @@ func (p *Pipeline) Replaces(ctx context.Context) bool {
 	return false
 }
 
+// replaces returns the data that the sink of a table deletes.
+func (t SinkTable) replaces(ctx context.Context) []plugin.Dataset {
+	if r, ok := t.Sink.(plugin.DataReplacer); ok {
+		return r.Replaces(ctx)
+	}
+	return nil
+}
+
+// preparedSinks returns the sinks of a pipeline, followed by dirty.sink.
 func preparedSinks(plan *Plan, p *Pipeline) []*SinkNode {
 	if plan.Dirty == nil {
 		return p.Sinks

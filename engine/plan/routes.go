@@ -43,7 +43,8 @@ func (p *Plan) Flows() []Flow {
 				to, target := locate(table.Sink, sink.Factory.Spec, table.Options, sink.Connection, table.Table)
 				i := slices.IndexFunc(out, func(f Flow) bool { return f.From == from && f.To == to })
 				if i < 0 {
-					i, out = len(out), append(out, Flow{From: from, To: to})
+					i = len(out)
+					out = append(out, Flow{From: from, To: to})
 				}
 				out[i].Routes = append(out[i].Routes, Route{source, target, t.Table(), table.Table})
 			}
@@ -60,11 +61,20 @@ func locate(connector any, spec *option.Spec, options *option.Values, connection
 	}
 	address, name := named.NameOf(table)
 	if address == "" {
-		if shared := spec.Shared().Options; len(shared) > 0 && !shared[0].Sensitive {
-			if f := options.Raw().Lookup(shared[0].Key); f != nil {
-				address = f.Value.Text
-			}
-		}
+		address = firstConnectionOption(spec, options)
 	}
 	return System{spec.Name, connection, secret.Mask(address)}, secret.Mask(cmp.Or(name, table))
+}
+
+// firstConnectionOption returns the value of the option that names the server, or "" if it is missing or secret.
+func firstConnectionOption(spec *option.Spec, options *option.Values) string {
+	shared := spec.Shared().Options
+	if len(shared) == 0 || shared[0].Sensitive {
+		return ""
+	}
+	field := options.Raw().Lookup(shared[0].Key)
+	if field == nil {
+		return ""
+	}
+	return field.Value.Text
 }

@@ -11,8 +11,8 @@ import (
 	"seikan/engine/record/schemaconf"
 )
 
-// unions checks sinks with inputs from several plugins.
-func (b *builder) unions(sinks []*node) {
+// checkUnions checks sinks with inputs from several plugins.
+func (b *builder) checkUnions(sinks []*node) {
 	for _, n := range sinks {
 		if len(n.parents) < 2 {
 			continue
@@ -24,11 +24,14 @@ func (b *builder) unions(sinks []*node) {
 				break // already reported
 			}
 			if len(tables) > 1 {
-				b.problems.Add(conf.Diagnostic{Code: "CFG-063", Pos: n.at, Message: n.title() + ": Sink don't support simultaneous writing of data from multi-table source and other sources."})
+				b.problems.Add(conf.Diagnostic{Code: "CFG-063", Pos: n.at,
+					Message: n.title() + ": Sink don't support simultaneous writing of data from multi-table source and other sources."})
 				break
 			}
 			if first != nil && !first.SameRow(tables[0]) {
-				b.problems.Add(conf.Diagnostic{Code: "CFG-062", Pos: n.at, Message: n.title() + ": Transform/Sink don't support processing data with two different structures.", Label: "its inputs differ"})
+				b.problems.Add(conf.Diagnostic{Code: "CFG-062", Pos: n.at,
+					Message: n.title() + ": Transform/Sink don't support processing data with two different structures.",
+					Label:   "its inputs differ"})
 				break
 			}
 			first = tables[0]
@@ -36,18 +39,10 @@ func (b *builder) unions(sinks []*node) {
 	}
 }
 
-func (b *builder) sink(n *node, p *Pipeline, inputs []int) *SinkNode {
+// planSink creates the sink of each table that reaches a block from some vertices. It returns nil after reporting an error.
+func (b *builder) planSink(n *node, p *Pipeline, inputs []int) *SinkNode {
 	f, _ := plugin.FindSink(n.name)
-	var tables []*record.Schema
-	seen := map[string]bool{}
-	for _, v := range inputs {
-		for _, t := range p.Vertex(v) {
-			if !seen[t.Table()] {
-				seen[t.Table()] = true
-				tables = append(tables, t)
-			}
-		}
-	}
+	tables := p.inputTables(inputs)
 	sn := &SinkNode{Index: n.index, Connection: n.connection, Factory: f, Inputs: inputs, Replicas: 1}
 	label := "MultiTableSink"
 	if !f.MultiTable {
@@ -62,7 +57,7 @@ func (b *builder) sink(n *node, p *Pipeline, inputs []int) *SinkNode {
 	consumed := p.Source.Source != nil && p.Source.Source.Traits().Consumes
 	histories := p.histories()
 	for _, t := range tables {
-		block := schemaconf.ResolvePlaceholders(n.block, t, excluded(f.Spec))
+		block := schemaconf.ResolvePlaceholders(n.block, t, keysWithoutPlaceholders(f.Spec))
 		o, ok := b.parse(f.Spec, block)
 		if !ok {
 			return nil
@@ -84,10 +79,11 @@ func (b *builder) sink(n *node, p *Pipeline, inputs []int) *SinkNode {
 		if _, known := replayable[sn.Replicas]; !known {
 			replayable[sn.Replicas] = p.Source.Source != nil && p.replayable(sn.Replicas)
 		}
-		j.Replayable, j.Consumed = replayable[sn.Replicas], consumed
+		j.Replayable = replayable[sn.Replicas]
+		j.Consumed = consumed
 		s, err := f.New(b.ctx, j, t, o)
 		if err != nil {
-			b.failed(n, err)
+			b.reportFailure(n, err)
 			return nil
 		}
 		if f.Guarantee != nil {
@@ -97,16 +93,31 @@ func (b *builder) sink(n *node, p *Pipeline, inputs []int) *SinkNode {
 	}
 	if b.common.ID == "" {
 		if err := sn.checkTargets(b.ctx); err != nil {
-			b.failed(n, err)
+			b.reportFailure(n, err)
 			return nil
 		}
 	}
-	if err := sn.settle(b.ctx); err != nil {
-		b.problems.AddErr(n.at, about(n, err))
+	if err := sn.askGuarantee(b.ctx); err != nil {
+		b.problems.AddErr(n.at, withPluginName(n, err))
 		return nil
 	}
 	*b.problems = append(*b.problems, sn.unused()...)
 	return sn
+}
+
+// inputTables returns the tables that leave some vertices. Of tables with the same name, it returns the first.
+func (p *Pipeline) inputTables(inputs []int) []*record.Schema {
+	var tables []*record.Schema
+	seen := map[string]bool{}
+	for _, v := range inputs {
+		for _, t := range p.Vertex(v) {
+			if !seen[t.Table()] {
+				seen[t.Table()] = true
+				tables = append(tables, t)
+			}
+		}
+	}
+	return tables
 }
 
 // unused returns warnings about the options that no table of the sink uses.
@@ -119,7 +130,8 @@ func (s *SinkNode) unused() conf.Diagnostics {
 	return out
 }
 
-func excluded(spec *option.Spec) []string {
+// keysWithoutPlaceholders returns the keys of the options in which placeholders such as ${table_name} are not replaced.
+func keysWithoutPlaceholders(spec *option.Spec) []string {
 	var keys []string
 	for _, o := range spec.Options {
 		if o.Excluded {

@@ -4,9 +4,10 @@ import "seikan/engine/plugin"
 
 // targetSystem returns the plugin.Job.TargetSystem of a source.
 func targetSystem(source *node) (system string) {
-	for i, n := range source.reads {
+	for i, n := range source.children {
 		f, ok := plugin.FindSink(n.name)
-		if n.kind != "sink" || !ok || f.System == nil || len(n.parents) > 1 { // all inputs of a sink must have the same types
+		union := len(n.parents) > 1 // all inputs of a sink must have the same types
+		if n.kind != "sink" || !ok || f.System == nil || union {
 			return ""
 		}
 		opts, problems := f.Spec.Parse(n.block)

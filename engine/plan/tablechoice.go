@@ -12,36 +12,37 @@ import (
 	"seikan/engine/record/javacompat/regex"
 )
 
-// tableChoice says which options of a transform's block apply to each table: an entry of table_transform, those of the block
-// itself, or none.
+// tableChoice says which options of a transform's block apply to each table: an entry of table_transform, those of the
+// block itself, or none.
 type tableChoice struct {
 	options  []*option.Values // as many as tables
 	warnings conf.Diagnostics
 }
 
+// chooseTables returns the options of a transform for each of its input tables.
 func chooseTables(o *option.Values, tables []*record.Schema) (*tableChoice, error) {
 	out := &tableChoice{options: make([]*option.Values, len(tables))}
 	names := make([]string, len(tables))
 	for i, t := range tables {
 		names[i] = t.Table()
 	}
-	matched, err := out.pattern(o, names)
+	matched, err := out.applyPattern(o, names)
 	if err != nil {
 		return nil, err
 	}
-	for _, single := range o.Objects(plugin.TableTransform) {
-		path := single.String(plugin.TablePath)
+	for _, entry := range o.Objects(plugin.TableTransform) {
+		path := entry.String(plugin.TablePath)
 		i := slices.Index(names, path)
 		if i < 0 {
-			single.ReadAll()
+			entry.ReadAll()
 			label := "the tables are " + strings.Join(names, ", ")
 			if near := option.Nearest(path, names); near != "" {
 				label = fmt.Sprintf("did you mean %q?", near)
 			}
-			out.warn(single, plugin.TablePath, label, "no table %q reaches this transform", path)
+			out.warn(entry, plugin.TablePath, label, "no table %q reaches this transform", path)
 			continue
 		}
-		out.options[i] = single
+		out.options[i] = entry
 	}
 	if !slices.Contains(out.options, o) {
 		o.ReadAll()
@@ -52,8 +53,8 @@ func chooseTables(o *option.Values, tables []*record.Schema) (*tableChoice, erro
 	return out, nil
 }
 
-// pattern applies the options of the block to the tables that table_match_regex matches.
-func (c *tableChoice) pattern(o *option.Values, names []string) (matched bool, err error) {
+// applyPattern applies the options of the block to the tables that table_match_regex matches.
+func (c *tableChoice) applyPattern(o *option.Values, names []string) (matched bool, err error) {
 	text := o.String(plugin.TableMatchRegex)
 	re, err := regex.Full(text, 0)
 	if err != nil {

@@ -56,7 +56,8 @@ func (t *TransformNode) Find(table string) int {
 // within returns the transform as part of a pipeline, with the tables that reach it there.
 func (t *TransformNode) within(p *Pipeline, inputs []int) *TransformNode {
 	out := *t
-	out.Inputs, out.Job.Parallelism = inputs, p.Parallelism
+	out.Inputs = inputs
+	out.Job.Parallelism = p.Parallelism
 	if len(t.Tables) == 1 {
 		return &out
 	}
@@ -87,7 +88,8 @@ func hasTable(schemas []*record.Schema, name string) bool {
 	return slices.ContainsFunc(schemas, func(s *record.Schema) bool { return s.Table() == name })
 }
 
-func present(parents []*node, vertex map[*node]int) []int {
+// inputVertices returns the vertex numbers of the parents that belong to a pipeline.
+func inputVertices(parents []*node, vertex map[*node]int) []int {
 	var in []int
 	for _, p := range parents {
 		if v, ok := vertex[p]; ok {
@@ -97,8 +99,8 @@ func present(parents []*node, vertex map[*node]int) []int {
 	return in
 }
 
-// inputs returns the tables that a transform reads, or nothing after reporting why there are none. Inputs with one table each are
-// joined under the name of the first.
+// inputs returns the tables that a transform reads, or nothing after reporting why there are none. Inputs with one
+// table each are joined under the name of the first.
 func (b *builder) inputs(n *node) []*record.Schema {
 	join := !slices.ContainsFunc(n.parents, func(p *node) bool { return len(b.tables[p]) > 1 })
 	var out []*record.Schema
@@ -112,7 +114,9 @@ func (b *builder) inputs(n *node) []*record.Schema {
 			case i < 0:
 				out = append(out, t)
 			case !out[i].SameRow(t):
-				b.problems.Add(conf.Diagnostic{Code: "CFG-062", Pos: n.at, Message: n.title() + ": Transform/Sink don't support processing data with two different structures.", Label: "its inputs differ"})
+				b.problems.Add(conf.Diagnostic{Code: "CFG-062", Pos: n.at,
+					Message: n.title() + ": Transform/Sink don't support processing data with two different structures.",
+					Label:   "its inputs differ"})
 				return nil
 			default:
 				out[i] = withCommonZones(out[i], t)
@@ -122,7 +126,8 @@ func (b *builder) inputs(n *node) []*record.Schema {
 	return out
 }
 
-func (b *builder) transforms(order []*node) {
+// planTransforms plans each transform for all tables that reach it. order is topological.
+func (b *builder) planTransforms(order []*node) {
 	for _, n := range order {
 		f, _ := plugin.FindTransform(n.name)
 		o, ok := b.parse(f.Spec, n.block)
@@ -147,7 +152,7 @@ func (b *builder) transforms(order []*node) {
 		for i, s := range in {
 			t, err := b.transformTable(tn, s, choice.options[i])
 			if err != nil {
-				b.problems.AddErr(n.at, forTable(s, len(in), about(n, err)))
+				b.problems.AddErr(n.at, forTable(s, len(in), withPluginName(n, err)))
 				break
 			}
 			tn.Tables = append(tn.Tables, t)
@@ -195,16 +200,19 @@ func (b *builder) transformTable(tn *TransformNode, in *record.Schema, o *option
 func (b *builder) mergeable(n *node, tn *TransformNode) bool {
 	all := tn.Output()
 	if len(all) == 0 {
-		b.problems.Add(conf.Diagnostic{Code: "CFG-065", Pos: n.at, Message: n.title() + " drops every table of its input", Label: "nothing is left to write",
-			Help: "the tables are " + strings.Join(tablesOf(tn), ", ")})
+		b.problems.Add(conf.Diagnostic{Code: "CFG-065", Pos: n.at,
+			Message: n.title() + " drops every table of its input",
+			Label:   "nothing is left to write",
+			Help:    "the tables are " + strings.Join(tablesOf(tn), ", ")})
 		return false
 	}
 	for _, t := range tn.Tables {
 		for _, s := range t.Outputs {
 			for _, o := range all {
 				if s.Table() == o.Table() && !s.SameRow(o) {
-					b.problems.Add(conf.Diagnostic{Code: "CFG-062", Pos: n.at, Message: fmt.Sprintf("%s: several tables become %s, and their columns differ", n.title(), s.Table()),
-						Label: difference(o, s), Help: "give the tables the same columns first, or different names"})
+					b.problems.Add(conf.Diagnostic{Code: "CFG-062", Pos: n.at,
+						Message: fmt.Sprintf("%s: several tables become %s, and their columns differ", n.title(), s.Table()),
+						Label:   difference(o, s), Help: "give the tables the same columns first, or different names"})
 					return false
 				}
 			}

@@ -32,7 +32,7 @@
 //   - A permanent error or a panic ends the attempt ([Broken]), and the job fails without a retry.
 //   - If the attempt ends first, for any reason, the work is still listed in the newest manifest. The next attempt
 //     commits it before any reader starts, and so does the task that settles a canceled or failed job
-//     (engine/runtime/task/coordinator.go). What that task cannot commit in time is left for a restore.
+//     (engine/runtime/task/settle.go). What that task cannot commit in time is left for a restore.
 //
 // # The other files
 //

@@ -5,16 +5,18 @@ import "time"
 // recountEvery is how often an idle writer is asked about its buffered rows, which it may send in the background.
 const recountEvery = 250 * time.Millisecond
 
-// given records that a writer has taken rows of a table.
-func (r *sinkRunner) given(t *sinkTable, rows int64) {
+// noteUnwritten records that a writer has taken rows of a table.
+func (r *sinkRunner) noteUnwritten(t *sinkTable, rows int64) {
 	if !t.listed {
-		t.listed, r.unwritten = true, append(r.unwritten, t)
+		t.listed = true
+		r.unwritten = append(r.unwritten, t)
 	}
 	t.unwritten += rows
 }
 
-// countAccepted counts the rows that have left the writers' buffers as written, unless they were rejected. After a barrier, all have.
-// It stops at the first table whose rows still wait, so that its cost does not depend on the number of tables.
+// countAccepted counts the rows that have left the writers' buffers as written, unless they were rejected. After a
+// barrier, all have. It stops at the first table whose rows still wait, so that its cost does not depend on the number
+// of tables.
 func (r *sinkRunner) countAccepted(barrier bool) {
 	progress := false
 	for range len(r.unwritten) {
@@ -24,7 +26,8 @@ func (r *sinkRunner) countAccepted(barrier bool) {
 			break
 		}
 		r.queue.backlog.tableWritten(t.name, all)
-		progress, r.unwritten = true, r.unwritten[1:]
+		progress = true
+		r.unwritten = r.unwritten[1:]
 		t.listed = !all
 		if t.listed {
 			r.unwritten = append(r.unwritten, t)

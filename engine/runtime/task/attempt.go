@@ -48,9 +48,20 @@ func (a *Attempt) Run(ctx context.Context) (kind record.BarrierKind, err error) 
 		t.Subtask = i
 		parts := NewCounters(nil)
 		a.Counters.include(parts)
-		c := NewSubtask(SubtaskConfig{Pipeline: a.cfg.Pipeline, Env: a.cfg.Plan.Env, Dirty: a.cfg.Plan.Dirty, Task: t, Splits: a.Splits(),
-			Writers: a.Writers(i), StateBlobs: a.StateBlobs(), Budget: a.budget, Counters: parts, Bad: a.bad, Ack: a.Ack,
-			FirstVertex: a.cfg.Plan.FirstVertex(a.cfg.Pipeline.ID)})
+		c := NewSubtask(SubtaskConfig{
+			Pipeline:    a.cfg.Pipeline,
+			Env:         a.cfg.Plan.Env,
+			Dirty:       a.cfg.Plan.Dirty,
+			Task:        t,
+			Splits:      a.Splits(),
+			Writers:     a.Writers(i),
+			StateBlobs:  a.StateBlobs(),
+			Budget:      a.budget,
+			Counters:    parts,
+			Bad:         a.bad,
+			Ack:         a.Ack,
+			FirstVertex: a.cfg.Plan.FirstVertex(a.cfg.Pipeline.ID),
+		})
 		a.mu.Lock()
 		a.subtasks = append(a.subtasks, c)
 		a.mu.Unlock()

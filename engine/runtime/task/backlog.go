@@ -14,7 +14,7 @@ import (
 type backlog struct {
 	mu       sync.Mutex
 	queued   []queuedBatch
-	tables   map[string]time.Time // taken, for each table
+	tables   map[string]time.Time // like taken, for each table
 	taken    time.Time            // origin of the oldest rows that the writer has; zero if it has none
 	newest   time.Time            // origin of the writer's latest batch
 	progress time.Time            // when rows were last written, or began to wait
@@ -47,11 +47,12 @@ func (l *backlog) enqueue(b *record.Batch, read, now time.Time) {
 func (l *backlog) take() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if len(l.queued) == 0 {
+	if len(l.queued) == 0 { // the batches of dirty.sink are not tracked
 		return
-	} // rejected rows are not tracked
+	}
 	b := l.queued[0]
-	l.newest, l.queued = b.origin, l.queued[1:]
+	l.queued = l.queued[1:]
+	l.newest = b.origin
 	if l.tables == nil {
 		l.tables = map[string]time.Time{}
 	}

@@ -8,22 +8,30 @@ import (
 	"seikan/engine/runtime/checkpoint"
 )
 
+// partialAck is the answer to a barrier that some sinkRunners have yet to pass.
 type partialAck struct {
 	ack     checkpoint.Ack
-	missing int
-	barrier record.Barrier
+	missing int      // number of those runners
 	open    []string // splits that were being read at the barrier
 }
 
+// runnerAck is the part of one sinkRunner in the answer to a barrier.
+type runnerAck struct {
+	writers  []checkpoint.WriterState
+	commits  []checkpoint.Commit
+	counters map[string]int64
+	failed   error // some state could not be stored, which fails the checkpoint and not the attempt
+}
+
 // Barrier requests a barrier; it replaces one that the subtask has not seen yet.
-func (c *Subtask) Barrier(b record.Barrier) { replace(c.barriers, b) }
+func (c *Subtask) Barrier(b record.Barrier) { sendLatest(c.barriers, b) }
 
 // Complete indicates that a checkpoint is recorded and committed: the subtask no longer reports the work prepared for it.
 func (c *Subtask) Complete(id int64) {
 	c.mu.Lock()
 	c.uncommitted = slices.DeleteFunc(c.uncommitted, func(k checkpoint.Commit) bool { return k.Checkpoint <= id })
 	c.mu.Unlock()
-	replace(c.complete, id)
+	sendLatest(c.complete, id)
 }
 
 // passBarrier saves the reader's positions and sends the barrier to every writer.
@@ -33,17 +41,21 @@ func (c *Subtask) passBarrier(ctx context.Context, b record.Barrier) error {
 	}
 	c.passed.Store(b.Checkpoint)
 	c.stopped = c.stopped || b.Kind.Final()
-	a := &partialAck{barrier: b, ack: checkpoint.Ack{Checkpoint: b.Checkpoint, Subtask: c.cfg.Task.Subtask, Counters: c.settledCounters()}}
-	a.open = slices.Clone(c.order)
+	a := &partialAck{
+		ack:  checkpoint.Ack{Checkpoint: b.Checkpoint, Subtask: c.cfg.Task.Subtask, Counters: c.settledCounters()},
+		open: slices.Clone(c.order),
+	}
 	for _, id := range c.order {
 		s := *c.splits[id]
 		s.Held = nil // the writers report it again
 		a.ack.Splits = append(a.ack.Splits, s)
 	}
 	c.positions.save(b.Checkpoint, a.ack.Splits)
-	switch list, err := c.cfg.StateBlobs.SplitsOf(ctx, b.Checkpoint, c.cfg.Task.Subtask, a.ack.Splits); {
+	list, err := c.cfg.StateBlobs.SplitsOf(ctx, b.Checkpoint, c.cfg.Task.Subtask, a.ack.Splits)
+	switch {
 	case err != nil:
-		a.ack.Splits, a.ack.Failed = nil, err.Error()
+		a.ack.Splits = nil
+		a.ack.Failed = err.Error()
 	case list != nil:
 		a.ack.Splits = nil
 		a.ack.SplitLists = []checkpoint.StateBlob{*list}
@@ -69,15 +81,15 @@ func (c *Subtask) passBarrier(ctx context.Context, b record.Barrier) error {
 
 // collectAck adds one runner's part to the answer to a barrier, and sends it when it is complete. The dead
 // letters get the barrier last, because writers may add to them until they have prepared.
-func (c *Subtask) collectAck(ctx context.Context, b record.Barrier, writers []checkpoint.WriterState, commits []checkpoint.Commit, counts map[string]int64, failed error) error {
+func (c *Subtask) collectAck(ctx context.Context, b record.Barrier, part runnerAck) error {
 	c.mu.Lock()
 	a := c.acks[b.Checkpoint]
-	if failed != nil {
-		a.ack.Failed = failed.Error()
+	if part.failed != nil {
+		a.ack.Failed = part.failed.Error()
 	}
-	a.ack.Writers = append(a.ack.Writers, writers...)
-	c.uncommitted = append(c.uncommitted, commits...)
-	for k, n := range counts {
+	a.ack.Writers = append(a.ack.Writers, part.writers...)
+	c.uncommitted = append(c.uncommitted, part.commits...)
+	for k, n := range part.counters {
 		a.ack.Counters[k] += n
 	}
 	a.missing--

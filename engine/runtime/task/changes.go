@@ -12,19 +12,21 @@ import (
 // maxTransactionWait is how long a barrier waits for the end of a transaction of the source.
 const maxTransactionWait = 10 * time.Second
 
-// noteTransaction is called when the sinks have a batch. continues is its Continues.
+// noteTransaction is called when the sinks have a batch. continues reports whether more of the batch's transaction
+// follows.
 func (c *Subtask) noteTransaction(continues bool) {
 	switch {
 	case !continues:
-		c.uncutUntil = time.Time{}
-	case c.uncutUntil.IsZero():
-		c.uncutUntil = time.Now().Add(min(maxTransactionWait, cmp.Or(c.cfg.Env.CheckpointTimeout/3, maxTransactionWait)))
+		c.transactionDeadline = time.Time{}
+	case c.transactionDeadline.IsZero():
+		wait := cmp.Or(c.cfg.Env.CheckpointTimeout/3, maxTransactionWait)
+		c.transactionDeadline = time.Now().Add(min(wait, maxTransactionWait))
 	}
 }
 
-// keyed reports whether a sink applies changes to the rows of its target. All rows of a log then go to its first replica, because others
-// would break up transactions and their order.
-func keyed(s *plan.SinkNode) bool {
+// appliesChanges reports whether a sink applies changes to the rows of its target. All rows of a log then go to its
+// first replica, because others would break up transactions and their order.
+func appliesChanges(s *plan.SinkNode) bool {
 	if len(s.Tables) == 0 {
 		return false
 	}
@@ -32,8 +34,8 @@ func keyed(s *plan.SinkNode) bool {
 	return ok
 }
 
-// mirrored returns yield for the output of a transform: with env.mirror, a row that leaves a filter is deleted.
-func mirrored(job plugin.Job, t plugin.Transform, yield func(*record.Batch) error) func(*record.Batch) error {
+// deletingFilteredRows returns yield for the output of a transform: with env.mirror, a row that leaves a filter is deleted.
+func deletingFilteredRows(job plugin.Job, t plugin.Transform, yield func(*record.Batch) error) func(*record.Batch) error {
 	if f, ok := t.(plugin.RowFilter); !ok || !job.Mirror || len(f.FilterColumns()) == 0 {
 		return yield
 	}

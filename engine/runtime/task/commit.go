@@ -17,6 +17,7 @@ type target struct {
 	table string
 }
 
+// byTarget groups commits by sink and table, keeping their order.
 func byTarget(commits []checkpoint.Commit) map[target][]checkpoint.Commit {
 	out := map[target][]checkpoint.Commit{}
 	for _, c := range commits {
@@ -26,7 +27,8 @@ func byTarget(commits []checkpoint.Commit) map[target][]checkpoint.Commit {
 	return out
 }
 
-// Commit makes prepared work visible in the sinks. (checkpoint.Tasks)
+// Commit makes prepared work visible in the sinks. It sets no time limit. The caller repeats it after any error that is
+// not permanent; see the package comment. (checkpoint.Tasks)
 func (pc *PipelineCoordinator) Commit(ctx context.Context, commits []checkpoint.Commit) error {
 	err := CatchPanic(pc.cfg.Log, func() error { return pc.commit(ctx, commits) })
 	if errors.Is(err, errBug) { // else it would be retried forever
@@ -35,9 +37,11 @@ func (pc *PipelineCoordinator) Commit(ctx context.Context, commits []checkpoint.
 	return err
 }
 
+// commit calls the committer of each table, in the order of the sinks, and stops at the first error.
 func (pc *PipelineCoordinator) commit(ctx context.Context, commits []checkpoint.Commit) error {
 	targets := byTarget(commits)
-	for _, key := range slices.SortedFunc(maps.Keys(targets), func(x, y target) int { return x.sink - y.sink }) {
+	bySink := func(x, y target) int { return x.sink - y.sink }
+	for _, key := range slices.SortedFunc(maps.Keys(targets), bySink) {
 		c, action := pc.committers[key], pc.sinks()[key.sink].Action
 		if c == nil {
 			return retry.Permanent(fmt.Errorf("%s has uncommitted work and no committer", action))
@@ -53,8 +57,8 @@ func (pc *PipelineCoordinator) commit(ctx context.Context, commits []checkpoint.
 	return nil
 }
 
-// Committed tells the subtasks of a checkpoint. They learn of it no earlier, because readers then acknowledge its rows to their
-// source, and a new job would skip rows that were never published. (checkpoint.Tasks)
+// Committed tells the subtasks of a checkpoint. They learn of it no earlier, because readers then acknowledge its rows
+// to their source, and a new job would skip rows that were never published. (checkpoint.Tasks)
 func (pc *PipelineCoordinator) Committed(id int64) {
-	pc.each(func(s SubtaskHandle) { s.Complete(id) })
+	pc.eachSubtask(func(s SubtaskHandle) { s.Complete(id) })
 }

@@ -42,16 +42,18 @@ func (pc *PipelineCoordinator) reportSkipped(skipped plugin.SkippedObjects) {
 	}
 }
 
-// removeNotes tells the sinks that the pipeline has finished. The job does not wait for them for long.
-func (pc *PipelineCoordinator) removeNotes(ctx context.Context) {
+// finishSinks tells the sinks that the pipeline has finished. The job does not wait for them for long.
+func (pc *PipelineCoordinator) finishSinks(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
 	for _, s := range pc.sinks() {
 		for _, g := range s.Groups() {
-			if f, ok := g.Joined.(plugin.Finisher); ok {
-				if err := f.Finished(ctx, pc.task(s.Action)); err != nil {
-					pc.cfg.Log.Info("the job's bookkeeping could not be removed from its target", "sink", s.Action, "error", err)
-				}
+			finisher, ok := g.Joined.(plugin.Finisher)
+			if !ok {
+				continue
+			}
+			if err := finisher.Finished(ctx, pc.task(s.Action)); err != nil {
+				pc.cfg.Log.Info("the job's bookkeeping could not be removed from its target", "sink", s.Action, "error", err)
 			}
 		}
 	}

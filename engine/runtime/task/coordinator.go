@@ -81,8 +81,13 @@ func NewPipelineCoordinator(cfg CoordinatorConfig) *PipelineCoordinator {
 			cfg.Manifest.Dialect = checkpoint.TypesDialect
 		}
 	}
-	return &PipelineCoordinator{cfg: cfg, committers: map[target]plugin.Committer{}, subtasks: make([]SubtaskHandle, cfg.Pipeline.Parallelism),
-		answers: map[int]map[string]int64{}, completed: make(chan int64, 1)}
+	return &PipelineCoordinator{
+		cfg:        cfg,
+		committers: map[target]plugin.Committer{},
+		subtasks:   make([]SubtaskHandle, cfg.Pipeline.Parallelism),
+		answers:    map[int]map[string]int64{},
+		completed:  make(chan int64, 1),
+	}
 }
 
 // Prepare settles earlier attempts and opens the enumerator. Invariant 1: this happens before any reader
@@ -108,17 +113,20 @@ func (pc *PipelineCoordinator) Prepare(ctx context.Context) error {
 	defer pc.mu.Unlock()
 	restored.Splits = withHeld(restored.Splits, m.Writers)
 	pc.enumeration = NewEnumeration(source, p.Parallelism, restored)
-	pc.enumeration.held = pc.savesSplits()
+	pc.enumeration.withheld = pc.savesSplits()
 	pc.enumeration.handover.saved = pc.enumeration.handover.listener != nil
 	pc.coordinator = &checkpoint.Coordinator{
 		Config: checkpoint.Config{Subtasks: p.Parallelism, Interval: pc.cfg.Interval, Timeout: pc.cfg.Timeout,
 			Tolerable: pc.cfg.Plan.Env.TolerableFailures, Counters: m.Counters},
-		Origin:    checkpoint.Manifest{JobID: pc.cfg.Task.JobID, RunID: pc.cfg.Task.RunID, Pipeline: p.ID, Attempt: pc.cfg.Task.Attempt, Owner: pc.cfg.Owner, Dialect: m.Dialect},
-		Rows:      pc.cfg.Rows,
-		Blobs:     pc.cfg.Blobs,
-		Tasks:     pc,
-		Log:       pc.cfg.Log,
-		Permanent: retry.IsPermanent, StateBlobLimit: pc.cfg.StateBlobLimit, TickOrigin: pc.cfg.TickOrigin,
+		Origin: checkpoint.Manifest{JobID: pc.cfg.Task.JobID, RunID: pc.cfg.Task.RunID, Pipeline: p.ID,
+			Attempt: pc.cfg.Task.Attempt, Owner: pc.cfg.Owner, Dialect: m.Dialect},
+		Rows:           pc.cfg.Rows,
+		Blobs:          pc.cfg.Blobs,
+		Tasks:          pc,
+		Log:            pc.cfg.Log,
+		Permanent:      retry.IsPermanent,
+		StateBlobLimit: pc.cfg.StateBlobLimit,
+		TickOrigin:     pc.cfg.TickOrigin,
 	}
 	return nil
 }
@@ -126,7 +134,8 @@ func (pc *PipelineCoordinator) Prepare(ctx context.Context) error {
 // StateBlobs reads and writes the attempt's state that is too large for its manifests.
 func (pc *PipelineCoordinator) StateBlobs() checkpoint.StateBlobs {
 	t := pc.cfg.Task
-	return checkpoint.StateBlobs{Blobs: pc.cfg.Blobs, JobID: t.JobID, Pipeline: pc.cfg.Pipeline.ID, Attempt: t.Attempt, Limit: pc.cfg.StateBlobLimit, Timeout: pc.cfg.Timeout}
+	return checkpoint.StateBlobs{Blobs: pc.cfg.Blobs, JobID: t.JobID, Pipeline: pc.cfg.Pipeline.ID, Attempt: t.Attempt,
+		Limit: pc.cfg.StateBlobLimit, Timeout: pc.cfg.Timeout}
 }
 
 // Writers returns the saved writer states of one subtask. If the parallelism P has changed, subtask i gets the
@@ -180,7 +189,7 @@ func (pc *PipelineCoordinator) Ack(a checkpoint.Ack) {
 		}
 	}
 	pc.mu.Unlock()
-	if err := judge(pc.cfg.Plan.Env.Dirty, sum); err != nil {
+	if err := checkRejectedTotals(pc.cfg.Plan.Env.Dirty, sum); err != nil {
 		pc.coordinator.Tell(checkpoint.Broken{Err: err})
 		return
 	}
@@ -216,7 +225,7 @@ func (pc *PipelineCoordinator) Run(ctx context.Context) (kind record.BarrierKind
 	if err := CatchPanic(pc.cfg.Log, func() error { return pc.completeSinks(ctx) }); err != nil {
 		return "", err
 	}
-	pc.removeNotes(ctx)
+	pc.finishSinks(ctx)
 	pc.acknowledgeEnd(ctx)
 	if pc.cfg.Delivered != nil {
 		failpoint.Point("delivered.before")
@@ -226,6 +235,7 @@ func (pc *PipelineCoordinator) Run(ctx context.Context) (kind record.BarrierKind
 	return kind, err
 }
 
+// run returns when the final checkpoint of the attempt is committed, or at the first error.
 func (pc *PipelineCoordinator) run(ctx context.Context) (kind record.BarrierKind, err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -257,8 +267,8 @@ func (pc *PipelineCoordinator) run(ctx context.Context) (kind record.BarrierKind
 	return kind, err
 }
 
-// watchDrained tells the checkpoint coordinator when everything has been read, and when the source can only continue after a checkpoint,
-// or with a new plan.
+// watchDrained tells the checkpoint coordinator when everything has been read, and when the source can only continue
+// after a checkpoint, or with a new plan.
 func (pc *PipelineCoordinator) watchDrained(ctx context.Context) error {
 	for {
 		changed := pc.enumeration.Changed()
@@ -313,6 +323,7 @@ func (pc *PipelineCoordinator) atSink(err error, sink int) error {
 	return pc.located(err, 1+len(pc.cfg.Pipeline.Transforms)+sink)
 }
 
+// sinks returns the sinks of the pipeline, followed by dirty.sink. Checkpoints number them in this order.
 func (pc *PipelineCoordinator) sinks() []*plan.SinkNode {
 	if pc.cfg.Plan.Dirty == nil {
 		return pc.cfg.Pipeline.Sinks
@@ -320,6 +331,7 @@ func (pc *PipelineCoordinator) sinks() []*plan.SinkNode {
 	return append(slices.Clip(pc.cfg.Pipeline.Sinks), pc.cfg.Plan.Dirty)
 }
 
+// task is the identity given to a plugin that the coordinator calls. It may not reject rows.
 func (pc *PipelineCoordinator) task(action string) plugin.Task {
 	t := pc.cfg.Task
 	t.Action = action
@@ -333,7 +345,8 @@ func (pc *PipelineCoordinator) task(action string) plugin.Task {
 	return t
 }
 
-func (pc *PipelineCoordinator) each(f func(s SubtaskHandle)) {
+// eachSubtask calls f for every subtask that is connected.
+func (pc *PipelineCoordinator) eachSubtask(f func(s SubtaskHandle)) {
 	pc.mu.Lock()
 	subtasks := slices.Clone(pc.subtasks)
 	pc.mu.Unlock()
@@ -349,7 +362,7 @@ func (pc *PipelineCoordinator) Barrier(b record.Barrier) {
 	pc.mu.Lock()
 	pc.barrier = b
 	pc.mu.Unlock()
-	pc.each(func(s SubtaskHandle) { s.Barrier(b) })
+	pc.eachSubtask(func(s SubtaskHandle) { s.Barrier(b) })
 }
 
 // Enumerate returns what is left to read. (checkpoint.Tasks)
@@ -361,7 +374,7 @@ func (pc *PipelineCoordinator) Enumerate(id int64) checkpoint.Enumeration {
 func (pc *PipelineCoordinator) Complete(id int64) {
 	pc.enumeration.complete(id)
 	pc.enumeration.reports.complete(id)
-	replace(pc.completed, id)
+	sendLatest(pc.completed, id)
 }
 
 // Activity describes what a subtask is doing. (checkpoint.Tasks)

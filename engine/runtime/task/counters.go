@@ -15,8 +15,8 @@ type Counters struct {
 	parts  []*Counters
 }
 
-// Counter counts one table's rows and their size in memory. Read includes rows that are rejected, and Written only those that the
-// target has accepted.
+// Counter counts one table's rows and their size in memory. Read includes rows that are rejected, and Written only
+// those that the target has accepted.
 type Counter struct {
 	Read, ReadBytes, Written, WrittenBytes, Dirty atomic.Int64
 	readKinds, writtenKinds                       kindCounter
@@ -57,16 +57,27 @@ func NewCounters(restored map[string]int64) *Counters {
 	return c
 }
 
+// field is one number of a Counter, with its name in checkpoints and reports.
 type field struct {
 	name  string
 	value *atomic.Int64
 }
 
 func (t *Counter) fields() []field {
-	return []field{{"SourceReceivedCount", &t.Read}, {"SourceReceivedBytes", &t.ReadBytes},
-		{"SinkWriteCount", &t.Written}, {"SinkWriteBytes", &t.WrittenBytes}, {"DirtyCount", &t.Dirty},
-		{"SourceInserts", &t.readKinds.inserts}, {"SourceUpdates", &t.readKinds.updates}, {"SourceDeletes", &t.readKinds.deletes},
-		{"SinkInserts", &t.writtenKinds.inserts}, {"SinkUpdates", &t.writtenKinds.updates}, {"SinkDeletes", &t.writtenKinds.deletes}, {"DirtyNotKept", &t.notKept}}
+	return []field{
+		{"SourceReceivedCount", &t.Read},
+		{"SourceReceivedBytes", &t.ReadBytes},
+		{"SinkWriteCount", &t.Written},
+		{"SinkWriteBytes", &t.WrittenBytes},
+		{"DirtyCount", &t.Dirty},
+		{"SourceInserts", &t.readKinds.inserts},
+		{"SourceUpdates", &t.readKinds.updates},
+		{"SourceDeletes", &t.readKinds.deletes},
+		{"SinkInserts", &t.writtenKinds.inserts},
+		{"SinkUpdates", &t.writtenKinds.updates},
+		{"SinkDeletes", &t.writtenKinds.deletes},
+		{"DirtyNotKept", &t.notKept},
+	}
 }
 
 // Table returns the counter of a table.
@@ -168,7 +179,8 @@ func Sum(counters map[string]int64, name string) int64 {
 	return n
 }
 
-// countKinds counts the changes of a batch once all nodes are upgraded: release 001bff20 takes any unknown counter for a row count.
+// countKinds counts the changes of a batch once all nodes are upgraded: a release with format 2 takes any unknown
+// counter for a row count.
 func (c *Subtask) countKinds(k *kindCounter, b *record.Batch) {
 	if c.cfg.Task.Completes {
 		k.add(b)

@@ -32,8 +32,8 @@ type BadRows struct {
 	seen  func(plugin.DirtyRow) // called for each row while mu is held; may be nil
 }
 
-// logged is how many rejected rows are logged individually.
-const logged = 10
+// maxLoggedRows is how many rejected rows are logged individually.
+const maxLoggedRows = 10
 
 // searchTime is the maximum time to find the place of a rejected row in the source. After that, it is logged without one.
 const searchTime = time.Second
@@ -47,18 +47,19 @@ func (b *BadRows) Add(ctx context.Context, row plugin.DirtyRow) error {
 		b.seen(row)
 	}
 	b.mu.Unlock()
-	// with a ratio alone the count is unlimited
-	if limit := b.Budget.MaxCount; count > limit && (limit > 0 || b.Budget.MaxRatio == 0) {
-		err := placed(ctx, row)
+	limit := b.Budget.MaxCount
+	unlimited := limit <= 0 && b.Budget.MaxRatio != 0 // a ratio alone is checked at checkpoints
+	if count > limit && !unlimited {
+		err := errorWithLocation(ctx, row)
 		if limit > 0 {
 			err = fmt.Errorf("%d rows rejected, more than env.dirty.max-count = %d: %w", count, limit, err)
 		}
 		return retry.Permanent(rejectedError{err})
 	}
-	if b.Log != nil && count <= logged {
+	if b.Log != nil && count <= maxLoggedRows {
 		ctx, cancel := context.WithTimeout(ctx, searchTime)
 		defer cancel()
-		b.Log.Warn("row rejected", "error", placed(ctx, row), "table", row.Table, "split", row.Split, "row", row.At.Rows)
+		b.Log.Warn("row rejected", "error", errorWithLocation(ctx, row), "table", row.Table, "split", row.Split, "row", row.At.Rows)
 	}
 	return nil
 }
@@ -98,8 +99,8 @@ func (b *BadRows) flush(ctx context.Context) {
 	}
 }
 
-// judge checks the totals of all subtasks against the job's limits for rejected rows.
-func judge(budget plan.Dirty, counters map[string]int64) error {
+// checkRejectedTotals checks the totals of all subtasks against the job's limits for rejected rows.
+func checkRejectedTotals(budget plan.Dirty, counters map[string]int64) error {
 	bad := Sum(counters, "DirtyCount")
 	read := Sum(counters, "SourceReceivedCount")
 	if bad == 0 {
@@ -133,15 +134,15 @@ type deadLetters struct {
 	mu     sync.Mutex
 	rows   []deadLetter
 	bytes  int64
-	early  []deadLetter
+	early  []deadLetter  // rejected after a barrier that is not sent yet
 	passed int64         // newest barrier sent
 	moved  chan struct{} // closed when passed increases
 }
 
-// deadLetter is a rejected row; its reader or writer had passed barrier number behind.
+// deadLetter is a rejected row.
 type deadLetter struct {
 	plugin.DirtyRow
-	behind int64
+	afterBarrier int64 // newest barrier that its reader or writer had passed
 }
 
 const (
@@ -184,6 +185,7 @@ func (d *deadLetters) add(ctx context.Context, row plugin.DirtyRow, passed int64
 	return nil
 }
 
+// flush sends the collected rows to the sink as one batch.
 func (d *deadLetters) flush(ctx context.Context) error {
 	d.mu.Lock()
 	rows := d.rows
@@ -220,7 +222,7 @@ func (d *deadLetters) barrier(ctx context.Context, b record.Barrier) error {
 	waiting := d.early
 	d.early = nil
 	for _, l := range waiting {
-		if l.behind > d.passed {
+		if l.afterBarrier > d.passed {
 			d.early = append(d.early, l)
 		} else {
 			d.rows = append(d.rows, l)

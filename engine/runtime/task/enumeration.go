@@ -19,7 +19,7 @@ type Enumeration struct {
 	mu          sync.Mutex
 	state       *plugin.State // of source, after the last Discover
 	done        bool          // source has no more splits
-	held        bool          // readers get nothing yet
+	withheld    bool          // readers get nothing yet
 	outdated    bool          // source wants a new plan
 
 	waiting  []plugin.Split
@@ -50,6 +50,7 @@ func (p *Progress) add(s plugin.Split) {
 	p.Rows += s.Rows
 }
 
+// assignment is a split that a subtask has taken.
 type assignment struct {
 	split    plugin.Split
 	passed   int64 // newest barrier that its reader had passed when it took the split
@@ -82,9 +83,17 @@ func withHeld(splits []plugin.Split, writers []checkpoint.WriterState) []plugin.
 // NewEnumeration continues a checkpoint's enumeration, or starts a new one if restored is zero. source is nil
 // when restored is done.
 func NewEnumeration(source plugin.Enumerator, parallelism int, restored checkpoint.Enumeration) *Enumeration {
-	e := &Enumeration{source: source, parallelism: parallelism, state: restored.State, done: restored.Done || source == nil, assigned: map[string]*assignment{}, tables: map[string]*tableSplits{},
-		changed: make(chan struct{}), logRead: time.Now()}
-	e.handover.news = make(chan struct{}, 1)
+	e := &Enumeration{
+		source:      source,
+		parallelism: parallelism,
+		state:       restored.State,
+		done:        restored.Done || source == nil,
+		assigned:    map[string]*assignment{},
+		tables:      map[string]*tableSplits{},
+		changed:     make(chan struct{}),
+		logRead:     time.Now(),
+	}
+	e.handover.wakeup = make(chan struct{}, 1)
 	e.handover.listener, _ = source.(plugin.SplitListener)
 	e.reports.open(source, restored.State != nil)
 	for _, s := range restored.Splits {
@@ -118,7 +127,7 @@ func (e *Enumeration) Run(ctx context.Context) error {
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-time.After(again):
-		case <-e.handover.news:
+		case <-e.handover.wakeup:
 		}
 	}
 	return nil
@@ -150,7 +159,7 @@ func (e *Enumeration) discover(ctx context.Context) (more bool, again time.Durat
 func (e *Enumeration) awaitRoom(ctx context.Context) error {
 	for {
 		e.mu.Lock()
-		full := len(e.waiting)+len(e.handover.found) >= maxWaitingSplits && !e.held
+		full := len(e.waiting)+len(e.handover.found) >= maxWaitingSplits && !e.withheld
 		changed := e.changed
 		e.mu.Unlock()
 		if !full {
@@ -170,6 +179,7 @@ func (e *Enumeration) exhausted() bool {
 	return e.done
 }
 
+// found records the result of Discover, together with the state that the source has after it.
 func (e *Enumeration) found(d plugin.Discovery) error {
 	state, err := e.source.Snapshot()
 	if err != nil {
@@ -182,11 +192,11 @@ func (e *Enumeration) found(d plugin.Discovery) error {
 	e.state = &state
 	e.done = d.Done
 	e.outdated = e.outdated || d.Replan
-	e.handover.read = slices.DeleteFunc(e.handover.read, func(r readSplit) bool { return r.told })
+	e.handover.read = slices.DeleteFunc(e.handover.read, func(r readSplit) bool { return r.reported })
 	for _, s := range d.Splits {
 		e.countSplit(s)
 	}
-	if e.handover.saved && !e.held {
+	if e.handover.saved && !e.withheld {
 		e.handover.add(d.Splits)
 	} else {
 		e.waiting = append(e.waiting, d.Splits...)
@@ -212,7 +222,7 @@ func (e *Enumeration) Changed() <-chan struct{} {
 func (e *Enumeration) Next(_ context.Context, subtask int, passed int64) (s plugin.Split, ok bool, err error) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if e.held {
+	if e.withheld {
 		return plugin.Split{}, false, nil
 	}
 	for i, s := range e.waiting {
@@ -242,21 +252,23 @@ func (e *Enumeration) Next(_ context.Context, subtask int, passed int64) (s plug
 func (e *Enumeration) Finished(split string, end record.Position, passed int64) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if a := e.assigned[split]; a != nil && !a.finished {
-		if e.handover.listener != nil && !e.done {
-			r := readSplit{Split: a.split, passed: passed}
-			r.At = end
-			e.handover.read = append(e.handover.read, r)
-			e.handover.wake()
-		}
-		a.finished = true
-		e.open--
-		e.countFinished(a.split, end)
-		if a.passed <= e.saved { // no Snapshot will need it; without checkpoints there may be none for a long time
-			delete(e.assigned, split)
-		}
-		e.notify()
+	a := e.assigned[split]
+	if a == nil || a.finished {
+		return
 	}
+	if e.handover.listener != nil && !e.done {
+		r := readSplit{Split: a.split, passed: passed}
+		r.At = end
+		e.handover.read = append(e.handover.read, r)
+		e.handover.wake()
+	}
+	a.finished = true
+	e.open--
+	e.countFinished(a.split, end)
+	if a.passed <= e.saved { // no Snapshot will need it; without checkpoints there may be none for a long time
+		delete(e.assigned, split)
+	}
+	e.notify()
 }
 
 // Drained indicates that every split has been read and no more will come.

@@ -34,10 +34,21 @@ func (e Environment) CheckpointTimeout(p *plan.Plan) time.Duration {
 // that is the pipeline's newest checkpoint, if it has one.
 func (e Environment) Coordinator(ctx context.Context, p *plan.Plan, t plugin.Task, stateBlobLimit int, restore bool) (CoordinatorConfig, error) {
 	retention := checkpoint.Retention{Jobs: e.Jobs, Blobs: e.Blobs, Log: t.Log, Retained: e.Retained}
-	cfg := CoordinatorConfig{Plan: p, Pipeline: p.Pipelines[t.Pipeline-1], Task: t, Owner: e.Owner,
-		Interval: p.Env.CheckpointInterval, Timeout: e.CheckpointTimeout(p), StateBlobLimit: stateBlobLimit, Log: t.Log,
-		Rows: checkpoint.NewRows(e.Jobs, t.JobID, t.Pipeline, t.Attempt), TickOrigin: e.Jobs.TickOrigin(), Blobs: e.Blobs, StoreTables: e.storeTables(t),
-		Completed: func(ctx context.Context, newest int64) { retention.Prune(ctx, t.JobID, t.Pipeline, newest) }}
+	cfg := CoordinatorConfig{
+		Plan:           p,
+		Pipeline:       p.Pipelines[t.Pipeline-1],
+		Task:           t,
+		Owner:          e.Owner,
+		Interval:       p.Env.CheckpointInterval,
+		Timeout:        e.CheckpointTimeout(p),
+		StateBlobLimit: stateBlobLimit,
+		Log:            t.Log,
+		Rows:           checkpoint.NewRows(e.Jobs, t.JobID, t.Pipeline, t.Attempt),
+		TickOrigin:     e.Jobs.TickOrigin(),
+		Blobs:          e.Blobs,
+		StoreTables:    e.storeTables(t),
+		Completed:      func(ctx context.Context, newest int64) { retention.Prune(ctx, t.JobID, t.Pipeline, newest) },
+	}
 	cfg.Task.Prepared = preparedBefore(e.Jobs, cfg.Pipeline, t)
 	if cfg.Interval == 0 && p.Env.Streaming {
 		cfg.Interval = e.Interval
@@ -81,17 +92,20 @@ func (e Environment) Release(ctx context.Context, cfg CoordinatorConfig) {
 	}
 }
 
-// ReleaseSinks removes what the sinks of a pipeline keep for a restore of the job that identity names. Errors are only logged.
+// ReleaseSinks removes what the sinks of a pipeline keep for a restore of the job that identity names. Errors are only
+// logged.
 func ReleaseSinks(ctx context.Context, p *plan.Pipeline, identity plugin.Task, log *slog.Logger) {
 	for _, s := range p.Sinks {
 		identity.Pipeline = p.ID
 		identity.Action = s.Action
 		identity.Log = log
 		for _, g := range s.Groups() {
-			if r, ok := g.Joined.(plugin.SinkReleaser); ok {
-				if err := r.Release(ctx, identity); err != nil {
-					log.Info("staging tables of the job may stay in its target", "sink", s.Action, "reason", err)
-				}
+			r, ok := g.Joined.(plugin.SinkReleaser)
+			if !ok {
+				continue
+			}
+			if err := r.Release(ctx, identity); err != nil {
+				log.Info("staging tables of the job may stay in its target", "sink", s.Action, "reason", err)
 			}
 		}
 	}

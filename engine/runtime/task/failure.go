@@ -27,8 +27,8 @@ type vertexError struct {
 
 func (e *vertexError) Unwrap() error { return e.error }
 
-// located adds to an error that it comes from a vertex of a pipeline: 0 is the source, then come the transforms and the sinks.
-// first is the source's ID in the job's graph.
+// located adds to an error that it comes from a vertex of a pipeline: 0 is the source, then come the transforms and the
+// sinks. first is the source's ID in the job's graph.
 func located(err error, first int, p *plan.Pipeline, vertex int) error {
 	var known *vertexError
 	if err == nil || errors.As(err, &known) || errors.Is(err, context.Canceled) {
@@ -68,7 +68,7 @@ const (
 
 // Describe returns the details of an error that ended a task or the planning of a job.
 func Describe(err error) *state.Failure {
-	out := &state.Failure{RootCause: cut(rootCause(err), longestCause), Permanent: retry.IsPermanent(err)}
+	out := &state.Failure{RootCause: truncateText(rootCause(err), longestCause), Permanent: retry.IsPermanent(err)}
 	var vertex *vertexError
 	if errors.As(err, &vertex) {
 		out.Vertex = vertex.vertex
@@ -97,9 +97,10 @@ func Describe(err error) *state.Failure {
 }
 
 // CutStack shortens a stack to what state.Failure may hold.
-func CutStack(stack string) string { return cut(stack, longestStack) }
+func CutStack(stack string) string { return truncateText(stack, longestStack) }
 
-func cut(text string, limit int) string {
+// truncateText shortens text to limit bytes of valid UTF-8, and marks the cut with an ellipsis.
+func truncateText(text string, limit int) string {
 	if len(text) <= limit {
 		return text
 	}
@@ -143,17 +144,18 @@ func rootCause(err error) string {
 				continue
 			}
 			last := inner[len(inner)-1]
-			if !strings.HasSuffix(err.Error(), last.Error()) || plain(last) {
+			if !strings.HasSuffix(err.Error(), last.Error()) || isSentinel(last) {
 				return err.Error()
 			}
 			err = last
 		default:
 			inner := errors.Unwrap(err)
-			if inner == nil || plain(inner) {
+			if inner == nil || isSentinel(inner) {
 				return err.Error()
 			}
-			context, isLast := strings.CutSuffix(err.Error(), inner.Error())
-			if !isLast || strings.Contains(context, "; ") && !strings.Contains(inner.Error(), "; ") { // advice follows a semicolon
+			prefix, isLast := strings.CutSuffix(err.Error(), inner.Error())
+			addsAdvice := strings.Contains(prefix, "; ") && !strings.Contains(inner.Error(), "; ") // it follows a semicolon
+			if !isLast || addsAdvice {
 				return err.Error()
 			}
 			err = inner
@@ -161,10 +163,11 @@ func rootCause(err error) string {
 	}
 }
 
-// plain says whether an error is a constant that means nothing without its context, such as io.EOF.
-func plain(err error) bool {
+// isSentinel says whether an error is a constant that means nothing without its context, such as io.EOF.
+func isSentinel(err error) bool {
 	if advised, ok := err.(*advice.Error); ok {
-		return plain(advised.Err)
+		return isSentinel(advised.Err)
 	}
-	return errors.Unwrap(err) == nil && fmt.Sprintf("%T", err) == "*errors.errorString" || errors.Is(err, context.DeadlineExceeded)
+	fromErrorsNew := errors.Unwrap(err) == nil && fmt.Sprintf("%T", err) == "*errors.errorString"
+	return fromErrorsNew || errors.Is(err, context.DeadlineExceeded)
 }

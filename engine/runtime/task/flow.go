@@ -10,7 +10,7 @@ import (
 
 // flow takes one batch of the reader through the transforms to the sinks.
 type flow struct {
-	c       *Subtask
+	subtask *Subtask
 	deliver func(sink int, out *record.Batch) error
 	held    []delivery // not delivered yet
 	bytes   int64
@@ -25,11 +25,11 @@ type delivery struct {
 // heldBytes is how much the transforms may make of one batch before a part of it goes to the sinks.
 const heldBytes = 8 * plugin.BatchBytes
 
-// transformed calls deliver with each batch that b turns into for a sink. The batch is valid during the call. deliver is called after all
-// transforms, or earlier for the parts of a large result: not if there is a slow transform, because barriers may overtake b until it ends.
-// It takes over b's reference.
-func (c *Subtask) transformed(ctx context.Context, b *record.Batch, deliver func(sink int, out *record.Batch) error) error {
-	f := &flow{c: c, deliver: deliver}
+// transformBatch calls deliver with each batch that b turns into for a sink. The batch is valid during the call.
+// deliver is called after all transforms, or earlier for the parts of a large result: not if there is a slow transform,
+// because barriers may overtake b until it ends. It takes over b's reference.
+func (c *Subtask) transformBatch(ctx context.Context, b *record.Batch, deliver func(sink int, out *record.Batch) error) error {
+	f := &flow{subtask: c, deliver: deliver}
 	defer func() {
 		for _, d := range f.held {
 			d.batch.Release()
@@ -44,7 +44,7 @@ func (c *Subtask) transformed(ctx context.Context, b *record.Batch, deliver func
 // pass gives b, an output of vertex v, to the sinks and transforms that read this vertex. It takes over b's reference.
 func (f *flow) pass(ctx context.Context, v int, b *record.Batch) error {
 	defer b.Release()
-	p, meter := f.c.cfg.Pipeline, f.c.meter
+	p, meter := f.subtask.cfg.Pipeline, f.subtask.meter
 	for i, s := range p.Sinks {
 		if slices.Contains(s.Inputs, v) {
 			b.Retain()
@@ -64,7 +64,7 @@ func (f *flow) pass(ctx context.Context, v int, b *record.Batch) error {
 			continue
 		}
 		meter.enter(workOf(i + 1))
-		err := f.c.apply(ctx, f.c.transforms[i], b, func(out *record.Batch) error {
+		err := f.subtask.apply(ctx, f.subtask.transforms[i], b, func(out *record.Batch) error {
 			meter.rows[i+1].out.Add(int64(out.Rows()))
 			if out.Pass != b.Pass { // a transform that makes its own batches does not know it
 				out.Pass = b.Pass
@@ -72,7 +72,7 @@ func (f *flow) pass(ctx context.Context, v int, b *record.Batch) error {
 			if err := f.pass(ctx, i+1, out); err != nil {
 				return err
 			}
-			if f.bytes >= heldBytes && !f.c.slow() {
+			if f.bytes >= heldBytes && !f.subtask.slow() {
 				if err := f.send(false); err != nil {
 					return err
 				}
@@ -89,26 +89,13 @@ func (f *flow) pass(ctx context.Context, v int, b *record.Batch) error {
 	return nil
 }
 
-// send delivers the batches. A sink may get several that come from the same rows of a split. Only the last for each of its tables moves the
-// position in the split, so that a ledger stores it together with all of these rows. It waits for the end.
+// send delivers the batches. A sink may get several that come from the same rows of a split. Only the last for each of
+// its tables moves the position in the split, so that a ledger stores it together with all of these rows. Unless end is
+// set, that last batch stays held.
 func (f *flow) send(end bool) error {
-	type target struct {
-		sink  int
-		table string
-	}
-	last := make([]bool, len(f.held))
-	var seen []target
-	for i := len(f.held) - 1; i >= 0; i-- {
-		to := target{sink: f.held[i].sink}
-		if s := f.held[i].batch.Schema; s != nil {
-			to.table = s.Table()
-		}
-		last[i] = !slices.Contains(seen, to)
-		if last[i] {
-			seen = append(seen, to)
-		}
-	}
 	all := f.held
+	last := make([]bool, len(all))
+	markLastOfTargets(all, last)
 	f.held, f.bytes = nil, 0
 	for i, d := range all {
 		if last[i] && !end {
@@ -130,4 +117,19 @@ func (f *flow) send(end bool) error {
 		}
 	}
 	return nil
+}
+
+// markLastOfTargets sets last[i] if no later delivery is for the same sink and table as all[i].
+func markLastOfTargets(all []delivery, last []bool) {
+	var seen []target
+	for i, d := range slices.Backward(all) {
+		to := target{sink: d.sink}
+		if d.batch.Schema != nil {
+			to.table = d.batch.Schema.Table()
+		}
+		last[i] = !slices.Contains(seen, to)
+		if last[i] {
+			seen = append(seen, to)
+		}
+	}
 }

@@ -224,7 +224,11 @@ func TestConcurrentSourceTakesItsSplitsAtOnce(t *testing.T) {
 			t.Fatal(err)
 		}
 		wantOnce(t, sink.rows(), 4, 50, nil)
-		if want := map[bool]int{true: 4, false: 1}[concurrent]; source.most != want {
+		want := 1
+		if concurrent {
+			want = 4
+		}
+		if source.most != want {
 			t.Errorf("concurrent %t: a reader held %d splits, expected %d", concurrent, source.most, want)
 		}
 	}

@@ -14,8 +14,8 @@ import (
 // gatePoll is how often a held reader checks its gate.
 const gatePoll = 20 * time.Millisecond
 
-// admit waits until a batch may pass the job's read limits and, in a build with failpoints, the gate of a test. Only a job with
-// a read limit can have a gate, because barriers must be able to overtake the batch.
+// admit waits until a batch may pass the job's read limits and, in a build with failpoints, the gate of a test. Only a
+// job with a read limit can have a gate, because barriers must be able to overtake the batch.
 func (c *Subtask) admit(ctx context.Context, b *record.Batch) error {
 	for c.batch != nil {
 		row, gated := failpoint.Gate(c.cfg.Env.JobName)

@@ -7,8 +7,8 @@ import (
 	"seikan/engine/plugin"
 )
 
-// locating returns t for a transform: the rows that it rejects can be found in the source.
-func (c *Subtask) locating(t plugin.Task) plugin.Task {
+// withRowLocator returns t for a transform: the rows that it rejects can be found in the source.
+func (c *Subtask) withRowLocator(t plugin.Task) plugin.Task {
 	reject := t.Dirty
 	t.Dirty = func(ctx context.Context, row plugin.DirtyRow) error {
 		row.Locate = func(ctx context.Context) string { return c.locate(ctx, row) }
@@ -17,8 +17,8 @@ func (c *Subtask) locating(t plugin.Task) plugin.Task {
 	return t
 }
 
-// locate returns the place of a row of the batch that is being transformed, or "". Until the batch is done, the position of its split is
-// the one before its first row.
+// locate returns the place of a row of the batch that is being transformed, or "". Until the batch is done, the
+// position of its split is the one before its first row.
 func (c *Subtask) locate(ctx context.Context, row plugin.DirtyRow) string {
 	source, ok := c.cfg.Pipeline.Source.Source.(plugin.Locator)
 	split := c.splits[row.Split]
@@ -32,8 +32,8 @@ func (c *Subtask) locate(ctx context.Context, row plugin.DirtyRow) string {
 	return place
 }
 
-// placed returns the error of a rejected row, with the place of the row.
-func placed(ctx context.Context, row plugin.DirtyRow) error {
+// errorWithLocation returns the error of a rejected row, with the place of the row.
+func errorWithLocation(ctx context.Context, row plugin.DirtyRow) error {
 	if row.Locate == nil {
 		return row.Err
 	}

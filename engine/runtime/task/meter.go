@@ -76,7 +76,8 @@ func newReadMeter(now func() time.Time, p *plan.Pipeline) *readMeter {
 		var after []int
 		for i, t := range p.Transforms {
 			if slices.Contains(t.Inputs, v) {
-				after = append(append(after, workOf(i+1)), m.after[i+1]...)
+				after = append(after, workOf(i+1))
+				after = append(after, m.after[i+1]...)
 			}
 		}
 		for i, s := range p.Sinks {

@@ -11,6 +11,7 @@ import (
 	"seikan/engine/plugin"
 )
 
+// open opens the transforms, the writers and then the reader. After an error, nothing stays open.
 func (c *Subtask) open(ctx context.Context) (err error) {
 	p := c.cfg.Pipeline
 	defer func() {
@@ -24,7 +25,7 @@ func (c *Subtask) open(ctx context.Context) (err error) {
 	for i, s := range p.Sinks {
 		var rs []*sinkRunner
 		for replica := range s.Replicas {
-			r, err := c.runner(ctx, s, i, replica)
+			r, err := c.openRunner(ctx, s, i, replica)
 			if err != nil {
 				return c.located(err, c.sinkVertex(i))
 			}
@@ -33,12 +34,18 @@ func (c *Subtask) open(ctx context.Context) (err error) {
 		c.runners = append(c.runners, rs)
 	}
 	if c.cfg.Dirty != nil {
-		r, err := c.runner(ctx, c.cfg.Dirty, len(p.Sinks), 0)
+		r, err := c.openRunner(ctx, c.cfg.Dirty, len(p.Sinks), 0)
 		if err != nil {
 			return err
 		}
 		c.dirty = newDeadLetters(r, c.cfg.Dirty.Tables[0].Schema, c.cfg.Task.Now)
 	}
+	return c.openReader(ctx)
+}
+
+// openReader opens the reader, whose task says what the writers can follow.
+func (c *Subtask) openReader(ctx context.Context) (err error) {
+	p := c.cfg.Pipeline
 	traits := p.Source.Source.Traits()
 	c.concurrent, c.unbounded = traits.Concurrent, traits.Unbounded
 	task := c.task(p.Source.Action, 0, c.reading, &c.passed)
@@ -51,7 +58,8 @@ func (c *Subtask) open(ctx context.Context) (err error) {
 	task.Prunes = p.Prunes
 	task.Shares = p.Shares
 	task.Replaces = p.Replaces
-	task.FixedColumns = p.Merges() != "" || slices.ContainsFunc(slices.Concat(c.runners...), func(r *sinkRunner) bool { return !r.follows() })
+	cannotFollow := func(r *sinkRunner) bool { return !r.followsSchemas() }
+	task.FixedColumns = p.Merges() != "" || slices.ContainsFunc(slices.Concat(c.runners...), cannotFollow)
 	task.ReadAhead = max(c.cfg.Budget.size/int64(2*max(p.Parallelism, 1)), 1)
 	c.reader, err = p.Source.Source.Reader(ctx, task)
 	if err != nil {
@@ -63,12 +71,21 @@ func (c *Subtask) open(ctx context.Context) (err error) {
 	return nil
 }
 
-func (c *Subtask) runner(ctx context.Context, s *plan.SinkNode, index, replica int) (*sinkRunner, error) {
+// openRunner opens the writers of one replica of a sink.
+func (c *Subtask) openRunner(ctx context.Context, s *plan.SinkNode, index, replica int) (*sinkRunner, error) {
 	budget := c.cfg.Budget
 	if s == c.cfg.Dirty {
 		budget = NewBudget(letterBytes)
 	}
-	r := &sinkRunner{subtask: c, node: s, index: index, replica: replica, queue: newQueue(budget), meter: newWriteMeter(c.cfg.Task.Now), counters: c.cfg.Counters.part()}
+	r := &sinkRunner{
+		subtask:  c,
+		node:     s,
+		index:    index,
+		replica:  replica,
+		queue:    newQueue(budget),
+		meter:    newWriteMeter(c.cfg.Task.Now),
+		counters: c.cfg.Counters.part(),
+	}
 	r.activity.Store("idle")
 	task := c.task(s.Action, replica, r.counters, &r.passed)
 	reject := task.Dirty
@@ -102,7 +119,11 @@ func (c *Subtask) task(action string, replica int, counters *Counters, passed *a
 		if err := c.cfg.Bad.keep(ctx, t, row, counters.Table(row.Table)); err != nil {
 			return err
 		}
-		if c.dirty == nil || passed == &c.passed && c.batch.hold(row) {
+		if c.dirty == nil {
+			return nil
+		}
+		beforeQueues := passed == &c.passed // the reader or a transform has rejected the row
+		if beforeQueues && c.batch.hold(row) {
 			return nil
 		}
 		return c.dirty.add(ctx, row, passed.Load())
@@ -113,6 +134,7 @@ func (c *Subtask) task(action string, replica int, counters *Counters, passed *a
 	return t
 }
 
+// close closes all plugins, and returns the first error.
 func (c *Subtask) close() error {
 	var first error
 	keep := func(err error) {

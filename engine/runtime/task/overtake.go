@@ -11,10 +11,10 @@ import (
 	"seikan/engine/record"
 )
 
-// unsettled is the batch between the reader and the sinks. Barriers overtake it while it waits for read_limit or for a
+// pendingBatch is the batch between the reader and the sinks. Barriers overtake it while it waits for read_limit or for a
 // plugin.SlowTransform. A restart from such a checkpoint reads the batch again and rejects the same rows, so neither the
 // counters nor the dead letters of the checkpoint may include them.
-type unsettled struct {
+type pendingBatch struct {
 	mu       sync.Mutex
 	open     bool
 	before   map[string]int64 // counters of the reader and the transforms without the batch
@@ -60,7 +60,7 @@ func (c *Subtask) endBatch(ctx context.Context) error {
 
 // hold keeps a rejected row until the end of its batch. It returns false if there is none, or if barriers do not
 // overtake batches.
-func (u *unsettled) hold(row plugin.DirtyRow) bool {
+func (u *pendingBatch) hold(row plugin.DirtyRow) bool {
 	if u == nil {
 		return false
 	}
@@ -93,7 +93,7 @@ func (c *Subtask) answerUntil(ctx context.Context, over <-chan struct{}) error {
 			return ctx.Err()
 		case <-over:
 			return nil
-		case b := <-c.next():
+		case b := <-c.nextBarrier():
 			if err := c.passBarrier(ctx, b); err != nil {
 				return err
 			}
@@ -134,7 +134,7 @@ func (c *Subtask) apply(ctx context.Context, t *transform, in *record.Batch, yie
 	}
 	<-over
 	if failed == nil && err == nil {
-		return eachOf(out, yield)
+		return yieldAll(out, yield)
 	}
 	for _, b := range out {
 		b.Release()

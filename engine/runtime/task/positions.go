@@ -57,8 +57,8 @@ func (c *Subtask) notifyReader(ctx context.Context, id int64) error {
 	return nil
 }
 
-// acknowledgeEnd tells the source that a restored pipeline has finished. Its readers did not see the splits that had ended before
-// the restore, so they could not acknowledge them.
+// acknowledgeEnd tells the source that a restored pipeline has finished. Its readers did not see the splits that had
+// ended before the restore, so they could not acknowledge them.
 func (pc *PipelineCoordinator) acknowledgeEnd(ctx context.Context) {
 	source, ok := pc.cfg.Pipeline.Source.Source.(plugin.EndAcknowledger)
 	if !ok || pc.cfg.Manifest.Checkpoint == 0 {

@@ -18,8 +18,9 @@ import (
 	"seikan/engine/record/schemadiff"
 )
 
-// Save modes create a target before a checkpoint has the definition of its source table. If the job starts again in between, the source
-// may find another definition. So the definitions are recorded first, and a source with the trait Evolves passes on the difference.
+// Save modes create a target before a checkpoint has the definition of its source table. If the job starts again in
+// between, the source may find another definition. So the definitions are recorded first, and a source with the trait
+// Evolves passes on the difference.
 
 // preparedBefore returns the plugin.Task.Prepared of a pipeline. It reads the state once, at the first call.
 func preparedBefore(jobs *state.Jobs, p *plan.Pipeline, task plugin.Task) func(context.Context) (map[string][]*record.Schema, error) {
@@ -102,7 +103,8 @@ func encodeTables(tables []*record.Schema) ([]byte, error) {
 	}
 	var out bytes.Buffer
 	w := gzip.NewWriter(&out)
-	err := errors.Join(json.NewEncoder(w).Encode(plain), w.Close())
+	err := json.NewEncoder(w).Encode(plain)
+	err = errors.Join(err, w.Close())
 	return out.Bytes(), err
 }
 

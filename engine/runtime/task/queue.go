@@ -119,11 +119,12 @@ func (q *queue) size() (bytes, limit int64) {
 // call runs f on the writer's goroutine, after everything pushed before.
 func (q *queue) call(ctx context.Context, f func(ctx context.Context)) error {
 	done := make(chan struct{})
-	if err := q.send(ctx, item{call: func(ctx context.Context) error {
+	call := func(ctx context.Context) error {
 		f(ctx)
 		close(done)
 		return nil
-	}}); err != nil {
+	}
+	if err := q.send(ctx, item{call: call}); err != nil {
 		return err
 	}
 	return q.waiting(func() error {

@@ -20,25 +20,17 @@ func (c *Subtask) read(ctx context.Context) error {
 	polling := clock.Observed(ctx, c.meter)
 	defer c.notifyOfLast(ctx)
 	for {
+		var err error
 		select {
-		case b := <-c.next():
-			if err := c.passBarrier(ctx, b); err != nil {
-				return err
-			}
+		case b := <-c.nextBarrier():
+			err = c.passBarrier(ctx, b)
 		case id := <-c.complete:
-			if err := c.notifyReader(ctx, id); err != nil {
-				return err
-			}
+			err = c.notifyReader(ctx, id)
 		default:
-			idle, err := c.work(ctx, polling)
-			if err != nil {
-				return err
-			}
-			if idle {
-				if err := c.wait(ctx); err != nil {
-					return err
-				}
-			}
+			err = c.workOrWait(ctx, polling)
+		}
+		if err != nil {
+			return err
 		}
 		if err := ctx.Err(); err != nil {
 			return err
@@ -46,16 +38,27 @@ func (c *Subtask) read(ctx context.Context) error {
 	}
 }
 
-// next returns the channel of the next barrier, or nil if it has to wait for the rest of some rows or of their transaction.
-func (c *Subtask) next() <-chan record.Barrier {
-	if c.between || time.Now().Before(c.uncutUntil) {
+// nextBarrier returns the channel of the next barrier, or nil if it has to wait for the rest of some rows or of their
+// transaction.
+func (c *Subtask) nextBarrier() <-chan record.Barrier {
+	if c.withinPart || time.Now().Before(c.transactionDeadline) {
 		return nil
 	}
 	return c.barriers
 }
 
-// work takes splits and processes one batch; nothing says that there is nothing to do now. polling is ctx for the reader.
-func (c *Subtask) work(ctx, polling context.Context) (nothing bool, err error) {
+// workOrWait processes one batch, or waits if there is no split to read.
+func (c *Subtask) workOrWait(ctx, polling context.Context) error {
+	noWork, err := c.work(ctx, polling)
+	if err != nil || !noWork {
+		return err
+	}
+	return c.wait(ctx)
+}
+
+// work takes splits and processes one batch. noWork reports that there is nothing to read now. polling is ctx for the
+// reader.
+func (c *Subtask) work(ctx, polling context.Context) (noWork bool, err error) {
 	if c.stopped {
 		return true, nil
 	}
@@ -129,27 +132,11 @@ func (c *Subtask) wait(ctx context.Context) error {
 // startSplit starts to read a split at its own position, or further on if the ledgers of all sinks already hold
 // more.
 func (c *Subtask) startSplit(ctx context.Context, s plugin.Split) error {
-	at, ledgers := record.Position{}, false
-	for i, rs := range c.runners {
-		var here record.Position
-		for j, r := range rs {
-			p, ok, err := r.resume(ctx, s)
-			if err != nil {
-				return err
-			}
-			ledgers = ledgers || ok
-			if !ok || !p.After(s.At) { // the token of the checkpoint may be newer
-				p = s.At
-			}
-			if j == 0 || here.After(p) {
-				here = p
-			}
-		}
-		if i == 0 || at.After(here) {
-			at = here
-		}
+	at, found, err := c.resumePosition(ctx, s)
+	if err != nil {
+		return err
 	}
-	if ledgers {
+	if found {
 		if rows := at.Rows - s.At.Rows; rows > 0 { // an earlier attempt read these rows, and its counts are lost
 			table := s.Table // "" if the table has no name, or if an earlier version saved the split
 			if tables := c.cfg.Pipeline.Source.Tables; len(tables) == 1 {
@@ -189,11 +176,12 @@ func (c *Subtask) processBatch(ctx context.Context, b *record.Batch) error {
 		c.countKinds(&t.readKinds, b)
 		c.meter.rows[0].out.Add(int64(n))
 	}
+	// route releases the batch, so what is needed afterwards is copied here.
 	id := b.Split
 	to := b.To
 	continues := b.Continues
 	part, schema := b.IsPart(), b.Schema
-	c.between = c.between || part
+	c.withinPart = c.withinPart || part
 	c.activity.Store("processing rows of " + id)
 	switch err := c.route(ctx, b); {
 	case errors.Is(err, errOvertaken):
@@ -207,7 +195,8 @@ func (c *Subtask) processBatch(ctx context.Context, b *record.Batch) error {
 	if own == nil {
 		return fmt.Errorf("%s: a batch of split %q, which this reader does not have", c.cfg.Pipeline.Source.Action, id)
 	}
-	own.At, c.between = to, part
+	own.At = to
+	c.withinPart = part
 	c.openSplits.Store(id, openSplit{own.Table, to.Rows})
 	c.noteTransaction(continues)
 	if to.Done {
@@ -221,15 +210,21 @@ func (c *Subtask) processBatch(ctx context.Context, b *record.Batch) error {
 // throttle waits until the read limits admit a batch. A barrier that arrives in the meantime overtakes the
 // batch.
 func (c *Subtask) throttle(ctx context.Context, rows, bytes int64) error {
-	for _, l := range []struct {
-		limiter *rate.Limiter
-		n       int64
-	}{{c.limit.rows, rows}, {c.limit.bytes, bytes}} {
-		for n := int(l.n); l.limiter != nil && n > 0; n -= l.limiter.Burst() {
-			wait := l.limiter.ReserveN(time.Now(), min(n, l.limiter.Burst())).Delay()
-			if err := c.pause(ctx, wait); err != nil || c.stopped {
-				return err
-			}
+	if err := c.awaitLimit(ctx, c.limit.rows, int(rows)); err != nil || c.stopped {
+		return err
+	}
+	return c.awaitLimit(ctx, c.limit.bytes, int(bytes))
+}
+
+// awaitLimit waits until a limiter, which may be nil, admits n units, or until a final barrier has passed.
+func (c *Subtask) awaitLimit(ctx context.Context, limiter *rate.Limiter, n int) error {
+	if limiter == nil {
+		return nil
+	}
+	for ; n > 0; n -= limiter.Burst() {
+		wait := limiter.ReserveN(time.Now(), min(n, limiter.Burst())).Delay()
+		if err := c.pause(ctx, wait); err != nil || c.stopped {
+			return err
 		}
 	}
 	return nil
@@ -250,12 +245,12 @@ func (c *Subtask) pause(ctx context.Context, wait time.Duration) error {
 // route applies the transforms to b and pushes the results to the sinks that read them. It takes over b's
 // reference.
 func (c *Subtask) route(ctx context.Context, b *record.Batch) error {
-	return c.transformed(ctx, b, func(sink int, out *record.Batch) error { return c.push(ctx, c.runners[sink], out) })
+	return c.transformBatch(ctx, b, func(sink int, out *record.Batch) error { return c.push(ctx, c.runners[sink], out) })
 }
 
 // push gives a batch to a sink's replicas; if there are several, it is divided by the hash of its primary key.
 func (c *Subtask) push(ctx context.Context, replicas []*sinkRunner, b *record.Batch) error {
-	if b.FromLog && b.Rows() > 0 && keyed(replicas[0].node) {
+	if b.FromLog && b.Rows() > 0 && appliesChanges(replicas[0].node) {
 		replicas = replicas[:1]
 	}
 	if len(replicas) == 1 || b.Rows() == 0 {

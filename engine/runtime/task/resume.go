@@ -9,20 +9,40 @@ import (
 	"seikan/engine/record"
 )
 
-// resume asks the writers that keep positions how much of a split they hold. It runs on the runner's goroutine, behind the rows
-// that wait there.
+// resumePosition returns the position from which a split must be read so that every writer gets its missing rows. It is
+// never before s.At. found reports whether a ledger was asked.
+func (c *Subtask) resumePosition(ctx context.Context, s plugin.Split) (at record.Position, found bool, err error) {
+	for i, r := range slices.Concat(c.runners...) {
+		p, ok, err := r.resume(ctx, s)
+		if err != nil {
+			return at, false, err
+		}
+		found = found || ok
+		if !ok || !p.After(s.At) { // the token of the checkpoint may be newer
+			p = s.At
+		}
+		if i == 0 || at.After(p) {
+			at = p
+		}
+	}
+	return at, found, nil
+}
+
+// resume asks the writers that keep positions how much of a split they hold. It runs on the runner's goroutine, behind
+// the rows that wait there.
 //
 // In a job's first attempt they hold nothing, and the reader does not wait for the answer: the queue would run empty before
 // each split, and the target would be idle until the source has its first rows.
 func (r *sinkRunner) resume(ctx context.Context, s plugin.Split) (at record.Position, found bool, err error) {
-	if !r.resumes() {
+	if !r.hasLedger() {
 		return record.Position{}, false, nil
 	}
 	if r.subtask.cfg.Task.Attempt == 1 {
-		return record.Position{}, false, r.queue.send(ctx, item{call: func(ctx context.Context) error {
+		ask := func(ctx context.Context) error {
 			_, _, err := r.askLedgers(ctx, s)
 			return err
-		}})
+		}
+		return record.Position{}, false, r.queue.send(ctx, item{call: ask})
 	}
 	var answer struct {
 		at    record.Position
@@ -36,11 +56,12 @@ func (r *sinkRunner) resume(ctx context.Context, s plugin.Split) (at record.Posi
 	return answer.at, answer.found, answer.err
 }
 
-// askLedgers returns the smallest position of a split in the targets. Rows beyond the split's checkpoint are counted as written:
-// an earlier attempt wrote them, and its counts are lost. No earlier barrier counts these rows.
+// askLedgers returns the smallest position of a split in the targets. Rows beyond the split's checkpoint are counted as
+// written: an earlier attempt wrote them, and its counts are lost. No earlier barrier counts these rows.
 func (r *sinkRunner) askLedgers(ctx context.Context, s plugin.Split) (at record.Position, found bool, err error) {
 	groups, table := r.groups, plugin.AllTables
-	if t := r.tables[s.Table]; t != nil && s.Table != "" && len(r.subtask.cfg.Pipeline.Transforms) == 0 { // a transform may send rows to any table
+	transformed := len(r.subtask.cfg.Pipeline.Transforms) > 0 // a transform may send rows to any table
+	if t := r.tables[s.Table]; t != nil && s.Table != "" && !transformed {
 		groups, table = []*groupWriter{t.group}, t.index
 	}
 	for _, g := range groups {
@@ -56,7 +77,8 @@ func (r *sinkRunner) askLedgers(ctx context.Context, s plugin.Split) (at record.
 		}
 		for i, held := range g.ledger.StoredRows(s.ID) {
 			t := g.tables[i]
-			t.counter.Written.Add(max(0, held-s.Held[writerKey(r.index, t.name, r.replica)]))
+			atCheckpoint := s.Held[writerKey(r.index, t.name, r.replica)]
+			t.counter.Written.Add(max(0, held-atCheckpoint))
 		}
 		if !found || at.After(p) {
 			at = p
@@ -71,8 +93,8 @@ func writerKey(sink int, table string, replica int) string {
 	return fmt.Sprintf("%d/%d/%s", sink, replica, table)
 }
 
-// held returns, by table, how many rows the writer's target has of each split that was open at a barrier.
-func (r *sinkRunner) held(g *groupWriter, checkpoint int64) map[int]map[string]int64 {
+// storedRows returns, by table, how many rows the writer's target has of each split that was open at a barrier.
+func (r *sinkRunner) storedRows(g *groupWriter, checkpoint int64) map[int]map[string]int64 {
 	if g.ledger == nil {
 		return nil
 	}
@@ -91,7 +113,7 @@ func (r *sinkRunner) held(g *groupWriter, checkpoint int64) map[int]map[string]i
 	return out
 }
 
-// resumes reports whether a writer keeps positions.
-func (r *sinkRunner) resumes() bool {
+// hasLedger reports whether a writer keeps positions.
+func (r *sinkRunner) hasLedger() bool {
 	return slices.ContainsFunc(r.groups, func(g *groupWriter) bool { return g.ledger != nil })
 }

@@ -17,9 +17,9 @@ import (
 // is opened.
 func Sample(ctx context.Context, p *plan.Plan, pipeline *plan.Pipeline, n int, show func(*plan.SinkNode, *record.Batch)) (err error) {
 	bad := &BadRows{Budget: p.Env.Dirty, Log: slog.New(slog.DiscardHandler)}
-	task := plugin.Task{Pipeline: pipeline.ID, Action: pipeline.Source.Action, Parallelism: 1, Attempt: 1, BatchRows: n, First: n, Log: bad.Log, Now: time.Now,
-		Dirty: func(ctx context.Context, row plugin.DirtyRow) error { return bad.Add(ctx, row) }}
-	c := &Subtask{cfg: SubtaskConfig{Pipeline: pipeline, Env: p.Env, Task: task, Bad: bad}, reading: NewCounters(nil), meter: newReadMeter(time.Now, pipeline)}
+	task := plugin.Task{Pipeline: pipeline.ID, Action: pipeline.Source.Action, Parallelism: 1, Attempt: 1,
+		BatchRows: n, First: n, Log: bad.Log, Now: time.Now, Dirty: bad.Add}
+	c := newSubtaskWithoutSinks(p, pipeline, task, bad)
 	enumerator, err := pipeline.Source.Source.Enumerator(ctx, task, nil)
 	if err != nil {
 		return fmt.Errorf("%s: %w", pipeline.Source.Action, err)
@@ -58,16 +58,9 @@ func (c *Subtask) sample(ctx context.Context, splits *Enumeration, n int, show f
 			if b == nil {
 				continue
 			}
-			if b.Rows() > 0 {
-				part := b.Slice(0, min(n, b.Rows()))
-				n -= part.Rows()
-				err = c.transformed(ctx, part, func(i int, out *record.Batch) error {
-					show(c.cfg.Pipeline.Sinks[i], out)
-					return nil
-				})
-			}
-			if errors.Is(err, context.DeadlineExceeded) {
-				err = errors.New("the transforms need more time than a sample may take: run the job with a few rows")
+			if rows := min(n, b.Rows()); rows > 0 {
+				n -= rows
+				err = c.showRows(ctx, b.Slice(0, rows), show)
 			}
 			done := b.To.Done
 			b.Release()
@@ -83,4 +76,16 @@ func (c *Subtask) sample(ctx context.Context, splits *Enumeration, n int, show f
 		}
 	}
 	return nil
+}
+
+// showRows transforms a batch and shows what would reach each sink. It takes over b's reference.
+func (c *Subtask) showRows(ctx context.Context, b *record.Batch, show func(*plan.SinkNode, *record.Batch)) error {
+	err := c.transformBatch(ctx, b, func(sink int, out *record.Batch) error {
+		show(c.cfg.Pipeline.Sinks[sink], out)
+		return nil
+	})
+	if errors.Is(err, context.DeadlineExceeded) {
+		return errors.New("the transforms need more time than a sample may take: run the job with a few rows")
+	}
+	return err
 }

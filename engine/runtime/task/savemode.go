@@ -26,11 +26,12 @@ func SaveModes(ctx context.Context, jobs *state.Jobs, p *plan.Plan, identity plu
 	return nil
 }
 
-// SaveModesOf is SaveModes for one pipeline. Each attempt of a source that finds its tables begins with it, because there may be new ones.
+// SaveModesOf is SaveModes for one pipeline. Each attempt of a source that finds its tables begins with it, because
+// there may be new ones.
 func SaveModesOf(ctx context.Context, jobs *state.Jobs, p *plan.Plan, pipeline *plan.Pipeline, identity plugin.Task, allowed func() error) error {
 	identity.Pipeline = pipeline.ID
 	identity.Prepared = preparedBefore(jobs, pipeline, identity)
-	for i, s := range preparing(p, pipeline) {
+	for i, s := range sinksToPrepare(p, pipeline) {
 		task := identity
 		task.Parallelism, task.Action = pipeline.Parallelism, s.Action
 		if err := saveModesOfSink(ctx, jobs, pipeline, s, task, allowed); err != nil {
@@ -40,8 +41,8 @@ func SaveModesOf(ctx context.Context, jobs *state.Jobs, p *plan.Plan, pipeline *
 	return nil
 }
 
-// preparing returns the sinks whose tables are prepared with a pipeline.
-func preparing(p *plan.Plan, pipeline *plan.Pipeline) []*plan.SinkNode {
+// sinksToPrepare returns the sinks whose tables are prepared with a pipeline.
+func sinksToPrepare(p *plan.Plan, pipeline *plan.Pipeline) []*plan.SinkNode {
 	if pipeline.ID == 1 && p.Dirty != nil {
 		return append(slices.Clip(pipeline.Sinks), p.Dirty)
 	}
@@ -51,7 +52,7 @@ func preparing(p *plan.Plan, pipeline *plan.Pipeline) []*plan.SinkNode {
 // HasSaveModes says whether SaveModes has anything to do.
 func HasSaveModes(p *plan.Plan) bool {
 	for _, pipeline := range p.Pipelines {
-		if slices.ContainsFunc(preparing(p, pipeline), hasSaveModes) {
+		if slices.ContainsFunc(sinksToPrepare(p, pipeline), hasSaveModes) {
 			return true
 		}
 	}
@@ -68,6 +69,7 @@ func hasSaveModes(s *plan.SinkNode) bool {
 // tablesPerSaveMode is how many tables of a group are prepared and recorded together.
 const tablesPerSaveMode = 50
 
+// saveModesOfSink prepares the tables of a sink whose save modes are not recorded yet, and records them.
 func saveModesOfSink(ctx context.Context, jobs *state.Jobs, p *plan.Pipeline, s *plan.SinkNode, task plugin.Task, allowed func() error) error {
 	if !hasSaveModes(s) {
 		return nil
@@ -105,20 +107,28 @@ func saveModesOfSink(ctx context.Context, jobs *state.Jobs, p *plan.Pipeline, s 
 		}
 		preparer, ok := g.Joined.(plugin.JoinedPreparer)
 		concurrent := ok && preparer.PreparesConcurrently()
-		rest, restCtx := errgroup.WithContext(ctx)
-		rest.SetLimit(max(task.Parallelism, 1))
-		for i, tables := range slices.Collect(slices.Chunk(waiting, tablesPerSaveMode)) {
-			if i > 0 && concurrent {
-				rest.Go(func() error { return CatchPanic(task.Log, func() error { return apply(restCtx, tables) }) })
-			} else if err := apply(ctx, tables); err != nil {
-				return err
-			}
-		}
-		if err := rest.Wait(); err != nil {
+		if err := applyInChunks(ctx, task, waiting, concurrent, apply); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// applyInChunks calls apply for tablesPerSaveMode tables at a time. If concurrent is set, the chunks after the first
+// one run in parallel.
+func applyInChunks(ctx context.Context, task plugin.Task, tables []int, concurrent bool, apply func(context.Context, []int) error) error {
+	rest, restCtx := errgroup.WithContext(ctx)
+	rest.SetLimit(max(task.Parallelism, 1))
+	for i, chunk := range slices.Collect(slices.Chunk(tables, tablesPerSaveMode)) {
+		if i > 0 && concurrent {
+			rest.Go(func() error { return CatchPanic(task.Log, func() error { return apply(restCtx, chunk) }) })
+			continue
+		}
+		if err := apply(ctx, chunk); err != nil {
+			return err
+		}
+	}
+	return rest.Wait()
 }
 
 // prepareTables applies the save modes of some tables of a group, together if its sink can do that.

@@ -8,13 +8,16 @@ import (
 	"seikan/engine/plugin"
 )
 
-// savesSplits reports whether the splits must be saved before the first one is read, because a restart without a checkpoint could find
-// others: a ledger does not know those, and their rows would be written a second time; and a stream that starts at its end would miss
-// what has come since.
+// savesSplits reports whether the splits must be saved before the first one is read, because a restart without a
+// checkpoint could find others: a ledger does not know those, and their rows would be written a second time; and a
+// stream that starts at its end would miss what has come since.
 func (pc *PipelineCoordinator) savesSplits() bool {
 	traits := pc.cfg.Pipeline.Source.Source.Traits()
-	return pc.cfg.Manifest.Checkpoint == 0 && traits.Varies && (traits.Unbounded ||
-		slices.ContainsFunc(pc.cfg.Pipeline.Sinks, func(s *plan.SinkNode) bool { return s.Guarantee == plugin.Ledger }))
+	if pc.cfg.Manifest.Checkpoint != 0 || !traits.Varies {
+		return false
+	}
+	hasLedger := func(s *plan.SinkNode) bool { return s.Guarantee == plugin.Ledger }
+	return traits.Unbounded || slices.ContainsFunc(pc.cfg.Pipeline.Sinks, hasLedger)
 }
 
 // saveSplits finds all splits that there are at the start, saves them in a checkpoint, and lets readers have them.
@@ -40,7 +43,7 @@ func (pc *PipelineCoordinator) saveSplits(ctx context.Context) error {
 	e.reports.complete(0)
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	e.held = false
+	e.withheld = false
 	e.notify()
 	return nil
 }

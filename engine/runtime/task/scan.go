@@ -12,26 +12,35 @@ import (
 	"seikan/engine/record"
 )
 
-// Scan reads all rows of source, which has tables of the pipeline's own source, applies the transforms of the pipeline and passes
-// what would reach each sink to yield. No sink is opened. The batches are valid during the call. Rejected rows go to
-// rejected, whatever the limits of the job are.
+// Scan reads all rows of source, which has tables of the pipeline's own source, applies the transforms of the pipeline
+// and passes what would reach each sink to yield. No sink is opened. The batches are valid during the call. Rejected
+// rows go to rejected, whatever the limits of the job are.
 func Scan(ctx context.Context, p *plan.Plan, pipeline *plan.Pipeline, source plugin.Source, rejected func(plugin.DirtyRow),
 	yield func(*plan.SinkNode, *record.Batch) error) (err error) {
 	bad := &BadRows{Budget: plan.Dirty{MaxCount: math.MaxInt64}, Log: slog.New(slog.DiscardHandler), seen: rejected}
-	task := plugin.Task{Pipeline: pipeline.ID, Action: pipeline.Source.Action, Parallelism: 1, Attempt: 1, Log: bad.Log, Now: time.Now,
-		Dirty: func(ctx context.Context, row plugin.DirtyRow) error { return bad.Add(ctx, row) }}
-	c := &Subtask{cfg: SubtaskConfig{Pipeline: pipeline, Env: p.Env, Task: task, Bad: bad}, reading: NewCounters(nil), meter: newReadMeter(time.Now, pipeline)}
+	task := plugin.Task{Pipeline: pipeline.ID, Action: pipeline.Source.Action, Parallelism: 1, Attempt: 1,
+		Log: bad.Log, Now: time.Now, Dirty: bad.Add}
+	c := newSubtaskWithoutSinks(p, pipeline, task, bad)
 	defer func() { err = errors.Join(err, c.close()) }()
 	if err := c.openTransforms(ctx); err != nil {
 		return err
 	}
 	return plugin.ReadAll(ctx, source, c.cfg.Task, func(b *record.Batch) error {
 		b.Retain()
-		return c.transformed(ctx, b, func(i int, out *record.Batch) error {
+		return c.transformBatch(ctx, b, func(i int, out *record.Batch) error {
 			if out.Rows() == 0 {
 				return nil
 			}
 			return yield(pipeline.Sinks[i], out)
 		})
 	})
+}
+
+// newSubtaskWithoutSinks returns a subtask that only transforms, for Scan and Sample.
+func newSubtaskWithoutSinks(p *plan.Plan, pipeline *plan.Pipeline, task plugin.Task, bad *BadRows) *Subtask {
+	return &Subtask{
+		cfg:     SubtaskConfig{Pipeline: pipeline, Env: p.Env, Task: task, Bad: bad},
+		reading: NewCounters(nil),
+		meter:   newReadMeter(time.Now, pipeline),
+	}
 }

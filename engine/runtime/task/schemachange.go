@@ -21,30 +21,34 @@ func (c *Subtask) processSchemaChange(ctx context.Context, change *record.Schema
 	byVertex := [][]*record.SchemaChange{{change}}
 	for i, t := range c.transforms {
 		var out []*record.SchemaChange
-		for _, v := range t.node.Inputs {
-			for _, in := range byVertex[v] {
-				changes, err := t.follow(ctx, in)
-				if err != nil {
-					err = fmt.Errorf("%s cannot follow a schema change of table %s: %w; adapt the transform, and restore the job", t.node.Action, table, err)
-					return c.located(&plugin.TableError{Table: table, Err: retry.Permanent(err)}, i+1)
-				}
-				out = append(out, changes...)
+		for _, in := range changesFrom(byVertex, t.node.Inputs) {
+			changes, err := t.follow(ctx, in)
+			if err != nil {
+				err = fmt.Errorf("%s cannot follow a schema change of table %s: %w; adapt the transform, and restore the job", t.node.Action, table, err)
+				return c.located(&plugin.TableError{Table: table, Err: retry.Permanent(err)}, i+1)
 			}
+			out = append(out, changes...)
 		}
 		byVertex = append(byVertex, out)
 	}
 	for i, s := range p.Sinks {
-		for _, v := range s.Inputs {
-			for _, out := range byVertex[v] {
-				for _, r := range c.runners[i] {
-					if err := r.queue.push(ctx, record.Event{Change: out}); err != nil {
-						return err
-					}
+		for _, out := range changesFrom(byVertex, s.Inputs) {
+			for _, r := range c.runners[i] {
+				if err := r.queue.push(ctx, record.Event{Change: out}); err != nil {
+					return err
 				}
 			}
 		}
 	}
 	return nil
+}
+
+// changesFrom returns the changes that leave some vertices.
+func changesFrom(byVertex [][]*record.SchemaChange, vertices []int) (out []*record.SchemaChange) {
+	for _, v := range vertices {
+		out = append(out, byVertex[v]...)
+	}
+	return out
 }
 
 // follow makes the transform of a table again for its new columns, and returns the changes of the tables that it returns.
@@ -83,8 +87,10 @@ func (t *transform) follow(ctx context.Context, in *record.SchemaChange) ([]*rec
 		case steps == nil: // the job was restored with options that only fit the new columns
 			change.Changes = changesByName(in, after[i])
 		default:
-			change.Before = steps[0][i]
-			change.Changes = changesOver(steps[0][i], steps[1][i], steps[2][i], after[i])
+			before, kept := steps[0][i], steps[1][i]
+			renamed := steps[2][i]
+			change.Before = before
+			change.Changes = changesOver(before, kept, renamed, after[i])
 		}
 		out[i] = &change
 	}
@@ -110,15 +116,17 @@ func (t *transform) outputs(ctx context.Context, k int, inputs []*record.Schema,
 		if err != nil {
 			return nil
 		}
-		out = append(out, plugin.Schemas(x))
-		if x.Close() != nil || len(out[len(out)-1]) != n {
+		schemas := plugin.Schemas(x)
+		if err := x.Close(); err != nil || len(schemas) != n {
 			return nil
 		}
+		out = append(out, schemas)
 	}
 	return out
 }
 
-// changesOver returns the changes of a transform's output, given what it makes of the steps of stepsOf and of the new input.
+// changesOver returns the changes of a transform's output, given what it makes of the steps of stepsOf and of the new
+// input.
 func changesOver(before, kept, renamed, after *record.Schema) (out []record.ColumnChange) {
 	for _, c := range before.Columns {
 		if kept.Index(c.Name) < 0 {
@@ -135,7 +143,8 @@ func changesOver(before, kept, renamed, after *record.Schema) (out []record.Colu
 	return schemadiff.Complete(before, after, out)
 }
 
-// changesByName returns the changes of an input that concern columns of the output with the same name, and adds the columns that the target lacks.
+// changesByName returns the changes of an input that concern columns of the output with the same name, and adds the
+// columns that the target lacks.
 func changesByName(in *record.SchemaChange, after *record.Schema) (out []record.ColumnChange) {
 	for _, c := range in.Changes {
 		i := after.Index(c.Column.Name)
@@ -170,7 +179,8 @@ func (c *Subtask) processAction(ctx context.Context, action *record.TableAction)
 	return nil
 }
 
-// inSourceTable gives a plugin.TableError of a sink the name that the table has in the source. If several tables share the target, it names none.
+// inSourceTable gives a plugin.TableError of a sink the name that the table has in the source. If several tables share
+// the target, it names none.
 func (c *Subtask) inSourceTable(inputs []int, err error) error {
 	var inSink *plugin.TableError
 	if !errors.As(err, &inSink) {

@@ -8,13 +8,14 @@ import (
 	"seikan/engine/foundation/failpoint"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
+	"seikan/engine/runtime/checkpoint"
 )
 
 // Settle commits the uncommitted work that the restored manifest lists, and removes everything else that
 // earlier attempts staged.
 func (pc *PipelineCoordinator) Settle(ctx context.Context) error {
 	defer interruptWhenStuck(ctx, pc.interrupt)()
-	m, sinks := pc.cfg.Manifest, pc.sinks()
+	m := pc.cfg.Manifest
 	if pc.cfg.DiscardUnrecorded != nil {
 		pc.cfg.DiscardUnrecorded(ctx)
 	}
@@ -23,10 +24,32 @@ func (pc *PipelineCoordinator) Settle(ctx context.Context) error {
 			return err
 		}
 	}
-	for i, s := range sinks {
+	if err := pc.openCommitters(ctx); err != nil {
+		return err
+	}
+	orphans, err := pc.recoverCommits(ctx)
+	if err != nil {
+		return err
+	}
+	if len(orphans) > 0 && !m.Acknowledged {
+		// The checkpoint stays unacknowledged, because another restore from it may find the tables again.
+		return pc.abandonCommits(orphans)
+	}
+	if m.Checkpoint == 0 {
+		return nil
+	}
+	if err := pc.cfg.Rows.Acknowledge(ctx, m.Checkpoint); err != nil {
+		return fmt.Errorf("acknowledge the commits of checkpoint %d: %w", m.Checkpoint, err)
+	}
+	return nil
+}
+
+// openCommitters opens the committer of each table that has one.
+func (pc *PipelineCoordinator) openCommitters(ctx context.Context) error {
+	for i, s := range pc.sinks() {
 		for _, t := range s.Tables {
 			task := pc.task(s.Action)
-			task.Committed = m.Acknowledged
+			task.Committed = pc.cfg.Manifest.Acknowledged
 			c, err := t.Sink.Committer(ctx, task)
 			if err != nil {
 				return pc.atSink(fmt.Errorf("%s: %w", s.Action, err), i)
@@ -38,47 +61,53 @@ func (pc *PipelineCoordinator) Settle(ctx context.Context) error {
 			}
 		}
 	}
+	return nil
+}
+
+// recoverCommits gives each committer its work in the restored manifest. It returns the work of tables without a
+// committer, which the job had before it was restored.
+func (pc *PipelineCoordinator) recoverCommits(ctx context.Context) (map[target][]checkpoint.Commit, error) {
+	m, sinks := pc.cfg.Manifest, pc.sinks()
 	uncommitted := byTarget(m.Commits)
 	for key, c := range pc.committers {
+		action := sinks[key.sink].Action
 		states, err := pc.StateBlobs().LoadCommits(ctx, uncommitted[key])
 		if err != nil {
-			return fmt.Errorf("%s: %w", sinks[key.sink].Action, err)
+			return nil, fmt.Errorf("%s: %w", action, err)
 		}
 		failpoint.Point("recover.before")
 		err = c.Recover(ctx, states)
 		failpoint.Point("recover.after")
 		if err != nil {
-			return pc.atSink(fmt.Errorf("%s: commit the uncommitted work of checkpoint %d: %w", sinks[key.sink].Action, m.Checkpoint, err), key.sink)
+			err = fmt.Errorf("%s: commit the uncommitted work of checkpoint %d: %w", action, m.Checkpoint, err)
+			return nil, pc.atSink(err, key.sink)
 		}
 		delete(uncommitted, key)
 	}
-	for key := range uncommitted {
-		if m.Acknowledged { // the job was restored with fewer tables
-			break
+	return uncommitted, nil
+}
+
+// abandonCommits warns of work that no committer takes, or returns an error if the job may not continue without it.
+func (pc *PipelineCoordinator) abandonCommits(orphans map[target][]checkpoint.Commit) error {
+	id := pc.cfg.Manifest.Checkpoint
+	for key := range orphans {
+		if !pc.abandonsVanishedTables() {
+			return retry.Permanent(fmt.Errorf("checkpoint %d has uncommitted work of sink %d, table %s, which the job no longer has: restore it with this table, and stop it with a savepoint before you remove the table", id, key.sink, key.table))
 		}
-		if pc.abandonsVanishedTables() {
-			pc.cfg.Log.Warn("the source no longer has a table, so the last changes to its target are not committed", "table", key.table, "checkpoint", m.Checkpoint)
-			continue
-		}
-		return retry.Permanent(fmt.Errorf("checkpoint %d has uncommitted work of sink %d, table %s, which the job no longer has: restore it with this table, and stop it with a savepoint before you remove the table", m.Checkpoint, key.sink, key.table))
-	}
-	abandoned := len(uncommitted) > 0 && !m.Acknowledged // another restore from this checkpoint may find the table again
-	if m.Checkpoint > 0 && !abandoned {
-		if err := pc.cfg.Rows.Acknowledge(ctx, m.Checkpoint); err != nil {
-			return fmt.Errorf("acknowledge the commits of checkpoint %d: %w", m.Checkpoint, err)
-		}
+		pc.cfg.Log.Warn("the source no longer has a table, so the last changes to its target are not committed",
+			"table", key.table, "checkpoint", id)
 	}
 	return nil
 }
 
-// abandonsVanishedTables reports whether the job continues without the uncommitted work of a table that was dropped or renamed. Nobody can
-// restore it with that table, and a mirror copies a table again if it returns.
+// abandonsVanishedTables reports whether the job continues without the uncommitted work of a table that was dropped or
+// renamed. Nobody can restore it with that table, and a mirror copies a table again if it returns.
 func (pc *PipelineCoordinator) abandonsVanishedTables() bool {
 	traits := pc.cfg.Pipeline.Source.Source.Traits()
 	return pc.cfg.Plan.Env.Mirror && traits.FindsTables && traits.Resyncs
 }
 
-// settleEarlierRun does the same for an earlier run with another ID: this run was restored from one of its
+// settleEarlierRun is Settle for an earlier run with another ID: this run was restored from one of its
 // checkpoints, not the newest.
 func (pc *PipelineCoordinator) settleEarlierRun(ctx context.Context, runID string) error {
 	uncommitted := byTarget(pc.cfg.Manifest.Commits)
@@ -87,18 +116,24 @@ func (pc *PipelineCoordinator) settleEarlierRun(ctx context.Context, runID strin
 			before := pc.task(s.Action)
 			before.RunID = runID
 			before.Committed = pc.cfg.Manifest.Acknowledged
-			states, err := pc.StateBlobs().LoadCommits(ctx, uncommitted[target{i, t.Table}])
-			var c plugin.Committer
-			if err == nil {
-				c, err = t.Sink.Committer(ctx, before)
-			}
-			if err == nil && c != nil {
-				err = errors.Join(c.Recover(ctx, states), c.Close())
-			}
-			if err != nil {
+			if err := pc.recoverOnce(ctx, t.Sink, before, uncommitted[target{i, t.Table}]); err != nil {
 				return pc.atSink(fmt.Errorf("%s: commit the uncommitted work of run %s, which this run was restored from: %w", s.Action, runID, err), i)
 			}
 		}
 	}
 	return nil
+}
+
+// recoverOnce gives commits to a committer that is opened only for them.
+func (pc *PipelineCoordinator) recoverOnce(ctx context.Context, sink plugin.Sink, task plugin.Task, commits []checkpoint.Commit) error {
+	states, err := pc.StateBlobs().LoadCommits(ctx, commits)
+	if err != nil {
+		return err
+	}
+	c, err := sink.Committer(ctx, task)
+	if err != nil || c == nil {
+		return err
+	}
+	err = c.Recover(ctx, states)
+	return errors.Join(err, c.Close())
 }

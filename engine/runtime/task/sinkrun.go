@@ -20,7 +20,7 @@ import (
 type sinkRunner struct {
 	subtask   *Subtask
 	node      *plan.SinkNode
-	index     int
+	index     int // among the sinks of the pipeline; dirty.sink follows them
 	replica   int
 	queue     *queue
 	meter     *writeMeter
@@ -33,12 +33,14 @@ type sinkRunner struct {
 	unstored  []checkpoint.Commit // uncommitted work that a failed checkpoint could not store
 }
 
+// Activity describes what the sink is doing.
 func (r *sinkRunner) Activity() string { return r.node.Action + " " + r.activity.Load().(string) }
 
+// run handles the items of the queue in order, until ctx ends or a writer fails.
 func (r *sinkRunner) run(ctx context.Context) error {
 	defer r.queue.drain()
-	s := flushTimer{timer: time.NewTimer(0), wanted: r.subtask.cfg.Pipeline.Source.Source.Traits().Unbounded}
-	defer s.timer.Stop()
+	flushing := flushTimer{timer: time.NewTimer(0), enabled: r.subtask.cfg.Pipeline.Source.Source.Traits().Unbounded}
+	defer flushing.timer.Stop()
 	for {
 		var recount <-chan time.Time
 		if len(r.unwritten) > 0 && len(r.queue.items) == 0 {
@@ -49,15 +51,15 @@ func (r *sinkRunner) run(ctx context.Context) error {
 			return ctx.Err()
 		case <-recount:
 		case i := <-r.queue.items:
-			s.heard(i.Event)
+			flushing.observe(i.Event)
 			if err := r.take(ctx, i); err != nil {
 				return err
 			}
-		case <-s.timer.C:
-			if !s.over() {
+		case <-flushing.timer.C:
+			if !flushing.due() {
 				continue
 			}
-			if err := r.flush(ctx, &s); err != nil {
+			if err := r.flush(ctx, &flushing); err != nil {
 				return err
 			}
 		}
@@ -100,6 +102,7 @@ func (r *sinkRunner) find(name string) *sinkTable {
 	return r.tables[name]
 }
 
+// write gives a batch to the writer of its table, and counts its rows.
 func (r *sinkRunner) write(ctx context.Context, b *record.Batch) error {
 	r.meter.rows.in.Add(int64(b.Rows()))
 	if b.Schema == nil || b.Data == nil { // no rows, only a new position, which every writer needs
@@ -115,7 +118,8 @@ func (r *sinkRunner) write(ctx context.Context, b *record.Batch) error {
 		return retry.Permanent(fmt.Errorf("%s: multi table sink can not write table: %s", r.node.Action, b.Schema.Table()))
 	}
 	g := t.group
-	had, rows := g.taken(), int64(b.Rows())
+	newBefore := g.newRows()
+	rows := int64(b.Rows())
 	if rows > 0 {
 		r.queue.backlog.take()
 		r.meter.rows.bytesIn.Add(b.Bytes)
@@ -124,9 +128,9 @@ func (r *sinkRunner) write(ctx context.Context, b *record.Batch) error {
 		return r.wrap(g, err)
 	}
 	if g.ledger != nil { // rows that the target already had were counted before
-		rows = g.taken() - had
+		rows = g.newRows() - newBefore
 	}
-	r.given(t, rows)
+	r.noteUnwritten(t, rows)
 	r.meter.rows.out.Add(rows)
 	if rows > 0 {
 		t.counter.WrittenBytes.Add(b.Bytes)
@@ -144,68 +148,86 @@ func (r *sinkRunner) wrap(g *groupWriter, err error) error {
 	return fmt.Errorf("%s: table %s: %w", r.node.Action, g.tables[0].name, err)
 }
 
+// prepare lets every writer make its rows durable, and adds the results to the subtask's answer to the barrier.
 func (r *sinkRunner) prepare(ctx context.Context, b record.Barrier) error {
-	var states []checkpoint.WriterState
-	var failed error // fails the checkpoint, not the attempt
-	commits, stateBlobs := r.unstored, r.subtask.cfg.StateBlobs
+	ack := runnerAck{commits: r.unstored}
 	for _, g := range r.groups {
-		prepared, err := g.writer.Prepare(ctx, b)
-		failpoint.Point("writer.prepared")
-		if err != nil {
-			return r.wrap(g, err)
-		}
-		held := r.held(g, b.Checkpoint)
-		for i, t := range g.tables {
-			p := prepared[i]
-			of := checkpoint.WriterState{Sink: r.index, Table: t.name, Subtask: r.subtask.cfg.Task.Subtask, Replica: r.replica}
-			if s := of; p.Writer.Version != 0 || len(p.Writer.Data) > 0 {
-				s.State = p.Writer
-				switch err := stateBlobs.WriterOf(ctx, b.Checkpoint, &s, t.position); {
-				case errors.Is(err, checkpoint.ErrNotStored):
-					failed = errors.Join(failed, r.wrap(g, err))
-				case err != nil:
-					return r.wrap(g, err)
-				}
-				states = append(states, s)
-			}
-			of.Held = held[i]
-			if of.Held != nil {
-				states = append(states, of)
-			}
-			for _, s := range p.Commits {
-				commits = append(commits, checkpoint.Commit{Checkpoint: b.Checkpoint, Sink: r.index, Table: t.name, State: s})
-			}
+		if err := r.prepareGroup(ctx, g, b, &ack); err != nil {
+			return err
 		}
 	}
-	r.unstored = nil
-	saved := commits[:0:0]
-	for i := range commits {
-		c := &commits[i]
-		of := fmt.Sprintf("%d-%d-%d-%d", r.index, r.subtask.cfg.Task.Subtask, r.replica, i)
-		if err := stateBlobs.CommitOf(ctx, b.Checkpoint, c, of); err != nil {
-			failed = errors.Join(failed, fmt.Errorf("%s: %w", r.node.Action, err))
-			r.unstored = append(r.unstored, *c) // reported again with the next checkpoint (Invariant 3)
-			continue
-		}
-		saved = append(saved, *c)
-	}
+	r.storeCommits(ctx, b.Checkpoint, &ack)
 	if err := ctx.Err(); err != nil { // the attempt has ended, so this is not a failure of the checkpoint
 		return err
 	}
 	r.passed.Store(b.Checkpoint)
 	r.countAccepted(true)
-	var counts map[string]int64
 	if r.node != r.subtask.cfg.Dirty {
-		counts = r.counters.Map()
+		ack.counters = r.counters.Map()
 	}
-	return r.subtask.collectAck(ctx, b, states, saved, counts, failed)
+	return r.subtask.collectAck(ctx, b, ack)
 }
 
-// follows reports whether the writers can follow a schema change.
-func (r *sinkRunner) follows() bool {
+// prepareGroup prepares one writer, and adds the states and the commits of its tables to ack.
+func (r *sinkRunner) prepareGroup(ctx context.Context, g *groupWriter, b record.Barrier, ack *runnerAck) error {
+	prepared, err := g.writer.Prepare(ctx, b)
+	failpoint.Point("writer.prepared")
+	if err != nil {
+		return r.wrap(g, err)
+	}
+	cfg := &r.subtask.cfg
+	held := r.storedRows(g, b.Checkpoint)
+	for i, t := range g.tables {
+		identity := checkpoint.WriterState{Sink: r.index, Table: t.name, Subtask: cfg.Task.Subtask, Replica: r.replica}
+		if state := prepared[i].Writer; state.Version != 0 || len(state.Data) > 0 {
+			entry := identity
+			entry.State = state
+			err := cfg.StateBlobs.WriterOf(ctx, b.Checkpoint, &entry, t.position)
+			if errors.Is(err, checkpoint.ErrNotStored) {
+				ack.failed = errors.Join(ack.failed, r.wrap(g, err))
+			} else if err != nil {
+				return r.wrap(g, err)
+			}
+			ack.writers = append(ack.writers, entry)
+		}
+		if held[i] != nil {
+			entry := identity
+			entry.Held = held[i]
+			ack.writers = append(ack.writers, entry)
+		}
+		for _, state := range prepared[i].Commits {
+			commit := checkpoint.Commit{Checkpoint: b.Checkpoint, Sink: r.index, Table: t.name, State: state}
+			ack.commits = append(ack.commits, commit)
+		}
+	}
+	return nil
+}
+
+// storeCommits moves the large commits of ack to state blobs. A commit that the storage refuses leaves ack, and is
+// reported again with the next checkpoint. (Invariant 3)
+func (r *sinkRunner) storeCommits(ctx context.Context, id int64, ack *runnerAck) {
+	cfg := &r.subtask.cfg
+	commits := ack.commits
+	ack.commits = nil
+	r.unstored = nil
+	for i := range commits {
+		commit := &commits[i]
+		name := fmt.Sprintf("%d-%d-%d-%d", r.index, cfg.Task.Subtask, r.replica, i)
+		if err := cfg.StateBlobs.CommitOf(ctx, id, commit, name); err != nil {
+			ack.failed = errors.Join(ack.failed, fmt.Errorf("%s: %w", r.node.Action, err))
+			r.unstored = append(r.unstored, *commit)
+			continue
+		}
+		ack.commits = append(ack.commits, *commit)
+	}
+}
+
+// followsSchemas reports whether the writers can follow a schema change.
+func (r *sinkRunner) followsSchemas() bool {
 	return !slices.ContainsFunc(r.groups, func(g *groupWriter) bool { return g.changer == nil })
 }
 
+// change gives a schema change to the writer of its table.
 func (r *sinkRunner) change(ctx context.Context, change *record.SchemaChange) error {
 	t := r.find(change.Before.Table())
 	if t == nil {
@@ -220,6 +242,7 @@ func (r *sinkRunner) change(ctx context.Context, change *record.SchemaChange) er
 	return nil
 }
 
+// act gives a table action, such as a truncation, to the writer of its table.
 func (r *sinkRunner) act(ctx context.Context, action record.TableAction) error {
 	t := r.tables[action.Table]
 	actor, ok := t.group.writer.(plugin.TableActionWriter)

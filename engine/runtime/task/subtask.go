@@ -1,7 +1,3 @@
-// Package task runs pipelines. A batch takes this path through a subtask: read.go polls the source's reader,
-// applies the transforms and pushes the batch to the queue of each sink (queue.go), whose goroutine writes it
-// (sinkrun.go). Start reading at Subtask.read. Barriers travel the same way and are answered in subtask.go.
-// coordinator.go has what a pipeline runs once: enumerator, committers and checkpoints.
 package task
 
 import (
@@ -66,18 +62,18 @@ type Subtask struct {
 	openSplits sync.Map // openSplit by ID
 	unbounded  bool     // the source's trait
 
-	barriers chan record.Barrier // newest barrier requested
-	complete chan int64          // newest completed checkpoint
-	passed   atomic.Int64        // newest barrier passed
-	reading  *Counters           // the reader's and the transforms' part of the counters
-	splits   map[string]*plugin.Split
-	order    []string // IDs of own splits, oldest first
-	stopped  bool     // a final barrier has passed: no more rows are read
-	between  bool     // the reader has given only a part of the rows up to the next position: barriers wait
-	batch    *unsettled
-	activity atomic.Value
+	barriers   chan record.Barrier // newest barrier requested
+	complete   chan int64          // newest completed checkpoint
+	passed     atomic.Int64        // newest barrier passed
+	reading    *Counters           // the reader's and the transforms' part of the counters
+	splits     map[string]*plugin.Split
+	order      []string      // IDs of own splits, oldest first
+	stopped    bool          // a final barrier has passed: no more rows are read
+	withinPart bool          // the reader has given only a part of the rows up to the next position: barriers wait
+	batch      *pendingBatch // nil if barriers never overtake a batch
+	activity   atomic.Value  // string
 
-	uncutUntil time.Time // until when barriers wait for the end of the source's transaction; zero between transactions
+	transactionDeadline time.Time // until when barriers wait for the end of the source's transaction; zero between transactions
 
 	positions *savedPositions // nil if the reader does not want to know
 
@@ -86,12 +82,19 @@ type Subtask struct {
 	uncommitted []checkpoint.Commit // prepared work that no recorded checkpoint is known to hold
 }
 
+// limits are the limiters of env.read_limit; each may be nil.
 type limits struct{ rows, bytes *rate.Limiter }
 
 // NewSubtask prepares a subtask; nothing is opened before Run.
 func NewSubtask(cfg SubtaskConfig) *Subtask {
-	c := &Subtask{cfg: cfg, barriers: make(chan record.Barrier, 1), complete: make(chan int64, 1), reading: cfg.Counters.part(),
-		splits: map[string]*plugin.Split{}, acks: map[int64]*partialAck{}}
+	c := &Subtask{
+		cfg:      cfg,
+		barriers: make(chan record.Barrier, 1),
+		complete: make(chan int64, 1),
+		reading:  cfg.Counters.part(),
+		splits:   map[string]*plugin.Split{},
+		acks:     map[int64]*partialAck{},
+	}
 	if n := cfg.Env.RowsPerSecond; n > 0 {
 		c.cfg.Task.BatchRows = int(min(n, plugin.BatchRows))
 		c.limit.rows = rate.NewLimiter(rate.Limit(n), c.cfg.Task.BatchRows)
@@ -100,7 +103,7 @@ func NewSubtask(cfg SubtaskConfig) *Subtask {
 		c.limit.bytes = rate.NewLimiter(rate.Limit(n), int(min(n, plugin.BatchBytes)))
 	}
 	if c.limit != (limits{}) {
-		c.batch = &unsettled{}
+		c.batch = &pendingBatch{}
 	}
 	c.activity.Store(starting)
 	return c
@@ -109,7 +112,8 @@ func NewSubtask(cfg SubtaskConfig) *Subtask {
 // starting is the activity until all plugins are open.
 const starting = "starting"
 
-func replace[T any](ch chan T, v T) {
+// sendLatest sends v to a channel of capacity 1 without blocking, in place of a value that was not received yet.
+func sendLatest[T any](ch chan T, v T) {
 	for {
 		select {
 		case ch <- v:

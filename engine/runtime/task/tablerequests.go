@@ -20,8 +20,8 @@ import (
 // pollRequests is how often a task looks for new requests. On a cluster it reads the replica of its own node.
 const pollRequests = 250 * time.Millisecond
 
-// WatchRequests returns plugin.Task.Requests for a task of the pipeline that t identifies, and keeps it up to date until ctx ends. It
-// returns nil if the source does not have the trait Resyncs.
+// WatchRequests returns plugin.Task.Requests for a task of the pipeline that t identifies, and keeps it up to date
+// until ctx ends. It returns nil if the source does not have the trait Resyncs.
 func (e Environment) WatchRequests(ctx context.Context, p *plan.Plan, t plugin.Task) (func() []plugin.TableRequest, error) {
 	if !p.Pipelines[t.Pipeline-1].Source.Source.Traits().Resyncs {
 		return nil, nil
@@ -58,7 +58,8 @@ func (e Environment) WatchRequests(ctx context.Context, p *plan.Plan, t plugin.T
 	return func() []plugin.TableRequest { return *known.Load() }, nil
 }
 
-// TableStoppedError ends an attempt after which its pipeline starts again without a table. It does not count as a failure of the pipeline.
+// TableStoppedError ends an attempt after which its pipeline starts again without a table. It does not count as a
+// failure of the pipeline.
 type TableStoppedError struct {
 	Table, Failure string
 }
@@ -68,9 +69,9 @@ func (e *TableStoppedError) Error() string {
 	return fmt.Sprintf("started again without table %s, which has failed: %s", e.Table, e.Failure)
 }
 
-// StopFailedTable takes the error of a task that t identifies. If the job has env.mirror and the error is a permanent one of a single table
-// of the source, it stores the request to stop that table and returns a *TableStoppedError. Otherwise it returns the error to fail with,
-// which is not permanent if a named connection has changed meanwhile.
+// StopFailedTable takes the error of a task that t identifies. If the job has env.mirror and the error is a permanent
+// one of a single table of the source, it stores the request to stop that table and returns a *TableStoppedError.
+// Otherwise it returns the error to fail with, which is not permanent if a named connection has changed meanwhile.
 func (e Environment) StopFailedTable(ctx context.Context, p *plan.Plan, t plugin.Task, err error) error {
 	if retry.IsPermanent(err) && p.ConnectionChanged(ctx) {
 		return retry.Transient(err)
@@ -80,10 +81,11 @@ func (e Environment) StopFailedTable(ctx context.Context, p *plan.Plan, t plugin
 		return err
 	}
 	source := p.Pipelines[t.Pipeline-1].Source
-	if !source.Source.Traits().Resyncs || !slices.ContainsFunc(source.Tables, func(s *record.Schema) bool { return s.Table() == failed.Table }) {
+	isFailed := func(s *record.Schema) bool { return s.Table() == failed.Table }
+	if !source.Source.Traits().Resyncs || !slices.ContainsFunc(source.Tables, isFailed) {
 		return err
 	}
-	stopped := &TableStoppedError{failed.Table, cut(secret.Mask(err.Error()), longestReason)}
+	stopped := &TableStoppedError{failed.Table, truncateText(secret.Mask(err.Error()), longestReason)}
 	switch stop := e.Jobs.StopTable(ctx, t.JobID, int64(t.Pipeline), t.Attempt, stopped.Table, stopped.Failure); {
 	case stop == nil:
 		t.Log.Warn("table failed; the pipeline starts again without it", "table", stopped.Table, "error", err)

@@ -14,7 +14,7 @@ import (
 type tableSplits struct {
 	open  int   // not read to their end
 	rows  int64 // estimate of all
-	read  int64 // rows of the others
+	read  int64 // rows of the splits that are read to their end
 	began time.Time
 }
 
@@ -26,8 +26,8 @@ func (e *Enumeration) countSplit(s plugin.Split) {
 		t = &tableSplits{}
 		e.tables[s.Table] = t
 	}
-	t.open = t.open + 1
-	t.rows = t.rows + s.Rows
+	t.open++
+	t.rows += s.Rows
 	e.dividing = s.Table
 }
 
@@ -57,29 +57,36 @@ func copiedTable(source *plan.SourceNode, ofSplit string) (name string, ok bool)
 func (pc *PipelineCoordinator) TableProgress() *rpc.Progress {
 	pc.mu.Lock()
 	e := pc.enumeration
-	source := pc.cfg.Pipeline.Source
-	out := &rpc.Progress{}
 	pc.mu.Unlock()
 	if e == nil {
 		return nil
 	}
+	source := pc.cfg.Pipeline.Source
+	out := &rpc.Progress{}
 	traits := source.Source.Traits()
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	for key, t := range e.tables {
-		if name, ok := copiedTable(source, key); ok && (t.open > 0 || key == e.dividing && !e.done) {
-			p := rpc.TableProgress{Pending: true, Estimate: t.rows, Copied: t.read}
-			if !t.began.IsZero() {
-				p.Copying = max(1, time.Since(t.began).Milliseconds())
-			}
-			out.AddTable(name, p)
+		name, copied := copiedTable(source, key)
+		pending := t.open > 0 || key == e.dividing && !e.done
+		if !copied || !pending {
+			continue
 		}
+		p := rpc.TableProgress{Pending: true, Estimate: t.rows, Copied: t.read}
+		if !t.began.IsZero() {
+			p.Copying = max(1, time.Since(t.began).Milliseconds())
+		}
+		out.AddTable(name, p)
 	}
-	if log := e.tables[""]; (log == nil || log.open == 0 || len(e.handover.found) > 0 && e.open == 0) && !e.done && e.reports.following() {
+	log := e.tables[""] // the splits of a log have no table
+	awaitsHandover := len(e.handover.found) > 0 && e.open == 0
+	logUnread := log == nil || log.open == 0 || awaitsHandover
+	if logUnread && !e.done && e.reports.following() {
 		out.Unread = time.Since(e.logRead).Milliseconds()
 	}
-	firstCopy := traits.Resyncs && e.tables[""] == nil && pc.cfg.Manifest.Enumeration.State == nil
-	if firstCopy || !traits.Unbounded && !traits.Resyncs && (!e.done || out.Tables[""].Pending) {
+	firstCopy := traits.Resyncs && log == nil && pc.cfg.Manifest.Enumeration.State == nil
+	plainCopy := !traits.Unbounded && !traits.Resyncs
+	if firstCopy || plainCopy && (!e.done || out.Tables[""].Pending) {
 		for _, t := range source.Tables {
 			if e.tables[t.Table()] == nil {
 				out.AddTable(t.Table(), rpc.TableProgress{Pending: true})
@@ -144,7 +151,13 @@ func (a *Attempt) Tables() (out []TableProgress) {
 	for _, schema := range a.cfg.Pipeline.Source.Tables {
 		name := schema.Table()
 		t, known := all.Tables[name], a.enumeration.tables[name] != nil
-		p := TableProgress{name, a.cfg.Manifest.Counters["SourceReceivedCount#"+name], t.Estimate, t.Left(), !t.Pending && (known || a.enumeration.done)}
+		p := TableProgress{
+			Table:    name,
+			Read:     a.cfg.Manifest.Counters["SourceReceivedCount#"+name],
+			Estimate: t.Estimate,
+			Left:     t.Left(),
+			Done:     !t.Pending && (known || a.enumeration.done),
+		}
 		if sums[name] != nil {
 			p.Read += sums[name].Read.Load()
 		}

@@ -13,11 +13,12 @@ import (
 	"seikan/engine/plugin"
 )
 
-// tableReports passes the states of a source's tables from its enumerator to the state store. A report is stored once a completed checkpoint
-// has the enumerator's state that it describes, so that a restart takes nothing back that users have seen.
+// tableReports passes the states of a source's tables from its enumerator to the state store. A report is stored once a
+// completed checkpoint has the enumerator's state that it describes, so that a restart takes nothing back that users
+// have seen.
 type tableReports struct {
 	source plugin.TableReporter // nil if the source has no states
-	news   chan struct{}        // has an element if queue has grown
+	wakeup chan struct{}        // has an element if queue has grown
 
 	mu      sync.Mutex
 	newest  *plugin.TableReport   // describes Enumeration.state
@@ -30,7 +31,7 @@ type tableReports struct {
 // open begins with an enumerator. Only a restored one has a state to report before its first Snapshot.
 func (r *tableReports) open(source plugin.Enumerator, restored bool) {
 	r.source, _ = source.(plugin.TableReporter)
-	r.news = make(chan struct{}, 1)
+	r.wakeup = make(chan struct{}, 1)
 	if restored {
 		r.found(r.take())
 		r.snapshot(0)
@@ -58,7 +59,8 @@ func (r *tableReports) found(report *plugin.TableReport) {
 func (r *tableReports) following() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.newest != nil && slices.ContainsFunc(r.newest.Tables, func(t plugin.TableStatus) bool { return t.State == plugin.TableFollowing })
+	follows := func(t plugin.TableStatus) bool { return t.State == plugin.TableFollowing }
+	return r.newest != nil && slices.ContainsFunc(r.newest.Tables, follows)
 }
 
 func (r *tableReports) snapshot(barrier int64) {
@@ -73,8 +75,9 @@ func (r *tableReports) complete(checkpoint int64) {
 	if r.barrier != checkpoint || reflect.DeepEqual(r.saved, r.last) {
 		return
 	}
-	r.last, r.queue = r.saved, append(r.queue, r.saved)
-	replace(r.news, struct{}{})
+	r.last = r.saved
+	r.queue = append(r.queue, r.saved)
+	sendLatest(r.wakeup, struct{}{})
 }
 
 // flush stores the queued reports in order. After an error, only the newest one stays queued.
@@ -118,7 +121,7 @@ func (pc *PipelineCoordinator) storeTables(ctx context.Context) {
 		}
 		select {
 		case <-ctx.Done():
-		case <-r.news:
+		case <-r.wakeup:
 		case <-again:
 		}
 	}
@@ -137,7 +140,8 @@ func (e Environment) storeTables(t plugin.Task) func(context.Context, plugin.Tab
 	return func(ctx context.Context, r plugin.TableReport) error {
 		tables := make([]state.Table, len(r.Tables))
 		for i, s := range r.Tables {
-			tables[i] = state.Table{Name: s.Table, State: state.TableState(s.State), Reason: cut(s.Reason, longestReason), Prunes: s.Prunes, NoResync: s.NoResync}
+			tables[i] = state.Table{Name: s.Table, State: state.TableState(s.State),
+				Reason: truncateText(s.Reason, longestReason), Prunes: s.Prunes, NoResync: s.NoResync}
 		}
 		return e.Jobs.SaveTables(ctx, t.JobID, int64(t.Pipeline), t.Attempt, tables, r.Handled)
 	}

@@ -22,7 +22,12 @@ type transform struct {
 
 func (c *Subtask) openTransforms(ctx context.Context) error {
 	for i, node := range c.cfg.Pipeline.Transforms {
-		t := &transform{node: node, log: c.cfg.Task.Log, tables: make([]plugin.Transform, len(node.Tables)), task: c.locating(c.task(node.Action, 0, c.reading, &c.passed))}
+		t := &transform{
+			node:   node,
+			log:    c.cfg.Task.Log,
+			tables: make([]plugin.Transform, len(node.Tables)),
+			task:   c.withRowLocator(c.task(node.Action, 0, c.reading, &c.passed)),
+		}
 		c.transforms = append(c.transforms, t) // also if one cannot be opened, so that the others are closed
 		for k, table := range node.Tables {
 			if table.Options == nil {
@@ -34,7 +39,8 @@ func (c *Subtask) openTransforms(ctx context.Context) error {
 			}
 			if s, ok := t.tables[k].(plugin.SlowTransform); ok {
 				c.cfg.Task.BatchRows = min(c.cfg.Task.MaxRows(), max(1, s.BatchRows()))
-				c.batch, t.slow = &unsettled{}, true
+				c.batch = &pendingBatch{}
+				t.slow = true
 			}
 		}
 	}
@@ -59,7 +65,7 @@ func (t *transform) apply(ctx context.Context, in *record.Batch, yield func(*rec
 	if k < 0 {
 		return fmt.Errorf("%s: a batch of table %s, which the plan does not have", t.node.Action, in.Schema.Table())
 	}
-	yield = mirrored(t.node.Job, t.tables[k], yield)
+	yield = deletingFilteredRows(t.node.Job, t.tables[k], yield)
 	switch x := t.tables[k].(type) {
 	case nil:
 		in.Retain()
@@ -69,15 +75,15 @@ func (t *transform) apply(ctx context.Context, in *record.Batch, yield func(*rec
 		if err != nil {
 			return t.failed(err)
 		}
-		return eachOf(out, yield)
+		return yieldAll(out, yield)
 	case plugin.RowMultiplier:
-		var later error // of what follows the transform
+		var downstream error // of the vertices after the transform
 		err := x.Multiply(ctx, t.task, in, func(out *record.Batch) error {
-			later = yield(out)
-			return later
+			downstream = yield(out)
+			return downstream
 		})
-		if later != nil {
-			return later
+		if downstream != nil {
+			return downstream
 		}
 		return t.failed(err)
 	default:
@@ -92,8 +98,8 @@ func (t *transform) apply(ctx context.Context, in *record.Batch, yield func(*rec
 	}
 }
 
-// eachOf passes the batches to yield. After an error, it releases the rest.
-func eachOf(batches []*record.Batch, yield func(*record.Batch) error) error {
+// yieldAll passes the batches to yield. After an error, it releases the rest.
+func yieldAll(batches []*record.Batch, yield func(*record.Batch) error) error {
 	for i, b := range batches {
 		if err := yield(b); err != nil {
 			for _, rest := range batches[i+1:] {

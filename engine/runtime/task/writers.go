@@ -19,7 +19,7 @@ type groupWriter struct {
 	tables []*sinkTable
 	writer plugin.Writer
 
-	// The same writer, or nil.
+	// The same writer as each of its optional interfaces, or nil.
 	ledger   plugin.Resumer
 	buffered plugin.BufferedWriter
 	changer  plugin.SchemaChanger
@@ -38,7 +38,8 @@ type sinkTable struct {
 	listed    bool         // in sinkRunner.unwritten
 }
 
-func (g *groupWriter) taken() int64 {
+// newRows returns plugin.Resumer.NewRows, or 0 without a ledger.
+func (g *groupWriter) newRows() int64 {
 	if g.ledger == nil {
 		return 0
 	}
@@ -55,17 +56,19 @@ func (r *sinkRunner) open(ctx context.Context, task plugin.Task) error {
 		r.tables[t.Table] = &sinkTable{name: t.Table, position: i, counter: r.counters.Table(t.Table)}
 	}
 	for _, w := range cfg.Writers {
-		switch {
-		case w.Sink != r.index || w.Replica != r.replica || w.Held != nil || r.tables[w.Table] == nil:
-		case w.Streamed:
-			streamed[w.Table] = true
-		default:
-			s, err := cfg.StateBlobs.LoadWriter(ctx, w)
-			if err != nil {
-				return fmt.Errorf("%s: %w", r.node.Action, err)
-			}
-			states[w.Table] = append(states[w.Table], s)
+		own := w.Sink == r.index && w.Replica == r.replica && r.tables[w.Table] != nil
+		if !own || w.Held != nil { // an entry with Held has no state
+			continue
 		}
+		if w.Streamed {
+			streamed[w.Table] = true
+			continue
+		}
+		s, err := cfg.StateBlobs.LoadWriter(ctx, w)
+		if err != nil {
+			return fmt.Errorf("%s: %w", r.node.Action, err)
+		}
+		states[w.Table] = append(states[w.Table], s)
 	}
 	for _, group := range r.node.Groups() {
 		g, err := r.openGroup(ctx, task, group, states)
@@ -80,6 +83,7 @@ func (r *sinkRunner) open(ctx context.Context, task plugin.Task) error {
 	return nil
 }
 
+// openGroup opens the writer of a group. states has the saved states by table.
 func (r *sinkRunner) openGroup(ctx context.Context, task plugin.Task, group plan.SinkGroup, states map[string][]plugin.State) (*groupWriter, error) {
 	g := &groupWriter{}
 	var saved [][]plugin.State
