@@ -33,7 +33,7 @@ var selfContained = map[string][]string{
 	"engine/jobfile/conf":                  {"engine/foundation"},
 	"engine/record/javacompat/regex":       nil,
 	"engine/record/javacompat/datepattern": nil,
-	"engine/record/textvalue":              {"engine/jobfile/option", "engine/jobfile/conf", "engine/record"},
+	"engine/record/textvalue":              {"engine/foundation/advice", "engine/jobfile/option", "engine/jobfile/conf", "engine/record"},
 	"engine/plugin/connpool":               nil,
 	"engine/plugin/pathguard":              nil,
 	"engine/format/codec":                  {"engine/format/codec", "engine/record"},
