@@ -1,4 +1,16 @@
-// Package jdbc registers the Jdbc source and sink, which read and write tables of SQL databases.
+// Package jdbc registers the Jdbc source and sink, which read and write tables of SQL databases, and the locations by which
+// commands name such tables. It has no logic of its own beyond parsing those locations.
+//
+// The connector is in these packages, each of which imports only later ones:
+//
+//	sink                             save modes, transactions and the ways to write rows
+//	source                           splitting and reading tables, also for change data capture
+//	schema                           designing, creating and altering target tables
+//	ledger                           positions that are stored in the target
+//	connection                       connection options, choice of the dialect, shared pools
+//	mysql, postgres, sqlite, generic the dialects; generic uses a JDBC driver through package bridge
+//	dialect                          what the connector needs from a database
+//	jdbcurl, sqltext                 parsers of URLs and of SQL text
 package jdbc
 
 import (

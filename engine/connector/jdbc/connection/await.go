@@ -13,7 +13,7 @@ import (
 	"seikan/engine/foundation/retry"
 )
 
-// Await is connect for a running job: within the same timeout, it waits for a server that is being restarted or has no free
+// Await is Open for a running job: within the same timeout, it waits for a server that is being restarted or has no free
 // connection. Otherwise, a restart would take several of the job's retries.
 func Await(ctx context.Context, d dialect.Dialect, c Config) (*Lease, *sql.Conn, error) {
 	c.Patient = true

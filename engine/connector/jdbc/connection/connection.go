@@ -1,5 +1,3 @@
-// Package connection reads the connection options of the Jdbc source and sink, chooses the dialect, and opens and shares
-// connections.
 package connection
 
 import (
@@ -48,28 +46,26 @@ type Config struct {
 	dialect.Endpoint
 	User, Password string
 	Bridged        bool           // a JDBC driver makes the connections
-	job            string         // whose JVM has them
+	job            string         // ID of the job whose JVM has the bridged connections
 	Readers        int            // maximum number of connections that read at a time; 0 for any
-	Patient        bool           // see await
+	Patient        bool           // Open waits for a server that is restarting, see Await
 	Pool           *connpool.Pool // shares and reuses connections; if nil, each task opens its own
 }
 
 // Parse reads the connection options of a source or, with write, of a sink, and chooses the dialect. It does not connect.
 func Parse(job plugin.Job, opts *option.Values, write bool) (Config, dialect.Dialect, error) {
-	c := Config{Pool: job.Connections, Patient: job.Started, User: opts.String("user"), Password: opts.String("password"),
-		Endpoint: dialect.Endpoint{URL: strings.TrimSpace(opts.String("url")), Write: write,
-			Timeout: time.Duration(opts.Int("connection_check_timeout_sec")) * time.Second, Waits: opts.Given("connection_check_timeout_sec")}}
-	for _, p := range opts.Map("properties") {
-		if c.Properties == nil {
-			c.Properties = map[string]string{}
-		}
-		c.Properties[p.Key] = p.Value
-	}
-	c.Bridged = UsesBridge(c.URL) || strings.HasPrefix(c.URL, "jdbc:oceanbase:") && strings.EqualFold(opts.String("compatible_mode"), "oracle")
+	c := configOf(job, opts, write)
 	if c.Bridged {
 		c.job = job.ID
-		d := generic.New(generic.Options{URL: c.URL, Job: job.ID, User: c.User, Password: c.Password, Class: opts.String("driver"), Log: job.Log,
-			WideIntegers: !write && opts.Given("decimal_type_narrowing") && !opts.Bool("decimal_type_narrowing")})
+		d := generic.New(generic.Options{
+			URL:          c.URL,
+			Job:          job.ID,
+			User:         c.User,
+			Password:     c.Password,
+			Class:        opts.String("driver"),
+			Log:          job.Log,
+			WideIntegers: !write && opts.Given("decimal_type_narrowing") && !opts.Bool("decimal_type_narrowing"),
+		})
 		d.Ignore(opts)
 		return c, d, nil
 	}
@@ -84,23 +80,50 @@ func Parse(job plugin.Job, opts *option.Values, write bool) (Config, dialect.Dia
 	if err != nil {
 		return c, nil, err
 	}
-	files := []string{d.File(c.Endpoint)}
-	if t := c.Target; t != nil {
-		files = append(files, t.TLS.CA, t.TLS.Cert, t.TLS.Key)
-		if driver := opts.String("driver"); driver != "" && !t.Product.DriverOf(driver) {
-			opts.Ignore("driver", "the URL is for "+string(t.Product))
-		}
+	if driver := opts.String("driver"); c.Target != nil && driver != "" && !c.Target.Product.DriverOf(driver) {
+		opts.Ignore("driver", "the URL is for "+string(c.Target.Product))
 	}
-	for _, file := range files {
-		if file == "" {
-			continue
-		}
+	for _, file := range c.files(d) {
 		if err := job.Guard.Path("open", file); err != nil {
 			return c, nil, opts.Problem("url", "name a file elsewhere", "%v", err)
 		}
 	}
 	d.Ignore(opts)
 	return c, d, nil
+}
+
+// configOf copies the options without validating them.
+func configOf(job plugin.Job, opts *option.Values, write bool) Config {
+	c := Config{
+		Endpoint: dialect.Endpoint{
+			URL:     strings.TrimSpace(opts.String("url")),
+			Write:   write,
+			Timeout: time.Duration(opts.Int("connection_check_timeout_sec")) * time.Second,
+			Waits:   opts.Given("connection_check_timeout_sec"),
+		},
+		User:     opts.String("user"),
+		Password: opts.String("password"),
+		Patient:  job.Started,
+		Pool:     job.Connections,
+	}
+	for _, p := range opts.Map("properties") {
+		if c.Properties == nil {
+			c.Properties = map[string]string{}
+		}
+		c.Properties[p.Key] = p.Value
+	}
+	oracleMode := strings.HasPrefix(c.URL, "jdbc:oceanbase:") && strings.EqualFold(opts.String("compatible_mode"), "oracle")
+	c.Bridged = UsesBridge(c.URL) || oracleMode
+	return c
+}
+
+// files returns the local files that a connection opens: the database, certificates and keys.
+func (c Config) files(d dialect.Dialect) []string {
+	files := []string{d.File(c.Endpoint)}
+	if t := c.Target; t != nil {
+		files = append(files, t.TLS.CA, t.TLS.Cert, t.TLS.Key)
+	}
+	return slices.DeleteFunc(files, func(file string) bool { return file == "" })
 }
 
 // dialect returns the dialect that the URL and compatible_mode choose.
@@ -129,7 +152,8 @@ func (c Config) Elsewhere(d dialect.Dialect, database string) bool {
 	return d.Traits().SchemaFirst && database != "" && c.Target != nil && c.Target.Database != "" && database != c.Target.Database
 }
 
-// Resolve reads the URL of a database on a server.
+// Resolve sets Target from the URL, the properties and the credentials. It leaves Target nil unless the URL is that of a
+// server with a built-in dialect.
 func (c *Config) Resolve() *jdbcurl.Error {
 	target, ok, err := jdbcurl.Parse(c.URL, c.Properties)
 	if err != nil {
@@ -183,7 +207,7 @@ func Blame(opts *option.Values, key string, err error) error {
 	return opts.Problem(key, "", "%v", err)
 }
 
-// Open opens a database and makes one connection.
+// Open opens a database and makes one connection. The caller must Release the connection and close the lease.
 func Open(ctx context.Context, d dialect.Dialect, c Config) (*Lease, *sql.Conn, error) {
 	db, err := c.Lease(ctx, d)
 	if err != nil {

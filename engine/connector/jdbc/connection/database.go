@@ -16,7 +16,7 @@ import (
 
 // database is a connection pool. Tasks share it if URL, user, password, properties and direction are the same; with
 // classloader-cache-mode, jobs share it, too. Anything that a job changes in a session (transactions, temporary
-// tables, settings) must not affect others: see release.
+// tables, settings) must not affect others: see Release.
 type database struct {
 	*sql.DB
 	d    dialect.Dialect

@@ -10,12 +10,17 @@ import (
 
 // Dataset identifies a table for the plan.
 func (c Config) Dataset(d dialect.Dialect, table record.TablePath) plugin.Dataset {
-	within, id := d.Location(c.Endpoint), c.qualified(d, table)
-	shown := id
-	if id.Schema == d.DefaultSchema(c.Endpoint) {
+	path := c.qualified(d, table)
+	shown := path
+	if path.Schema == d.DefaultSchema(c.Endpoint) {
 		shown.Schema = ""
 	}
-	return plugin.Dataset{Name: "table " + shown.String() + " of " + c.Shown(), Within: append(within, within[len(within)-1]+"#"+strings.ToLower(id.String()))}
+	within := d.Location(c.Endpoint)
+	database := within[len(within)-1]
+	return plugin.Dataset{
+		Name:   "table " + shown.String() + " of " + c.Shown(),
+		Within: append(within, database+"#"+strings.ToLower(path.String())),
+	}
 }
 
 // qualified returns a table with its schema, or with its database if there are no schemas.

@@ -6,16 +6,12 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"log/slog"
 	"slices"
-	"sync"
 	"time"
 
 	"seikan/engine/connector/framework/cdc"
 	"seikan/engine/connector/jdbc/connection"
 	"seikan/engine/connector/jdbc/dialect"
-	"seikan/engine/connector/jdbc/jdbcurl"
-	"seikan/engine/connector/jdbc/postgres"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -47,94 +43,6 @@ type CaptureOptions struct {
 	Begin func(ctx context.Context, conn *sql.Conn, table string) (snapshot string, err error)
 }
 
-// Connection is how a Capture connects to its database.
-type Connection struct{ connection.Config }
-
-// CaptureConnection checks the options of a connection. It does not connect.
-func CaptureConnection(job plugin.Job, o CaptureOptions) (*Connection, error) {
-	c := connection.Config{Pool: job.Connections, Patient: job.Started, User: o.User, Password: o.Password,
-		Endpoint: dialect.Endpoint{URL: o.URL, Properties: o.Properties, Timeout: o.Timeout, Waits: true}}
-	if err := c.Resolve(); err != nil {
-		return nil, err
-	}
-	if c.Target == nil {
-		return nil, fmt.Errorf("no database at %q", c.Shown())
-	}
-	c.WarnOfParameters(job.Log)
-	c.Verbatim = c.Target.Product.MySQLProtocol() // a position may have an invalid date
-	if !job.Mirror {
-		c.Target.Coerced = coercionWarner(job.Log)
-	}
-	return &Connection{c}, nil
-}
-
-// coercionWarner returns a jdbcurl.Target.Coerced that warns once for each column. log may be nil.
-func coercionWarner(log *slog.Logger) func(table, column, change string) {
-	var warned sync.Map
-	return func(table, column, change string) {
-		if _, before := warned.LoadOrStore([2]string{table, column}, true); !before && log != nil {
-			log.Warn("the target differs from the source: "+change, "table", table, "column", column)
-		}
-	}
-}
-
-// Do runs f with a session of the database. It waits for a server that is restarting if the job is running.
-func (c *Connection) Do(ctx context.Context, f func(ctx context.Context, conn *sql.Conn) error) error {
-	d := connection.ServerDialect(c.Target)
-	db, conn, err := connection.Open(ctx, d, c.Config)
-	if err != nil {
-		return err
-	}
-	err = f(ctx, conn)
-	return errors.Join(err, connection.Release(conn, err == nil), db.Close())
-}
-
-// Tables returns the names of all tables that are no views; in PostgreSQL with their schemas, whatever the search path is.
-func (c *Connection) Tables(ctx context.Context) (names []string, err error) {
-	d := connection.ServerDialect(c.Target)
-	query := d.Tables()
-	if c.Target.Product == jdbcurl.PostgreSQL {
-		query = postgres.QualifiedTables
-	}
-	err = c.Do(ctx, func(ctx context.Context, conn *sql.Conn) error {
-		names, err = dialect.ListedTables(ctx, conn, d, query)
-		return err
-	})
-	return names, err
-}
-
-// Describe returns a table as it is at the moment, or nil if it does not exist.
-func (c *Connection) Describe(ctx context.Context, path record.TablePath) (s *record.Schema, err error) {
-	err = c.Do(ctx, func(ctx context.Context, conn *sql.Conn) error {
-		info, err := connection.ServerDialect(c.Target).Describe(ctx, conn, path)
-		if info != nil {
-			s = info.Schema
-		}
-		return err
-	})
-	return s, err
-}
-
-// Probe returns what the connection leads to, for somebody who is filling in a form. option takes the names of tables.
-func (c *Connection) Probe(ctx context.Context, option, search string) (plugin.Connection, error) {
-	found := plugin.Connection{Option: option}
-	d := connection.ServerDialect(c.Target)
-	err := c.Do(ctx, func(ctx context.Context, conn *sql.Conn) error {
-		names, err := dialect.StoredTables(ctx, conn, d)
-		if err != nil {
-			return err
-		}
-		found.List(slices.DeleteFunc(names, func(name string) bool { return !plugin.MatchesSearch(name, search) }))
-		return dialect.Scan(ctx, conn, d, d.Version(), func(row []any) { found.System = connection.System(d.Name(), fmt.Sprint(row[0])) })
-	})
-	return found, err
-}
-
-// Failed explains an error of the database, and marks it as permanent if another attempt cannot help. statement may be empty.
-func (c *Connection) Failed(err error, statement string) error {
-	return dialect.Failed(connection.ServerDialect(c.Target), err, statement)
-}
-
 type missingTable struct{ error }
 
 // IsMissingTable reports whether an error is about a table that the catalog does not describe.
@@ -143,7 +51,17 @@ func IsMissingTable(err error) bool { return errors.As(err, new(missingTable)) }
 // NewCapture finds the tables.
 func NewCapture(ctx context.Context, job plugin.Job, c *Connection, o CaptureOptions) (*Capture, error) {
 	d := connection.ServerDialect(c.Target)
-	s := &Source{d: d, c: c.Config, begin: o.Begin, how: splitting{low: 0.05, high: 100, threshold: 1000, rate: 1000, size: o.RangeRows, given: o.RangeRows > 0, parallelism: int64(max(job.Parallelism, 1))}}
+	s := &Source{d: d, c: c.Config, begin: o.Begin}
+	s.how = splitting{
+		size:        o.RangeRows,
+		given:       o.RangeRows > 0,
+		parallelism: int64(max(job.Parallelism, 1)),
+		// The defaults of the options split.*.
+		low:       0.05,
+		high:      100,
+		threshold: 1000,
+		rate:      1000,
+	}
 	err := c.Do(ctx, func(ctx context.Context, conn *sql.Conn) error {
 		var err error
 		s.tables, err = capturedTables(ctx, conn, d, o)
@@ -179,7 +97,8 @@ func capturedTable(ctx context.Context, conn *sql.Conn, d dialect.Dialect, wante
 		return nil, err
 	}
 	if o.Unlogged && len(t.generated) > 0 {
-		t.schema = t.schema.WithColumns(slices.DeleteFunc(slices.Clone(t.schema.Columns), func(c record.Column) bool { return slices.Contains(t.generated, c.Name) }))
+		generated := func(c record.Column) bool { return slices.Contains(t.generated, c.Name) }
+		t.schema = t.schema.WithColumns(slices.DeleteFunc(slices.Clone(t.schema.Columns), generated))
 		t.key = notNullKey(t.schema)
 		t.unique = len(t.key) > 0
 	}
@@ -189,24 +108,28 @@ func capturedTable(ctx context.Context, conn *sql.Conn, d dialect.Dialect, wante
 		}
 	}
 	if o.OwnRows && t.parent {
-		t.from, t.schema.OwnRows = onlyKeyword+t.from, true
+		t.from = onlyKeyword + t.from
+		t.schema.OwnRows = true
 	}
-	t.from, t.schema = t.from+" tmp", withNulls(d, t.schema)
-	t.logged = t.schema.Freeze()
+	t.from += " tmp"
+	t.logged = withNulls(d, t.schema).Freeze()
 	t.schema = o.visible(t.logged)
 	if t.schema != t.logged {
-		if key := t.logged.PrimaryKey; key != nil && t.schema.PrimaryKey == nil || len(t.schema.Columns) == 0 {
+		lostKey := t.logged.PrimaryKey != nil && t.schema.PrimaryKey == nil
+		if lostKey || len(t.schema.Columns) == 0 {
 			return nil, retry.Permanent(fmt.Errorf("table %s: cannot exclude key columns or all columns", t.path))
 		}
 		t.key = notNullKey(t.schema)
 		t.unique = len(t.key) > 0
 	}
-	t.checksummed = len(t.key) == 0                  // its rows are appended, so an interrupted split must not start again
+	// The rows of a table without a key are appended, so an interrupted split must not start again.
+	t.checksummed = len(t.key) == 0
 	if !wanted.Whole && t.schema.PrimaryKey != nil { // the changes of other tables are compared with one snapshot
 		t.chooseColumn()
 	}
 	if v, ok := d.(dialect.VerbatimReader); ok && v.System() == o.TargetSystem {
-		t.logical, t.logged = t.schema, capturedVerbatim(v, t.logged)
+		t.logical = t.schema
+		t.logged = capturedVerbatim(v, t.logged)
 		t.schema = o.visible(t.logged)
 	}
 	return t, nil
@@ -350,7 +273,9 @@ func (c *Capture) Only(ctx context.Context, tables []string, task plugin.Task, s
 		if !slices.Contains(tables, t.schema.Table()) {
 			continue
 		}
-		if order, _ := t.order(); !task.Overwrites && slices.ContainsFunc(order, func(o orderColumn) bool { return !knownOrder(t.columnOf(o)) }) {
+		order, _ := t.order()
+		unknownOrder := func(o orderColumn) bool { return !knownOrder(t.columnOf(o)) }
+		if !task.Overwrites && slices.ContainsFunc(order, unknownOrder) {
 			whole := *t
 			whole.column = nil
 			t = &whole

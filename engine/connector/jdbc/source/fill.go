@@ -2,7 +2,6 @@ package source
 
 import (
 	"bytes"
-	"context"
 	"database/sql/driver"
 	"encoding/json"
 	"fmt"
@@ -127,7 +126,7 @@ func (f *filler) text() []byte {
 }
 
 // batch returns the current batch and starts a new one.
-func (f *filler) batch(ctx context.Context) (*record.Batch, []plugin.DirtyRow, error) {
+func (f *filler) batch() (*record.Batch, []plugin.DirtyRow, error) {
 	if f.keptIsNewer {
 		for i, v := range f.kept {
 			f.last[i] = f.keeper.Kept(f.s.order[i].index, v)

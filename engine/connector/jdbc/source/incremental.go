@@ -55,9 +55,11 @@ func (t *table) incrementalOn(block *option.Values, name string) error {
 
 // mayRepeat reports whether a row that is added later may have the same value in the incremental column as an earlier one.
 func (t *table) mayRepeat() bool {
-	only := []string{t.column.name}
-	return (!t.unique || len(t.key) != 1 || t.key[0].name != only[0]) &&
-		!slices.ContainsFunc(dialect.KeysOf(t.schema), func(key []string) bool { return slices.Equal(key, only) })
+	name := t.column.name
+	if t.unique && len(t.key) == 1 && t.key[0].name == name {
+		return false
+	}
+	return !slices.ContainsFunc(dialect.KeysOf(t.schema), func(key []string) bool { return len(key) == 1 && key[0] == name })
 }
 
 // AppendWarning implements plugin.IncrementalSource.
@@ -86,37 +88,49 @@ func (e *enumerator) findNew(ctx context.Context, resumed bool) error {
 	}
 	log := cmp.Or(e.task.Log, slog.New(slog.DiscardHandler))
 	e.windows = e.s.windows(known)
-	var mine map[string]string
+	var claims map[string]string
 	if resumed {
-		if mine, err = e.task.History.Claimed(ctx); err == nil {
-			e.followClaim(mine, log)
-		}
+		claims, err = e.task.History.Claimed(ctx)
 	} else {
-		mine, err = e.claim(ctx, known, log)
+		claims, err = e.claim(ctx, known, log)
 	}
 	if err != nil {
 		return err
 	}
+	if resumed {
+		e.followClaim(claims, log)
+	}
 	for t, w := range e.windows {
-		if err := w.open(known, mine); err != nil {
+		if err := w.open(known, claims); err != nil {
 			return err
 		}
 		if !resumed {
 			log.Info("only new rows are read", "table", t.schema.Table(), "column", t.column.name, "above", w.low.text(), "up_to", w.high.text())
 		}
-		if w.low == nil || t.overlap == 0 && !(e.task.Overwrites && t.mayRepeat()) {
-			continue
+		if err := w.overlap(t, e.task.Overwrites); err != nil {
+			return err
 		}
-		w.high, w.again = cmp.Or(w.high, w.low), true
-		if t.overlap == 0 {
-			continue
-		}
-		before, err := lowered(w.low.v, t.overlap)
-		if err != nil {
-			return retry.Permanent(fmt.Errorf("incremental_overlap of table %s: %w", t.schema.Table(), err))
-		}
-		w.low = keep(before)
 	}
+	return nil
+}
+
+// overlap extends the window to rows that earlier runs have read: those within incremental_overlap and, if the target
+// overwrites rows and the column is not unique, those with the greatest value.
+func (w *window) overlap(t *table, overwrites bool) error {
+	rereads := t.overlap != 0 || overwrites && t.mayRepeat()
+	if w.low == nil || !rereads {
+		return nil
+	}
+	w.high = cmp.Or(w.high, w.low)
+	w.again = true
+	if t.overlap == 0 {
+		return nil
+	}
+	before, err := lowered(w.low.v, t.overlap)
+	if err != nil {
+		return retry.Permanent(fmt.Errorf("incremental_overlap of table %s: %w", t.schema.Table(), err))
+	}
+	w.low = keep(before)
 	return nil
 }
 
@@ -136,8 +150,8 @@ func (s *Source) windows(known func(string) (string, bool)) map[*table]*window {
 }
 
 // followClaim lets a resumed run continue with the values that it began with, even if the address has changed.
-func (e *enumerator) followClaim(mine map[string]string, log *slog.Logger) {
-	keys, moved := claimedKeys(mine), false
+func (e *enumerator) followClaim(claims map[string]string, log *slog.Logger) {
+	keys, moved := claimedKeys(claims), false
 	for t, w := range e.windows {
 		if key, ok := keys[t.valueKey()]; ok && key != w.key {
 			w.key, moved = key, true
@@ -212,14 +226,14 @@ func (e *enumerator) newItem(ctx context.Context, t *table, w *window) (key, val
 }
 
 // open sets the limits from what earlier runs have delivered and what this one has claimed.
-func (w *window) open(known func(string) (string, bool), mine map[string]string) (err error) {
+func (w *window) open(known func(string) (string, bool), claims map[string]string) (err error) {
 	if w.low, err = valueOf(known(w.key)); err != nil {
 		return err
 	}
 	_, nullsDelivered := known(nullsKey(w.key))
 	w.first = w.low == nil && !nullsDelivered
-	_, w.nulls = mine[nullsKey(w.key)]
-	text, claimed := mine[w.key]
+	_, w.nulls = claims[nullsKey(w.key)]
+	text, claimed := claims[w.key]
 	w.high, err = valueOf(text, claimed)
 	return err
 }
@@ -269,7 +283,14 @@ func (e *enumerator) greatest(ctx context.Context, t *table, low *stored) (drive
 }
 
 // moments are the notations of times and dates in which databases return them.
-var moments = []string{time.DateOnly, "2006-01-02 15:04:05.999999999", "2006-01-02 15:04:05.999999999Z07", "2006-01-02 15:04:05.999999999Z07:00", "2006-01-02T15:04:05.999999999", time.RFC3339Nano}
+var moments = []string{
+	time.DateOnly,
+	"2006-01-02 15:04:05.999999999",
+	"2006-01-02 15:04:05.999999999Z07",
+	"2006-01-02 15:04:05.999999999Z07:00",
+	"2006-01-02T15:04:05.999999999",
+	time.RFC3339Nano,
+}
 
 // lowered returns a value that is smaller by a number or, for times, by as many seconds.
 func lowered(v driver.Value, by int64) (driver.Value, error) {

@@ -62,7 +62,9 @@ func (f *filler) watchKeys() {
 			continue
 		}
 		f.watched[i].last = form
-		if first, known := t.forms.LoadOrStore(k.index, form); known && first != form && first != nil && t.forms.CompareAndSwap(k.index, first, nil) {
+		first, known := t.forms.LoadOrStore(k.index, form)
+		differs := known && first != nil && first != form
+		if differs && t.forms.CompareAndSwap(k.index, first, nil) { // only one reader warns
 			f.s.r.task.Log.Warn("the key has values in several forms, such as numbers, texts and blobs; those that are equal as a "+c.Type.String()+
 				" are one key in the target, where their rows replace each other. To keep them apart, select quote() of the column in a query",
 				"table", t.schema.Table(), "column", c.Name)

@@ -62,7 +62,8 @@ func (c *Capture) current(ctx context.Context, name string, key *record.PrimaryK
 		}
 		t, err := capturedTable(ctx, conn, c.d, wanted, info, c.options)
 		s := *c.Source
-		s.tables, out = []*table{t}, &s
+		s.tables = []*table{t}
+		out = &s
 		return err
 	})
 	return out, err
@@ -114,11 +115,18 @@ func (c *Capture) unchanged(ctx context.Context, t *record.Schema) (*Source, err
 
 // sameColumns reports whether two definitions have the same key, and the same names and types in any order.
 func sameColumns(a, b *record.Schema) bool {
-	return len(a.Columns) == len(b.Columns) && (a.PrimaryKey == nil || b.PrimaryKey == nil || slices.Equal(a.PrimaryKey.Columns, b.PrimaryKey.Columns)) &&
-		!slices.ContainsFunc(a.Columns, func(c record.Column) bool {
-			i := b.Index(c.Name)
-			return i < 0 || !b.Columns[i].Type.Equal(c.Type)
-		})
+	if len(a.Columns) != len(b.Columns) {
+		return false
+	}
+	if a.PrimaryKey != nil && b.PrimaryKey != nil && !slices.Equal(a.PrimaryKey.Columns, b.PrimaryKey.Columns) {
+		return false
+	}
+	for _, c := range a.Columns {
+		if i := b.Index(c.Name); i < 0 || !b.Columns[i].Type.Equal(c.Type) {
+			return false
+		}
+	}
+	return true
 }
 
 // page reads a page of the source's only table, with its columns in the order of t.
@@ -150,7 +158,8 @@ func (s *Source) page(ctx context.Context, t *record.Schema, after []byte) (_ *c
 			return nil, err
 		}
 		if b := e.Batch; b != nil {
-			to, size = b.To, size+b.Bytes
+			to = b.To
+			size += b.Bytes
 			if b.Rows() > 0 {
 				p.Batches = append(p.Batches, inOrderOf(t, b))
 			}
@@ -168,7 +177,7 @@ func (s *Source) page(ctx context.Context, t *record.Schema, after []byte) (_ *c
 		return p, nil
 	}
 	p.Next, err = json.Marshal(positionToken{Key: at.Key})
-	if err == nil && (bytes.Equal(p.Next, after) || slices.ContainsFunc(at.Key, func(k stored) bool { return k.v == nil })) {
+	if err == nil && (bytes.Equal(p.Next, after) || slices.ContainsFunc(at.Key, stored.isNull)) {
 		err = retry.Permanent(fmt.Errorf("the key of table %s does not identify its rows: it has nulls or many equal values", t.Table()))
 	}
 	return p, err

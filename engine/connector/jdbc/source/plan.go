@@ -27,9 +27,12 @@ type splitting struct {
 
 func splittingOf(opts *option.Values) splitting {
 	return splitting{
-		size: opts.Int("split.size"), given: opts.Given("split.size"),
-		low: opts.Double("split.even-distribution.factor.lower-bound"), high: opts.Double("split.even-distribution.factor.upper-bound"),
-		threshold: opts.Int("split.sample-sharding.threshold"), rate: opts.Int("split.inverse-sampling.rate"),
+		size:      opts.Int("split.size"),
+		given:     opts.Given("split.size"),
+		low:       opts.Double("split.even-distribution.factor.lower-bound"),
+		high:      opts.Double("split.even-distribution.factor.upper-bound"),
+		threshold: opts.Int("split.sample-sharding.threshold"),
+		rate:      opts.Int("split.inverse-sampling.rate"),
 	}
 }
 
@@ -62,7 +65,7 @@ func (p *planner) plan(ctx context.Context) ([]bounds, int64, error) {
 	if p.how.size, err = p.size(ctx, rows); err != nil {
 		return nil, 0, err
 	}
-	bounded := p.t.lower != "" || p.t.upper != "" || p.until != nil
+	bounded := p.t.hasBounds() || p.until != nil
 	if (!p.t.fixed || p.how.whole) && rows <= p.how.size && !bounded {
 		return []bounds{{}}, rows, nil
 	}
@@ -70,42 +73,13 @@ func (p *planner) plan(ctx context.Context) ([]bounds, int64, error) {
 	if err != nil {
 		return nil, 0, err
 	}
-	var out []bounds
-	switch {
-	case low == nil || high == nil: // no rows, or only nulls
-		out = []bounds{{}}
-	case p.t.fixed && p.t.column.typ.Kind == record.String && dialect.IsBridged(p.d):
-		out, err = p.sampled(ctx, low, high, p.t.parts)
-	case p.t.fixed && p.t.column.typ.Kind == record.String:
-		for i := range p.t.parts {
-			out = append(out, bounds{Part: i, Parts: p.t.parts})
-		}
-	case p.t.fixed:
-		out, err = p.even(low, high, p.t.parts)
-	case equal(low, high):
-		out = []bounds{{}}
-	default:
-		out, err = p.dynamic(ctx, low, high, rows)
-	}
+	out, err := p.divide(ctx, low, high, rows)
 	if err != nil {
 		return nil, 0, err
 	}
-	for bounded && p.rest != nil {
-		more, err := p.step(ctx)
-		if err != nil {
+	if bounded {
+		if out, err = p.restrict(ctx, out, low, high); err != nil {
 			return nil, 0, err
-		}
-		out = append(out, more...)
-	}
-	if bounded { // the job restricts the range
-		last := len(out) - 1
-		for i := range out {
-			if p.t.lower != "" && (i == 0 || out[i].Parts > 0) {
-				out[i].From = keep(low)
-			}
-			if (p.t.upper != "" || p.until != nil) && (i == last || out[i].Parts > 0) {
-				out[i].To, out[i].UpTo = keep(high), true
-			}
 		}
 	}
 	if p.t.nullable && (p.until != nil || !bounded && len(out) > 1) {
@@ -114,6 +88,56 @@ func (p *planner) plan(ctx context.Context) ([]bounds, int64, error) {
 	return out, rows, nil
 }
 
+// divide returns the ranges between the least and the greatest value. The first and the last one are unbounded.
+func (p *planner) divide(ctx context.Context, low, high driver.Value, rows int64) ([]bounds, error) {
+	isText := p.t.column.typ.Kind == record.String
+	switch {
+	case low == nil || high == nil: // no rows, or only nulls
+		return []bounds{{}}, nil
+	case p.t.fixed && isText && dialect.IsBridged(p.d):
+		return p.sampled(ctx, low, high, p.t.parts)
+	case p.t.fixed && isText:
+		out := make([]bounds, p.t.parts)
+		for i := range out {
+			out[i] = bounds{Part: i, Parts: p.t.parts}
+		}
+		return out, nil
+	case p.t.fixed:
+		return p.even(low, high, p.t.parts)
+	case equal(low, high):
+		return []bounds{{}}, nil
+	}
+	return p.dynamic(ctx, low, high, rows)
+}
+
+// restrict finds the remaining ranges, and limits the outermost ones to the values that the job asks for.
+func (p *planner) restrict(ctx context.Context, all []bounds, low, high driver.Value) ([]bounds, error) {
+	for p.rest != nil {
+		more, err := p.step(ctx)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, more...)
+	}
+	hasLower := p.t.lower != ""
+	hasUpper := p.t.upper != "" || p.until != nil
+	for i := range all {
+		hashed := all[i].Parts > 0 // such a split has values from the whole range
+		if hasLower && (i == 0 || hashed) {
+			all[i].From = keep(low)
+		}
+		if hasUpper && (i == len(all)-1 || hashed) {
+			all[i].To = keep(high)
+			all[i].UpTo = true
+		}
+	}
+	return all, nil
+}
+
+// hasBounds reports whether the job limits the values of the split column.
+func (t *table) hasBounds() bool { return t.lower != "" || t.upper != "" }
+
+// count returns the number of rows, which may be an estimate.
 func (p *planner) count(ctx context.Context) (int64, error) {
 	if p.how.whole {
 		return 0, nil
@@ -155,14 +179,14 @@ func (p *planner) extent(ctx context.Context) (low, high driver.Value, err error
 			return nil, nil, retry.Permanent(fmt.Errorf("partition_column %s holds its numbers as text, which do not compare as numbers; omit the bounds and use where_condition", p.t.column.name))
 		}
 	}
-	for _, end := range []struct {
-		greatest bool
-		into     *driver.Value
-	}{{false, &low}, {true, &high}} {
-		if *end.into == nil {
-			if *end.into, err = p.value(ctx, p.d.Extreme(p.col, p.t.from, end.greatest)); err != nil {
-				return nil, nil, err
-			}
+	if low == nil {
+		if low, err = p.value(ctx, p.d.Extreme(p.col, p.t.from, false)); err != nil {
+			return nil, nil, err
+		}
+	}
+	if high == nil {
+		if high, err = p.value(ctx, p.d.Extreme(p.col, p.t.from, true)); err != nil {
+			return nil, nil, err
 		}
 	}
 	return low, high, nil
@@ -206,8 +230,8 @@ func (p *planner) dynamic(ctx context.Context, low, high driver.Value, rows int6
 			return ranges(cuts), nil
 		}
 	}
-	if ranges := rows / p.how.size; ranges > p.how.threshold || dialect.IsBridged(p.d) {
-		return p.sampled(ctx, low, high, int(ranges))
+	if parts := rows / p.how.size; parts > p.how.threshold || dialect.IsBridged(p.d) {
+		return p.sampled(ctx, low, high, int(parts))
 	}
 	return p.stepwise(ctx, low, high)
 }
@@ -233,50 +257,59 @@ func (p *planner) even(low, high driver.Value, parts int) ([]bounds, error) {
 			return []bounds{{}}, nil
 		}
 	}
-	a, aok := low.(int64)
-	b, bok := high.(int64)
-	at := func(n int64) driver.Value { return n }
-	if p.t.column.typ.Kind == record.Date && !(aok && bok) {
+	first, lowIsInteger := low.(int64)
+	last, highIsInteger := high.(int64)
+	switch {
+	case lowIsInteger && highIsInteger:
+		if source := p.t.columnOf(*p.t.column).Source; source == "year" || source == "year(4)" {
+			first = max(first, firstYear)
+		}
+		return ranges(integerCuts(first, last, parts, func(n int64) driver.Value { return n })), nil
+	case p.t.column.typ.Kind == record.Date:
 		from, fok := day(low)
 		to, tok := day(high)
 		if !fok || !tok {
 			return nil, fmt.Errorf("partition_column %s: %v or %v is not a date", p.t.column.name, low, high)
 		}
-		a = from
-		b = to
-		aok = true
-		bok = true
-		at = func(n int64) driver.Value { return string(textvalue.AppendDate(nil, int32(n), textvalue.DateDash)) }
-	}
-	var cuts []driver.Value
-	if aok && bok {
-		if source := p.t.columnOf(*p.t.column).Source; source == "year" || source == "year(4)" {
-			a = max(a, firstYear)
-		}
-		width := uint64(b) - uint64(a) // correct even if the difference overflows int64
-		if b < a {
-			width = 0
-		}
-		for i := 1; i < parts; i++ {
-			// width*i/parts without overflow
-			off := width/uint64(parts)*uint64(i) + width%uint64(parts)*uint64(i)/uint64(parts)
-			if cut := int64(uint64(a) + off); cut > a && (len(cuts) == 0 || at(cut) != cuts[len(cuts)-1]) {
-				cuts = append(cuts, at(cut))
-			}
-		}
-		return ranges(cuts), nil
+		date := func(n int64) driver.Value { return string(textvalue.AppendDate(nil, int32(n), textvalue.DateDash)) }
+		return ranges(integerCuts(from, to, parts, date)), nil
 	}
 	from, fok := number(low)
 	to, tok := number(high)
 	if !fok || !tok {
 		return nil, fmt.Errorf("partition_column %s: %v or %v is not a number", p.t.column.name, low, high)
 	}
+	return ranges(floatCuts(from, to, parts)), nil
+}
+
+// integerCuts returns the distinct boundaries that divide [from, to] into at most parts ranges. value converts a boundary.
+func integerCuts(from, to int64, parts int, value func(int64) driver.Value) []driver.Value {
+	if to < from {
+		return nil
+	}
+	width := uint64(to) - uint64(from) // correct even if the difference overflows int64
+	n := uint64(parts)
+	var cuts []driver.Value
 	for i := 1; i < parts; i++ {
-		if cut := from + (to-from)*float64(i)/float64(parts); cut > from && (len(cuts) == 0 || cut != cuts[len(cuts)-1]) {
+		offset := width/n*uint64(i) + width%n*uint64(i)/n // width*i/n without overflow
+		cut := int64(uint64(from) + offset)
+		if cut > from && (len(cuts) == 0 || value(cut) != cuts[len(cuts)-1]) {
+			cuts = append(cuts, value(cut))
+		}
+	}
+	return cuts
+}
+
+// floatCuts is integerCuts for floating-point numbers.
+func floatCuts(from, to float64, parts int) []driver.Value {
+	var cuts []driver.Value
+	for i := 1; i < parts; i++ {
+		cut := from + (to-from)*float64(i)/float64(parts)
+		if cut > from && (len(cuts) == 0 || cut != cuts[len(cuts)-1]) {
 			cuts = append(cuts, cut)
 		}
 	}
-	return ranges(cuts), nil
+	return cuts
 }
 
 // approximate returns the text of a decimal as a number that is close enough to divide a range, or nil if it is not finite.

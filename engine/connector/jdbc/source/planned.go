@@ -29,11 +29,12 @@ func (p planned) write() (plugin.State, error) {
 }
 
 func (p *planned) read(s *plugin.State) error {
-	into := any(p)
+	var into any
 	switch s.Version {
 	case 1:
 		into = &p.Tables
 	case 2:
+		into = p
 	default:
 		return fmt.Errorf("the saved state of the Jdbc source has version %d; this program reads 1 and 2", s.Version)
 	}
@@ -53,16 +54,19 @@ func (s *Source) leaveOutNewTables(ctx context.Context, job plugin.Job) error {
 		return nil
 	}
 	state, err := job.Saved(ctx, job.Pipeline)
+	if err != nil || state == nil {
+		return err
+	}
 	var saved planned
-	if err == nil && state != nil {
-		err = saved.read(state)
+	if err := saved.read(state); err != nil {
+		return err
 	}
 	known := map[string]bool{}
 	for _, name := range saved.Tables {
 		known[name] = true
 	}
-	if err != nil || !known[noMoreTables] {
-		return err
+	if !known[noMoreTables] {
+		return nil
 	}
 	var late []string
 	kept := slices.DeleteFunc(slices.Clone(s.tables), func(t *table) bool {

@@ -7,7 +7,7 @@ import (
 	"seikan/engine/connector/jdbc/sqltext"
 )
 
-// outline is the tokens of a query. Of what is in parentheses, only those remain.
+// outline is the tokens of a query without those inside parentheses. The outermost parentheses remain.
 type outline sqltext.Tokens
 
 func outlineOf(d dialect.Dialect, query string) (out outline) {
@@ -48,7 +48,10 @@ func (o outline) readsOnly(table string) bool {
 	for len(rest) > 2 && rest[1].Is(".") {
 		rest = rest[2:]
 	}
-	return len(rest) > 0 && strings.EqualFold(rest[0].Name(), table) && (len(rest) <= 2 || len(rest) == 3 && rest[1].Is("AS"))
+	if len(rest) == 0 || !strings.EqualFold(rest[0].Name(), table) {
+		return false
+	}
+	return len(rest) <= 2 || len(rest) == 3 && rest[1].Is("AS") // at most an alias follows
 }
 
 // orderBy returns the tokens of the query's ORDER BY clause, or nil, and those that follow it.

@@ -1,81 +1,19 @@
 package source
 
 import (
-	"cmp"
 	"context"
-	"database/sql/driver"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
 	"seikan/engine/connector/jdbc/dialect"
-	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
-
-// positionToken is the token of a position: the order columns of the last row, and how many rows with the same values were
-// read.
-type positionToken struct {
-	Key  []stored `json:"k"`
-	Same int64    `json:"n"`
-	// Last replaces Key if a query is read in its own order. Earlier versions refuse such a position, because it has no Key.
-	Last []stored `json:"l,omitempty"`
-	// Sum replaces Key in a table without one, see checksum.
-	Sum uint64 `json:"c,omitempty"`
-	// Snapshots are those from which the rows before were read, see Capture.
-	Snapshots []snapshotSpan `json:"s,omitempty"`
-}
-
-// rowSkipper skips rows before a position.
-type rowSkipper struct {
-	key  []driver.Value // order columns of the last row to skip
-	same int64          // number of rows with that key to skip
-	rows int64          // number of rows to skip regardless of their key
-	sum  *uint64        // the checksum that those must have, or nil
-	last []stored       // the key that the last of those must have, or nil; see check
-}
-
-// covers reports whether the row with key was already read.
-func (p *rowSkipper) covers(key func(i int) driver.Value) bool {
-	if p.rows > 0 {
-		p.rows--
-		return true
-	}
-	if p.same == 0 {
-		return false
-	}
-	exact, alike := true, true
-	for i, k := range p.key {
-		v := key(i)
-		exact = exact && equal(k, v)
-		alike = alike && looksEqual(k, v)
-	}
-	switch {
-	case exact:
-		p.same--
-	case !alike:
-		p.same = 0
-	}
-	return alike
-}
-
-// looksEqual compares like a database that ignores case or trailing spaces.
-func looksEqual(a, b driver.Value) bool {
-	x, ok := a.(string)
-	y, too := b.(string)
-	if ok && too {
-		return strings.EqualFold(strings.TrimRight(x, " "), strings.TrimRight(y, " "))
-	}
-	return equal(a, b)
-}
 
 // chunk is what the reading goroutine passes on.
 type chunk struct {
@@ -127,6 +65,7 @@ func (r *reader) open(ctx context.Context, split plugin.Split) (plugin.SplitRead
 	return s, nil
 }
 
+// send passes a chunk to Next. It returns false, and releases the batch, if the reader was closed.
 func (s *splitReader) send(ctx context.Context, c chunk) bool {
 	select {
 	case s.chunks <- c:
@@ -179,162 +118,6 @@ func (s *splitReader) Close() error {
 	}
 }
 
-// statement returns the SELECT for the rest of the split, and the rows to skip in its result.
-func (s *splitReader) statement() (text string, args []any, skip rowSkipper, err error) {
-	d, t := s.r.s.d, s.t
-	var b bounds
-	if err := json.Unmarshal(s.split.Data, &b); err != nil {
-		return "", nil, skip, retry.Permanent(fmt.Errorf("bounds of split %s: %w", s.split.ID, err))
-	}
-	columns := make([]string, 0, len(t.schema.Columns)+1)
-	for _, c := range t.schema.Columns {
-		columns = append(columns, d.Selected("tmp."+d.Quote(c.Name), c)+" AS "+d.Quote(c.Name))
-	}
-	for i, o := range s.order {
-		if o.index < 0 || !t.schema.Columns[o.index].Type.Equal(o.typ) { // positions have the keys in the form of their logical types
-			s.order[i].index = len(columns)
-			columns = append(columns, d.Selected("tmp."+d.Quote(o.name), t.columnOf(o)))
-			if s.r.s.c.Bridged { // a subquery, as in First, needs distinct names
-				columns[len(columns)-1] += fmt.Sprint(" AS seikan_key", i)
-			}
-		}
-	}
-	var conditions []string
-	if t.column != nil || b.Pages != nil {
-		column, c := "", record.Column{}
-		if t.column != nil {
-			column, c = "tmp."+d.Quote(t.column.name), t.columnOf(*t.column)
-		}
-		if cond, a := b.where(d, column, c, 1); cond != "" {
-			conditions, args = append(conditions, cond), append(args, a...)
-		}
-	}
-	after, more, skip, err := s.after(len(args) + 1)
-	if err != nil {
-		return "", nil, skip, err
-	}
-	if after != "" {
-		conditions = append(conditions, after)
-		args = append(args, more...)
-	}
-	from, order := t.from, s.order
-	if s.sorted {
-		from, order = t.sorted, nil
-	}
-	text = "SELECT " + strings.Join(columns, ", ") + " FROM " + from
-	if len(conditions) > 0 {
-		text += " WHERE " + strings.Join(conditions, " AND ")
-	}
-	var terms []string
-	for _, o := range order {
-		terms = append(terms, d.Ascending("tmp."+d.Quote(o.name), t.columnOf(o), false))
-	}
-	if len(terms) > 0 && !t.unique { // rows with equal order columns must also have a stable order
-		for _, o := range s.order {
-			if o.typ.Kind == record.String {
-				terms = append(terms, d.Ascending("tmp."+d.Quote(o.name), t.columnOf(o), true))
-			}
-		}
-		for _, c := range cmp.Or(t.logical, t.schema).Columns {
-			terms = append(terms, d.Ascending("tmp."+d.Quote(c.Name), c, c.Type.Kind == record.String))
-		}
-	}
-	if t.unsortable {
-		terms = nil
-	} else if s.r.s.c.Bridged { // SQL Server refuses a column twice
-		seen := map[string]int{}
-		terms = slices.DeleteFunc(terms, func(term string) bool {
-			seen[term]++
-			return seen[term] > 1
-		})
-	}
-	first := s.r.task.First
-	if len(terms) > 0 && (first == 0 || t.unique && !t.hasOwnQuery) { // else a preview would sort the whole result
-		text += " ORDER BY " + strings.Join(terms, ", ")
-	}
-	if first > 0 {
-		text = d.First(text, int64(first)+spareRows)
-	}
-	return text, args, skip, nil
-}
-
-// after returns the condition that excludes rows before the split's position.
-func (s *splitReader) after(first int) (text string, args []any, skip rowSkipper, err error) {
-	at := s.split.At
-	if at.Rows == 0 {
-		return "", nil, skip, nil
-	}
-	byCount := rowSkipper{rows: at.Rows}
-	if len(at.Token) == 0 {
-		return "", nil, byCount, nil
-	}
-	var p positionToken
-	if err := json.Unmarshal(at.Token, &p); err != nil {
-		return "", nil, skip, retry.Permanent(fmt.Errorf("position of split %s: %w", s.split.ID, err))
-	}
-	if s.t.checksummed && p.Key == nil {
-		return "", nil, rowSkipper{rows: at.Rows, sum: &p.Sum}, nil
-	}
-	if s.sorted && len(p.Last) == len(s.order) {
-		return "", nil, rowSkipper{rows: at.Rows, last: p.Last}, nil
-	}
-	if len(p.Key) != len(s.order) {
-		return "", nil, skip, retry.Permanent(fmt.Errorf("position of split %s has %d key columns, the table's order %d; the table's key has changed", s.split.ID, len(p.Key), len(s.order)))
-	}
-	d := s.r.s.d
-	if !d.Traits().RowComparisons && len(p.Key) > 1 && !slices.ContainsFunc(p.Key, func(k stored) bool { return k.v == nil }) {
-		skip.same = p.Same
-		for _, k := range p.Key {
-			skip.key = append(skip.key, k.v)
-		}
-		text, args = s.notBefore(skip.key, first)
-		return text, args, skip, nil
-	}
-	var left, right []string
-	alone := ""
-	for i, k := range p.Key {
-		if k.v == nil { // comparisons with null are never true
-			return "", nil, byCount, nil
-		}
-		skip.key = append(skip.key, k.v)
-		left = append(left, "tmp."+d.Quote(s.order[i].name))
-		if i == 0 && len(p.Key) > 1 { // MySQL uses an index only for the comparison of a single column
-			alone = left[0] + " >= " + d.Compared(first, s.t.columnOf(s.order[0])) + " AND "
-			args = append(args, k.v)
-		}
-		right = append(right, d.Compared(first+len(args), s.t.columnOf(s.order[i])))
-		args = append(args, k.v)
-	}
-	skip.same = p.Same
-	if f, ok := d.(dialect.Collator); ok && len(left) == 1 && s.order[0].typ.Kind == record.String && !s.t.unique {
-		args = append(args, p.Key[0].v, p.Key[0].v)
-		return fmt.Sprintf("%s >= %s AND (%s > %s OR %s >= %s)", left[0], right[0], left[0], d.Parameter(first+1), f.Exact(left[0]), f.Exact(d.Parameter(first+2))), args, skip, nil
-	}
-	if len(left) == 1 {
-		return left[0] + " >= " + right[0], args, skip, nil
-	}
-	return alone + "(" + strings.Join(left, ", ") + ") >= (" + strings.Join(right, ", ") + ")", args, skip, nil
-}
-
-// spareRows are read for a preview in case some rows are rejected.
-const spareRows = 100
-
-// notBefore returns the condition (a, b) >= (1, 2) as comparisons of single columns.
-func (s *splitReader) notBefore(key []driver.Value, first int) (text string, args []any) {
-	d := s.r.s.d
-	for i, v := range key {
-		column := "tmp." + d.Quote(s.order[i].name)
-		c := s.t.columnOf(s.order[i])
-		text += column + " >= " + d.Compared(first+len(args), c)
-		args = append(args, v)
-		if i < len(key)-1 {
-			text += " AND (" + column + " > " + d.Compared(first+len(args), c) + " OR "
-			args = append(args, v)
-		}
-	}
-	return text + strings.Repeat(")", len(key)-1), args
-}
-
 // scan runs the statement and passes on its rows in batches.
 func (s *splitReader) scan(ctx context.Context, statement string, args []any, skip rowSkipper) (err error) {
 	d := s.r.s.d
@@ -363,6 +146,11 @@ func (s *splitReader) scan(ctx context.Context, statement string, args []any, sk
 	if s.t.times != nil {
 		rows = s.t.times(ctx, conn, rows, s.r.task.Log)
 	}
+	return s.pump(ctx, rows, statement, skip)
+}
+
+// pump passes on the rows of a statement that are not skipped.
+func (s *splitReader) pump(ctx context.Context, rows dialect.RowReader, statement string, skip rowSkipper) error {
 	f := s.newFiller(rows)
 	began := time.Now()
 	for {
@@ -378,7 +166,7 @@ func (s *splitReader) scan(ctx context.Context, statement string, args []any, sk
 			_, err := s.flush(ctx, f)
 			return err
 		case err != nil:
-			return dialect.Failed(d, err, statement)
+			return dialect.Failed(s.r.s.d, err, statement)
 		}
 		if err := skip.check(f.key); err != nil {
 			return err
@@ -406,11 +194,12 @@ func (s *splitReader) scan(ctx context.Context, statement string, args []any, sk
 	}
 }
 
+// flush sends the rows that f has collected, and reports whether the reader is still open.
 func (s *splitReader) flush(ctx context.Context, f *filler) (bool, error) {
 	if f.rows == 0 {
 		return true, nil
 	}
-	b, bad, err := f.batch(ctx)
+	b, bad, err := f.batch()
 	if err != nil {
 		return false, err
 	}

@@ -28,9 +28,11 @@ func (c *Capture) Snapshot(context.Context) (plugin.Source, error) {
 // Divide implements plugin.Selector.
 func (s *Source) Divide(name string, rows int64) plugin.Selector {
 	out := *s
-	out.snapshot, out.begin = false, nil
+	out.snapshot = false
+	out.begin = nil
 	out.preferred = nil
-	out.how.size, out.how.given = rows, true
+	out.how.size = rows
+	out.how.given = true
 	if t, err := s.find(name); err == nil {
 		divided := *t
 		divided.sorted = ""
@@ -64,8 +66,14 @@ func ordered(t record.Type) bool {
 // PartOf implements plugin.Selector.
 func (s *Source) PartOf(split plugin.Split) (plugin.RowSubset, bool) {
 	t, err := s.find(split.Table)
+	if err != nil {
+		return plugin.RowSubset{}, false
+	}
 	var b bounds
-	if err != nil || json.Unmarshal(split.Data, &b) != nil || b.Parts > 0 || b.Pages != nil || b.Above || b.UpTo {
+	if err := json.Unmarshal(split.Data, &b); err != nil {
+		return plugin.RowSubset{}, false
+	}
+	if halfOpen := b.Parts == 0 && b.Pages == nil && !b.Above && !b.UpTo; !halfOpen {
 		return plugin.RowSubset{}, false
 	}
 	if b.From == nil && b.To == nil && !b.Null {
@@ -73,7 +81,8 @@ func (s *Source) PartOf(split plugin.Split) (plugin.RowSubset, bool) {
 	}
 	from, fok := endOf(t.column.typ, b.From)
 	to, tok := endOf(t.column.typ, b.To)
-	return plugin.RowSubset{Column: t.column.name, Null: b.Null, From: from, To: to}, fok && tok && t.column.index >= 0 && ordered(t.column.typ)
+	portable := fok && tok && t.column.index >= 0 && ordered(t.column.typ)
+	return plugin.RowSubset{Column: t.column.name, Null: b.Null, From: from, To: to}, portable
 }
 
 // endOf returns an end of a range as text, or false if it is no whole number and no date.
@@ -146,18 +155,19 @@ func (t *table) boundsOf(p plugin.RowSubset) ([]bounds, bool) {
 		return nil, false
 	}
 	if p.Values == nil {
-		b, ok := bounds{Null: p.Null}, p.Null || ordered(t.column.typ)
-		for _, end := range []struct {
-			text string
-			into **stored
-		}{{p.From, &b.From}, {p.To, &b.To}} {
-			if end.text != "" && ok {
-				var v driver.Value
-				v, ok = value(end.text)
-				*end.into = &stored{v}
-			}
+		if !p.Null && !ordered(t.column.typ) {
+			return nil, false
 		}
-		return []bounds{b}, ok
+		end := func(text string) (*stored, bool) {
+			if text == "" {
+				return nil, true
+			}
+			v, ok := value(text)
+			return &stored{v}, ok
+		}
+		from, fromValid := end(p.From)
+		to, toValid := end(p.To)
+		return []bounds{{Null: p.Null, From: from, To: to}}, fromValid && toValid
 	}
 	var out []bounds
 	for some := range slices.Chunk(p.Values, valuesPerSplit) {

@@ -21,7 +21,7 @@ type shared struct {
 	Attempt int64  `json:"attempt"`
 }
 
-// canShare reports a consistent_snapshot that the database does not have.
+// canShare fails if consistent_snapshot is not possible.
 func canShare(d dialect.Dialect, c connection.Config, opts *option.Values, parallelism int) error {
 	_, ok := d.(dialect.SnapshotSharer)
 	switch {
@@ -64,6 +64,7 @@ type snapshotSession struct {
 	busy   sync.Mutex // held while a split is read
 }
 
+// takeSeat joins the snapshot in the background, because joining waits for the other readers.
 func (r *reader) takeSeat(ctx context.Context, d dialect.SnapshotSharer) *snapshotSession {
 	out := &snapshotSession{ready: make(chan struct{})}
 	ctx, out.cancel = context.WithCancel(context.WithoutCancel(ctx))
@@ -74,6 +75,23 @@ func (r *reader) takeSeat(ctx context.Context, d dialect.SnapshotSharer) *snapsh
 		}
 	}()
 	return out
+}
+
+// acquire waits until the session has joined the snapshot and is free. The caller must call end.
+func (s *snapshotSession) acquire(ctx context.Context) (conn *sql.Conn, end func(clean bool) error, err error) {
+	select {
+	case <-s.ready:
+	case <-ctx.Done():
+		return nil, nil, ctx.Err()
+	}
+	if s.err != nil {
+		return nil, nil, s.err
+	}
+	s.busy.Lock()
+	return s.conn, func(bool) error {
+		s.busy.Unlock()
+		return nil
+	}, nil
 }
 
 func (s *snapshotSession) close() error {
@@ -89,20 +107,8 @@ func (s *snapshotSession) close() error {
 
 // connection returns the session for a split. The caller must call end, and say whether the session is clean.
 func (s *splitReader) connection(ctx context.Context) (conn *sql.Conn, end func(clean bool) error, err error) {
-	if seat := s.r.seat; seat != nil {
-		select {
-		case <-seat.ready:
-			if seat.err != nil {
-				return nil, nil, seat.err
-			}
-			seat.busy.Lock()
-			return seat.conn, func(bool) error {
-				seat.busy.Unlock()
-				return nil
-			}, nil
-		case <-ctx.Done():
-			return nil, nil, ctx.Err()
-		}
+	if s.r.seat != nil {
+		return s.r.seat.acquire(ctx)
 	}
 	if s.r.s.preferred != nil {
 		if conn, end := s.preferredConnection(ctx); conn != nil {

@@ -18,6 +18,8 @@ import (
 // stored is a database value that is saved in splits and positions: nil, int64, float64, bool, string or []byte.
 type stored struct{ v driver.Value }
 
+func (s stored) isNull() bool { return s.v == nil }
+
 // MarshalJSON preserves the type of the value and all digits.
 func (s stored) MarshalJSON() ([]byte, error) {
 	switch x := s.v.(type) {
@@ -76,7 +78,7 @@ type bounds struct {
 	To    *stored  `json:"to,omitempty"`
 	UpTo  bool     `json:"upto,omitempty"`
 	Null  bool     `json:"null,omitempty"`
-	In    []stored `json:"in,omitempty"` // the values, see source.Select
+	In    []stored `json:"in,omitempty"` // the values, see Source.Select
 	Part  int      `json:"part,omitempty"`
 	Parts int      `json:"parts,omitempty"`
 	// Pages are the first page of the table and the one after the last, or 0 for the end. Rows stay there only within a snapshot.

@@ -38,12 +38,12 @@ func (p *planner) step(ctx context.Context) ([]bounds, error) {
 		out := []bounds{{From: r.From, To: keep(next)}}
 		r.From = keep(next)
 		r.After = keep(next)
-		r.Next = r.Next + 1
+		r.Next++
 		return out, nil
 	}
 	p.rest = nil
 	out := []bounds{{From: r.From}}
-	if r.Next > 0 && p.t.nullable && p.t.lower == "" && p.t.upper == "" {
+	if r.Next > 0 && p.t.nullable && !p.t.hasBounds() {
 		out = append(out, bounds{Null: true})
 	}
 	return out, nil

@@ -1,0 +1,213 @@
+package source
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"time"
+
+	"seikan/engine/connector/jdbc/connection"
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/plugin"
+)
+
+// enumerator divides the tables one after the other.
+type enumerator struct {
+	s    *Source
+	task plugin.Task
+	db   *connection.Lease
+	conn *sql.Conn
+	done map[string]bool // tables that are already planned
+	at   int             // the tables before this one are done
+	from *shared         // nil until the snapshot is taken
+	rest *rest           // of the table that is being planned; nil if there is none
+
+	offered   bool      // offerSnapshot has decided
+	exporting *sql.Conn // holds the snapshot of prefer_snapshot; may be nil
+
+	windows map[*table]*window // of incremental tables
+
+	lastUsed time.Time // of conn
+	failed   bool
+}
+
+// Enumerator implements plugin.Source.
+func (s *Source) Enumerator(ctx context.Context, task plugin.Task, state *plugin.State) (plugin.Enumerator, error) {
+	if task.First > 0 {
+		preview := *s
+		preview.how.whole = true
+		s = &preview
+	}
+	e := &enumerator{s: s, task: task, done: map[string]bool{}, lastUsed: time.Now()}
+	if state != nil {
+		var saved planned
+		if err := saved.read(state); err != nil {
+			return nil, err
+		}
+		for _, name := range saved.Tables {
+			e.done[name] = true
+		}
+		e.rest = saved.Rest
+		if s.snapshot {
+			return nil, errSnapshotGone
+		}
+	}
+	var err error
+	if e.db, e.conn, err = connection.Await(ctx, s.d, s.c); err != nil {
+		return nil, err
+	}
+	if s.snapshot {
+		if err := s.d.(dialect.SnapshotSharer).Gather(ctx, e.conn, task); err != nil {
+			return nil, errors.Join(err, e.Close())
+		}
+	}
+	if err := e.findNew(ctx, state != nil); err != nil {
+		return nil, errors.Join(fmt.Errorf("find the new rows: %w", err), e.Close())
+	}
+	return e, nil
+}
+
+// share takes the snapshot for all readers.
+func (e *enumerator) share(ctx context.Context) error {
+	if !e.s.snapshot || e.from != nil {
+		return nil
+	}
+	var tables []string
+	for _, t := range e.s.tables {
+		if !t.hasOwnQuery {
+			tables = append(tables, e.s.d.Table(t.path))
+		}
+	}
+	id, err := e.s.d.(dialect.SnapshotSharer).Share(ctx, e.conn, tables, e.task)
+	e.from = &shared{ID: id, Attempt: e.task.Attempt}
+	return err
+}
+
+// Discover returns after this time or with this many splits. Its state names every table that is done, so it must not be saved for each one.
+const (
+	discoverFor    = 50 * time.Millisecond
+	discoverSplits = 256
+)
+
+func (e *enumerator) Discover(ctx context.Context) (out plugin.Discovery, err error) {
+	defer func() { e.failed = e.failed || err != nil }()
+	if err := e.reconnect(ctx); err != nil {
+		return out, err
+	}
+	if err := e.share(ctx); err != nil {
+		return out, err
+	}
+	e.offerSnapshot(ctx)
+	began := time.Now()
+	for e.at < len(e.s.tables) {
+		t := e.s.tables[e.at]
+		if w := e.windows[t]; w != nil && w.high == nil && !w.nulls {
+			e.done[t.schema.Table()] = true
+		}
+		if e.done[t.schema.Table()] {
+			e.at++
+			continue
+		}
+		urgent := time.Since(began) > discoverFor || e.task.First > 0
+		if n := len(out.Splits); n >= discoverSplits || n > 0 && urgent {
+			return out, nil
+		}
+		splits, err := e.divide(ctx, t)
+		out.Splits = append(out.Splits, splits...)
+		if err != nil || e.rest != nil {
+			return out, err
+		}
+		e.at++
+	}
+	out.Done = true
+	if e.exporting != nil { // so that the snapshot costs no additional connection while the readers work
+		err = connection.Release(e.conn, true)
+		e.conn = e.exporting
+		e.exporting = nil
+	}
+	return out, err
+}
+
+// holdsSnapshot reports whether conn is the session whose transaction keeps the snapshot alive.
+func (e *enumerator) holdsSnapshot() bool {
+	return e.s.snapshot || e.from != nil && e.from.ID != "" && e.exporting == nil
+}
+
+// reconnect exchanges the connection for one that the pool has checked. The server may close it while the readers work off their splits.
+func (e *enumerator) reconnect(ctx context.Context) error {
+	if e.holdsSnapshot() || !e.s.c.OnServer() || time.Since(e.lastUsed) < connection.ProbeAfter {
+		return nil
+	}
+	if err := connection.Release(e.conn, true); err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, e.s.c.Timeout)
+	defer cancel()
+	conn, err := e.db.Resource.Session(ctx, true)
+	if err != nil {
+		return dialect.Annotate(e.s.d, err, "", "connecting to %s", e.s.c.Shown())
+	}
+	e.conn = conn
+	return nil
+}
+
+// divide returns the next splits of a table. It sets e.rest if there are more.
+func (e *enumerator) divide(ctx context.Context, t *table) ([]plugin.Split, error) {
+	defer func() { e.lastUsed = time.Now() }()
+	name := t.schema.Table()
+	p := planner{d: e.s.d, conn: e.conn, t: t, how: e.s.how, shared: e.s.snapshot}
+	all, rows, first, err := e.next(ctx, &p)
+	if err != nil {
+		return nil, fmt.Errorf("splitting table %s: %w", name, err)
+	}
+	if t.column == nil && len(all) == 1 && e.s.how.parallelism > 1 && e.task.Log != nil {
+		e.task.Log.Info("one reader reads the whole table, because it has no key; set partition_column to split it", "table", name)
+	}
+	e.rest = p.rest
+	e.done[name] = p.rest == nil
+	return t.splits(all, rows, first, e.from)
+}
+
+// next returns the next bounds of a table, the number of their rows, and the number of the first range.
+func (e *enumerator) next(ctx context.Context, p *planner) (all []bounds, rows int64, first int, err error) {
+	if r := e.rest; r != nil && r.Table == p.t.schema.Table() {
+		p.rest = r
+		first = r.Next
+		all, err = p.step(ctx)
+		return all, r.Size, first, err
+	}
+	if w := e.windows[p.t]; w != nil {
+		all, rows, err = w.plan(ctx, p)
+		return all, rows, 0, err
+	}
+	all, rows, err = p.plan(ctx)
+	if errors.Is(err, dialect.ErrUnreadable) && !p.t.hasBounds() { // the reader rejects its row
+		return []bounds{{}}, 0, 0, nil
+	}
+	if p.rest != nil {
+		rows = p.rest.Size
+	}
+	return all, rows, 0, err
+}
+
+func (e *enumerator) Snapshot() (plugin.State, error) {
+	out := planned{Tables: []string{}, Rest: e.rest}
+	for _, t := range e.s.tables {
+		if e.done[t.schema.Table()] {
+			out.Tables = append(out.Tables, t.schema.Table())
+		}
+	}
+	if len(out.Tables) == len(e.s.tables) && e.s.HasPattern() {
+		out.Tables = append(out.Tables, noMoreTables)
+	}
+	return out.write()
+}
+
+func (e *enumerator) Close() error {
+	err := connection.Release(e.conn, !e.failed && !e.s.ownQuery() && !e.holdsSnapshot())
+	if e.exporting != nil {
+		err = errors.Join(err, connection.Release(e.exporting, false))
+	}
+	return errors.Join(err, e.db.Close())
+}

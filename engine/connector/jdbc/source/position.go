@@ -1,0 +1,62 @@
+package source
+
+import (
+	"database/sql/driver"
+	"strings"
+)
+
+// positionToken is the token of a position: the order columns of the last row, and how many rows with the same values were
+// read.
+type positionToken struct {
+	Key  []stored `json:"k"`
+	Same int64    `json:"n"`
+	// Last replaces Key if a query is read in its own order. Earlier versions refuse such a position, because it has no Key.
+	Last []stored `json:"l,omitempty"`
+	// Sum replaces Key in a table without one, see checksum.
+	Sum uint64 `json:"c,omitempty"`
+	// Snapshots are those from which the rows before were read, see Capture.
+	Snapshots []snapshotSpan `json:"s,omitempty"`
+}
+
+// rowSkipper skips rows before a position.
+type rowSkipper struct {
+	key  []driver.Value // order columns of the last row to skip
+	same int64          // number of rows with that key to skip
+	rows int64          // number of rows to skip regardless of their key
+	sum  *uint64        // the checksum that those must have, or nil
+	last []stored       // the key that the last of those must have, or nil; see check
+}
+
+// covers reports whether the row with key was already read.
+func (p *rowSkipper) covers(key func(i int) driver.Value) bool {
+	if p.rows > 0 {
+		p.rows--
+		return true
+	}
+	if p.same == 0 {
+		return false
+	}
+	exact, alike := true, true
+	for i, k := range p.key {
+		v := key(i)
+		exact = exact && equal(k, v)
+		alike = alike && looksEqual(k, v)
+	}
+	switch {
+	case exact:
+		p.same--
+	case !alike:
+		p.same = 0
+	}
+	return alike
+}
+
+// looksEqual compares like a database that ignores case or trailing spaces.
+func looksEqual(a, b driver.Value) bool {
+	x, ok := a.(string)
+	y, too := b.(string)
+	if ok && too {
+		return strings.EqualFold(strings.TrimRight(x, " "), strings.TrimRight(y, " "))
+	}
+	return equal(a, b)
+}
