@@ -51,14 +51,14 @@ func IsMissingTable(err error) bool { return errors.As(err, new(missingTable)) }
 // NewCapture finds the tables.
 func NewCapture(ctx context.Context, job plugin.Job, c *Connection, o CaptureOptions) (*Capture, error) {
 	d := connection.ServerDialect(c.Target)
-	s := &Source{d: d, c: c.Config, begin: o.Begin}
-	s.how = splitting{
+	s := &Source{dialect: d, config: c.Config, begin: o.Begin}
+	s.splitting = splitting{
 		size:        o.RangeRows,
-		given:       o.RangeRows > 0,
+		sizeGiven:   o.RangeRows > 0,
 		parallelism: int64(max(job.Parallelism, 1)),
 		// The defaults of the options split.*.
-		low:       0.05,
-		high:      100,
+		minSpread: 0.05,
+		maxSpread: 100,
 		threshold: 1000,
 		rate:      1000,
 	}
@@ -148,8 +148,8 @@ func capturedVerbatim(v dialect.VerbatimReader, t *record.Schema) *record.Schema
 
 // Conform gives a definition that a connector has derived from its log the types with which c would read that table.
 func (c *Capture) Conform(t *record.Schema) *record.Schema {
-	t = withNulls(c.d, t)
-	if v, ok := c.d.(dialect.VerbatimReader); ok && v.System() == c.options.TargetSystem {
+	t = withNulls(c.dialect, t)
+	if v, ok := c.dialect.(dialect.VerbatimReader); ok && v.System() == c.options.TargetSystem {
 		t = capturedVerbatim(v, t)
 	}
 	return t
@@ -228,26 +228,26 @@ func (c *Capture) Pieces(split plugin.Split) ([]cdc.Piece, error) {
 
 // snapshotSpan is the snapshot from which the rows after a position were read.
 type snapshotSpan struct {
-	After    []stored `json:"after,omitempty"` // order columns of the row before; empty at the start of the split
-	Snapshot string   `json:"snapshot"`
+	After    []storedValue `json:"after,omitempty"` // order columns of the row before; empty at the start of the split
+	Snapshot string        `json:"snapshot"`
 }
 
-// enter starts the transaction for the rest of a split, and notes its snapshot.
-func (s *splitReader) enter(ctx context.Context, conn *sql.Conn) error {
+// beginCapture starts the transaction for the rest of a split, and notes its snapshot.
+func (s *splitReader) beginCapture(ctx context.Context, conn *sql.Conn) error {
 	var at positionToken
 	if token := s.split.At.Token; len(token) > 0 {
 		if err := json.Unmarshal(token, &at); err != nil {
 			return retry.Permanent(fmt.Errorf("position of split %s: %w", s.split.ID, err))
 		}
 	}
-	snapshot, err := s.r.s.begin(ctx, conn, s.t.schema.Table())
+	snapshot, err := s.reader.source.begin(ctx, conn, s.table.schema.Table())
 	if err != nil {
 		return err
 	}
 	if s.split.At.Rows == 0 {
 		at = positionToken{}
 	}
-	if s.t.checksummed { // this snapshot has the rows before the position, too, or the split fails
+	if s.table.checksummed { // this snapshot has the rows before the position, too, or the split fails
 		at.Snapshots = nil
 	}
 	s.snapshots = append(at.Snapshots, snapshotSpan{After: at.Key, Snapshot: snapshot})

@@ -15,15 +15,15 @@ var _ cdc.Cascader = (*Capture)(nil)
 // Cascading returns the tables of MySQL whose rows a foreign key deletes or updates. The binary log may not have those
 // changes.
 func (c *Capture) Cascading(ctx context.Context) (tables []string, err error) {
-	d, ok := c.d.(dialect.Definer)
-	if !ok || !c.c.Target.Product.MySQLProtocol() {
+	d, ok := c.dialect.(dialect.Definer)
+	if !ok || !c.config.Target.Product.MySQLProtocol() {
 		return nil, nil
 	}
 	paths := make([]record.TablePath, len(c.tables))
 	for i, t := range c.tables {
 		paths[i] = t.path
 	}
-	err = (&Connection{c.c}).Do(ctx, func(ctx context.Context, conn *sql.Conn) error {
+	err = (&Connection{c.config}).Do(ctx, func(ctx context.Context, conn *sql.Conn) error {
 		defined, err := d.Define(ctx, conn, paths, false)
 		if err != nil {
 			return err

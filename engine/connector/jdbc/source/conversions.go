@@ -11,7 +11,7 @@ import (
 // allowNulls applies withNulls to the tables.
 func (s *Source) allowNulls() {
 	for _, t := range s.tables {
-		if schema := withNulls(s.d, t.schema); schema != t.schema {
+		if schema := withNulls(s.dialect, t.schema); schema != t.schema {
 			t.logical, t.schema = cmp.Or(t.logical, t.schema), schema
 		}
 	}

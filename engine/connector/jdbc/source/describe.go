@@ -10,10 +10,10 @@ import (
 )
 
 // Dialect returns the dialect of the source's database.
-func (s *Source) Dialect() dialect.Dialect { return s.d }
+func (s *Source) Dialect() dialect.Dialect { return s.dialect }
 
 // Bridged reports whether a JDBC driver makes the source's connections.
-func (s *Source) Bridged() bool { return s.c.Bridged }
+func (s *Source) Bridged() bool { return s.config.Bridged }
 
 // TableInfo returns what the catalog says about one of the source's tables, or nil for a query or an unknown name.
 func (s *Source) TableInfo(name string) *dialect.TableInfo {
@@ -35,10 +35,10 @@ func (s *Source) Definitions(ctx context.Context, whole bool) (*dialect.Definiti
 			paths = append(paths, t.path)
 		}
 	}
-	db, conn, err := connection.Await(ctx, s.d, s.c)
+	db, conn, err := connection.Await(ctx, s.dialect, s.config)
 	if err != nil {
 		return nil, nil, err
 	}
-	defined, err := s.d.(dialect.Definer).Define(ctx, conn, paths, whole)
+	defined, err := s.dialect.(dialect.Definer).Define(ctx, conn, paths, whole)
 	return defined, names, errors.Join(err, connection.Release(conn, err == nil), db.Close())
 }

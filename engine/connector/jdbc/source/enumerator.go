@@ -14,14 +14,14 @@ import (
 
 // enumerator divides the tables one after the other.
 type enumerator struct {
-	s    *Source
-	task plugin.Task
-	db   *connection.Lease
-	conn *sql.Conn
-	done map[string]bool // tables that are already planned
-	at   int             // the tables before this one are done
-	from *shared         // nil until the snapshot is taken
-	rest *rest           // of the table that is being planned; nil if there is none
+	source   *Source
+	task     plugin.Task
+	db       *connection.Lease
+	conn     *sql.Conn
+	done     map[string]bool // tables that are already planned
+	at       int             // the tables before this one are done
+	snapshot *sharedSnapshot // nil until the snapshot is taken
+	rest     *remainder      // of the table that is being planned; nil if there is none
 
 	offered   bool      // offerSnapshot has decided
 	exporting *sql.Conn // holds the snapshot of prefer_snapshot; may be nil
@@ -36,12 +36,12 @@ type enumerator struct {
 func (s *Source) Enumerator(ctx context.Context, task plugin.Task, state *plugin.State) (plugin.Enumerator, error) {
 	if task.First > 0 {
 		preview := *s
-		preview.how.whole = true
+		preview.splitting.preview = true
 		s = &preview
 	}
-	e := &enumerator{s: s, task: task, done: map[string]bool{}, lastUsed: time.Now()}
+	e := &enumerator{source: s, task: task, done: map[string]bool{}, lastUsed: time.Now()}
 	if state != nil {
-		var saved planned
+		var saved enumeratorState
 		if err := saved.read(state); err != nil {
 			return nil, err
 		}
@@ -54,11 +54,11 @@ func (s *Source) Enumerator(ctx context.Context, task plugin.Task, state *plugin
 		}
 	}
 	var err error
-	if e.db, e.conn, err = connection.Await(ctx, s.d, s.c); err != nil {
+	if e.db, e.conn, err = connection.Await(ctx, s.dialect, s.config); err != nil {
 		return nil, err
 	}
 	if s.snapshot {
-		if err := s.d.(dialect.SnapshotSharer).Gather(ctx, e.conn, task); err != nil {
+		if err := s.dialect.(dialect.SnapshotSharer).Gather(ctx, e.conn, task); err != nil {
 			return nil, errors.Join(err, e.Close())
 		}
 	}
@@ -70,17 +70,17 @@ func (s *Source) Enumerator(ctx context.Context, task plugin.Task, state *plugin
 
 // share takes the snapshot for all readers.
 func (e *enumerator) share(ctx context.Context) error {
-	if !e.s.snapshot || e.from != nil {
+	if !e.source.snapshot || e.snapshot != nil {
 		return nil
 	}
 	var tables []string
-	for _, t := range e.s.tables {
+	for _, t := range e.source.tables {
 		if !t.hasOwnQuery {
-			tables = append(tables, e.s.d.Table(t.path))
+			tables = append(tables, e.source.dialect.Table(t.path))
 		}
 	}
-	id, err := e.s.d.(dialect.SnapshotSharer).Share(ctx, e.conn, tables, e.task)
-	e.from = &shared{ID: id, Attempt: e.task.Attempt}
+	id, err := e.source.dialect.(dialect.SnapshotSharer).Share(ctx, e.conn, tables, e.task)
+	e.snapshot = &sharedSnapshot{ID: id, Attempt: e.task.Attempt}
 	return err
 }
 
@@ -100,8 +100,8 @@ func (e *enumerator) Discover(ctx context.Context) (out plugin.Discovery, err er
 	}
 	e.offerSnapshot(ctx)
 	began := time.Now()
-	for e.at < len(e.s.tables) {
-		t := e.s.tables[e.at]
+	for e.at < len(e.source.tables) {
+		t := e.source.tables[e.at]
 		if w := e.windows[t]; w != nil && w.high == nil && !w.nulls {
 			e.done[t.schema.Table()] = true
 		}
@@ -131,22 +131,22 @@ func (e *enumerator) Discover(ctx context.Context) (out plugin.Discovery, err er
 
 // holdsSnapshot reports whether conn is the session whose transaction keeps the snapshot alive.
 func (e *enumerator) holdsSnapshot() bool {
-	return e.s.snapshot || e.from != nil && e.from.ID != "" && e.exporting == nil
+	return e.source.snapshot || e.snapshot != nil && e.snapshot.ID != "" && e.exporting == nil
 }
 
 // reconnect exchanges the connection for one that the pool has checked. The server may close it while the readers work off their splits.
 func (e *enumerator) reconnect(ctx context.Context) error {
-	if e.holdsSnapshot() || !e.s.c.OnServer() || time.Since(e.lastUsed) < connection.ProbeAfter {
+	if e.holdsSnapshot() || !e.source.config.OnServer() || time.Since(e.lastUsed) < connection.ProbeAfter {
 		return nil
 	}
 	if err := connection.Release(e.conn, true); err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, e.s.c.Timeout)
+	ctx, cancel := context.WithTimeout(ctx, e.source.config.Timeout)
 	defer cancel()
 	conn, err := e.db.Resource.Session(ctx, true)
 	if err != nil {
-		return dialect.Annotate(e.s.d, err, "", "connecting to %s", e.s.c.Shown())
+		return dialect.Annotate(e.source.dialect, err, "", "connecting to %s", e.source.config.Shown())
 	}
 	e.conn = conn
 	return nil
@@ -156,33 +156,33 @@ func (e *enumerator) reconnect(ctx context.Context) error {
 func (e *enumerator) divide(ctx context.Context, t *table) ([]plugin.Split, error) {
 	defer func() { e.lastUsed = time.Now() }()
 	name := t.schema.Table()
-	p := planner{d: e.s.d, conn: e.conn, t: t, how: e.s.how, shared: e.s.snapshot}
+	p := planner{dialect: e.source.dialect, conn: e.conn, table: t, options: e.source.splitting, shared: e.source.snapshot}
 	all, rows, first, err := e.next(ctx, &p)
 	if err != nil {
 		return nil, fmt.Errorf("splitting table %s: %w", name, err)
 	}
-	if t.column == nil && len(all) == 1 && e.s.how.parallelism > 1 && e.task.Log != nil {
+	if t.column == nil && len(all) == 1 && e.source.splitting.parallelism > 1 && e.task.Log != nil {
 		e.task.Log.Info("one reader reads the whole table, because it has no key; set partition_column to split it", "table", name)
 	}
 	e.rest = p.rest
 	e.done[name] = p.rest == nil
-	return t.splits(all, rows, first, e.from)
+	return t.splits(all, rows, first, e.snapshot)
 }
 
 // next returns the next bounds of a table, the number of their rows, and the number of the first range.
 func (e *enumerator) next(ctx context.Context, p *planner) (all []bounds, rows int64, first int, err error) {
-	if r := e.rest; r != nil && r.Table == p.t.schema.Table() {
+	if r := e.rest; r != nil && r.Table == p.table.schema.Table() {
 		p.rest = r
 		first = r.Next
 		all, err = p.step(ctx)
 		return all, r.Size, first, err
 	}
-	if w := e.windows[p.t]; w != nil {
+	if w := e.windows[p.table]; w != nil {
 		all, rows, err = w.plan(ctx, p)
 		return all, rows, 0, err
 	}
 	all, rows, err = p.plan(ctx)
-	if errors.Is(err, dialect.ErrUnreadable) && !p.t.hasBounds() { // the reader rejects its row
+	if errors.Is(err, dialect.ErrUnreadable) && !p.table.hasBounds() { // the reader rejects its row
 		return []bounds{{}}, 0, 0, nil
 	}
 	if p.rest != nil {
@@ -192,20 +192,20 @@ func (e *enumerator) next(ctx context.Context, p *planner) (all []bounds, rows i
 }
 
 func (e *enumerator) Snapshot() (plugin.State, error) {
-	out := planned{Tables: []string{}, Rest: e.rest}
-	for _, t := range e.s.tables {
+	out := enumeratorState{Tables: []string{}, Rest: e.rest}
+	for _, t := range e.source.tables {
 		if e.done[t.schema.Table()] {
 			out.Tables = append(out.Tables, t.schema.Table())
 		}
 	}
-	if len(out.Tables) == len(e.s.tables) && e.s.HasPattern() {
+	if len(out.Tables) == len(e.source.tables) && e.source.HasPattern() {
 		out.Tables = append(out.Tables, noMoreTables)
 	}
 	return out.write()
 }
 
 func (e *enumerator) Close() error {
-	err := connection.Release(e.conn, !e.failed && !e.s.ownQuery() && !e.holdsSnapshot())
+	err := connection.Release(e.conn, !e.failed && !e.source.hasOwnQuery() && !e.holdsSnapshot())
 	if e.exporting != nil {
 		err = errors.Join(err, connection.Release(e.exporting, false))
 	}

@@ -15,7 +15,7 @@ import (
 
 // filler builds batches from the rows of a query.
 type filler struct {
-	s      *splitReader
+	owner  *splitReader
 	reader dialect.RowReader
 	keeper dialect.KeyKeeper // nil if the reader is none
 
@@ -38,14 +38,14 @@ type filler struct {
 }
 
 func (s *splitReader) newFiller(reader dialect.RowReader) *filler {
-	f := &filler{s: s, reader: reader, at: s.split.At}
+	f := &filler{owner: s, reader: reader, at: s.split.At}
 	f.last = make([]driver.Value, len(s.order))
 	f.kept = make([][]byte, len(s.order))
 	f.keeper, _ = reader.(dialect.KeyKeeper)
-	if s.t.checksummed {
-		f.checksum = &checksum{columns: len(s.t.schema.Columns)}
+	if s.table.checksummed {
+		f.checksum = &checksum{columns: len(s.table.schema.Columns)}
 	}
-	f.watched = s.t.watchedKeys()
+	f.watched = s.table.watchedKeys()
 	var p positionToken
 	if len(s.split.At.Token) > 0 && json.Unmarshal(s.split.At.Token, &p) == nil && len(p.Key) == len(f.last) {
 		for i, k := range p.Key {
@@ -56,13 +56,13 @@ func (s *splitReader) newFiller(reader dialect.RowReader) *filler {
 	return f
 }
 
-func (f *filler) key(i int) driver.Value { return f.reader.Key(f.s.order[i].index) }
+func (f *filler) key(i int) driver.Value { return f.reader.Key(f.owner.order[i].index) }
 
 // add appends the reader's current row to the batch.
 func (f *filler) add() {
 	size, wrong := f.reader.Add()
 	f.bytes += size
-	if f.moved() {
+	if f.keyChanged() {
 		f.same = 0
 	}
 	f.same++
@@ -76,19 +76,19 @@ func (f *filler) add() {
 
 // reject marks the last row as invalid.
 func (f *filler) reject(reason error) {
-	table := f.s.t.schema.Table()
+	table := f.owner.table.schema.Table()
 	f.drop = append(f.drop, f.rows-1)
 	f.bad = append(f.bad, plugin.DirtyRow{
 		Raw:   f.text(),
 		Err:   retry.Permanent(fmt.Errorf("table %s, %w", table, reason)),
 		Table: table,
-		Split: f.s.split.ID,
+		Split: f.owner.split.ID,
 		At:    record.Position{Rows: f.at.Rows + int64(f.rows)},
 	})
 }
 
-// moved remembers the order columns of the row, and reports whether they differ from those of the row before.
-func (f *filler) moved() bool {
+// keyChanged remembers the order columns of the row, and reports whether they differ from those of the row before.
+func (f *filler) keyChanged() bool {
 	moved := f.same == 0
 	if f.keeper == nil || f.rows == 0 {
 		for i, last := range f.last {
@@ -100,7 +100,7 @@ func (f *filler) moved() bool {
 		return moved
 	}
 	for i, last := range f.kept {
-		v := f.keeper.Keep(f.s.order[i].index, f.spare)
+		v := f.keeper.Keep(f.owner.order[i].index, f.spare)
 		if f.rows > 0 && ((v == nil) != (last == nil) || !bytes.Equal(v, last)) {
 			moved = true
 		}
@@ -116,7 +116,7 @@ func (f *filler) moved() bool {
 // text formats the row for the report of a rejected row.
 func (f *filler) text() []byte {
 	var out []byte
-	for i, c := range f.s.t.schema.Columns {
+	for i, c := range f.owner.table.schema.Columns {
 		if i > 0 {
 			out = append(out, ", "...)
 		}
@@ -129,11 +129,11 @@ func (f *filler) text() []byte {
 func (f *filler) batch() (*record.Batch, []plugin.DirtyRow, error) {
 	if f.keptIsNewer {
 		for i, v := range f.kept {
-			f.last[i] = f.keeper.Kept(f.s.order[i].index, v)
+			f.last[i] = f.keeper.Kept(f.owner.order[i].index, v)
 		}
 		f.keptIsNewer = false
 	}
-	b := record.NewBatch(f.s.t.schema, f.reader.Batch())
+	b := record.NewBatch(f.owner.table.schema, f.reader.Batch())
 	b.From = f.at
 	b.To = record.Position{Rows: f.at.Rows + int64(f.rows)}
 	token, err := f.token()
@@ -164,17 +164,17 @@ func (f *filler) token() ([]byte, error) {
 	if len(f.last) == 0 && f.checksum == nil {
 		return nil, nil
 	}
-	values := make([]stored, len(f.last))
+	values := make([]storedValue, len(f.last))
 	for i, v := range f.last {
-		values[i] = stored{v}
+		values[i] = storedValue{v}
 	}
 	switch {
-	case f.s.sorted:
-		return json.Marshal(positionToken{Last: values, Same: f.same, Snapshots: f.s.snapshots})
+	case f.owner.sorted:
+		return json.Marshal(positionToken{Last: values, Same: f.same, Snapshots: f.owner.snapshots})
 	case len(values) == 0:
-		return json.Marshal(positionToken{Sum: f.checksum.sum, Snapshots: f.s.snapshots})
+		return json.Marshal(positionToken{Sum: f.checksum.sum, Snapshots: f.owner.snapshots})
 	}
-	return json.Marshal(positionToken{Key: values, Same: f.same, Snapshots: f.s.snapshots})
+	return json.Marshal(positionToken{Key: values, Same: f.same, Snapshots: f.owner.snapshots})
 }
 
 // validRows returns for each row of the batch whether it is valid.

@@ -21,11 +21,11 @@ import (
 
 // window is the range of incremental_column that a run reads.
 type window struct {
-	key       string  // of the greatest value among the items of earlier runs
-	first     bool    // no run has delivered rows
-	nulls     bool    // the column has only nulls, and their rows are read
-	low, high *stored // low is nil for the first run, and high if there is nothing to read
-	again     bool    // rows with the value low are read again
+	key        string       // of the greatest value among the items of earlier runs
+	first      bool         // no run has delivered rows
+	nulls      bool         // the column has only nulls, and their rows are read
+	low, high  *storedValue // low is nil for the first run, and high if there is nothing to read
+	rereadsLow bool         // rows with the value low are read again
 }
 
 // incrementalOn makes the table one of which each run reads only the rows above what earlier runs delivered.
@@ -79,7 +79,7 @@ func (s *Source) AppendWarning() string {
 
 // findNew determines what the run reads of each incremental table. resumed says that it has begun before.
 func (e *enumerator) findNew(ctx context.Context, resumed bool) error {
-	if e.task.History == nil || !e.s.Traits().OnlyNew { // without earlier runs, such as in a check
+	if e.task.History == nil || !e.source.Traits().OnlyNew { // without earlier runs, such as in a check
 		return nil
 	}
 	known, err := e.task.History.Known(ctx)
@@ -87,7 +87,7 @@ func (e *enumerator) findNew(ctx context.Context, resumed bool) error {
 		return err
 	}
 	log := cmp.Or(e.task.Log, slog.New(slog.DiscardHandler))
-	e.windows = e.s.windows(known)
+	e.windows = e.source.windows(known)
 	var claims map[string]string
 	if resumed {
 		claims, err = e.task.History.Claimed(ctx)
@@ -122,7 +122,7 @@ func (w *window) overlap(t *table, overwrites bool) error {
 		return nil
 	}
 	w.high = cmp.Or(w.high, w.low)
-	w.again = true
+	w.rereadsLow = true
 	if t.overlap == 0 {
 		return nil
 	}
@@ -130,7 +130,7 @@ func (w *window) overlap(t *table, overwrites bool) error {
 	if err != nil {
 		return retry.Permanent(fmt.Errorf("incremental_overlap of table %s: %w", t.schema.Table(), err))
 	}
-	w.low = keep(before)
+	w.low = storedOrNil(before)
 	return nil
 }
 
@@ -158,15 +158,15 @@ func (e *enumerator) followClaim(claims map[string]string, log *slog.Logger) {
 		}
 	}
 	if moved {
-		log.Warn("the run began with another address of the source, and continues as if this were the same database", "database", e.s.address())
+		log.Warn("the run began with another address of the source, and continues as if this were the same database", "database", e.source.address())
 	}
 }
 
 // claim reserves the rows that are new, and returns the items that no other run has reserved.
 func (e *enumerator) claim(ctx context.Context, known func(string) (string, bool), log *slog.Logger) (map[string]string, error) {
-	fresh, address := map[string]string{}, e.s.address()
+	fresh, address := map[string]string{}, e.source.address()
 	var adopted, unknown []string
-	for _, t := range e.s.tables {
+	for _, t := range e.source.tables {
 		w := e.windows[t]
 		if w == nil {
 			continue
@@ -213,13 +213,13 @@ func (e *enumerator) newItem(ctx context.Context, t *table, w *window) (key, val
 	case err != nil:
 		return "", "", err
 	case greatest != nil:
-		text, err := json.Marshal(stored{greatest})
+		text, err := json.Marshal(storedValue{greatest})
 		return w.key, string(text), err
 	case !w.first || !t.nullable:
 		return "", "", nil
 	}
-	p := planner{d: e.s.d, conn: e.conn, t: t}
-	if row, err := p.value(ctx, e.s.d.First("SELECT 1 FROM "+t.from, 1)); err != nil || row == nil {
+	p := planner{dialect: e.source.dialect, conn: e.conn, table: t}
+	if row, err := p.value(ctx, e.source.dialect.First("SELECT 1 FROM "+t.from, 1)); err != nil || row == nil {
 		return "", "", err
 	}
 	return nullsKey(w.key), "read", nil
@@ -244,7 +244,7 @@ func (w *window) plan(ctx context.Context, p *planner) ([]bounds, int64, error) 
 	case w.nulls:
 		return []bounds{{Null: true}}, 0, nil
 	case w.low != nil:
-		return []bounds{{From: w.low, Above: !w.again, To: w.high, UpTo: true}}, 0, nil
+		return []bounds{{From: w.low, Above: !w.rereadsLow, To: w.high, UpTo: true}}, 0, nil
 	}
 	p.until = w.high
 	all, rows, err := p.plan(ctx)
@@ -252,18 +252,18 @@ func (w *window) plan(ctx context.Context, p *planner) ([]bounds, int64, error) 
 }
 
 // valueOf returns a value that an earlier run delivered.
-func valueOf(text string, known bool) (*stored, error) {
+func valueOf(text string, known bool) (*storedValue, error) {
 	if !known {
 		return nil, nil
 	}
-	s := &stored{}
+	s := &storedValue{}
 	if err := json.Unmarshal([]byte(text), s); err != nil {
 		return nil, fmt.Errorf("read the greatest value of an earlier run: %w", err)
 	}
 	return s, nil
 }
 
-func (s *stored) text() string {
+func (s *storedValue) text() string {
 	if s == nil {
 		return ""
 	}
@@ -271,9 +271,9 @@ func (s *stored) text() string {
 }
 
 // greatest returns the greatest value of the incremental column that is above low, or nil.
-func (e *enumerator) greatest(ctx context.Context, t *table, low *stored) (driver.Value, error) {
-	d := e.s.d
-	p := planner{d: d, conn: e.conn, t: t}
+func (e *enumerator) greatest(ctx context.Context, t *table, low *storedValue) (driver.Value, error) {
+	d := e.source.dialect
+	p := planner{dialect: d, conn: e.conn, table: t}
 	column, from := "tmp."+d.Quote(t.column.name), t.from
 	if low == nil {
 		return p.value(ctx, d.Extreme(column, from, true))
@@ -282,8 +282,8 @@ func (e *enumerator) greatest(ctx context.Context, t *table, low *stored) (drive
 	return p.value(ctx, d.Extreme(column, from, true), low.v)
 }
 
-// moments are the notations of times and dates in which databases return them.
-var moments = []string{
+// timeLayouts are the notations of times and dates in which databases return them.
+var timeLayouts = []string{
 	time.DateOnly,
 	"2006-01-02 15:04:05.999999999",
 	"2006-01-02 15:04:05.999999999Z07",
@@ -306,7 +306,7 @@ func lowered(v driver.Value, by int64) (driver.Value, error) {
 		v = string(x)
 	}
 	text := fmt.Sprint(v)
-	for _, layout := range moments {
+	for _, layout := range timeLayouts {
 		if at, err := time.Parse(layout, text); err == nil {
 			return at.Add(-time.Duration(by) * time.Second).Format(layout), nil
 		}

@@ -36,11 +36,11 @@ func claimedKeys(claimed map[string]string) map[string]string {
 
 // address identifies the database and the schema in which the source finds its tables. It has no user and no other parameters.
 func (s *Source) address() string {
-	if !s.c.OnServer() {
-		file := s.d.File(s.c.Endpoint)
+	if !s.config.OnServer() {
+		file := s.dialect.File(s.config.Endpoint)
 		abs, _ := filepath.Abs(file) // without a working directory, the name must do
 		return cmp.Or(abs, file)
 	}
-	place := s.d.Location(s.c.Endpoint)
-	return place[len(place)-1] + "/" + s.d.DefaultSchema(s.c.Endpoint)
+	place := s.dialect.Location(s.config.Endpoint)
+	return place[len(place)-1] + "/" + s.dialect.DefaultSchema(s.config.Endpoint)
 }

@@ -13,7 +13,7 @@ import (
 
 // readInheritedOnce reads a table without the rows of those that inherit from it, if the source reads all of them as well. log may be nil.
 func (s *Source) readInheritedOnce(ctx context.Context, conn *sql.Conn, log *slog.Logger) error {
-	d, ok := s.d.(dialect.Inheritor)
+	d, ok := s.dialect.(dialect.Inheritor)
 	if !ok || !slices.ContainsFunc(s.tables, func(t *table) bool { return t.parent }) {
 		return nil
 	}
@@ -27,7 +27,7 @@ func (s *Source) readInheritedOnce(ctx context.Context, conn *sql.Conn, log *slo
 		return err
 	}
 	for i, t := range tables {
-		switch name := s.d.Table(t.path); {
+		switch name := s.dialect.Table(t.path); {
 		case t.parent && complete[i]:
 			t.from = strings.Replace(t.from, name, onlyKeyword+name, 1)
 			t.schema.OwnRows = true

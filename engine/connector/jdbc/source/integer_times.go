@@ -9,7 +9,7 @@ import (
 // readIntegerTimes tells the tables how to read integers in date and time columns.
 func (s *Source) readIntegerTimes(job plugin.Job, opts *option.Values) {
 	key := dialect.TimeUnitOption.Key
-	d, ok := s.d.(dialect.IntegerTimer)
+	d, ok := s.dialect.(dialect.IntegerTimer)
 	if !ok {
 		opts.Ignore(key, "it applies only to SQLite")
 		return
@@ -31,7 +31,7 @@ type KeyChecker interface {
 
 // UsedAsKey implements plugin.CorrectedSource.
 func (s *Source) UsedAsKey(table string, columns []string, by plugin.Sink) {
-	d, ok := s.d.(dialect.IntegerTimer)
+	d, ok := s.dialect.(dialect.IntegerTimer)
 	if !ok {
 		return
 	}

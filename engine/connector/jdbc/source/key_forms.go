@@ -54,7 +54,7 @@ func (t *table) watchedKeys() (out []watchedKey) {
 
 // watchKeys warns once for each key column that has values in several forms. It gets the rows that are not rejected.
 func (f *filler) watchKeys() {
-	t := f.s.t
+	t := f.owner.table
 	for i, k := range f.watched {
 		c := &t.schema.Columns[k.index]
 		form := formOf(f.reader.Key(k.index), c.Type)
@@ -65,7 +65,7 @@ func (f *filler) watchKeys() {
 		first, known := t.forms.LoadOrStore(k.index, form)
 		differs := known && first != nil && first != form
 		if differs && t.forms.CompareAndSwap(k.index, first, nil) { // only one reader warns
-			f.s.r.task.Log.Warn("the key has values in several forms, such as numbers, texts and blobs; those that are equal as a "+c.Type.String()+
+			f.owner.reader.task.Log.Warn("the key has values in several forms, such as numbers, texts and blobs; those that are equal as a "+c.Type.String()+
 				" are one key in the target, where their rows replace each other. To keep them apart, select quote() of the column in a query",
 				"table", t.schema.Table(), "column", c.Name)
 		}

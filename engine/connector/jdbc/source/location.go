@@ -15,26 +15,26 @@ func (s *Source) NameOf(table string) (system, name string) {
 	if t, err := s.find(table); err == nil {
 		path = t.path
 	}
-	return s.c.NameOf(s.d, path)
+	return s.config.NameOf(s.dialect, path)
 }
 
 // Reads implements plugin.DataReader. It names the stored tables behind the source's views and queries, as far as the database tells.
 func (s *Source) Reads(ctx context.Context) []plugin.Dataset {
-	db, conn, err := connection.Open(ctx, s.d, s.c)
+	db, conn, err := connection.Open(ctx, s.dialect, s.config)
 	if err == nil {
-		defer func() { _ = errors.Join(connection.Release(conn, !s.ownQuery()), db.Close()) }() // nothing was changed
+		defer func() { _ = errors.Join(connection.Release(conn, !s.hasOwnQuery()), db.Close()) }() // nothing was changed
 	}
 	var out []plugin.Dataset
 	for _, t := range s.tables {
 		var names []record.TablePath
 		if conn != nil {
-			names, _ = s.d.Used(ctx, conn, "SELECT * FROM "+t.from, false)
+			names, _ = s.dialect.Used(ctx, conn, "SELECT * FROM "+t.from, false)
 		}
 		if len(names) == 0 && t.path.Table != "" {
 			names = []record.TablePath{t.path}
 		}
 		for _, name := range names {
-			out = append(out, s.c.Dataset(s.d, name))
+			out = append(out, s.config.Dataset(s.dialect, name))
 		}
 	}
 	return out

@@ -9,7 +9,7 @@ import (
 
 // readNumerals reads the decimals that exceed a DECIMAL as text, if the rows go to another kind of database.
 func (s *Source) readNumerals() {
-	d, ok := s.d.(dialect.NumeralReader)
+	d, ok := s.dialect.(dialect.NumeralReader)
 	if !ok {
 		return
 	}

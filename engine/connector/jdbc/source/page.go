@@ -55,12 +55,12 @@ func (c *Capture) current(ctx context.Context, name string, key *record.PrimaryK
 	if len(wanted.Key) > 0 && key != nil {
 		wanted.Key = key.Columns
 	}
-	err = (&Connection{c.c}).Do(ctx, func(ctx context.Context, conn *sql.Conn) error {
-		info, err := c.d.Describe(ctx, conn, wanted.Path)
+	err = (&Connection{c.config}).Do(ctx, func(ctx context.Context, conn *sql.Conn) error {
+		info, err := c.dialect.Describe(ctx, conn, wanted.Path)
 		if err != nil || info == nil {
 			return err
 		}
-		t, err := capturedTable(ctx, conn, c.d, wanted, info, c.options)
+		t, err := capturedTable(ctx, conn, c.dialect, wanted, info, c.options)
 		s := *c.Source
 		s.tables = []*table{t}
 		out = &s
@@ -177,7 +177,7 @@ func (s *Source) page(ctx context.Context, t *record.Schema, after []byte) (_ *c
 		return p, nil
 	}
 	p.Next, err = json.Marshal(positionToken{Key: at.Key})
-	if err == nil && (bytes.Equal(p.Next, after) || slices.ContainsFunc(at.Key, stored.isNull)) {
+	if err == nil && (bytes.Equal(p.Next, after) || slices.ContainsFunc(at.Key, storedValue.isNull)) {
 		err = retry.Permanent(fmt.Errorf("the key of table %s does not identify its rows: it has nulls or many equal values", t.Table()))
 	}
 	return p, err

@@ -9,11 +9,11 @@ import (
 // byPages divides a table without a key. An update moves a row, so that is possible within a snapshot only.
 func (p *planner) byPages(ctx context.Context) ([]bounds, int64, error) {
 	whole := []bounds{{}}
-	d, ok := p.d.(dialect.Pager)
-	if !ok || !p.shared || p.t.hasOwnQuery {
+	d, ok := p.dialect.(dialect.Pager)
+	if !ok || !p.shared || p.table.hasOwnQuery {
 		return whole, 0, nil
 	}
-	pages, err := d.Pages(ctx, p.conn, p.t.path)
+	pages, err := d.Pages(ctx, p.conn, p.table.path)
 	if err != nil || pages == 0 {
 		return whole, 0, err
 	}
@@ -39,13 +39,13 @@ func (p *planner) byPages(ctx context.Context) ([]bounds, int64, error) {
 
 // size is the number of rows for a split.
 func (p *planner) size(ctx context.Context, rows int64) (int64, error) {
-	if p.how.given || !p.d.Traits().Typed {
-		return p.how.size, nil
+	if p.options.sizeGiven || !p.dialect.Traits().Typed {
+		return p.options.size, nil
 	}
-	readers := max(p.how.parallelism, 1)
+	readers := max(p.options.parallelism, 1)
 	size := max(leastRange, rows/(rangesPerReader*readers))
-	if s, ok := p.d.(dialect.Sampler); ok && p.t.column != nil && !p.t.hasOwnQuery && rows > size {
-		scattered, err := s.Scattered(ctx, p.conn, p.t.path, p.t.column.name)
+	if s, ok := p.dialect.(dialect.Sampler); ok && p.table.column != nil && !p.table.hasOwnQuery && rows > size {
+		scattered, err := s.Scattered(ctx, p.conn, p.table.path, p.table.column.name)
 		if err != nil {
 			return 0, err
 		}

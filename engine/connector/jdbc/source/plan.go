@@ -17,20 +17,20 @@ import (
 
 // splitting has the options for splitting tables dynamically.
 type splitting struct {
-	size            int64
-	given           bool // size is from the job file
-	parallelism     int64
-	low, high       float64 // limits of (max-min+1)/rows for ranges of equal width
-	threshold, rate int64   // with at least threshold ranges, sample every rate-th value
-	whole           bool    // for a preview: the rows are not even counted
+	size                 int64
+	sizeGiven            bool // size is from the job file
+	parallelism          int64
+	minSpread, maxSpread float64 // limits of (max-min+1)/rows for ranges of equal width
+	threshold, rate      int64   // with at least threshold ranges, sample every rate-th value
+	preview              bool    // for a preview: the rows are not even counted
 }
 
 func splittingOf(opts *option.Values) splitting {
 	return splitting{
 		size:      opts.Int("split.size"),
-		given:     opts.Given("split.size"),
-		low:       opts.Double("split.even-distribution.factor.lower-bound"),
-		high:      opts.Double("split.even-distribution.factor.upper-bound"),
+		sizeGiven: opts.Given("split.size"),
+		minSpread: opts.Double("split.even-distribution.factor.lower-bound"),
+		maxSpread: opts.Double("split.even-distribution.factor.upper-bound"),
 		threshold: opts.Int("split.sample-sharding.threshold"),
 		rate:      opts.Int("split.inverse-sampling.rate"),
 	}
@@ -38,35 +38,35 @@ func splittingOf(opts *option.Values) splitting {
 
 // planner divides a table into splits.
 type planner struct {
-	d    dialect.Dialect
-	conn *sql.Conn
-	t    *table
-	how  splitting
-	col  string // the split column, quoted
+	dialect dialect.Dialect
+	conn    *sql.Conn
+	table   *table
+	options splitting
+	column  string // the split column, quoted
 
-	until  *stored // the greatest value to read of an incremental table, or nil
-	shared bool    // all splits are read from one snapshot
-	rest   *rest   // nil once the whole table is divided
+	until  *storedValue // the greatest value to read of an incremental table, or nil
+	shared bool         // all splits are read from one snapshot
+	rest   *remainder   // nil once the whole table is divided
 }
 
 // plan returns the bounds of the table's splits and its number of rows. If rest is set, step returns more.
 func (p *planner) plan(ctx context.Context) ([]bounds, int64, error) {
-	if p.t.sorted != "" {
+	if p.table.sorted != "" {
 		return []bounds{{}}, 0, nil
 	}
-	if p.t.column == nil {
+	if p.table.column == nil {
 		return p.byPages(ctx)
 	}
-	p.col = "tmp." + p.d.Quote(p.t.column.name)
+	p.column = "tmp." + p.dialect.Quote(p.table.column.name)
 	rows, err := p.count(ctx)
 	if err != nil {
 		return nil, 0, err
 	}
-	if p.how.size, err = p.size(ctx, rows); err != nil {
+	if p.options.size, err = p.size(ctx, rows); err != nil {
 		return nil, 0, err
 	}
-	bounded := p.t.hasBounds() || p.until != nil
-	if (!p.t.fixed || p.how.whole) && rows <= p.how.size && !bounded {
+	bounded := p.table.hasBounds() || p.until != nil
+	if (!p.table.fixedParts || p.options.preview) && rows <= p.options.size && !bounded {
 		return []bounds{{}}, rows, nil
 	}
 	low, high, err := p.extent(ctx)
@@ -82,7 +82,7 @@ func (p *planner) plan(ctx context.Context) ([]bounds, int64, error) {
 			return nil, 0, err
 		}
 	}
-	if p.t.nullable && (p.until != nil || !bounded && len(out) > 1) {
+	if p.table.nullable && (p.until != nil || !bounded && len(out) > 1) {
 		out = append(out, bounds{Null: true})
 	}
 	return out, rows, nil
@@ -90,20 +90,20 @@ func (p *planner) plan(ctx context.Context) ([]bounds, int64, error) {
 
 // divide returns the ranges between the least and the greatest value. The first and the last one are unbounded.
 func (p *planner) divide(ctx context.Context, low, high driver.Value, rows int64) ([]bounds, error) {
-	isText := p.t.column.typ.Kind == record.String
+	isText := p.table.column.typ.Kind == record.String
 	switch {
 	case low == nil || high == nil: // no rows, or only nulls
 		return []bounds{{}}, nil
-	case p.t.fixed && isText && dialect.IsBridged(p.d):
-		return p.sampled(ctx, low, high, p.t.parts)
-	case p.t.fixed && isText:
-		out := make([]bounds, p.t.parts)
+	case p.table.fixedParts && isText && dialect.IsBridged(p.dialect):
+		return p.sampled(ctx, low, high, p.table.parts)
+	case p.table.fixedParts && isText:
+		out := make([]bounds, p.table.parts)
 		for i := range out {
-			out[i] = bounds{Part: i, Parts: p.t.parts}
+			out[i] = bounds{Part: i, Parts: p.table.parts}
 		}
 		return out, nil
-	case p.t.fixed:
-		return p.even(low, high, p.t.parts)
+	case p.table.fixedParts:
+		return p.even(low, high, p.table.parts)
 	case equal(low, high):
 		return []bounds{{}}, nil
 	}
@@ -119,15 +119,15 @@ func (p *planner) restrict(ctx context.Context, all []bounds, low, high driver.V
 		}
 		all = append(all, more...)
 	}
-	hasLower := p.t.lower != ""
-	hasUpper := p.t.upper != "" || p.until != nil
+	hasLower := p.table.lower != ""
+	hasUpper := p.table.upper != "" || p.until != nil
 	for i := range all {
 		hashed := all[i].Parts > 0 // such a split has values from the whole range
 		if hasLower && (i == 0 || hashed) {
-			all[i].From = keep(low)
+			all[i].From = storedOrNil(low)
 		}
 		if hasUpper && (i == len(all)-1 || hashed) {
-			all[i].To = keep(high)
+			all[i].To = storedOrNil(high)
 			all[i].UpTo = true
 		}
 	}
@@ -139,18 +139,18 @@ func (t *table) hasBounds() bool { return t.lower != "" || t.upper != "" }
 
 // count returns the number of rows, which may be an estimate.
 func (p *planner) count(ctx context.Context) (int64, error) {
-	if p.how.whole {
+	if p.options.preview {
 		return 0, nil
 	}
-	if !p.t.counted {
-		if n, ok, err := p.d.Estimate(ctx, p.conn, p.t.path); err != nil || ok {
+	if !p.table.countsRows {
+		if n, ok, err := p.dialect.Estimate(ctx, p.conn, p.table.path); err != nil || ok {
 			return n, err
 		}
 	}
 	var n int64
-	statement := "SELECT COUNT(*) FROM " + p.t.from
+	statement := "SELECT COUNT(*) FROM " + p.table.from
 	if err := p.conn.QueryRowContext(ctx, statement).Scan(&n); err != nil {
-		return 0, dialect.Failed(p.d, err, statement)
+		return 0, dialect.Failed(p.dialect, err, statement)
 	}
 	return n, nil
 }
@@ -160,32 +160,32 @@ func (p *planner) extent(ctx context.Context) (low, high driver.Value, err error
 	if p.until != nil {
 		high = p.until.v
 	}
-	if p.t.lower != "" {
-		if low, err = p.t.column.bound(p.t.lower); err != nil {
+	if p.table.lower != "" {
+		if low, err = p.table.column.bound(p.table.lower); err != nil {
 			return nil, nil, err
 		}
 	}
-	if p.t.upper != "" {
-		if high, err = p.t.column.bound(p.t.upper); err != nil {
+	if p.table.upper != "" {
+		if high, err = p.table.column.bound(p.table.upper); err != nil {
 			return nil, nil, err
 		}
 	}
-	if bounded := low != nil || high != nil; bounded && p.t.column.typ.Kind.Numeric() {
-		minimum, err := p.value(ctx, p.d.Extreme(p.col, p.t.from, false))
+	if bounded := low != nil || high != nil; bounded && p.table.column.typ.Kind.Numeric() {
+		minimum, err := p.value(ctx, p.dialect.Extreme(p.column, p.table.from, false))
 		if err != nil {
 			return nil, nil, err
 		}
-		if _, text := minimum.(string); text && !p.d.Traits().Typed {
-			return nil, nil, retry.Permanent(fmt.Errorf("partition_column %s holds its numbers as text, which do not compare as numbers; omit the bounds and use where_condition", p.t.column.name))
+		if _, text := minimum.(string); text && !p.dialect.Traits().Typed {
+			return nil, nil, retry.Permanent(fmt.Errorf("partition_column %s holds its numbers as text, which do not compare as numbers; omit the bounds and use where_condition", p.table.column.name))
 		}
 	}
 	if low == nil {
-		if low, err = p.value(ctx, p.d.Extreme(p.col, p.t.from, false)); err != nil {
+		if low, err = p.value(ctx, p.dialect.Extreme(p.column, p.table.from, false)); err != nil {
 			return nil, nil, err
 		}
 	}
 	if high == nil {
-		if high, err = p.value(ctx, p.d.Extreme(p.col, p.t.from, true)); err != nil {
+		if high, err = p.value(ctx, p.dialect.Extreme(p.column, p.table.from, true)); err != nil {
 			return nil, nil, err
 		}
 	}
@@ -194,7 +194,7 @@ func (p *planner) extent(ctx context.Context) (low, high driver.Value, err error
 
 // value returns the single value of a query, as stored.
 func (p *planner) value(ctx context.Context, statement string, args ...any) (out driver.Value, err error) {
-	err = dialect.EachRow(ctx, p.conn, p.d, statement, args, func(row []driver.Value) bool {
+	err = dialect.EachRow(ctx, p.conn, p.dialect, statement, args, func(row []driver.Value) bool {
 		out = row[0]
 		return false
 	})
@@ -211,18 +211,18 @@ const (
 func (p *planner) dynamic(ctx context.Context, low, high driver.Value, rows int64) ([]bounds, error) {
 	from, fok := number(low)
 	to, tok := number(high)
-	if fok && tok && p.t.column.typ.Kind.Numeric() && rows > 0 {
-		if factor := (to - from + 1) / float64(rows); factor >= p.how.low && factor <= p.how.high {
-			step := math.Max(factor*float64(p.how.size), 1)
+	if fok && tok && p.table.column.typ.Kind.Numeric() && rows > 0 {
+		if factor := (to - from + 1) / float64(rows); factor >= p.options.minSpread && factor <= p.options.maxSpread {
+			step := math.Max(factor*float64(p.options.size), 1)
 			return p.even(low, high, int(math.Min(math.Ceil((to-from+1)/step), 1<<20)))
 		}
 	}
-	if s, ok := p.d.(dialect.Sampler); ok && !p.t.hasOwnQuery {
-		values, err := s.Quantiles(ctx, p.conn, p.t.path, p.t.column.name)
+	if s, ok := p.dialect.(dialect.Sampler); ok && !p.table.hasOwnQuery {
+		values, err := s.Quantiles(ctx, p.conn, p.table.path, p.table.column.name)
 		if err != nil {
 			return nil, err
 		}
-		if parts := int(min((rows+p.how.size-1)/p.how.size, int64(len(values)-1))); parts > 1 {
+		if parts := int(min((rows+p.options.size-1)/p.options.size, int64(len(values)-1))); parts > 1 {
 			var cuts []driver.Value
 			for i := 1; i < parts; i++ {
 				cuts = append(cuts, values[i*(len(values)-1)/parts])
@@ -230,7 +230,7 @@ func (p *planner) dynamic(ctx context.Context, low, high driver.Value, rows int6
 			return ranges(cuts), nil
 		}
 	}
-	if parts := rows / p.how.size; parts > p.how.threshold || dialect.IsBridged(p.d) {
+	if parts := rows / p.options.size; parts > p.options.threshold || dialect.IsBridged(p.dialect) {
 		return p.sampled(ctx, low, high, int(parts))
 	}
 	return p.stepwise(ctx, low, high)
@@ -251,7 +251,7 @@ const firstYear = 1901
 
 // even divides [low, high] into ranges of equal width. The first and last range are unbounded.
 func (p *planner) even(low, high driver.Value, parts int) ([]bounds, error) {
-	if p.t.column.typ.Kind == record.Decimal && p.d.Traits().Typed {
+	if p.table.column.typ.Kind == record.Decimal && p.dialect.Traits().Typed {
 		low, high = approximate(low), approximate(high)
 		if low == nil || high == nil {
 			return []bounds{{}}, nil
@@ -261,15 +261,15 @@ func (p *planner) even(low, high driver.Value, parts int) ([]bounds, error) {
 	last, highIsInteger := high.(int64)
 	switch {
 	case lowIsInteger && highIsInteger:
-		if source := p.t.columnOf(*p.t.column).Source; source == "year" || source == "year(4)" {
+		if source := p.table.columnOf(*p.table.column).Source; source == "year" || source == "year(4)" {
 			first = max(first, firstYear)
 		}
 		return ranges(integerCuts(first, last, parts, func(n int64) driver.Value { return n })), nil
-	case p.t.column.typ.Kind == record.Date:
+	case p.table.column.typ.Kind == record.Date:
 		from, fok := day(low)
 		to, tok := day(high)
 		if !fok || !tok {
-			return nil, fmt.Errorf("partition_column %s: %v or %v is not a date", p.t.column.name, low, high)
+			return nil, fmt.Errorf("partition_column %s: %v or %v is not a date", p.table.column.name, low, high)
 		}
 		date := func(n int64) driver.Value { return string(textvalue.AppendDate(nil, int32(n), textvalue.DateDash)) }
 		return ranges(integerCuts(from, to, parts, date)), nil
@@ -277,7 +277,7 @@ func (p *planner) even(low, high driver.Value, parts int) ([]bounds, error) {
 	from, fok := number(low)
 	to, tok := number(high)
 	if !fok || !tok {
-		return nil, fmt.Errorf("partition_column %s: %v or %v is not a number", p.t.column.name, low, high)
+		return nil, fmt.Errorf("partition_column %s: %v or %v is not a number", p.table.column.name, low, high)
 	}
 	return ranges(floatCuts(from, to, parts)), nil
 }
@@ -349,13 +349,13 @@ func ranges(cuts []driver.Value) []bounds {
 
 // sampled uses every rate-th value of the column to find the boundaries.
 func (p *planner) sampled(ctx context.Context, low, high driver.Value, parts int) ([]bounds, error) {
-	rate := max(min(p.how.rate, p.how.size), 1)
+	rate := max(min(p.options.rate, p.options.size), 1)
 	var sample []driver.Value
 	n := int64(0)
-	c := p.t.columnOf(*p.t.column)
-	statement := fmt.Sprintf("SELECT %s FROM %s WHERE %s >= %s AND %s <= %s ORDER BY %s", p.col, p.t.from,
-		p.col, p.d.Compared(1, c), p.col, p.d.Compared(2, c), p.d.Ascending(p.col, c, false))
-	err := dialect.EachRow(ctx, p.conn, p.d, statement, []any{low, high}, func(row []driver.Value) bool {
+	c := p.table.columnOf(*p.table.column)
+	statement := fmt.Sprintf("SELECT %s FROM %s WHERE %s >= %s AND %s <= %s ORDER BY %s", p.column, p.table.from,
+		p.column, p.dialect.Compared(1, c), p.column, p.dialect.Compared(2, c), p.dialect.Ascending(p.column, c, false))
+	err := dialect.EachRow(ctx, p.conn, p.dialect, statement, []any{low, high}, func(row []driver.Value) bool {
 		n++
 		if n%rate == 0 && (len(sample) == 0 || !equal(sample[len(sample)-1], row[0])) {
 			sample = append(sample, row[0])

@@ -12,14 +12,14 @@ import (
 	"seikan/engine/plugin"
 )
 
-// planned is the state of an enumerator.
-type planned struct {
-	Tables []string `json:"tables"` // that are completely divided
-	Rest   *rest    `json:"rest,omitempty"`
+// enumeratorState is the state of an enumerator.
+type enumeratorState struct {
+	Tables []string   `json:"tables"` // that are completely divided
+	Rest   *remainder `json:"rest,omitempty"`
 }
 
 // write uses version 1, the list of tables alone, wherever it can, because older nodes read only that.
-func (p planned) write() (plugin.State, error) {
+func (p enumeratorState) write() (plugin.State, error) {
 	if p.Rest == nil {
 		data, err := json.Marshal(p.Tables)
 		return plugin.State{Version: 1, Data: data}, err
@@ -28,7 +28,7 @@ func (p planned) write() (plugin.State, error) {
 	return plugin.State{Version: 2, Data: data}, err
 }
 
-func (p *planned) read(s *plugin.State) error {
+func (p *enumeratorState) read(s *plugin.State) error {
 	var into any
 	switch s.Version {
 	case 1:
@@ -57,7 +57,7 @@ func (s *Source) leaveOutNewTables(ctx context.Context, job plugin.Job) error {
 	if err != nil || state == nil {
 		return err
 	}
-	var saved planned
+	var saved enumeratorState
 	if err := saved.read(state); err != nil {
 		return err
 	}

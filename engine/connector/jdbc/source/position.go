@@ -8,10 +8,10 @@ import (
 // positionToken is the token of a position: the order columns of the last row, and how many rows with the same values were
 // read.
 type positionToken struct {
-	Key  []stored `json:"k"`
-	Same int64    `json:"n"`
+	Key  []storedValue `json:"k"`
+	Same int64         `json:"n"`
 	// Last replaces Key if a query is read in its own order. Earlier versions refuse such a position, because it has no Key.
-	Last []stored `json:"l,omitempty"`
+	Last []storedValue `json:"l,omitempty"`
 	// Sum replaces Key in a table without one, see checksum.
 	Sum uint64 `json:"c,omitempty"`
 	// Snapshots are those from which the rows before were read, see Capture.
@@ -24,7 +24,7 @@ type rowSkipper struct {
 	same int64          // number of rows with that key to skip
 	rows int64          // number of rows to skip regardless of their key
 	sum  *uint64        // the checksum that those must have, or nil
-	last []stored       // the key that the last of those must have, or nil; see check
+	last []storedValue  // the key that the last of those must have, or nil; see check
 }
 
 // covers reports whether the row with key was already read.

@@ -29,7 +29,7 @@ type preferredSnapshot struct {
 // prefersSnapshot reports whether a snapshot can make a difference. A single statement sees one state of the database by itself.
 func (s *Source) prefersSnapshot() bool {
 	oneStatement := len(s.tables) == 1 && s.tables[0].column == nil
-	return !s.snapshot && !oneStatement && !s.ownQuery()
+	return !s.snapshot && !oneStatement && !s.hasOwnQuery()
 }
 
 // warnOnce logs the first warning about a table, or about all tables if table is "".
@@ -60,9 +60,9 @@ func (s *Source) noteNoSnapshot(log *slog.Logger) {
 		return
 	}
 	message := "no snapshot is read, so the target may be inconsistent if the source changes meanwhile"
-	if _, locks := s.d.(dialect.SnapshotSharer); locks {
+	if _, locks := s.dialect.(dialect.SnapshotSharer); locks {
 		message += "; consistent_snapshot = true reads one after locking the tables briefly"
-	} else if s.d.File(s.c.Endpoint) != "" {
+	} else if s.dialect.File(s.config.Endpoint) != "" {
 		message += "; a snapshot requires PRAGMA journal_mode = WAL"
 	}
 	log.Info(message)
@@ -71,28 +71,28 @@ func (s *Source) noteNoSnapshot(log *slog.Logger) {
 // offerSnapshot decides, once, from which snapshot the splits are read.
 func (e *enumerator) offerSnapshot(ctx context.Context) {
 	// A later attempt takes no new snapshot: the target has rows of the first one, and a standby would cancel its queries again.
-	if e.s.preferred == nil || e.offered || e.task.Attempt > 1 {
+	if e.source.preferred == nil || e.offered || e.task.Attempt > 1 {
 		return
 	}
 	e.offered = true
-	exporter, exports := e.s.d.(dialect.SnapshotExporter)
-	_, opens := e.s.d.(dialect.SnapshotOpener)
-	oneNode := e.s.how.parallelism == 1 || e.s.d.File(e.s.c.Endpoint) != ""
+	exporter, exports := e.source.dialect.(dialect.SnapshotExporter)
+	_, opens := e.source.dialect.(dialect.SnapshotOpener)
+	oneNode := e.source.splitting.parallelism == 1 || e.source.dialect.File(e.source.config.Endpoint) != ""
 	switch {
 	case exports:
 		if err := e.export(ctx, exporter); err != nil && ctx.Err() == nil {
-			e.s.preferred.lose(e.task.Log, err)
+			e.source.preferred.lose(e.task.Log, err)
 		}
 	case opens && oneNode:
-		e.from = &shared{Attempt: e.task.Attempt}
+		e.snapshot = &sharedSnapshot{Attempt: e.task.Attempt}
 	default:
-		e.s.noteNoSnapshot(e.task.Log)
+		e.source.noteNoSnapshot(e.task.Log)
 	}
 }
 
 // export takes the snapshot in a session that reads no table. Otherwise its locks would block ALTER TABLE until the job ends.
 func (e *enumerator) export(ctx context.Context, d dialect.SnapshotExporter) error {
-	ctx, cancel := context.WithTimeout(ctx, e.s.c.Timeout)
+	ctx, cancel := context.WithTimeout(ctx, e.source.config.Timeout)
 	defer cancel()
 	conn, err := e.db.Resource.Conn(ctx)
 	if err != nil {
@@ -103,15 +103,15 @@ func (e *enumerator) export(ctx context.Context, d dialect.SnapshotExporter) err
 		return errors.Join(err, connection.Release(conn, false))
 	}
 	e.exporting = conn
-	e.from = &shared{ID: id, Attempt: e.task.Attempt}
+	e.snapshot = &sharedSnapshot{ID: id, Attempt: e.task.Attempt}
 	return nil
 }
 
 // preferredConnection returns a session that reads the split from the snapshot, and the function that the caller must call afterwards.
 // It returns nil if the split has to be read outside the snapshot.
 func (s *splitReader) preferredConnection(ctx context.Context) (*sql.Conn, func(clean bool) error) {
-	p, log := s.r.s.preferred, s.r.task.Log
-	if s.r.task.Attempt > 1 {
+	p, log := s.reader.source.preferred, s.reader.task.Log
+	if s.reader.task.Attempt > 1 {
 		p.lose(log, "the job was interrupted")
 	}
 	if s.shared == nil || p.isLost() {
@@ -119,7 +119,7 @@ func (s *splitReader) preferredConnection(ctx context.Context) (*sql.Conn, func(
 	}
 	conn, end, err := s.enterSnapshot(ctx)
 	if errors.Is(err, dialect.ErrBlocksWriters) {
-		s.r.s.noteNoSnapshot(log)
+		s.reader.source.noteNoSnapshot(log)
 	}
 	if err != nil {
 		if ctx.Err() == nil {
@@ -127,7 +127,7 @@ func (s *splitReader) preferredConnection(ctx context.Context) (*sql.Conn, func(
 		}
 		return nil, nil
 	}
-	intact, err := s.r.s.d.(dialect.SnapshotChecker).InSnapshot(ctx, conn, s.t.path)
+	intact, err := s.reader.source.dialect.(dialect.SnapshotChecker).InSnapshot(ctx, conn, s.table.path)
 	if err == nil && intact {
 		return conn, end
 	}
@@ -137,7 +137,7 @@ func (s *splitReader) preferredConnection(ctx context.Context) (*sql.Conn, func(
 	case err != nil:
 		p.lose(log, err)
 	default:
-		table := s.t.schema.Table()
+		table := s.table.schema.Table()
 		p.warnOnce(log, table, "the table was rewritten after the snapshot was taken; its remaining rows are read later, so it may be inconsistent with the other tables", "table", table)
 	}
 	return nil, nil
@@ -145,16 +145,16 @@ func (s *splitReader) preferredConnection(ctx context.Context) (*sql.Conn, func(
 
 // enterSnapshot returns a session within the snapshot, and the function that gives it back.
 func (s *splitReader) enterSnapshot(ctx context.Context) (*sql.Conn, func(clean bool) error, error) {
-	if d, ok := s.r.s.d.(dialect.SnapshotOpener); ok {
-		return s.r.borrowSession(ctx, d)
+	if d, ok := s.reader.source.dialect.(dialect.SnapshotOpener); ok {
+		return s.reader.borrowSession(ctx, d)
 	}
-	connecting, cancel := context.WithTimeout(ctx, s.r.s.c.Timeout)
+	connecting, cancel := context.WithTimeout(ctx, s.reader.source.config.Timeout)
 	defer cancel()
-	conn, err := s.r.db.Resource.Session(connecting, true)
+	conn, err := s.reader.db.Resource.Session(connecting, true)
 	if err != nil {
 		return nil, nil, err
 	}
-	if err := s.r.s.d.(dialect.SnapshotExporter).Join(ctx, conn, s.shared.ID, s.r.task); err != nil {
+	if err := s.reader.source.dialect.(dialect.SnapshotExporter).Join(ctx, conn, s.shared.ID, s.reader.task); err != nil {
 		return nil, nil, errors.Join(err, connection.Release(conn, false))
 	}
 	return conn, committing(ctx, conn), nil
@@ -162,7 +162,7 @@ func (s *splitReader) enterSnapshot(ctx context.Context) (*sql.Conn, func(clean 
 
 // borrowSession returns one of the sessions that hold the snapshot. The first call opens them.
 func (r *reader) borrowSession(ctx context.Context, d dialect.SnapshotOpener) (*sql.Conn, func(clean bool) error, error) {
-	p := r.s.preferred
+	p := r.source.preferred
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if !p.opened {
@@ -193,14 +193,14 @@ func (r *reader) borrowSession(ctx context.Context, d dialect.SnapshotOpener) (*
 
 // openSessions opens a session for each split that can be read at a time. The caller holds the mutex.
 func (r *reader) openSessions(ctx context.Context, d dialect.SnapshotOpener) error {
-	p, n := r.s.preferred, int(r.s.how.parallelism)
-	if r.s.c.Readers > 0 {
-		n = min(n, r.s.c.Readers)
+	p, n := r.source.preferred, int(r.source.splitting.parallelism)
+	if r.source.config.Readers > 0 {
+		n = min(n, r.source.config.Readers)
 	}
-	ctx, cancel := context.WithTimeout(ctx, r.s.c.Timeout)
+	ctx, cancel := context.WithTimeout(ctx, r.source.config.Timeout)
 	defer cancel()
 	for range n {
-		conn, err := r.db.Resource.Session(ctx, r.s.c.OnServer())
+		conn, err := r.db.Resource.Session(ctx, r.source.config.OnServer())
 		if err != nil {
 			return err
 		}

@@ -31,11 +31,11 @@ func TestReadingSQLOfProducts(t *testing.T) {
 func readOn(t *testing.T, d dialect.Dialect, in *record.Schema) string {
 	key := []orderColumn{{name: "id", typ: record.Of(record.String), index: 1}, {name: "line", typ: record.Of(record.Int), index: 0}}
 	table := &table{schema: in, from: d.Table(record.TablePath{Table: "orders"}) + " tmp", key: key, unique: true, column: &key[0]}
-	token, err := json.Marshal(positionToken{Key: []stored{{"b7"}, {int64(3)}}, Same: 1})
+	token, err := json.Marshal(positionToken{Key: []storedValue{{"b7"}, {int64(3)}}, Same: 1})
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := &splitReader{r: &reader{s: &Source{d: d}}, t: table, order: slices.Clone(key), split: plugin.Split{Data: []byte("{}"), At: record.Position{Rows: 9, Token: token}}}
+	r := &splitReader{reader: &reader{source: &Source{dialect: d}}, table: table, order: slices.Clone(key), split: plugin.Split{Data: []byte("{}"), At: record.Position{Rows: 9, Token: token}}}
 	text, args, _, err := r.statement()
 	if err != nil {
 		t.Fatal(err)

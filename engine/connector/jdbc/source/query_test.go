@@ -11,7 +11,7 @@ import (
 
 func TestQueriesThatReturnNoRowTwice(t *testing.T) {
 	t.Parallel()
-	d := mustSource(t, ":memory:", `query = "select 1"`).(*Source).d
+	d := mustSource(t, ":memory:", `query = "select 1"`).(*Source).dialect
 	for query, want := range map[string]bool{
 		"select * from t": true,
 		`SELECT id FROM main."t" AS a WHERE id IN (SELECT id FROM u, v) -- union`: true,

@@ -24,12 +24,12 @@ type chunk struct {
 
 // splitReader reads one split. The statement runs in a goroutine, so a slow one does not delay barriers.
 type splitReader struct {
-	r      *reader
-	t      *table
+	reader *reader
+	table  *table
 	split  plugin.Split
 	order  []orderColumn
-	sorted bool    // the rows come in the order of the query, not in that of order
-	shared *shared // nil for the newest data
+	sorted bool            // the rows come in the order of the query, not in that of order
+	shared *sharedSnapshot // nil for the newest data
 
 	snapshots []snapshotSpan // see Capture
 	chunks    chan chunk
@@ -40,14 +40,14 @@ type splitReader struct {
 const maxWait = 500 * time.Millisecond
 
 func (r *reader) open(ctx context.Context, split plugin.Split) (plugin.SplitReader, error) {
-	t, err := r.s.find(split.Table)
+	t, err := r.source.find(split.Table)
 	if err != nil {
 		return nil, err
 	}
-	s := &splitReader{r: r, t: t, split: split, chunks: make(chan chunk, 1)}
+	s := &splitReader{reader: r, table: t, split: split, chunks: make(chan chunk, 1)}
 	s.order, _ = t.order()
 	s.sorted = t.keepsOrder(split)
-	if s.shared, err = r.joined(split); err != nil {
+	if s.shared, err = r.snapshotOf(split); err != nil {
 		return nil, err
 	}
 	statement, args, skip, err := s.statement()
@@ -59,7 +59,7 @@ func (r *reader) open(ctx context.Context, split plugin.Split) (plugin.SplitRead
 	go func() {
 		defer close(s.chunks)
 		if err := s.scan(ctx, statement, args, skip); err != nil && ctx.Err() == nil {
-			s.send(ctx, chunk{err: fmt.Errorf("reading split %s: %w", split.ID, s.changed(ctx, err))})
+			s.send(ctx, chunk{err: fmt.Errorf("reading split %s: %w", split.ID, s.explainChange(ctx, err))})
 		}
 	}()
 	return s, nil
@@ -91,7 +91,7 @@ func (s *splitReader) Next(ctx context.Context) (*record.Batch, error) {
 			return nil, plugin.ErrEnd
 		}
 		for _, row := range c.bad {
-			if err := s.r.task.Dirty(ctx, row); err != nil {
+			if err := s.reader.task.Dirty(ctx, row); err != nil {
 				c.batch.Release()
 				return nil, err
 			}
@@ -120,8 +120,8 @@ func (s *splitReader) Close() error {
 
 // scan runs the statement and passes on its rows in batches.
 func (s *splitReader) scan(ctx context.Context, statement string, args []any, skip rowSkipper) (err error) {
-	d := s.r.s.d
-	done, err := s.r.db.Resource.Turn(ctx)
+	d := s.reader.source.dialect
+	done, err := s.reader.db.Resource.Turn(ctx)
 	if err != nil {
 		return err
 	}
@@ -130,21 +130,21 @@ func (s *splitReader) scan(ctx context.Context, statement string, args []any, sk
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, end(err == nil && !s.t.hasOwnQuery)) }()
-	if p, ok := d.(dialect.IndexReader); ok && s.t.column != nil && !s.t.hasOwnQuery && len(args) > 0 {
-		if err := p.PreferIndex(ctx, conn, s.t.path, s.t.column.name); err != nil {
+	defer func() { err = errors.Join(err, end(err == nil && !s.table.hasOwnQuery)) }()
+	if p, ok := d.(dialect.IndexReader); ok && s.table.column != nil && !s.table.hasOwnQuery && len(args) > 0 {
+		if err := p.PreferIndex(ctx, conn, s.table.path, s.table.column.name); err != nil {
 			return err
 		}
 	}
-	builder := array.NewRecordBuilder(memory.DefaultAllocator, s.t.schema.Arrow())
+	builder := array.NewRecordBuilder(memory.DefaultAllocator, s.table.schema.Arrow())
 	defer builder.Release()
-	rows, err := d.ReadRows(ctx, conn, statement, args, s.t.schema, builder)
+	rows, err := d.ReadRows(ctx, conn, statement, args, s.table.schema, builder)
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, rows.Close()) }()
-	if s.t.times != nil {
-		rows = s.t.times(ctx, conn, rows, s.r.task.Log)
+	if s.table.times != nil {
+		rows = s.table.times(ctx, conn, rows, s.reader.task.Log)
 	}
 	return s.pump(ctx, rows, statement, skip)
 }
@@ -166,7 +166,7 @@ func (s *splitReader) pump(ctx context.Context, rows dialect.RowReader, statemen
 			_, err := s.flush(ctx, f)
 			return err
 		case err != nil:
-			return dialect.Failed(s.r.s.d, err, statement)
+			return dialect.Failed(s.reader.source.dialect, err, statement)
 		}
 		if err := skip.check(f.key); err != nil {
 			return err
@@ -186,7 +186,7 @@ func (s *splitReader) pump(ctx context.Context, rows dialect.RowReader, statemen
 		f.add()
 		// Asking for the time costs a few percent, so a row that comes quickly after many others does not do it.
 		late := (f.rows < 64 || f.rows%64 == 0) && time.Since(began) > maxWait/4
-		if f.rows == s.r.task.MaxRows() || f.bytes >= plugin.BatchBytes || late {
+		if f.rows == s.reader.task.MaxRows() || f.bytes >= plugin.BatchBytes || late {
 			if more, err := s.flush(ctx, f); !more || err != nil {
 				return err
 			}

@@ -13,22 +13,22 @@ import (
 // reader reads splits one after another, each with its own connection.
 type reader struct {
 	plugin.Reader
-	s    *Source
-	task plugin.Task
-	db   *connection.Lease
-	seat *snapshotSession // nil if the reader has no session of its own
+	source          *Source
+	task            plugin.Task
+	db              *connection.Lease
+	snapshotSession *snapshotSession // nil if the reader has no session of its own
 }
 
 // Reader implements plugin.Source.
 func (s *Source) Reader(ctx context.Context, task plugin.Task) (plugin.Reader, error) {
-	db, err := s.c.Lease(ctx, s.d)
+	db, err := s.config.Lease(ctx, s.dialect)
 	if err != nil {
 		return nil, err
 	}
-	r := &reader{s: s, task: task, db: db}
+	r := &reader{source: s, task: task, db: db}
 	r.Reader = plugin.SequentialReader(r.open)
-	if d, ok := s.d.(dialect.SnapshotSharer); ok && s.snapshot && s.d.Traits().JoinsSnapshotEarly {
-		r.seat = r.takeSeat(ctx, d)
+	if d, ok := s.dialect.(dialect.SnapshotSharer); ok && s.snapshot && s.dialect.Traits().JoinsSnapshotEarly {
+		r.snapshotSession = r.joinSnapshot(ctx, d)
 	}
 	if s.preferred != nil {
 		s.preferred.addReader()
@@ -38,7 +38,7 @@ func (s *Source) Reader(ctx context.Context, task plugin.Task) (plugin.Reader, e
 
 // Add starts a split without a total order from the beginning, because it is not known which of its rows were read.
 func (r *reader) Add(ctx context.Context, split plugin.Split) error {
-	t, err := r.s.find(split.Table)
+	t, err := r.source.find(split.Table)
 	if err != nil {
 		return err
 	}
@@ -50,11 +50,11 @@ func (r *reader) Add(ctx context.Context, split plugin.Split) error {
 
 func (r *reader) Close() error {
 	err := r.Reader.Close()
-	if r.seat != nil {
-		err = errors.Join(err, r.seat.close())
+	if r.snapshotSession != nil {
+		err = errors.Join(err, r.snapshotSession.close())
 	}
-	if r.s.preferred != nil {
-		err = errors.Join(err, r.s.preferred.removeReader())
+	if r.source.preferred != nil {
+		err = errors.Join(err, r.source.preferred.removeReader())
 	}
 	return errors.Join(err, r.db.Close())
 }

@@ -13,7 +13,7 @@ import (
 
 // CheckAllRowsVisible implements plugin.RestrictedSource.
 func (s *Source) CheckAllRowsVisible(ctx context.Context, name string) error {
-	d, ok := s.d.(dialect.RowSecurity)
+	d, ok := s.dialect.(dialect.RowSecurity)
 	if !ok {
 		return nil
 	}
@@ -21,7 +21,7 @@ func (s *Source) CheckAllRowsVisible(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
-	return (&Connection{s.c}).Do(ctx, func(ctx context.Context, conn *sql.Conn) error {
+	return (&Connection{s.config}).Do(ctx, func(ctx context.Context, conn *sql.Conn) error {
 		hidden, err := d.RowsHidden(ctx, conn, t.storedPath(), t.from)
 		if err != nil || !hidden {
 			return err
@@ -40,7 +40,7 @@ func (t *table) storedPath() record.TablePath {
 
 // warnOfHiddenRows names the tables of which the user may not see all rows. That is not an error, because a policy may be meant to select them.
 func (s *Source) warnOfHiddenRows(ctx context.Context, conn *sql.Conn, log *slog.Logger) {
-	d, ok := s.d.(dialect.RowSecurity)
+	d, ok := s.dialect.(dialect.RowSecurity)
 	if !ok || log == nil {
 		return
 	}

@@ -31,8 +31,8 @@ func (s *Source) Divide(name string, rows int64) plugin.Selector {
 	out.snapshot = false
 	out.begin = nil
 	out.preferred = nil
-	out.how.size = rows
-	out.how.given = true
+	out.splitting.size = rows
+	out.splitting.sizeGiven = true
 	if t, err := s.find(name); err == nil {
 		divided := *t
 		divided.sorted = ""
@@ -86,7 +86,7 @@ func (s *Source) PartOf(split plugin.Split) (plugin.RowSubset, bool) {
 }
 
 // endOf returns an end of a range as text, or false if it is no whole number and no date.
-func endOf(t record.Type, s *stored) (string, bool) {
+func endOf(t record.Type, s *storedValue) (string, bool) {
 	if s == nil {
 		return "", true
 	}
@@ -128,7 +128,7 @@ func (s *Source) Select(name string, p plugin.RowSubset) (plugin.Source, bool) {
 		if i < 0 {
 			return nil, false
 		}
-		if p.Values != nil && dialect.HasLiterals(s.d, t.schema.Columns[i]) { // the other side may have the values in another form
+		if p.Values != nil && dialect.HasLiterals(s.dialect, t.schema.Columns[i]) { // the other side may have the values in another form
 			return nil, false
 		}
 		c := cmp.Or(t.logical, t.schema).Columns[i]
@@ -158,12 +158,12 @@ func (t *table) boundsOf(p plugin.RowSubset) ([]bounds, bool) {
 		if !p.Null && !ordered(t.column.typ) {
 			return nil, false
 		}
-		end := func(text string) (*stored, bool) {
+		end := func(text string) (*storedValue, bool) {
 			if text == "" {
 				return nil, true
 			}
 			v, ok := value(text)
-			return &stored{v}, ok
+			return &storedValue{v}, ok
 		}
 		from, fromValid := end(p.From)
 		to, toValid := end(p.To)
@@ -171,7 +171,7 @@ func (t *table) boundsOf(p plugin.RowSubset) ([]bounds, bool) {
 	}
 	var out []bounds
 	for some := range slices.Chunk(p.Values, valuesPerSplit) {
-		b := bounds{In: make([]stored, len(some))}
+		b := bounds{In: make([]storedValue, len(some))}
 		for i, text := range some {
 			v, ok := value(text)
 			if !ok {

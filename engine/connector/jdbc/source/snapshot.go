@@ -15,8 +15,8 @@ import (
 	"seikan/engine/plugin"
 )
 
-// shared names the snapshot that a split must be read from. It ends with the attempt that took it.
-type shared struct {
+// sharedSnapshot names the snapshot that a split must be read from. It ends with the attempt that took it.
+type sharedSnapshot struct {
 	ID      string `json:"id,omitempty"`
 	Attempt int64  `json:"attempt"`
 }
@@ -36,20 +36,20 @@ func canShare(d dialect.Dialect, c connection.Config, opts *option.Values, paral
 var errSnapshotGone = retry.Permanent(errors.New("the job was interrupted, and the snapshot that it read (consistent_snapshot) has ended; submit the job again, " +
 	"or restore it with consistent_snapshot = false to read the rest as it is now"))
 
-// joined checks that a split can be read, and returns the snapshot to read it from, if any.
-func (r *reader) joined(split plugin.Split) (*shared, error) {
+// snapshotOf checks that a split can be read, and returns the snapshot to read it from, if any.
+func (r *reader) snapshotOf(split plugin.Split) (*sharedSnapshot, error) {
 	var b bounds
 	if err := json.Unmarshal(split.Data, &b); err != nil {
 		return nil, retry.Permanent(fmt.Errorf("bounds of split %s: %w", split.ID, err))
 	}
 	switch {
-	case r.s.snapshot && (b.Shared == nil || b.Shared.Attempt != r.task.Attempt):
+	case r.source.snapshot && (b.Shared == nil || b.Shared.Attempt != r.task.Attempt):
 		return nil, errSnapshotGone
-	case r.s.snapshot:
+	case r.source.snapshot:
 		return b.Shared, nil
 	case b.Pages != nil:
 		return nil, retry.Permanent(fmt.Errorf("table %s has no key, so the rest of it can be read only from the snapshot that has ended (consistent_snapshot); submit the job again", split.Table))
-	case r.s.preferred != nil:
+	case r.source.preferred != nil:
 		return b.Shared, nil
 	}
 	return nil, nil
@@ -64,8 +64,8 @@ type snapshotSession struct {
 	busy   sync.Mutex // held while a split is read
 }
 
-// takeSeat joins the snapshot in the background, because joining waits for the other readers.
-func (r *reader) takeSeat(ctx context.Context, d dialect.SnapshotSharer) *snapshotSession {
+// joinSnapshot joins the snapshot in the background, because joining waits for the other readers.
+func (r *reader) joinSnapshot(ctx context.Context, d dialect.SnapshotSharer) *snapshotSession {
 	out := &snapshotSession{ready: make(chan struct{})}
 	ctx, out.cancel = context.WithCancel(context.WithoutCancel(ctx))
 	go func() {
@@ -107,26 +107,26 @@ func (s *snapshotSession) close() error {
 
 // connection returns the session for a split. The caller must call end, and say whether the session is clean.
 func (s *splitReader) connection(ctx context.Context) (conn *sql.Conn, end func(clean bool) error, err error) {
-	if s.r.seat != nil {
-		return s.r.seat.acquire(ctx)
+	if s.reader.snapshotSession != nil {
+		return s.reader.snapshotSession.acquire(ctx)
 	}
-	if s.r.s.preferred != nil {
+	if s.reader.source.preferred != nil {
 		if conn, end := s.preferredConnection(ctx); conn != nil {
 			return conn, end, nil
 		}
 	}
-	connecting, cancel := context.WithTimeout(ctx, s.r.s.c.Timeout)
+	connecting, cancel := context.WithTimeout(ctx, s.reader.source.config.Timeout)
 	defer cancel()
-	if conn, err = s.r.db.Resource.Session(connecting, s.r.s.c.OnServer()); err != nil {
-		return nil, nil, dialect.Annotate(s.r.s.d, err, "", "connecting to %s", s.r.s.c.Shown())
+	if conn, err = s.reader.db.Resource.Session(connecting, s.reader.source.config.OnServer()); err != nil {
+		return nil, nil, dialect.Annotate(s.reader.source.dialect, err, "", "connecting to %s", s.reader.source.config.Shown())
 	}
 	switch {
-	case s.r.s.begin != nil:
-		err = s.enter(ctx, conn)
-	case !s.r.s.snapshot:
+	case s.reader.source.begin != nil:
+		err = s.beginCapture(ctx, conn)
+	case !s.reader.source.snapshot:
 		return conn, func(clean bool) error { return connection.Release(conn, clean) }, nil
 	default:
-		err = s.r.s.d.(dialect.SnapshotSharer).Join(ctx, conn, s.shared.ID, s.r.task)
+		err = s.reader.source.dialect.(dialect.SnapshotSharer).Join(ctx, conn, s.shared.ID, s.reader.task)
 	}
 	if err != nil {
 		return nil, nil, errors.Join(err, connection.Release(conn, false))

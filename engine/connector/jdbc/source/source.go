@@ -17,11 +17,11 @@ import (
 
 // Source reads the tables and queries of one source block.
 type Source struct {
-	d      dialect.Dialect
-	c      connection.Config
-	tables []*table
-	byName map[string]int // positions in tables; a copy of the source with other tables may have stale ones
-	how    splitting
+	dialect   dialect.Dialect
+	config    connection.Config
+	tables    []*table
+	byName    map[string]int // positions in tables; a copy of the source with other tables may have stale ones
+	splitting splitting
 
 	timeUnit string // of integers in date and time columns
 
@@ -56,13 +56,13 @@ func New(ctx context.Context, job plugin.Job, opts *option.Values) (plugin.Sourc
 	if err != nil {
 		return nil, connection.Blame(opts, "url", err)
 	}
-	s := &Source{d: d, c: c, how: splittingOf(opts), snapshot: snapshot && job.ID != ""} // a check reads only a few rows
-	s.how.parallelism = int64(max(job.Parallelism, 1))
+	s := &Source{dialect: d, config: c, splitting: splittingOf(opts), snapshot: snapshot && job.ID != ""} // a check reads only a few rows
+	s.splitting.parallelism = int64(max(job.Parallelism, 1))
 	err = s.describe(ctx, conn, job, opts)
-	if err = errors.Join(err, connection.Release(conn, err == nil && !s.ownQuery()), db.Close()); err != nil {
+	if err = errors.Join(err, connection.Release(conn, err == nil && !s.hasOwnQuery()), db.Close()); err != nil {
 		return nil, err
 	}
-	if opts.Bool("prefer_snapshot") && s.ownQuery() {
+	if opts.Bool("prefer_snapshot") && s.hasOwnQuery() {
 		opts.Ignore("prefer_snapshot", "it applies to whole tables, not to query or where_condition")
 	}
 	if opts.Bool("prefer_snapshot") && job.ID != "" && s.prefersSnapshot() {
@@ -73,7 +73,7 @@ func New(ctx context.Context, job plugin.Job, opts *option.Values) (plugin.Sourc
 
 // describe finds the tables and decides with which types their columns are read.
 func (s *Source) describe(ctx context.Context, conn *sql.Conn, job plugin.Job, opts *option.Values) (err error) {
-	if s.tables, err = tablesOf(ctx, conn, s.d, s.c, opts); err != nil {
+	if s.tables, err = tablesOf(ctx, conn, s.dialect, s.config, opts); err != nil {
 		return err
 	}
 	if err := s.leaveOutNewTables(ctx, job); err != nil {
@@ -101,7 +101,7 @@ func (s *Source) Tables() []*record.Schema {
 // Traits reports the source as Replayable if every table is read in a total order. A query without a key has no
 // order: sorting its whole result could cost more than reading it. A snapshot ends with the attempt, so nothing is read from it twice.
 func (s *Source) Traits() plugin.SourceTraits {
-	out := plugin.SourceTraits{Replayable: true, Stored: true, Varies: true, NodeBound: plugin.NodeAffinity{Reason: s.d.NodeBound(s.c.Endpoint)}}
+	out := plugin.SourceTraits{Replayable: true, Stored: true, Varies: true, NodeBound: plugin.NodeAffinity{Reason: s.dialect.NodeBound(s.config.Endpoint)}}
 	for _, t := range s.tables {
 		out.OnlyNew = out.OnlyNew || t.onlyNew
 		if _, total := t.order(); !total && !s.snapshot {
@@ -111,8 +111,8 @@ func (s *Source) Traits() plugin.SourceTraits {
 	return out
 }
 
-// ownQuery reports whether the job has its own SQL.
-func (s *Source) ownQuery() bool {
+// hasOwnQuery reports whether the job has its own SQL.
+func (s *Source) hasOwnQuery() bool {
 	return slices.ContainsFunc(s.tables, func(t *table) bool { return t.hasOwnQuery })
 }
 

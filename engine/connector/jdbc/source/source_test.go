@@ -366,8 +366,8 @@ func TestRowsWithEqualKeysAreOrderedByAllColumns(t *testing.T) {
 		"query = \"select k, v from t\"":                        `tmp`,
 	} {
 		s := mustSource(t, path, text).(*Source)
-		r := &splitReader{r: &reader{s: s}, t: s.tables[0], split: plugin.Split{Data: []byte("{}")}}
-		r.order, _ = r.t.order()
+		r := &splitReader{reader: &reader{source: s}, table: s.tables[0], split: plugin.Split{Data: []byte("{}")}}
+		r.order, _ = r.table.order()
 		statement, _, _, err := r.statement()
 		if err != nil || !strings.HasSuffix(statement, want) {
 			t.Errorf("%s: %s does not end in %s (%v)", text, statement, want, err)

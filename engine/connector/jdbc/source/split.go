@@ -15,13 +15,13 @@ import (
 	"seikan/engine/record"
 )
 
-// stored is a database value that is saved in splits and positions: nil, int64, float64, bool, string or []byte.
-type stored struct{ v driver.Value }
+// storedValue is a database value that is saved in splits and positions: nil, int64, float64, bool, string or []byte.
+type storedValue struct{ v driver.Value }
 
-func (s stored) isNull() bool { return s.v == nil }
+func (s storedValue) isNull() bool { return s.v == nil }
 
 // MarshalJSON preserves the type of the value and all digits.
-func (s stored) MarshalJSON() ([]byte, error) {
+func (s storedValue) MarshalJSON() ([]byte, error) {
 	switch x := s.v.(type) {
 	case nil:
 		return []byte("null"), nil
@@ -40,7 +40,7 @@ func (s stored) MarshalJSON() ([]byte, error) {
 }
 
 // UnmarshalJSON reads the output of MarshalJSON.
-func (s *stored) UnmarshalJSON(text []byte) error {
+func (s *storedValue) UnmarshalJSON(text []byte) error {
 	var parts []string
 	err := json.Unmarshal(text, &parts)
 	if err != nil || parts == nil {
@@ -73,27 +73,29 @@ func (s *stored) UnmarshalJSON(text []byte) error {
 // bounds selects the rows of a split: those with From <= column < To (or <= To, if UpTo is set), those whose column
 // is null, or those whose column hashes to Part of Parts, or those in some pages. The zero bounds select all rows.
 type bounds struct {
-	From  *stored  `json:"from,omitempty"`
-	Above bool     `json:"above,omitempty"` // without the rows that have the value From
-	To    *stored  `json:"to,omitempty"`
-	UpTo  bool     `json:"upto,omitempty"`
-	Null  bool     `json:"null,omitempty"`
-	In    []stored `json:"in,omitempty"` // the values, see Source.Select
-	Part  int      `json:"part,omitempty"`
-	Parts int      `json:"parts,omitempty"`
+	From  *storedValue  `json:"from,omitempty"`
+	Above bool          `json:"above,omitempty"` // without the rows that have the value From
+	To    *storedValue  `json:"to,omitempty"`
+	UpTo  bool          `json:"upto,omitempty"`
+	Null  bool          `json:"null,omitempty"`
+	In    []storedValue `json:"in,omitempty"` // the values, see Source.Select
+	Part  int           `json:"part,omitempty"`
+	Parts int           `json:"parts,omitempty"`
 	// Pages are the first page of the table and the one after the last, or 0 for the end. Rows stay there only within a snapshot.
-	Pages  *[2]int64 `json:"pages,omitempty"`
-	Shared *shared   `json:"shared,omitempty"`
+	Pages  *[2]int64       `json:"pages,omitempty"`
+	Shared *sharedSnapshot `json:"shared,omitempty"`
 }
 
-func between(from, to driver.Value) bounds { return bounds{From: keep(from), To: keep(to)} }
+func between(from, to driver.Value) bounds {
+	return bounds{From: storedOrNil(from), To: storedOrNil(to)}
+}
 
-// keep returns v in the form to be stored, or nil if there is no value.
-func keep(v driver.Value) *stored {
+// storedOrNil returns v in the form to be stored, or nil if there is no value.
+func storedOrNil(v driver.Value) *storedValue {
 	if v == nil {
 		return nil
 	}
-	return &stored{v}
+	return &storedValue{v}
 }
 
 // equal compares two values of one column.
@@ -108,7 +110,7 @@ func equal(a, b driver.Value) bool {
 // where returns the condition for b on column c, or "" for all rows, and its arguments.
 func (b bounds) where(d dialect.Dialect, column string, c record.Column, first int) (string, []any) {
 	var args []any
-	arg := func(s *stored) string {
+	arg := func(s *storedValue) string {
 		args = append(args, s.v)
 		return d.Compared(first+len(args)-1, c)
 	}
@@ -151,7 +153,7 @@ func (b bounds) where(d dialect.Dialect, column string, c record.Column, first i
 
 // splits turns bounds into splits. The ID contains a hash of the bounds, so if the data has changed and is planned
 // again, a split never inherits the progress of one with other rows. first is the number of the first one.
-func (t *table) splits(all []bounds, rows int64, first int, from *shared) ([]plugin.Split, error) {
+func (t *table) splits(all []bounds, rows int64, first int, from *sharedSnapshot) ([]plugin.Split, error) {
 	out := make([]plugin.Split, len(all))
 	for i, b := range all {
 		data, err := json.Marshal(b)

@@ -18,7 +18,7 @@ const spareRows = 100
 
 // statement returns the SELECT for the rest of the split, and the rows to skip in its result.
 func (s *splitReader) statement() (text string, args []any, skip rowSkipper, err error) {
-	d, t := s.r.s.d, s.t
+	d, t := s.reader.source.dialect, s.table
 	var b bounds
 	if err := json.Unmarshal(s.split.Data, &b); err != nil {
 		return "", nil, skip, retry.Permanent(fmt.Errorf("bounds of split %s: %w", s.split.ID, err))
@@ -47,7 +47,7 @@ func (s *splitReader) statement() (text string, args []any, skip rowSkipper, err
 	if len(conditions) > 0 {
 		text += " WHERE " + strings.Join(conditions, " AND ")
 	}
-	previewRows := s.r.task.First
+	previewRows := s.reader.task.First
 	sorts := previewRows == 0 || t.unique && !t.hasOwnQuery // a preview must not sort the whole result
 	if terms := s.orderTerms(); len(terms) > 0 && sorts {
 		text += " ORDER BY " + strings.Join(terms, ", ")
@@ -59,12 +59,12 @@ func (s *splitReader) statement() (text string, args []any, skip rowSkipper, err
 }
 
 // column returns the expression for a column of the table.
-func (s *splitReader) column(name string) string { return "tmp." + s.r.s.d.Quote(name) }
+func (s *splitReader) column(name string) string { return "tmp." + s.reader.source.dialect.Quote(name) }
 
 // selectList returns the columns of the table, followed by the order columns that are hidden or are read with another type:
 // positions have keys in the form of their logical types. It sets the index of each such column in s.order.
 func (s *splitReader) selectList() []string {
-	d, t := s.r.s.d, s.t
+	d, t := s.reader.source.dialect, s.table
 	columns := make([]string, 0, len(t.schema.Columns)+1)
 	for _, c := range t.schema.Columns {
 		columns = append(columns, d.Selected(s.column(c.Name), c)+" AS "+d.Quote(c.Name))
@@ -74,7 +74,7 @@ func (s *splitReader) selectList() []string {
 			continue
 		}
 		expr := d.Selected(s.column(o.name), t.columnOf(o))
-		if s.r.s.c.Bridged { // a subquery, as in First, needs distinct names
+		if s.reader.source.config.Bridged { // a subquery, as in First, needs distinct names
 			expr += fmt.Sprint(" AS seikan_key", i)
 		}
 		s.order[i].index = len(columns)
@@ -85,18 +85,18 @@ func (s *splitReader) selectList() []string {
 
 // within returns the condition for the bounds of the split, or "" for all rows, and its arguments.
 func (s *splitReader) within(b bounds) (string, []any) {
-	switch t := s.t; {
+	switch t := s.table; {
 	case t.column != nil:
-		return b.where(s.r.s.d, s.column(t.column.name), t.columnOf(*t.column), 1)
+		return b.where(s.reader.source.dialect, s.column(t.column.name), t.columnOf(*t.column), 1)
 	case b.Pages != nil:
-		return b.where(s.r.s.d, "", record.Column{}, 1)
+		return b.where(s.reader.source.dialect, "", record.Column{}, 1)
 	}
 	return "", nil
 }
 
 // orderTerms returns the terms of the ORDER BY clause, if any.
 func (s *splitReader) orderTerms() []string {
-	d, t := s.r.s.d, s.t
+	d, t := s.reader.source.dialect, s.table
 	if s.sorted || t.unsortable || len(s.order) == 0 {
 		return nil
 	}
@@ -114,7 +114,7 @@ func (s *splitReader) orderTerms() []string {
 			terms = append(terms, d.Ascending(s.column(c.Name), c, c.Type.Kind == record.String))
 		}
 	}
-	if !s.r.s.c.Bridged {
+	if !s.reader.source.config.Bridged {
 		return terms
 	}
 	var distinct []string // SQL Server refuses a column twice
@@ -138,14 +138,14 @@ func (s *splitReader) after(first int) (text string, args []any, skip rowSkipper
 		return "", nil, skip, retry.Permanent(fmt.Errorf("position of split %s: %w", s.split.ID, err))
 	}
 	switch {
-	case s.t.checksummed && p.Key == nil:
+	case s.table.checksummed && p.Key == nil:
 		return "", nil, rowSkipper{rows: at.Rows, sum: &p.Sum}, nil
 	case s.sorted && len(p.Last) == len(s.order):
 		return "", nil, rowSkipper{rows: at.Rows, last: p.Last}, nil
 	case len(p.Key) != len(s.order):
 		return "", nil, skip, retry.Permanent(fmt.Errorf("position of split %s has %d key columns, the table's order %d; the table's key has changed",
 			s.split.ID, len(p.Key), len(s.order)))
-	case slices.ContainsFunc(p.Key, stored.isNull): // comparisons with null are never true
+	case slices.ContainsFunc(p.Key, storedValue.isNull): // comparisons with null are never true
 		return "", nil, rowSkipper{rows: at.Rows}, nil
 	}
 	skip.same = p.Same
@@ -155,7 +155,7 @@ func (s *splitReader) after(first int) (text string, args []any, skip rowSkipper
 	switch {
 	case len(skip.key) == 1:
 		text, args = s.fromValue(skip.key[0], first)
-	case len(skip.key) > 1 && !s.r.s.d.Traits().RowComparisons:
+	case len(skip.key) > 1 && !s.reader.source.dialect.Traits().RowComparisons:
 		text, args = s.fromRowByColumns(skip.key, first)
 	default:
 		text, args = s.fromRow(skip.key, first)
@@ -165,11 +165,11 @@ func (s *splitReader) after(first int) (text string, args []any, skip rowSkipper
 
 // fromValue returns the condition a >= 1 for an order of one column.
 func (s *splitReader) fromValue(v driver.Value, first int) (text string, args []any) {
-	d, o := s.r.s.d, s.order[0]
+	d, o := s.reader.source.dialect, s.order[0]
 	column := s.column(o.name)
-	text = column + " >= " + d.Compared(first, s.t.columnOf(o))
+	text = column + " >= " + d.Compared(first, s.table.columnOf(o))
 	collator, collates := d.(dialect.Collator)
-	if !collates || o.typ.Kind != record.String || s.t.unique {
+	if !collates || o.typ.Kind != record.String || s.table.unique {
 		return text, []any{v}
 	}
 	// Texts that the collation takes for equal are in their exact order.
@@ -180,10 +180,10 @@ func (s *splitReader) fromValue(v driver.Value, first int) (text string, args []
 
 // fromRow returns the condition (a, b) >= (1, 2).
 func (s *splitReader) fromRow(key []driver.Value, first int) (text string, args []any) {
-	d := s.r.s.d
+	d := s.reader.source.dialect
 	var columns, parameters []string
 	for i, v := range key {
-		name, c := s.column(s.order[i].name), s.t.columnOf(s.order[i])
+		name, c := s.column(s.order[i].name), s.table.columnOf(s.order[i])
 		if i == 0 { // MySQL uses an index only for the comparison of a single column
 			text = name + " >= " + d.Compared(first, c) + " AND "
 			args = append(args, v)
@@ -197,9 +197,9 @@ func (s *splitReader) fromRow(key []driver.Value, first int) (text string, args 
 
 // fromRowByColumns is fromRow with comparisons of single columns.
 func (s *splitReader) fromRowByColumns(key []driver.Value, first int) (text string, args []any) {
-	d := s.r.s.d
+	d := s.reader.source.dialect
 	for i, v := range key {
-		name, c := s.column(s.order[i].name), s.t.columnOf(s.order[i])
+		name, c := s.column(s.order[i].name), s.table.columnOf(s.order[i])
 		text += name + " >= " + d.Compared(first+len(args), c)
 		args = append(args, v)
 		if i < len(key)-1 {

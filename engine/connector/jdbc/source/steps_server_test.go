@@ -21,7 +21,7 @@ func TestRangesOfScatteredRowsAreLarge(t *testing.T) {
 	defer conn.Close()
 	for column, want := range map[string]int64{"id": 100000, "code": 500000} {
 		s := mustSource(t, db, "table_path = t\n partition_column = "+column).(*Source)
-		p := planner{d: postgres.New(&jdbcurl.Target{Product: jdbcurl.PostgreSQL}), conn: conn, t: s.tables[0], how: splitting{parallelism: 2}}
+		p := planner{dialect: postgres.New(&jdbcurl.Target{Product: jdbcurl.PostgreSQL}), conn: conn, table: s.tables[0], options: splitting{parallelism: 2}}
 		if size, err := p.size(t.Context(), 1000000); err != nil || size != want {
 			t.Errorf("ranges by %s have %d rows, want %d (%v)", column, size, want, err)
 		}

@@ -43,10 +43,10 @@ type table struct {
 
 	column       *orderColumn // the split column, or nil
 	nullable     bool         // column may be null
-	fixed        bool         // split into a fixed number of ranges
+	fixedParts   bool         // split into a fixed number of ranges
 	parts        int
 	lower, upper string // limits from the job file
-	counted      bool   // count the rows instead of using statistics
+	countsRows   bool   // count the rows instead of using statistics
 	hasOwnQuery  bool
 	path         record.TablePath
 	info         *dialect.TableInfo // nil for a query
@@ -114,11 +114,11 @@ func tablesOf(ctx context.Context, conn *sql.Conn, d dialect.Dialect, c connecti
 		if c.Elsewhere(d, t.path.Database) {
 			return nil, block.Problem("table_path", "", "%s is in database %s, but the URL names %s", n.name, t.path.Database, c.Target.Database)
 		}
-		t.fixed = single && block.Given("query") && block.Given("partition_column")
-		if !t.fixed {
+		t.fixedParts = single && block.Given("query") && block.Given("partition_column")
+		if !t.fixedParts {
 			block.Ignore("partition_num", "it applies to a query with partition_column, outside table_list")
 		}
-		t.counted = opts.Bool("use_select_count") || t.hasOwnQuery
+		t.countsRows = opts.Bool("use_select_count") || t.hasOwnQuery
 		_, ordered := t.order()
 		t.matched = block.Bool("use_regex")
 		t.checksummed = opts.Bool("resume_without_key") && !ordered && t.info != nil && !opts.Bool("consistent_snapshot")

@@ -13,12 +13,12 @@ import (
 // readVerbatim gives the columns types that hold all their values, if the rows go to a database of the same kind. The tables are still
 // ordered and divided by their logical types.
 func (s *Source) readVerbatim(targetSystem string) {
-	v, ok := s.d.(dialect.VerbatimReader)
+	v, ok := s.dialect.(dialect.VerbatimReader)
 	if !ok {
 		return
 	}
 	// MySQL must accept its invalid dates as bounds. In the job's own SQL, that mode could change the result.
-	s.c.Verbatim = s.c.Target != nil && s.c.Target.Product.MySQLProtocol() && !s.ownQuery() &&
+	s.config.Verbatim = s.config.Target != nil && s.config.Target.Product.MySQLProtocol() && !s.hasOwnQuery() &&
 		(v.System() == targetSystem || slices.ContainsFunc(s.tables, (*table).orderedByTime))
 	if v.System() != targetSystem {
 		if targetSystem != "" {
@@ -52,18 +52,18 @@ func (s *Source) Logical(name string) (*record.Schema, string) {
 	if err != nil || t.logical == nil || !slices.ContainsFunc(t.schema.Columns, func(c record.Column) bool { return c.Verbatim || c.Numeral != nil }) {
 		return nil, ""
 	}
-	return t.logical, s.d.(dialect.VerbatimReader).System()
+	return t.logical, s.dialect.(dialect.VerbatimReader).System()
 }
 
 // Printer implements plugin.VerbatimSource.
 func (s *Source) Printer(c record.Column) func([]byte, arrow.Array, int) []byte {
-	return dialect.SpecialPrinterOf(s.d, c)
+	return dialect.SpecialPrinterOf(s.dialect, c)
 }
 
 // Literals implements plugin.VerbatimSource.
 func (s *Source) Literals(c record.Column) plugin.Literals {
-	if !dialect.HasLiterals(s.d, c) {
+	if !dialect.HasLiterals(s.dialect, c) {
 		return nil
 	}
-	return s.d.(dialect.DynamicTyper)
+	return s.dialect.(dialect.DynamicTyper)
 }

@@ -26,7 +26,7 @@ func (s *Source) markLocalTimes() {
 	for _, t := range s.tables {
 		for _, schema := range []*record.Schema{t.schema, cmp.Or(t.logged, t.schema)} {
 			for i, c := range schema.Columns {
-				schema.Columns[i].Zone = s.c.LocalZone(c)
+				schema.Columns[i].Zone = s.config.LocalZone(c)
 			}
 		}
 	}
@@ -34,20 +34,20 @@ func (s *Source) markLocalTimes() {
 
 // WithZones implements cdc.ZoneMarker.
 func (c *Capture) WithZones(t *record.Schema) *record.Schema {
-	unmarked := func(column record.Column) bool { return column.Zone == nil && c.c.LocalZone(column) != nil }
+	unmarked := func(column record.Column) bool { return column.Zone == nil && c.config.LocalZone(column) != nil }
 	if !slices.ContainsFunc(t.Columns, unmarked) {
 		return t
 	}
 	columns := slices.Clone(t.Columns)
 	for i, column := range columns {
-		columns[i].Zone = c.c.LocalZone(column)
+		columns[i].Zone = c.config.LocalZone(column)
 	}
 	return t.WithColumns(columns)
 }
 
 // warnOfZone says where the zone of a source's sessions is not exact.
 func (s *Source) warnOfZone(conn *sql.Conn, log *slog.Logger) {
-	if log == nil || s.c.Zone() == nil || !s.c.Target.OwnSQL {
+	if log == nil || s.config.Zone() == nil || !s.config.Target.OwnSQL {
 		return
 	}
 	if reason := dialect.ZoneError(conn); reason != nil {
@@ -55,7 +55,7 @@ func (s *Source) warnOfZone(conn *sql.Conn, log *slog.Logger) {
 		return
 	}
 	for _, t := range s.tables {
-		if t.onlyNew && t.overlap < 3600 && t.columnOf(*t.column).Zone != nil && fit.OffsetVaries(s.c.Zone()) {
+		if t.onlyNew && t.overlap < 3600 && t.columnOf(*t.column).Zone != nil && fit.OffsetVaries(s.config.Zone()) {
 			log.Warn("the server compares incremental_column as a local time, so rows of the hour that repeats when daylight saving time ends can be missed; "+
 				"set incremental_overlap = 3600", "table", t.schema.Table())
 		}

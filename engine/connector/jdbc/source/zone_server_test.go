@@ -22,14 +22,14 @@ func TestMySQLQueriesRunInTheZoneOfTheURL(t *testing.T) {
 
 		// Positions are in UTC, as earlier releases stored them.
 		s := mustSource(t, db+"&serverTimezone=GMT-5", "table_path = t\n where_condition = \"where true\"").(*Source)
-		lease, conn, err := connection.Open(t.Context(), s.d, s.c)
+		lease, conn, err := connection.Open(t.Context(), s.dialect, s.config)
 		if err != nil {
 			t.Fatal(err)
 		}
 		defer lease.Close()
 		defer conn.Close()
 		var next string
-		err = conn.QueryRowContext(t.Context(), "SELECT MIN(at) FROM t WHERE at > "+s.d.Compared(1, s.Tables()[0].Columns[0]), "2026-01-01 03:59:59.999").Scan(&next)
+		err = conn.QueryRowContext(t.Context(), "SELECT MIN(at) FROM t WHERE at > "+s.dialect.Compared(1, s.Tables()[0].Columns[0]), "2026-01-01 03:59:59.999").Scan(&next)
 		if err != nil || next != "2026-01-01 04:00:00.000" {
 			t.Errorf("got %q, %v", next, err)
 		}
