@@ -35,17 +35,14 @@ func probe(ctx context.Context, job plugin.Job, opts *option.Values, search stri
 	if err := c.Check(d, job.Log); err != nil {
 		return found, Blame(opts, "url", err)
 	}
-	if write && isMissingFile(d.File(c.Endpoint)) { // the job will create it
+	if write && c.FileIsMissing(d) { // the job will create it
 		if why := d.Unreachable(c.Endpoint); why != "" {
 			return found, opts.Problem("url", "", "%s", why)
 		}
 		found.System = d.Name() + " (new file)"
 		return found, nil
 	}
-	c.Write = false
-	c.Probe = true
-	c.Pool = nil
-	db, conn, err := Open(ctx, d, c)
+	db, conn, err := Open(ctx, d, c.ForProbe())
 	if err != nil {
 		return found, Blame(opts, "url", err)
 	}
@@ -58,7 +55,17 @@ func probe(ctx context.Context, job plugin.Job, opts *option.Values, search stri
 	return found, nil
 }
 
-func isMissingFile(file string) bool {
+// ForProbe returns the options for a connection of its own that only looks at the database and changes nothing.
+func (c Config) ForProbe() Config {
+	c.Write = false
+	c.Probe = true
+	c.Pool = nil
+	return c
+}
+
+// FileIsMissing reports whether the database is a file that does not exist.
+func (c Config) FileIsMissing(d dialect.Dialect) bool {
+	file := d.File(c.Endpoint)
 	if file == "" {
 		return false
 	}

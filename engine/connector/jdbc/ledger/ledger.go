@@ -49,7 +49,9 @@ func (l *Ledger) tableName(table string) string { return l.fitted(table, 150) }
 
 // fitted returns a text that still differs from others, and is no longer than size if the dialect limits the ledger's key.
 func (l *Ledger) fitted(text string, size int) string {
-	if _, limited := l.d.(dialect.KeyDeclarer); !limited && !dialect.IsBridged(l.d) || len(text) <= size {
+	_, restrictsKeys := l.d.(dialect.KeyDeclarer)
+	limited := restrictsKeys || dialect.IsBridged(l.d)
+	if !limited || len(text) <= size {
 		return text
 	}
 	hash := sha256.Sum256([]byte(text))
@@ -101,7 +103,8 @@ func (l *Ledger) exec(ctx context.Context, conn *sql.Conn, statement string, arg
 // own makes this attempt the owner of the selected rows and returns them by table. It fails if a newer attempt owns one.
 func (l *Ledger) own(ctx context.Context, conn *sql.Conn, split string, selection []any) (map[string]*ledgerRow, error) {
 	where, args := l.where([]any{l.attempt, l.session}, append(slices.Clip(selection), "attempt <=", l.attempt)...)
-	if _, err := l.exec(ctx, conn, fmt.Sprintf("UPDATE %s SET attempt = %s, %s = %s%s", l.d.Quote(l.name), l.d.Parameter(1), l.sessionColumn(), l.d.Parameter(2), where), args...); err != nil {
+	update := fmt.Sprintf("UPDATE %s SET attempt = %s, %s = %s%s", l.d.Quote(l.name), l.d.Parameter(1), l.sessionColumn(), l.d.Parameter(2), where)
+	if _, err := l.exec(ctx, conn, update, args...); err != nil {
 		return nil, err
 	}
 	where, args = l.where(nil, selection...)

@@ -135,11 +135,13 @@ func (p *Positions) advance(s *splitPositions, row *ledgerRow, to record.Positio
 	}
 	if len(s.moved) == 0 {
 		p.changed = append(p.changed, s)
-		s.moved, s.anchor.moved = append(s.moved, s.anchor), true
+		s.moved = append(s.moved, s.anchor)
+		s.anchor.moved = true
 	}
 	row.at = to
 	if !row.moved {
-		s.moved, row.moved = append(s.moved, row), true
+		s.moved = append(s.moved, row)
+		row.moved = true
 	}
 	s.done = s.done || to.Done && row == s.anchor
 }

@@ -121,7 +121,11 @@ func (d server) definitionOf(statement string, n int, parent func([]string) (int
 		out.Indexes = append(out.Indexes, index)
 	}
 	for _, feature := range tableFeature.FindAllString(t.Options, -1) {
-		out.LeftOut = append(out.LeftOut, map[bool]string{true: "partitioning", false: "system versioning"}[feature[0] == 'P'])
+		about := "system versioning"
+		if strings.HasPrefix(feature, "P") {
+			about = "partitioning"
+		}
+		out.LeftOut = append(out.LeftOut, about)
 	}
 	return out
 }

@@ -59,8 +59,10 @@ func (t *mysqlTable) byKey(rows []dialect.Piece, refuse func(b *record.Batch, ro
 		for _, row := range p.Rows {
 			start := len(buf)
 			var err error
+			separator := byte('(')
 			for i, literal := range literals {
-				buf = append(buf, "(,"[min(i, 1)])
+				buf = append(buf, separator)
+				separator = ','
 				if buf, err = literal(buf, p.Batch.Data.Column(t.s.Keys[i]), row); err != nil {
 					buf = buf[:start]
 					refuse(p.Batch, row, fmt.Errorf("column %s: %w", t.s.Columns[t.s.Keys[i]], err))

@@ -253,7 +253,8 @@ func (d family) moments(table *record.Schema, c record.Column, b array.Builder, 
 		}
 		switch {
 		case behavior == jdbcurl.ZeroIsFirst:
-			add([]byte("0001-01-01 00:00:00"[:min(len(text), 19)]))
+			first := []byte("0001-01-01 00:00:00")
+			add(first[:min(len(text), len(first))]) // without the time for a DATE
 			return nil
 		case behavior == jdbcurl.ZeroIsUnset && c.Verbatim && c.Type.Kind == record.TimestampTZ:
 			b.(*array.TimestampBuilder).Append(zeroTimestamp)

@@ -97,45 +97,47 @@ func (s *Table) isKey(name string) bool {
 }
 
 // modification gives a column of the target another type. A column that may have nulls keeps them, since the target may have some.
-func (s *Table) modification(is, c record.Column, key bool) ([]string, error) {
-	c.NotNull = is.NotNull && (c.NotNull || key)
+func (s *Table) modification(stored, c record.Column, key bool) ([]string, error) {
+	c.NotNull = stored.NotNull && (c.NotNull || key)
 	typ, err := s.declared(c, key)
 	if err != nil {
 		return nil, err
 	}
-	sameCollation := dialect.Collate(typ, is.Collation) == dialect.Collate(typ, c.Collation)
-	if s.hasType(is, c, typ, key) && is.NotNull == c.NotNull && sameCollation {
+	sameCollation := dialect.Collate(typ, stored.Collation) == dialect.Collate(typ, c.Collation)
+	if s.hasType(stored, c, typ, key) && stored.NotNull == c.NotNull && sameCollation {
 		return nil, nil
 	}
-	c.Comment = cmp.Or(c.Comment, is.Comment)
-	if from, to := is.Type.Kind, c.Type.Kind; c.Default == nil && (from == to || to == record.String || from.Numeric() && to.Numeric()) { // else it may not fit
-		c.Default = is.Default
+	c.Comment = cmp.Or(c.Comment, stored.Comment)
+	from, to := stored.Type.Kind, c.Type.Kind
+	defaultFits := from == to || to == record.String || from.Numeric() && to.Numeric()
+	if c.Default == nil && defaultFits {
+		c.Default = stored.Default
 	}
 	table := s.Dialect.Table(s.Path)
-	statements := []string{s.Dialect.Retype(table, is, c, typ)}
-	if d, ok := s.Dialect.(dialect.Bridged); ok && is.NotNull && !c.NotNull {
+	statements := []string{s.Dialect.Retype(table, stored, c, typ)}
+	if d, ok := s.Dialect.(dialect.Bridged); ok && stored.NotNull && !c.NotNull {
 		statements = append(statements, d.AllowNull(table, c.Name))
 	}
 	return slices.DeleteFunc(statements, func(text string) bool { return text == "" }), nil
 }
 
 // hasType reports whether a column of the target has the type typ, which was declared for c.
-func (s *Table) hasType(is, c record.Column, typ string, key bool) bool {
+func (s *Table) hasType(stored, c record.Column, typ string, key bool) bool {
 	if c.Verbatim && c.Sink != "" {
-		return is.Source == c.Source && is.Native == c.Native
+		return stored.Source == c.Source && stored.Native == c.Native
 	}
-	if is.Source == "longtext" && is.Collation == "utf8mb4_bin" { // MariaDB's catalog shows JSON like this, and only a new definition removes its check
+	if stored.Source == "longtext" && stored.Collation == "utf8mb4_bin" { // MariaDB's catalog shows JSON like this, and only a new definition removes its check
 		return false
 	}
 	declares := func(c record.Column) bool {
 		own, err := s.declared(c, key)
 		return err == nil && strings.EqualFold(own, typ)
 	}
-	if declares(is) {
+	if declares(stored) {
 		return true
 	}
 	// The catalog may spell typ differently. But several types of a database have one engine type, such as CHAR, JSON and TEXT.
-	plain := is
+	plain := stored
 	plain.Source = ""
-	return c.Source == "" && !strings.HasPrefix(is.Source, "json") && declares(plain)
+	return c.Source == "" && !strings.HasPrefix(stored.Source, "json") && declares(plain)
 }

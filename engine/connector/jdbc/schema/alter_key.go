@@ -1,6 +1,7 @@
 package schema
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"fmt"
@@ -37,8 +38,11 @@ func (s *Table) uniqueOn(table *record.Schema, input []string) (names []string) 
 // DropUniqueKeys drops the unique keys that the input no longer has, unless rows are written by them.
 func (s *Table) DropUniqueKeys(ctx context.Context, conn *sql.Conn, change *record.SchemaChange) error {
 	d, ok := s.Dialect.(dialect.KeyChanger)
+	if !ok {
+		return nil
+	}
 	for _, c := range change.Changes {
-		if !ok || c.Kind != record.DropUnique || s.sameKey(s.Names(s.Keys), c.Columns) {
+		if c.Kind != record.DropUnique || s.sameKey(s.Names(s.Keys), c.Columns) {
 			continue
 		}
 		table, err := s.definition(ctx, conn)
@@ -54,7 +58,8 @@ func (s *Table) DropUniqueKeys(ctx context.Context, conn *sql.Conn, change *reco
 	return nil
 }
 
-// ChangeKey gives the table the key of s, which describes it after the change. The table must have the new columns. Another writer may do the same at this time.
+// ChangeKey replaces the key of the table by Keys. The receiver describes the table after the change, and the table must
+// already have the new columns. Another writer may do the same at the same time.
 func (s *Table) ChangeKey(ctx context.Context, conn *sql.Conn, change *record.SchemaChange) error {
 	statements, err := s.keyStatements(ctx, conn, change)
 	if err != nil {
@@ -76,13 +81,7 @@ func (s *Table) keyStatements(ctx context.Context, conn *sql.Conn, change *recor
 		return nil, err
 	}
 	key := schemadiff.Key(change.After)
-	var old []string
-	for _, name := range change.Changes[slices.IndexFunc(change.Changes, func(c record.ColumnChange) bool { return c.Kind == record.ChangeKey })].Columns {
-		if renamed := schemadiff.NameAfter(name, change.Changes); renamed != "" {
-			name = renamed
-		}
-		old = append(old, name)
-	}
+	old := oldKey(change)
 	if s.sameKey(schemadiff.Key(table), key) || len(s.Keys) == 0 {
 		return nil, nil
 	}
@@ -95,9 +94,9 @@ func (s *Table) keyStatements(ctx context.Context, conn *sql.Conn, change *recor
 	if err != nil {
 		return nil, err
 	}
-	for _, k := range s.Keys { // not every type or collation suits a key
-		c := s.Input.Columns[k]
-		if _, restricts := s.Dialect.(dialect.KeyDeclarer); restricts {
+	if _, restricts := s.Dialect.(dialect.KeyDeclarer); restricts { // not every type or collation suits a key
+		for _, k := range s.Keys {
+			c := s.Input.Columns[k]
 			statements, err := s.Alterations(table, record.ColumnChange{Kind: record.ModifyColumn, OldName: c.Name, Column: c}, known)
 			if err != nil {
 				return nil, retry.Permanent(err)
@@ -106,13 +105,14 @@ func (s *Table) keyStatements(ctx context.Context, conn *sql.Conn, change *recor
 		}
 	}
 	columns := dialect.QuoteAll(s.Dialect, s.Names(s.Keys))
-	if table.PrimaryKey != nil && !s.sameKey(table.PrimaryKey.Columns, old) && len(s.uniqueOn(table, old))+len(s.uniqueOn(table, key)) > 0 && old != nil {
-		// The target has a primary key of its own.
-		if s.uniqueOn(table, key) == nil {
+	oldIndexes, newIndexes := s.uniqueOn(table, old), s.uniqueOn(table, key)
+	hasOwnPrimaryKey := old != nil && table.PrimaryKey != nil && !s.sameKey(table.PrimaryKey.Columns, old)
+	if hasOwnPrimaryKey && (oldIndexes != nil || newIndexes != nil) { // rows are written by a unique index
+		if newIndexes == nil {
 			name := dialect.IndexName(s.Dialect, s.Path.Table, strings.Join(s.Names(s.Keys), "_"))
 			out = append(out, "CREATE UNIQUE INDEX "+s.Dialect.Quote(name)+" ON "+s.Dialect.Table(s.Path)+" ("+strings.Join(columns, ", ")+")")
 		}
-		for _, name := range s.uniqueOn(table, old) {
+		for _, name := range oldIndexes {
 			out = append(out, d.DropUnique(s.Path, name)...)
 		}
 		return out, nil
@@ -126,4 +126,13 @@ func (s *Table) keyStatements(ctx context.Context, conn *sql.Conn, change *recor
 		return nil, cannot
 	}
 	return append(out, statement), nil
+}
+
+// oldKey returns the columns of the key before a change that has a record.ChangeKey, by their names after it.
+func oldKey(change *record.SchemaChange) (names []string) {
+	at := slices.IndexFunc(change.Changes, func(c record.ColumnChange) bool { return c.Kind == record.ChangeKey })
+	for _, name := range change.Changes[at].Columns {
+		names = append(names, cmp.Or(schemadiff.NameAfter(name, change.Changes), name))
+	}
+	return names
 }

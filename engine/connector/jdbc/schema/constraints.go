@@ -46,7 +46,7 @@ func (c *Completion) Run(ctx context.Context) (plugin.SkippedObjects, error) {
 		if !isListed {
 			continue
 		}
-		g := &design{s: s, defined: c.Definitions, leftOut: c.Definitions.of(s).LeftOut}
+		g := &design{table: s, defined: c.Definitions, leftOut: c.Definitions.of(s).LeftOut}
 		if c.hasAdditions(s) { // which saves a query for each plain table
 			quiet := *s
 			quiet.Log = nil // it has warned when it created the table
@@ -55,7 +55,8 @@ func (c *Completion) Run(ctx context.Context) (plugin.SkippedObjects, error) {
 			}
 		}
 		g.leftOut = slices.Concat(g.leftOut, refused)
-		created, c.designs = append(created, s), append(c.designs, g)
+		created = append(created, s)
+		c.designs = append(c.designs, g)
 	}
 	if n := len(c.Tables) - len(created); n > 0 {
 		c.Log.Info("tables that existed keep their own defaults, indexes and constraints", "tables", n)
@@ -101,12 +102,12 @@ func (c *Completion) add(ctx context.Context) (leftOut []string, err error) {
 		if err := g.add(ctx, c.Conn, g.constraints); err != nil {
 			return nil, err
 		}
-		refused, err := createObjects(ctx, c.Conn, d, g.after, d.Table(g.s.Path))
+		refused, err := createObjects(ctx, c.Conn, d, g.after, d.Table(g.table.Path))
 		if err != nil {
 			return nil, err
 		}
 		for _, about := range append(g.leftOut, refused...) {
-			leftOut = append(leftOut, "table "+g.s.Path.String()+": "+about)
+			leftOut = append(leftOut, "table "+g.table.Path.String()+": "+about)
 		}
 	}
 	var objects []dialect.Object
@@ -131,11 +132,16 @@ func (c *Completion) addIndexes(ctx context.Context) error {
 	waiting := slices.DeleteFunc(slices.Clone(c.designs), func(g *design) bool { return len(g.indexes) == 0 })
 	group, ctx := errgroup.WithContext(ctx)
 	var taken atomic.Int64
-	work := func(conn *sql.Conn) (err error) {
-		for i := int(taken.Add(1)); i <= len(waiting) && err == nil; i = int(taken.Add(1)) {
-			err = waiting[i-1].add(ctx, conn, waiting[i-1].indexes)
+	work := func(conn *sql.Conn) error {
+		for {
+			next := int(taken.Add(1)) - 1
+			if next >= len(waiting) {
+				return nil
+			}
+			if err := waiting[next].add(ctx, conn, waiting[next].indexes); err != nil {
+				return err
+			}
 		}
-		return err
 	}
 	group.Go(func() error { return work(c.Conn) })
 	for i := 1; i < min(c.Parallelism, len(waiting)) && c.Connection.Target != nil; i++ {
@@ -154,9 +160,16 @@ func (c *Completion) addIndexes(ctx context.Context) error {
 // add adds indexes or constraints to the table, and notes those that the database refuses. It tries one statement first, because each
 // one may read or rewrite the whole table.
 func (g *design) add(ctx context.Context, conn *sql.Conn, additions []addition) error {
+	if err := g.addAll(ctx, conn, additions); err != nil {
+		return fmt.Errorf("table %s: %w", g.table.Path, err)
+	}
+	return nil
+}
+
+func (g *design) addAll(ctx context.Context, conn *sql.Conn, additions []addition) error {
 	additions, err := g.withoutSubstituted(ctx, conn, additions)
 	if err != nil {
-		return fmt.Errorf("table %s: %w", g.s.Path, err)
+		return err
 	}
 	var together []string
 	for _, a := range additions {
@@ -169,7 +182,7 @@ func (g *design) add(ctx context.Context, conn *sql.Conn, additions []addition) 
 		reason, err := g.refusal(ctx, conn, g.statement(addition{constraint: strings.Join(together, ", ADD ")}))
 		done = reason == ""
 		if err != nil {
-			return fmt.Errorf("table %s: %w", g.s.Path, err)
+			return err
 		}
 	}
 	var has map[string]bool
@@ -179,17 +192,17 @@ func (g *design) add(ctx context.Context, conn *sql.Conn, additions []addition) 
 		}
 		reason, err := g.refusal(ctx, conn, g.statement(a))
 		if reason != "" && has == nil {
-			has, err = g.s.namesInTarget(ctx, conn)
+			has, err = g.table.namesInTarget(ctx, conn)
 		}
 		if err != nil {
-			return fmt.Errorf("table %s: %w", g.s.Path, err)
+			return err
 		}
 		if reason == "" || has[a.name] { // an earlier attempt may have added it
 			continue
 		}
 		added, err := g.addSubstitute(ctx, conn, a)
 		if err != nil {
-			return fmt.Errorf("table %s: %w", g.s.Path, err)
+			return err
 		}
 		if !added {
 			g.leftOut = append(g.leftOut, a.about+": "+reason)
@@ -203,12 +216,12 @@ func (g *design) statement(a addition) string {
 	if a.constraint == "" {
 		return a.statement
 	}
-	return "ALTER TABLE " + g.s.Dialect.Table(g.s.Path) + " ADD " + a.constraint
+	return "ALTER TABLE " + g.table.Dialect.Table(g.table.Path) + " ADD " + a.constraint
 }
 
 // refusal is the function refusal for a statement that may run in a transaction, which PostgreSQL aborts after any error.
 func (g *design) refusal(ctx context.Context, conn *sql.Conn, statement string) (string, error) {
-	d := g.s.Dialect
+	d := g.table.Dialect
 	if !g.creating || !d.Traits().TransactionalDDL {
 		return refusal(ctx, conn, d, statement)
 	}

@@ -9,8 +9,6 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
-	"seikan/engine/foundation/retry"
-	"seikan/engine/record"
 )
 
 // CreateStatements returns the statements that create the target table and its indexes on this server.
@@ -53,80 +51,115 @@ func (s *Table) createStatements(ctx context.Context, conn *sql.Conn, layout *di
 	return out, err
 }
 
+// mergedParts are the parts of a design by their place in CREATE TABLE.
+type mergedParts struct {
+	key, keyIndex, keyOption, options string
+
+	types, clauses map[int]string // by column
+	lines          []string       // after the columns and keys
+}
+
+func mergeParts(parts []tablePart) mergedParts {
+	m := mergedParts{types: map[int]string{}, clauses: map[int]string{}}
+	for _, p := range parts {
+		m.key = cmp.Or(p.key, m.key)
+		m.keyIndex = cmp.Or(p.keyIndex, m.keyIndex)
+		m.keyOption = cmp.Or(p.keyOption, m.keyOption)
+		m.options = cmp.Or(p.options, m.options)
+		m.types[p.column] = cmp.Or(p.typ, m.types[p.column])
+		m.clauses[p.column] += spaced(p.clause)
+		if p.line != "" {
+			m.lines = append(m.lines, p.line)
+		}
+	}
+	return m
+}
+
 // declare returns the statements that create the target table with a layout and some parts of a design.
 func (s *Table) declare(layout *dialect.Layout, parts []tablePart) []string {
-	var all tablePart
-	var more []string
-	types, clauses := map[int]string{}, map[int]string{}
-	for _, p := range parts {
-		all.key = cmp.Or(p.key, all.key)
-		all.keyIndex = cmp.Or(p.keyIndex, all.keyIndex)
-		all.keyOption = cmp.Or(p.keyOption, all.keyOption)
-		all.options = cmp.Or(p.options, all.options)
-		types[p.column] = cmp.Or(p.typ, types[p.column])
-		clauses[p.column] += spaced(p.clause)
-		if p.line != "" {
-			more = append(more, p.line)
-		}
-	}
-	var lines []string
-	restricted, restricts := s.Dialect.(dialect.KeyDeclarer)
-	for i, c := range s.Input.Columns {
-		typ := cmp.Or(types[i], layout.Columns[i].Type)
-		line := s.Dialect.Quote(s.Columns[i]) + " " + typ + dialect.Collate(typ, layout.Columns[i].Collation) + clauses[i]
-		switch {
-		case c.NotNull || s.NotNull && slices.Contains(s.Keys, i):
-			line += " NOT NULL"
-		case restricts && c.Sink == "" && strings.HasPrefix(strings.ToLower(typ), "timestamp"): // older servers of MySQL would store the current time for null
-			line += " NULL"
-		}
-		if restricts && c.Comment != "" {
-			line += restricted.Comment(c.Comment, false)
-		}
-		lines = append(lines, line)
-	}
-	keys := dialect.QuoteAll(s.Dialect, s.Names(s.Keys))
-	var after []string
+	d, table := s.Dialect, s.Dialect.Table(s.Path)
+	merged := mergeParts(parts)
+	columns := s.columnDefinitions(layout, merged)
+	keys := dialect.QuoteAll(d, s.Names(s.Keys))
+
+	lines := slices.Clone(columns)
+	var after []string // statements that follow CREATE TABLE
 	switch {
-	case all.key != "":
-		lines = append(lines, all.key)
-	case all.keyIndex != "":
-		after = append(after, all.keyIndex)
+	case merged.key != "":
+		lines = append(lines, merged.key)
+	case merged.keyIndex != "":
+		after = append(after, merged.keyIndex)
 	case len(keys) > 0:
 		kind := "UNIQUE ("
 		if s.NotNull {
 			kind = "PRIMARY KEY ("
 		}
-		lines = append(lines, kind+strings.Join(keys, ", ")+spaced(all.keyOption)+")")
+		lines = append(lines, kind+strings.Join(keys, ", ")+spaced(merged.keyOption)+")")
 	}
 	for _, index := range layout.Indexes {
-		kind := "INDEX "
-		name := index.Name
-		list := s.indexColumns(index)
-		if index.Unique {
-			kind = "UNIQUE INDEX "
+		if _, inline := d.(dialect.KeyDeclarer); inline { // a table must not be seen without its keys, and CREATE INDEX would come later
+			name := dialect.Shortened(index.Name, d.Traits().MaxName)
+			lines = append(lines, indexKind(index)+d.Quote(name)+s.indexColumns(index))
+		} else { // index names must be unique within a database
+			after = append(after, s.createIndex(dialect.IndexName(d, s.Path.Table, index.Name), index))
 		}
-		if restricts { // a table must not be seen without its keys, and CREATE INDEX would come later
-			lines = append(lines, kind+s.Dialect.Quote(dialect.Shortened(name, s.Dialect.Traits().MaxName))+list)
-			continue
-		}
-		// Index names must be unique within a database.
-		after = append(after, "CREATE "+kind+s.Dialect.Quote(dialect.IndexName(s.Dialect, s.Path.Table, name))+" ON "+s.Dialect.Table(s.Path)+list)
 	}
-	if d, ok := s.Dialect.(dialect.Commenter); ok {
-		var comments [][2]string
-		for i, c := range s.Input.Columns {
-			if c.Comment != "" {
-				comments = append(comments, [2]string{s.Columns[i], c.Comment})
-			}
-		}
-		after = append(after, d.Comments(s.Dialect.Table(s.Path), s.Input.Comment, comments)...)
-	}
-	usual := append([]string{"CREATE TABLE " + s.Dialect.Table(s.Path) + " (\n  " + strings.Join(append(lines, more...), ",\n  ") + "\n)" + spaced(all.options)}, after...)
-	if d, ok := s.Dialect.(dialect.TableShaper); ok {
-		return d.Shape(dialect.NewTable{Name: s.Dialect.Table(s.Path), Columns: lines[:len(s.Input.Columns)], Key: s.Keys, Keys: keys, Comment: s.Input.Comment, Usual: usual})
+	lines = append(lines, merged.lines...)
+
+	create := "CREATE TABLE " + table + " (\n  " + strings.Join(lines, ",\n  ") + "\n)" + spaced(merged.options)
+	usual := slices.Concat([]string{create}, after, s.commentStatements())
+	if shaper, ok := d.(dialect.TableShaper); ok {
+		return shaper.Shape(dialect.NewTable{Name: table, Columns: columns, Key: s.Keys, Keys: keys, Comment: s.Input.Comment, Usual: usual})
 	}
 	return usual
+}
+
+// columnDefinitions returns the line of each column in CREATE TABLE.
+func (s *Table) columnDefinitions(layout *dialect.Layout, parts mergedParts) []string {
+	declarer, isMySQL := s.Dialect.(dialect.KeyDeclarer)
+	lines := make([]string, len(s.Input.Columns))
+	for i, c := range s.Input.Columns {
+		typ := cmp.Or(parts.types[i], layout.Columns[i].Type)
+		line := s.Dialect.Quote(s.Columns[i]) + " " + typ + dialect.Collate(typ, layout.Columns[i].Collation) + parts.clauses[i]
+		switch {
+		case c.NotNull || s.NotNull && slices.Contains(s.Keys, i):
+			line += " NOT NULL"
+		case isMySQL && c.Sink == "" && strings.HasPrefix(strings.ToLower(typ), "timestamp"):
+			line += " NULL" // older servers would store the current time for null
+		}
+		if isMySQL && c.Comment != "" {
+			line += declarer.Comment(c.Comment, false)
+		}
+		lines[i] = line
+	}
+	return lines
+}
+
+// commentStatements returns the statements that give a new table and its columns their comments.
+func (s *Table) commentStatements() []string {
+	d, ok := s.Dialect.(dialect.Commenter)
+	if !ok {
+		return nil
+	}
+	var comments [][2]string
+	for i, c := range s.Input.Columns {
+		if c.Comment != "" {
+			comments = append(comments, [2]string{s.Columns[i], c.Comment})
+		}
+	}
+	return d.Comments(s.Dialect.Table(s.Path), s.Input.Comment, comments)
+}
+
+// createIndex returns the statement that creates an index under a name.
+func (s *Table) createIndex(name string, index dialect.LayoutIndex) string {
+	return "CREATE " + indexKind(index) + s.Dialect.Quote(name) + " ON " + s.Dialect.Table(s.Path) + s.indexColumns(index)
+}
+
+func indexKind(index dialect.LayoutIndex) string {
+	if index.Unique {
+		return "UNIQUE INDEX "
+	}
+	return "INDEX "
 }
 
 // spaced puts a space before a text, unless that is empty.
@@ -135,127 +168,6 @@ func spaced(text string) string {
 		return ""
 	}
 	return " " + text
-}
-
-// inKey reports whether a column is in the key of the table that the sink creates, or in a unique index.
-func (s *Table) inKey(i int) bool {
-	_, own := s.Dialect.(dialect.TableShaper)
-	return slices.Contains(s.Keys, i) || slices.Contains(s.linkedColumns, i) || s.CreatesIndexes && !own && slices.ContainsFunc(s.Input.Constraints, func(k record.ConstraintKey) bool {
-		return k.Kind == record.UniqueKey && slices.ContainsFunc(k.Columns, func(c record.KeyColumn) bool { return c.Name == s.Input.Columns[i].Name })
-	})
-}
-
-// withTypesOf returns the sink with input columns whose types this server has.
-func (s *Table) withTypesOf(ctx context.Context, conn *sql.Conn) (*Table, error) {
-	s, err := s.withNativeTypes(ctx, conn)
-	if err != nil {
-		return nil, err
-	}
-	if _, ok := s.Dialect.(dialect.TypeSubstituter); !ok {
-		return s, nil
-	}
-	columns := slices.Clone(s.Input.Columns)
-	for i, c := range columns {
-		if columns[i], err = s.substitute(ctx, conn, c); err != nil {
-			return nil, err
-		}
-	}
-	out := *s
-	out.Input = s.Input.WithColumns(columns)
-	return &out, nil
-}
-
-// substitute returns an input column with a type that this server has.
-func (s *Table) substitute(ctx context.Context, conn *sql.Conn, c record.Column) (record.Column, error) {
-	if d, ok := s.Dialect.(dialect.TypeSubstituter); ok && s.WithoutForeignType(c).Source != "" {
-		return d.Substitute(ctx, conn, s.Path, c)
-	}
-	return c, nil
-}
-
-// loggedLayout is layout with its warnings in the log.
-func (s *Table) loggedLayout(known dialect.Collations) (*dialect.Layout, error) {
-	t, warnings, err := s.layout(known)
-	if s.Log != nil {
-		for _, text := range warnings {
-			s.Log.Warn(text, "table", s.Name())
-		}
-	}
-	return t, err
-}
-
-// layout returns the columns and indexes of the table that the sink creates, and a warning for each key that it lacks.
-func (s *Table) layout(known dialect.Collations) (_ *dialect.Layout, warnings []string, _ error) {
-	t := &dialect.Layout{Key: s.Keys}
-	for i, c := range s.Input.Columns {
-		typ, err := s.columnType(i)
-		if err != nil {
-			return nil, nil, retry.Permanent(fmt.Errorf("table %s: %w", s.Path, err))
-		}
-		column := dialect.LayoutColumn{Type: typ, Fixed: c.Sink != ""}
-		if !column.Fixed {
-			column.Collation = known.Choose(c, s.inKey(i))
-		}
-		t.Columns = append(t.Columns, column)
-	}
-	for n, k := range s.Input.Constraints {
-		index := dialect.LayoutIndex{Name: cmp.Or(k.Name, fmt.Sprintf("key%d", n)), Unique: k.Kind == record.UniqueKey}
-		var columns []int
-		for _, c := range k.Columns {
-			i := s.Input.Index(c.Name)
-			columns = append(columns, i)
-			index.Parts = append(index.Parts, dialect.IndexPart{Column: i, Desc: strings.EqualFold(c.Sort, "DESC")})
-		}
-		switch {
-		case len(columns) == 0 || slices.Contains(columns, -1) || slices.Equal(columns, s.Keys):
-		case k.Kind == record.PrefixKey:
-			warnings = append(warnings, fmt.Sprintf("key %s is not created, because it is on a prefix of (%s); to upsert by these columns, name them in primary_keys",
-				k.Name, strings.Join(s.Names(columns), ", ")))
-		case s.CreatesIndexes && (k.Kind == record.UniqueKey || k.Kind == record.IndexKey):
-			t.Indexes = append(t.Indexes, index)
-		}
-	}
-	if d, ok := s.Dialect.(dialect.TableFitter); ok {
-		warnings = append(warnings, d.Fit(t)...)
-	}
-	return t, append(warnings, s.textNumberWarnings()...), nil
-}
-
-// textNumberWarnings names the decimal columns outside of keys that the sink declares as text.
-func (s *Table) textNumberWarnings() []string {
-	digits := s.Dialect.Traits().NumberDigits
-	if digits == 0 {
-		return nil
-	}
-	var names []string
-	for i, c := range s.Input.Columns {
-		wide := c.Numeral != nil || c.Type.Kind == record.Decimal && c.Type.Precision > digits
-		if wide && c.Sink == "" && !s.inKey(i) {
-			names = append(names, s.Columns[i])
-		}
-	}
-	if names == nil {
-		return nil
-	}
-	return []string{fmt.Sprintf("decimals that may have more than %d digits are stored as text, and compare as text: %s. "+
-		"If their values have fewer digits, create the table with DECIMAL columns first, or set their type with DefineSinkType", digits, dialect.FirstNames(names))}
-}
-
-// columnType returns the type of an input column, regardless of the others.
-func (s *Table) columnType(i int) (string, error) {
-	c := s.Input.Columns[i]
-	restricted, restricts := s.Dialect.(dialect.KeyDeclarer)
-	_, fits := s.Dialect.(dialect.TableFitter)
-	switch {
-	case c.Sink != "":
-		return c.Sink, nil
-	case restricts && !fits && s.inKey(i):
-		return restricted.DeclareKey(c, s.Input.Catalog)
-	case fits && s.inKey(i) && c.Source == "uuid":
-		length := int64(36)
-		c.Length = &length
-	}
-	return s.Dialect.Declare(s.WithoutForeignType(c))
 }
 
 // indexColumns returns the column list of an index, in parentheses.

@@ -14,7 +14,7 @@ import (
 // design says how a created table gets the definition of its source. Making one is a pure function, so that the attempt which completes
 // a table finds the same one as the attempt which has created it.
 type design struct {
-	s       *Table
+	table   *Table
 	defined *Definitions
 	source  dialect.TableDefinition
 	layout  *dialect.Layout
@@ -54,9 +54,16 @@ type addition struct {
 
 const untranslated = ": it cannot be translated"
 
-// newDesign returns the design of a sink whose input has the types of its layout. warnings are those of the layout.
+// newDesign returns the design of a table whose input has the types of its layout. warnings are those of the layout.
 func newDesign(s *Table, defined *Definitions, layout *dialect.Layout, warnings []string) *design {
-	g := &design{s: s, defined: defined, source: defined.of(s), layout: layout, native: defined.native(s), flavor: s.Dialect.(dialect.Definer).Flavor()}
+	g := &design{
+		table:   s,
+		defined: defined,
+		source:  defined.of(s),
+		layout:  layout,
+		native:  defined.native(s),
+		flavor:  s.Dialect.(dialect.Definer).Flavor(),
+	}
 	g.leftOut = slices.Clone(g.source.LeftOut)
 	if g.native {
 		g.after = slices.Clone(g.source.After)
@@ -103,14 +110,15 @@ func (s *Table) targetColumns(names []string) string {
 
 func (g *design) addTableOptions() {
 	t := g.source
-	for _, p := range []tablePart{{about: t.KeyOption, keyOption: t.KeyOption}, {about: t.Options, options: t.Options}} {
-		if p.keyOption+p.options != "" {
-			g.parts = append(g.parts, p)
-		}
+	if t.KeyOption != "" {
+		g.parts = append(g.parts, tablePart{about: t.KeyOption, keyOption: t.KeyOption})
+	}
+	if t.Options != "" {
+		g.parts = append(g.parts, tablePart{about: t.Options, options: t.Options})
 	}
 	for _, index := range t.Indexes { // before the column that needs it
 		if g.created(index) {
-			g.parts = append(g.parts, tablePart{about: "options of key " + index.Name, key: index.Constraint, keyIndex: index.Create.Statement(g.s.Dialect.Table(g.s.Path))})
+			g.parts = append(g.parts, tablePart{about: "options of key " + index.Name, key: index.Constraint, keyIndex: index.Create.Statement(g.table.Dialect.Table(g.table.Path))})
 		} else if index.Early {
 			g.parts = append(g.parts, tablePart{about: "index " + index.Name, line: index.Constraint})
 		}
@@ -118,7 +126,7 @@ func (g *design) addTableOptions() {
 }
 
 func (g *design) addClause(i int, c dialect.ColumnClause) {
-	s, ok := g.s, true
+	s, ok := g.table, true
 	column, typ := s.Input.Columns[i], g.layout.Columns[i].Type
 	p := tablePart{about: fmt.Sprintf("%s of column %s", c.Kind, c.Column), column: i, kind: c.Kind}
 	switch {
@@ -151,7 +159,7 @@ func (g *design) addClause(i int, c dialect.ColumnClause) {
 	}
 	if !ok {
 		g.leftOut = append(g.leftOut, p.about+untranslated)
-	} else if p.clause+p.typ != "" {
+	} else if p.clause != "" || p.typ != "" {
 		g.parts = append(g.parts, p)
 	}
 }
@@ -159,7 +167,7 @@ func (g *design) addClause(i int, c dialect.ColumnClause) {
 // name returns the name of an index or a constraint in the target. Databases differ in where it must be unique, so it keeps the source's
 // name only if nothing else has that. class is the prefix by which it is counted.
 func (g *design) name(class, name, otherwise string) string {
-	limit := g.s.Dialect.Traits().MaxName
+	limit := g.table.Dialect.Traits().MaxName
 	unique := g.defined.names[strings.ToLower(class+name)] == 1 && (limit == 0 || len(name) <= limit)
 	switch {
 	case name == "" || strings.HasPrefix(name, "sqlite_"):
@@ -167,12 +175,12 @@ func (g *design) name(class, name, otherwise string) string {
 	case unique, g.native && g.flavor != sqltext.MySQL:
 		return name
 	}
-	return dialect.IndexName(g.s.Dialect, g.s.Path.Table, name)
+	return dialect.IndexName(g.table.Dialect, g.table.Path.Table, name)
 }
 
 // addConstraint adds a check or a foreign key. SQLite takes them only in CREATE TABLE, and does not enforce foreign keys by default.
 func (g *design) addConstraint(about, name, text string) {
-	text = "CONSTRAINT " + g.s.Dialect.Quote(name) + " " + text
+	text = "CONSTRAINT " + g.table.Dialect.Quote(name) + " " + text
 	if g.flavor == sqltext.SQLite {
 		g.parts = append(g.parts, tablePart{about: about, line: text})
 	} else {
@@ -182,15 +190,18 @@ func (g *design) addConstraint(about, name, text string) {
 
 // created reports whether an index is the key with which the table is created.
 func (g *design) created(index dialect.Index) bool {
-	s := g.s
-	primary := s.Input.PrimaryKey
-	return index.Primary && primary != nil && slices.Equal(fold(primary.Columns), fold(s.Names(s.Keys))) || slices.ContainsFunc(s.Input.Constraints, func(k record.ConstraintKey) bool {
-		return k.Name == index.Name && k.Kind == record.UniqueKey && slices.EqualFunc(k.Columns, s.Keys, func(c record.KeyColumn, i int) bool { return c.Name == s.Input.Columns[i].Name })
+	s := g.table
+	if primary := s.Input.PrimaryKey; index.Primary && primary != nil && slices.Equal(fold(primary.Columns), fold(s.Names(s.Keys))) {
+		return true
+	}
+	isColumn := func(c record.KeyColumn, i int) bool { return c.Name == s.Input.Columns[i].Name }
+	return slices.ContainsFunc(s.Input.Constraints, func(k record.ConstraintKey) bool {
+		return k.Name == index.Name && k.Kind == record.UniqueKey && slices.EqualFunc(k.Columns, s.Keys, isColumn)
 	})
 }
 
 func (g *design) addIndexes() {
-	s, table := g.s, g.s.Dialect.Table(g.s.Path)
+	s, table := g.table, g.table.Dialect.Table(g.table.Path)
 	if !s.CreatesIndexes {
 		return
 	}
@@ -210,17 +221,13 @@ func (g *design) addIndexes() {
 			continue
 		}
 		a := addition{about: "index " + index.Name, name: g.name("", index.Name, fmt.Sprint("key", n+1)), index: true}
-		kind := "INDEX "
-		if index.Unique {
-			kind = "UNIQUE INDEX "
-		}
-		a.statement = "CREATE " + kind + s.Dialect.Quote(a.name) + " ON " + table + s.indexColumns(index)
+		a.statement = s.createIndex(a.name, index)
 		g.indexes = append(g.indexes, a)
 	}
 }
 
 func (g *design) addForeignKey(n int, k dialect.ForeignKey) {
-	s := g.s
+	s := g.table
 	about := fmt.Sprintf("foreign key (%s) to %s", strings.Join(k.Columns, ", "), k.ParentPath.Table)
 	if k.To == dialect.Outside {
 		g.leftOut = append(g.leftOut, fmt.Sprintf("%s: table %s is not copied", about, k.ParentPath))
@@ -232,10 +239,11 @@ func (g *design) addForeignKey(n int, k dialect.ForeignKey) {
 	}
 	if !g.native {
 		options = ""
-		for _, action := range [][2]string{{"DELETE", k.OnDelete}, {"UPDATE", k.OnUpdate}} {
-			if action[1] != "" {
-				options += "ON " + action[0] + " " + action[1] + " "
-			}
+		if k.OnDelete != "" {
+			options += "ON DELETE " + k.OnDelete + " "
+		}
+		if k.OnUpdate != "" {
+			options += "ON UPDATE " + k.OnUpdate + " "
 		}
 		if k.Deferral != "" && g.flavor == sqltext.MySQL {
 			g.leftOut = append(g.leftOut, "DEFERRABLE of "+about+untranslated)
@@ -243,8 +251,9 @@ func (g *design) addForeignKey(n int, k dialect.ForeignKey) {
 			options += k.Deferral
 		}
 	}
-	g.addConstraint(about, g.name("foreign key ", k.Name, fmt.Sprint("fkey", n+1)),
-		strings.TrimSpace(fmt.Sprintf("FOREIGN KEY (%s) REFERENCES %s (%s) %s", s.targetColumns(k.Columns), s.Dialect.Table(parent.Path), parent.targetColumns(k.ParentColumns), options)))
+	text := fmt.Sprintf("FOREIGN KEY (%s) REFERENCES %s (%s) %s",
+		s.targetColumns(k.Columns), s.Dialect.Table(parent.Path), parent.targetColumns(k.ParentColumns), options)
+	g.addConstraint(about, g.name("foreign key ", k.Name, fmt.Sprint("fkey", n+1)), strings.TrimSpace(text))
 }
 
 func (g *design) addCheck(n int, c dialect.Check) {
@@ -270,12 +279,12 @@ func (g *design) addCheck(n int, c dialect.Check) {
 // operand returns the expression for a column in a translated condition. It returns false if foreign is set, or if the values of the
 // column compare differently in the target.
 func (g *design) operand(name string, foreign bool) (string, bool) {
-	i := g.s.inputIndex(name)
+	i := g.table.inputIndex(name)
 	if i < 0 || foreign {
 		return "", false
 	}
-	kind := g.s.Input.Columns[i].Type.Kind
-	quoted := g.s.Dialect.Quote(g.s.Columns[i])
+	kind := g.table.Input.Columns[i].Type.Kind
+	quoted := g.table.Dialect.Quote(g.table.Columns[i])
 	if kind == record.Decimal && g.flavor == sqltext.SQLite { // it may be stored as text
 		return "CAST(" + quoted + " AS NUMERIC)", true
 	}

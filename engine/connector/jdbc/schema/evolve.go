@@ -21,14 +21,8 @@ func (s *Table) Evolve(ctx context.Context, conn *sql.Conn, info *dialect.TableI
 	if err != nil {
 		return nil, err
 	}
-	for i, c := range s.Input.Columns {
-		var statements []string
-		if stored := s.StoredColumn(info, i); stored != nil {
-			statements, err = s.widening(ctx, conn, info, *stored, c)
-		} else if !slices.ContainsFunc(info.Schema.Names(), func(name string) bool { return strings.EqualFold(name, s.Columns[i]) }) { // see CheckFits
-			c.NotNull, c.Default = false, nil // the old rows have no value
-			statements, err = s.Alterations(info.Schema, record.ColumnChange{Kind: record.AddColumn, Column: c}, known)
-		}
+	for i := range s.Input.Columns {
+		statements, err := s.evolution(ctx, conn, info, i, known)
 		if err == nil && len(statements) == 0 {
 			continue
 		}
@@ -48,18 +42,36 @@ func (s *Table) Evolve(ctx context.Context, conn *sql.Conn, info *dialect.TableI
 	return info, nil
 }
 
+// evolution returns the statements that add or widen the column for input column i, if any are needed.
+func (s *Table) evolution(ctx context.Context, conn *sql.Conn, info *dialect.TableInfo, i int, known dialect.Collations) ([]string, error) {
+	c := s.Input.Columns[i]
+	if stored := s.StoredColumn(info, i); stored != nil {
+		return s.widening(ctx, conn, info, *stored, c)
+	}
+	inOtherCase := func(name string) bool { return strings.EqualFold(name, s.Columns[i]) }
+	if slices.ContainsFunc(info.Schema.Names(), inOtherCase) { // CheckFits reports that
+		return nil, nil
+	}
+	// The old rows have no value.
+	c.NotNull = false
+	c.Default = nil
+	return s.Alterations(info.Schema, record.ColumnChange{Kind: record.AddColumn, Column: c}, known)
+}
+
 // widening returns the statements after which a stored column holds the values of an input column.
 func (s *Table) widening(ctx context.Context, conn *sql.Conn, info *dialect.TableInfo, stored, in record.Column) ([]string, error) {
 	wide, needed := s.widened(stored, in)
 	if !needed || slices.Contains(info.Generated, stored.Name) {
 		return nil, nil
 	}
-	key := slices.Contains(slices.Concat(dialect.KeysOf(info.Schema)...), stored.Name) || slices.ContainsFunc(info.Schema.Constraints, func(k record.ConstraintKey) bool {
-		return slices.ContainsFunc(k.Columns, func(c record.KeyColumn) bool { return c.Name == stored.Name })
-	})
+	key := slices.Contains(slices.Concat(dialect.KeysOf(info.Schema)...), stored.Name) ||
+		slices.ContainsFunc(info.Schema.Constraints, func(k record.ConstraintKey) bool { return hasColumn(k, stored.Name) })
 	typ, err := s.declared(wide, key)
-	if err != nil || strings.EqualFold(strings.ReplaceAll(typ, " ", ""), strings.ReplaceAll(stored.Source, " ", "")) {
+	if err != nil {
 		return nil, retry.Permanent(err)
+	}
+	if strings.EqualFold(strings.ReplaceAll(typ, " ", ""), strings.ReplaceAll(stored.Source, " ", "")) {
+		return nil, nil
 	}
 	if p := dialect.PrecisionOf(typ, 0); p.Kind == record.String && stored.Length != nil && int64(p.Scale) <= *stored.Length { // the limit of a key
 		return nil, nil

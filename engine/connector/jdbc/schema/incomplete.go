@@ -40,7 +40,7 @@ func (s *Table) design(ctx context.Context, conn *sql.Conn, defined *Definitions
 // keyCharacters is the length that the texts of a foreign key share in MySQL if they have none. It leaves room for numbers in an index.
 const keyCharacters = 700
 
-// withKeyTypes returns a sink whose columns can be in the foreign keys and checks of the source. MySQL needs a length, and one collation on both sides.
+// withKeyTypes returns a table whose columns can be in the foreign keys and checks of the source. MySQL needs a length, and one collation on both sides.
 func (s *Table) withKeyTypes(defined *Definitions) *Table {
 	at, stored := defined.at[s.Input.Table()]
 	if !stored || defined.native(s) || s.Dialect.(dialect.Definer).Flavor() != sqltext.MySQL {
@@ -122,7 +122,7 @@ func (s *Table) CreateIncomplete(ctx context.Context, conn *sql.Conn, defined *D
 
 // create creates the table with all parts or, if the database refuses that, with those that it takes.
 func (g *design) create(ctx context.Context, conn *sql.Conn) error {
-	s, d := g.s, g.s.Dialect
+	s, d := g.table, g.table.Dialect
 	reason, err := g.try(ctx, conn, g.parts, true)
 	if err != nil || reason == "" {
 		return err
@@ -143,7 +143,7 @@ func (g *design) create(ctx context.Context, conn *sql.Conn) error {
 			refused = append(refused, g.parts[i].about+": "+why)
 		}
 	}
-	statements, err := g.s.createStatements(ctx, conn, g.withoutIndexes(), taken)
+	statements, err := g.table.createStatements(ctx, conn, g.withoutIndexes(), taken)
 	if err == nil {
 		err = s.listIncomplete(ctx, conn, refused)
 	}
@@ -159,7 +159,7 @@ func (g *design) withoutIndexes() *dialect.Layout {
 
 // try creates the table with some parts, and returns why the database refuses that. Without keep, it leaves no table.
 func (g *design) try(ctx context.Context, conn *sql.Conn, parts []tablePart, keep bool) (reason string, _ error) {
-	s, d := g.s, g.s.Dialect
+	s, d := g.table, g.table.Dialect
 	begin := []string{"SAVEPOINT seikan_create"}
 	commit := []string{"RELEASE SAVEPOINT seikan_create"}
 	undo := []string{"ROLLBACK TO SAVEPOINT seikan_create", "RELEASE SAVEPOINT seikan_create"}

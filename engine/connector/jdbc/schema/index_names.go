@@ -16,15 +16,15 @@ import (
 // substitute returns an index under a name that begins with that of its table. It returns false if the index needs no other name, or if the
 // source uses that one, too.
 func (g *design) substitute(a addition) (addition, bool) {
-	name := dialect.IndexName(g.s.Dialect, g.s.Path.Table, a.name)
+	name := dialect.IndexName(g.table.Dialect, g.table.Path.Table, a.name)
 	used := slices.ContainsFunc(g.source.Indexes, func(i dialect.Index) bool { return i.Name == name })
 	if !a.index || !g.defined.follows || g.flavor == sqltext.MySQL || used {
 		return a, false
 	}
 	out := a
 	out.name = name
-	out.constraint = withName(a.constraint, g.flavor, a.name, g.s.Dialect.Quote(name))
-	out.statement = withName(a.statement, g.flavor, a.name, g.s.Dialect.Quote(name))
+	out.constraint = withName(a.constraint, g.flavor, a.name, g.table.Dialect.Quote(name))
+	out.statement = withName(a.statement, g.flavor, a.name, g.table.Dialect.Quote(name))
 	return out, true
 }
 
@@ -47,7 +47,7 @@ func (g *design) withoutSubstituted(ctx context.Context, conn *sql.Conn, additio
 		other, possible := g.substitute(a)
 		if possible && has == nil {
 			var err error
-			if has, err = g.s.namesInTarget(ctx, conn); err != nil {
+			if has, err = g.table.namesInTarget(ctx, conn); err != nil {
 				return nil, err
 			}
 		}

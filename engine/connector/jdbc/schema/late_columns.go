@@ -20,7 +20,7 @@ func (c *Completion) updateColumns(ctx context.Context) error {
 	d := c.Tables[0].Dialect
 	paths := make([]record.TablePath, len(c.designs))
 	for i, g := range c.designs {
-		paths[i] = g.s.Path
+		paths[i] = g.table.Path
 	}
 	defined, err := d.(dialect.Definer).Define(ctx, c.Conn, paths, false)
 	if err != nil {
@@ -32,7 +32,7 @@ func (c *Completion) updateColumns(ctx context.Context) error {
 	}
 	for i, g := range c.designs {
 		if infos[i] == nil {
-			return fmt.Errorf("table %s no longer exists", g.s.Path)
+			return fmt.Errorf("table %s no longer exists", g.table.Path)
 		}
 		for _, u := range g.columnUpdates(infos[i].Schema, defined.Tables[i].Clauses) {
 			reason := "it was added to the source after the table was created"
@@ -41,7 +41,8 @@ func (c *Completion) updateColumns(ctx context.Context) error {
 					return err
 				}
 			}
-			if reason != "" && !u.uncertain && !slices.ContainsFunc(g.leftOut, func(text string) bool { return strings.HasPrefix(text, u.about+":") }) {
+			reported := slices.ContainsFunc(g.leftOut, func(text string) bool { return strings.HasPrefix(text, u.about+":") })
+			if reason != "" && !u.uncertain && !reported {
 				g.leftOut = append(g.leftOut, u.about+": "+reason)
 			}
 		}
@@ -58,9 +59,9 @@ type columnUpdate struct {
 
 // columnUpdates compares the design with the columns and clauses that the target has.
 func (g *design) columnUpdates(target *record.Schema, clauses []dialect.ColumnClause) (out []columnUpdate) {
-	d := g.s.Dialect
+	d := g.table.Dialect
 	flavor := d.(dialect.Definer).Flavor()
-	for i, name := range g.s.Columns {
+	for i, name := range g.table.Columns {
 		at := target.Index(name)
 		if at < 0 {
 			continue
@@ -69,7 +70,7 @@ func (g *design) columnUpdates(target *record.Schema, clauses []dialect.ColumnCl
 			if flavor == sqltext.SQLite || flavor == sqltext.MySQL && action == "SET NOT NULL" {
 				return ""
 			}
-			return "ALTER TABLE " + d.Table(g.s.Path) + " ALTER COLUMN " + d.Quote(name) + " " + action
+			return "ALTER TABLE " + d.Table(g.table.Path) + " ALTER COLUMN " + d.Quote(name) + " " + action
 		}
 		find := func(kind dialect.ClauseKind) int {
 			return slices.IndexFunc(clauses, func(c dialect.ColumnClause) bool { return c.Column == name && c.Kind == kind })
@@ -84,14 +85,14 @@ func (g *design) columnUpdates(target *record.Schema, clauses []dialect.ColumnCl
 				out = append(out, columnUpdate{about: p.about})
 			}
 		}
-		if find(dialect.Default) >= 0 && !slices.ContainsFunc(g.source.Clauses, func(c dialect.ColumnClause) bool { return g.s.inputIndex(c.Column) == i }) {
+		if find(dialect.Default) >= 0 && !slices.ContainsFunc(g.source.Clauses, func(c dialect.ColumnClause) bool { return g.table.inputIndex(c.Column) == i }) {
 			action := "DROP DEFAULT"
 			if !target.Columns[at].NotNull { // for which MySQL would then require a value
 				action = "SET DEFAULT NULL"
 			}
 			out = append(out, columnUpdate{about: "removal of the default of column " + name, statement: alter(action)})
 		}
-		if g.s.Input.Columns[i].NotNull && !target.Columns[at].NotNull {
+		if g.table.Input.Columns[i].NotNull && !target.Columns[at].NotNull {
 			out = append(out, columnUpdate{about: "NOT NULL of column " + name, statement: alter("SET NOT NULL")})
 		}
 	}

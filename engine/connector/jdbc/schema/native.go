@@ -10,7 +10,7 @@ import (
 	"seikan/engine/record"
 )
 
-// withNativeTypes returns a sink that declares verbatim columns as their source does, as far as the server can.
+// withNativeTypes returns a table that declares verbatim columns as their source does, as far as the server can.
 func (s *Table) withNativeTypes(ctx context.Context, conn *sql.Conn) (*Table, error) {
 	if _, ok := s.Dialect.(dialect.NativeDeclarer); !ok || slices.ContainsFunc(s.Input.Columns, func(c record.Column) bool { return !c.Verbatim }) {
 		return s, nil

@@ -81,17 +81,32 @@ func (w *tableWriter) evolve(ctx context.Context, change *record.SchemaChange, a
 	if rekeys && len(sharers) > 0 {
 		return retry.Permanent(errors.New("the primary key has changed, and other tables have the same target: name its key with primary_keys, and restore the job"))
 	}
-	var first, last []record.ColumnChange
+	first, last := columnChanges(change, rekeys, sharers)
+	if err := w.s.DropUniqueKeys(ctx, w.conn, change); err != nil {
+		return err
+	}
+	if err := w.s.Alter(ctx, w.conn, w.transaction, first); err != nil || !rekeys {
+		return err
+	}
+	if err := after.ChangeKey(ctx, w.conn, change); err != nil {
+		return err
+	}
+	return after.Alter(ctx, w.conn, w.transaction, last)
+}
+
+// columnChanges returns the changes to apply before the key is changed, and those to apply afterwards. rekeys says that the
+// key changes. sharers are the other input tables with the same target, whose rows must still fit.
+func columnChanges(change *record.SchemaChange, rekeys bool, sharers []*tableWriter) (first, last []record.ColumnChange) {
 	for _, c := range change.Changes {
 		switch c.Kind {
 		case record.ChangeKey, record.DropUnique:
 			continue
 		case record.DropColumn:
-			if i := slices.IndexFunc(sharers, func(o *tableWriter) bool { return o.s.Input.Index(c.OldName) >= 0 }); i >= 0 {
+			if theirs, shared := sharedColumn(c.OldName, sharers); shared { // the last of these tables drops it
 				c.Kind = record.ModifyColumn
-				c.Column = sharers[i].s.Input.Columns[sharers[i].s.Input.Index(c.OldName)]
-				c.Column.NotNull = false // the last of these tables drops it
-			} else if rekeys && change.After.Index(c.OldName) < 0 && !slices.ContainsFunc(change.Changes, func(k record.ColumnChange) bool { return k.Column.Name == c.OldName }) {
+				c.Column = theirs
+				c.Column.NotNull = false
+			} else if rekeys && !reusesName(change, c.OldName) {
 				last = append(last, c) // the target has a key at all times
 				continue
 			}
@@ -105,16 +120,23 @@ func (w *tableWriter) evolve(ctx context.Context, change *record.SchemaChange, a
 		}
 		first = append(first, c)
 	}
-	if err := w.s.DropUniqueKeys(ctx, w.conn, change); err != nil {
-		return err
+	return first, last
+}
+
+// sharedColumn returns the column with a name in the input of the first sharer that has one.
+func sharedColumn(name string, sharers []*tableWriter) (record.Column, bool) {
+	for _, other := range sharers {
+		if i := other.s.Input.Index(name); i >= 0 {
+			return other.s.Input.Columns[i], true
+		}
 	}
-	if err := w.s.Alter(ctx, w.conn, w.transaction, first); err != nil || !rekeys {
-		return err
-	}
-	if err := after.ChangeKey(ctx, w.conn, change); err != nil {
-		return err
-	}
-	return after.Alter(ctx, w.conn, w.transaction, last)
+	return record.Column{}, false
+}
+
+// reusesName reports whether a schema change gives the name of a dropped column to another one.
+func reusesName(change *record.SchemaChange, name string) bool {
+	return change.After.Index(name) >= 0 ||
+		slices.ContainsFunc(change.Changes, func(c record.ColumnChange) bool { return c.Column.Name == name })
 }
 
 // follow makes w write rows with the new columns.

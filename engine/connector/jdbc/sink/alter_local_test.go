@@ -28,14 +28,18 @@ func TestWritersFollowTheirTablesColumns(t *testing.T) {
 		t.Fatal(err)
 	}
 	var writers []plugin.Writer
-	for i, split := range []string{"s0", "s1"} {
+	splits := []struct{ id, rowBefore, rowAfter string }{
+		{"s0", "+I|1|x|1|1", "+U|1|1.5|1|0.5"},
+		{"s1", "+I|2|y|2|2", "+I|3|3|3|3"},
+	}
+	for _, split := range splits {
 		w, err := plugin.OpenWriter(t.Context(), s, task, nil)
 		if err != nil {
 			t.Fatal(err)
 		}
 		defer w.Close()
-		b := batch(t, before, []string{"+I|1|x|1|1", "+I|2|y|2|2"}[i])
-		b.Split = split
+		b := batch(t, before, split.rowBefore)
+		b.Split = split.id
 		if err := w.Write(t.Context(), 0, b); err != nil {
 			t.Fatal(err)
 		}
@@ -48,8 +52,8 @@ func TestWritersFollowTheirTablesColumns(t *testing.T) {
 		if err := w.(plugin.SchemaChanger).ChangeSchema(t.Context(), 0, change); err != nil {
 			t.Fatal(err)
 		}
-		b := batch(t, after, []string{"+U|1|1.5|1|0.5", "+I|3|3|3|3"}[i])
-		b.Split = []string{"s0", "s1"}[i]
+		b := batch(t, after, splits[i].rowAfter)
+		b.Split = splits[i].id
 		b.From = record.Position{Rows: 1}
 		b.To = record.Position{Rows: 2}
 		if err := w.Write(t.Context(), 0, b); err != nil {

@@ -35,11 +35,15 @@ func (w *tableWriter) useSharedNames(info *dialect.TableInfo, sharers []*tableWr
 		out := *s
 		out.Columns = slices.Clone(own)
 		for i, name := range own {
+			if has(target, name) {
+				continue
+			}
 			for _, o := range sharers {
-				if has(target, name) {
-					break
+				theirs := s.inputNames(o.s.Input)
+				if len(theirs) != len(own) {
+					continue
 				}
-				if theirs := s.inputNames(o.s.Input); len(theirs) == len(own) && has(target, theirs[i]) && !has(own, theirs[i]) && !has(theirs, name) {
+				if renamed := !has(own, theirs[i]) && !has(theirs, name); renamed && has(target, theirs[i]) {
 					out.Columns[i] = theirs[i]
 					break
 				}

@@ -35,8 +35,15 @@ func (s *sink) join(job plugin.Job) {
 	if previous, ok := job.Previous.(*sink); ok {
 		s.block = previous.block
 	} else {
-		s.block = &block{byInput: map[string]*sink{}, replaced: map[string]int64{}, streaming: job.Streaming || job.Consumed, mirror: job.Mirror,
-			captured: job.Captured, unchanged: job.Source != nil, rejects: job.AllowsRejected}
+		s.block = &block{
+			byInput:   map[string]*sink{},
+			replaced:  map[string]int64{},
+			streaming: job.Streaming || job.Consumed,
+			mirror:    job.Mirror,
+			captured:  job.Captured,
+			unchanged: job.Source != nil,
+			rejects:   job.AllowsRejected,
+		}
 		if from, ok := job.Source.(*source.Source); ok {
 			s.block.source = from
 			s.block.defining = from
@@ -46,7 +53,8 @@ func (s *sink) join(job plugin.Job) {
 			s.block.whole = job.Source.Traits().FindsTables
 		}
 	}
-	s.block.sinks, s.block.byInput[s.Input.Table()] = append(s.block.sinks, s), s
+	s.block.sinks = append(s.block.sinks, s)
+	s.block.byInput[s.Input.Table()] = s
 }
 
 // siblings returns the sinks of the block that write to the same database, including s.

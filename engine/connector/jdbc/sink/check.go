@@ -20,7 +20,8 @@ func (j *joined) CheckTarget(ctx context.Context) error {
 	if s.checkLog == nil {
 		return nil
 	}
-	c.Write, c.Pool = c.OnServer(), nil // a file is not created
+	c.Write = c.OnServer() // a file is not created
+	c.Pool = nil
 	if file := s.Dialect.File(c.Endpoint); file != "" {
 		if _, err := os.Stat(file); err != nil {
 			return nil
@@ -57,7 +58,8 @@ func describeTargets(ctx context.Context, conn *sql.Conn, sinks []*sink) (writer
 			targets, _ = s.Dialect.Used(ctx, conn, strings.Join(s.own.pieces, "NULL"), true)
 		}
 		for _, path := range targets {
-			paths, writers = append(paths, path), append(writers, s)
+			paths = append(paths, path)
+			writers = append(writers, s)
 		}
 	}
 	infos, err = dialect.DescribeAll(ctx, conn, sinks[0].Dialect, paths)
@@ -74,7 +76,12 @@ func (s *sink) warnOfAlteredText(info *dialect.TableInfo, log *slog.Logger) {
 		if !s.Dialect.AltersText(c) {
 			continue
 		}
-		if i := s.inputOf(c); i >= 0 && s.Input.Columns[i].Type.Kind == record.String && s.Input.Columns[i].Numeral == nil && !s.keepsType(i, c.Source) {
+		i := s.inputOf(c)
+		if i < 0 {
+			continue
+		}
+		isText := s.Input.Columns[i].Type.Kind == record.String && s.Input.Columns[i].Numeral == nil
+		if isText && !s.keepsType(i, c.Source) {
 			log.Warn(s.Dialect.Name()+" converts numeric strings to numbers in this column, so that 007 becomes 7; declare it as text to keep them",
 				"table", info.Schema.Path.Table, "column", c.Name, "declared", c.Source)
 		}

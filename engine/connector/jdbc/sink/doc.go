@@ -12,7 +12,8 @@
 //   - write.go writes the rows of one table: changes folded by key (fold.go), many rows in bulk (bulk.go), and the
 //     others with statements (statement.go, bind.go).
 //
-// A job that replaces old rows writes to a staging table until it publishes its first rows (stage.go, replace.go).
+// A job that replaces old rows writes to a staging table until it publishes its first rows (stage.go, replace.go,
+// committer.go). The DDL of target tables is in package schema, and the stored positions are in package ledger.
 //
 // # Whether a table is upserted
 //

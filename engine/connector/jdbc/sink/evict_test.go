@@ -21,8 +21,8 @@ func TestALostWriterBlocksNobody(t *testing.T) {
 		"mysql":    func(t *testing.T) string { return jdbctest.MySQLDB(t, "mysql") },
 		"mariadb":  func(t *testing.T) string { return jdbctest.MySQLDB(t, "mariadb") },
 	} {
-		for _, after := range []bool{false, true} {
-			t.Run(server+map[bool]string{false: "/Rows", true: "/RowsAndLedger"}[after], func(t *testing.T) {
+		for name, after := range map[string]bool{"Rows": false, "RowsAndLedger": true} {
+			t.Run(server+"/"+name, func(t *testing.T) {
 				t.Parallel()
 				db := create(t)
 				jdbctest.Exec(t, db, "CREATE TABLE t (id BIGINT PRIMARY KEY, name VARCHAR(50))")

@@ -243,7 +243,11 @@ func TestWritersOfTheSameKeys(t *testing.T) {
 				for i := range 6 {
 					var lines []string
 					for k := range 40 {
-						lines = append(lines, fmt.Sprintf("%s|%d|w%d", []string{"+U", "-D"}[(k+n+i)%2], (k*(2*n+7))%40, n))
+						kind := "+U"
+						if (k+n+i)%2 == 1 {
+							kind = "-D"
+						}
+						lines = append(lines, fmt.Sprintf("%s|%d|w%d", kind, (k*(2*n+7))%40, n))
 					}
 					b := batch(t, in, append(lines, fmt.Sprintf("+I|%d|w%d", 100+10*n+i, n))...)
 					err := w.Write(t.Context(), 0, b)

@@ -4,7 +4,6 @@ import (
 	"context"
 	"database/sql"
 	"errors"
-	"io/fs"
 	"os"
 
 	"seikan/engine/connector/jdbc/connection"
@@ -19,16 +18,11 @@ func (s *sink) Impact(ctx context.Context) plugin.TargetImpact {
 	for _, data := range s.Replaces(ctx) { // unless the database says that there is nothing
 		unknown.Deletes = append(unknown.Deletes, data.Name)
 	}
-	c := s.c
-	c.Write = false
-	c.Probe = true
-	c.Pool = nil
-	if file := s.Dialect.File(c.Endpoint); file != "" {
-		if _, err := os.Stat(file); errors.Is(err, fs.ErrNotExist) {
-			return plugin.TargetImpact{Creates: append([]string{file}, s.missing(func(record.TablePath) bool { return false })...)}
-		}
+	if s.c.FileIsMissing(s.Dialect) {
+		tables := s.missing(func(record.TablePath) bool { return false })
+		return plugin.TargetImpact{Creates: append([]string{s.Dialect.File(s.c.Endpoint)}, tables...)}
 	}
-	db, conn, err := connection.Open(ctx, s.Dialect, c)
+	db, conn, err := connection.Open(ctx, s.Dialect, s.c.ForProbe())
 	if err != nil {
 		return unknown
 	}
@@ -69,13 +63,12 @@ func (s *sink) empty(ctx context.Context, conn *sql.Conn) bool {
 
 // CountRows implements plugin.RowCounter.
 func (s *sink) CountRows(ctx context.Context) (rows int64, err error) {
+	if s.c.FileIsMissing(s.Dialect) {
+		return 0, nil
+	}
 	c := s.c
-	if file := s.Dialect.File(c.Endpoint); file != "" {
-		if _, err := os.Stat(file); errors.Is(err, fs.ErrNotExist) {
-			return 0, nil
-		}
-		c.Write = false // a writer would change the journal mode
-		c.Probe, c.Pool = true, nil
+	if s.Dialect.File(c.Endpoint) != "" { // a writer would change the journal mode
+		c = c.ForProbe()
 	}
 	db, conn, err := connection.Open(ctx, s.Dialect, c)
 	if err != nil {
@@ -91,22 +84,14 @@ func (s *sink) CountRows(ctx context.Context) (rows int64, err error) {
 
 // Inspect implements plugin.TargetInspector.
 func (s *sink) Inspect(ctx context.Context) (plugin.TargetInfo, error) {
-	out := plugin.TargetInfo{Holds: func(t record.Type) bool {
-		d, rounds := s.Dialect.(dialect.Rounder)
-		declared, err := s.Dialect.Declare(record.Column{Type: t})
-		return err == nil && (!rounds || !t.Nanos() && t.Kind != record.Decimal || d.Precision(declared).Test(t) == nil)
-	}}
-	out.NumberDigits = s.Dialect.Traits().NumberDigits
-	c := s.c
-	c.Write = false
-	c.Probe = true
-	c.Pool = nil
-	file := s.Dialect.File(c.Endpoint)
-	if _, err := os.Stat(file); file != "" && err != nil || s.own != nil || s.modes.Recreates() {
+	out := plugin.TargetInfo{Holds: s.holdsExactly, NumberDigits: s.Dialect.Traits().NumberDigits}
+	file := s.Dialect.File(s.c.Endpoint)
+	_, err := os.Stat(file)
+	if noFile := file != "" && err != nil; noFile || s.own != nil || s.modes.Recreates() {
 		out.New = s.own == nil
 		return out, nil
 	}
-	db, conn, err := connection.Open(ctx, s.Dialect, c)
+	db, conn, err := connection.Open(ctx, s.Dialect, s.c.ForProbe())
 	if err != nil {
 		return out, err
 	}
@@ -122,4 +107,15 @@ func (s *sink) Inspect(ctx context.Context) (plugin.TargetInfo, error) {
 		}
 	}
 	return out, errors.Join(err, connection.Release(conn, false), db.Close())
+}
+
+// holdsExactly reports whether a column that the sink creates for a type keeps all values of the type.
+func (s *sink) holdsExactly(t record.Type) bool {
+	declared, err := s.Dialect.Declare(record.Column{Type: t})
+	if err != nil {
+		return false
+	}
+	d, rounds := s.Dialect.(dialect.Rounder)
+	mayBeRounded := rounds && (t.Nanos() || t.Kind == record.Decimal)
+	return !mayBeRounded || d.Precision(declared).Test(t) == nil
 }

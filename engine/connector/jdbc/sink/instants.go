@@ -161,7 +161,8 @@ func (w *writer) correctInstants(ctx context.Context) error {
 			continue
 		}
 		given := a.batch
-		a.batch, a.corrected = rezoned(given, a.table.shifts), true
+		a.batch = rezoned(given, a.table.shifts)
+		a.corrected = true
 		a.table.pending[slices.Index(a.table.pending, given)] = a.batch
 		given.Release()
 	}

@@ -33,8 +33,14 @@ func foreignKeys(ctx context.Context, conn *sql.Conn, sinks []*sink) ([]dialect.
 // linked returns the indexes of the sinks that replace their rows together, in ascending order.
 func linked(sinks []*sink, keys []dialect.ForeignKey) (out []int) {
 	for _, k := range keys {
+		if k.To == dialect.Outside {
+			continue
+		}
 		for _, i := range []int{k.From, k.To} {
-			if k.To != dialect.Outside && i != dialect.Outside && sinks[i].stages() && !sinks[i].modes.Recreates() && sinks[i].sharing <= 1 {
+			if i == dialect.Outside {
+				continue
+			}
+			if s := sinks[i]; s.stages() && !s.modes.Recreates() && s.sharing <= 1 {
 				out = append(out, i)
 			}
 		}
@@ -45,7 +51,8 @@ func linked(sinks []*sink, keys []dialect.ForeignKey) (out []int) {
 
 // postponeLinked marks the tables that must not be published at a checkpoint.
 func (w *writer) postponeLinked(ctx context.Context) error {
-	if w.postponed || w.first.block.streaming || !slices.ContainsFunc(w.tables, func(t *tableWriter) bool { return t.stages() && t.stager.rows }) {
+	hasStagedRows := func(t *tableWriter) bool { return t.stages() && t.stager.rows }
+	if w.postponed || w.first.block.streaming || !slices.ContainsFunc(w.tables, hasStagedRows) {
 		return nil
 	}
 	if err := w.revive(ctx); err != nil {

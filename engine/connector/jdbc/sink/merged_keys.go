@@ -31,7 +31,8 @@ func (s *sink) warnOfLooseKey(ctx context.Context, conn *sql.Conn, info *dialect
 		if err != nil {
 			return err
 		}
-		if loose != "" && (in.Source == "" || loose != in.Source && loose != in.Collation) {
+		sameInSource := in.Source != "" && (loose == in.Source || loose == in.Collation)
+		if loose != "" && !sameInSource {
 			log.Warn("the table may treat different keys as equal, such as those that differ in case, accents or trailing spaces, and their rows then replace each other; "+
 				"to keep them apart, make the column a varchar with a binary collation that does not pad", "table", s.table(), "column", stored.Name, "comparison", loose)
 		}
@@ -45,7 +46,8 @@ func (s *sink) warnOfSharedTarget(sinks []plugin.Sink) {
 	var inputs []string
 	for _, c := range sinks {
 		other, ok := c.(*sink)
-		if !ok || other.own != nil || !other.namedByInput || other.Path.Table != s.Path.Table || slices.Contains(inputs, other.Input.Table()) {
+		sameTarget := ok && other.own == nil && other.namedByInput && other.Path.Table == s.Path.Table
+		if !sameTarget || slices.Contains(inputs, other.Input.Table()) {
 			continue
 		}
 		if len(inputs) == 0 && other != s {

@@ -43,23 +43,38 @@ func (j *joined) PrepareTables(ctx context.Context, task plugin.Task, tables []i
 		sinks[i] = j.tables[t]
 	}
 	p := &preparation{d: first.Dialect, conn: conn, task: task, allowed: allowed}
-	if err = checkZones(ctx, conn, sinks); err == nil && first.constraints {
-		err = j.prepareDefinitions(ctx, conn, task.Log)
-	}
-	if err == nil && (first.own == nil || first.runsCustomSQL()) {
-		var denied error
-		p.ledger, denied, err = first.keepLedger(ctx, conn, task)
-		if denied != nil && tables[0] == 0 { // once for all tables
-			task.Log.Warn(repeatsWithoutLedger, "ledger", first.ledger, "reason", denied)
-		}
-		if err == nil {
-			err = p.prepareAll(ctx, sinks)
-		}
-	}
-	if err == nil && first.own != nil {
-		err = warnOfAlteredText(ctx, conn, sinks, task.Log)
-	}
+	err = p.run(ctx, j, sinks, tables[0] == 0)
 	return errors.Join(err, connection.Release(conn, err == nil && !first.runsCustomSQL()), db.Close())
+}
+
+// run prepares some of the tables of j. warnsOfLedger is set for only one of the calls that prepare them all.
+func (p *preparation) run(ctx context.Context, j *joined, sinks []*sink, warnsOfLedger bool) error {
+	first := j.first
+	if err := checkZones(ctx, p.conn, sinks); err != nil {
+		return err
+	}
+	if first.constraints {
+		if err := j.prepareDefinitions(ctx, p.conn, p.task.Log); err != nil {
+			return err
+		}
+	}
+	if first.own == nil || first.runsCustomSQL() {
+		kept, denied, err := first.keepLedger(ctx, p.conn, p.task)
+		if denied != nil && warnsOfLedger {
+			p.task.Log.Warn(repeatsWithoutLedger, "ledger", first.ledger, "reason", denied)
+		}
+		if err != nil {
+			return err
+		}
+		p.ledger = kept
+		if err := p.prepareAll(ctx, sinks); err != nil {
+			return err
+		}
+	}
+	if first.own != nil {
+		return warnOfAlteredText(ctx, p.conn, sinks, p.task.Log)
+	}
+	return nil
 }
 
 // prepareAll uses one transaction for all tables, unless DDL or the job's own SQL could end it.
@@ -99,31 +114,45 @@ func (p *preparation) prepare(ctx context.Context, sinks []*sink) error {
 	prepared := map[string]bool{}
 	schemas := map[record.TablePath]bool{}
 	for i, s := range sinks {
-		err := p.allowed()
-		if err == nil && prepared[s.key()] { // several input tables have this target
-			infos[i], err = p.d.Describe(ctx, p.conn, s.Path)
-		}
-		if err == nil && infos[i] == nil {
-			err = p.createSchema(ctx, s, schemas)
-		}
-		if err == nil && infos[i] != nil && s.evolves {
-			infos[i], err = s.Evolve(ctx, p.conn, infos[i], p.task.Log)
-		}
-		if err == nil && !s.modes.Recreates() {
-			err = s.warnOfLooseKey(ctx, p.conn, infos[i], p.task.Log)
-		}
+		info, err := p.inspect(ctx, s, infos[i], prepared[s.key()], schemas)
 		if err == nil {
-			err = p.prepareOnce(ctx, s, infos[i], i > 0)
+			err = p.prepareOnce(ctx, s, info, i > 0)
 		}
 		if err != nil {
 			return fmt.Errorf("prepare %s: %w", strings.TrimSpace("table "+s.Input.Table()), err)
 		}
 		prepared[s.key()] = true
 		if !s.modes.Recreates() {
-			s.warnOfAlteredText(infos[i], p.task.Log)
+			s.warnOfAlteredText(info, p.task.Log)
 		}
 	}
 	return nil
+}
+
+// inspect does what precedes the save modes of a table, and returns its current definition, or nil if it does not exist.
+// stale says that info is out of date, because another input table has the same target. schemas is for createSchema.
+func (p *preparation) inspect(ctx context.Context, s *sink, info *dialect.TableInfo, stale bool, schemas map[record.TablePath]bool) (*dialect.TableInfo, error) {
+	err := p.allowed()
+	if err != nil {
+		return nil, err
+	}
+	if stale {
+		if info, err = p.d.Describe(ctx, p.conn, s.Path); err != nil {
+			return nil, err
+		}
+	}
+	if info == nil {
+		return nil, p.createSchema(ctx, s, schemas)
+	}
+	if s.evolves {
+		if info, err = s.Evolve(ctx, p.conn, info, p.task.Log); err != nil {
+			return nil, err
+		}
+	}
+	if s.modes.Recreates() {
+		return info, nil
+	}
+	return info, s.warnOfLooseKey(ctx, p.conn, info, p.task.Log)
 }
 
 // createSchema creates the schema or database of a missing table if the save mode creates the table. known has those that exist.
@@ -146,8 +175,8 @@ func (p *preparation) lockAndDescribe(ctx context.Context, sinks []*sink) ([]*di
 	var paths []record.TablePath
 	for _, s := range sinks {
 		paths = append(paths, s.Path)
-		if p.d.Guard(s.key(), false) != "" {
-			locks = append(locks, p.d.Guard(s.key(), false))
+		if lock := p.d.Guard(s.key(), false); lock != "" {
+			locks = append(locks, lock)
 		}
 	}
 	slices.Sort(locks)

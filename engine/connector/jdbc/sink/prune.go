@@ -82,36 +82,59 @@ func (w *writer) act(ctx context.Context) error {
 	if err := w.findHolders(ctx); err != nil {
 		return err
 	}
-	rest, err := w.withTables(ctx, w.actions)
+	err := w.applyActions(ctx, w.actions)
+	w.actions = nil
+	w.failed = w.failed || err != nil
+	return err
+}
+
+// applyActions applies actions in rounds, as long as each round has fewer failures than the one before.
+func (w *writer) applyActions(ctx context.Context, actions []action) error {
+	rest, err := w.withTables(ctx, actions)
+	if err != nil {
+		return err
+	}
 	var cleared []*sink
 	for _, a := range rest {
 		if a.Kind == record.Clear {
 			cleared = append(cleared, a.table.target())
 		}
 	}
-	if err == nil && cleared != nil {
-		err = w.checkNoCascade(ctx, cleared)
-	}
-	for w.actions = nil; err == nil && len(rest) > 0; {
-		var failed []action
-		for _, a := range rest {
-			if e := a.table.act(ctx, a.TableAction); e != nil {
-				failed = append(failed, a)
-				err = &plugin.TableError{Table: a.table.s.Input.Table(), Err: fmt.Errorf("deleting the rows of table %s that the source does not have: %w", a.table.s.table(), e)}
-				if w.d.Classify(e) == dialect.RejectedRow {
-					err = retry.Permanent(err)
-				} else if !retry.IsPermanent(e) {
-					break
-				}
-			}
+	if cleared != nil {
+		if err := w.checkNoCascade(ctx, cleared); err != nil {
+			return err
 		}
-		if len(failed) < len(rest) && retry.IsPermanent(err) {
-			err = nil
-		}
-		rest = failed
 	}
-	w.failed = w.failed || err != nil
-	return err
+	for len(rest) > 0 {
+		refused, err := w.tryActions(ctx, rest)
+		if err != nil && (!retry.IsPermanent(err) || len(refused) == len(rest)) {
+			return err
+		}
+		rest = refused
+	}
+	return nil
+}
+
+// tryActions applies each action once, and returns those that failed with the last error. It stops at an error that is not
+// permanent.
+func (w *writer) tryActions(ctx context.Context, actions []action) (failed []action, last error) {
+	for _, a := range actions {
+		err := a.table.act(ctx, a.TableAction)
+		if err == nil {
+			continue
+		}
+		failed = append(failed, a)
+		last = &plugin.TableError{
+			Table: a.table.s.Input.Table(),
+			Err:   fmt.Errorf("deleting the rows of table %s that the source does not have: %w", a.table.s.table(), err),
+		}
+		if w.d.Classify(err) == dialect.RejectedRow {
+			last = retry.Permanent(last)
+		} else if !retry.IsPermanent(err) {
+			break
+		}
+	}
+	return failed, last
 }
 
 // checkNoCascade fails if emptying some tables would let a foreign key change rows of another table. The source has not changed those.
@@ -306,7 +329,8 @@ func (j *joined) dropKeyTables(ctx context.Context, conn *sql.Conn, job string) 
 	d := j.first.Dialect
 	names, err := dialect.StoredTables(ctx, conn, d)
 	for _, name := range names {
-		if path, invalid := record.ParseTablePath(name, d.Traits().SchemaFirst); invalid == nil && strings.Contains(path.Table, keyTableMark(job)) {
+		path, invalid := record.ParseTablePath(name, d.Traits().SchemaFirst)
+		if invalid == nil && strings.Contains(path.Table, keyTableMark(job)) {
 			err = errors.Join(err, dialect.ExecAll(ctx, conn, d, "DROP TABLE "+d.Table(path)))
 		}
 	}

@@ -18,7 +18,7 @@ import (
 // ReadBack implements plugin.ReadableSink.
 func (s *sink) ReadBack(opts *option.Values) (plugin.ReadBackConfig, error) {
 	path := s.Path
-	w := plugin.ReadBackConfig{Columns: slices.Clone(s.Columns), Updates: len(s.Keys) > 0 && s.Upsert && !s.InsertOnly}
+	w := plugin.ReadBackConfig{Columns: slices.Clone(s.Columns), Updates: s.Upserts()}
 	at := "table"
 	if s.own != nil {
 		var ok bool

@@ -10,11 +10,12 @@ import (
 func (s *sink) possible(opts *option.Values) error {
 	_, stages := s.Dialect.(dialect.TableStager)
 	_, publishes := s.Dialect.(dialect.Publisher)
+	replacesAtomically := stages && s.Dialect.Begin() != "" && (publishes || s.Dialect.Traits().TransactionalDDL)
 	switch {
 	case s.ledger != "" && s.Dialect.LedgerDDL(s.ledger) == "":
 		return opts.Problem("is_exactly_once", "false",
 			"%s cannot store positions in the same transaction as the rows; with primary_keys, a row that is written twice replaces itself", s.Dialect.Name())
-	case s.stages() && (!stages || s.Dialect.Begin() == "" || !publishes && !s.Dialect.Traits().TransactionalDDL):
+	case s.stages() && !replacesAtomically:
 		key := "data_save_mode"
 		if s.modes.Recreates() {
 			key = "schema_save_mode"

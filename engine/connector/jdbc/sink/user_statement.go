@@ -51,7 +51,7 @@ func splitStatement(query string, input *record.Schema, backslashes, numbered bo
 		c := query[i]
 		switch {
 		case c == '\'' || c == '"' || c == '`':
-			escaped := numbered && c == '\'' && i > 0 && (query[i-1] == 'E' || query[i-1] == 'e') && (i == 1 || !word(query[i-2]))
+			escaped := numbered && c == '\'' && endsWithEscapePrefix(query[:i])
 			end := closingQuote(query[i:], escaped || backslashes && c != '`')
 			if end < 0 {
 				return nil, fmt.Errorf("the %c at character %d is never closed", c, i+1)
@@ -83,9 +83,9 @@ func splitStatement(query string, input *record.Schema, backslashes, numbered bo
 			start = i
 		case strings.HasPrefix(query[i:], "::"): // a cast
 			i += 2
-		case c == ':' && i+1 < len(query) && word(query[i+1]):
+		case c == ':' && i+1 < len(query) && isWordByte(query[i+1]):
 			end := i + 1
-			for end < len(query) && word(query[end]) {
+			for end < len(query) && isWordByte(query[end]) {
 				end++
 			}
 			name := query[i+1 : end]
@@ -111,7 +111,13 @@ func splitStatement(query string, input *record.Schema, backslashes, numbered bo
 	return out, nil
 }
 
-func word(c byte) bool {
+// endsWithEscapePrefix reports whether a text ends with the word E, which begins a string with escapes.
+func endsWithEscapePrefix(text string) bool {
+	n := len(text)
+	return n > 0 && (text[n-1] == 'E' || text[n-1] == 'e') && (n == 1 || !isWordByte(text[n-2]))
+}
+
+func isWordByte(c byte) bool {
 	return c == '_' || c >= '0' && c <= '9' || c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= 0x80
 }
 

@@ -48,7 +48,10 @@ func TranslateDefault(expression string, from, to Flavor, kind record.Kind, typ 
 		return truths[value], truths[value] != ""
 	case kind.Numeric():
 		if b, err := strconv.ParseBool(text); err == nil && len(text) > 1 && from == SQLite {
-			return map[bool]string{true: "1", false: "0"}[b], true
+			if b {
+				return "1", true
+			}
+			return "0", true
 		}
 		return value, isLiteral && numeric.MatchString(value)
 	case now && (kind == record.Timestamp || kind == record.TimestampTZ):

@@ -1,0 +1,144 @@
+package schema
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"fmt"
+	"slices"
+	"strings"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/record"
+)
+
+// inKey reports whether a column is in the key of the created table, or in a unique index.
+func (s *Table) inKey(i int) bool {
+	if slices.Contains(s.Keys, i) || slices.Contains(s.linkedColumns, i) {
+		return true
+	}
+	if _, shaped := s.Dialect.(dialect.TableShaper); shaped || !s.CreatesIndexes {
+		return false
+	}
+	return slices.ContainsFunc(s.Input.Constraints, func(k record.ConstraintKey) bool {
+		return k.Kind == record.UniqueKey && hasColumn(k, s.Input.Columns[i].Name)
+	})
+}
+
+// withTypesOf returns the table with input columns whose types this server has.
+func (s *Table) withTypesOf(ctx context.Context, conn *sql.Conn) (*Table, error) {
+	s, err := s.withNativeTypes(ctx, conn)
+	if err != nil {
+		return nil, err
+	}
+	if _, ok := s.Dialect.(dialect.TypeSubstituter); !ok {
+		return s, nil
+	}
+	columns := slices.Clone(s.Input.Columns)
+	for i, c := range columns {
+		if columns[i], err = s.substitute(ctx, conn, c); err != nil {
+			return nil, err
+		}
+	}
+	out := *s
+	out.Input = s.Input.WithColumns(columns)
+	return &out, nil
+}
+
+// substitute returns an input column with a type that this server has.
+func (s *Table) substitute(ctx context.Context, conn *sql.Conn, c record.Column) (record.Column, error) {
+	if d, ok := s.Dialect.(dialect.TypeSubstituter); ok && s.WithoutForeignType(c).Source != "" {
+		return d.Substitute(ctx, conn, s.Path, c)
+	}
+	return c, nil
+}
+
+// loggedLayout is layout with its warnings in the log.
+func (s *Table) loggedLayout(known dialect.Collations) (*dialect.Layout, error) {
+	out, warnings, err := s.layout(known)
+	if s.Log != nil {
+		for _, text := range warnings {
+			s.Log.Warn(text, "table", s.Name())
+		}
+	}
+	return out, err
+}
+
+// layout returns the columns and indexes of the table that is created, and a warning for each key that it lacks.
+func (s *Table) layout(known dialect.Collations) (_ *dialect.Layout, warnings []string, _ error) {
+	out := &dialect.Layout{Key: s.Keys}
+	for i, c := range s.Input.Columns {
+		typ, err := s.columnType(i)
+		if err != nil {
+			return nil, nil, retry.Permanent(fmt.Errorf("table %s: %w", s.Path, err))
+		}
+		column := dialect.LayoutColumn{Type: typ, Fixed: c.Sink != ""}
+		if !column.Fixed {
+			column.Collation = known.Choose(c, s.inKey(i))
+		}
+		out.Columns = append(out.Columns, column)
+	}
+	for n, k := range s.Input.Constraints {
+		index := dialect.LayoutIndex{Name: cmp.Or(k.Name, fmt.Sprintf("key%d", n)), Unique: k.Kind == record.UniqueKey}
+		var columns []int
+		for _, c := range k.Columns {
+			i := s.Input.Index(c.Name)
+			columns = append(columns, i)
+			index.Parts = append(index.Parts, dialect.IndexPart{Column: i, Desc: strings.EqualFold(c.Sort, "DESC")})
+		}
+		switch {
+		case len(columns) == 0 || slices.Contains(columns, -1) || slices.Equal(columns, s.Keys):
+		case k.Kind == record.PrefixKey:
+			warnings = append(warnings, fmt.Sprintf("key %s is not created, because it is on a prefix of (%s); to upsert by these columns, name them in primary_keys",
+				k.Name, strings.Join(s.Names(columns), ", ")))
+		case s.CreatesIndexes && (k.Kind == record.UniqueKey || k.Kind == record.IndexKey):
+			out.Indexes = append(out.Indexes, index)
+		}
+	}
+	if d, ok := s.Dialect.(dialect.TableFitter); ok {
+		warnings = append(warnings, d.Fit(out)...)
+	}
+	return out, append(warnings, s.textNumberWarnings()...), nil
+}
+
+// textNumberWarnings names the decimal columns outside of keys that are declared as text.
+func (s *Table) textNumberWarnings() []string {
+	digits := s.Dialect.Traits().NumberDigits
+	if digits == 0 {
+		return nil
+	}
+	var names []string
+	for i, c := range s.Input.Columns {
+		wide := c.Numeral != nil || c.Type.Kind == record.Decimal && c.Type.Precision > digits
+		if wide && c.Sink == "" && !s.inKey(i) {
+			names = append(names, s.Columns[i])
+		}
+	}
+	if names == nil {
+		return nil
+	}
+	return []string{fmt.Sprintf("decimals that may have more than %d digits are stored as text, and compare as text: %s. "+
+		"If their values have fewer digits, create the table with DECIMAL columns first, or set their type with DefineSinkType", digits, dialect.FirstNames(names))}
+}
+
+// columnType returns the type of an input column, regardless of the others.
+func (s *Table) columnType(i int) (string, error) {
+	c := s.Input.Columns[i]
+	restricted, restricts := s.Dialect.(dialect.KeyDeclarer)
+	_, fits := s.Dialect.(dialect.TableFitter)
+	switch {
+	case c.Sink != "":
+		return c.Sink, nil
+	case restricts && !fits && s.inKey(i):
+		return restricted.DeclareKey(c, s.Input.Catalog)
+	case fits && s.inKey(i) && c.Source == "uuid":
+		length := int64(36)
+		c.Length = &length
+	}
+	return s.Dialect.Declare(s.WithoutForeignType(c))
+}
+
+func hasColumn(k record.ConstraintKey, name string) bool {
+	return slices.ContainsFunc(k.Columns, func(c record.KeyColumn) bool { return c.Name == name })
+}
