@@ -24,30 +24,30 @@ import (
 
 // database implements cdc.Database for MySQL and MariaDB.
 type database struct {
-	conn       *jdbcsource.Connection
-	lifetimeMS atomic.Int64  // kept, for other goroutines
-	log        *slog.Logger  // may be nil
-	timeout    time.Duration // to connect
-	heartbeat  time.Duration // for tests; 0 means the usual one
-	ids        []uint32      // for the job as a replica; a random one if there are none
-	opened     atomic.Int64  // how often the log was opened
-	mariadb    bool
-	tables     []*record.Schema                    // of the job
-	mirror     bool                                // see plugin.Job
-	conform    func(*record.Schema) *record.Schema // see jdbcsource.Capture.Conform; nil if the types are those of the catalog
-	planned    cdc.Offset                          // the end of the log before tables were described, or ""
-	marked     bool                                // the server says which place in the log a snapshot has
-	variables  map[string]string                   // of the server
-	collations map[int]string                      // names by ID
-	charsets   map[string]charset
-	unchecked  sync.Map // see warnOfUncheckedDelete
-	codeTables sync.Map // by character set
+	conn                 *jdbcsource.Connection
+	lifetimeMS           atomic.Int64  // kept, for other goroutines
+	log                  *slog.Logger  // may be nil
+	timeout              time.Duration // to connect
+	heartbeat            time.Duration // for tests; 0 means the usual one
+	ids                  []uint32      // for the job as a replica; a random one if there are none
+	opened               atomic.Int64  // how often the log was opened
+	mariadb              bool
+	tables               []*record.Schema                    // of the job
+	mirror               bool                                // see plugin.Job
+	conform              func(*record.Schema) *record.Schema // see jdbcsource.Capture.Conform; nil if the types are those of the catalog
+	endAtPlanning        cdc.Offset                          // the end of the log before tables were described, or ""
+	hasSnapshotPositions bool                                // the server says which place in the log a snapshot has
+	variables            map[string]string                   // of the server
+	collations           map[int]string                      // names by ID
+	charsets             map[string]charset
+	unchecked            sync.Map // see warnOfUncheckedDelete
+	codeTables           sync.Map // by character set
 	// drops has the tables that the log has dropped, each with the place at which it has come back, or "". It outlives a section of the log.
 	drops sync.Map
 }
 
-// ask asks the server for its settings.
-func (db *database) ask(ctx context.Context) error {
+// loadSettings asks the server for its settings.
+func (db *database) loadSettings(ctx context.Context) error {
 	return db.conn.Do(ctx, func(ctx context.Context, conn *sql.Conn) error {
 		db.variables = map[string]string{}
 		db.collations = map[int]string{}
@@ -62,7 +62,7 @@ func (db *database) ask(ctx context.Context) error {
 		for _, r := range rows {
 			db.variables[r[0]] = r[1]
 		}
-		db.lifetimeMS.Store(db.kept().Milliseconds())
+		db.lifetimeMS.Store(db.logRetention().Milliseconds())
 		db.mariadb = strings.Contains(db.variables["version"], "MariaDB")
 		const collations = "SHOW COLLATION"
 		if rows, err = query(ctx, conn, collations); err != nil {
@@ -83,7 +83,7 @@ func (db *database) ask(ctx context.Context) error {
 			db.charsets[r[0]] = charset{collation: r[2], width: width}
 		}
 		mark, err := snapshotMark(ctx, conn)
-		db.marked = mark.file != ""
+		db.hasSnapshotPositions = mark.file != ""
 		return db.conn.Failed(err, askMark)
 	})
 }
@@ -92,15 +92,15 @@ func (db *database) ask(ctx context.Context) error {
 func (db *database) hasGTIDs() bool { return db.mariadb || db.variables["gtid_mode"] == "ON" }
 
 // Exact implements cdc.Database.
-func (db *database) Exact() bool { return db.marked || db.hasGTIDs() }
+func (db *database) Exact() bool { return db.hasSnapshotPositions || db.hasGTIDs() }
 
 // server identifies the server, whose files have names that others have, too.
 func (db *database) server() string {
 	return cmp.Or(db.variables["server_uuid"], db.variables["server_uid"], db.variables["hostname"]+":"+db.variables["port"])
 }
 
-// kept returns for how long the server keeps its log, or 0 forever.
-func (db *database) kept() time.Duration {
+// logRetention returns for how long the server keeps its log, or 0 forever.
+func (db *database) logRetention() time.Duration {
 	seconds, _ := strconv.ParseFloat(db.variables["binlog_expire_logs_seconds"], 64)
 	days, _ := strconv.ParseFloat(db.variables["expire_logs_days"], 64)
 	return time.Duration(cmp.Or(seconds, days*24*60*60)) * time.Second

@@ -87,7 +87,7 @@ func (l *log) withoutRows(ctx context.Context, st *statement) error {
 		return nil
 	}
 	return retry.Permanent(fmt.Errorf("the log has a statement (%s, at %s) that may have changed any table, as through a function, a view or a trigger. That is usually %s, and %s",
-		st.verb, l.at.place(), cause, again))
+		st.verb, l.at.place(), cause, restartAdvice))
 }
 
 func (l *log) dropped(t *table, st *statement) {

@@ -28,19 +28,19 @@ func denied(err error) bool {
 
 func noSuchTable(err error) bool { return errors.Is(err, &driver.MySQLError{Number: 1146}) }
 
-// again is what to do when the log cannot continue.
-const again = "submit the job again to copy the tables again"
+// restartAdvice is what to do when the log cannot continue.
+const restartAdvice = "submit the job again to copy the tables again"
 
 // causes explain errReading by parts of its texts.
 var causes = []struct{ text, cause string }{
-	{"could not find first log file", "the server has deleted the file of its binary log from which the job has to continue; " + again + ", and keep the log for longer (binlog_expire_logs_seconds)"},
-	{"purged required binary logs", "the server has deleted transactions that the job has not read; " + again + ", and keep the log for longer (binlog_expire_logs_seconds)"},
-	{"purged binary logs", "the server has deleted transactions that the job has not read; " + again + ", and keep the log for longer (binlog_expire_logs_seconds)"},
-	{"too old", "the server has deleted transactions that the job has not read; " + again + ", and keep the log for longer (binlog_expire_logs_seconds)"},
-	{"more gtids", "the server does not have all transactions that the job has read: it was reset, or it is a replica that lacks some; " + again},
-	{"not in the master's binlog", "the server does not have all transactions that the job has read: it was reset, or it is a replica that lacks some; " + again},
-	{"impossible position", "the binary log of the server is shorter than the position of the job: the server was reset, or has lost the end of its log; " + again},
-	{"position > file size", "the binary log of the server is shorter than the position of the job: the server was reset, or has lost the end of its log; " + again},
+	{"could not find first log file", "the server has deleted the file of its binary log from which the job has to continue; " + restartAdvice + ", and keep the log for longer (binlog_expire_logs_seconds)"},
+	{"purged required binary logs", "the server has deleted transactions that the job has not read; " + restartAdvice + ", and keep the log for longer (binlog_expire_logs_seconds)"},
+	{"purged binary logs", "the server has deleted transactions that the job has not read; " + restartAdvice + ", and keep the log for longer (binlog_expire_logs_seconds)"},
+	{"too old", "the server has deleted transactions that the job has not read; " + restartAdvice + ", and keep the log for longer (binlog_expire_logs_seconds)"},
+	{"more gtids", "the server does not have all transactions that the job has read: it was reset, or it is a replica that lacks some; " + restartAdvice},
+	{"not in the master's binlog", "the server does not have all transactions that the job has read: it was reset, or it is a replica that lacks some; " + restartAdvice},
+	{"impossible position", "the binary log of the server is shorter than the position of the job: the server was reset, or has lost the end of its log; " + restartAdvice},
+	{"position > file size", "the binary log of the server is shorter than the position of the job: the server was reset, or has lost the end of its log; " + restartAdvice},
 	{"truncated in the middle", "no event begins at the position; name the start of a transaction, see SHOW BINLOG EVENTS"},
 	{"bogus data", "no event begins at the position; name the start of a transaction, see SHOW BINLOG EVENTS"},
 	{"max_allowed_packet", "a row is larger than max_allowed_packet of the server, or no event begins at the position; run SET GLOBAL max_allowed_packet = 1073741824 on the server"},

@@ -195,12 +195,12 @@ func TestTheLogBeginsBeforeTheTablesWereDescribed(t *testing.T) {
 	everywhere(t, func(t *testing.T, s *server) {
 		db := s.database()
 		var err error
-		if db.planned, err = db.End(t.Context()); err != nil {
+		if db.endAtPlanning, err = db.End(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 		s.exec("CREATE TABLE t (n int)")
-		if at, err := db.Prepare(t.Context(), nil); err != nil || !db.Reached(db.planned, at) {
-			t.Errorf("it begins at %s, behind %s: %v", at, db.planned, err)
+		if at, err := db.Prepare(t.Context(), nil); err != nil || !db.Reached(db.endAtPlanning, at) {
+			t.Errorf("it begins at %s, behind %s: %v", at, db.endAtPlanning, err)
 		}
 	})
 }

@@ -27,7 +27,7 @@ func (db *database) scout(ctx context.Context, from, to offset, visit func(st *s
 		if err != nil {
 			return err
 		}
-		l.forward(e)
+		l.advanceTo(e)
 		switch e.kind {
 		case rotateEvent:
 			l.rotate(e)

@@ -31,15 +31,15 @@ type log struct {
 	// searchEnd is where the log ended when the server began to search it for GTIDs; empty once it has found a transaction.
 	searchEnd cdc.Offset
 
-	transaction cdc.Transaction
-	gtid        string
-	warned      time.Time
-	open        bool // a transaction has begun
-	compound    bool // it is not a single statement, so only a commit or a rollback ends it
-	told        bool // its beginning has been reported
-	undoable    undoable
-	epoch       int              // changes with each transaction and savepoint
-	prepared    map[string][]int // the tables of XA transactions that have not ended
+	transaction   cdc.Transaction
+	gtid          string
+	warned        time.Time
+	inTransaction bool // a transaction has begun
+	compound      bool // it is not a single statement, so only a commit or a rollback ends it
+	beginReported bool // its beginning has been reported
+	undoable      undoable
+	epoch         int              // changes with each transaction and savepoint
+	prepared      map[string][]int // the tables of XA transactions that have not ended
 
 	queue []cdc.Event // come before rows
 	taken int         // of these
@@ -75,11 +75,11 @@ func (l *log) Next(ctx context.Context, wait time.Duration) (*cdc.Event, error) 
 			if err := l.read(ctx, e); err != nil {
 				return nil, err
 			}
-			if l.open || len(l.queue) > 0 || time.Now().Before(until) {
+			if l.inTransaction || len(l.queue) > 0 || time.Now().Before(until) {
 				continue
 			}
 		}
-		if l.moved && !l.open && !l.searching() {
+		if l.moved && !l.inTransaction && !l.searching() {
 			l.moved = false
 			l.out = cdc.Event{Kind: cdc.Idle, Offset: l.at.text()}
 			return &l.out, nil
@@ -90,16 +90,16 @@ func (l *log) Next(ctx context.Context, wait time.Duration) (*cdc.Event, error) 
 	}
 }
 
-// tell reports the beginning of the transaction, unless that has been done.
-func (l *log) tell() {
-	if l.open && !l.told {
-		l.told = true
+// reportBegin reports the beginning of the transaction, unless that has been done.
+func (l *log) reportBegin() {
+	if l.inTransaction && !l.beginReported {
+		l.beginReported = true
 		l.queue = append(l.queue, cdc.Event{Kind: cdc.Begin, Transaction: l.transaction})
 	}
 }
 
 func (l *log) report(e cdc.Event) {
-	l.tell()
+	l.reportBegin()
 	l.queue = append(l.queue, e)
 }
 
@@ -153,8 +153,8 @@ func (l *log) read(ctx context.Context, e *event) (err error) {
 	case xaPrepareEvent:
 		l.prepare(e)
 	case heartbeatEvent:
-		if !l.open {
-			l.forward(e)
+		if !l.inTransaction {
+			l.advanceTo(e)
 		}
 	case previousGTIDsEvent, mariaGTIDListEvent:
 		if l.gtids == nil { // a job that began at a position learns the GTIDs in the next file
@@ -164,16 +164,16 @@ func (l *log) read(ctx context.Context, e *event) (err error) {
 			}
 		}
 	case tableMapEvent:
-		l.open, l.compound = true, true // also if the log was opened inside a transaction
+		l.inTransaction, l.compound = true, true // also if the log was opened inside a transaction
 		return l.describe(ctx, e)
 	case incidentEvent:
-		return retry.Permanent(fmt.Errorf("the server reports that its binary log lacks changes (an INCIDENT event after %s); %s", l.at.place(), again))
+		return retry.Permanent(fmt.Errorf("the server reports that its binary log lacks changes (an INCIDENT event after %s); %s", l.at.place(), restartAdvice))
 	default:
 		if how, ok := rowEvents[e.kind]; ok {
 			return l.change(e, how)
 		}
 		if !harmlessEvents[e.kind] && !e.ignorable {
-			return retry.Permanent(fmt.Errorf("the binary log has an event of the unknown type %d after %s, which may have changed any table; %s", e.kind, l.at.place(), again))
+			return retry.Permanent(fmt.Errorf("the binary log has an event of the unknown type %d after %s, which may have changed any table; %s", e.kind, l.at.place(), restartAdvice))
 		}
 	}
 	return err
@@ -188,29 +188,29 @@ func (l *log) rotate(e *event) {
 
 // begin notes the start of a transaction. The server may have skipped what is before it.
 func (l *log) begin(e *event) {
-	l.forward(e)
+	l.advanceTo(e)
 	at := l.at
 	at.pos -= uint64(e.size)
 	l.transaction = cdc.Transaction{Name: l.gtid, At: at.text(), Time: e.time}
-	l.open = true
+	l.inTransaction = true
 	l.compound = false
-	l.told = false
+	l.beginReported = false
 	l.searchEnd = ""
-	l.warn(e.time)
+	l.warnIfFarBehind(e.time)
 }
 
-// warn tells that the server will soon delete what the job has not read.
-func (l *log) warn(read time.Time) {
+// warnIfFarBehind tells that the server will soon delete what the job has not read.
+func (l *log) warnIfFarBehind(read time.Time) {
 	now := time.Now()
-	if kept := l.db.kept(); kept > 0 && now.Sub(read) > kept/2 && now.Sub(l.warned) > time.Hour && l.db.log != nil {
+	if kept := l.db.logRetention(); kept > 0 && now.Sub(read) > kept/2 && now.Sub(l.warned) > time.Hour && l.db.log != nil {
 		l.warned = now
 		l.db.log.Warn("the job is far behind: it reads changes that the server will soon delete; raise binlog_expire_logs_seconds until it has caught up",
 			"behind", now.Sub(read).Round(time.Minute), "kept for", kept)
 	}
 }
 
-// forward moves the position to the end of an event. The log has only 32 bits of it.
-func (l *log) forward(e *event) {
+// advanceTo moves the position to the end of an event. The log has only 32 bits of it.
+func (l *log) advanceTo(e *event) {
 	if e.end == 0 {
 		return
 	}
@@ -230,15 +230,15 @@ func (l *log) commit(e *event) {
 		}
 	}
 	l.reportUndone()
-	l.forward(e)
+	l.advanceTo(e)
 	clear(l.maps)
-	if l.told {
+	if l.beginReported {
 		l.moved = false
 		l.queue = append(l.queue, cdc.Event{Kind: cdc.Commit, Offset: l.at.text()})
 	}
-	l.open = false
+	l.inTransaction = false
 	l.compound = false
-	l.told = false
+	l.beginReported = false
 	l.gtid = ""
 }
 
@@ -251,10 +251,10 @@ func (l *log) query(ctx context.Context, e *event) error {
 	if done, err := l.control(ctx, e, q); done || err != nil {
 		return err
 	}
-	if !l.open { // without GTIDs
+	if !l.inTransaction { // without GTIDs
 		l.begin(e)
 	}
-	l.forward(e)
+	l.advanceTo(e)
 	if err := l.statement(ctx, l.db.parse(q)); err != nil || l.compound {
 		return err
 	}

@@ -91,7 +91,7 @@ func (l *log) change(e *event, how rowEvent) error {
 	if unchecked && how.kind == cdc.Delete {
 		l.db.warnOfUncheckedDelete(t.schema.Table())
 	}
-	l.tell()
+	l.reportBegin()
 	l.write(t)
 	l.rows = &rows{t: t, kind: how.kind, c: c}
 	return nil

@@ -132,7 +132,7 @@ func (s *server) database() *database {
 		s.t.Fatal(err)
 	}
 	db := &database{conn: c, timeout: o.Timeout}
-	if err := db.ask(s.t.Context()); err != nil {
+	if err := db.loadSettings(s.t.Context()); err != nil {
 		s.t.Fatal(err)
 	}
 	return db

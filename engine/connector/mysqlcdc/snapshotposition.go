@@ -30,7 +30,7 @@ const (
 // Prepare implements cdc.Database. The log begins before the tables were described, so that it has every later change of their definitions.
 func (db *database) Prepare(ctx context.Context, _ []*record.Schema) (at cdc.Offset, err error) {
 	err = db.conn.Do(ctx, func(ctx context.Context, conn *sql.Conn) error {
-		if db.marked {
+		if db.hasSnapshotPositions {
 			text, err := db.Begin(ctx, conn, "")
 			at = cdc.Offset(text)
 			_, rollback := conn.ExecContext(ctx, "ROLLBACK")
@@ -43,8 +43,8 @@ func (db *database) Prepare(ctx context.Context, _ []*record.Schema) (at cdc.Off
 		at = o.text()
 		return err
 	})
-	if db.Reached(at, db.planned) {
-		at = db.planned
+	if db.Reached(at, db.endAtPlanning) {
+		at = db.endAtPlanning
 	}
 	return at, err
 }
@@ -74,7 +74,7 @@ func (db *database) end(ctx context.Context, conn *sql.Conn) (o offset, err erro
 		return o, retry.Permanent(errors.New("the server has no binary log"))
 	}
 	o.file = rows[0][0]
-	if o.gtids == "" || db.marked {
+	if o.gtids == "" || db.hasSnapshotPositions {
 		o.server = db.server()
 	}
 	_, err = fmt.Sscan(rows[0][1], &o.pos)
@@ -160,7 +160,7 @@ func (db *database) Begin(ctx context.Context, conn *sql.Conn, table string) (st
 			}
 		}
 		switch {
-		case db.marked:
+		case db.hasSnapshotPositions:
 			mark, err := snapshotMark(ctx, conn)
 			o.file, o.pos = mark.file, mark.pos
 			return string(o.text()), db.conn.Failed(err, askMark)
@@ -236,7 +236,7 @@ func (db *database) Contains(snapshot string) (func(t *cdc.Transaction) bool, er
 	}
 	set := parseGTIDs(o.gtids, db.mariadb)
 	return func(t *cdc.Transaction) bool {
-		if db.marked {
+		if db.hasSnapshotPositions {
 			if at, err := parseOffset(t.At); err != nil || at.sameServer(o) {
 				return err == nil && at.compareFiles(o) < 0
 			}

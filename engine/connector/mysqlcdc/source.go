@@ -58,20 +58,20 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 	if db.ids, err = replicaIDs(opts); err != nil {
 		return nil, err
 	}
-	if err := db.ask(ctx); err != nil {
+	if err := db.loadSettings(ctx); err != nil {
 		return nil, err
 	}
 	if o.TargetSystem, err = cdc.TargetSystem(ctx, job, opts); err != nil {
 		return nil, err
 	}
-	if db.planned, err = db.End(ctx); err != nil && !retry.IsPermanent(err) {
+	if db.endAtPlanning, err = db.End(ctx); err != nil && !retry.IsPermanent(err) {
 		return nil, err
 	} else if err != nil { // the inspection says what is missing
-		db.planned = ""
+		db.endAtPlanning = ""
 	}
 	o.Begin = db.Begin
 	capture, pattern, err := relational.NewCapture(ctx, job, opts, c, o, cdc.Catalog{
-		List: func(ctx context.Context) ([]cdc.CapturedTable, error) { return db.choose(ctx, job, opts, o) },
+		List: func(ctx context.Context) ([]cdc.CapturedTable, error) { return db.chooseTables(ctx, job, opts, o) },
 		Inspect: func(ctx context.Context, tables []*record.Schema) error {
 			return (&inspection{db: db, Findings: cdc.Findings{Options: opts, Quiet: true}}).tables(ctx, tables)
 		},
@@ -104,8 +104,8 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 	return cdc.NewSource(config), nil
 }
 
-// choose returns the tables of the job.
-func (db *database) choose(ctx context.Context, job plugin.Job, opts *option.Values, o jdbcsource.CaptureOptions) ([]cdc.CapturedTable, error) {
+// chooseTables returns the tables of the job.
+func (db *database) chooseTables(ctx context.Context, job plugin.Job, opts *option.Values, o jdbcsource.CaptureOptions) ([]cdc.CapturedTable, error) {
 	databases, conn := opts.List("database-names"), db.conn
 	first := conn.Target.Database
 	pattern, err := regexp.Compile("^(?:" + cmp.Or(opts.String("database-pattern"), ".*") + ")$")

@@ -35,7 +35,7 @@ func (l *log) control(ctx context.Context, e *event, q loggedQuery) (bool, error
 	}
 	switch verb, xid, _ := strings.Cut(strings.TrimPrefix(q.text, "XA "), " "); {
 	case q.text == "BEGIN", strings.HasPrefix(q.text, "XA START "):
-		if !l.open {
+		if !l.inTransaction {
 			l.begin(e)
 		}
 		l.compound = true

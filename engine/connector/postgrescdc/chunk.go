@@ -14,8 +14,8 @@ type chunk struct {
 	described []described // relations among the events
 
 	// What the log does not have, or not as the decoder takes it, see complete.go.
-	missing []missing
-	foreign []foreign
+	missing []incompleteUpdate
+	foreign []unconverted
 }
 
 // described says that from an event on, the rows of a table have another layout.
@@ -45,17 +45,17 @@ func (c *chunk) reset() {
 // keep copies a message, which is overwritten by the next one.
 func (c *chunk) keep(message []byte) []byte {
 	c.size += len(message)
-	return append(room(&c.bytes, len(message), chunkBytes), message...)
+	return append(reserveInSlab(&c.bytes, len(message), chunkBytes), message...)
 }
 
 // row returns a row for so many values.
 func (c *chunk) row(columns int) [][]byte {
-	r := room(&c.values, columns, 8*chunkEvents)
+	r := reserveInSlab(&c.values, columns, 8*chunkEvents)
 	return r[:columns]
 }
 
-// room reserves n places at the end of a slab, or of a new one if it is full. The old one stays with those that use it.
-func room[T any](slab *[]T, n, size int) []T {
+// reserveInSlab reserves n places at the end of a slab, or of a new one if it is full. The old one stays with those that use it.
+func reserveInSlab[T any](slab *[]T, n, size int) []T {
 	if cap(*slab)-len(*slab) < n {
 		*slab = make([]T, 0, max(size, n))
 	}

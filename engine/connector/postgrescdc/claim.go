@@ -13,8 +13,8 @@ import (
 
 // A slot has no comment, so the comment of the publication says which job has created it: one line for each slot.
 
-// mark is the name of the job's sessions, and the beginning of its line.
-func (db *database) mark() string { return jobMark + db.job }
+// applicationName is the name of the job's sessions, and the beginning of its line.
+func (db *database) applicationName() string { return jobMark + db.job }
 
 const (
 	jobMark = "Seikan job "
@@ -126,7 +126,7 @@ func (db *database) refusal(s slotState) (why, help string) {
 // continues reports whether the job reads a slot from where it is, rather than creating it again. A job that cannot write its claim does not
 // know its own slot from that of an earlier job.
 func (db *database) continues(s slotState) bool {
-	return s.confirmed != "" && (s.owner.job == db.job || db.resumes || db.keep || !db.publication.own || !s.markable && !s.lost)
+	return s.confirmed != "" && (s.owner.job == db.job || db.resumes || db.keepsSlotContent || !db.publication.own || !s.markable && !s.lost)
 }
 
 // claim writes the job's line.

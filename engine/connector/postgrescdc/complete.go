@@ -16,8 +16,8 @@ import (
 	"seikan/engine/record/schemadiff"
 )
 
-// missing is an update whose log entry lacks large values that it has not changed.
-type missing struct {
+// incompleteUpdate is an update whose log entry lacks large values that it has not changed.
+type incompleteUpdate struct {
 	event  int // of the chunk
 	layout *layout
 	xid    uint32 // of its transaction
@@ -26,7 +26,7 @@ type missing struct {
 }
 
 // rows returns the row that has the key, and the one that lacks values.
-func (m missing) rows(c *chunk) (key, lacking [][]byte) {
+func (m incompleteUpdate) rows(c *chunk) (key, lacking [][]byte) {
 	e := &c.events[m.event]
 	if m.survivor {
 		return e.Before, e.Survivor
@@ -43,7 +43,7 @@ func (db *database) OmitUnchanged(tables []*record.Schema) {
 }
 
 // omit leaves the missing values out of an update, if the targets keep them. A row with a new key needs all.
-func (db *database) omit(e *cdc.Event, m missing) bool {
+func (db *database) omit(e *cdc.Event, m incompleteUpdate) bool {
 	t := m.layout.definition.schema
 	if key := db.omitted[t.Table()]; len(key) == 0 || m.survivor || e.Before != nil || !slices.Equal(key, schemadiff.Key(t)) || t.HasUniqueKey() {
 		return false
@@ -66,13 +66,13 @@ func (s *stream) complete(c *chunk) error {
 		return err
 	}
 	defer c.announce(failed, func(table int) string { return s.tables[table].Table() })
-	lookups := slices.DeleteFunc(c.missing, func(m missing) bool { return s.db.omit(&c.events[m.event], m) })
+	lookups := slices.DeleteFunc(c.missing, func(m incompleteUpdate) bool { return s.db.omit(&c.events[m.event], m) })
 	if len(lookups) > 0 {
 		if err := s.catalog.awaitVisible(s.ctx, lookups); err != nil {
 			return err
 		}
 	}
-	slices.SortStableFunc(lookups, func(a, b missing) int { return c.events[a.event].Table - c.events[b.event].Table })
+	slices.SortStableFunc(lookups, func(a, b incompleteUpdate) int { return c.events[a.event].Table - c.events[b.event].Table })
 	for rest := lookups; len(rest) > 0; {
 		l := rest[0].layout
 		n := 1
@@ -112,7 +112,7 @@ WHERE c.oid = $1 AND a.attnum > 0 AND NOT a.attisdropped`
 
 // current fills in values from the table, as they are by now. The session must see the updates, so that the values are not older
 // than they are. If they have changed once more, that change follows in the log.
-func (s *session) current(ctx context.Context, c *chunk, l *layout, updates []missing) error {
+func (s *session) current(ctx context.Context, c *chunk, l *layout, updates []incompleteUpdate) error {
 	table, only, columns, err := s.names(ctx, l)
 	if err != nil {
 		return err

@@ -14,8 +14,8 @@ import (
 	"seikan/engine/foundation/retry"
 )
 
-// foreign is a value that the log has in a different format than a query, and that only the server can convert.
-type foreign struct {
+// unconverted is a value that the log has in a different format than a query, and that only the server can convert.
+type unconverted struct {
 	value *[]byte
 	oid   uint32
 	event int // of the chunk
@@ -25,10 +25,10 @@ type foreign struct {
 const maxColumns = 1600
 
 // convert gives the values of a chunk the format that a query has. Those that the server rejects become null; it returns the errors by event.
-func (s *stream) convert(values []foreign) (failed map[int]error, err error) {
+func (s *stream) convert(values []unconverted) (failed map[int]error, err error) {
 	failed = map[int]error{}
-	var some func(values []foreign) error
-	some = func(values []foreign) error {
+	var some func(values []unconverted) error
+	some = func(values []unconverted) error {
 		err := s.catalog.convert(s.ctx, values, s.text)
 		var rejected *pgconn.PgError
 		switch {
@@ -52,7 +52,7 @@ func (s *stream) convert(values []foreign) (failed map[int]error, err error) {
 }
 
 // convert has the server convert values from binary format to text, or the other way round.
-func (s *session) convert(ctx context.Context, values []foreign, toBinary bool) error {
+func (s *session) convert(ctx context.Context, values []unconverted, toBinary bool) error {
 	raw := make([][]byte, len(values))
 	oids := make([]uint32, len(values))
 	statement := []byte("SELECT ")
@@ -94,7 +94,7 @@ func (c *chunk) announce(failed map[int]error, name func(table int) string) {
 // failed explains an error with which the server has ended the log.
 func (s *stream) failed(cause *pgconn.PgError, from lsn) error {
 	if cause.Code != "42883" || s.text { // "no binary output function": the elements of an array or a row have only a text format
-		return s.db.conn.Failed(cause, s.db.statement(from, s.text))
+		return s.db.conn.Failed(cause, s.db.startReplicationStatement(from, s.text))
 	}
 	s.db.text.Store(true)
 	return retry.Transient(fmt.Errorf("%s; from here on the log is read as text, which is slower", cause.Message))

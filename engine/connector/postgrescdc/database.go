@@ -15,25 +15,25 @@ import (
 
 // database is the PostgreSQL of a job, with the slot that keeps its log.
 type database struct {
-	conn        *jdbcsource.Connection
-	retainedLog atomic.Value // plugin.RetainedLog
-	job         string       // its ID; empty while a file is only checked
-	identity    string       // what the same jobs have in common, see claim; empty while a file is only checked
-	resumes     bool         // it has a checkpoint
-	user        string
-	mirror      bool // the job must see every row and every change
-	slot        string
-	keep        bool // the job wants what the slot has, although another job has left it
-	publication publication
-	omitted     map[string][]string // the keys of the tables whose updates may leave out values
-	log         *slog.Logger
-	warned      sync.Map    // warnings about tables that log already has
-	reported    sync.Map    // by table: when its gap was last reported
-	text        atomic.Bool // the log has values that the server cannot send in binary format
+	conn             *jdbcsource.Connection
+	retainedLog      atomic.Value // plugin.RetainedLog
+	job              string       // its ID; empty while a file is only checked
+	identity         string       // what the same jobs have in common, see claim; empty while a file is only checked
+	resumes          bool         // it has a checkpoint
+	user             string
+	mirror           bool // the job must see every row and every change
+	slot             string
+	keepsSlotContent bool // the job wants what the slot has, although another job has left it
+	publication      publication
+	omitted          map[string][]string // the keys of the tables whose updates may leave out values
+	log              *slog.Logger
+	warned           sync.Map    // warnings about tables that log already has
+	reported         sync.Map    // by table: when its gap was last reported
+	text             atomic.Bool // the log has values that the server cannot send in binary format
 }
 
-// ask returns the only value of a query.
-func (db *database) ask(ctx context.Context, conn *sql.Conn, into any, query string, args ...any) error {
+// queryValue returns the only value of a query.
+func (db *database) queryValue(ctx context.Context, conn *sql.Conn, into any, query string, args ...any) error {
 	return db.conn.Failed(conn.QueryRowContext(ctx, query, args...).Scan(into), query)
 }
 
@@ -51,14 +51,14 @@ func (db *database) Prepare(ctx context.Context, tables []*record.Schema) (at cd
 			return err
 		}
 		if late {
-			if err := db.settle(ctx, conn); err != nil {
+			if err := db.awaitOlderTransactions(ctx, conn); err != nil {
 				return err
 			}
 		}
 		if err := db.noteMembers(ctx, tables); err != nil {
 			return err
 		}
-		at, err = db.reserve(ctx, conn)
+		at, err = db.reserveSlot(ctx, conn)
 		return err
 	})
 	return at, err
@@ -67,7 +67,7 @@ func (db *database) Prepare(ctx context.Context, tables []*record.Schema) (at cd
 // End implements cdc.Database. It also writes to the log, so that the log passes this place although nothing else happens.
 func (db *database) End(ctx context.Context) (at cdc.Offset, err error) {
 	err = db.conn.Do(ctx, func(ctx context.Context, conn *sql.Conn) error {
-		if err := db.ask(ctx, conn, &at, "SELECT pg_current_wal_insert_lsn()"); err != nil {
+		if err := db.queryValue(ctx, conn, &at, "SELECT pg_current_wal_insert_lsn()"); err != nil {
 			return err
 		}
 		return db.exec(ctx, conn, "SELECT pg_logical_emit_message(true, 'seikan', '')")
@@ -88,7 +88,7 @@ func (db *database) Open(ctx context.Context, from cdc.Offset, tables []*record.
 	if err != nil {
 		return nil, err
 	}
-	s, err := db.start(ctx, at, tables)
+	s, err := db.openStream(ctx, at, tables)
 	if err != nil {
 		return nil, fmt.Errorf("open slot %s: %w", db.slot, err)
 	}

@@ -36,7 +36,7 @@ func (r *receiver) watchKey(k *knownRelation) {
 	}
 	if e.Before != nil && r.taken.hashes[hash(e.Before)] {
 		e.Survivor = slices.Repeat([][]byte{unchanged}, len(e.Before))
-		r.chunk.missing = append(r.chunk.missing, missing{event: last, layout: k.layout, xid: r.xid, survivor: true})
+		r.chunk.missing = append(r.chunk.missing, incompleteUpdate{event: last, layout: k.layout, xid: r.xid, survivor: true})
 	}
 	if e.After != nil {
 		r.taken.hashes[hash(e.After)] = true

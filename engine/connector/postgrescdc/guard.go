@@ -15,14 +15,14 @@ const (
 	muchLog    = 10 << 30 // bytes that a slot may keep on the server without a warning
 )
 
-// guard warns before the server deletes the log that the job still needs, or keeps so much of it that its disk may become full.
-func (db *database) guard(ctx context.Context) {
+// monitorRetention warns before the server deletes the log that the job still needs, or keeps so much of it that its disk may become full.
+func (db *database) monitorRetention(ctx context.Context) {
 	if db.log == nil {
 		return
 	}
 	last := ""
 	for clock.Sleep(ctx, guardEvery) == nil {
-		kind, text, err := db.danger(ctx)
+		kind, text, err := db.retentionRisk(ctx)
 		if err == nil && kind != "" && kind != last {
 			db.log.Warn(text, "slot", db.slot)
 		}
@@ -32,8 +32,8 @@ func (db *database) guard(ctx context.Context) {
 	}
 }
 
-// danger describes what threatens the log of the job, or the disk of the server. kind is empty if nothing does.
-func (db *database) danger(ctx context.Context) (kind, text string, err error) {
+// retentionRisk describes what threatens the log of the job, or the disk of the server. kind is empty if nothing does.
+func (db *database) retentionRisk(ctx context.Context) (kind, text string, err error) {
 	const ask = `SELECT pg_wal_lsn_diff(CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END, restart_lsn)::bigint,
   coalesce(safe_wal_size, -1), coalesce(pg_size_bytes(nullif(current_setting('max_slot_wal_keep_size'), '-1')), -1) FROM pg_replication_slots WHERE slot_name = $1 AND restart_lsn IS NOT NULL`
 	var kept, left, limit int64

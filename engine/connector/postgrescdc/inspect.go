@@ -41,7 +41,7 @@ func (i *inspection) slot(ctx context.Context, conn *sql.Conn) error {
 	}
 	if why, help := db.refusal(s); why != "" {
 		i.Reject("slot.name", help, "%s", why)
-	} else if db.identity != "" && db.continues(s) && !db.resumes && !db.keep && s.owner.job != db.job {
+	} else if db.identity != "" && db.continues(s) && !db.resumes && !db.keepsSlotContent && s.owner.job != db.job {
 		i.Warn("slot.name", "each job needs its own slot.name", "the job continues with slot %s, which exists; a job that used it before can no longer be restored", db.slot)
 	}
 	return nil
@@ -235,7 +235,7 @@ func (i *inspection) publication(ctx context.Context, conn *sql.Conn, exists boo
 	}
 	may, err := i.db.ownsPublication(ctx, conn)
 	if err == nil && !exists {
-		err = i.db.ask(ctx, conn, &may, "SELECT has_database_privilege(current_database(), 'CREATE')")
+		err = i.db.queryValue(ctx, conn, &may, "SELECT has_database_privilege(current_database(), 'CREATE')")
 	}
 	if err == nil && (!may || !owned) {
 		i.Reject("username", "an administrator can do so: "+statement,

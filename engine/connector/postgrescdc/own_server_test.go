@@ -34,12 +34,12 @@ func TestAServerChanges(t *testing.T) {
 	r.Stop()
 
 	db := s.database()
-	if kind, text, err := db.danger(t.Context()); err != nil || kind != "" {
+	if kind, text, err := db.retentionRisk(t.Context()); err != nil || kind != "" {
 		t.Errorf("%s %s %v", kind, text, err)
 	}
 	const write = "SELECT pg_logical_emit_message(true, 'filler', repeat('x', 1000000)) FROM generate_series(1, 60)"
 	s.exec(write)
-	if kind, text, err := db.danger(t.Context()); err != nil || kind != "limit" {
+	if kind, text, err := db.retentionRisk(t.Context()); err != nil || kind != "limit" {
 		t.Errorf("%s %s %v", kind, text, err)
 	}
 	s.exec(write, "SELECT pg_switch_wal()", "CHECKPOINT")

@@ -35,7 +35,7 @@ func (p publication) statement(exists bool, tables []*record.Schema) string {
 
 // ownsPublication reports whether the user may change the publication, or would own it because it does not exist yet.
 func (db *database) ownsPublication(ctx context.Context, conn *sql.Conn) (owns bool, err error) {
-	err = db.ask(ctx, conn, &owns, "SELECT count(*) = 0 FROM pg_publication WHERE pubname = $1 AND NOT pg_has_role(pubowner, 'USAGE')", db.publication.name)
+	err = db.queryValue(ctx, conn, &owns, "SELECT count(*) = 0 FROM pg_publication WHERE pubname = $1 AND NOT pg_has_role(pubowner, 'USAGE')", db.publication.name)
 	return owns, err
 }
 

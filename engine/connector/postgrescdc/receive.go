@@ -12,15 +12,15 @@ import (
 // receiver turns messages into events.
 type receiver struct {
 	watcher
-	s         *stream
-	chunk     *chunk
-	relations map[uint32]*knownRelation
-	described uint32    // the last relation since the last change, or 0
-	at        lsn       // the end of the newest transaction
-	inside    bool      // a transaction
-	xid       uint32    // of that transaction
-	position  position  // within it
-	taken     takenKeys // by it
+	s             *stream
+	chunk         *chunk
+	relations     map[uint32]*knownRelation
+	described     uint32    // the last relation since the last change, or 0
+	at            lsn       // the end of the newest transaction
+	inTransaction bool      // a transaction
+	xid           uint32    // of that transaction
+	position      position  // within it
+	taken         takenKeys // by it
 }
 
 // knownRelation is a relation of the log and the table that it is.
@@ -31,17 +31,17 @@ type knownRelation struct {
 	err    error // why it has no layout
 }
 
-// data reads a message of the replication protocol.
-func (r *receiver) data(message []byte) error {
+// handleCopyData reads a message of the replication protocol.
+func (r *receiver) handleCopyData(message []byte) error {
 	in := input{rest: message}
 	switch kind := in.byte(); kind {
 	case 'k':
 		end := lsn(in.uint64())
 		in.uint64()
 		if in.byte() == 1 {
-			r.s.ask()
+			r.s.requestStatusUpdate()
 		}
-		if r.inside || in.short {
+		if r.inTransaction || in.short {
 			return in.err()
 		}
 		if end > r.at {
@@ -54,7 +54,7 @@ func (r *receiver) data(message []byte) error {
 		if in.short {
 			return errShort
 		}
-		return r.change(input{rest: r.chunk.keep(in.rest)})
+		return r.handlePgoutput(input{rest: r.chunk.keep(in.rest)})
 	default:
 		return retry.Permanent(fmt.Errorf("the server has sent a replication message of the unknown kind %q", kind))
 	}
@@ -62,19 +62,19 @@ func (r *receiver) data(message []byte) error {
 
 func (r *receiver) add(e cdc.Event) { r.chunk.events = append(r.chunk.events, e) }
 
-func (r *receiver) change(in input) error {
+func (r *receiver) handlePgoutput(in input) error {
 	switch kind := in.byte(); kind {
 	case beginMessage:
 		at := lsn(in.uint64())
 		micros := in.uint64()
 		number := in.uint32()
-		r.inside = true
+		r.inTransaction = true
 		r.xid = number
 		r.position = position{Commit: at}
 		r.add(cdc.Event{Kind: cdc.Begin, Transaction: cdc.Transaction{Number: uint64(number), At: at.offset(), Time: epoch.Add(time.Duration(micros) * time.Microsecond)}})
 	case commitMessage:
 		in.take(9)
-		r.at, r.inside = lsn(in.uint64()), false
+		r.at, r.inTransaction = lsn(in.uint64()), false
 		if in.short {
 			return errShort
 		}
@@ -87,10 +87,10 @@ func (r *receiver) change(in input) error {
 		}
 		return r.relation(id, rel)
 	case insertMessage, updateMessage, deleteMessage:
-		defer r.passChange()
+		defer r.advancePosition()
 		return r.row(kind, &in)
 	case truncateMessage:
-		defer r.passChange()
+		defer r.advancePosition()
 		return r.truncate(&in)
 	case originMessage, typeMessage, textMessage: // they change no table, and the catalog says more about a type
 	default:
@@ -99,8 +99,8 @@ func (r *receiver) change(in input) error {
 	return in.err()
 }
 
-// passChange moves the position after a message with changes.
-func (r *receiver) passChange() { r.position.Changes, r.described = r.position.Changes+1, 0 }
+// advancePosition moves the position after a message with changes.
+func (r *receiver) advancePosition() { r.position.Changes, r.described = r.position.Changes+1, 0 }
 
 // known returns the relation of a change.
 func (r *receiver) known(id uint32) (*knownRelation, error) {
@@ -144,7 +144,7 @@ func (r *receiver) row(kind byte, in *input) error {
 		return err
 	}
 	if r.repeats(k.table) {
-		r.add(r.counted(kind, k, in.byte()))
+		r.add(r.placeholderEvent(kind, k, in.byte()))
 		return nil
 	}
 	if r.described != 0 && r.described != id { // the server describes a partition right after its table
@@ -164,15 +164,15 @@ func (r *receiver) row(kind byte, in *input) error {
 	}
 	if err != nil {
 		r.broken(k, err)
-		r.add(r.counted(kind, k, start.byte()))
+		r.add(r.placeholderEvent(kind, k, start.byte()))
 	} else if len(k.layout.enums) > 0 && kind != deleteMessage {
 		return r.checkLabels(k, r.chunk.events[len(r.chunk.events)-1].After)
 	}
 	return nil
 }
 
-// counted returns a change without values. The job only counts its rows: it has read them before, or has stopped the table.
-func (r *receiver) counted(kind byte, k *knownRelation, part byte) cdc.Event {
+// placeholderEvent returns a change without values. The job only counts its rows: it has read them before, or has stopped the table.
+func (r *receiver) placeholderEvent(kind byte, k *knownRelation, part byte) cdc.Event {
 	row := make([][]byte, len(r.tables[k.table].Columns))
 	switch {
 	case kind == insertMessage:
@@ -218,7 +218,7 @@ func (r *receiver) decode(kind byte, k *knownRelation, in *input) error {
 			if isUnchanged(v) && e.Before[i] != nil {
 				e.After[i] = e.Before[i]
 				if slices.Contains(k.layout.foreign, i) {
-					r.chunk.foreign = append(r.chunk.foreign, foreign{value: &e.After[i], oid: k.layout.columns[i].sent, event: len(r.chunk.events) - 1})
+					r.chunk.foreign = append(r.chunk.foreign, unconverted{value: &e.After[i], oid: k.layout.columns[i].sent, event: len(r.chunk.events) - 1})
 				}
 			} else if isUnchanged(v) { // it was not null, but is not in the replica identity of the table or of its partition
 				lacks = true
@@ -227,7 +227,7 @@ func (r *receiver) decode(kind byte, k *knownRelation, in *input) error {
 	}
 	r.watchKey(k)
 	if lacks {
-		r.chunk.missing = append(r.chunk.missing, missing{event: len(r.chunk.events) - 1, layout: k.layout, xid: r.xid})
+		r.chunk.missing = append(r.chunk.missing, incompleteUpdate{event: len(r.chunk.events) - 1, layout: k.layout, xid: r.xid})
 	}
 	return nil
 }
@@ -250,7 +250,7 @@ func (r *receiver) values(k *knownRelation, in *input) (row [][]byte, lacks bool
 	}
 	for _, i := range k.layout.foreign {
 		if v := row[i]; v != nil && !isUnchanged(v) {
-			r.chunk.foreign = append(r.chunk.foreign, foreign{value: &row[i], oid: k.layout.columns[i].sent, event: len(r.chunk.events)})
+			r.chunk.foreign = append(r.chunk.foreign, unconverted{value: &row[i], oid: k.layout.columns[i].sent, event: len(r.chunk.events)})
 		}
 	}
 	for _, i := range k.layout.arrays {

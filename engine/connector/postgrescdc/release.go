@@ -19,7 +19,7 @@ func (db *database) release(ctx context.Context, saved bool) error {
 	switch {
 	case saved:
 		err = errors.New("the job has a savepoint")
-	case db.keep || !db.publication.own:
+	case db.keepsSlotContent || !db.publication.own:
 		err = errors.New("the job does not manage its slot")
 	default:
 		err = db.conn.Do(ctx, db.drop)
@@ -57,7 +57,7 @@ func replicationSlot(job plugin.Job, opts *option.Values) (plugin.ReplicationSlo
 	return plugin.ReplicationSlot{
 		Name:          db.slot,
 		Server:        strings.Join(addresses, ","),
-		Borrowed:      db.keep || !db.publication.own,
+		Borrowed:      db.keepsSlotContent || !db.publication.own,
 		DropStatement: db.dropStatement(),
 		Inspect:       db.inspectSlot,
 		Drop:          func(ctx context.Context) error { return db.conn.Do(ctx, db.dropIdle) },
@@ -109,7 +109,7 @@ func (db *database) drop(ctx context.Context, conn *sql.Conn) error {
 	if err != nil || owns && owner.job != db.job { // a job cannot mark a publication of somebody else
 		return err
 	}
-	if err := db.remove(ctx, conn); err != nil || !owns || db.publication.name != db.slot { // one with a name of its own may have other readers
+	if err := db.dropLeftoverSlot(ctx, conn); err != nil || !owns || db.publication.name != db.slot { // one with a name of its own may have other readers
 		return err
 	}
 	return db.exec(ctx, conn, "DROP PUBLICATION "+quoted(db.publication.name))

@@ -125,7 +125,7 @@ func (s *server) follow(options string, from *cdctest.Saved) *cdctest.Run {
 // database returns what a job uses to manage its slot.
 func (s *server) database() *database {
 	s.t.Helper()
-	c, err := jdbcsource.CaptureConnection(cdctest.Job, jdbcsource.CaptureOptions{URL: "jdbc:postgresql://" + s.address + "/" + s.name, User: s.user, Password: s.password, Timeout: patience})
+	c, err := jdbcsource.CaptureConnection(cdctest.Job, jdbcsource.CaptureOptions{URL: "jdbc:postgresql://" + s.address + "/" + s.name, User: s.user, Password: s.password, Timeout: slotWaitTimeout})
 	if err != nil {
 		s.t.Fatal(err)
 	}

@@ -16,25 +16,25 @@ import (
 	"seikan/engine/foundation/retry"
 )
 
-// patience is how long a job waits for a slot that is in use.
-const patience = 30 * time.Second
+// slotWaitTimeout is how long a job waits for a slot that is in use.
+const slotWaitTimeout = 30 * time.Second
 
 // replicate opens the slot on its own connection.
 func (db *database) replicate(ctx context.Context, catalog *session, from lsn, text bool) (*pgconn.PgConn, error) {
-	if err := db.check(ctx, catalog, from); err != nil {
+	if err := db.checkSlotHasLog(ctx, catalog, from); err != nil {
 		return nil, err
 	}
-	statement := db.statement(from, text)
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	statement := db.startReplicationStatement(from, text)
+	ctx, cancel := context.WithTimeout(ctx, slotWaitTimeout)
 	defer cancel()
 	var conn *pgconn.PgConn
 	policy := retry.Policy{First: 20 * time.Millisecond, Max: time.Second}
 	err := policy.While(ctx, func() (again bool, err error) {
-		conn, err = postgres.Session(ctx, db.conn.Endpoint, map[string]string{"replication": "database", "application_name": db.mark()})
+		conn, err = postgres.Session(ctx, db.conn.Endpoint, map[string]string{"replication": "database", "application_name": db.applicationName()})
 		if err != nil {
 			return false, err
 		}
-		if err = begin(ctx, conn, statement); err == nil {
+		if err = startReplication(ctx, conn, statement); err == nil {
 			return false, nil
 		}
 		_ = conn.Close(ctx)
@@ -42,7 +42,7 @@ func (db *database) replicate(ctx context.Context, catalog *session, from lsn, t
 		if !errors.As(err, &busy) || busy.Code != "55006" {
 			return false, db.conn.Failed(err, statement)
 		}
-		if err := db.free(ctx, catalog); err != nil {
+		if err := db.terminateOwnSession(ctx, catalog); err != nil {
 			return false, err
 		}
 		return true, fmt.Errorf("the slot is still in use: %w", busy)
@@ -53,14 +53,14 @@ func (db *database) replicate(ctx context.Context, catalog *session, from lsn, t
 	return conn, nil
 }
 
-// statement returns the one that opens the slot. Protocol 1 has whole transactions, in the order of their commits.
-func (db *database) statement(from lsn, text bool) string {
+// startReplicationStatement returns the one that opens the slot. Protocol 1 has whole transactions, in the order of their commits.
+func (db *database) startReplicationStatement(from lsn, text bool) string {
 	publication := strings.ReplaceAll(quoted(db.publication.name), "'", "''")
 	return fmt.Sprintf("START_REPLICATION SLOT %s LOGICAL %s (proto_version '1', publication_names '%s', binary '%t')", quoted(db.slot), from, publication, !text)
 }
 
-// begin lets the server send the log.
-func begin(ctx context.Context, conn *pgconn.PgConn, statement string) error {
+// startReplication lets the server send the log.
+func startReplication(ctx context.Context, conn *pgconn.PgConn, statement string) error {
 	conn.Frontend().Send(&pgproto3.Query{String: statement})
 	if err := conn.Frontend().Flush(); err != nil {
 		return err
@@ -79,8 +79,8 @@ func begin(ctx context.Context, conn *pgconn.PgConn, statement string) error {
 	}
 }
 
-// check makes sure that the slot still has the log from a position on.
-func (db *database) check(ctx context.Context, catalog *session, from lsn) error {
+// checkSlotHasLog makes sure that the slot still has the log from a position on.
+func (db *database) checkSlotHasLog(ctx context.Context, catalog *session, from lsn) error {
 	const ask = `SELECT coalesce(s.confirmed_flush_lsn, '0/0'), coalesce(s.wal_status, ''), CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_insert_lsn() END
 FROM (VALUES (1)) one LEFT JOIN pg_replication_slots s ON s.slot_name = $1 AND s.database = current_database()`
 	slot, err := catalog.row(ctx, ask, db.slot)
@@ -105,14 +105,14 @@ FROM (VALUES (1)) one LEFT JOIN pg_replication_slots s ON s.slot_name = $1 AND s
 	return nil
 }
 
-// free ends the session that uses the slot if it is one of this job, whose process was killed.
-func (db *database) free(ctx context.Context, catalog *session) error {
+// terminateOwnSession ends the session that uses the slot if it is one of this job, whose process was killed.
+func (db *database) terminateOwnSession(ctx context.Context, catalog *session) error {
 	user, err := catalog.row(ctx, `SELECT a.pid, a.application_name, coalesce(host(a.client_addr), 'a local socket'), a.usename
 FROM pg_replication_slots s JOIN pg_stat_activity a ON a.pid = s.active_pid WHERE s.slot_name = $1`, db.slot)
 	if err != nil || len(user) == 0 {
 		return err
 	}
-	if user[1] != db.mark() {
+	if user[1] != db.applicationName() {
 		return retry.Permanent(fmt.Errorf("it is in use by %s (user %s, from %s, pid %s); each job needs its own slot.name", user[1], user[3], user[2], user[0]))
 	}
 	_, err = catalog.row(ctx, "SELECT pg_terminate_backend($1)", user[0])

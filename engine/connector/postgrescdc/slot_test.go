@@ -26,7 +26,7 @@ func (s *server) occupy(application string) {
 	}
 	s.t.Cleanup(func() { _ = conn.Conn().Close() })
 	db := &database{slot: s.name, publication: publication{name: s.name}}
-	if err := begin(s.t.Context(), conn, db.statement(0, false)); err != nil {
+	if err := startReplication(s.t.Context(), conn, db.startReplicationStatement(0, false)); err != nil {
 		s.t.Fatal(err)
 	}
 }

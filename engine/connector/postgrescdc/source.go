@@ -48,7 +48,7 @@ func newDatabase(job plugin.Job, opts *option.Values) (*database, jdbcsource.Cap
 			return nil, o, opts.Problem("database-names", "", "%v", err)
 		}
 	}
-	db := &database{conn: c, job: job.ID, user: o.User, mirror: job.Mirror, slot: opts.String("slot.name"), log: job.Log, keep: opts.String("startup.mode") == earliest}
+	db := &database{conn: c, job: job.ID, user: o.User, mirror: job.Mirror, slot: opts.String("slot.name"), log: job.Log, keepsSlotContent: opts.String("startup.mode") == earliest}
 	db.publication = publication{name: db.slot, own: true}
 	if d := opts.Object("debezium"); d != nil {
 		if name := d.String("publication.name"); name != "" {
@@ -80,7 +80,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 	o.Unlogged = true
 	o.OwnRows = job.Mirror
 	capture, pattern, err := relational.NewCapture(ctx, job, opts, c, o, cdc.Catalog{
-		List: func(ctx context.Context) ([]cdc.CapturedTable, error) { return db.choose(ctx, opts) },
+		List: func(ctx context.Context) ([]cdc.CapturedTable, error) { return db.chooseTables(ctx, opts) },
 		Inspect: func(ctx context.Context, tables []*record.Schema) error {
 			entries, err := db.entries(ctx, tables)
 			if err != nil {
@@ -131,8 +131,8 @@ func otherDatabase(url, database string) string {
 	return url + "/" + database + parameters
 }
 
-// choose returns the tables of the job.
-func (db *database) choose(ctx context.Context, opts *option.Values) ([]cdc.CapturedTable, error) {
+// chooseTables returns the tables of the job.
+func (db *database) chooseTables(ctx context.Context, opts *option.Values) ([]cdc.CapturedTable, error) {
 	schemas := opts.List("schema-name")
 	full := func(p record.TablePath) record.TablePath {
 		if p.Database == "" {

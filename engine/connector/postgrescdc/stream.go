@@ -36,30 +36,30 @@ type stream struct {
 	next    int    // event of it
 
 	confirmed atomic.Uint64
-	asked     chan struct{} // the server wants to hear from us, or there is something to confirm
+	statusDue chan struct{} // the server wants to hear from us, or there is something to confirm
 
 	layouts []*layout // of the rows of each table, as of the event that Next has returned
 }
 
 const (
-	askEvery = time.Second     // how often the server is asked for the end of the log
-	silence  = 2 * time.Minute // after which a connection is lost
+	statusInterval = time.Second     // how often the server is asked for the end of the log
+	receiveTimeout = 2 * time.Minute // after which a connection is lost
 )
 
-// start begins to receive the changes after from.
-func (db *database) start(ctx context.Context, from lsn, tables []*record.Schema) (*stream, error) {
+// openStream begins to receive the changes after from.
+func (db *database) openStream(ctx context.Context, from lsn, tables []*record.Schema) (*stream, error) {
 	catalog, err := db.session(ctx)
 	if err != nil {
 		return nil, err
 	}
-	s := &stream{db: db, tables: tables, catalog: catalog, text: db.text.Load(), chunks: make(chan *chunk, 1), spare: make(chan *chunk, 3), asked: make(chan struct{}, 1),
+	s := &stream{db: db, tables: tables, catalog: catalog, text: db.text.Load(), chunks: make(chan *chunk, 1), spare: make(chan *chunk, 3), statusDue: make(chan struct{}, 1),
 		layouts: make([]*layout, len(tables))}
 	if s.conn, err = db.replicate(ctx, catalog, from, s.text); err != nil {
 		return nil, errors.Join(err, catalog.close())
 	}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
-	s.ended.Go(s.report)
-	s.ended.Go(func() { db.guard(s.ctx) })
+	s.ended.Go(s.sendStatusUpdates)
+	s.ended.Go(func() { db.monitorRetention(s.ctx) })
 	s.ended.Go(func() {
 		defer close(s.chunks)
 		s.err = s.receive(from)
@@ -72,7 +72,7 @@ func (db *database) start(ctx context.Context, from lsn, tables []*record.Schema
 func (s *stream) Next(ctx context.Context, wait time.Duration) (*cdc.Event, error) {
 	for s.current == nil || s.next == len(s.current.events) {
 		if s.current != nil {
-			s.describe(s.next)
+			s.adoptLayouts(s.next)
 			s.current.reset()
 			select {
 			case s.spare <- s.current:
@@ -100,7 +100,7 @@ func (s *stream) Next(ctx context.Context, wait time.Duration) (*cdc.Event, erro
 		}
 		s.next = 0
 	}
-	s.describe(s.next)
+	s.adoptLayouts(s.next)
 	e := &s.current.events[s.next]
 	s.next++
 	if e.Kind == cdc.Altered {
@@ -109,8 +109,8 @@ func (s *stream) Next(ctx context.Context, wait time.Duration) (*cdc.Event, erro
 	return e, nil
 }
 
-// describe learns the layouts that the log has given up to an event of the current chunk.
-func (s *stream) describe(event int) {
+// adoptLayouts learns the layouts that the log has given up to an event of the current chunk.
+func (s *stream) adoptLayouts(event int) {
 	for d := s.current.described; len(d) > 0 && d[0].event <= event; d = s.current.described {
 		s.layouts[d[0].table], s.current.described = d[0].layout, d[1:]
 	}
@@ -120,13 +120,13 @@ func (s *stream) describe(event int) {
 func (s *stream) Confirm(at cdc.Offset) {
 	if n, err := parseLSN(at); err == nil && uint64(n) > s.confirmed.Load() {
 		s.confirmed.Store(uint64(n))
-		s.ask()
+		s.requestStatusUpdate()
 	}
 }
 
-func (s *stream) ask() {
+func (s *stream) requestStatusUpdate() {
 	select {
-	case s.asked <- struct{}{}:
+	case s.statusDue <- struct{}{}:
 	default:
 	}
 }
@@ -140,16 +140,16 @@ func (s *stream) Close() error {
 	return s.catalog.close()
 }
 
-// report tells the server what has been confirmed. It asks for an answer, which says how far the log has been searched.
-func (s *stream) report() {
-	tick := time.NewTicker(askEvery)
+// sendStatusUpdates tells the server what has been confirmed. It asks for an answer, which says how far the log has been searched.
+func (s *stream) sendStatusUpdates() {
+	tick := time.NewTicker(statusInterval)
 	defer tick.Stop()
 	for {
 		ask := byte(0)
 		select {
 		case <-s.ctx.Done():
 			return
-		case <-s.asked:
+		case <-s.statusDue:
 		case <-tick.C:
 			ask = 1
 		}
@@ -173,11 +173,11 @@ func (s *stream) receive(from lsn) error {
 	in := s.conn.Frontend()
 	for {
 		if waits := in.ReadBufferLen() == 0; waits || r.chunk.full() {
-			if err := r.pass(); err != nil {
+			if err := r.sendChunk(); err != nil {
 				return err
 			}
 			if waits {
-				if err := s.conn.Conn().SetReadDeadline(time.Now().Add(silence)); err != nil {
+				if err := s.conn.Conn().SetReadDeadline(time.Now().Add(receiveTimeout)); err != nil {
 					return err
 				}
 				if s.ctx.Err() != nil { // Close may have set its deadline before
@@ -191,7 +191,7 @@ func (s *stream) receive(from lsn) error {
 		}
 		switch m := message.(type) {
 		case *pgproto3.CopyData:
-			if err := r.data(m.Data); err != nil {
+			if err := r.handleCopyData(m.Data); err != nil {
 				return err
 			}
 		case *pgproto3.ErrorResponse:
@@ -205,8 +205,8 @@ func (s *stream) receive(from lsn) error {
 	}
 }
 
-// pass passes on the current chunk.
-func (r *receiver) pass() error {
+// sendChunk passes on the current chunk.
+func (r *receiver) sendChunk() error {
 	if len(r.chunk.events) == 0 {
 		return nil
 	}

@@ -90,7 +90,7 @@ UPDATE t SET body = repeat('z', 9000) WHERE id = 1; UPDATE t SET state = 'ready'
 	}
 	catalog := &session{db: s.database(), conn: s.conn}
 	wait.For(t, "the setting is in effect", func() bool { return s.rows("SHOW synchronous_standby_names")[0] == "*" })
-	cdctest.WantError(t, catalog.awaitVisible(t.Context(), []missing{{xid: uint32(xid)}}), "may be waiting for this job")
+	cdctest.WantError(t, catalog.awaitVisible(t.Context(), []incompleteUpdate{{xid: uint32(xid)}}), "may be waiting for this job")
 }
 
 func TestTOASTWithConcurrentWriters(t *testing.T) {

@@ -19,7 +19,7 @@ const slowCommit = 2 * time.Second
 
 // awaitVisible waits until the queries of the session see the transactions of some updates. The server sends a transaction once its commit
 // is on disk, but other sessions see it later: after a moment, or when a synchronous standby has confirmed it.
-func (s *session) awaitVisible(ctx context.Context, updates []missing) error {
+func (s *session) awaitVisible(ctx context.Context, updates []incompleteUpdate) error {
 	began, slow := time.Now(), false
 	for pause := time.Millisecond; ; pause = min(2*pause, 100*time.Millisecond) {
 		row, err := s.row(ctx, "SELECT pg_current_snapshot(), current_setting('synchronous_standby_names')")
@@ -30,12 +30,12 @@ func (s *session) awaitVisible(ctx context.Context, updates []missing) error {
 		if err != nil {
 			return err
 		}
-		i := slices.IndexFunc(updates, func(u missing) bool { return !sees(&cdc.Transaction{Number: uint64(u.xid)}) })
+		i := slices.IndexFunc(updates, func(u incompleteUpdate) bool { return !sees(&cdc.Transaction{Number: uint64(u.xid)}) })
 		if i < 0 {
 			return nil
 		}
 		if standbys := row[1]; !slow && time.Since(began) > slowCommit {
-			if strings.Contains(standbys, "*") || strings.Contains(standbys, s.db.mark()) { // the job and the commit may wait for each other
+			if strings.Contains(standbys, "*") || strings.Contains(standbys, s.db.applicationName()) { // the job and the commit may wait for each other
 				return fmt.Errorf("transaction %d is committed but not yet visible, and may be waiting for this job, which synchronous_standby_names = '%s' "+
 					"accepts as a standby; list only the real standbys there", updates[i].xid, standbys)
 			}

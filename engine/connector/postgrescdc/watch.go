@@ -20,11 +20,11 @@ import (
 // when the log has been read up to where it ended after that query.
 
 const (
-	pollEvery  = 2 * time.Second // at least; the queries take at most one pollShare of the time
-	pollShare  = 20
-	fewQueries = 20                     // for single tables, after which one for all tables is cheaper
-	visibleIn  = 200 * time.Millisecond // a commit is in the log a moment before other sessions see it
-	remindIn   = time.Minute            // of a gap, which a resync does not close
+	minPollInterval     = 2 * time.Second // at least; the queries take at most one pollShare of the time
+	pollShare           = 20
+	maxSingleQueries    = 20                     // for single tables, after which one for all tables is cheaper
+	visibilityDelay     = 200 * time.Millisecond // a commit is in the log a moment before other sessions see it
+	gapReminderInterval = time.Minute            // of a gap, which a resync does not close
 )
 
 // tracked is a table of the stream.
@@ -82,7 +82,7 @@ func (r *receiver) query(from, to int) error {
 	entries, snapshot, err := r.s.catalog.entries(r.s.ctx, schemas)
 	r.singles++
 	if len(tables) == len(r.tables) {
-		r.poll = time.Now().Add(max(pollEvery, pollShare*time.Since(began)))
+		r.poll = time.Now().Add(max(minPollInterval, pollShare*time.Since(began)))
 		r.singles = 0
 	}
 	if err != nil || len(tables) == 0 {
@@ -105,14 +105,14 @@ func (r *receiver) refresh(table int) error {
 	t := &r.tables[table]
 	current := &cdc.Transaction{Number: uint64(r.xid)}
 	for began, pause := time.Now(), time.Duration(0); !t.sees(current); pause = 2*pause + time.Millisecond {
-		if time.Since(began) > visibleIn { // it waits for a synchronous standby
+		if time.Since(began) > visibilityDelay { // it waits for a synchronous standby
 			t.newest = current
 			t.dirty = true
 			t.due = 0
 			return nil
 		}
 		from, to := table, table+1
-		if r.singles >= fewQueries {
+		if r.singles >= maxSingleQueries {
 			from, to = 0, len(r.tables)
 		}
 		if err := errors.Join(clock.Sleep(r.s.ctx, pause), r.query(from, to)); err != nil {
@@ -227,7 +227,7 @@ func (r *receiver) catchUp(table int) error {
 // the gap again.
 func (db *database) mayRemind(t *record.Schema) bool {
 	last, reported := db.reported.Load(t.Table())
-	return !reported || time.Since(last.(time.Time)) > remindIn
+	return !reported || time.Since(last.(time.Time)) > gapReminderInterval
 }
 
 // reminderDue reports whether a table has had a gap, which is to be reported again if it is still there.
@@ -263,11 +263,11 @@ func (r *receiver) report(table int, c *change) error {
 		return nil
 	}
 	if c.Member != "" && c.Member != unpublished && c.Member != t.Member && c.effect != 0 { // a copy must wait for changes that the log lacks
-		if err := r.s.db.conn.Do(r.s.ctx, r.s.db.settle); err != nil {
+		if err := r.s.db.conn.Do(r.s.ctx, r.s.db.awaitOlderTransactions); err != nil {
 			return err
 		}
 	}
-	if r.inside {
+	if r.inTransaction {
 		c.Since = r.position
 	}
 	c.schema = c.stored()
