@@ -35,7 +35,8 @@ func (a *alteration) apply(d *definition) error {
 	if key := d.findIndex(primary); key >= 0 {
 		for _, name := range d.indexes[key].names() {
 			if c := &d.columns[d.find(name)]; !c.NotNull {
-				c.NotNull, c.derived = true, c.derived && c.Default != nil
+				c.NotNull = true
+				c.derived = c.derived && c.Default != nil
 			}
 		}
 	}
@@ -76,7 +77,8 @@ func (a *alteration) applyToColumns(d *definition) map[string]string {
 			if a.converts {
 				a.convert(&c.Column, d.Collation)
 			}
-			d.columns, renamed[old.Name] = append(d.columns, c), c.Name
+			d.columns = append(d.columns, c)
+			renamed[old.Name] = c.Name
 		default: // it moves later, so that an earlier AFTER finds it here
 			d.columns = append(d.columns, replacement(a.declared[i], old))
 		}
@@ -109,7 +111,8 @@ func (a *alteration) applyToColumns(d *definition) map[string]string {
 	for i := range d.columns {
 		c := &d.columns[i]
 		if value, ok := a.defaults[strings.ToLower(c.Name)]; ok {
-			c.Default, c.derived = literal(value, c.Column), false
+			c.Default = literal(value, c.Column)
+			c.derived = false
 		}
 	}
 	return renamed

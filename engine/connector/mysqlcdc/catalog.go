@@ -10,7 +10,7 @@ import (
 	"seikan/engine/record"
 )
 
-// addFacts completes schemas that are not shared yet with what the catalog says today. Checkpoints of release 001bff20 also lack collations.
+// addFacts completes schemas that are not shared yet with what the catalog says today. Checkpoints in format 2 also lack collations.
 func (db *database) addFacts(ctx context.Context, tables []*record.Schema) error {
 	if len(tables) == 0 {
 		return nil

@@ -139,7 +139,8 @@ func (t *codeTable) decode(dst, raw []byte) []byte {
 		r, size := t.single[raw[0]], 1
 		for n := 2; n <= min(4, len(raw)) && size == 1 && raw[0] >= utf8.RuneSelf && len(t.longer) > 0; n++ {
 			if long, ok := t.longer[string(raw[:n])]; ok {
-				r, size = long, n
+				r = long
+				size = n
 			}
 		}
 		if t.gb18030 && size == 1 && raw[0] >= utf8.RuneSelf && len(raw) >= 4 {
@@ -147,7 +148,8 @@ func (t *codeTable) decode(dst, raw []byte) []byte {
 			raw = raw[4:]
 			continue
 		}
-		dst, raw = utf8.AppendRune(dst, r), raw[size:]
+		dst = utf8.AppendRune(dst, r)
+		raw = raw[size:]
 	}
 	return dst
 }

@@ -104,7 +104,8 @@ func (a *alteration) option(t *tokens) bool {
 	case t.phrase("WITH", "SYSTEM", "VERSIONING"), t.phrase("ADD", "SYSTEM", "VERSIONING"):
 		a.versioned = new(true)
 	case t.phrase("DROP", "SYSTEM", "VERSIONING"):
-		a.versioned, a.effect = new(false), replacesRows
+		a.versioned = new(false)
+		a.effect = replacesRows
 	case t.accept(tableOptions...), t.phrase("DATA", "DIRECTORY"), t.phrase("INDEX", "DIRECTORY"):
 		t.value()
 	default:
@@ -131,11 +132,14 @@ func (a *alteration) partitions(t *tokens) bool {
 	case verb.is("DROP", "TRUNCATE", "DISCARD", "REPAIR"):
 		a.effect |= cdc.Removes
 	case verb.is("IMPORT", "EXCHANGE"):
-		a.effect, a.partner = cdc.Adds|cdc.Removes, cdc.Adds|cdc.Removes
+		a.effect = cdc.Adds | cdc.Removes
+		a.partner = cdc.Adds | cdc.Removes
 	case t.phrase("CONVERT", "PARTITION"):
-		a.effect, a.partner = cdc.Removes, replacesRows
+		a.effect = cdc.Removes
+		a.partner = replacesRows
 	case t.phrase("CONVERT", "TABLE"):
-		a.effect, a.partner = cdc.Adds, cdc.Drops
+		a.effect = cdc.Adds
+		a.partner = cdc.Drops
 	default:
 		return false
 	}

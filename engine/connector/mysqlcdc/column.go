@@ -95,7 +95,8 @@ func (a *alteration) declare(t *tokens, old string, conditional bool) {
 }
 
 func (a *alteration) serial(c *declaration) {
-	c.notNull, c.autoIncrement = true, true
+	c.notNull = true
+	c.autoIncrement = true
 	a.addKey(c, index{Unique: true})
 }
 
@@ -111,7 +112,8 @@ func (c *declaration) attribute(t *tokens) bool {
 	case t.accept("UNSIGNED"):
 		c.typ.unsigned = true
 	case t.accept("ZEROFILL"):
-		c.typ.unsigned, c.typ.zerofill = true, true
+		c.typ.unsigned = true
+		c.typ.zerofill = true
 	case t.accept("BINARY"):
 		c.charset.binary = true
 	case t.accept("ASCII"):
@@ -126,15 +128,18 @@ func (c *declaration) attribute(t *tokens) bool {
 			t.value()
 		}
 	case t.phrase("NOT", "NULL"):
-		c.notNull, c.null = true, false
+		c.notNull = true
+		c.null = false
 	case t.accept("NULL"):
-		c.notNull, c.null = false, true
+		c.notNull = false
+		c.null = true
 	case t.accept("DEFAULT"):
 		c.value = operand(t)
 	case t.phrase("ON", "UPDATE"):
 		c.onUpdate = operand(t) != nil
 	case t.accept("AUTO_INCREMENT"):
-		c.notNull, c.autoIncrement = true, true
+		c.notNull = true
+		c.autoIncrement = true
 	case t.accept("COMMENT"):
 		c.comment = t.next().text
 	case t.accept("AS"):

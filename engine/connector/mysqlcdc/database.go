@@ -25,7 +25,7 @@ import (
 // database implements cdc.Database for MySQL and MariaDB.
 type database struct {
 	conn                 *jdbcsource.Connection
-	lifetimeMS           atomic.Int64  // kept, for other goroutines
+	lifetimeMS           atomic.Int64  // logRetention, for other goroutines
 	log                  *slog.Logger  // may be nil
 	timeout              time.Duration // to connect
 	heartbeat            time.Duration // for tests; 0 means the usual one
@@ -46,7 +46,7 @@ type database struct {
 	drops sync.Map
 }
 
-// loadSettings asks the server for its settings.
+// loadSettings reads the server's variables, collations and character sets.
 func (db *database) loadSettings(ctx context.Context) error {
 	return db.conn.Do(ctx, func(ctx context.Context, conn *sql.Conn) error {
 		db.variables = map[string]string{}
@@ -94,12 +94,12 @@ func (db *database) hasGTIDs() bool { return db.mariadb || db.variables["gtid_mo
 // Exact implements cdc.Database.
 func (db *database) Exact() bool { return db.hasSnapshotPositions || db.hasGTIDs() }
 
-// server identifies the server, whose files have names that others have, too.
+// server returns an identifier of the server, because the names of log files are not unique across servers.
 func (db *database) server() string {
 	return cmp.Or(db.variables["server_uuid"], db.variables["server_uid"], db.variables["hostname"]+":"+db.variables["port"])
 }
 
-// logRetention returns for how long the server keeps its log, or 0 forever.
+// logRetention returns for how long the server keeps its log, or 0 if it keeps the log forever.
 func (db *database) logRetention() time.Duration {
 	seconds, _ := strconv.ParseFloat(db.variables["binlog_expire_logs_seconds"], 64)
 	days, _ := strconv.ParseFloat(db.variables["expire_logs_days"], 64)
@@ -215,6 +215,7 @@ func (db *database) openAt(ctx context.Context, at offset, tables []*record.Sche
 	if err != nil {
 		return nil, err
 	}
-	l.in, l.at.server = &events{dump: d}, db.server()
+	l.in = &events{dump: d}
+	l.at.server = db.server()
 	return l, nil
 }

@@ -70,11 +70,13 @@ func parseType(t *tokens, sqlMode uint64) (typ dataType, ok bool) {
 	for _, one := range t.list() {
 		if typ.enumerated() {
 			member, plain := memberOf(one)
-			typ.members, ok = append(typ.members, member), ok && plain
+			typ.members = append(typ.members, member)
+			ok = ok && plain
 			continue
 		}
 		n, err := strconv.ParseInt(one.peek().text, 10, 64)
-		typ.args, ok = append(typ.args, n), ok && err == nil
+		typ.args = append(typ.args, n)
+		ok = ok && err == nil
 	}
 	return typ, ok
 }
@@ -86,7 +88,8 @@ func memberOf(t tokens) (string, bool) {
 	}
 	digits, ok := strings.CutPrefix(t.peek().text, "0x")
 	if t.accept("X") {
-		digits, ok = t.peek().text, true
+		digits = t.peek().text
+		ok = true
 	}
 	b, err := hex.DecodeString(digits)
 	return string(b), ok && err == nil && !slices.ContainsFunc(b, func(c byte) bool { return c <= ' ' || c >= utf8.RuneSelf })
@@ -158,9 +161,11 @@ func (db *database) normalize(t dataType, collation string) dataType {
 			t.args = []int64{4}
 		}
 	case t.is("text") && size > 0, t.is("varchar") && size*width > maxVarchar:
-		t.name, t.args = sized(texts, size*cmp.Or(width, 1)), nil
+		t.name = sized(texts, size*cmp.Or(width, 1))
+		t.args = nil
 	case t.is("blob") && size > 0, t.is("varbinary") && size > maxVarchar:
-		t.name, t.args = sized(blobs, size), nil
+		t.name = sized(blobs, size)
+		t.args = nil
 	case t.is("text", "blob"):
 		t.args = nil
 	case t.is("geometrycollection") && !db.showsWidths():

@@ -201,7 +201,8 @@ func (l *log) define(t *table, d *definition, statement string, effect cdc.Effec
 		l.altered(t, effect, statement)
 		return
 	}
-	t.schema, t.raw = after, nil
+	t.schema = after
+	t.raw = nil
 	l.report(cdc.Event{Kind: cdc.Columns, Table: t.number, Schema: after, Changes: changes, Statement: statement, Effect: effect})
 }
 

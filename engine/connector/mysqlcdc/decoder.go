@@ -61,7 +61,8 @@ func (d *decoder) Add(row [][]byte) (wrong error) {
 		}
 		v, err := d.value(i, raw)
 		if err != nil {
-			v, err = nil, errors.Join(err, d.cells[i](nil))
+			v = nil
+			err = errors.Join(err, d.cells[i](nil))
 		} else {
 			err = d.cells[i](v)
 		}

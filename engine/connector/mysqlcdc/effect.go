@@ -71,9 +71,11 @@ func (d *definition) changes(before, after *record.Schema) (out []record.ColumnC
 		switch {
 		case origin >= 0 && origin == namesake:
 		case origin >= 0 && namesake < 0 && after.Index(c.was) < 0:
-			change.Kind, change.OldName = record.RenameColumn, c.was
+			change.Kind = record.RenameColumn
+			change.OldName = c.was
 		case namesake >= 0 && before.Columns[namesake].Source == c.Source:
-			origin, rewritten = namesake, true
+			origin = namesake
+			rewritten = true
 		default:
 			change.Kind = record.AddColumn
 			change.OldName = ""

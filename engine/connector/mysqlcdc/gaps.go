@@ -59,7 +59,8 @@ func (i *inspection) replication(ctx context.Context) error {
 	case i.db.mariadb: // where SHOW SLAVE STATUS needs another privilege
 		ask = "SHOW GLOBAL STATUS WHERE Variable_name = 'Slaves_running' AND Value > 0"
 	case i.db.isMySQL("8.0.26"):
-		setting, ask = "log_replica_updates", "SHOW REPLICA STATUS"
+		setting = "log_replica_updates"
+		ask = "SHOW REPLICA STATUS"
 	}
 	if i.db.variables[setting] != "OFF" {
 		return nil

@@ -77,7 +77,8 @@ func (db *database) scoutAhead(ctx context.Context, from offset, visit func(st *
 	if err != nil {
 		return end, err
 	}
-	end.server, end.gtids = db.server(), ""
+	end.server = db.server()
+	end.gtids = ""
 	return end, db.scout(ctx, from, end, visit)
 }
 
@@ -100,7 +101,8 @@ func (db *database) scoutBack(ctx context.Context, to offset, wanted func(st *st
 		if err != nil {
 			return err
 		}
-		earlier, to = append(some, earlier...), from
+		earlier = append(some, earlier...)
+		to = from
 		if done, err := found(earlier); done || err != nil {
 			return err
 		}
@@ -159,7 +161,8 @@ func (db *database) unchangedSince(ctx context.Context, from offset, name record
 			changed = st.action != renamesTables && st.defines(name)
 			for _, m := range st.moves {
 				if m.from == name {
-					name, renamed = m.to, true
+					name = m.to
+					renamed = true
 				}
 			}
 			return !changed

@@ -47,13 +47,15 @@ func (d *inDoubtSet) change(t *inDoubtTransaction, table int, key []any, before,
 			d.byKey = map[string]*history{}
 		}
 		h = &history{table: table, key: key, states: [][]driver.Value{before}}
-		d.byKey[name], d.rows = h, append(d.rows, h)
+		d.byKey[name] = h
+		d.rows = append(d.rows, h)
 	}
 	if n := len(h.by); n > 0 && h.by[n-1] == t {
 		h.states[n] = after
 		return
 	}
-	h.by, h.states = append(h.by, t), append(h.states, after)
+	h.by = append(h.by, t)
+	h.states = append(h.states, after)
 }
 
 // decide returns the fewest transactions that explain the rows of the snapshot. read returns one of these rows, or nil.
@@ -109,7 +111,8 @@ func (h *history) conclude() (news bool) {
 		state = h.fits[i]
 	}
 	for _, t := range h.by[:state] {
-		news, t.in = news || !t.in, true
+		news = news || !t.in
+		t.in = true
 	}
 	return news
 }

@@ -153,12 +153,18 @@ func jsonText(dst, text []byte) []byte {
 			dst = append(dst, '\\', b)
 		case b >= 0x20:
 			dst = append(dst, b)
+		case b == '\b':
+			dst = append(dst, `\b`...)
+		case b == '\f':
+			dst = append(dst, `\f`...)
+		case b == '\n':
+			dst = append(dst, `\n`...)
+		case b == '\r':
+			dst = append(dst, `\r`...)
+		case b == '\t':
+			dst = append(dst, `\t`...)
 		default:
-			if at := strings.IndexByte("\b\f\n\r\t", b); at >= 0 {
-				dst = append(dst, '\\', "bfnrt"[at])
-			} else {
-				dst = fmt.Appendf(dst, "\\u%04x", b)
-			}
+			dst = fmt.Appendf(dst, "\\u%04x", b)
 		}
 	}
 	return append(dst, '"')
@@ -193,7 +199,8 @@ func jsonOther(dst []byte, kind byte, b []byte) []byte {
 
 func jsonMoment(dst []byte, kind byte, n int64) []byte {
 	if n < 0 {
-		dst, n = append(dst, '-'), -n
+		dst = append(dst, '-')
+		n = -n
 	}
 	micros, whole := n&(1<<24-1), n>>24
 	second := whole & 63

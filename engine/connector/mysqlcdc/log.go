@@ -26,7 +26,7 @@ type log struct {
 	drops     *sync.Map                   // see database.drops
 
 	at    offset  // the end of the newest transaction
-	gtids gtidSet // the same; nil if not known
+	gtids gtidSet // the transactions up to at; nil if not known
 	moved bool    // at is further than what Next has returned
 	// searchEnd is where the log ended when the server began to search it for GTIDs; empty once it has found a transaction.
 	searchEnd cdc.Offset
@@ -35,14 +35,14 @@ type log struct {
 	gtid          string
 	warned        time.Time
 	inTransaction bool // a transaction has begun
-	compound      bool // it is not a single statement, so only a commit or a rollback ends it
-	beginReported bool // its beginning has been reported
+	compound      bool // the transaction has several statements, so only a commit or a rollback ends it
+	beginReported bool // the transaction's Begin event has been queued
 	undoable      undoable
 	epoch         int              // changes with each transaction and savepoint
 	prepared      map[string][]int // the tables of XA transactions that have not ended
 
-	queue []cdc.Event // come before rows
-	taken int         // of these
+	queue []cdc.Event // events that precede those of rows
+	taken int         // number of events of queue that Next has returned
 	rows  *rows
 	out   cdc.Event
 }
@@ -55,7 +55,8 @@ func (l *log) Next(ctx context.Context, wait time.Duration) (*cdc.Event, error) 
 			l.taken++
 			return &l.queue[l.taken-1], nil
 		}
-		l.queue, l.taken = l.queue[:0], 0
+		l.queue = l.queue[:0]
+		l.taken = 0
 		if l.rows != nil {
 			more, err := l.rows.next(&l.out)
 			if more {
@@ -164,7 +165,8 @@ func (l *log) read(ctx context.Context, e *event) (err error) {
 			}
 		}
 	case tableMapEvent:
-		l.inTransaction, l.compound = true, true // also if the log was opened inside a transaction
+		l.inTransaction = true // also if the log was opened inside a transaction
+		l.compound = true
 		return l.describe(ctx, e)
 	case incidentEvent:
 		return retry.Permanent(fmt.Errorf("the server reports that its binary log lacks changes (an INCIDENT event after %s); %s", l.at.place(), restartAdvice))
@@ -199,7 +201,7 @@ func (l *log) begin(e *event) {
 	l.warnIfFarBehind(e.time)
 }
 
-// warnIfFarBehind tells that the server will soon delete what the job has not read.
+// warnIfFarBehind warns that the server will soon delete what the job has not read.
 func (l *log) warnIfFarBehind(read time.Time) {
 	now := time.Now()
 	if kept := l.db.logRetention(); kept > 0 && now.Sub(read) > kept/2 && now.Sub(l.warned) > time.Hour && l.db.log != nil {
@@ -209,7 +211,7 @@ func (l *log) warnIfFarBehind(read time.Time) {
 	}
 }
 
-// advanceTo moves the position to the end of an event. The log has only 32 bits of it.
+// advanceTo moves the position to the end of an event. An event has only the low 32 bits of its position.
 func (l *log) advanceTo(e *event) {
 	if e.end == 0 {
 		return

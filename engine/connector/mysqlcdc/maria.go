@@ -70,7 +70,8 @@ func inet6Text(b []byte) string {
 			run = 0
 		}
 		if run > longest {
-			gap, longest = i+1-run, run
+			gap = i + 1 - run
+			longest = run
 		}
 	}
 	switch {

@@ -40,7 +40,7 @@ func (d *definition) keepMembers(logged *record.Schema) {
 }
 
 // correctMembers gives tables the members of the catalog if the log from here on does not explain why the job has other ones: the change was
-// not logged, or it is before a position that release 001bff20 saved without it.
+// not logged, or it is before a position that was saved in format 2 without it.
 func (l *log) correctMembers(ctx context.Context, at offset) error {
 	for _, t := range l.tables {
 		if !slices.ContainsFunc(t.schema.Columns, enumerated) {

@@ -83,7 +83,7 @@ func membersAcrossARestore(t *testing.T, s *server, _ bool) {
 	same(t, "restored", r.Rows(7), "+I|2|paid|admin", "+I|3|paid|admin", "+I|4|paid|", "+I|5|sent|editor", "+I|6|paid|editor", "+I|7|text|admin", "+I|8|paid|admin")
 }
 
-// Release 001bff20 moved its position past a change of members, and kept the old ones in its checkpoints, which have no collations.
+// The release with format 2 moved its position past a change of members, and kept the old ones in its checkpoints, which have no collations.
 func membersOfAStaleCheckpoint(t *testing.T, s *server, _ bool) {
 	r := s.followCopied("table-names = [t]")
 	s.exec("ALTER TABLE t MODIFY state enum('new','open','paid')", "INSERT INTO t VALUES (2, 'new', 'admin')")

@@ -61,7 +61,8 @@ func scan(s string, how syntax) (out tokens) {
 				i++
 			}
 		case versioned && strings.HasPrefix(s[i:], "*/"):
-			i, versioned = i+2, false
+			i += 2
+			versioned = false
 		case strings.HasPrefix(s[i:], "/*"):
 			i = after(s, i+2, "*/")
 		case c == '#', strings.HasPrefix(s[i:], "--") && (i+2 == len(s) || s[i+2] <= ' '):

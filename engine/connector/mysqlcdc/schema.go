@@ -118,7 +118,8 @@ func (l *log) adapt(ctx context.Context, t *table, m *tableMap) error {
 		} else if today != nil && today.Index(name) >= 0 && f.holds(today.Columns[today.Index(name)]) {
 			c.Column = today.Columns[today.Index(name)]
 		}
-		d.columns, renamed[name] = append(d.columns, c), name
+		d.columns = append(d.columns, c)
+		renamed[name] = name
 	}
 	(&alteration{db: l.db}).applyToIndexes(d, renamed)
 	l.define(t, d, "", 0, true)
@@ -135,7 +136,8 @@ func (t *table) fit(ctx context.Context, db *database, m *tableMap) error {
 	t.texts = make([]textDecoder, n)
 	t.unsigned = make([]bool, n)
 	t.members = make([][]string, n)
-	t.before, t.after = make([][]byte, n), make([][]byte, n)
+	t.before = make([][]byte, n)
+	t.after = make([][]byte, n)
 	for i, f := range m.visible() {
 		at := m.place(t.schema, i)
 		c := t.schema.Columns[at]

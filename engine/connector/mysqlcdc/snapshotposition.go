@@ -162,7 +162,8 @@ func (db *database) Begin(ctx context.Context, conn *sql.Conn, table string) (st
 		switch {
 		case db.hasSnapshotPositions:
 			mark, err := snapshotMark(ctx, conn)
-			o.file, o.pos = mark.file, mark.pos
+			o.file = mark.file
+			o.pos = mark.pos
 			return string(o.text()), db.conn.Failed(err, askMark)
 		case !db.hasGTIDs():
 			return string(o.text()), nil

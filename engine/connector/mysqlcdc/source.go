@@ -24,14 +24,14 @@ import (
 func open(job plugin.Job, opts *option.Values, properties map[string]string) (*jdbcsource.Connection, jdbcsource.CaptureOptions, error) {
 	o := relational.CaptureOptions(opts, properties)
 	c, err := jdbcsource.CaptureConnection(job, o)
-	if err == nil && c.Target.Product.MySQLProtocol() {
-		return c, o, nil
-	}
 	const example = "jdbc:mysql://host:3306/database"
 	if err != nil {
 		return nil, o, opts.Problem("base-url", example, "%v", err)
 	}
-	return nil, o, opts.Problem("base-url", example, "%s is not MySQL", c.Target.Product)
+	if !c.Target.Product.MySQLProtocol() {
+		return nil, o, opts.Problem("base-url", example, "%s is not MySQL", c.Target.Product)
+	}
+	return c, o, nil
 }
 
 func connect(ctx context.Context, job plugin.Job, opts *option.Values, search string) (plugin.Connection, error) {
@@ -64,10 +64,10 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 	if o.TargetSystem, err = cdc.TargetSystem(ctx, job, opts); err != nil {
 		return nil, err
 	}
-	if db.endAtPlanning, err = db.End(ctx); err != nil && !retry.IsPermanent(err) {
-		return nil, err
-	} else if err != nil { // the inspection says what is missing
+	if db.endAtPlanning, err = db.End(ctx); retry.IsPermanent(err) { // the inspection says what is missing
 		db.endAtPlanning = ""
+	} else if err != nil {
+		return nil, err
 	}
 	o.Begin = db.Begin
 	capture, pattern, err := relational.NewCapture(ctx, job, opts, c, o, cdc.Catalog{
@@ -79,7 +79,8 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 	if err != nil {
 		return nil, err
 	}
-	db.tables, db.conform = capture.Tables(), capture.Conform
+	db.tables = capture.Tables()
+	db.conform = capture.Conform
 	if err := db.addFacts(ctx, db.tables); err != nil {
 		return nil, err
 	}
@@ -89,19 +90,62 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 		}
 	}
 	d := opts.Object("debezium")
-	config := cdc.Config{Database: db, Capture: capture, Changes: cdc.PolicyOf(opts, d != nil && d.Bool("include.schema.changes")), Mirror: job.Mirror, Options: opts, Pattern: pattern}
-	at := func(mode string) func(context.Context) (cdc.Offset, error) {
-		o := offset{file: opts.String(mode + ".specific-offset.file"), pos: uint64(opts.Int(mode + ".specific-offset.pos")), server: db.server()}
-		return func(context.Context) (cdc.Offset, error) { return o.text(), nil }
+	includesSchemaChanges := d != nil && d.Bool("include.schema.changes")
+	config := cdc.Config{
+		Database: db,
+		Capture:  capture,
+		Changes:  cdc.PolicyOf(opts, includesSchemaChanges),
+		Mirror:   job.Mirror,
+		Options:  opts,
+		Pattern:  pattern,
+		Stop:     db.stopOffset(opts),
 	}
-	since := time.UnixMilli(opts.Int("startup.timestamp"))
-	atTime := func(ctx context.Context) (cdc.Offset, error) { return db.firstSince(ctx, since) }
-	begin := map[string]func(context.Context) (cdc.Offset, error){earliest: db.earliest, latest: db.End, specific: at("startup"), timestamp: atTime}[opts.String("startup.mode")]
-	if begin != nil {
-		config.Start = func(ctx context.Context, _ cdc.Offset) (cdc.Offset, error) { return begin(ctx) }
+	if start := db.startOffset(opts); start != nil {
+		config.Start = func(ctx context.Context, _ cdc.Offset) (cdc.Offset, error) { return start(ctx) }
 	}
-	config.Stop = map[string]func(context.Context) (cdc.Offset, error){latest: db.End, specific: at("stop")}[opts.String("stop.mode")]
 	return cdc.NewSource(config), nil
+}
+
+// offsetFunc finds an offset when the job runs.
+type offsetFunc func(context.Context) (cdc.Offset, error)
+
+// startOffset returns where the log begins according to startup.mode, or nil if the tables are copied first.
+func (db *database) startOffset(opts *option.Values) offsetFunc {
+	given := db.specificOffset(opts, "startup")
+	since := time.UnixMilli(opts.Int("startup.timestamp"))
+	switch opts.String("startup.mode") {
+	case earliest:
+		return db.earliest
+	case latest:
+		return db.End
+	case specific:
+		return given
+	case timestamp:
+		return func(ctx context.Context) (cdc.Offset, error) { return db.firstSince(ctx, since) }
+	}
+	return nil
+}
+
+// stopOffset returns where the job ends according to stop.mode, or nil if it never does.
+func (db *database) stopOffset(opts *option.Values) offsetFunc {
+	given := db.specificOffset(opts, "stop")
+	switch opts.String("stop.mode") {
+	case latest:
+		return db.End
+	case specific:
+		return given
+	}
+	return nil
+}
+
+// specificOffset reads the options PREFIX.specific-offset.file and PREFIX.specific-offset.pos.
+func (db *database) specificOffset(opts *option.Values, prefix string) offsetFunc {
+	at := offset{
+		file:   opts.String(prefix + ".specific-offset.file"),
+		pos:    uint64(opts.Int(prefix + ".specific-offset.pos")),
+		server: db.server(),
+	}
+	return func(context.Context) (cdc.Offset, error) { return at.text(), nil }
 }
 
 // chooseTables returns the tables of the job.

@@ -1,5 +1,3 @@
-// Package mysqlcdc is the source MySQL-CDC. It copies tables of MySQL and MariaDB, and then follows their changes in the binary log.
-// Package cdc has what all databases share.
 package mysqlcdc
 
 import (

@@ -213,7 +213,8 @@ func (p *statementParser) table(t *tokens) record.TablePath {
 	t.accept(".")
 	out := record.TablePath{Database: p.database, Table: t.next().text}
 	if t.accept(".") {
-		out.Database, out.Table = out.Table, t.next().text
+		out.Database = out.Table
+		out.Table = t.next().text
 	}
 	return p.db.key(out)
 }
@@ -240,7 +241,8 @@ func (p *statementParser) names(t tokens) (out []record.TablePath) {
 		if k := t.peek().kind; k != word && k != quoted {
 			t.next()
 		} else if path := p.table(&t); !seen[path] {
-			out, seen[path] = append(out, path), true
+			out = append(out, path)
+			seen[path] = true
 		}
 	}
 	return out

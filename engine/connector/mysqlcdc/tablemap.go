@@ -81,7 +81,8 @@ type cursor struct {
 
 func (c *cursor) take(n int) []byte {
 	if n < 0 || n > len(c.b) {
-		c.bad, c.b = true, nil
+		c.bad = true
+		c.b = nil
 		return nil
 	}
 	out := c.b[:n:n]
@@ -161,7 +162,8 @@ func formatOf(kind byte, meta *cursor) format {
 	case typeVarchar, typeVarString, mariaTextCompressed:
 		f.a = int(meta.uint(2))
 	case typeDecimal:
-		f.a, f.b = int(meta.uint(1)), int(meta.uint(1))
+		f.a = int(meta.uint(1))
+		f.b = int(meta.uint(1))
 	case typeBit:
 		bits := int(meta.uint(1))
 		f.a = bits + 8*int(meta.uint(1))
@@ -171,7 +173,8 @@ func formatOf(kind byte, meta *cursor) format {
 		if f.kind == typeEnum || f.kind == typeSet {
 			f.a = second
 		} else {
-			f.kind, f.a = typeString, second|(first&0x30^0x30)<<4
+			f.kind = typeString
+			f.a = second | (first&0x30^0x30)<<4
 		}
 	}
 	return f

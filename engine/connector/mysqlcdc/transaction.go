@@ -22,7 +22,8 @@ type undoable struct {
 // write notes a row event.
 func (l *log) write(t *table) {
 	if u := &l.undoable; t.written != l.epoch {
-		t.written, u.written = l.epoch, append(u.written, t.number)
+		t.written = l.epoch
+		u.written = append(u.written, t.number)
 	}
 }
 

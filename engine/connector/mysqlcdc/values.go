@@ -132,7 +132,7 @@ func appendDecimal(dst, raw []byte, precision, scale int) []byte {
 		group := bigUint(b[:n])
 		b = b[n:]
 		from := len(dst)
-		dst = append(dst, "000000000"[:digits]...)
+		dst = append(dst, make([]byte, digits)...)
 		for i := from + digits - 1; i >= from; i-- {
 			dst[i] = byte('0' + group%10)
 			group /= 10
@@ -182,7 +182,8 @@ func appendMoment(dst, raw []byte, f format) []byte {
 	case typeTime: // before 5.6
 		n := int64(littleUint(raw)) << 40 >> 40
 		if n < 0 {
-			dst, n = append(dst, '-'), -n
+			dst = append(dst, '-')
+			n = -n
 		}
 		clock(uint64(n)/10000, uint64(n)/100%100, uint64(n)%100)
 	case typeDateTime: // before 5.6
@@ -212,7 +213,8 @@ func appendMoment(dst, raw []byte, f format) []byte {
 		digits := 8 * len(raw)
 		n := int64(bigUint(raw)) - 1<<(digits-1)
 		if n < 0 {
-			dst, n = append(dst, '-'), -n
+			dst = append(dst, '-')
+			n = -n
 		}
 		part := digits - 24
 		whole := uint64(n) >> part

@@ -128,7 +128,8 @@ func (s *session) entries(ctx context.Context, tables []*record.Schema) (out []*
 	schemas := make([]string, len(tables))
 	names := make([]string, len(tables))
 	for i, t := range tables {
-		schemas[i], names[i] = t.Path.Schema, t.Path.Table
+		schemas[i] = t.Path.Schema
+		names[i] = t.Path.Table
 	}
 	types := map[typeID]*dataType{}
 	err = s.query(ctx, strings.Replace(entryQuery, "MEMBERS", members, 1), []string{textArray(schemas), textArray(names), s.db.publication.name}, func(row [][]byte) error {

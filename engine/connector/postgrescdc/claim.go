@@ -22,7 +22,7 @@ const (
 	anonymous = "none"
 )
 
-// claim says whose a slot is. Its fields are "" if they are not known; release 001bff20 wrote only the job.
+// claim says whose a slot is. Its fields are "" if they are not known; format 2 has only the job.
 type claim struct{ job, slot, identity string }
 
 func (c claim) String() string {

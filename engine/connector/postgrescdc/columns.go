@@ -40,7 +40,8 @@ func (d definition) withColumns(columns []attribute, e *entry) *change {
 		a, from := &columns[i], origins[i]
 		c.Last = max(c.Last, a.Number)
 		if from < 0 {
-			out[i], c.Columns[i] = d.added(c, a, e), a.facts()
+			out[i] = d.added(c, a, e)
+			c.Columns[i] = a.facts()
 			added = append(added, record.ColumnChange{Kind: record.AddColumn, Column: out[i], After: after})
 		} else {
 			names[from] = a.Name

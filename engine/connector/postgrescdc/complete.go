@@ -50,7 +50,8 @@ func (db *database) omit(e *cdc.Event, m incompleteUpdate) bool {
 	}
 	for i, v := range e.After {
 		if isUnchanged(v) {
-			e.After[i], e.Unchanged = nil, append(e.Unchanged, i)
+			e.After[i] = nil
+			e.Unchanged = append(e.Unchanged, i)
 		}
 	}
 	return true
@@ -95,7 +96,8 @@ WHERE c.oid = $1 AND a.attnum > 0 AND NOT a.attisdropped`
 	d := l.definition
 	columns = slices.Repeat([]string{"NULL"}, len(d.Columns))
 	err = s.query(ctx, ask, []string{fmt.Sprint(d.OID)}, func(row [][]byte) error {
-		table, only = string(row[0]), string(row[1]) == "t"
+		table = string(row[0])
+		only = string(row[1]) == "t"
 		for i, f := range d.Columns {
 			if strconv.Itoa(f.Number) != string(row[2]) && (f.Number != 0 || d.schema.Columns[i].Name != string(row[3])) {
 				continue

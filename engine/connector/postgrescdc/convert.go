@@ -38,7 +38,8 @@ func (s *stream) convert(values []unconverted) (failed map[int]error, err error)
 			*values[0].value = []byte{}
 			return nil
 		case len(values) == 1:
-			*values[0].value, failed[values[0].event] = nil, fmt.Errorf("a value in the log does not fit its type, which has changed since: %s", rejected.Message)
+			*values[0].value = nil
+			failed[values[0].event] = fmt.Errorf("a value in the log does not fit its type, which has changed since: %s", rejected.Message)
 			return nil
 		}
 		return errors.Join(some(values[:len(values)/2]), some(values[len(values)/2:]))
@@ -61,7 +62,8 @@ func (s *session) convert(ctx context.Context, values []unconverted, toBinary bo
 			statement = append(statement, ',')
 		}
 		statement = strconv.AppendInt(append(statement, '$'), int64(i+1), 10)
-		raw[i], oids[i] = *v.value, v.oid
+		raw[i] = *v.value
+		oids[i] = v.oid
 	}
 	from, to := []int16{1}, []int16{0}
 	if toBinary {

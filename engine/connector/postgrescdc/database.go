@@ -13,13 +13,13 @@ import (
 	"seikan/engine/record"
 )
 
-// database is the PostgreSQL of a job, with the slot that keeps its log.
+// database implements cdc.Database for a PostgreSQL database and the job's replication slot.
 type database struct {
 	conn             *jdbcsource.Connection
 	retainedLog      atomic.Value // plugin.RetainedLog
-	job              string       // its ID; empty while a file is only checked
+	job              string       // the job's ID; empty while a file is only checked
 	identity         string       // what the same jobs have in common, see claim; empty while a file is only checked
-	resumes          bool         // it has a checkpoint
+	resumes          bool         // the job has a checkpoint
 	user             string
 	mirror           bool // the job must see every row and every change
 	slot             string
@@ -64,7 +64,7 @@ func (db *database) Prepare(ctx context.Context, tables []*record.Schema) (at cd
 	return at, err
 }
 
-// End implements cdc.Database. It also writes to the log, so that the log passes this place although nothing else happens.
+// End implements cdc.Database. It also writes to the log, so that the log passes this offset even if nothing else happens.
 func (db *database) End(ctx context.Context) (at cdc.Offset, err error) {
 	err = db.conn.Do(ctx, func(ctx context.Context, conn *sql.Conn) error {
 		if err := db.queryValue(ctx, conn, &at, "SELECT pg_current_wal_insert_lsn()"); err != nil {
@@ -78,8 +78,11 @@ func (db *database) End(ctx context.Context) (at cdc.Offset, err error) {
 // Reached implements cdc.Database.
 func (db *database) Reached(at, end cdc.Offset) bool {
 	a, err := parseLSN(at)
-	b, too := parseLSN(end)
-	return err == nil && too == nil && a >= b
+	if err != nil {
+		return false
+	}
+	b, err := parseLSN(end)
+	return err == nil && a >= b
 }
 
 // Open implements cdc.Database.

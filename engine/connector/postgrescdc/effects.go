@@ -64,7 +64,8 @@ func (d definition) replacedBy(columns []attribute) *change {
 	c := d.withColumns(anonymous, nil)
 	c.facts = facts{Columns: c.Columns}
 	for i, a := range columns {
-		c.Columns[i].Number, c.Last = a.Number, max(c.Last, a.Number)
+		c.Columns[i].Number = a.Number
+		c.Last = max(c.Last, a.Number)
 	}
 	c.effect = replaced
 	c.reasons = []string{"another table has taken its name"}
@@ -204,7 +205,8 @@ func (d definition) attribute(s relationColumn, number int, typ *dataType, e *en
 		a.Comment = now.Comment
 		a.Stamp = "?"
 		if now.Type == a.Type && now.Modifier == a.Modifier {
-			a.Stamp, a.Collation = now.Stamp, now.Collation
+			a.Stamp = now.Stamp
+			a.Collation = now.Collation
 		}
 	}
 	from := slices.IndexFunc(d.Columns, func(f columnFacts) bool { return f.Number == number })

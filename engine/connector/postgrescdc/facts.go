@@ -15,7 +15,7 @@ import (
 // statement has done is derived from how they have changed.
 const (
 	factsKey = "pg_catalog"
-	// numbersKey has the numbers of the columns. It is all that release 001bff20 stores and reads.
+	// numbersKey has the numbers of the columns. It is all that format 2 has.
 	numbersKey = "pg_attribute.attnum"
 )
 

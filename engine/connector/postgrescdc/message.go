@@ -84,7 +84,8 @@ func (m *input) relation() (id uint32, out *relation, err error) {
 	id = m.uint32()
 	out = &relation{schema: m.text(), name: m.text()}
 	identity := m.byte()
-	out.full, out.byPrimaryKey = identity == 'f', identity == 'd'
+	out.full = identity == 'f'
+	out.byPrimaryKey = identity == 'd'
 	for range m.uint16() {
 		if m.short {
 			break
@@ -110,7 +111,8 @@ func (m *input) row(values [][]byte) (lacks bool, err error) {
 		case 'n':
 			values[i] = nil
 		case 'u':
-			values[i], lacks = unchanged, true
+			values[i] = unchanged
+			lacks = true
 		case 'b', 't':
 			values[i] = m.take(int(int32(m.uint32())))
 		default:

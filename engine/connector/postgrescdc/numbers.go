@@ -82,7 +82,8 @@ func (d definition) candidates(e *entry) (all []candidate, kept int) {
 	}
 	for n := 1; n <= max(d.Last, e.Last); n++ {
 		c := known[n]
-		c.number, c.is = n, e.attribute(n)
+		c.number = n
+		c.is = e.attribute(n)
 		short := c.is == nil && n > d.Last
 		if c.is != nil && !c.is.sent() {
 			c.is = nil

@@ -93,7 +93,7 @@ func TestOnlyTheSameJobTakesOverASlot(t *testing.T) {
 	must(start("3", "shop", ""))
 	cdctest.WantError(t, fmt.Errorf("%s", &log), "starts over", "earlier=1")
 
-	s.exec("COMMENT ON PUBLICATION " + s.name + " IS 'Seikan job 3'") // by release 001bff20, so it may be the same job
+	s.exec("COMMENT ON PUBLICATION " + s.name + " IS 'Seikan job 3'") // format 2, so it may be the same job
 	must(start("4", "", ""))
 	must(start("4", "", ""))
 	cdctest.WantError(t, start("5", "", ""), "belongs to job 4")

@@ -52,7 +52,8 @@ func (db *database) publish(ctx context.Context, conn *sql.Conn, tables []*recor
 	var theirs []*entry
 	for i, e := range entries {
 		if e != nil && e.Publication.Member == "" {
-			lacking, theirs = append(lacking, tables[i]), append(theirs, e)
+			lacking = append(lacking, tables[i])
+			theirs = append(theirs, e)
 		}
 	}
 	if len(lacking) == 0 {

@@ -15,12 +15,12 @@ type receiver struct {
 	s             *stream
 	chunk         *chunk
 	relations     map[uint32]*knownRelation
-	described     uint32    // the last relation since the last change, or 0
-	at            lsn       // the end of the newest transaction
-	inTransaction bool      // a transaction
-	xid           uint32    // of that transaction
-	position      position  // within it
-	taken         takenKeys // by it
+	described     uint32 // the last relation since the last change, or 0
+	at            lsn    // the end of the newest transaction
+	inTransaction bool
+	xid           uint32    // of the current transaction
+	position      position  // within the current transaction
+	taken         takenKeys // by the current transaction
 }
 
 // knownRelation is a relation of the log and the table that it is.
@@ -35,7 +35,7 @@ type knownRelation struct {
 func (r *receiver) handleCopyData(message []byte) error {
 	in := input{rest: message}
 	switch kind := in.byte(); kind {
-	case 'k':
+	case 'k': // keepalive
 		end := lsn(in.uint64())
 		in.uint64()
 		if in.byte() == 1 {
@@ -49,7 +49,7 @@ func (r *receiver) handleCopyData(message []byte) error {
 			r.add(cdc.Event{Kind: cdc.Idle, Offset: end.offset()})
 		}
 		return r.compare()
-	case 'w':
+	case 'w': // XLogData
 		in.take(24) // its place in the log, the end of the log, the clock of the server
 		if in.short {
 			return errShort
@@ -74,7 +74,8 @@ func (r *receiver) handlePgoutput(in input) error {
 		r.add(cdc.Event{Kind: cdc.Begin, Transaction: cdc.Transaction{Number: uint64(number), At: at.offset(), Time: epoch.Add(time.Duration(micros) * time.Microsecond)}})
 	case commitMessage:
 		in.take(9)
-		r.at, r.inTransaction = lsn(in.uint64()), false
+		r.at = lsn(in.uint64())
+		r.inTransaction = false
 		if in.short {
 			return errShort
 		}
@@ -100,7 +101,10 @@ func (r *receiver) handlePgoutput(in input) error {
 }
 
 // advancePosition moves the position after a message with changes.
-func (r *receiver) advancePosition() { r.position.Changes, r.described = r.position.Changes+1, 0 }
+func (r *receiver) advancePosition() {
+	r.position.Changes++
+	r.described = 0
+}
 
 // known returns the relation of a change.
 func (r *receiver) known(id uint32) (*knownRelation, error) {
@@ -116,10 +120,14 @@ func (r *receiver) truncate(in *input) error {
 	in.byte() // CASCADE, RESTART IDENTITY
 	for range n {
 		k, err := r.known(in.uint32())
-		if err == nil && k.table >= 0 {
-			tables, err = append(tables, k.table), r.truncated(k.table)
-		}
 		if err != nil {
+			return err
+		}
+		if k.table < 0 {
+			continue
+		}
+		tables = append(tables, k.table)
+		if err := r.truncated(k.table); err != nil {
 			return err
 		}
 	}

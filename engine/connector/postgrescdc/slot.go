@@ -7,17 +7,19 @@ import (
 	"strings"
 	"time"
 
-	"seikan/engine/connector/jdbc/postgres"
-
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgproto3"
 
 	"seikan/engine/connector/framework/cdc"
+	"seikan/engine/connector/jdbc/postgres"
 	"seikan/engine/foundation/retry"
 )
 
 // slotWaitTimeout is how long a job waits for a slot that is in use.
 const slotWaitTimeout = 30 * time.Second
+
+// objectInUse is the SQLSTATE for a slot that another session reads.
+const objectInUse = "55006"
 
 // replicate opens the slot on its own connection.
 func (db *database) replicate(ctx context.Context, catalog *session, from lsn, text bool) (*pgconn.PgConn, error) {
@@ -39,7 +41,7 @@ func (db *database) replicate(ctx context.Context, catalog *session, from lsn, t
 		}
 		_ = conn.Close(ctx)
 		var busy *pgconn.PgError
-		if !errors.As(err, &busy) || busy.Code != "55006" {
+		if !errors.As(err, &busy) || busy.Code != objectInUse {
 			return false, db.conn.Failed(err, statement)
 		}
 		if err := db.terminateOwnSession(ctx, catalog); err != nil {
@@ -53,7 +55,7 @@ func (db *database) replicate(ctx context.Context, catalog *session, from lsn, t
 	return conn, nil
 }
 
-// startReplicationStatement returns the one that opens the slot. Protocol 1 has whole transactions, in the order of their commits.
+// startReplicationStatement returns the statement that opens the slot. Protocol 1 has whole transactions, in the order of their commits.
 func (db *database) startReplicationStatement(from lsn, text bool) string {
 	publication := strings.ReplaceAll(quoted(db.publication.name), "'", "''")
 	return fmt.Sprintf("START_REPLICATION SLOT %s LOGICAL %s (proto_version '1', publication_names '%s', binary '%t')", quoted(db.slot), from, publication, !text)
@@ -88,14 +90,16 @@ FROM (VALUES (1)) one LEFT JOIN pg_replication_slots s ON s.slot_name = $1 AND s
 		return err
 	}
 	const again = "start the job again without its checkpoint, so that it copies the tables again"
-	confirmed, err := parseLSN(cdc.Offset(slot[0]))
-	end, too := parseLSN(cdc.Offset(slot[2]))
+	confirmed, confirmedErr := parseLSN(cdc.Offset(slot[0]))
+	walStatus := slot[1]
+	end, endErr := parseLSN(cdc.Offset(slot[2]))
+	if err := errors.Join(confirmedErr, endErr); err != nil {
+		return err
+	}
 	switch {
-	case err != nil || too != nil:
-		return errors.Join(err, too)
-	case slot[1] == "":
+	case walStatus == "":
 		return retry.Permanent(fmt.Errorf("the slot no longer exists, so changes after %s are lost. The slot was dropped, or lost in a failover; %s", from, again))
-	case slot[1] == "lost":
+	case walStatus == "lost":
 		return retry.Permanent(fmt.Errorf("the server has deleted the log after %s, because the slot kept more of it than max_slot_wal_keep_size allows; %s", confirmed, again))
 	case confirmed > from:
 		return retry.Permanent(fmt.Errorf("the slot begins at %s, but the job needs the log from %s on. Another job may have used it: each needs its own slot.name; %s", confirmed, from, again))

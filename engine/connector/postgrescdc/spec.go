@@ -1,5 +1,3 @@
-// Package postgrescdc is the source Postgres-CDC. It copies tables of PostgreSQL, and then follows their changes through logical
-// replication. Package cdc has what all databases share.
 package postgrescdc
 
 import (

@@ -32,18 +32,18 @@ type stream struct {
 	spare  chan *chunk
 	err    error // why chunks is closed
 
-	current *chunk // of Next
-	next    int    // event of it
+	current *chunk // the chunk from which Next returns events
+	next    int    // index of the next event in current
 
 	confirmed atomic.Uint64
-	statusDue chan struct{} // the server wants to hear from us, or there is something to confirm
+	statusDue chan struct{} // the server has asked for a status update, or there is an offset to confirm
 
 	layouts []*layout // of the rows of each table, as of the event that Next has returned
 }
 
 const (
 	statusInterval = time.Second     // how often the server is asked for the end of the log
-	receiveTimeout = 2 * time.Minute // after which a connection is lost
+	receiveTimeout = 2 * time.Minute // of silence, after which the connection counts as lost
 )
 
 // openStream begins to receive the changes after from.
@@ -111,8 +111,10 @@ func (s *stream) Next(ctx context.Context, wait time.Duration) (*cdc.Event, erro
 
 // adoptLayouts learns the layouts that the log has given up to an event of the current chunk.
 func (s *stream) adoptLayouts(event int) {
-	for d := s.current.described; len(d) > 0 && d[0].event <= event; d = s.current.described {
-		s.layouts[d[0].table], s.current.described = d[0].layout, d[1:]
+	c := s.current
+	for len(c.described) > 0 && c.described[0].event <= event {
+		s.layouts[c.described[0].table] = c.described[0].layout
+		c.described = c.described[1:]
 	}
 }
 
@@ -136,7 +138,7 @@ func (s *stream) Close() error {
 	s.cancel()
 	_ = s.conn.Conn().SetDeadline(time.Now()) // ends Receive
 	s.ended.Wait()
-	_ = s.conn.Conn().Close() // the server ends the session; with a farewell, it would first send what it has
+	_ = s.conn.Conn().Close() // the server ends the session; after a Terminate message, it would first send what it has
 	return s.catalog.close()
 }
 
@@ -145,20 +147,20 @@ func (s *stream) sendStatusUpdates() {
 	tick := time.NewTicker(statusInterval)
 	defer tick.Stop()
 	for {
-		ask := byte(0)
+		replyRequested := byte(0)
 		select {
 		case <-s.ctx.Done():
 			return
 		case <-s.statusDue:
 		case <-tick.C:
-			ask = 1
+			replyRequested = 1
 		}
 		at := s.confirmed.Load()
-		text := []byte{'d', 0, 0, 0, 38, 'r'}
+		text := []byte{'d', 0, 0, 0, 38, 'r'}                                              // CopyData with a standby status update
 		for _, n := range []uint64{at, at, at, uint64(time.Since(epoch).Microseconds())} { // written, flushed, applied
 			text = binary.BigEndian.AppendUint64(text, n)
 		}
-		if _, err := s.conn.Conn().Write(append(text, ask)); err != nil {
+		if _, err := s.conn.Conn().Write(append(text, replyRequested)); err != nil {
 			return // receive fails, too
 		}
 	}

@@ -93,7 +93,8 @@ func (r *receiver) query(from, to int) error {
 		t := &tables[i]
 		t.sees = sees
 		if !reflect.DeepEqual(t.entry, e) || t.due == 0 && r.s.db.reminderDue(t.schema) {
-			t.entry, t.dirty = e, true
+			t.entry = e
+			t.dirty = true
 		}
 		r.pending = r.pending || t.dirty
 	}
@@ -165,8 +166,11 @@ func (r *receiver) schedule() error {
 		if t.newest != nil && !t.sees(t.newest) { // the entry is older than the definition
 			continue
 		}
-		t.dirty, t.newest = false, nil
-		if e := t.entry; (e == nil || e.Publication.Member != "" && len(r.s.db.gaps(t.schema, e)) == 0) && !t.atCatalog(e, nil).leadsFrom(t.definition) {
+		t.dirty = false
+		t.newest = nil
+		e := t.entry
+		logIsComplete := e == nil || e.Publication.Member != "" && len(r.s.db.gaps(t.schema, e)) == 0
+		if logIsComplete && !t.atCatalog(e, nil).leadsFrom(t.definition) {
 			continue
 		}
 		if end == 0 {
@@ -281,7 +285,8 @@ func (r *receiver) report(table int, c *change) error {
 	if !t.Gone {
 		r.byOID[t.OID] = table
 	}
-	t.dirty, r.pending = true, true
+	t.dirty = true
+	r.pending = true
 	r.add(cdc.Event{Kind: cdc.Columns, Table: table, Schema: c.schema, Changes: c.steps, Effect: c.effect, Adopted: true,
 		Statement: strings.Join(c.reasons, "; ")})
 	return nil
@@ -296,7 +301,8 @@ func (r *receiver) repeats(table int) bool {
 // relation learns the columns of a table. The message comes before its first row, and again after each change.
 func (r *receiver) relation(id uint32, rel *relation) error {
 	k := &knownRelation{relation: rel, table: -1}
-	r.relations[id], r.described = k, id
+	r.relations[id] = k
+	r.described = id
 	table, named := r.byName[[2]string{rel.schema, rel.name}]
 	if !named {
 		if table, named = r.byOID[id]; !named {
@@ -366,17 +372,20 @@ func (r *receiver) truncated(table int) error {
 	if err := r.refresh(table); err != nil || t.entry == nil || r.repeats(table) {
 		return err
 	}
-	if e := t.entry; e.Kind != "p" && e.Publication.ByTable || e.Last != t.Last || slices.ContainsFunc(t.Columns, func(c columnFacts) bool {
+	e := t.entry
+	isAltered := func(c columnFacts) bool {
 		a := e.attribute(c.Number)
 		return a == nil || a.Stamp != c.Stamp
-	}) {
+	}
+	if e.Kind != "p" && e.Publication.ByTable || e.Last != t.Last || slices.ContainsFunc(t.Columns, isAltered) {
 		return nil
 	}
 	c := &change{definition: t.definition}
 	c.Parts = slices.Clone(c.Parts)
 	for _, p := range t.entry.Parts {
 		if at, known := c.part(p.OID); known && p.Changed == r.xid {
-			c.Parts[at].File, c.Parts[at].Toast = p.File, p.Toast
+			c.Parts[at].File = p.File
+			c.Parts[at].Toast = p.Toast
 		}
 	}
 	return r.report(table, c)

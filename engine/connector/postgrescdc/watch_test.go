@@ -219,7 +219,7 @@ func TestWhatStatementsDo(t *testing.T) {
 	})
 }
 
-// TestSchemasWithoutFacts has tables as release 001bff20 stored them.
+// TestSchemasWithoutFacts has tables as they are stored in format 2.
 func TestSchemasWithoutFacts(t *testing.T) {
 	t.Parallel()
 	s := newServer(t, "postgres")
