@@ -26,9 +26,9 @@ type Settings struct {
 
 // transport is a kind of channel.
 type transport struct {
-	every time.Duration // least time between two messages, from the vendor's rate limit
-	signs bool
-	send  func(ctx context.Context, s Settings, m Message, now time.Time) error
+	minInterval time.Duration // least time between two messages, from the vendor's rate limit
+	signs       bool
+	send        func(ctx context.Context, s Settings, m Message, now time.Time) error
 }
 
 const email = "email"

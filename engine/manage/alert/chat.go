@@ -20,7 +20,7 @@ func encode(v any) []byte {
 }
 
 func sendSlack(ctx context.Context, s Settings, m Message, _ time.Time) error {
-	_, err := post(ctx, direct, s.URL, encode(object{"text": notify.SlackText.Replace(m.Text), "mrkdwn": false}), nil)
+	_, err := post(ctx, noRedirects, s.URL, encode(object{"text": notify.SlackText.Replace(m.Text), "mrkdwn": false}), nil)
 	return err
 }
 
@@ -47,13 +47,13 @@ func sendWebhook(ctx context.Context, s Settings, m Message, now time.Time) erro
 		header.Set("Seikan-Timestamp", at)
 		header.Set("Seikan-Signature", "sha256="+hex.EncodeToString(notify.Sign(s.Secret, at+"."+string(body))))
 	}
-	_, err := post(ctx, direct, s.URL, body, header)
+	_, err := post(ctx, noRedirects, s.URL, body, header)
 	return err
 }
 
 // postToRobot posts to a service that reports errors with the status 200 and a code in the body.
 func postToRobot(ctx context.Context, to string, body object) error {
-	text, err := post(ctx, direct, to, encode(body), nil)
+	text, err := post(ctx, noRedirects, to, encode(body), nil)
 	if err != nil {
 		return err
 	}

@@ -113,19 +113,19 @@ func Evaluate(rules []state.AlertRule, firing []state.Alert, f Facts, newID func
 		}
 		for _, e := range f.Ended {
 			if j := f.Jobs[e.Name]; applies(e.Name) && (j == nil || !j.Saved.Paused && !j.Removed) {
-				decide(e.Name, e.JobID, 0, afterRun(r, e))
+				decide(e.Name, e.JobID, 0, checkEndedRun(r, e))
 			}
 		}
 		for name, j := range f.Jobs {
 			if applies(name) {
-				decide(name, j.Run.ID, j.Written+j.Rejected, judge(r, j, open[name], f.Now, time.UnixMilli(f.Successes[name])))
+				decide(name, j.Run.ID, j.Written+j.Rejected, checkJob(r, j, open[name], f.Now, time.UnixMilli(f.Successes[name])))
 			}
 		}
 	}
 	return out
 }
 
-func afterRun(r state.AlertRule, e EndedRun) verdict {
+func checkEndedRun(r state.AlertRule, e EndedRun) verdict {
 	switch {
 	case r.Kind == Failed && e.Status == state.Failed:
 		return verdict{cause: cmp.Or(e.Cause, "unknown")}
@@ -135,8 +135,8 @@ func afterRun(r state.AlertRule, e EndedRun) verdict {
 	return verdict{clear: (r.Kind == Failed || r.Kind == RejectedRows) && e.Status == state.Finished}
 }
 
-// judge applies a rule to the present state of a job. open is its alert, or zero.
-func judge(r state.AlertRule, j *JobFacts, open state.Alert, now, success time.Time) verdict {
+// checkJob applies a rule to the present state of a job. open is its alert, or zero.
+func checkJob(r state.AlertRule, j *JobFacts, open state.Alert, now, success time.Time) verdict {
 	switch {
 	case j.Removed:
 		return moot("the job was removed")
@@ -147,7 +147,7 @@ func judge(r state.AlertRule, j *JobFacts, open state.Alert, now, success time.T
 	case r.Kind == OutOfSync && j.Run.Mode == "BATCH":
 		return verdict{clear: true}
 	case r.Kind == MissedStart:
-		return missedStart(j)
+		return checkMissedStart(j)
 	case r.Kind == NoSuccess:
 		if r.Job == "" && j.Saved.Times == "" || j.running() && j.Run.Mode == "STREAMING" {
 			return moot("the job is not expected to finish")
@@ -161,7 +161,7 @@ func judge(r state.AlertRule, j *JobFacts, open state.Alert, now, success time.T
 		}
 		return verdict{clear: success.UnixMilli() >= open.FiredMS}
 	case j.running():
-		return whileRunning(r, j, open)
+		return checkRunningJob(r, j, open)
 	case r.Kind == Stalled || r.Kind == Lag:
 		return moot("the job has stopped")
 	case j.Saved.Name == "" && now.Sub(time.UnixMilli(open.FiredMS)) > forgottenAfter:
@@ -170,7 +170,7 @@ func judge(r state.AlertRule, j *JobFacts, open state.Alert, now, success time.T
 	return verdict{}
 }
 
-func missedStart(j *JobFacts) verdict {
+func checkMissedStart(j *JobFacts) verdict {
 	switch late := j.Run.Submitted.Sub(j.Saved.Started); {
 	case j.Saved.Name == "":
 		return moot("the job was removed")
@@ -189,8 +189,8 @@ func missedStart(j *JobFacts) verdict {
 // keepsFailing begins the cause of an alert about JobFacts.Outage.
 const keepsFailing = "the job keeps failing, and is retried until it works: "
 
-// whileRunning clears a threshold only well below it, so that a value near it does not send message after message.
-func whileRunning(r state.AlertRule, j *JobFacts, open state.Alert) verdict {
+// checkRunningJob clears a threshold only well below it, so that a value near it does not send message after message.
+func checkRunningJob(r state.AlertRule, j *JobFacts, open state.Alert) verdict {
 	span := func(ms int64) time.Duration { return (time.Duration(ms) * time.Millisecond).Round(time.Second) }
 	switch {
 	case r.Kind == Failed:

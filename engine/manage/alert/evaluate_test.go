@@ -72,16 +72,16 @@ func TestAnOutageEndsWithACheckpoint(t *testing.T) {
 	t.Parallel()
 	run := state.Job{ID: "1", Status: state.Running, Mode: "STREAMING"}
 	rule := state.AlertRule{Kind: Stalled}
-	open := state.Alert{Cause: whileRunning(rule, &JobFacts{Run: run, Outage: "away"}, state.Alert{}).cause}
+	open := state.Alert{Cause: checkRunningJob(rule, &JobFacts{Run: run, Outage: "away"}, state.Alert{}).cause}
 	if !strings.HasSuffix(open.Cause, "away") {
 		t.Fatalf("the cause is %q", open.Cause)
 	}
 	attempt := JobFacts{Run: run, Rate: &master.JobRate{}, Counted: true, Written: 5}
-	if whileRunning(rule, &attempt, open).clear {
+	if checkRunningJob(rule, &attempt, open).clear {
 		t.Error("the next attempt has resolved the alert")
 	}
 	attempt.Recovered = true
-	if !whileRunning(rule, &attempt, open).clear {
+	if !checkRunningJob(rule, &attempt, open).clear {
 		t.Error("a checkpoint has not resolved the alert")
 	}
 }

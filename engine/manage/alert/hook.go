@@ -42,8 +42,8 @@ func CheckHook(to string) error {
 }
 
 const (
-	tries   = 3
-	timeout = 30 * time.Second // of a request
+	hookAttempts   = 3
+	requestTimeout = 30 * time.Second // of a request
 	// commandTimeout is how long a command may take.
 	commandTimeout = 5 * time.Minute
 )
@@ -51,13 +51,13 @@ const (
 // SendHook sends a message to a URL, or passes it to a shell command: the text as its input, the rest in variables.
 func SendHook(ctx context.Context, to string, m HookMessage) error {
 	if !IsURL(to) {
-		return run(ctx, to, m)
+		return runHookCommand(ctx, to, m)
 	}
 	body, err := json.Marshal(m)
 	if err != nil {
 		return fmt.Errorf("encode the alert: %w", err)
 	}
-	return retry.Policy{Pause: retry.Linear(time.Second), Attempts: tries}.Do(ctx, func() error {
+	return retry.Policy{Pause: retry.Linear(time.Second), Attempts: hookAttempts}.Do(ctx, func() error {
 		_, err := post(ctx, http.DefaultClient, to, body, nil)
 		if retry.Delay(err) > 0 {
 			return retry.After(err, 0) // the caller cannot wait as long as a server may ask
@@ -66,7 +66,7 @@ func SendHook(ctx context.Context, to string, m HookMessage) error {
 	})
 }
 
-func run(ctx context.Context, command string, m HookMessage) error {
+func runHookCommand(ctx context.Context, command string, m HookMessage) error {
 	ctx, cancel := context.WithTimeout(ctx, commandTimeout)
 	defer cancel()
 	c := exec.CommandContext(ctx, "/bin/sh", "-c", command)

@@ -29,7 +29,7 @@ func (s *Service) messageOf(c Change) Message {
 	}
 	status := "firing"
 	title := fmt.Sprintf(kind.fired, clip(c.Subject, 200))
-	lines := []string{"Cause: " + clip(c.Cause, maxCause), "Since: " + time.UnixMilli(c.FiredMS).UTC().Format("2006-01-02 15:04:05 MST"), "Next step: " + kind.next}
+	lines := []string{"Cause: " + clip(c.Cause, maxCause), "Since: " + time.UnixMilli(c.FiredMS).UTC().Format("2006-01-02 15:04:05 MST"), "Next step: " + kind.nextStep}
 	if c.ResolvedMS != 0 {
 		status = "resolved"
 		lines[2] = "Duration: " + (time.Duration(c.ResolvedMS-c.FiredMS) * time.Millisecond).Round(time.Second).String()

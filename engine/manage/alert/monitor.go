@@ -124,7 +124,7 @@ func (m *Monitor) deliver(ctx context.Context, name string) {
 			policy := retry.Policy{First: time.Second, Max: time.Second}
 			_ = policy.Do(ctx, func() error { return m.Jobs.NoteDelivery(ctx, queued, problem, done) }) // until ctx ends
 		}
-		if clock.Sleep(ctx, max(transports[c.Kind].every, backoff, min(retry.Delay(err), 10*time.Minute))) != nil {
+		if clock.Sleep(ctx, max(transports[c.Kind].minInterval, backoff, min(retry.Delay(err), 10*time.Minute))) != nil {
 			return
 		}
 	}

@@ -39,7 +39,7 @@ type Kind struct {
 	Unit    Unit  // empty: it has no threshold
 	Default int64 // threshold
 
-	fired, resolved, next string // for messages
+	fired, resolved, nextStep string // for messages
 }
 
 // Kinds are the kinds of rules by name.

@@ -87,8 +87,8 @@ func canonical(root *conf.Node) string {
 	return string(conf.Format(root))
 }
 
-// equal reports whether two versions have the same text and the same secrets.
-func (v *Service) equal(a, b state.Submit) (bool, error) {
+// sameVersion reports whether two versions have the same text and the same secrets.
+func (v *Service) sameVersion(a, b state.Submit) (bool, error) {
 	var content [2]string
 	for i, run := range []state.Submit{a, b} {
 		source, unreadable := editable(run)

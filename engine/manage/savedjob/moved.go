@@ -18,8 +18,8 @@ import (
 // placeKeys are the options that choose, besides the address, which log is read and which tables get its changes.
 var placeKeys = map[string][]string{"source": {"slot.name"}, "sink": {"database", "table", "path", "topic"}}
 
-// moved lists the changes after which the position of a change data capture job would refer to another log, or a target would lack the snapshot.
-func (v *Service) moved(ctx context.Context, before, after *job.File) (out []string, _ error) {
+// changedPlaces lists the changes after which the position of a change data capture job would refer to another log, or a target would lack the snapshot.
+func (v *Service) changedPlaces(ctx context.Context, before, after *job.File) (out []string, _ error) {
 	if !slices.ContainsFunc(before.Source, func(block *conf.Node) bool { return strings.HasSuffix(strings.ToUpper(pluginOf(block)), "-CDC") }) {
 		return nil, nil
 	}

@@ -28,7 +28,7 @@ sink { Jdbc { url = "jdbc:postgresql://etl:old@b/copy", table = t } }`
 		{"= t }", "= u }", "the table of sink 1 has changed"},
 		{"= t }", "= t }\nJdbc {}", "a new sink would lack the rows that were copied so far"},
 	} {
-		if got, err := new(Service).moved(t.Context(), parse(text), parse(strings.Replace(text, c.old, c.new, 1))); err != nil || strings.Join(got, "; ") != c.want {
+		if got, err := new(Service).changedPlaces(t.Context(), parse(text), parse(strings.Replace(text, c.old, c.new, 1))); err != nil || strings.Join(got, "; ") != c.want {
 			t.Errorf("%s: %q, %v", c.new, got, err)
 		}
 	}

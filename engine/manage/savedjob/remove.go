@@ -99,9 +99,9 @@ func (v *Service) releaseSlots(ctx context.Context, r RemoveRequest) (out Remova
 			continue
 		}
 		if outcome.Dropped {
-			outcome.Savepoints = v.savepoints(ctx, found.Owner)
+			outcome.Savepoints = v.savepointNames(ctx, found.Owner)
 		}
-		v.record(ctx, s, outcome)
+		v.recordOutcome(ctx, s, outcome)
 		out.Slots = append(out.Slots, outcome)
 	}
 	return out, nil
@@ -180,8 +180,8 @@ func (v *Service) stillRunning(ctx context.Context, s state.SavedJob, wait bool)
 	}
 }
 
-// savepoints describes the savepoints of a run. An error does not hide that their slot is gone.
-func (v *Service) savepoints(ctx context.Context, jobID string) (names []string) {
+// savepointNames describes the savepoints of a run. An error does not hide that their slot is gone.
+func (v *Service) savepointNames(ctx context.Context, jobID string) (names []string) {
 	all, err := v.Jobs.Checkpoints(ctx, jobID, 100_000)
 	if err != nil {
 		return []string{"all savepoints of job " + jobID}
@@ -194,8 +194,8 @@ func (v *Service) savepoints(ctx context.Context, jobID string) (names []string)
 	return names
 }
 
-// record keeps an outcome in the log and in the events of the last run, for those who did not see the answer.
-func (v *Service) record(ctx context.Context, s state.SavedJob, o SlotOutcome) {
+// recordOutcome keeps an outcome in the log and in the events of the last run, for those who did not see the answer.
+func (v *Service) recordOutcome(ctx context.Context, s state.SavedJob, o SlotOutcome) {
 	message := "the saved job was removed; " + o.String()
 	v.Log.Warn(message, "name", s.Name)
 	if s.JobID == "" {

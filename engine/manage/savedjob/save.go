@@ -67,7 +67,7 @@ func (v *Service) Save(ctx context.Context, r Request) (out Result, err error) {
 	if err != nil {
 		return out, err
 	}
-	if err := v.planFirst(ctx, r, run); err != nil {
+	if err := v.checkPlannable(ctx, r, run); err != nil {
 		return out, err
 	}
 	var refused error // without the prefix that SaveJob adds
@@ -94,8 +94,8 @@ func (v *Service) Save(ctx context.Context, r Request) (out Result, err error) {
 	return out, err
 }
 
-// planFirst refuses a request that would stop a running job for a version that cannot be planned.
-func (v *Service) planFirst(ctx context.Context, r Request, run state.Submit) error {
+// checkPlannable refuses a request that would stop a running job for a version that cannot be planned.
+func (v *Service) checkPlannable(ctx context.Context, r Request, run state.Submit) error {
 	if run.Mode != streaming {
 		return nil
 	}
@@ -176,7 +176,7 @@ func (v *Service) edit(ctx context.Context, s *state.SavedJob, r Request, run st
 	if s.Version > 0 {
 		current, err := v.runOf(ctx, *s, 0)
 		if err == nil {
-			same, err = v.equal(current, run)
+			same, err = v.sameVersion(current, run)
 		}
 		if err != nil {
 			return err

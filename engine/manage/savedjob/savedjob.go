@@ -96,8 +96,8 @@ func viewOf(s state.SavedJob, f schedule.Facts) Job {
 	return v
 }
 
-// each calls do for all saved jobs, without their files.
-func each(ctx context.Context, jobs *state.Jobs, now time.Time, do func(state.SavedJob, schedule.Facts)) error {
+// forEachSavedJob calls do for all saved jobs, without their files.
+func forEachSavedJob(ctx context.Context, jobs *state.Jobs, now time.Time, do func(state.SavedJob, schedule.Facts)) error {
 	all, err := jobs.SavedJobHeads(ctx)
 	if errors.Is(err, state.ErrUpgrading) {
 		return nil
@@ -124,7 +124,7 @@ func each(ctx context.Context, jobs *state.Jobs, now time.Time, do func(state.Sa
 // List returns all saved jobs by name.
 func List(ctx context.Context, jobs *state.Jobs, now time.Time) ([]Job, error) {
 	out := []Job{}
-	err := each(ctx, jobs, now, func(s state.SavedJob, f schedule.Facts) { out = append(out, viewOf(s, f)) })
+	err := forEachSavedJob(ctx, jobs, now, func(s state.SavedJob, f schedule.Facts) { out = append(out, viewOf(s, f)) })
 	return out, err
 }
 

@@ -44,7 +44,7 @@ func (v *Service) Act(ctx context.Context, a Action) (Job, error) {
 			return err
 		}
 		s.RequestedBy, _ = state.ActorOf(ctx)
-		refused = act(s, a.Action, f)
+		refused = applyAction(s, a.Action, f)
 		return refused
 	})
 	if err != nil {
@@ -57,7 +57,7 @@ func (v *Service) Act(ctx context.Context, a Action) (Job, error) {
 	return out, err
 }
 
-func act(s *state.SavedJob, action string, f schedule.Facts) error {
+func applyAction(s *state.SavedJob, action string, f schedule.Facts) error {
 	switch {
 	case (action == Pause || action == Resume) && triggerOf(*s) == Manual:
 		return submit.Conflict("job %s has no trigger to %s: it runs on request", s.Name, action)
@@ -93,7 +93,7 @@ func (v *Service) advance(ctx context.Context, name string) (Job, error) {
 // Pass takes the next step for each job that has one. The master calls it regularly.
 func (v *Service) Pass(ctx context.Context) error {
 	var failures []error
-	err := each(db.Stale(ctx), v.Jobs, v.Now(), func(s state.SavedJob, f schedule.Facts) {
+	err := forEachSavedJob(db.Stale(ctx), v.Jobs, v.Now(), func(s state.SavedJob, f schedule.Facts) {
 		action, next, err := schedule.Decide(s, f)
 		if action != schedule.Wait || next != s {
 			err = v.step(ctx, s.Name)
@@ -195,7 +195,7 @@ func (v *Service) checkResume(ctx context.Context, jobID string, run state.Submi
 	}
 	misfits := submit.Misfits(before, file)
 	if len(misfits) == 0 {
-		if misfits, err = v.moved(ctx, before, file); err != nil {
+		if misfits, err = v.changedPlaces(ctx, before, file); err != nil {
 			return "", err
 		}
 	}

@@ -11,11 +11,11 @@ import (
 // Calendar returns the starts after a time as systemd.timer(5) expects them in OnCalendar=. The timer elapses at each start, and
 // sometimes in between: Due says which is which.
 func (t Times) Calendar(from time.Time) []string {
-	hours := values(t.spec.Hour, 0, 23)
-	minutes := values(t.spec.Minute, 0, 59)
-	days := values(t.spec.Dom, 1, 31)
-	months := values(t.spec.Month, 1, 12)
-	weekdays := values(t.spec.Dow, 0, 6)
+	hours := formatField(t.spec.Hour, 0, 23)
+	minutes := formatField(t.spec.Minute, 0, 59)
+	days := formatField(t.spec.Dom, 1, 31)
+	months := formatField(t.spec.Month, 1, 12)
+	weekdays := formatField(t.spec.Dow, 0, 6)
 	clock := " " + hours + ":" + minutes + ":00"
 	if t.zone != time.Local {
 		clock += " " + t.zone.String()
@@ -27,12 +27,12 @@ func (t Times) Calendar(from time.Time) []string {
 	if weekdays != "*" {
 		out = append(out, weekdayNames(t.spec.Dow)+" *-"+months+"-*"+clock)
 	}
-	return append(out, t.changes(from)...)
+	return append(out, t.clockChanges(from)...)
 }
 
-// changes returns the starts in the nights in which the clock changes. systemd leaves out a time that the clock skips, and starts
+// clockChanges returns the starts in the nights in which the clock changes. systemd leaves out a time that the clock skips, and starts
 // only once at one that it repeats. The rules for these nights repeat themselves after 28 years.
-func (t Times) changes(from time.Time) (out []string) {
+func (t Times) clockChanges(from time.Time) (out []string) {
 	type night struct {
 		weekdays, hours, minutes uint64
 		first, last              int // day of the month
@@ -65,13 +65,13 @@ func (t Times) changes(from time.Time) (out []string) {
 		if n.first == n.last {
 			days = fmt.Sprintf("%02d", n.first)
 		}
-		out = append(out, fmt.Sprintf("%s *-%02d-%s %s:%s:00 UTC", weekdayNames(n.weekdays), month, days, values(n.hours, 0, 23), values(n.minutes, 0, 59)))
+		out = append(out, fmt.Sprintf("%s *-%02d-%s %s:%s:00 UTC", weekdayNames(n.weekdays), month, days, formatField(n.hours, 0, 23), formatField(n.minutes, 0, 59)))
 	}
 	return out
 }
 
-// values lists the numbers of a field, "*" for all of them.
-func values(bits uint64, from, to int) string {
+// formatField lists the numbers of a field, "*" for all of them.
+func formatField(bits uint64, from, to int) string {
 	var out []string
 	for n := from; n <= to; n++ {
 		if bits&(1<<n) != 0 {

@@ -28,8 +28,8 @@ type Times struct {
 // As in crontab(5): if both days are limited, either is enough.
 var parser = cron.MustNewParser(cron.Minute | cron.Hour | cron.Dom | cron.Month | cron.Dow | cron.Descriptor | cron.DowOrDom | cron.StepWildcard | cron.StrictDays)
 
-// expected says what an expression looks like.
-const expected = `expected minute, hour, day of the month, month and day of the week, such as "0 2 * * *" for every night at 2:00`
+// expectedSyntax says what an expression looks like.
+const expectedSyntax = `expected minute, hour, day of the month, month and day of the week, such as "0 2 * * *" for every night at 2:00`
 
 // Parse reads a cron expression of five fields, or a name such as @daily. zone is the name of a time zone, "" for that of this
 // host.
@@ -43,11 +43,11 @@ func Parse(expression, zone string) (Times, error) {
 	}
 	parsed, err := parser.Parse(expression)
 	if err != nil {
-		return Times{}, fmt.Errorf("%q: %w; %s", expression, err, expected)
+		return Times{}, fmt.Errorf("%q: %w; %s", expression, err, expectedSyntax)
 	}
 	spec, ok := parsed.(*cron.SpecSchedule)
 	if !ok { // @every, which counts from the start of a process
-		return Times{}, fmt.Errorf("%q is not supported; %s", expression, expected)
+		return Times{}, fmt.Errorf("%q is not supported; %s", expression, expectedSyntax)
 	}
 	inZone, wall := *spec, *spec
 	inZone.Location, wall.Location = location, time.UTC
@@ -83,7 +83,7 @@ func (t Times) Zone() *time.Location { return t.zone }
 // Next returns the first start after a time.
 func (t Times) Next(after time.Time) time.Time {
 	next := t.spec.Next(after.In(t.zone))
-	for !next.IsZero() && t.again(next) {
+	for !next.IsZero() && t.isRepeated(next) {
 		next = t.spec.Next(next)
 	}
 	return next
@@ -92,7 +92,7 @@ func (t Times) Next(after time.Time) time.Time {
 // Last returns the newest start that is not after a time.
 func (t Times) Last(now time.Time) time.Time {
 	last := t.spec.Prev(now.In(t.zone).Truncate(time.Second).Add(time.Second))
-	for !last.IsZero() && t.again(last) {
+	for !last.IsZero() && t.isRepeated(last) {
 		last = t.spec.Prev(last)
 	}
 	return last
@@ -112,19 +112,21 @@ func (t Times) Count(after, until time.Time, limit int) (n int) {
 	return n
 }
 
-// again reports whether the clock shows a time for the second time, after it was put back, and the start has happened at the
+// isRepeated reports whether the clock shows a time for the second time, after it was put back, and the start has happened at the
 // first. Starts that are at most as far apart as the clock was put back continue at their pace.
-func (t Times) again(start time.Time) bool {
+func (t Times) isRepeated(start time.Time) bool {
 	back := putBack(start)
 	if back == 0 {
 		return false
 	}
 	wall := time.Date(start.Year(), start.Month(), start.Day(), start.Hour(), start.Minute(), 0, 0, time.UTC)
-	return !t.shows(wall.Add(-back)) && !t.shows(wall.Add(back))
+	return !t.startsAtWallTime(wall.Add(-back)) && !t.startsAtWallTime(wall.Add(back))
 }
 
-// shows reports whether there is a start when a clock that is never changed shows this time.
-func (t Times) shows(wall time.Time) bool { return t.wall.Next(wall.Add(-time.Second)).Equal(wall) }
+// startsAtWallTime reports whether there is a start when a clock that is never changed shows this time.
+func (t Times) startsAtWallTime(wall time.Time) bool {
+	return t.wall.Next(wall.Add(-time.Second)).Equal(wall)
+}
 
 // putBack returns how far the clock was put back if it shows this time for the second time, otherwise 0.
 func putBack(at time.Time) time.Duration {

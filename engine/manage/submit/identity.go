@@ -33,7 +33,7 @@ func OpenVariables(file *job.File, given map[string]string) (open map[string]str
 	open = map[string]string{}
 	var secrets []string
 	if file.Root != nil {
-		hidden(file.Root, Redact(file.Root), &secrets)
+		collectMasked(file.Root, Redact(file.Root), &secrets)
 	}
 	for name, value := range given {
 		open[name] = value
@@ -53,7 +53,7 @@ func OpenVariables(file *job.File, given map[string]string) (open map[string]str
 func HasPassword(file *job.File, value string) bool {
 	var all []string
 	if file.Root != nil {
-		texts(file.Root, &all)
+		collectTexts(file.Root, &all)
 	}
 	return secret.Contains(value) || slices.ContainsFunc(all, func(text string) bool {
 		return strings.Contains(text, value) && slices.ContainsFunc(secret.Find(text), func(s secret.Span) bool {
@@ -62,30 +62,30 @@ func HasPassword(file *job.File, value string) bool {
 	})
 }
 
-// hidden collects the values that are masked in shown. A user name is no secret by itself.
-func hidden(v, shown *conf.Node, out *[]string) {
+// collectMasked collects the values that are masked in shown. A user name is no secret by itself.
+func collectMasked(v, shown *conf.Node, out *[]string) {
 	if shown.Scalar() && shown.Text == job.Masked {
-		texts(v, out)
+		collectTexts(v, out)
 		return
 	}
 	for i, f := range v.Fields {
 		if !strings.EqualFold(f.Key, "username") {
-			hidden(f.Value, shown.Fields[i].Value, out)
+			collectMasked(f.Value, shown.Fields[i].Value, out)
 		}
 	}
 	for i, item := range v.Items {
-		hidden(item, shown.Items[i], out)
+		collectMasked(item, shown.Items[i], out)
 	}
 }
 
-func texts(v *conf.Node, out *[]string) {
+func collectTexts(v *conf.Node, out *[]string) {
 	if v.Scalar() {
 		*out = append(*out, v.Text)
 	}
 	for _, f := range v.Fields {
-		texts(f.Value, out)
+		collectTexts(f.Value, out)
 	}
 	for _, item := range v.Items {
-		texts(item, out)
+		collectTexts(item, out)
 	}
 }

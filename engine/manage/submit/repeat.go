@@ -65,10 +65,10 @@ type Target struct{ Plugin, Name string }
 // String returns both.
 func (t Target) String() string { return strings.TrimSpace(t.Plugin + " " + t.Name) }
 
-// rewritten adds the sinks of a file that get rows a second time. Some of it only the last run can tell: with options such as
+// addRewrittenSinks adds the sinks of a file that get rows a second time. Some of it only the last run can tell: with options such as
 // primary_keys = ["${primary_key}"], the tables of the source decide whether rows are overwritten by their key, and a target
 // may not have let the job keep a ledger.
-func (r *Restore) rewritten(file *job.File, w priorProgress, last *master.PlanSummary) {
+func (r *Restore) addRewrittenSinks(file *job.File, w priorProgress, last *master.PlanSummary) {
 	for _, block := range file.Sink {
 		f, ok := plugin.FindSink(pluginName(block))
 		if !ok {
@@ -79,7 +79,7 @@ func (r *Restore) rewritten(file *job.File, w priorProgress, last *master.PlanSu
 			o, _ := f.Spec.Parse(block) // it was checked before
 			g = f.Guarantee(o)
 			if g == plugin.Ledger && !o.Given(exactlyOnce) && !slices.Contains(last.Ledgers, f.Spec.Name) {
-				o, _ = f.Spec.Parse(without(block, exactlyOnce))
+				o, _ = f.Spec.Parse(withOptionOff(block, exactlyOnce))
 				g = f.Guarantee(o)
 			}
 		}
@@ -91,7 +91,7 @@ func (r *Restore) rewritten(file *job.File, w priorProgress, last *master.PlanSu
 		if g == plugin.Idempotent || g != plugin.TwoPhaseCommit && overwrote {
 			to = &r.Overwrites
 		}
-		if t := target(f.Spec.Name, block); w.repeats(g) && !slices.Contains(*to, t) {
+		if t := targetOf(f.Spec.Name, block); w.repeats(g) && !slices.Contains(*to, t) {
 			*to = append(*to, t)
 		}
 	}
@@ -100,8 +100,8 @@ func (r *Restore) rewritten(file *job.File, w priorProgress, last *master.PlanSu
 // exactlyOnce is the option with which a sink keeps a ledger in its target. By default, it does so if it may.
 const exactlyOnce = "is_exactly_once"
 
-// without returns a block in which an option is off.
-func without(block *conf.Node, key string) *conf.Node {
+// withOptionOff returns a block in which an option is off.
+func withOptionOff(block *conf.Node, key string) *conf.Node {
 	out := *block
 	out.Fields = append(slices.Clone(block.Fields), &conf.Field{Key: key, Value: &conf.Node{Kind: conf.Bool, Text: "false"}})
 	return &out
@@ -115,8 +115,8 @@ func lastPlan(h History) *master.PlanSummary {
 	return &master.PlanSummary{} // it never had a plan
 }
 
-// target names the table or path of a sink.
-func target(name string, block *conf.Node) Target {
+// targetOf names the table or path of a sink.
+func targetOf(name string, block *conf.Node) Target {
 	text := func(key string) string {
 		if f := block.Lookup(key); f != nil && f.Value.Scalar() {
 			return f.Value.Text

@@ -156,11 +156,11 @@ func CanRestore(h History, from int64, file *job.File) (r Restore, err error) {
 	if err != nil && (file == nil || start != nil) {
 		return r, err
 	}
-	r.rewritten(cmp.Or(file, before), writtenSince(h, start, len(r.Discarded) > 0), lastPlan(h))
+	r.addRewrittenSinks(cmp.Or(file, before), writtenSince(h, start, len(r.Discarded) > 0), lastPlan(h))
 	if file == nil || start == nil { // without saved state, any file is compatible
 		return r, nil
 	}
-	misfits, notes := compare(before, file)
+	misfits, notes := compareFiles(before, file)
 	r.Notes = notes
 	if len(misfits) > 0 {
 		return r, refuse(ErrInvalid, "job %s cannot be restored from its %s with this file:\n  %s\n  undo these changes, or submit the file as a new job, which starts from the beginning",
@@ -193,9 +193,9 @@ func refuse(kind error, format string, args ...any) error {
 func (r refusal) Error() string { return r.text }
 func (r refusal) Unwrap() error { return r.kind }
 
-// compare returns which parts of the saved state have no place in a changed job file. Pipelines are identified by the
+// compareFiles returns which parts of the saved state have no place in a changed job file. Pipelines are identified by the
 // position of their source, writers and commits by the position of their sink.
-func compare(before, after *job.File) (misfits, notes []string) {
+func compareFiles(before, after *job.File) (misfits, notes []string) {
 	for _, k := range []struct {
 		kind, state string
 		old, new    []*conf.Node
@@ -223,7 +223,7 @@ func compare(before, after *job.File) (misfits, notes []string) {
 
 // Misfits returns the changes of a job file that keep a run from resuming with it.
 func Misfits(before, after *job.File) []string {
-	misfits, _ := compare(before, after)
+	misfits, _ := compareFiles(before, after)
 	return misfits
 }
 

@@ -37,7 +37,7 @@ func TestSavedStateFitsTheSamePluginsAtTheSamePlaces(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			misfits, notes := compare(old, file)
+			misfits, notes := compareFiles(old, file)
 			got := strings.Join(misfits, "; ")
 			said := strings.Join(notes, "; ")
 			if !strings.Contains(got, c.misfit) || c.misfit == "" && got != "" {

@@ -17,22 +17,22 @@ func PlaceAsShown(file *job.File) error {
 	if err != nil {
 		return fmt.Errorf("read the formatted job file: %w", err)
 	}
-	place(file.Root, shown.Root)
+	copyPositions(file.Root, shown.Root)
 	return nil
 }
 
-// place copies positions between trees with the same keys. A masked value may have been an object or a list.
-func place(to, from *conf.Node) {
+// copyPositions copies positions between trees with the same keys. A masked value may have been an object or a list.
+func copyPositions(to, from *conf.Node) {
 	to.Pos = from.Pos
 	for _, f := range to.Fields {
 		if same := from.Get(f.Key); same != nil {
 			f.KeyPos = same.KeyPos
-			place(f.Value, same.Value)
+			copyPositions(f.Value, same.Value)
 		}
 	}
 	for i, item := range to.Items {
 		if i < len(from.Items) {
-			place(item, from.Items[i])
+			copyPositions(item, from.Items[i])
 		}
 	}
 }

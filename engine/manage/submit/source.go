@@ -25,8 +25,8 @@ func (j *Job) source() state.Source {
 	return s
 }
 
-// named are options that look like secrets, whatever plugin they belong to, also in comments.
-const named = `[\w.-]*(?:password|passwd|pwd|secret|token|access[._-]?key|api[._-]?key|private[._-]?key|credential|authorization)[\w.-]*|auth|username`
+// secretKeyPattern are options that look like secrets, whatever plugin they belong to, also in comments.
+const secretKeyPattern = `[\w.-]*(?:password|passwd|pwd|secret|token|access[._-]?key|api[._-]?key|private[._-]?key|credential|authorization)[\w.-]*|auth|username`
 
 // HideSecrets masks the secrets of a part of a configuration in a text about it, such as an error.
 func HideSecrets(text string, about *conf.Node) string { return maskText(text, about) }
@@ -53,7 +53,7 @@ func maskText(text string, root *conf.Node) string {
 		}
 		text = strings.ReplaceAll(text, s, job.Masked)
 	}
-	names := named
+	names := secretKeyPattern
 	for k := range keys {
 		names += "|" + regexp.QuoteMeta(k)
 	}
@@ -83,9 +83,9 @@ func maskText(text string, root *conf.Node) string {
 	return text
 }
 
-// shortest is the length from which on a secret is searched for in the whole text. Shorter ones appear in ordinary words; they
+// minSecretLength is the length from which on a secret is searched for in the whole text. Shorter ones appear in ordinary words; they
 // are masked after the names of their options.
-const shortest = 5
+const minSecretLength = 5
 
 // findSecrets collects the names of options that are masked, and their values. partly gets the masked form of each value
 // that has a password inside.
@@ -113,7 +113,7 @@ func findSecrets(v, shown *conf.Node, keys map[string]bool, secrets *[]string, p
 }
 
 func values(v *conf.Node, out *[]string) {
-	if v.Scalar() && len(v.Text) >= shortest && !strings.HasPrefix(v.Text, "${") {
+	if v.Scalar() && len(v.Text) >= minSecretLength && !strings.HasPrefix(v.Text, "${") {
 		*out = append(*out, v.Text)
 	}
 	for _, f := range v.Fields {

@@ -20,7 +20,7 @@ func Specs(kind, name string) *option.Spec {
 // Connections returns the names of the connections that a job file uses, sorted.
 func Connections(file *job.File) (names []string) {
 	for _, s := range sectionsOf(file, file) {
-		for _, block := range s.now {
+		for _, block := range s.edited {
 			if spec := Specs(s.kind, pluginName(block)); spec != nil && spec.ConnectionName(block) != "" {
 				names = append(names, spec.ConnectionName(block))
 			}

@@ -18,10 +18,10 @@ import (
 func Unmask(file, before *job.File) conf.Diagnostics {
 	var problems conf.Diagnostics
 	for _, s := range sectionsOf(file, before) {
-		for i, block := range s.now {
+		for i, block := range s.edited {
 			spec := Specs(s.kind, pluginName(block))
-			old := counterpart(spec, s.now, s.then, i)
-			u := unmasker{problems: &problems, moved: moved(spec, block, old)}
+			old := counterpart(spec, s.edited, s.before, i)
+			u := unmasker{problems: &problems, changedAddress: changedAddress(spec, block, old)}
 			u.fields(block, old)
 		}
 	}
@@ -61,48 +61,48 @@ func counterpart(spec *option.Spec, now, then []*conf.Node, i int) *conf.Node {
 	if place < len(same) {
 		there = same[place]
 	}
-	if spec == nil || there != nil && moved(spec, now[i], there) == "" {
+	if spec == nil || there != nil && changedAddress(spec, now[i], there) == "" {
 		return there
 	}
 	for _, b := range same {
-		if moved(spec, now[i], b) == "" {
+		if changedAddress(spec, now[i], b) == "" {
 			return b
 		}
 	}
 	return there
 }
 
-// moved returns the first option that makes a block connect to something else than before, or "".
-func moved(spec *option.Spec, now, then *conf.Node) string {
+// changedAddress returns the first option that makes a block connect to something else than before, or "".
+func changedAddress(spec *option.Spec, now, then *conf.Node) string {
 	if spec == nil || then == nil {
 		return ""
 	}
-	return movedIn(spec.Options, now, then)
+	return changedAddressIn(spec.Options, now, then)
 }
 
-func movedIn(options []option.Option, now, then *conf.Node) string {
+func changedAddressIn(options []option.Option, now, then *conf.Node) string {
 	for i := range options {
 		o := &options[i]
 		if o.Group != option.Connection || o.Sensitive || o.NoEffect != "" {
 			continue
 		}
-		key, value := given(now, o)
-		_, old := given(then, o)
+		key, value := optionValue(now, o)
+		_, old := optionValue(then, o)
 		switch {
 		case value == nil && old == nil:
 		case value != nil && old != nil && value.Kind == conf.Object && len(o.Fields) > 0:
-			if nested := movedIn(o.Fields, value, old); nested != "" {
+			if nested := changedAddressIn(o.Fields, value, old); nested != "" {
 				return key + "." + nested
 			}
-		case !equal(value, old):
+		case !equalIgnoringMasks(value, old):
 			return key
 		}
 	}
 	return ""
 }
 
-// given returns the value of an option and its key as written, or nil.
-func given(block *conf.Node, o *option.Option) (string, *conf.Node) {
+// optionValue returns the value of an option and its key as written, or nil.
+func optionValue(block *conf.Node, o *option.Option) (string, *conf.Node) {
 	for _, key := range append([]string{o.Key}, o.Aliases...) {
 		if f := block.Lookup(key); f != nil && f.Value.Kind != conf.Null {
 			return key, f.Value
@@ -111,8 +111,8 @@ func given(block *conf.Node, o *option.Option) (string, *conf.Node) {
 	return o.Key, nil
 }
 
-// equal reports whether a value is the old one, apart from what is masked.
-func equal(now, old *conf.Node) bool {
+// equalIgnoringMasks reports whether a value is the old one, apart from what is masked.
+func equalIgnoringMasks(now, old *conf.Node) bool {
 	switch {
 	case now == nil || old == nil:
 		return now == old
@@ -122,12 +122,12 @@ func equal(now, old *conf.Node) bool {
 		return false
 	}
 	for _, f := range now.Fields {
-		if other := old.Get(f.Key); other == nil || !equal(f.Value, other.Value) {
+		if other := old.Get(f.Key); other == nil || !equalIgnoringMasks(f.Value, other.Value) {
 			return false
 		}
 	}
 	for i, item := range now.Items {
-		if !equal(item, old.Items[i]) {
+		if !equalIgnoringMasks(item, old.Items[i]) {
 			return false
 		}
 	}
@@ -148,8 +148,8 @@ func isMask(v, old *conf.Node) bool {
 
 // unmasker replaces what is masked in a block.
 type unmasker struct {
-	problems *conf.Diagnostics
-	moved    string // the option that makes the block connect to something else than before, or ""
+	problems       *conf.Diagnostics
+	changedAddress string // the option that makes the block connect to something else than before, or ""
 }
 
 // fields replaces what is masked below v. then is the same part of the file before; nil: it had none.
@@ -182,10 +182,10 @@ func (u *unmasker) value(key string, v, old *conf.Node) *conf.Node {
 		return v
 	case !hidesSecret(v.Text) && (old == nil || !isMask(v, old)):
 		return v
-	case u.moved == key && key != "":
+	case u.changedAddress == key && key != "":
 		p.Message = fmt.Sprintf("option %q was changed, so its hidden part must be entered again", key)
-	case u.moved != "":
-		p.Message = fmt.Sprintf("option %q must be entered again, because %q was changed: hidden values are only sent to the system that they were entered for", key, u.moved)
+	case u.changedAddress != "":
+		p.Message = fmt.Sprintf("option %q must be entered again, because %q was changed: hidden values are only sent to the system that they were entered for", key, u.changedAddress)
 	case old != nil && isMask(v, old):
 		out := old.Clone()
 		out.Pos = v.Pos
@@ -205,16 +205,16 @@ func hidesSecret(text string) bool {
 // MaskOmitted gives each block of a file a masked value for each secret that it omits and has in before, for Unmask to fill in.
 func MaskOmitted(file, before *job.File) {
 	for _, s := range sectionsOf(file, before) {
-		for i, block := range s.now {
+		for i, block := range s.edited {
 			spec := Specs(s.kind, pluginName(block))
-			old := counterpart(spec, s.now, s.then, i)
+			old := counterpart(spec, s.edited, s.before, i)
 			if spec == nil || old == nil || spec.ConnectionName(block) != "" {
 				continue
 			}
 			for k := range spec.Options {
 				o := &spec.Options[k]
-				_, now := given(block, o)
-				if key, then := given(old, o); o.Sensitive && now == nil && then != nil && (!then.Scalar() || then.Text != "") {
+				_, now := optionValue(block, o)
+				if key, then := optionValue(old, o); o.Sensitive && now == nil && then != nil && (!then.Scalar() || then.Text != "") {
 					at := slices.IndexFunc(old.Fields, func(f *conf.Field) bool { return f.Key == key }) // so that an unchanged file compares equal
 					block.Remove(key)
 					block.Fields = slices.Insert(block.Fields, min(max(at, 0), len(block.Fields)), &conf.Field{Key: key, KeyPos: block.Pos, Value: conf.TextAt(block.Pos, job.Masked)})
@@ -226,8 +226,8 @@ func MaskOmitted(file, before *job.File) {
 
 // section has the blocks of one kind in an edited file and in the file before.
 type section struct {
-	kind      string
-	now, then []*conf.Node
+	kind           string
+	edited, before []*conf.Node
 }
 
 func sectionsOf(file, before *job.File) []section {
