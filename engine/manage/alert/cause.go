@@ -11,8 +11,8 @@ import (
 	"seikan/engine/manage/submit"
 )
 
-// CauseOf says why a run has ended with an error. It uses only the facts that were recorded with the error, never its text, because
-// servers and parsers quote rows in their messages.
+// CauseOf says why a run has ended with an error. It uses only the facts that were recorded with the error, never its
+// text, because servers and parsers quote rows in their messages.
 func CauseOf(ctx context.Context, jobs *state.Jobs, jobID string, runNo int64, message string) (string, error) {
 	if strings.HasPrefix(message, state.ProcessEnded) {
 		return state.ProcessEnded, nil
@@ -22,7 +22,8 @@ func CauseOf(ctx context.Context, jobs *state.Jobs, jobID string, runNo int64, m
 		return describe(failure, ""), err
 	}
 	job, err := jobs.Job(ctx, jobID)
-	if errors.Is(err, state.ErrNotFound) || err == nil && job.RunNo != runNo {
+	restarted := err == nil && job.RunNo != runNo // its text may be another one by now
+	if restarted || errors.Is(err, state.ErrNotFound) {
 		return describe(failure, ""), nil
 	}
 	return describe(failure, lineOf(job, failure.Line)), err

@@ -27,19 +27,19 @@ type Settings struct {
 // transport is a kind of channel.
 type transport struct {
 	minInterval time.Duration // least time between two messages, from the vendor's rate limit
-	signs       bool
+	signs       bool          // it can sign messages with Settings.Secret
 	send        func(ctx context.Context, s Settings, m Message, now time.Time) error
 }
 
 const email = "email"
 
 var transports = map[string]transport{
-	email:      {time.Second, false, sendEmail},
-	"slack":    {time.Second, false, sendSlack},
-	"dingtalk": {3100 * time.Millisecond, true, sendDingTalk},
-	"feishu":   {650 * time.Millisecond, true, sendFeishu},
-	"wecom":    {3100 * time.Millisecond, false, sendWeCom},
-	"webhook":  {100 * time.Millisecond, true, sendWebhook},
+	email:      {minInterval: time.Second, send: sendEmail},
+	"slack":    {minInterval: time.Second, send: sendSlack},
+	"dingtalk": {minInterval: 3100 * time.Millisecond, signs: true, send: sendDingTalk},
+	"feishu":   {minInterval: 650 * time.Millisecond, signs: true, send: sendFeishu},
+	"wecom":    {minInterval: 3100 * time.Millisecond, send: sendWeCom},
+	"webhook":  {minInterval: 100 * time.Millisecond, signs: true, send: sendWebhook},
 }
 
 func (s Settings) check(kind string) error {
@@ -47,7 +47,8 @@ func (s Settings) check(kind string) error {
 	u, err := url.Parse(s.URL)
 	switch {
 	case !known:
-		return submit.Invalid("unknown channel kind %.70q: expected one of %s", kind, strings.Join(slices.Sorted(maps.Keys(transports)), ", "))
+		return submit.Invalid("unknown channel kind %.70q: expected one of %s",
+			kind, strings.Join(slices.Sorted(maps.Keys(transports)), ", "))
 	case s.Secret != "" && !t.signs:
 		return submit.Invalid("a channel of kind %s has no signing secret", kind)
 	case kind == email:
@@ -93,7 +94,8 @@ func (s Settings) unmask(old Settings) (Settings, error) {
 func (s Settings) explain(err error) string {
 	secrets := []string{s.Secret, s.Password}
 	if u, err := url.Parse(s.URL); err == nil {
-		secrets = append(secrets, strings.FieldsFunc(u.RequestURI(), func(r rune) bool { return strings.ContainsRune("/?&=", r) })...)
+		isSeparator := func(r rune) bool { return strings.ContainsRune("/?&=", r) }
+		secrets = append(secrets, strings.FieldsFunc(u.RequestURI(), isSeparator)...) // any part may be a token
 	}
 	text := err.Error()
 	for _, value := range secrets {
@@ -101,5 +103,5 @@ func (s Settings) explain(err error) string {
 			text = strings.ReplaceAll(text, value, secret.Masked)
 		}
 	}
-	return clip(strings.Join(strings.Fields(secret.Mask(text)), " "), 400)
+	return clip(oneLine(secret.Mask(text)), 400)
 }

@@ -20,17 +20,20 @@ func encode(v any) []byte {
 }
 
 func sendSlack(ctx context.Context, s Settings, m Message, _ time.Time) error {
-	_, err := post(ctx, noRedirects, s.URL, encode(object{"text": notify.SlackText.Replace(m.Text), "mrkdwn": false}), nil)
+	body := object{"text": notify.SlackText.Replace(m.Text), "mrkdwn": false}
+	_, err := post(ctx, noRedirects, s.URL, encode(body), nil)
 	return err
 }
 
 func sendDingTalk(ctx context.Context, s Settings, m Message, now time.Time) error {
-	return postToRobot(ctx, notify.SignDingTalk(s.URL, s.Secret, now), object{"msgtype": "text", "text": object{"content": m.Text}})
+	body := object{"msgtype": "text", "text": object{"content": m.Text}}
+	return postToRobot(ctx, notify.SignDingTalk(s.URL, s.Secret, now), body)
 }
 
 func sendFeishu(ctx context.Context, s Settings, m Message, now time.Time) error {
 	body := object{"msg_type": "text", "content": object{"text": notify.PlainText.Replace(m.Text)}}
-	if at := strconv.FormatInt(now.Unix(), 10); s.Secret != "" {
+	if s.Secret != "" {
+		at := strconv.FormatInt(now.Unix(), 10)
 		body["timestamp"] = at
 		body["sign"] = base64.StdEncoding.EncodeToString(notify.Sign(at+"\n"+s.Secret, ""))
 	}
@@ -38,12 +41,15 @@ func sendFeishu(ctx context.Context, s Settings, m Message, now time.Time) error
 }
 
 func sendWeCom(ctx context.Context, s Settings, m Message, _ time.Time) error {
-	return postToRobot(ctx, s.URL, object{"msgtype": "text", "text": object{"content": clip(notify.PlainText.Replace(m.Text), 2040)}})
+	content := clip(notify.PlainText.Replace(m.Text), 2040) // WeCom accepts 2,048 bytes
+	return postToRobot(ctx, s.URL, object{"msgtype": "text", "text": object{"content": content}})
 }
 
 func sendWebhook(ctx context.Context, s Settings, m Message, now time.Time) error {
-	body, header := encode(m), http.Header{}
-	if at := strconv.FormatInt(now.Unix(), 10); s.Secret != "" {
+	body := encode(m)
+	header := http.Header{}
+	if s.Secret != "" {
+		at := strconv.FormatInt(now.Unix(), 10)
 		header.Set("Seikan-Timestamp", at)
 		header.Set("Seikan-Signature", "sha256="+hex.EncodeToString(notify.Sign(s.Secret, at+"."+string(body))))
 	}

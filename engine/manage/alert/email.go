@@ -38,7 +38,14 @@ func (s Settings) checkEmail() error {
 var trustedCAs *x509.CertPool
 
 func sendEmail(ctx context.Context, s Settings, m Message, now time.Time) error {
-	mailer := notify.Mailer{Server: s.Server, Security: s.Security, User: s.User, Password: s.Password, From: s.From, To: s.To,
-		TLS: endpoint.ClientTLS{Roots: trustedCAs}.Config()}
+	mailer := notify.Mailer{
+		Server:   s.Server,
+		Security: s.Security,
+		User:     s.User,
+		Password: s.Password,
+		From:     s.From,
+		To:       s.To,
+		TLS:      endpoint.ClientTLS{Roots: trustedCAs}.Config(),
+	}
 	return mailer.Send(ctx, notify.Mail{ID: m.ID, Subject: m.Title, Text: m.Text}, now)
 }

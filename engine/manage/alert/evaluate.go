@@ -38,6 +38,17 @@ type JobFacts struct {
 
 func (j *JobFacts) running() bool { return j.Run.ID != "" && !j.Run.Status.Ended() }
 
+// measured reports whether the rate and the counters of the run are known.
+func (j *JobFacts) measured() bool { return j.Rate != nil && j.Counted }
+
+func (j *JobFacts) restartedSince(a state.Alert) bool { return j.Run.Submitted.UnixMilli() > a.FiredMS }
+
+// progressedSince reports whether the job has moved on since an alert fired. A new attempt resets the lag and the time
+// of a stall, so a good measurement alone does not end their alerts.
+func (j *JobFacts) progressedSince(a state.Alert) bool {
+	return j.Written+j.Rejected > a.Progress || j.restartedSince(a) || j.Recovered
+}
+
 // EndedRun is a run that has ended.
 type EndedRun struct {
 	Name, JobID, Cause string
@@ -60,8 +71,10 @@ type verdict struct {
 	moot  string
 }
 
+// holds returns the verdict that a condition holds, with its cause.
 func holds(format string, args ...any) verdict { return verdict{cause: fmt.Sprintf(format, args...)} }
 
+// moot returns the verdict that an alert ends although its problem may remain.
 func moot(why string) verdict { return verdict{clear: true, moot: why} }
 
 const (
@@ -76,55 +89,101 @@ const (
 // Evaluate returns the alerts that fire and resolve, in order. It is pure.
 func Evaluate(rules []state.AlertRule, firing []state.Alert, f Facts, newID func() string) (out []Change) {
 	for _, r := range rules {
-		open := map[string]state.Alert{}
+		e := evaluation{rule: r, facts: f, newID: newID, open: map[string]state.Alert{}}
 		for _, a := range firing {
 			if a.Rule == r.Name {
-				open[a.Subject] = a
+				e.open[a.Subject] = a
 			}
 		}
-		decide := func(subject, jobID string, progress int64, v verdict) {
-			switch a, fires := open[subject]; {
-			case v.cause != "" && !fires:
-				open[subject] = state.Alert{ID: newID(), Rule: r.Name, Kind: r.Kind, Subject: subject, JobID: jobID, Cause: v.cause, Progress: progress, FiredMS: f.Now.UnixMilli()}
-				out = append(out, Change{Alert: open[subject], Channels: r.Channels})
-			case v.clear && fires:
-				delete(open, subject)
-				a.ResolvedMS = f.Now.UnixMilli()
-				out = append(out, Change{a, r.Channels, v.moot})
-			}
-		}
-		applies := func(job string) bool { return r.Job == "" || r.Job == job }
-		for _, subject := range slices.Sorted(maps.Keys(open)) {
-			if _, member := f.Offline[subject]; open[subject].Kind != r.Kind || !applies(subject) {
-				decide(subject, "", 0, moot("the rule was changed"))
-			} else if r.Kind == NodeLost && !member {
-				decide(subject, "", 0, moot("the node has left the cluster"))
-			}
-		}
+		e.closeObsolete()
 		if r.Kind == NodeLost {
-			for node, offline := range f.Offline {
-				if offline >= lostAfter {
-					decide(node, "", 0, holds("it does not respond"))
-				} else {
-					decide(node, "", 0, verdict{clear: offline == 0})
-				}
-			}
-			continue
+			e.checkNodes()
+		} else {
+			e.checkJobs()
 		}
-		for _, e := range f.Ended {
-			if j := f.Jobs[e.Name]; applies(e.Name) && (j == nil || !j.Saved.Paused && !j.Removed) {
-				decide(e.Name, e.JobID, 0, checkEndedRun(r, e))
-			}
-		}
-		for name, j := range f.Jobs {
-			if applies(name) {
-				decide(name, j.Run.ID, j.Written+j.Rejected, checkJob(r, j, open[name], f.Now, time.UnixMilli(f.Successes[name])))
-			}
-		}
+		out = append(out, e.changes...)
 	}
 	return out
 }
 
+// evaluation applies one rule.
+type evaluation struct {
+	rule    state.AlertRule
+	facts   Facts
+	newID   func() string
+	open    map[string]state.Alert // the rule's firing alerts, by job or node
+	changes []Change
+}
+
+func (e *evaluation) appliesTo(job string) bool { return e.rule.Job == "" || e.rule.Job == job }
+
+// closeObsolete resolves the alerts whose subject the rule does not watch any more.
+func (e *evaluation) closeObsolete() {
+	for _, subject := range slices.Sorted(maps.Keys(e.open)) {
+		_, isMember := e.facts.Offline[subject]
+		switch {
+		case e.open[subject].Kind != e.rule.Kind || !e.appliesTo(subject):
+			e.apply(moot("the rule was changed"), subject, "", 0)
+		case e.rule.Kind == NodeLost && !isMember:
+			e.apply(moot("the node has left the cluster"), subject, "", 0)
+		}
+	}
+}
+
+func (e *evaluation) checkNodes() {
+	for node, offline := range e.facts.Offline {
+		v := verdict{clear: offline == 0}
+		if offline >= lostAfter {
+			v = holds("it does not respond")
+		}
+		e.apply(v, node, "", 0)
+	}
+}
+
+// checkJobs checks the runs that have ended, in order, and then the present state of each job.
+func (e *evaluation) checkJobs() {
+	for _, run := range e.facts.Ended {
+		j := e.facts.Jobs[run.Name]
+		muted := j != nil && (j.Saved.Paused || j.Removed)
+		if e.appliesTo(run.Name) && !muted {
+			e.apply(checkEndedRun(e.rule, run), run.Name, run.JobID, 0)
+		}
+	}
+	for name, j := range e.facts.Jobs {
+		if !e.appliesTo(name) {
+			continue
+		}
+		lastSuccess := time.UnixMilli(e.facts.Successes[name])
+		v := checkJob(e.rule, j, e.open[name], e.facts.Now, lastSuccess)
+		e.apply(v, name, j.Run.ID, j.Written+j.Rejected)
+	}
+}
+
+// apply fires or resolves the alert of a subject as a verdict demands. A new alert records jobID and progress.
+func (e *evaluation) apply(v verdict, subject, jobID string, progress int64) {
+	a, firing := e.open[subject]
+	switch {
+	case v.cause != "" && !firing:
+		a = state.Alert{
+			ID:       e.newID(),
+			Rule:     e.rule.Name,
+			Kind:     e.rule.Kind,
+			Subject:  subject,
+			JobID:    jobID,
+			Cause:    v.cause,
+			Progress: progress,
+			FiredMS:  e.facts.Now.UnixMilli(),
+		}
+		e.open[subject] = a
+		e.changes = append(e.changes, Change{Alert: a, Channels: e.rule.Channels})
+	case v.clear && firing:
+		delete(e.open, subject)
+		a.ResolvedMS = e.facts.Now.UnixMilli()
+		e.changes = append(e.changes, Change{Alert: a, Channels: e.rule.Channels, Moot: v.moot})
+	}
+}
+
+// checkEndedRun applies a rule to a run that has just ended.
 func checkEndedRun(r state.AlertRule, e EndedRun) verdict {
 	switch {
 	case r.Kind == Failed && e.Status == state.Failed:
@@ -149,17 +208,7 @@ func checkJob(r state.AlertRule, j *JobFacts, open state.Alert, now, success tim
 	case r.Kind == MissedStart:
 		return checkMissedStart(j)
 	case r.Kind == NoSuccess:
-		if r.Job == "" && j.Saved.Times == "" || j.running() && j.Run.Mode == "STREAMING" {
-			return moot("the job is not expected to finish")
-		}
-		since := slices.MaxFunc([]time.Time{success, r.Changed}, time.Time.Compare)
-		if success.UnixMilli() == 0 && j.Saved.Changed.After(since) {
-			since = j.Saved.Changed
-		}
-		if limit := time.Duration(r.Threshold) * time.Second; now.Sub(since) > limit {
-			return holds("no run has finished for more than %s", limit)
-		}
-		return verdict{clear: success.UnixMilli() >= open.FiredMS}
+		return checkNoSuccess(r, j, open, now, success)
 	case j.running():
 		return checkRunningJob(r, j, open)
 	case r.Kind == Stalled || r.Kind == Lag:
@@ -168,6 +217,26 @@ func checkJob(r state.AlertRule, j *JobFacts, open state.Alert, now, success tim
 		return moot("the job has not run for a week")
 	}
 	return verdict{}
+}
+
+// checkNoSuccess applies a rule of kind NoSuccess. success is when the job last finished, or the Unix epoch.
+func checkNoSuccess(r state.AlertRule, j *JobFacts, open state.Alert, now, success time.Time) verdict {
+	expected := r.Job != "" || j.Saved.Times != "" // a rule for all jobs watches only the scheduled ones
+	streaming := j.running() && j.Run.Mode == "STREAMING"
+	if !expected || streaming {
+		return moot("the job is not expected to finish")
+	}
+	since := success
+	if r.Changed.After(since) {
+		since = r.Changed
+	}
+	if neverFinished := success.UnixMilli() == 0; neverFinished && j.Saved.Changed.After(since) {
+		since = j.Saved.Changed
+	}
+	if limit := time.Duration(r.Threshold) * time.Second; now.Sub(since) > limit {
+		return holds("no run has finished for more than %s", limit)
+	}
+	return verdict{clear: success.UnixMilli() >= open.FiredMS}
 }
 
 func checkMissedStart(j *JobFacts) verdict {
@@ -189,38 +258,77 @@ func checkMissedStart(j *JobFacts) verdict {
 // keepsFailing begins the cause of an alert about JobFacts.Outage.
 const keepsFailing = "the job keeps failing, and is retried until it works: "
 
-// checkRunningJob clears a threshold only well below it, so that a value near it does not send message after message.
+// checkRunningJob applies a rule to a job that runs. It clears a threshold only well below it, so that a value near the
+// threshold does not send message after message.
 func checkRunningJob(r state.AlertRule, j *JobFacts, open state.Alert) verdict {
-	span := func(ms int64) time.Duration { return (time.Duration(ms) * time.Millisecond).Round(time.Second) }
-	switch {
-	case r.Kind == Failed:
+	switch r.Kind {
+	case Failed:
 		return verdict{clear: j.Recovered}
-	case r.Kind == Stalled && j.Outage != "":
-		return verdict{cause: keepsFailing + j.Outage}
-	case r.Kind == Stalled && strings.HasPrefix(open.Cause, keepsFailing): // an attempt may run for a while before it fails, too
-		return verdict{clear: j.Recovered}
-	case r.Kind == OutOfSync && j.Unsynced > 0:
-		return holds("tables that may differ from the source: %d", j.Unsynced)
-	case r.Kind == OutOfSync:
-		return verdict{clear: true}
-	case r.Kind == RejectedRows && j.Rejected > r.Threshold && j.Run.Status == state.Running && j.Rate != nil:
-		return holds("rejected rows: %d", j.Rejected)
-	case r.Kind == RejectedRows && j.Counted && j.Rejected <= r.Threshold && j.Run.Mode == "STREAMING" && j.Run.Submitted.UnixMilli() > open.FiredMS:
-		return moot("the job was restarted")
-	case j.Rate == nil || !j.Counted:
-	case r.Kind == Stalled && j.Rate.StalledMS > 0:
-		return holds("rows are waiting, and none was written for %s", span(j.Rate.StalledMS))
-	case r.Kind == Lag && j.Run.Mode == "STREAMING" && j.Rate.LagMS > r.Threshold*1000:
-		return holds("lag is %s, above %s", span(j.Rate.LagMS), span(r.Threshold*1000))
-	case r.Kind == Stalled || r.Kind == Lag: // a restart resets both measurements, so only progress ends these alerts
-		progress := j.Written+j.Rejected > open.Progress || j.Run.Submitted.UnixMilli() > open.FiredMS || j.Recovered
-		return verdict{clear: progress && (r.Kind == Stalled || j.Rate.LagMS <= r.Threshold*500)}
-	case r.Kind == RetainedLog && j.Rate.Log != (plugin.RetainedLog{}):
-		used := 100 * j.Rate.Log.Used(j.Rate.LagMS)
-		if used >= float64(r.Threshold) {
-			return holds("%.0f%% of the limit is used", used)
+	case OutOfSync:
+		if j.Unsynced > 0 {
+			return holds("tables that may differ from the source: %d", j.Unsynced)
 		}
-		return verdict{clear: used < 0.9*float64(r.Threshold)}
+		return verdict{clear: true}
+	case RejectedRows:
+		return checkRejectedRows(r, j, open)
+	case Stalled:
+		return checkStalled(j, open)
+	case Lag:
+		return checkLag(r, j, open)
+	case RetainedLog:
+		return checkRetainedLog(r, j)
 	}
 	return verdict{}
+}
+
+func checkRejectedRows(r state.AlertRule, j *JobFacts, open state.Alert) verdict {
+	tooMany := j.Rejected > r.Threshold
+	if tooMany && j.Run.Status == state.Running && j.Rate != nil {
+		return holds("rejected rows: %d", j.Rejected)
+	}
+	if !tooMany && j.Counted && j.Run.Mode == "STREAMING" && j.restartedSince(open) {
+		return moot("the job was restarted")
+	}
+	return verdict{}
+}
+
+func checkStalled(j *JobFacts, open state.Alert) verdict {
+	switch {
+	case j.Outage != "":
+		return verdict{cause: keepsFailing + j.Outage}
+	case strings.HasPrefix(open.Cause, keepsFailing): // an attempt may run for a while before it fails, too
+		return verdict{clear: j.Recovered}
+	case !j.measured():
+		return verdict{}
+	case j.Rate.StalledMS > 0:
+		return holds("rows are waiting, and none was written for %s", roundedDuration(j.Rate.StalledMS))
+	}
+	return verdict{clear: j.progressedSince(open)}
+}
+
+func checkLag(r state.AlertRule, j *JobFacts, open state.Alert) verdict {
+	if !j.measured() {
+		return verdict{}
+	}
+	limitMS := r.Threshold * 1000
+	if j.Run.Mode == "STREAMING" && j.Rate.LagMS > limitMS {
+		return holds("lag is %s, above %s", roundedDuration(j.Rate.LagMS), roundedDuration(limitMS))
+	}
+	return verdict{clear: j.progressedSince(open) && j.Rate.LagMS <= limitMS/2}
+}
+
+func checkRetainedLog(r state.AlertRule, j *JobFacts) verdict {
+	if !j.measured() || j.Rate.Log == (plugin.RetainedLog{}) {
+		return verdict{}
+	}
+	used := 100 * j.Rate.Log.Used(j.Rate.LagMS)
+	if used >= float64(r.Threshold) {
+		return holds("%.0f%% of the limit is used", used)
+	}
+	return verdict{clear: used < 0.9*float64(r.Threshold)}
+}
+
+// roundedDuration converts milliseconds to a duration of whole seconds, for messages.
+func roundedDuration(ms int64) time.Duration {
+	return (time.Duration(ms) * time.Millisecond).Round(time.Second)
 }

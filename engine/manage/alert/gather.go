@@ -16,104 +16,37 @@ import (
 )
 
 // gather collects the facts, and updates the successes of the cursor.
-func (m *Monitor) gather(ctx context.Context, cursor state.AlertCursor, rules []state.AlertRule, firing []state.Alert) (Facts, error) {
+func (m *Monitor) gather(
+	ctx context.Context, cursor state.AlertCursor, rules []state.AlertRule, firing []state.Alert,
+) (Facts, error) {
 	f := Facts{Now: m.Now(), Jobs: map[string]*JobFacts{}, Successes: cursor.Successes}
-	saved, savedErr := m.Jobs.SavedJobHeads(ctx)
-	runs, runsErr := m.Jobs.JobHeads(ctx)
-	tables, tablesErr := m.Jobs.CountTables(ctx)
-	waiting, waitingErr := m.Master.Waiting()
-	rates, err := m.Master.Rates()
-	if err = cmp.Or(savedErr, runsErr, tablesErr, waitingErr, err); err != nil {
-		return f, err
-	}
-	job := func(name string) *JobFacts {
-		if f.Jobs[name] == nil {
-			f.Jobs[name] = &JobFacts{}
-		}
-		return f.Jobs[name]
-	}
-	savedAs := map[string]string{}
-	for _, s := range saved {
-		job(s.Name).Saved, savedAs[s.JobID] = s, s.Name
-	}
-	nameOf := func(id, name string) string {
-		if submit.Unnamed(name) {
-			name = id
-		}
-		return cmp.Or(savedAs[id], name)
-	}
-	for _, run := range runs {
-		j := job(nameOf(run.ID, run.Name))
-		if j.running() && (run.Status.Ended() || run.Submitted.Before(j.Run.Submitted)) {
-			continue
-		}
-		counters, _ := m.Master.Counters(run.ID) // nil while they are unknown
-		*j = JobFacts{Saved: j.Saved, Run: run, Counted: counters != nil, Written: task.Sum(counters, "SinkWriteCount"), Rejected: task.Sum(counters, "DirtyCount"),
-			Unsynced: tables[run.ID][state.TableOutOfSync] + tables[run.ID][state.TableFailed]}
-		if j.Rejected > 0 && run.RestoredFrom != "" {
-			whole, err := m.Jobs.Job(ctx, run.ID)
-			if err != nil {
-				return f, err
-			}
-			j.Rejected -= task.Sum(master.BaselineCounters(whole), "DirtyCount")
-		}
-		if rate, known := rates[run.ID]; known {
-			j.Rate = &rate
-		}
-		if master.IsRetrying(waiting[run.ID]) {
-			if j.Outage, err = m.outage(ctx, run, f.Now); err != nil {
-				return f, err
-			}
-		}
-	}
-	differences, err := m.Jobs.Differences(ctx)
+	saved, err := m.Jobs.SavedJobHeads(ctx)
 	if err != nil {
 		return f, err
 	}
-	for _, d := range differences {
-		if d.Table == state.AllTables { // its text quotes the error
-			d.Difference = "the scheduled comparison failed"
-		}
-		job(d.Job).Difference = d.Difference
+	names := savedNames{}
+	for _, s := range saved {
+		f.job(s.Name).Saved = s
+		names[s.JobID] = s.Name
 	}
-	for _, a := range slices.Backward(firing) { // the newest alert of a job decides
-		if a.Kind == NodeLost {
-			continue
-		}
-		if j := job(a.Subject); j.running() && j.Run.Mode == "STREAMING" {
-			if j.Recovered, err = m.Jobs.Recovered(ctx, j.Run.ID, time.UnixMilli(a.FiredMS)); err != nil {
-				return f, err
-			}
-		}
+	if err := m.addRuns(ctx, &f, names); err != nil {
+		return f, err
 	}
-	watched := map[string]bool{}
+	if err := m.addDifferences(ctx, &f); err != nil {
+		return f, err
+	}
+	if err := m.addRecoveries(ctx, &f, firing); err != nil {
+		return f, err
+	}
 	for _, r := range rules {
-		if r.Kind == NoSuccess {
-			watched[r.Job] = true
-		}
 		if r.Job != "" {
-			job(r.Job)
+			f.job(r.Job) // a rule applies even to a job of which nothing else is known
 		}
 	}
-	for _, run := range cursor.Ended {
-		e := EndedRun{Name: nameOf(run.JobID, run.Name), JobID: run.JobID, Status: run.Status}
-		if run.Status == state.Failed {
-			if e.Cause, err = CauseOf(ctx, m.Jobs, run.JobID, run.RunNo, run.Error); err != nil {
-				return f, err
-			}
-		}
-		var counters map[string]int64
-		if json.Unmarshal([]byte(run.Metrics), &counters) == nil {
-			e.Rejected = task.Sum(counters, "DirtyCount")
-		}
-		f.Ended = append(f.Ended, e)
-		if run.Status == state.Finished {
-			f.Successes[e.Name] = f.Now.UnixMilli()
-		}
+	if err := m.addEndedRuns(ctx, &f, cursor, names); err != nil {
+		return f, err
 	}
-	maps.DeleteFunc(f.Successes, func(name string, _ int64) bool {
-		return !watched[name] && (!watched[""] || job(name).Saved.Times == "")
-	})
+	f.forgetUnwatchedSuccesses(rules)
 	if err := m.markRemoved(ctx, f.Jobs); err != nil {
 		return f, err
 	}
@@ -122,6 +55,148 @@ func (m *Monitor) gather(ctx context.Context, cursor state.AlertCursor, rules []
 		return f, errors.New("the members of the cluster are unknown")
 	}
 	return f, nil
+}
+
+// job returns the facts of a job, and adds empty ones if there are none.
+func (f *Facts) job(name string) *JobFacts {
+	if f.Jobs[name] == nil {
+		f.Jobs[name] = &JobFacts{}
+	}
+	return f.Jobs[name]
+}
+
+// savedNames has the name of each saved job, by the ID of its last run.
+type savedNames map[string]string
+
+// of returns the name under which alerts know a run: that of its saved job, or else its own, or else its ID.
+func (n savedNames) of(id, name string) string {
+	if submit.Unnamed(name) {
+		name = id
+	}
+	return cmp.Or(n[id], name)
+}
+
+// addRuns gives each job its run, with what the master has measured. Of several runs, the newest running one counts.
+func (m *Monitor) addRuns(ctx context.Context, f *Facts, names savedNames) error {
+	runs, err := m.Jobs.JobHeads(ctx)
+	if err != nil {
+		return err
+	}
+	tables, err := m.Jobs.CountTables(ctx)
+	if err != nil {
+		return err
+	}
+	waiting, err := m.Master.Waiting()
+	if err != nil {
+		return err
+	}
+	rates, err := m.Master.Rates()
+	if err != nil {
+		return err
+	}
+	for _, run := range runs {
+		j := f.job(names.of(run.ID, run.Name))
+		if j.running() && (run.Status.Ended() || run.Submitted.Before(j.Run.Submitted)) {
+			continue
+		}
+		counters, _ := m.Master.Counters(run.ID) // nil while they are unknown
+		*j = JobFacts{
+			Saved:    j.Saved,
+			Run:      run,
+			Counted:  counters != nil,
+			Written:  task.Sum(counters, "SinkWriteCount"),
+			Rejected: task.Sum(counters, "DirtyCount"),
+			Unsynced: tables[run.ID][state.TableOutOfSync] + tables[run.ID][state.TableFailed],
+		}
+		if j.Rejected > 0 && run.RestoredFrom != "" { // leave out the rows that earlier runs have rejected
+			whole, err := m.Jobs.Job(ctx, run.ID)
+			if err != nil {
+				return err
+			}
+			j.Rejected -= task.Sum(master.BaselineCounters(whole), "DirtyCount")
+		}
+		if rate, known := rates[run.ID]; known {
+			j.Rate = &rate
+		}
+		if master.IsRetrying(waiting[run.ID]) {
+			if j.Outage, err = m.outage(ctx, run, f.Now); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// addDifferences adds what the last comparison of each job has found.
+func (m *Monitor) addDifferences(ctx context.Context, f *Facts) error {
+	differences, err := m.Jobs.Differences(ctx)
+	if err != nil {
+		return err
+	}
+	for _, d := range differences {
+		if d.Table == state.AllTables { // its text quotes the error
+			d.Difference = "the scheduled comparison failed"
+		}
+		f.job(d.Job).Difference = d.Difference
+	}
+	return nil
+}
+
+// addRecoveries finds out which streaming jobs have completed a checkpoint since their newest alert fired.
+func (m *Monitor) addRecoveries(ctx context.Context, f *Facts, firing []state.Alert) error {
+	for _, a := range slices.Backward(firing) { // the newest alert of a job comes last, and decides
+		if a.Kind == NodeLost {
+			continue
+		}
+		j := f.job(a.Subject)
+		if !j.running() || j.Run.Mode != "STREAMING" {
+			continue
+		}
+		recovered, err := m.Jobs.Recovered(ctx, j.Run.ID, time.UnixMilli(a.FiredMS))
+		if err != nil {
+			return err
+		}
+		j.Recovered = recovered
+	}
+	return nil
+}
+
+// addEndedRuns adds the runs that have ended since the last evaluation, and notes those that have succeeded.
+func (m *Monitor) addEndedRuns(ctx context.Context, f *Facts, cursor state.AlertCursor, names savedNames) error {
+	for _, run := range cursor.Ended {
+		ended := EndedRun{Name: names.of(run.JobID, run.Name), JobID: run.JobID, Status: run.Status}
+		if run.Status == state.Failed {
+			cause, err := CauseOf(ctx, m.Jobs, run.JobID, run.RunNo, run.Error)
+			if err != nil {
+				return err
+			}
+			ended.Cause = cause
+		}
+		var counters map[string]int64
+		if json.Unmarshal([]byte(run.Metrics), &counters) == nil {
+			ended.Rejected = task.Sum(counters, "DirtyCount")
+		}
+		f.Ended = append(f.Ended, ended)
+		if run.Status == state.Finished {
+			f.Successes[ended.Name] = f.Now.UnixMilli()
+		}
+	}
+	return nil
+}
+
+// forgetUnwatchedSuccesses keeps only the successes that a rule of kind NoSuccess needs, because they are stored.
+func (f *Facts) forgetUnwatchedSuccesses(rules []state.AlertRule) {
+	watched := map[string]bool{}
+	for _, r := range rules {
+		if r.Kind == NoSuccess {
+			watched[r.Job] = true
+		}
+	}
+	watchesAllScheduled := watched[""]
+	maps.DeleteFunc(f.Successes, func(name string, _ int64) bool {
+		needed := watched[name] || (watchesAllScheduled && f.job(name).Saved.Times != "")
+		return !needed
+	})
 }
 
 // outageFailures is how many failures within an hour end a job with the default job.retry.times.
@@ -161,8 +236,10 @@ func (m *Monitor) markRemoved(ctx context.Context, jobs map[string]*JobFacts) er
 	return nil
 }
 
+// offline returns Facts.Offline, and remembers since when each member is lost.
 func (m *Monitor) offline(now time.Time) map[string]time.Duration {
-	out, since := map[string]time.Duration{}, map[string]time.Time{}
+	out := map[string]time.Duration{}
+	since := map[string]time.Time{}
 	for node, lost := range m.Members() {
 		out[node] = 0
 		if lost {

@@ -70,7 +70,12 @@ func runHookCommand(ctx context.Context, command string, m HookMessage) error {
 	ctx, cancel := context.WithTimeout(ctx, commandTimeout)
 	defer cancel()
 	c := exec.CommandContext(ctx, "/bin/sh", "-c", command)
-	c.Env = append(os.Environ(), "SEIKAN_JOB="+m.Job, "SEIKAN_JOB_ID="+m.ID, "SEIKAN_STATUS="+m.Status, "SEIKAN_ERROR="+strings.ReplaceAll(m.Error, "\x00", ""))
+	c.Env = append(os.Environ(),
+		"SEIKAN_JOB="+m.Job,
+		"SEIKAN_JOB_ID="+m.ID,
+		"SEIKAN_STATUS="+m.Status,
+		"SEIKAN_ERROR="+strings.ReplaceAll(m.Error, "\x00", ""),
+	)
 	c.Stdin = strings.NewReader(m.Text + "\n")
 	c.WaitDelay = time.Second
 	if out, err := c.CombinedOutput(); err != nil {

@@ -20,41 +20,52 @@ type Message struct {
 	Alert   state.Alert `json:"alert,omitzero"`
 }
 
+// messageOf returns the message about an alert that has fired or resolved.
 func (s *Service) messageOf(c Change) Message {
-	kind, page := Kinds[c.Kind], "/alerts"
+	kind := Kinds[c.Kind]
+	page := "/alerts"
 	if c.Kind == NodeLost {
 		page = "/nodes"
 	} else if c.JobID != "" {
 		page = "/jobs/" + c.JobID
 	}
+	subject := clip(c.Subject, 200)
 	status := "firing"
-	title := fmt.Sprintf(kind.fired, clip(c.Subject, 200))
-	lines := []string{"Cause: " + clip(c.Cause, maxCause), "Since: " + time.UnixMilli(c.FiredMS).UTC().Format("2006-01-02 15:04:05 MST"), "Next step: " + kind.nextStep}
+	title := fmt.Sprintf(kind.fired, subject)
+	lastLine := "Next step: " + kind.nextStep
 	if c.ResolvedMS != 0 {
 		status = "resolved"
-		lines[2] = "Duration: " + (time.Duration(c.ResolvedMS-c.FiredMS) * time.Millisecond).Round(time.Second).String()
-		title = "Closed, because " + c.Moot + ": " + title
-		if c.Moot == "" {
-			title = "Resolved: " + fmt.Sprintf(kind.resolved, clip(c.Subject, 200))
+		lastLine = "Duration: " + roundedDuration(c.ResolvedMS-c.FiredMS).String()
+		if c.Moot != "" {
+			title = "Closed, because " + c.Moot + ": " + title
+		} else {
+			title = "Resolved: " + fmt.Sprintf(kind.resolved, subject)
 		}
 	}
-	m := s.message(c.ID+"-"+status, status, title, page, lines...)
+	cause := "Cause: " + clip(c.Cause, maxCause)
+	since := "Since: " + time.UnixMilli(c.FiredMS).UTC().Format("2006-01-02 15:04:05 MST")
+	m := s.message(c.ID+"-"+status, status, title, page, cause, since, lastLine)
 	m.Alert = c.Alert
 	return m
 }
 
 func (s *Service) message(id, status, title, page string, lines ...string) Message {
-	m := Message{ID: id, Status: status, Cluster: s.Cluster, Title: "[Seikan] " + strings.Join(strings.Fields(title), " ")}
+	m := Message{ID: id, Status: status, Cluster: s.Cluster, Title: "[Seikan] " + oneLine(title)}
 	if console := s.Console(); console != "" {
 		m.Link = console + page
 	}
-	m.Text = strings.TrimSpace(strings.Join(slices.Concat([]string{m.Title}, lines, []string{"Cluster: " + s.Cluster, m.Link}), "\n"))
+	lines = slices.Concat([]string{m.Title}, lines, []string{"Cluster: " + s.Cluster, m.Link})
+	m.Text = strings.TrimSpace(strings.Join(lines, "\n"))
 	return m
 }
 
 // maxCause keeps a message below the 2,048 bytes that WeCom accepts.
 const maxCause = 800
 
+// oneLine replaces each run of white space with one space.
+func oneLine(text string) string { return strings.Join(strings.Fields(text), " ") }
+
+// clip cuts a text after a number of bytes, between two characters, and marks the cut.
 func clip(text string, bytes int) string {
 	if len(text) <= bytes {
 		return text

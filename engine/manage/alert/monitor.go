@@ -1,7 +1,6 @@
 package alert
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -56,19 +55,29 @@ func (m *Monitor) Run(ctx context.Context) {
 	}
 }
 
+// evaluate applies the rules once, and records the changed alerts and their messages in one write.
 func (m *Monitor) evaluate(ctx context.Context) error {
-	own := db.Stale(ctx) // RecordAlerts refuses what rests on an outdated cursor
-	if rules, err := m.Jobs.AlertRules(own); len(rules) == 0 {
+	stale := db.Stale(ctx) // RecordAlerts refuses what rests on an outdated cursor
+	if rules, err := m.Jobs.AlertRules(stale); len(rules) == 0 {
 		return err
 	}
-	cursor, cursorErr := m.Jobs.AlertCursor(own)
-	rules, rulesErr := m.Jobs.AlertRules(own)
-	firing, firingErr := m.Jobs.Alerts(own, 0)
-	channels, err := m.Jobs.AlertChannels(own)
-	if err = cmp.Or(cursorErr, rulesErr, firingErr, err); err != nil {
+	cursor, err := m.Jobs.AlertCursor(stale)
+	if err != nil {
 		return err
 	}
-	facts, err := m.gather(own, cursor, rules, firing)
+	rules, err := m.Jobs.AlertRules(stale) // again, so that they are not older than the cursor
+	if err != nil {
+		return err
+	}
+	firing, err := m.Jobs.Alerts(stale, 0)
+	if err != nil {
+		return err
+	}
+	channels, err := m.Jobs.AlertChannels(stale)
+	if err != nil {
+		return err
+	}
+	facts, err := m.gather(stale, cursor, rules, firing)
 	if err != nil {
 		return err
 	}
@@ -79,7 +88,11 @@ func (m *Monitor) evaluate(ctx context.Context) error {
 		message := m.messageOf(change)
 		for _, c := range channels {
 			if len(change.Channels) == 0 || slices.Contains(change.Channels, c.Name) {
-				messages = append(messages, state.AlertMessage{ID: message.ID, Channel: c.Name, Body: string(encode(message))})
+				messages = append(messages, state.AlertMessage{
+					ID:      message.ID,
+					Channel: c.Name,
+					Body:    string(encode(message)),
+				})
 			}
 		}
 		failpoint.Point("alert.record.before")
@@ -93,21 +106,16 @@ const (
 	retryFor = 24 * time.Hour
 )
 
-// deliver sends the queued messages of a channel in order and at its rate. A message is removed after it was sent, so a master that
-// dies in between causes a duplicate instead of a loss.
+// deliver sends the queued messages of a channel in order and at its rate. A message is removed after it was sent, so a
+// master that dies in between causes a duplicate instead of a loss.
 func (m *Monitor) deliver(ctx context.Context, name string) {
 	var backoff time.Duration
 	for {
 		queued, err := m.Jobs.NextAlertMessage(ctx, name)
 		if err != nil {
-			return
-		} // Run starts again if messages remain
-		var message Message
-		c, err := m.channel(ctx, name)
-		if err = cmp.Or(err, json.Unmarshal([]byte(queued.Body), &message)); err == nil {
-			failpoint.Point("alert.send.before")
-			err = m.send(ctx, c, message)
+			return // Run starts again if messages remain
 		}
+		c, err := m.sendQueued(ctx, name, queued)
 		problem := ""
 		done := err == nil || m.Now().Sub(queued.Queued) > retryFor
 		backoff = min(2*backoff+time.Second, maxBackoff)
@@ -124,8 +132,24 @@ func (m *Monitor) deliver(ctx context.Context, name string) {
 			policy := retry.Policy{First: time.Second, Max: time.Second}
 			_ = policy.Do(ctx, func() error { return m.Jobs.NoteDelivery(ctx, queued, problem, done) }) // until ctx ends
 		}
-		if clock.Sleep(ctx, max(transports[c.Kind].minInterval, backoff, min(retry.Delay(err), 10*time.Minute))) != nil {
+		retryAfter := min(retry.Delay(err), 10*time.Minute)
+		pause := max(transports[c.Kind].minInterval, backoff, retryAfter)
+		if clock.Sleep(ctx, pause) != nil {
 			return
 		}
 	}
+}
+
+// sendQueued sends one message to a channel. It also returns the channel, as far as it could be read.
+func (m *Monitor) sendQueued(ctx context.Context, name string, queued state.AlertMessage) (Channel, error) {
+	c, err := m.channel(ctx, name)
+	if err != nil {
+		return c, err
+	}
+	var message Message
+	if err := json.Unmarshal([]byte(queued.Body), &message); err != nil {
+		return c, err
+	}
+	failpoint.Point("alert.send.before")
+	return c, m.send(ctx, c, message)
 }

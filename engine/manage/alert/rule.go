@@ -1,5 +1,12 @@
-// Package alert tells people when jobs or nodes need attention. Evaluate applies the rules, Monitor records the result and delivers
-// the messages, and Service manages channels and rules. hook.go has the --on-failure of a single schedule.
+// Package alert tells people when jobs or nodes need attention.
+//
+// Start reading at [Monitor.Run] in monitor.go. Every second on the master it gathers the [Facts] (gather.go), applies
+// the rules with [Evaluate], which is pure, records the changes together with their messages, and delivers the messages
+// (channel.go, chat.go, email.go). [Service] manages channels and rules. hook.go has the --on-failure of a single
+// schedule.
+//
+// A message must never quote an error or a row, because both may contain data (cause.go), and a change of master must
+// never lose a message: it may be delivered twice instead.
 package alert
 
 import (
@@ -36,23 +43,66 @@ const (
 
 // Kind describes a kind of rule.
 type Kind struct {
-	Unit    Unit  // empty: it has no threshold
-	Default int64 // threshold
-
-	fired, resolved, nextStep string // for messages
+	Unit            Unit   // empty: it has no threshold
+	Default         int64  // threshold
+	fired, resolved string // the titles of messages, with %s for the job or node
+	nextStep        string // what to do when the alert fires
 }
 
 // Kinds are the kinds of rules by name.
 var Kinds = map[string]Kind{
-	Failed:       {"", 0, "Job %s failed", "Job %s works again", "Read the error on the job's page and fix its cause, then resume or rerun the job."},
-	Stalled:      {"", 0, "Job %s is stalled", "Job %s is no longer stalled", "Check the source and the target for locks and outages."},
-	Lag:          {Seconds, 300, "Job %s is lagging", "Job %s has caught up", "Look for the bottleneck in the graph of the job."},
-	OutOfSync:    {"", 0, "Job %s has tables that are out of sync", "The tables of job %s are in sync", "Copy these tables again."},
-	RetainedLog:  {Percent, 80, "The retained log of job %s is near its limit", "The retained log of job %s is below its limit", "Raise the limit on the source before it deletes unread changes."},
-	RejectedRows: {Rows, 0, "Job %s rejected rows", "Job %s finished without too many rejected rows", "Retry or discard them under Rejected rows."},
-	MissedStart:  {"", 0, "Job %s missed a start", "Job %s started on time", "Check the last run, or change the schedule."},
-	NoSuccess:    {Seconds, 26 * 3600, "Job %s has no recent success", "Job %s succeeded", "Check the last run and the trigger."},
-	NodeLost:     {"", 0, "Node %s is offline", "Node %s is online again", "Start the node, or remove it from the cluster."},
+	Failed: {
+		fired:    "Job %s failed",
+		resolved: "Job %s works again",
+		nextStep: "Read the error on the job's page and fix its cause, then resume or rerun the job.",
+	},
+	Stalled: {
+		fired:    "Job %s is stalled",
+		resolved: "Job %s is no longer stalled",
+		nextStep: "Check the source and the target for locks and outages.",
+	},
+	Lag: {
+		Unit:     Seconds,
+		Default:  300,
+		fired:    "Job %s is lagging",
+		resolved: "Job %s has caught up",
+		nextStep: "Look for the bottleneck in the graph of the job.",
+	},
+	OutOfSync: {
+		fired:    "Job %s has tables that are out of sync",
+		resolved: "The tables of job %s are in sync",
+		nextStep: "Copy these tables again.",
+	},
+	RetainedLog: {
+		Unit:     Percent,
+		Default:  80,
+		fired:    "The retained log of job %s is near its limit",
+		resolved: "The retained log of job %s is below its limit",
+		nextStep: "Raise the limit on the source before it deletes unread changes.",
+	},
+	RejectedRows: {
+		Unit:     Rows,
+		fired:    "Job %s rejected rows",
+		resolved: "Job %s finished without too many rejected rows",
+		nextStep: "Retry or discard them under Rejected rows.",
+	},
+	MissedStart: {
+		fired:    "Job %s missed a start",
+		resolved: "Job %s started on time",
+		nextStep: "Check the last run, or change the schedule.",
+	},
+	NoSuccess: {
+		Unit:     Seconds,
+		Default:  26 * 3600,
+		fired:    "Job %s has no recent success",
+		resolved: "Job %s succeeded",
+		nextStep: "Check the last run and the trigger.",
+	},
+	NodeLost: {
+		fired:    "Node %s is offline",
+		resolved: "Node %s is online again",
+		nextStep: "Start the node, or remove it from the cluster.",
+	},
 }
 
 // defaultRules come with the first channel. No threshold for no_success suits all jobs.
@@ -71,10 +121,13 @@ func checkRule(r state.AlertRule) error {
 	kind, known := Kinds[r.Kind]
 	switch {
 	case !known:
-		return submit.Invalid("unknown rule kind %.70q: expected one of %s", r.Kind, strings.Join(slices.Sorted(maps.Keys(Kinds)), ", "))
+		return submit.Invalid("unknown rule kind %.70q: expected one of %s",
+			r.Kind, strings.Join(slices.Sorted(maps.Keys(Kinds)), ", "))
 	case kind.Unit == "" && r.Threshold != 0:
 		return submit.Invalid("a rule of kind %s has no threshold", r.Kind)
-	case r.Threshold < 0, kind.Unit == Percent && r.Threshold > 100, kind.Unit == Seconds && r.Threshold > maxSeconds:
+	case r.Threshold < 0,
+		kind.Unit == Percent && r.Threshold > 100,
+		kind.Unit == Seconds && r.Threshold > maxSeconds:
 		return submit.Invalid("a threshold of %d %s is out of range", r.Threshold, kind.Unit)
 	case r.Kind == NodeLost && r.Job != "":
 		return submit.Invalid("a rule of kind %s cannot be limited to a job", r.Kind)

@@ -46,10 +46,11 @@ func List(ctx context.Context, jobs *state.Jobs) (Overview, error) {
 	alerts, alertsErr := jobs.Alerts(ctx, 50)
 	rules, rulesErr := jobs.AlertRules(ctx)
 	channels, err := jobs.AlertChannels(ctx)
-	out := Overview{alerts, rules, make([]Channel, len(channels))}
+	out := Overview{Alerts: alerts, Rules: rules, Channels: make([]Channel, len(channels))}
 	for i, c := range channels {
 		out.Channels[i] = Channel{Name: c.Name, Kind: c.Kind, SentMS: c.SentMS, Problem: c.Problem, Queued: c.Queued}
-		err = cmp.Or(err, json.Unmarshal([]byte(c.Shown), &out.Channels[i].Settings))
+		settingsErr := json.Unmarshal([]byte(c.Shown), &out.Channels[i].Settings)
+		err = cmp.Or(err, settingsErr)
 	}
 	return out, cmp.Or(alertsErr, rulesErr, err)
 }
@@ -57,9 +58,12 @@ func List(ctx context.Context, jobs *state.Jobs) (Overview, error) {
 // channel returns a channel with its secrets, or state.ErrNotFound.
 func (s *Service) channel(ctx context.Context, name string) (Channel, error) {
 	all, err := s.Jobs.AlertChannels(ctx)
+	if err != nil {
+		return Channel{}, err
+	}
 	i := slices.IndexFunc(all, func(c state.AlertChannel) bool { return c.Name == name })
 	if i < 0 {
-		return Channel{}, cmp.Or(err, fmt.Errorf("channel %q %w", name, state.ErrNotFound))
+		return Channel{}, fmt.Errorf("channel %q %w", name, state.ErrNotFound)
 	}
 	out := Channel{Name: name, Kind: all[i].Kind, Problem: all[i].Problem}
 	sealer, err := s.Sealer()
@@ -76,29 +80,59 @@ func (s *Service) channel(ctx context.Context, name string) (Channel, error) {
 // complete checks a channel from a request and fills in its secrets. Without a kind, it is the stored channel.
 func (s *Service) complete(ctx context.Context, c Channel) (Channel, error) {
 	old, err := s.channel(ctx, c.Name)
-	if c.Kind == "" || err != nil && !errors.Is(err, state.ErrNotFound) {
+	if c.Kind == "" {
+		return old, err
+	}
+	if err != nil && !errors.Is(err, state.ErrNotFound) {
 		return old, err
 	}
 	c.Settings, err = c.Settings.unmask(old.Settings)
-	return c, cmp.Or(err, submit.CheckName(c.Name), c.Settings.check(c.Kind))
+	if err != nil {
+		return c, err
+	}
+	if err := submit.CheckName(c.Name); err != nil {
+		return c, err
+	}
+	return c, c.Settings.check(c.Kind)
 }
 
 // SaveChannel creates or replaces a channel. The first one comes with rules for all jobs.
 func (s *Service) SaveChannel(ctx context.Context, c Channel) error {
-	c, invalid := s.complete(ctx, c)
-	all, unreadable := List(ctx, s.Jobs)
+	c, err := s.complete(ctx, c)
+	if err != nil {
+		return err
+	}
+	existing, err := List(ctx, s.Jobs)
+	if err != nil {
+		return err
+	}
 	sealer, err := s.Sealer()
-	if err = cmp.Or(invalid, unreadable, err, s.Upgraded(ctx)); err != nil {
+	if err != nil {
+		return err
+	}
+	if err := s.Upgraded(ctx); err != nil {
 		return err
 	}
 	var rules []state.AlertRule
-	if len(all.Channels) == 0 {
-		rules = slices.DeleteFunc(defaultRules(), func(r state.AlertRule) bool {
-			return slices.ContainsFunc(all.Rules, func(own state.AlertRule) bool { return own.Name == r.Name || own.Kind == r.Kind && own.Job == "" })
-		})
+	if len(existing.Channels) == 0 {
+		rules = missingDefaultRules(existing.Rules)
 	}
-	return s.Jobs.SaveAlertChannel(ctx, state.AlertChannel{Name: c.Name, Kind: c.Kind, Shown: string(encode(c.Settings.masked())),
-		Sealed: sealer.SealText("channel "+c.Name, string(encode(c.Settings)))}, rules)
+	row := state.AlertChannel{
+		Name:   c.Name,
+		Kind:   c.Kind,
+		Shown:  string(encode(c.Settings.masked())),
+		Sealed: sealer.SealText("channel "+c.Name, string(encode(c.Settings))),
+	}
+	return s.Jobs.SaveAlertChannel(ctx, row, rules)
+}
+
+// missingDefaultRules returns the default rules whose name is free and whose kind no rule has for all jobs yet.
+func missingDefaultRules(existing []state.AlertRule) []state.AlertRule {
+	return slices.DeleteFunc(defaultRules(), func(r state.AlertRule) bool {
+		return slices.ContainsFunc(existing, func(own state.AlertRule) bool {
+			return own.Name == r.Name || (own.Kind == r.Kind && own.Job == "")
+		})
+	})
 }
 
 // sendTimeout limits a delivery.
@@ -120,7 +154,8 @@ func (s *Service) TestChannel(ctx context.Context, c Channel) error {
 	if err != nil {
 		return err
 	}
-	if err := s.send(ctx, c, s.message(state.RandomID(), "test", "Test message", "/alerts", "Channel "+c.Name+" works.")); err != nil {
+	message := s.message(state.RandomID(), "test", "Test message", "/alerts", "Channel "+c.Name+" works.")
+	if err := s.send(ctx, c, message); err != nil {
 		return submit.Invalid("%s", c.Settings.explain(err))
 	}
 	return nil
@@ -143,7 +178,10 @@ func (s *Service) RemoveChannel(ctx context.Context, name string) error {
 // SaveRule creates or replaces a rule. A threshold of 0 stands for the default.
 func (s *Service) SaveRule(ctx context.Context, r state.AlertRule) error {
 	r.Threshold = cmp.Or(r.Threshold, Kinds[r.Kind].Default)
-	if err := cmp.Or(checkRule(r), s.Upgraded(ctx)); err != nil {
+	if err := checkRule(r); err != nil {
+		return err
+	}
+	if err := s.Upgraded(ctx); err != nil {
 		return err
 	}
 	for _, name := range r.Channels {
@@ -152,8 +190,10 @@ func (s *Service) SaveRule(ctx context.Context, r state.AlertRule) error {
 		}
 	}
 	if r.Job != "" { // a misspelled name would never fire
-		_, unsaved := s.Jobs.SavedJob(ctx, r.Job)
-		if runs, err := s.Jobs.SameJob(ctx, r.Job, "", 1); err == nil && len(runs) == 0 && errors.Is(unsaved, state.ErrNotFound) {
+		_, savedErr := s.Jobs.SavedJob(ctx, r.Job)
+		runs, runsErr := s.Jobs.SameJob(ctx, r.Job, "", 1)
+		neverRan := runsErr == nil && len(runs) == 0
+		if neverRan && errors.Is(savedErr, state.ErrNotFound) {
 			return submit.Invalid("there is no job named %.70q; save or submit it first", r.Job)
 		}
 	}

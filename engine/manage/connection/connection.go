@@ -1,5 +1,10 @@
-// Package connection manages named connections: sets of a connector's options that jobs refer to by name. The console, the API and
-// the command line all use Service.
+// Package connection manages named connections: sets of a connector's options that jobs refer to by name. The console,
+// the API and the command line all use [Service].
+//
+// Start reading at [Service.Save] in save.go. probe.go tests a connection, and [Service.Find] gives it to a job.
+//
+// A secret must never be stored unsealed or appear in a [View] or in an error, and a stored secret must never be sent
+// to a changed address.
 package connection
 
 import (
@@ -57,24 +62,41 @@ func List(ctx context.Context, jobs *state.Jobs) ([]View, error) {
 		return nil, err
 	}
 	for i, c := range rows {
-		v := View{Name: c.Name, Plugin: c.Plugin, UsedBy: append([]string{}, users[c.Name]...), SavedBy: c.Owner, SavedMS: c.ChangedMS, TestedMS: c.TestedMS, Problem: c.Problem}
+		v := View{
+			Name:     c.Name,
+			Plugin:   c.Plugin,
+			UsedBy:   append([]string{}, users[c.Name]...),
+			SavedBy:  c.Owner,
+			SavedMS:  c.ChangedMS,
+			TestedMS: c.TestedMS,
+			Problem:  c.Problem,
+		}
 		if err := json.Unmarshal([]byte(c.Shown), &v.Options); err != nil {
 			return nil, fmt.Errorf("read connection %s: %w", c.Name, err)
 		}
 		if spec, err := typeOf(c.Plugin); err == nil {
-			first := v.Options[spec.Options[0].Key]
-			if hosts, _ := first.([]any); len(hosts) > 0 {
-				first = hosts[0]
-			} else if catalog, ok := first.(map[string]any); ok {
-				first = cmp.Or(catalog["uri"], catalog["warehouse"])
-			}
-			v.Address, _ = first.(string)
+			v.Address = addressIn(v.Options[spec.Options[0].Key])
 		}
 		out[i] = v
 	}
 	return out, nil
 }
 
+// addressIn returns the address in the first option of a connection: a text, a list of hosts, or a catalog's properties.
+func addressIn(value any) string {
+	switch v := value.(type) {
+	case []any:
+		if len(v) > 0 {
+			value = v[0]
+		}
+	case map[string]any:
+		value = cmp.Or(v["uri"], v["warehouse"])
+	}
+	address, _ := value.(string)
+	return address
+}
+
+// usersOf returns the names of the saved and running jobs that use each connection.
 func usersOf(ctx context.Context, jobs *state.Jobs) (map[string][]string, error) {
 	texts, err := jobs.TextsWithConnections(ctx)
 	users := map[string][]string{}
@@ -95,13 +117,15 @@ func usersOf(ctx context.Context, jobs *state.Jobs) (map[string][]string, error)
 // Types describes the options of each kind of connection.
 func Types() (out []*option.Spec) {
 	for _, spec := range plugin.Specs("source") {
-		if f, _ := plugin.FindSource(spec.Name); f.Connect != nil && spec.ConnectionOf == "" && len(spec.Shared().Options) > 0 {
+		factory, _ := plugin.FindSource(spec.Name)
+		if factory.Connect != nil && spec.ConnectionOf == "" && len(spec.Shared().Options) > 0 {
 			out = append(out, spec.Shared())
 		}
 	}
 	return out
 }
 
+// typeOf returns the options of the kind of connection that a plugin uses.
 func typeOf(name string) (*option.Spec, error) {
 	if spec := plugin.FindSpec("source", name); spec != nil {
 		name = cmp.Or(spec.ConnectionOf, spec.Name)
@@ -123,17 +147,22 @@ func (s *Service) Find(ctx context.Context, name string) (*option.Spec, *conf.No
 	case errors.Is(err, state.ErrNotFound) && s.Upgraded == nil:
 		return nil, nil, retry.Permanent(fmt.Errorf("%w on this machine; create it with seikan connection set", err))
 	case errors.Is(err, state.ErrNotFound):
-		return nil, nil, retry.Permanent(fmt.Errorf("%w in the cluster; an admin can create it in the console, or with seikan connection set -m cluster", err))
+		return nil, nil, retry.Permanent(fmt.Errorf("%w in the cluster; an admin can create it in the console, or with seikan connection set -m cluster",
+			err))
 	case err != nil:
 		return nil, nil, err
 	}
 	return s.open(c)
 }
 
+// open returns the options of a stored connection, with its secrets.
 func (s *Service) open(c state.Connection) (*option.Spec, *conf.Node, error) {
-	spec, unknown := typeOf(c.Plugin)
+	spec, err := typeOf(c.Plugin)
+	if err != nil {
+		return nil, nil, err
+	}
 	sealer, err := s.Sealer()
-	if err = cmp.Or(unknown, err); err != nil {
+	if err != nil {
 		return nil, nil, err
 	}
 	text, err := sealer.OpenText("connection "+c.Name, c.Sealed)
@@ -151,7 +180,8 @@ func (s *Service) Remove(ctx context.Context, name string) error {
 		return err
 	}
 	if jobs := users[name]; len(jobs) > 0 {
-		return submit.Conflict("connection %s is used by %s; change or remove these jobs first", name, strings.Join(jobs[:min(len(jobs), 20)], ", "))
+		return submit.Conflict("connection %s is used by %s; change or remove these jobs first",
+			name, strings.Join(jobs[:min(len(jobs), 20)], ", "))
 	}
 	return s.Jobs.RemoveConnection(ctx, name)
 }

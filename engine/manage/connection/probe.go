@@ -30,9 +30,10 @@ const ProbeTimeout = 15 * time.Second
 // Test tests a stored connection from all nodes and records the result.
 func (s *Service) Test(ctx context.Context, name string) (out Outcome, err error) {
 	c, err := s.Jobs.Connection(ctx, name)
-	if err == nil {
-		out.Results, err = s.Everywhere(ctx, c)
+	if err != nil {
+		return out, err
 	}
+	out.Results, err = s.Everywhere(ctx, c)
 	if err != nil {
 		return out, err
 	}
@@ -49,14 +50,16 @@ func (s *Service) Probe(ctx context.Context, c state.Connection, guard pathguard
 	ctx, cancel := context.WithTimeout(ctx, ProbeTimeout)
 	defer cancel()
 	factory, _ := plugin.FindSource(spec.Name)
-	block, began := asBlock(spec, values), time.Now()
+	block := asBlock(spec, values)
+	began := time.Now()
 	if factory.Spec.Find("path") != nil {
 		block.Put("path", "/")
 	}
 	var found plugin.Connection
 	options, problems := factory.Spec.ForConnection().Parse(block)
 	if err = problems.Err(); err == nil {
-		found, err = factory.Connect(ctx, plugin.Job{Guard: guard, Env: conf.ObjectOf(), Log: slog.New(slog.DiscardHandler)}, options, "")
+		common := plugin.Job{Guard: guard, Env: conf.ObjectOf(), Log: slog.New(slog.DiscardHandler)}
+		found, err = factory.Connect(ctx, common, options, "")
 	}
 	out := Result{System: found.System, TookMS: time.Since(began).Milliseconds()}
 	switch {

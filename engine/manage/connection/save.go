@@ -46,25 +46,15 @@ const maxOptions = 64 << 10 // bytes
 
 // Save tests a connection, and stores it if it works from all nodes. Jobs use it from their next attempt on.
 func (s *Service) Save(ctx context.Context, r Request) (out Outcome, err error) {
-	if err = submit.CheckName(r.Name); err == nil && s.Upgraded != nil {
-		err = s.Upgraded(ctx)
-	}
-	if err != nil {
+	if err := submit.CheckName(r.Name); err != nil {
 		return out, err
 	}
-	spec, old, err := s.Find(ctx, r.Name)
-	switch {
-	case errors.Is(err, state.ErrNotFound):
-		old = conf.ObjectOf()
-		spec, err = typeOf(r.Plugin)
-	case err != nil:
-	case r.Create:
-		err = submit.Conflict("connection %s exists; choose another name", r.Name)
-	case r.Plugin != "":
-		if asked, _ := typeOf(r.Plugin); asked == nil || asked.Name != spec.Name {
-			err = submit.Invalid("connection %s is for %s; its type cannot be changed", r.Name, spec.Name)
+	if s.Upgraded != nil {
+		if err := s.Upgraded(ctx); err != nil {
+			return out, err
 		}
 	}
+	spec, old, err := s.current(ctx, r)
 	if err != nil {
 		return out, err
 	}
@@ -82,7 +72,12 @@ func (s *Service) Save(ctx context.Context, r Request) (out Outcome, err error) 
 	if err != nil {
 		return out, err
 	}
-	c := state.Connection{Name: r.Name, Plugin: spec.Name, Shown: string(conf.JSON(masked(spec, values))), Sealed: sealer.SealText("connection "+r.Name, string(conf.JSON(values)))}
+	c := state.Connection{
+		Name:   r.Name,
+		Plugin: spec.Name,
+		Shown:  string(conf.JSON(masked(spec, values))),
+		Sealed: sealer.SealText("connection "+r.Name, string(conf.JSON(values))),
+	}
 	if out.Results, err = s.Everywhere(ctx, c); err != nil {
 		return out, err
 	}
@@ -94,11 +89,34 @@ func (s *Service) Save(ctx context.Context, r Request) (out Outcome, err error) 
 	return out, s.Jobs.NoteConnectionTest(ctx, c)
 }
 
-// asBlock returns the options as the block of a job file, which shares their fields.
-func asBlock(spec *option.Spec, values *conf.Node) *conf.Node {
-	return &conf.Node{Kind: conf.Object, Fields: append(slices.Clone(values.Fields), conf.Entry("plugin_name", spec.Name))}
+// current returns the type and the options of the connection that a request changes. A new one has no options.
+func (s *Service) current(ctx context.Context, r Request) (*option.Spec, *conf.Node, error) {
+	spec, values, err := s.Find(ctx, r.Name)
+	if errors.Is(err, state.ErrNotFound) {
+		spec, err = typeOf(r.Plugin)
+		return spec, conf.ObjectOf(), err
+	}
+	if err != nil {
+		return nil, nil, err
+	}
+	if r.Create {
+		return nil, nil, submit.Conflict("connection %s exists; choose another name", r.Name)
+	}
+	if r.Plugin != "" {
+		if asked, _ := typeOf(r.Plugin); asked == nil || asked.Name != spec.Name {
+			return nil, nil, submit.Invalid("connection %s is for %s; its type cannot be changed", r.Name, spec.Name)
+		}
+	}
+	return spec, values, nil
 }
 
+// asBlock returns the options as the block of a job file, which shares their fields.
+func asBlock(spec *option.Spec, values *conf.Node) *conf.Node {
+	fields := append(slices.Clone(values.Fields), conf.Entry("plugin_name", spec.Name))
+	return &conf.Node{Kind: conf.Object, Fields: fields}
+}
+
+// masked returns a copy of the options with their secrets masked.
 func masked(spec *option.Spec, values *conf.Node) *conf.Node {
 	out := submit.Redact(asBlock(spec, values))
 	out.Remove("plugin_name")
@@ -123,7 +141,8 @@ func merge(spec *option.Spec, old *conf.Node, changes map[string]any) (*conf.Nod
 			for _, known := range spec.Options {
 				keys = append(keys, known.Key)
 			}
-			return nil, submit.Invalid("unknown option %.70q: a connection for %s has %s", f.Key, spec.Name, strings.Join(keys, ", "))
+			return nil, submit.Invalid("unknown option %.70q: a connection for %s has %s",
+				f.Key, spec.Name, strings.Join(keys, ", "))
 		case f.Value.Kind == conf.Null:
 			values.Remove(o.Key)
 		case o.Type == option.Map:
@@ -132,7 +151,10 @@ func merge(spec *option.Spec, old *conf.Node, changes map[string]any) (*conf.Nod
 			values.Put(o.Key, f.Value)
 		}
 	}
-	problems := submit.Unmask(&job.File{Source: []*conf.Node{asBlock(spec, values)}}, &job.File{Source: []*conf.Node{asBlock(spec, old)}})
+	// Unmask fills in the secrets of values, whose fields the block shares.
+	edited := &job.File{Source: []*conf.Node{asBlock(spec, values)}}
+	before := &job.File{Source: []*conf.Node{asBlock(spec, old)}}
+	problems := submit.Unmask(edited, before)
 	_, invalid := spec.Parse(values)
 	for _, p := range append(problems, invalid...) {
 		if !p.Warning {

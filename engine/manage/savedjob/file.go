@@ -18,8 +18,8 @@ import (
 	"seikan/engine/manage/submit"
 )
 
-// WithStart returns variables with run_date and run_time for a start, unless they are given. For the zero time, they stay references,
-// which each start fills in.
+// WithStart returns variables with run_date and run_time for a start, unless they are given. For the zero time, they
+// stay references, which each start fills in.
 func WithStart(given map[string]string, start time.Time) map[string]string {
 	out := map[string]string{job.RunDate: schedule.DateReference, job.RunTime: schedule.TimeReference}
 	if !start.IsZero() {
@@ -32,8 +32,12 @@ func WithStart(given map[string]string, start time.Time) map[string]string {
 	return out
 }
 
+// fillStart replaces the references to run_date and run_time in a text.
 func fillStart(text string, start time.Time) string {
-	return strings.NewReplacer(schedule.DateReference, start.Format(time.DateOnly), schedule.TimeReference, start.Format(time.TimeOnly)).Replace(text)
+	return strings.NewReplacer(
+		schedule.DateReference, start.Format(time.DateOnly),
+		schedule.TimeReference, start.Format(time.TimeOnly),
+	).Replace(text)
 }
 
 // runOf returns what a start of a version submits.
@@ -45,6 +49,7 @@ func (v *Service) runOf(ctx context.Context, s state.SavedJob, version int64) (r
 	return run, err
 }
 
+// rowOf returns as much of a job's row as is needed to read the file of a version.
 func rowOf(run state.Submit) state.Job {
 	return state.Job{ID: run.Name, Text: run.Text, TextFormat: run.TextFormat}
 }
@@ -65,14 +70,16 @@ func (v *Service) File(ctx context.Context, name string, start time.Time) (*job.
 	return v.Open(rowOf(run))
 }
 
-// editable returns the file to edit or export, secrets masked: the author's, unless it depends on variables or included files.
+// editable returns the file to edit or export, secrets masked: the author's, unless it depends on variables or included
+// files.
 func editable(run state.Submit) (state.Source, error) {
 	stored, err := submit.ParseStored(rowOf(run), nil)
 	if err != nil {
 		return state.Source{}, err
 	}
 	shown := submit.Shown(stored)
-	own, err := job.Parse("job."+run.Source.Format, []byte(run.Source.Text), job.Options{Variables: WithStart(nil, time.Time{})})
+	opts := job.Options{Variables: WithStart(nil, time.Time{})}
+	own, err := job.Parse("job."+run.Source.Format, []byte(run.Source.Text), opts)
 	if err == nil && canonical(submit.Redact(own.Root)) == canonical(submit.Redact(stored.Root)) {
 		return run.Source, nil
 	}
@@ -89,16 +96,28 @@ func canonical(root *conf.Node) string {
 
 // sameVersion reports whether two versions have the same text and the same secrets.
 func (v *Service) sameVersion(a, b state.Submit) (bool, error) {
-	var content [2]string
-	for i, run := range []state.Submit{a, b} {
-		source, unreadable := editable(run)
-		file, err := v.Open(rowOf(run))
-		if err = cmp.Or(unreadable, err); err != nil {
-			return false, err
-		}
-		content[i] = source.Text + canonical(file.Root)
+	first, err := v.contentOf(a)
+	if err != nil {
+		return false, err
 	}
-	return content[0] == content[1], nil
+	second, err := v.contentOf(b)
+	if err != nil {
+		return false, err
+	}
+	return first == second, nil
+}
+
+// contentOf returns the text of a version followed by its configuration with the secrets, for comparison only.
+func (v *Service) contentOf(run state.Submit) (string, error) {
+	source, err := editable(run)
+	if err != nil {
+		return "", err
+	}
+	file, err := v.Open(rowOf(run))
+	if err != nil {
+		return "", err
+	}
+	return source.Text + canonical(file.Root), nil
 }
 
 // parse reads and checks the file of a request, and fills in its masked secrets.
@@ -116,7 +135,8 @@ func (v *Service) parse(ctx context.Context, r Request) (*submit.Job, error) {
 		opts = job.Options{Decoded: true}
 	}
 	if filepath.IsAbs(r.Name) {
-		request.Name, request.Path = "", r.Name
+		request.Name = ""
+		request.Path = r.Name
 	}
 	file, err := job.Parse("job."+format, []byte(text), opts)
 	if err != nil {
@@ -141,7 +161,9 @@ func (v *Service) parse(ctx context.Context, r Request) (*submit.Job, error) {
 			return nil, submit.Invalid("%v in the cluster; create it first", err)
 		}
 	}
-	_, err = submit.Parse(submit.Request{Text: fillStart(string(conf.JSON(file.Plain())), v.Now()), Format: "json", Filled: true})
+	// Check the file as a start would submit it.
+	submitted := fillStart(string(conf.JSON(file.Plain())), v.Now())
+	_, err = submit.Parse(submit.Request{Text: submitted, Format: "json", Filled: true})
 	return j, err
 }
 

@@ -1,7 +1,6 @@
 package savedjob
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -18,30 +17,52 @@ import (
 // placeKeys are the options that choose, besides the address, which log is read and which tables get its changes.
 var placeKeys = map[string][]string{"source": {"slot.name"}, "sink": {"database", "table", "path", "topic"}}
 
-// changedPlaces lists the changes after which the position of a change data capture job would refer to another log, or a target would lack the snapshot.
-func (v *Service) changedPlaces(ctx context.Context, before, after *job.File) (out []string, _ error) {
-	if !slices.ContainsFunc(before.Source, func(block *conf.Node) bool { return strings.HasSuffix(strings.ToUpper(pluginOf(block)), "-CDC") }) {
+// changedPlaces lists the changes after which the position of a change data capture job would refer to another log, or
+// a target would lack the snapshot.
+func (v *Service) changedPlaces(ctx context.Context, before, after *job.File) (changes []string, _ error) {
+	if !slices.ContainsFunc(before.Source, isCDC) {
 		return nil, nil
 	}
-	if len(after.Sink)-len(before.Sink) > len(after.Source)-len(before.Source) {
-		out = append(out, "a new sink would lack the rows that were copied so far")
+	addedSinks := len(after.Sink) - len(before.Sink)
+	addedSources := len(after.Source) - len(before.Source)
+	if addedSinks > addedSources {
+		changes = append(changes, "a new sink would lack the rows that were copied so far")
 	}
-	for kind, blocks := range map[string][2][]*conf.Node{"source": {before.Source, after.Source}, "sink": {before.Sink, after.Sink}} {
-		for i := range min(len(blocks[0]), len(blocks[1])) {
-			was, unknown := v.placeOf(ctx, kind, blocks[0][i])
-			is, err := v.placeOf(ctx, kind, blocks[1][i])
-			if err = cmp.Or(unknown, err); err != nil {
-				return nil, err
-			}
-			for key := range was {
-				if was[key] != is[key] {
-					out = append(out, fmt.Sprintf("the %s of %s %d has changed", key, kind, i+1))
-				}
+	ofSources, err := v.changedPlacesOf(ctx, "source", before.Source, after.Source)
+	if err != nil {
+		return nil, err
+	}
+	ofSinks, err := v.changedPlacesOf(ctx, "sink", before.Sink, after.Sink)
+	if err != nil {
+		return nil, err
+	}
+	changes = slices.Concat(changes, ofSources, ofSinks)
+	slices.Sort(changes)
+	return changes, nil
+}
+
+// changedPlacesOf compares the sources or the sinks of two files by their position.
+func (v *Service) changedPlacesOf(ctx context.Context, kind string, before, after []*conf.Node) (changes []string, _ error) {
+	for i := range min(len(before), len(after)) {
+		was, err := v.placeOf(ctx, kind, before[i])
+		if err != nil {
+			return nil, err
+		}
+		is, err := v.placeOf(ctx, kind, after[i])
+		if err != nil {
+			return nil, err
+		}
+		for key := range was {
+			if was[key] != is[key] {
+				changes = append(changes, fmt.Sprintf("the %s of %s %d has changed", key, kind, i+1))
 			}
 		}
 	}
-	slices.Sort(out)
-	return out, nil
+	return changes, nil
+}
+
+func isCDC(source *conf.Node) bool {
+	return strings.HasSuffix(strings.ToUpper(pluginOf(source)), "-CDC")
 }
 
 func pluginOf(block *conf.Node) string { return block.Get("plugin_name").Value.Text }
@@ -61,8 +82,11 @@ func (v *Service) placeOf(ctx context.Context, kind string, block *conf.Node) (m
 		if errors.Is(err, state.ErrNotFound) {
 			return out, nil
 		}
-		values, invalid := conf.ParseJSON("connection", []byte(c.Shown))
-		if err = cmp.Or(err, invalid); err != nil {
+		if err != nil {
+			return nil, err
+		}
+		values, err := conf.ParseJSON("connection", []byte(c.Shown))
+		if err != nil {
 			return nil, err
 		}
 		if block, err = spec.Connect(block, submit.Specs("source", c.Plugin), values); err != nil {
@@ -72,12 +96,13 @@ func (v *Service) placeOf(ctx context.Context, kind string, block *conf.Node) (m
 	block = submit.Redact(block)
 	for _, key := range placeKeys[kind] {
 		out[key] = ""
-		if block.Lookup(key) != nil {
-			out[key] = block.Lookup(key).Value.Text
+		if f := block.Lookup(key); f != nil {
+			out[key] = f.Value.Text
 		}
 	}
 	if shared := spec.Shared().Options; len(shared) > 0 {
-		for _, key := range append([]string{shared[0].Key}, shared[0].Aliases...) {
+		address := shared[0] // the first option of a connection is its address
+		for _, key := range append([]string{address.Key}, address.Aliases...) {
 			if f := block.Lookup(key); f != nil {
 				out["address"] = loginOrParameters.ReplaceAllString(f.Value.Text, "")
 			}

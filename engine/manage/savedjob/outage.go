@@ -8,7 +8,8 @@ import (
 	"seikan/engine/plan"
 )
 
-// Outlasts reports whether a job is the run of a continuous job that does not set job.retry.times. Such a run is retried without limit.
+// Outlasts reports whether a job is the run of a continuous job that does not set job.retry.times. Such a run is
+// retried without limit.
 func Outlasts(ctx context.Context, jobs *state.Jobs, jobID string) (bool, error) {
 	continuous, err := jobs.IsContinuous(ctx, jobID)
 	if err != nil || !continuous {

@@ -19,9 +19,11 @@ const (
 	releaseWithin = 20 * time.Second // for the servers of all slots
 )
 
-// idleChecks is how often an active slot is inspected again, because the server needs a moment to notice that a run has stopped.
+// idleChecks is how often an active slot is inspected again, because the server needs a moment to notice that a run has
+// stopped.
 const idleChecks = 20
 
+// slotActive is the only reason to keep a slot that may go away by itself.
 const slotActive = "it is active"
 
 // RemoveRequest names a saved job to remove.
@@ -50,15 +52,17 @@ func (o SlotOutcome) String() string {
 	slot := fmt.Sprintf("replication slot %s on %s", o.Slot, o.Server)
 	switch {
 	case !o.Dropped:
-		return fmt.Sprintf("%s was not dropped: %s. The server retains its log until you run in the source database: %s", slot, o.Reason, o.Statement)
+		return fmt.Sprintf("%s was not dropped: %s. The server retains its log until you run in the source database: %s",
+			slot, o.Reason, o.Statement)
 	case len(o.Savepoints) > 0:
-		return fmt.Sprintf("%s was dropped, so these savepoints can no longer be restored: %s", slot, strings.Join(o.Savepoints, ", "))
+		return fmt.Sprintf("%s was dropped, so these savepoints can no longer be restored: %s",
+			slot, strings.Join(o.Savepoints, ", "))
 	}
 	return slot + " was dropped"
 }
 
-// Remove deletes a saved job and its versions, and drops the replication slots that only this job needs. A continuous run stops with a
-// savepoint; other runs continue. A slot that cannot be dropped is part of the result, not an error.
+// Remove deletes a saved job and its versions, and drops the replication slots that only this job needs. A continuous
+// run stops with a savepoint; other runs continue. A slot that cannot be dropped is part of the result, not an error.
 func (v *Service) Remove(ctx context.Context, r RemoveRequest) (Removal, error) {
 	s, err := v.Jobs.SavedJob(ctx, r.Name)
 	if err == nil && s.Continuous {
@@ -81,7 +85,8 @@ func (v *Service) releaseSlots(ctx context.Context, r RemoveRequest) (out Remova
 	}
 	slots, runs, err := v.ownSlots(ctx, s)
 	if err != nil && !r.KeepSlot {
-		return out, fmt.Errorf("find the replication slots of job %s: %w; --keep-slot removes the job without them", r.Name, err)
+		return out, fmt.Errorf("find the replication slots of job %s: %w; --keep-slot removes the job without them",
+			r.Name, err)
 	}
 	if len(slots) == 0 {
 		return out, nil
@@ -107,29 +112,41 @@ func (v *Service) releaseSlots(ctx context.Context, r RemoveRequest) (out Remova
 	return out, nil
 }
 
-// releaseSlot drops a slot unless there is a reason to keep it. If the server cannot be asked, the slot is assumed to exist.
+// releaseSlot drops a slot unless there is a reason to keep it. If the server cannot be asked, the slot is assumed to
+// exist.
 func releaseSlot(ctx context.Context, slot plugin.ReplicationSlot, facts slotFacts) (SlotOutcome, plugin.SlotState) {
-	out := SlotOutcome{Slot: slot.Name, Server: slot.Server}
+	kept := func(reason string) SlotOutcome {
+		return SlotOutcome{Slot: slot.Name, Server: slot.Server, Reason: reason, Statement: slot.DropStatement}
+	}
+	found, err := inspectWhenIdle(ctx, slot, facts)
+	if err != nil {
+		found.Exists = true
+		return kept(secret.Mask(err.Error())), found
+	}
+	if reason := facts.reasonToKeep(slot, found); reason != "" {
+		return kept(reason), found
+	}
+	if found.Exists {
+		if err := slot.Drop(ctx); err != nil {
+			return kept(secret.Mask(err.Error())), found
+		}
+	}
+	return SlotOutcome{Slot: slot.Name, Server: slot.Server, Dropped: true}, found
+}
+
+// inspectWhenIdle inspects a slot, and again for a short while if only its activity keeps it from being dropped.
+func inspectWhenIdle(ctx context.Context, slot plugin.ReplicationSlot, facts slotFacts) (plugin.SlotState, error) {
 	found, err := slot.Inspect(ctx)
 	for range idleChecks {
-		if err != nil || facts.reasonToKeep(slot, found) != slotActive || clock.Sleep(ctx, 100*time.Millisecond) != nil {
+		if err != nil || facts.reasonToKeep(slot, found) != slotActive {
+			break
+		}
+		if clock.Sleep(ctx, 100*time.Millisecond) != nil {
 			break
 		}
 		found, err = slot.Inspect(ctx)
 	}
-	if err != nil {
-		found.Exists = true
-	} else if out.Reason = facts.reasonToKeep(slot, found); out.Reason == "" && found.Exists {
-		err = slot.Drop(ctx)
-	}
-	if err != nil {
-		out.Reason = secret.Mask(err.Error())
-	}
-	out.Dropped = out.Reason == ""
-	if !out.Dropped {
-		out.Statement = slot.DropStatement
-	}
-	return out, found
+	return found, err
 }
 
 // slotFacts are what the cluster knows about the users of the slots of a job.
@@ -144,7 +161,9 @@ type slotFacts struct {
 // reasonToKeep returns why a slot must stay, or "".
 func (f slotFacts) reasonToKeep(slot plugin.ReplicationSlot, found plugin.SlotState) string {
 	// A job that borrows a slot leaves no trace on the server, and may reach it by another address.
-	shared := slices.IndexFunc(f.others, func(o usedSlot) bool { return o.Name == slot.Name && (o.Server == slot.Server || o.Borrowed) })
+	shared := slices.IndexFunc(f.others, func(other usedSlot) bool {
+		return other.Name == slot.Name && (other.Server == slot.Server || other.Borrowed)
+	})
 	switch {
 	case f.keep:
 		return "the request was to keep it"
@@ -187,7 +206,11 @@ func (v *Service) savepointNames(ctx context.Context, jobID string) (names []str
 		return []string{"all savepoints of job " + jobID}
 	}
 	for _, c := range all {
-		if name := fmt.Sprintf("savepoint %d of job %s", c.ID, jobID); c.Kind == state.Savepoint && c.Status == state.CheckpointCompleted && !slices.Contains(names, name) {
+		if c.Kind != state.Savepoint || c.Status != state.CheckpointCompleted {
+			continue
+		}
+		name := fmt.Sprintf("savepoint %d of job %s", c.ID, jobID)
+		if !slices.Contains(names, name) { // each pipeline has a row for it
 			names = append(names, name)
 		}
 	}

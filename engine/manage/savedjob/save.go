@@ -76,7 +76,11 @@ func (v *Service) Save(ctx context.Context, r Request) (out Result, err error) {
 		if refused = v.edit(ctx, &s, r, run); refused != nil {
 			return refused
 		}
-		out = Result{Job: viewOf(s, schedule.Facts{Now: v.Now()}), Change: "changed", Starts: s.Request != stored.Request && !s.Paused}
+		out = Result{
+			Job:    viewOf(s, schedule.Facts{Now: v.Now()}),
+			Change: "changed",
+			Starts: s.Request != stored.Request && !s.Paused,
+		}
 		if s.Version == 0 {
 			out.Change = "created"
 		} else if s == *stored {
@@ -108,7 +112,8 @@ func (v *Service) checkPlannable(ctx context.Context, r Request, run state.Submi
 		return err
 	}
 	restarts := s.Request == state.RequestApply || s.Request == state.RequestStartOver
-	if !restarts || s.Request == before.Request && s.Job == before.Job {
+	unchanged := s.Request == before.Request && s.Job == before.Job
+	if !restarts || unchanged {
 		return nil
 	}
 	f, err := v.facts(ctx, s)
@@ -128,7 +133,7 @@ func (v *Service) checkPlannable(ctx context.Context, r Request, run state.Submi
 
 // newVersion returns the version that a request saves, and completes the request's name.
 func (v *Service) newVersion(ctx context.Context, r *Request) (state.Submit, error) {
-	if r.Text == "" && r.Resolved == "" {
+	if r.Text == "" && r.Resolved == "" { // a stored version is kept or restored
 		s, err := v.Jobs.SavedJob(ctx, r.Name)
 		if err != nil {
 			return state.Submit{}, err
@@ -145,49 +150,44 @@ func (v *Service) newVersion(ctx context.Context, r *Request) (state.Submit, err
 	}
 	if r.Hook == nil {
 		r.Name = secret.Mask(cmp.Or(r.Name, j.Identity().Name))
-		switch {
-		case submit.Unnamed(r.Name) || r.Name == "SeaTunnel":
-			return state.Submit{}, submit.Invalid("a saved job needs a name: env { job.name = … }")
-		case len(r.Name) > maxName || strings.ContainsFunc(r.Name, unicode.IsControl) || strings.Trim(r.Name, ". ") == "":
-			return state.Submit{}, submit.Invalid("invalid job name %.70q: expected one line of at most %d bytes", r.Name, maxName)
+		if err := checkName(r.Name); err != nil {
+			return state.Submit{}, err
 		}
 	}
 	by, _ := state.ActorOf(ctx)
 	return j.Row(by.Name, v.Seal)
 }
 
+func checkName(name string) error {
+	if submit.Unnamed(name) || name == "SeaTunnel" {
+		return submit.Invalid("a saved job needs a name: env { job.name = … }")
+	}
+	blank := strings.Trim(name, ". ") == ""
+	if blank || len(name) > maxName || strings.ContainsFunc(name, unicode.IsControl) {
+		return submit.Invalid("invalid job name %.70q: expected one line of at most %d bytes", name, maxName)
+	}
+	return nil
+}
+
 // edit applies a request to a saved job.
 func (v *Service) edit(ctx context.Context, s *state.SavedJob, r Request, run state.Submit) error {
 	old := *s
-	switch {
-	case r.IfVersion == nil || *r.IfVersion == s.Version:
-	case *r.IfVersion == 0:
-		return submit.Conflict("a saved job named %s exists; choose another name, or edit that job", s.Name)
-	default:
-		return submit.Conflict("job %s was changed meanwhile and now has version %d; compare it with yours", s.Name, s.Version)
+	if r.IfVersion != nil && *r.IfVersion != s.Version {
+		if *r.IfVersion == 0 {
+			return submit.Conflict("a saved job named %s exists; choose another name, or edit that job", s.Name)
+		}
+		return submit.Conflict("job %s was changed meanwhile and now has version %d; compare it with yours",
+			s.Name, s.Version)
 	}
 	if err := r.Settings.apply(s, run.Mode); err != nil {
 		return err
 	}
 	if r.Hook != nil {
-		s.Alert, s.Paused = *r.Hook, false
+		s.Alert = *r.Hook
+		s.Paused = false
 	}
-	same := false
-	if s.Version > 0 {
-		current, err := v.runOf(ctx, *s, 0)
-		if err == nil {
-			same, err = v.sameVersion(current, run)
-		}
-		if err != nil {
-			return err
-		}
-	}
-	if !same {
-		text, err := json.Marshal(run)
-		if err != nil {
-			return err
-		}
-		s.Job = string(text)
+	if err := v.setFile(ctx, s, run); err != nil {
+		return err
 	}
 	if run.Mode != streaming || r.Hook != nil {
 		return nil
@@ -195,10 +195,32 @@ func (v *Service) edit(ctx context.Context, s *state.SavedJob, r Request, run st
 	return v.requestRestart(ctx, s, old, r.Apply, run)
 }
 
+// setFile gives a saved job a new file, unless the current version has the same one.
+func (v *Service) setFile(ctx context.Context, s *state.SavedJob, run state.Submit) error {
+	if s.Version > 0 {
+		current, err := v.runOf(ctx, *s, 0)
+		if err != nil {
+			return err
+		}
+		same, err := v.sameVersion(current, run)
+		if err != nil || same {
+			return err
+		}
+	}
+	text, err := json.Marshal(run)
+	if err != nil {
+		return err
+	}
+	s.Job = string(text)
+	return nil
+}
+
 const streaming = "STREAMING"
 
 // requestRestart requests the start that brings a change to a streaming job.
-func (v *Service) requestRestart(ctx context.Context, s *state.SavedJob, old state.SavedJob, apply string, run state.Submit) error {
+func (v *Service) requestRestart(
+	ctx context.Context, s *state.SavedJob, old state.SavedJob, apply string, run state.Submit,
+) error {
 	if s.JobID == "" { // a job that was only submitted so far keeps its position
 		runs, err := v.Jobs.SameJob(ctx, s.Name, "", 1)
 		if err != nil {
@@ -212,12 +234,13 @@ func (v *Service) requestRestart(ctx context.Context, s *state.SavedJob, old sta
 	if err != nil {
 		return err
 	}
-	switch changed := s.Job != old.Job; {
+	resumesByDefault := s.Job != old.Job && (s.Continuous || f.Running)
+	switch {
 	case apply == StartOver:
 		s.Request = state.RequestStartOver
 	case apply == Later:
 		return nil
-	case apply == Resume || changed && (s.Continuous || f.Running):
+	case apply == Resume || resumesByDefault:
 		if f.Last.Mode == streaming && f.Last.Status != state.Finished {
 			run.Text = fillStart(run.Text, startOf(*s))
 			if _, err := v.checkResume(ctx, s.JobID, run); err != nil {
@@ -234,11 +257,32 @@ func (v *Service) requestRestart(ctx context.Context, s *state.SavedJob, old sta
 	return nil
 }
 
+// apply checks the settings and writes those that are not empty to a saved job with this job.mode.
 func (c Settings) apply(s *state.SavedJob, mode string) error {
+	if err := c.applyTrigger(s, mode); err != nil {
+		return err
+	}
+	if !slices.Contains([]string{"", state.ResumeAfterFailure, state.RestartAfterFailure}, c.AfterFailure) {
+		return submit.Invalid("after_failure: expected resume or restart, not %.70q", c.AfterFailure)
+	}
+	s.AfterFailure = cmp.Or(c.AfterFailure, s.AfterFailure)
+	s.Verify = cmp.Or(c.Verify, s.Verify)
+	if s.Verify == "" || s.Verify == "off" {
+		s.Verify = ""
+		return nil
+	}
+	if _, err := schedule.Parse(s.Verify, "UTC"); err != nil {
+		return submit.Invalid("verify: %v", err)
+	}
+	return nil
+}
+
+func (c Settings) applyTrigger(s *state.SavedJob, mode string) error {
 	if c.Trigger == "" && c.Schedule != "" {
 		c.Trigger = Scheduled
 	}
-	switch trigger := cmp.Or(c.Trigger, triggerOf(*s)); {
+	trigger := cmp.Or(c.Trigger, triggerOf(*s))
+	switch {
 	case trigger == Scheduled:
 		s.Times = cmp.Or(c.Schedule, s.Times)
 		s.Zone = cmp.Or(c.Timezone, s.Zone, "UTC")
@@ -257,16 +301,6 @@ func (c Settings) apply(s *state.SavedJob, mode string) error {
 		s.Zone = ""
 		s.Continuous = trigger == Continuous
 		s.Paused = s.Paused && s.Continuous
-	}
-	if !slices.Contains([]string{"", state.ResumeAfterFailure, state.RestartAfterFailure}, c.AfterFailure) {
-		return submit.Invalid("after_failure: expected resume or restart, not %.70q", c.AfterFailure)
-	}
-	s.AfterFailure = cmp.Or(c.AfterFailure, s.AfterFailure)
-	s.Verify = cmp.Or(c.Verify, s.Verify)
-	if s.Verify == "off" {
-		s.Verify = ""
-	} else if _, err := schedule.Parse(s.Verify, "UTC"); s.Verify != "" && err != nil {
-		return submit.Invalid("verify: %v", err)
 	}
 	return nil
 }

@@ -1,5 +1,13 @@
-// Package savedjob manages the saved jobs of a cluster: their versions, triggers and starts. The console, the API and the command line
-// all use Service. schedule.Decide says when a job starts.
+// Package savedjob manages the saved jobs of a cluster: their versions, triggers and starts. The console, the API and
+// the command line all use [Service].
+//
+// Start reading at [Service.Save] in save.go, and then at Service.step in start.go, which carries out what
+// schedule.Decide says. file.go handles the job files of versions, moved.go detects changes with which a job cannot
+// resume, and remove.go and slots.go delete a job with its replication slots.
+//
+// A start must never happen twice, although any node may take a step: the run and the changed saved job are stored in
+// one conditional write. A job must never resume with a file that its position does not fit, and a replication slot
+// that another job may need must never be dropped.
 package savedjob
 
 import (
@@ -82,8 +90,24 @@ func triggerOf(s state.SavedJob) string {
 }
 
 func viewOf(s state.SavedJob, f schedule.Facts) Job {
-	v := Job{Name: secret.Mask(s.Name), Settings: Settings{triggerOf(s), s.Times, s.Zone, s.AfterFailure, s.Verify}, Paused: s.Paused, Version: s.Version, SavedBy: s.Owner,
-		SavedMS: s.Changed.UnixMilli(), JobID: s.JobID, Status: string(f.Last.Status), Skipped: s.Skipped, Pending: s.Request != ""}
+	v := Job{
+		Name: secret.Mask(s.Name),
+		Settings: Settings{
+			Trigger:      triggerOf(s),
+			Schedule:     s.Times,
+			Timezone:     s.Zone,
+			AfterFailure: s.AfterFailure,
+			Verify:       s.Verify,
+		},
+		Paused:  s.Paused,
+		Version: s.Version,
+		SavedBy: s.Owner,
+		SavedMS: s.Changed.UnixMilli(),
+		JobID:   s.JobID,
+		Status:  string(f.Last.Status),
+		Skipped: s.Skipped,
+		Pending: s.Request != "",
+	}
 	if s.JobID != "" {
 		v.RunVersion = s.RunVersion
 	}
@@ -124,7 +148,9 @@ func forEachSavedJob(ctx context.Context, jobs *state.Jobs, now time.Time, do fu
 // List returns all saved jobs by name.
 func List(ctx context.Context, jobs *state.Jobs, now time.Time) ([]Job, error) {
 	out := []Job{}
-	err := forEachSavedJob(ctx, jobs, now, func(s state.SavedJob, f schedule.Facts) { out = append(out, viewOf(s, f)) })
+	err := forEachSavedJob(ctx, jobs, now, func(s state.SavedJob, f schedule.Facts) {
+		out = append(out, viewOf(s, f))
+	})
 	return out, err
 }
 
@@ -133,6 +159,7 @@ func (v *Service) facts(ctx context.Context, s state.SavedJob) (schedule.Facts, 
 	return schedule.FactsOf(s, runs, v.Now()), err
 }
 
+// read returns a saved job with its facts.
 func (v *Service) read(ctx context.Context, name string) (state.SavedJob, schedule.Facts, error) {
 	s, err := v.Jobs.SavedJob(ctx, name)
 	if err != nil {

@@ -19,7 +19,8 @@ type usedSlot struct {
 	job string // its name
 }
 
-// slotsOf returns the replication slots in a stored job file, without connecting. A source whose options cannot be read has none.
+// slotsOf returns the replication slots in a stored job file, without connecting. A source whose options cannot be read
+// has none.
 func (v *Service) slotsOf(ctx context.Context, row state.Job) (slots []plugin.ReplicationSlot, _ error) {
 	file, err := v.Open(row)
 	if err != nil {
@@ -71,7 +72,8 @@ func (v *Service) slotsOfSaved(ctx context.Context, s state.SavedJob) ([]plugin.
 	return v.slotsOf(ctx, rowOf(run))
 }
 
-// ownSlots returns the slots of a saved job, including those that earlier versions have left, and the IDs of its streaming runs.
+// ownSlots returns the slots of a saved job, including those that earlier versions have left, and the IDs of its
+// streaming runs.
 func (v *Service) ownSlots(ctx context.Context, s state.SavedJob) (slots []plugin.ReplicationSlot, runs []string, _ error) {
 	all, err := v.Jobs.SameJob(ctx, s.Name, "", maxRuns)
 	if err != nil {
@@ -96,15 +98,16 @@ func (v *Service) ownSlots(ctx context.Context, s state.SavedJob) (slots []plugi
 	}
 	current, err := v.slotsOfSaved(ctx, s)
 	for _, slot := range append(found, current...) { // the newest run decides how a slot is used
-		if !slices.ContainsFunc(slots, func(known plugin.ReplicationSlot) bool { return known.Name == slot.Name && known.Server == slot.Server }) {
+		same := func(known plugin.ReplicationSlot) bool { return known.Name == slot.Name && known.Server == slot.Server }
+		if !slices.ContainsFunc(slots, same) {
 			slots = append(slots, slot)
 		}
 	}
 	return slots, runs, err
 }
 
-// otherSlots returns the slots that other jobs may need: saved jobs, running jobs, and stopped jobs that have borrowed theirs. Any
-// other stopped job is recorded as the owner of its slot.
+// otherSlots returns the slots that other jobs may need: saved jobs, running jobs, and stopped jobs that have borrowed
+// theirs. Any other stopped job is recorded as the owner of its slot.
 func (v *Service) otherSlots(ctx context.Context, own state.SavedJob, ownRuns []string) (out []usedSlot, _ error) {
 	saved, err := v.Jobs.SavedJobs(ctx)
 	if err != nil {
@@ -126,7 +129,8 @@ func (v *Service) otherSlots(ctx context.Context, own state.SavedJob, ownRuns []
 	if err != nil {
 		return nil, err
 	}
-	stopped, _, err := v.Jobs.Jobs(ctx, state.Filter{Statuses: []state.Status{state.SavepointDone, state.Failed}}, "", maxRuns)
+	restorable := state.Filter{Statuses: []state.Status{state.SavepointDone, state.Failed}}
+	stopped, _, err := v.Jobs.Jobs(ctx, restorable, "", maxRuns)
 	if err != nil {
 		return nil, err
 	}

@@ -51,12 +51,18 @@ func (v *Service) Act(ctx context.Context, a Action) (Job, error) {
 		return Job{}, cmp.Or(refused, err)
 	}
 	out, err := v.advance(ctx, a.Name)
-	if err == nil && out.Problem != "" && a.Action != Pause && (a.Action != Resume || out.Trigger == Continuous) {
-		err = submit.Conflict("%s", out.Problem)
+	if err != nil {
+		return out, err
 	}
-	return out, err
+	// Pausing, and resuming a schedule, start nothing, so a problem is not their failure.
+	startsNothing := a.Action == Pause || (a.Action == Resume && out.Trigger != Continuous)
+	if out.Problem != "" && !startsNothing {
+		return out, submit.Conflict("%s", out.Problem)
+	}
+	return out, nil
 }
 
+// applyAction records in a saved job what an action asks for.
 func applyAction(s *state.SavedJob, action string, f schedule.Facts) error {
 	switch {
 	case (action == Pause || action == Resume) && triggerOf(*s) == Manual:
@@ -65,7 +71,8 @@ func applyAction(s *state.SavedJob, action string, f schedule.Facts) error {
 		s.Paused = true
 	case action == Resume && !s.Continuous:
 		if s.Paused {
-			s.Paused, s.Done = false, f.Now
+			s.Paused = false
+			s.Done = f.Now // the starts that were missed during the pause are not made up for
 		}
 	case action == Run && f.Running:
 		return submit.Conflict("job %s is already running", s.Name)
@@ -112,11 +119,15 @@ func (v *Service) step(ctx context.Context, name string) error {
 		return err
 	}
 	action, next, err := schedule.Decide(s, f)
-	if err != nil || action == schedule.Wait && next == s {
+	if err != nil {
 		return err
 	}
+	if action == schedule.Wait && next == s {
+		return nil
+	}
 	by := s.RequestedBy
-	if action != schedule.Stop && (s.Request == "" || s.Request == state.RequestCatchUp) {
+	byTrigger := s.Request == "" || s.Request == state.RequestCatchUp
+	if byTrigger && action != schedule.Stop {
 		by = state.Actor{Name: s.Owner, Client: triggerOf(s)}
 	}
 	ctx = state.WithActor(ctx, by)
@@ -126,7 +137,8 @@ func (v *Service) step(ctx context.Context, name string) error {
 	case schedule.Start, schedule.Resume:
 		err = v.start(ctx, next, action == schedule.Resume, by.Name)
 	case schedule.Skip:
-		v.Log.Warn("the start of a scheduled job is skipped because it is still running", "name", name, "planned", next.Done)
+		v.Log.Warn("the start of a scheduled job is skipped because it is still running",
+			"name", name, "planned", next.Done)
 		fallthrough
 	default:
 		err = v.Jobs.AdvanceSavedJob(ctx, next, nil)
@@ -138,6 +150,7 @@ func (v *Service) step(ctx context.Context, name string) error {
 	return err
 }
 
+// start submits the current version of a saved job, or resumes its last run with it, in the write that stores s.
 func (v *Service) start(ctx context.Context, s state.SavedJob, resume bool, user string) error {
 	run, err := v.runOf(ctx, s, 0)
 	if err != nil {
@@ -147,15 +160,17 @@ func (v *Service) start(ctx context.Context, s state.SavedJob, resume bool, user
 	run.Name = fillStart(run.Name, start)
 	run.Text = fillStart(run.Text, start)
 	run.Owner = user
-	if filepath.IsAbs(s.Name) {
+	if filepath.IsAbs(s.Name) { // a job without a name is saved under its path
 		run.File = s.Name
-	} // of a job without a name
+	}
 	if resume {
 		run.RestoredFrom = "latest"
-		if run.Repeats, err = v.checkResume(ctx, s.JobID, run); errors.Is(err, submit.ErrInvalid) {
+		run.Repeats, err = v.checkResume(ctx, s.JobID, run)
+		if errors.Is(err, submit.ErrInvalid) {
 			s.Problem = err.Error()
 			return v.Jobs.AdvanceSavedJob(ctx, s, nil)
-		} else if err != nil {
+		}
+		if err != nil {
 			return err
 		}
 	} else {
@@ -179,7 +194,8 @@ func startOf(s state.SavedJob) time.Time {
 	return s.Started
 }
 
-// checkResume returns a submit.ErrInvalid if a run cannot continue with a file, and otherwise which rows would be written again.
+// checkResume returns a submit.ErrInvalid if a run cannot continue with a file, and otherwise which rows would be
+// written again.
 func (v *Service) checkResume(ctx context.Context, jobID string, run state.Submit) (repeats string, err error) {
 	h, err := submit.ReadHistory(ctx, v.Jobs, jobID)
 	if err != nil {
@@ -203,7 +219,8 @@ func (v *Service) checkResume(ctx context.Context, jobID string, run state.Submi
 		misfits = append(misfits, "job.mode was "+h.Job.Mode)
 	}
 	if len(misfits) > 0 {
-		return "", submit.Invalid("the job cannot resume from its position with this file: %s; undo that, or start the job over", strings.Join(misfits, "; "))
+		return "", submit.Invalid("the job cannot resume from its position with this file: %s; undo that, or start the job over",
+			strings.Join(misfits, "; "))
 	}
 	if !h.Job.Status.Ended() {
 		return "", nil

@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// Calendar returns the starts after a time as systemd.timer(5) expects them in OnCalendar=. The timer elapses at each start, and
-// sometimes in between: Due says which is which.
+// Calendar returns the starts after a time as systemd.timer(5) expects them in OnCalendar=. The timer elapses at each
+// start, and sometimes in between: Due says which is which.
 func (t Times) Calendar(from time.Time) []string {
 	hours := formatField(t.spec.Hour, 0, 23)
 	minutes := formatField(t.spec.Minute, 0, 59)
@@ -30,44 +30,57 @@ func (t Times) Calendar(from time.Time) []string {
 	return append(out, t.clockChanges(from)...)
 }
 
-// clockChanges returns the starts in the nights in which the clock changes. systemd leaves out a time that the clock skips, and starts
-// only once at one that it repeats. The rules for these nights repeat themselves after 28 years.
+// clockChanges returns the starts in the nights in which the clock changes. systemd leaves out a time that the clock
+// skips, and starts only once at one that it repeats. The rules for these nights repeat themselves after 28 years.
 func (t Times) clockChanges(from time.Time) (out []string) {
-	type night struct {
-		weekdays, hours, minutes uint64
-		first, last              int // day of the month
-	}
 	nights := map[time.Month]*night{}
-	for day := from.In(t.zone); day.Before(from.AddDate(28, 0, 0)); day = day.Add(24 * time.Hour) {
-		_, before := day.Zone()
-		_, after := day.Add(24 * time.Hour).Zone()
-		if before == after {
+	until := from.AddDate(28, 0, 0)
+	for day := from.In(t.zone); day.Before(until); day = day.Add(24 * time.Hour) {
+		_, offsetBefore := day.Zone()
+		_, offsetAfter := day.Add(24 * time.Hour).Zone()
+		if offsetBefore == offsetAfter {
 			continue
 		}
 		_, change := day.ZoneBounds()
-		end := change.Add(time.Duration(max(after-before, before-after)) * time.Second)
-		for s := t.Next(change.Add(-time.Second)); !s.IsZero() && s.Before(end); s = t.Next(s) {
-			u := s.UTC()
-			n := nights[u.Month()]
-			if n == nil {
-				n = &night{first: u.Day(), last: u.Day()}
-				nights[u.Month()] = n
+		shift := time.Duration(offsetAfter-offsetBefore) * time.Second
+		end := change.Add(shift.Abs())
+		for start := t.Next(change.Add(-time.Second)); !start.IsZero() && start.Before(end); start = t.Next(start) {
+			utc := start.UTC()
+			if nights[utc.Month()] == nil {
+				nights[utc.Month()] = &night{firstDay: utc.Day(), lastDay: utc.Day()}
 			}
-			n.weekdays = n.weekdays | 1<<u.Weekday()
-			n.hours = n.hours | 1<<u.Hour()
-			n.minutes = n.minutes | 1<<u.Minute()
-			n.first, n.last = min(n.first, u.Day()), max(n.last, u.Day())
+			nights[utc.Month()].add(utc)
 		}
 	}
 	for _, month := range slices.Sorted(maps.Keys(nights)) {
-		n := nights[month]
-		days := fmt.Sprintf("%02d..%02d", n.first, n.last)
-		if n.first == n.last {
-			days = fmt.Sprintf("%02d", n.first)
-		}
-		out = append(out, fmt.Sprintf("%s *-%02d-%s %s:%s:00 UTC", weekdayNames(n.weekdays), month, days, formatField(n.hours, 0, 23), formatField(n.minutes, 0, 59)))
+		out = append(out, nights[month].calendar(month))
 	}
 	return out
+}
+
+// night covers, in UTC, the starts that fall into the change of the clock in one month, over many years.
+type night struct {
+	weekdays, hours, minutes uint64 // sets of bits
+	firstDay, lastDay        int    // of the month
+}
+
+func (n *night) add(start time.Time) {
+	n.weekdays |= 1 << start.Weekday()
+	n.hours |= 1 << start.Hour()
+	n.minutes |= 1 << start.Minute()
+	n.firstDay = min(n.firstDay, start.Day())
+	n.lastDay = max(n.lastDay, start.Day())
+}
+
+// calendar returns the night as a value of OnCalendar=.
+func (n *night) calendar(month time.Month) string {
+	days := fmt.Sprintf("%02d..%02d", n.firstDay, n.lastDay)
+	if n.firstDay == n.lastDay {
+		days = fmt.Sprintf("%02d", n.firstDay)
+	}
+	hours := formatField(n.hours, 0, 23)
+	minutes := formatField(n.minutes, 0, 59)
+	return fmt.Sprintf("%s *-%02d-%s %s:%s:00 UTC", weekdayNames(n.weekdays), month, days, hours, minutes)
 }
 
 // formatField lists the numbers of a field, "*" for all of them.

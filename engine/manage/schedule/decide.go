@@ -40,7 +40,10 @@ func FactsOf(s state.SavedJob, runs []state.Job, now time.Time) Facts {
 
 // Resumes reports whether a failed run is resumed by the trigger. That is the default only without a cluster.
 func Resumes(s state.SavedJob, local bool) bool {
-	return s.AfterFailure == state.ResumeAfterFailure || s.AfterFailure == "" && local
+	if s.AfterFailure == "" {
+		return local
+	}
+	return s.AfterFailure == state.ResumeAfterFailure
 }
 
 // NoPosition is why a streaming job is not started after its position was lost.
@@ -49,16 +52,17 @@ const NoPosition = "the job has no position to resume from, because its last run
 // resumeDelay is how long a continuous job stays failed before it is resumed.
 const resumeDelay = time.Minute
 
-// Decide returns the next step for a saved job, and the job as it is to be stored with that step. It is pure, and serves timers and
-// clusters alike. Several missed starts happen once.
+// Decide returns the next step for a saved job, and the job as it is to be stored with that step. It is pure, and
+// serves timers and clusters alike. Several missed starts happen once.
 func Decide(s state.SavedJob, f Facts) (Action, state.SavedJob, error) {
-	start, due := f.Now.Truncate(time.Second).UTC(), false
+	start := f.Now.Truncate(time.Second).UTC()
+	due := false
 	if s.Times != "" && !s.Paused {
 		times, err := Parse(s.Times, s.Zone)
 		if err != nil {
 			return Wait, s, err
 		}
-		if planned, is := times.Due(s.Done, f.Now); is {
+		if planned, isDue := times.Due(s.Done, f.Now); isDue {
 			start = planned.UTC()
 			due = true
 			s.Done = planned.UTC()
@@ -69,7 +73,7 @@ func Decide(s state.SavedJob, f Facts) (Action, state.SavedJob, error) {
 		return action, s, nil
 	}
 	action := whileStopped(&s, f, &start, due)
-	if action == Start || action == Resume && s.Started.IsZero() {
+	if action == Start || (action == Resume && s.Started.IsZero()) {
 		s.Started = start
 	}
 	if action != Wait {
@@ -80,13 +84,17 @@ func Decide(s state.SavedJob, f Facts) (Action, state.SavedJob, error) {
 	return action, s, nil
 }
 
+// whileRunning decides for a job that is running, and updates s. due reports that a planned start has come.
 func whileRunning(s *state.SavedJob, last state.Job, due bool) Action {
-	active := last.ID != "" && !last.Status.Ended() && last.Status != state.Failing && last.Desired == state.WantRun
-	switch {
-	case due:
+	if due {
 		s.Skipped++
 		return Skip
-	case !active:
+	}
+	active := last.ID != "" && !last.Status.Ended() && last.Status != state.Failing && last.Desired == state.WantRun
+	if !active { // the run is stopping already, or this saved job has not started it
+		return Wait
+	}
+	switch {
 	case s.Continuous && s.Paused, s.Request == state.RequestApply, s.Request == state.RequestStartOver:
 		return Stop
 	case s.Request == state.RequestRun:
@@ -95,21 +103,22 @@ func whileRunning(s *state.SavedJob, last state.Job, due bool) Action {
 	return Wait
 }
 
+// whileStopped decides for a job that is not running, and updates s. It changes start if the new run stands for an
+// earlier planned start.
 func whileStopped(s *state.SavedJob, f Facts, start *time.Time, due bool) Action {
 	if s.Continuous && s.Paused {
 		return Wait
 	}
-	request, last := s.Request, f.Last
+	request := s.Request
+	last := f.Last
 	s.Request = ""
 	resumable := last.Status == state.Failed || last.Status == state.SavepointDone
 	requested := request == state.RequestRun || request == state.RequestApply
 	streaming := last.Mode == "STREAMING"
-	lost := s.Continuous && s.JobID != "" && last.ID == "" || streaming && last.Status == state.Canceled && (!last.Started.IsZero() || last.RestoredFrom != "")
-	crashesNodes := strings.HasPrefix(last.Error, state.CrashesNodes)
 	switch {
 	case request == state.RequestStartOver:
 		return Start
-	case requested && lost: // a new snapshot would miss the rows that were deleted since
+	case requested && lostPosition(*s, last): // a new snapshot would miss the rows that were deleted since
 		s.Problem = NoPosition
 	case requested && streaming && resumable:
 		return Resume
@@ -123,8 +132,25 @@ func whileStopped(s *state.SavedJob, f Facts, start *time.Time, due bool) Action
 	case request == state.RequestCatchUp && last.Status == state.Finished && !s.Paused:
 		*start = s.Done
 		return Start
-	case s.Continuous && last.Status == state.Failed && Resumes(*s, false) && s.Problem == "" && !crashesNodes && f.Now.Sub(last.Finished) >= resumeDelay:
+	case resumesByItself(*s, f):
 		return Resume
 	}
 	return Wait
+}
+
+// lostPosition reports whether a streaming job has had a position, and has lost it with its last run.
+func lostPosition(s state.SavedJob, last state.Job) bool {
+	expired := s.Continuous && s.JobID != "" && last.ID == ""
+	hadPosition := !last.Started.IsZero() || last.RestoredFrom != ""
+	canceled := last.Mode == "STREAMING" && last.Status == state.Canceled
+	return expired || (canceled && hadPosition)
+}
+
+// resumesByItself reports whether it is time to resume a continuous job that has failed.
+func resumesByItself(s state.SavedJob, f Facts) bool {
+	if !s.Continuous || f.Last.Status != state.Failed || !Resumes(s, false) {
+		return false
+	}
+	needsPerson := s.Problem != "" || strings.HasPrefix(f.Last.Error, state.CrashesNodes)
+	return !needsPerson && f.Now.Sub(f.Last.Finished) >= resumeDelay
 }

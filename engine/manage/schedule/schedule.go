@@ -1,5 +1,10 @@
-// Package schedule says when a scheduled job starts. Times is pure: the next start is a function of a cron expression, a time
-// zone and the last start.
+// Package schedule says when a saved job starts, for clusters and for the timers of a single host alike.
+//
+// Start reading at [Decide] in decide.go, which returns the next step for a saved job. [Times] in schedule.go computes
+// the starts of a cron expression in a time zone, and calendar.go translates them for systemd.
+//
+// Decide must never read the clock or the state. A planned start must never happen twice, not even when the clock is
+// put back, and no start may overlap a run of the same job.
 package schedule
 
 import (
@@ -25,14 +30,15 @@ type Times struct {
 	wall *cron.SpecSchedule // spec for a clock that is never changed
 }
 
-// As in crontab(5): if both days are limited, either is enough.
-var parser = cron.MustNewParser(cron.Minute | cron.Hour | cron.Dom | cron.Month | cron.Dow | cron.Descriptor | cron.DowOrDom | cron.StepWildcard | cron.StrictDays)
+// parser reads expressions as in crontab(5): if both the day of the month and of the week are limited, either is enough.
+var parser = cron.MustNewParser(cron.Minute | cron.Hour | cron.Dom | cron.Month | cron.Dow |
+	cron.Descriptor | cron.DowOrDom | cron.StepWildcard | cron.StrictDays)
 
 // expectedSyntax says what an expression looks like.
 const expectedSyntax = `expected minute, hour, day of the month, month and day of the week, such as "0 2 * * *" for every night at 2:00`
 
-// Parse reads a cron expression of five fields, or a name such as @daily. zone is the name of a time zone, "" for that of this
-// host.
+// Parse reads a cron expression of five fields, or a name such as @daily. zone is the name of a time zone, "" for that
+// of this host.
 func Parse(expression, zone string) (Times, error) {
 	location, err := zoneOf(zone)
 	if err != nil {
@@ -49,8 +55,10 @@ func Parse(expression, zone string) (Times, error) {
 	if !ok { // @every, which counts from the start of a process
 		return Times{}, fmt.Errorf("%q is not supported; %s", expression, expectedSyntax)
 	}
-	inZone, wall := *spec, *spec
-	inZone.Location, wall.Location = location, time.UTC
+	inZone := *spec
+	inZone.Location = location
+	wall := *spec
+	wall.Location = time.UTC
 	t := Times{zone: location, spec: &inZone, wall: &wall}
 	if t.Next(time.Now()).IsZero() {
 		return Times{}, fmt.Errorf("%q: there is no such day", expression)
@@ -58,7 +66,7 @@ func Parse(expression, zone string) (Times, error) {
 	return t, nil
 }
 
-// zones are the time zones that were loaded, which reads a file.
+// zones caches the time zones by name, because loading one reads a file.
 var zones sync.Map
 
 // zoneOf returns a time zone, that of this host for "".
@@ -98,7 +106,8 @@ func (t Times) Last(now time.Time) time.Time {
 	return last
 }
 
-// Due returns the start that is to be carried out now, if there is one after the last: several that were missed happen once.
+// Due returns the start that is to be carried out now, if there is one after the last: several that were missed happen
+// once.
 func (t Times) Due(last, now time.Time) (start time.Time, due bool) {
 	start = t.Last(now)
 	return start, start.After(last)
@@ -112,8 +121,8 @@ func (t Times) Count(after, until time.Time, limit int) (n int) {
 	return n
 }
 
-// isRepeated reports whether the clock shows a time for the second time, after it was put back, and the start has happened at the
-// first. Starts that are at most as far apart as the clock was put back continue at their pace.
+// isRepeated reports whether the clock shows a time for the second time, after it was put back, and the start has
+// happened at the first. Starts that are at most as far apart as the clock was put back continue at their pace.
 func (t Times) isRepeated(start time.Time) bool {
 	back := putBack(start)
 	if back == 0 {

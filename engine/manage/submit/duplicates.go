@@ -22,9 +22,11 @@ import (
 // earlierRuns is how many runs are searched for one that wrote the same rows.
 const earlierRuns = 10
 
-// AddsAgain returns a warning if a new job adds its rows to those that an earlier run of the same job wrote to the same place,
-// else "". parse reads the text of a recorded job. The error matters only to the warning.
-func AddsAgain(ctx context.Context, jobs *state.Jobs, jobID string, p *plan.Plan, parse func(state.Job) (*job.File, error)) (string, error) {
+// AddsAgain returns a warning if a new job adds its rows to those that an earlier run of the same job wrote to the same
+// place, else "". parse reads the text of a recorded job. The error matters only to the warning.
+func AddsAgain(
+	ctx context.Context, jobs *state.Jobs, jobID string, p *plan.Plan, parse func(state.Job) (*job.File, error),
+) (string, error) {
 	if !master.AddsAgain(p) {
 		return "", nil
 	}
@@ -46,17 +48,18 @@ func AddsAgain(ctx context.Context, jobs *state.Jobs, jobID string, p *plan.Plan
 		if rows == 0 {
 			continue
 		}
-		r, e := jobs.Job(ctx, r.ID) // with its text
-		var before *job.File
-		if e == nil {
-			before, e = parse(r)
+		earlier, readErr := jobs.Job(ctx, r.ID) // with its text
+		if readErr != nil {
+			err = errors.Join(err, readErr)
+			continue
 		}
-		if e != nil {
-			err = errors.Join(err, e)
+		before, parseErr := parse(earlier)
+		if parseErr != nil {
+			err = errors.Join(err, parseErr)
 			continue
 		}
 		if samePlugins(before.Source, file.Source) && samePlugins(before.Sink, file.Sink) {
-			return addsAgainWarning(file, rows, r.Finished), nil
+			return addsAgainWarning(file, rows, earlier.Finished), nil
 		}
 	}
 	return "", err
@@ -72,11 +75,9 @@ func rowsWritten(r state.Job) int64 {
 }
 
 // samePlugins compares plugins with their options, except for secrets.
-func samePlugins(a, b []*conf.Node) bool {
-	return slices.EqualFunc(a, b, func(a, b *conf.Node) bool {
-		return bytes.Equal(conf.JSON(Redact(a)), conf.JSON(Redact(b)))
-	})
-}
+func samePlugins(a, b []*conf.Node) bool { return slices.EqualFunc(a, b, samePlugin) }
+
+func samePlugin(a, b *conf.Node) bool { return bytes.Equal(conf.JSON(Redact(a)), conf.JSON(Redact(b))) }
 
 func addsAgainWarning(file *job.File, rows int64, at time.Time) string {
 	noun := "rows"

@@ -24,7 +24,7 @@ func (j *Job) Identity() Identity {
 // GivenName returns the name of the job before Name masks it. Earlier releases stored it like this.
 func (j *Job) GivenName() string { return givenName(j.Name, j.Env.JobName) }
 
-// String is for messages.
+// String returns the name or the path, for messages.
 func (i Identity) String() string { return i.Name + i.File }
 
 // OpenVariables splits the variables of a run into those that may be shown and stored, and the names of those that
@@ -36,13 +36,11 @@ func OpenVariables(file *job.File, given map[string]string) (open map[string]str
 		collectMasked(file.Root, Redact(file.Root), &secrets)
 	}
 	for name, value := range given {
-		open[name] = value
-		if value == "" {
-			continue
-		}
-		if slices.ContainsFunc(secrets, func(s string) bool { return strings.Contains(s, value) }) || HasPassword(file, value) {
-			delete(open, name)
+		inSecret := slices.ContainsFunc(secrets, func(s string) bool { return strings.Contains(s, value) })
+		if value != "" && (inSecret || HasPassword(file, value)) {
 			closed = append(closed, name)
+		} else {
+			open[name] = value
 		}
 	}
 	return open, closed
@@ -51,20 +49,29 @@ func OpenVariables(file *job.File, given map[string]string) (open map[string]str
 // HasPassword reports whether the value of a variable contains a password, or supplies the one inside a URL or another text
 // of the job file.
 func HasPassword(file *job.File, value string) bool {
-	var all []string
-	if file.Root != nil {
-		collectTexts(file.Root, &all)
+	if secret.Contains(value) {
+		return true
 	}
-	return secret.Contains(value) || slices.ContainsFunc(all, func(text string) bool {
-		return strings.Contains(text, value) && slices.ContainsFunc(secret.Find(text), func(s secret.Span) bool {
-			return strings.Contains(value, text[s.Start:s.End])
-		})
-	})
+	var texts []string
+	if file.Root != nil {
+		collectTexts(file.Root, &texts)
+	}
+	for _, text := range texts {
+		if !strings.Contains(text, value) {
+			continue
+		}
+		for _, password := range secret.Find(text) {
+			if strings.Contains(value, text[password.Start:password.End]) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // collectMasked collects the values that are masked in shown. A user name is no secret by itself.
 func collectMasked(v, shown *conf.Node, out *[]string) {
-	if shown.Scalar() && shown.Text == job.Masked {
+	if isMasked(shown) {
 		collectTexts(v, out)
 		return
 	}
@@ -78,6 +85,7 @@ func collectMasked(v, shown *conf.Node, out *[]string) {
 	}
 }
 
+// collectTexts collects all scalar values below v.
 func collectTexts(v *conf.Node, out *[]string) {
 	if v.Scalar() {
 		*out = append(*out, v.Text)

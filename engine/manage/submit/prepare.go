@@ -45,7 +45,8 @@ func FromFile(r Request, file *job.File) (*Job, error) {
 
 // FromStored returns the request to restore a job with its stored text.
 func FromStored(r Request, row state.Job) (*Job, error) {
-	file, err := ParseStored(row, func(root *conf.Node) (*conf.Node, error) { return root, nil }) // it is stored again as it is
+	keepSealed := func(root *conf.Node) (*conf.Node, error) { return root, nil } // the text is stored again as it is
+	file, err := ParseStored(row, keepSealed)
 	if err != nil {
 		return nil, err
 	}
@@ -68,12 +69,22 @@ func (j *Job) Row(owner string, seal func(*conf.Node) (*conf.Node, error)) (stat
 	if err != nil {
 		return state.Submit{}, fmt.Errorf("seal the job's secrets: %w", err)
 	}
-	s := state.Submit{ID: j.ID, Name: Name(j.Name, j.Env.JobName), Mode: "BATCH", Owner: owner, Text: string(conf.JSON(root)), TextFormat: "json", Source: j.source(), File: j.Identity().File}
+	s := state.Submit{
+		ID:         j.ID,
+		Name:       Name(j.Name, j.Env.JobName),
+		Mode:       "BATCH",
+		Owner:      owner,
+		Text:       string(conf.JSON(root)),
+		TextFormat: "json",
+		Source:     j.source(),
+		File:       j.Identity().File,
+	}
 	if j.Env.Streaming {
 		s.Mode = "STREAMING"
 	}
 	if j.Restore {
-		s.RestoredFrom, s.From = "latest", j.From
+		s.RestoredFrom = "latest"
+		s.From = j.From
 	}
 	return s, nil
 }

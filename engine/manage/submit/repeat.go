@@ -19,33 +19,61 @@ type priorProgress struct {
 	newRun    bool // the job gets a new run, for which ledgers start afresh
 }
 
-// writtenSince looks at what the earlier runs did after checkpoint k, which is nil if the job starts from the beginning.
-// Where the state does not tell, rows count as written.
-func writtenSince(h History, k *state.Checkpoint, discarded bool) priorProgress {
-	discarded = discarded || h.Stops
-	out := priorProgress{rows: discarded, committed: discarded, newRun: discarded}
-	var at time.Time
-	if k != nil {
-		at = k.Triggered
+// writtenSince finds out what the earlier runs did after checkpoint start, which is nil if the job starts from the
+// beginning. Where the state does not tell, rows count as written.
+func writtenSince(h History, start *state.Checkpoint, discarded bool) priorProgress {
+	if discarded || h.Stops {
+		return priorProgress{rows: true, committed: true, newRun: true}
 	}
-	// All pipelines have stopped at their last checkpoint, as those of a suspended job do.
-	finished := len(h.Pipelines) > 0 && !slices.ContainsFunc(h.Pipelines, func(p state.Pipeline) bool { return p.Status != state.PipelineFinished })
-	for _, r := range h.Runs {
-		if r.Started.IsZero() || r.Finished.Before(at) {
+	var out priorProgress
+	var at time.Time
+	if start != nil {
+		at = start.Triggered
+	}
+	for _, run := range h.Runs {
+		if run.Started.IsZero() || run.Finished.Before(at) {
 			continue
 		}
-		stoppedThere := k != nil && !r.Started.After(at) && (k.Kind == state.Savepoint && r.Status == state.SavepointDone || r.Status == state.Failed && finished)
-		out.rows = out.rows || !stoppedThere
+		if !h.stoppedAt(start, run) {
+			out.rows = true
+		}
 		// Canceling a job deletes its checkpoints, and restoring it from an older one deletes the newer ones.
-		wentBack := strings.HasPrefix(r.RestoredFrom, "checkpoint ") && r.Started.After(at)
-		out.committed = out.committed || r.Status == state.Canceled || wentBack
+		wentBack := strings.HasPrefix(run.RestoredFrom, "checkpoint ") && run.Started.After(at)
+		if run.Status == state.Canceled || wentBack {
+			out.committed = true
+		}
 	}
-	if !discarded && len(h.Pipelines) > 0 && !slices.ContainsFunc(h.Pipelines, func(p state.Pipeline) bool {
-		return k == nil && p.LastCheckpoint > 0 || k != nil && p.LastCheckpoint > k.ID
-	}) {
-		out.committed = false // none was begun
+	if !h.mayHaveCheckpointAfter(start) {
+		out.committed = false
 	}
 	return out
+}
+
+// stoppedAt reports whether a run ended exactly at a checkpoint, and so wrote nothing after it.
+func (h History) stoppedAt(c *state.Checkpoint, run state.Run) bool {
+	if c == nil || run.Started.After(c.Triggered) {
+		return false
+	}
+	switch run.Status {
+	case state.SavepointDone:
+		return c.Kind == state.Savepoint
+	case state.Failed: // a suspended job is FAILED, but all its pipelines have finished at their last checkpoint
+		unfinished := func(p state.Pipeline) bool { return p.Status != state.PipelineFinished }
+		return len(h.Pipelines) > 0 && !slices.ContainsFunc(h.Pipelines, unfinished)
+	}
+	return false
+}
+
+// mayHaveCheckpointAfter reports whether a pipeline may have begun a checkpoint after c, or any checkpoint if c is nil.
+func (h History) mayHaveCheckpointAfter(c *state.Checkpoint) bool {
+	if len(h.Pipelines) == 0 {
+		return true
+	}
+	var id int64
+	if c != nil {
+		id = c.ID
+	}
+	return slices.ContainsFunc(h.Pipelines, func(p state.Pipeline) bool { return p.LastCheckpoint > id })
 }
 
 // repeats reports whether a sink gets rows a second time.
@@ -62,39 +90,51 @@ func (w priorProgress) repeats(g plugin.Guarantee) bool {
 // Target is a sink with its table or path, if it has one.
 type Target struct{ Plugin, Name string }
 
-// String returns both.
+// String returns the plugin and the name.
 func (t Target) String() string { return strings.TrimSpace(t.Plugin + " " + t.Name) }
 
-// addRewrittenSinks adds the sinks of a file that get rows a second time. Some of it only the last run can tell: with options such as
-// primary_keys = ["${primary_key}"], the tables of the source decide whether rows are overwritten by their key, and a target
-// may not have let the job keep a ledger.
-func (r *Restore) addRewrittenSinks(file *job.File, w priorProgress, last *master.PlanSummary) {
+// addRewrittenSinks adds the sinks of a file that get rows a second time. Some of that only the last run can tell: with
+// options such as primary_keys = ["${primary_key}"], the tables of the source decide whether rows are overwritten by
+// their key, and a target may not have let the job keep a ledger.
+func (r *Restore) addRewrittenSinks(file *job.File, progress priorProgress, last *master.PlanSummary) {
 	for _, block := range file.Sink {
-		f, ok := plugin.FindSink(pluginName(block))
+		factory, ok := plugin.FindSink(pluginName(block))
 		if !ok {
 			continue
 		}
-		g := plugin.AtLeastOnce
-		if f.Guarantee != nil {
-			o, _ := f.Spec.Parse(block) // it was checked before
-			g = f.Guarantee(o)
-			if g == plugin.Ledger && !o.Given(exactlyOnce) && !slices.Contains(last.Ledgers, f.Spec.Name) {
-				o, _ = f.Spec.Parse(withOptionOff(block, exactlyOnce))
-				g = f.Guarantee(o)
+		name := factory.Spec.Name
+		guarantee := plugin.AtLeastOnce
+		if factory.Guarantee != nil {
+			opts, _ := factory.Spec.Parse(block) // it was checked before
+			guarantee = factory.Guarantee(opts)
+			if guarantee == plugin.Ledger && !opts.Given(exactlyOnce) && !slices.Contains(last.Ledgers, name) {
+				// The last run has fallen back to writing without a ledger.
+				opts, _ = factory.Spec.Parse(withOptionOff(block, exactlyOnce))
+				guarantee = factory.Guarantee(opts)
 			}
 		}
-		overwrote := slices.Contains(last.Overwrites, f.Spec.Name)
-		if g == plugin.TwoPhaseCommit && overwrote && last.Delivery == "at-least-once" { // some sinks stage only tables without a key
-			g = plugin.Idempotent
+		overwrote := slices.Contains(last.Overwrites, name)
+		if guarantee == plugin.TwoPhaseCommit && overwrote && last.Delivery == "at-least-once" {
+			guarantee = plugin.Idempotent // some sinks stage only tables without a key
 		}
-		to := &r.Repeats
-		if g == plugin.Idempotent || g != plugin.TwoPhaseCommit && overwrote {
-			to = &r.Overwrites
+		if !progress.repeats(guarantee) {
+			continue
 		}
-		if t := targetOf(f.Spec.Name, block); w.repeats(g) && !slices.Contains(*to, t) {
-			*to = append(*to, t)
+		target := targetOf(name, block)
+		if guarantee == plugin.Idempotent || (overwrote && guarantee != plugin.TwoPhaseCommit) {
+			r.Overwrites = appendNew(r.Overwrites, target)
+		} else {
+			r.Repeats = appendNew(r.Repeats, target)
 		}
 	}
+}
+
+// appendNew appends a target unless the list has it.
+func appendNew(targets []Target, t Target) []Target {
+	if slices.Contains(targets, t) {
+		return targets
+	}
+	return append(targets, t)
 }
 
 // exactlyOnce is the option with which a sink keeps a ledger in its target. By default, it does so if it may.
@@ -103,7 +143,8 @@ const exactlyOnce = "is_exactly_once"
 // withOptionOff returns a block in which an option is off.
 func withOptionOff(block *conf.Node, key string) *conf.Node {
 	out := *block
-	out.Fields = append(slices.Clone(block.Fields), &conf.Field{Key: key, Value: &conf.Node{Kind: conf.Bool, Text: "false"}})
+	off := &conf.Field{Key: key, Value: &conf.Node{Kind: conf.Bool, Text: "false"}}
+	out.Fields = append(slices.Clone(block.Fields), off)
 	return &out
 }
 
@@ -123,7 +164,9 @@ func targetOf(name string, block *conf.Node) Target {
 		}
 		return ""
 	}
-	switch table, database := text("table"), text("database"); {
+	table := text("table")
+	database := text("database")
+	switch {
 	case table != "" && database != "":
 		return Target{name, database + "." + table}
 	case table != "":

@@ -1,10 +1,17 @@
-// Package submit turns the text of a job into a record in the state. A Request is parsed and checked once, its
-// secrets are sealed once, and a single rule decides whether a job can be restored. The command line, the REST API
-// and the nodes all use it.
+// Package submit turns the text of a job into a record in the state. The command line, the REST API and the nodes all
+// use it.
+//
+// Start reading at [Parse] and [Job.Row] in prepare.go, which check a [Request] and seal its secrets. [CanRestore] in
+// restore.go is the one rule for whether a job can be restored, and repeat.go says which rows that writes again.
+// source.go masks the secrets in the author's file, and unmask.go puts them back into an edited one.
+//
+// A secret must never appear in the text that is kept for display, or go to another system than the one that it was
+// entered for. Text from the network must never read this machine's files or environment.
 package submit
 
 import (
 	"errors"
+	"fmt"
 	"regexp"
 
 	"seikan/db/state"
@@ -46,7 +53,7 @@ type Request struct {
 // DefaultName is the name that SeaTunnel gives to a job without a name.
 const DefaultName = state.DefaultName
 
-// Unnamed reports whether a name is none of the job's own.
+// Unnamed reports whether a name is empty or the default name.
 func Unnamed(name string) bool { return name == "" || name == DefaultName }
 
 // Name returns the job's name. The flag -n takes precedence over env.job.name unless it is empty or one of the
@@ -75,3 +82,17 @@ func CheckName(name string) error {
 	}
 	return nil
 }
+
+// refusal is an error that wraps its kind without repeating its text.
+type refusal struct {
+	kind error
+	text string
+}
+
+func refuse(kind error, format string, args ...any) error {
+	return refusal{kind, fmt.Sprintf(format, args...)}
+}
+
+func (r refusal) Error() string { return r.text }
+
+func (r refusal) Unwrap() error { return r.kind }

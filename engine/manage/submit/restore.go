@@ -1,11 +1,9 @@
 package submit
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -84,15 +82,15 @@ func (r Restore) Warning() string {
 	case r.From == "":
 		return "from the beginning, because it has no checkpoint: rows that it has written are written again to " + sinks
 	}
-	return fmt.Sprintf("from %s of %s: rows written after that are written again to %s", r.From, r.At.UTC().Format("2006-01-02 15:04:05 MST"), sinks)
+	return fmt.Sprintf("from %s of %s: rows written after that are written again to %s",
+		r.From, r.At.UTC().Format("2006-01-02 15:04:05 MST"), sinks)
 }
 
 // Outlook says, line by line, where the job starts and what is lost or written a second time.
 func (r Restore) Outlook(id string) (lines []string) {
-	switch w := r.Warning(); {
-	case w != "":
-		lines = append(lines, fmt.Sprintf("warning: job %s is restored %s", id, w))
-	case r.From == "":
+	if warning := r.Warning(); warning != "" {
+		lines = append(lines, fmt.Sprintf("warning: job %s is restored %s", id, warning))
+	} else if r.From == "" {
 		lines = append(lines, fmt.Sprintf("job %s has no checkpoint: it starts from the beginning", id))
 	}
 	if len(r.Discarded) > 0 {
@@ -101,7 +99,7 @@ func (r Restore) Outlook(id string) (lines []string) {
 	return lines
 }
 
-// checkpointNames lists checkpoints, the first of many.
+// checkpointNames lists the first ten checkpoints, and counts the others.
 func checkpointNames(all []state.Checkpoint) string {
 	const most = 10
 	var names []string
@@ -130,9 +128,11 @@ func CanRestore(h History, from int64, file *job.File) (r Restore, err error) {
 	id := h.Job.ID
 	switch {
 	case h.Job.Status == state.Finished: // it would write nothing, but look as if it had run
-		return r, refuse(state.ErrConflict, "job %s cannot be restored: it is FINISHED, so nothing is left to do. Submit it as a new job", id)
+		return r, refuse(state.ErrConflict, "job %s cannot be restored: it is FINISHED, so nothing is left to do. Submit it as a new job",
+			id)
 	case !h.Job.Status.Ended():
-		return r, refuse(state.ErrConflict, "job %s cannot be restored: it is %s. Stop it first; a savepoint keeps its position", id, h.Job.Status)
+		return r, refuse(state.ErrConflict, "job %s cannot be restored: it is %s. Stop it first; a savepoint keeps its position",
+			id, h.Job.Status)
 	}
 	if file != nil {
 		if err := CheckVariables(file, h.Job.Text); err != nil {
@@ -144,19 +144,18 @@ func CanRestore(h History, from int64, file *job.File) (r Restore, err error) {
 			return r, fmt.Errorf("job %s cannot be restored: %w", id, err)
 		}
 	}
-	var start *state.Checkpoint
-	if i := slices.IndexFunc(h.Checkpoints, func(c state.Checkpoint) bool {
-		return c.Status == state.CheckpointCompleted && (from == 0 || c.ID == from)
-	}); i >= 0 {
-		start = &h.Checkpoints[i]
+	start := h.startingPoint(from)
+	if start != nil {
 		r.From = fmt.Sprintf("%s %d", start.Kind, start.ID)
 		r.At = start.Triggered
 	}
 	before, err := ParseStored(h.Job, nil)
-	if err != nil && (file == nil || start != nil) {
+	needsStoredFile := file == nil || start != nil
+	if err != nil && needsStoredFile {
 		return r, err
 	}
-	r.addRewrittenSinks(cmp.Or(file, before), writtenSince(h, start, len(r.Discarded) > 0), lastPlan(h))
+	progress := writtenSince(h, start, len(r.Discarded) > 0)
+	r.addRewrittenSinks(cmp.Or(file, before), progress, lastPlan(h))
 	if file == nil || start == nil { // without saved state, any file is compatible
 		return r, nil
 	}
@@ -169,54 +168,58 @@ func CanRestore(h History, from int64, file *job.File) (r Restore, err error) {
 	return r, nil
 }
 
-// CheckVariables returns an error if a file to restore has a variable without a value that the stored text of the job
-// does not have. stored is empty for a job that has not run before.
-func CheckVariables(file *job.File, stored string) error {
-	for _, name := range file.Unset {
-		if !strings.Contains(stored, "${"+name) {
-			return refuse(ErrInvalid, "variable %q has no value: pass -i %s=…, or write a default in the job file: ${%s:…}", name, name, name)
+// startingPoint returns the completed checkpoint with a number, or the newest one for 0. It is nil if there is none.
+func (h History) startingPoint(number int64) *state.Checkpoint {
+	for i, c := range h.Checkpoints {
+		if c.Status == state.CheckpointCompleted && (number == 0 || c.ID == number) {
+			return &h.Checkpoints[i]
 		}
 	}
 	return nil
 }
 
-// refusal is an error that wraps its kind without repeating its text.
-type refusal struct {
-	kind error
-	text string
+// CheckVariables returns an error if a file to restore has a variable without a value that the stored text of the job
+// does not have. stored is empty for a job that has not run before.
+func CheckVariables(file *job.File, stored string) error {
+	for _, name := range file.Unset {
+		if !strings.Contains(stored, "${"+name) {
+			return refuse(ErrInvalid, "variable %q has no value: pass -i %s=…, or write a default in the job file: ${%s:…}",
+				name, name, name)
+		}
+	}
+	return nil
 }
-
-func refuse(kind error, format string, args ...any) error {
-	return refusal{kind, fmt.Sprintf(format, args...)}
-}
-
-func (r refusal) Error() string { return r.text }
-func (r refusal) Unwrap() error { return r.kind }
 
 // compareFiles returns which parts of the saved state have no place in a changed job file. Pipelines are identified by the
 // position of their source, writers and commits by the position of their sink.
 func compareFiles(before, after *job.File) (misfits, notes []string) {
-	for _, k := range []struct {
-		kind, state string
-		old, new    []*conf.Node
-	}{{"source", "its saved position", before.Source, after.Source}, {"sink", "its saved writer state and commits", before.Sink, after.Sink}} {
-		for i, old := range k.old {
-			was := pluginName(old)
-			if i >= len(k.new) {
-				misfits = append(misfits, fmt.Sprintf("%s %d, %s, was removed: %s would be lost", k.kind, i+1, was, k.state))
-				continue
-			}
-			if is := pluginName(k.new[i]); !strings.EqualFold(was, is) {
-				misfits = append(misfits, fmt.Sprintf("%s %d was %s and is %s, which cannot read %s", k.kind, i+1, was, is, k.state))
-				continue
-			}
-			if k.kind == "source" && !bytes.Equal(conf.JSON(Redact(old)), conf.JSON(Redact(k.new[i]))) {
-				notes = append(notes, fmt.Sprintf("the options of source %d, %s, changed: splits planned before the change keep the old options", i+1, was))
-			}
+	misfits, notes = compareBlocks("source", "its saved position", before.Source, after.Source)
+	sinkMisfits, sinkNotes := compareBlocks("sink", "its saved writer state and commits", before.Sink, after.Sink)
+	return append(misfits, sinkMisfits...), append(notes, sinkNotes...)
+}
+
+// compareBlocks is compareFiles for the sources or the sinks. saved says in messages what state such a block has.
+func compareBlocks(kind, saved string, before, after []*conf.Node) (misfits, notes []string) {
+	for i, old := range before {
+		number := i + 1
+		was := pluginName(old)
+		if i >= len(after) {
+			misfits = append(misfits, fmt.Sprintf("%s %d, %s, was removed: %s would be lost", kind, number, was, saved))
+			continue
 		}
-		if more := len(k.new) - len(k.old); more > 0 {
-			notes = append(notes, fmt.Sprintf("%d new %s start from the beginning", more, plural(k.kind, more)))
+		if is := pluginName(after[i]); !strings.EqualFold(was, is) {
+			misfit := fmt.Sprintf("%s %d was %s and is %s, which cannot read %s", kind, number, was, is, saved)
+			misfits = append(misfits, misfit)
+			continue
 		}
+		if kind == "source" && !samePlugin(old, after[i]) {
+			notes = append(notes, fmt.Sprintf(
+				"the options of source %d, %s, changed: splits planned before the change keep the old options",
+				number, was))
+		}
+	}
+	if added := len(after) - len(before); added > 0 {
+		notes = append(notes, fmt.Sprintf("%d new %s start from the beginning", added, plural(kind, added)))
 	}
 	return misfits, notes
 }

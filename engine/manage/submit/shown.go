@@ -10,8 +10,8 @@ import (
 // Shown returns the configuration of a job as people see it: formatted as HOCON, with secrets masked.
 func Shown(file *job.File) string { return string(conf.Format(Redact(file.Root))) }
 
-// PlaceAsShown gives every value of a stored job the position that it has in the text of Shown, so that errors name a line that
-// people can look up. Jobs are stored on a single line.
+// PlaceAsShown gives every value of a stored job the position that it has in the text of Shown, so that errors name a
+// line that people can look up. Jobs are stored on a single line.
 func PlaceAsShown(file *job.File) error {
 	shown, err := job.Parse("job.conf", []byte(Shown(file)), job.Options{Raw: true})
 	if err != nil {

@@ -25,101 +25,129 @@ func (j *Job) source() state.Source {
 	return s
 }
 
-// secretKeyPattern are options that look like secrets, whatever plugin they belong to, also in comments.
-const secretKeyPattern = `[\w.-]*(?:password|passwd|pwd|secret|token|access[._-]?key|api[._-]?key|private[._-]?key|credential|authorization)[\w.-]*|auth|username`
+// secretKeyPattern matches the names of options that look like secrets, whatever plugin they belong to.
+const secretKeyPattern = `[\w.-]*` +
+	`(?:password|passwd|pwd|secret|token|access[._-]?key|api[._-]?key|private[._-]?key|credential|authorization)` +
+	`[\w.-]*|auth|username`
 
 // HideSecrets masks the secrets of a part of a configuration in a text about it, such as an error.
 func HideSecrets(text string, about *conf.Node) string { return maskText(text, about) }
 
-// maskText hides the secrets of a configuration in the text that it was read from. If one is still there, the text is of no
-// use and maskText returns "".
+// maskText hides the secrets of a configuration in the text that it was read from. It returns "" if a secret would
+// remain in the text.
 func maskText(text string, root *conf.Node) string {
-	keys, secrets := map[string]bool{}, []string{}
-	partly := map[string]string{}
-	findSecrets(root, Redact(root), keys, &secrets, partly)
-	// Values with a password inside must come out exactly as Redact shows them, or Unmask would take them for edited. They
-	// are set aside, so that the replacements below cannot change them.
-	var aside []string
-	for _, value := range slices.SortedFunc(maps.Keys(partly), func(a, b string) int { return cmp.Compare(len(b), len(a)) }) {
-		mark := "\x00" + strconv.Itoa(len(aside)) + "\x00"
-		text = strings.ReplaceAll(text, strconv.Quote(value), `"`+mark+`"`)
-		aside = append(aside, `"`+mark+`"`, strconv.Quote(partly[value]))
+	found := foundSecrets{keys: map[string]bool{}, partlyMasked: map[string]string{}}
+	found.collect(root, Redact(root))
+
+	// Values with a password inside must come out exactly as Redact shows them, or Unmask would take them for edited.
+	// Placeholders stand for them meanwhile, so that the replacements below cannot change them.
+	var placeholders []string // each followed by its replacement
+	for _, value := range slices.SortedFunc(maps.Keys(found.partlyMasked), longestFirst) {
+		placeholder := `"` + "\x00" + strconv.Itoa(len(placeholders)) + "\x00" + `"`
+		text = strings.ReplaceAll(text, strconv.Quote(value), placeholder)
+		placeholders = append(placeholders, placeholder, strconv.Quote(found.partlyMasked[value]))
 	}
-	slices.SortFunc(secrets, func(a, b string) int { return cmp.Compare(len(b), len(a)) }) // one may be part of another
-	for _, s := range secrets {
-		quoted, err := json.Marshal(s)
-		if err == nil {
-			text = strings.ReplaceAll(text, string(quoted[1:len(quoted)-1]), job.Masked)
+	slices.SortFunc(found.values, longestFirst)
+	for _, value := range found.values {
+		if quoted, err := json.Marshal(value); err == nil {
+			escaped := string(quoted[1 : len(quoted)-1])
+			text = strings.ReplaceAll(text, escaped, job.Masked)
 		}
-		text = strings.ReplaceAll(text, s, job.Masked)
+		text = strings.ReplaceAll(text, value, job.Masked)
 	}
-	names := secretKeyPattern
-	for k := range keys {
-		names += "|" + regexp.QuoteMeta(k)
-	}
-	option, err := regexp.Compile(`(?i)((?:^|[\s{,;"'])(?:` + names + `)["']?[ \t]*[:=][ \t]*)("""(?s:.*?)"""|"(?:[^"\\\n]|\\.)*"|'[^'\n]*'|[^\s,;{}\[\]"'#]+)|"(?:[^"\\\n]|\\.)*"`)
+	text, err := maskOptions(text, found.keys)
 	if err != nil {
 		return ""
 	}
-	text = option.ReplaceAllStringFunc(text, func(found string) string {
-		m := option.FindStringSubmatch(found)
-		switch value := m[2]; {
-		case value == "":
-			return found // a quoted text, which has no options: secret.Mask masks it without breaking its quotes
-		case strings.HasPrefix(value, "${"), strings.HasPrefix(value, `"${`):
-			return found // a variable; its value is not here
-		case strings.HasPrefix(value, "'"):
-			return m[1] + "'" + job.Masked + "'"
-		default:
-			return m[1] + `"` + job.Masked + `"`
-		}
-	})
-	text = secret.Mask(strings.NewReplacer(aside...).Replace(text))
-	for _, s := range secrets {
-		if strings.Contains(text, s) {
+	text = strings.NewReplacer(placeholders...).Replace(text)
+	text = secret.Mask(text)
+	for _, value := range found.values {
+		if strings.Contains(text, value) {
 			return ""
 		}
 	}
 	return text
 }
 
-// minSecretLength is the length from which on a secret is searched for in the whole text. Shorter ones appear in ordinary words; they
-// are masked after the names of their options.
+// longestFirst is the order in which to replace texts of which one may be part of another.
+func longestFirst(a, b string) int { return cmp.Compare(len(b), len(a)) }
+
+// maskOptions masks the values of the options that have one of the keys or match secretKeyPattern, also in comments.
+func maskOptions(text string, keys map[string]bool) (string, error) {
+	names := secretKeyPattern
+	for key := range keys {
+		names += "|" + regexp.QuoteMeta(key)
+	}
+	const (
+		quotedText = `"(?:[^"\\\n]|\\.)*"`
+		anyValue   = `"""(?s:.*?)"""|` + quotedText + `|'[^'\n]*'|[^\s,;{}\[\]"'#]+`
+	)
+	assignment := `(?:^|[\s{,;"'])(?:` + names + `)["']?[ \t]*[:=][ \t]*`
+	option, err := regexp.Compile(`(?i)(` + assignment + `)(` + anyValue + `)|` + quotedText)
+	if err != nil {
+		return "", err
+	}
+	return option.ReplaceAllStringFunc(text, func(found string) string {
+		match := option.FindStringSubmatch(found)
+		prefix, value := match[1], match[2]
+		switch {
+		case value == "":
+			return found // a quoted text, which has no options: secret.Mask masks it without breaking its quotes
+		case strings.HasPrefix(value, "${"), strings.HasPrefix(value, `"${`):
+			return found // a variable; its value is not here
+		case strings.HasPrefix(value, "'"):
+			return prefix + "'" + job.Masked + "'"
+		default:
+			return prefix + `"` + job.Masked + `"`
+		}
+	}), nil
+}
+
+// minSecretLength is the length from which on a secret is searched for in the whole text. Shorter ones appear in
+// ordinary words; they are masked after the names of their options.
 const minSecretLength = 5
 
-// findSecrets collects the names of options that are masked, and their values. partly gets the masked form of each value
-// that has a password inside.
-func findSecrets(v, shown *conf.Node, keys map[string]bool, secrets *[]string, partly map[string]string) {
-	if v.Scalar() && v.Text != shown.Text {
-		partly[v.Text] = shown.Text
+// foundSecrets are the secrets of a configuration.
+type foundSecrets struct {
+	keys         map[string]bool   // the names of the masked options
+	values       []string          // their values, as far as they are searched for in the whole text
+	partlyMasked map[string]string // the masked form of each value that has a password inside
+}
+
+// collect adds the secrets below v, which it finds by comparing v with its redacted form.
+func (s *foundSecrets) collect(v, redacted *conf.Node) {
+	if v.Scalar() && v.Text != redacted.Text {
+		s.partlyMasked[v.Text] = redacted.Text
 	}
 	for i, f := range v.Fields {
-		other := shown.Fields[i].Value
 		if f.Key == "schema" || f.Key == "fields" || f.Key == "columns" { // names and types of columns
 			continue
 		}
-		if other.Scalar() && other.Text == job.Masked && (!f.Value.Scalar() || f.Value.Text != job.Masked) {
-			keys[f.Key] = true
-			if !strings.EqualFold(f.Key, "username") { // not a secret by itself, and often an ordinary word
-				values(f.Value, secrets)
-			}
+		shown := redacted.Fields[i].Value
+		if !isMasked(shown) || isMasked(f.Value) {
+			s.collect(f.Value, shown)
 			continue
 		}
-		findSecrets(f.Value, other, keys, secrets, partly)
+		s.keys[f.Key] = true
+		if !strings.EqualFold(f.Key, "username") { // not a secret by itself, and often an ordinary word
+			s.addValues(f.Value)
+		}
 	}
 	for i, item := range v.Items {
-		findSecrets(item, shown.Items[i], keys, secrets, partly)
+		s.collect(item, redacted.Items[i])
 	}
 }
 
-func values(v *conf.Node, out *[]string) {
-	if v.Scalar() && len(v.Text) >= minSecretLength && !strings.HasPrefix(v.Text, "${") {
-		*out = append(*out, v.Text)
-	}
-	for _, f := range v.Fields {
-		values(f.Value, out)
-	}
-	for _, item := range v.Items {
-		values(item, out)
+// addValues adds the texts below v, except short ones and references to variables.
+func (s *foundSecrets) addValues(v *conf.Node) {
+	var texts []string
+	collectTexts(v, &texts)
+	for _, text := range texts {
+		if len(text) >= minSecretLength && !strings.HasPrefix(text, "${") {
+			s.values = append(s.values, text)
+		}
 	}
 }
+
+// isMasked reports whether a value is masked as a whole.
+func isMasked(v *conf.Node) bool { return v.Scalar() && v.Text == job.Masked }

@@ -9,7 +9,8 @@ import (
 	"seikan/engine/plugin"
 )
 
-// Specs returns the options of a source, transform or sink, or of env, or nil. Options.Specs of package job uses it.
+// Specs returns the options of a source, transform or sink, or of env. It is nil for an unknown plugin. It serves as
+// job.Options.Specs.
 func Specs(kind, name string) *option.Spec {
 	if kind == "env" {
 		return plan.EnvSpec

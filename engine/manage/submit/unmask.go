@@ -37,57 +37,64 @@ func dirtySink(env *conf.Node) []*conf.Node {
 	block := f.Value
 	if len(block.Fields) == 1 && block.Fields[0].Value.Kind == conf.Object { // dirty.sink { Name { … } }
 		named := block.Fields[0]
-		block = &conf.Node{Kind: conf.Object, Pos: named.Value.Pos, Fields: append([]*conf.Field{{Key: "plugin_name", KeyPos: named.KeyPos, Value: conf.TextAt(named.KeyPos, named.Key)}}, named.Value.Fields...)}
+		name := &conf.Field{Key: "plugin_name", KeyPos: named.KeyPos, Value: conf.TextAt(named.KeyPos, named.Key)}
+		fields := append([]*conf.Field{name}, named.Value.Fields...)
+		block = &conf.Node{Kind: conf.Object, Pos: named.Value.Pos, Fields: fields}
 	}
 	return []*conf.Node{block}
 }
 
-// counterpart returns the block of the same plugin that was at the same place among the blocks of that plugin, or one that
-// connects to the same system, if blocks were added, removed or moved. nil: there was none.
-func counterpart(spec *option.Spec, now, then []*conf.Node, i int) *conf.Node {
-	name, place := pluginName(now[i]), 0
-	for _, b := range now[:i] {
-		if pluginName(b) == name {
-			place++
+// counterpart returns the block of the earlier file that corresponds to edited[i], or nil. That is the one with the same
+// position among the blocks of its plugin, unless only another one connects to the same system, because blocks were
+// added, removed or moved.
+func counterpart(spec *option.Spec, edited, before []*conf.Node, i int) *conf.Node {
+	block := edited[i]
+	name := pluginName(block)
+	candidates := blocksOf(name, before)
+	var samePosition *conf.Node
+	if position := len(blocksOf(name, edited[:i])); position < len(candidates) {
+		samePosition = candidates[position]
+	}
+	if spec == nil {
+		return samePosition
+	}
+	if samePosition != nil && changedAddress(spec, block, samePosition) == "" {
+		return samePosition
+	}
+	for _, candidate := range candidates {
+		if changedAddress(spec, block, candidate) == "" {
+			return candidate
 		}
 	}
-	var same []*conf.Node
-	for _, b := range then {
-		if pluginName(b) == name {
-			same = append(same, b)
+	return samePosition
+}
+
+// blocksOf returns the blocks of one plugin.
+func blocksOf(plugin string, blocks []*conf.Node) (found []*conf.Node) {
+	for _, block := range blocks {
+		if pluginName(block) == plugin {
+			found = append(found, block)
 		}
 	}
-	var there *conf.Node
-	if place < len(same) {
-		there = same[place]
-	}
-	if spec == nil || there != nil && changedAddress(spec, now[i], there) == "" {
-		return there
-	}
-	for _, b := range same {
-		if changedAddress(spec, now[i], b) == "" {
-			return b
-		}
-	}
-	return there
+	return found
 }
 
 // changedAddress returns the first option that makes a block connect to something else than before, or "".
-func changedAddress(spec *option.Spec, now, then *conf.Node) string {
-	if spec == nil || then == nil {
+func changedAddress(spec *option.Spec, edited, before *conf.Node) string {
+	if spec == nil || before == nil {
 		return ""
 	}
-	return changedAddressIn(spec.Options, now, then)
+	return changedAddressIn(spec.Options, edited, before)
 }
 
-func changedAddressIn(options []option.Option, now, then *conf.Node) string {
+func changedAddressIn(options []option.Option, edited, before *conf.Node) string {
 	for i := range options {
 		o := &options[i]
 		if o.Group != option.Connection || o.Sensitive || o.NoEffect != "" {
 			continue
 		}
-		key, value := optionValue(now, o)
-		_, old := optionValue(then, o)
+		key, value := optionValue(edited, o)
+		_, old := optionValue(before, o)
 		switch {
 		case value == nil && old == nil:
 		case value != nil && old != nil && value.Kind == conf.Object && len(o.Fields) > 0:
@@ -112,21 +119,21 @@ func optionValue(block *conf.Node, o *option.Option) (string, *conf.Node) {
 }
 
 // equalIgnoringMasks reports whether a value is the old one, apart from what is masked.
-func equalIgnoringMasks(now, old *conf.Node) bool {
+func equalIgnoringMasks(edited, old *conf.Node) bool {
 	switch {
-	case now == nil || old == nil:
-		return now == old
-	case now.Scalar():
-		return old.Scalar() && now.Text == old.Text || isMask(now, old)
-	case now.Kind != old.Kind || len(now.Fields) != len(old.Fields) || len(now.Items) != len(old.Items):
+	case edited == nil || old == nil:
+		return edited == old
+	case edited.Scalar():
+		return old.Scalar() && edited.Text == old.Text || isMask(edited, old)
+	case edited.Kind != old.Kind || len(edited.Fields) != len(old.Fields) || len(edited.Items) != len(old.Items):
 		return false
 	}
-	for _, f := range now.Fields {
+	for _, f := range edited.Fields {
 		if other := old.Get(f.Key); other == nil || !equalIgnoringMasks(f.Value, other.Value) {
 			return false
 		}
 	}
-	for i, item := range now.Items {
+	for i, item := range edited.Items {
 		if !equalIgnoringMasks(item, old.Items[i]) {
 			return false
 		}
@@ -143,7 +150,10 @@ func isMask(v, old *conf.Node) bool {
 		return true
 	}
 	shown := secret.Mask(old.Text)
-	return old.Scalar() && shown != old.Text && (v.Text == shown || v.Text == maskedUser.ReplaceAllString(shown, "://"+job.Masked+"@"))
+	if !old.Scalar() || shown == old.Text {
+		return false
+	}
+	return v.Text == shown || v.Text == maskedUser.ReplaceAllString(shown, "://"+job.Masked+"@")
 }
 
 // unmasker replaces what is masked in a block.
@@ -153,11 +163,11 @@ type unmasker struct {
 }
 
 // fields replaces what is masked below v. then is the same part of the file before; nil: it had none.
-func (u *unmasker) fields(v, then *conf.Node) {
+func (u *unmasker) fields(v, before *conf.Node) {
 	for _, f := range v.Fields {
 		var old *conf.Node
-		if then != nil {
-			if o := then.Lookup(f.Key); o != nil {
+		if before != nil {
+			if o := before.Lookup(f.Key); o != nil {
 				old = o.Value
 			}
 		}
@@ -165,15 +175,21 @@ func (u *unmasker) fields(v, then *conf.Node) {
 	}
 	for i, item := range v.Items {
 		var old *conf.Node
-		if then != nil && i < len(then.Items) {
-			old = then.Items[i]
+		if before != nil && i < len(before.Items) {
+			old = before.Items[i]
 		}
 		v.Items[i] = u.value("", item, old)
 	}
 }
 
+// value returns v, or the old value for which v is the mask. It adds a problem for a mask that it cannot fill in.
 func (u *unmasker) value(key string, v, old *conf.Node) *conf.Node {
-	p := conf.Diagnostic{Code: codeMasked, Pos: v.Pos, Label: "expected the value", Help: "enter it again, or use a variable"}
+	p := conf.Diagnostic{
+		Code:  codeMasked,
+		Pos:   v.Pos,
+		Label: "expected the value",
+		Help:  "enter it again, or use a variable",
+	}
 	switch {
 	case !v.Scalar():
 		u.fields(v, old)
@@ -185,7 +201,8 @@ func (u *unmasker) value(key string, v, old *conf.Node) *conf.Node {
 	case u.changedAddress == key && key != "":
 		p.Message = fmt.Sprintf("option %q was changed, so its hidden part must be entered again", key)
 	case u.changedAddress != "":
-		p.Message = fmt.Sprintf("option %q must be entered again, because %q was changed: hidden values are only sent to the system that they were entered for", key, u.changedAddress)
+		p.Message = fmt.Sprintf("option %q must be entered again, because %q was changed: hidden values are only sent to the system that they were entered for",
+			key, u.changedAddress)
 	case old != nil && isMask(v, old):
 		out := old.Clone()
 		out.Pos = v.Pos
@@ -197,12 +214,17 @@ func (u *unmasker) value(key string, v, old *conf.Node) *conf.Node {
 	return v
 }
 
-// hidesSecret reports whether the asterisks in a text stand where a secret would, unlike those in a query that masks a column.
+// hidesSecret reports whether the asterisks in a text stand where a secret would, unlike those in a query that masks a
+// column.
 func hidesSecret(text string) bool {
-	return strings.HasPrefix(text, job.Masked) || strings.Contains(text, job.Masked+"@") || secret.Contains(strings.ReplaceAll(text, job.Masked, "secret"))
+	if strings.HasPrefix(text, job.Masked) || strings.Contains(text, job.Masked+"@") {
+		return true
+	}
+	return secret.Contains(strings.ReplaceAll(text, job.Masked, "secret"))
 }
 
-// MaskOmitted gives each block of a file a masked value for each secret that it omits and has in before, for Unmask to fill in.
+// MaskOmitted gives each block of a file a masked value for each secret that it omits and has in before, for Unmask to
+// fill in.
 func MaskOmitted(file, before *job.File) {
 	for _, s := range sectionsOf(file, before) {
 		for i, block := range s.edited {
@@ -212,16 +234,28 @@ func MaskOmitted(file, before *job.File) {
 				continue
 			}
 			for k := range spec.Options {
-				o := &spec.Options[k]
-				_, now := optionValue(block, o)
-				if key, then := optionValue(old, o); o.Sensitive && now == nil && then != nil && (!then.Scalar() || then.Text != "") {
-					at := slices.IndexFunc(old.Fields, func(f *conf.Field) bool { return f.Key == key }) // so that an unchanged file compares equal
-					block.Remove(key)
-					block.Fields = slices.Insert(block.Fields, min(max(at, 0), len(block.Fields)), &conf.Field{Key: key, KeyPos: block.Pos, Value: conf.TextAt(block.Pos, job.Masked)})
-				}
+				maskIfOmitted(&spec.Options[k], block, old)
 			}
 		}
 	}
+}
+
+// maskIfOmitted gives a block a masked value for an option, if that is a secret which only the old block has.
+func maskIfOmitted(o *option.Option, block, old *conf.Node) {
+	_, value := optionValue(block, o)
+	if !o.Sensitive || value != nil {
+		return
+	}
+	key, oldValue := optionValue(old, o)
+	if oldValue == nil || (oldValue.Scalar() && oldValue.Text == "") {
+		return
+	}
+	// The option returns to its old position, so that an unchanged file compares equal.
+	position := slices.IndexFunc(old.Fields, func(f *conf.Field) bool { return f.Key == key })
+	block.Remove(key)
+	position = min(max(position, 0), len(block.Fields))
+	masked := &conf.Field{Key: key, KeyPos: block.Pos, Value: conf.TextAt(block.Pos, job.Masked)}
+	block.Fields = slices.Insert(block.Fields, position, masked)
 }
 
 // section has the blocks of one kind in an edited file and in the file before.
@@ -231,8 +265,12 @@ type section struct {
 }
 
 func sectionsOf(file, before *job.File) []section {
-	return []section{{"source", file.Source, before.Source}, {"transform", file.Transform, before.Transform}, {"sink", file.Sink, before.Sink},
-		{"sink", dirtySink(file.Env), dirtySink(before.Env)}}
+	return []section{
+		{"source", file.Source, before.Source},
+		{"transform", file.Transform, before.Transform},
+		{"sink", file.Sink, before.Sink},
+		{"sink", dirtySink(file.Env), dirtySink(before.Env)},
+	}
 }
 
 // codeMasked is the code of a masked value that cannot be filled in.
