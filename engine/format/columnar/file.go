@@ -1,5 +1,8 @@
-// Package columnar reads and writes formats that store columns in blocks, and converts their Arrow arrays to the
-// types in the job's schema. A format provides a File for reading and a Writer for writing.
+// Package columnar reads and writes formats that store columns in blocks. A format provides a File for reading and a
+// Writer for writing. Start with File (file.go); reader.go follows a block from there to the job's batches.
+//
+// The package matches the columns of a file with the job's schema, and leaves their conversion to package fit. It never
+// passes on a row with a value that fit has rejected.
 package columnar
 
 import (
