@@ -37,7 +37,8 @@ func (s *Table) design(ctx context.Context, conn *sql.Conn, defined *Definitions
 	return newDesign(s, defined, layout, warnings), nil
 }
 
-// keyCharacters is the length that the texts of a foreign key share in MySQL if they have none. It leaves room for numbers in an index.
+// keyCharacters is the length that the texts of a foreign key share in MySQL if they have none. It leaves room for
+// numbers in an index.
 const keyCharacters = 700
 
 // withKeyTypes returns a table whose columns can be in the foreign keys and checks of the source. MySQL needs a length, and one collation on both sides.
@@ -46,13 +47,16 @@ func (s *Table) withKeyTypes(defined *Definitions) *Table {
 	if !stored || defined.native(s) || s.Dialect.(dialect.Definer).Flavor() != sqltext.MySQL {
 		return s
 	}
-	out, columns := *s, slices.Clone(s.Input.Columns)
+	out := *s
+	columns := slices.Clone(s.Input.Columns)
 	limit := func(name string, length int) {
-		if i := s.inputIndex(name); i >= 0 {
-			out.linkedColumns = append(slices.Clip(out.linkedColumns), i)
-			if c := &columns[i]; c.Length == nil && !slices.Contains(s.Keys, i) {
-				c.Length = new(int64(length))
-			}
+		i := s.inputIndex(name)
+		if i < 0 {
+			return
+		}
+		out.linkedColumns = append(slices.Clip(out.linkedColumns), i)
+		if columns[i].Length == nil && !slices.Contains(s.Keys, i) {
+			columns[i].Length = new(int64(length))
 		}
 	}
 	for _, c := range defined.source.Tables[at].Clauses {
@@ -108,16 +112,25 @@ func (s *Table) CreateIncomplete(ctx context.Context, conn *sql.Conn, defined *D
 	if err := g.create(ctx, conn); err != nil {
 		return err
 	}
-	if defined.follows { // the job may never end, so the table gets the indexes that it would get without create_constraints
-		return g.add(ctx, conn, slices.DeleteFunc(g.indexes, func(a addition) bool {
-			return g.native && !slices.ContainsFunc(s.Input.Constraints, func(k record.ConstraintKey) bool { return k.Name == a.name })
-		}))
+	return g.addEarlyIndexes(ctx, conn, s.Input, defined)
+}
+
+// addEarlyIndexes adds the indexes that cannot wait for the end of the load.
+func (g *design) addEarlyIndexes(ctx context.Context, conn *sql.Conn, input *record.Schema, defined *Definitions) error {
+	if defined.follows { // the job may never end, so the table gets the indexes that it would without create_constraints
+		usual := slices.DeleteFunc(g.indexes, func(a addition) bool {
+			sameName := func(k record.ConstraintKey) bool { return k.Name == a.name }
+			return g.native && !slices.ContainsFunc(input.Constraints, sameName)
+		})
+		return g.add(ctx, conn, usual)
 	}
-	if g.flavor != sqltext.SQLite || defined.referenced[defined.at[s.Input.Table()]] == nil {
+	referenced := defined.referenced[defined.at[input.Table()]] != nil
+	if g.flavor != sqltext.SQLite || !referenced {
 		return nil
 	}
-	// Its foreign keys are there from the start. If they are enforced, they need their unique indexes.
-	return g.add(ctx, conn, slices.DeleteFunc(g.indexes, func(a addition) bool { return !strings.HasPrefix(a.statement, "CREATE UNIQUE") }))
+	// In SQLite, foreign keys are there from the start. If they are enforced, they need their unique indexes.
+	unique := slices.DeleteFunc(g.indexes, func(a addition) bool { return !strings.HasPrefix(a.statement, "CREATE UNIQUE") })
+	return g.add(ctx, conn, unique)
 }
 
 // create creates the table with all parts or, if the database refuses that, with those that it takes.
@@ -127,30 +140,39 @@ func (g *design) create(ctx context.Context, conn *sql.Conn) error {
 	if err != nil || reason == "" {
 		return err
 	}
-	if reason, err = g.try(ctx, conn, nil, false); err != nil {
-		return err
-	}
-	var taken []tablePart
-	var refused []string
-	for i := 0; i < len(g.parts) && reason == ""; i++ { // otherwise the table itself is refused, which fails below
-		why, err := g.try(ctx, conn, append(slices.Clip(taken), g.parts[i]), false)
-		if err != nil {
-			return err
-		}
-		if why == "" {
-			taken = append(taken, g.parts[i])
-		} else {
-			refused = append(refused, g.parts[i].about+": "+why)
-		}
-	}
-	statements, err := g.table.createStatements(ctx, conn, g.withoutIndexes(), taken)
-	if err == nil {
-		err = s.listIncomplete(ctx, conn, refused)
-	}
+	taken, refused, err := g.tryParts(ctx, conn)
 	if err != nil {
 		return err
 	}
+	statements, err := g.table.createStatements(ctx, conn, g.withoutIndexes(), taken)
+	if err != nil {
+		return err
+	}
+	if err := s.listIncomplete(ctx, conn, refused); err != nil {
+		return err
+	}
 	return dialect.ExecAll(ctx, conn, d, statements...)
+}
+
+// tryParts adds one part at a time, and returns those that the database takes, and why it refuses the others. If it
+// refuses the table itself, both are empty.
+func (g *design) tryParts(ctx context.Context, conn *sql.Conn) (taken []tablePart, refused []string, err error) {
+	reason, err := g.try(ctx, conn, nil, false)
+	if err != nil || reason != "" {
+		return nil, nil, err
+	}
+	for _, part := range g.parts {
+		reason, err := g.try(ctx, conn, append(slices.Clip(taken), part), false)
+		switch {
+		case err != nil:
+			return nil, nil, err
+		case reason == "":
+			taken = append(taken, part)
+		default:
+			refused = append(refused, part.about+": "+reason)
+		}
+	}
+	return taken, refused, nil
 }
 
 func (g *design) withoutIndexes() *dialect.Layout {
@@ -176,10 +198,10 @@ func (g *design) try(ctx context.Context, conn *sql.Conn, parts []tablePart, kee
 		}
 	}
 	statements, err := s.createStatements(ctx, conn, g.withoutIndexes(), parts)
-	if err == nil {
-		err = dialect.ExecAll(ctx, conn, d, begin...)
-	}
 	if err != nil {
+		return "", err
+	}
+	if err := dialect.ExecAll(ctx, conn, d, begin...); err != nil {
 		return "", err
 	}
 	err = dialect.ExecAll(ctx, conn, d, statements...)
@@ -200,7 +222,8 @@ func OpenIncompleteList(ctx context.Context, conn *sql.Conn, d dialect.Dialect) 
 	if err := (dialect.Replacement{Dialect: d}).Lock(ctx, conn, dialect.IncompleteList, true); err != nil {
 		return err
 	}
-	return dialect.ExecAll(ctx, conn, d, "CREATE TABLE IF NOT EXISTS "+d.Quote(dialect.IncompleteList)+" (id VARCHAR(64) NOT NULL PRIMARY KEY, left_out TEXT)")
+	const columns = " (id VARCHAR(64) NOT NULL PRIMARY KEY, left_out TEXT)"
+	return dialect.ExecAll(ctx, conn, d, "CREATE TABLE IF NOT EXISTS "+d.Quote(dialect.IncompleteList)+columns)
 }
 
 // listIncomplete lists the table, with the parts that the database has refused.
@@ -210,7 +233,9 @@ func (s *Table) listIncomplete(ctx context.Context, conn *sql.Conn, refused []st
 	if err != nil {
 		return err
 	}
-	insert := fmt.Sprintf("INSERT INTO %s (id, left_out) VALUES (%s, %s)%s", d.Quote(dialect.IncompleteList), d.Parameter(1), d.Parameter(2), d.Upsert([]string{"id"}, []string{"left_out"}))
+	upsert := d.Upsert([]string{"id"}, []string{"left_out"})
+	insert := fmt.Sprintf("INSERT INTO %s (id, left_out) VALUES (%s, %s)%s",
+		d.Quote(dialect.IncompleteList), d.Parameter(1), d.Parameter(2), upsert)
 	_, err = conn.ExecContext(ctx, insert, s.incompleteID(), string(notes))
 	return dialect.Failed(d, err, insert)
 }
@@ -221,13 +246,15 @@ func incompleteTables(ctx context.Context, conn *sql.Conn, d dialect.Dialect) (m
 		return nil, err
 	}
 	out := map[string][]string{}
-	return out, dialect.Texts(ctx, conn, d, "SELECT id, left_out FROM "+d.Quote(dialect.IncompleteList), nil, func(row []string) {
+	query := "SELECT id, left_out FROM " + d.Quote(dialect.IncompleteList)
+	err := dialect.Texts(ctx, conn, d, query, nil, func(row []string) {
 		var refused []string
 		if err := json.Unmarshal([]byte(row[1]), &refused); err != nil {
 			refused = []string{row[1]}
 		}
 		out[row[0]] = refused
 	})
+	return out, err
 }
 
 // unlistIncomplete removes tables from the list, and drops that if it is empty.

@@ -114,7 +114,8 @@ func stagedTables(ctx context.Context, conn *sql.Conn, sinks []*sink, kind func(
 	return out, err
 }
 
-// resumeHolding sends rows to the staging tables that earlier attempts have created, so that the last row of a key stays the last one.
+// resumeHolding sends rows to the staging tables that earlier attempts have created, so that the last row of a key
+// stays the last one.
 func (w *writer) resumeHolding(ctx context.Context) error {
 	if w.task.Attempt <= 1 || w.first.block.captured {
 		return nil
@@ -185,8 +186,8 @@ func (j *joined) moveTogether(ctx context.Context, conn *sql.Conn, moves dialect
 	})
 }
 
-// Release implements plugin.SinkReleaser. A restore reads the dropped rows again, together with the other rows of their tables, so held rows
-// stay where that would add rows twice.
+// Release implements plugin.SinkReleaser. A restore reads the dropped rows again, together with the other rows of their
+// tables, so held rows stay where that would add rows twice.
 func (j *joined) Release(ctx context.Context, task plugin.Task) error {
 	if _, ok := j.first.Dialect.(dialect.Linker); !ok || j.first.own != nil {
 		return nil
