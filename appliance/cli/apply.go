@@ -140,8 +140,11 @@ func (t *terminal) readFolder(dir string, variables []string) (requests []savedj
 	return requests, err
 }
 
-// applyAll returns what was done until the first error. remove is nil if the jobs without a request stay.
-func applyAll(ctx context.Context, client *api.Client, requests []savedjob.Request, remove func(name string) error, dryRun bool) (results []savedjob.Result, err error) {
+// applyAll saves the requested jobs and removes all others, unless remove is nil. After an error, the results say what
+// was done before it.
+func applyAll(
+	ctx context.Context, client *api.Client, requests []savedjob.Request, remove func(name string) error, dryRun bool,
+) (results []savedjob.Result, err error) {
 	kept := map[string]bool{}
 	for _, r := range requests {
 		var result savedjob.Result
@@ -149,11 +152,15 @@ func applyAll(ctx context.Context, client *api.Client, requests []savedjob.Reque
 		if err := client.Ask(ctx, "saved.save", r, &result); err != nil {
 			return results, fmt.Errorf("job %s: %w", r.Name, err)
 		}
-		results, kept[result.Name] = append(results, result), true
+		results = append(results, result)
+		kept[result.Name] = true
+	}
+	if remove == nil {
+		return results, nil
 	}
 	var all []savedjob.Job
-	if remove != nil {
-		err = client.Ask(ctx, "saved.list", api.Empty{}, &all)
+	if err := client.Ask(ctx, "saved.list", api.Empty{}, &all); err != nil {
+		return results, err
 	}
 	for _, j := range all {
 		if kept[j.Name] {
@@ -167,5 +174,5 @@ func applyAll(ctx context.Context, client *api.Client, requests []savedjob.Reque
 		j.NextMS = 0
 		results = append(results, savedjob.Result{Job: j, Change: "removed"})
 	}
-	return results, err
+	return results, nil
 }

@@ -162,9 +162,11 @@ func (l *State) Submit(ctx context.Context, r submit.Request, file *job.File) (r
 	return l.SubmitIf(ctx, r, file, func(*plan.Plan) error { return nil })
 }
 
-// SubmitIf is Submit for a job that starts only if approve accepts its plan. Otherwise it records and writes nothing, and returns the
-// error of approve.
-func (l *State) SubmitIf(ctx context.Context, r submit.Request, file *job.File, approve func(*plan.Plan) error) (run *master.LocalRun, p *plan.Plan, release func(), err error) {
+// SubmitIf is Submit for a job that starts only if approve accepts its plan. Otherwise it records and writes nothing,
+// and returns the error of approve.
+func (l *State) SubmitIf(
+	ctx context.Context, r submit.Request, file *job.File, approve func(*plan.Plan) error,
+) (run *master.LocalRun, p *plan.Plan, release func(), err error) {
 	if r.ID == "" {
 		r.ID = l.ids.Next()
 	}
@@ -195,10 +197,16 @@ func (l *State) SubmitIf(ctx context.Context, r submit.Request, file *job.File, 
 	if err := rejected.Expire(ctx, m.Blobs, time.Now()); err != nil {
 		m.Log.Debug("old rejected rows are deleted later", "error", err)
 	}
-	common := plugin.Job{ID: j.ID, Log: m.Log, Saved: checkpoint.EnumeratorStates(l.Jobs, m.Blobs, j.ID), Connections: pool, FindConnection: l.Connections().Find}
-	common.OldTypes = dialect.OldTypes()
-	common.OldDefaults = dialect.OldDefaults()
-	common.Identity = func(context.Context) (string, error) { return j.Identity().String(), nil }
+	common := plugin.Job{
+		ID:             j.ID,
+		Log:            m.Log,
+		Saved:          checkpoint.EnumeratorStates(l.Jobs, m.Blobs, j.ID),
+		Connections:    pool,
+		FindConnection: l.Connections().Find,
+		OldTypes:       dialect.OldTypes(),
+		OldDefaults:    dialect.OldDefaults(),
+		Identity:       func(context.Context) (string, error) { return j.Identity().String(), nil },
+	}
 	if p, err = plan.Build(ctx, file, common); err != nil {
 		return nil, nil, nil, err
 	}
@@ -223,11 +231,12 @@ func (l *State) SubmitIf(ctx context.Context, r submit.Request, file *job.File, 
 	if err != nil {
 		return nil, nil, nil, err
 	}
-	run, err = m.Start(ctx, p, row, j.Restore)
-	return run, p, func() {
+	release = func() {
 		pool.Close()
-		_ = unlock(f)
-	}, err // if the file cannot be removed, the kernel still releases the lock
+		_ = unlock(f) // if the file cannot be removed, the kernel still releases the lock
+	}
+	run, err = m.Start(ctx, p, row, j.Restore)
+	return run, p, release, err
 }
 
 // record stores the job with its secrets masked. A restore reads them from the job file again.

@@ -37,7 +37,13 @@ type core struct {
 func assemble(c *core) *Server {
 	e := c.Env
 	s := &Server{core: c}
-	c.services = consoleapi.Services{Saved: &savedjob.Service{}, Connections: &connection.Service{}, Alerts: &alert.Service{}, Rejected: &rejected.Service{}, Uploads: &upload.Store{}}
+	c.services = consoleapi.Services{
+		Saved:       &savedjob.Service{},
+		Connections: &connection.Service{},
+		Alerts:      &alert.Service{},
+		Rejected:    &rejected.Service{},
+		Uploads:     &upload.Store{},
+	}
 	s.peers = cluster.NewPeers(e)
 	s.network = &cluster.Network{Env: e}
 	s.gossip = &cluster.Gossip{Env: e, Network: s.network}
@@ -48,14 +54,39 @@ func assemble(c *core) *Server {
 	s.storages = &storages{Env: e}
 	s.folder = &checkpointFolder{core: c, peers: s.peers}
 	s.uploads = &stateBackups{core: c, bootstrap: s.bootstrap, network: s.network, peers: s.peers}
-	s.http = &httpServer{core: c, network: s.network, bodies: rest.NewBodies(roomForBodies), backend: restBackend{s}, console: consoleBackend{s}, requests: s.answer}
+	s.http = &httpServer{
+		core:     c,
+		network:  s.network,
+		bodies:   rest.NewBodies(roomForBodies),
+		backend:  restBackend{s},
+		console:  consoleBackend{s},
+		requests: s.answer,
+	}
 	gate := &upgradeGate{core: c, gossip: s.gossip, peers: s.peers}
 	s.jobAPI = &jobAPI{core: c, keys: s.keys, peers: s.peers, gate: gate, private: privateOf(c.Config)}
 	s.placement = &placement{core: c, peers: s.peers, quorum: s.quorum}
-	s.clusterAPI = &clusterAPI{core: c, formation: s.formation, gossip: s.gossip, peers: s.peers, placement: s.placement, meter: rest.NewMeter(), https: &s.http.https}
+	s.clusterAPI = &clusterAPI{
+		core:      c,
+		formation: s.formation,
+		gossip:    s.gossip,
+		peers:     s.peers,
+		placement: s.placement,
+		meter:     rest.NewMeter(),
+		https:     &s.http.https,
+	}
 	s.logAPI = &logAPI{core: c, network: s.network, peers: s.peers}
 	s.record = newRecord(c, s.gossip, s.peers, s.info, s.jobAPI)
-	s.leader = &leader{core: c, formation: s.formation, bootstrap: s.bootstrap, keys: s.keys, quorum: s.quorum, storages: s.storages, uploads: s.uploads, gate: gate, schedules: s.jobAPI.reportSchedules}
+	s.leader = &leader{
+		core:      c,
+		formation: s.formation,
+		bootstrap: s.bootstrap,
+		keys:      s.keys,
+		quorum:    s.quorum,
+		storages:  s.storages,
+		uploads:   s.uploads,
+		gate:      gate,
+		schedules: s.jobAPI.reportSchedules,
+	}
 	if past, err := views.Open(filepath.Join(c.Config.StateDir, views.File)); err == nil {
 		s.history = past
 	}
