@@ -36,6 +36,8 @@ type State struct {
 	store  *local.Store
 	ids    *state.JobIDs
 	log    *slog.Logger
+
+	expirer rejected.Expirer
 }
 
 // localHistory is how long local jobs are kept.
@@ -194,7 +196,7 @@ func (l *State) SubmitIf(
 			pool.Close()
 		}
 	}()
-	if err := rejected.Expire(ctx, m.Blobs, time.Now()); err != nil {
+	if err := l.expirer.ExpireIfDue(ctx, m.Blobs, time.Now()); err != nil {
 		m.Log.Debug("old rejected rows are deleted later", "error", err)
 	}
 	common := plugin.Job{

@@ -143,7 +143,7 @@ func (l *leader) verifySavedJobs(ctx context.Context) {
 // expireRowData deletes old rejected rows and unused uploads while this node is master.
 func (l *leader) expireRowData(ctx context.Context) {
 	failures := outage.Log{To: l.Log, What: "cannot delete old rejected rows or uploads; retrying"}
-	for clock.Sleep(ctx, 10*time.Minute) == nil {
+	for clock.Sleep(ctx, rejected.ExpireEvery) == nil {
 		failures.Note(ctx, errors.Join(rejected.Expire(ctx, l.Blobs, time.Now()), l.services.Uploads.Expire(ctx, time.Now(), l.Master.Jobs.Mentions)))
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"fmt"
 	"path"
 	"slices"
+	"sync"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -128,5 +129,29 @@ func Expire(ctx context.Context, blobs storage.Store, now time.Time) error {
 			return err
 		}
 	}
+	return nil
+}
+
+// ExpireEvery is how often a process that keeps running looks for old rows.
+const ExpireEvery = 10 * time.Minute
+
+// Expirer limits how often Expire runs, which lists the rows of all jobs. The zero value is ready to use, and it is safe
+// for concurrent use.
+type Expirer struct {
+	mu   sync.Mutex
+	last time.Time // of the last Expire that succeeded
+}
+
+// ExpireIfDue calls Expire, unless that has succeeded within the last ExpireEvery.
+func (e *Expirer) ExpireIfDue(ctx context.Context, blobs storage.Store, now time.Time) error {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if now.Sub(e.last) < ExpireEvery {
+		return nil
+	}
+	if err := Expire(ctx, blobs, now); err != nil {
+		return err
+	}
+	e.last = now
 	return nil
 }

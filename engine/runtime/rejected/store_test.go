@@ -21,3 +21,27 @@ func TestRowsExpire(t *testing.T) {
 		t.Errorf("%v, %v", left, err)
 	}
 }
+
+func TestExpirerLooksAgainOnlyAfterItsInterval(t *testing.T) {
+	blobs, start := storagetest.NewMemory(), time.Now()
+	var expirer Expirer
+	for _, step := range []struct {
+		after time.Duration
+		left  int
+	}{
+		{0, 0},
+		{ExpireEvery - time.Second, 1},
+		{ExpireEvery, 0},
+	} {
+		old := Row{ID: "old", AtMS: start.Add(-2 * MaxAge).UnixMilli()}
+		if err := put(t.Context(), blobs, "7", []Row{old}); err != nil {
+			t.Fatal(err)
+		}
+		if err := expirer.ExpireIfDue(t.Context(), blobs, start.Add(step.after)); err != nil {
+			t.Fatal(err)
+		}
+		if left, err := read(t.Context(), blobs, "7"); err != nil || len(left) != step.left {
+			t.Errorf("after %v: %d objects are left, expected %d: %v", step.after, len(left), step.left, err)
+		}
+	}
+}
