@@ -40,6 +40,7 @@ type outcome []string
 type laboratory struct {
 	t      *testing.T
 	state  *local.State
+	dir    string // of the state
 	log    *lines
 	host   string // of the model service
 	broker string // of Kafka, if the job needs it
@@ -48,9 +49,9 @@ type laboratory struct {
 }
 
 func newLaboratory(t *testing.T, dir string) *laboratory {
-	l := &laboratory{t: t, log: &lines{}}
+	l := &laboratory{t: t, dir: filepath.Join(dir, "state"), log: &lines{}}
 	l.host = serveModels(t, l.log)
-	state, err := local.Open(t.Context(), filepath.Join(dir, "state"), slog.New(l.log))
+	state, err := local.Open(t.Context(), l.dir, slog.New(l.log))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -115,6 +116,7 @@ func (l *laboratory) run(files string, text []byte, locked bool) outcome {
 		l.t.Fatal(err)
 	}
 	defer os.RemoveAll(dir)
+	defer l.removeRejectedRows()
 	if locked {
 		defer l.lock(filepath.Join(dir, "orders.db"))()
 	}
@@ -144,6 +146,13 @@ func (l *laboratory) run(files string, text []byte, locked bool) outcome {
 	}
 	slices.Sort(out)
 	return out
+}
+
+// removeRejectedRows keeps the runs independent in cost: each submit lists the rejected rows of all earlier jobs to expire them.
+func (l *laboratory) removeRejectedRows() {
+	if err := os.RemoveAll(filepath.Join(l.dir, "checkpoints", "seikan-rejected")); err != nil {
+		l.t.Error(err)
+	}
 }
 
 // lock locks a SQLite database.
