@@ -21,6 +21,13 @@ const (
 	longestPause  = 150 * time.Millisecond // InnoDB refreshes its status tables only after 100 ms without a query
 )
 
+// A check that starts a client or reads a table would take the processor from the job that the test waits for. The pause
+// after it is therefore idleFactor times its duration, up to longestIdle.
+const (
+	idleFactor  = 3
+	longestIdle = 500 * time.Millisecond
+)
+
 var errFalse = errors.New("the condition is false")
 
 // For polls until condition returns true. After Timeout, it ends the test with a message that contains what.
@@ -74,11 +81,18 @@ func Arrived(t testing.TB, what string, there func() bool) {
 func Poll(check func() error) error {
 	start := time.Now()
 	for {
+		began := time.Now()
 		err := check()
 		elapsed := time.Since(start)
 		if err == nil || elapsed > Timeout {
 			return err
 		}
-		time.Sleep(min(max(elapsed/8, shortestPause), longestPause))
+		time.Sleep(pause(elapsed, time.Since(began)))
 	}
+}
+
+// pause returns the time until the next poll of a wait that has lasted for elapsed, and whose last check has taken checkTime.
+func pause(elapsed, checkTime time.Duration) time.Duration {
+	usual := min(max(elapsed/8, shortestPause), longestPause)
+	return max(usual, min(idleFactor*checkTime, longestIdle))
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 )
 
 // recorder keeps the message with which a test would end.
@@ -41,4 +42,19 @@ func TestOnlyAWaitForAStateFailsAsATimeout(t *testing.T) {
 			t.Errorf("got %q", r.message)
 		}
 	})
+}
+
+func TestASlowCheckIsPolledLessOften(t *testing.T) {
+	const ms = time.Millisecond
+	for _, c := range []struct{ elapsed, checkTime, want time.Duration }{
+		{0, 0, ms},
+		{80 * ms, ms, 10 * ms},
+		{time.Minute, ms, 150 * ms},
+		{40 * ms, 40 * ms, 120 * ms},
+		{time.Minute, time.Second, 500 * ms},
+	} {
+		if got := pause(c.elapsed, c.checkTime); got != c.want {
+			t.Errorf("after %v and a check of %v: got %v, want %v", c.elapsed, c.checkTime, got, c.want)
+		}
+	}
 }
