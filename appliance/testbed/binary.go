@@ -12,6 +12,8 @@ import (
 	"sync"
 	"syscall"
 	"testing"
+
+	"seikan/appliance/testbed/parts"
 )
 
 // Tags are the build tags of the Makefile, so that the build cache can be shared.
@@ -65,6 +67,20 @@ func goBuild(tree, output, tags string) error {
 	return nil
 }
 
+// buildOncePerRun is goBuild, unless another test package of this run of a stage has done it. Even a build that finds the
+// program up to date reads all of its packages. The caller holds the program's lock.
+func buildOncePerRun(tree, output, tags string) error {
+	run := os.Getenv(parts.RunVariable)
+	stamp := output + ".run"
+	if last, err := os.ReadFile(stamp); err == nil && run != "" && string(last) == run {
+		return nil
+	}
+	if err := goBuild(tree, output, tags); err != nil {
+		return err
+	}
+	return os.WriteFile(stamp, []byte(run), 0o644)
+}
+
 // compile builds the program and returns the path of a private copy. The original stays in build/, so that the next test
 // package does not link it again.
 func compile(name, tags string) (string, error) {
@@ -79,7 +95,7 @@ func compile(name, tags string) (string, error) {
 		return "", err
 	}
 	defer lock.Close()
-	if err := goBuild(root, kept, tags); err != nil {
+	if err := buildOncePerRun(root, kept, tags); err != nil {
 		return "", err
 	}
 	dir, err := os.MkdirTemp("", "seikan-testbed-")

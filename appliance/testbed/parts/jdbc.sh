@@ -24,7 +24,7 @@ part_start() {
   need_ports "$PORT" $((PORT + 1))
   mkdir -p "$DATA/h2" "$DATA/derby" "$DATA/home"
   ln -sfn "$JARS" "$DATA/home/lib"
-  local java=(java -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Duser.timezone=UTC -cp "$JARS/*")
+  local java=(java -Xmx512m $BRIEF_JVM -Duser.timezone=UTC -cp "$JARS/*")
   part_spawn h2 - "${java[@]}" -Dh2.bindAddress=127.0.0.1 org.h2.tools.Server -tcp -tcpPort "$PORT" -baseDir "$DATA/h2" -ifNotExists
   part_spawn derby - "${java[@]}" -Dderby.system.home="$DATA/derby" -Dderby.connection.requireAuthentication=true -Dderby.user.app=parts-secret \
     -Dderby.locks.deadlockTimeout=1 org.apache.derby.drda.NetworkServerControl start -h 127.0.0.1 -p $((PORT + 1)) -noSecurityManager

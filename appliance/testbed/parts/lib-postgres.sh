@@ -47,7 +47,7 @@ max_connections = 200
 C
   fi
   rm -f "$DATA/pg/postmaster.pid" "$DATA"/pg/.s.PGSQL.*
-  part_spawn postgres postgres "$B/postgres" -D "$DATA/pg" -p "$PORT" ${DISPOSABLE:+-c fsync=off}
+  part_spawn postgres postgres "$B/postgres" -D "$DATA/pg" -p "$PORT" ${DISPOSABLE:+-c fsync=off -c jit=off}
   part_wait postgres 60 "$B/pg_isready" -q -h 127.0.0.1 -p "$PORT"
   export PGPASSWORD=$PG_PASS
   local q=("$B/psql" -X -q -h 127.0.0.1 -p "$PORT" -U postgres -d postgres -v ON_ERROR_STOP=1)

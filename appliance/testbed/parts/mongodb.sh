@@ -17,6 +17,7 @@ part_start() {
   part_spawn mongod - "$CONDA/bin/mongod" --replSet parts --bind_ip 127.0.0.1 --port "$PORT" --dbpath "$DATA/db" --nounixsocket \
     --keyFile "$DATA/key" --oplogSize "${MONGODB_OPLOG_MB:-2000}" ${MONGODB_OPLOG_MB:+--syncdelay 1} \
     --wiredTigerCacheSizeGB 0.5 --setParameter diagnosticDataCollectionEnabled=false
+  part_wait mongod 120 port_open "$PORT"   # cheaper than starting Python again and again
   part_wait mongod 120 "$VENV/bin/python" -c '
 import sys, pymongo
 me, password = sys.argv[1:]

@@ -5,6 +5,9 @@ import "testing"
 // DidNotStart begins the message of a test whose server did not start. CI may run such a test again.
 const DidNotStart = "the server did not start:"
 
+// BriefJVM has options for a short-lived JVM, which would spend most of its time compiling and verifying classes.
+const BriefJVM = "-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote"
+
 // Server is a real server that a test may kill.
 type Server struct {
 	Env map[string]string // variables that the start script exports

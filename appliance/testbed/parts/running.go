@@ -33,6 +33,9 @@ func Env(t testing.TB, part string, variables ...string) map[string]string {
 // StageVariable is set to the name of the stage that runs the tests. Tests then use only the servers of that stage.
 const StageVariable = "SEIKAN_STAGE"
 
+// RunVariable is set to a text that all test packages of one run of a stage share, and no other run has.
+const RunVariable = "SEIKAN_STAGE_RUN"
+
 // Start starts the shared server of a part, if it does not run yet, and returns the variables that its script exports.
 func Start(part string) (map[string]string, error) {
 	c := exec.Command(script(part), "start")

@@ -10,6 +10,7 @@ package main
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"maps"
@@ -23,6 +24,10 @@ import (
 	"seikan/appliance/testbed/parts"
 	"seikan/appliance/testbed/seeds"
 )
+
+// postgresClients comes first in the PATH of tests. Debian's /usr/bin/psql is a Perl script that finds the program in this
+// directory, and takes four times as long to start as the program itself.
+const postgresClients = "/usr/lib/postgresql/15/bin"
 
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
@@ -88,7 +93,7 @@ func run(ctx context.Context, name string, flags []string) (err error) {
 	if err != nil {
 		return err
 	}
-	env := append(os.Environ(), parts.StageVariable+"="+name)
+	env := append(os.Environ(), parts.StageVariable+"="+name, parts.RunVariable+"="+rand.Text(), "PATH="+postgresClients+":"+os.Getenv("PATH"))
 	for variable, value := range servers.Env {
 		env = append(env, variable+"="+value)
 	}

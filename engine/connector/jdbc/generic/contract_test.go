@@ -105,7 +105,7 @@ func TestDrivers(t *testing.T) {
 	my := parts.Own(t, "mysql")
 	t.Setenv("SEATUNNEL_HOME", java.Env["JDBC_HOME"])
 	t.Setenv("SEIKAN_JDBC_BRIDGE", "always")
-	t.Setenv("SEIKAN_JAVA_OPTS", "-XX:TieredStopAtLevel=1") // these JVMs are short-lived
+	t.Setenv("SEIKAN_JAVA_OPTS", parts.BriefJVM)
 	c := newClient(t)
 	open := func(part *parts.Server, prefix, addr, url string) server {
 		return server{c, url + part.Env[prefix+"DB"], part.Env[prefix+addr], part.Env[prefix+"USER"], part.Env[prefix+"PASSWORD"]}
