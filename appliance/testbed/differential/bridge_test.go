@@ -18,7 +18,7 @@ import (
 func TestCopyThroughJDBCDrivers(t *testing.T) {
 	java := parts.Own(t, "jdbc").Env
 	t.Setenv("SEATUNNEL_HOME", java["JDBC_HOME"])
-	t.Setenv("SEIKAN_JAVA_OPTS", "-XX:TieredStopAtLevel=1")
+	t.Setenv("SEIKAN_JAVA_OPTS", parts.BriefJVM)
 	sources := []database{newPostgres(t, "postgres", "source"), newMySQL(t, "MySQL", "source")}
 	targets := []database{newMySQL(t, "MySQL", "target"), newPostgres(t, "postgres", "target")}
 	var total counts
@@ -26,9 +26,15 @@ func TestCopyThroughJDBCDrivers(t *testing.T) {
 		for i, from := range sources {
 			login := fmt.Sprintf("/d%d_%d;user=%s;password=%s", seed, i, java["JDBC_USER"], java["JDBC_PASSWORD"])
 			t.Run(from.product(), func(t *testing.T) {
-				copyToEach(t, rand.New(rand.NewPCG(seed, uint64(i))), seed%3 == 1, from, []database{bridged{targets[i], "JDBC", ""},
+				direct := bridged{targets[i], "JDBC", ""}
+				between := []database{
 					bridged{targets[i], "H2", "jdbc:h2:tcp://" + java["JDBC_H2_ADDR"] + login + ";DB_CLOSE_DELAY=-1"},
-					bridged{targets[i], "Derby", "jdbc:derby://" + java["JDBC_DERBY_ADDR"] + login + ";create=true"}}, &total)
+					bridged{targets[i], "Derby", "jdbc:derby://" + java["JDBC_DERBY_ADDR"] + login + ";create=true"},
+				}
+				if seed == 0 && !seeds.ReleaseCheck() { // one for each source; a seed that has failed runs all pairs
+					between = []database{between[i]}
+				}
+				copyToEach(t, rand.New(rand.NewPCG(seed, uint64(i))), seed%3 == 1, from, append([]database{direct}, between...), &total)
 			})
 		}
 	})

@@ -16,10 +16,10 @@ func TestChangesArriveInClickHouse(t *testing.T) {
 	address := parts.Own(t, "clickhouse").Env["CLICKHOUSE_HTTP"]
 	target := func(_ *testing.T, _, role string) server { return clickHouse{address: address, name: role} }
 	eachStream(t, []streamCase{
-		{mirrored, "postgres", "ClickHouse"},
-		{mirrored, "MySQL", "ClickHouse"},
-		{withoutMirror, "postgres", "ClickHouse"},
-		{duringCopy, "MySQL", "ClickHouse"},
+		{mirrored, "postgres", "ClickHouse", gate},
+		{mirrored, "MySQL", "ClickHouse", variation},
+		{withoutMirror, "postgres", "ClickHouse", gate},
+		{duringCopy, "MySQL", "ClickHouse", gate},
 	}, 8, target)
 	t.Run("killed_before_the_first_checkpoint", func(t *testing.T) {
 		t.Parallel()

@@ -25,10 +25,10 @@ func TestChangesArriveInIceberg(t *testing.T) {
 	session := startLakeReaders(t, "")
 	target := func(t *testing.T, _, _ string) server { return lake{session: session, dir: t.TempDir()} }
 	eachStream(t, []streamCase{
-		{mirrored, "postgres", "Iceberg"},
-		{mirrored, "MySQL", "Iceberg"},
-		{withoutMirror, "postgres", "Iceberg"},
-		{duringCopy, "MySQL", "Iceberg"},
+		{mirrored, "postgres", "Iceberg", gate},
+		{mirrored, "MySQL", "Iceberg", variation},
+		{withoutMirror, "postgres", "Iceberg", gate},
+		{duringCopy, "MySQL", "Iceberg", gate},
 	}, 8, target)
 	t.Run("killed_before_the_first_checkpoint", func(t *testing.T) {
 		t.Parallel()

@@ -40,7 +40,16 @@ var (
 type streamCase struct {
 	scenario
 	from, to string
+	tier     tier
 }
+
+// tier says which runs have a case. The gate has each scenario, and each product as a source and as a target.
+type tier int
+
+const (
+	gate      tier = iota
+	variation      // a further pair, for a release check
+)
 
 // eachStream runs a generated workload for each case. The ordinary seed, 0, runs the cases as they are, and those of a soak test vary them.
 // target returns a new database of a product.
@@ -55,6 +64,9 @@ func eachStream(t *testing.T, cases []streamCase, soakSeeds int, target func(t *
 				c.to = oneOf(r, cases).to
 			}
 			t.Run(c.name+"_"+c.from+"_to_"+c.to, func(t *testing.T) {
+				if c.tier == variation {
+					seeds.Variation(t)
+				}
 				t.Parallel()
 				total.jobs.Add(1)
 				role := fmt.Sprint(streamDatabases.Add(1))
@@ -71,14 +83,14 @@ var streamDatabases atomic.Int64
 // killed and restored. In the end, each table is equal, or is reported as out of sync or failed for one of the permittedReasons.
 func TestChangesArriveOrTheJobSaysWhereNot(t *testing.T) {
 	eachStream(t, []streamCase{
-		{mirrored, "postgres", "postgres"},
-		{mirrored, "MySQL", "MySQL"},
-		{mirrored, "postgres17", "MariaDB"},
-		{mirrored, "MariaDB", "postgres"},
-		{withoutMirror, "postgres17", "postgres17"},
-		{withoutMirror, "MySQL", "postgres17"},
-		{duringCopy, "postgres", "MySQL"},
-		{duringCopy, "MariaDB", "MariaDB"},
+		{mirrored, "postgres", "postgres", gate},
+		{mirrored, "MySQL", "MySQL", gate},
+		{mirrored, "postgres17", "MariaDB", variation},
+		{mirrored, "MariaDB", "postgres", gate},
+		{withoutMirror, "postgres17", "postgres17", gate},
+		{withoutMirror, "MySQL", "postgres17", variation},
+		{duringCopy, "postgres", "MySQL", gate},
+		{duringCopy, "MariaDB", "MariaDB", gate},
 	}, 30, newServer)
 }
 

@@ -20,8 +20,10 @@ type stage struct {
 // connectors have the sources and sinks, whose readers and writers run concurrently.
 var connectors = []string{"seikan/engine/connector/"}
 
-// objectStores are the connectors that share engine/connector/framework/file/objects with S3File.
-var objectStores = []string{"seikan/engine/connector/cosfile", "seikan/engine/connector/obsfile", "seikan/engine/connector/ossfile"}
+// objectStores are file connectors without concurrent code of their own. Theirs is in engine/connector/framework/file, which runs
+// with the race detector in its package objects and in the other file connectors.
+var objectStores = []string{"seikan/engine/connector/cosfile", "seikan/engine/connector/hdfsfile", "seikan/engine/connector/obsfile",
+	"seikan/engine/connector/ossfile", "seikan/engine/connector/s3file"}
 
 // stages by name. Many tests wait for other processes, so more of them run at a time than there are processors.
 var stages = map[string]stage{

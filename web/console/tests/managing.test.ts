@@ -21,7 +21,10 @@ async function webhook() {
   return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/hook`, titles }
 }
 
-test.each(['en', 'zh'] as const)('a scheduled job fails, alerts, and is fixed through its file and its connection, in %s', async language => {
+// The second language is a variation, for make release-check and make soak.
+const languages: ('en' | 'zh')[] = process.env.SEIKAN_RELEASE_CHECK || process.env.SEIKAN_SOAK ? ['en', 'zh'] : ['en']
+
+test.each(languages)('a scheduled job fails, alerts, and is fixed through its file and its connection, in %s', async language => {
   const textsOf = async (part: string) => ((await import(`../src/${part}/${language}.ts`)) as { default: Record<string, string> }).default
   const [alerts, connections, saved, submit] = await Promise.all([textsOf('alerts'), textsOf('connections'), textsOf('saved'), textsOf('submit')])
   const { page, errors } = await open({ ...plain, language })
