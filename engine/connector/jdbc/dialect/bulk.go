@@ -17,7 +17,7 @@ type BulkWriter interface {
 // BulkTable writes many rows to a table, inside a transaction.
 type BulkTable interface {
 	// Put inserts the rows, or upserts them if the sink has a key. It leaves out rows that it cannot send, and
-	// calls refuse for them. If the database refuses a row, put returns its number among all rows, or -1 if that is not known.
+	// calls refuse for them. If the database refuses a row, Put returns its number among all rows, or -1 if that is not known.
 	Put(ctx context.Context, rows []Piece, refuse func(b *record.Batch, row int, err error)) (bad int, err error)
 }
 
@@ -53,7 +53,7 @@ func CutPieces(pieces []Piece, n int) (before, after []Piece) {
 // ErrNoBulk means that the table can only be written by statements after all.
 var ErrNoBulk = errors.New("the bulk path is closed")
 
-// GrowingTable is a bulkTable that may be faster with larger transactions.
+// GrowingTable is a BulkTable that may be faster with larger transactions.
 type GrowingTable interface {
 	// Grows reports whether that is so for the way in which it writes at the moment.
 	Grows() bool
@@ -71,12 +71,12 @@ type RequiredTable interface {
 	Required() bool
 }
 
-// KeyedTable is a bulkTable that can find many rows by their keys. No part of a key may be null.
+// KeyedTable is a BulkTable that can find many rows by their keys. No part of a key may be null.
 type KeyedTable interface {
 	// Keyed reports whether the keys of this table can be sent.
 	Keyed() bool
 	// Remove deletes the rows with the keys of these. It calls refuse for keys that it cannot send.
 	Remove(ctx context.Context, rows []Piece, refuse func(b *record.Batch, row int, err error)) error
-	// Left reports whether the table has a row with one of the keys of the last call of remove.
+	// Left reports whether the table has a row with one of the keys of the last call of Remove.
 	Left(ctx context.Context, rows []Piece) (bool, error)
 }

@@ -1,4 +1,3 @@
-// Package dialect defines what the Jdbc connector needs from a database, with ANSI defaults and the helpers that dialects share.
 package dialect
 
 import (

@@ -184,22 +184,11 @@ func (m Moves) Cascade(ctx context.Context, conn *sql.Conn) error {
 	for again := true; again; {
 		again = false
 		for _, k := range m.ForeignKeys {
-			child := staged[k.From]
-			if child == "" || k.To == Outside || k.OnDelete != "CASCADE" && k.OnDelete != "SET NULL" {
+			acts := k.OnDelete == "CASCADE" || k.OnDelete == "SET NULL"
+			if staged[k.From] == "" || k.To == Outside || !acts {
 				continue
 			}
-			columns := QuoteAll(d, k.Columns)
-			statement := "DELETE FROM " + child
-			if k.OnDelete == "SET NULL" {
-				statement = "UPDATE " + child + " SET " + strings.Join(columns, " = NULL, ") + " = NULL"
-			}
-			statement += " WHERE " + strings.Join(columns, " IS NOT NULL AND ") + " IS NOT NULL AND " + lacks(d, d.Table(k.ParentPath), k.ParentColumns, child, k.Columns)
-			if parent := staged[k.To]; parent != "" {
-				if k.To == k.From { // MySQL reads the table that it changes only through a copy
-					parent = "(SELECT DISTINCT " + strings.Join(QuoteAll(d, k.ParentColumns), ", ") + " FROM " + parent + ")"
-				}
-				statement += " AND " + lacks(d, parent, k.ParentColumns, child, k.Columns)
-			}
+			statement := cascadeStatement(d, k, staged[k.From], staged[k.To])
 			result, err := conn.ExecContext(ctx, statement)
 			if err != nil {
 				return Failed(d, err, statement)
@@ -238,4 +227,23 @@ func (m Moves) Statements() []string {
 		}
 	}
 	return append(first, then...)
+}
+
+// cascadeStatement returns the statement that applies the ON DELETE action of a foreign key to the staged rows without a
+// parent. child and parent are the quoted names of the staging tables; parent is "" if there is none.
+func cascadeStatement(d Dialect, k ForeignKey, child, parent string) string {
+	columns := QuoteAll(d, k.Columns)
+	statement := "DELETE FROM " + child
+	if k.OnDelete == "SET NULL" {
+		statement = "UPDATE " + child + " SET " + strings.Join(columns, " = NULL, ") + " = NULL"
+	}
+	statement += " WHERE " + strings.Join(columns, " IS NOT NULL AND ") + " IS NOT NULL AND " +
+		lacks(d, d.Table(k.ParentPath), k.ParentColumns, child, k.Columns)
+	if parent == "" {
+		return statement
+	}
+	if k.To == k.From { // MySQL reads the table that it changes only through a copy
+		parent = "(SELECT DISTINCT " + strings.Join(QuoteAll(d, k.ParentColumns), ", ") + " FROM " + parent + ")"
+	}
+	return statement + " AND " + lacks(d, parent, k.ParentColumns, child, k.Columns)
 }

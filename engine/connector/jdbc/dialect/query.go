@@ -1,7 +1,6 @@
 package dialect
 
 import (
-	"cmp"
 	"context"
 	"database/sql"
 	"database/sql/driver"
@@ -92,19 +91,23 @@ func Texts(ctx context.Context, conn *sql.Conn, d Dialect, query string, args []
 	}
 	defer rows.Close()
 	names, err := rows.Columns()
+	if err != nil {
+		return Failed(d, err, query)
+	}
 	values := make([]sql.NullString, len(names))
 	into := make([]any, len(names))
 	for i := range values {
 		into[i] = &values[i]
 	}
-	for err == nil && rows.Next() {
-		if err = rows.Scan(into...); err == nil {
-			row := make([]string, len(values))
-			for i, v := range values {
-				row[i] = v.String
-			}
-			f(row)
+	for rows.Next() {
+		if err := rows.Scan(into...); err != nil {
+			return Failed(d, err, query)
 		}
+		row := make([]string, len(values))
+		for i, v := range values {
+			row[i] = v.String
+		}
+		f(row)
 	}
-	return Failed(d, cmp.Or(err, rows.Err()), query)
+	return Failed(d, rows.Err(), query)
 }

@@ -30,11 +30,11 @@ type RowReader interface {
 	Close() error
 }
 
-// KeyKeeper is a rowReader that keeps keys without an allocation for each row.
+// KeyKeeper is a RowReader that keeps keys without an allocation for each row.
 type KeyKeeper interface {
 	// Keep copies a value into buf. It returns nil for null.
 	Keep(column int, buf []byte) []byte
-	// Kept returns what key has returned for the row of v.
+	// Kept returns what Key has returned for the row of v.
 	Kept(column int, v []byte) driver.Value
 }
 

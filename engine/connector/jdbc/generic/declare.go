@@ -59,9 +59,9 @@ func typesFrom(rows [][]string) typeNames {
 	if _, scale := find(&t.time, true, typeTime); scale < 6 {
 		t.time = ""
 	}
-	if length >= 1<<24 {
+	if length >= 1<<24 { // large objects are slower
 		t.clob = sized(t.varchar, length)
-	} // large objects are slower
+	}
 	t.maxVarchar = cmp.Or(length, t.maxVarchar)
 	t.maxDigits = cmp.Or(digits, t.maxDigits)
 	t.maxFraction = cmp.Or(fraction, t.maxFraction)
@@ -130,9 +130,9 @@ func (d *database) Declare(c record.Column) (string, error) {
 	case record.TimestampTZ:
 		return sized(cmp.Or(t.instant, t.timestamp), fraction), nil
 	case record.String:
-		if c.Length == nil && d.product == oracle {
+		if c.Length == nil && d.product == oracle { // as in SeaTunnel: a CLOB cannot be compared
 			return sized(t.varchar, t.maxVarchar), nil
-		} // as in SeaTunnel: a CLOB cannot be compared
+		}
 		if c.Length != nil && 0 < *c.Length && *c.Length <= int64(t.maxVarchar/t.unitsPerChar) {
 			return sized(t.varchar, int(*c.Length)*t.unitsPerChar), nil
 		}

@@ -22,22 +22,23 @@ func (server) Flavor() sqltext.Flavor { return sqltext.MySQL }
 func (d server) Define(ctx context.Context, conn *sql.Conn, tables []record.TablePath, whole bool) (*dialect.Definitions, error) {
 	out := &dialect.Definitions{Tables: make([]dialect.TableDefinition, len(tables))}
 	find, err := d.finder(ctx, conn, tables)
+	if err != nil {
+		return nil, err
+	}
 	for n, path := range tables {
 		parent := func(name []string) (int, record.TablePath) {
 			name = append([]string{cmp.Or(path.Database, path.Schema)}, name...)
 			p := record.TablePath{Database: name[len(name)-2], Table: name[len(name)-1]}
 			return find(p.Database, p.Table), p
 		}
-		if err == nil {
-			err = dialect.Texts(ctx, conn, d, "SHOW CREATE TABLE "+d.Table(path), nil, func(row []string) { out.Tables[n] = d.definitionOf(row[1], n, parent) })
-			if isMissingTable(err) { // a migration has renamed or dropped it since it was listed
-				out.Tables[n].LeftOut = []string{"its definition, because the table no longer exists"}
-				err = nil
-			}
+		err := dialect.Texts(ctx, conn, d, "SHOW CREATE TABLE "+d.Table(path), nil, func(row []string) {
+			out.Tables[n] = d.definitionOf(row[1], n, parent)
+		})
+		if isMissingTable(err) { // a migration has renamed or dropped it since it was listed
+			out.Tables[n].LeftOut = []string{"its definition, because the table no longer exists"}
+		} else if err != nil {
+			return nil, err
 		}
-	}
-	if err != nil {
-		return nil, err
 	}
 	for _, query := range []string{ // a UNION of them would mix collations
 		"SELECT event_object_schema, event_object_table, 'trigger', trigger_name FROM information_schema.triggers WHERE trigger_schema = COALESCE(DATABASE(), trigger_schema)",
@@ -45,15 +46,18 @@ func (d server) Define(ctx context.Context, conn *sql.Conn, tables []record.Tabl
 		"SELECT '', '', LOWER(routine_type), routine_name FROM information_schema.routines WHERE routine_schema = DATABASE()",
 		"SELECT '', '', 'event', event_name FROM information_schema.events WHERE event_schema = DATABASE()",
 	} {
-		err = cmp.Or(err, dialect.Texts(ctx, conn, d, query+" ORDER BY 3, 4", nil, func(row []string) {
+		err := dialect.Texts(ctx, conn, d, query+" ORDER BY 3, 4", nil, func(row []string) {
 			if n := find(row[0], row[1]); n != dialect.Outside {
 				out.Tables[n].LeftOut = append(out.Tables[n].LeftOut, row[2]+" "+row[3])
 			} else if whole && row[1] == "" {
 				out.LeftOut = append(out.LeftOut, row[2]+" "+row[3])
 			}
-		}))
+		})
+		if err != nil {
+			return nil, err
+		}
 	}
-	return out, err
+	return out, nil
 }
 
 var (
@@ -91,20 +95,9 @@ func (d server) definitionOf(statement string, n int, parent func([]string) (int
 		}
 	}
 	for _, c := range t.Columns {
-		if !c.Type.At(0).Is("enum") {
-			continue
+		if c.Type.At(0).Is("enum") {
+			out.Clauses = append(out.Clauses, dialect.ColumnClause{Column: c.Name, Kind: dialect.Enumeration, Values: enumValues(c.Type)})
 		}
-		clause := dialect.ColumnClause{Column: c.Name, Kind: dialect.Enumeration}
-		members, _ := c.Type.Group()
-		for _, member := range members.Split() {
-			value, isString := member.At(0).Value(sqltext.MySQL)
-			if !isString { // a hexadecimal member; without values, the enum is listed as left out
-				clause.Values = nil
-				break
-			}
-			clause.Values = append(clause.Values, value)
-		}
-		out.Clauses = append(out.Clauses, clause)
 	}
 	for _, c := range t.Constraints {
 		if c.Is("CHECK", "FOREIGN") {
@@ -128,6 +121,19 @@ func (d server) definitionOf(statement string, n int, parent func([]string) (int
 		out.LeftOut = append(out.LeftOut, about)
 	}
 	return out
+}
+
+// enumValues returns the members of an enum type. It returns nil if one is hexadecimal, so that the enum is listed as left out.
+func enumValues(typ sqltext.Tokens) (values []string) {
+	members, _ := typ.Group()
+	for _, member := range members.Split() {
+		value, isString := member.At(0).Value(sqltext.MySQL)
+		if !isString {
+			return nil
+		}
+		values = append(values, value)
+	}
+	return values
 }
 
 // needsParentheses reports whether MySQL takes a default of MariaDB only as an expression.

@@ -29,7 +29,7 @@ func (dorisDialect) Begin() string                    { return "" }
 func (dorisDialect) Upsert([]string, []string) string { return "" }
 func (dorisDialect) LedgerDDL(string) string          { return "" }
 
-// Ascending and exact compare texts by their bytes, as Doris always does.
+// Ascending and Exact compare texts by their bytes, as Doris always does.
 func (dorisDialect) Ascending(expr string, _ record.Column, _ bool) string { return expr }
 func (dorisDialect) Exact(expr string) string                              { return expr }
 
@@ -84,7 +84,7 @@ func (d dorisDialect) Declare(c record.Column) (string, error) {
 	return d.family.Declare(c)
 }
 
-// DeclareKey implements keyDeclarer. A key cannot be a STRING. The length of a VARCHAR is in bytes.
+// DeclareKey implements dialect.KeyDeclarer. A key cannot be a STRING. The length of a VARCHAR is in bytes.
 func (d dorisDialect) DeclareKey(c record.Column, _ string) (string, error) {
 	switch c.Type.Kind {
 	case record.Float, record.Double:
@@ -99,7 +99,7 @@ func (d dorisDialect) DeclareKey(c record.Column, _ string) (string, error) {
 	return d.Declare(c)
 }
 
-// Shape implements shaper. The columns of the key come first.
+// Shape implements dialect.TableShaper. The columns of the key come first.
 func (d dorisDialect) Shape(t dialect.NewTable) []string {
 	text := d.Keyed(t, "UNIQUE KEY")
 	if len(t.Keys) == 0 {

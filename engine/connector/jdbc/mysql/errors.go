@@ -62,7 +62,7 @@ func isMissingTable(err error) bool {
 	return errors.As(err, &e) && e.Number == 1146
 }
 
-// MayCreate implements ledgerCreator. The server checks privileges when it prepares a statement.
+// MayCreate implements dialect.LedgerCreator. The server checks privileges when it prepares a statement.
 func (d family) MayCreate(ctx context.Context, conn *sql.Conn, table string) error {
 	for _, statement := range []string{"CREATE TABLE " + d.Quote(table) + " (attempt BIGINT)", "UPDATE " + d.Quote(table) + " SET attempt = 0"} {
 		_, err := conn.ExecContext(ctx, "PREPARE seikan FROM '"+strings.ReplaceAll(statement, "'", "''")+"'")

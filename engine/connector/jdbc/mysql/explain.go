@@ -127,8 +127,8 @@ func mysqlTokens(text string) []mysqlToken {
 			}
 			end = min(end+1, len(text))
 			out = append(out, mysqlToken{text: "''"})
-		case c == '_' || c|32 >= 'a' && c|32 <= 'z':
-			for end < len(text) && (text[end] == '_' || text[end]|32 >= 'a' && text[end]|32 <= 'z' || text[end] >= '0' && text[end] <= '9') {
+		case beginsWord(c):
+			for end < len(text) && (beginsWord(text[end]) || '0' <= text[end] && text[end] <= '9') {
 				end++
 			}
 			out = append(out, mysqlToken{text: strings.ToLower(text[:end])})
@@ -154,3 +154,5 @@ func mysqlName(text string) (string, int) {
 	}
 	return text[1:], len(text)
 }
+
+func beginsWord(c byte) bool { return c == '_' || 'a' <= c && c <= 'z' || 'A' <= c && c <= 'Z' }

@@ -175,7 +175,10 @@ func appendJSONNumber(dst, number []byte, verbatim bool) ([]byte, error) {
 	shortest := printsAs(-1)
 	whole, fraction, _ := strings.Cut(strings.TrimPrefix(text, "-"), ".")
 	decimal := !strings.ContainsAny(text, "eE") && len(whole)+len(fraction) <= maxPrecision && len(fraction) <= maxScale
-	wasDecimal := verbatim && (hasTrailingZero(number) || math.Abs(f) >= 1e15 && fraction == "0" || f != 0 && math.Abs(f) < 1e-15) // MySQL prints no double like that
+	// MySQL prints no double with trailing zeros, nor a huge or tiny one without an exponent.
+	huge := math.Abs(f) >= 1e15 && fraction == "0"
+	tiny := f != 0 && math.Abs(f) < 1e-15
+	wasDecimal := verbatim && (hasTrailingZero(number) || huge || tiny)
 	switch {
 	case decimal && (!shortest || wasDecimal):
 		return append(dst, text...), nil

@@ -1,4 +1,3 @@
-// Package mysql is the Jdbc dialect of MySQL and MariaDB, and of TiDB, OceanBase, Doris and StarRocks.
 package mysql
 
 import (
@@ -118,7 +117,7 @@ func (d family) Ascending(expr string, c record.Column, exact bool) string {
 	return expr
 }
 
-// Exact implements folder.
+// Exact implements dialect.Collator.
 func (family) Exact(expr string) string {
 	return "CAST(CONVERT(" + expr + " USING utf8mb4) AS BINARY)"
 }

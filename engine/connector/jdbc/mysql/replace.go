@@ -32,7 +32,7 @@ func (d family) exists(ctx context.Context, conn *sql.Conn, path record.TablePat
 	return found, dialect.Failed(d, conn.QueryRowContext(ctx, find, d.named(path)...).Scan(&found), find)
 }
 
-// Hold implements publisher. A transaction keeps the tables that it has read from being renamed.
+// Hold implements dialect.Publisher. A transaction keeps the tables that it has read from being renamed.
 func (d family) Hold(ctx context.Context, conn *sql.Conn, r dialect.Replacement) (bool, error) {
 	if err := dialect.ExecAll(ctx, conn, d, "SELECT 1 FROM "+d.Table(r.Table)+" LIMIT 0"); err != nil {
 		if there, unknown := d.exists(ctx, conn, r.Table); there || unknown != nil {
@@ -42,7 +42,7 @@ func (d family) Hold(ctx context.Context, conn *sql.Conn, r dialect.Replacement)
 	return d.exists(ctx, conn, d.past(r))
 }
 
-// Publish implements publisher. It starts and ends inside a transaction, but what it does is not part of it.
+// Publish implements dialect.Publisher. It starts and ends inside a transaction, but what it does is not part of it.
 func (d family) Publish(ctx context.Context, conn *sql.Conn, r dialect.Replacement, more bool) error {
 	if err := dialect.ExecAll(ctx, conn, d, "COMMIT"); err != nil {
 		return err
@@ -66,47 +66,13 @@ func (d family) Publish(ctx context.Context, conn *sql.Conn, r dialect.Replaceme
 }
 
 func (d family) replaceTable(ctx context.Context, conn *sql.Conn, r dialect.Replacement, more bool) error {
-	staging, past := r.Staging, d.past(r)
+	past := d.past(r)
 	done, err := d.exists(ctx, conn, past)
 	if err != nil {
 		return err
 	}
 	if !done {
-		if there, err := d.exists(ctx, conn, staging); err != nil || !there {
-			return err
-		}
-		owner, err := r.Owner(ctx, conn)
-		if err != nil {
-			return err
-		}
-		triggers, references, err := d.watched(ctx, conn, r.Table)
-		if err != nil {
-			return err
-		}
-		hidden, err := d.mayHide(ctx, conn, r.Table)
-		if err != nil {
-			return err
-		}
-		recreate := r.Recreate
-		switch {
-		case owner == r.Job: // another sink of the job has replaced the old rows since these were staged
-			return d.exchange(ctx, conn, r, more, nil, d.Move)
-		case recreate && references:
-			return retry.Permanent(fmt.Errorf("table %s cannot be recreated, because foreign keys of other tables refer to it; use data_save_mode = DROP_DATA alone", r.Table))
-		case !recreate && (triggers || references):
-			return d.exchange(ctx, conn, r, more, nil, d.rowsOf)
-		case !recreate && hidden:
-			return d.exchange(ctx, conn, r, more, d.clearAlone, d.Move)
-		case owner != "": // another job must notice that its rows are gone
-			if err := dialect.InTransaction(ctx, context.WithoutCancel(ctx), conn, d, func(ctx context.Context) error { return r.Unmark(ctx, conn) }); err != nil {
-				return err
-			}
-		}
-		if err := d.keepNextKey(ctx, conn, r); err != nil {
-			return err
-		}
-		rename := fmt.Sprintf("RENAME TABLE %s TO %s, %s TO %s", d.Table(r.Table), d.Table(past), d.Table(staging), d.Table(r.Table))
-		if err := dialect.ExecAll(ctx, conn, d, fmt.Sprintf("CREATE TABLE IF NOT EXISTS %s LIKE %s", d.Table(r.Table), d.Table(staging)), rename); err != nil {
+		if renamed, err := d.swapIn(ctx, conn, r, more); err != nil || !renamed {
 			return err
 		}
 	}
@@ -119,6 +85,49 @@ func (d family) replaceTable(ctx context.Context, conn *sql.Conn, r dialect.Repl
 		}
 	}
 	return dialect.ExecAll(ctx, conn, d, "DROP TABLE "+d.Table(past))
+}
+
+// swapIn replaces the table by the staging table, and reports whether it has done so by renaming, which leaves the old table
+// for the caller to drop. A table that must keep its identity gets the rows instead.
+func (d family) swapIn(ctx context.Context, conn *sql.Conn, r dialect.Replacement, more bool) (renamed bool, err error) {
+	staging, past := r.Staging, d.past(r)
+	if there, err := d.exists(ctx, conn, staging); err != nil || !there {
+		return false, err
+	}
+	owner, err := r.Owner(ctx, conn)
+	if err != nil {
+		return false, err
+	}
+	triggers, references, err := d.watched(ctx, conn, r.Table)
+	if err != nil {
+		return false, err
+	}
+	hidden, err := d.mayHide(ctx, conn, r.Table)
+	if err != nil {
+		return false, err
+	}
+	switch {
+	case owner == r.Job: // another sink of the job has replaced the old rows since these were staged
+		return false, d.exchange(ctx, conn, r, more, nil, d.Move)
+	case r.Recreate && references:
+		return false, retry.Permanent(fmt.Errorf("table %s cannot be recreated, because foreign keys of other tables refer to it; use data_save_mode = DROP_DATA alone", r.Table))
+	case !r.Recreate && (triggers || references):
+		return false, d.exchange(ctx, conn, r, more, nil, d.rowsOf)
+	case !r.Recreate && hidden:
+		return false, d.exchange(ctx, conn, r, more, d.clearAlone, d.Move)
+	case owner != "": // another job must notice that its rows are gone
+		if err := dialect.InTransaction(ctx, context.WithoutCancel(ctx), conn, d, func(ctx context.Context) error { return r.Unmark(ctx, conn) }); err != nil {
+			return false, err
+		}
+	}
+	if err := d.keepNextKey(ctx, conn, r); err != nil {
+		return false, err
+	}
+	rename := fmt.Sprintf("RENAME TABLE %s TO %s, %s TO %s", d.Table(r.Table), d.Table(past), d.Table(staging), d.Table(r.Table))
+	if err := dialect.ExecAll(ctx, conn, d, fmt.Sprintf("CREATE TABLE IF NOT EXISTS %s LIKE %s", d.Table(r.Table), d.Table(staging)), rename); err != nil {
+		return false, err
+	}
+	return true, nil
 }
 
 // watched reports whether a table has triggers or foreign keys, and whether foreign keys of other tables refer to it.
@@ -189,7 +198,7 @@ func (d family) deleteMissing(from, to record.TablePath, key []string) string {
 	return fmt.Sprintf("DELETE FROM %s WHERE NOT EXISTS (SELECT 1 FROM %s WHERE %s)", d.Table(to), d.Table(from), strings.Join(same, " AND "))
 }
 
-// Tidy implements publisher.
+// Tidy implements dialect.Publisher.
 func (d family) Tidy(ctx context.Context, conn *sql.Conn) error {
 	if there, err := d.exists(ctx, conn, record.TablePath{Table: dialect.Markers}); err != nil || !there {
 		return err

@@ -22,7 +22,7 @@ func (d starrocksDialect) Declare(c record.Column) (string, error) {
 	return d.dorisDialect.Declare(c)
 }
 
-// DeclareKey implements keyDeclarer. All columns of a primary key have 128 bytes together.
+// DeclareKey implements dialect.KeyDeclarer. All columns of a primary key have 128 bytes together.
 func (d starrocksDialect) DeclareKey(c record.Column, from string) (string, error) {
 	switch c.Type.Kind {
 	case record.Float, record.Double, record.Decimal, record.Bytes:
@@ -33,7 +33,7 @@ func (d starrocksDialect) DeclareKey(c record.Column, from string) (string, erro
 	return d.Declare(c)
 }
 
-// Shape implements shaper. The server chooses the number of buckets.
+// Shape implements dialect.TableShaper. The server chooses the number of buckets.
 func (d starrocksDialect) Shape(t dialect.NewTable) []string {
 	return []string{d.Keyed(t, "PRIMARY KEY")}
 }

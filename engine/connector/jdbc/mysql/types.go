@@ -47,7 +47,7 @@ func (c mysqlColumn) typeOf(t *jdbcurl.Target) (record.Type, *int64) {
 	case kind == record.Bytes:
 		return record.Of(kind), length(c.length)
 	case unsigned && kind != record.Float && kind != record.Double && c.kind != "mediumint" && c.kind != "year":
-		kind++
+		kind++ // the next wider integer
 	}
 	out := record.Of(kind)
 	if kind.Temporal() && kind != record.Date && c.scale > 0 && c.scale < 6 {

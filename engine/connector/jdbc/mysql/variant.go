@@ -28,10 +28,10 @@ func (d variant) Estimate(ctx context.Context, conn *sql.Conn, path record.Table
 	return n.Int64, n.Int64 > 0, dialect.Failed(d, err, ask)
 }
 
-// MayCreate implements ledgerCreator. Not all of these databases can prepare a CREATE TABLE, so the first one will tell.
+// MayCreate implements dialect.LedgerCreator. Not all of these databases can prepare a CREATE TABLE, so the first one will tell.
 func (variant) MayCreate(context.Context, *sql.Conn, string) error { return nil }
 
-// mysqlOwn is what a database has for itself and the methods of mysqlDialect need to know.
+// mysqlOwn is what a database has for itself and the methods of family need to know.
 type mysqlOwn struct {
 	kind     func(e *mysql.MySQLError) (kind dialect.Failure, known bool) // of errors
 	settings []string                                                     // of each session

@@ -77,7 +77,8 @@ WHERE a.attnum > 0 AND NOT a.attisdropped ORDER BY r.n, a.attnum`
 	}
 	defer rows.Close()
 	infos, found := make([]*dialect.TableInfo, len(paths)), false
-	domains := map[uint32][][2]int{} // the tables and columns that have each
+	type place struct{ table, column int }
+	domains := map[uint32][]place{} // the columns that have each
 	for rows.Next() {
 		var n int
 		var c record.Column
@@ -95,7 +96,7 @@ WHERE a.attnum > 0 AND NOT a.attisdropped ORDER BY r.n, a.attnum`
 		info, schema := infos[n], infos[n].Schema
 		c.Type, c.Length = Type(oid, modifier)
 		if domain {
-			domains[oid] = append(domains[oid], [2]int{n, len(schema.Columns)})
+			domains[oid] = append(domains[oid], place{n, len(schema.Columns)})
 		}
 		c.Comment = comment.String
 		schema.Comment = about.String
@@ -120,7 +121,7 @@ WHERE a.attnum > 0 AND NOT a.attisdropped ORDER BY r.n, a.attnum`
 			return nil, err
 		}
 		for _, at := range places {
-			c := &infos[at[0]].Schema.Columns[at[1]]
+			c := &infos[at.table].Schema.Columns[at.column]
 			c.Native.Domain = c.Source
 			c.Source = base.Source
 			c.Type = base.Type

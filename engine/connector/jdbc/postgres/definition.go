@@ -27,16 +27,16 @@ func (d server) Define(ctx context.Context, conn *sql.Conn, tables []record.Tabl
 		}
 	}
 	keys, err := d.foreignKeys(ctx, conn, tables, "cj.n IS NOT NULL")
+	if err != nil {
+		return nil, err
+	}
 	for _, k := range keys {
 		out.Tables[k.From].ForeignKeys = append(out.Tables[k.From].ForeignKeys, k)
 	}
-	if err == nil {
-		err = d.objects(ctx, conn, tables, whole, out)
+	if err := d.objects(ctx, conn, tables, whole, out); err != nil {
+		return nil, err
 	}
-	if err == nil {
-		err = d.sequences(ctx, conn, tables, whole, out)
-	}
-	return out, err
+	return out, d.sequences(ctx, conn, tables, whole, out)
 }
 
 const listClauses = `SELECT r.n, a.attname, pg_get_expr(d.adbin, d.adrelid), row_to_json(a)->>'attgenerated', a.attidentity::text, pg_get_expr(t.typdefaultbin, 0),

@@ -44,7 +44,7 @@ func (family) Classify(err error) dialect.Failure {
 
 func (family) Duplicate(err error) bool { return pgCode(err) == "23505" }
 
-// MayCreate implements ledgerCreator.
+// MayCreate implements dialect.LedgerCreator.
 func (d family) MayCreate(ctx context.Context, conn *sql.Conn, table string) error {
 	const ask = "SELECT coalesce(current_schema(), ''), coalesce(has_schema_privilege(current_schema(), 'CREATE'), false)"
 	var schema string

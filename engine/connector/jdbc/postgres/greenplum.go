@@ -11,7 +11,7 @@ type greenplumDialect struct{ variant }
 
 func (greenplumDialect) Upsert([]string, []string) string { return "" }
 
-// Shape implements shaper. The rows are distributed by the key, which every unique index must contain. So other indexes are not
+// Shape implements dialect.TableShaper. The rows are distributed by the key, which every unique index must contain. So other indexes are not
 // unique.
 func (greenplumDialect) Shape(t dialect.NewTable) []string {
 	if len(t.Keys) == 0 {

@@ -12,7 +12,7 @@ import (
 // TypeParameters implements dialect.ParameterTyper. A parameter without a type fits any column, so types are added only if the server needs
 // them, and those of strings last.
 func (d server) TypeParameters(ctx context.Context, conn *sql.Conn, types []record.Type, statement func(parameters []string) string) (string, error) {
-	var forms [3][]string
+	var uncast, castExceptText, allCast []string // the forms to try
 	for i, t := range types {
 		plain, typed := d.Parameter(i+1), d.Parameter(i+1)
 		if t.Kind.Temporal() {
@@ -25,15 +25,15 @@ func (d server) TypeParameters(ctx context.Context, conn *sql.Conn, types []reco
 		if t.Kind == record.String || t.Kind == record.Null {
 			some = plain
 		}
-		forms[0] = append(forms[0], plain)
-		forms[1] = append(forms[1], some)
-		forms[2] = append(forms[2], typed)
+		uncast = append(uncast, plain)
+		castExceptText = append(castExceptText, some)
+		allCast = append(allCast, typed)
 	}
 	if err := dialect.ExecAll(ctx, conn, d, "SAVEPOINT seikan_parse"); err != nil {
 		return "", err
 	}
-	chosen := statement(forms[0]) // its error is the one to report if none is valid
-	for _, form := range forms {
+	chosen := statement(uncast) // its error is the one to report if none is valid
+	for _, form := range [][]string{uncast, castExceptText, allCast} {
 		_, err := d.fields(ctx, conn, statement(form))
 		if err == nil {
 			chosen = statement(form)

@@ -1,4 +1,3 @@
-// Package postgres is the Jdbc dialect of PostgreSQL, and of CockroachDB, Greenplum, openGauss, Kingbase and Redshift.
 package postgres
 
 import (

@@ -93,7 +93,7 @@ func (d redshiftDialect) Binder(t record.Type) (func(arrow.Array) dialect.Cell, 
 	}, nil
 }
 
-// Shape implements shaper. There are no indexes.
+// Shape implements dialect.TableShaper. There are no indexes.
 func (redshiftDialect) Shape(t dialect.NewTable) []string {
 	out := t.Usual[:1]
 	for _, s := range t.Usual[1:] {

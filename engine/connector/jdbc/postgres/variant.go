@@ -14,7 +14,7 @@ import (
 )
 
 // variant is for databases that come from an old PostgreSQL, or imitate one. Its queries need only what all of them have: no
-// to_regclass, LATERAL, WITH ORDINALITY or plans in JSON. A method of postgresDialect that needs more has another one here.
+// to_regclass, LATERAL, WITH ORDINALITY or plans in JSON. A method of family that needs more has another one here.
 // Known keys are never merged through a temporary table.
 type variant struct{ family }
 

@@ -150,7 +150,7 @@ func TestASplitThatWasNotLookedUpIsFenced(t *testing.T) {
 	m.counts("0", "0")
 }
 
-// Release 001bff20 has a writer for each table. It keeps a row for each table and split, and no shared row.
+// A release of format 2 has a writer for each table. It keeps a row for each table and split, and no shared row.
 func TestLedgerRowsOfSeparateWritersResume(t *testing.T) {
 	t.Parallel()
 	m := prepareMany(t, jdbctest.SQLiteFile(t), 2, "")

@@ -187,7 +187,7 @@ func TestPostgresReplacesTypesThatTheTargetLacks(t *testing.T) {
 	}
 }
 
-// A source that is not verbatim writes the positions of release 001bff20.
+// A source that is not verbatim writes the positions of a release of format 2.
 func TestPostgresVerbatimResumesAtBinaryKeys(t *testing.T) {
 	t.Parallel()
 	db := jdbctest.PostgresDB(t)

@@ -138,7 +138,7 @@ func TestSQLiteExpressionsKeepTheirSampledTypes(t *testing.T) {
 	jdbctest.WantRows(t, jdbctest.Rows(t, to, "SELECT type FROM pragma_table_info('t')"), "INTEGER", "DOUBLE")
 }
 
-// A source that is not verbatim writes the tables and values of release 001bff20.
+// A source that is not verbatim writes the tables and values of a release of format 2.
 func TestSQLiteRowsWithNormalizedKeysAreNotDoubled(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ declared, existing, key, want, warning string }{
@@ -160,7 +160,7 @@ func TestSQLiteRowsWithNormalizedKeysAreNotDoubled(t *testing.T) {
 		if c.existing != "" {
 			jdbctest.Exec(t, to, fmt.Sprintf(create, c.existing))
 		}
-		copyInSteps(t, mustSource(t, from, "table_path = t, integer_time_unit = MILLISECONDS"), to, "") // as release 001bff20 wrote it
+		copyInSteps(t, mustSource(t, from, "table_path = t, integer_time_unit = MILLISECONDS"), to, "") // as a release of format 2 wrote it
 		jdbctest.Exec(t, from, "UPDATE t SET v = 3000000000")
 		if log := copyInSteps(t, sqliteSource(t, from, "table_path = t"), to, ""); !strings.Contains(log, c.warning) || (log == "") != (c.warning == "") {
 			t.Errorf("%s %s: the log is %q", c.declared, c.key, log)
@@ -172,7 +172,7 @@ func TestSQLiteRowsWithNormalizedKeysAreNotDoubled(t *testing.T) {
 func TestSQLiteRowsWithRoundedKeysAreNotDoubled(t *testing.T) {
 	t.Parallel()
 	from := jdbctest.SQLiteFile(t, "CREATE TABLE t (a DATETIME, b DECIMAL(5,2), c BOOLEAN, PRIMARY KEY (a, b, c))", "INSERT INTO t VALUES ('2020-01-01T10:00:00.123456789', 1.126, 2)")
-	to := jdbctest.SQLiteFile(t, "CREATE TABLE t (a TIMESTAMP, b DECIMAL(5,2), c BOOLEAN, PRIMARY KEY (a, b, c))", // as release 001bff20 wrote it
+	to := jdbctest.SQLiteFile(t, "CREATE TABLE t (a TIMESTAMP, b DECIMAL(5,2), c BOOLEAN, PRIMARY KEY (a, b, c))", // as a release of format 2 wrote it
 		"INSERT INTO t VALUES ('2020-01-01 10:00:00.123456', 1.13, 1)")
 	copyInSteps(t, sqliteSource(t, from, "table_path = t"), to, "")
 	jdbctest.WantRows(t, storedValues(t, to, "a", "b", "c"), storedValues(t, from, "a", "b", "c")...)

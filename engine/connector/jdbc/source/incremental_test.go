@@ -158,7 +158,7 @@ func TestEachDatabaseHasItsOwnGreatestValue(t *testing.T) {
 	t.Parallel()
 	a := jdbctest.SQLiteFile(t, "CREATE TABLE t (v INTEGER PRIMARY KEY)", "INSERT INTO t VALUES (500)")
 	b := jdbctest.SQLiteFile(t, "CREATE TABLE t (v INTEGER PRIMARY KEY)", "INSERT INTO t VALUES (1), (2)")
-	job := &earlier{known: map[string]string{"column|t|v": `["i","500"]`}} // as release 001bff20 stores it
+	job := &earlier{known: map[string]string{"column|t|v": `["i","500"]`}} // as a release of format 2 stores it
 	job.expect(t, a, "", "did not record which database")
 	job.expect(t, b, "1 2", "another database")
 	jdbctest.Exec(t, a, "INSERT INTO t VALUES (501)")

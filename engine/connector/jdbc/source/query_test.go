@@ -44,7 +44,7 @@ func TestAQueryResumesInItsOwnOrder(t *testing.T) {
 		{2, `{"k":null,"n":1,"l":[["i","3"]]}`, []string{"+I|4|20", "+I|1|10"}},
 		{1, `{"k":null,"n":1,"l":[["i","3"]]}`, nil},
 		{5, `{"k":null,"n":1,"l":[["i","1"]]}`, nil},
-		{2, `{"k":[["i","2"]],"n":1}`, []string{"+I|3|20", "+I|4|20"}}, // release 001bff20 read by the key
+		{2, `{"k":[["i","2"]],"n":1}`, []string{"+I|3|20", "+I|4|20"}}, // a release of format 2 read by the key
 	} {
 		splits := jdbctest.SplitsOf(t, s)
 		splits[0].At = record.Position{Rows: c.rows, Token: []byte(c.token)}

@@ -19,7 +19,7 @@ import (
 
 // inspector looks at verbatim rows before they are written to an existing table.
 //
-// Releases up to 001bff20 normalized all values, so the table may have the row with the key 2020-01-01T10:00 under the key
+// Releases up to format 2 normalized all values, so the table may have the row with the key 2020-01-01T10:00 under the key
 // 2020-01-01 10:00:00. That row gets the source's key first, or the upsert would add a second one.
 type inspector struct {
 	files
@@ -119,7 +119,7 @@ var (
 	beyondNanos  = regexp.MustCompile(`(:\d\d\.\d{9})\d+`)
 )
 
-// bindOldKey binds literals as release 001bff20 wrote them. It also rounded the values that exceed the declared type.
+// bindOldKey binds literals as a release of format 2 wrote them. It also rounded the values that exceed the declared type.
 func (d files) bindOldKey(c record.Column) func(arrow.Array) dialect.Cell {
 	t, _ := sqliteType(c.Source)
 	beyond := beyondMicros

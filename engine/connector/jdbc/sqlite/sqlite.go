@@ -1,4 +1,3 @@
-// Package sqlite is the Jdbc dialect of SQLite.
 package sqlite
 
 import (

@@ -168,9 +168,9 @@ func parseNumeric(v []byte, scale int) (n uint128, minus bool, err error) {
 		if rest%10 != 0 {
 			return n, false, fmt.Errorf("a number with more than %d digits after the point; cast the column in a query", scale)
 		}
-		by = by / 10
-		rest = rest / 10
-		exponent = exponent + 1
+		by /= 10
+		rest /= 10
+		exponent++
 	}
 	if exponent < 0 {
 		return n, false, fmt.Errorf("a number with more than %d digits after the point; cast the column in a query", scale)
@@ -208,7 +208,7 @@ func appendNumeric(dst []byte, n decimal128.Num, scale int) []byte {
 		v, rest = v.by(powers[part])
 		digits[0] = uint16(rest * powers[4-part])
 		count = 1
-		after = after + 1
+		after++
 	}
 	for v != (uint128{}) {
 		chunk := v.lo
