@@ -45,7 +45,7 @@ func (c *Client) Events(ctx context.Context, id string, after int64, limit int) 
 	return out, err
 }
 
-// MethodSetDesired records the desired state of a job. Nodes and clients of release 031d948 know the method by
+// MethodSetDesired records the desired state of a job. Nodes and clients of the release of format 1 know the method by
 // this name.
 const MethodSetDesired = "job.wish"
 

@@ -13,9 +13,9 @@ import (
 	"seikan/web/rest"
 )
 
-// TestMessagesOfRelease031d948AreUnderstood compares the messages between nodes and clients, and the JSON in
-// the state, with messages recorded from release 031d948.
-func TestMessagesOfRelease031d948AreUnderstood(t *testing.T) {
+// TestMessagesOfFormat1AreUnderstood compares the messages between nodes and clients, and the JSON in
+// the state, with messages recorded from the release of format 1.
+func TestMessagesOfFormat1AreUnderstood(t *testing.T) {
 	t.Parallel()
 	wiretest.Golden(t, "testdata/messages-031d948.json", map[string]any{
 		"about": api.About{}, "backup_status": api.BackupStatus{}, "checkpoint_inside": api.CheckpointDetails{}, "submit": submit.Request{},

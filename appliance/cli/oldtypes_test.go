@@ -13,7 +13,7 @@ import (
 	"github.com/apache/arrow-go/v18/parquet/file"
 )
 
-// prices is the job whose state testdata/prices-031d948.tar.gz has, after a savepoint in release 031d948. Its columns have
+// prices is the job whose state testdata/prices-031d948.tar.gz has, after a savepoint in the release of format 1. Its columns have
 // other types in a job that starts now.
 const prices = `
 env { job.name = "prices", job.mode = "BATCH", checkpoint.interval = 300, read_limit.rows_per_second = ${rate:20} }
@@ -31,7 +31,7 @@ transform {
 }
 sink { LocalFile { plugin_input = "shown", path = %q, tmp_path = %q, file_format_type = parquet } }`
 
-func TestJobsOfRelease031d948KeepTheirColumnTypes(t *testing.T) {
+func TestJobsOfFormat1KeepTheirColumnTypes(t *testing.T) {
 	b := newBench(t)
 	b.unpack("testdata/prices-031d948.tar.gz")
 	job := b.file("prices.conf", fmt.Sprintf(prices, filepath.Join(b.dir, "out"), filepath.Join(b.dir, "tmp")))

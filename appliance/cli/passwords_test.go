@@ -215,7 +215,7 @@ func TestPrintedCopyHasNoPasswordInItsName(t *testing.T) {
 		check(t, 0, []string{"to postgres://ann:******@127.0.0.1:1/shop/t", `"jdbc:postgresql://ann:pw@127.0.0.1:1/shop"`}, []string{"contains a password"})
 }
 
-// upgraded returns a hunt in the directory that testdata/passwords/make.sh has made with release 001bff20. A row has been added
+// upgraded returns a hunt in the directory that testdata/passwords/make.sh has made with the release of format 2. A row has been added
 // to the source since, and the cause of the failed jobs is fixed.
 func upgraded(t *testing.T) *hunt {
 	h := newHunt(t)

@@ -12,7 +12,7 @@ import (
 )
 
 // TestAJobOfManyTablesMovesBetweenVersions kills a job in the middle of one table after the other, and continues it with the other
-// version each time, as in a rolling upgrade. Release 001bff20 has a writer for each table, and later ones have one for all. (P2, P10)
+// version each time, as in a rolling upgrade. The release of format 2 has a writer for each table, and later ones have one for all. (P2, P10)
 func TestAJobOfManyTablesMovesBetweenVersions(t *testing.T) {
 	t.Parallel()
 	for name, transform := range map[string]string{"direct": "", "transformed": "Filter { include_fields = [id, name] }"} {

@@ -9,7 +9,7 @@ import (
 	"seikan/engine/transform/expr/syntax"
 )
 
-// CompileOldTypes works like Compile, but casts the result to the type that release 031d948 gave to the column. Jobs that
+// CompileOldTypes works like Compile, but casts the result to the type that the release of format 1 gave to the column. Jobs that
 // began there continue writing files and tables with those types.
 func CompileOldTypes(e syntax.Expr, schema *record.Schema, mode Mode) (*Program, error) {
 	c := &compiler{schema: schema, mode: mode, columns: map[int]*node{}}
@@ -29,7 +29,7 @@ func CompileOldTypes(e syntax.Expr, schema *record.Schema, mode Mode) (*Program,
 	return &Program{root: n, slots: c.slots, columns: slices.Sorted(maps.Keys(c.columns)), env: Env{}.filled()}, nil
 }
 
-// oldTypes has the rules for types of release 031d948, which had two dialects.
+// oldTypes has the rules for types of the release of format 1, which had two dialects.
 type oldTypes struct {
 	schema *record.Schema
 	ansi   bool

@@ -8,8 +8,8 @@ import (
 	"seikan/engine/transform/expr/syntax"
 )
 
-// TestColumnsKeepTheTypesOfRelease031d948 checks the types of testdata/types-031d948.tsv, which that release gave.
-func TestColumnsKeepTheTypesOfRelease031d948(t *testing.T) {
+// TestColumnsKeepTheTypesOfFormat1 checks the types of testdata/types-031d948.tsv, which that release gave.
+func TestColumnsKeepTheTypesOfFormat1(t *testing.T) {
 	t.Parallel()
 	schema := sample(t).Schema
 	in, err := os.ReadFile("testdata/types-031d948.tsv")

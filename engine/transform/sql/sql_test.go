@@ -355,7 +355,7 @@ func TestNamesOfTheInput(t *testing.T) {
 	}
 }
 
-func TestJobsOfRelease031d948KeepTheirColumnTypes(t *testing.T) {
+func TestJobsOfFormat1KeepTheirColumnTypes(t *testing.T) {
 	t.Parallel()
 	block := &conf.Node{Kind: conf.Object, Fields: []*conf.Field{
 		{Key: "query", Value: &conf.Node{Kind: conf.String, Text: "SELECT TRUNC(age) AS c, CAST(age AS DECIMAL(10,2)) * 0.5 AS half FROM users WHERE id < 3"}},
