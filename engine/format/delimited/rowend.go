@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/option"
 )
 
@@ -43,10 +44,10 @@ func (s *Source) checkEnd(text []byte) error {
 	core := strings.TrimRight(string(s.End), "\r\n")
 	for _, end := range []string{core + "\r\n", core + "\n", core + "\r"} {
 		if bytes.Contains(text, []byte(end)) {
-			return fmt.Errorf("the rows end in %q, not in %q; set %s = %q", end, s.End, RowEnd.Key, end)
+			return advice.Add(fmt.Errorf("the rows end in %q, not in %q", end, s.End), "set %s = %q", RowEnd.Key, end)
 		}
 	}
-	return fmt.Errorf("no row ends in %q; if each line is a row, remove %s", s.End, RowEnd.Key)
+	return advice.Add(fmt.Errorf("no row ends in %q", s.End), "if each line is a row, remove %s", RowEnd.Key)
 }
 
 // noticeEnds warns about line ends that seem to belong to the end of the rows.

@@ -13,6 +13,7 @@ import (
 
 	"seikan/engine/format/delimited"
 	"seikan/engine/format/rowwise"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -183,7 +184,7 @@ func (s *scanner) check() error {
 		return ok
 	})
 	if err != nil {
-		return fmt.Errorf("%w; check xml_use_attr_format, which says whether fields are attributes", err)
+		return advice.Add(err, "check xml_use_attr_format, which says whether fields are attributes")
 	}
 	if attributes := s.places[1]; s.places[0] != attributes && attributes != s.reading.attributes {
 		s.warn("place", fmt.Sprintf("the fields are attributes instead of elements, or vice versa; set xml_use_attr_format = %v", attributes), "file", s.file.Name())
@@ -284,7 +285,8 @@ func (r *row) child(s *scanner, local string, depth int) {
 		c.given = true
 		s.places[0] = true
 	case r.in >= 0:
-		r.fail(fmt.Errorf("field %q holds another element, %s; expected only text. Leave the column out of the schema, or name inner rows in xml_row_tag", s.names.Columns[r.in], local))
+		nested := fmt.Errorf("field %q holds another element, %s", s.names.Columns[r.in], local)
+		r.fail(advice.Add(nested, "expected only text. Leave the column out of the schema, or name inner rows in xml_row_tag"))
 	}
 }
 
@@ -403,7 +405,7 @@ func (s *scanner) Append(columns []array.Builder) error {
 		}
 		err := s.appends[i](columns[i], text)
 		if err == nil && bytes.ContainsRune(text, '\uFFFD') && s.recodes {
-			err = errors.New("bytes that are invalid in the character set; name the file's encoding in the option \"encoding\"")
+			err = advice.Add(errors.New("bytes that are invalid in the character set"), `name the file's encoding in the option "encoding"`)
 		}
 		if err != nil && wrong == nil {
 			wrong = fmt.Errorf("field %q: %w", s.reading.schema.Columns[i].Name, err)

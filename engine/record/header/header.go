@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"seikan/engine/foundation/advice"
 )
 
 // Mode says how fields are assigned to columns.
@@ -195,5 +197,6 @@ func index(header []string, found []int, name string, position int) (int, error)
 	case slices.Contains(found, position):
 		return position, nil
 	}
-	return -1, fmt.Errorf("the header has %q more than once: %s; rename one of them, or read the columns by position", name, strings.Join(header, ", "))
+	repeated := fmt.Errorf("the header has %q more than once: %s", name, strings.Join(header, ", "))
+	return -1, advice.Add(repeated, "rename one of them, or read the columns by position")
 }
