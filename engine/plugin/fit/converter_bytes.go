@@ -53,10 +53,30 @@ func toBytes(from arrow.DataType, t record.Type) (Converter, error) {
 
 var errNotText = advice.AddColumnType(errors.New("the value is not text in UTF-8"), "declare the column as bytes in schema")
 
-// checkText rejects texts that are not in UTF-8. It checks all values at once, which is much faster than one by one.
+// checkText rejects texts that are not in UTF-8.
 func checkText(values arrow.Array, reject Reject) (arrow.Array, error) {
-	if !utf8.Valid(values.(*array.String).ValueBytes()) {
+	if !allUTF8(values.(*array.String)) {
 		rejectInvalidUTF8(values, func(row int) { reject(row, errNotText) })
 	}
 	return unchanged(values, reject)
+}
+
+// allUTF8 checks the bytes of all values at once, which is much faster than one by one. Those can be valid although a character is
+// split between two values, so each value must also begin with a character.
+func allUTF8(texts *array.String) bool {
+	data := texts.ValueBytes()
+	if len(data) == 0 { // such an array may have no offsets
+		return true
+	}
+	if !utf8.Valid(data) {
+		return false
+	}
+	offsets := texts.ValueOffsets()
+	for _, offset := range offsets {
+		start := int(offset - offsets[0])
+		if start < len(data) && !utf8.RuneStart(data[start]) {
+			return false
+		}
+	}
+	return true
 }

@@ -193,6 +193,30 @@ func TestTextsAndTimesOutOfRange(t *testing.T) {
 	}
 }
 
+func TestACharacterSplitBetweenRowsIsNotText(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		texts []string
+		skip  int64 // rows before the slice
+		want  string
+	}{
+		{nil, 0, "[]"},
+		{[]string{"ä", "", "ö", ""}, 0, "[]"},
+		{[]string{"a\xc3", "\xa4b"}, 0, "[0 1]"},
+		{[]string{"\xe2\x82", "", "\xac", "ä"}, 0, "[0 2]"},
+		{[]string{"abc", "ä", "\xc3", "\xa4"}, 1, "[1 2]"},
+	} {
+		b := array.NewStringBuilder(memory.DefaultAllocator)
+		b.AppendValues(c.texts, nil)
+		texts := array.NewSlice(b.NewArray(), c.skip, int64(len(c.texts)))
+		var rejected []int
+		_, err := checkText(texts, func(row int, _ error) { rejected = append(rejected, row) })
+		if err != nil || fmt.Sprint(rejected) != c.want {
+			t.Errorf("%q: rows %v are rejected, want %s; error %v", c.texts, rejected, c.want, err)
+		}
+	}
+}
+
 func TestFind(t *testing.T) {
 	t.Parallel()
 	fields := []arrow.Field{{Name: "a"}, {Name: "Id"}, {Name: "ID"}, {Name: "Name"}}
