@@ -2,6 +2,7 @@ package dialect
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 
 	"seikan/engine/record"
@@ -42,7 +43,8 @@ func (k Collations) Choose(c record.Column, key bool) string {
 	return ""
 }
 
-// Change is choose for a column that exists with the collation old. The column never gets a character set with fewer characters.
+// Change is Choose for a column that exists with the collation old. The column must hold both its present values and those of c, so it
+// never gets a character set with fewer characters, and it gets utf8mb4 if its own lacks characters of the source's.
 func (k Collations) Change(old string, c record.Column, key bool) string {
 	chosen := k.Choose(c, key)
 	from := charsetOf(old)
@@ -50,8 +52,28 @@ func (k Collations) Change(old string, c record.Column, key bool) string {
 	if k == nil || old == "" || to == from && chosen != "" || to != from && to == "utf8mb4" {
 		return chosen
 	}
-	return old
+	if to == "" || to == "binary" || includes(from, to) {
+		return old
+	}
+	if !key && strings.HasSuffix(c.Collation, "_ci") {
+		return "utf8mb4_general_ci"
+	}
+	return k.Exact()
 }
+
+// includes reports whether a character set is known to have all characters of another one.
+func includes(charset, other string) bool {
+	switch {
+	case charset == other, other == "ascii", slices.Contains(fullUnicode, charset):
+		return true
+	case charset == "utf8mb3", charset == "utf8", charset == "ucs2":
+		return !slices.Contains(fullUnicode, other)
+	}
+	return false
+}
+
+// fullUnicode lists the character sets that have characters beyond U+FFFF.
+var fullUnicode = []string{"utf8mb4", "utf16", "utf16le", "utf32", "gb18030"}
 
 // sourceCollation is empty once a transform has dropped the source's type: its values may have characters that the source could not store.
 func sourceCollation(c record.Column) string {
