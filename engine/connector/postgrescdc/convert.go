@@ -3,6 +3,7 @@ package postgrescdc
 import (
 	"bytes"
 	"context"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"slices"
@@ -24,6 +25,9 @@ type unconverted struct {
 // maxColumns is the server's limit for a result.
 const maxColumns = 1600
 
+// emptyQuery is the binary format of an empty tsquery, which the server writes but cannot read.
+const emptyQuery = "\x00\x00\x00\x00"
+
 // convert gives the values of a chunk the format that a query has. Those that the server rejects become null; it returns the errors by event.
 func (s *stream) convert(values []unconverted) (failed map[int]error, err error) {
 	failed = map[int]error{}
@@ -34,9 +38,11 @@ func (s *stream) convert(values []unconverted) (failed map[int]error, err error)
 		switch {
 		case !errors.As(err, &rejected) || !slices.Contains([]string{"22", "23", "42", "XX"}, rejected.Code[:2]): // not about a value or a type
 			return err
-		case len(values) == 1 && values[0].oid == tsqueryOID && string(*values[0].value) == "\x00\x00\x00\x00": // the server cannot read its own empty query
+		case len(values) == 1 && values[0].oid == tsqueryOID && string(*values[0].value) == emptyQuery:
 			*values[0].value = []byte{}
 			return nil
+		case len(values) == 1 && values[0].oid == tsqueryArrayOID && !s.text:
+			return convertQueries(values[0].value, func(queries []unconverted) error { return s.catalog.convert(s.ctx, queries, false) })
 		case len(values) == 1:
 			*values[0].value = nil
 			failed[values[0].event] = fmt.Errorf("a value in the log does not fit its type, which has changed since: %s", rejected.Message)
@@ -77,6 +83,59 @@ func (s *session) convert(ctx context.Context, values []unconverted, toBinary bo
 	})
 }
 
+// convertQueries replaces an array of tsquery in binary format by its text. toText converts the elements other than emptyQuery.
+func convertQueries(array *[]byte, toText func(queries []unconverted) error) error {
+	header, elements, err := splitArray(*array)
+	if err != nil {
+		return err
+	}
+	var queries []unconverted
+	for i, element := range elements {
+		if string(element) == emptyQuery {
+			elements[i] = []byte{}
+		} else if element != nil {
+			queries = append(queries, unconverted{value: &elements[i], oid: tsqueryOID})
+		}
+	}
+	for part := range slices.Chunk(queries, maxColumns) {
+		if err := toText(part); err != nil {
+			return err
+		}
+	}
+	*array, err = arrayText(joinArray(header, elements))
+	return err
+}
+
+// splitArray splits an array in binary format into its header and its elements, of which the nulls are nil.
+func splitArray(array []byte) (header []byte, elements [][]byte, err error) {
+	in := input{rest: array}
+	dimensions := int(in.uint32())
+	in.take(8 + 8*dimensions) // flags and the type of the elements; the length and the lower bound of each dimension
+	header = array[:len(array)-len(in.rest)]
+	for len(in.rest) > 0 && !in.short {
+		var element []byte
+		if size := int32(in.uint32()); size >= 0 {
+			element = in.take(int(size))
+		}
+		elements = append(elements, element)
+	}
+	return header, elements, in.err()
+}
+
+// joinArray is the inverse of splitArray.
+func joinArray(header []byte, elements [][]byte) []byte {
+	out := slices.Clone(header)
+	for _, element := range elements {
+		size := len(element)
+		if element == nil {
+			size = -1
+		}
+		out = binary.BigEndian.AppendUint32(out, uint32(size))
+		out = append(out, element...)
+	}
+	return out
+}
+
 // announce puts a Broken event before each event that has failed.
 func (c *chunk) announce(failed map[int]error, name func(table int) string) {
 	for i := len(c.events) - 1; i >= 0 && len(failed) > 0; i-- {
@@ -104,8 +163,8 @@ func (s *stream) failed(cause *pgconn.PgError, from lsn) error {
 
 // arrayText returns the text of an array whose elements are texts in binary format, too. The server would reject the label of an enum
 // that has been renamed since.
-func arrayText(binary []byte) ([]byte, error) {
-	in := input{rest: binary}
+func arrayText(array []byte) ([]byte, error) {
+	in := input{rest: array}
 	dimensions := in.uint32()
 	in.take(8)
 	if dimensions > 6 { // flags and the type of the elements
