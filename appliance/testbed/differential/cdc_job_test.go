@@ -22,7 +22,9 @@ type stream struct {
 	from, to server
 	dir      string
 	mirror   bool
-	marks    int // the newest value in the table progress
+	marks    int              // the newest value in the table progress
+	caughtUp bool             // at least once
+	history  *strings.Builder // the statements of the workload
 
 	process *testbed.Background // nil after kill
 }
@@ -97,6 +99,7 @@ func (j *stream) catchUp() bool {
 	if !running && (j.mirror || j.process.ProcessState.Success() || strings.Contains(j.log(), "panic") || !j.permits(j.failure())) {
 		j.t.Fatalf("the job has ended: %s", j.failure())
 	}
+	j.caughtUp = j.caughtUp || running
 	return running
 }
 

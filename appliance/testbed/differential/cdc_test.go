@@ -118,6 +118,7 @@ func follow(t *testing.T, r *rand.Rand, from, to server, s scenario, total *stre
 	w := newWorkload(t, r, from, from.family() == to.family(), total)
 	w.keepsTypes = s.keepsTypes
 	j := newStream(t, r, from, to, w.names(), s.mirror)
+	j.history = &w.history
 	j.start()
 	if !s.duringCopy {
 		j.catchUp()
