@@ -5,7 +5,7 @@
 // (channel.go, chat.go, email.go). [Service] manages channels and rules. hook.go has the --on-failure of a single
 // schedule.
 //
-// A message must never quote an error or a row, because both may contain data (cause.go), and a change of master must
+// A [Message] must never quote an error or a row, because both may contain data (cause.go), and a change of master must
 // never lose a message: it may be delivered twice instead.
 package alert
 

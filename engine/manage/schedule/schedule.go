@@ -3,7 +3,7 @@
 // Start reading at [Decide] in decide.go, which returns the next step for a saved job. [Times] in schedule.go computes
 // the starts of a cron expression in a time zone, and calendar.go translates them for systemd.
 //
-// Decide must never read the clock or the state. A planned start must never happen twice, not even when the clock is
+// Decide must depend only on its arguments. A planned start must never happen twice, not even when the clock is
 // put back, and no start may overlap a run of the same job.
 package schedule
 

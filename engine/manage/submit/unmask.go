@@ -162,7 +162,7 @@ type unmasker struct {
 	changedAddress string // the option that makes the block connect to something else than before, or ""
 }
 
-// fields replaces what is masked below v. then is the same part of the file before; nil: it had none.
+// fields replaces what is masked below v. before is the same part of the earlier file; nil: it had none.
 func (u *unmasker) fields(v, before *conf.Node) {
 	for _, f := range v.Fields {
 		var old *conf.Node

@@ -15,7 +15,7 @@ const (
 	// heldKeys is the number of keys that are looked at again.
 	heldKeys  = 100_000
 	firstWait = 200 * time.Millisecond
-	// longestWait, times Options.Wait, is how long rows are looked at that keep changing.
+	// maxWaitFactor, times Options.Wait, is how long rows are looked at that keep changing.
 	maxWaitFactor = 10
 )
 
