@@ -77,12 +77,12 @@ func (l *List) Known(ctx context.Context) (func(key string) (string, bool), erro
 // refresh reads the parts of the list that are new. Except for the first time, it returns their items.
 func (l *List) refresh(ctx context.Context) (items, error) {
 	isFirst := l.parts == nil
+	fresh := items{} // of all rounds, because a later round skips the parts that an earlier one has read
 	for {
 		names, err := list(ctx, l.Blobs, l.folder+partsFolder)
 		if err != nil {
 			return nil, err
 		}
-		fresh := items{}
 		if l.parts == nil {
 			l.parts, l.known = map[string]bool{}, items{}
 		}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"log/slog"
 	"maps"
 	"path/filepath"
@@ -14,6 +15,7 @@ import (
 
 	store "seikan/db/local"
 	"seikan/db/state"
+	"seikan/storage"
 	blobs "seikan/storage/local"
 )
 
@@ -189,5 +191,45 @@ func BenchmarkKnown(b *testing.B) {
 		if got, err := read(context.Background(), s, "x"); err != nil || len(got) != len(all) {
 			b.Fatal(len(got), err)
 		}
+	}
+}
+
+// beforeGet is a storage that calls do before each Get.
+type beforeGet struct {
+	storage.Store
+	do func(name string)
+}
+
+func (s beforeGet) Get(ctx context.Context, name string, offset, length int64) (io.ReadCloser, error) {
+	s.do(name)
+	return s.Store.Get(ctx, name, offset, length)
+}
+
+// A run that merges parts leaves out those that were written after it listed them.
+func TestAClaimOmitsDeliveredItemsIfAPartIsMergedMeanwhile(t *testing.T) {
+	j := newJob(t)
+	ctx, shared := t.Context(), j.list.Blobs
+	late := j.run("9", "sales")
+	j.knows(late)
+	for i, file := range []string{"a", "b"} {
+		other := j.run(fmt.Sprint(i+1), "sales")
+		other.Now = func() time.Time { return time.UnixMilli(int64(i + 1)) }
+		j.claims(other, file)
+		j.ends(other, state.Finished)
+	}
+	late.Blobs = beforeGet{shared, func(name string) {
+		if run, _, _ := owner(name); run != "2" {
+			return
+		}
+		merged := late.folder + partsFolder + "0000000000003-3-1"
+		if err := write(ctx, shared, merged, items{"b": {version: "1", at: 2}}); err != nil {
+			t.Fatal(err)
+		}
+		if err := shared.Delete(ctx, name); err != nil {
+			t.Fatal(err)
+		}
+	}}
+	if got := j.claims(late, "a", "b", "c"); got != "c" {
+		t.Errorf("claims %q, want only c", got)
 	}
 }
