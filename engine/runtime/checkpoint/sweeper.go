@@ -353,14 +353,14 @@ func (s Sweeper) judgeByManifest(
 	if v == report && (inspected || len(out.owners) >= maxUnknown) {
 		return v, why, nil
 	}
-	inspection, err := Inspect(ctx, s.Blobs, m.Name)
+	manifest, _, _, err := readManifest(ctx, s.Blobs, m.Name)
 	switch {
 	case errors.Is(err, storage.ErrNotExist):
 		return vanished, "", nil
 	case storageFailed(err):
-		return vanished, "", err
-	case err == nil && own.foreign(inspection.Owner):
-		out.owners[writer] = inspection.Owner
+		return vanished, "", fmt.Errorf("manifest %s: %w", m.Name, err)
+	case err == nil && own.foreign(manifest.Owner):
+		out.owners[writer] = manifest.Owner
 		out.noteIfForeign(m)
 		return foreignCluster, "", nil
 	}
@@ -369,8 +369,8 @@ func (s Sweeper) judgeByManifest(
 	case v == report:
 		return v, why, nil
 	case err != nil:
-		return report, "it cannot be read: " + strings.TrimPrefix(err.Error(), "manifest "+m.Name+": "), nil
-	case inspection.Kind == state.Savepoint:
+		return report, "it cannot be read: " + err.Error(), nil
+	case state.Kind(manifest.Kind) == state.Savepoint:
 		return report, "it is a savepoint without a row", nil
 	}
 	return remove, why, nil
