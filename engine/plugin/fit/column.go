@@ -103,12 +103,21 @@ func (c Column) For(from record.Type) Column {
 	return c
 }
 
+// ValueError is the error of Column.Convert for a value that does not fit.
+type ValueError struct {
+	Column string
+	Err    error // does not name the column
+}
+
+// Error returns the name of the column and the problem.
+func (e *ValueError) Error() string { return "column " + e.Column + ": " + e.Err.Error() }
+
 // Convert returns values as c.Type, without a copy if possible. It calls reject, possibly twice, for each row that does not fit and
 // whose result is undefined. emptied reports a null that becomes empty. The caller releases the result.
 func (c *Column) Convert(values arrow.Array, from record.Type, reject func(row int, err error)) (out arrow.Array, emptied bool) {
 	out = c.convert(values, Plain(from), &emptied, func(row int) {
 		value := strings.ToValidUTF8(string(textvalue.AppendJSON(nil, from, values, row)), "\uFFFD")
-		reject(row, fmt.Errorf("column %s: %.100s does not fit the type %s", c.Name, value, c.Declared))
+		reject(row, &ValueError{Column: c.Name, Err: fmt.Errorf("%.100s does not fit the type %s", value, c.Declared)})
 	})
 	return out, emptied
 }

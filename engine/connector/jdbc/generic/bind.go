@@ -141,7 +141,10 @@ func (d *database) converted(from record.Type, to *record.Column) binder {
 	return func(values arrow.Array) dialect.Cell {
 		invalid := map[int]error{}
 		values, _ = column.Convert(values, from, func(row int, err error) {
-			invalid[row] = errors.New(strings.TrimPrefix(err.Error(), "column "+to.Name+": "))
+			if misfit, ok := errors.AsType[*fit.ValueError](err); ok {
+				err = misfit.Err // the caller names the column
+			}
+			invalid[row] = err
 		})
 		cell := d.bind(column.Type)(values)
 		return func(row int) (driver.Value, error) {
