@@ -1,7 +1,6 @@
 package builtin
 
 import (
-	"path"
 	"reflect"
 	"runtime"
 	"slices"
@@ -31,9 +30,6 @@ func checkTriedInFolder(t *testing.T, spec *option.Spec) {
 		return
 	}
 	folder, _, _ := strings.Cut(strings.TrimPrefix(runtime.FuncForPC(reflect.ValueOf(constructor).Pointer()).Name(), "seikan/"), ".")
-	if parent, name := path.Split(folder); name == "source" || name == "sink" { // a connector with a package for each
-		folder = path.Clean(parent)
-	}
 	tests := ""
 	for name, text := range pages(t, "../../"+folder) {
 		if strings.HasSuffix(name, "_test.go") {
