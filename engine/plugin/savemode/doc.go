@@ -9,11 +9,13 @@
 //
 // # Adding a save mode
 //
-// A mode that uses existing steps touches two files and their documentation:
+// A mode that uses existing steps touches:
 //
 //   - decide.go: its name, and its row in schemaSteps or dataSteps. decide_test.go then asks for the expected plans.
 //   - options.go: the choices. If only some sinks offer the mode, they pass it to [DataOption] instead. The Jdbc sink
-//     has its own list of data modes.
+//     lists its data modes in engine/connector/jdbc/sink/spec.go.
+//   - zh.txt, if a description changes, and the reference, which make generate writes.
 //
-// A new step must also be carried out, in preparer.go and in the savemode.go of each sink that offers the mode.
+// A new step must also be carried out: in preparer.go, and wherever a sink that offers the mode has its own preparer
+// (Jdbc, the file and warehouse frameworks, Hive and Iceberg). If the step deletes, [Modes.Deletes] must report it.
 package savemode

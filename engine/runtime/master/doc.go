@@ -35,15 +35,20 @@
 // They keep Invariants 6 and 7 of engine/DESIGN.md.
 //
 //   - The state store rejects the old master. [Cluster.Run] first takes the next epoch (db/state/epoch.go), and each
-//     of its writes is conditional on that epoch. A later epoch makes them fail with state.ErrDeposed. Since desired
-//     tasks come from rows alone, a master that cannot write a placement cannot start another attempt.
+//     write of its loop is conditional on that epoch (db/state/operation.go). A later epoch makes them fail with
+//     state.ErrDeposed. Since desired tasks come from rows alone, a master that cannot write a placement cannot start
+//     another attempt.
 //   - An attempt is placed once. [Begin] names the attempt that it follows, and state.Jobs.PlaceAttempt returns
 //     state.ErrConflict if that is not the newest one.
 //   - Workers reject the old master. They ignore desired tasks with an older epoch than they have seen
 //     (engine/runtime/worker/reconcile.go).
 //   - Leases cover workers that are cut off. A worker stops its tasks when its lease expires
 //     (engine/runtime/worker/lease.go). A master renews a lease only after checking that its epoch is still the latest
-//     (lease.go), and takes a silent node for lost only after a full lease (isLost in pipeline.go).
+//     (lease.go), and takes a silent node for lost only after a full lease, unless the node is proven dead (isLost in
+//     pipeline.go).
+//
+// Schedules are outside this loop. A run of a saved job starts once because its row has a version, which each write
+// must match (db/state/savedjob.go).
 //
 // # What it must never do
 //

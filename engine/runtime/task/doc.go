@@ -28,9 +28,9 @@
 // An error of plugin.Committer.Commit returns through commit.go to the commit loop of checkpoint.Coordinator, which
 // tries again at intervals of up to 5 s while rows and checkpoints continue. A timeout that the connector reports is
 // such an error. Only a permanent error or a panic ends the attempt. The engine sets no time limit on Commit: it warns
-// after a minute, and the pipeline does not finish before the commit has. If the attempt ends meanwhile, the context of
-// Commit ends, and interrupt.go interrupts a committer that ignores this. The work stays in the recorded checkpoint,
-// from which settle.go commits it before the next attempt reads a row.
+// after a minute, and the pipeline does not finish before the commit has. If the attempt ends meanwhile, as when the
+// job is canceled, the context of Commit ends. The master abandons a task that ignores this (master/timelimits.go). The
+// work stays in the recorded checkpoint, from which settle.go commits it before the next attempt reads a row.
 //
 // Sinks without a committer, such as those with a ledger, commit in Write and Prepare. An error there ends the attempt
 // (sinkrun.go). A Prepare that exceeds checkpoint.timeout fails only its checkpoint, up to

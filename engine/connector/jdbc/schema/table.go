@@ -77,7 +77,7 @@ func (s *Table) CheckFits(info *dialect.TableInfo) error {
 		return fmt.Errorf("table %s has no column %s; it has %s. To add it, set evolve_schema = true, or leave it out in a transform",
 			s.Path, strings.Join(missing, ", "), strings.Join(info.Schema.Names(), ", "))
 	}
-	if len(s.Keys) == 0 || !s.Upsert || s.InsertOnly {
+	if !s.Upserts() {
 		return nil
 	}
 	keys := fold(s.Names(s.Keys))

@@ -31,8 +31,10 @@
 //  3. If no strategy is left, the failed statement is narrowed down to the row, which goes to tableWriter.refuse in
 //     rejection.go. A folded row is written again with the other changes of its key, and a row of a mirror may displace
 //     an outdated one (uniqueconflict.go). Any other row is rejected.
-//  4. Before the commit, transaction.writeAll passes the rejected rows to plugin.Task.Dirty. The engine counts and
-//     keeps them (engine/runtime/task/deadletters.go). If env.dirty allows no more, the transaction is rolled back.
+//  4. Before the commit, transaction.writeAll passes the rejected rows to plugin.Task.Dirty. By default, the first
+//     one rolls back the transaction and fails the job. Within the limits of env.dirty, the engine counts the rows, sends
+//     them to dirty.sink, and keeps some in the checkpoint storage (engine/runtime/task/deadletters.go,
+//     engine/runtime/rejected).
 //
 // # What the package must never do
 //

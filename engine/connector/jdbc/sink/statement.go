@@ -90,7 +90,7 @@ func (s *sink) statement(v verb, n int) string {
 	return s.insertStatement(n)
 }
 
-// insertStatement returns the INSERT for n rows, which is an upsert if the table has a key.
+// insertStatement returns the INSERT for n rows, which is an upsert if the table Upserts.
 func (s *sink) insertStatement(n int) string {
 	d := s.Dialect
 	columns := s.arguments(put)
