@@ -67,7 +67,7 @@ func TestProblemsLeadToTheOptionsOfTheirPlugin(t *testing.T) {
 func TestProblemsInChinese(t *testing.T) {
 	t.Parallel()
 	var got strings.Builder
-	for _, pattern := range []string{"plan/testdata/*.conf", "job/testdata/*.conf", "job/testdata/*.sql", "job/testdata/*.json", "conf/testdata/*.txt"} {
+	for _, pattern := range []string{"plan/testdata/*.conf", "jobfile/job/testdata/*.conf", "jobfile/job/testdata/*.sql", "jobfile/job/testdata/*.json", "jobfile/conf/testdata/*.txt"} {
 		files, err := filepath.Glob("../../engine/" + pattern)
 		if err != nil || len(files) == 0 {
 			t.Fatalf("no files %s: %v", pattern, err)
