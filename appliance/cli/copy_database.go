@@ -35,8 +35,20 @@ func (r *copyRequest) copyDatabase(ctx context.Context, t *terminal, from, to jo
 	case from.Same(ctx, to):
 		return exitUsage, errors.New("the source and the target are the same database")
 	}
-	d := jobgen.Database{Name: r.databaseName(from, to), From: from, To: to, Tables: r.tables, Exclude: r.exclude, Replace: r.replace, Constraints: !r.noConstraints, Format: r.format, Follow: r.follows,
-		Evolve: r.evolve, Env: env, Snapshot: true}
+	d := jobgen.Database{
+		Name:        r.databaseName(from, to),
+		From:        from,
+		To:          to,
+		Tables:      r.tables,
+		Exclude:     r.exclude,
+		Replace:     r.replace,
+		Constraints: !r.noConstraints,
+		Format:      r.format,
+		Follow:      r.follows,
+		Evolve:      r.evolve,
+		Env:         env,
+		Snapshot:    true,
+	}
 	shown := d
 	if r.print {
 		printNotes(t, shown.From.HidePassword("SOURCE_PASSWORD")...)

@@ -57,8 +57,14 @@ func (f *Formation) Run(ctx context.Context) {
 	look := &member.Prober{Self: func() member.Answer {
 		f.Keys.reread()
 		return f.Identity()
-	}, BasePort: f.Config.Network.Port, Ask: f.Network.Port.Ask, Prepared: filepath.Join(f.Config.StateDir, pastDir), Announce: f.lowest.Store, Returning: f.Raft.Rejoining, Log: f.Log,
-		Waits: func(d member.Decision) { f.WaitingFor.Store(&d.Reason) }}
+	},
+		BasePort:  f.Config.Network.Port,
+		Ask:       f.Network.Port.Ask,
+		Prepared:  filepath.Join(f.Config.StateDir, pastDir),
+		Announce:  f.lowest.Store,
+		Returning: f.Raft.Rejoining,
+		Log:       f.Log,
+		Waits:     func(d member.Decision) { f.WaitingFor.Store(&d.Reason) }}
 	look.Extra = f.Network.extraPorts()
 	logged, wait := "", time.Second
 	returns := f.Disk.ClusterID() != ""

@@ -89,8 +89,14 @@ func (a *jobAPI) saveSchedule(ctx context.Context, q api.ScheduleRequest) (v sch
 	if err != nil {
 		return v, err
 	}
-	if _, err := a.services.Saved.Save(ctx, savedjob.Request{Name: name, Text: q.Job.Source, Format: q.Job.SourceFormat, Resolved: string(conf.JSON(file.Plain())), Hook: &hook,
-		Settings: savedjob.Settings{Schedule: q.Times, Timezone: q.Zone, AfterFailure: q.AfterFailure}}); err != nil {
+	if _, err := a.services.Saved.Save(ctx, savedjob.Request{
+		Name:     name,
+		Text:     q.Job.Source,
+		Format:   q.Job.SourceFormat,
+		Resolved: string(conf.JSON(file.Plain())),
+		Hook:     &hook,
+		Settings: savedjob.Settings{Schedule: q.Times, Timezone: q.Zone, AfterFailure: q.AfterFailure},
+	}); err != nil {
 		return v, err
 	}
 	s, err := a.jobs.SavedJob(ctx, name)

@@ -31,8 +31,19 @@ func (s *Server) startServices() {
 		}
 		return nil, s.keys.MissingError()
 	}
-	*s.services.Saved = savedjob.Service{Jobs: s.jobs, Seal: s.keys.Seal, Open: s.jobAPI.opened, NewID: s.jobAPI.ids.Next, Wake: s.jobAPI.wakeMaster, Upgraded: s.upgraded,
-		Admit: s.jobAPI.gate.admit, TryPlan: s.jobAPI.tryPlan, Compare: s.compareScheduled, Now: time.Now, Log: s.Log}
+	*s.services.Saved = savedjob.Service{
+		Jobs:     s.jobs,
+		Seal:     s.keys.Seal,
+		Open:     s.jobAPI.opened,
+		NewID:    s.jobAPI.ids.Next,
+		Wake:     s.jobAPI.wakeMaster,
+		Upgraded: s.upgraded,
+		Admit:    s.jobAPI.gate.admit,
+		TryPlan:  s.jobAPI.tryPlan,
+		Compare:  s.compareScheduled,
+		Now:      time.Now,
+		Log:      s.Log,
+	}
 	s.services.Saved.Plugins = consoleControl{s}.Plugins
 	*s.services.Rejected = rejected.Service{Jobs: s.jobs, Blobs: s.Blobs, Write: s.retryRejected, AtMaster: s.changeRejected}
 	*s.services.Uploads = upload.Store{Blobs: s.Blobs}

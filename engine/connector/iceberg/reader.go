@@ -128,7 +128,13 @@ func (r *splitReader) Next(ctx context.Context) (*record.Batch, error) {
 			keep[row] = false
 		} else if rejected[row] != nil {
 			keep[row] = false
-			dirty := plugin.DirtyRow{Raw: b.RowText(row), Err: retry.Permanent(r.fail(rejected[row])), Table: r.schema.Table(), Split: r.split, At: record.Position{Rows: b.Ordinal(row)}}
+			dirty := plugin.DirtyRow{
+				Raw:   b.RowText(row),
+				Err:   retry.Permanent(r.fail(rejected[row])),
+				Table: r.schema.Table(),
+				Split: r.split,
+				At:    record.Position{Rows: b.Ordinal(row)},
+			}
 			if err := r.task.Dirty(ctx, dirty); err != nil {
 				return nil, err
 			}

@@ -104,7 +104,13 @@ func (w *writer) write(ctx context.Context, input int, b *record.Batch) error {
 	rows, rejected, err := bound.Convert(b, func(string) {})
 	for _, row := range slices.Sorted(maps.Keys(rejected)) {
 		if err == nil {
-			err = w.task.Dirty(ctx, plugin.DirtyRow{Raw: b.RowText(row), Err: retry.Permanent(rejected[row]), Table: b.Schema.Table(), Split: b.Split, At: record.Position{Rows: b.Ordinal(row)}})
+			err = w.task.Dirty(ctx, plugin.DirtyRow{
+				Raw:   b.RowText(row),
+				Err:   retry.Permanent(rejected[row]),
+				Table: b.Schema.Table(),
+				Split: b.Split,
+				At:    record.Position{Rows: b.Ordinal(row)},
+			})
 		}
 	}
 	if err != nil || rows.Rows() == 0 {

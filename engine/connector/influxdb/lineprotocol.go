@@ -113,7 +113,12 @@ func (m *mapping) layout(table *record.Schema) (l layout, err error) {
 		if slices.Contains(m.tags, c.Name) {
 			members, special = &l.tags, inTag
 		}
-		*members = append(*members, member{Column: c, index: i, prefix: append(appendEscaped([]byte{','}, []byte(c.Name), special), '='), print: textvalue.Printer(c.Type, textvalue.Options{Base64: true})})
+		*members = append(*members, member{
+			Column: c,
+			index:  i,
+			prefix: append(appendEscaped([]byte{','}, []byte(c.Name), special), '='),
+			print:  textvalue.Printer(c.Type, textvalue.Options{Base64: true}),
+		})
 	}
 	if len(l.fields) == 0 {
 		return l, errors.New("a point needs a field, but all columns are in key_time or key_tags")

@@ -26,7 +26,7 @@
 //     the sink's own, after which nobody knows whether the commit took effect: sinks must make commits idempotent.
 //   - A commit that is slow is never timed out here, and checkpoint.timeout does not apply to it. After a minute a
 //     warning is logged (Coordinator.tryCommit).
-//   - Meanwhile the pipeline goes on reading and taking checkpoints. Each manifest lists all uncommitted work, and each
+//   - Meanwhile the pipeline keeps reading and taking checkpoints. Each manifest lists all uncommitted work, and each
 //     retry commits the newest list, so newer work cannot overtake older work. The pipeline does not finish until all
 //     is committed.
 //   - A permanent error or a panic ends the attempt ([Broken]), and the job fails without a retry.

@@ -116,7 +116,7 @@ func countStarted(reports []rpc.TaskReport) int {
 }
 
 // reports are the latest reports of an attempt's tasks, sorted by task name. A report without State means that
-// nothing is known of the task.
+// the task's state is unknown.
 func (d *decider) reports(j JobSnapshot, pipeline int, attempt PipelineSnapshot) []rpc.TaskReport {
 	out := make([]rpc.TaskReport, len(attempt.Placement))
 	for i, name := range attempt.tasks() {

@@ -9,7 +9,7 @@ import (
 const (
 	checkIdle   = time.Second            // without tasks, nothing depends on it
 	checkBusy   = 250 * time.Millisecond // a lease can expire while the system sleeps, without a timer firing
-	checkLapsed = 20 * time.Millisecond  // after it has expired, the remaining tasks are told to stop again
+	checkLapsed = 20 * time.Millisecond  // after the lease has expired, to repeat the stop request to remaining tasks
 )
 
 // watchLease stops all tasks shortly before the lease expires, so that they have stopped when it does.

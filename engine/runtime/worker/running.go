@@ -261,7 +261,7 @@ func (r *runningTask) progress() *rpc.Progress {
 	return nil
 }
 
-// identity returns what plugins are told about the task.
+// identity returns the description of the task that is passed to plugins.
 func (r *runningTask) identity(shared *sharedPlan) plugin.Task {
 	t := plugin.Task{
 		JobID:     r.spec.JobID,

@@ -131,7 +131,13 @@ func (p *preparation) prepare(ctx context.Context, sinks []*sink) error {
 
 // inspect does what precedes the save modes of a table, and returns its current definition, or nil if it does not exist.
 // stale says that info is out of date, because another input table has the same target. schemas is for createSchema.
-func (p *preparation) inspect(ctx context.Context, s *sink, info *dialect.TableInfo, stale bool, schemas map[record.TablePath]bool) (*dialect.TableInfo, error) {
+func (p *preparation) inspect(
+	ctx context.Context,
+	s *sink,
+	info *dialect.TableInfo,
+	stale bool,
+	schemas map[record.TablePath]bool,
+) (*dialect.TableInfo, error) {
 	err := p.allowed()
 	if err != nil {
 		return nil, err

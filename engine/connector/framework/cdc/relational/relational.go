@@ -19,7 +19,14 @@ import (
 )
 
 // NewCapture is cdc.NewCapture for the tables of a connection.
-func NewCapture(ctx context.Context, job plugin.Job, opts *option.Values, conn *jdbcsource.Connection, o jdbcsource.CaptureOptions, c cdc.Catalog) (*jdbcsource.Capture, *cdc.Pattern, error) {
+func NewCapture(
+	ctx context.Context,
+	job plugin.Job,
+	opts *option.Values,
+	conn *jdbcsource.Connection,
+	o jdbcsource.CaptureOptions,
+	c cdc.Catalog,
+) (*jdbcsource.Capture, *cdc.Pattern, error) {
 	open := func(ctx context.Context, tables []cdc.CapturedTable, excluded func(*record.Schema, string) bool) (cdc.Capture, error) {
 		some := o
 		some.Tables = tables
@@ -48,7 +55,13 @@ func CaptureOptions(opts *option.Values, properties map[string]string) jdbcsourc
 }
 
 // ChooseTables returns the tables that the options name. full returns the name of a table with its database and schema.
-func ChooseTables(ctx context.Context, conn *jdbcsource.Connection, opts *option.Values, full func(path record.TablePath) record.TablePath, schemaFirst bool) ([]cdc.CapturedTable, error) {
+func ChooseTables(
+	ctx context.Context,
+	conn *jdbcsource.Connection,
+	opts *option.Values,
+	full func(path record.TablePath) record.TablePath,
+	schemaFirst bool,
+) ([]cdc.CapturedTable, error) {
 	keys := map[record.TablePath][]string{}
 	for _, o := range opts.Objects("table-names-config") {
 		path, err := record.ParseTablePath(o.String("table"), schemaFirst)
