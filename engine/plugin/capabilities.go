@@ -48,6 +48,7 @@ type (
 	_ interface {
 		Sink
 
+		CountedSink
 		DataReplacer
 		GuaranteeReporter
 		ImpactReporter

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"seikan/engine/foundation/release"
+	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin/connpool"
@@ -23,6 +24,8 @@ type Job struct {
 	ConfigDir   string     // directory of the job file, for relative paths of included files
 	Env         *conf.Node // the env block, variables replaced
 	Log         *slog.Logger
+	// Differences collects what Report is given. With nil, differences are only logged.
+	Differences *report.Set
 	// Previous is, for a sink, the one that was made for the preceding table of the same block, or nil. It may have
 	// something to share.
 	Previous Sink
@@ -126,6 +129,8 @@ type Task struct {
 	Redefined bool
 	Log       *slog.Logger
 	Now       func() time.Time
+	// Differences collects what Report is given. With nil, differences are only logged.
+	Differences *report.Set
 	// Dirty rejects a row that cannot be read, converted or written. It returns nil if the job's limits
 	// (env.dirty) allow one more rejected row, else the error to fail with.
 	Dirty func(ctx context.Context, row DirtyRow) error

@@ -1,0 +1,136 @@
+package report
+
+import (
+	"cmp"
+	"log/slog"
+	"slices"
+	"sync"
+)
+
+// Difference is one way in which a target is known to differ from its source.
+type Difference struct {
+	Code   Code   `json:"code"`
+	Table  string `json:"table,omitempty"`  // name of the table in the job's rows; "" if it concerns all tables
+	Column string `json:"column,omitempty"` // "" if it concerns no single column
+	// Count is the number of rows or values that differ, or 0 if they are not counted.
+	Count int64 `json:"count"`
+	// Cause says what differs and why. It has no values of rows and no counts, so that repetitions have the same cause.
+	Cause string `json:"cause"`
+	// Remedy says what to change so that the difference does not arise. It has no values of rows.
+	Remedy string `json:"remedy"`
+	// Example locates or quotes the first occurrence. SQL views and alerts leave it out, because it may have a value.
+	Example string `json:"example,omitempty"`
+}
+
+// Log logs the difference as a warning. log may be nil.
+func (d Difference) Log(log *slog.Logger) {
+	if log == nil {
+		return
+	}
+	var attrs []any
+	for _, field := range [][2]string{{"table", d.Table}, {"column", d.Column}, {"example", d.Example}, {"help", d.Remedy}} {
+		if field[1] != "" {
+			attrs = append(attrs, field[0], field[1])
+		}
+	}
+	log.Warn(d.Cause, append(attrs, "difference", string(d.Code))...)
+}
+
+// identity is what the repetitions of a difference have in common.
+type identity struct {
+	code                 Code
+	table, column, cause string
+}
+
+func (d Difference) identity() identity { return identity{d.Code, d.Table, d.Column, d.Cause} }
+
+// MaxDifferences is the number of distinct differences that a Set holds. It counts further ones as TooMany.
+const MaxDifferences = 10_000
+
+var tooMany = Difference{
+	Code:   TooMany,
+	Count:  1,
+	Cause:  "the run has more differences than its report can list",
+	Remedy: "remedy the listed differences, or divide the tables among several jobs",
+}
+
+// Set collects differences, and adds up the counts of repetitions. It is safe for concurrent use. The zero Set is empty,
+// and a nil *Set keeps nothing.
+type Set struct {
+	mu    sync.Mutex
+	index map[identity]int
+	list  []Difference
+}
+
+// Report adds a difference, and logs it unless it is a repetition. log may be nil.
+func (s *Set) Report(log *slog.Logger, d Difference) {
+	if s.add(d) {
+		d.Log(log)
+	}
+}
+
+// Add adds differences without logging them.
+func (s *Set) Add(differences ...Difference) {
+	for _, d := range differences {
+		s.add(d)
+	}
+}
+
+// add reports whether the set has a new entry. A nil set takes every difference for new.
+func (s *Set) add(d Difference) bool {
+	if s == nil {
+		return true
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	id := d.identity()
+	at, known := s.index[id]
+	if !known && d.Code != TooMany && s.full() {
+		d = tooMany
+		id = d.identity()
+		at, known = s.index[id]
+	}
+	if known {
+		s.list[at].Count += d.Count
+		return false
+	}
+	if s.index == nil {
+		s.index = map[identity]int{}
+	}
+	s.index[id] = len(s.list)
+	s.list = append(s.list, d)
+	return true
+}
+
+func (s *Set) full() bool {
+	if _, overflowed := s.index[tooMany.identity()]; overflowed {
+		return len(s.list) > MaxDifferences
+	}
+	return len(s.list) >= MaxDifferences
+}
+
+// List returns a copy of the differences, ordered by table, column, code and cause.
+func (s *Set) List() []Difference {
+	if s == nil {
+		return nil
+	}
+	s.mu.Lock()
+	list := slices.Clone(s.list)
+	s.mu.Unlock()
+	slices.SortFunc(list, func(a, b Difference) int {
+		return cmp.Or(cmp.Compare(a.Table, b.Table), cmp.Compare(a.Column, b.Column), cmp.Compare(a.Code, b.Code), cmp.Compare(a.Cause, b.Cause))
+	})
+	return list
+}
+
+// Merge returns the differences of several lists in the order of Set.List, with repetitions added up.
+func Merge(lists ...[]Difference) []Difference {
+	var all Set
+	for _, list := range lists {
+		all.Add(list...)
+	}
+	return all.List()
+}
+
+// Reporter takes the differences that a part of a plugin finds, such as plugin.Task.Report.
+type Reporter func(Difference)

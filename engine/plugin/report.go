@@ -1,0 +1,34 @@
+package plugin
+
+import (
+	"context"
+	"errors"
+
+	"seikan/engine/foundation/report"
+)
+
+// Report adds a difference to the report of every run of the job, and logs it once. It is for what a plugin knows when
+// it is created: each node plans the job again, so the counts of several calls are not added up across nodes.
+func (j Job) Report(d report.Difference) { j.Differences.Report(j.Log, d) }
+
+// Report adds a difference to the report of the run, and logs it once. Counts are added up, and go back to those of the
+// checkpoint after a restart. It takes a lock, so call it for a batch rather than for each value.
+func (t Task) Report(d report.Difference) { t.Differences.Report(t.Log, d) }
+
+// CountedSink is a Sink whose rows can be counted exactly, so that the engine can compare them with those it has written.
+type CountedSink interface {
+	// CountTarget returns the number of rows that a reader sees in the table which the run fills, after the target has
+	// merged rows with equal keys. While the run loads beside the old data, that is the staging table. A table that does
+	// not exist has 0 rows. It stops counting at limit, unless that is 0. It changes nothing.
+	CountTarget(ctx context.Context, task Task, limit int64) (int64, error)
+}
+
+// Uncountable is the error of CountTarget for a target that cannot be counted by its nature, or with the user's
+// privileges. Its text says why, for the report.
+type Uncountable string
+
+// Error returns the reason.
+func (reason Uncountable) Error() string { return string(reason) }
+
+// IsUncountable reports whether err is an Uncountable.
+func IsUncountable(err error) bool { return errors.As(err, new(Uncountable)) }
