@@ -136,7 +136,11 @@ func (j *Jobs) DropBatch(ctx context.Context, b Batch) error {
 		if now.Rows != b.Rows {
 			return nil, fmt.Errorf("%w: batch %s has %d rows, not %d", ErrConflict, b.ID, now.Rows, b.Rows)
 		}
-		return append(db.Guard("(SELECT count(*) FROM "+table+" WHERE batch = ?) = ?", b.ID, b.Rows),
-			db.S("DELETE FROM "+table+" WHERE batch = ?", b.ID)), nil
+		reports, err := j.dropReports(ctx, b)
+		if err != nil {
+			return nil, err
+		}
+		out := append(db.Guard("(SELECT count(*) FROM "+table+" WHERE batch = ?) = ?", b.ID, b.Rows), reports...)
+		return append(out, db.S("DELETE FROM "+table+" WHERE batch = ?", b.ID)), nil
 	})
 }

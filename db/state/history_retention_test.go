@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"seikan/db"
+	"seikan/engine/foundation/report"
 )
 
 func TestExpiryDependsOnAgeAndNumber(t *testing.T) {
@@ -140,6 +141,7 @@ func TestDeletedJobsLeaveNoRows(t *testing.T) {
 		point(id, kind)
 		ok(t, j.MarkSaveMode(ctx, id, "s", "t"))
 		ok(t, j.AddPrepared(ctx, id, 1, []byte{0}))
+		ok(t, j.SaveReport(ctx, id, 1, 1, report.Report{}))
 		must[Job](t)(j.SetStatus(ctx, id, nil, Finished))
 	}
 	ok(t, j.DropBatch(ctx, must[Batch](t)(j.NextBatch(ctx, ArchiveRuns, everything(), 100))))
@@ -148,7 +150,7 @@ func TestDeletedJobsLeaveNoRows(t *testing.T) {
 	ok(t, j.DeleteJobs(ctx, ended))
 	_, err := j.Job(ctx, "1")
 	want(t, err, ErrNotFound)
-	for _, table := range []string{"pipeline", "checkpoint", "save_mode", "prepared_tables"} {
+	for _, table := range []string{"pipeline", "checkpoint", "save_mode", "prepared_tables", "run_report"} {
 		rows, err := j.query(ctx, "SELECT count(*) FROM "+table+" WHERE job_id = '1'")
 		if err != nil || rows[0].number() != 0 {
 			t.Errorf("%s has rows of a job that is gone (%v)", table, err)

@@ -58,5 +58,5 @@ var Meanings = []Meaning{
 	{TimesShifted, "Times may stand for other instants in the target."},
 	{ObjectOmitted, "An index, constraint, default, view or other definition was not copied."},
 	{MetadataOmitted, "Headers or other properties of messages were not copied."},
-	{TooMany, "The run has more than 10,000 differences, and the report counts the others."},
+	{TooMany, "The run has more differences than the report can list, 10,000 at most, and this one counts the others."},
 }

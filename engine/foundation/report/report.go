@@ -10,6 +10,8 @@ package report
 type Report struct {
 	Tables      []Table      `json:"tables"`
 	Differences []Difference `json:"differences"`
+	// TablesOmitted is the number of further tables, for which the stored report had no room.
+	TablesOmitted int `json:"tables_omitted,omitempty"`
 }
 
 // Table accounts for the rows of one table in one sink. The counts include those of the runs that this one continues.

@@ -1,0 +1,95 @@
+package state
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+
+	"seikan/db"
+	"seikan/engine/foundation/report"
+)
+
+// ErrNoReport indicates that a run has no report, because it has not started a pipeline yet or because a release before 0.3.0 ran it.
+// It does not say that the run had no differences.
+var ErrNoReport = errors.New("no report is stored")
+
+// SaveReport replaces the report of a pipeline for the run to which attempt belongs. It masks secrets, shortens a report that is
+// too large to store, and writes nothing if the report is unchanged. It returns ErrConflict if attempt is no longer the
+// pipeline's current one, and ErrUpgrading until the schema has reports.
+func (j *Jobs) SaveReport(ctx context.Context, jobID string, pipeline, attempt int64, r report.Report) error {
+	what := fmt.Sprintf("save the report of pipeline %d of job %s", pipeline, jobID)
+	packed, err := packWithin(storableReport(r), maxReportBytes)
+	if err != nil {
+		return fmt.Errorf("%s: %w", what, err)
+	}
+	return j.do(ctx, what, func() ([]db.Statement, error) {
+		guard, err := j.currentAttempt(ctx, jobID, pipeline, attempt)
+		if err != nil {
+			return nil, err
+		}
+		stored, err := j.query(ctx, `SELECT report FROM run_report WHERE (job_id, run_no, pipeline_id) =
+			(SELECT job_id, run_no, id FROM pipeline WHERE job_id = ? AND id = ?)`, jobID, pipeline)
+		if err != nil || len(stored) > 0 && bytes.Equal(stored[0].blob(), packed) {
+			return nil, err
+		}
+		return append(guard, db.S(`INSERT OR REPLACE INTO run_report(job_id, run_no, pipeline_id, change, differences, report)
+			SELECT job_id, run_no, id, (SELECT max(seq) FROM op), ?, ? FROM pipeline WHERE job_id = ? AND id = ?`,
+			int64(len(r.Differences)), packed, jobID, pipeline)), nil
+	})
+}
+
+// Report returns the report of a job's current or last run. It returns ErrNotFound if there is no such job, and ErrNoReport if the
+// run has none.
+func (j *Jobs) Report(ctx context.Context, jobID string) (report.Report, error) {
+	job, err := j.mustFind(ctx, jobID)
+	if err != nil {
+		return report.Report{}, err
+	}
+	return j.ReportOfRun(ctx, jobID, job.RunNo)
+}
+
+// ReportOfRun returns the report of a run with those of its pipelines merged, or ErrNoReport. Its lists are not nil.
+func (j *Jobs) ReportOfRun(ctx context.Context, jobID string, runNo int64) (report.Report, error) {
+	stored, err := list(ctx, j, (*row).blob,
+		"SELECT report FROM run_report WHERE job_id = ? AND run_no = ? ORDER BY pipeline_id", jobID, runNo)
+	if err == nil && len(stored) == 0 {
+		err = ErrNoReport
+	}
+	parts := make([]report.Report, len(stored))
+	for i := 0; i < len(stored) && err == nil; i++ {
+		parts[i], err = unpackReport(stored[i])
+	}
+	if err != nil {
+		return report.Report{}, fmt.Errorf("run %d of job %s: %w", runNo, jobID, err)
+	}
+	return report.Join(parts...), nil
+}
+
+// ReportChange identifies a run whose report has changed.
+type ReportChange struct {
+	JobID  string
+	RunNo  int64
+	Change int64 // grows like Changes
+}
+
+// ReportsAfter lists up to limit changes of reports after the given one, oldest first. A run appears once for each pipeline.
+func (j *Jobs) ReportsAfter(ctx context.Context, change int64, limit int) ([]ReportChange, error) {
+	return list(ctx, j, func(r *row) ReportChange { return ReportChange{r.text(), r.number(), r.number()} },
+		"SELECT job_id, run_no, change FROM run_report WHERE change > ? ORDER BY change LIMIT ?", change, int64(limit))
+}
+
+// dropReports returns the statements that delete reports together with a batch of runs. The report of a job's last run stays as
+// long as the job.
+func (j *Jobs) dropReports(ctx context.Context, b Batch) ([]db.Statement, error) {
+	if b.Kind != ArchiveRuns {
+		return nil, nil
+	}
+	_, err := j.query(ctx, "SELECT 1 FROM run_report LIMIT 0")
+	if errors.Is(err, ErrUpgrading) {
+		return nil, nil
+	}
+	return []db.Statement{db.S(`DELETE FROM run_report WHERE job_id IN (SELECT job_id FROM job_run WHERE batch = ?)
+		AND run_no < (SELECT run_no FROM job WHERE id = run_report.job_id) AND NOT EXISTS
+		(SELECT 1 FROM job_run r WHERE r.job_id = run_report.job_id AND r.run_no = run_report.run_no AND r.batch IS NULL)`, b.ID)}, err
+}

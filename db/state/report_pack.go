@@ -1,0 +1,73 @@
+package state
+
+import (
+	"bytes"
+	"compress/gzip"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+
+	"seikan/engine/foundation/report"
+)
+
+const (
+	// maxReportBytes limits the stored report of a pipeline, since every replica logs each version of it.
+	maxReportBytes = 256 << 10
+	// longestReportText is the number of bytes that are stored of each text of a report.
+	longestReportText = 2000
+)
+
+// storableReport returns a copy of r whose texts are bounded and have no secrets.
+func storableReport(r report.Report) report.Report {
+	cleaned := map[string]string{} // most texts repeat
+	clean := func(texts ...*string) {
+		for _, text := range texts {
+			out, known := cleaned[*text]
+			if !known {
+				out = storable(*text)
+				if len(out) > longestReportText {
+					out = strings.ToValidUTF8(out[:longestReportText], "") + "…"
+				}
+				cleaned[*text] = out
+			}
+			*text = out
+		}
+	}
+	r.Tables = slices.Clone(r.Tables)
+	for i := range r.Tables {
+		t := &r.Tables[i]
+		clean(&t.Table, &t.Target, &t.Note)
+	}
+	r.Differences = slices.Clone(r.Differences)
+	for i := range r.Differences {
+		d := &r.Differences[i]
+		clean(&d.Table, &d.Column, &d.Cause, &d.Remedy, &d.Example)
+	}
+	return r
+}
+
+// packWithin compresses r, and shortens r until the result has at most limit bytes.
+func packWithin(r report.Report, limit int) ([]byte, error) {
+	for keep := max(len(r.Tables), len(r.Differences)); ; keep = keep * 2 / 3 {
+		var packed bytes.Buffer
+		w := gzip.NewWriter(&packed)
+		if err := json.NewEncoder(w).Encode(r.Shortened(keep)); err != nil {
+			return nil, err
+		}
+		if err := w.Close(); err != nil || packed.Len() <= limit || keep == 0 {
+			return packed.Bytes(), err
+		}
+	}
+}
+
+func unpackReport(packed []byte) (r report.Report, err error) {
+	text, err := gzip.NewReader(bytes.NewReader(packed))
+	if err == nil {
+		err = json.NewDecoder(text).Decode(&r)
+	}
+	if err != nil {
+		return r, fmt.Errorf("read the stored report: %w", err)
+	}
+	return r, nil
+}

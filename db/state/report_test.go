@@ -1,0 +1,92 @@
+package state
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"reflect"
+	"testing"
+
+	"seikan/engine/foundation/report"
+)
+
+func reportOf(pipeline int, table string, differences ...report.Difference) report.Report {
+	return report.Report{Tables: []report.Table{{Pipeline: pipeline, Table: table, Read: 3, Written: 3}}, Differences: differences}
+}
+
+func TestReportMergesPipelinesAndMasksSecrets(t *testing.T) {
+	t.Parallel()
+	j, ctx := withTables(t), t.Context()
+	_, err := j.Report(ctx, "1")
+	want(t, err, ErrNoReport)
+	_, err = j.Report(ctx, "2")
+	want(t, err, ErrNotFound)
+
+	ok(t, j.SaveReport(ctx, "1", 1, 1, report.Report{}))
+	if got := must[report.Report](t)(j.Report(ctx, "1")); got.Tables == nil || got.Differences == nil {
+		t.Errorf("a report without differences: %#v", got)
+	}
+	must[Pipeline](t)(j.StartAttempt(ctx, "1", 2))
+	skipped := report.Difference{Code: report.InputSkipped, Count: 2, Cause: "skipped", Example: "ftp://ann:hunter2@host/a"}
+	ok(t, j.SaveReport(ctx, "1", 1, 1, reportOf(1, "a", skipped)))
+	ok(t, j.SaveReport(ctx, "1", 2, 1, reportOf(2, "b", skipped)))
+	writes := must[int64](t)(j.Changes(ctx))
+	ok(t, j.SaveReport(ctx, "1", 2, 1, reportOf(2, "b", skipped)))
+	if changes := must[[]ReportChange](t)(j.ReportsAfter(ctx, writes-1, 10)); !reflect.DeepEqual(changes, []ReportChange{{"1", 1, writes}}) {
+		t.Errorf("after write %d and an unchanged report, the changes are %v", writes, changes)
+	}
+	skipped.Count = 4
+	skipped.Example = "ftp://ann:******@host/a"
+	merged := report.Report{Tables: append(reportOf(1, "a").Tables, reportOf(2, "b").Tables...), Differences: []report.Difference{skipped}}
+	if got := must[report.Report](t)(j.Report(ctx, "1")); !reflect.DeepEqual(got, merged) {
+		t.Errorf("got %+v, want %+v", got, merged)
+	}
+	must[Pipeline](t)(j.StartAttempt(ctx, "1", 1))
+	want(t, j.SaveReport(ctx, "1", 1, 1, report.Report{}), ErrConflict)
+}
+
+func TestEarlierRunKeepsItsReportUntilItIsArchived(t *testing.T) {
+	t.Parallel()
+	j, ctx := withTables(t), t.Context()
+	ok(t, j.SaveReport(ctx, "1", 1, 1, reportOf(1, "first")))
+	must[Job](t)(j.FinishJob(ctx, "1", Failed, "gone", ""))
+	must[Job](t)(j.Restart(ctx, submit("1"), "again"))
+	_, err := j.Report(ctx, "1")
+	want(t, err, ErrNoReport)
+	second := must[Pipeline](t)(j.StartAttempt(ctx, "1", 1))
+	ok(t, j.SaveReport(ctx, "1", 1, second.Attempt, reportOf(1, "second")))
+	must[Job](t)(j.FinishJob(ctx, "1", Failed, "gone", ""))
+	if got := must[report.Report](t)(j.ReportOfRun(ctx, "1", 1)); got.Tables[0].Table != "first" {
+		t.Errorf("the first run has %+v", got)
+	}
+
+	ok(t, j.DropBatch(ctx, must[Batch](t)(j.NextBatch(ctx, ArchiveRuns, everything(), 100))))
+	_, err = j.ReportOfRun(ctx, "1", 1)
+	want(t, err, ErrNoReport)
+	if got := must[report.Report](t)(j.Report(ctx, "1")); got.Tables[0].Table != "second" {
+		t.Errorf("the last run has %+v", got)
+	}
+}
+
+func TestLargeReportSaysWhatWasCut(t *testing.T) {
+	t.Parallel()
+	const tables, limit = 300, 4096
+	var large report.Report
+	for i := range tables {
+		name := fmt.Sprintf("%x", sha256.Sum256(fmt.Append(nil, i)))
+		large.Tables = append(large.Tables, report.Table{Table: name})
+		large.Differences = append(large.Differences, report.Difference{Code: report.TypePoorer, Table: name})
+	}
+	large.Differences[tables-1].Code = report.RowsMissing
+	packed := must[[]byte](t)(packWithin(large, limit))
+	got := must[report.Report](t)(unpackReport(packed))
+	counts := map[report.Code]int64{}
+	for _, d := range got.Differences {
+		counts[d.Code] += max(d.Count, 1)
+	}
+	if len(packed) > limit || counts[report.RowsMissing] != 1 || counts[report.TypePoorer]+counts[report.TooMany] != tables-1 {
+		t.Errorf("%d bytes have the differences %v", len(packed), counts)
+	}
+	if _, equal := got.SplitTables(); got.TablesOmitted == 0 || len(got.Tables)+got.TablesOmitted != tables || len(equal) > 0 {
+		t.Errorf("%d tables are stored, %d of them without differences, and %d omitted", len(got.Tables), len(equal), got.TablesOmitted)
+	}
+}
