@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"log/slog"
 	"slices"
 	"strings"
 
@@ -17,8 +16,6 @@ import (
 	"seikan/engine/jobfile/job"
 	"seikan/engine/manage/jobgen"
 	"seikan/engine/manage/submit"
-	"seikan/engine/plugin"
-	"seikan/engine/runtime/task"
 )
 
 // copyDatabase copies the tables of a database. The same command resumes a copy that was interrupted.
@@ -68,11 +65,9 @@ func (r *copyRequest) copyDatabase(ctx context.Context, t *terminal, from, to jo
 	if r.print {
 		return exitOK, t.printCopy(text, from, to)
 	}
-	var leftOut plugin.SkippedObjects
 	r.run.text = text
 	r.run.restore = restoreLast
 	r.run.byTable = true
-	r.run.leftOut = &leftOut
 	var code int
 	if r.follows {
 		code = r.follow(ctx, t, d.Slot())
@@ -86,11 +81,6 @@ func (r *copyRequest) copyDatabase(ctx context.Context, t *terminal, from, to jo
 		fmt.Fprintln(t.err, "note: the target may lack rows, indexes and constraints; the same command starts over and completes it")
 	case code != exitOK && !to.StoresTables() && !r.replace:
 		fmt.Fprintln(t.err, "note: if the table folders contain files, --replace replaces them")
-	case len(leftOut) > 0:
-		fmt.Fprintln(t.err, "warning: the target lacks these definitions of the source:")
-		for _, about := range leftOut {
-			fmt.Fprintln(t.err, "  "+withoutControls(about))
-		}
 	case code == exitOK && !r.run.quiet && (to.URL == "" || r.noConstraints):
 		fmt.Fprintln(t.err, "note: only the tables are copied, without views, triggers, defaults, checks and foreign keys")
 	}
@@ -145,15 +135,4 @@ func (r *copyRequest) databaseName(from, to jobgen.Endpoint) string {
 		}
 	}
 	return strings.Join(words, " ")
-}
-
-// keepSkipped returns a master.Local.Skipped that keeps the objects in list, for the end of the output. logFile gets them at
-// once; it may be nil.
-func keepSkipped(list *plugin.SkippedObjects, logFile *slog.Logger) func(string, int, plugin.SkippedObjects) {
-	return func(jobID string, pipeline int, objects plugin.SkippedObjects) {
-		*list = objects
-		if logFile != nil {
-			task.LogSkipped(logFile.With("job", jobID, "pipeline", pipeline), objects)
-		}
-	}
 }

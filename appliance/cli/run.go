@@ -44,12 +44,11 @@ type runRequest struct {
 	cause       *error // gets why the job has failed; may be nil
 	appends     bool   // a copy, which warns if an earlier one wrote the same rows
 
-	restart   bool                   // of --restore last: start over in any case
-	abandoned *state.Job             // the failed run of a copy that this one starts over; may be nil
-	byTable   bool                   // show the progress of each table
-	leftOut   *plugin.SkippedObjects // gets that list instead of the terminal; may be nil
-	follow    *followRun             // nil unless it is a copy that follows changes
-	begun     func(id string)        // gets the id of the job that was started or resumed; may be nil
+	restart   bool            // of --restore last: start over in any case
+	abandoned *state.Job      // the failed run of a copy that this one starts over; may be nil
+	byTable   bool            // show the progress of each table
+	follow    *followRun      // nil unless it is a copy that follows changes
+	begun     func(id string) // gets the id of the job that was started or resumed; may be nil
 
 	shown  map[string]string // variables, apart from secret ones
 	secret []string          // names of the others
@@ -204,9 +203,6 @@ func runJob(ctx context.Context, t *terminal, r runRequest) int {
 			t.show(err, nil)
 		}
 	}()
-	if r.leftOut != nil {
-		l.Master.Skipped = keepSkipped(r.leftOut, t.log)
-	}
 	if !r.console {
 		return runOn(ctx, t, l, file, r, log, func(*master.LocalRun) {})
 	}

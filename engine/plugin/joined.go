@@ -1,9 +1,6 @@
 package plugin
 
-import (
-	"context"
-	"strings"
-)
+import "context"
 
 // JoinedSink is the target of one or more tables that share a writer. They are numbered from 0, in the order given to
 // Sink.Join.
@@ -32,15 +29,9 @@ type TargetChecker interface {
 // Completer is a JoinedSink with work that must follow all rows, such as adding constraints.
 type Completer interface {
 	// Complete is called when all rows of a pipeline are committed. It may take long. After an error the pipeline
-	// restarts, so it must be idempotent. The engine reports the skipped objects to the user, also after an error.
-	Complete(ctx context.Context, task Task) (SkippedObjects, error)
+	// restarts, so it must be idempotent. It reports what the target still lacks through task.Report.
+	Complete(ctx context.Context, task Task) error
 }
-
-// SkippedObjects lists the objects that were not copied, such as views.
-type SkippedObjects []string
-
-// String separates the items by semicolons.
-func (l SkippedObjects) String() string { return strings.Join(l, "; ") }
 
 // Finisher is a JoinedSink that keeps bookkeeping data in its target while a job runs.
 type Finisher interface {

@@ -3,7 +3,6 @@ package iceberg
 import (
 	"cmp"
 	"fmt"
-	"log/slog"
 	"slices"
 	"strings"
 
@@ -12,6 +11,7 @@ import (
 
 	"seikan/engine/connector/iceberg/catalog"
 	"seikan/engine/connector/iceberg/datafile"
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin/fit"
@@ -125,9 +125,9 @@ func checkNested(name string, from, to record.Type) error {
 	return nil
 }
 
-func (b *binding) warnOfShifts(log *slog.Logger, table catalog.Name) {
+func (b *binding) reportShifts(to report.Reporter) {
 	for _, shift := range b.Shifts {
-		shift.Warn(log, table.String())
+		shift.Report(to, b.input.Table())
 	}
 }
 

@@ -240,7 +240,7 @@ func (j joined) CheckTarget(ctx context.Context) error {
 		case err == nil && !s.Recreates() && !s.adapts():
 			var b *binding
 			if b, err = s.bind(t, s.input); err == nil {
-				b.warnOfShifts(s.job.Log, s.name)
+				b.reportShifts(s.job.Report)
 			}
 		}
 		if err != nil {

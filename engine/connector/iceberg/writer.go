@@ -101,7 +101,7 @@ func (w *writer) write(ctx context.Context, input int, b *record.Batch) error {
 	if err != nil {
 		return err
 	}
-	rows, rejected, err := bound.Convert(b, func(string) {})
+	rows, rejected, err := bound.Convert(b, w.task.Report)
 	for _, row := range slices.Sorted(maps.Keys(rejected)) {
 		if err == nil {
 			err = w.task.Dirty(ctx, plugin.DirtyRow{
@@ -162,7 +162,7 @@ func (w *writer) bind(ctx context.Context, input int, schema *record.Schema) (_ 
 	}
 	if !slices.EqualFunc(o.shifts, b.Shifts, fit.Shift.Equal) {
 		o.shifts = b.Shifts
-		b.warnOfShifts(w.task.Log, s.name)
+		b.reportShifts(w.task.Report)
 	}
 	o.bindings[input] = b
 	return b, nil

@@ -22,7 +22,7 @@ type Column struct {
 	// Children describe the element of an ARRAY, the key and value of a MAP, or the fields of a ROW.
 	Children []Column
 	NotNull  bool
-	// NullBecomesEmpty indicates that the target stores an empty value for null. The caller should warn.
+	// NullBecomesEmpty indicates that the target stores an empty value for null. Table.Convert counts such values.
 	NullBecomesEmpty bool
 	// Min and Max, unless equal, limit an integer, date or timestamp in the unit of Type.
 	Min, Max int64
@@ -112,17 +112,19 @@ type ValueError struct {
 // Error returns the name of the column and the problem.
 func (e *ValueError) Error() string { return "column " + e.Column + ": " + e.Err.Error() }
 
-// Convert returns values as c.Type, without a copy if possible. It calls reject, possibly twice, for each row that does not fit and
-// whose result is undefined. emptied reports a null that becomes empty. The caller releases the result.
-func (c *Column) Convert(values arrow.Array, from record.Type, reject func(row int, err error)) (out arrow.Array, emptied bool) {
-	out = c.convert(values, Plain(from), &emptied, func(row int) {
+// Convert returns values as c.Type, without a copy if possible. It calls reject, possibly twice, for each row that does not
+// fit and whose result is undefined. emptied has the row of each null that becomes empty. The caller releases the result.
+func (c *Column) Convert(
+	values arrow.Array, from record.Type, reject func(row int, err error),
+) (out arrow.Array, emptied []int) {
+	out = c.convert(values, Plain(from), func(row int) { emptied = append(emptied, row) }, func(row int) {
 		value := strings.ToValidUTF8(string(textvalue.AppendJSON(nil, from, values, row)), "\uFFFD")
 		reject(row, &ValueError{Column: c.Name, Err: fmt.Errorf("%.100s does not fit the type %s", value, c.Declared)})
 	})
 	return out, emptied
 }
 
-func (c *Column) convert(values arrow.Array, from record.Type, emptied *bool, reject func(row int)) arrow.Array {
+func (c *Column) convert(values arrow.Array, from record.Type, emptied, reject func(row int)) arrow.Array {
 	var out arrow.Array
 	switch {
 	case c.sameShape(from):
@@ -139,7 +141,11 @@ func (c *Column) convert(values arrow.Array, from record.Type, emptied *bool, re
 		out = c.spell(out.(*array.String), reject)
 	}
 	if c.NullBecomesEmpty && out.NullN() > 0 {
-		*emptied = true
+		for row := range out.Len() {
+			if out.IsNull(row) {
+				emptied(row)
+			}
+		}
 	}
 	c.checkConstraints(out, reject)
 	c.checkRange(out, reject)
@@ -161,23 +167,25 @@ func (c Column) wallClock() Column {
 }
 
 // convertParts converts the children of nested values, and keeps their offsets and nulls.
-func (c *Column) convertParts(values arrow.Array, from record.Type, emptied *bool, reject func(row int)) arrow.Array {
+func (c *Column) convertParts(values arrow.Array, from record.Type, emptied, reject func(row int)) arrow.Array {
 	parent := values.Data()
 	isMap := values.DataType().ID() == arrow.MAP
 	members := parent // has a child for each part
 	if isMap {
 		members = parent.Children()[0]
 	}
-	rejectEntry := func(entry int) {
-		if row, found := rowOfEntry(values, entry); found && values.IsValid(row) {
-			reject(row)
+	byEntry := func(byRow func(row int)) func(entry int) {
+		return func(entry int) {
+			if row, found := rowOfEntry(values, entry); found && values.IsValid(row) {
+				byRow(row)
+			}
 		}
 	}
 	var children []arrow.ArrayData
 	for i, f := range parts(from) {
 		child := array.MakeFromData(members.Children()[i])
 		defer child.Release()
-		converted := c.Children[i].convert(child, Plain(f.Type), emptied, rejectEntry)
+		converted := c.Children[i].convert(child, Plain(f.Type), byEntry(emptied), byEntry(reject))
 		defer converted.Release()
 		children = append(children, converted.Data())
 	}

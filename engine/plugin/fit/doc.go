@@ -1,5 +1,5 @@
 // Package fit decides whether a value fits a type, and converts it. Callers declare what their system can hold, and
-// choose what follows from a value that does not fit: an error, a rejected row or a warning.
+// choose what follows from a value that does not fit: an error, a rejected row or a difference.
 //
 // There is an entry point for each place where a conversion happens:
 //

@@ -7,6 +7,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 
+	"seikan/engine/foundation/report"
 	"seikan/engine/record"
 )
 
@@ -20,10 +21,11 @@ type Table struct {
 }
 
 // Convert returns the rows of in that fit the target, as inserts and deletes, and the errors of the others by row. It
-// calls emptied for columns in which a null becomes an empty value. The caller releases the batch.
-func (t *Table) Convert(in *record.Batch, emptied func(column string)) (*record.Batch, map[int]error, error) {
+// reports the nulls that become empty values. The caller releases the batch.
+func (t *Table) Convert(in *record.Batch, to report.Reporter) (*record.Batch, map[int]error, error) {
 	rejected := map[int]error{}
 	columns := make([]arrow.Array, len(t.Columns))
+	emptied := map[int][]int{}
 	for i := range t.Columns {
 		converted, lostNulls := t.Columns[i].Convert(in.Data.Column(i), in.Schema.Columns[i].Type, func(row int, err error) {
 			needsValue := in.Kind(row).Alone() == record.Insert || slices.Contains(t.Key, i) // a delete needs only its key
@@ -33,8 +35,14 @@ func (t *Table) Convert(in *record.Batch, emptied func(column string)) (*record.
 		})
 		defer converted.Release()
 		columns[i] = converted
-		if lostNulls {
-			emptied(t.Columns[i].Name)
+		if lostNulls != nil {
+			emptied[i] = lostNulls
+		}
+	}
+	for i, rows := range emptied {
+		stored := slices.DeleteFunc(rows, func(row int) bool { return rejected[row] != nil || in.Kind(row).Alone() != record.Insert })
+		if len(stored) > 0 {
+			to(emptiedNulls(in.Schema, i, len(stored)))
 		}
 	}
 	out := in.With(t.Schema, array.NewRecordBatch(t.Schema.Arrow(), columns, in.Data.NumRows()))
@@ -46,6 +54,17 @@ func (t *Table) Convert(in *record.Batch, emptied func(column string)) (*record.
 	out.Notes = nil
 	kept, err := record.Filter(out, t.rowsToKeep(in, rejected))
 	return kept, rejected, err
+}
+
+func emptiedNulls(input *record.Schema, column, values int) report.Difference {
+	return report.Difference{
+		Code:   report.ValuesChanged,
+		Table:  input.Table(),
+		Column: input.Columns[column].Name,
+		Count:  int64(values),
+		Cause:  "the target's type cannot be null, so null is stored as an empty value",
+		Remedy: "create the table with a type that can be null, such as a string for JSON text, or replace the nulls in a transform",
+	}
 }
 
 // insertsAndDeletes returns kinds with each update as a delete and an insert, or nil if there are only inserts.

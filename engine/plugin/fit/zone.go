@@ -2,7 +2,7 @@ package fit
 
 import (
 	"cmp"
-	"log/slog"
+	"fmt"
 	"slices"
 	"time"
 
@@ -10,6 +10,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
+	"seikan/engine/foundation/report"
 	"seikan/engine/record"
 )
 
@@ -45,18 +46,32 @@ func (s Shift) Moves() bool {
 // exactSource says how a source delivers instants as such.
 const exactSource = "declare the column as timestamp_tz in the schema of a ClickHouse source, or remove the time zone from a MySQL source"
 
-// Warn logs what stays wrong in the column, if anything does. log may be nil.
-func (s Shift) Warn(log *slog.Logger, table string) {
-	if log == nil || !s.Moves() {
-		return
-	}
-	log = log.With("table", table, "column", s.Column, "source_zone", s.From.String(), "target_zone", s.To.String())
+// Report reports what stays wrong in the column, if anything does. table is the name of the input table.
+func (s Shift) Report(to report.Reporter, table string) {
 	switch {
+	case !s.Moves():
 	case s.InKey:
-		log.Warn("the instants in a key column are shifted by the difference between two time zones, as in earlier releases, because correcting them would duplicate rows; " +
-			"to repair the table, " + exactSource + ", then empty the table and copy it again")
+		to(s.Difference(table,
+			"the instants in a key column are shifted by the difference between two time zones, as in earlier releases, "+
+				"because correcting them would duplicate rows",
+			exactSource+", then empty the table and copy it again"))
 	case OffsetVaries(s.From):
-		log.Warn("instants are restored from local times, so those of the hour that repeats when daylight saving time ends can be an hour off; " + exactSource)
+		to(s.Difference(table,
+			"instants are restored from local times, so those of the hour that repeats when daylight saving time ends "+
+				"can be an hour off",
+			exactSource))
+	}
+}
+
+// Difference returns a difference of the column that names both zones.
+func (s Shift) Difference(table, cause, remedy string) report.Difference {
+	return report.Difference{
+		Code:    report.TimesShifted,
+		Table:   table,
+		Column:  s.Column,
+		Cause:   cause,
+		Remedy:  remedy,
+		Example: fmt.Sprintf("source_zone %s, target_zone %s", s.From, s.To),
 	}
 }
 

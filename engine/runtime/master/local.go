@@ -29,8 +29,6 @@ type Local struct {
 	Retained int
 	// Ended receives the last report of each task. It may be nil.
 	Ended func(rpc.TaskReport)
-	// Skipped receives the objects that the sinks of a pipeline have left out. If it is nil, they are logged.
-	Skipped func(jobID string, pipeline int, objects plugin.SkippedObjects)
 	// Plan plans the job again, for sources that find their tables themselves. If it is nil, they keep their tables.
 	Plan func(ctx context.Context) (*plan.Plan, error)
 }

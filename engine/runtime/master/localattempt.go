@@ -109,9 +109,6 @@ func (r *LocalRun) runAttempt(
 	if cfg.Task.Requests, err = env.WatchRequests(ctx, cfg.Plan, cfg.Task); err != nil {
 		return "", err
 	}
-	if r.local.Skipped != nil {
-		cfg.Skipped = func(objects plugin.SkippedObjects) { r.local.Skipped(r.job.ID, p.ID, objects) }
-	}
 	r.passFinish(cfg.Pipeline)
 	a := task.NewAttempt(cfg, r.budget, r.badRows)
 	r.mu.Lock()

@@ -3,7 +3,6 @@ package task
 import (
 	"context"
 	"fmt"
-	"log/slog"
 	"time"
 
 	"seikan/engine/plugin"
@@ -17,29 +16,12 @@ func (pc *PipelineCoordinator) completeSinks(ctx context.Context) error {
 			if !ok {
 				continue
 			}
-			skipped, err := completer.Complete(ctx, pc.task(s.Action))
-			pc.reportSkipped(skipped)
-			if err != nil {
+			if err := completer.Complete(ctx, pc.task(s.Action)); err != nil {
 				return pc.atSink(fmt.Errorf("%s: %w", s.Action, err), i)
 			}
 		}
 	}
 	return nil
-}
-
-// LogSkipped warns of the objects that a sink has left out.
-func LogSkipped(log *slog.Logger, skipped plugin.SkippedObjects) {
-	log.Warn("the target lacks some definitions of the source", "left_out", skipped)
-}
-
-func (pc *PipelineCoordinator) reportSkipped(skipped plugin.SkippedObjects) {
-	switch {
-	case len(skipped) == 0:
-	case pc.cfg.Skipped != nil:
-		pc.cfg.Skipped(skipped)
-	default:
-		LogSkipped(pc.cfg.Log, skipped)
-	}
 }
 
 // finishSinks tells the sinks that the pipeline has finished. The job does not wait for them for long.

@@ -47,8 +47,6 @@ type CoordinatorConfig struct {
 	StoreTables func(context.Context, plugin.TableReport) error
 	// Delivered remembers what the job delivers, for a source that reads only what is new; else nil.
 	Delivered *incremental.List
-	// Skipped gets the objects that a sink has left out; nil: LogSkipped.
-	Skipped func(plugin.SkippedObjects)
 }
 
 // SubtaskHandle is a subtask as its coordinator sees it, in this process or on another node.

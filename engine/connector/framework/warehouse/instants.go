@@ -1,9 +1,9 @@
 package warehouse
 
 import (
-	"log/slog"
 	"slices"
 
+	"seikan/engine/foundation/report"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 )
@@ -35,8 +35,8 @@ func (s *Sink) createsExact(in record.Column) bool {
 	return old == nil || slices.Contains(s.rebuilt.Exact, old.Name) || !slices.Contains(s.rebuilt.Merged, old.Name)
 }
 
-func (b *binding) warnOfShifts(log *slog.Logger) {
+func (b *binding) reportShifts(to report.Reporter) {
 	for _, shift := range b.Shifts {
-		shift.Warn(log, b.table.Path.String())
+		shift.Report(to, b.Schema.Table())
 	}
 }

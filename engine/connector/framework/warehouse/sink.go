@@ -231,7 +231,7 @@ func (j joined) CheckTarget(context.Context) error {
 			continue
 		}
 		if b, err := s.bind(s.Stored); err == nil {
-			b.warnOfShifts(s.Job.Log)
+			b.reportShifts(s.Job.Report)
 		}
 	}
 	return nil

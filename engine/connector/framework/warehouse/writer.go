@@ -143,7 +143,7 @@ func (w *Writer) binding(ctx context.Context, in *input, schema *record.Schema) 
 	}
 	if !slices.EqualFunc(in.shifts, in.bound.Shifts, fit.Shift.Equal) {
 		in.shifts = in.bound.Shifts
-		in.bound.warnOfShifts(w.task.Log)
+		in.bound.reportShifts(w.task.Report)
 	}
 	return in.bound, nil
 }
@@ -169,11 +169,7 @@ func (w *Writer) enqueue(ctx context.Context, table int, b *record.Batch) error 
 			return err
 		}
 	}
-	rows, rejected, err := bound.Convert(b, func(column string) {
-		path := in.sink.Path.String()
-		w.warnings.Warn(w.task.Log, path+" "+column, "the target's type cannot be null, so null is stored as an empty value",
-			"table", path, "column", column)
-	})
+	rows, rejected, err := bound.Convert(b, w.task.Report)
 	if err != nil {
 		return err
 	}

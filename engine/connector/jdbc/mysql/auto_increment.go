@@ -46,7 +46,7 @@ func (d server) Advances(ctx context.Context, conn *sql.Conn, tables []record.Ta
 				return nil, err
 			}
 			if next <= uint64(*last) {
-				out = append(out, dialect.Object{SQL: d.restart(path, uint64(*last)+1)})
+				out = append(out, dialect.Object{About: "counter of table " + path.String(), SQL: d.restart(path, uint64(*last)+1)})
 			}
 		}
 	}

@@ -14,7 +14,7 @@ import (
 
 	"seikan/engine/connector/jdbc/connection"
 	"seikan/engine/connector/jdbc/dialect"
-	"seikan/engine/plugin"
+	"seikan/engine/foundation/report"
 	"seikan/engine/record"
 )
 
@@ -24,6 +24,7 @@ type Completion struct {
 	Definitions *Definitions
 	Conn        *sql.Conn
 	Log         *slog.Logger
+	Report      report.Reporter
 
 	// Indexes are built on up to Parallelism connections: Conn, and others that are opened with Connection.
 	Parallelism int
@@ -32,13 +33,13 @@ type Completion struct {
 	designs []*design // of the incomplete tables
 }
 
-// Run completes the tables, and returns the definitions that the target lacks, also if only the last step fails.
-// After a failure, a new Completion can repeat it.
-func (c *Completion) Run(ctx context.Context) (plugin.SkippedObjects, error) {
+// Run completes the tables, and reports the definitions that the target lacks. After a failure, a new Completion can
+// repeat it.
+func (c *Completion) Run(ctx context.Context) error {
 	d := c.Tables[0].Dialect
 	listed, err := incompleteTables(ctx, c.Conn, d)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	var created []*Table
 	for _, s := range c.Tables {
@@ -46,38 +47,39 @@ func (c *Completion) Run(ctx context.Context) (plugin.SkippedObjects, error) {
 		if !isListed {
 			continue
 		}
-		g := &design{table: s, defined: c.Definitions, leftOut: c.Definitions.of(s).LeftOut}
+		g := &design{table: s, defined: c.Definitions, leftOut: allOmitted(c.Definitions.of(s).LeftOut)}
 		if c.hasAdditions(s) { // which saves a query for each plain table
 			quiet := *s
-			quiet.Log = nil // it has warned when it created the table
+			quiet.Report = nil // it has reported when it created the table
 			if g, err = quiet.design(ctx, c.Conn, c.Definitions); err != nil {
-				return nil, err
+				return err
 			}
 		}
-		g.leftOut = slices.Concat(g.leftOut, refused)
+		for _, note := range refused {
+			g.leftOut = append(g.leftOut, refusedPart(note))
+		}
 		created = append(created, s)
 		c.designs = append(c.designs, g)
 	}
 	if n := len(c.Tables) - len(created); n > 0 {
 		c.Log.Info("tables that existed keep their own defaults, indexes and constraints", "tables", n)
 	}
-	leftOut, err := c.add(ctx)
-	if err != nil {
-		return nil, err
+	if err := c.add(ctx); err != nil {
+		return err
 	}
 	if checker, ok := d.(dialect.LateChecker); ok {
 		violations, err := checker.Violations(ctx, c.Conn, pathsOf(c.Tables))
 		if err != nil {
-			return nil, err
+			return err
 		}
 		for _, text := range violations {
-			c.Log.Warn("a foreign key is violated: " + text)
+			c.Log.Warn("a foreign key is violated: " + text) // the source has the same rows
 		}
 	}
 	if listed == nil {
-		return leftOut, nil
+		return nil
 	}
-	return leftOut, unlistIncomplete(ctx, c.Conn, d, created)
+	return unlistIncomplete(ctx, c.Conn, d, created)
 }
 
 func (c *Completion) hasAdditions(s *Table) bool {
@@ -85,30 +87,29 @@ func (c *Completion) hasAdditions(s *Table) bool {
 	return len(s.Input.Constraints)+len(t.Clauses)+len(t.Checks)+len(t.Indexes)+len(t.ForeignKeys)+len(t.After) > 0
 }
 
-// add adds all that follows the load, and returns what the target lacks.
-func (c *Completion) add(ctx context.Context) (leftOut []string, err error) {
+// add adds all that follows the load, and reports what the target lacks.
+func (c *Completion) add(ctx context.Context) error {
+	var leftOut []report.Difference // of no single table
 	d, native := c.Tables[0].Dialect, c.Definitions.native(c.Tables[0])
 	if len(c.designs) > 0 {
 		c.Log.Info("adding indexes and constraints", "tables", len(c.designs))
-		leftOut = slices.Clone(c.Definitions.source.LeftOut)
+		leftOut = allOmitted(c.Definitions.source.LeftOut)
 	}
 	if err := c.updateColumns(ctx); err != nil {
-		return nil, err
+		return err
 	}
 	if err := c.addIndexes(ctx); err != nil {
-		return nil, err
+		return err
 	}
 	for _, g := range c.designs { // one at a time, because a foreign key locks two tables
 		if err := g.add(ctx, c.Conn, g.constraints); err != nil {
-			return nil, err
+			return err
 		}
 		refused, err := createObjects(ctx, c.Conn, d, g.after, d.Table(g.table.Path))
 		if err != nil {
-			return nil, err
+			return err
 		}
-		for _, about := range append(g.leftOut, refused...) {
-			leftOut = append(leftOut, "table "+g.table.Path.String()+": "+about)
-		}
+		g.table.reportAll(c.Report, append(g.leftOut, refused...)...)
 	}
 	var objects []dialect.Object
 	for _, o := range c.Definitions.source.Before {
@@ -117,14 +118,17 @@ func (c *Completion) add(ctx context.Context) (leftOut []string, err error) {
 		case native:
 			objects = append(objects, o) // again, for the reason
 		case !o.Implied:
-			leftOut = append(leftOut, o.About)
+			leftOut = append(leftOut, omitted(o.About))
 		}
 	}
 	if native {
 		objects = append(objects, c.Definitions.source.After...)
 	}
 	refused, err := createObjects(ctx, c.Conn, d, objects, "")
-	return append(leftOut, refused...), err
+	for _, difference := range append(leftOut, refused...) {
+		c.Report(difference)
+	}
+	return err
 }
 
 // addIndexes uses as many connections as the job has writers.
@@ -205,7 +209,7 @@ func (g *design) addAll(ctx context.Context, conn *sql.Conn, additions []additio
 			return err
 		}
 		if !added {
-			g.leftOut = append(g.leftOut, a.about+": "+reason)
+			g.leftOut = append(g.leftOut, refusedObject(a.about, reason))
 		}
 	}
 	return nil

@@ -20,7 +20,7 @@ func (s *Table) CreateStatements(ctx context.Context, conn *sql.Conn) ([]string,
 	if s, err = s.withTypesOf(ctx, conn); err != nil {
 		return nil, err
 	}
-	layout, err := s.loggedLayout(known)
+	layout, err := s.reportedLayout(known)
 	if err != nil {
 		return nil, err
 	}
@@ -29,7 +29,7 @@ func (s *Table) CreateStatements(ctx context.Context, conn *sql.Conn) ([]string,
 
 // PortableCreateStatements is CreateStatements for a server that has every type.
 func (s *Table) PortableCreateStatements(known dialect.Collations) ([]string, error) {
-	layout, err := s.loggedLayout(known)
+	layout, err := s.reportedLayout(known)
 	if err != nil {
 		return nil, err
 	}

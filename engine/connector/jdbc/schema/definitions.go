@@ -9,6 +9,7 @@ import (
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/sqltext"
+	"seikan/engine/foundation/report"
 	"seikan/engine/record"
 )
 
@@ -112,7 +113,9 @@ func warnOfTriggers(ctx context.Context, conn *sql.Conn, tables []*Table, infos 
 }
 
 // createObjects creates or sets objects that do not exist, outside a transaction, and returns those that the database refuses.
-func createObjects(ctx context.Context, conn *sql.Conn, d dialect.Dialect, objects []dialect.Object, table string) (leftOut []string, err error) {
+func createObjects(
+	ctx context.Context, conn *sql.Conn, d dialect.Dialect, objects []dialect.Object, table string,
+) (leftOut []report.Difference, err error) {
 	for _, o := range objects {
 		var exists bool
 		if o.Exists != "" {
@@ -128,7 +131,7 @@ func createObjects(ctx context.Context, conn *sql.Conn, d dialect.Dialect, objec
 			return nil, err
 		}
 		if reason != "" {
-			leftOut = append(leftOut, o.About+": "+reason)
+			leftOut = append(leftOut, refusedObject(o.About, reason))
 		}
 	}
 	return leftOut, nil

@@ -8,6 +8,7 @@ import (
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/sqltext"
+	"seikan/engine/foundation/report"
 	"seikan/engine/record"
 )
 
@@ -29,7 +30,7 @@ type design struct {
 	indexes     []addition       // after the load
 	constraints []addition       // after the indexes of all tables
 	after       []dialect.Object
-	leftOut     []string
+	leftOut     []report.Difference
 }
 
 // tablePart is an optional part of CREATE TABLE. It has one of the texts.
@@ -52,10 +53,8 @@ type addition struct {
 	index       bool
 }
 
-const untranslated = ": it cannot be translated"
-
-// newDesign returns the design of a table whose input has the types of its layout. warnings are those of the layout.
-func newDesign(s *Table, defined *Definitions, layout *dialect.Layout, warnings []string) *design {
+// newDesign returns the design of a table whose input has the types of its layout. lacking has the differences of the layout.
+func newDesign(s *Table, defined *Definitions, layout *dialect.Layout, lacking []report.Difference) *design {
 	g := &design{
 		table:   s,
 		defined: defined,
@@ -64,18 +63,23 @@ func newDesign(s *Table, defined *Definitions, layout *dialect.Layout, warnings 
 		native:  defined.native(s),
 		flavor:  s.Dialect.(dialect.Definer).Flavor(),
 	}
-	g.leftOut = slices.Clone(g.source.LeftOut)
+	g.leftOut = allOmitted(g.source.LeftOut)
 	if g.native {
 		g.after = slices.Clone(g.source.After)
 		g.addTableOptions()
 	} else {
-		g.leftOut = append(g.leftOut, warnings...)
+		g.leftOut = append(g.leftOut, lacking...)
 	}
 	for _, c := range g.source.Clauses {
 		if i := s.inputIndex(c.Column); i >= 0 {
 			g.addClause(i, c)
 		} else if defined.follows { // the log does not have it
-			g.leftOut = append(g.leftOut, "column "+c.Column)
+			g.leftOut = append(g.leftOut, report.Difference{
+				Code:   report.ColumnOmitted,
+				Column: c.Column,
+				Cause:  lacks + "column " + c.Column,
+				Remedy: "add the column to the target after the cutover",
+			})
 		}
 	}
 	g.addIndexes()
@@ -158,7 +162,7 @@ func (g *design) addClause(i int, c dialect.ColumnClause) {
 		ok = false
 	}
 	if !ok {
-		g.leftOut = append(g.leftOut, p.about+untranslated)
+		g.leftOut = append(g.leftOut, untranslated(p.about))
 	} else if p.clause != "" || p.typ != "" {
 		g.parts = append(g.parts, p)
 	}
@@ -213,7 +217,7 @@ func (g *design) addIndexes() {
 		case g.native:
 			g.indexes = append(g.indexes, a)
 		case !plain && (!index.Primary || s.Input.PrimaryKey == nil):
-			g.leftOut = append(g.leftOut, a.about+untranslated)
+			g.leftOut = append(g.leftOut, untranslated(a.about))
 		}
 	}
 	for n, index := range g.layout.Indexes {
@@ -230,7 +234,9 @@ func (g *design) addForeignKey(n int, k dialect.ForeignKey) {
 	s := g.table
 	about := fmt.Sprintf("foreign key (%s) to %s", strings.Join(k.Columns, ", "), k.ParentPath.Table)
 	if k.To == dialect.Outside {
-		g.leftOut = append(g.leftOut, fmt.Sprintf("%s: table %s is not copied", about, k.ParentPath))
+		d := omitted(fmt.Sprintf("%s: table %s is not copied", about, k.ParentPath))
+		d.Remedy = "drop the target table, and copy both tables together"
+		g.leftOut = append(g.leftOut, d)
 		return
 	}
 	parent, options := g.defined.targets[k.To], k.Options
@@ -246,7 +252,7 @@ func (g *design) addForeignKey(n int, k dialect.ForeignKey) {
 			options += "ON UPDATE " + k.OnUpdate + " "
 		}
 		if k.Deferral != "" && g.flavor == sqltext.MySQL {
-			g.leftOut = append(g.leftOut, "DEFERRABLE of "+about+untranslated)
+			g.leftOut = append(g.leftOut, untranslated("DEFERRABLE of "+about))
 		} else {
 			options += k.Deferral
 		}
@@ -267,7 +273,7 @@ func (g *design) addCheck(n int, c dialect.Check) {
 		})
 		text = "CHECK (" + condition + ")"
 		if !ok || condition == "" {
-			g.leftOut = append(g.leftOut, about+untranslated)
+			g.leftOut = append(g.leftOut, untranslated(about))
 			return
 		}
 	}

@@ -30,11 +30,11 @@ func (s *Table) design(ctx context.Context, conn *sql.Conn, defined *Definitions
 		return nil, err
 	}
 	s = s.withKeyTypes(defined)
-	layout, warnings, err := s.layout(known)
+	layout, lacking, err := s.layout(known)
 	if err != nil {
 		return nil, err
 	}
-	return newDesign(s, defined, layout, warnings), nil
+	return newDesign(s, defined, layout, lacking), nil
 }
 
 // keyCharacters is the length that the texts of a foreign key share in MySQL if they have none. It leaves room for

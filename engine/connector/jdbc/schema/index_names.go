@@ -75,5 +75,8 @@ func (g *design) addSubstitute(ctx context.Context, conn *sql.Conn, a addition) 
 }
 
 func (g *design) noteSubstitute(a, other addition) {
-	g.leftOut = append(g.leftOut, fmt.Sprintf("name of %s: it was taken, as by a table from before a rename, so the index is called %s", a.about, other.name))
+	const format = "the name of %s: it was taken, as by a table from before a rename, so the index is called %s"
+	d := omitted(fmt.Sprintf(format, a.about, other.name))
+	d.Remedy = "drop the table that has the name, and rename the index"
+	g.leftOut = append(g.leftOut, d)
 }

@@ -4,10 +4,10 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/sqltext"
+	"seikan/engine/foundation/report"
 	"seikan/engine/record"
 )
 
@@ -35,15 +35,20 @@ func (c *Completion) updateColumns(ctx context.Context) error {
 			return fmt.Errorf("table %s no longer exists", g.table.Path)
 		}
 		for _, u := range g.columnUpdates(infos[i].Schema, defined.Tables[i].Clauses) {
-			reason := "it was added to the source after the table was created"
+			lacking := omitted(u.about + ": it was added to the source after the table was created")
 			if u.statement != "" {
-				if reason, err = refusal(ctx, c.Conn, d, u.statement); err != nil {
+				reason, err := refusal(ctx, c.Conn, d, u.statement)
+				if err != nil {
 					return err
 				}
+				if reason == "" {
+					continue
+				}
+				lacking = refusedObject(u.about, reason)
 			}
-			reported := slices.ContainsFunc(g.leftOut, func(text string) bool { return strings.HasPrefix(text, u.about+":") })
-			if reason != "" && !u.uncertain && !reported {
-				g.leftOut = append(g.leftOut, u.about+": "+reason)
+			reported := slices.ContainsFunc(g.leftOut, func(other report.Difference) bool { return isAbout(other, u.about) })
+			if !u.uncertain && !reported {
+				g.leftOut = append(g.leftOut, lacking)
 			}
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
 )
@@ -54,19 +55,15 @@ func (s *Table) substitute(ctx context.Context, conn *sql.Conn, c record.Column)
 	return c, nil
 }
 
-// loggedLayout is layout with its warnings in the log.
-func (s *Table) loggedLayout(known dialect.Collations) (*dialect.Layout, error) {
-	out, warnings, err := s.layout(known)
-	if s.Log != nil {
-		for _, text := range warnings {
-			s.Log.Warn(text, "table", s.Name())
-		}
-	}
+// reportedLayout is layout with its differences in the report.
+func (s *Table) reportedLayout(known dialect.Collations) (*dialect.Layout, error) {
+	out, lacking, err := s.layout(known)
+	s.reportAll(s.Report, lacking...)
 	return out, err
 }
 
-// layout returns the columns and indexes of the table that is created, and a warning for each key that it lacks.
-func (s *Table) layout(known dialect.Collations) (_ *dialect.Layout, warnings []string, _ error) {
+// layout returns the columns and indexes of the table that is created, and how these differ from the input's.
+func (s *Table) layout(known dialect.Collations) (_ *dialect.Layout, lacking []report.Difference, _ error) {
 	out := &dialect.Layout{Key: s.Keys}
 	for i, c := range s.Input.Columns {
 		typ, err := s.columnType(i)
@@ -90,36 +87,44 @@ func (s *Table) layout(known dialect.Collations) (_ *dialect.Layout, warnings []
 		switch {
 		case len(columns) == 0 || slices.Contains(columns, -1) || slices.Equal(columns, s.Keys):
 		case k.Kind == record.PrefixKey:
-			warnings = append(warnings, fmt.Sprintf("key %s is not created, because it is on a prefix of (%s); to upsert by these columns, name them in primary_keys",
-				k.Name, strings.Join(s.Names(columns), ", ")))
+			columns := strings.Join(s.Names(columns), ", ")
+			lacking = append(lacking, report.Difference{
+				Code:   report.ObjectOmitted,
+				Cause:  fmt.Sprintf("key %s is not created, because it is on a prefix of (%s)", k.Name, columns),
+				Remedy: "add the key to the target after the copy; to upsert by these columns, name them in primary_keys",
+			})
 		case s.CreatesIndexes && (k.Kind == record.UniqueKey || k.Kind == record.IndexKey):
 			out.Indexes = append(out.Indexes, index)
 		}
 	}
 	if d, ok := s.Dialect.(dialect.TableFitter); ok {
-		warnings = append(warnings, d.Fit(out)...)
+		for _, cause := range d.Fit(out) {
+			const remedy = "create the table with shorter columns first, or set their type with DefineSinkType"
+			lacking = append(lacking, report.Difference{Code: report.ObjectOmitted, Cause: cause, Remedy: remedy})
+		}
 	}
-	return out, append(warnings, s.textNumberWarnings()...), nil
+	return out, append(lacking, s.textNumbers()...), nil
 }
 
-// textNumberWarnings names the decimal columns outside of keys that are declared as text.
-func (s *Table) textNumberWarnings() []string {
+// textNumbers returns a difference for each decimal column outside of keys that is declared as text.
+func (s *Table) textNumbers() (out []report.Difference) {
 	digits := s.Dialect.Traits().NumberDigits
 	if digits == 0 {
 		return nil
 	}
-	var names []string
 	for i, c := range s.Input.Columns {
 		wide := c.Numeral != nil || c.Type.Kind == record.Decimal && c.Type.Precision > digits
-		if wide && c.Sink == "" && !s.inKey(i) {
-			names = append(names, s.Columns[i])
+		if !wide || c.Sink != "" || s.inKey(i) {
+			continue
 		}
+		out = append(out, report.Difference{
+			Code:   report.TypePoorer,
+			Column: c.Name,
+			Cause:  fmt.Sprintf("decimals that may have more than %d digits are stored as text, and compare as text", digits),
+			Remedy: "if the values have fewer digits, create the table with a DECIMAL column first, or set its type with DefineSinkType",
+		})
 	}
-	if names == nil {
-		return nil
-	}
-	return []string{fmt.Sprintf("decimals that may have more than %d digits are stored as text, and compare as text: %s. "+
-		"If their values have fewer digits, create the table with DECIMAL columns first, or set their type with DefineSinkType", digits, dialect.FirstNames(names))}
+	return out
 }
 
 // columnType returns the type of an input column, regardless of the others.

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 )
 
@@ -29,9 +30,12 @@ func (s *Table) CheckTruncatedNames() error {
 					s.Input.Table(), c.Name, s.Dialect.Name(), s.Input.Columns[k].Name))
 			}
 		}
-		if s.Log != nil {
-			s.Log.Warn("the name of a column is too long for "+s.Dialect.Name()+" and is truncated", "table", s.Name(), "column", c.Name, "name", s.Columns[i])
-		}
+		s.reportAll(s.Report, report.Difference{
+			Code:   report.SchemaDiffers,
+			Column: c.Name,
+			Cause:  "the name of a column is too long for " + s.Dialect.Name() + " and is truncated to " + s.Columns[i],
+			Remedy: "give the column a shorter name in a transform",
+		})
 	}
 	return nil
 }

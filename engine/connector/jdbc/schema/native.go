@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/report"
 	"seikan/engine/record"
 )
 
@@ -31,10 +32,12 @@ func (s *Table) nativeColumns(ctx context.Context, conn *sql.Conn, columns []rec
 		return columns, nil
 	}
 	types, err := d.DeclareNative(ctx, conn, columns, func(column, missing, instead string) {
-		if s.Log != nil {
-			s.Log.Warn("the target database lacks a type or collation of the source; to keep it, create it there before the table",
-				"table", s.Name(), "column", column, "missing", missing, "instead", instead)
-		}
+		s.reportAll(s.Report, report.Difference{
+			Code:   report.TypePoorer,
+			Column: column,
+			Cause:  "the target database lacks a type or collation of the source: " + missing + " becomes " + instead,
+			Remedy: "create it in the target database before the table",
+		})
 	})
 	if err != nil {
 		return nil, err

@@ -3,15 +3,15 @@ package schema
 import (
 	"context"
 	"database/sql"
-	"log/slog"
 	"slices"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 )
 
 // AdvanceSequences lets the application insert rows after those of the job. It fails only if a retry may help. defined may be nil.
-func AdvanceSequences(ctx context.Context, conn *sql.Conn, tables []*Table, defined *Definitions, log *slog.Logger) error {
+func AdvanceSequences(ctx context.Context, conn *sql.Conn, tables []*Table, defined *Definitions, to report.Reporter) error {
 	d, ok := tables[0].Dialect.(dialect.SequenceAdvancer)
 	if !ok {
 		return nil
@@ -30,7 +30,12 @@ func AdvanceSequences(ctx context.Context, conn *sql.Conn, tables []*Table, defi
 		return nil, true
 	})
 	if retry.IsPermanent(err) { // the rows are complete
-		log.Warn("cannot find the sequences of the tables, so they are not advanced and inserts may fail", "reason", err)
+		to(report.Difference{
+			Code:    report.ObjectOmitted,
+			Cause:   "cannot find the sequences of the tables, so they are not advanced and inserts may fail",
+			Remedy:  "set each sequence to the greatest value of its column",
+			Example: err.Error(),
+		})
 		return nil
 	}
 	for _, o := range advances {
@@ -39,7 +44,12 @@ func AdvanceSequences(ctx context.Context, conn *sql.Conn, tables []*Table, defi
 			return err
 		}
 		if reason != "" {
-			log.Warn("cannot advance a sequence past the copied keys, so inserts may fail; run the statement as a user with the required privilege", "statement", o.SQL, "reason", reason)
+			to(report.Difference{
+				Code:    report.ObjectOmitted,
+				Cause:   "cannot advance a sequence past the copied keys, so inserts may fail: " + o.About,
+				Remedy:  "run the statement as a user with the required privilege",
+				Example: o.SQL + ": " + reason,
+			})
 		}
 	}
 	return err

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
 )
@@ -23,6 +24,8 @@ type Table struct {
 	CreatesIndexes bool         // a created table gets the indexes of its input
 	StagedFor      string       // if not empty, the table is a working table of the target with this name
 	Log            *slog.Logger // for warnings outside a task; may be nil
+	// Report gets the differences of the table that is created. It may be nil.
+	Report report.Reporter
 
 	linkedColumns []int // input columns that are declared like those of keys, see withKeyTypes
 }

@@ -17,37 +17,38 @@ import (
 
 // Complete implements plugin.Completer. It writes the rows that were held back, adds the constraints of the tables that the job has
 // created, and advances sequences.
-func (j *joined) Complete(ctx context.Context, task plugin.Task) (_ plugin.SkippedObjects, err error) {
+func (j *joined) Complete(ctx context.Context, task plugin.Task) (err error) {
 	s := j.first
 	if _, ok := s.Dialect.(dialect.Linker); !ok || s.own != nil {
-		return nil, nil
+		return nil
 	}
 	db, conn, err := connection.Await(ctx, s.Dialect, s.c)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	defer func() { err = errors.Join(err, connection.Release(conn, err == nil), db.Close()) }()
 	if err := j.moveHeld(ctx, conn, task); err != nil {
-		return nil, err
+		return err
 	}
 	if err := j.checkResumed(ctx, conn, task); err != nil {
-		return nil, err
+		return err
 	}
 	var defined *schema.Definitions
 	if s.constraints {
 		if defined, err = s.block.definitions(ctx); err != nil {
-			return nil, err
+			return err
 		}
 	}
 	tables := tablesOf(j.tables)
-	if err := schema.AdvanceSequences(ctx, conn, tables, defined, task.Log); err != nil || defined == nil {
-		return nil, err
+	if err := schema.AdvanceSequences(ctx, conn, tables, defined, task.Report); err != nil || defined == nil {
+		return err
 	}
 	completion := schema.Completion{
 		Tables:      tables,
 		Definitions: defined,
 		Conn:        conn,
 		Log:         task.Log,
+		Report:      task.Report,
 		Parallelism: task.Parallelism,
 		Connection:  s.c,
 	}

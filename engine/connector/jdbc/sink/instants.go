@@ -10,6 +10,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/report"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 	"seikan/engine/record/schemadiff"
@@ -98,7 +99,7 @@ func (s *sink) warnOfShiftedTimes(info *dialect.TableInfo, log *slog.Logger) {
 	table := info.Schema.Path.Table
 	for _, c := range s.shifts(info.Schema, names) {
 		if corrects {
-			c.Warn(log, table)
+			c.Report(func(d report.Difference) { d.Log(log) }, s.Input.Table())
 		}
 		// The session's zone must tell the two readings of a repeated hour apart, too.
 		lossy := corrects && !c.InKey && !fit.OffsetVaries(c.From) && fit.OffsetVaries(c.To)

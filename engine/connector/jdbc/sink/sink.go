@@ -108,6 +108,7 @@ func New(_ context.Context, job plugin.Job, input *record.Schema, opts *option.V
 			},
 			CreatesIndexes: opts.Bool("create_index"),
 			Log:            job.Log,
+			Report:         job.Report,
 		},
 		c:         c,
 		rounding:  opts.String("rounding"),
