@@ -248,6 +248,7 @@ func (b *builder) planPipelines(sources, order, sinks []*node) *Plan {
 		return plan
 	}
 	shareTargets(plan)
+	preventSwitches(b.ctx, plan)
 	b.checkReplacedInputs(plan)
 	b.checkReplacedDeliveries(plan)
 	b.warnOfMissedRows(plan)

@@ -60,6 +60,7 @@ type (
 		RepairableSink
 		RowCounter
 		SharedTargetSink
+		SwitchingSink
 		TableNamer
 		TablePreparer
 		TargetInspector

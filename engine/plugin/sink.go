@@ -86,12 +86,6 @@ type TablePreparer interface {
 	PrepareTable(ctx context.Context, task Task) error
 }
 
-// DataReplacer is a Sink that deletes what its target holds, such as by a save mode.
-type DataReplacer interface {
-	// Replaces returns the data that the sink deletes, or nothing if the options keep the old data.
-	Replaces(ctx context.Context) []Dataset
-}
-
 // TargetImpact lists what a job would create or delete in the target of a sink.
 type TargetImpact struct {
 	Creates []string // names of what does not exist yet: tables, directories

@@ -148,6 +148,8 @@ type Task struct {
 	Prepared func(ctx context.Context) (map[string][]*record.Schema, error)
 	// Replaces reports whether the rows of a reader take the place of what a target holds, see DataReplacer. It may be nil.
 	Replaces func(ctx context.Context) bool
+	// Notes is nil outside the tasks of a job.
+	Notes Notes
 	// History is for the enumerator of a source with the trait OnlyNew. It is nil if there are no earlier runs to consider.
 	History DeliveryHistory
 }

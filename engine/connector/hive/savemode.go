@@ -181,3 +181,11 @@ func (s *sink) Inspect(ctx context.Context) (info plugin.TargetInfo, _ error) {
 	info.HasRows = !s.replaceWritten && t.checkEmpty(ctx, s.static) != nil
 	return info, nil
 }
+
+// DeletesFirst implements plugin.DataReplacer. The files of a table that is kept are replaced by the first commit.
+func (s *sink) DeletesFirst(context.Context) plugin.Obstacle {
+	if s.modes.Recreates() && s.stored != nil {
+		return savemode.RecreateObstacle
+	}
+	return plugin.Obstacle{}
+}

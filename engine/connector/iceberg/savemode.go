@@ -57,6 +57,14 @@ func (s *sink) requireKey(ctx context.Context) error {
 	return retry.Permanent(fmt.Errorf("table %s has rows and no key, so a second copy would duplicate them; use --replace or data_save_mode = DROP_DATA", s.name))
 }
 
+// DeletesFirst implements plugin.DataReplacer. The rows of a table that is kept are replaced by the first commit.
+func (s *sink) DeletesFirst(ctx context.Context) plugin.Obstacle {
+	if s.Recreates() && s.Preparer.DeletesFirst(ctx).Exists() {
+		return savemode.RecreateObstacle
+	}
+	return plugin.Obstacle{}
+}
+
 // target is the savemode.Target of a sink.
 type target struct {
 	*sink

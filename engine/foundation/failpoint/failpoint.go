@@ -34,6 +34,9 @@ var HistoryPoints = []string{
 // DeliveredPoints are those of a job that reads only new files, in order.
 var DeliveredPoints = []string{"row.complete.after", "commit.before", "commit.after", "delivered.before", "delivered.after", "job.finish.before"}
 
+// SwitchPoints surround the step in which a staging table takes the place of its target.
+var SwitchPoints = []string{"switch.before", "switch.after"}
+
 // RestorePoints are the failpoints of a node that forms a cluster from a backup, in order.
 var RestorePoints = []string{"restored.before", "restored.after", "adopt.before", "adopt.after"}
 

@@ -4,6 +4,9 @@
 // connector supplies the facts and carries out the plan's steps. Most leave that to a [Preparer]. Previews and checks
 // ask the methods of Modes, which use the same tables as Decide.
 //
+// A sink with a [StagingTarget] keeps the old data until a batch job has loaded the new (staging.go), unless there is
+// an obstacle (obstacle.go).
+//
 // A plan never deletes anything unless [Modes.Deletes] reports it, because the planner relies on that method to refuse
 // a job that would delete what it reads.
 //

@@ -24,16 +24,18 @@ type Target interface {
 	Drop(ctx context.Context) error
 }
 
-// Preparer carries out plans on a Target. It makes the sink that embeds it a plugin.TablePreparer, DataReplacer and
+// Preparer carries out plans on a Target. It makes the sink that embeds it a plugin.TablePreparer, SwitchingSink and
 // ImpactReporter.
 type Preparer struct {
 	Modes
 	target Target
+	facts  *ReplaceFacts
+	stager *stager // nil unless the target is a StagingTarget
 }
 
 // New returns a Preparer with the modes of a block.
 func New(opts *option.Values, target Target) Preparer {
-	return Preparer{Modes: Read(opts), target: target}
+	return Preparer{Modes: Read(opts), target: target, facts: new(ReplaceFacts)}
 }
 
 // PrepareTable implements plugin.TablePreparer.
@@ -43,7 +45,7 @@ func (p Preparer) PrepareTable(ctx context.Context, task plugin.Task) error {
 }
 
 // ApplyModes decides on a plan, carries it out and returns it. It waits out an outage. The steps RequireKey and
-// RunCustomSQL are left to the caller.
+// RunCustomSQL are left to the caller. If the run loads a staging table, the plan is to do nothing.
 func (p Preparer) ApplyModes(ctx context.Context, task plugin.Task) (Plan, error) {
 	var plan Plan
 	if Decide(p.Modes, Facts{}) == plan && Decide(p.Modes, Facts{Exists: true}) == plan {
@@ -54,7 +56,11 @@ func (p Preparer) ApplyModes(ctx context.Context, task plugin.Task) (Plan, error
 		if err != nil {
 			return err
 		}
-		plan = Decide(p.Modes, Facts{Exists: exists, Empty: !hasRows})
+		staged, err := p.stage(ctx, task, exists && hasRows)
+		if err != nil {
+			return err
+		}
+		plan = Decide(p.Modes, Facts{Exists: exists || staged, Empty: !hasRows, ReplacedOnCommit: staged})
 		if err := p.applySchemaStep(ctx, plan.Schema); err != nil {
 			return err
 		}

@@ -136,6 +136,8 @@ func (r *LocalRun) settle(ctx context.Context, status state.Status) error {
 		}
 		if status == state.Canceled {
 			r.local.environment().Release(ctx, cfg)
+		} else {
+			r.local.environment().Abandon(ctx, cfg)
 		}
 	}
 	return nil

@@ -223,6 +223,9 @@ func (pc *PipelineCoordinator) Run(ctx context.Context) (kind record.BarrierKind
 	if err := CatchPanic(pc.cfg.Log, func() error { return pc.completeSinks(ctx) }); err != nil {
 		return "", err
 	}
+	if err := CatchPanic(pc.cfg.Log, func() error { return pc.switchTargets(ctx) }); err != nil {
+		return "", err
+	}
 	pc.finishSinks(ctx)
 	pc.acknowledgeEnd(ctx)
 	if pc.cfg.Delivered != nil {

@@ -49,6 +49,7 @@ func (e Environment) Coordinator(ctx context.Context, p *plan.Plan, t plugin.Tas
 		StoreTables:    e.storeTables(t),
 		Completed:      func(ctx context.Context, newest int64) { retention.Prune(ctx, t.JobID, t.Pipeline, newest) },
 	}
+	cfg.Task.Notes = e.Jobs.Notes(t.JobID)
 	cfg.Task.Prepared = preparedBefore(e.Jobs, cfg.Pipeline, t)
 	if cfg.Interval == 0 && p.Env.Streaming {
 		cfg.Interval = e.Interval
@@ -77,6 +78,7 @@ func (e Environment) Release(ctx context.Context, cfg CoordinatorConfig) {
 		return c.Kind == state.Savepoint && c.Status == state.CheckpointCompleted
 	})
 	if err == nil && !saved {
+		defer e.discardStaging(ctx, cfg)
 		defer ReleaseSinks(ctx, cfg.Pipeline, cfg.Task, cfg.Log)
 	}
 	source := cfg.Pipeline.Source

@@ -30,6 +30,7 @@ func SaveModes(ctx context.Context, jobs *state.Jobs, p *plan.Plan, identity plu
 // there may be new ones.
 func SaveModesOf(ctx context.Context, jobs *state.Jobs, p *plan.Plan, pipeline *plan.Pipeline, identity plugin.Task, allowed func() error) error {
 	identity.Pipeline = pipeline.ID
+	identity.Notes = jobs.Notes(identity.JobID)
 	identity.Prepared = preparedBefore(jobs, pipeline, identity)
 	for i, s := range sinksToPrepare(p, pipeline) {
 		task := identity
@@ -69,12 +70,15 @@ func hasSaveModes(s *plan.SinkNode) bool {
 // tablesPerSaveMode is how many tables of a group are prepared and recorded together.
 const tablesPerSaveMode = 50
 
+// saveModeKey returns the name under which the save modes of a sink are recorded.
+func saveModeKey(s *plan.SinkNode) string { return fmt.Sprintf("%d-%s", s.Index, s.Factory.Spec.Name) }
+
 // saveModesOfSink prepares the tables of a sink whose save modes are not recorded yet, and records them.
 func saveModesOfSink(ctx context.Context, jobs *state.Jobs, p *plan.Pipeline, s *plan.SinkNode, task plugin.Task, allowed func() error) error {
 	if !hasSaveModes(s) {
 		return nil
 	}
-	sink := fmt.Sprintf("%d-%s", s.Index, s.Factory.Spec.Name)
+	sink := saveModeKey(s)
 	done, err := jobs.SaveModesDone(ctx, task.JobID, sink)
 	if err != nil {
 		return err
@@ -88,6 +92,9 @@ func saveModesOfSink(ctx context.Context, jobs *state.Jobs, p *plan.Pipeline, s 
 		}
 		apply := func(ctx context.Context, tables []int) error {
 			if err := allowed(); err != nil {
+				return err
+			}
+			if err := announceDeletions(ctx, s, g, task, tables); err != nil {
 				return err
 			}
 			names := make([]string, len(tables))

@@ -270,6 +270,7 @@ func (r *runningTask) identity(shared *sharedPlan) plugin.Task {
 		Attempt:   r.spec.Attempt,
 		Subtask:   r.spec.Subtask,
 		Completes: r.spec.Completes,
+		Notes:     r.w.cfg.Jobs.Notes(r.spec.JobID),
 		Requests:  r.tableRequests,
 		Log:       r.log,
 		Now:       now,
@@ -383,6 +384,8 @@ func (r *runningTask) settle(ctx context.Context, shared *sharedPlan) error {
 	}
 	if r.spec.Canceled {
 		r.w.environment().Release(ctx, cfg)
+	} else {
+		r.w.environment().Abandon(ctx, cfg)
 	}
 	return nil
 }

@@ -74,6 +74,9 @@ func (s *sink) Replaces(ctx context.Context) []plugin.Dataset {
 	return []plugin.Dataset{{Name: s.dir, Within: l.Within(ctx, s.dir)}}
 }
 
+// DeletesFirst implements plugin.DataReplacer. The old files are replaced by the first commit.
+func (*sink) DeletesFirst(context.Context) plugin.Obstacle { return plugin.Obstacle{} }
+
 // NameOf implements plugin.TableNamer.
 func (s *source) NameOf(table string) (system, name string) {
 	for _, t := range s.tables {

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/savemode"
 )
 
 // NameOf implements plugin.TableNamer.
@@ -21,4 +22,15 @@ func (s *sink) Replaces(context.Context) []plugin.Dataset {
 		return nil
 	}
 	return []plugin.Dataset{s.c.Dataset(s.Dialect, s.Path)}
+}
+
+// DeletesFirst implements plugin.DataReplacer.
+func (s *sink) DeletesFirst(ctx context.Context) plugin.Obstacle {
+	if s.stages() || len(s.Replaces(ctx)) == 0 || len(s.Impact(ctx).Deletes) == 0 {
+		return plugin.Obstacle{}
+	}
+	if s.runsCustomSQL() {
+		return savemode.CustomSQLObstacle
+	}
+	return plugin.Obstacle{Reason: "a JDBC driver cannot replace them atomically", Remedy: plugin.ReplaceByHand}
 }

@@ -197,16 +197,8 @@ func (p *preparation) lockAndDescribe(ctx context.Context, sinks []*sink) ([]*di
 // prepareOnce applies the save modes of a table unless the ledger says that they are applied. info is nil if the table does not exist.
 // fenced says that the transaction has taken the row of another table, so that no newer attempt has prepared the tables.
 func (p *preparation) prepareOnce(ctx context.Context, s *sink, info *dialect.TableInfo, fenced bool) error {
-	switch {
-	case s.c.Bridged && s.joins && s.sharing > 1:
+	if s.c.Bridged && s.joins && s.sharing > 1 {
 		return retry.Permanent(fmt.Errorf("several tables are written to %s, and each would delete the rows of the others; empty it before the job, and append", s.Path))
-	case !s.modes.Deletes() || s.stages() || s.own != nil:
-	case s.c.Bridged:
-		if info != nil {
-			p.task.Log.Warn("the old rows are deleted before the job has new ones, because a JDBC driver cannot replace them atomically", "table", s.table())
-		}
-	default:
-		p.task.Log.Warn("the old rows are deleted before the job has new ones, because custom_sql runs on the new table; to keep them until then, set another data_save_mode", "table", s.table())
 	}
 	if p.task.Redefined {
 		unchecked := *s

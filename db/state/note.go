@@ -1,0 +1,50 @@
+package state
+
+import (
+	"context"
+
+	"seikan/db"
+)
+
+// Notes are the texts in which a job records how it has prepared its targets. They are rows of save_mode whose sink
+// begins with notePrefix, so they live as long as the record of the save modes.
+type Notes struct {
+	jobs  *Jobs
+	jobID string
+}
+
+const notePrefix = "note:"
+
+// Notes returns the notes of a job.
+func (j *Jobs) Notes(jobID string) Notes { return Notes{j, jobID} }
+
+// Get returns the text of a key, or "".
+func (n Notes) Get(ctx context.Context, key string) (string, error) {
+	texts, err := n.jobs.SaveModesDone(ctx, n.jobID, notePrefix+key)
+	for text := range texts {
+		return text, err
+	}
+	return "", err
+}
+
+// Set replaces the text of a key.
+func (n Notes) Set(ctx context.Context, key, text string) error {
+	return n.jobs.do(ctx, "write a note of job "+n.jobID, func() ([]db.Statement, error) {
+		if _, err := n.jobs.mustFind(ctx, n.jobID); err != nil {
+			return nil, err
+		}
+		return []db.Statement{
+			db.S("DELETE FROM save_mode WHERE job_id = ? AND sink = ?", n.jobID, notePrefix+key),
+			db.S("INSERT INTO save_mode(job_id, sink, table_name, done_ms) VALUES (?, ?, ?, ?)",
+				n.jobID, notePrefix+key, text, n.jobs.now().UnixMilli()),
+		}, nil
+	})
+}
+
+// ForgetSaveMode undoes MarkSaveMode, so that a restore prepares the table again.
+func (j *Jobs) ForgetSaveMode(ctx context.Context, jobID, sink, table string) error {
+	return j.do(ctx, "forget save mode of job "+jobID, func() ([]db.Statement, error) {
+		const forget = "DELETE FROM save_mode WHERE job_id = ? AND sink = ? AND table_name = ?"
+		return []db.Statement{db.S(forget, jobID, sink, table)}, nil
+	})
+}

@@ -1,0 +1,64 @@
+package plugin
+
+import "context"
+
+// DataReplacer is a Sink that deletes what its target holds, such as by a save mode.
+type DataReplacer interface {
+	// Replaces returns the data that the sink deletes, or nothing if the options keep the old data.
+	Replaces(ctx context.Context) []Dataset
+	// DeletesFirst returns why a new run deletes the old data before it has all new rows, so that a failure loses the
+	// data. It returns the zero Obstacle if the old data stays until then, if there is none, or if the target does not
+	// answer. It changes nothing.
+	DeletesFirst(ctx context.Context) Obstacle
+}
+
+// Obstacle is the reason why a sink cannot keep the old data while it loads the new. The zero Obstacle is none.
+type Obstacle struct {
+	Reason string // follows "because"
+	Remedy string // in the imperative
+}
+
+// Exists reports whether there is an obstacle.
+func (o Obstacle) Exists() bool { return o.Reason != "" }
+
+// ReplaceByHand is the remedy for an Obstacle that cannot be removed.
+const ReplaceByHand = "write to a new target, and let the readers change over after the job"
+
+// SwitchingSink is a DataReplacer that may load a staging table beside the old data, which takes the place of the
+// target at the end of the pipeline. savemode.Preparer implements it.
+type SwitchingSink interface {
+	DataReplacer
+	// SwitchKey identifies the target, and the save modes that are applied to it. target is "" if the sink never switches.
+	SwitchKey(ctx context.Context) (target, modes string)
+	// PreventSwitch makes a new run delete first. It is called while the job is planned.
+	PreventSwitch(obstacle Obstacle)
+	// SwitchTarget is called when all rows of the pipeline are committed and counted. It is idempotent.
+	SwitchTarget(ctx context.Context, task Task) error
+	// DiscardStaging removes the staging table of a run that will not continue, and reports whether the run had one.
+	// The run then cannot write or switch until its table is prepared again.
+	DiscardStaging(ctx context.Context, task Task) (bool, error)
+}
+
+// Notes are durable texts that all tasks of a job share, also after a failover or restore.
+type Notes interface {
+	// Get returns the text of a key, or "".
+	Get(ctx context.Context, key string) (string, error)
+	// Set replaces the text of a key.
+	Set(ctx context.Context, key, text string) error
+}
+
+// Explain says that the old data of a target is deleted first, why, and what to do about it.
+func (o Obstacle) Explain(target string) string {
+	return "the old data of " + target + " is deleted before the new data is loaded, because " + o.Reason +
+		"; to keep the old data if a run fails, " + o.Remedy
+}
+
+// DeletionNote is the key of the note with which the error of a run explains that old data is gone.
+const DeletionNote = "deleted first"
+
+// AnnounceDeletion warns that the run is about to delete the old data of a target, and notes that for its error. The
+// engine calls it for the result of DataReplacer.DeletesFirst.
+func (t Task) AnnounceDeletion(ctx context.Context, target string, obstacle Obstacle) error {
+	t.Log.Warn(obstacle.Explain(target))
+	return t.Notes.Set(ctx, DeletionNote, obstacle.Explain(target))
+}

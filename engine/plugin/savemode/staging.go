@@ -1,0 +1,319 @@
+package savemode
+
+import (
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"regexp"
+	"strings"
+
+	"seikan/engine/foundation/failpoint"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/option"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+// A run that loads beside the old data keeps two plugin.Notes. One belongs to a table of a sink and names the staging
+// table with its ID. Without that note the run writes to the target itself. The other belongs to the staging table and
+// holds its phase, which all sinks that fill the same target share. A staging table that has vanished, or was created
+// again by a write, has another ID and is never published.
+
+// StagingTarget is a Target that can be replaced by a staging table in the same database. Its methods are repeated
+// after an error that is not permanent.
+type StagingTarget interface {
+	Target
+	// Obstacle returns why the existing target cannot be switched with the user's privileges, or without changing
+	// anything else. recreate says that the target's definition is replaced too. It changes nothing.
+	Obstacle(ctx context.Context, recreate bool) (plugin.Obstacle, error)
+	// StagingPrefix returns the name of a staging table without its last 8 characters, such as orders_seikan_new_.
+	StagingPrefix() string
+	// ListStaging returns at least the names that begin with StagingPrefix.
+	ListStaging(ctx context.Context) ([]string, error)
+	// CreateStaging creates a staging table, which does not exist: with recreate as Create would create the target,
+	// otherwise with the target's definition. It may return Refused.
+	CreateStaging(ctx context.Context, name string, recreate bool) error
+	// Identify returns the ID of a staging table, or with the name "" that of the target. It returns "" if there is no
+	// such table. An ID follows its table through Switch, and no table of another server has it. Only if Switch leaves
+	// no table under the staging name may all tables of a server have the same ID.
+	Identify(ctx context.Context, name string) (string, error)
+	// Switch makes the rows of a staging table those of the target. It is called only while name has the ID that it was
+	// created with, so an exchange is never repeated. It must not retry an exchange by itself.
+	Switch(ctx context.Context, name string) error
+	// DropStaging drops the table of that name if it exists, unless it serves as the target.
+	DropStaging(ctx context.Context, name string) error
+}
+
+// Refused is the error of CreateStaging for an obstacle that shows only then, such as a missing privilege. The run
+// deletes first instead.
+type Refused plugin.Obstacle
+
+// Error returns the reason.
+func (r Refused) Error() string { return r.Reason }
+
+// The phases of a staging table.
+const (
+	loading   = "loading"
+	switching = "switching" // Switch may have taken effect
+	switched  = "switched"
+	discarded = "discarded"
+)
+
+// stager replaces the data of a StagingTarget.
+type stager struct {
+	target StagingTarget
+	table  string // of the sink's input
+}
+
+// staging is the staging table of a run. The zero value says that the run has none.
+type staging struct{ name, id, phase string }
+
+func (s staging) key() string { return s.name + "\n" + s.id }
+
+func (s staging) enter(ctx context.Context, task plugin.Task, phase string) error {
+	return task.Notes.Set(ctx, s.key(), phase)
+}
+
+// NewStaged returns a Preparer that replaces old data by loading beside it where it can. The sink's writers and its
+// CountTarget must ask StagingName.
+func NewStaged(job plugin.Job, table *record.Schema, opts *option.Values, target StagingTarget) Preparer {
+	p := New(opts, target)
+	p.stager = &stager{target: target, table: table.Table()}
+	*p.facts = ReplaceFacts{
+		Switches:  true,
+		Streaming: job.Streaming,
+		Captured:  job.Captured,
+		Consumed:  job.Consumed,
+		OldNodes:  !job.Upgraded("0.3.0"),
+	}
+	return p
+}
+
+// DeletesFirst implements plugin.DataReplacer.
+func (p Preparer) DeletesFirst(ctx context.Context) plugin.Obstacle {
+	if !p.Deletes() {
+		return plugin.Obstacle{}
+	}
+	if _, hasRows, err := p.target.Describe(ctx); err != nil || !hasRows {
+		return plugin.Obstacle{}
+	}
+	obstacle, _ := p.obstacle(ctx) // the run asks again, and reports the error
+	return obstacle
+}
+
+func (p Preparer) obstacle(ctx context.Context) (plugin.Obstacle, error) {
+	if p.DataStep() == RunCustomSQL {
+		return CustomSQLObstacle, nil
+	}
+	if obstacle := p.facts.Obstacle(); obstacle.Exists() {
+		return obstacle, nil
+	}
+	return p.stager.target.Obstacle(ctx, p.Recreates())
+}
+
+// SwitchKey implements plugin.SwitchingSink.
+func (p Preparer) SwitchKey(ctx context.Context) (target, modes string) {
+	if p.stager == nil {
+		return "", ""
+	}
+	within := p.target.Dataset(ctx).Within
+	return within[len(within)-1], fmt.Sprint(p.Recreates(), p.DataStep())
+}
+
+// PreventSwitch implements plugin.SwitchingSink.
+func (p Preparer) PreventSwitch(obstacle plugin.Obstacle) { p.facts.Planned = obstacle }
+
+// mayStage reports whether the run can have a staging table. Writers outside a pipeline have no notes.
+func (p Preparer) mayStage(task plugin.Task) bool {
+	return p.stager != nil && p.Deletes() && !p.facts.Streaming && task.Notes != nil
+}
+
+// StagingName returns the name of the table that gets the rows of the run, or "" for the target itself. It fails if the
+// staging table is gone. It asks the state and the server, so a writer calls it once for each table.
+func (p Preparer) StagingName(ctx context.Context, task plugin.Task) (name string, err error) {
+	if !p.mayStage(task) {
+		return "", nil
+	}
+	err = retry.Outage(task.Log).Do(ctx, func() error {
+		s, err := p.stager.current(ctx, task)
+		if err == nil && s.phase != switched {
+			name = s.name
+		}
+		return err
+	})
+	return name, err
+}
+
+// SwitchTarget implements plugin.SwitchingSink.
+func (p Preparer) SwitchTarget(ctx context.Context, task plugin.Task) error {
+	if !p.mayStage(task) {
+		return nil
+	}
+	if err := retry.Outage(task.Log).Do(ctx, func() error { return p.stager.publish(ctx, task) }); err != nil {
+		return fmt.Errorf("replace %s: %w", p.target.Dataset(ctx).Name, err)
+	}
+	return nil
+}
+
+// DiscardStaging implements plugin.SwitchingSink. After a Switch that may have begun, the staging table may hold the
+// only complete data, and stays.
+func (p Preparer) DiscardStaging(ctx context.Context, task plugin.Task) (bool, error) {
+	if !p.mayStage(task) {
+		return false, nil
+	}
+	s, err := p.stager.noted(ctx, task)
+	if err != nil || s.phase != loading && s.phase != discarded {
+		return false, err
+	}
+	if err := s.enter(ctx, task, discarded); err != nil {
+		return false, err
+	}
+	return true, p.stager.target.DropStaging(ctx, s.name)
+}
+
+// stage creates the staging table of the run if the target has rows and can be switched, and reports whether the run
+// has one.
+func (p Preparer) stage(ctx context.Context, task plugin.Task, hasRows bool) (bool, error) {
+	if !p.mayStage(task) {
+		return false, nil
+	}
+	g := p.stager
+	s, err := g.noted(ctx, task)
+	switch {
+	case err != nil:
+		return false, err
+	case s.phase == discarded:
+		if err := task.Notes.Set(ctx, g.key(task), ""); err != nil {
+			return false, err
+		}
+	case s.name != "":
+		return true, nil
+	}
+	hash := sha256.Sum256([]byte(task.RunID))
+	name := fmt.Sprintf("%s%x", g.target.StagingPrefix(), hash[:4])
+	g.dropLeftovers(ctx, task, name)
+	if !hasRows {
+		return false, nil
+	}
+	if obstacle, err := p.obstacle(ctx); err != nil || obstacle.Exists() {
+		return false, err
+	}
+	err = g.create(ctx, task, name, p.Recreates())
+	var refused Refused
+	if errors.As(err, &refused) {
+		return false, task.AnnounceDeletion(ctx, p.target.Dataset(ctx).Name, plugin.Obstacle(refused))
+	}
+	return err == nil, err
+}
+
+func (g *stager) key(task plugin.Task) string { return task.Action + " " + g.table }
+
+// create creates the staging table, unless another sink of the run has done so, and notes it.
+func (g *stager) create(ctx context.Context, task plugin.Task, name string, recreate bool) (err error) {
+	s := staging{name: name}
+	if s.id, err = g.target.Identify(ctx, name); err != nil {
+		return err
+	}
+	if s.phase, err = task.Notes.Get(ctx, s.key()); err != nil {
+		return err
+	}
+	if s.phase == loading {
+		return task.Notes.Set(ctx, g.key(task), s.key())
+	}
+	if s.id != "" { // its creation was interrupted
+		if err := g.target.DropStaging(ctx, name); err != nil {
+			return err
+		}
+	}
+	if err := g.target.CreateStaging(ctx, name, recreate); err != nil {
+		g.drop(ctx, task, name)
+		return err
+	}
+	if s.id, err = g.target.Identify(ctx, name); err != nil {
+		return err
+	}
+	if s.id == "" {
+		return fmt.Errorf("cannot find the new staging table %s", name)
+	}
+	if err := s.enter(ctx, task, loading); err != nil {
+		return err
+	}
+	return task.Notes.Set(ctx, g.key(task), s.key())
+}
+
+var runTag = regexp.MustCompile(`^[0-9a-f]{8}$`)
+
+// dropLeftovers drops the staging tables of other runs. The run does not depend on that.
+func (g *stager) dropLeftovers(ctx context.Context, task plugin.Task, own string) {
+	names, err := g.target.ListStaging(ctx)
+	if err != nil {
+		task.Log.Debug("cannot look for staging tables of earlier runs", "reason", err)
+	}
+	for _, name := range names {
+		if tag, ok := strings.CutPrefix(name, g.target.StagingPrefix()); ok && name != own && runTag.MatchString(tag) {
+			g.drop(ctx, task, name)
+		}
+	}
+}
+
+func (g *stager) drop(ctx context.Context, task plugin.Task, name string) {
+	if err := g.target.DropStaging(ctx, name); err != nil {
+		task.Log.Info("a staging table may stay in the target", "table", name, "reason", err)
+	}
+}
+
+// noted returns the staging table as the notes describe it.
+func (g *stager) noted(ctx context.Context, task plugin.Task) (s staging, err error) {
+	key, err := task.Notes.Get(ctx, g.key(task))
+	if err != nil || key == "" {
+		return s, err
+	}
+	s.name, s.id, _ = strings.Cut(key, "\n")
+	s.phase, err = task.Notes.Get(ctx, key)
+	return s, err
+}
+
+// current is noted, after a comparison with the server: it finds a switch that took effect but was not noted, and fails
+// if the rows of the run are gone.
+func (g *stager) current(ctx context.Context, task plugin.Task) (staging, error) {
+	s, err := g.noted(ctx, task)
+	if err != nil || s.name == "" || s.phase == switched {
+		return s, err
+	}
+	id, err := g.target.Identify(ctx, s.name)
+	if err != nil || id == s.id && s.phase != discarded {
+		return s, err
+	}
+	if s.phase == switching {
+		if id, err = g.target.Identify(ctx, ""); err != nil || id == s.id {
+			s.phase = switched
+			return s, err
+		}
+	}
+	return s, retry.Permanent(fmt.Errorf("the staging table %s with the rows of this run was removed, by a cancel or by another run "+
+		"with the same target; submit the job again instead of restoring it", s.name))
+}
+
+// publish switches the target unless that has happened, and drops what remains under the staging name.
+func (g *stager) publish(ctx context.Context, task plugin.Task) error {
+	s, err := g.current(ctx, task)
+	if err != nil || s.name == "" {
+		return err
+	}
+	if s.phase != switched {
+		if err := s.enter(ctx, task, switching); err != nil {
+			return err
+		}
+		failpoint.Point("switch.before")
+		if err := g.target.Switch(ctx, s.name); err != nil {
+			return err
+		}
+		failpoint.Point("switch.after")
+	}
+	if err := s.enter(ctx, task, switched); err != nil {
+		return err
+	}
+	g.drop(ctx, task, s.name)
+	return nil
+}

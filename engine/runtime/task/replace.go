@@ -1,0 +1,71 @@
+package task
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"seikan/engine/plan"
+	"seikan/engine/plugin"
+)
+
+// announceDeletions says which of some tables of a group lose their old data when they are prepared.
+func announceDeletions(ctx context.Context, s *plan.SinkNode, g plan.SinkGroup, task plugin.Task, tables []int) error {
+	for _, index := range tables {
+		if target, obstacle := s.Tables[g.Tables[index]].DeletesFirst(ctx); obstacle.Exists() {
+			if err := task.AnnounceDeletion(ctx, target, obstacle); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// switchTargets lets the staging tables of the pipeline take the place of their targets.
+func (pc *PipelineCoordinator) switchTargets(ctx context.Context) error {
+	for i, s := range pc.cfg.Pipeline.Sinks {
+		for _, t := range s.Tables {
+			sink, ok := t.Sink.(plugin.SwitchingSink)
+			if !ok {
+				continue
+			}
+			if err := sink.SwitchTarget(ctx, pc.task(s.Action)); err != nil {
+				return pc.atSink(fmt.Errorf("%s: %w", s.Action, err), i)
+			}
+		}
+	}
+	return nil
+}
+
+// Abandon removes the staging tables of a failed pipeline, unless it has a checkpoint from which a restore can continue
+// to fill them. The job does not wait for the sinks for long.
+func (e Environment) Abandon(ctx context.Context, cfg CoordinatorConfig) {
+	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
+	defer cancel()
+	if cfg.Manifest == nil {
+		e.discardStaging(ctx, cfg)
+	}
+}
+
+// discardStaging removes the staging tables of a pipeline. Without a checkpoint a restore reads everything again, so it
+// may prepare new ones. Errors are only logged, because the next run removes what is left.
+func (e Environment) discardStaging(ctx context.Context, cfg CoordinatorConfig) {
+	task := cfg.Task
+	for _, s := range cfg.Pipeline.Sinks {
+		task.Action = s.Action
+		for _, t := range s.Tables {
+			sink, ok := t.Sink.(plugin.SwitchingSink)
+			if !ok {
+				continue
+			}
+			staged, err := sink.DiscardStaging(ctx, task)
+			if staged && cfg.Manifest == nil {
+				err = errors.Join(err, e.Jobs.ForgetSaveMode(ctx, task.JobID, saveModeKey(s), t.Table))
+			}
+			if err != nil {
+				cfg.Log.Info("staging tables of the job may stay in its target", "sink", s.Action, "reason", err)
+			}
+		}
+	}
+}
