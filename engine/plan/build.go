@@ -248,6 +248,7 @@ func (b *builder) planPipelines(sources, order, sinks []*node) *Plan {
 		return plan
 	}
 	shareTargets(plan)
+	noteKeyOrigins(plan)
 	preventSwitches(b.ctx, plan)
 	b.checkReplacedInputs(plan)
 	b.checkReplacedDeliveries(plan)
@@ -272,6 +273,11 @@ func (b *builder) planPipeline(id int, source *node, order, sinks []*node) *Pipe
 			p.Transforms = append(p.Transforms, b.transform[t].within(p, inputs))
 			vertex[t] = len(p.Transforms)
 		}
+	}
+	var err error
+	if p.keys, err = b.deriveKeys(p); err != nil {
+		b.reportFailure(source, err)
+		return p
 	}
 	reached := slices.DeleteFunc(slices.Clone(sinks), func(n *node) bool { return len(inputVertices(n.parents, vertex)) == 0 })
 	p.sinkCount = len(reached)

@@ -32,18 +32,9 @@ func (b *builder) announceKeys(p *Pipeline) {
 }
 
 // upsertKey returns the columns by which a sink overwrites existing rows, or nothing if it only appends.
-func upsertKey(t SinkTable) (names []string) {
-	keyed, ok := t.Sink.(plugin.KeyedSink)
-	if !ok {
-		return nil
-	}
+func upsertKey(t SinkTable) []string {
 	if reporter, ok := t.Sink.(plugin.GuaranteeReporter); ok && !reporter.Overwrites() {
 		return nil
 	}
-	for _, column := range keyed.Key() {
-		if column >= 0 { // the sink reports a missing column
-			names = append(names, t.Schema.Columns[column].Name)
-		}
-	}
-	return names
+	return t.keyColumns()
 }

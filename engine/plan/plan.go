@@ -44,6 +44,8 @@ type Pipeline struct {
 
 	sinkCount int // how many Sinks there will be, for the guarantee of those that are made first
 
+	keys derivedKeys
+
 	lineageOnce sync.Once
 	lineage     *lineage
 }
@@ -78,6 +80,14 @@ type SinkTable struct {
 	Schema  *record.Schema
 	Options *option.Values
 	Sink    plugin.Sink
+	// KeyOrigin says where the key of plugin.KeyedSink comes from, and with MayRepeat whether two rows of the source can
+	// have the same. It is MergedKey as well if another table of the job has the same target, and NoKey if the sink has
+	// no key. Whether a repeated key replaces a row is up to plugin.GuaranteeReporter.Overwrites.
+	KeyOrigin plugin.KeyOrigin
+	// OnAppend is what the sink has passed to plugin.Job.OnAppend, or nil.
+	OnAppend func(context.Context, plugin.Task)
+
+	key plugin.Key // of the rows
 }
 
 // ConnectionChanged reports whether a named connection has other options now than the plan.

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"context"
 	"fmt"
 	"slices"
 
@@ -56,9 +57,12 @@ func (b *builder) planSink(n *node, p *Pipeline, inputs []int) *SinkNode {
 	replayable := map[int]bool{} // by the number of replicas; asking the source may take as long as it has tables
 	consumed := p.Source.Source != nil && p.Source.Source.Traits().Consumes
 	histories := p.histories()
+	targets := &blockTargets{tables: tables, counts: map[string]map[string]int{}}
 	for _, t := range tables {
-		block := schemaconf.ResolvePlaceholders(n.block, t, keysWithoutPlaceholders(f.Spec))
-		o, ok := b.parse(f.Spec, block)
+		targets.blocks = append(targets.blocks, schemaconf.ResolvePlaceholders(n.block, t, keysWithoutPlaceholders(f.Spec)))
+	}
+	for i, t := range tables {
+		o, ok := b.parse(f.Spec, targets.blocks[i])
 		if !ok {
 			return nil
 		}
@@ -81,6 +85,10 @@ func (b *builder) planSink(n *node, p *Pipeline, inputs []int) *SinkNode {
 		}
 		j.Replayable = replayable[sn.Replicas]
 		j.Consumed = consumed
+		j.Key = p.sinkKey(n, inputs, t.Table(), len(tables) == 1)
+		j.SharesTarget = targets.shares(i)
+		var onAppend func(context.Context, plugin.Task)
+		j.OnAppend = func(call func(context.Context, plugin.Task)) { onAppend = call }
 		s, err := f.New(b.ctx, j, t, o)
 		if err != nil {
 			b.reportFailure(n, err)
@@ -89,7 +97,7 @@ func (b *builder) planSink(n *node, p *Pipeline, inputs []int) *SinkNode {
 		if f.Guarantee != nil {
 			sn.Guarantee = f.Guarantee(o)
 		}
-		sn.Tables = append(sn.Tables, SinkTable{Table: t.Table(), Schema: t, Options: o, Sink: s})
+		sn.Tables = append(sn.Tables, SinkTable{Table: t.Table(), Schema: t, Options: o, Sink: s, OnAppend: onAppend, key: j.Key})
 	}
 	if b.common.ID == "" {
 		if err := sn.checkTargets(b.ctx); err != nil {

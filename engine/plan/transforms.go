@@ -28,6 +28,7 @@ type TransformTable struct {
 	Options *option.Values   // nil if the table passes unchanged
 	Outputs []*record.Schema // none if the transform drops the table
 	history bool             // the transform is a plugin.HistoryTransform
+	copies  []int            // see copiedColumns
 }
 
 // Output returns the schemas of the tables that leave the transform.
@@ -190,6 +191,7 @@ func (b *builder) transformTable(tn *TransformNode, in *record.Schema, o *option
 	}
 	out.Outputs = plugin.Schemas(t)
 	_, out.history = t.(plugin.HistoryTransform)
+	out.copies = copiedColumns(t)
 	for _, s := range out.Outputs {
 		s.Freeze()
 	}

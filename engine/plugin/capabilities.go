@@ -13,6 +13,7 @@ type (
 		DataReader
 		EndAcknowledger
 		IncrementalSource
+		KeyedSource
 		Locator
 		LogRetainer
 		Releaser

@@ -38,6 +38,14 @@ type Job struct {
 	// History indicates that the rows of a sink have passed a HistoryTransform, so that their primary key does not
 	// identify them.
 	History bool
+	// Key is, for a sink, the key of the rows of its table.
+	Key Key
+	// SharesTarget reports, for a sink, whether another table of its block has the same values for the options that name
+	// the target. The last of them stands for the name of the table if it is not set. SharesTarget may be nil.
+	SharesTarget func(options ...string) bool
+	// OnAppend takes, from a sink, a function to call if the save modes leave rows in the target that the source may read
+	// again. It is called once per job, so rows of the run itself do not count. OnAppend may be nil.
+	OnAppend func(func(context.Context, Task))
 	// Consumed indicates that the source of a sink has the trait Consumes, so the sink must not postpone rows beyond
 	// their checkpoint.
 	Consumed bool

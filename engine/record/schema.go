@@ -139,6 +139,25 @@ func (s *Schema) HasUniqueKey() bool {
 	return slices.ContainsFunc(s.Constraints, func(k ConstraintKey) bool { return k.Kind == UniqueKey || k.Kind == PrefixKey })
 }
 
+// NotNullKeys returns the columns of the unique keys among its Constraints that cannot be null.
+func (s *Schema) NotNullKeys() (keys [][]string) {
+	nullable := func(c KeyColumn) bool {
+		i := s.Index(c.Name)
+		return i < 0 || !s.Columns[i].NotNull
+	}
+	for _, k := range s.Constraints {
+		if k.Kind != UniqueKey || len(k.Columns) == 0 || slices.ContainsFunc(k.Columns, nullable) {
+			continue
+		}
+		names := make([]string, len(k.Columns))
+		for i, c := range k.Columns {
+			names[i] = c.Name
+		}
+		keys = append(keys, names)
+	}
+	return keys
+}
+
 // Names lists the column names in order.
 func (s *Schema) Names() []string {
 	out := make([]string, len(s.Columns))

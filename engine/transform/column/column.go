@@ -5,6 +5,7 @@ package column
 import (
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
+	"slices"
 
 	"seikan/engine/jobfile/option"
 	"seikan/engine/record"
@@ -41,6 +42,14 @@ func Put(input *record.Schema, columns ...record.Column) *Layout {
 
 // Schema returns the schema of the batches that Apply returns.
 func (l *Layout) Schema() *record.Schema { return l.schema }
+
+// CopiedFrom implements plugin.ColumnCopier for a transform that adds columns with l.
+func (l *Layout) CopiedFrom(column int) int {
+	if slices.Contains(l.places, column) {
+		return -1
+	}
+	return column
+}
 
 // Apply returns in with the added columns. It releases added, but not in.
 func (l *Layout) Apply(in *record.Batch, added []arrow.Array) *record.Batch {

@@ -71,6 +71,9 @@ func open(_ context.Context, _ plugin.Job, input *record.Schema, opts *option.Va
 
 func (t *transform) Schema() *record.Schema { return t.layout.Schema() }
 
+// CopiedFrom implements plugin.ColumnCopier.
+func (t *transform) CopiedFrom(column int) int { return t.layout.CopiedFrom(column) }
+
 func (t *transform) Apply(_ context.Context, _ plugin.Task, in *record.Batch) (*record.Batch, error) {
 	if in.Data == nil {
 		return in.With(t.layout.Schema(), nil), nil

@@ -110,6 +110,9 @@ func withoutKeys(table *record.Schema, columns []string) *record.Schema {
 
 func (t *transform) Schema() *record.Schema { return t.layout.Schema() }
 
+// CopiedFrom implements plugin.ColumnCopier.
+func (t *transform) CopiedFrom(column int) int { return t.layout.CopiedFrom(column) }
+
 func (t *transform) Apply(ctx context.Context, task plugin.Task, in *record.Batch) (*record.Batch, error) {
 	var c converter = &opener{codec: t.codec}
 	if !t.decrypt {

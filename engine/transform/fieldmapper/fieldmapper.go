@@ -68,6 +68,9 @@ func (t *transform) Schema() *record.Schema { return t.schema }
 // DerivedFrom implements plugin.ColumnDeriver.
 func (t *transform) DerivedFrom(column int) []int { return []int{t.from[column]} }
 
+// CopiedFrom implements plugin.ColumnCopier.
+func (t *transform) CopiedFrom(column int) int { return t.from[column] }
+
 func (t *transform) Apply(_ context.Context, _ plugin.Task, in *record.Batch) (*record.Batch, error) {
 	if in.Data == nil {
 		return in.With(t.schema, nil), nil

@@ -74,6 +74,9 @@ func open(_ context.Context, _ plugin.Job, input *record.Schema, opts *option.Va
 
 func (t *transform) Schema() *record.Schema { return t.schema }
 
+// CopiedFrom implements plugin.ColumnCopier.
+func (t *transform) CopiedFrom(column int) int { return t.from[column] }
+
 func (t *transform) Apply(_ context.Context, _ plugin.Task, in *record.Batch) (*record.Batch, error) {
 	if in.Data == nil {
 		return in.With(t.schema, nil), nil

@@ -125,6 +125,9 @@ func newTarget(input *record.Schema, c *option.Values, rowWay string, docs map[i
 
 func (t *transform) Schema() *record.Schema { return t.layout.Schema() }
 
+// CopiedFrom implements plugin.ColumnCopier.
+func (t *transform) CopiedFrom(column int) int { return t.layout.CopiedFrom(column) }
+
 func (t *transform) Apply(ctx context.Context, task plugin.Task, in *record.Batch) (*record.Batch, error) {
 	return t.layout.Compute(ctx, in, func(row int, rows *column.Rows, added []array.Builder) error {
 		for i, p := range t.columns {

@@ -88,6 +88,9 @@ func open(_ context.Context, job plugin.Job, input *record.Schema, opts *option.
 
 func (t *transform) Schema() *record.Schema { return t.layout.Schema() }
 
+// CopiedFrom implements plugin.ColumnCopier.
+func (t *transform) CopiedFrom(column int) int { return t.layout.CopiedFrom(column) }
+
 // BatchRows implements plugin.SlowTransform.
 func (t *transform) BatchRows() int { return t.client.BatchRows(t.size) }
 

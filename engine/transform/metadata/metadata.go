@@ -76,6 +76,9 @@ func open(_ context.Context, _ plugin.Job, input *record.Schema, opts *option.Va
 
 func (t *transform) Schema() *record.Schema { return t.layout.Schema() }
 
+// CopiedFrom implements plugin.ColumnCopier.
+func (t *transform) CopiedFrom(column int) int { return t.layout.CopiedFrom(column) }
+
 // DerivedFrom implements plugin.ColumnDeriver.
 func (t *transform) DerivedFrom(column int) []int {
 	if column < len(t.input.Columns) {

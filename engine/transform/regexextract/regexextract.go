@@ -104,6 +104,9 @@ func defaults(opts *option.Values, columns int) ([]*string, error) {
 
 func (t *transform) Schema() *record.Schema { return t.layout.Schema() }
 
+// CopiedFrom implements plugin.ColumnCopier.
+func (t *transform) CopiedFrom(column int) int { return t.layout.CopiedFrom(column) }
+
 func (t *transform) Apply(ctx context.Context, task plugin.Task, in *record.Batch) (*record.Batch, error) {
 	return t.layout.Compute(ctx, in, func(row int, rows *column.Rows, added []array.Builder) error {
 		var text string

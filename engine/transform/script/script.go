@@ -93,6 +93,9 @@ func open(_ context.Context, _ plugin.Job, input *record.Schema, opts *option.Va
 
 func (t *transform) Schema() *record.Schema { return t.layout.Schema() }
 
+// CopiedFrom implements plugin.ColumnCopier.
+func (t *transform) CopiedFrom(column int) int { return t.layout.CopiedFrom(column) }
+
 // FilterColumns implements plugin.RowFilter.
 func (t *transform) FilterColumns() []int {
 	if t.filter == nil {

@@ -85,6 +85,9 @@ func open(_ context.Context, _ plugin.Job, input *record.Schema, opts *option.Va
 
 func (t *transform) Schema() *record.Schema { return t.layout.Schema() }
 
+// CopiedFrom implements plugin.ColumnCopier.
+func (t *transform) CopiedFrom(column int) int { return t.layout.CopiedFrom(column) }
+
 func (t *transform) Apply(ctx context.Context, task plugin.Task, in *record.Batch) (*record.Batch, error) {
 	parts := make([]string, 0, t.parts)
 	return t.layout.Compute(ctx, in, func(row int, rows *column.Rows, added []array.Builder) error {

@@ -25,6 +25,14 @@ func (t *transform) DerivedFrom(column int) []int {
 	return from
 }
 
+// CopiedFrom implements plugin.ColumnCopier.
+func (t *transform) CopiedFrom(column int) int {
+	if t.outputs[column].column < 0 {
+		return -1
+	}
+	return t.DerivedFrom(column)[0]
+}
+
 // FilterColumns implements plugin.RowFilter. The elements of an array decide which rows there are.
 func (m *multiplied) FilterColumns() []int { return m.inputsOf(m.transform.FilterColumns(), true) }
 

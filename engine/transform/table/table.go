@@ -22,6 +22,9 @@ func As(schema *record.Schema) plugin.Transform {
 
 func (t transform) Schema() *record.Schema { return t.schema }
 
+// CopiedFrom implements plugin.ColumnCopier.
+func (transform) CopiedFrom(column int) int { return column }
+
 func (t transform) Apply(_ context.Context, _ plugin.Task, in *record.Batch) (*record.Batch, error) {
 	if in.Data == nil {
 		return in.With(t.schema, nil), nil

@@ -14,6 +14,8 @@ type Traits struct {
 	MaxParameters int
 	// BackslashEscapes says that a backslash escapes the next character of a string literal.
 	BackslashEscapes bool
+	// SetFunctions is the query for the names of the functions that return several rows from a select list, or "" if none can.
+	SetFunctions string
 	// RowComparisons says that several columns can be compared at once, as in (a, b) >= (1, 2).
 	RowComparisons bool
 	// KeepOrder must follow the ORDER BY clause of a subquery so that the database does not ignore it. It may be empty.

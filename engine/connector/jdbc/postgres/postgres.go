@@ -51,6 +51,7 @@ func (d family) Traits() dialect.Traits {
 	t := d.ANSI.Traits()
 	t.MaxName = 63 // NAMEDATALEN - 1; the server truncates longer names
 	t.AbortsOnError = true
+	t.SetFunctions = "SELECT DISTINCT proname::text FROM pg_proc WHERE proretset"
 	t.TransactionalDDL = true
 	return t
 }

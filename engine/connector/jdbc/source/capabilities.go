@@ -23,6 +23,7 @@ var (
 	_ plugin.VerbatimSource    = (*selection)(nil)
 	_ plugin.DataReader        = (*Source)(nil)
 	_ plugin.IncrementalSource = (*Source)(nil)
+	_ plugin.KeyedSource       = (*Source)(nil)
 	_ plugin.RestrictedSource  = (*Source)(nil)
 	_ plugin.Selector          = (*Source)(nil)
 	_ plugin.TableNamer        = (*Source)(nil)
