@@ -13,6 +13,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
@@ -32,7 +33,6 @@ type sink struct {
 	keys      []string
 	delimiter string
 	merge     bool
-	ambiguous func()
 }
 
 var indexColumn = regexp.MustCompile(`\$\{([^}]+)\}`)
@@ -45,8 +45,7 @@ func newSink(_ context.Context, job plugin.Job, table *record.Schema, opts *opti
 	if previous, ok := job.Previous.(*sink); ok {
 		c.http = previous.target.http
 	}
-	s := &sink{index: bulk.ParseTemplate(opts.String("index"), indexColumn), keys: opts.List("primary_keys"), delimiter: opts.String("key_delimiter"), merge: opts.String("write_mode") == "merge",
-		ambiguous: bulk.WarnOfCollisions(job.Log, opts.String("index"))}
+	s := &sink{index: bulk.ParseTemplate(opts.String("index"), indexColumn), keys: opts.List("primary_keys"), delimiter: opts.String("key_delimiter"), merge: opts.String("write_mode") == "merge"}
 	s.target = &target{client: c, name: strings.ToLower(opts.String("index")), table: table, perRow: len(s.index) > 1}
 	if from, ok := job.Source.(*source); ok && from.tables[table.Table()] != nil {
 		s.target.original = from.tables[table.Table()].mapping
@@ -83,12 +82,31 @@ func (s *sink) check(job plugin.Job, table *record.Schema, opts *option.Values) 
 	case s.id != nil:
 		s.KeyColumns = append(s.KeyColumns, columns...)
 	}
-	for _, c := range table.Columns {
-		if t := c.Type.Text(); s.merge && s.id != nil && c.Type.Kind >= record.Array && (strings.Contains(t, "map<") || strings.Contains(t, "decimal(")) {
-			opts.Warn(opts.Problem("primary_keys", "set write_mode = replace", "column %s: merging keeps removed map entries, and rounds nested decimals to 15 digits", c.Name))
-		}
+	if s.merge && s.id != nil {
+		reportMerging(job, table)
 	}
 	return nil
+}
+
+// nestedDecimal matches the text of a decimal type with more digits than a double holds.
+var nestedDecimal = regexp.MustCompile(`decimal\((1[6-9]|[2-9]\d|\d{3,}),`)
+
+// reportMerging reports the nested values that the server changes when it merges a row into a document.
+func reportMerging(job plugin.Job, table *record.Schema) {
+	for _, c := range table.Columns {
+		if c.Type.Kind < record.Array {
+			continue
+		}
+		d := report.Difference{Table: table.Table(), Column: c.Name, Remedy: "set write_mode = replace"}
+		if job.Captured && strings.Contains(c.Type.Text(), "map<") {
+			d.Code, d.Cause = report.ChangesMissed, "merging keeps removed map entries"
+			job.Report(d)
+		}
+		if nestedDecimal.MatchString(c.Type.Text()) {
+			d.Code, d.Cause = report.ValuesRounded, "merging rounds nested decimals to 15 digits"
+			job.Report(d)
+		}
+	}
 }
 
 // Guarantee implements plugin.GuaranteeReporter.
@@ -114,12 +132,13 @@ func (s *sink) ReadBack(opts *option.Values) (plugin.ReadBackConfig, error) {
 const maxID = 512
 
 func (s *sink) encode(b *record.Batch) (bulk.Encoder, error) {
-	indexOf, invalid := s.index.Bind(b, nil)
-	idOf, err := s.id.Bind(b, s.ambiguous)
+	indexOf, invalid := s.index.Bind(b)
+	idOf, err := s.id.BindKey(b)
 	document := s.documents(b)
 	return func(dst []byte, row int, remove bool) (c bulk.Change, _ error) {
 		index, invalid := indexOf(row)
-		id, err := idOf(row)
+		id, differs, err := idOf(row)
+		c.Differs = differs
 		action := "index"
 		err = cmp.Or(invalid, err)
 		switch {

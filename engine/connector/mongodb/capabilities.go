@@ -3,6 +3,7 @@ package mongodb
 import "seikan/engine/plugin"
 
 var (
+	_ plugin.CountedSink       = (*sink)(nil)
 	_ plugin.DataReplacer      = (*sink)(nil)
 	_ plugin.GuaranteeReporter = (*sink)(nil)
 	_ plugin.ImpactReporter    = (*sink)(nil)

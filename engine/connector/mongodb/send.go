@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"slices"
 	"strings"
 
@@ -16,8 +15,8 @@ import (
 	"go.mongodb.org/mongo-driver/v2/x/bsonx/bsoncore"
 
 	"seikan/engine/connector/mongodb/document"
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
-	"seikan/engine/plugin"
 	"seikan/engine/plugin/bulk"
 )
 
@@ -55,13 +54,15 @@ func modelOf(c *bulk.Change) mongo.WriteModel {
 }
 
 // sender writes the changes of all tables of a server.
-type sender struct {
-	*Server
-	log      *slog.Logger
-	warnings plugin.WarnOnce
+type sender struct{ *Server }
+
+var identicalDocuments = report.Difference{
+	Code:   report.KeysMayMerge,
+	Cause:  "identical documents with the same _id are stored once; unless a write was repeated, the source has duplicates",
+	Remedy: "leave out the column _id to keep them",
 }
 
-func (s *sender) send(ctx context.Context, changes []bulk.Change) error {
+func (s sender) send(ctx context.Context, changes []bulk.Change) error {
 	groups := map[string]*[operations][]*bulk.Change{}
 	for i := range changes {
 		c := &changes[i]
@@ -128,7 +129,7 @@ func exchange(ctx context.Context, collection *mongo.Collection, conflicts []*bu
 }
 
 // write sets the errors of the changes that the server refuses, and returns the upserts among them that violate a unique index.
-func (s *sender) write(ctx context.Context, collection *mongo.Collection, changes []*bulk.Change) (conflicts []*bulk.Change, _ error) {
+func (s sender) write(ctx context.Context, collection *mongo.Collection, changes []*bulk.Change) (conflicts []*bulk.Change, _ error) {
 	models := make([]mongo.WriteModel, len(changes))
 	for i, c := range changes {
 		models[i], c.Err = modelOf(c), nil
@@ -155,8 +156,7 @@ func (s *sender) write(ctx context.Context, collection *mongo.Collection, change
 			c.Err = fmt.Errorf("%w; upsert-enable overwrites the document with the same key", c.Err)
 			if bytes.Equal(stored, doc) {
 				c.Err = nil
-				namespace := collection.Database().Name() + "." + collection.Name()
-				s.warnings.Warn(s.log, namespace, "identical documents with the same _id are stored once; unless a write was repeated, the source has duplicates, so leave out _id to keep them", "collection", namespace)
+				c.Differs = &identicalDocuments
 			}
 		}
 	}

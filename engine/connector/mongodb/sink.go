@@ -14,6 +14,7 @@ import (
 	"go.mongodb.org/mongo-driver/v2/x/bsonx/bsoncore"
 
 	"seikan/engine/connector/mongodb/document"
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
@@ -56,7 +57,7 @@ func newSink(_ context.Context, job plugin.Job, table *record.Schema, opts *opti
 	policy.First = time.Duration(opts.Int("retry.interval")) * time.Millisecond
 	policy.Max = max(policy.Max, policy.First)
 	s.Sink = bulk.Sink{Server: server.Hosts, Name: s.path.String(), MaxRows: max(int(opts.Int("buffer-flush.max-rows")), 0), Retry: &policy, Encode: s.encode,
-		Open: bulk.SendFunc((&sender{Server: server, log: job.Log}).send).Open}
+		Open: bulk.SendFunc((sender{server}).send).Open}
 	if err := s.chooseKey(job, opts); err != nil {
 		return nil, err
 	}
@@ -91,7 +92,8 @@ func (s *sink) chooseKey(job plugin.Job, opts *option.Values) (err error) {
 	}
 	for _, i := range s.KeyColumns {
 		if c := s.table.Columns[i]; s.upserts && s.timestamps == document.TruncatedDates && (c.Type.Kind == record.Timestamp || c.Type.Kind == record.TimestampTZ) {
-			opts.Warn(opts.Problem("timestamp_as", "", "rows whose key %s differs by less than a millisecond become one document; string keeps them apart", c.Name))
+			job.Report(report.Difference{Code: report.KeysMayMerge, Table: s.table.Table(), Column: c.Name,
+				Cause: "rows whose keys differ by less than a millisecond become one document", Remedy: "set timestamp_as = string"})
 		}
 	}
 	return nil
@@ -119,7 +121,7 @@ func (s *sink) PrepareTable(ctx context.Context, task plugin.Task) error {
 		return err
 	}
 	return retry.Outage(task.Log).Do(ctx, func() error {
-		return cmp.Or(s.target.checkOptions(ctx, task.Log), s.target.checkUpserts(ctx, task.Log))
+		return cmp.Or(s.target.checkOptions(ctx, task, s.table.Table()), s.target.checkUpserts(ctx, task.Log))
 	})
 }
 

@@ -11,6 +11,7 @@ import (
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
 	"go.mongodb.org/mongo-driver/v2/mongo/readpref"
 
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -48,8 +49,8 @@ func (t *target) Describe(ctx context.Context) (exists, hasRows bool, err error)
 	return exists, hasRows, err
 }
 
-// checkOptions warns of the options with which a collection keeps fewer documents than it gets.
-func (t *target) checkOptions(ctx context.Context, log *slog.Logger) error {
+// checkOptions reports the options with which a collection keeps fewer documents than it gets.
+func (t *target) checkOptions(ctx context.Context, task plugin.Task, table string) error {
 	return t.server.Do(ctx, func(c Client) error {
 		found, err := Lookup(ctx, c, t.path)
 		if HasCode(err, unauthorized) {
@@ -59,10 +60,14 @@ func (t *target) checkOptions(ctx context.Context, log *slog.Logger) error {
 			return err
 		}
 		if capped, _ := found.options.Lookup("capped").BooleanOK(); capped {
-			log.Warn("the collection is capped, so it drops its oldest documents when it is full", "collection", t.path.String())
+			task.Report(report.Difference{Code: report.TargetDiscards, Table: table, Example: t.path.String(),
+				Cause:  "the collection is capped, so it drops its oldest documents when it is full",
+				Remedy: "write to a collection that is not capped"})
 		}
 		if t.upserts && found.options.Lookup("collation").Type != 0 {
-			log.Warn("the collection has a collation, so keys that it takes for equal, such as a and A, become one document", "collection", t.path.String())
+			task.Report(report.Difference{Code: report.KeysMayMerge, Table: table, Example: t.path.String(),
+				Cause:  "the collection has a collation, so keys that it takes for equal, such as a and A, become one document",
+				Remedy: "write to a collection without a collation"})
 		}
 		return nil
 	})

@@ -3,5 +3,6 @@ package redis
 import "seikan/engine/plugin"
 
 var (
-	_ plugin.TableNamer = (*source)(nil)
+	_ plugin.CountedSink = (*sink)(nil)
+	_ plugin.TableNamer  = (*source)(nil)
 )

@@ -26,11 +26,17 @@ var keyColumn = regexp.MustCompile(`\$?\{([^{}]+)\}`)
 
 // layout says which commands write a row.
 type layout struct {
-	ambiguous         func()
 	kind              string
 	key, field, value bulk.Template // without field, each column is a field of a hash; without value, the value is the whole row
 	expire            []byte        // seconds, or nil
 	rows              func(*record.Batch) ([]plugin.Message, map[int]error, error)
+}
+
+type sink struct {
+	bulk.Sink
+	server *server
+	layout layout
+	keys   *keyspace // may be nil
 }
 
 func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *option.Values) (plugin.Sink, error) {
@@ -50,7 +56,7 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 		}
 		return nil
 	}
-	l := layout{kind: dataType(opts), key: column("key"), ambiguous: bulk.WarnOfCollisions(job.Log, opts.String("key"))}
+	l := layout{kind: dataType(opts), key: column("key")}
 	if opts.Bool("support_custom_key") || strings.Contains(opts.String("key"), "${") {
 		l.key = bulk.ParseTemplate(opts.String("key"), keyColumn)
 	}
@@ -70,7 +76,10 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 		opts.Warn(opts.Problem("key", "name a column, or set support_custom_key", "all rows overwrite the same key, so only the last one is kept"))
 	}
 	l.rows, err = messages.Encoder(ctx, job, opts, table, messages.Find(formats, opts.String("format")))
-	return &bulk.Sink{Server: s.String(), Name: opts.String("key"), KeyColumns: keys, MaxRows: int(opts.Int("batch_size")), Encode: l.encode, Open: s.open}, err
+	out := &sink{server: s, layout: l, keys: keyspaceOf(s, l, table)}
+	out.Sink = bulk.Sink{Server: s.String(), Name: opts.String("key"), KeyColumns: keys, MaxRows: int(opts.Int("batch_size")),
+		Encode: l.encode, Open: s.open}
+	return out, err
 }
 
 // identity returns the columns that a delete needs.
@@ -103,9 +112,9 @@ func command(c *bulk.Change, name string, args ...[]byte) {
 }
 
 func (l layout) encode(b *record.Batch) (bulk.Encoder, error) {
-	keyOf, err1 := l.key.Bind(b, l.ambiguous)
-	fieldOf, err2 := l.field.Bind(b, nil)
-	valueOf, err := l.value.Bind(b, nil)
+	keyOf, err1 := l.key.BindKey(b)
+	fieldOf, err2 := l.field.Bind(b)
+	valueOf, err := l.value.Bind(b)
 	columnsAreFields := l.kind == "hash" && l.field == nil
 	texts := bulk.Texts(b, "")
 	if l.value == nil && !columnsAreFields {
@@ -114,10 +123,10 @@ func (l layout) encode(b *record.Batch) (bulk.Encoder, error) {
 		err = failed
 	}
 	return func(dst []byte, row int, remove bool) (bulk.Change, error) {
-		key, err1 := keyOf(row)
+		key, differs, err1 := keyOf(row)
 		field, err2 := fieldOf(row)
 		value, err := valueOf(row)
-		c := bulk.Change{Data: dst, Shard: slot(key), Key: string(key)}
+		c := bulk.Change{Data: dst, Shard: slot(key), Key: string(key), Differs: differs}
 		if remove && (l.kind == "string" || l.kind == "hash") {
 			err = nil
 		}

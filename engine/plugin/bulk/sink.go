@@ -8,6 +8,7 @@ package bulk
 import (
 	"context"
 
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -24,6 +25,8 @@ type Change struct {
 	Shard, Replies int
 	// Err is set by a Sender if this change alone has failed. A permanent error rejects the row; after any other, it is sent again.
 	Err error
+	// Differs is set by an Encoder or a Sender if the target may not get the row as it is. The writer adds Table and Count.
+	Differs *report.Difference
 
 	batch      *record.Batch
 	table, row int
@@ -63,7 +66,7 @@ type Sink struct {
 	Open func(ctx context.Context) (Sender, error)
 	// SenderKey is equal for the tables of a Server that can share a Sender.
 	SenderKey string
-	// AppendOnly indicates that the target has no deletes. Rows of all kinds are then encoded as inserts, with a warning.
+	// AppendOnly indicates that the target has no deletes. Rows of all kinds are then encoded as inserts, as a difference.
 	AppendOnly bool
 	KeyColumns []int // the columns that a delete needs
 	MaxRows    int   // per Send; 0 means plugin.BatchRows
@@ -112,17 +115,18 @@ func (s *Sink) JoinKey() string { return s.Server + " " + s.SenderKey }
 func (*Sink) Join(tables []plugin.Sink) plugin.JoinedSink {
 	all := &joined{}
 	for _, t := range tables {
-		all.tables = append(all.tables, t.(interface{ embedded() *Sink }).embedded())
+		all.tables = append(all.tables, t.(interface{ Base() *Sink }).Base())
 	}
 	return all
 }
 
-func (s *Sink) embedded() *Sink { return s }
+// Base returns s from the sink of a connector that embeds it.
+func (s *Sink) Base() *Sink { return s }
 
 type joined struct{ tables []*Sink }
 
 func (j *joined) Writer(ctx context.Context, task plugin.Task, _ [][]plugin.State) (plugin.Writer, error) {
-	w := &writer{tables: j.tables, task: task, buffered: make([]int64, len(j.tables))}
+	w := &writer{tables: j.tables, task: task, buffered: make([]int64, len(j.tables)), differences: tally{}}
 	w.ctx, w.cancel = context.WithCancel(context.WithoutCancel(ctx))
 	return w, nil
 }

@@ -3,11 +3,10 @@ package bulk
 import (
 	"bytes"
 	"fmt"
-	"log/slog"
 	"regexp"
 	"strings"
-	"sync"
 
+	"seikan/engine/foundation/report"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
 )
@@ -50,9 +49,18 @@ func (t Template) Columns(table *record.Schema) (columns []int, err error) {
 	return columns, nil
 }
 
-// Bind returns a function that fills in the template for a row of b. Its result is valid until the next call. A null value is an error.
-// ambiguous, unless nil, is called if a value contains the text that separates it from the next one.
-func (t Template) Bind(b *record.Batch, ambiguous func()) (func(row int) ([]byte, error), error) {
+// Bind returns a function that fills in the template for a row of b. Its result is valid until the next call. A null value
+// is an error.
+func (t Template) Bind(b *record.Batch) (func(row int) ([]byte, error), error) {
+	fill, err := t.BindKey(b)
+	return func(row int) ([]byte, error) {
+		text, _, err := fill(row)
+		return text, err
+	}, err
+}
+
+// BindKey is Bind for a key. Its function also returns the Change.Differs of a key that other values may give as well.
+func (t Template) BindKey(b *record.Batch) (func(row int) ([]byte, *report.Difference, error), error) {
 	columns, err := t.Columns(b.Schema)
 	if err != nil {
 		return nil, err
@@ -61,8 +69,9 @@ func (t Template) Bind(b *record.Batch, ambiguous func()) (func(row int) ([]byte
 	for _, c := range columns {
 		printers = append(printers, textvalue.Bind(b.Schema.Columns[c].Type, textvalue.Options{}, b.Data.Column(c)))
 	}
+	ambiguous := t.ambiguous(b.Schema, columns)
 	var text []byte
-	return func(row int) ([]byte, error) {
+	return func(row int) (_ []byte, differs *report.Difference, _ error) {
 		text = text[:0]
 		for i, part := range t {
 			if isLiteral := i%2 == 0; isLiteral {
@@ -71,22 +80,30 @@ func (t Template) Bind(b *record.Batch, ambiguous func()) (func(row int) ([]byte
 			}
 			nth := i / 2 // among the columns of the template
 			if b.Data.Column(columns[nth]).IsNull(row) {
-				return nil, fmt.Errorf("column %q must not be null", part)
+				return nil, nil, fmt.Errorf("column %q must not be null", part)
 			}
 			start := len(text)
 			text = printers[nth](text, row)
 			hasNext := nth+1 < len(columns)
-			if ambiguous != nil && hasNext && bytes.Contains(text[start:], []byte(t[i+1])) {
-				ambiguous()
+			if ambiguous && hasNext && bytes.Contains(text[start:], []byte(t[i+1])) {
+				differs = &keysMayCollide
 			}
 		}
-		return text, nil
+		return text, differs, nil
 	}, nil
 }
 
-// WarnOfCollisions returns the argument ambiguous of Bind for a key. It logs once.
-func WarnOfCollisions(log *slog.Logger, target string) func() {
-	return sync.OnceFunc(func() {
-		log.Warn("a part of a key contains the separator, so different rows may get the same key and overwrite each other; choose another separator", "target", target)
-	})
+// ambiguous reports whether different values can give the same text. They cannot if all but one are integers, and no
+// separator could be part of an integer.
+func (t Template) ambiguous(table *record.Schema, columns []int) bool {
+	texts := 0
+	for nth, c := range columns {
+		if nth > 0 && strings.Trim(t[2*nth], "-0123456789") == "" {
+			return true
+		}
+		if !table.Columns[c].Type.Kind.Integer() {
+			texts++
+		}
+	}
+	return texts > 1
 }

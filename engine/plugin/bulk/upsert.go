@@ -1,6 +1,7 @@
 package bulk
 
 import (
+	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 )
@@ -14,25 +15,25 @@ func Upserts(job plugin.Job, table string, opts *option.Values, key string, mayC
 	if !mayChange {
 		return false
 	}
-	warn := func(message string) {
-		if job.Log != nil {
-			job.Log.Warn(message, "table", table)
-		}
+	collapses := func(why, remedy string) {
+		cause := "each change replaces the earlier ones of its row, " + why
+		job.Report(report.Difference{Code: report.RowsReplaced, Table: table, Cause: cause, Remedy: remedy})
 	}
-	const collapses = "each change replaces the earlier ones of its row, "
 	switch {
 	case !job.Upgraded("0.3.0"):
 		if job.History || opts.Given(key) {
-			warn(collapses + "because " + key + " = false needs all nodes of the cluster to be upgraded")
+			collapses("because "+key+" = false needs all nodes of the cluster to be upgraded",
+				"upgrade all nodes, and restore the job with "+key+" = false")
 		}
 		return true
 	case opts.Given(key):
-		if !job.History && job.Previous == nil {
-			warn("with " + key + " = false, rows that are read again may be duplicated, and tables cannot be resynced; remove the option to replace them")
+		if !job.History && job.Previous == nil && job.Log != nil {
+			job.Log.Warn("with "+key+" = false, rows that are read again may be duplicated, and tables cannot be resynced; "+
+				"remove the option to replace them", "table", table)
 		}
 		return false
 	case job.History && job.OldDefaults:
-		warn(collapses + "as when the job began with an earlier release; to append them all, restore the job with " + key + " = false")
+		collapses("as when the job began with an earlier release", "to append them all, restore the job with "+key+" = false")
 		return true
 	}
 	return !job.History

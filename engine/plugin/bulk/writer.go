@@ -49,11 +49,12 @@ func (r *request) reset() {
 
 // writer fills one request while it sends another. Only one is in flight, so changes keep their order.
 type writer struct {
-	tables   []*Sink
-	task     plugin.Task
-	ctx      context.Context
-	cancel   context.CancelFunc
-	warnings plugin.WarnOnce
+	tables []*Sink
+	task   plugin.Task
+	ctx    context.Context
+	cancel context.CancelFunc
+
+	differences tally
 
 	filling  request
 	byKey    fold.Latest[string, int] // index in filling.changes
@@ -61,10 +62,11 @@ type writer struct {
 	buffered []int64 // changes of each table that the target has not acknowledged
 
 	// While inFlight is not nil, another goroutine owns the fields below it.
-	inFlight chan error
-	sending  request
-	sender   Sender
-	rejected []Change
+	inFlight  chan error
+	sending   request
+	sender    Sender
+	rejected  []Change
+	differing []Change
 }
 
 func (w *writer) Write(ctx context.Context, table int, b *record.Batch) error {
@@ -76,10 +78,11 @@ func (w *writer) Write(ctx context.Context, table int, b *record.Batch) error {
 	if err != nil {
 		return retry.Permanent(fmt.Errorf("%s: %w", s.Name, err))
 	}
+	defer w.differences.flush(w.task, w.tables)
 	for row := range b.Rows() {
 		kind := b.Kind(row)
 		if s.AppendOnly && kind != record.Insert {
-			w.warnings.Warn(w.task.Log, "kinds", "the target is append-only, so updates and deletes are sent like inserts; the transform RowKindExtractor adds a column that tells them apart")
+			w.differences.add(&Change{Differs: &changesAppended, batch: b, table: table})
 			kind = record.Insert
 		}
 		remove := kind == record.Delete || kind == record.UpdateBefore
@@ -88,6 +91,7 @@ func (w *writer) Write(ctx context.Context, table int, b *record.Batch) error {
 		c.table = table
 		c.row = row
 		w.scratch = c.Data
+		w.differences.add(&c)
 		if kind == record.UpdateBefore && keepsOldRow(c, encode) {
 			continue
 		}
@@ -186,6 +190,8 @@ func (w *writer) sortFailures(changes []Change) (again []Change, err error) {
 	for i := range changes {
 		c := &changes[i]
 		switch {
+		case c.Err == nil && c.Differs != nil:
+			w.differing = append(w.differing, *c)
 		case c.Err == nil: // acknowledged
 		case retry.IsPermanent(c.Err):
 			w.rejected = append(w.rejected, *c)
@@ -214,6 +220,11 @@ func (w *writer) await(ctx context.Context) (err error) {
 	for i := range w.sending.changes {
 		w.buffered[w.sending.changes[i].table]--
 	}
+	for i := range w.differing {
+		w.differences.add(&w.differing[i])
+	}
+	w.differing = nil
+	w.differences.flush(w.task, w.tables)
 	for _, c := range w.rejected {
 		if err := w.reject(ctx, c); err != nil {
 			return err

@@ -27,7 +27,7 @@ func main() {
 		New: func(ctx context.Context, job plugin.Job, table *record.Schema, opts *option.Values) (plugin.Sink, error) {
 			sink, err := sound.New(ctx, job, table, opts)
 			if err == nil {
-				inject(sink.(*bulk.Sink), opts)
+				inject(sink.(interface{ Base() *bulk.Sink }).Base(), opts)
 			}
 			return sink, err
 		}})
