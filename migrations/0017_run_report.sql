@@ -12,3 +12,13 @@ CREATE TABLE run_report (
 ) STRICT;
 
 CREATE INDEX run_report_by_change ON run_report (change);
+
+-- The differences that the save modes of a pipeline have found, as compressed JSON. Save modes run once, so every run of the job
+-- reports them. digest identifies a list.
+CREATE TABLE save_mode_differences (
+  job_id      TEXT NOT NULL REFERENCES job (id) ON DELETE CASCADE,
+  pipeline_id INTEGER NOT NULL,
+  digest      TEXT NOT NULL,
+  differences BLOB NOT NULL,
+  PRIMARY KEY (job_id, pipeline_id, digest)
+) STRICT;

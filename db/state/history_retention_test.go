@@ -150,7 +150,7 @@ func TestDeletedJobsLeaveNoRows(t *testing.T) {
 	ok(t, j.DeleteJobs(ctx, ended))
 	_, err := j.Job(ctx, "1")
 	want(t, err, ErrNotFound)
-	for _, table := range []string{"pipeline", "checkpoint", "save_mode", "prepared_tables", "run_report"} {
+	for _, table := range []string{"pipeline", "checkpoint", "save_mode", "prepared_tables", "run_report", "save_mode_differences"} {
 		rows, err := j.query(ctx, "SELECT count(*) FROM "+table+" WHERE job_id = '1'")
 		if err != nil || rows[0].number() != 0 {
 			t.Errorf("%s has rows of a job that is gone (%v)", table, err)

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/job"
@@ -37,6 +38,7 @@ func Build(ctx context.Context, file *job.File, common plugin.Job) (*Plan, error
 	common.ConfigDir = filepath.Dir(file.Name)
 	common.Env = env.Raw
 	common.Mirror = env.Mirror
+	common.Differences = new(report.Set)
 	b := &builder{ctx: ctx, env: env, common: common, problems: &problems,
 		tables: map[*node][]*record.Schema{}, source: map[*node]*SourceNode{}, transform: map[*node]*TransformNode{}}
 	known := true
@@ -71,6 +73,8 @@ func Build(ctx context.Context, file *job.File, common plugin.Job) (*Plan, error
 		return nil, err
 	}
 	plan.Warnings = problems
+	plan.Differences = report.Merge(common.Differences.Take())
+	plan.LateDifferences = common.Differences
 	plan.UsesConnections = b.connections != nil
 	plan.connections = b.connections
 	plan.OldestRelease = common.OldestRelease

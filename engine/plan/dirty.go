@@ -3,6 +3,7 @@ package plan
 import (
 	"strings"
 
+	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/record"
 )
@@ -41,7 +42,9 @@ func (b *builder) dirtySink() *SinkNode {
 	}
 	schema := DirtySchema()
 	p := &Pipeline{Parallelism: b.env.Parallelism, Source: &SourceNode{Tables: []*record.Schema{schema}}}
-	sn := b.planSink(n, p, []int{0})
+	unreported := *b // dirty.sink is not a target of the source
+	unreported.common.Differences = new(report.Set)
+	sn := unreported.planSink(n, p, []int{0})
 	if sn != nil {
 		sn.Action = "Dirty" + strings.TrimPrefix(sn.Action, "Sink[-1]")
 	}

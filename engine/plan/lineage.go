@@ -41,7 +41,7 @@ func trace(p *Pipeline) *lineage {
 	for i, t := range p.Transforms {
 		out := map[string][]string{}
 		for _, table := range t.Tables {
-			from := l.reaching(t.Inputs, table.Input.Table(), len(t.Tables) == 1)
+			from := joinLeaving(l.origins, t.Inputs, table.Input.Table(), len(t.Tables) == 1)
 			for _, s := range table.Outputs {
 				out[s.Table()] = append(out[s.Table()], from...)
 				noteMerge(i+1, out[s.Table()])
@@ -51,7 +51,7 @@ func trace(p *Pipeline) *lineage {
 	}
 	for i, s := range p.Sinks {
 		for k, table := range s.Tables {
-			from := l.reaching(s.Inputs, table.Table, len(s.Tables) == 1)
+			from := joinLeaving(l.origins, s.Inputs, table.Table, len(s.Tables) == 1)
 			noteMerge(1+len(p.Transforms)+i, from)
 			l.shared[Target{i, k}] = len(from) > 1
 			for _, origin := range from {
@@ -62,16 +62,16 @@ func trace(p *Pipeline) *lineage {
 	return l
 }
 
-// reaching returns the origins of a table of some vertices. With all, every table counts, because a plugin with one
-// table takes any name.
-func (l *lineage) reaching(vertices []int, table string, all bool) (out []string) {
+// joinLeaving joins the lists that leaving has for a table of some vertices. With all, every table counts, because a plugin
+// with one table takes any name.
+func joinLeaving[T any](leaving []map[string][]T, vertices []int, table string, all bool) (out []T) {
 	for _, v := range vertices {
 		if !all {
-			out = append(out, l.origins[v][table]...)
+			out = append(out, leaving[v][table]...)
 			continue
 		}
-		for _, origins := range l.origins[v] {
-			out = append(out, origins...)
+		for _, list := range leaving[v] {
+			out = append(out, list...)
 		}
 	}
 	return out
@@ -79,7 +79,7 @@ func (l *lineage) reaching(vertices []int, table string, all bool) (out []string
 
 // Origins returns the tables of the source whose rows reach a table that some vertices return.
 func (p *Pipeline) Origins(vertices []int, table string) []string {
-	return p.traced().reaching(vertices, table, false)
+	return joinLeaving(p.traced().origins, vertices, table, false)
 }
 
 // Targets returns the tables of the sinks that get rows of a table of the source.

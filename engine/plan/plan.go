@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sync"
 
+	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -26,6 +27,11 @@ type Plan struct {
 	Pipelines []*Pipeline
 	Dirty     *SinkNode        // receives rejected rows; if nil, they are only counted
 	Warnings  conf.Diagnostics // problems that do not stop the job
+
+	// Differences are those that are known before any row is read.
+	Differences []report.Difference
+	// LateDifferences collects what plugins give to plugin.Job.Report once the job runs. It may be nil.
+	LateDifferences *report.Set
 }
 
 // Upgraded is plugin.Job.Upgraded, for the engine.

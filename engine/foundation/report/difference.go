@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"log/slog"
 	"slices"
+	"strconv"
+	"strings"
 	"sync"
 )
 
@@ -21,6 +23,25 @@ type Difference struct {
 	// Example locates or quotes the first occurrence. SQL views and alerts leave it out, because it may have a value.
 	Example string `json:"example,omitempty"`
 }
+
+// String returns the difference on one line, without its example.
+func (d Difference) String() string {
+	place := d.Table
+	if d.Column != "" {
+		place = strings.TrimSpace(d.Table + " column " + d.Column)
+	}
+	text := string(d.Code)
+	if place != "" {
+		text += " in " + place
+	}
+	if d.Count > 0 {
+		text += " (" + strconv.FormatInt(d.Count, 10) + ")"
+	}
+	return text + ": " + d.Cause + " (remedy: " + d.Remedy + ")"
+}
+
+// Repeats reports whether two differences are the same, apart from their counts and examples.
+func (d Difference) Repeats(other Difference) bool { return d.identity() == other.identity() }
 
 // Log logs the difference as a warning. log may be nil.
 func (d Difference) Log(log *slog.Logger) {
@@ -57,9 +78,10 @@ var tooMany = Difference{
 // Set collects differences, and adds up the counts of repetitions. It is safe for concurrent use. The zero Set is empty,
 // and a nil *Set keeps nothing.
 type Set struct {
-	mu    sync.Mutex
-	index map[identity]int
-	list  []Difference
+	mu     sync.Mutex
+	index  map[identity]int
+	list   []Difference
+	logged map[identity]bool // differences that Take has removed
 }
 
 // Report adds a difference, and logs it unless it is a repetition. log may be nil.
@@ -76,7 +98,7 @@ func (s *Set) Add(differences ...Difference) {
 	}
 }
 
-// add reports whether the set has a new entry. A nil set takes every difference for new.
+// add reports whether the set has never had the difference. A nil set takes every difference for new.
 func (s *Set) add(d Difference) bool {
 	if s == nil {
 		return true
@@ -99,7 +121,47 @@ func (s *Set) add(d Difference) bool {
 	}
 	s.index[id] = len(s.list)
 	s.list = append(s.list, d)
-	return true
+	return !s.logged[id]
+}
+
+// Has reports whether the set has a repetition of d.
+func (s *Set) Has(d Difference) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	_, known := s.index[d.identity()]
+	return known
+}
+
+// Take empties the set, and returns its differences in the order of their first occurrence. Report does not log their
+// repetitions.
+func (s *Set) Take() []Difference {
+	if s == nil {
+		return nil
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.logged == nil {
+		s.logged = map[identity]bool{}
+	}
+	for id := range s.index {
+		if len(s.logged) < MaxDifferences {
+			s.logged[id] = true
+		}
+	}
+	list := s.list
+	s.list, s.index = nil, nil
+	return list
+}
+
+// Delete removes the differences for which remove returns true.
+func (s *Set) Delete(remove func(Difference) bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.list = slices.DeleteFunc(s.list, remove)
+	clear(s.index)
+	for i, d := range s.list {
+		s.index[d.identity()] = i
+	}
 }
 
 func (s *Set) full() bool {

@@ -67,6 +67,8 @@ type Coordinator struct {
 	Tasks     Tasks
 	Log       *slog.Logger
 	Permanent func(error) bool // whether retrying a failed Commit is useless
+	// Annotate may add to a manifest before it is stored. It may be nil.
+	Annotate func(*Manifest)
 	// StateBlobLimit is the size in bytes above which the enumerator's state is stored as a StateBlob, or 0 for never.
 	StateBlobLimit int
 	TickOrigin     time.Time // see state.Jobs.TickOrigin; default: the start of Run
@@ -256,6 +258,9 @@ func (c *Coordinator) putManifest(ctx context.Context, d Store) (Ref, error) {
 	m.Attempt = c.Origin.Attempt
 	m.Owner = c.Origin.Owner
 	m.Dialect = c.Origin.Dialect
+	if c.Annotate != nil {
+		c.Annotate(m)
+	}
 	stateBlobs := StateBlobs{
 		Blobs:    c.Blobs,
 		JobID:    m.JobID,

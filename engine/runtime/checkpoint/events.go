@@ -26,6 +26,7 @@ type (
 		Commits    []Commit         `json:"commits,omitempty"`
 		Counters   map[string]int64 `json:"counters,omitempty"`    // of this attempt, at the barrier
 		SplitLists []StateBlob      `json:"split_lists,omitempty"` // further Splits
+		Account    Account          `json:"account,omitzero"`
 		// Failed says why the checkpoint cannot be completed: some state could not be stored. Prepared work is
 		// reported again with the next checkpoint.
 		Failed string `json:"failed,omitempty"`

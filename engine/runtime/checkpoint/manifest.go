@@ -38,6 +38,7 @@ type Manifest struct {
 	// anything else.
 	Commits  []Commit         `json:"commits,omitempty"`
 	Counters map[string]int64 `json:"counters,omitempty"`
+	Account  Account          `json:"account,omitzero"`
 	Owner    *Owner           `json:"owner,omitempty"` // nil: see incarnations.foreign
 	Dialect  Dialect          `json:"dialect,omitempty"`
 	// Acknowledged indicates that all Commits are done. It is in the checkpoint's row.

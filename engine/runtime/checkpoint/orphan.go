@@ -67,7 +67,7 @@ func (s *stateBlobSweep) run(ctx context.Context, prefix, jobID string, dropped 
 		if !tally {
 			continue
 		}
-		if v != report {
+		if v != keepAndReport {
 			s.out.Kept++
 		} else if !s.out.noteIfForeign(blob) {
 			s.out.leaveAlone(storage.Info{Name: blob.Name, Size: blob.Size}, why)
@@ -92,7 +92,7 @@ func judgeStateBlob(blob Object, job jobState, dropped bool) (v verdict, why str
 	newest := job.newest[pipeline]
 	switch {
 	case !job.known:
-		return report, "the job is unknown"
+		return keepAndReport, "the job is unknown"
 	case hasRow && c.Status == state.CheckpointPending && !job.status.Ended():
 		return keep, ""
 	case blob.part == partCommit && !job.status.Ended() && blob.Checkpoint > newest && blob.Attempt >= job.attempts[pipeline]:
@@ -102,9 +102,9 @@ func judgeStateBlob(blob Object, job jobState, dropped bool) (v verdict, why str
 	case hasRow && c.Status == state.CheckpointCompleted:
 		return keep, ""
 	case !job.restored && !job.assigned(blob):
-		return report, "its job never had this attempt"
+		return keepAndReport, "its job never had this attempt"
 	case !hasRow && job.restored && (job.status.Ended() || blob.Checkpoint > newest):
-		return report, "the restored state does not know its checkpoint"
+		return keepAndReport, "the restored state does not know its checkpoint"
 	}
 	return removeUnlessNamed, ""
 }

@@ -118,27 +118,27 @@ const (
 	remove
 	removeUnlessSavepoint // no row, so its manifest must be read first
 	removeUnlessNamed     // a state blob, unless a remaining manifest refers to it
-	report                // the state does not know it, so it is kept and reported
+	keepAndReport         // the state does not know it, so it is kept and reported
 )
 
 // judgeManifest decides about one manifest. The listing must be older than the job state, because a row exists before
 // its manifest.
 func judgeManifest(m Object, job jobState) (v verdict, why string) {
 	if !job.known {
-		return report, "the job is unknown"
+		return keepAndReport, "the job is unknown"
 	}
 	if row, found := job.rows[m.Key()]; found {
 		return judgeByRow(m, row, job)
 	}
 	switch {
 	case job.needsNoCheckpoints() && job.restored:
-		return report, "its job has ended " + string(job.status) + " as far as the restored state knows"
+		return keepAndReport, "its job has ended " + string(job.status) + " as far as the restored state knows"
 	case job.needsNoCheckpoints():
 		return removeUnlessSavepoint, "its job has ended " + string(job.status)
 	case m.Checkpoint < job.newest[int64(m.Pipeline)]:
 		return removeUnlessSavepoint, "replaced by a newer checkpoint"
 	}
-	return report, "its checkpoint is newer than any known one"
+	return keepAndReport, "its checkpoint is newer than any known one"
 }
 
 // judgeByRow decides about a manifest whose checkpoint number has a row.
@@ -146,9 +146,9 @@ func judgeByRow(m Object, row state.Checkpoint, job jobState) (v verdict, why st
 	completed := row.Status == state.CheckpointCompleted
 	switch {
 	case row.Attempt != m.Attempt:
-		return report, fmt.Sprintf("its checkpoint belongs to attempt %d", row.Attempt)
+		return keepAndReport, fmt.Sprintf("its checkpoint belongs to attempt %d", row.Attempt)
 	case completed && row.Manifest.Name != m.Name:
-		return report, "its checkpoint has another manifest, " + row.Manifest.Name
+		return keepAndReport, "its checkpoint has another manifest, " + row.Manifest.Name
 	case completed && (row.Kind == state.Savepoint || !job.needsNoCheckpoints()):
 		return keep, ""
 	case row.Status == state.CheckpointPending && !job.needsNoCheckpoints():
@@ -245,7 +245,7 @@ func (s Sweeper) sweepJob(
 	var removed []Object
 	for _, m := range manifests {
 		v, why := judgeManifest(m, job)
-		if v == removeUnlessSavepoint || v == report {
+		if v == removeUnlessSavepoint || v == keepAndReport {
 			if v, why, err = s.judgeByManifest(ctx, m, v, why, own, out); err != nil {
 				return err
 			}
@@ -260,7 +260,7 @@ func (s Sweeper) sweepJob(
 			out.Deleted = append(out.Deleted, m.Name)
 			out.Bytes += m.Size
 			s.Log.Info("deleted old manifest", "manifest", m.Name, "reason", why)
-		case report:
+		case keepAndReport:
 			out.leaveAlone(storage.Info{Name: m.Name, Size: m.Size}, why)
 		case keep:
 			out.Kept++
@@ -350,7 +350,7 @@ func (s Sweeper) judgeByManifest(
 	}
 	writer := origin{m.JobID, m.Attempt}
 	_, inspected := out.owners[writer]
-	if v == report && (inspected || len(out.owners) >= maxUnknown) {
+	if v == keepAndReport && (inspected || len(out.owners) >= maxUnknown) {
 		return v, why, nil
 	}
 	manifest, _, _, err := readManifest(ctx, s.Blobs, m.Name)
@@ -366,12 +366,12 @@ func (s Sweeper) judgeByManifest(
 	}
 	out.owners[writer] = nil
 	switch {
-	case v == report:
+	case v == keepAndReport:
 		return v, why, nil
 	case err != nil:
-		return report, "it cannot be read: " + err.Error(), nil
+		return keepAndReport, "it cannot be read: " + err.Error(), nil
 	case state.Kind(manifest.Kind) == state.Savepoint:
-		return report, "it is a savepoint without a row", nil
+		return keepAndReport, "it is a savepoint without a row", nil
 	}
 	return remove, why, nil
 }

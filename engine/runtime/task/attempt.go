@@ -21,7 +21,9 @@ type Attempt struct {
 
 // NewAttempt prepares an attempt.
 func NewAttempt(cfg CoordinatorConfig, budget *Budget, bad *BadRows) *Attempt {
-	return &Attempt{PipelineCoordinator: NewPipelineCoordinator(cfg), Counters: NewCounters(nil), budget: budget, bad: bad}
+	a := &Attempt{PipelineCoordinator: NewPipelineCoordinator(cfg), Counters: NewCounters(nil), budget: budget, bad: bad}
+	a.liveCounters = a.Map
+	return a
 }
 
 // Map returns the counters with those of earlier attempts added.
@@ -46,6 +48,7 @@ func (a *Attempt) Run(ctx context.Context) (kind record.BarrierKind, err error) 
 	for i := range a.cfg.Pipeline.Parallelism {
 		t := a.PipelineCoordinator.task("")
 		t.Subtask = i
+		t.Differences = a.cfg.Plan.LateDifferences
 		parts := NewCounters(nil)
 		a.Counters.include(parts)
 		c := NewSubtask(SubtaskConfig{

@@ -20,6 +20,7 @@ type runnerAck struct {
 	writers  []checkpoint.WriterState
 	commits  []checkpoint.Commit
 	counters map[string]int64
+	account  checkpoint.Account
 	failed   error // some state could not be stored, which fails the checkpoint and not the attempt
 }
 
@@ -45,6 +46,7 @@ func (c *Subtask) passBarrier(ctx context.Context, b record.Barrier) error {
 		ack:  checkpoint.Ack{Checkpoint: b.Checkpoint, Subtask: c.cfg.Task.Subtask, Counters: c.settledCounters()},
 		open: slices.Clone(c.order),
 	}
+	a.ack.Account = c.readerAccount()
 	for _, id := range c.order {
 		s := *c.splits[id]
 		s.Held = nil // the writers report it again
@@ -92,6 +94,8 @@ func (c *Subtask) collectAck(ctx context.Context, b record.Barrier, part runnerA
 	for k, n := range part.counters {
 		a.ack.Counters[k] += n
 	}
+	a.ack.Account.Differences = append(a.ack.Account.Differences, part.account.Differences...)
+	a.ack.Account.Counts = addCounts(a.ack.Account.Counts, part.account.Counts)
 	a.missing--
 	missing := a.missing
 	if missing == 0 {

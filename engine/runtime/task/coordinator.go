@@ -5,14 +5,15 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/errgroup"
 
 	"seikan/engine/foundation/failpoint"
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
@@ -45,6 +46,10 @@ type CoordinatorConfig struct {
 	Completed func(ctx context.Context, checkpoint int64)
 	// StoreTables stores the states of the source's tables; nil: nobody does.
 	StoreTables func(context.Context, plugin.TableReport) error
+	// StoreReport stores the pipeline's report; nil: nobody does.
+	StoreReport func(context.Context, report.Report) error
+	// SaveModeDifferences are those that the pipeline's save modes have found.
+	SaveModeDifferences func(context.Context) ([]report.Difference, error)
 	// Delivered remembers what the job delivers, for a source that reads only what is new; else nil.
 	Delivered *incremental.List
 }
@@ -65,10 +70,15 @@ type PipelineCoordinator struct {
 	committers  map[target]plugin.Committer
 	completed   chan int64 // newest completed checkpoint
 
+	account      *account
+	reported     report.Set              // differences that the enumerator, the committers and the completers have found
+	checkpointed chan struct{}           // has an element if a checkpoint has been recorded since the report was looked at
+	drained      atomic.Bool             // the source was read to its end, and all rows are committed
+	liveCounters func() map[string]int64 // those of all subtasks right now; nil unless they run in this process
+
 	mu       sync.Mutex
 	subtasks []SubtaskHandle
-	barrier  record.Barrier           // newest one sent
-	answers  map[int]map[string]int64 // counters in each subtask's newest ack
+	barrier  record.Barrier // newest one sent
 }
 
 // NewPipelineCoordinator makes a coordinator; nothing is opened before Prepare.
@@ -79,12 +89,18 @@ func NewPipelineCoordinator(cfg CoordinatorConfig) *PipelineCoordinator {
 			cfg.Manifest.Dialect = checkpoint.TypesDialect
 		}
 	}
+	var planned []report.Difference
+	if cfg.Plan != nil {
+		planned = cfg.Plan.Differences
+		cfg.Task.Differences = cfg.Plan.LateDifferences
+	}
 	return &PipelineCoordinator{
-		cfg:        cfg,
-		committers: map[target]plugin.Committer{},
-		subtasks:   make([]SubtaskHandle, cfg.Pipeline.Parallelism),
-		answers:    map[int]map[string]int64{},
-		completed:  make(chan int64, 1),
+		cfg:          cfg,
+		committers:   map[target]plugin.Committer{},
+		subtasks:     make([]SubtaskHandle, cfg.Pipeline.Parallelism),
+		account:      newAccount(cfg.Manifest, planned),
+		checkpointed: make(chan struct{}, 1),
+		completed:    make(chan int64, 1),
 	}
 }
 
@@ -93,6 +109,13 @@ func NewPipelineCoordinator(cfg CoordinatorConfig) *PipelineCoordinator {
 func (pc *PipelineCoordinator) Prepare(ctx context.Context) error {
 	if err := pc.Settle(ctx); err != nil {
 		return err
+	}
+	if pc.cfg.SaveModeDifferences != nil {
+		differences, err := pc.cfg.SaveModeDifferences(ctx)
+		if err != nil {
+			return err
+		}
+		pc.account.planned.Add(differences...)
 	}
 	m, p := pc.cfg.Manifest, pc.cfg.Pipeline
 	restored, err := pc.StateBlobs().LoadEnumeration(ctx, m.Enumeration)
@@ -123,6 +146,7 @@ func (pc *PipelineCoordinator) Prepare(ctx context.Context) error {
 		Tasks:          pc,
 		Log:            pc.cfg.Log,
 		Permanent:      retry.IsPermanent,
+		Annotate:       pc.account.saveIn,
 		StateBlobLimit: pc.cfg.StateBlobLimit,
 		TickOrigin:     pc.cfg.TickOrigin,
 	}
@@ -171,23 +195,18 @@ func (pc *PipelineCoordinator) Attach(i int, s SubtaskHandle) {
 // Splits hands out the pipeline's splits.
 func (pc *PipelineCoordinator) Splits() *Enumeration { return pc.enumeration }
 
-// Ack takes a subtask's answer to a barrier. Rejected rows are checked first, so that nothing beyond their
-// limit is committed.
+// Ack takes a subtask's answer to a barrier. The limits of env.dirty and env.strict are checked first, so that nothing
+// beyond them is committed.
 func (pc *PipelineCoordinator) Ack(a checkpoint.Ack) {
 	failpoint.Point("ack.received")
-	pc.mu.Lock()
-	pc.answers[a.Subtask] = a.Counters
-	sum := maps.Clone(pc.cfg.Manifest.Counters)
-	if sum == nil {
-		sum = map[string]int64{}
+	pc.account.forgetResynced(pc.cfg.Pipeline, pc.tableStates())
+	pc.account.add(a)
+	counters, _ := pc.account.totals()
+	err := checkRejectedTotals(pc.cfg.Plan.Env.Dirty, counters)
+	if err == nil {
+		err = pc.checkStrict()
 	}
-	for _, c := range pc.answers {
-		for k, n := range c {
-			sum[k] += n
-		}
-	}
-	pc.mu.Unlock()
-	if err := checkRejectedTotals(pc.cfg.Plan.Env.Dirty, sum); err != nil {
+	if err != nil {
 		pc.coordinator.Tell(checkpoint.Broken{Err: err})
 		return
 	}
@@ -217,10 +236,15 @@ func (pc *PipelineCoordinator) Move() {
 
 // Run enumerates splits and takes checkpoints until the pipeline has finished or failed.
 func (pc *PipelineCoordinator) Run(ctx context.Context) (kind record.BarrierKind, err error) {
+	defer pc.storeLastReport(ctx)
+	if err := pc.checkStrict(); err != nil {
+		return "", err
+	}
 	if kind, err = pc.run(ctx); err != nil || kind != record.CompletedPoint {
 		return kind, err
 	}
-	if err := CatchPanic(pc.cfg.Log, func() error { return pc.completeSinks(ctx) }); err != nil {
+	pc.drained.Store(true)
+	if err := CatchPanic(pc.cfg.Log, func() error { return pc.complete(ctx) }); err != nil {
 		return "", err
 	}
 	if err := CatchPanic(pc.cfg.Log, func() error { return pc.switchTargets(ctx) }); err != nil {
@@ -234,6 +258,17 @@ func (pc *PipelineCoordinator) Run(ctx context.Context) (kind record.BarrierKind
 		failpoint.Point("delivered.after")
 	}
 	return kind, err
+}
+
+// complete follows the last commit of a pipeline. A strict job fails before a Completer can publish its rows.
+func (pc *PipelineCoordinator) complete(ctx context.Context) error {
+	if err := pc.checkStrict(); err != nil {
+		return err
+	}
+	if err := pc.completeSinks(ctx); err != nil {
+		return err
+	}
+	return pc.checkStrict()
 }
 
 // run returns when the final checkpoint of the attempt is committed, or at the first error.
@@ -251,6 +286,10 @@ func (pc *PipelineCoordinator) run(ctx context.Context) (kind record.BarrierKind
 	group.Go(func() error { return pc.reportCompleted(inner) })
 	group.Go(func() error {
 		pc.storeTables(inner)
+		return nil
+	})
+	group.Go(func() error {
+		pc.storeReports(inner)
 		return nil
 	})
 	group.Go(func() error {
@@ -338,6 +377,7 @@ func (pc *PipelineCoordinator) task(action string) plugin.Task {
 	t.Action = action
 	t.Parallelism = pc.cfg.Pipeline.Parallelism
 	t.Log = pc.cfg.Log
+	t.Differences = &pc.reported
 	t.Overwrites = !slices.ContainsFunc(pc.cfg.Pipeline.Sinks, func(s *plan.SinkNode) bool { return !s.Overwrites })
 	t.Dirty = func(_ context.Context, row plugin.DirtyRow) error { return retry.Permanent(row.Err) }
 	if pc.cfg.Delivered != nil {
@@ -376,6 +416,7 @@ func (pc *PipelineCoordinator) Complete(id int64) {
 	pc.enumeration.complete(id)
 	pc.enumeration.reports.complete(id)
 	sendLatest(pc.completed, id)
+	sendLatest(pc.checkpointed, struct{}{})
 }
 
 // Activity describes what a subtask is doing. (checkpoint.Tasks)

@@ -23,6 +23,12 @@
 // follows them through the queues. Each writer prepares its rows (sinkRunner.prepare), and the subtask answers with its
 // positions and the prepared work. When the checkpoint is recorded, commit.go gives that work to the committers.
 //
+// # The way of a difference
+//
+// A plugin gives it to plugin.Task.Report. The answer to the next barrier carries it to the coordinator, whose account
+// (account.go) is saved in each manifest. report.go joins the account with the counters and with the differences of the
+// plan and the save modes, and stores the report. With env.strict, strict.go fails the attempt before the commit.
+//
 // # When a commit fails or times out
 //
 // An error of plugin.Committer.Commit returns through commit.go to the commit loop of checkpoint.Coordinator, which

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/report"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/incremental"
@@ -47,7 +48,13 @@ func (e Environment) Coordinator(ctx context.Context, p *plan.Plan, t plugin.Tas
 		TickOrigin:     e.Jobs.TickOrigin(),
 		Blobs:          e.Blobs,
 		StoreTables:    e.storeTables(t),
-		Completed:      func(ctx context.Context, newest int64) { retention.Prune(ctx, t.JobID, t.Pipeline, newest) },
+		StoreReport: func(ctx context.Context, r report.Report) error {
+			return e.Jobs.SaveReport(ctx, t.JobID, int64(t.Pipeline), t.Attempt, r)
+		},
+		SaveModeDifferences: func(ctx context.Context) ([]report.Difference, error) {
+			return e.Jobs.SaveModeDifferences(ctx, t.JobID, int64(t.Pipeline))
+		},
+		Completed: func(ctx context.Context, newest int64) { retention.Prune(ctx, t.JobID, t.Pipeline, newest) },
 	}
 	cfg.Task.Notes = e.Jobs.Notes(t.JobID)
 	cfg.Task.Prepared = preparedBefore(e.Jobs, cfg.Pipeline, t)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -14,6 +15,7 @@ type flow struct {
 	deliver func(sink int, out *record.Batch) error
 	held    []delivery // not delivered yet
 	bytes   int64
+	dropped []transformRows
 }
 
 // delivery is a batch for a sink.
@@ -38,6 +40,7 @@ func (c *Subtask) transformBatch(ctx context.Context, b *record.Batch, deliver f
 	if err := f.pass(ctx, 0, b); err != nil {
 		return err
 	}
+	c.addTransformRows(f.dropped)
 	return f.send(true)
 }
 
@@ -64,7 +67,9 @@ func (f *flow) pass(ctx context.Context, v int, b *record.Batch) error {
 			continue
 		}
 		meter.enter(workOf(i + 1))
+		passed := 0
 		err := f.subtask.apply(ctx, f.subtask.transforms[i], b, func(out *record.Batch) error {
+			passed += out.Rows()
 			meter.rows[i+1].out.Add(int64(out.Rows()))
 			if out.Pass != b.Pass { // a transform that makes its own batches does not know it
 				out.Pass = b.Pass
@@ -85,8 +90,21 @@ func (f *flow) pass(ctx context.Context, v int, b *record.Batch) error {
 		}
 		meter.rows[i+1].in.Add(int64(b.Rows()))
 		meter.rows[i+1].bytesIn.Add(b.Bytes)
+		f.noteDropped(i, b, passed)
 	}
 	return nil
+}
+
+// noteDropped notes the rows of a batch that a transform has not passed on.
+func (f *flow) noteDropped(transform int, in *record.Batch, passed int) {
+	t := f.subtask.transforms[transform]
+	rejected := t.rejected.Swap(0)
+	filtered := max(int64(in.Rows()-passed)-rejected, 0) // a transform may make several rows of one
+	if filtered == 0 && rejected == 0 {
+		return
+	}
+	table := t.node.Tables[t.node.Find(in.Schema.Table())].Input.Table()
+	f.dropped = append(f.dropped, transformRows{plan.Step{Vertex: transform + 1, Table: table}, filtered, rejected})
 }
 
 // send delivers the batches. A sink may get several that come from the same rows of a split. Only the last for each of

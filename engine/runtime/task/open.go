@@ -88,6 +88,7 @@ func (c *Subtask) openRunner(ctx context.Context, s *plan.SinkNode, index, repli
 	}
 	r.activity.Store("idle")
 	task := c.task(s.Action, replica, r.counters, &r.passed)
+	task.Differences = &r.differences
 	reject := task.Dirty
 	task.Dirty = func(ctx context.Context, row plugin.DirtyRow) error {
 		if t := r.find(row.Table); t != nil {
@@ -111,6 +112,7 @@ func (c *Subtask) openRunner(ctx context.Context, s *plan.SinkNode, index, repli
 func (c *Subtask) task(action string, replica int, counters *Counters, passed *atomic.Int64) plugin.Task {
 	t := c.cfg.Task
 	t.Action, t.Replica = action, replica
+	t.Differences = &c.differences
 	t.Dirty = func(ctx context.Context, row plugin.DirtyRow) error {
 		counters.Table(row.Table).Dirty.Add(1)
 		if err := c.cfg.Bad.Add(ctx, row); err != nil {

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"sync"
 
+	"seikan/engine/foundation/report"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -19,6 +20,7 @@ type pendingBatch struct {
 	open     bool
 	before   map[string]int64 // counters of the reader and the transforms without the batch
 	rejected []plugin.DirtyRow
+	earlier  report.Set // differences of the reader and the transforms without the batch
 }
 
 // errOvertaken says that the final barrier has overtaken a batch, which is dropped.
@@ -32,6 +34,7 @@ func (c *Subtask) beginBatch() {
 		u.open = true
 		u.before = c.reading.Map()
 		u.rejected = nil
+		u.earlier.Add(c.differences.Take()...)
 	}
 }
 
@@ -48,6 +51,7 @@ func (c *Subtask) endBatch(ctx context.Context) error {
 	if c.stopped {
 		c.cfg.Bad.Forget(Sum(c.reading.Map(), "DirtyCount") - Sum(u.before, "DirtyCount"))
 		c.reading.reset(u.before)
+		c.differences.Take()
 		return nil
 	}
 	for _, row := range rejected {
@@ -83,6 +87,20 @@ func (c *Subtask) settledCounters() map[string]int64 {
 		}
 	}
 	return c.reading.Map()
+}
+
+// settledDifferences takes the differences of the reader and the transforms for a checkpoint.
+func (c *Subtask) settledDifferences() []report.Difference {
+	u := c.batch
+	if u == nil {
+		return c.differences.Take()
+	}
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	if !u.open {
+		u.earlier.Add(c.differences.Take()...)
+	}
+	return u.earlier.Take()
 }
 
 // answerUntil answers barriers until over is closed, or until one of them is final.

@@ -10,6 +10,7 @@ import (
 
 	"seikan/db/state"
 	"seikan/engine/foundation/failpoint"
+	"seikan/engine/foundation/report"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 )
@@ -29,12 +30,19 @@ func SaveModes(ctx context.Context, jobs *state.Jobs, p *plan.Plan, identity plu
 // SaveModesOf is SaveModes for one pipeline. Each attempt of a source that finds its tables begins with it, because
 // there may be new ones.
 func SaveModesOf(ctx context.Context, jobs *state.Jobs, p *plan.Plan, pipeline *plan.Pipeline, identity plugin.Task, allowed func() error) error {
+	if err := checkStrict(p.Env, p.Differences); err != nil { // before anything is deleted
+		return err
+	}
 	identity.Pipeline = pipeline.ID
 	identity.Notes = jobs.Notes(identity.JobID)
+	identity.Differences = nil // those of dirty.sink are only logged
 	identity.Prepared = preparedBefore(jobs, pipeline, identity)
 	for i, s := range sinksToPrepare(p, pipeline) {
 		task := identity
 		task.Parallelism, task.Action = pipeline.Parallelism, s.Action
+		if s != p.Dirty {
+			task.Differences = new(report.Set)
+		}
 		if err := saveModesOfSink(ctx, jobs, pipeline, s, task, allowed); err != nil {
 			return located(fmt.Errorf("%s: %w", s.Action, err), p.FirstVertex(pipeline.ID), pipeline, 1+len(pipeline.Transforms)+i)
 		}
@@ -108,6 +116,9 @@ func saveModesOfSink(ctx context.Context, jobs *state.Jobs, p *plan.Pipeline, s 
 				return err
 			})
 			if err != nil {
+				return err
+			}
+			if err := jobs.AddSaveModeDifferences(ctx, task.JobID, int64(task.Pipeline), task.Differences.Take()); err != nil {
 				return err
 			}
 			return jobs.MarkSaveMode(ctx, task.JobID, sink, names...)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"seikan/engine/foundation/failpoint"
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
@@ -31,6 +32,8 @@ type sinkRunner struct {
 	passed    atomic.Int64        // newest barrier for which it has prepared
 	counters  *Counters           // included in the subtask's counters
 	unstored  []checkpoint.Commit // uncommitted work that a failed checkpoint could not store
+
+	differences report.Set // that the writers have found since the last barrier
 }
 
 // Activity describes what the sink is doing.
@@ -164,6 +167,7 @@ func (r *sinkRunner) prepare(ctx context.Context, b record.Barrier) error {
 	r.countAccepted(true)
 	if r.node != r.subtask.cfg.Dirty {
 		ack.counters = r.counters.Map()
+		ack.account = r.account()
 	}
 	return r.subtask.collectAck(ctx, b, ack)
 }

@@ -10,6 +10,7 @@ import (
 	"golang.org/x/sync/errgroup"
 	"golang.org/x/time/rate"
 
+	"seikan/engine/foundation/report"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -18,10 +19,11 @@ import (
 
 // SubtaskConfig is what one subtask of a pipeline needs.
 type SubtaskConfig struct {
-	Pipeline   *plan.Pipeline
-	Env        plan.Env
-	Dirty      *plan.SinkNode // nil: rejected rows are only counted
-	Task       plugin.Task    // identity; Action, Replica and Dirty are filled in
+	Pipeline *plan.Pipeline
+	Env      plan.Env
+	Dirty    *plan.SinkNode // nil: rejected rows are only counted
+	// Task is the identity; Action, Replica and Dirty are filled in. Its Differences are plan.Plan.LateDifferences.
+	Task       plugin.Task
 	Splits     Splits
 	Writers    []checkpoint.WriterState // of the same subtask in earlier attempts
 	StateBlobs checkpoint.StateBlobs    // stores large state
@@ -74,6 +76,9 @@ type Subtask struct {
 	activity   atomic.Value  // string
 
 	transactionDeadline time.Time // until when barriers wait for the end of the source's transaction; zero between transactions
+
+	differences     report.Set       // that the reader and the transforms have found since the last barrier
+	transformCounts map[string]int64 // see checkpoint.Account
 
 	positions *savedPositions // nil if the reader does not want to know
 

@@ -38,6 +38,8 @@ func summarize(err error, code string) string {
 		return "a task panicked"
 	case errors.As(err, new(rejectedError)):
 		return "more rows were rejected than the job allows"
+	case errors.As(err, new(strictError)):
+		return "the job is strict, and its report has differences"
 	case isSQL && len(state) >= 2:
 		return sqlClasses[state[:2]]
 	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, os.ErrDeadlineExceeded):

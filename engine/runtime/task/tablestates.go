@@ -55,6 +55,16 @@ func (r *tableReports) found(report *plugin.TableReport) {
 	r.newest = report
 }
 
+// states returns the newest states of the tables.
+func (r *tableReports) states() []plugin.TableStatus {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.newest == nil {
+		return nil
+	}
+	return r.newest.Tables
+}
+
 // following reports whether a table depends on the log.
 func (r *tableReports) following() bool {
 	r.mu.Lock()

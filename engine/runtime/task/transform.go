@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
+	"sync/atomic"
 
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
@@ -18,6 +19,8 @@ type transform struct {
 	task   plugin.Task
 	log    *slog.Logger
 	slow   bool // see plugin.SlowTransform
+
+	rejected atomic.Int64 // rows, since the flow has last counted them
 }
 
 func (c *Subtask) openTransforms(ctx context.Context) error {
@@ -27,6 +30,11 @@ func (c *Subtask) openTransforms(ctx context.Context) error {
 			log:    c.cfg.Task.Log,
 			tables: make([]plugin.Transform, len(node.Tables)),
 			task:   c.withRowLocator(c.task(node.Action, 0, c.reading, &c.passed)),
+		}
+		reject := t.task.Dirty
+		t.task.Dirty = func(ctx context.Context, row plugin.DirtyRow) error {
+			t.rejected.Add(1)
+			return reject(ctx, row)
 		}
 		c.transforms = append(c.transforms, t) // also if one cannot be opened, so that the others are closed
 		for k, table := range node.Tables {

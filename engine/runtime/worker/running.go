@@ -274,6 +274,8 @@ func (r *runningTask) identity(shared *sharedPlan) plugin.Task {
 		Requests:  r.tableRequests,
 		Log:       r.log,
 		Now:       now,
+
+		Differences: shared.plan.LateDifferences,
 	}
 	if r.spec.Pipeline > 0 {
 		t.Parallelism = shared.plan.Pipelines[r.spec.Pipeline-1].Parallelism

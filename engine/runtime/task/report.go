@@ -1,0 +1,204 @@
+package task
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"time"
+
+	"seikan/db/state"
+	"seikan/engine/foundation/outage"
+	"seikan/engine/foundation/report"
+	"seikan/engine/plan"
+	"seikan/engine/plugin"
+)
+
+// differences returns every difference that the pipeline knows of, given its counters.
+func (pc *PipelineCoordinator) differences(counters map[string]int64) []report.Difference {
+	pc.account.addDifferences(pc.cfg.Task.Differences.Take())
+	pc.account.addDifferences(pc.reported.Take())
+	return report.Merge(
+		pc.account.planned.List(),
+		pc.account.found.List(),
+		rejectedDifferences(counters),
+		outOfSyncDifferences(pc.tableStates()),
+	)
+}
+
+// tableStates returns the newest states of the source's tables, if it has any.
+func (pc *PipelineCoordinator) tableStates() []plugin.TableStatus {
+	pc.mu.Lock()
+	enumeration := pc.enumeration
+	pc.mu.Unlock()
+	if enumeration == nil {
+		return nil
+	}
+	return enumeration.reports.states()
+}
+
+func rejectedDifferences(counters map[string]int64) (out []report.Difference) {
+	for key, n := range counters {
+		table, rejected := strings.CutPrefix(key, "DirtyCount#")
+		if !rejected || n == 0 {
+			continue
+		}
+		out = append(out, report.Difference{
+			Code:   report.RowsRejected,
+			Table:  table,
+			Count:  n,
+			Cause:  "rows were rejected",
+			Remedy: "seikan job rejected lists the rows with their errors; correct the cause, and retry them or run the job again",
+		})
+	}
+	return out
+}
+
+func outOfSyncDifferences(tables []plugin.TableStatus) (out []report.Difference) {
+	for _, t := range tables {
+		d := report.Difference{
+			Code:    report.OutOfSync,
+			Table:   t.Table,
+			Remedy:  "copy the table again with seikan job resync",
+			Example: truncateText(t.Reason, longestReason), // an error may quote a value
+		}
+		switch t.State {
+		case plugin.TableOutOfSync:
+			d.Cause = "the table is out of sync: it still gets changes, but its target may differ"
+		case plugin.TableFailed:
+			d.Cause = "the table has failed, and gets no changes"
+			d.Remedy = "correct the cause, and copy the table again with seikan job resync"
+		default:
+			continue
+		}
+		if t.NoResync != "" {
+			d.Remedy = "start the job anew into an empty target; the table cannot be resynced: " + t.NoResync
+		}
+		out = append(out, d)
+	}
+	return out
+}
+
+// report returns the pipeline's report as of the subtasks' newest answers.
+func (pc *PipelineCoordinator) report() report.Report {
+	counters, counts := pc.account.totals()
+	if pc.liveCounters != nil && !pc.drained.Load() {
+		counters = pc.liveCounters()
+	}
+	p := pc.cfg.Pipeline
+	paths := p.Paths()
+	out := report.Report{Differences: pc.differences(counters)}
+	for i, s := range p.Sinks {
+		for k, table := range s.Tables {
+			target := plan.Target{Sink: i, Table: k}
+			t := countRows(p, paths[target], counters, counts)
+			t.Pipeline = p.ID
+			t.Sink = s.Action
+			t.Table = table.Table
+			t.Target = s.TargetName(k)
+			pc.describeComparison(target, &t)
+			out.Tables = append(out.Tables, t)
+		}
+	}
+	return out
+}
+
+// describeComparison says how the rows of a target were compared with those written.
+func (pc *PipelineCoordinator) describeComparison(_ plan.Target, t *report.Table) {
+	t.Comparison = report.NotCompared
+	t.Note = "the run has not read its source to the end"
+}
+
+// countRows returns the counts of the sink's table at the end of path.
+func countRows(p *plan.Pipeline, path []plan.Step, counters, counts map[string]int64) (t report.Table) {
+	names := map[string]bool{}
+	for _, step := range path {
+		if step.Vertex == 0 {
+			t.Read += counters["SourceReceivedCount#"+step.Table]
+		}
+		t.Filtered += counts[countKey(filteredRows, step)]
+		t.Rejected += counts[countKey(rejectedRows, step)]
+		names[step.Table] = true
+	}
+	// The counters have the rejected rows of all vertices under one name. What counts does not explain is the source's,
+	// or the only sink's.
+	for name := range names {
+		unexplained := counters["DirtyCount#"+name]
+		for vertex := 1; vertex < p.SinkVertex(len(p.Sinks)); vertex++ {
+			unexplained -= counts[countKey(rejectedRows, plan.Step{Vertex: vertex, Table: name})]
+		}
+		t.Rejected += max(unexplained, 0)
+	}
+	sink := path[len(path)-1]
+	if len(p.Sinks) > 1 {
+		t.Written = counts[countKey(writtenRows, sink)]
+		t.Deleted = counts[countKey(deletedRows, sink)]
+		return t
+	}
+	t.Written = counters["SinkWriteCount#"+sink.Table]
+	t.Deleted = counters["SinkDeletes#"+sink.Table]
+	return t
+}
+
+const (
+	// storeReportEvery is how long new counts wait to be stored, because the state store is not meant for metrics.
+	storeReportEvery = 30 * time.Second
+	// lastReportWithin limits how long an attempt that has ended waits for the state store.
+	lastReportWithin = 5 * time.Second
+)
+
+// storeReports stores the report until ctx ends: at the start, after a checkpoint with other differences, and at
+// intervals.
+func (pc *PipelineCoordinator) storeReports(ctx context.Context) {
+	if pc.cfg.StoreReport == nil {
+		return
+	}
+	failing := outage.Log{To: pc.cfg.Log, Tolerate: 1, What: "cannot store the report of the run; retrying"}
+	ticker := time.NewTicker(storeReportEvery)
+	defer ticker.Stop()
+	for ctx.Err() == nil {
+		r := pc.report()
+		err := pc.storeReport(ctx, r)
+		failing.Note(ctx, err)
+		pc.awaitNewReport(ctx, ticker.C, r.Differences, err != nil)
+	}
+}
+
+// awaitNewReport returns at a tick, or after a checkpoint with other differences than the stored ones. After a failure,
+// any checkpoint will do.
+func (pc *PipelineCoordinator) awaitNewReport(ctx context.Context, tick <-chan time.Time, stored []report.Difference, failed bool) {
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-tick:
+			return
+		case <-pc.checkpointed:
+			counters, _ := pc.account.totals()
+			if failed || !slices.EqualFunc(stored, pc.differences(counters), report.Difference.Repeats) {
+				return
+			}
+		}
+	}
+}
+
+// storeLastReport stores the report of an attempt that has ended, even if ctx has.
+func (pc *PipelineCoordinator) storeLastReport(ctx context.Context) {
+	if pc.cfg.StoreReport == nil {
+		return
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), lastReportWithin)
+	defer cancel()
+	if err := pc.storeReport(ctx, pc.report()); err != nil {
+		pc.cfg.Log.Warn("the stored report of the run is not up to date", "error", err)
+	}
+}
+
+// storeReport stores a report, unless the cluster cannot store reports yet or a later attempt has begun.
+func (pc *PipelineCoordinator) storeReport(ctx context.Context, r report.Report) error {
+	err := pc.cfg.StoreReport(ctx, r)
+	if errors.Is(err, state.ErrUpgrading) || errors.Is(err, state.ErrConflict) {
+		return nil
+	}
+	return err
+}
