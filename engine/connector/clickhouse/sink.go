@@ -12,7 +12,6 @@ import (
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
-	"seikan/engine/plugin/bulk"
 	"seikan/engine/record"
 	"seikan/engine/record/schemaconf"
 	"seikan/engine/record/schemadiff"
@@ -36,7 +35,7 @@ var (
 	_ plugin.Finisher     = (*server)(nil)
 )
 
-func newSink(_ context.Context, job plugin.Job, table *record.Schema, opts *option.Values) (plugin.Sink, error) {
+func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *option.Values) (plugin.Sink, error) {
 	client, err := newClient(job, opts)
 	if err != nil {
 		return nil, err
@@ -49,14 +48,12 @@ func newSink(_ context.Context, job plugin.Job, table *record.Schema, opts *opti
 		}
 		c.KeyNames = append(c.KeyNames, name)
 	}
-	inheritsKey := c.KeyNames == nil && table.PrimaryKey != nil
-	mayChange := job.Captured && c.KeyNames != nil || inheritsKey && (job.Captured || job.Streaming)
-	c.Upsert = bulk.Upserts(job, table.Table(), opts, "support_upsert", mayChange)
-	if inheritsKey && (c.Upsert || mayChange && !job.History) {
-		c.KeyNames = table.PrimaryKey.Columns
+	s := &server{client: client, rows: min(int(opts.Int("bulk_size")), maxRows)}
+	if err := s.chooseKey(ctx, job, table, opts, &c); err != nil {
+		return nil, err
 	}
 	_, _ = opts.Bool("is_exactly_once"), opts.String("ledger_table") // ExactlyOnce reads them; see option.Values.Unused
-	return warehouse.NewSink(job, table, opts, &server{client: client, rows: min(int(opts.Int("bulk_size")), maxRows)}, c)
+	return warehouse.NewSink(job, table, opts, s, c)
 }
 
 func (s *server) ExactlyOnce(ctx context.Context, tables []*warehouse.Sink) (plugin.Guarantee, error) {

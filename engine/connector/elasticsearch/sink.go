@@ -37,7 +37,7 @@ type sink struct {
 
 var indexColumn = regexp.MustCompile(`\$\{([^}]+)\}`)
 
-func newSink(_ context.Context, job plugin.Job, table *record.Schema, opts *option.Values) (plugin.Sink, error) {
+func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *option.Values) (plugin.Sink, error) {
 	c, err := newClient(job, opts)
 	if err != nil {
 		return nil, err
@@ -45,16 +45,13 @@ func newSink(_ context.Context, job plugin.Job, table *record.Schema, opts *opti
 	if previous, ok := job.Previous.(*sink); ok {
 		c.http = previous.target.http
 	}
-	s := &sink{index: bulk.ParseTemplate(opts.String("index"), indexColumn), keys: opts.List("primary_keys"), delimiter: opts.String("key_delimiter"), merge: opts.String("write_mode") == "merge"}
+	s := &sink{index: bulk.ParseTemplate(opts.String("index"), indexColumn), delimiter: opts.String("key_delimiter"), merge: opts.String("write_mode") == "merge"}
 	s.target = &target{client: c, name: strings.ToLower(opts.String("index")), table: table, perRow: len(s.index) > 1}
 	if from, ok := job.Source.(*source); ok && from.tables[table.Table()] != nil {
 		s.target.original = from.tables[table.Table()].mapping
 	}
-	if slices.Equal(s.keys, []string{tableKey}) {
-		s.keys = nil
-	}
-	if len(s.keys) == 0 && table.Index(idField) >= 0 {
-		s.keys = []string{idField}
+	if s.keys, err = chooseKey(ctx, job, s.target, opts); err != nil {
+		return nil, err
 	}
 	s.id = bulk.JoinColumns(s.keys, s.delimiter)
 	s.Preparer = savemode.New(opts, s.target)

@@ -65,7 +65,7 @@ var (
 	_ plugin.TargetChecker     = joined(nil)
 )
 
-func newSink(_ context.Context, job plugin.Job, input *record.Schema, opts *option.Values) (plugin.Sink, error) {
+func newSink(ctx context.Context, job plugin.Job, input *record.Schema, opts *option.Values) (plugin.Sink, error) {
 	c, err := newConnection(job, opts, opts.Bool("allow_unsafe_commits"))
 	if err != nil {
 		return nil, err
@@ -105,6 +105,9 @@ func newSink(_ context.Context, job plugin.Job, input *record.Schema, opts *opti
 	}
 	if schemadiff.SameSet(s.keys, schemadiff.Key(input)) && s.upsert { // then the key follows that of the source
 		s.keys = nil
+	}
+	if err := s.chooseKey(ctx); err != nil {
+		return nil, err
 	}
 	if format := s.writeProperties.Get("write.format.default", s.createProperties.Get("write.format.default", "parquet")); !strings.EqualFold(format, "parquet") {
 		opts.Warn(opts.Problem(writePropsKey, "", "data files are written as Parquet, whatever write.format.default says"))

@@ -38,7 +38,7 @@ type sink struct {
 	changed atomic.Bool
 }
 
-func newSink(_ context.Context, job plugin.Job, table *record.Schema, opts *option.Values) (plugin.Sink, error) {
+func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *option.Values) (plugin.Sink, error) {
 	server, err := serverOf(job, opts)
 	if err != nil {
 		return nil, err
@@ -58,7 +58,7 @@ func newSink(_ context.Context, job plugin.Job, table *record.Schema, opts *opti
 	policy.Max = max(policy.Max, policy.First)
 	s.Sink = bulk.Sink{Server: server.Hosts, Name: s.path.String(), MaxRows: max(int(opts.Int("buffer-flush.max-rows")), 0), Retry: &policy, Encode: s.encode,
 		Open: bulk.SendFunc((sender{server}).send).Open}
-	if err := s.chooseKey(job, opts); err != nil {
+	if err := s.chooseKey(ctx, job, server, opts); err != nil {
 		return nil, err
 	}
 	s.target = &target{server: server, path: s.path, upserts: s.upserts, keyless: opts.Bool("upsert-enable") && s.keys == nil}
@@ -69,18 +69,13 @@ func newSink(_ context.Context, job plugin.Job, table *record.Schema, opts *opti
 	return s, s.checkTransaction(job, opts)
 }
 
-func (s *sink) chooseKey(job plugin.Job, opts *option.Values) (err error) {
-	switch {
-	case len(opts.List("primary-key")) > 0:
-		s.keys = opts.List("primary-key")
-	case s.table.PrimaryKey != nil:
-		s.keys = s.table.PrimaryKey.Columns
-	case s.table.Index(document.ID) >= 0:
-		s.keys = []string{document.ID}
-	case job.Captured:
+func (s *sink) chooseKey(ctx context.Context, job plugin.Job, server *Server, opts *option.Values) (err error) {
+	if s.keys, s.upserts, err = s.keyNames(ctx, job, server, opts); err != nil {
+		return err
+	}
+	if s.keys == nil && job.Captured {
 		opts.Warn(opts.Problem("collection", "", "without primary-key, the first update or delete is rejected"))
 	}
-	s.upserts = (opts.Bool("upsert-enable") || job.Captured) && s.keys != nil
 	if i := slices.IndexFunc(s.keys, isPath); i >= 0 {
 		return opts.Problem("primary-key", "", "MongoDB cannot search for the field %q; rename the column", s.keys[i])
 	}

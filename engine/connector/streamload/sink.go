@@ -17,7 +17,6 @@ import (
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/savemode"
 	"seikan/engine/record"
-	"seikan/engine/record/schemadiff"
 )
 
 // server is the warehouse.Server of both products.
@@ -90,7 +89,7 @@ func (p *product) newSink(ctx context.Context, job plugin.Job, input *record.Sch
 	if m.replaces() {
 		c.KeyNames = inputNames(input, m.key)
 	}
-	if wanted := opts.List("primary_keys"); len(wanted) > 0 && (c.KeyNames == nil || !warehouse.SameSet(inputNames(input, wanted), c.KeyNames)) {
+	if wanted := namedKey(job, opts); len(wanted) > 0 && (c.KeyNames == nil || !warehouse.SameSet(inputNames(input, wanted), c.KeyNames)) {
 		return nil, opts.Problem("primary_keys", "", "these must be columns of the input and the unique key of table %s", c.Path)
 	}
 	// If a column decides which row wins, the server must see all of them.
@@ -110,16 +109,17 @@ func (s *server) plannedModel(ctx context.Context, job plugin.Job, path record.T
 			return err
 		})
 		if stored != nil {
-			return *stored, nil
+			_, err := chooseKey(ctx, job, input, opts, stored) // the table decides; this reports a key that it lacks
+			return *stored, err
 		}
 		s.unreachable = err != nil
 		if s.unreachable && job.ID != "" {
 			return model{}, err
 		}
 	}
-	key := opts.List("primary_keys")
-	if len(key) == 0 {
-		key = schemadiff.Key(input)
+	key, err := chooseKey(ctx, job, input, opts, nil)
+	if err != nil {
+		return model{}, err
 	}
 	template := opts.String(warehouse.TemplateKey)
 	if template == "" {

@@ -121,6 +121,9 @@ func saveModesOfSink(ctx context.Context, jobs *state.Jobs, p *plan.Pipeline, s 
 			if err := jobs.AddSaveModeDifferences(ctx, task.JobID, int64(task.Pipeline), task.Differences.Take()); err != nil {
 				return err
 			}
+			for _, index := range tables {
+				noteAppends(ctx, p, s.Tables[g.Tables[index]], task)
+			}
 			return jobs.MarkSaveMode(ctx, task.JobID, sink, names...)
 		}
 		preparer, ok := g.Joined.(plugin.JoinedPreparer)

@@ -37,7 +37,7 @@ func (s *sink) chooseLedger(job plugin.Job, opts *option.Values) error {
 
 // Overwrites implements plugin.GuaranteeReporter. Rows with a null key would be added again.
 func (s *sink) Overwrites() bool {
-	return s.own == nil && s.NotNull && s.Upserts()
+	return s.own == nil && (s.NotNull || s.byIndex) && s.Upserts()
 }
 
 // askWithin limits the time for which a plan waits for the target.

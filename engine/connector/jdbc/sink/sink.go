@@ -54,6 +54,7 @@ type sink struct {
 	own *userStatement
 
 	namedKey bool // the option primary_keys names the key, so it does not follow that of the input
+	byIndex  bool // the key is a unique index without nulls, and the table has it
 
 	namedByInput bool   // the table has the name of the input table
 	rounding     string // what happens to values that the table would round
@@ -85,7 +86,7 @@ type sink struct {
 }
 
 // New implements plugin.SinkFactory.New. It validates the options for one input table without connecting.
-func New(_ context.Context, job plugin.Job, input *record.Schema, opts *option.Values) (plugin.Sink, error) {
+func New(ctx context.Context, job plugin.Job, input *record.Schema, opts *option.Values) (plugin.Sink, error) {
 	c, d, err := connection.Parse(job, opts, true)
 	if err != nil {
 		return nil, err
@@ -128,7 +129,7 @@ func New(_ context.Context, job plugin.Job, input *record.Schema, opts *option.V
 	if err := s.chooseLedger(job, opts); err != nil {
 		return nil, err
 	}
-	if err := s.choose(opts); err != nil {
+	if err := s.choose(ctx, job, opts); err != nil {
 		return nil, err
 	}
 	if err := s.possible(opts); err != nil {
@@ -148,7 +149,7 @@ func New(_ context.Context, job plugin.Job, input *record.Schema, opts *option.V
 }
 
 // choose determines the target, its key and the statement.
-func (s *sink) choose(opts *option.Values) error {
+func (s *sink) choose(ctx context.Context, job plugin.Job, opts *option.Values) error {
 	s.NameCase = opts.String("field_ide")
 	if s.Dialect.Traits().UpperCase && !opts.Given("field_ide") {
 		s.NameCase = "UPPERCASE"
@@ -165,7 +166,7 @@ func (s *sink) choose(opts *option.Values) error {
 		if err := s.CheckTruncatedNames(); err != nil {
 			return err
 		}
-		return s.chooseKey(opts)
+		return s.chooseKey(ctx, job, opts)
 	case query == "":
 		return opts.Problem("generate_sink_sql", "true, or a query", "either query or generate_sink_sql = true is needed")
 	case opts.Bool("generate_sink_sql"):
@@ -210,18 +211,10 @@ func (s *sink) path(opts *option.Values) error {
 	return nil
 }
 
-func (s *sink) chooseKey(opts *option.Values) error {
-	names := opts.List("primary_keys")
-	switch {
-	case len(names) > 0 && !placeholder(names):
-		s.NotNull, s.namedKey = true, true
-	case s.Input.PrimaryKey != nil:
-		names, s.NotNull = s.Input.PrimaryKey.Columns, true
-	default:
-		names = nil
-		if keys := dialect.KeysOf(s.Input); len(keys) > 0 {
-			names = keys[0]
-		}
+func (s *sink) chooseKey(ctx context.Context, job plugin.Job, opts *option.Values) error {
+	names, err := s.keyNames(ctx, job, opts)
+	if err != nil {
+		return err
 	}
 	for _, n := range names {
 		i := slices.IndexFunc(s.Input.Columns, func(c record.Column) bool { return strings.EqualFold(c.Name, n) })

@@ -1,0 +1,79 @@
+package sink
+
+import (
+	"context"
+	"errors"
+	"os"
+	"slices"
+	"strings"
+
+	"seikan/engine/connector/jdbc/connection"
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/jobfile/option"
+	"seikan/engine/plugin"
+	"seikan/engine/plugin/keys"
+	"seikan/engine/plugin/savemode"
+	"seikan/engine/record/schemadiff"
+)
+
+// keyNames returns the input columns of the key, and notes what kind of key they are.
+func (s *sink) keyNames(ctx context.Context, job plugin.Job, opts *option.Values) ([]string, error) {
+	own := schemadiff.Key(s.Input)
+	if named := opts.List("primary_keys"); len(named) > 0 && !placeholder(named) {
+		own, s.namedKey = named, true
+	}
+	// Without a primary key, rows are written by the first unique index, even if it allows nulls.
+	var index []string
+	if all := dialect.KeysOf(s.Input); own == nil && len(all) > 0 {
+		index = all[0]
+	}
+	if index != nil && !slices.Equal(index, job.Key.Columns) {
+		return index, nil
+	}
+	key, err := keys.Choose(ctx, job, s.Input, keys.Sink{
+		Own:           own,
+		Asks:          s.modes.DataStep() == savemode.RequireKey,
+		Appends:       !s.Upsert || s.InsertOnly,
+		TakesPrimary:  true,
+		TakesUnique:   true,
+		Enforces:      true,
+		TargetOptions: []string{"url", "database", "table"},
+		Setting:       "primary_keys = [%s]",
+		Inspect:       s.inspectKey,
+	})
+	if index != nil { // a created table gets that index, and no primary key
+		s.byIndex = key != nil
+		return index, err
+	}
+	s.NotNull = key != nil
+	return key, err
+}
+
+// inspectKey is keys.Sink.Inspect.
+func (s *sink) inspectKey(ctx context.Context, key []string) (keys.Target, error) {
+	missing := keys.Unkeyed
+	if s.modes.Creates() {
+		missing = keys.Created
+	}
+	file := s.Dialect.File(s.c.Endpoint)
+	if _, err := os.Stat(file); file != "" && err != nil || s.modes.Recreates() {
+		return missing, nil
+	}
+	db, conn, err := connection.Open(ctx, s.Dialect, s.c.ForProbe())
+	if err != nil {
+		return keys.Unkeyed, err
+	}
+	info, err := s.Dialect.Describe(ctx, conn, s.Path)
+	if err = errors.Join(err, connection.Release(conn, false), db.Close()); err != nil || info == nil {
+		return missing, err
+	}
+	inKey := func(stored string) bool {
+		return slices.ContainsFunc(key, func(name string) bool { return strings.EqualFold(s.ColumnName(name), stored) })
+	}
+	for _, stored := range dialect.KeysOf(info.Schema) {
+		if len(stored) == len(key) && !slices.ContainsFunc(stored, func(name string) bool { return !inKey(name) }) {
+			return keys.Keyed, nil
+		}
+	}
+	return keys.Unkeyed, nil
+}

@@ -1,0 +1,26 @@
+package task
+
+import (
+	"context"
+
+	"seikan/engine/plan"
+	"seikan/engine/plugin"
+)
+
+// noteAppends calls plan.SinkTable.OnAppend if a prepared target has rows that the source may read again.
+func noteAppends(ctx context.Context, p *plan.Pipeline, t plan.SinkTable, task plugin.Task) {
+	counted, countable := t.Sink.(plugin.CountedSink)
+	if t.OnAppend == nil || !countable {
+		return
+	}
+	if traits := p.Source.Source.Traits(); traits.OnlyNew || traits.Consumes || traits.Unbounded {
+		return
+	}
+	if replacer, ok := t.Sink.(plugin.DataReplacer); ok && len(replacer.Replaces(ctx)) > 0 {
+		return
+	}
+	// The report says so by itself if the target cannot be counted.
+	if rows, err := counted.CountTarget(ctx, task, 1); err == nil && rows > 0 {
+		t.OnAppend(ctx, task)
+	}
+}
