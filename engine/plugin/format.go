@@ -6,6 +6,7 @@ import (
 	"io"
 	"io/fs"
 
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/record"
@@ -124,9 +125,9 @@ type FileWriting interface {
 
 // RowChecker is a FileWriting that cannot write all values, for example because of its character set.
 type RowChecker interface {
-	// Check returns an error for each row that cannot be written, and warnings about rows that can be written,
-	// but not read back as they were.
-	Check(b *record.Batch) (rejected map[int]error, warnings []string)
+	// Check returns an error for each row that cannot be written, and the differences of values that can be written,
+	// but not read back as they were. The caller sets their Table.
+	Check(b *record.Batch) (rejected map[int]error, losses []report.Difference)
 }
 
 // BufferingEncoder is a FileEncoder that collects many rows in memory, such as a row group.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow"
 
+	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/record"
 )
@@ -83,6 +84,8 @@ type Decoded struct {
 	// several rows, or none.
 	Of       []int32
 	Rejected []RejectedMessage // in ascending order; they have no rows
+	// Differences says what the rows do not show of these messages. The connector sets their Table, and reports them.
+	Differences []report.Difference
 }
 
 // RejectedMessage is a message that could not be converted.
@@ -95,6 +98,12 @@ type RejectedMessage struct {
 type MessageWriting interface {
 	// Encoder returns an encoder for one goroutine.
 	Encoder() (MessageEncoder, error)
+}
+
+// LossyWriting is a MessageWriting that writes some values so that they cannot be read back as they were.
+type LossyWriting interface {
+	// Losses returns the differences of the values in a batch. The connector sets their Table, and reports them.
+	Losses(b *record.Batch) []report.Difference
 }
 
 // MessageEncoder converts rows to messages.

@@ -15,6 +15,14 @@ func (j Job) Report(d report.Difference) { j.Differences.Report(j.Log, d) }
 // checkpoint after a restart. It takes a lock, so call it for a batch rather than for each value.
 func (t Task) Report(d report.Difference) { t.Differences.Report(t.Log, d) }
 
+// ReportFor reports differences of a table that were found by code which does not know the table, such as a format.
+func (t Task) ReportFor(table string, differences ...report.Difference) {
+	for _, d := range differences {
+		d.Table = table
+		t.Report(d)
+	}
+}
+
 // CountedSink is a Sink whose rows can be counted exactly, so that the engine can compare them with those it has written.
 type CountedSink interface {
 	// CountTarget returns the number of rows that a reader sees in the table which the run fills, after the target has

@@ -15,6 +15,7 @@ import (
 
 	"seikan/engine/connector/framework/file"
 	"seikan/engine/connector/framework/file/hadoop"
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 )
@@ -119,13 +120,13 @@ func (e *enumerator) remaining(ctx context.Context, t *scan) ([]string, error) {
 		}
 	}
 	if len(t.specs) == 0 && len(t.PartitionKeys) > 0 {
-		e.warnOfUnregistered(ctx, t, names)
+		e.reportUnregistered(ctx, t, names)
 	}
 	return names, nil
 }
 
-// warnOfUnregistered looks at the first level of directories. It ignores errors, because all partitions may be elsewhere.
-func (e *enumerator) warnOfUnregistered(ctx context.Context, t *scan, names []string) {
+// reportUnregistered looks at the first level of directories. It ignores errors, because all partitions may be elsewhere.
+func (e *enumerator) reportUnregistered(ctx context.Context, t *scan, names []string) {
 	sys, err := t.cluster.system(ctx, t.location)
 	if err != nil {
 		return
@@ -138,7 +139,9 @@ func (e *enumerator) warnOfUnregistered(ctx context.Context, t *scan, names []st
 	entries, _ := sys.ReadDir(ctx, t.location.Path)
 	for _, dir := range entries {
 		if name := path.Base(dir.Path); dir.Dir && strings.Contains(name, "=") && !registered[name] {
-			e.task.Log.Warn("directories that are not partitions in the metastore are not read; MSCK REPAIR TABLE adds them", "table", t.path.String(), "first", name)
+			e.task.ReportFor(t.schema.Table(), report.Difference{Code: report.InputSkipped, Example: name,
+				Cause:  "directories that are not partitions in the metastore are not read",
+				Remedy: "add them with MSCK REPAIR TABLE, or remove them"})
 			return
 		}
 	}
@@ -153,7 +156,7 @@ func (e *enumerator) splits(ctx context.Context, t *scan, p partition) (splits [
 	if err != nil {
 		return nil, err
 	}
-	files, err := t.files(ctx, e.task.Log, p)
+	files, err := t.files(ctx, e.task, p)
 	if err != nil {
 		return nil, err
 	}

@@ -70,7 +70,8 @@ func (r *reader) open(ctx context.Context, split plugin.Split) error {
 		return r.scan.problem(fmt.Errorf("%s: %w", r.piece.Location, err))
 	}
 	quiet := r.task
-	quiet.Log, r.decoder = nil, r.scan.decoder(r.piece.Encoding) // it would warn for each file
+	quiet.Log, quiet.Differences = nil, nil // the table decides which columns there are, and the calendar
+	r.decoder = r.scan.decoder(r.piece.Encoding)
 	if r.SplitReader, err = r.decoder.Open(ctx, quiet, split, in, r.piece.Range, body); err != nil {
 		return err
 	}

@@ -120,7 +120,7 @@ func (s *sink) create(ctx context.Context, old *table) error {
 func (t *table) checkEmpty(ctx context.Context, within partitionSpec) error {
 	names, err := t.partitionNames(ctx, within)
 	return cmp.Or(err, t.eachPartition(ctx, names, func(p partition) error {
-		files, err := t.files(ctx, slog.New(slog.DiscardHandler), p)
+		files, err := t.files(ctx, plugin.Task{Log: slog.New(slog.DiscardHandler)}, p)
 		if err != nil {
 			return err
 		}

@@ -12,6 +12,7 @@ import (
 	"seikan/engine/connector/framework/file/hadoop"
 	"seikan/engine/connector/hive/ddl"
 	"seikan/engine/connector/hive/lazytext"
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -64,7 +65,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 		var matched []*table
 		e := entry{listed}
 		if err := retry.Planning(job.Started, job.Log).Do(ctx, func() (err error) {
-			matched, err = e.tables(ctx, c)
+			matched, err = e.tables(ctx, job, c)
 			return err
 		}); err != nil {
 			return nil, err
@@ -84,7 +85,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 	return s, nil
 }
 
-func (e entry) tables(ctx context.Context, c *cluster) (tables []*table, _ error) {
+func (e entry) tables(ctx context.Context, job plugin.Job, c *cluster) (tables []*table, _ error) {
 	if !e.From("use_regex").Bool("use_regex") {
 		path, err := c.tablePath(e.Own)
 		if err != nil {
@@ -105,6 +106,8 @@ func (e entry) tables(ctx context.Context, c *cluster) (tables []*table, _ error
 		switch t, err := c.describe(ctx, path); {
 		case errors.Is(err, errView):
 			e.Own.Warn(e.Own.Problem(tableKey, "", "the view %s is not read", path))
+			job.Differences.Add(report.Difference{Code: report.InputSkipped, Table: path.String(), Cause: "a view is not read",
+				Remedy: "read it through HiveServer2 with the Jdbc source, and leave it out of the pattern"})
 		case err != nil:
 			return nil, err
 		default:

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io/fs"
 	"iter"
-	"log/slog"
 	"maps"
 	"net/url"
 	"slices"
@@ -18,7 +17,9 @@ import (
 	"seikan/engine/connector/hive/ddl"
 	"seikan/engine/connector/hive/lazytext"
 	"seikan/engine/connector/hive/metastore"
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
+	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
 
@@ -194,15 +195,16 @@ func (t *table) eachPartition(ctx context.Context, names []string, visit func(pa
 }
 
 // files lists a partition. As in Hive, one without a directory is empty.
-func (t *table) files(ctx context.Context, log *slog.Logger, p partition) (iter.Seq[file.Info], error) {
+func (t *table) files(ctx context.Context, task plugin.Task, p partition) (iter.Seq[file.Info], error) {
 	sys, err := t.cluster.system(ctx, p.location)
 	if err != nil {
 		return nil, err
 	}
-	files, err := file.DataFiles(ctx, log, sys, p.location.Path)
+	skipped := func(d report.Difference) { task.ReportFor(t.path.String(), d) }
+	files, err := file.DataFiles(ctx, skipped, sys, p.location.Path)
 	if errors.Is(err, fs.ErrNotExist) {
 		if exists, unknown := t.cluster.exists(ctx, p.location); !exists && unknown == nil {
-			log.Warn("a table or partition has no directory, and so no rows", "table", t.path.String(), "location", p.location.String())
+			task.Log.Warn("a table or partition has no directory, and so no rows", "table", t.path.String(), "location", p.location.String())
 			return files, nil
 		}
 	}

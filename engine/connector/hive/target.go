@@ -24,6 +24,7 @@ type target struct {
 	*table
 	conversion conversion    // to the columns of the files and, unless all are static, the partition keys
 	static     partitionSpec // in the table's order of keys, and in the spelling of dynamic values
+	input      string        // name of the table in the rows
 	unwritten  []string      // input columns that the table lacks, or that are static keys
 	output     file.Table
 	aliases    map[string]string // see checkReplaceable; nil until it is called
@@ -79,6 +80,7 @@ func (t *target) mapColumns(input *record.Schema, static partitionSpec) error {
 	var columns []record.Column
 	var unset []string
 	names := input.Names()
+	t.input = input.Table()
 	t.unwritten = input.Names()
 	for position, declared := range t.columns() {
 		c, err := ddl.ParseColumn(declared)

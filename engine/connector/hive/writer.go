@@ -3,10 +3,9 @@ package hive
 import (
 	"context"
 
-	"github.com/apache/arrow-go/v18/arrow/array"
-
 	"seikan/engine/connector/framework/file"
 	"seikan/engine/connector/hive/metastore"
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -26,8 +25,10 @@ func (j joined) Writer(ctx context.Context, task plugin.Task, states [][]plugin.
 		if err != nil {
 			return nil, err
 		}
-		if len(t.unwritten) > 0 && task.Subtask == 0 && task.Replica == 0 {
-			task.Log.Warn("columns are not written, because the table lacks them or the option partition sets them", "table", t.path.String(), "columns", t.unwritten)
+		for _, name := range t.unwritten {
+			task.ReportFor(t.input, report.Difference{Code: report.ColumnOmitted, Column: name, Example: t.path.String(),
+				Cause:  "columns are not written, because the table lacks them or the option partition sets them",
+				Remedy: "add the column to the table, or remove it from the rows with a transform"})
 		}
 		w.targets = append(w.targets, t)
 		outputs = append(outputs, t.output)
@@ -44,7 +45,6 @@ type writer struct {
 	task    plugin.Task
 	sinks   joined
 	targets []*target
-	warned  plugin.WarnOnce
 }
 
 func (w *writer) Write(ctx context.Context, table int, b *record.Batch) error {
@@ -58,20 +58,13 @@ func (w *writer) Write(ctx context.Context, table int, b *record.Batch) error {
 	}
 	defer b.Release()
 	for i, key := range b.Data.Columns()[len(t.Storage.Columns):] {
-		if texts, ok := key.(*array.String); ok && hasDefaultValue(texts) {
-			w.warned.Warn(w.task.Log, t.String(), "empty values of a partition key go to "+metastore.DefaultPartition+" and become null", "table", t.path.String(), "key", t.PartitionKeys[i].Name)
+		if n := file.CountNullPartition(key); n > 0 {
+			w.task.ReportFor(t.input, report.Difference{Code: report.ValuesNulled, Column: t.PartitionKeys[i].Name, Count: n,
+				Cause:  "empty values of a partition key go to " + metastore.DefaultPartition + " and become null",
+				Remedy: "replace them with another text in a Sql transform"})
 		}
 	}
 	return w.Writer.Write(ctx, table, b)
-}
-
-func hasDefaultValue(texts *array.String) bool {
-	for row := range texts.Len() {
-		if text := texts.Value(row); (text == "" || text == metastore.DefaultPartition) && texts.IsValid(row) {
-			return true
-		}
-	}
-	return false
 }
 
 // Prepare refuses partitions that cannot take the files, because a commit must not fail once its checkpoint is complete.

@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -128,7 +129,7 @@ func (e *enumerator) begin(ctx context.Context, t *table) ([]partition, error) {
 		return nil, nil
 	}
 	lister := offsetLister{c: e.s.connection, client: e.client, topics: topics, ignoreNoLeader: e.s.ignoreNoLeader}
-	from, err := t.start.first(ctx, e.task.Log, lister)
+	from, err := t.start.first(ctx, e.task, t.schema.Table(), lister)
 	if err != nil {
 		return nil, err
 	}
@@ -146,7 +147,10 @@ func (e *enumerator) begin(ctx context.Context, t *table) ([]partition, error) {
 			p := partition{Topic: name, Partition: n, ID: idOf(topic), From: from[name][n], To: -1, Earliest: t.start.mode == earliest}
 			if lister.ignores(name, n) {
 				if !e.s.streaming {
-					e.task.Log.Warn("a partition has no leader, so its messages are left out", "topic", name, "partition", n)
+					e.task.ReportFor(t.schema.Table(), report.Difference{Code: report.InputSkipped,
+						Example: fmt.Sprintf("topic %s, partition %d", name, n),
+						Cause:   "a partition has no leader, so its messages are left out",
+						Remedy:  "run the job again when the partition has a leader"})
 					continue
 				}
 				_, known := from.of(name, n)

@@ -77,7 +77,8 @@ func TestOffsetsOfTheDefaultGroupWarn(t *testing.T) {
 		task, log := plugintest.Task(t, 1), testlog.New()
 		task.Log = slog.New(slog.NewTextHandler(log, nil))
 		wantRows(t, begin(t, b.source(plugin.Job{}, schemaN+"topic = orders"+option), task, nil).until(1), 3)
-		if log.Has("WARN", "skipped_messages=2") != (group == defaultGroup) {
+		found := task.Differences.List()
+		if skipped := len(found) == 1 && found[0].Count == 2; skipped != (group == defaultGroup) {
 			t.Errorf("group %s: the log is %q", group, log)
 		}
 	}

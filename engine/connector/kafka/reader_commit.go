@@ -110,11 +110,6 @@ func (r *reader) Close() error {
 	if r.committing != nil {
 		<-r.committing
 	}
-	for _, t := range r.s.tables {
-		if n := r.skipped[t]; n > 0 {
-			r.task.Log.Warn("messages that could not be converted were skipped", "table", t.schema.Table(), "messages", n)
-		}
-	}
 	r.client.Close()
 	return nil
 }

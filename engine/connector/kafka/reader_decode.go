@@ -7,6 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -26,6 +27,8 @@ func (r *reader) decode(ctx context.Context, a *progress, records []*kgo.Record)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", a.partition.at(r.messages[0].Offset), err)
 	}
+	r.task.ReportFor(a.table.schema.Table(), rows.Differences...)
+	r.reportOmissions(a)
 	for _, bad := range rows.Rejected {
 		if err := r.reject(ctx, a, &r.messages[bad.Index], bad.Err); err != nil {
 			if rows.Data != nil {
@@ -109,8 +112,9 @@ func (r *reader) times(b *record.Batch, rows plugin.Decoded) {
 func (r *reader) reject(ctx context.Context, a *progress, m *plugin.Message, err error) error {
 	err = retry.Permanent(fmt.Errorf("%s: %w", a.partition.at(m.Offset), err))
 	if a.table.skipErrors {
-		r.skipped[a.table]++
-		r.warned.Warn(r.task.Log, "skipped "+a.table.schema.Table(), "a message is skipped, because it cannot be converted; the number of all such messages is logged at the end", "error", err)
+		r.task.ReportFor(a.table.schema.Table(), report.Difference{Code: report.InputSkipped, Count: 1, Example: err.Error(),
+			Cause:  "a message is skipped, because it cannot be converted",
+			Remedy: "correct schema or format; env.dirty instead of format_error_handle_way keeps such messages for review"})
 		return nil
 	}
 	return r.task.Dirty(ctx, plugin.DirtyRow{Raw: m.Value, Err: err, Table: a.table.schema.Table(), Split: a.split, At: record.Position{Rows: m.Offset}})

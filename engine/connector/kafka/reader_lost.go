@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 )
 
@@ -51,7 +52,9 @@ func (r *reader) sameTopic(topic, id string) error {
 			if !r.s.streaming {
 				return retry.Permanent(fmt.Errorf("topic %s was deleted and recreated since the job started; start a new job to read the new topic", topic))
 			}
-			r.warned.Warn(r.task.Log, "new "+topic+id, "the topic was deleted and recreated; the job continues with the first message of the new one", "topic", topic)
+			r.task.ReportFor(a.table.schema.Table(), report.Difference{Code: report.ReadIncomplete, Example: "topic " + topic,
+				Cause:  "the topic was deleted and recreated; the job continues with the first message of the new one",
+				Remedy: "empty the target and start a new job, so that it has only the messages of the new topic"})
 			r.end(a)
 		}
 	}
@@ -82,7 +85,10 @@ func (r *reader) expired(ctx context.Context, topic string, n int32) error {
 			return retry.Permanent(fmt.Errorf("topic %s, partition %d: Kafka has deleted the messages from offset %d to %d before the job could read them, because their retention time has passed. "+
 				"Set on_expired_messages = skip to continue with offset %d", topic, n, a.at.Rows, oldest-1, oldest))
 		}
-		r.task.Log.Warn("messages have expired before the job could read them", "topic", topic, "partition", n, "from", a.at.Rows, "to", oldest-1)
+		r.task.ReportFor(a.table.schema.Table(), report.Difference{Code: report.InputSkipped,
+			Example: fmt.Sprintf("topic %s, partition %d, offsets %d to %d", topic, n, a.at.Rows, oldest-1),
+			Cause:   "messages have expired before the job could read them",
+			Remedy:  "produce them again, and raise the topic's retention.ms above the longest time that the job lags or is stopped"})
 		a.at.Rows = oldest
 	}
 	for _, a := range r.open[topic][n] {

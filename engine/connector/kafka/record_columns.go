@@ -69,6 +69,11 @@ type recordColumns struct {
 	headers []string // those with a column of their own
 }
 
+// has reports whether one of the messageParts is a column.
+func (c recordColumns) has(part string) bool {
+	return slices.ContainsFunc(c.parts, func(p messagePart) bool { return p.name == part })
+}
+
 // headerOf returns the value of the last header with a name, or nil.
 func headerOf(m *plugin.Message, name string) []byte {
 	for _, h := range slices.Backward(m.Headers) {

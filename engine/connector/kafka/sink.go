@@ -12,8 +12,12 @@ import (
 	"seikan/engine/record"
 )
 
+// system is the plugin.Job.TargetSystem of sources whose rows go to Kafka.
+const system = "Kafka"
+
 func init() {
-	plugin.RegisterSink(&plugin.SinkFactory{Spec: sinkSpec(), Guarantee: guarantee, New: newSharingSink, Connect: listTopics})
+	plugin.RegisterSink(&plugin.SinkFactory{Spec: sinkSpec(), Guarantee: guarantee, New: newSharingSink, Connect: listTopics,
+		System: func(*option.Values) string { return system }})
 }
 
 func guarantee(opts *option.Values) plugin.Guarantee {

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"seikan/engine/format/registry"
+	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -33,10 +34,10 @@ func (c *columns) usePrimaryKey(job plugin.Job, table *record.Schema, format str
 		return false
 	}
 	if job.OldDefaults || !job.Upgraded("0.3.0") { // a key would move a row to another partition, ahead of its earlier changes
-		if job.Log != nil {
-			job.Log.Warn("the job began with an earlier release, so its messages have no key, and the changes of a row may be spread over partitions; "+
-				"set "+keyFields+" once consumers have caught up", "table", table.Table())
-		}
+		job.Report(report.Difference{Code: report.KeyNotUsed, Table: table.Table(),
+			Cause: "the job began with an earlier release, so its messages have no key, " +
+				"and the changes of a row may be spread over partitions",
+			Remedy: "set " + keyFields + " once consumers have caught up"})
 		return false
 	}
 	for _, name := range table.PrimaryKey.Columns {
@@ -59,13 +60,14 @@ func (s *sink) keyWriting(ctx context.Context, job plugin.Job, opts *option.Valu
 	return nil, fmt.Errorf("the primary key as the key of the messages (set %s = [] for none): %w", keyFields, err)
 }
 
-// warnOfScatteredChanges tells once that updates and deletes go to several partitions without a key.
-func (e *encoding) warnOfScatteredChanges(b *record.Batch) {
-	if e.scattered || !e.s.keyless || e.toTopic.partitions < 2 {
+// reportScatteredChanges reports updates and deletes that go to several partitions without a key.
+func (e *encoding) reportScatteredChanges(b *record.Batch) {
+	if !e.s.keyless || e.toTopic.partitions < 2 {
 		return
 	}
-	if slices.ContainsFunc(b.Kinds, func(k record.RowKind) bool { return k != record.Insert }) {
-		e.scattered = true
-		e.task.Log.Warn("updates and deletes have no key, so consumers may get the changes of a row out of order; set "+keyFields, "table", e.s.table, "topic", e.to)
+	if n := countKinds(b, record.UpdateBefore, record.UpdateAfter, record.Delete); n > 0 {
+		e.task.ReportFor(e.s.table, report.Difference{Code: report.KeyNotUsed, Count: n, Example: "topic " + e.to,
+			Cause:  "updates and deletes have no key, so consumers may get the changes of a row out of order",
+			Remedy: "set " + keyFields})
 	}
 }

@@ -32,6 +32,7 @@ type table struct {
 	columns recordColumns
 	schema  *record.Schema
 
+	omissions  []omission
 	skipErrors bool // format_error_handle_way
 	unnamed    bool // the job file gives no name, so the table is named after its topics
 }
@@ -82,12 +83,13 @@ func newTable(ctx context.Context, run plugin.Job, c *connection, client *kgo.Cl
 	if t.reading, err = format.Reading(ctx, run, opts, declared, first); err != nil {
 		return nil, err
 	}
-	if t.reading, err = changelog.WithTombstones(run, opts, format, t.reading); err != nil {
+	if t.reading, err = changelog.WithTombstones(opts, format, t.reading); err != nil {
 		return nil, err
 	}
 	if t.columns, t.schema, err = recordColumnsOf(opts, t.reading.Schema()); err != nil {
 		return nil, err
 	}
+	t.omissions = omissionsOf(run, opts, format, t)
 	t.unnamed = t.schema.Table() == ""
 	if t.unnamed {
 		t.schema = t.schema.Named(record.TablePath{Table: topic})

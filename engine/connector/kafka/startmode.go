@@ -12,8 +12,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
+	"seikan/engine/plugin"
 )
 
 // defaultGroup is shared by all jobs without consumer.group.
@@ -66,7 +68,7 @@ func cutLast(s, sep string) (before, after string, found bool) {
 
 // first returns the offset at which each partition of some topics begins to be read. A partition that l ignores has one only if
 // the group or the job file names it.
-func (s start) first(ctx context.Context, log *slog.Logger, l offsetLister) (offsets, error) {
+func (s start) first(ctx context.Context, task plugin.Task, table string, l offsetLister) (offsets, error) {
 	switch s.mode {
 	case latest:
 		return l.list(ctx, logEnd)
@@ -81,7 +83,7 @@ func (s start) first(ctx context.Context, log *slog.Logger, l offsetLister) (off
 	case specificOffsets:
 		return out, s.specific(ctx, l, out)
 	case groupOffsets:
-		return out, s.stored(ctx, log, l, out)
+		return out, s.stored(ctx, task, table, l, out)
 	}
 	return out, nil
 }
@@ -107,7 +109,7 @@ func (s start) specific(ctx context.Context, l offsetLister, of offsets) error {
 }
 
 // stored replaces the offsets that the consumer group has committed.
-func (s start) stored(ctx context.Context, log *slog.Logger, l offsetLister, of offsets) error {
+func (s start) stored(ctx context.Context, task plugin.Task, table string, l offsetLister, of offsets) error {
 	var committed kadm.OffsetResponses
 	err := repeated(ctx, func() (err error) { // a broker that has just started has no coordinator yet
 		committed, err = kadm.NewClient(l.client).FetchOffsetsForTopics(ctx, s.group, l.topics.Names()...)
@@ -146,11 +148,12 @@ func (s start) stored(ctx context.Context, log *slog.Logger, l offsetLister, of 
 		}
 	}
 	if skipped > 0 && s.group == defaultGroup {
-		log.Warn("the job skips the messages before the offsets of the default consumer group, which another job may have stored; "+
-			"give each job its own consumer.group, or set start_mode = earliest", "group", s.group, "topics", l.topics.Names(), "skipped_messages", skipped)
+		task.ReportFor(table, report.Difference{Code: report.InputSkipped, Count: skipped,
+			Cause:  "the job skips the messages before the offsets of the default consumer group, which another job may have stored",
+			Remedy: "give each job its own consumer.group, or set start_mode = earliest"})
 	}
 	if len(unread) > 0 {
-		s.reportUnread(log.With("group", s.group, "partitions", len(unread), "first", slices.Min(unread)))
+		s.reportUnread(task.Log.With("group", s.group, "partitions", len(unread), "first", slices.Min(unread)))
 	}
 	return nil
 }

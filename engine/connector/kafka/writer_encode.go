@@ -12,6 +12,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -27,9 +28,7 @@ type encoding struct {
 	messages, keys []plugin.Message
 	to             string // the topic of the last message
 	toTopic        topic
-	warned         bool
-	scattered      bool                               // see warnOfScatteredChanges
-	folded         bool                               // a message was moved to another partition
+	folded         int64                              // messages of the current batch that were moved to another partition
 	headers        []func(dst []byte, row int) []byte // print the headerFields of the current batch
 }
 
@@ -60,7 +59,8 @@ func (e *encoding) encode(ctx context.Context, b *record.Batch) ([]kgo.Record, e
 			rejected[row] = err
 		}
 	}
-	e.warnOfKinds(b)
+	e.reportKinds(b)
+	e.reportLosses(b)
 	e.headers = e.headers[:0]
 	for _, column := range c.headerFields {
 		e.headers = append(e.headers, textvalue.Bind(b.Schema.Columns[column].Type, textvalue.Options{}, b.Data.Column(column)))
@@ -87,7 +87,8 @@ func (e *encoding) encode(ctx context.Context, b *record.Batch) ([]kgo.Record, e
 			return nil, err
 		}
 	}
-	e.warnOfScatteredChanges(b)
+	e.reportScatteredChanges(b)
+	e.reportFolded()
 	return records[:n], nil
 }
 
@@ -202,11 +203,7 @@ func (e *encoding) fold(r *kgo.Record) bool {
 	if e.s.partitioner.fixed >= 0 || e.s.columns.partition >= 0 || e.toTopic.partitions == 0 {
 		return false
 	}
-	if !e.folded {
-		e.folded = true
-		e.task.Log.Warn("the topic has fewer partitions than the source, so each message goes to its partition modulo their number; other producers may put the same key elsewhere",
-			"topic", r.Topic, "partitions", e.toTopic.partitions)
-	}
+	e.folded++
 	r.Partition %= int32(e.toTopic.partitions)
 	return true
 }
@@ -229,18 +226,46 @@ func (e *encoding) sameKey(b *record.Batch, i int) bool {
 	return i+1 < b.Rows() && b.Kind(i+1) == record.UpdateAfter && bytes.Equal(e.keyOf(b, i), e.keyOf(b, i+1))
 }
 
-// warnOfKinds tells once that messages do not say what happened to a row.
-func (e *encoding) warnOfKinds(b *record.Batch) {
-	if e.warned || e.s.kinds || e.s.tombstones {
+// reportKinds reports deleted and replaced rows whose messages do not say so.
+func (e *encoding) reportKinds(b *record.Batch) {
+	if e.s.kinds || e.s.tombstones {
 		return
 	}
+	if n := countKinds(b, record.Delete, record.UpdateBefore); n > 0 {
+		e.task.ReportFor(e.s.table, report.Difference{Code: report.ChangesAppended, Count: n,
+			Cause:  "the format does not say which rows are deleted: a deleted row becomes a message like any other",
+			Remedy: "use a format such as debezium_json, or tombstones = true"})
+	}
+}
+
+func countKinds(b *record.Batch, kinds ...record.RowKind) (n int64) {
 	for _, k := range b.Kinds {
-		if k == record.Delete || k == record.UpdateBefore {
-			e.warned = true
-			e.task.Log.Warn("the format does not say which rows are deleted: a deleted row becomes a message like any other. Use a format such as debezium_json, or tombstones = true", "table", e.s.table)
-			return
+		if slices.Contains(kinds, k) {
+			n++
 		}
 	}
+	return n
+}
+
+// reportLosses reports the values that the format does not write exactly.
+func (e *encoding) reportLosses(b *record.Batch) {
+	if lossy, ok := e.s.value.(plugin.LossyWriting); ok {
+		values := project(b, e.s.columns.valueSchema, e.s.columns.value)
+		defer values.Release()
+		e.task.ReportFor(e.s.table, lossy.Losses(values)...)
+	}
+}
+
+// reportFolded reports the messages that fold has moved since the last call.
+func (e *encoding) reportFolded() {
+	if e.folded == 0 {
+		return
+	}
+	e.task.ReportFor(e.s.table, report.Difference{Code: report.MetadataOmitted, Count: e.folded, Example: "topic " + e.to,
+		Cause: "the topic has fewer partitions than the source, so each message goes to its partition modulo their number; " +
+			"other producers may put the same key elsewhere",
+		Remedy: "give the topic as many partitions as the source has"})
+	e.folded = 0
 }
 
 func text(col arrow.Array, i int) []byte {

@@ -20,7 +20,7 @@ type decoder struct {
 	parser  parser
 	changes changes
 	texts   [][]byte // the rows of each message
-	omitted []bool   // columns that reportOmitted has warned of
+	omitted []bool   // columns that reportOmitted has reported
 }
 
 // Decode implements plugin.MessageDecoder.
@@ -61,6 +61,7 @@ func (d *decoder) Decode(ctx context.Context, messages []plugin.Message) (plugin
 	if d.tables != nil {
 		d.tables.reportNoMatch()
 		d.reportOmitted(out, messages)
+		out.Differences = d.tables.takeDifferences()
 	}
 	return out, nil
 }

@@ -4,12 +4,13 @@ import (
 	"bytes"
 	"slices"
 
+	"seikan/engine/foundation/report"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
 )
 
-// reportOmitted warns once of each column that a new row image lacks. Old images often have only the key. Only nulls are looked up
+// reportOmitted reports once each column that a new row image lacks. Old images often have only the key. Only nulls are looked up
 // in the text, so batches without any cost nothing.
 func (d *decoder) reportOmitted(out plugin.Decoded, messages []plugin.Message) {
 	if out.Data == nil {
@@ -45,8 +46,10 @@ func (d *decoder) reportOmitted(out plugin.Decoded, messages []plugin.Message) {
 		for _, i := range c.values.missing(c.row(change), nulls) {
 			d.omitted[i] = true
 			m, name := &messages[message], d.schema.Columns[i].Name
-			d.tables.warned.Warn(d.tables.log, "omitted "+name, "a row image lacks a column, which becomes NULL. Unless the producer omits nulls, as Maxwell does with output_nulls=false, "+
-				"check that the column was not renamed and that the source logs full rows", "column", name, "topic", m.Topic, "partition", m.Partition, "offset", m.Offset)
+			d.tables.differ(report.Difference{Code: report.ValuesNulled, Column: name, Example: placeOf(m),
+				Cause: "a row image lacks a column, which becomes NULL",
+				Remedy: "check that the column was not renamed, that the source logs full rows, and that the producer writes nulls, " +
+					"as Maxwell does with output_nulls=true"})
 		}
 	}
 }

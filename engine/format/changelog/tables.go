@@ -9,6 +9,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -48,7 +49,8 @@ type tableSelection struct {
 
 	matched atomic.Bool // a table has been selected
 	mu      sync.Mutex
-	others  []string // the first tables that were left out
+	others  []string            // the first tables that were left out
+	found   []report.Difference // since the last call of takeDifferences
 }
 
 func newTableSelection(job plugin.Job, opts *option.Values) (*tableSelection, error) {
@@ -96,8 +98,8 @@ func (s *tableSelection) match(name tableName) (qualified string, selected bool,
 	return qualified, selected, err
 }
 
-// report logs that a topic has several tables. Mixing them is not an error, because they may be the shards of one.
-func (s *tableSelection) report(topic, table string, selected bool) {
+// noteTable notes that a topic has several tables. Mixing them is not an error, because they may be the shards of one.
+func (s *tableSelection) noteTable(topic, table string, selected bool) {
 	if !selected {
 		s.leftOut.Do(func() { s.log.Info("table_filter leaves out changes", "topic", topic, "first_table", table) })
 		s.mu.Lock()
@@ -112,9 +114,25 @@ func (s *tableSelection) report(topic, table string, selected bool) {
 		return
 	}
 	if first, _ := s.first.LoadOrStore(topic, table); first != table {
-		s.warned.Warn(s.log, "mixed "+topic, "changes of several tables are read as one, so rows with the same key overwrite and delete each other. "+
-			"Select one with table_filter { table_name = … }, or merge shards with table_filter { pattern = … }", "topic", topic, "table", first, "other_table", table)
+		s.differ(report.Difference{Code: report.KeysMayMerge, Example: fmt.Sprintf("%s and %s in topic %s", first, table, topic),
+			Cause:  "changes of several tables are read as one, so rows with the same key overwrite and delete each other",
+			Remedy: "select one with table_filter { table_name = … }, or merge shards with table_filter { pattern = … }"})
 	}
+}
+
+// differ keeps a difference for the decoder that finishes next.
+func (s *tableSelection) differ(d report.Difference) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.found = append(s.found, d)
+}
+
+func (s *tableSelection) takeDifferences() []report.Difference {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	found := s.found
+	s.found = nil
+	return found
 }
 
 // maxShownTables limits the names in a warning.
@@ -162,17 +180,23 @@ func (s *tableSelector) wanted(topic string, name tableName) (bool, error) {
 	if len(s.known) < maxKnownTables {
 		s.known[string(s.key)] = selected
 	}
-	s.report(topic, table, selected)
+	s.noteTable(topic, table, selected)
 	return selected, nil
 }
 
-// skippedDDL warns of a schema change, unless it is known to concern another table. The statement is left out: it may hold a password.
+// skippedDDL reports a schema change, unless it is known to concern another table. The statement is left out: it may hold a password.
 func (s *tableSelection) skippedDDL(m *plugin.Message, kind string, name tableName) {
 	table, selected, err := s.match(name)
 	if selected || err != nil {
-		s.warned.Warn(s.log, kind+" "+m.Topic, "a schema change at the source is not applied; check that the job's schema and the target still match the table",
-			"table", table, "type", kind, "topic", m.Topic, "partition", m.Partition, "offset", m.Offset)
+		s.differ(report.Difference{Code: report.SchemaDiffers, Example: fmt.Sprintf("%s of %s in %s", kind, table, placeOf(m)),
+			Cause:  "a schema change at the source is not applied",
+			Remedy: "change the job's schema and the target to match the table, and start a new job after this message"})
 	}
+}
+
+// placeOf locates a message, for the example of a difference.
+func placeOf(m *plugin.Message) string {
+	return fmt.Sprintf("topic %s, partition %d, offset %d", m.Topic, m.Partition, m.Offset)
 }
 
 // newTableReading is newReading for formats whose messages name their table.

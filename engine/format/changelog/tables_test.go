@@ -1,6 +1,7 @@
 package changelog
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"log/slog"
@@ -9,6 +10,8 @@ import (
 
 	"seikan/appliance/testbed/testlog"
 	"seikan/engine/format/formattest"
+	"seikan/engine/foundation/report"
+	"seikan/engine/foundation/report/reporttest"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -21,9 +24,69 @@ func loggedReading(t *testing.T, f plugin.MessageFormat, options string, schema 
 	opts := formattest.Options(t, append(f.ReadOptions(), OnTombstone), options)
 	r, err := f.Reading(t.Context(), job, opts, schema, "topic")
 	if err == nil {
-		r, err = WithTombstones(job, opts, f, r)
+		r, err = WithTombstones(opts, f, r)
 	}
-	return r, log, err
+	return reporting{r, plugin.Task{Log: job.Log, Differences: new(report.Set)}}, log, err
+}
+
+// reporting is a reading whose decoders report their differences, as a connector does.
+type reporting struct {
+	plugin.MessageReading
+	task plugin.Task
+}
+
+func (r reporting) Decoder() (plugin.MessageDecoder, error) {
+	d, err := r.MessageReading.Decoder()
+	return reportingDecoder{d, r.task}, err
+}
+
+type reportingDecoder struct {
+	plugin.MessageDecoder
+	task plugin.Task
+}
+
+func (d reportingDecoder) Decode(ctx context.Context, messages []plugin.Message) (plugin.Decoded, error) {
+	out, err := d.MessageDecoder.Decode(ctx, messages)
+	d.task.ReportFor("", out.Differences...)
+	return out, err
+}
+
+func TestRemediesOfChangeLogs(t *testing.T) {
+	t.Parallel()
+	schema := keyedSchema(t)
+	change := func(table, after string) plugin.Message {
+		return value(`{"source":{"table":"` + table + `"},"op":"c","after":` + after + `}`)
+	}
+	ann := change("a", `{"id":1,"name":"ann"}`)
+	type job struct {
+		options  string
+		messages []plugin.Message
+	}
+	const annRow = `0 +I {"id":1,"name":"ann"}`
+	shards := []plugin.Message{ann, change("b", `{"id":1,"name":"bo"}`)}
+	deleted := []plugin.Message{ann, tombstone(`{"id":1}`)}
+	altered := []plugin.Message{value(`{"source":{"table":"a"},"databaseName":"d","ddl":"ALTER TABLE a ADD name text"}`), ann}
+	for code, c := range map[report.Code]struct {
+		before, after job
+		rows          []string
+	}{
+		report.KeysMayMerge:  {job{"", shards}, job{"table_filter { table_name = a }", shards}, []string{annRow}},
+		report.ChangesMissed: {job{"", deleted}, job{"on_tombstone = delete", deleted}, []string{annRow, `1 -D {"id":1,"name":null}`}},
+		report.SchemaDiffers: {job{"", altered}, job{"", altered[1:]}, []string{annRow}},
+		report.ValuesNulled:  {job{"", []plugin.Message{change("a", `{"id":1}`)}}, job{"", []plugin.Message{ann}}, []string{annRow}},
+	} {
+		run := func(j job) ([]string, []report.Difference) {
+			d, _ := loggedDecoder(t, Debezium{}, j.options, schema)
+			rows := decode(t, d, schema, j.messages...)
+			return rows, d.(reportingDecoder).task.Differences.List()
+		}
+		_, before := run(c.before)
+		reporttest.Remedy(t, code, before, func(report.Difference) []report.Difference {
+			rows, after := run(c.after)
+			check(t, rows, c.rows...)
+			return after
+		})
+	}
 }
 
 func loggedDecoder(t *testing.T, f plugin.MessageFormat, options string, schema *record.Schema) (plugin.MessageDecoder, *testlog.Log) {

@@ -5,11 +5,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"slices"
 	"strings"
 
 	"seikan/engine/format/json"
+	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -22,12 +22,12 @@ var OnTombstone = option.Option{Key: "on_tombstone", Type: option.Enum, Choices:
 
 // WithTombstones makes the reading of any format treat messages without a value as OnTombstone says. Each decoder must get the messages
 // of one partition, in order.
-func WithTombstones(job plugin.Job, opts *option.Values, format plugin.MessageFormat, r plugin.MessageReading) (plugin.MessageReading, error) {
+func WithTombstones(opts *option.Values, format plugin.MessageFormat, r plugin.MessageReading) (plugin.MessageReading, error) {
 	switch opts.String(OnTombstone.Key) {
 	case "skip":
 		return r, nil
 	case "warn":
-		return &tombstones{MessageReading: r, log: job.Log}, nil
+		return &tombstones{MessageReading: r}, nil
 	}
 	switch format.(type) {
 	case json.Messages, Connect:
@@ -48,8 +48,6 @@ func WithTombstones(job plugin.Job, opts *option.Values, format plugin.MessageFo
 type tombstones struct {
 	plugin.MessageReading
 	deleteBy []string // the primary key, or nil to warn
-	log      *slog.Logger
-	warned   plugin.WarnOnce
 }
 
 // Decoder implements plugin.MessageReading.
@@ -61,7 +59,7 @@ func (t *tombstones) Decoder() (plugin.MessageDecoder, error) {
 	if t.deleteBy != nil {
 		return &tombstoneDeleter{rows: rows, primaryKey: t.deleteBy}, nil
 	}
-	return &tombstoneWarner{tombstones: t, rows: rows}, nil
+	return &tombstoneWarner{rows: rows}, nil
 }
 
 // isTombstone also recognizes what some versions of Kafka Connect's JsonConverter write for null.
@@ -80,9 +78,8 @@ func lastRow(rows plugin.Decoded, message int) int {
 	return -1
 }
 
-// tombstoneWarner warns of tombstones that may be the only sign of a delete.
+// tombstoneWarner reports tombstones that may be the only sign of a delete.
 type tombstoneWarner struct {
-	*tombstones
 	rows plugin.MessageDecoder
 	gone []byte // see goneKey; of the last message of the previous call
 }
@@ -93,6 +90,8 @@ func (d *tombstoneWarner) Decode(ctx context.Context, messages []plugin.Message)
 	if err != nil || len(messages) == 0 {
 		return out, err
 	}
+	skipped := report.Difference{Code: report.ChangesMissed, Remedy: "set on_tombstone = delete, or skip if they are no deletes",
+		Cause: "messages without a value (tombstones) are skipped, so deleted rows may stay in the target"}
 	for i := range messages {
 		m := &messages[i]
 		if len(m.Value) > 0 && !isTombstone(m.Value) || lastRow(out, i) >= 0 {
@@ -103,9 +102,14 @@ func (d *tombstoneWarner) Decode(ctx context.Context, messages []plugin.Message)
 			gone = goneKey(messages, out, i-1)
 		}
 		if len(m.Key) == 0 || !bytes.Equal(m.Key, gone) {
-			d.warned.Warn(d.log, m.Topic, "messages without a value (tombstones) are skipped, so deleted rows may stay in the target. Set on_tombstone = delete or skip",
-				"topic", m.Topic, "partition", m.Partition, "offset", m.Offset)
+			skipped.Count++
+			if skipped.Count == 1 {
+				skipped.Example = placeOf(m)
+			}
 		}
+	}
+	if skipped.Count > 0 {
+		out.Differences = append(out.Differences, skipped)
 	}
 	d.gone = append(d.gone[:0], goneKey(messages, out, len(messages)-1)...)
 	return out, nil

@@ -18,7 +18,7 @@ type Reading struct {
 	Format     string // name of the format, for messages
 	OpenFile   func(in *Source, size int64) (File, error)
 	Projection Projection
-	warned     warnings
+	warned     plugin.WarnOnce
 }
 
 // input is an open file and the source of its bytes.
@@ -26,7 +26,6 @@ type input struct {
 	File
 	file   plugin.File
 	source *Source
-	warned *warnings
 }
 
 func (r *Reading) open(ctx context.Context, f plugin.File) (*input, error) {
@@ -34,7 +33,7 @@ func (r *Reading) open(ctx context.Context, f plugin.File) (*input, error) {
 	if err != nil {
 		return nil, err
 	}
-	in := &input{file: f, source: source, warned: &r.warned}
+	in := &input{file: f, source: source}
 	err = Guard(func() (err error) {
 		in.File, err = r.OpenFile(source, f.Size())
 		return err
@@ -87,7 +86,7 @@ func (r *Reading) Open(ctx context.Context, task plugin.Task, split plugin.Split
 		err = unrelated(in, schema.Names())
 	}
 	if err == nil {
-		r.warn(task.Log, in, rows.out.columns, schema)
+		r.compare(task, split.Table, in, rows.out.columns, schema)
 	}
 	if err == nil && r.Exact && !r.Projection.declares() {
 		err = checkTypes(in, rows.out.columns, schema)

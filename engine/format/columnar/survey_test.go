@@ -12,6 +12,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 
 	"seikan/engine/format/formattest"
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -131,15 +132,17 @@ func TestWarningsAboutColumns(t *testing.T) {
 		want       string
 	}{
 		"nothing to say":         {Projection{}, schemaOf(t, "a int", "b int"), "a int", ""},
-		"a column is not read":   {Projection{}, schemaOf(t, "a int"), "a int; new int", `columns="\"new\""`},
-		"a field is not read":    {Projection{}, schemaOf(t, "r array<{x = int}>"), "r array<{x = int, y = int}>", `columns="\"r.y\""`},
+		"a column is not read":   {Projection{}, schemaOf(t, "a int"), "a int; new int", "column=new"},
+		"a field is not read":    {Projection{}, schemaOf(t, "r array<{x = int}>"), "r array<{x = int, y = int}>", "column=r.y"},
 		"a column is not wanted": {Projection{Columns: []string{"a"}}, schemaOf(t, "a int"), "a int; b int", ""},
-		"a column is missing":    {Projection{Columns: []string{"a", "b"}}, schemaOf(t, "a int", "b int"), "a int", `columns="\"b\"" file_has="\"a\""`},
+		"a column is missing":    {Projection{Columns: []string{"a", "b"}}, schemaOf(t, "a int", "b int"), "a int", "columns=b"},
+		"a column is renamed":    {Projection{Columns: []string{"a", "b"}}, schemaOf(t, "a int", "b int"), "a int; c int", "values_nulled"},
 	} {
 		r, files := folder(t, c.projection, c.file)
 		var log bytes.Buffer
+		task := plugin.Task{Log: slog.New(slog.NewTextHandler(&log, nil)), Differences: new(report.Set)}
 		for range 2 {
-			_, err := r.Open(context.Background(), plugin.Task{Log: slog.New(slog.NewTextHandler(&log, nil))}, plugin.Split{}, files[0], plugin.Range{To: -1}, c.schema)
+			_, err := r.Open(context.Background(), task, plugin.Split{}, files[0], plugin.Range{To: -1}, c.schema)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -10,6 +10,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 
 	"seikan/engine/format/formattest"
+	"seikan/engine/foundation/report"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -20,7 +21,7 @@ var people = schema(col("id", num), col("name", str), col("city", str))
 func folder(t *testing.T, options string, s *record.Schema, files ...string) (rows, problems string) {
 	t.Helper()
 	var log bytes.Buffer
-	task := plugin.Task{Log: slog.New(slog.NewTextHandler(&log, nil))}
+	task := plugin.Task{Log: slog.New(slog.NewTextHandler(&log, nil)), Differences: new(report.Set)}
 	r := formattest.Reading(t, Format{}, options, s)
 	var inputs []plugin.File
 	for i := 0; i < len(files); i += 2 {

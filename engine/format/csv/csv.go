@@ -30,7 +30,7 @@ func (Format) Suffix() string { return ".csv" }
 
 // ReadOptions implements plugin.Format.
 func (Format) ReadOptions() []option.Option {
-	return append(delimited.ReadOptions(), quoteChar, escapeChar)
+	return append(delimited.ReadOptions(), quoteChar, escapeChar, delimited.ShortRows)
 }
 
 // WriteOptions implements plugin.Format.
@@ -49,6 +49,7 @@ func (Format) Reading(opts *option.Values, declared *record.Schema, columns []st
 	lines.Whole = declared == nil
 	lines.SkipEmpty = len(s.Cells) > 1
 	lines.Fixed = declared != nil
+	lines.Short = opts.Bool(delimited.ShortRows.Key)
 	s.Scanner, s.Rules = lines, rules
 	if declared != nil {
 		s.FindFields(opts, func(delim string) delimited.Splitter {

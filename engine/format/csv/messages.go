@@ -63,7 +63,7 @@ func (r messageLines) ScanMessage(data []byte, from int, g *delimited.Grid) (int
 }
 
 // Writing implements plugin.MessageFormat.
-func (Messages) Writing(_ context.Context, job plugin.Job, opts *option.Values, schema *record.Schema, _ string, _ plugin.MessagePart) (plugin.MessageWriting, error) {
+func (Messages) Writing(_ context.Context, _ plugin.Job, opts *option.Values, schema *record.Schema, _ string, _ plugin.MessagePart) (plugin.MessageWriting, error) {
 	w, values, err := delimited.NewMessageWriting(opts, schema)
 	if err != nil {
 		return nil, err
@@ -75,7 +75,6 @@ func (Messages) Writing(_ context.Context, job plugin.Job, opts *option.Values, 
 	if q.mode == quoteNone {
 		w.Reject = func(b *record.Batch) map[int]error { return q.unwritable(b, values) }
 	}
-	w.Log = job.Log
 	w.Bind = func(b *record.Batch) delimited.RowPrinter { return q.row(b, values) }
 	return w, nil
 }

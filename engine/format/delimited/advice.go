@@ -33,6 +33,9 @@ func (r *reader) wrongWidth(row []byte) error {
 			hint = fmt.Sprintf("the line is %.40q", row)
 		}
 	}
+	if lines, ok := r.layout.Scanner.(*Lines); ok && lines.Quote != 0 && n < r.layout.Width && hint == "" {
+		hint = "if rows omit their empty last fields, set " + ShortRows.Key + " = true"
+	}
 	if r.layout.Header != nil {
 		return withHint(fmt.Errorf("%s, expected %d as in the header", fields, r.layout.Width), hint)
 	}

@@ -20,7 +20,7 @@ type builder struct {
 	charset  *Charset
 	null     []byte // text that is null without quotes, or nil
 	nullable []int  // the cells in which it is null
-	nulls    bool   // such a text was found
+	nulls    int64  // such texts since the last report
 	escapes  bool   // a row with such a text also has \\ or \t
 	grid     *Grid
 	columns  []column
@@ -62,7 +62,7 @@ func (s *Source) builder(schema *record.Schema, l *Layout, f plugin.File) (*buil
 func (b *builder) add(data []byte) []int {
 	k := &block{Grid: b.grid, data: data, null: b.null, valid: true}
 	if len(b.null) > 0 && bytes.Contains(data, b.null) {
-		b.nulls = b.grid.clear(data, b.null, b.nullable) || b.nulls
+		b.nulls += b.grid.clear(data, b.null, b.nullable)
 		b.escapes = b.escapes || bytes.Contains(data, []byte(`\\`)) || bytes.Contains(data, []byte(`\t`))
 	}
 	if b.charset.recodes() {

@@ -3,24 +3,20 @@ package delimited
 import (
 	"fmt"
 	"maps"
-	"slices"
 
 	"github.com/apache/arrow-go/v18/arrow/array"
 
+	"seikan/engine/foundation/report"
 	"seikan/engine/record"
 )
 
 // Check implements plugin.RowChecker.
-func (w *Writing) Check(b *record.Batch) (map[int]error, []string) {
-	warnings := []string{w.fractions.warning(b)}
-	if w.Warn != nil {
-		warnings = append(warnings, w.Warn(b))
-	}
+func (w *Writing) Check(b *record.Batch) (map[int]error, []report.Difference) {
 	bad := w.Charset.Check(b)
 	if w.Reject != nil {
 		bad = joined(bad, w.Reject(b))
 	}
-	return bad, slices.DeleteFunc(warnings, func(text string) bool { return text == "" })
+	return bad, w.Losses.Of(b)
 }
 
 // joined returns the errors of both maps. It may change the first one.

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -20,6 +21,10 @@ import (
 var UseHeader = option.Option{Key: "csv_use_header_line", Main: true, Type: option.Bool,
 	Doc: "csv, text and excel: true reads the columns by the names in the header of each file, false by position. " +
 		"If not set, they are read by name if the header has them, and otherwise by position."}
+
+// ShortRows is the option that accepts rows without their last fields.
+var ShortRows = option.Option{Key: "csv_allow_short_rows", Type: option.Bool, Default: false, Since: "0.3.0",
+	Doc: "csv: whether a row may omit its last fields, which are then null. Otherwise, such a row is rejected."}
 
 // HeaderMode returns the value of UseHeader.
 func HeaderMode(opts *option.Values) header.Mode {
@@ -116,7 +121,9 @@ func (c *Fields) look(ctx context.Context, h Head, l *Layout) error {
 	}
 	c.notice(h, l)
 	if m.rowNames {
-		l.Note("row names", "rows have one field more than the header; the first one is left out, as if it were the name of the row", "file", h.File.Name())
+		l.Differ(report.Difference{Code: report.ColumnOmitted, Example: h.File.Name(),
+			Cause:  "rows have one field more than the header; the first one is left out, as if it were the name of the row",
+			Remedy: "name all fields in the schema, and set " + UseHeader.Key + " = false and skip_header_row_number = 1"})
 	}
 	if m.Header != nil && m.Skip > 0 && c.Mode == header.Auto {
 		l.Note("header", "the file begins with a header, which is not read as data; set skip_header_row_number to the number of lines before the data",
@@ -294,7 +301,9 @@ func (c *Fields) complete(ctx context.Context, f plugin.File, m *delimiterTrial,
 	if lines, ok := m.scanner.(*Lines); m.Header == nil && m.surplus && !c.strict && (!ok || lines.Quote == 0) {
 		if m.width > 0 {
 			l.Width = m.width
-			l.Note("surplus", "the lines have more fields than the schema has columns; only the first ones are read", "file", f.Name(), "fields", m.width)
+			l.Differ(report.Difference{Code: report.ColumnOmitted, Example: fmt.Sprintf("%s has %d fields", f.Name(), m.width),
+				Cause:  "the lines have more fields than the schema has columns; only the first ones are read",
+				Remedy: "name all fields in the schema, and choose among them with read_columns"})
 		}
 		l.Whole = m.width == 0 // a short first piece might not show that the rows differ
 	}
@@ -315,8 +324,7 @@ func (c *Fields) complete(ctx context.Context, f plugin.File, m *delimiterTrial,
 		case len(none) > 0:
 			return NoColumn(none, m.Header, c.Columns)
 		}
-		l.Note("column "+strings.Join(lacking, ","), "columns that other files have are missing in a file; they are null",
-			"file", f.Name(), "columns", strings.Join(lacking, ", "))
+		l.Missing(MissingInFile, f.Name(), lacking, Unread(m.Header, m.Fields))
 	}
 	if m.Header == nil {
 		l.Width = m.width
@@ -325,6 +333,19 @@ func (c *Fields) complete(ctx context.Context, f plugin.File, m *delimiterTrial,
 		l.Fields[slices.Index(c.Columns, name)] = -1
 	}
 	return nil
+}
+
+// MissingInFile is the cause for columns that only other files have.
+const MissingInFile = "columns that other files have are missing in a file; they are null"
+
+// Unread returns the names in a header that are not among the fields of the columns.
+func Unread(header []string, fields []int) (names []string) {
+	for field, name := range header {
+		if strings.TrimSpace(name) != "" && !slices.Contains(fields, field) {
+			names = append(names, name)
+		}
+	}
+	return names
 }
 
 // NoColumn returns the error for columns of the schema that the header of a file does not have.

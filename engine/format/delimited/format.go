@@ -71,11 +71,9 @@ type Writing struct {
 	RowDelimiter string
 	Header       []byte // the first row of every file, or nil
 	Bind         func(b *record.Batch) RowPrinter
-	// Warn and Reject are the parts of plugin.RowChecker that depend on the format. They may be nil.
-	Warn   func(b *record.Batch) string
+	// Reject and Losses are the parts of plugin.RowChecker that depend on the format. They may be nil.
 	Reject func(b *record.Batch) map[int]error
-
-	fractions cutFractions
+	Losses Losses
 }
 
 // NewWriting checks WriteOptions, and whether files support the schema. The caller must set Header and Bind, and use
@@ -90,7 +88,11 @@ func NewWriting(format plugin.Format, opts *option.Values, schema *record.Schema
 	if err != nil {
 		return nil, values, err
 	}
-	w := &Writing{fractions: cutFractionsOf(opts), Suffix: format.Suffix(), Charset: charset, RowDelimiter: control(opts.String(RowDelimiter.Key))}
+	w := &Writing{Suffix: format.Suffix(), Charset: charset, RowDelimiter: control(opts.String(RowDelimiter.Key))}
+	w.Losses = append(cutFractions(opts), rawBytes)
+	if values.Nested == textvalue.Levels {
+		w.Losses = append(w.Losses, emptyParts("set "+NestedFormat.Key+" = JSON"))
+	}
 	return w, values, Supported(schema, values)
 }
 

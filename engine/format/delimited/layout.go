@@ -37,10 +37,10 @@ type Layout struct {
 	Unnamed []int    // fields that must be empty, because no column gets them
 	Skip    int      // bytes of Head.Text before the first row of data
 	Whole   bool     // the file cannot be cut
-	Notes   []Note
-	// End is called when a file, or its first piece, is read. It may return a warning or an error about all rows. It
-	// may be nil.
-	End func(f plugin.File) (*Note, error)
+	Findings
+	// End is called when a file, or its first piece, is read. It may add Notes and Differences, or return an error about
+	// all rows. It may be nil.
+	End func(f plugin.File) error
 }
 
 // byPosition returns the layout of files that have the cells in order.
@@ -50,17 +50,6 @@ func (s *Source) byPosition() *Layout {
 		l.Fields = append(l.Fields, i)
 	}
 	return l
-}
-
-// Note is a warning about a file. Only the first one of each kind is logged.
-type Note struct {
-	Kind, Text string
-	Attrs      []any
-}
-
-// Note adds a warning.
-func (l *Layout) Note(kind, text string, attrs ...any) {
-	l.Notes = append(l.Notes, Note{kind, text, attrs})
 }
 
 // layout looks at the start of a file, which in must not have left, and moves in to the first row of data.

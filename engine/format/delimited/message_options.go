@@ -58,7 +58,8 @@ func NewMessageWriting(opts *option.Values, schema *record.Schema) (*MessageWrit
 	if err != nil {
 		return nil, values, err
 	}
-	return &MessageWriting{Charset: charset, fractions: cutFractionsOf(opts)}, values, Supported(schema, values)
+	losses := append(cutFractions(opts), emptyParts("set format = json"))
+	return &MessageWriting{Charset: charset, Lossy: losses}, values, Supported(schema, values)
 }
 
 // Width checks the number of fields in messages. Fields may be missing at the end, since older messages often lack new ones.

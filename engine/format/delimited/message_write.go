@@ -2,11 +2,11 @@ package delimited
 
 import (
 	"context"
-	"log/slog"
 
 	"golang.org/x/text/transform"
 
 	"seikan/engine/format/codec/blocks"
+	"seikan/engine/foundation/report"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -17,13 +17,14 @@ type MessageWriting struct {
 	Bind    func(b *record.Batch) RowPrinter
 	// Reject returns an error for each row that the format cannot write. It may be nil.
 	Reject func(b *record.Batch) map[int]error
-	// Warn returns a warning about how a reader will understand the rows, or "". The first one goes to Log. It may be nil.
-	Warn func(b *record.Batch) string
-	Log  *slog.Logger
-
-	fractions cutFractions
-	warned    plugin.WarnOnce
+	// Lossy finds the values that a reader will understand differently. It may be nil.
+	Lossy Losses
 }
+
+var _ plugin.LossyWriting = (*MessageWriting)(nil)
+
+// Losses implements plugin.LossyWriting.
+func (w *MessageWriting) Losses(b *record.Batch) []report.Difference { return w.Lossy.Of(b) }
 
 // Encoder implements plugin.MessageWriting.
 func (w *MessageWriting) Encoder() (plugin.MessageEncoder, error) {
@@ -47,14 +48,6 @@ func (e *messageEncoder) Encode(_ context.Context, b *record.Batch, messages []p
 	bad := e.Charset.Check(b)
 	if e.Reject != nil {
 		bad = joined(bad, e.Reject(b))
-	}
-	if text := e.fractions.warning(b); text != "" {
-		e.warned.Warn(e.Log, text, text)
-	}
-	if e.Warn != nil {
-		if text := e.Warn(b); text != "" {
-			e.warned.Warn(e.Log, "text", text)
-		}
 	}
 	rows, print := b.Rows(), e.Bind(b)
 	text := blocks.Unzeroed[byte](rows * max(e.size+e.size/8, 64))

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"unicode/utf8"
+
+	"seikan/engine/foundation/report"
 )
 
 // foreign reports whether a header is in another character set than UTF-8, which matters for columns with letters
@@ -21,6 +23,7 @@ func (h *Head) foreign(columns []string) bool {
 var (
 	decimalComma = regexp.MustCompile(`^-?[0-9.]*[0-9],[0-9]+-?$`)
 	pointGroups  = regexp.MustCompile(`^-?[1-9][0-9]{0,2}(\.[0-9]{3})+-?$`)
+	address      = regexp.MustCompile(`^([^@\s]+@[^@\s]+\.\w+|\w+://\S+)$`) // of an email or a web page
 )
 
 // notice warns about values in the first rows that are valid, but probably mean something else.
@@ -36,6 +39,11 @@ func (c *Fields) notice(h Head, l *Layout) {
 	quote := byte(0)
 	rows := below.rows(s)
 	h.noticeEnds(c.end, rows, l)
+	if len(rows) > 0 && looksLikeData(l.Header, s.Split(rows[0])) {
+		l.Differ(report.Difference{Code: report.InputSkipped, Example: h.File.Name(),
+			Cause:  "the first row is taken for the header, but has an address like the row below it",
+			Remedy: "if the file has no header, set " + UseHeader.Key + " = false"})
+	}
 	for _, row := range rows {
 		fields := s.Split(row)
 		inQuotes := 0
@@ -62,7 +70,9 @@ func (c *Fields) notice(h Head, l *Layout) {
 	}
 	note := func(kind, text string) { l.Note(kind, text, "file", h.File.Name()) }
 	if commas && groups && !c.ownNumbers && !c.strict {
-		note("point", `some numbers have decimal commas, but 1.234 is read as 1.234, not as 1234; if points separate thousands, set decimal_separator = "," and thousands_separator = "."`)
+		l.Differ(report.Difference{Code: report.ValuesChanged, Example: h.File.Name(),
+			Cause:  "some numbers have decimal commas, but 1.234 is read as 1.234, not as 1234",
+			Remedy: `if points separate thousands, set decimal_separator = "," and thousands_separator = "."`})
 	}
 	if null && c.anyNull && !c.strict {
 		note("NULL", "the text NULL is read as text; if it stands for null, set null_format = NULL")
@@ -73,6 +83,16 @@ func (c *Fields) notice(h Head, l *Layout) {
 	if formula {
 		note("formula", `values such as ="00123" are read as they are; remove =" and " with REPLACE in a Sql transform`)
 	}
+}
+
+// looksLikeData reports whether a header has an address where the first row has one, too. Other texts may well be names.
+func looksLikeData(header, first []string) bool {
+	for i := range min(len(header), len(first)) {
+		if address.MatchString(header[i]) && address.MatchString(first[i]) {
+			return true
+		}
+	}
+	return false
 }
 
 // totals are words with which the last row of a report begins.

@@ -1,6 +1,7 @@
 package delimited
 
 import (
+	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/option"
 )
 
@@ -17,7 +18,19 @@ const HiveNull = `\N`
 
 const escapesText = `a backslash in a string is read as it is, so \\ and \t, as MySQL and PostgreSQL write them in text files, stay two characters; export the data as csv`
 
-const nullText = `values \N are read as null; set null_format = "\\N"`
+// reportNulls reports the values \N that became null although the job does not say so.
+func (r *reader) reportNulls() {
+	if r.nulls == 0 || !r.source.guessed {
+		return
+	}
+	r.task.ReportFor(r.split.Table, report.Difference{Code: report.ValuesNulled, Count: r.nulls, Example: r.file.Name(),
+		Cause:  `values \N are read as null`,
+		Remedy: `if they stand for null, set null_format = "\\N"; if they are text, set null_format = ""`})
+	r.nulls = 0
+	if r.escapes {
+		r.source.warned.Warn(r.task.Log, "escapes", escapesText, "file", r.file.Name())
+	}
+}
 
 // FindNulls makes values null that are written as the job says, or as \N.
 func (s *Source) FindNulls(opts *option.Values) {
@@ -29,14 +42,13 @@ func (s *Source) FindNulls(opts *option.Values) {
 	}
 }
 
-// clear makes the cells of some columns null that have no quotes and consist of a text. It reports whether there were any.
-func (g *Grid) clear(data, null []byte, columns []int) bool {
-	found := false
+// clear makes the cells of some columns null that have no quotes and consist of a text. It returns their number.
+func (g *Grid) clear(data, null []byte, columns []int) (found int64) {
 	for _, c := range columns {
 		for i, cell := range g.Cells[c*g.Max:][:g.Rows] {
 			if cell.N == uint32(len(null)) && string(data[cell.From:cell.From+cell.N]) == string(null) {
 				g.Cells[c*g.Max+i] = Cell{}
-				found = true
+				found++
 			}
 		}
 	}

@@ -25,6 +25,8 @@ type Lines struct {
 	// Fixed rejects rows with another number of fields than the grid has columns. Empty fields at the end may be
 	// missing from the columns, as spreadsheets add them.
 	Fixed bool
+	// Short lets rows have too few fields although the width is Fixed. The missing ones are null.
+	Short bool
 }
 
 const (
@@ -225,10 +227,12 @@ func (l *Lines) padRow(data []byte, row, k, cell int, g *Grid) bool {
 	}
 	if end := g.Columns*g.Max + g.Rows; cell < end {
 		if l.Fixed && k > row {
-			if len(bytes.TrimSpace(data[row:k])) > 0 {
-				g.FailWidth()
-			} else if l.SkipEmpty {
+			blank := len(bytes.TrimSpace(data[row:k])) == 0
+			if blank && l.SkipEmpty {
 				return false
+			}
+			if !blank && !l.Short {
+				g.FailWidth()
 			}
 		}
 		for ; cell < end; cell += g.Max {

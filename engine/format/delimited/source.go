@@ -70,9 +70,7 @@ func (s *Source) Open(ctx context.Context, task plugin.Task, split plugin.Split,
 	if err := r.open(ctx, from, piece.To); err != nil {
 		return nil, err
 	}
-	for _, n := range r.layout.Notes {
-		s.warned.Warn(task.Log, n.Kind, n.Text, n.Attrs...)
-	}
+	r.layout.Flush(task, split.Table, &s.warned)
 	var err error
 	if r.builder, err = s.builder(schema, r.layout, f); err != nil {
 		return nil, errors.Join(retry.Permanent(fmt.Errorf("%s: %w", f.Name(), err)), r.Close())
@@ -231,12 +229,7 @@ func (r *reader) Next(ctx context.Context) (*record.Batch, error) {
 		r.next()
 		r.consume(n)
 	}
-	if r.nulls && r.source.guessed {
-		r.source.warned.Warn(r.task.Log, "null", nullText, "file", r.file.Name())
-		if r.escapes {
-			r.source.warned.Warn(r.task.Log, "escapes", escapesText, "file", r.file.Name())
-		}
-	}
+	r.reportNulls()
 	if r.rows == 0 {
 		r.done = true
 		return nil, plugin.ErrEnd
@@ -259,13 +252,10 @@ func (r *reader) end() error {
 	if r.layout.End == nil || r.start > 0 {
 		return nil
 	}
-	note, err := r.layout.End(r.file)
-	if err != nil {
+	if err := r.layout.End(r.file); err != nil {
 		return retry.Permanent(fmt.Errorf("%s: %w", r.file.Name(), err))
 	}
-	if note != nil {
-		r.source.warned.Warn(r.task.Log, note.Kind, note.Text, note.Attrs...)
-	}
+	r.layout.Flush(r.task, r.split.Table, &r.source.warned)
 	return nil
 }
 

@@ -115,10 +115,8 @@ func (r *reading) Open(ctx context.Context, task plugin.Task, split plugin.Split
 	if err != nil {
 		return nil, err
 	}
-	r.warnOfOthers(book, l)
-	for _, n := range l.notes {
-		r.warned.Warn(task.Log, n.Kind, n.Text, n.Attrs...)
-	}
+	r.noteOthers(f, book, l)
+	l.Flush(task, split.Table, &r.warned)
 	s, err := newScanner(book, r, l, schema)
 	if err != nil {
 		return nil, fmt.Errorf("opening the workbook %s: %w", f.Name(), errors.Join(err, book.Close()))

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"seikan/engine/format/delimited"
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record/header"
@@ -21,7 +22,7 @@ type layout struct {
 	fixed  [][]byte // value for each column that only the path of the file has, or nil
 	first  int64    // number of the first row that may have data
 	header []string // the names in the sheet, or nil if columns are read by position
-	notes  []delimited.Note
+	delimited.Findings
 }
 
 // open opens a workbook and finds the columns by its first rows.
@@ -51,21 +52,22 @@ func (r *reading) look(b *book) (l *layout, missing []string, err error) {
 		return l, missing, err
 	}
 	if named := r.named(b, first); len(named) == 1 {
-		named[0].note("sheet", "the first sheet does not have the columns of the schema; another one is read. Set sheet_name to its name", "sheet", named[0].sheet.name)
+		named[0].Note("sheet", "the first sheet does not have the columns of the schema; another one is read. Set sheet_name to its name", "sheet", named[0].sheet.name)
 		return named[0], nil, nil
 	}
 	return l, missing, nil
 }
 
+// mostSheets is the number of sheets to look at.
+const mostSheets = 20
+
 // named returns the layouts of the other sheets whose header has all columns of the schema.
 func (r *reading) named(b *book, except *sheet) []*layout {
-	const most = 20 // sheets to look at
-
 	var all []*layout
 	if r.sheet != "" || r.mode == header.ByPosition || len(r.names) < 2 {
 		return nil
 	}
-	for i := range b.sheets[:min(most, len(b.sheets))] {
+	for i := range b.sheets[:min(mostSheets, len(b.sheets))] {
 		if s := &b.sheets[i]; s != except && !s.hidden {
 			if l, missing, err := r.lookAt(b, s); err == nil && l.header != nil && len(missing) == 0 {
 				all = append(all, l)
@@ -75,17 +77,25 @@ func (r *reading) named(b *book, except *sheet) []*layout {
 	return all
 }
 
-// warnOfOthers warns if other sheets have the same columns, because people divide long tables in this way.
-func (r *reading) warnOfOthers(b *book, l *layout) {
-	if l.header == nil {
+// noteOthers adds a difference if the job has not chosen a sheet, and other visible ones have values.
+func (r *reading) noteOthers(f plugin.File, b *book, l *layout) {
+	if r.sheet != "" {
 		return
 	}
 	var names []string
-	for _, other := range r.named(b, l.sheet) {
-		names = append(names, other.sheet.name)
+	for i := range b.sheets[:min(mostSheets, len(b.sheets))] {
+		s := &b.sheets[i]
+		if s == l.sheet || s.hidden {
+			continue
+		}
+		if first, _, err := (&reading{}).sample(b, s); err == nil && len(first.Rows) > 0 { // a chart cannot be read as rows
+			names = append(names, s.name)
+		}
 	}
 	if len(names) > 0 {
-		l.note("sheets", "other sheets have the same columns and are not read; set sheet_name, with a source for each of them", "sheet", l.sheet.name, "others", strings.Join(names, ", "))
+		l.Differ(report.Difference{Code: report.InputSkipped, Cause: "other sheets of a workbook have values and are not read",
+			Remedy:  `set sheet_name to one sheet, or to "*" for a table from each`,
+			Example: f.Name() + " also has " + strings.Join(names, ", ")})
 	}
 }
 
@@ -107,12 +117,12 @@ func (r *reading) lookAt(b *book, from *sheet) (l *layout, missing []string, err
 	if m.Skip > 0 {
 		l.first = numbers[m.Skip-1] + 1
 		if r.mode == header.Auto {
-			l.note("header", "the sheet begins with a header, which is not read as data; set skip_header_row_number to the number of rows before the data",
+			l.Note("header", "the sheet begins with a header, which is not read as data; set skip_header_row_number to the number of rows before the data",
 				"row", l.first-1, "header", strings.Join(m.Header, ", "))
 		}
 	}
 	if m.Doubt != nil {
-		l.note("doubt", header.DoubtText, "row", strings.Join(m.Doubt, ", "))
+		l.Note("doubt", header.DoubtText, "row", strings.Join(m.Doubt, ", "))
 	}
 	if m.Header != nil {
 		return l, m.Missing, nil
@@ -132,10 +142,6 @@ func pad(rows [][]string, width int) {
 	for i, row := range rows {
 		rows[i] = append(row, make([]string, max(0, width-len(row)))...)
 	}
-}
-
-func (l *layout) note(kind, text string, attrs ...any) {
-	l.notes = append(l.notes, delimited.Note{Kind: kind, Text: text, Attrs: attrs})
 }
 
 // sample returns the first rows with values, and the numbers of those that are not skipped.
@@ -199,7 +205,7 @@ func (r *reading) complete(ctx context.Context, f plugin.File, l *layout, missin
 		return nil
 	}
 	if l.header == nil { // a column may have values only further down
-		l.note("width", "the first rows of a sheet have fewer cells than the schema has columns",
+		l.Note("width", "the first rows of a sheet have fewer cells than the schema has columns",
 			"file", f.Name(), "sheet", l.sheet.name, "columns", strings.Join(lacking, ", "))
 		return nil
 	}
@@ -210,8 +216,7 @@ func (r *reading) complete(ctx context.Context, f plugin.File, l *layout, missin
 	if len(none) > 0 {
 		return retry.Permanent(delimited.NoColumn(none, l.header, r.names))
 	}
-	l.note("column "+strings.Join(lacking, ","), "columns that other files have are missing in a file; they are null",
-		"file", f.Name(), "columns", strings.Join(lacking, ", "))
+	l.Missing(delimited.MissingInFile, f.Name(), lacking, delimited.Unread(l.header, l.fields))
 	return nil
 }
 

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 
 	"seikan/engine/format/delimited"
 	"seikan/engine/plugin"
@@ -48,14 +47,14 @@ func (r *files) look(_ context.Context, h delimited.Head, l *delimited.Layout) (
 		l.Whole = true
 	}
 	fromPath(r.Rows, h, l, spread)
-	l.End = func(f plugin.File) (*delimited.Note, error) {
+	l.End = func(f plugin.File) error {
 		switch {
 		case o.array && !o.ended:
-			return nil, errOpenArray
+			return errOpenArray
 		case s.strict(): // a column is not missing because the file has another name for it
-			return nil, nil
+			return nil
 		}
-		return missing(f, s.names, l.Fields)
+		return noteMissing(f, s.names, l)
 	}
 	return nil
 }
@@ -118,16 +117,14 @@ func firstColumns(rows *record.Schema, h delimited.Head, skip int, spread bool) 
 	return s.names
 }
 
-// missing returns a warning about columns that no row has, or an error if the rows have other names only.
-func missing(f plugin.File, names *header.Names, fields []int) (*delimited.Note, error) {
-	missing, err := names.Missing(func(column int) bool { return fields[column] < 0 })
+// noteMissing notes the columns that no row has. It returns an error if the rows have other names only.
+func noteMissing(f plugin.File, names *header.Names, l *delimited.Layout) error {
+	missing, err := names.Missing(func(column int) bool { return l.Fields[column] < 0 })
 	if err != nil {
-		return nil, fmt.Errorf("%w. If the rows are deeper in the file, extract them first, for example with jq", err)
+		return fmt.Errorf("%w. If the rows are deeper in the file, extract them first, for example with jq", err)
 	}
-	if len(missing) == 0 {
-		return nil, nil
+	if len(missing) > 0 {
+		l.Missing(header.MissingText, f.Name(), missing, names.Other())
 	}
-	list := strings.Join(missing, ", ")
-	return &delimited.Note{Kind: "missing " + list, Text: header.MissingText,
-		Attrs: []any{"file", f.Name(), "columns", list, "other names", strings.Join(names.Other(), ", ")}}, nil
+	return nil
 }

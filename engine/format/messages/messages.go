@@ -14,6 +14,7 @@ import (
 	"seikan/engine/format/json"
 	"seikan/engine/format/protobuf"
 	textformat "seikan/engine/format/text"
+	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -84,4 +85,15 @@ func Encoder(ctx context.Context, job plugin.Job, opts *option.Values, table *re
 		rejected, err := encoder.Encode(ctx, b, rows)
 		return rows, rejected, err
 	}, err
+}
+
+// Losses returns the plugin.LossyWriting.Losses of a format, or nil if it has none or cannot write the table.
+func Losses(ctx context.Context, job plugin.Job, opts *option.Values, table *record.Schema,
+	f plugin.MessageFormat) func(context.Context, *record.Batch) []report.Difference {
+	writing, err := f.Writing(ctx, job, opts, table, "", plugin.ValuePart)
+	lossy, ok := writing.(plugin.LossyWriting)
+	if err != nil || !ok { // Encoder returns the error
+		return nil
+	}
+	return func(_ context.Context, b *record.Batch) []report.Difference { return lossy.Losses(b) }
 }

@@ -87,14 +87,13 @@ func (f fields) ScanMessage(data []byte, at int, g *delimited.Grid) (int, error)
 }
 
 // Writing implements plugin.MessageFormat.
-func (Messages) Writing(_ context.Context, job plugin.Job, opts *option.Values, schema *record.Schema, _ string, _ plugin.MessagePart) (plugin.MessageWriting, error) {
+func (Messages) Writing(_ context.Context, _ plugin.Job, opts *option.Values, schema *record.Schema, _ string, _ plugin.MessagePart) (plugin.MessageWriting, error) {
 	w, values, err := delimited.NewMessageWriting(opts, schema)
 	if err != nil {
 		return nil, err
 	}
 	delim := opts.String(delimited.MessageDelimiter.Key)
 	w.Bind = func(b *record.Batch) delimited.RowPrinter { return Printer(b, delim, values) }
-	w.Warn = func(b *record.Batch) string { return separators(b, delim) }
-	w.Log = job.Log
+	w.Lossy = append(w.Lossy, separator(delim))
 	return w, nil
 }

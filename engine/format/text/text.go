@@ -5,12 +5,14 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"github.com/apache/arrow-go/v18/arrow"
 	"slices"
 	"strings"
 
 	"github.com/apache/arrow-go/v18/arrow/array"
 
 	"seikan/engine/format/delimited"
+	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -67,7 +69,7 @@ func (f Format) Writing(opts *option.Values, schema *record.Schema) (plugin.File
 		w.Header = []byte(strings.Join(schema.Names(), delim))
 	}
 	w.Bind = func(b *record.Batch) delimited.RowPrinter { return Printer(b, delim, values) }
-	w.Warn = func(b *record.Batch) string { return separators(b, delim, w.RowDelimiter) }
+	w.Losses = append(w.Losses, separator(delim), separator(w.RowDelimiter), emptyStrings)
 	return w, nil
 }
 
@@ -80,20 +82,34 @@ func Printer(b *record.Batch, delim string, o textvalue.Options) delimited.RowPr
 	return delimited.Join(cells, delim)
 }
 
-// separators returns a warning if a text has a delimiter or a line break, where readers will cut it.
-func separators(b *record.Batch, delims ...string) string {
-	for i, c := range b.Data.Columns() {
-		texts, ok := c.(*array.String)
-		if !ok {
-			continue
+// separator finds the strings that have a delimiter, where readers will cut them.
+func separator(delim string) delimited.Loss {
+	cause := fmt.Sprintf("a string has the delimiter %q, where readers will split it, because the format text cannot escape it", delim)
+	return func(_ record.Type, values arrow.Array) report.Difference {
+		texts, ok := values.(*array.String)
+		if !ok || delim == "" || !bytes.Contains(texts.ValueBytes(), []byte(delim)) {
+			return report.Difference{}
 		}
-		for _, delim := range delims {
-			if delim != "" && bytes.Contains(texts.ValueBytes(), []byte(delim)) {
-				return fmt.Sprintf("a string in column %q has the delimiter %q, where readers of the file will split it; text files cannot escape it: use csv, or another delimiter", b.Schema.Columns[i].Name, delim)
-			}
+		n := delimited.CountValues(texts, func(row int) bool { return strings.Contains(texts.Value(row), delim) })
+		return report.Difference{Code: report.ValuesChanged, Count: n, Cause: cause, Remedy: "use csv, or another delimiter"}
+	}
+}
+
+// emptyStrings finds the strings that are written like null.
+func emptyStrings(_ record.Type, values arrow.Array) report.Difference {
+	texts, ok := values.(*array.String)
+	if !ok || texts.Len() == 0 {
+		return report.Difference{}
+	}
+	d := report.Difference{Code: report.ValuesNulled, Cause: "text files cannot tell an empty string from null",
+		Remedy: "set file_format_type = csv, json or parquet"}
+	offsets := texts.ValueOffsets()
+	for row, end := range offsets[1:] {
+		if end == offsets[row] && texts.IsValid(row) {
+			d.Count++
 		}
 	}
-	return ""
+	return d
 }
 
 // Recognize implements plugin.Recognizer. Files without a delimiter have one column, content, with the lines.

@@ -215,9 +215,13 @@ func TestTextsWithDelimitersAreNoticed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for row, want := range map[string]string{`{"a":"plain, text"}`: "", `{"a":"ash|elm"}`: `column "a" has the delimiter "|"`, `{"a":"ash\nelm"}`: `"\n"`} {
-		if _, warning := w.(plugin.RowChecker).Check(batch(t, s, row)); !strings.Contains(strings.Join(warning, ""), want) || want == "" && len(warning) > 0 {
-			t.Errorf("%s: %q", row, warning)
+	for row, want := range map[string]string{
+		`{"a":"plain, text"}`: "", `{"a":null}`: "", `{"a":"ash|elm"}`: `has the delimiter "|"`, `{"a":"ash\nelm"}`: `"\n"`, `{"a":""}`: "empty",
+	} {
+		_, losses := w.(plugin.RowChecker).Check(batch(t, s, row))
+		named := len(losses) == 1 && strings.Contains(losses[0].Cause, want) && losses[0].Column == "a" && losses[0].Count == 1
+		if want == "" && len(losses) > 0 || want != "" && !named {
+			t.Errorf("%s: %+v", row, losses)
 		}
 	}
 }

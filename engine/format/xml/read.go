@@ -14,6 +14,7 @@ import (
 	"seikan/engine/format/delimited"
 	"seikan/engine/format/rowwise"
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -45,10 +46,10 @@ type scanner struct {
 	free    []*row
 	found   int64
 
-	places  [2]bool  // whether there were fields in child elements, and in attributes
-	recodes bool     // U+FFFD stands for bytes that could not be decoded
-	tags    []string // some names of elements that are not rows
-	warn    func(kind, text string, attrs ...any)
+	places  [2]bool                   // whether there were fields in child elements, and in attributes
+	recodes bool                      // U+FFFD stands for bytes that could not be decoded
+	tags    []string                  // some names of elements that are not rows
+	flush   func(*delimited.Findings) // is called at the end of the file
 }
 
 // row is an element being read.
@@ -70,8 +71,8 @@ type cell struct {
 	borrowed  bool // no field has the name of the column so far
 }
 
-func newScanner(in io.ReadCloser, f plugin.File, r *reading, schema *record.Schema, warn func(kind, text string, attrs ...any)) *scanner {
-	s := &scanner{in: in, file: f, reading: r, names: header.NewNames(schema.Names()), warn: warn,
+func newScanner(in io.ReadCloser, f plugin.File, r *reading, schema *record.Schema, flush func(*delimited.Findings)) *scanner {
+	s := &scanner{in: in, file: f, reading: r, names: header.NewNames(schema.Names()), flush: flush,
 		own: schema.Index(local(r.tag) + textSuffix), parents: map[string]bool{}}
 	for _, c := range schema.Columns {
 		s.types = append(s.types, c.Type)
@@ -171,11 +172,20 @@ func (s *scanner) Next() error {
 	}
 }
 
+const noRowTag = "no element of the file has the name in xml_row_tag, so it has no rows"
+
 // check looks at all rows at the end of the file.
 func (s *scanner) check() error {
+	var found delimited.Findings
+	defer s.flush(&found)
+	if s.found == 0 && len(s.tags) <= 1 { // an empty root
+		found.Note("tag", noRowTag, "file", s.file.Name(), "xml_row_tag", s.reading.tag, "elements", strings.Join(s.tags, ", "))
+		return nil
+	}
 	if s.found == 0 {
-		s.warn("tag", "no element of the file has the name in xml_row_tag, so it has no rows",
-			"file", s.file.Name(), "xml_row_tag", s.reading.tag, "elements", strings.Join(s.tags, ", "))
+		found.Differ(report.Difference{Code: report.InputSkipped, Cause: noRowTag,
+			Remedy:  "set xml_row_tag to the name of the elements that are rows",
+			Example: s.file.Name() + " has the elements " + strings.Join(s.tags, ", ")})
 		return nil
 	}
 	s.names.Rows = int(s.found)
@@ -187,14 +197,17 @@ func (s *scanner) check() error {
 		return advice.Add(err, "check xml_use_attr_format, which says whether fields are attributes")
 	}
 	if attributes := s.places[1]; s.places[0] != attributes && attributes != s.reading.attributes {
-		s.warn("place", fmt.Sprintf("the fields are attributes instead of elements, or vice versa; set xml_use_attr_format = %v", attributes), "file", s.file.Name())
+		found.Note("place", fmt.Sprintf("the fields are attributes instead of elements, or vice versa; set xml_use_attr_format = %v", attributes), "file", s.file.Name())
 	}
-	if other := strings.Join(s.names.Other(), ", "); other != "" && s.reading.values.Strictness != textvalue.Lenient {
-		s.warn("other "+other, "fields that the schema lacks are left out", "file", s.file.Name(), "fields", other)
+	if s.reading.values.Strictness != textvalue.Lenient {
+		for _, name := range s.names.Other() {
+			found.Differ(report.Difference{Code: report.ColumnOmitted, Column: name, Example: s.file.Name(),
+				Cause:  "fields that the schema lacks are left out",
+				Remedy: "add the field to the schema; if its element repeats, read it as another table by naming it in xml_row_tag"})
+		}
 	}
 	if len(missing) > 0 {
-		list := strings.Join(missing, ", ")
-		s.warn("missing "+list, header.MissingText, "file", s.file.Name(), "columns", list, "other names", strings.Join(s.names.Other(), ", "))
+		found.Missing(header.MissingText, s.file.Name(), missing, s.names.Other())
 	}
 	return nil
 }

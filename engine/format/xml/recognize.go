@@ -59,7 +59,7 @@ func (Format) Recognize(ctx context.Context, f plugin.File, p plugin.Probe) (*pl
 	if err != nil {
 		return nil, err
 	}
-	s := newScanner(in, f, &reading{charset: charset, given: p.Options.Given(delimited.Encoding.Key)}, &record.Schema{}, func(string, string, ...any) {})
+	s := newScanner(in, f, &reading{charset: charset, given: p.Options.Given(delimited.Encoding.Key)}, &record.Schema{}, nil)
 	var root *element
 	if s.begins() {
 		root, err = s.structure(ctx, p.Size)

@@ -9,6 +9,7 @@ import (
 
 	"seikan/engine/format/delimited"
 	"seikan/engine/format/rowwise"
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -109,8 +110,8 @@ func (r *reading) Open(ctx context.Context, task plugin.Task, split plugin.Split
 	if err != nil {
 		return nil, err
 	}
-	warn := func(kind, text string, attrs ...any) { r.warned.Warn(task.Log, kind, text, attrs...) }
-	return rowwise.New(task, split, f.Name(), schema, newScanner(in, f, r, schema, warn)), nil
+	flush := func(found *delimited.Findings) { found.Flush(task, split.Table, &r.warned) }
+	return rowwise.New(task, split, f.Name(), schema, newScanner(in, f, r, schema, flush)), nil
 }
 
 // Writing implements plugin.Format.
@@ -154,7 +155,9 @@ type writing struct {
 func (w *writing) Extension() string { return Format{}.Suffix() }
 
 // Check implements plugin.RowChecker.
-func (w *writing) Check(b *record.Batch) (map[int]error, []string) { return w.charset.Check(b), nil }
+func (w *writing) Check(b *record.Batch) (map[int]error, []report.Difference) {
+	return w.charset.Check(b), nil
+}
 
 // Create implements plugin.FileWriting.
 func (w *writing) Create(out io.Writer) (plugin.FileEncoder, error) {

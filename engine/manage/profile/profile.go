@@ -10,6 +10,7 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow"
 
+	"seikan/engine/foundation/report"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
@@ -52,7 +53,7 @@ func Of(ctx context.Context, source plugin.Source, size int64, log *slog.Logger)
 		tables = append(tables, t)
 		byName[t.Name] = t
 	}
-	task := plugin.Task{Action: "profile", Parallelism: 1, Attempt: 1, Log: log, Now: time.Now}
+	task := plugin.Task{Action: "profile", Parallelism: 1, Attempt: 1, Log: log, Now: time.Now, Differences: new(report.Set)}
 	task.Dirty = func(_ context.Context, row plugin.DirtyRow) error {
 		if t := byName[row.Table]; t != nil {
 			t.reject(row)

@@ -10,6 +10,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"seikan/engine/foundation/clock"
+	"seikan/engine/foundation/report"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -129,5 +130,6 @@ func (c *Comparison) throttle(ctx context.Context, b *record.Batch) error {
 // task returns the task that reads, without a job.
 func (c *Comparison) task(action string) plugin.Task {
 	return plugin.Task{Pipeline: 1, Action: action, Parallelism: 1, Attempt: 1, Log: c.common.Log, Now: time.Now,
-		Dirty: func(_ context.Context, row plugin.DirtyRow) error { return row.Err }}
+		Differences: new(report.Set),
+		Dirty:       func(_ context.Context, row plugin.DirtyRow) error { return row.Err }}
 }

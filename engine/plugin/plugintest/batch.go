@@ -17,6 +17,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
+	"seikan/engine/foundation/report"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -24,7 +25,7 @@ import (
 // Task is a task for tests: bad rows fail it, logs go to t.
 func Task(t testing.TB, attempt int64) plugin.Task {
 	return plugin.Task{JobID: "900000000000000001", RunID: "run-" + t.Name(), Pipeline: 1, Action: "test", Parallelism: 1, Attempt: attempt,
-		Log: slog.New(slog.NewTextHandler(testWriter{t}, nil)), Now: time.Now,
+		Log: slog.New(slog.NewTextHandler(testWriter{t}, nil)), Now: time.Now, Differences: new(report.Set),
 		Dirty: func(_ context.Context, row plugin.DirtyRow) error { return row.Err }}
 }
 

@@ -180,6 +180,7 @@ func (r *splitReader) decode(ctx context.Context, items []Item) (*record.Batch, 
 	if err != nil {
 		return nil, err
 	}
+	r.task.ReportFor(r.table.Table(), decoded.Differences...)
 	for _, rejected := range decoded.Rejected {
 		valid[rejected.Index].Err = rejected.Err
 	}

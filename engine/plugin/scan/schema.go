@@ -16,6 +16,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
+	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -81,7 +82,7 @@ func InspectJSON(ctx context.Context, log *slog.Logger, source plugin.Source, op
 	}
 	values := infer.NewTable(given)
 	objects := true
-	task := plugin.Task{Action: "look", Parallelism: 1, Attempt: 1, Log: log, Now: time.Now,
+	task := plugin.Task{Action: "look", Parallelism: 1, Attempt: 1, Log: log, Now: time.Now, Differences: new(report.Set),
 		Dirty: func(context.Context, plugin.DirtyRow) error {
 			found.Rejects = true
 			return nil

@@ -1,12 +1,12 @@
 package file
 
 import (
-	"log/slog"
 	"path"
 	"slices"
 	"strings"
 
 	"seikan/engine/format/compress"
+	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/option"
 )
 
@@ -69,14 +69,16 @@ func hiddenEntry(name string) bool {
 	return hidden(base) && !underscored || slices.ContainsFunc(strings.Split(dir, "/"), hidden)
 }
 
-// warn names the skipped entries. It must be called at the end of the archive.
-func (f *entryFilter) warn(log *slog.Logger, archive string) {
-	if f.others.count > 0 {
-		log.Warn("entries of the archive are skipped, because they lack a suffix of the format; to read them, set "+readAllEntries.Key+" = true",
-			"archive", archive, "suffixes", strings.Join(f.suffixes, ", "), "count", f.others.count, "entries", firstNames(f.others.first))
+// skipped returns the differences of the skipped entries. It must be called at the end of the archive.
+func (f *entryFilter) skipped(archive string) (found []report.Difference) {
+	add := func(entries skippedEntries, reason, remedy string) {
+		if entries.count > 0 {
+			found = append(found, report.Difference{Code: report.InputSkipped, Remedy: remedy,
+				Cause:   "entries of the archive are skipped, because they " + reason,
+				Example: archive + ", " + counted(entries.count, entries.first)})
+		}
 	}
-	if f.links.count > 0 {
-		log.Warn("entries of the archive are skipped, because they are links or special files; to read them, unpack the archive",
-			"archive", archive, "count", f.links.count, "entries", firstNames(f.links.first))
-	}
+	add(f.others, "lack a suffix of the format ("+strings.Join(f.suffixes, ", ")+")", "set "+readAllEntries.Key+" = true")
+	add(f.links, "are links or special files", "unpack the archive")
+	return found
 }

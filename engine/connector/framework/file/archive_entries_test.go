@@ -33,7 +33,7 @@ func TestSkippedEntriesAreNamedOrRead(t *testing.T) {
 		dir := t.TempDir()
 		put(t, dir, map[string]string{"in": pack(t, kind, files)})
 		rows, log := readArchive(t, dir, "archive_compress_codec = "+kind)
-		if rows != 14 || !strings.Contains(log, `count=2 entries="./DATA_001, _more.dat"`) || !strings.Contains(log, "archive_read_all_entries = true") {
+		if rows != 14 || !strings.Contains(log, "2 in all: ./DATA_001, _more.dat") || !strings.Contains(log, "archive_read_all_entries = true") {
 			t.Errorf("%s: %d rows, and the log %s", kind, rows, log)
 		}
 		rows, log = readArchive(t, dir, "archive_read_all_entries = true, archive_compress_codec = "+kind)
@@ -54,7 +54,7 @@ func TestLinksInATarAreNamed(t *testing.T) {
 	}
 	dir := t.TempDir()
 	put(t, dir, map[string]string{"in": archive.String() + pack(t, "tar", [][2]string{{"a.csv", lines(0, 2)}})})
-	if rows, log := readArchive(t, dir, "archive_compress_codec = tar"); rows != 2 || !strings.Contains(log, "count=1 entries=d/b.csv") {
+	if rows, log := readArchive(t, dir, "archive_compress_codec = tar"); rows != 2 || !strings.Contains(log, "1 in all: d/b.csv") {
 		t.Errorf("%d rows, and the log %s", rows, log)
 	}
 }

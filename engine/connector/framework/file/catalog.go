@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"iter"
-	"log/slog"
 	"path"
 	"slices"
 	"sync"
@@ -13,6 +12,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 
 	"seikan/engine/format/compress"
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -91,10 +91,10 @@ func (t Table) Affected(commits []plugin.State) (partitions []string, replacesTa
 }
 
 // DataFiles lists the files below a directory that a source would read, sorted by path.
-func DataFiles(ctx context.Context, log *slog.Logger, sys System, dir string) (iter.Seq[Info], error) {
+func DataFiles(ctx context.Context, skipped report.Reporter, sys System, dir string) (iter.Seq[Info], error) {
 	found, err := filter{}.list(ctx, sys, dir)
-	if n := len(found.unfinished); n > 0 {
-		log.Warn("files that are still being written are not read", slog.Int("files", n), slog.String("first", firstNames(found.unfinished)))
+	for _, d := range found.skippedUnfinished() {
+		skipped(d)
 	}
 	return found.files.all(), err
 }

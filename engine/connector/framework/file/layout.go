@@ -10,6 +10,8 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 
+	"seikan/engine/format/delimited"
+	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
@@ -21,6 +23,8 @@ type layout struct {
 	steps   []dirStep
 	custom  func(dst []byte, data arrow.RecordBatch, row int) []byte // replaces steps
 	binary  bool
+	// onlyInPath says that the files lack the columns of the partitions.
+	onlyInPath bool
 	// named says that the last part of the path is the name of the file, by file_name. partitions says that there are
 	// directories before it.
 	named, partitions bool
@@ -35,7 +39,7 @@ type dirStep struct {
 }
 
 func newLayout(opts *option.Values, table *record.Schema) (*layout, error) {
-	l := &layout{}
+	l := &layout{onlyInPath: !opts.Bool("is_partition_field_write_in_file")}
 	names := opts.List("partition_by")
 	for _, name := range names {
 		i := table.Index(name)
@@ -107,6 +111,30 @@ func (l *layout) dir(dst []byte, data arrow.RecordBatch, row int) []byte {
 		}
 	}
 	return dst
+}
+
+// losses returns the differences of the values that go to the partition of null. l may be nil.
+func (l *layout) losses(b *record.Batch) (found []report.Difference) {
+	if l == nil || !l.onlyInPath {
+		return nil
+	}
+	for _, column := range l.columns {
+		if n := CountNullPartition(b.Data.Column(column)); n > 0 {
+			found = append(found, report.Difference{Code: report.ValuesNulled, Column: b.Schema.Columns[column].Name, Count: n,
+				Cause:  "empty values of a partition column go to " + nullPartition + " and become null",
+				Remedy: "set is_partition_field_write_in_file = true"})
+		}
+	}
+	return found
+}
+
+// CountNullPartition returns the number of values that are not null, but share the partition of null.
+func CountNullPartition(values arrow.Array) int64 {
+	texts, ok := values.(*array.String)
+	if !ok {
+		return 0
+	}
+	return delimited.CountValues(texts, func(row int) bool { return texts.Value(row) == "" || texts.Value(row) == nullPartition })
 }
 
 func mustEscape(text []byte) bool {

@@ -6,6 +6,8 @@ import (
 	"path"
 	"slices"
 	"strings"
+
+	"seikan/engine/foundation/report"
 )
 
 // maxDepth is the maximum depth of directories. Deeper ones are assumed to be a cycle of links.
@@ -66,6 +68,28 @@ func hidden(base string) bool {
 func unfinished(base string) bool {
 	return slices.Contains([]string{"._copying_", ".filepart", ".crdownload", ".partial", ".part", ".tmp"}, strings.ToLower(path.Ext(base)))
 }
+
+// skipped returns the differences of the files that may have data, and are left out although the job does not ask for that.
+func (r *listResult) skipped() (found []report.Difference) {
+	if len(r.underscored) > 0 {
+		found = append(found, report.Difference{Code: report.InputSkipped, Example: counted(len(r.underscored), r.underscored),
+			Cause:  "files whose names start with _ are not read",
+			Remedy: "rename them if they have data, and otherwise move them out of the directory"})
+	}
+	return append(found, r.skippedUnfinished()...)
+}
+
+func (r *listResult) skippedUnfinished() []report.Difference {
+	if len(r.unfinished) == 0 {
+		return nil
+	}
+	return []report.Difference{{Code: report.InputSkipped, Example: counted(len(r.unfinished), r.unfinished),
+		Cause:  "files that are still being written are not read",
+		Remedy: "run the job again when they are complete, or remove them"}}
+}
+
+// counted names the first of n files.
+func counted(n int, first []string) string { return fmt.Sprintf("%d in all: %s", n, firstNames(first)) }
 
 // firstNames lists paths in a warning.
 func firstNames(paths []string) string { return strings.Join(paths[:min(len(paths), 10)], ", ") }

@@ -8,6 +8,7 @@ import (
 	"unicode/utf8"
 
 	"seikan/engine/format/compress"
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -52,8 +53,9 @@ func (s *source) open(ctx context.Context, task plugin.Task, split plugin.Split)
 		return nil, fmt.Errorf("open %s: %w", p.Path, err)
 	}
 	if p.To < 0 {
-		r = &watched{SplitReader: r, file: f, complete: t.complete(), warn: func(text string) {
-			s.warned.Warn(task.Log, "changed", text, "file", name)
+		r = &watched{SplitReader: r, file: f, complete: t.complete(), changed: func(cause string) {
+			task.ReportFor(split.Table, report.Difference{Code: report.ReadIncomplete, Cause: cause, Example: name,
+				Remedy: "run the job again when the file is complete; min_file_age_seconds skips files that are being written"})
 		}}
 	}
 	if len(t.partitions) > 0 {
@@ -164,7 +166,7 @@ func (a *archiveReader) Next(ctx context.Context) (*record.Batch, error) {
 func (a *archiveReader) next(ctx context.Context) error {
 	entry, err := a.entries.Next()
 	if err == plugin.ErrEnd {
-		a.filter.warn(a.task.Log, a.archive.Name())
+		a.task.ReportFor(a.split.Table, a.filter.skipped(a.archive.Name())...)
 		if a.place.Entry == 0 {
 			a.task.Log.Warn("no file of the format in the archive; it has no rows",
 				"archive", a.archive.Name(), "expected", a.filter.suffixes)

@@ -18,10 +18,8 @@ func (w *writer) withoutRejected(ctx context.Context, b *record.Batch) (*record.
 	}
 	body := w.project(b)
 	defer body.Release()
-	bad, warnings := checker.Check(body)
-	for _, warning := range warnings {
-		w.sink.warned.Warn(w.task.Log, warning, warning, "table", b.Schema.Table(), "path", w.sink.dir)
-	}
+	bad, losses := checker.Check(body)
+	w.task.ReportFor(b.Schema.Table(), losses...)
 	if len(bad) == 0 {
 		b.Retain()
 		return b, nil

@@ -19,7 +19,6 @@ import (
 type source struct {
 	connector Connector
 	tables    []*table
-	warned    plugin.WarnOnce
 }
 
 var tableList = tables.Syntax{
@@ -113,12 +112,7 @@ func (s *source) Enumerator(ctx context.Context, task plugin.Task, state *plugin
 		return e, nil
 	}
 	for _, t := range s.tables {
-		if n := len(t.found.underscored); n > 0 {
-			task.Log.Warn("files whose names start with _ are not read; rename them if they have data", slog.Int("files", n), slog.String("first", t.found.underscored[0]))
-		}
-		if n := len(t.found.unfinished); n > 0 {
-			task.Log.Warn("files that are still being written are not read", slog.Int("files", n), slog.String("first", firstNames(t.found.unfinished)))
-		}
+		task.ReportFor(t.schema.Table(), t.found.skipped()...)
 		if n := len(t.found.recent); n > 0 {
 			task.Log.Warn("files younger than min_file_age_seconds are not read", slog.Int("files", n), slog.String("first", firstNames(t.found.recent)))
 		}

@@ -16,7 +16,7 @@ type watched struct {
 	plugin.SplitReader
 	file     *input
 	complete bool // rows are complete if the bytes read end with a line break
-	warn     func(text string)
+	changed  func(cause string)
 }
 
 // complete reports whether files of the table consist of lines, so that what is there can be read while more is added.
@@ -51,13 +51,13 @@ func (w *watched) check(now Info) error {
 	case now.Size > before.Size && now.Size == w.file.end && (lines || !w.complete):
 		return nil // all was read
 	case now.Size > before.Size && lines:
-		w.warn("the file grew while it was read; rows added since then are missing")
+		w.changed("the file grew while it was read; rows added since then are missing")
 		return nil
 	case now.Size > before.Size:
 		return fmt.Errorf("%s is still being written: it grew from %d to %d bytes while it was read, so its last row may be incomplete. Run the job again when the file is complete", before.Path, before.Size, now.Size)
 	case now.Size < before.Size:
 		return fmt.Errorf("%s shrank from %d to %d bytes while it was read; run the job again when the file is complete", before.Path, before.Size, now.Size)
 	}
-	w.warn("the file was written to while it was read; if its content changed, run the job again")
+	w.changed("the file was written to while it was read, so its content may have changed")
 	return nil
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 
+	"seikan/engine/foundation/report"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -38,10 +39,9 @@ type writer struct {
 	unfinished  map[string]int64  // sizes of binary files that may continue after the last transaction
 	renamed     map[string]string // names of binary files in path, with custom_filename
 	wrote       bool              // whether there were rows in any transaction
-	warned      bool
-	reserved    []string        // see unusedName
-	replaces    replacing       // not what the sink says if an earlier version of the program began the run
-	replaced    map[string]bool // directories in Replace of all transactions so far
+	reserved    []string          // see unusedName
+	replaces    replacing         // not what the sink says if an earlier version of the program began the run
+	replaced    map[string]bool   // directories in Replace of all transactions so far
 }
 
 // writerState is the checkpointed state of a writer.
@@ -127,7 +127,8 @@ func (w *writer) write(ctx context.Context, b *record.Batch) error {
 	if b.Rows() == 0 {
 		return nil
 	}
-	w.warnOfChanges(b)
+	w.reportChanges(b)
+	w.task.ReportFor(b.Schema.Table(), w.sink.layout.losses(b)...)
 	b, err := w.withoutRejected(ctx, b)
 	if err != nil {
 		return err
@@ -153,16 +154,18 @@ func (w *writer) write(ctx context.Context, b *record.Batch) error {
 	return nil
 }
 
-func (w *writer) warnOfChanges(b *record.Batch) {
-	if b.Kinds == nil || w.warned {
-		return
-	}
+// reportChanges reports the rows that are not inserts.
+func (w *writer) reportChanges(b *record.Batch) {
+	d := report.Difference{Code: report.ChangesAppended,
+		Cause:  "files are append-only: updates and deletes are written as ordinary rows",
+		Remedy: "add the transform RowKindExtractor, whose column tells them apart"}
 	for _, k := range b.Kinds {
 		if k != record.Insert {
-			w.task.Log.Warn("files are append-only: updates and deletes are written as ordinary rows", "table", w.sink.schema.Table())
-			w.warned = true
-			return
+			d.Count++
 		}
+	}
+	if d.Count > 0 {
+		w.task.ReportFor(b.Schema.Table(), d)
 	}
 }
 

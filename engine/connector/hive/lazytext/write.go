@@ -13,6 +13,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 
 	"seikan/engine/format/delimited"
+	"seikan/engine/foundation/report"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
@@ -47,7 +48,7 @@ func (w *writing) Create(out io.Writer) (plugin.FileEncoder, error) {
 	}), nil
 }
 
-func (w *writing) Check(b *record.Batch) (rejected map[int]error, warnings []string) {
+func (w *writing) Check(b *record.Batch) (rejected map[int]error, losses []report.Difference) {
 	rejected = map[int]error{}
 	var text []byte
 	for i, c := range b.Schema.Columns {
@@ -64,11 +65,13 @@ func (w *writing) Check(b *record.Batch) (rejected map[int]error, warnings []str
 				p.problem = nil
 			}
 		}
-		if p.emptied {
-			warnings = append(warnings, "empty values of column "+c.Name+" become null, because the table's "+NullKey+" is empty")
+		if p.emptied > 0 {
+			losses = append(losses, report.Difference{Code: report.ValuesNulled, Column: c.Name, Count: p.emptied,
+				Cause:  "empty values become null, because the table's " + NullKey + " is empty",
+				Remedy: "give the table another " + NullKey + `, such as \N`})
 		}
 	}
-	return rejected, warnings
+	return rejected, losses
 }
 
 // reserved returns the bytes that no value may have unescaped.
@@ -101,7 +104,7 @@ var (
 type printer struct {
 	Dialect
 	problem error
-	emptied bool
+	emptied int64
 }
 
 func (p *printer) column(t record.Type, values arrow.Array) delimited.Part {
@@ -145,8 +148,9 @@ func (p *printer) value(t record.Type, values arrow.Array, level int, reserved [
 		from := len(dst)
 		dst = format(dst, row)
 		if string(dst[from:]) == p.Null {
-			p.emptied = p.Null == ""
-			if !p.emptied {
+			if p.Null == "" {
+				p.emptied++
+			} else {
 				p.problem = errAmbiguous
 			}
 		}

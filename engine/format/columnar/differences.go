@@ -1,0 +1,81 @@
+package columnar
+
+import (
+	"strings"
+
+	"seikan/engine/format/delimited"
+	"seikan/engine/foundation/report"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+// compare reports the columns that the job names and a file lacks, and those of the file that are not read, because none of the
+// files from which the schema was determined has them.
+func (r *Reading) compare(task plugin.Task, table string, f *input, columns []Column, schema *record.Schema) {
+	var found delimited.Findings
+	defer found.Flush(task, table, &r.warned)
+	if r.Projection.names() == nil {
+		for _, name := range unread(f, schema) {
+			found.Differ(report.Difference{Code: report.ColumnOmitted, Column: name, Example: f.file.Name(),
+				Cause:  "a file has columns that are not read, because other files lack them",
+				Remedy: "name all columns in schema or read_columns"})
+		}
+		return
+	}
+	var missing []string
+	for i, c := range columns {
+		name := schema.Columns[i].Name
+		if _, ok := f.file.Partition(name); c.Index < 0 && !ok {
+			missing = append(missing, name)
+		}
+	}
+	if len(missing) > 0 {
+		found.Missing("a file lacks columns that the job names; they are null in its rows", f.file.Name(), missing, unread(f, schema))
+	}
+}
+
+// reportCalendar reports that the rows which were read from a file may have shifted dates.
+func (f *input) reportCalendar(task plugin.Task, table string) {
+	if g, ok := f.File.(CalendarGuesser); ok && g.GuessedCalendar() {
+		task.ReportFor(table, report.Difference{Code: report.TimesShifted, Example: f.file.Name(),
+			Cause: "a file has dates before 1582-10-15 and does not state its calendar; they are read as Julian dates, " +
+				"which shifts them by up to 10 days if Hive 3.1 wrote the file",
+			Remedy: "read the table with the Hive source, which lets you choose the calendar"})
+	}
+}
+
+// unread returns the columns and nested fields of a file that are not in schema.
+func unread(f File, schema *record.Schema) []string {
+	var read, have record.Type
+	for _, c := range schema.Columns {
+		read.Fields = append(read.Fields, record.Field{Name: c.Name, Type: c.Type})
+	}
+	for i, field := range f.Fields() {
+		t, _ := f.Type(i) // without a type, only the name counts
+		have.Fields = append(have.Fields, record.Field{Name: field.Name, Type: t})
+	}
+	return more(have, read, "")
+}
+
+// more returns the fields that have has and read lacks, at any depth.
+func more(have, read record.Type, path string) []string {
+	var out []string
+	if have.Elem != nil && read.Elem != nil {
+		out = more(*have.Elem, *read.Elem, path)
+	}
+	if len(read.Fields) == 0 {
+		return out
+	}
+	known := make(map[string]record.Type, len(read.Fields))
+	for _, f := range read.Fields {
+		known[strings.ToLower(f.Name)] = f.Type
+	}
+	for _, f := range have.Fields {
+		if t, ok := known[strings.ToLower(f.Name)]; ok {
+			out = append(out, more(f.Type, t, path+f.Name+".")...)
+		} else {
+			out = append(out, path+f.Name)
+		}
+	}
+	return out
+}

@@ -1,0 +1,52 @@
+package delimited
+
+import (
+	"strings"
+
+	"seikan/engine/foundation/report"
+	"seikan/engine/plugin"
+)
+
+// Note is a warning about a file whose values arrive as they are. Only the first one of each kind is logged.
+type Note struct {
+	Kind, Text string
+	Attrs      []any
+}
+
+// Findings are what a reader has noticed about a file.
+type Findings struct {
+	Notes       []Note
+	Differences []report.Difference
+}
+
+// Note adds a warning.
+func (f *Findings) Note(kind, text string, attrs ...any) {
+	f.Notes = append(f.Notes, Note{kind, text, attrs})
+}
+
+// Differ adds a difference.
+func (f *Findings) Differ(d report.Difference) { f.Differences = append(f.Differences, d) }
+
+// Missing notes that a file lacks columns. That is a difference only if the file has other names, which are not read and may
+// stand for these columns.
+func (f *Findings) Missing(cause, file string, columns, others []string) {
+	if len(others) == 0 {
+		list := strings.Join(columns, ", ")
+		f.Note("missing "+list, cause, "file", file, "columns", list)
+		return
+	}
+	for _, name := range columns {
+		f.Differ(report.Difference{Code: report.ValuesNulled, Column: name, Cause: cause,
+			Remedy:  "if the file has the column under another name, use that name in the schema; otherwise, remove the column from it",
+			Example: file + " has " + strings.Join(others, ", ")})
+	}
+}
+
+// Flush logs the notes, reports the differences, and forgets both.
+func (f *Findings) Flush(task plugin.Task, table string, warned *plugin.WarnOnce) {
+	for _, n := range f.Notes {
+		warned.Warn(task.Log, n.Kind, n.Text, n.Attrs...)
+	}
+	task.ReportFor(table, f.Differences...)
+	*f = Findings{}
+}
