@@ -6,11 +6,21 @@ import "testing"
 func TestLookAtXML(t *testing.T) {
 	b := newBench(t)
 	file := b.file("a.xml", "<all><order no=\"1\"><city>Osaka</city><line><sku>x</sku></line></order>\n<order no=\"2\"><city>Nara</city></order></all>")
-	b.run("look", file).check(t, 0, []string{`xml, 116 bytes, rows are the elements "order", 2 rows`, "2   Nara", "left out: line."}, nil)
-	b.run("copy", file, "-").check(t, 0, []string{"no,city\n1,Osaka\n2,Nara\n"}, nil)
+	b.run("look", file).check(t, 0, []string{`xml, 116 bytes, rows are the elements "order", 2 rows`, "2   Nara", "line_sku"}, nil)
+	b.run("copy", file, "-").check(t, 0, []string{"no,city,line_sku\n1,Osaka,x\n2,Nara,\n"}, nil)
 	b.file("b.xml", "<all><sale><no>3</no><city>Kobe</city></sale><sale><no>4</no><city>Otsu</city></sale></all>")
 	b.run("look", b.dir).check(t, 0, []string{"b.xml has a different xml_row_tag than"}, nil)
 	made := b.run("init", "LocalFile", "Console", "--from", b.dir)
 	made.check(t, 0, []string{`xml_row_tag = "order"`}, []string{"b.xml has a different xml_row_tag than"})
 	b.run("check", b.file("made.conf", made.out)).check(t, 0, []string{"is valid."}, nil)
+}
+
+// TestNestedXMLIntoAnOlderTable: a table that lacks the nested fields keeps its columns, and the copy says what it leaves out.
+func TestNestedXMLIntoAnOlderTable(t *testing.T) {
+	b := newBench(t)
+	table := "sqlite:" + b.dir + "/o.db/t"
+	b.run("copy", b.file("flat.xml", "<a><r><no>1</no></r><r><no>2</no></r></a>"), table).check(t, 0, nil, nil)
+	nested := b.file("nested.xml", "<a><r><no>3</no><by><name>Ann</name></by></r><r><no>4</no></r></a>")
+	b.run("copy", nested, table).check(t, 0, nil, []string{"fields that the schema lacks are left out"})
+	b.run("copy", table, "-").check(t, 0, []string{"no\n1\n2\n3\n4\n"}, nil)
 }

@@ -52,6 +52,8 @@ type Recognized struct {
 	Options  []*conf.Field // to set, besides file_format_type and the schema
 	Columns  []string      // nil if the format needs no schema
 	Optional int           // see infer.Header
+	// Nested are those of the Columns that release 0.2.0 left out, so that a target which it has created lacks them.
+	Nested []string
 	// Observed indicates that the values are in Probe.Values. Otherwise, they are read as strings to find their types.
 	Observed bool
 	// Partial indicates that Probe.Size was too small, and that a reader would not notice if the rest of the file had

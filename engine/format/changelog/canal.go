@@ -22,7 +22,7 @@ func (Canal) ReadOptions() []option.Option {
 
 // WriteOptions implements plugin.MessageFormat.
 func (Canal) WriteOptions() []option.Option {
-	return append(textvalue.FormatOptions(), mergeUpdate)
+	return append(textvalue.FormatOptions(), MergeUpdate)
 }
 
 // Reading implements plugin.MessageFormat.
@@ -33,7 +33,7 @@ func (Canal) Reading(_ context.Context, job plugin.Job, opts *option.Values, dec
 // Writing implements plugin.MessageFormat.
 func (Canal) Writing(_ context.Context, _ plugin.Job, opts *option.Values, schema *record.Schema, _ string, part plugin.MessagePart) (plugin.MessageWriting, error) {
 	e := dataEnvelope(schema, "es", textvalue.AppendInt)
-	if opts.Bool(mergeUpdate.Key) { // Canal's consumers expect lists of rows; the default is the single object that SeaTunnel writes
+	if opts.Bool(MergeUpdate.Key) { // Canal's consumers expect lists of rows; the default is the single object that SeaTunnel writes
 		for _, parts := range [][]string{e.insert[:], e.remove[:], e.update[:]} {
 			for i := 1; i < len(parts); i++ {
 				parts[i-1], parts[i] = parts[i-1]+"[", "]"+parts[i]

@@ -50,7 +50,7 @@ func (f Debezium) Infer(_ context.Context, _ plugin.Job, opts *option.Values, to
 
 // WriteOptions implements plugin.MessageFormat.
 func (Debezium) WriteOptions() []option.Option {
-	return append(textvalue.FormatOptions(), mergeUpdate)
+	return append(textvalue.FormatOptions(), MergeUpdate)
 }
 
 // Writing implements plugin.MessageFormat.

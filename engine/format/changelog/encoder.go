@@ -44,7 +44,7 @@ func newWriting(opts *option.Values, schema *record.Schema, part plugin.MessageP
 	if part == plugin.KeyPart {
 		return &delimited.MessageWriting{Bind: func(b *record.Batch) delimited.RowPrinter { return json.Printer(b, values) }}, nil
 	}
-	w := &writing{envelope: e, values: values, merge: opts.Bool(mergeUpdate.Key)}
+	w := &writing{envelope: e, values: values, merge: opts.Bool(MergeUpdate.Key)}
 	if schema.PrimaryKey != nil {
 		for _, c := range schema.PrimaryKey.Columns {
 			w.keys = append(w.keys, schema.Index(c))

@@ -22,7 +22,7 @@ func (Maxwell) ReadOptions() []option.Option {
 
 // WriteOptions implements plugin.MessageFormat.
 func (Maxwell) WriteOptions() []option.Option {
-	return append(textvalue.FormatOptions(), mergeUpdate)
+	return append(textvalue.FormatOptions(), MergeUpdate)
 }
 
 // Reading implements plugin.MessageFormat.

@@ -21,7 +21,7 @@ func (OGG) Name() string { return "ogg_json" }
 func (OGG) ReadOptions() []option.Option { return append(textvalue.SourceFormatOptions(), tableFilter) }
 
 // WriteOptions implements plugin.MessageFormat.
-func (OGG) WriteOptions() []option.Option { return append(textvalue.FormatOptions(), mergeUpdate) }
+func (OGG) WriteOptions() []option.Option { return append(textvalue.FormatOptions(), MergeUpdate) }
 
 // Reading implements plugin.MessageFormat.
 func (OGG) Reading(_ context.Context, job plugin.Job, opts *option.Values, declared *record.Schema, _ string) (plugin.MessageReading, error) {

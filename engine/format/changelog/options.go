@@ -22,6 +22,7 @@ var (
 			{Key: "table_name", Type: option.String, Doc: "Name of the table."},
 			{Key: "pattern", Type: option.String, Doc: "Regular expression for the whole qualified name, such as `shop.orders_[0-9]+`, to read several shards as one table."},
 		}}
-	mergeUpdate = option.Option{Key: "merge_update_event", Type: option.Bool, Default: false, Group: option.Format,
+	// MergeUpdate is an option of the formats that write changes.
+	MergeUpdate = option.Option{Key: "merge_update_event", Type: option.Bool, Default: false, Group: option.Format,
 		Doc: "Write an update as one message with the old and the new row, instead of a delete and an insert."}
 )

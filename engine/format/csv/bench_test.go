@@ -50,8 +50,8 @@ func each(b *testing.B, reading plugin.FileReading, f func(*record.Batch) error)
 	}
 }
 
-// report reports rows per second of CPU time, in all threads.
-func report(b *testing.B, rows int64, since time.Duration) {
+// reportSpeed reports rows per second of CPU time, in all threads.
+func reportSpeed(b *testing.B, rows int64, since time.Duration) {
 	b.ReportMetric(float64(rows)/(formattest.CPU()-since).Seconds()/1e3, "krows/cpu-s")
 }
 
@@ -63,7 +63,7 @@ func BenchmarkRead(b *testing.B) {
 	for b.Loop() {
 		rows += each(b, r, func(*record.Batch) error { return nil })
 	}
-	report(b, rows, start)
+	reportSpeed(b, rows, start)
 }
 
 func BenchmarkWrite(b *testing.B) {
@@ -95,7 +95,7 @@ func BenchmarkWrite(b *testing.B) {
 			b.Fatal(err)
 		}
 	}
-	report(b, rows, start)
+	reportSpeed(b, rows, start)
 }
 
 func BenchmarkCopy(b *testing.B) {
@@ -117,7 +117,7 @@ func BenchmarkCopy(b *testing.B) {
 			b.Fatal(err)
 		}
 	}
-	report(b, rows, start)
+	reportSpeed(b, rows, start)
 }
 
 func BenchmarkCut(b *testing.B) {

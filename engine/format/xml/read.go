@@ -40,7 +40,8 @@ type scanner struct {
 	path    []string        // open elements
 	attrs   [][]xml.Attr    // of each of them
 	own     int             // column for the text of the row itself, or -1
-	parents map[string]bool // fields whose attributes may be columns
+	parents map[string]bool // fields whose attributes and inner elements may be columns
+	opened  map[string]bool // those of the parents that had one
 	open    []*row          // rows among the open elements, outermost first
 	row     *row            // the current row
 	free    []*row
@@ -54,13 +55,14 @@ type scanner struct {
 
 // row is an element being read.
 type row struct {
-	depth  int // number of open elements, including this one
-	line   int
-	number int64
-	cells  []cell
-	in     int // column of the open field, or -1
-	bytes  int
-	wrong  error
+	depth   int // number of open elements, including this one
+	line    int
+	number  int64
+	cells   []cell
+	in      int // column of the open field, or -1
+	inDepth int // number of open elements, including that field
+	bytes   int
+	wrong   error
 }
 
 // cell is the text of a field.
@@ -73,7 +75,7 @@ type cell struct {
 
 func newScanner(in io.ReadCloser, f plugin.File, r *reading, schema *record.Schema, flush func(*delimited.Findings)) *scanner {
 	s := &scanner{in: in, file: f, reading: r, names: header.NewNames(schema.Names()), flush: flush,
-		own: schema.Index(local(r.tag) + textSuffix), parents: map[string]bool{}}
+		own: schema.Index(local(r.tag) + textSuffix), parents: map[string]bool{}, opened: map[string]bool{}}
 	for _, c := range schema.Columns {
 		s.types = append(s.types, c.Type)
 		s.appends = append(s.appends, textvalue.Appender(c.Type, r.values.Field(c.Name)))
@@ -199,15 +201,16 @@ func (s *scanner) check() error {
 	if attributes := s.places[1]; s.places[0] != attributes && attributes != s.reading.attributes {
 		found.Note("place", fmt.Sprintf("the fields are attributes instead of elements, or vice versa; set xml_use_attr_format = %v", attributes), "file", s.file.Name())
 	}
+	others := slices.DeleteFunc(slices.Clone(s.names.Other()), func(name string) bool { return s.opened[name] })
 	if s.reading.values.Strictness != textvalue.Lenient {
-		for _, name := range s.names.Other() {
+		for _, name := range others {
 			found.Differ(report.Difference{Code: report.ColumnOmitted, Column: name, Example: s.file.Name(),
 				Cause:  "fields that the schema lacks are left out",
 				Remedy: "add the field to the schema; if its element repeats, read it as another table by naming it in xml_row_tag"})
 		}
 	}
 	if len(missing) > 0 {
-		found.Missing(header.MissingText, s.file.Name(), missing, s.names.Other())
+		found.Missing(header.MissingText, s.file.Name(), missing, others)
 	}
 	return nil
 }
@@ -230,11 +233,7 @@ func (s *scanner) start(t xml.StartElement) error {
 	s.attrs = append(s.attrs[:len(s.path)], t.Attr)
 	s.path = append(s.path, full)
 	if n := len(s.open); n > 0 {
-		r := s.open[n-1]
-		r.child(s, t.Name.Local, len(s.path))
-		if len(s.path) == r.depth+1 {
-			s.fieldAttributes(r, t)
-		}
+		s.open[n-1].enter(s, t)
 	}
 	if s.atRow() {
 		s.begin()
@@ -256,51 +255,9 @@ func (s *scanner) atRow() bool {
 	return is(s.path[last], s.reading.tag) && last >= len(outer) && slices.EqualFunc(s.path[last-len(outer):last], outer, is)
 }
 
-// fieldAttributes reads the attributes of a field of a row: that in <price currency="USD"> is the column price_currency.
-func (s *scanner) fieldAttributes(r *row, field xml.StartElement) {
-	for _, a := range field.Attr {
-		if a.Name.Local == "nil" && a.Value == "true" && !isData(a) && r.in >= 0 && s.reading.values.Strictness != textvalue.Lenient {
-			r.cells[r.in].given = false
-		}
-		if !s.parents[field.Name.Local] || !isData(a) {
-			continue
-		}
-		if column := s.names.Column([]byte(field.Name.Local + "_" + a.Name.Local)); column >= 0 && !r.cells[column].given {
-			r.cells[column] = cell{text: append(r.cells[column].text, a.Value...), given: true, borrowed: true}
-			r.bytes += len(a.Value)
-		}
-	}
-}
-
 // isData reports whether an attribute is not one of XML itself.
 func isData(a xml.Attr) bool {
 	return a.Name.Space != "xmlns" && a.Name.Local != "xmlns" && a.Name.Space != "xsi"
-}
-
-// child handles the start of an element inside the row.
-func (r *row) child(s *scanner, local string, depth int) {
-	switch {
-	case depth == r.depth+1:
-		column := s.names.Column([]byte(local))
-		if column < 0 {
-			return
-		}
-		c := &r.cells[column]
-		switch {
-		case c.attribute && s.reading.attributes:
-			return
-		case c.attribute, c.borrowed:
-			*c = cell{text: c.text[:0]}
-		case c.given:
-			r.fail(fmt.Errorf("element %s appears twice in the row", local))
-		}
-		r.in = column
-		c.given = true
-		s.places[0] = true
-	case r.in >= 0:
-		nested := fmt.Errorf("field %q holds another element, %s", s.names.Columns[r.in], local)
-		r.fail(advice.Add(nested, "expected only text. Leave the column out of the schema, or name inner rows in xml_row_tag"))
-	}
 }
 
 func (r *row) fail(err error) {
@@ -370,8 +327,10 @@ func (s *scanner) end(t xml.EndElement) (bool, error) {
 			s.open[k-2].in = -1
 		}
 		return true, nil
-	case n - 1:
-		r.in = -1
+	default:
+		if r.inDepth == n {
+			r.in = -1
+		}
 	}
 	return false, nil
 }
@@ -387,7 +346,7 @@ func (s *scanner) characters(text []byte) {
 		column = s.own
 		r.cells[column].given, r.cells[column].borrowed = true, true
 		s.names.Occurs(column)
-	} else if column < 0 || len(s.path) != r.depth+1 {
+	} else if column < 0 || len(s.path) != r.inDepth {
 		return
 	}
 	r.bytes += len(text)

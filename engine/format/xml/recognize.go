@@ -2,6 +2,7 @@ package xml
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/xml"
 	"errors"
@@ -181,11 +182,32 @@ func findRows(root *element) *element {
 			next = append(next, e.children...)
 		}
 		if best != nil {
-			return best
+			return cmp.Or(root.outnumbering(best), best)
 		}
 		level = next
 	}
 	return single
+}
+
+// outnumbering returns the outermost element at or below e that repeats far more often than rows, and is not inside them. These
+// rows are then only a preamble, such as the parameters of a query. It returns nil if there is none.
+func (e *element) outnumbering(rows *element) *element {
+	const factor = 10
+	if e == rows {
+		return nil
+	}
+	if e.repeats && e.hasFields() {
+		if e.count >= factor*rows.count {
+			return e
+		}
+		return nil // its children are parts of rows
+	}
+	for _, c := range e.children {
+		if found := c.outnumbering(rows); found != nil {
+			return found
+		}
+	}
+	return nil
 }
 
 // tag returns the xml_row_tag for rows. If they only group other elements, those are the rows, and get the attributes of their group.
@@ -254,25 +276,45 @@ func describe(root *element, rows []*element, outer int) *plugin.Recognized {
 			add(local(row.name)+textSuffix, "the text of "+row.name)
 		}
 		for _, c := range row.children {
-			if c.repeats || len(c.children) > 0 {
-				continue
-			}
-			read[c] = true
-			if c.text || len(c.attributes) == 0 {
-				add(local(c.name), c.name)
-				attributesOnly = false
-			}
-			for _, a := range c.attributes {
-				add(local(c.name)+"_"+a, c.name+"/@"+a)
+			if !c.repeats && len(c.children) == 0 {
+				attributesOnly = !c.describe(local(c.name), c.name, read, add) && attributesOnly
 			}
 		}
 	}
+	flat := len(out.Columns)
+	for _, row := range rows {
+		for _, c := range row.children {
+			if !c.repeats && len(c.children) > 0 {
+				c.describe(local(c.name), c.name, read, add)
+			}
+		}
+	}
+	out.Nested = slices.Clone(out.Columns[flat:])
 	if others, _ := root.unread(read); len(left)+len(others) > 0 {
-		out.Notes = []string{fmt.Sprintf("The rows are the elements %s. What is outside them, repeats or is nested in them is left out: %s. To read other rows, set %s to their name.",
+		out.Notes = []string{fmt.Sprintf("The rows are the elements %s. What is outside them or repeats in them is left out: %s. To read other rows, set %s to their name.",
 			rows[0].name, infer.List(append(left, others...)), readRowTag.Key)}
 	}
 	out.Options = []*conf.Field{conf.Entry(readAttributes.Key, attributesOnly)}
 	return out
+}
+
+// describe adds the columns of a field and of the elements in it that do not repeat. It reports whether its own text is one.
+func (e *element) describe(column, origin string, read map[*element]bool, add func(column, origin string)) (hasText bool) {
+	leaf := len(e.children) == 0
+	hasText = leaf && (e.text || len(e.attributes) == 0)
+	read[e] = leaf || !e.text && len(e.attributes) > 0
+	if hasText {
+		add(column, origin)
+	}
+	for _, a := range e.attributes {
+		add(column+"_"+a, origin+"/@"+a)
+	}
+	for _, c := range e.children {
+		if !c.repeats {
+			c.describe(column+"_"+local(c.name), origin+"/"+c.name, read, add)
+		}
+	}
+	return hasText
 }
 
 // unread names the content at or below e that is in no column. partly says that some other content is.

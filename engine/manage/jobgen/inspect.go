@@ -117,6 +117,9 @@ func (s *Inspection) open(ctx context.Context, target infer.Target) (err error) 
 		if s.Format == "excel" { // cells have no spelling to keep
 			target.Verbatim = infer.VerbatimNone
 		}
+		if target.Existing != nil && !target.Evolves {
+			s.Values.DropUnless(s.Nested, target.Existing)
+		}
 		s.declared, err = s.Values.Declare(target)
 	}
 	if err != nil {

@@ -5,7 +5,10 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"slices"
+	"strings"
 
+	"seikan/engine/record"
 	"seikan/engine/record/header"
 	"seikan/engine/record/textvalue"
 )
@@ -75,6 +78,14 @@ func (t *Table) DropEmpty(n int) {
 	for ; n > 0 && len(t.root.members) > 1 && t.root.members[len(t.root.members)-1].longest == 0; n-- {
 		t.root.members = t.root.members[:len(t.root.members)-1]
 	}
+}
+
+// DropUnless removes those of some columns that a target lacks. Nothing can be added afterwards.
+func (t *Table) DropUnless(names []string, target []record.Column) {
+	t.root.members = slices.DeleteFunc(t.root.members, func(m *value) bool {
+		has := func(c record.Column) bool { return strings.EqualFold(c.Name, m.name) }
+		return slices.Contains(names, m.name) && !slices.ContainsFunc(target, has)
+	})
 }
 
 // Err returns ErrTooWide if the table is.

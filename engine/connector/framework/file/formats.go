@@ -23,8 +23,11 @@ var formats = []plugin.Format{
 	text.Format{}, csv.Format{}, json.Format{}, orc.Format{}, parquet.Format{}, excel.Format{}, xml.Format{}, binary.Format{},
 }
 
+// sinkFormats are those that can be written.
+var sinkFormats = slices.Concat(formats, changeFormats)
+
 // formatNames returns the values of file_format_type.
-func formatNames() []string {
+func formatNames(formats []plugin.Format) []string {
 	names := make([]string, len(formats))
 	for i, f := range formats {
 		names[i] = f.Name()
@@ -33,15 +36,15 @@ func formatNames() []string {
 }
 
 func findFormat(name string) plugin.Format {
-	i := slices.IndexFunc(formats, func(f plugin.Format) bool { return strings.EqualFold(f.Name(), name) })
+	i := slices.IndexFunc(sinkFormats, func(f plugin.Format) bool { return strings.EqualFold(f.Name(), name) })
 	if i < 0 {
 		return nil // cannot happen: the option only allows known formats
 	}
-	return formats[i]
+	return sinkFormats[i]
 }
 
 // lineFormats are compressed as a whole file. The other formats compress their content, or do not compress.
-var lineFormats = []string{"text", "csv", "json", "xml"}
+var lineFormats = []string{"text", "csv", "json", "xml", "debezium_json", "canal_json", "maxwell_json"}
 
 // mergeOptions joins lists of options. An option that several formats have is listed once, with the choices of all of
 // them; checkChoices checks later whether the format supports the chosen value.

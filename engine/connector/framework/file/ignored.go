@@ -12,7 +12,7 @@ import (
 // ignoreOthers marks the options of other formats: own are those of the chosen one, and list returns those of any.
 func ignoreOthers(opts *option.Values, format plugin.Format, list func(plugin.Format) []option.Option) {
 	owners := map[string][]string{}
-	for _, f := range formats {
+	for _, f := range sinkFormats {
 		for _, o := range list(f) {
 			owners[o.Key] = append(owners[o.Key], f.Name())
 		}

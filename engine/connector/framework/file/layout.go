@@ -1,6 +1,7 @@
 package file
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"slices"
@@ -25,6 +26,8 @@ type layout struct {
 	binary  bool
 	// onlyInPath says that the files lack the columns of the partitions.
 	onlyInPath bool
+	// keyed says that the directories are KEY=VALUE, and escapesEquals that an = in their values is escaped.
+	keyed, escapesEquals bool
 	// named says that the last part of the path is the name of the file, by file_name. partitions says that there are
 	// directories before it.
 	named, partitions bool
@@ -55,7 +58,8 @@ func newLayout(opts *option.Values, table *record.Schema) (*layout, error) {
 		return nil, opts.Problem("partition_by", "name columns", "the list is empty")
 	}
 	expression := opts.String("partition_dir_expression")
-	if expression == defaultPartition {
+	l.keyed = expression == defaultPartition
+	if l.keyed {
 		var b strings.Builder
 		for i := range names {
 			fmt.Fprintf(&b, "${k%d}=${v%d}/", i, i)
@@ -108,6 +112,9 @@ func (l *layout) dir(dst []byte, data arrow.RecordBatch, row int) []byte {
 			dst = append(dst, cmp.Or(s.null, nullPartition)...)
 		} else if text := dst[from:]; mustEscape(text) {
 			dst = append(dst[:from:from], escapeDir(string(text))...)
+		}
+		if l.escapesEquals && s.null == "" && bytes.IndexByte(dst[from:], '=') >= 0 { // s.null is set in the name of a file
+			dst = append(dst[:from:from], bytes.ReplaceAll(dst[from:], []byte("="), []byte(escapedEquals))...)
 		}
 	}
 	return dst
@@ -216,6 +223,12 @@ func (l *layout) order(b *record.Batch) (*record.Batch, []group, error) {
 		return nil, nil, err
 	}
 	out := record.NewBatch(b.Schema, data)
+	if b.Kinds == nil {
+		return out, groups, nil
+	}
+	for _, row := range order {
+		out.Kinds = append(out.Kinds, b.Kinds[row])
+	}
 	return out, groups, nil
 }
 

@@ -20,6 +20,9 @@ func (s *sink) ReadBack(opts *option.Values) (plugin.ReadBackConfig, error) {
 	if s.binary() {
 		return plugin.ReadBackConfig{}, opts.Problem("file_format_type", "", "binary files cannot be compared by their rows")
 	}
+	if _, changes := s.format.(changeFormat); changes {
+		return plugin.ReadBackConfig{}, opts.Problem("file_format_type", "", "files with changes cannot be compared by their rows")
+	}
 	w := plugin.ReadBackConfig{Plugin: s.connector.Name, Name: "directory " + s.dir, Block: &conf.Node{Kind: conf.Object, Pos: opts.Pos()}}
 	kind := s.format.Name()
 	for _, o := range plugin.FindSpec("source", s.connector.Name).Options {

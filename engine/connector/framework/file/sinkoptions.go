@@ -24,7 +24,7 @@ func SinkFactory(c Connector) *plugin.SinkFactory {
 	lists := [][]option.Option{{
 		{Key: "path", PerJob: true, Group: option.Connection, Main: true, Type: option.String, Path: true, Doc: "Directory for the files. It may contain placeholders such as `${table_name}`.", Example: "/data/out/${table_name}"},
 		{Key: "tmp_path", Group: option.Writing, Type: option.String, Path: true, Default: defaultTemp, Doc: "Directory for files that are not committed yet. If files cannot be renamed from there to `path`, because it is on another file system, a hidden directory next to `path` is used and a warning is logged."},
-		{Key: "file_format_type", Group: option.Format, Main: true, Type: option.Enum, Choices: formatNames(), Default: "csv", Doc: "Format of the files."},
+		{Key: "file_format_type", Group: option.Format, Main: true, Type: option.Enum, Choices: formatNames(sinkFormats), Default: "csv", Doc: "Format of the files."},
 	}, c.Options, {
 		fileName,
 		{Key: "custom_filename", Group: option.Writing, Type: option.Bool, Default: false, Doc: "Whether to use `file_name_expression` and `filename_time_format`. If false, binary files keep the names that they have in the source."},
@@ -51,7 +51,7 @@ func SinkFactory(c Connector) *plugin.SinkFactory {
 	if c.MultiTable {
 		lists = append(lists, []option.Option{{Key: "multi_table_sink_replica", Group: option.Writing, Type: option.Int, Default: int64(1), Min: 1, Max: 1024, Doc: "Writers per table and subtask."}})
 	}
-	for _, f := range formats {
+	for _, f := range sinkFormats {
 		lists = append(lists, f.WriteOptions())
 	}
 	spec := option.Spec{
@@ -77,6 +77,12 @@ func SinkFactory(c Connector) *plugin.SinkFactory {
 			s, err := c.newSink(table, opts)
 			if err != nil {
 				return nil, err
+			}
+			if _, changes := s.format.(changeFormat); changes && !job.Upgraded("0.3.0") {
+				return nil, opts.Problem("file_format_type", "", "%s files need release 0.3.0 on all nodes", s.format.Name())
+			}
+			if s.layout != nil {
+				s.layout.escapesEquals = s.layout.keyed && job.Upgraded("0.3.0") && !job.OldDefaults
 			}
 			return s, s.openSystem(ctx, job, &spec)
 		},

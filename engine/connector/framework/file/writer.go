@@ -39,6 +39,7 @@ type writer struct {
 	unfinished  map[string]int64  // sizes of binary files that may continue after the last transaction
 	renamed     map[string]string // names of binary files in path, with custom_filename
 	wrote       bool              // whether there were rows in any transaction
+	spelled     map[string]string // see asInTarget
 	reserved    []string          // see unusedName
 	replaces    replacing         // not what the sink says if an earlier version of the program began the run
 	replaced    map[string]bool   // directories in Replace of all transactions so far
@@ -58,7 +59,7 @@ type writerState struct {
 // newWriter does not access the file system.
 func (s *sink) newWriter(task plugin.Task, b *budget, states []plugin.State) (*writer, error) {
 	w := &writer{sink: s, task: task, budget: b, open: map[string]*part{}, next: map[string]int{}, unfinished: map[string]int64{},
-		renamed: map[string]string{}, replaced: map[string]bool{}}
+		renamed: map[string]string{}, replaced: map[string]bool{}, spelled: map[string]string{}}
 	if len(states) == 0 {
 		w.replaces = s.replaces
 	}
@@ -146,6 +147,7 @@ func (w *writer) write(ctx context.Context, b *record.Batch) error {
 	body := w.project(b)
 	defer body.Release()
 	for _, g := range groups {
+		g.dir = w.asInTarget(ctx, g.dir)
 		if err := w.writeGroup(ctx, g, body); err != nil {
 			return err
 		}
@@ -154,11 +156,14 @@ func (w *writer) write(ctx context.Context, b *record.Batch) error {
 	return nil
 }
 
-// reportChanges reports the rows that are not inserts.
+// reportChanges reports the rows that are not inserts, unless the format says so.
 func (w *writer) reportChanges(b *record.Batch) {
+	if _, hasKinds := w.sink.format.(changeFormat); hasKinds {
+		return
+	}
 	d := report.Difference{Code: report.ChangesAppended,
 		Cause:  "files are append-only: updates and deletes are written as ordinary rows",
-		Remedy: "add the transform RowKindExtractor, whose column tells them apart"}
+		Remedy: "set file_format_type = debezium_json, or add the transform RowKindExtractor, whose column tells them apart"}
 	for _, k := range b.Kinds {
 		if k != record.Insert {
 			d.Count++
@@ -181,7 +186,7 @@ func (w *writer) project(b *record.Batch) *record.Batch {
 		b.Retain()
 		return b
 	}
-	return record.NewBatch(w.sink.schema, array.NewRecordBatch(w.sink.schema.Arrow(), columns, b.Data.NumRows()))
+	return b.With(w.sink.schema, array.NewRecordBatch(w.sink.schema.Arrow(), columns, b.Data.NumRows()))
 }
 
 // writeGroup writes the rows of a group. When a part is full, it starts the next one.
