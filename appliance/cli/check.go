@@ -57,7 +57,7 @@ func checkFile(ctx context.Context, t *terminal, path string, variables []string
 		t.show(p.Warnings, submit.Excerpts(file))
 	}
 	for _, pipeline := range p.Pipelines {
-		describe(t.out, pipeline)
+		describe(ctx, t.out, pipeline)
 		if sample > 0 {
 			if err := printSample(ctx, t.out, p, pipeline, sample); err != nil {
 				t.show(fmt.Errorf("sample of pipeline %d: %w", pipeline.ID, err), submit.Excerpts(file))
@@ -70,7 +70,7 @@ func checkFile(ctx context.Context, t *terminal, path string, variables []string
 }
 
 // describe prints one pipeline of the plan.
-func describe(w io.Writer, p *plan.Pipeline) {
+func describe(ctx context.Context, w io.Writer, p *plan.Pipeline) {
 	fmt.Fprintf(w, "pipeline-%d: parallelism %d, %s\n", p.ID, p.Parallelism, counted(p.Slots(), "slot"))
 	fmt.Fprintf(w, "  %s\n", p.Source.Action)
 	for _, s := range p.Source.Tables {
@@ -90,6 +90,9 @@ func describe(w io.Writer, p *plan.Pipeline) {
 			word = "exactly-once"
 		}
 		fmt.Fprintf(w, "      guarantee: %s: %s\n", word, d.Reason)
+		for _, explanation := range s.DeletesFirst(ctx) {
+			fmt.Fprintf(w, "      deletes first: %s\n", withoutControls(explanation))
+		}
 		for _, t := range s.Tables {
 			if ledger, ok := t.Sink.(interface{ LedgerDDL() string }); ok && s.Guarantee == plugin.Ledger && ledger.LedgerDDL() != "" {
 				fmt.Fprintf(w, "      ledger, created if it does not exist:\n%s\n", indented(ledger.LedgerDDL(), "          "))

@@ -60,7 +60,7 @@ func obstacleAmong(sharing []switcher) plugin.Obstacle {
 		case s.pipeline != sharing[0].pipeline:
 			return plugin.Obstacle{Reason: "several pipelines write to it", Remedy: "read all its tables with one source"}
 		case s.modes != sharing[0].modes:
-			return plugin.Obstacle{Reason: "its sinks have different save modes", Remedy: "give them the same save modes"}
+			return plugin.Obstacle{Reason: "its sinks use different save modes or names for it", Remedy: "let them use the same"}
 		}
 	}
 	return plugin.Obstacle{}
@@ -81,4 +81,15 @@ func (t SinkTable) DeletesFirst(ctx context.Context) (string, plugin.Obstacle) {
 		return replaced[0].Name, obstacle
 	}
 	return "the target", obstacle
+}
+
+// DeletesFirst explains, once for each target of the sink, why a new run deletes its old data first.
+func (s *SinkNode) DeletesFirst(ctx context.Context) (explanations []string) {
+	for _, t := range s.Tables {
+		target, obstacle := t.DeletesFirst(ctx)
+		if text := obstacle.Explain(target); obstacle.Exists() && !slices.Contains(explanations, text) {
+			explanations = append(explanations, text)
+		}
+	}
+	return explanations
 }

@@ -28,7 +28,8 @@ const ReplaceByHand = "write to a new target, and let the readers change over af
 // target at the end of the pipeline. savemode.Preparer implements it.
 type SwitchingSink interface {
 	DataReplacer
-	// SwitchKey identifies the target, and the save modes that are applied to it. target is "" if the sink never switches.
+	// SwitchKey identifies the target, and the name and save modes with which the sink uses it. target is "" if the
+	// sink never switches.
 	SwitchKey(ctx context.Context) (target, modes string)
 	// PreventSwitch makes a new run delete first. It is called while the job is planned.
 	PreventSwitch(obstacle Obstacle)
@@ -49,12 +50,15 @@ type Notes interface {
 
 // Explain says that the old data of a target is deleted first, why, and what to do about it.
 func (o Obstacle) Explain(target string) string {
-	return "the old data of " + target + " is deleted before the new data is loaded, because " + o.Reason +
+	return "the job deletes the old data of " + target + " before it loads the new, because " + o.Reason +
 		"; to keep the old data if a run fails, " + o.Remedy
 }
 
-// DeletionNote is the key of the note with which the error of a run explains that old data is gone.
-const DeletionNote = "deleted first"
+// The keys of the notes from which the error of a run tells what has become of old data.
+const (
+	DeletionNote = "deleted first" // an Obstacle, explained
+	StagingNote  = "staged"        // the name of a staging table
+)
 
 // AnnounceDeletion warns that the run is about to delete the old data of a target, and notes that for its error. The
 // engine calls it for the result of DataReplacer.DeletesFirst.

@@ -75,7 +75,9 @@ type PlanVertex struct {
 	ExactlyOnce bool     `json:"exactly_once,omitempty"`
 	Delivery    string   `json:"delivery,omitempty"`
 	Creates     []string `json:"creates,omitempty"` // tables and directories that do not exist yet
-	Deletes     []string `json:"deletes,omitempty"` // existing data that the sink deletes when the job starts
+	Deletes     []string `json:"deletes,omitempty"` // existing data that the sink deletes
+	// DeletesFirst says which of that data is deleted before the new data is loaded, and why.
+	DeletesFirst []string `json:"deletes_first,omitempty"`
 }
 
 // PlanTable is a table with its columns.

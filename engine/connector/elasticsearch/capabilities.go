@@ -10,6 +10,7 @@ var (
 	_ plugin.JoinableSink      = (*sink)(nil)
 	_ plugin.KeyedSink         = (*sink)(nil)
 	_ plugin.ReadableSink      = (*sink)(nil)
+	_ plugin.SwitchingSink     = (*sink)(nil)
 	_ plugin.TableNamer        = (*sink)(nil)
 	_ plugin.TablePreparer     = (*sink)(nil)
 	_ plugin.DataReader        = (*source)(nil)

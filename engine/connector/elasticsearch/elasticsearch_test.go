@@ -96,6 +96,10 @@ func TestElasticsearch(t *testing.T) {
 			s := server(own.Env[strings.ToUpper(part)+"_ADDR"])
 			t.Run("foreign documents", s.foreignDocuments)
 			t.Run("options", s.options)
+			if part == "elasticsearch8" || seeds.ReleaseCheck() {
+				t.Run("replace", s.replace)
+				t.Run("deletes first", s.deletesFirst)
+			}
 			t.Run("released checkpoints", s.releasedCheckpoints)
 			const block = `Elasticsearch { hosts = ["@ADDR@"], username = ann, password = "@PASSWORD@", index = "@TABLE@"`
 			checks := []string{"types", "changes", "rejected row", "save modes"}

@@ -10,6 +10,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 	"unicode/utf8"
 
@@ -32,6 +33,7 @@ type sink struct {
 	index, id bulk.Template
 	keys      []string
 	delimiter string
+	staging   atomic.Pointer[string] // see begin
 	merge     bool
 }
 
@@ -54,8 +56,9 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 		return nil, err
 	}
 	s.id = bulk.JoinColumns(s.keys, s.delimiter)
-	s.Preparer = savemode.New(opts, s.target)
+	s.Preparer = savemode.NewStaged(job, table, opts, s.target)
 	s.Sink = bulk.Sink{Server: c.hosts[0].Host, Name: s.target.name, MaxRows: int(opts.Int("max_batch_size")), Encode: s.encode, Open: bulk.SendFunc(c.bulk).Open}
+	s.Begin = s.begin
 	if opts.Given("max_retry_count") {
 		s.Retry = &retry.Policy{First: 200 * time.Millisecond, Max: 10 * time.Second, Attempts: int(opts.Int("max_retry_count")) + 1}
 	}
@@ -129,7 +132,7 @@ func (s *sink) ReadBack(opts *option.Values) (plugin.ReadBackConfig, error) {
 const maxID = 512
 
 func (s *sink) encode(b *record.Batch) (bulk.Encoder, error) {
-	indexOf, invalid := s.index.Bind(b)
+	indexOf, invalid := s.indexTemplate().Bind(b)
 	idOf, err := s.id.BindKey(b)
 	document := s.documents(b)
 	return func(dst []byte, row int, remove bool) (c bulk.Change, _ error) {

@@ -10,12 +10,16 @@ import (
 )
 
 // CountTarget implements plugin.CountedSink. The count of a search leaves out nested documents.
-func (s *sink) CountTarget(ctx context.Context, _ plugin.Task, limit int64) (int64, error) {
+func (s *sink) CountTarget(ctx context.Context, task plugin.Task, limit int64) (int64, error) {
 	t := s.target
 	if t.perRow {
 		return 0, plugin.Uncountable("the name of the index depends on the rows")
 	}
-	path := indexPath(t.name) + "/_count"
+	index, err := s.filled(ctx, task)
+	if err != nil {
+		return 0, err
+	}
+	path := indexPath(index) + "/_count"
 	if limit > 0 {
 		path += fmt.Sprint("?terminate_after=", limit)
 	}
@@ -23,7 +27,7 @@ func (s *sink) CountTarget(ctx context.Context, _ plugin.Task, limit int64) (int
 		Count  int64
 		Shards struct{ Total, Successful int } `json:"_shards"`
 	}
-	err := t.refreshAll(ctx, t.name)
+	err = t.refreshAll(ctx, index)
 	if err == nil {
 		err = t.call(ctx, "GET", path, nil, &result)
 	}
@@ -33,7 +37,7 @@ func (s *sink) CountTarget(ctx context.Context, _ plugin.Task, limit int64) (int
 	case status == http.StatusForbidden:
 		return 0, plugin.Uncountable("the user lacks the privileges read and maintenance on the index")
 	case result.Shards.Successful < result.Shards.Total:
-		return 0, fmt.Errorf("some shards of index %s did not answer", t.name)
+		return 0, fmt.Errorf("some shards of index %s did not answer", index)
 	case limit > 0: // it applies to each shard
 		return min(result.Count, limit), err
 	}

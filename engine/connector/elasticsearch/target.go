@@ -39,13 +39,15 @@ func (t *target) Describe(ctx context.Context) (exists, hasRows bool, err error)
 	return true, result.Count > 0, err
 }
 
-// Create adds a mapping only if no index template has supplied one.
-func (t *target) Create(ctx context.Context) error {
+func (t *target) Create(ctx context.Context) error { return t.create(ctx, nil) }
+
+// create sends body, which may be nil, and adds a mapping only if no index template has supplied one.
+func (t *target) create(ctx context.Context, body any) error {
 	system, err := t.system(ctx)
 	if err != nil {
 		return err
 	}
-	switch err := t.call(ctx, "PUT", indexPath(t.name), nil, nil); {
+	switch err := t.call(ctx, "PUT", indexPath(t.name), body, nil); {
 	case err != nil && (strings.Contains(err.Error(), "resource_already_exists_exception") || strings.Contains(err.Error(), "creates data streams only")):
 		return nil
 	case err != nil:

@@ -66,7 +66,8 @@ func TestWithAServer(t *testing.T) {
 	for name, test := range map[string]func(site){"copies": site.copiesKeepEveryByte, "inference": site.inferenceDropsNothing, "splits": site.splitsHaveEachDocumentOnce,
 		"restore": site.aRestoreKeepsColumnsAndPosition, "sink": site.sinkOptions, "guards": site.guards, "manual": site.manual, "named": site.namedConnections,
 		"transforms": site.transformsKeepTypes, "exports": site.exportsGetTheirTypes, "merges": site.aCopyKeepsOtherFields, "swaps": site.uniqueValuesAreExchanged, "losses": site.lossesAreAnnounced,
-		"deadlines": site.readsWithADeadline, "arrays": site.aKeyDoesNotMatchWithinAnArray, "identical": site.identicalDocumentsAreReported} {
+		"deadlines": site.readsWithADeadline, "arrays": site.aKeyDoesNotMatchWithinAnArray, "identical": site.identicalDocumentsAreReported,
+		"replace": site.aFailedReplaceKeepsTheOldDocuments, "switch": site.aSwitchSurvivesKills, "first": site.deletingFirstIsAnnounced} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			test(site{contract.NewShell(t), t, pymongo.Open(t, env, name), env["MONGODB_URL"], name})

@@ -36,6 +36,8 @@ type sink struct {
 	upserts, replace bool
 	// changed is set by the first update or delete. Later inserts are upserts, because only changes with a key keep their order.
 	changed atomic.Bool
+	// namespace is that of the collection which gets the rows, see begin.
+	namespace atomic.Pointer[string]
 }
 
 func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *option.Values) (plugin.Sink, error) {
@@ -65,7 +67,9 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 	if s.upserts && !slices.Contains(s.keys, document.ID) {
 		s.target.index = s.keys
 	}
-	s.Preparer = savemode.New(opts, s.target)
+	s.Preparer = savemode.NewStaged(job, table, opts, s.target)
+	s.namespace.Store(&s.Name)
+	s.Begin = s.begin
 	return s, s.checkTransaction(job, opts)
 }
 
@@ -115,8 +119,12 @@ func (s *sink) PrepareTable(ctx context.Context, task plugin.Task) error {
 	if err := s.Preparer.PrepareTable(ctx, task); err != nil {
 		return err
 	}
+	filled, err := s.filled(ctx, task)
+	if err != nil {
+		return err
+	}
 	return retry.Outage(task.Log).Do(ctx, func() error {
-		return cmp.Or(s.target.checkOptions(ctx, task, s.table.Table()), s.target.checkUpserts(ctx, task.Log))
+		return cmp.Or(filled.checkOptions(ctx, task, s.table.Table()), filled.checkUpserts(ctx, task.Log))
 	})
 }
 
@@ -153,6 +161,7 @@ func (s *sink) encode(b *record.Batch) (bulk.Encoder, error) {
 	keyed := s.upserts || s.keys != nil && s.changed.Load()
 	whole := document.Encoder(b, nil, s.timestamps)
 	key := document.Encoder(b, s.keys, s.timestamps)
+	namespace := *s.namespace.Load()
 	var doc bsoncore.Document
 	return func(dst []byte, row int, remove bool) (c bulk.Change, err error) {
 		if remove {
@@ -160,7 +169,7 @@ func (s *sink) encode(b *record.Batch) (bulk.Encoder, error) {
 		} else {
 			doc, err = whole(doc[:0], row)
 		}
-		dst = append(append(dst, s.Name...), 0)
+		dst = append(append(dst, namespace...), 0)
 		switch {
 		case err != nil:
 			return c, err

@@ -10,13 +10,17 @@ import (
 )
 
 // CountTarget implements plugin.CountedSink.
-func (s *sink) CountTarget(ctx context.Context, _ plugin.Task, limit int64) (n int64, err error) {
+func (s *sink) CountTarget(ctx context.Context, task plugin.Task, limit int64) (n int64, err error) {
+	filled, err := s.filled(ctx, task)
+	if err != nil {
+		return 0, err
+	}
 	counting := options.Count()
 	if limit > 0 {
 		counting.SetLimit(limit)
 	}
 	err = s.target.server.Do(ctx, func(c Client) (err error) {
-		n, err = s.target.in(c).CountDocuments(ctx, bson.M{}, counting)
+		n, err = filled.in(c).CountDocuments(ctx, bson.M{}, counting)
 		return err
 	})
 	if HasCode(err, unauthorized) {

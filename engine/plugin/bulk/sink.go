@@ -62,6 +62,8 @@ type Sink struct {
 	Server, Name string
 	// Encode binds an Encoder to a batch. Columns can change between batches.
 	Encode func(b *record.Batch) (Encoder, error)
+	// Begin, unless nil, is called by each writer before it encodes the first row of the table.
+	Begin func(ctx context.Context, task plugin.Task) error
 	// Open connects. ctx ends when the writer is closed.
 	Open func(ctx context.Context) (Sender, error)
 	// SenderKey is equal for the tables of a Server that can share a Sender.
@@ -127,6 +129,7 @@ type joined struct{ tables []*Sink }
 
 func (j *joined) Writer(ctx context.Context, task plugin.Task, _ [][]plugin.State) (plugin.Writer, error) {
 	w := &writer{tables: j.tables, task: task, buffered: make([]int64, len(j.tables)), differences: tally{}}
+	w.begun = make([]bool, len(j.tables))
 	w.ctx, w.cancel = context.WithCancel(context.WithoutCancel(ctx))
 	return w, nil
 }

@@ -60,6 +60,7 @@ type writer struct {
 	byKey    fold.Latest[string, int] // index in filling.changes
 	scratch  []byte
 	buffered []int64 // changes of each table that the target has not acknowledged
+	begun    []bool  // by table, whether Sink.Begin has succeeded
 
 	// While inFlight is not nil, another goroutine owns the fields below it.
 	inFlight  chan error
@@ -74,6 +75,12 @@ func (w *writer) Write(ctx context.Context, table int, b *record.Batch) error {
 		return nil
 	}
 	s := w.tables[table]
+	if s.Begin != nil && !w.begun[table] {
+		if err := s.Begin(ctx, w.task); err != nil {
+			return fmt.Errorf("%s: %w", s.Name, err)
+		}
+		w.begun[table] = true
+	}
 	encode, err := s.Encode(b)
 	if err != nil {
 		return retry.Permanent(fmt.Errorf("%s: %w", s.Name, err))

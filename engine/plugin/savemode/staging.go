@@ -117,8 +117,8 @@ func (p Preparer) SwitchKey(ctx context.Context) (target, modes string) {
 	if p.stager == nil {
 		return "", ""
 	}
-	within := p.target.Dataset(ctx).Within
-	return within[len(within)-1], fmt.Sprint(p.Recreates(), p.DataStep())
+	data := p.target.Dataset(ctx)
+	return data.Within[len(data.Within)-1], fmt.Sprint(data.Name, p.Recreates(), p.DataStep())
 }
 
 // PreventSwitch implements plugin.SwitchingSink.
@@ -204,7 +204,10 @@ func (p Preparer) stage(ctx context.Context, task plugin.Task, hasRows bool) (bo
 	if errors.As(err, &refused) {
 		return false, task.AnnounceDeletion(ctx, p.target.Dataset(ctx).Name, plugin.Obstacle(refused))
 	}
-	return err == nil, err
+	if err != nil {
+		return false, err
+	}
+	return true, task.Notes.Set(ctx, plugin.StagingNote, name)
 }
 
 func (g *stager) key(task plugin.Task) string { return task.Action + " " + g.table }

@@ -99,6 +99,20 @@ func remark(jobID string, all []published) string {
 	return text + fmt.Sprintf("Submitting the job again replaces %s", them)
 }
 
+// replaceRemark continues the remark on the rows of a failed job with what has become of the old data of its targets.
+func replaceRemark(ctx context.Context, notes plugin.Notes, onRows string) string {
+	staging, _ := notes.Get(ctx, plugin.StagingNote) // the job's own error matters more
+	deletion, _ := notes.Get(ctx, plugin.DeletionNote)
+	if onRows != "" && staging != "" {
+		onRows += "\nRows in a staging table such as " + staging + " have not replaced the old data. " +
+			"A restore continues with that table, and a new run removes it"
+	}
+	if deletion == "" {
+		return onRows
+	}
+	return onRows + "\nThe target may be empty or incomplete: " + deletion
+}
+
 // writtenRows is the number of written rows in a pipeline's newest checkpoint.
 func writtenRows(counters map[string]int64, err error) int64 {
 	if err != nil { // there is none, or the storage does not respond
@@ -120,7 +134,7 @@ func (r *LocalRun) publishedRemark(ctx context.Context) string {
 		}
 		all = append(all, published{rows, rerun})
 	}
-	return remark(r.job.ID, all)
+	return replaceRemark(ctx, r.local.Jobs.Notes(r.job.ID), remark(r.job.ID, all))
 }
 
 // publishedRemark returns the remark for a job that has failed, or "" if the job's rows cannot be read.
@@ -148,7 +162,7 @@ func (l *leadership) publishedRemark(ctx context.Context, jobID string) string {
 		}
 		all = append(all, published{rows, p.Rerun})
 	}
-	return remark(jobID, all)
+	return replaceRemark(ctx, l.jobs.Notes(jobID), remark(jobID, all))
 }
 
 // written is how many rows the sinks of a pipeline have reported.
