@@ -138,13 +138,12 @@ func command(t *testing.T, path string) string {
 func (l *life) reload() {
 	pid := l.pid()
 	l.sh("cp -a /etc/seikan/seatunnel.yaml /root/ && sed -i 's/min-free-bytes: 32m/&\\n    logs: {level: debug}/; s/backup-count: 1/backup-count: 2/' /etc/seikan/seatunnel.yaml && systemctl reload seikan")
-	l.wait("journalctl -u seikan", "configuration reloaded")
-	has(l.t, l.sh("journalctl -u seikan | grep -A1 'configuration reloaded'"), "seatunnel.seikan.logs.level", "need a restart", "seatunnel.engine.backup-count")
+	l.logged("-u seikan | grep -A1 'configuration reloaded'", "seatunnel.seikan.logs.level", "need a restart", "seatunnel.engine.backup-count")
 	l.sh("sed -i 's/backup-count: 2/backup-count: many/' /etc/seikan/seatunnel.yaml")
 	if out, err := l.try("systemctl reload seikan"); err == nil {
 		l.t.Errorf("a reload of a file with an error succeeded: %s", out)
 	}
-	has(l.t, l.sh("journalctl -u seikan -n 20"), "seatunnel.yaml:", "backup-count")
+	l.logged("-u seikan -n 20", "seatunnel.yaml:", "backup-count")
 	l.sh("cp -a /root/seatunnel.yaml /etc/seikan/ && systemctl reload seikan")
 	if now := l.pid(); now != pid {
 		l.t.Errorf("a reload restarted the node: %s, then %s", pid, now)
@@ -167,8 +166,8 @@ func (l *life) hardening() {
 // strict: with the drop-in of the manual jobs go on, where it lets them.
 func (l *life) strict() {
 	l.put("../../systemd/hardening.conf.example")
-	l.sh("install -d -o seikan /srv/named /srv/unnamed && sed 's|^#ReadWritePaths=.*|ReadWritePaths=/srv/named|' /root/hardening.conf.example >/etc/systemd/system/seikan.service.d/hardening.conf && systemctl daemon-reload && systemctl restart seikan")
-	l.ready("seikan")
+	l.sh("install -d -o seikan /srv/named /srv/unnamed && sed 's|^#ReadWritePaths=.*|ReadWritePaths=/srv/named|' /root/hardening.conf.example >/etc/systemd/system/seikan.service.d/hardening.conf && systemctl daemon-reload")
+	l.restart("seikan")
 	for name := range strings.FieldsSeq("named unnamed") {
 		l.sh("sed -e 's|Console.*{|LocalFile { path = \"/srv/" + name + "\", tmp_path = \"/srv/" + name + "/tmp\", file_format_type = csv|' $SEATUNNEL_HOME/examples/fake.conf >/root/" + name + ".conf")
 	}
@@ -179,18 +178,18 @@ func (l *life) strict() {
 	} else {
 		has(l.t, out, "read-only file system", "ReadWritePaths=/srv/unnamed")
 	}
-	l.sh("rm /etc/systemd/system/seikan.service.d/hardening.conf && systemctl daemon-reload && systemctl restart seikan")
-	l.ready("seikan")
+	l.sh("rm /etc/systemd/system/seikan.service.d/hardening.conf && systemctl daemon-reload")
+	l.restart("seikan")
 }
 
 // memory: a limit of the unit that is smaller than -Xmx counts.
 func (l *life) memory() {
-	l.sh("systemctl set-property --runtime seikan MemoryMax=400M && systemctl restart seikan")
-	l.ready("seikan")
+	l.sh("systemctl set-property --runtime seikan MemoryMax=400M")
+	l.restart("seikan")
 	const want = 400 << 20 / 10 * 9
-	has(l.t, l.sh("journalctl -u seikan _PID=$(systemctl show seikan -p MainPID --value) | grep 'memory limit'"), strconv.Itoa(want))
-	l.sh("systemctl set-property --runtime seikan MemoryMax=infinity && systemctl restart seikan")
-	l.ready("seikan")
+	l.logged("-u seikan _PID=$(systemctl show seikan -p MainPID --value) | grep 'memory limit'", strconv.Itoa(want))
+	l.sh("systemctl set-property --runtime seikan MemoryMax=infinity")
+	l.restart("seikan")
 }
 
 // backup copies the state by the packaged unit, which says so when there is nothing to copy from.
@@ -198,11 +197,11 @@ func (l *life) backup() {
 	if out, err := l.try("systemctl start seikan-backup"); err == nil {
 		l.t.Errorf("a copy without a map-store succeeded: %s", out)
 	}
-	has(l.t, l.sh("journalctl -u seikan-backup"), "map-store")
+	l.logged("-u seikan-backup", "map-store")
 	l.sh(`install -d -o seikan -g seikan -m 0750 /srv/imap
 sed -i 's|^  properties:$|  map: {"engine*": {map-store: {enabled: true, initial-mode: EAGER, factory-class-name: org.apache.seatunnel.engine.server.persistence.FileMapStoreFactory, properties: {type: hdfs, namespace: /srv/imap, clusterName: deb, storage.type: hdfs, fs.defaultFS: "file:///"}}}}\n&|' /etc/seikan/hazelcast.yaml
-grep -q /srv/imap /etc/seikan/hazelcast.yaml && systemctl restart seikan`)
-	l.ready("seikan")
+grep -q /srv/imap /etc/seikan/hazelcast.yaml`)
+	l.restart("seikan")
 	l.sh("seikan backup now")
 	l.sh("touch -d '20 days ago' /var/backups/seikan/state-old.db && systemctl start seikan-backup")
 	l.sh("test ! -e /var/backups/seikan/state-old.db")
@@ -242,7 +241,7 @@ func (l *life) crash() {
 func (l *life) hang() {
 	l.sh("systemctl kill -s STOP --kill-who=main seikan")
 	l.restarted()
-	has(l.t, l.sh("journalctl -u seikan"), "Watchdog timeout")
+	l.logged("-u seikan", "Watchdog timeout")
 }
 
 // restarted waits until systemd has started the node once more, and the job runs again.

@@ -25,8 +25,8 @@ env {}
 source { Jdbc { url = "jdbc:h2:mem:", query = "SELECT 'from ' || 'Java' AS A" } }
 sink { LocalFile { path = /srv/out/rows, tmp_path = /srv/out/tmp, file_format_type = csv } }
 END
-install -d -o seikan /srv/out && systemctl restart seikan`)
-	m.ready("seikan")
+install -d -o seikan /srv/out`)
+	m.restart("seikan")
 	has(t, m.sh("seatunnel.sh -c /root/h2.conf && cat /srv/out/rows/*.csv"), "from Java")
 	m.wait("pgrep -x java || echo ended", "ended")
 }

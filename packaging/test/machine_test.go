@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -70,6 +71,9 @@ func (m machine) try(script string) (string, error) {
 	return string(out), err
 }
 
+// startsUnit matches the scripts that sh may repeat. They must be idempotent.
+var startsUnit = regexp.MustCompile(`systemctl (start|restart)`)
+
 // sh runs a script that must succeed.
 func (m machine) sh(script string) string {
 	m.t.Helper()
@@ -78,7 +82,7 @@ func (m machine) sh(script string) string {
 		return out
 	}
 	state := m.dump()
-	if strings.Contains(script, "systemctl start") && strings.Contains(state, "status=219/CGROUP") {
+	if startsUnit.MatchString(script) && strings.Contains(state, "status=219/CGROUP") {
 		// The kernel was still removing the cgroup of the unit that had stopped, which machines inside of others are slow
 		// to do. It says nothing about the package.
 		m.t.Logf("systemd had no cgroup for the unit; starting it again\n%s", state)
@@ -104,6 +108,22 @@ func (m machine) wait(script, words string) {
 		}
 		return nil
 	})
+}
+
+// logged waits until the entries of the journal that a filter selects contain words. A command may return before journald has
+// stored what its unit wrote.
+func (m machine) logged(filter string, words ...string) {
+	m.t.Helper()
+	for _, w := range words {
+		m.wait("journalctl --no-pager "+filter, w)
+	}
+}
+
+// restart restarts a unit, and waits until its node serves.
+func (m machine) restart(unit string) {
+	m.t.Helper()
+	m.sh("systemctl restart " + unit)
+	m.ready(unit)
 }
 
 // unexpectedOutput is the output of a script. It gets the machine's logs only when it is printed, because that is slow.

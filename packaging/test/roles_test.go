@@ -48,7 +48,7 @@ func TestMasterAndWorkerShareAHost(t *testing.T) {
 	m.ready("seikan-master")
 	l.runs()
 	m.sh("systemctl restart seikan-worker") // a stop drains
-	has(t, m.sh("journalctl -u seikan-worker"), "stopping: draining the node")
+	m.logged("-u seikan-worker", "stopping: draining the node")
 	l.exact()
 
 	// Each has a state and logs of its own, and they see the same checkpoints.
