@@ -105,6 +105,14 @@ func (p *Pipeline) Shares(table string) bool {
 	})
 }
 
+// Schemaless is plugin.Task.Schemaless.
+func (p *Pipeline) Schemaless(table string) bool {
+	return slices.ContainsFunc(p.Targets(table), func(t Target) bool {
+		sink, ok := p.Sinks[t.Sink].Tables[t.Table].Sink.(plugin.SchemalessSink)
+		return ok && sink.KeepsOldFields()
+	})
+}
+
 // Merges returns the action of the first transform or sink that takes the rows of several tables for those of one, or
 // "". These tables change their columns at different times, so schema changes cannot pass it.
 func (p *Pipeline) Merges() string {

@@ -60,6 +60,7 @@ type (
 		ReadableSink
 		RepairableSink
 		RowCounter
+		SchemalessSink
 		SharedTargetSink
 		SwitchingSink
 		TableNamer

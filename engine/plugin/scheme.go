@@ -36,6 +36,8 @@ type Scheme struct {
 	Filters bool
 	// ManyTables indicates that a location without a table can be the target of a whole database, and of its changes.
 	ManyTables bool
+	// Ungrouped indicates that no database groups the tables of a server, so New job lets the user name the target.
+	Ungrouped bool
 }
 
 // Location is a parsed URL.
@@ -61,6 +63,7 @@ type WriteRequest struct {
 	Replace    bool     // delete the rows that it has
 	Evolve     bool     // add and widen columns
 	Repeatable bool     // fail rather than add rows that the table may already have
+	Mirror     bool     // the job may delete what the source lacks
 	Format     string   // of messages, or ""
 }
 

@@ -83,6 +83,14 @@ type RowCounter interface {
 	CountRows(ctx context.Context) (int64, error)
 }
 
+// SchemalessSink is a Sink whose target may have no columns to alter. After a schema change that would alter existing rows,
+// the source copies the table again if the target is pruned by a mirror, and otherwise marks the table out of sync.
+type SchemalessSink interface {
+	// KeepsOldFields reports whether the target is meant to equal the table, but its rows keep their fields and values
+	// until they are written again.
+	KeepsOldFields() bool
+}
+
 // TableActionWriter is a Writer that deletes rows without being given their keys.
 type TableActionWriter interface {
 	// Act applies an action by the next Write or Prepare. Only one writer gets it, and no writer has rows between the

@@ -151,6 +151,8 @@ type Task struct {
 	Prunes func(table string) []string
 	// Shares reports whether a target of a source's table is a Pruner that is Shared. It may be nil.
 	Shares func(table string) bool
+	// Schemaless reports whether a target of a source's table is a SchemalessSink that KeepsOldFields. It may be nil.
+	Schemaless func(table string) bool
 	// Prepared returns, by table, the definitions of a source with the trait Evolves with which the job has begun to
 	// prepare targets. It may be nil.
 	Prepared func(ctx context.Context) (map[string][]*record.Schema, error)

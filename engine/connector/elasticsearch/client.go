@@ -220,11 +220,23 @@ func (c *client) bulk(ctx context.Context, changes []bulk.Change) error {
 			case r.Status == http.StatusTooManyRequests || r.Status == http.StatusConflict || r.Status >= 500:
 				changes[i].Err = err
 			case r.Status == http.StatusBadRequest && !bytes.Contains(r.Error, []byte(`"index_closed_exception"`)):
-				changes[i].Err = retry.Permanent(err)
+				changes[i].Err = retry.Permanent(explain(err, r.Error))
 			default: // no other row would succeed either
 				return retry.Permanent(err)
 			}
 		}
 	}
 	return nil
+}
+
+// explain adds the way out to the refusal of a document, if one is known.
+func explain(err error, response []byte) error {
+	switch {
+	case bytes.Contains(response, []byte("failed to parse date field")):
+		return fmt.Errorf("%w; dates are sent in ISO 8601, so convert the column with FORMATDATETIME in a Sql transform, "+
+			"or add strict_date_optional_time to the format of the field", err)
+	case bytes.Contains(response, []byte("op_type of create")):
+		return fmt.Errorf("%w; a data stream only appends, so remove primary_keys or write to an index", err)
+	}
+	return err
 }

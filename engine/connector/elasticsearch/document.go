@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"seikan/engine/plugin/scan"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
 )
@@ -68,6 +69,10 @@ func (n normalizer) object(dst []byte, members map[string][]byte, raw []byte, co
 	for i, c := range columns {
 		if i > 0 {
 			dst = append(dst, ',')
+		}
+		if c.Name == scan.OtherFields {
+			delete(members, idField)
+			members[c.Name] = scan.NamesOf(members)
 		}
 		child, _ := f.find(c.Name)
 		if dst, err = n.value(append(textvalue.AppendJSONString(dst, c.Name), ':'), members[c.Name], c.Type, child, prefix+c.Name); err != nil {

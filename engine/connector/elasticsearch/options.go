@@ -48,6 +48,7 @@ var writeOptions = []option.Option{
 	{Key: "max_retry_count", Group: option.Errors, Type: option.Int, Min: 0, Max: math.MaxInt32, Doc: "Retries of a bulk request. Default: retry for a minute."},
 	{Key: "vectorization_fields", Group: option.Data, Type: option.List, NoEffect: "FLOAT_VECTOR columns are always written as vectors."},
 	{Key: "vector_dimensions", Group: option.Data, Type: option.Int, NoEffect: "FLOAT_VECTOR columns are always written as vectors."},
+	bulk.ExclusiveOption,
 	bulk.ReplicaOption,
 	savemode.SchemaOption(),
 	savemode.DataOption(),
@@ -62,7 +63,7 @@ func init() {
 	spec.Summary = "Indexes, updates and deletes documents in Elasticsearch or OpenSearch."
 	plugin.RegisterSink(&plugin.SinkFactory{Spec: spec.With(writeOptions, option.Required("index")), New: newSink, Connect: connect, MultiTable: true})
 	plugin.RegisterScheme(&plugin.Scheme{Plugin: spec.Name, Names: []string{"elasticsearch", "opensearch"}, Form: "elasticsearch[+https]://HOST/INDEX", Parse: parseURL,
-		PasswordKey: "password", PasswordVariable: "ELASTIC_PASSWORD", Write: copyOptions,
+		PasswordKey: "password", PasswordVariable: "ELASTIC_PASSWORD", Write: copyOptions, ManyTables: true, Ungrouped: true,
 		Read: func(index string) *conf.Node { return conf.ObjectOf("index", index, "source", []string{idField, "*"}) }})
 }
 
@@ -84,6 +85,9 @@ func copyOptions(r plugin.WriteRequest) (*conf.Node, error) {
 		r.Keys = []string{tableKey}
 	}
 	block := conf.ObjectOf("index", r.Table, "primary_keys", r.Keys, "write_mode", "replace")
+	if r.Repeatable { // each table of a database gets an index of its own, and keeps its key
+		block = conf.ObjectOf("index", r.Table, bulk.ExclusiveOption.Key, true)
+	}
 	if r.Replace {
 		block.Put("data_save_mode", savemode.DropData)
 	}

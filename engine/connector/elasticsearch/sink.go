@@ -21,13 +21,15 @@ import (
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/bulk"
 	"seikan/engine/plugin/savemode"
+	"seikan/engine/plugin/scan"
 	"seikan/engine/record"
 	"seikan/engine/record/schemaconf"
+	"seikan/engine/record/schemadiff"
 	"seikan/engine/record/textvalue"
 )
 
 type sink struct {
-	bulk.Sink
+	bulk.Keyed
 	savemode.Preparer
 	target    *target
 	index, id bulk.Template
@@ -55,6 +57,12 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 	if s.keys, err = chooseKey(ctx, job, s.target, opts); err != nil {
 		return nil, err
 	}
+	exclusive := bulk.Exclusive(job, opts)
+	if exclusive && !job.History && len(s.keys) == 0 {
+		s.keys = schemadiff.Key(table)
+	}
+	s.merge = s.merge && (!exclusive || opts.Given("write_mode"))
+	s.target.exclusive = exclusive
 	s.id = bulk.JoinColumns(s.keys, s.delimiter)
 	s.Preparer = savemode.NewStaged(job, table, opts, s.target)
 	s.Sink = bulk.Sink{Server: c.hosts[0].Host, Name: s.target.name, MaxRows: int(opts.Int("max_batch_size")), Encode: s.encode, Open: bulk.SendFunc(c.bulk).Open}
@@ -62,7 +70,24 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 	if opts.Given("max_retry_count") {
 		s.Retry = &retry.Policy{First: 200 * time.Millisecond, Max: 10 * time.Second, Attempts: int(opts.Int("max_retry_count")) + 1}
 	}
-	return s, s.check(job, table, opts)
+	if err := s.check(job, table, opts); err != nil {
+		return nil, err
+	}
+	return s, s.Init(job, opts, s.facts(table, opts))
+}
+
+// PrepareTable implements plugin.TablePreparer.
+func (s *sink) PrepareTable(ctx context.Context, task plugin.Task) error {
+	err := s.Preparer.PrepareTable(ctx, task)
+	if err != nil || !s.target.exclusive || s.id != nil || s.Deletes() {
+		return err
+	}
+	_, hasRows, err := s.target.Describe(ctx)
+	if err == nil && hasRows {
+		const text = "index %s has documents, and the rows have no key to replace them by; set primary_keys, or replace the documents"
+		return retry.Permanent(fmt.Errorf(text, s.Name))
+	}
+	return err
 }
 
 // check validates the options against the table, and sets KeyColumns.
@@ -124,12 +149,21 @@ func (s *sink) Overwrites() bool { return s.id != nil }
 func (s *sink) ReadBack(opts *option.Values) (plugin.ReadBackConfig, error) {
 	block := (&option.Spec{Options: connectionOptions}).Pick(opts.Raw())
 	block.Put("index", indexColumn.ReplaceAllString(s.Name, "*"))
-	block.Put("schema", conf.ObjectOf("fields", schemaconf.FieldsOf(s.target.table.Columns)))
-	return plugin.ReadBackConfig{Plugin: "Elasticsearch", Block: block, Name: "index " + s.Name, Key: s.keys, Updates: s.Overwrites()}, nil
+	read := plugin.ReadBackConfig{Plugin: "Elasticsearch", Block: block, Name: "index " + s.Name, Key: s.keys, Updates: s.Overwrites()}
+	fields := schemaconf.FieldsOf(s.target.table.Columns)
+	if s.HasOnlyColumns() {
+		read.OtherFields = scan.OtherFields
+		fields.Put(scan.OtherFields, "string")
+	}
+	block.Put("schema", conf.ObjectOf("fields", fields))
+	return read, nil
 }
 
 // maxID is the length limit of an ID, in bytes. A longer one would fail the whole request.
 const maxID = 512
+
+// keyOf returns the bulk.Change.Key of a document.
+func keyOf(index, id string) string { return index + "/" + id }
 
 func (s *sink) encode(b *record.Batch) (bulk.Encoder, error) {
 	indexOf, invalid := s.indexTemplate().Bind(b)
@@ -157,11 +191,11 @@ func (s *sink) encode(b *record.Batch) (bulk.Encoder, error) {
 		}
 
 		dst = append(append(append(dst, `{"`...), action...), `":{"_index":`...)
-		start := len(dst)
-		dst = textvalue.AppendJSONString(dst, strings.ToLower(string(index)))
+		name := strings.ToLower(string(index))
+		dst = textvalue.AppendJSONString(dst, name)
 		if s.id != nil {
 			dst = textvalue.AppendJSONString(append(dst, `,"_id":`...), string(id))
-			c.Key = string(dst[start:])
+			c.Key = keyOf(name, string(id))
 		}
 		c.Data = append(dst, "}}\n"...)
 		switch action {

@@ -1,23 +1,128 @@
 package elasticsearch
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
+	"slices"
+	"strings"
 
+	"seikan/engine/foundation/report"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/bulk"
 	"seikan/engine/plugin/endpoint"
+	"seikan/engine/record"
+	"seikan/engine/record/schemadiff"
 )
 
-// CountTarget implements plugin.CountedSink. The count of a search leaves out nested documents.
-func (s *sink) CountTarget(ctx context.Context, task plugin.Task, limit int64) (int64, error) {
-	t := s.target
-	if t.perRow {
-		return 0, plugin.Uncountable("the name of the index depends on the rows")
+const namedByRows = "the name of the index depends on the rows"
+
+func (s *sink) facts(table *record.Schema, opts *option.Values) bulk.Facts {
+	f := bulk.Facts{
+		Place:      s.Name,
+		Upserts:    s.id != nil,
+		Whole:      !s.merge,
+		HasFields:  true,
+		DerivedKey: s.id != nil && !opts.Given("primary_keys") && slices.Equal(s.keys, schemadiff.Key(table)),
+		New:        newSink,
 	}
+	if s.target.perRow {
+		f.NoStore = namedByRows
+		f.Place, f.IsPrefix = strings.ToLower(s.index[0]), true
+		return f
+	}
+	f.Store = s.target
+	f.Alter = s.target.alter
+	f.Misses = s.target.misses
+	return f
+}
+
+// Scan implements bulk.Store.
+func (t *target) Scan(ctx context.Context, each func([]bulk.Change) error) error {
+	err := t.refreshAll(ctx, t.name)
+	if endpoint.Status(err) == http.StatusNotFound {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	return t.deletes(ctx, each)
+}
+
+// Set implements bulk.Store.
+func (t *target) Set(name string) bulk.Set { return set{t.client, name} }
+
+// misses reports an alias with several indexes, such as one that has rolled over. The server sends each change to the newest.
+func (t *target) misses(ctx context.Context) *report.Difference {
+	var indexes map[string]any
+	_ = t.call(ctx, "GET", indexPath(t.name)+"/_settings/index.uuid", nil, &indexes) // a writer may lack the privilege
+	if len(indexes) < 2 {
+		return nil
+	}
+	return &report.Difference{
+		Code:    report.ChangesMissed,
+		Cause:   "the alias has several indexes, and updates and deletes reach only the documents in its write index",
+		Remedy:  "write to one index, or name the index by a column that never changes, as in index = \"orders-${month}\"",
+		Example: t.name,
+	}
+}
+
+// alter maps the new columns, if the sink has made the mapping. A field that is mapped already cannot get another type.
+func (t *target) alter(ctx context.Context, task plugin.Task, change *record.SchemaChange) error {
+	var indexes map[string]struct{ Mappings mapping }
+	err := t.call(ctx, "GET", indexPath(t.name)+"/_mapping", nil, &indexes)
+	if endpoint.Status(err) == http.StatusNotFound {
+		return t.Create(ctx)
+	}
+	present := indexes[t.name].Mappings
+	if err != nil || present.Meta.Columns == nil {
+		return err
+	}
+	system, err := t.system(ctx)
+	if err != nil {
+		return err
+	}
+	wanted := t.mapping(system)
+	for name, f := range wanted.Properties {
+		mapped, found := field{Properties: present.Properties}.find(name)
+		if !found {
+			continue
+		}
+		delete(wanted.Properties, name)
+		if cmp.Or(mapped.Type, "object") != cmp.Or(f.Type, "object") {
+			task.Report(report.Difference{
+				Code:    report.SchemaDiffers,
+				Table:   change.After.Table(),
+				Column:  name,
+				Cause:   "the column has another type, and the index keeps searching its field as " + cmp.Or(mapped.Type, "object"),
+				Remedy:  "submit the job again with schema_save_mode = RECREATE_SCHEMA",
+				Example: t.name,
+			})
+		}
+	}
+	return t.call(ctx, "PUT", indexPath(t.name)+"/_mapping", wanted, nil)
+}
+
+// CountTarget implements plugin.CountedSink.
+func (s *sink) CountTarget(ctx context.Context, task plugin.Task, limit int64) (int64, error) {
 	index, err := s.filled(ctx, task)
 	if err != nil {
 		return 0, err
+	}
+	return s.target.count(ctx, index, limit)
+}
+
+// Count implements bulk.Store.
+func (t *target) Count(ctx context.Context, limit int64) (int64, error) {
+	return t.count(ctx, t.name, limit)
+}
+
+// count leaves out nested documents, as any search does.
+func (t *target) count(ctx context.Context, index string, limit int64) (int64, error) {
+	if t.perRow {
+		return 0, plugin.Uncountable(namedByRows)
 	}
 	path := indexPath(index) + "/_count"
 	if limit > 0 {
@@ -27,7 +132,7 @@ func (s *sink) CountTarget(ctx context.Context, task plugin.Task, limit int64) (
 		Count  int64
 		Shards struct{ Total, Successful int } `json:"_shards"`
 	}
-	err = t.refreshAll(ctx, index)
+	err := t.refreshAll(ctx, index)
 	if err == nil {
 		err = t.call(ctx, "GET", path, nil, &result)
 	}

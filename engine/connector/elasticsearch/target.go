@@ -19,10 +19,11 @@ import (
 // target is the index of a sink, as a savemode.Target.
 type target struct {
 	*client
-	name     string
-	table    *record.Schema
-	original field // the mapping of the source, if the rows come unchanged from another index
-	perRow   bool  // the name depends on the rows, and the server creates the indexes
+	name      string
+	table     *record.Schema
+	original  field // the mapping of the source, if the rows come unchanged from another index
+	perRow    bool  // the name depends on the rows, and the server creates the indexes
+	exclusive bool  // see bulk.Exclusive
 }
 
 func (t *target) Dataset(ctx context.Context) plugin.Dataset { return t.datasets(ctx, t.name)[0] }
@@ -81,6 +82,9 @@ func (t *target) mapping(system string) mapping {
 		if !copied {
 			f = fieldFor(c.Type, vector)
 		}
+		if !copied && t.exclusive && c.Type.Kind.Integer() { // a mapping cannot follow a column that is widened
+			f.Type = "long"
+		}
 		if c.Name != idField {
 			m.Properties[c.Name] = f.withISODates()
 			m.Meta.Columns = append(m.Meta.Columns, [2]string{c.Name, c.Type.Text()})
@@ -95,6 +99,17 @@ func (t *target) Drop(ctx context.Context) error {
 
 // Truncate deletes by ID, which keeps the mapping, settings and aliases, and needs no optional module of the server.
 func (t *target) Truncate(ctx context.Context) error {
+	return t.deletes(ctx, func(deletes []bulk.Change) error {
+		err := t.bulk(ctx, deletes)
+		for _, d := range deletes {
+			err = cmp.Or(err, d.Err)
+		}
+		return err
+	})
+}
+
+// deletes passes a delete for each document to each, in pages that are not empty.
+func (t *target) deletes(ctx context.Context, each func([]bulk.Change) error) error {
 	return t.scroll(ctx, retry.Policy{Attempts: 1}, t.name, "5m", object{"size": 5000, "_source": false}, func(hits []hit) error {
 		if len(hits) == 0 {
 			return nil
@@ -106,12 +121,8 @@ func (t *target) Truncate(ctx context.Context) error {
 				document["routing"] = h.Routing
 			}
 			action, _ := json.Marshal(object{"delete": document}) // only strings
-			deletes[i].Data = append(action, '\n')
+			deletes[i] = bulk.Change{Key: keyOf(t.name, h.ID), Data: append(action, '\n')}
 		}
-		err := t.bulk(ctx, deletes)
-		for _, d := range deletes {
-			err = cmp.Or(err, d.Err)
-		}
-		return err
+		return each(deletes)
 	})
 }

@@ -60,6 +60,7 @@ var writeOptions = []option.Option{
 	{Key: "retry.interval", Group: option.Errors, Type: option.Long, Default: int64(1000), Min: 1, Max: 3600000, Doc: "Pause before the first retry of a bulk request, in milliseconds."},
 	{Key: "transaction", Group: option.Writing, Type: option.Bool, Default: false, Doc: "Asks for each row once, which needs upserts. No transactions are used."},
 	{Key: "schema", Group: option.Data, Type: option.Schema, NoEffect: "documents get the columns of the rows."},
+	bulk.ExclusiveOption,
 	bulk.ReplicaOption,
 	savemode.SchemaOption(),
 	savemode.DataOption(),

@@ -6,6 +6,7 @@ import (
 
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/bulk"
 	"seikan/engine/plugin/savemode"
 )
 
@@ -56,6 +57,9 @@ func copyOptions(r plugin.WriteRequest) (*conf.Node, error) {
 	if len(r.Keys)+len(r.SourceKey) > 0 || r.Repeatable {
 		block.Put("upsert-enable", true)
 		block.Put("write_mode", replaceWhole)
+	}
+	if r.Mirror {
+		block.Put(bulk.ExclusiveOption.Key, true)
 	}
 	if r.Replace {
 		block.Put("data_save_mode", savemode.DropData)

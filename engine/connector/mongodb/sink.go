@@ -26,7 +26,7 @@ import (
 )
 
 type sink struct {
-	bulk.Sink
+	bulk.Keyed
 	savemode.Preparer
 	target           *target
 	table            *record.Schema
@@ -52,6 +52,7 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 	if opts.String("write_mode") == replaceWhole || !opts.Given("write_mode") && job.Captured { // a merge would keep the fields that the source has removed
 		s.replace = slices.ContainsFunc(table.Columns, document.Completes)
 	}
+	s.replace = s.replace || bulk.Exclusive(job, opts) && opts.String("write_mode") != "merge"
 	policy := retry.Outage(nil)
 	if opts.Given("retry.max") {
 		policy.Within, policy.Attempts = 0, int(opts.Int("retry.max"))+1
@@ -70,7 +71,7 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 	s.Preparer = savemode.NewStaged(job, table, opts, s.target)
 	s.namespace.Store(&s.Name)
 	s.Begin = s.begin
-	return s, s.checkTransaction(job, opts)
+	return s, cmp.Or(s.Init(job, opts, s.facts(opts)), s.checkTransaction(job, opts))
 }
 
 func (s *sink) chooseKey(ctx context.Context, job plugin.Job, server *Server, opts *option.Values) (err error) {
@@ -144,8 +145,17 @@ func (s *sink) ReadBack(opts *option.Values) (plugin.ReadBackConfig, error) {
 	block := (&option.Spec{Options: ConnectionOptions}).Pick(opts.Raw())
 	block.Put("database", s.path.Database)
 	block.Put("collection", s.path.Table)
-	block.Put("schema", conf.ObjectOf("fields", schemaconf.FieldsOf(s.table.Columns)))
-	return plugin.ReadBackConfig{Plugin: pluginName, Block: block, Name: "collection " + s.Name, Key: s.keys, Updates: s.upserts}, nil
+	read := plugin.ReadBackConfig{Plugin: pluginName, Block: block, Name: "collection " + s.Name, Key: s.keys, Updates: s.upserts}
+	fields := schemaconf.FieldsOf(s.table.Columns)
+	if s.HasOnlyColumns() && !slices.ContainsFunc(s.table.Columns, document.Completes) {
+		if s.table.Index(document.ID) < 0 { // the server has added it
+			fields.Put(document.ID, "string")
+		}
+		read.OtherFields = document.Extra
+		fields.Put(document.Extra, "string")
+	}
+	block.Put("schema", conf.ObjectOf("fields", fields))
+	return read, nil
 }
 
 // maxDocument is the size limit of a document. A larger one would fail the whole request.

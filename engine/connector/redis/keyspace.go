@@ -11,6 +11,7 @@ import (
 	"github.com/gomodule/redigo/redis"
 
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/bulk"
 	"seikan/engine/record"
 )
 
@@ -47,6 +48,22 @@ func keyspaceOf(s *server, l layout, table *record.Schema) *keyspace {
 	return &keyspace{server: s, kind: l.kind, pattern: pattern, shape: regexp.MustCompile("(?s)^" + shape + "$")}
 }
 
+func (s *sink) facts() bulk.Facts {
+	l := s.layout
+	f := bulk.Facts{
+		NoStore:   "the rows of the table can be told from others only if each has a string or a hash, whose key has a fixed prefix",
+		Place:     l.key[0],
+		IsPrefix:  len(l.key) > 1,
+		Upserts:   l.kind == "string" || l.kind == "hash",
+		Whole:     l.kind == "string" || l.field != nil || l.exclusive,
+		HasFields: l.value == nil,
+	}
+	if s.keys != nil {
+		f.Store = s.keys
+	}
+	return f
+}
+
 // scan passes the keys to each, some perhaps twice. It leaves out keys of another shape or type.
 func (k *keyspace) scan(c conn, each func(keys []string) error) error {
 	return c.cursor("SCAN", nil, []any{"MATCH", k.pattern, "COUNT", 1000}, func(found []string) error {
@@ -68,10 +85,28 @@ func (k *keyspace) scan(c conn, each func(keys []string) error) error {
 	})
 }
 
+// Scan implements bulk.Store.
+func (k *keyspace) Scan(ctx context.Context, each func([]bulk.Change) error) error {
+	return k.eachMaster(ctx, func(c conn) error {
+		return k.scan(c, func(keys []string) error {
+			deletes := make([]bulk.Change, len(keys))
+			for i, key := range keys {
+				deletes[i] = bulk.Change{Key: key, Shard: slot([]byte(key))}
+				command(&deletes[i], "DEL", []byte(key))
+			}
+			return each(deletes)
+		})
+	})
+}
+
+// Set implements bulk.Store.
+func (k *keyspace) Set(name string) bulk.Set { return set{k.server, name} }
+
 // maxScanned is the number of keys in a database up to which a count scans them.
 const maxScanned = 1_000_000
 
-func (k *keyspace) count(ctx context.Context, limit int64) (int64, error) {
+// Count implements bulk.Store.
+func (k *keyspace) Count(ctx context.Context, limit int64) (int64, error) {
 	seen := seenSet{}
 	total := 0
 	err := k.eachMaster(ctx, func(c conn) error {
@@ -125,7 +160,7 @@ func (s *sink) CountTarget(ctx context.Context, _ plugin.Task, limit int64) (n i
 	case l.expire != nil:
 		return 0, plugin.Uncountable("the keys expire")
 	case s.keys != nil:
-		n, err = s.keys.count(ctx, limit)
+		n, err = s.keys.Count(ctx, limit)
 	case len(l.key) == 1 && memberPerRow:
 		err = s.server.at(ctx, l.key[0], func(c conn) (err error) {
 			n, err = redis.Int64(c.Do(sizeCommand[l.kind], l.key[0]))

@@ -36,6 +36,7 @@ var sharedOptions = append([]option.Option{
 
 var readOptions = []option.Option{
 	{Key: "keys", Group: option.Table, Main: true, Doc: "Pattern of the keys, such as `user:*`."},
+	{Key: "keys_regex", Group: option.Table, Since: "0.3.0", Doc: "Regular expression that the keys must match as well."},
 	{Key: "schema", Group: option.Data, Main: true, Type: option.Schema, Doc: "Columns of the values. Without a schema, each value is one row with the column `content`."},
 	{Key: "hash_key_parse_mode", Group: option.Format, Type: option.Enum, Default: "all", Choices: []string{"all", "kv"},
 		Doc: "With kv, a hash that has none of the columns is read as one row per field."},
@@ -51,6 +52,7 @@ var writeOptions = []option.Option{
 	{Key: "hash_key_field", Group: option.Data, Doc: "Column that names a field of the hash. Default: each column is a field."},
 	{Key: "hash_value_field", Group: option.Data, Doc: "Column with the value of that field. Default: the whole row."},
 	{Key: "expire", Group: option.Writing, Type: option.Long, Default: int64(-1), Doc: "Seconds until a written key expires; -1 means never."},
+	bulk.ExclusiveOption,
 	bulk.ReplicaOption,
 }
 
@@ -63,7 +65,8 @@ func init() {
 		Summary: "Writes rows to Redis strings, hashes, lists and sets.", Example: `Redis { host = "localhost", key = "user:{id}", support_custom_key = true, data_type = "hash" }`,
 		Options: slices.Concat(sharedOptions, writeOptions, messages.Options(plugin.MessageFormat.WriteOptions, formats...)), Rules: []option.Rule{server, option.Required("key", "data_type")}}})
 	plugin.RegisterScheme(&plugin.Scheme{Plugin: "Redis", Names: []string{"redis", "rediss"}, Form: "redis://HOST/DB/KEYS", Parse: parseURL, PasswordKey: "auth", PasswordVariable: "REDISCLI_AUTH",
-		Read: func(keys string) *conf.Node { return conf.ObjectOf("keys", keys) }, Write: copyOptions})
+		Read: func(keys string) *conf.Node { return conf.ObjectOf("keys", keys) }, Write: copyOptions,
+		ManyTables: true, Ungrouped: true})
 }
 
 func dataType(opts *option.Values) string {
@@ -99,6 +102,9 @@ func copyOptions(r plugin.WriteRequest) (*conf.Node, error) {
 	if len(r.Keys) == 0 && !keyColumn.MatchString(r.Table) {
 		r.Keys = r.SourceKey
 	}
+	if r.Repeatable { // the tables of a database, each with its own key
+		r.Keys = []string{"${primary_key:primary key}"}
+	}
 	key, kind := r.Table, "list"
 	for _, column := range r.Keys {
 		key += ":{" + column + "}"
@@ -106,5 +112,9 @@ func copyOptions(r plugin.WriteRequest) (*conf.Node, error) {
 	if keyColumn.MatchString(key) {
 		kind = "string"
 	}
-	return conf.ObjectOf("key", key, "support_custom_key", true, "data_type", kind, "format", cmp.Or(r.Format, "json")), nil
+	block := conf.ObjectOf("key", key, "support_custom_key", true, "data_type", kind, "format", cmp.Or(r.Format, "json"))
+	if r.Mirror {
+		block.Put(bulk.ExclusiveOption.Key, true)
+	}
+	return block, nil
 }

@@ -28,12 +28,13 @@ var keyColumn = regexp.MustCompile(`\$?\{([^{}]+)\}`)
 type layout struct {
 	kind              string
 	key, field, value bulk.Template // without field, each column is a field of a hash; without value, the value is the whole row
+	exclusive         bool          // a hash loses the fields that are no columns
 	expire            []byte        // seconds, or nil
 	rows              func(*record.Batch) ([]plugin.Message, map[int]error, error)
 }
 
 type sink struct {
-	bulk.Sink
+	bulk.Keyed
 	server *server
 	layout layout
 	keys   *keyspace // may be nil
@@ -58,8 +59,9 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 	}
 	l := layout{kind: dataType(opts), key: column("key")}
 	if opts.Bool("support_custom_key") || strings.Contains(opts.String("key"), "${") {
-		l.key = bulk.ParseTemplate(opts.String("key"), keyColumn)
+		l.key = expandLists(bulk.ParseTemplate(opts.String("key"), keyColumn), table)
 	}
+	l.exclusive = bulk.Exclusive(job, opts)
 	if l.kind != "hash" {
 		l.value = column("value_field")
 	} else if l.field = column("hash_key_field"); l.field != nil {
@@ -67,6 +69,9 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 	}
 	if seconds := opts.Int("expire"); seconds > 0 {
 		l.expire = fmt.Append(nil, seconds)
+	}
+	if l.key == nil {
+		l.key = bulk.Template{""}
 	}
 	keys, err := l.identity(table)
 	if err != nil {
@@ -79,7 +84,26 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 	out := &sink{server: s, layout: l, keys: keyspaceOf(s, l, table)}
 	out.Sink = bulk.Sink{Server: s.String(), Name: opts.String("key"), KeyColumns: keys, MaxRows: int(opts.Int("batch_size")),
 		Encode: l.encode, Open: s.open}
-	return out, err
+	if err := cmp.Or(err, out.Init(job, opts, out.facts())); err != nil {
+		return nil, err
+	}
+	namesColumns := l.kind == "hash" || l.value == nil && opts.String("format") == "json"
+	if out.keys != nil && namesColumns && l.expire == nil {
+		return readableSink{out, table}, nil
+	}
+	return out, nil
+}
+
+// expandLists replaces each list of columns, such as ${primary_key} gives, by these columns with colons between them.
+func expandLists(key bulk.Template, table *record.Schema) (out bulk.Template) {
+	for i, part := range key {
+		if isLiteral := i%2 == 0; isLiteral || table.Index(part) >= 0 {
+			out = append(out, part)
+		} else {
+			out = append(out, bulk.JoinColumns(strings.Split(part, ","), ":")[1:]...)
+		}
+	}
+	return out
 }
 
 // identity returns the columns that a delete needs.
@@ -135,6 +159,8 @@ func (l layout) encode(b *record.Batch) (bulk.Encoder, error) {
 			command(&c, "DEL", key)
 		case l.kind == "string":
 			command(&c, "SET", key, value)
+		case columnsAreFields && l.exclusive:
+			replaceFields(&c, key, b, row, texts(row))
 		case columnsAreFields:
 			setFields(&c, key, b, row, texts(row))
 		default:
@@ -163,6 +189,14 @@ func setFields(c *bulk.Change, key []byte, b *record.Batch, row int, texts []str
 	if len(unset) > 1 {
 		command(c, "HDEL", unset...)
 	}
+}
+
+// replaceFields is setFields that also removes other fields. Readers never see the key missing.
+func replaceFields(c *bulk.Change, key []byte, b *record.Batch, row int, texts []string) {
+	command(c, "MULTI")
+	command(c, "DEL", key)
+	setFields(c, key, b, row, texts)
+	command(c, "EXEC")
 }
 
 func (l layout) changeMember(c *bulk.Change, key, field, value []byte, remove bool) {
@@ -238,12 +272,18 @@ func (s *sender) Send(_ context.Context, changes []bulk.Change) error {
 	}
 	for i := range changes {
 		c, m := &changes[i], s.bySlot[changes[i].Shard]
-		for range c.Replies {
+		for left := c.Replies; left > 0; left-- {
 			line, err := m.replies.ReadSlice('\n')
 			if err != nil {
 				return classify(m.addr, err)
 			}
-			if line[0] == '+' || line[0] == ':' {
+			if line[0] == '*' { // the results of a transaction follow
+				results, _ := strconv.Atoi(string(bytes.TrimSpace(line[1:])))
+				left += max(results, 0)
+				continue
+			}
+			explained := c.Err != nil && bytes.HasPrefix(line, []byte("-EXECABORT"))
+			if line[0] == '+' || line[0] == ':' || explained {
 				continue
 			}
 			reply := redis.Error(bytes.TrimSpace(line[1:]))

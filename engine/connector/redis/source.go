@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -27,10 +28,12 @@ type source struct {
 	scan.Source
 	server                 *server
 	pattern, kind          string
+	shape                  *regexp.Regexp // of the keys, or nil
 	count                  int
 	table                  *record.Schema // of JSON values, or nil
 	keyColumn, valueColumn string         // "" if there is none
 	rowPerField            bool
+	namesOthers            bool // table has the column scan.OtherFields
 }
 
 func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (_ plugin.Source, err error) {
@@ -39,6 +42,11 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (_ plug
 	if s.server, err = newServer(job, opts); err != nil {
 		return nil, err
 	}
+	if opts.Given("keys_regex") {
+		if s.shape, err = regexp.Compile("^(?:" + opts.String("keys_regex") + ")$"); err != nil {
+			return nil, opts.Problem("keys_regex", "", "%v", err)
+		}
+	}
 	table, err := scan.Declared(opts)
 	format := opts.String("format")
 	if s.kind == "hash" {
@@ -46,6 +54,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (_ plug
 	}
 	if format == "json" {
 		s.table, s.valueColumn = table, opts.String("single_field_name")
+		s.namesOthers = table != nil && table.Index(scan.OtherFields) >= 0
 		name := cmp.Or(opts.String("key_field_name"), map[string]string{"hash": "hash_key"}[s.kind], "key")
 		if opts.Bool("read_key_enabled") || s.kind == "hash" && table != nil && table.Index(name) >= 0 {
 			s.keyColumn = name
@@ -73,6 +82,7 @@ func (s *source) read(ctx context.Context, _ plugin.Split, out *scan.Output) err
 	seen, otherTypes := seenSet{}, 0
 	err := s.server.eachMaster(ctx, func(c conn) error {
 		return c.cursor("SCAN", nil, []any{"MATCH", s.pattern, "COUNT", s.count}, func(keys []string) error {
+			keys = slices.DeleteFunc(keys, func(key string) bool { return s.shape != nil && !s.shape.MatchString(key) })
 			skipped, err := s.readKeys(c, slices.DeleteFunc(keys, seen.repeats), out)
 			otherTypes += skipped
 			return err
@@ -195,6 +205,9 @@ func (s *source) item(key string, value []byte) scan.Item {
 	}
 	if s.table != nil && (len(s.table.Columns) > 1 || s.keyColumn == "") {
 		item.Err = scan.CheckFields(item.Text, s.table)
+	}
+	if item.Err == nil && s.namesOthers && scan.IsObject(item.Text) {
+		item.Text, item.Err = s.withOtherFields(bytes.TrimSpace(item.Text))
 	}
 	if s.keyColumn != "" {
 		item.Text = s.addField(item.Text, s.keyColumn, key)

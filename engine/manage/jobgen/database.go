@@ -32,6 +32,7 @@ type Database struct {
 	Follow          bool          // keep the target in sync afterwards
 	Snapshot        bool          // read one snapshot if that takes no lock
 	Format          string        // of files; "" for csv
+	Within          string        // in an Ungrouped target, the name of the only one of Names, or the prefix of several
 }
 
 // IsDatabase reports whether the place is a database without one of its tables.
@@ -253,9 +254,21 @@ func (d Database) keepsSchemas() bool {
 	return t != nil && !connection.UsesBridge(d.To.URL) && !t.Product.MySQLProtocol()
 }
 
+// targetName applies Within to the name of a table.
+func (d Database) targetName(table string) string {
+	switch {
+	case d.Within == "":
+		return table
+	case len(d.Names) == 1:
+		return d.Within
+	}
+	return d.Within + "_" + table
+}
+
 func (d Database) databaseSink(table string) (*conf.Field, error) {
 	if d.To.URL == "" {
-		block, err := d.To.sinkBlock(plugin.WriteRequest{Table: table, Replace: d.Replace, Evolve: d.Evolve, Repeatable: true})
+		r := plugin.WriteRequest{Table: d.targetName(table), Replace: d.Replace, Evolve: d.Evolve, Repeatable: true, Mirror: d.mirrors()}
+		block, err := d.To.sinkBlock(r)
 		if err != nil {
 			return nil, err
 		}

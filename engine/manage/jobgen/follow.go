@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
@@ -116,6 +117,12 @@ func (d Database) followPatterns(prefix string) (tables, excluded string) {
 		excluded = anyOf(d.Exclude) + "|" + excluded
 	}
 	return tables, excluded
+}
+
+// mirrors reports whether the copy follows changes, and the user has not turned off env.mirror.
+func (d Database) mirrors() bool {
+	turnsOff := func(f *conf.Field) bool { return f.Key == "mirror" && !strings.EqualFold(f.Value.Text, "true") }
+	return d.Follow && !slices.ContainsFunc(d.Env, turnsOff)
 }
 
 // followJob returns the job file that keeps the target's tables, whose name has placeholders, in sync with a source.

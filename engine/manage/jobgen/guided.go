@@ -62,7 +62,8 @@ func (g Guided) Text(ctx context.Context, from, to Endpoint) (string, error) {
 		from.Settings = append(from.Settings, conf.Entry("encoding", g.Encoding))
 	}
 	write := g.oneTable
-	if from.IsDatabase() && to.TakesTables() {
+	copiesOne := to.Scheme.Ungrouped && len(g.Tables) == 1 && !g.Follow
+	if from.IsDatabase() && to.TakesTables() && !copiesOne {
 		write = g.database
 	}
 	text, err := write(ctx, from, to)
@@ -95,6 +96,8 @@ func (g Guided) database(ctx context.Context, from, to Endpoint) ([]byte, error)
 	switch {
 	case to.hasFiles() && g.Existing != "stop" && !d.Replace:
 		d.To.Settings = []*conf.Field{conf.Entry("data_save_mode", "APPEND_DATA")}
+	case to.Scheme.Ungrouped:
+		d.Within = g.Within
 	case d.keepsSchemas() && g.Within != "":
 		d.To.Settings = append(d.To.Settings, conf.Entry("table", g.Within+".${table_name}"))
 	case to.IsDatabase() && from.Same(ctx, to):
@@ -158,7 +161,7 @@ func (p Endpoint) Catalog(ctx context.Context, job plugin.Job, list bool) (Catal
 		out.Kind = "database"
 		out.Schemas = d.keepsSchemas()
 		out.Follows = cannotFollow == nil || p.Scheme.ReadTables != nil
-	case p.StoresTables():
+	case p.StoresTables() && !p.Scheme.Ungrouped:
 		out.Kind = "warehouse"
 	}
 	if !list {

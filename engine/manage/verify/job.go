@@ -239,6 +239,9 @@ func openTarget(ctx context.Context, common plugin.Job, from plugin.Source, inpu
 	}
 	table.compareByMeaning(logical, theirs)
 	table.compareInZones(w.Zone, input, logical, theirs)
+	if w.OtherFields != "" {
+		table.expectNoOtherFields(columns.Index(w.OtherFields))
+	}
 	if o.Wait > 0 || o.Repair {
 		table.maxKeys = max(table.maxKeys, heldKeys)
 	}

@@ -43,7 +43,7 @@ func Retry(ctx context.Context, p *plan.Plan, common plugin.Job, rows []rejected
 			problems[row.ID] = err
 			continue
 		}
-		needed := func(column string) bool { return !t.rereads() || slices.Contains(t.table.result.Keys, column) }
+		needed := func(column string) bool { return !c.rereads(t) || slices.Contains(t.table.result.Keys, column) }
 		if slices.ContainsFunc(missing, needed) {
 			problems[row.ID] = fmt.Errorf("these columns have changed since: %s", strings.Join(missing, ", "))
 			continue
@@ -58,7 +58,7 @@ func Retry(ctx context.Context, p *plan.Plan, common plugin.Job, rows []rejected
 	}
 	for t, rows := range byTarget {
 		write := c.replay
-		if t.rereads() {
+		if c.rereads(t) {
 			write = c.refresh
 		}
 		if err := write(ctx, t, rows, problems); err != nil {
@@ -94,8 +94,11 @@ func (c *Comparison) targetOf(row rejected.Row) *target {
 	return nil
 }
 
-// rereads reports whether the present version of a row can be read from the source and written by its key.
-func (t *target) rereads() bool { return t.repairSink != nil && t.parts != nil && t.streams == 1 }
+// rereads reports whether the present version of a row can be read from the source and written by its key. For a
+// continuous job, whose rows cannot be replayed, that is worth reading both sides in full.
+func (c *Comparison) rereads(t *target) bool {
+	return t.repairSink != nil && t.streams == 1 && (t.parts != nil || c.plan.Env.Streaming)
+}
 
 // beginRetry starts a round in which the source has the rejected rows.
 func (t *Table) beginRetry(rows []retried) {

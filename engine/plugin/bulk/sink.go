@@ -1,5 +1,6 @@
 // Package bulk turns an encoder and a sender into a sink. It batches the rows of all tables, keeps the last change per
-// key, retries, and reports rejected rows. Start with Sink (sink.go); writer.go follows a row from there.
+// key, retries, and reports rejected rows. Start with Sink (sink.go); writer.go follows a row from there. Keyed (keyed.go)
+// adds what a target with keys promises: resyncs that delete (prune.go), schema changes (follow.go) and repairs.
 //
 // A writer never has two requests in flight, so the changes of a key keep their order. It never lets a checkpoint pass
 // before the target has acknowledged every row that was not rejected, so delivery is at-least-once.
@@ -7,6 +8,7 @@ package bulk
 
 import (
 	"context"
+	"slices"
 
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
@@ -75,6 +77,8 @@ type Sink struct {
 	// Lazy keeps rows until a checkpoint or a size limit, even if the source is idle.
 	Lazy  bool
 	Retry *retry.Policy // nil means retry.Outage
+
+	keyed *Keyed // that embeds it, or nil
 }
 
 // ReplicaOption is accepted by all sinks that SeaTunnel runs for several tables.
@@ -117,7 +121,7 @@ func (s *Sink) JoinKey() string { return s.Server + " " + s.SenderKey }
 func (*Sink) Join(tables []plugin.Sink) plugin.JoinedSink {
 	all := &joined{}
 	for _, t := range tables {
-		all.tables = append(all.tables, t.(interface{ Base() *Sink }).Base())
+		all.tables = append(all.tables, baseOf(t))
 	}
 	return all
 }
@@ -125,11 +129,20 @@ func (*Sink) Join(tables []plugin.Sink) plugin.JoinedSink {
 // Base returns s from the sink of a connector that embeds it.
 func (s *Sink) Base() *Sink { return s }
 
+func baseOf(s plugin.Sink) *Sink { return s.(interface{ Base() *Sink }).Base() }
+
 type joined struct{ tables []*Sink }
 
 func (j *joined) Writer(ctx context.Context, task plugin.Task, _ [][]plugin.State) (plugin.Writer, error) {
-	w := &writer{tables: j.tables, task: task, buffered: make([]int64, len(j.tables)), differences: tally{}}
-	w.begun = make([]bool, len(j.tables))
+	w := &writer{
+		tables:      slices.Clone(j.tables), // see remake
+		task:        task,
+		buffered:    make([]int64, len(j.tables)),
+		begun:       make([]bool, len(j.tables)),
+		differences: tally{},
+		passes:      map[int]*pass{},
+		watches:     map[int]changeWatch{},
+	}
 	w.ctx, w.cancel = context.WithCancel(context.WithoutCancel(ctx))
 	return w, nil
 }

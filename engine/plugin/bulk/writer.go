@@ -10,7 +10,6 @@ import (
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 	"seikan/engine/record/fold"
-	"seikan/engine/record/schemadiff"
 )
 
 // maxBytes is the size at which a request is sent, whatever its number of rows.
@@ -55,6 +54,9 @@ type writer struct {
 	cancel context.CancelFunc
 
 	differences tally
+	watches     map[int]changeWatch // by table
+	passes      map[int]*pass       // by table
+	unrecorded  int                 // pending digests of all passes
 
 	filling  request
 	byKey    fold.Latest[string, int] // index in filling.changes
@@ -83,8 +85,13 @@ func (w *writer) Write(ctx context.Context, table int, b *record.Batch) error {
 	}
 	encode, err := s.Encode(b)
 	if err != nil {
-		return retry.Permanent(fmt.Errorf("%s: %w", s.Name, err))
+		return s.tableError(b, retry.Permanent(fmt.Errorf("%s: %w", s.Name, err)))
 	}
+	resync, err := w.passOf(ctx, table, b)
+	if err != nil {
+		return err
+	}
+	w.watchChanges(table, b)
 	defer w.differences.flush(w.task, w.tables)
 	for row := range b.Rows() {
 		kind := b.Kind(row)
@@ -101,6 +108,11 @@ func (w *writer) Write(ctx context.Context, table int, b *record.Batch) error {
 		w.differences.add(&c)
 		if kind == record.UpdateBefore && keepsOldRow(c, encode) {
 			continue
+		}
+		if resync != nil && !remove {
+			if err := w.record(ctx, resync, &c, encode); err != nil {
+				return err
+			}
 		}
 		if err != nil {
 			c.Err = err
@@ -244,13 +256,26 @@ func (w *writer) await(ctx context.Context) (err error) {
 
 func (w *writer) reject(ctx context.Context, c Change) error {
 	b := c.batch
-	return w.task.Dirty(ctx, plugin.DirtyRow{
+	s := w.tables[c.table]
+	row := plugin.DirtyRow{
 		Raw:   b.RowText(c.row),
-		Err:   retry.Permanent(fmt.Errorf("%s: %w", w.tables[c.table].Name, c.Err)),
+		Err:   retry.Permanent(fmt.Errorf("%s: %w", s.Name, c.Err)),
 		Table: b.Schema.Table(),
 		Split: b.Split,
 		At:    record.Position{Rows: b.Ordinal(c.row)},
-	})
+	}
+	if s.keyed != nil {
+		row.Values = b.EncodeRow(c.row)
+	}
+	return s.tableError(b, w.task.Dirty(ctx, row))
+}
+
+// tableError lets a mirror continue without the table of a batch, if a resync can bring that table back.
+func (s *Sink) tableError(b *record.Batch, err error) error {
+	if err == nil || s.keyed == nil || !s.keyed.facts.Upserts {
+		return err
+	}
+	return &plugin.TableError{Table: b.Schema.Table(), Err: err}
 }
 
 // drain sends all changes and waits for the result.
@@ -268,20 +293,15 @@ func (w *writer) Flush(ctx context.Context) error {
 	return w.drain(ctx)
 }
 
-func (w *writer) Prepare(ctx context.Context, _ record.Barrier) ([]plugin.Prepared, error) {
-	return make([]plugin.Prepared, len(w.tables)), w.drain(ctx)
+func (w *writer) Prepare(ctx context.Context, barrier record.Barrier) ([]plugin.Prepared, error) {
+	if err := w.drain(ctx); err != nil {
+		return nil, err
+	}
+	w.reportMisses(ctx, barrier.Kind.Final())
+	return make([]plugin.Prepared, len(w.tables)), w.storeKeys(ctx)
 }
 
 func (w *writer) Buffered(table int) int64 { return w.buffered[table] }
-
-func (w *writer) ChangeSchema(_ context.Context, table int, change *record.SchemaChange) error {
-	s := w.tables[table]
-	if len(s.KeyColumns) > 0 && schemadiff.Has(change.Changes, record.ChangeKey) {
-		return retry.Permanent(fmt.Errorf("%s: the primary key of %s has changed; copy the table again with the new key", s.Name, change.After.Table()))
-	}
-	w.task.Log.Warn("the columns of a table have changed; rows that are already in the target keep their old fields", "table", change.After.Table(), "target", s.Name)
-	return nil
-}
 
 func (w *writer) Close() error {
 	w.cancel()

@@ -57,6 +57,7 @@ func (c *Subtask) openReader(ctx context.Context) (err error) {
 	task.Transformed = len(p.Transforms) > 0
 	task.Prunes = p.Prunes
 	task.Shares = p.Shares
+	task.Schemaless = p.Schemaless
 	task.Replaces = p.Replaces
 	cannotFollow := func(r *sinkRunner) bool { return !r.followsSchemas() }
 	task.FixedColumns = p.Merges() != "" || slices.ContainsFunc(slices.Concat(c.runners...), cannotFollow)

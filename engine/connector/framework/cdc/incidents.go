@@ -154,7 +154,7 @@ func (f *follower) onColumns(e *Event) *endReason {
 	out.SameRow = same && !slices.ContainsFunc(out.Changes, func(c record.ColumnChange) bool {
 		return c.Kind != record.ModifyColumn && c.Kind != record.DropUnique
 	})
-	effect := effectOf(out, e.Effect)
+	effect := effectOf(out, e.Effect|f.onOutdatedFields(out))
 	if f.addsUnknownValues(out) {
 		effect |= Rewrites
 	}
@@ -178,6 +178,48 @@ func (e *Event) knownChanges() []record.ColumnChange {
 		}
 	}
 	return known
+}
+
+// onOutdatedFields handles a change that a target without columns cannot apply to its rows. It returns Rewrites if a mirror
+// copies them again. Other jobs do not, because a new copy of a row may remove fields.
+func (f *follower) onOutdatedFields(change *endReason) Effect {
+	name := change.Before.Table()
+	schemaless := f.reader.task.Schemaless
+	if schemaless == nil || !schemaless(name) || f.reader.records != nil {
+		return 0
+	}
+	r := f.reader.rules(name)
+	before, changes := f.reader.source.visibleChanges(change.Before, change.Schema, change.Changes)
+	isEmpty := slices.Contains(f.at.Cleared, name)
+	switch {
+	case !r.evolves || isEmpty || !slices.ContainsFunc(changes, func(c record.ColumnChange) bool { return altersRows(before, c) }):
+		return 0
+	case r.clears() && r.overwrites:
+		return Rewrites
+	case !f.repeated() && !f.muted[change.Table]:
+		what := abridged(change.described()) + "; the rows of the target keep their old fields"
+		f.noteIncident(incident{Table: name, Stale: true, What: what})
+	}
+	return 0
+}
+
+// altersRows reports whether existing rows have other fields or values after a change. A missing field counts as null.
+func altersRows(before *record.Schema, c record.ColumnChange) bool {
+	switch c.Kind {
+	case record.DropColumn, record.RenameColumn:
+		return true
+	case record.AddColumn:
+		return c.Column.Default != nil || c.Column.NotNull
+	case record.ModifyColumn:
+		i := before.Index(c.OldName)
+		if i < 0 || bothIntegers(before, c) {
+			return false
+		}
+		old := before.Columns[i].Type
+		old.Precision = c.Column.Type.Precision // more digits before the point change no value
+		return !old.Equal(c.Column.Type) || c.Column.Type.Scale < old.Scale
+	}
+	return false
 }
 
 // addsUnknownValues reports whether a change gives the target a column whose values for existing rows it cannot derive.

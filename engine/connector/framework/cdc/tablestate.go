@@ -40,6 +40,7 @@ type incident struct {
 	Failed  bool   `json:"failed,omitempty"`
 	Differs bool   `json:"differs,omitempty"` // the table is out of sync, and copying it now would not help
 	Misfit  bool   `json:"misfit,omitempty"`  // a value does not fit its column; a pass continues, see misfits.go
+	Stale   bool   `json:"stale,omitempty"`   // the rows of the target keep their old fields; a pass continues
 	Missing bool   `json:"missing,omitempty"` // the target lacks rows, because the table is new or its copy was given up
 
 	Request int64 `json:"request,omitempty"` // the number of a request; it asks for a resync unless Failed is set
@@ -70,7 +71,7 @@ func (s tableState) after(in incident, r rules, pass int) tableState {
 		return s
 	case in.Cleared: // the log has all rows from here on
 		return tableState{}
-	case in.Misfit:
+	case in.Misfit, in.Stale:
 		s.Differs = cmp.Or(s.Differs, in.What)
 		return s
 	case in.Differs || in.Effect&Drops != 0:
