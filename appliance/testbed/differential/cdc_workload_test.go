@@ -49,6 +49,12 @@ func newWorkload(t *testing.T, r *rand.Rand, db server, limits bool, total *stre
 	w.types = slices.DeleteFunc(types, func(c columnType) bool { return c.wide && !limits }) // another kind of database gets a DECIMAL
 	for i := range 4 {
 		table := &liveTable{name: fmt.Sprint("t", i), id: "id", partitioned: i == 0, label: namer(r, "c")}
+		if _, plain := db.(plainSource); plain {
+			table.label = func() string {
+				w.serial++
+				return fmt.Sprint("c", w.serial)
+			}
+		}
 		for range 2 + r.IntN(4) {
 			table.columns = append(table.columns, w.newColumn(table))
 		}

@@ -100,6 +100,7 @@ func TestElasticsearch(t *testing.T) {
 				t.Run("replace", s.replace)
 				t.Run("deletes first", s.deletesFirst)
 			}
+			t.Run("existing indexes", s.existingIndexes)
 			t.Run("released checkpoints", s.releasedCheckpoints)
 			const block = `Elasticsearch { hosts = ["@ADDR@"], username = ann, password = "@PASSWORD@", index = "@TABLE@"`
 			checks := []string{"types", "changes", "rejected row", "save modes"}
@@ -180,4 +181,20 @@ func (s server) options(t *testing.T) {
 	job := sh.Job("", sh.Input("schema { fields { id = bigint, name = string } }", row+"\n"+`{"id":100}`), example(0))
 	sh.Must(cmp.Or(sh.Run("run", job), sh.Reads("", example(1), `{"id":100}`), sh.Run("verify", job), s.put("/customers/_doc/1", `{"id":1,"name":"tampered"}`)))
 	sh.Fails("tampered", sh.Run("verify", job))
+}
+
+func (s server) existingIndexes(t *testing.T) {
+	sh := contract.NewShell(t)
+	change := func(changes ...string) error {
+		return sh.Run("run", sh.Job("strict = true", contract.Changes(changes...), s.block("index = rolled, primary_keys = [id]")))
+	}
+	sh.Must(s.put("/rolled-000001", `{"aliases":{"rolled":{"is_write_index":true}}}`))
+	sh.Must(change("+I 1 a", "+I 2 b", "-D 2 b"))
+	_, err := s.call("POST", "/rolled/_rollover", "")
+	sh.Must(err)
+	sh.Fails("the alias has several indexes", change("-D 1 a"))
+
+	sh.Must(s.put("/dated", `{"mappings":{"properties":{"at":{"type":"date","format":"yyyy-MM-dd HH:mm:ss"}}}}`))
+	input := sh.Input("schema { fields { at = timestamp } }", `{"at":"2023-01-01 12:34:56"}`)
+	sh.Fails("FORMATDATETIME", sh.Run("run", sh.Job("job.retry.times = 0", input, s.block("index = dated"))))
 }

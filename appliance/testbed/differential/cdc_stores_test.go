@@ -1,0 +1,201 @@
+//go:build cdc
+
+package differential
+
+import (
+	"cmp"
+	"encoding/hex"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	"seikan/appliance/testbed/parts"
+	"seikan/appliance/testbed/pymongo"
+	"seikan/appliance/testbed/seeds"
+)
+
+// store is a target that keeps documents, with a client of its own.
+type store struct {
+	name, address string
+	// read returns the documents of a table as JSON objects, and nothing if it does not exist.
+	read func(table string) (string, error)
+	// put writes the document of a row, in JSON.
+	put func(table string, id int, document string) error
+	// bookkeeping returns the names of the sets in which resyncs record keys.
+	bookkeeping func() (string, error)
+}
+
+func TestChangesArriveInElasticsearch(t *testing.T) { eachStoreStream(t, startElasticsearch) }
+
+func TestChangesArriveInMongoDB(t *testing.T) { eachStoreStream(t, startMongoDB) }
+
+// eachStoreStream runs the generated workloads one after the other, each with a new server. The first also gets mirrorAndRepair.
+func eachStoreStream(t *testing.T, start func(*testing.T) store) {
+	t.Parallel()
+	total := countStreams(t)
+	seeds.Each(t, len(seeds.Plus([]int{0}, 1, 2)), 12, func(t *testing.T, seed uint64) {
+		to := start(t)
+		if seed == 0 {
+			t.Run("one_command", func(t *testing.T) { mirrorAndRepair(t, to) })
+		}
+		total.jobs.Add(1)
+		from := plainSource{newServer(t, "postgres", fmt.Sprint("s", streamDatabases.Add(1)))}
+		s := scenario{mirror: true, keepsTypes: true, duringCopy: seed%2 == 1}
+		follow(t, rand.New(rand.NewPCG(seed, 56)), from, &documentTables{store: to, from: from}, s, total)
+	})
+}
+
+func startElasticsearch(t *testing.T) store {
+	address := parts.Own(t, "elasticsearch8").Env["ELASTICSEARCH8_ADDR"]
+	curl := func(method, path, body string) (string, error) {
+		return tryClient(body, nil, "curl", "--fail", "-sS", "-X", method, "-H", "Content-Type: application/json",
+			"http://"+address+path, "--data-binary", "@-")
+	}
+	s := store{name: "Elasticsearch", address: "elasticsearch://" + address}
+	s.read = func(index string) (documents string, err error) {
+		var result struct {
+			Hits struct {
+				Hits []struct {
+					Source json.RawMessage `json:"_source"`
+				}
+			}
+		}
+		_, stale := curl("POST", "/"+index+"/_refresh?ignore_unavailable", "")
+		text, err := curl("POST", "/"+index+"/_search?ignore_unavailable&allow_partial_search_results=false", `{"size":10000}`)
+		err = cmp.Or(stale, err, json.Unmarshal([]byte(text), &result))
+		for _, h := range result.Hits.Hits {
+			documents += string(h.Source)
+		}
+		return documents, err
+	}
+	s.put = func(index string, id int, document string) error {
+		_, err := curl("PUT", fmt.Sprintf("/%s/_doc/%d", index, id), document)
+		return err
+	}
+	s.bookkeeping = func() (string, error) { return curl("GET", "/_cat/indices/seikan*?h=index", "") }
+	return s
+}
+
+func startMongoDB(t *testing.T) store {
+	env := parts.Own(t, "mongodb").Env
+	py := pymongo.Open(t, env, "shop")
+	py.Run(`plain = lambda v: v.astimezone().replace(tzinfo=None).isoformat() if isinstance(v, datetime.datetime) else str(v)`)
+	s := store{name: "MongoDB", address: env["MONGODB_URL"] + "/shop?authSource=admin"}
+	s.read = func(collection string) (string, error) {
+		return py.Try(fmt.Sprintf(`for d in db[%q].find({}, {"_id": 0}): print(json.dumps(d, default=plain))`, collection))
+	}
+	s.put = func(collection string, id int, document string) error {
+		_, err := py.Try(fmt.Sprintf(`db[%q].replace_one({"id": %d}, %s, upsert=True)`, collection, id, document))
+		return err
+	}
+	s.bookkeeping = func() (string, error) {
+		return py.Try(`print(*(name for name in db.list_collection_names() if "seikan" in name))`)
+	}
+	return s
+}
+
+// plainSource has only the names and types that documents keep as they are.
+type plainSource struct{ server }
+
+func (d plainSource) types(t *testing.T, r *rand.Rand) ([]columnType, string) {
+	plain := []string{"bool", "int2", "int4", "int8", "float8", "numeric(10,2)", "text", "varchar", "varchar(5000)", "uuid", "jsonb"}
+	all, script := d.server.types(t, r)
+	return slices.DeleteFunc(all, func(c columnType) bool { return !slices.Contains(plain, c.name) }), script
+}
+
+// documentTables presents documents as tables. A missing field is null, so each table has the columns of the source, and any
+// other field that one of its documents has. It lacks the methods of a source.
+type documentTables struct {
+	server
+	store store
+	from  server
+	rows  map[string][]map[string]json.RawMessage // by table, as the last catalog has read them
+}
+
+func (d *documentTables) product() string { return d.store.name }
+func (d *documentTables) family() string  { return d.store.name }
+func (d *documentTables) url() string     { return d.store.address }
+func (*documentTables) catalog() string   { return "catalog" }
+
+func (d *documentTables) documents(table string) (all []map[string]json.RawMessage, err error) {
+	text, err := d.store.read(table)
+	for decoder := json.NewDecoder(strings.NewReader(text)); err == nil && decoder.More(); {
+		all = append(all, nil)
+		err = decoder.Decode(&all[len(all)-1])
+	}
+	return all, err
+}
+
+// try answers the query for the progress and the catalog. Any other script is the output of selectRows.
+func (d *documentTables) try(script string) (string, error) {
+	switch script {
+	case d.catalog():
+		return d.readCatalog()
+	case "SELECT mark FROM progress":
+		rows, err := d.documents("progress")
+		if len(rows) != 1 {
+			return "", err
+		}
+		return string(rows[0]["mark"]) + "\n", err
+	}
+	return strings.ReplaceAll(script, ";", ""), nil
+}
+
+func (d *documentTables) readCatalog() (catalog string, _ error) {
+	declared, err := d.from.try(d.from.catalog())
+	if err != nil {
+		return "", err
+	}
+	columns := map[string]map[string]bool{} // by table, in hexadecimal
+	for line := range strings.FieldsSeq(declared) {
+		fields := strings.Split(line, ",")
+		if columns[fields[0]] == nil {
+			columns[fields[0]] = map[string]bool{}
+		}
+		columns[fields[0]][fields[1]] = true
+	}
+	d.rows = map[string][]map[string]json.RawMessage{}
+	for table, names := range columns {
+		name, _ := hex.DecodeString(table) // dump checks it
+		if d.rows[string(name)], err = d.documents(string(name)); err != nil {
+			return "", err
+		}
+		for _, row := range d.rows[string(name)] {
+			for field := range row {
+				names[hex.EncodeToString([]byte(field))] = true
+			}
+		}
+		for column := range maps.Keys(names) {
+			catalog += table + "," + column + ",,\n"
+		}
+	}
+	return catalog, nil
+}
+
+func (d *documentTables) selectRows(number int, table *content) string {
+	var lines strings.Builder
+	for _, row := range d.rows[table.name] {
+		fields := mapped(table.columns, func(c storedColumn) string {
+			if value := row[c.name]; value != nil && string(value) != "null" {
+				return hex.EncodeToString(value)
+			}
+			return "N"
+		})
+		fmt.Fprintf(&lines, "%d,%s\n", number, strings.Join(fields, ","))
+	}
+	return lines.String()
+}
+
+func (*documentTables) decode(_ string, field []byte) value {
+	v := value{class: number, text: string(field), printed: string(field)}
+	if json.Unmarshal(field, &v.text) == nil {
+		v.class = text
+	} else if digit, isBool := map[string]string{"true": "1", "false": "0"}[v.text]; isBool {
+		v.text = digit
+	}
+	return v
+}
