@@ -12,10 +12,12 @@ import (
 
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/bulk"
 	"seikan/engine/plugin/endpoint"
 	"seikan/engine/plugin/keys"
 	"seikan/engine/plugin/savemode"
 	"seikan/engine/record"
+	"seikan/engine/record/schemadiff"
 )
 
 // chooseKey returns the columns that make up the ID of a document, or nil if the server generates it.
@@ -26,6 +28,9 @@ func chooseKey(ctx context.Context, job plugin.Job, t *target, opts *option.Valu
 	}
 	if len(own) == 0 && t.table.Index(idField) >= 0 {
 		own = []string{idField}
+	}
+	if len(own) == 0 && job.Captured && !job.History && bulk.Exclusive(job, opts) { // a resync deletes documents with other IDs
+		own = schemadiff.Key(t.table)
 	}
 	ids := documentIDs{target: t, delimiter: opts.String("key_delimiter"), replaced: savemode.Read(opts).Deletes()}
 	key, err := keys.Choose(ctx, job, t.table, keys.Sink{

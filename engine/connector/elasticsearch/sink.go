@@ -24,7 +24,6 @@ import (
 	"seikan/engine/plugin/scan"
 	"seikan/engine/record"
 	"seikan/engine/record/schemaconf"
-	"seikan/engine/record/schemadiff"
 	"seikan/engine/record/textvalue"
 )
 
@@ -58,9 +57,6 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 		return nil, err
 	}
 	exclusive := bulk.Exclusive(job, opts)
-	if exclusive && !job.History && len(s.keys) == 0 {
-		s.keys = schemadiff.Key(table)
-	}
 	s.merge = s.merge && (!exclusive || opts.Given("write_mode"))
 	s.target.exclusive = exclusive
 	s.id = bulk.JoinColumns(s.keys, s.delimiter)

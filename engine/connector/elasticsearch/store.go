@@ -76,8 +76,11 @@ func (t *target) alter(ctx context.Context, task plugin.Task, change *record.Sch
 	if endpoint.Status(err) == http.StatusNotFound {
 		return t.Create(ctx)
 	}
-	present := indexes[t.name].Mappings
-	if err != nil || present.Meta.Columns == nil {
+	var present mapping
+	for _, index := range indexes { // the name may be an alias
+		present = index.Mappings
+	}
+	if err != nil || len(indexes) > 1 || present.Meta.Columns == nil {
 		return err
 	}
 	system, err := t.system(ctx)

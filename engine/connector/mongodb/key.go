@@ -65,14 +65,7 @@ func (t *target) inspectKey(ctx context.Context, key []string, modes savemode.Mo
 	if slices.ContainsFunc(key, isPath) {
 		return keys.Unkeyed, nil
 	}
-	isKey := func(index mongo.IndexSpecification) bool {
-		fields, _ := index.KeysDocument.Elements() // the driver has checked the reply
-		var names []string
-		for _, f := range fields {
-			names = append(names, f.Key())
-		}
-		return index.Unique != nil && *index.Unique && schemadiff.SameSet(names, key)
-	}
+	isKey := func(index mongo.IndexSpecification) bool { return isUniqueOn(index, key) }
 	err = t.server.Do(ctx, func(c Client) error {
 		indexes, err := t.in(c).Indexes().ListSpecifications(ctx)
 		switch missing := len(indexes) == 0; { // a collection has at least the index of _id
