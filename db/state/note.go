@@ -41,6 +41,23 @@ func (n Notes) Set(ctx context.Context, key, text string) error {
 	})
 }
 
+// Claim sets the text of a key that has none, and reports whether the key has this text.
+func (n Notes) Claim(ctx context.Context, key, text string) (bool, error) {
+	err := n.jobs.do(ctx, "claim a note of job "+n.jobID, func() ([]db.Statement, error) {
+		if _, err := n.jobs.mustFind(ctx, n.jobID); err != nil {
+			return nil, err
+		}
+		return []db.Statement{db.S(`INSERT INTO save_mode(job_id, sink, table_name, done_ms) SELECT ?, ?, ?, ?
+			WHERE NOT EXISTS (SELECT 1 FROM save_mode WHERE job_id = ? AND sink = ?)`,
+			n.jobID, notePrefix+key, text, n.jobs.now().UnixMilli(), n.jobID, notePrefix+key)}, nil
+	})
+	if err != nil {
+		return false, err
+	}
+	holder, err := n.Get(ctx, key)
+	return holder == text, err
+}
+
 // ForgetSaveMode undoes MarkSaveMode, so that a restore prepares the table again.
 func (j *Jobs) ForgetSaveMode(ctx context.Context, jobID, sink, table string) error {
 	return j.do(ctx, "forget save mode of job "+jobID, func() ([]db.Statement, error) {

@@ -253,6 +253,7 @@ func (b *builder) planPipelines(sources, order, sinks []*node) *Plan {
 	}
 	shareTargets(plan)
 	noteKeyOrigins(plan)
+	findDestinations(plan)
 	preventSwitches(b.ctx, plan)
 	b.checkReplacedInputs(plan)
 	b.checkReplacedDeliveries(plan)

@@ -92,6 +92,10 @@ type SinkTable struct {
 	KeyOrigin plugin.KeyOrigin
 	// OnAppend is what the sink has passed to plugin.Job.OnAppend, or nil.
 	OnAppend func(context.Context, plugin.Task)
+	// Destination is nil unless the target is compared with the rows written, see Plan.NotCompared.
+	Destination *Destination
+	// ReplacingKey has the columns by which a row replaces an earlier one in the Destination, if there are any.
+	ReplacingKey []int
 
 	key plugin.Key // of the rows
 }

@@ -62,6 +62,7 @@ type (
 		RowCounter
 		SchemalessSink
 		SharedTargetSink
+		StagedCounter
 		SwitchingSink
 		TableNamer
 		TablePreparer
@@ -73,6 +74,7 @@ type (
 
 		Completer
 		Finisher
+		JoinedCounter
 		JoinedPreparer
 		SinkReleaser
 		TargetChecker

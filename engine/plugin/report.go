@@ -31,6 +31,25 @@ type CountedSink interface {
 	CountTarget(ctx context.Context, task Task, limit int64) (int64, error)
 }
 
+// JoinedCounter is a JoinedSink that counts its tables, which are CountedSinks, together.
+type JoinedCounter interface {
+	// CountTargets is CountedSink.CountTarget for some of the tables. It returns one entry for each.
+	CountTargets(ctx context.Context, task Task, tables []int, limit int64) []TargetCount
+}
+
+// TargetCount is the result of CountedSink.CountTarget.
+type TargetCount struct {
+	Rows int64
+	Err  error
+}
+
+// StagedCounter is a CountedSink whose Committer replaces the old rows by staged ones.
+type StagedCounter interface {
+	// CountStaged returns what CountTarget will return once the prepared rows are committed. It returns an Uncountable
+	// unless all rows of the run are still staged.
+	CountStaged(ctx context.Context, task Task) (int64, error)
+}
+
 // Uncountable is the error of CountTarget for a target that cannot be counted by its nature, or with the user's
 // privileges. Its text says why, for the report.
 type Uncountable string

@@ -156,6 +156,9 @@ type Task struct {
 	// Prepared returns, by table, the definitions of a source with the trait Evolves with which the job has begun to
 	// prepare targets. It may be nil.
 	Prepared func(ctx context.Context) (map[string][]*record.Schema, error)
+	// Emptied tells the engine, during the save modes, that the target of a table starts without rows. That saves
+	// CountedSink.CountTarget before the run. It is safe for concurrent use, and may be nil.
+	Emptied func(table string)
 	// Replaces reports whether the rows of a reader take the place of what a target holds, see DataReplacer. It may be nil.
 	Replaces func(ctx context.Context) bool
 	// Notes is nil outside the tasks of a job.

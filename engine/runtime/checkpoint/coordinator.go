@@ -67,6 +67,8 @@ type Coordinator struct {
 	Tasks     Tasks
 	Log       *slog.Logger
 	Permanent func(error) bool // whether retrying a failed Commit is useless
+	// Approve may end the attempt with an error before a manifest is stored. It may be nil.
+	Approve func(context.Context, *Manifest) error
 	// Annotate may add to a manifest before it is stored. It may be nil.
 	Annotate func(*Manifest)
 	// StateBlobLimit is the size in bytes above which the enumerator's state is stored as a StateBlob, or 0 for never.
@@ -208,6 +210,12 @@ func (c *Coordinator) allocate(ctx context.Context, d Allocate) {
 
 func (c *Coordinator) store(ctx context.Context, d Store) {
 	id := d.Manifest.Checkpoint
+	if c.Approve != nil {
+		if err := c.Approve(ctx, d.Manifest); err != nil {
+			c.Tell(Broken{err})
+			return
+		}
+	}
 	ref, err := c.putManifest(ctx, d)
 	if err != nil {
 		c.Tell(Failed{Checkpoint: id, Err: err})

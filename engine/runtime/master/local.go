@@ -45,6 +45,7 @@ type LocalRun struct {
 	restore bool // the first attempts start from the newest checkpoints
 	budget  *task.Budget
 	badRows *task.BadRows
+	keys    *task.KeySets
 	began   time.Time
 	loads   *loads
 
@@ -87,6 +88,7 @@ func (l *Local) Start(ctx context.Context, p *plan.Plan, job state.Job, restore 
 		began:        time.Now(),
 		budget:       task.NewBudget(p.Env.MemoryBytes),
 		badRows:      task.NewBadRows(p.Env.Dirty, l.Log, l.Blobs, job.ID),
+		keys:         task.NewKeySets(),
 		attempts:     map[int]*task.Attempt{},
 		lastCounters: map[int]map[string]int64{},
 		replanned:    map[int]*plan.Plan{},

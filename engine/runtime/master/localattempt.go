@@ -110,6 +110,7 @@ func (r *LocalRun) runAttempt(
 		return "", err
 	}
 	r.passFinish(cfg.Pipeline)
+	cfg.Keys = r.keys
 	a := task.NewAttempt(cfg, r.budget, r.badRows)
 	r.mu.Lock()
 	r.attempts[p.ID] = a

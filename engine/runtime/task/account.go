@@ -52,12 +52,11 @@ func (c *Subtask) readerAccount() checkpoint.Account {
 
 // account returns the runner's part in the answer to a barrier.
 func (r *sinkRunner) account() checkpoint.Account {
-	out := checkpoint.Account{Differences: r.differences.Take()}
+	out := checkpoint.Account{Differences: r.differences.Take(), Counts: r.observedCounts()}
 	p := r.subtask.cfg.Pipeline
 	if len(p.Sinks) == 1 { // the counters are this sink's
 		return out
 	}
-	out.Counts = map[string]int64{}
 	for name, t := range r.tables {
 		step := plan.Step{Vertex: p.SinkVertex(r.index), Table: name}
 		out.Counts[countKey(writtenRows, step)] = t.counter.Written.Load()

@@ -62,6 +62,7 @@ func (a *Attempt) Run(ctx context.Context) (kind record.BarrierKind, err error) 
 			Budget:      a.budget,
 			Counters:    parts,
 			Bad:         a.bad,
+			Keys:        a.cfg.Keys,
 			Ack:         a.Ack,
 			FirstVertex: a.cfg.Plan.FirstVertex(a.cfg.Pipeline.ID),
 		})

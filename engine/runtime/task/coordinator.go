@@ -52,6 +52,10 @@ type CoordinatorConfig struct {
 	SaveModeDifferences func(context.Context) ([]report.Difference, error)
 	// Delivered remembers what the job delivers, for a source that reads only what is new; else nil.
 	Delivered *incremental.List
+	// Keys is SubtaskConfig.Keys, for an Attempt.
+	Keys *KeySets
+	// Claim is state.Notes.Claim.
+	Claim func(ctx context.Context, key, text string) (bool, error)
 }
 
 // SubtaskHandle is a subtask as its coordinator sees it, in this process or on another node.
@@ -71,10 +75,11 @@ type PipelineCoordinator struct {
 	completed   chan int64 // newest completed checkpoint
 
 	account      *account
-	reported     report.Set              // differences that the enumerator, the committers and the completers have found
-	checkpointed chan struct{}           // has an element if a checkpoint has been recorded since the report was looked at
-	drained      atomic.Bool             // the source was read to its end, and all rows are committed
-	liveCounters func() map[string]int64 // those of all subtasks right now; nil unless they run in this process
+	reported     report.Set               // differences that the enumerator, the committers and the completers have found
+	checkpointed chan struct{}            // has an element if a checkpoint has been recorded since the report was looked at
+	drained      atomic.Bool              // the source was read to its end, and all rows are committed
+	compared     atomic.Pointer[compared] // empty until the targets are compared
+	liveCounters func() map[string]int64  // those of all subtasks right now; nil unless they run in this process
 
 	mu       sync.Mutex
 	subtasks []SubtaskHandle
@@ -94,7 +99,7 @@ func NewPipelineCoordinator(cfg CoordinatorConfig) *PipelineCoordinator {
 		planned = cfg.Plan.Differences
 		cfg.Task.Differences = cfg.Plan.LateDifferences
 	}
-	return &PipelineCoordinator{
+	pc := &PipelineCoordinator{
 		cfg:          cfg,
 		committers:   map[target]plugin.Committer{},
 		subtasks:     make([]SubtaskHandle, cfg.Pipeline.Parallelism),
@@ -102,6 +107,8 @@ func NewPipelineCoordinator(cfg CoordinatorConfig) *PipelineCoordinator {
 		checkpointed: make(chan struct{}, 1),
 		completed:    make(chan int64, 1),
 	}
+	pc.compared.Store(&compared{})
+	return pc
 }
 
 // Prepare settles earlier attempts and opens the enumerator. Invariant 1: this happens before any reader
@@ -146,6 +153,7 @@ func (pc *PipelineCoordinator) Prepare(ctx context.Context) error {
 		Tasks:          pc,
 		Log:            pc.cfg.Log,
 		Permanent:      retry.IsPermanent,
+		Approve:        pc.approve,
 		Annotate:       pc.account.saveIn,
 		StateBlobLimit: pc.cfg.StateBlobLimit,
 		TickOrigin:     pc.cfg.TickOrigin,
@@ -262,6 +270,10 @@ func (pc *PipelineCoordinator) Run(ctx context.Context) (kind record.BarrierKind
 
 // complete follows the last commit of a pipeline. A strict job fails before a Completer can publish its rows.
 func (pc *PipelineCoordinator) complete(ctx context.Context) error {
+	pc.compareTargets(ctx)
+	if err := ctx.Err(); err != nil {
+		return err
+	}
 	if err := pc.checkStrict(); err != nil {
 		return err
 	}

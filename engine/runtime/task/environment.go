@@ -57,6 +57,7 @@ func (e Environment) Coordinator(ctx context.Context, p *plan.Plan, t plugin.Tas
 		Completed: func(ctx context.Context, newest int64) { retention.Prune(ctx, t.JobID, t.Pipeline, newest) },
 	}
 	cfg.Task.Notes = e.Jobs.Notes(t.JobID)
+	cfg.Claim = e.Jobs.Notes(t.JobID).Claim
 	cfg.Task.Prepared = preparedBefore(e.Jobs, cfg.Pipeline, t)
 	if cfg.Interval == 0 && p.Env.Streaming {
 		cfg.Interval = e.Interval

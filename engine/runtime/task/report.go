@@ -21,6 +21,7 @@ func (pc *PipelineCoordinator) differences(counters map[string]int64) []report.D
 	return report.Merge(
 		pc.account.planned.List(),
 		pc.account.found.List(),
+		pc.compared.Load().differences,
 		rejectedDifferences(counters),
 		outOfSyncDifferences(pc.tableStates()),
 	)
@@ -87,6 +88,7 @@ func (pc *PipelineCoordinator) report() report.Report {
 	}
 	p := pc.cfg.Pipeline
 	paths := p.Paths()
+	excluded := pc.cfg.Plan.NotCompared(p)
 	out := report.Report{Differences: pc.differences(counters)}
 	for i, s := range p.Sinks {
 		for k, table := range s.Tables {
@@ -96,17 +98,11 @@ func (pc *PipelineCoordinator) report() report.Report {
 			t.Sink = s.Action
 			t.Table = table.Table
 			t.Target = s.TargetName(k)
-			pc.describeComparison(target, &t)
+			pc.describeComparison(target, &t, excluded)
 			out.Tables = append(out.Tables, t)
 		}
 	}
 	return out
-}
-
-// describeComparison says how the rows of a target were compared with those written.
-func (pc *PipelineCoordinator) describeComparison(_ plan.Target, t *report.Table) {
-	t.Comparison = report.NotCompared
-	t.Note = "the run has not read its source to the end"
 }
 
 // countRows returns the counts of the sink's table at the end of path.

@@ -19,17 +19,29 @@ import (
 // restore; as long as it is not recorded, no row has been written. allowed is called before each one, because a
 // process that was paused must not start what another may have done since. (Invariant 8)
 func SaveModes(ctx context.Context, jobs *state.Jobs, p *plan.Plan, identity plugin.Task, allowed func() error) error {
+	fresh := &freshTables{emptied: map[freshTable]bool{}}
 	for _, pipeline := range p.Pipelines {
-		if err := SaveModesOf(ctx, jobs, p, pipeline, identity, allowed); err != nil {
+		if err := saveModesOf(ctx, jobs, p, pipeline, identity, allowed, fresh); err != nil {
 			return err
 		}
 	}
-	return nil
+	identity.Notes = jobs.Notes(identity.JobID)
+	if err := probeTargets(ctx, p, identity, fresh); err != nil && ctx.Err() == nil {
+		identity.Log.Info("cannot note which targets are empty, so they are not counted", "reason", err)
+	}
+	return ctx.Err()
 }
 
 // SaveModesOf is SaveModes for one pipeline. Each attempt of a source that finds its tables begins with it, because
 // there may be new ones.
 func SaveModesOf(ctx context.Context, jobs *state.Jobs, p *plan.Plan, pipeline *plan.Pipeline, identity plugin.Task, allowed func() error) error {
+	return saveModesOf(ctx, jobs, p, pipeline, identity, allowed, nil)
+}
+
+func saveModesOf(
+	ctx context.Context, jobs *state.Jobs, p *plan.Plan, pipeline *plan.Pipeline, identity plugin.Task, allowed func() error,
+	fresh *freshTables,
+) error {
 	if err := checkStrict(p.Env, p.Differences); err != nil { // before anything is deleted
 		return err
 	}
@@ -43,7 +55,8 @@ func SaveModesOf(ctx context.Context, jobs *state.Jobs, p *plan.Plan, pipeline *
 		if s != p.Dirty {
 			task.Differences = new(report.Set)
 		}
-		if err := saveModesOfSink(ctx, jobs, pipeline, s, task, allowed); err != nil {
+		task.Emptied = func(table string) { fresh.add(s, table, true) }
+		if err := saveModesOfSink(ctx, jobs, pipeline, s, task, allowed, fresh); err != nil {
 			return located(fmt.Errorf("%s: %w", s.Action, err), p.FirstVertex(pipeline.ID), pipeline, 1+len(pipeline.Transforms)+i)
 		}
 	}
@@ -82,7 +95,10 @@ const tablesPerSaveMode = 50
 func saveModeKey(s *plan.SinkNode) string { return fmt.Sprintf("%d-%s", s.Index, s.Factory.Spec.Name) }
 
 // saveModesOfSink prepares the tables of a sink whose save modes are not recorded yet, and records them.
-func saveModesOfSink(ctx context.Context, jobs *state.Jobs, p *plan.Pipeline, s *plan.SinkNode, task plugin.Task, allowed func() error) error {
+func saveModesOfSink(
+	ctx context.Context, jobs *state.Jobs, p *plan.Pipeline, s *plan.SinkNode, task plugin.Task, allowed func() error,
+	fresh *freshTables,
+) error {
 	if !hasSaveModes(s) {
 		return nil
 	}
@@ -108,6 +124,7 @@ func saveModesOfSink(ctx context.Context, jobs *state.Jobs, p *plan.Pipeline, s 
 			names := make([]string, len(tables))
 			for i, index := range tables {
 				names[i] = s.Tables[g.Tables[index]].Table
+				fresh.add(s, names[i], false)
 			}
 			err := prepareRecorded(ctx, jobs, p, s, names, task, func(task plugin.Task) error {
 				failpoint.Point("savemode.before")

@@ -32,6 +32,7 @@ type sinkRunner struct {
 	passed    atomic.Int64        // newest barrier for which it has prepared
 	counters  *Counters           // included in the subtask's counters
 	unstored  []checkpoint.Commit // uncommitted work that a failed checkpoint could not store
+	batchKeys batchKeys           // reused by observe
 
 	differences report.Set // that the writers have found since the last barrier
 }
@@ -127,6 +128,7 @@ func (r *sinkRunner) write(ctx context.Context, b *record.Batch) error {
 		r.queue.backlog.take()
 		r.meter.rows.bytesIn.Add(b.Bytes)
 	}
+	r.observe(t, b)
 	if err := g.writer.Write(ctx, t.index, b); err != nil {
 		return r.wrap(g, err)
 	}

@@ -30,6 +30,7 @@ type SubtaskConfig struct {
 	Budget     *Budget
 	Counters   *Counters
 	Bad        *BadRows
+	Keys       *KeySets      // nil: repeated keys are not looked for
 	Interval   time.Duration // of checkpoints, if Env has none
 	// FirstVertex is the ID of the pipeline's source in the job's graph; the other vertices follow. (plan.FirstVertex)
 	FirstVertex int

@@ -32,6 +32,8 @@ type sinkTable struct {
 	index    int // in the group
 	position int // in the tables of the sink
 	counter  *Counter
+	observed tally       // what observe has counted in this attempt
+	keys     *targetKeys // nil unless repeated keys are looked for
 
 	unwritten int64        // rows that the writer has taken and that are not counted yet
 	rejected  atomic.Int64 // those of them that it has rejected

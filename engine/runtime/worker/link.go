@@ -110,6 +110,7 @@ func (r *runningTask) runSubtask(ctx context.Context, shared *sharedPlan) error 
 		Budget:      shared.budget,
 		Counters:    counters,
 		Bad:         shared.badRows,
+		Keys:        shared.keys,
 		Interval:    r.w.cfg.Interval,
 		FirstVertex: shared.plan.FirstVertex(r.spec.Pipeline),
 		Ack:         coordinator.ack,

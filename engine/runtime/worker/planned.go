@@ -27,6 +27,7 @@ type sharedPlan struct {
 	err     error
 	budget  *task.Budget
 	badRows *task.BadRows
+	keys    *task.KeySets
 
 	madeFor rpc.TaskKey // the task that needed the plan first
 	cancel  context.CancelFunc
@@ -78,6 +79,7 @@ func (w *Worker) acquirePlan(spec rpc.TaskSpec) *sharedPlan {
 	if outdated { // the job's other pipelines still share this budget and this count of rejected rows
 		p.budget = old.budget
 		p.badRows = old.badRows
+		p.keys = old.keys
 	}
 	w.plans[key] = p
 	go func() {
@@ -102,6 +104,7 @@ func (w *Worker) makePlan(ctx context.Context, p *sharedPlan, jobID string) erro
 	if p.budget == nil {
 		p.budget = task.NewBudget(built.Env.MemoryBytes)
 		p.badRows = task.NewBadRows(built.Env.Dirty, log, w.cfg.Blobs, jobID)
+		p.keys = task.NewKeySets()
 	}
 	return nil
 }

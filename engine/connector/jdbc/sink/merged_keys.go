@@ -3,18 +3,24 @@ package sink
 import (
 	"context"
 	"database/sql"
-	"log/slog"
 	"slices"
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/report"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
 
-// warnOfLooseKey names the key columns in which an existing table takes texts for equal that may differ in the input. Their rows are not
-// rejected: a key that arrives in another case may as well be that of the same row, which has changed.
-func (s *sink) warnOfLooseKey(ctx context.Context, conn *sql.Conn, info *dialect.TableInfo, log *slog.Logger) error {
+// The engine finds the rows that a key has merged by counting the target, or by comparing the keys as the source has
+// them. This file reports the causes that neither can show.
+
+// continuous reports whether the engine leaves the tables of the block uncompared.
+func (b *block) continuous() bool { return b.streaming || b.captured }
+
+// reportLooseKey reports the key columns in which an existing table takes texts for equal that may differ in the input.
+// Their rows are not rejected: a key that arrives in another case may as well be that of the same row, which has changed.
+func (s *sink) reportLooseKey(ctx context.Context, conn *sql.Conn, info *dialect.TableInfo, add report.Reporter) error {
 	d, ok := s.Dialect.(dialect.KeyComparer)
 	if !ok || info == nil || !s.Upserts() {
 		return nil
@@ -32,17 +38,39 @@ func (s *sink) warnOfLooseKey(ctx context.Context, conn *sql.Conn, info *dialect
 			return err
 		}
 		sameInSource := in.Source != "" && (loose == in.Source || loose == in.Collation)
-		if loose != "" && !sameInSource {
-			log.Warn("the table may treat different keys as equal, such as those that differ in case, accents or trailing spaces, and their rows then replace each other; "+
-				"to keep them apart, make the column a varchar with a binary collation that does not pad", "table", s.table(), "column", stored.Name, "comparison", loose)
+		if loose == "" || sameInSource {
+			continue
 		}
+		if s.willBeCounted(ctx, conn, info) {
+			return nil
+		}
+		add(report.Difference{
+			Code:   report.KeysMayMerge,
+			Table:  s.Input.Table(),
+			Column: stored.Name,
+			Cause: "the table may treat different keys as equal, such as those that differ in case, accents or trailing spaces, " +
+				"and their rows then replace each other",
+			Remedy:  "make the column a varchar with a binary collation that does not pad",
+			Example: s.table() + " compares by " + loose,
+		})
 	}
 	return nil
 }
 
-// warnOfSharedTarget names the input tables that have one target only because their names are equal without schema and database. Of the
-// sinks that write to the table, the first one warns.
-func (s *sink) warnOfSharedTarget(sinks []plugin.Sink) {
+// willBeCounted reports whether a batch run fills an existing table from empty.
+func (s *sink) willBeCounted(ctx context.Context, conn *sql.Conn, info *dialect.TableInfo) bool {
+	if s.block.continuous() || s.runsCustomSQL() {
+		return false
+	}
+	return s.startsEmpty(info) || s.empty(ctx, conn)
+}
+
+// reportSharedTarget reports the input tables of a continuous job that have one target only because their names are equal
+// without schema and database. Of the sinks that write to the table, the first one reports.
+func (s *sink) reportSharedTarget(sinks []plugin.Sink) {
+	if !s.block.continuous() || !s.Upserts() || s.Report == nil {
+		return
+	}
 	var inputs []string
 	for _, c := range sinks {
 		other, ok := c.(*sink)
@@ -55,8 +83,14 @@ func (s *sink) warnOfSharedTarget(sinks []plugin.Sink) {
 		}
 		inputs = append(inputs, other.Input.Table())
 	}
-	if len(inputs) > 1 && s.Log != nil {
-		s.Log.Warn("several tables are written to one, where rows with equal keys replace each other; to keep them apart, use ${schema_name} or ${database_name} in the option table",
-			"tables", strings.Join(inputs, ", "), "target", s.table())
+	if len(inputs) < 2 {
+		return
 	}
+	s.Report(report.Difference{
+		Code:    report.KeysMayMerge,
+		Table:   s.Input.Table(),
+		Cause:   "several tables are written to one, where rows with equal keys replace each other",
+		Remedy:  "use ${schema_name} or ${database_name} in the option table",
+		Example: strings.Join(inputs, ", ") + " are written to " + s.table(),
+	})
 }

@@ -4,12 +4,13 @@ package sink
 
 import (
 	"fmt"
-	"log/slog"
 	"os"
 	"strings"
 	"testing"
 
 	"seikan/engine/connector/jdbc/jdbctest"
+	"seikan/engine/foundation/report"
+	"seikan/engine/foundation/report/reporttest"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
 	"seikan/engine/plugin/savemode"
@@ -21,36 +22,57 @@ func TestALooseKeyIsReported(t *testing.T) {
 	in := jdbctest.SchemaOf("id string", "n int")
 	everywhere(t, func(t *testing.T, db string) {
 		column := "varchar(20) CHARACTER SET utf8mb4 COLLATE utf8mb4_general_ci"
+		exact := ""
 		switch {
 		case strings.HasPrefix(db, "jdbc:postgresql:"):
 			jdbctest.Exec(t, db, "CREATE COLLATION loose (provider = icu, locale = 'und-u-ks-level2', deterministic = false)")
 			column = "varchar(20) COLLATE loose"
 		case !strings.HasPrefix(db, "jdbc:"):
 			column = "varchar(20) COLLATE NOCASE"
+		case strings.Contains(jdbctest.Rows(t, db, "SELECT version()")[0], "MariaDB"):
+			exact = "COLLATE utf8mb4_nopad_bin"
+		default:
+			exact = "COLLATE utf8mb4_0900_bin"
 		}
 		jdbctest.Exec(t, db, "CREATE TABLE loose (id "+column+" PRIMARY KEY, n int)")
-		for _, table := range []string{"loose", "created", "created"} {
-			task, _, log := logging(t)
-			if err := write(t, mustSink(t, db, in, "generate_sink_sql = true\n primary_keys = [id]\n table = "+table), task, batch(t, in, "+I|anna|1", "+I|Anna|2")); err != nil {
+		run := func(table string) []report.Difference {
+			task := plugintest.Task(t, 1)
+			task.Differences = new(report.Set)
+			s := mustSink(t, db, in, "generate_sink_sql = true\n primary_keys = [id]\n table = "+table)
+			if err := write(t, s, task, batch(t, in, "+I|anna|1", "+I|Anna|2")); err != nil {
 				t.Fatal(err)
 			}
-			if strings.Contains(log.String(), "column=id") != (table == "loose") {
-				t.Errorf("table %s: the log is %q", table, log)
+			return task.Differences.List()
+		}
+		for _, table := range []string{"loose", "created", "created"} { // the engine counts a table that was empty
+			if got := run(table); len(got) > 0 {
+				t.Errorf("table %s has the differences %+v", table, got)
 			}
 		}
+		reporttest.Remedy(t, report.KeysMayMerge, run("loose"), func(d report.Difference) []report.Difference {
+			if d.Column != "id" {
+				t.Errorf("the difference is %+v", d)
+			}
+			jdbctest.Exec(t, db, "DROP TABLE loose", "CREATE TABLE loose (id varchar(20) "+exact+" PRIMARY KEY, n int)",
+				"INSERT INTO loose VALUES ('anna', 0)")
+			after := run("loose")
+			jdbctest.WantRows(t, jdbctest.Rows(t, db, "SELECT n FROM loose ORDER BY n"), "1", "2")
+			return after
+		})
 	})
 }
 
-func TestTablesOfOneNameAreReported(t *testing.T) {
+func TestTablesOfOneNameAreReportedInAContinuousJob(t *testing.T) {
 	t.Parallel()
-	for option, want := range map[string]int{"": 1, "table = all_orders": 0} {
-		var log strings.Builder
+	plan := func(streaming bool, option string) []report.Difference {
 		var sinks []plugin.Sink
 		j, path := jdbctest.Job(t), t.TempDir()+"/out.db"
-		j.Log = slog.New(slog.NewTextHandler(&log, nil))
+		j.Streaming = streaming
+		j.Differences = new(report.Set)
 		for _, schema := range []string{"eu", "us"} {
 			in := &record.Schema{Path: record.TablePath{Schema: schema, Table: "orders"}, Columns: jdbctest.SchemaOf("id int").Columns}
-			s, err := New(t.Context(), j, in.Freeze(), jdbctest.Options(t, Spec(), path, "generate_sink_sql = true\n"+option))
+			text := "generate_sink_sql = true\n primary_keys = [id]\n" + strings.ReplaceAll(option, "${schema_name}", schema)
+			s, err := New(t.Context(), j, in.Freeze(), jdbctest.Options(t, Spec(), path, text))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -59,10 +81,17 @@ func TestTablesOfOneNameAreReported(t *testing.T) {
 		for _, s := range sinks {
 			s.(plugin.SharedTargetSink).ShareTarget(sinks)
 		}
-		if strings.Count(log.String(), "eu.orders, us.orders") != want {
-			t.Errorf("%q: the log is %q", option, &log)
-		}
+		return j.Differences.List()
 	}
+	if got := append(plan(false, ""), plan(true, "table = all_orders")...); len(got) > 0 {
+		t.Errorf("a batch job and a table that is shared on purpose have the differences %+v", got)
+	}
+	reporttest.Remedy(t, report.KeysMayMerge, plan(true, ""), func(d report.Difference) []report.Difference {
+		if !strings.Contains(d.Example, "eu.orders, us.orders") {
+			t.Errorf("the difference is %+v", d)
+		}
+		return plan(true, `table = "${schema_name}_orders"`)
+	})
 }
 
 func TestAMissingSchemaIsCreated(t *testing.T) {

@@ -122,6 +122,9 @@ func (p *preparation) prepare(ctx context.Context, sinks []*sink) error {
 			return fmt.Errorf("prepare %s: %w", strings.TrimSpace("table "+s.Input.Table()), err)
 		}
 		prepared[s.key()] = true
+		if p.task.Emptied != nil && s.startsEmpty(info) {
+			p.task.Emptied(s.Input.Table())
+		}
 		if !s.modes.Recreates() {
 			s.warnOfAlteredText(info, p.task.Log)
 		}
@@ -158,7 +161,7 @@ func (p *preparation) inspect(
 	if s.modes.Recreates() {
 		return info, nil
 	}
-	return info, s.warnOfLooseKey(ctx, p.conn, info, p.task.Log)
+	return info, s.reportLooseKey(ctx, p.conn, info, p.task.Report)
 }
 
 // createSchema creates the schema or database of a missing table if the save mode creates the table. known has those that exist.

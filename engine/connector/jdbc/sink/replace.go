@@ -31,7 +31,7 @@ func (s *sink) TargetKey() string {
 
 // ShareTarget implements plugin.SharedTargetSink. Sinks that write to one table replace it once, together.
 func (s *sink) ShareTarget(sinks []plugin.Sink) {
-	s.warnOfSharedTarget(sinks)
+	s.reportSharedTarget(sinks)
 	s.sharing, s.joins = 0, false
 	for _, c := range sinks {
 		other, ok := c.(*sink)

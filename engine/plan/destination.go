@@ -1,0 +1,97 @@
+package plan
+
+import (
+	"slices"
+	"strings"
+
+	"seikan/engine/plugin"
+)
+
+// Destination is a table, index or collection of a target system. Several tables, sinks and pipelines may share it.
+type Destination struct {
+	ID        string // unique in the job, and the same in each plan
+	Name      string
+	Tables    int   // the number of SinkTables that write to it
+	Pipelines []int // to which they belong
+	// Namesake indicates that another destination has a similar name, so it may be the same one at another address.
+	Namesake bool
+	// Distinct indicates that its rows are those of one table, with a key that the source enforces.
+	Distinct bool
+}
+
+// NotCompared returns why the targets of a pipeline are not compared with the rows written, or "" if they are.
+func (p *Plan) NotCompared(pipeline *Pipeline) string {
+	_, captured := pipeline.Source.Source.(plugin.ChangeSource)
+	switch {
+	case captured:
+		return "the rows are a stream of changes"
+	case pipeline.Source.Source.Traits().Unbounded:
+		return "the source has no end"
+	case !p.Upgraded("0.3.0"):
+		return "a node of the cluster is older than 0.3.0"
+	}
+	return ""
+}
+
+// findDestinations sets SinkTable.Destination and SinkTable.ReplacingKey in the pipelines that are compared.
+func findDestinations(plan *Plan) {
+	byID := map[string]*Destination{}
+	byName := map[string][]*Destination{}
+	for _, p := range plan.Pipelines {
+		compared := plan.NotCompared(p) == ""
+		for _, s := range p.Sinks {
+			for i := range s.Tables {
+				t := &s.Tables[i]
+				id, name := s.identify(*t)
+				d := byID[id]
+				if d == nil {
+					d = &Destination{ID: id, Name: name}
+					byID[id] = d
+					similar := s.Factory.Spec.Name + " " + strings.ToLower(name[strings.LastIndexByte(name, '.')+1:])
+					byName[similar] = append(byName[similar], d)
+				}
+				d.Tables++
+				if !slices.Contains(d.Pipelines, p.ID) {
+					d.Pipelines = append(d.Pipelines, p.ID)
+				}
+				if compared {
+					t.Destination = d
+					t.ReplacingKey = s.replacingKey(*t)
+				}
+				d.Distinct = d.Tables == 1 && t.KeyOrigin == plugin.DeclaredKey
+			}
+		}
+	}
+	for _, similar := range byName {
+		for _, d := range similar {
+			d.Namesake = len(similar) > 1
+		}
+	}
+}
+
+// identify returns the ID and the name of the destination of a table.
+func (s *SinkNode) identify(t SinkTable) (id, name string) {
+	namer, ok := t.Sink.(plugin.TableNamer)
+	if !ok {
+		return s.Action + "\n" + t.Table, t.Table
+	}
+	system, name := namer.NameOf(t.Table)
+	id = strings.Join([]string{s.Factory.Spec.Name, system, name}, "\n")
+	if shared, ok := t.Sink.(plugin.SharedTargetSink); ok {
+		id += "\n" + shared.TargetKey()
+	}
+	return id, name
+}
+
+// replacingKey returns the columns by which a row of a table replaces an earlier one, or nothing if the sink appends.
+func (s *SinkNode) replacingKey(t SinkTable) []int {
+	keyed, ok := t.Sink.(plugin.KeyedSink)
+	overwrites := s.Overwrites
+	if reporter, reports := t.Sink.(plugin.GuaranteeReporter); reports {
+		overwrites = reporter.Overwrites()
+	}
+	if !ok || !overwrites || slices.Contains(keyed.Key(), -1) {
+		return nil
+	}
+	return keyed.Key()
+}

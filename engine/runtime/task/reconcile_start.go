@@ -1,0 +1,138 @@
+package task
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"maps"
+	"sync"
+	"time"
+
+	"seikan/engine/foundation/secret"
+	"seikan/engine/plan"
+	"seikan/engine/plugin"
+)
+
+// targetStart is the state of a target after the save modes. With the zero value it is not known.
+type targetStart struct {
+	Empty      bool   `json:"empty,omitempty"`
+	NotCounted string `json:"not_counted,omitempty"` // why a count at the end would say nothing
+}
+
+// targetStarts is keyed by plan.Destination.ID. It is stored in the job's notes, so it survives restarts and restores.
+type targetStarts map[string]targetStart
+
+const startsNote = "targets at the start"
+
+// loadStarts returns what probeTargets has found. After an error nothing is known, which prevents only the count.
+func loadStarts(ctx context.Context, task plugin.Task) targetStarts {
+	starts := targetStarts{}
+	if _, err := loadNote(ctx, task, startsNote, &starts); err != nil && ctx.Err() == nil {
+		task.Log.Info("cannot read whether the targets were empty", "reason", err)
+	}
+	return starts
+}
+
+func loadNote(ctx context.Context, task plugin.Task, key string, into any) (found bool, err error) {
+	if task.Notes == nil {
+		return false, nil
+	}
+	text, err := task.Notes.Get(ctx, key)
+	if err != nil || text == "" {
+		return false, err
+	}
+	return true, json.Unmarshal([]byte(text), into)
+}
+
+func storeNote(ctx context.Context, task plugin.Task, key string, value any) error {
+	text, err := json.Marshal(value)
+	if err != nil {
+		return err
+	}
+	return task.Notes.Set(ctx, key, string(text))
+}
+
+// freshTables collects the tables that one call of SaveModes prepares. No row has been written to them. A nil
+// *freshTables collects nothing.
+type freshTables struct {
+	mu      sync.Mutex
+	emptied map[freshTable]bool // true if the sink has said that the target starts without rows
+}
+
+type freshTable struct{ sink, table string }
+
+func (f *freshTables) add(s *plan.SinkNode, table string, emptied bool) {
+	if f == nil {
+		return
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	key := freshTable{saveModeKey(s), table}
+	f.emptied[key] = f.emptied[key] || emptied
+}
+
+// probeTimeout limits how long a job waits to learn which targets of a pipeline are empty.
+const probeTimeout = 30 * time.Second
+
+// probeTargets notes which of the targets that have just been prepared are empty. It runs before any reader starts, and
+// after the save modes of all pipelines, since these may share a target.
+func probeTargets(ctx context.Context, p *plan.Plan, identity plugin.Task, fresh *freshTables) error {
+	prepared := map[*plan.Destination]int{}
+	emptied := map[*plan.Destination]int{}
+	for _, pipeline := range p.Pipelines {
+		for _, s := range pipeline.Sinks {
+			sink := saveModeKey(s)
+			for _, t := range s.Tables {
+				empty, ok := fresh.emptied[freshTable{sink, t.Table}]
+				if ok {
+					prepared[t.Destination]++
+				}
+				if empty {
+					emptied[t.Destination]++
+				}
+			}
+		}
+	}
+	found := targetStarts{}
+	for _, pipeline := range p.Pipelines {
+		var unknown []*comparedTarget
+		for _, t := range targetsOf(pipeline) {
+			_, counted := t.sink().(plugin.CountedSink)
+			switch {
+			case !counted || prepared[t.Destination] < t.Tables || t.Pipelines[0] != pipeline.ID:
+			case emptied[t.Destination] == t.Tables:
+				found[t.ID] = targetStart{Empty: true}
+			default:
+				unknown = append(unknown, t)
+			}
+		}
+		identity.Pipeline = pipeline.ID
+		identity.Parallelism = pipeline.Parallelism
+		for t, count := range countTargets(ctx, identity, unknown, 1, probeTimeout) {
+			found[t.ID] = startOf(count)
+		}
+	}
+	if len(found) == 0 {
+		return ctx.Err()
+	}
+	starts := loadStarts(ctx, identity)
+	maps.Copy(starts, found)
+	return storeNote(ctx, identity, startsNote, starts)
+}
+
+func startOf(count plugin.TargetCount) targetStart {
+	switch {
+	case count.Err != nil:
+		return targetStart{NotCounted: whyNotCounted(count.Err)}
+	case count.Rows > 0:
+		return targetStart{NotCounted: "the target had rows before the run"}
+	}
+	return targetStart{Empty: true}
+}
+
+func whyNotCounted(err error) string {
+	if reason, ok := errors.AsType[plugin.Uncountable](err); ok {
+		return secret.Mask(string(reason))
+	}
+	return secret.Mask("the target could not be counted: " + err.Error())
+}
