@@ -48,7 +48,7 @@ func TestCopyStoresWideDecimalsAsNumbersIfTheyFit(t *testing.T) {
 	b := newBench(t)
 	in := b.file("in.jsonl", `{"price":99.90,"total":12345678901234567.5,"home":{"city":"Ulm"}}`+"\n"+`{"price":240,"total":1}`)
 	b.run("copy", in, b.dir+"/a.parquet", "--type", "price=decimal(38,18)").check(t, 0, nil, nil)
-	b.run("copy", b.dir+"/a.parquet", "sqlite:"+b.dir+"/shop.db/t").check(t, 0, nil, []string{"compare as text: total."})
+	b.run("copy", b.dir+"/a.parquet", "sqlite:"+b.dir+"/shop.db/t").check(t, 0, nil, []string{"compare as text", "total"})
 	b.wantSQLite("SELECT max(price) || ' ' || max(total) || ' ' || max(home_city) FROM t", "240 12345678901234567.5 Ulm")
 	b.run("copy", b.dir+"/a.parquet", "sqlite:"+b.dir+"/shop.db/t", "--evolve").check(t, 0, nil, nil)
 	b.wantSQLite("SELECT sum(price > 100) FROM t", "2")

@@ -11,11 +11,11 @@ func (b *builder) warnOfMissedRows(plan *Plan) {
 	for _, p := range plan.Pipelines {
 		s, ok := p.Source.Source.(plugin.IncrementalSource)
 		appends := slices.ContainsFunc(p.Sinks, func(s *SinkNode) bool { return !s.Overwrites })
-		if !ok || !appends || b.common.Log == nil {
+		if !ok || !appends {
 			continue
 		}
-		if text := s.AppendWarning(); text != "" {
-			b.common.Log.Warn(text, "source", p.Source.Action)
+		for _, d := range s.MissedIfAppended() {
+			b.common.Report(d)
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/record"
 )
@@ -91,8 +92,8 @@ type Dataset struct {
 // IncrementalSource is a Source with the trait OnlyNew that can find all new rows only by reading some old ones again,
 // see Task.Overwrites.
 type IncrementalSource interface {
-	// AppendWarning says which rows it may miss if a target does not replace rows by their key, or returns "".
-	AppendWarning() string
+	// MissedIfAppended says which rows it may miss if a target does not replace rows by their key.
+	MissedIfAppended() []report.Difference
 }
 
 // TableNamer is a Source or a Sink that knows what its tables are called in their system, for lineage.

@@ -27,7 +27,8 @@ func (r report) warnsOf(table, column string) bool {
 // warningsIn returns the warnings in the log of a job, apart from those for rejected rows and those that excuse no difference.
 func warningsIn(log string) (out []string) {
 	for line := range strings.Lines(log) {
-		if strings.Contains(line, " WARN ") && !strings.Contains(line, "row rejected") && !strings.Contains(line, "compare as text") {
+		keepsValues := strings.Contains(line, "difference=type_poorer") && !strings.Contains(line, "lacks a type or collation")
+		if strings.Contains(line, " WARN ") && !strings.Contains(line, "row rejected") && !keepsValues {
 			out = append(out, strings.TrimSpace(line))
 		}
 	}

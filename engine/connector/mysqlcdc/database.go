@@ -18,6 +18,7 @@ import (
 
 	"seikan/engine/connector/framework/cdc"
 	jdbcsource "seikan/engine/connector/jdbc/source"
+	"seikan/engine/foundation/report"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -27,6 +28,7 @@ type database struct {
 	conn                 *jdbcsource.Connection
 	lifetimeMS           atomic.Int64  // logRetention, for other goroutines
 	log                  *slog.Logger  // may be nil
+	differences          *report.Set   // of the job; may be nil
 	timeout              time.Duration // to connect
 	heartbeat            time.Duration // for tests; 0 means the usual one
 	ids                  []uint32      // for the job as a replica; a random one if there are none

@@ -119,7 +119,7 @@ func (l *log) created(ctx context.Context, t *table, st *statement) error {
 		return l.replaced(ctx, t, st, replacesRows)
 	}
 	l.define(t, d, st.text, a.effect&^cdc.Removes, false)
-	l.warnOfCascades(t, a)
+	l.reportCascades(t, a)
 	return nil
 }
 
@@ -141,7 +141,7 @@ func (l *log) changed(ctx context.Context, t *table, name record.TablePath, st *
 	switch d := definitionOf(t.schema); {
 	case name == st.tables[0] && a.apply(d) == nil:
 		l.define(t, d, st.text, a.effect, true)
-		l.warnOfCascades(t, a)
+		l.reportCascades(t, a)
 	case a.err != nil:
 		if l.db.log != nil {
 			l.db.log.Warn("the definition of a table is taken from the catalog", "table", t.schema.Table(), "reason", a.err)
@@ -206,8 +206,9 @@ func (l *log) define(t *table, d *definition, statement string, effect cdc.Effec
 	l.report(cdc.Event{Kind: cdc.Columns, Table: t.number, Schema: after, Changes: changes, Statement: statement, Effect: effect})
 }
 
-func (l *log) warnOfCascades(t *table, a *alteration) {
-	if a.cascades && !l.db.logsCascades() && l.db.log != nil {
-		l.db.log.Warn("a new foreign key lets the server change rows of a table, and its log does not have these changes; give the target the same foreign key", "table", t.schema.Table())
+func (l *log) reportCascades(t *table, a *alteration) {
+	if a.cascades && !l.db.logsCascades() {
+		const cause = "a new foreign key lets the server change rows of a table, and its log does not have these changes"
+		l.db.differences.Report(l.db.log, unloggedCascades(t.schema.Table(), cause))
 	}
 }

@@ -6,24 +6,17 @@ import (
 	"slices"
 	"strings"
 
+	"seikan/engine/foundation/report"
 	"seikan/engine/record"
 )
 
-// gap reports changes that the log will not have. It rejects a mirror, and warns other jobs.
+// gap reports changes that the log will not have. It rejects a mirror, and is a difference for other jobs.
 func (i *inspection) gap(option, help, format string, args ...any) {
 	if i.db.mirror {
 		i.Reject(option, help, format, args...)
-	} else {
-		i.warnAlways(option, help, format, args...)
+		return
 	}
-}
-
-// warnAlways is Warn, except that a running job warns in its log, because the table may be new.
-func (i *inspection) warnAlways(option, help, format string, args ...any) {
-	i.Warn(option, help, format, args...)
-	if i.Quiet && i.db.log != nil {
-		i.db.log.Warn(fmt.Sprintf(format, args...), "help", help)
-	}
+	i.Differ(option, report.Difference{Code: report.ChangesMissed, Cause: fmt.Sprintf(format, args...), Remedy: help})
 }
 
 // filters checks that the server logs the databases of the tables.

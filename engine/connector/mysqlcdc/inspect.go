@@ -10,7 +10,9 @@ import (
 	"strings"
 
 	"seikan/engine/connector/framework/cdc"
+	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/option"
+	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
 
@@ -21,8 +23,8 @@ type inspection struct {
 }
 
 // inspect returns what keeps a job from following the tables.
-func (db *database) inspect(ctx context.Context, opts *option.Values, tables []*record.Schema) error {
-	i := &inspection{db: db, Findings: cdc.Findings{Options: opts}}
+func (db *database) inspect(ctx context.Context, job plugin.Job, opts *option.Values, tables []*record.Schema) error {
+	i := &inspection{db: db, Findings: cdc.Findings{Options: opts, Job: job}}
 	i.settings()
 	if len(i.Errors) == 0 {
 		if err := i.rights(ctx); err != nil {
@@ -145,7 +147,7 @@ func (i *inspection) table(ctx context.Context, conn *sql.Conn, option string, t
 	return i.cascades(ctx, conn, option, t)
 }
 
-// cascades warns of rows that the server changes by itself. Before MySQL 9.6, the log does not have them.
+// cascades reports the rows that the server changes by itself. Before MySQL 9.6, the log does not have them.
 func (i *inspection) cascades(ctx context.Context, conn *sql.Conn, option string, t *record.Schema) error {
 	if i.db.logsCascades() {
 		return nil
@@ -157,11 +159,21 @@ func (i *inspection) cascades(ctx context.Context, conn *sql.Conn, option string
 	}
 	for _, r := range rows {
 		for _, m := range cascadingKey.FindAllStringSubmatch(strings.ReplaceAll(r[1], "`", ""), -1) {
-			i.warnAlways(option, "give the target the same foreign key, or let the application change these rows itself; seikan verify finds the difference",
-				"when rows of %s change, the server changes rows of %s by the foreign key %s (%s), but its log does not have these changes", m[2], t.Table(), m[1], m[3])
+			const cause = "when rows of %s change, the server changes rows of %s by the foreign key %s (%s), " +
+				"but its log does not have these changes"
+			i.Differ(option, unloggedCascades(t.Table(), fmt.Sprintf(cause, m[2], t.Table(), m[1], m[3])))
 		}
 	}
 	return i.db.conn.Failed(err, ask)
+}
+
+func unloggedCascades(table, cause string) report.Difference {
+	return report.Difference{
+		Code:   report.ChangesMissed,
+		Table:  table,
+		Cause:  cause,
+		Remedy: "give the target the same foreign key, or let the application change these rows itself; seikan verify finds the difference",
+	}
 }
 
 var cascadingKey = regexp.MustCompile(`(?m)^ +CONSTRAINT (.+) FOREIGN KEY .+ REFERENCES (.+) \(.+\) (ON .*(?:CASCADE|SET NULL))`)

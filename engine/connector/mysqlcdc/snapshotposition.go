@@ -11,6 +11,7 @@ import (
 
 	"seikan/engine/connector/framework/cdc"
 	"seikan/engine/foundation/clock"
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
 )
@@ -185,9 +186,7 @@ func (db *database) Begin(ctx context.Context, conn *sql.Conn, table string) (st
 				return string(o.text()), err
 			}
 			if !errors.Is(err, errKeyless) || time.Since(began) > resolveTime {
-				if db.log != nil {
-					db.log.Warn("the server is so busy that some changes may be written twice", "table", table, "reason", err)
-				}
+				db.reportRepeats(table, err)
 				return string(o.text()), nil
 			}
 		}
@@ -279,4 +278,20 @@ func (db *database) find(ctx context.Context, at offset) (byFile bool, err error
 		return nil
 	})
 	return byFile, err
+}
+
+// reportRepeats says that the position of a snapshot is not exact. Without a key, no target can merge the repeated rows.
+func (db *database) reportRepeats(table string, reason error) {
+	d := report.Difference{
+		Code:    report.ReadIncomplete,
+		Table:   table,
+		Cause:   "the server is so busy that some changes may be written twice",
+		Remedy:  "give the table a primary key, and use a target that replaces rows by their key",
+		Example: reason.Error(),
+	}
+	if !errors.Is(reason, errKeyless) {
+		d.Log(db.log)
+		return
+	}
+	db.differences.Report(db.log, d)
 }

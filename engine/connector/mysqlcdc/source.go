@@ -54,7 +54,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 	if err != nil {
 		return nil, err
 	}
-	db := &database{conn: c, timeout: o.Timeout, log: job.Log, mirror: job.Mirror}
+	db := &database{conn: c, timeout: o.Timeout, log: job.Log, differences: job.Differences, mirror: job.Mirror}
 	if db.ids, err = replicaIDs(opts); err != nil {
 		return nil, err
 	}
@@ -73,7 +73,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 	capture, pattern, err := relational.NewCapture(ctx, job, opts, c, o, cdc.Catalog{
 		List: func(ctx context.Context) ([]cdc.CapturedTable, error) { return db.chooseTables(ctx, job, opts, o) },
 		Inspect: func(ctx context.Context, tables []*record.Schema) error {
-			return (&inspection{db: db, Findings: cdc.Findings{Options: opts, Quiet: true}}).tables(ctx, tables)
+			return (&inspection{db: db, Findings: cdc.Findings{Options: opts, Job: job, Quiet: true}}).tables(ctx, tables)
 		},
 	})
 	if err != nil {
@@ -85,7 +85,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 		return nil, err
 	}
 	if !job.Started {
-		if err := db.inspect(ctx, opts, capture.Tables()); err != nil {
+		if err := db.inspect(ctx, job, opts, capture.Tables()); err != nil {
 			return nil, err
 		}
 	}

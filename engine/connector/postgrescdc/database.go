@@ -27,7 +27,6 @@ type database struct {
 	publication      publication
 	omitted          map[string][]string // the keys of the tables whose updates may leave out values
 	log              *slog.Logger
-	warned           sync.Map    // warnings about tables that log already has
 	reported         sync.Map    // by table: when its gap was last reported
 	text             atomic.Bool // the log has values that the server cannot send in binary format
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"seikan/engine/foundation/report"
 	"seikan/engine/record"
 )
 
@@ -12,7 +13,9 @@ import (
 type gap struct {
 	option     string // of the job file
 	text, help string
-	inLog      bool // changes are missing; otherwise the log has all rows of the table, and a query does not
+	code       report.Code // if the job continues with the gap
+	column     string      // "" unless the gap is a column
+	inLog      bool        // changes are missing; otherwise the log has all rows of the table, and a query does not
 }
 
 func (g gap) String() string { return g.text + "; " + g.help }
@@ -24,7 +27,7 @@ func (db *database) gaps(t *record.Schema, e *entry) (out []gap) {
 	p := e.Publication
 	add := func(applies bool, option, help, format string, args ...any) {
 		if applies {
-			out = append(out, gap{option: option, text: fmt.Sprintf(format, args...), help: help, inLog: true})
+			out = append(out, gap{option: option, text: fmt.Sprintf(format, args...), help: help, code: report.ChangesMissed, inLog: true})
 		}
 	}
 	var unlisted []string
@@ -44,11 +47,11 @@ func (db *database) gaps(t *record.Schema, e *entry) (out []gap) {
 	add(p.Exists && !p.ViaRoot && e.Kind == "p", "debezium", "ALTER PUBLICATION "+name+" SET (publish_via_partition_root = true)",
 		"publication %s has the changes of table %s under the names of its partitions, so none of them arrives", name, table)
 	if len(e.Children) > 0 && !db.mirror { // a mirror reads only the table's own rows
-		out = append(out, gap{option: "table-names", help: "name the inheriting tables as well, and use their copies",
+		out = append(out, gap{option: "table-names", code: report.ChangesMissed, help: "name the inheriting tables as well, and use their copies",
 			text: fmt.Sprintf("other tables inherit from table %s: their rows are copied with it, but their changes are not applied to it", table)})
 	}
 	if e.Hidden {
-		out = append(out, gap{option: "username", help: "ALTER ROLE " + quoted(db.user) + " BYPASSRLS",
+		out = append(out, gap{option: "username", code: report.ReadIncomplete, help: "ALTER ROLE " + quoted(db.user) + " BYPASSRLS",
 			text: fmt.Sprintf("row-level security may hide rows of table %s from the user, and the copy lacks them", table)})
 	}
 	return out

@@ -8,8 +8,10 @@ import (
 	"strings"
 
 	"seikan/engine/connector/framework/cdc"
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
+	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
 
@@ -21,8 +23,10 @@ type inspection struct {
 }
 
 // inspect returns what keeps a job from following the tables, which have these entries.
-func (db *database) inspect(ctx context.Context, opts *option.Values, tables []*record.Schema, entries []*entry) error {
-	i := &inspection{db: db, Findings: cdc.Findings{Options: opts}}
+func (db *database) inspect(
+	ctx context.Context, job plugin.Job, opts *option.Values, tables []*record.Schema, entries []*entry,
+) error {
+	i := &inspection{db: db, Findings: cdc.Findings{Options: opts, Job: job}}
 	if err := db.conn.Do(ctx, i.server); err != nil {
 		return err
 	}
@@ -201,7 +205,7 @@ func (i *inspection) table(t *record.Schema, e *entry, f tableFacts) {
 		if i.db.mirror {
 			i.Reject(g.option, g.help, "%s", g.text)
 		} else {
-			i.incomplete(g)
+			i.incomplete(t, g)
 		}
 	}
 	// A running job inspects only its new tables.
@@ -210,20 +214,16 @@ func (i *inspection) table(t *record.Schema, e *entry, f tableFacts) {
 	}
 	for _, a := range e.Attributes {
 		if a.Generated {
-			i.incomplete(gap{option: option, help: "create the target with the same generated column",
+			const help = "create the target with the same generated column, or make it a plain one with ALTER COLUMN … DROP EXPRESSION"
+			i.incomplete(t, gap{option: option, code: report.ColumnOmitted, column: a.Name, help: help,
 				text: fmt.Sprintf("the log does not have the generated column %s of table %s, so it is not copied", a.Name, name)})
 		}
 	}
 }
 
-// incomplete warns that the copy of a table may differ from it. A running job says so in its log, because the table may be new.
-func (i *inspection) incomplete(g gap) {
-	i.Warn(g.option, g.help, "%s", g.text)
-	if i.Quiet && i.db.log != nil {
-		if _, before := i.db.warned.LoadOrStore(g.text, true); !before {
-			i.db.log.Warn(g.text, "help", g.help)
-		}
-	}
+// incomplete reports that the copy of a table may differ from it.
+func (i *inspection) incomplete(t *record.Schema, g gap) {
+	i.Differ(g.option, report.Difference{Code: g.code, Table: t.Table(), Column: g.column, Cause: g.text, Remedy: g.help})
 }
 
 // publication makes sure that the user can add the tables that it lacks. owned says that the user owns them.

@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"seikan/engine/connector/framework/cdc/cdctest"
+	"seikan/engine/foundation/report"
+	"seikan/engine/foundation/report/reporttest"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
 )
@@ -38,6 +40,20 @@ func TestGapsAreRejectedWithMirror(t *testing.T) {
 	s.exec("RESET search_path; CREATE TABLE g (id int PRIMARY KEY, twice int GENERATED ALWAYS AS (id * 2) STORED); CREATE TABLE some_columns (id int PRIMARY KEY, a int)",
 		"GRANT SELECT (id) ON some_columns TO "+reader.user)
 	cdctest.WantError(t, s.warnings("table-names = [g]"), "generated column twice")
+	followed := func(want string) []report.Difference {
+		job := cdctest.Job
+		job.Differences = new(report.Set)
+		source, err := cdctest.New(t, job, "Postgres-CDC", s.block("table-names = [g]"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		same(t, "columns", source.Tables()[0].Names(), strings.Fields(want)...)
+		return job.Differences.List()
+	}
+	reporttest.Remedy(t, report.ColumnOmitted, followed("id"), func(d report.Difference) []report.Difference {
+		s.exec("ALTER TABLE g ALTER COLUMN " + d.Column + " DROP EXPRESSION")
+		return followed("id twice")
+	})
 	_, err := cdctest.New(t, cdctest.Job, "Postgres-CDC", reader.block("table-names = [some_columns]"))
 	cdctest.WantError(t, err, `GRANT SELECT ON "public"."some_columns"`)
 	_, err = cdctest.New(t, plugin.Job{Streaming: true, Reserve: func(string) bool { return false }}, "Postgres-CDC", s.block(one))

@@ -86,7 +86,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 			if err != nil {
 				return err
 			}
-			return (&inspection{db: db, Findings: cdc.Findings{Options: opts, Quiet: true}}).tables(ctx, tables, entries)
+			return (&inspection{db: db, Findings: cdc.Findings{Options: opts, Job: job, Quiet: true}}).tables(ctx, tables, entries)
 		},
 	})
 	if err != nil {
@@ -101,7 +101,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 		t.Options = definition{t, factsOf(t, entries[i])}.stored().Options
 	}
 	if !job.Started {
-		if err := db.inspect(ctx, opts, tables, entries); err != nil {
+		if err := db.inspect(ctx, job, opts, tables, entries); err != nil {
 			return nil, err
 		}
 	}

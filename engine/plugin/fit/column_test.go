@@ -2,6 +2,7 @@ package fit
 
 import (
 	"fmt"
+	"github.com/apache/arrow-go/v18/arrow"
 	"slices"
 	"strings"
 	"testing"
@@ -9,6 +10,8 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
+	"seikan/engine/foundation/report"
+	"seikan/engine/foundation/report/reporttest"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
 )
@@ -66,4 +69,29 @@ func TestOnlyWholeNumbersInRangeBecomeIntegers(t *testing.T) {
 			t.Errorf("%s %s as %s: got %v, want %s", c.from, c.values, c.to, got, c.want)
 		}
 	}
+}
+
+func TestNullsThatBecomeEmptyAreCountedInStoredRows(t *testing.T) {
+	lists := record.ArrayOf(record.Of(record.Int))
+	schema := &record.Schema{Path: record.TablePath{Table: "t"}, Columns: []record.Column{{Name: "c", Type: lists}}}
+	convert := func(c Column) []report.Difference {
+		values := fromJSON(t, lists.Arrow(), `[null, [1], null, null]`)
+		in := record.NewBatch(schema, array.NewRecordBatch(schema.Freeze().Arrow(), []arrow.Array{values}, 4))
+		in.Kinds = []record.RowKind{record.Insert, record.Insert, record.Delete, record.Insert}
+		var found report.Set
+		table := Table{Columns: []Column{c}, Key: []int{0}}
+		table.Schema = schema.WithColumns([]record.Column{{Name: "c", Type: c.Type}})
+		if _, _, err := table.Convert(in, func(d report.Difference) { found.Add(d) }); err != nil {
+			t.Fatal(err)
+		}
+		return found.List()
+	}
+	neverNull := Of("c", lists)
+	neverNull.NullBecomesEmpty = true
+	reporttest.Remedy(t, report.ValuesChanged, convert(neverNull), func(d report.Difference) []report.Difference {
+		if d.Table != "t" || d.Column != "c" || d.Count != 2 {
+			t.Errorf("got %+v", d)
+		}
+		return convert(Of("c", record.Of(record.String)))
+	})
 }

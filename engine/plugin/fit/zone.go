@@ -43,8 +43,8 @@ func (s Shift) Moves() bool {
 	return from != to || OffsetVaries(s.From) || OffsetVaries(s.To)
 }
 
-// exactSource says how a source delivers instants as such.
-const exactSource = "declare the column as timestamp_tz in the schema of a ClickHouse source, or remove the time zone from a MySQL source"
+// ExactSource says how a source delivers instants as such, for remedies.
+const ExactSource = "declare the column as timestamp_tz in the schema of a ClickHouse source, or remove the time zone from a MySQL source"
 
 // Report reports what stays wrong in the column, if anything does. table is the name of the input table.
 func (s Shift) Report(to report.Reporter, table string) {
@@ -54,12 +54,12 @@ func (s Shift) Report(to report.Reporter, table string) {
 		to(s.Difference(table,
 			"the instants in a key column are shifted by the difference between two time zones, as in earlier releases, "+
 				"because correcting them would duplicate rows",
-			exactSource+", then empty the table and copy it again"))
+			ExactSource+", then empty the table and copy it again"))
 	case OffsetVaries(s.From):
 		to(s.Difference(table,
 			"instants are restored from local times, so those of the hour that repeats when daylight saving time ends "+
 				"can be an hour off",
-			exactSource))
+			ExactSource))
 	}
 }
 
@@ -87,6 +87,23 @@ func OffsetVaries(zone *time.Location) bool {
 		}
 	}
 	return false
+}
+
+// Unambiguous returns the test for local times of a zone. It fails for those that stand for two instants, as in the hour
+// that repeats when daylight saving time ends.
+func Unambiguous(zone *time.Location) ValueTest {
+	return func(values arrow.Array, row int) bool {
+		local, _, _ := momentAt(values, record.Of(record.Timestamp), row)
+		at := withZone(local, zone)
+		_, before := at.Add(-3 * time.Hour).Zone()
+		_, after := at.Add(3 * time.Hour).Zone()
+		if before <= after {
+			return true
+		}
+		repeated := time.Duration(before-after) * time.Second
+		shows := func(t time.Time) bool { return withZone(t, time.UTC).Equal(local) }
+		return !shows(at.Add(-repeated)) && !shows(at.Add(repeated))
+	}
 }
 
 // ShiftOf returns the shift of an input in c, or false if there is none or c has no instants.

@@ -51,3 +51,22 @@ func TestRezoneKeepsSpecialValues(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyTheRepeatedHourIsAmbiguous(t *testing.T) {
+	berlin, err := time.LoadLocation("Europe/Berlin")
+	if err != nil {
+		t.Fatal(err)
+	}
+	local := record.Of(record.Timestamp)
+	for at, want := range map[string]bool{
+		"2024-10-27T01:59:59": true,
+		"2024-10-27T02:00:00": false,
+		"2024-10-27T02:59:59": false,
+		"2024-10-27T03:00:00": true,
+		"2024-03-31T03:00:00": true,
+	} {
+		if got := Unambiguous(berlin)(fromJSON(t, local.Arrow(), `["`+at+`"]`), 0); got != want {
+			t.Errorf("%s: unambiguous = %v", at, got)
+		}
+	}
+}

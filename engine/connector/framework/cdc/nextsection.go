@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -98,9 +99,24 @@ func (e *enumerator) applyColumnChange(next *section, reason *endReason) (ready 
 	if next.Pieces[name] != nil { // the table was being read while its columns changed, perhaps without the new ones
 		next.Pieces = maps.Clone(next.Pieces)
 		delete(next.Pieces, name)
-		e.log.Warn("the columns of a table have changed while it was read: some of its changes may be written twice", "table", name)
+		e.reportRepeats(name)
 	}
 	return true, nil
+}
+
+// reportRepeats says that changes of a table may be written twice. That is no difference if the targets replace rows by key.
+func (e *enumerator) reportRepeats(table string) {
+	d := report.Difference{
+		Code:   report.ReadIncomplete,
+		Table:  table,
+		Cause:  "the columns of a table have changed while it was read: some of its changes may be written twice",
+		Remedy: "remove the repeated rows from the target, or use one that replaces rows by their key",
+	}
+	if e.task.Overwrites {
+		d.Log(e.log)
+		return
+	}
+	e.task.Report(d)
 }
 
 // regroup continues with the tables that the job has now. A new table is copied by a pass if its target allows that,
@@ -146,7 +162,7 @@ func (e *enumerator) dropRemovedTables(next *section) (tables []*record.Schema) 
 		} else if !next.failed(name) && !slices.Contains(e.Removed, name) {
 			e.Removed = append(e.Removed, name)
 			e.rememberDefinition(t)
-			e.warnIfGone(next, name)
+			e.reportIfGone(next, name)
 		}
 	}
 	staying := byName(tables)
@@ -178,10 +194,15 @@ func (e *enumerator) admit(next *section, table string) (byPass bool) {
 	return byPass
 }
 
-// warnIfGone tells the user of a table that the pattern no longer finds, unless the log has reported that already.
-func (e *enumerator) warnIfGone(next *section, table string) {
+// reportIfGone tells the user of a table that the pattern no longer finds, unless the log has reported that already.
+func (e *enumerator) reportIfGone(next *section, table string) {
 	if e.source.pattern != nil && e.source.planned[table] == nil && next.States[table].Differs == "" {
-		e.log.Warn("the table was dropped, renamed or excluded; its target keeps its rows and gets no more changes", "table", table)
+		e.task.Report(report.Difference{
+			Code:   report.ChangesMissed,
+			Table:  table,
+			Cause:  "the table was dropped, renamed or excluded; its target keeps its rows and gets no more changes",
+			Remedy: "drop its target if you do not need these rows",
+		})
 	}
 }
 

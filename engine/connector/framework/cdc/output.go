@@ -3,8 +3,8 @@ package cdc
 import (
 	"fmt"
 	"slices"
-	"strings"
 
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
 	"seikan/engine/record/schemadiff"
@@ -66,8 +66,17 @@ func (r *reader) output(sec *section, table int) (out output, err error) {
 	if out.projection, err = project(t, to); err != nil || out.projection == nil {
 		return out, err
 	}
-	if names := out.projection.missing(); len(names) > 0 && !sec.Brief {
-		r.warn("the log does not have some columns of the target; they stay empty in rows that change", "table", name, "columns", strings.Join(names, ", "))
+	if sec.Brief {
+		return out, nil
+	}
+	for _, column := range out.projection.missing() {
+		r.task.Report(report.Difference{
+			Code:   report.ValuesNulled,
+			Table:  name,
+			Column: column,
+			Cause:  "the log does not have some columns of the target; they stay empty in rows that change",
+			Remedy: "drop the column in the target, or restore the job with schema-changes.policy = evolve",
+		})
 	}
 	return out, nil
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"seikan/engine/foundation/clock"
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -141,7 +142,7 @@ func (p *Pattern) checkNotLeftOut(table string) error {
 }
 
 // changes returns the tables that match now and are not among known, and those among known that are gone.
-func (p *Pattern) changes(ctx context.Context, known []string, log *slog.Logger) (added, gone []string, err error) {
+func (p *Pattern) changes(ctx context.Context, known []string, to report.Reporter) (added, gone []string, err error) {
 	tables, err := p.list(ctx)
 	if err != nil {
 		return nil, nil, err
@@ -161,7 +162,13 @@ func (p *Pattern) changes(ctx context.Context, known []string, log *slog.Logger)
 	}
 	for name, why := range leftOut {
 		if _, before := p.warned.LoadOrStore(name, true); !before {
-			log.Warn("a table matches table-pattern, but is not copied", "table", name, "reason", why)
+			to(report.Difference{
+				Code:    report.InputSkipped,
+				Table:   name,
+				Cause:   "a table matches table-pattern, but is not copied",
+				Remedy:  "correct the table as the job's log says, or name it in table-exclude-pattern",
+				Example: why.Error(),
+			})
 		}
 	}
 	for _, t := range tables {
@@ -181,7 +188,7 @@ func (f *follower) watch(ctx context.Context) {
 		known = append(known, t.Table())
 	}
 	for clock.Sleep(ctx, s.pattern.every) == nil {
-		added, gone, err := s.pattern.changes(ctx, known, log)
+		added, gone, err := s.pattern.changes(ctx, known, f.reader.task.Report)
 		if err == nil && len(added)+len(gone) > 0 {
 			err = f.regroupAtEnd(ctx)
 			if err == nil {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"seikan/engine/foundation/report"
 	"seikan/engine/record"
 	"seikan/engine/record/schemadiff"
 )
@@ -42,8 +43,13 @@ func (e *enumerator) reconcile(ctx context.Context, next *section, tables []*rec
 		changes := schemadiff.Between(before, now)
 		mayRename := schemadiff.Has(changes, record.DropColumn) && schemadiff.Has(changes, record.AddColumn)
 		if mayRename && !replaced {
-			e.log.Warn("a column may have been renamed while the job was starting, so the target is not altered", "table", name,
-				"change", schemadiff.Describe(changes), "help", "alter the target like the source, and restore the job")
+			e.task.Report(report.Difference{
+				Code:    report.SchemaDiffers,
+				Table:   name,
+				Cause:   "a column may have been renamed while the job was starting, so the target is not altered",
+				Remedy:  "alter the target like the source, and restore the job",
+				Example: schemadiff.Describe(changes),
+			})
 			continue
 		}
 		next.keep(before)

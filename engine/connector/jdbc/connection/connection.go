@@ -64,6 +64,7 @@ func Parse(job plugin.Job, opts *option.Values, write bool) (Config, dialect.Dia
 			Password:     c.Password,
 			Class:        opts.String("driver"),
 			Log:          job.Log,
+			Report:       job.Report,
 			WideIntegers: !write && opts.Given("decimal_type_narrowing") && !opts.Bool("decimal_type_narrowing"),
 		})
 		d.Ignore(opts)

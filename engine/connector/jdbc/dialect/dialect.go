@@ -150,6 +150,8 @@ type TableInfo struct {
 	RowID string
 	// Generated has the columns that the database computes itself.
 	Generated []string
+	// Invisible has the columns that are missing from Schema, because SELECT * omits them.
+	Invisible []string
 	// Identity has the columns that INSERT may set, but UPDATE may not.
 	Identity []string
 	// Deferrable has the columns of the deferrable keys by their names, unless foreign keys refer to the table.

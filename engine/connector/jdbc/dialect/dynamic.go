@@ -18,6 +18,9 @@ type DynamicTyper interface {
 	Convert(values arrow.Array, t record.Type) arrow.Array
 	// Keeps reports whether the literals that are written from one column to another are read from there unchanged.
 	Keeps(from, to record.Column) bool
+	// ChangesForm returns the function that finds the values of input column i which an existing table stores in another
+	// form, or nil if there can be none. It is not asked about nulls.
+	ChangesForm(s *Target, i int) func(values arrow.Array) func(row int) bool
 	// Inspector returns the function to call before verbatim rows are written to an existing table. replaced says that none of its old
 	// rows stay. warn gets input columns.
 	Inspector(ctx context.Context, conn *sql.Conn, s *Target, replaced bool, warn func(text string, columns ...int)) (Inspect, error)

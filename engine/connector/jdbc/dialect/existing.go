@@ -7,6 +7,7 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow"
 
+	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 )
 
@@ -46,6 +47,8 @@ type ColumnBinder interface {
 type ExactAssigner interface {
 	// ExactAssignments returns the terms of a SET clause for such values of a row. invalid is set if one cannot be written at all.
 	ExactAssignments(ctx context.Context, conn *sql.Conn, s *Target, b *record.Batch, row int) (terms []string, invalid, err error)
+	// ExactParameter returns the test for the texts of input column i that are safe as parameters, or nil if all are.
+	ExactParameter(s *Target, i int) fit.TextTest
 }
 
 // ParameterTyper is a dialect whose database cannot always infer the types of parameters.

@@ -175,8 +175,8 @@ func (m Moves) findOrphan(ctx context.Context, conn *sql.Conn, k ForeignKey, chi
 }
 
 // Cascade applies ON DELETE CASCADE and SET NULL to the staged rows whose parents are missing. The database could not do so when these
-// were deleted, and the log of MySQL has no such changes.
-func (m Moves) Cascade(ctx context.Context, conn *sql.Conn) error {
+// were deleted, and the log of MySQL has no such changes. applied gets the number of rows of each statement.
+func (m Moves) Cascade(ctx context.Context, conn *sql.Conn, applied func(k ForeignKey, rows int64)) error {
 	d, staged := m.Dialect, map[int]string{}
 	for _, t := range m.Tables {
 		staged[t.Index] = d.Table(t.From)
@@ -195,8 +195,7 @@ func (m Moves) Cascade(ctx context.Context, conn *sql.Conn) error {
 			}
 			if n, err := result.RowsAffected(); err == nil && n > 0 {
 				again = true
-				m.Log.Warn("copied rows refer to rows that the target does not have, so the action of their foreign key is applied",
-					"table", k.ChildPath.String(), "parent", k.ParentPath.String(), "action", k.OnDelete, "rows", n)
+				applied(k, n)
 			}
 		}
 	}

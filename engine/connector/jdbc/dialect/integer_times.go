@@ -3,9 +3,9 @@ package dialect
 import (
 	"context"
 	"database/sql"
-	"log/slog"
 
 	"seikan/engine/jobfile/option"
+	"seikan/engine/plugin"
 )
 
 // The values of TimeUnitOption.
@@ -30,4 +30,4 @@ type IntegerTimer interface {
 }
 
 // IntegerTimes makes a reader that ReadRows has returned for a connection apply the units of its table. It is safe for concurrent use.
-type IntegerTimes func(ctx context.Context, conn *sql.Conn, rows RowReader, log *slog.Logger) RowReader
+type IntegerTimes func(ctx context.Context, conn *sql.Conn, rows RowReader, task plugin.Task) RowReader

@@ -17,6 +17,7 @@ import (
 
 	"seikan/engine/connector/jdbc/bridge"
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/report"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
@@ -110,21 +111,25 @@ func (d *database) BindColumn(s *dialect.Target, i int) binder {
 		bind = d.converted(from, to)
 	}
 	key := slices.Contains(s.Keys, i)
-	warn := func(text string) { d.warnOnce(text, "table", s.Path.String(), "column", to.Name) }
+	note := func(change report.Difference) {
+		change.Table = s.Input.Table()
+		change.Column = s.Input.Columns[i].Name
+		d.reportOnce(change)
+	}
 	switch name := baseName(to.Source); {
 	case d.product == h2 && name == "json": // it would take text for a JSON string
 		return checked(bind, func(v driver.Value) (driver.Value, error) { return []byte(fmt.Sprint(v)), nil })
 	case to.Type.Kind == record.String:
-		return checked(bind, func(v driver.Value) (driver.Value, error) { return d.checkText(v, to, name, key, warn) })
+		return checked(bind, func(v driver.Value) (driver.Value, error) { return d.checkText(v, to, name, key, note) })
 	case d.product == oracle && to.Type.Kind == record.Bytes:
 		return checked(bind, func(v driver.Value) (driver.Value, error) {
 			if b, _ := v.([]byte); len(b) == 0 {
-				warn(emptyIsNull)
+				note(emptyIsNull)
 			}
 			return v, nil
 		})
 	case d.product == sqlServer && (name == "datetime" || name == "smalldatetime") && from.Kind != record.Null:
-		return checked(bind, func(v driver.Value) (driver.Value, error) { return coarseTime(v.(bridge.Value), name, warn), nil })
+		return checked(bind, func(v driver.Value) (driver.Value, error) { return coarseTime(v.(bridge.Value), name, note), nil })
 	}
 	return bind
 }
@@ -169,10 +174,32 @@ func checked(bind binder, check func(driver.Value) (driver.Value, error)) binder
 	}
 }
 
-const emptyIsNull = "Oracle stores an empty value as null"
+// The changes that databases make to values.
+var (
+	emptyIsNull = report.Difference{
+		Code:   report.ValuesNulled,
+		Cause:  "Oracle stores an empty value as null",
+		Remedy: "replace empty values in a transform",
+	}
+	outsideCodePage = report.Difference{
+		Code:   report.ValuesChanged,
+		Cause:  "SQL Server silently replaces characters that the code page of this column lacks",
+		Remedy: "use nvarchar",
+	}
+	paddedKeys = report.Difference{
+		Code:   report.KeysMayMerge,
+		Cause:  "the database may ignore trailing spaces in this key, so rows with different keys may replace each other",
+		Remedy: "replace the trailing spaces in a transform",
+	}
+	coarseTimes = report.Difference{
+		Code:   report.ValuesRounded,
+		Cause:  "times are rounded to fit this column",
+		Remedy: "make it a datetime2",
+	}
+)
 
-// checkText rejects text that a column with the type name cannot hold, and warns of text that the database may change.
-func (d *database) checkText(v driver.Value, to *record.Column, name string, key bool, warn func(string)) (driver.Value, error) {
+// checkText rejects text that a column with the type name cannot hold, and reports text that the database may change.
+func (d *database) checkText(v driver.Value, to *record.Column, name string, key bool, note report.Reporter) (driver.Value, error) {
 	text, _ := v.(string)
 	characters := utf8.RuneCountInString(text)
 	switch ascii := characters == len(text); {
@@ -183,21 +210,21 @@ func (d *database) checkText(v driver.Value, to *record.Column, name string, key
 	case d.product == postgres && strings.Contains(text, "\x00"):
 		return nil, errors.New("PostgreSQL cannot store the character U+0000")
 	case d.product == oracle && text == "":
-		warn(emptyIsNull)
+		note(emptyIsNull)
 	case d.product == oracle && key && name == "char" && ascii: // a parameter is compared without padding
 		return text + strings.Repeat(" ", int(*to.Length)-characters), nil
 	case d.product == sqlServer && !ascii && (name == "char" || name == "varchar" || name == "text"):
-		warn("SQL Server silently replaces characters that the code page of this column lacks; use nvarchar or a UTF-8 collation")
+		note(outsideCodePage)
 	case key && !d.exactText && name != "char" && strings.HasSuffix(text, " "):
-		warn("the database may ignore trailing spaces in this key, so rows with different keys may replace each other")
+		note(paddedKeys)
 	}
 	return v, nil
 }
 
 // coarseTime returns a value for SQL Server's datetime or smalldatetime. Only as text does it compare equal to what is stored.
-func coarseTime(v bridge.Value, name string, warn func(string)) string {
+func coarseTime(v bridge.Value, name string, note report.Reporter) string {
 	if last := v.Nanos / 1e6 % 10; last != 0 && last != 3 && last != 7 || name == "smalldatetime" && v.Number%60 != 0 {
-		warn("times are rounded to fit this column; make it a datetime2")
+		note(coarseTimes)
 	}
 	return time.Unix(v.Number, int64(v.Nanos)).UTC().Format("2006-01-02T15:04:05.000")
 }

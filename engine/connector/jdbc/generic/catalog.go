@@ -111,7 +111,7 @@ func (d *database) describe(ctx context.Context, conn *bridge.Conn, path record.
 	for _, row := range rows {
 		i := slices.IndexFunc(columns, func(c record.Column) bool { return c.Name == row[columnName] })
 		if i < 0 {
-			d.warnOnce("an invisible column is not copied; name it in a query", "table", path.String(), "column", row[columnName])
+			info.Invisible = append(info.Invisible, row[columnName])
 			continue
 		}
 		c := &columns[i]

@@ -14,6 +14,7 @@ import (
 
 	"seikan/engine/connector/jdbc/bridge"
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/foundation/secret"
 	"seikan/engine/jobfile/option"
@@ -25,8 +26,9 @@ type Options struct {
 	URL                   string // one that Accepts
 	Job                   string
 	User, Password, Class string
-	WideIntegers          bool         // Oracle's NUMBER(p) stays a DECIMAL
-	Log                   *slog.Logger // for warnings about values; may be nil
+	WideIntegers          bool            // Oracle's NUMBER(p) stays a DECIMAL
+	Log                   *slog.Logger    // for warnings about values; may be nil
+	Report                report.Reporter // for values that the database changes; if it is nil, they are only logged
 }
 
 type database struct {
@@ -51,6 +53,9 @@ func Accepts(url string) bool { return jdbcURL.MatchString(url) }
 // New returns the dialect for a URL.
 func New(o Options) dialect.Dialect {
 	o.Log = cmp.Or(o.Log, slog.New(slog.DiscardHandler))
+	if o.Report == nil {
+		o.Report = func(d report.Difference) { d.Log(o.Log) }
+	}
 	return &database{product: productOf(o.URL), options: o}
 }
 
@@ -124,7 +129,7 @@ func (d *database) prepare(ctx context.Context, conn *bridge.Conn, write bool) e
 		}
 	}
 	if d.product == oracle {
-		d.warnOfCharacterSet(ctx, conn)
+		d.reportCharacterSet(ctx, conn)
 	}
 	if _, known := learned.Load(d.options.URL); known || d.types != (typeNames{}) {
 		return nil
@@ -141,15 +146,26 @@ func (d *database) prepare(ctx context.Context, conn *bridge.Conn, write bool) e
 	return nil
 }
 
-func (d *database) warnOfCharacterSet(ctx context.Context, conn *bridge.Conn) {
+func (d *database) reportCharacterSet(ctx context.Context, conn *bridge.Conn) {
 	rows, err := conn.Select(ctx, "SELECT value FROM nls_database_parameters WHERE parameter = 'NLS_CHARACTERSET' AND value NOT LIKE '%UTF8'")
 	if err != nil {
 		return
 	} // a compatible database may lack the view
 	defer rows.Close()
 	if rows.Advance() == nil {
-		d.warnOnce("the driver silently replaces characters that the database's character set lacks; read text that is stored in another encoding with UTL_RAW.CAST_TO_RAW",
-			"character_set", rows.Row[0].Plain())
+		d.reportOnce(report.Difference{
+			Code:    report.ValuesChanged,
+			Cause:   "the driver silently replaces characters that the database's character set lacks",
+			Remedy:  "read text that is stored in another encoding with UTL_RAW.CAST_TO_RAW, and write text to NVARCHAR2 columns",
+			Example: fmt.Sprint("character set ", rows.Row[0].Plain()),
+		})
+	}
+}
+
+// reportOnce does not count, because a value may be bound several times.
+func (d *database) reportOnce(difference report.Difference) {
+	if _, done := d.warned.LoadOrStore(difference, true); !done {
+		d.options.Report(difference)
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 	"seikan/engine/connector/jdbc/connection"
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/sqlite"
+	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -125,7 +126,7 @@ func Options(t testing.TB, spec *option.Spec, path, text string) *option.Values 
 
 // Job returns a job with one task, which logs to the test.
 func Job(t testing.TB) plugin.Job {
-	return plugin.Job{ID: "1", Parallelism: 1, Log: plugintest.Task(t, 1).Log}
+	return plugin.Job{ID: "1", Parallelism: 1, Log: plugintest.Task(t, 1).Log, Differences: new(report.Set)}
 }
 
 // SplitsOf returns the splits of a source.
@@ -177,9 +178,10 @@ func ReadAll(t testing.TB, s plugin.Source, task plugin.Task, splits ...plugin.S
 	return out, nil
 }
 
-// Tolerant returns a task that allows rejected rows and records them.
+// Tolerant returns a task that allows rejected rows, and records them and the differences.
 func Tolerant(t testing.TB) (plugin.Task, *[]plugin.DirtyRow) {
 	task := plugintest.Task(t, 1)
+	task.Differences = new(report.Set)
 	var bad []plugin.DirtyRow
 	task.Dirty = func(_ context.Context, row plugin.DirtyRow) error {
 		bad = append(bad, row)

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/secret"
 )
 
@@ -60,7 +61,7 @@ type Target struct {
 	MultiQueries bool       // custom_sql may have several statements
 	// Coerced, unless it is nil, allows reading a tinyint(1) other than 0 as true and, unless ZeroDates is set, a zero date as null if the
 	// column may be null. It is called for each such value.
-	Coerced func(table, column, change string)
+	Coerced report.Reporter
 
 	Unknown  []string // parameters that nothing uses, in order
 	Warnings []string // about parameters that apply only in part

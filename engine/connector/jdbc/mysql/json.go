@@ -14,6 +14,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
 )
@@ -50,6 +51,14 @@ func (d family) jsonLiteral(s *dialect.Target, i int, backslashes bool) Literal 
 		}
 		return appendJSONExpression(dst, document, in.Verbatim, backslashes)
 	}
+}
+
+// ExactParameter implements dialect.ExactAssigner.
+func (d server) ExactParameter(s *dialect.Target, i int) fit.TextTest {
+	if d.jsonLiteral(s, i, true) == nil {
+		return nil
+	}
+	return func(document []byte) bool { return !json.Valid(document) || parsesExactly(document, false) }
 }
 
 // ExactAssignments implements dialect.ExactAssigner for the documents that jsonLiteral writes as expressions.

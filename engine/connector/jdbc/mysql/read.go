@@ -16,6 +16,7 @@ import (
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/jdbcurl"
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
@@ -220,17 +221,27 @@ func mysqlInts(t record.Type, other func(driver.Value) error, add func(int64)) f
 }
 
 // The changes that jdbcurl.Target.Coerced allows.
-const (
-	numberAsTrue   = "a tinyint(1) other than 0 and 1 is read as true; int_type_narrowing = false keeps the number in a new job"
-	zeroDateAsNull = "a zero date is read as null; set zeroDateTimeBehavior=CONVERT_TO_NULL in the URL if that is intended"
+var (
+	numberAsTrue = report.Difference{
+		Code:   report.ValuesChanged,
+		Cause:  "a tinyint(1) other than 0 and 1 is read as true",
+		Remedy: "int_type_narrowing = false keeps the number in a new job",
+	}
+	zeroDateAsNull = report.Difference{
+		Code:   report.ValuesNulled,
+		Cause:  "a zero date is read as null",
+		Remedy: "set zeroDateTimeBehavior=CONVERT_TO_NULL in the URL if that is intended",
+	}
 )
 
 // coerce reports whether a value of a column may be changed, and notes the change if so.
-func (d family) coerce(table *record.Schema, c record.Column, change string) bool {
+func (d family) coerce(table *record.Schema, c record.Column, change report.Difference) bool {
 	if d.target == nil || d.target.Coerced == nil {
 		return d.target == nil
 	}
-	d.target.Coerced(table.Table(), c.Name, change)
+	change.Table = table.Table()
+	change.Column = c.Name
+	d.target.Coerced(change)
 	return true
 }
 

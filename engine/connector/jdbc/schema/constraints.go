@@ -49,11 +49,16 @@ func (c *Completion) Run(ctx context.Context) error {
 		}
 		g := &design{table: s, defined: c.Definitions, leftOut: allOmitted(c.Definitions.of(s).LeftOut)}
 		if c.hasAdditions(s) { // which saves a query for each plain table
-			quiet := *s
-			quiet.Report = nil // it has reported when it created the table
-			if g, err = quiet.design(ctx, c.Conn, c.Definitions); err != nil {
+			if g, err = s.design(ctx, c.Conn, c.Definitions); err != nil {
 				return err
 			}
+		}
+		if !c.Definitions.native(s) { // again, because another attempt or run may have created the table
+			layout, _, err := s.layout(nil)
+			if err != nil {
+				return err
+			}
+			g.leftOut = append(g.leftOut, s.poorerTypes(layout)...)
 		}
 		for _, note := range refused {
 			g.leftOut = append(g.leftOut, refusedPart(note))

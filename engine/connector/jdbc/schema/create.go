@@ -17,19 +17,21 @@ func (s *Table) CreateStatements(ctx context.Context, conn *sql.Conn) ([]string,
 	if err != nil {
 		return nil, err
 	}
-	if s, err = s.withTypesOf(ctx, conn); err != nil {
-		return nil, err
-	}
-	layout, err := s.reportedLayout(known)
+	typed, err := s.withTypesOf(ctx, conn)
 	if err != nil {
 		return nil, err
 	}
-	return s.createStatements(ctx, conn, layout, nil)
+	layout, lacking, err := typed.layout(known)
+	if err != nil {
+		return nil, err
+	}
+	s.reportAll(s.Report, append(lacking, s.poorerTypes(layout)...)...)
+	return typed.createStatements(ctx, conn, layout, nil)
 }
 
 // PortableCreateStatements is CreateStatements for a server that has every type.
 func (s *Table) PortableCreateStatements(known dialect.Collations) ([]string, error) {
-	layout, err := s.reportedLayout(known)
+	layout, _, err := s.layout(known)
 	if err != nil {
 		return nil, err
 	}

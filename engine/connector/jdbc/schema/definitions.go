@@ -3,14 +3,12 @@ package schema
 import (
 	"context"
 	"database/sql"
-	"log/slog"
 	"slices"
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/sqltext"
 	"seikan/engine/foundation/report"
-	"seikan/engine/record"
 )
 
 // Definitions are the definitions of the stored tables that a source reads, for create_constraints.
@@ -69,9 +67,9 @@ func (d *Definitions) of(t *Table) dialect.TableDefinition {
 // native reports whether the database of a table accepts the source's SQL.
 func (d *Definitions) native(t *Table) bool { return t.Dialect.(dialect.Definer).Flavor() == d.flavor }
 
-// Prepare creates the objects that the missing ones among some tables need, such as types, and warns of the triggers of
+// Prepare creates the objects that the missing ones among some tables need, such as types, and reports the triggers of
 // the others. Objects that the database refuses are reported by Completion.Run.
-func (d *Definitions) Prepare(ctx context.Context, conn *sql.Conn, tables []*Table, log *slog.Logger) error {
+func (d *Definitions) Prepare(ctx context.Context, conn *sql.Conn, tables []*Table, to report.Reporter) error {
 	first := tables[0]
 	infos, err := dialect.DescribeAll(ctx, conn, first.Dialect, pathsOf(tables))
 	if err != nil {
@@ -82,21 +80,21 @@ func (d *Definitions) Prepare(ctx context.Context, conn *sql.Conn, tables []*Tab
 			return err
 		}
 	}
-	return warnOfTriggers(ctx, conn, tables, infos, log)
+	return reportTriggers(ctx, conn, tables, infos, to)
 }
 
-// warnOfTriggers names the triggers of the tables that exist.
-func warnOfTriggers(ctx context.Context, conn *sql.Conn, tables []*Table, infos []*dialect.TableInfo, log *slog.Logger) error {
-	var paths []record.TablePath
+// reportTriggers names the triggers of the tables that exist.
+func reportTriggers(ctx context.Context, conn *sql.Conn, tables []*Table, infos []*dialect.TableInfo, to report.Reporter) error {
+	var existing []*Table
 	for i, info := range infos {
 		if info != nil {
-			paths = append(paths, tables[i].Path)
+			existing = append(existing, tables[i])
 		}
 	}
-	if paths == nil {
+	if existing == nil {
 		return nil
 	}
-	target, err := tables[0].Dialect.(dialect.Definer).Define(ctx, conn, paths, false)
+	target, err := tables[0].Dialect.(dialect.Definer).Define(ctx, conn, pathsOf(existing), false)
 	if err != nil {
 		return err
 	}
@@ -105,8 +103,11 @@ func warnOfTriggers(ctx context.Context, conn *sql.Conn, tables []*Table, infos 
 			return !strings.HasPrefix(about, "trigger ") && !strings.HasPrefix(about, "rule ")
 		})
 		if len(triggers) > 0 {
-			log.Warn("the table has triggers, which may change the copied rows or other tables; disable them during the copy, or check the result with seikan verify",
-				"table", paths[i].String(), "triggers", strings.Join(triggers, ", "))
+			existing[i].reportAll(to, report.Difference{
+				Code:   report.ValuesChanged,
+				Cause:  "the table has triggers, which may change the copied rows or other tables: " + strings.Join(triggers, ", "),
+				Remedy: "drop them and create them after the copy, or check the result with seikan verify",
+			})
 		}
 	}
 	return nil

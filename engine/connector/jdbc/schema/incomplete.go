@@ -99,6 +99,7 @@ func (s *Table) CreateIncomplete(ctx context.Context, conn *sql.Conn, defined *D
 	if err != nil {
 		return err
 	}
+	s.reportAll(s.Report, s.poorerTypes(g.layout)...)
 	g.creating = true
 	g.scratch = scratch
 	for _, o := range g.before {

@@ -55,14 +55,7 @@ func (s *Table) substitute(ctx context.Context, conn *sql.Conn, c record.Column)
 	return c, nil
 }
 
-// reportedLayout is layout with its differences in the report.
-func (s *Table) reportedLayout(known dialect.Collations) (*dialect.Layout, error) {
-	out, lacking, err := s.layout(known)
-	s.reportAll(s.Report, lacking...)
-	return out, err
-}
-
-// layout returns the columns and indexes of the table that is created, and how these differ from the input's.
+// layout returns the columns and indexes of the table that is created, and a difference for each key that it lacks.
 func (s *Table) layout(known dialect.Collations) (_ *dialect.Layout, lacking []report.Difference, _ error) {
 	out := &dialect.Layout{Key: s.Keys}
 	for i, c := range s.Input.Columns {
@@ -103,28 +96,7 @@ func (s *Table) layout(known dialect.Collations) (_ *dialect.Layout, lacking []r
 			lacking = append(lacking, report.Difference{Code: report.ObjectOmitted, Cause: cause, Remedy: remedy})
 		}
 	}
-	return out, append(lacking, s.textNumbers()...), nil
-}
-
-// textNumbers returns a difference for each decimal column outside of keys that is declared as text.
-func (s *Table) textNumbers() (out []report.Difference) {
-	digits := s.Dialect.Traits().NumberDigits
-	if digits == 0 {
-		return nil
-	}
-	for i, c := range s.Input.Columns {
-		wide := c.Numeral != nil || c.Type.Kind == record.Decimal && c.Type.Precision > digits
-		if !wide || c.Sink != "" || s.inKey(i) {
-			continue
-		}
-		out = append(out, report.Difference{
-			Code:   report.TypePoorer,
-			Column: c.Name,
-			Cause:  fmt.Sprintf("decimals that may have more than %d digits are stored as text, and compare as text", digits),
-			Remedy: "if the values have fewer digits, create the table with a DECIMAL column first, or set its type with DefineSinkType",
-		})
-	}
-	return out
+	return out, lacking, nil
 }
 
 // columnType returns the type of an input column, regardless of the others.

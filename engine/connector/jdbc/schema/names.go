@@ -19,7 +19,7 @@ func (s *Table) ColumnName(input string) string {
 }
 
 // CheckTruncatedNames reports columns whose names are too long for the database. It fails if two of them become one.
-func (s *Table) CheckTruncatedNames() error {
+func (s *Table) CheckTruncatedNames(to report.Reporter) error {
 	for i, c := range s.Input.Columns {
 		if s.Columns[i] == s.Cased(c.Name) {
 			continue
@@ -30,7 +30,7 @@ func (s *Table) CheckTruncatedNames() error {
 					s.Input.Table(), c.Name, s.Dialect.Name(), s.Input.Columns[k].Name))
 			}
 		}
-		s.reportAll(s.Report, report.Difference{
+		s.reportAll(to, report.Difference{
 			Code:   report.SchemaDiffers,
 			Column: c.Name,
 			Cause:  "the name of a column is too long for " + s.Dialect.Name() + " and is truncated to " + s.Columns[i],

@@ -24,7 +24,7 @@ type Table struct {
 	CreatesIndexes bool         // a created table gets the indexes of its input
 	StagedFor      string       // if not empty, the table is a working table of the target with this name
 	Log            *slog.Logger // for warnings outside a task; may be nil
-	// Report gets the differences of the table that is created. It may be nil.
+	// Report gets the differences of the table when it is declared. It is nil except in the save modes, and after Reporting.
 	Report report.Reporter
 
 	linkedColumns []int // input columns that are declared like those of keys, see withKeyTypes
@@ -32,6 +32,13 @@ type Table struct {
 
 // Name returns the name of the table for messages. A working table goes by the name of its target.
 func (s *Table) Name() string { return cmp.Or(s.StagedFor, s.Path.String()) }
+
+// Reporting returns the table with a Report.
+func (s *Table) Reporting(to report.Reporter) *Table {
+	out := *s
+	out.Report = to
+	return &out
+}
 
 // WithoutForeignType returns a column without the type name of another kind of database.
 func (s *Table) WithoutForeignType(c record.Column) record.Column {

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
 	"seikan/engine/record/schemadiff"
@@ -69,7 +70,13 @@ func (w *tableWriter) evolveAgain(ctx context.Context, change *record.SchemaChan
 		}
 		return w.evolve(ctx, change, after, sharers)
 	case widens && !change.Disposable:
-		w.task.Log.Warn("the target cannot be changed like the source, so it may refuse or convert new values", "table", w.s.table(), "change", schemadiff.Describe(change.Changes), "reason", refused)
+		w.task.Report(report.Difference{
+			Code:    report.SchemaDiffers,
+			Table:   w.s.Input.Table(),
+			Cause:   "the target cannot be changed like the source, so it may refuse or convert new values",
+			Remedy:  "alter the target table yourself",
+			Example: schemadiff.Describe(change.Changes) + ": " + refused.Error(),
+		})
 		return nil
 	}
 	return retry.Permanent(refused)
@@ -85,13 +92,13 @@ func (w *tableWriter) evolve(ctx context.Context, change *record.SchemaChange, a
 	if err := w.s.DropUniqueKeys(ctx, w.conn, change); err != nil {
 		return err
 	}
-	if err := w.s.Alter(ctx, w.conn, w.transaction, first); err != nil || !rekeys {
+	if err := w.s.Reporting(w.task.Report).Alter(ctx, w.conn, w.transaction, first); err != nil || !rekeys {
 		return err
 	}
 	if err := after.ChangeKey(ctx, w.conn, change); err != nil {
 		return err
 	}
-	return after.Alter(ctx, w.conn, w.transaction, last)
+	return after.Reporting(w.task.Report).Alter(ctx, w.conn, w.transaction, last)
 }
 
 // columnChanges returns the changes to apply before the key is changed, and those to apply afterwards. rekeys says that the

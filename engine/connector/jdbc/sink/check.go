@@ -4,12 +4,12 @@ import (
 	"context"
 	"database/sql"
 	"errors"
-	"log/slog"
 	"os"
 	"strings"
 
 	"seikan/engine/connector/jdbc/connection"
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
 )
@@ -35,16 +35,16 @@ func (j *joined) CheckTarget(ctx context.Context) error {
 		return nil // the job will say why
 	}
 	if err = checkZones(ctx, conn, j.tables); err == nil {
-		err = warnOfAlteredText(ctx, conn, j.tables, s.checkLog)
+		err = reportAlteredText(ctx, conn, j.tables, s.checkReport)
 	}
 	return errors.Join(err, connection.Release(conn, err == nil), db.Close())
 }
 
-// warnOfAlteredText names the columns that change values in the tables that sinks write.
-func warnOfAlteredText(ctx context.Context, conn *sql.Conn, sinks []*sink, log *slog.Logger) error {
+// reportAlteredText names the columns that change values in the tables that sinks write.
+func reportAlteredText(ctx context.Context, conn *sql.Conn, sinks []*sink, to report.Reporter) error {
 	writers, infos, err := describeTargets(ctx, conn, sinks)
 	for i, info := range infos {
-		writers[i].warnOfAlteredText(info, log)
+		writers[i].reportAlteredText(info, to)
 	}
 	return err
 }
@@ -66,9 +66,9 @@ func describeTargets(ctx context.Context, conn *sql.Conn, sinks []*sink) (writer
 	return writers, infos, err
 }
 
-// warnOfAlteredText names the columns of a table that change values. info is nil if the table does not exist.
-func (s *sink) warnOfAlteredText(info *dialect.TableInfo, log *slog.Logger) {
-	s.warnOfShiftedTimes(info, log)
+// reportAlteredText names the columns of a table that change values. info is nil if the table does not exist.
+func (s *sink) reportAlteredText(info *dialect.TableInfo, to report.Reporter) {
+	s.reportShiftedTimes(info, to)
 	if info == nil {
 		return
 	}
@@ -82,8 +82,14 @@ func (s *sink) warnOfAlteredText(info *dialect.TableInfo, log *slog.Logger) {
 		}
 		isText := s.Input.Columns[i].Type.Kind == record.String && s.Input.Columns[i].Numeral == nil
 		if isText && !s.keepsType(i, c.Source) {
-			log.Warn(s.Dialect.Name()+" converts numeric strings to numbers in this column, so that 007 becomes 7; declare it as text to keep them",
-				"table", info.Schema.Path.Table, "column", c.Name, "declared", c.Source)
+			to(report.Difference{
+				Code:    report.ValuesChanged,
+				Table:   s.Input.Table(),
+				Column:  s.Input.Columns[i].Name,
+				Cause:   s.Dialect.Name() + " converts numeric strings to numbers in this column, so that 007 becomes 7",
+				Remedy:  "declare it as text to keep them",
+				Example: columnExample(info.Schema.Path.Table, c.Name, c.Source),
+			})
 		}
 	}
 }

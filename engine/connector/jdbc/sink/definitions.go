@@ -4,13 +4,14 @@ import (
 	"context"
 	"database/sql"
 	"fmt"
-	"log/slog"
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/schema"
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
+	"seikan/engine/plugin"
 	"seikan/engine/plugin/savemode"
 )
 
@@ -19,6 +20,7 @@ func (s *sink) chooseConstraints(opts *option.Values) error {
 	const key = "create_constraints"
 	s.constraints = s.own == nil && opts.Bool(key)
 	if !s.constraints {
+		s.plainTables = opts.Given(key)
 		return nil
 	}
 	source := s.block.defining
@@ -66,7 +68,7 @@ func tablesOf(sinks []*sink) []*schema.Table {
 }
 
 // prepareDefinitions creates what the missing tables need, such as types, once for all calls of PrepareTables.
-func (j *joined) prepareDefinitions(ctx context.Context, conn *sql.Conn, log *slog.Logger) error {
+func (j *joined) prepareDefinitions(ctx context.Context, conn *sql.Conn, to report.Reporter) error {
 	if j.defined.Load() {
 		return nil
 	}
@@ -77,7 +79,7 @@ func (j *joined) prepareDefinitions(ctx context.Context, conn *sql.Conn, log *sl
 	if err != nil {
 		return err
 	}
-	err = defined.Prepare(ctx, conn, tablesOf(j.tables), log)
+	err = defined.Prepare(ctx, conn, tablesOf(j.tables), to)
 	j.defined.Store(err == nil)
 	return err
 }
@@ -124,20 +126,26 @@ func (j *joined) checkApart() error {
 	return nil
 }
 
-// warnOfDefaults says once that created tables lack what an application needs.
-func (s *sink) warnOfDefaults() {
+// reportDefaults reports that a created table lacks what an application needs. Only the first such table is logged.
+func (s *sink) reportDefaults(task plugin.Task) {
 	source := s.block.source
-	if source == nil || s.Log == nil || s.constraints {
+	if source == nil || s.constraints {
 		return
 	}
-	bridged := source.Bridged() || s.c.Bridged
-	if info := source.TableInfo(s.Input.Table()); info != nil && (info.Defaults || bridged) {
-		s.block.warnedOfDefaults.Do(func() {
-			text := "tables are created without the defaults, auto-increment, checks and foreign keys of the source"
-			if !bridged {
-				text += "; create_constraints = true adds them, and so does seikan copy between two databases"
-			}
-			s.Log.Warn(text, "table", s.Input.Table())
-		})
+	if info := source.TableInfo(s.Input.Table()); info == nil || !info.Defaults {
+		return
+	}
+	d := report.Difference{
+		Code:   report.ObjectOmitted,
+		Table:  s.Input.Table(),
+		Cause:  "tables are created without the defaults, auto-increment, checks and foreign keys of the source",
+		Remedy: "drop the table and set create_constraints = true, as seikan copy does between two databases",
+	}
+	if source.Bridged() || s.c.Bridged {
+		d.Remedy = "create the table with them before the job"
+	}
+	s.block.warnedOfDefaults.Do(func() { d.Log(task.Log) })
+	if !s.plainTables {
+		task.Differences.Add(d)
 	}
 }

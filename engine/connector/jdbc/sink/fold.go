@@ -18,6 +18,8 @@ type folding struct {
 	folder fold.Batches
 	active bool                // the running statements write folded rows
 	apart  map[string]struct{} // keys whose rows are written in their order, until the commit
+
+	reinserted int64 // see countReinserted; it lasts for one attempt
 }
 
 // foldedRows are the rows that remain of a transaction, each list in the order of the source.
@@ -56,6 +58,32 @@ func (w *tableWriter) foldPending() foldedRows {
 	return out
 }
 
+// countReinserted counts the rows that have replaced a delete of their key.
+func (w *tableWriter) countReinserted(upserts []dialect.Piece) {
+	deleted := map[string]bool{}
+	var key []byte
+	for _, b := range w.pending {
+		appendKey := dialect.Keyer(b, w.s.Keys)
+		for row := range b.Rows() {
+			if b.Kind(row) == record.Delete {
+				key, _ = appendKey(key[:0], row)
+				deleted[string(key)] = true
+			}
+		}
+	}
+	if len(deleted) == 0 {
+		return
+	}
+	for _, p := range upserts {
+		appendKey := dialect.Keyer(p.Batch, w.s.Keys)
+		for _, row := range p.Rows {
+			if key, _ = appendKey(key[:0], row); deleted[string(key)] {
+				w.fold.reinserted++
+			}
+		}
+	}
+}
+
 // appendRow adds a row to the last piece, or to a new one if the last piece is of another batch.
 func appendRow(pieces []dialect.Piece, b *record.Batch, row int) []dialect.Piece {
 	if len(pieces) == 0 || pieces[len(pieces)-1].Batch != b {
@@ -80,6 +108,9 @@ func (w *tableWriter) writeFolded(ctx context.Context) error {
 		return err
 	}
 	rows := w.foldPending()
+	if w.dependent != "" {
+		w.countReinserted(rows.upserts)
+	}
 	w.fold.active = true
 	err = w.writeLastRows(ctx, rows, refills)
 	w.fold.active = false

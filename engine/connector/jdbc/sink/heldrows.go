@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -161,7 +162,7 @@ func (j *joined) moveHeld(ctx context.Context, conn *sql.Conn, task plugin.Task)
 		moves.Tables = append(moves.Tables, m)
 		names = append(names, m.From.String())
 	}
-	if err := j.moveTogether(ctx, conn, moves); err != nil {
+	if err := j.moveTogether(ctx, conn, moves, task.Report); err != nil {
 		return fmt.Errorf("writing the rows staged for a foreign key: %w. They stay in %s for a restore; drop that table if you start over",
 			err, strings.Join(names, ", "))
 	}
@@ -169,21 +170,47 @@ func (j *joined) moveHeld(ctx context.Context, conn *sql.Conn, task plugin.Task)
 }
 
 // moveTogether completes moves with the foreign keys, and runs them in one transaction.
-func (j *joined) moveTogether(ctx context.Context, conn *sql.Conn, moves dialect.Moves) error {
+func (j *joined) moveTogether(ctx context.Context, conn *sql.Conn, moves dialect.Moves, to report.Reporter) error {
 	keys, err := foreignKeys(ctx, conn, j.tables)
 	if err != nil {
 		return err
 	}
 	moves.ForeignKeys = keys
 	d := j.first.Dialect
-	return dialect.InTransaction(ctx, context.WithoutCancel(ctx), conn, d, func(ctx context.Context) error {
+	var cascaded report.Set
+	note := func(k dialect.ForeignKey, rows int64) { cascaded.Add(j.tables[k.From].cascaded(k, rows)) }
+	err = dialect.InTransaction(ctx, context.WithoutCancel(ctx), conn, d, func(ctx context.Context) error {
+		cascaded = report.Set{} // the transaction may be repeated
 		if j.first.block.captured {
-			if err := moves.Cascade(ctx, conn); err != nil {
+			if err := moves.Cascade(ctx, conn, note); err != nil {
 				return err
 			}
 		}
 		return d.(dialect.Linker).MoveTogether(ctx, conn, moves)
 	})
+	if err != nil {
+		return err
+	}
+	for _, difference := range cascaded.List() {
+		to(difference)
+	}
+	return nil
+}
+
+// cascaded describes the held rows to which the action of a foreign key was applied.
+func (s *sink) cascaded(k dialect.ForeignKey, rows int64) report.Difference {
+	d := report.Difference{
+		Code:  report.TargetDiscards,
+		Table: s.Input.Table(),
+		Count: rows,
+		Cause: "copied rows refer to rows that the target does not have in table " + k.ParentPath.String() +
+			", so the action of their foreign key is applied: ON DELETE " + k.OnDelete,
+		Remedy: "if seikan verify finds that the source still has these rows, drop the foreign key in the target and resync the table",
+	}
+	if k.OnDelete != "CASCADE" {
+		d.Code = report.ValuesNulled
+	}
+	return d
 }
 
 // Release implements plugin.SinkReleaser. A restore reads the dropped rows again, together with the other rows of their

@@ -3,7 +3,6 @@ package sink
 import (
 	"cmp"
 	"context"
-	"log/slog"
 	"slices"
 	"strings"
 
@@ -80,8 +79,8 @@ func (s *sink) declaredTable() *record.Schema {
 	return table
 }
 
-// warnOfShiftedTimes names the columns whose instants the sink cannot correct, or not all of them. info is nil if the table does not exist.
-func (s *sink) warnOfShiftedTimes(info *dialect.TableInfo, log *slog.Logger) {
+// reportShiftedTimes names the columns whose instants the sink cannot correct, or not all of them. info is nil if the table does not exist.
+func (s *sink) reportShiftedTimes(info *dialect.TableInfo, to report.Reporter) {
 	if info == nil && s.own != nil || !s.hasShiftedTimes() {
 		return
 	}
@@ -96,10 +95,10 @@ func (s *sink) warnOfShiftedTimes(info *dialect.TableInfo, log *slog.Logger) {
 			names = inserted
 		}
 	}
-	table := info.Schema.Path.Table
+	table := s.Input.Table()
 	for _, c := range s.shifts(info.Schema, names) {
 		if corrects {
-			c.Report(func(d report.Difference) { d.Log(log) }, s.Input.Table())
+			c.Report(to, table)
 		}
 		// The session's zone must tell the two readings of a repeated hour apart, too.
 		lossy := corrects && !c.InKey && !fit.OffsetVaries(c.From) && fit.OffsetVaries(c.To)
@@ -113,8 +112,9 @@ func (s *sink) warnOfShiftedTimes(info *dialect.TableInfo, log *slog.Logger) {
 		if lossy {
 			effect = "can shift those of the hour that repeats when daylight saving time ends"
 		}
-		log.Warn("the source returns local times in one time zone and the target interprets them in another, which "+effect+"; name the source's zone with "+parameter+" in the sink's url",
-			"table", table, "column", c.Column, "source_zone", c.From.String(), "target_zone", c.To.String())
+		to(c.Difference(table,
+			"the source returns local times in one time zone and the target interprets them in another, which "+effect,
+			"name the source's zone with "+parameter+" in the sink's url"))
 	}
 }
 

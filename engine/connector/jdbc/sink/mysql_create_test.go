@@ -56,11 +56,12 @@ func TestMySQLTablesAreSizedAsAWhole(t *testing.T) {
 			}
 			s := mustSink(t, db, c.schema, "generate_sink_sql = true\n table = t_"+name+"\n primary_keys = ["+c.key+"]")
 			var log bytes.Buffer
-			s.(*sink).Log = slog.New(slog.NewTextHandler(&log, nil))
+			task := plugintest.Task(t, 1)
+			task.Log = slog.New(slog.NewTextHandler(&log, nil))
 			row := func(id string) string {
 				return "+I|" + id + strings.Repeat("|"+strings.Repeat("😀", c.size-1)+id, len(texts))
 			}
-			if err := write(t, s, plugintest.Task(t, 1), batch(t, c.schema, row("1"), row("2"))); err != nil {
+			if err := write(t, s, task, batch(t, c.schema, row("1"), row("2"))); err != nil {
 				t.Fatalf("%s: %v", name, err)
 			}
 			jdbctest.WantRows(t, jdbctest.Rows(t, db, "SELECT CHAR_LENGTH(c0) FROM t_"+name), fmt.Sprint(c.size), fmt.Sprint(c.size))

@@ -24,6 +24,7 @@ type tableRelations struct {
 	depth      int          // greater than that of the tables it refers to, except in a cycle
 	refers     bool         // it refers to a table of the writer
 	referenced bool         // a table of the writer refers to it
+	dependent  string       // a table outside the writer that changes when rows of this one are deleted, or ""
 }
 
 // tie finds the tables that are tied.
@@ -67,6 +68,9 @@ func (w *writer) tieSharedTargets() {
 func (w *writer) tieForeignKeys(keys []dialect.ForeignKey) map[*tableWriter][]*tableWriter {
 	parents := map[*tableWriter][]*tableWriter{}
 	for _, k := range keys {
+		if k.From == dialect.Outside && k.To != dialect.Outside && k.OnDelete != "" && k.OnDelete != "RESTRICT" {
+			w.tables[k.To].dependent = k.ChildPath.String()
+		}
 		if k.From == dialect.Outside || k.To == dialect.Outside {
 			continue
 		}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -93,13 +94,9 @@ func pgBatches(t *testing.T, s plugin.Source, task plugin.Task, splits ...plugin
 func pgCopyTo(t *testing.T, s plugin.Source, db, text string) (rejected []string, log string) {
 	t.Helper()
 	var logged bytes.Buffer
-	j := jdbctest.Job(t)
-	j.Log = slog.New(slog.NewTextHandler(&logged, nil))
-	sink, err := New(t.Context(), j, s.Tables()[0], jdbctest.Options(t, Spec(), db, text))
-	if err != nil {
-		t.Fatal(err)
-	}
+	sink := mustSink(t, db, s.Tables()[0], text)
 	task, bad := jdbctest.Tolerant(t)
+	task.Log = slog.New(slog.NewTextHandler(&logged, nil))
 	if err := write(t, sink, task, pgBatches(t, s, task, jdbctest.SplitsOf(t, s)...)...); err != nil {
 		t.Fatal(err)
 	}
@@ -180,8 +177,12 @@ func TestPostgresReplacesTypesThatTheTargetLacks(t *testing.T) {
 	jdbctest.WantRows(t, rejected)
 	jdbctest.WantRows(t, jdbctest.Rows(t, to, "SELECT t::text FROM t"), jdbctest.Rows(t, from, "SELECT t::text FROM t")...)
 	jdbctest.WantRows(t, jdbctest.Rows(t, to, fmt.Sprintf(pgDefinition, "t")), `text|"default"`, `text[]|"default"`, "numeric(6,2)|-", `text|"default"`, `character varying(3)|"default"`)
-	for _, want := range []string{`column=a missing="type mood"`, `column=c missing="type price"`, `column=e missing="collation bytewise"`} {
-		if !strings.Contains(log, want) {
+	for _, want := range []string{
+		`type mood becomes text" table=\S+ column=a `,
+		`type price becomes numeric\(6,2\)" table=\S+ column=c `,
+		`collation bytewise becomes the default collation" table=\S+ column=e `,
+	} {
+		if !regexp.MustCompile(want).MatchString(log) {
 			t.Errorf("no warning with %s in:\n%s", want, log)
 		}
 	}

@@ -54,7 +54,7 @@ func (p *preparation) run(ctx context.Context, j *joined, sinks []*sink, warnsOf
 		return err
 	}
 	if first.constraints {
-		if err := j.prepareDefinitions(ctx, p.conn, p.task.Log); err != nil {
+		if err := j.prepareDefinitions(ctx, p.conn, p.task.Report); err != nil {
 			return err
 		}
 	}
@@ -72,7 +72,7 @@ func (p *preparation) run(ctx context.Context, j *joined, sinks []*sink, warnsOf
 		}
 	}
 	if first.own != nil {
-		return warnOfAlteredText(ctx, p.conn, sinks, p.task.Log)
+		return reportAlteredText(ctx, p.conn, sinks, p.task.Report)
 	}
 	return nil
 }
@@ -126,7 +126,7 @@ func (p *preparation) prepare(ctx context.Context, sinks []*sink) error {
 			p.task.Emptied(s.Input.Table())
 		}
 		if !s.modes.Recreates() {
-			s.warnOfAlteredText(info, p.task.Log)
+			s.reportAlteredText(info, p.task.Report)
 		}
 	}
 	return nil
@@ -203,10 +203,17 @@ func (p *preparation) prepareOnce(ctx context.Context, s *sink, info *dialect.Ta
 	if s.c.Bridged && s.joins && s.sharing > 1 {
 		return retry.Permanent(fmt.Errorf("several tables are written to %s, and each would delete the rows of the others; empty it before the job, and append", s.Path))
 	}
-	if p.task.Redefined {
-		unchecked := *s
-		unchecked.redefined = true
-		s = &unchecked
+	prepared := *s
+	prepared.redefined = p.task.Redefined
+	prepared.Report = p.task.Report
+	s = &prepared
+	if s.own == nil && (s.modes.Recreates() || info == nil && s.modes.Creates()) {
+		s.reportDefaults(p.task)
+	}
+	if s.stages() && s.modes.Recreates() { // a writer will create the table, and report nothing
+		if _, err := s.CreateStatements(ctx, p.conn); err != nil {
+			return err
+		}
 	}
 	step := s.modes.DataStep()
 	harmlessToRepeat := step == savemode.KeepRows || step == savemode.RequireKey

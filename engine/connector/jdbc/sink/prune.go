@@ -217,7 +217,6 @@ func (w *tableWriter) createKeyTable(ctx context.Context, s, keys *sink) error {
 	}
 	declared := *keys
 	declared.Input = &record.Schema{Catalog: w.d.Name(), Path: keys.Input.Path}
-	declared.Report = nil
 	for _, name := range keys.Columns {
 		i := slices.IndexFunc(infos[0].Schema.Columns, func(c record.Column) bool { return w.d.SameName(c.Name, name) })
 		if i < 0 { // the table is about to be recreated, or the first row will fail

@@ -25,8 +25,7 @@ type narrowColumn struct {
 	declared string // type in the target
 	length   int    // of a varchar, or 0
 	exact    fit.ValueTest
-	allowed  bool // such values are written, with one warning
-	warned   bool
+	allowed  bool // such values are written, and counted in the report
 
 	numericKey bool // the test is one of numericKeyTests
 }
@@ -130,48 +129,27 @@ func (w *tableWriter) exactPieces(pieces []dialect.Piece, v verb) []dialect.Piec
 // exactRows rejects the rows with a value that the table would round, and returns the others. It does not change rows.
 func (w *tableWriter) exactRows(b *record.Batch, v verb, rows []int) []int {
 	for _, c := range w.narrow {
-		if c.warned || v == remove && !slices.Contains(w.s.Keys, c.index) {
+		if c.allowed || v == remove && !slices.Contains(w.s.Keys, c.index) {
 			continue
 		}
 		column := b.Data.Column(c.index)
 		rounded := func(row int) bool { return !column.IsNull(row) && !c.exact(column, row) }
-		switch {
-		case !slices.ContainsFunc(rows, rounded):
-		case c.allowed:
-			w.warnOfRounding(c)
-		default:
-			print := textvalue.Printer(w.s.Input.Columns[c.index].Type, textvalue.Options{DateTime: textvalue.DateTimeDashShort})
-			format := "column %s: %.60q would be rounded or truncated to fit %s; widen the column, round the value in a transform, or set rounding = %s in the sink"
-			if c.numericKey {
-				format = "column %s: the text %.60q would become a number in %s, and could replace the row of another key; " +
-					"change the column to a text type, cast the value in a transform, or set rounding = %s in the sink"
-			}
-			rows = slices.DeleteFunc(slices.Clone(rows), func(row int) bool {
-				if !rounded(row) {
-					return false
-				}
-				w.refuse(b, row, fmt.Errorf(format, w.s.Columns[c.index], print(nil, column, row), c.declared, roundAllow))
-				return true
-			})
+		if !slices.ContainsFunc(rows, rounded) {
+			continue
 		}
+		print := textvalue.Printer(w.s.Input.Columns[c.index].Type, textvalue.Options{DateTime: textvalue.DateTimeDashShort})
+		format := "column %s: %.60q would be rounded or truncated to fit %s; widen the column, round the value in a transform, or set rounding = %s in the sink"
+		if c.numericKey {
+			format = "column %s: the text %.60q would become a number in %s, and could replace the row of another key; " +
+				"change the column to a text type, cast the value in a transform, or set rounding = %s in the sink"
+		}
+		rows = slices.DeleteFunc(slices.Clone(rows), func(row int) bool {
+			if !rounded(row) {
+				return false
+			}
+			w.refuse(b, row, fmt.Errorf(format, w.s.Columns[c.index], print(nil, column, row), c.declared, roundAllow))
+			return true
+		})
 	}
 	return rows
-}
-
-func (w *tableWriter) warnOfRounding(c *narrowColumn) {
-	c.warned = true
-	text := "values are rounded or truncated to fit this column"
-	remedy := "widen it"
-	if c.numericKey {
-		text = "strings are converted to numbers in this column, which changes their formatting"
-		remedy = "make it a text column"
-	}
-	if slices.Contains(w.s.Keys, c.index) {
-		text += ", so rows with different keys may replace each other"
-	}
-	table := w.target().Path
-	if w.c.Target == nil { // the option database means nothing for a file
-		table.Database = ""
-	}
-	w.task.Log.Warn(text+"; "+remedy+" to keep them, or set rounding = "+roundReject+" to reject such rows", "table", table.String(), "column", w.s.Columns[c.index], "declared", c.declared)
 }

@@ -65,7 +65,6 @@ func (s *sink) createTarget(ctx context.Context, conn *sql.Conn) error {
 	if s.constraints {
 		return s.createIncomplete(ctx, conn)
 	}
-	s.warnOfDefaults()
 	statements, err := s.CreateStatements(ctx, conn)
 	if err != nil {
 		return err

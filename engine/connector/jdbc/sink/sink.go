@@ -10,6 +10,7 @@ import (
 	"seikan/engine/connector/jdbc/connection"
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/schema"
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -68,6 +69,8 @@ type sink struct {
 
 	tables   []string     // of the whole input
 	checkLog *slog.Logger // for warnings of a job that is only checked; otherwise nil
+	// checkReport gets the differences that CheckTarget finds.
+	checkReport report.Reporter
 
 	redefined bool // see plugin.Task.Redefined
 
@@ -75,6 +78,7 @@ type sink struct {
 	customSQL   string
 	evolves     bool // see Evolve
 	constraints bool
+	plainTables bool // the job file turns create_constraints off
 	block       *block
 
 	correctsInstants bool // see instants.go
@@ -109,7 +113,6 @@ func New(ctx context.Context, job plugin.Job, input *record.Schema, opts *option
 			},
 			CreatesIndexes: opts.Bool("create_index"),
 			Log:            job.Log,
-			Report:         job.Report,
 		},
 		c:         c,
 		rounding:  opts.String("rounding"),
@@ -144,6 +147,7 @@ func New(ctx context.Context, job plugin.Job, input *record.Schema, opts *option
 	}
 	if job.ID == "" && job.Log != nil {
 		s.checkLog, s.needsTarget = job.Log, job.NeedsTargets
+		s.checkReport = job.Report
 	}
 	return s, nil
 }
@@ -163,7 +167,7 @@ func (s *sink) choose(ctx context.Context, job plugin.Job, opts *option.Values) 
 	query := ownQuery(opts)
 	switch {
 	case generates(opts):
-		if err := s.CheckTruncatedNames(); err != nil {
+		if err := s.CheckTruncatedNames(job.Report); err != nil {
 			return err
 		}
 		return s.chooseKey(ctx, job, opts)

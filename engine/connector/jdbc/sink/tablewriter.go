@@ -27,11 +27,14 @@ type tableWriter struct {
 	shifts   []shift        // that the writer corrects, see instants.go
 	shiftsOf *record.Schema // the input for which they were found
 
+	alterations   []alteration // see alterations.go
+	alterationsOf *sink        // for which they were found
+	inserted      *sink        // see findInserted
+
 	tableRelations
 	held   bool         // s is the table of held rows, see heldrows.go
 	holder *tableWriter // writes the held rows of change data capture, see heldrows_changes.go; or nil
 
-	warnedOfAppends    bool // see verbOf
 	loggedDisplacement bool // see displace
 
 	// These last until the commit.
@@ -83,6 +86,7 @@ func (w *tableWriter) adapt(info *dialect.TableInfo) error {
 	}
 	err := w.setInfo(info)
 	w.described = true
+	w.alterationsOf = nil
 	w.narrow = w.s.narrowColumns(info)
 	if w.holder != nil {
 		err = errors.Join(err, w.holder.closeStatements())
@@ -139,6 +143,7 @@ func (w *tableWriter) closeStatements() (err error) {
 
 // committed ends the table's part of a transaction.
 func (w *tableWriter) committed() {
+	w.reportCommitted()
 	w.resetStrategies()
 	w.rejected = nil
 	clear(w.fold.apart)

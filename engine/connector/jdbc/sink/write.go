@@ -25,6 +25,7 @@ func (w *tableWriter) begin(ctx context.Context) error {
 		}
 	}
 	w.rejected = nil
+	w.fold.reinserted = 0
 	w.collisions = nil
 	w.inserts = w.inserts[:0]
 	if w.holder != nil { // writeHeld expects the table to refuse rows
@@ -104,11 +105,6 @@ func (w *tableWriter) continueAfter(ctx context.Context, cause error) error {
 func (w *tableWriter) verbOf(b *record.Batch, i int) (verb, bool) {
 	s := w.s
 	if len(s.Keys) == 0 {
-		kind := b.Kind(i)
-		if kind != record.Insert && kind != record.UpdateAfter && !w.warnedOfAppends {
-			w.warnedOfAppends = true
-			w.task.Log.Warn("the table has no key: every change is appended as a new row", "table", s.table(), "kind", kind.Short())
-		}
 		return put, true
 	}
 	switch b.Kind(i) {

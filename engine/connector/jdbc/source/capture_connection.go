@@ -5,7 +5,6 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
-	"log/slog"
 	"slices"
 	"sync"
 
@@ -13,6 +12,7 @@ import (
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/jdbcurl"
 	"seikan/engine/connector/jdbc/postgres"
+	"seikan/engine/foundation/report"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -38,17 +38,17 @@ func CaptureConnection(job plugin.Job, o CaptureOptions) (*Connection, error) {
 	c.WarnOfParameters(job.Log)
 	c.Verbatim = c.Target.Product.MySQLProtocol() // a position may have an invalid date
 	if !job.Mirror {
-		c.Target.Coerced = coercionWarner(job.Log)
+		c.Target.Coerced = oncePerColumn(job.Report)
 	}
 	return &Connection{c}, nil
 }
 
-// coercionWarner returns a jdbcurl.Target.Coerced that warns once for each column. log may be nil.
-func coercionWarner(log *slog.Logger) func(table, column, change string) {
-	var warned sync.Map
-	return func(table, column, change string) {
-		if _, before := warned.LoadOrStore([2]string{table, column}, true); !before && log != nil {
-			log.Warn("the target differs from the source: "+change, "table", table, "column", column)
+// oncePerColumn returns a jdbcurl.Target.Coerced. It does not count, because a value may be decoded several times.
+func oncePerColumn(to report.Reporter) report.Reporter {
+	var reported sync.Map
+	return func(d report.Difference) {
+		if _, before := reported.LoadOrStore([2]string{d.Table, d.Column}, true); !before {
+			to(d)
 		}
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/record"
@@ -62,19 +63,21 @@ func (t *table) mayRepeat() bool {
 	return !slices.ContainsFunc(dialect.KeysOf(t.schema), func(key []string) bool { return len(key) == 1 && key[0] == name })
 }
 
-// AppendWarning implements plugin.IncrementalSource.
-func (s *Source) AppendWarning() string {
-	var names []string
+// MissedIfAppended implements plugin.IncrementalSource.
+func (s *Source) MissedIfAppended() (out []report.Difference) {
 	for _, t := range s.tables {
-		if t.onlyNew && t.overlap == 0 && t.mayRepeat() {
-			names = append(names, t.schema.Table()+"."+t.column.name)
+		if !t.onlyNew || t.overlap != 0 || !t.mayRepeat() {
+			continue
 		}
+		out = append(out, report.Difference{
+			Code:   report.ReadIncomplete,
+			Table:  t.schema.Table(),
+			Column: t.column.name,
+			Cause:  "incremental_column is not unique, so a row that is added with the greatest value of an earlier run is never read",
+			Remedy: "use a unique column, or a target that replaces rows by a key; incremental_overlap reads such rows, but repeats others",
+		})
 	}
-	if names == nil {
-		return ""
-	}
-	return "incremental_column is not unique (" + dialect.FirstNames(names) + "), so a row that is added with the greatest value of an earlier run is never read. " +
-		"Use a unique column, or a target that replaces rows by a key; incremental_overlap reads such rows, but repeats others"
+	return out
 }
 
 // findNew determines what the run reads of each incremental table. resumed says that it has begun before.
@@ -196,9 +199,20 @@ func (e *enumerator) claim(ctx context.Context, known func(string) (string, bool
 		log.Warn("an earlier version did not record which database its runs read; the job continues above their greatest value. "+
 			"If that was another database, start over with seikan jobs forget NAME", "database", address, "tables", dialect.FirstNames(adopted))
 	}
-	if unknown != nil {
-		log.Warn("earlier runs of the job read another database, so all rows of this one are read. If only its address has changed, "+
-			"a target without a key gets rows twice", "database", address, "tables", dialect.FirstNames(unknown))
+	for _, name := range unknown {
+		d := report.Difference{
+			Code:  report.ReadIncomplete,
+			Table: name,
+			Cause: "earlier runs of the job read another database, so all rows of this one are read. " +
+				"If only its address has changed, a target without a key gets rows twice",
+			Remedy:  "in that case, remove the repeated rows from the target",
+			Example: "database " + address,
+		}
+		if e.task.Overwrites { // the target stays equal
+			d.Log(log)
+		} else {
+			e.task.Report(d)
+		}
 	}
 	if len(fresh) == 0 {
 		return nil, nil

@@ -148,8 +148,8 @@ func TestTheGreatestValueIsReadAgainForATargetWithAKey(t *testing.T) {
 		"table_path = t, incremental_column = id":                         false,
 		`query = "select * from t", incremental_column = id`:              false,
 	} {
-		if got := mustSource(t, db, options).(plugin.IncrementalSource).AppendWarning(); (got != "") != warns {
-			t.Errorf("%s: warning %q", options, got)
+		if got := mustSource(t, db, options).(plugin.IncrementalSource).MissedIfAppended(); (got != nil) != warns {
+			t.Errorf("%s: differences %+v", options, got)
 		}
 	}
 }

@@ -3,16 +3,16 @@ package source
 import (
 	"context"
 	"database/sql"
-	"log/slog"
 	"slices"
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/report"
 	"seikan/engine/record"
 )
 
-// readInheritedOnce reads a table without the rows of those that inherit from it, if the source reads all of them as well. log may be nil.
-func (s *Source) readInheritedOnce(ctx context.Context, conn *sql.Conn, log *slog.Logger) error {
+// readInheritedOnce reads a table without the rows of those that inherit from it, if the source reads all of them as well.
+func (s *Source) readInheritedOnce(ctx context.Context, conn *sql.Conn, to report.Reporter) error {
 	d, ok := s.dialect.(dialect.Inheritor)
 	if !ok || !slices.ContainsFunc(s.tables, func(t *table) bool { return t.parent }) {
 		return nil
@@ -31,9 +31,13 @@ func (s *Source) readInheritedOnce(ctx context.Context, conn *sql.Conn, log *slo
 		case t.parent && complete[i]:
 			t.from = strings.Replace(t.from, name, onlyKeyword+name, 1)
 			t.schema.OwnRows = true
-		case t.parent && log != nil:
-			log.Warn("the table is read with the rows of the tables that inherit from it, so rows and keys may repeat; list all of those tables too, or select FROM ONLY it in a query",
-				"table", t.schema.Table())
+		case t.parent:
+			to(report.Difference{
+				Code:   report.ReadIncomplete,
+				Table:  t.schema.Table(),
+				Cause:  "the table is read with the rows of the tables that inherit from it, so rows and keys may repeat",
+				Remedy: "list all of those tables too, or select FROM ONLY it in a query",
+			})
 		}
 	}
 	return nil

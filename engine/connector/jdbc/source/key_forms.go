@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/report"
 	"seikan/engine/record"
 )
 
@@ -52,7 +53,7 @@ func (t *table) watchedKeys() (out []watchedKey) {
 	return out
 }
 
-// watchKeys warns once for each key column that has values in several forms. It gets the rows that are not rejected.
+// watchKeys reports each key column that has values in several forms. It gets the rows that are not rejected.
 func (f *filler) watchKeys() {
 	t := f.owner.table
 	for i, k := range f.watched {
@@ -64,10 +65,15 @@ func (f *filler) watchKeys() {
 		f.watched[i].last = form
 		first, known := t.forms.LoadOrStore(k.index, form)
 		differs := known && first != nil && first != form
-		if differs && t.forms.CompareAndSwap(k.index, first, nil) { // only one reader warns
-			f.owner.reader.task.Log.Warn("the key has values in several forms, such as numbers, texts and blobs; those that are equal as a "+c.Type.String()+
-				" are one key in the target, where their rows replace each other. To keep them apart, select quote() of the column in a query",
-				"table", t.schema.Table(), "column", c.Name)
+		if differs && t.forms.CompareAndSwap(k.index, first, nil) { // only one reader reports it
+			f.owner.reader.task.Report(report.Difference{
+				Code:   report.KeysMayMerge,
+				Table:  t.schema.Table(),
+				Column: c.Name,
+				Cause: "the key has values in several forms, such as numbers, texts and blobs; those that are equal as a " +
+					c.Type.String() + " are one key in the target, where their rows replace each other",
+				Remedy: "to keep them apart, select quote() of the column in a query",
+			})
 		}
 	}
 }

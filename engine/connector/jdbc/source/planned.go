@@ -6,8 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 )
@@ -80,8 +80,13 @@ func (s *Source) leaveOutNewTables(ctx context.Context, job plugin.Job) error {
 		return retry.Permanent(errors.New("the source has none of the tables with which the job began; run it from the start"))
 	}
 	s.tables = kept
-	if late != nil && job.Log != nil {
-		job.Log.Warn("tables that were created after the job began are not read; run the job again for them", "tables", strings.Join(late, ", "))
+	for _, name := range late {
+		job.Report(report.Difference{
+			Code:   report.InputSkipped,
+			Table:  name,
+			Cause:  "tables that were created after the job began are not read",
+			Remedy: "run the job again for them",
+		})
 	}
 	return nil
 }

@@ -4,11 +4,14 @@ import (
 	"context"
 	"database/sql"
 	"errors"
+	"fmt"
 	"log/slog"
 	"sync"
 
 	"seikan/engine/connector/jdbc/connection"
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/report"
+	"seikan/engine/plugin"
 )
 
 // With prefer_snapshot, the first attempt of a job reads one snapshot if that blocks nobody. Splits are planned as without a snapshot, so
@@ -32,20 +35,27 @@ func (s *Source) prefersSnapshot() bool {
 	return !s.snapshot && !oneStatement && !s.hasOwnQuery()
 }
 
-// warnOnce logs the first warning about a table, or about all tables if table is "".
-func (p *preferredSnapshot) warnOnce(log *slog.Logger, table, message string, args ...any) {
-	if _, done := p.warned.LoadOrStore(table, true); !done && log != nil {
-		log.Warn(message, args...)
+// reportOnce reports the first reason why a table is read outside the snapshot, or all tables if table is "".
+func (p *preferredSnapshot) reportOnce(task plugin.Task, table, cause, example string) {
+	if _, done := p.warned.LoadOrStore(table, true); done {
+		return
 	}
+	task.Report(report.Difference{
+		Code:    report.ReadIncomplete,
+		Table:   table,
+		Cause:   cause,
+		Remedy:  "if the source has changed meanwhile, copy it again with --replace, or with data_save_mode = DROP_DATA",
+		Example: example,
+	})
 }
 
 // lose gives up the snapshot for all further splits.
-func (p *preferredSnapshot) lose(log *slog.Logger, reason any) {
+func (p *preferredSnapshot) lose(task plugin.Task, reason any) {
 	p.mu.Lock()
 	p.lost = true
 	p.mu.Unlock()
-	p.warnOnce(log, "", "the snapshot of the source is not available; the remaining rows are read later, so the target may be inconsistent if the source has changed",
-		"reason", reason)
+	p.reportOnce(task, "", "the snapshot of the source is not available; the remaining rows are read later, "+
+		"so the target may be inconsistent if the source has changed", fmt.Sprint(reason))
 }
 
 func (p *preferredSnapshot) isLost() bool {
@@ -81,7 +91,7 @@ func (e *enumerator) offerSnapshot(ctx context.Context) {
 	switch {
 	case exports:
 		if err := e.export(ctx, exporter); err != nil && ctx.Err() == nil {
-			e.source.preferred.lose(e.task.Log, err)
+			e.source.preferred.lose(e.task, err)
 		}
 	case opens && oneNode:
 		e.snapshot = &sharedSnapshot{Attempt: e.task.Attempt}
@@ -110,20 +120,20 @@ func (e *enumerator) export(ctx context.Context, d dialect.SnapshotExporter) err
 // preferredConnection returns a session that reads the split from the snapshot, and the function that the caller must call afterwards.
 // It returns nil if the split has to be read outside the snapshot.
 func (s *splitReader) preferredConnection(ctx context.Context) (*sql.Conn, func(clean bool) error) {
-	p, log := s.reader.source.preferred, s.reader.task.Log
+	p, task := s.reader.source.preferred, s.reader.task
 	if s.reader.task.Attempt > 1 {
-		p.lose(log, "the job was interrupted")
+		p.lose(task, "the job was interrupted")
 	}
 	if s.shared == nil || p.isLost() {
 		return nil, nil
 	}
 	conn, end, err := s.enterSnapshot(ctx)
 	if errors.Is(err, dialect.ErrBlocksWriters) {
-		s.reader.source.noteNoSnapshot(log)
+		s.reader.source.noteNoSnapshot(task.Log)
 	}
 	if err != nil {
 		if ctx.Err() == nil {
-			p.lose(log, err)
+			p.lose(task, err)
 		}
 		return nil, nil
 	}
@@ -135,10 +145,10 @@ func (s *splitReader) preferredConnection(ctx context.Context) (*sql.Conn, func(
 	switch {
 	case ctx.Err() != nil:
 	case err != nil:
-		p.lose(log, err)
+		p.lose(task, err)
 	default:
-		table := s.table.schema.Table()
-		p.warnOnce(log, table, "the table was rewritten after the snapshot was taken; its remaining rows are read later, so it may be inconsistent with the other tables", "table", table)
+		p.reportOnce(task, s.table.schema.Table(), "the table was rewritten after the snapshot was taken; "+
+			"its remaining rows are read later, so it may be inconsistent with the other tables", "")
 	}
 	return nil, nil
 }

@@ -144,7 +144,7 @@ func (s *splitReader) scan(ctx context.Context, statement string, args []any, sk
 	}
 	defer func() { err = errors.Join(err, rows.Close()) }()
 	if s.table.times != nil {
-		rows = s.table.times(ctx, conn, rows, s.reader.task.Log)
+		rows = s.table.times(ctx, conn, rows, s.reader.task)
 	}
 	return s.pump(ctx, rows, statement, skip)
 }

@@ -4,10 +4,11 @@ import (
 	"context"
 	"database/sql"
 	"fmt"
-	"log/slog"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
+	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
 
@@ -38,10 +39,10 @@ func (t *table) storedPath() record.TablePath {
 	return t.path
 }
 
-// warnOfHiddenRows names the tables of which the user may not see all rows. That is not an error, because a policy may be meant to select them.
-func (s *Source) warnOfHiddenRows(ctx context.Context, conn *sql.Conn, log *slog.Logger) {
+// reportHiddenRows names the tables of which the user may not see all rows. That is not an error, because a policy may be meant to select them.
+func (s *Source) reportHiddenRows(ctx context.Context, conn *sql.Conn, job plugin.Job) {
 	d, ok := s.dialect.(dialect.RowSecurity)
-	if !ok || log == nil {
+	if !ok || job.Log == nil && job.Differences == nil {
 		return
 	}
 	paths := make([]record.TablePath, len(s.tables))
@@ -49,21 +50,21 @@ func (s *Source) warnOfHiddenRows(ctx context.Context, conn *sql.Conn, log *slog
 		paths[i] = t.storedPath()
 	}
 	known, err := d.RowsHiddenInAll(ctx, conn, paths)
-	var names []string
 	for i := 0; i < len(paths) && err == nil; i++ {
 		hidden, ok := known[i]
 		if !ok {
 			hidden, err = d.RowsHidden(ctx, conn, paths[i], s.tables[i].from)
 		}
 		if hidden {
-			names = append(names, s.tables[i].schema.Table())
+			job.Report(report.Difference{
+				Code:   report.ReadIncomplete,
+				Table:  s.tables[i].schema.Table(),
+				Cause:  "row-level security may hide rows from the job's user, and they are not read",
+				Remedy: "to read all, use one with BYPASSRLS (ALTER ROLE … BYPASSRLS)",
+			})
 		}
 	}
-	if len(names) > 0 {
-		log.Warn("row-level security may hide rows from the job's user, and they are not read; to read all, use one with BYPASSRLS (ALTER ROLE … BYPASSRLS)",
-			"tables", dialect.FirstNames(names))
-	}
-	if err != nil {
-		log.Warn("cannot tell whether row-level security hides rows from the job's user", "error", err)
+	if err != nil && job.Log != nil {
+		job.Log.Warn("cannot tell whether row-level security hides rows from the job's user", "error", err)
 	}
 }

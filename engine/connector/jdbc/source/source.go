@@ -9,6 +9,7 @@ import (
 
 	"seikan/engine/connector/jdbc/connection"
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -82,11 +83,33 @@ func (s *Source) describe(ctx context.Context, conn *sql.Conn, job plugin.Job, o
 	s.index()
 	s.markLocalTimes()
 	s.readIntegerTimes(job, opts)
-	s.warnOfZone(conn, job.Log)
+	s.reportZone(conn, job.Report)
+	s.reportInvisibleColumns(job.Report)
 	s.readVerbatim(job.TargetSystem)
 	s.allowNulls()
-	s.warnOfHiddenRows(ctx, conn, job.Log)
-	return s.readInheritedOnce(ctx, conn, job.Log)
+	s.reportHiddenRows(ctx, conn, job)
+	return s.readInheritedOnce(ctx, conn, job.Report)
+}
+
+// reportInvisibleColumns names the columns that a driver does not return with the others.
+func (s *Source) reportInvisibleColumns(to report.Reporter) {
+	for _, t := range s.tables {
+		if t.info == nil {
+			continue
+		}
+		for _, name := range t.info.Invisible {
+			if t.schema.Index(name) >= 0 {
+				continue
+			}
+			to(report.Difference{
+				Code:   report.ColumnOmitted,
+				Table:  t.schema.Table(),
+				Column: name,
+				Cause:  "an invisible column is not copied",
+				Remedy: "name it in a query",
+			})
+		}
+	}
 }
 
 // Tables implements plugin.Source.

@@ -3,11 +3,11 @@ package source
 import (
 	"cmp"
 	"database/sql"
-	"log/slog"
 	"slices"
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/plugin/tables"
@@ -45,19 +45,29 @@ func (c *Capture) WithZones(t *record.Schema) *record.Schema {
 	return t.WithColumns(columns)
 }
 
-// warnOfZone says where the zone of a source's sessions is not exact.
-func (s *Source) warnOfZone(conn *sql.Conn, log *slog.Logger) {
-	if log == nil || s.config.Zone() == nil || !s.config.Target.OwnSQL {
+// reportZone says where the zone of a source's sessions is not exact.
+func (s *Source) reportZone(conn *sql.Conn, to report.Reporter) {
+	if s.config.Zone() == nil || !s.config.Target.OwnSQL {
 		return
 	}
 	if reason := dialect.ZoneError(conn); reason != nil {
-		log.Warn("conditions and functions in the job's SQL use the current offset of the time zone for all dates", "reason", reason)
+		to(report.Difference{
+			Code:    report.TimesShifted,
+			Cause:   "conditions and functions in the job's SQL use the current offset of the time zone for all dates",
+			Remedy:  "load the server's time zone tables with mysql_tzinfo_to_sql",
+			Example: reason.Error(),
+		})
 		return
 	}
 	for _, t := range s.tables {
 		if t.onlyNew && t.overlap < 3600 && t.columnOf(*t.column).Zone != nil && fit.OffsetVaries(s.config.Zone()) {
-			log.Warn("the server compares incremental_column as a local time, so rows of the hour that repeats when daylight saving time ends can be missed; "+
-				"set incremental_overlap = 3600", "table", t.schema.Table())
+			to(report.Difference{
+				Code:  report.ReadIncomplete,
+				Table: t.schema.Table(),
+				Cause: "the server compares incremental_column as a local time, so rows of the hour that repeats " +
+					"when daylight saving time ends can be missed",
+				Remedy: "set incremental_overlap = 3600",
+			})
 		}
 	}
 }

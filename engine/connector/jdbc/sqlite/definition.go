@@ -55,6 +55,11 @@ func (d files) Define(ctx context.Context, conn *sql.Conn, tables []record.Table
 			out.Tables[n].LeftOut = append(out.Tables[n].LeftOut, "trigger "+name)
 		}
 	})
+	if err == nil && whole {
+		const versions = `SELECT 'PRAGMA user_version = ' || user_version FROM pragma_user_version WHERE user_version <> 0
+  UNION ALL SELECT 'PRAGMA application_id = ' || application_id FROM pragma_application_id WHERE application_id <> 0`
+		err = dialect.Texts(ctx, conn, d, versions, nil, func(row []string) { out.LeftOut = append(out.LeftOut, row[0]) })
+	}
 	if err != nil || !counts {
 		return out, err
 	}

@@ -25,8 +25,7 @@ type inspector struct {
 	files
 	s         dialect.Target
 	warn      func(text string, columns ...int)
-	changing  []int // input columns whose values may change, without a warning so far
-	oldKeys   bool  // the table may have normalized keys
+	oldKeys   bool // the table may have normalized keys
 	keyWarned bool
 }
 
@@ -39,9 +38,6 @@ func (d files) Inspector(ctx context.Context, conn *sql.Conn, s *dialect.Target,
 			continue
 		}
 		key := slices.Contains(s.Keys, i)
-		if converts(from, *to) || key && affinityOf(from.Source) == noAffinity && affinityOf(to.Source).makesNumbers() {
-			x.changing = append(x.changing, i)
-		}
 		t, _ := sqliteType(from.Source)
 		x.oldKeys = x.oldKeys || key && !t.Kind.Integer() && t.Kind != record.Double
 	}
@@ -56,38 +52,31 @@ func (d files) Inspector(ctx context.Context, conn *sql.Conn, s *dialect.Target,
 }
 
 func (x *inspector) inspect(ctx context.Context, conn *sql.Conn, b *record.Batch) error {
-	x.changing = slices.DeleteFunc(x.changing, func(i int) bool {
-		if !x.changes(b, i) {
-			return false
-		}
-		text := "values change their form in this column, because its type differs from the source"
-		if slices.Contains(x.s.Keys, i) {
-			text += ", so rows with different keys may replace each other"
-		}
-		x.warn(text+"; to keep them as they are, give it the source's type or let the job create the table", i)
-		return true
-	})
 	if !x.oldKeys {
 		return nil
 	}
 	return x.restoreKeys(x.Running(ctx), conn, b)
 }
 
-// changes reports whether a value of input column i is stored in another form.
-func (x *inspector) changes(b *record.Batch, i int) bool {
-	values := b.Data.Column(i)
-	a := affinityOf(x.s.Existing(i).Source)
-	stored, written := bindLiterals(values), x.BindColumn(&x.s, i)(values)
-	for row := range b.Rows() {
-		if values.IsNull(row) {
-			continue
-		}
-		before, err := stored(row)
-		if after, too := written(row); err == nil && too == nil && !becomes(after, before, a) {
-			return true
+// ChangesForm implements dialect.DynamicTyper.
+func (d files) ChangesForm(s *dialect.Target, i int) func(arrow.Array) func(row int) bool {
+	from, to := s.Input.Columns[i], s.Existing(i)
+	if to == nil || !hasLiterals(from) {
+		return nil
+	}
+	a := affinityOf(to.Source)
+	keyBecomesNumber := slices.Contains(s.Keys, i) && affinityOf(from.Source) == noAffinity && a.makesNumbers()
+	if !converts(from, *to) && !keyBecomesNumber {
+		return nil
+	}
+	return func(values arrow.Array) func(int) bool {
+		stored, written := bindLiterals(values), d.BindColumn(s, i)(values)
+		return func(row int) bool {
+			before, err := stored(row)
+			after, too := written(row)
+			return err == nil && too == nil && !becomes(after, before, a)
 		}
 	}
-	return false
 }
 
 // becomes reports whether a bound value equals stored once it is in a column with affinity a.

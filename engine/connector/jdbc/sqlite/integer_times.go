@@ -15,6 +15,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -121,9 +122,9 @@ func (d files) IntegerTimes(table, from, unit string, keys []string) dialect.Int
 	return t.apply
 }
 
-func (t *integerTimes) apply(ctx context.Context, conn *sql.Conn, rows dialect.RowReader, log *slog.Logger) dialect.RowReader {
-	r := &timedRows{ValueReader: rows.(*dialect.ValueReader), times: t, log: log}
-	r.unitOf = func(c record.Column) (string, error) { return t.unit(ctx, conn, c, log) }
+func (t *integerTimes) apply(ctx context.Context, conn *sql.Conn, rows dialect.RowReader, task plugin.Task) dialect.RowReader {
+	r := &timedRows{ValueReader: rows.(*dialect.ValueReader), times: t, report: task.Report}
+	r.unitOf = func(c record.Column) (string, error) { return t.unit(ctx, conn, c, task.Log) }
 	for i, c := range r.Schema.Columns {
 		if c.Type.Kind.Temporal() {
 			column := &timedColumn{Column: c, index: i, cell: r.Cells[i]}
@@ -212,7 +213,7 @@ func (c *timedColumn) add(v driver.Value) error {
 type timedRows struct {
 	*dialect.ValueReader
 	times   *integerTimes
-	log     *slog.Logger
+	report  report.Reporter
 	columns []*timedColumn
 	unitOf  func(record.Column) (string, error)
 }
@@ -234,8 +235,14 @@ func (r *timedRows) Next() error {
 			}
 		}
 		if likely := likelyUnit(n, c.Type.Kind); likely != "" && likely != c.unit && r.times.given == dialect.UnitAuto {
-			r.times.warned.Warn(r.log, "mixed "+c.Name, "some integers in a date or time column look like "+likely+", but are read as "+c.unit+
-				" like most others; if the column has several units, convert it in a query", "table", r.times.table, "column", c.Name)
+			r.report(report.Difference{
+				Code:   report.TimesShifted,
+				Table:  r.times.table,
+				Column: c.Name,
+				Count:  1,
+				Cause:  "some integers in a date or time column look like " + likely + ", but are read as " + c.unit + " like most others",
+				Remedy: "if the column has several units, convert it in a query; otherwise set " + dialect.TimeUnitOption.Key,
+			})
 		}
 	}
 	return nil
