@@ -1,12 +1,12 @@
 -- readable from: 5
--- The report of each pipeline of a run, as compressed JSON. differences is the number of its differences. change is the seq of the op
--- that wrote the row last, by which readers find what has changed.
+-- The report of each pipeline of a run, as compressed JSON. codes lists those of its differences, separated by spaces. change is
+-- the seq of the op that wrote the row last, by which readers find what has changed.
 CREATE TABLE run_report (
   job_id      TEXT NOT NULL REFERENCES job (id) ON DELETE CASCADE,
   run_no      INTEGER NOT NULL,
   pipeline_id INTEGER NOT NULL,
   change      INTEGER NOT NULL,
-  differences INTEGER NOT NULL,
+  codes       TEXT NOT NULL,
   report      BLOB NOT NULL,
   PRIMARY KEY (job_id, run_no, pipeline_id)
 ) STRICT;

@@ -122,6 +122,7 @@ V2 GET /api/v1/jobs                       401 401 200 200 200 200 401
 V2 GET /api/v1/jobs/{job}                 401 401 404 404 404 404 401
 V2 GET /api/v1/jobs/{job}/graph           401 401 404 404 404 404 401
 V2 GET /api/v1/jobs/{job}/tables          401 401 404 404 404 404 401
+V2 GET /api/v1/jobs/{job}/report          401 401 404 404 404 404 401
 V2 GET /api/v1/jobs/{job}/metrics         401 401 404 404 404 404 401
 V2 GET /api/v1/jobs/{job}/checkpoints     401 401 404 404 404 404 401
 V2 GET /api/v1/jobs/{job}/exceptions      401 401 404 404 404 404 401

@@ -110,6 +110,7 @@ var APIRoutes = []APIRoute{
 	{get, "/jobs/{job}", auth.Viewer, &api.GetJob},
 	{get, "/jobs/{job}/graph", auth.Viewer, &api.GetGraph},
 	{get, "/jobs/{job}/tables", auth.Viewer, &api.ListTables},
+	{get, "/jobs/{job}/report", auth.Viewer, &api.GetReport},
 	{get, "/jobs/{job}/metrics", auth.Viewer, &api.GetJobMetrics},
 	{get, "/jobs/{job}/checkpoints", auth.Viewer, &api.ListCheckpoints},
 	{get, "/jobs/{job}/exceptions", auth.Viewer, &api.ListExceptions},

@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/report"
 	"seikan/engine/manage/submit"
 )
 
@@ -93,6 +94,14 @@ type ForgetRequest struct {
 func (c *Client) Tables(ctx context.Context, id string) (out []state.Table, err error) {
 	if err = c.Ask(ctx, "job.tables", JobRequest{ID: id}, &out); errors.Is(err, ErrRequest) {
 		return nil, nil
+	}
+	return out, err
+}
+
+// ReportOfRun returns the report of a run, or state.ErrNoReport. Nodes of older versions know none.
+func (c *Client) ReportOfRun(ctx context.Context, id string, runNo int64) (out report.Report, err error) {
+	if err = c.Ask(ctx, "job.report", JobRequest{ID: id, Run: runNo}, &out); errors.Is(err, ErrRequest) {
+		return out, state.ErrNoReport
 	}
 	return out, err
 }

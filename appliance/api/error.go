@@ -58,6 +58,7 @@ var knownErrors = []struct {
 	status int
 }{
 	{"not_found", state.ErrNotFound, http.StatusNotFound},
+	{"no_report", state.ErrNoReport, http.StatusNotFound},
 	{"no_node", ErrNoNode, http.StatusNotFound},
 	{"exists", state.ErrExists, http.StatusConflict},
 	{"no_checkpoint", state.ErrNoCheckpoint, http.StatusConflict},

@@ -13,6 +13,7 @@ type JobRequest struct {
 	ID    string        `json:"id"`
 	After int64         `json:"after,omitempty"`
 	Limit int           `json:"limit,omitempty"`
+	Run   int64         `json:"run,omitempty"`
 	Want  state.Desired `json:"want,omitempty"`
 }
 

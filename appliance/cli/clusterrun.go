@@ -56,7 +56,7 @@ func runOnCluster(ctx context.Context, t *terminal, r clusterRun) (*api.Client, 
 	case err != nil:
 		return c, j, r.failed(t, log, err)
 	}
-	return c, out.Job, report(t, log, r.runRequest, out)
+	return c, out.Job, r.ended(ctx, t, clusterJobs{c}, log, out)
 }
 
 // submitted checks a job and gives it to the cluster. An error is coded when it is said already.
@@ -66,6 +66,7 @@ func (r *clusterRun) submitted(ctx context.Context, t *terminal, log *slog.Logge
 	if r.file != "" {
 		if file, err = t.loadFile(r.file, r.variables, r.restore != ""); err == nil {
 			r.remember(file)
+			r.applyStrict(file)
 			if r.compat {
 				logConfig(log, file)
 			}

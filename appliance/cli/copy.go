@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"seikan/engine/foundation/secret"
+	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/job"
 	"seikan/engine/manage/jobgen"
 	"seikan/engine/manage/submit"
@@ -35,6 +36,7 @@ type copyRequest struct {
 
 func copyCommand(t *terminal) *cobra.Command {
 	var r copyRequest
+	var output *string
 	c := &cobra.Command{
 		Use:   "copy SOURCE TARGET",
 		Short: "Copy a file, a folder, a table or a whole database, without a job file",
@@ -44,7 +46,7 @@ func copyCommand(t *terminal) *cobra.Command {
 			"A column gets a type only if all of its values keep their digits, and an existing table decides the types. --type and --set\n" +
 			"correct a guess. Nested fields become separate columns in databases and csv files.\n\n" +
 			"A database without a table is copied as a whole, to another database or to a folder. Created tables get their indexes,\n" +
-			"defaults, checks, foreign keys and sequences, and the copy ends with a list of the skipped objects. If it is killed,\n" +
+			"defaults, checks, foreign keys and sequences, and the copy ends with a report of the skipped objects. If it is killed,\n" +
 			"the same command resumes it.\n\n" +
 			"With --follow, the copy of a PostgreSQL, MySQL, MariaDB or MongoDB database stays in sync: changes of rows and columns, and new tables,\n" +
 			"are copied until Ctrl-C, which offers a cutover. Rows that the source does not have are deleted from the target's\n" +
@@ -65,6 +67,7 @@ func copyCommand(t *terminal) *cobra.Command {
 		},
 		RunE: func(c *cobra.Command, args []string) error {
 			r.source, r.target = args[0], args[1]
+			r.run.setOutput(*output)
 			code, err := r.copy(c.Context(), t)
 			if err != nil {
 				t.show(err, nil)
@@ -90,6 +93,8 @@ func copyCommand(t *terminal) *cobra.Command {
 	f.BoolVarP(&r.yes, "yes", "y", false, "with --follow, do not ask before deleting the target's rows that the source does not have")
 	f.BoolVar(&r.print, "print", false, "print the job file and copy nothing")
 	f.BoolVarP(&r.run.quiet, "quiet", "q", false, "print neither progress nor statistics")
+	strictFlag(c, &r.run)
+	output = outputFlag(c)
 	return c
 }
 
@@ -98,6 +103,12 @@ func (r *copyRequest) copy(ctx context.Context, t *terminal) (int, error) {
 	c, err := r.parse(t, r.source, r.target)
 	if err != nil {
 		return exitUsage, err
+	}
+	if r.run.json && (r.print || c.To.Stream) {
+		return exitUsage, errors.New("-o json prints the report to standard output: omit it with --print and with the target -")
+	}
+	if r.run.strict {
+		c.Env = append(c.Env, conf.Entry(jobgen.StrictKey, true))
 	}
 	if to := &c.To; to.IsLocal() {
 		if info, err := os.Stat(to.Path); err == nil && info.IsDir() {

@@ -60,7 +60,7 @@ func jobCommand(t *terminal, name string) *cobra.Command {
 		}
 		return s.withJobs(ctx, t, f)
 	}
-	c.AddCommand(resyncCommand(t, output, withJob), rejectedCommand(t, output, withJob))
+	c.AddCommand(resyncCommand(t, output, withJob), rejectedCommand(t, output, withJob), reportCommand(t, output, withJob))
 	one := func(names []string, short string, fits func(state.Status) bool, f func(ctx context.Context, b jobStore, id string) error) {
 		sub := &cobra.Command{Use: names[0] + " ID", Aliases: names[1:], Short: short, Args: exactlyOne("a job id"), RunE: func(c *cobra.Command, args []string) error {
 			if err := jobID(args[0]); err != nil && s.cluster() {
@@ -117,7 +117,7 @@ func jobID(text string) error {
 
 // send submits a job, waits for its end if wait is set, and prints it.
 func send(ctx context.Context, t *terminal, r clusterRun, wait bool, output string) error {
-	r.quiet = output == "json"
+	r.setOutput(output)
 	if !wait {
 		r.quiet = true
 		c, _, j, err := r.submitted(ctx, t, r.log(t))
@@ -130,7 +130,7 @@ func send(ctx context.Context, t *terminal, r clusterRun, wait bool, output stri
 		return printJob(t, j, output)
 	}
 	c, j, code := runOnCluster(ctx, t, r)
-	if output == "json" && c != nil && j.ID != "" {
+	if r.json && c != nil && j.ID != "" {
 		if err := showJob(context.WithoutCancel(ctx), t, clusterJobs{c}, j.ID, output); err != nil {
 			return err
 		}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/report"
 	"seikan/engine/runtime/task"
 )
 
@@ -32,6 +33,7 @@ type jobView struct {
 	TablesFailed    int              `json:"tables_failed,omitempty"`
 	Counters        map[string]int64 `json:"counters,omitempty"`
 	Tables          []state.Table    `json:"tables,omitempty"`
+	Report          *report.Report   `json:"report,omitempty"` // of its current or last run
 	Pipelines       []pipelineView   `json:"pipelines,omitempty"`
 	Checkpoints     []checkpointView `json:"checkpoints,omitempty"`
 	Runs            []runView        `json:"runs,omitempty"`
@@ -165,6 +167,9 @@ func showJob(ctx context.Context, t *terminal, l jobStore, id, output string) er
 		return err
 	}
 	if output == "json" {
+		if v.Report, err = storedReport(ctx, l, v.ID, v.Run); err != nil {
+			return err
+		}
 		return printJSON(t, v)
 	}
 	v.print(t)

@@ -8,6 +8,7 @@ import (
 	"seikan/appliance/api"
 	"seikan/appliance/local"
 	"seikan/db/state"
+	"seikan/engine/foundation/report"
 	"seikan/engine/plugin/incremental"
 )
 
@@ -23,6 +24,7 @@ type jobStore interface {
 	Counters(ctx context.Context, j state.Job) (map[string]int64, error)
 	Tables(ctx context.Context, id string) ([]state.Table, error)
 	CountTables(ctx context.Context) (map[string]state.TableCounts, error)
+	ReportOfRun(ctx context.Context, id string, runNo int64) (report.Report, error)
 	RequestResync(ctx context.Context, id, table string, prune bool) (state.Resync, error)
 	// Forget deletes the list of what a job has delivered, and returns false if there is none. The job has a name or a file.
 	Forget(ctx context.Context, name, file string) (bool, error)

@@ -20,5 +20,6 @@ func submitCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command
 	f.StringVarP(&r.name, "name", "n", "", "job name; overrides env.job.name")
 	f.StringVar(&r.id, "job-id", "", "`ID` for the job, a number")
 	f.BoolVarP(&wait, "wait", "w", false, "wait for the job to end; Ctrl-C cancels the job")
+	strictFlag(c, &r.runRequest)
 	return c
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"seikan/engine/foundation/report"
 	"seikan/engine/manage/jobgen"
 	"seikan/engine/manage/profile"
 	"seikan/engine/record"
@@ -61,6 +62,8 @@ type lookResult struct {
 	sight  *jobgen.Inspection
 	tables []*profile.Table
 	notes  []string
+	// differences are those that a copy of the source would report. notes has their texts.
+	differences []report.Difference
 }
 
 // look looks at a place, and at a sample of its rows as a job would read them.
@@ -75,10 +78,15 @@ func look(ctx context.Context, t *terminal, place jobgen.Endpoint, types map[str
 		return &lookResult{sight: sight}, err
 	}
 	warnings := &warningList{}
-	tables, err := profile.Of(ctx, sight.Source, lookSize, slog.New(warnings))
+	log := slog.New(warnings)
+	var differences report.Set
+	tables, err := profile.Of(ctx, sight.Source, lookSize, log, &differences)
+	for _, d := range sight.Differences.List() {
+		differences.Report(log, d)
+	}
 	notes := append(sight.Notes, warnings.texts...)
 	for i, note := range notes {
 		notes[i] = t.advice(note)
 	}
-	return &lookResult{sight, tables, notes}, err
+	return &lookResult{sight, tables, notes, differences.List()}, err
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"text/tabwriter"
 
+	"seikan/engine/foundation/report"
 	"seikan/engine/manage/profile"
 )
 
@@ -186,7 +187,10 @@ func (v *lookResult) view() any {
 		More      bool     `json:"more,omitempty"` // there are more tables
 		Parts     []string `json:"parts,omitempty"`
 		Notes     []string `json:"notes,omitempty"`
-	}{v.sight.Format, v.sight.Files, v.sight.Bytes, v.sight.Encoding, v.sight.Delimiter, v.sight.Header, v.sheets(), []table{}, v.sight.More, v.sight.Parts, v.notes}
+
+		Differences []report.Difference `json:"differences,omitempty"`
+	}{v.sight.Format, v.sight.Files, v.sight.Bytes, v.sight.Encoding, v.sight.Delimiter, v.sight.Header, v.sheets(), []table{}, v.sight.More, v.sight.Parts, v.notes,
+		v.differences}
 	for _, name := range v.sight.Tables {
 		out.Tables = append(out.Tables, table{Name: name})
 	}

@@ -37,6 +37,8 @@ type runRequest struct {
 	from        int64  // of restore: number of the checkpoint; 0: the newest
 	noRepeat    bool   // of restore: not if rows are written a second time
 	quiet       bool   // no progress, no statistics
+	json        bool   // print only the JSON of the job, at its end; it implies quiet
+	strict      bool   // set env.strict
 	compat      bool   // called as seatunnel.sh: its log lines and blocks
 	cluster     bool   // a cluster runs it
 	console     bool   // serve the web console until Ctrl-C
@@ -71,10 +73,12 @@ func (r runRequest) request() submit.Request {
 
 func runCommand(t *terminal) *cobra.Command {
 	var r runRequest
+	var output *string
 	c := &cobra.Command{
 		Use:   "run FILE",
 		Short: "Run a job file in this process and wait for it to end",
-		Long: "Run checks a job file (HOCON, JSON or SQL), runs it in this process with checkpoints, and prints what was moved.\n\n" +
+		Long: "Run checks a job file (HOCON, JSON or SQL), runs it in this process with checkpoints, and prints its report:\n" +
+			"what was moved, and where the targets differ from the sources.\n\n" +
 			"The job's state is stored in $SEIKAN_STATE_DIR, else $XDG_STATE_HOME/seikan, else ~/.local/state/seikan, so that\n" +
 			"seikan jobs lists it and --restore resumes it after a crash.\n\n" +
 			"With --console, the web console shows the job while it runs and afterwards, until Ctrl-C.\n\n" +
@@ -90,6 +94,10 @@ func runCommand(t *terminal) *cobra.Command {
 		Args: exactlyOne("a job file"),
 		RunE: func(c *cobra.Command, args []string) error {
 			r.file = args[0]
+			r.setOutput(*output)
+			if r.json && r.console {
+				return coded{exitUsage, errors.New("--console prints a link, which is no JSON: omit -o json")}
+			}
 			if r.id != "" && r.restore != "" {
 				return coded{exitUsage, errors.New("--restore keeps the job's id: omit --job-id")}
 			}
@@ -122,6 +130,8 @@ func runCommand(t *terminal) *cobra.Command {
 	f.StringVar(&r.id, "job-id", "", "`ID` for a new job, a number")
 	f.StringVarP(&r.restore, "restore", "r", "", "resume job `ID` from its latest checkpoint or savepoint; last: the last run of this job, if it did not finish, else start a new one")
 	restoreFlags(c, &r)
+	strictFlag(c, &r)
+	output = outputFlag(c)
 	f.BoolVarP(&r.quiet, "quiet", "q", false, "print neither progress nor statistics; errors and exit code only")
 	f.BoolVar(&r.console, "console", false, "show the job in the web console, and keep the console open until Ctrl-C")
 	_ = c.RegisterFlagCompletionFunc("restore", completeJobs(func(s state.Status) bool { return s.Ended() && s != state.Finished })) // the flag is there
@@ -231,6 +241,7 @@ func runOn(ctx context.Context, t *terminal, l *local.State, file *job.File, r r
 		}
 		defer recorded()
 	}
+	r.applyStrict(file)
 	if r.restore != "" {
 		lines, err := reviewRestore(ctx, localJobs{l.Jobs, l}, r, file)
 		for _, line := range lines {
@@ -300,21 +311,35 @@ func runOn(ctx context.Context, t *terminal, l *local.State, file *job.File, r r
 		t.show(fmt.Errorf("record the end of job %s: %w", run.JobID(), err), nil)
 		return exitFailed
 	}
-	return report(t, log, r, out)
+	jobs := localJobs{l.Jobs, l}
+	code := r.ended(ctx, t, jobs, log, out)
+	if r.json && !r.startsOver(out) {
+		if err := showJob(context.WithoutCancel(ctx), t, jobs, run.JobID(), "json"); err != nil {
+			t.show(err, nil)
+			return cmp.Or(code, exitFailed)
+		}
+	}
+	return code
 }
 
-// report says how a job ended, in SeaTunnel's words.
-func report(t *terminal, log *slog.Logger, r runRequest, out master.Outcome) int {
+// startsOver reports whether a run has failed in a way after which its copy begins again.
+func (r runRequest) startsOver(out master.Outcome) bool {
+	return r.provisional && plugin.MismatchOf(out.Err) != nil
+}
+
+// ended says how a job ended, in SeaTunnel's words, and prints its report. It returns the exit code.
+func (r runRequest) ended(ctx context.Context, t *terminal, l jobStore, log *slog.Logger, out master.Outcome) int {
 	id, status := out.Job.ID, out.Job.Status
 	var suspended *master.SuspendedError
 	if errors.As(out.Err, &suspended) {
+		r.printReport(ctx, t, l, out.Job)
 		reportSuspended(log, r, out, suspended)
 		return exitCanceled
 	}
 	if r.cause != nil {
 		*r.cause = out.Err
 	}
-	if r.provisional && plugin.MismatchOf(out.Err) != nil {
+	if r.startsOver(out) {
 		return exitFailed
 	}
 	if r.follow != nil {
@@ -326,6 +351,7 @@ func report(t *terminal, log *slog.Logger, r runRequest, out master.Outcome) int
 	}
 	switch {
 	case status == state.Failed:
+		r.printReport(ctx, t, l, out.Job) // first, so that the error is the last thing on the screen
 		jobFailed(t, log, r, id, out.Err)
 		return exitFailed
 	case r.compat:
@@ -333,6 +359,7 @@ func report(t *terminal, log *slog.Logger, r runRequest, out master.Outcome) int
 	case !r.quiet:
 		fmt.Fprint(t.out, statisticsBox(out, time.Local))
 	}
+	r.printReport(ctx, t, l, out.Job)
 	switch {
 	case status == state.Canceled:
 		return exitCanceled

@@ -7,7 +7,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/spf13/cobra"
+
 	"seikan/engine/jobfile/job"
+	"seikan/engine/manage/jobgen"
 	"seikan/engine/manage/submit"
 )
 
@@ -17,11 +20,32 @@ func (r *runRequest) remember(file *job.File) {
 	r.shown, r.secret = submit.OpenVariables(file, given)
 }
 
+// strictFlag adds --strict to a command that starts a job.
+func strictFlag(c *cobra.Command, r *runRequest) {
+	c.Flags().BoolVar(&r.strict, "strict", false, "fail if a target differs from its source in any known way; sets env.strict")
+}
+
+// applyStrict sets env.strict in a job file if the run is strict.
+func (r runRequest) applyStrict(file *job.File) {
+	if r.strict {
+		file.SetEnv(jobgen.StrictKey, true)
+	}
+}
+
+// setOutput applies the value of -o.
+func (r *runRequest) setOutput(format string) {
+	r.json = format == "json"
+	r.quiet = r.quiet || r.json
+}
+
 // command is the command that runs a job file without a cluster. It has … in place of secrets.
 func (r runRequest) command(file string) string {
 	words := []string{"seikan", "run", shellWord(file)}
 	if r.compat {
 		words = []string{"seatunnel.sh", "-m", "local", "-c", shellWord(file)}
+	}
+	if r.strict {
+		words = append(words, "--strict")
 	}
 	return strings.Join(append(words, r.flags()...), " ")
 }

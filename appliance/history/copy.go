@@ -26,6 +26,7 @@ type Copy struct {
 	lists       copiedLists
 	seq         int64 // of the newest write that was copied
 	event       int64 // the newest event that was copied
+	report      int64 // the write until which reports were copied
 	rest        *rest // what this node has missed of the state; nil: nothing
 	lives       []time.Time
 	watch       *state.Watch
@@ -52,6 +53,9 @@ func (c *Copy) Pass(ctx context.Context) error {
 	}
 	if err == nil && c.rest != nil {
 		err = c.copyRest(ctx)
+	}
+	if err == nil && c.rest == nil { // a report needs its run
+		err = c.copyReports(ctx)
 	}
 	return err
 }
@@ -104,8 +108,12 @@ func (c *Copy) start(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	if int(life) != len(c.lives) { // the state came from a backup, and numbers events again
+	restored := int(life) != len(c.lives) // the state came from a backup, and numbers events again
+	if restored {
 		c.event = 0
+	}
+	if err := c.startReports(ctx, restored); err != nil {
+		return err
 	}
 	first, err := c.Jobs.FirstEvent(ctx)
 	if err != nil {

@@ -51,7 +51,7 @@ func (c *copied) reopen() {
 
 func (c *copied) pass() {
 	c.t.Helper()
-	for more := true; more; more = c.rest != nil {
+	for more := true; more; more = c.behind() {
 		if err := c.Pass(c.t.Context()); err != nil {
 			c.t.Fatal(err)
 		}

@@ -99,7 +99,7 @@ func (k *Keeper) Run(ctx context.Context) error {
 // Once brings the history up to date, for a process that does not keep it.
 func (k *Keeper) Once(ctx context.Context) error {
 	err := k.Pass(ctx)
-	for err == nil && k.Copy.rest != nil {
+	for err == nil && k.Copy.behind() {
 		err = k.Copy.Pass(ctx)
 	}
 	return err

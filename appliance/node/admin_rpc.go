@@ -11,6 +11,7 @@ import (
 	"seikan/appliance/cluster"
 	"seikan/appliance/history"
 	"seikan/db/state"
+	"seikan/engine/foundation/report"
 	"seikan/engine/plugin/connpool"
 	"seikan/engine/plugin/incremental"
 	"seikan/engine/plugin/pathguard"
@@ -107,6 +108,9 @@ func (s *Server) handlers() map[string]adminHandler {
 			return s.jobs.Events(ctx, q.ID, q.After, q.Limit)
 		}),
 		"job.tables": to(func(ctx context.Context, q api.JobRequest) ([]state.Table, error) { return s.jobs.Tables(ctx, q.ID) }),
+		"job.report": to(func(ctx context.Context, q api.JobRequest) (report.Report, error) {
+			return s.jobs.ReportOfRun(ctx, q.ID, q.Run)
+		}),
 		"jobs.tables": to(func(ctx context.Context, _ api.Empty) (map[string]state.TableCounts, error) {
 			return s.jobs.CountTables(ctx)
 		}),

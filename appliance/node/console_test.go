@@ -191,6 +191,7 @@ func TestTheConsoleAPIIsAsDocumented(t *testing.T) {
 		"GET /jobs/{job}":             job(""),
 		"GET /jobs/{job}/graph":       of("/graph"),
 		"GET /jobs/{job}/tables":      of("/tables"),
+		"GET /jobs/{job}/report":      append(of("/report"), exchange{"/jobs/" + runs + "/report?run=2", "", 400}),
 		"GET /jobs/{job}/metrics":     of("/metrics"),
 		"GET /jobs/{job}/checkpoints": of("/checkpoints"),
 		"GET /jobs/{job}/exceptions":  of("/exceptions"),

@@ -48,7 +48,8 @@ func (s *Server) startServices() {
 	*s.services.Rejected = rejected.Service{Jobs: s.jobs, Blobs: s.Blobs, Write: s.retryRejected, AtMaster: s.changeRejected}
 	*s.services.Uploads = upload.Store{Blobs: s.Blobs}
 	*s.services.Connections = connection.Service{Jobs: s.jobs, Sealer: sealer, Everywhere: s.probeEverywhere, Upgraded: s.upgraded, Admit: s.jobAPI.gate.admit}
-	*s.services.Alerts = alert.Service{Jobs: s.jobs, Sealer: sealer, Upgraded: s.upgraded, Cluster: s.Config.ClusterName, Console: s.consoleURL, Now: time.Now}
+	*s.services.Alerts = alert.Service{Jobs: s.jobs, Sealer: sealer, Upgraded: s.upgraded, Admit: s.jobAPI.gate.admit,
+		Cluster: s.Config.ClusterName, Console: s.consoleURL, Now: time.Now}
 }
 
 // serviceHandlers adds the methods for saved jobs, connections and alerts.

@@ -135,6 +135,7 @@ func TestNewOptionsAndDefaultsWaitForAllNodes(t *testing.T) {
 	refused(err, `option "added"`)
 	_, err = s.services.Connections.Save(t.Context(), connection.Request{Name: "recent", Plugin: "Recent", Options: map[string]any{"proxy": "p"}})
 	refused(err, `option "proxy"`)
+	refused(s.services.Alerts.SaveRule(t.Context(), state.AlertRule{Name: "d", Kind: "differences"}), `"differences" of alert rules`)
 	during := start("", false)
 
 	// An older node accepts the job, so the master must not run it.

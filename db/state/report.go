@@ -5,6 +5,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
+	"strings"
 
 	"seikan/db"
 	"seikan/engine/foundation/report"
@@ -33,9 +36,9 @@ func (j *Jobs) SaveReport(ctx context.Context, jobID string, pipeline, attempt i
 		if err != nil || len(stored) > 0 && bytes.Equal(stored[0].blob(), packed) {
 			return nil, err
 		}
-		return append(guard, db.S(`INSERT OR REPLACE INTO run_report(job_id, run_no, pipeline_id, change, differences, report)
+		return append(guard, db.S(`INSERT OR REPLACE INTO run_report(job_id, run_no, pipeline_id, change, codes, report)
 			SELECT job_id, run_no, id, (SELECT max(seq) FROM op), ?, ? FROM pipeline WHERE job_id = ? AND id = ?`,
-			int64(len(r.Differences)), packed, jobID, pipeline)), nil
+			codesOf(r), packed, jobID, pipeline)), nil
 	})
 }
 
@@ -64,6 +67,34 @@ func (j *Jobs) ReportOfRun(ctx context.Context, jobID string, runNo int64) (repo
 		return report.Report{}, fmt.Errorf("run %d of job %s: %w", runNo, jobID, err)
 	}
 	return report.Join(parts...), nil
+}
+
+// codesOf returns the distinct codes of a report's differences, separated by spaces.
+func codesOf(r report.Report) string {
+	codes := map[string]bool{}
+	for _, d := range r.Differences {
+		codes[string(d.Code)] = true
+	}
+	return strings.Join(slices.Sorted(maps.Keys(codes)), " ")
+}
+
+// ReportSummary is what can be known of a report without unpacking it.
+type ReportSummary struct {
+	Codes    []string // of its differences, sorted
+	Complete bool     // there is a report, and every pipeline that the run has started is part of it
+}
+
+// SummarizeReport returns the summary of a run's report, which is zero if the run has none.
+func (j *Jobs) SummarizeReport(ctx context.Context, jobID string, runNo int64) (ReportSummary, error) {
+	const ofRun = " WHERE job_id = ? AND run_no = ?"
+	found, err := list(ctx, j, func(r *row) ReportSummary {
+		return ReportSummary{slices.Compact(slices.Sorted(strings.FieldsSeq(r.text()))), r.number() != 0}
+	}, "SELECT group_concat(codes, ' '), count(*) >= max(1, (SELECT count(*) FROM pipeline"+ofRun+" AND id > 0)) FROM run_report"+ofRun,
+		jobID, runNo, jobID, runNo)
+	if len(found) == 0 {
+		return ReportSummary{}, err
+	}
+	return found[0], err
 }
 
 // ReportChange identifies a run whose report has changed.

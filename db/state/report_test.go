@@ -28,7 +28,16 @@ func TestReportMergesPipelinesAndMasksSecrets(t *testing.T) {
 	must[Pipeline](t)(j.StartAttempt(ctx, "1", 2))
 	skipped := report.Difference{Code: report.InputSkipped, Count: 2, Cause: "skipped", Example: "ftp://ann:hunter2@host/a"}
 	ok(t, j.SaveReport(ctx, "1", 1, 1, reportOf(1, "a", skipped)))
+	summary := func(complete bool) {
+		t.Helper()
+		got := must[ReportSummary](t)(j.SummarizeReport(ctx, "1", 1))
+		if !reflect.DeepEqual(got, ReportSummary{[]string{"input_skipped"}, complete}) {
+			t.Errorf("the summary is %+v, want complete = %t", got, complete)
+		}
+	}
+	summary(false)
 	ok(t, j.SaveReport(ctx, "1", 2, 1, reportOf(2, "b", skipped)))
+	summary(true)
 	writes := must[int64](t)(j.Changes(ctx))
 	ok(t, j.SaveReport(ctx, "1", 2, 1, reportOf(2, "b", skipped)))
 	if changes := must[[]ReportChange](t)(j.ReportsAfter(ctx, writes-1, 10)); !reflect.DeepEqual(changes, []ReportChange{{"1", 1, writes}}) {
@@ -48,13 +57,13 @@ func TestEarlierRunKeepsItsReportUntilItIsArchived(t *testing.T) {
 	t.Parallel()
 	j, ctx := withTables(t), t.Context()
 	ok(t, j.SaveReport(ctx, "1", 1, 1, reportOf(1, "first")))
-	must[Job](t)(j.FinishJob(ctx, "1", Failed, "gone", ""))
+	must[Job](t)(j.Move(ctx, "1", Move{Via: []Status{Failing}, To: Failed}))
 	must[Job](t)(j.Restart(ctx, submit("1"), "again"))
 	_, err := j.Report(ctx, "1")
 	want(t, err, ErrNoReport)
 	second := must[Pipeline](t)(j.StartAttempt(ctx, "1", 1))
 	ok(t, j.SaveReport(ctx, "1", 1, second.Attempt, reportOf(1, "second")))
-	must[Job](t)(j.FinishJob(ctx, "1", Failed, "gone", ""))
+	must[Job](t)(j.Move(ctx, "1", Move{Via: []Status{Failing}, To: Failed}))
 	if got := must[report.Report](t)(j.ReportOfRun(ctx, "1", 1)); got.Tables[0].Table != "first" {
 		t.Errorf("the first run has %+v", got)
 	}

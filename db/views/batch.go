@@ -14,6 +14,7 @@ type Batch struct {
 	Lists       map[List][][]any `json:"-"` // replace all rows
 	Files       []JobFile        `json:"-"`
 	Totals      []Totals         `json:"-"`
+	Reports     []Report         `json:"-"`
 	Pipelines   []Pipeline       `json:"pipelines,omitempty"`
 	Checkpoints []Checkpoint     `json:"checkpoints,omitempty"`
 	Exceptions  []Exception      `json:"exceptions,omitempty"`
@@ -100,6 +101,11 @@ func (w *Writer) Put(ctx context.Context, b Batch) error {
 		for _, t := range b.Totals {
 			if err := w.putTotals(ctx, t); err != nil {
 				return fmt.Errorf("run %s: %w", t.RunID(), err)
+			}
+		}
+		for _, r := range b.Reports {
+			if err := w.putReport(ctx, r); err != nil {
+				return fmt.Errorf("report of run %s: %w", r.RunID(), err)
 			}
 		}
 		for _, p := range b.Pipelines {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"time"
 )
 
@@ -42,7 +43,7 @@ func (w *Writer) Expire(ctx context.Context, l Limits) error {
 					return err
 				}
 			}
-			for _, table := range append([]string{"series"}, ofRun...) {
+			for _, table := range slices.Concat([]string{"series"}, ofRun, ofReport) {
 				if err := w.exec(ctx, "DELETE FROM "+table+" WHERE run IN (SELECT value FROM json_each(?))", string(all)); err != nil {
 					return err
 				}
@@ -85,6 +86,10 @@ func (w *Writer) Tidy(ctx context.Context) error {
 		"DELETE FROM graph_vertex WHERE graph NOT IN (SELECT n FROM graph)",
 		"DELETE FROM graph_route WHERE graph NOT IN (SELECT n FROM graph)",
 		"DELETE FROM graph_edge WHERE graph NOT IN (SELECT n FROM graph)",
+		// Release 0.2.0 deletes runs without their reports.
+		"DELETE FROM report_table WHERE run IN (SELECT run FROM report WHERE run NOT IN (SELECT n FROM run))",
+		"DELETE FROM report_difference WHERE run IN (SELECT run FROM report WHERE run NOT IN (SELECT n FROM run))",
+		"DELETE FROM report WHERE run NOT IN (SELECT n FROM run)",
 	} {
 		if err := w.exec(ctx, query); err != nil {
 			return fmt.Errorf("delete unused rows from the history: %w", err)

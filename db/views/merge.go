@@ -144,6 +144,7 @@ func (w *Writer) mergeSteps(ctx context.Context, since, until int64) ([]string, 
 		}
 		out = append(out, fmt.Sprintf("INSERT OR IGNORE INTO main.%s(run, %s) SELECT o.new, t.%s FROM of_run o CROSS JOIN src.%[1]s t ON t.run = o.old%[4]s", t, c, strings.ReplaceAll(c, ", ", ", t."), when))
 	}
+	out = append(out, mergeReports(list)...)
 	c = list("event")
 	out = append(out, fmt.Sprintf("INSERT OR IGNORE INTO main.event(%s) SELECT %[1]s FROM src.event WHERE %s", c, within("at_ms")))
 	// Metrics.

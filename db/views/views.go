@@ -29,7 +29,7 @@ const Version = 1
 
 // all are the views of this version.
 func all() (out []view) {
-	for _, group := range [][]view{jobViews, taskViews, clusterViews, listViews, tableViews} {
+	for _, group := range [][]view{jobViews, taskViews, clusterViews, listViews, tableViews, reportViews} {
 		out = append(out, group...)
 	}
 	return out

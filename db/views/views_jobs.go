@@ -97,6 +97,8 @@ JOIN run l ON l.n = (SELECT n FROM run WHERE job_key = k.job_key ORDER BY submit
 		count("failed_vertex_id", cause("vertex"), "vertex that failed"),
 		text("failed_node_id", "COALESCE("+cause("node")+", '')", "node on which it failed; empty if unknown"),
 		text("stop_reason", "r.stop_reason", "why it was stopped: CANCEL, SAVEPOINT or STOP; empty if nobody asked"),
+		count("difference_count", "(SELECT p.differences FROM report p WHERE p.run = r.n)",
+			"its rows in report_differences; NULL if it has no report, like runs of releases before 0.3.0"),
 	}, "run r"},
 
 	{"job_configs", "Job files, with secrets masked. Runs with the same file share a row.", [][]column{

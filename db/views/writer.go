@@ -143,6 +143,9 @@ func (w *Writer) migrate(engine string) error {
 		if have > len(steps) {
 			return fmt.Errorf("%w: its tables have version %d, this program knows %d", errNewer, have, len(steps))
 		}
+		if _, err := w.conn.ExecContext(ctx, reportTables); err != nil {
+			return err
+		}
 		if have == len(steps) {
 			return w.describe(ctx, engine)
 		}

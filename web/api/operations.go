@@ -35,6 +35,10 @@ var (
 	GetGraph   = Operation{Summary: "Shows a job's graph with the load of each vertex.", Answer: Graph{}, Do: (*API).graph}
 	ListTables = Operation{Summary: "Lists the tables of a job.", Query: append([]Parameter{{"q", "Part of the name."},
 		{"state", "Tables in this state: `waiting`, `copying`, `following`, `done`, `out_of_sync` or `failed`."}}, paging...), Answer: Tables{}, Do: (*API).jobTables}
+	GetReport = Operation{Summary: "Shows the report of a run: its row counts, and where its targets differ from its sources. " +
+		"Only operators and admins get the examples of differences, which may quote rows.",
+		Query:  []Parameter{{"run", "Number of an earlier run of a job that was restored. Default: the current or last run."}},
+		Answer: RunReport{}, Do: (*API).jobReport}
 	GetJobMetrics = Operation{Summary: jobMetricsDoc, Query: []Parameter{{"range", rangeDoc}},
 		Answer: Series{}, Do: (*API).jobMetrics}
 	ListCheckpoints = Operation{Summary: "Lists the checkpoints of a job.", Query: paging, Answer: Checkpoints{}, Do: (*API).checkpoints}

@@ -30,15 +30,15 @@ func TestTheApplicationCanUseTheCopy(t *testing.T) {
 					if family(from) == "mysql" && family(to) != "mysql" {
 						want = append(want, "ON UPDATE clause of column hired")
 					}
-					if to == "sqlite" && from == "postgres" {
-						want = append(want, "compare as text: pay.")
+					_, leftOut, _ := strings.Cut(out, "\nReport: ")
+					contains(t, leftOut, want...)
+					if to == "sqlite" && from != "sqlite" {
+						contains(t, leftOut, "compare as text", "staff.pay")
 					}
 					if to == "sqlite" && family(from) == "mysql" {
-						want = append(want, "compare as text: boss, pay.", "compare as text: manager.")
+						contains(t, leftOut, "staff.boss", ".manager")
 					}
-					_, leftOut, _ := strings.Cut(out, "lacks these definitions of the source:\n")
-					contains(t, leftOut, want...)
-					if strings.Count(leftOut, "\n") != len(want) {
+					if strings.Count(leftOut, "\n  the target lacks ") != len(want) {
 						t.Errorf("more is left out than %q:\n%s", want, leftOut)
 					}
 					contains(t, out, "visits: 2 rows read", "[3/3]")

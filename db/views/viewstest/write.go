@@ -83,6 +83,7 @@ func (h *History) addRun(b *views.Batch, r *run) {
 	if r.Status == "PENDING" {
 		return
 	}
+	b.Reports = append(b.Reports, reportOf(r))
 	b.Pipelines = append(b.Pipelines, views.Pipeline{StartKey: r.StartKey, Pipeline: 1, Status: r.Status, Attempt: r.Restarts + 1, Restores: r.Restarts, StartMS: r.StartMS, FinishMS: r.FinishMS})
 	status := map[string]string{"RUNNING": "RUNNING", "FAILED": "FAILED", "FINISHED": "FINISHED"}[r.Status]
 	if status == "" {

@@ -27,6 +27,12 @@ func Stored(name string, text []byte, open func(*conf.Node) (*conf.Node, error))
 	return out, problems.Err()
 }
 
+// SetEnv sets an option of the env block, and adds that block if the file has none. value is as conf.Entry takes it.
+func (f *File) SetEnv(key string, value any) {
+	f.Env.Put(key, value)
+	f.Root.Put("env", f.Env)
+}
+
 // Plain returns the configuration to record or send. It resets shade.identifier, because the options are already
 // decoded and must not be decoded again.
 func (f *File) Plain() *conf.Node {

@@ -34,6 +34,8 @@ type JobFacts struct {
 	Removed           bool            // the saved job was removed, and has not run since
 	Recovered         bool            // the streaming run has completed a checkpoint
 	Outage            string          // what keeps failing, once a run that is retried without limit has used up the usual retries
+
+	Report state.ReportSummary // of the streaming run
 }
 
 func (j *JobFacts) running() bool { return j.Run.ID != "" && !j.Run.Status.Ended() }
@@ -53,7 +55,8 @@ func (j *JobFacts) progressedSince(a state.Alert) bool {
 type EndedRun struct {
 	Name, JobID, Cause string
 	Status             state.Status
-	Rejected           int64
+	RunNo, Rejected    int64
+	Report             state.ReportSummary
 }
 
 // Change is an alert that has fired or, with ResolvedMS, resolved.
@@ -190,6 +193,8 @@ func checkEndedRun(r state.AlertRule, e EndedRun) verdict {
 		return verdict{cause: cmp.Or(e.Cause, "unknown")}
 	case r.Kind == RejectedRows && e.Rejected > r.Threshold && e.Status == state.Finished:
 		return holds("rejected rows: %d", e.Rejected)
+	case r.Kind == Differences:
+		return checkReport(e.Report, e.Status == state.Finished)
 	}
 	return verdict{clear: (r.Kind == Failed || r.Kind == RejectedRows) && e.Status == state.Finished}
 }
@@ -271,6 +276,8 @@ func checkRunningJob(r state.AlertRule, j *JobFacts, open state.Alert) verdict {
 		return verdict{clear: true}
 	case RejectedRows:
 		return checkRejectedRows(r, j, open)
+	case Differences:
+		return checkReport(j.Report, j.Recovered) // a restarted job may need some rows to find a difference again
 	case Stalled:
 		return checkStalled(j, open)
 	case Lag:

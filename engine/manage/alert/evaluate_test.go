@@ -36,6 +36,9 @@ func TestEachRuleFiresOnceAndResolvesOnce(t *testing.T) {
 		return f
 	}
 	offline := func(d time.Duration) Facts { return Facts{Offline: map[string]time.Duration{"n1": d}} }
+	reported := func(status state.Status, codes ...string) Facts {
+		return Facts{Ended: []EndedRun{{Name: "orders", Status: status, Report: state.ReportSummary{Codes: codes, Complete: true}}}}
+	}
 	cases := map[string]struct{ bad, undecided, good Facts }{
 		Failed:       {ended(state.Failed, 0), job(JobFacts{Run: run}), ended(state.Finished, 0)},
 		Stalled:      {stream(5, master.JobRate{StalledMS: 60_000}), stream(5, master.JobRate{}), stream(6, master.JobRate{})},
@@ -43,6 +46,7 @@ func TestEachRuleFiresOnceAndResolvesOnce(t *testing.T) {
 		OutOfSync:    {job(JobFacts{Run: run, Unsynced: 1}), job(JobFacts{}), job(JobFacts{Run: run})},
 		RetainedLog:  {retained(81), retained(79), retained(10)},
 		RejectedRows: {ended(state.Finished, 1), ended(state.Canceled, 0), ended(state.Finished, 0)},
+		Differences:  {reported(state.Failed, "rows_missing"), reported(state.Failed), reported(state.Finished)},
 		MissedStart:  {nightly(1, 0), Facts{}, nightly(0, 0)},
 		NoSuccess:    {nightly(0, 27*time.Hour), Facts{}, nightly(0, 0)},
 		NodeLost:     {offline(time.Minute), offline(time.Second), offline(0)},
@@ -64,6 +68,27 @@ func TestEachRuleFiresOnceAndResolvesOnce(t *testing.T) {
 		}
 		if got != "fired at 2, resolved at 5" {
 			t.Errorf("%s: %s", name, got)
+		}
+	}
+}
+
+func TestOnlyAReportResolvesDifferences(t *testing.T) {
+	t.Parallel()
+	rule := state.AlertRule{Kind: Differences}
+	if v := checkEndedRun(rule, EndedRun{Status: state.Finished}); v != (verdict{}) {
+		t.Errorf("a run without a report: %+v", v)
+	}
+	for name, c := range map[string]struct {
+		job  JobFacts
+		want verdict
+	}{
+		"differences": {JobFacts{Report: state.ReportSummary{Codes: []string{"a", "b"}}}, holds("the report has differences: a, b")},
+		"no report":   {JobFacts{Recovered: true}, verdict{}},
+		"starting":    {JobFacts{Report: state.ReportSummary{Complete: true}}, verdict{}},
+		"in sync":     {JobFacts{Report: state.ReportSummary{Complete: true}, Recovered: true}, verdict{clear: true}},
+	} {
+		if got := checkRunningJob(rule, &c.job, state.Alert{}); got != c.want {
+			t.Errorf("%s: %+v, want %+v", name, got, c.want)
 		}
 	}
 }

@@ -46,6 +46,9 @@ func (m *Monitor) gather(
 	if err := m.addEndedRuns(ctx, &f, cursor, names); err != nil {
 		return f, err
 	}
+	if err := m.addReports(ctx, &f, rules); err != nil {
+		return f, err
+	}
 	f.forgetUnwatchedSuccesses(rules)
 	if err := m.markRemoved(ctx, f.Jobs); err != nil {
 		return f, err
@@ -164,7 +167,7 @@ func (m *Monitor) addRecoveries(ctx context.Context, f *Facts, firing []state.Al
 // addEndedRuns adds the runs that have ended since the last evaluation, and notes those that have succeeded.
 func (m *Monitor) addEndedRuns(ctx context.Context, f *Facts, cursor state.AlertCursor, names savedNames) error {
 	for _, run := range cursor.Ended {
-		ended := EndedRun{Name: names.of(run.JobID, run.Name), JobID: run.JobID, Status: run.Status}
+		ended := EndedRun{Name: names.of(run.JobID, run.Name), JobID: run.JobID, RunNo: run.RunNo, Status: run.Status}
 		if run.Status == state.Failed {
 			cause, err := CauseOf(ctx, m.Jobs, run.JobID, run.RunNo, run.Error)
 			if err != nil {

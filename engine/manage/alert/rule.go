@@ -26,6 +26,7 @@ const (
 	OutOfSync    = "out_of_sync"
 	RetainedLog  = "retained_log"
 	RejectedRows = "rejected_rows"
+	Differences  = "differences"
 	MissedStart  = "missed_start"
 	NoSuccess    = "no_success"
 	NodeLost     = "node_lost"
@@ -47,6 +48,7 @@ type Kind struct {
 	Default         int64  // threshold
 	fired, resolved string // the titles of messages, with %s for the job or node
 	nextStep        string // what to do when the alert fires
+	since           string // the release whose master first applies it; empty: all
 }
 
 // Kinds are the kinds of rules by name.
@@ -86,6 +88,12 @@ var Kinds = map[string]Kind{
 		resolved: "Job %s finished without too many rejected rows",
 		nextStep: "Retry or discard them under Rejected rows.",
 	},
+	Differences: {
+		fired:    "The target of job %s differs from its source",
+		resolved: "Job %s reports no differences",
+		nextStep: "Follow the remedies that seikan job report lists.",
+		since:    "0.3.0",
+	},
 	MissedStart: {
 		fired:    "Job %s missed a start",
 		resolved: "Job %s started on time",
@@ -105,10 +113,11 @@ var Kinds = map[string]Kind{
 	},
 }
 
-// defaultRules come with the first channel. No threshold for no_success suits all jobs.
+// defaultRules come with the first channel. No threshold for no_success suits all jobs, and many jobs have differences that their
+// owners accept.
 func defaultRules() (out []state.AlertRule) {
 	for _, kind := range slices.Sorted(maps.Keys(Kinds)) {
-		if kind != NoSuccess {
+		if kind != NoSuccess && kind != Differences {
 			out = append(out, state.AlertRule{Name: kind, Kind: kind, Threshold: Kinds[kind].Default})
 		}
 	}

@@ -11,6 +11,7 @@ import (
 
 	"seikan/db/state"
 	"seikan/engine/jobfile/job"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/manage/submit"
 )
 
@@ -22,6 +23,8 @@ type Service struct {
 	Cluster  string                      // its name
 	Console  func() string               // URL of the console, for links; may be empty
 	Now      func() time.Time
+	// Admit fails while a node would ignore one of the additions.
+	Admit func(context.Context, []option.Addition) error
 }
 
 // Channel is where alerts are sent.
@@ -183,6 +186,11 @@ func (s *Service) SaveRule(ctx context.Context, r state.AlertRule) error {
 	}
 	if err := s.Upgraded(ctx); err != nil {
 		return err
+	}
+	if since := Kinds[r.Kind].since; since != "" {
+		if err := s.Admit(ctx, []option.Addition{{Key: r.Kind, Owner: "alert rules", Since: since}}); err != nil {
+			return err
+		}
 	}
 	for _, name := range r.Channels {
 		if _, err := s.channel(ctx, name); err != nil {

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"seikan/engine/format/excel"
+	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/location"
@@ -28,6 +29,8 @@ type Inspection struct {
 	System string        // the database, with its version
 	Tables []string      // its tables
 	More   bool          // it has more of them
+	// Differences are those that Source has reported to its job; nil without a Source.
+	Differences *report.Set
 
 	place    Endpoint
 	declared infer.Declaration
@@ -163,7 +166,10 @@ func (s *Inspection) newSource(ctx context.Context) (plugin.Source, error) {
 	if err := problems.Err(); err != nil {
 		return nil, err
 	}
-	return factory.New(ctx, s.place.job(), opts)
+	job := s.place.job()
+	s.Differences = new(report.Set)
+	job.Differences = s.Differences
+	return factory.New(ctx, job, opts)
 }
 
 // SeveralTables returns the error for an Inspection without a Source, where one table is needed.

@@ -21,6 +21,9 @@ import (
 	"seikan/engine/record/textvalue"
 )
 
+// StrictKey is the option of env that fails a run with a difference.
+const StrictKey = "strict"
+
 // Runner is what a copy needs of the program that runs it.
 type Runner struct {
 	Out        io.Writer // gets the rows if the target is a stream
@@ -48,7 +51,8 @@ func (c Copy) Run(ctx context.Context, r Runner) error {
 // of a failed job, so all rows are checked before the first one is written.
 func (c Copy) run(ctx context.Context, r Runner) error {
 	size := int64(plugin.WholeData)
-	if c.To.hasFiles() && len(c.Env) == 0 && !c.From.sets(textvalue.StrictnessOption.Key) {
+	usualEnv := !slices.ContainsFunc(c.Env, func(f *conf.Field) bool { return f.Key != StrictKey })
+	if c.To.hasFiles() && usualEnv && !c.From.sets(textvalue.StrictnessOption.Key) {
 		size = FirstSample
 	}
 	noted := map[string]bool{}

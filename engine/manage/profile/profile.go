@@ -41,8 +41,9 @@ type Column struct {
 	extremes extremes
 }
 
-// Of reads about size bytes of a source and returns a profile of each table. log gets the warnings of its reader.
-func Of(ctx context.Context, source plugin.Source, size int64, log *slog.Logger) ([]*Table, error) {
+// Of reads about size bytes of a source and returns a profile of each table. log gets the warnings of its reader, and
+// differences, which may be nil, what that reader reports.
+func Of(ctx context.Context, source plugin.Source, size int64, log *slog.Logger, differences *report.Set) ([]*Table, error) {
 	var tables []*Table
 	byName := map[string]*Table{}
 	for _, s := range source.Tables() {
@@ -53,7 +54,7 @@ func Of(ctx context.Context, source plugin.Source, size int64, log *slog.Logger)
 		tables = append(tables, t)
 		byName[t.Name] = t
 	}
-	task := plugin.Task{Action: "profile", Parallelism: 1, Attempt: 1, Log: log, Now: time.Now, Differences: new(report.Set)}
+	task := plugin.Task{Action: "profile", Parallelism: 1, Attempt: 1, Log: log, Now: time.Now, Differences: differences}
 	task.Dirty = func(_ context.Context, row plugin.DirtyRow) error {
 		if t := byName[row.Table]; t != nil {
 			t.reject(row)

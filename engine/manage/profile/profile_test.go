@@ -22,7 +22,7 @@ func TestProfile(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	tables, err := profile.Of(t.Context(), s.Source, 1<<20, slog.New(slog.DiscardHandler))
+	tables, err := profile.Of(t.Context(), s.Source, 1<<20, slog.New(slog.DiscardHandler), nil)
 	if err != nil || len(tables) != 1 {
 		t.Fatalf("%v, %v", tables, err)
 	}

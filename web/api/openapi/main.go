@@ -11,6 +11,7 @@ import (
 
 	"github.com/invopop/jsonschema"
 
+	"seikan/engine/foundation/report"
 	"seikan/web"
 	"seikan/web/api"
 	"seikan/web/auth"
@@ -33,7 +34,8 @@ func main() {
 func write() ([]byte, error) {
 	d := document{schemas: object{}, seen: map[reflect.Type]bool{}}
 	d.reflector = jsonschema.Reflector{AllowAdditionalProperties: true, Mapper: enumeration, Namer: nameOf}
-	for _, folder := range []string{"./web/api", "./web/auth", "./engine/manage/savedjob", "./engine/manage/connection", "./engine/manage/alert", "./engine/plan", "./engine/manage/jobgen", "./engine/runtime/rejected", "./db/state"} {
+	for _, folder := range []string{"./web/api", "./web/auth", "./engine/manage/savedjob", "./engine/manage/connection", "./engine/manage/alert", "./engine/plan", "./engine/manage/jobgen", "./engine/runtime/rejected", "./db/state",
+		"./engine/foundation/report"} {
 		if err := d.reflector.AddGoComments("seikan", folder); err != nil {
 			return nil, fmt.Errorf("read comments: %w", err)
 		}
@@ -111,6 +113,9 @@ func (d *document) schema(v any) (object, error) {
 
 // nameOf names a schema. The types of the services get the name of their package in front.
 func nameOf(t reflect.Type) string {
+	if t == reflect.TypeFor[report.Table]() || t == reflect.TypeFor[report.Difference]() {
+		return "Report" + t.Name()
+	}
 	return map[string]string{"seikan/engine/manage/savedjob": "Saved", "seikan/engine/manage/connection": "Connection", "seikan/engine/manage/alert": "Alert", "seikan/engine/runtime/rejected": "Rejected"}[t.PkgPath()] + t.Name()
 }
 

@@ -19,6 +19,7 @@ export default {
   out_of_sync: 'Table out of sync',
   retained_log: 'Retained log near its limit',
   rejected_rows: 'Rejected rows',
+  differences: 'Target differs from source',
   missed_start: 'Missed start',
   no_success: 'No recent success',
   node_lost: 'Node lost',

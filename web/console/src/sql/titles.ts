@@ -12,4 +12,5 @@ export const chinese: Readonly<Record<string, string>> = {
   who_stopped: '作业停止记录',
   idle_slots: '有空闲 Slot 的节点',
   slower_than_usual: '本周耗时超过平时两倍的运行',
+  target_differences: '本周目标端与源端的差异',
 }

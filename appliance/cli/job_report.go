@@ -1,0 +1,95 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math"
+
+	"github.com/spf13/cobra"
+
+	"seikan/db/state"
+	"seikan/engine/foundation/report"
+)
+
+// reportCommand prints the report of a run. with opens the jobs that have this one.
+func reportCommand(t *terminal, output *string, with func(context.Context, string, func(jobStore) error) error) *cobra.Command {
+	var runNo int64
+	c := &cobra.Command{
+		Use:   "report JOB",
+		Short: "Show the row counts of a run, and where its targets differ from its sources",
+		Long:  "JOB is the id or the name of a job. The report of a running job is its current state.",
+		Example: "  seikan job report orders\n" +
+			"  seikan job report orders -o json | jq -r '.report.differences[].code'",
+		Args: exactlyOne("a job"),
+		RunE: func(c *cobra.Command, args []string) error {
+			return with(c.Context(), args[0], func(l jobStore) error { return showReport(c.Context(), t, l, args[0], runNo, *output) })
+		},
+	}
+	c.Flags().Int64Var(&runNo, "run", 0, "`NUMBER` of an earlier run of a job that was restored, as seikan job show lists them")
+	return c
+}
+
+// showReport prints the whole report of a run. runNo 0 is the job's current or last run.
+func showReport(ctx context.Context, t *terminal, l jobStore, job string, runNo int64, output string) error {
+	j, err := findByIDOrName(ctx, l, job)
+	if err != nil {
+		return err
+	}
+	if runNo == 0 {
+		runNo = j.RunNo
+	}
+	if runNo < 0 || runNo > j.RunNo {
+		return coded{exitUsage, fmt.Errorf("--run %d: job %s has %s", runNo, j.ID, counted(j.RunNo, "run"))}
+	}
+	r, err := storedReport(ctx, l, j.ID, runNo)
+	switch {
+	case err != nil:
+		return err
+	case r == nil:
+		return coded{exitNotFound, fmt.Errorf(
+			"run %d of job %s has no report: it has not begun to read, its report has expired, or a release before 0.3.0 ran it",
+			runNo, j.ID)}
+	case output == "json":
+		return printJSON(t, map[string]any{"id": j.ID, "name": j.Name, "status": j.Status, "run": runNo, "report": r})
+	}
+	fmt.Fprintf(t.out, "job %s (%s): %s\n", j.ID, printable(j.Name), j.Status)
+	text := reportText{title: fmt.Sprintf("Report of run %d", runNo), limit: math.MaxInt, allTables: true}
+	fmt.Fprint(t.out, text.of(*r))
+	return nil
+}
+
+// storedReport returns the report of a run, or nil if it has none.
+func storedReport(ctx context.Context, l jobStore, id string, runNo int64) (*report.Report, error) {
+	r, err := l.ReportOfRun(ctx, id, runNo)
+	if errors.Is(err, state.ErrNoReport) {
+		return nil, nil
+	}
+	return &r, err
+}
+
+// closingLines is how many tables, and how many causes of one remedy, the end of a run lists.
+const closingLines = 30
+
+// printReport prints the report of a run that has ended. SeaTunnel's command lines print none, and a quiet run has logged its
+// differences as warnings. The exit code does not depend on the report.
+func (r runRequest) printReport(ctx context.Context, t *terminal, l jobStore, j state.Job) {
+	if r.compat || r.quiet {
+		return
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), cancelWait) // Ctrl-C has ended only the job
+	defer cancel()
+	stored, err := storedReport(ctx, l, j.ID, j.RunNo)
+	if err != nil {
+		fmt.Fprintln(t.err, "warning: the report cannot be read:", err)
+		return
+	}
+	if stored == nil {
+		return
+	}
+	text := reportText{title: "Report", limit: closingLines, whole: "seikan job report " + j.ID, advice: t.advice}
+	if j.Status != state.Finished {
+		text.title = "Report so far"
+	}
+	fmt.Fprint(t.out, text.of(*stored))
+}

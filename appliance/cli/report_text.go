@@ -1,0 +1,165 @@
+package cli
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"text/tabwriter"
+
+	"seikan/engine/foundation/report"
+)
+
+// reportText is a way to write a report for people.
+type reportText struct {
+	title     string
+	limit     int                 // of the entries of each list
+	allTables bool                // also list the tables without differences
+	whole     string              // the command that prints what the limit leaves out
+	advice    func(string) string // rewrites causes and remedies; may be nil
+}
+
+// of returns the text of a report. Unless allTables is set, a report without differences has one line.
+func (f reportText) of(r report.Report) string {
+	var b strings.Builder
+	fmt.Fprintf(&b, "%s: %s\n", f.title, summaryOf(r))
+	tables, others := r.SplitTables()
+	if f.allTables {
+		tables = append(tables, others...)
+	}
+	f.writeTables(&b, tables)
+	differences := slices.Clone(r.Differences)
+	slices.SortStableFunc(differences, func(a, b report.Difference) int { return cmp.Compare(a.Code.Rank(), b.Code.Rank()) })
+	for _, group := range groupBy(differences, func(d report.Difference) string { return string(d.Code) + " " + d.Remedy }) {
+		f.writeDifferences(&b, group)
+	}
+	return b.String()
+}
+
+// summaryOf returns the totals of a report in one line, and says how far its targets were compared.
+func summaryOf(r report.Report) string {
+	var written int64
+	compared := map[report.Comparison]int{}
+	var notes []string
+	for _, t := range r.Tables {
+		written += t.Written
+		compared[t.Comparison]++
+		if t.Note != "" && len(notes) < 2 && !slices.Contains(notes, t.Note) {
+			notes = append(notes, t.Note)
+		}
+	}
+	found := "no known differences"
+	if len(r.Differences) > 0 {
+		found = counted(len(r.Differences), "difference")
+	}
+	parts := []string{fmt.Sprintf("%s written to %s, %s", counted(written, "row"), counted(len(r.Tables), "table"), found)}
+	for _, c := range comparisons {
+		switch n := compared[c.Comparison]; n {
+		case 0:
+		case len(r.Tables):
+			parts = append(parts, c.text)
+		default:
+			parts = append(parts, c.text+" in "+counted(n, "table"))
+		}
+	}
+	line := strings.Join(parts, "; ")
+	if len(notes) == 1 {
+		line += " (" + withoutControls(notes[0]) + ")"
+	}
+	if r.TablesOmitted > 0 {
+		line += "; the report has no room for " + counted(r.TablesOmitted, "more table")
+	}
+	return line
+}
+
+var comparisons = []struct {
+	report.Comparison
+	text string
+}{
+	{report.CountsDiffer, "row counts differ"},
+	{report.CountsMatch, "row counts match"},
+	{report.KeysChecked, "keys checked"},
+	{report.NotCompared, "not compared"},
+}
+
+func (f reportText) writeTables(b *strings.Builder, tables []report.Table) {
+	if len(tables) == 0 {
+		return
+	}
+	w := tabwriter.NewWriter(b, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(w, "\nTABLE\tTARGET\tREAD\tFILTERED\tWRITTEN\tREJECTED\tREPLACED\tDELETED\tIN TARGET\tCOMPARISON")
+	for _, t := range tables[:min(len(tables), f.limit)] {
+		inTarget := "-"
+		if t.InTarget != nil {
+			inTarget = fmt.Sprint(*t.InTarget)
+		}
+		comparison := strings.ReplaceAll(string(t.Comparison), "_", " ")
+		if t.Note != "" && f.allTables {
+			comparison += ": " + withoutControls(t.Note)
+		}
+		fmt.Fprintf(w, "%s\t%s\t%d\t%d\t%d\t%d\t%d\t%d\t%s\t%s\n", printable(t.Table), printable(cmp.Or(t.Target, t.Sink)),
+			t.Read, t.Filtered, t.Written, t.Rejected, t.Replaced, t.Deleted, inTarget, comparison)
+	}
+	_ = w.Flush() // a strings.Builder cannot fail
+	f.writeRest(b, "", len(tables))
+}
+
+// writeDifferences writes differences with the same code and remedy. Those with the same cause share their lines.
+func (f reportText) writeDifferences(b *strings.Builder, differences []report.Difference) {
+	line := func(label, text string) {
+		if f.advice != nil {
+			text = f.advice(text)
+		}
+		if text != "" {
+			fmt.Fprintf(b, "  %s%s\n", label, withoutControls(strings.ReplaceAll(text, "\n", " ")))
+		}
+	}
+	fmt.Fprintf(b, "\n%s\n", printable(string(differences[0].Code)))
+	causes := groupBy(differences, func(d report.Difference) string { return d.Cause })
+	for _, same := range causes[:min(len(causes), f.limit)] {
+		line("", same[0].Cause)
+		line("  in: ", f.places(same))
+		line("  example: ", same[0].Example)
+	}
+	f.writeRest(b, "  ", len(causes))
+	line("remedy: ", differences[0].Remedy)
+}
+
+// places lists the tables and columns of differences with their counts.
+func (f reportText) places(differences []report.Difference) string {
+	var places []string
+	for _, d := range differences {
+		place := strings.Trim(d.Table+"."+d.Column, ".")
+		if d.Count > 0 {
+			place = fmt.Sprintf("%s (%d)", cmp.Or(place, "the job"), d.Count)
+		}
+		if place != "" {
+			places = append(places, place)
+		}
+	}
+	if len(places) > f.limit {
+		return fmt.Sprintf("%s and %d more", strings.Join(places[:f.limit], ", "), len(places)-f.limit)
+	}
+	return strings.Join(places, ", ")
+}
+
+// writeRest says how many entries of a list the limit has left out.
+func (f reportText) writeRest(b *strings.Builder, indent string, entries int) {
+	if entries > f.limit {
+		fmt.Fprintf(b, "%sand %d more; see %s\n", indent, entries-f.limit, f.whole)
+	}
+}
+
+// groupBy returns the differences with equal keys, in the order of the first of each group.
+func groupBy(differences []report.Difference, key func(report.Difference) string) (groups [][]report.Difference) {
+	index := map[string]int{}
+	for _, d := range differences {
+		k := key(d)
+		if _, known := index[k]; !known {
+			index[k] = len(groups)
+			groups = append(groups, nil)
+		}
+		groups[index[k]] = append(groups[index[k]], d)
+	}
+	return groups
+}
