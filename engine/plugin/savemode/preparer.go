@@ -10,12 +10,17 @@ import (
 	"seikan/engine/plugin"
 )
 
-// Target is a table, index or collection. Its methods must be idempotent, because they are repeated after an outage.
-type Target interface {
+// Subject is a table, index or collection that can be examined.
+type Subject interface {
 	// Dataset identifies the target.
 	Dataset(ctx context.Context) plugin.Dataset
 	// Describe reports the state of the target. hasRows matters only if Modes.NeedsRowCheck is true.
 	Describe(ctx context.Context) (exists, hasRows bool, err error)
+}
+
+// Target is a Subject that can be changed. Its methods must be idempotent, because they are repeated after an outage.
+type Target interface {
+	Subject
 	// Create creates the target.
 	Create(ctx context.Context) error
 	// Truncate deletes all rows, or arranges for the first commit to delete them.
@@ -27,15 +32,13 @@ type Target interface {
 // Preparer carries out plans on a Target. It makes the sink that embeds it a plugin.TablePreparer, SwitchingSink and
 // ImpactReporter.
 type Preparer struct {
-	Modes
+	Switcher
 	target Target
-	facts  *ReplaceFacts
-	stager *stager // nil unless the target is a StagingTarget
 }
 
 // New returns a Preparer with the modes of a block.
 func New(opts *option.Values, target Target) Preparer {
-	return Preparer{Modes: Read(opts), target: target, facts: new(ReplaceFacts)}
+	return Preparer{Switcher: Switcher{Modes: Read(opts), subject: target, facts: new(ReplaceFacts)}, target: target}
 }
 
 // PrepareTable implements plugin.TablePreparer.
@@ -56,7 +59,7 @@ func (p Preparer) ApplyModes(ctx context.Context, task plugin.Task) (Plan, error
 		if err != nil {
 			return err
 		}
-		staged, err := p.stage(ctx, task, exists && hasRows)
+		staged, err := p.Stage(ctx, task, exists && hasRows)
 		if err != nil {
 			return err
 		}

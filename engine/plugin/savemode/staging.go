@@ -20,10 +20,16 @@ import (
 // holds its phase, which all sinks that fill the same target share. A staging table that has vanished, or was created
 // again by a write, has another ID and is never published.
 
-// StagingTarget is a Target that can be replaced by a staging table in the same database. Its methods are repeated
-// after an error that is not permanent.
+// StagingTarget is a Target that is Switchable.
 type StagingTarget interface {
 	Target
+	Switchable
+}
+
+// Switchable is a target that can be replaced by a staging table in the same database. Its methods are repeated after
+// an error that is not permanent.
+type Switchable interface {
+	Subject
 	// Obstacle returns why the existing target cannot be switched with the user's privileges, or without changing
 	// anything else. recreate says that the target's definition is replaced too. It changes nothing.
 	Obstacle(ctx context.Context, recreate bool) (plugin.Obstacle, error)
@@ -39,14 +45,14 @@ type StagingTarget interface {
 	// no table under the staging name may all tables of a server have the same ID.
 	Identify(ctx context.Context, name string) (string, error)
 	// Switch makes the rows of a staging table those of the target. It is called only while name has the ID that it was
-	// created with, so an exchange is never repeated. It must not retry an exchange by itself.
+	// created with, so an exchange is never repeated. It must not retry an exchange by itself. It may return Refused.
 	Switch(ctx context.Context, name string) error
 	// DropStaging drops the table of that name if it exists, unless it serves as the target.
 	DropStaging(ctx context.Context, name string) error
 }
 
 // Refused is the error of CreateStaging for an obstacle that shows only then, such as a missing privilege. The run
-// deletes first instead.
+// deletes first instead. From Switch, it says that the target is unchanged and will never take the rows.
 type Refused plugin.Obstacle
 
 // Error returns the reason.
@@ -60,9 +66,17 @@ const (
 	discarded = "discarded"
 )
 
-// stager replaces the data of a StagingTarget.
+// Switcher implements plugin.SwitchingSink, except for Replaces. The zero Switcher never has a staging table.
+type Switcher struct {
+	Modes
+	subject Subject
+	facts   *ReplaceFacts
+	stager  *stager // nil unless the subject is Switchable
+}
+
+// stager replaces the data of a target.
 type stager struct {
-	target StagingTarget
+	target Switchable
 	table  string // of the sink's input
 }
 
@@ -78,65 +92,68 @@ func (s staging) enter(ctx context.Context, task plugin.Task, phase string) erro
 // NewStaged returns a Preparer that replaces old data by loading beside it where it can. The sink's writers and its
 // CountTarget must ask StagingName.
 func NewStaged(job plugin.Job, table *record.Schema, opts *option.Values, target StagingTarget) Preparer {
-	p := New(opts, target)
-	p.stager = &stager{target: target, table: table.Table()}
-	*p.facts = ReplaceFacts{
+	return Preparer{Switcher: NewSwitcher(job, table, Read(opts), target), target: target}
+}
+
+// NewSwitcher is NewStaged for a sink that applies the save modes by itself, unless Stage returns true.
+func NewSwitcher(job plugin.Job, table *record.Schema, modes Modes, target Switchable) Switcher {
+	facts := &ReplaceFacts{
 		Switches:  true,
 		Streaming: job.Streaming,
 		Captured:  job.Captured,
 		Consumed:  job.Consumed,
 		OldNodes:  !job.Upgraded("0.3.0"),
 	}
-	return p
+	return Switcher{Modes: modes, subject: target, facts: facts, stager: &stager{target: target, table: table.Table()}}
 }
 
 // DeletesFirst implements plugin.DataReplacer.
-func (p Preparer) DeletesFirst(ctx context.Context) plugin.Obstacle {
-	if !p.Deletes() {
+func (w Switcher) DeletesFirst(ctx context.Context) plugin.Obstacle {
+	if !w.Deletes() {
 		return plugin.Obstacle{}
 	}
-	if _, hasRows, err := p.target.Describe(ctx); err != nil || !hasRows {
+	if _, hasRows, err := w.subject.Describe(ctx); err != nil || !hasRows {
 		return plugin.Obstacle{}
 	}
-	obstacle, _ := p.obstacle(ctx) // the run asks again, and reports the error
+	obstacle, _ := w.obstacle(ctx) // the run asks again, and reports the error
 	return obstacle
 }
 
-func (p Preparer) obstacle(ctx context.Context) (plugin.Obstacle, error) {
-	if p.DataStep() == RunCustomSQL {
+func (w Switcher) obstacle(ctx context.Context) (plugin.Obstacle, error) {
+	if w.DataStep() == RunCustomSQL {
 		return CustomSQLObstacle, nil
 	}
-	if obstacle := p.facts.Obstacle(); obstacle.Exists() {
+	if obstacle := w.facts.Obstacle(); obstacle.Exists() {
 		return obstacle, nil
 	}
-	return p.stager.target.Obstacle(ctx, p.Recreates())
+	return w.stager.target.Obstacle(ctx, w.Recreates())
 }
 
 // SwitchKey implements plugin.SwitchingSink.
-func (p Preparer) SwitchKey(ctx context.Context) (target, modes string) {
-	if p.stager == nil {
+func (w Switcher) SwitchKey(ctx context.Context) (target, modes string) {
+	if w.stager == nil {
 		return "", ""
 	}
-	data := p.target.Dataset(ctx)
-	return data.Within[len(data.Within)-1], fmt.Sprint(data.Name, p.Recreates(), p.DataStep())
+	data := w.subject.Dataset(ctx)
+	return data.Within[len(data.Within)-1], fmt.Sprint(data.Name, w.Recreates(), w.DataStep())
 }
 
 // PreventSwitch implements plugin.SwitchingSink.
-func (p Preparer) PreventSwitch(obstacle plugin.Obstacle) { p.facts.Planned = obstacle }
+func (w Switcher) PreventSwitch(obstacle plugin.Obstacle) { w.facts.Planned = obstacle }
 
 // mayStage reports whether the run can have a staging table. Writers outside a pipeline have no notes.
-func (p Preparer) mayStage(task plugin.Task) bool {
-	return p.stager != nil && p.Deletes() && !p.facts.Streaming && task.Notes != nil
+func (w Switcher) mayStage(task plugin.Task) bool {
+	return w.stager != nil && w.Deletes() && !w.facts.Streaming && task.Notes != nil
 }
 
 // StagingName returns the name of the table that gets the rows of the run, or "" for the target itself. It fails if the
 // staging table is gone. It asks the state and the server, so a writer calls it once for each table.
-func (p Preparer) StagingName(ctx context.Context, task plugin.Task) (name string, err error) {
-	if !p.mayStage(task) {
+func (w Switcher) StagingName(ctx context.Context, task plugin.Task) (name string, err error) {
+	if !w.mayStage(task) {
 		return "", nil
 	}
 	err = retry.Outage(task.Log).Do(ctx, func() error {
-		s, err := p.stager.current(ctx, task)
+		s, err := w.stager.current(ctx, task)
 		if err == nil && s.phase != switched {
 			name = s.name
 		}
@@ -146,39 +163,39 @@ func (p Preparer) StagingName(ctx context.Context, task plugin.Task) (name strin
 }
 
 // SwitchTarget implements plugin.SwitchingSink.
-func (p Preparer) SwitchTarget(ctx context.Context, task plugin.Task) error {
-	if !p.mayStage(task) {
+func (w Switcher) SwitchTarget(ctx context.Context, task plugin.Task) error {
+	if !w.mayStage(task) {
 		return nil
 	}
-	if err := retry.Outage(task.Log).Do(ctx, func() error { return p.stager.publish(ctx, task) }); err != nil {
-		return fmt.Errorf("replace %s: %w", p.target.Dataset(ctx).Name, err)
+	if err := retry.Outage(task.Log).Do(ctx, func() error { return w.stager.publish(ctx, task) }); err != nil {
+		return fmt.Errorf("replace %s: %w", w.subject.Dataset(ctx).Name, err)
 	}
 	return nil
 }
 
 // DiscardStaging implements plugin.SwitchingSink. After a Switch that may have begun, the staging table may hold the
 // only complete data, and stays.
-func (p Preparer) DiscardStaging(ctx context.Context, task plugin.Task) (bool, error) {
-	if !p.mayStage(task) {
+func (w Switcher) DiscardStaging(ctx context.Context, task plugin.Task) (bool, error) {
+	if !w.mayStage(task) {
 		return false, nil
 	}
-	s, err := p.stager.noted(ctx, task)
+	s, err := w.stager.noted(ctx, task)
 	if err != nil || s.phase != loading && s.phase != discarded {
 		return false, err
 	}
 	if err := s.enter(ctx, task, discarded); err != nil {
 		return false, err
 	}
-	return true, p.stager.target.DropStaging(ctx, s.name)
+	return true, w.stager.target.DropStaging(ctx, s.name)
 }
 
-// stage creates the staging table of the run if the target has rows and can be switched, and reports whether the run
+// Stage creates the staging table of the run if the target has rows and can be switched, and reports whether the run
 // has one.
-func (p Preparer) stage(ctx context.Context, task plugin.Task, hasRows bool) (bool, error) {
-	if !p.mayStage(task) {
+func (w Switcher) Stage(ctx context.Context, task plugin.Task, hasRows bool) (bool, error) {
+	if !w.mayStage(task) {
 		return false, nil
 	}
-	g := p.stager
+	g := w.stager
 	s, err := g.noted(ctx, task)
 	switch {
 	case err != nil:
@@ -196,13 +213,13 @@ func (p Preparer) stage(ctx context.Context, task plugin.Task, hasRows bool) (bo
 	if !hasRows {
 		return false, nil
 	}
-	if obstacle, err := p.obstacle(ctx); err != nil || obstacle.Exists() {
+	if obstacle, err := w.obstacle(ctx); err != nil || obstacle.Exists() {
 		return false, err
 	}
-	err = g.create(ctx, task, name, p.Recreates())
+	err = g.create(ctx, task, name, w.Recreates())
 	var refused Refused
 	if errors.As(err, &refused) {
-		return false, task.AnnounceDeletion(ctx, p.target.Dataset(ctx).Name, plugin.Obstacle(refused))
+		return false, task.AnnounceDeletion(ctx, w.subject.Dataset(ctx).Name, plugin.Obstacle(refused))
 	}
 	if err != nil {
 		return false, err
@@ -294,8 +311,8 @@ func (g *stager) current(ctx context.Context, task plugin.Task) (staging, error)
 			return s, err
 		}
 	}
-	return s, retry.Permanent(fmt.Errorf("the staging table %s with the rows of this run was removed, by a cancel or by another run "+
-		"with the same target; submit the job again instead of restoring it", s.name))
+	return s, retry.Permanent(fmt.Errorf("the staging table %s with the rows of this run was removed after its failure or by "+
+		"another run; submit the job again instead of restoring it", s.name))
 }
 
 // publish switches the target unless that has happened, and drops what remains under the staging name.
@@ -309,7 +326,11 @@ func (g *stager) publish(ctx context.Context, task plugin.Task) error {
 			return err
 		}
 		failpoint.Point("switch.before")
-		if err := g.target.Switch(ctx, s.name); err != nil {
+		err := g.target.Switch(ctx, s.name)
+		if errors.As(err, new(Refused)) {
+			return retry.Permanent(errors.Join(fmt.Errorf("the old data is kept: %w", err), s.enter(ctx, task, loading)))
+		}
+		if err != nil {
 			return err
 		}
 		failpoint.Point("switch.after")

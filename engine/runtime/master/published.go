@@ -104,8 +104,7 @@ func replaceRemark(ctx context.Context, notes plugin.Notes, onRows string) strin
 	staging, _ := notes.Get(ctx, plugin.StagingNote) // the job's own error matters more
 	deletion, _ := notes.Get(ctx, plugin.DeletionNote)
 	if onRows != "" && staging != "" {
-		onRows += "\nRows in a staging table such as " + staging + " have not replaced the old data. " +
-			"A restore continues with that table, and a new run removes it"
+		onRows += "\nRows that went to a staging table, such as " + staging + ", have not replaced the old data"
 	}
 	if deletion == "" {
 		return onRows

@@ -252,6 +252,7 @@ func (pc *PipelineCoordinator) Run(ctx context.Context) (kind record.BarrierKind
 		return kind, err
 	}
 	pc.drained.Store(true)
+	defer func() { pc.discardRefused(ctx, err) }()
 	if err := CatchPanic(pc.cfg.Log, func() error { return pc.complete(ctx) }); err != nil {
 		return "", err
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 )
@@ -49,8 +50,26 @@ func (e Environment) Abandon(ctx context.Context, cfg CoordinatorConfig) {
 }
 
 // discardStaging removes the staging tables of a pipeline. Without a checkpoint a restore reads everything again, so it
-// may prepare new ones. Errors are only logged, because the next run removes what is left.
+// may prepare new ones.
 func (e Environment) discardStaging(ctx context.Context, cfg CoordinatorConfig) {
+	discardStaging(ctx, cfg, func(s *plan.SinkNode, table string) error {
+		if cfg.Manifest != nil {
+			return nil
+		}
+		return e.Jobs.ForgetSaveMode(ctx, cfg.Task.JobID, saveModeKey(s), table)
+	})
+}
+
+// discardRefused removes the staging tables after an error that followed the last row, if a restore would only repeat it.
+func (pc *PipelineCoordinator) discardRefused(ctx context.Context, err error) {
+	if retry.IsPermanent(err) {
+		discardStaging(ctx, pc.cfg, func(*plan.SinkNode, string) error { return nil })
+	}
+}
+
+// discardStaging calls discarded for each table whose staging table it has given up. Errors are only logged, because the
+// next run removes what is left.
+func discardStaging(ctx context.Context, cfg CoordinatorConfig, discarded func(s *plan.SinkNode, table string) error) {
 	task := cfg.Task
 	for _, s := range cfg.Pipeline.Sinks {
 		task.Action = s.Action
@@ -60,8 +79,8 @@ func (e Environment) discardStaging(ctx context.Context, cfg CoordinatorConfig) 
 				continue
 			}
 			staged, err := sink.DiscardStaging(ctx, task)
-			if staged && cfg.Manifest == nil {
-				err = errors.Join(err, e.Jobs.ForgetSaveMode(ctx, task.JobID, saveModeKey(s), t.Table))
+			if staged {
+				err = errors.Join(err, discarded(s, t.Table))
 			}
 			if err != nil {
 				cfg.Log.Info("staging tables of the job may stay in its target", "sink", s.Action, "reason", err)

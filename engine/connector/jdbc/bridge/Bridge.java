@@ -275,6 +275,7 @@ public final class Bridge {
             case "columns": result = about.getColumns(catalog, schema, table, "%"); break;
             case "key": result = about.getPrimaryKeys(catalog, schema, table); break;
             case "indexes": result = about.getIndexInfo(catalog, schema, table, true, true); break;
+            case "references": result = about.getExportedKeys(catalog, schema, table); break;
             default: result = about.getTypeInfo();
         }
         int width = result.getMetaData().getColumnCount();

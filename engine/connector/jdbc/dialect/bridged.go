@@ -1,6 +1,7 @@
 package dialect
 
 import (
+	"context"
 	"database/sql"
 	"database/sql/driver"
 	"errors"
@@ -9,8 +10,8 @@ import (
 )
 
 // Bridged is a dialect behind a JDBC driver, of which the connector assumes only what all such databases can do. Statements have one row and
-// are executed in batches: the arguments of each row begin with the ordinal 1. Text is split by samples, and old rows are deleted before
-// new ones are written.
+// are executed in batches: the arguments of each row begin with the ordinal 1. Text is split by samples, and old rows are replaced by
+// DELETE and INSERT.
 type Bridged interface {
 	// PrepareInsert returns the statement that inserts or upserts rows with the columns of Target.Stored.
 	PrepareInsert(conn *sql.Conn, s *Target) (stmt driver.Stmt, text string, err error)
@@ -18,6 +19,14 @@ type Bridged interface {
 	AllowNull(table, column string) string
 	// Sortable reports whether ORDER BY takes a column.
 	Sortable(c record.Column) bool
+	// DeleteActs returns why a DELETE of a table's rows may do more than TRUNCATE, or "".
+	DeleteActs(ctx context.Context, conn *sql.Conn, path record.TablePath) (reason string, err error)
+	// TablesBeginning returns at least the names of the tables that begin with that of prefix, in its schema.
+	TablesBeginning(ctx context.Context, conn *sql.Conn, prefix record.TablePath) ([]string, error)
+	// CreateStaging returns the statements that create an empty table with the columns that s writes, and its key for upserts.
+	CreateStaging(s *Target, staging record.TablePath) []string
+	// CopyStaged returns the statements that insert the rows of such a table into that of s, which must have its Info.
+	CopyStaged(s *Target, staging record.TablePath) []string
 }
 
 // IsBridged reports whether d is Bridged.

@@ -1,7 +1,6 @@
 package generic
 
 import (
-	"cmp"
 	"context"
 	"database/sql"
 	"errors"
@@ -82,13 +81,7 @@ func (d *database) Describe(ctx context.Context, conn *sql.Conn, path record.Tab
 }
 
 func (d *database) describe(ctx context.Context, conn *bridge.Conn, path record.TablePath) (*dialect.TableInfo, error) {
-	full := record.TablePath{Database: conn.Server.Catalog, Table: path.Table}
-	if d.catalogs {
-		full.Database = cmp.Or(path.Database, full.Database)
-	}
-	if !d.schemaless {
-		full.Schema = cmp.Or(path.Schema, conn.Server.Schema)
-	}
+	full := d.fullPath(conn, path)
 	tables, err := d.about(ctx, conn, "tables", full)
 	if err != nil {
 		return nil, err

@@ -140,6 +140,9 @@ func TestDrivers(t *testing.T) {
 		}
 		t.Run(d.name, func(t *testing.T) { contract.Run(t, d.Case, checks...) })
 	}
+	for _, s := range seeds.Plus([]server{h2}, derby, postgres, mysql) {
+		t.Run("replace", s.replace)
+	}
 	t.Run("kills", h2.kills)
 	t.Run("splits", derby.splits)
 	t.Run("existing tables", h2.existingTables)

@@ -160,14 +160,8 @@ func (d *database) PrepareInsert(conn *sql.Conn, s *dialect.Target) (stmt driver
 func (d *database) insertPlan(s *dialect.Target) (plan bridge.Plan) {
 	table := d.Table(s.Path)
 	stored := s.Stored()
-	overriding := ""
-	isIdentity := func(i int) bool { return s.Existing(i) != nil && slices.Contains(s.Info.Identity, s.Existing(i).Name) }
-	if sets := slices.ContainsFunc(stored, isIdentity); sets && d.identity == byClause {
-		overriding = " OVERRIDING SYSTEM VALUE"
-	} else if sets && d.identity == bySetting {
-		plan.Before = "SET IDENTITY_INSERT " + table + " ON"
-		plan.After = "SET IDENTITY_INSERT " + table + " OFF"
-	}
+	overriding, before, after := d.settingIdentity(s)
+	plan.Before, plan.After = before, after
 	names := func(columns []int, separator string) string {
 		return strings.Join(dialect.QuoteAll(d, s.Names(columns)), separator)
 	}
@@ -183,7 +177,7 @@ func (d *database) insertPlan(s *dialect.Target) (plan bridge.Plan) {
 	if !s.Upserts() || slices.ContainsFunc(s.Keys, func(i int) bool { return !slices.Contains(stored, i) }) {
 		return plan
 	}
-	updated := slices.DeleteFunc(s.Others(), isIdentity)
+	updated := slices.DeleteFunc(s.Others(), func(i int) bool { return isIdentity(s, i) })
 	if d.oneRow == "" {
 		if len(updated) == 0 {
 			updated = s.Keys

@@ -20,6 +20,7 @@ var (
 	_ plugin.SchemaChanger     = (*resumer)(nil)
 	_ plugin.TableActionWriter = (*resumer)(nil)
 	_ plugin.CountedSink       = (*sink)(nil)
+	_ plugin.SwitchingSink     = (*sink)(nil)
 	_ plugin.DataReplacer      = (*sink)(nil)
 	_ plugin.GuaranteeReporter = (*sink)(nil)
 	_ plugin.ImpactReporter    = (*sink)(nil)

@@ -26,11 +26,12 @@ func (s *sink) Replaces(context.Context) []plugin.Dataset {
 
 // DeletesFirst implements plugin.DataReplacer.
 func (s *sink) DeletesFirst(ctx context.Context) plugin.Obstacle {
-	if s.stages() || len(s.Replaces(ctx)) == 0 || len(s.Impact(ctx).Deletes) == 0 {
-		return plugin.Obstacle{}
-	}
-	if s.runsCustomSQL() {
+	switch {
+	case s.stages() || len(s.Replaces(ctx)) == 0:
+	case s.c.Bridged:
+		return s.switcher.DeletesFirst(ctx)
+	case len(s.Impact(ctx).Deletes) > 0:
 		return savemode.CustomSQLObstacle
 	}
-	return plugin.Obstacle{Reason: "a JDBC driver cannot replace them atomically", Remedy: plugin.ReplaceByHand}
+	return plugin.Obstacle{}
 }

@@ -215,6 +215,9 @@ func (p *preparation) prepareOnce(ctx context.Context, s *sink, info *dialect.Ta
 			return err
 		}
 	}
+	if staged, err := s.stageBridged(ctx, p.conn, p.task, info); staged || err != nil {
+		return err
+	}
 	step := s.modes.DataStep()
 	harmlessToRepeat := step == savemode.KeepRows || step == savemode.RequireKey
 	if p.ledger == nil || s.stages() || fenced && harmlessToRepeat {

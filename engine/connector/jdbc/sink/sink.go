@@ -75,6 +75,7 @@ type sink struct {
 	redefined bool // see plugin.Task.Redefined
 
 	modes       savemode.Modes
+	switcher    savemode.Switcher // see bridged.go
 	customSQL   string
 	evolves     bool // see Evolve
 	constraints bool
@@ -139,6 +140,7 @@ func New(ctx context.Context, job plugin.Job, input *record.Schema, opts *option
 		return nil, err
 	}
 	s.join(job)
+	s.chooseSwitcher(job)
 	if err := s.chooseConstraints(opts); err != nil {
 		return nil, err
 	}

@@ -52,7 +52,11 @@ type writer struct {
 
 // Writer implements plugin.JoinedSink.
 func (j *joined) Writer(ctx context.Context, task plugin.Task, states [][]plugin.State) (plugin.Writer, error) {
-	w, err := j.newWriter(ctx, task, states)
+	filled, err := j.filled(ctx, task)
+	if err != nil {
+		return nil, err
+	}
+	w, err := filled.newWriter(ctx, task, states)
 	switch {
 	case err != nil:
 		return nil, err
