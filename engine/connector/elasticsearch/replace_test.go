@@ -42,7 +42,7 @@ func (s server) definition(sh *contract.Shell, alias string) string {
 func (s server) replace(t *testing.T) {
 	sh := contract.NewShell(t)
 	sh.Must(s.put("/live-1", `{`+numbersOnly+`,"aliases":{"live":{"is_write_index":true},"some":{"filter":{"term":{"id":2}}}},
-	"settings":{"number_of_shards":2,"number_of_replicas":0,"analysis":{"analyzer":{"own":{"tokenizer":"keyword"}}}}}`))
+	"settings":{"number_of_shards":2,"number_of_replicas":0,"analysis":{"analyzer":{"own":{"tokenizer":"standard"}}}}}`))
 	sh.Must(s.put("/live/_doc/9", `{"id":9}`))
 	before := s.definition(sh, "live")
 	sh.Fails("status 400", sh.Run("run", s.replacing(sh, "live", `{"id":2}`+"\n"+`{"id":3,"name":"text"}`)))
@@ -83,5 +83,5 @@ func (s server) deletesFirst(t *testing.T) {
 	sh.Must(s.put("/plain/_doc/1", `{"id":1}`))
 	sh.Must(sh.Run("run", server(restricted).replacing(sh, "named", `{"id":3}`)))
 	sh.Says("the user may not create an index and move the aliases")
-	sh.Must(cmp.Or(s.holds("plain", `{"id":3}`), s.hasIndexes("named", 0)))
+	sh.Must(cmp.Or(s.holds("plain", `{"id":3}`), s.hasIndexes("named_", 0)))
 }
