@@ -80,9 +80,12 @@ func (j *joined) CountTargets(ctx context.Context, task plugin.Task, tables []in
 	counts := make([]plugin.TargetCount, len(tables))
 	var counted []*countedTable
 	for i, index := range tables {
-		s := j.tables[index]
+		s, err := j.tables[index].filled(ctx, task)
 		if s.own != nil {
-			counts[i].Err = errOwnQuery
+			err = errOwnQuery
+		}
+		if err != nil {
+			counts[i].Err = err
 			continue
 		}
 		counted = append(counted, &countedTable{sink: s, from: s.Dialect.Table(s.Path), result: &counts[i]})
