@@ -64,8 +64,8 @@ func startElasticsearch(t *testing.T) store {
 				}
 			}
 		}
-		_, stale := curl("POST", "/"+index+"/_refresh?ignore_unavailable", "")
-		text, err := curl("POST", "/"+index+"/_search?ignore_unavailable&allow_partial_search_results=false", `{"size":10000}`)
+		_, stale := curl("POST", "/"+index+"/_refresh?ignore_unavailable=true", "")
+		text, err := curl("POST", "/"+index+"/_search?ignore_unavailable=true&allow_partial_search_results=false", `{"size":10000}`)
 		err = cmp.Or(stale, err, json.Unmarshal([]byte(text), &result))
 		for _, h := range result.Hits.Hits {
 			documents += string(h.Source)
