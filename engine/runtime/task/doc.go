@@ -28,6 +28,7 @@
 // A plugin gives it to plugin.Task.Report. The answer to the next barrier carries it to the coordinator, whose account
 // (account.go) is saved in each manifest. report.go joins the account with the counters and with the differences of the
 // plan and the save modes, and stores the report. With env.strict, strict.go fails the attempt before the commit.
+// At the end of a batch run, reconcile.go compares each target with the rows that were written to it.
 //
 // # When a commit fails or times out
 //

@@ -89,9 +89,3 @@ func (s *source) NameOf(table string) (system, name string) {
 
 // NameOf implements plugin.TableNamer.
 func (s *sink) NameOf(string) (system, name string) { return "", path.Clean(s.dir) }
-
-// CountTarget implements plugin.CountedSink. Only some formats have a footer with the number of rows, and that is the
-// writer's own count.
-func (s *sink) CountTarget(context.Context, plugin.Task, int64) (int64, error) {
-	return 0, plugin.Uncountable("the rows of files can be counted only by reading the files again")
-}
