@@ -28,10 +28,10 @@ type copyRequest struct {
 	corrections
 
 	// For a whole database:
-	tables, exclude  []string
-	noConstraints    bool
-	follows, cutover bool
-	yes              bool
+	tables, exclude []string
+	noConstraints   bool
+	cutover         bool
+	yes             bool
 }
 
 func copyCommand(t *terminal) *cobra.Command {

@@ -37,6 +37,7 @@ func (t *terminal) parseEndpoint(text string) (jobgen.Endpoint, error) {
 type corrections struct {
 	settings, types []string
 	query           string
+	follows         bool // the source is that of change data capture
 }
 
 func (c *corrections) addFlags(f *pflag.FlagSet, settings, query string) {
@@ -53,6 +54,7 @@ func (c *corrections) parse(t *terminal, source, target string) (out jobgen.Copy
 		return out, err
 	}
 	findPassword(t, &out.From)
+	out.From.Followed = c.follows
 	var to *jobgen.Endpoint
 	if target != "" {
 		if out.To, err = t.parseEndpoint(target); err != nil {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -25,6 +26,7 @@ type oldValues struct {
 	columns []int // of table
 	action  string
 	at      conf.Pos
+	filters bool // a filter needs them, and not a key
 }
 
 // checkChanges reports the deletes and updates of a pipeline that would not reach its targets, and tells its source
@@ -44,6 +46,7 @@ func (b *builder) checkChanges(p *Pipeline) error {
 		paths[0] = append(paths[0], path)
 	}
 	var needs []oldValues
+	filters := map[string][]rowFilter{} // by table of the source
 	for i, t := range p.Transforms {
 		for _, in := range arriving(paths, t.Inputs) {
 			out, tested, err := b.through(t, in)
@@ -51,15 +54,19 @@ func (b *builder) checkChanges(p *Pipeline) error {
 				return err
 			}
 			paths[i+1] = append(paths[i+1], out...)
+			if len(tested) > 0 {
+				name := in.source.Table()
+				filters[name] = append(filters[name], rowFilter{i + 1, &t.Tables[t.Find(in.table.Table())]})
+			}
 			if in.mutable(tested) {
-				needs = append(needs, oldValues{in, tested, t.Action, t.Options.Pos()})
+				needs = append(needs, oldValues{in, tested, t.Action, t.Options.Pos(), true})
 			}
 		}
 	}
 	for _, s := range p.Sinks {
 		needs = append(needs, b.checkKeyedTargets(s, arriving(paths, s.Inputs))...)
 	}
-	return b.checkOldValues(source, needs)
+	return b.checkOldValues(p, source, needs, filters)
 }
 
 // checkKeyedTargets returns the old values that the keys of a sink's tables need. It warns of filters that leave
@@ -76,14 +83,22 @@ func (b *builder) checkKeyedTargets(s *SinkNode, paths []changePath) (needs []ol
 			continue
 		}
 		if in.mutable(keyed.Key()) {
-			needs = append(needs, oldValues{in, keyed.Key(), s.Action, t.Options.Pos()})
+			needs = append(needs, oldValues{in, keyed.Key(), s.Action, t.Options.Pos(), false})
 		}
 		if in.leaves != nil && !b.env.Mirror {
-			b.problems.Add(conf.Diagnostic{Code: "CFG-074", Pos: in.leaves.Options.Pos(), Warning: true, Help: "set mirror = true in env to delete them",
+			b.reportMissedChanges(in, conf.Diagnostic{Code: "CFG-074", Pos: in.leaves.Options.Pos(), Warning: true, Help: setMirror,
 				Message: fmt.Sprintf("rows that no longer pass the filter of %s after an update stay in the target", in.leaves.Action)})
 		}
 	}
 	return needs
+}
+
+const setMirror = "set mirror = true in env to delete them"
+
+// reportMissedChanges adds a problem to the plan, for its place in the job file, and to the report of each run.
+func (b *builder) reportMissedChanges(in changePath, p conf.Diagnostic) {
+	b.problems.Add(p)
+	b.common.Differences.Add(report.Difference{Code: report.ChangesMissed, Table: in.table.Table(), Cause: p.Message, Remedy: p.Help})
 }
 
 // arriving returns the paths that leave some vertices.
@@ -94,8 +109,9 @@ func arriving(paths [][]changePath, inputs []int) (out []changePath) {
 	return out
 }
 
-// checkOldValues reports the needs that the source does not meet.
-func (b *builder) checkOldValues(source plugin.ChangeSource, needs []oldValues) error {
+// checkOldValues reports the needs that the source does not meet, unless the filters of a mirror can delete by key.
+// Other jobs must not begin to delete rows that they have kept so far.
+func (b *builder) checkOldValues(p *Pipeline, source plugin.ChangeSource, needs []oldValues, filters map[string][]rowFilter) error {
 	if len(needs) == 0 {
 		return nil
 	}
@@ -103,16 +119,31 @@ func (b *builder) checkOldValues(source plugin.ChangeSource, needs []oldValues) 
 	if err != nil {
 		return err
 	}
+	paths := p.Paths()
 	for _, n := range needs {
 		old, lacks := incomplete[n.source.Table()]
 		if n.withoutOld != "" {
 			old = plugin.OldRows{Columns: keyOf(n.source), Help: fmt.Sprintf("let UPDATE_BEFORE pass %s", n.withoutOld)}
 			lacks = true
 		}
-		if names := n.notDerivedFrom(n.columns, old.Columns); lacks && len(names) > 0 {
-			b.problems.Add(conf.Diagnostic{Code: "CFG-073", Pos: n.at, Warning: !b.env.Mirror, Help: old.Help,
-				Message: fmt.Sprintf("%s needs the old value of %s, which the changes of table %s lack, so outdated rows would stay in the target", n.action, strings.Join(names, ", "), n.source.Table())})
+		names := n.notDerivedFrom(n.columns, old.Columns)
+		if !lacks || len(names) == 0 {
+			continue
 		}
+		ofTable := filters[n.source.Table()]
+		byKey := n.filters && p.canDeleteByKey(n.changePath, old, ofTable, paths)
+		if byKey && b.env.Mirror {
+			for _, f := range ofTable {
+				f.table.DeletesByKey = true
+			}
+			continue
+		}
+		if byKey {
+			old.Help = setMirror
+		}
+		const lacking = "%s needs the old value of %s, which the changes of table %s lack, so outdated rows would stay in the target"
+		b.reportMissedChanges(n.changePath, conf.Diagnostic{Code: "CFG-073", Pos: n.at, Warning: !b.env.Mirror, Help: old.Help,
+			Message: fmt.Sprintf(lacking, n.action, strings.Join(names, ", "), n.source.Table())})
 	}
 	return nil
 }

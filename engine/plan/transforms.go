@@ -27,8 +27,12 @@ type TransformTable struct {
 	Input   *record.Schema
 	Options *option.Values   // nil if the table passes unchanged
 	Outputs []*record.Schema // none if the transform drops the table
-	history bool             // the transform is a plugin.HistoryTransform
-	copies  []int            // see copiedColumns
+	// DeletesByKey indicates that the transform is a filter of a mirror whose deletes lack the columns that it tests.
+	// It is a plugin.ColumnCopier then.
+	DeletesByKey bool
+
+	history bool  // the transform is a plugin.HistoryTransform
+	copies  []int // see copiedColumns
 }
 
 // Output returns the schemas of the tables that leave the transform.

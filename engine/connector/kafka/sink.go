@@ -70,7 +70,12 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 	}
 	format := findFormat(opts.String("format"))
 	needsKey := s.columns.needsKey(opts, format.Name())
-	defaultKey := needsKey && s.columns.usePrimaryKey(job, table, format.Name())
+	defaultKey := false
+	if needsKey {
+		if defaultKey, err = s.columns.useRowKey(ctx, job, table, format.Name()); err != nil {
+			return nil, err
+		}
+	}
 	s.keyless = needsKey && !defaultKey
 	if s.tombstones && len(s.columns.keys) == 0 && s.columns.key < 0 {
 		return nil, opts.Problem("tombstones", "", "needs partition_key_fields or message_columns.key, because a tombstone deletes a key")

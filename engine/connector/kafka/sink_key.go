@@ -10,6 +10,7 @@ import (
 	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/keys"
 	"seikan/engine/record"
 )
 
@@ -27,24 +28,27 @@ func (c *columns) needsKey(opts *option.Values, format string) bool {
 	return !chosen && !slices.Contains(wholeFormats, format)
 }
 
-// usePrimaryKey makes the primary key of a change stream the key of its messages, and reports whether it has done so.
-func (c *columns) usePrimaryKey(job plugin.Job, table *record.Schema, format string) bool {
-	changes := job.Captured || job.Streaming && slices.Contains(changeFormats, format)
-	if !changes || table.PrimaryKey == nil {
-		return false
+// useRowKey makes the key of a change stream the key of its messages, and reports whether it has done so. A job that
+// began without must go on so: a key would move a row to another partition, ahead of its earlier changes.
+func (c *columns) useRowKey(ctx context.Context, job plugin.Job, table *record.Schema, format string) (bool, error) {
+	if changes := job.Captured || job.Streaming && slices.Contains(changeFormats, format); !changes {
+		return false, nil
 	}
-	if job.OldDefaults || !job.Upgraded("0.3.0") { // a key would move a row to another partition, ahead of its earlier changes
-		job.Report(report.Difference{Code: report.KeyNotUsed, Table: table.Table(),
-			Cause: "the job began with an earlier release, so its messages have no key, " +
-				"and the changes of a row may be spread over partitions",
-			Remedy: "set " + keyFields + " once consumers have caught up"})
-		return false
+	key, err := keys.Choose(ctx, job, table, keys.Sink{
+		Changes: true,
+		Routes:  true,
+		Setting: keyFields + " = [%s]",
+		// Messages replace nothing, so no topic can get a row twice because of its key.
+		Inspect: func(context.Context, []string) (keys.Target, error) { return keys.Keyed, nil },
+	})
+	if key == nil {
+		return false, err
 	}
-	for _, name := range table.PrimaryKey.Columns {
+	for _, name := range key {
 		c.keys = append(c.keys, table.Index(name))
 	}
 	c.keySchema = selected(table, c.keys)
-	return true
+	return true, nil
 }
 
 // keyWriting returns how to write keys. A default key is JSON if the format has no schema for it.

@@ -182,7 +182,7 @@ func (i *inspection) table(t *record.Schema, e *entry, f tableFacts) {
 		i.Reject(option, "ALTER TABLE "+name+" SET LOGGED", "table %s is unlogged, so its changes are not in the log", name)
 	case !f.readable:
 		i.Reject("username", "GRANT SELECT ON "+name+" TO "+quoted(i.db.user), "user %s may not read table %s", i.db.user, name)
-	case t.PrimaryKey == nil && (h == nil || !i.AcceptsKeyless()):
+	case t.PrimaryKey == nil && (h == nil || !cdc.AcceptsKeyless(i.Options)):
 		i.Keyless(option, name, t)
 	case t.PrimaryKey != nil && f.identity != "f" && slices.ContainsFunc(t.PrimaryKey.Columns, func(c string) bool { return !slices.Contains(f.identified, c) }):
 		i.Reject(option, identify, "the log does not have the key (%s) of rows that are changed in table %s", strings.Join(t.PrimaryKey.Columns, ", "), name)

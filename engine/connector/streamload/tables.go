@@ -72,6 +72,9 @@ func (s *server) Describe(ctx context.Context, path record.TablePath) (*warehous
 		return nil, err
 	}
 	t := &warehouse.Table{Path: path, Key: m.key, Native: *m, Unprunable: m.name != s.keyModel || !s.deletes}
+	if m.replaces() {
+		t.Merged = m.key
+	}
 	for _, row := range rows {
 		c := s.column(row[0], row[1])
 		c.NotNull = strings.EqualFold(row[2], "NO")

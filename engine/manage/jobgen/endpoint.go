@@ -28,6 +28,7 @@ type Endpoint struct {
 	Password   Password                                      // see FindPassword
 	readUpload func(context.Context, string) ([]byte, error) // see Uploaded
 	Connection string                                        // name of the connection that Options are from, or ""
+	Followed   bool                                          // it is the source of a copy that follows changes
 }
 
 const sqlite = jdbc.SQLitePrefix

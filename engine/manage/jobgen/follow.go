@@ -11,6 +11,8 @@ import (
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/jdbcurl"
 	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
+	"seikan/engine/plugin"
 )
 
 var errFollowToFolder = errors.New("--follow keeps a database in sync, and the target is a folder")
@@ -138,4 +140,23 @@ func (d Database) followJob(plugin string, source *conf.Node, table string) ([]b
 	apply(env, d.Env)
 	apply(source, d.From.Settings)
 	return formatFields(conf.Entry("env", env), section("source", plugin, source), sink), nil
+}
+
+// changeSpec returns the options of the source that follows the changes of a place, or nil unless it is Followed.
+func (p Endpoint) changeSpec() *option.Spec {
+	name := ""
+	switch t := p.server(); {
+	case !p.Followed:
+	case p.Scheme.ReadTables != nil:
+		request := plugin.ReadRequest{Connection: p.Options, Include: []string{".*"}, Follow: true}
+		name, _, _ = p.Scheme.ReadTables(request) // Text reports the error
+	case t != nil && t.Product == jdbcurl.PostgreSQL:
+		name = "Postgres-CDC"
+	case t != nil && t.Product.MySQLProtocol():
+		name = "MySQL-CDC"
+	}
+	if f, found := plugin.FindSource(name); found {
+		return f.Spec
+	}
+	return nil
 }

@@ -36,6 +36,7 @@ func (c Copy) write(j *Job, printed bool) error {
 	if err != nil {
 		return err
 	}
+	c.askForKey(first, sink)
 	env := conf.ObjectOf("job.name", c.Name, "job.mode", "BATCH")
 	apply(env, c.Env)
 	sections := []*conf.Field{conf.Entry("env", env), section("source", first.Plugin, source)}
@@ -94,6 +95,25 @@ func (c Copy) keyedRequest(t table) plugin.WriteRequest {
 		request.Keys = []string{t.Key}
 	}
 	return request
+}
+
+// askForKey makes a sink use the key that the plan derives, where that may be another than the source's primary key.
+// A job file would not use such a key by default.
+func (c Copy) askForKey(t table, sink *conf.Node) {
+	source := t.Source.Tables()[0]
+	hasKey := source.PrimaryKey != nil || len(source.NotNullKeys()) > 0
+	if keyed, ok := t.Source.(plugin.KeyedSource); ok && keyed.UniqueKey(source.Table()) != nil {
+		hasKey = true
+	}
+	isDefault := c.Query == "" && (source.PrimaryKey != nil || c.To.URL != "") // Jdbc takes any key of the source
+	if !hasKey || isDefault {
+		return
+	}
+	for _, key := range []string{"primary_keys", "primary-key"} {
+		if plugin.FindSpec("sink", c.To.Scheme.Plugin).Find(key) != nil && sink.Get(key) == nil && !c.To.sets("upsert-key") {
+			sink.Put(key, []string{"${primary_key}"})
+		}
+	}
 }
 
 // formatFields returns the text of some fields at the top level of a job file.

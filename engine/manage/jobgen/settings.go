@@ -66,6 +66,9 @@ func ParseSettings(pairs []string, from, to *Endpoint) (env []*conf.Field, _ err
 	if to != nil {
 		owners = append(owners, owner{"sink.", plugin.FindSpec("sink", to.Scheme.Plugin), &to.Settings}, owner{"env.", plan.EnvSpec, &env})
 	}
+	if spec := from.changeSpec(); spec != nil {
+		owners = append(owners, owner{"source.", spec, &from.Settings})
+	}
 	for _, pair := range pairs {
 		key, text, found := strings.Cut(pair, "=")
 		key = strings.TrimSpace(key)

@@ -73,6 +73,13 @@ func (t *transform) apply(ctx context.Context, in *record.Batch, yield func(*rec
 	if k < 0 {
 		return fmt.Errorf("%s: a batch of table %s, which the plan does not have", t.node.Action, in.Schema.Table())
 	}
+	if t.node.Tables[k].DeletesByKey {
+		out, err := applyDeletingByKey(ctx, t.tables[k], t.task, in)
+		if err != nil {
+			return t.failed(err)
+		}
+		return yield(out)
+	}
 	yield = deletingFilteredRows(t.node.Job, t.tables[k], yield)
 	switch x := t.tables[k].(type) {
 	case nil:

@@ -166,6 +166,9 @@ func (f *follower) onColumns(e *Event) *endReason {
 	if t.PrimaryKey != nil && after.PrimaryKey == nil {
 		f.noteIncident(incident{Table: t.Table(), Differs: true, What: lostKey})
 	}
+	if f.losesIndex(t, &after) {
+		f.noteIncident(incident{Table: t.Table(), Differs: true, What: lostIndex})
+	}
 	return out
 }
 

@@ -1,19 +1,27 @@
 package cdc
 
-import "seikan/engine/record"
+import (
+	"slices"
+
+	"seikan/engine/jobfile/option"
+	"seikan/engine/record"
+	"seikan/engine/record/schemadiff"
+)
 
 const keylessTables = "keyless-tables"
 
 // AcceptsKeyless reports whether the job takes tables without a key as append-only ones.
-func (f *Findings) AcceptsKeyless() bool {
-	o := f.Options
+func AcceptsKeyless(o *option.Values) bool {
 	return o.String(keylessTables) == "append" || !o.Given(keylessTables) && !o.Given("table-pattern")
 }
 
 // Keyless reports a table without a key: it is refused, or accepted with a warning. name is the table in SQL.
 func (f *Findings) Keyless(option, name string, t *record.Schema) {
 	help := "ALTER TABLE " + name + " ADD PRIMARY KEY (…); or name columns that identify a row as primaryKeys in table-names-config"
-	if f.AcceptsKeyless() {
+	if AcceptsKeyless(f.Options) && len(t.NotNullKeys()) > 0 {
+		return // the plan offers the index to the sinks; if one does not use it, an update puts the table out of sync
+	}
+	if AcceptsKeyless(f.Options) {
 		f.Warn(option, help, "table %s has no primary key, so it is append-only: an update or a delete puts it out of sync", t.Table())
 		return
 	}
@@ -42,4 +50,19 @@ func (f *follower) add(c *collector, e *Event) {
 	if name := f.section.Tables[e.Table].Table(); f.section.States[name].Differs == "" {
 		f.noteIncident(incident{Table: name, Differs: true, What: "rows were updated or deleted, and the table has no key by which the target could find them"})
 	}
+}
+
+// lostIndex is why a table whose key is a unique index is out of sync.
+const lostIndex = "its unique index was dropped, so rows with the same values in these columns replace each other in the target"
+
+// losesIndex reports whether a change drops the unique index that serves as the key of a table.
+func (f *follower) losesIndex(before, after *record.Schema) bool {
+	servesAsKey := func(t *record.Schema) bool {
+		isKey := func(index []string) bool { return schemadiff.SameSet(index, t.PrimaryKey.Columns) }
+		return slices.ContainsFunc(t.NotNullKeys(), isKey)
+	}
+	if before.PrimaryKey == nil || after.PrimaryKey == nil || after.PrimaryKey.Name != "" {
+		return false
+	}
+	return !f.reader.source.capture.NamedKey(before.Table()) && servesAsKey(before) && !servesAsKey(after)
 }

@@ -177,6 +177,9 @@ func (s *Sink) Inspect(ctx context.Context) (info plugin.TargetInfo, _ error) {
 			info.Columns = append(info.Columns, record.Column{Name: c.Name, Type: c.Type})
 		}
 	}
+	if len(stored.Merged) == 0 { // otherwise, a repeated row replaces itself
+		info.HasRows, _ = s.hasRows(ctx) // the user may only write
+	}
 	return info, err
 }
 

@@ -37,6 +37,8 @@ type CaptureOptions struct {
 	Excluded func(table *record.Schema, column string) bool
 	// TargetSystem is that of plugin.Job if the log can give values verbatim, too.
 	TargetSystem string
+	// IndexAsKey makes the first unique index without nulls the key of a table that has no primary key.
+	IndexAsKey bool
 	// OwnRows leaves out the rows of tables that inherit from one.
 	OwnRows bool
 	// Begin starts a read-only transaction for one table, and returns what the database says about the snapshot that it reads.
@@ -101,6 +103,9 @@ func capturedTable(ctx context.Context, conn *sql.Conn, d dialect.Dialect, wante
 		t.schema = t.schema.WithColumns(slices.DeleteFunc(slices.Clone(t.schema.Columns), generated))
 		t.key = notNullKey(t.schema)
 		t.unique = len(t.key) > 0
+	}
+	if indexes := t.schema.NotNullKeys(); o.IndexAsKey && len(wanted.Key) == 0 && t.schema.PrimaryKey == nil && len(indexes) > 0 {
+		wanted.Key = indexes[0]
 	}
 	if len(wanted.Key) > 0 {
 		if err := t.replaceKey(wanted.Key); err != nil {

@@ -52,7 +52,7 @@ func (c *Capture) current(ctx context.Context, name string, key *record.PrimaryK
 	}
 	wanted := c.options.Tables[i]
 	wanted.Whole = true
-	if len(wanted.Key) > 0 && key != nil {
+	if key != nil && (len(wanted.Key) > 0 || key.Name == "") { // a key without a name is not that of the catalog
 		wanted.Key = key.Columns
 	}
 	err = (&Connection{c.config}).Do(ctx, func(ctx context.Context, conn *sql.Conn) error {

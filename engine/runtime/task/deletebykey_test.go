@@ -1,0 +1,49 @@
+package task
+
+import (
+	"context"
+	"slices"
+	"testing"
+
+	"seikan/engine/plugin"
+	"seikan/engine/plugin/plugintest"
+	"seikan/engine/record"
+)
+
+// oddIDs keeps the rows of plugintest.Batch that have an odd ID, and says that it computes their name.
+type oddIDs struct{ plugin.Transform }
+
+func (oddIDs) CopiedFrom(column int) int { return []int{0, -1}[column] }
+
+func (oddIDs) Apply(_ context.Context, _ plugin.Task, in *record.Batch) (*record.Batch, error) {
+	keep := make([]bool, in.Rows())
+	for row := range keep {
+		keep[row] = in.Ordinal(row)%2 == 1
+	}
+	return record.Filter(in, keep)
+}
+
+func TestAFilterThatDeletesByKey(t *testing.T) {
+	const insert, before, after, remove = record.Insert, record.UpdateBefore, record.UpdateAfter, record.Delete
+	for _, c := range []struct {
+		kinds []record.RowKind
+		want  []string
+	}{
+		{[]record.RowKind{insert, insert, after, after, remove, remove},
+			[]string{"+I|1|name 1", "+U|3|name 3", "-D|4|NULL", "-D|5|NULL", "-D|6|NULL"}},
+		{[]record.RowKind{before, after, insert}, []string{"-D|2|NULL", "+I|3|name 3"}},
+		{[]record.RowKind{remove, insert}, []string{"-D|1|NULL"}},
+	} {
+		in := plugintest.Batch(plugintest.Schema(), "0", 0, int64(len(c.kinds)))
+		in.Kinds = c.kinds
+		out, err := applyDeletingByKey(t.Context(), oddIDs{}, plugin.Task{}, in)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := plugintest.Rows(out); !slices.Equal(got, c.want) {
+			t.Errorf("%v: got %v, want %v", c.kinds, got, c.want)
+		}
+		out.Release()
+		in.Release()
+	}
+}
