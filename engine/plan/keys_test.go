@@ -1,12 +1,14 @@
 package plan_test
 
 import (
+	"database/sql"
+	"errors"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
-	"seikan/engine/connector/jdbc/jdbctest"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/report/reporttest"
 	"seikan/engine/jobfile/job"
@@ -17,11 +19,26 @@ import (
 	_ "seikan/engine/transform/tablemerge"
 )
 
+// sqliteURL returns the URL of a new database after some statements.
+func sqliteURL(t *testing.T, statements ...string) string {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), "keys.db")
+	db, err := sql.Open("sqlite", path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, err = db.Exec("PRAGMA synchronous = OFF; " + strings.Join(statements, "; "))
+	if err = errors.Join(err, db.Close()); err != nil {
+		t.Fatal(err)
+	}
+	return "jdbc:sqlite:" + path
+}
+
 // planCopy plans a job that writes to the table out of a SQLite database.
 func planCopy(t *testing.T, common plugin.Job, source, transform, target, sinkOptions string) *plan.Plan {
 	t.Helper()
 	text := fmt.Sprintf("source { %s }\ntransform { %s }\nsink { Jdbc { url = %q, generate_sink_sql = true, table = out, %s } }",
-		source, transform, jdbctest.URL(target), sinkOptions)
+		source, transform, target, sinkOptions)
 	file, err := job.Parse("job.conf", []byte(text), job.Options{})
 	if err != nil {
 		t.Fatal(err)
@@ -44,7 +61,7 @@ func usedKey(p *plan.Plan) string {
 }
 
 func TestTheKeyOfASinkAndItsOrigin(t *testing.T) {
-	from := jdbctest.SQLiteFile(t,
+	from := sqliteURL(t,
 		"CREATE TABLE t (id int NOT NULL PRIMARY KEY, v text)",
 		"CREATE TABLE t2 (id int NOT NULL PRIMARY KEY, v text)",
 		"CREATE TABLE indexed (id int NOT NULL UNIQUE, v text)",
@@ -92,8 +109,8 @@ func TestTheKeyOfASinkAndItsOrigin(t *testing.T) {
 		if c.existing != "" {
 			create = "CREATE TABLE out (" + c.existing + ")"
 		}
-		source := fmt.Sprintf("Jdbc { url = %q, %s }", jdbctest.URL(from), c.source)
-		p := planCopy(t, c.job, source, c.transform, jdbctest.SQLiteFile(t, create), c.sink)
+		source := fmt.Sprintf("Jdbc { url = %q, %s }", from, c.source)
+		p := planCopy(t, c.job, source, c.transform, sqliteURL(t, create), c.sink)
 		origin := p.Pipelines[0].Sinks[0].Tables[0].KeyOrigin
 		if key := usedKey(p); key != c.key || origin != c.origin || len(p.Differences) > 0 {
 			t.Errorf("%s | %s | %s | %s: key %q of origin %d, want %q of %d; differences: %v",
@@ -104,12 +121,12 @@ func TestTheKeyOfASinkAndItsOrigin(t *testing.T) {
 
 func TestChangesSayWhenTheTargetLacksTheirKey(t *testing.T) {
 	const renamed = `Sql { query = "select id as k, state from t" }`
-	p := planCopy(t, plugin.Job{}, "Logged {}", renamed, jdbctest.SQLiteFile(t, "CREATE TABLE out (k int, state text)"), "")
+	p := planCopy(t, plugin.Job{}, "Logged {}", renamed, sqliteURL(t, "CREATE TABLE out (k int, state text)"), "")
 	if key := usedKey(p); key != "" {
 		t.Errorf("the sink uses the key %s", key)
 	}
 	reporttest.Remedy(t, report.KeyNotUsed, p.Differences, func(report.Difference) []report.Difference {
-		p := planCopy(t, plugin.Job{}, "Logged {}", renamed, jdbctest.SQLiteFile(t, "CREATE TABLE other (id int)"), "primary_keys = [k]")
+		p := planCopy(t, plugin.Job{}, "Logged {}", renamed, sqliteURL(t, "CREATE TABLE other (id int)"), "primary_keys = [k]")
 		if !p.Pipelines[0].Sinks[0].Overwrites {
 			t.Error("the sink does not replace rows")
 		}
@@ -120,7 +137,7 @@ func TestChangesSayWhenTheTargetLacksTheirKey(t *testing.T) {
 func TestAMirrorIsTheRemedyForDeletesThatAFilterDrops(t *testing.T) {
 	build := func(mirror bool) (deletesByKey bool, differences []report.Difference) {
 		source := fmt.Sprintf("Logged {} }\nenv { mirror = %v", mirror)
-		target := jdbctest.SQLiteFile(t, "CREATE TABLE other (id int)")
+		target := sqliteURL(t, "CREATE TABLE other (id int)")
 		p := planCopy(t, plugin.Job{}, source, `Sql { query = "select * from t where state = 'open'" }`, target, "")
 		return p.Pipelines[0].Transforms[0].Tables[0].DeletesByKey, p.Differences
 	}
