@@ -106,7 +106,7 @@ func (d derivedKeys) reaching(vertices []int, table string, anyName bool) plugin
 // mergedKey returns the key of the rows of two tables together.
 func mergedKey(a, b plugin.Key) plugin.Key {
 	if a.Columns == nil || !slices.Equal(a.Columns, b.Columns) {
-		return plugin.Key{}
+		return plugin.Key{Origin: plugin.MergedKey}
 	}
 	return plugin.Key{Columns: a.Columns, Origin: plugin.MergedKey, Primary: a.Primary && b.Primary}
 }

@@ -41,7 +41,7 @@ func (b *builder) dirtySink() *SinkNode {
 		return nil
 	}
 	schema := DirtySchema()
-	p := &Pipeline{Parallelism: b.env.Parallelism, Source: &SourceNode{Tables: []*record.Schema{schema}}}
+	p := &Pipeline{Parallelism: b.env.Parallelism, Source: &SourceNode{Tables: []*record.Schema{schema}}, keys: derivedKeys{nil}}
 	unreported := *b // dirty.sink is not a target of the source
 	unreported.common.Differences = new(report.Set)
 	sn := unreported.planSink(n, p, []int{0})

@@ -37,8 +37,9 @@ func sqliteURL(t *testing.T, statements ...string) string {
 // planCopy plans a job that writes to the table out of a SQLite database.
 func planCopy(t *testing.T, common plugin.Job, source, transform, target, sinkOptions string) *plan.Plan {
 	t.Helper()
-	text := fmt.Sprintf("source { %s }\ntransform { %s }\nsink { Jdbc { url = %q, generate_sink_sql = true, table = out, %s } }",
-		source, transform, target, sinkOptions)
+	const layout = "env { mirror = %v }\nsource { %s }\ntransform { %s }\n" +
+		"sink { Jdbc { url = %q, generate_sink_sql = true, table = out, %s } }"
+	text := fmt.Sprintf(layout, common.Mirror, source, transform, target, sinkOptions)
 	file, err := job.Parse("job.conf", []byte(text), job.Options{})
 	if err != nil {
 		t.Fatal(err)
@@ -136,9 +137,8 @@ func TestChangesSayWhenTheTargetLacksTheirKey(t *testing.T) {
 
 func TestAMirrorIsTheRemedyForDeletesThatAFilterDrops(t *testing.T) {
 	build := func(mirror bool) (deletesByKey bool, differences []report.Difference) {
-		source := fmt.Sprintf("Logged {} }\nenv { mirror = %v", mirror)
 		target := sqliteURL(t, "CREATE TABLE other (id int)")
-		p := planCopy(t, plugin.Job{}, source, `Sql { query = "select * from t where state = 'open'" }`, target, "")
+		p := planCopy(t, plugin.Job{Mirror: mirror}, "Logged {}", `Sql { query = "select * from t where state = 'open'" }`, target, "")
 		return p.Pipelines[0].Transforms[0].Tables[0].DeletesByKey, p.Differences
 	}
 	deletes, before := build(false)

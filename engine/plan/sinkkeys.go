@@ -12,7 +12,7 @@ import (
 // sinkKey returns plugin.Job.Key for a table of a sink block.
 func (p *Pipeline) sinkKey(n *node, inputs []int, table string, onlyTable bool) plugin.Key {
 	key := p.keys.reaching(inputs, table, onlyTable)
-	if key.Columns != nil && n.unites() {
+	if n.unites() {
 		key.Origin = plugin.MergedKey
 	}
 	key.Placeholder = bytes.Contains(conf.JSON(n.block), []byte("${primary_key}"))

@@ -30,9 +30,9 @@ func TestAFilterThatDeletesByKey(t *testing.T) {
 		want  []string
 	}{
 		{[]record.RowKind{insert, insert, after, after, remove, remove},
-			[]string{"+I|1|name 1", "+U|3|name 3", "-D|4|NULL", "-D|5|NULL", "-D|6|NULL"}},
-		{[]record.RowKind{before, after, insert}, []string{"-D|2|NULL", "+I|3|name 3"}},
-		{[]record.RowKind{remove, insert}, []string{"-D|1|NULL"}},
+			[]string{"+I|1|name 1", "+U|3|name 3", "-D|4|∅", "-D|5|∅", "-D|6|∅"}},
+		{[]record.RowKind{before, after, insert}, []string{"-D|2|∅", "+I|3|name 3"}},
+		{[]record.RowKind{remove, insert}, []string{"-D|1|∅"}},
 	} {
 		in := plugintest.Batch(plugintest.Schema(), "0", 0, int64(len(c.kinds)))
 		in.Kinds = c.kinds

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"seikan/engine/connector/jdbc/jdbctest"
+	"seikan/engine/plugin"
 )
 
 func TestTablesByPattern(t *testing.T) {
@@ -27,7 +28,9 @@ func TestTablesByPattern(t *testing.T) {
 			t.Errorf("read %s", got)
 		}
 		if strings.HasPrefix(path, "jdbc:") {
-			if got := names(`table_path = "parts\\.t\\d+_\\d+\\.order.*", use_regex = true`); got != "order_10 order_2 orders" {
+			_, schema, _ := strings.Cut(path, "currentSchema=")
+			want := strings.ReplaceAll("@order_10 @order_2 @orders", "@", "parts."+schema+".")
+			if got := names(`table_path = "parts\\.` + schema + `\\.order.*", use_regex = true`); got != want {
 				t.Errorf("read %s", got)
 			}
 		}
@@ -35,5 +38,23 @@ func TestTablesByPattern(t *testing.T) {
 		jdbctest.WantError(t, err, "none of the ", "matches shop_")
 		_, err = openSource(t, path, `table_path = "order_(", use_regex = true`)
 		jdbctest.WantError(t, err, "regular expression")
+	}
+}
+
+func TestAQueryHasTheKeyOfItsTableUnlessItRepeatsRows(t *testing.T) {
+	t.Parallel()
+	path := jdbctest.PostgresDB(t, "CREATE TABLE t (id int PRIMARY KEY, v text, tags text[])")
+	for query, want := range map[string]string{
+		"select id, v from t":                          "id",
+		"select id as k, upper(v) from t":              "k",
+		"select v from t":                              "",
+		"select id, unnest(tags) from t":               "",
+		"select id, count(*) from t group by cube(id)": "",
+		"select a.id from t a, t b":                    "",
+	} {
+		source := mustSource(t, path, `table_path = t, query = "`+query+`"`)
+		if got := source.(plugin.KeyedSource).UniqueKey("t"); strings.Join(got, " ") != want {
+			t.Errorf("%s: key %v, want %s", query, got, want)
+		}
 	}
 }
