@@ -19,8 +19,8 @@ import (
 //
 //  1. reconcile_start.go notes which targets are empty after the save modes.
 //  2. For the others, reconcile_keys.go looks for keys that repeat, in the sets of reconcile_keyset.go.
-//  3. This file has the targets that were empty counted (reconcile_count.go), and
-//     reconcile_decide.go draws the conclusion.
+//  3. reconcile_count.go counts the targets that were empty.
+//  4. This file collects that evidence, from which reconcile_decide.go draws the conclusion.
 //
 // Nothing here fails a job. What cannot be found out becomes a note in the report.
 

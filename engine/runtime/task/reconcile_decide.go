@@ -151,7 +151,7 @@ func rowsExtra(rows int64) report.Difference {
 	return report.Difference{
 		Code:   report.RowsExtra,
 		Count:  rows,
-		Cause:  "the target has more rows than were written: a restart has repeated some, or another writer or a trigger has added them",
+		Cause:  "the target has more rows than were written: a restart has repeated some, or another writer or trigger has added them",
 		Remedy: "stop the other writer or trigger, or use a key or exactly-once delivery against repeats" + runAgain,
 	}
 }

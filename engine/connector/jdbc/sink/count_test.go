@@ -105,7 +105,8 @@ func TestHeldRowsAreCounted(t *testing.T) {
 	s := mustSink(t, db, in, "generate_sink_sql = true\n table = t\n primary_keys = [id]\n batch_size = 1")
 	task := plugintest.Task(t, 1)
 	task.Completes = true
-	if err := write(t, s, task, batch(t, in, "+I|1|∅"), batch(t, in, "+I|2|3"), batch(t, in, "+I|3|∅"), batch(t, in, "+I|1|3")); err != nil {
+	batches := []*record.Batch{batch(t, in, "+I|1|∅"), batch(t, in, "+I|2|3"), batch(t, in, "+I|3|∅"), batch(t, in, "+I|1|3")}
+	if err := write(t, s, task, batches...); err != nil {
 		t.Fatal(err)
 	}
 	jdbctest.WantRows(t, jdbctest.Rows(t, db, "SELECT count(*) FROM t WHERE id = 2"), "0")
