@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"seikan/appliance/testbed/contract"
-	"seikan/engine/foundation/failpoint"
+	"seikan/appliance/testbed/seeds"
 )
 
 const numbersOnly = `"mappings":{"properties":{"id":{"type":"long"},"name":{"type":"long"}}}`
@@ -50,7 +50,7 @@ func (s server) replace(t *testing.T) {
 
 	sh.Must(sh.KilledAt("switch.before", 0, "run", s.replacing(sh, "live", `{"id":8}`)))
 	sh.Must(cmp.Or(s.holds("live*", `{"id":9}`), s.hasIndexes("live", 2)))
-	for id, point := range failpoint.SwitchPoints {
+	for id, point := range seeds.Plus([]string{"switch.after"}, "switch.before") {
 		row := fmt.Sprintf(`{"id":%d}`, id)
 		job := s.replacing(sh, "live", row)
 		sh.Must(sh.KilledAt(point, 0, "run", job))

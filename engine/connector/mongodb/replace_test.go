@@ -6,7 +6,10 @@ import (
 	"fmt"
 	"strings"
 
+	"seikan/appliance/testbed"
 	"seikan/appliance/testbed/contract"
+	"seikan/appliance/testbed/seeds"
+	"seikan/appliance/testbed/wait"
 	"seikan/engine/foundation/failpoint"
 )
 
@@ -43,7 +46,11 @@ before = definition()`)
 
 	s.py.Run(`db.a.insert_one({"id": 4}); db.b.insert_one({"id": 5})`)
 	sink := s.block("collection = live, data_save_mode = DROP_DATA")
-	s.Must(s.Run("run", s.Job("", s.block(`collection-pattern = "a|b"`), sink)))
+	s.Must(s.Run("run", s.Job("strict = true", s.block(`collection-pattern = "a|b"`), sink)))
+	s.has("4, 5", 0)
+	repeated := s.Input(contract.SimpleSchema, `{"id":6,"name":"a"}`+"\n"+`{"id":6,"name":"b"}`)
+	upserts := s.block("collection = live, schema_save_mode = RECREATE_SCHEMA, upsert-enable = true, primary-key = [id]")
+	s.Fails("rows_replaced", s.Run("run", s.Job("strict = true", repeated, upserts))) // only the count finds it
 	s.has("4, 5", 0)
 	s.Must(s.Run("run", s.replacing("live", "")))
 	s.has("", 0)
@@ -96,4 +103,35 @@ db.command("createUser", "ann", pwd="secret", roles=["one"])`)
 	s.Must(s.Run("run", s.Job("", source("a", 4)+"\n"+source("b", 5), sink)))
 	s.Says("several pipelines write to it")
 	s.has("4, 5", 0)
+}
+
+func (s site) aClusterSwitchesOnce() {
+	seeds.Variation(s.t)
+	s.py.Run(`db.create_collection("live", validator={"id": {"$ne": 0}}); db.live.insert_one({"id": 9})
+db.rows.insert_many({"id": i} for i in range(4))`)
+	c := testbed.StartCluster(s.t, 3, testbed.Options{Masters: 1})
+	job := func(env string) string {
+		return fmt.Sprintf("env { parallelism = 2, %s }\nsource { %s }\nsink { %s }", env,
+			s.block("collection = rows"), s.block("collection = live, data_save_mode = DROP_DATA"))
+	}
+	c.WaitStatus(c.Submit(c.Nodes[0], job("job.retry.times = 0")), "FAILED")
+	s.has("9", 0)
+
+	s.py.Run(`db.rows.delete_one({"id": 0})`)
+	for _, worker := range c.Nodes[1:] {
+		worker.Arm("switch.after")
+	}
+	id := c.Submit(c.Nodes[0], job("strict = true"))
+	var dead *testbed.Node
+	wait.For(s.t, "a worker dies after the switch", func() bool {
+		for _, worker := range c.Nodes[1:] {
+			if !worker.Running() {
+				dead = worker
+			}
+		}
+		return dead != nil
+	})
+	dead.Start()
+	c.WaitStatus(id, "FINISHED")
+	s.has("1, 2, 3", 0)
 }

@@ -17,7 +17,7 @@ func (s server) replace(t *testing.T) {
 		`"kept" INTEGER DEFAULT 7 NOT NULL)`, `INSERT INTO "live" ("id") VALUES (1)`))
 	sink := s.block("generate_sink_sql = true, table = live, primary_keys = [id], data_save_mode = DROP_DATA, batch_size = 1")
 	replacing := func(rows string) string {
-		return sh.Job("job.retry.times = 0", sh.Input(contract.SimpleSchema, rows), sink)
+		return sh.Job("job.retry.times = 0, strict = true", sh.Input(contract.SimpleSchema, rows), sink)
 	}
 	holds := func(rows string) {
 		t.Helper()
@@ -27,7 +27,7 @@ func (s server) replace(t *testing.T) {
 	sh.Fails("(?i)constraint", sh.Run("run", replacing(`{"id":2,"name":"bad"}`))) // only the target refuses it
 	holds(`{"id":1,"kept":7}`)
 
-	job := replacing(`{"id":2}` + "\n" + `{"id":3,"name":"too long"}`)
+	job := replacing(`{"id":2,"name":"a"}` + "\n" + `{"id":3,"name":"too long"}`)
 	sh.Fails("name", sh.Run("run", job))
 	holds(`{"id":1,"kept":7}`)
 	sh.Must(s.exec(s.widen()))
