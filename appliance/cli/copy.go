@@ -80,7 +80,8 @@ func copyCommand(t *terminal) *cobra.Command {
 	}
 	f := c.Flags()
 	f.StringSliceVarP(&r.keys, "key", "k", nil, "`COLUMN` that identifies a row; rows with a known key are updated, not added (repeatable)")
-	f.BoolVar(&r.replace, "replace", false, "replace the target's rows or files when the copy is complete")
+	f.BoolVar(&r.replace, "replace", false,
+		"replace the target's rows or files when the copy is complete, or warn that they are deleted first")
 	f.BoolVar(&r.evolve, "evolve", false, "add the columns that the target table lacks, and widen those that are too narrow")
 	r.addFlags(f, "the source, or else of the sink; sink.KEY is always for the sink", "that a database source runs, or that transforms the rows of any other source")
 	f.StringVar(&r.format, "format", "", "`NAME` of the format to write, if the target's name does not imply one: csv, json, parquet, orc, excel, xml or text")

@@ -88,7 +88,8 @@ db.command("createUser", "ann", pwd="secret", roles=["one"])`)
 	s.Fails("empty or incomplete: .*the capped collection", s.Run("run", s.replacing("capped", `{"id":2}`)))
 
 	_, host, _ := strings.Cut(s.root, "@")
-	sink := fmt.Sprintf(`MongoDB { uri = "mongodb://ann:secret@%s/%s", collection = live, data_save_mode = DROP_DATA }`, host, s.name)
+	uri := "mongodb://ann:secret@" + host + "/" + s.name
+	sink := fmt.Sprintf("MongoDB { uri = %q, collection = live, data_save_mode = DROP_DATA }", uri)
 	s.Must(s.Writes(`{"id":2}`, sink))
 	s.Says("the user lacks .*renameCollectionSameDB.*readWrite")
 	s.has("2", 0)

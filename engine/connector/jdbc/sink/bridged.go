@@ -139,7 +139,8 @@ func (t bridgedTarget) Obstacle(ctx context.Context, recreate bool) (obstacle pl
 	case recreate:
 		return savemode.RecreateObstacle, nil
 	case t.rejects:
-		return plugin.Obstacle{Reason: "only the table itself can reject single rows by its constraints", Remedy: "remove env.dirty"}, nil
+		const reason = "only the table itself can reject single rows by its constraints"
+		return plugin.Obstacle{Reason: reason, Remedy: "remove env.dirty"}, nil
 	}
 	err := t.s.connected(ctx, func(conn *sql.Conn) error {
 		reason, err := t.d.DeleteActs(ctx, conn, t.s.Path)
