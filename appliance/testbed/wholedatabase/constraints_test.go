@@ -3,6 +3,7 @@
 package wholedatabase
 
 import (
+	"fmt"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -23,24 +24,25 @@ func TestTheApplicationCanUseTheCopy(t *testing.T) {
 				t.Run(to, func(t *testing.T) {
 					target := newDatabase(t, to, "")
 					out := seikan(t, t.TempDir(), 0, "copy", source.url, target.url)
-					want := []string{"view roster", "table staff: trigger audit"}
+					want := []string{"view roster", "trigger audit"}
 					if family(from) != family(to) {
 						want = append(want, "index by_lower_name: it cannot be translated", "check odd: it cannot be translated")
 					}
 					if family(from) == "mysql" && family(to) != "mysql" {
 						want = append(want, "ON UPDATE clause of column hired")
 					}
-					_, leftOut, _ := strings.Cut(out, "\nReport: ")
-					contains(t, leftOut, want...)
-					if to == "sqlite" && from != "sqlite" {
-						contains(t, leftOut, "compare as text", "staff.pay")
+					switch { // poorer types
+					case from == "postgres" && family(to) == "mysql":
+						want = append(want, "staff.hired")
+					case from == "postgres" && to == "sqlite":
+						want = append(want, "staff.pay")
+					case family(from) == "mysql" && to == "postgres":
+						want = append(want, "stores.code")
+					case family(from) == "mysql" && to == "sqlite":
+						want = append(want, "stores.code", "stores.manager", "staff.boss", "staff.pay")
 					}
-					if to == "sqlite" && family(from) == "mysql" {
-						contains(t, leftOut, "staff.boss", ".manager")
-					}
-					if strings.Count(leftOut, "\n  the target lacks ") != len(want) {
-						t.Errorf("more is left out than %q:\n%s", want, leftOut)
-					}
+					_, report, _ := strings.Cut(out, "\nReport: ")
+					contains(t, report, append(want, fmt.Sprintf(" tables, %d differences", len(want)))...)
 					contains(t, out, "visits: 2 rows read", "[3/3]")
 					checkShop(target, to != "sqlite" || from == "sqlite")
 				})
@@ -77,7 +79,7 @@ func TestPostgreSQLDumpsTheSame(t *testing.T) {
 				d.run(`UPDATE "Sales.EU".orders SET "the order" = 5, n = id`)
 			}
 		}
-		if out := seikan(t, state, 0, append([]string{"copy", source.url, target.url}, args...)...); strings.Contains(out, "lacks") {
+		if out := seikan(t, state, 0, append([]string{"copy", source.url, target.url}, args...)...); !strings.Contains(out, "no known differences") {
 			t.Error(out)
 		}
 		if want, got := dump(source), dump(target); got != want {
@@ -101,7 +103,8 @@ SET session_replication_role = replica; INSERT INTO t (b, p) VALUES (NULL, 9)`)
 	for to, refused := range map[string]string{"postgres": "default of column a: ERROR: function code() does not exist", "mysql": "of column b: Error 1067"} {
 		target := newDatabase(t, to, "")
 		contains(t, seikan(t, t.TempDir(), 0, "copy", source.url, target.url, "--exclude", "sk*"),
-			refused, "function code()", "table t: foreign key (p) to parents: E", "foreign key (s) to skipped: table public.skipped is not copied")
+			refused, "function code()", "foreign key (p) to parents: the database refuses it", "example: E",
+			"foreign key (s) to skipped: table public.skipped is not copied")
 		target.expect("INSERT INTO t (a) VALUES (1); SELECT id, a, c FROM t ORDER BY id", "1 7 3, 2 1 3")
 		target.expectNoLeftovers()
 	}

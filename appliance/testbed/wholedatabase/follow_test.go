@@ -79,7 +79,7 @@ func TestTheApplicationCanUseTheCopyAfterTheCutover(t *testing.T) {
 			source.run("INSERT INTO stores (id, code) VALUES (3, 'east'); INSERT INTO visits (store) VALUES (3); DELETE FROM stores WHERE id = 3") // MySQL does not log the cascade
 			source.run("ALTER TABLE notes ALTER body SET DEFAULT 'e'; ALTER TABLE notes ADD old int DEFAULT 3; ALTER TABLE notes ALTER old DROP DEFAULT")
 			out = seikan(t, state, 0, append(args, "--cutover")...)
-			contains(t, out, "resuming job", "The cutover is complete", "view roster", "table staff: trigger audit")
+			contains(t, out, "resuming job", "The cutover is complete", "view roster", "trigger audit")
 			if strings.Contains(out, "after the table was created") {
 				t.Errorf("a definition that the target has is reported as missing:\n%s", out)
 			}

@@ -169,10 +169,11 @@ func (i *inspection) cascades(ctx context.Context, conn *sql.Conn, option string
 
 func unloggedCascades(table, cause string) report.Difference {
 	return report.Difference{
-		Code:   report.ChangesMissed,
-		Table:  table,
-		Cause:  cause,
-		Remedy: "give the target the same foreign key, or let the application change these rows itself; seikan verify finds the difference",
+		Code:  report.ChangesMissed,
+		Table: table,
+		Cause: cause,
+		Remedy: "give the target the same foreign key, or let the application change these rows itself; " +
+			"seikan verify finds the difference, and the cutover of seikan copy --follow removes it",
 	}
 }
 

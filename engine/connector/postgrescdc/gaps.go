@@ -47,7 +47,8 @@ func (db *database) gaps(t *record.Schema, e *entry) (out []gap) {
 	add(p.Exists && !p.ViaRoot && e.Kind == "p", "debezium", "ALTER PUBLICATION "+name+" SET (publish_via_partition_root = true)",
 		"publication %s has the changes of table %s under the names of its partitions, so none of them arrives", name, table)
 	if len(e.Children) > 0 && !db.mirror { // a mirror reads only the table's own rows
-		out = append(out, gap{option: "table-names", code: report.ChangesMissed, help: "name the inheriting tables as well, and use their copies",
+		out = append(out, gap{option: "table-names", code: report.ChangesMissed,
+			help: "name the inheriting tables as well, and use their copies",
 			text: fmt.Sprintf("other tables inherit from table %s: their rows are copied with it, but their changes are not applied to it", table)})
 	}
 	if e.Hidden {

@@ -199,7 +199,9 @@ var (
 )
 
 // checkText rejects text that a column with the type name cannot hold, and reports text that the database may change.
-func (d *database) checkText(v driver.Value, to *record.Column, name string, key bool, note report.Reporter) (driver.Value, error) {
+func (d *database) checkText(
+	v driver.Value, to *record.Column, name string, key bool, note report.Reporter,
+) (driver.Value, error) {
 	text, _ := v.(string)
 	characters := utf8.RuneCountInString(text)
 	switch ascii := characters == len(text); {

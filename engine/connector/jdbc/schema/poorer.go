@@ -44,7 +44,8 @@ func (s *Table) poorerTypes(layout *dialect.Layout) (out []report.Difference) {
 				"if the values have fewer digits, create the table with a DECIMAL column")
 		}
 		if s.isUnique(i) && ignoresCase(c) && s.respectsCase(layout.Columns[i]) {
-			add("the source ignores case in this unique column and the target does not, so it accepts duplicates and lookups find fewer rows",
+			add("the source ignores case in this unique column and the target does not, "+
+				"so it accepts duplicates and lookups find fewer rows",
 				"create the table with a column that ignores case, such as citext in PostgreSQL or TEXT COLLATE NOCASE in SQLite,")
 		}
 	}

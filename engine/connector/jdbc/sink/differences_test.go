@@ -193,7 +193,8 @@ func TestDifferencesOfACopyHaveRemedies(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			from, to := jdbctest.SQLiteFile(t, c.source), jdbctest.SQLiteFile(t, cmp.Or(c.target, "SELECT 1"))
-			reporttest.Remedy(t, c.code, copyDifferences(t, from, c.reading, to, c.writing), func(d report.Difference) []report.Difference {
+			before := copyDifferences(t, from, c.reading, to, c.writing)
+			reporttest.Remedy(t, c.code, before, func(d report.Difference) []report.Difference {
 				wantDifference(t, d, c.column, c.count, c.cause)
 				jdbctest.Exec(t, to, c.repair)
 				after := copyDifferences(t, from, cmp.Or(c.thenReading, c.reading), to, cmp.Or(c.thenWriting, c.writing))

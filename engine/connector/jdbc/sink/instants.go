@@ -79,7 +79,8 @@ func (s *sink) declaredTable() *record.Schema {
 	return table
 }
 
-// reportShiftedTimes names the columns whose instants the sink cannot correct, or not all of them. info is nil if the table does not exist.
+// reportShiftedTimes names the columns whose instants the sink cannot correct, or not all of them.
+// info is nil if the table does not exist.
 func (s *sink) reportShiftedTimes(info *dialect.TableInfo, to report.Reporter) {
 	if info == nil && s.own != nil || !s.hasShiftedTimes() {
 		return

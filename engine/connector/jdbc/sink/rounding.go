@@ -138,7 +138,8 @@ func (w *tableWriter) exactRows(b *record.Batch, v verb, rows []int) []int {
 			continue
 		}
 		print := textvalue.Printer(w.s.Input.Columns[c.index].Type, textvalue.Options{DateTime: textvalue.DateTimeDashShort})
-		format := "column %s: %.60q would be rounded or truncated to fit %s; widen the column, round the value in a transform, or set rounding = %s in the sink"
+		format := "column %s: %.60q would be rounded or truncated to fit %s; " +
+			"widen the column, round the value in a transform, or set rounding = %s in the sink"
 		if c.numericKey {
 			format = "column %s: the text %.60q would become a number in %s, and could replace the row of another key; " +
 				"change the column to a text type, cast the value in a transform, or set rounding = %s in the sink"

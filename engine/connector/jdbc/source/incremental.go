@@ -74,7 +74,8 @@ func (s *Source) MissedIfAppended() (out []report.Difference) {
 			Table:  t.schema.Table(),
 			Column: t.column.name,
 			Cause:  "incremental_column is not unique, so a row that is added with the greatest value of an earlier run is never read",
-			Remedy: "use a unique column, or a target that replaces rows by a key; incremental_overlap reads such rows, but repeats others",
+			Remedy: "use a unique column, or a target that replaces rows by a key; " +
+				"incremental_overlap reads such rows, but repeats others",
 		})
 	}
 	return out

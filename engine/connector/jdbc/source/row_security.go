@@ -39,7 +39,8 @@ func (t *table) storedPath() record.TablePath {
 	return t.path
 }
 
-// reportHiddenRows names the tables of which the user may not see all rows. That is not an error, because a policy may be meant to select them.
+// reportHiddenRows names the tables of which the user may not see all rows. That is not an error, because
+// a policy may be meant to select them.
 func (s *Source) reportHiddenRows(ctx context.Context, conn *sql.Conn, job plugin.Job) {
 	d, ok := s.dialect.(dialect.RowSecurity)
 	if !ok || job.Log == nil && job.Differences == nil {
