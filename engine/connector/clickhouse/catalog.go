@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"seikan/engine/connector/framework/warehouse"
+	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
 
@@ -63,7 +64,25 @@ func (s *storage) mergedBy(sortingKey []string) (columns []string) {
 
 // local reports whether only one server has the table.
 func (s *storage) local() bool {
-	return !s.distributed && !strings.HasPrefix(s.engine, "Replicated") && !strings.HasPrefix(s.engine, "Shared")
+	return !s.distributed && !s.replicated()
+}
+
+func (s *storage) replicated() bool {
+	return strings.HasPrefix(s.engine, "Replicated") || strings.HasPrefix(s.engine, "Shared")
+}
+
+// keepingEngines are the engines outside the MergeTree family whose tables return the rows that they were given.
+var keepingEngines = []string{"Memory", "Log", "TinyLog", "StripeLog", "EmbeddedRocksDB"}
+
+// uncountable returns why a count may not show the inserted rows, or "". Inserts into a Distributed table wait for its shards.
+func (s *storage) uncountable() plugin.Uncountable {
+	switch {
+	case s.replicated():
+		return "the table is replicated, and the replica that counts may lag"
+	case !strings.HasSuffix(s.engine, "MergeTree") && !slices.Contains(keepingEngines, s.engine):
+		return plugin.Uncountable("a table with the engine " + s.engine + " passes its rows on, or does not keep them")
+	}
+	return ""
 }
 
 func unquote(name string) string {
@@ -121,6 +140,8 @@ func (c *client) describe(ctx context.Context, path record.TablePath, condition 
 		}
 	}
 	t.Merged = s.mergedBy(t.Key)
+	t.Final = strings.HasSuffix(s.engine, "MergeTree") && !s.plain()
+	t.Uncountable = s.uncountable()
 	if found[0][6] == "9999" {
 		allowAllYears(t.Columns)
 	}

@@ -78,5 +78,5 @@ func (s site) history() {
 	s.returns("SELECT row_kind, name FROM history ORDER BY row_kind SETTINGS final = 1", "+I new +U paid -D paid -U new")
 	s.returns("SELECT count() FROM existing", "5")
 	s.returns("SELECT row_kind FROM latest FINAL", "-D")
-	s.Says("write the history to a MergeTree.*merging")
+	s.Says("merging.*write the history to a MergeTree")
 }

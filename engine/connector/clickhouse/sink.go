@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 
 	"seikan/engine/connector/framework/warehouse"
@@ -14,7 +13,6 @@ import (
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 	"seikan/engine/record/schemaconf"
-	"seikan/engine/record/schemadiff"
 )
 
 const (
@@ -40,7 +38,8 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 	if err != nil {
 		return nil, err
 	}
-	c := warehouse.Config{Path: record.TablePath{Database: opts.String("database"), Table: cmp.Or(opts.String("table"), table.Path.Table)}, CreatesInstants: true, KeyHint: "set primary_key"}
+	c := warehouse.Config{Path: record.TablePath{Database: opts.String("database"), Table: cmp.Or(opts.String("table"), table.Path.Table)},
+		CreatesInstants: true, KeyHint: "set primary_key", UpsertHint: "set primary_key and support_upsert = true"}
 	for name := range strings.FieldsFuncSeq(opts.String("primary_key"), func(r rune) bool { return r == ',' }) {
 		name = strings.Trim(name, " `")
 		if table.Index(name) < 0 {
@@ -65,7 +64,7 @@ func (s *server) ExactlyOnce(ctx context.Context, tables []*warehouse.Sink) (plu
 		if t.Stored == nil || storageOf(t.Stored).local() {
 			s.pinned.Store(true)
 		}
-		warnOfMerges(t)
+		reportMerges(t)
 		if t.KeyNames != nil || t.Job.Captured || !t.Job.Replayable {
 			obstacle = "the ledger requires a replayable source and no primary_key"
 			fixable = false
@@ -118,33 +117,10 @@ func (s *server) obstacle(t *warehouse.Sink) string {
 	return ""
 }
 
-// warnOfMerges warns if a table replaces rows that the source tells apart.
-func warnOfMerges(t *warehouse.Sink) {
-	if t.Stored == nil || t.Recreates() || !storageOf(t.Stored).replaces() {
-		return
-	}
-	if t.Job.History && !t.Upsert && !sortsBeyondKey(t) {
-		t.Job.Log.Warn("a ReplacingMergeTree keeps one row for each sorting key, so each change replaces the earlier ones of its row; write the history to a MergeTree",
-			"table", t.Path.String())
-	}
-	for _, name := range t.KeyNames {
-		if c := t.Stored.Find(name); c != nil && !slices.Contains(t.Stored.Key, c.Name) {
-			t.Job.Log.Warn("the sorting key of a ReplacingMergeTree lacks a key column, so different rows may replace each other", "table", t.Path.String(), "column", name)
-		}
-	}
-}
-
-// sortsBeyondKey reports whether the sorting key of a table has more than the primary key of its input.
-func sortsBeyondKey(t *warehouse.Sink) bool {
-	return slices.ContainsFunc(t.Stored.Key, func(sorted string) bool {
-		return !slices.ContainsFunc(schemadiff.Key(t.Input), func(name string) bool { return strings.EqualFold(name, sorted) })
-	})
-}
-
 func (s *server) Writer(ctx context.Context, task plugin.Task, tables []*warehouse.Sink, _ [][]plugin.State) (plugin.Writer, error) {
 	l := &loader{server: s, retry: retry.Outage(task.Log)}
 	limits := warehouse.Limits{Rows: s.rows, Bytes: maxBytes}
-	if s.ledger.Table == "" {
+	if s.ledger.Table == "" || tables[0].Direct {
 		return warehouse.NewWriter(ctx, task, tables, limits, l.load), nil
 	}
 	w := &ledgerWriter{ledger: s.ledgerOf(task), loader: l, tables: tables}

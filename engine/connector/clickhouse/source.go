@@ -43,6 +43,7 @@ type sourceTable struct {
 	columns []fit.Column // convert the result to schema
 	query   string       // ends in a condition
 	stored  *storage     // nil for the option sql
+	untyped []fit.Column // stored columns of unsupported types that the job has not declared
 }
 
 var tableList = tables.Syntax{Key: "table_list", Duplicate: tables.DuplicateAt("table_path", "")}
@@ -75,15 +76,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 		if err := list.Claim(entry.Own, t.schema.Table()); err != nil {
 			return nil, err
 		}
-		if t.stored != nil && !t.stored.distributed && len(c.hosts) > 1 {
-			job.Log.Warn("the table is read from one host; if the hosts are shards, read a Distributed table", "table", t.schema.Table())
-		}
-		for _, column := range t.columns {
-			if column.Type.Kind == record.Timestamp && column.Zone != nil && fit.OffsetVaries(column.Zone) {
-				job.Log.Warn("the column is read as local time, which repeats an hour when daylight saving time ends; declare it as timestamp_tz in schema to keep instants",
-					"table", t.schema.Table(), "column", column.Name)
-			}
-		}
+		t.reportDifferences(job, len(c.hosts))
 		s.tables = append(s.tables, t)
 		s.Readings = append(s.Readings, scan.Typed(t.schema))
 	}
@@ -145,6 +138,8 @@ func (c *client) plan(ctx context.Context, opts *option.Values) (*sourceTable, e
 			if column.Type.Kind == record.Bytes && stored.Binary { // a cast drops the trailing NULs of a FixedString
 				expression = "substring(" + c.Quote(stored.Name) + ", 1)"
 			}
+		} else if stored.Type.Kind == record.Null {
+			t.untyped = append(t.untyped, stored)
 		}
 		t.columns = append(t.columns, column)
 		expressions = append(expressions, expression)

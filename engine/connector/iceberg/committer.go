@@ -13,6 +13,7 @@ import (
 
 	"seikan/engine/connector/iceberg/catalog"
 	"seikan/engine/connector/iceberg/table"
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 )
@@ -29,11 +30,9 @@ func (c *committer) Commit(ctx context.Context, states []plugin.State) error {
 	if len(states) == 0 {
 		return nil
 	}
-	commits := make([]commit, len(states))
-	for i, s := range states {
-		if err := json.Unmarshal(s.Data, &commits[i]); err != nil || s.Version != commitVersion {
-			return retry.Permanent(fmt.Errorf("cannot read a commit of version %d; upgrade this node", s.Version))
-		}
+	commits, err := decodeCommits(states)
+	if err != nil {
+		return err
 	}
 	last := slices.MaxFunc(commits, func(a, b commit) int { return cmp.Compare(a.Checkpoint, b.Checkpoint) })
 	if last.Checkpoint == c.done {
@@ -50,6 +49,16 @@ func (c *committer) Commit(ctx context.Context, states []plugin.State) error {
 	return nil
 }
 
+func decodeCommits(states []plugin.State) ([]commit, error) {
+	commits := make([]commit, len(states))
+	for i, s := range states {
+		if err := json.Unmarshal(s.Data, &commits[i]); err != nil || s.Version != commitVersion {
+			return nil, retry.Permanent(fmt.Errorf("cannot read a commit of version %d; upgrade this node", s.Version))
+		}
+	}
+	return commits, nil
+}
+
 func (c *committer) apply(ctx context.Context, e *table.Edit, all []commit) error {
 	commits, err := unapplied(e.Table.Properties, all)
 	if err != nil {
@@ -60,7 +69,8 @@ func (c *committer) apply(ctx context.Context, e *table.Edit, all []commit) erro
 		return nil
 	}
 	if lost := rolledBack(e.Table.Metadata, c.branch, commits[0].Stream); lost != nil {
-		c.warnings.Warn(c.task.Log, fmt.Sprint(lost.ID), "the table was rolled back, so it lacks changes that this job has written; resync it", "table", c.name.String(), "snapshot", lost.ID)
+		c.task.Report(report.Difference{Code: report.ChangesMissed, Table: c.input.Table(), Example: fmt.Sprint("snapshot ", lost.ID),
+			Cause: "the table was rolled back, so it lacks changes that this job has written", Remedy: "resync the table"})
 	}
 	e.Summary["seikan.stream"] = commits[0].Stream
 	var steps []step

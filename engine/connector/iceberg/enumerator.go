@@ -13,6 +13,7 @@ import (
 	"seikan/engine/connector/iceberg/catalog"
 	"seikan/engine/connector/iceberg/datafile"
 	"seikan/engine/connector/iceberg/table"
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 )
@@ -31,9 +32,8 @@ type splitData struct {
 
 type enumerator struct {
 	*source
-	task     plugin.Task
-	planned  map[string]*int64 // by table: the last snapshot, see snapshotRange.next
-	warnings plugin.WarnOnce
+	task    plugin.Task
+	planned map[string]*int64 // by table: the last snapshot, see snapshotRange.next
 }
 
 func (s *source) Enumerator(_ context.Context, task plugin.Task, state *plugin.State) (plugin.Enumerator, error) {
@@ -57,7 +57,8 @@ func (e *enumerator) Discover(ctx context.Context) (plugin.Discovery, error) {
 			return plugin.Discovery{}, err
 		}
 		if e.streaming && stored.SchemaID != t.schemaID {
-			e.warnings.Warn(e.task.Log, fmt.Sprint(name, stored.SchemaID), "the table's columns have changed; the job reads the old ones until it is stopped and restored", "table", name)
+			e.task.Report(report.Difference{Code: report.SchemaDiffers, Table: t.schema.Table(),
+				Cause: "the table's columns have changed, and the job reads the old ones", Remedy: "stop the job and restore it"})
 		}
 		p := planner{sourceTable: t, current: stored, readers: e.readers}
 		if planned[name], err = p.plan(ctx, planned[name]); err != nil {

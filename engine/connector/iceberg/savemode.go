@@ -107,6 +107,22 @@ func (s *sink) CountRows(ctx context.Context) (int64, error) {
 	return table.CountRows(ctx, stored, s.branch)
 }
 
+// CountTarget implements plugin.CountedSink. The rows that the job's first commit will remove do not count.
+func (s *sink) CountTarget(ctx context.Context, task plugin.Task, limit int64) (int64, error) {
+	stored, err := s.load(ctx)
+	if errors.Is(err, catalog.ErrNotFound) {
+		return 0, nil
+	}
+	if err != nil || stored.Properties[s.replaceKey(task.JobID)] != "" {
+		return 0, err
+	}
+	rows, err := table.CountVisible(ctx, stored, s.branch, limit)
+	if retry.IsPermanent(err) {
+		return 0, plugin.Uncountable("the table's files cannot be read: " + err.Error())
+	}
+	return rows, err
+}
+
 func (t target) Create(ctx context.Context) error {
 	d, err := t.definition()
 	if err == nil {

@@ -50,6 +50,7 @@ type block struct {
 }
 
 var (
+	_ plugin.CountedSink       = (*sink)(nil)
 	_ plugin.DataReplacer      = (*sink)(nil)
 	_ plugin.GuaranteeReporter = (*sink)(nil)
 	_ plugin.ImpactReporter    = (*sink)(nil)
@@ -58,6 +59,7 @@ var (
 	_ plugin.NodeBound         = (*sink)(nil)
 	_ plugin.Pruner            = (*sink)(nil)
 	_ plugin.ReadableSink      = (*sink)(nil)
+	_ plugin.RepairableSink    = (*sink)(nil)
 	_ plugin.TableNamer        = (*sink)(nil)
 	_ plugin.TablePreparer     = (*sink)(nil)
 	_ plugin.RowCounter        = (*sink)(nil)

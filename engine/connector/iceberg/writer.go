@@ -11,6 +11,7 @@ import (
 
 	"seikan/engine/connector/iceberg/catalog"
 	"seikan/engine/connector/iceberg/table"
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/fit"
@@ -22,14 +23,13 @@ const writerMemory = 48 << 20
 
 // writer stores the rows of all tables in files, which the committers add to the tables.
 type writer struct {
-	task     plugin.Task
-	ctx      context.Context // of open files
-	cancel   context.CancelFunc
-	inputs   joined
-	outputs  []*output // by input
-	memory   int64
-	warnings plugin.WarnOnce
-	started  bool // a checkpoint has been reported that replaces old rows
+	task    plugin.Task
+	ctx     context.Context // of open files
+	cancel  context.CancelFunc
+	inputs  joined
+	outputs []*output // by input
+	memory  int64
+	started bool // a checkpoint has been reported that replaces old rows
 }
 
 // output is the state of a target table. Inputs with the same target share it, so that their changes stay in order.
@@ -105,11 +105,12 @@ func (w *writer) write(ctx context.Context, input int, b *record.Batch) error {
 	for _, row := range slices.Sorted(maps.Keys(rejected)) {
 		if err == nil {
 			err = w.task.Dirty(ctx, plugin.DirtyRow{
-				Raw:   b.RowText(row),
-				Err:   retry.Permanent(rejected[row]),
-				Table: b.Schema.Table(),
-				Split: b.Split,
-				At:    record.Position{Rows: b.Ordinal(row)},
+				Raw:    b.RowText(row),
+				Values: b.EncodeRow(row),
+				Err:    retry.Permanent(rejected[row]),
+				Table:  b.Schema.Table(),
+				Split:  b.Split,
+				At:     record.Position{Rows: b.Ordinal(row)},
 			})
 		}
 	}
@@ -122,7 +123,9 @@ func (w *writer) write(ctx context.Context, input int, b *record.Batch) error {
 		key = bound.key
 	}
 	if key != nil && bound.omitted != nil && !s.Shared() {
-		w.warnings.Warn(w.task.Log, s.name.String(), "a row that is replaced loses its values in the columns that the input lacks", "table", s.name.String(), "columns", strings.Join(bound.omitted, ", "))
+		w.task.Report(report.Difference{Code: report.ValuesNulled, Table: b.Schema.Table(), Example: strings.Join(bound.omitted, ", "),
+			Cause:  "a row that is replaced loses its values in the columns that the input lacks",
+			Remedy: "add these columns to the input, or drop them from the table"})
 	}
 	if o.open != nil && !slices.Equal(o.open.key, key) {
 		err = w.seal(o)
@@ -178,7 +181,9 @@ func (w *writer) reload(ctx context.Context, o *output, edit func(*table.Edit) e
 		return err
 	}
 	if o.restored != "" && o.restored != t.UUID {
-		w.task.Log.Warn("the table was dropped and created again since the last checkpoint, so it may lack the job's earlier rows; resync it, or start a new job", "table", o.name.String())
+		w.task.Report(report.Difference{Code: report.ChangesMissed, Table: o.input.Table(),
+			Cause:  "the table was dropped and created again since the last checkpoint, so it may lack the job's earlier rows",
+			Remedy: "resync the table, or start a new job"})
 	}
 	o.restored = ""
 	o.uuid = cmp.Or(o.uuid, t.UUID)

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"seikan/engine/connector/framework/warehouse"
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -54,12 +55,13 @@ func (s *server) Committer(task plugin.Task, t *warehouse.Sink) plugin.Committer
 	if !t.Options.Given(twoPhaseKey) {
 		return nil
 	}
-	return committer{s, task}
+	return committer{s, task, t.Input.Table()}
 }
 
 type committer struct {
 	*server
-	task plugin.Task
+	task  plugin.Task
+	table string // of the input
 }
 
 func (c committer) Commit(ctx context.Context, commits []plugin.State) error {
@@ -89,7 +91,8 @@ func (c committer) commit(ctx context.Context, t transaction) error {
 		problem = "the server has forgotten its label, so its rows are in doubt"
 	}
 	if !c.twoPhase {
-		c.task.Log.Warn("a prepared load is skipped: "+problem, "label", t.Label, "table", t.Table)
+		c.task.Report(report.Difference{Code: report.RowsMissing, Table: c.table, Example: "load " + t.Label,
+			Cause: "a prepared load is skipped: " + problem, Remedy: "copy the table again with data_save_mode = DROP_DATA"})
 		return nil
 	}
 	return retry.Permanent(fmt.Errorf("%s; copy the table again, or check it with seikan verify and restore the job with %s = false", problem, twoPhaseKey))

@@ -6,13 +6,14 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"log/slog"
 	"maps"
 	"net/http"
 	"slices"
 
 	"seikan/engine/connector/framework/warehouse"
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
+	"seikan/engine/plugin"
 )
 
 // The states of a label.
@@ -69,7 +70,7 @@ type upload struct {
 	rows   warehouse.Load
 	marked bool
 	staged bool // prepare it, but do not commit it
-	log    *slog.Logger
+	task   plugin.Task
 	sent   bool // an earlier attempt may have reached the server
 }
 
@@ -85,7 +86,7 @@ func (u *upload) attempt(ctx context.Context) error {
 		return u.checkCounts(ctx, a)
 	case a.Status == "Publish Timeout":
 		if state, err := u.state(ctx, u.transaction, committed); err != nil || state != visible {
-			u.log.Warn("a load is committed, but not yet visible", "label", u.Label)
+			u.task.Log.Warn("a load is committed, but not yet visible", "label", u.Label)
 		}
 		return u.checkCounts(ctx, a)
 	case taken && u.staged && !repeated:
@@ -116,7 +117,8 @@ func (u *upload) resolve(ctx context.Context, cause error) error {
 		return fmt.Errorf("%w; the state of its label is unknown: %v", cause, err)
 	case u.staged && state == prepared, !u.staged && (state == committed || state == visible):
 		if u.settings[u.rows.Table.Path]["max_filter_ratio"] != "" {
-			u.log.Warn("the answer to a load was lost, so max_filter_ratio may have dropped rows unnoticed", "label", u.Label)
+			u.report(report.Difference{Code: report.TargetDiscards, Example: "load " + u.Label, Remedy: rejectInstead,
+				Cause: "the answer to a load was lost, so max_filter_ratio may have dropped rows unnoticed"})
 		}
 		return nil
 	case u.explicit() && state == running: // it may or may not have the rows
@@ -148,6 +150,8 @@ func (u *upload) send(ctx context.Context) (answer, error) {
 	return u.call(ctx, step("prepare"))
 }
 
+const rejectInstead = "remove max_filter_ratio, and set dirty.max-count in env to keep the rows that the server refuses"
+
 // checkCounts fails unless the server accounts for every row. Only the job's own headers allow it to leave some out.
 func (u *upload) checkCounts(ctx context.Context, a answer) error {
 	if a.NumberLoadedRows == nil {
@@ -160,7 +164,8 @@ func (u *upload) checkCounts(ctx context.Context, a answer) error {
 	}
 	if own["max_filter_ratio"] != "" && a.NumberFilteredRows > 0 {
 		accounted += a.NumberFilteredRows
-		u.log.Warn("the server has dropped rows, as max_filter_ratio allows", "table", u.rows.Table.Path.String(), "rows", a.NumberFilteredRows, "reason", u.errorLog(ctx, a.ErrorURL))
+		u.report(report.Difference{Code: report.TargetDiscards, Count: int64(a.NumberFilteredRows), Remedy: rejectInstead,
+			Cause: "the server has dropped rows, as max_filter_ratio allows", Example: u.errorLog(ctx, a.ErrorURL)})
 	}
 	if accounted != u.rows.Len() {
 		return retry.Permanent(fmt.Errorf("the server has loaded %d of %d rows; compare the table with its source", *a.NumberLoadedRows, u.rows.Len()))

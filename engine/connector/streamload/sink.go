@@ -71,7 +71,9 @@ func (p *product) newSink(ctx context.Context, job plugin.Job, input *record.Sch
 		return nil, err
 	}
 	c := warehouse.Config{Path: tablePath(opts.String("database"), opts.String("table")), LowerCase: p == doris && !opts.Bool("case_sensitive"),
-		Zone: s.zone, KeyHint: "write to a " + p.keyModel + " KEY table, or set primary_keys for a new one"}
+		Zone: s.zone, KeyHint: "write to a " + p.keyModel + " KEY table, or set primary_keys for a new one",
+		UpsertHint: "write to a " + p.keyModel + " KEY table in which no column decides which row wins",
+		ZoneKey:    zoneKey, ZoneChosen: opts.Given(zoneKey), Base64: true}
 	if p == doris && opts.String("table.identifier") != "" {
 		c.Path = tablePath("", opts.String("table.identifier"))
 	}
@@ -148,7 +150,7 @@ func inputNames(input *record.Schema, columns []string) (names []string) {
 
 // stages reports whether the loads of a table are committed at checkpoints. Keyed tables do without: the server forgets labels
 // within minutes under the changes of many tables, and a prepared load blocks ALTER TABLE.
-func (s *server) stages(t *warehouse.Sink) bool { return s.twoPhase && t.KeyNames == nil }
+func (s *server) stages(t *warehouse.Sink) bool { return s.twoPhase && t.KeyNames == nil && !t.Direct }
 
 func (s *server) ExactlyOnce(_ context.Context, tables []*warehouse.Sink) (plugin.Guarantee, error) {
 	if slices.ContainsFunc(tables, func(t *warehouse.Sink) bool { return !s.stages(t) }) {

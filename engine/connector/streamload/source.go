@@ -7,10 +7,12 @@ import (
 
 	"seikan/engine/connector/framework/warehouse"
 	_ "seikan/engine/connector/jdbc" // registers the source that does the reading
+	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/tables"
+	"seikan/engine/record"
 	"seikan/engine/record/schemaconf"
 )
 
@@ -47,13 +49,29 @@ func (p *product) newSource(ctx context.Context, job plugin.Job, opts *option.Va
 	if err := problems.Err(); err != nil {
 		return nil, err
 	}
-	return jdbc.New(ctx, job, translated)
+	source, err := jdbc.New(ctx, job, translated)
+	if err != nil {
+		return nil, err
+	}
+	for i, read := range source.Tables() { // in the order of the list
+		err := retry.Planning(job.Started, job.Log).Do(ctx, func() error {
+			return c.reportUnreadable(ctx, job, entryPath(list.Entries[i]), read)
+		})
+		if err != nil {
+			return nil, err
+		}
+	}
+	return source, nil
+}
+
+func entryPath(entry tables.Entry) record.TablePath {
+	return tablePath(entry.Inherited("database"), entry.Own.String("table"))
 }
 
 // jdbcTable returns an entry of table_list. The block supplies the database and the filter if the table has none.
 func (c *connection) jdbcTable(from tables.Entry) (*conf.Node, error) {
 	table := from.Own
-	path := tablePath(from.Inherited("database"), table.String("table"))
+	path := entryPath(from)
 	at := table.ValuePos("table")
 	if path.Database == "" {
 		return nil, table.Problem("table", "", "set database, or write database.table")

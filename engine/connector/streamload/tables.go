@@ -21,12 +21,15 @@ import (
 type model struct {
 	name      string // UNIQUE, PRIMARY, DUPLICATE, AGGREGATE or ""
 	key       []string
-	sequenced bool // a column decides which row is the newest
+	sequenced bool   // a column decides which row is the newest
+	sequence  string // that column, if the table names it
 }
 
 func (m model) replaces() bool { return m.name == "UNIQUE" || m.name == "PRIMARY" }
 
 const sequenceProperty = "function_column.sequence_"
+
+var sequenceColumn = regexp.MustCompile(`function_column\.sequence_col["']\s*=\s*["']([^"']+)`)
 
 var keyClause = regexp.MustCompile("(?i)\\)\\s*(?:ENGINE\\s*=\\s*\\w+\\s+)?(UNIQUE|PRIMARY|DUPLICATE|AGGREGATE)\\s+KEY\\s*\\(((?:`[^`]*`|[^)])*)\\)")
 
@@ -35,14 +38,18 @@ func parseModel(create string) model {
 	if m == nil {
 		return model{}
 	}
-	return model{strings.ToUpper(m[1]), splitNames(m[2]), strings.Contains(create, sequenceProperty)}
+	parsed := model{name: strings.ToUpper(m[1]), key: splitNames(m[2]), sequenced: strings.Contains(create, sequenceProperty)}
+	if column := sequenceColumn.FindStringSubmatch(create); column != nil {
+		parsed.sequence = column[1]
+	}
+	return parsed
 }
 
 // show is Query for a statement whose rows must have at least some columns.
-func (s *server) show(ctx context.Context, statement string, columns int) ([][]string, error) {
-	rows, err := s.Query(ctx, statement)
+func (c *connection) show(ctx context.Context, statement string, columns int) ([][]string, error) {
+	rows, err := c.Query(ctx, statement)
 	if len(rows) > 0 && len(rows[0]) < columns {
-		return nil, retry.Permanent(fmt.Errorf("%s has an unexpected result; check that the server is %s", statement, s.name))
+		return nil, retry.Permanent(fmt.Errorf("%s has an unexpected result; check that the server is %s", statement, c.name))
 	}
 	return rows, err
 }
@@ -74,6 +81,9 @@ func (s *server) Describe(ctx context.Context, path record.TablePath) (*warehous
 	t := &warehouse.Table{Path: path, Key: m.key, Native: *m, Unprunable: m.name != s.keyModel || !s.deletes}
 	if m.replaces() {
 		t.Merged = m.key
+	}
+	if own := s.settings[path]; own["where"] != "" || own["partitions"] != "" || own["temporary_partitions"] != "" {
+		t.Uncountable = "the headers of the job restrict its loads to some rows or partitions"
 	}
 	for _, row := range rows {
 		c := s.column(row[0], row[1])

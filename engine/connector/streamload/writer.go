@@ -1,18 +1,19 @@
 package streamload
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"crypto/sha256"
 	"errors"
 	"fmt"
-	"log/slog"
 	"math"
 	"slices"
 	"strings"
 	"time"
 
 	"seikan/engine/connector/framework/warehouse"
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -22,7 +23,7 @@ import (
 type writer struct {
 	*warehouse.Writer
 	server *server
-	log    *slog.Logger
+	task   plugin.Task
 	stages []*stage // by table; nil for those with plain loads
 }
 
@@ -39,7 +40,7 @@ type stage struct {
 }
 
 func (s *server) Writer(ctx context.Context, task plugin.Task, tables []*warehouse.Sink, states [][]plugin.State) (plugin.Writer, error) {
-	w := &writer{server: s, log: task.Log, stages: make([]*stage, len(tables))}
+	w := &writer{server: s, task: task, stages: make([]*stage, len(tables))}
 	for i, t := range tables {
 		if !s.stages(t) {
 			continue
@@ -64,8 +65,17 @@ func (w *writer) Write(ctx context.Context, table int, b *record.Batch) error {
 		return w.Writer.Write(ctx, table, b)
 	}
 	keep := make([]bool, b.Rows())
+	var dropped int64
 	for row := range keep {
 		keep[row] = b.Kind(row).Alone() == record.Insert
+		if b.Kind(row) == record.Delete {
+			dropped++
+		}
+	}
+	if dropped > 0 {
+		w.task.Report(report.Difference{Code: report.ChangesMissed, Table: b.Schema.Table(), Count: dropped,
+			Cause:  "the target keeps rows that the source has deleted",
+			Remedy: "remove " + w.server.deleteKey + " = false; to keep such rows on purpose, drop deletes with FilterRowKind"})
 	}
 	kept, err := record.Filter(b, keep)
 	if err != nil {
@@ -79,7 +89,7 @@ func (w *writer) load(ctx context.Context, l warehouse.Load) error {
 	s := w.server
 	staging := w.stages[l.Input]
 	path := l.Table.Path
-	u := &upload{server: s, rows: l, log: w.log, staged: staging != nil, marked: strings.Contains(s.settings[path]["columns"], s.deleteMarker),
+	u := &upload{server: s, rows: l, task: w.task, staged: staging != nil, marked: strings.Contains(s.settings[path]["columns"], s.deleteMarker),
 		transaction: transaction{Database: path.Database, Table: path.Table, Label: s.prefix + "_" + rand.Text()}}
 	m, before := l.Table.Native.(model), 0
 	if l.Key != nil && !m.replaces() {
@@ -95,9 +105,10 @@ func (w *writer) load(ctx context.Context, l warehouse.Load) error {
 	if u.staged {
 		u.transaction = staging.labels.take(path)
 	}
-	if err := s.retries(w.log).Do(ctx, func() error { return u.attempt(ctx) }); err != nil {
+	if err := s.retries(w.task.Log).Do(ctx, func() error { return u.attempt(ctx) }); err != nil {
 		return fmt.Errorf("load %s: %w", u.Label, err)
 	}
+	u.reportIgnoredDeletes(cmp.Or(m.sequence, s.settings[path]["function_column.sequence_col"]))
 	if u.staged {
 		staging.prepared = append(staging.prepared, u.transaction)
 	}

@@ -122,14 +122,13 @@ func pick(b *record.Batch, columns []int, keep []bool) (*record.Batch, error) {
 	return record.Pick(b, b.Schema.WithColumns(picked), columns, keep)
 }
 
-// locate returns the batch that has a row of the load, and the row's index in that batch.
-func (l Load) locate(row int) (*record.Batch, int) {
-	batch := 0
+// locate returns the index of the batch that has a row of the load, and the row's index in that batch.
+func (l Load) locate(row int) (batch, rowInBatch int) {
 	for row >= l.Rows[batch].Rows() {
 		row -= l.Rows[batch].Rows()
 		batch++
 	}
-	return l.Rows[batch], row
+	return batch, row
 }
 
 // Release releases the rows.

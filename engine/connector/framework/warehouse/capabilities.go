@@ -5,6 +5,7 @@ import (
 )
 
 var (
+	_ plugin.CountedSink       = (*Sink)(nil)
 	_ plugin.DataReplacer      = (*Sink)(nil)
 	_ plugin.GuaranteeReporter = (*Sink)(nil)
 	_ plugin.ImpactReporter    = (*Sink)(nil)
@@ -12,6 +13,7 @@ var (
 	_ plugin.KeyedSink         = (*Sink)(nil)
 	_ plugin.Pruner            = (*Sink)(nil)
 	_ plugin.ReadableSink      = (*Sink)(nil)
+	_ plugin.RepairableSink    = (*Sink)(nil)
 	_ plugin.TableNamer        = (*Sink)(nil)
 	_ plugin.TablePreparer     = (*Sink)(nil)
 	_ plugin.RowCounter        = (*Sink)(nil)

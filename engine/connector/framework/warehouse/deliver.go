@@ -11,7 +11,7 @@ import (
 
 // deliver folds and loads the rows of a queue, and releases them. It runs beside Write.
 func (w *Writer) deliver(ctx context.Context, q *queue, p pending) error {
-	defer p.Release()
+	defer p.release()
 	if p.Key != nil {
 		if err := lastPerKey(p.Load); err != nil {
 			return err
@@ -61,7 +61,11 @@ func (w *Writer) loadAccepted(ctx context.Context, l Load) error {
 	}
 	bad := max(refusal.Row, 0) // a load of one row needs no search
 	batch, rowInBatch := l.locate(bad)
-	if err := w.reject(ctx, l.Table.Path, batch, rowInBatch, refusal.Err); err != nil {
+	var values []byte
+	if given, row, found := l.asGiven(batch, rowInBatch); found {
+		values = given.EncodeRow(row)
+	}
+	if err := w.reject(ctx, l.Table.Path, l.Rows[batch], rowInBatch, values, refusal.Err); err != nil {
 		return err
 	}
 	return w.loadSome(ctx, l, func(row int, _ record.RowKind) bool { return row != bad })

@@ -64,7 +64,11 @@ type Table struct {
 	Rebuildable bool
 	// Unprunable indicates that Server.Prune does not support the table.
 	Unprunable bool
-	Native     any // for the Server
+	// Final indicates that a query sees the merged rows only with the modifier FINAL.
+	Final bool
+	// Uncountable says why the number of rows tells nothing about those that were loaded, or is "".
+	Uncountable plugin.Uncountable
+	Native      any // for the Server
 }
 
 // Find returns the column with a name, or else the only one whose name differs in case, or nil.
@@ -105,6 +109,8 @@ type Load struct {
 	Rows []*record.Batch
 	// Key has the columns by which rows replace or delete stored ones. No two rows have the same key. It is nil if rows are appended.
 	Key []int
+
+	given []*record.Batch // for each of Rows, the batch from which it was converted; nil unless rows may be rejected
 }
 
 // Len returns the number of rows.

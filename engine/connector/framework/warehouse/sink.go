@@ -3,7 +3,6 @@ package warehouse
 import (
 	"context"
 	"slices"
-	"strconv"
 	"sync"
 	"time"
 
@@ -24,12 +23,19 @@ type Config struct {
 	Upsert bool
 	// KeyHint says how to get a key, in the error for an update or delete without one.
 	KeyHint string
+	// UpsertHint says how to get upserts, in the error for a repair without them.
+	UpsertHint string
 	// LowerCase indicates that new columns get names in lower case.
 	LowerCase bool
 	// CreatesInstants indicates that the server declares a TIMESTAMP as instants in UTC.
 	CreatesInstants bool
 	// Zone is the time zone in which the target stores instants as local times; nil for UTC.
 	Zone *time.Location
+	// ZoneKey is the option that sets Zone, and ZoneChosen indicates that the job has it.
+	ZoneKey    string
+	ZoneChosen bool
+	// Base64 indicates that bytes are stored as Base64 text.
+	Base64 bool
 }
 
 // Sink is the plugin.Sink of one table.
@@ -42,6 +48,9 @@ type Sink struct {
 	Server  Server
 	// Stored is the target's definition when the job was planned; nil if it did not exist or the server was unreachable.
 	Stored *Table
+	// Direct indicates that the sink writes outside the job, for a repair. Each load must be final, and use neither the
+	// ledger nor the transactions of the job.
+	Direct bool
 
 	block      *block
 	rebuilt    *Table // the table whose rows are copied into the one that s creates, or nil
@@ -133,19 +142,6 @@ func (s *Sink) Prunable() string {
 	return s.Path.String()
 }
 
-// CountRows implements plugin.RowCounter.
-func (s *Sink) CountRows(ctx context.Context) (int64, error) {
-	stored, err := s.Server.Describe(ctx, s.Path)
-	if stored == nil {
-		return 0, err
-	}
-	rows, err := s.Server.Query(ctx, "SELECT count(*) FROM "+QuoteTable(s.Server, s.Path))
-	if err != nil || len(rows) == 0 {
-		return 0, err
-	}
-	return strconv.ParseInt(rows[0][0], 10, 64)
-}
-
 // NameOf implements plugin.TableNamer.
 func (s *Sink) NameOf(string) (system, name string) { return s.Server.Address(), s.Path.String() }
 
@@ -234,6 +230,7 @@ func (j joined) CheckTarget(context.Context) error {
 			continue
 		}
 		if b, err := s.bind(s.Stored); err == nil {
+			b.reportTypes(s.Job.Report)
 			b.reportShifts(s.Job.Report)
 		}
 	}

@@ -75,6 +75,13 @@ type pending struct {
 	counts map[*input]int64 // rows of each input
 }
 
+func (p pending) release() {
+	p.Release()
+	for _, b := range p.given {
+		b.Release()
+	}
+}
+
 // NewWriter returns the writer of some tables.
 func NewWriter(ctx context.Context, task plugin.Task, tables []*Sink, limits Limits, load LoadFunc) *Writer {
 	w := &Writer{task: task, limits: limits, load: load, allowsRejected: tables[0].Job.AllowsRejected}
@@ -141,6 +148,7 @@ func (w *Writer) binding(ctx context.Context, in *input, schema *record.Schema) 
 	if err != nil {
 		return nil, in.sink.tableError(err)
 	}
+	in.bound.reportTypes(w.task.Report)
 	if !slices.EqualFunc(in.shifts, in.bound.Shifts, fit.Shift.Equal) {
 		in.shifts = in.bound.Shifts
 		in.bound.reportShifts(w.task.Report)
@@ -185,6 +193,10 @@ func (w *Writer) enqueue(ctx context.Context, table int, b *record.Batch) error 
 	}
 	size := rows.Bytes + int64(columnOverhead*len(bound.Columns))
 	q.Rows = append(q.Rows, rows)
+	if w.allowsRejected {
+		b.Retain()
+		q.given = append(q.given, b)
+	}
 	q.rows += rows.Rows()
 	q.bytes += size
 	w.bytes += size
@@ -192,23 +204,24 @@ func (w *Writer) enqueue(ctx context.Context, table int, b *record.Batch) error 
 	q.counts[in] += int64(rows.Rows())
 	in.buffered.Add(int64(rows.Rows()))
 	for _, row := range slices.Sorted(maps.Keys(rejected)) {
-		if err := w.reject(ctx, in.sink.Path, b, row, rejected[row]); err != nil {
+		if err := w.reject(ctx, in.sink.Path, b, row, b.EncodeRow(row), rejected[row]); err != nil {
 			return &plugin.TableError{Table: in.sink.Input.Table(), Err: err}
 		}
 	}
 	return nil
 }
 
-// reject reports a row to the task. Write and the loads in flight may call it at the same time.
-func (w *Writer) reject(ctx context.Context, target record.TablePath, b *record.Batch, row int, reason error) error {
+// reject reports a row to the task. Write and the loads in flight may call it at the same time. values are for a retry.
+func (w *Writer) reject(ctx context.Context, target record.TablePath, b *record.Batch, row int, values []byte, reason error) error {
 	w.rejecting.Lock()
 	defer w.rejecting.Unlock()
 	return w.task.Dirty(ctx, plugin.DirtyRow{
-		Raw:   b.RowText(row),
-		Err:   retry.Permanent(fmt.Errorf("table %s, %w", target, reason)),
-		Table: b.Schema.Table(),
-		Split: b.Split,
-		At:    record.Position{Rows: b.Ordinal(row)},
+		Raw:    b.RowText(row),
+		Values: values,
+		Err:    retry.Permanent(fmt.Errorf("table %s, %w", target, reason)),
+		Table:  b.Schema.Table(),
+		Split:  b.Split,
+		At:     record.Position{Rows: b.Ordinal(row)},
 	})
 }
 
@@ -287,7 +300,7 @@ func (w *Writer) Close() error {
 	w.cancel()
 	_ = w.await(context.Background()) // their rows are not part of a checkpoint
 	for _, q := range w.waiting {
-		q.Release()
+		q.release()
 	}
 	w.waiting = nil
 	return nil

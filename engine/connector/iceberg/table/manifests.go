@@ -107,4 +107,25 @@ func CountRows(ctx context.Context, t *catalog.Table, branch string) (rows int64
 	return rows, err
 }
 
+// CountVisible returns the number of rows that a reader of a branch sees, up to limit unless that is 0. Without delete
+// files, it reads only manifests.
+func CountVisible(ctx context.Context, t *catalog.Table, branch string, limit int64) (rows int64, _ error) {
+	data, deleteFiles, err := (&Edit{Table: t, Update: catalog.Update{Branch: branch}}).live(ctx)
+	if err != nil {
+		return 0, err
+	}
+	deletes := datafile.NewDeletes(t, deleteFiles)
+	for _, f := range data {
+		deleted, err := deletes.Read(ctx, f, deletes.For(f))
+		if err != nil {
+			return 0, err
+		}
+		rows += f.Rows - deleted.Cardinality()
+		if limit > 0 && rows >= limit {
+			return limit, nil
+		}
+	}
+	return rows, nil
+}
+
 func isLive(m ice.ManifestFile) bool { return m.HasAddedFiles() || m.HasExistingFiles() }

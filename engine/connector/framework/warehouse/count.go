@@ -1,0 +1,54 @@
+package warehouse
+
+import (
+	"context"
+	"fmt"
+	"strconv"
+
+	"seikan/engine/foundation/retry"
+	"seikan/engine/plugin"
+)
+
+// CountRows implements plugin.RowCounter.
+func (s *Sink) CountRows(ctx context.Context) (int64, error) {
+	stored, err := s.Server.Describe(ctx, s.Path)
+	if stored == nil {
+		return 0, err
+	}
+	return s.count(ctx, QuoteTable(s.Server, s.Path))
+}
+
+// CountTarget implements plugin.CountedSink.
+func (s *Sink) CountTarget(ctx context.Context, _ plugin.Task, limit int64) (int64, error) {
+	rows, err := s.countMerged(ctx, limit)
+	if retry.IsPermanent(err) { // a user who only writes needs no right to read
+		return 0, plugin.Uncountable("the server refuses to count the rows: " + err.Error())
+	}
+	return rows, err
+}
+
+func (s *Sink) countMerged(ctx context.Context, limit int64) (int64, error) {
+	stored, err := s.Server.Describe(ctx, s.Path)
+	if stored == nil {
+		return 0, err
+	}
+	if stored.Uncountable != "" {
+		return 0, stored.Uncountable
+	}
+	from := QuoteTable(s.Server, stored.Path)
+	if stored.Final {
+		from += " FINAL"
+	}
+	if limit > 0 {
+		from = fmt.Sprintf("(SELECT 1 AS one FROM %s LIMIT %d) counted", from, limit)
+	}
+	return s.count(ctx, from)
+}
+
+func (s *Sink) count(ctx context.Context, from string) (int64, error) {
+	rows, err := s.Server.Query(ctx, "SELECT count(*) FROM "+from)
+	if err != nil || len(rows) == 0 {
+		return 0, err
+	}
+	return strconv.ParseInt(rows[0][0], 10, 64)
+}

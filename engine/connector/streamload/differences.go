@@ -1,0 +1,78 @@
+package streamload
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"seikan/engine/connector/framework/warehouse"
+	"seikan/engine/foundation/report"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+// reportUnreadable reports the columns of a source table whose values the MySQL port does not deliver as such.
+func (c *connection) reportUnreadable(ctx context.Context, job plugin.Job, path record.TablePath, read *record.Schema) error {
+	rows, err := c.show(ctx, "DESC "+c.Quote(path.Database)+"."+c.Quote(path.Table), 2) // Field, Type
+	if err != nil {
+		return fmt.Errorf("describe table %s: %w", path, err)
+	}
+	for _, row := range rows {
+		names := inputNames(read, row[:1])
+		m := typeText.FindStringSubmatch(row[1])
+		if names == nil || m == nil {
+			continue
+		}
+		d := report.Difference{Table: read.Table(), Column: names[0], Example: row[1]}
+		switch strings.ToLower(m[1]) {
+		case "bitmap", "hll", "quantile_state", "percentile":
+			d.Code = report.ValuesNulled
+			d.Cause = "the server sends BITMAP, HLL and other aggregate states as null"
+			d.Remedy = "read the table with the Jdbc source and a query that converts the column, as bitmap_to_string does, or leave it out"
+		case "array", "map", "struct":
+			d.Code = report.TypePoorer
+			d.Cause = "nested values are read as text"
+			d.Remedy = "read the table with the Jdbc source and a query that selects the parts of the column, or leave it out"
+		default:
+			continue
+		}
+		job.Report(d)
+	}
+	return nil
+}
+
+// unorderedDeletes counts the deletes of a load that have no value in the sequence column. Doris applies a delete only
+// if that value is at least the stored one, and counts the row as loaded in any case.
+func unorderedDeletes(l warehouse.Load, sequence string) (n int64) {
+	for _, b := range l.Rows {
+		names := inputNames(b.Schema, []string{sequence})
+		if b.Kinds == nil || names == nil {
+			continue
+		}
+		values := b.Data.Column(b.Schema.Index(names[0]))
+		for row, kind := range b.Kinds {
+			if kind == record.Delete && values.IsNull(row) {
+				n++
+			}
+		}
+	}
+	return n
+}
+
+// reportIgnoredDeletes reports the deletes of a finished load that Doris has ignored.
+func (u *upload) reportIgnoredDeletes(sequence string) {
+	if sequence == "" {
+		return
+	}
+	if n := unorderedDeletes(u.rows, sequence); n > 0 {
+		u.report(report.Difference{Code: report.ChangesMissed, Column: sequence, Count: n,
+			Cause:  "deletes have no value in the sequence column, so Doris keeps their rows",
+			Remedy: "let the source send whole old rows, in PostgreSQL with ALTER TABLE … REPLICA IDENTITY FULL, and delete the rows that stayed"})
+	}
+}
+
+// report reports a difference of the load's table.
+func (u *upload) report(d report.Difference) {
+	d.Table = u.rows.Rows[0].Schema.Table()
+	u.task.Report(d)
+}
