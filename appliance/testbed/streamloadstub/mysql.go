@@ -39,11 +39,11 @@ type session struct {
 func (session) UseDB(string) error { return nil }
 
 var (
-	setting        = grammar(`SET (time_zone|query_timeout|NAMES|autocommit)\b`)
+	setting        = grammar(`(SET (time_zone|query_timeout|NAMES|autocommit)|USE)\b`)
 	createDatabase = grammar(`CREATE DATABASE (?:IF NOT EXISTS)? @name$`)
 	showAlter      = grammar(`SHOW ALTER TABLE COLUMN FROM @name WHERE TableName = (@text) ORDER BY \w+ DESC LIMIT 1$`)
 	onTable        = grammar(`(CREATE TABLE|DROP TABLE|TRUNCATE TABLE|ALTER TABLE|SHOW CREATE TABLE|DESC|DELETE FROM|INSERT INTO) (IF (?:NOT)? EXISTS)? @name\.@name (.*)$`)
-	reading        = grammar(`(SELECT|SHOW|DESC|SET|EXPLAIN)\b`)
+	reading        = grammar(`(SELECT|SHOW|DESC|SET|EXPLAIN|USE)\b`)
 	token          = regexp.MustCompile(literal + "|(`[^`]+`|\\w+)\\.(`[^`]+`|\\w+)|`[^`]+`|@@\\w+|\\w+\\(\\)")
 	constants      = map[string]string{"DATABASE()": "NULL", "VERSION()": "'5.7.99'", "@@MAX_ALLOWED_PACKET": "16777216", "@@VERSION_COMMENT": "'stand-in'"}
 )
@@ -53,6 +53,12 @@ func (s session) HandleQuery(statement string) (*mysql.Result, error) {
 	statement = strings.Trim(statement, "; \n")
 	if !reading.MatchString(statement) {
 		s.statements = append(s.statements, statement)
+	}
+	if s.denied != "" && strings.HasPrefix(statement, s.denied) {
+		return nil, mysql.NewError(mysql.ER_SPECIFIC_ACCESS_DENIED_ERROR, "Access denied; you need a privilege for this operation")
+	}
+	if result, err := s.catalogQuery(statement); result != nil || err != nil {
+		return result, err
 	}
 	if m := createDatabase.FindStringSubmatch(statement); m != nil {
 		s.databases[bare(m[1])] = true
@@ -85,24 +91,29 @@ func (s *Server) tableStatement(verb string, conditional bool, database, name, r
 	case !s.databases[database]:
 		return nil, mysql.NewDefaultError(mysql.ER_BAD_DB_ERROR, database)
 	case conditional && (t != nil) == (verb == "CREATE"):
+	case verb == "CREATE" && likeClause.MatchString(rest):
+		m := likeClause.FindStringSubmatch(rest)
+		err = s.createLike(&table{database: database, name: name}, s.tables[bare(m[1])+"."+bare(m[2])])
 	case verb == "CREATE":
 		err = s.create(&table{database: database, name: name}, strings.TrimPrefix(rest, "("))
 	case t == nil:
 		err = fmt.Errorf(s.either("errCode = 2, detailMessage = Unknown table '%s'", "Getting analyzing error. Detail message: Table %s is not found."), name)
 	case verb == "SHOW":
 		return textResult("Table Statement", [][]any{{name, t.createStatement()}}), nil
+	case verb == "DESC" && strings.EqualFold(rest, "ALL"):
+		return t.indexes(), nil
 	case verb == "DESC":
 		var rows [][]any
 		for _, c := range t.columns {
 			rows = append(rows, []any{c.name, c.declared, c.nullable(), slices.Contains(t.key, c.name), c.fallback.String, ""})
 		}
 		return textResult("Field Type Null Key Default Extra", rows), nil
+	case verb == "ALTER" && s.exchangedWith(rest) != "":
+		err = s.exchange(t, s.tables[database+"."+s.exchangedWith(rest)])
 	case verb == "ALTER":
 		err = s.alter(t, rest)
 	case verb == "DROP":
-		delete(s.tables, database+"."+name)
-		_, err = s.db.Exec("DROP TABLE " + t.stored())
-		err = cmp.Or(err, s.publish(&table{database: database, name: name}))
+		err = s.drop(t)
 	case verb == "TRUNCATE": // a table has at most one partition
 		_, err = s.db.Exec("DELETE FROM " + t.stored())
 	case verb == "INSERT":

@@ -170,6 +170,10 @@ func (s *Server) apply(t *table, rows []change) error {
 		if row.deleted {
 			format = "DELETE FROM %s WHERE (%s) = (%s)"
 		}
+		if row.deleted && t.sequence != "" { // a delete needs at least the stored value
+			values = append(values, row.values[t.sequence])
+			format += fmt.Sprintf(" AND (%s IS NULL OR %[1]s <= ?%d)", quote(t.sequence), len(values))
+		}
 		if _, err := tx.Exec(fmt.Sprintf(format, t.stored(), quote(columns...), strings.Join(marks, ",")), values...); err != nil {
 			return errors.Join(err, tx.Rollback())
 		}

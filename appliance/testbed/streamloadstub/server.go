@@ -61,10 +61,12 @@ type Server struct {
 	tables       map[string]*table // by database.table
 	transactions []*transaction    // oldest first
 	lastID       int
+	lastTableID  int
 	labelCap     int
 	faults       map[string][]Fault // by table
 	errorLogs    []string
 	statements   []string
+	denied       string // see Deny
 }
 
 // Start starts a stand-in for "Doris" or "StarRocks". A port of 0 is any free one.

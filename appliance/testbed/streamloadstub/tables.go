@@ -18,6 +18,9 @@ type table struct {
 	partitionColumn       string // of PARTITION BY LIST
 	partitionValues       []string
 	job                   *alterJob // the newest
+	id                    int
+	sequence              string // the column that decides which row wins
+	attachment            Attachment
 }
 
 type column struct {
@@ -75,11 +78,12 @@ var (
 	tableSyntax  = grammar(`\) (?:ENGINE = OLAP)? (?:(UNIQUE|PRIMARY|DUPLICATE) KEY \(([^)]+)\))? (?:COMMENT @text)? ` +
 		`(?:PARTITION BY LIST \(@name\) \(PARTITION \w+ VALUES IN \(([^)]+)\)\))? DISTRIBUTED BY (?:RANDOM|HASH \(([^)]+)\)) (?:BUCKETS (\d+|AUTO))? ` +
 		`(?:PROPERTIES \( ((?:@text = @text ,? )+)\))? $`)
-	oneReplica  = regexp.MustCompile(`replication_(num|allocation)['"] *= *['"](tag.location.default: *)?1['"]`)
-	alterSyntax = grammar(`(ADD|DROP|MODIFY|RENAME) COLUMN (@name (TO\b)? (.*))$`)
+	oneReplica     = regexp.MustCompile(`replication_(num|allocation)['"] *= *['"](tag.location.default: *)?1['"]`)
+	sequenceColumn = regexp.MustCompile(`function_column\.sequence_col['"] *= *['"](\w+)`)
+	alterSyntax    = grammar(`(ADD|DROP|MODIFY|RENAME) COLUMN (@name (TO\b)? (.*))$`)
 
 	sortable   = strings.Fields("boolean tinyint smallint int bigint largeint decimal date datetime char varchar")
-	unsortable = strings.Fields("float double text json array map struct")
+	unsortable = strings.Fields("float double text json array map struct bitmap")
 )
 
 func (s *Server) parseColumn(text string) (c column, rest string, _ error) {
@@ -134,14 +138,12 @@ func (c column) sqlite() string {
 
 // create takes the text after the opening parenthesis.
 func (s *Server) create(t *table, text string) error {
-	var definitions []string
 	for more := true; more; {
 		c, rest, err := s.parseColumn(text)
 		if err != nil {
 			return err
 		}
 		t.columns = append(t.columns, c)
-		definitions = append(definitions, c.sqlite())
 		text, more = strings.CutPrefix(rest, ",")
 	}
 	m := tableSyntax.FindStringSubmatch(text)
@@ -170,13 +172,35 @@ func (s *Server) create(t *table, text string) error {
 		if m[5] == "" || slices.ContainsFunc(identifiers(m[5]), func(name string) bool { return !slices.Contains(t.key, name) }) {
 			return errors.New("distribution columns must be key columns")
 		}
+	}
+	if column := sequenceColumn.FindStringSubmatch(m[7]); column != nil && s.doris {
+		t.sequence = column[1]
+	}
+	return s.store(t)
+}
+
+// store creates a valid table.
+func (s *Server) store(t *table) error {
+	var definitions []string
+	for _, c := range t.columns {
+		definitions = append(definitions, c.sqlite())
+	}
+	if t.replaces() {
 		definitions = append(definitions, "UNIQUE ("+quote(t.key...)+")")
 	}
+	t.id = s.lastTableID + 1
+	s.lastTableID++
 	if _, err := s.db.Exec("CREATE TABLE " + t.stored() + " (" + strings.Join(definitions, ", ") + ")"); err != nil {
 		return err
 	}
 	s.tables[t.database+"."+t.name] = t
 	return s.publish(t)
+}
+
+func (s *Server) drop(t *table) error {
+	delete(s.tables, t.database+"."+t.name)
+	_, err := s.db.Exec("DROP TABLE " + t.stored())
+	return cmp.Or(err, s.publish(&table{database: t.database, name: t.name}))
 }
 
 const informationSchema = `ATTACH ':memory:' AS information_schema;
@@ -223,6 +247,9 @@ func (t *table) createStatement() string {
 	text := "CREATE TABLE " + quote(t.name) + " (\n" + strings.Join(lines, ",\n") + "\n) ENGINE=OLAP \n"
 	if t.key != nil {
 		text += t.model + " KEY(" + quote(t.key...) + ")\n"
+	}
+	if t.sequence != "" {
+		text += `PROPERTIES ("function_column.sequence_col" = "` + t.sequence + `")`
 	}
 	return text
 }

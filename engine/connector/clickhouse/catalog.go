@@ -261,5 +261,5 @@ func (s *server) Rebuild(ctx context.Context, t *warehouse.Table, next record.Ta
 			return err
 		}
 	}
-	return s.mutate(ctx, "EXCHANGE TABLES "+s.table(t.Path)+" AND "+s.table(next))
+	return s.Exchange(ctx, t.Path, next)
 }

@@ -134,7 +134,7 @@ func TestValues(t *testing.T) {
 	input := s.Input("schema { fields { "+strings.Join(fields, ", ")+" } }", strings.Join(slices.Insert(rows, len(rows)-1, "{"+strings.Join(good, ",")+"}"), "\n"))
 	s.Must(s.Run("run", s.Job("dirty.max-count = 99", input, s.block("table = typed"))))
 	s.returns("SELECT * FROM typed", strings.Join(stored, " "))
-	s.Says("null is stored as an empty value.*C22")
+	s.Says("null is stored as an empty value.*column=c22")
 	s.Says("at least once.*ALTER TABLE .parts.\\..typed. MODIFY SETTING")
 	for _, table := range []string{"again", "created"} {
 		job := s.Job("", s.block("table_path = typed"), s.block("table = "+table))
@@ -234,7 +234,8 @@ func TestASupersededAttemptInsertsNothing(t *testing.T) {
 		return l
 	}
 	row := func(n int64) intent {
-		return intent{"INSERT INTO parts.t FORMAT CSV", map[string]position{"split": {record.Position{Rows: n}, n}}}
+		return intent{SQL: "INSERT INTO parts.t FORMAT CSV",
+			Positions: map[string]position{"split": {record.Position{Rows: n}, n}}}
 	}
 	old := attempt(1)
 	s.Must(old.begin(t.Context(), "a", row(1), []byte("1")))

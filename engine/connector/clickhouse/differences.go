@@ -24,9 +24,10 @@ func reportMerges(t *warehouse.Sink) {
 	}
 	for _, name := range t.KeyNames {
 		if c := t.Stored.Find(name); c != nil && !slices.Contains(t.Stored.Key, c.Name) {
-			t.Job.Report(report.Difference{Code: report.KeysMayMerge, Table: t.Input.Table(), Column: name, Example: t.Path.String(),
-				Cause:  "the sorting key of a ReplacingMergeTree lacks a key column, so different rows may replace each other",
-				Remedy: "create the table with all key columns in ORDER BY, or set schema_save_mode = RECREATE_SCHEMA"})
+			t.Job.Report(report.Difference{Code: report.KeysMayMerge, Table: t.Input.Table(), Column: name,
+				Example: t.Path.String(),
+				Cause:   "the sorting key of a ReplacingMergeTree lacks a key column, so different rows may replace each other",
+				Remedy:  "create the table with all key columns in ORDER BY, or set schema_save_mode = RECREATE_SCHEMA"})
 		}
 	}
 }

@@ -55,6 +55,7 @@ type position struct {
 type intent struct {
 	SQL       string              `json:"sql"`
 	Positions map[string]position `json:"positions"`
+	Staging   string              `json:"staging,omitempty"` // UUID of the staging table that SQL names
 }
 
 // appendRow encodes a row up to its data, of which size bytes must follow.
@@ -171,6 +172,13 @@ func (l *ledger) settle(ctx context.Context, token, version, value string) error
 	open := false
 	for key, p := range in.Positions {
 		open = open || p.Stored > stored[key].Stored
+	}
+	if open && in.Staging != "" {
+		tables, err := l.number(ctx, "SELECT count() FROM system.tables WHERE uuid = "+literal(in.Staging))
+		if err != nil {
+			return err
+		}
+		open = tables > 0 // otherwise the table was discarded, and the rows are read again
 	}
 	if !open || attempt < recovered || len(data) == 0 {
 		return l.drop(ctx, token)

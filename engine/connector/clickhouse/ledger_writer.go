@@ -16,10 +16,11 @@ import (
 // ledgerWriter appends each row once.
 type ledgerWriter struct {
 	*warehouse.Writer
-	ledger *ledger
-	loader *loader
-	tables []*warehouse.Sink
-	taken  int64
+	ledger  *ledger
+	loader  *loader
+	tables  []*warehouse.Sink
+	taken   int64
+	staging map[string]string // by input table, the UUID of its staging table
 
 	mu        sync.Mutex
 	positions map[string]position // by key
@@ -27,8 +28,25 @@ type ledgerWriter struct {
 
 var _ plugin.Resumer = (*ledgerWriter)(nil)
 
+// stagingIDs returns the value of ledgerWriter.staging.
+func (s *server) stagingIDs(ctx context.Context, tables []*warehouse.Sink) (map[string]string, error) {
+	ids := map[string]string{}
+	for _, t := range tables {
+		if !t.Staged() {
+			continue
+		}
+		id, err := s.Identify(ctx, t.Path)
+		if err != nil {
+			return nil, err
+		}
+		ids[t.Input.Table()] = id
+	}
+	return ids, nil
+}
+
+// key includes the staging table, because a restored run may get a new one, which has none of the earlier rows.
 func (w *ledgerWriter) key(table *record.Schema, split string) string {
-	return fmt.Sprintf("%d %q %q", w.ledger.task.Replica, table.Table(), split)
+	return fmt.Sprintf("%d %q %q%s", w.ledger.task.Replica, table.Table(), split, w.staging[table.Table()])
 }
 
 func (w *ledgerWriter) position(key string) position {
@@ -68,7 +86,7 @@ func (w *ledgerWriter) Write(ctx context.Context, table int, b *record.Batch) er
 }
 
 func (w *ledgerWriter) load(ctx context.Context, load warehouse.Load) error {
-	in := intent{Positions: map[string]position{}}
+	in := intent{Positions: map[string]position{}, Staging: w.staging[w.tables[load.Input].Input.Table()]}
 	token := rand.Text()
 	for _, b := range load.Rows {
 		key := w.key(b.Schema, b.Split)

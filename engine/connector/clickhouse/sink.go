@@ -38,7 +38,8 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 	if err != nil {
 		return nil, err
 	}
-	c := warehouse.Config{Path: record.TablePath{Database: opts.String("database"), Table: cmp.Or(opts.String("table"), table.Path.Table)},
+	path := record.TablePath{Database: opts.String("database"), Table: cmp.Or(opts.String("table"), table.Path.Table)}
+	c := warehouse.Config{Path: path,
 		CreatesInstants: true, KeyHint: "set primary_key", UpsertHint: "set primary_key and support_upsert = true"}
 	for name := range strings.FieldsFuncSeq(opts.String("primary_key"), func(r rune) bool { return r == ',' }) {
 		name = strings.Trim(name, " `")
@@ -125,6 +126,9 @@ func (s *server) Writer(ctx context.Context, task plugin.Task, tables []*warehou
 	}
 	w := &ledgerWriter{ledger: s.ledgerOf(task), loader: l, tables: tables}
 	err := l.retry.Do(ctx, func() (err error) {
+		if w.staging, err = s.stagingIDs(ctx, tables); err != nil {
+			return err
+		}
 		w.positions, err = w.ledger.positions(ctx)
 		return err
 	})

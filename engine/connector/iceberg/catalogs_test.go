@@ -57,7 +57,7 @@ func TestHadoopCatalogOnEachStorage(t *testing.T) {
 				options += "allow_unsafe_commits = true"
 			}
 			s.append("t", 0, 2, "schema_save_mode = RECREATE_SCHEMA\n"+options)
-			s.append("t", 1, 2, "schema_save_mode = RECREATE_SCHEMA\n"+options)
+			s.append("t", 1, 2, recreated+options)
 			for id := 2; id < 6; id++ {
 				s.append("t", id, id+1, options)
 			}

@@ -69,8 +69,9 @@ func (c *committer) apply(ctx context.Context, e *table.Edit, all []commit) erro
 		return nil
 	}
 	if lost := rolledBack(e.Table.Metadata, c.branch, commits[0].Stream); lost != nil {
-		c.task.Report(report.Difference{Code: report.ChangesMissed, Table: c.input.Table(), Example: fmt.Sprint("snapshot ", lost.ID),
-			Cause: "the table was rolled back, so it lacks changes that this job has written", Remedy: "resync the table"})
+		c.task.Report(report.Difference{Code: report.ChangesMissed, Table: c.input.Table(),
+			Example: fmt.Sprint("snapshot ", lost.ID),
+			Cause:   "the table was rolled back, so it lacks changes that this job has written", Remedy: "resync the table"})
 	}
 	e.Summary["seikan.stream"] = commits[0].Stream
 	var steps []step

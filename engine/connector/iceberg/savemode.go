@@ -32,7 +32,21 @@ func (s *sink) PrepareTable(ctx context.Context, task plugin.Task) error {
 			return err
 		}
 	}
-	plan, err := savemode.New(s.opts, target{s, task.JobID}).ApplyModes(ctx, task)
+	preparer := savemode.New(s.opts, target{s, task.JobID})
+	if s.Recreates() {
+		var same bool
+		err := retry.Outage(task.Log).Do(ctx, func() (err error) {
+			same, err = s.hasDefinition(ctx)
+			return err
+		})
+		if err != nil {
+			return s.fail(err)
+		}
+		if same {
+			preparer.Modes = savemode.Modes{SchemaMode: savemode.CreateIfMissing, DataMode: savemode.DropData}
+		}
+	}
+	plan, err := preparer.ApplyModes(ctx, task)
 	if err != nil {
 		return err
 	}
@@ -40,6 +54,23 @@ func (s *sink) PrepareTable(ctx context.Context, task plugin.Task) error {
 		return s.requireKey(ctx)
 	}
 	return nil
+}
+
+// hasDefinition reports whether the table exists just as the job would create it. Its rows can then be replaced by a
+// commit, which keeps them if the job fails.
+func (s *sink) hasDefinition(ctx context.Context) (bool, error) {
+	if !s.job.Upgraded("0.3.0") {
+		return false, nil
+	}
+	stored, err := s.load(ctx)
+	if errors.Is(err, catalog.ErrNotFound) {
+		return false, nil
+	}
+	if err != nil {
+		return false, err
+	}
+	d, err := s.definition()
+	return err == nil && stored.Matches(d), err
 }
 
 // requireKey fails if the table has rows that the job could not replace by the table's identifier fields.
@@ -59,10 +90,13 @@ func (s *sink) requireKey(ctx context.Context) error {
 
 // DeletesFirst implements plugin.DataReplacer. The rows of a table that is kept are replaced by the first commit.
 func (s *sink) DeletesFirst(ctx context.Context) plugin.Obstacle {
-	if s.Recreates() && s.Preparer.DeletesFirst(ctx).Exists() {
-		return savemode.RecreateObstacle
+	if !s.Recreates() || !s.Preparer.DeletesFirst(ctx).Exists() {
+		return plugin.Obstacle{}
 	}
-	return plugin.Obstacle{}
+	if same, err := s.hasDefinition(ctx); same || err != nil { // PrepareTable reports the error
+		return plugin.Obstacle{}
+	}
+	return savemode.RecreateObstacle
 }
 
 // target is the savemode.Target of a sink.

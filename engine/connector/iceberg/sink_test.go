@@ -173,7 +173,7 @@ func TestATableThatWasRecreatedBeforeARestoreIsReported(t *testing.T) {
 	})
 	s.Must(running.Process.Signal(syscall.SIGTERM))
 	_ = running.Wait() // its savepoint has no pending commit
-	other.append("t", 9, 9, "schema_save_mode = RECREATE_SCHEMA")
+	other.append("t", 9, 9, recreated)
 	s.Start("run", job(1), "--restore", "last")
 	wait.For(t, "the job warns", func() bool {
 		return strings.Contains(s.Output(), "dropped and created again since the last checkpoint")

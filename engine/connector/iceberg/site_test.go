@@ -106,6 +106,8 @@ const (
 	noRetries = "job.retry.times = 0"
 	keyed     = "iceberg.table.primary-keys = id, iceberg.table.upsert-mode-enabled = true\n"
 	version3  = "iceberg.table.auto-create-props { format-version = 3 }\n"
+	// recreated gives the table another definition, so that it is dropped.
+	recreated = "schema_save_mode = RECREATE_SCHEMA, iceberg.table.auto-create-props { comment = new }\n"
 	expireAll = "iceberg.table.write-props { history.expire.max-snapshot-age-ms = 0 }\n"
 )
 

@@ -123,9 +123,10 @@ func (w *writer) write(ctx context.Context, input int, b *record.Batch) error {
 		key = bound.key
 	}
 	if key != nil && bound.omitted != nil && !s.Shared() {
-		w.task.Report(report.Difference{Code: report.ValuesNulled, Table: b.Schema.Table(), Example: strings.Join(bound.omitted, ", "),
-			Cause:  "a row that is replaced loses its values in the columns that the input lacks",
-			Remedy: "add these columns to the input, or drop them from the table"})
+		w.task.Report(report.Difference{Code: report.ValuesNulled, Table: b.Schema.Table(),
+			Example: strings.Join(bound.omitted, ", "),
+			Cause:   "a row that is replaced loses its values in the columns that the input lacks",
+			Remedy:  "add these columns to the input, or drop them from the table"})
 	}
 	if o.open != nil && !slices.Equal(o.open.key, key) {
 		err = w.seal(o)

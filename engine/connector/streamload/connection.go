@@ -132,9 +132,18 @@ func (c *connection) SourceAddress() string {
 
 func (*connection) Quote(name string) string { return "`" + strings.ReplaceAll(name, "`", "``") + "`" }
 
-func (c *connection) Query(ctx context.Context, statement string) (all [][]string, err error) {
+func (c *connection) Query(ctx context.Context, statement string) ([][]string, error) {
+	return c.query(ctx, c.db, statement)
+}
+
+// querier is the pool of sessions, or one of them.
+type querier interface {
+	QueryContext(ctx context.Context, query string, args ...any) (*sql.Rows, error)
+}
+
+func (c *connection) query(ctx context.Context, session querier, statement string) (all [][]string, err error) {
 	defer func() { err = dialect.Failed(c.dialect, err, statement) }()
-	rows, err := c.db.QueryContext(ctx, statement)
+	rows, err := session.QueryContext(ctx, statement)
 	if err != nil {
 		return nil, err
 	}

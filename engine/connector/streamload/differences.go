@@ -7,6 +7,7 @@ import (
 
 	"seikan/engine/connector/framework/warehouse"
 	"seikan/engine/foundation/report"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -14,6 +15,11 @@ import (
 // reportUnreadable reports the columns of a source table whose values the MySQL port does not deliver as such.
 func (c *connection) reportUnreadable(ctx context.Context, job plugin.Job, path record.TablePath, read *record.Schema) error {
 	rows, err := c.show(ctx, "DESC "+c.Quote(path.Database)+"."+c.Quote(path.Table), 2) // Field, Type
+	if retry.IsPermanent(err) {                                                         // the rows can be read all the same
+		job.Log.Warn("cannot check the table for BITMAP and HLL columns, which are read as null",
+			"table", read.Table(), "error", err)
+		return nil
+	}
 	if err != nil {
 		return fmt.Errorf("describe table %s: %w", path, err)
 	}
@@ -28,7 +34,8 @@ func (c *connection) reportUnreadable(ctx context.Context, job plugin.Job, path 
 		case "bitmap", "hll", "quantile_state", "percentile":
 			d.Code = report.ValuesNulled
 			d.Cause = "the server sends BITMAP, HLL and other aggregate states as null"
-			d.Remedy = "read the table with the Jdbc source and a query that converts the column, as bitmap_to_string does, or leave it out"
+			d.Remedy = "read the table with the Jdbc source and a query that converts the column, " +
+				"as bitmap_to_string does, or leave it out"
 		case "array", "map", "struct":
 			d.Code = report.TypePoorer
 			d.Cause = "nested values are read as text"
@@ -66,8 +73,9 @@ func (u *upload) reportIgnoredDeletes(sequence string) {
 	}
 	if n := unorderedDeletes(u.rows, sequence); n > 0 {
 		u.report(report.Difference{Code: report.ChangesMissed, Column: sequence, Count: n,
-			Cause:  "deletes have no value in the sequence column, so Doris keeps their rows",
-			Remedy: "let the source send whole old rows, in PostgreSQL with ALTER TABLE … REPLICA IDENTITY FULL, and delete the rows that stayed"})
+			Cause: "deletes have no value in the sequence column, so Doris keeps their rows",
+			Remedy: "let the source send whole old rows, in PostgreSQL with ALTER TABLE … REPLICA IDENTITY FULL, " +
+				"and delete the rows that stayed"})
 	}
 }
 

@@ -54,13 +54,16 @@ func (s settings) sequenced() bool {
 	return s["function_column.sequence_col"] != "" || s["merge_condition"] != ""
 }
 
+// partitioned reports whether loads are restricted to some partitions.
+func (s settings) partitioned() bool { return s["partitions"] != "" || s["temporary_partitions"] != "" }
+
 func (s settings) partial() bool {
 	return strings.EqualFold(cmp.Or(s["partial_columns"], s["partial_update"]), "true") || strings.HasPrefix(strings.ToUpper(s["unique_key_update_mode"]), "UPDATE_")
 }
 
 // loadHeader returns the headers for rows from an encoder. marked indicates that they have the delete marker.
 func (s *server) loadHeader(l warehouse.Load, marked bool) http.Header {
-	own, h := s.settings[l.Table.Path], http.Header{}
+	own, h := s.settings[l.Target], http.Header{}
 	h.Set("format", "json")
 	h.Set("timezone", s.zone.String())
 	// Otherwise, a bad value becomes null. A strict partial update of Doris would refuse new keys.

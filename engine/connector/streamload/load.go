@@ -116,7 +116,7 @@ func (u *upload) resolve(ctx context.Context, cause error) error {
 	case err != nil:
 		return fmt.Errorf("%w; the state of its label is unknown: %v", cause, err)
 	case u.staged && state == prepared, !u.staged && (state == committed || state == visible):
-		if u.settings[u.rows.Table.Path]["max_filter_ratio"] != "" {
+		if u.settings[u.rows.Target]["max_filter_ratio"] != "" {
 			u.report(report.Difference{Code: report.TargetDiscards, Example: "load " + u.Label, Remedy: rejectInstead,
 				Cause: "the answer to a load was lost, so max_filter_ratio may have dropped rows unnoticed"})
 		}
@@ -157,7 +157,7 @@ func (u *upload) checkCounts(ctx context.Context, a answer) error {
 	if a.NumberLoadedRows == nil {
 		return retry.Permanent(errors.New("the answer has no row count; check that the address is the HTTP port of a frontend"))
 	}
-	own := u.settings[u.rows.Table.Path]
+	own := u.settings[u.rows.Target]
 	accounted := *a.NumberLoadedRows
 	if own["where"] != "" {
 		accounted += a.NumberUnselectedRows

@@ -84,6 +84,9 @@ func (p *product) newSink(ctx context.Context, job plugin.Job, input *record.Sch
 	if s.settings[c.Path], err = p.readSettings(opts, input); err != nil {
 		return nil, err
 	}
+	if own := s.settings[c.Path]; own["where"] != "" || own.partitioned() {
+		c.Uncountable = "the headers of the job restrict its loads to some rows or partitions"
+	}
 	m, err := s.plannedModel(ctx, job, c.Path, input, opts)
 	if err != nil {
 		return nil, err

@@ -23,6 +23,7 @@ type model struct {
 	key       []string
 	sequenced bool   // a column decides which row is the newest
 	sequence  string // that column, if the table names it
+	logged    bool   // it has a binlog
 }
 
 func (m model) replaces() bool { return m.name == "UNIQUE" || m.name == "PRIMARY" }
@@ -30,6 +31,8 @@ func (m model) replaces() bool { return m.name == "UNIQUE" || m.name == "PRIMARY
 const sequenceProperty = "function_column.sequence_"
 
 var sequenceColumn = regexp.MustCompile(`function_column\.sequence_col["']\s*=\s*["']([^"']+)`)
+
+var hasBinlog = regexp.MustCompile(`"binlog[._]enable"\s*=\s*"true"`)
 
 var keyClause = regexp.MustCompile("(?i)\\)\\s*(?:ENGINE\\s*=\\s*\\w+\\s+)?(UNIQUE|PRIMARY|DUPLICATE|AGGREGATE)\\s+KEY\\s*\\(((?:`[^`]*`|[^)])*)\\)")
 
@@ -39,6 +42,7 @@ func parseModel(create string) model {
 		return model{}
 	}
 	parsed := model{name: strings.ToUpper(m[1]), key: splitNames(m[2]), sequenced: strings.Contains(create, sequenceProperty)}
+	parsed.logged = hasBinlog.MatchString(create)
 	if column := sequenceColumn.FindStringSubmatch(create); column != nil {
 		parsed.sequence = column[1]
 	}
@@ -81,9 +85,6 @@ func (s *server) Describe(ctx context.Context, path record.TablePath) (*warehous
 	t := &warehouse.Table{Path: path, Key: m.key, Native: *m, Unprunable: m.name != s.keyModel || !s.deletes}
 	if m.replaces() {
 		t.Merged = m.key
-	}
-	if own := s.settings[path]; own["where"] != "" || own["partitions"] != "" || own["temporary_partitions"] != "" {
-		t.Uncountable = "the headers of the job restrict its loads to some rows or partitions"
 	}
 	for _, row := range rows {
 		c := s.column(row[0], row[1])

@@ -89,7 +89,8 @@ func (w *writer) load(ctx context.Context, l warehouse.Load) error {
 	s := w.server
 	staging := w.stages[l.Input]
 	path := l.Table.Path
-	u := &upload{server: s, rows: l, task: w.task, staged: staging != nil, marked: strings.Contains(s.settings[path]["columns"], s.deleteMarker),
+	u := &upload{server: s, rows: l, task: w.task, staged: staging != nil,
+		marked:      strings.Contains(s.settings[l.Target]["columns"], s.deleteMarker),
 		transaction: transaction{Database: path.Database, Table: path.Table, Label: s.prefix + "_" + rand.Text()}}
 	m, before := l.Table.Native.(model), 0
 	if l.Key != nil && !m.replaces() {
@@ -108,7 +109,7 @@ func (w *writer) load(ctx context.Context, l warehouse.Load) error {
 	if err := s.retries(w.task.Log).Do(ctx, func() error { return u.attempt(ctx) }); err != nil {
 		return fmt.Errorf("load %s: %w", u.Label, err)
 	}
-	u.reportIgnoredDeletes(cmp.Or(m.sequence, s.settings[path]["function_column.sequence_col"]))
+	u.reportIgnoredDeletes(cmp.Or(m.sequence, s.settings[l.Target]["function_column.sequence_col"]))
 	if u.staged {
 		staging.prepared = append(staging.prepared, u.transaction)
 	}

@@ -51,9 +51,12 @@ func batchOf(schema *record.Schema, rows string) *record.Batch {
 
 // writer creates a table and opens its writer, whose clock runs so fast that no load has to wait.
 func (c cluster) writer(t testing.TB, schema *record.Schema, options string) plugin.Writer {
+	return c.writerOf(t, plugintest.Task(t, 1), schema, options)
+}
+
+func (c cluster) writerOf(t testing.TB, task plugin.Task, schema *record.Schema, options string) plugin.Writer {
 	factory, _ := plugin.FindSink(c.product)
 	opts, problems := factory.Spec.Parse(parse(c.block(options)).Fields[0].Value)
-	task := plugintest.Task(t, 1)
 	var minutes atomic.Int64
 	task.JobID = "1"
 	task.Now = func() time.Time { return time.Unix(60*minutes.Add(1), 0) }

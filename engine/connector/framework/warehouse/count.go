@@ -19,8 +19,12 @@ func (s *Sink) CountRows(ctx context.Context) (int64, error) {
 }
 
 // CountTarget implements plugin.CountedSink.
-func (s *Sink) CountTarget(ctx context.Context, _ plugin.Task, limit int64) (int64, error) {
-	rows, err := s.countMerged(ctx, limit)
+func (s *Sink) CountTarget(ctx context.Context, task plugin.Task, limit int64) (int64, error) {
+	filled, err := s.filled(ctx, task)
+	if err != nil {
+		return 0, err
+	}
+	rows, err := filled.countMerged(ctx, limit)
 	if retry.IsPermanent(err) { // a user who only writes needs no right to read
 		return 0, plugin.Uncountable("the server refuses to count the rows: " + err.Error())
 	}
@@ -28,6 +32,9 @@ func (s *Sink) CountTarget(ctx context.Context, _ plugin.Task, limit int64) (int
 }
 
 func (s *Sink) countMerged(ctx context.Context, limit int64) (int64, error) {
+	if s.Uncountable != "" {
+		return 0, s.Uncountable
+	}
 	stored, err := s.Server.Describe(ctx, s.Path)
 	if stored == nil {
 		return 0, err

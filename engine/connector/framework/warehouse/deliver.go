@@ -65,7 +65,7 @@ func (w *Writer) loadAccepted(ctx context.Context, l Load) error {
 	if given, row, found := l.asGiven(batch, rowInBatch); found {
 		values = given.EncodeRow(row)
 	}
-	if err := w.reject(ctx, l.Table.Path, l.Rows[batch], rowInBatch, values, refusal.Err); err != nil {
+	if err := w.reject(ctx, l.Target, l.Rows[batch], rowInBatch, values, refusal.Err); err != nil {
 		return err
 	}
 	return w.loadSome(ctx, l, func(row int, _ record.RowKind) bool { return row != bad })

@@ -98,6 +98,7 @@ func (w *Writer) recordKeys(ctx context.Context, p pending) error {
 		return err
 	}
 	keys.Table = t
+	keys.Target = record.TablePath{}
 	keys.Key = nil // the key table accepts duplicates
 	return w.load(ctx, keys)
 }

@@ -105,7 +105,7 @@ func Dataset(address string, path record.TablePath) plugin.Dataset {
 	return plugin.Dataset{Name: "table " + path.String(), Within: []string{address + "#" + strings.ToLower(path.String())}} // as in Jdbc
 }
 
-// target is the savemode.Target of a sink.
+// target is the savemode.StagingTarget of a sink.
 type target struct{ *Sink }
 
 func (t target) Dataset(context.Context) plugin.Dataset {

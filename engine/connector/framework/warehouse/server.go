@@ -13,6 +13,7 @@ import (
 
 // Server is a product and the connection to it. It is safe for concurrent use, and marks errors with retry.Permanent unless a retry may help.
 type Server interface {
+	Switcher
 	// Address identifies the server, without secrets.
 	Address() string
 	// Quote returns an identifier in backticks.
@@ -103,7 +104,9 @@ type Alteration struct {
 // Load is a set of rows for one table.
 type Load struct {
 	Table *Table
-	Input int // number of one of the writer's tables that has this target
+	// Target is the table that the job names. It differs from Table for a staging table, and is zero for a key table.
+	Target record.TablePath
+	Input  int // number of one of the writer's tables that has this target
 	// Rows have the same columns, with names and types of Table. Some batches may be empty. Their kinds are Insert and Delete, and the
 	// values of a Delete outside its key are unchecked.
 	Rows []*record.Batch

@@ -36,6 +36,8 @@ type Config struct {
 	ZoneChosen bool
 	// Base64 indicates that bytes are stored as Base64 text.
 	Base64 bool
+	// Uncountable says why the options keep some of the loaded rows out of the count, or is "".
+	Uncountable plugin.Uncountable
 }
 
 // Sink is the plugin.Sink of one table.
@@ -53,8 +55,9 @@ type Sink struct {
 	Direct bool
 
 	block      *block
-	rebuilt    *Table // the table whose rows are copied into the one that s creates, or nil
-	followsKey bool   // KeyNames were the primary key of the planned input
+	target     record.TablePath // Path, unless that has been changed to a staging table or work table
+	rebuilt    *Table           // the table whose rows are copied into the one that s creates, or nil
+	followsKey bool             // KeyNames were the primary key of the planned input
 }
 
 // block has what the tables of a sink block share.
@@ -63,6 +66,7 @@ type block struct {
 	inputs    map[record.TablePath][]*Sink // by target
 	guarantee *plugin.Guarantee
 	altering  sync.Mutex
+	rehearsed sync.Map // the databases in which tables can be exchanged
 }
 
 // NewSink returns the sink of a table. The tables of a block use the server of the first one.
@@ -77,7 +81,8 @@ func NewSink(job plugin.Job, table *record.Schema, opts *option.Values, server S
 	if c.Path.Database == "" || c.Path.Table == "" {
 		return nil, opts.Problem("table", "", "the target needs a database and a table name")
 	}
-	s.Preparer = savemode.New(opts, target{s})
+	s.target = c.Path
+	s.Preparer = savemode.NewStaged(job, table, opts, target{s})
 	s.Upsert = c.Upsert && len(c.KeyNames) > 0
 	s.followsKey = SameSet(c.KeyNames, schemadiff.Key(table))
 	// PrepareTable reads these options later. Reading them here keeps them out of option.Values.Unused.
@@ -209,7 +214,15 @@ func (*Sink) Join(tables []plugin.Sink) plugin.JoinedSink {
 type joined []*Sink
 
 func (j joined) Writer(ctx context.Context, task plugin.Task, states [][]plugin.State) (plugin.Writer, error) {
-	return j[0].Server.Writer(ctx, task, j, states)
+	tables := make([]*Sink, len(j))
+	for i, s := range j {
+		filled, err := s.filled(ctx, task)
+		if err != nil {
+			return nil, s.tableError(err)
+		}
+		tables[i] = filled
+	}
+	return j[0].Server.Writer(ctx, task, tables, states)
 }
 
 // Finished calls a Server that is a plugin.Finisher.

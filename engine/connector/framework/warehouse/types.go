@@ -28,7 +28,8 @@ func (c Config) typeDifference(in, stored fit.Column) (report.Difference, bool) 
 	case from == record.Time && asText:
 		return report.Difference{Code: report.TypePoorer, Cause: "a time of day is stored as text", Remedy: convert}, true
 	case in.Children != nil && asText:
-		return report.Difference{Code: report.TypePoorer, Cause: "nested values are stored as JSON, which has no types for their parts",
+		return report.Difference{Code: report.TypePoorer,
+			Cause:  "nested values are stored as JSON, which has no types for their parts",
 			Remedy: "create the table with an ARRAY, MAP or STRUCT column, or " + convert}, true
 	case from == record.Bytes && c.Base64:
 		return report.Difference{Code: report.ValuesChanged, Cause: "bytes are stored as Base64 text", Remedy: convert}, true

@@ -102,7 +102,7 @@ func (s *Sink) tableError(err error) error {
 	if err == nil {
 		return nil
 	}
-	return &plugin.TableError{Table: s.Input.Table(), Err: fmt.Errorf("write to %s: %w", s.Path, err)}
+	return &plugin.TableError{Table: s.Input.Table(), Err: fmt.Errorf("write to %s: %w", s.target, err)}
 }
 
 // Write implements plugin.Writer.
@@ -182,7 +182,8 @@ func (w *Writer) enqueue(ctx context.Context, table int, b *record.Batch) error 
 		return err
 	}
 	if q.Rows == nil {
-		q.pending = pending{Load: Load{Table: bound.table, Input: table}, bound: bound, counts: map[*input]int64{}}
+		load := Load{Table: bound.table, Target: in.sink.target, Input: table}
+		q.pending = pending{Load: load, bound: bound, counts: map[*input]int64{}}
 		w.waiting = append(w.waiting, q)
 	}
 	if in.sink.Upsert || rows.Kinds != nil {
@@ -204,7 +205,7 @@ func (w *Writer) enqueue(ctx context.Context, table int, b *record.Batch) error 
 	q.counts[in] += int64(rows.Rows())
 	in.buffered.Add(int64(rows.Rows()))
 	for _, row := range slices.Sorted(maps.Keys(rejected)) {
-		if err := w.reject(ctx, in.sink.Path, b, row, b.EncodeRow(row), rejected[row]); err != nil {
+		if err := w.reject(ctx, in.sink.target, b, row, b.EncodeRow(row), rejected[row]); err != nil {
 			return &plugin.TableError{Table: in.sink.Input.Table(), Err: err}
 		}
 	}
@@ -212,7 +213,9 @@ func (w *Writer) enqueue(ctx context.Context, table int, b *record.Batch) error 
 }
 
 // reject reports a row to the task. Write and the loads in flight may call it at the same time. values are for a retry.
-func (w *Writer) reject(ctx context.Context, target record.TablePath, b *record.Batch, row int, values []byte, reason error) error {
+func (w *Writer) reject(
+	ctx context.Context, target record.TablePath, b *record.Batch, row int, values []byte, reason error,
+) error {
 	w.rejecting.Lock()
 	defer w.rejecting.Unlock()
 	return w.task.Dirty(ctx, plugin.DirtyRow{

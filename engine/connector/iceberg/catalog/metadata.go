@@ -223,6 +223,28 @@ func (m *Metadata) Organizes(id int) bool {
 	return regexp.MustCompile(fmt.Sprintf(`"source-id"\s*:\s*%d\b`, id)).Match(slices.Concat(m.raw["partition-specs"], m.raw["sort-orders"]))
 }
 
+// Matches reports whether a table differs from a new one with a definition only in its rows, its history and further
+// properties.
+func (m *Metadata) Matches(d Definition) bool {
+	for key, value := range d.Properties {
+		stored := m.Properties[key]
+		if key == "format-version" {
+			stored = strconv.Itoa(m.Version)
+		}
+		if stored != value {
+			return false
+		}
+	}
+	for name := range m.Refs {
+		if name != MainBranch {
+			return false
+		}
+	}
+	spec := m.Spec(m.SpecID)
+	sorted := bytes.Contains(m.raw["sort-orders"], []byte("source-id"))
+	return !sorted && m.Schema().Equals(d.Schema) && spec.Equals(d.Spec)
+}
+
 // Snapshot returns a snapshot, or nil.
 func (m *Metadata) Snapshot(id int64) *Snapshot { return m.byID[id] }
 
