@@ -154,6 +154,15 @@ func (s server) foreignDocuments(t *testing.T) {
 	const onlyC = "index = shop, query { ids { values = [c] } }, "
 	sh.Fails("unmapped is not in the mapping", sh.Reads("", s.block(onlyC), ""))
 	sh.Must(sh.Reads("", s.block(onlyC+"schema { fields { unmapped = int } }"), `{"unmapped":1}`))
+
+	const analyzed = `{"mappings":{"properties":{"title":{"type":"text","analyzer":"english"}}}}`
+	sh.Must(cmp.Or(s.put("/books", analyzed), s.put("/books/_doc/1", `{"title":"shoes"}`), s.put("/prepared", analyzed)))
+	sh.Must(cmp.Or(sh.Run("copy", from+"/books", from+"/prepared"), s.holds("prepared", `{"title":"shoes"}`)))
+	if strings.Contains(sh.Output(), "lacks the analyzer") {
+		t.Error(sh.Output())
+	}
+	sh.Must(sh.Run("copy", from+"/books", from+"/unprepared"))
+	sh.Says("lacks the analyzer.*title")
 }
 
 func (s server) options(t *testing.T) {

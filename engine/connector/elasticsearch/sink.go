@@ -10,6 +10,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 	"unicode/utf8"
@@ -36,6 +37,8 @@ type sink struct {
 	delimiter string
 	staging   atomic.Pointer[string] // see begin
 	merge     bool
+	// compareIndexes is nil unless the rows come unchanged from an index.
+	compareIndexes func()
 }
 
 var indexColumn = regexp.MustCompile(`\$\{([^}]+)\}`)
@@ -52,6 +55,7 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 	s.target = &target{client: c, name: strings.ToLower(opts.String("index")), table: table, perRow: len(s.index) > 1}
 	if from, ok := job.Source.(*source); ok && from.tables[table.Table()] != nil {
 		s.target.original = from.tables[table.Table()].mapping
+		s.compareIndexes = sync.OnceFunc(func() { reportLostAnalysis(context.WithoutCancel(ctx), job, from, s.target) })
 	}
 	if s.keys, err = chooseKey(ctx, job, s.target, opts); err != nil {
 		return nil, err
@@ -162,6 +166,9 @@ const maxID = 512
 func keyOf(index, id string) string { return index + "/" + id }
 
 func (s *sink) encode(b *record.Batch) (bulk.Encoder, error) {
+	if s.compareIndexes != nil && !s.target.perRow {
+		s.compareIndexes()
+	}
 	indexOf, invalid := s.indexTemplate().Bind(b)
 	idOf, err := s.id.BindKey(b)
 	document := s.documents(b)

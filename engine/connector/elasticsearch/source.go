@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	jsonformat "seikan/engine/format/json"
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
@@ -25,9 +26,8 @@ import (
 type source struct {
 	scan.Source
 	*client
-	tables   map[string]*table
-	slices   int
-	warnings plugin.WarnOnce
+	tables map[string]*table
+	slices int
 }
 
 // table is an index, alias or pattern.
@@ -88,6 +88,9 @@ func (s *source) addTable(ctx context.Context, job plugin.Job, opts *option.Valu
 		t.mapping = t.mapping.merge(field{Properties: index.Mappings.Properties})
 		if stored := index.Mappings.Source; stored.Excludes != nil || stored.Includes != nil {
 			opts.Warn(opts.Problem("index", "", "%s omits fields from _source; they are read as null", name))
+			job.Differences.Add(report.Difference{Code: report.ValuesNulled, Table: t.index, Example: name,
+				Cause:  "the index omits fields from _source; they are read as null",
+				Remedy: "load these fields from where the documents came from, because the index cannot return them"})
 		}
 	}
 	if first := slices.Sorted(maps.Keys(indexes)); len(first) > 0 {
@@ -207,14 +210,11 @@ func (s *source) read(ctx context.Context, split plugin.Split, out *scan.Output)
 	if split.Data != nil {
 		search["slice"] = json.RawMessage(split.Data)
 	}
-	warn := func(path string) {
-		s.warnings.Warn(out.Task.Log, path, "a field holds arrays, which a STRING column gets as JSON text; declare its type in array_column", "index", t.index, "field", path)
-	}
 	return s.scroll(ctx, retry.Outage(out.Task.Log), t.index, t.keep, search, func(hits []hit) error {
-		if slices.ContainsFunc(hits, func(h hit) bool { return h.Routing != "" }) {
-			s.warnings.Warn(out.Task.Log, "", "the custom routing of documents is not read", "index", t.index)
-		}
-		return out.Emit(t.items(hits, warn), nil)
+		arrays := map[string]int64{}
+		items := t.items(hits, func(path string) { arrays[path]++ })
+		out.Task.ReportFor(split.Table, t.differences(hits, arrays)...)
+		return out.Emit(items, nil)
 	})
 }
 

@@ -123,7 +123,7 @@ var continuation = regexp.MustCompile(`(?i)(^|\.)(has_?(more|next(_?page)?)|next
 // continuationField returns the name of a field that announces more rows than a response has, or "".
 func continuationField(body []byte, rows, depth int) (found string) {
 	members(body, func(name string, value []byte) {
-		total, _ := textvalue.ParseInt(value)
+		total, _ := parseTotal(value)
 		if continuation.MatchString(name) && !blank.Match(value) || totalName.MatchString(name) && rows > 1 && total > int64(rows) {
 			found = name
 		} else if depth > 0 {

@@ -13,6 +13,7 @@ import (
 	"net/url"
 	"time"
 
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/endpoint"
@@ -84,7 +85,7 @@ func (s *source) poll(ctx context.Context, at *position, out *scan.Output, first
 		}
 		seen[digest] = n
 		if at.Page == "" {
-			if err := s.checkComplete(ctx, out.Task, at.Tally, s.doubt(response, page, len(rows)), first); err != nil {
+			if err := s.checkComplete(ctx, out.Task, at.Tally, s.doubtOf(response, page, len(rows)), first); err != nil {
 				return err
 			}
 			*at = position{Since: cmp.Or(at.Greatest, at.Since), Tally: &tally{}}
@@ -99,26 +100,36 @@ func (s *source) poll(ctx context.Context, at *position, out *scan.Output, first
 	}
 }
 
-// checkComplete is called before the last page is delivered. It fails if an incomplete read would replace a target, and otherwise warns.
-func (s *source) checkComplete(ctx context.Context, task plugin.Task, t *tally, doubt string, first bool) error {
-	const incomplete = "the API may have more rows than were read: "
+const incomplete = "the API may have more rows than were read"
+
+// checkComplete is called before the last page is delivered. It fails if an incomplete read would replace a target, and otherwise
+// reports it.
+func (s *source) checkComplete(ctx context.Context, task plugin.Task, t *tally, doubt doubt, first bool) error {
+	differ := func(cause, example, remedy string) {
+		task.Report(report.Difference{Code: report.ReadIncomplete, Table: s.Readings[0].Schema().Table(),
+			Cause: cause, Example: example, Remedy: remedy})
+	}
 	if t.Least != t.Most && s.paging.numbered() {
-		s.warnings.Warn(task.Log, "shift", "the API's total changed between pages, so rows may be missing or repeated; run the job again, or page by cursor",
-			"least", t.Least, "most", t.Most)
+		differ("the API's total changed between pages, so rows may be missing or repeated",
+			fmt.Sprintf("between %d and %d", t.Least, t.Most), "run the job again, or page by cursor")
 	}
 	shortfall := t.shortfall()
-	if shortfall == "" {
-		if doubt != "" {
-			s.warnings.Warn(task.Log, doubt, incomplete+doubt)
-		}
-		return nil
-	}
-	shortfall += "; " + s.paging.remedy()
 	intended := s.allowsIncomplete || s.paging.limited()
-	if first && !intended && task.Replaces != nil && task.Replaces(ctx) {
-		return retry.Permanent(fmt.Errorf("an incomplete read must not replace a target: %s. If these rows are all that you want, set allow_incomplete = true", shortfall))
+	advised := shortfall + "; " + s.paging.remedy()
+	switch {
+	case shortfall == "" && doubt.remedy != "" && !intended:
+		differ(incomplete, doubt.reason, doubt.remedy)
+	case shortfall == "" && doubt.reason != "":
+		s.warnings.Warn(task.Log, doubt.reason, incomplete+": "+doubt.reason)
+	case shortfall == "":
+	case intended:
+		s.warnings.Warn(task.Log, "shortfall", incomplete+": "+advised)
+	case first && task.Replaces != nil && task.Replaces(ctx):
+		return retry.Permanent(fmt.Errorf("an incomplete read must not replace a target: %s. "+
+			"If these rows are all that you want, set allow_incomplete = true", advised))
+	default:
+		differ(incomplete, shortfall, s.paging.remedy())
 	}
-	s.warnings.Warn(task.Log, "shortfall", incomplete+shortfall)
 	return nil
 }
 
@@ -143,8 +154,8 @@ func (s *source) parse(response endpoint.Response, page string, at *position) (r
 		return nil, errors.New("the response is empty; expected JSON")
 	}
 	rows, err = s.extractor.rows(response.Body)
-	if report := s.extractor.reportedError(response.Body, len(rows)); report != nil {
-		reported := fmt.Errorf("the response reports an error: %.300s", s.mask(s.request(page, at.Since), report))
+	if failure := s.extractor.reportedError(response.Body, len(rows)); failure != nil {
+		reported := fmt.Errorf("the response reports an error: %.300s", s.mask(s.request(page, at.Since), failure))
 		return nil, errors.Join(reported, err)
 	}
 	if err != nil {
@@ -170,24 +181,28 @@ func (s *source) parse(response endpoint.Response, page string, at *position) (r
 	return rows, err
 }
 
-// doubt returns why the last page may not be the last one, or "".
-func (s *source) doubt(response endpoint.Response, page string, rows int) string {
+// doubt says why the last page may not be the last one. It has no remedy if a complete read can end in the same way, and is then
+// only a warning.
+type doubt struct{ reason, remedy string }
+
+// doubtOf returns the zero doubt if there is none.
+func (s *source) doubtOf(response endpoint.Response, page string, rows int) doubt {
 	switch p := s.paging; {
 	case nextLink(response.Header) != "":
-		return "the last response links to another page; set pageing.page_type = Link"
+		return doubt{"the last response links to another page", "set pageing.page_type = Link"}
 	case rows == 0 && s.extractor.nullMember(response.Body):
-		return "the last response has null in place of its rows"
+		return doubt{reason: "the last response has null in place of its rows"}
 	case page != p.first || rows == 0:
 	case p.last == 0 && continuationField(response.Body, rows, 1) != "":
-		return "the response has the field " + continuationField(response.Body, rows, 1) + "; set pageing"
+		return doubt{"the response has the field " + continuationField(response.Body, rows, 1), "set pageing"}
 	case p.size > 0 && p.last == 0:
-		return "the first page is smaller than pageing.batch_size; remove that option to read until a page is empty"
+		return doubt{reason: "the first page is smaller than pageing.batch_size; remove that option to read until a page is empty"}
 	case p.path != nil:
 		if _, err := p.path.Find(response.Body); errors.Is(err, jsonpath.ErrMissing) {
-			return "the first response has no " + p.path.String()
+			return doubt{reason: "the first response has no " + p.path.String()}
 		}
 	}
-	return ""
+	return doubt{}
 }
 
 func (s *source) items(rows [][]byte, page int) []scan.Item {

@@ -3,9 +3,13 @@ package httpapi
 import (
 	"context"
 	"fmt"
+	"net/http"
+	"regexp"
 	"slices"
+	"strings"
 
 	"seikan/engine/format/json"
+	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/bulk"
@@ -19,7 +23,7 @@ type sink struct {
 	client *client
 }
 
-func newSink(_ context.Context, job plugin.Job, _ *record.Schema, opts *option.Values) (plugin.Sink, error) {
+func newSink(_ context.Context, job plugin.Job, table *record.Schema, opts *option.Values) (plugin.Sink, error) {
 	c, err := authenticator(oauth).client(job, opts)
 	if err != nil {
 		return nil, err
@@ -41,7 +45,14 @@ func newSink(_ context.Context, job plugin.Job, _ *record.Schema, opts *option.V
 			}
 			r.Body[len(r.Body)-1] = ']'
 		}
-		_, err := c.send(ctx, r)
+		response, err := c.send(ctx, r)
+		if err == nil && reportsRefusal(response, table) {
+			refused := refusedInside
+			refused.Example = fmt.Sprintf("status %d: %.300s", response.Status, c.mask(r, response.Body))
+			for i := range rows {
+				rows[i].Differs = &refused
+			}
+		}
 		if !slices.Contains([]int{400, 409, 413, 422}, endpoint.Status(err)) {
 			return err
 		}
@@ -58,6 +69,30 @@ func newSink(_ context.Context, job plugin.Job, _ *record.Schema, opts *option.V
 	}
 	sink.Open = send.Open
 	return sink, t.checkFilled(opts)
+}
+
+var refusedInside = report.Difference{
+	Code:   report.TargetDiscards,
+	Cause:  "rows were sent in requests whose response has a status of success, but reports errors; the API may have refused them",
+	Remedy: "correct what the response names and send these rows again; with array_mode = false, each response concerns one row",
+}
+
+// failedItem matches the status of a failed item in a response with the status 207.
+var failedItem = regexp.MustCompile(`(?i)"(status|status_?code|code)"\s*:\s*"?[45]\d\d\b`)
+
+// reportsRefusal reports whether a response with a status 2xx says that rows were not accepted. A member with the name of a column
+// is taken for an echo of the row.
+func reportsRefusal(response endpoint.Response, table *record.Schema) (refused bool) {
+	members(response.Body, func(name string, value []byte) {
+		switch {
+		case table.Index(name) >= 0:
+		case successName.MatchString(name):
+			refused = refused || strings.Trim(string(value), `"`) == "false"
+		case name == "errors" || name == "error":
+			refused = refused || !blank.Match(value)
+		}
+	})
+	return refused || response.Status == http.StatusMultiStatus && failedItem.Match(response.Body)
 }
 
 // sink returns a sink that sends one row at a time, and lacks Name and Open.

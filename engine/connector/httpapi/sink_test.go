@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"seikan/appliance/testbed/contract"
+	"seikan/engine/foundation/report"
+	"seikan/engine/foundation/report/reporttest"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
@@ -47,5 +49,36 @@ func TestSlackWithAToken(t *testing.T) {
 	err = cmp.Or(w.Write(t.Context(), 0, plugintest.Batch(plugintest.Schema(), "s", 0, 1)), w.(plugin.Flusher).Flush(t.Context()))
 	if !retry.IsPermanent(err) || !strings.Contains(err.Error(), "channel_not_found") {
 		t.Error(err)
+	}
+}
+
+func TestRefusalsInsideASuccess(t *testing.T) {
+	send := func(response string) []report.Difference {
+		factory, _ := plugin.FindSink("Http")
+		opts, _ := factory.Spec.Parse(conf.ObjectOf("url", scripted(t, "POST", response), "array_mode", true, "batch_size", 9))
+		sink, err := factory.New(t.Context(), plugin.Job{}, plugintest.Schema(), opts)
+		if err != nil {
+			t.Fatal(err)
+		}
+		task := plugintest.Task(t, 1)
+		w, _ := sink.Join([]plugin.Sink{sink}).Writer(t.Context(), task, nil)
+		defer w.Close()
+		rows := plugintest.Batch(plugintest.Schema(), "s", 0, 2)
+		if err := cmp.Or(w.Write(t.Context(), 0, rows), w.(plugin.Flusher).Flush(t.Context())); err != nil {
+			t.Fatal(err)
+		}
+		return task.Differences.List()
+	}
+	for refusal, success := range map[string]string{
+		`{"errors":[{"id":2}]}`:                  `{"errors":[]}`,
+		`{"success":false}`:                      `{"success":true,"error":null}`,
+		`207||[{"status":201},{"status":"422"}]`: `207||[{"status":201},{"status":200}]`,
+	} {
+		reporttest.Remedy(t, report.TargetDiscards, send(refusal), func(d report.Difference) []report.Difference {
+			if d.Count != 2 || !strings.Contains(d.Example, strings.TrimPrefix(refusal, "207||")) {
+				t.Errorf("%+v", d)
+			}
+			return send(success)
+		})
 	}
 }

@@ -2,10 +2,10 @@ package httpapi
 
 import (
 	"fmt"
+	"math"
 	"regexp"
+	"strconv"
 	"strings"
-
-	"seikan/engine/record/textvalue"
 )
 
 // announcement is what one response says about the rows of all pages.
@@ -17,6 +17,7 @@ type announcement struct {
 var (
 	totalName = regexp.MustCompile(`(?i)^total(_?count)?$`)
 	moreName  = regexp.MustCompile(`(?i)^has_?(more|next(_?page)?)$`)
+	grouped   = regexp.MustCompile(`^\d{1,3}(,\d{3})+$`)
 	// pagingName matches the objects that describe a page. In others, a total is more likely an amount.
 	pagingName = regexp.MustCompile(`(?i)^_?(meta(_?data)?|pagination|paging|page(_?info)?|info)$`)
 	// selective matches a JSONPath with a filter, an index or a slice, which may leave out rows that a total includes.
@@ -40,13 +41,34 @@ func (e extractor) readAnnouncement(object []byte, depth int, a *announcement) {
 	members(object, func(name string, value []byte) {
 		switch {
 		case totalName.MatchString(name) && !e.selects(name):
-			a.total, _ = textvalue.ParseInt([]byte(strings.Trim(string(value), `"`)))
+			if total, ok := parseTotal(value); ok {
+				a.total = total
+			}
 		case moreName.MatchString(name):
 			a.more = new(!blank.Match(value) && string(value) != `"false"`)
 		case depth > 0 && (pagingName.MatchString(name) || e.selects(name)):
 			e.readAnnouncement(value, depth-1, a)
 		}
 	})
+}
+
+// parseTotal reads a number of rows: 25, "25", 25.0, 2.5e1, "1,250", or {"value":25} as search engines send it. One with a
+// fraction is an amount.
+func parseTotal(value []byte) (total int64, ok bool) {
+	members(value, func(name string, inner []byte) {
+		if name == "value" || name == "count" {
+			value = inner
+		}
+	})
+	text := strings.Trim(string(value), `" +`) // "1000+" is a lower bound
+	if grouped.MatchString(text) {
+		text = strings.ReplaceAll(text, ",", "")
+	}
+	n, err := strconv.ParseFloat(text, 64)
+	if err != nil || n != math.Trunc(n) || n < 0 || n > 1<<53 {
+		return 0, false
+	}
+	return int64(n), true
 }
 
 // takesWholeList reports whether the rows are all elements of a list inside the response, so that a total can refer to them.

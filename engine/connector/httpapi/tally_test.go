@@ -4,9 +4,16 @@ package httpapi
 
 import (
 	"encoding/json"
+	"fmt"
 	"strings"
 	"testing"
 
+	"seikan/engine/foundation/report"
+	"seikan/engine/foundation/report/reporttest"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/plugin"
+	"seikan/engine/plugin/plugintest"
+	"seikan/engine/record"
 	"seikan/engine/record/javacompat/jsonpath"
 )
 
@@ -26,6 +33,10 @@ func TestShortfall(t *testing.T) {
 		"total beside the list":     {"$.r.data", []string{`{"r":{"total":3,` + two + `}}`}, "total of 3"},
 		"total in the metadata":     {"$.data", []string{`{"meta":{"pagination":{"total":3}},` + two + `}`}, "total of 3"},
 		"rows arrive meanwhile":     {"$.data", []string{`{"total":3,` + two + `}`, `{"total":9,"data":[{}]}`}, ""},
+		"a total as a float":        {"$.data", []string{`{"total":2.5e1,` + two + `}`}, "total of 25 rows"},
+		"a total with groups":       {"$.data", []string{`{"total":"1,250",` + two + `}`}, "total of 1250 rows"},
+		"a total in an object":      {"$.data", []string{`{"total":{"value":7,"relation":"eq"},` + two + `}`}, "total of 7 rows"},
+		"a second, empty total":     {"$.data", []string{`{"total":7.0,"meta":{"total":null},` + two + `}`}, "total of 7 rows"},
 		"an amount":                 {"$.data", []string{`{"price":{"total":30},"total":9.5,` + two + `}`}, ""},
 		"the total of a single row": {"$.order", []string{`{"order":{"total":30}}`}, ""},
 		"the response is the row":   {"$", []string{`{"total":30}`}, ""},
@@ -68,4 +79,33 @@ func TestAPositionWithoutATallyIsNoShortfall(t *testing.T) {
 	if got := at.Tally.shortfall(); got != "" {
 		t.Error(got)
 	}
+}
+
+func TestTheRemedyOfAnIncompleteRead(t *testing.T) {
+	const first, second = `{"total":2.0,"data":[{"id":1}]}`, `{"total":2.0,"data":[{"id":2}]}`
+	read := func(want int, paging string, script ...string) []report.Difference {
+		text := fmt.Sprintf(`url = %q, content_field = "$.data", %s %s`, scripted(t, script...), ids, paging)
+		block, err := conf.Parse("job.conf", []byte(text), conf.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		factory, _ := plugin.FindSource("Http")
+		opts, _ := factory.Spec.Parse(block)
+		source, err := factory.New(t.Context(), plugin.Job{}, opts)
+		if err != nil {
+			t.Fatal(err)
+		}
+		task, rows := plugintest.Task(t, 1), 0
+		err = plugin.ReadAll(t.Context(), source, task, func(b *record.Batch) error {
+			rows += b.Rows()
+			return nil
+		})
+		if err != nil || rows != want {
+			t.Fatal(rows, err)
+		}
+		return task.Differences.List()
+	}
+	reporttest.Remedy(t, report.ReadIncomplete, read(1, "", "GET", first), func(report.Difference) []report.Difference {
+		return read(2, "pageing {}", "page=1", first, "page=2", second, "page=3", `{"total":2.0,"data":[]}`)
+	})
 }

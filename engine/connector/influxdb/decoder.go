@@ -26,7 +26,7 @@ type decoder struct {
 
 	count, bytes int
 	rejected     map[int]error
-	truncated    bool // a time was more precise than unit
+	truncated    int64 // times that were more precise than unit
 }
 
 func newDecoder(table *record.Schema, unit int64) *decoder {
@@ -103,7 +103,9 @@ func (d *decoder) addValue(i int, cell []byte) (err error) {
 		if timestamps, ok := b.(*array.TimestampBuilder); ok {
 			return cmp.Or(err, appendTimestamp(timestamps, c.Type, nanos))
 		}
-		d.truncated = d.truncated || nanos%d.unit != 0
+		if nanos%d.unit != 0 {
+			d.truncated++
+		}
 		d.scratch = strconv.AppendInt(d.scratch[:0], nanos/d.unit, 10)
 		cell = d.scratch
 	}

@@ -125,14 +125,14 @@ func TestTheSourceReportsWhatTheServerOmits(t *testing.T) {
 		t.Errorf("a false warning: %s", s.Output())
 	}
 	s.Must(read(`select v, typo from parts."autogen".m tz('UTC')`, "v = string, typo = int, time = bigint", "epoch = s", `{"v":"1.5","time":0}`))
-	s.Says("(?s)several types.*neither a field nor a tag.*times are truncated")
+	s.Says("(?s)neither a field nor a tag.*several types.*times are truncated")
 	s.Fails("not valid UTF-8", read("select * from invalid", "s = string", "", ""))
 	for _, column := range []string{"h", "typo"} {
 		s.Fails("not a numeric field", read("select * from n", "v = int", "lower_bound = 0, upper_bound = 9, partition_num = 2, split_column = "+column, ""))
 	}
 	s.Must(s.answers("CREATE RETENTION POLICY archive ON parts DURATION INF REPLICATION 1", ""))
 	s.Must(cmp.Or(s.Writes(contract.Numbered(1, 1), s.block("measurement = n, rp = archive")), s.Run("copy", s.url+"/n", "n.csv")))
-	s.Says("not read.*policy=archive")
+	s.Says("not read.*policy archive")
 }
 
 func TestTheSinkReportsDistantOverwritesAndADoubtfulUnit(t *testing.T) {
@@ -144,6 +144,9 @@ func TestTheSinkReportsDistantOverwritesAndADoubtfulUnit(t *testing.T) {
 	}
 	s.Must(s.Writes(rows.String(), s.block("measurement = m, key_time = id")))
 	s.Says("(?s)points in 1970.*overwrite each other")
+	input := s.Input(contract.SimpleSchema, `{"id":1700000000,"name":"a"}`+"\n")
+	s.Must(s.Run("run", s.Job("strict = true", input, s.block("measurement = seconds, key_time = id, epoch = s"))))
+	s.Must(s.answers("SELECT * FROM seconds", `{"time":1700000000000000000,"name":"a"}`))
 }
 
 func TestRetentionPolicies(t *testing.T) {

@@ -143,11 +143,16 @@ func (m *mapping) encoder(b *record.Batch) (bulk.Encoder, error) {
 		if err := cmp.Or(badTime, badTag, badField); err != nil {
 			return bulk.Change{}, err
 		}
-		if b.Kind(row) == record.Insert && m.time != "" && (seen[identity] || overwritesRecent(identity, maphash.Bytes(m.seed, dst))) {
-			m.warnings.Warn(m.log, "", "rows with the same time and tags overwrite each other; add the columns that tell them apart to key_tags", "measurement", m.measurement)
+		var c bulk.Change
+		switch {
+		case b.Kind(row) == record.Insert && m.time != "" && (seen[identity] || overwritesRecent(identity, maphash.Bytes(m.seed, dst))):
+			c.Differs = &pointsMerge
+		case m.doubtsUnit(b, row, at):
+			c.Differs = &pointsIn1970
 		}
 		seen[identity] = true
-		return bulk.Change{Data: append(strconv.AppendInt(append(dst, ' '), at, 10), '\n')}, nil
+		c.Data = append(strconv.AppendInt(append(dst, ' '), at, 10), '\n')
+		return c, nil
 	}, nil
 }
 

@@ -7,23 +7,37 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
+	"strings"
 
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
+	"seikan/engine/plugin"
 )
 
-// checkOmissions reports the data that the server would leave out of the result without an error.
-func (s *source) checkOmissions(ctx context.Context, log *slog.Logger) error {
-	if s.checked.Load() {
-		return nil
+// checkOmissions reports the data that the server would leave out of the result without an error. It asks the server only once.
+func (s *source) checkOmissions(ctx context.Context, task plugin.Task) error {
+	if s.omitted.Load() == nil {
+		found, err := s.omissions(ctx, task.Log)
+		if err != nil {
+			return err
+		}
+		s.omitted.Store(&found)
 	}
+	task.ReportFor(s.table.Table(), *s.omitted.Load()...)
+	return nil
+}
+
+func (s *source) omissions(ctx context.Context, log *slog.Logger) (found []report.Difference, _ error) {
 	types, err := s.storedTypes(ctx)
 	if err != nil || len(types) == 0 {
-		return err
+		return nil, err
 	}
 	q := s.statement
 	for name, stored := range types {
 		if len(stored) > 1 && (q.untyped[name] || q.wildcard && s.table.Index(name) >= 0) {
-			s.warnings.Warn(log, "types "+name, "a field has several types, and the query omits or converts the values of all but one; select each with ::TYPE", "field", name, "types", stored)
+			found = append(found, report.Difference{Code: report.ValuesChanged, Column: name, Example: strings.Join(stored, ", "),
+				Cause:  "a field has several types, and the query omits or converts the values of all but one",
+				Remedy: "select each with ::TYPE"})
 		}
 	}
 	isStored := func(name string) bool { return name != timeColumn && !q.computed[name] }
@@ -34,17 +48,23 @@ func (s *source) checkOmissions(ctx context.Context, log *slog.Logger) error {
 	}
 	if name := s.splitColumn; name != "" && isStored(name) {
 		if !slices.ContainsFunc(types[name], func(t string) bool { return t == "float" || t == "integer" || t == "unsigned" }) {
-			return retry.Permanent(fmt.Errorf("split_column %s is not a numeric field, so no point is in its ranges; choose such a field, or time", name))
+			return nil, retry.Permanent(fmt.Errorf("split_column %s is not a numeric field, so no point is in its ranges; choose such a field, or time", name))
 		}
 		s.warnings.Warn(log, "split_column", "points that lack split_column or are outside its bounds are not read", "split_column", name)
 	}
-	if s.measurement != "" && s.client.policy == "" {
-		if err := s.checkOtherPolicies(ctx, log); err != nil && !retry.IsPermanent(err) { // some versions list policies only for administrators
-			return err
-		}
+	if s.measurement == "" || s.client.policy != "" {
+		return found, nil
 	}
-	s.checked.Store(true)
-	return nil
+	others, err := s.otherPolicies(ctx)
+	if err != nil && !retry.IsPermanent(err) { // some versions list policies only for administrators
+		return nil, err
+	}
+	if len(others) > 0 {
+		found = append(found, report.Difference{Code: report.InputSkipped, Example: "policy " + strings.Join(others, ", "),
+			Cause:  "the measurement is also in a retention policy that is not read",
+			Remedy: "set rp, with a source for each policy that you need"})
+	}
+	return found, nil
 }
 
 // storedTypes returns the types of the fields and tags that the statement can select. A field's type may differ between shards.
@@ -68,7 +88,8 @@ func (s *source) storedTypes(ctx context.Context) (map[string][]string, error) {
 	return types, nil
 }
 
-func (s *source) checkOtherPolicies(ctx context.Context, log *slog.Logger) error {
+// otherPolicies returns the retention policies, besides the default one, that have the measurement.
+func (s *source) otherPolicies(ctx context.Context) (having []string, _ error) {
 	var others []string
 	err := s.client.query(ctx, "SHOW RETENTION POLICIES", func(part series) error {
 		var rows [][]any
@@ -83,10 +104,10 @@ func (s *source) checkOtherPolicies(ctx context.Context, log *slog.Logger) error
 	})
 	for _, policy := range others {
 		if fields, err := s.client.show(ctx, "FIELD KEYS FROM "+quote(policy)+"."+quote(s.measurement)); err != nil {
-			return err
+			return having, err
 		} else if len(fields) > 0 {
-			s.warnings.Warn(log, "rp "+policy, "the measurement is also in a retention policy that is not read; to choose one, set rp", "measurement", s.measurement, "policy", policy)
+			having = append(having, policy)
 		}
 	}
-	return err
+	return having, err
 }

@@ -3,6 +3,8 @@ package influxdb
 import (
 	"sync"
 	"sync/atomic"
+
+	"seikan/engine/foundation/report"
 )
 
 const recentSlots = 1 << 20
@@ -18,3 +20,7 @@ func overwritesRecent(identity, fields uint64) bool {
 	old := recentPoints()[identity&mask].Swap(entry)
 	return old != entry && old&^mask == entry&^mask
 }
+
+var pointsMerge = report.Difference{Code: report.RowsReplaced,
+	Cause:  "rows with the same time and tags overwrite each other",
+	Remedy: "add the columns that tell them apart to key_tags"}

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync/atomic"
 
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -22,11 +23,11 @@ type source struct {
 	measurement string // "" for a query
 	statement   statement
 	table       *record.Schema
-	described   bool        // table has all columns of the measurement
-	tags        []string    // of the measurement
-	unit        int64       // see epochUnit
-	splitColumn string      // "" without ranges
-	checked     atomic.Bool // by checkOmissions
+	described   bool                                // table has all columns of the measurement
+	tags        []string                            // of the measurement
+	unit        int64                               // see epochUnit
+	splitColumn string                              // "" without ranges
+	omitted     atomic.Pointer[[]report.Difference] // see checkOmissions
 	warnings    plugin.WarnOnce
 }
 
@@ -140,8 +141,10 @@ func (s *source) read(ctx context.Context, split plugin.Split, out *scan.Output)
 	began := false
 	defer rows.builder.Release()
 	emit := func() error {
-		if rows.truncated {
-			s.warnings.Warn(out.Task.Log, "epoch", "times are truncated to the unit of epoch; to keep them, set epoch = n")
+		if rows.truncated > 0 {
+			out.Task.ReportFor(s.table.Table(), report.Difference{Code: report.ValuesRounded, Column: timeColumn, Count: rows.truncated,
+				Cause: "times are truncated to the unit of epoch", Remedy: "set epoch = n"})
+			rows.truncated = 0
 		}
 		batch, rejected := rows.take()
 		return out.EmitRows(batch, rejected, nil)
@@ -149,7 +152,7 @@ func (s *source) read(ctx context.Context, split plugin.Split, out *scan.Output)
 	policy := retry.Planning(out.Task.RunID != "", out.Task.Log)
 	policy.Retryable = func(err error) bool { return !began && !retry.IsPermanent(err) }
 	err := policy.Do(ctx, func() error {
-		if err := s.checkOmissions(ctx, out.Task.Log); err != nil {
+		if err := s.checkOmissions(ctx, out.Task); err != nil {
 			return err
 		}
 		return s.client.query(ctx, query, func(part series) error {

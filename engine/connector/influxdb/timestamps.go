@@ -7,6 +7,7 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow/array"
 
+	"seikan/engine/foundation/report"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
 )
@@ -34,7 +35,6 @@ func (m *mapping) times(b *record.Batch) func(row int) (int64, error) {
 	t, values := b.Schema.Columns[i].Type, b.Data.Column(i)
 	format := textvalue.Printer(t, textvalue.Options{})
 	var text []byte
-	unitInDoubt := !m.unitGiven
 	return func(row int) (nanos int64, _ error) {
 		var ok bool
 		switch timestamps, _ := values.(*array.Timestamp); {
@@ -47,18 +47,25 @@ func (m *mapping) times(b *record.Batch) func(row int) (int64, error) {
 		default:
 			text = format(text[:0], values, row)
 			nanos, ok = parseTime(text, m.unit)
-			if unitInDoubt && nanos > 0 && nanos < int64(365*24*time.Hour) {
-				if _, number := textvalue.ParseInt(text); number {
-					unitInDoubt = false
-					m.warnings.Warn(m.log, "epoch", "numbers are taken as nanoseconds, which puts points in 1970; for another unit, set epoch", "column", m.time)
-				}
-			}
 		}
 		if !ok {
 			return 0, fmt.Errorf("column %s: %.100q is not a time from 1677 to 2262; for a number, check epoch", m.time, format(nil, values, row))
 		}
 		return nanos, nil
 	}
+}
+
+var pointsIn1970 = report.Difference{Code: report.TimesShifted,
+	Cause:  "numbers are taken as nanoseconds, which puts points in 1970",
+	Remedy: "set epoch to their unit"}
+
+// doubtsUnit reports whether the time of a point comes from a number that probably has a larger unit than the default.
+func (m *mapping) doubtsUnit(b *record.Batch, row int, nanos int64) bool {
+	if m.unitGiven || nanos <= 0 || nanos >= int64(365*24*time.Hour) {
+		return false
+	}
+	_, isNumber := textvalue.ParseInt([]byte(b.Data.Column(b.Schema.Index(m.time)).ValueStr(row)))
+	return isNumber
 }
 
 // parseTime reads a number of units, a date or a timestamp. Without an offset, it assumes UTC.

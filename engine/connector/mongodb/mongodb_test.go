@@ -101,6 +101,7 @@ db.orders.update_one({"_id": 10000}, {"$set": {"price": "free", "to.zip": 3000, 
 	s.Says(`(?is)MongoDB 8.*orders.*decimal\(38, ?2\).*_extra_fields`)
 	s.Must(s.Run("copy", s.url("/orders"), "orders.parquet"))
 	s.Says("do not fit their column.*price")
+	s.Says("a field has no column.*late")
 	s.Must(s.Run("copy", "orders.parquet", s.url("/back")))
 	s.py.Run(`assert list(db.orders.find().sort("_id")) == list(db.back.find().sort("_id"))`)
 	s.Must(s.Run("copy", s.url("/orders"), "sqlite:one.db/orders"))

@@ -13,6 +13,7 @@ import (
 
 	"seikan/engine/connector/framework/cdc"
 	"seikan/engine/connector/mongodb/document"
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/scan"
@@ -81,13 +82,6 @@ func (s *Source) Document(ctx context.Context, c Client, path record.TablePath, 
 	return found, err
 }
 
-// Decoder returns a decoder for one of the tables, which warns of values that do not fit their columns.
-func (s *Source) Decoder(t *record.Schema) *document.Decoder {
-	return document.NewDecoder(t, func(column string) {
-		s.warnings.Warn(s.job.Log, t.Table()+" "+column, "some values do not fit their column, which is null in these rows; "+document.Extra+" has them", "table", t.Table(), "column", column)
-	})
-}
-
 // emitter takes a batch with the errors of its rejected rows, and the position after it, which is nil unless the table is indexed.
 type emitter func(rows *record.Batch, rejected map[int]error, token []byte) error
 
@@ -111,14 +105,15 @@ func misfitAt(token []byte) string {
 func (s *Source) Misfit(split plugin.Split) string { return misfitAt(split.At.Token) }
 
 // batches reads a range from after a position, which may be nil.
-func (s *Source) batches(ctx context.Context, c Client, t *table, b bounds, after bson.Raw, maxRows int, emit emitter) (err error) {
+func (s *Source) batches(ctx context.Context, c Client, t *table, b bounds, after bson.Raw, maxRows int,
+	differs report.Reporter, emit emitter) (err error) {
 	if len(after) > 0 {
 		if b.From, err = bson.Marshal(position{ID: after.Lookup(document.ID)}); err != nil {
 			return retry.Permanent(fmt.Errorf("invalid position: %w", err))
 		}
 	}
 	earlier := misfitAt(after)
-	decoder := s.Decoder(t.schema)
+	decoder := document.NewDecoder(t.schema)
 	defer decoder.Release()
 	var last bson.RawValue
 	rows := 0
@@ -134,6 +129,7 @@ func (s *Source) batches(ctx context.Context, c Client, t *table, b bounds, afte
 			token, err = bson.Marshal(at)
 		}
 		if err == nil {
+			s.ReportExtra(t.schema, decoder, differs)
 			err = emit(record.NewBatch(t.schema, decoder.Build()), rejected, token)
 		}
 		rows = 0
@@ -177,7 +173,7 @@ func (s *Source) read(ctx context.Context, split plugin.Split, out *scan.Output)
 	policy, resumable := retry.Outage(out.Task.Log), true
 	policy.Retryable = func(err error) bool { return resumable && !retry.IsPermanent(err) }
 	attempt := func(c Client) error {
-		err := s.batches(ctx, c, t, b, after, out.Task.MaxRows(), func(rows *record.Batch, rejected map[int]error, token []byte) error {
+		err := s.batches(ctx, c, t, b, after, out.Task.MaxRows(), out.Task.Report, func(rows *record.Batch, rejected map[int]error, token []byte) error {
 			after, resumable = token, t.indexed
 			return out.EmitRows(rows, rejected, token)
 		})
@@ -225,7 +221,7 @@ func (s *Source) Page(ctx context.Context, schema *record.Schema, after []byte) 
 		return errEnough
 	}
 	err := s.server.Do(ctx, func(c Client) error {
-		if err := s.batches(ctx, c, t, bounds{}, after, plugin.BatchRows, collect); err != nil && err != errEnough {
+		if err := s.batches(ctx, c, t, bounds{}, after, plugin.BatchRows, s.job.Report, collect); err != nil && err != errEnough {
 			return err
 		}
 		now, err := Lookup(ctx, c, t.Path) // a pass must not empty the target of a missing collection

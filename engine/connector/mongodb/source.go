@@ -41,11 +41,11 @@ type Reading struct {
 // Source reads collections.
 type Source struct {
 	scan.Source
-	server   *Server
-	job      plugin.Job
-	reading  Reading
-	tables   map[string]*table
-	warnings plugin.WarnOnce
+	server  *Server
+	job     plugin.Job
+	reading Reading
+	tables  map[string]*table
+	extra   extraFields
 }
 
 type table struct {

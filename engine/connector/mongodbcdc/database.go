@@ -12,6 +12,7 @@ import (
 	"seikan/engine/connector/framework/cdc"
 	"seikan/engine/connector/mongodb"
 	"seikan/engine/connector/mongodb/document"
+	"seikan/engine/foundation/report"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -24,7 +25,6 @@ type database struct {
 	source    *mongodb.Source
 	batchSize int32
 	expanded  bool // the server reports the creation of a collection
-	warnings  plugin.WarnOnce
 }
 
 var _ cdc.PartialLog = (*database)(nil)
@@ -50,7 +50,9 @@ func (db *database) list(ctx context.Context, c mongodb.Client, known []*record.
 	all, err := db.selection.List(ctx, c)
 	all = slices.DeleteFunc(all, func(one mongodb.Collection) bool {
 		if one.Derived {
-			db.warnings.Warn(db.job.Log, one.Path.String(), "a view or a time series has no change stream, and is not copied", "collection", one.Path.String())
+			db.job.Report(report.Difference{Code: report.InputSkipped, Table: one.Path.String(),
+				Cause:  "a view or a time series has no change stream, and is not copied",
+				Remedy: "copy it with a batch job, and leave it out with " + mongodb.ExcludeOption.Key})
 		}
 		return one.Derived
 	})

@@ -3,6 +3,7 @@ package mongodbcdc
 import (
 	"errors"
 	"fmt"
+	"github.com/apache/arrow-go/v18/arrow"
 	"time"
 
 	"go.mongodb.org/mongo-driver/v2/bson"
@@ -159,6 +160,7 @@ func (t *translator) skipTo(at position, why string) {
 type decoder struct {
 	*document.Decoder
 	hasID bool
+	built func() // reports the differences of a batch
 }
 
 var (
@@ -172,6 +174,11 @@ func (d decoder) Add(row [][]byte) error {
 		return errors.New("a delete has only the field _id, which the schema lacks; add it, and make it the key of the target")
 	}
 	return err
+}
+
+func (d decoder) Build() arrow.RecordBatch {
+	d.built()
+	return d.Decoder.Build()
 }
 
 func (decoder) Key(int, []byte) any { return nil }

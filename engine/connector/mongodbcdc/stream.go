@@ -187,7 +187,9 @@ func (l *log) Next(ctx context.Context, wait time.Duration) (*cdc.Event, error) 
 
 func (l *log) Decoder(table int) (cdc.Decoder, error) {
 	t := l.tables[table]
-	return decoder{l.db.source.Decoder(t), t.Index(document.ID) >= 0}, nil
+	d := document.NewDecoder(t)
+	built := func() { l.db.source.ReportExtra(t, d, l.db.job.Report) }
+	return decoder{Decoder: d, hasID: t.Index(document.ID) >= 0, built: built}, nil
 }
 
 func (*log) Confirm(cdc.Offset) {}

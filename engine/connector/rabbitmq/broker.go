@@ -6,7 +6,6 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
-	"log/slog"
 	"math"
 	"net"
 	"net/url"
@@ -140,15 +139,13 @@ func flagsOf(opts *option.Values) queueFlags {
 }
 
 // ensureQueue creates a missing queue. Declaring an existing one would fail unless all its arguments were repeated.
-// used indicates that the job has used the queue before.
-func (s *session) ensureQueue(log *slog.Logger, name string, f queueFlags, used bool) error {
+func (s *session) ensureQueue(name string, f queueFlags) (created bool, _ error) {
 	_, err := s.describe(name)
-	if e, ok := errors.AsType[*amqp.Error](err); ok && e.Code == amqp.NotFound {
-		if _, err = s.channel.QueueDeclare(name, f.durable, f.autoDelete, f.exclusive, false, nil); err == nil && used {
-			log.Warn("the queue no longer exists, and was created again; any messages that it held are lost", "queue", name)
-		}
+	if e, ok := errors.AsType[*amqp.Error](err); !ok || e.Code != amqp.NotFound {
+		return false, err
 	}
-	return err
+	_, err = s.channel.QueueDeclare(name, f.durable, f.autoDelete, f.exclusive, false, nil)
+	return err == nil, err
 }
 
 // isAutoDelete redeclares an existing queue, because only a refusal reveals its flags. Without the configure permission, it returns false.

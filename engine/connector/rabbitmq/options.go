@@ -76,7 +76,8 @@ func init() {
 	plugin.RegisterSink(&plugin.SinkFactory{New: newSink, Connect: connect, Spec: &option.Spec{Name: "RabbitMQ", Category: "queues",
 		Summary: "Publishes rows to RabbitMQ as persistent messages, with publisher confirms.", Example: example,
 		Options: slices.Concat(sharedOptions, writeOptions, messages.Options(plugin.MessageFormat.WriteOptions, formats...)),
-		Rules:   []option.Rule{option.Required("host"), option.AtLeastOne("queue_name", "routing_key")}}})
+		Rules:   []option.Rule{option.Required("host"), option.AtLeastOne("queue_name", "routing_key")}},
+		System: func(*option.Values) string { return system }})
 	plugin.RegisterScheme(&plugin.Scheme{Plugin: "RabbitMQ", Names: []string{"amqp", "amqps"}, Form: "amqp://HOST/[VHOST/]QUEUE", Parse: parseURL, PasswordKey: "password", PasswordVariable: "RABBITMQ_PASSWORD",
 		Read: func(queue string) *conf.Node { return conf.ObjectOf("queue_name", queue, "acknowledge", false) }, Write: copyOptions})
 }

@@ -99,7 +99,7 @@ func TestRabbitMQ(t *testing.T) {
 			"the examples run": examples, "looking consumes nothing": looking, "quorum queues are browsed only on request": browsingQuorum,
 			"acknowledgments follow the commit": acknowledgments, "kills lose nothing": kills, "prefetch does not wait for checkpoints": prefetch,
 			"streams keep the order": order, "unroutable messages fail": routing, "invalid messages stay": invalidMessages, "options apply": options,
-			"queues that lose messages are reported": lossyQueues,
+			"queues that lose messages are reported": lossyQueues, "discards and dropped properties are differences": differences,
 		} {
 			t.Run(name, func(t *testing.T) {
 				t.Parallel()
@@ -260,6 +260,22 @@ func lossyQueues(q queue) {
 	q.name += "-stream"
 	q.pika(`fill(0, arguments={"x-queue-type": "stream"})`)
 	q.Fails("it is a stream", q.Run("run", q.toFiles(streaming, "")))
+}
+
+func differences(q queue) {
+	const strict = "strict = true, job.retry.times = 0"
+	rows := q.Input(contract.SimpleSchema, contract.Numbered(1, 5))
+	q.pika(`fill(0, arguments={"x-max-length": 2})`)
+	q.Fails("target_discards", q.Run("run", q.Job(strict, rows, q.block(""))))
+	q.pika(`c.queue_delete(q); fill(0, arguments={"x-max-length": 5})`)
+	q.Must(cmp.Or(q.Run("run", q.Job(strict, rows, q.block(""))), contract.Equal(q.pika("dump()"), contract.Numbered(1, 5))))
+
+	from := q.block(contract.SimpleSchema)
+	to := q
+	to.name += "-copy"
+	q.Must(q.Run("run", q.Job(strict, from, to.block(""))))
+	q.pika(`c.confirm_delivery(); send('{"id":6}', headers={"tenant": "north"})`)
+	q.Fails("metadata_omitted", q.Run("run", q.Job(strict, from, to.block(""))))
 }
 
 func invalidMessages(q queue) {

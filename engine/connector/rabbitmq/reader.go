@@ -15,6 +15,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/scan"
@@ -80,7 +81,10 @@ func (r *reader) read(ctx context.Context, split plugin.Split, out *scan.Output)
 // follow reads messages as they arrive.
 func (r *reader) follow(ctx context.Context, out *scan.Output, restored bool) error {
 	s := r.source
-	err := r.session.ensureQueue(r.task.Log, s.queue, s.flags, restored)
+	created, err := r.session.ensureQueue(s.queue, s.flags)
+	if created && restored {
+		r.report(queueLost(report.ReadIncomplete, s.queue))
+	}
 	switch {
 	case err != nil:
 		return err
@@ -118,7 +122,7 @@ func (r *reader) drain(ctx context.Context, out *scan.Output) error {
 		return errors.New("a quorum queue drops messages that are requeued more often than its delivery limit; to read it without consuming anyway, set browse_quorum_queue = true")
 	}
 	if queue.Consumers > 0 {
-		r.warnings.Warn(r.task.Log, "consumers", "the queue has other consumers; the job does not get the messages that they take", "queue", queue.Name)
+		r.report(otherConsumers)
 	}
 	limit := uint64(min(queue.Messages, cmp.Or(r.task.First, queue.Messages)))
 	for more := true; more && r.received < limit && err == nil; {
@@ -135,6 +139,7 @@ func (r *reader) drain(ctx context.Context, out *scan.Output) error {
 // emitPage emits one batch of messages, up to the delivery tag limit. more is false if next has run out of messages.
 func (r *reader) emitPage(out *scan.Output, limit uint64, next func() (amqp.Delivery, bool, error)) (more bool, err error) {
 	var items []scan.Item
+	omitted := propertiesOmitted
 	where := "queue " + r.source.queue
 	for size := 0; r.received < limit && len(items) < r.task.MaxRows() && size < plugin.BatchBytes; {
 		var d amqp.Delivery
@@ -153,9 +158,19 @@ func (r *reader) emitPage(out *scan.Output, limit uint64, next func() (amqp.Deli
 			r.warnings.Warn(r.task.Log, "repeats", "messages that repeat a correlation ID are dropped", "queue", r.source.queue, "correlation_id", d.CorrelationId)
 			continue
 		}
+		if r.source.copies && hasProperties(&d) {
+			omitted.Count++
+		}
 		items = append(items, item)
 	}
+	if omitted.Count > 0 {
+		r.report(omitted)
+	}
 	return more, out.Emit(items, binary.BigEndian.AppendUint64([]byte(r.id), r.received))
+}
+
+func (r *reader) report(d report.Difference) {
+	r.task.ReportFor(r.source.Readings[0].Schema().Table(), d)
 }
 
 func (r *reader) repeats(d amqp.Delivery) bool {

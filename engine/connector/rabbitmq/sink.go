@@ -12,6 +12,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"seikan/engine/format/messages"
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -55,7 +56,7 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 			}, err
 		},
 		Open: func(ctx context.Context) (bulk.Sender, error) {
-			p := &publisher{log: job.Log, used: &used, flags: flags, declared: map[string]bool{}, contentType: map[string]string{"json": "application/json", "text": "text/plain"}[format]}
+			p := &publisher{log: job.Log, report: job.Report, used: &used, flags: flags, declared: map[string]bool{}, contentType: map[string]string{"json": "application/json", "text": "text/plain"}[format]}
 			return p, p.open(ctx, b)
 		}}, err
 }
@@ -65,6 +66,7 @@ type publisher struct {
 	flags       queueFlags
 	contentType string
 	log         *slog.Logger
+	report      report.Reporter
 	used        *sync.Map        // the queues of all sessions of the sink
 	declared    map[string]bool  // the queues of this session
 	returned    chan amqp.Return // has room for all messages of a Send
@@ -92,6 +94,7 @@ func (p *publisher) open(ctx context.Context, b *broker) (err error) {
 
 func (p *publisher) Send(ctx context.Context, changes []bulk.Change) (err error) {
 	defer context.AfterFunc(ctx, p.cut)()
+	gauges := p.gauges(changes)
 	confirms := make([]*amqp.DeferredConfirmation, len(changes))
 	for i, c := range changes {
 		if confirms[i], err = p.publish(c.Data); err != nil {
@@ -112,6 +115,9 @@ func (p *publisher) Send(ctx context.Context, changes []bulk.Change) (err error)
 		r := <-p.returned
 		return retry.Permanent(fmt.Errorf("a message is unroutable: no queue is bound to the exchange %q with the routing key %q", r.Exchange, r.RoutingKey))
 	}
+	for queue, g := range gauges {
+		p.markDiscarded(queue, g)
+	}
 	return nil
 }
 
@@ -122,8 +128,12 @@ func (p *publisher) publish(data []byte) (*amqp.DeferredConfirmation, error) {
 	key := string(parts[2])
 	if queue != "" && !p.declared[queue] {
 		_, used := p.used.Load(queue)
-		if err := p.ensureQueue(p.log, queue, p.flags, used); err != nil {
+		created, err := p.ensureQueue(queue, p.flags)
+		if err != nil {
 			return nil, err
+		}
+		if used && created {
+			p.report(queueLost(report.TargetDiscards, queue))
 		}
 		p.declared[queue] = true
 		p.used.Store(queue, true)

@@ -20,6 +20,7 @@ type source struct {
 	queue    string
 	flags    queueFlags
 	prefetch int
+	copies   bool // the rows go to a queue, whose messages could have headers and properties
 
 	acknowledge, browseQuorum, deduplicate, oneMessage bool
 }
@@ -33,6 +34,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 	}
 	s := &source{broker: b, queue: opts.String("queue_name"), flags: flagsOf(opts), prefetch: cmp.Or(int(opts.Int("prefetch_count")), defaultPrefetch),
 		acknowledge: opts.Bool("acknowledge"), browseQuorum: opts.Bool("browse_quorum_queue"), deduplicate: opts.Bool("use_correlation_id"), oneMessage: opts.Bool("for_e2e_testing")}
+	s.copies = job.TargetSystem == system
 	switch {
 	case s.queue == "":
 		return nil, opts.Problem("queue_name", "", "the name of the queue is empty")

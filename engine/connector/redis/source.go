@@ -16,6 +16,7 @@ import (
 	"github.com/gomodule/redigo/redis"
 
 	"seikan/engine/format/messages"
+	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -89,7 +90,9 @@ func (s *source) read(ctx context.Context, _ plugin.Split, out *scan.Output) err
 		})
 	})
 	if otherTypes > 0 {
-		out.Task.Log.Warn("some keys were not read, because they have another type", "keys", s.pattern, "data_type", s.kind, "skipped", otherTypes)
+		out.Task.ReportFor(s.Readings[0].Schema().Table(), report.Difference{Code: report.InputSkipped, Count: int64(otherTypes),
+			Cause:  "some keys were not read, because they have another type than " + s.kind,
+			Remedy: "narrow the pattern in keys, and read the others with a source for their data_type"})
 	} else if len(seen) == 0 && err == nil {
 		out.Task.Log.Warn("no key matches the pattern", "keys", s.pattern, "server", s.server.String())
 	}

@@ -14,7 +14,6 @@ import (
 	"seikan/engine/format/json"
 	"seikan/engine/format/protobuf"
 	textformat "seikan/engine/format/text"
-	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -60,24 +59,32 @@ func Options(of func(plugin.MessageFormat) []option.Option, formats ...plugin.Me
 
 // Encoder checks that a format can write a table, and returns a function that encodes its batches, also after their columns have
 // changed. The function returns a message for each row and the errors of rejected rows, and is safe for concurrent use.
+// It reports to the job the values that the format does not write exactly.
 func Encoder(ctx context.Context, job plugin.Job, opts *option.Values, table *record.Schema, f plugin.MessageFormat) (func(*record.Batch) ([]plugin.Message, map[int]error, error), error) {
 	ctx = context.WithoutCancel(ctx)
 	var mu sync.Mutex
 	writing, err := f.Writing(ctx, job, opts, table, "", plugin.ValuePart)
-	encoderOf := func(current *record.Schema) (plugin.MessageEncoder, error) {
+	writingOf := func(current *record.Schema) (plugin.MessageWriting, error) {
 		mu.Lock()
 		defer mu.Unlock()
 		if !current.SameRow(table) {
 			table = current
 			writing, err = f.Writing(ctx, job, opts, table, "", plugin.ValuePart)
 		}
-		if err != nil {
-			return nil, err
-		}
-		return writing.Encoder()
+		return writing, err
 	}
 	return func(b *record.Batch) ([]plugin.Message, map[int]error, error) {
-		encoder, err := encoderOf(b.Schema)
+		writing, err := writingOf(b.Schema)
+		if err != nil {
+			return nil, nil, err
+		}
+		if lossy, ok := writing.(plugin.LossyWriting); ok {
+			for _, d := range lossy.Losses(b) {
+				d.Table = b.Schema.Table()
+				job.Report(d)
+			}
+		}
+		encoder, err := writing.Encoder()
 		if err != nil {
 			return nil, nil, err
 		}
@@ -85,15 +92,4 @@ func Encoder(ctx context.Context, job plugin.Job, opts *option.Values, table *re
 		rejected, err := encoder.Encode(ctx, b, rows)
 		return rows, rejected, err
 	}, err
-}
-
-// Losses returns the plugin.LossyWriting.Losses of a format, or nil if it has none or cannot write the table.
-func Losses(ctx context.Context, job plugin.Job, opts *option.Values, table *record.Schema,
-	f plugin.MessageFormat) func(context.Context, *record.Batch) []report.Difference {
-	writing, err := f.Writing(ctx, job, opts, table, "", plugin.ValuePart)
-	lossy, ok := writing.(plugin.LossyWriting)
-	if err != nil || !ok { // Encoder returns the error
-		return nil
-	}
-	return func(_ context.Context, b *record.Batch) []report.Difference { return lossy.Losses(b) }
 }

@@ -1,6 +1,7 @@
 package bulk
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -45,7 +46,7 @@ func (t tally) flush(task plugin.Task, tables []*Sink) {
 	for key, count := range t {
 		d := *key.difference
 		d.Table, d.Count = key.table, count
-		d.Example = tables[key.sink].Name
+		d.Example = cmp.Or(d.Example, tables[key.sink].Name)
 		task.Report(d)
 	}
 	clear(t)

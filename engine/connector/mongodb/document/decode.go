@@ -25,17 +25,17 @@ type Decoder struct {
 	filled     []bool
 	extra, all int // the column Extra, and the one with the whole document, or -1
 	rest       []byte
-	displaced  func(column string)
+	inExtra    map[string]int64 // see TakeExtra
 	misfit     string
 }
 
 // appender reports whether a value fits its builder, and appends it if so and if write is set.
 type appender func(v bsoncore.Value, write bool) bool
 
-// NewDecoder returns a decoder that calls displaced for each value that goes to Extra because it does not fit its column.
-func NewDecoder(table *record.Schema, displaced func(column string)) *Decoder {
+// NewDecoder returns a decoder for the documents of a table.
+func NewDecoder(table *record.Schema) *Decoder {
 	d := &Decoder{table: table, rows: array.NewRecordBuilder(memory.DefaultAllocator, table.Arrow()), index: map[string]int{}, filled: make([]bool, len(table.Columns)),
-		extra: slices.IndexFunc(table.Columns, isExtra), displaced: displaced}
+		extra: slices.IndexFunc(table.Columns, isExtra), inExtra: map[string]int64{}}
 	d.all = slices.IndexFunc(table.Columns, func(c record.Column) bool { return isRaw(c) || c.Source == Whole })
 	for i, c := range table.Columns {
 		add := d.appender(d.rows.Field(i), c.Type, c.Source)
@@ -65,6 +65,8 @@ func (d *Decoder) Add(doc []byte) (err error) {
 			d.rest = bsoncore.AppendValueElement(d.rest, string(name), v)
 			if known {
 				d.displace(d.table.Columns[i])
+			} else if v.Type != bsoncore.TypeNull {
+				d.countUnknown(name)
 			}
 		case known && err == nil:
 			err = fmt.Errorf("field %s: the %s %.100s does not fit the type %s; declare a type in schema that holds it, such as string", name, v.Type, v, d.table.Columns[i].Type)
@@ -91,7 +93,25 @@ func (d *Decoder) displace(c record.Column) {
 	if d.misfit == "" {
 		d.misfit = fmt.Sprintf("values of the field %s do not fit the type %s, so they are only in %s", c.Name, c.Type, Extra)
 	}
-	d.displaced(c.Name)
+	d.inExtra[c.Name]++
+}
+
+// MaxNamedFields is the number of fields without a column that are counted by name. Some documents have values as their keys.
+const MaxNamedFields = 20
+
+func (d *Decoder) countUnknown(name []byte) {
+	if _, counted := d.inExtra[string(name)]; !counted && len(d.inExtra) >= MaxNamedFields {
+		name = nil
+	}
+	d.inExtra[string(name)]++
+}
+
+// TakeExtra returns the number of values that went to Extra since the last call, by field. Those of fields beyond MaxNamedFields
+// are under "".
+func (d *Decoder) TakeExtra() map[string]int64 {
+	counts := d.inExtra
+	d.inExtra = map[string]int64{}
+	return counts
 }
 
 // Misfit describes the first column whose value went to Extra, without that value. It returns "" if there was none.

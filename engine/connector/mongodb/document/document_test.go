@@ -20,7 +20,7 @@ func parsed(t *testing.T, text string) []byte {
 
 func decoded(columns []record.Column, doc []byte) (*record.Batch, error) {
 	table := (&record.Schema{Columns: columns}).Freeze()
-	d := NewDecoder(table, func(string) {})
+	d := NewDecoder(table)
 	err := d.Add(doc)
 	return record.NewBatch(table, d.Build()), err
 }

@@ -1,0 +1,100 @@
+package rabbitmq
+
+import (
+	"bytes"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"seikan/engine/foundation/report"
+	"seikan/engine/plugin/bulk"
+)
+
+// system is the plugin.Job.TargetSystem of sources whose rows go to RabbitMQ.
+const system = "RabbitMQ"
+
+var (
+	otherConsumers = report.Difference{Code: report.ReadIncomplete,
+		Cause:  "the queue has other consumers; the job does not get the messages that they take",
+		Remedy: "stop the other consumers, or bind a queue of its own for the job"}
+	propertiesOmitted = report.Difference{Code: report.MetadataOmitted,
+		Cause:  "the headers and properties of messages, such as the correlation ID, are not copied",
+		Remedy: "move such messages with RabbitMQ's Shovel plugin, or have the producer put these values into the body"}
+	queueDiscards = report.Difference{Code: report.TargetDiscards,
+		Cause:  "a queue without consumers has fewer messages than it has confirmed: it is full and discards its oldest ones",
+		Remedy: "raise its max-length or max-length-bytes, or set its overflow to reject-publish, so that the job waits for room"}
+)
+
+// queueLost is the difference of a queue that the job has used before, and has had to create again.
+func queueLost(code report.Code, queue string) report.Difference {
+	return report.Difference{Code: code, Example: "queue " + queue,
+		Cause:  "the queue no longer exists, and was created again; any messages that it held are lost",
+		Remedy: "send these messages again, and create the queue in advance as a durable one without auto-delete"}
+}
+
+// hasProperties reports whether a message has more than the body, and the content type and delivery mode that the sink sets.
+func hasProperties(d *amqp.Delivery) bool {
+	texts := d.CorrelationId + d.MessageId + d.ReplyTo + d.Expiration + d.Type + d.UserId + d.AppId + d.ContentEncoding
+	_, counted := d.Headers["x-delivery-count"] // which a quorum queue adds
+	hasHeaders := len(d.Headers) > 1 || len(d.Headers) == 1 && !counted
+	return texts != "" || hasHeaders || d.Priority > 0 || !d.Timestamp.IsZero()
+}
+
+// gauge finds the messages that a queue discards during one Send. AMQP has no notice of that, but it tells the length of a queue.
+type gauge struct {
+	before  amqp.Queue
+	changes []*bulk.Change // that go directly to the queue
+}
+
+// gauges measures the queues that changes go to without an exchange. Measuring is best effort, so it ignores errors.
+func (p *publisher) gauges(changes []bulk.Change) map[string]*gauge {
+	all := map[string]*gauge{}
+	for i := range changes {
+		queue, route, _ := bytes.Cut(changes[i].Data, []byte(separator))
+		exchange, route, _ := bytes.Cut(route, []byte(separator))
+		key, _, _ := bytes.Cut(route, []byte(separator))
+		if len(exchange) > 0 || !bytes.Equal(queue, key) {
+			continue
+		}
+		g, known := all[string(queue)]
+		if !known {
+			g = &gauge{}
+			g.before, _ = p.describe(string(queue)) // a missing queue is empty
+			all[string(queue)] = g
+		}
+		g.changes = append(g.changes, &changes[i])
+	}
+	return all
+}
+
+// markDiscarded marks as many of the confirmed changes as the queue lacks.
+func (p *publisher) markDiscarded(queue string, g *gauge) {
+	if g.before.Consumers > 0 {
+		return
+	}
+	var confirmed []*bulk.Change
+	for _, c := range g.changes {
+		if c.Err == nil {
+			confirmed = append(confirmed, c)
+		}
+	}
+	after, err := p.describe(queue)
+	n := discarded(g.before, after, len(confirmed))
+	if err != nil || n == 0 || p.typeOf(queue) == streamQueue { // whose length lags
+		return
+	}
+	if later, err := p.describe(queue); err != nil || later != after { // a client that polls is no consumer
+		return
+	}
+	for _, c := range confirmed[:n] {
+		c.Differs = &queueDiscards
+	}
+}
+
+// discarded returns how many messages a queue has dropped to make room for those that it has confirmed. A full queue is not
+// empty, and does not shrink.
+func discarded(before, after amqp.Queue, confirmed int) int {
+	if after.Consumers > 0 || after.Messages == 0 || after.Messages < before.Messages {
+		return 0
+	}
+	return max(0, before.Messages+confirmed-after.Messages)
+}
