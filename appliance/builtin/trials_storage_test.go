@@ -96,6 +96,11 @@ func fileSource(format string) trial {
 	if format == "text" || format == "csv" { // for null_format_in_strings
 		jobs = append(jobs, strings.Replace(jobs[0], read, read+"\nnull_format = NULL", 1), strings.Replace(jobs[1], read, read+"\nnull_format = NULL", 1))
 	}
+	if format == "csv" { // for csv_allow_short_rows
+		for _, job := range jobs[:2] {
+			jobs = append(jobs, strings.Replace(job, columnsOfFiles, columnsOfFiles+", more = string", 1))
+		}
+	}
 	switch format { // for strictness
 	case "parquet":
 		source = strings.Replace(source, "at = timestamp", "at = timestamp_tz", 1)
