@@ -85,3 +85,19 @@ func TestARunWithoutAReportIsNotOneWithoutDifferences(t *testing.T) {
 	}
 	b.run("jobs", "report", "7").check(t, 5, nil, []string{"has no report"})
 }
+
+func TestLookShowsEachDifferenceOnce(t *testing.T) {
+	b := newBench(t)
+	r := b.run("look", b.file("a.xml", "<r><a><b>1</b><b>2</b></a><a><b>3</b><b>4</b><c>5</c></a><a><c>6</c></a></r>"), "-o", "json")
+	var seen struct {
+		Notes       []string
+		Differences []report.Difference
+	}
+	if err := json.Unmarshal([]byte(r.out), &seen); err != nil || len(seen.Differences) != 1 {
+		t.Fatalf("%+v: %v", r, err)
+	}
+	d := seen.Differences[0]
+	if d.Code != report.ColumnOmitted || d.Column != "b" || strings.Count(strings.Join(seen.Notes, "\n"), d.Cause) != 1 {
+		t.Errorf("look shows %+v", seen)
+	}
+}

@@ -27,7 +27,8 @@ func TestOnlyOperatorsGetTheExamplesOfAReport(t *testing.T) {
 	c := newConsoleTest(t)
 	c.signIn()
 	ctx, jobs := t.Context(), c.nodes[0].jobs
-	id := c.submit(`source { FakeSource { row.num = 5, schema { fields { id = bigint } } } }, sink { Console {} }`, state.Finished)
+	id := c.submit(`env { job.name = five }
+		source { FakeSource { row.num = 5, schema { fields { id = bigint } } } }, sink { Console {} }`, state.Finished)
 	get := func() (out api.RunReport) {
 		t.Helper()
 		text := c.call(web.APIRoute{Method: "GET", Path: "/jobs/{job}/report"}, "/jobs/"+id+"/report?run=1", "", 200)
