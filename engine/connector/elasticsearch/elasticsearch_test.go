@@ -97,6 +97,9 @@ func TestElasticsearch(t *testing.T) {
 			t.Run("foreign documents", s.foreignDocuments)
 			t.Run("options", s.options)
 			if part == "elasticsearch8" || seeds.ReleaseCheck() {
+				t.Run("derived key", s.derivedKey)
+			}
+			if part == "elasticsearch8" || seeds.ReleaseCheck() {
 				t.Run("replace", s.replace)
 				t.Run("deletes first", s.deletesFirst)
 			}

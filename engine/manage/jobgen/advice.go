@@ -26,7 +26,7 @@ var flagsFor = strings.NewReplacer(
 	"in the sink", "for the target",
 )
 
-const optionValue = `( = ("(?:[^"\\]|\\.)*"|\w+))?`
+const optionValue = `( = ("(?:[^"\\]|\\.)*"|\w+|\[[^\[\]]+\]))?`
 
 var (
 	setAdvice    = regexp.MustCompile(`((?:^|[^-\w])(?:or |and )?)([Ss]et|and|or) ([a-z]\w*(?:[.-]\w+)*)` + optionValue)

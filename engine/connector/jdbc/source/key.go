@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"fmt"
+	"slices"
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
@@ -27,20 +28,35 @@ func (s *Source) UniqueKey(name string) []string {
 	return nil
 }
 
-// findQueryKey sets queryKey if a query beside table_path returns the key of that table, and no row of it twice.
-// stored is the only table that the query reads.
-func (t *table) findQueryKey(ctx context.Context, conn *sql.Conn, d dialect.Dialect, query string, stored *dialect.TableInfo) {
+// keyOfQuery returns the columns of a query that have the key of a stored table, or nil unless the query reads only that
+// table, and no row of it twice.
+func keyOfQuery(
+	ctx context.Context,
+	conn *sql.Conn,
+	d dialect.Dialect,
+	query string,
+	columns []dialect.QueryColumn,
+	stored *dialect.TableInfo,
+) (names []string) {
 	o := outlineOf(d, query)
-	groups := o.find(0, "GROUP") < len(o) // WITH ROLLUP adds rows without a key
-	if t.path.Table == "" || len(t.key) == 0 || stored.Parent || groups || !o.readsOnly(t.path.Table) {
-		return
+	groups := o.find(0, "GROUP") < len(o) // ROLLUP adds rows without a key
+	if stored.Parent || groups || !o.readsOnly(stored.Schema.Path.Table) {
+		return nil
 	}
-	if !t.unique && mayReturnSets(ctx, conn, d, query) {
-		return
+	for _, k := range notNullKey(stored.Schema) {
+		i := slices.IndexFunc(columns, func(c dialect.QueryColumn) bool {
+			return c.Stored == k.name && strings.EqualFold(c.Table.Table, stored.Schema.Path.Table)
+		})
+		if i < 0 {
+			return nil
+		}
+		names = append(names, columns[i].Name)
 	}
-	for _, k := range t.key {
-		t.queryKey = append(t.queryKey, k.name)
+	computes := slices.ContainsFunc(columns, func(c dialect.QueryColumn) bool { return c.Stored == "" })
+	if computes && mayReturnSets(ctx, conn, d, query) {
+		return nil
 	}
+	return names
 }
 
 // mayReturnSets reports whether a query names a function that makes several rows of one. If the database does not tell, it may.

@@ -39,7 +39,7 @@ type table struct {
 	// key has columns that are never null. If unique is set, they identify a row.
 	key    []orderColumn
 	unique bool
-	// queryKey is the key of a query, see findQueryKey. Sinks learn of it through the plan, and not from schema.
+	// queryKey is the key of a query, see keyOfQuery. Sinks learn of it through the plan, and not from schema.
 	queryKey []string
 	// sorted replaces from for a query that is read in its own order, see keepOrder; otherwise it is "".
 	sorted string
@@ -295,7 +295,9 @@ func (t *table) fromQuery(ctx context.Context, conn *sql.Conn, d dialect.Dialect
 		}
 		if info != nil && len(origin) == 1 {
 			t.inheritKey(info.Schema, columns, outlineOf(d, query).readsOnly(path.Table))
-			t.findQueryKey(ctx, conn, d, query, info)
+		}
+		if info != nil && t.path.Table != "" && strings.EqualFold(path.Table, t.path.Table) {
+			t.queryKey = keyOfQuery(ctx, conn, d, query, columns, info)
 		}
 	}
 	if t.schema.Path.Table == "" {

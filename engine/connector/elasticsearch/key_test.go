@@ -1,0 +1,31 @@
+//go:build connectors
+
+package elasticsearch_test
+
+import (
+	"strings"
+	"testing"
+
+	"seikan/appliance/testbed/contract"
+)
+
+// derivedKey checks that a unique index gives the IDs of a new index, and not those of one that was filled without it.
+func (s server) derivedKey(t *testing.T) {
+	const schema = `schema {
+		columns = [{ name = id, type = int, nullable = false }]
+		constraintKeys = [{ constraintName = u, constraintType = UNIQUE_KEY, constraintColumns = [{ columnName = id }] }] }`
+	const asks = `, primary_keys = ["${primary_key}"]`
+	shell := contract.NewShell(t)
+	write := func(index, options string, documents int, reported bool) {
+		t.Helper()
+		shell.Must(shell.Run("run", shell.Job("", shell.Input(schema, `{"id":1}`), s.block("index = "+index+options))))
+		rows, err := s.rows(index)
+		if err != nil || strings.Count(rows, "id") != documents || strings.Contains(shell.Output(), "key_not_used") != reported {
+			t.Fatalf("index %s has %s, %v; want %d documents\n%s", index, rows, err, documents, shell.Output())
+		}
+	}
+	write("with-key", asks, 1, false)
+	write("with-key", asks, 1, false)
+	write("without-key", "", 1, false)
+	write("without-key", asks, 2, true)
+}
