@@ -102,6 +102,9 @@ func (t *transform) regex(opts *option.Values) error {
 
 func (t *transform) Schema() *record.Schema { return t.schema }
 
+// CopiedFrom implements plugin.ColumnCopier.
+func (t *transform) CopiedFrom(column int) int { return t.layout.CopiedFrom(column) }
+
 func (t *transform) Apply(ctx context.Context, task plugin.Task, in *record.Batch) (*record.Batch, error) {
 	if in.Data == nil {
 		return in.With(t.schema, nil), nil
