@@ -79,7 +79,7 @@ func SinkFactory(c Connector) *plugin.SinkFactory {
 				return nil, err
 			}
 			if _, changes := s.format.(changeFormat); changes && !job.Upgraded("0.3.0") {
-				return nil, opts.Problem("file_format_type", "", "%s files need release 0.3.0 on all nodes", s.format.Name())
+				return nil, opts.Problem("file_format_type", "", "files with changes need release 0.3.0 on all nodes")
 			}
 			if s.layout != nil {
 				s.layout.escapesEquals = s.layout.keyed && job.Upgraded("0.3.0") && !job.OldDefaults
