@@ -158,7 +158,7 @@ func (s server) foreignDocuments(t *testing.T) {
 	sh.Fails("unmapped is not in the mapping", sh.Reads("", s.block(onlyC), ""))
 	sh.Must(sh.Reads("", s.block(onlyC+"schema { fields { unmapped = int } }"), `{"unmapped":1}`))
 
-	const analyzed = `{"mappings":{"properties":{"title":{"type":"text","analyzer":"english"}}}}`
+	const analyzed = `{"mappings":{"properties":{"title":{"type":"text","analyzer":"whitespace"}}}}`
 	sh.Must(cmp.Or(s.put("/books", analyzed), s.put("/books/_doc/1", `{"title":"shoes"}`), s.put("/prepared", analyzed)))
 	sh.Must(cmp.Or(sh.Run("copy", from+"/books", from+"/prepared"), s.holds("prepared", `{"title":"shoes"}`)))
 	if strings.Contains(sh.Output(), "lacks the analyzer") {
