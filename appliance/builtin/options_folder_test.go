@@ -36,7 +36,8 @@ func checkTriedInFolder(t *testing.T, spec *option.Spec) {
 			tests += text
 		}
 	}
-	shared := option.Spec{Options: slices.Concat(endpoint.TLSOptions(), []option.Option{savemode.SchemaOption(), savemode.DataOption(), bulk.ReplicaOption},
+	shared := option.Spec{Options: slices.Concat(endpoint.TLSOptions(),
+		[]option.Option{savemode.SchemaOption(), savemode.DataOption(), bulk.ReplicaOption, bulk.ExclusiveOption},
 		messages.Options(plugin.MessageFormat.ReadOptions, messages.All()...), messages.Options(plugin.MessageFormat.WriteOptions, messages.All()...))}
 	for _, o := range spec.Options {
 		for _, field := range append([]option.Option{o}, o.Fields...) {

@@ -100,8 +100,10 @@ func (p *Pipeline) Prunes(table string) (names []string) {
 // Shares is plugin.Task.Shares.
 func (p *Pipeline) Shares(table string) bool {
 	return slices.ContainsFunc(p.Targets(table), func(t Target) bool {
-		pruner, ok := p.Sinks[t.Sink].Tables[t.Table].Sink.(plugin.Pruner)
-		return ok && pruner.Shared()
+		sink := p.Sinks[t.Sink].Tables[t.Table].Sink
+		pruner, ok := sink.(plugin.Pruner)
+		_, schemaless := sink.(plugin.SchemalessSink)
+		return ok && pruner.Shared() && !schemaless
 	})
 }
 

@@ -149,7 +149,8 @@ type Task struct {
 	// Prunes returns the names of the targets of a source's table if all of them are Pruners that get no rows of other
 	// tables, else nil. It may be nil.
 	Prunes func(table string) []string
-	// Shares reports whether a target of a source's table is a Pruner that is Shared. It may be nil.
+	// Shares reports whether a target of a source's table is a Pruner that is Shared, and no SchemalessSink, so that
+	// another table may alter its columns. It may be nil.
 	Shares func(table string) bool
 	// Schemaless reports whether a target of a source's table is a SchemalessSink that KeepsOldFields. It may be nil.
 	Schemaless func(table string) bool

@@ -87,6 +87,12 @@ func mirrorAndRepair(t *testing.T, to store) {
 	m.holds(`{"id":3,"title":"cap"} {"id":4,"title":"bag"}`)
 	m.from.run(t, "ALTER TABLE orders RENAME title TO name; UPDATE orders SET name = name WHERE id = 3")
 	m.holds(rows)
+	if to.followsKeys {
+		m.from.run(t, "ALTER TABLE orders RENAME id TO number; UPDATE orders SET name = name WHERE number = 3")
+		m.holds(`{"number":3,"name":"cap"} {"number":4,"name":"bag"}`)
+		m.from.run(t, "ALTER TABLE orders RENAME number TO id; UPDATE orders SET name = name WHERE id = 3")
+		m.holds(rows)
+	}
 
 	m.Must(to.put("orders", 9, stale))
 	m.Must(m.Run("job", "resync", jobID.FindString(m.Output()), "orders", "-m", "local", "--yes"))
@@ -197,12 +203,13 @@ func keepsOldFields(t *testing.T, d redisDatabase) {
 	m.from.run(t, "ALTER TABLE orders RENAME title TO name; UPDATE orders SET name = 'boot' WHERE id = 1")
 	m.holds(`{"id":1,"title":"shoe","name":"boot"} {"id":2,"title":"hat"} {"id":9}`)
 
-	reporttest.Remedy(t, runreport.OutOfSync, m.differences(runreport.OutOfSync, true), func(runreport.Difference) []runreport.Difference {
+	before := m.differences(runreport.OutOfSync, true)
+	reporttest.Remedy(t, runreport.OutOfSync, before, func(runreport.Difference) []runreport.Difference {
 		m.Must(m.Run("job", "resync", m.newestJob(), "orders", "-m", "local", "--yes"))
 		m.holds(`{"id":1,"title":"shoe","name":"boot"} {"id":2,"title":"hat","name":"hat"} {"id":9}`)
 		return m.differences(runreport.OutOfSync, false)
 	})
-	before := m.differences(runreport.SchemaDiffers, true)
+	before = m.differences(runreport.SchemaDiffers, true)
 	reporttest.Remedy(t, runreport.SchemaDiffers, before, func(runreport.Difference) []runreport.Difference {
 		m.Must(m.Run("job", "cancel", m.newestJob(), "-m", "local"))
 		_ = running.Wait() // it is canceled

@@ -21,6 +21,7 @@ import (
 // store is a target that keeps documents, with a client of its own.
 type store struct {
 	name, address string
+	followsKeys   bool // a mirror continues when the primary key changes
 	// read returns the documents of a table as JSON objects, and nothing if it does not exist.
 	read func(table string) (string, error)
 	// put writes the document of a row, in JSON.
@@ -55,7 +56,7 @@ func startElasticsearch(t *testing.T) store {
 		return tryClient(body, nil, "curl", "--fail", "-sS", "-X", method, "-H", "Content-Type: application/json",
 			"http://"+address+path, "--data-binary", "@-")
 	}
-	s := store{name: "Elasticsearch", address: "elasticsearch://" + address}
+	s := store{name: "Elasticsearch", address: "elasticsearch://" + address, followsKeys: true}
 	s.read = func(index string) (documents string, err error) {
 		var result struct {
 			Hits struct {
@@ -65,7 +66,8 @@ func startElasticsearch(t *testing.T) store {
 			}
 		}
 		_, stale := curl("POST", "/"+index+"/_refresh?ignore_unavailable=true", "")
-		text, err := curl("POST", "/"+index+"/_search?ignore_unavailable=true&allow_partial_search_results=false", `{"size":10000}`)
+		const search = "/_search?ignore_unavailable=true&allow_partial_search_results=false"
+		text, err := curl("POST", "/"+index+search, `{"size":10000}`)
 		err = cmp.Or(stale, err, json.Unmarshal([]byte(text), &result))
 		for _, h := range result.Hits.Hits {
 			documents += string(h.Source)
@@ -84,7 +86,7 @@ func startMongoDB(t *testing.T) store {
 	env := parts.Own(t, "mongodb").Env
 	py := pymongo.Open(t, env, "shop")
 	py.Run(`plain = lambda v: v.astimezone().replace(tzinfo=None).isoformat() if isinstance(v, datetime.datetime) else str(v)`)
-	s := store{name: "MongoDB", address: env["MONGODB_URL"] + "/shop?authSource=admin"}
+	s := store{name: "MongoDB", address: env["MONGODB_URL"] + "/shop?authSource=admin", followsKeys: true}
 	s.read = func(collection string) (string, error) {
 		return py.Try(fmt.Sprintf(`for d in db[%q].find({}, {"_id": 0}): print(json.dumps(d, default=plain))`, collection))
 	}
@@ -102,7 +104,7 @@ func startMongoDB(t *testing.T) store {
 type plainSource struct{ server }
 
 func (d plainSource) types(t *testing.T, r *rand.Rand) ([]columnType, string) {
-	plain := []string{"bool", "int2", "int4", "int8", "float8", "numeric(10,2)", "text", "varchar", "varchar(5000)", "uuid", "jsonb"}
+	plain := strings.Fields("bool int2 int4 int8 float8 numeric(10,2) text varchar varchar(5000) uuid jsonb")
 	all, script := d.server.types(t, r)
 	return slices.DeleteFunc(all, func(c columnType) bool { return !slices.Contains(plain, c.name) }), script
 }

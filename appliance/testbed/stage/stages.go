@@ -34,8 +34,9 @@ var stages = map[string]stage{
 		"./engine/plugin/connpool", "./engine/plugin/bulk", "./engine/connector/assert", "./engine/connector/console", "./engine/connector/localfile"}},
 
 	"databases": {servers: []string{"postgres", "postgres17", "mysql", "mariadb", "sqlite", "pgbouncer", "toxiproxy"}, raced: connectors},
-	"cdc":       {servers: []string{"postgres", "postgres17", "postgres18", "mysql", "mariadb", "toxiproxy"}, versions: []string{"mysql56"}, raced: connectors},
-	"kafka":     {servers: []string{"kafka", "apicurio", "postgres", "mysql", "toxiproxy"}, raced: connectors},
+	"cdc": {servers: []string{"postgres", "postgres17", "postgres18", "mysql", "mariadb", "toxiproxy"}, versions: []string{"mysql56"}, raced: connectors,
+		own: []string{"elasticsearch8", "mongodb"}},
+	"kafka": {servers: []string{"kafka", "apicurio", "postgres", "mysql", "toxiproxy"}, raced: connectors},
 	"files": {servers: []string{"s3", "oss", "hdfs", "swift", "ftp", "sftp", "toxiproxy"}, raced: connectors, unraced: objectStores,
 		alone: []string{"seikan/appliance/testbed/endtoend"}},
 	"connectors": {servers: []string{"rediscluster", "iceberg", "lakereaders", "hdfs", "s3", "oss", "swift"},

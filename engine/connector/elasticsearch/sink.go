@@ -84,7 +84,7 @@ func (s *sink) PrepareTable(ctx context.Context, task plugin.Task) error {
 	}
 	_, hasRows, err := s.target.Describe(ctx)
 	if err == nil && hasRows {
-		const text = "index %s has documents, and the rows have no key to replace them by; set primary_keys, or replace the documents"
+		const text = "index %s has documents, and the rows have no key; set primary_keys, or replace the documents"
 		return retry.Permanent(fmt.Errorf(text, s.Name))
 	}
 	return err
@@ -149,7 +149,8 @@ func (s *sink) Overwrites() bool { return s.id != nil }
 func (s *sink) ReadBack(opts *option.Values) (plugin.ReadBackConfig, error) {
 	block := (&option.Spec{Options: connectionOptions}).Pick(opts.Raw())
 	block.Put("index", indexColumn.ReplaceAllString(s.Name, "*"))
-	read := plugin.ReadBackConfig{Plugin: "Elasticsearch", Block: block, Name: "index " + s.Name, Key: s.keys, Updates: s.Overwrites()}
+	read := plugin.ReadBackConfig{Plugin: "Elasticsearch", Block: block, Name: "index " + s.Name, Key: s.keys}
+	read.Updates = s.Overwrites()
 	fields := schemaconf.FieldsOf(s.target.table.Columns)
 	if s.HasOnlyColumns() {
 		read.OtherFields = scan.OtherFields

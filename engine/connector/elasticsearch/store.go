@@ -94,12 +94,12 @@ func (t *target) alter(ctx context.Context, task plugin.Task, change *record.Sch
 			continue
 		}
 		delete(wanted.Properties, name)
-		if cmp.Or(mapped.Type, "object") != cmp.Or(f.Type, "object") {
+		if kept := cmp.Or(mapped.Type, "object"); kept != cmp.Or(f.Type, "object") {
 			task.Report(report.Difference{
 				Code:    report.SchemaDiffers,
 				Table:   change.After.Table(),
 				Column:  name,
-				Cause:   "the column has another type, and the index keeps searching its field as " + cmp.Or(mapped.Type, "object"),
+				Cause:   "the column has another type, and the index keeps searching its field as " + kept,
 				Remedy:  "submit the job again with schema_save_mode = RECREATE_SCHEMA",
 				Example: t.name,
 			})

@@ -93,7 +93,8 @@ func (s *sink) chooseKey(ctx context.Context, job plugin.Job, server *Server, op
 	for _, i := range s.KeyColumns {
 		if c := s.table.Columns[i]; s.upserts && s.timestamps == document.TruncatedDates && (c.Type.Kind == record.Timestamp || c.Type.Kind == record.TimestampTZ) {
 			job.Report(report.Difference{Code: report.KeysMayMerge, Table: s.table.Table(), Column: c.Name,
-				Cause: "rows whose keys differ by less than a millisecond become one document", Remedy: "set timestamp_as = string"})
+				Cause:  "rows whose keys differ by less than a millisecond become one document",
+				Remedy: "set timestamp_as = string"})
 		}
 	}
 	return nil

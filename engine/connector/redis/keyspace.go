@@ -51,7 +51,7 @@ func keyspaceOf(s *server, l layout, table *record.Schema) *keyspace {
 func (s *sink) facts() bulk.Facts {
 	l := s.layout
 	f := bulk.Facts{
-		NoStore:   "the rows of the table can be told from others only if each has a string or a hash, whose key has a fixed prefix",
+		NoStore:   "rows can be told from others only if each is a string or a hash whose key has a fixed prefix",
 		Place:     l.key[0],
 		IsPrefix:  len(l.key) > 1,
 		Upserts:   l.kind == "string" || l.kind == "hash",

@@ -148,8 +148,13 @@ func TestRedisDataTypes(t *testing.T) {
 	sh.Must(cmp.Or(sh.Run("copy", sh.File(".csv", "zip,n\n01067,1\n"), url, "--key", "zip"), sh.Run("copy", url+":*", "out/a.json")))
 	got, err := contract.Files(sh.Dir + "/out")
 	sh.Must(cmp.Or(err, contract.Equal(got, `{"_key":"city:01067","zip":"01067","n":1}`)))
-	sh.Must(cmp.Or(sh.Run("copy", sh.File(".csv", "a,b\np:q,1\n"), "sqlite:a.db/t", "-k", "a", "-k", "b"), sh.Run("copy", "sqlite:a.db/t", url)))
+	sh.Must(cmp.Or(sh.Run("copy", sh.File(".csv", "a,b\np:q,r\n"), "sqlite:a.db/t", "-k", "a", "-k", "b"), sh.Run("copy", "sqlite:a.db/t", url)))
 	sh.Says("overwrite each other")
+
+	sh.Must(sh.Run("copy", "sqlite:a.db", strings.TrimSuffix(url, "/city"))) // each table gets its name and its key
+	keyed := fmt.Sprintf(`Redis { nodes = [%q], auth = %q, keys = "*", keys_regex = "t:.*", data_type = string,
+		read_key_enabled = true, schema { fields { key = string, b = string } } }`, s.addrs[0], s.password)
+	sh.Must(sh.Reads("", keyed, `{"key":"t:p:q:r","b":"r"}`))
 }
 
 func TestRedisOverTLS(t *testing.T) {

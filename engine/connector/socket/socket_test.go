@@ -56,7 +56,8 @@ func TestARowKindColumnTellsAppendedChangesApart(t *testing.T) {
 			text, _ := io.ReadAll(c)
 			received <- text
 		})
-		job := fmt.Sprintf("source { %s }\n%s\nsink { Socket { %s } }", contract.Changes("+I 1 a", "-D 1 a"), transform, to)
+		job := fmt.Sprintf("env { job.mode = BATCH }\nsource { %s }\n%s\nsink { Socket { %s } }",
+			contract.Changes("+I 1 a", "-D 1 a"), transform, to)
 		out, err := testbed.Command(t, sh.Dir, "run", sh.Dir+"/"+sh.File(".conf", job), "-o", "json").Output()
 		sh.Must(err)
 		sh.Must(contract.Equal(string(<-received), want))

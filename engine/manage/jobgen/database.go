@@ -267,7 +267,8 @@ func (d Database) targetName(table string) string {
 
 func (d Database) databaseSink(table string) (*conf.Field, error) {
 	if d.To.URL == "" {
-		r := plugin.WriteRequest{Table: d.targetName(table), Replace: d.Replace, Evolve: d.Evolve, Repeatable: true, Mirror: d.mirrors()}
+		r := plugin.WriteRequest{Table: d.targetName(table), Replace: d.Replace, Evolve: d.Evolve, Repeatable: true}
+		r.Mirror = d.mirrors()
 		block, err := d.To.sinkBlock(r)
 		if err != nil {
 			return nil, err

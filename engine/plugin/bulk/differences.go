@@ -65,7 +65,8 @@ type changeWatch struct {
 // watchChanges notes whether a batch changes records that the target already has.
 func (w *writer) watchChanges(table int, b *record.Batch) {
 	k := w.tables[table].keyed
-	if k == nil || k.facts.Misses == nil || !slices.ContainsFunc(b.Kinds, func(k record.RowKind) bool { return k != record.Insert }) {
+	isChange := func(kind record.RowKind) bool { return kind != record.Insert }
+	if k == nil || k.facts.Misses == nil || !slices.ContainsFunc(b.Kinds, isChange) {
 		return
 	}
 	watch := w.watches[table]

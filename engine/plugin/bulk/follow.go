@@ -17,13 +17,14 @@ func (w *writer) ChangeSchema(ctx context.Context, table int, change *record.Sch
 	s := w.tables[table]
 	k := s.keyed
 	remakes := k != nil && k.exclusive && k.facts.New != nil
+	followsKey := remakes && k.facts.DerivedKey
 	oldKey, newKey := schemadiff.Key(change.Before), schemadiff.Key(change.After)
-	movesKey := remakes && k.facts.DerivedKey && k.facts.KeyInField && len(change.Changes) > 0 && !schemadiff.SameSet(oldKey, newKey)
+	movesKey := followsKey && k.facts.KeyInField && len(change.Changes) > 0 && !schemadiff.SameSet(oldKey, newKey)
 	changesKey := movesKey || len(s.KeyColumns) > 0 && schemadiff.Has(change.Changes, record.ChangeKey)
 	switch {
-	case remakes && k.facts.DerivedKey && newKey == nil: // the source reports the loss of its key
+	case followsKey && newKey == nil: // the source reports the loss of its key
 		return nil
-	case changesKey && !(remakes && k.facts.DerivedKey && change.Disposable):
+	case changesKey && !(followsKey && change.Disposable):
 		const text = "%s: the primary key of %s has changed; copy the table again with the new key"
 		return retry.Permanent(fmt.Errorf(text, s.Name, change.After.Table()))
 	case remakes:

@@ -50,7 +50,8 @@ type Facts struct {
 // ExclusiveOption allows a sink to delete what it has not written. Without it, env.mirror deletes only by key, because
 // several jobs may mirror into one target.
 var ExclusiveOption = option.Option{Key: "exclusive", Group: option.Writing, Type: option.Bool, Default: false, Since: "0.3.0",
-	Doc: "Whether the target holds only this table, so that `mirror` and a resync delete the rows and fields that the source lacks."}
+	Doc: "Whether the target holds only this table, so that `mirror` and a resync " +
+		"delete the rows and fields that the source lacks."}
 
 // Exclusive reports whether ExclusiveOption applies. It does not to a job that continues from an earlier release, because
 // seikan copy would add the option when it resumes one.

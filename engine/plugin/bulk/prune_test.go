@@ -122,7 +122,7 @@ func TestOnlyATargetOfOneTableIsPrunedOrRepaired(t *testing.T) {
 		"one name":                {own: Facts{Place: "a"}, other: Facts{Place: "a"}},
 		"a longer prefix":         {own: prefix("user:"), other: prefix("user:role:")},
 		"a name within a pattern": {own: Facts{Place: "by-a"}, other: prefix("by-")},
-		"begun by release 0.2.0":  {job: plugin.Job{OldDefaults: true}, own: Facts{Place: "a"}, other: Facts{Place: "b"}, repairs: true},
+		"begun by release 0.2.0":  {job: plugin.Job{OldDefaults: true}, own: Facts{Place: "a"}, repairs: true},
 	} {
 		own, other := new(memory).sink(t, c.job, c.own), new(memory).sink(t, c.job, c.other)
 		own.ShareTarget([]plugin.Sink{own, other})
