@@ -219,11 +219,7 @@ func (d Database) source() *conf.Node {
 	tables := &conf.Node{Kind: conf.List}
 	excluded := &conf.Node{Kind: conf.List}
 	for _, pattern := range d.Tables {
-		text := expression(pattern)
-		if t := d.From.server(); t != nil && strings.HasPrefix(pattern, t.Database) {
-			text = "(" + text + ")" // otherwise, the names of the tables and of their copies might begin with the database
-		}
-		tables.Items = append(tables.Items, conf.ObjectOf("table_path", text, "use_regex", true))
+		tables.Items = append(tables.Items, conf.ObjectOf("table_path", expression(pattern), "use_regex", true))
 	}
 	for _, pattern := range d.Exclude {
 		excluded.Items = append(excluded.Items, conf.TextAt(conf.Pos{}, expression(pattern)))

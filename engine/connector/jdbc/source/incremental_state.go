@@ -16,10 +16,10 @@ import (
 const otherDatabase = "|@"
 
 // valueKey returns the key of the greatest value in the job's first database.
-func (t *table) valueKey() string { return "column|" + t.recordedName() + "|" + t.column.name }
+func (t *table) valueKey() string { return "column|" + t.schema.Table() + "|" + t.column.name }
 
 // databaseKey returns the key of the address of the job's first database.
-func (t *table) databaseKey() string { return "database|" + t.recordedName() + "|" + t.column.name }
+func (t *table) databaseKey() string { return "database|" + t.schema.Table() + "|" + t.column.name }
 
 func nullsKey(valueKey string) string { return "nulls|" + valueKey }
 
@@ -44,6 +44,3 @@ func (s *Source) address() string {
 	place := s.dialect.Location(s.config.Endpoint)
 	return place[len(place)-1] + "/" + s.dialect.DefaultSchema(s.config.Endpoint)
 }
-
-// recordedName returns the name of a table in the keys.
-func (t *table) recordedName() string { return cmp.Or(t.listedAs, t.schema.Table()) }

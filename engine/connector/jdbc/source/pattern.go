@@ -1,7 +1,6 @@
 package source
 
 import (
-	"cmp"
 	"context"
 	"database/sql"
 	"regexp"
@@ -19,8 +18,6 @@ import (
 type namedTable struct {
 	block *option.Values
 	name  string
-	// listedAs is the name without the database, if keepDatabase has added that. Earlier runs have recorded their progress under it.
-	listedAs string
 }
 
 var ownTable = regexp.MustCompile(dialect.OwnTables)
@@ -34,7 +31,7 @@ func namedTables(ctx context.Context, conn *sql.Conn, d dialect.Dialect, c conne
 		block := entry.Own
 		name := strings.TrimSpace(block.String("table_path"))
 		if !block.Bool("use_regex") {
-			out = append(out, namedTable{block: block, name: name})
+			out = append(out, namedTable{block, name})
 			continue
 		}
 		if block.Given("query") {
@@ -55,7 +52,7 @@ func namedTables(ctx context.Context, conn *sql.Conn, d dialect.Dialect, c conne
 			if slices.ContainsFunc(fullNames(d, c, t), pattern.MatchString) {
 				found = true
 				if !matched[t] {
-					out, matched[t] = append(out, namedTable{block: block, name: t}), true
+					out, matched[t] = append(out, namedTable{block, t}), true
 				}
 			}
 		}
@@ -89,30 +86,6 @@ func withoutExcluded(d dialect.Dialect, c connection.Config, opts *option.Values
 		opts.Ignore("exclude_tables", "it matches none of the tables")
 	}
 	return named, nil
-}
-
-// keepDatabase gives the tables of a pattern that begins with the database the name that table_path would have for each.
-func keepDatabase(d dialect.Dialect, c connection.Config, named []namedTable) {
-	if c.Target == nil || c.Target.Database == "" {
-		return
-	}
-	begins := regexp.MustCompile(`^\s*\^?` + regexp.QuoteMeta(c.Target.Database) + `(\\?\.|\[\.\])`)
-	for i, n := range named {
-		text := n.block.String("table_path")
-		if !n.block.Bool("use_regex") || !begins.MatchString(text) {
-			continue
-		}
-		path, _ := record.ParseTablePath(n.name, d.Traits().SchemaFirst) // it comes from the catalog
-		listed := path.String()
-		if matches, _ := regexp.MatchString("^(?:"+strings.TrimSpace(text)+")$", listed); matches { // namedTables has compiled it
-			continue // as shop.* matches the table shop_orders
-		}
-		path.Database = c.Target.Database
-		if d.Traits().SchemaFirst {
-			path.Schema = cmp.Or(path.Schema, d.DefaultSchema(c.Endpoint))
-		}
-		named[i].name, named[i].listedAs = path.Quoted(), listed
-	}
 }
 
 // fullNames returns the names by which a pattern may mean a table: alone, and after its schema and its database.

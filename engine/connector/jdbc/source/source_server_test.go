@@ -28,9 +28,7 @@ func TestTablesByPattern(t *testing.T) {
 			t.Errorf("read %s", got)
 		}
 		if strings.HasPrefix(path, "jdbc:") {
-			_, schema, _ := strings.Cut(path, "currentSchema=")
-			want := strings.ReplaceAll("@order_10 @order_2 @orders", "@", "parts."+schema+".")
-			if got := names(`table_path = "parts\\.` + schema + `\\.order.*", use_regex = true`); got != want {
+			if got := names(`table_path = "parts\\.t\\d+_\\d+\\.order.*", use_regex = true`); got != "order_10 order_2 orders" {
 				t.Errorf("read %s", got)
 			}
 		}

@@ -18,7 +18,6 @@ import (
 	"seikan/engine/foundation/retry"
 	"seikan/engine/foundation/spelling"
 	"seikan/engine/jobfile/option"
-	"seikan/engine/plugin"
 	"seikan/engine/plugin/tables"
 	"seikan/engine/record"
 )
@@ -54,7 +53,6 @@ type table struct {
 	path         record.TablePath
 	info         *dialect.TableInfo // nil for a query
 	matched      bool               // a pattern has found it
-	listedAs     string             // see namedTable
 	checksummed  bool               // see storage_order.go
 	unsortable   bool               // rows with equal order columns may differ in a column that ORDER BY does not take
 	parent       bool               // other tables inherit from it
@@ -81,7 +79,7 @@ var tableList = tables.Syntax{
 }
 
 // tablesOf returns the tables that a source block selects.
-func tablesOf(ctx context.Context, conn *sql.Conn, d dialect.Dialect, c connection.Config, job plugin.Job, opts *option.Values) ([]*table, error) {
+func tablesOf(ctx context.Context, conn *sql.Conn, d dialect.Dialect, c connection.Config, opts *option.Values) ([]*table, error) {
 	condition := strings.TrimSpace(opts.String("where_condition"))
 	if condition != "" && !strings.HasPrefix(strings.ToLower(condition), "where") {
 		return nil, opts.Problem("where_condition", "where id > 100", "must start with where")
@@ -104,9 +102,6 @@ func tablesOf(ctx context.Context, conn *sql.Conn, d dialect.Dialect, c connecti
 	}
 	if err != nil {
 		return nil, err
-	}
-	if job.Upgraded("0.3.0") && !job.OldDefaults { // checkpoints have the names
-		keepDatabase(d, c, named)
 	}
 	infos, err := describeNamed(ctx, conn, d, named)
 	if err != nil {
@@ -166,7 +161,7 @@ func tableOf(ctx context.Context, conn *sql.Conn, d dialect.Dialect, opts *optio
 		return nil, block.Problem("table_path", "", "%v", err)
 	}
 	query := strings.TrimRight(strings.TrimSpace(block.String("query")), "; \t\r\n")
-	t := &table{path: path, listedAs: n.listedAs, hasOwnQuery: query != "" || condition != "",
+	t := &table{path: path, hasOwnQuery: query != "" || condition != "",
 		parts: int(block.Int("partition_num")), lower: block.String("partition_lower_bound"), upper: block.String("partition_upper_bound")}
 	if t.parts == 0 {
 		t.parts = 10
