@@ -165,8 +165,7 @@ func (f *follower) onColumns(e *Event) *endReason {
 	}
 	if t.PrimaryKey != nil && after.PrimaryKey == nil {
 		f.noteIncident(incident{Table: t.Table(), Differs: true, What: lostKey})
-	}
-	if f.losesIndex(t, &after) {
+	} else if losesIndex(f.indexAsKey(t), &after, out.Changes) {
 		f.noteIncident(incident{Table: t.Table(), Differs: true, What: lostIndex})
 	}
 	return out

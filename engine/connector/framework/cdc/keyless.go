@@ -55,14 +55,34 @@ func (f *follower) add(c *collector, e *Event) {
 // lostIndex is why a table whose key is a unique index is out of sync.
 const lostIndex = "its unique index was dropped, so rows with the same values in these columns replace each other in the target"
 
-// losesIndex reports whether a change drops the unique index that serves as the key of a table.
-func (f *follower) losesIndex(before, after *record.Schema) bool {
-	servesAsKey := func(t *record.Schema) bool {
-		isKey := func(index []string) bool { return schemadiff.SameSet(index, t.PrimaryKey.Columns) }
-		return slices.ContainsFunc(t.NotNullKeys(), isKey)
+// indexAsKey returns the unique index by which targets replace the rows of a table, or nil.
+func (f *follower) indexAsKey(t *record.Schema) []string {
+	indexes := t.NotNullKeys()
+	switch {
+	case len(indexes) == 0, f.reader.source.capture.NamedKey(t.Table()):
+		return nil
+	case t.PrimaryKey == nil && f.reader.task.Overwrites: // the plan has given the first to the sinks
+		return indexes[0]
+	case t.PrimaryKey != nil && t.PrimaryKey.Name == "" && hasIndex(t, t.PrimaryKey.Columns):
+		return t.PrimaryKey.Columns
 	}
-	if before.PrimaryKey == nil || after.PrimaryKey == nil || after.PrimaryKey.Name != "" {
+	return nil
+}
+
+// losesIndex reports whether the columns of an index no longer identify a row after some changes, and no primary key
+// takes their place.
+func losesIndex(index []string, after *record.Schema, changes []record.ColumnChange) bool {
+	if index == nil || after.PrimaryKey != nil && after.PrimaryKey.Name != "" {
 		return false
 	}
-	return !f.reader.source.capture.NamedKey(before.Table()) && servesAsKey(before) && !servesAsKey(after)
+	renamed := make([]string, len(index))
+	for i, name := range index {
+		renamed[i] = schemadiff.NameAfter(name, changes)
+	}
+	return !hasIndex(after, renamed)
+}
+
+// hasIndex reports whether a table has a unique index without nulls on some columns.
+func hasIndex(t *record.Schema, columns []string) bool {
+	return slices.ContainsFunc(t.NotNullKeys(), func(index []string) bool { return schemadiff.SameSet(index, columns) })
 }
