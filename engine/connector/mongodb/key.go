@@ -29,6 +29,9 @@ func (s *Source) UniqueKey(name string) []string {
 // keyNames returns the fields by which updates and deletes find a document, and whether inserts do so too.
 func (s *sink) keyNames(ctx context.Context, job plugin.Job, server *Server, opts *option.Values) ([]string, bool, error) {
 	named := opts.List("primary-key")
+	if job.Key.Placeholder && slices.Equal(named, job.Key.Columns) { // it asks for the key of the rows, and names none
+		named = nil
+	}
 	hasID := s.table.Index(document.ID) >= 0
 	var former []string
 	switch {
