@@ -4,6 +4,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"net"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -117,6 +118,24 @@ func TestTheKeyOfASinkAndItsOrigin(t *testing.T) {
 			t.Errorf("%s | %s | %s | %s: key %q of origin %d, want %q of %d; differences: %v",
 				c.source, c.transform, c.sink, c.existing, key, origin, c.key, c.origin, p.Differences)
 		}
+	}
+}
+
+func TestABatchJobWithAUniqueIndexIsPlannedWithoutItsTarget(t *testing.T) {
+	source := fmt.Sprintf("Jdbc { url = %q, table_path = t }", sqliteURL(t, "CREATE TABLE t (id int NOT NULL UNIQUE)"))
+	server, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer server.Close()
+	go func() { // a database that is restarting
+		for conn, err := server.Accept(); err == nil; conn, err = server.Accept() {
+			conn.Close()
+		}
+	}()
+	target := "jdbc:postgresql://" + server.Addr().String() + "/db"
+	if key := usedKey(planCopy(t, plugin.Job{ID: "1"}, source, "", target, "user = u, is_exactly_once = false")); key != "id" {
+		t.Errorf("the sink uses the key %q", key)
 	}
 }
 

@@ -22,12 +22,13 @@ func (s *sink) keyNames(ctx context.Context, job plugin.Job, opts *option.Values
 	if named := opts.List("primary_keys"); len(named) > 0 && !placeholder(named) {
 		own, s.namedKey = named, true
 	}
-	// Without a primary key, rows are written by the first unique index, even if it allows nulls.
+	// Without a primary key, rows are written by the first unique index, even if it allows nulls. Only a change stream
+	// needs to know beforehand whether the target has that index.
 	var index []string
 	if all := dialect.KeysOf(s.Input); own == nil && len(all) > 0 {
 		index = all[0]
 	}
-	if index != nil && !slices.Equal(index, job.Key.Columns) {
+	if index != nil && (!job.Captured || !slices.Equal(index, job.Key.Columns)) {
 		return index, nil
 	}
 	key, err := keys.Choose(ctx, job, s.Input, keys.Sink{

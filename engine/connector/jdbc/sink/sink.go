@@ -55,7 +55,7 @@ type sink struct {
 	own *userStatement
 
 	namedKey bool // the option primary_keys names the key, so it does not follow that of the input
-	byIndex  bool // the key is a unique index without nulls, and the table has it
+	byIndex  bool // the key of a change stream is a unique index without nulls, and the table has it
 
 	namedByInput bool   // the table has the name of the input table
 	rounding     string // what happens to values that the table would round
@@ -90,7 +90,8 @@ type sink struct {
 	needsTarget bool // see plugin.Job.NeedsTargets
 }
 
-// New implements plugin.SinkFactory.New. It validates the options for one input table without connecting.
+// New implements plugin.SinkFactory.New. It validates the options for one input table, and connects only if keys.Choose
+// has to examine the target.
 func New(ctx context.Context, job plugin.Job, input *record.Schema, opts *option.Values) (plugin.Sink, error) {
 	c, d, err := connection.Parse(job, opts, true)
 	if err != nil {
