@@ -255,6 +255,7 @@ func (b *builder) planPipelines(sources, order, sinks []*node) *Plan {
 	noteKeyOrigins(plan)
 	findDestinations(plan)
 	preventSwitches(b.ctx, plan)
+	noteCheckpoints(plan, b.env)
 	b.checkReplacedInputs(plan)
 	b.checkReplacedDeliveries(plan)
 	b.warnOfMissedRows(plan)

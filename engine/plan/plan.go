@@ -78,6 +78,8 @@ type SinkNode struct {
 	// Overwrites indicates that a row that is written again replaces itself by its key.
 	Overwrites bool
 	Replicas   int // writers per table and subtask
+
+	checkpointed bool // the job is a batch job with checkpoint.interval
 }
 
 // SinkTable is the part of a SinkNode that writes one table.

@@ -117,3 +117,36 @@ sink { LocalFile { path = "%[1]s/out", file_format_type = text, data_save_mode =
 		}
 	}
 }
+
+func TestAPlanSaysThatTheFirstCheckpointReplacesOldData(t *testing.T) {
+	t.Parallel()
+	full := t.TempDir()
+	if err := os.WriteFile(filepath.Join(full, "old.csv"), []byte("1\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct {
+		env, dir, mode string
+		says           bool
+	}{
+		{"checkpoint.interval = 1000", full, "DROP_DATA", true},
+		{"checkpoint.interval = 1000", full, "APPEND_DATA", false},
+		{"checkpoint.interval = 1000", t.TempDir(), "DROP_DATA", false},
+		{"", full, "DROP_DATA", false},
+	} {
+		text := fmt.Sprintf(`env { %s }
+source { FakeSource { schema { fields { id = int } } } }
+sink { LocalFile { path = %q, file_format_type = csv, data_save_mode = %s } }`, c.env, c.dir, c.mode)
+		f, err := job.Parse("job.conf", []byte(text), job.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		p, err := plan.Build(t.Context(), f, plugin.Job{Log: slog.New(slog.DiscardHandler)})
+		if err != nil {
+			t.Fatal(err)
+		}
+		got := strings.Join(p.Pipelines[0].Sinks[0].DeletesFirst(t.Context()), "\n")
+		if strings.Contains(got, "remove checkpoint.interval") != c.says {
+			t.Errorf("%+v: got %q", c, got)
+		}
+	}
+}

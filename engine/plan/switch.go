@@ -83,11 +83,57 @@ func (t SinkTable) DeletesFirst(ctx context.Context) (string, plugin.Obstacle) {
 	return "the target", obstacle
 }
 
-// DeletesFirst explains, once for each target of the sink, why a new run deletes its old data first.
+// EarlyNote is the key of the plugin.Notes entry with a result of SinkNode.ReplacesEarly.
+const EarlyNote = "replaced early"
+
+// noteCheckpoints prepares ReplacesEarly. A streaming job has no end to wait for.
+func noteCheckpoints(plan *Plan, env Env) {
+	for _, p := range plan.Pipelines {
+		for _, s := range p.Sinks {
+			s.checkpointed = !env.Streaming && env.CheckpointInterval > 0
+		}
+	}
+}
+
+// ReplacesEarly explains that the first checkpoint of a batch job replaces whatever the target of a table holds. It
+// returns "" if the job has no checkpoint before its end, or if the sink appends or can switch at the end.
+func (s *SinkNode) ReplacesEarly(ctx context.Context, t SinkTable) string {
+	if !s.checkpointed {
+		return ""
+	}
+	replaced := t.replaces(ctx)
+	if len(replaced) == 0 || t.switches(ctx) {
+		return ""
+	}
+	return "the job replaces the old data of " + replaced[0].Name + " at its first checkpoint, before it has all new rows; " +
+		"to keep the old data if a run fails, remove checkpoint.interval"
+}
+
+func (t SinkTable) switches(ctx context.Context) bool {
+	sink, ok := t.Sink.(plugin.SwitchingSink)
+	if !ok {
+		return false
+	}
+	target, _ := sink.SwitchKey(ctx)
+	return target != ""
+}
+
+// hasOldData reports whether a new run would find something to delete.
+func (t SinkTable) hasOldData(ctx context.Context) bool {
+	sink, ok := t.Sink.(plugin.ImpactReporter)
+	return !ok || len(sink.Impact(ctx).Deletes) > 0
+}
+
+// DeletesFirst explains, once for each target of the sink, why a new run deletes its old data before it has all new rows.
 func (s *SinkNode) DeletesFirst(ctx context.Context) (explanations []string) {
 	for _, t := range s.Tables {
-		target, obstacle := t.DeletesFirst(ctx)
-		if text := obstacle.Explain(target); obstacle.Exists() && !slices.Contains(explanations, text) {
+		text := ""
+		if target, obstacle := t.DeletesFirst(ctx); obstacle.Exists() {
+			text = obstacle.Explain(target)
+		} else if early := s.ReplacesEarly(ctx, t); early != "" && t.hasOldData(ctx) {
+			text = early
+		}
+		if text != "" && !slices.Contains(explanations, text) {
 			explanations = append(explanations, text)
 		}
 	}

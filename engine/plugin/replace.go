@@ -7,8 +7,8 @@ type DataReplacer interface {
 	// Replaces returns the data that the sink deletes, or nothing if the options keep the old data.
 	Replaces(ctx context.Context) []Dataset
 	// DeletesFirst returns why a new run deletes the old data before it has all new rows, so that a failure loses the
-	// data. It returns the zero Obstacle if the old data stays until then, if there is none, or if the target does not
-	// answer. It changes nothing.
+	// data. It returns the zero Obstacle if the old data stays until then or until the first commit, if there is none,
+	// or if the target does not answer. It changes nothing. The plan knows whether that commit precedes the end.
 	DeletesFirst(ctx context.Context) Obstacle
 }
 

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"seikan/appliance/testbed/contract"
+	"seikan/appliance/testbed/seeds"
 	"seikan/engine/foundation/failpoint"
 	"seikan/engine/plugin"
 )
@@ -30,7 +31,7 @@ func TestAFailedReplaceKeepsTheOldData(t *testing.T) {
 	s.sql("ALTER TABLE t DROP CONSTRAINT good")
 	definition := s.sql("SHOW CREATE TABLE t")
 	restore := []string{"run", job, "--restore", "last"}
-	for _, point := range []string{"clickhouse.inserted", failpoint.SwitchPoints[0]} {
+	for _, point := range seeds.Plus([]string{"clickhouse.inserted"}, failpoint.SwitchPoints[0]) {
 		s.Must(s.KilledAt(point, 0, restore...))
 		s.returns("SELECT * FROM t", "0 old")
 	}
@@ -48,6 +49,7 @@ func TestAFailedReplaceKeepsTheOldData(t *testing.T) {
 }
 
 func TestATableThatCannotBeExchangedIsEmptiedFirst(t *testing.T) {
+	seeds.Variation(t)
 	s := newSite(t)
 	for _, table := range []string{"viewed", "fed", "shard", "looked_up", "free"} {
 		s.sql("CREATE TABLE "+table+" (id Int64, name String) ENGINE = MergeTree ORDER BY id",

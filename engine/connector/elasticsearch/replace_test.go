@@ -33,7 +33,7 @@ func (s server) hasIndexes(prefix string, want int) error {
 // definition returns the aliases, the mapping and some settings of the index behind an alias.
 func (s server) definition(sh *contract.Shell, alias string) string {
 	const settings = "*.settings.index.number_of_*,*.settings.index.analysis,*.settings.index.hidden"
-	text, err := s.call("GET", "/"+alias+"?filter_path=*.aliases,*.mappings,"+settings, "")
+	text, err := s.call("GET", "/"+alias+"?filter_path=*.aliases.live,*.aliases.some,*.mappings,"+settings, "")
 	sh.Must(err)
 	_, text, _ = strings.Cut(text, ":") // the name of the index
 	return text
@@ -55,7 +55,7 @@ func (s server) replace(t *testing.T) {
 		job := s.replacing(sh, "live", row)
 		sh.Must(sh.KilledAt(point, 0, "run", job))
 		sh.Must(sh.Run("run", job, "--restore", "last"))
-		sh.Must(cmp.Or(s.holds("live", row), s.hasIndexes("live", 1)))
+		sh.Must(cmp.Or(s.holds("live", row), s.holds("live-1", row), s.hasIndexes("live", 1)))
 	}
 	if after := s.definition(sh, "live"); after != before || strings.Contains(sh.Output(), "deletes the old data") {
 		t.Errorf("the index was\n%s\nand is\n%s\n%s", before, after, sh.Output())
@@ -66,6 +66,7 @@ func (s server) replace(t *testing.T) {
 }
 
 func (s server) deletesFirst(t *testing.T) {
+	seeds.Variation(t)
 	sh := contract.NewShell(t)
 	sh.Must(cmp.Or(s.put("/plain", `{`+numbersOnly+`,"aliases":{"named":{}}}`), s.put("/plain/_doc/1", `{"id":1}`)))
 	job := s.replacing(sh, "plain", `{"id":2,"name":"text"}`)

@@ -9,6 +9,7 @@ import (
 	"maps"
 	"net/http"
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -20,7 +21,8 @@ import (
 )
 
 // An alias is replaced by loading a new index, which is hidden so that searches with wildcards do not find its documents
-// beside the old ones. One request then moves all aliases to it and deletes the old index.
+// beside the old ones. One request then moves all aliases to it and deletes the old index. If the user has named that
+// index, its name becomes one more alias, so that whoever uses the name still reaches the documents.
 
 var _ savemode.StagingTarget = (*target)(nil)
 
@@ -42,6 +44,12 @@ var ownSettings = []string{"index.uuid", "index.creation_date", "index.provided_
 // managedSettings begin the names of the settings by which a lifecycle policy or a replication holds on to an index.
 var managedSettings = []string{"index.lifecycle.name", "index.xpack.ccr.", "index.plugins.index_state_management.",
 	"index.opendistro.index_state_management.", "index.plugins.replication."}
+
+// stagedIndex matches the names of the indexes that a replace has created.
+var stagedIndex = regexp.MustCompile(`_seikan_[0-9a-f]{8}$`)
+
+// rolledIndex matches the numbered names that a rollover gives, and from which it derives the next one.
+var rolledIndex = regexp.MustCompile(`-0\d{5}$`)
 
 func beginsWithAny(name string, prefixes []string) bool {
 	return slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(name, prefix) })
@@ -85,7 +93,9 @@ func obstacleOf(name string, indexes []definition) plugin.Obstacle {
 		return byHand("the alias has a filter or routing, so it stands for a part of its index")
 	case slices.ContainsFunc(slices.Collect(maps.Keys(index.Settings)), managed):
 		return byHand("a lifecycle policy or a replication manages the index")
-	case index.Settings[hiddenSetting] == "true":
+	case rolledIndex.MatchString(index.name):
+		return byHand("a rollover needs the number in the name of the index")
+	case index.Settings[hiddenSetting] == "true" && !stagedIndex.MatchString(index.name): // a Switch may have been killed
 		return byHand("the index is hidden")
 	}
 	return plugin.Obstacle{}
@@ -258,6 +268,9 @@ func (t *target) Switch(ctx context.Context, name string) error {
 		}
 		t.refresh(ctx, name)
 		actions := append(old.addAliases(name), object{"remove_index": object{"index": old.name}})
+		if !stagedIndex.MatchString(old.name) {
+			actions = append(actions, object{"add": object{"index": name, "alias": old.name}})
+		}
 		if err := t.call(ctx, "POST", "/_aliases", object{"actions": actions}, nil); err != nil {
 			return err
 		}

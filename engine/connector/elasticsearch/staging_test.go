@@ -25,4 +25,10 @@ func TestOnlyAPlainAliasOfOneIndexIsSwitched(t *testing.T) {
 			t.Errorf("%s: got %q, want %q", indexes, got.Reason, want)
 		}
 	}
+	if got := obstacleOf("a", []definition{{name: "a-000001"}}); !strings.Contains(got.Reason, "rollover") {
+		t.Errorf("the first index of a rollover has the obstacle %q", got.Reason)
+	}
+	if got := obstacleOf("a", []definition{{name: "a_seikan_0123abcd", Settings: object{hiddenSetting: "true"}}}); got.Exists() {
+		t.Errorf("an index that a killed switch has left hidden has the obstacle %q", got.Reason)
+	}
 }

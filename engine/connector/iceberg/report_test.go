@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"seikan/appliance/testbed/contract"
+	"seikan/appliance/testbed/seeds"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/report/reporttest"
 	"seikan/engine/jobfile/conf"
@@ -38,7 +39,7 @@ func (s *site) counts(table string, limit, want int64) {
 func TestCountAndRepair(t *testing.T) {
 	s := newSite(t).useHadoop("file://" + t.TempDir())
 	s.counts("missing", 0, 0)
-	for _, mode := range []string{"position", "equality"} {
+	for _, mode := range seeds.Plus([]string{"position"}, "equality") {
 		options := keyed + "maintenance = false, delete_mode = " + mode
 		job := s.Job("", s.Input(contract.SimpleSchema, contract.Numbered(1, 4)), s.block(mode, options))
 		changes := contract.Changes("+I 2 tampered", "-D 3 3", "+I 8 extra", "+I 9 extra")
@@ -67,6 +68,7 @@ func TestCountAndRepair(t *testing.T) {
 }
 
 func TestRejectedRowsAreRetried(t *testing.T) {
+	seeds.Variation(t)
 	s := newSite(t).useHadoop("file://" + t.TempDir())
 	s.Must(s.write(s.Input("schema { fields { id = int, name = string } }", ""), "t", ""))
 	rows := contract.Numbered(1, 1) + `{"id":5000000000,"name":"large"}`
@@ -81,6 +83,9 @@ func TestRejectedRowsAreRetried(t *testing.T) {
 
 func TestRecreatingTheSameTableKeepsItsRowsUntilTheCommit(t *testing.T) {
 	eachCatalog(t, func(s *site) {
+		if s.warehouse != "" {
+			seeds.Variation(s.t)
+		}
 		const options = keyed + "schema_save_mode = RECREATE_SCHEMA, iceberg.table.partition-keys = \"bucket(id, 2)\""
 		s.append("t", 1, 2, options)
 		s.Fails("does not fit", s.Writes(contract.Numbered(3, 3)+`{"name":"no key"}`, s.block("t", options)))

@@ -31,6 +31,7 @@ type switchFacts struct {
 	derived, sharded, capped, encrypted bool
 	searched                            bool     // it has search indexes
 	watched                             bool     // a change stream reads it
+	anonymous                           bool     // the server does not tell its UUID
 	longName                            bool     // the staging collection would exceed maxNamespace
 	missing                             []string // of switchActions
 }
@@ -50,6 +51,8 @@ func (f switchFacts) obstacle(recreate bool) plugin.Obstacle {
 			Reason: "the user lacks " + strings.Join(f.missing, ", ") + " on the database",
 			Remedy: "grant the role readWrite on the database",
 		}
+	case f.anonymous:
+		reason = "the server does not tell the UUID of the collection"
 	case recreate:
 	case f.capped:
 		reason = "a rename would end the cursors that follow the capped collection"
@@ -106,6 +109,7 @@ func (t *target) Obstacle(ctx context.Context, recreate bool) (plugin.Obstacle, 
 		}
 		facts.sharded = hello.Msg == "isdbgrid"
 		facts.derived = found.Derived
+		facts.anonymous = found.uuid == ""
 		facts.capped, _ = found.options.Lookup("capped").BooleanOK()
 		facts.encrypted = found.options.Lookup("encryptedFields").Type != 0
 		facts.searched = hasResult(ctx, t.in(c).Aggregate, bson.M{"$listSearchIndexes": bson.M{}})

@@ -16,6 +16,7 @@ func TestObstaclesToARename(t *testing.T) {
 		{switchFacts{sharded: true}, "sharded", true},
 		{switchFacts{longName: true}, "too long", true},
 		{switchFacts{missing: []string{"find"}}, "lacks find", true},
+		{switchFacts{anonymous: true}, "UUID", true},
 		{switchFacts{capped: true}, "capped", false},
 		{switchFacts{encrypted: true}, "encrypted", false},
 		{switchFacts{searched: true}, "search indexes", false},

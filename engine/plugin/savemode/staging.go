@@ -126,7 +126,12 @@ func (w Switcher) obstacle(ctx context.Context) (plugin.Obstacle, error) {
 	if obstacle := w.facts.Obstacle(); obstacle.Exists() {
 		return obstacle, nil
 	}
-	return w.stager.target.Obstacle(ctx, w.Recreates())
+	obstacle, err := w.stager.target.Obstacle(ctx, w.Recreates())
+	if retry.IsPermanent(err) { // deleting first needs none of these checks
+		reason := fmt.Sprintf("the server refuses a check that must precede a switch (%v)", err)
+		return plugin.Obstacle{Reason: reason, Remedy: plugin.ReplaceByHand}, nil
+	}
+	return obstacle, err
 }
 
 // SwitchKey implements plugin.SwitchingSink.
@@ -213,8 +218,12 @@ func (w Switcher) Stage(ctx context.Context, task plugin.Task, hasRows bool) (bo
 	if !hasRows {
 		return false, nil
 	}
-	if obstacle, err := w.obstacle(ctx); err != nil || obstacle.Exists() {
+	obstacle, err := w.obstacle(ctx)
+	if err != nil {
 		return false, err
+	}
+	if obstacle.Exists() {
+		return false, w.announceUnlessNoted(ctx, task, obstacle)
 	}
 	err = g.create(ctx, task, name, w.Recreates())
 	var refused Refused
@@ -225,6 +234,14 @@ func (w Switcher) Stage(ctx context.Context, task plugin.Task, hasRows bool) (bo
 		return false, err
 	}
 	return true, task.Notes.Set(ctx, plugin.StagingNote, name)
+}
+
+// announceUnlessNoted announces an obstacle that DeletesFirst has missed, for example during an outage.
+func (w Switcher) announceUnlessNoted(ctx context.Context, task plugin.Task, obstacle plugin.Obstacle) error {
+	if noted, err := task.Notes.Get(ctx, plugin.DeletionNote); err != nil || noted != "" {
+		return err
+	}
+	return task.AnnounceDeletion(ctx, w.subject.Dataset(ctx).Name, obstacle)
 }
 
 func (g *stager) key(task plugin.Task) string { return task.Action + " " + g.table }

@@ -106,6 +106,9 @@ func replaceRemark(ctx context.Context, notes plugin.Notes, onRows string) strin
 	if onRows != "" && staging != "" {
 		onRows += "\nRows that went to a staging table, such as " + staging + ", have not replaced the old data"
 	}
+	if deletion == "" && onRows != "" {
+		deletion, _ = notes.Get(ctx, plan.EarlyNote)
+	}
 	if deletion == "" {
 		return onRows
 	}

@@ -20,6 +20,9 @@ func announceDeletions(ctx context.Context, s *plan.SinkNode, g plan.SinkGroup, 
 			}
 		}
 	}
+	if early := s.ReplacesEarly(ctx, s.Tables[g.Tables[tables[0]]]); early != "" {
+		return task.Notes.Set(ctx, plan.EarlyNote, early)
+	}
 	return nil
 }
 

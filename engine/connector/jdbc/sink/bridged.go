@@ -98,7 +98,7 @@ func (s *sink) stageBridged(ctx context.Context, conn *sql.Conn, task plugin.Tas
 		if err := s.CheckFits(info); err != nil {
 			return false, retry.Permanent(err)
 		}
-		hasRows, _ = s.hasRows(ctx, conn) // a user who may not read the table cannot copy its columns either
+		hasRows = !s.empty(ctx, conn) // if the user may not read the table, CreateStaging says so
 	}
 	return s.switcher.Stage(ctx, task, hasRows)
 }
@@ -144,6 +144,9 @@ func (t bridgedTarget) Obstacle(ctx context.Context, recreate bool) (obstacle pl
 	}
 	err := t.s.connected(ctx, func(conn *sql.Conn) error {
 		reason, err := t.d.DeleteActs(ctx, conn, t.s.Path)
+		if err != nil && conn.PingContext(ctx) != nil { // an outage is no reason to delete first
+			return err
+		}
 		if err != nil {
 			reason = fmt.Sprintf("the driver cannot tell what a DELETE would affect (%v)", err)
 		}
