@@ -56,7 +56,7 @@ func saveModesOf(
 			task.Differences = new(report.Set)
 		}
 		task.Emptied = func(table string) { fresh.add(s, table, true) }
-		if err := saveModesOfSink(ctx, jobs, pipeline, s, task, allowed, fresh); err != nil {
+		if err := saveModesOfSink(ctx, jobs, p.Env, pipeline, s, task, allowed, fresh); err != nil {
 			return located(fmt.Errorf("%s: %w", s.Action, err), p.FirstVertex(pipeline.ID), pipeline, 1+len(pipeline.Transforms)+i)
 		}
 	}
@@ -96,8 +96,8 @@ func saveModeKey(s *plan.SinkNode) string { return fmt.Sprintf("%d-%s", s.Index,
 
 // saveModesOfSink prepares the tables of a sink whose save modes are not recorded yet, and records them.
 func saveModesOfSink(
-	ctx context.Context, jobs *state.Jobs, p *plan.Pipeline, s *plan.SinkNode, task plugin.Task, allowed func() error,
-	fresh *freshTables,
+	ctx context.Context, jobs *state.Jobs, env plan.Env, p *plan.Pipeline, s *plan.SinkNode, task plugin.Task,
+	allowed func() error, fresh *freshTables,
 ) error {
 	if !hasSaveModes(s) {
 		return nil
@@ -135,13 +135,17 @@ func saveModesOfSink(
 			if err != nil {
 				return err
 			}
-			if err := jobs.AddSaveModeDifferences(ctx, task.JobID, int64(task.Pipeline), task.Differences.Take()); err != nil {
-				return err
-			}
 			for _, index := range tables {
 				noteAppends(ctx, p, s.Tables[g.Tables[index]], task)
 			}
-			return jobs.MarkSaveMode(ctx, task.JobID, sink, names...)
+			found := task.Differences.Take()
+			if err := jobs.AddSaveModeDifferences(ctx, task.JobID, int64(task.Pipeline), found); err != nil {
+				return err
+			}
+			if err := jobs.MarkSaveMode(ctx, task.JobID, sink, names...); err != nil {
+				return err
+			}
+			return checkStrict(env, found) // before further tables are emptied, and before any pipeline writes
 		}
 		preparer, ok := g.Joined.(plugin.JoinedPreparer)
 		concurrent := ok && preparer.PreparesConcurrently()
