@@ -70,6 +70,10 @@ func TestCopyPrintsItsReport(t *testing.T) {
 		t.Errorf("the report is %+v", r)
 	}
 	b.run("copy", source, target, "--strict", "--print").check(t, 0, []string{"strict = true"}, nil)
+	replaced := reportIn(t, b.run("copy", source, b.file("old.csv", "id\n9\n"), "--replace", "-o", "json").out)
+	if len(replaced.Tables) != 1 || replaced.Tables[0].Target != b.dir {
+		t.Errorf("the report of a replaced file in %s is %+v", b.dir, replaced)
+	}
 	b.run("copy", source, "-", "-o", "json").check(t, 2, nil, []string{"standard output"})
 }
 

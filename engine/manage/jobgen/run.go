@@ -138,7 +138,7 @@ func (c Copy) toFile(ctx context.Context, r Runner) error {
 	if !c.Replace {
 		return usage("%s exists; add --replace to replace it", target)
 	}
-	dir := path.Join(path.Dir(target), ".seikan-copy-"+rand.Text())
+	dir := path.Join(path.Dir(target), file.ReplacementPrefix+rand.Text())
 	defer func() { _ = system.RemoveAll(context.WithoutCancel(ctx), dir) }() // readers ignore the directory
 	c.To.Path = path.Join(dir, path.Base(target))
 	if err := c.run(ctx, r); err != nil {
