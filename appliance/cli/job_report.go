@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -84,7 +85,7 @@ func (r runRequest) printReport(ctx context.Context, t *terminal, l jobStore, j 
 		fmt.Fprintln(t.err, "warning: the report cannot be read:", err)
 		return
 	}
-	if stored == nil {
+	if stored == nil || j.Status != state.Finished && isBlank(*stored) {
 		return
 	}
 	text := reportText{title: "Report", limit: closingLines, whole: "seikan job report " + j.ID, advice: t.advice}
@@ -92,4 +93,9 @@ func (r runRequest) printReport(ctx context.Context, t *terminal, l jobStore, j 
 		text.title = "Report so far"
 	}
 	fmt.Fprint(t.out, text.of(*stored))
+}
+
+// isBlank reports whether a report has neither rows nor differences.
+func isBlank(r report.Report) bool {
+	return len(r.Differences) == 0 && !slices.ContainsFunc(r.Tables, func(t report.Table) bool { return t.Read > 0 })
 }

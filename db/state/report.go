@@ -42,6 +42,26 @@ func (j *Jobs) SaveReport(ctx context.Context, jobID string, pipeline, attempt i
 	})
 }
 
+// SaveFirstReport is SaveReport for a pipeline that may have no attempt. It writes nothing if the pipeline has a report in the
+// job's current run.
+func (j *Jobs) SaveFirstReport(ctx context.Context, jobID string, pipeline int64, r report.Report) error {
+	what := fmt.Sprintf("save the first report of pipeline %d of job %s", pipeline, jobID)
+	return j.do(ctx, what, func() ([]db.Statement, error) {
+		stored, err := j.query(ctx, `SELECT 1 FROM run_report WHERE (job_id, run_no) = (SELECT id, run_no FROM job WHERE id = ?)
+			AND pipeline_id = ?`, jobID, pipeline)
+		if err != nil || len(stored) > 0 {
+			return nil, err
+		}
+		packed, err := packWithin(storableReport(r), maxReportBytes)
+		if err != nil {
+			return nil, err
+		}
+		return []db.Statement{db.S(`INSERT OR IGNORE INTO run_report(job_id, run_no, pipeline_id, change, codes, report)
+			SELECT id, run_no, ?, (SELECT max(seq) FROM op), ?, ? FROM job WHERE id = ?`,
+			pipeline, codesOf(r), packed, jobID)}, nil
+	})
+}
+
 // Report returns the report of a job's current or last run. It returns ErrNotFound if there is no such job, and ErrNoReport if the
 // run has none.
 func (j *Jobs) Report(ctx context.Context, jobID string) (report.Report, error) {

@@ -51,6 +51,10 @@ func TestReportMergesPipelinesAndMasksSecrets(t *testing.T) {
 	}
 	must[Pipeline](t)(j.StartAttempt(ctx, "1", 1))
 	want(t, j.SaveReport(ctx, "1", 1, 1, report.Report{}), ErrConflict)
+	ok(t, j.SaveFirstReport(ctx, "1", 1, report.Report{}))
+	if got := must[report.Report](t)(j.Report(ctx, "1")); !reflect.DeepEqual(got, merged) {
+		t.Errorf("a first report has replaced a later one: %+v", got)
+	}
 }
 
 func TestEarlierRunKeepsItsReportUntilItIsArchived(t *testing.T) {

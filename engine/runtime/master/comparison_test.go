@@ -271,3 +271,20 @@ func TestARestoredJobKnowsThatItsTargetWasEmpty(t *testing.T) {
 	c.want(c.restore(sink, bothTables), "counts_match counts_match replaced=0")
 	c.wantRows("SELECT count(*) FROM t", "6")
 }
+
+// A job file appends to a target without the source's key.
+func TestAnUnusedKeyIsReportedOnceTheTargetHasRows(t *testing.T) {
+	t.Parallel()
+	c := newCopying(t, "CREATE TABLE t (id INTEGER, city TEXT)")
+	const source = `table_path = a, query = "SELECT id, city FROM a"`
+	c.env = "strict = true"
+	c.want(c.run(state.Finished, "table = t", source), "counts_match replaced=0")
+	c.want(c.run(state.Failed, "table = t", source), "not_compared replaced=0 key_not_used=0")
+	c.wantRows("SELECT count(*) FROM t", "3")
+}
+
+func TestARunThatFailsInItsSaveModesHasAReport(t *testing.T) {
+	t.Parallel()
+	c := newCopying(t, createT, "INSERT INTO t VALUES (9, 'Gifu')")
+	c.want(c.run(state.Failed, "table = t, data_save_mode = ERROR_WHEN_DATA_EXISTS", tableA), "not_compared replaced=0")
+}

@@ -96,7 +96,7 @@ func NewPipelineCoordinator(cfg CoordinatorConfig) *PipelineCoordinator {
 	}
 	var planned []report.Difference
 	if cfg.Plan != nil {
-		planned = cfg.Plan.Differences
+		planned = plannedDifferences(cfg.Plan, cfg.Pipeline)
 		cfg.Task.Differences = cfg.Plan.LateDifferences
 	}
 	pc := &PipelineCoordinator{
@@ -117,12 +117,8 @@ func (pc *PipelineCoordinator) Prepare(ctx context.Context) error {
 	if err := pc.Settle(ctx); err != nil {
 		return err
 	}
-	if pc.cfg.SaveModeDifferences != nil {
-		differences, err := pc.cfg.SaveModeDifferences(ctx)
-		if err != nil {
-			return err
-		}
-		pc.account.planned.Add(differences...)
+	if err := pc.loadSaveModeDifferences(ctx); err != nil {
+		return err
 	}
 	m, p := pc.cfg.Manifest, pc.cfg.Pipeline
 	restored, err := pc.StateBlobs().LoadEnumeration(ctx, m.Enumeration)

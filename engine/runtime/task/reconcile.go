@@ -76,7 +76,11 @@ func (pc *PipelineCoordinator) approve(ctx context.Context, m *checkpoint.Manife
 // describeComparison says how the rows of a target were compared with those written.
 func (pc *PipelineCoordinator) describeComparison(at plan.Target, t *report.Table, excluded string) {
 	t.Comparison = report.NotCompared
-	t.Note = cmp.Or(excluded, "the run has not read its source to the end")
+	unfinished := "the run has not read its source to the end"
+	if pc.liveCounters == nil {
+		unfinished += ", and rows are counted only up to its last checkpoint"
+	}
+	t.Note = cmp.Or(excluded, unfinished)
 	if table, ok := pc.compared.Load().tables[at]; ok {
 		t.Comparison = table.comparison
 		t.Note = table.note

@@ -14,6 +14,27 @@ import (
 	"seikan/engine/plugin"
 )
 
+// plannedDifferences returns the differences of a job's plan for the report of one pipeline. Only the first pipeline gets
+// their counts, because report.Join adds those up.
+func plannedDifferences(p *plan.Plan, pipeline *plan.Pipeline) []report.Difference {
+	out := slices.Clone(p.Differences)
+	if pipeline.ID > 1 {
+		for i := range out {
+			out[i].Count = 0
+		}
+	}
+	return out
+}
+
+func (pc *PipelineCoordinator) loadSaveModeDifferences(ctx context.Context) error {
+	if pc.cfg.SaveModeDifferences == nil {
+		return nil
+	}
+	differences, err := pc.cfg.SaveModeDifferences(ctx)
+	pc.account.planned.Add(differences...)
+	return err
+}
+
 // differences returns every difference that the pipeline knows of, given its counters.
 func (pc *PipelineCoordinator) differences(counters map[string]int64) []report.Difference {
 	pc.account.addDifferences(pc.cfg.Task.Differences.Take())
@@ -197,4 +218,21 @@ func (pc *PipelineCoordinator) storeReport(ctx context.Context, r report.Report)
 		return nil
 	}
 	return err
+}
+
+// ReportUnstarted stores what the plan, the save modes and the checkpoint say about a pipeline that has ended before its
+// coordinator ran. It keeps the report that an earlier attempt of the run has stored. Errors are only logged.
+func (e Environment) ReportUnstarted(ctx context.Context, cfg CoordinatorConfig) {
+	ctx, cancel := context.WithTimeout(ctx, lastReportWithin)
+	defer cancel()
+	pc := NewPipelineCoordinator(cfg)
+	err := CatchPanic(cfg.Log, func() error { // nothing here may keep the pipeline from being settled
+		if err := pc.loadSaveModeDifferences(ctx); err != nil {
+			return err
+		}
+		return e.Jobs.SaveFirstReport(ctx, cfg.Task.JobID, int64(cfg.Pipeline.ID), pc.report())
+	})
+	if err != nil && !errors.Is(err, state.ErrUpgrading) {
+		cfg.Log.Info("the run may have no report", "reason", err)
+	}
 }

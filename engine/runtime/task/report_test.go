@@ -10,6 +10,7 @@ import (
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/report/reporttest"
 	"seikan/engine/foundation/retry"
+	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/runtime/checkpoint"
 )
@@ -137,5 +138,16 @@ func TestAResyncForgetsTheValuesThatItOverwrites(t *testing.T) {
 		if got := a.found.List(); len(got) != step.want {
 			t.Fatalf("in the state %s, the account has %v", step.state, got)
 		}
+	}
+}
+
+func TestPlannedDifferencesAreCountedOnceForAllPipelines(t *testing.T) {
+	p := &plan.Plan{Differences: []report.Difference{rounded}}
+	var parts []report.Report
+	for id := 1; id <= 2; id++ {
+		parts = append(parts, report.Report{Differences: plannedDifferences(p, &plan.Pipeline{ID: id})})
+	}
+	if got := report.Join(parts...).Differences; !slices.Equal(got, []report.Difference{rounded}) {
+		t.Errorf("the run has %v", got)
 	}
 }

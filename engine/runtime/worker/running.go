@@ -286,7 +286,31 @@ func (r *runningTask) identity(shared *sharedPlan) plugin.Task {
 // prepare runs the job's save modes.
 func (r *runningTask) prepare(ctx context.Context, shared *sharedPlan) error {
 	r.setState(rpc.Running)
-	return task.SaveModes(ctx, r.w.cfg.Jobs, shared.plan, r.identity(shared), r.w.leaseCheck(ctx))
+	allowed := r.w.leaseCheck(ctx)
+	err := task.SaveModes(ctx, r.w.cfg.Jobs, shared.plan, r.identity(shared), allowed)
+	if err != nil && allowed() == nil {
+		r.endUnstarted(ctx, shared, retry.IsPermanent(err))
+	}
+	return err
+}
+
+// endUnstarted follows an error of the save modes, because the master settles only the pipelines that have started. It
+// stores their reports, and removes their staging tables if the job fails for good.
+func (r *runningTask) endUnstarted(ctx context.Context, shared *sharedPlan, final bool) {
+	env := r.w.environment()
+	for _, p := range shared.plan.Pipelines {
+		identity := r.identity(shared)
+		identity.Pipeline = p.ID
+		identity.Parallelism = p.Parallelism
+		cfg, err := env.Coordinator(ctx, shared.plan, identity, 0, true)
+		if err != nil { // the error of the save modes matters more
+			return
+		}
+		env.ReportUnstarted(ctx, cfg)
+		if final {
+			env.Abandon(ctx, cfg)
+		}
+	}
 }
 
 // leaseCheck returns a function that fails once the node has lost its lease.
@@ -379,6 +403,7 @@ func (r *runningTask) settle(ctx context.Context, shared *sharedPlan) error {
 		return err
 	}
 	r.setState(rpc.Running)
+	r.w.environment().ReportUnstarted(ctx, cfg)
 	coordinator := task.NewPipelineCoordinator(cfg)
 	settleErr := coordinator.Settle(ctx)
 	if err := errors.Join(settleErr, coordinator.Close()); err != nil {
