@@ -149,6 +149,7 @@ func (t target) definitionWithoutName(ctx context.Context) ([]string, error) {
 		return nil, err
 	}
 	_, items, clauses := SplitCall(rows[0][len(rows[0])-1])
+	clauses = strings.TrimSpace(strings.TrimSuffix(clauses, "COMMENT ''")) // ClickHouse shows an empty comment, but does not copy it
 	return append(items, clauses), err
 }
 
