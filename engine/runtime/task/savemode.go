@@ -81,10 +81,13 @@ func HasSaveModes(p *plan.Plan) bool {
 	return false
 }
 
+// hasSaveModes is also true for a sink without save modes whose target is counted, because only a table that SaveModes
+// records is known to have no rows of the run yet. See probeTargets.
 func hasSaveModes(s *plan.SinkNode) bool {
 	return slices.ContainsFunc(s.Tables, func(t plan.SinkTable) bool {
 		_, prepares := t.Sink.(plugin.TablePreparer)
-		return prepares
+		_, counts := t.Sink.(plugin.CountedSink)
+		return prepares || counts && t.Destination != nil
 	})
 }
 
