@@ -249,6 +249,20 @@ func TestRowsThatATriggerDropsOrAddsAreReported(t *testing.T) {
 	}
 }
 
+func TestRejectedRowsArriveOnceTheCauseIsCorrected(t *testing.T) {
+	t.Parallel()
+	c := newCopying(t, createT, "CREATE UNIQUE INDEX one_per_city ON t (city)")
+	c.env = "dirty.max-count = 1"
+	r := c.run(state.Finished, "table = t", tableA)
+	c.wantRows("SELECT count(*) FROM t", "2")
+	reporttest.Remedy(t, report.RowsRejected, r.Differences, func(report.Difference) []report.Difference {
+		query(t, c.to, "DROP INDEX one_per_city")
+		r := c.run(state.Finished, "table = t", tableA)
+		c.wantRows("SELECT id FROM t ORDER BY id", "1", "2", "3")
+		return r.Differences
+	})
+}
+
 func TestAStrictJobKeepsTheOldRowsIfNewOnesMerge(t *testing.T) {
 	t.Parallel()
 	c := newCopying(t, createT, "INSERT INTO t VALUES (9, 'Gifu')")
