@@ -217,3 +217,33 @@ func TestReadmeNamesEveryConnector(t *testing.T) {
 		}
 	}
 }
+
+func TestEverySinkDeclaresWhatItImplements(t *testing.T) {
+	t.Parallel()
+	for _, s := range plugin.Specs("sink") {
+		f, _ := plugin.FindSink(s.Name)
+		if err := f.CheckPromises(); err != nil {
+			t.Errorf("sink %s: %v", s.Name, err)
+		}
+	}
+}
+
+func TestWrongPromisesAreNoticed(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		sink    string
+		terms   plugin.Terms
+		problem string
+	}{
+		{"Jdbc", plugin.Terms{}, "repair is undeclared"},
+		{"Jdbc", plugin.NotKept("of a reason"), "repair is denied"},
+		{"LocalFile", plugin.Kept(), "repair is promised"},
+	} {
+		registered, _ := plugin.FindSink(c.sink)
+		f := *registered
+		f.Promises = f.Promises.With(c.terms, plugin.Repairs)
+		if err := f.CheckPromises(); err == nil || !strings.Contains(err.Error(), c.problem) {
+			t.Errorf("%s with %+v: %v", c.sink, c.terms, err)
+		}
+	}
+}

@@ -147,6 +147,14 @@ func deliveryOf(s *option.Spec) string {
 	return ""
 }
 
+// promisesOf returns the promises of a sink, or nil for other plugins.
+func promisesOf(s *option.Spec) plugin.Promises {
+	if f, ok := plugin.FindSink(s.Name); ok && s.Kind == "sink" {
+		return f.Promises
+	}
+	return nil
+}
+
 func printOptions(t *terminal, options []option.Option, rules []option.Rule, indent string) {
 	for _, o := range options {
 		fmt.Fprintf(t.out, "%s%s (%s)\n", indent, o.Key, strings.Join(notes(&o, rules), ", "))

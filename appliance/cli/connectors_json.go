@@ -1,16 +1,20 @@
 package cli
 
-import "seikan/engine/jobfile/option"
+import (
+	"seikan/engine/jobfile/option"
+	"seikan/engine/plugin"
+)
 
 // specView is a plugin as -o json prints it.
 type specView struct {
-	Kind    string       `json:"kind"`
-	Name    string       `json:"name"`
-	Summary string       `json:"summary"`
-	Doc     string       `json:"doc,omitempty"`
-	Options []optionView `json:"options,omitempty"`
-	Rules   []string     `json:"rules,omitempty"`
-	Example string       `json:"example,omitempty"`
+	Kind     string          `json:"kind"`
+	Name     string          `json:"name"`
+	Summary  string          `json:"summary"`
+	Doc      string          `json:"doc,omitempty"`
+	Options  []optionView    `json:"options,omitempty"`
+	Rules    []string        `json:"rules,omitempty"`
+	Example  string          `json:"example,omitempty"`
+	Promises plugin.Promises `json:"promises,omitempty"`
 }
 
 type optionView struct {
@@ -32,6 +36,7 @@ func viewSpecs(specs []*option.Spec, full bool) []specView {
 	for i, s := range specs {
 		out[i] = specView{Kind: s.Kind, Name: s.Name, Summary: s.Summary}
 		if full {
+			out[i].Promises = promisesOf(s)
 			out[i].Doc, out[i].Example = s.Doc, s.Example
 			out[i].Options, out[i].Rules = viewOptions(s.Options, s.Rules), ruleTexts(s.Rules)
 		}

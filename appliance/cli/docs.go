@@ -88,7 +88,7 @@ These pages are generated from the code that runs, so they describe this version
 | Page | What it lists |
 |---|---|
 | [Commands](commands.md) | Every command and flag |
-| [Connector matrix](connectors.md) | Every source and sink, with its delivery guarantee |
+| [Connector matrix](connectors.md) | Every source and sink, with its delivery guarantee and its promises |
 | [env](env.md) | The options of the ` + "`env`" + ` block, which apply to the whole job |
 | [SQL functions](sql-functions.md) | Every function of the Sql transform |
 | [REST API](rest-api.md) | Every call, with parameters, answers and status codes |

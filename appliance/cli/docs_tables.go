@@ -31,7 +31,7 @@ func matrixPage() string {
 		r := rows[name]
 		fmt.Fprintf(&b, "| %s | %s | %s | %s |\n", name, r.source, r.sink, r.delivery)
 	}
-	return b.String() + guaranteesSection()
+	return b.String() + guaranteesSection() + promisesSection()
 }
 
 // guaranteesSection returns the table of what the planner guarantees for each sink and kind of source. Sinks with the same cells share a row.

@@ -12,6 +12,10 @@ type SinkFactory struct {
 	Spec *option.Spec // name and options, for job files, checks, reference pages and forms
 	// Guarantee tells from the options what the sink can guarantee. nil stands for AtLeastOnce.
 	Guarantee func(opts *option.Values) Guarantee
+	// Promises says for every Promise whether the sink keeps it. The manual's table and the connector contract follow it.
+	Promises Promises
+	// Prototype is a nil or zero value of the most capable type that New returns. CheckPromises examines its methods.
+	Prototype Sink
 	// ExactlyOnceOption is the key of the Bool option with which a job file demands exactly-once delivery, or "". The
 	// plan points to it if the source cannot keep that guarantee.
 	ExactlyOnceOption string

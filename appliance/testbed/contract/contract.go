@@ -1,5 +1,6 @@
 // Package contract checks what every connector must do. It runs the program against a real server, through a proxy that injects
-// faults, and reads the results with a client that shares no code with the connector.
+// faults, and reads the results with a client that shares no code with the connector. The sink's plugin.Promises decide
+// which checks of promises.go apply.
 package contract
 
 import (
@@ -13,6 +14,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"seikan/engine/plugin"
 )
 
 // Case describes a connector and its server.
@@ -27,9 +30,17 @@ type Case struct {
 	Rows func(table string) (string, error)
 	// Refuse prepares a table with the columns id and name so that it refuses the row (2, "bad"), but takes (1, "1") and (3, "3").
 	// It is nil if the server refuses no rows.
-	Refuse    func(table string) error
+	Refuse func(table string) error
+	// Accept lets a table take the row that it has refused. If it is nil, a job recreates the table.
+	Accept func(table string) error
+	// Tables returns a text with the names of all tables, to find staging tables.
+	Tables func() (string, error)
+	// Conditions are the further options that Sink needs to keep all its promises, such as its key.
+	Conditions string
+	// Untested says why the case cannot show a promise that the sink keeps.
+	Untested  map[plugin.Promise]string
 	Restart   func() // kills the server and starts it again with its data
-	Keyed     bool   // the sink applies updates and deletes
+	Keyed     bool   // Sink applies updates and deletes without Conditions, and so repeats no rows
 	SaveModes bool
 	Without   []string // columns of the type check that the connector refuses
 	// WriteOnly are the columns that the source returns in another type. Only Rows checks them.
@@ -41,6 +52,13 @@ type Case struct {
 var checks = map[string]func(*trial) error{
 	"types": (*trial).types, "changes": (*trial).changes, "many tables": (*trial).manyTables, "rejected row": (*trial).rejectedRow, "save modes": (*trial).saveModes,
 	"wrong password": (*trial).wrongPassword, "cut connection": (*trial).cutConnection, "hung call": (*trial).hungCall, "kill": (*trial).kill, "restart": (*trial).restart,
+	"faithful copy": (*trial).faithfulCopy, "keys": (*trial).keys, "failed replace": (*trial).failedReplace,
+	"retry": (*trial).retry, "mirror": (*trial).mirror,
+}
+
+// WithPromises returns the names of some checks, and of those that follow the promises of a sink.
+func WithPromises(names ...string) []string {
+	return append(names, "faithful copy", "keys", "failed replace", "retry", "mirror")
 }
 
 // inapplicable is the result of a check that does not apply to a case, and says why.
@@ -80,7 +98,11 @@ func Run(t *testing.T, c Case, names ...string) {
 func Check(t *testing.T, c Case, name string) error {
 	r := &trial{Case: c, Shell: NewShell(t), table: "t" + strings.ToLower(rand.Text()[:10]), proxy: newProxy(t, c.Addr, c.Advertised)}
 	r.program = cmp.Or(c.Program, r.program)
-	err := checks[name](r)
+	r.test = t
+	var err error
+	if r.promises, err = r.askPromises(); err == nil {
+		err = checks[name](r)
+	}
 	output := r.Output()
 	if r.Password != "" && strings.Contains(output, r.Password) {
 		err = errors.Join(err, errors.New("the output has the password"))
@@ -95,8 +117,10 @@ func Check(t *testing.T, c Case, name string) error {
 type trial struct {
 	Case
 	*Shell
-	table string
-	proxy *proxy
+	table    string
+	proxy    *proxy
+	promises plugin.Promises
+	test     *testing.T
 }
 
 func (r *trial) block(template, schema, more string) string {

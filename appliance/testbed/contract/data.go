@@ -7,6 +7,8 @@ import (
 	"os/exec"
 	"slices"
 	"strings"
+
+	"seikan/engine/plugin"
 )
 
 // typed has two extreme values of each type.
@@ -76,7 +78,10 @@ func Changes(changes ...string) string {
 // changes updates, deletes and rekeys stored rows, and rows of the same batch.
 func (r *trial) changes() error {
 	if !r.Keyed {
-		return inapplicable("the sink applies no updates or deletes")
+		if err := r.requires(plugin.AppliesKeys); err != nil {
+			return err
+		}
+		r.Sink += "\n" + r.Conditions
 	}
 	source := Changes("-U 1 1", "+U 1 new", "-D 2 2", "-U 3 3", "+U 30 moved", "-U 4 4", "+U 4 null", "-D 5 5", "+I 5 back", "+I 6 a", "-D 6 a", "-D 7 absent")
 	return cmp.Or(r.Run("run", r.writeJob("", SimpleSchema, Numbered(1, 5), "")), r.Run("run", r.Job("", source, r.block(r.Sink, "", ""))),

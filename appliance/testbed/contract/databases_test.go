@@ -43,6 +43,7 @@ func TestPostgreSQLKeepsTheContract(t *testing.T) {
 	c.Restart = restarting(server)
 	c.Without = []string{"c_vector"}
 	c.WriteOnly = []string{"c_map", "c_row"} // they come back as text
+	c.Tables = func() (string, error) { return psql("SELECT tablename FROM pg_tables") }
 	c.Rows = func(table string) (string, error) { return psql("SELECT to_json(t) FROM " + table + " t") }
 	runDatabase(t, c)
 }
@@ -78,6 +79,7 @@ func TestMySQLKeepsTheContract(t *testing.T) {
 	c.Restart = restarting(server)
 	c.Without = []string{"c_vector"}
 	c.WriteOnly = []string{"c_instant", "c_array", "c_map", "c_row"} // they come back as a timestamp in UTC, and as text
+	c.Tables = func() (string, error) { return mysql("SHOW TABLES") }
 	c.Rows = jsonRows(mysql, "SELECT column_name FROM information_schema.columns WHERE table_schema = DATABASE() AND table_name = '%s'", map[string]string{
 		"c_boolean":   "CAST(ELT(c_boolean + 1, 'false', 'true') AS JSON)",
 		"c_float":     "ROUND(CAST(c_float AS DOUBLE), 7)",
@@ -100,6 +102,7 @@ func TestSQLiteKeepsTheContract(t *testing.T) {
 	c := databaseCase(fmt.Sprintf(`Jdbc { url = "jdbc:sqlite:%s"`, file), "@TABLE@", sqlite)
 	c.Without = []string{"c_vector"}
 	c.WriteOnly = []string{"c_float", "c_array", "c_map", "c_row"} // they come back as a double, and as text
+	c.Tables = func() (string, error) { return sqlite("SELECT name FROM sqlite_schema WHERE type = 'table'") }
 	c.Rows = jsonRows(sqlite, "SELECT name FROM pragma_table_info('%s')", map[string]string{
 		"c_boolean": "json(CASE c_boolean WHEN 0 THEN 'false' WHEN 1 THEN 'true' END)",
 		"c_float":   "round(c_float, 7)",

@@ -3,6 +3,7 @@ package contract
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -65,12 +66,15 @@ func (s *Shell) Input(schema, rows string) string {
 }
 
 // Start runs a command in the background. It is killed when the test ends, or after wait.Timeout.
-func (s *Shell) Start(args ...string) *exec.Cmd {
+func (s *Shell) Start(args ...string) *exec.Cmd { return s.start(nil, args) }
+
+// start is Start with another file for the standard output, unless that is nil.
+func (s *Shell) start(stdout *os.File, args []string) *exec.Cmd {
 	ctx, cancel := context.WithTimeout(s.t.Context(), wait.Timeout)
 	c := exec.CommandContext(ctx, s.program, args...)
 	log, err := os.OpenFile(filepath.Join(s.Dir, "output"), os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
 	c.Dir = s.Dir
-	c.Stdout = log
+	c.Stdout = cmp.Or(stdout, log)
 	c.Stderr = log
 	c.Env = append(slices.Concat(os.Environ(), s.Env), "SEIKAN_STATE_DIR="+s.Dir+"/state", "SEIKAN_GATES="+s.Dir)
 	s.t.Cleanup(func() {
@@ -85,6 +89,19 @@ func (s *Shell) Start(args ...string) *exec.Cmd {
 
 // Run runs a command to its end.
 func (s *Shell) Run(args ...string) error { return s.Start(args...).Wait() }
+
+// JSON runs a command with -o json, and decodes what it prints.
+func (s *Shell) JSON(into any, args ...string) error {
+	out, err := os.CreateTemp(s.Dir, "stdout")
+	if err != nil {
+		return err
+	}
+	if err := errors.Join(s.start(out, append(args, "-o", "json")).Wait(), out.Close()); err != nil {
+		return err
+	}
+	text, err := os.ReadFile(out.Name())
+	return cmp.Or(err, json.Unmarshal(text, into))
+}
 
 // KilledAt runs a command that must be killed at a failpoint, after passing it some times.
 func (s *Shell) KilledAt(point string, passes int, args ...string) error {

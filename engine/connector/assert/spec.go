@@ -9,6 +9,7 @@ import (
 
 func init() {
 	plugin.RegisterSink(&plugin.SinkFactory{
+		Promises: plugin.AllPromises(plugin.NotKept("it stores no rows")), Prototype: (*sink)(nil),
 		Spec: spec, MultiTable: true, Committer: true, New: open,
 		Guarantee: func(*option.Values) plugin.Guarantee { return plugin.Idempotent },
 	})

@@ -81,10 +81,12 @@ func TestContract(t *testing.T) {
 		}
 		return "", nil
 	}
+	c.Tables = func() (string, error) { return s.try("SHOW TABLES") }
+	c.Conditions = "primary_key = id, support_upsert = true"
 	contract.Run(t, c)
-	c.Sink = c.Sink + ", primary_key = id, support_upsert = true"
+	c.Sink += ", " + c.Conditions
 	c.Keyed = true
-	contract.Run(t, c, "changes", "rejected row", "kill", "cut connection")
+	contract.Run(t, c, "rejected row", "kill", "cut connection")
 }
 
 // Each type gets a value that the server must store exactly, and others that it would change silently.

@@ -67,7 +67,8 @@ func init() {
 	plugin.RegisterSource(&plugin.SourceFactory{Spec: spec.With(append(slices.Clip(tableOptions), list), option.AtLeastOne("table_path", "sql", "table_list")), New: newSource, Connect: connect("table_path")})
 	register := func(options []option.Option) {
 		spec.Example = spec.Name + ` { host = "localhost:8123", database = "shop", table = "orders" }`
-		plugin.RegisterSink(&plugin.SinkFactory{Spec: spec.With(options, warehouse.CustomSQLRule), New: newSink, Guarantee: guarantee,
+		plugin.RegisterSink(&plugin.SinkFactory{Promises: warehouse.Promises, Prototype: (*warehouse.Sink)(nil),
+			Spec: spec.With(options, warehouse.CustomSQLRule), New: newSink, Guarantee: guarantee,
 			ExactlyOnceOption: "is_exactly_once", Connect: connect("table"), MultiTable: true})
 	}
 	spec.Summary = "Inserts, updates and deletes rows in ClickHouse."

@@ -21,6 +21,7 @@ import (
 // The import in appliance/builtin runs init, which makes the sink known to job files.
 func init() {
 	plugin.RegisterSink(&plugin.SinkFactory{
+		Promises: plugin.AllPromises(plugin.NotKept("it stores no rows")), Prototype: (*sink)(nil),
 		Spec: spec, MultiTable: true, New: open,
 		Guarantee: func(*option.Values) plugin.Guarantee { return plugin.AtLeastOnce },
 	})

@@ -1,6 +1,9 @@
 package elasticsearch
 
-import "seikan/engine/plugin"
+import (
+	"seikan/engine/plugin"
+	"seikan/engine/plugin/bulk"
+)
 
 var (
 	_ plugin.CountedSink       = (*sink)(nil)
@@ -16,3 +19,6 @@ var (
 	_ plugin.DataReader        = (*source)(nil)
 	_ plugin.TableNamer        = (*source)(nil)
 )
+
+var promises = bulk.KeyedPromises.
+	With(plugin.KeptOnly("through an alias; otherwise `seikan check` says that the job deletes first"), plugin.KeepsOld)

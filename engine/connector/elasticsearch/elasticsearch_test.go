@@ -115,6 +115,7 @@ func TestElasticsearch(t *testing.T) {
 					own.Kill()
 					own.Start()
 				},
+				Tables: func() (string, error) { return s.call("GET", "/_cat/indices?h=index", "") },
 				Refuse: func(index string) error {
 					return s.put("/"+index, `{"mappings":{"properties":{"name":{"type":"long"}}}}`)
 				}}, checks...)

@@ -21,26 +21,27 @@ import (
 )
 
 func init() {
-	plugin.RegisterSink(&plugin.SinkFactory{New: newSink, MultiTable: true, Spec: &option.Spec{Name: "EmailSink", Category: "services",
-		Summary: "Sends rows by email, as a CSV attachment.",
-		Example: `EmailSink {
+	plugin.RegisterSink(&plugin.SinkFactory{Promises: bulk.SendOnlyPromises, Prototype: (*bulk.Sink)(nil),
+		New: newSink, MultiTable: true, Spec: &option.Spec{Name: "EmailSink", Category: "services",
+			Summary: "Sends rows by email, as a CSV attachment.",
+			Example: `EmailSink {
   email_host = "mail.example.com"
   email_from_address = "etl@example.com"
   email_to_address = "sales@example.com"
   email_message_headline = "Orders"
 }`,
-		Rules: []option.Rule{option.Required("email_host", "email_from_address", "email_to_address", "email_message_headline")},
-		Options: append([]option.Option{
-			{Key: "email_host", Group: option.Connection, Main: true, Doc: "Host of the SMTP server."},
-			{Key: "email_smtp_port", Group: option.Connection, Type: option.Int, Default: int64(465), Min: 1, Max: 65535, Doc: "Port of the SMTP server."},
-			{Key: "email_transport_protocol", Group: option.Connection, Type: option.Enum, Default: "smtp", Choices: []string{"smtp", "smtps"}, Doc: "smtps uses TLS even without a login."},
-			{Key: "email_smtp_auth", Group: option.Connection, Main: true, Type: option.Bool, Default: false, Doc: "Log in as the sender, over TLS; on ports 25 and 587, with STARTTLS."},
-			{Key: "email_from_address", Group: option.Connection, Main: true, Doc: "Address of the sender."},
-			{Key: "email_authorization_code", Group: option.Connection, Main: true, Sensitive: true, Doc: "Password of the sender."},
-			{Key: "email_to_address", Group: option.Writing, Main: true, Doc: "Recipients, separated by commas."},
-			{Key: "email_message_headline", Group: option.Writing, Main: true, Doc: "Subject of the email."},
-			{Key: "email_message_content", Group: option.Writing, Main: true, Doc: "Text of the email."},
-			bulk.ReplicaOption}, endpoint.TLSOptions()...)}})
+			Rules: []option.Rule{option.Required("email_host", "email_from_address", "email_to_address", "email_message_headline")},
+			Options: append([]option.Option{
+				{Key: "email_host", Group: option.Connection, Main: true, Doc: "Host of the SMTP server."},
+				{Key: "email_smtp_port", Group: option.Connection, Type: option.Int, Default: int64(465), Min: 1, Max: 65535, Doc: "Port of the SMTP server."},
+				{Key: "email_transport_protocol", Group: option.Connection, Type: option.Enum, Default: "smtp", Choices: []string{"smtp", "smtps"}, Doc: "smtps uses TLS even without a login."},
+				{Key: "email_smtp_auth", Group: option.Connection, Main: true, Type: option.Bool, Default: false, Doc: "Log in as the sender, over TLS; on ports 25 and 587, with STARTTLS."},
+				{Key: "email_from_address", Group: option.Connection, Main: true, Doc: "Address of the sender."},
+				{Key: "email_authorization_code", Group: option.Connection, Main: true, Sensitive: true, Doc: "Password of the sender."},
+				{Key: "email_to_address", Group: option.Writing, Main: true, Doc: "Recipients, separated by commas."},
+				{Key: "email_message_headline", Group: option.Writing, Main: true, Doc: "Subject of the email."},
+				{Key: "email_message_content", Group: option.Writing, Main: true, Doc: "Text of the email."},
+				bulk.ReplicaOption}, endpoint.TLSOptions()...)}})
 }
 
 func newSink(_ context.Context, job plugin.Job, table *record.Schema, opts *option.Values) (plugin.Sink, error) {

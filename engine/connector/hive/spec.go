@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 
+	"seikan/engine/connector/framework/file"
 	"seikan/engine/connector/hive/ddl"
 	"seikan/engine/format/compress"
 	"seikan/engine/jobfile/option"
@@ -88,7 +89,8 @@ func init() {
 		Doc: "Several tables to read. An entry with its own `metastore_uri` takes no connection options from the block."}
 	plugin.RegisterSource(&plugin.SourceFactory{Spec: spec.With(append(slices.Clip(readOptions), list), option.OneOf(tableKey, list.Key)), New: newSource, Connect: connect})
 	spec.Summary = "Appends to or overwrites Hive tables and their partitions."
-	plugin.RegisterSink(&plugin.SinkFactory{Spec: spec.With(writeOptions(), option.Required(tableKey)), New: newSink, Connect: connect, MultiTable: true, Committer: true,
+	plugin.RegisterSink(&plugin.SinkFactory{Promises: file.Promises.With(plugin.Kept(), plugin.Verifies), Prototype: (*sink)(nil),
+		Spec: spec.With(writeOptions(), option.Required(tableKey)), New: newSink, Connect: connect, MultiTable: true, Committer: true,
 		Guarantee: func(*option.Values) plugin.Guarantee { return plugin.TwoPhaseCommit }})
 	plugin.RegisterScheme(scheme)
 }

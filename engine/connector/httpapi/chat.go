@@ -84,7 +84,8 @@ func init() {
 		if spec.Find("oauth_token") != nil {
 			spec.Rules = []option.Rule{option.AtLeastOne("url", "oauth_token")}
 		}
-		plugin.RegisterSink(&plugin.SinkFactory{Spec: spec, New: r.newSink, MultiTable: true})
+		plugin.RegisterSink(&plugin.SinkFactory{Promises: bulk.SendOnlyPromises, Prototype: (*bulk.Sink)(nil),
+			Spec: spec, New: r.newSink, MultiTable: true})
 	}
 }
 

@@ -89,5 +89,6 @@ func init() {
 	spec.Summary = "Reads JSON or text from an HTTP API, page by page."
 	authenticator(oauth).register(spec.With(readOptions))
 	spec.Summary = "Sends rows to an HTTP API as JSON."
-	plugin.RegisterSink(&plugin.SinkFactory{Spec: spec.With(writeOptions), New: newSink, MultiTable: true, Connect: authenticator(oauth).connect})
+	plugin.RegisterSink(&plugin.SinkFactory{Promises: bulk.SendOnlyPromises, Prototype: (*sink)(nil),
+		Spec: spec.With(writeOptions), New: newSink, MultiTable: true, Connect: authenticator(oauth).connect})
 }

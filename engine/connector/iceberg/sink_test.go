@@ -14,6 +14,7 @@ import (
 	"seikan/appliance/testbed/lakes"
 	"seikan/appliance/testbed/parts"
 	"seikan/appliance/testbed/wait"
+	"seikan/engine/plugin"
 )
 
 func TestContract(t *testing.T) {
@@ -31,9 +32,11 @@ func TestContract(t *testing.T) {
 		Rows: func(table string) (string, error) {
 			return own.Run(`rest.table_exists(%q) and java("read", %[1]q)`, "default."+table)
 		}}
+	c.Conditions = keyed
+	c.Untested = map[plugin.Promise]string{plugin.Retries: "a table cannot refuse a text"}
 	contract.Run(t, c)
 	c.Sink, c.Keyed = block+keyed, true
-	contract.Run(t, c, "changes", "kill")
+	contract.Run(t, c, "kill")
 }
 
 // Java computes the partition and compares the bounds of each value itself, so it finds a row only if Seikan's are right.

@@ -106,7 +106,8 @@ func init() {
 	spec.Summary = "Reads Apache Iceberg tables: a snapshot, or the appends since one."
 	plugin.RegisterSource(&plugin.SourceFactory{Spec: spec.With(sourceOptions(), option.AtLeastOne("table", "table_list")), New: newSource, Connect: connect})
 	spec.Summary = "Appends, updates and deletes rows in Apache Iceberg tables, and compacts them."
-	plugin.RegisterSink(&plugin.SinkFactory{Spec: spec.With(sinkOptions()), New: newSink, Connect: connect, MultiTable: true, Committer: true,
+	plugin.RegisterSink(&plugin.SinkFactory{Promises: plugin.TablePromises(savemode.FirstCommitTerms), Prototype: (*sink)(nil),
+		Spec: spec.With(sinkOptions()), New: newSink, Connect: connect, MultiTable: true, Committer: true,
 		Guarantee: func(*option.Values) plugin.Guarantee { return plugin.TwoPhaseCommit }})
 	plugin.RegisterScheme(scheme)
 }

@@ -62,8 +62,9 @@ func init() {
 	plugin.RegisterSource(&plugin.SourceFactory{New: newSource, Connect: connect, Spec: &option.Spec{Name: "InfluxDB", Category: "databases",
 		Summary: "Reads an InfluxDB measurement or the result of an InfluxQL query.", Example: example, Options: slices.Concat(sharedOptions, readOptions),
 		Rules: []option.Rule{server, option.AtLeastOne("measurement", "sql"), option.Together("split_column", "lower_bound", "upper_bound")}}})
-	plugin.RegisterSink(&plugin.SinkFactory{New: newSink, Connect: connect, MultiTable: true, Guarantee: guarantee, Spec: &option.Spec{Name: "InfluxDB", Category: "databases",
-		Summary: "Writes rows to InfluxDB as points.", Example: example, Options: slices.Concat(sharedOptions, writeOptions), Rules: []option.Rule{server}}})
+	plugin.RegisterSink(&plugin.SinkFactory{Promises: promises, Prototype: (*bulk.Sink)(nil),
+		New: newSink, Connect: connect, MultiTable: true, Guarantee: guarantee, Spec: &option.Spec{Name: "InfluxDB", Category: "databases",
+			Summary: "Writes rows to InfluxDB as points.", Example: example, Options: slices.Concat(sharedOptions, writeOptions), Rules: []option.Rule{server}}})
 	plugin.RegisterScheme(&plugin.Scheme{Plugin: "InfluxDB", Names: []string{"influxdb", "influxdbs"}, Form: "influxdb://HOST/DB/MEASUREMENT", Parse: parseURL,
 		PasswordKey: "password", PasswordVariable: "INFLUX_PASSWORD", Write: copyOptions,
 		Read: func(measurement string) *conf.Node { return conf.ObjectOf("measurement", measurement) }})
@@ -109,3 +110,5 @@ func copyOptions(r plugin.WriteRequest) (*conf.Node, error) {
 	}
 	return block, nil
 }
+
+var promises = plugin.AllPromises(plugin.NotKept("the sink only adds points, which have a time and tags instead of a key"))

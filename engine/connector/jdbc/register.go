@@ -25,6 +25,8 @@ func init() {
 	plugin.RegisterSink(&plugin.SinkFactory{
 		Spec:              sink.Spec(),
 		Guarantee:         sink.Guarantee,
+		Promises:          sink.Promises,
+		Prototype:         sink.Prototype,
 		MultiTable:        true,
 		ExactlyOnceOption: "is_exactly_once",
 		System:            sink.System,

@@ -15,3 +15,5 @@ var (
 	_ plugin.Resumer            = (*transactionWriter)(nil)
 	_ plugin.SchemaChanger      = (*transactionWriter)(nil)
 )
+
+var promises = plugin.AllPromises(plugin.NotKept("a topic is a log of messages, whose consumers apply the changes"))

@@ -16,7 +16,8 @@ import (
 const system = "Kafka"
 
 func init() {
-	plugin.RegisterSink(&plugin.SinkFactory{Spec: sinkSpec(), Guarantee: guarantee, New: newSharingSink, Connect: listTopics,
+	plugin.RegisterSink(&plugin.SinkFactory{Promises: promises, Prototype: (*sink)(nil),
+		Spec: sinkSpec(), Guarantee: guarantee, New: newSharingSink, Connect: listTopics,
 		System: func(*option.Values) string { return system }})
 }
 

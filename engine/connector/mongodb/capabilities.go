@@ -1,6 +1,10 @@
 package mongodb
 
-import "seikan/engine/plugin"
+import (
+	"seikan/engine/plugin"
+	"seikan/engine/plugin/bulk"
+	"seikan/engine/plugin/savemode"
+)
 
 var (
 	_ plugin.CountedSink       = (*sink)(nil)
@@ -16,3 +20,5 @@ var (
 	_ plugin.DataReader        = (*Source)(nil)
 	_ plugin.TableNamer        = (*Source)(nil)
 )
+
+var promises = bulk.KeyedPromises.With(savemode.SwitchTerms, plugin.KeepsOld)

@@ -35,6 +35,7 @@ func TestMongoDBKeepsTheContract(t *testing.T) {
 		Rows: func(table string) (string, error) {
 			return py.Try(`for d in db.` + table + `.find({}, {"_id": 0}): print(json.dumps(d, default=plain))`)
 		},
+		Tables: func() (string, error) { return py.Try(`print(db.list_collection_names())`) },
 		Refuse: func(table string) error {
 			_, err := py.Try(`db.create_collection("` + table + `", validator={"name": {"$ne": "bad"}})`)
 			return err

@@ -72,7 +72,8 @@ func init() {
 	spec.Summary = "Reads collections of MongoDB in parallel splits, with or without a schema."
 	plugin.RegisterSource(&plugin.SourceFactory{Spec: spec.With(readOptions, option.OneOf("collection", "collection-pattern")), New: newSource, Connect: connect})
 	spec.Summary = "Inserts, upserts and deletes documents in MongoDB."
-	plugin.RegisterSink(&plugin.SinkFactory{Spec: spec.With(writeOptions, option.Required("collection")), New: newSink, Connect: connect, MultiTable: true,
+	plugin.RegisterSink(&plugin.SinkFactory{Promises: promises, Prototype: (*sink)(nil),
+		Spec: spec.With(writeOptions, option.Required("collection")), New: newSink, Connect: connect, MultiTable: true,
 		System: func(*option.Values) string { return pluginName }})
 	plugin.RegisterScheme(&plugin.Scheme{Plugin: pluginName, Names: []string{"mongodb"}, Form: "mongodb[+srv]://HOST/DATABASE/COLLECTION", Parse: parseURL, ManyTables: true,
 		PasswordKey: "password", PasswordVariable: "MONGODB_PASSWORD", Read: readOne, ReadTables: readMany, Write: copyOptions})

@@ -27,11 +27,15 @@ func (s server) cli(addr string, args ...string) (string, error) {
 	return contract.Client("redis-cli", append([]string{"-c", "-e", "--raw", "-h", host, "-p", port, "-a", s.password}, args...)...)
 }
 
-// dump returns the values of the lists, and of the hashes with the field row, that match a pattern.
+// dump returns the rows of the lists and hashes that match a pattern. A hash has the field row, or the fields id and name.
 const dump = `local out = {}
+local function row(key)
+  local whole, id, name = unpack(redis.call('HMGET', key, 'row', 'id', 'name'))
+  return whole or cjson.encode({id = tonumber(id) or id, name = name})
+end
 for _, key in ipairs(redis.call('KEYS', ARGV[1])) do
   local kind = redis.call('TYPE', key).ok
-  out[#out+1] = kind == 'list' and redis.call('LRANGE', key, 0, -1) or kind == 'hash' and redis.call('HGET', key, 'row') or ''
+  out[#out+1] = kind == 'list' and redis.call('LRANGE', key, 0, -1) or kind == 'hash' and row(key) or ''
 end
 return out`
 
@@ -45,6 +49,11 @@ func (s server) contractCase() contract.Case {
 				rows, err = rows+found, cmp.Or(err, failed)
 			}
 			return rows, err
+		},
+		Conditions: `hash_key_field = ""`,
+		Accept: func(table string) error {
+			_, err := s.cli(s.addrs[0], "DEL", table+":2")
+			return err
 		},
 		Refuse: func(table string) error {
 			_, err := s.cli(s.addrs[0], "SET", table+":2", "another type")
@@ -79,7 +88,8 @@ func TestRedisCluster(t *testing.T) {
 			t.Error(err)
 		}
 	}
-	contract.Run(t, c, "types", "changes", "many tables", "rejected row", "wrong password", "kill", "restart") // the nodes are not behind the proxy
+	// The nodes are not behind the proxy.
+	contract.Run(t, c, contract.WithPromises("types", "changes", "many tables", "rejected row", "wrong password", "kill", "restart")...)
 }
 
 func TestTheContractCatchesBrokenSinks(t *testing.T) {
@@ -92,6 +102,9 @@ func TestTheContractCatchesBrokenSinks(t *testing.T) {
 		{"rounds", "types", "rows differ"}, {"drops deletes", "changes", "rows differ"}, {"keeps old keys", "changes", "rows differ"},
 		{"swallows errors", "rejected row", "does not fail"}, {"swallows errors", "cut connection", "rows differ"}, {"leaks", "wrong password", "has the password"},
 		{"connects per table", "many tables", "connections for"}, {"ignores save modes", "save modes", "does not fail"}, {"claims exactly-once", "cut connection", "rows differ"},
+		{"merges two keys", "keys", "merged without a report"},
+		{"drops a row in a thousand", "faithful copy", "got 1499, want 1500"},
+		{"empties and fails", "failed replace", "has lost the old rows"},
 	} {
 		c := s.contractCase()
 		c.Program = program

@@ -32,10 +32,11 @@ func init() {
 	spec.Summary = "Reads lines from a TCP server until the server closes the connection."
 	plugin.RegisterSource(&plugin.SourceFactory{Spec: spec.With(nil), New: newSource, Connect: connect})
 	spec.Summary = "Sends rows to a TCP server as JSON lines, without acknowledgment."
-	plugin.RegisterSink(&plugin.SinkFactory{New: newSink, Connect: connect, Spec: spec.With([]option.Option{
-		{Key: "max_retries", Group: option.Errors, Type: option.Int, Default: int64(0), Min: -1, Max: math.MaxInt32,
-			Doc: "How often to reconnect after an error; -1 means no limit. Rows in transit are lost."},
-	})})
+	plugin.RegisterSink(&plugin.SinkFactory{Promises: bulk.SendOnlyPromises, Prototype: (*bulk.Sink)(nil),
+		New: newSink, Connect: connect, Spec: spec.With([]option.Option{
+			{Key: "max_retries", Group: option.Errors, Type: option.Int, Default: int64(0), Min: -1, Max: math.MaxInt32,
+				Doc: "How often to reconnect after an error; -1 means no limit. Rows in transit are lost."},
+		})})
 }
 
 func address(opts *option.Values) string {

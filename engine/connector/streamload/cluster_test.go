@@ -139,6 +139,20 @@ func (c cluster) rows(table string) (text string, _ error) {
 	return text, cmp.Or(err, rows.Err())
 }
 
+func (c cluster) tableNames() (names string, _ error) {
+	rows, err := c.db.Query("SELECT table_name FROM information_schema.tables WHERE table_schema = '" + c.database + "'")
+	if err != nil {
+		return "", err
+	}
+	defer rows.Close()
+	for err == nil && rows.Next() {
+		var name string
+		err = rows.Scan(&name)
+		names += name + "\n"
+	}
+	return names, cmp.Or(err, rows.Err())
+}
+
 func (c cluster) has(table, want string) {
 	got, err := c.rows(table)
 	if err = cmp.Or(err, contract.Equal(got, want)); err != nil {
@@ -153,12 +167,14 @@ func (c cluster) contract(t *testing.T) {
 	// The source reads these types as text or local times; TestValues has them.
 	k := contract.Case{Sink: viaSQL + keyed, Source: viaSQL, Addr: c.MySQL, Password: c.password, Rows: c.rows, Refuse: c.refusing, Keyed: true, SaveModes: true,
 		Without: []string{"c_instant", "c_array", "c_map", "c_row", "c_vector"}}
-	contract.Run(t, k, "types", "changes", "many tables", "save modes", "wrong password", "cut connection", "kill")
+	k.Tables = c.tableNames
+	contract.Run(t, k, "types", "changes", "many tables", "save modes", "wrong password", "cut connection", "kill",
+		"faithful copy", "keys", "failed replace", "mirror")
 	k.Sink = viaHTTP + ", sink.enable-2pc = true"
 	k.Source = viaHTTP
 	k.Addr = c.Frontend
 	k.Keyed = false
-	t.Run("two-phase commit", func(t *testing.T) { contract.Run(t, k, "rejected row", "cut connection", "hung call", "kill") })
+	t.Run("two-phase commit", func(t *testing.T) { contract.Run(t, k, "rejected row", "retry", "cut connection", "hung call", "kill") })
 }
 
 var ownServer = flag.String("server", "", "run TestContract against Doris://USER:PASSWORD@HOST:8030?query-port=9030, or StarRocks://…")

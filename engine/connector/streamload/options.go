@@ -63,7 +63,8 @@ func (p *product) register(exampleNodes string) {
 	spec.Summary = "Reads tables through the MySQL port. Not tested against a real server."
 	plugin.RegisterSource(&plugin.SourceFactory{Spec: spec.With(p.sourceOptions(), option.OneOf("table", "table_list")), New: p.newSource, Connect: p.connect})
 	spec.Summary = "Writes tables with Stream Load. Not tested against a real server."
-	plugin.RegisterSink(&plugin.SinkFactory{Spec: spec.With(p.sinkOptions(), warehouse.CustomSQLRule), New: p.newSink, Guarantee: guarantee, Connect: p.connect, MultiTable: true})
+	plugin.RegisterSink(&plugin.SinkFactory{Promises: warehouse.Promises, Prototype: (*warehouse.Sink)(nil),
+		Spec: spec.With(p.sinkOptions(), warehouse.CustomSQLRule), New: p.newSink, Guarantee: guarantee, Connect: p.connect, MultiTable: true})
 	plugin.RegisterScheme(&plugin.Scheme{Plugin: name, Names: []string{scheme}, Form: scheme + "://HOST/DATABASE/TABLE", Parse: p.parseURL, ManyTables: true, Typed: true,
 		PasswordKey: "password", PasswordVariable: strings.ToUpper(name) + "_PASSWORD", Write: copyOptions,
 		Read: func(table string) *conf.Node { return conf.ObjectOf("table", table) }})

@@ -39,3 +39,9 @@ var RecreateObstacle = plugin.Obstacle{
 	Reason: "schema_save_mode = " + Recreate + " drops the table",
 	Remedy: "set data_save_mode = " + DropData + " instead",
 }
+
+// SwitchTerms are the terms of plugin.KeepsOld for a sink with a StagingTarget.
+var SwitchTerms = plugin.KeptOnly("unless `seikan check` says that the job deletes first")
+
+// FirstCommitTerms are those for a sink whose first commit replaces the rows.
+var FirstCommitTerms = plugin.KeptOnly("with `data_save_mode = " + DropData + "`, until the first checkpoint")

@@ -1,6 +1,9 @@
 package file
 
-import "seikan/engine/plugin"
+import (
+	"seikan/engine/plugin"
+	"seikan/engine/plugin/savemode"
+)
 
 var (
 	_ plugin.RowLocator       = (*archiveReader)(nil)
@@ -18,3 +21,9 @@ var (
 	_ plugin.Sampler          = (*source)(nil)
 	_ plugin.TableNamer       = (*source)(nil)
 )
+
+// Promises are those of every sink that writes files.
+var Promises = plugin.AllPromises(plugin.NotKept("single rows of a file cannot be changed")).
+	With(plugin.NotKept("the files would have to be read again"), plugin.Counts).
+	With(plugin.KeptOnly("except for binary files and files of changes"), plugin.Verifies).
+	With(savemode.FirstCommitTerms, plugin.KeepsOld)

@@ -71,6 +71,8 @@ func SinkFactory(c Connector) *plugin.SinkFactory {
 			}
 			return plugin.TwoPhaseCommit
 		},
+		Promises:   Promises,
+		Prototype:  (*sink)(nil),
 		MultiTable: c.MultiTable,
 		Committer:  true,
 		New: func(ctx context.Context, job plugin.Job, table *record.Schema, opts *option.Values) (plugin.Sink, error) {

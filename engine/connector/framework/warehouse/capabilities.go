@@ -2,6 +2,7 @@ package warehouse
 
 import (
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/savemode"
 )
 
 var (
@@ -26,3 +27,6 @@ var (
 	_ plugin.PacedFlusher      = (*Writer)(nil)
 	_ plugin.TableActionWriter = (*Writer)(nil)
 )
+
+// Promises are those of every Sink.
+var Promises = plugin.TablePromises(savemode.SwitchTerms)

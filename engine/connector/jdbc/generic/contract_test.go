@@ -17,6 +17,7 @@ import (
 	"seikan/appliance/testbed/contract"
 	"seikan/appliance/testbed/parts"
 	"seikan/appliance/testbed/seeds"
+	"seikan/engine/plugin"
 )
 
 func TestMain(m *testing.M) { contract.Main(m) }
@@ -84,6 +85,12 @@ func (s server) contract(without ...string) contract.Case {
 	return contract.Case{Addr: s.addr, Password: s.password, Keyed: true, SaveModes: true, Without: append(without, "c_array", "c_map", "c_row", "c_vector"),
 		Sink: block + `table = "@TABLE@", field_ide = ORIGINAL, generate_sink_sql = true, primary_keys = [id]`, Source: block + `table_path = "@TABLE@"`,
 		Rows: func(table string) (string, error) { return s.sql(`SELECT * FROM "` + table + `"`) },
+		Tables: func() (string, error) {
+			if strings.HasPrefix(s.url, "jdbc:derby:") {
+				return s.sql("SELECT tablename FROM sys.systables")
+			}
+			return s.sql("SELECT table_name FROM information_schema.tables")
+		},
 		Refuse: func(table string) error {
 			return s.exec(`CREATE TABLE "` + table + `" ("id" INTEGER NOT NULL PRIMARY KEY, "name" VARCHAR(9) CHECK ("name" <> 'bad'))`)
 		}}
@@ -96,7 +103,9 @@ func TestOwnServer(t *testing.T) {
 		t.Skip("JDBC_URL is not set")
 	}
 	s := server{newClient(t), strings.ReplaceAll(url, addr, "@ADDR@"), addr, os.Getenv("JDBC_USER"), os.Getenv("JDBC_PASSWORD")}
-	contract.Run(t, s.contract(strings.Fields(os.Getenv("JDBC_WITHOUT"))...))
+	c := s.contract(strings.Fields(os.Getenv("JDBC_WITHOUT"))...)
+	c.Untested = map[plugin.Promise]string{plugin.KeepsOld: "no query lists the tables of every server"}
+	contract.Run(t, c)
 }
 
 func TestDrivers(t *testing.T) {
@@ -125,7 +134,7 @@ func TestDrivers(t *testing.T) {
 		contract.Case
 		faults []string
 	}{
-		{"H2", java, h2.contract(), []string{"save modes", "hung call"}},
+		{"H2", java, h2.contract(), []string{"save modes", "hung call", "faithful copy"}},
 		{"Derby", java, derby.contract("c_decimal", "c_instant"), []string{"many tables", "wrong password"}},
 		{"PostgreSQL", pg, postgres.contract(), []string{"restart", "cut connection"}},
 		{"MySQL", my, mysql.contract("c_boolean", "c_instant"), nil},

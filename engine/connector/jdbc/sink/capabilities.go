@@ -3,6 +3,7 @@ package sink
 import (
 	"seikan/engine/connector/jdbc/source"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/savemode"
 )
 
 var (
@@ -42,3 +43,10 @@ var (
 	_ plugin.SchemaChanger     = (*writer)(nil)
 	_ plugin.TableActionWriter = (*writer)(nil)
 )
+
+// Promises is plugin.SinkFactory.Promises.
+var Promises = plugin.TablePromises(plugin.KeptOnly("until the first checkpoint, "+savemode.SwitchTerms.Condition)).
+	With(plugin.KeptOnly("without a `query`"), plugin.Counts)
+
+// Prototype is plugin.SinkFactory.Prototype.
+var Prototype plugin.Sink = (*sink)(nil)
