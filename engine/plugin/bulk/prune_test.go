@@ -66,7 +66,9 @@ func (m *memory) sink(t *testing.T, job plugin.Job, facts Facts) *Keyed {
 		return nil
 	}).Open
 	opts, _ := (&option.Spec{Options: []option.Option{ExclusiveOption}}).Parse(conf.ObjectOf("exclusive", true))
-	facts.Store, facts.Upserts, facts.Whole = m, true, true
+	facts.Store = m
+	facts.Upserts = true
+	facts.Whole = true
 	if err := k.Init(job, opts, facts); err != nil {
 		t.Fatal(err)
 	}
