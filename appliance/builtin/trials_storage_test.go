@@ -133,12 +133,13 @@ func fileSink(format string) trial {
 		ordered = "sink_columns = [data, relativePath, partIndex]"
 	}
 	none := strings.ReplaceAll(source, "rows = [", "rows = [], none = [")
+	withEquals := strings.Replace(source, "José", "J=é", 1)
 	return trial{
 		variant: format,
 		before:  []string{before},
 		jobs: []string{
 			writeFiles(source, format, ordered),
-			writeFiles(source, format, `custom_filename = true, file_name_expression = "${now}_${transactionId}", have_partition = true, partition_by = [id, name]`),
+			writeFiles(withEquals, format, `custom_filename = true, file_name_expression = "${now}_${transactionId}", have_partition = true, partition_by = [id, name]`),
 			writeFiles(none, format, `custom_filename = true, file_name_expression = x, is_enable_transaction = false`),
 		},
 	}

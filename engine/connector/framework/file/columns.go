@@ -25,9 +25,6 @@ func (w *writer) changeSchema(ctx context.Context, change *record.SchemaChange) 
 	if err := s.choose(change.After); err != nil {
 		return retry.Permanent(err)
 	}
-	if s.layout != nil {
-		s.layout.escapesEquals = w.sink.layout.escapesEquals
-	}
 	var err error
 	if s.writing, err = s.format.Writing(s.opts, s.schema); err != nil {
 		return retry.Permanent(err)

@@ -174,14 +174,15 @@ func TestRemediesOfSinks(t *testing.T) {
 	}
 }
 
-func TestEqualsInPartitionsIsEscapedUnlessTheTargetHasItPlain(t *testing.T) {
+func TestEqualsInPartitionsIsEscapedOnlyOnRequest(t *testing.T) {
 	t.Parallel()
-	const options = "have_partition = true, partition_by = [v], data_save_mode = DROP_DATA"
+	const options = "have_partition = true, partition_by = [v]"
 	b := formattest.Batch(t, formattest.Schema(t, "id int", "v string"), "1|a=b", "2|%3D")
 	defer b.Release()
-	fresh, _ := writeReporting(t, t.TempDir(), options, b)
-	older := t.TempDir()
-	put(t, older, map[string]string{"out/v=a=b/old.csv": "0\n"})
-	replaced, _ := writeReporting(t, older, options, b)
-	equal(t, []string{fresh, replaced}, []string{"v=%253D/2\nv=a%3Db/1\n", "v=%253D/2\nv=a=b/1\n"})
+	plain, before := writeReporting(t, t.TempDir(), options, b)
+	reporttest.Remedy(t, report.ValuesChanged, before, func(report.Difference) []report.Difference {
+		escaped, after := writeReporting(t, t.TempDir(), options+", partition_escape_equals = true", b)
+		equal(t, []string{plain, escaped}, []string{"v=%253D/2\nv=a=b/1\n", "v=%253D/2\nv=a%3Db/1\n"})
+		return after
+	})
 }

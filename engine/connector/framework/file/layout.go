@@ -25,9 +25,9 @@ type layout struct {
 	custom  func(dst []byte, data arrow.RecordBatch, row int) []byte // replaces steps
 	binary  bool
 	// onlyInPath says that the files lack the columns of the partitions.
-	onlyInPath bool
-	// keyed says that the directories are KEY=VALUE, and escapesEquals that an = in their values is escaped.
-	keyed, escapesEquals bool
+	onlyInPath    bool
+	keyed         bool // the directories are KEY=VALUE
+	escapesEquals bool // see escapeEquals
 	// named says that the last part of the path is the name of the file, by file_name. partitions says that there are
 	// directories before it.
 	named, partitions bool
@@ -41,8 +41,13 @@ type dirStep struct {
 	null   string // stands for null, or "" for that of Hive
 }
 
+// escapeEquals is off by default: a target must not get a second directory for a partition that it already has.
+var escapeEquals = option.Option{Key: "partition_escape_equals", Group: option.Writing, Type: option.Bool, Default: false,
+	OnlyWith: "have_partition = true", Since: "0.3.0",
+	Doc: "Whether `=` in the value of a partition is written as `%3D`, as Hive does. Do not change it for a directory that has files."}
+
 func newLayout(opts *option.Values, table *record.Schema) (*layout, error) {
-	l := &layout{onlyInPath: !opts.Bool("is_partition_field_write_in_file")}
+	l := &layout{onlyInPath: !opts.Bool("is_partition_field_write_in_file"), escapesEquals: opts.Bool(escapeEquals.Key)}
 	names := opts.List("partition_by")
 	for _, name := range names {
 		i := table.Index(name)
@@ -114,25 +119,43 @@ func (l *layout) dir(dst []byte, data arrow.RecordBatch, row int) []byte {
 			dst = append(dst[:from:from], escapeDir(string(text))...)
 		}
 		if l.escapesEquals && s.null == "" && bytes.IndexByte(dst[from:], '=') >= 0 { // s.null is set in the name of a file
-			dst = append(dst[:from:from], bytes.ReplaceAll(dst[from:], []byte("="), []byte(escapedEquals))...)
+			dst = append(dst[:from:from], bytes.ReplaceAll(dst[from:], []byte("="), []byte("%3D"))...)
 		}
 	}
 	return dst
 }
 
-// losses returns the differences of the values that go to the partition of null. l may be nil.
+// losses returns the differences of the values that the name of a directory does not keep. l may be nil.
 func (l *layout) losses(b *record.Batch) (found []report.Difference) {
-	if l == nil || !l.onlyInPath {
+	if l == nil {
 		return nil
 	}
 	for _, column := range l.columns {
-		if n := CountNullPartition(b.Data.Column(column)); n > 0 {
-			found = append(found, report.Difference{Code: report.ValuesNulled, Column: b.Schema.Columns[column].Name, Count: n,
+		name, values := b.Schema.Columns[column].Name, b.Data.Column(column)
+		if n := CountNullPartition(values); n > 0 && l.onlyInPath {
+			found = append(found, report.Difference{Code: report.ValuesNulled, Column: name, Count: n,
 				Cause:  "empty values of a partition column go to " + nullPartition + " and become null",
 				Remedy: "set is_partition_field_write_in_file = true"})
 		}
+		if !l.keyed || l.escapesEquals {
+			continue
+		}
+		if n := countEquals(values); n > 0 {
+			found = append(found, report.Difference{Code: report.ValuesChanged, Column: name, Count: n,
+				Cause:  "values of a partition column contain =, so some engines misread or refuse their directories",
+				Remedy: "write to an empty directory, with " + escapeEquals.Key + " = true"})
+		}
 	}
 	return found
+}
+
+// countEquals returns the number of values that contain =.
+func countEquals(values arrow.Array) int64 {
+	texts, ok := values.(*array.String)
+	if !ok {
+		return 0
+	}
+	return delimited.CountValues(texts, func(row int) bool { return strings.Contains(texts.Value(row), "=") })
 }
 
 // CountNullPartition returns the number of values that are not null, but share the partition of null.

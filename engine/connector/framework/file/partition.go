@@ -2,8 +2,6 @@ package file
 
 import (
 	"context"
-	"errors"
-	"io/fs"
 	"net/url"
 	"path"
 	"slices"
@@ -101,36 +99,4 @@ func (p *withPartitions) release() {
 func (p *withPartitions) Close() error {
 	p.release()
 	return p.SplitReader.Close()
-}
-
-// escapedEquals stands for = in the value of a partition, as in Hive and Spark. Release 0.2.0 did not escape it.
-const escapedEquals = "%3D"
-
-// asInTarget returns the directory of a group with = unescaped wherever its siblings have it so. Otherwise, a partition
-// could get a second directory, and a replacement would miss its old files.
-func (w *writer) asInTarget(ctx context.Context, dir string) string {
-	l := w.sink.layout
-	if l == nil || !l.escapesEquals || !strings.Contains(dir, escapedEquals) {
-		return dir
-	}
-	if known, ok := w.spelled[dir]; ok {
-		return known
-	}
-	names := strings.Split(dir, "/")
-	for i, name := range names[:len(l.columns)] {
-		if strings.Contains(name, escapedEquals) && w.hasPlainEquals(ctx, path.Join(w.sink.dir, path.Join(names[:i]...))) {
-			names[i] = strings.ReplaceAll(name, escapedEquals, "=")
-		}
-	}
-	w.spelled[dir] = strings.Join(names, "/")
-	return w.spelled[dir]
-}
-
-// hasPlainEquals reports whether a directory has a partition with an unescaped =, or may have one because it cannot be listed.
-func (w *writer) hasPlainEquals(ctx context.Context, dir string) bool {
-	entries, err := w.sink.sys.ReadDir(ctx, dir)
-	if err != nil {
-		return !errors.Is(err, fs.ErrNotExist)
-	}
-	return slices.ContainsFunc(entries, func(e Info) bool { return e.Dir && strings.Count(path.Base(e.Path), "=") > 1 })
 }

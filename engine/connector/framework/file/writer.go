@@ -39,7 +39,6 @@ type writer struct {
 	unfinished  map[string]int64  // sizes of binary files that may continue after the last transaction
 	renamed     map[string]string // names of binary files in path, with custom_filename
 	wrote       bool              // whether there were rows in any transaction
-	spelled     map[string]string // see asInTarget
 	reserved    []string          // see unusedName
 	replaces    replacing         // not what the sink says if an earlier version of the program began the run
 	replaced    map[string]bool   // directories in Replace of all transactions so far
@@ -59,7 +58,7 @@ type writerState struct {
 // newWriter does not access the file system.
 func (s *sink) newWriter(task plugin.Task, b *budget, states []plugin.State) (*writer, error) {
 	w := &writer{sink: s, task: task, budget: b, open: map[string]*part{}, next: map[string]int{}, unfinished: map[string]int64{},
-		renamed: map[string]string{}, replaced: map[string]bool{}, spelled: map[string]string{}}
+		renamed: map[string]string{}, replaced: map[string]bool{}}
 	if len(states) == 0 {
 		w.replaces = s.replaces
 	}
@@ -147,7 +146,6 @@ func (w *writer) write(ctx context.Context, b *record.Batch) error {
 	body := w.project(b)
 	defer body.Release()
 	for _, g := range groups {
-		g.dir = w.asInTarget(ctx, g.dir)
 		if err := w.writeGroup(ctx, g, body); err != nil {
 			return err
 		}
