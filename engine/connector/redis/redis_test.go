@@ -152,6 +152,15 @@ func TestRedisDataTypes(t *testing.T) {
 	sh.Must(sh.Reads("", block+`keys = "*", data_type = list }`, ""))
 	sh.Says("another type")
 
+	redis("-n 2 ZADD scored 1 a 2.5 b")
+	redis("-n 2 EXPIRE scored 999")
+	sortedSets := func(keys string) string {
+		return sh.Job("strict = true", block+"data_type = zset, keys = "+keys+" }", block+"data_type = set, key = members }")
+	}
+	sh.Must(sh.Run("run", sortedSets("k")))
+	sh.Fails("scores of sorted sets", sh.Run("run", sortedSets("scored")))
+	sh.Says("expiry times")
+
 	example := func(n int) string {
 		return contract.Example(t, "redis.md", n, `host = "localhost"`, fmt.Sprintf("nodes = [%q], auth = %q", s.addrs[0], s.password))
 	}

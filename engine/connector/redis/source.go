@@ -34,12 +34,14 @@ type source struct {
 	table                  *record.Schema // of JSON values, or nil
 	keyColumn, valueColumn string         // "" if there is none
 	rowPerField            bool
+	copies                 bool // the rows go to Redis
 	namesOthers            bool // table has the column scan.OtherFields
 }
 
 func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (_ plugin.Source, err error) {
 	s := &source{pattern: opts.String("keys"), kind: dataType(opts), count: int(opts.Int("batch_size")), rowPerField: opts.String("hash_key_parse_mode") == "kv"}
 	s.Source = scan.Source{Readings: []plugin.MessageReading{scan.Text("content")}, SourceTraits: plugin.SourceTraits{Rereads: true}, Read: s.read}
+	s.copies = job.TargetSystem == system
 	if s.server, err = newServer(job, opts); err != nil {
 		return nil, err
 	}
@@ -84,7 +86,13 @@ func (s *source) read(ctx context.Context, _ plugin.Split, out *scan.Output) err
 	err := s.server.eachMaster(ctx, func(c conn) error {
 		return c.cursor("SCAN", nil, []any{"MATCH", s.pattern, "COUNT", s.count}, func(keys []string) error {
 			keys = slices.DeleteFunc(keys, func(key string) bool { return s.shape != nil && !s.shape.MatchString(key) })
-			skipped, err := s.readKeys(c, slices.DeleteFunc(keys, seen.repeats), out)
+			keys = slices.DeleteFunc(keys, seen.repeats)
+			omitted, err := s.omissions(c, keys)
+			if err != nil {
+				return err
+			}
+			out.Task.ReportFor(s.Readings[0].Schema().Table(), omitted...)
+			skipped, err := s.readKeys(c, keys, out)
 			otherTypes += skipped
 			return err
 		})
