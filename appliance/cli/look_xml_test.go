@@ -23,4 +23,20 @@ func TestNestedXMLIntoAnOlderTable(t *testing.T) {
 	nested := b.file("nested.xml", "<a><r><no>3</no><by><name>Ann</name></by></r><r><no>4</no></r></a>")
 	b.run("copy", nested, table).check(t, 0, nil, []string{"fields that the schema lacks are left out"})
 	b.run("copy", table, "-").check(t, 0, []string{"no\n1\n2\n3\n4\n"}, nil)
+	b.run("copy", nested, table, "--query", "select * from nested").check(t, 0, nil, []string{"fields that the schema lacks"})
+}
+
+// TestNestedXMLIntoAFolder: files that are added to others have the same columns as those.
+func TestNestedXMLIntoAFolder(t *testing.T) {
+	b := newBench(t)
+	flat := b.file("flat.xml", "<a><r><no>1</no></r><r><no>2</no></r></a>")
+	nested := b.file("nested.xml", "<a><r><no>3</no><by><name>Ann</name></by></r><r><no>4</no></r></a>")
+	for _, format := range []string{"csv", "parquet"} {
+		folder := b.dir + "/" + format + "/"
+		b.run("copy", flat, folder, "--format", format).check(t, 0, nil, nil)
+		b.run("copy", nested, folder, "--format", format).check(t, 0, nil, []string{"fields that the schema lacks are left out"})
+		b.run("copy", folder, "-").check(t, 0, []string{"no\n", "\n3\n"}, nil)
+		b.run("copy", nested, folder, "--format", format, "--replace").check(t, 0, nil, nil)
+		b.run("copy", folder, "-").check(t, 0, []string{"no,by_name\n3,Ann\n"}, nil)
+	}
 }

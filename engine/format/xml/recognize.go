@@ -181,16 +181,32 @@ func findRows(root *element) *element {
 			}
 			next = append(next, e.children...)
 		}
-		if best != nil {
+		if best != nil && best.isParameter() {
 			return cmp.Or(root.outnumbering(best), best)
+		}
+		if best != nil {
+			return best
 		}
 		level = next
 	}
 	return single
 }
 
-// outnumbering returns the outermost element at or below e that repeats far more often than rows, and is not inside them. These
-// rows are then only a preamble, such as the parameters of a query. It returns nil if there is none.
+// isParameter reports whether the fields of an element are only a name and a value, as in the preamble of an export.
+func (e *element) isParameter() bool {
+	fields := slices.Clone(e.attributes)
+	for _, c := range e.children {
+		fields = append(fields, local(c.name))
+	}
+	if e.text && len(e.children) == 0 {
+		fields = append(fields, "value")
+	}
+	text := strings.ToLower(strings.Join(fields, " "))
+	return text == "name value" || text == "key value"
+}
+
+// outnumbering returns the outermost element at or below e that repeats far more often than rows, and is not inside them. It
+// returns nil if there is none.
 func (e *element) outnumbering(rows *element) *element {
 	const factor = 10
 	if e == rows {

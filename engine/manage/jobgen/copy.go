@@ -166,11 +166,30 @@ func (c Copy) inferTarget(ctx context.Context, stored plugin.TargetInfo, printed
 	target.NumberDigits = stored.NumberDigits
 	described := c.lazyTarget(ctx, stored)
 	target.Decimal = c.decimalColumns(described)
+	if !target.Evolves {
+		target.TakesNested = func(column string) bool { return c.takesNested(column, described) }
+	}
 	if !printed {
 		target.InFiles = c.typesInFiles(described)
 		target.Strictness = textvalue.Literal
 	}
 	return target
+}
+
+// takesNested implements infer.Target.TakesNested. Rows that are added to others get such a column only if the others are known to
+// have it, or if the user names it.
+func (c Copy) takesNested(column string, target func() plugin.TargetInfo) bool {
+	_, typed := c.Types[column]
+	queried := c.Query != "" && (!c.queryKeeps(column) || strings.Contains(strings.ToLower(c.Query), strings.ToLower(column)))
+	newFiles := c.To.hasFiles() && (c.To.Stream || c.To.IsFile() || c.Replace)
+	if typed || queried || newFiles {
+		return true
+	}
+	info := target()
+	if len(info.Columns) == 0 {
+		return info.New || !c.To.hasFiles()
+	}
+	return slices.ContainsFunc(info.Columns, func(old record.Column) bool { return strings.EqualFold(old.Name, column) })
 }
 
 // formatNotes names the columns that the format of the source or the target does not keep exactly.

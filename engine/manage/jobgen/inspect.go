@@ -120,8 +120,8 @@ func (s *Inspection) open(ctx context.Context, target infer.Target) (err error) 
 		if s.Format == "excel" { // cells have no spelling to keep
 			target.Verbatim = infer.VerbatimNone
 		}
-		if target.Existing != nil && !target.Evolves {
-			s.Values.DropUnless(s.Nested, target.Existing)
+		if target.TakesNested != nil {
+			s.Values.DropUnless(s.Nested, target.TakesNested)
 		}
 		s.declared, err = s.Values.Declare(target)
 	}

@@ -34,6 +34,8 @@ type Target struct {
 	Decimal func(column string) bool
 	// InFiles returns the type of a column in the files to which the rows are added, or the zero Type. It may be nil.
 	InFiles func(column string) record.Type
+	// TakesNested reports whether one of the plugin.Recognized.Nested columns is wanted. It may be nil if all are.
+	TakesNested func(column string) bool
 	// NumberDigits is the greatest precision of a decimal that the target stores as a number, or 0 if it has no such limit.
 	NumberDigits int
 	// Strictness is that of the source.

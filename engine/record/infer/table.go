@@ -6,9 +6,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strings"
 
-	"seikan/engine/record"
 	"seikan/engine/record/header"
 	"seikan/engine/record/textvalue"
 )
@@ -80,12 +78,9 @@ func (t *Table) DropEmpty(n int) {
 	}
 }
 
-// DropUnless removes those of some columns that a target lacks. Nothing can be added afterwards.
-func (t *Table) DropUnless(names []string, target []record.Column) {
-	t.root.members = slices.DeleteFunc(t.root.members, func(m *value) bool {
-		has := func(c record.Column) bool { return strings.EqualFold(c.Name, m.name) }
-		return slices.Contains(names, m.name) && !slices.ContainsFunc(target, has)
-	})
+// DropUnless removes those of some columns that are not wanted. Nothing can be added afterwards.
+func (t *Table) DropUnless(names []string, wanted func(column string) bool) {
+	t.root.members = slices.DeleteFunc(t.root.members, func(m *value) bool { return slices.Contains(names, m.name) && !wanted(m.name) })
 }
 
 // Err returns ErrTooWide if the table is.
