@@ -50,7 +50,8 @@ func copyCommand(t *terminal) *cobra.Command {
 			"the same command resumes it.\n\n" +
 			"With --follow, the copy of a PostgreSQL, MySQL, MariaDB or MongoDB database stays in sync: changes of rows and columns, and new tables,\n" +
 			"are copied until Ctrl-C, which offers a cutover. Rows that the source does not have are deleted from the target's\n" +
-			"tables, including rows that were there before. On a terminal, the first start asks if these tables have rows.\n\n" +
+			"tables, including rows that were there before. On a terminal, the first start asks if these tables have rows.\n" +
+			"A MongoDB target keeps such rows unless you add --yes.\n\n" +
 			"With --print, it only prints the job file, to change it, check it or run it on a cluster.",
 		Example: "  seikan copy customers.jsonl sqlite:shop.db/customers --key id\n" +
 			"  seikan copy 'exports/*.csv' s3://my-bucket/exports.parquet --type zip=string\n" +

@@ -42,6 +42,7 @@ func (r *copyRequest) copyDatabase(ctx context.Context, t *terminal, from, to jo
 		Constraints: !r.noConstraints,
 		Format:      r.format,
 		Follow:      r.follows,
+		Confirmed:   r.yes,
 		Evolve:      r.evolve,
 		Env:         env,
 		Snapshot:    true,

@@ -64,6 +64,7 @@ type WriteRequest struct {
 	Evolve     bool     // add and widen columns
 	Repeatable bool     // fail rather than add rows that the table may already have
 	Mirror     bool     // the job may delete what the source lacks
+	Confirmed  bool     // the user has agreed to that
 	Format     string   // of messages, or ""
 }
 

@@ -44,7 +44,7 @@ func (m mirror) holds(want string) {
 
 // jobText returns the job file of seikan copy --follow.
 func (m mirror) jobText() string {
-	printed, err := testbed.Command(m.t, m.Dir, "copy", m.from.url(), m.to.address, "--follow", "--print").Output()
+	printed, err := testbed.Command(m.t, m.Dir, "copy", m.from.url(), m.to.address, "--follow", "--yes", "--print").Output()
 	return must(m.t, string(printed), err) + "env { checkpoint.interval = 200 }"
 }
 
@@ -78,7 +78,7 @@ func mirrorAndRepair(t *testing.T, to store) {
 	m := newMirror(t, to)
 	const stale, rows = `{"id": 9, "title": "stale"}`, `{"id":3,"name":"cap"} {"id":4,"name":"bag"}`
 	m.Must(to.put("orders", 9, stale))
-	command := []string{"copy", m.from.url(), to.address, "--follow", "--set", "checkpoint.interval=200"}
+	command := []string{"copy", m.from.url(), to.address, "--follow", "--yes", "--set", "checkpoint.interval=200"}
 	m.Must(m.KilledAt("writer.prepared", 1, command...))
 	running := m.Start(command...)
 	m.holds(`{"id":1,"title":"shoe"} {"id":2,"title":"hat"}`)

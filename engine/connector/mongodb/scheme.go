@@ -58,7 +58,7 @@ func copyOptions(r plugin.WriteRequest) (*conf.Node, error) {
 		block.Put("upsert-enable", true)
 		block.Put("write_mode", replaceWhole)
 	}
-	if r.Mirror {
+	if r.Mirror && r.Confirmed { // in release 0.2.0, the same command kept the documents that the source lacks
 		block.Put(bulk.ExclusiveOption.Key, true)
 	}
 	if r.Replace {

@@ -30,6 +30,7 @@ type Database struct {
 	Env             []*conf.Field // options that the user has set
 	Constraints     bool          // see create_constraints
 	Follow          bool          // keep the target in sync afterwards
+	Confirmed       bool          // see plugin.WriteRequest
 	Snapshot        bool          // read one snapshot if that takes no lock
 	Format          string        // of files; "" for csv
 	Within          string        // in an Ungrouped target, the name of the only one of Names, or the prefix of several
@@ -264,7 +265,7 @@ func (d Database) targetName(table string) string {
 func (d Database) databaseSink(table string) (*conf.Field, error) {
 	if d.To.URL == "" {
 		r := plugin.WriteRequest{Table: d.targetName(table), Replace: d.Replace, Evolve: d.Evolve, Repeatable: true}
-		r.Mirror = d.mirrors()
+		r.Mirror, r.Confirmed = d.mirrors(), d.Confirmed
 		block, err := d.To.sinkBlock(r)
 		if err != nil {
 			return nil, err

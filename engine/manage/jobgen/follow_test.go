@@ -21,8 +21,9 @@ func TestOnlyAMirrorOwnsADocumentStore(t *testing.T) {
 		target    string
 		exclusive bool
 	}{
-		{"mongodb://h/shop", jobgen.Database{Follow: true}, `collection = "${table_short`, true},
-		{"mongodb://h/shop", jobgen.Database{Follow: true, Env: keeps}, `collection = "${table_short`, false},
+		{"mongodb://h/shop", jobgen.Database{Follow: true}, `collection = "${table_short`, false},
+		{"mongodb://h/shop", jobgen.Database{Follow: true, Confirmed: true}, `collection = "${table_short`, true},
+		{"mongodb://h/shop", jobgen.Database{Follow: true, Confirmed: true, Env: keeps}, `collection = "${table_short`, false},
 		{"mongodb://h/shop", jobgen.Database{}, `collection = "${table_flat`, false},
 		{"redis://h/0", jobgen.Database{Follow: true, Env: keeps, Names: []string{"a"}, Within: "x"}, `key = "x:{`, false},
 		{"elasticsearch://h", jobgen.Database{Follow: true, Names: []string{"a", "b"}, Within: "x"}, `index = "x_${table_short`, true},
