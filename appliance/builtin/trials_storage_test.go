@@ -139,7 +139,8 @@ func fileSink(format string) trial {
 		before:  []string{before},
 		jobs: []string{
 			writeFiles(source, format, ordered),
-			writeFiles(withEquals, format, `custom_filename = true, file_name_expression = "${now}_${transactionId}", have_partition = true, partition_by = [id, name]`),
+			writeFiles(withEquals, format, `custom_filename = true, file_name_expression = "${now}_${transactionId}", `+
+				`have_partition = true, partition_by = [id, name]`),
 			writeFiles(none, format, `custom_filename = true, file_name_expression = x, is_enable_transaction = false`),
 		},
 	}

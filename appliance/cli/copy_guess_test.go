@@ -49,8 +49,10 @@ func TestCopyGuesses(t *testing.T) {
 		{"json", strings.Repeat(`{"a":`, 100_000), "", 1, "", "deeper than 128"},
 		{"xml", `<o><r><p cur="USD">5</p></r><r><p cur="JPY">6</p></r><by>me</by></o>`, "", 0, `{"p":6,"p_cur":"JPY"}`, "left out: by."},
 		{"xml", `<o><r><c><n>A</n><at k="1"><z>x</z></at></c><v/></r><r><v/></r></o>`, "", 0, `"c_n":"A","c_at_k":1,"c_at_z":"x"}`, ""},
-		{"xml", `<o><p Name="a">1</p><p Name="b"/><d>` + strings.Repeat(`<r n="1"/>`, 20) + `</d></o>`, "", 0, `{"n":1}`, "left out: p."},
-		{"xml", `<o><p sku="a"/><p sku="b"/><d>` + strings.Repeat(`<r n="1"/>`, 20) + `</d></o>`, "", 0, `{"sku":"b"}`, "left out: d."},
+		{"xml", `<o><p Name="a">1</p><p Name="b"/><d>` + strings.Repeat(`<r n="1"/>`, 20) + `</d></o>`,
+			"", 0, `{"n":1}`, "left out: p."},
+		{"xml", `<o><p sku="a"/><p sku="b"/><d>` + strings.Repeat(`<r n="1"/>`, 20) + `</d></o>`,
+			"", 0, `{"sku":"b"}`, "left out: d."},
 		{"xml", `<C><C day="1"><C n="a">5</C><C n="b">6</C></C><C day="2"><C n="c">7</C></C></C>`, "", 0, `{"day":2,"n":"c","C_text":7}`, ""},
 	} {
 		t.Run(strconv.Itoa(i), func(t *testing.T) {

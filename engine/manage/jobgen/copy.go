@@ -176,8 +176,8 @@ func (c Copy) inferTarget(ctx context.Context, stored plugin.TargetInfo, printed
 	return target
 }
 
-// takesNested implements infer.Target.TakesNested. Rows that are added to others get such a column only if the others are known to
-// have it, or if the user names it.
+// takesNested implements infer.Target.TakesNested. Rows that are added to others get such a column only if the others are
+// known to have it, or if the user names it.
 func (c Copy) takesNested(column string, target func() plugin.TargetInfo) bool {
 	_, typed := c.Types[column]
 	queried := c.Query != "" && (!c.queryKeeps(column) || strings.Contains(strings.ToLower(c.Query), strings.ToLower(column)))

@@ -80,7 +80,8 @@ func (t *Table) DropEmpty(n int) {
 
 // DropUnless removes those of some columns that are not wanted. Nothing can be added afterwards.
 func (t *Table) DropUnless(names []string, wanted func(column string) bool) {
-	t.root.members = slices.DeleteFunc(t.root.members, func(m *value) bool { return slices.Contains(names, m.name) && !wanted(m.name) })
+	unwanted := func(m *value) bool { return slices.Contains(names, m.name) && !wanted(m.name) }
+	t.root.members = slices.DeleteFunc(t.root.members, unwanted)
 }
 
 // Err returns ErrTooWide if the table is.

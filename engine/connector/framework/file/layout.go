@@ -44,7 +44,8 @@ type dirStep struct {
 // escapeEquals is off by default: a target must not get a second directory for a partition that it already has.
 var escapeEquals = option.Option{Key: "partition_escape_equals", Group: option.Writing, Type: option.Bool, Default: false,
 	OnlyWith: "have_partition = true", Since: "0.3.0",
-	Doc: "Whether `=` in the value of a partition is written as `%3D`, as Hive does. Do not change it for a directory that has files."}
+	Doc: "Whether `=` in the value of a partition is written as `%3D`, as Hive does. " +
+		"Do not change it for a directory that has files."}
 
 func newLayout(opts *option.Values, table *record.Schema) (*layout, error) {
 	l := &layout{onlyInPath: !opts.Bool("is_partition_field_write_in_file"), escapesEquals: opts.Bool(escapeEquals.Key)}
