@@ -29,7 +29,8 @@ func (s *Source) UniqueKey(name string) []string {
 // keyNames returns the fields by which updates and deletes find a document, and whether inserts do so too.
 func (s *sink) keyNames(ctx context.Context, job plugin.Job, server *Server, opts *option.Values) ([]string, bool, error) {
 	named := opts.List("primary-key")
-	if job.Key.Placeholder && slices.Equal(named, job.Key.Columns) { // it asks for the key of the rows, and names none
+	upserts := opts.Bool("upsert-enable") || job.Captured
+	if !upserts && job.Key.Placeholder && slices.Equal(named, job.Key.Columns) { // it asks for the key of the rows, and names none
 		named = nil
 	}
 	hasID := s.table.Index(document.ID) >= 0
@@ -42,7 +43,6 @@ func (s *sink) keyNames(ctx context.Context, job plugin.Job, server *Server, opt
 	case hasID:
 		former = []string{document.ID}
 	}
-	upserts := opts.Bool("upsert-enable") || job.Captured
 	if former != nil && (upserts || len(named) > 0 || hasID) {
 		return former, upserts, nil
 	}

@@ -66,7 +66,9 @@ func (w *writer) remake(ctx context.Context, table int, change *record.SchemaCha
 	old := w.tables[table].keyed
 	job := old.job
 	job.OnAppend = nil
-	job.Key.Columns = schemadiff.Key(change.After)
+	if key := schemadiff.Key(change.After); key != nil { // otherwise, the key that the plan has derived stays
+		job.Key.Columns = key
+	}
 	remaking.Lock()
 	made, err := old.facts.New(ctx, job, change.After, old.opts)
 	remaking.Unlock()
@@ -74,6 +76,10 @@ func (w *writer) remake(ctx context.Context, table int, change *record.SchemaCha
 		return retry.Permanent(fmt.Errorf("%s cannot follow the change: %w", old.Name, err))
 	}
 	s := baseOf(made)
+	if old.facts.Upserts && !s.keyed.facts.Upserts { // it would add rows that the target has
+		const text = "%s: the key of %s has changed; copy the table again with the new key"
+		return retry.Permanent(fmt.Errorf(text, old.Name, change.After.Table()))
+	}
 	s.keyed.shared = old.shared
 	w.tables[table] = s
 	if len(change.Changes) == 0 || old.shared {
