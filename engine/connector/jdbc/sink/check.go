@@ -35,7 +35,7 @@ func (j *joined) CheckTarget(ctx context.Context) error {
 		return nil // the job will say why
 	}
 	if err = checkZones(ctx, conn, j.tables); err == nil {
-		err = reportAlteredText(ctx, conn, j.tables, s.checkReport)
+		err = reportAlteredText(ctx, conn, j.tables, s.planReport)
 	}
 	return errors.Join(err, connection.Release(conn, err == nil), db.Close())
 }

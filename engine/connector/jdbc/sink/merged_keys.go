@@ -68,7 +68,7 @@ func (s *sink) willBeCounted(ctx context.Context, conn *sql.Conn, info *dialect.
 // reportSharedTarget reports the input tables of a continuous job that have one target only because their names are equal
 // without schema and database. Of the sinks that write to the table, the first one reports.
 func (s *sink) reportSharedTarget(sinks []plugin.Sink) {
-	if !s.block.continuous() || !s.Upserts() || s.Report == nil {
+	if !s.block.continuous() || !s.Upserts() {
 		return
 	}
 	var inputs []string
@@ -86,7 +86,7 @@ func (s *sink) reportSharedTarget(sinks []plugin.Sink) {
 	if len(inputs) < 2 {
 		return
 	}
-	s.Report(report.Difference{
+	s.planReport(report.Difference{
 		Code:    report.KeysMayMerge,
 		Table:   s.Input.Table(),
 		Cause:   "several tables are written to one, where rows with equal keys replace each other",

@@ -69,8 +69,8 @@ type sink struct {
 
 	tables   []string     // of the whole input
 	checkLog *slog.Logger // for warnings of a job that is only checked; otherwise nil
-	// checkReport gets the differences that CheckTarget finds.
-	checkReport report.Reporter
+	// planReport gets the differences that are found while the job is planned.
+	planReport report.Reporter
 
 	redefined bool // see plugin.Task.Redefined
 
@@ -148,9 +148,9 @@ func New(ctx context.Context, job plugin.Job, input *record.Schema, opts *option
 	if !s.runsCustomSQL() {
 		opts.Ignore("custom_sql", "it is run only with data_save_mode = "+savemode.CustomProcessing)
 	}
+	s.planReport = job.Report
 	if job.ID == "" && job.Log != nil {
 		s.checkLog, s.needsTarget = job.Log, job.NeedsTargets
-		s.checkReport = job.Report
 	}
 	return s, nil
 }
