@@ -19,8 +19,13 @@ type report struct {
 
 // warnsOf reports whether a warning names a column and its table.
 func (r report) warnsOf(table, column string) bool {
+	quoted := strconv.Quote(table)
+	escaped := quoted[1 : len(quoted)-1] // as it follows its schema in a quoted attribute
 	return slices.ContainsFunc(r.warnings, func(line string) bool {
-		return (strings.Contains(line, table) || strings.Contains(line, strconv.Quote(table))) && (strings.Contains(line+" ", " column="+column+" ") || strings.Contains(line, " column="+strconv.Quote(column)))
+		namesTable := strings.Contains(line, table) || strings.Contains(line, escaped)
+		namesColumn := strings.Contains(line+" ", " column="+column+" ") ||
+			strings.Contains(line, " column="+strconv.Quote(column))
+		return namesTable && namesColumn
 	})
 }
 

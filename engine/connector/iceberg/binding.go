@@ -125,9 +125,9 @@ func checkNested(name string, from, to record.Type) error {
 	return nil
 }
 
-func (b *binding) reportShifts(to report.Reporter) {
+func (b *binding) reportShifts(to report.Reporter, target catalog.Name) {
 	for _, shift := range b.Shifts {
-		shift.Report(to, b.input.Table())
+		shift.Report(to, b.input.Table(), target.String())
 	}
 }
 

@@ -245,7 +245,7 @@ func (j joined) CheckTarget(ctx context.Context) error {
 		case err == nil && !s.Recreates() && !s.adapts():
 			var b *binding
 			if b, err = s.bind(t, s.input); err == nil {
-				b.reportShifts(s.job.Report)
+				b.reportShifts(s.job.Report, s.name)
 			}
 		}
 		if err != nil {

@@ -166,7 +166,7 @@ func (w *writer) bind(ctx context.Context, input int, schema *record.Schema) (_ 
 	}
 	if !slices.EqualFunc(o.shifts, b.Shifts, fit.Shift.Equal) {
 		o.shifts = b.Shifts
-		b.reportShifts(w.task.Report)
+		b.reportShifts(w.task.Report, s.name)
 	}
 	o.bindings[input] = b
 	return b, nil

@@ -47,31 +47,31 @@ func (s Shift) Moves() bool {
 const ExactSource = "declare the column as timestamp_tz in the schema of a ClickHouse source, or remove the time zone from a MySQL source"
 
 // Report reports what stays wrong in the column, if anything does. table is the name of the input table.
-func (s Shift) Report(to report.Reporter, table string) {
+func (s Shift) Report(to report.Reporter, table, target string) {
 	switch {
 	case !s.Moves():
 	case s.InKey:
-		to(s.Difference(table,
+		to(s.Difference(table, target,
 			"the instants in a key column are shifted by the difference between two time zones, as in earlier releases, "+
 				"because correcting them would duplicate rows",
 			ExactSource+", then empty the table and copy it again"))
 	case OffsetVaries(s.From):
-		to(s.Difference(table,
+		to(s.Difference(table, target,
 			"instants are restored from local times, so those of the hour that repeats when daylight saving time ends "+
 				"can be an hour off",
 			ExactSource))
 	}
 }
 
-// Difference returns a difference of the column that names both zones.
-func (s Shift) Difference(table, cause, remedy string) report.Difference {
+// Difference returns a difference of the column that names both zones and the target table.
+func (s Shift) Difference(table, target, cause, remedy string) report.Difference {
 	return report.Difference{
 		Code:    report.TimesShifted,
 		Table:   table,
 		Column:  s.Column,
 		Cause:   cause,
 		Remedy:  remedy,
-		Example: fmt.Sprintf("source_zone %s, target_zone %s", s.From, s.To),
+		Example: fmt.Sprintf("source_zone %s, target_zone %s, target %s", s.From, s.To, target),
 	}
 }
 

@@ -37,6 +37,6 @@ func (s *Sink) createsExact(in record.Column) bool {
 
 func (b *binding) reportShifts(to report.Reporter) {
 	for _, shift := range b.Shifts {
-		shift.Report(to, b.Schema.Table())
+		shift.Report(to, b.Schema.Table(), b.table.Path.String())
 	}
 }

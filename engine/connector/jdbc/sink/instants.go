@@ -99,7 +99,7 @@ func (s *sink) reportShiftedTimes(info *dialect.TableInfo, to report.Reporter) {
 	table := s.Input.Table()
 	for _, c := range s.shifts(info.Schema, names) {
 		if corrects {
-			c.Report(to, table)
+			c.Report(to, table, info.Schema.Path.Table)
 		}
 		// The session's zone must tell the two readings of a repeated hour apart, too.
 		lossy := corrects && !c.InKey && !fit.OffsetVaries(c.From) && fit.OffsetVaries(c.To)
@@ -113,7 +113,7 @@ func (s *sink) reportShiftedTimes(info *dialect.TableInfo, to report.Reporter) {
 		if lossy {
 			effect = "can shift those of the hour that repeats when daylight saving time ends"
 		}
-		to(c.Difference(table,
+		to(c.Difference(table, info.Schema.Path.Table,
 			"the source returns local times in one time zone and the target interprets them in another, which "+effect,
 			"name the source's zone with "+parameter+" in the sink's url"))
 	}
