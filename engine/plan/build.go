@@ -259,6 +259,7 @@ func (b *builder) planPipelines(sources, order, sinks []*node) *Plan {
 	b.checkReplacedInputs(plan)
 	b.checkReplacedDeliveries(plan)
 	b.warnOfMissedRows(plan)
+	b.withdrawMetRules(plan, sources)
 	b.warnOfFixedColumns(plan)
 	b.checkGuarantees(plan)
 	for i, p := range plan.Pipelines {

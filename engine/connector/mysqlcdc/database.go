@@ -42,7 +42,8 @@ type database struct {
 	variables            map[string]string                   // of the server
 	collations           map[int]string                      // names by ID
 	charsets             map[string]charset
-	unchecked            sync.Map // see warnOfUncheckedDelete
+	unchecked            sync.Map // see reportUncheckedDelete
+	cascadesFrom         sync.Map // the tables whose deletes a foreign key passes on to a table of the job
 	codeTables           sync.Map // by character set
 	// drops has the tables that the log has dropped, each with the place at which it has come back, or "". It outlives a section of the log.
 	drops sync.Map

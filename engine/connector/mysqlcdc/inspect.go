@@ -11,7 +11,7 @@ import (
 
 	"seikan/engine/connector/framework/cdc"
 	"seikan/engine/foundation/report"
-	"seikan/engine/jobfile/option"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -22,9 +22,8 @@ type inspection struct {
 	db *database
 }
 
-// inspect returns what keeps a job from following the tables.
-func (db *database) inspect(ctx context.Context, job plugin.Job, opts *option.Values, tables []*record.Schema) error {
-	i := &inspection{db: db, Findings: cdc.Findings{Options: opts, Job: job}}
+// all returns what keeps a job from following the tables.
+func (i *inspection) all(ctx context.Context, tables []*record.Schema) error {
 	i.settings()
 	if len(i.Errors) == 0 {
 		if err := i.rights(ctx); err != nil {
@@ -39,12 +38,32 @@ func (db *database) inspect(ctx context.Context, job plugin.Job, opts *option.Va
 	return i.tables(ctx, tables)
 }
 
+// differences finds those of a job that has started, whose report has only what its own plan knows. It rejects nothing.
+func (i *inspection) differences(ctx context.Context, tables []*record.Schema) error {
+	option := i.tablesOption()
+	cascades := func(ctx context.Context, conn *sql.Conn) error {
+		for _, t := range tables {
+			if err := i.cascades(ctx, conn, option, t); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+	failures := []error{i.replication(ctx), i.filters(ctx, option, tables), i.db.conn.Do(ctx, cascades)}
+	return errors.Join(slices.DeleteFunc(failures, retry.IsPermanent)...) // the job may run without a privilege for them
+}
+
+// tablesOption returns the option that selects the tables.
+func (i *inspection) tablesOption() string {
+	if i.Options.Given("table-names") {
+		return "table-names"
+	}
+	return "table-pattern"
+}
+
 // tables checks the tables, and returns all that was found.
 func (i *inspection) tables(ctx context.Context, tables []*record.Schema) error {
-	option := "table-names"
-	if !i.Options.Given(option) {
-		option = "table-pattern"
-	}
+	option := i.tablesOption()
 	if len(i.Errors) == 0 {
 		if err := i.filters(ctx, option, tables); err != nil {
 			return err
@@ -149,9 +168,6 @@ func (i *inspection) table(ctx context.Context, conn *sql.Conn, option string, t
 
 // cascades reports the rows that the server changes by itself. Before MySQL 9.6, the log does not have them.
 func (i *inspection) cascades(ctx context.Context, conn *sql.Conn, option string, t *record.Schema) error {
-	if i.db.logsCascades() {
-		return nil
-	}
 	ask := "SHOW CREATE TABLE " + sqlName(t.Path) // MariaDB's catalog hides foreign keys from a user who may only select
 	rows, err := query(ctx, conn, ask)
 	if noSuchTable(err) || denied(err) { // the latter is reported already
@@ -159,9 +175,24 @@ func (i *inspection) cascades(ctx context.Context, conn *sql.Conn, option string
 	}
 	for _, r := range rows {
 		for _, m := range cascadingKey.FindAllStringSubmatch(strings.ReplaceAll(r[1], "`", ""), -1) {
+			name, parent, actions := m[1], m[3], m[5]
+			cascade := &plugin.Cascade{
+				Columns:       strings.Split(m[2], ", "),
+				Parent:        parentPath(t.Path, parent).String(),
+				ParentColumns: strings.Split(m[4], ", "),
+				OnDelete:      actionOn("DELETE", actions),
+				OnUpdate:      actionOn("UPDATE", actions),
+			}
+			if cascade.OnDelete != "" {
+				i.db.cascadesFrom.Store(cascade.Parent, true)
+			}
+			if i.db.logsCascades() {
+				continue
+			}
 			const cause = "when rows of %s change, the server changes rows of %s by the foreign key %s (%s), " +
 				"but its log does not have these changes"
-			i.Differ(option, unloggedCascades(t.Table(), fmt.Sprintf(cause, m[2], t.Table(), m[1], m[3])))
+			d := unloggedCascades(t.Table(), fmt.Sprintf(cause, parent, t.Table(), name, actions))
+			i.Unlogged(option, plugin.UnloggedRule{Difference: d, Cascade: cascade})
 		}
 	}
 	return i.db.conn.Failed(err, ask)
@@ -177,7 +208,26 @@ func unloggedCascades(table, cause string) report.Difference {
 	}
 }
 
-var cascadingKey = regexp.MustCompile(`(?m)^ +CONSTRAINT (.+) FOREIGN KEY .+ REFERENCES (.+) \(.+\) (ON .*(?:CASCADE|SET NULL))`)
+var cascadingKey = regexp.MustCompile(
+	`(?m)^ +CONSTRAINT (.+) FOREIGN KEY \((.+)\) REFERENCES (.+) \((.+)\) (ON .*(?:CASCADE|SET NULL))`)
+
+// parentPath returns the table that a foreign key of child names.
+func parentPath(child record.TablePath, name string) record.TablePath {
+	if database, table, qualified := strings.Cut(name, "."); qualified {
+		return record.TablePath{Database: database, Table: table}
+	}
+	return record.TablePath{Database: child.Database, Table: name}
+}
+
+// actionOn returns how the actions of a foreign key change rows on DELETE or UPDATE, or "" if they do not.
+func actionOn(event, actions string) string {
+	for _, action := range []string{"CASCADE", "SET NULL"} {
+		if strings.Contains(actions, "ON "+event+" "+action) {
+			return action
+		}
+	}
+	return ""
+}
 
 // sqlName returns the name of a table for a statement.
 func sqlName(p record.TablePath) string {

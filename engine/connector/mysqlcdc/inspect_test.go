@@ -4,11 +4,14 @@ package mysqlcdc
 
 import (
 	"fmt"
+	"reflect"
 	"strings"
 	"testing"
 
 	"seikan/appliance/testbed/parts"
 	"seikan/engine/connector/framework/cdc/cdctest"
+	"seikan/engine/foundation/report"
+	"seikan/engine/foundation/report/reporttest"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
@@ -106,6 +109,36 @@ func TestACheckWarnsOfChangesThatTheLogDoesNotHave(t *testing.T) {
 			t.Fatal(err)
 		}
 		cdctest.WantError(t, opts.Unused(), "by the foreign key belongs (ON DELETE CASCADE", "has the engine MyISAM")
+	})
+}
+
+// TestAStartedJobReportsCascades plans as the workers of a cluster do.
+func TestAStartedJobReportsCascades(t *testing.T) {
+	everywhere(t, func(t *testing.T, s *server) {
+		s.exec("CREATE TABLE parent (id int PRIMARY KEY)", "INSERT INTO parent VALUES (1)",
+			"CREATE TABLE child (id int PRIMARY KEY, p int, FOREIGN KEY (p) REFERENCES parent (id) ON DELETE SET NULL)")
+		job := cdctest.Job
+		job.Started = true
+		job.Differences = new(report.Set)
+		block := s.block("table-names = [parent, child]")
+		source, err := cdctest.New(t, job, "MySQL-CDC", block)
+		if err != nil {
+			t.Fatal(err)
+		}
+		want := []plugin.UnloggedRule{{
+			Difference: reporttest.Find(t, report.ChangesMissed, job.Differences.List()),
+			Cascade: &plugin.Cascade{
+				Columns: []string{"p"}, Parent: source.Tables()[0].Table(), ParentColumns: []string{"id"}, OnDelete: "SET NULL",
+			},
+		}}
+		if got := source.(plugin.UnloggedSource).UnloggedRules(); !reflect.DeepEqual(got, want) {
+			t.Errorf("got the rules %+v, want one with %+v", got, want[0].Cascade)
+		}
+		r := cdctest.StartJob(t, job, "MySQL-CDC", block, nil)
+		same(t, "copied", r.Rows(1), "+I|1")
+		s.exec("SET foreign_key_checks = 0", "DELETE FROM parent")
+		same(t, "deleted", r.Rows(1), "-D|1")
+		reporttest.Find(t, report.TargetDiscards, job.Differences.List())
 	})
 }
 

@@ -8,6 +8,7 @@ import (
 	"io"
 
 	"seikan/engine/connector/framework/cdc"
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
 )
@@ -89,7 +90,7 @@ func (l *log) change(e *event, how rowEvent) error {
 		return nil
 	}
 	if unchecked && how.kind == cdc.Delete {
-		l.db.warnOfUncheckedDelete(t.schema.Table())
+		l.db.reportUncheckedDelete(t.schema.Table())
 	}
 	l.reportBegin()
 	l.write(t)
@@ -100,11 +101,21 @@ func (l *log) change(e *event, how rowEvent) error {
 // noForeignKeyChecks is a flag of a row event.
 const noForeignKeyChecks = 2
 
-// warnOfUncheckedDelete warns once for each table.
-func (db *database) warnOfUncheckedDelete(table string) {
-	if _, before := db.unchecked.LoadOrStore(table, true); !before && db.log != nil {
-		db.log.Warn("rows were deleted with foreign_key_checks = 0, so the source has kept the rows that refer to them", "table", table,
-			"help", "if a foreign key of the target cascades from this table, resync the referring tables")
+// reportUncheckedDelete warns once for each table. That is a difference if a copy of the source's foreign keys would act.
+func (db *database) reportUncheckedDelete(table string) {
+	if _, before := db.unchecked.LoadOrStore(table, true); before {
+		return
+	}
+	d := report.Difference{
+		Code:   report.TargetDiscards,
+		Table:  table,
+		Cause:  "rows were deleted with foreign_key_checks = 0, so the source has kept the rows that refer to them",
+		Remedy: "if a foreign key of the target cascades from this table, drop it and resync the referring tables",
+	}
+	if _, cascades := db.cascadesFrom.Load(table); cascades {
+		db.differences.Report(db.log, d)
+	} else if db.log != nil {
+		db.log.Warn(d.Cause, "table", table, "help", d.Remedy)
 	}
 }
 

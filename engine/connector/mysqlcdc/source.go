@@ -84,10 +84,13 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 	if err := db.addFacts(ctx, db.tables); err != nil {
 		return nil, err
 	}
-	if !job.Started {
-		if err := db.inspect(ctx, job, opts, capture.Tables()); err != nil {
-			return nil, err
-		}
+	inspected := &inspection{db: db, Findings: cdc.FindingsOf(job, opts)}
+	inspect := inspected.all
+	if job.Started {
+		inspect = inspected.differences
+	}
+	if err := inspect(ctx, db.tables); err != nil {
+		return nil, err
 	}
 	d := opts.Object("debezium")
 	includesSchemaChanges := d != nil && d.Bool("include.schema.changes")
@@ -98,6 +101,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 		Mirror:   job.Mirror,
 		Options:  opts,
 		Pattern:  pattern,
+		Rules:    inspected.Rules,
 		Stop:     db.stopOffset(opts),
 	}
 	if start := db.startOffset(opts); start != nil {

@@ -14,7 +14,6 @@ type gap struct {
 	option     string // of the job file
 	text, help string
 	code       report.Code // if the job continues with the gap
-	column     string      // "" unless the gap is a column
 	inLog      bool        // changes are missing; otherwise the log has all rows of the table, and a query does not
 }
 

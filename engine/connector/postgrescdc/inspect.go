@@ -10,7 +10,6 @@ import (
 	"seikan/engine/connector/framework/cdc"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
-	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -22,15 +21,12 @@ type inspection struct {
 	oids map[uint32]bool // of the tables
 }
 
-// inspect returns what keeps a job from following the tables, which have these entries.
-func (db *database) inspect(
-	ctx context.Context, job plugin.Job, opts *option.Values, tables []*record.Schema, entries []*entry,
-) error {
-	i := &inspection{db: db, Findings: cdc.Findings{Options: opts, Job: job}}
-	if err := db.conn.Do(ctx, i.server); err != nil {
+// all returns what keeps a job from following the tables, which have these entries.
+func (i *inspection) all(ctx context.Context, tables []*record.Schema, entries []*entry) error {
+	if err := i.db.conn.Do(ctx, i.server); err != nil {
 		return err
 	}
-	if err := db.conn.Do(ctx, i.slot); err != nil {
+	if err := i.db.conn.Do(ctx, i.slot); err != nil {
 		return err
 	}
 	return i.tables(ctx, tables, entries)
@@ -163,10 +159,7 @@ FROM unnest($1::oid[]) WITH ORDINALITY w(oid, n) JOIN pg_class c USING (oid)`
 // table checks a table.
 func (i *inspection) table(t *record.Schema, e *entry, f tableFacts) {
 	name := quoted(t.Path.Schema, t.Path.Table)
-	option := "table-names"
-	if i.Options.Given("table-pattern") {
-		option = "table-pattern"
-	}
+	option := i.tablesOption()
 	identify := "ALTER TABLE " + name + " REPLICA IDENTITY FULL"
 	generated := slices.ContainsFunc(f.identities, func(id identity) bool { return id.generated != "" })
 	if generated { // FULL would block the application
@@ -198,32 +191,47 @@ func (i *inspection) table(t *record.Schema, e *entry, f tableFacts) {
 	if len(i.Errors) > before {
 		return
 	}
+	i.differences(t, e)
+	// A running job inspects only its new tables.
+	if i.db.mirror && !i.Quiet && slices.ContainsFunc(e.Children, func(oid uint32) bool { return !i.oids[oid] }) {
+		i.Reject(option, "name the inheriting tables as well; each copy then has the rows of its own table",
+			"other tables inherit from table %s, and the job does not copy them", name)
+	}
+}
+
+// tablesOption returns the option that selects the tables.
+func (i *inspection) tablesOption() string {
+	if i.Options.Given("table-pattern") {
+		return "table-pattern"
+	}
+	return "table-names"
+}
+
+// differences finds how the copy of a table may differ from it. A gap is an error for a mirror.
+func (i *inspection) differences(t *record.Schema, e *entry) {
 	for _, g := range i.db.gaps(t, e) {
 		if g.option == "table-names" {
-			g.option = option
+			g.option = i.tablesOption()
 		}
 		if i.db.mirror {
 			i.Reject(g.option, g.help, "%s", g.text)
 		} else {
-			i.incomplete(t, g)
+			i.Differ(g.option, report.Difference{Code: g.code, Table: t.Table(), Cause: g.text, Remedy: g.help})
 		}
-	}
-	// A running job inspects only its new tables.
-	if i.db.mirror && !i.Quiet && slices.ContainsFunc(e.Children, func(oid uint32) bool { return !i.oids[oid] }) {
-		i.Reject(option, "name the inheriting tables as well; each copy then has the rows of its own table", "other tables inherit from table %s, and the job does not copy them", name)
 	}
 	for _, a := range e.Attributes {
-		if a.Generated {
-			const help = "create the target with the same generated column, or make it a plain one with ALTER COLUMN … DROP EXPRESSION"
-			i.incomplete(t, gap{option: option, code: report.ColumnOmitted, column: a.Name, help: help,
-				text: fmt.Sprintf("the log does not have the generated column %s of table %s, so it is not copied", a.Name, name)})
+		if !a.Generated {
+			continue
 		}
+		const cause = "the log does not have the generated column %s of table %s, so it is not copied"
+		i.Unlogged(i.tablesOption(), plugin.UnloggedRule{Difference: report.Difference{
+			Code:   report.ColumnOmitted,
+			Table:  t.Table(),
+			Column: a.Name,
+			Cause:  fmt.Sprintf(cause, a.Name, quoted(t.Path.Schema, t.Path.Table)),
+			Remedy: "create the target with the same generated column, or make it a plain one with ALTER COLUMN … DROP EXPRESSION",
+		}})
 	}
-}
-
-// incomplete reports that the copy of a table may differ from it.
-func (i *inspection) incomplete(t *record.Schema, g gap) {
-	i.Differ(g.option, report.Difference{Code: g.code, Table: t.Table(), Column: g.column, Cause: g.text, Remedy: g.help})
 }
 
 // publication makes sure that the user can add the tables that it lacks. owned says that the user owns them.

@@ -43,6 +43,7 @@ func TestGapsAreRejectedWithMirror(t *testing.T) {
 	followed := func(want string) []report.Difference {
 		job := cdctest.Job
 		job.Differences = new(report.Set)
+		job.Started = true // as in the plans of a cluster's workers
 		source, err := cdctest.New(t, job, "Postgres-CDC", s.block("table-names = [g]"))
 		if err != nil {
 			t.Fatal(err)

@@ -100,12 +100,18 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 	for i, t := range tables {
 		t.Options = definition{t, factsOf(t, entries[i])}.stored().Options
 	}
-	if !job.Started {
-		if err := db.inspect(ctx, job, opts, tables, entries); err != nil {
-			return nil, err
+	inspected := &inspection{db: db, Findings: cdc.FindingsOf(job, opts)}
+	if job.Started { // its report has only what its own plan knows
+		for n, t := range tables {
+			if entries[n] != nil { // otherwise the log says what has become of the table
+				inspected.differences(t, entries[n])
+			}
 		}
+	} else if err := inspected.all(ctx, tables, entries); err != nil {
+		return nil, err
 	}
 	config := cdc.Config{Database: db, Capture: capture, Changes: cdc.PolicyOf(opts, false), Mirror: job.Mirror, Options: opts, Pattern: pattern, Release: db.release, Retained: db.retained()}
+	config.Rules = inspected.Rules
 	switch opts.String("startup.mode") {
 	case earliest:
 		config.Start = func(_ context.Context, prepared cdc.Offset) (cdc.Offset, error) { return prepared, nil }

@@ -12,4 +12,5 @@ var (
 	_ plugin.Releaser           = (*source)(nil)
 	_ plugin.SnapshotSource     = (*source)(nil)
 	_ plugin.TableNamer         = (*source)(nil)
+	_ plugin.UnloggedSource     = (*source)(nil)
 )

@@ -12,6 +12,7 @@ type Findings struct {
 	Options *option.Values
 	Job     plugin.Job // gets the differences
 	Errors  conf.Diagnostics
+	Rules   []plugin.UnloggedRule
 	Quiet   bool // warnings are left out, because the job is already running
 }
 
@@ -30,6 +31,21 @@ func (f *Findings) Warn(option, help, format string, args ...any) {
 	p := f.Options.Problem(option, "", format, args...)
 	p.Help = help
 	f.Options.Warn(p)
+}
+
+// FindingsOf returns the findings for the plan of a job. Those of a job that has started only add differences to its
+// report, because its warnings were shown when it was submitted.
+func FindingsOf(job plugin.Job, opts *option.Values) Findings {
+	if job.Started {
+		job.Log = nil
+	}
+	return Findings{Options: opts, Job: job, Quiet: job.Started}
+}
+
+// Unlogged adds the difference of a rule, which the plan withdraws if the targets have the rule.
+func (f *Findings) Unlogged(option string, rule plugin.UnloggedRule) {
+	f.Rules = append(f.Rules, rule)
+	f.Differ(option, rule.Difference)
 }
 
 // Differ adds a difference to the report. A job that is submitted or checked shows it as a warning about an option. A

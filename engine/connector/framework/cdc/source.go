@@ -32,6 +32,8 @@ type Config struct {
 	Retained string
 	// Reads implements plugin.DataReader. It may be nil.
 	Reads func(ctx context.Context) []plugin.Dataset
+	// Rules is the result of plugin.UnloggedSource.UnloggedRules.
+	Rules []plugin.UnloggedRule
 }
 
 type source struct {
@@ -44,6 +46,7 @@ type source struct {
 	release  func(ctx context.Context, saved bool) error
 	retained string
 	reads    func(ctx context.Context) []plugin.Dataset
+	unlogged []plugin.UnloggedRule
 
 	planned         map[string]*record.Schema // the tables of capture
 	visible         []*record.Schema          // the same without excluded columns
@@ -70,6 +73,7 @@ func NewSource(c Config) plugin.Source {
 		release:  c.Release,
 		retained: c.Retained,
 		reads:    c.Reads,
+		unlogged: c.Rules,
 		planned:  byName(c.Capture.Tables()),
 		mirror:   c.Mirror,
 	}
@@ -102,6 +106,8 @@ func (s *source) Tables() []*record.Schema {
 	}
 	return s.visible
 }
+
+func (s *source) UnloggedRules() []plugin.UnloggedRule { return s.unlogged }
 
 func (s *source) Traits() plugin.SourceTraits {
 	return plugin.SourceTraits{

@@ -12,6 +12,7 @@ var (
 	_ plugin.Finisher          = (*joined)(nil)
 	_ plugin.JoinedCounter     = (*joined)(nil)
 	_ plugin.JoinedPreparer    = (*joined)(nil)
+	_ plugin.RuleChecker       = (*joined)(nil)
 	_ plugin.SinkReleaser      = (*joined)(nil)
 	_ plugin.TargetChecker     = (*joined)(nil)
 	_ plugin.Flusher           = (*resumer)(nil)

@@ -166,7 +166,7 @@ func (files) Open(c dialect.Endpoint) (*sql.DB, error) {
 			}
 		case !pragmaValue.MatchString(v):
 			return nil, retry.Permanent(fmt.Errorf("property %s of %s: %q is not a word or a number", k, c.Shown(), v))
-		case !c.Probe: // some pragmas, such as journal_mode, change the file
+		case !c.Probe || k == "foreign_keys": // some of the others, such as journal_mode, change the file
 			pragmas[k] = v
 		}
 	}

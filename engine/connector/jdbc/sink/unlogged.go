@@ -1,0 +1,69 @@
+package sink
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+
+	"seikan/engine/connector/jdbc/connection"
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/plugin"
+)
+
+// HasRules implements plugin.RuleChecker. It does not compare the expressions of generated columns.
+func (j *joined) HasRules(ctx context.Context, rules []plugin.UnloggedRule) (_ []bool, err error) {
+	has := make([]bool, len(rules))
+	first := j.first
+	if first.own != nil || first.modes.Recreates() || first.c.FileIsMissing(first.Dialect) {
+		return has, nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, askWithin)
+	defer cancel()
+	db, conn, err := connection.Open(ctx, first.Dialect, first.c.ForProbe())
+	if err != nil {
+		return nil, err
+	}
+	defer func() { err = errors.Join(err, connection.Release(conn, false), db.Close()) }()
+	keys, err := foreignKeys(ctx, conn, j.tables)
+	if err != nil {
+		return nil, err
+	}
+	for i, rule := range rules {
+		table := slices.IndexFunc(j.tables, func(s *sink) bool { return s.Input.Table() == rule.Difference.Table })
+		if table < 0 {
+			continue
+		}
+		if rule.Cascade != nil {
+			matches := func(k dialect.ForeignKey) bool { return k.From == table && j.actsLike(k, rule.Cascade) }
+			has[i] = slices.ContainsFunc(keys, matches)
+			continue
+		}
+		s := j.tables[table]
+		info, err := s.Dialect.Describe(ctx, conn, s.Path)
+		if err != nil {
+			return nil, err
+		}
+		has[i] = info != nil && slices.ContainsFunc(info.Generated, func(stored string) bool {
+			return s.isColumn(stored, rule.Difference.Column)
+		})
+	}
+	return has, nil
+}
+
+// actsLike reports whether a foreign key of one of the tables changes the same rows as that of the source.
+func (j *joined) actsLike(k dialect.ForeignKey, c *plugin.Cascade) bool {
+	if k.To == dialect.Outside {
+		return false
+	}
+	child, parent := j.tables[k.From], j.tables[k.To]
+	sameChild := slices.EqualFunc(k.Columns, c.Columns, child.isColumn)
+	sameParent := parent.Input.Table() == c.Parent && slices.EqualFunc(k.ParentColumns, c.ParentColumns, parent.isColumn)
+	sameActions := (c.OnDelete == "" || c.OnDelete == k.OnDelete) && (c.OnUpdate == "" || c.OnUpdate == k.OnUpdate)
+	return sameChild && sameParent && sameActions && parent.Overwrites()
+}
+
+// isColumn reports whether a column of the table stands for one of the source.
+func (s *sink) isColumn(stored, input string) bool {
+	return strings.EqualFold(stored, s.ColumnName(input))
+}

@@ -1,0 +1,36 @@
+package plugin
+
+import (
+	"context"
+
+	"seikan/engine/foundation/report"
+)
+
+// UnloggedRule is a definition by which a database sets values that its log does not have: a cascading foreign key, or
+// else the generated column Difference.Column.
+type UnloggedRule struct {
+	// Difference is what the source has reported. The plan withdraws it if all targets have the rule.
+	Difference report.Difference
+	Cascade    *Cascade
+}
+
+// Cascade is a foreign key that changes the rows of its table.
+type Cascade struct {
+	Columns       []string
+	Parent        string // name of the table in the job's rows
+	ParentColumns []string
+	// OnDelete and OnUpdate are CASCADE or SET NULL, or "" if no row changes.
+	OnDelete, OnUpdate string
+}
+
+// UnloggedSource is a ChangeSource whose tables may have such rules.
+type UnloggedSource interface {
+	// UnloggedRules returns the rules of the planned tables.
+	UnloggedRules() []UnloggedRule
+}
+
+// RuleChecker is a JoinedSink whose tables can have the rules of the source.
+type RuleChecker interface {
+	// HasRules reports for each rule whether the existing tables have it. The rows come unchanged from the source.
+	HasRules(ctx context.Context, rules []UnloggedRule) ([]bool, error)
+}
