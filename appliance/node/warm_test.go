@@ -68,9 +68,9 @@ func TestClassloaderCacheModeKeepsConnectionsBetweenJobs(t *testing.T) {
 				}
 			}
 			sqliteOpened.Unlock()
-			// Each job applies its save modes, writes, completes its target and cleans up. The last two may find the writer's connection
-			// still in use, or just released.
-			least, most := 4, 8
+			// Each job applies its save modes, looks for rows in its target, writes, counts and completes the target, and cleans up.
+			// Those after the writer may find its connection still in use, or just released.
+			least, most := 6, 12
 			if keep {
 				least, most = 1, 3
 			}
