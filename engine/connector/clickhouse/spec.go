@@ -65,18 +65,18 @@ func init() {
 		Summary: "Reads tables and queries of ClickHouse.", Example: `Clickhouse { host = "localhost:8123", table_path = "shop.orders" }`}
 	list := option.Option{Key: "table_list", Group: option.Table, Type: option.Objects, Fields: tableOptions, Rules: []option.Rule{option.Required("table_path")}, Doc: "Several tables to read."}
 	plugin.RegisterSource(&plugin.SourceFactory{Spec: spec.With(append(slices.Clip(tableOptions), list), option.AtLeastOne("table_path", "sql", "table_list")), New: newSource, Connect: connect("table_path")})
-	register := func(options []option.Option) {
+	register := func(options []option.Option, promises plugin.Promises) {
 		spec.Example = spec.Name + ` { host = "localhost:8123", database = "shop", table = "orders" }`
-		plugin.RegisterSink(&plugin.SinkFactory{Promises: warehouse.Promises, Prototype: (*warehouse.Sink)(nil),
+		plugin.RegisterSink(&plugin.SinkFactory{Promises: promises, Prototype: (*warehouse.Sink)(nil),
 			Spec: spec.With(options, warehouse.CustomSQLRule), New: newSink, Guarantee: guarantee,
 			ExactlyOnceOption: "is_exactly_once", Connect: connect("table"), MultiTable: true})
 	}
 	spec.Summary = "Inserts, updates and deletes rows in ClickHouse."
-	register(writeOptions)
+	register(writeOptions, warehouse.Promises)
 	spec.Name = "ClickhouseFile"
 	spec.ConnectionOf = pluginName
 	spec.Summary = "Runs ClickhouseFile jobs as inserts, without clickhouse-local or SSH."
-	register(fileOptions())
+	register(fileOptions(), warehouse.Promises.With(plugin.NotKept("`seikan copy` uses the Clickhouse sink"), plugin.Follows))
 	plugin.RegisterScheme(&plugin.Scheme{Plugin: pluginName, Names: []string{"clickhouse"}, Form: "clickhouse[+https]://HOST/DATABASE/TABLE", Parse: parseURL, ManyTables: true, Typed: true,
 		PasswordKey: "password", PasswordVariable: "CLICKHOUSE_PASSWORD", Write: copyOptions, Read: func(table string) *conf.Node { return conf.ObjectOf("table_path", table) }})
 }
