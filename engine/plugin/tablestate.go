@@ -2,6 +2,7 @@ package plugin
 
 import (
 	"context"
+	"strings"
 
 	"seikan/engine/record"
 )
@@ -29,7 +30,15 @@ type TableStatus struct {
 	Prunes []string `json:"prunes,omitempty"`
 	// NoResync says why the table cannot be resynced, or is "".
 	NoResync string `json:"no_resync,omitempty"`
+	// Leftover says why the target may have rows that the source lacks until a resync deletes them, or is "".
+	Leftover string `json:"leftover,omitempty"`
 }
+
+// StartAnew is the advice in the text of a TableError that a resync would only repeat.
+const StartAnew = "delete the rows of the table from the target, and submit the job again or add --restart to seikan copy"
+
+// NeedsNewStart reports whether the failure of a table, which is stored as text, has the advice StartAnew.
+func NeedsNewStart(failure string) bool { return strings.Contains(failure, StartAnew) }
 
 // TableReport is the state of all tables of a source.
 type TableReport struct {

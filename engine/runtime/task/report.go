@@ -78,27 +78,44 @@ func rejectedDifferences(counters map[string]int64) (out []report.Difference) {
 
 func outOfSyncDifferences(tables []plugin.TableStatus) (out []report.Difference) {
 	for _, t := range tables {
-		d := report.Difference{
-			Code:    report.OutOfSync,
-			Table:   t.Table,
-			Remedy:  "copy the table again with seikan job resync",
-			Example: truncateText(t.Reason, longestReason), // an error may quote a value
-		}
-		switch t.State {
-		case plugin.TableOutOfSync:
+		d := report.Difference{Code: report.OutOfSync, Table: t.Table, Remedy: tableRemedy(t)}
+		reason := t.Reason
+		switch {
+		case t.State == plugin.TableOutOfSync:
 			d.Cause = "the table is out of sync: it still gets changes, but its target may differ"
-		case plugin.TableFailed:
+		case t.State == plugin.TableFailed:
 			d.Cause = "the table has failed, and gets no changes"
-			d.Remedy = "correct the cause, and copy the table again with seikan job resync"
+		case t.Leftover != "":
+			d.Code = report.RowsExtra
+			d.Cause = "the target may have rows that the source no longer has, because the resync does not delete"
+			reason = t.Leftover
 		default:
 			continue
 		}
-		if t.NoResync != "" {
-			d.Remedy = "start the job anew into an empty target; the table cannot be resynced: " + t.NoResync
-		}
+		d.Example = truncateText(reason, longestReason) // an error may quote a value
 		out = append(out, d)
 	}
 	return out
+}
+
+// tableRemedy returns what makes the target of a table equal to the source again.
+func tableRemedy(t plugin.TableStatus) string {
+	remedy := "copy the table again with seikan job resync"
+	switch {
+	case t.NoResync != "":
+		return "start the job anew into an empty target; the table cannot be resynced: " + t.NoResync
+	case t.State == plugin.TableFailed && plugin.NeedsNewStart(t.Reason):
+		return plugin.StartAnew
+	case t.Leftover != "" && len(t.Prunes) == 0:
+		remedy = "start the job anew into an empty target, or with env.mirror and exclusive = true if the sink has that option; " +
+			"a resync cannot delete rows from this target"
+	case t.Leftover != "":
+		remedy += ", without --keep-rows"
+	}
+	if t.State == plugin.TableFailed {
+		return "correct the cause, and " + remedy
+	}
+	return remedy
 }
 
 // report returns the pipeline's report as of the subtasks' newest answers.

@@ -19,6 +19,9 @@ func (e *enumerator) TableReport() plugin.TableReport {
 		name := t.Table()
 		s := e.States[name]
 		status := plugin.TableStatus{Table: name, State: plugin.TableFollowing, Prunes: prunes(e.task, name), NoResync: e.source.noResync(name)}
+		if !s.Prune { // otherwise these rows are about to be deleted
+			status.Leftover = s.Leftover
+		}
 		switch kept := e.Kept[name]; {
 		case s.Failure != "":
 			status.State, status.Reason = plugin.TableFailed, s.Failure

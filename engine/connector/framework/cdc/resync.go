@@ -72,7 +72,7 @@ func (e *enumerator) applyIncidents(ctx context.Context, last, next *section, en
 // finishPass ends the pass of a table whose rows have all been copied.
 func (e *enumerator) finishPass(next *section, table string) {
 	before := next.States[table]
-	after := tableState{Differs: before.Differs}
+	after := before.finished()
 	next.States.set(table, after)
 	delete(next.From.Pages, table)
 	next.Actions = append(next.Actions, passActions(table, before, after, true)...)
@@ -114,6 +114,9 @@ func (e *enumerator) applyIncident(last, next *section, in incident, fixed bool)
 func (e *enumerator) logTransition(in incident, before, after tableState) {
 	name := in.Table
 	advice := "seikan job resync copies it again"
+	if after.Leftover != "" && len(prunes(e.task, name)) == 0 {
+		advice += ", but cannot delete rows from this target"
+	}
 	if why := e.source.noResync(name); why != "" {
 		advice = why
 	}
@@ -122,7 +125,12 @@ func (e *enumerator) logTransition(in incident, before, after tableState) {
 	}
 	switch {
 	case after.Failure != "" && before.Failure == "":
-		e.log.Error("the table has failed and gets no more changes; the other tables continue", "table", name, "error", after.Failure, "help", "fix the cause; then "+advice)
+		advice = "fix the cause; then " + advice
+		if plugin.NeedsNewStart(after.Failure) {
+			advice = plugin.StartAnew
+		}
+		e.log.Error("the table has failed and gets no more changes; the other tables continue",
+			"table", name, "error", after.Failure, "help", advice)
 	case after.Differs != "" && after.Differs != before.Differs:
 		e.warnOutOfSync(name, after.Differs, advice)
 	case in.Cleared && after.Failure == "":

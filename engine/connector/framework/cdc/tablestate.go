@@ -13,6 +13,8 @@ import (
 type tableState struct {
 	Differs string `json:"differs,omitempty"` // why the table is out of sync, even after its pass
 	Failure string `json:"failure,omitempty"` // why its rows are not delivered
+	// Leftover is why the target may have rows that the source lacks. It outlasts every pass that does not prune.
+	Leftover string `json:"leftover,omitempty"`
 	// Target is the definition that the target of a failed table has. The table leaves the log at the next end of a transaction.
 	Target    *record.Schema `json:"target,omitempty"`
 	Abandoned int            `json:"abandoned,omitempty"` // the pass that the target of a failed table still records
@@ -61,6 +63,32 @@ func (r rules) clears() bool { return r.mirror && r.prunable }
 
 // after returns the state of a table after an incident. A new pass gets the number pass.
 func (s tableState) after(in incident, r rules, pass int) tableState {
+	next := s.transition(in, r, pass)
+	switch {
+	case in.Cleared && next.Failure == "":
+	case in.hidesDeletes(r):
+		next.Leftover = cmp.Or(s.Leftover, in.What)
+	default:
+		next.Leftover = s.Leftover
+	}
+	return next
+}
+
+// hidesDeletes reports whether rows may leave the table without their deletes reaching the target.
+func (in incident) hidesDeletes(r rules) bool {
+	return in.Failed || in.Differs || in.Effect&Drops != 0 || in.Effect&Removes != 0 && !r.ignoresBulk
+}
+
+// finished returns the state of a table whose pass has copied all rows.
+func (s tableState) finished() tableState {
+	if s.Prune {
+		return tableState{Differs: s.Differs}
+	}
+	return tableState{Differs: s.Differs, Leftover: s.Leftover}
+}
+
+// transition is after without regard to Leftover.
+func (s tableState) transition(in incident, r rules, pass int) tableState {
 	prunes := r.clears()
 	switch {
 	case in.Failed:

@@ -37,7 +37,7 @@ func TestStateAfterAnIncident(t *testing.T) {
 		"until a request": {before: tableState{Failure: "bad"}, in: incident{Request: 1, Prune: true}, rules: shared,
 			want: tableState{Pass: 7, Cause: "a resync was requested"}},
 	} {
-		if got := c.before.after(c.in, c.rules, 7); got != c.want {
+		if got := c.before.transition(c.in, c.rules, 7); got != c.want {
 			t.Errorf("%s: got %+v, want %+v", name, got, c.want)
 		}
 	}
@@ -56,5 +56,35 @@ func TestOnlyAFinishedPassDeletes(t *testing.T) {
 	}
 	if got := passActions("t", tableState{Pass: 3}, tableState{}, true); got != nil {
 		t.Errorf("a pass that keeps rows: %+v", got)
+	}
+}
+
+func TestLeftoverRowsOutlastAPassThatDoesNotPrune(t *testing.T) {
+	truncate := incident{Effect: Removes, What: "why"}
+	keeps, deletes := incident{Request: 1}, incident{Request: 1, Prune: true}
+	own, shared := rules{overwrites: true, prunable: true}, rules{mirror: true, overwrites: true}
+	for name, c := range map[string]struct {
+		rules     rules
+		incidents []incident
+		want      string
+	}{
+		"a target that cannot be pruned": {shared, []incident{truncate, deletes}, "why"},
+		"a resync that keeps rows":       {own, []incident{truncate, keeps}, "why"},
+		"and then one that deletes":      {own, []incident{truncate, keeps, deletes}, ""},
+		"deletes missed while failed":    {shared, []incident{{Failed: true, What: "why"}, deletes}, "why"},
+		"a dropped table":                {own, []incident{{Effect: Drops, What: "why"}, keeps}, "why"},
+		"an applied TRUNCATE":            {own, []incident{truncate, {Cleared: true}}, ""},
+		"a rewrite removes no rows":      {shared, []incident{{Effect: Rewrites, What: "why"}, keeps}, ""},
+		"an archive":                     {rules{ignoresBulk: true}, []incident{truncate, keeps}, ""},
+	} {
+		var s tableState
+		for i, in := range c.incidents {
+			if s = s.after(in, c.rules, i+1); s.Pass != 0 {
+				s = s.finished()
+			}
+		}
+		if s != (tableState{Leftover: c.want}) {
+			t.Errorf("%s: got %+v, want only the Leftover %q", name, s, c.want)
+		}
 	}
 }
