@@ -98,6 +98,7 @@ func TestElasticsearch(t *testing.T) {
 			t.Run("options", s.options)
 			if part == "elasticsearch8" || seeds.ReleaseCheck() {
 				t.Run("derived key", s.derivedKey)
+				t.Run("binary key", s.binaryKey)
 			}
 			if part == "elasticsearch8" || seeds.ReleaseCheck() {
 				t.Run("replace", s.replace)

@@ -58,11 +58,8 @@ const sampledIDs = 100
 
 // inspect is keys.Sink.Inspect. The majority decides, so that a stray document changes nothing.
 func (d documentIDs) inspect(ctx context.Context, key []string) (keys.Target, error) {
-	isNoText := func(name string) bool {
-		kind := d.table.Columns[d.table.Index(name)].Type.Kind
-		return kind == record.Bytes || kind >= record.Array
-	}
-	if d.perRow || slices.ContainsFunc(key, isNoText) || d.isDataStream(ctx) {
+	isNested := func(name string) bool { return d.table.Columns[d.table.Index(name)].Type.Kind >= record.Array }
+	if d.perRow || slices.ContainsFunc(key, isNested) || d.isDataStream(ctx) {
 		return keys.Unkeyed, nil
 	}
 	if d.replaced {

@@ -29,3 +29,18 @@ func (s server) derivedKey(t *testing.T) {
 	write("without-key", "", 1, false)
 	write("without-key", asks, 2, true)
 }
+
+// binaryKey checks that bytes become an ID: unchanged if they are text, and otherwise in Base64.
+func (s server) binaryKey(t *testing.T) {
+	const schema = `schema { fields { id = bytes, v = int }, primaryKey { name = p, columnNames = [id] } }`
+	const rows = `{"id":"/+7dzA==","v":1}` + "\n" + `{"id":"YWJj","v":2}`
+	shell := contract.NewShell(t)
+	job := shell.Job("", shell.Input(schema, rows), s.block(`index = binary-key, primary_keys = ["${primary_key}"]`))
+	shell.Must(shell.Run("run", job))
+	shell.Must(s.put("/binary-key/_doc/abc", `{"id":"YWJj","v":9}`))
+	shell.Must(s.put("/binary-key/_doc/%2F%2F8=", `{"id":"//8=","v":9}`))
+	shell.Must(shell.Run("verify", job, "--repair", "--yes"))
+	shell.Must(s.holds("binary-key", rows))
+	_, err := s.call("GET", "/binary-key/_doc/%2F+7dzA==", "")
+	shell.Must(err)
+}

@@ -171,7 +171,7 @@ func (s *sink) encode(b *record.Batch) (bulk.Encoder, error) {
 		s.compareIndexes()
 	}
 	indexOf, invalid := s.indexTemplate().Bind(b)
-	idOf, err := s.id.BindKey(b)
+	idOf, err := s.id.BindKey(b, bulk.KeyFormat{OnlyText: true})
 	document := s.documents(b)
 	return func(dst []byte, row int, remove bool) (c bulk.Change, _ error) {
 		index, invalid := indexOf(row)

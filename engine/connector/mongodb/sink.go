@@ -125,8 +125,9 @@ func (s *sink) PrepareTable(ctx context.Context, task plugin.Task) error {
 	if err != nil {
 		return err
 	}
+	table := s.table.Table()
 	return retry.Outage(task.Log).Do(ctx, func() error {
-		return cmp.Or(filled.checkOptions(ctx, task, s.table.Table()), filled.checkUpserts(ctx, task.Log))
+		return cmp.Or(filled.checkOptions(ctx, task, table), filled.checkUpserts(ctx, task, table, s.Mirrors()))
 	})
 }
 

@@ -28,6 +28,7 @@ func (s *sink) facts(opts *option.Values) bulk.Facts {
 		KeyInField: true,
 		New:        newSink,
 		Alter:      s.target.moveIndex,
+		BeforePass: s.target.deleteDuplicates,
 	}
 }
 

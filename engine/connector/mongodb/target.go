@@ -3,8 +3,6 @@ package mongodb
 import (
 	"context"
 	"fmt"
-	"log/slog"
-	"slices"
 
 	"go.mongodb.org/mongo-driver/v2/bson"
 	"go.mongodb.org/mongo-driver/v2/mongo"
@@ -73,8 +71,8 @@ func (t *target) checkOptions(ctx context.Context, task plugin.Task, table strin
 	})
 }
 
-// checkUpserts reports what may let upserts add a row twice.
-func (t *target) checkUpserts(ctx context.Context, log *slog.Logger) error {
+// checkUpserts reports what may let upserts add a row twice. pruned says that the first copy deletes duplicates.
+func (t *target) checkUpserts(ctx context.Context, task plugin.Task, table string, pruned bool) error {
 	if t.keyless {
 		_, hasRows, err := t.Describe(ctx)
 		if err == nil && hasRows {
@@ -82,23 +80,15 @@ func (t *target) checkUpserts(ctx context.Context, log *slog.Logger) error {
 		}
 		return err
 	}
-	if t.index == nil {
-		return nil
+	if may, err := t.mayRepeatKeys(ctx); err != nil || !may {
+		return err
 	}
-	covers := func(index mongo.IndexSpecification) bool {
-		fields, err := index.KeysDocument.Elements()
-		return err == nil && index.Unique != nil && *index.Unique && !slices.ContainsFunc(fields, func(e bson.RawElement) bool { return !slices.Contains(t.index, e.Key()) })
+	task.Log.Warn("found no unique index on primary-key, so upserts may be slow, and may duplicate documents after a failure; create one",
+		"collection", t.path.String())
+	if !pruned {
+		t.reportDuplicates(ctx, task, table)
 	}
-	return t.server.Do(ctx, func(c Client) error {
-		indexes, err := t.in(c).Indexes().ListSpecifications(ctx)
-		if err != nil && !HasCode(err, unauthorized) {
-			return err
-		}
-		if !slices.ContainsFunc(indexes, covers) {
-			log.Warn("found no unique index on primary-key, so upserts may be slow, and may duplicate documents after a failure; create one", "collection", t.path.String())
-		}
-		return nil
-	})
+	return nil
 }
 
 // Create adds a unique index on the key. Without one, a request of a killed job that is still running and its repetition both insert.

@@ -2,6 +2,7 @@ package redis
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"regexp"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/gomodule/redigo/redis"
 
+	"seikan/engine/foundation/report"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/bulk"
 	"seikan/engine/record"
@@ -61,13 +63,74 @@ func (s *sink) facts() bulk.Facts {
 	if s.keys != nil {
 		f.Store = s.keys
 	}
+	if s.keys != nil && l.kind == "string" && l.value == nil {
+		f.BeforePass = s.reportStrays
+	}
 	return f
+}
+
+// reportStrays reports the rows of the table under keys that have its prefix but another shape, such as those of an
+// earlier primary key. They may be another job's, so they are not deleted.
+func (s *sink) reportStrays(ctx context.Context, task plugin.Task) error {
+	prefixed := keyspace{kind: s.keys.kind, pattern: globEscaper.Replace(s.layout.key[0]) + "*"}
+	isStray := func(key string) bool { return !s.keys.shape.MatchString(key) }
+	err := s.server.eachMaster(ctx, func(c conn) error {
+		return prefixed.scanSome(c, isStray, func(keys []string) error {
+			if len(keys) == 0 {
+				return nil
+			}
+			values, err := redis.Strings(c.pipeline("GET", keys))
+			i := slices.IndexFunc(values, s.isRow)
+			if err != nil || i < 0 {
+				return err
+			}
+			task.Report(report.Difference{
+				Code:    report.RowsExtra,
+				Table:   s.table.Table(),
+				Cause:   "keys of another form hold rows of the table, as after a change of its primary key, and they are kept",
+				Remedy:  plugin.StartAnew,
+				Example: strings.ToValidUTF8(keys[i], "\uFFFD"),
+			})
+			return errEnough
+		})
+	})
+	if errors.Is(err, errEnough) || refusal(err) != "" { // a writer may lack the privilege to read
+		return nil
+	}
+	return err
+}
+
+// isRow reports whether a value is a JSON object of columns of the table, among them the first of its key.
+func (s *sink) isRow(value string) bool {
+	var fields map[string]json.RawMessage
+	if json.Unmarshal([]byte(value), &fields) != nil {
+		return false
+	}
+	for name := range fields {
+		if s.table.Index(name) < 0 {
+			return false
+		}
+	}
+	return fields[s.layout.key[1]] != nil
+}
+
+// refusal returns the reply of a server that will never run a command, or "".
+func refusal(err error) string {
+	if reply, ok := errors.AsType[redis.Error](err); ok && !transient.MatchString(string(reply)) {
+		return string(reply)
+	}
+	return ""
 }
 
 // scan passes the keys to each, some perhaps twice. It leaves out keys of another shape or type.
 func (k *keyspace) scan(c conn, each func(keys []string) error) error {
+	return k.scanSome(c, k.shape.MatchString, each)
+}
+
+// scanSome is scan for the keys that wanted accepts, whatever their shape.
+func (k *keyspace) scanSome(c conn, wanted func(key string) bool, each func(keys []string) error) error {
 	return c.cursor("SCAN", nil, []any{"MATCH", k.pattern, "COUNT", 1000}, func(found []string) error {
-		found = slices.DeleteFunc(found, func(key string) bool { return !k.shape.MatchString(key) })
+		found = slices.DeleteFunc(found, func(key string) bool { return !wanted(key) })
 		if len(found) == 0 {
 			return nil
 		}
@@ -169,8 +232,8 @@ func (s *sink) CountTarget(ctx context.Context, _ plugin.Task, limit int64) (n i
 	default:
 		return 0, plugin.Uncountable("the rows have neither one key with a fixed prefix each, nor one key together")
 	}
-	if reply, refused := errors.AsType[redis.Error](err); refused && !transient.MatchString(string(reply)) {
-		return 0, plugin.Uncountable("the server refuses to count the keys: " + string(reply))
+	if reply := refusal(err); reply != "" {
+		return 0, plugin.Uncountable("the server refuses to count the keys: " + reply)
 	}
 	if limit > 0 {
 		n = min(n, limit)

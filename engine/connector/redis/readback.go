@@ -8,16 +8,12 @@ import (
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/scan"
-	"seikan/engine/record"
 	"seikan/engine/record/schemaconf"
 	"seikan/engine/record/textvalue"
 )
 
 // readableSink is a sink whose keys each hold all columns of a row by name, and do not expire.
-type readableSink struct {
-	*sink
-	table *record.Schema
-}
+type readableSink struct{ *sink }
 
 // ReadBack implements plugin.ReadableSink.
 func (s readableSink) ReadBack(opts *option.Values) (plugin.ReadBackConfig, error) {

@@ -176,7 +176,7 @@ func TestRedisDataTypes(t *testing.T) {
 	sh.Must(sh.Run("copy", "sqlite:a.db", strings.TrimSuffix(url, "/city"))) // each table gets its name and its key
 	keyed := fmt.Sprintf(`Redis { nodes = [%q], auth = %q, keys = "*", keys_regex = "t:.*", data_type = string,
 		read_key_enabled = true, schema { fields { key = string, b = string } } }`, s.addrs[0], s.password)
-	sh.Must(sh.Reads("", keyed, `{"key":"t:p:q:r","b":"r"}`))
+	sh.Must(sh.Reads("", keyed, `{"key":"t:p\\:q:r","b":"r"}`))
 }
 
 func TestRedisOverTLS(t *testing.T) {

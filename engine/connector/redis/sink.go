@@ -28,8 +28,9 @@ var keyColumn = regexp.MustCompile(`\$?\{([^{}]+)\}`)
 type layout struct {
 	kind              string
 	key, field, value bulk.Template // without field, each column is a field of a hash; without value, the value is the whole row
-	exclusive         bool          // a hash loses the fields that are no columns
-	expire            []byte        // seconds, or nil
+	keyFormat         bulk.KeyFormat
+	exclusive         bool   // a hash loses the fields that are no columns
+	expire            []byte // seconds, or nil
 	rows              func(*record.Batch) ([]plugin.Message, map[int]error, error)
 }
 
@@ -37,6 +38,7 @@ type sink struct {
 	bulk.Keyed
 	server *server
 	layout layout
+	table  *record.Schema
 	keys   *keyspace // may be nil
 }
 
@@ -59,7 +61,9 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 	}
 	l := layout{kind: dataType(opts), key: column("key")}
 	if opts.Bool("support_custom_key") || strings.Contains(opts.String("key"), "${") {
-		l.key = expandLists(bulk.ParseTemplate(opts.String("key"), keyColumn), table)
+		given := bulk.ParseTemplate(opts.String("key"), keyColumn)
+		l.key = expandLists(given, table)
+		l.keyFormat.EscapesColons = len(l.key) > len(given) // a list gives no choice of the separator
 	}
 	l.exclusive = bulk.Exclusive(job, opts)
 	if l.kind != "hash" {
@@ -81,7 +85,7 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 		opts.Warn(opts.Problem("key", "name a column, or set support_custom_key", "all rows overwrite the same key, so only the last one is kept"))
 	}
 	l.rows, err = messages.Encoder(ctx, job, opts, table, messages.Find(formats, opts.String("format")))
-	out := &sink{server: s, layout: l, keys: keyspaceOf(s, l, table)}
+	out := &sink{server: s, layout: l, table: table, keys: keyspaceOf(s, l, table)}
 	out.Sink = bulk.Sink{Server: s.String(), Name: opts.String("key"), KeyColumns: keys, MaxRows: int(opts.Int("batch_size")),
 		Encode: l.encode, Open: s.open}
 	if err := cmp.Or(err, out.Init(job, opts, out.facts())); err != nil {
@@ -89,7 +93,7 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 	}
 	namesColumns := l.kind == "hash" || l.value == nil && opts.String("format") == "json"
 	if out.keys != nil && namesColumns && l.expire == nil {
-		return readableSink{out, table}, nil
+		return readableSink{out}, nil
 	}
 	return out, nil
 }
@@ -136,7 +140,7 @@ func command(c *bulk.Change, name string, args ...[]byte) {
 }
 
 func (l layout) encode(b *record.Batch) (bulk.Encoder, error) {
-	keyOf, err1 := l.key.BindKey(b)
+	keyOf, err1 := l.key.BindKey(b, l.keyFormat)
 	fieldOf, err2 := l.field.Bind(b)
 	valueOf, err := l.value.Bind(b)
 	columnsAreFields := l.kind == "hash" && l.field == nil

@@ -20,7 +20,7 @@ var (
 	keysMayCollide = report.Difference{
 		Code:   report.KeysMayMerge,
 		Cause:  "a part of a key contains the separator, so different rows may get the same key and overwrite each other",
-		Remedy: "choose another separator",
+		Remedy: "copy to an empty target with another separator: key_delimiter in Elasticsearch, a key such as t:{a}|{b} in Redis",
 	}
 )
 

@@ -7,6 +7,7 @@ import (
 
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
+	"seikan/engine/plugin"
 	"seikan/engine/record"
 	"seikan/engine/record/schemadiff"
 )
@@ -25,8 +26,8 @@ func (w *writer) ChangeSchema(ctx context.Context, table int, change *record.Sch
 	case followsKey && newKey == nil: // the source reports the loss of its key
 		return nil
 	case changesKey && !(followsKey && change.Disposable):
-		const text = "%s: the primary key of %s has changed; copy the table again with the new key"
-		return retry.Permanent(fmt.Errorf(text, s.Name, change.After.Table()))
+		const text = "%s: the primary key of %s has changed, and the target cannot follow; %s"
+		return retry.Permanent(fmt.Errorf(text, s.Name, change.After.Table(), plugin.StartAnew))
 	case remakes:
 		return w.remake(ctx, table, change, movesKey)
 	case k == nil || !k.KeepsOldFields():

@@ -43,6 +43,9 @@ type Facts struct {
 	New func(ctx context.Context, job plugin.Job, table *record.Schema, opts *option.Values) (plugin.Sink, error)
 	// Alter adapts the definition of the target to a change. It is called on the new sink, perhaps repeatedly. It may be nil.
 	Alter func(ctx context.Context, task plugin.Task, change *record.SchemaChange) error
+	// BeforePass deletes or reports the records that a resync would miss, although it prunes. The resync then writes every
+	// row of the table. BeforePass may be repeated, and may be nil.
+	BeforePass func(ctx context.Context, task plugin.Task) error
 	// Misses returns why updates and deletes may miss their records at present, or nil. It may be nil.
 	Misses func(ctx context.Context) *report.Difference
 }
@@ -110,6 +113,9 @@ func (k *Keyed) Prunable() string {
 	}
 	return k.Name
 }
+
+// Mirrors reports whether the first copy of the table deletes the records that the source lacks.
+func (k *Keyed) Mirrors() bool { return k.job.Mirror && k.job.Captured && k.Prunable() != "" }
 
 // CountRows implements plugin.RowCounter.
 func (k *Keyed) CountRows(ctx context.Context) (int64, error) {

@@ -144,6 +144,11 @@ func (w *writer) act(ctx context.Context, s *Sink, action record.TableAction) er
 	case err != nil:
 		return err
 	case action.Kind == record.BeginPass:
+		if before := s.keyed.facts.BeforePass; before != nil {
+			if err := before(ctx, w.task); err != nil {
+				return err
+			}
+		}
 		return p.begin(ctx, s.keyed.facts.Store)
 	case !p.active:
 		return nil

@@ -2,9 +2,11 @@ package bulk
 
 import (
 	"bytes"
+	"encoding/base64"
 	"fmt"
 	"regexp"
 	"strings"
+	"unicode/utf8"
 
 	"seikan/engine/foundation/report"
 	"seikan/engine/record"
@@ -52,22 +54,37 @@ func (t Template) Columns(table *record.Schema) (columns []int, err error) {
 // Bind returns a function that fills in the template for a row of b. Its result is valid until the next call. A null value
 // is an error.
 func (t Template) Bind(b *record.Batch) (func(row int) ([]byte, error), error) {
-	fill, err := t.BindKey(b)
+	fill, err := t.BindKey(b, KeyFormat{})
 	return func(row int) ([]byte, error) {
 		text, _, err := fill(row)
 		return text, err
 	}, err
 }
 
+// KeyFormat says how values are spelled in a key. With the zero KeyFormat, they are unchanged.
+type KeyFormat struct {
+	// OnlyText spells bytes in Base64 unless they are valid UTF-8, which earlier releases have used unchanged.
+	OnlyText bool
+	// EscapesColons puts a backslash before each colon and backslash of a value that a colon follows, if the key
+	// would be ambiguous otherwise.
+	EscapesColons bool
+}
+
+var colonEscaper = strings.NewReplacer(`\`, `\\`, ":", `\:`)
+
 // BindKey is Bind for a key. Its function also returns the Change.Differs of a key that other values may give as well.
-func (t Template) BindKey(b *record.Batch) (func(row int) ([]byte, *report.Difference, error), error) {
+func (t Template) BindKey(b *record.Batch, format KeyFormat) (func(row int) ([]byte, *report.Difference, error), error) {
 	columns, err := t.Columns(b.Schema)
 	if err != nil {
 		return nil, err
 	}
 	var printers []func([]byte, int) []byte
 	for _, c := range columns {
-		printers = append(printers, textvalue.Bind(b.Schema.Columns[c].Type, textvalue.Options{}, b.Data.Column(c)))
+		printer := textvalue.Bind(b.Schema.Columns[c].Type, textvalue.Options{}, b.Data.Column(c))
+		if format.OnlyText && b.Schema.Columns[c].Type.Kind == record.Bytes {
+			printer = onlyText(printer)
+		}
+		printers = append(printers, printer)
 	}
 	ambiguous := t.ambiguous(b.Schema, columns)
 	var text []byte
@@ -84,13 +101,30 @@ func (t Template) BindKey(b *record.Batch) (func(row int) ([]byte, *report.Diffe
 			}
 			start := len(text)
 			text = printers[nth](text, row)
-			hasNext := nth+1 < len(columns)
-			if ambiguous && hasNext && bytes.Contains(text[start:], []byte(t[i+1])) {
+			switch isLast := nth+1 == len(columns); {
+			case !ambiguous || isLast:
+			case format.EscapesColons && t[i+1] == ":":
+				if bytes.ContainsAny(text[start:], `\:`) {
+					text = append(text[:start], colonEscaper.Replace(string(text[start:]))...)
+				}
+			case bytes.Contains(text[start:], []byte(t[i+1])):
 				differs = &keysMayCollide
 			}
 		}
 		return text, differs, nil
 	}, nil
+}
+
+// onlyText applies KeyFormat.OnlyText to a printer of bytes.
+func onlyText(printer func([]byte, int) []byte) func([]byte, int) []byte {
+	return func(dst []byte, row int) []byte {
+		start := len(dst)
+		dst = printer(dst, row)
+		if utf8.Valid(dst[start:]) {
+			return dst
+		}
+		return append(dst[:start], base64.StdEncoding.EncodeToString(dst[start:])...)
+	}
 }
 
 // ambiguous reports whether different values can give the same text. They cannot if all but one are integers, and no

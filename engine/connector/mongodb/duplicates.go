@@ -1,0 +1,116 @@
+package mongodb
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"go.mongodb.org/mongo-driver/v2/bson"
+	"go.mongodb.org/mongo-driver/v2/mongo"
+	"go.mongodb.org/mongo-driver/v2/mongo/options"
+
+	"seikan/engine/connector/mongodb/document"
+	"seikan/engine/foundation/report"
+	"seikan/engine/plugin"
+)
+
+// An update or a delete reaches one document, so the others with its key would stay as they are.
+
+// mayRepeatKeys reports whether the collection is written by a key that no known unique index enforces.
+func (t *target) mayRepeatKeys(ctx context.Context) (may bool, err error) {
+	if t.index == nil {
+		return false, nil
+	}
+	isOther := func(e bson.RawElement) bool { return !slices.Contains(t.index, e.Key()) }
+	covers := func(index mongo.IndexSpecification) bool {
+		fields, err := index.KeysDocument.Elements()
+		return err == nil && index.Unique != nil && *index.Unique && !slices.ContainsFunc(fields, isOther)
+	}
+	err = t.server.Do(ctx, func(c Client) error {
+		indexes, err := t.in(c).Indexes().ListSpecifications(ctx)
+		may = !slices.ContainsFunc(indexes, covers)
+		if HasCode(err, unauthorized) {
+			return nil
+		}
+		return err
+	})
+	return may, err
+}
+
+// repeatedKeys returns a document for each key that several documents have, with an accumulator as its field "documents".
+func (t *target) repeatedKeys(ctx context.Context, c Client, accumulator bson.M) (*mongo.Cursor, error) {
+	var key bson.D
+	hasKey := bson.M{}
+	for i, name := range t.index {
+		key = append(key, bson.E{Key: fmt.Sprint(i), Value: "$" + name})
+		hasKey[name] = bson.M{"$ne": nil}
+	}
+	return t.in(c).Aggregate(ctx, bson.A{
+		bson.M{"$match": hasKey},
+		bson.M{"$group": bson.M{document.ID: key, "count": bson.M{"$sum": 1}, "documents": accumulator}},
+		bson.M{"$match": bson.M{"count": bson.M{"$gt": 1}}},
+	}, options.Aggregate().SetAllowDiskUse(true))
+}
+
+// searchDuplicatesWithin limits how long the search for a repeated key delays the start of a job.
+const searchDuplicatesWithin = 20 * time.Second
+
+// reportDuplicates reports a key that several documents have. A search that fails does not stop the job.
+func (t *target) reportDuplicates(ctx context.Context, task plugin.Task, table string) {
+	ctx, cancel := context.WithTimeout(ctx, searchDuplicatesWithin)
+	defer cancel()
+	err := t.server.Do(ctx, func(c Client) error {
+		cursor, err := t.repeatedKeys(ctx, c, bson.M{"$first": "$_id"})
+		if err != nil {
+			return err
+		}
+		defer Release(cursor.Close)
+		if cursor.Next(ctx) {
+			task.Report(report.Difference{
+				Code:    report.RowsExtra,
+				Table:   table,
+				Cause:   "the collection has several documents with the same key, and an update or a delete reaches only one",
+				Remedy:  "leave one document for each key, create a unique index on the key, and copy all rows again",
+				Example: t.path.String(),
+			})
+		}
+		return cursor.Err()
+	})
+	if err != nil {
+		task.Log.Warn("cannot check whether documents have the same key", "collection", t.path.String(), "error", err)
+	}
+}
+
+// deleteDuplicates leaves one document for each key. It is bulk.Facts.BeforePass, so that document is replaced or deleted next.
+func (t *target) deleteDuplicates(ctx context.Context, _ plugin.Task) error {
+	if may, err := t.mayRepeatKeys(ctx); err != nil || !may {
+		return err
+	}
+	return t.server.Do(ctx, func(c Client) error {
+		cursor, err := t.repeatedKeys(ctx, c, bson.M{"$push": "$_id"})
+		if err != nil {
+			return err
+		}
+		defer Release(cursor.Close)
+		var deletes []mongo.WriteModel
+		for cursor.Next(ctx) {
+			ids, err := cursor.Current.Lookup("documents").Array().Values()
+			if err != nil {
+				return err
+			}
+			for _, id := range ids[1:] {
+				id.Value = slices.Clone(id.Value) // the cursor reuses it
+				deletes = append(deletes, mongo.NewDeleteOneModel().SetFilter(bson.M{document.ID: bson.M{"$eq": id}}))
+			}
+			if cursor.RemainingBatchLength() > 0 {
+				continue
+			}
+			if _, err := t.in(c).BulkWrite(ctx, deletes, options.BulkWrite().SetOrdered(false)); err != nil {
+				return err
+			}
+			deletes = nil
+		}
+		return cursor.Err()
+	})
+}
