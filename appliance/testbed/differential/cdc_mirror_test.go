@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"os/exec"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -17,6 +18,7 @@ import (
 	"seikan/appliance/testbed/wait"
 	runreport "seikan/engine/foundation/report"
 	"seikan/engine/foundation/report/reporttest"
+	"seikan/engine/plugin"
 )
 
 // mirror is a job that follows the table orders into a store.
@@ -49,9 +51,7 @@ func (m mirror) jobText() string {
 }
 
 func (m mirror) newestJob() string {
-	const submitted = "Submit job finished"
-	output := m.Output()
-	return jobID.FindString(output[max(strings.LastIndex(output, submitted), 0):])
+	return slices.Max(append(jobID.FindAllString(m.Output(), -1), "")) // IDs grow
 }
 
 func (m mirror) stop(running *exec.Cmd) {
@@ -78,6 +78,9 @@ func mirrorAndRepair(t *testing.T, to store) {
 	m := newMirror(t, to)
 	const stale, rows = `{"id": 9, "title": "stale"}`, `{"id":3,"name":"cap"} {"id":4,"name":"bag"}`
 	m.Must(to.put("orders", 9, stale))
+	if to.repeat != nil {
+		m.Must(cmp.Or(to.repeat("orders", 1), to.repeat("orders", 1)))
+	}
 	command := []string{"copy", m.from.url(), to.address, "--follow", "--yes", "--set", "checkpoint.interval=200"}
 	m.Must(m.KilledAt("writer.prepared", 1, command...))
 	running := m.Start(command...)
@@ -178,6 +181,10 @@ func TestRedisMirrorsATable(t *testing.T) {
 		t.Parallel()
 		keepsOldFields(t, redisDatabase{env, "2"})
 	})
+	t.Run("and needs a new start for another key", func(t *testing.T) {
+		t.Parallel()
+		changesItsKey(t, redisDatabase{env, "4"})
+	})
 	t.Run("and retries the present version of a rejected row", func(t *testing.T) {
 		t.Parallel()
 		d := redisDatabase{env, "3"}
@@ -209,12 +216,45 @@ func keepsOldFields(t *testing.T, d redisDatabase) {
 		m.holds(`{"id":1,"title":"shoe","name":"boot"} {"id":2,"title":"hat","name":"hat"} {"id":9}`)
 		return m.differences(runreport.OutOfSync, false)
 	})
+	m.from.run(t, "TRUNCATE orders; INSERT INTO orders VALUES (1, 'boot'), (2, 'hat')")
+	if d := reporttest.Find(t, runreport.OutOfSync, m.differences(runreport.OutOfSync, true)); !strings.Contains(d.Remedy, "exclusive") {
+		t.Errorf("a resync deletes nothing, but the remedy is %q", d.Remedy)
+	}
+	m.Must(m.Run("job", "resync", m.newestJob(), "orders", "-m", "local", "--yes"))
+	m.differences(runreport.OutOfSync, false)
+	reporttest.Find(t, runreport.RowsExtra, m.differences(runreport.RowsExtra, true))
+
 	before = m.differences(runreport.SchemaDiffers, true)
 	reporttest.Remedy(t, runreport.SchemaDiffers, before, func(runreport.Difference) []runreport.Difference {
 		m.Must(m.Run("job", "cancel", m.newestJob(), "-m", "local"))
 		_ = running.Wait() // it is canceled
 		m.Start("run", m.hashJob("exclusive = true", ""))
 		m.holds(`{"id":1,"name":"boot"} {"id":2,"name":"hat"}`)
+		m.differences(runreport.RowsExtra, false)
 		return m.differences(runreport.SchemaDiffers, false)
+	})
+}
+
+// changesItsKey restarts a copy after a change of the primary key, first with the old keys and then as the remedy says.
+func changesItsKey(t *testing.T, d redisDatabase) {
+	m := newMirror(t, d.store())
+	command := []string{"copy", m.from.url(), m.to.address, "--follow", "--yes", "--set", "checkpoint.interval=200"}
+	running := m.Start(command...)
+	m.holds(`{"id":1,"title":"shoe"} {"id":2,"title":"hat"}`)
+	m.from.run(t, "ALTER TABLE orders DROP CONSTRAINT orders_pkey, ADD PRIMARY KEY (id, title); INSERT INTO orders VALUES (1, 'cap')")
+	if failed := reporttest.Find(t, runreport.OutOfSync, m.differences(runreport.OutOfSync, true)); failed.Remedy != plugin.StartAnew {
+		t.Errorf("the table fails with %+v", failed)
+	}
+	restart := func() {
+		m.stop(running)
+		d.run(t, "DEL", "orders:1:cap")
+		running = m.Start(append(command, "--restart")...)
+		wait.For(t, "the row has its new key", func() bool { return d.run(t, "EXISTS", "orders:1:cap") == "1" })
+	}
+	restart()
+	reporttest.Remedy(t, runreport.RowsExtra, m.differences(runreport.RowsExtra, true), func(runreport.Difference) []runreport.Difference {
+		d.run(t, "FLUSHDB")
+		restart()
+		return m.differences(runreport.RowsExtra, false)
 	})
 }

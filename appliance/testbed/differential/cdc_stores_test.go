@@ -26,6 +26,8 @@ type store struct {
 	read func(table string) (string, error)
 	// put writes the document of a row, in JSON.
 	put func(table string, id int, document string) error
+	// repeat adds a second document with the key of a row. It is nil if a key is always unique.
+	repeat func(table string, id int) error
 	// bookkeeping returns the names of the sets in which resyncs record keys.
 	bookkeeping func() (string, error)
 }
@@ -34,15 +36,18 @@ func TestChangesArriveInElasticsearch(t *testing.T) { eachStoreStream(t, startEl
 
 func TestChangesArriveInMongoDB(t *testing.T) { eachStoreStream(t, startMongoDB) }
 
-// eachStoreStream runs the generated workloads one after the other, each with a new server. The first also gets mirrorAndRepair.
+// eachStoreStream runs mirrorAndRepair, and in a release check also the generated workloads, each with a new server.
 func eachStoreStream(t *testing.T, start func(*testing.T) store) {
 	t.Parallel()
-	total := countStreams(t)
-	seeds.Each(t, len(seeds.Plus([]int{0}, 1, 2)), 12, func(t *testing.T, seed uint64) {
-		to := start(t)
-		if seed == 0 {
-			t.Run("one_command", func(t *testing.T) { mirrorAndRepair(t, to) })
+	if !seeds.Replaying() {
+		t.Run("one_command", func(t *testing.T) { mirrorAndRepair(t, start(t)) })
+		if !seeds.ReleaseCheck() {
+			return
 		}
+	}
+	total := countStreams(t)
+	seeds.Each(t, 3, 12, func(t *testing.T, seed uint64) {
+		to := start(t)
 		total.jobs.Add(1)
 		from := plainSource{newServer(t, "postgres", fmt.Sprint("s", streamDatabases.Add(1)))}
 		s := scenario{mirror: true, keepsTypes: true, duringCopy: seed%2 == 1}
@@ -92,6 +97,10 @@ func startMongoDB(t *testing.T) store {
 	}
 	s.put = func(collection string, id int, document string) error {
 		_, err := py.Try(fmt.Sprintf(`db[%q].replace_one({"id": %d}, %s, upsert=True)`, collection, id, document))
+		return err
+	}
+	s.repeat = func(collection string, id int) error {
+		_, err := py.Try(fmt.Sprintf(`db[%q].insert_one({"id": %d})`, collection, id))
 		return err
 	}
 	s.bookkeeping = func() (string, error) {
