@@ -25,6 +25,7 @@ sink { Jdbc { url = "jdbc:sqlite:to.db", database = main, table = t, generate_si
 	h.expect("to.db", "SELECT group_concat(id || v) FROM t", "1a,2bad,3newer")
 	h.says(0, `1 row discarded`, "job", "rejected", "-m", "local", "load", "--discard", "--search", "wanted")
 	h.says(0, `(?s)x,y.*1 row kept`, "job", "rejected", "-m", "local", "load")
+	h.says(0, `(?s)rows_rejected.*\(2\)`, "jobs", "report", "load") // the kept row and the discarded one
 }
 
 func TestRetriesOfKeylessRowsWriteWhatTheSourceStillHasOnce(t *testing.T) {

@@ -1,7 +1,6 @@
 package state
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -22,23 +21,20 @@ var ErrNoReport = errors.New("no report is stored")
 // pipeline's current one, and ErrUpgrading until the schema has reports.
 func (j *Jobs) SaveReport(ctx context.Context, jobID string, pipeline, attempt int64, r report.Report) error {
 	what := fmt.Sprintf("save the report of pipeline %d of job %s", pipeline, jobID)
-	packed, err := packWithin(storableReport(r), maxReportBytes)
-	if err != nil {
-		return fmt.Errorf("%s: %w", what, err)
-	}
 	return j.do(ctx, what, func() ([]db.Statement, error) {
 		guard, err := j.currentAttempt(ctx, jobID, pipeline, attempt)
 		if err != nil {
 			return nil, err
 		}
-		stored, err := j.query(ctx, `SELECT report FROM run_report WHERE (job_id, run_no, pipeline_id) =
-			(SELECT job_id, run_no, id FROM pipeline WHERE job_id = ? AND id = ?)`, jobID, pipeline)
-		if err != nil || len(stored) > 0 && bytes.Equal(stored[0].blob(), packed) {
+		last, err := j.lastReport(ctx, jobID, pipeline)
+		if err != nil {
 			return nil, err
 		}
-		return append(guard, db.S(`INSERT OR REPLACE INTO run_report(job_id, run_no, pipeline_id, change, codes, report)
-			SELECT job_id, run_no, id, (SELECT max(seq) FROM op), ?, ? FROM pipeline WHERE job_id = ? AND id = ?`,
-			codesOf(r), packed, jobID, pipeline)), nil
+		write, err := last.replace(last.followedBy(r))
+		if len(write) == 0 {
+			return nil, err
+		}
+		return append(guard, write...), nil
 	})
 }
 
@@ -47,18 +43,11 @@ func (j *Jobs) SaveReport(ctx context.Context, jobID string, pipeline, attempt i
 func (j *Jobs) SaveFirstReport(ctx context.Context, jobID string, pipeline int64, r report.Report) error {
 	what := fmt.Sprintf("save the first report of pipeline %d of job %s", pipeline, jobID)
 	return j.do(ctx, what, func() ([]db.Statement, error) {
-		stored, err := j.query(ctx, `SELECT 1 FROM run_report WHERE (job_id, run_no) = (SELECT id, run_no FROM job WHERE id = ?)
-			AND pipeline_id = ?`, jobID, pipeline)
-		if err != nil || len(stored) > 0 {
+		last, err := j.lastReport(ctx, jobID, pipeline)
+		if err != nil || last.ofCurrentRun {
 			return nil, err
 		}
-		packed, err := packWithin(storableReport(r), maxReportBytes)
-		if err != nil {
-			return nil, err
-		}
-		return []db.Statement{db.S(`INSERT OR IGNORE INTO run_report(job_id, run_no, pipeline_id, change, codes, report)
-			SELECT id, run_no, ?, (SELECT max(seq) FROM op), ?, ? FROM job WHERE id = ?`,
-			pipeline, codesOf(r), packed, jobID)}, nil
+		return last.replace(last.followedBy(r))
 	})
 }
 
@@ -81,7 +70,9 @@ func (j *Jobs) ReportOfRun(ctx context.Context, jobID string, runNo int64) (repo
 	}
 	parts := make([]report.Report, len(stored))
 	for i := 0; i < len(stored) && err == nil; i++ {
-		parts[i], err = unpackReport(stored[i])
+		var part storedReport
+		part, err = unpackReport(stored[i])
+		parts[i] = part.afterRetries()
 	}
 	if err != nil {
 		return report.Report{}, fmt.Errorf("run %d of job %s: %w", runNo, jobID, err)

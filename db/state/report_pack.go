@@ -48,11 +48,11 @@ func storableReport(r report.Report) report.Report {
 }
 
 // packWithin compresses r, and shortens r until the result has at most limit bytes.
-func packWithin(r report.Report, limit int) ([]byte, error) {
+func packWithin(r storedReport, limit int) ([]byte, error) {
 	for keep := max(len(r.Tables), len(r.Differences)); ; keep = keep * 2 / 3 {
 		var packed bytes.Buffer
 		w := gzip.NewWriter(&packed)
-		if err := json.NewEncoder(w).Encode(r.Shortened(keep)); err != nil {
+		if err := json.NewEncoder(w).Encode(storedReport{r.Shortened(keep), r.Retried}); err != nil {
 			return nil, err
 		}
 		if err := w.Close(); err != nil || packed.Len() <= limit || keep == 0 {
@@ -61,7 +61,7 @@ func packWithin(r report.Report, limit int) ([]byte, error) {
 	}
 }
 
-func unpackReport(packed []byte) (r report.Report, err error) {
+func unpackReport(packed []byte) (r storedReport, err error) {
 	text, err := gzip.NewReader(bytes.NewReader(packed))
 	if err == nil {
 		err = json.NewDecoder(text).Decode(&r)

@@ -90,8 +90,8 @@ func TestLargeReportSaysWhatWasCut(t *testing.T) {
 		large.Differences = append(large.Differences, report.Difference{Code: report.TypePoorer, Table: name})
 	}
 	large.Differences[tables-1].Code = report.RowsMissing
-	packed := must[[]byte](t)(packWithin(large, limit))
-	got := must[report.Report](t)(unpackReport(packed))
+	packed := must[[]byte](t)(packWithin(storedReport{Report: large}, limit))
+	got := must[storedReport](t)(unpackReport(packed)).Report
 	counts := map[report.Code]int64{}
 	for _, d := range got.Differences {
 		counts[d.Code] += max(d.Count, 1)
@@ -102,4 +102,33 @@ func TestLargeReportSaysWhatWasCut(t *testing.T) {
 	if _, equal := got.SplitTables(); got.TablesOmitted == 0 || len(got.Tables)+got.TablesOmitted != tables || len(equal) > 0 {
 		t.Errorf("%d tables are stored, %d of them without differences, and %d omitted", len(got.Tables), len(equal), got.TablesOmitted)
 	}
+}
+
+func TestReportFollowsRetriesAndHidesNoOtherRow(t *testing.T) {
+	t.Parallel()
+	j, ctx := withTables(t), t.Context()
+	counted := func(n int64) error {
+		return j.SaveReport(ctx, "1", 1, 1, reportOf(1, "a", report.Difference{Code: report.RowsRejected, Table: "a", Count: n}))
+	}
+	retried := func(written, kept int64) error {
+		return j.ReportRetry(ctx, "1", 1, map[string]Retry{"a": {written, kept}})
+	}
+	leaves := func(want int64, err error) {
+		t.Helper()
+		ok(t, err)
+		got := storedReport{Report: must[report.Report](t)(j.Report(ctx, "1"))}
+		codes := must[ReportSummary](t)(j.SummarizeReport(ctx, "1", 1)).Codes
+		if got.rejected("a") != want || (len(codes)+len(got.Differences) == 0) != (want == 0) {
+			t.Fatalf("the report has %v and the codes %v, want %d rejected rows", got.Differences, codes, want)
+		}
+	}
+	leaves(3, counted(3))
+	leaves(1, retried(2, 1))
+	leaves(1, counted(3))
+	leaves(1, retried(1, 1)) // a row that was never counted
+	leaves(0, retried(1, 0))
+	leaves(0, counted(3))
+	leaves(1, counted(4))
+	leaves(1, counted(2)) // a restart
+	leaves(2, counted(3))
 }

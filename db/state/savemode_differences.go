@@ -16,7 +16,7 @@ func (j *Jobs) AddSaveModeDifferences(ctx context.Context, jobID string, pipelin
 		return nil
 	}
 	what := "record the differences of the save modes of job " + jobID
-	packed, err := packWithin(storableReport(report.Report{Differences: differences}), maxReportBytes)
+	packed, err := packWithin(storedReport{Report: storableReport(report.Report{Differences: differences})}, maxReportBytes)
 	if err != nil {
 		return fmt.Errorf("%s: %w", what, err)
 	}

@@ -3,6 +3,7 @@ package rejected
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -102,10 +103,38 @@ func (s *Service) DoHere(ctx context.Context, r Request) (out Result, err error)
 	if r.Limit > 0 {
 		out.Rows = out.Rows[:min(out.Total, r.Limit)]
 	}
-	if len(done) > 0 {
-		err = remove(context.WithoutCancel(ctx), s.Blobs, r.JobID, objects, done)
+	if len(done) == 0 {
+		return out, nil
 	}
-	return out, err
+	ctx = context.WithoutCancel(ctx)
+	if err := remove(ctx, s.Blobs, r.JobID, objects, done); err != nil || r.Action != "retry" {
+		return out, err
+	}
+	return out, s.reportRetry(ctx, r.JobID, objects, done) // after remove, so that no row counts twice
+}
+
+// reportRetry tells the job's report which of the kept rows have been written.
+func (s *Service) reportRetry(ctx context.Context, jobID string, objects []object, written map[string]bool) error {
+	byPipeline := map[int]map[string]state.Retry{}
+	for _, row := range (Request{}).selected(objects) {
+		if byPipeline[row.Pipeline] == nil {
+			byPipeline[row.Pipeline] = map[string]state.Retry{}
+		}
+		retry := byPipeline[row.Pipeline][row.Table]
+		if written[row.ID] {
+			retry.Written++
+		} else {
+			retry.Kept++
+		}
+		byPipeline[row.Pipeline][row.Table] = retry
+	}
+	for pipeline, byTable := range byPipeline {
+		err := s.Jobs.ReportRetry(ctx, jobID, int64(pipeline), byTable)
+		if err != nil && !errors.Is(err, state.ErrUpgrading) {
+			return fmt.Errorf("the rows are written, but the report still counts them: %w", err)
+		}
+	}
+	return nil
 }
 
 // selected returns the rows that the request selects, the newest first. A row that was rejected again appears once.

@@ -1,0 +1,116 @@
+package state
+
+import (
+	"bytes"
+	"context"
+	"maps"
+
+	"seikan/db"
+	"seikan/engine/foundation/report"
+)
+
+// storedReport is the report of a pipeline as its coordinator has made it, which knows nothing of retries.
+type storedReport struct {
+	report.Report
+	// Retried has, by table, how many of the rejected rows have been written since.
+	Retried map[string]int64 `json:"retried,omitempty"`
+}
+
+// rejected returns the number of rejected rows of a table, including the retried ones.
+func (s storedReport) rejected(table string) (n int64) {
+	for _, d := range s.Differences {
+		if d.Code == report.RowsRejected && d.Table == table {
+			n += d.Count
+		}
+	}
+	return n
+}
+
+// afterRetries returns the report without the differences that retries have removed.
+func (s storedReport) afterRetries() report.Report {
+	out := s.Report
+	out.Differences = nil
+	for _, d := range s.Differences {
+		if retried := s.Retried[d.Table]; d.Code == report.RowsRejected && retried > 0 {
+			if d.Count <= retried {
+				continue
+			}
+			d.Count -= retried
+		}
+		out.Differences = append(out.Differences, d)
+	}
+	return out
+}
+
+// followedBy returns the pipeline's next report with the retries of s. If a restart has taken back rejections, they count
+// as the retried ones, so that a retry never hides another row.
+func (s storedReport) followedBy(r report.Report) storedReport {
+	next := storedReport{storableReport(r), map[string]int64{}}
+	for table, retried := range s.Retried {
+		takenBack := max(s.rejected(table)-next.rejected(table), 0)
+		if retried > takenBack {
+			next.Retried[table] = retried - takenBack
+		}
+	}
+	return next
+}
+
+// reportRow is the newest report of a pipeline, which may be that of an earlier run. It is empty if there is none.
+type reportRow struct {
+	storedReport
+	jobID        string
+	pipeline     int64
+	packed       []byte
+	change       int64
+	ofCurrentRun bool
+}
+
+const newestReport = " FROM run_report WHERE job_id = ? AND pipeline_id = ? ORDER BY run_no DESC LIMIT 1"
+
+func (j *Jobs) lastReport(ctx context.Context, jobID string, pipeline int64) (reportRow, error) {
+	last := reportRow{jobID: jobID, pipeline: pipeline}
+	const columns = "report, change, run_no = (SELECT run_no FROM job WHERE id = job_id)"
+	rows, err := j.query(ctx, "SELECT "+columns+newestReport, jobID, pipeline)
+	if err != nil || len(rows) == 0 {
+		return last, err
+	}
+	last.packed = rows[0].blob()
+	last.change = rows[0].number()
+	last.ofCurrentRun = rows[0].number() != 0
+	last.storedReport, err = unpackReport(last.packed)
+	return last, err
+}
+
+// replace returns the statements that make next the report of the current run, or none if it is that already.
+func (last reportRow) replace(next storedReport) ([]db.Statement, error) {
+	packed, err := packWithin(next, maxReportBytes)
+	if err != nil || last.ofCurrentRun && bytes.Equal(last.packed, packed) {
+		return nil, err
+	}
+	unchanged := db.Guard("coalesce((SELECT change"+newestReport+"), 0) = ?", last.jobID, last.pipeline, last.change)
+	return append(unchanged, db.S(`INSERT OR REPLACE INTO run_report(job_id, run_no, pipeline_id, change, codes, report)
+		SELECT id, run_no, ?, (SELECT max(seq) FROM op), ?, ? FROM job WHERE id = ?`,
+		last.pipeline, codesOf(next.afterRetries()), packed, last.jobID)), nil
+}
+
+// Retry counts the rejected rows of a table that a retry has written, and those that are still kept.
+type Retry struct{ Written, Kept int64 }
+
+// ReportRetry takes retried rows out of the differences of a pipeline's report. Rows that the report has not counted yet are
+// ignored, because the pipeline may never count them. It returns ErrUpgrading until the schema has reports.
+func (j *Jobs) ReportRetry(ctx context.Context, jobID string, pipeline int64, byTable map[string]Retry) error {
+	return j.do(ctx, "report the retried rows of job "+jobID, func() ([]db.Statement, error) {
+		last, err := j.lastReport(ctx, jobID, pipeline)
+		if err != nil || !last.ofCurrentRun {
+			return nil, err
+		}
+		next := storedReport{last.Report, map[string]int64{}}
+		maps.Copy(next.Retried, last.Retried)
+		for table, retry := range byTable {
+			if retried := min(last.Retried[table]+retry.Written, last.rejected(table)-retry.Kept); retried > last.Retried[table] {
+				next.Retried[table] = retried
+			}
+		}
+		return last.replace(next)
+	})
+}
