@@ -40,6 +40,13 @@ func (s *SinkNode) Groups() []SinkGroup {
 
 // checkTargets lets the sinks of a job that is only checked examine their targets.
 func (s *SinkNode) checkTargets(ctx context.Context) error {
+	for _, t := range s.Tables {
+		if c, ok := t.Sink.(plugin.TargetChecker); ok {
+			if err := c.CheckTarget(ctx); err != nil {
+				return err
+			}
+		}
+	}
 	for _, g := range s.Groups() {
 		if c, ok := g.Joined.(plugin.TargetChecker); ok {
 			if err := c.CheckTarget(ctx); err != nil {

@@ -20,7 +20,7 @@ type JoinedPreparer interface {
 	PreparesConcurrently() bool
 }
 
-// TargetChecker is a JoinedSink that examines its target when a job file is only checked.
+// TargetChecker is a JoinedSink or a Sink that examines its target when a job file is only checked.
 type TargetChecker interface {
 	// CheckTarget changes nothing. An error means that the job cannot write; warnings go to Job.Log.
 	CheckTarget(ctx context.Context) error

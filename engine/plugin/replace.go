@@ -33,6 +33,9 @@ type SwitchingSink interface {
 	SwitchKey(ctx context.Context) (target, modes string)
 	// PreventSwitch makes a new run delete first. It is called while the job is planned.
 	PreventSwitch(obstacle Obstacle)
+	// CheckRestore returns an error if the job has begun a staging table that the sink, as it is configured, would not
+	// publish. prepared says that the table's save modes are recorded, so that rows may have been written.
+	CheckRestore(ctx context.Context, task Task, prepared bool) error
 	// SwitchTarget is called when all rows of the pipeline are committed and counted. It is idempotent.
 	SwitchTarget(ctx context.Context, task Task) error
 	// DiscardStaging removes the staging table of a run that will not continue, and reports whether the run had one.

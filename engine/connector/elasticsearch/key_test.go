@@ -20,7 +20,8 @@ func (s server) derivedKey(t *testing.T) {
 		t.Helper()
 		shell.Must(shell.Run("run", shell.Job("", shell.Input(schema, `{"id":1}`), s.block("index = "+index+options))))
 		rows, err := s.rows(index)
-		if err != nil || strings.Count(rows, "id") != documents || strings.Contains(shell.Output(), "key_not_used") != reported {
+		inReport := strings.Contains(shell.Output(), "\nkey_not_used\n")
+		if err != nil || strings.Count(rows, "id") != documents || inReport != reported {
 			t.Fatalf("index %s has %s, %v; want %d documents\n%s", index, rows, err, documents, shell.Output())
 		}
 	}

@@ -63,6 +63,16 @@ func (s server) replace(t *testing.T) {
 
 	sh.Must(sh.Writes(`{"id":5,"name":"text"}`, s.block("index = live, schema_save_mode = RECREATE_SCHEMA")))
 	sh.Must(cmp.Or(s.holds("live", `{"id":5,"name":"text"}`), s.hasIndexes("live", 1)))
+
+	sh.Must(s.put("/live/_doc/2", `{"id":2}`))
+	part := s.block("index = some, schema_save_mode = RECREATE_SCHEMA")
+	filtered := sh.Job("job.retry.times = 0", sh.Input(contract.SimpleSchema, `{"id":2}`), part)
+	for _, command := range []string{"check", "run"} {
+		sh.Fails("can neither drop the target.*has a filter", sh.Run(command, filtered))
+	}
+	if err := s.holds("some", `{"id":2}`); err != nil || strings.Contains(sh.Output(), "may be empty") {
+		t.Errorf("%v\n%s", err, sh.Output())
+	}
 }
 
 func (s server) deletesFirst(t *testing.T) {

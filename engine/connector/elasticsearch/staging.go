@@ -157,6 +157,15 @@ func (t *target) Obstacle(ctx context.Context, _ bool) (plugin.Obstacle, error) 
 	return plugin.Obstacle{}, nil
 }
 
+// CheckDrop implements savemode.DropChecker. The server deletes an index only by its own name.
+func (t *target) CheckDrop(ctx context.Context) error {
+	indexes, _ := t.definitions(ctx, t.name) // Drop reports an outage, and needs another privilege
+	if len(indexes) == 0 || indexes[0].name == t.name {
+		return nil
+	}
+	return errors.New("it is an alias or a data stream")
+}
+
 // ListStaging omits the indexes that are not hidden: they have served as the target, and someone may want to keep them.
 func (t *target) ListStaging(ctx context.Context) (names []string, _ error) {
 	var found map[string]definition

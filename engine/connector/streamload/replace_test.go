@@ -35,7 +35,15 @@ func TestAFailedReplaceKeepsTheOldData(t *testing.T) {
 		restore := []string{"run", job, "--restore", "last"}
 		c.Must(cmp.Or(c.KilledAt("commit.before", 0, "run", job), c.KilledAt(failpoint.SwitchPoints[0], 0, restore...)))
 		c.has("t", old)
-		c.Must(cmp.Or(c.KilledAt(failpoint.SwitchPoints[1], 0, restore...), c.Run(restore...)))
+		edited := c.Job("", c.Input(contract.SimpleSchema, next), c.block("table = t"+twoPhase))
+		c.Fails("restore it with the save modes", c.Run("run", edited, "--restore", "last"))
+		c.has("t", old)
+		c.Must(c.KilledAt(failpoint.SwitchPoints[1], 0, restore...))
+		if err := c.Run(restore...); c.product == "Doris" { // a table that another run has removed looks the same
+			c.Fails("cannot tell whether the staging table", err)
+		} else {
+			c.Must(err)
+		}
 		c.has("t", next)
 		c.hasNoStaging()
 

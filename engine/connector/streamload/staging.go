@@ -99,14 +99,15 @@ func (s *server) CopyDefinition(ctx context.Context, from, to record.TablePath) 
 	return warehouse.Exec(ctx, s, "EXPLAIN INSERT INTO "+name+" SELECT * FROM "+name)
 }
 
-// Identify implements warehouse.Switcher. Doris needs no IDs of tables, because its exchange drops the old one.
+// Identify implements warehouse.Switcher. In Doris the name stands for the ID, so the target is never taken for a staging
+// table that has vanished.
 func (s *server) Identify(ctx context.Context, path record.TablePath) (string, error) {
 	stored, err := s.storedModel(ctx, path)
 	if stored == nil {
 		return "", err
 	}
 	if s.product == doris {
-		return s.Address(), nil
+		return s.Address() + " " + path.String(), nil
 	}
 	const find = "SELECT table_id FROM information_schema.tables_config WHERE table_schema = %s AND table_name = %s"
 	rows, err := s.Query(ctx, fmt.Sprintf(find, warehouse.Literal(path.Database), warehouse.Literal(path.Table)))

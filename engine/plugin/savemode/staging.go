@@ -41,14 +41,20 @@ type Switchable interface {
 	// otherwise with the target's definition. It may return Refused.
 	CreateStaging(ctx context.Context, name string, recreate bool) error
 	// Identify returns the ID of a staging table, or with the name "" that of the target. It returns "" if there is no
-	// such table. An ID follows its table through Switch, and no table of another server has it. Only if Switch leaves
-	// no table under the staging name may all tables of a server have the same ID.
+	// such table. No table of another server has the ID, and the target has it only through Switch. If the ID does not
+	// follow its table, a Switch that leaves no staging table fails the run when it is interrupted.
 	Identify(ctx context.Context, name string) (string, error)
 	// Switch makes the rows of a staging table those of the target. It is called only while name has the ID that it was
 	// created with, so an exchange is never repeated. It must not retry an exchange by itself. It may return Refused.
 	Switch(ctx context.Context, name string) error
 	// DropStaging drops the table of that name if it exists, unless it serves as the target.
 	DropStaging(ctx context.Context, name string) error
+}
+
+// DropChecker is a Switchable whose name may be one that cannot be dropped, so that only a switch can recreate it.
+type DropChecker interface {
+	// CheckDrop returns why the target cannot be dropped, or nil if it can or if that is not known. It changes nothing.
+	CheckDrop(ctx context.Context) error
 }
 
 // Refused is the error of CreateStaging for an obstacle that shows only then, such as a missing privilege. The run
@@ -115,8 +121,36 @@ func (w Switcher) DeletesFirst(ctx context.Context) plugin.Obstacle {
 	if _, hasRows, err := w.subject.Describe(ctx); err != nil || !hasRows {
 		return plugin.Obstacle{}
 	}
+	if w.checkDrop(ctx) != nil { // the run switches, or fails without deleting
+		return plugin.Obstacle{}
+	}
 	obstacle, _ := w.obstacle(ctx) // the run asks again, and reports the error
 	return obstacle
+}
+
+// CheckTarget implements plugin.TargetChecker.
+func (w Switcher) CheckTarget(ctx context.Context) error {
+	undroppable := w.checkDrop(ctx)
+	if undroppable == nil {
+		return nil
+	}
+	if obstacle, _ := w.obstacle(ctx); obstacle.Exists() { // the run asks again, and reports the error
+		return fmt.Errorf("%s: %w", w.subject.Dataset(ctx).Name, cannotRecreate(undroppable, obstacle))
+	}
+	return nil
+}
+
+// checkDrop returns why a run that recreates the target cannot drop it.
+func (w Switcher) checkDrop(ctx context.Context) error {
+	if checker, ok := w.subject.(DropChecker); ok && w.Recreates() {
+		return checker.CheckDrop(ctx)
+	}
+	return nil
+}
+
+func cannotRecreate(undroppable error, obstacle plugin.Obstacle) error {
+	return retry.Permanent(fmt.Errorf("schema_save_mode = %s can neither drop the target, because %w, nor switch it, because %s; "+
+		"set data_save_mode = %s instead", Recreate, undroppable, obstacle.Reason, DropData))
 }
 
 func (w Switcher) obstacle(ctx context.Context) (plugin.Obstacle, error) {
@@ -167,6 +201,23 @@ func (w Switcher) StagingName(ctx context.Context, task plugin.Task) (name strin
 	return name, err
 }
 
+// CheckRestore implements plugin.SwitchingSink. It does not finish the replacement, because the edited job no longer asks
+// to delete the old data.
+func (w Switcher) CheckRestore(ctx context.Context, task plugin.Task, prepared bool) error {
+	if w.stager == nil || w.mayStage(task) {
+		return nil
+	}
+	s, err := w.stager.noted(ctx, task)
+	if err != nil || s.name == "" || s.phase == switched {
+		return err
+	}
+	if !prepared { // the run reads all rows again
+		return task.Notes.Set(ctx, w.stager.key(task), "")
+	}
+	return retry.Permanent(fmt.Errorf("the job has loaded rows into the staging table %s, which its changed file would "+
+		"leave out; restore it with the save modes and job.mode that it began with, or submit the file as a new job", s.name))
+}
+
 // SwitchTarget implements plugin.SwitchingSink.
 func (w Switcher) SwitchTarget(ctx context.Context, task plugin.Task) error {
 	if !w.mayStage(task) {
@@ -194,11 +245,11 @@ func (w Switcher) DiscardStaging(ctx context.Context, task plugin.Task) (bool, e
 	return true, w.stager.target.DropStaging(ctx, s.name)
 }
 
-// Stage creates the staging table of the run if the target has rows and can be switched, and reports whether the run
-// has one.
+// Stage creates the staging table of the run if the target can be switched, and has rows or cannot be dropped. It reports
+// whether the run has one.
 func (w Switcher) Stage(ctx context.Context, task plugin.Task, hasRows bool) (bool, error) {
 	if !w.mayStage(task) {
-		return false, nil
+		return false, w.CheckTarget(ctx)
 	}
 	g := w.stager
 	s, err := g.noted(ctx, task)
@@ -215,12 +266,16 @@ func (w Switcher) Stage(ctx context.Context, task plugin.Task, hasRows bool) (bo
 	hash := sha256.Sum256([]byte(task.RunID))
 	name := fmt.Sprintf("%s%x", g.target.StagingPrefix(), hash[:4])
 	g.dropLeftovers(ctx, task, name)
-	if !hasRows {
+	undroppable := w.checkDrop(ctx)
+	if !hasRows && undroppable == nil {
 		return false, nil
 	}
 	obstacle, err := w.obstacle(ctx)
 	if err != nil {
 		return false, err
+	}
+	if obstacle.Exists() && undroppable != nil {
+		return false, cannotRecreate(undroppable, obstacle)
 	}
 	if obstacle.Exists() {
 		return false, w.announceUnlessNoted(ctx, task, obstacle)
@@ -228,6 +283,9 @@ func (w Switcher) Stage(ctx context.Context, task plugin.Task, hasRows bool) (bo
 	err = g.create(ctx, task, name, w.Recreates())
 	var refused Refused
 	if errors.As(err, &refused) {
+		if undroppable != nil {
+			return false, cannotRecreate(undroppable, plugin.Obstacle(refused))
+		}
 		return false, task.AnnounceDeletion(ctx, w.subject.Dataset(ctx).Name, plugin.Obstacle(refused))
 	}
 	if err != nil {
@@ -327,6 +385,8 @@ func (g *stager) current(ctx context.Context, task plugin.Task) (staging, error)
 			s.phase = switched
 			return s, err
 		}
+		return s, retry.Permanent(fmt.Errorf("cannot tell whether the staging table %s has replaced the target or another run "+
+			"has removed it; submit the job again instead of restoring it", s.name))
 	}
 	return s, retry.Permanent(fmt.Errorf("the staging table %s with the rows of this run was removed after its failure or by "+
 		"another run; submit the job again instead of restoring it", s.name))

@@ -72,8 +72,9 @@ type published struct {
 	rerun Rerun
 }
 
-// remark is what the error of a failed job adds: how many rows are in the targets, and what to do about them.
-func remark(jobID string, all []published) string {
+// remark is what the error of a failed job adds: how many rows are in the targets, and what to do about them. staging
+// names a staging table of the job, if it has had one.
+func remark(jobID string, all []published, staging string) string {
 	var rows int64
 	pipelines := map[Rerun]int{}
 	for _, p := range all {
@@ -87,6 +88,10 @@ func remark(jobID string, all []published) string {
 		noun, them = "row is", "it"
 	}
 	text := fmt.Sprintf("\n%d %s already in the target. ", rows, noun)
+	if staging != "" {
+		const written = "\n%d %s written, but rows in a staging table, such as %s, have not replaced the old data. "
+		text = fmt.Sprintf(written, rows, noun, staging)
+	}
 	switch {
 	case rows == 0:
 		return ""
@@ -100,12 +105,10 @@ func remark(jobID string, all []published) string {
 }
 
 // replaceRemark continues the remark on the rows of a failed job with what has become of the old data of its targets.
-func replaceRemark(ctx context.Context, notes plugin.Notes, onRows string) string {
+func replaceRemark(ctx context.Context, notes plugin.Notes, jobID string, all []published) string {
 	staging, _ := notes.Get(ctx, plugin.StagingNote) // the job's own error matters more
 	deletion, _ := notes.Get(ctx, plugin.DeletionNote)
-	if onRows != "" && staging != "" {
-		onRows += "\nRows that went to a staging table, such as " + staging + ", have not replaced the old data"
-	}
+	onRows := remark(jobID, all, staging)
 	if deletion == "" && onRows != "" {
 		deletion, _ = notes.Get(ctx, plan.EarlyNote)
 	}
@@ -136,7 +139,7 @@ func (r *LocalRun) publishedRemark(ctx context.Context) string {
 		}
 		all = append(all, published{rows, rerun})
 	}
-	return replaceRemark(ctx, r.local.Jobs.Notes(r.job.ID), remark(r.job.ID, all))
+	return replaceRemark(ctx, r.local.Jobs.Notes(r.job.ID), r.job.ID, all)
 }
 
 // publishedRemark returns the remark for a job that has failed, or "" if the job's rows cannot be read.
@@ -164,7 +167,7 @@ func (l *leadership) publishedRemark(ctx context.Context, jobID string) string {
 		}
 		all = append(all, published{rows, p.Rerun})
 	}
-	return replaceRemark(ctx, l.jobs.Notes(jobID), remark(jobID, all))
+	return replaceRemark(ctx, l.jobs.Notes(jobID), jobID, all)
 }
 
 // written is how many rows the sinks of a pipeline have reported.

@@ -26,6 +26,25 @@ func announceDeletions(ctx context.Context, s *plan.SinkNode, g plan.SinkGroup, 
 	return nil
 }
 
+// checkRestore fails if the job file was edited so that the sink would leave out the rows of a staging table. done has
+// the tables whose save modes are recorded.
+func checkRestore(ctx context.Context, s *plan.SinkNode, task plugin.Task, done map[string]time.Time) error {
+	if staged, err := task.Notes.Get(ctx, plugin.StagingNote); err != nil || staged == "" {
+		return err
+	}
+	for _, t := range s.Tables {
+		sink, ok := t.Sink.(plugin.SwitchingSink)
+		if !ok {
+			continue
+		}
+		_, prepared := done[t.Table]
+		if err := sink.CheckRestore(ctx, task, prepared); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // switchTargets lets the staging tables of the pipeline take the place of their targets.
 func (pc *PipelineCoordinator) switchTargets(ctx context.Context) error {
 	for i, s := range pc.cfg.Pipeline.Sinks {

@@ -110,6 +110,9 @@ func saveModesOfSink(
 	if err != nil {
 		return err
 	}
+	if err := checkRestore(ctx, s, task, done); err != nil {
+		return err
+	}
 	for _, g := range s.Groups() {
 		var waiting []int
 		for index, i := range g.Tables {

@@ -58,7 +58,7 @@ func (t target) Obstacle(ctx context.Context, recreate bool) (plugin.Obstacle, e
 	if err != nil {
 		return plugin.Obstacle{}, err
 	}
-	return t.Server.SwitchObstacle(ctx, t.Sink, stored, t.named(t.rehearsalName()).Path)
+	return t.Server.SwitchObstacle(ctx, t.Sink, stored, t.named(t.rehearsalName("")).Path)
 }
 
 // namesOnlyItsTable reports whether the name of the table affects nothing else in a template.
@@ -73,8 +73,11 @@ func (t target) StagingPrefix() string {
 	return fmt.Sprintf("%.30s_seikan_%.4x_", t.Path.Table, sha256.Sum256([]byte(t.Path.Table)))
 }
 
-// rehearsalName has the form of a staging table's name, so that the next run removes a table that is left.
-func (t target) rehearsalName() string { return t.StagingPrefix() + "00000000" }
+// rehearsalName differs for each staging table, so that simultaneous runs do not share it. It has the form of a staging
+// table's name, so that the next run removes a table that is left.
+func (t target) rehearsalName(staging string) string {
+	return fmt.Sprintf("%s%.4x", t.StagingPrefix(), sha256.Sum256([]byte(staging)))
+}
 
 func (t target) ListStaging(ctx context.Context) (names []string, _ error) {
 	pattern := strings.ReplaceAll(t.StagingPrefix(), `\`, "_") + "%"
@@ -86,7 +89,11 @@ func (t target) ListStaging(ctx context.Context) (names []string, _ error) {
 }
 
 func (t target) CreateStaging(ctx context.Context, name string, recreate bool) error {
-	if err := t.rehearse(ctx, name); err != nil {
+	err := t.rehearse(ctx, name)
+	if retry.IsPermanent(err) { // a run that has just started may have taken the tables for leftovers
+		err = t.rehearse(ctx, name)
+	}
+	if err != nil {
 		return refused(err)
 	}
 	staging := target{t.named(name)}
@@ -124,7 +131,7 @@ func (t target) rehearse(ctx context.Context, name string) error {
 	if _, done := t.block.rehearsed.Load(t.Path.Database); done {
 		return nil
 	}
-	first, second := target{t.named(name)}, target{t.named(t.rehearsalName())}
+	first, second := target{t.named(name)}, target{t.named(t.rehearsalName(name))}
 	if err := second.Drop(ctx); err != nil {
 		return err
 	}
@@ -166,8 +173,8 @@ func (t target) Switch(ctx context.Context, name string) error {
 	if err := t.Server.Exchange(ctx, t.Path, t.named(name).Path); err != nil {
 		return err
 	}
-	published, err := t.Identify(ctx, "")
-	if err == nil && published != staged {
+	left, err := t.Identify(ctx, name)
+	if err == nil && left == staged {
 		err = errors.New("the staging table has not become the target")
 	}
 	return err

@@ -44,6 +44,11 @@ func (s *sink) SwitchKey(ctx context.Context) (target, modes string) {
 // PreventSwitch implements plugin.SwitchingSink.
 func (s *sink) PreventSwitch(obstacle plugin.Obstacle) { s.switcher.PreventSwitch(obstacle) }
 
+// CheckRestore implements plugin.SwitchingSink.
+func (s *sink) CheckRestore(ctx context.Context, task plugin.Task, prepared bool) error {
+	return s.switcher.CheckRestore(ctx, task, prepared)
+}
+
 // SwitchTarget implements plugin.SwitchingSink.
 func (s *sink) SwitchTarget(ctx context.Context, task plugin.Task) error {
 	return s.switcher.SwitchTarget(ctx, task)
