@@ -84,6 +84,7 @@ func addCounts(sum, counts map[string]int64) map[string]int64 {
 // because an abort undoes nothing.
 type account struct {
 	restored *checkpoint.Manifest
+	earlier  map[string]int64 // see earlierCounts
 
 	mu       sync.Mutex
 	planned  report.Set // known before any row is read; each attempt finds them again, so manifests leave them out
@@ -121,7 +122,7 @@ func (a *account) totals() (counters, counts map[string]int64) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	counters = addCounts(nil, a.restored.Counters)
-	counts = addCounts(nil, a.restored.Account.Counts)
+	counts = addCounts(addCounts(nil, a.earlier), a.restored.Account.Counts)
 	for _, ack := range a.answers {
 		counters = addCounts(counters, ack.Counters)
 		counts = addCounts(counts, ack.Account.Counts)

@@ -107,6 +107,7 @@ func NewPipelineCoordinator(cfg CoordinatorConfig) *PipelineCoordinator {
 		checkpointed: make(chan struct{}, 1),
 		completed:    make(chan int64, 1),
 	}
+	pc.account.earlier = earlierCounts(cfg.Pipeline, cfg.Manifest)
 	pc.compared.Store(&compared{})
 	return pc
 }

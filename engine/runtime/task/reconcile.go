@@ -115,6 +115,10 @@ func (pc *PipelineCoordinator) newComparison(ctx context.Context) *comparison {
 		for _, at := range t.tables {
 			step := plan.Step{Vertex: p.SinkVertex(at.Sink), Table: t.table(at).Table}
 			e.Written += countRows(p, []plan.Step{step}, counters, counts).Written
+			if counts[countKey(lateStart, step)] > 0 {
+				e.incomplete = true
+				e.notCounted = cmp.Or(e.notCounted, "it is not known how many rows were written")
+			}
 			for name, n := range e.counts() {
 				*n += counts[countKey(name, step)]
 			}

@@ -37,6 +37,7 @@ type evidence struct {
 	name       string
 	rows       int64  // in the target, which was empty before the run
 	notCounted string // why rows is not known, or ""
+	incomplete bool   // the tally lacks the rows before a restore, see earlierCounts
 
 	keyed    bool // a row replaces an earlier one with its key
 	watched  bool // the writers have looked for repeated keys
@@ -105,7 +106,7 @@ func decideByKeys(e evidence) verdict {
 	switch {
 	case e.keysForgotten > 0:
 		v.note += fmt.Sprintf("; the job stopped looking for repeated keys when they filled %d MiB", keyMemory>>20)
-	case e.keySets > 1 || e.keysChecked < e.Written:
+	case e.incomplete || e.keySets > 1 || e.keysChecked < e.Written:
 		v.note += "; repeated keys were found only among the rows that one node wrote without a restart"
 	case e.apart:
 		v.note += "; keys that repeat across pipelines were found only if these ran on one node"
@@ -119,10 +120,11 @@ func decideByKeys(e evidence) verdict {
 
 func rowsReplaced(e evidence, rows int64) report.Difference {
 	d := report.Difference{
-		Code:   report.RowsReplaced,
-		Count:  rows,
-		Cause:  "rows have replaced each other, because they have the same key",
-		Remedy: "use a key that is unique among the rows, with primary_keys or seikan copy --key, in a target that has this key",
+		Code:  report.RowsReplaced,
+		Count: rows,
+		Cause: "rows have replaced each other, because they have the same key",
+		Remedy: "use a key that is unique among the rows, with primary_keys or seikan copy --key, " +
+			"and write to a new target or drop this one first, because an existing target keeps its key",
 	}
 	switch {
 	case e.shared:

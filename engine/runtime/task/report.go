@@ -137,6 +137,7 @@ func (pc *PipelineCoordinator) report() report.Report {
 			t.Table = table.Table
 			t.Target = s.TargetName(k)
 			pc.describeComparison(target, &t, excluded)
+			noteLateStart(&t, p, paths[target], counts)
 			out.Tables = append(out.Tables, t)
 		}
 	}

@@ -1,0 +1,74 @@
+package task
+
+import (
+	"slices"
+	"strings"
+
+	"seikan/engine/foundation/report"
+	"seikan/engine/plan"
+	"seikan/engine/runtime/checkpoint"
+)
+
+// lateStart names the mark in checkpoint.Account for a step whose count lacks the rows before a restore.
+const lateStart = "late_start"
+
+// earlierCounts returns the counts that a checkpoint of a release before 0.3.0 lacks, as far as its counters determine
+// them, and marks the other steps with lateStart. It returns nothing for a checkpoint that has its counts.
+func earlierCounts(p *plan.Pipeline, m *checkpoint.Manifest) map[string]int64 {
+	if !m.Dialect.OldDefaults() || len(m.Account.Counts) > 0 || len(addCounts(nil, m.Counters)) == 0 {
+		return nil
+	}
+	counts := map[string]int64{}
+	for _, path := range p.Paths() {
+		for _, step := range path {
+			if isTransform(p, step) {
+				counts[countKey(lateStart, step)] = 1
+			}
+		}
+	}
+	if len(p.Sinks) == 1 { // the counters are this sink's
+		return counts
+	}
+	sinksOf := map[string][]int{}
+	for i, s := range p.Sinks {
+		for _, t := range s.Tables {
+			sinksOf[t.Table] = append(sinksOf[t.Table], i)
+		}
+	}
+	for table, sinks := range sinksOf {
+		hasOtherInputs := func(i int) bool { return !slices.Equal(p.Sinks[i].Inputs, p.Sinks[sinks[0]].Inputs) }
+		equalShares := len(sinks) == 1 || m.Counters["DirtyCount#"+table] == 0 && !slices.ContainsFunc(sinks, hasOtherInputs)
+		for _, i := range sinks {
+			step := plan.Step{Vertex: p.SinkVertex(i), Table: table}
+			if !equalShares {
+				counts[countKey(lateStart, step)] = 1
+				continue
+			}
+			counts[countKey(writtenRows, step)] = m.Counters["SinkWriteCount#"+table] / int64(len(sinks))
+			counts[countKey(deletedRows, step)] = m.Counters["SinkDeletes#"+table] / int64(len(sinks))
+		}
+	}
+	return counts
+}
+
+func isTransform(p *plan.Pipeline, step plan.Step) bool {
+	return step.Vertex > 0 && step.Vertex < p.SinkVertex(0)
+}
+
+// noteLateStart adds to the note of a table which of its counts lack the rows before a restore.
+func noteLateStart(t *report.Table, p *plan.Pipeline, path []plan.Step, counts map[string]int64) {
+	var late []string
+	for _, step := range path {
+		switch {
+		case counts[countKey(lateStart, step)] == 0:
+		case isTransform(p, step):
+			late = []string{"filtered"}
+		default:
+			late = append(late, "written")
+		}
+	}
+	if late != nil {
+		note := strings.Join(late, " and ") + " rows are counted only since the restore from a release before 0.3.0"
+		t.Note = strings.TrimPrefix(t.Note+"; "+note, "; ")
+	}
+}
