@@ -2,6 +2,7 @@ package plan
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	"seikan/engine/plugin"
@@ -37,12 +38,13 @@ func (p *Plan) NotCompared(pipeline *Pipeline) string {
 func findDestinations(plan *Plan) {
 	byID := map[string]*Destination{}
 	byName := map[string][]*Destination{}
+	targetKeys := map[string][]string{}
 	for _, p := range plan.Pipelines {
 		compared := plan.NotCompared(p) == ""
 		for _, s := range p.Sinks {
 			for i := range s.Tables {
 				t := &s.Tables[i]
-				id, name := s.identify(*t)
+				id, name := s.identify(*t, targetKeys)
 				d := byID[id]
 				if d == nil {
 					d = &Destination{ID: id, Name: name}
@@ -69,8 +71,10 @@ func findDestinations(plan *Plan) {
 	}
 }
 
-// identify returns the ID and the name of the destination of a table.
-func (s *SinkNode) identify(t SinkTable) (id, name string) {
+// identify returns the ID and the name of the destination of a table. targetKeys has the keys that were seen under
+// each name. The ID has only the position among them, because a key may change between plans: that of a file does
+// when the job creates the file.
+func (s *SinkNode) identify(t SinkTable, targetKeys map[string][]string) (id, name string) {
 	namer, ok := t.Sink.(plugin.TableNamer)
 	if !ok {
 		return s.Action + "\n" + t.Table, t.Table
@@ -78,20 +82,27 @@ func (s *SinkNode) identify(t SinkTable) (id, name string) {
 	system, name := namer.NameOf(t.Table)
 	id = strings.Join([]string{s.Factory.Spec.Name, system, name}, "\n")
 	if shared, ok := t.Sink.(plugin.SharedTargetSink); ok {
-		id += "\n" + shared.TargetKey()
+		key := shared.TargetKey()
+		if !slices.Contains(targetKeys[id], key) {
+			targetKeys[id] = append(targetKeys[id], key)
+		}
+		id += "\n" + strconv.Itoa(slices.Index(targetKeys[id], key))
 	}
 	return id, name
 }
 
-// replacingKey returns the columns by which a row of a table replaces an earlier one, or nothing if the sink appends.
+// replacingKey returns the columns by which a row of a table replaces an earlier one, or nothing if all rows stay.
 func (s *SinkNode) replacingKey(t SinkTable) []int {
 	keyed, ok := t.Sink.(plugin.KeyedSink)
 	overwrites := s.Overwrites
 	if reporter, reports := t.Sink.(plugin.GuaranteeReporter); reports {
 		overwrites = reporter.Overwrites()
 	}
-	if !ok || !overwrites || slices.Contains(keyed.Key(), -1) {
-		return nil
+	if ok && overwrites && !slices.Contains(keyed.Key(), -1) {
+		return keyed.Key()
 	}
-	return keyed.Key()
+	if merging, ok := t.Sink.(plugin.MergingSink); ok {
+		return merging.MergeKey()
+	}
+	return nil
 }

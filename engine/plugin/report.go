@@ -31,6 +31,12 @@ type CountedSink interface {
 	CountTarget(ctx context.Context, task Task, limit int64) (int64, error)
 }
 
+// MergingSink is a Sink whose target may merge rows by a key of its own, even if the sink only appends.
+type MergingSink interface {
+	// MergeKey returns the input columns of that key, or nothing if there is none or the input lacks a part of it.
+	MergeKey() []int
+}
+
 // JoinedCounter is a JoinedSink that counts its tables, which are CountedSinks, together.
 type JoinedCounter interface {
 	// CountTargets is CountedSink.CountTarget for some of the tables. It returns one entry for each.

@@ -92,6 +92,11 @@ func (s site) counts(t *testing.T) {
 
 func (s site) sinkDifferences(t *testing.T) {
 	s.sql("CREATE TABLE by_name (id Int64, name String) ENGINE = ReplacingMergeTree ORDER BY name")
+	for table, want := range map[string]string{"by_name": "[1]", "plain": "[]"} {
+		if sink, _ := s.open(t, plugin.Job{}, simple, "table = "+table); fmt.Sprint(sink.MergeKey()) != want {
+			t.Errorf("table %s merges by columns %v, want %s", table, sink.MergeKey(), want)
+		}
+	}
 	const keyed = "table = by_name, primary_key = id, support_upsert = true"
 	_, found := s.open(t, plugin.Job{}, simple, keyed)
 	reporttest.Remedy(t, report.KeysMayMerge, found, func(report.Difference) []report.Difference {

@@ -225,8 +225,9 @@ func TestAKeyThatRepeatsIsReported(t *testing.T) {
 	c.want(r, "counts_differ replaced=1 rows_replaced=1")
 	c.want(c.run(state.Finished, "table = t, primary_keys = [city]", tableA), "keys_checked replaced=1 rows_replaced=1")
 	reporttest.Remedy(t, report.RowsReplaced, r.Differences, func(report.Difference) []report.Difference {
-		r := c.run(state.Finished, "table = u, primary_keys = [city, id]", tableA)
-		c.wantRows("SELECT count(*) FROM u", "3")
+		query(t, c.to, "DROP TABLE t")
+		r := c.run(state.Finished, "table = t, primary_keys = [city, id]", tableA)
+		c.wantRows("SELECT count(*) FROM t", "3")
 		return r.Differences
 	})
 }
@@ -301,4 +302,15 @@ func TestARunThatFailsInItsSaveModesHasAReport(t *testing.T) {
 	t.Parallel()
 	c := newCopying(t, createT, "INSERT INTO t VALUES (9, 'Gifu')")
 	c.want(c.run(state.Failed, "table = t, data_save_mode = ERROR_WHEN_DATA_EXISTS", tableA), "not_compared replaced=0")
+}
+
+func TestAFileThatTheJobCreatesIsCountedAfterARestore(t *testing.T) {
+	t.Parallel()
+	c := newCopying(t)
+	c.to = filepath.Join(t.TempDir(), "new.db")
+	c.env = "strict = true"
+	const sink = "table = t, primary_keys = [city]"
+	c.want(c.run(state.Failed, sink, tableA), "counts_differ replaced=1 rows_replaced=1")
+	c.env = ""
+	c.want(c.restore(sink, tableA), "counts_differ replaced=1 rows_replaced=1")
 }

@@ -3,6 +3,7 @@ package warehouse
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strconv"
 
 	"seikan/engine/foundation/retry"
@@ -29,6 +30,25 @@ func (s *Sink) CountTarget(ctx context.Context, task plugin.Task, limit int64) (
 		return 0, plugin.Uncountable("the server refuses to count the rows: " + err.Error())
 	}
 	return rows, err
+}
+
+// MergeKey implements plugin.MergingSink.
+func (s *Sink) MergeKey() (columns []int) {
+	t := s.Stored
+	if t == nil || s.Recreates() || len(t.Merged) == 0 || t.Uncountable != "" {
+		return nil
+	}
+	for _, name := range t.Key {
+		i := slices.IndexFunc(s.Input.Names(), func(input string) bool {
+			c := t.Find(input)
+			return c != nil && c.Name == name
+		})
+		if i < 0 {
+			return nil
+		}
+		columns = append(columns, i)
+	}
+	return columns
 }
 
 func (s *Sink) countMerged(ctx context.Context, limit int64) (int64, error) {
