@@ -25,6 +25,13 @@ type KeyComparer interface {
 	LooseComparison(ctx context.Context, conn *sql.Conn, path record.TablePath, c record.Column) (string, error)
 }
 
+// Discarder is a dialect in which a table can accept a row, and then drop that row or another one.
+type Discarder interface {
+	// Discards names the trigger or constraint by which a table may do so, or returns "". Rows are upserted by key, which
+	// may be empty.
+	Discards(ctx context.Context, conn *sql.Conn, path record.TablePath, key []string) (string, error)
+}
+
 // ColumnLocator is a dialect whose errors about a value may lack the column in their text.
 type ColumnLocator interface {
 	// Locate returns the name of the column or the number of the statement's parameter, counted from 1, as far as err tells.

@@ -25,11 +25,11 @@ func (s *sink) chooseConstraints(opts *option.Values) error {
 	}
 	source := s.block.defining
 	if source == nil {
-		return opts.Problem(key, "false", "needs a Jdbc source, without a transform in between")
+		return opts.Problem(key, key+" = false", "needs a Jdbc source, without a transform in between")
 	}
 	for _, d := range []dialect.Dialect{source.Dialect(), s.Dialect} {
 		if _, ok := d.(dialect.Definer); !ok {
-			return opts.Problem(key, "false", "works between PostgreSQL, MySQL, MariaDB and SQLite, and not with %s", d.Name())
+			return opts.Problem(key, key+" = false", "works between PostgreSQL, MySQL, MariaDB and SQLite, and not with %s", d.Name())
 		}
 	}
 	if !s.modes.Creates() || s.modes.Recreates() {

@@ -106,3 +106,19 @@ func TestInheritedRowsAndTruncatedNamesAreDifferences(t *testing.T) {
 		return after
 	})
 }
+
+func TestATriggerThatDropsRowsIsReported(t *testing.T) {
+	t.Parallel()
+	from := jdbctest.SQLiteFile(t, "CREATE TABLE t (id INT PRIMARY KEY); INSERT INTO t VALUES (1)")
+	to := jdbctest.PostgresDB(t, "CREATE TABLE t (id bigint PRIMARY KEY)", "INSERT INTO t VALUES (0)",
+		"CREATE FUNCTION skip() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END'",
+		"CREATE TRIGGER skip BEFORE INSERT ON t FOR EACH ROW EXECUTE FUNCTION skip()",
+		"CREATE TRIGGER harmless AFTER INSERT ON t FOR EACH ROW EXECUTE FUNCTION skip()")
+	before := copyDifferences(t, from, wholeTable, to, generated)
+	reporttest.Remedy(t, report.TargetDiscards, before, func(report.Difference) []report.Difference {
+		jdbctest.Exec(t, to, "DROP TRIGGER skip ON t")
+		after := copyDifferences(t, from, wholeTable, to, generated)
+		jdbctest.WantRows(t, jdbctest.Rows(t, to, "SELECT count(*) FROM t"), "2")
+		return after
+	})
+}

@@ -204,3 +204,40 @@ func TestDifferencesOfACopyHaveRemedies(t *testing.T) {
 		})
 	}
 }
+
+func TestATableThatDropsRowsIsReportedUnlessItIsCounted(t *testing.T) {
+	t.Parallel()
+	const oldRow = "; INSERT INTO t VALUES (0, 'z')"
+	from := jdbctest.SQLiteFile(t, "CREATE TABLE t (id INT PRIMARY KEY, v TEXT); INSERT INTO t VALUES (1, 'a'), (2, 'a')")
+	for definition, want := range map[string]bool{
+		"(id INT PRIMARY KEY, v TEXT UNIQUE ON CONFLICT REPLACE)" + oldRow:                                                   true,
+		"(id INT PRIMARY KEY, v TEXT, UNIQUE (v) ON CONFLICT IGNORE)" + oldRow:                                               true,
+		"(id INT PRIMARY KEY, v TEXT UNIQUE ON CONFLICT REPLACE)":                                                            false,
+		"(id INT PRIMARY KEY ON CONFLICT REPLACE, v TEXT)" + oldRow:                                                          false,
+		"(id INT, v TEXT, PRIMARY KEY (id) ON CONFLICT REPLACE)" + oldRow:                                                    false,
+		"(id INT PRIMARY KEY, v TEXT NOT NULL ON CONFLICT REPLACE)" + oldRow:                                                 false,
+		"(id INT PRIMARY KEY, v TEXT)" + oldRow + "; CREATE TRIGGER skip BEFORE INSERT ON t BEGIN SELECT RAISE(IGNORE); END": true,
+	} {
+		found := copyDifferences(t, from, "table_path = t", jdbctest.SQLiteFile(t, "CREATE TABLE t "+definition), generated)
+		if reported := len(found) == 1 && found[0].Code == report.TargetDiscards; reported != want || !want && len(found) > 0 {
+			t.Errorf("%s: the differences are %+v", definition, found)
+		}
+	}
+}
+
+func TestObjectsThatThePatternsLeaveOutAreNoDifferences(t *testing.T) {
+	t.Parallel()
+	from := jdbctest.SQLiteFile(t, "CREATE TABLE t (v INT PRIMARY KEY); INSERT INTO t VALUES (1); CREATE VIEW tv AS SELECT * FROM t")
+	for reading, want := range map[string]int{
+		`table_path = ".*"`:                        1,
+		`table_path = "t.*"`:                       1,
+		`table_path = "t"`:                         0,
+		`table_path = ".*", exclude_tables = [tv]`: 0,
+	} {
+		to := jdbctest.SQLiteFile(t, "SELECT 1")
+		found := copyDifferences(t, from, reading+", use_regex = true", to, generated+"create_constraints = true")
+		if len(found) != want {
+			t.Errorf("%s: the differences are %+v, want %d", reading, found, want)
+		}
+	}
+}

@@ -57,6 +57,33 @@ func (s *sink) reportLooseKey(ctx context.Context, conn *sql.Conn, info *dialect
 	return nil
 }
 
+// reportDiscards reports an existing table that is defined to drop rows silently, unless its count will show the loss.
+func (s *sink) reportDiscards(ctx context.Context, conn *sql.Conn, info *dialect.TableInfo, task plugin.Task) {
+	d, ok := s.Dialect.(dialect.Discarder)
+	if !ok || s.own != nil || s.startsEmpty(info) && !s.block.continuous() {
+		return
+	}
+	var key []string
+	if s.Upserts() {
+		key = s.Names(s.Keys)
+	}
+	by, err := d.Discards(ctx, conn, s.Path, key)
+	if err != nil { // a job must not fail for its report
+		task.Log.Info("cannot tell whether the table discards rows", "table", s.table(), "reason", err)
+		return
+	}
+	if by == "" || s.willBeCounted(ctx, conn, info) {
+		return
+	}
+	task.Report(report.Difference{
+		Code:    report.TargetDiscards,
+		Table:   s.Input.Table(),
+		Cause:   "the table has a trigger or a conflict clause that may drop rows without an error, and its rows are not counted",
+		Remedy:  "remove the trigger or clause, or fill an empty table in a batch job, which counts the rows",
+		Example: s.table() + " has " + by,
+	})
+}
+
 // willBeCounted reports whether a batch run fills an existing table from empty.
 func (s *sink) willBeCounted(ctx context.Context, conn *sql.Conn, info *dialect.TableInfo) bool {
 	if s.block.continuous() || s.runsCustomSQL() {

@@ -3,6 +3,7 @@ package source
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"seikan/engine/connector/jdbc/connection"
 	"seikan/engine/connector/jdbc/dialect"
@@ -40,5 +41,8 @@ func (s *Source) Definitions(ctx context.Context, whole bool) (*dialect.Definiti
 		return nil, nil, err
 	}
 	defined, err := s.dialect.(dialect.Definer).Define(ctx, conn, paths, whole)
+	if err == nil {
+		defined.LeftOut = slices.DeleteFunc(defined.LeftOut, s.leavesOut)
+	}
 	return defined, names, errors.Join(err, connection.Release(conn, err == nil), db.Close())
 }

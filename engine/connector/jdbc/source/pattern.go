@@ -102,3 +102,47 @@ func fullNames(d dialect.Dialect, c connection.Config, table string) []string {
 	}
 	return out
 }
+
+// patterns are the expressions by which a source block chooses its tables.
+type patterns struct{ include, exclude []*regexp.Regexp }
+
+// patternsOf returns the patterns of a block, or nil if it has none. tablesOf reports the invalid ones.
+func patternsOf(opts *option.Values) *patterns {
+	list, err := tableList.Parse(opts)
+	if err != nil {
+		return nil
+	}
+	add := func(to *[]*regexp.Regexp, text string) {
+		if pattern, err := regexp.Compile("^(?:" + text + ")$"); err == nil {
+			*to = append(*to, pattern)
+		}
+	}
+	var s patterns
+	for _, entry := range list.Entries {
+		if entry.Own.Bool("use_regex") {
+			add(&s.include, strings.TrimSpace(entry.Own.String("table_path")))
+		}
+	}
+	if s.include == nil {
+		return nil
+	}
+	for _, text := range opts.List("exclude_tables") {
+		add(&s.exclude, text)
+	}
+	return &s
+}
+
+// namedObject finds the name in an entry of dialect.Definitions.LeftOut.
+var namedObject = regexp.MustCompile(`^(?:(?:(?:materialized )?view|sequence|event) (.+)|(?:function|procedure) ([^(]+)|PRAGMA (\w+))`)
+
+// leavesOut reports whether the patterns of the source leave out the object of an entry of dialect.Definitions.LeftOut.
+func (s *Source) leavesOut(about string) bool {
+	m := namedObject.FindStringSubmatch(about)
+	if m == nil || s.patterns == nil {
+		return false
+	}
+	name := m[1] + m[2] + m[3]
+	names := append(fullNames(s.dialect, s.config, name), name)
+	matches := func(pattern *regexp.Regexp) bool { return slices.ContainsFunc(names, pattern.MatchString) }
+	return !slices.ContainsFunc(s.patterns.include, matches) || slices.ContainsFunc(s.patterns.exclude, matches)
+}

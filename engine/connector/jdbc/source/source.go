@@ -22,6 +22,7 @@ type Source struct {
 	config    connection.Config
 	tables    []*table
 	byName    map[string]int // positions in tables; a copy of the source with other tables may have stale ones
+	patterns  *patterns      // nil without patterns
 	splitting splitting
 
 	timeUnit string // of integers in date and time columns
@@ -80,6 +81,7 @@ func (s *Source) describe(ctx context.Context, conn *sql.Conn, job plugin.Job, o
 	if err := s.leaveOutNewTables(ctx, job); err != nil {
 		return err
 	}
+	s.patterns = patternsOf(opts)
 	s.index()
 	s.markLocalTimes()
 	s.readIntegerTimes(job, opts)
