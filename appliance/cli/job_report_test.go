@@ -1,9 +1,12 @@
 package cli_test
 
 import (
+	"database/sql"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"log/slog"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -75,6 +78,23 @@ func TestCopyPrintsItsReport(t *testing.T) {
 		t.Errorf("the report of a replaced file in %s is %+v", b.dir, replaced)
 	}
 	b.run("copy", source, "-", "-o", "json").check(t, 2, nil, []string{"standard output"})
+}
+
+func TestTheRemedyForOmittedDefaultsWorksForOneTable(t *testing.T) {
+	b := newBench(t)
+	source := filepath.Join(b.dir, "from.db")
+	db, err := sql.Open("sqlite", source)
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, err = db.Exec("CREATE TABLE t (id INTEGER PRIMARY KEY, v INT DEFAULT 7); INSERT INTO t VALUES (1, 2)")
+	if err := errors.Join(err, db.Close()); err != nil {
+		t.Fatal(err)
+	}
+	from := "sqlite:" + source + "/t"
+	b.run("copy", from, "sqlite:"+b.dir+"/a.db/t").check(t, 0, []string{"--set create_constraints=true"}, nil)
+	b.run("copy", from, "sqlite:"+b.dir+"/b.db/t", "--strict", "--set", "create_constraints=true").
+		check(t, 0, []string{"no known differences"}, nil)
 }
 
 func TestARunWithoutAReportIsNotOneWithoutDifferences(t *testing.T) {

@@ -17,10 +17,13 @@ type reportText struct {
 	allTables bool                // also list the tables without differences
 	whole     string              // the command that prints what the limit leaves out
 	advice    func(string) string // rewrites causes and remedies; may be nil
+
+	unnamed string // stands for a table without a name; of sets it
 }
 
 // of returns the text of a report. Unless allTables is set, a report without differences has one line.
 func (f reportText) of(r report.Report) string {
+	f.unnamed = unnamedTarget(r.Tables)
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s: %s\n", f.title, summaryOf(r))
 	tables, others := r.SplitTables()
@@ -35,6 +38,22 @@ func (f reportText) of(r report.Report) string {
 	}
 	return b.String()
 }
+
+// unnamedTarget returns the target of the tables without a name, such as those of files, or "" unless they have one.
+func unnamedTarget(tables []report.Table) (target string) {
+	for _, t := range tables {
+		if t.Table != "" {
+			continue
+		}
+		if target != "" && target != targetOf(t) {
+			return ""
+		}
+		target = targetOf(t)
+	}
+	return target
+}
+
+func targetOf(t report.Table) string { return cmp.Or(t.Target, t.Sink) }
 
 // summaryOf returns the totals of a report in one line, and says how far its targets were compared.
 func summaryOf(r report.Report) string {
@@ -78,7 +97,7 @@ var comparisons = []struct {
 }{
 	{report.CountsDiffer, "row counts differ"},
 	{report.CountsMatch, "row counts match"},
-	{report.KeysChecked, "keys checked"},
+	{report.KeysChecked, "only checked for repeated keys"},
 	{report.NotCompared, "not compared"},
 }
 
@@ -97,7 +116,7 @@ func (f reportText) writeTables(b *strings.Builder, tables []report.Table) {
 		if t.Note != "" && f.allTables {
 			comparison += ": " + withoutControls(t.Note)
 		}
-		fmt.Fprintf(w, "%s\t%s\t%d\t%d\t%d\t%d\t%d\t%d\t%s\t%s\n", printable(t.Table), printable(cmp.Or(t.Target, t.Sink)),
+		fmt.Fprintf(w, "%s\t%s\t%d\t%d\t%d\t%d\t%d\t%d\t%s\t%s\n", printable(cmp.Or(t.Table, targetOf(t))), printable(targetOf(t)),
 			t.Read, t.Filtered, t.Written, t.Rejected, t.Replaced, t.Deleted, inTarget, comparison)
 	}
 	_ = w.Flush() // a strings.Builder cannot fail
@@ -131,7 +150,7 @@ func (f reportText) places(differences []report.Difference) string {
 	for _, d := range differences {
 		place := strings.Trim(d.Table+"."+d.Column, ".")
 		if d.Count > 0 {
-			place = fmt.Sprintf("%s (%d)", cmp.Or(place, "the job"), d.Count)
+			place = fmt.Sprintf("%s (%d)", cmp.Or(place, f.unnamed, "the job"), d.Count)
 		}
 		if place != "" {
 			places = append(places, place)

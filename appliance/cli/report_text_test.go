@@ -52,3 +52,23 @@ object_omitted
 		t.Errorf("got:\n%s\nwant:\n%s", got, want)
 	}
 }
+
+func TestATableWithoutANameIsShownAsItsTarget(t *testing.T) {
+	t.Parallel()
+	r := report.Report{
+		Tables:      []report.Table{{Target: "k", Read: 3, Written: 3, Replaced: 1, Comparison: report.KeysChecked}},
+		Differences: []report.Difference{{Code: report.RowsReplaced, Count: 1, Cause: "same key"}},
+	}
+	const want = `Report: 3 rows written to 1 table, 1 difference; only checked for repeated keys
+
+TABLE  TARGET  READ  FILTERED  WRITTEN  REJECTED  REPLACED  DELETED  IN TARGET  COMPARISON
+k      k       3     0         3        0         1         0        -          keys checked
+
+rows_replaced
+  same key
+    in: k (1)
+`
+	if got := (reportText{title: "Report", limit: 2}).of(r); got != want {
+		t.Errorf("got:\n%s\nwant:\n%s", got, want)
+	}
+}

@@ -104,6 +104,7 @@ func (p Endpoint) inspect(ctx context.Context, table string) (plugin.TargetInfo,
 	}
 	block.Remove("primary_keys") // the columns are not known yet
 	block.Remove("primary_key")
+	block.Remove("create_constraints") // nor is the source
 	factory, _ := plugin.FindSink(p.Scheme.Plugin)
 	opts, problems := factory.Spec.Parse(block)
 	if err := problems.Err(); err != nil {
