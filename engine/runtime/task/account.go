@@ -17,6 +17,7 @@ const (
 	rejectedRows = "rejected"
 	writtenRows  = "written"
 	deletedRows  = "deleted"
+	skippedRows  = "skipped" // not read again, because the ledgers of the targets were ahead of the checkpoint
 )
 
 // countKey returns the key of a step's count in checkpoint.Account.

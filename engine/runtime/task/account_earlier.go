@@ -68,7 +68,17 @@ func noteLateStart(t *report.Table, p *plan.Pipeline, path []plan.Step, counts m
 		}
 	}
 	if late != nil {
-		note := strings.Join(late, " and ") + " rows are counted only since the restore from a release before 0.3.0"
-		t.Note = strings.TrimPrefix(t.Note+"; "+note, "; ")
+		addNote(t, strings.Join(late, " and ")+" rows are counted only since the restore from a release before 0.3.0")
 	}
 }
+
+// noteSkipped explains in the note of a table why its counts do not add up after a restart from the position in a
+// ledger. A ledger has only the numbers of the rows that were read and written.
+func noteSkipped(t *report.Table, path []plan.Step, counts map[string]int64) {
+	skipped := slices.ContainsFunc(path, func(step plan.Step) bool { return counts[countKey(skippedRows, step)] > 0 })
+	if skipped && t.Read > t.Written+t.Filtered+t.Rejected {
+		addNote(t, "rows that were filtered or rejected between the last checkpoint and a restart are counted only as read")
+	}
+}
+
+func addNote(t *report.Table, note string) { t.Note = strings.TrimPrefix(t.Note+"; "+note, "; ") }

@@ -39,3 +39,19 @@ func TestCountsThatAnOldCheckpointLacksAreDerivedOrNoted(t *testing.T) {
 		t.Errorf("with incomplete counts, the comparison is %s", got)
 	}
 }
+
+func TestCountsThatALedgerLacksAreNoted(t *testing.T) {
+	path := []plan.Step{{Table: "t"}}
+	skipped := map[string]int64{countKey(skippedRows, path[0]): 4}
+	for _, c := range []struct {
+		counts  map[string]int64
+		written int64
+		noted   bool
+	}{{skipped, 9, true}, {skipped, 10, false}, {nil, 9, false}} {
+		table := report.Table{Read: 10, Written: c.written}
+		noteSkipped(&table, path, c.counts)
+		if (table.Note != "") != c.noted {
+			t.Errorf("with the counts %v, the table is %+v", c.counts, table)
+		}
+	}
+}

@@ -9,6 +9,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"seikan/engine/foundation/clock"
+	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -143,6 +144,7 @@ func (c *Subtask) startSplit(ctx context.Context, s plugin.Split) error {
 				table = tables[0].Table()
 			}
 			c.reading.Table(table).Read.Add(rows)
+			c.transformCounts = addCounts(c.transformCounts, map[string]int64{countKey(skippedRows, plan.Step{Table: table}): rows})
 		}
 		s.At = at
 	}

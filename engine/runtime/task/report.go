@@ -138,6 +138,7 @@ func (pc *PipelineCoordinator) report() report.Report {
 			t.Target = s.TargetName(k)
 			pc.describeComparison(target, &t, excluded)
 			noteLateStart(&t, p, paths[target], counts)
+			noteSkipped(&t, paths[target], counts)
 			out.Tables = append(out.Tables, t)
 		}
 	}
