@@ -217,8 +217,9 @@ func keepsOldFields(t *testing.T, d redisDatabase) {
 		return m.differences(runreport.OutOfSync, false)
 	})
 	m.from.run(t, "TRUNCATE orders; INSERT INTO orders VALUES (1, 'boot'), (2, 'hat')")
-	if d := reporttest.Find(t, runreport.OutOfSync, m.differences(runreport.OutOfSync, true)); !strings.Contains(d.Remedy, "exclusive") {
-		t.Errorf("a resync deletes nothing, but the remedy is %q", d.Remedy)
+	truncated := reporttest.Find(t, runreport.OutOfSync, m.differences(runreport.OutOfSync, true))
+	if !strings.Contains(truncated.Remedy, "exclusive") {
+		t.Errorf("a resync deletes nothing, but the remedy is %q", truncated.Remedy)
 	}
 	m.Must(m.Run("job", "resync", m.newestJob(), "orders", "-m", "local", "--yes"))
 	m.differences(runreport.OutOfSync, false)
@@ -241,8 +242,10 @@ func changesItsKey(t *testing.T, d redisDatabase) {
 	command := []string{"copy", m.from.url(), m.to.address, "--follow", "--yes", "--set", "checkpoint.interval=200"}
 	running := m.Start(command...)
 	m.holds(`{"id":1,"title":"shoe"} {"id":2,"title":"hat"}`)
-	m.from.run(t, "ALTER TABLE orders DROP CONSTRAINT orders_pkey, ADD PRIMARY KEY (id, title); INSERT INTO orders VALUES (1, 'cap')")
-	if failed := reporttest.Find(t, runreport.OutOfSync, m.differences(runreport.OutOfSync, true)); failed.Remedy != plugin.StartAnew {
+	m.from.run(t, "ALTER TABLE orders DROP CONSTRAINT orders_pkey, ADD PRIMARY KEY (id, title)")
+	m.from.run(t, "INSERT INTO orders VALUES (1, 'cap')")
+	failed := reporttest.Find(t, runreport.OutOfSync, m.differences(runreport.OutOfSync, true))
+	if failed.Remedy != plugin.StartAnew {
 		t.Errorf("the table fails with %+v", failed)
 	}
 	restart := func() {
@@ -252,7 +255,8 @@ func changesItsKey(t *testing.T, d redisDatabase) {
 		wait.For(t, "the row has its new key", func() bool { return d.run(t, "EXISTS", "orders:1:cap") == "1" })
 	}
 	restart()
-	reporttest.Remedy(t, runreport.RowsExtra, m.differences(runreport.RowsExtra, true), func(runreport.Difference) []runreport.Difference {
+	before := m.differences(runreport.RowsExtra, true)
+	reporttest.Remedy(t, runreport.RowsExtra, before, func(runreport.Difference) []runreport.Difference {
 		d.run(t, "FLUSHDB")
 		restart()
 		return m.differences(runreport.RowsExtra, false)

@@ -83,8 +83,8 @@ func (t *target) checkUpserts(ctx context.Context, task plugin.Task, table strin
 	if may, err := t.mayRepeatKeys(ctx); err != nil || !may {
 		return err
 	}
-	task.Log.Warn("found no unique index on primary-key, so upserts may be slow, and may duplicate documents after a failure; create one",
-		"collection", t.path.String())
+	const text = "found no unique index on primary-key, so upserts may be slow, and may duplicate documents after a failure"
+	task.Log.Warn(text+"; create one", "collection", t.path.String())
 	if !pruned {
 		t.reportDuplicates(ctx, task, table)
 	}
