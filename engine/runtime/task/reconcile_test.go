@@ -70,7 +70,7 @@ func keysOf(t *testing.T, types []arrow.DataType, columns ...string) batchKeys {
 	var arrays []arrow.Array
 	var key []int
 	for i, text := range columns {
-		column, _, err := array.FromJSON(memory.DefaultAllocator, types[i], strings.NewReader("[null,"+text[1:]), array.WithUseNumber())
+		column, _, err := array.FromJSON(memory.DefaultAllocator, types[i], strings.NewReader("[null,"+text[1:]))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -34,7 +34,6 @@ type Writer struct {
 	limits         Limits
 	load           LoadFunc
 	inputs         []*input
-	warnings       plugin.WarnOnce
 	allowsRejected bool
 
 	waiting []*queue        // the queues with rows
