@@ -41,9 +41,10 @@ func (e *Enumeration) countFinished(s plugin.Split, end record.Position) {
 	e.tables[s.Table].read += end.Rows
 }
 
-// copiedTable returns the table that a split copies, or false if the split has no end.
-func copiedTable(source *plan.SourceNode, ofSplit string) (name string, ok bool) {
-	switch traits := source.Source.Traits(); {
+// copiedTable returns the table that a split copies, or false if the split has no end. The caller passes the source's
+// traits, which may take as long to compute as there are tables.
+func copiedTable(source *plan.SourceNode, traits plugin.SourceTraits, ofSplit string) (name string, ok bool) {
+	switch {
 	case traits.Resyncs:
 		return ofSplit, ofSplit != "" // the other splits are of the log
 	case len(source.Tables) == 1:
@@ -67,7 +68,7 @@ func (pc *PipelineCoordinator) TableProgress() *rpc.Progress {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	for key, t := range e.tables {
-		name, copied := copiedTable(source, key)
+		name, copied := copiedTable(source, traits, key)
 		pending := t.open > 0 || key == e.dividing && !e.done
 		if !copied || !pending {
 			continue
@@ -103,9 +104,11 @@ func (c *Subtask) TableProgress() *rpc.Progress {
 	}
 	now := c.meter.now()
 	out := &rpc.Progress{Unread: max(0, c.lag.read(now).Milliseconds())}
+	source := c.cfg.Pipeline.Source
+	traits := source.Source.Traits()
 	for _, value := range c.openSplits.Range {
 		s := value.(openSplit)
-		if name, ok := copiedTable(c.cfg.Pipeline.Source, s.table); ok {
+		if name, ok := copiedTable(source, traits, s.table); ok {
 			out.AddTable(name, rpc.TableProgress{Copied: s.rows})
 		}
 	}
