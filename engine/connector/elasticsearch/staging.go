@@ -127,6 +127,8 @@ func (s *sink) indexTemplate() bulk.Template {
 // StagingPrefix lacks "new", because the index keeps its name after the switch.
 func (t *target) StagingPrefix() string { return t.name + "_seikan_" }
 
+func (t *target) TargetName() string { return t.name }
+
 func (t *target) lacksPrivileges() plugin.Obstacle {
 	return plugin.Obstacle{
 		Reason: "the user may not create an index and move the aliases to it",

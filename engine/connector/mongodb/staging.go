@@ -96,6 +96,8 @@ func (s *sink) begin(ctx context.Context, task plugin.Task) error {
 
 func (t *target) StagingPrefix() string { return t.path.Table + "_seikan_new_" }
 
+func (t *target) TargetName() string { return t.path.String() }
+
 func (t *target) Obstacle(ctx context.Context, recreate bool) (plugin.Obstacle, error) {
 	facts := switchFacts{longName: len(t.named(t.StagingPrefix()).path.String())+8 > maxNamespace}
 	err := t.server.Do(ctx, func(c Client) error {

@@ -16,9 +16,9 @@ import (
 )
 
 // A run that loads beside the old data keeps two plugin.Notes. One belongs to a table of a sink and names the staging
-// table with its ID. Without that note the run writes to the target itself. The other belongs to the staging table and
-// holds its phase, which all sinks that fill the same target share. A staging table that has vanished, or was created
-// again by a write, has another ID and is never published.
+// table with its ID and its target. Without that note the run writes to the target itself. The other belongs to the
+// staging table and holds its phase, which all sinks that fill the same target share. A staging table that has vanished,
+// or was created again by a write, has another ID and is never published.
 
 // StagingTarget is a Target that is Switchable.
 type StagingTarget interface {
@@ -33,6 +33,8 @@ type Switchable interface {
 	// Obstacle returns why the existing target cannot be switched with the user's privileges, or without changing
 	// anything else. recreate says that the target's definition is replaced too. It changes nothing.
 	Obstacle(ctx context.Context, recreate bool) (plugin.Obstacle, error)
+	// TargetName returns the qualified name of the target without the server's address, which may change before a restore.
+	TargetName() string
 	// StagingPrefix returns the name of a staging table without its last 8 characters, such as orders_seikan_new_.
 	StagingPrefix() string
 	// ListStaging returns at least the names that begin with StagingPrefix.
@@ -87,9 +89,12 @@ type stager struct {
 }
 
 // staging is the staging table of a run. The zero value says that the run has none.
-type staging struct{ name, id, phase string }
+type staging struct{ name, id, target, phase string }
 
 func (s staging) key() string { return s.name + "\n" + s.id }
+
+// note returns the text of the note that belongs to the table of a sink.
+func (s staging) note() string { return s.key() + "\n" + s.target }
 
 func (s staging) enter(ctx context.Context, task plugin.Task, phase string) error {
 	return task.Notes.Set(ctx, s.key(), phase)
@@ -204,15 +209,22 @@ func (w Switcher) StagingName(ctx context.Context, task plugin.Task) (name strin
 // CheckRestore implements plugin.SwitchingSink. It does not finish the replacement, because the edited job no longer asks
 // to delete the old data.
 func (w Switcher) CheckRestore(ctx context.Context, task plugin.Task, prepared bool) error {
-	if w.stager == nil || w.mayStage(task) {
+	if w.stager == nil {
 		return nil
 	}
 	s, err := w.stager.noted(ctx, task)
-	if err != nil || s.name == "" || s.phase == switched {
+	if err != nil || s.name == "" {
 		return err
+	}
+	retargeted := w.stager.checkTarget(s)
+	if retargeted == nil && (w.mayStage(task) || s.phase == switched) {
+		return nil
 	}
 	if !prepared { // the run reads all rows again
 		return task.Notes.Set(ctx, w.stager.key(task), "")
+	}
+	if retargeted != nil {
+		return retargeted
 	}
 	return retry.Permanent(fmt.Errorf("the job has loaded rows into the staging table %s, which its changed file would "+
 		"leave out; restore it with the save modes and job.mode that it began with, or submit the file as a new job", s.name))
@@ -238,6 +250,9 @@ func (w Switcher) DiscardStaging(ctx context.Context, task plugin.Task) (bool, e
 	s, err := w.stager.noted(ctx, task)
 	if err != nil || s.phase != loading && s.phase != discarded {
 		return false, err
+	}
+	if w.stager.checkTarget(s) != nil { // a restore with the right target needs the rows
+		return false, nil
 	}
 	if err := s.enter(ctx, task, discarded); err != nil {
 		return false, err
@@ -304,9 +319,17 @@ func (w Switcher) announceUnlessNoted(ctx context.Context, task plugin.Task, obs
 
 func (g *stager) key(task plugin.Task) string { return task.Action + " " + g.table }
 
+// checkTarget fails if the staging table was created for another target, whose definition it has.
+func (g *stager) checkTarget(s staging) error {
+	if s.name == "" || s.target == g.target.TargetName() {
+		return nil
+	}
+	return Retargeted(s.target, g.target.TargetName())
+}
+
 // create creates the staging table, unless another sink of the run has done so, and notes it.
 func (g *stager) create(ctx context.Context, task plugin.Task, name string, recreate bool) (err error) {
-	s := staging{name: name}
+	s := staging{name: name, target: g.target.TargetName()}
 	if s.id, err = g.target.Identify(ctx, name); err != nil {
 		return err
 	}
@@ -314,7 +337,7 @@ func (g *stager) create(ctx context.Context, task plugin.Task, name string, recr
 		return err
 	}
 	if s.phase == loading {
-		return task.Notes.Set(ctx, g.key(task), s.key())
+		return task.Notes.Set(ctx, g.key(task), s.note())
 	}
 	if s.id != "" { // its creation was interrupted
 		if err := g.target.DropStaging(ctx, name); err != nil {
@@ -334,7 +357,7 @@ func (g *stager) create(ctx context.Context, task plugin.Task, name string, recr
 	if err := s.enter(ctx, task, loading); err != nil {
 		return err
 	}
-	return task.Notes.Set(ctx, g.key(task), s.key())
+	return task.Notes.Set(ctx, g.key(task), s.note())
 }
 
 var runTag = regexp.MustCompile(`^[0-9a-f]{8}$`)
@@ -360,12 +383,13 @@ func (g *stager) drop(ctx context.Context, task plugin.Task, name string) {
 
 // noted returns the staging table as the notes describe it.
 func (g *stager) noted(ctx context.Context, task plugin.Task) (s staging, err error) {
-	key, err := task.Notes.Get(ctx, g.key(task))
-	if err != nil || key == "" {
+	note, err := task.Notes.Get(ctx, g.key(task))
+	if err != nil || note == "" {
 		return s, err
 	}
-	s.name, s.id, _ = strings.Cut(key, "\n")
-	s.phase, err = task.Notes.Get(ctx, key)
+	s.name, note, _ = strings.Cut(note, "\n")
+	s.id, s.target, _ = strings.Cut(note, "\n")
+	s.phase, err = task.Notes.Get(ctx, s.key())
 	return s, err
 }
 
@@ -373,6 +397,9 @@ func (g *stager) noted(ctx context.Context, task plugin.Task) (s staging, err er
 // if the rows of the run are gone.
 func (g *stager) current(ctx context.Context, task plugin.Task) (staging, error) {
 	s, err := g.noted(ctx, task)
+	if err == nil {
+		err = g.checkTarget(s)
+	}
 	if err != nil || s.name == "" || s.phase == switched {
 		return s, err
 	}

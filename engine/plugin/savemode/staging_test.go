@@ -47,3 +47,61 @@ func TestOnlyACheckThatIsRefusedForGoodMakesARunDeleteFirst(t *testing.T) {
 		}
 	}
 }
+
+// named is a target that can be switched. tables has the staging tables of its server.
+type named struct {
+	unchecked
+	name   string
+	tables map[string]string
+}
+
+func (n named) TargetName() string { return n.name }
+
+func (n named) Identify(_ context.Context, name string) (string, error) { return n.tables[name], nil }
+
+func (n named) CreateStaging(_ context.Context, name string, _ bool) error {
+	n.tables[name] = "for " + n.name
+	return nil
+}
+
+func (n named) DropStaging(_ context.Context, name string) error {
+	delete(n.tables, name)
+	return nil
+}
+
+func TestAStagingTableServesOnlyItsOwnTarget(t *testing.T) {
+	ctx, tables := t.Context(), map[string]string{}
+	task := plugin.Task{Notes: notes{}, Log: slog.New(slog.DiscardHandler)}
+	to := func(name string) Switcher {
+		return NewSwitcher(plugin.Job{}, new(record.Schema), Modes{CreateIfMissing, DropData}, named{name: name, tables: tables})
+	}
+	if staged, err := to("db.a").Stage(ctx, task, true); !staged || err != nil {
+		t.Fatalf("staged %v, error %v", staged, err)
+	}
+
+	edited := to("db.b")
+	_, writing := edited.StagingName(ctx, task)
+	for _, err := range []error{edited.CheckRestore(ctx, task, true), writing, edited.SwitchTarget(ctx, task)} {
+		if !retry.IsPermanent(err) || !strings.Contains(err.Error(), "began to replace db.a, but its changed file writes to db.b") {
+			t.Errorf("with another target: %v", err)
+		}
+	}
+	if discarded, err := edited.DiscardStaging(ctx, task); discarded || err != nil {
+		t.Errorf("with another target: discarded %v, error %v", discarded, err)
+	}
+
+	name, err := to("db.a").StagingName(ctx, task)
+	if err := errors.Join(err, to("db.a").CheckRestore(ctx, task, true)); err != nil || tables[name] != "for db.a" {
+		t.Errorf("with the first target: staging table %q, error %v", name, err)
+	}
+
+	task.RunID = "next"
+	if err := edited.CheckRestore(ctx, task, false); err != nil {
+		t.Fatalf("before any row: %v", err)
+	}
+	_, preparing := edited.Stage(ctx, task, true)
+	name, err = edited.StagingName(ctx, task)
+	if err := errors.Join(preparing, err); err != nil || tables[name] != "for db.b" {
+		t.Errorf("before any row: staging table %q, error %v", name, err)
+	}
+}

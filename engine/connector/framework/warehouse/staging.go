@@ -73,6 +73,8 @@ func (t target) StagingPrefix() string {
 	return fmt.Sprintf("%.30s_seikan_%.4x_", t.Path.Table, sha256.Sum256([]byte(t.Path.Table)))
 }
 
+func (t target) TargetName() string { return t.Path.String() }
+
 // rehearsalName differs for each staging table, so that simultaneous runs do not share it. It has the form of a staging
 // table's name, so that the next run removes a table that is left.
 func (t target) rehearsalName(staging string) string {

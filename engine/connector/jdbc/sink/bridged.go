@@ -172,6 +172,8 @@ func (t bridgedTarget) StagingPrefix() string {
 	return name + "_seikan_new_"
 }
 
+func (t bridgedTarget) TargetName() string { return t.s.Path.String() }
+
 func (t bridgedTarget) ListStaging(ctx context.Context) (names []string, err error) {
 	err = t.s.connected(ctx, func(conn *sql.Conn) error {
 		names, err = t.d.TablesBeginning(ctx, conn, t.named(t.StagingPrefix()))

@@ -156,6 +156,17 @@ func TestOfOverlappingRunsTheLaterReplacesAllRows(t *testing.T) {
 	})
 }
 
+func TestARestoreWithAnotherTargetIsRefused(t *testing.T) {
+	t.Parallel()
+	path := jdbctest.SQLiteFile(t, "CREATE TABLE t (id INTEGER PRIMARY KEY, name TEXT)", "INSERT INTO t VALUES (100, 'old')")
+	s := mustSink(t, path, plugintest.Schema(), dropping)
+	r := start(t, s, "1", 0, nil)
+	r.commit(r.prepare(record.Checkpoint, 0, 2))
+	edited := mustSink(t, path, plugintest.Schema(), dropping+"table = other")
+	_, err := plugin.OpenWriter(t.Context(), edited, r.task, []plugin.State{r.state})
+	jdbctest.WantError(t, err, `began to replace "t"`, `writes to "other"`)
+}
+
 func TestSinksOfAJobReplaceATableOnce(t *testing.T) {
 	onEach(t, func(t *testing.T, full func(t *testing.T) string) {
 		for _, other := range []string{dropping, generated} {

@@ -9,6 +9,7 @@ import (
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/savemode"
 	"seikan/engine/record"
 )
 
@@ -27,6 +28,8 @@ type stagerState struct {
 	Direct bool `json:"direct,omitempty"` // rows of the job have been published, or will be with the checkpoint
 	Kept   bool `json:"kept,omitempty"`   // the staging table has rows of the checkpoint, which are published at the end
 	Done   bool `json:"done,omitempty"`   // nothing is left to write; a restore may still start the writer again
+
+	Target string `json:"target,omitempty"` // the key of the table, if Direct or Kept is set
 }
 
 // newStager returns nil if the old rows are gone already.
@@ -45,6 +48,9 @@ func (s *sink) newStager(task plugin.Task, states []plugin.State) (*stager, erro
 		}
 		if old.Done {
 			return nil, nil
+		}
+		if old.Target != "" && old.Target != s.key() {
+			return nil, savemode.Retargeted(old.Target, s.key())
 		}
 		out.direct = out.direct || old.Direct
 		out.rows = out.rows || old.Kept
@@ -105,7 +111,11 @@ func (g *stager) prepared(barrier record.Barrier, last bool) (out plugin.Prepare
 		}
 		out.Commits = []plugin.State{{Version: 1, Data: data}}
 	}
-	data, err := json.Marshal(stagerState{Direct: g.direct || publishes && !keeps, Kept: keeps, Done: barrier.Kind == record.CompletedPoint})
+	state := stagerState{Direct: g.direct || publishes && !keeps, Kept: keeps, Done: barrier.Kind == record.CompletedPoint}
+	if state.Direct || state.Kept {
+		state.Target = g.table.key()
+	}
+	data, err := json.Marshal(state)
 	out.Writer = plugin.State{Version: 1, Data: data}
 	return out, err
 }
