@@ -10,15 +10,20 @@ import (
 )
 
 // Discards implements dialect.Discarder. It finds a trigger before each inserted row whose function has RETURN NULL.
-// That of a parent table is passed over, because it usually moves the row to a child. The server's count of the written
-// rows would not do: it also lacks such rows, and the updates that a trigger skips as redundant.
+// It also looks at the partitions, at any depth. The trigger of a parent by inheritance is passed over, because it usually
+// moves the row to a child. The server's count of the written rows would not do: it also lacks such rows, and the updates
+// that a trigger skips as redundant.
 func (d family) Discards(ctx context.Context, conn *sql.Conn, path record.TablePath, _ []string) (found string, err error) {
 	if d.target.Product != jdbcurl.PostgreSQL {
 		return "", nil
 	}
-	const list = `SELECT 'trigger ' || t.tgname FROM pg_trigger t JOIN pg_proc p ON p.oid = t.tgfoid JOIN pg_class c ON c.oid = t.tgrelid
-WHERE c.oid = to_regclass($1) AND NOT (c.relkind = 'r' AND c.relhassubclass) AND t.tgtype & 7 = 7 AND t.tgenabled IN ('O', 'A')
-  AND p.prosrc ~* 'return[[:space:]]+null' ORDER BY 1 LIMIT 1`
+	const list = `WITH RECURSIVE tree (id, depth) AS (SELECT to_regclass($1)::oid, 0
+  UNION ALL SELECT i.inhrelid, depth + 1 FROM tree JOIN pg_class c ON c.oid = id AND c.relkind = 'p'
+    JOIN pg_inherits i ON i.inhparent = id)
+SELECT 'trigger ' || t.tgname || CASE WHEN depth > 0 THEN ' of partition ' || c.relname ELSE '' END
+FROM tree JOIN pg_class c ON c.oid = id JOIN pg_trigger t ON t.tgrelid = id JOIN pg_proc p ON p.oid = t.tgfoid
+WHERE NOT (c.relkind = 'r' AND c.relhassubclass) AND t.tgtype & 7 = 7 AND t.tgenabled IN ('O', 'A')
+  AND p.prosrc ~* 'return[[:space:]]+null' ORDER BY depth, 1 LIMIT 1`
 	err = dialect.Texts(ctx, conn, d, list, []any{d.Table(path)}, func(row []string) { found = row[0] })
 	return found, err
 }

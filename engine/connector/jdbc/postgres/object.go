@@ -62,9 +62,12 @@ SELECT 'type ' || format_type(t.oid, NULL), ` + hiddenSchema("t.typnamespace") +
 FROM (SELECT oid, max(depth) AS depth FROM used GROUP BY oid) u JOIN pg_type t ON t.oid = u.oid
 WHERE t.typtype IN ('e', 'd', 'r', 'c') AND ` + ownObject("pg_type", "t.oid") + ` ORDER BY u.depth DESC, t.oid`
 
-	listOthers = `SELECT CASE c.relkind WHEN 'v' THEN 'view ' ELSE 'materialized view ' END || c.oid::regclass FROM pg_class c
+	listOthers = `SELECT CASE c.relkind WHEN 'v' THEN 'view ' ELSE 'materialized view ' END || ` + listedName + `
+  FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
   WHERE c.relkind IN ('v', 'm') AND c.relpersistence <> 't' AND ` + ownObject("pg_class", "c.oid") + `
-UNION ALL SELECT 'function ' || p.oid::regprocedure FROM pg_proc p WHERE ` + ownObject("pg_proc", "p.oid") + `
+UNION ALL SELECT 'function ' || CASE WHEN pg_function_is_visible(p.oid) THEN '' ELSE ` + pathPart("n.nspname") + ` || '.' END
+    || ` + pathPart("p.proname") + ` || '(' || replace(oidvectortypes(p.proargtypes), ', ', ',') || ')'
+  FROM pg_proc p JOIN pg_namespace n ON n.oid = p.pronamespace WHERE ` + ownObject("pg_proc", "p.oid") + `
 UNION ALL SELECT 'tables of schema ' || nspname || ': the user may not use it in the source' FROM pg_namespace n
   WHERE nspname NOT LIKE 'pg\_%' AND NOT has_schema_privilege(n.oid, 'USAGE') AND n.oid IN (SELECT relnamespace FROM pg_class WHERE relkind IN ('r', 'p'))
 UNION ALL SELECT 'large objects' WHERE EXISTS (SELECT 1 FROM pg_largeobject_metadata) ORDER BY 1`

@@ -15,9 +15,10 @@ import (
 
 func (family) Version() string { return "SELECT current_setting('server_version')" }
 
-func (family) Tables() string {
-	return pgTables("CASE WHEN pg_table_is_visible(c.oid) THEN " + pathPart("c.relname") + " ELSE " + qualifiedName + " END")
-}
+func (family) Tables() string { return pgTables(listedName) }
+
+// listedName is an expression for the name of the relation c of the schema n, which patterns are matched against.
+var listedName = "CASE WHEN pg_table_is_visible(c.oid) THEN " + pathPart("c.relname") + " ELSE " + qualifiedName + " END"
 
 // pathPart returns an expression for a name as record.ParseTablePath takes it.
 func pathPart(name string) string {

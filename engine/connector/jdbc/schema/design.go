@@ -41,6 +41,7 @@ type tablePart struct {
 	clause, typ   string             // of the column
 	line          string             // after the columns
 	key, keyIndex string             // a constraint, or a statement that follows CREATE TABLE, in the place of the usual key
+	keyName       string             // that key or keyIndex has
 	keyOption     string
 	options       string // after the parentheses
 }
@@ -122,7 +123,8 @@ func (g *design) addTableOptions() {
 	}
 	for _, index := range t.Indexes { // before the column that needs it
 		if g.created(index) {
-			g.parts = append(g.parts, tablePart{about: "options of key " + index.Name, key: index.Constraint, keyIndex: index.Create.Statement(g.table.Dialect.Table(g.table.Path))})
+			g.parts = append(g.parts, tablePart{about: "options of key " + index.Name, keyName: index.Name,
+				key: index.Constraint, keyIndex: index.Create.Statement(g.table.Dialect.Table(g.table.Path))})
 		} else if index.Early {
 			g.parts = append(g.parts, tablePart{about: "index " + index.Name, line: index.Constraint})
 		}

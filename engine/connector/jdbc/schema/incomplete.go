@@ -164,6 +164,10 @@ func (g *design) tryParts(ctx context.Context, conn *sql.Conn) (taken []tablePar
 	}
 	for _, part := range g.parts {
 		reason, err := g.try(ctx, conn, append(slices.Clip(taken), part), false)
+		if other, possible := g.substituteKey(part); possible && err == nil && reason != "" {
+			part = other
+			reason, err = g.try(ctx, conn, append(slices.Clip(taken), part), false)
+		}
 		switch {
 		case err != nil:
 			return nil, nil, err

@@ -5,20 +5,28 @@ import (
 	"database/sql"
 	"fmt"
 	"slices"
+	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/sqltext"
 )
 
 // A job that follows changes copies a renamed table again, and leaves the old one in the target. Except in MySQL, the name of an index
-// must be unique among all tables, so the old table holds the names that the new one needs.
+// must be unique among all tables, so the old table holds the names that the new one needs. So does the source of a table that
+// is copied under another name within its schema.
+
+// renamed reports whether the job gives the table another name than it has in the source.
+func (g *design) renamed() bool {
+	return !strings.EqualFold(g.table.Path.Table, g.table.Input.Path.Table)
+}
 
 // substitute returns an index under a name that begins with that of its table. It returns false if the index needs no other name, or if the
 // source uses that one, too.
 func (g *design) substitute(a addition) (addition, bool) {
 	name := dialect.IndexName(g.table.Dialect, g.table.Path.Table, a.name)
 	used := slices.ContainsFunc(g.source.Indexes, func(i dialect.Index) bool { return i.Name == name })
-	if !a.index || !g.defined.follows || g.flavor == sqltext.MySQL || used {
+	mayBeTaken := g.defined.follows || g.renamed()
+	if !a.index || !mayBeTaken || g.flavor == sqltext.MySQL || used {
 		return a, false
 	}
 	out := a
@@ -26,6 +34,13 @@ func (g *design) substitute(a addition) (addition, bool) {
 	out.constraint = withName(a.constraint, g.flavor, a.name, g.table.Dialect.Quote(name))
 	out.statement = withName(a.statement, g.flavor, a.name, g.table.Dialect.Quote(name))
 	return out, true
+}
+
+// substituteKey is substitute for the key with which a renamed table is created.
+func (g *design) substituteKey(part tablePart) (tablePart, bool) {
+	other, possible := g.substitute(addition{name: part.keyName, constraint: part.key, statement: part.keyIndex, index: true})
+	part.key, part.keyIndex = other.constraint, other.statement
+	return part, possible && part.keyName != "" && g.renamed()
 }
 
 // withName replaces the name in the definition of an index or a constraint.
@@ -74,7 +89,11 @@ func (g *design) addSubstitute(ctx context.Context, conn *sql.Conn, a addition) 
 	return true, nil
 }
 
+// noteSubstitute notes the other name as a difference, unless the job has asked for another name of the table.
 func (g *design) noteSubstitute(a, other addition) {
+	if g.renamed() {
+		return
+	}
 	const format = "the name of %s: it was taken, as by a table from before a rename, so the index is called %s"
 	d := omitted(fmt.Sprintf(format, a.about, other.name))
 	d.Remedy = "drop the table that has the name, and rename the index"
