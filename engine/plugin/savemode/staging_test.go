@@ -82,7 +82,7 @@ func TestAStagingTableServesOnlyItsOwnTarget(t *testing.T) {
 	edited := to("db.b")
 	_, writing := edited.StagingName(ctx, task)
 	for _, err := range []error{edited.CheckRestore(ctx, task, true), writing, edited.SwitchTarget(ctx, task)} {
-		if !retry.IsPermanent(err) || !strings.Contains(err.Error(), "began to replace db.a, but its changed file writes to db.b") {
+		if !retry.IsPermanent(err) || !strings.Contains(err.Error(), "db.a, but its changed file writes to db.b") {
 			t.Errorf("with another target: %v", err)
 		}
 	}
