@@ -175,7 +175,8 @@ func (i *inspection) cascades(ctx context.Context, conn *sql.Conn, option string
 	}
 	for _, r := range rows {
 		for _, m := range cascadingKey.FindAllStringSubmatch(strings.ReplaceAll(r[1], "`", ""), -1) {
-			name, parent, actions := m[1], m[3], m[5]
+			name, parent := m[1], m[3]
+			actions := m[5]
 			cascade := &plugin.Cascade{
 				Columns:       strings.Split(m[2], ", "),
 				Parent:        parentPath(t.Path, parent).String(),

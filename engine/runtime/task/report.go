@@ -179,8 +179,11 @@ func countRows(p *plan.Pipeline, path []plan.Step, counters, counts map[string]i
 const (
 	// storeReportEvery is how long new counts wait to be stored, because the state store is not meant for metrics.
 	storeReportEvery = 30 * time.Second
-	// lastReportWithin limits how long an attempt that has ended waits for the state store.
-	lastReportWithin = 5 * time.Second
+	// firstReportAfter spares a short batch job any report but its last.
+	firstReportAfter = time.Second
+	// storeReportWithin limits how long the state store may take, and reportGrace how long after the attempt was stopped.
+	storeReportWithin = time.Minute
+	reportGrace       = 2 * time.Second
 )
 
 // storeReports stores the report until ctx ends: at the start, after a checkpoint with other differences, and at
@@ -188,6 +191,12 @@ const (
 func (pc *PipelineCoordinator) storeReports(ctx context.Context) {
 	if pc.cfg.StoreReport == nil {
 		return
+	}
+	if !pc.cfg.Plan.Env.Streaming {
+		select {
+		case <-ctx.Done():
+		case <-time.After(firstReportAfter):
+		}
 	}
 	failing := outage.Log{To: pc.cfg.Log, Tolerate: 1, What: "cannot store the report of the run; retrying"}
 	ticker := time.NewTicker(storeReportEvery)
@@ -223,26 +232,32 @@ func (pc *PipelineCoordinator) storeLastReport(ctx context.Context) {
 	if pc.cfg.StoreReport == nil {
 		return
 	}
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), lastReportWithin)
-	defer cancel()
 	if err := pc.storeReport(ctx, pc.report()); err != nil {
 		pc.cfg.Log.Warn("the stored report of the run is not up to date", "error", err)
 	}
 }
 
-// storeReport stores a report, unless the cluster cannot store reports yet or a later attempt has begun.
+// storeReport stores a report, unless the cluster cannot store reports yet or a later attempt has begun. It outlasts
+// ctx for a moment, because the outcome of an interrupted write is unknown.
 func (pc *PipelineCoordinator) storeReport(ctx context.Context, r report.Report) error {
-	err := pc.cfg.StoreReport(ctx, r)
+	storing, cancel := context.WithTimeout(context.WithoutCancel(ctx), storeReportWithin)
+	defer cancel()
+	stop := context.AfterFunc(ctx, func() { time.AfterFunc(reportGrace, cancel) })
+	defer stop()
+	err := pc.cfg.StoreReport(storing, r)
 	if errors.Is(err, state.ErrUpgrading) || errors.Is(err, state.ErrConflict) {
 		return nil
 	}
 	return err
 }
 
+// unstartedReportWithin limits how long ReportUnstarted waits for the state store.
+const unstartedReportWithin = 5 * time.Second
+
 // ReportUnstarted stores what the plan, the save modes and the checkpoint say about a pipeline that has ended before its
 // coordinator ran. It keeps the report that an earlier attempt of the run has stored. Errors are only logged.
 func (e Environment) ReportUnstarted(ctx context.Context, cfg CoordinatorConfig) {
-	ctx, cancel := context.WithTimeout(ctx, lastReportWithin)
+	ctx, cancel := context.WithTimeout(ctx, unstartedReportWithin)
 	defer cancel()
 	pc := NewPipelineCoordinator(cfg)
 	err := CatchPanic(cfg.Log, func() error { // nothing here may keep the pipeline from being settled
