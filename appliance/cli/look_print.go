@@ -189,7 +189,8 @@ func (v *lookResult) view() any {
 		Notes     []string `json:"notes,omitempty"`
 
 		Differences []report.Difference `json:"differences,omitempty"`
-	}{v.sight.Format, v.sight.Files, v.sight.Bytes, v.sight.Encoding, v.sight.Delimiter, v.sight.Header, v.sheets(), []table{}, v.sight.More, v.sight.Parts, v.notes,
+	}{v.sight.Format, v.sight.Files, v.sight.Bytes, v.sight.Encoding, v.sight.Delimiter, v.sight.Header, v.sheets(), []table{},
+		v.sight.More, v.sight.Parts, v.notes,
 		v.differences}
 	for _, name := range v.sight.Tables {
 		out.Tables = append(out.Tables, table{Name: name})

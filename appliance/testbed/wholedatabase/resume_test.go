@@ -40,7 +40,8 @@ func TestTheSameCommandResumes(t *testing.T) {
 			t.Parallel()
 			source, target, state := heldCopy(t, kind)
 			source.run("CREATE TABLE added AS SELECT 1 AS n")
-			contains(t, seikan(t, state, 0, "copy", source.url, target.url), "resuming job", "are not read", "run the job again for them", "added", "the remaining rows are read later")
+			contains(t, seikan(t, state, 0, "copy", source.url, target.url), "resuming job", "are not read",
+				"run the job again for them", "added", "the remaining rows are read later")
 			target.expect("SELECT to_regclass('added') IS NULL", "t")
 			target.expect("SELECT count(*), count(DISTINCT n), sum(n) FROM log", "200000 100000 9999900000")
 			checkShop(target, true)

@@ -41,7 +41,8 @@ var indexOptions = []option.Option{
 var writeOptions = []option.Option{
 	{Key: "index", Group: option.Table, Main: true, Placeholders: []string{option.AnyColumn}, Doc: "Index to write to, in lower case. `${name}` is the value of a column."},
 	{Key: "index_type", Group: option.Table, NoEffect: "version 7 removed mapping types."},
-	{Key: "primary_keys", Group: option.Table, Main: true, Type: option.List, Doc: "Columns that make up the document's ID. Default: the column `_id`, the key of captured changes, or else a generated ID."},
+	{Key: "primary_keys", Group: option.Table, Main: true, Type: option.List,
+		Doc: "Columns that make up the document's ID. Default: the column `_id`, the key of captured changes, or else a generated ID."},
 	{Key: "key_delimiter", Group: option.Table, Default: "_", Doc: "Separator between the parts of an ID."},
 	{Key: "write_mode", Group: option.Writing, Type: option.Enum, Default: "merge", Choices: []string{"merge", "replace"}, Doc: "Whether a row is merged into the document with its ID, or replaces it, which is faster."},
 	{Key: "max_batch_size", Group: option.Writing, Type: option.Int, Default: int64(4096), Min: 1, Max: 1 << 20, Doc: "Documents per bulk request."},

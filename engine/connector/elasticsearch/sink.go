@@ -51,7 +51,8 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 	if previous, ok := job.Previous.(*sink); ok {
 		c.http = previous.target.http
 	}
-	s := &sink{index: bulk.ParseTemplate(opts.String("index"), indexColumn), delimiter: opts.String("key_delimiter"), merge: opts.String("write_mode") == "merge"}
+	s := &sink{index: bulk.ParseTemplate(opts.String("index"), indexColumn), delimiter: opts.String("key_delimiter"),
+		merge: opts.String("write_mode") == "merge"}
 	s.target = &target{client: c, name: strings.ToLower(opts.String("index")), table: table, perRow: len(s.index) > 1}
 	if from, ok := job.Source.(*source); ok && from.tables[table.Table()] != nil {
 		s.target.original = from.tables[table.Table()].mapping

@@ -34,8 +34,10 @@ func init() {
 			Options: append([]option.Option{
 				{Key: "email_host", Group: option.Connection, Main: true, Doc: "Host of the SMTP server."},
 				{Key: "email_smtp_port", Group: option.Connection, Type: option.Int, Default: int64(465), Min: 1, Max: 65535, Doc: "Port of the SMTP server."},
-				{Key: "email_transport_protocol", Group: option.Connection, Type: option.Enum, Default: "smtp", Choices: []string{"smtp", "smtps"}, Doc: "smtps uses TLS even without a login."},
-				{Key: "email_smtp_auth", Group: option.Connection, Main: true, Type: option.Bool, Default: false, Doc: "Log in as the sender, over TLS; on ports 25 and 587, with STARTTLS."},
+				{Key: "email_transport_protocol", Group: option.Connection, Type: option.Enum, Default: "smtp",
+					Choices: []string{"smtp", "smtps"}, Doc: "smtps uses TLS even without a login."},
+				{Key: "email_smtp_auth", Group: option.Connection, Main: true, Type: option.Bool, Default: false,
+					Doc: "Log in as the sender, over TLS; on ports 25 and 587, with STARTTLS."},
 				{Key: "email_from_address", Group: option.Connection, Main: true, Doc: "Address of the sender."},
 				{Key: "email_authorization_code", Group: option.Connection, Main: true, Sensitive: true, Doc: "Password of the sender."},
 				{Key: "email_to_address", Group: option.Writing, Main: true, Doc: "Recipients, separated by commas."},

@@ -64,7 +64,8 @@ func init() {
 		Rules: []option.Rule{server, option.AtLeastOne("measurement", "sql"), option.Together("split_column", "lower_bound", "upper_bound")}}})
 	plugin.RegisterSink(&plugin.SinkFactory{Promises: promises, Prototype: (*bulk.Sink)(nil),
 		New: newSink, Connect: connect, MultiTable: true, Guarantee: guarantee, Spec: &option.Spec{Name: "InfluxDB", Category: "databases",
-			Summary: "Writes rows to InfluxDB as points.", Example: example, Options: slices.Concat(sharedOptions, writeOptions), Rules: []option.Rule{server}}})
+			Summary: "Writes rows to InfluxDB as points.", Example: example, Options: slices.Concat(sharedOptions, writeOptions),
+			Rules: []option.Rule{server}}})
 	plugin.RegisterScheme(&plugin.Scheme{Plugin: "InfluxDB", Names: []string{"influxdb", "influxdbs"}, Form: "influxdb://HOST/DB/MEASUREMENT", Parse: parseURL,
 		PasswordKey: "password", PasswordVariable: "INFLUX_PASSWORD", Write: copyOptions,
 		Read: func(measurement string) *conf.Node { return conf.ObjectOf("measurement", measurement) }})

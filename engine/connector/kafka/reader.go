@@ -53,7 +53,8 @@ type piece struct {
 
 // Reader implements plugin.Source.
 func (s *source) Reader(ctx context.Context, task plugin.Task) (plugin.Reader, error) {
-	r := &reader{s: s, task: task, size: &fetchSize{limit: cmp.Or(task.ReadAhead, plugin.ReadAhead), most: int64(cmp.Or(s.connection.fetchBytes, mostFetch))}, open: map[string]map[int32][]*progress{}, quiet: time.Now()}
+	r := &reader{s: s, task: task, size: &fetchSize{limit: cmp.Or(task.ReadAhead, plugin.ReadAhead),
+		most: int64(cmp.Or(s.connection.fetchBytes, mostFetch))}, open: map[string]map[int32][]*progress{}, quiet: time.Now()}
 	r.size.current = int64(r.size.next(1))
 	level := kgo.ReadCommitted()
 	if s.connection.uncommitted {

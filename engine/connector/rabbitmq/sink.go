@@ -56,7 +56,8 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 			}, err
 		},
 		Open: func(ctx context.Context) (bulk.Sender, error) {
-			p := &publisher{log: job.Log, report: job.Report, used: &used, flags: flags, declared: map[string]bool{}, contentType: map[string]string{"json": "application/json", "text": "text/plain"}[format]}
+			p := &publisher{log: job.Log, report: job.Report, used: &used, flags: flags, declared: map[string]bool{},
+				contentType: map[string]string{"json": "application/json", "text": "text/plain"}[format]}
 			return p, p.open(ctx, b)
 		}}, err
 }

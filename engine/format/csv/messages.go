@@ -63,7 +63,9 @@ func (r messageLines) ScanMessage(data []byte, from int, g *delimited.Grid) (int
 }
 
 // Writing implements plugin.MessageFormat.
-func (Messages) Writing(_ context.Context, _ plugin.Job, opts *option.Values, schema *record.Schema, _ string, _ plugin.MessagePart) (plugin.MessageWriting, error) {
+func (Messages) Writing(
+	_ context.Context, _ plugin.Job, opts *option.Values, schema *record.Schema, _ string, _ plugin.MessagePart,
+) (plugin.MessageWriting, error) {
 	w, values, err := delimited.NewMessageWriting(opts, schema)
 	if err != nil {
 		return nil, err

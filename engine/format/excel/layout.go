@@ -52,7 +52,8 @@ func (r *reading) look(b *book) (l *layout, missing []string, err error) {
 		return l, missing, err
 	}
 	if named := r.named(b, first); len(named) == 1 {
-		named[0].Note("sheet", "the first sheet does not have the columns of the schema; another one is read. Set sheet_name to its name", "sheet", named[0].sheet.name)
+		named[0].Note("sheet", "the first sheet does not have the columns of the schema; another one is read. Set sheet_name "+
+			"to its name", "sheet", named[0].sheet.name)
 		return named[0], nil, nil
 	}
 	return l, missing, nil

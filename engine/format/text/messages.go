@@ -87,7 +87,9 @@ func (f fields) ScanMessage(data []byte, at int, g *delimited.Grid) (int, error)
 }
 
 // Writing implements plugin.MessageFormat.
-func (Messages) Writing(_ context.Context, _ plugin.Job, opts *option.Values, schema *record.Schema, _ string, _ plugin.MessagePart) (plugin.MessageWriting, error) {
+func (Messages) Writing(
+	_ context.Context, _ plugin.Job, opts *option.Values, schema *record.Schema, _ string, _ plugin.MessagePart,
+) (plugin.MessageWriting, error) {
 	w, values, err := delimited.NewMessageWriting(opts, schema)
 	if err != nil {
 		return nil, err

@@ -199,7 +199,8 @@ func (s *scanner) check() error {
 		return advice.Add(err, "check xml_use_attr_format, which says whether fields are attributes")
 	}
 	if attributes := s.places[1]; s.places[0] != attributes && attributes != s.reading.attributes {
-		found.Note("place", fmt.Sprintf("the fields are attributes instead of elements, or vice versa; set xml_use_attr_format = %v", attributes), "file", s.file.Name())
+		found.Note("place", fmt.Sprintf("the fields are attributes instead of elements, or vice versa; set "+
+			"xml_use_attr_format = %v", attributes), "file", s.file.Name())
 	}
 	others := slices.DeleteFunc(slices.Clone(s.names.Other()), func(name string) bool { return s.opened[name] })
 	if s.reading.values.Strictness != textvalue.Lenient {

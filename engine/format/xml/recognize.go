@@ -307,7 +307,8 @@ func describe(root *element, rows []*element, outer int) *plugin.Recognized {
 	}
 	out.Nested = slices.Clone(out.Columns[flat:])
 	if others, _ := root.unread(read); len(left)+len(others) > 0 {
-		out.Notes = []string{fmt.Sprintf("The rows are the elements %s. What is outside them or repeats in them is left out: %s. To read other rows, set %s to their name.",
+		out.Notes = []string{fmt.Sprintf("The rows are the elements %s. What is outside them or repeats in them is left out: "+
+			"%s. To read other rows, set %s to their name.",
 			rows[0].name, infer.List(append(left, others...)), readRowTag.Key)}
 	}
 	out.Options = []*conf.Field{conf.Entry(readAttributes.Key, attributesOnly)}

@@ -34,7 +34,8 @@ func main() {
 func write() ([]byte, error) {
 	d := document{schemas: object{}, seen: map[reflect.Type]bool{}}
 	d.reflector = jsonschema.Reflector{AllowAdditionalProperties: true, Mapper: enumeration, Namer: nameOf}
-	for _, folder := range []string{"./web/api", "./web/auth", "./engine/manage/savedjob", "./engine/manage/connection", "./engine/manage/alert", "./engine/plan", "./engine/manage/jobgen", "./engine/runtime/rejected", "./db/state",
+	for _, folder := range []string{"./web/api", "./web/auth", "./engine/manage/savedjob", "./engine/manage/connection",
+		"./engine/manage/alert", "./engine/plan", "./engine/manage/jobgen", "./engine/runtime/rejected", "./db/state",
 		"./engine/foundation/report"} {
 		if err := d.reflector.AddGoComments("seikan", folder); err != nil {
 			return nil, fmt.Errorf("read comments: %w", err)

@@ -225,7 +225,8 @@ func recognize(ctx context.Context, f *input, p plugin.Probe) (string, *plugin.R
 	if known != "" {
 		return "", nil, retry.Permanent(fmt.Errorf("%s is not %s with rows: it begins with %.30q; remove what precedes the data, or set file_format_type", f.Name(), known, head[:n]))
 	}
-	return "", nil, retry.Permanent(fmt.Errorf("%s is neither text nor in a known format; supported formats are %s", f.Name(), strings.Join(formatNames(formats), ", ")))
+	return "", nil, retry.Permanent(fmt.Errorf("%s is neither text nor in a known format; supported formats are %s", f.Name(),
+		strings.Join(formatNames(formats), ", ")))
 }
 
 func ignoreEnd(err error) error {

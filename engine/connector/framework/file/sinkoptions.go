@@ -24,7 +24,8 @@ func SinkFactory(c Connector) *plugin.SinkFactory {
 	lists := [][]option.Option{{
 		{Key: "path", PerJob: true, Group: option.Connection, Main: true, Type: option.String, Path: true, Doc: "Directory for the files. It may contain placeholders such as `${table_name}`.", Example: "/data/out/${table_name}"},
 		{Key: "tmp_path", Group: option.Writing, Type: option.String, Path: true, Default: defaultTemp, Doc: "Directory for files that are not committed yet. If files cannot be renamed from there to `path`, because it is on another file system, a hidden directory next to `path` is used and a warning is logged."},
-		{Key: "file_format_type", Group: option.Format, Main: true, Type: option.Enum, Choices: formatNames(sinkFormats), Default: "csv", Doc: "Format of the files."},
+		{Key: "file_format_type", Group: option.Format, Main: true, Type: option.Enum, Choices: formatNames(sinkFormats),
+			Default: "csv", Doc: "Format of the files."},
 	}, c.Options, {
 		fileName,
 		{Key: "custom_filename", Group: option.Writing, Type: option.Bool, Default: false, Doc: "Whether to use `file_name_expression` and `filename_time_format`. If false, binary files keep the names that they have in the source."},
