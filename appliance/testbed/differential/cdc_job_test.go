@@ -38,7 +38,7 @@ var (
 func newStream(t *testing.T, r *rand.Rand, from, to server, tables []string, mirror bool) *stream {
 	j := &stream{t: t, from: from, to: to, dir: t.TempDir(), mirror: mirror}
 	from.run(t, "CREATE TABLE progress (id int PRIMARY KEY, mark int); INSERT INTO progress VALUES (1, 0)")
-	printed, err := testbed.Command(t, j.dir, "copy", from.url(), to.url(), "--follow", "--print").Output()
+	printed, err := testbed.Command(t, j.dir, "copy", from.url(), to.url(), "--follow", "--yes", "--print").Output()
 	job := must(t, string(printed), err)
 	if r.IntN(2) == 0 {
 		job = tablePatterns.ReplaceAllString(job, "table-names = [progress, "+strings.Join(tables, ", ")+"]")
