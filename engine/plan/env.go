@@ -32,6 +32,10 @@ var EnvSpec = &option.Spec{
 		{Key: "shade.key-file", Type: option.String, Doc: "File with the key for shade.identifier = aes.", Example: "/data/shade.key"},
 		{Key: "guarantee", Group: option.Job, Type: option.Enum, Choices: []string{"strict", "best-effort"}, Default: "strict", Doc: "best-effort runs a job whose options ask for exactly-once where source and sink cannot guarantee it, with a warning."},
 		{Key: "mirror", Group: option.Job, Type: option.Bool, Default: false, Doc: "Whether change data capture keeps the target equal to the source, even if that deletes truncated rows, dropped partitions, and rows that leave a filter."},
+		{Key: "types", Group: option.Job, Type: option.Enum, Choices: []string{"compatible", "native"}, Default: "compatible",
+			Since: "0.3.0",
+			Doc: "The types of new targets. native keeps the meaning of UUIDs, JSON and instants; " +
+				"compatible creates the types and encodings that SeaTunnel job files expect."},
 		{Key: "strict", Group: option.Errors, Type: option.Bool, Default: false, Since: "0.3.0",
 			Doc: "Fail the job if its report has any difference between source and target."},
 		{Key: "memory.bytes", Group: option.Job, Type: option.Long, Default: 16 << 20, Min: 1 << 20, Max: 1 << 40, Doc: "Bytes of rows a job may hold in its queues."},
@@ -57,6 +61,7 @@ type Env struct {
 	BytesPerSecond     int64 // 0 means no limit
 	BestEffort         bool
 	Mirror             bool
+	NativeTypes        bool
 	Strict             bool // any difference fails the job
 	MemoryBytes        int64
 	Dirty              Dirty
@@ -100,6 +105,7 @@ func ParseEnv(v *conf.Node) (Env, conf.Diagnostics) {
 		BytesPerSecond:     o.Int("read_limit.bytes_per_second"),
 		BestEffort:         o.String("guarantee") == "best-effort",
 		Mirror:             o.Bool("mirror"),
+		NativeTypes:        o.String("types") == "native",
 		Strict:             o.Bool("strict"),
 		MemoryBytes:        o.Int("memory.bytes"),
 		Dirty: Dirty{

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"seikan/engine/jobfile/option"
+	"seikan/engine/plugin/typemap"
 	"seikan/engine/record"
 )
 
@@ -16,6 +17,8 @@ type SinkFactory struct {
 	Promises Promises
 	// Prototype is a nil or zero value of the most capable type that New returns. CheckPromises examines its methods.
 	Prototype Sink
+	// Types has the types of each system or format that the sink writes. The manual's page of types follows it.
+	Types []*typemap.Table
 	// ExactlyOnceOption is the key of the Bool option with which a job file demands exactly-once delivery, or "". The
 	// plan points to it if the source cannot keep that guarantee.
 	ExactlyOnceOption string

@@ -33,6 +33,9 @@ type Job struct {
 	Source Source
 	// Mirror indicates that the targets must equal the source, whatever that deletes (env.mirror).
 	Mirror bool
+	// NativeTypes indicates that new targets get the types that keep the meaning of the values, and that no result
+	// depends on the time zone of the process (env.types). A target that exists keeps its encoding regardless.
+	NativeTypes bool
 	// Captured indicates that the source of a sink is a ChangeSource.
 	Captured bool
 	// History indicates that the rows of a sink have passed a HistoryTransform, so that their primary key does not

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/apache/arrow-go/v18/arrow"
 )
@@ -41,41 +40,6 @@ func (p TablePath) String() string {
 		}
 	}
 	return strings.Join(parts, ".")
-}
-
-// Column describes one column of a table.
-type Column struct {
-	Name    string
-	Type    Type
-	NotNull bool
-	Length  *int64 // declared length in characters or bytes, nil when unknown
-	Default any    // nil, string, bool, int64 or float64, as written
-	Comment string
-	Source  string // the type's name in the system it came from
-	Sink    string // the type that a sink declares when it creates the table; "" for its own choice
-	// Collation is the name of the collation in MySQL or MariaDB; "" for other sources. It is valid only together with Source.
-	Collation string `json:",omitempty"`
-	// Zone is the time zone in which a source shows instants as a Timestamp, also within a nested type; nil for other columns. It is not stored.
-	Zone *time.Location `json:"-"`
-	// Numeral is set if the values are the texts of numbers that may exceed a DECIMAL.
-	Numeral *Numeral `json:",omitempty"`
-	// Verbatim indicates that the values go unchanged to a database of the source's kind, and that Source is their type even if Type is another.
-	Verbatim bool   `json:",omitempty"`
-	Native   Native `json:",omitzero"`
-}
-
-// Native is what only a target of the source's kind needs to know about a column of PostgreSQL or SQLite.
-type Native struct {
-	Domain    string // the declared type if that is a domain; Source is then its base type
-	Collation string // as in SQL; "" for the default
-	// Typed indicates that a column of SQLite has only values of its Type: it is the row ID, or an expression whose first rows had that type.
-	Typed bool `json:",omitempty"`
-}
-
-// Numeral has the digits of a decimal column whose values are passed as text.
-type Numeral struct {
-	Precision, Scale int // as declared; Precision is 0 without a limit
-	Places           int // the scale of the DECIMAL as which the column is read otherwise
 }
 
 // PrimaryKey is a table's primary key.
@@ -257,14 +221,6 @@ func (s *Schema) SameRow(o *Schema) bool {
 // SameZones reports whether the columns of both schemas have the same Zone, in the same order.
 func (s *Schema) SameZones(o *Schema) bool {
 	return slices.EqualFunc(s.Columns, o.Columns, Column.SameZone)
-}
-
-// SameZone reports whether both columns have the same Zone, or neither has one.
-func (c Column) SameZone(o Column) bool {
-	if c.Zone == nil || o.Zone == nil {
-		return c.Zone == o.Zone
-	}
-	return c.Zone.String() == o.Zone.String()
 }
 
 func (s *Schema) hasAll(names []string) bool {

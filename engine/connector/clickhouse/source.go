@@ -143,7 +143,12 @@ func (c *client) plan(ctx context.Context, opts *option.Values) (*sourceTable, e
 		}
 		t.columns = append(t.columns, column)
 		expressions = append(expressions, expression)
-		t.schema.Columns = append(t.schema.Columns, record.Column{Name: column.Name, Type: column.Type, Zone: localZone(column), NotNull: stored.NotNull && stored.Type.Kind != record.Null})
+		t.schema.Columns = append(t.schema.Columns, record.Column{
+			Name:    column.Name,
+			Type:    column.Type,
+			NotNull: stored.NotNull && stored.Type.Kind != record.Null,
+			Meaning: record.Meaning{Zone: localZone(column)},
+		})
 	}
 	if declared != nil {
 		if i := slices.IndexFunc(declared.Columns, func(c record.Column) bool { return t.schema.Index(c.Name) < 0 }); i >= 0 {

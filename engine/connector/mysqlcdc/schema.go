@@ -111,7 +111,7 @@ func (l *log) adapt(ctx context.Context, t *table, m *tableMap) error {
 	renamed := map[string]string{}
 	for i, f := range m.visible() {
 		name := m.names[i]
-		c := column{Column: record.Column{Name: name, Source: f.source()}, was: name, changed: true}
+		c := column{Column: record.Column{Name: name, Origin: record.Origin{Source: f.source()}}, was: name, changed: true}
 		c.Type, c.Length = jdbcmysql.Type(l.db.conn.Target, c.Source)
 		if at := t.schema.Index(name); at >= 0 && f.holds(t.schema.Columns[at]) {
 			c = before.columns[at]

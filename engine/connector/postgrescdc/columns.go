@@ -76,7 +76,8 @@ func (d definition) origins(columns []attribute) (out []int, byName bool) {
 
 // column describes an attribute as the Jdbc source does.
 func (d definition) column(a *attribute) record.Column {
-	c := record.Column{Name: a.Name, Source: a.typ.Source, NotNull: a.NotNull, Comment: a.Comment, Native: record.Native{Domain: a.typ.Domain, Collation: a.Collation}}
+	c := record.Column{Name: a.Name, NotNull: a.NotNull, Comment: a.Comment}
+	c.Origin = record.Origin{Source: a.typ.Source, Native: record.Native{Domain: a.typ.Domain, Collation: a.Collation}}
 	c.Type, c.Length = postgres.Type(a.typ.Base, a.typ.Modifier)
 	if slices.ContainsFunc(d.schema.Columns, func(c record.Column) bool { return c.Verbatim }) {
 		return postgres.Verbatim(c)

@@ -159,7 +159,7 @@ func (s *survey) addType(f File, i, at int) error {
 		}
 	}
 	if at < 0 {
-		s.columns = append(s.columns, record.Column{Name: field.Name, Type: t, Source: field.Type.String()})
+		s.columns = append(s.columns, record.Column{Name: field.Name, Type: t, Origin: record.Origin{Source: field.Type.String()}})
 		return nil
 	}
 	have := &s.columns[at].Type

@@ -12,7 +12,7 @@ func TestTheFormerDefinitionSuitsEveryCandidate(t *testing.T) {
 	a := record.Column{Name: "a"}
 	b := record.Column{Name: "b"}
 	c := record.Column{Name: "c"}
-	shortB := record.Column{Name: "b", Source: "smallint"}
+	shortB := record.Column{Name: "b", Origin: record.Origin{Source: "smallint"}}
 	now := table(a, b)
 	for want, candidates := range map[string][]*record.Schema{
 		"":                              {table(a, b), table(b, a)},

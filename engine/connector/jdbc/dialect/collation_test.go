@@ -25,7 +25,7 @@ func TestAChangedColumnHoldsOldAndNewCharacters(t *testing.T) {
 		{"utf8mb3_bin", "latin1_bin", false, "utf8mb3_bin"},
 		{"utf8mb4_bin", "latin1_bin", false, "utf8mb4_bin"},
 	} {
-		column := record.Column{Source: "varchar(9)", Collation: c.source}
+		column := record.Column{Origin: record.Origin{Source: "varchar(9)", Collation: c.source}}
 		if got := known.Change(c.old, column, c.key); got != c.want {
 			t.Errorf("%s with a source in %q, key %v: got %q, want %q", c.old, c.source, c.key, got, c.want)
 		}

@@ -66,7 +66,7 @@ func (d *database) kindOf(c bridge.Column) record.Kind {
 // column maps a column of a result. One that cannot be read is a STRING, because it may be in a target.
 func (d *database) column(c bridge.Column) record.Column {
 	name := strings.ToLower(c.TypeName)
-	out := record.Column{Name: c.Name, Source: name, Type: record.Of(cmp.Or(d.kindOf(c), record.String))}
+	out := record.Column{Name: c.Name, Origin: record.Origin{Source: name}, Type: record.Of(cmp.Or(d.kindOf(c), record.String))}
 	switch out.Type.Kind {
 	case record.Decimal:
 		out.Type = record.DecimalOf(38, 18) // as in SeaTunnel, for numbers without a fixed scale

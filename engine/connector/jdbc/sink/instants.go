@@ -70,7 +70,7 @@ func (s *sink) declaredTable() *record.Schema {
 	table := &record.Schema{Path: s.Path}
 	for i, in := range s.Input.Columns {
 		declared, _ := s.Dialect.Declare(s.WithoutForeignType(in)) // see supports
-		c := record.Column{Name: s.Columns[i], Source: strings.ToLower(cmp.Or(in.Sink, declared))}
+		c := record.Column{Name: s.Columns[i], Origin: record.Origin{Source: strings.ToLower(cmp.Or(in.Sink, declared))}}
 		if strings.HasPrefix(c.Source, "timestamptz") || strings.Contains(c.Source, "with time zone") {
 			c.Type = record.Of(record.TimestampTZ)
 		}

@@ -84,7 +84,10 @@ const wrapper = "_value"
 
 // RawColumns returns the columns with which documents go unchanged to another MongoDB.
 func RawColumns() []record.Column {
-	return []record.Column{{Name: ID, Type: record.Of(record.String), Source: fromObjectID}, {Name: Raw, Type: record.Of(record.Bytes)}}
+	return []record.Column{
+		{Name: ID, Type: record.Of(record.String), Origin: record.Origin{Source: fromObjectID}},
+		{Name: Raw, Type: record.Of(record.Bytes)},
+	}
 }
 
 func isExtra(c record.Column) bool { return c.Name == Extra && c.Type.Kind == record.String }

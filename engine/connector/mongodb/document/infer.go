@@ -42,7 +42,7 @@ func (s *Sample) Add(doc []byte) { s.root.addMembers(doc, 0) }
 // column, and has a different value for each document.
 func (s *Sample) Columns(nested, keyed bool) (columns []record.Column) {
 	if keyed {
-		id := record.Column{Name: ID, Type: record.Of(record.String), Source: fromObjectID, NotNull: true}
+		id := record.Column{Name: ID, Type: record.Of(record.String), Origin: record.Origin{Source: fromObjectID}, NotNull: true}
 		if m := s.root.members[ID]; m != nil && m.source != fromJSON && (m.kind == record.BigInt || m.kind == record.String) {
 			id.Type, id.Source = record.Of(m.kind), m.source
 		}
@@ -53,14 +53,14 @@ func (s *Sample) Columns(nested, keyed bool) (columns []record.Column) {
 		switch t, ok := m.columnType(); {
 		case keyed && name == ID:
 		case !ok || !nested && m.source == fromNested:
-			columns = append(columns, record.Column{Name: name, Type: record.Of(record.String), Source: fromJSON})
+			columns = append(columns, record.Column{Name: name, Type: record.Of(record.String), Origin: record.Origin{Source: fromJSON}})
 		case m.source == fromNested:
-			columns = append(columns, record.Column{Name: name, Type: t, Source: fromNested + m.objectIDs("$")})
+			columns = append(columns, record.Column{Name: name, Type: t, Origin: record.Origin{Source: fromNested + m.objectIDs("$")}})
 		default:
-			columns = append(columns, record.Column{Name: name, Type: t, Source: m.source})
+			columns = append(columns, record.Column{Name: name, Type: t, Origin: record.Origin{Source: m.source}})
 		}
 	}
-	return append(columns, record.Column{Name: Extra, Type: record.Of(record.String), Source: fromJSON})
+	return append(columns, record.Column{Name: Extra, Type: record.Of(record.String), Origin: record.Origin{Source: fromJSON}})
 }
 
 // objectIDs joins the paths of the ObjectIds within the shape at path. Arrays add nothing to a path.

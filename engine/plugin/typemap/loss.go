@@ -1,0 +1,54 @@
+package typemap
+
+import (
+	"fmt"
+	"slices"
+
+	"seikan/engine/foundation/report"
+	"seikan/engine/record"
+)
+
+const convertToText = "if text is what you want, cast the column to string in a transform, or use copy --type COLUMN=string"
+
+// Loss returns what the values of an input column lose in a column of a declared type, whether the sink has created or
+// found that column. It returns false if they keep their meaning, or if the job has chosen the type. Values that do not
+// fit a type of the right kind are no loss here: they are rejected, or counted when they are changed. The caller sets
+// Difference.Table.
+func (t *Table) Loss(in record.Column, declared string) (report.Difference, bool) {
+	class := ClassOf(in)
+	if in.Sink != "" || class == Texts {
+		return report.Difference{}, false
+	}
+	stored, known := t.Find(declared)
+	if !known || slices.Contains(stored.Holds, class) {
+		return report.Difference{}, false
+	}
+	d := report.Difference{Code: report.TypePoorer, Column: in.Name}
+	switch made := stored.Holds[0]; {
+	case class == Instants && made == LocalTimes:
+		d.Cause = fmt.Sprintf("instants are stored as %s, which has no time zone", stored.Names[0])
+		d.Remedy = "if local times are what you want, cast the column to timestamp in a transform, or use copy --type COLUMN=timestamp"
+	case made == Texts:
+		d.Cause = fmt.Sprintf("%s are stored as %s, which accepts any text and compares as text", class, stored.Names[0])
+		d.Remedy = convertToText
+	default:
+		return report.Difference{}, false
+	}
+	if better, exists := t.typeFor(in, class); exists {
+		d.Remedy = fmt.Sprintf("give the column the type %s, as env.types = native does in a new target; %s", better, d.Remedy)
+	}
+	return d, true
+}
+
+// typeFor returns the native type of a column, or false if that would lose the meaning too.
+func (t *Table) typeFor(in record.Column, class Class) (string, bool) {
+	if class == Instants {
+		in.Type.Kind = record.TimestampTZ
+	}
+	declared, err := t.Declare(in, true)
+	if err != nil {
+		return "", false
+	}
+	typ, known := t.Find(declared)
+	return declared, known && slices.Contains(typ.Holds, class)
+}

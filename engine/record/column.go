@@ -1,0 +1,74 @@
+package record
+
+import "time"
+
+// Column describes one column of a table.
+type Column struct {
+	Name    string
+	Type    Type
+	NotNull bool
+	Length  *int64 // declared length in characters or bytes, nil when unknown
+	Default any    // nil, string, bool, int64 or float64, as written
+	Comment string
+	Sink    string // the type that a sink declares when it creates the table; "" for its own choice
+
+	Meaning
+	Origin
+}
+
+// Meaning is what the values of a column stand for in any system, beyond what their Type says. A source sets it from
+// declarations, never from values. It is no part of a table's definition: two schemas that differ only in Content or
+// Zone describe the same table.
+type Meaning struct {
+	// Content applies to a STRING, or to the strings in an ARRAY.
+	Content Content `json:",omitempty"`
+	// Zone is the time zone in which a source shows instants as a Timestamp, also within a nested type; nil for other
+	// columns. It is not stored.
+	Zone *time.Location `json:"-"`
+	// Numeral is set if the values are the texts of numbers that may exceed a DECIMAL.
+	Numeral *Numeral `json:",omitempty"`
+}
+
+// Content says what the texts of a column are. The zero value stands for any text.
+type Content string
+
+// The contents.
+const (
+	UUID     Content = "uuid"     // 36 characters, with hyphens
+	JSON     Content = "json"     // one JSON value of any kind
+	ObjectID Content = "objectid" // the 24 hexadecimal digits of MongoDB's ObjectId
+)
+
+// Numeral has the digits of a decimal column whose values are passed as text.
+type Numeral struct {
+	Precision, Scale int // as declared; Precision is 0 without a limit
+	Places           int // the scale of the DECIMAL as which the column is read otherwise
+}
+
+// Origin is how a column is declared in the system that it came from, in that system's terms.
+type Origin struct {
+	Source string // the name of the type
+	// Collation is the name of the collation in MySQL or MariaDB; "" for other sources.
+	Collation string `json:",omitempty"`
+	// Verbatim indicates that the values go unchanged to a database of the source's kind, and that Source is their type
+	// even if Type is another.
+	Verbatim bool   `json:",omitempty"`
+	Native   Native `json:",omitzero"`
+}
+
+// Native is what only a target of the source's kind needs to know about a column of PostgreSQL or SQLite.
+type Native struct {
+	Domain    string // the declared type if that is a domain; Source is then its base type
+	Collation string // as in SQL; "" for the default
+	// Typed indicates that a column of SQLite has only values of its Type: it is the row ID, or an expression whose
+	// first rows had that type.
+	Typed bool `json:",omitempty"`
+}
+
+// SameZone reports whether both columns have the same Zone, or neither has one.
+func (c Column) SameZone(o Column) bool {
+	if c.Zone == nil || o.Zone == nil {
+		return c.Zone == o.Zone
+	}
+	return c.Zone.String() == o.Zone.String()
+}
