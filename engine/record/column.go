@@ -22,6 +22,9 @@ type Column struct {
 type Meaning struct {
 	// Content applies to a STRING, or to the strings in an ARRAY.
 	Content Content `json:",omitempty"`
+	// Objects indicates that a column with the Content JSON is one of objects. A source without declarations sets it if its
+	// sample has no other values, so a later row may still have one.
+	Objects bool `json:",omitempty"`
 	// Zone is the time zone in which a source shows instants as a Timestamp, also within a nested type; nil for other
 	// columns. It is not stored.
 	Zone *time.Location `json:"-"`

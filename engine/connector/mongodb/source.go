@@ -146,6 +146,7 @@ func (s *Source) add(ctx context.Context, c Client, collection Collection) (err 
 			return fmt.Errorf("collection %s: %w", t.Path, err)
 		}
 	}
+	t.schema = document.WithContents(t.schema)
 	s.tables[t.schema.Table()] = t
 	s.Readings = append(s.Readings, scan.Typed(t.schema))
 	s.Stored = s.Stored && t.indexed

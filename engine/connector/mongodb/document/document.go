@@ -53,6 +53,26 @@ func Sources(table *record.Schema) []string {
 	return all
 }
 
+// WithContents returns a table whose columns have the record.Content of all texts that a Decoder puts into them.
+func WithContents(table *record.Schema) *record.Schema {
+	columns := slices.Clone(table.Columns)
+	for i := range columns {
+		c := &columns[i]
+		switch {
+		case isExtra(*c), c.Source == Whole:
+			c.Content = record.JSON
+			c.Objects = true
+		case c.Source == fromJSON:
+			c.Content = record.JSON
+		case c.Source == fromUUID:
+			c.Content = record.UUID
+		case textSource(c.Source) == fromObjectID && c.Name != ID: // asKey also takes the values of other types
+			c.Content = record.ObjectID
+		}
+	}
+	return table.WithColumns(columns)
+}
+
 // memberSource returns the source of a member of a ROW.
 func memberSource(source, name string) string {
 	paths, found := strings.CutPrefix(source, fromNested+"$")

@@ -101,3 +101,22 @@ func TestEqualNumbersAreOneKey(t *testing.T) {
 		}
 	}
 }
+
+func TestContentsHoldForEveryValueOfAColumn(t *testing.T) {
+	const id, uuid = `{"$oid":"0123456789abcdef01234567"}`, `{"$uuid":"01234567-89ab-cdef-0123-456789abcdef"}`
+	var s Sample
+	s.Add(parsed(t, `{"_id":`+id+`,"owner":`+id+`,"token":`+uuid+`,"name":"x","doc":{"a":1},"odd":{"$a":1},"mixed":{},"ids":[`+id+`]}`))
+	s.Add(parsed(t, `{"doc":null,"odd":{},"mixed":1}`))
+	for nested, want := range map[bool]string{
+		true:  "_id= owner=objectid token=uuid name= doc= odd=json{} mixed=json ids=objectid _extra_fields=json{}",
+		false: "_id= owner=objectid token=uuid name= doc=json{} odd=json{} mixed=json ids=json _extra_fields=json{}",
+	} {
+		var got []string
+		for _, c := range WithContents(&record.Schema{Columns: s.Columns(nested, true)}).Columns {
+			got = append(got, c.Name+"="+string(c.Content)+map[bool]string{true: "{}"}[c.Objects])
+		}
+		if strings.Join(got, " ") != want {
+			t.Errorf("nested = %t: got %s, want %s", nested, got, want)
+		}
+	}
+}

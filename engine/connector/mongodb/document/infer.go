@@ -33,6 +33,8 @@ type shape struct {
 	members      map[string]*shape
 	omits        bool // some members cannot be columns
 	element      *shape
+	// documents and others indicate that some values are documents, and that some are not.
+	documents, others bool
 }
 
 // Add looks at a document.
@@ -53,7 +55,9 @@ func (s *Sample) Columns(nested, keyed bool) (columns []record.Column) {
 		switch t, ok := m.columnType(); {
 		case keyed && name == ID:
 		case !ok || !nested && m.source == fromNested:
-			columns = append(columns, record.Column{Name: name, Type: record.Of(record.String), Origin: record.Origin{Source: fromJSON}})
+			c := record.Column{Name: name, Type: record.Of(record.String), Origin: record.Origin{Source: fromJSON}}
+			c.Objects = m.documents && !m.others
+			columns = append(columns, c)
 		case m.source == fromNested:
 			columns = append(columns, record.Column{Name: name, Type: t, Origin: record.Origin{Source: fromNested + m.objectIDs("$")}})
 		default:
@@ -104,12 +108,17 @@ func (s *shape) accepts(name string) bool {
 }
 
 func (s *shape) add(v bsoncore.Value, depth int) {
-	if v.Type == bsoncore.TypeNull || s.source == fromJSON {
+	if v.Type == bsoncore.TypeNull {
+		return
+	}
+	s.documents = s.documents || v.Type == bsoncore.TypeEmbeddedDocument
+	s.others = s.others || v.Type != bsoncore.TypeEmbeddedDocument
+	if s.source == fromJSON {
 		return
 	}
 	switch kind, source := s.observe(v, depth); {
 	case kind == record.Null:
-		*s = shape{source: fromJSON}
+		*s = shape{source: fromJSON, documents: s.documents, others: s.others}
 	case s.kind == record.Null, s.kind == record.BigInt && kind.Numeric():
 		s.kind, s.source = kind, source
 	case s.kind.Numeric() && kind == record.BigInt:
