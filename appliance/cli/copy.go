@@ -23,7 +23,7 @@ type copyRequest struct {
 	run                    runRequest
 	source, target         string
 	keys                   []string
-	format                 string
+	format, typesMode      string
 	replace, print, evolve bool
 	corrections
 
@@ -86,6 +86,8 @@ func copyCommand(t *terminal) *cobra.Command {
 	f.BoolVar(&r.evolve, "evolve", false, "add the columns that the target table lacks, and widen those that are too narrow")
 	r.addFlags(f, "the source, or else of the sink; sink.KEY is always for the sink", "that a database source runs, or that transforms the rows of any other source")
 	f.StringVar(&r.format, "format", "", "`NAME` of the format to write, if the target's name does not imply one: csv, json, parquet, orc, excel, xml or text")
+	f.StringVar(&r.typesMode, "types", jobgen.NativeTypes,
+		"`MODE` of new targets: native keeps UUIDs, JSON and instants as such; compatible creates the types of SeaTunnel job files")
 	f.StringSliceVar(&r.tables, "tables", nil, "copy only the tables that match `PATTERN`, such as orders, 'order_*' or 'sales.*' (repeatable)")
 	f.StringSliceVar(&r.exclude, "exclude", nil, "skip the tables that match `PATTERN` (repeatable)")
 	f.BoolVar(&r.noConstraints, "no-constraints", false, "create the tables of a database without defaults, checks, foreign keys and sequences")
@@ -108,6 +110,9 @@ func (r *copyRequest) copy(ctx context.Context, t *terminal) (int, error) {
 	}
 	if r.run.json && (r.print || c.To.Stream) {
 		return exitUsage, errors.New("-o json prints the report to standard output: omit it with --print and with the target -")
+	}
+	if c.Env, err = jobgen.WithTypes(c.Env, r.typesMode); err != nil {
+		return exitUsage, err
 	}
 	if r.run.strict {
 		c.Env = append(c.Env, conf.Entry(jobgen.StrictKey, true))

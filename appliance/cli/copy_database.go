@@ -107,9 +107,12 @@ func resumableCopy(ctx context.Context, l *local.State, id string, file *job.Fil
 }
 
 // copyDefinition returns what must be the same for a copy to resume. Release 0.2.0 did not ask for a snapshot, and staged
-// local files elsewhere.
+// local files elsewhere. A resumed copy keeps the env.types with which it began.
 func copyDefinition(file *job.File) []byte {
 	root := submit.Redact(file.Root).Clone()
+	if env := root.Get("env"); env != nil {
+		env.Value.Remove(jobgen.TypesKey)
+	}
 	if sources := root.Get("source"); sources != nil {
 		for _, source := range sources.Value.Items {
 			source.Remove(jobgen.SnapshotKey)

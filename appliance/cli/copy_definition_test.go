@@ -7,21 +7,21 @@ import (
 	"seikan/engine/jobfile/job"
 )
 
-func TestACopyResumesWithAnotherStagingDirectory(t *testing.T) {
+func TestACopyResumesWithTheOptionsThatAReleaseAdded(t *testing.T) {
 	t.Parallel()
-	definition := func(sink string) []byte {
-		text := "env {}\nsource { Jdbc { table_path = t } }\nsink { LocalFile { " + sink + " } }"
+	definition := func(env, sink string) []byte {
+		text := "env { " + env + " }\nsource { Jdbc { table_path = t } }\nsink { LocalFile { " + sink + " } }"
 		file, err := job.Parse("copy.conf", []byte(text), job.Options{})
 		if err != nil {
 			t.Fatal(err)
 		}
 		return copyDefinition(file)
 	}
-	released := definition("path = out")
-	if !bytes.Equal(released, definition(`path = out, tmp_path = "out/.seikan-tmp"`)) {
+	released := definition("", "path = out")
+	if !bytes.Equal(released, definition("types = native", `path = out, tmp_path = "out/.seikan-tmp"`)) {
 		t.Error("a copy that release 0.2.0 began does not resume")
 	}
-	if bytes.Equal(released, definition("path = other")) {
+	if bytes.Equal(released, definition("", "path = other")) {
 		t.Error("a copy resumes with another target")
 	}
 }

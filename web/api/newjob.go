@@ -5,6 +5,7 @@ import (
 	"net/http"
 
 	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/manage/jobgen"
 	"seikan/engine/manage/upload"
 	"seikan/engine/record/infer"
@@ -64,6 +65,9 @@ func (a *API) draftJob(c *Call) error {
 		return err
 	}
 	return a.atConnections(c, []string{g.Source, g.Target}, func(ctx context.Context, places []jobgen.Endpoint) (any, error) {
+		if admit := a.b.Control().Services().Connections.Admit; admit != nil {
+			g.Compatible = admit(ctx, []option.Addition{jobgen.TypesOption()}) != nil
+		}
 		text, err := g.Text(ctx, places[0], places[1])
 		return JobFile{Text: text, Format: "hocon"}, err
 	})

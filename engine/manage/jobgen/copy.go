@@ -163,6 +163,7 @@ func (c Copy) inferTarget(ctx context.Context, stored plugin.TargetInfo, printed
 		target.Holds = func(t record.Type) bool { return t.Kind != record.Time && !t.Nanos() }
 	}
 	target.Keys = c.keys()
+	target.Native = isNative(c.Env)
 	target.NumberDigits = stored.NumberDigits
 	described := c.lazyTarget(ctx, stored)
 	target.Decimal = c.decimalColumns(described)

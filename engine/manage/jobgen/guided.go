@@ -25,6 +25,8 @@ type Guided struct {
 	Follow      bool   `json:"follow,omitempty"`       // copy changes afterwards
 	Encoding    string `json:"encoding,omitempty"`     // of a source file; default: detected
 	MaxRejected int    `json:"max_rejected,omitempty"` // rows that the job may reject, all of which it keeps
+	// Compatible leaves out env.types, for a cluster with a node that does not know the option.
+	Compatible bool `json:"-"`
 }
 
 // Uploaded returns the place of an uploaded file, or false for another path.
@@ -34,11 +36,14 @@ func Uploaded(path string, job plugin.Job) (Endpoint, bool) {
 	return p, strings.HasPrefix(path, plugin.UploadPrefix) && !strings.ContainsAny(path, "*?")
 }
 
-func (g Guided) env() []*conf.Field {
-	if g.MaxRejected == 0 {
-		return nil
+func (g Guided) env() (env []*conf.Field) {
+	if !g.Compatible {
+		env = append(env, conf.Entry(TypesKey, NativeTypes))
 	}
-	return conf.ObjectOf("dirty.max-count", g.MaxRejected, "dirty.keep-all", true).Fields
+	if g.MaxRejected != 0 {
+		env = append(env, conf.Entry("dirty.max-count", g.MaxRejected), conf.Entry("dirty.keep-all", true))
+	}
+	return env
 }
 
 // Text returns the job file, which has no secrets. from and to are the NamedPlaces of the connections. It may read a sample.

@@ -51,7 +51,7 @@ func (c Copy) Run(ctx context.Context, r Runner) error {
 // of a failed job, so all rows are checked before the first one is written.
 func (c Copy) run(ctx context.Context, r Runner) error {
 	size := int64(plugin.WholeData)
-	usualEnv := !slices.ContainsFunc(c.Env, func(f *conf.Field) bool { return f.Key != StrictKey })
+	usualEnv := !slices.ContainsFunc(c.Env, func(f *conf.Field) bool { return f.Key != StrictKey && f.Key != TypesKey })
 	if c.To.hasFiles() && usualEnv && !c.From.sets(textvalue.StrictnessOption.Key) {
 		size = FirstSample
 	}

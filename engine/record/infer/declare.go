@@ -16,6 +16,8 @@ import (
 
 // Target is what the user and the destination of the rows demand of their types.
 type Target struct {
+	// Native is env.types = native: new columns get the types that keep the meaning of their values.
+	Native bool
 	// Types are chosen by the user. A nested field is named with dots or underscores.
 	Types map[string]record.Type
 	// Existing are the columns of the table that gets the rows, or nil.
