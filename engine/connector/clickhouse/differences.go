@@ -55,7 +55,7 @@ func (t *sourceTable) reportDifferences(job plugin.Job, hosts int) {
 		if c.Type.Kind == record.Timestamp && c.Zone != nil && fit.OffsetVaries(c.Zone) {
 			job.Report(report.Difference{Code: report.TimesShifted, Table: table, Column: c.Name,
 				Cause:  "the column is read as local time, which repeats an hour when daylight saving time ends",
-				Remedy: "declare the column as timestamp_tz in schema to keep instants"})
+				Remedy: "set instants = exact, or declare the column as timestamp_tz in schema, to keep instants"})
 		}
 	}
 	for _, c := range t.untyped {

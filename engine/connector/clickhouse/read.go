@@ -34,7 +34,7 @@ func (t *tail) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// read sends no settings, which read-only users may not change.
+// read sends only the settings that planning has found changeable, because a read-only user may change none.
 func (s *source) read(ctx context.Context, split plugin.Split, out *scan.Output) error {
 	t := s.find(split.Table)
 	sql := t.query + string(split.Data)
@@ -43,7 +43,7 @@ func (s *source) read(ctx context.Context, split plugin.Split, out *scan.Output)
 	}
 	var body io.ReadCloser
 	err := retry.Outage(out.Task.Log).Do(ctx, func() (err error) {
-		body, err = s.client.open(ctx, sql+" FORMAT ArrowStream", nil)
+		body, err = s.client.open(ctx, sql+t.settings+" FORMAT ArrowStream", nil)
 		return err
 	})
 	if err != nil {

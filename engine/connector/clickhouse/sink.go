@@ -157,6 +157,9 @@ func (s *server) Finished(ctx context.Context, task plugin.Task) error {
 func (*server) ReadBack(s *warehouse.Sink) (string, *conf.Node) {
 	block := (&option.Spec{Options: connectionOptions}).Pick(s.Options.Raw())
 	block.Put("table_path", s.Path.Quoted())
+	if s.Job.NativeTypes {
+		block.Put(instantsKey, "local") // the instants of the input are declared below
+	}
 	var typed []record.Column // those whose type the table does not tell
 	for _, c := range s.Input.Columns {
 		if k := c.Type.Kind; s.Stored != nil && s.Stored.Find(c.Name) != nil && (k == record.Bytes || k == record.Time || k >= record.TimestampTZ) {

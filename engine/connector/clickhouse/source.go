@@ -14,6 +14,7 @@ import (
 
 	"seikan/engine/connector/framework/warehouse"
 	"seikan/engine/connector/jdbc/sqltext"
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -31,6 +32,8 @@ type source struct {
 	client  *client
 	tables  []*sourceTable
 	readers int
+	// exact indicates that DateTime and DateTime64 are delivered as instants, unless the job declares another type.
+	exact bool
 }
 
 var (
@@ -44,6 +47,8 @@ type sourceTable struct {
 	query   string       // ends in a condition
 	stored  *storage     // nil for the option sql
 	untyped []fit.Column // stored columns of unsupported types that the job has not declared
+	// settings follow the query, or are "".
+	settings string
 }
 
 var tableList = tables.Syntax{Key: "table_list", Duplicate: tables.DuplicateAt("table_path", "")}
@@ -56,7 +61,8 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 	if opts.Given("database") {
 		c.database = opts.String("database")
 	}
-	s := &source{client: c, readers: job.Parallelism}
+	instants := opts.String(instantsKey)
+	s := &source{client: c, readers: job.Parallelism, exact: instants == "exact" || instants == "auto" && job.NativeTypes}
 	s.Rereads = true
 	s.Splits = s.splits
 	s.Read = s.read
@@ -67,8 +73,10 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 	for _, entry := range list.Entries {
 		var t *sourceTable
 		err := retry.Planning(job.Started, job.Log).Do(ctx, func() (err error) {
-			t, err = c.plan(ctx, entry.Own)
-			return err
+			if t, err = c.plan(ctx, entry.Own, s.exact); err != nil {
+				return err
+			}
+			return c.keepJSONNumbers(ctx, job, t)
 		})
 		if err != nil {
 			return nil, err
@@ -90,6 +98,28 @@ func (c *client) checkNoTruncation(ctx context.Context) error {
 		return retry.Permanent(fmt.Errorf("the setting %s lets ClickHouse return a partial result; make it throw in %s or in the user's profile", found[0][0], configKey))
 	}
 	return err
+}
+
+// keepJSONNumbers prevents the server from printing the integers in JSON values as strings, as it does by default before
+// version 25.8, or else reports that.
+func (c *client) keepJSONNumbers(ctx context.Context, job plugin.Job, t *sourceTable) error {
+	const setting = "output_format_json_quote_64bit_integers"
+	i := slices.IndexFunc(t.schema.Columns, func(c record.Column) bool { return c.Content == record.JSON })
+	if i < 0 {
+		return nil
+	}
+	quoting, err := c.Query(ctx, "SELECT readonly FROM system.settings WHERE value = '1' AND name = "+literal(setting))
+	if len(quoting) == 0 {
+		return err
+	}
+	if changeable := quoting[0][0] == "0"; changeable && job.NativeTypes {
+		t.settings = " SETTINGS " + setting + " = 0"
+		return nil
+	}
+	job.Report(report.Difference{Code: report.ValuesChanged, Table: t.schema.Table(), Column: t.schema.Columns[i].Name,
+		Cause:  "the server prints the integers in JSON values as strings",
+		Remedy: "set " + setting + " = 0 in " + configKey + " or, for a read-only user, in the user's profile"})
+	return nil
 }
 
 func (s *source) find(table string) *sourceTable {
@@ -114,7 +144,7 @@ func (s *source) Reads(ctx context.Context) (out []plugin.Dataset) {
 	return out
 }
 
-func (c *client) plan(ctx context.Context, opts *option.Values) (*sourceTable, error) {
+func (c *client) plan(ctx context.Context, opts *option.Values, exact bool) (*sourceTable, error) {
 	path, err := record.ParseTablePath(cmp.Or(opts.String("table_path"), "default"), false)
 	path.Database = cmp.Or(path.Database, c.database, "default")
 	if err != nil || path.Schema != "" || opts.String("table_path")+opts.String("sql") == "" {
@@ -131,10 +161,11 @@ func (c *client) plan(ctx context.Context, opts *option.Values) (*sourceTable, e
 	}
 	var expressions []string
 	for _, stored := range columns {
-		column := readable(stored)
+		column, content := readable(stored, exact), contentOf(stored)
 		expression := "CAST(" + c.Quote(stored.Name) + " AS " + c.declare(stored.Type, true) + ")"
 		if declared != nil && declared.Index(stored.Name) >= 0 {
 			column = retyped(stored, declared.Columns[declared.Index(stored.Name)].Type)
+			content = ""
 			if column.Type.Kind == record.Bytes && stored.Binary { // a cast drops the trailing NULs of a FixedString
 				expression = "substring(" + c.Quote(stored.Name) + ", 1)"
 			}
@@ -147,7 +178,7 @@ func (c *client) plan(ctx context.Context, opts *option.Values) (*sourceTable, e
 			Name:    column.Name,
 			Type:    column.Type,
 			NotNull: stored.NotNull && stored.Type.Kind != record.Null,
-			Meaning: record.Meaning{Zone: localZone(column)},
+			Meaning: record.Meaning{Content: content, Zone: localZone(column)},
 		})
 	}
 	if declared != nil {
@@ -188,16 +219,17 @@ func (c *client) relation(ctx context.Context, opts *option.Values, t *sourceTab
 	return from, table.Columns, nil
 }
 
-// readable returns the column as which the source delivers a stored one: DateTime as its local time, and unsupported types as text.
-func readable(stored fit.Column) fit.Column {
+// readable returns the column as which the source delivers a stored one: unsupported types as text, and DateTime as
+// its local time unless exact.
+func readable(stored fit.Column, exact bool) fit.Column {
 	c := fit.Column{Type: stored.Type, Zone: stored.Zone}
 	switch {
 	case stored.Children != nil:
 		for _, child := range stored.Children {
-			c.Children = append(c.Children, readable(child))
+			c.Children = append(c.Children, readable(child, exact))
 		}
 		c = fit.Nested(stored.Type.Kind, c.Children...)
-	case c.Type.Kind == record.TimestampTZ:
+	case c.Type.Kind == record.TimestampTZ && !exact:
 		c.Type.Kind = record.Timestamp
 	case c.Type.Kind == record.Null || c.Type.Kind == record.String:
 		c.Type = record.Of(record.String)
@@ -206,6 +238,15 @@ func readable(stored fit.Column) fit.Column {
 	c.Name = stored.Name
 	c.Declared = c.Type.String() + "; declare binary strings as bytes in schema"
 	return c
+}
+
+// contentOf returns what the texts of a stored column, or of its elements, are.
+func contentOf(stored fit.Column) record.Content {
+	if stored.Type.Kind == record.Array {
+		return contentOf(stored.Children[0])
+	}
+	name, _, _ := warehouse.SplitCall(unwrap(stored.Declared))
+	return map[string]record.Content{"UUID": record.UUID, "JSON": record.JSON}[name]
 }
 
 // localZone returns the zone in which a column shows instants as local times, or nil unless all of its timestamps have the same.
@@ -233,7 +274,7 @@ func timestamps(c fit.Column) (out []fit.Column) {
 
 // retyped returns a column of another type, with the time zones of a stored one.
 func retyped(stored fit.Column, t record.Type) fit.Column {
-	if usual := readable(stored); usual.Type.Equal(t) {
+	if usual := readable(stored, false); usual.Type.Equal(t) {
 		return usual
 	}
 	c := fit.Of(stored.Name, t)

@@ -36,6 +36,13 @@ var tableOptions = []option.Option{
 	{Key: "batch_size", Group: option.Reading, Type: option.Int, NoEffect: "results are streamed."},
 }
 
+const instantsKey = "instants"
+
+var instantsOption = option.Option{Key: instantsKey, Group: option.Data, Since: "0.3.0",
+	Type: option.Enum, Choices: []string{"auto", "local", "exact"}, Default: "auto",
+	Doc: "How DateTime and DateTime64 are read: `local` as TIMESTAMP in the column's time zone, `exact` as TIMESTAMP_TZ. " +
+		"`auto` is `exact` with `env.types = native`, and otherwise `local`."}
+
 const routed = "a Distributed table routes rows by its own sharding key."
 
 var writeOptions = append([]option.Option{
@@ -64,7 +71,8 @@ func init() {
 	spec := option.Spec{Name: pluginName, Options: connectionOptions, Rules: []option.Rule{option.Required("host")},
 		Summary: "Reads tables and queries of ClickHouse.", Example: `Clickhouse { host = "localhost:8123", table_path = "shop.orders" }`}
 	list := option.Option{Key: "table_list", Group: option.Table, Type: option.Objects, Fields: tableOptions, Rules: []option.Rule{option.Required("table_path")}, Doc: "Several tables to read."}
-	plugin.RegisterSource(&plugin.SourceFactory{Spec: spec.With(append(slices.Clip(tableOptions), list), option.AtLeastOne("table_path", "sql", "table_list")), New: newSource, Connect: connect("table_path")})
+	reading := spec.With(append(slices.Clip(tableOptions), list, instantsOption), option.AtLeastOne("table_path", "sql", "table_list"))
+	plugin.RegisterSource(&plugin.SourceFactory{Spec: reading, New: newSource, Connect: connect("table_path")})
 	register := func(options []option.Option, promises plugin.Promises) {
 		spec.Example = spec.Name + ` { host = "localhost:8123", database = "shop", table = "orders" }`
 		plugin.RegisterSink(&plugin.SinkFactory{Promises: promises, Prototype: (*warehouse.Sink)(nil),

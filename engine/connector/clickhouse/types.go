@@ -55,6 +55,15 @@ func (c *client) declare(t record.Type, nullable bool) string {
 	return name
 }
 
+// unwrap returns the type of the values that a declared type has, apart from null.
+func unwrap(declared string) string {
+	switch name, args, _ := warehouse.SplitCall(declared); name {
+	case "Nullable", "LowCardinality", "SimpleAggregateFunction":
+		return unwrap(args[len(args)-1])
+	}
+	return declared
+}
+
 // The range of Date32 and DateTime64, in seconds.
 const (
 	year1900 = -2208988800
