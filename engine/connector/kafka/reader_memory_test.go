@@ -60,8 +60,6 @@ func TestATopicThatIsDeletedWhileABatchJobReadsIt(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := b.admin.DeleteTopic(t.Context(), topic); err != nil {
-		t.Fatal(err)
-	}
+	b.delete(topic)
 	begin(t, s, plugintest.Task(t, 2), &state, d.Splits...).fails("topic "+topic, "deleted")
 }

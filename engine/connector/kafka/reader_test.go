@@ -198,9 +198,7 @@ func TestATopicThatIsCreatedAnew(t *testing.T) {
 			}
 		}
 		state, split := r.state(), r.splits[topic+"-0"]
-		if _, err := b.admin.DeleteTopic(t.Context(), topic); err != nil {
-			t.Fatal(err)
-		}
+		b.delete(topic)
 		created, err := b.admin.CreateTopic(t.Context(), 1, 1, nil, topic)
 		if err != nil {
 			t.Fatal(err)

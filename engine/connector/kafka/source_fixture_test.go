@@ -11,6 +11,7 @@ import (
 	"seikan/appliance/testbed/wait"
 
 	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -45,17 +46,32 @@ func (b *broker) create(name string, partitions int32) {
 	awaitTopics(b.t, b.client, name)
 }
 
+// delete deletes a topic, and waits until the broker has forgotten it. The controller answers before.
+func (b *broker) delete(name string) {
+	b.t.Helper()
+	if _, err := b.admin.DeleteTopic(b.t.Context(), name); err != nil {
+		b.t.Fatalf("delete topic %s: %v", name, err)
+	}
+	awaitTopicCode(b.t, b.client, name, kerr.UnknownTopicOrPartition.Code)
+}
+
 // awaitTopics waits until the broker knows new topics. The controller answers before.
 func awaitTopics(t testing.TB, client *kgo.Client, names ...string) {
 	t.Helper()
 	for _, name := range names {
-		wait.For(t, "the broker knows topic "+name, func() bool {
-			request := kmsg.NewPtrMetadataRequest()
-			request.Topics = []kmsg.MetadataRequestTopic{{Topic: &name}}
-			answer, err := request.RequestWith(t.Context(), client)
-			return err == nil && len(answer.Topics) == 1 && answer.Topics[0].ErrorCode == 0
-		})
+		awaitTopicCode(t, client, name, 0)
 	}
+}
+
+// awaitTopicCode waits until the broker's metadata of a topic has an error code.
+func awaitTopicCode(t testing.TB, client *kgo.Client, name string, code int16) {
+	t.Helper()
+	wait.For(t, fmt.Sprintf("the broker has error code %d for topic %s", code, name), func() bool {
+		request := kmsg.NewPtrMetadataRequest()
+		request.Topics = []kmsg.MetadataRequestTopic{{Topic: &name}}
+		answer, err := request.RequestWith(t.Context(), client)
+		return err == nil && len(answer.Topics) == 1 && answer.Topics[0].ErrorCode == code
+	})
 }
 
 // send writes messages to one partition.
