@@ -1,8 +1,6 @@
 package verify
 
 import (
-	"bytes"
-	"encoding/json"
 	"hash/maphash"
 	"math"
 
@@ -245,30 +243,4 @@ func printed(t record.Type) hashing {
 			return maphash.Bytes(seed, text)
 		})(col, rows)
 	}
-}
-
-// documents hashes lists, maps and rows as JSON with sorted keys. Databases reformat it.
-func documents(t record.Type) hashing {
-	print := textvalue.Printer(t, textvalue.Options{})
-	return func(col arrow.Array, rows []uint64) {
-		var text []byte
-		eachValue(func(col arrow.Array, i int) uint64 {
-			text = print(text[:0], col, i)
-			return maphash.Bytes(seed, withSortedKeys(text))
-		})(col, rows)
-	}
-}
-
-func withSortedKeys(text []byte) []byte {
-	d := json.NewDecoder(bytes.NewReader(text))
-	d.UseNumber()
-	var tree any
-	if d.Decode(&tree) != nil {
-		return text
-	}
-	out, err := json.Marshal(tree)
-	if err != nil {
-		return text
-	}
-	return out
 }

@@ -124,6 +124,11 @@ func New(source, target *record.Schema, names, keys []string, updates bool, limi
 		if rounded(own, other) {
 			t.result.Rounded = append(t.result.Rounded, c.Name)
 		}
+		if byContent := contentHashing(c, target.Columns[j], slices.Contains(keys, c.Name)); byContent != nil {
+			t.source.add(i, own, byContent)
+			t.target.add(j, other, byContent)
+			continue
+		}
 		t.source.add(i, own, hashingOf(own, other))
 		t.target.add(j, other, hashingOf(other, own))
 	}
