@@ -222,6 +222,11 @@ func TestEverySinkDeclaresWhatItImplements(t *testing.T) {
 	t.Parallel()
 	for _, s := range plugin.Specs("sink") {
 		f, _ := plugin.FindSink(s.Name)
+		for _, types := range f.Types {
+			if err := types.Validate(); err != nil {
+				t.Errorf("%s: %v", f.Spec.Name, err)
+			}
+		}
 		if err := f.CheckPromises(); err != nil {
 			t.Errorf("sink %s: %v", s.Name, err)
 		}
