@@ -185,10 +185,6 @@ func (l *State) SubmitIf(
 	limitGarbage()
 	m := *l.Master
 	m.Log = l.log.With("job", j.ID)
-	dialect, err := checkpoint.DialectOf(ctx, l.Jobs, m.Blobs, j.ID)
-	if err != nil {
-		return nil, nil, nil, err
-	}
 	// The job's tasks share connections: a committer, for example, needs one for each table.
 	pool := connpool.New(connpool.IdleTimeout, connpool.MaxIdle, m.Log)
 	defer func() {
@@ -205,9 +201,10 @@ func (l *State) SubmitIf(
 		Saved:          checkpoint.EnumeratorStates(l.Jobs, m.Blobs, j.ID),
 		Connections:    pool,
 		FindConnection: l.Connections().Find,
-		OldTypes:       dialect.OldTypes(),
-		OldDefaults:    dialect.OldDefaults(),
 		Identity:       func(context.Context) (string, error) { return j.Identity().String(), nil },
+	}
+	if common, err = checkpoint.WithSavedRules(ctx, l.Jobs, m.Blobs, common); err != nil {
+		return nil, nil, nil, err
 	}
 	if p, err = plan.Build(ctx, file, common); err != nil {
 		return nil, nil, nil, err

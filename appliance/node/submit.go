@@ -281,15 +281,13 @@ func (a *jobAPI) build(ctx context.Context, row state.Job, file *job.File, commo
 	if err := submit.PlaceAsShown(file); err != nil { // errors then name the line of the stored text
 		log.Debug("the lines of the job file are not known", "error", err)
 	}
-	dialect, err := checkpoint.DialectOf(ctx, a.jobs, a.Blobs, row.ID)
+	common.ID = row.ID
+	common, err := checkpoint.WithSavedRules(ctx, a.jobs, a.Blobs, common)
 	if err != nil {
 		return nil, err
 	}
-	common.ID = row.ID
 	common.Guard = a.private
 	common.Connections = a.warm
-	common.OldTypes = dialect.OldTypes()
-	common.OldDefaults = dialect.OldDefaults()
 	common.FindConnection = a.services.Connections.Find
 	common.ReadUpload = a.services.Uploads.Read
 	common.Saved = checkpoint.EnumeratorStates(a.jobs, a.Blobs, row.ID)

@@ -38,6 +38,7 @@ func Build(ctx context.Context, file *job.File, common plugin.Job) (*Plan, error
 	common.ConfigDir = filepath.Dir(file.Name)
 	common.Env = env.Raw
 	common.Mirror = env.Mirror
+	env.keepTypesOf(common)
 	common.NativeTypes = env.NativeTypes
 	common.Differences = new(report.Set)
 	b := &builder{ctx: ctx, env: env, common: common, problems: &problems,

@@ -123,6 +123,17 @@ func ParseEnv(v *conf.Node) (Env, conf.Diagnostics) {
 	return env, append(kept, o.Unused()...)
 }
 
+// keepTypesOf replaces env.types by the mode in which a restored job started, so that it writes one encoding.
+func (e *Env) keepTypesOf(job plugin.Job) {
+	if !job.KeepsTypes || job.NativeTypes == e.NativeTypes {
+		return
+	}
+	e.NativeTypes = job.NativeTypes
+	if job.Log != nil {
+		job.Log.Info("a restored job keeps the env.types that it started with", "native", e.NativeTypes)
+	}
+}
+
 // Tags returns the tags that a worker must have to run the job.
 func (e Env) Tags() map[string]string { return e.tags }
 

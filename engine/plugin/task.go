@@ -36,6 +36,8 @@ type Job struct {
 	// NativeTypes indicates that new targets get the types that keep the meaning of the values, and that no result
 	// depends on the time zone of the process (env.types). A target that exists keeps its encoding regardless.
 	NativeTypes bool
+	// KeepsTypes indicates that the job continues from a checkpoint, and that NativeTypes is that of its first run.
+	KeepsTypes bool
 	// Captured indicates that the source of a sink is a ChangeSource.
 	Captured bool
 	// History indicates that the rows of a sink have passed a HistoryTransform, so that their primary key does not

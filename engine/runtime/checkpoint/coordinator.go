@@ -266,6 +266,7 @@ func (c *Coordinator) putManifest(ctx context.Context, d Store) (Ref, error) {
 	m.Attempt = c.Origin.Attempt
 	m.Owner = c.Origin.Owner
 	m.Dialect = c.Origin.Dialect
+	m.NativeTypes = c.Origin.NativeTypes
 	if c.Annotate != nil {
 		c.Annotate(m)
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"seikan/db/state"
+	"seikan/engine/plugin"
 	"seikan/storage"
 )
 
@@ -21,18 +22,15 @@ const (
 	KeysDialect Dialect = 3
 )
 
-// OldTypes returns plugin.Job.OldTypes for a job with this dialect.
-func (d Dialect) OldTypes() bool { return d < TypesDialect }
-
 // OldDefaults returns plugin.Job.OldDefaults for a job with this dialect.
 func (d Dialect) OldDefaults() bool { return d < KeysDialect }
 
-// DialectOf returns the oldest dialect of the checkpoints from which a job continues, or the newest dialect if there
-// are none.
-func DialectOf(ctx context.Context, jobs *state.Jobs, blobs storage.Store, jobID string) (Dialect, error) {
-	all, err := jobs.Checkpoints(ctx, jobID, maxCheckpoints)
+// WithSavedRules returns job with the rules of the checkpoints from which it continues: the oldest of their dialects,
+// and their types. Without checkpoints, the newest dialect and the job file apply.
+func WithSavedRules(ctx context.Context, jobs *state.Jobs, blobs storage.Store, job plugin.Job) (plugin.Job, error) {
+	all, err := jobs.Checkpoints(ctx, job.ID, maxCheckpoints)
 	if err != nil {
-		return 0, fmt.Errorf("list the checkpoints of job %s: %w", jobID, err)
+		return job, fmt.Errorf("list the checkpoints of job %s: %w", job.ID, err)
 	}
 	oldest := KeysDialect
 	seen := map[int64]bool{}
@@ -45,10 +43,14 @@ func DialectOf(ctx context.Context, jobs *state.Jobs, blobs storage.Store, jobID
 		case errors.Is(err, ErrDamaged), errors.Is(err, storage.ErrNotExist), errors.Is(err, state.ErrNotFound):
 			continue // the restore reports it, and takes an older one
 		case err != nil:
-			return 0, fmt.Errorf("read checkpoint %d of job %s: %w", c.ID, jobID, err)
+			return job, fmt.Errorf("read checkpoint %d of job %s: %w", c.ID, job.ID, err)
 		}
 		oldest = min(oldest, m.Dialect)
+		job.NativeTypes = m.NativeTypes // the same in all pipelines
+		job.KeepsTypes = true
 		seen[c.PipelineID] = true
 	}
-	return oldest, nil
+	job.OldTypes = oldest < TypesDialect
+	job.OldDefaults = oldest.OldDefaults()
+	return job, nil
 }

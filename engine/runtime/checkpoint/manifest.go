@@ -41,6 +41,8 @@ type Manifest struct {
 	Account  Account          `json:"account,omitzero"`
 	Owner    *Owner           `json:"owner,omitempty"` // nil: see incarnations.foreign
 	Dialect  Dialect          `json:"dialect,omitempty"`
+	// NativeTypes is plugin.Job.NativeTypes of the first run.
+	NativeTypes bool `json:"native_types,omitempty"`
 	// Acknowledged indicates that all Commits are done. It is in the checkpoint's row.
 	Acknowledged bool `json:"-"`
 }

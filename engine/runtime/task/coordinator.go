@@ -144,7 +144,7 @@ func (pc *PipelineCoordinator) Prepare(ctx context.Context) error {
 		Config: checkpoint.Config{Subtasks: p.Parallelism, Interval: pc.cfg.Interval, Timeout: pc.cfg.Timeout,
 			Tolerable: pc.cfg.Plan.Env.TolerableFailures, Counters: m.Counters},
 		Origin: checkpoint.Manifest{JobID: pc.cfg.Task.JobID, RunID: pc.cfg.Task.RunID, Pipeline: p.ID,
-			Attempt: pc.cfg.Task.Attempt, Owner: pc.cfg.Owner, Dialect: m.Dialect},
+			Attempt: pc.cfg.Task.Attempt, Owner: pc.cfg.Owner, Dialect: m.Dialect, NativeTypes: pc.cfg.Plan.Env.NativeTypes},
 		Rows:           pc.cfg.Rows,
 		Blobs:          pc.cfg.Blobs,
 		Tasks:          pc,
