@@ -24,7 +24,10 @@ func RegisterTransform(f *TransformFactory) {
 }
 
 // RegisterSink registers a sink under its spec's name. Call it from init.
-func RegisterSink(f *SinkFactory) { register(sinks, "sink", f.Spec, f) }
+func RegisterSink(f *SinkFactory) {
+	addLimitOptions(f.Spec)
+	register(sinks, "sink", f.Spec, f)
+}
 
 func register[F any](into map[string]F, kind string, spec *option.Spec, f F) {
 	key := strings.ToLower(spec.Name)

@@ -22,6 +22,8 @@ type SinkFactory struct {
 	// ExactlyOnceOption is the key of the Bool option with which a job file demands exactly-once delivery, or "". The
 	// plan points to it if the source cannot keep that guarantee.
 	ExactlyOnceOption string
+	// Rounds indicates that the sink applies RoundingOption itself, and leaves the rounding to its server.
+	Rounds bool
 	// MultiTable indicates that SeaTunnel runs the plugin as a MultiTableSink.
 	MultiTable bool
 	// Committer indicates that the plugin has an aggregated committer, which takes a slot.

@@ -61,6 +61,11 @@ type Job struct {
 	// TargetSystem is the SinkFactory.System of all sinks of a source, if they have the same and there is no transform
 	// in between. A source of that kind may deliver values that no column type can hold as their text.
 	TargetSystem string
+	// Sentinels indicates that a source should deliver infinity and its like as a record.Sentinel instead of rejecting
+	// the row, except in a column that is Verbatim. The plan sets it if a sink has out_of_range = CLAMP or NULL or a
+	// transform has PrintsSentinels, and no transform on the way has RefusesSentinels. record.SentinelAt recognizes the
+	// values. The engine replaces or rejects them before any writer gets them.
+	Sentinels bool
 	// Started indicates that the job is running or starts again. Its plugins wait for a server that does not answer,
 	// because it may be restarting. The person who submits a job learns of that at once.
 	Started bool

@@ -11,9 +11,21 @@ import (
 // TransformFactory describes a transform plugin to the registry.
 type TransformFactory struct {
 	Spec *option.Spec
+	// Sentinels says whether the input may have a record.Sentinel. See Job.Sentinels.
+	Sentinels SentinelUse
 	// New is called once per subtask, and once more to plan. It must have no side effects.
 	New func(ctx context.Context, job Job, input *record.Schema, opts *option.Values) (Transform, error)
 }
+
+// SentinelUse is what a transform does with a record.Sentinel.
+type SentinelUse uint8
+
+// The uses of sentinels.
+const (
+	RefusesSentinels SentinelUse = iota // it might compute with one as with an ordinary value, so the source delivers none
+	PassesSentinels                     // it never looks at dates, timestamps and decimals, and keeps their types
+	PrintsSentinels                     // it asks the source for them, and prints, passes or rejects each one
+)
 
 // Transform maps batches of one table to batches. It is used by one goroutine at a time.
 type Transform interface {

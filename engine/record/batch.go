@@ -1,6 +1,7 @@
 package record
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -147,7 +148,8 @@ func (b *Batch) RowText(i int) []byte {
 		if at > 0 {
 			text = append(text, ", "...)
 		}
-		text = fmt.Appendf(text, "%s = %s", c.Name, b.Data.Column(at).ValueStr(i))
+		values := b.Data.Column(at)
+		text = fmt.Appendf(text, "%s = %s", c.Name, cmp.Or(SentinelAt(values, i).String(), values.ValueStr(i)))
 	}
 	return text
 }

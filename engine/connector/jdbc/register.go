@@ -27,6 +27,7 @@ func init() {
 		Guarantee:         sink.Guarantee,
 		Promises:          sink.Promises,
 		Prototype:         sink.Prototype,
+		Rounds:            true,
 		MultiTable:        true,
 		ExactlyOnceOption: "is_exactly_once",
 		System:            sink.System,

@@ -13,6 +13,9 @@ import (
 // common are the keys that every plugin block may have, regardless of its spec.
 var common = []string{"plugin_name", "plugin_output", "plugin_input", "result_table_name", "source_table_name", "parallelism"}
 
+// nullChoice is the choice of an Enum that a bare null selects. For other options, null is the same as no value.
+const nullChoice = "NULL"
+
 // Parse reads the options of a plugin block. It reports all problems of the block at once. If they are only warnings,
 // the Values can be used.
 func (s *Spec) Parse(v *conf.Node) (*Values, conf.Diagnostics) {
@@ -88,6 +91,11 @@ func (p *parser) object(v *conf.Node, options []Option, rules []Rule, owner stri
 					p.warn(f.KeyPos, o.Key, "CFG-010", "use "+strconv.Quote(o.Key), "option %q is the old name of %q", name, o.Key)
 				}
 			}
+		}
+		if f != nil && f.Value.Kind == conf.Null && slices.Contains(o.Choices, nullChoice) {
+			used[f] = true
+			out.given[o.Key] = &given{field: f, text: nullChoice}
+			continue
 		}
 		if f == nil || f.Value.Kind == conf.Null {
 			if f != nil {

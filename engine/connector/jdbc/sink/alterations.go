@@ -10,6 +10,7 @@ import (
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/foundation/report"
+	"seikan/engine/plugin"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 )
@@ -49,7 +50,7 @@ func (w *tableWriter) findInserted(ctx context.Context) {
 	}
 	inserted.Path = path
 	inserted.Columns = names
-	inserted.rounding = roundAllow
+	inserted.rounding = plugin.RoundAllow
 	inserted.Info, _ = w.d.Describe(ctx, w.conn, path) // the statement will show what is wrong with the table
 }
 
@@ -89,7 +90,7 @@ func (s *sink) alteration(i int, changes func(arrow.Array) func(int) bool, code 
 
 // roundings returns the alterations of the narrow columns whose rounded values are written.
 func (s *sink) roundings(narrow []*narrowColumn) (out []alteration) {
-	reject := ", or set rounding = " + roundReject + " to reject such rows"
+	reject := ", or set rounding = " + plugin.RoundReject + " to reject such rows"
 	if s.own != nil {
 		reject = ""
 	}

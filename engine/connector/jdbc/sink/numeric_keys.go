@@ -4,6 +4,7 @@ import (
 	"regexp"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/plugin"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 )
@@ -29,9 +30,9 @@ func (s *sink) numericKeyTests(i int, stored *record.Column, declared string, p 
 	typed := s.Dialect.Traits().Typed
 	plain := func(text []byte) bool { return fit.PlainNumber(text) || !fit.ReadsAsNumber(text, typed) }
 	sameScale := func(text []byte) bool { return !fit.PlainNumber(text) || p.KeepsScale(text) }
-	if s.rounding == roundAllow {
+	if s.rounding == plugin.RoundAllow {
 		return []*narrowColumn{column(func(text []byte) bool { return plain(text) && sameScale(text) }, true)}
 	}
 	// Files often have 1.5 for a decimal(10,2), and hardly ever 1.50 as another key.
-	return []*narrowColumn{column(plain, false), column(sameScale, s.rounding == roundAuto)}
+	return []*narrowColumn{column(plain, false), column(sameScale, s.rounding == plugin.RoundAuto)}
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"seikan/engine/connector/jdbc/jdbctest"
+	"seikan/engine/plugin"
 )
 
 // testNumericKeys writes text keys to an existing table whose key has a type. same is the text that it reads back for 1.
@@ -18,9 +19,9 @@ func testNumericKeys(t *testing.T, db, table, declared, same string) {
 		rejected       int
 		warned         bool
 	}{
-		{roundAuto, same + "|01|+1| 1|1e0|1.|-0", 6, false},
-		{roundReject, "1.000", 1, false},
-		{roundAllow, "01", 0, true},
+		{plugin.RoundAuto, same + "|01|+1| 1|1e0|1.|-0", 6, false},
+		{plugin.RoundReject, "1.000", 1, false},
+		{plugin.RoundAllow, "01", 0, true},
 	} {
 		var lines []string
 		for key := range strings.SplitSeq(c.keys, "|") {

@@ -7,16 +7,10 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/plugin"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
-)
-
-// The values of the option rounding.
-const (
-	roundAuto   = "AUTO"
-	roundReject = "REJECT"
-	roundAllow  = "ALLOW"
 )
 
 // narrowColumn is a column of the target that would round or truncate some values of its input column without an error.
@@ -52,7 +46,7 @@ func (s *sink) narrowColumns(info *dialect.TableInfo) (out []*narrowColumn) {
 		switch {
 		case slices.Contains(s.Keys, i):
 			out = append(out, s.numericKeyTests(i, stored, declared, p)...)
-		case textBecomesNumber && s.rounding == roundReject:
+		case textBecomesNumber && s.rounding == plugin.RoundReject:
 			out = append(out, &narrowColumn{index: i, declared: declared, exact: fit.TextTest(fit.Unpadded).OnStrings()})
 		}
 	}
@@ -87,9 +81,9 @@ func (s *sink) roundingTest(i int, declared string, p fit.Precision) *narrowColu
 	}
 	c := &narrowColumn{index: i, declared: declared, exact: exact}
 	switch s.rounding {
-	case roundAllow:
+	case plugin.RoundAllow:
 		c.allowed = true
-	case roundAuto:
+	case plugin.RoundAuto:
 		fromDatabase := s.Input.Catalog != "" && in.Source != ""
 		c.allowed = !slices.Contains(s.Keys, i) && usualRounding(in.Type, p, fromDatabase)
 	}
@@ -148,7 +142,7 @@ func (w *tableWriter) exactRows(b *record.Batch, v verb, rows []int) []int {
 			if !rounded(row) {
 				return false
 			}
-			w.refuse(b, row, fmt.Errorf(format, w.s.Columns[c.index], print(nil, column, row), c.declared, roundAllow))
+			w.refuse(b, row, fmt.Errorf(format, w.s.Columns[c.index], print(nil, column, row), c.declared, plugin.RoundAllow))
 			return true
 		})
 	}

@@ -28,10 +28,10 @@ func TestNothingIsRoundedSilently(t *testing.T) {
 			rounding, last, rejected, warned string
 			left                             int
 		}{
-			{roundAuto, "+I|4|1|∅|∅", "id price sold", "ratio", 3},
-			{roundAuto, "-D|0.9|1|∅|∅", "id price sold id", "ratio", 2},
-			{roundReject, "+U|1|1.111|∅|∅", "id price sold ratio price", "", 1},
-			{roundAllow, "+I|4|1|∅|∅", "", "id price sold ratio", 6},
+			{plugin.RoundAuto, "+I|4|1|∅|∅", "id price sold", "ratio", 3},
+			{plugin.RoundAuto, "-D|0.9|1|∅|∅", "id price sold id", "ratio", 2},
+			{plugin.RoundReject, "+U|1|1.111|∅|∅", "id price sold ratio price", "", 1},
+			{plugin.RoundAllow, "+I|4|1|∅|∅", "", "id price sold ratio", 6},
 		} {
 			for _, more := range []int{0, 30} { // statements, and the bulk path
 				table := fmt.Sprintf("t%d_%d", i, more)

@@ -3,6 +3,7 @@ package sink
 import (
 	"seikan/engine/connector/jdbc/connection"
 	"seikan/engine/jobfile/option"
+	"seikan/engine/plugin"
 	"seikan/engine/plugin/savemode"
 )
 
@@ -13,6 +14,12 @@ func Spec() *option.Spec {
 	dataMode := savemode.DataOption()
 	dataMode.Choices = []string{savemode.DropData, savemode.AppendData, savemode.CustomProcessing, savemode.ErrorIfData, savemode.UpsertData}
 	dataMode.Doc = "What to do with existing rows. DROP_DATA replaces them when the job publishes its first rows; the other modes apply before the job starts. UPSERT_DATA is like APPEND_DATA, but fails if a table without a key has rows. With `query`, only APPEND_DATA and CUSTOM_PROCESSING are allowed."
+	rounding := plugin.RoundingOption
+	rounding.Since = "" // this sink had it first
+	rounding.OnlyWith = "generate_sink_sql = true"
+	rounding.Doc = "What to do with a value that its column would round or truncate. REJECT rejects the row. " +
+		"ALLOW writes it, with one warning for the column. AUTO rejects it, but outside the key allows a FLOAT or DOUBLE in a " +
+		"DECIMAL column and, for values that do not come from a database, fractional seconds and a DOUBLE in a FLOAT column."
 	s := &option.Spec{
 		Name:    "Jdbc",
 		Summary: "Writes tables of SQL databases.",
@@ -44,7 +51,7 @@ func Spec() *option.Spec {
 		{Key: "tableSuffix", Group: option.Table, OnlyWith: "generate_sink_sql = true", Doc: "Suffix for the table name."},
 		{Key: "primary_keys", Group: option.Table, Main: true, OnlyWith: "generate_sink_sql = true", Type: option.List, Doc: "Key columns. Default: those of the input table."},
 		{Key: "enable_upsert", Group: option.Writing, OnlyWith: "generate_sink_sql = true", Type: option.Bool, Default: true, Doc: "Write +I and +U as upserts. If false, they are written as INSERT and UPDATE."},
-		{Key: "rounding", Group: option.Writing, OnlyWith: "generate_sink_sql = true", Type: option.Enum, Choices: []string{roundAuto, roundReject, roundAllow}, Default: roundAuto, Doc: "What to do with a value that its column would round or truncate. REJECT rejects the row. ALLOW writes it, with one warning for the column. AUTO rejects it, but outside the key allows a FLOAT or DOUBLE in a DECIMAL column and, for values that do not come from a database, fractional seconds and a DOUBLE in a FLOAT column."},
+		rounding,
 		{Key: "support_upsert_by_query_primary_key_exist", Group: option.Writing, Type: option.Bool, Default: false, Doc: "For databases without upsert.", NoEffect: "all supported databases have upserts."},
 		{Key: "support_upsert_by_insert_only", Group: option.Writing, OnlyWith: "generate_sink_sql = true", Type: option.Bool, Default: false, Doc: "Write +I and +U as plain INSERT."},
 		{Key: "is_primary_key_updated", Group: option.Writing, Type: option.Bool, Default: true, NoEffect: "an update never changes the key it was found by."},

@@ -4,7 +4,6 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"math"
 	"math/bits"
 
 	"github.com/apache/arrow-go/v18/arrow/array"
@@ -23,7 +22,7 @@ const (
 )
 
 // NaN stands for that value in a verbatim DECIMAL column. It has more digits than any number there.
-var NaN = decimal128.New(math.MaxInt64, math.MaxUint64)
+var NaN = record.NaN.Decimal()
 
 var errNaN = errors.New("NaN has no equivalent in DECIMAL; select another value for it in a query")
 
