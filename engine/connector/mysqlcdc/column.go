@@ -26,6 +26,7 @@ type declaration struct {
 	onUpdate                 bool
 	first                    bool
 	conditional              bool // IF NOT EXISTS
+	validJSON                bool // its check is that of MariaDB's type JSON
 }
 
 // charsetClause is what a statement says about the character set of a column or table.
@@ -84,6 +85,7 @@ func (a *alteration) declare(t *tokens, old string, conditional bool) {
 		a.serial(&c)
 	case written.is("JSON") && a.db.mariadb:
 		c.typ.name = "longtext"
+		c.validJSON = true
 		c.charset = charsetClause{charset: "utf8mb4", binary: true}
 	}
 	for len(*t) > 0 && !t.peek().is(",", ";", "PARTITION", "REMOVE") {
@@ -149,7 +151,10 @@ func (c *declaration) attribute(t *tokens) bool {
 		c.first = true
 	case t.accept("AFTER"):
 		c.after = t.next().text
-	case t.accept("COLUMN_FORMAT", "STORAGE", "SRID", "REF_SYSTEM_ID", "ENGINE_ATTRIBUTE", "SECONDARY_ENGINE_ATTRIBUTE", "CHECK"):
+	case t.accept("CHECK"):
+		check := t.item()
+		c.validJSON = len(check) == 6 && check[1].is("JSON_VALID") && strings.EqualFold(check[3].text, c.name)
+	case t.accept("COLUMN_FORMAT", "STORAGE", "SRID", "REF_SYSTEM_ID", "ENGINE_ATTRIBUTE", "SECONDARY_ENGINE_ATTRIBUTE"):
 		t.value()
 	default:
 		return t.accept("SIGNED", "GENERATED", "ALWAYS", "VIRTUAL", "STORED", "PERSISTENT", "VISIBLE", "INVISIBLE", "ENFORCED") ||
@@ -202,6 +207,9 @@ func (a *alteration) column(c declaration, collation string) column {
 		c.charset = charsetClause{}
 	}
 	a.db.setType(&out.Column, c.typ, a.collation(c.charset, collation))
+	if a.db.mariadb && c.validJSON && typeOf(out.Column).is("longtext") {
+		out.Content = record.JSON
+	}
 	if c.typ.is("timestamp") && a.st.implicitTimestamp && !c.null && !c.generated {
 		out.NotNull = true
 	}

@@ -188,9 +188,15 @@ func compareIndexes(a, b index) int {
 	return cmp.Compare(rank(a), rank(b))
 }
 
-// sameDefinition compares all that a checkpoint has of two schemas.
+// sameDefinition compares all that a checkpoint has of two schemas, except for the Content of their columns.
 func sameDefinition(a, b *record.Schema) bool {
-	x, _ := json.Marshal(a) // they come from JSON
-	y, _ := json.Marshal(b)
-	return string(x) == string(y)
+	stored := func(s record.Schema) string {
+		s.Columns = slices.Clone(s.Columns)
+		for i := range s.Columns {
+			s.Columns[i].Content = ""
+		}
+		text, _ := json.Marshal(s) // it comes from JSON
+		return string(text)
+	}
+	return stored(*a) == stored(*b)
 }

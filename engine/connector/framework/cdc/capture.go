@@ -73,19 +73,6 @@ type Cascader interface {
 	Cascading(ctx context.Context) ([]string, error)
 }
 
-// ZoneMarker is a Capture that may read instants as local times. The stored definitions of tables lack the zone.
-type ZoneMarker interface {
-	// WithZones returns a table with record.Column.Zone. It returns t if no column needs one.
-	WithZones(t *record.Schema) *record.Schema
-}
-
-func (s *source) withZones(t *record.Schema) *record.Schema {
-	if m, ok := s.capture.(ZoneMarker); ok {
-		return m.WithZones(t)
-	}
-	return t
-}
-
 // CaptureOf returns the Capture of a result of NewSource, and nil for any other source.
 func CaptureOf(s plugin.Source) Capture {
 	if s, ok := s.(*source); ok {

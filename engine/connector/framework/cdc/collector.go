@@ -66,7 +66,7 @@ func newCollector(f *follower, log Log) (*collector, error) {
 			c.release()
 			return nil, tableError(t.Table(), retry.Permanent(fmt.Errorf("table %s: %w", t.Table(), err)))
 		}
-		r := &tableRows{schema: f.reader.source.withZones(t), decoder: d, output: f.outputs[i]}
+		r := &tableRows{schema: f.reader.source.withMeanings(t), decoder: d, output: f.outputs[i]}
 		r.misfits, _ = d.(MisfitDecoder)
 		if t.PrimaryKey != nil {
 			for _, name := range t.PrimaryKey.Columns {

@@ -56,9 +56,11 @@ func (r *reader) output(sec *section, table int) (out output, err error) {
 		to = kept
 		change.Changes = nil
 	}
-	to = r.source.withZones(r.source.capture.Visible(to))
+	to = r.source.withMeanings(r.source.capture.Visible(to))
 	out.schema = to
 	if len(change.Changes) > 0 && !fixed || !sameShape(known, to) {
+		change.Before = r.source.withMeanings(change.Before)
+		change.Changes = r.source.changesWithMeanings(name, change.Changes)
 		change.After = to
 		out.change = &change
 		r.tables[name] = to

@@ -100,6 +100,8 @@ func (d family) resultColumns(ctx context.Context, conn *sql.Conn, query string)
 			c.Source = name
 		case "timestamp":
 			c.Source = "timestamp(6)"
+		case "json":
+			c.Content = record.JSON
 		case "boolean":
 			c.Source = "tinyint(1)"
 		case "decimal":

@@ -87,12 +87,12 @@ func (d family) describeIn(ctx context.Context, conn *sql.Conn, tables []record.
   COALESCE(numeric_scale, datetime_precision, 0), is_nullable = 'NO', column_default, column_comment, extra, VERSION() LIKE '%MariaDB%', COALESCE(collation_name, '')
 FROM information_schema.columns WHERE %s ORDER BY ordinal_position`
 	found := map[string]*dialect.TableInfo{}
+	var mariadb bool
 	err := d.catalogRows(ctx, conn, list, tables, func(rows *sql.Rows) error {
 		var c record.Column
 		var typ mysqlColumn
 		var value sql.NullString
 		var table, extra string
-		var mariadb bool
 		if err := rows.Scan(&table, &c.Name, &typ.kind, &typ.full, &typ.length, &typ.precision, &typ.scale, &c.NotNull, &value, &c.Comment, &extra, &mariadb, &c.Collation); err != nil {
 			return err
 		}
@@ -129,6 +129,13 @@ FROM information_schema.columns WHERE %s ORDER BY ordinal_position`
 	})
 	if err != nil {
 		return nil, err
+	}
+	for table, info := range found {
+		if mariadb {
+			path := tables[0]
+			path.Table = table
+			d.markCheckedJSON(ctx, conn, path, info.Schema.Columns)
+		}
 	}
 	return found, d.indexes(ctx, conn, tables, found)
 }

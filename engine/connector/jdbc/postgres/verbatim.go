@@ -29,6 +29,7 @@ func Verbatim(c record.Column) record.Column {
 		t.Kind == record.Time && strings.HasSuffix(c.Source, "with time zone"),
 		t.Kind == record.Decimal && c.Source != fmt.Sprintf("numeric(%d,%d)", t.Precision, t.Scale):
 		c.Type = record.Of(record.String)
+		c.Content = "" // that of an array's elements
 	}
 	return c
 }

@@ -6,7 +6,7 @@ import (
 )
 
 var (
-	_ cdc.ZoneMarker           = (*Capture)(nil)
+	_ cdc.Interpreter          = (*Capture)(nil)
 	_ plugin.CorrectedSource   = (*Source)(nil)
 	_ plugin.DataReader        = (*Capture)(nil)
 	_ plugin.IncrementalSource = (*Capture)(nil)

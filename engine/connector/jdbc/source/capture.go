@@ -98,6 +98,7 @@ func capturedTable(ctx context.Context, conn *sql.Conn, d dialect.Dialect, wante
 	if err := t.fromCatalog(ctx, conn, d, info); err != nil {
 		return nil, err
 	}
+	markContents(d, t.schema)
 	if o.Unlogged && len(t.generated) > 0 {
 		generated := func(c record.Column) bool { return slices.Contains(t.generated, c.Name) }
 		t.schema = t.schema.WithColumns(slices.DeleteFunc(slices.Clone(t.schema.Columns), generated))

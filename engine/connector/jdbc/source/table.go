@@ -187,7 +187,7 @@ func tableOf(ctx context.Context, conn *sql.Conn, d dialect.Dialect, opts *optio
 		}
 	}
 	t.from += " tmp"
-	t.schema.Freeze()
+	markContents(d, t.schema.Freeze())
 	if err := t.splitOn(block); err != nil {
 		return nil, err
 	}

@@ -32,19 +32,6 @@ func (s *Source) markLocalTimes() {
 	}
 }
 
-// WithZones implements cdc.ZoneMarker.
-func (c *Capture) WithZones(t *record.Schema) *record.Schema {
-	unmarked := func(column record.Column) bool { return column.Zone == nil && c.config.LocalZone(column) != nil }
-	if !slices.ContainsFunc(t.Columns, unmarked) {
-		return t
-	}
-	columns := slices.Clone(t.Columns)
-	for i, column := range columns {
-		columns[i].Zone = c.config.LocalZone(column)
-	}
-	return t.WithColumns(columns)
-}
-
 // reportZone says where the zone of a source's sessions is not exact.
 func (s *Source) reportZone(conn *sql.Conn, to report.Reporter) {
 	if s.config.Zone() == nil || !s.config.Target.OwnSQL {
