@@ -22,6 +22,7 @@ func fieldsOf(n *node) []typed.Field {
 	out := make([]typed.Field, len(n.fields))
 	for i, f := range n.fields {
 		out[i] = typed.Field{Name: f.name, Aliases: f.aliases, Type: f.node.arrowType(), Comment: f.doc, NotNull: !f.node.nullable()}
+		out[i].Content = f.node.textContent()
 		if f.preset != nil {
 			out[i].Default = fmt.Append(nil, f.preset)
 		}

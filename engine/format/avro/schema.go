@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	"github.com/twmb/avro"
+
+	"seikan/engine/record"
 )
 
 // kind is what a value is on the wire.
@@ -31,6 +33,7 @@ type node struct {
 	name    string // type as in the schema: "int", or the full name of a record, an enum or a fixed
 	logical string // logical type, or the semantic type that Kafka Connect and Debezium name; "" for none
 	size    int    // bytes of a fixed
+	texts   record.Content
 	fields  []field
 	inner   *node   // elements of an array, values of a map
 	members []*node // types of a union
@@ -70,6 +73,7 @@ func parseSchema(text string, references ...string) (*node, error) {
 // build converts a type. named has the records, enums and fixed types so far by their full names, space is the namespace around the type.
 func build(s *avro.SchemaNode, named map[string]*node, space string) *node {
 	n := &node{name: s.Type, logical: logicalOf(s), precision: s.Precision, scale: s.Scale, size: s.Size, symbols: s.Symbols}
+	n.texts = contentOf(s)
 	switch s.Type {
 	case "null":
 		n.kind = nullKind
@@ -141,6 +145,29 @@ func logicalOf(s *avro.SchemaNode) string {
 	}
 	name, _ := s.Props["connect.name"].(string)
 	return semantics[name]
+}
+
+func contentOf(s *avro.SchemaNode) record.Content {
+	name, _ := s.Props["connect.name"].(string)
+	switch {
+	case logicalOf(s) == "uuid", s.Type == "string" && name == "io.debezium.data.Uuid":
+		return record.UUID
+	case s.Type == "string" && name == "io.debezium.data.Json":
+		return record.JSON
+	}
+	return ""
+}
+
+// textContent returns the content of a text, or of the texts in an array.
+func (n *node) textContent() record.Content {
+	n = n.withoutNull()
+	switch {
+	case n == nil:
+		return ""
+	case n.kind == arrayKind:
+		return n.inner.textContent()
+	}
+	return n.texts
 }
 
 // withoutNull returns the only type of a union besides null. It returns n itself for other types, and nil for unions of several types.

@@ -67,6 +67,19 @@ func (t *connectType) form() form {
 	return form{kind: text}
 }
 
+var logicalContents = map[string]record.Content{"io.debezium.data.Uuid": record.UUID, "io.debezium.data.Json": record.JSON}
+
+// content returns the content of a string, or of the strings in an array.
+func (t *connectType) content() record.Content {
+	switch {
+	case t.Type == "array" && t.Items != nil:
+		return t.Items.content()
+	case t.Type == "string":
+		return logicalContents[t.Name]
+	}
+	return ""
+}
+
 // columnType returns the type of a column for the values.
 func (t *connectType) columnType() (record.Type, error) {
 	switch t.Name {

@@ -19,7 +19,8 @@ func schemaOf(row, key *connectType) (*record.Schema, error) {
 		if err != nil {
 			return nil, err
 		}
-		out.Columns = append(out.Columns, record.Column{Name: f.Field, Type: t, NotNull: !f.Optional})
+		meaning := record.Meaning{Content: f.content()}
+		out.Columns = append(out.Columns, record.Column{Name: f.Field, Type: t, NotNull: !f.Optional, Meaning: meaning})
 	}
 	if key == nil || len(key.Fields) == 0 {
 		return out.Freeze(), nil

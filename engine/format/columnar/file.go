@@ -29,6 +29,12 @@ type File interface {
 	OpenBlock(ctx context.Context, block int, columns []Column) (BlockReader, error)
 }
 
+// Annotated is a File whose format can say what the texts of a column are.
+type Annotated interface {
+	// Content returns what the file declares for a STRING, or for the strings in an ARRAY.
+	Content(column int) record.Content
+}
+
 // Truncator is a File whose timestamps may have more digits than their ReadType.
 type Truncator interface {
 	// Truncated reports whether any value that was read so far has lost its nanoseconds.

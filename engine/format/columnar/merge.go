@@ -41,6 +41,17 @@ func merge(a, b record.Type) (t record.Type, ok bool) {
 	return a, false
 }
 
+// mergeContents returns the content on which two files agree. A file without values in the column declares nothing.
+func mergeContents(a, b record.Column) record.Content {
+	switch {
+	case a.Type.Kind == record.Null:
+		return b.Content
+	case b.Type.Kind == record.Null, a.Content == b.Content:
+		return a.Content
+	}
+	return ""
+}
+
 // mergeNumbers does not merge BIGINT and DECIMAL with DOUBLE, which holds just 15 digits exactly.
 func mergeNumbers(a, b record.Type) (record.Type, bool) {
 	if a.Kind > b.Kind {

@@ -158,10 +158,15 @@ func (s *survey) addType(f File, i, at int) error {
 			return fmt.Errorf("column %q: %w; exclude it with read_columns", field.Name, err)
 		}
 	}
+	own := record.Column{Name: field.Name, Type: t, Origin: record.Origin{Source: field.Type.String()}}
+	if annotated, ok := f.(Annotated); ok {
+		own.Content = annotated.Content(i)
+	}
 	if at < 0 {
-		s.columns = append(s.columns, record.Column{Name: field.Name, Type: t, Origin: record.Origin{Source: field.Type.String()}})
+		s.columns = append(s.columns, own)
 		return nil
 	}
+	s.columns[at].Content = mergeContents(s.columns[at], own)
 	have := &s.columns[at].Type
 	both, ok := merge(*have, t)
 	if !ok {

@@ -35,10 +35,18 @@ func (c *texts) add(b *block, col int) {
 	values := c.values
 	ends := c.offsets[start+1:]
 	json := c.rules.JSON
+	embedded := json && c.opts.AsJSON()
 	cells := b.Cells[col*b.Max:][:b.Rows]
 	for i := 0; i < len(cells); i++ {
+		if embedded && cells[i].N != 0 {
+			values = textvalue.CompactJSON(values, jsonText(b.data, cells[i]))
+			ends[i] = int32(len(values))
+			continue
+		}
 		var n int
-		values, n = usualTexts(values, ends[i:], cells[i:], b.data, json)
+		if !embedded {
+			values, n = usualTexts(values, ends[i:], cells[i:], b.data, json)
+		}
 		i += n
 		if i == len(cells) {
 			break
@@ -65,6 +73,14 @@ func (c *texts) add(b *block, col int) {
 			b.Fail(i, c.name, notUTF8(s))
 		}
 	}
+}
+
+// jsonText returns the JSON value of a cell that is not null, with the quotes of a string.
+func jsonText(data []byte, cell Cell) []byte {
+	if cell.N&Quoted != 0 {
+		return data[cell.From-1 : cell.From+cell.N&length+1]
+	}
+	return data[cell.From : cell.From+cell.N&length]
 }
 
 func (c *texts) build() arrow.Array {
@@ -97,10 +113,7 @@ func (c *built) add(b *block, col int) {
 func (c *built) addCell(b *block, i int, cell Cell) {
 	var s []byte
 	if c.json && cell.N != 0 {
-		s = b.data[cell.From : cell.From+cell.N&length]
-		if cell.N&Quoted != 0 { // a nested type must see the quotes, to reject the value
-			s = b.data[cell.From-1 : cell.From+cell.N&length+1]
-		}
+		s = jsonText(b.data, cell) // a nested type must see the quotes, to reject the value
 	} else if t, ok := c.text(b, i, cell); ok {
 		s = t
 		if c.typ.Kind == record.Boolean || c.typ.Kind.Temporal() {

@@ -3,6 +3,7 @@ package delimited
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"seikan/engine/foundation/retry"
@@ -23,6 +24,7 @@ func Project(opts *option.Values, declared *record.Schema, columns []string, o t
 	if err := cmp.Or(Supported(declared, o), textvalue.CheckColumnFormats(opts, declared)); err != nil {
 		return nil, nil, err
 	}
+	declared = WithContents(declared, opts)
 	cells = declared.Names()
 	if len(columns) == 0 {
 		return declared, cells, nil
@@ -36,6 +38,19 @@ func Project(opts *option.Values, declared *record.Schema, columns []string, o t
 		picked[i] = declared.Columns[at]
 	}
 	return declared.WithColumns(picked), cells, nil
+}
+
+// WithContents returns a schema in which the columns that column_formats declares as JSON have that content.
+func WithContents(declared *record.Schema, opts *option.Values) *record.Schema {
+	for _, block := range opts.Objects(textvalue.ColumnFormatsOption.Key) {
+		at := declared.Index(block.String("column"))
+		if at >= 0 && block.Bool(textvalue.ColumnJSONKey) && declared.Columns[at].Type.Kind == record.String {
+			columns := slices.Clone(declared.Columns)
+			columns[at].Content = record.JSON
+			declared = declared.WithColumns(columns)
+		}
+	}
+	return declared
 }
 
 // Supported returns why the values of a schema cannot be written, or nil.

@@ -48,7 +48,7 @@ func (f Messages) Reading(_ context.Context, _ plugin.Job, opts *option.Values, 
 	if err != nil {
 		return nil, err
 	}
-	m := f.reading(declared, values)
+	m := f.reading(delimited.WithContents(declared, opts), values)
 	m.Charset, m.Text = charset, withoutSchemaID
 	return m, cmp.Or(delimited.Supported(declared, values), textvalue.CheckColumnFormats(opts, declared))
 }

@@ -27,6 +27,7 @@ type file struct {
 	types  []arrow.DataType // of the arrays that arrow-go returns
 	blocks []columnar.Block
 
+	contents   []record.Content
 	writerZone *string // as Hive records it
 	truncated  bool
 }
@@ -36,7 +37,7 @@ func openFile(in *columnar.Source, size int64, instants bool) (columnar.File, er
 	props := pq.NewReaderProperties(memory.DefaultAllocator)
 	props.BufferedStreamEnabled = true // otherwise arrow-go reads whole column chunks, which may have gigabytes
 	props.BufferSize = 256 << 10
-	footer, err := readFooter(in, size)
+	footer, contents, err := readFooter(in, size)
 	if err != nil {
 		return nil, err
 	}
@@ -44,7 +45,7 @@ func openFile(in *columnar.Source, size int64, instants bool) (columnar.File, er
 	// ARROW:schema is not needed, and arrow-go does not validate it.
 	footer.FileMetaData.KeyValueMetadata = nil
 	setPageLimits(props, footer, size)
-	f := &file{in: in, props: props, writerZone: writerZone}
+	f := &file{in: in, props: props, contents: contents, writerZone: writerZone}
 	if f.reader, err = pqfile.NewParquetReader(io.NewSectionReader(in, 0, size), pqfile.WithReadProps(props), pqfile.WithMetadata(footer)); err != nil {
 		return nil, err
 	}
@@ -142,6 +143,9 @@ func (f *file) Type(column int) (record.Type, error) {
 	}
 	return fit.TypeOf(f.fields[column].Type)
 }
+
+// Content implements columnar.Annotated.
+func (f *file) Content(column int) record.Content { return f.contents[column] }
 
 // ReadType implements columnar.File.
 func (f *file) ReadType(column int, t record.Type) arrow.DataType {

@@ -12,47 +12,48 @@ import (
 	"github.com/apache/arrow-go/v18/parquet/schema"
 	"github.com/apache/thrift/lib/go/thrift"
 
+	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
 )
 
 // tailBytes is how much of the end of a file is read first. It holds most footers.
 const tailBytes = 64 << 10
 
-// readFooter reads the footer. arrow-go would refuse files whose schema has types that it does not know, or older forms
-// of maps.
-func readFooter(in io.ReaderAt, size int64) (*metadata.FileMetaData, error) {
+// readFooter returns the footer and the content of each column. arrow-go would refuse files whose schema has types that it
+// does not know, or older forms of maps.
+func readFooter(in io.ReaderAt, size int64) (*metadata.FileMetaData, []record.Content, error) {
 	if size < 12 {
-		return nil, fmt.Errorf("it is not a parquet file: %d bytes are too few", size)
+		return nil, nil, fmt.Errorf("it is not a parquet file: %d bytes are too few", size)
 	}
 	tail := make([]byte, min(size, tailBytes))
 	if err := readAt(in, tail, size-int64(len(tail))); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	end := len(tail) - 8
 	switch string(tail[end+4:]) {
 	case "PAR1":
 	case "PARE":
-		return nil, errors.New("the file is encrypted, and encrypted files cannot be read")
+		return nil, nil, errors.New("the file is encrypted, and encrypted files cannot be read")
 	default:
-		return nil, errors.New("it is not a parquet file, or it is truncated: the magic number PAR1 is missing at its end")
+		return nil, nil, errors.New("it is not a parquet file, or it is truncated: the magic number PAR1 is missing at its end")
 	}
 	length := int64(binary.LittleEndian.Uint32(tail[end:]))
 	if length > size-8 {
-		return nil, fmt.Errorf("the file is damaged: it claims a footer of %d bytes", length)
+		return nil, nil, fmt.Errorf("the file is damaged: it claims a footer of %d bytes", length)
 	}
 	foot := tail[max(0, end-int(length)):end]
 	if int64(len(foot)) < length {
 		foot = make([]byte, length)
 		if err := readAt(in, foot, size-8-length); err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 	}
-	out, err := parseFooter(foot)
+	out, contents, err := parseFooter(foot)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	out.SetSourceFileSize(size)
-	return out, nil
+	return out, contents, nil
 }
 
 func readAt(in io.ReaderAt, p []byte, at int64) error {
@@ -66,25 +67,25 @@ func readAt(in io.ReaderAt, p []byte, at int64) error {
 	return err
 }
 
-func parseFooter(foot []byte) (*metadata.FileMetaData, error) {
+func parseFooter(foot []byte) (*metadata.FileMetaData, []record.Content, error) {
 	out := &metadata.FileMetaData{}
 	out.FileMetaData = newOf(out.FileMetaData)
 	// A list has at least one byte per element, so this limits the memory that a damaged footer can claim.
 	limits := &thrift.TConfiguration{MaxMessageSize: int32(max(len(foot), 1))}
 	text := thrift.NewTCompactProtocolConf(&thrift.TMemoryBuffer{Buffer: bytes.NewBuffer(foot)}, limits)
 	if err := out.Read(context.Background(), text); err != nil {
-		return nil, fmt.Errorf("the file is damaged: reading the footer: %w", err)
+		return nil, nil, fmt.Errorf("the file is damaged: reading the footer: %w", err)
 	}
 	if err := repair(out); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	root, err := schema.FromParquet(out.FileMetaData.Schema)
 	if err != nil {
-		return nil, fmt.Errorf("the file is damaged: %w", err)
+		return nil, nil, fmt.Errorf("the file is damaged: %w", err)
 	}
 	out.Schema = schema.NewSchema(standard(root, 0).(*schema.GroupNode))
 	out.WriterVersion() // sets a field that is read without this function
-	return out, nil
+	return out, contentsOf(root.(*schema.GroupNode)), nil
 }
 
 // newOf returns a new T. The types of the footer are in an internal package of arrow-go, so they cannot be named.

@@ -4,6 +4,8 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/parquet"
 	"github.com/apache/arrow-go/v18/parquet/schema"
+
+	"seikan/engine/record"
 )
 
 // noID is the field ID of nodes without one.
@@ -56,6 +58,33 @@ func standard(n schema.Node, depth int) schema.Node {
 	inner := group("element", parquet.Repetitions.Required, kind, noID, children...)
 	return group(g.Name(), parquet.Repetitions.Required, schema.ListLogicalType{}, g.FieldID(),
 		plain("list", parquet.Repetitions.Repeated, noID, inner))
+}
+
+// contentsOf returns the content of each column of a schema as the file has it.
+func contentsOf(root *schema.GroupNode) []record.Content {
+	contents := make([]record.Content, root.NumFields())
+	for i := range contents {
+		switch elementOf(root.Field(i)).LogicalType().(type) {
+		case schema.UUIDLogicalType:
+			contents[i] = record.UUID
+		case schema.JSONLogicalType:
+			contents[i] = record.JSON
+		}
+	}
+	return contents
+}
+
+// elementOf returns the element of a list in the current form of parquet-format, or n itself.
+func elementOf(n schema.Node) schema.Node {
+	list, isGroup := n.(*schema.GroupNode)
+	if _, isList := n.LogicalType().(schema.ListLogicalType); !isGroup || !isList || list.NumFields() != 1 {
+		return n
+	}
+	repeated, isGroup := list.Field(0).(*schema.GroupNode)
+	if !isGroup || repeated.Name() != "list" || repeated.NumFields() != 1 {
+		return n
+	}
+	return elementOf(repeated.Field(0))
 }
 
 func standardLeaf(n *schema.PrimitiveNode, nested bool) schema.Node {

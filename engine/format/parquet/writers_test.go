@@ -219,7 +219,7 @@ func TestCompressedPagesMarkedAsPlain(t *testing.T) {
 	file := writeFile(t, []schema.Node{leaf("s", pq.Repetitions.Required, schema.StringLogicalType{}, pq.Types.ByteArray, -1)},
 		[]leafValues{{[]pq.ByteArray{pq.ByteArray(text)}, nil, nil}}, pq.WithCompression(pqcompress.Codecs.Snappy),
 		pq.WithDataPageVersion(pq.DataPageV2), pq.WithDictionaryDefault(false), pq.WithStats(false))
-	footer, err := readFooter(bytes.NewReader(file), int64(len(file)))
+	footer, _, err := readFooter(bytes.NewReader(file), int64(len(file)))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -256,7 +256,7 @@ func TestPagesWithoutDataAreEmpty(t *testing.T) {
 func TestFooterOfOtherWriters(t *testing.T) {
 	t.Parallel()
 	file := columnartest.Write(t, Format{}, "", columnartest.Random(columnartest.Schema(t, "a", "int"), 5, 5, 1))
-	footer, err := readFooter(bytes.NewReader(file), int64(len(file)))
+	footer, _, err := readFooter(bytes.NewReader(file), int64(len(file)))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -29,6 +29,7 @@ type Field struct {
 	Name    string
 	Aliases []string // other names that it has had
 	Type    arrow.DataType
+	Content record.Content
 	Comment string
 	NotNull bool
 	Default []byte // text of the value for messages without the field; nil for null
@@ -50,6 +51,7 @@ func Columns(fields []Field) ([]record.Column, error) {
 			return nil, fmt.Errorf("field %q: %w", f.Name, err)
 		}
 		out[i] = record.Column{Name: f.Name, Type: t, Comment: f.Comment, NotNull: f.NotNull}
+		out[i].Content = f.Content
 	}
 	return out, nil
 }

@@ -106,6 +106,9 @@ func (t *Table) Declare(target Target) (Declaration, error) {
 		if old := d.stored(m.name); old != nil && old.Length != nil && c.Type.Kind == record.String && m.isScalar() && int64(m.longest) <= *old.Length {
 			c.Length = old.Length
 		}
+		if d.hasJSON(m, c.Type) {
+			d.Formats = append(d.Formats, conf.ObjectOf("column", m.name, textvalue.ColumnJSONKey, true))
+		}
 		d.Columns = append(d.Columns, c)
 	}
 	for _, name := range slices.Sorted(maps.Keys(target.Types)) {
@@ -121,6 +124,13 @@ func (t *Table) Declare(target Target) (Declaration, error) {
 		d.Notes = append(d.Notes, fmt.Sprintf(note, where))
 	}
 	return d.Declaration, d.err
+}
+
+// hasJSON reports whether a column is read as the JSON texts of nested values. Strings are read without their quotes, so a
+// column that also has strings is plain text.
+func (d *declarer) hasJSON(v *value, t record.Type) bool {
+	_, chosen := d.Types[v.name]
+	return d.Native && t.Kind == record.String && !chosen && !v.isScalar() && !v.forms[textvalue.Text]
 }
 
 // NoColumn returns the error for a type that the user has given to a column that is not among names.

@@ -115,7 +115,7 @@ func (t *Table) AddJSON(row []byte) error {
 
 func (t *Table) addJSON(v *value, raw []byte, depth int) {
 	switch {
-	case raw[0] == 'n' || v.opaque != "":
+	case raw[0] == 'n':
 	case raw[0] == '"':
 		text := raw[1 : len(raw)-1]
 		if v.excluded != anyKind && bytes.IndexByte(text, '\\') >= 0 {
@@ -124,6 +124,7 @@ func (t *Table) addJSON(v *value, raw []byte, depth int) {
 		v.Add(text, textvalue.Text)
 	case raw[0] != '{' && raw[0] != '[':
 		v.Add(raw, textvalue.Typed)
+	case v.opaque != "":
 	case depth > maxDepth:
 		t.keepAsText(v, fmt.Sprintf("it is nested deeper than %d levels", maxDepth))
 	case raw[0] == '[':

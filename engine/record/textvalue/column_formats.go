@@ -10,12 +10,17 @@ import (
 // ColumnNullKey is the key of the null marker in ColumnFormatsOption.
 const ColumnNullKey = "null_format"
 
+// ColumnJSONKey is the key in ColumnFormatsOption that declares a column to have JSON values.
+const ColumnJSONKey = "as_json"
+
 // ColumnFormatsOption overrides the options of a source for single columns.
 var ColumnFormatsOption = option.Option{Key: "column_formats", Type: option.Objects, Rules: []option.Rule{option.Required("column")},
 	Doc: "Per-column formats, which override those of the source.", Example: `[{ column = day, date_format = "dd.MM.yyyy" }]`,
 	Fields: append([]option.Option{
 		{Key: "column", Main: true, Doc: "Name of the column. A nested field is written as `customer.born`."},
 		{Key: ColumnNullKey, Doc: "Text that is null in this column, unless its type is string.", Example: "NA"},
+		{Key: ColumnJSONKey, Type: option.Bool, Default: false, Since: "0.3.0",
+			Doc: "Whether this string column has JSON values. From JSON, it gets the JSON text of each value, with the quotes of a string."},
 	}, valueOptions()...)}
 
 // Field returns the options for a column or, if o is for a row, for one of its fields.
@@ -35,6 +40,9 @@ func (o Options) Field(name string) Options {
 // HasNull reports whether the column has a null marker.
 func (o *Options) HasNull() bool { return o.null != "" }
 
+// AsJSON reports whether the column is declared to have JSON values.
+func (o *Options) AsJSON() bool { return o.asJSON }
+
 // IsNull reports whether a text is the null marker of the column.
 func (o *Options) IsNull(text []byte) bool { return o.null != "" && string(text) == o.null }
 
@@ -51,6 +59,7 @@ func (o *Options) readColumns(opts *option.Values) error {
 			return err
 		}
 		own.null = cmp.Or(block.String(ColumnNullKey), own.null)
+		own.asJSON = own.asJSON || block.Bool(ColumnJSONKey)
 		columns[name], o.columns = own, &columns
 	}
 	return nil

@@ -94,7 +94,7 @@ func JSONScalar(dst, raw []byte, t record.Type) ([]byte, error) {
 		if t.Kind != record.String {
 			return dst, Wrong(raw, t, Expected(t)+", not a nested value")
 		}
-		return compactJSON(dst, raw), nil
+		return CompactJSON(dst, raw), nil
 	case t.Kind.Integer():
 		if n, ok := ParseJSONInt(raw); ok {
 			return AppendInt(dst, n), nil

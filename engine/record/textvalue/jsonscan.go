@@ -288,8 +288,8 @@ func UnescapeJSON(dst, s []byte) ([]byte, error) {
 	}
 }
 
-// compactJSON appends a checked JSON value without white space between its tokens.
-func compactJSON(dst, s []byte) []byte {
+// CompactJSON appends a checked JSON value without white space between its tokens.
+func CompactJSON(dst, s []byte) []byte {
 	for i := 0; i < len(s); i++ {
 		switch s[i] {
 		case ' ', '\t', '\n', '\r':

@@ -45,6 +45,7 @@ type Options struct {
 	Strictness      Strictness          // only for parsing
 	SeparatorsGiven bool                // the job says how numbers are written, even if that is the usual way
 	null            string              // see IsNull
+	asJSON          bool                // see AsJSON
 	columns         *map[string]Options // by path, see Field
 	path            string              // of the row that these options are for, with a dot at its end
 }
