@@ -28,6 +28,9 @@ type Meaning struct {
 	// Zone is the time zone in which a source shows instants as a Timestamp, also within a nested type; nil for other
 	// columns. It is not stored.
 	Zone *time.Location `json:"-"`
+	// LocalZone is the Zone that a TimestampTZ has without native types, when the source shows it as a Timestamp. A target
+	// that was filled that way keeps getting such local times. It is nil for other columns, and is not stored.
+	LocalZone *time.Location `json:"-"`
 	// Numeral is set if the values are the texts of numbers that may exceed a DECIMAL.
 	Numeral *Numeral `json:",omitempty"`
 }

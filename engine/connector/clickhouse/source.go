@@ -161,24 +161,29 @@ func (c *client) plan(ctx context.Context, opts *option.Values, exact bool) (*so
 	}
 	var expressions []string
 	for _, stored := range columns {
-		column, content := readable(stored, exact), contentOf(stored)
+		column := readable(stored, exact)
+		meaning := record.Meaning{Content: contentOf(stored)}
+		if column.Type.Kind == record.TimestampTZ {
+			meaning.LocalZone = stored.Zone
+		}
 		expression := "CAST(" + c.Quote(stored.Name) + " AS " + c.declare(stored.Type, true) + ")"
 		if declared != nil && declared.Index(stored.Name) >= 0 {
 			column = retyped(stored, declared.Columns[declared.Index(stored.Name)].Type)
-			content = ""
+			meaning = record.Meaning{}
 			if column.Type.Kind == record.Bytes && stored.Binary { // a cast drops the trailing NULs of a FixedString
 				expression = "substring(" + c.Quote(stored.Name) + ", 1)"
 			}
 		} else if stored.Type.Kind == record.Null {
 			t.untyped = append(t.untyped, stored)
 		}
+		meaning.Zone = localZone(column)
 		t.columns = append(t.columns, column)
 		expressions = append(expressions, expression)
 		t.schema.Columns = append(t.schema.Columns, record.Column{
 			Name:    column.Name,
 			Type:    column.Type,
 			NotNull: stored.NotNull && stored.Type.Kind != record.Null,
-			Meaning: record.Meaning{Content: content, Zone: localZone(column)},
+			Meaning: meaning,
 		})
 	}
 	if declared != nil {
