@@ -42,8 +42,34 @@ func (b *builder) checkUnions(sinks []*node) {
 
 // planSink creates the sink of each table that reaches a block from some vertices. It returns nil after reporting an error.
 func (b *builder) planSink(n *node, p *Pipeline, inputs []int) *SinkNode {
+	tables := b.withUnionContents(n, p.inputTables(inputs))
+	sn := b.newSink(n, p, inputs, tables)
+	if sn == nil {
+		return nil
+	}
+	// Only the sinks know which tables share a target.
+	if agreed := sn.agreedTables(); !slices.Equal(agreed, tables) {
+		if sn = b.newSink(n, p, inputs, agreed); sn == nil {
+			return nil
+		}
+	}
+	if b.common.ID == "" {
+		if err := sn.checkTargets(b.ctx); err != nil {
+			b.reportFailure(n, err)
+			return nil
+		}
+	}
+	if err := sn.askGuarantee(b.ctx); err != nil {
+		b.problems.AddErr(n.at, withPluginName(n, err))
+		return nil
+	}
+	*b.problems = append(*b.problems, sn.unused()...)
+	return sn
+}
+
+// newSink makes the plugin's sink for each of the tables. It returns nil after reporting an error.
+func (b *builder) newSink(n *node, p *Pipeline, inputs []int, tables []*record.Schema) *SinkNode {
 	f, _ := plugin.FindSink(n.name)
-	tables := p.inputTables(inputs)
 	sn := &SinkNode{Index: n.index, Connection: n.connection, Factory: f, Inputs: inputs, Replicas: 1}
 	label := "MultiTableSink"
 	if !f.MultiTable {
@@ -99,17 +125,6 @@ func (b *builder) planSink(n *node, p *Pipeline, inputs []int) *SinkNode {
 		}
 		sn.Tables = append(sn.Tables, SinkTable{Table: t.Table(), Schema: t, Options: o, Sink: s, OnAppend: onAppend, key: j.Key})
 	}
-	if b.common.ID == "" {
-		if err := sn.checkTargets(b.ctx); err != nil {
-			b.reportFailure(n, err)
-			return nil
-		}
-	}
-	if err := sn.askGuarantee(b.ctx); err != nil {
-		b.problems.AddErr(n.at, withPluginName(n, err))
-		return nil
-	}
-	*b.problems = append(*b.problems, sn.unused()...)
 	return sn
 }
 

@@ -41,7 +41,7 @@ func (t *TransformNode) Output() []*record.Schema {
 	for _, table := range t.Tables {
 		for _, s := range table.Outputs {
 			if i := slices.IndexFunc(out, func(o *record.Schema) bool { return o.Table() == s.Table() }); i >= 0 {
-				out[i] = withCommonZones(out[i], s)
+				out[i] = withCommonMeanings(out[i], s)
 			} else {
 				out = append(out, s)
 			}
@@ -73,20 +73,6 @@ func (t *TransformNode) within(p *Pipeline, inputs []int) *TransformNode {
 		}
 	}
 	return &out
-}
-
-// withCommonZones returns a table that is merged with another one, without the time zones on which they disagree.
-func withCommonZones(s, other *record.Schema) *record.Schema {
-	if !s.SameRow(other) || s.SameZones(other) {
-		return s
-	}
-	columns := slices.Clone(s.Columns)
-	for i, c := range other.Columns {
-		if !columns[i].SameZone(c) {
-			columns[i].Zone = nil
-		}
-	}
-	return s.WithColumns(columns)
 }
 
 func hasTable(schemas []*record.Schema, name string) bool {
@@ -124,7 +110,8 @@ func (b *builder) inputs(n *node) []*record.Schema {
 					Label:   "its inputs differ"})
 				return nil
 			default:
-				out[i] = withCommonZones(out[i], t)
+				b.reportLostZones(out[i], t)
+				out[i] = withCommonMeanings(out[i], t)
 			}
 		}
 	}
@@ -169,6 +156,7 @@ func (b *builder) planTransforms(order []*node) {
 		*b.problems = append(*b.problems, choice.warnings...)
 		if b.mergeable(n, tn) {
 			b.transform[n], b.tables[n] = tn, tn.Output()
+			b.reportMergedZones(tn)
 		}
 	}
 }

@@ -71,10 +71,38 @@ type Native struct {
 	Typed bool `json:",omitempty"`
 }
 
-// SameZone reports whether both columns have the same Zone, or neither has one.
-func (c Column) SameZone(o Column) bool {
-	if c.Zone == nil || o.Zone == nil {
-		return c.Zone == o.Zone
+// Rewritten returns the column for values that a transform has changed or cast in place, which have no Meaning. With
+// native types, the declared type goes as well, and only the collation stays. Other jobs keep the declared type, from
+// which they have always created their targets.
+func (c Column) Rewritten(nativeTypes bool) Column {
+	c.Meaning = Meaning{}
+	if nativeTypes {
+		c.Length = nil
+		c.Origin = Origin{Collation: c.Collation, Native: Native{Collation: c.Native.Collation}}
 	}
-	return c.Zone.String() == o.Zone.String()
+	return c
+}
+
+// Common returns what holds for values of both meanings.
+func (m Meaning) Common(o Meaning) Meaning {
+	if m.Content != o.Content {
+		m.Content = ""
+	}
+	if !sameZone(m.Zone, o.Zone) {
+		m.Zone = nil
+	}
+	if m.Numeral == nil || o.Numeral == nil || *m.Numeral != *o.Numeral {
+		m.Numeral = nil
+	}
+	return m
+}
+
+// SameZone reports whether both columns have the same Zone, or neither has one.
+func (c Column) SameZone(o Column) bool { return sameZone(c.Zone, o.Zone) }
+
+func sameZone(a, b *time.Location) bool {
+	if a == nil || b == nil {
+		return a == b
+	}
+	return a.String() == b.String()
 }

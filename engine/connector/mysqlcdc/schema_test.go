@@ -2,7 +2,11 @@
 
 package mysqlcdc
 
-import "testing"
+import (
+	"testing"
+
+	"seikan/engine/connector/framework/cdc/cdctest"
+)
 
 func TestColumnsFollowStatements(t *testing.T) {
 	everywhere(t, func(t *testing.T, s *server) {
@@ -22,5 +26,13 @@ func TestColumnsFollowStatements(t *testing.T) {
 			"RENAME TABLE t TO t_old, t_new TO t", "UPDATE t SET extra = 'x' WHERE id = 5")
 		r = s.follow(`schema-changes.enabled = true, table-names = ["`+s.name+`.t"]`, saved)
 		same(t, "after a restart", r.Rows(3), "+I|1|5|5", "-U|1|5|5|∅", "+U|1|5|5|x")
+	})
+}
+
+func TestColumnsHaveTheirContent(t *testing.T) {
+	modern(t, func(t *testing.T, s *server) {
+		cdctest.Contents(t, "json", s.exec, func(options string, from *cdctest.Saved) *cdctest.Run {
+			return s.follow(options+`, table-names = ["`+s.name+`.t"]`, from)
+		})
 	})
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"testing"
 
+	"seikan/engine/connector/framework/cdc/cdctest"
 	"seikan/engine/record"
 )
 
@@ -75,5 +76,12 @@ func TestColumnsChangeWithinATransaction(t *testing.T) {
 		r.Rows(1)
 		s.exec("BEGIN; INSERT INTO t VALUES (2, 'y'), (3, 'z'); ALTER TABLE t ADD b int; INSERT INTO t VALUES (4, 'w', 5); COMMIT; INSERT INTO t VALUES (5, 'v', 6)")
 		same(t, "rows", r.Rows(4), "+I|2|y", "+I|3|z", "+I|4|w|5", "+I|5|v|6")
+	})
+}
+
+func TestColumnsHaveTheirContent(t *testing.T) {
+	s := newServer(t, "postgres")
+	cdctest.Contents(t, "jsonb", s.exec, func(options string, from *cdctest.Saved) *cdctest.Run {
+		return s.follow(one+", "+options, from)
 	})
 }

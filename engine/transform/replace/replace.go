@@ -61,15 +61,14 @@ type transform struct {
 	literal []byte // if a text does not contain it, the text does not change; nil for regular expressions
 }
 
-func open(_ context.Context, _ plugin.Job, input *record.Schema, opts *option.Values) (plugin.Transform, error) {
+func open(_ context.Context, job plugin.Job, input *record.Schema, opts *option.Values) (plugin.Transform, error) {
 	i, err := column.Find(input, opts, "replace_field", opts.String("replace_field"))
 	if err != nil {
 		return nil, err
 	}
-	c := input.Columns[i]
-	c.Source, c.Length = "", nil // what the system had declared does not hold for the new text
-	c.Zone = nil
-	t := &transform{schema: input, layout: column.Put(input, c), field: i, text: column.Text(c.Type)}
+	c := input.Columns[i].Rewritten(job.NativeTypes)
+	layout := column.Put(input, c)
+	t := &transform{schema: layout.Schema(), layout: layout, field: i, text: column.Text(c.Type)}
 	if c.Type.Kind != record.String {
 		t.parse = textvalue.Appender(c.Type, textvalue.Options{})
 	}
@@ -111,8 +110,8 @@ func (t *transform) Apply(ctx context.Context, task plugin.Task, in *record.Batc
 	}
 	col := in.Data.Column(t.field)
 	if s, ok := col.(*array.String); ok && t.literal != nil && !bytes.Contains(s.ValueBytes(), t.literal) {
-		in.Retain()
-		return in, nil
+		in.Data.Retain()
+		return in.With(t.schema, in.Data), nil
 	}
 	b := array.NewBuilder(memory.DefaultAllocator, col.DataType())
 	defer b.Release()

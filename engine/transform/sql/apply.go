@@ -15,6 +15,7 @@ import (
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 	"seikan/engine/transform/expr"
+	"seikan/engine/transform/expr/syntax"
 )
 
 // transform is a compiled statement.
@@ -35,6 +36,7 @@ type output struct {
 	name    string
 	column  int
 	program *expr.Program
+	written syntax.Expr // nil for a column of *
 }
 
 func (t *transform) Schema() *record.Schema { return t.schema }

@@ -65,11 +65,12 @@ func newTransform(_ context.Context, job plugin.Job, input *record.Schema, opts 
 	if err != nil {
 		return nil, problem(opts, query, err)
 	}
-	for _, o := range t.outputs {
+	t.giveMeanings(job.NativeTypes)
+	for i, o := range t.outputs {
 		if o.program == nil {
 			continue
 		}
-		for _, warning := range o.program.Warnings() {
+		for _, warning := range slices.Concat(o.program.Warnings(), t.lostZone(i)) {
 			opts.Warn(opts.Problem("query", "", "column %q: %s", o.name, warning))
 		}
 	}
@@ -129,12 +130,10 @@ type compileColumn = func(syntax.Expr, *record.Schema, expr.Mode) (*expr.Program
 // compile compiles a statement for batches with schema input.
 func compile(sel *syntax.Select, input *record.Schema, mode expr.Mode, column compileColumn) (*transform, error) {
 	t := &transform{input: input}
-	var exprs []syntax.Expr
 	for _, item := range sel.Items {
 		if item.Star {
 			for i, c := range input.Columns {
 				t.outputs = append(t.outputs, output{name: c.Name, column: i})
-				exprs = append(exprs, nil)
 			}
 			continue
 		}
@@ -142,12 +141,11 @@ func compile(sel *syntax.Select, input *record.Schema, mode expr.Mode, column co
 		if err != nil {
 			return nil, err
 		}
-		out := output{name: item.Name(), column: -1, program: p}
+		out := output{name: item.Name(), column: -1, program: p, written: item.Expr}
 		if i, ok := p.Column(); ok {
 			out.column = i
 		}
 		t.outputs = append(t.outputs, out)
-		exprs = append(exprs, item.Expr)
 	}
 	t.schema = input.WithColumns(t.columns())
 	condition := filterOf(sel)
@@ -159,7 +157,7 @@ func compile(sel *syntax.Select, input *record.Schema, mode expr.Mode, column co
 		return nil, err
 	}
 	t.where = where
-	return t, t.narrow(exprs, mode, column)
+	return t, t.narrow(mode, column)
 }
 
 // filterOf returns the condition for a row. HAVING is a further WHERE, for the rows that the first one keeps.
@@ -186,7 +184,7 @@ func (t *transform) columns() []record.Column {
 }
 
 // narrow makes WHERE keep only the columns that the select list reads.
-func (t *transform) narrow(exprs []syntax.Expr, mode expr.Mode, column compileColumn) error {
+func (t *transform) narrow(mode expr.Mode, column compileColumn) error {
 	need := make([]bool, len(t.input.Columns))
 	for _, o := range t.outputs {
 		if o.column >= 0 {
@@ -213,9 +211,9 @@ func (t *transform) narrow(exprs []syntax.Expr, mode expr.Mode, column compileCo
 			o.column = place[o.column]
 			continue
 		}
-		p, err := column(exprs[i], t.filtered, mode)
+		p, err := column(o.written, t.filtered, mode)
 		if err != nil {
-			return fmt.Errorf("compiling %s again: %w", exprs[i], err)
+			return fmt.Errorf("compiling %s again: %w", o.written, err)
 		}
 		o.program = p
 	}

@@ -70,7 +70,7 @@ func compileSteps(sel *syntax.Select, input *record.Schema, mode expr.Mode, colu
 			number = append(number, next)
 			next = next + 1
 		}
-		all[at] = record.Column{Name: v.Name, Type: *p.Type().Elem}
+		all[at] = record.Column{Name: v.Name, Type: *p.Type().Elem, Meaning: meaningOf(v.X, input)}
 		added := view{name: v.Name, array: p, outer: v.Outer}
 		var columns []record.Column
 		var kept []int

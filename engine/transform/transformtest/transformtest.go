@@ -110,6 +110,7 @@ func Conformance(t *testing.T, name string, input *record.Schema, options, rows 
 			t.Fatal(problems)
 		}
 	})
+	t.Run("OnlyUnchangedValuesKeepTheirMeaning", func(t *testing.T) { checkMeanings(t, name, input, options, rows, kinds) })
 	t.Run("TheEndOfASplitPasses", func(t *testing.T) {
 		tr := MustOpen(t, name, input, options)
 		defer func() { _ = tr.Close() }()

@@ -20,6 +20,8 @@ type Run struct {
 	Source plugin.Source
 	// Changes lists the schema changes that have been read.
 	Changes []*record.SchemaChange
+	// Schema is that of the last batch with rows.
+	Schema *record.Schema
 	// Done indicates that the source has nothing more to read.
 	Done bool
 	// Outdated indicates that the source wants a new plan.
@@ -158,6 +160,7 @@ func (r *Run) Step() ([]string, error) {
 	var rows []string
 	if e.Batch.Rows() > 0 {
 		rows = plugintest.Rows(e.Batch)
+		r.Schema = e.Batch.Schema
 	}
 	r.splits[0].At = e.Batch.To
 	if e.Batch.To.Done {

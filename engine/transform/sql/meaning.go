@@ -1,0 +1,116 @@
+package sql
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"seikan/engine/plugin/typemap"
+	"seikan/engine/record"
+	"seikan/engine/transform/expr"
+	"seikan/engine/transform/expr/syntax"
+)
+
+// giveMeanings sets the Meaning of the columns that the select list names. A CAST asks for plain text.
+func (t *transform) giveMeanings(nativeTypes bool) {
+	columns := slices.Clone(t.schema.Columns)
+	for i, o := range t.outputs {
+		if o.written == nil {
+			continue
+		}
+		m := meaningOf(o.written, t.input)
+		if m.Content == "" && columns[i].Content != "" {
+			columns[i] = columns[i].Rewritten(nativeTypes)
+		}
+		columns[i].Meaning = m
+	}
+	t.schema = t.schema.WithColumns(columns)
+}
+
+// meaningOf returns the Meaning of an expression. It has one only if it chooses among the values of columns that agree.
+func meaningOf(e syntax.Expr, input *record.Schema) record.Meaning {
+	switch x := e.(type) {
+	case *syntax.Column:
+		return meaningOfColumn(x, input)
+	case *syntax.Paren:
+		return meaningOf(x.X, input)
+	case *syntax.Cast:
+		return zoneOf(x, x.X, input)
+	case *syntax.Case:
+		branches := []syntax.Expr{x.Else}
+		for _, w := range x.Whens {
+			branches = append(branches, w.Then)
+		}
+		return commonMeaning(branches, input)
+	case *syntax.Call:
+		switch strings.ToUpper(x.Name) {
+		case "COALESCE", "IFNULL":
+			return commonMeaning(x.Args, input)
+		case "NULLIF":
+			return meaningOf(x.Args[0], input)
+		case "DATE_TRUNC":
+			return zoneOf(x, x.Args[0], input)
+		}
+	}
+	return record.Meaning{}
+}
+
+// meaningOfColumn is meaningOf for a column or one of its members.
+func meaningOfColumn(x *syntax.Column, input *record.Schema) record.Meaning {
+	p, err := expr.Compile(x, input, expr.ZETA)
+	if err != nil || len(p.Columns()) != 1 { // a word such as CURRENT_DATE
+		return record.Meaning{}
+	}
+	c := input.Columns[p.Columns()[0]]
+	if _, whole := p.Column(); whole {
+		return c.Meaning
+	}
+	if p.Type().Kind == record.Timestamp {
+		return record.Meaning{Zone: c.Zone}
+	}
+	return record.Meaning{}
+}
+
+// zoneOf returns the Meaning of an expression that has the Zone of its operand, provided that it is a local time.
+func zoneOf(e, operand syntax.Expr, input *record.Schema) record.Meaning {
+	p, err := expr.Compile(e, input, expr.ZETA)
+	if err != nil || p.Type().Kind != record.Timestamp {
+		return record.Meaning{}
+	}
+	return record.Meaning{Zone: meaningOf(operand, input).Zone}
+}
+
+// commonMeaning returns the Meaning that all branches have, except those that are missing or NULL.
+func commonMeaning(branches []syntax.Expr, input *record.Schema) (common record.Meaning) {
+	first := true
+	for _, e := range branches {
+		if _, null := e.(*syntax.Null); null || e == nil {
+			continue
+		}
+		m := meaningOf(e, input)
+		if first {
+			common = m
+		}
+		common = common.Common(m)
+		first = false
+	}
+	return common
+}
+
+// lostZone returns a warning if an output column is a plain local time that is computed from instants. It does not get
+// their Zone, because such an expression may be the job's own way to convert them.
+func (t *transform) lostZone(column int) []string {
+	c := t.schema.Columns[column]
+	_, converted := t.outputs[column].written.(*syntax.AtZone)
+	if c.Type.Kind != record.Timestamp || c.Zone != nil || converted {
+		return nil
+	}
+	for _, i := range t.DerivedFrom(column) {
+		if from := t.input.Columns[i]; from.Zone != nil && typemap.ClassOf(from) == typemap.Instants {
+			const text = "the result lacks the time zone of %s, so a column for instants interprets it in the sink's zone; " +
+				"add AT TIME ZONE '%s' to keep the instant"
+			return []string{fmt.Sprintf(text, from.Name, from.Zone)}
+		}
+	}
+	return nil
+}
