@@ -174,6 +174,7 @@ func (b *builder) planSources(nodes []*node) {
 		j := b.job(b.parallelism(n))
 		j.Pipeline = i + 1
 		j.TargetSystem = targetSystem(n)
+		j.Sentinels = wantsSentinels(n)
 		j.Reserve = reserve
 		src, err := f.New(b.ctx, j, o)
 		if err != nil {
@@ -194,6 +195,7 @@ func (b *builder) planSources(nodes []*node) {
 			Options:    o,
 			Source:     src,
 			Tables:     src.Tables(),
+			sentinels:  j.Sentinels,
 		}
 		for _, t := range sn.Tables {
 			t.Freeze()

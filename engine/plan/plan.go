@@ -9,6 +9,7 @@ import (
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/fit/adjust"
 	"seikan/engine/record"
 )
 
@@ -64,6 +65,8 @@ type SourceNode struct {
 	Options    *option.Values
 	Source     plugin.Source
 	Tables     []*record.Schema
+
+	sentinels bool // see plugin.Job.Sentinels
 }
 
 // SinkNode is a sink of a pipeline. It has an inner sink for each table.
@@ -98,6 +101,8 @@ type SinkTable struct {
 	Destination *Destination
 	// ReplacingKey has the columns by which a row replaces an earlier one in the Destination, if there are any.
 	ReplacingKey []int
+	// Values says what the engine does with values that do not fit the target.
+	Values adjust.Policy
 
 	key plugin.Key // of the rows
 }

@@ -123,7 +123,8 @@ func (b *builder) newSink(n *node, p *Pipeline, inputs []int, tables []*record.S
 		if f.Guarantee != nil {
 			sn.Guarantee = f.Guarantee(o)
 		}
-		sn.Tables = append(sn.Tables, SinkTable{Table: t.Table(), Schema: t, Options: o, Sink: s, OnAppend: onAppend, key: j.Key})
+		sn.Tables = append(sn.Tables, SinkTable{Table: t.Table(), Schema: t, Options: o, Sink: s, OnAppend: onAppend, key: j.Key,
+			Values: valuePolicy(p.Source, f, s, o)})
 	}
 	return sn
 }

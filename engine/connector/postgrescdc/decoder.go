@@ -38,6 +38,7 @@ func (d *decoder) prepare() error {
 	columns := make([]pgbinary.Column, len(d.schema.Columns))
 	for i, c := range d.schema.Columns {
 		columns[i] = pgbinary.Column{Name: c.Name, OID: d.layout.columns[i].oid, Type: c.Type, Verbatim: c.Verbatim}
+		columns[i].Sentinels = d.s.db.conn.Target.Sentinels
 	}
 	d.builders = array.NewRecordBuilder(memory.DefaultAllocator, d.schema.Arrow())
 	var err error

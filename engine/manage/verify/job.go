@@ -11,6 +11,7 @@ import (
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/runtime/task"
 )
 
 // Options choose how to compare.
@@ -41,6 +42,7 @@ type target struct {
 	source       plugin.Source
 	from         []sourceTable
 	table        *Table
+	adjuster     *task.Adjuster
 	streams      int         // number of streams that it gets
 	retrySink    plugin.Sink // nil if it cannot write single rows
 	repairSink   plugin.Sink
@@ -116,6 +118,9 @@ func (c *Comparison) open(ctx context.Context, o Options) error {
 				t, err := c.findOrOpen(ctx, source, sink, st, readable, o)
 				if err != nil {
 					return err
+				}
+				if t.streams == 0 || st.Values.Sentinels { // no stream of a shared target may bring sentinels to its writer
+					t.adjuster = task.NewAdjuster(st)
 				}
 				onlyTable := len(sink.Tables) == 1
 				key := stream{sink, st.Table}

@@ -184,7 +184,9 @@ func (c *Comparison) readPart(ctx context.Context, t *target, part plugin.RowSub
 					return errCompareWhole
 				}
 			}
-			t.table.Source(b)
+			if err := c.takeSource(ctx, t, b); err != nil {
+				return err
+			}
 			return c.throttle(ctx, b)
 		})
 		if err != nil {

@@ -92,7 +92,9 @@ func (c *Comparison) readSources(ctx context.Context) error {
 				t = c.streams[i][stream{sink, b.Schema.Table()}]
 			}
 			if t != nil && t.active {
-				t.table.Source(b)
+				if err := c.takeSource(ctx, t, b); err != nil {
+					return err
+				}
 			}
 			return c.throttle(ctx, b)
 		})
@@ -100,6 +102,21 @@ func (c *Comparison) readSources(ctx context.Context) error {
 			return fmt.Errorf("read the source: %w", err)
 		}
 	}
+	return nil
+}
+
+// takeSource gives rows of the source to the table of t, as the options rounding and out_of_range make them.
+func (c *Comparison) takeSource(ctx context.Context, t *target, b *record.Batch) error {
+	if t.adjuster == nil {
+		t.table.Source(b)
+		return nil
+	}
+	expected, err := t.adjuster.Expected(ctx, c.task("verify"), b)
+	if err != nil {
+		return err
+	}
+	defer expected.Release()
+	t.table.Source(expected)
 	return nil
 }
 

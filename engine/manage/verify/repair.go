@@ -80,7 +80,7 @@ func (c *Comparison) repair(ctx context.Context, t *target, task plugin.Task) (e
 			t.table.dropRows()
 			return err
 		}
-		if err := t.writeCorrections(ctx, w); err != nil {
+		if err := t.writeCorrections(ctx, task, w); err != nil {
 			return err
 		}
 		if _, err := w.Prepare(ctx, record.Barrier{}); err != nil {
@@ -91,7 +91,7 @@ func (c *Comparison) repair(ctx context.Context, t *target, task plugin.Task) (e
 }
 
 // writeCorrections writes the corrections of the rows that the last look has kept.
-func (t *target) writeCorrections(ctx context.Context, w plugin.Writer) error {
+func (t *target) writeCorrections(ctx context.Context, task plugin.Task, w plugin.Writer) error {
 	batches, err := t.table.corrections(t.input)
 	defer func() {
 		for _, b := range batches {
@@ -102,11 +102,21 @@ func (t *target) writeCorrections(ctx context.Context, w plugin.Writer) error {
 		return err
 	}
 	for _, b := range batches {
-		if err := w.Write(ctx, 0, b); err != nil {
+		if err := t.write(ctx, task, w, b); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// write gives rows to a writer of t as the job would. task is that of the writer.
+func (t *target) write(ctx context.Context, task plugin.Task, w plugin.Writer, b *record.Batch) error {
+	adjusted, err := t.adjuster.Apply(ctx, task, b)
+	if err != nil {
+		return err
+	}
+	defer adjusted.Release()
+	return w.Write(ctx, 0, adjusted)
 }
 
 // keepRows keeps the rows of b whose keys differ.

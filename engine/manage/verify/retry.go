@@ -38,7 +38,7 @@ func Retry(ctx context.Context, p *plan.Plan, common plugin.Job, rows []rejected
 			problems[row.ID] = errNotFromSink
 			continue
 		}
-		b, missing, err := record.DecodeRow(t.input, row.Values)
+		b, missing, err := c.decode(ctx, t, row)
 		if err != nil {
 			problems[row.ID] = err
 			continue
@@ -68,6 +68,17 @@ func Retry(ctx context.Context, p *plan.Plan, common plugin.Job, rows []rejected
 		}
 	}
 	return problems, nil
+}
+
+// decode is record.DecodeRow with the values that the job would write now, which are those of the source's side.
+func (c *Comparison) decode(ctx context.Context, t *target, row rejected.Row) (*record.Batch, []string, error) {
+	given, missing, err := record.DecodeRow(t.input, row.Values)
+	if err != nil {
+		return nil, nil, err
+	}
+	defer given.Release()
+	b, err := t.adjuster.Expected(ctx, c.task("retry"), given)
+	return b, missing, err
 }
 
 // retried is a rejected row with the hash of its key.
@@ -187,7 +198,8 @@ func (c *Comparison) replay(ctx context.Context, t *target, rows []retried, prob
 	for key, inSource := range t.table.source.values {
 		missing[key] = unmatched(inSource, present[key])
 	}
-	w, err := plugin.OpenWriter(ctx, t.retrySink, c.refusals(t, reasons), nil)
+	task := c.refusals(t, reasons)
+	w, err := plugin.OpenWriter(ctx, t.retrySink, task, nil)
 	if err != nil {
 		return err
 	}
@@ -204,7 +216,7 @@ func (c *Comparison) replay(ctx context.Context, t *target, rows []retried, prob
 			problems[r.id] = errOtherVersion
 		default:
 			missing[r.key] = slices.Delete(missing[r.key], at, at+1)
-			if err := w.Write(ctx, 0, r.batch); err != nil {
+			if err := t.write(ctx, task, w, r.batch); err != nil {
 				return err
 			}
 		}

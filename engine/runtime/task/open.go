@@ -91,6 +91,7 @@ func (c *Subtask) openRunner(ctx context.Context, s *plan.SinkNode, index, repli
 	r.activity.Store("idle")
 	task := c.task(s.Action, replica, r.counters, &r.passed)
 	task.Differences = &r.differences
+	r.adjusting = task
 	reject := task.Dirty
 	task.Dirty = func(ctx context.Context, row plugin.DirtyRow) error {
 		if t := r.find(row.Table); t != nil {
@@ -101,6 +102,7 @@ func (c *Subtask) openRunner(ctx context.Context, s *plan.SinkNode, index, repli
 	if s == c.cfg.Dirty { // dead letters do not count as written, and one that cannot be written is an error
 		r.counters = NewCounters(nil)
 		task.Dirty = func(_ context.Context, row plugin.DirtyRow) error { return retry.Permanent(row.Err) }
+		r.adjusting = task
 	}
 	if err := r.open(ctx, task); err != nil {
 		r.close()

@@ -81,7 +81,13 @@ func (c *Subtask) sample(ctx context.Context, splits *Enumeration, n int, show f
 // showRows transforms a batch and shows what would reach each sink. It takes over b's reference.
 func (c *Subtask) showRows(ctx context.Context, b *record.Batch, show func(*plan.SinkNode, *record.Batch)) error {
 	err := c.transformBatch(ctx, b, func(sink int, out *record.Batch) error {
-		show(c.cfg.Pipeline.Sinks[sink], out)
+		node := c.cfg.Pipeline.Sinks[sink]
+		adjusted, err := withoutTarget(node).Apply(ctx, c.cfg.Task, out)
+		if err != nil {
+			return err
+		}
+		defer adjusted.Release()
+		show(node, adjusted)
 		return nil
 	})
 	if errors.Is(err, context.DeadlineExceeded) {

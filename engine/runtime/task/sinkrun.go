@@ -33,6 +33,7 @@ type sinkRunner struct {
 	counters  *Counters           // included in the subtask's counters
 	unstored  []checkpoint.Commit // uncommitted work that a failed checkpoint could not store
 	batchKeys batchKeys           // reused by observe
+	adjusting plugin.Task         // for the adjusters, whose rejected rows no writer has taken
 
 	differences report.Set // that the writers have found since the last barrier
 }
@@ -121,14 +122,31 @@ func (r *sinkRunner) write(ctx context.Context, b *record.Batch) error {
 	if t == nil {
 		return retry.Permanent(fmt.Errorf("%s: multi table sink can not write table: %s", r.node.Action, b.Schema.Table()))
 	}
-	g := t.group
-	newBefore := g.newRows()
-	rows := int64(b.Rows())
-	if rows > 0 {
+	if b.Rows() > 0 {
 		r.queue.backlog.take()
 		r.meter.rows.bytesIn.Add(b.Bytes)
 	}
 	r.observe(t, b)
+	if t.adjuster == nil {
+		return r.writeRows(ctx, t, b)
+	}
+	adjusted, err := t.adjuster.Apply(ctx, r.adjusting, b)
+	if err != nil {
+		return r.wrap(t.group, &plugin.TableError{Table: t.name, Err: err})
+	}
+	defer adjusted.Release()
+	if b.IsPart() && adjusted.Rows() == 0 { // a ledger would take it for the last part
+		r.noteUnwritten(t, 0)
+		return nil
+	}
+	return r.writeRows(ctx, t, adjusted)
+}
+
+// writeRows gives a batch to the writer of a table, and counts the rows that it takes.
+func (r *sinkRunner) writeRows(ctx context.Context, t *sinkTable, b *record.Batch) error {
+	g := t.group
+	newBefore := g.newRows()
+	rows := int64(b.Rows())
 	if err := g.writer.Write(ctx, t.index, b); err != nil {
 		return r.wrap(g, err)
 	}
@@ -245,6 +263,7 @@ func (r *sinkRunner) change(ctx context.Context, change *record.SchemaChange) er
 	if err := t.group.changer.ChangeSchema(ctx, t.index, change); err != nil {
 		return r.wrap(t.group, &plugin.TableError{Table: t.name, Err: err})
 	}
+	t.adjuster.follow(change)
 	return nil
 }
 

@@ -34,6 +34,7 @@ type sinkTable struct {
 	counter  *Counter
 	observed tally       // what observe has counted in this attempt
 	keys     *targetKeys // nil unless repeated keys are looked for
+	adjuster *Adjuster   // nil with the default options
 
 	unwritten int64        // rows that the writer has taken and that are not counted yet
 	rejected  atomic.Int64 // those of them that it has rejected
@@ -55,7 +56,7 @@ func (r *sinkRunner) open(ctx context.Context, task plugin.Task) error {
 	streamed := map[string]bool{}
 	r.tables = make(map[string]*sinkTable, len(r.node.Tables))
 	for i, t := range r.node.Tables {
-		r.tables[t.Table] = &sinkTable{name: t.Table, position: i, counter: r.counters.Table(t.Table)}
+		r.tables[t.Table] = &sinkTable{name: t.Table, position: i, counter: r.counters.Table(t.Table), adjuster: NewAdjuster(t)}
 	}
 	for _, w := range cfg.Writers {
 		own := w.Sink == r.index && w.Replica == r.replica && r.tables[w.Table] != nil

@@ -12,7 +12,7 @@ import (
 )
 
 func init() {
-	plugin.RegisterTransform(&plugin.TransformFactory{Spec: spec, New: open})
+	plugin.RegisterTransform(&plugin.TransformFactory{Spec: spec, Sentinels: plugin.PassesSentinels, New: open})
 }
 
 var spec = &option.Spec{

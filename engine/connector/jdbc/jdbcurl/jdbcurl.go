@@ -63,6 +63,8 @@ type Target struct {
 	// column may be null. It is called for each such value.
 	Coerced report.Reporter
 
+	Sentinels bool // see plugin.Job
+
 	Unknown  []string // parameters that nothing uses, in order
 	Warnings []string // about parameters that apply only in part
 }

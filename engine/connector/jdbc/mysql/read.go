@@ -273,8 +273,28 @@ func (d family) moments(table *record.Schema, c record.Column, b array.Builder, 
 		case behavior == jdbcurl.ZeroIsNull, behavior == jdbcurl.ZeroIsUnset && !c.NotNull && d.coerce(table, c, zeroDateAsNull):
 			b.AppendNull()
 			return nil
+		case behavior == jdbcurl.ZeroIsUnset && d.target != nil && d.target.Sentinels && !c.Verbatim && appendZeroDate(b, text):
+			return nil
 		}
 		b.AppendNull()
 		return fmt.Errorf("%s is an invalid date; set zeroDateTimeBehavior=CONVERT_TO_NULL in url to read it as null", text)
 	}
+}
+
+// appendZeroDate appends record.ZeroDate, or returns false if only a part of a date is zero or the type has no sentinels.
+func appendZeroDate(b array.Builder, text []byte) bool {
+	if bytes.ContainsAny(text, "123456789") {
+		return false
+	}
+	switch b := b.(type) {
+	case *array.Date32Builder:
+		b.Append(record.ZeroDate.Date())
+		return true
+	case *array.TimestampBuilder:
+		if b.Type().(*arrow.TimestampType).Unit == arrow.Microsecond {
+			b.Append(record.ZeroDate.Timestamp())
+			return true
+		}
+	}
+	return false
 }

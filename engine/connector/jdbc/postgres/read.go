@@ -79,7 +79,7 @@ func (d family) ReadRows(ctx context.Context, conn *sql.Conn, statement string, 
 			return err
 		}
 		for i, f := range described.Fields {
-			c := pgbinary.Column{Name: f.Name, OID: f.DataTypeOID}
+			c := pgbinary.Column{Name: f.Name, OID: f.DataTypeOID, Sentinels: d.target != nil && d.target.Sentinels}
 			if i < len(schema.Columns) {
 				c.Type = schema.Columns[i].Type
 				c.Verbatim = schema.Columns[i].Verbatim

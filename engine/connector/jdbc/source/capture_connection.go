@@ -37,6 +37,7 @@ func CaptureConnection(job plugin.Job, o CaptureOptions) (*Connection, error) {
 	}
 	c.WarnOfParameters(job.Log)
 	c.Verbatim = c.Target.Product.MySQLProtocol() // a position may have an invalid date
+	c.Target.Sentinels = job.Sentinels
 	if !job.Mirror {
 		c.Target.Coerced = oncePerColumn(job.Report)
 	}

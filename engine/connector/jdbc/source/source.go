@@ -44,6 +44,7 @@ func New(ctx context.Context, job plugin.Job, opts *option.Values) (plugin.Sourc
 	c.Readers = int(opts.Int("max_connections"))
 	if c.Target != nil {
 		c.Target.OwnSQL = hasOwnSQL(opts)
+		c.Target.Sentinels = job.Sentinels
 	}
 	if err := c.Check(d, job.Log); err != nil {
 		return nil, connection.Blame(opts, "url", err)

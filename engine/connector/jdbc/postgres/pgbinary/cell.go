@@ -36,6 +36,8 @@ type cell struct {
 	limit    decimal128.Num
 	verbatim bool // see Column
 
+	sentinels bool // see Column
+
 	ints     []int32 // also the ends of texts
 	longs    []int64
 	decimals []decimal128.Num
@@ -48,7 +50,7 @@ type cell struct {
 }
 
 func newCell(c Column, builder array.Builder) (out cell, err error) {
-	out = cell{oid: c.OID, typ: c.Type, builder: builder, verbatim: c.Verbatim}
+	out = cell{oid: c.OID, typ: c.Type, builder: builder, verbatim: c.Verbatim, sentinels: c.Sentinels && !c.Verbatim}
 	if c.Verbatim && !c.binary() {
 		out.layout = texts
 		return out, nil
@@ -70,7 +72,7 @@ func newCell(c Column, builder array.Builder) (out cell, err error) {
 	}
 	if t, known := TypeOf(c.OID, -1); out.layout == other || !known || t.Kind != c.Type.Kind {
 		out.layout = other
-		out.append, err = decoder(c.OID, c.Type, builder)
+		out.append, err = decoder(c.OID, c.Type, builder, out.sentinels)
 	}
 	return out, err
 }
@@ -104,11 +106,12 @@ func (c *cell) add(row int, v []byte) error {
 			err = short(v, c.oid)
 			break
 		}
-		if n := int32(binary.BigEndian.Uint32(v)); n != math.MaxInt32 && n != math.MinInt32 || c.verbatim {
+		n := int32(binary.BigEndian.Uint32(v))
+		if n != math.MaxInt32 && n != math.MinInt32 || c.verbatim {
 			c.ints = append(c.ints, n+epochDays)
 			return nil
 		}
-		err = errInfinity
+		err = infinity(n < 0)
 	case micros:
 		if len(v) != 8 {
 			err = short(v, c.oid)
@@ -141,8 +144,28 @@ func (c *cell) add(row int, v []byte) error {
 			return err
 		}
 	}
+	if c.sentinels && c.addSentinel(sentinelOf(err)) {
+		return nil
+	}
 	c.null(row)
 	return err
+}
+
+// addSentinel appends a sentinel to the cell's own slices, or returns false.
+func (c *cell) addSentinel(s record.Sentinel) bool {
+	switch {
+	case s == record.NoSentinel:
+		return false
+	case c.layout == days:
+		c.ints = append(c.ints, int32(s.Date()))
+	case c.layout == micros:
+		c.longs = append(c.longs, int64(s.Timestamp()))
+	case c.layout == numerics:
+		c.decimals = append(c.decimals, s.Decimal())
+	default:
+		return false
+	}
+	return true
 }
 
 func (c *cell) null(row int) {

@@ -23,6 +23,8 @@ type Column struct {
 	// Verbatim indicates that only an Encoder or a Printer gets the values. A STRING is then the server's text form. Dates and timestamps are
 	// the server's numbers plus the epoch, wrapping around, so that infinity survives. A TIME may be 24:00, and a DECIMAL may be NaN.
 	Verbatim bool
+	// Sentinels indicates that the infinities and NaN become a record.Sentinel instead of an error, unless the column is verbatim.
+	Sentinels bool
 }
 
 // binary reports whether the column is read in binary format.
@@ -94,7 +96,6 @@ func (d *Decoder) Build() (columns []arrow.Array, rows int) {
 }
 
 var (
-	errInfinity = errors.New("infinity has no equivalent; select another value for it in a query")
 	errEndOfDay = errors.New("24:00:00 has no equivalent in TIME; cast the column to text in a query")
 	errOffset   = errors.New("TIME has no offset from UTC; select the column AT TIME ZONE 'UTC', or cast it to text in a query")
 	errTooLate  = errors.New("a timestamp after the year 294246 has no equivalent; cast the column to text in a query")
@@ -104,7 +105,7 @@ var (
 func checkTimestamp(micros int64) error {
 	switch {
 	case micros == math.MaxInt64 || micros == math.MinInt64:
-		return errInfinity
+		return infinity(micros < 0)
 	case micros > math.MaxInt64-epochMicros:
 		return errTooLate
 	}
@@ -121,15 +122,18 @@ var sizes = map[uint32]int{
 	timestampOID: 8, timestamptzOID: 8, uuidOID: 16,
 }
 
-func decoder(oid uint32, t record.Type, into array.Builder) (func(v []byte) error, error) {
+func decoder(oid uint32, t record.Type, into array.Builder, sentinels bool) (func(v []byte) error, error) {
 	if elem, ok := elements[oid]; ok {
 		list, ok := into.(*array.ListBuilder)
 		if !ok {
 			return nil, fmt.Errorf("an array cannot be read as %s", t)
 		}
-		return arrayDecoder(elem, *t.Elem, list)
+		return arrayDecoder(elem, *t.Elem, list, sentinels)
 	}
 	add, err := scalarDecoder(oid, t, into)
+	if err == nil && sentinels {
+		add = withSentinels(add, into)
+	}
 	size, fixed := sizes[oid]
 	if err != nil || !fixed {
 		return add, err
@@ -186,7 +190,7 @@ func scalarDecoder(oid uint32, t record.Type, into array.Builder) (func(v []byte
 		return func(v []byte) error {
 			days := int32(binary.BigEndian.Uint32(v))
 			if days == math.MaxInt32 || days == math.MinInt32 {
-				return errInfinity
+				return infinity(days < 0)
 			}
 			b.Append(arrow.Date32(days + epochDays))
 			return nil
@@ -271,8 +275,8 @@ func appendUUID(dst, v []byte) []byte {
 	return dst
 }
 
-func arrayDecoder(elem uint32, t record.Type, list *array.ListBuilder) (func(v []byte) error, error) {
-	add, err := decoder(elem, t, list.ValueBuilder())
+func arrayDecoder(elem uint32, t record.Type, list *array.ListBuilder, sentinels bool) (func(v []byte) error, error) {
+	add, err := decoder(elem, t, list.ValueBuilder(), sentinels)
 	if err != nil {
 		return nil, err
 	}

@@ -24,8 +24,6 @@ const (
 // NaN stands for that value in a verbatim DECIMAL column. It has more digits than any number there.
 var NaN = record.NaN.Decimal()
 
-var errNaN = errors.New("NaN has no equivalent in DECIMAL; select another value for it in a query")
-
 var powers = func() (out [20]uint64) {
 	p := uint64(1)
 	for i := range out {
@@ -147,7 +145,7 @@ func parseNumeric(v []byte, scale int) (n uint128, minus bool, err error) {
 	case notANumber:
 		return n, false, errNaN
 	default:
-		return n, false, errInfinity
+		return n, false, infinity(sign != infinite)
 	}
 	if len(v) != numericHeader+2*digits {
 		return n, false, fmt.Errorf("a numeric value of %d bytes with %d digits", len(v), digits)

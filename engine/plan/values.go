@@ -1,0 +1,64 @@
+package plan
+
+import (
+	"slices"
+
+	"seikan/engine/jobfile/option"
+	"seikan/engine/plugin"
+	"seikan/engine/plugin/fit/adjust"
+)
+
+var (
+	roundings = map[string]adjust.Rounding{plugin.RoundReject: adjust.RejectDigits, plugin.RoundAllow: adjust.DropDigits}
+	ranges    = map[string]adjust.Range{plugin.RangeClamp: adjust.Clamp, plugin.RangeNull: adjust.Null}
+)
+
+// valuePolicy returns SinkTable.Values.
+func valuePolicy(source *SourceNode, f *plugin.SinkFactory, sink plugin.Sink, opts *option.Values) adjust.Policy {
+	p := adjust.Policy{Range: ranges[opts.String(plugin.OutOfRangeOption.Key)], Sentinels: source.sentinels}
+	switch _, limited := sink.(plugin.LimitedSink); {
+	case f.Rounds:
+	case limited:
+		p.Rounding = roundings[opts.String(plugin.RoundingOption.Key)]
+	default:
+		opts.Ignore(plugin.RoundingOption.Key, "the sink has no types that limit the digits of a value")
+	}
+	return p
+}
+
+// wantsSentinels returns the plugin.Job.Sentinels of a source.
+func wantsSentinels(source *node) bool {
+	return feeds(source, asksForSentinels) && !feeds(source, refusesSentinels)
+}
+
+// feeds reports whether the rows of n reach a plugin that meets a condition.
+func feeds(n *node, meets func(*node) bool) bool {
+	seen := map[*node]bool{}
+	var below func(*node) bool
+	below = func(child *node) bool {
+		if seen[child] {
+			return false
+		}
+		seen[child] = true
+		return meets(child) || slices.ContainsFunc(child.children, below)
+	}
+	return slices.ContainsFunc(n.children, below)
+}
+
+func asksForSentinels(n *node) bool {
+	if n.kind == "transform" {
+		f, found := plugin.FindTransform(n.name)
+		return found && f.Sentinels == plugin.PrintsSentinels
+	}
+	f, found := plugin.FindSink(n.name)
+	if !found {
+		return false
+	}
+	opts, _ := f.Spec.Parse(n.block) // problems are reported when the sink is made
+	return ranges[opts.String(plugin.OutOfRangeOption.Key)] != adjust.Reject
+}
+
+func refusesSentinels(n *node) bool {
+	f, found := plugin.FindTransform(n.name)
+	return n.kind == "transform" && (!found || f.Sentinels == plugin.RefusesSentinels)
+}
