@@ -175,6 +175,9 @@ func (b *builder) planSources(nodes []*node) {
 		j.Pipeline = i + 1
 		j.TargetSystem = targetSystem(n)
 		j.Sentinels = wantsSentinels(n)
+		if j.NativeTypes {
+			j.TargetDigits = targetDigits(n)
+		}
 		j.Reserve = reserve
 		src, err := f.New(b.ctx, j, o)
 		if err != nil {

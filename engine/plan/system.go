@@ -22,3 +22,17 @@ func targetSystem(source *node) (system string) {
 	}
 	return system
 }
+
+// targetDigits returns the plugin.Job.TargetDigits of a source in a job with native types.
+func targetDigits(source *node) (digits int) {
+	for i, n := range source.children {
+		f, ok := plugin.FindSink(n.name)
+		if n.kind != "sink" || !ok || len(n.parents) > 1 {
+			return 0
+		}
+		if i == 0 || f.DecimalDigits < digits {
+			digits = f.DecimalDigits
+		}
+	}
+	return digits
+}

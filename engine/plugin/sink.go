@@ -31,6 +31,9 @@ type SinkFactory struct {
 	// System returns the kind of system to which the sink passes values on in that system's own text form, or "". See
 	// Job.TargetSystem. The options may have placeholders. It may be nil.
 	System func(opts *option.Values) string
+	// DecimalDigits is the greatest precision of the decimals that the sink creates with env.types = native, if that exceeds
+	// a DECIMAL and the sink has no System. See Job.TargetDigits.
+	DecimalDigits int
 	// New makes the sink of one table. Placeholders in opts are already replaced.
 	New func(ctx context.Context, job Job, table *record.Schema, opts *option.Values) (Sink, error)
 	// Connect is nil if there is nothing to connect to.

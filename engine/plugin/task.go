@@ -61,6 +61,9 @@ type Job struct {
 	// TargetSystem is the SinkFactory.System of all sinks of a source, if they have the same and there is no transform
 	// in between. A source of that kind may deliver values that no column type can hold as their text.
 	TargetSystem string
+	// TargetDigits is the least SinkFactory.DecimalDigits of the sinks of a source, with NativeTypes and no transform in
+	// between. The source may deliver decimals of up to that precision as a record.Numeral.
+	TargetDigits int
 	// Sentinels indicates that a source should deliver infinity and its like as a record.Sentinel instead of rejecting
 	// the row, except in a column that is Verbatim. The plan sets it if a sink has out_of_range = CLAMP or NULL or a
 	// transform has PrintsSentinels, and no transform on the way has RefusesSentinels. record.SentinelAt recognizes the

@@ -75,8 +75,9 @@ func (t *Table) compareByMeaning(source, target *record.Schema) {
 			continue
 		}
 		t.noteRounding(own, other)
+		wideDecimals := own.Type.Kind == record.Decimal && a.Kind == record.String && b.Kind == record.String
 		switch {
-		case numeric(own.Type) && numeric(other.Type):
+		case numeric(own.Type) && numeric(other.Type), wideDecimals:
 			bits := floatBits(own.Type, other.Type)
 			t.source.hash[i] = t.source.numerals(i, bits)
 			t.target.hash[i] = t.target.numerals(i, bits)

@@ -36,6 +36,8 @@ type Column struct {
 	Accepts func(values arrow.Array, row int) bool
 	// Spell, unless nil, returns the form in which a STRING is sent, or false if it is invalid.
 	Spell func(text string) (string, bool)
+
+	limits Limits // see Within
 }
 
 // Of returns a column that holds all values of a type.

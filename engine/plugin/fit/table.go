@@ -30,7 +30,7 @@ func (t *Table) Convert(in *record.Batch, to report.Reporter) (*record.Batch, ma
 		converted, lostNulls := t.Columns[i].Convert(in.Data.Column(i), in.Schema.Columns[i].Type, func(row int, err error) {
 			needsValue := in.Kind(row).Alone() == record.Insert || slices.Contains(t.Key, i) // a delete needs only its key
 			if needsValue && rejected[row] == nil {
-				rejected[row] = err
+				rejected[row] = t.Columns[i].Advise(err, in.Data.Column(i), in.Schema.Columns[i].Type, row)
 			}
 		})
 		defer converted.Release()

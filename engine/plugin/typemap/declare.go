@@ -17,6 +17,9 @@ var placeholder = regexp.MustCompile(`\{[a-z]+\}`)
 // Rule returns the rule that applies to a column, or false if the system has no type for it. native is
 // plugin.Job.NativeTypes.
 func (t *Table) Rule(c record.Column, native bool) (Rule, bool) {
+	if t.PlainVectors {
+		c.Type = fit.Plain(c.Type)
+	}
 	for _, r := range t.Rules {
 		matches := slices.Contains(r.Kinds, c.Type.Kind) && (r.Content == "" || r.Content == c.Content)
 		if matches && (native || !r.Native) && (r.If.Holds == nil || r.If.Holds(c)) {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"seikan/engine/foundation/report"
+	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 )
 
@@ -38,6 +39,27 @@ func (t *Table) Loss(in record.Column, declared string) (report.Difference, bool
 		d.Remedy = fmt.Sprintf("give the column the type %s, as env.types = native does in a new target; %s", better, d.Remedy)
 	}
 	return d, true
+}
+
+// LossIn is Loss for a stored column or, if that keeps its meaning, for the first of its parts that does not.
+func (t *Table) LossIn(in record.Column, stored fit.Column) (report.Difference, bool) {
+	if d, lost := t.Loss(in, stored.Declared); lost {
+		return d, true
+	}
+	parts := fit.Of(in.Name, fit.Plain(in.Type)).Children
+	if len(parts) != len(stored.Children) {
+		return report.Difference{}, false
+	}
+	for i, part := range parts {
+		in.Type = part.Type
+		if part.Name != stored.Children[i].Name { // the fields of a row are in another order
+			continue
+		}
+		if d, lost := t.LossIn(in, stored.Children[i]); lost {
+			return d, true
+		}
+	}
+	return report.Difference{}, false
 }
 
 // typeFor returns the native type of a column, or false if that would lose the meaning too.

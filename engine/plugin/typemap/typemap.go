@@ -26,6 +26,8 @@ type Table struct {
 	Part func(part record.Column, declared string) string
 	// Unwrap, unless nil, removes from a declared type what says nothing about its values, such as Nullable(…).
 	Unwrap func(declared string) string
+	// PlainVectors indicates that the rules see a vector as the array, map or bytes that fit.Plain returns.
+	PlainVectors bool
 }
 
 // Rule says which type a sink creates for some columns.

@@ -4,11 +4,13 @@ import (
 	"slices"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
 
-// readNumerals reads the decimals that exceed a DECIMAL as text, if the rows go to another kind of database.
-func (s *Source) readNumerals() {
+// readNumerals reads the decimals that exceed a DECIMAL as text, if the rows go to another kind of database, or to
+// a sink that has decimals of their precision.
+func (s *Source) readNumerals(job plugin.Job) {
 	d, ok := s.dialect.(dialect.NumeralReader)
 	if !ok {
 		return
@@ -16,8 +18,9 @@ func (s *Source) readNumerals() {
 	for _, t := range s.tables {
 		columns := slices.Clone(t.schema.Columns)
 		for i, c := range columns {
-			columns[i].Numeral = d.Numeral(c)
-			if columns[i].Numeral != nil {
+			n := d.Numeral(c)
+			if n != nil && (job.TargetSystem != "" || c.Type.Precision < n.Precision && n.Precision <= job.TargetDigits) {
+				columns[i].Numeral = n
 				columns[i].Type = record.Of(record.String)
 			}
 		}

@@ -88,7 +88,7 @@ func (s *Source) describe(ctx context.Context, conn *sql.Conn, job plugin.Job, o
 	s.readIntegerTimes(job, opts)
 	s.reportZone(conn, job.Report)
 	s.reportInvisibleColumns(job.Report)
-	s.readVerbatim(job.TargetSystem)
+	s.readVerbatim(job)
 	s.allowNulls()
 	s.reportHiddenRows(ctx, conn, job)
 	return s.readInheritedOnce(ctx, conn, job.Report)

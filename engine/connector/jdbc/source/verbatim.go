@@ -12,7 +12,8 @@ import (
 
 // readVerbatim gives the columns types that hold all their values, if the rows go to a database of the same kind. The tables are still
 // ordered and divided by their logical types.
-func (s *Source) readVerbatim(targetSystem string) {
+func (s *Source) readVerbatim(job plugin.Job) {
+	targetSystem := job.TargetSystem
 	v, ok := s.dialect.(dialect.VerbatimReader)
 	if !ok {
 		return
@@ -21,9 +22,7 @@ func (s *Source) readVerbatim(targetSystem string) {
 	s.config.Verbatim = s.config.Target != nil && s.config.Target.Product.MySQLProtocol() && !s.hasOwnQuery() &&
 		(v.System() == targetSystem || slices.ContainsFunc(s.tables, (*table).orderedByTime))
 	if v.System() != targetSystem {
-		if targetSystem != "" {
-			s.readNumerals()
-		}
+		s.readNumerals(job)
 		return
 	}
 	for _, t := range s.tables {
