@@ -31,6 +31,7 @@ import (
 	_ "seikan/engine/connector/sftpfile"
 	_ "seikan/engine/connector/socket"
 	_ "seikan/engine/connector/streamload"
+	_ "seikan/engine/transform/convert"
 	_ "seikan/engine/transform/copy"
 	_ "seikan/engine/transform/datavalidator"
 	_ "seikan/engine/transform/definesinktype"

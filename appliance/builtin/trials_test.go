@@ -121,6 +121,7 @@ sink { Jdbc { url = "jdbc:sqlite:${dir}/x.db", table = t, generate_sink_sql = tr
 	}}},
 	"transform Copy":           {{jobs: []string{through(`Copy { fields { again = name, more = id } }`), through(`Copy { src_field = name, dest_field = again }`)}}},
 	"transform DataValidator":  {{jobs: append(validated("%s"), validated("rules = [ { %s } ]")...)}},
+	"transform Convert":        {{jobs: []string{through(`Convert { columns = [ { column = price, type = int } ] }`)}}},
 	"transform DefineSinkType": {{jobs: []string{fmt.Sprintf("env { }\nsource { %s }\ntransform { DefineSinkType { columns = [ { column = name, type = \"varchar(9)\" } ] } }\nsink { Jdbc { url = \"jdbc:sqlite:${dir}/typed.db\", driver = \"org.sqlite.JDBC\", table = t, generate_sink_sql = true } }", people)}}},
 	"transform DynamicCompile": {{jobs: []string{through(`DynamicCompile { }`)}}},
 	"transform Embedding": {{jobs: []string{

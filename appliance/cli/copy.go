@@ -129,7 +129,7 @@ func (r *copyRequest) copy(ctx context.Context, t *terminal) (int, error) {
 		return exitUsage, errors.New("copy cannot use a password that contains ${ from the environment or a password file; put it into the URL, with %24 for $")
 	}
 	if c.From.IsDatabase() && c.To.TakesTables() {
-		return r.copyDatabase(ctx, t, c.From, c.To, c.Env)
+		return r.copyDatabase(ctx, t, c)
 	}
 	if r.tables != nil || r.exclude != nil || r.noConstraints || r.run.restart || r.follows || r.cutover {
 		return exitUsage, errors.New("--tables, --exclude, --no-constraints, --restart, --follow and --cutover are for a copy from a database, without a table in its URL, to a database or a folder")

@@ -19,12 +19,11 @@ import (
 )
 
 // copyDatabase copies the tables of a database. The same command resumes a copy that was interrupted.
-func (r *copyRequest) copyDatabase(ctx context.Context, t *terminal, from, to jobgen.Endpoint, env []*conf.Field) (int, error) {
+func (r *copyRequest) copyDatabase(ctx context.Context, t *terminal, c jobgen.Copy) (int, error) {
+	from, to := c.From, c.To
 	switch {
 	case len(r.keys) > 0:
 		return exitUsage, errors.New("--key is for one table; the tables of a database keep their own keys")
-	case len(r.types) > 0:
-		return exitUsage, errors.New("--type is for files and messages; the tables of a database keep their own types")
 	case r.format != "" && to.StoresTables():
 		return exitUsage, errors.New("--format is for files, and the target is a database")
 	case r.cutover && !r.follows:
@@ -44,7 +43,8 @@ func (r *copyRequest) copyDatabase(ctx context.Context, t *terminal, from, to jo
 		Follow:      r.follows,
 		Confirmed:   r.yes,
 		Evolve:      r.evolve,
-		Env:         env,
+		Types:       c.Types,
+		Env:         c.Env,
 		Snapshot:    true,
 	}
 	shown := d

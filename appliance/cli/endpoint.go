@@ -42,7 +42,8 @@ type corrections struct {
 
 func (c *corrections) addFlags(f *pflag.FlagSet, settings, query string) {
 	f.StringArrayVar(&c.settings, "set", nil, "set `KEY=VALUE`, an option of "+settings+" (repeatable)")
-	f.StringArrayVar(&c.types, "type", nil, "read a column as a type, `COLUMN=TYPE`, such as zip=string or 'price=decimal(10,2)' (repeatable)")
+	f.StringArrayVar(&c.types, "type", nil,
+		"give a column a type, `[TABLE.]COLUMN=TYPE`, such as zip=string or 'orders.price=decimal(10,2)' (repeatable)")
 	f.StringVar(&c.query, "query", "", "`SELECT` statement "+query)
 }
 

@@ -43,7 +43,7 @@ func lookCommand(t *terminal) *cobra.Command {
 		if err != nil {
 			return coded{exitUsage, err}
 		}
-		v, err := look(c.Context(), t, wanted.From, wanted.Types)
+		v, err := look(c.Context(), t, wanted.From, wanted.Types.ByName())
 		if err != nil {
 			t.show(err, nil)
 			return coded{code: exitFailed}

@@ -234,7 +234,7 @@ func derivedFrom(t plugin.Transform, in, out *record.Schema, column int) (from [
 // keepUnchanged returns the tables whose updates may leave out values. With another unique key, a sink may have to
 // delete a row and insert it again, which takes all values.
 func (p *Pipeline) keepUnchanged() (tables []string) {
-	if len(p.Transforms) > 0 {
+	if !p.KeepsRows() {
 		return nil
 	}
 	able := map[string]int{} // by table, the number of sinks that can apply such updates

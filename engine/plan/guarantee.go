@@ -21,7 +21,7 @@ type Delivery struct {
 func (p *Pipeline) replayable(replicas int) bool {
 	t := p.Source.Source.Traits()
 	oneSink := max(p.sinkCount, len(p.Sinks)) < 2 && replicas < 2
-	oneWriter := oneSink && (len(p.Transforms) == 0 || len(p.Source.Source.Tables()) == 1)
+	oneWriter := oneSink && (p.KeepsRows() || len(p.Source.Source.Tables()) == 1)
 	return t.Replayable && (!t.Live || oneWriter)
 }
 

@@ -83,6 +83,7 @@ func (b *builder) newSink(n *node, p *Pipeline, inputs []int, tables []*record.S
 	replayable := map[int]bool{} // by the number of replicas; asking the source may take as long as it has tables
 	consumed := p.Source.Source != nil && p.Source.Source.Traits().Consumes
 	histories := p.histories()
+	source, origin := b.sourceOf(n), b.originOf(n)
 	targets := &blockTargets{tables: tables, counts: map[string]map[string]int{}}
 	for _, t := range tables {
 		targets.blocks = append(targets.blocks, schemaconf.ResolvePlaceholders(n.block, t, keysWithoutPlaceholders(f.Spec)))
@@ -100,9 +101,7 @@ func (b *builder) newSink(n *node, p *Pipeline, inputs []int, tables []*record.S
 		j.AllowsRejected = b.env.Dirty.MaxCount != 0 || b.env.Dirty.MaxRatio != 0
 		_, j.Captured = p.Source.Source.(plugin.ChangeSource)
 		j.History = histories.reach(inputs, t.Table(), len(tables) == 1)
-		if len(n.parents) == 1 && inputs[0] == 0 {
-			j.Source = p.Source.Source
-		}
+		j.Source, j.Origin = source, origin
 		if len(sn.Tables) > 0 {
 			j.Previous = sn.Tables[len(sn.Tables)-1].Sink
 		}

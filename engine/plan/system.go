@@ -1,10 +1,71 @@
 package plan
 
-import "seikan/engine/plugin"
+import (
+	"slices"
+
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+// keepsRows reports whether a node is a transform with plugin.TransformFactory.KeepsRows and a single input.
+func (n *node) keepsRows() bool {
+	f, found := plugin.FindTransform(n.name)
+	return n.kind == "transform" && found && f.KeepsRows && len(n.parents) == 1
+}
+
+// consumers returns the nodes that read the rows of n, directly or behind transforms that keep them.
+func (n *node) consumers() (out []*node) {
+	for _, child := range n.children {
+		if child.keepsRows() {
+			out = append(out, child.consumers()...)
+		} else {
+			out = append(out, child)
+		}
+	}
+	return out
+}
+
+// sourceOf returns the plugin.Job.Source of a transform or sink.
+func (b *builder) sourceOf(n *node) plugin.Source {
+	return b.sourceBehind(n, (*node).keepsRows)
+}
+
+// originOf returns the plugin.Job.Origin of a sink.
+func (b *builder) originOf(n *node) plugin.Source {
+	return b.sourceBehind(n, func(parent *node) bool {
+		t := b.transform[parent]
+		return t != nil && !slices.ContainsFunc(t.Tables, func(table TransformTable) bool { return !table.keepsName() })
+	})
+}
+
+func (t TransformTable) keepsName() bool {
+	return slices.EqualFunc(t.Outputs, []*record.Schema{t.Input}, func(a, b *record.Schema) bool { return a.Table() == b.Table() })
+}
+
+// sourceBehind returns the source from which a node gets all its rows, or nil unless each transform in between passes.
+func (b *builder) sourceBehind(n *node, passes func(*node) bool) plugin.Source {
+	if len(n.parents) != 1 {
+		return nil
+	}
+	parent := n.parents[0]
+	if source := b.source[parent]; source != nil {
+		return source.Source
+	}
+	if !passes(parent) {
+		return nil
+	}
+	return b.sourceBehind(parent, passes)
+}
+
+// KeepsRows reports whether the rows of the source stay in their tables, and keep the names of their columns. See
+// plugin.TransformFactory.KeepsRows.
+func (p *Pipeline) KeepsRows() bool {
+	return !slices.ContainsFunc(p.Transforms, func(t *TransformNode) bool { return !t.Factory.KeepsRows || len(t.Inputs) > 1 })
+}
 
 // targetSystem returns the plugin.Job.TargetSystem of a source.
 func targetSystem(source *node) (system string) {
-	for i, n := range source.children {
+	for i, n := range source.consumers() {
 		f, ok := plugin.FindSink(n.name)
 		union := len(n.parents) > 1 // all inputs of a sink must have the same types
 		if n.kind != "sink" || !ok || f.System == nil || union {

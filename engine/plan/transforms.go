@@ -128,6 +128,7 @@ func (b *builder) planTransforms(order []*node) {
 			continue
 		}
 		tn := &TransformNode{Action: fmt.Sprintf("Transform[%d]-%s", n.index, n.name), Factory: f, Options: o, Job: b.job(b.parallelism(n))}
+		tn.Job.Source = b.sourceOf(n)
 		for _, s := range in {
 			tn.Job.Tables = append(tn.Job.Tables, s.Table())
 		}
@@ -140,6 +141,9 @@ func (b *builder) planTransforms(order []*node) {
 		if err != nil {
 			b.problems.AddErr(n.at, err)
 			continue
+		}
+		if f.CheckInputs != nil {
+			b.problems.AddErr(n.at, f.CheckInputs(b.ctx, tn.Job, in, o))
 		}
 		for i, s := range in {
 			t, err := b.transformTable(tn, s, choice.options[i])

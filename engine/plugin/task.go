@@ -29,8 +29,12 @@ type Job struct {
 	// Previous is, for a sink, the one that was made for the preceding table of the same block, or nil. It may have
 	// something to share.
 	Previous Sink
-	// Source is, for a sink, the source from which all its rows come unchanged, or nil.
+	// Source is, for a sink or transform, the source from which all its rows come, or nil. Only transforms with
+	// KeepsRows are in between.
 	Source Source
+	// Origin is, for a sink, the source whose tables all reach it under their own names, or nil. Any transform may have
+	// changed their rows and columns.
+	Origin Source
 	// Mirror indicates that the targets must equal the source, whatever that deletes (env.mirror).
 	Mirror bool
 	// NativeTypes indicates that new targets get the types that keep the meaning of the values, and that no result
@@ -58,8 +62,8 @@ type Job struct {
 	AllowsRejected bool
 	// Replayable indicates that the source of a sink gives the same rows again from the same position, see SourceTraits.
 	Replayable bool
-	// TargetSystem is the SinkFactory.System of all sinks of a source, if they have the same and there is no transform
-	// in between. A source of that kind may deliver values that no column type can hold as their text.
+	// TargetSystem is the SinkFactory.System of all sinks of a source, if they have the same and only transforms with
+	// KeepsRows are in between. A source of that kind may deliver values that no column type can hold as their text.
 	TargetSystem string
 	// TargetDigits is the least SinkFactory.DecimalDigits of the sinks of a source, with NativeTypes and no transform in
 	// between. The source may deliver decimals of up to that precision as a record.Numeral.

@@ -13,6 +13,12 @@ type TransformFactory struct {
 	Spec *option.Spec
 	// Sentinels says whether the input may have a record.Sentinel. See Job.Sentinels.
 	Sentinels SentinelUse
+	// KeepsRows indicates that the transform returns each row that it does not reject, in its table and with the same
+	// columns, of which it may only convert some. It can read Verbatim columns, so Job.TargetSystem and Job.Source
+	// apply through it.
+	KeepsRows bool
+	// CheckInputs, unless nil, is called once per plan with all tables that reach the transform. It may return warnings.
+	CheckInputs func(ctx context.Context, job Job, inputs []*record.Schema, opts *option.Values) error
 	// New is called once per subtask, and once more to plan. It must have no side effects.
 	New func(ctx context.Context, job Job, input *record.Schema, opts *option.Values) (Transform, error)
 }

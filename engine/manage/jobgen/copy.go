@@ -21,11 +21,11 @@ import (
 type Copy struct {
 	Name                string // of the job
 	From, To            Endpoint
-	plugin.WriteRequest                        // its Table is ignored
-	Types               map[string]record.Type // see infer.Target
-	Query               string                 // of a Sql transform, or ""
-	Snapshot            bool                   // read one snapshot of a database if that takes no lock
-	Env                 []*conf.Field          // options that the user has set
+	plugin.WriteRequest               // its Table is ignored
+	Types               ColumnTypes   // that the user has chosen
+	Query               string        // of a Sql transform, or ""
+	Snapshot            bool          // read one snapshot of a database if that takes no lock
+	Env                 []*conf.Field // options that the user has set
 }
 
 // Job is the job file of a copy.
@@ -45,6 +45,8 @@ type table struct {
 	stored plugin.TargetInfo
 	// numbers are the wide decimal columns that the target can store as numbers, see fittingDecimals.
 	numbers []record.Column
+	// converted are the types that a transform gives to the columns of the source.
+	converted ColumnTypes
 }
 
 // Print returns a job file for the user to keep.
@@ -145,6 +147,7 @@ func (c Copy) look(ctx context.Context, from Endpoint, size int64, printed bool)
 		case t.Sampled && t.declared.Undecided && size < LargeSample:
 			size = LargeSample
 		default:
+			t.converted = c.Types.leftToConvert(t.Inspection)
 			t.Notes = slices.Concat(t.Notes, notes, c.formatNotes(t.Inspection))
 			return t, nil
 		}
@@ -153,7 +156,10 @@ func (c Copy) look(ctx context.Context, from Endpoint, size int64, printed bool)
 
 // inferTarget describes the target for the inference of types.
 func (c Copy) inferTarget(ctx context.Context, stored plugin.TargetInfo, printed bool) infer.Target {
-	target := infer.Target{Types: c.Types, Evolves: c.Evolve || c.To.sets("evolve_schema"), Holds: stored.Holds}
+	target := infer.Target{Evolves: c.Evolve || c.To.sets("evolve_schema"), Holds: stored.Holds}
+	if c.From.declaresTypes() {
+		target.Types = c.Types.ByName()
+	}
 	if c.Query == "" { // otherwise, the columns of the target are not those of the source
 		target.Existing = stored.Columns
 		target.Flat = c.flat()
@@ -180,7 +186,9 @@ func (c Copy) inferTarget(ctx context.Context, stored plugin.TargetInfo, printed
 // takesNested implements infer.Target.TakesNested. Rows that are added to others get such a column only if the others are
 // known to have it, or if the user names it.
 func (c Copy) takesNested(column string, target func() plugin.TargetInfo) bool {
-	_, typed := c.Types[column]
+	typed := slices.ContainsFunc(c.Types, func(t ColumnType) bool {
+		return t.Name == column || c.From.columnName(t.Name, nil) == column
+	})
 	queried := c.Query != "" && (!c.queryKeeps(column) || strings.Contains(strings.ToLower(c.Query), strings.ToLower(column)))
 	newFiles := c.To.hasFiles() && (c.To.Stream || c.To.IsFile() || c.Replace)
 	if typed || queried || newFiles {

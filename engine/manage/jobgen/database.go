@@ -27,6 +27,7 @@ type Database struct {
 	Names           []string      // of the tables, instead of patterns
 	Replace         bool          // delete what the target has of these tables
 	Evolve          bool          // see evolve_schema
+	Types           ColumnTypes   // that the user has chosen
 	Env             []*conf.Field // options that the user has set
 	Constraints     bool          // see create_constraints
 	Follow          bool          // keep the target in sync afterwards
@@ -148,7 +149,16 @@ func (d Database) Text() ([]byte, error) {
 		preferSnapshot(source)
 	}
 	apply(env, d.Env)
-	return formatFields(conf.Entry("env", env), section("source", name, source), sink), nil
+	return d.jobFile(env, section("source", name, source), sink), nil
+}
+
+// jobFile returns the text of the job from its sections.
+func (d Database) jobFile(env *conf.Node, source, sink *conf.Field) []byte {
+	sections := []*conf.Field{conf.Entry("env", env), source}
+	if steps := d.Types.steps(); steps != nil {
+		sections = append(sections, conf.Entry("transform", &conf.Node{Kind: conf.List, Items: steps}))
+	}
+	return formatFields(append(sections, sink)...)
 }
 
 // batchSink returns the sink section of a copy that does not follow changes, and adds what that sink needs to env.
@@ -355,7 +365,7 @@ func (d Database) bytesWarnings(tables []*record.Schema) (warnings []string) {
 	}
 	for _, t := range tables {
 		for _, c := range t.Columns {
-			if c.Type.Kind == record.Bytes {
+			if c.Type.Kind == record.Bytes && !d.Types.name(t.Path, c.Name) {
 				warnings = append(warnings, fmt.Sprintf("table %s, column %s: these files cannot hold every %s exactly; --format parquet can",
 					t.Table(), c.Name, c.Type))
 			}

@@ -139,7 +139,8 @@ func (c Copy) fittingDecimals(ctx context.Context, t table, size int64) []record
 		keys = append(keys, schema.PrimaryKey.Columns...)
 	}
 	fitting := slices.DeleteFunc(slices.Clone(schema.Columns), func(column record.Column) bool {
-		return column.Type.Kind != record.Decimal || column.Type.Precision <= t.stored.NumberDigits || containsName(keys, column.Name)
+		return column.Type.Kind != record.Decimal || column.Type.Precision <= t.stored.NumberDigits ||
+			containsName(keys, column.Name) || t.converted.name(schema.Path, column.Name)
 	})
 	if len(fitting) == 0 {
 		return nil

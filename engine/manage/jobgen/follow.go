@@ -139,7 +139,7 @@ func (d Database) followJob(plugin string, source *conf.Node, table string) ([]b
 	}
 	apply(env, d.Env)
 	apply(source, d.From.Settings)
-	return formatFields(conf.Entry("env", env), section("source", plugin, source), sink), nil
+	return d.jobFile(env, section("source", plugin, source), sink), nil
 }
 
 // changeSpec returns the options of the source that follows the changes of a place, or nil unless it is Followed.

@@ -123,6 +123,7 @@ func (s *Inspection) open(ctx context.Context, target infer.Target) (err error) 
 		if target.TakesNested != nil {
 			s.Values.DropUnless(s.Nested, target.TakesNested)
 		}
+		target.Types = s.place.byColumn(target.Types, s.Values.Names())
 		s.declared, err = s.Values.Declare(target)
 	}
 	if err != nil {
@@ -145,11 +146,12 @@ var errNoColumns = errors.New("the data has neither rows nor column names")
 
 // retyped returns the columns that the data has by itself, with the types that the user has chosen.
 func (s *Inspection) retyped(types map[string]record.Type) (infer.Declaration, error) {
-	if plugin.FindSpec("source", s.Plugin).Find("schema") == nil {
-		return infer.Declaration{}, usage("--type is for files and messages; to convert a column of a database, use CAST in --query")
+	if !s.place.declaresTypes() {
+		return infer.Declaration{}, usage("only copy converts the columns of a database with --type; here, use CAST in --query")
 	}
 	table := s.Source.Tables()[0]
 	columns := slices.Clone(table.Columns)
+	types = s.place.byColumn(types, table.Names())
 	for _, name := range slices.Sorted(maps.Keys(types)) {
 		i := table.Index(name)
 		if i < 0 {

@@ -43,7 +43,7 @@ func (c Copy) write(j *Job, printed bool) error {
 	if c.Query == "" && c.flat() {
 		c.Query = first.FlatQuery(first.name, first.stored.Columns)
 	}
-	steps := transforms(c.Query, first.numbers)
+	steps := append(first.converted.steps(), transforms(c.Query, first.numbers)...)
 	if len(steps) > 0 {
 		sections = append(sections, conf.Entry("transform", &conf.Node{Kind: conf.List, Items: steps}))
 	}

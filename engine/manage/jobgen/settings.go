@@ -11,32 +11,12 @@ import (
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
-	"seikan/engine/record"
-	"seikan/engine/record/schemaconf"
 )
 
 // UsageError is a mistake in what the user has asked for, not in the data.
 type UsageError struct{ error }
 
 func usage(format string, args ...any) error { return UsageError{fmt.Errorf(format, args...)} }
-
-// ParseTypes reads the values of --type, such as zip=string.
-func ParseTypes(pairs []string) (map[string]record.Type, error) {
-	types := map[string]record.Type{}
-	for _, pair := range pairs {
-		beforeFields, _, _ := strings.Cut(pair, "{") // the fields of a row type have = too
-		at := strings.LastIndexByte(beforeFields, '=')
-		if at < 1 {
-			return nil, usage("--type %s: expected COLUMN=TYPE, such as zip=string", pair)
-		}
-		t, err := schemaconf.ParseTypeName(pair[at+1:])
-		if err != nil {
-			return nil, usage("--type %s: %w", pair, err)
-		}
-		types[pair[:at]] = t
-	}
-	return types, nil
-}
 
 // owner is a block of the job file that takes settings.
 type owner struct {

@@ -19,10 +19,21 @@ import (
 func logicalOf(source plugin.Source, table *record.Schema) (*record.Schema, string) {
 	if v, ok := source.(plugin.VerbatimSource); ok {
 		if logical, system := v.Logical(table.Table()); logical != nil {
-			return logical, system
+			return withLogicalColumns(table, logical), system
 		}
 	}
 	return table, ""
+}
+
+// withLogicalColumns returns a table with the usual types of the columns that no transform has converted.
+func withLogicalColumns(table, logical *record.Schema) *record.Schema {
+	columns := slices.Clone(table.Columns)
+	for i, c := range columns {
+		if at := logical.Index(c.Name); at >= 0 && (c.Verbatim || c.Numeral != nil) {
+			columns[i] = logical.Columns[at]
+		}
+	}
+	return table.WithColumns(columns)
 }
 
 // readVerbatim asks source how to interpret the columns of a table.

@@ -60,7 +60,7 @@ func (r *sinkRunner) resume(ctx context.Context, s plugin.Split) (at record.Posi
 // written: an earlier attempt wrote them, and its counts are lost. No earlier barrier counts these rows.
 func (r *sinkRunner) askLedgers(ctx context.Context, s plugin.Split) (at record.Position, found bool, err error) {
 	groups, table := r.groups, plugin.AllTables
-	transformed := len(r.subtask.cfg.Pipeline.Transforms) > 0 // a transform may send rows to any table
+	transformed := !r.subtask.cfg.Pipeline.KeepsRows() // a transform may send rows to any table
 	if t := r.tables[s.Table]; t != nil && s.Table != "" && !transformed {
 		groups, table = []*groupWriter{t.group}, t.index
 	}

@@ -13,4 +13,5 @@ var (
 	_ plugin.SnapshotSource     = (*source)(nil)
 	_ plugin.TableNamer         = (*source)(nil)
 	_ plugin.UnloggedSource     = (*source)(nil)
+	_ plugin.VerbatimSource     = (*source)(nil)
 )

@@ -4,6 +4,8 @@ import (
 	"context"
 	"slices"
 
+	"github.com/apache/arrow-go/v18/arrow"
+
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -23,3 +25,22 @@ func TargetSystem(ctx context.Context, job plugin.Job, opts *option.Values) (str
 	}
 	return job.TargetSystem, err
 }
+
+// Logical implements plugin.VerbatimSource.
+func (s *source) Logical(table string) (*record.Schema, string) {
+	if v, ok := s.capture.(plugin.VerbatimSource); ok {
+		return v.Logical(table)
+	}
+	return nil, ""
+}
+
+// Printer implements plugin.VerbatimSource.
+func (s *source) Printer(c record.Column) func([]byte, arrow.Array, int) []byte {
+	if v, ok := s.capture.(plugin.VerbatimSource); ok {
+		return v.Printer(c)
+	}
+	return nil
+}
+
+// Literals implements plugin.VerbatimSource. No database with a log has them.
+func (*source) Literals(record.Column) plugin.Literals { return nil }

@@ -9,6 +9,7 @@ import (
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/sqltext"
 	"seikan/engine/foundation/report"
+	"seikan/engine/record"
 )
 
 // Definitions are the definitions of the stored tables that a source reads, for create_constraints.
@@ -21,6 +22,7 @@ type Definitions struct {
 	at         map[string]int               // positions in source.Tables, by input table
 	names      map[string]int               // how many tables, indexes and constraints have each name, in lower case
 	referenced map[int][]dialect.ForeignKey // by the position of the parent table
+	rewritten  map[string][]string          // by input table, the columns that transforms have computed or left out
 }
 
 // NewDefinitions relates the definitions of a source, whose SQL has the given flavor, to the target of each of its
@@ -33,6 +35,7 @@ func NewDefinitions(source *dialect.Definitions, flavor sqltext.Flavor, targets 
 		targets:    targets,
 		at:         map[string]int{},
 		names:      map[string]int{},
+		rewritten:  map[string][]string{},
 		referenced: map[int][]dialect.ForeignKey{},
 	}
 	count := func(name string) { d.names[strings.ToLower(name)]++ }
@@ -52,6 +55,24 @@ func NewDefinitions(source *dialect.Definitions, flavor sqltext.Flavor, targets 
 		}
 	}
 	return d
+}
+
+// MarkRewritten finds the columns of the source's tables that do not reach the targets with their declared types. What
+// the source defines for such a column may not suit the values that arrive.
+func (d *Definitions) MarkRewritten(tables []*record.Schema) {
+	for _, read := range tables {
+		at, stored := d.at[read.Table()]
+		if !stored {
+			continue
+		}
+		input := d.targets[at].Input
+		for _, c := range read.Columns {
+			i := input.Index(c.Name)
+			if i < 0 || !input.Columns[i].Type.Equal(c.Type) || input.Columns[i].Origin != c.Origin {
+				d.rewritten[read.Table()] = append(d.rewritten[read.Table()], c.Name)
+			}
+		}
+	}
 }
 
 // of returns the definition of a table's input. It is empty for a query, and if d is nil.

@@ -74,7 +74,7 @@ func newDesign(s *Table, defined *Definitions, layout *dialect.Layout, lacking [
 	for _, c := range g.source.Clauses {
 		if i := s.inputIndex(c.Column); i >= 0 {
 			g.addClause(i, c)
-		} else if defined.follows { // the log does not have it
+		} else if defined.follows && !g.rewritten(c.Column) { // the log does not have it
 			g.leftOut = append(g.leftOut, report.Difference{
 				Code:   report.ColumnOmitted,
 				Column: c.Column,
@@ -135,8 +135,12 @@ func (g *design) addClause(i int, c dialect.ColumnClause) {
 	s, ok := g.table, true
 	column, typ := s.Input.Columns[i], g.layout.Columns[i].Type
 	p := tablePart{about: fmt.Sprintf("%s of column %s", c.Kind, c.Column), column: i, kind: c.Kind}
+	rewritten := g.rewritten(c.Column)
+	stillCounts := c.Kind == dialect.AutoIncrement && column.Type.Kind.Integer()
 	switch {
-	case g.native:
+	case c.Kind == dialect.Generated && g.usesRewritten(c.Native):
+		ok = false
+	case g.native && (!rewritten || stillCounts):
 		p.clause = c.Native
 	case c.Kind == dialect.Default:
 		p.clause, ok = sqltext.TranslateDefault(c.Expression, g.defined.flavor, g.flavor, column.Type.Kind, typ)
@@ -154,7 +158,7 @@ func (g *design) addClause(i int, c dialect.ColumnClause) {
 			g.before = append(g.before, made.Before...)
 			g.after = append(g.after, made.After...)
 		}
-	case c.Kind == dialect.Enumeration && len(c.Values) > 0:
+	case c.Kind == dialect.Enumeration && len(c.Values) > 0 && !rewritten:
 		values := make([]string, len(c.Values))
 		for n, v := range c.Values {
 			values[n] = sqltext.String(v, g.flavor)
@@ -168,6 +172,24 @@ func (g *design) addClause(i int, c dialect.ColumnClause) {
 	} else if p.clause != "" || p.typ != "" {
 		g.parts = append(g.parts, p)
 	}
+}
+
+// rewritten reports whether a transform has computed a column of the source, or left it out.
+func (g *design) rewritten(column string) bool {
+	names := g.defined.rewritten[g.table.Input.Table()]
+	return slices.ContainsFunc(names, func(name string) bool { return strings.EqualFold(name, column) })
+}
+
+// usesRewritten reports whether some SQL of the source names a rewritten column.
+func (g *design) usesRewritten(text string) bool {
+	return slices.ContainsFunc(sqltext.Scan(text, g.defined.flavor), func(t sqltext.Token) bool { return g.rewritten(t.Name()) })
+}
+
+// usesDropped reports whether some SQL of the source names a column that a transform has left out.
+func (g *design) usesDropped(text string) bool {
+	return slices.ContainsFunc(sqltext.Scan(text, g.defined.flavor), func(t sqltext.Token) bool {
+		return g.rewritten(t.Name()) && g.table.inputIndex(t.Name()) < 0
+	})
 }
 
 // name returns the name of an index or a constraint in the target. Databases differ in where it must be unique, so it keeps the source's
@@ -216,6 +238,8 @@ func (g *design) addIndexes() {
 		plain := slices.ContainsFunc(s.Input.Constraints, func(k record.ConstraintKey) bool { return k.Name == index.Name })
 		switch {
 		case g.created(index), g.native && index.Early:
+		case g.native && g.usesDropped(a.constraint+" "+index.Create.Tail): // SQLite would take a quoted name for a string
+			g.leftOut = append(g.leftOut, omitted(a.about+": a transform leaves out one of its columns"))
 		case g.native:
 			g.indexes = append(g.indexes, a)
 		case !plain && (!index.Primary || s.Input.PrimaryKey == nil):
@@ -268,6 +292,10 @@ func (g *design) addCheck(n int, c dialect.Check) {
 	about, text := "check "+cmp.Or(c.Name, c.Condition), c.Native
 	if c.Column != "" {
 		about += " of column " + c.Column
+	}
+	if g.rewritten(c.Column) || g.usesRewritten(cmp.Or(c.Condition, c.Native)) {
+		g.leftOut = append(g.leftOut, omitted(about+": a transform changes one of its columns"))
+		return
 	}
 	if !g.native {
 		condition, ok := sqltext.Translate(c.Condition, g.defined.flavor, g.flavor, func(name string) (string, bool) {

@@ -13,7 +13,7 @@ import (
 
 // withNativeTypes returns a table that declares verbatim columns as their source does, as far as the server can.
 func (s *Table) withNativeTypes(ctx context.Context, conn *sql.Conn) (*Table, error) {
-	if _, ok := s.Dialect.(dialect.NativeDeclarer); !ok || slices.ContainsFunc(s.Input.Columns, func(c record.Column) bool { return !c.Verbatim }) {
+	if _, ok := s.Dialect.(dialect.NativeDeclarer); !ok || len(verbatimOf(s.Input.Columns)) == 0 {
 		return s, nil
 	}
 	columns, err := s.nativeColumns(ctx, conn, s.Input.Columns)
@@ -25,13 +25,18 @@ func (s *Table) withNativeTypes(ctx context.Context, conn *sql.Conn) (*Table, er
 	return &out, nil
 }
 
-// nativeColumns returns verbatim columns with the types that the target declares for them.
+// verbatimOf returns the verbatim ones among some columns. The others have been converted by a transform.
+func verbatimOf(columns []record.Column) []record.Column {
+	return slices.DeleteFunc(slices.Clone(columns), func(c record.Column) bool { return !c.Verbatim })
+}
+
+// nativeColumns returns columns with the types that the target declares for the verbatim ones.
 func (s *Table) nativeColumns(ctx context.Context, conn *sql.Conn, columns []record.Column) ([]record.Column, error) {
 	d, ok := s.Dialect.(dialect.NativeDeclarer)
 	if !ok {
 		return columns, nil
 	}
-	types, err := d.DeclareNative(ctx, conn, columns, func(column, missing, instead string) {
+	types, err := d.DeclareNative(ctx, conn, verbatimOf(columns), func(column, missing, instead string) {
 		s.reportAll(s.Report, report.Difference{
 			Code:   report.TypePoorer,
 			Column: column,
@@ -43,8 +48,11 @@ func (s *Table) nativeColumns(ctx context.Context, conn *sql.Conn, columns []rec
 		return nil, err
 	}
 	columns = slices.Clone(columns)
-	for i := range columns {
-		columns[i].Sink = cmp.Or(columns[i].Sink, types[i])
+	for i, c := range columns {
+		if c.Verbatim {
+			columns[i].Sink = cmp.Or(c.Sink, types[0])
+			types = types[1:]
+		}
 	}
 	return columns, nil
 }

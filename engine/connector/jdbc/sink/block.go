@@ -13,15 +13,16 @@ import (
 type block struct {
 	sinks   []*sink
 	byInput map[string]*sink
-	source  *source.Source // nil unless the rows come unchanged from a Jdbc source
-	// defining has the definitions for create_constraints: it is source, or reads the tables of change data capture. It may be nil.
+	source  *source.Source // the plugin.Job.Source if it is a Jdbc source, or nil
+	// defining has the definitions for create_constraints: it reads the tables of plugin.Job.Origin. It may be nil.
 	defining  *source.Source
-	whole     bool // it reads the tables that match a pattern
-	streaming bool // rows cannot wait for the end of the job
-	mirror    bool // see plugin.Job
-	captured  bool // see plugin.Job
-	unchanged bool // there are no transforms
-	rejects   bool // env.dirty allows rejected rows
+	origin    plugin.Source // see plugin.Job
+	whole     bool          // it reads the tables that match a pattern
+	streaming bool          // rows cannot wait for the end of the job
+	mirror    bool          // see plugin.Job
+	captured  bool          // see plugin.Job
+	unchanged bool          // no transform adds, drops or moves rows
+	rejects   bool          // env.dirty allows rejected rows
 
 	mu       sync.Mutex
 	defined  *schema.Definitions // nil until they are read
@@ -38,19 +39,20 @@ func (s *sink) join(job plugin.Job) {
 		s.block = &block{
 			byInput:   map[string]*sink{},
 			replaced:  map[string]int64{},
+			origin:    job.Origin,
 			streaming: job.Streaming || job.Consumed,
 			mirror:    job.Mirror,
 			captured:  job.Captured,
 			unchanged: job.Source != nil,
 			rejects:   job.AllowsRejected,
 		}
-		if from, ok := job.Source.(*source.Source); ok {
-			s.block.source = from
+		s.block.source, _ = job.Source.(*source.Source)
+		if from, ok := job.Origin.(*source.Source); ok {
 			s.block.defining = from
 			s.block.whole = from.HasPattern()
-		} else if c, ok := cdc.CaptureOf(job.Source).(*source.Capture); ok {
+		} else if c, ok := cdc.CaptureOf(job.Origin).(*source.Capture); ok {
 			s.block.defining = c.Source
-			s.block.whole = job.Source.Traits().FindsTables
+			s.block.whole = job.Origin.Traits().FindsTables
 		}
 	}
 	s.block.sinks = append(s.block.sinks, s)
@@ -67,6 +69,3 @@ func (s *sink) siblings() (out []*sink) {
 	}
 	return out
 }
-
-// follows reports whether the rows come unchanged from change data capture.
-func (b *block) follows() bool { return b.defining != b.source }

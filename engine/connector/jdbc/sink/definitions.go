@@ -25,7 +25,7 @@ func (s *sink) chooseConstraints(opts *option.Values) error {
 	}
 	source := s.block.defining
 	if source == nil {
-		return opts.Problem(key, key+" = false", "needs a Jdbc source, without a transform in between")
+		return opts.Problem(key, key+" = false", "needs a Jdbc source whose tables no transform renames, merges or drops")
 	}
 	for _, d := range []dialect.Dialect{source.Dialect(), s.Dialect} {
 		if _, ok := d.(dialect.Definer); !ok {
@@ -54,7 +54,8 @@ func (b *block) definitions(ctx context.Context) (*schema.Definitions, error) {
 		tables[i] = &b.byInput[name].Table
 	}
 	flavor := b.defining.Dialect().(dialect.Definer).Flavor()
-	b.defined = schema.NewDefinitions(defined, flavor, tables, b.follows())
+	b.defined = schema.NewDefinitions(defined, flavor, tables, b.captured)
+	b.defined.MarkRewritten(b.origin.Tables())
 	return b.defined, nil
 }
 

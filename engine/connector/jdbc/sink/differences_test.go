@@ -25,7 +25,7 @@ func copyDifferences(t *testing.T, from, reading, to, writing string) []report.D
 	if err != nil {
 		t.Fatal(err)
 	}
-	job.Source = in
+	job.Source, job.Origin = in, in
 	out, err := New(t.Context(), job, in.Tables()[0], options)
 	if err != nil {
 		t.Fatal(err)

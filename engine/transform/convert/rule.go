@@ -1,0 +1,159 @@
+package convert
+
+import (
+	"context"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+	"seikan/engine/record/schemaconf"
+)
+
+// Target is what a column is converted to.
+type Target struct {
+	Type    record.Type
+	Content record.Content
+}
+
+// ParseTarget reads a type of the schema block, uuid or json.
+func ParseTarget(text string) (Target, error) {
+	if content := record.Content(strings.ToLower(text)); content == record.UUID || content == record.JSON {
+		return Target{Type: record.Of(record.String), Content: content}, nil
+	}
+	t, err := schemaconf.ParseTypeName(text)
+	return Target{Type: t}, err
+}
+
+// String returns the text that ParseTarget reads.
+func (t Target) String() string {
+	if t.Content != "" {
+		return string(t.Content)
+	}
+	return t.Type.Text()
+}
+
+// rule is an entry of the option columns.
+type rule struct {
+	name     string
+	readings []reading
+	target   Target
+	at       conf.Pos
+}
+
+// reading is one way to divide a name into a table and a column. Each dot is tried, so names with dots need no quotes.
+type reading struct {
+	table  *regexp.Regexp // nil for any table
+	column *regexp.Regexp
+}
+
+var wildcards = strings.NewReplacer(`\*`, ".*", `\?`, ".")
+
+func pattern(text string) *regexp.Regexp {
+	return regexp.MustCompile("(?s)^" + wildcards.Replace(regexp.QuoteMeta(strings.ToValidUTF8(text, "?"))) + "$")
+}
+
+func readingsOf(name string) []reading {
+	out := []reading{{column: pattern(name)}}
+	for i, r := range name {
+		if r == '.' {
+			out = append(out, reading{table: pattern(name[:i]), column: pattern(name[i+1:])})
+		}
+	}
+	return out
+}
+
+func parseRules(opts *option.Values) (rules []*rule, _ error) {
+	for _, o := range opts.Objects("columns") {
+		target, err := ParseTarget(o.String("type"))
+		if err != nil {
+			return nil, o.Problem("type", "such as string, uuid or json", "%v", err)
+		}
+		name := o.String("column")
+		rules = append(rules, &rule{name: name, readings: readingsOf(name), target: target, at: o.ValuePos("column")})
+	}
+	return rules, nil
+}
+
+// Matches reports whether a value of the option column names a column of a table.
+func Matches(name string, table record.TablePath, column string) bool {
+	return (&rule{readings: readingsOf(name)}).matches(table, column)
+}
+
+// matches reports whether the rule names a column of a table.
+func (r *rule) matches(table record.TablePath, column string) bool {
+	inSchema := record.TablePath{Schema: table.Schema, Table: table.Table}
+	names := []string{table.Table, inSchema.String(), table.String()}
+	return slices.ContainsFunc(r.readings, func(x reading) bool {
+		return x.column.MatchString(column) && (x.table == nil || slices.ContainsFunc(names, x.table.MatchString))
+	})
+}
+
+// lastMatch returns the rule that applies to a column, or nil.
+func lastMatch(rules []*rule, table record.TablePath, column string) *rule {
+	for _, r := range slices.Backward(rules) {
+		if r.matches(table, column) {
+			return r
+		}
+	}
+	return nil
+}
+
+// problem returns an error about the rule. It names no option, because the rule may come from a flag.
+func (r *rule) problem(label, format string, args ...any) conf.Diagnostic {
+	message := fmt.Sprintf("cannot convert %q: %s", r.name, fmt.Sprintf(format, args...))
+	return conf.Diagnostic{Code: "CFG-040", Pos: r.at, Label: label, Message: message}
+}
+
+// checkInputs reports the rules that match no column.
+func checkInputs(ctx context.Context, job plugin.Job, inputs []*record.Schema, opts *option.Values) error {
+	rules, err := parseRules(opts)
+	if err != nil {
+		return err
+	}
+	var problems conf.Diagnostics
+	for _, r := range rules {
+		if slices.ContainsFunc(inputs, r.matchesSome) {
+			continue
+		}
+		p := r.problem(suggestion(r.name, inputs), "no column has this name")
+		if p.Warning, err = mayHaveBegun(ctx, job); err != nil { // its source may have dropped the column since
+			return err
+		}
+		problems.Add(p)
+	}
+	if len(problems) == 0 {
+		return nil
+	}
+	return problems
+}
+
+func (r *rule) matchesSome(table *record.Schema) bool {
+	return slices.ContainsFunc(table.Columns, func(c record.Column) bool { return r.matches(table.Path, c.Name) })
+}
+
+func suggestion(name string, inputs []*record.Schema) string {
+	var known []string
+	for _, table := range inputs {
+		for _, c := range table.Columns {
+			known = append(known, c.Name, table.Path.Table+"."+c.Name)
+		}
+	}
+	if near := option.Nearest(name, known); near != "" {
+		return fmt.Sprintf("did you mean %q?", near)
+	}
+	return "expected COLUMN or TABLE.COLUMN"
+}
+
+// mayHaveBegun reports whether a streaming job has a checkpoint, or is planned without access to its checkpoints.
+func mayHaveBegun(ctx context.Context, job plugin.Job) (bool, error) {
+	if !job.Streaming || job.Saved == nil {
+		return job.Streaming, nil
+	}
+	state, err := job.Saved(ctx, 1)
+	return state != nil, err
+}
