@@ -15,9 +15,14 @@ package jdbc
 
 import (
 	"seikan/engine/connector/jdbc/connection"
+	"seikan/engine/connector/jdbc/generic"
+	"seikan/engine/connector/jdbc/mysql"
+	"seikan/engine/connector/jdbc/postgres"
 	"seikan/engine/connector/jdbc/sink"
 	"seikan/engine/connector/jdbc/source"
+	"seikan/engine/connector/jdbc/sqlite"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/typemap"
 )
 
 func init() {
@@ -27,6 +32,7 @@ func init() {
 		Guarantee:         sink.Guarantee,
 		Promises:          sink.Promises,
 		Prototype:         sink.Prototype,
+		Types:             types(),
 		Rounds:            true,
 		MultiTable:        true,
 		ExactlyOnceOption: "is_exactly_once",
@@ -34,4 +40,9 @@ func init() {
 		New:               sink.New,
 		Connect:           connection.Prober(true),
 	})
+}
+
+func types() []*typemap.Table {
+	own := []*typemap.Table{postgres.Types, postgres.CockroachTypes, postgres.RedshiftTypes, mysql.Types, sqlite.Types}
+	return append(own, generic.Types()...)
 }

@@ -61,7 +61,7 @@ func (s *server) declareType(c record.Column, key bool) (string, error) {
 	case t.Kind >= record.Array:
 		return "JSON", nil
 	}
-	return s.dialect.Declare(record.Column{Name: c.Name, Type: t})
+	return s.dialect.Declare(record.Column{Name: c.Name, Type: t}, false)
 }
 
 var (

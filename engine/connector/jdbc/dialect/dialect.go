@@ -9,13 +9,14 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 
 	"seikan/engine/jobfile/option"
+	"seikan/engine/plugin/typemap"
 	"seikan/engine/record"
 )
 
 // Dialect has everything that is specific to one database. A dialect embeds ANSI and implements at least Name, Open,
-// Location, Ascending, Hash, Version, Tables, Describe, DescribeQuery, Declare, Retype, ReadRows, Binder and Classify.
-// Constant facts are fields of Traits. Behavior that only some databases have is in optional interfaces, such as those of
-// capabilities.go and bulk.go.
+// Location, Ascending, Hash, Version, Tables, Describe, DescribeQuery, TypeTable, Declare, Retype, ReadRows, Binder and
+// Classify. Constant facts are fields of Traits. Behavior that only some databases have is in optional interfaces,
+// such as those of capabilities.go and bulk.go.
 type Dialect interface {
 	// Traits returns the constant facts about the database.
 	Traits() Traits
@@ -116,8 +117,10 @@ type Catalog interface {
 
 // Types maps column types and values to those of the database.
 type Types interface {
-	// Declare returns the type of a column for CREATE TABLE.
-	Declare(c record.Column) (string, error)
+	// TypeTable returns the types of the database.
+	TypeTable() *typemap.Table
+	// Declare returns the type of a column for CREATE TABLE, normally from TypeTable. native is plugin.Job.NativeTypes.
+	Declare(c record.Column, native bool) (string, error)
 	// Retype returns the statement that makes a column of a table, was, like c with a type from Declare, or "" if none is needed.
 	Retype(table string, was, c record.Column, typ string) string
 	// ReadRows runs a query. Its first columns are those of schema and go into the builders; those after them are hidden.

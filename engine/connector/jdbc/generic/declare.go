@@ -88,58 +88,6 @@ func sized(name string, size any) string { return strings.Replace(name, "#", fmt
 
 func (d *database) typeNames() typeNames { return cmp.Or(d.types, d.syntax().types) }
 
-// Declare uses text for values that no other type of the database holds.
-func (d *database) Declare(c record.Column) (string, error) {
-	t, fraction := d.typeNames(), 6
-	if c.Type.Nanos() {
-		fraction = 9
-	}
-	fraction = min(fraction, t.maxFraction)
-	if n := c.Numeral; n != nil {
-		c.Type = record.Type{Kind: record.Decimal, Precision: n.Precision, Scale: n.Scale}
-	}
-	switch c.Type.Kind {
-	case record.Boolean:
-		return t.boolean, nil
-	case record.TinyInt, record.SmallInt:
-		return t.smallint, nil
-	case record.Int:
-		return t.integer, nil
-	case record.BigInt:
-		return t.bigint, nil
-	case record.Float:
-		return t.real, nil
-	case record.Double:
-		return t.double, nil
-	case record.Decimal:
-		switch p, s := c.Type.Precision, c.Type.Scale; {
-		case 0 < p && p <= t.maxDigits && 0 <= s && s <= p && (s <= 30 || d.product != mysql):
-			return sized(t.decimal, fmt.Sprint(p, ",", s)), nil
-		case c.Numeral == nil:
-			return sized(t.varchar, p+len("-0.")), nil
-		}
-		return cmp.Or(t.numeral, t.clob), nil
-	case record.Bytes:
-		return t.blob, nil
-	case record.Date:
-		return t.date, nil
-	case record.Time:
-		return cmp.Or(sized(t.time, fraction), sized(t.varchar, len("23:59:59.999999999"))), nil
-	case record.Timestamp:
-		return sized(t.timestamp, fraction), nil
-	case record.TimestampTZ:
-		return sized(cmp.Or(t.instant, t.timestamp), fraction), nil
-	case record.String:
-		if c.Length == nil && d.product == oracle { // as in SeaTunnel: a CLOB cannot be compared
-			return sized(t.varchar, t.maxVarchar), nil
-		}
-		if c.Length != nil && 0 < *c.Length && *c.Length <= int64(t.maxVarchar/t.unitsPerChar) {
-			return sized(t.varchar, int(*c.Length)*t.unitsPerChar), nil
-		}
-	}
-	return t.clob, nil
-}
-
 func (d *database) collated(typ string) string {
 	if d.collation == "" {
 		return typ

@@ -27,6 +27,7 @@ type product struct {
 	ownTables   bool   // only the default schema is listed, because the others belong to other users or to the server
 
 	types     typeNames              // by default, from the driver
+	uuid      string                 // the native type for UUIDs, if it takes and sorts like their texts
 	reads     map[string]record.Kind // by lower-case type name, where the JDBC type misleads
 	collation string                 // for text in keys, if the default one ignores case
 	exactText bool                   // comparisons do not ignore trailing spaces
@@ -91,6 +92,7 @@ var (
 		limit: "SELECT %s FETCH FIRST %d ROWS ONLY", oneRow: "SYSIBM.SYSDUMMY1"}
 
 	h2 = &product{name: "H2", prefixes: []string{"h2:"}, class: "org.h2.Driver", jar: "h2.jar", tested: true, javaTime: true, schema: "PUBLIC",
+		uuid:      "UUID",
 		exactText: true, nonFinite: true, sortsAll: true, nullsFirst: "%s NULLS FIRST", oneRow: "DUAL", identity: byClause, permanent: []int{90022, 90079, 90096, 90146, 90149}}
 
 	derby = &product{name: "Derby", prefixes: []string{"derby:"}, class: "org.apache.derby.jdbc.ClientDriver", jar: "derbyclient.jar", tested: true, schema: userSchema}
@@ -101,6 +103,7 @@ var (
 		types: typeNames{boolean: "boolean", smallint: "smallint", integer: "integer", bigint: "bigint", real: "real", double: "double precision",
 			decimal: "numeric(#)", maxDigits: 1000, numeral: "numeric", varchar: "varchar(#)", unitsPerChar: 1, maxVarchar: 1 << 20, keyLength: 1 << 20, clob: "text", varbinary: "bytea", blob: "bytea",
 			date: "date", time: "time(#)", timestamp: "timestamp(#)", instant: "timestamptz(#)", maxFraction: 6},
+		uuid:  "uuid",
 		reads: map[string]record.Kind{"timestamptz": record.TimestampTZ, "timetz": record.String, "bit": record.String, "money": record.String}}
 
 	mysql = &product{name: "MySQL (JDBC)", prefixes: []string{"mysql:"}, class: "com.mysql.cj.jdbc.Driver", tested: true, javaTime: true,

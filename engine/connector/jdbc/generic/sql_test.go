@@ -37,7 +37,7 @@ func TestVendorsSQL(t *testing.T) {
 		layout := &dialect.Layout{Key: []int{0, 1}}
 		for name := range strings.FieldsSeq("string bytes string bytes boolean tinyint int bigint float double decimal(9,2) decimal(38,0) date time timestamp timestamp_tz array<int>") {
 			typ, _ := record.ParseType(name)
-			declared, _ := d.Declare(record.Column{Type: typ})
+			declared, _ := d.Declare(record.Column{Type: typ}, false)
 			layout.Columns = append(layout.Columns, dialect.LayoutColumn{Type: declared})
 		}
 		d.Fit(layout)

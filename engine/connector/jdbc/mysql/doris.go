@@ -63,27 +63,6 @@ func (d dorisDialect) Describe(ctx context.Context, conn *sql.Conn, path record.
 	return info, err
 }
 
-func (d dorisDialect) Declare(c record.Column) (string, error) {
-	t := c.Type
-	switch t.Kind {
-	case record.Bytes:
-		return "", fmt.Errorf("column %s: %s has no type for %s; exclude the column or convert it to text in a transform", c.Name, d.Name(), t)
-	case record.String, record.Null, record.Array, record.Map, record.Row:
-		return "STRING", nil
-	case record.Time:
-		return "VARCHAR(20)", nil
-	case record.Boolean:
-		return "BOOLEAN", nil
-	case record.Timestamp, record.TimestampTZ:
-		if t.Scale > 0 && t.Scale < 6 {
-			return fmt.Sprintf("DATETIME(%d)", t.Scale), nil
-		}
-		return "DATETIME(6)", nil
-	}
-	c.Source = ""
-	return d.family.Declare(c)
-}
-
 // DeclareKey implements dialect.KeyDeclarer. A key cannot be a STRING. The length of a VARCHAR is in bytes.
 func (d dorisDialect) DeclareKey(c record.Column, _ string) (string, error) {
 	switch c.Type.Kind {
@@ -96,7 +75,7 @@ func (d dorisDialect) DeclareKey(c record.Column, _ string) (string, error) {
 		}
 		return fmt.Sprintf("VARCHAR(%d)", size), nil
 	}
-	return d.Declare(c)
+	return d.Declare(c, false)
 }
 
 // Shape implements dialect.TableShaper. The columns of the key come first.

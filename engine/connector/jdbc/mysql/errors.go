@@ -57,6 +57,15 @@ func (family) Duplicate(err error) bool {
 	return errors.As(err, &e) && (e.Number == 1062 || strings.Contains(e.Message, otherKey))
 }
 
+// OutOfRange implements dialect.RangeChecker. The server calls a date beyond its range incorrect.
+func (family) OutOfRange(err error) bool {
+	e, fromServer := errors.AsType[*mysql.MySQLError](err)
+	if !fromServer {
+		return errors.Is(err, errNoNumber)
+	}
+	return e.Number == 1264 || e.Number == 1292 && strings.HasPrefix(e.Message, "Incorrect date")
+}
+
 func isMissingTable(err error) bool {
 	var e *mysql.MySQLError
 	return errors.As(err, &e) && e.Number == 1146

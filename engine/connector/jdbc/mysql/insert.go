@@ -56,13 +56,17 @@ func (d family) Bulk(ctx context.Context, conn *sql.Conn, s *dialect.Target) (di
 	if t.final { // each statement makes a new version of the table, so they should be few
 		t.limit, t.most = min(finalBytes, packet/2), finalRows
 	}
+	described, err := withJSONColumns(ctx, conn, s)
+	if err != nil {
+		return nil, err
+	}
 	t.names = s.Names(t.columns)
 	for _, c := range t.columns {
 		literal, err := d.Literal(s.Input.Columns[c].Type, !plain)
 		if err != nil {
 			return nil, err
 		}
-		if document := d.jsonLiteral(s, c, !plain); document != nil {
+		if document := d.jsonLiteral(described, c, !plain); document != nil {
 			literal, t.required = document, true
 		}
 		t.literals = append(t.literals, literal)

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -51,6 +52,17 @@ func (d family) jsonLiteral(s *dialect.Target, i int, backslashes bool) Literal 
 		}
 		return appendJSONExpression(dst, document, in.Verbatim, backslashes)
 	}
+}
+
+// withJSONColumns returns a target with its definition if a recreated table may have got the type JSON for another system's documents.
+func withJSONColumns(ctx context.Context, conn *sql.Conn, s *dialect.Target) (_ *dialect.Target, err error) {
+	foreign := func(c record.Column) bool { return c.Content == record.JSON && s.Input.Catalog != s.Dialect.Name() }
+	if s.Info != nil || !slices.ContainsFunc(s.Input.Columns, foreign) {
+		return s, nil
+	}
+	described := *s
+	described.Info, err = s.Dialect.Describe(ctx, conn, s.Path)
+	return &described, err
 }
 
 // ExactParameter implements dialect.ExactAssigner.

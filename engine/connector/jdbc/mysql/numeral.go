@@ -26,8 +26,9 @@ func selectNumeral(expr string, n *record.Numeral) string {
 	return fmt.Sprintf("IF(%[1]s = CAST(%[1]s AS DECIMAL(38,%[2]d)), CAST(CAST(%[1]s AS DECIMAL(38,%[2]d)) AS CHAR), CAST(%[1]s AS CHAR))", expr, n.Places)
 }
 
-// declareNumeral returns the largest decimal for a numeral without limits, and a text for one whose limits exceed it.
-func declareNumeral(n *record.Numeral) string {
+// numeralType returns the largest decimal for a numeral without limits, and a text for one whose limits exceed it.
+func numeralType(c record.Column) string {
+	n := c.Numeral
 	switch {
 	case n.Precision == 0:
 		return fmt.Sprintf("DECIMAL(%d,%d)", maxPrecision, maxScale)

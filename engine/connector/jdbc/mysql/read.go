@@ -16,6 +16,7 @@ import (
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/jdbcurl"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
@@ -245,6 +246,9 @@ func (d family) coerce(table *record.Schema, c record.Column, change report.Diff
 	return true
 }
 
+// readDuration is the advice for a TIME of MySQL that is negative or exceeds a day.
+const readDuration = "to keep durations, read the column with CAST(... AS CHAR) in the option query, or in seikan copy --query"
+
 // moments reads dates and times. MySQL can store dates that do not exist, such as 0000-00-00 and 2026-02-00.
 func (d family) moments(table *record.Schema, c record.Column, b array.Builder, other func(driver.Value) error, add func(text []byte) bool) func(driver.Value) error {
 	behavior := jdbcurl.ZeroIsUnset
@@ -258,6 +262,9 @@ func (d family) moments(table *record.Schema, c record.Column, b array.Builder, 
 		}
 		if add(text) {
 			return nil
+		}
+		if c.Type.Kind == record.Time {
+			return advice.Add(other(v), readDuration)
 		}
 		if len(text) < 10 || text[4] != '-' || !bytes.Equal(text[5:7], []byte("00")) && !bytes.Equal(text[8:10], []byte("00")) {
 			return other(v)

@@ -10,18 +10,6 @@ import (
 // starrocksDialect is for StarRocks, which began as a copy of Doris.
 type starrocksDialect struct{ dorisDialect }
 
-func (d starrocksDialect) Declare(c record.Column) (string, error) {
-	switch c.Type.Kind {
-	case record.Bytes:
-		return "VARBINARY", nil
-	case record.Timestamp, record.TimestampTZ:
-		return "DATETIME", nil
-	case record.String, record.Null, record.Array, record.Map, record.Row: // STRING has only 65533 bytes
-		return "VARCHAR(1048576)", nil
-	}
-	return d.dorisDialect.Declare(c)
-}
-
 // DeclareKey implements dialect.KeyDeclarer. All columns of a primary key have 128 bytes together.
 func (d starrocksDialect) DeclareKey(c record.Column, from string) (string, error) {
 	switch c.Type.Kind {
@@ -30,7 +18,7 @@ func (d starrocksDialect) DeclareKey(c record.Column, from string) (string, erro
 	case record.String:
 		return d.dorisDialect.DeclareKey(c, from)
 	}
-	return d.Declare(c)
+	return d.Declare(c, false)
 }
 
 // Shape implements dialect.TableShaper. The server chooses the number of buckets.

@@ -1,7 +1,6 @@
 package mysql
 
 import (
-	"fmt"
 	"regexp"
 	"slices"
 	"strconv"
@@ -116,90 +115,22 @@ func (d family) Kept(c record.Column) (string, bool) {
 	return c.Source, c.Verbatim || was.Kind == c.Type.Kind && was.Precision == c.Type.Precision && was.Scale == c.Type.Scale
 }
 
-func (d family) Declare(c record.Column) (string, error) {
-	t := c.Type
-	if c.Numeral != nil {
-		return declareNumeral(c.Numeral), nil
-	}
-	if typ, ok := d.Kept(c); ok {
-		return typ, nil
-	}
-	switch t.Kind {
-	case record.String, record.Null:
-		return mysqlText(c), nil
-	case record.Boolean:
-		return "TINYINT(1)", nil
-	case record.TinyInt:
-		return "TINYINT", nil
-	case record.SmallInt:
-		return "SMALLINT", nil
-	case record.Int:
-		return "INT", nil
-	case record.BigInt:
-		return "BIGINT", nil
-	case record.Float:
-		return "FLOAT", nil
-	case record.Double:
-		return "DOUBLE", nil
-	case record.Decimal:
-		if t.Scale > maxScale {
-			return "", fmt.Errorf("column %s: MySQL keeps at most 30 digits after the decimal point, %s has %d; round it in a transform", c.Name, t, t.Scale)
-		}
-		return fmt.Sprintf("DECIMAL(%d,%d)", t.Precision, t.Scale), nil
-	case record.Bytes:
-		if c.Length != nil && *c.Length > 0 && *c.Length <= 4096 {
-			return fmt.Sprintf("VARBINARY(%d)", *c.Length), nil
-		}
-		return "LONGBLOB", nil
-	case record.Date:
-		return "DATE", nil
-	case record.Time, record.Timestamp, record.TimestampTZ:
-		name := "DATETIME"
-		if t.Kind == record.Time {
-			name = "TIME"
-		} else if t.Kind == record.TimestampTZ && mysqlStamp.MatchString(c.Source) {
-			name = "TIMESTAMP"
-		}
-		digits := 6
-		if t.Scale > 0 && t.Scale < 6 {
-			digits = t.Scale
-		}
-		return fmt.Sprintf("%s(%d)", name, digits), nil
-	case record.Array, record.Map, record.Row:
-		return "JSON", nil
-	}
-	return "", fmt.Errorf("column %s: MySQL has no type for %s; exclude the column or convert it to text in a transform", c.Name, t)
-}
-
-// mysqlText chooses by length, because a row has at most 65535 bytes without its TEXT columns.
-func mysqlText(c record.Column) string {
-	switch {
-	case c.Length == nil || *c.Length <= 0 || *c.Length > 4194303:
-		return "LONGTEXT"
-	case *c.Length <= 4096:
-		return fmt.Sprintf("VARCHAR(%d)", *c.Length)
-	case *c.Length <= 16383: // of four bytes
-		return "TEXT"
-	}
-	return "MEDIUMTEXT"
-}
-
 // maxMySQLKey is the length of an indexed prefix, and of texts in a key that is not sized as a whole.
 const maxMySQLKey = 255
 
 // DeclareKey declares texts and bytes with a length.
 func (d family) DeclareKey(c record.Column, from string) (string, error) {
 	if c.Type.Kind != record.String && c.Type.Kind != record.Bytes || textForm(c) {
-		return d.Declare(c)
+		return d.Declare(c, false)
 	}
 	if _, ok := d.Kept(c); ok && c.Length != nil && *c.Length <= 768 && mysqlOrMariaDB(from) {
-		return d.Declare(c)
+		return d.Declare(c, false)
 	}
 	c.Source = ""
 	if n := int64(maxMySQLKey); c.Length == nil || *c.Length <= 0 || *c.Length > 768 {
 		c.Length = &n
 	}
-	return d.Declare(c)
+	return d.Declare(c, false)
 }
 
 func mysqlOrMariaDB(catalog string) bool {

@@ -51,7 +51,7 @@ func (d family) sessionPrinter(t record.Type) textvalue.Print {
 }
 
 func (d family) Binder(t record.Type) (func(arrow.Array) dialect.Cell, error) {
-	if _, err := d.Declare(record.Column{Type: t}); err != nil {
+	if _, err := (family{}).Declare(record.Column{Type: t}, false); err != nil {
 		return nil, fmt.Errorf("MySQL has no values of type %s", t)
 	}
 	switch t.Kind {
@@ -93,7 +93,7 @@ type Literal func(dst []byte, col arrow.Array, row int) ([]byte, error)
 
 // Literal returns the function that writes values of a type as SQL. backslashes says that a backslash in a text must be doubled.
 func (d family) Literal(t record.Type, backslashes bool) (Literal, error) {
-	if _, err := d.Declare(record.Column{Type: t}); err != nil {
+	if _, err := (family{}).Declare(record.Column{Type: t}, false); err != nil {
 		return nil, err
 	}
 	print := d.printer(t)

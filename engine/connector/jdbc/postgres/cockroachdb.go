@@ -6,7 +6,6 @@ import (
 	"database/sql/driver"
 	"fmt"
 	"slices"
-	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/record"
@@ -71,10 +70,4 @@ func (d cockroachDialect) Describe(ctx context.Context, conn *sql.Conn, path rec
 		s.PrimaryKey = nil
 	}
 	return info, nil
-}
-
-// Declare names the size of integers, because an INTEGER has 64 bits.
-func (d cockroachDialect) Declare(c record.Column) (string, error) {
-	typ, err := d.variant.Declare(c)
-	return strings.Replace(typ, "INTEGER", "INT4", 1), err
 }

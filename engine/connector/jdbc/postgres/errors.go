@@ -12,6 +12,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/connector/jdbc/postgres/pgbinary"
 )
 
 // Classify uses the classes of SQLSTATE, see https://www.postgresql.org/docs/current/errcodes-appendix.html.
@@ -44,6 +45,11 @@ func (family) Classify(err error) dialect.Failure {
 
 func (family) Duplicate(err error) bool { return pgCode(err) == "23505" }
 
+// OutOfRange implements dialect.RangeChecker.
+func (family) OutOfRange(err error) bool {
+	return pgCode(err) == "22003" || pgCode(err) == "22008" || errors.Is(err, pgbinary.ErrOutOfRange)
+}
+
 // MayCreate implements dialect.LedgerCreator.
 func (d family) MayCreate(ctx context.Context, conn *sql.Conn, table string) error {
 	const ask = "SELECT coalesce(current_schema(), ''), coalesce(has_schema_privilege(current_schema(), 'CREATE'), false)"
@@ -74,6 +80,10 @@ func (family) Hint(err error, statement string) string {
 		return "check the options user and password"
 	case "28000":
 		return "check the option user, and pg_hba.conf on the server"
+	case "22P05":
+		if strings.Contains(e.Detail, `\u0000`) {
+			return "jsonb cannot hold this character; declare the column as json or text"
+		}
 	case "3D000":
 		return "the url option names the database"
 	case "3F000":

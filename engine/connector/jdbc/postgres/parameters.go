@@ -18,7 +18,7 @@ func (d server) TypeParameters(ctx context.Context, conn *sql.Conn, types []reco
 		if t.Kind.Temporal() {
 			t.Scale = 0 // the cast must not round
 		}
-		if name, err := d.Declare(record.Column{Type: t}); err == nil {
+		if name, err := d.Declare(record.Column{Type: t}, false); err == nil {
 			typed = "CAST(" + plain + " AS " + name + ")"
 		}
 		some := typed

@@ -63,25 +63,6 @@ func (d redshiftDialect) Retype(table string, _, c record.Column, typ string) st
 	return "ALTER TABLE " + table + " ALTER COLUMN " + d.Quote(c.Name) + " TYPE " + typ
 }
 
-// maxRedshiftText is the greatest length of a VARCHAR, in bytes.
-const maxRedshiftText = 65535
-
-func (d redshiftDialect) Declare(c record.Column) (string, error) {
-	switch c.Type.Kind {
-	case record.String, record.Null, record.Array, record.Map, record.Row: // TEXT has 256 bytes
-		size := int64(maxRedshiftText)
-		if c.Length != nil && *c.Length > 0 {
-			size = min(*c.Length*4, size)
-		}
-		return fmt.Sprintf("VARCHAR(%d)", size), nil
-	case record.Bytes:
-		return "", fmt.Errorf("column %s: bytes cannot be written to Redshift; exclude the column or convert it to text in a transform", c.Name)
-	case record.Time, record.Timestamp, record.TimestampTZ: // always with microseconds
-		c.Type.Scale = 0
-	}
-	return d.variant.Declare(c)
-}
-
 // Binder gives arrays as JSON.
 func (d redshiftDialect) Binder(t record.Type) (func(arrow.Array) dialect.Cell, error) {
 	if t.Kind != record.Array {

@@ -1,7 +1,6 @@
 package postgres
 
 import (
-	"fmt"
 	"regexp"
 	"slices"
 	"strconv"
@@ -68,57 +67,4 @@ func (d family) Comments(table, about string, columns [][2]string) []string {
 		out = append(out, "COMMENT ON COLUMN "+table+"."+d.Quote(c[0])+" IS "+text(c[1]))
 	}
 	return out
-}
-
-// maxVarchar is the maximum length of character varying.
-const maxVarchar = 10485760
-
-func (d family) Declare(c record.Column) (string, error) {
-	t := c.Type
-	switch t.Kind {
-	case record.String, record.Null:
-		if n := c.Numeral; n != nil {
-			return fmt.Sprintf("NUMERIC(%d,%d)", n.Precision, n.Scale), nil
-		}
-		if base, _, _ := strings.Cut(c.Source, "("); slices.Contains(pgTexts, base) {
-			return c.Source, nil
-		}
-		if c.Length != nil && *c.Length > 0 && *c.Length <= maxVarchar {
-			return fmt.Sprintf("VARCHAR(%d)", *c.Length), nil
-		}
-		return "TEXT", nil
-	case record.Boolean:
-		return "BOOLEAN", nil
-	case record.TinyInt, record.SmallInt:
-		return "SMALLINT", nil
-	case record.Int:
-		return "INTEGER", nil
-	case record.BigInt:
-		return "BIGINT", nil
-	case record.Float:
-		return "REAL", nil
-	case record.Double:
-		return "DOUBLE PRECISION", nil
-	case record.Decimal:
-		return fmt.Sprintf("NUMERIC(%d,%d)", t.Precision, t.Scale), nil
-	case record.Bytes:
-		return "BYTEA", nil
-	case record.Date:
-		return "DATE", nil
-	case record.Time, record.Timestamp, record.TimestampTZ:
-		name := map[record.Kind]string{record.Time: "TIME", record.Timestamp: "TIMESTAMP", record.TimestampTZ: "TIMESTAMPTZ"}[t.Kind]
-		if t.Scale > 0 && t.Scale < 6 {
-			return fmt.Sprintf("%s(%d)", name, t.Scale), nil
-		}
-		return name, nil
-	case record.Map, record.Row:
-		return "JSONB", nil
-	case record.Array:
-		if !slices.Contains([]record.Kind{record.Array, record.Map, record.Row, record.Null}, t.Elem.Kind) {
-			element, err := d.Declare(record.Column{Name: c.Name, Type: *t.Elem})
-			return element + "[]", err
-		}
-		return "JSONB", nil
-	}
-	return "", fmt.Errorf("column %s: PostgreSQL has no type for %s; exclude the column or convert it to text in a transform", c.Name, t)
 }

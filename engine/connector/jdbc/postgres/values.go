@@ -49,7 +49,7 @@ func (d family) Binder(t record.Type) (func(arrow.Array) dialect.Cell, error) {
 
 // printer returns the usual text form of a type.
 func (d family) printer(t record.Type) (printer, error) {
-	switch typ, err := d.Declare(record.Column{Type: t}); {
+	switch typ, err := Types.Declare(record.Column{Type: t}, false); {
 	case err != nil:
 		return nil, fmt.Errorf("PostgreSQL has no values of type %s", t)
 	case t.Kind == record.Bytes:

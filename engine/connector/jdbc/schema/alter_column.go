@@ -8,6 +8,7 @@ import (
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/foundation/retry"
+	"seikan/engine/plugin/typemap"
 	"seikan/engine/record"
 )
 
@@ -29,7 +30,7 @@ func (s *Table) Alterations(table *record.Schema, change record.ColumnChange, kn
 			return nil, nil
 		}
 		c.Name, c.Collation = after, known.Choose(change.Column, false)
-		return s.addition(alter, c)
+		return s.addition(alter, change.Column, c)
 	case record.DropColumn:
 		if was < 0 {
 			return nil, nil
@@ -53,10 +54,19 @@ func (s *Table) Alterations(table *record.Schema, change record.ColumnChange, kn
 }
 
 // addition adds a column. Its default fills the rows that exist, as it did in the source, where no change of a row tells of that.
-func (s *Table) addition(alter string, c record.Column) ([]string, error) {
+// in is the column of the input, and c that of the target.
+func (s *Table) addition(alter string, in, c record.Column) ([]string, error) {
 	typ, err := s.declared(c, false)
 	if err != nil {
 		return nil, err
+	}
+	if s.NativeTypes && !c.Verbatim {
+		if typ, err = s.newType(in, true); err != nil {
+			return nil, err
+		}
+	}
+	if loss, lost := s.loss(in, typ); lost {
+		s.reportAll(s.Report, loss)
 	}
 	value, filled := dialect.DefaultValue(c, typ)
 	line := alter + " ADD COLUMN " + s.Dialect.Quote(c.Name) + " " + typ + dialect.Collate(typ, c.Collation)
@@ -81,7 +91,7 @@ func (s *Table) addition(alter string, c record.Column) ([]string, error) {
 	return out, nil
 }
 
-// declared returns the type of a column, which may differ in a key.
+// declared returns the type of a column without regard to its meaning. It may differ in a key.
 func (s *Table) declared(c record.Column, key bool) (string, error) {
 	if c.Verbatim && c.Sink != "" {
 		return c.Sink, nil
@@ -89,7 +99,7 @@ func (s *Table) declared(c record.Column, key bool) (string, error) {
 	if d, ok := s.Dialect.(dialect.KeyDeclarer); ok && key {
 		return d.DeclareKey(c, s.Input.Catalog)
 	}
-	return s.Dialect.Declare(c)
+	return s.Dialect.Declare(c, false)
 }
 
 func (s *Table) isKey(name string) bool {
@@ -99,12 +109,19 @@ func (s *Table) isKey(name string) bool {
 // modification gives a column of the target another type. A column that may have nulls keeps them, since the target may have some.
 func (s *Table) modification(stored, c record.Column, key bool) ([]string, error) {
 	c.NotNull = stored.NotNull && (c.NotNull || key)
+	if stored.Type.Kind == record.TimestampTZ && typemap.ClassOf(c) == typemap.Instants {
+		c.Type.Kind = record.TimestampTZ
+	}
 	typ, err := s.declared(c, key)
 	if err != nil {
 		return nil, err
 	}
+	staysNative := s.hasNativeType(stored, c)
+	if staysNative {
+		typ, c.Collation = storedType(stored), stored.Collation
+	}
 	sameCollation := dialect.Collate(typ, stored.Collation) == dialect.Collate(typ, c.Collation)
-	if s.hasType(stored, c, typ, key) && stored.NotNull == c.NotNull && sameCollation {
+	if (staysNative || s.hasType(stored, c, typ, key)) && stored.NotNull == c.NotNull && sameCollation {
 		return nil, nil
 	}
 	c.Comment = cmp.Or(c.Comment, stored.Comment)

@@ -99,6 +99,8 @@ func (s *Table) widened(stored, in record.Column) (wide record.Column, needed bo
 		return wide, false
 	case from == record.Decimal && in.Type.Kind.Numeric() && (stored.Source == "numeric" || stored.Type.Precision >= 38): // it may hold more than any DECIMAL
 		return wide, false
+	case from == record.String && hasFixedText(in) && int64(kept.Scale) >= fixedLengths[in.Content]:
+		return wide, false
 	case from == record.String:
 		if in.Length != nil && *in.Length > 0 {
 			wide.Length = in.Length

@@ -65,7 +65,7 @@ func (s *Table) layout(known dialect.Collations) (_ *dialect.Layout, lacking []r
 		}
 		column := dialect.LayoutColumn{Type: typ, Fixed: c.Sink != ""}
 		if !column.Fixed {
-			column.Collation = known.Choose(c, s.inKey(i))
+			column.Collation = fixedTextCollation(typ, known.Choose(c, s.inKey(i)))
 		}
 		out.Columns = append(out.Columns, column)
 	}
@@ -110,10 +110,10 @@ func (s *Table) columnType(i int) (string, error) {
 	case restricts && !fits && s.inKey(i):
 		return restricted.DeclareKey(c, s.Input.Catalog)
 	case fits && s.inKey(i) && c.Source == "uuid":
-		length := int64(36)
-		c.Length = &length
+		c.Length = new(fixedLengths[record.UUID])
+		return s.newType(c, s.NativeTypes)
 	}
-	return s.Dialect.Declare(s.WithoutForeignType(c))
+	return s.DeclaredType(i)
 }
 
 func hasColumn(k record.ConstraintKey, name string) bool {

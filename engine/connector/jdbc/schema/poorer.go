@@ -9,6 +9,7 @@ import (
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/sqltext"
 	"seikan/engine/foundation/report"
+	"seikan/engine/plugin/typemap"
 	"seikan/engine/record"
 )
 
@@ -35,13 +36,10 @@ func (s *Table) poorerTypes(layout *dialect.Layout) (out []report.Difference) {
 				out = append(out, report.Difference{Code: report.TypePoorer, Column: c.Name, Cause: cause, Remedy: remedy + declareYourself})
 			}
 		}
-		digits := s.Dialect.Traits().NumberDigits
-		switch wide := c.Numeral != nil || c.Type.Kind == record.Decimal && c.Type.Precision > digits; {
-		case digits == 0 || !wide:
+		if loss, lost := s.columnLoss(i, layout.Columns[i].Type); lost {
+			out = append(out, loss)
+		} else {
 			add(poorerType(c, layout.Columns[i].Type))
-		case !s.inKey(i):
-			add(fmt.Sprintf("decimals that may have more than %d digits are stored as text, and compare as text", digits),
-				"if the values have fewer digits, create the table with a DECIMAL column")
 		}
 		if s.isUnique(i) && ignoresCase(c) && s.respectsCase(layout.Columns[i]) {
 			add("the source ignores case in this unique column and the target does not, "+
@@ -52,24 +50,72 @@ func (s *Table) poorerTypes(layout *dialect.Layout) (out []report.Difference) {
 	return out
 }
 
-// poorerType returns how a declared type says less than that of an input column, and the beginning of a remedy, or "".
-func poorerType(c record.Column, declared string) (cause, remedy string) {
-	source, lower := strings.ToLower(c.Source), strings.ToLower(declared)
-	isText := textType.MatchString(declared)
-	unconstrained := source == "numeric" && (c.Numeral != nil || c.Type.Equal(record.DecimalOf(38, 18)))
+// ReportStoredTypes reports the columns of an existing table in which the values of the input lose their meaning.
+func (s *Table) ReportStoredTypes(info *dialect.TableInfo, to report.Reporter) {
+	for i := range s.Input.Columns {
+		stored := s.StoredColumn(info, i)
+		if stored == nil || slices.Contains(info.Generated, stored.Name) {
+			continue
+		}
+		if loss, lost := s.columnLoss(i, storedType(*stored)); lost {
+			s.reportAll(to, loss)
+		}
+	}
+}
+
+// columnLoss is loss for input column i. A wide decimal in a key is text on purpose, because a rounded key would merge rows.
+func (s *Table) columnLoss(i int, declared string) (report.Difference, bool) {
+	if s.exceedsNumbers(s.Input.Columns[i]) && s.inKey(i) {
+		return report.Difference{}, false
+	}
+	return s.loss(s.Input.Columns[i], declared)
+}
+
+// exceedsNumbers reports whether a column has decimals that the database can keep only as text.
+func (s *Table) exceedsNumbers(c record.Column) bool {
+	digits := s.Dialect.Traits().NumberDigits
+	return digits > 0 && (c.Numeral != nil || c.Type.Kind == record.Decimal && c.Type.Precision > digits)
+}
+
+// loss returns what the values of an input column lose in a declared type, or false.
+func (s *Table) loss(c record.Column, declared string) (report.Difference, bool) {
+	types := s.Dialect.TypeTable()
+	d, lost := types.Loss(c, declared)
+	if !lost || strings.EqualFold(s.WithoutForeignType(c).Source, declared) {
+		return report.Difference{}, false
+	}
 	switch {
-	case isText && c.Type.Kind == record.String && structuredType.MatchString(source):
+	case s.exceedsNumbers(c):
+		d.Cause = fmt.Sprintf("decimals that may have more than %d digits are stored as text, and compare as text",
+			s.Dialect.Traits().NumberDigits)
+		d.Remedy = "if the values have fewer digits, create the table with a DECIMAL column" + declareYourself
+	case c.Type.Kind == record.TimestampTZ && s.InUTC && keepsInstantsInUTC(types, declared):
+		d.Remedy = "set env.types = native to accept local times in UTC; " + d.Remedy
+		return d, !s.NativeTypes
+	}
+	return d, true
+}
+
+// keepsInstantsInUTC reports whether a type is the database's best for instants, because it has no wide type with a zone.
+func keepsInstantsInUTC(types *typemap.Table, declared string) bool {
+	best, _ := types.Declare(record.Column{Type: record.Of(record.TimestampTZ)}, true) // "" is no known type
+	created, known := types.Find(best)
+	stored, _ := types.Find(declared)
+	return known && slices.Equal(created.Names, stored.Names)
+}
+
+// poorerType returns how a created type says less than the source's in a way that a typemap.Table does not know, and the beginning
+// of a remedy, or "".
+func poorerType(c record.Column, declared string) (cause, remedy string) {
+	source := strings.ToLower(c.Source)
+	unconstrained := source == "numeric" && (c.Numeral != nil || c.Type.Equal(record.DecimalOf(38, 18)))
+	switch isText := textType.MatchString(declared); {
+	case isText && c.Type.Kind == record.String && c.Content == "" && structuredType.MatchString(source):
 		return fmt.Sprintf("%s becomes %s, which accepts any text and compares as text", structuredType.FindString(source), declared),
 			"create the table with a type or a check constraint that suits the column"
-	case isText && (c.Numeral != nil || c.Type.Kind == record.Decimal):
-		return "decimals are stored as text, and compare as text",
-			"if the values have fewer digits, create the table with a DECIMAL column"
-	case unconstrained && strings.Contains(declared, "("):
+	case unconstrained && strings.Contains(declared, "(") && !strings.Contains(declared, "TEXT"):
 		return "an unconstrained numeric becomes " + declared + ", which pads each value to its scale and limits its digits",
 			"create the table with the precision and scale that the values need"
-	case c.Type.Kind == record.TimestampTZ && strings.HasPrefix(lower, "datetime") && !strings.HasPrefix(lower, "datetimeoffset"):
-		return "instants are stored in " + declared + ", which has no time zone, as local times of the sink's zone",
-			"if the values are within its range, create the table with a TIMESTAMP column"
 	}
 	return "", ""
 }

@@ -22,6 +22,8 @@ type Table struct {
 	NameCase       string       // the option field_ide: "UPPERCASE", "LOWERCASE", or anything else to keep names
 	NotNull        bool         // the key is a primary key, so rows with a null key are rejected
 	CreatesIndexes bool         // a created table gets the indexes of its input
+	NativeTypes    bool         // see plugin.Job.NativeTypes
+	InUTC          bool         // the connection converts instants to the local times of UTC
 	StagedFor      string       // if not empty, the table is a working table of the target with this name
 	Log            *slog.Logger // for warnings outside a task; may be nil
 	// Report gets the differences of the table when it is declared. It is nil except in the save modes, and after Reporting.

@@ -16,9 +16,13 @@ import (
 // copyDifferences copies the only table of a source as a job without transforms does, and returns the differences of the run.
 func copyDifferences(t *testing.T, from, reading, to, writing string) []report.Difference {
 	t.Helper()
+	return jobDifferences(t, jdbctest.Job(t), from, reading, to, writing)
+}
+
+func jobDifferences(t *testing.T, job plugin.Job, from, reading, to, writing string) []report.Difference {
+	t.Helper()
 	task, rejected := jdbctest.Tolerant(t)
 	task.Completes = true
-	job := jdbctest.Job(t)
 	options := jdbctest.Options(t, Spec(), to, writing)
 	job.TargetSystem = System(options)
 	in, err := source.New(t.Context(), job, jdbctest.Options(t, source.Spec(), from, reading))

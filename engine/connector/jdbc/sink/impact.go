@@ -111,7 +111,7 @@ func (s *sink) Inspect(ctx context.Context) (plugin.TargetInfo, error) {
 
 // holdsExactly reports whether a column that the sink creates for a type keeps all values of the type.
 func (s *sink) holdsExactly(t record.Type) bool {
-	declared, err := s.Dialect.Declare(record.Column{Type: t})
+	declared, err := s.Dialect.Declare(record.Column{Type: t}, false)
 	if err != nil {
 		return false
 	}

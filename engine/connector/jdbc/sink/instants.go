@@ -1,7 +1,6 @@
 package sink
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -68,9 +67,9 @@ func inUniqueKey(table *record.Schema, column string) bool {
 // declaredTable returns the table that the sink creates, as far as holdsInstants asks.
 func (s *sink) declaredTable() *record.Schema {
 	table := &record.Schema{Path: s.Path}
-	for i, in := range s.Input.Columns {
-		declared, _ := s.Dialect.Declare(s.WithoutForeignType(in)) // see supports
-		c := record.Column{Name: s.Columns[i], Origin: record.Origin{Source: strings.ToLower(cmp.Or(in.Sink, declared))}}
+	for i := range s.Input.Columns {
+		declared, _ := s.DeclaredType(i) // see supports
+		c := record.Column{Name: s.Columns[i], Origin: record.Origin{Source: strings.ToLower(declared)}}
 		if strings.HasPrefix(c.Source, "timestamptz") || strings.Contains(c.Source, "with time zone") {
 			c.Type = record.Of(record.TimestampTZ)
 		}

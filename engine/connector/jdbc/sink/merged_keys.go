@@ -27,7 +27,8 @@ func (s *sink) reportLooseKey(ctx context.Context, conn *sql.Conn, info *dialect
 	}
 	for _, k := range s.Keys {
 		in, stored := s.Input.Columns[k], s.StoredColumn(info, k)
-		if stored == nil || in.Type.Kind != record.String || in.Source == "uuid" || in.Numeral != nil { // these have one text for each value
+		oneTextPerValue := in.Source == "uuid" || in.Content == record.UUID || in.Content == record.ObjectID || in.Numeral != nil
+		if stored == nil || in.Type.Kind != record.String || oneTextPerValue {
 			continue
 		}
 		if in.Native.Collation != "" && in.Native.Collation == stored.Native.Collation && in.Source == stored.Source {

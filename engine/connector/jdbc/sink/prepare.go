@@ -161,6 +161,7 @@ func (p *preparation) inspect(
 	if s.modes.Recreates() {
 		return info, nil
 	}
+	s.ReportStoredTypes(info, p.task.Report)
 	s.reportDiscards(ctx, p.conn, info, p.task)
 	return info, s.reportLooseKey(ctx, p.conn, info, p.task.Report)
 }

@@ -39,7 +39,7 @@ func partsOf(t *testing.T, product jdbcurl.Product) []jdbctest.Part {
 			t.Fatal(err)
 		}
 		c := record.Column{Name: "c", Type: typ}
-		types = append(types, fmt.Sprintf("%-15s %s", name, declared(d.Declare(c))))
+		types = append(types, fmt.Sprintf("%-15s %s", name, declared(d.Declare(c, false))))
 		if k, ok := d.(dialect.KeyDeclarer); ok && typ.Elem == nil {
 			keys = append(keys, fmt.Sprintf("%-15s %s", name, declared(k.DeclareKey(c, "SQLite"))))
 		}
@@ -76,7 +76,7 @@ func partsOf(t *testing.T, product jdbcurl.Product) []jdbctest.Part {
 		}
 		text, err := literal(nil, raw.Data.Column(0), 0)
 		raw.Release()
-		if _, none := d.Declare(record.Column{Type: record.Of(record.Bytes)}); none != nil {
+		if _, none := d.Declare(record.Column{Type: record.Of(record.Bytes)}, false); none != nil {
 			text = []byte("none")
 		}
 		out = append(out, jdbctest.Part{Name: "bytes", Text: declared(string(text), err)})

@@ -9,6 +9,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -29,7 +30,13 @@ func (w *tableWriter) refuse(b *record.Batch, row int, err error) {
 
 // reject gives up on a row. transaction.writeAll passes it to plugin.Task.Dirty before the commit.
 func (w *tableWriter) reject(b *record.Batch, row int, err error) {
+	d, checksRange := w.d.(dialect.RangeChecker)
+	outOfRange := checksRange && d.OutOfRange(err)
 	err = w.rejection(b, row, err)
+	if outOfRange {
+		err = fmt.Errorf("%w; set out_of_range in the sink to clamp such values or to write null", err)
+		err = advice.AddColumnType(err, "to keep them, give the column a wider type")
+	}
 	if w.strategies.has(upsertInPlace) && w.d.Duplicate(err) {
 		err = fmt.Errorf("%w; %s", err, notExchanged)
 	}

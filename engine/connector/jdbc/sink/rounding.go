@@ -1,7 +1,6 @@
 package sink
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -56,9 +55,8 @@ func (s *sink) narrowColumns(info *dialect.TableInfo) (out []*narrowColumn) {
 // declaredType returns the type of the column that input column i is written to, and its definition if it exists.
 func (s *sink) declaredType(info *dialect.TableInfo, i int) (declared string, stored *record.Column) {
 	if info == nil {
-		in := s.Input.Columns[i]
-		declared, _ = s.Dialect.Declare(s.WithoutForeignType(in)) // see supports
-		return cmp.Or(in.Sink, declared), nil
+		declared, _ = s.DeclaredType(i) // see supports
+		return declared, nil
 	}
 	if stored = s.StoredColumn(info, i); stored == nil {
 		return "", nil

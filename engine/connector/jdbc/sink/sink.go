@@ -114,6 +114,8 @@ func New(ctx context.Context, job plugin.Job, input *record.Schema, opts *option
 				InsertOnly: opts.Bool("support_upsert_by_insert_only"),
 			},
 			CreatesIndexes: opts.Bool("create_index"),
+			NativeTypes:    job.NativeTypes,
+			InUTC:          c.Zone() == nil,
 			Log:            job.Log,
 		},
 		c:         c,
@@ -251,7 +253,7 @@ func (s *sink) inputName() string {
 // supports checks that the database supports the types of the columns.
 func (s *sink) supports(columns []int) error {
 	for _, i := range columns {
-		if _, err := s.Dialect.Declare(s.Input.Columns[i]); err != nil {
+		if _, err := s.Dialect.Declare(s.Input.Columns[i], false); err != nil {
 			return retry.Permanent(fmt.Errorf("table %s: %w", s.inputName(), err))
 		}
 	}

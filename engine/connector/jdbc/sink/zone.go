@@ -43,7 +43,8 @@ func (s *sink) checkZone(conn *sql.Conn, info *dialect.TableInfo) error {
 	}
 	if info == nil || s.modes.Recreates() {
 		for i, c := range s.Input.Columns {
-			if declared, err := s.Dialect.Declare(c); err == nil && strings.HasPrefix(strings.ToLower(cmp.Or(c.Sink, declared)), "timestamp") {
+			declared, err := s.Dialect.Declare(c, false)
+			if err == nil && strings.HasPrefix(strings.ToLower(cmp.Or(c.Sink, declared)), "timestamp") {
 				return refuse(s.Columns[i])
 			}
 		}

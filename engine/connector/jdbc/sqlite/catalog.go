@@ -323,36 +323,6 @@ func sqliteDefault(text sql.NullString) any {
 	return nil
 }
 
-// exactDigits is the number of decimal digits that SQLite preserves.
-const exactDigits = 15
-
-func (d files) Declare(c record.Column) (string, error) {
-	t := c.Type
-	switch t.Kind {
-	case record.String, record.Null:
-		return "TEXT", nil
-	case record.Boolean, record.TinyInt, record.SmallInt, record.Int, record.Float, record.Double, record.Date:
-		return t.Kind.String(), nil
-	case record.BigInt:
-		return "INTEGER", nil // as the only key column, it is the row ID, which is the fastest key
-	case record.Decimal:
-		if t.Precision > exactDigits {
-			return fmt.Sprintf("DECIMAL_TEXT(%d,%d)", t.Precision, t.Scale), nil // TEXT affinity preserves every digit
-		}
-		return fmt.Sprintf("DECIMAL(%d,%d)", t.Precision, t.Scale), nil
-	case record.Bytes:
-		return "BLOB", nil
-	case record.Time, record.Timestamp, record.TimestampTZ:
-		if t.Scale > 0 {
-			return fmt.Sprintf("%s(%d)", t.Kind, t.Scale), nil
-		}
-		return t.Kind.String(), nil
-	case record.Array, record.Map, record.Row:
-		return "JSON", nil
-	}
-	return "", fmt.Errorf("column %s: SQLite has no type for %s; exclude the column or convert it to text in a transform", c.Name, t)
-}
-
 func (d files) Referenced(ctx context.Context, conn *sql.Conn, path record.TablePath) (any bool, err error) {
 	const ask = `SELECT EXISTS (SELECT 1 FROM sqlite_schema s, pragma_foreign_key_list(s.name) f WHERE s.type = 'table' AND f."table" = ? COLLATE NOCASE)`
 	return any, dialect.Failed(d, conn.QueryRowContext(ctx, ask, path.Table).Scan(&any), ask)

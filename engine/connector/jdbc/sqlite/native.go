@@ -26,7 +26,7 @@ func (d files) DeclareNative(_ context.Context, _ *sql.Conn, columns []record.Co
 		switch {
 		case c.Source == "" && c.Native.Typed:
 			var err error
-			if out[i], err = d.Declare(c); err != nil {
+			if out[i], err = d.Declare(c, false); err != nil {
 				return nil, err
 			}
 		case c.Source == "" || strings.EqualFold(c.Source, "ANY"): // outside a STRICT table, ANY would turn texts into numbers

@@ -21,6 +21,9 @@ const (
 	Trailer = "\xff\xff"
 )
 
+// ErrOutOfRange is in the error for a value beyond the range of its Target.
+var ErrOutOfRange = errors.New("out of range")
+
 // Target is a column of the table that COPY writes to.
 type Target struct {
 	Name string
@@ -162,7 +165,8 @@ func wholeEncoder(oid uint32) func(col arrow.Array) put {
 			case oid == int2OID && v == int64(int16(v)):
 				return binary.BigEndian.AppendUint16(dst, uint16(v)), nil
 			}
-			return dst, fmt.Errorf("%d is out of range for %s", v, map[uint32]string{int2OID: "smallint", int4OID: "integer", oidOID: "oid"}[oid])
+			name := map[uint32]string{int2OID: "smallint", int4OID: "integer", oidOID: "oid"}[oid]
+			return dst, fmt.Errorf("%d is %w for %s", v, ErrOutOfRange, name)
 		}
 	}
 }
@@ -187,7 +191,7 @@ func floatEncoder(t record.Type, oid uint32) func(col arrow.Array) put {
 			if f := float32(v); !math.IsInf(float64(f), 0) || math.IsInf(v, 0) {
 				return binary.BigEndian.AppendUint32(dst, math.Float32bits(f)), nil
 			}
-			return dst, fmt.Errorf("%v is out of range for real", v)
+			return dst, fmt.Errorf("%v is %w for real", v, ErrOutOfRange)
 		}
 	}
 }
@@ -233,7 +237,7 @@ func temporalEncoder(t record.Type, oid uint32) func(col arrow.Array) put {
 				case days == math.MinInt32:
 					micros = math.MinInt64
 				case micros/dayMicros != days:
-					return dst, errors.New("the date is out of range for timestamp")
+					return dst, fmt.Errorf("the date is %w for timestamp", ErrOutOfRange)
 				}
 				return binary.BigEndian.AppendUint64(dst, uint64(micros)), nil
 			}

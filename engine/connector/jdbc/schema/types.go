@@ -1,0 +1,85 @@
+package schema
+
+import (
+	"slices"
+	"strings"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/plugin/typemap"
+	"seikan/engine/record"
+)
+
+// DeclaredType returns the type of the column that the sink creates for input column i, apart from the limits of keys and rows.
+func (s *Table) DeclaredType(i int) (string, error) {
+	c := s.Input.Columns[i]
+	if c.Sink != "" {
+		return c.Sink, nil
+	}
+	return s.newType(c, s.NativeTypes && (hasFixedText(c) || !s.isIndexed(i)))
+}
+
+// newType returns the type of a new column for the values of an input column.
+func (s *Table) newType(in record.Column, native bool) (string, error) {
+	c := s.WithoutForeignType(in)
+	if c.Source == "" && s.IsParsedJSON(in) {
+		c.Source = dialect.ParsedJSON
+	}
+	return s.Dialect.Declare(c, native)
+}
+
+// parsingCatalogs are the systems whose type for JSON stores a parsed document.
+var parsingCatalogs = []string{"MySQL", "TiDB", "OceanBase", "CockroachDB", "MongoDB", "Clickhouse"}
+
+// IsParsedJSON reports whether an input column has JSON values in which no object can repeat a key.
+func (s *Table) IsParsedJSON(c record.Column) bool {
+	checkedText := strings.HasPrefix(c.Source, "longtext") // MariaDB's JSON
+	return c.Content == record.JSON && (c.Source == "jsonb" || slices.Contains(parsingCatalogs, s.Input.Catalog) && !checkedText)
+}
+
+// fixedLengths has the contents whose texts all have one length.
+var fixedLengths = map[record.Content]int64{record.UUID: 36, record.ObjectID: 24}
+
+// hasFixedText reports whether a column has UUIDs or ObjectIds. Of the native types, only theirs are used in keys and indexes:
+// a database cannot index JSON, and the sink does not correct the instants in a key.
+func hasFixedText(c record.Column) bool {
+	return c.Type.Kind == record.String && fixedLengths[c.Content] > 0
+}
+
+func (s *Table) isIndexed(i int) bool {
+	name := s.Input.Columns[i].Name
+	inIndex := func(k record.ConstraintKey) bool { return hasColumn(k, name) }
+	return slices.Contains(s.Keys, i) || s.isUnique(i) || slices.ContainsFunc(s.Input.Constraints, inIndex)
+}
+
+// storedType returns the type of an existing column, with the name JSON for MariaDB's checked text.
+func storedType(stored record.Column) string {
+	if stored.Content == record.JSON && strings.HasPrefix(stored.Source, "longtext") {
+		return "JSON"
+	}
+	return stored.Source
+}
+
+// hasNativeType reports whether an existing column has a type that is made for the content of an input column from another system.
+// It keeps that type through schema changes, with or without NativeTypes.
+func (s *Table) hasNativeType(stored, c record.Column) bool {
+	if c.Content == "" || c.Source != "" || c.Verbatim {
+		return false
+	}
+	native, err := s.Dialect.Declare(c, true)
+	if err != nil {
+		return false
+	}
+	compatible, _ := s.Dialect.Declare(c, false) // it has a rule if the native one has
+	typ, known := s.Dialect.TypeTable().Find(storedType(stored))
+	madeForContent := known && c.Type.Kind == record.String && typ.Holds[0] == typemap.ClassOf(c)
+	return madeForContent || native != compatible && strings.EqualFold(native, storedType(stored))
+}
+
+// fixedTextCollation returns the collation for a column of a type. The texts of a CHAR for UUIDs or ObjectIds have no spaces to
+// tell apart, and MariaDB cannot read ranges of an index on a CHAR whose collation does not pad.
+func fixedTextCollation(typ, collation string) string {
+	if strings.HasPrefix(typ, "CHAR(") && collation == "utf8mb4_nopad_bin" {
+		return "utf8mb4_bin"
+	}
+	return collation
+}
