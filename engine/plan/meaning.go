@@ -21,7 +21,8 @@ func withCommonMeanings(s, other *record.Schema) *record.Schema {
 // withCommonContents is withCommonMeanings for tables that each have a sink of their own, which can use their zones.
 func withCommonContents(s, other *record.Schema) *record.Schema {
 	return withMeanings(s, other, func(own, theirs record.Meaning) record.Meaning {
-		own.Content = own.Common(theirs).Content
+		common := own.Common(theirs)
+		own.Content, own.Objects = common.Content, common.Objects
 		return own
 	})
 }

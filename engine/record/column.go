@@ -88,8 +88,12 @@ func (m Meaning) Common(o Meaning) Meaning {
 	if m.Content != o.Content {
 		m.Content = ""
 	}
+	m.Objects = m.Objects && o.Objects
 	if !sameZone(m.Zone, o.Zone) {
 		m.Zone = nil
+	}
+	if !sameZone(m.LocalZone, o.LocalZone) {
+		m.LocalZone = nil
 	}
 	if m.Numeral == nil || o.Numeral == nil || *m.Numeral != *o.Numeral {
 		m.Numeral = nil
