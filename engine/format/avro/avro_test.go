@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"seikan/engine/format/formattest"
+	"seikan/engine/format/typed"
+	"seikan/engine/record"
 )
 
 // foreign returns the schema, the messages and the rows of testdata/types.txt, which fastavro wrote.
@@ -125,4 +127,25 @@ func FuzzNestedMessages(f *testing.F) {
 	f.Add([]byte{2, 0, 0, 0, 8, 0, 2, 2, 'a', 0, 4, 0})
 	r := formattest.MessageReading(f, Messages{}, `avro_schema = """`+schema+`"""`, nil)
 	f.Fuzz(func(t *testing.T, message []byte) { formattest.Between(t, r, "\x00\x00\x00", string(message)) })
+}
+
+func TestDeclaredUUIDsAndJSONAreMarked(t *testing.T) {
+	t.Parallel()
+	n, err := parseSchema(`{"type": "record", "name": "r", "fields": [
+		{"name": "a", "type": ["null", {"type": "string", "logicalType": "uuid"}]},
+		{"name": "b", "type": {"type": "array", "items": {"type": "fixed", "name": "u", "size": 16, "logicalType": "uuid"}}},
+		{"name": "c", "type": {"type": "string", "connect.name": "io.debezium.data.Json"}},
+		{"name": "d", "type": "string"}]}`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	columns, err := typed.Columns(fieldsOf(n))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i, want := range []record.Content{record.UUID, record.UUID, record.JSON, ""} {
+		if got := columns[i].Content; got != want {
+			t.Errorf("column %s: %q, want %q", columns[i].Name, got, want)
+		}
+	}
 }

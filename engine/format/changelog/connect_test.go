@@ -78,3 +78,18 @@ func TestWholeMessagesOfDebeziumAreKept(t *testing.T) {
 	check(t, decode(t, decoderOf(t, CompatibleDebezium{}, "", nil), schema, messages...),
 		`0 +I {"topic":"copy","key":"{\"id\":1}","value":"{\"op\":\"c\"}"}`, `1 +I {"topic":"","key":"{\"id\":1}","value":null}`)
 }
+
+func TestDeclaredUUIDsAndJSONAreMarked(t *testing.T) {
+	t.Parallel()
+	id := connectType{Type: "string", Name: "io.debezium.data.Uuid"}
+	fields := []connectType{id, {Type: "array", Items: &id}, {Type: "string", Name: "io.debezium.data.Json"}, {Type: "string"}}
+	schema, err := schemaOf(&connectType{Fields: fields}, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i, want := range []record.Content{record.UUID, record.UUID, record.JSON, ""} {
+		if got := schema.Columns[i].Content; got != want {
+			t.Errorf("column %d: %q, want %q", i, got, want)
+		}
+	}
+}

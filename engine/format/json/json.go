@@ -73,6 +73,15 @@ var rules = delimited.Rules{Unescape: textvalue.UnescapeJSON, JSON: true}
 
 // Writing implements plugin.Format.
 func (f Format) Writing(opts *option.Values, schema *record.Schema) (plugin.FileWriting, error) {
+	w, err := f.writing(opts, schema, nil)
+	if err != nil {
+		return nil, err
+	}
+	return w, nil
+}
+
+// writing returns the writing of files in which some columns are embedded. embedded is nil or has an entry for each column.
+func (f Format) writing(opts *option.Values, schema *record.Schema, embedded []bool) (*delimited.Writing, error) {
 	charset, err := delimited.CharsetOption(opts)
 	if err != nil {
 		return nil, err
@@ -85,5 +94,5 @@ func (f Format) Writing(opts *option.Values, schema *record.Schema) (plugin.File
 		return nil, err
 	}
 	return &delimited.Writing{Suffix: f.Suffix(), Charset: charset, RowDelimiter: opts.String(delimited.RowDelimiter.Key),
-		Bind: func(b *record.Batch) delimited.RowPrinter { return Printer(b, values) }}, nil
+		Bind: func(b *record.Batch) delimited.RowPrinter { return printer(b, values, embedded) }}, nil
 }

@@ -11,12 +11,17 @@ import (
 
 // Printer returns a function that prints the rows of b as objects with all columns, in order. o has the formats for dates
 // and times.
-func Printer(b *record.Batch, o textvalue.Options) delimited.RowPrinter {
+func Printer(b *record.Batch, o textvalue.Options) delimited.RowPrinter { return printer(b, o, nil) }
+
+// printer is Printer. embedded is nil, or says for each column whether its texts are printed as the JSON values that they are.
+func printer(b *record.Batch, o textvalue.Options, embedded []bool) delimited.RowPrinter {
 	parts := make([]delimited.Part, len(b.Schema.Columns))
 	around := []string{"{"}
 	for i, c := range b.Schema.Columns {
 		col, quote := b.Data.Column(i), ""
 		switch k := c.Type.Kind; {
+		case embedded != nil && embedded[i] && col.Len() > 0:
+			parts[i].Print = embeddedPrinter(col.(*array.String))
 		case col.NullN() > 0 || col.Len() == 0:
 		case k == record.Int, k == record.BigInt, k == record.Decimal:
 			parts[i].Print = textvalue.Bind(c.Type, textvalue.Options{}, col)

@@ -9,6 +9,8 @@ import (
 	"seikan/engine/format/codec/parquet"
 	"seikan/engine/format/columnar"
 	"seikan/engine/format/compress"
+	"seikan/engine/format/delimited"
+	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -67,11 +69,40 @@ func (f Format) Reading(opts *option.Values, declared *record.Schema, columns []
 
 // Writing implements plugin.Format.
 func (f Format) Writing(opts *option.Values, schema *record.Schema) (plugin.FileWriting, error) {
+	w, err := f.writing(opts, schema, false)
+	if err != nil {
+		return nil, err
+	}
+	return w, nil
+}
+
+// NativeWriting is Writing, but gives the columns whose Content is UUID or JSON that logical type.
+func (f Format) NativeWriting(opts *option.Values, schema *record.Schema) (plugin.FileWriting, error) {
+	w, err := f.writing(opts, schema, true)
+	if err != nil {
+		return nil, err
+	}
+	return checkedWriting{w, delimited.RejectMalformed(schema)}, nil
+}
+
+// checkedWriting rejects the texts that a logical type does not allow.
+type checkedWriting struct {
+	*columnar.Writing
+	reject func(b *record.Batch) map[int]error
+}
+
+// Check implements plugin.RowChecker.
+func (w checkedWriting) Check(b *record.Batch) (map[int]error, []report.Difference) {
+	return w.reject(b), nil
+}
+
+func (f Format) writing(opts *option.Values, schema *record.Schema, contents bool) (*columnar.Writing, error) {
 	codec, suffix, err := columnar.FindCodec(opts, f, codecs)
 	if err != nil {
 		return nil, err
 	}
-	options := parquet.Options{Codec: codec, WriterZone: f.WriterZone, Message: message, TimestampsAsInt96: opts.Bool(timestampAsInt96), Int96Columns: opts.List(fixedAsInt96)}
+	options := parquet.Options{Codec: codec, WriterZone: f.WriterZone, Message: message, Contents: contents,
+		TimestampsAsInt96: opts.Bool(timestampAsInt96), Int96Columns: opts.List(fixedAsInt96)}
 	for _, c := range options.Int96Columns {
 		if schema.Index(c) < 0 {
 			return nil, opts.Problem(fixedAsInt96, "expected columns of the input", "the input has no column %q; it has %s",

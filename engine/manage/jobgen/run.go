@@ -157,6 +157,8 @@ func (c Copy) toStream(ctx context.Context, r Runner) error {
 	}
 	defer os.RemoveAll(dir)
 	c.To.Path = filepath.Join(dir, "rows.csv") // Format overrides the extension
+	// The programs that read the output expect what earlier releases wrote.
+	c.Env = slices.DeleteFunc(slices.Clone(c.Env), func(f *conf.Field) bool { return f.Key == TypesKey })
 	if err := c.run(ctx, r); err != nil {
 		return err
 	}

@@ -11,6 +11,7 @@ var (
 	_ plugin.DataReplacer     = (*sink)(nil)
 	_ plugin.ImpactReporter   = (*sink)(nil)
 	_ plugin.JoinableSink     = (*sink)(nil)
+	_ plugin.LimitedSink      = (*sink)(nil)
 	_ plugin.NodeBound        = (*sink)(nil)
 	_ plugin.ReadableSink     = (*sink)(nil)
 	_ plugin.SharedTargetSink = (*sink)(nil)

@@ -43,7 +43,8 @@ type Table struct{ sink *sink }
 // NewTable does not access the file system.
 func NewTable(c TableConfig) Table {
 	s := &sink{connector: Connector{Name: c.Connector}, sys: c.System, dir: c.Dir, temp: cmp.Or(c.Temp, path.Join(c.Dir, hiddenTemp)), confined: true,
-		schema: c.Schema, writing: c.Writing, codec: c.Codec, naming: naming{expression: transactionVar, extension: c.Writing.Extension() + c.Codec.Suffix},
+		schema: c.Schema, written: c.Schema, writing: c.Writing, codec: c.Codec,
+		naming:    naming{expression: transactionVar, extension: c.Writing.Extension() + c.Codec.Suffix},
 		batchSize: c.RowsPerFile, static: c.Static, sharing: c.Sharing, warned: new(plugin.WarnOnce), listable: new(sync.Once)}
 	for i := range c.Schema.Columns {
 		s.columns = append(s.columns, i)

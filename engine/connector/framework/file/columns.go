@@ -12,6 +12,9 @@ func (w *writer) changeSchema(ctx context.Context, change *record.SchemaChange) 
 	if err := w.findHome(ctx); err != nil { // it depends on the schema that the committer has
 		return err
 	}
+	if err := w.learnForms(ctx); err != nil {
+		return err
+	}
 	s := *w.sink
 	if len(w.open) > 0 && !w.rolls() {
 		return s.opts.Problem("single_file_mode", "false", "the columns of table %s have changed, which needs a second file", change.After.Table())
@@ -25,10 +28,11 @@ func (w *writer) changeSchema(ctx context.Context, change *record.SchemaChange) 
 	if err := s.choose(change.After); err != nil {
 		return retry.Permanent(err)
 	}
-	var err error
-	if s.writing, err = s.format.Writing(s.opts, s.schema); err != nil {
+	changed, err := s.withForms(s.chosen)
+	if err != nil {
 		return retry.Permanent(err)
 	}
-	w.sink = &s
+	changed.reportLosses(w.task)
+	w.sink = changed
 	return nil
 }

@@ -90,11 +90,14 @@ func (s *source) NameOf(table string) (system, name string) {
 // ReplacementPrefix begins the name of a directory whose file is moved to the parent directory after the job.
 const ReplacementPrefix = ".seikan-copy-"
 
-// NameOf implements plugin.TableNamer. It names the directory in which the files end up.
-func (s *sink) NameOf(string) (system, name string) {
+// NameOf implements plugin.TableNamer.
+func (s *sink) NameOf(string) (system, name string) { return "", s.finalDir() }
+
+// finalDir returns the directory in which the files end up.
+func (s *sink) finalDir() string {
 	dir := path.Clean(s.dir)
 	if strings.HasPrefix(path.Base(dir), ReplacementPrefix) {
-		return "", path.Dir(dir)
+		return path.Dir(dir)
 	}
-	return "", dir
+	return dir
 }

@@ -87,6 +87,9 @@ func (w *writer) replace(ctx context.Context, barrier record.Barrier) error {
 // endAll finishes all open parts.
 func (w *writer) endAll(ctx context.Context, barrier record.Barrier) error {
 	if w.needsEmptyFile(barrier) {
+		if err := w.learnForms(ctx); err != nil {
+			return err
+		}
 		if _, err := w.part(ctx, "", nil, 0); err != nil {
 			return err
 		}

@@ -1,19 +1,24 @@
 package file
 
 import (
+	"context"
+	"log/slog"
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"seikan/engine/format/delimited"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
+	"seikan/engine/record"
 	"seikan/engine/record/schemaconf"
+	"seikan/engine/record/textvalue"
 )
 
-// ownFormats are formats whose files have their own schema.
-var ownFormats = []string{"parquet", "orc"}
+// hasOwnSchema reports whether the files say what their columns are.
+func (s *sink) hasOwnSchema() bool { return s.format.Name() == "parquet" || s.format.Name() == "orc" }
 
 // ReadBack implements plugin.ReadableSink.
 func (s *sink) ReadBack(opts *option.Values) (plugin.ReadBackConfig, error) {
@@ -23,7 +28,32 @@ func (s *sink) ReadBack(opts *option.Values) (plugin.ReadBackConfig, error) {
 	if _, changes := s.format.(changeFormat); changes {
 		return plugin.ReadBackConfig{}, opts.Problem("file_format_type", "", "files with changes cannot be compared by their rows")
 	}
-	w := plugin.ReadBackConfig{Plugin: s.connector.Name, Name: "directory " + s.dir, Block: &conf.Node{Kind: conf.Object, Pos: opts.Pos()}}
+	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+	defer cancel()
+	stored, err := s.withForms(s.chooseForms(ctx, slog.New(slog.DiscardHandler)))
+	if err != nil {
+		return plugin.ReadBackConfig{}, err
+	}
+	block := s.sourceBlock(opts, stored.written.Columns)
+	if s.format.Name() == "parquet" && stored.restoresInstants() {
+		block.Put(textvalue.StrictnessOption.Key, textvalue.Exact.String()) // otherwise they are read as local times
+	}
+	return plugin.ReadBackConfig{Plugin: s.connector.Name, Name: "directory " + s.dir, Block: block}, nil
+}
+
+// restoresInstants reports whether local times of the input are written as instants.
+func (s *sink) restoresInstants() bool {
+	for i, c := range s.schema.Columns {
+		if c.Type.Kind == record.Timestamp && s.written.Columns[i].Type.Kind == record.TimestampTZ {
+			return true
+		}
+	}
+	return false
+}
+
+// sourceBlock returns the options of a source that reads the sink's files, which have the given columns.
+func (s *sink) sourceBlock(opts *option.Values, columns []record.Column) *conf.Node {
+	block := &conf.Node{Kind: conf.Object, Pos: opts.Pos()}
 	kind := s.format.Name()
 	for _, o := range plugin.FindSpec("source", s.connector.Name).Options {
 		if o.Key == "schema" || o.Key == "tables_configs" || isFormatOption(o.Key) && !slices.ContainsFunc(s.format.ReadOptions(), func(r option.Option) bool { return r.Key == o.Key }) {
@@ -31,12 +61,12 @@ func (s *sink) ReadBack(opts *option.Values) (plugin.ReadBackConfig, error) {
 		}
 		for _, key := range append([]string{o.Key}, o.Aliases...) {
 			if f := opts.Raw().Lookup(key); f != nil {
-				w.Block.Set(o.Key, f.KeyPos, f.Value)
+				block.Set(o.Key, f.KeyPos, f.Value)
 				break
 			}
 		}
 	}
-	set := func(key string, value any) { w.Block.Set(key, opts.Pos(), conf.Entry(key, value).Value) }
+	set := func(key string, value any) { block.Set(key, opts.Pos(), conf.Entry(key, value).Value) }
 	set("file_format_type", kind)
 	if kind == "xml" {
 		set("xml_row_tag", opts.String("xml_row_tag"))
@@ -44,13 +74,27 @@ func (s *sink) ReadBack(opts *option.Values) (plugin.ReadBackConfig, error) {
 	if kind == "excel" || (kind == "csv" || kind == "text") && opts.Bool(delimited.EnableHeader.Key) {
 		set(delimited.UseHeader.Key, true)
 	}
-	if !slices.Contains(ownFormats, kind) {
-		set("schema", &conf.Node{Kind: conf.Object, Fields: []*conf.Field{conf.Entry("fields", schemaconf.FieldsOf(s.schema.Columns))}})
+	if !s.hasOwnSchema() {
+		set("schema", &conf.Node{Kind: conf.Object, Fields: []*conf.Field{conf.Entry("fields", schemaconf.FieldsOf(columns))}})
+	}
+	if embedded := embeddedFormats(columns); kind == "json" && len(embedded.Items) > 0 {
+		set(textvalue.ColumnFormatsOption.Key, embedded)
 	}
 	if pattern := s.naming.pattern(); pattern != "" {
 		set("file_filter_pattern", pattern)
 	}
-	return w, nil
+	return block
+}
+
+// embeddedFormats returns the column_formats with which embedded JSON values are read as they were written.
+func embeddedFormats(columns []record.Column) *conf.Node {
+	list := &conf.Node{Kind: conf.List}
+	for _, c := range columns {
+		if c.Content == record.JSON {
+			list.Items = append(list.Items, conf.ObjectOf("column", c.Name, textvalue.ColumnJSONKey, true))
+		}
+	}
+	return list
 }
 
 func isFormatOption(key string) bool {

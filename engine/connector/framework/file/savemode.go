@@ -24,9 +24,17 @@ func saveModeOptions() (schema, data option.Option) {
 	return schema, data
 }
 
-// PrepareTable checks the save modes and creates the directory path, which is the table. Old files are replaced by the
+// PrepareTable implements plugin.TablePreparer.
+func (s *sink) PrepareTable(ctx context.Context, task plugin.Task) error {
+	if err := s.applySaveModes(ctx); err != nil {
+		return err
+	}
+	return s.decideForms(ctx, task)
+}
+
+// applySaveModes checks the save modes and creates the directory path, which is the table. Old files are replaced by the
 // first commit (replace.go).
-func (s *sink) PrepareTable(ctx context.Context, _ plugin.Task) error {
+func (s *sink) applySaveModes(ctx context.Context) error {
 	if s.replacedByOthers {
 		return s.opts.Problem(publishMode.Key, "", "direct uploads cannot replace existing files; remove DROP_DATA or RECREATE_SCHEMA")
 	}

@@ -13,6 +13,7 @@ import (
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/savemode"
+	"seikan/engine/plugin/typemap"
 	"seikan/engine/record"
 )
 
@@ -30,7 +31,12 @@ type sink struct {
 	naming           naming
 	layout           *layout        // nil if there are no partitions
 	columns          []int          // of the table, in file order
-	schema           *record.Schema // of the file
+	schema           *record.Schema // of the file, as the input has its columns
+	written          *record.Schema // the same columns in their forms, see withForms
+	types            *typemap.Table // of the format; nil if it has none, or a catalog decides
+	chosen           nativeColumns
+	native           bool // env.types
+	upgraded         bool // all nodes can write native forms
 	warned           *plugin.WarnOnce
 	listable         *sync.Once // see warnIfUnlistable
 	batchSize        int64      // rows per part
@@ -69,7 +75,8 @@ func (c Connector) newSink(table *record.Schema, opts *option.Values) (*sink, er
 	if err := s.choose(table); err != nil {
 		return nil, err
 	}
-	if s.writing, err = s.format.Writing(opts, s.schema); err != nil {
+	s.types = typesOf(s.format, opts)
+	if s, err = s.withForms(nil); err != nil {
 		return nil, err
 	}
 	if s.format.Name() == binaryFormat && !opts.Bool("custom_filename") {

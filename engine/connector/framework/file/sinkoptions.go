@@ -74,6 +74,7 @@ func SinkFactory(c Connector) *plugin.SinkFactory {
 			return plugin.TwoPhaseCommit
 		},
 		Promises:   Promises,
+		Types:      formatTypes,
 		Prototype:  (*sink)(nil),
 		MultiTable: c.MultiTable,
 		Committer:  true,
@@ -85,6 +86,7 @@ func SinkFactory(c Connector) *plugin.SinkFactory {
 			if _, changes := s.format.(changeFormat); changes && !job.Upgraded("0.3.0") {
 				return nil, opts.Problem("file_format_type", "", "files with changes need release 0.3.0 on all nodes")
 			}
+			s.native, s.upgraded = job.NativeTypes, job.Upgraded("0.3.0")
 			return s, s.openSystem(ctx, job, &spec)
 		},
 		Connect: c.connectSink,

@@ -31,6 +31,8 @@ type writer struct {
 	home     string // "" until findHome
 	distinct string // distinguishes the files of several writers if the expression does not
 
+	knowsForms bool // see learnForms
+
 	checkpoint  int64 // the checkpoint that will end the transaction
 	transaction transaction
 	name        string
@@ -127,6 +129,9 @@ func (w *writer) write(ctx context.Context, b *record.Batch) error {
 	if b.Rows() == 0 {
 		return nil
 	}
+	if err := w.learnForms(ctx); err != nil {
+		return err
+	}
 	w.reportChanges(b)
 	w.task.ReportFor(b.Schema.Table(), w.sink.layout.losses(b)...)
 	b, err := w.withoutRejected(ctx, b)
@@ -172,19 +177,20 @@ func (w *writer) reportChanges(b *record.Batch) {
 	}
 }
 
-// project selects the columns of the file. The caller owns the result.
+// project returns the columns of the file in their forms. The caller owns the result.
 func (w *writer) project(b *record.Batch) *record.Batch {
 	same := len(w.sink.columns) == int(b.Data.NumCols())
 	columns := make([]arrow.Array, len(w.sink.columns))
 	for i, c := range w.sink.columns {
-		columns[i] = b.Data.Column(c)
-		same = same && c == i
+		columns[i] = w.sink.convert(i, b.Data.Column(c))
+		defer columns[i].Release()
+		same = same && c == i && columns[i] == b.Data.Column(c)
 	}
 	if same {
 		b.Retain()
 		return b
 	}
-	return b.With(w.sink.schema, array.NewRecordBatch(w.sink.schema.Arrow(), columns, b.Data.NumRows()))
+	return b.With(w.sink.written, array.NewRecordBatch(w.sink.written.Arrow(), columns, b.Data.NumRows()))
 }
 
 // writeGroup writes the rows of a group. When a part is full, it starts the next one.

@@ -6,6 +6,8 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/google/uuid"
+
+	"seikan/engine/record"
 )
 
 // Field has what a table format such as Iceberg adds to a column, or to a part of a nested one. Decimals of up to 18 digits are then
@@ -31,10 +33,7 @@ func (n *node) annotate(f Field) {
 	case n.converted == convMap:
 		children = children[0].children
 	case f.UUID:
-		n.physical = fixed
-		n.width = 16
-		n.converted = convNone
-		n.logical = empty(14)
+		n.setContent(record.UUID)
 	case f.Width > 0:
 		n.physical, n.width = fixed, f.Width
 	case n.converted == convDecimal && n.precision <= 9:
@@ -44,6 +43,17 @@ func (n *node) annotate(f Field) {
 	}
 	for i, c := range children {
 		c.annotate(f.Children[i])
+	}
+}
+
+// setContent gives a STRING the logical type for its content, if there is one.
+func (n *node) setContent(content record.Content) {
+	switch content {
+	case record.UUID:
+		n.physical, n.width = fixed, 16
+		n.converted, n.logical = convNone, empty(14)
+	case record.JSON:
+		n.converted, n.logical = convJSON, empty(12)
 	}
 }
 

@@ -39,6 +39,7 @@ const (
 	convTimestampMicros = 10
 	convInt8            = 15
 	convInt16           = 16
+	convJSON            = 19
 )
 
 // node is an element of the file's schema.

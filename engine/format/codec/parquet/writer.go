@@ -37,6 +37,8 @@ type Options struct {
 	TimestampsAsInt96 bool
 	// Int96Columns are BYTES columns with 12 bytes per value to write as int96.
 	Int96Columns []string
+	// Contents stores a STRING column whose Content is UUID or JSON with that logical type.
+	Contents bool
 	// Fields, unless nil, has an entry for each column.
 	Fields []Field
 	// Fastest selects the lowest level of Zstd.
@@ -105,6 +107,9 @@ func tree(schema *record.Schema, opts Options) (*node, error) {
 				return nil, fmt.Errorf("column %q is %s; only BYTES columns can be written as int96", c.Name, c.Type)
 			}
 			n.physical, n.width = int96s, 12
+		}
+		if opts.Contents && c.Type.Kind == record.String {
+			n.setContent(c.Content)
 		}
 		if opts.Fields != nil {
 			n.annotate(opts.Fields[i])

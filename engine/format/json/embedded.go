@@ -1,0 +1,63 @@
+package json
+
+import (
+	"strings"
+
+	"github.com/apache/arrow-go/v18/arrow/array"
+
+	"seikan/engine/format/delimited"
+	"seikan/engine/foundation/report"
+	"seikan/engine/jobfile/option"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
+)
+
+// NativeWriting is Writing, but embeds the values of the columns whose Content is JSON.
+func (f Format) NativeWriting(opts *option.Values, schema *record.Schema) (plugin.FileWriting, error) {
+	e := &embedding{embedded: make([]bool, len(schema.Columns))}
+	for i, c := range schema.Columns {
+		e.embedded[i] = c.Content == record.JSON
+	}
+	var err error
+	if e.Writing, err = f.writing(opts, schema, e.embedded); err != nil {
+		return nil, err
+	}
+	e.Reject = delimited.RejectMalformed(schema)
+	return e, nil
+}
+
+// embedding writes files with embedded values.
+type embedding struct {
+	*delimited.Writing
+	embedded []bool // for each column
+}
+
+// Check implements plugin.RowChecker.
+func (e *embedding) Check(b *record.Batch) (map[int]error, []report.Difference) {
+	rejected, losses := e.Writing.Check(b)
+	for i, embedded := range e.embedded {
+		if !embedded {
+			continue
+		}
+		texts := b.Data.Column(i).(*array.String)
+		nulls := delimited.CountValues(texts, func(row int) bool { return strings.TrimSpace(texts.Value(row)) == "null" })
+		if nulls > 0 {
+			losses = append(losses, report.Difference{Code: report.ValuesNulled, Column: b.Schema.Columns[i].Name, Count: nulls,
+				Cause:  "a JSON file cannot tell the JSON value null from a null in the column",
+				Remedy: "write parquet files, or cast the column to string in a transform"})
+		}
+	}
+	return rejected, losses
+}
+
+// embeddedPrinter prints valid JSON texts on one line.
+func embeddedPrinter(texts *array.String) delimited.RowPrinter {
+	data, offsets := texts.ValueBytes(), texts.ValueOffsets()
+	return func(dst []byte, row int) []byte {
+		if texts.IsNull(row) {
+			return append(dst, "null"...)
+		}
+		return textvalue.CompactJSON(dst, data[offsets[row]-offsets[0]:offsets[row+1]-offsets[0]])
+	}
+}
