@@ -12,11 +12,13 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -198,40 +200,62 @@ func (c *client) bulk(ctx context.Context, changes []bulk.Change) error {
 	for i := range changes {
 		body.Write(changes[i].Data)
 	}
-	var result struct {
-		Items []map[string]struct {
-			Status int
-			Error  json.RawMessage
-		}
-	}
+	var result struct{ Items []bulkItem }
 	err := c.call(ctx, "POST", "/_bulk?filter_path=items.*.status,items.*.error", body.Bytes(), &result)
 	if endpoint.Status(err) == http.StatusRequestEntityTooLarge {
 		return fmt.Errorf("%w; lower max_batch_size", err)
 	}
-	if err != nil || len(result.Items) != len(changes) {
-		return cmp.Or(err, fmt.Errorf("the response has %d results for %d documents", len(result.Items), len(changes)))
+	actions := 0
+	for i := range changes {
+		actions += max(changes[i].Replies, 1)
 	}
-	for i, item := range result.Items {
-		for action, r := range item {
-			if r.Status/100 == 2 || action == "delete" && r.Status == http.StatusNotFound {
-				continue
+	if err != nil || len(result.Items) != actions {
+		return cmp.Or(err, fmt.Errorf("the response has %d results for %d documents", len(result.Items), actions))
+	}
+	items := result.Items
+	for i := range changes {
+		for left := max(changes[i].Replies, 1); left > 0; left-- {
+			if err := items[0].judge(&changes[i], left > 1); err != nil {
+				return err
 			}
-			switch err := fmt.Errorf("status %d: %.600s", r.Status, r.Error); {
-			case r.Status == http.StatusTooManyRequests || r.Status == http.StatusConflict || r.Status >= 500:
-				changes[i].Err = err
-			case r.Status == http.StatusBadRequest && !bytes.Contains(r.Error, []byte(`"index_closed_exception"`)):
-				changes[i].Err = retry.Permanent(explain(err, r.Error))
-			default: // no other row would succeed either
-				return retry.Permanent(err)
-			}
+			items = items[1:]
 		}
 	}
 	return nil
 }
 
+// bulkItem is the result of an action, by its name.
+type bulkItem map[string]struct {
+	Status int
+	Error  json.RawMessage
+}
+
+// judge sets the error of a change, or returns one that concerns all changes. clears says that the action only removes fields.
+func (item bulkItem) judge(c *bulk.Change, clears bool) error {
+	for action, r := range item {
+		if r.Status/100 == 2 || (action == "delete" || clears) && r.Status == http.StatusNotFound {
+			continue
+		}
+		switch err := fmt.Errorf("status %d: %.600s", r.Status, r.Error); {
+		case r.Status == http.StatusTooManyRequests || r.Status == http.StatusConflict || r.Status >= 500:
+			c.Err = err
+		case r.Status == http.StatusBadRequest && !bytes.Contains(r.Error, []byte(`"index_closed_exception"`)):
+			c.Err = retry.Permanent(explain(err, r.Error))
+		default: // no other row would succeed either
+			return retry.Permanent(err)
+		}
+	}
+	return nil
+}
+
+// beyondRange matches the refusals of numbers and times that the type of their field lacks.
+var beyondRange = regexp.MustCompile(`(?i)out of range|only finite values|in nanosecond resolution|date field \[[+-]?\d{5,}-`)
+
 // explain adds the way out to the refusal of a document, if one is known.
 func explain(err error, response []byte) error {
 	switch {
+	case beyondRange.Match(response):
+		return advice.AddColumnType(err, "give the field a wider type, or set out_of_range = CLAMP or NULL in the sink")
 	case bytes.Contains(response, []byte("failed to parse date field")):
 		return fmt.Errorf("%w; dates are sent in ISO 8601, so convert the column with FORMATDATETIME in a Sql transform, "+
 			"or add strict_date_optional_time to the format of the field", err)

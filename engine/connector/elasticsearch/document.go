@@ -5,10 +5,12 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"time"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/plugin/scan"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
@@ -20,7 +22,11 @@ const idField = "_id"
 // normalizer rewrites a document so that it has the shape of its columns. Elasticsearch accepts a value in place of an array,
 // dotted names in place of objects, and dates in many forms.
 type normalizer struct {
-	complete bool // a field without a column is an error
+	complete bool     // a field without a column is an error
+	declared bool     // the job has chosen the types
+	json     []string // see meta.JSON
+	// fraction is called for a field that holds a fraction although its column is an integer.
+	fraction func(path string)
 	// array is called for a field that holds an array although its column is not an ARRAY.
 	array func(path string)
 }
@@ -92,6 +98,16 @@ func (n normalizer) value(dst, raw []byte, t record.Type, f field, path string) 
 	switch {
 	case raw == nil || raw[0] == 'n':
 		return append(dst, "null"...), nil
+	case t.Kind == record.String && slices.Contains(n.json, path):
+		text, escaped := unescape(raw)
+		if !escaped {
+			text = string(raw)
+		}
+		return textvalue.AppendJSONString(dst, text), nil
+	case t.Kind.Integer() && !n.declared && hasFraction(raw):
+		n.fraction(path)
+		return nil, advice.Add(fmt.Errorf("field %s is searched as an integer, but holds %s", path, raw),
+			`read it with array_column { "%s" = double }`, path)
 	case t.Kind == record.Array && raw[0] != '[':
 		dst, err = n.value(append(dst, '['), raw, *t.Elem, f, path)
 		return append(dst, ']'), err
@@ -122,6 +138,15 @@ func (n normalizer) value(dst, raw []byte, t record.Type, f field, path string) 
 		return append(textvalue.AppendDateTime(append(dst, '"'), at, textvalue.DateTimeISO), '"'), nil
 	}
 	return append(dst, raw...), err
+}
+
+// hasFraction reports whether a value is a number, or the text of one, that is not whole.
+func hasFraction(raw []byte) bool {
+	if bytes.IndexByte(raw, '.') < 0 {
+		return false
+	}
+	number, ok := textvalue.ParseDouble(bytes.Trim(raw, `"`))
+	return ok && number != math.Trunc(number)
 }
 
 // parseDate tries the formats of a mapping in order. It knows epochs, and the formats that have year, month and day in this order.

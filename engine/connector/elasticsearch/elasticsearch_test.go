@@ -96,9 +96,12 @@ func TestElasticsearch(t *testing.T) {
 			s := server(own.Env[strings.ToUpper(part)+"_ADDR"])
 			t.Run("foreign documents", s.foreignDocuments)
 			t.Run("options", s.options)
+			t.Run("JSON values", s.jsonValues)
 			if part == "elasticsearch8" || seeds.ReleaseCheck() {
 				t.Run("derived key", s.derivedKey)
 				t.Run("binary key", s.binaryKey)
+				t.Run("existing encodings", s.existingEncodings)
+				t.Run("digits", s.digits)
 			}
 			if part == "elasticsearch8" || seeds.ReleaseCheck() {
 				t.Run("replace", s.replace)

@@ -96,8 +96,9 @@ func (d documentIDs) madeOf(key []string, h hit) bool {
 		if err := json.Unmarshal(fields[name], &parts[i]); err != nil {
 			parts[i] = string(fields[name]) // a number
 		}
-		kind := d.table.Columns[d.table.Index(name)].Type.Kind
-		exact = exact && fields[name] != nil && (kind == record.String || kind.Integer())
+		c := d.table.Columns[d.table.Index(name)]
+		isText := c.Type.Kind == record.String && c.Content != record.JSON
+		exact = exact && fields[name] != nil && (isText || c.Type.Kind.Integer())
 	}
 	if h.ID == strings.Join(parts, d.delimiter) {
 		return true

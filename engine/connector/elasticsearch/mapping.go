@@ -1,7 +1,6 @@
 package elasticsearch
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -11,15 +10,17 @@ import (
 
 // field is the part of a field's mapping that decides how it is read and written.
 type field struct {
-	Type        string           `json:"type,omitempty"`
-	Format      string           `json:"format,omitempty"`
-	Properties  map[string]field `json:"properties,omitempty"`
-	Fields      map[string]field `json:"fields,omitempty"`
-	IgnoreAbove int              `json:"ignore_above,omitempty"`
-	Enabled     *bool            `json:"enabled,omitempty"`
-	Dims        int              `json:"dims,omitempty"`
-	Dimension   int              `json:"dimension,omitempty"`
-	Scaling     float64          `json:"scaling_factor,omitempty"`
+	Type            string           `json:"type,omitempty"`
+	Format          string           `json:"format,omitempty"`
+	Properties      map[string]field `json:"properties,omitempty"`
+	Fields          map[string]field `json:"fields,omitempty"`
+	IgnoreAbove     int              `json:"ignore_above,omitempty"`
+	IgnoreMalformed bool             `json:"ignore_malformed,omitempty"`
+	DepthLimit      int              `json:"depth_limit,omitempty"`
+	Enabled         *bool            `json:"enabled,omitempty"`
+	Dims            int              `json:"dims,omitempty"`
+	Dimension       int              `json:"dimension,omitempty"`
+	Scaling         float64          `json:"scaling_factor,omitempty"`
 }
 
 // mapping is the mapping of an index.
@@ -27,10 +28,28 @@ type mapping struct {
 	Properties    map[string]field                      `json:"properties"`
 	DateDetection bool                                  `json:"date_detection"`
 	Source        struct{ Excludes, Includes []string } `json:"_source,omitzero"`
-	Meta          struct {
-		// Columns has the names and types of the table that the sink created the index for, which a mapping cannot express.
-		Columns [][2]string `json:"seikan_columns"`
-	} `json:"_meta"`
+	Meta          meta                                  `json:"_meta"`
+}
+
+// meta is what the sink records about an index that it has mapped.
+type meta struct {
+	// Columns has the names and types of the table that the sink created the index for, which a mapping cannot express.
+	Columns [][2]string `json:"seikan_columns"`
+	// Types is nativeTypes or "".
+	Types string `json:"seikan_types,omitempty"`
+	// Contents has the columns with UUIDs and ObjectIds.
+	Contents map[string]record.Content `json:"seikan_contents,omitempty"`
+	// JSON lists the JSON fields, whose values are embedded or escaped.
+	JSON []string `json:"seikan_json,omitempty"`
+}
+
+// contentOf returns what the texts are that the source reads from a field.
+func (m mapping) contentOf(name string) record.Content {
+	f, mapped := field{Properties: m.Properties}.find(name)
+	if slices.Contains(m.Meta.JSON, name) || mapped && f.takesObjects() {
+		return record.JSON
+	}
+	return m.Meta.Contents[name]
 }
 
 // scalars maps field types to columns. _source has all digits of a float, so floats are read as DOUBLE.
@@ -46,6 +65,13 @@ var scalars = map[string]record.Type{
 // names returns the fields of an object that _source can contain, sorted.
 func (f field) names() []string {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(f.Properties)), func(name string) bool { return f.Properties[name].Type == "alias" })
+}
+
+func (f field) disabled() bool { return f.Enabled != nil && !*f.Enabled }
+
+// takesObjects reports whether a mapped field takes objects and arrays of them, and refuses strings.
+func (f field) takesObjects() bool {
+	return !f.disabled() && slices.Contains([]string{"", "object", "nested", "flattened", "flat_object"}, f.Type)
 }
 
 // opaque reports whether the values have no fixed shape, as those of geo_point, and are therefore read as JSON text.
@@ -117,31 +143,4 @@ func (f field) withISODates() field {
 		}
 	}
 	return f
-}
-
-var fieldTypes = map[record.Kind]string{record.Boolean: "boolean", record.TinyInt: "byte", record.SmallInt: "short", record.Int: "integer", record.BigInt: "long",
-	record.Float: "float", record.Double: "double", record.Decimal: "double", record.Date: "date", record.Timestamp: "date", record.TimestampTZ: "date",
-	record.Time: "keyword", record.Null: "keyword"}
-
-// fieldFor returns the mapping of a new field. vector is the server's type for vectors.
-func fieldFor(t record.Type, vector string) field {
-	switch t.Kind {
-	case record.String: // as with dynamic mapping
-		return field{Type: "text", Fields: map[string]field{"keyword": {Type: "keyword", IgnoreAbove: 256}}}
-	case record.FloatVector:
-		return field{Type: vector}
-	case record.Array:
-		return fieldFor(*t.Elem, "float")
-	case record.Map:
-		return field{Type: "object"}
-	case record.SparseFloatVector:
-		return field{Enabled: new(false)}
-	case record.Row:
-		row := field{Properties: map[string]field{}}
-		for _, f := range t.Fields {
-			row.Properties[f.Name] = fieldFor(f.Type, vector)
-		}
-		return row
-	}
-	return field{Type: cmp.Or(fieldTypes[t.Kind], "binary")}
 }

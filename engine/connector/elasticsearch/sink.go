@@ -1,19 +1,13 @@
 package elasticsearch
 
 import (
-	"bytes"
-	"cmp"
 	"context"
-	"encoding/json"
-	"errors"
 	"fmt"
 	"regexp"
-	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
-	"unicode/utf8"
 
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
@@ -25,7 +19,6 @@ import (
 	"seikan/engine/plugin/scan"
 	"seikan/engine/record"
 	"seikan/engine/record/schemaconf"
-	"seikan/engine/record/textvalue"
 )
 
 type sink struct {
@@ -37,6 +30,8 @@ type sink struct {
 	delimiter string
 	staging   atomic.Pointer[string] // see begin
 	merge     bool
+	exactOnly bool // rounding = REJECT
+	layouts   layouts
 	// compareIndexes is nil unless the rows come unchanged from an index.
 	compareIndexes func()
 }
@@ -52,10 +47,12 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 		c.http = previous.target.http
 	}
 	s := &sink{index: bulk.ParseTemplate(opts.String("index"), indexColumn), delimiter: opts.String("key_delimiter"),
-		merge: opts.String("write_mode") == "merge"}
+		merge: opts.String("write_mode") == "merge", exactOnly: opts.String(plugin.RoundingOption.Key) == plugin.RoundReject}
 	s.target = &target{client: c, name: strings.ToLower(opts.String("index")), table: table, perRow: len(s.index) > 1}
+	s.target.encoding = newEncoding(job, table)
 	if from, ok := job.Source.(*source); ok && from.tables[table.Table()] != nil {
 		s.target.original = from.tables[table.Table()].mapping
+		s.target.originalJSON = from.tables[table.Table()].jsonFields("")
 		s.compareIndexes = sync.OnceFunc(func() { reportLostAnalysis(context.WithoutCancel(ctx), job, from, s.target) })
 	}
 	if s.keys, err = chooseKey(ctx, job, s.target, opts); err != nil {
@@ -66,7 +63,8 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 	s.target.exclusive = exclusive
 	s.id = bulk.JoinColumns(s.keys, s.delimiter)
 	s.Preparer = savemode.NewStaged(job, table, opts, s.target)
-	s.Sink = bulk.Sink{Server: c.hosts[0].Host, Name: s.target.name, MaxRows: int(opts.Int("max_batch_size")), Encode: s.encode, Open: bulk.SendFunc(c.bulk).Open}
+	s.Sink = bulk.Sink{Server: c.hosts[0].Host, Name: s.target.name, MaxRows: int(opts.Int("max_batch_size")),
+		Bind: s.bind, Open: bulk.SendFunc(c.bulk).Open}
 	s.Begin = s.begin
 	if opts.Given("max_retry_count") {
 		s.Retry = &retry.Policy{First: 200 * time.Millisecond, Max: 10 * time.Second, Attempts: int(opts.Int("max_retry_count")) + 1}
@@ -99,7 +97,7 @@ func (s *sink) check(job plugin.Job, table *record.Schema, opts *option.Values) 
 	switch columns, err := s.index.Columns(table); {
 	case err != nil:
 		return opts.Problem("index", "", "%v", err)
-	case s.Name == "" || strings.ContainsAny(indexColumn.ReplaceAllString(s.Name, ""), ` "*,?/\|#:`) || strings.HasPrefix(s.Name, "_"):
+	case !isIndexName(indexColumn.ReplaceAllString(s.Name, "x")):
 		return opts.Problem("index", "", "%q is not a valid name of one index", s.Name)
 	case s.target.perRow && s.NeedsRowCheck():
 		return opts.Problem("index", "", "this save mode needs an index whose name does not depend on the rows")
@@ -112,6 +110,10 @@ func (s *sink) check(job plugin.Job, table *record.Schema, opts *option.Values) 
 		reportMerging(job, table)
 	}
 	return nil
+}
+
+func isIndexName(name string) bool {
+	return name != "" && name[0] != '_' && !strings.ContainsAny(name, ` "*,?/\|#:`)
 }
 
 // nestedDecimal matches the text of a decimal type with more digits than a double holds.
@@ -159,91 +161,4 @@ func (s *sink) ReadBack(opts *option.Values) (plugin.ReadBackConfig, error) {
 	}
 	block.Put("schema", conf.ObjectOf("fields", fields))
 	return read, nil
-}
-
-// maxID is the length limit of an ID, in bytes. A longer one would fail the whole request.
-const maxID = 512
-
-// keyOf returns the bulk.Change.Key of a document.
-func keyOf(index, id string) string { return index + "/" + id }
-
-func (s *sink) encode(b *record.Batch) (bulk.Encoder, error) {
-	if s.compareIndexes != nil && !s.target.perRow {
-		s.compareIndexes()
-	}
-	indexOf, invalid := s.indexTemplate().Bind(b)
-	idOf, err := s.id.BindKey(b, bulk.KeyFormat{OnlyText: true})
-	document := s.documents(b)
-	return func(dst []byte, row int, remove bool) (c bulk.Change, _ error) {
-		index, invalid := indexOf(row)
-		id, differs, err := idOf(row)
-		c.Differs = differs
-		action := "index"
-		err = cmp.Or(invalid, err)
-		switch {
-		case err != nil:
-			return c, err
-		case s.id == nil && b.Kind(row) != record.Insert:
-			return c, errors.New("updates and deletes need primary_keys")
-		case s.id == nil:
-			action = "create" // data streams accept nothing else
-		case len(id) == 0 || len(id) > maxID || !utf8.Valid(id):
-			return c, fmt.Errorf("the ID of a document must be text of 1 to %d bytes", maxID)
-		case remove:
-			action = "delete"
-		case s.merge:
-			action = "update"
-		}
-
-		dst = append(append(append(dst, `{"`...), action...), `":{"_index":`...)
-		name := strings.ToLower(string(index))
-		dst = textvalue.AppendJSONString(dst, name)
-		if s.id != nil {
-			dst = textvalue.AppendJSONString(append(dst, `,"_id":`...), string(id))
-			c.Key = keyOf(name, string(id))
-		}
-		c.Data = append(dst, "}}\n"...)
-		switch action {
-		case "update":
-			c.Data = append(document(append(c.Data, `{"doc_as_upsert":true,"doc":`...), row), "}\n"...)
-		case "index", "create":
-			c.Data = append(document(c.Data, row), '\n')
-		}
-		return c, nil
-	}, cmp.Or(invalid, err)
-}
-
-// documents returns a function that appends a row of b as a JSON object.
-func (s *sink) documents(b *record.Batch) func(dst []byte, row int) []byte {
-	names := make([][]byte, len(b.Schema.Columns))
-	opaque := make([]bool, len(b.Schema.Columns))
-	for i, c := range b.Schema.Columns {
-		f, copied := s.target.original.find(c.Name)
-		opaque[i] = copied && f.opaque() && c.Type.Kind == record.String
-		if c.Name != idField {
-			names[i] = append(textvalue.AppendJSONString(nil, c.Name), ':')
-		}
-	}
-	return func(dst []byte, row int) []byte {
-		dst = append(dst, '{')
-		for i, column := range b.Data.Columns() {
-			if names[i] == nil {
-				continue
-			}
-			dst = append(dst, names[i]...)
-			t, start := b.Schema.Columns[i].Type, len(dst)
-			dst = textvalue.AppendJSON(dst, t, column, row)
-			switch {
-			case column.IsNull(row):
-			case opaque[i]:
-				if text := []byte(column.ValueStr(row)); bytes.IndexAny(text, "{[") == 0 && json.Valid(text) && !bytes.ContainsAny(text, "\r\n") {
-					dst = append(dst[:start], text...)
-				}
-			case t.Kind == record.Decimal && !textvalue.FitsFloat(dst[start:], 64): // an update of the document would round a number
-				dst = append(slices.Insert(dst, start, '"'), '"')
-			}
-			dst = append(dst, ',')
-		}
-		return append(bytes.TrimSuffix(dst, []byte(",")), '}')
-	}
 }

@@ -34,7 +34,9 @@ type source struct {
 type table struct {
 	index, keep string
 	search      object
-	mapping     field
+	mapping     field // of all indexes
+	indexes     map[string]mapping
+	declared    bool                   // the job has a schema
 	types       map[string]record.Type // see field.columnType
 	names       []string               // of the columns
 	complete    bool                   // all fields are read
@@ -84,7 +86,10 @@ func (s *source) addTable(ctx context.Context, job plugin.Job, opts *option.Valu
 	}); err != nil {
 		return fmt.Errorf("index %s: %w", t.index, err)
 	}
+	t.indexes = map[string]mapping{}
+	t.declared = opts.Given("schema")
 	for name, index := range indexes {
+		t.indexes[name] = index.Mappings
 		t.mapping = t.mapping.merge(field{Properties: index.Mappings.Properties})
 		if stored := index.Mappings.Source; stored.Excludes != nil || stored.Includes != nil {
 			opts.Warn(opts.Problem("index", "", "%s omits fields from _source; they are read as null", name))
@@ -107,9 +112,9 @@ func (s *source) addTable(ctx context.Context, job plugin.Job, opts *option.Valu
 	schema := &record.Schema{Path: record.TablePath{Table: t.index}}
 	values := textvalue.Options{}
 	for _, c := range t.columns() {
-		schema.Columns = append(schema.Columns, record.Column{Name: c.Name, Type: c.Type})
+		schema.Columns = append(schema.Columns, record.Column{Name: c.Name, Type: c.Type, Meaning: t.meaningOf(c)})
 	}
-	if !opts.Given("schema") {
+	if !t.declared {
 		values.Strictness = textvalue.Exact
 	}
 	reading, err := jsonformat.Documents(schema.Freeze(), values)
@@ -179,6 +184,33 @@ func (t *table) columns() (columns []record.Field) {
 	return columns
 }
 
+// meaningOf returns the meaning of a column, as far as all indexes agree on it.
+func (t *table) meaningOf(c record.Field) record.Meaning {
+	contents := map[record.Content]bool{}
+	var content record.Content
+	for _, m := range t.indexes {
+		content = m.contentOf(c.Name)
+		contents[content] = true
+	}
+	isList := c.Type.Kind == record.Array && c.Type.Elem.Kind == record.String && content != record.JSON
+	if len(contents) != 1 || c.Type.Kind != record.String && !isList {
+		return record.Meaning{}
+	}
+	return record.Meaning{Content: content}
+}
+
+// jsonFields returns the JSON fields that the sink has made in an index. For an unknown index, such as one that has replaced
+// another since the job was planned, it returns those of all indexes.
+func (t *table) jsonFields(index string) (names []string) {
+	if m, known := t.indexes[index]; known {
+		return m.Meta.JSON
+	}
+	for _, m := range t.indexes {
+		names = append(names, m.Meta.JSON...)
+	}
+	return names
+}
+
 // NameOf implements plugin.TableNamer.
 func (s *source) NameOf(table string) (system, name string) { return s.hosts[0].Host, table }
 
@@ -212,13 +244,13 @@ func (s *source) read(ctx context.Context, split plugin.Split, out *scan.Output)
 	}
 	return s.scroll(ctx, retry.Outage(out.Task.Log), t.index, t.keep, search, func(hits []hit) error {
 		arrays := map[string]int64{}
-		items := t.items(hits, func(path string) { arrays[path]++ })
+		items := t.items(hits, func(path string) { arrays[path]++ }, func(string) {})
 		out.Task.ReportFor(split.Table, t.differences(hits, arrays)...)
 		return out.Emit(items, nil)
 	})
 }
 
-func (t *table) items(hits []hit, array func(path string)) []scan.Item {
+func (t *table) items(hits []hit, array, fraction func(path string)) []scan.Item {
 	items, columns := make([]scan.Item, len(hits)), t.columns()
 	for i, h := range hits {
 		item := &items[i]
@@ -227,7 +259,8 @@ func (t *table) items(hits []hit, array func(path string)) []scan.Item {
 			item.Err = errors.New("the index does not store _source")
 			continue
 		}
-		text, err := normalizer{t.complete, array}.object(make([]byte, 0, len(h.Source)+64), map[string][]byte{idField: textvalue.AppendJSONString(nil, h.ID)}, h.Source, columns, t.mapping, "")
+		n := normalizer{complete: t.complete, declared: t.declared, json: t.jsonFields(h.Index), array: array, fraction: fraction}
+		text, err := n.object(make([]byte, 0, len(h.Source)+64), map[string][]byte{idField: textvalue.AppendJSONString(nil, h.ID)}, h.Source, columns, t.mapping, "")
 		item.Err = err
 		if err == nil {
 			item.Text = text
@@ -236,7 +269,8 @@ func (t *table) items(hits []hit, array func(path string)) []scan.Item {
 	return items
 }
 
-// inspect fills in array_column from the first documents, because a mapping does not say which fields hold arrays.
+// inspect fills in array_column from the first documents, because a mapping does not say which fields hold arrays, or
+// fractions although they are searched as integers.
 func inspect(ctx context.Context, job plugin.Job, block *conf.Node, _ int64) (*plugin.Inspection, error) {
 	opts, problems := plugin.FindSpec("source", "Elasticsearch").Parse(block)
 	if err := problems.Err(); err != nil || opts.Given("schema") || opts.Given("index_list") {
@@ -251,14 +285,24 @@ func inspect(ctx context.Context, job plugin.Job, block *conf.Node, _ int64) (*p
 	s.refresh(ctx, t.index)
 	err = s.call(ctx, "POST", indexPath(t.index)+"/_search", t.search, &sample)
 	arrays := map[string]bool{}
-	for known := -1; known < len(arrays); { // an array of objects hides the arrays inside it
-		known = len(arrays)
-		t.items(sample.Hits.Hits, func(path string) { arrays[path] = true })
+	fractions := map[string]bool{}
+	for known := -1; known < len(arrays)+len(fractions); { // an array of objects hides the arrays inside it
+		known = len(arrays) + len(fractions)
+		t.items(sample.Hits.Hits, func(path string) { arrays[path] = true }, func(path string) { fractions[path] = true })
 		declared := cmp.Or(opts.Tree("array_column"), conf.ObjectOf())
-		for _, path := range slices.Backward(slices.Sorted(maps.Keys(arrays))) {
+		found := maps.Clone(arrays)
+		maps.Copy(found, fractions)
+		for _, path := range slices.Backward(slices.Sorted(maps.Keys(found))) {
 			f, _ := t.mapping.find(path)
 			delete(t.types, path)
-			t.types[path] = record.ArrayOf(f.columnType(path, t.types))
+			typ := f.columnType(path, t.types)
+			if fractions[path] {
+				typ = record.Of(record.Double)
+			}
+			if arrays[path] {
+				typ = record.ArrayOf(typ)
+			}
+			t.types[path] = typ
 			declared.Put(path, t.types[path].Text())
 			block.Put("array_column", declared)
 		}

@@ -107,8 +107,9 @@ func (s *sink) filled(ctx context.Context, task plugin.Task) (string, error) {
 	return cmp.Or(name, s.target.name), err
 }
 
-// begin lets encode address the staging index of a run, if it has one.
+// begin lets bind address the staging index of a run, if it has one, and read the mappings again.
 func (s *sink) begin(ctx context.Context, task plugin.Task) error {
+	s.layouts.clear()
 	name, err := s.StagingName(ctx, task)
 	if err == nil {
 		s.staging.Store(&name)
@@ -200,6 +201,7 @@ func (t *target) createStaging(ctx context.Context, name string, recreate bool) 
 	if recreate {
 		staging := *t
 		staging.name = name
+		staging.encoding = old.mapping().successor()
 		err = staging.create(ctx, object{"settings": object{hiddenSetting: true}})
 	} else {
 		settings := maps.Clone(old.Settings)

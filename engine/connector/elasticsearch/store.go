@@ -87,14 +87,25 @@ func (t *target) alter(ctx context.Context, task plugin.Task, change *record.Sch
 	if err != nil {
 		return err
 	}
-	wanted := t.mapping(system)
+	wanted, err := t.mapping(system, present.encoding())
+	if err != nil {
+		return err
+	}
+	existing := field{Properties: present.Properties}
+	added := slices.DeleteFunc(wanted.Meta.JSON, func(name string) bool {
+		_, found := existing.find(name)
+		return found || slices.Contains(present.Meta.JSON, name)
+	})
+	wanted.Meta.JSON = slices.Concat(present.Meta.JSON, added)
 	for name, f := range wanted.Properties {
-		mapped, found := field{Properties: present.Properties}.find(name)
+		mapped, found := existing.find(name)
 		if !found {
 			continue
 		}
 		delete(wanted.Properties, name)
-		if kept := cmp.Or(mapped.Type, "object"); kept != cmp.Or(f.Type, "object") {
+		wasText := slices.Contains(present.Meta.Columns, [2]string{name, record.Of(record.String).Text()})
+		stillText := wasText && t.table.Columns[t.table.Index(name)].Type.Kind == record.String // whatever its content is
+		if kept := cmp.Or(mapped.Type, "object"); kept != cmp.Or(f.Type, "object") && !stillText {
 			task.Report(report.Difference{
 				Code:    report.SchemaDiffers,
 				Table:   change.After.Table(),

@@ -19,11 +19,13 @@ import (
 // target is the index of a sink, as a savemode.Target.
 type target struct {
 	*client
-	name      string
-	table     *record.Schema
-	original  field // the mapping of the source, if the rows come unchanged from another index
-	perRow    bool  // the name depends on the rows, and the server creates the indexes
-	exclusive bool  // see bulk.Exclusive
+	name         string
+	table        *record.Schema
+	original     field    // the mapping of the source, if the rows come unchanged from another index
+	originalJSON []string // its JSON fields
+	encoding     encoding // of the index that Create makes
+	perRow       bool     // the name depends on the rows, and the server creates the indexes
+	exclusive    bool     // see bulk.Exclusive
 }
 
 func (t *target) Dataset(ctx context.Context) plugin.Dataset { return t.datasets(ctx, t.name)[0] }
@@ -63,37 +65,23 @@ func (t *target) create(ctx context.Context, body any) error {
 	if err := t.call(ctx, "GET", indexPath(t.name)+"/_mapping", nil, &created); err != nil || len(created[t.name].Mappings.Properties)+len(created[t.name].Mappings.Templates) > 0 {
 		return err
 	}
-	if err = t.call(ctx, "PUT", indexPath(t.name)+"/_mapping", t.mapping(system), nil); err != nil {
-		return errors.Join(fmt.Errorf("create the mapping: %w", err), t.Drop(ctx))
+	wanted, err := t.mapping(system, t.encoding)
+	if err == nil {
+		err = t.call(ctx, "PUT", indexPath(t.name)+"/_mapping", wanted, nil)
+	}
+	if err != nil {
+		return errors.Join(fmt.Errorf("create the mapping: %w", err), t.call(ctx, "DELETE", indexPath(t.name), nil, nil))
 	}
 	return nil
 }
 
-func (t *target) mapping(system string) mapping {
-	vector := "float"
-	major := 0
-	minor := 0
-	if _, err := fmt.Sscanf(system, "Elasticsearch %d.%d", &major, &minor); err == nil && major*100+minor >= 811 { // it takes the dimensions from the first document
-		vector = "dense_vector"
-	}
-	m := mapping{Properties: map[string]field{}}
-	for _, c := range t.table.Columns {
-		f, copied := t.original.find(c.Name)
-		if !copied {
-			f = fieldFor(c.Type, vector)
-		}
-		if !copied && t.exclusive && c.Type.Kind.Integer() { // a mapping cannot follow a column that is widened
-			f.Type = "long"
-		}
-		if c.Name != idField {
-			m.Properties[c.Name] = f.withISODates()
-			m.Meta.Columns = append(m.Meta.Columns, [2]string{c.Name, c.Type.Text()})
-		}
-	}
-	return m
-}
-
+// Drop leaves the encoding of the index to the one that Create makes next.
 func (t *target) Drop(ctx context.Context) error {
+	old, err := t.mappingOf(ctx, t.name)
+	if err != nil && !retry.IsPermanent(err) { // a user may lack the privilege
+		return err
+	}
+	t.encoding = old.successor()
 	return t.call(ctx, "DELETE", indexPath(t.name), nil, nil)
 }
 

@@ -33,12 +33,16 @@ type tallied struct {
 	sink       int
 }
 
-// add counts the difference of c, if it has one.
+// add counts the differences of c.
 func (t tally) add(c *Change) {
 	if c.Differs != nil {
 		t[tallied{c.Differs, c.batch.Schema.Table(), c.table}]++
 		c.Differs = nil
 	}
+	for _, d := range c.Also {
+		t[tallied{d, c.batch.Schema.Table(), c.table}]++
+	}
+	c.Also = nil
 }
 
 // flush reports the counts and resets them.

@@ -29,6 +29,8 @@ type Change struct {
 	Err error
 	// Differs is set by an Encoder or a Sender if the target may not get the row as it is. The writer adds Table and Count.
 	Differs *report.Difference
+	// Also has further differences that an Encoder has found, such as one for each column.
+	Also []*report.Difference
 
 	batch      *record.Batch
 	table, row int
@@ -64,6 +66,8 @@ type Sink struct {
 	Server, Name string
 	// Encode binds an Encoder to a batch. Columns can change between batches.
 	Encode func(b *record.Batch) (Encoder, error)
+	// Bind replaces Encode in a sink whose encoding depends on the target. It may ask the target, and report differences.
+	Bind func(ctx context.Context, task plugin.Task, b *record.Batch) (Encoder, error)
 	// Begin, unless nil, is called by each writer before it encodes the first row of the table.
 	Begin func(ctx context.Context, task plugin.Task) error
 	// Open connects. ctx ends when the writer is closed.

@@ -83,9 +83,12 @@ func (w *writer) Write(ctx context.Context, table int, b *record.Batch) error {
 		}
 		w.begun[table] = true
 	}
-	encode, err := s.Encode(b)
-	if err != nil {
+	encode, err := s.encoder(ctx, w.task, b)
+	if retry.IsPermanent(err) {
 		return s.tableError(b, retry.Permanent(fmt.Errorf("%s: %w", s.Name, err)))
+	}
+	if err != nil {
+		return fmt.Errorf("%s: %w", s.Name, err)
 	}
 	resync, err := w.passOf(ctx, table, b)
 	if err != nil {
@@ -125,6 +128,18 @@ func (w *writer) Write(ctx context.Context, table int, b *record.Batch) error {
 		}
 	}
 	return nil
+}
+
+// encoder calls Bind or Encode. The errors of Encode are permanent.
+func (s *Sink) encoder(ctx context.Context, task plugin.Task, b *record.Batch) (Encoder, error) {
+	if s.Bind != nil {
+		return s.Bind(ctx, task, b)
+	}
+	encode, err := s.Encode(b)
+	if err != nil {
+		return nil, retry.Permanent(err)
+	}
+	return encode, nil
 }
 
 // keepsOldRow reports whether the old row of an update needs no delete: its new row has the same key, was filtered out, or is rejected.

@@ -1,0 +1,151 @@
+package elasticsearch
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/url"
+	"slices"
+
+	"seikan/engine/plugin"
+	"seikan/engine/plugin/endpoint"
+	"seikan/engine/record"
+)
+
+// nativeTypes is the meta.Types of an index with native types.
+const nativeTypes = "native"
+
+// mongoCatalog is the record.Schema.Catalog of the tables that are inferred from documents of MongoDB.
+const mongoCatalog = "MongoDB"
+
+// encoding decides the types of the fields that the sink maps.
+type encoding struct {
+	native  bool
+	objects bool     // columns with JSON get JSON fields
+	json    []string // further columns that do
+}
+
+// newEncoding returns the encoding of an index that does not exist. Changes of documents keep their shape in either mode.
+func newEncoding(job plugin.Job, table *record.Schema) encoding {
+	documents := job.Captured && table.Catalog == mongoCatalog && job.Upgraded("0.3.0") && !job.OldDefaults
+	return encoding{native: job.NativeTypes, objects: job.NativeTypes || documents}
+}
+
+// encoding returns the encoding of an existing index.
+func (m mapping) encoding() encoding {
+	native := m.Meta.Types == nativeTypes
+	return encoding{native: native, objects: native, json: slices.Clone(m.Meta.JSON)}
+}
+
+// successor returns the encoding of an index that replaces this one.
+func (m mapping) successor() encoding {
+	e := m.encoding()
+	for name, f := range m.Properties {
+		if f.takesObjects() {
+			e.json = append(e.json, name)
+		}
+	}
+	return e
+}
+
+// mapping returns the mapping of the sink's table. It lacks the JSON fields, whose first values decide their types.
+func (t *target) mapping(system string, e encoding) (mapping, error) {
+	m := mapping{Properties: map[string]field{}}
+	if e.native {
+		m.Meta.Types = nativeTypes
+		m.Meta.Contents = map[string]record.Content{}
+	}
+	for _, c := range t.table.Columns {
+		if c.Name == idField {
+			continue
+		}
+		m.Meta.Columns = append(m.Meta.Columns, [2]string{c.Name, c.Type.Text()})
+		if e.native && (c.Content == record.UUID || c.Content == record.ObjectID) {
+			m.Meta.Contents[c.Name] = c.Content
+		}
+		if t.getsJSONField(c, e) {
+			m.Meta.JSON = append(m.Meta.JSON, c.Name)
+			continue
+		}
+		f, err := t.fieldOf(c, e, vectorType(system))
+		if err != nil {
+			return mapping{}, err
+		}
+		m.Properties[c.Name] = f.withISODates()
+	}
+	return m, nil
+}
+
+func (t *target) getsJSONField(c record.Column, e encoding) bool {
+	if c.Type.Kind != record.String || chosenType(c, e.native) != "" {
+		return false
+	}
+	if slices.Contains(t.originalJSON, c.Name) {
+		return true
+	}
+	_, copied := t.original.find(c.Name)
+	return !copied && (e.objects && c.Content == record.JSON || slices.Contains(e.json, c.Name))
+}
+
+func (t *target) fieldOf(c record.Column, e encoding, vector string) (field, error) {
+	if chosen := chosenType(c, e.native); chosen != "" {
+		return fieldNamed(chosen), nil
+	}
+	if f, copied := t.original.find(c.Name); copied {
+		return f, nil
+	}
+	if t.exclusive && c.Type.Kind.Integer() { // a mapping cannot follow a column that is widened
+		c.Type = record.Of(record.BigInt)
+	}
+	return fieldFor(c, e.native, vector)
+}
+
+// vectorType returns the type for vectors of unknown dimensions. From 8.11, Elasticsearch takes them from the first document.
+func vectorType(system string) string {
+	var major, minor int
+	if _, err := fmt.Sscanf(system, "Elasticsearch %d.%d", &major, &minor); err == nil && major*100+minor >= 811 {
+		return "dense_vector"
+	}
+	return "float"
+}
+
+// mappingOf returns the mapping that applies to the documents that are sent to a name: that of its write index, or that
+// which the index templates give to a new index.
+func (c *client) mappingOf(ctx context.Context, name string) (m mapping, _ error) {
+	if !isIndexName(name) { // the server would take it for a pattern or another request, and refuses its documents
+		return m, nil
+	}
+	indexes, err := c.definitions(ctx, name)
+	if err != nil {
+		return m, err
+	}
+	if len(indexes) > 0 {
+		return writeIndex(name, indexes).mapping(), nil
+	}
+	var simulated struct{ Template definition }
+	err = c.call(ctx, "POST", "/_index_template/_simulate_index/"+url.PathEscape(name), nil, &simulated)
+	if endpoint.Status(err) == http.StatusNotFound {
+		return m, nil
+	}
+	return simulated.Template.mapping(), err
+}
+
+// writeIndex returns the write index of an alias, or else the newest index, as in a data stream.
+func writeIndex(name string, indexes []definition) definition {
+	newest := indexes[0]
+	for _, d := range indexes {
+		if string(d.Aliases[name]["is_write_index"]) == "true" {
+			return d
+		}
+		if d.name > newest.name {
+			newest = d
+		}
+	}
+	return newest
+}
+
+func (d definition) mapping() (m mapping) {
+	_ = json.Unmarshal(d.Mappings, &m) // it skips the parameters that a plugin of the server gives other types
+	return m
+}
