@@ -147,6 +147,13 @@ func TestTheSinkReportsDistantOverwritesAndADoubtfulUnit(t *testing.T) {
 	input := s.Input(contract.SimpleSchema, `{"id":1700000000,"name":"a"}`+"\n")
 	s.Must(s.Run("run", s.Job("strict = true", input, s.block("measurement = seconds, key_time = id, epoch = s"))))
 	s.Must(s.answers("SELECT * FROM seconds", `{"time":1700000000000000000,"name":"a"}`))
+
+	input = s.Input(`schema { fields { time = timestamp, d = "decimal(30,25)" } }`,
+		`{"time":"1970-01-01T00:00:01","d":0.1000000000000000000000001}`+"\n")
+	s.Fails("set rounding = ALLOW", s.Run("run", s.Job("job.retry.times = 0", input, s.block("measurement = digits"))))
+	s.Must(s.Run("run", s.Job("", input, s.block("measurement = digits, rounding = ALLOW"))))
+	s.Says("decimals are rounded")
+	s.Must(s.answers("SELECT * FROM digits", `{"time":1000000000,"d":0.1}`))
 }
 
 func TestRetentionPolicies(t *testing.T) {

@@ -14,6 +14,8 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow"
 
+	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/report"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/bulk"
 	"seikan/engine/record"
@@ -66,6 +68,7 @@ type mapping struct {
 	tags        []string
 	unit        int64 // see epochUnit
 	unitGiven   bool
+	rounds      bool // rounding = ALLOW
 	seed        maphash.Seed
 	log         *slog.Logger
 	warnings    plugin.WarnOnce
@@ -80,9 +83,11 @@ type layout struct {
 // member is a tag or a field.
 type member struct {
 	record.Column
-	index  int
-	prefix []byte // ",name="
-	print  textvalue.Print
+	index    int
+	declared string             // see types
+	rounded  *report.Difference // nil if a decimal with too many digits is rejected
+	prefix   []byte             // ",name="
+	print    textvalue.Print
 }
 
 func (m *mapping) layout(table *record.Schema) (l layout, err error) {
@@ -113,11 +118,22 @@ func (m *mapping) layout(table *record.Schema) (l layout, err error) {
 		if slices.Contains(m.tags, c.Name) {
 			members, special = &l.tags, inTag
 		}
+		declared, err := m.declared(c)
+		if err != nil {
+			return l, err
+		}
+		var rounded *report.Difference
+		if m.rounds && c.Type.Kind == record.Decimal {
+			rounded = &report.Difference{Code: report.ValuesRounded, Column: c.Name,
+				Cause: "decimals are rounded to fit a float field", Remedy: "cast the column to STRING"}
+		}
 		*members = append(*members, member{
-			Column: c,
-			index:  i,
-			prefix: append(appendEscaped([]byte{','}, []byte(c.Name), special), '='),
-			print:  textvalue.Printer(c.Type, textvalue.Options{Base64: true}),
+			declared: declared,
+			rounded:  rounded,
+			Column:   c,
+			index:    i,
+			prefix:   append(appendEscaped([]byte{','}, []byte(c.Name), special), '='),
+			print:    textvalue.Printer(c.Type, textvalue.Options{Base64: true}),
 		})
 	}
 	if len(l.fields) == 0 {
@@ -139,11 +155,11 @@ func (m *mapping) encoder(b *record.Batch) (bulk.Encoder, error) {
 		at, badTime := timeOf(row)
 		dst, badTag := e.appendSeries(dst, row)
 		identity := maphash.Comparable(m.seed, [2]uint64{maphash.Bytes(m.seed, dst), uint64(at)})
-		dst, badField := e.appendFields(dst, row)
+		var c bulk.Change
+		dst, badField := e.appendFields(dst, row, &c)
 		if err := cmp.Or(badTime, badTag, badField); err != nil {
 			return bulk.Change{}, err
 		}
-		var c bulk.Change
 		switch {
 		case b.Kind(row) == record.Insert && m.time != "" && (seen[identity] || overwritesRecent(identity, maphash.Bytes(m.seed, dst))):
 			c.Differs = &pointsMerge
@@ -185,7 +201,7 @@ func (e *lineEncoder) appendSeries(dst []byte, row int) ([]byte, error) {
 	return dst, nil
 }
 
-func (e *lineEncoder) appendFields(dst []byte, row int) ([]byte, error) {
+func (e *lineEncoder) appendFields(dst []byte, row int, c *bulk.Change) ([]byte, error) {
 	start := len(dst)
 	for i := range e.fields {
 		field := &e.fields[i]
@@ -193,12 +209,15 @@ func (e *lineEncoder) appendFields(dst []byte, row int) ([]byte, error) {
 			continue
 		}
 		dst = append(dst, field.prefix...)
-		switch kind := field.Type.Kind; {
-		case kind.Integer():
+		switch field.declared {
+		case integerField:
 			dst = append(append(dst, e.text...), 'i')
-		case kind == record.Decimal && !textvalue.FitsFloat(e.text, 64), kind.Numeric() && bytes.ContainsAny(e.text, "NI"): // NaN, Infinity
-			return dst, fmt.Errorf("column %s: %s does not fit a float field; cast the column to STRING", field.Name, e.text)
-		case kind.Numeric(), kind == record.Boolean:
+		case floatField:
+			if err := e.checkFloat(field, c); err != nil {
+				return dst, err
+			}
+			dst = append(dst, e.text...)
+		case booleanField:
 			dst = append(dst, e.text...)
 		default:
 			dst = append(appendEscaped(append(dst, '"'), e.text, inString), '"')
@@ -209,4 +228,22 @@ func (e *lineEncoder) appendFields(dst []byte, row int) ([]byte, error) {
 	}
 	dst[start] = ' '
 	return dst, nil
+}
+
+// checkFloat fails for a text that a float field cannot hold, unless it may be rounded, which it adds to c.
+func (e *lineEncoder) checkFloat(field *member, c *bulk.Change) error {
+	var option string
+	switch {
+	case bytes.ContainsAny(e.text, "NI"): // NaN, Infinity
+		option = plugin.OutOfRangeOption.Key + " = " + plugin.RangeNull
+	case field.Type.Kind != record.Decimal || textvalue.FitsFloat(e.text, 64):
+		return nil
+	case field.rounded != nil:
+		c.Also = append(c.Also, field.rounded)
+		return nil
+	default:
+		option = plugin.RoundingOption.Key + " = " + plugin.RoundAllow
+	}
+	err := fmt.Errorf("column %s: %s does not fit a float field", field.Name, e.text)
+	return advice.AddColumnType(err, "cast the column to STRING, or set "+option+" in the sink")
 }

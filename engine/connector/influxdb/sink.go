@@ -35,9 +35,12 @@ func newSink(_ context.Context, job plugin.Job, table *record.Schema, opts *opti
 	if from, ok := job.Source.(*source); ok && !opts.Given("key_tags") {
 		m.tags = slices.DeleteFunc(slices.Clone(from.tags), func(tag string) bool { return table.Index(tag) < 0 })
 	}
-	if _, err := m.layout(table); err != nil {
+	m.rounds = opts.String(plugin.RoundingOption.Key) == plugin.RoundAllow
+	l, err := m.layout(table)
+	if err != nil {
 		return nil, opts.Problem("measurement", "", "%v", err)
 	}
+	m.reportLosses(job, table, l)
 	policy := retry.Outage(nil)
 	policy.First = time.Duration(max(opts.Int("retry_backoff_multiplier_ms"), 1)) * time.Millisecond
 	policy.Max = max(time.Duration(opts.Int("max_retry_backoff_ms"))*time.Millisecond, policy.First)
@@ -45,8 +48,8 @@ func newSink(_ context.Context, job plugin.Job, table *record.Schema, opts *opti
 		policy.Attempts = int(opts.Int("max_retries")) + 1
 		policy.Within = 0
 	}
-	return &bulk.Sink{Server: c.String(), SenderKey: c.policy, Name: m.measurement, AppendOnly: true, MaxRows: int(opts.Int("batch_size")), Retry: &policy,
-		Encode: m.encoder, Open: bulk.SendFunc(c.send).Open}, nil
+	return &sink{mapping: m, Sink: bulk.Sink{Server: c.String(), SenderKey: c.policy, Name: m.measurement, AppendOnly: true,
+		MaxRows: int(opts.Int("batch_size")), Retry: &policy, Encode: m.encoder, Open: bulk.SendFunc(c.send).Open}}, nil
 }
 
 // send writes points. After a partial write, the server does not say which points it has dropped, so each half is sent again until they

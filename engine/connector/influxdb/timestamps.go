@@ -7,6 +7,7 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow/array"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
@@ -49,7 +50,8 @@ func (m *mapping) times(b *record.Batch) func(row int) (int64, error) {
 			nanos, ok = parseTime(text, m.unit)
 		}
 		if !ok {
-			return 0, fmt.Errorf("column %s: %.100q is not a time from 1677 to 2262; for a number, check epoch", m.time, format(nil, values, row))
+			err := fmt.Errorf("column %s: %.100q is not a time from 1677 to 2262", m.time, format(nil, values, row))
+			return 0, advice.Add(err, "for a number, check epoch; for a date or timestamp, set out_of_range = CLAMP in the sink")
 		}
 		return nanos, nil
 	}
