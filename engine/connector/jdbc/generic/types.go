@@ -89,12 +89,13 @@ func (p *product) textRules(t typeNames) []typemap.Rule {
 
 func (p *product) otherRules(t typeNames) []typemap.Rule {
 	temporal := func(name string, kind record.Kind) typemap.Rule {
-		return typemap.Rule{Kinds: typemap.Of(kind), Creates: "`" + sized(name, "digits") + "`", Spell: func(c record.Column) string {
+		spell := func(c record.Column) string {
 			if c.Type.Nanos() {
 				return sized(name, min(9, t.maxFraction))
 			}
 			return sized(name, min(6, t.maxFraction))
-		}}
+		}
+		return typemap.Rule{Kinds: typemap.Of(kind), Creates: "`" + sized(name, "digits") + "`", Spell: spell}
 	}
 	return []typemap.Rule{
 		fixed(t.boolean, record.Boolean),
@@ -141,7 +142,8 @@ func (p *product) storedTypes(t typeNames) []typemap.Type {
 	types := []typemap.Type{
 		dialect.Holding(slices.Compact([]string{bareName(t.varchar), bareName(t.clob)}), inText...),
 		dialect.Holding([]string{bareName(t.decimal)}, typemap.Decimals, typemap.Integers),
-		{Names: []string{bareName(t.timestamp)}, Holds: []typemap.Class{typemap.LocalTimes}, Digits: min(6, t.maxFraction), Sized: true},
+		{Names: []string{bareName(t.timestamp)}, Holds: []typemap.Class{typemap.LocalTimes},
+			Digits: min(6, t.maxFraction), Sized: true},
 	}
 	if t.instant != "" {
 		names := []string{strings.Replace(t.instant, "(#)", "", 1)}

@@ -15,7 +15,8 @@ import (
 var Types = &typemap.Table{
 	System: string(jdbcurl.MySQL),
 	Rules: slices.Concat([]typemap.Rule{
-		{Kinds: dialect.TextKinds, If: dialect.IsNumeral, Creates: "`DECIMAL` up to 65 digits, otherwise `VARCHAR`", Spell: numeralType},
+		{Kinds: dialect.TextKinds, If: dialect.IsNumeral, Creates: "`DECIMAL` up to 65 digits, otherwise `VARCHAR`",
+			Spell: numeralType},
 		{Kinds: typemap.Of(record.String), Content: record.UUID, Native: true, Creates: "CHAR(36)"},
 		{Kinds: typemap.Of(record.String), Content: record.ObjectID, Native: true, Creates: "CHAR(24)"},
 		{Kinds: typemap.Of(record.String), Content: record.JSON, Native: true, Creates: "JSON"},
@@ -93,8 +94,8 @@ func (d family) Declare(c record.Column, native bool) (string, error) {
 		return kept, nil
 	}
 	if t := c.Type; t.Kind == record.Decimal && t.Scale > maxScale {
-		return "", fmt.Errorf("column %s: MySQL keeps at most %d digits after the decimal point, %s has %d; round it in a transform",
-			c.Name, maxScale, t, t.Scale)
+		return "", fmt.Errorf("column %s: MySQL keeps at most %d digits after the decimal point, %s has %d; "+
+			"round it in a transform", c.Name, maxScale, t, t.Scale)
 	}
 	return types.Declare(c, native)
 }
@@ -129,13 +130,15 @@ var (
 	}, commonRules...)
 
 	commonTypes = []typemap.Type{
-		{Names: []string{"tinyint", "boolean"}, Holds: []typemap.Class{typemap.Integers, typemap.Booleans}, Min: "-128", Max: "127"},
+		{Names: []string{"tinyint", "boolean"}, Holds: []typemap.Class{typemap.Integers, typemap.Booleans},
+			Min: "-128", Max: "127"},
 		dialect.Integer("-32768", "32767", "smallint"),
 		dialect.Integer("-2147483648", "2147483647", "int"),
 		dialect.Integer("-9223372036854775808", "9223372036854775807", "bigint"),
 		{Names: []string{"float"}, Holds: []typemap.Class{typemap.Floats}, Bits: 32},
 		{Names: []string{"double"}, Holds: []typemap.Class{typemap.Floats}, Bits: 64},
-		{Names: []string{"decimal"}, Holds: []typemap.Class{typemap.Decimals, typemap.Integers}, Note: "30 digits after the point"},
+		{Names: []string{"decimal"}, Holds: []typemap.Class{typemap.Decimals, typemap.Integers},
+			Note: "30 digits after the point"},
 		{Names: []string{"date"}, Holds: []typemap.Class{typemap.Dates}, Min: "0001-01-01", Max: "9999-12-31"},
 		{Names: []string{"datetime"}, Holds: []typemap.Class{typemap.LocalTimes}, Sized: true, Min: firstDay, Max: lastMoment},
 	}

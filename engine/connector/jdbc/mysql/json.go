@@ -54,7 +54,8 @@ func (d family) jsonLiteral(s *dialect.Target, i int, backslashes bool) Literal 
 	}
 }
 
-// withJSONColumns returns a target with its definition if a recreated table may have got the type JSON for another system's documents.
+// withJSONColumns returns a target with its definition if the table is recreated, and may have the type JSON for the
+// documents of another system.
 func withJSONColumns(ctx context.Context, conn *sql.Conn, s *dialect.Target) (_ *dialect.Target, err error) {
 	foreign := func(c record.Column) bool { return c.Content == record.JSON && s.Input.Catalog != s.Dialect.Name() }
 	if s.Info != nil || !slices.ContainsFunc(s.Input.Columns, foreign) {

@@ -68,6 +68,7 @@ func (s *Table) addition(alter string, in, c record.Column) ([]string, error) {
 	if loss, lost := s.loss(in, typ); lost {
 		s.reportAll(s.Report, loss)
 	}
+	c.Comment = s.commentOf(c)
 	value, filled := dialect.DefaultValue(c, typ)
 	line := alter + " ADD COLUMN " + s.Dialect.Quote(c.Name) + " " + typ + dialect.Collate(typ, c.Collation)
 	if dialect.IsBridged(s.Dialect) {

@@ -129,8 +129,8 @@ func (s *Table) columnDefinitions(layout *dialect.Layout, parts mergedParts) []s
 		case isMySQL && c.Sink == "" && strings.HasPrefix(strings.ToLower(typ), "timestamp"):
 			line += " NULL" // older servers would store the current time for null
 		}
-		if isMySQL && c.Comment != "" {
-			line += declarer.Comment(c.Comment, false)
+		if comment := s.commentOf(c); isMySQL && comment != "" {
+			line += declarer.Comment(comment, false)
 		}
 		lines[i] = line
 	}
@@ -145,8 +145,8 @@ func (s *Table) commentStatements() []string {
 	}
 	var comments [][2]string
 	for i, c := range s.Input.Columns {
-		if c.Comment != "" {
-			comments = append(comments, [2]string{s.Columns[i], c.Comment})
+		if comment := s.commentOf(c); comment != "" {
+			comments = append(comments, [2]string{s.Columns[i], comment})
 		}
 	}
 	return d.Comments(s.Dialect.Table(s.Path), s.Input.Comment, comments)

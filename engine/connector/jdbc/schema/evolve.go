@@ -89,6 +89,9 @@ func (s *Table) widened(stored, in record.Column) (wide record.Column, needed bo
 	if d, ok := s.Dialect.(dialect.Rounder); ok {
 		kept = d.Precision(stored.Source)
 	}
+	if in.LocalZone != nil && stored.Type.Kind == record.Timestamp { // it keeps getting local times
+		in.Type.Kind = record.Timestamp
+	}
 	wide = stored
 	wide.Type = record.Wider(stored.Type, in.Type)
 	wide.Source = ""

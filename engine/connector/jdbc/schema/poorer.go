@@ -89,6 +89,7 @@ func (s *Table) loss(c record.Column, declared string) (report.Difference, bool)
 		d.Cause = fmt.Sprintf("decimals that may have more than %d digits are stored as text, and compare as text",
 			s.Dialect.Traits().NumberDigits)
 		d.Remedy = "if the values have fewer digits, create the table with a DECIMAL column" + declareYourself
+	case dialect.IsBridged(s.Dialect) && s.hasOtherLocalForm(c): // without a mark, the column gets the source's local times
 	case c.Type.Kind == record.TimestampTZ && s.InUTC && keepsInstantsInUTC(types, declared):
 		d.Remedy = "set env.types = native to accept local times in UTC; " + d.Remedy
 		return d, !s.NativeTypes
@@ -104,8 +105,8 @@ func keepsInstantsInUTC(types *typemap.Table, declared string) bool {
 	return known && slices.Equal(created.Names, stored.Names)
 }
 
-// poorerType returns how a created type says less than the source's in a way that a typemap.Table does not know, and the beginning
-// of a remedy, or "".
+// poorerType returns how a created type says less than the source's in a way that a typemap.Table does not know, and the
+// beginning of a remedy, or "".
 func poorerType(c record.Column, declared string) (cause, remedy string) {
 	source := strings.ToLower(c.Source)
 	unconstrained := source == "numeric" && (c.Numeral != nil || c.Type.Equal(record.DecimalOf(38, 18)))

@@ -3,8 +3,10 @@ package schema
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/plugin/fit"
 	"seikan/engine/plugin/typemap"
 	"seikan/engine/record"
 )
@@ -59,7 +61,7 @@ func storedType(stored record.Column) string {
 	return stored.Source
 }
 
-// hasNativeType reports whether an existing column has a type that is made for the content of an input column from another system.
+// hasNativeType reports whether an existing column has a type that is made for the content of another system's column.
 // It keeps that type through schema changes, with or without NativeTypes.
 func (s *Table) hasNativeType(stored, c record.Column) bool {
 	if c.Content == "" || c.Source != "" || c.Verbatim {
@@ -82,4 +84,27 @@ func fixedTextCollation(typ, collation string) string {
 		return "utf8mb4_bin"
 	}
 	return collation
+}
+
+// instantsMark ends the comment of a column that was created for instants which are local times without native types.
+// The type alone does not tell it from a column with those local times.
+const instantsMark = "[instants]"
+
+// IsMarkedForInstants reports whether a job with native types has created a column for the instants of a LocalZone.
+func IsMarkedForInstants(stored record.Column) bool {
+	return strings.HasSuffix(stored.Comment, instantsMark)
+}
+
+// hasOtherLocalForm reports whether the connection would store the instants of a column differently as the source's local times.
+func (s *Table) hasOtherLocalForm(c record.Column) bool {
+	return c.LocalZone != nil && c.Sink == "" && (!s.InUTC || fit.Shift{From: c.LocalZone, To: time.UTC}.Moves())
+}
+
+// commentOf returns the comment of a new column.
+func (s *Table) commentOf(c record.Column) string {
+	if !s.hasOtherLocalForm(c) {
+		return c.Comment
+	}
+	const room = 1000 // MySQL keeps 1024 characters
+	return strings.TrimSpace(dialect.Shortened(c.Comment, room) + " " + instantsMark)
 }

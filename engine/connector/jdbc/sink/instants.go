@@ -8,6 +8,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/connector/jdbc/schema"
 	"seikan/engine/foundation/report"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
@@ -34,10 +35,14 @@ func (s *sink) shifts(table *record.Schema, names []string) (out []shift) {
 			continue
 		}
 		at := slices.IndexFunc(table.Columns, func(c record.Column) bool { return s.Dialect.SameName(c.Name, names[i]) })
-		if at < 0 || !s.holdsInstants(table.Columns[at]) {
+		if at < 0 {
 			continue
 		}
-		found.InKey = !s.modes.Recreates() && (slices.Contains(s.Keys, i) || inUniqueKey(table, table.Columns[at].Name))
+		marked := schema.IsMarkedForInstants(table.Columns[at])
+		if !marked && !s.holdsInstants(table.Columns[at]) {
+			continue
+		}
+		found.InKey = !marked && !s.modes.Recreates() && (slices.Contains(s.Keys, i) || inUniqueKey(table, table.Columns[at].Name))
 		out = append(out, shift{found, i})
 	}
 	return out
@@ -145,6 +150,7 @@ func (w *tableWriter) findShifts(ctx context.Context) error {
 		w.shifts = s.shifts(s.declaredTable(), s.Columns)
 	}
 	w.shifts = slices.DeleteFunc(w.shifts, func(c shift) bool { return c.InKey })
+	w.shifts = append(w.shifts, toLocalForms(s.localForms(s.Info))...)
 	w.shiftsOf = s.Input
 	return nil
 }
@@ -181,6 +187,7 @@ func (w *tableWriter) asGiven(b *record.Batch, row int) *record.Batch {
 	for i, c := range w.shifts {
 		back[i].From, back[i].To = c.To, c.From
 	}
+	slices.Reverse(back)
 	return rezoned(one, back)
 }
 

@@ -5,6 +5,7 @@ package sink
 import (
 	"database/sql"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -153,7 +154,8 @@ func TestNativeArraysInstantsAndAddedColumnsInPostgreSQL(t *testing.T) {
 	const values = "SELECT tokens[1]::text, to_char(at AT TIME ZONE 'UTC', 'HH24'), doc::text FROM t"
 	jdbctest.WantRows(t, jdbctest.Rows(t, db, values), firstUUID+"|00|"+exact)
 	for _, column := range in.Columns {
-		if statements := pendingChange(t, typedSink(t, false, db, in, keyedByID), record.ModifyColumn, column); len(statements) > 0 {
+		statements := pendingChange(t, typedSink(t, false, db, in, keyedByID), record.ModifyColumn, column)
+		if len(statements) > 0 {
 			t.Errorf("an unchanged column is altered: %q", statements)
 		}
 	}
@@ -180,7 +182,8 @@ func TestTextsThatATypeNormalizesAreCounted(t *testing.T) {
 
 func TestMySQLAcceptsTheLimitsOfItsColumns(t *testing.T) {
 	t.Parallel()
-	db := jdbctest.MySQLDB(t, "mysql", "CREATE TABLE t (n int unsigned NOT NULL, price decimal(4,2), day date, at timestamp(3) NULL)")
+	db := jdbctest.MySQLDB(t, "mysql",
+		"CREATE TABLE t (n int unsigned NOT NULL, price decimal(4,2), day date, at timestamp(3) NULL)")
 	in := jdbctest.SchemaOf("n bigint", "price decimal(9,2)", "day date", "at timestamp")
 	s := typedSink(t, false, db, in, generated)
 	task, rejected := jdbctest.Tolerant(t)
@@ -203,5 +206,41 @@ func TestMySQLAcceptsTheLimitsOfItsColumns(t *testing.T) {
 		if !advice.HasColumnType(row.Err) || !strings.Contains(row.Err.Error(), "out_of_range") {
 			t.Errorf("the error names no way out: %v", row.Err)
 		}
+	}
+}
+
+func TestAColumnKeepsInstantsOrTheLocalTimesOfItsSource(t *testing.T) {
+	t.Parallel()
+	zone := time.FixedZone("+08:00", 8*3600)
+	local, exact := jdbctest.SchemaOf("id timestamp"), jdbctest.SchemaOf("id timestamp_tz")
+	local.Columns[0].Zone = zone
+	exact.Columns[0].LocalZone = zone
+	run := func(t *testing.T, native bool, db, writing string) []report.Difference {
+		if native {
+			return writeAll(t, typedSink(t, true, db, exact, keyedByID+writing), "+I|2024-03-01T00:00:00Z")
+		}
+		return writeAll(t, typedSink(t, false, db, local, keyedByID+writing), "+I|2024-03-01 08:00:00")
+	}
+	for name, open := range map[string]func(*testing.T) string{
+		"postgres": func(t *testing.T) string { return jdbctest.PostgresDB(t) },
+		"mysql":    func(t *testing.T) string { return jdbctest.MySQLDB(t, "mysql") },
+		"sqlite":   func(t *testing.T) string { return jdbctest.SQLiteFile(t) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			const hours = "SELECT substr(CAST(id AS CHAR(30)), 12, 2) FROM t"
+			db := open(t)
+			run(t, false, db, "")
+			before := run(t, true, db, "evolve_schema = true")
+			reporttest.Remedy(t, report.TimesShifted, before, func(report.Difference) []report.Difference {
+				jdbctest.WantRows(t, jdbctest.Rows(t, db, hours), "08")
+				jdbctest.Exec(t, db, "DROP TABLE t")
+				return slices.Concat(run(t, true, db, ""), run(t, true, db, "data_save_mode = DROP_DATA"), run(t, true, db, ""))
+			})
+			if name != "sqlite" {
+				run(t, false, db, "")
+			}
+			jdbctest.WantRows(t, jdbctest.Rows(t, db, hours), "00")
+		})
 	}
 }

@@ -162,6 +162,7 @@ func (p *preparation) inspect(
 		return info, nil
 	}
 	s.ReportStoredTypes(info, p.task.Report)
+	s.reportLocalForms(info, p.task.Report)
 	s.reportDiscards(ctx, p.conn, info, p.task)
 	return info, s.reportLooseKey(ctx, p.conn, info, p.task.Report)
 }

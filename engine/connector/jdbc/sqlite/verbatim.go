@@ -79,6 +79,11 @@ func (d files) BindColumn(s *dialect.Target, i int) func(arrow.Array) dialect.Ce
 		}
 		return d.bindNormalized(t, bindLiterals)
 	}
+	if to := s.Existing(i); to != nil && from.LocalZone != nil && to.Type.Kind != record.TimestampTZ { // its rows have no offset
+		from.Type.Kind = record.Timestamp
+		local, _ := d.Binder(from.Type) // which exists for every timestamp
+		return local
+	}
 	return d.Stored(from)
 }
 

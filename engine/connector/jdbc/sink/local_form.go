@@ -1,0 +1,67 @@
+package sink
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/connector/jdbc/jdbcurl"
+	"seikan/engine/connector/jdbc/schema"
+	"seikan/engine/foundation/report"
+	"seikan/engine/plugin/fit"
+	"seikan/engine/record"
+)
+
+// With native types, a source may deliver instants that it otherwise shows as local times, see record.Meaning.LocalZone.
+// A column that has been filled with those local times keeps getting them, because instants would not match its rows.
+
+// localForms returns the shifts from the source's zone to that of the session, for the columns of a table that keep local times.
+func (s *sink) localForms(info *dialect.TableInfo) (out []shift) {
+	if info == nil || s.own != nil {
+		return nil
+	}
+	for i, in := range s.Input.Columns {
+		stored := s.StoredColumn(info, i)
+		if in.LocalZone == nil || stored == nil || !s.hasLocalForm(i, info.Schema, *stored) {
+			continue
+		}
+		if found := (fit.Shift{Column: stored.Name, From: in.LocalZone, To: cmp.Or(s.c.Zone(), time.UTC)}); found.Moves() {
+			out = append(out, shift{found, i})
+		}
+	}
+	return out
+}
+
+// hasLocalForm reports whether a job without native types writes the local times of input column i to a column unchanged.
+func (s *sink) hasLocalForm(i int, table *record.Schema, stored record.Column) bool {
+	switch {
+	case schema.IsMarkedForInstants(stored):
+		return false
+	case s.c.Target == nil:
+		return stored.Type.Kind != record.TimestampTZ
+	case !s.holdsInstants(stored):
+		return true
+	}
+	showsMarks := s.c.Target.Product == jdbcurl.PostgreSQL || s.c.Target.Product.MySQLProtocol()
+	return showsMarks && (slices.Contains(s.Keys, i) || inUniqueKey(table, stored.Name)) // see fit.Shift.InKey
+}
+
+// toLocalForms returns the shifts after which the session shows instants as the local times of localForms.
+func toLocalForms(forms []shift) (out []shift) {
+	for _, c := range forms {
+		out = append(out, shift{fit.Shift{From: time.UTC, To: c.From}, c.input})
+		out = append(out, shift{fit.Shift{From: c.To, To: time.UTC}, c.input})
+	}
+	return out
+}
+
+// reportLocalForms names the columns of an existing table that get local times in place of instants.
+func (s *sink) reportLocalForms(info *dialect.TableInfo, to report.Reporter) {
+	for _, c := range s.localForms(info) {
+		to(c.Difference(s.Input.Table(), s.Path.Table,
+			"the column gets the local times of the source's time zone, as without native types, "+
+				"because instants would not match its rows",
+			"drop the table, and let a job with native types create it"))
+	}
+}
