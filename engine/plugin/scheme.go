@@ -65,6 +65,7 @@ type WriteRequest struct {
 	Repeatable bool     // fail rather than add rows that the table may already have
 	Mirror     bool     // the job may delete what the source lacks
 	Confirmed  bool     // the user has agreed to that
+	Native     bool     // the job has env.types = native
 	Format     string   // of messages, or ""
 }
 

@@ -13,6 +13,7 @@ var (
 	_ plugin.ImpactReporter    = (*sink)(nil)
 	_ plugin.JoinableSink      = (*sink)(nil)
 	_ plugin.KeyedSink         = (*sink)(nil)
+	_ plugin.LimitedSink       = (*sink)(nil)
 	_ plugin.ReadableSink      = (*sink)(nil)
 	_ plugin.SwitchingSink     = (*sink)(nil)
 	_ plugin.TableNamer        = (*sink)(nil)

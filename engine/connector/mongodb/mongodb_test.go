@@ -69,7 +69,8 @@ func TestWithAServer(t *testing.T) {
 		"transforms": site.transformsKeepTypes, "exports": site.exportsGetTheirTypes, "merges": site.aCopyKeepsOtherFields, "swaps": site.uniqueValuesAreExchanged, "losses": site.lossesAreAnnounced,
 		"deadlines": site.readsWithADeadline, "arrays": site.aKeyDoesNotMatchWithinAnArray, "identical": site.identicalDocumentsAreReported,
 		"replace": site.aFailedReplaceKeepsTheOldDocuments, "switch": site.aSwitchSurvivesKills, "first": site.deletingFirstIsAnnounced,
-		"cluster": site.aClusterSwitchesOnce} {
+		"cluster": site.aClusterSwitchesOnce, "encodings": site.collectionsKeepTheirEncoding, "ids": site.declaredIDsFindObjectIDs,
+		"micros": site.microsecondsAreTruncatedOutsideKeys} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			test(site{contract.NewShell(t), t, pymongo.Open(t, env, name), env["MONGODB_URL"], name})

@@ -10,6 +10,7 @@ import (
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/bulk"
 	"seikan/engine/plugin/savemode"
+	"seikan/engine/plugin/typemap"
 )
 
 const pluginName = "MongoDB"
@@ -74,6 +75,7 @@ func init() {
 	spec.Summary = "Inserts, upserts and deletes documents in MongoDB."
 	plugin.RegisterSink(&plugin.SinkFactory{Promises: promises, Prototype: (*sink)(nil),
 		Spec: spec.With(writeOptions, option.Required("collection")), New: newSink, Connect: connect, MultiTable: true,
+		Types:  []*typemap.Table{document.Types},
 		System: func(*option.Values) string { return pluginName }})
 	plugin.RegisterScheme(&plugin.Scheme{Plugin: pluginName, Names: []string{"mongodb"}, Form: "mongodb[+srv]://HOST/DATABASE/COLLECTION", Parse: parseURL, ManyTables: true,
 		PasswordKey: "password", PasswordVariable: "MONGODB_PASSWORD", Read: readOne, ReadTables: readMany, Write: copyOptions})

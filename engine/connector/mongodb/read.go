@@ -113,7 +113,7 @@ func (s *Source) batches(ctx context.Context, c Client, t *table, b bounds, afte
 		}
 	}
 	earlier := misfitAt(after)
-	decoder := document.NewDecoder(t.schema)
+	decoder := s.NewDecoder(t.schema)
 	defer decoder.Release()
 	var last bson.RawValue
 	rows := 0

@@ -61,6 +61,9 @@ func copyOptions(r plugin.WriteRequest) (*conf.Node, error) {
 	if r.Mirror && r.Confirmed { // in release 0.2.0, the same command kept the documents that the source lacks
 		block.Put(bulk.ExclusiveOption.Key, true)
 	}
+	if r.Native {
+		block.Put(plugin.RoundingOption.Key, plugin.RoundAllow)
+	}
 	if r.Replace {
 		block.Put("data_save_mode", savemode.DropData)
 	}

@@ -32,12 +32,20 @@ type sink struct {
 	table            *record.Schema
 	path             record.TablePath
 	keys             []string
-	timestamps       document.Timestamps
+	job              plugin.Job
+	encoding         document.Encoding // as far as the options tell
 	upserts, replace bool
 	// changed is set by the first update or delete. Later inserts are upserts, because only changes with a key keep their order.
 	changed atomic.Bool
-	// namespace is that of the collection which gets the rows, see begin.
-	namespace atomic.Pointer[string]
+	// destination is set by begin.
+	destination atomic.Pointer[destination]
+}
+
+// destination is the collection that gets the rows of a run.
+type destination struct {
+	namespace string
+	encoding  document.Encoding
+	reported  atomic.Pointer[record.Schema] // the last version of the table whose losses are reported
 }
 
 func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *option.Values) (plugin.Sink, error) {
@@ -45,7 +53,9 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 	if err != nil {
 		return nil, err
 	}
-	s := &sink{table: table, timestamps: document.Timestamps(opts.String("timestamp_as")), replace: opts.String("write_mode") == "replace"}
+	s := &sink{table: table, job: job, replace: opts.String("write_mode") == "replace"}
+	s.encoding.Timestamps = document.Timestamps(opts.String("timestamp_as"))
+	s.encoding.Truncates = opts.String(plugin.RoundingOption.Key) == plugin.RoundAllow
 	if s.path, err = server.pathOf(opts); err != nil {
 		return nil, err
 	}
@@ -59,17 +69,18 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 	}
 	policy.First = time.Duration(opts.Int("retry.interval")) * time.Millisecond
 	policy.Max = max(policy.Max, policy.First)
-	s.Sink = bulk.Sink{Server: server.Hosts, Name: s.path.String(), MaxRows: max(int(opts.Int("buffer-flush.max-rows")), 0), Retry: &policy, Encode: s.encode,
+	s.Sink = bulk.Sink{Server: server.Hosts, Name: s.path.String(), MaxRows: max(int(opts.Int("buffer-flush.max-rows")), 0), Retry: &policy, Bind: s.encode,
 		Open: bulk.SendFunc((sender{server}).send).Open}
 	if err := s.chooseKey(ctx, job, server, opts); err != nil {
 		return nil, err
 	}
+	s.encoding.Key = s.keys
 	s.target = &target{server: server, path: s.path, upserts: s.upserts, keyless: opts.Bool("upsert-enable") && s.keys == nil}
+	s.target.native = new(atomic.Bool)
 	if s.upserts && !slices.Contains(s.keys, document.ID) {
 		s.target.index = s.keys
 	}
 	s.Preparer = savemode.NewStaged(job, table, opts, s.target)
-	s.namespace.Store(&s.Name)
 	s.Begin = s.begin
 	return s, cmp.Or(s.Init(job, opts, s.facts(opts)), s.checkTransaction(job, opts))
 }
@@ -91,7 +102,7 @@ func (s *sink) chooseKey(ctx context.Context, job plugin.Job, server *Server, op
 		return opts.Problem("primary-key", "", "%v", err)
 	}
 	for _, i := range s.KeyColumns {
-		if c := s.table.Columns[i]; s.upserts && s.timestamps == document.TruncatedDates && (c.Type.Kind == record.Timestamp || c.Type.Kind == record.TimestampTZ) {
+		if c := s.table.Columns[i]; s.upserts && s.encoding.Timestamps == document.TruncatedDates && (c.Type.Kind == record.Timestamp || c.Type.Kind == record.TimestampTZ) {
 			job.Report(report.Difference{Code: report.KeysMayMerge, Table: s.table.Table(), Column: c.Name,
 				Cause:  "rows whose keys differ by less than a millisecond become one document",
 				Remedy: "set timestamp_as = string"})
@@ -118,6 +129,9 @@ func (s *sink) checkTransaction(job plugin.Job, opts *option.Values) error {
 
 // PrepareTable implements plugin.TablePreparer.
 func (s *sink) PrepareTable(ctx context.Context, task plugin.Task) error {
+	if err := retry.Outage(task.Log).Do(ctx, func() error { return s.keepEncoding(ctx, task) }); err != nil {
+		return err
+	}
 	if err := s.Preparer.PrepareTable(ctx, task); err != nil {
 		return err
 	}
@@ -166,14 +180,18 @@ const maxDocument = 16 << 20
 // isPath reports whether filters and updates would take a name for a path or an operator.
 func isPath(name string) bool { return name == "" || name[0] == '$' || strings.Contains(name, ".") }
 
-func (s *sink) encode(b *record.Batch) (bulk.Encoder, error) {
+func (s *sink) encode(_ context.Context, task plugin.Task, b *record.Batch) (bulk.Encoder, error) {
 	if slices.ContainsFunc(b.Kinds, func(k record.RowKind) bool { return k != record.Insert }) {
 		s.changed.Store(true)
 	}
 	keyed := s.upserts || s.keys != nil && s.changed.Load()
-	whole := document.Encoder(b, nil, s.timestamps)
-	key := document.Encoder(b, s.keys, s.timestamps)
-	namespace := *s.namespace.Load()
+	to := s.destination.Load()
+	if to.reported.Swap(b.Schema) != b.Schema {
+		to.encoding.ReportTypes(task.Report, b.Schema, s.Name)
+	}
+	to.encoding.ReportValues(task.Report, b)
+	whole := document.Encoder(b, nil, to.encoding)
+	key := document.Encoder(b, s.keys, to.encoding)
 	var doc bsoncore.Document
 	return func(dst []byte, row int, remove bool) (c bulk.Change, err error) {
 		if remove {
@@ -181,7 +199,7 @@ func (s *sink) encode(b *record.Batch) (bulk.Encoder, error) {
 		} else {
 			doc, err = whole(doc[:0], row)
 		}
-		dst = append(append(dst, namespace...), 0)
+		dst = append(append(dst, to.namespace...), 0)
 		switch {
 		case err != nil:
 			return c, err

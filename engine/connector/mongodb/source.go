@@ -46,6 +46,7 @@ type Source struct {
 	reading Reading
 	tables  map[string]*table
 	extra   extraFields
+	zone    *time.Location // in which declared columns show dates
 }
 
 type table struct {
@@ -124,6 +125,7 @@ func (s *Server) choose(ctx context.Context, c Client, opts *option.Values) ([]C
 func NewSource(ctx context.Context, job plugin.Job, server *Server, r Reading, choose func(Client) ([]Collection, error)) (*Source, error) {
 	r.splitKey = cmp.Or(r.splitKey, document.ID)
 	s := &Source{server: server, job: job, reading: r}
+	s.zone = document.Encoding{Native: job.NativeTypes}.Zone()
 	plan := func(c Client) error {
 		s.tables = map[string]*table{}
 		s.Source = scan.Source{SourceTraits: plugin.SourceTraits{Stored: true, Rereads: true, Live: true, Varies: true}, Read: s.read}
@@ -147,6 +149,7 @@ func (s *Source) add(ctx context.Context, c Client, collection Collection) (err 
 		}
 	}
 	t.schema = document.WithContents(t.schema)
+	t.schema.Catalog = document.Catalog
 	s.tables[t.schema.Table()] = t
 	s.Readings = append(s.Readings, scan.Typed(t.schema))
 	s.Stored = s.Stored && t.indexed
@@ -186,18 +189,16 @@ func (s *Source) infer(ctx context.Context, c Client, t *table) (*record.Schema,
 		})
 	}
 	schema.Columns = sample.Columns(s.reading.nested, keyed)
+	for _, d := range sample.Wrapped(schema.Columns) {
+		d.Table = schema.Table()
+		s.job.Report(d)
+	}
 	return schema.Freeze(), err
 }
 
-// ReadAs makes the source of a sink's ReadBack undo the conversions of that sink, whose input it is given.
-func (s *Source) ReadAs(input *record.Schema) {
-	t := s.tables[s.Tables()[0].Table()]
-	columns := slices.Clone(t.schema.Columns)
-	for i, source := range document.Sources(input) {
-		columns[i].Source = source
-	}
-	t.schema = t.schema.WithColumns(columns)
-	s.Readings[0] = scan.Typed(t.schema)
+// NewDecoder returns a decoder for the documents of one of Tables.
+func (s *Source) NewDecoder(t *record.Schema) *document.Decoder {
+	return document.NewDecoder(t, s.zone)
 }
 
 // Table returns one of Tables by its name, or nil.

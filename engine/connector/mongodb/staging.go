@@ -85,13 +85,19 @@ func (s *sink) filled(ctx context.Context, task plugin.Task) (*target, error) {
 	return s.target.named(name), err
 }
 
-// begin lets encode address the collection that gets the rows of a run.
+// begin lets encode address the collection that gets the rows of a run, in its encoding.
 func (s *sink) begin(ctx context.Context, task plugin.Task) error {
 	filled, err := s.filled(ctx, task)
-	if err == nil {
-		s.namespace.Store(new(filled.path.String()))
+	if err != nil {
+		return err
 	}
-	return err
+	return retry.Outage(task.Log).Do(ctx, func() error {
+		encoding, err := s.encodingOf(ctx, task, filled)
+		if err == nil {
+			s.destination.Store(&destination{namespace: filled.path.String(), encoding: encoding})
+		}
+		return err
+	})
 }
 
 func (t *target) StagingPrefix() string { return t.path.Table + "_seikan_new_" }

@@ -3,6 +3,7 @@ package mongodb
 import (
 	"context"
 	"fmt"
+	"sync/atomic"
 
 	"go.mongodb.org/mongo-driver/v2/bson"
 	"go.mongodb.org/mongo-driver/v2/mongo"
@@ -22,6 +23,8 @@ type target struct {
 	index   []string // fields by which upserts search, unless _id is one
 	upserts bool
 	keyless bool // the job asks for upserts, but the rows have no key
+	// native indicates that Create gives the collection native types. It is nil outside a sink.
+	native *atomic.Bool
 }
 
 func (t *target) in(c Client) *mongo.Collection {
@@ -93,13 +96,22 @@ func (t *target) checkUpserts(ctx context.Context, task plugin.Task, table strin
 
 // Create adds a unique index on the key. Without one, a request of a killed job that is still running and its repetition both insert.
 func (t *target) Create(ctx context.Context) error {
-	return t.server.Do(ctx, func(c Client) error {
-		var keys bson.D
-		for _, name := range t.index {
-			keys = append(keys, bson.E{Key: name, Value: 1})
+	var keys bson.D
+	for _, name := range t.index {
+		keys = append(keys, bson.E{Key: name, Value: 1})
+	}
+	var indexes []mongo.IndexModel
+	if keys != nil {
+		indexes = append(indexes, mongo.IndexModel{Keys: keys, Options: options.Index().SetUnique(true)})
+	}
+	if t.native.Load() { // first, so that the collection never exists without its mark
+		if err := t.mark(ctx, indexes...); err != nil {
+			return err
 		}
-		if keys != nil {
-			if _, err := t.in(c).Indexes().CreateOne(ctx, mongo.IndexModel{Keys: keys, Options: options.Index().SetUnique(true)}); !HasCode(err, unauthorized) {
+	}
+	return t.server.Do(ctx, func(c Client) error {
+		if indexes != nil {
+			if _, err := t.in(c).Indexes().CreateMany(ctx, indexes); !HasCode(err, unauthorized) {
 				return err
 			}
 		}

@@ -187,7 +187,7 @@ func (l *log) Next(ctx context.Context, wait time.Duration) (*cdc.Event, error) 
 
 func (l *log) Decoder(table int) (cdc.Decoder, error) {
 	t := l.tables[table]
-	d := document.NewDecoder(t)
+	d := l.db.source.NewDecoder(t)
 	built := func() { l.db.source.ReportExtra(t, d, l.db.job.Report) }
 	return decoder{Decoder: d, hasID: t.Index(document.ID) >= 0, built: built}, nil
 }

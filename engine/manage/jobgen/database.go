@@ -276,6 +276,7 @@ func (d Database) databaseSink(table string) (*conf.Field, error) {
 	if d.To.URL == "" {
 		r := plugin.WriteRequest{Table: d.targetName(table), Replace: d.Replace, Evolve: d.Evolve, Repeatable: true}
 		r.Mirror, r.Confirmed = d.mirrors(), d.Confirmed
+		r.Native = isNative(d.Env)
 		block, err := d.To.sinkBlock(r)
 		if err != nil {
 			return nil, err

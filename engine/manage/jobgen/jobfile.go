@@ -86,6 +86,7 @@ func (c Copy) moveSettingsToSink(source *conf.Node, format string) []*conf.Field
 // keyedRequest returns the WriteRequest of the copy with the key that a table has, or seems to have.
 func (c Copy) keyedRequest(t table) plugin.WriteRequest {
 	request := c.WriteRequest
+	request.Native = isNative(c.Env)
 	key := t.Source.Tables()[0].PrimaryKey
 	switch {
 	case c.Query != "": // its result may lack the key

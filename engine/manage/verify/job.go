@@ -203,7 +203,9 @@ func boundedSource(ctx context.Context, n *plan.SourceNode) (plugin.Source, erro
 }
 
 // schemalessSource is a source that needs more than the types of a sink's input to read back what the sink has made of it.
-type schemalessSource interface{ ReadAs(input *record.Schema) }
+type schemalessSource interface {
+	ReadAs(ctx context.Context, input *record.Schema, key []string) error
+}
 
 // openTarget opens what a sink has written. It is read verbatim if the rows of from are.
 func openTarget(ctx context.Context, common plugin.Job, from plugin.Source, input *record.Schema, w plugin.ReadBackConfig, o Options) (*target, error) {
@@ -223,7 +225,9 @@ func openTarget(ctx context.Context, common plugin.Job, from plugin.Source, inpu
 		return nil, err
 	}
 	if s, ok := source.(schemalessSource); ok {
-		s.ReadAs(input)
+		if err := s.ReadAs(ctx, input, w.Key); err != nil {
+			return nil, err
+		}
 	}
 	columns := source.Tables()[0]
 	if len(columns.Columns) == 0 { // there are no files yet

@@ -83,6 +83,7 @@ func (w *writer) remake(ctx context.Context, table int, change *record.SchemaCha
 	}
 	s.keyed.shared = old.shared
 	w.tables[table] = s
+	w.begun[table] = false
 	if len(change.Changes) == 0 || old.shared {
 		return nil
 	}

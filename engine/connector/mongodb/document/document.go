@@ -32,25 +32,36 @@ const (
 	Whole = "whole document"
 )
 
-// Catalog is the record.Schema.Catalog of inferred tables. It tells their values of Source from the types of other databases.
+// The values of record.Column.Source that only Encoding.Source returns.
+const (
+	fromPlainJSON = "plain json" // any value, as the JSON of another system
+	// These are like a declared STRING, but a text that looks like a value of the type stands for one.
+	orUUID, orObjectID, orDocument = "uuid?", "objectId?", "object?"
+)
+
+// Catalog is the record.Schema.Catalog of collections. It tells their values of Source from the types of other databases.
 const Catalog = "MongoDB"
 
-// Sources returns for each column which BSON values its strings stand for.
-func Sources(table *record.Schema) []string {
-	own := table.Catalog == Catalog || slices.ContainsFunc(table.Columns, isExtra)
-	all := make([]string, len(table.Columns))
-	for i, c := range table.Columns {
-		switch {
-		case c.Numeral != nil:
-			all[i] = fromNumeral + strconv.Itoa(c.Numeral.Places)
-		case !own || c.Source == "":
-		case c.Source == fromObjectID, c.Source == fromUUID, c.Source == fromJSON, strings.HasPrefix(c.Source, fromNested):
-			all[i] = c.Source
-		default:
-			all[i] = fromString
-		}
+// isOwn reports whether the rows of a table have come from MongoDB, perhaps through another system.
+func isOwn(table *record.Schema) bool {
+	if table.Catalog == Catalog {
+		return true
 	}
-	return all
+	i := table.Index(Extra)
+	return i >= 0 && isExtra(table.Columns[i])
+}
+
+// sourceOf returns which BSON values the strings of a column stand for in any collection, or "" if it does not say.
+func sourceOf(table *record.Schema, c record.Column) string {
+	switch {
+	case c.Numeral != nil:
+		return fromNumeral + strconv.Itoa(c.Numeral.Places)
+	case c.Source == "", c.Source == Whole, !isOwn(table):
+		return ""
+	case c.Source == fromObjectID, c.Source == fromUUID, c.Source == fromJSON, strings.HasPrefix(c.Source, fromNested):
+		return c.Source
+	}
+	return fromString
 }
 
 // WithContents returns a table whose columns have the record.Content of all texts that a Decoder puts into them.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
@@ -20,7 +21,7 @@ func parsed(t *testing.T, text string) []byte {
 
 func decoded(columns []record.Column, doc []byte) (*record.Batch, error) {
 	table := (&record.Schema{Columns: columns}).Freeze()
-	d := NewDecoder(table)
+	d := NewDecoder(table, time.Local)
 	err := d.Add(doc)
 	return record.NewBatch(table, d.Build()), err
 }
@@ -59,7 +60,7 @@ func TestEveryValueSurvivesTheColumnsOfEveryOther(t *testing.T) {
 				if key := columns[0]; err != nil && name == ID && value != seen && (key.Type.Kind == record.BigInt || key.Source == fromUUID) {
 					continue // a typed key rejects other types
 				}
-				back, failed := Encoder(b, nil, ExactDates)(nil, 0)
+				back, failed := Encoder(b, nil, Encoding{})(nil, 0)
 				got, _ := toJSON(back, false)
 				want, _ := toJSON(doc, false)
 				if missingIsNull := value == "{}" && string(got) == `{"v":{"a":null}}`; err != nil || failed != nil || string(got) != string(want) && !missingIsNull {
@@ -81,12 +82,12 @@ func TestTextsOfOtherSystems(t *testing.T) {
 		{nil, `{"_value": {"$numberInt": "5"}}`, "5"}, {nil, `{"_value":true}`, "true"}, {nil, `{"_value":5}`, `"{\"_value\":5}"`}, {nil, `{"_value":{}}`, `"{\"_value\":{}}"`},
 	} {
 		b, _ := decoded([]record.Column{{Name: "v", Type: record.Of(record.String), Meaning: record.Meaning{Numeral: c.numeral}}}, parsed(t, fmt.Sprintf(`{"v":%q}`, c.text)))
-		doc, err := Encoder(b, nil, ExactDates)(nil, 0)
+		doc, err := Encoder(b, nil, Encoding{})(nil, 0)
 		if got, _ := toJSON(doc, false); (err != nil) != (c.want == "") || err == nil && string(got) != `{"v":`+c.want+"}" {
 			t.Errorf("%s: got %s, %v", c.text, got, err)
 		}
 		if err == nil && c.numeral != nil {
-			back, _ := decoded([]record.Column{{Name: "v", Type: record.Of(record.String), Origin: record.Origin{Source: Sources(b.Schema)[0]}}}, doc)
+			back, _ := decoded([]record.Column{{Name: "v", Type: record.Of(record.String), Origin: record.Origin{Source: sourceOf(b.Schema, b.Schema.Columns[0])}}}, doc)
 			if got := back.Data.Column(0).ValueStr(0); strings.TrimRight(got, "0") != strings.TrimRight(c.text, "0") {
 				t.Errorf("%s is read back as %s", c.text, got)
 			}

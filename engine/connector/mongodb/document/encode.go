@@ -29,10 +29,12 @@ const (
 	Strings        Timestamps = "string"
 )
 
+var errZeroInName = errors.New("the name of a field cannot contain a zero byte")
+
 var errDigits = errors.New("a Decimal128 has at most 34 significant digits; round the column or cast it to a string in a transform")
 
 // Encoder returns a function that appends a row of b as a document. Unless only is nil, it needs no other columns than these.
-func Encoder(b *record.Batch, only []string, timestamps Timestamps) func(dst []byte, row int) ([]byte, error) {
+func Encoder(b *record.Batch, only []string, e Encoding) func(dst []byte, row int) ([]byte, error) {
 	columns, data := b.Schema.Columns, b.Data.Columns()
 	if raw := slices.IndexFunc(columns, isRaw); raw >= 0 {
 		return func(dst []byte, row int) ([]byte, error) {
@@ -44,7 +46,12 @@ func Encoder(b *record.Batch, only []string, timestamps Timestamps) func(dst []b
 		}
 	}
 	extra := slices.IndexFunc(columns, isExtra)
-	sources := Sources(b.Schema)
+	sources := make([]string, len(columns))
+	writers := make([]writer, len(columns))
+	for i, c := range columns {
+		sources[i] = e.Source(b.Schema, c)
+		writers[i] = writer{timestamps: e.timestampsOf(c), inKey: slices.Contains(e.Key, c.Name), days: e.Zone(), times: e.TimeZone(c)}
+	}
 	return func(dst []byte, row int) (_ []byte, err error) {
 		rest := bson.Raw{5, 0, 0, 0, 0}
 		if extra >= 0 && data[extra].IsValid(row) {
@@ -61,7 +68,7 @@ func Encoder(b *record.Batch, only []string, timestamps Timestamps) func(dst []b
 			case displaced:
 				return dst, fmt.Errorf("field %s is both a column and in %s", c.Name, Extra)
 			}
-			if dst, err = timestamps.element(dst, c.Name, c.Type, source, data[i], row); err != nil {
+			if dst, err = writers[i].element(dst, c.Name, c.Type, source, data[i], row); err != nil {
 				return dst, fmt.Errorf("column %s: %w", c.Name, err)
 			}
 		}
@@ -69,9 +76,16 @@ func Encoder(b *record.Batch, only []string, timestamps Timestamps) func(dst []b
 	}
 }
 
-func (ts Timestamps) element(dst []byte, name string, t record.Type, source string, column arrow.Array, row int) (_ []byte, err error) {
+// writer appends the values of one column.
+type writer struct {
+	timestamps  Timestamps
+	inKey       bool
+	days, times *time.Location // the zones of dates and of local times
+}
+
+func (w *writer) element(dst []byte, name string, t record.Type, source string, column arrow.Array, row int) (_ []byte, err error) {
 	if strings.IndexByte(name, 0) >= 0 {
-		return dst, errors.New("the name of a field cannot contain a zero byte")
+		return dst, errZeroInName
 	}
 	if t.Kind == record.Null || column.IsNull(row) {
 		return bsoncore.AppendNullElement(dst, name), nil
@@ -81,19 +95,19 @@ func (ts Timestamps) element(dst []byte, name string, t record.Type, source stri
 	case *array.Map:
 		start, dst = bsoncore.AppendDocumentElementStart(dst, name)
 		for i, end := a.ValueOffsets(row); i < end && err == nil; i++ {
-			dst, err = ts.element(dst, a.Keys().ValueStr(int(i)), elementOf(t), source, a.Items(), int(i))
+			dst, err = w.element(dst, a.Keys().ValueStr(int(i)), elementOf(t), source, a.Items(), int(i))
 		}
 	case *array.List:
 		start, dst = bsoncore.AppendArrayElementStart(dst, name)
 		first, end := a.ValueOffsets(row)
 		for i := first; i < end && err == nil; i++ {
-			dst, err = ts.element(dst, strconv.Itoa(int(i-first)), elementOf(t), source, a.ListValues(), int(i))
+			dst, err = w.element(dst, strconv.Itoa(int(i-first)), elementOf(t), source, a.ListValues(), int(i))
 		}
 	case *array.Struct:
 		before := len(dst)
 		start, dst = bsoncore.AppendDocumentElementStart(dst, name)
 		for i := 0; i < len(t.Fields) && err == nil; i++ {
-			dst, err = ts.element(dst, t.Fields[i].Name, t.Fields[i].Type, memberSource(source, t.Fields[i].Name), a.Field(i), row)
+			dst, err = w.element(dst, t.Fields[i].Name, t.Fields[i].Type, memberSource(source, t.Fields[i].Name), a.Field(i), row)
 		}
 		if err == nil && len(t.Fields) > 0 && slices.Contains(typeNames, t.Fields[0].Name) {
 			return appendTyped(dst[:before], name, bsoncore.BuildDocument(nil, dst[start+4:]))
@@ -101,7 +115,7 @@ func (ts Timestamps) element(dst []byte, name string, t record.Type, source stri
 	case *array.String:
 		return appendText(dst, name, a.Value(row), textSource(source))
 	default:
-		return ts.scalar(dst, name, t, column, row)
+		return w.scalar(dst, name, t, column, row)
 	}
 	if err != nil {
 		return dst, err
@@ -109,7 +123,7 @@ func (ts Timestamps) element(dst []byte, name string, t record.Type, source stri
 	return bsoncore.AppendDocumentEnd(dst, start)
 }
 
-func (ts Timestamps) scalar(dst []byte, name string, t record.Type, column arrow.Array, row int) ([]byte, error) {
+func (w *writer) scalar(dst []byte, name string, t record.Type, column arrow.Array, row int) ([]byte, error) {
 	switch a := column.(type) {
 	case *array.Boolean:
 		return bsoncore.AppendBooleanElement(dst, name, a.Value(row)), nil
@@ -136,44 +150,90 @@ func (ts Timestamps) scalar(dst []byte, name string, t record.Type, column arrow
 		return bsoncore.AppendDecimal128Element(dst, name, high, low), nil
 	case *array.Date32:
 		day := a.Value(row).ToTime()
-		if at, exists := local(day); exists {
+		if at, exists := local(day, w.days); exists {
 			day = at
 		}
 		return bsoncore.AppendDateTimeElement(dst, name, day.UnixMilli()), nil
 	case *array.Timestamp:
-		if ts != Strings {
-			return ts.date(dst, name, t, a.Value(row).ToTime(a.DataType().(*arrow.TimestampType).Unit))
+		if w.timestamps != Strings {
+			return w.date(dst, name, t, timeOf(a, row))
 		}
 	}
 	return bsoncore.AppendStringElement(dst, name, string(textvalue.Printer(t, textvalue.Options{})(nil, column, row))), nil
 }
 
-func (ts Timestamps) date(dst []byte, name string, t record.Type, at time.Time) ([]byte, error) {
+func timeOf(a *array.Timestamp, row int) time.Time {
+	return a.Value(row).ToTime(a.DataType().(*arrow.TimestampType).Unit)
+}
+
+func (w *writer) date(dst []byte, name string, t record.Type, at time.Time) ([]byte, error) {
 	exists := true
 	if t.Kind == record.Timestamp {
-		at, exists = local(at)
+		at, exists = local(at, w.times)
 	}
-	switch {
-	case !exists:
+	switch inexact := w.timestamps == ExactDates && at.Nanosecond()%1e6 != 0; {
+	case !exists && w.times == time.Local:
 		return dst, errors.New("the machine's time zone skips this time; set TZ=UTC, or timestamp_as = string")
-	case ts == ExactDates && at.Nanosecond()%1e6 != 0:
+	case !exists:
+		return dst, fmt.Errorf("the time zone %s skips this time; set timestamp_as = string", w.times)
+	case inexact && w.inKey:
+		return dst, errors.New("a BSON date has only milliseconds, and a key must stay exact; set timestamp_as = string, and replace " +
+			"the documents that the collection has, with DROP_DATA or copy --replace")
+	case inexact:
 		return dst, errors.New("a BSON date has only milliseconds; set timestamp_as = truncated_date or string")
 	}
 	return bsoncore.AppendDateTimeElement(dst, name, at.UnixMilli()), nil
 }
 
-// local is the inverse of wallClock for the machine's zone.
-func local(wall time.Time) (at time.Time, exists bool) {
-	at = time.Date(wall.Year(), wall.Month(), wall.Day(), wall.Hour(), wall.Minute(), wall.Second(), wall.Nanosecond(), time.Local)
+// local is the inverse of wallClock for a zone.
+func local(wall time.Time, zone *time.Location) (at time.Time, exists bool) {
+	at = time.Date(wall.Year(), wall.Month(), wall.Day(), wall.Hour(), wall.Minute(), wall.Second(), wall.Nanosecond(), zone)
 	return at, wallClock(at).Equal(wall)
+}
+
+// parseUUID reads a UUID with hyphens.
+func parseUUID(text string) ([]byte, bool) {
+	if len(text) != 36 || text[8] != '-' || text[13] != '-' || text[18] != '-' || text[23] != '-' {
+		return nil, false
+	}
+	id, err := hex.DecodeString(strings.ReplaceAll(text, "-", ""))
+	return id, err == nil && len(id) == 16
+}
+
+func isObjectIDText(text string) bool {
+	_, err := bson.ObjectIDFromHex(text)
+	return err == nil
+}
+
+// resolve returns the source of one text of a column whose source begins with "or".
+func resolve(source, text string) string {
+	switch source {
+	case orUUID:
+		if _, ok := parseUUID(text); ok {
+			return fromUUID
+		}
+	case orObjectID:
+		if isObjectIDText(text) {
+			return fromObjectID
+		}
+	case orDocument:
+		if strings.HasPrefix(text, "{") && !wrapsValue(text) {
+			return fromJSON
+		}
+	default:
+		return source
+	}
+	return ""
 }
 
 // appendText is the inverse of asText and asKey.
 func appendText(dst []byte, name, text, source string) ([]byte, error) {
 	wrapped := ""
-	switch {
+	switch source = resolve(source, text); {
 	case !utf8.ValidString(text):
 		return dst, errors.New("the text is not valid UTF-8")
+	case source == fromPlainJSON:
+		return appendPlainJSON(dst, name, text)
 	case source == fromJSON:
 		wrapped = `{"` + wrapper + `":` + text + "}"
 	case strings.HasPrefix(source, fromNumeral):

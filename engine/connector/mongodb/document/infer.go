@@ -1,6 +1,7 @@
 package document
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"unicode"
@@ -9,6 +10,7 @@ import (
 	"go.mongodb.org/mongo-driver/v2/bson"
 	"go.mongodb.org/mongo-driver/v2/x/bsonx/bsoncore"
 
+	"seikan/engine/foundation/report"
 	"seikan/engine/record"
 )
 
@@ -33,8 +35,7 @@ type shape struct {
 	members      map[string]*shape
 	omits        bool // some members cannot be columns
 	element      *shape
-	// documents and others indicate that some values are documents, and that some are not.
-	documents, others bool
+	types        []bsoncore.Type // of the values, without null
 }
 
 // Add looks at a document.
@@ -56,7 +57,7 @@ func (s *Sample) Columns(nested, keyed bool) (columns []record.Column) {
 		case keyed && name == ID:
 		case !ok || !nested && m.source == fromNested:
 			c := record.Column{Name: name, Type: record.Of(record.String), Origin: record.Origin{Source: fromJSON}}
-			c.Objects = m.documents && !m.others
+			c.Objects = slices.Equal(m.types, []bsoncore.Type{bsoncore.TypeEmbeddedDocument})
 			columns = append(columns, c)
 		case m.source == fromNested:
 			columns = append(columns, record.Column{Name: name, Type: t, Origin: record.Origin{Source: fromNested + m.objectIDs("$")}})
@@ -65,6 +66,30 @@ func (s *Sample) Columns(nested, keyed bool) (columns []record.Column) {
 		}
 	}
 	return append(columns, record.Column{Name: Extra, Type: record.Of(record.String), Origin: record.Origin{Source: fromJSON}})
+}
+
+// Wrapped returns the columns of a sample that have ordinary values in the wrappers of Extended JSON, with the reason.
+func (s *Sample) Wrapped(columns []record.Column) (all []report.Difference) {
+	for _, c := range columns {
+		m := s.root.members[c.Name]
+		switch {
+		case m == nil || len(m.types) == 0:
+		case c.Name == ID && c.Source == fromObjectID && m.source != fromObjectID:
+			all = append(all, report.Difference{Code: report.TypePoorer, Column: c.Name, Example: fmt.Sprint(m.types),
+				Cause:  `the key has several types, or one that no key column holds, so its values are texts such as {"_value":1}`,
+				Remedy: "select the documents of one type with match.query, and declare that type in schema"})
+		case c.Source == fromJSON && len(m.types) > 1 && slices.ContainsFunc(m.types, isExtended):
+			all = append(all, report.Difference{Code: report.TypePoorer, Column: c.Name, Example: fmt.Sprint(m.types),
+				Cause:  `a field has several types, so its values are Extended JSON such as {"$date":…}`,
+				Remedy: "declare the usual type in schema, and " + Extra + " = string for the other values"})
+		}
+	}
+	return all
+}
+
+// isExtended reports whether a type has a column of its own, but no notation in JSON.
+func isExtended(t bsoncore.Type) bool {
+	return t == bsoncore.TypeDateTime || t == bsoncore.TypeObjectID || t == bsoncore.TypeDecimal128 || t == bsoncore.TypeBinary
 }
 
 // objectIDs joins the paths of the ObjectIds within the shape at path. Arrays add nothing to a path.
@@ -111,14 +136,15 @@ func (s *shape) add(v bsoncore.Value, depth int) {
 	if v.Type == bsoncore.TypeNull {
 		return
 	}
-	s.documents = s.documents || v.Type == bsoncore.TypeEmbeddedDocument
-	s.others = s.others || v.Type != bsoncore.TypeEmbeddedDocument
+	if !slices.Contains(s.types, v.Type) {
+		s.types = append(s.types, v.Type)
+	}
 	if s.source == fromJSON {
 		return
 	}
 	switch kind, source := s.observe(v, depth); {
 	case kind == record.Null:
-		*s = shape{source: fromJSON, documents: s.documents, others: s.others}
+		*s = shape{source: fromJSON, types: s.types}
 	case s.kind == record.Null, s.kind == record.BigInt && kind.Numeric():
 		s.kind, s.source = kind, source
 	case s.kind.Numeric() && kind == record.BigInt:

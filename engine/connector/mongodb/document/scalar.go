@@ -111,8 +111,8 @@ func asInstant(v bsoncore.Value) (time.Time, bool) {
 	return time.UnixMilli(ms), ok && ms >= minDate && ms <= maxDate
 }
 
-// asTimestamp shows a TIMESTAMP in the machine's zone, as SeaTunnel does.
-func asTimestamp(v bsoncore.Value, t record.Type) (arrow.Timestamp, bool) {
+// asTimestamp shows a TIMESTAMP in a zone.
+func asTimestamp(v bsoncore.Value, t record.Type, zone *time.Location) (arrow.Timestamp, bool) {
 	at, ok := asInstant(v)
 	switch {
 	case v.Type == bsoncore.TypeTimestamp:
@@ -123,7 +123,7 @@ func asTimestamp(v bsoncore.Value, t record.Type) (arrow.Timestamp, bool) {
 		return arrow.Timestamp(n), ok && textvalue.Exact.Allows(&t, stringOf(v), textvalue.Untyped)
 	}
 	if t.Kind == record.Timestamp {
-		at = wallClock(at)
+		at = wallClock(at.In(zone))
 	}
 	if t.Nanos() {
 		return arrow.Timestamp(at.UnixNano()), ok && time.Unix(0, at.UnixNano()).Equal(at)
@@ -137,12 +137,12 @@ func wallClock(at time.Time) time.Time {
 	return at.Add(time.Duration(offset) * time.Second)
 }
 
-// asDate takes midnight in the machine's zone or in UTC.
-func asDate(v bsoncore.Value) (arrow.Date32, bool) {
+// asDate takes midnight in a zone or in UTC.
+func asDate(v bsoncore.Value, zone *time.Location) (arrow.Date32, bool) {
 	const day = 86400_000
 	at, ok := asInstant(v)
 	if at.UnixMilli()%day != 0 {
-		at = wallClock(at)
+		at = wallClock(at.In(zone))
 	}
 	return arrow.Date32(at.UnixMilli() / day), ok && at.UnixMilli()%day == 0
 }
@@ -165,8 +165,16 @@ func isUUID(v bsoncore.Value) bool {
 
 // asText returns a value for a STRING with a record.Column.Source. It may use scratch.
 func asText(scratch []byte, v bsoncore.Value, source string) ([]byte, bool) {
+	switch {
+	case source == orUUID && isUUID(v):
+		source = fromUUID
+	case source == orUUID, source == orObjectID, source == orDocument:
+		source = ""
+	}
 	either := source == ""
 	switch {
+	case source == fromPlainJSON:
+		return printPlainJSON(scratch, v)
 	case v.Type == bsoncore.TypeString && (either || source == fromString):
 		return stringOf(v), utf8.Valid(stringOf(v))
 	case v.Type == bsoncore.TypeObjectID && (either || source == fromObjectID):
