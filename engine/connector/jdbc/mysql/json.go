@@ -23,6 +23,9 @@ import (
 // maxJSONDepth is the nesting above which the server rejects a document.
 const maxJSONDepth = 100
 
+// keepAsText is the advice for a document that the type JSON cannot hold.
+const keepAsText = "store it in a longtext, or declare the column as string for a new table"
+
 // jsonLiteral returns the function that writes input column i to a column of MySQL's type JSON, or nil if it goes to another type.
 // MariaDB's JSON is a text.
 //
@@ -170,7 +173,7 @@ func appendJSONExpression(dst, document []byte, verbatim, backslashes bool) (_ [
 		case first == '[' || first == '{':
 			depth++
 			if depth > maxJSONDepth {
-				return dst, fmt.Errorf("the document has more than %d levels; declare the column as longtext", maxJSONDepth)
+				return dst, fmt.Errorf("the document has more than %d levels; %s", maxJSONDepth, keepAsText)
 			}
 		case first == ']' || first == '}':
 			depth--
@@ -207,7 +210,7 @@ func appendJSONNumber(dst, number []byte, verbatim bool) ([]byte, error) {
 	case shortest || len(digits) <= 17 && printsAs(len(digits)-1):
 		return strconv.AppendFloat(dst, f, 'e', -1, 64), nil
 	}
-	return dst, fmt.Errorf("MySQL's JSON type would round the number %.80s; declare the column as longtext", text)
+	return dst, fmt.Errorf("MySQL's JSON type would round the number %.80s; %s", text, keepAsText)
 }
 
 // significantDigits returns the digits of a number before its exponent, without zeros at either end.

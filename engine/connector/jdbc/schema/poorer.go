@@ -68,7 +68,11 @@ func (s *Table) columnLoss(i int, declared string) (report.Difference, bool) {
 	if s.exceedsNumbers(s.Input.Columns[i]) && s.inKey(i) {
 		return report.Difference{}, false
 	}
-	return s.loss(s.Input.Columns[i], declared)
+	d, lost := s.loss(s.Input.Columns[i], declared)
+	if lost && s.Input.Columns[i].Content == record.JSON && s.isIndexed(i) {
+		d.Remedy = "JSON in a key or an index stays text; create the table with a JSON column and without that index" + declareYourself
+	}
+	return d, lost
 }
 
 // exceedsNumbers reports whether a column has decimals that the database can keep only as text.

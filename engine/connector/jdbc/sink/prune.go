@@ -216,6 +216,7 @@ func (w *tableWriter) createKeyTable(ctx context.Context, s, keys *sink) error {
 		}
 	}
 	declared := *keys
+	declared.NativeTypes = true // a uuid may not be comparable with a text
 	declared.Input = &record.Schema{Catalog: w.d.Name(), Path: keys.Input.Path}
 	for _, name := range keys.Columns {
 		i := slices.IndexFunc(infos[0].Schema.Columns, func(c record.Column) bool { return w.d.SameName(c.Name, name) })
@@ -224,6 +225,9 @@ func (w *tableWriter) createKeyTable(ctx context.Context, s, keys *sink) error {
 		}
 		c := infos[0].Schema.Columns[i]
 		c.Default, c.Comment = nil, ""
+		if c.Source == "uuid" {
+			c.Content = record.UUID
+		}
 		declared.Input.Columns = append(declared.Input.Columns, c)
 	}
 	statements, err := declared.CreateStatements(ctx, w.conn)
