@@ -182,9 +182,7 @@ func (s *server) Describe(ctx context.Context, path record.TablePath) (*warehous
 	return s.describe(ctx, path, "default_kind NOT IN ('MATERIALIZED', 'ALIAS')")
 }
 
-func (s *server) Declare(c record.Column, _ bool) (string, error) {
-	return s.declare(c.Type, !c.NotNull), nil
-}
+func (*server) Declare(c record.Column, _, native bool) (string, error) { return declare(c, native) }
 
 func (*server) Template(s *warehouse.Sink) string {
 	const head, comment = "CREATE TABLE IF NOT EXISTS `${database}`.`${table}` (${rowtype_fields}", " COMMENT '${comment}'"

@@ -101,7 +101,9 @@ func newClient(job plugin.Job, opts *option.Values) (*client, error) {
 
 func (c *client) Address() string { return c.hosts[0].Host }
 
-func (*client) Quote(name string) string { return "`" + nameEscapes.Replace(name) + "`" }
+func (*client) Quote(name string) string { return quote(name) }
+
+func quote(name string) string { return "`" + nameEscapes.Replace(name) + "`" }
 
 func (c *client) table(path record.TablePath) string {
 	return c.Quote(path.Database) + "." + c.Quote(path.Table)

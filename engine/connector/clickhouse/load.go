@@ -194,7 +194,7 @@ func (l *loader) deleteKeys(ctx context.Context, keys warehouse.Load) error {
 	for _, c := range keys.Rows[0].Schema.Columns {
 		expression := l.Quote(c.Name)
 		if c.Type.Kind == record.TimestampTZ { // local times can be ambiguous
-			expression = "CAST(" + expression + " AS " + l.declare(c.Type, true) + ")"
+			expression = cast(expression, c.Type)
 			c.Type.Kind = record.Timestamp
 		}
 		operands = append(operands, expression)

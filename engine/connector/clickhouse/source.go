@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 	"unicode/utf8"
@@ -73,7 +74,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 	for _, entry := range list.Entries {
 		var t *sourceTable
 		err := retry.Planning(job.Started, job.Log).Do(ctx, func() (err error) {
-			if t, err = c.plan(ctx, entry.Own, s.exact); err != nil {
+			if t, err = c.plan(ctx, job, entry.Own, s.exact); err != nil {
 				return err
 			}
 			return c.keepJSONNumbers(ctx, job, t)
@@ -144,7 +145,7 @@ func (s *source) Reads(ctx context.Context) (out []plugin.Dataset) {
 	return out
 }
 
-func (c *client) plan(ctx context.Context, opts *option.Values, exact bool) (*sourceTable, error) {
+func (c *client) plan(ctx context.Context, job plugin.Job, opts *option.Values, exact bool) (*sourceTable, error) {
 	path, err := record.ParseTablePath(cmp.Or(opts.String("table_path"), "default"), false)
 	path.Database = cmp.Or(path.Database, c.database, "default")
 	if err != nil || path.Schema != "" || opts.String("table_path")+opts.String("sql") == "" {
@@ -162,14 +163,17 @@ func (c *client) plan(ctx context.Context, opts *option.Values, exact bool) (*so
 	var expressions []string
 	for _, stored := range columns {
 		column := readable(stored, exact)
-		meaning := record.Meaning{Content: contentOf(stored)}
+		meaning := record.Meaning{Content: contentOf(stored), Numeral: numeralOf(stored, job.TargetDigits)}
 		if column.Type.Kind == record.TimestampTZ {
 			meaning.LocalZone = stored.Zone
 		}
-		expression := "CAST(" + c.Quote(stored.Name) + " AS " + c.declare(stored.Type, true) + ")"
+		expression := cast(c.Quote(stored.Name), stored.Type)
 		if declared != nil && declared.Index(stored.Name) >= 0 {
 			column = retyped(stored, declared.Columns[declared.Index(stored.Name)].Type)
-			meaning = record.Meaning{}
+			meaning.LocalZone = nil
+			if !column.Type.Equal(stored.Type) {
+				meaning = record.Meaning{}
+			}
 			if column.Type.Kind == record.Bytes && stored.Binary { // a cast drops the trailing NULs of a FixedString
 				expression = "substring(" + c.Quote(stored.Name) + ", 1)"
 			}
@@ -252,6 +256,20 @@ func contentOf(stored fit.Column) record.Content {
 	}
 	name, _, _ := warehouse.SplitCall(unwrap(stored.Declared))
 	return map[string]record.Content{"UUID": record.UUID, "JSON": record.JSON}[name]
+}
+
+// numeralOf returns the digits of a decimal that is read as text, or nil unless the target takes that many.
+func numeralOf(stored fit.Column, targetDigits int) *record.Numeral {
+	name, args, _ := warehouse.SplitCall(unwrap(stored.Declared))
+	if name != "Decimal" || stored.Type.Kind != record.String {
+		return nil
+	}
+	precision, _ := strconv.Atoi(args[0]) // the server has written both
+	scale, _ := strconv.Atoi(args[1])
+	if precision > targetDigits {
+		return nil
+	}
+	return &record.Numeral{Precision: precision, Scale: scale, Places: min(scale, 38)}
 }
 
 // localZone returns the zone in which a column shows instants as local times, or nil unless all of its timestamps have the same.

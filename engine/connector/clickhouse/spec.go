@@ -13,6 +13,7 @@ import (
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/endpoint"
+	"seikan/engine/plugin/typemap"
 )
 
 const pluginName = "Clickhouse"
@@ -77,6 +78,7 @@ func init() {
 		spec.Example = spec.Name + ` { host = "localhost:8123", database = "shop", table = "orders" }`
 		plugin.RegisterSink(&plugin.SinkFactory{Promises: promises, Prototype: (*warehouse.Sink)(nil),
 			Spec: spec.With(options, warehouse.CustomSQLRule), New: newSink, Guarantee: guarantee,
+			Types: []*typemap.Table{types}, DecimalDigits: maxDigits,
 			ExactlyOnceOption: "is_exactly_once", Connect: connect("table"), MultiTable: true})
 	}
 	spec.Summary = "Inserts, updates and deletes rows in ClickHouse."

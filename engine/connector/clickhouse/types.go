@@ -1,58 +1,116 @@
 package clickhouse
 
 import (
-	"cmp"
 	"fmt"
-	"math"
 	"math/big"
-	"net/netip"
-	"regexp"
-	"strconv"
-	"strings"
-	"time"
-
-	"github.com/apache/arrow-go/v18/arrow"
-	"github.com/apache/arrow-go/v18/arrow/array"
+	"slices"
 
 	"seikan/engine/connector/framework/warehouse"
 	"seikan/engine/plugin/fit"
-	"seikan/engine/plugin/scan"
+	"seikan/engine/plugin/typemap"
 	"seikan/engine/record"
 )
 
-// simpleTypes are the types that hold exactly the values of a kind.
-var simpleTypes = map[record.Kind]string{record.Boolean: "Bool", record.TinyInt: "Int8", record.SmallInt: "Int16", record.Int: "Int32", record.BigInt: "Int64",
-	record.Float: "Float32", record.Double: "Float64"}
+// maxDigits is the greatest precision of a Decimal.
+const maxDigits = 76
 
-// declare returns the type for the values of t. Arrays, maps and tuples cannot be null.
-func (c *client) declare(t record.Type, nullable bool) string {
-	name := cmp.Or(simpleTypes[t.Kind], "String")
-	t = fit.Plain(t)
-	switch t.Kind {
-	case record.Array:
-		return "Array(" + c.declare(*t.Elem, true) + ")"
-	case record.Map:
-		return "Map(" + c.declare(*t.Key, false) + ", " + c.declare(*t.Elem, true) + ")"
-	case record.Row:
-		var fields []string
-		for _, f := range t.Fields {
-			fields = append(fields, c.Quote(f.Name)+" "+c.declare(f.Type, true))
-		}
-		return "Tuple(" + strings.Join(fields, ", ") + ")"
-	case record.Decimal:
-		name = fmt.Sprintf("Decimal(%d, %d)", t.Precision, t.Scale)
-	case record.Date:
-		name = "Date32"
-	case record.Timestamp, record.TimestampTZ:
-		name = "DateTime64(6, 'UTC')"
-		if t.Nanos() {
-			name = "DateTime64(9, 'UTC')"
-		}
+var (
+	timestampKinds = typemap.Of(record.Timestamp, record.TimestampTZ)
+	moments        = []typemap.Class{typemap.Instants, typemap.LocalTimes}
+)
+
+var types = &typemap.Table{
+	System: "ClickHouse", Part: declarePart, Unwrap: unwrap, PlainVectors: true,
+	Rules: []typemap.Rule{
+		{Kinds: typemap.Of(record.Boolean), Creates: "Bool"},
+		{Kinds: typemap.Of(record.TinyInt), Creates: "Int8"},
+		{Kinds: typemap.Of(record.SmallInt), Creates: "Int16"},
+		{Kinds: typemap.Of(record.Int), Creates: "Int32"},
+		{Kinds: typemap.Of(record.BigInt), Creates: "Int64"},
+		{Kinds: typemap.Of(record.Float), Creates: "Float32"},
+		{Kinds: typemap.Of(record.Double), Creates: "Float64"},
+		{Kinds: typemap.Of(record.Decimal), Creates: "Decimal({p}, {s})"},
+		{Kinds: typemap.Of(record.String), Native: true, Creates: "`Decimal(p, s)`", Spell: declareNumeral,
+			If: typemap.Condition{Text: "for a decimal of 39 to 76 digits", Holds: isWideDecimal}},
+		{Kinds: typemap.Of(record.String), Content: record.UUID, Native: true, Creates: "UUID"},
+		{Kinds: typemap.Of(record.String, record.Bytes, record.Time, record.Null), Creates: "String"},
+		{Kinds: typemap.Of(record.Date), Creates: "Date32"},
+		{Kinds: timestampKinds, Creates: "DateTime64(9, 'UTC')",
+			If: typemap.Condition{Text: "with nanoseconds", Holds: func(c record.Column) bool { return c.Type.Nanos() }}},
+		{Kinds: timestampKinds, Creates: "DateTime64(6, 'UTC')"},
+		{Kinds: typemap.Of(record.Array), Creates: "Array({element})"},
+		{Kinds: typemap.Of(record.Map), Creates: "Map({key}, {element})"},
+		{Kinds: typemap.Of(record.Row), Creates: "Tuple({fields})"},
+	},
+	Types: slices.Concat(integerTypes(), []typemap.Type{
+		{Names: []string{"Bool"}, Holds: []typemap.Class{typemap.Booleans}},
+		{Names: []string{"Float32"}, Holds: []typemap.Class{typemap.Floats}, Bits: 32, Infinite: true},
+		{Names: []string{"Float64"}, Holds: []typemap.Class{typemap.Floats}, Bits: 64, Infinite: true},
+		{Names: []string{"Decimal"}, Holds: []typemap.Class{typemap.Decimals}, Note: "up to 76 digits"},
+		{Names: []string{"Date"}, Holds: []typemap.Class{typemap.Dates}, Min: "1970-01-01", Max: "2149-06-06"},
+		{Names: []string{"Date32"}, Holds: []typemap.Class{typemap.Dates}, Min: "1900-01-01", Max: "2299-12-31"},
+		{Names: []string{"DateTime"}, Holds: moments, Min: "1970-01-01 00:00:00", Max: "2106-02-07 06:28:15"},
+		{Names: []string{"DateTime64"}, Holds: moments, Min: "1900-01-01 00:00:00", Max: "2299-12-31 23:59:59.999999", Sized: true,
+			Note: "until 2262 with more than 6 digits; otherwise the years 1 to 9999 in UTC on a recent server"},
+		{Names: []string{"String", "FixedString"},
+			Holds: []typemap.Class{typemap.Texts, typemap.Bytes, typemap.JSONValues, typemap.ObjectIDs}},
+		{Names: []string{"Enum8", "Enum16", "IPv4", "IPv6"}, Holds: []typemap.Class{typemap.Texts}},
+		{Names: []string{"UUID"}, Holds: []typemap.Class{typemap.UUIDs}},
+		{Names: []string{"JSON"}, Holds: []typemap.Class{typemap.JSONValues}, Note: "only objects; drops nulls and empty objects"},
+		{Names: []string{"Array", "Nested"}, Holds: []typemap.Class{typemap.Arrays}, Note: "null becomes empty"},
+		{Names: []string{"Map"}, Holds: []typemap.Class{typemap.Maps}, Note: "null becomes empty"},
+		{Names: []string{"Tuple"}, Holds: []typemap.Class{typemap.Rows}, Note: "null becomes empty"},
+	}),
+}
+
+// integerTypes returns the signed and the unsigned integers of each size.
+func integerTypes() (out []typemap.Type) {
+	holds := []typemap.Class{typemap.Integers}
+	below := func(bits uint) string { return new(big.Int).Sub(powerOfTwo(bits), big.NewInt(1)).String() }
+	for _, bits := range []uint{8, 16, 32, 64, 128, 256} {
+		least := "-" + powerOfTwo(bits-1).String()
+		out = append(out,
+			typemap.Type{Names: []string{fmt.Sprint("Int", bits)}, Holds: holds, Min: least, Max: below(bits - 1)},
+			typemap.Type{Names: []string{fmt.Sprint("UInt", bits)}, Holds: holds, Min: "0", Max: below(bits)})
 	}
-	if nullable {
-		return "Nullable(" + name + ")"
+	return out
+}
+
+func powerOfTwo(n uint) *big.Int { return new(big.Int).Lsh(big.NewInt(1), n) }
+
+func isWideDecimal(c record.Column) bool {
+	return c.Numeral != nil && c.Numeral.Precision > 0 && c.Numeral.Precision <= maxDigits
+}
+
+func declareNumeral(c record.Column) string {
+	return fmt.Sprintf("Decimal(%d, %d)", c.Numeral.Precision, c.Numeral.Scale)
+}
+
+// declare returns the type of a new column, with its nullability.
+func declare(c record.Column, native bool) (string, error) {
+	declared, err := types.Declare(c, native)
+	return nullable(c, declared), err
+}
+
+// nullable completes the type of a column that may be null. Arrays, maps and tuples cannot be null.
+func nullable(c record.Column, declared string) string {
+	if c.NotNull || fit.Plain(c.Type).Kind >= record.Array {
+		return declared
 	}
-	return name
+	return "Nullable(" + declared + ")"
+}
+
+func declarePart(part record.Column, declared string) string {
+	if part.Name == "" {
+		return nullable(part, declared)
+	}
+	return quote(part.Name) + " " + nullable(part, declared)
+}
+
+// cast returns an expression as the type in which the server exchanges the values of t.
+func cast(expression string, t record.Type) string {
+	declared, _ := declare(record.Column{Type: t}, false) // each kind has a rule
+	return "CAST(" + expression + " AS " + declared + ")"
 }
 
 // unwrap returns the type of the values that a declared type has, apart from null.
@@ -62,184 +120,4 @@ func unwrap(declared string) string {
 		return unwrap(args[len(args)-1])
 	}
 	return declared
-}
-
-// The range of Date32 and DateTime64, in seconds.
-const (
-	year1900 = -2208988800
-	year2300 = 10413792000
-	day      = 86400
-)
-
-var (
-	namedField = regexp.MustCompile("(?s)^(?:`((?:[^`\\\\]|\\\\.)*)`|(\\w+))\\s+(.+)")
-	escaped    = regexp.MustCompile(`\\(.)`)
-	uuidText   = regexp.MustCompile(`^(?i)[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$`)
-)
-
-// parseColumn describes the values that a type holds, and the form in which the server reads them correctly from Arrow. zone is for
-// a DateTime without its own. The Type is NULL if the type is not supported.
-func parseColumn(name, declared, zone string) fit.Column {
-	c := parseType(declared, zone)
-	c.Name = name
-	c.Declared = strings.Join(strings.Fields(declared), " ")
-	return c
-}
-
-func parseType(text, zone string) (c fit.Column) {
-	name, args, _ := warehouse.SplitCall(text)
-	switch name {
-	case "Nullable":
-		c = parseType(args[0], zone)
-		c.NotNull, c.NullBecomesEmpty = false, false
-	case "LowCardinality", "SimpleAggregateFunction":
-		c = parseType(args[len(args)-1], zone)
-	case "Nested":
-		c = parseType("Array(Tuple("+strings.Join(args, ", ")+"))", zone)
-	case "Array", "Map", "Tuple":
-		var children []fit.Column
-		for i, arg := range args {
-			field := ""
-			if m := namedField.FindStringSubmatch(arg); m != nil {
-				field, arg = escaped.ReplaceAllString(m[1], "$1")+m[2], m[3]
-			} else if name == "Tuple" {
-				field = strconv.Itoa(i + 1)
-			}
-			children = append(children, parseColumn(field, arg, zone))
-			if children[i].Type.Kind == record.Null {
-				return fit.Column{}
-			}
-		}
-		c = fit.Nested(map[string]record.Kind{"Array": record.Array, "Map": record.Map, "Tuple": record.Row}[name], children...)
-		c.NullBecomesEmpty = true
-	default:
-		c = parseScalar(name, args, zone)
-		c.NotNull = true
-	}
-	return c
-}
-
-func parseScalar(name string, args []string, zone string) fit.Column {
-	number := func(i int) int {
-		n, _ := strconv.Atoi(args[i])
-		return n
-	} // the server has written it
-	ranged := func(k record.Kind, low, high int64) fit.Column {
-		return fit.Column{Type: record.Of(k), Min: low, Max: high}
-	}
-	spelled := func(spell func(string) (string, bool)) fit.Column {
-		return fit.Column{Type: record.Of(record.String), Spell: spell}
-	}
-	for kind, simple := range simpleTypes {
-		if name == simple {
-			return fit.Column{Type: record.Of(kind)}
-		}
-	}
-	switch name {
-	case "UInt8":
-		return ranged(record.SmallInt, 0, math.MaxUint8)
-	case "UInt16":
-		return ranged(record.Int, 0, math.MaxUint16)
-	case "UInt32":
-		return ranged(record.BigInt, 0, math.MaxUint32)
-	case "UInt64":
-		return fit.Column{Type: record.DecimalOf(20, 0), Accepts: func(a arrow.Array, row int) bool { return a.(*array.Decimal128).Value(row).HighBits() == 0 }}
-	case "Int128", "Int256", "UInt128", "UInt256":
-		bits, _ := strconv.Atoi(name[len(name)-3:])
-		low := new(big.Int)
-		end := new(big.Int).Lsh(big.NewInt(1), uint(bits))
-		if name[0] == 'I' {
-			low.Neg(end.Rsh(end, 1))
-		}
-		return spelled(wideNumber(low, end, 0))
-	case "Decimal":
-		if number(0) <= 38 {
-			return fit.Column{Type: record.DecimalOf(number(0), number(1))}
-		}
-		end := powerOfTen(number(0))
-		return spelled(wideNumber(new(big.Int).Sub(big.NewInt(1), end), end, number(1)))
-	case "Date":
-		return ranged(record.Date, 0, math.MaxUint16)
-	case "Date32":
-		return ranged(record.Date, year1900/day, year2300/day-1)
-	case "DateTime":
-		return zoned(ranged(record.TimestampTZ, 0, math.MaxUint32*1e6), 6, args, zone)
-	case "DateTime64":
-		if number(0) <= 6 {
-			return zoned(ranged(record.TimestampTZ, year1900*1e6, year2300*1e6-1), 6-number(0), args[1:], zone)
-		}
-		c := ranged(record.TimestampTZ, year1900*1e9, math.MaxInt64)
-		c.Type.Scale = 9
-		return zoned(c, 9-number(0), args[1:], zone)
-	case "String":
-		return fit.Column{Type: record.Of(record.String), Binary: true}
-	case "FixedString":
-		size := number(0)
-		return fit.Column{Type: record.Of(record.String), Binary: true, Accepts: func(a arrow.Array, row int) bool {
-			n := a.(array.BinaryLike).ValueLen(row)
-			return n == size || n < size && a.DataType().ID() == arrow.STRING // text is padded with NULs, which reading removes
-		}}
-	case "Enum8", "Enum16":
-		members := map[string]bool{}
-		for _, arg := range args {
-			members[tsvEscapes.Replace(arg[1:strings.LastIndex(arg, "'")])] = true
-		}
-		return spelled(func(text string) (string, bool) { return text, members[text] })
-	case "UUID":
-		return spelled(func(text string) (string, bool) { return text, uuidText.MatchString(text) })
-	case "IPv4", "IPv6":
-		return spelled(func(text string) (string, bool) { // the server would take a text of 16 bytes for the address itself
-			ip, err := netip.ParseAddr(text)
-			return ip.StringExpanded(), err == nil && ip.Zone() == "" && (name == "IPv6" || ip.Is4())
-		})
-	case "JSON":
-		return spelled(func(text string) (string, bool) { return text, scan.IsObject([]byte(strings.TrimSpace(text))) })
-	}
-	return fit.Column{}
-}
-
-// allowAllYears extends the range of DateTime64 columns in UTC, for recent servers.
-func allowAllYears(columns []fit.Column) {
-	for i := range columns {
-		c := &columns[i]
-		allowAllYears(c.Children)
-		if c.Max == year2300*1e6-1 && c.Zone == time.UTC {
-			c.Min = time.Time{}.UnixMicro()
-			c.Max = time.Date(10000, 1, 1, 0, 0, 0, 0, time.UTC).UnixMicro() - 1
-		}
-	}
-}
-
-// zoned completes a timestamp whose last digits must be zero.
-func zoned(c fit.Column, zeros int, args []string, zone string) fit.Column {
-	if len(args) > 0 {
-		zone = strings.Trim(args[0], "'")
-	}
-	var err error
-	if c.Zone, err = time.LoadLocation(strings.Replace(zone, "Etc/UTC", "UTC", 1)); err != nil {
-		return fit.Column{}
-	}
-	c.Step = powerOfTen(zeros).Int64()
-	return c
-}
-
-func powerOfTen(n int) *big.Int { return new(big.Int).Exp(big.NewInt(10), big.NewInt(int64(n)), nil) }
-
-var numberText = regexp.MustCompile(`^-?\d{1,99}(\.\d{1,99})?([eE][-+]?\d{1,2})?$`)
-
-// wideNumber spells numbers whose unscaled value is in [low, end).
-func wideNumber(low, end *big.Int, scale int) func(string) (string, bool) {
-	unit := new(big.Rat).SetInt(powerOfTen(scale))
-	return func(text string) (string, bool) {
-		if !numberText.MatchString(text) {
-			return "", false
-		}
-		n, _ := new(big.Rat).SetString(text)
-		text = n.FloatString(scale)
-		if len(text)%16 == 0 { // the server would take 16 or 32 bytes for the binary form
-			sign := strings.Count(text, "-")
-			text = text[:sign] + "0" + text[sign:]
-		}
-		return text, n.Mul(n, unit).IsInt() && n.Num().Cmp(low) >= 0 && n.Num().Cmp(end) < 0
-	}
 }

@@ -24,6 +24,7 @@ type cluster struct {
 	settings hadoop.Settings
 	database string // of unqualified names
 	offline  bool   // a preview could not reach the metastore
+	native   bool   // plugin.Job.NativeTypes
 
 	mu      sync.Mutex
 	systems map[string]file.System // by scheme and authority
@@ -48,6 +49,7 @@ func (known clusters) get(job plugin.Job, opts *option.Values) (_ *cluster, err 
 	c := &cluster{database: opts.String("database"), systems: map[string]file.System{}, settings: hadoop.Settings{
 		Options: opts, Guard: job.Guard, Site: map[string]string{},
 		Principal: opts.String("kerberos_principal"), Keytab: opts.String("kerberos_keytab_path"), Krb5: opts.String("krb5_path")}}
+	c.native = job.NativeTypes
 	for _, o := range connectionOptions {
 		if o.Path && opts.String(o.Key) != "" {
 			if err := job.Guard.Path("open", opts.String(o.Key)); err != nil {

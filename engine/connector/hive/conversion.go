@@ -25,6 +25,7 @@ type conversion struct {
 	schema  *record.Schema // of the result
 	columns []output
 	origin  string // of the rows, for messages
+	writes  bool   // the result goes to files
 }
 
 // output is a column of the result: a converted input column, or a constant.
@@ -73,7 +74,14 @@ func (c *conversion) apply(ctx context.Context, task plugin.Task, b *record.Batc
 		}
 	}
 	for i := range c.columns {
-		if columns[i], err = c.columns[i].values(b, func(row int, err error) { rejected[row] = cmp.Or(rejected[row], err) }); err != nil {
+		o := &c.columns[i]
+		reject := func(row int, err error) {
+			if c.writes {
+				err = o.Advise(err, b.Data.Column(o.input), o.from, row)
+			}
+			rejected[row] = cmp.Or(rejected[row], err)
+		}
+		if columns[i], err = o.values(b, reject); err != nil {
 			return nil, err
 		}
 		defer columns[i].Release()

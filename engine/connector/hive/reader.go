@@ -13,6 +13,7 @@ import (
 	"seikan/engine/connector/framework/file"
 	"seikan/engine/connector/framework/file/hadoop"
 	"seikan/engine/connector/hive/ddl"
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/fit"
@@ -81,6 +82,12 @@ func (r *reader) open(ctx context.Context, split plugin.Split) error {
 	zone, err := r.decoder.zone(r.scan.cluster.settings.Site)
 	if err != nil {
 		return errors.Join(r.scan.problem(fmt.Errorf("%s: %w", r.piece.Location, err)), r.Close())
+	}
+	// Another zone would shift the values against those that earlier runs have copied.
+	if zone == time.Local && r.scan.cluster.native && (fit.Shift{From: zone, To: time.UTC}).Moves() {
+		r.task.ReportFor(r.scan.schema.Table(), report.Difference{Code: report.TimesShifted,
+			Cause:  "a Parquet file does not name the time zone of its timestamps, so that of the node is assumed",
+			Remedy: "set hive.local.time.zone in " + confKey + " to the zone in which the file was written"})
 	}
 	for i := 0; i < len(r.conversion.columns) && zone != time.UTC; i++ {
 		c := &r.conversion.columns[i]

@@ -12,6 +12,7 @@ import (
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/fit"
 	"seikan/engine/plugin/savemode"
 	"seikan/engine/record"
 	"seikan/engine/record/schemaconf"
@@ -45,6 +46,7 @@ var (
 	_ plugin.DataReplacer     = (*sink)(nil)
 	_ plugin.ImpactReporter   = (*sink)(nil)
 	_ plugin.JoinableSink     = (*sink)(nil)
+	_ plugin.LimitedSink      = (*sink)(nil)
 	_ plugin.NodeBound        = (*sink)(nil)
 	_ plugin.ReadableSink     = (*sink)(nil)
 	_ plugin.SharedTargetSink = (*sink)(nil)
@@ -123,6 +125,24 @@ func (s *sink) open(ctx context.Context, task plugin.Task) (*target, error) {
 		return nil, err
 	}
 	return s.bind(ctx, t)
+}
+
+// Limits implements plugin.LimitedSink.
+func (s *sink) Limits(ctx context.Context, task plugin.Task, input *record.Schema) ([]fit.Limits, error) {
+	t, err := s.open(ctx, task)
+	if err != nil {
+		return nil, err
+	}
+	limits := make([]fit.Limits, len(input.Columns))
+	for _, o := range t.conversion.columns {
+		if o.constant != nil {
+			continue
+		}
+		if i := input.Index(s.input.Columns[o.input].Name); i >= 0 {
+			limits[i] = o.LimitsFor(o.from)
+		}
+	}
+	return limits, nil
 }
 
 func (s *sink) NodeBound() plugin.NodeAffinity {

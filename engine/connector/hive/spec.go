@@ -12,6 +12,7 @@ import (
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/savemode"
+	"seikan/engine/plugin/typemap"
 )
 
 const (
@@ -91,6 +92,7 @@ func init() {
 	spec.Summary = "Appends to or overwrites Hive tables and their partitions."
 	plugin.RegisterSink(&plugin.SinkFactory{Promises: file.Promises.With(plugin.Kept(), plugin.Verifies), Prototype: (*sink)(nil),
 		Spec: spec.With(writeOptions(), option.Required(tableKey)), New: newSink, Connect: connect, MultiTable: true, Committer: true,
+		Types:     []*typemap.Table{ddl.Types},
 		Guarantee: func(*option.Values) plugin.Guarantee { return plugin.TwoPhaseCommit }})
 	plugin.RegisterScheme(scheme)
 }

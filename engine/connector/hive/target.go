@@ -34,7 +34,7 @@ type target struct {
 const longestDirectory = 255
 
 func (s *sink) bind(ctx context.Context, stored *table) (_ *target, err error) {
-	t := &target{table: stored}
+	t := &target{table: stored, conversion: conversion{writes: true}}
 	if err := s.static.check(stored); err != nil {
 		return nil, s.opts.Problem("partition", "", "%v", err)
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"seikan/engine/connector/framework/file"
+	"seikan/engine/connector/hive/ddl"
 	"seikan/engine/connector/hive/metastore"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
@@ -30,6 +31,7 @@ func (j joined) Writer(ctx context.Context, task plugin.Task, states [][]plugin.
 				Cause:  "columns are not written, because the table lacks them or the option partition sets them",
 				Remedy: "add the column to the table, or remove it from the rows with a transform"})
 		}
+		s.(*sink).reportTypes(t, task)
 		w.targets = append(w.targets, t)
 		outputs = append(outputs, t.output)
 	}
@@ -37,6 +39,19 @@ func (j joined) Writer(ctx context.Context, task plugin.Task, states [][]plugin.
 		return nil, err
 	}
 	return w, nil
+}
+
+// reportTypes reports the columns whose type in the files says less than that of the input. Partition keys name
+// directories, so they are texts in any case.
+func (s *sink) reportTypes(t *target, task plugin.Task) {
+	for _, o := range t.conversion.columns[:len(t.Storage.Columns)] {
+		if o.constant != nil {
+			continue
+		}
+		if d, lost := ddl.Types.LossIn(s.input.Columns[o.input], o.Column); lost {
+			task.ReportFor(t.input, d)
+		}
+	}
 }
 
 // writer converts rows for the writer of the file connectors.

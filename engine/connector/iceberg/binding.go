@@ -2,6 +2,7 @@ package iceberg
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,9 +12,11 @@ import (
 
 	"seikan/engine/connector/iceberg/catalog"
 	"seikan/engine/connector/iceberg/datafile"
+	"seikan/engine/connector/iceberg/table"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
+	"seikan/engine/plugin"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/plugin/savemode"
 	"seikan/engine/record"
@@ -129,6 +132,42 @@ func (b *binding) reportShifts(to report.Reporter, target catalog.Name) {
 	for _, shift := range b.Shifts {
 		shift.Report(to, b.input.Table(), target.String())
 	}
+}
+
+// reportTypes reports the columns whose type in the table says less than that of the input.
+func (b *binding) reportTypes(to report.Reporter) {
+	for i, in := range b.input.Columns {
+		if d, lost := datafile.Types.LossIn(in, b.Columns[i]); lost {
+			d.Table = b.input.Table()
+			to(d)
+		}
+	}
+}
+
+// Limits implements plugin.LimitedSink, for the table as the writer will adapt it.
+func (s *sink) Limits(ctx context.Context, task plugin.Task, input *record.Schema) ([]fit.Limits, error) {
+	var t *catalog.Table
+	err := retry.Outage(task.Log).Do(ctx, func() (err error) {
+		t, err = s.load(ctx)
+		return err
+	})
+	if err != nil {
+		return nil, s.fail(err)
+	}
+	trial := s.alter(&table.Edit{Table: t})
+	if s.adapts() {
+		trial.adapt(input)
+	}
+	limits := make([]fit.Limits, len(input.Columns))
+	for i, in := range input.Columns {
+		f := trial.newField(in)
+		if at := trial.find(in.Name); at >= 0 {
+			f = trial.fields[at]
+		}
+		c, _ := datafile.Column(f) // bind reports an unsupported type
+		limits[i] = c.LimitsFor(in.Type)
+	}
+	return limits, nil
 }
 
 // fits reports whether the binding is valid for the rows of a schema.

@@ -56,11 +56,17 @@ func (s *sink) alter(e *table.Edit) *alteration {
 func (a *alteration) find(name string) int { return findField(a.opts, a.fields, name) }
 
 func (a *alteration) newField(c record.Column) ice.NestedField {
+	return a.declare(c, a.job.NativeTypes)
+}
+
+// declare returns a field with new IDs. native is as for typemap.Table.Declare.
+func (a *alteration) declare(c record.Column, native bool) ice.NestedField {
 	next := func() int {
 		a.lastID++
 		return a.lastID
 	}
-	return ice.NestedField{ID: next(), Name: c.Name, Doc: c.Comment, Type: datafile.TypeFor(c.Type, a.edit.Table.Version, next)}
+	declarer := datafile.Declarer{Version: a.edit.Table.Version, Native: native, NextID: next}
+	return ice.NestedField{ID: next(), Name: c.Name, Doc: c.Comment, Type: declarer.Type(c)}
 }
 
 func (a *alteration) finish() {
@@ -186,29 +192,34 @@ func (a *alteration) checkUnused(f ice.NestedField) error {
 func (a *alteration) modify(i int, change *record.SchemaChange, c record.ColumnChange) error {
 	f, to := &a.fields[i], c.Column
 	f.Required = f.Required && (to.NotNull || slices.Contains(a.keyOf(change.After), to.Name))
-	if was := change.Before.Index(c.OldName); was >= 0 && change.Before.Columns[was].Type.Equal(to.Type) {
+	was := change.Before.Index(c.OldName)
+	hadUUIDs := was >= 0 && change.Before.Columns[was].Content == record.UUID && datafile.ContentOf(f.Type) == record.UUID
+	needsText := hadUUIDs && to.Content != record.UUID
+	if was >= 0 && change.Before.Columns[was].Type.Equal(to.Type) && !needsText {
 		return nil
 	}
 	f.Type = a.widened(f.Type, to.Type)
 	stored, err := datafile.Column(*f)
-	wanted, _ := datafile.Column(a.newField(to)) // TypeFor returns only supported types
+	// A timestamp or a string stays what it is, whatever the mode would create.
+	native := a.job.NativeTypes && stored.Type.Kind == record.TimestampTZ
+	wanted, _ := datafile.Column(a.declare(to, native)) // it has only supported types
 	wider := record.Wider(stored.Type, wanted.Type)
 	retyped := change.Disposable && !sameKind(stored.Type, wanted.Type)
-	if err != nil || wider.Equal(stored.Type) && !retyped {
+	if err != nil || wider.Equal(stored.Type) && !retyped && !needsText {
 		return err
 	}
 	if err := a.checkUnused(*f); err != nil || a.Shared() {
 		return cmp.Or(err, fmt.Errorf("column %s cannot change from %s to %s while several tables write to it", f.Name, f.Type, to.Type))
 	}
 	if change.Disposable {
-		*f = a.newField(to)
+		*f = a.declare(to, native)
 		return nil
 	}
 	old := *f
 	old.Name = fmt.Sprint(f.Name, replacedInfix, f.ID)
 	old.Required = false
 	to.Type = wider
-	*f = a.newField(to)
+	*f = a.declare(to, false)
 	a.fields = append(a.fields, old)
 	return a.await(*f, backfill{From: old.ID})
 }

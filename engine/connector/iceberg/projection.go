@@ -10,6 +10,7 @@ import (
 
 	"seikan/engine/connector/iceberg/datafile"
 	"seikan/engine/jobfile/option"
+	"seikan/engine/plugin"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/plugin/scan"
 	"seikan/engine/record"
@@ -19,7 +20,7 @@ import (
 )
 
 // project chooses the columns and rows of a table from the options schema and query.
-func (t *sourceTable) project(opts, block *option.Values, schema *ice.Schema) error {
+func (t *sourceTable) project(job plugin.Job, opts, block *option.Values, schema *ice.Schema) error {
 	declared, err := scan.Declared(block)
 	if err != nil {
 		return err
@@ -30,12 +31,14 @@ func (t *sourceTable) project(opts, block *option.Values, schema *ice.Schema) er
 	}
 	fields := schema.Fields()
 	all := &record.Schema{Catalog: pluginName, Path: record.TablePath{Database: t.name.Namespace, Table: t.name.Table}}
+	keepInstants := block.Bool("keep_instants") || job.NativeTypes && !block.Given("keep_instants")
 	for _, f := range fields {
 		c, _ := datafile.Column(f) // an unsupported type is an error only if the column is read
-		if !block.Bool("keep_instants") {
+		if !keepInstants {
 			c.Type = wallClock(c.Type)
 		}
-		all.Columns = append(all.Columns, record.Column{Name: f.Name, Type: c.Type, NotNull: f.Required, Comment: f.Doc})
+		all.Columns = append(all.Columns, record.Column{Name: f.Name, Type: c.Type, NotNull: f.Required, Comment: f.Doc,
+			Meaning: record.Meaning{Content: datafile.ContentOf(f.Type)}})
 	}
 	for _, id := range schema.IdentifierFieldIDs {
 		name, _ := schema.FindColumnName(id)
@@ -46,6 +49,9 @@ func (t *sourceTable) project(opts, block *option.Values, schema *ice.Schema) er
 			i := findField(opts, fields, c.Name)
 			if i < 0 {
 				return block.Problem("schema", "", "the table has no column %q", c.Name)
+			}
+			if !c.Type.Equal(all.Columns[i].Type) {
+				all.Columns[i].Content = ""
 			}
 			all.Columns[i].Name, all.Columns[i].Type = c.Name, c.Type
 		}

@@ -201,14 +201,17 @@ func (s *sink) definition() (d catalog.Definition, _ error) {
 	if s.upsert {
 		key = s.keyOf(s.input)
 	}
+	declarer := datafile.Declarer{Version: version, Native: s.job.NativeTypes, NextID: func() int {
+		last++
+		return last
+	}}
 	for i, c := range s.input.Columns {
+		if slices.Contains(s.keyOf(s.input), c.Name) {
+			c.Zone = nil // its instants would stay shifted, see fit.Shift.InKey
+		}
 		fields = append(fields, ice.NestedField{ID: i + 1, Name: c.Name, Doc: c.Comment, Required: slices.Contains(key, c.Name),
-			Type: datafile.TypeFor(c.Type, version, func() int {
-				last++
-				return last
-			})})
+			Type: declarer.Type(c)})
 	}
-	d.Schema = ice.NewSchemaWithIdentifiers(0, s.identifiers(fields, key), fields...)
 	text := strings.ReplaceAll(s.opts.String(partitionsKey), "${partition_keys}", strings.Join(s.input.PartitionKeys, ","))
 	var partitions []ice.PartitionField
 	for i, item := range splitList(text) {
@@ -227,6 +230,7 @@ func (s *sink) definition() (d catalog.Definition, _ error) {
 			return d, s.opts.Problem(partitionsKey, "", "%v", err)
 		}
 	}
+	d.Schema = ice.NewSchemaWithIdentifiers(0, s.identifiers(fields, key), fields...)
 	d.Spec = ice.NewPartitionSpec(partitions...)
 	return d, nil
 }
@@ -251,7 +255,8 @@ func (s *sink) identifiers(fields []ice.NestedField, key []string) (ids []int) {
 	return ids
 }
 
-// partitionField parses a column, day(c), bucket(c, 16) or Spark's bucket(16, c).
+// partitionField parses a column, day(c), bucket(c, 16) or Spark's bucket(16, c). Iceberg cannot truncate a uuid, so such
+// a field becomes a string.
 func (s *sink) partitionField(text string, fields []ice.NestedField) (f ice.PartitionField, err error) {
 	column, suffix := text, ""
 	f.Transform = ice.IdentityTransform{}
@@ -268,6 +273,9 @@ func (s *sink) partitionField(text string, fields []ice.NestedField) (f ice.Part
 	i := findField(s.opts, fields, column)
 	if i < 0 {
 		return f, fmt.Errorf("the table has no column %q", column)
+	}
+	if _, truncates := f.Transform.(ice.TruncateTransform); truncates && fields[i].Type.Equals(ice.UUIDType{}) {
+		fields[i].Type = ice.StringType{}
 	}
 	f.SourceIDs, f.Name = []int{fields[i].ID}, fields[i].Name+suffix
 	for suffix != "" && findField(s.opts, fields, f.Name) >= 0 {

@@ -56,6 +56,7 @@ var (
 	_ plugin.ImpactReporter    = (*sink)(nil)
 	_ plugin.JoinableSink      = (*sink)(nil)
 	_ plugin.KeyedSink         = (*sink)(nil)
+	_ plugin.LimitedSink       = (*sink)(nil)
 	_ plugin.NodeBound         = (*sink)(nil)
 	_ plugin.Pruner            = (*sink)(nil)
 	_ plugin.ReadableSink      = (*sink)(nil)
@@ -245,6 +246,7 @@ func (j joined) CheckTarget(ctx context.Context) error {
 		case err == nil && !s.Recreates() && !s.adapts():
 			var b *binding
 			if b, err = s.bind(t, s.input); err == nil {
+				b.reportTypes(s.job.Report)
 				b.reportShifts(s.job.Report, s.name)
 			}
 		}

@@ -87,7 +87,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 		t.uuid = stored.UUID
 		t.dataset = dataset(stored)
 		t.schemaID = schema.ID
-		if err := t.project(opts, block, schema); err != nil {
+		if err := t.project(job, opts, block, schema); err != nil {
 			return nil, err
 		}
 		s.tables = append(s.tables, t)

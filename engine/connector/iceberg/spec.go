@@ -9,11 +9,13 @@ import (
 	"slices"
 
 	"seikan/engine/connector/iceberg/catalog"
+	"seikan/engine/connector/iceberg/datafile"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/bulk"
 	"seikan/engine/plugin/endpoint"
 	"seikan/engine/plugin/savemode"
+	"seikan/engine/plugin/typemap"
 )
 
 const (
@@ -60,7 +62,8 @@ var scanOptions = []option.Option{
 	{Key: "table", Group: option.Table, Main: true, Doc: "Name of the table within the namespace."},
 	{Key: "query", Group: option.Reading, Main: true, Example: "SELECT id FROM orders WHERE id > 100", Doc: "Columns and rows to read, as SELECT with an optional WHERE."},
 	{Key: "schema", Group: option.Data, Type: option.Schema, Doc: "Columns to read, and their types. Default: all."},
-	{Key: "keep_instants", Group: option.Data, Type: option.Bool, Default: false, Doc: "Whether timestamptz is read as TIMESTAMP_TZ, and not as TIMESTAMP in UTC."},
+	{Key: "keep_instants", Group: option.Data, Type: option.Bool,
+		Doc: "Whether timestamptz is read as TIMESTAMP_TZ, and not as TIMESTAMP in UTC. Default: only with `env.types = native`."},
 	{Key: "ref", Group: option.Reading, Default: catalog.MainBranch, Doc: "Branch or tag to read."},
 	{Key: "use_snapshot_id", Group: option.Reading, Type: option.Long, Doc: "Snapshot that a batch job reads."},
 	{Key: "use_snapshot_timestamp", Group: option.Reading, Type: option.Long, Doc: "Time as of which a batch job reads, in milliseconds since 1970."},
@@ -108,6 +111,7 @@ func init() {
 	spec.Summary = "Appends, updates and deletes rows in Apache Iceberg tables, and compacts them."
 	plugin.RegisterSink(&plugin.SinkFactory{Promises: plugin.TablePromises(savemode.FirstCommitTerms), Prototype: (*sink)(nil),
 		Spec: spec.With(sinkOptions()), New: newSink, Connect: connect, MultiTable: true, Committer: true,
+		Types:     []*typemap.Table{datafile.Types},
 		Guarantee: func(*option.Values) plugin.Guarantee { return plugin.TwoPhaseCommit }})
 	plugin.RegisterScheme(scheme)
 }

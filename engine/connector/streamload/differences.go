@@ -3,6 +3,8 @@ package streamload
 import (
 	"context"
 	"fmt"
+	"regexp"
+	"slices"
 	"strings"
 
 	"seikan/engine/connector/framework/warehouse"
@@ -44,6 +46,32 @@ func (c *connection) reportUnreadable(ctx context.Context, job plugin.Job, path 
 			continue
 		}
 		job.Report(d)
+	}
+	return nil
+}
+
+// zonedFunction matches the functions whose result depends on the time zone of the session.
+var zonedFunction = regexp.MustCompile(`(?i)\b((now|curdate|curtime|from_unixtime|unix_timestamp)\s*\(|` +
+	`(current_(date|time|timestamp)|localtime|localtimestamp)\b)`)
+
+// reportFilterZone reports a filter that selects other rows in the source's session, which is in UTC, than in one with the
+// server's time zone.
+func (c *connection) reportFilterZone(ctx context.Context, job plugin.Job, filter string, read *record.Schema) error {
+	if !zonedFunction.MatchString(filter) || strings.Contains(strings.ToLower(filter), "convert_tz") {
+		return nil
+	}
+	rows, err := c.show(ctx, "SELECT @@global.time_zone", 1)
+	if err != nil && !retry.IsPermanent(err) {
+		return fmt.Errorf("ask for the time zone of the server: %w", err)
+	}
+	zone := "unknown"
+	if len(rows) > 0 {
+		zone = rows[0][0]
+	}
+	if !slices.Contains([]string{"UTC", "Etc/UTC", "GMT", "+00:00"}, zone) {
+		job.Report(report.Difference{Code: report.TimesShifted, Table: read.Table(), Example: "server_zone " + zone,
+			Cause:  "functions such as now() in " + c.filterKey + " are evaluated in UTC, not in the server's time zone",
+			Remedy: "name the zone in the filter, as in convert_tz(now(), '+00:00', '+08:00')"})
 	}
 	return nil
 }

@@ -121,3 +121,28 @@ func TestSourceAndCommands(t *testing.T) {
 		c.Fails("tampered", c.Run("verify", job))
 	})
 }
+
+func TestJSONStaysJSON(t *testing.T) {
+	both(t, func(t *testing.T, c cluster) {
+		const rows = `{"doc":{"a":[1]},"id":1}`
+		c.Must(cmp.Or(c.create("t", "doc JSON", ""), c.exec(`INSERT INTO db.t VALUES (1, '{"a":[1]}')`)))
+		for _, target := range []struct{ env, table, key, want string }{
+			{"types = native, strict = true", "typed", "id", "json"},
+			{"", "typed", "id", "json"},
+			{"", "old", "id", c.either("text", "varchar")},
+			{"types = native", "old", "id", c.either("text", "varchar")},
+			{"types = native", "keyed", "doc", "varchar"},
+		} {
+			sink := c.block("table = " + target.table + ", primary_keys = [" + target.key + "]")
+			c.Must(c.Run("run", c.Job(target.env, c.block("table = t"), sink)))
+			var declared string
+			const ask = "SELECT data_type FROM information_schema.columns WHERE column_name = 'doc' AND table_name = '%s'"
+			c.Must(c.db.QueryRow(fmt.Sprintf(ask, target.table)).Scan(&declared))
+			if declared != target.want {
+				t.Errorf("with %q, table %s stores JSON as %s, want %s", target.env, target.table, declared, target.want)
+			}
+		}
+		c.has("typed", rows)
+		c.Says("JSON values are stored as")
+	})
+}

@@ -16,11 +16,13 @@ import (
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/endpoint"
+	"seikan/engine/plugin/typemap"
 )
 
 // product has the names that differ between Doris and StarRocks.
 type product struct {
 	name         jdbcurl.Product
+	types        *typemap.Table
 	keyModel     string // of tables that accept deletes
 	deleteMarker string // field that is 1 in a row that deletes its key
 
@@ -29,9 +31,11 @@ type product struct {
 
 var (
 	doris = &product{name: jdbcurl.Doris, keyModel: "UNIQUE", deleteMarker: "__DORIS_DELETE_SIGN__", nodesKey: "fenodes", headersKey: "doris.config",
-		prefixKey: "sink.label-prefix", deleteKey: "sink.enable-delete", retriesKey: "sink.max-retries", waitKey: "sink.visibility-timeout-ms", filterKey: "doris.filter.query"}
+		prefixKey: "sink.label-prefix", deleteKey: "sink.enable-delete", retriesKey: "sink.max-retries", waitKey: "sink.visibility-timeout-ms",
+		filterKey: "doris.filter.query", types: dorisTypes}
 	starRocks = &product{name: jdbcurl.StarRocks, keyModel: "PRIMARY", deleteMarker: "__op", nodesKey: "nodeUrls", headersKey: "starrocks.config",
-		prefixKey: "labelPrefix", deleteKey: "enable_upsert_delete", retriesKey: "max_retries", waitKey: "label_state_timeout_ms", filterKey: "scan_filter"}
+		prefixKey: "labelPrefix", deleteKey: "enable_upsert_delete", retriesKey: "max_retries", waitKey: "label_state_timeout_ms",
+		filterKey: "scan_filter", types: starRocksTypes}
 )
 
 const (
@@ -64,7 +68,8 @@ func (p *product) register(exampleNodes string) {
 	plugin.RegisterSource(&plugin.SourceFactory{Spec: spec.With(p.sourceOptions(), option.OneOf("table", "table_list")), New: p.newSource, Connect: p.connect})
 	spec.Summary = "Writes tables with Stream Load. Not tested against a real server."
 	plugin.RegisterSink(&plugin.SinkFactory{Promises: warehouse.Promises, Prototype: (*warehouse.Sink)(nil),
-		Spec: spec.With(p.sinkOptions(), warehouse.CustomSQLRule), New: p.newSink, Guarantee: guarantee, Connect: p.connect, MultiTable: true})
+		Spec: spec.With(p.sinkOptions(), warehouse.CustomSQLRule), Types: []*typemap.Table{p.types},
+		New: p.newSink, Guarantee: guarantee, Connect: p.connect, MultiTable: true})
 	plugin.RegisterScheme(&plugin.Scheme{Plugin: name, Names: []string{scheme}, Form: scheme + "://HOST/DATABASE/TABLE", Parse: p.parseURL, ManyTables: true, Typed: true,
 		PasswordKey: "password", PasswordVariable: strings.ToUpper(name) + "_PASSWORD", Write: copyOptions,
 		Read: func(table string) *conf.Node { return conf.ObjectOf("table", table) }})

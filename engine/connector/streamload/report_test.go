@@ -51,12 +51,14 @@ func TestTypesThatSayLessAreReported(t *testing.T) {
 			return column("utc", "timestamp_tz", instant, ", sink.datetime-timezone = UTC")
 		}
 		reporttest.Remedy(t, report.ValuesChanged, column("raw", "bytes", `"/w=="`, ""), asText)
-		reporttest.Remedy(t, report.TypePoorer, column("clock", "time", `"10:00:00"`, ""), asText)
+		c.Must(c.create("spelled", "v VARCHAR(9)", ""))
+		reporttest.Remedy(t, report.TypePoorer, column("spelled", "int", "10", ""), asText)
 		reporttest.Remedy(t, report.TypePoorer, column("nested", "{ a = int }", `{"a":1}`, ""), asText)
 		reporttest.Remedy(t, report.TypePoorer, column("instant", "timestamp_tz", instant, ""), inUTC)
 		inBerlin := column("berlin", "timestamp_tz", instant, `, sink.datetime-timezone = "Europe/Berlin"`)
 		reporttest.Remedy(t, report.TimesShifted, inBerlin, inUTC)
-		if found := column("list", `"array<int>"`, "[1]", ""); len(found) > 0 {
+		found := append(column("list", `"array<int>"`, "[1]", ""), column("clock", "time", `"10:00:00"`, "")...)
+		if len(found) > 0 {
 			t.Errorf("a faithful copy has the differences %+v", found)
 		}
 	})
@@ -96,6 +98,11 @@ func TestColumnsThatCannotBeReadAreReported(t *testing.T) {
 		reporttest.Remedy(t, code, read(""),
 			func(report.Difference) []report.Difference { return read(", doris.read.field = id") })
 	}
+	filtered := func(filter string) []report.Difference {
+		return read(`, doris.read.field = id, doris.filter.query = "` + filter + `"`)
+	}
+	reporttest.Remedy(t, report.TimesShifted, filtered("current_date > '2000-01-01'"),
+		func(report.Difference) []report.Difference { return filtered("'2026-01-01' > '2000-01-01'") })
 }
 
 func TestCountAndRepair(t *testing.T) {

@@ -73,7 +73,7 @@ func (p *product) newSink(ctx context.Context, job plugin.Job, input *record.Sch
 	c := warehouse.Config{Path: tablePath(opts.String("database"), opts.String("table")), LowerCase: p == doris && !opts.Bool("case_sensitive"),
 		Zone: s.zone, KeyHint: "write to a " + p.keyModel + " KEY table, or set primary_keys for a new one",
 		UpsertHint: "write to a " + p.keyModel + " KEY table in which no column decides which row wins",
-		ZoneKey:    zoneKey, ZoneChosen: opts.Given(zoneKey), Base64: true}
+		ZoneKey:    zoneKey, ZoneChosen: opts.Given(zoneKey), Base64: true, Types: p.types}
 	if p == doris && opts.String("table.identifier") != "" {
 		c.Path = tablePath("", opts.String("table.identifier"))
 	}

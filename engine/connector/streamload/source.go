@@ -55,6 +55,9 @@ func (p *product) newSource(ctx context.Context, job plugin.Job, opts *option.Va
 	}
 	for i, read := range source.Tables() { // in the order of the list
 		err := retry.Planning(job.Started, job.Log).Do(ctx, func() error {
+			if err := c.reportFilterZone(ctx, job, list.Entries[i].Inherited(c.filterKey), read); err != nil {
+				return err
+			}
 			return c.reportUnreadable(ctx, job, entryPath(list.Entries[i]), read)
 		})
 		if err != nil {

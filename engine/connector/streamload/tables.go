@@ -104,10 +104,27 @@ func (s *server) Template(t *warehouse.Sink) string {
 	// The server would sort by the first columns, which not every type allows.
 	if s.product == doris {
 		properties = append(slices.Clip(properties), option.Pair{Key: "enable_duplicate_without_keys_by_default", Value: "true"})
-	} else if i := slices.IndexFunc(t.Input.Columns, func(c record.Column) bool { return sortable(c.Type) }); i > 0 {
-		columns = s.Quote(t.Input.Columns[i].Name) + ", " + columns
+	} else {
+		columns = s.sortedFirst(t) + columns
 	}
 	return create + "(" + columns + ") ENGINE=OLAP\nCOMMENT '${comment}'\n" + s.layout("RANDOM", properties)
+}
+
+// sortedFirst returns the item that puts a sortable column at the beginning of a column list, or "" if none is needed.
+func (s *server) sortedFirst(t *warehouse.Sink) string {
+	isJSON := func(c record.Column) bool {
+		return t.Job.NativeTypes && c.Sink == "" && c.Type.Kind == record.String && c.Content == record.JSON
+	}
+	columns := t.Input.Columns
+	i := slices.IndexFunc(columns, func(c record.Column) bool { return sortable(c.Type) && !isJSON(c) })
+	if i > 0 {
+		return s.Quote(columns[i].Name) + ", "
+	}
+	if j := slices.IndexFunc(columns, isJSON); i < 0 && j >= 0 {
+		text, _ := s.Declare(record.Column{Type: columns[j].Type}, false, false) // a string has a rule
+		return s.Quote(columns[j].Name) + " " + text + ", "
+	}
+	return ""
 }
 
 // layout returns the end of a CREATE TABLE. A table has one replica by default, as in SeaTunnel.

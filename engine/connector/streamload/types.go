@@ -1,162 +1,103 @@
 package streamload
 
 import (
-	"cmp"
-	"encoding/base64"
-	"encoding/json"
 	"fmt"
-	"math"
-	"regexp"
 	"slices"
-	"strconv"
-	"strings"
 	"unicode/utf8"
 
-	"github.com/apache/arrow-go/v18/arrow"
-	"github.com/apache/arrow-go/v18/arrow/array"
-
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/connector/jdbc/mysql"
 	"seikan/engine/plugin/fit"
+	"seikan/engine/plugin/typemap"
 	"seikan/engine/record"
 )
 
 const maxVarchar = 65533 // bytes
 
+var (
+	dorisTypes = loadTypes(mysql.DorisTypes, typemap.Rule{Kinds: typemap.Of(record.Map), Creates: "MAP<{key},{element}>",
+		If: typemap.Condition{Text: "of single values", Holds: func(c record.Column) bool {
+			t := fit.Plain(c.Type)
+			return sortable(*t.Key) && t.Elem.Kind < record.Array
+		}}})
+	starRocksTypes = loadTypes(mysql.StarRocksTypes)
+)
+
+// loadTypes returns the types of a product with the rules for what a load can send and an INSERT cannot: nested values,
+// and bytes as Base64.
+func loadTypes(product *typemap.Table, own ...typemap.Rule) *typemap.Table {
+	text, _ := product.Declare(record.Column{Type: record.Of(record.String)}, false) // both products have a rule
+	flat := typemap.Condition{Text: "of single values",
+		Holds: func(c record.Column) bool { return fit.Plain(c.Type).Elem.Kind < record.Array }}
+	t := &typemap.Table{System: product.System, Types: slices.Clone(product.Types), PlainVectors: true}
+	t.Rules = slices.Concat([]typemap.Rule{
+		mysql.NativeJSON,
+		{Kinds: typemap.Of(record.String, record.Bytes), If: dialect.UpTo(maxVarchar/utf8.UTFMax, "16,383"),
+			Creates: "`VARCHAR` of four times that length",
+			Spell:   func(c record.Column) string { return fmt.Sprintf("VARCHAR(%d)", *c.Length*utf8.UTFMax) }},
+		{Kinds: typemap.Of(record.Bytes), Creates: text},
+		{Kinds: typemap.Of(record.Array), If: flat, Creates: "ARRAY<{element}>"},
+	}, own, []typemap.Rule{{Kinds: dialect.NestedKinds, Creates: "JSON"}})
+	t.Rules = append(t.Rules, remainingRules(t.Rules, product.Rules)...)
+	t.Part = func(_ record.Column, declared string) string {
+		if declared == "JSON" { // it cannot be an element
+			return text
+		}
+		return declared
+	}
+	for i, typ := range t.Types {
+		if typ.Holds[0] == typemap.LocalTimes {
+			t.Types[i].Holds = []typemap.Class{typemap.LocalTimes, typemap.Instants}
+			t.Types[i].Note = "instants are in `" + zoneKey + "`"
+		}
+	}
+	return t
+}
+
+// remainingRules returns the general rules of a product for the kinds that earlier rules do not always take.
+func remainingRules(earlier, product []typemap.Rule) (out []typemap.Rule) {
+	taken := func(kind record.Kind) bool {
+		return slices.ContainsFunc(earlier, func(r typemap.Rule) bool {
+			return !r.Native && r.If.Holds == nil && slices.Contains(r.Kinds, kind)
+		})
+	}
+	for _, r := range product {
+		r.Kinds = slices.DeleteFunc(slices.Clone(r.Kinds), taken)
+		if len(r.Kinds) > 0 && !r.Native {
+			out = append(out, r)
+		}
+	}
+	return out
+}
+
 func sortable(t record.Type) bool {
 	return t.Kind != record.Float && t.Kind != record.Double && fit.Plain(t).Kind < record.Array
 }
 
-func (s *server) Declare(c record.Column, key bool) (string, error) {
-	declared, err := s.declareType(c, key)
+func (s *server) Declare(c record.Column, key, native bool) (string, error) {
+	declared, err := s.types.Declare(c, native)
+	if key {
+		declared, err = s.declareKey(c)
+	}
 	if c.NotNull {
 		return declared + " NOT NULL", err
 	}
 	return declared + " NULL", err
 }
 
-func (s *server) declareType(c record.Column, key bool) (string, error) {
+// declareKey returns the type of a key column, which cannot be JSON or a text without a length.
+func (s *server) declareKey(c record.Column) (string, error) {
 	t := fit.Plain(c.Type)
-	part := func(t *record.Type) (string, error) {
-		return s.declareType(record.Column{Name: c.Name, Type: *t}, false)
-	}
-	decimalKey := key && s.product == starRocks && t.Kind == record.Decimal
+	decimal := s.product == starRocks && t.Kind == record.Decimal
 	text := t.Kind == record.String || t.Kind == record.Bytes
+	short := c.Length != nil && *c.Length > 0 && *c.Length <= maxVarchar/utf8.UTFMax
 	switch {
-	case decimalKey && t.Scale == 0: // such as MySQL's BIGINT UNSIGNED
+	case decimal && t.Scale == 0: // such as MySQL's BIGINT UNSIGNED
 		return "LARGEINT", nil
-	case decimalKey, key && !sortable(t):
+	case decimal, !sortable(t):
 		return "", fmt.Errorf("column %s: %s has no keys of type %s; name other columns in primary_keys", c.Name, s.name, t)
-	case text && c.Length != nil && *c.Length > 0 && *c.Length <= maxVarchar/utf8.UTFMax:
-		return fmt.Sprintf("VARCHAR(%d)", *c.Length*utf8.UTFMax), nil
-	case text && key:
+	case text && !short:
 		return fmt.Sprintf("VARCHAR(%d)", maxVarchar), nil
-	case text:
-		t = record.Of(record.String)
-	case t.Kind == record.Array && t.Elem.Kind < record.Array:
-		element, err := part(t.Elem)
-		return "ARRAY<" + element + ">", err
-	case t.Kind == record.Map && s.product == doris && sortable(*t.Key) && t.Elem.Kind < record.Array:
-		name, invalid := part(t.Key)
-		value, err := part(t.Elem)
-		return "MAP<" + name + "," + value + ">", cmp.Or(invalid, err)
-	case t.Kind >= record.Array:
-		return "JSON", nil
 	}
-	return s.dialect.Declare(record.Column{Name: c.Name, Type: t}, false)
-}
-
-var (
-	typeText   = regexp.MustCompile(`(?s)^(\w+)(?:\((\d+)(?:, *(\d+))?\)|<(.*)>)?`)
-	fieldText  = regexp.MustCompile("(?s)^`?([^`: ]+)`?[: ]+(.*)")
-	plainKinds = map[string]record.Kind{"boolean": record.Boolean, "tinyint": record.TinyInt, "smallint": record.SmallInt, "int": record.Int, "bigint": record.BigInt,
-		"ipv4": record.String, "ipv6": record.String, "variant": record.String}
-)
-
-// The years 0 to 9999, in days since 1970.
-const firstDay, lastDay, microsPerDay = -719528, 2932896, 86_400_000_000
-
-// column returns what a type of DESC can hold. Its Type is NULL if JSON cannot fill it.
-func (s *server) column(name, declared string) fit.Column {
-	c := fit.Column{Name: name, Declared: declared, Type: record.Of(record.Null), Zone: s.zone}
-	m := typeText.FindStringSubmatch(declared)
-	if m == nil {
-		return c
-	}
-	size, _ := strconv.Atoi(m[2]) // 0 if absent
-	scale, _ := strconv.Atoi(m[3])
-	switch base := strings.ToLower(m[1]); base {
-	case "largeint":
-		c.Type = record.DecimalOf(38, 0)
-	case "decimal", "decimalv2", "decimalv3", "decimal32", "decimal64", "decimal128", "decimal256":
-		c.Type = record.DecimalOf(min(cmp.Or(size, 9), 38), min(scale, 38))
-	case "float":
-		c.Type = record.Of(record.Float)
-		c.Accepts = func(v arrow.Array, row int) bool { return finite(float64(v.(*array.Float32).Value(row))) }
-	case "double":
-		c.Type = record.Of(record.Double)
-		c.Accepts = func(v arrow.Array, row int) bool { return finite(v.(*array.Float64).Value(row)) }
-	case "date", "datev2":
-		c.Type = record.Of(record.Date)
-		c.Min = firstDay
-		c.Max = lastDay
-	case "datetime", "datetimev2":
-		c.Type = record.Of(record.Timestamp)
-		c.Min = firstDay * microsPerDay
-		c.Max = (lastDay+1)*microsPerDay - 1
-		if s.product == doris {
-			c.Step, c.Type.Scale = int64(math.Pow10(6-size)), max(size, 1)%6 // a Scale of 0 stands for 6
-		}
-	case "char", "varchar", "string", "text":
-		c.Type = record.Of(record.String)
-		c.Binary = true
-		c.Accepts = fitsText(cmp.Or(size, math.MaxInt))
-	case "json", "jsonb":
-		c.Type = record.Of(record.String)
-		c.Accepts = func(v arrow.Array, row int) bool { return json.Valid([]byte(v.(*array.String).Value(row))) }
-	case "array", "map", "struct":
-		if nested, ok := s.nested(base, m[4]); ok {
-			c.Type, c.Children = nested.Type, nested.Children
-		}
-	default:
-		if kind, known := plainKinds[base]; known {
-			c.Type = record.Of(kind)
-		}
-	}
-	return c
-}
-
-func (s *server) nested(base, members string) (fit.Column, bool) {
-	var children []fit.Column
-	depth, start := 0, 0
-	for i, char := range members + "," {
-		switch {
-		case char == '<' || char == '(':
-			depth++
-		case char == '>' || char == ')':
-			depth--
-		case char == ',' && depth == 0:
-			name, declared := "", strings.TrimSpace(members[start:i])
-			if m := fieldText.FindStringSubmatch(declared); m != nil && base == "struct" {
-				name, declared = m[1], m[2]
-			}
-			children = append(children, s.column(name, declared))
-			start = i + 1
-		}
-	}
-	if children == nil || base == "map" && len(children) != 2 || slices.ContainsFunc(children, func(c fit.Column) bool { return c.Type.Kind == record.Null }) {
-		return fit.Column{}, false
-	}
-	return fit.Nested(map[string]record.Kind{"array": record.Array, "map": record.Map, "struct": record.Row}[base], children...), true
-}
-
-func finite(f float64) bool { return !math.IsNaN(f) && !math.IsInf(f, 0) }
-
-// fitsText checks the length in bytes. BYTES are stored as Base64.
-func fitsText(limit int) func(arrow.Array, int) bool {
-	return func(values arrow.Array, row int) bool {
-		if texts, ok := values.(*array.String); ok {
-			text := texts.Value(row)
-			return len(text) <= limit && utf8.ValidString(text)
-		}
-		return base64.StdEncoding.EncodedLen(values.(*array.Binary).ValueLen(row)) <= limit
-	}
+	return s.types.Declare(c, false)
 }

@@ -146,7 +146,7 @@ func (e evolution) redefinition(t *Table, c record.ColumnChange) ([]Alteration, 
 
 // addition gives existing rows the value that they have in the source. If that is no constant, the source copies the table again.
 func (e evolution) addition(c record.Column) ([]Alteration, error) {
-	declared, err := e.declare(c, false)
+	declared, err := e.declare(c, false, nil)
 	a := Alteration{Kind: record.AddColumn, Column: e.targetName(c.Name), Declared: declared}
 	if c.Default != nil && e.shards == nil && c.Type.Kind != record.Bytes {
 		a.Default = Literal(fmt.Sprint(c.Default))
@@ -158,14 +158,14 @@ func (e evolution) addition(c record.Column) ([]Alteration, error) {
 // its rows are copied again.
 func (e evolution) modification(stored *fit.Column, c record.ColumnChange) ([]Alteration, error) {
 	key := slices.Contains(e.KeyNames, c.Column.Name)
-	declared, err := e.declare(c.Column, key)
+	declared, err := e.declare(c.Column, key, stored)
 	if err != nil || strings.EqualFold(declared, stored.Declared) {
 		return nil, err
 	}
 	shortened := false
 	if i := e.change.Before.Index(c.OldName); i >= 0 {
 		before := e.change.Before.Columns[i]
-		declaredBefore, _ := e.declare(before, key)
+		declaredBefore, _ := e.declare(before, key, stored)
 		needsNulls := !key && stored.NotNull && !c.Column.NotNull
 		if declaredBefore == declared && !needsNulls {
 			return nil, nil
@@ -196,7 +196,8 @@ func (e evolution) modification(stored *fit.Column, c record.ColumnChange) ([]Al
 	widened := c.Column
 	widened.Type = wider
 	widened.Length = nil
-	declared, err = e.declare(widened, key)
+	widened.Meaning = record.Meaning{} // the stored values lack it
+	declared, err = e.declare(widened, key, stored)
 	return []Alteration{{Kind: record.ModifyColumn, Column: stored.Name, Declared: declared}}, err
 }
 
@@ -222,8 +223,14 @@ func (e evolution) rebuild(ctx context.Context) error {
 		return manualChangeError("the key of the target cannot be changed in place")
 	}
 	next := target{e.workTable("new")}
-	from := e.columnsToCopy(t)
-	if from != nil {
+	from := e.storedNames(t)
+	next.former = map[string]*fit.Column{}
+	for i, name := range e.Input.Names() {
+		next.former[name] = t.Find(from[i])
+	}
+	if e.change.Disposable { // the source copies all rows again
+		from = nil
+	} else {
 		next.rebuilt = t
 	}
 	if err := next.Drop(ctx); err != nil {
@@ -237,11 +244,8 @@ func (e evolution) rebuild(ctx context.Context) error {
 	return cmp.Or(err, dropErr)
 }
 
-// columnsToCopy returns the name in t of each input column, or nil if the source copies all rows again.
-func (e evolution) columnsToCopy(t *Table) []string {
-	if e.change.Disposable {
-		return nil
-	}
+// storedNames returns the name in t of each input column.
+func (e evolution) storedNames(t *Table) []string {
 	names := e.Input.Names()
 	for _, c := range e.change.Changes {
 		i := e.Input.Index(c.Column.Name)

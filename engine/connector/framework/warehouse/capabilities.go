@@ -11,6 +11,7 @@ var (
 	_ plugin.GuaranteeReporter = (*Sink)(nil)
 	_ plugin.ImpactReporter    = (*Sink)(nil)
 	_ plugin.JoinableSink      = (*Sink)(nil)
+	_ plugin.LimitedSink       = (*Sink)(nil)
 	_ plugin.MergingSink       = (*Sink)(nil)
 	_ plugin.KeyedSink         = (*Sink)(nil)
 	_ plugin.Pruner            = (*Sink)(nil)

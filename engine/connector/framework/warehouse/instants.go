@@ -25,7 +25,9 @@ func (s *Sink) shiftOf(t *Table, in record.Column, stored fit.Column) (fit.Shift
 
 // createsExact reports whether a new key column for an input gets the comment ExactInstants. A table that is rebuilt keeps its old keys.
 func (s *Sink) createsExact(in record.Column) bool {
-	if _, shifted := fit.ShiftOf(in, in.Name, nil); !shifted || !s.CreatesInstants || !s.Job.Upgraded("0.3.0") {
+	_, shifted := fit.ShiftOf(in, in.Name, nil)
+	mayShiftLater := in.LocalZone != nil // another run may deliver them as local times
+	if !shifted && !mayShiftLater || !s.CreatesInstants || !s.Job.Upgraded("0.3.0") {
 		return false
 	}
 	if s.rebuilt == nil {

@@ -22,8 +22,8 @@ type Server interface {
 	Query(ctx context.Context, sql string) ([][]string, error)
 	// Describe returns nil if the table or its database does not exist.
 	Describe(ctx context.Context, path record.TablePath) (*Table, error)
-	// Declare returns the type of a new column, with its nullability.
-	Declare(c record.Column, key bool) (string, error)
+	// Declare returns the type of a new column, with its nullability. native is as for typemap.Table.Declare.
+	Declare(c record.Column, key, native bool) (string, error)
 	// Template returns the default of save_mode_create_template.
 	Template(s *Sink) string
 	// Alter changes a column, and returns when loads can use it.

@@ -9,7 +9,9 @@ import (
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/fit"
 	"seikan/engine/plugin/savemode"
+	"seikan/engine/plugin/typemap"
 	"seikan/engine/record"
 	"seikan/engine/record/schemadiff"
 )
@@ -17,6 +19,8 @@ import (
 // Config says where and how the rows of one table are written.
 type Config struct {
 	Path record.TablePath // database and table
+	// Types are those of the product.
+	Types *typemap.Table
 	// KeyNames are the input columns that identify a row. If they are the input's primary key, they follow its changes.
 	KeyNames []string
 	// Upsert indicates that inserts replace the row with their key, as updates do.
@@ -55,9 +59,10 @@ type Sink struct {
 	Direct bool
 
 	block      *block
-	target     record.TablePath // Path, unless that has been changed to a staging table or work table
-	rebuilt    *Table           // the table whose rows are copied into the one that s creates, or nil
-	followsKey bool             // KeyNames were the primary key of the planned input
+	target     record.TablePath       // Path, unless that has been changed to a staging table or work table
+	rebuilt    *Table                 // the table whose rows are copied into the one that s creates, or nil
+	former     map[string]*fit.Column // by input name: the columns of the table that the one which s creates replaces
+	followsKey bool                   // KeyNames were the primary key of the planned input
 }
 
 // block has what the tables of a sink block share.

@@ -146,7 +146,7 @@ func (s *Sink) definition(name, template string, keys map[string][]string) (stri
 		}
 	}
 	c := s.Input.Columns[i]
-	declared, err := s.declare(c, key)
+	declared, err := s.declare(c, key, s.former[name])
 	if key && s.createsExact(c) {
 		c.Comment = strings.TrimSpace(c.Comment + " " + ExactInstants)
 	}
@@ -154,16 +154,6 @@ func (s *Sink) definition(name, template string, keys map[string][]string) (stri
 		declared += " COMMENT " + Literal(c.Comment)
 	}
 	return s.Server.Quote(s.targetName(name)) + " " + declared, err
-}
-
-// declare leaves the columns of a captured table nullable, because its deletes may have only the key.
-func (s *Sink) declare(c record.Column, key bool) (string, error) {
-	if c.Sink != "" {
-		return c.Sink, nil
-	}
-	c.NotNull = key || c.NotNull && !s.Job.Captured
-	declared, err := s.Server.Declare(c, key)
-	return declared, retry.Permanent(err)
 }
 
 func (s *Sink) targetName(name string) string {

@@ -1,15 +1,81 @@
 package warehouse
 
 import (
+	"context"
+	"slices"
+	"time"
+
 	"seikan/engine/foundation/report"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/plugin"
 	"seikan/engine/plugin/fit"
+	"seikan/engine/plugin/typemap"
 	"seikan/engine/record"
 )
+
+// declare returns the type for an input column, in place of the stored column old unless that is nil. It leaves the
+// columns of a captured table nullable, because its deletes may have only the key.
+func (s *Sink) declare(c record.Column, key bool, old *fit.Column) (string, error) {
+	if c.Sink != "" {
+		return c.Sink, nil
+	}
+	native := s.Job.NativeTypes
+	if old != nil {
+		native = s.isNative(*old)
+	}
+	c.NotNull = key || c.NotNull && !s.Job.Captured
+	declared, err := s.Server.Declare(c, key, native)
+	return declared, retry.Permanent(err)
+}
+
+// isNative reports whether a stored column takes strings, but has a type for what they mean, such as UUID.
+func (s *Sink) isNative(stored fit.Column) bool {
+	if stored.Type.Kind == record.Array {
+		return s.isNative(stored.Children[0])
+	}
+	typ, known := s.Types.Find(stored.Declared)
+	return known && stored.Type.Kind == record.String && typ.Holds[0] != typemap.Texts
+}
+
+// Limits implements plugin.LimitedSink.
+func (s *Sink) Limits(ctx context.Context, task plugin.Task, input *record.Schema) ([]fit.Limits, error) {
+	filled, err := s.withInput(input).filled(ctx, task)
+	if err != nil {
+		return nil, err
+	}
+	var t *Table
+	err = retry.Outage(task.Log).Do(ctx, func() (err error) {
+		t, err = filled.describe(ctx)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	limits := make([]fit.Limits, len(input.Columns))
+	for i, in := range input.Columns {
+		stored := t.Find(in.Name)
+		if stored == nil { // the writer adds the column, or fails
+			declared, _ := s.declare(in, slices.Contains(filled.KeyNames, in.Name), nil)
+			limits[i] = s.Types.Limits(declared)
+			continue
+		}
+		c := *stored
+		if in.Zone != nil { // the engine converts the limits to that zone
+			c = c.Correcting(fit.Shift{From: time.UTC})
+		}
+		limits[i] = c.LimitsFor(in.Type)
+	}
+	return limits, nil
+}
 
 // reportTypes reports the columns whose type in the target says less than that of the input.
 func (b *binding) reportTypes(to report.Reporter) {
 	for i, in := range b.sink.Input.Columns {
-		if d, differs := b.sink.typeDifference(fit.Of(in.Name, fit.Plain(in.Type)), b.Columns[i]); differs {
+		d, differs := b.sink.encodingDifference(fit.Of(in.Name, fit.Plain(in.Type)), b.Columns[i])
+		if !differs {
+			d, differs = b.sink.Types.LossIn(in, b.Columns[i])
+		}
+		if differs {
 			d.Table = b.sink.Input.Table()
 			d.Column = in.Name
 			to(d)
@@ -17,17 +83,14 @@ func (b *binding) reportTypes(to report.Reporter) {
 	}
 }
 
-// typeDifference returns what values lose in a stored column, or in one of its parts. It considers only the types that
-// the products lack: any other conversion is the choice of whoever created the table.
-func (c Config) typeDifference(in, stored fit.Column) (report.Difference, bool) {
+// encodingDifference returns what values lose by the form in which they are sent to a stored column, or to one of its
+// parts. The type of the column does not tell that.
+func (c Config) encodingDifference(in, stored fit.Column) (report.Difference, bool) {
 	const convert = "convert the column to text in the source's query or in a transform, in the form that its readers expect"
 	from := in.Type.Kind
-	asText := stored.Type.Kind == record.String && stored.Spell == nil
 	asLocalTime := from == record.TimestampTZ && stored.Type.Kind == record.Timestamp
 	switch {
-	case from == record.Time && asText:
-		return report.Difference{Code: report.TypePoorer, Cause: "a time of day is stored as text", Remedy: convert}, true
-	case in.Children != nil && asText:
+	case in.Children != nil && stored.Type.Kind == record.String && stored.Spell == nil:
 		return report.Difference{Code: report.TypePoorer,
 			Cause:  "nested values are stored as JSON, which has no types for their parts",
 			Remedy: "create the table with an ARRAY, MAP or STRUCT column, or " + convert}, true
@@ -42,7 +105,7 @@ func (c Config) typeDifference(in, stored fit.Column) (report.Difference, bool) 
 			Remedy: "set " + c.ZoneKey + " to the zone that the readers of the table assume"}, true
 	}
 	for i := range min(len(in.Children), len(stored.Children)) {
-		if d, differs := c.typeDifference(in.Children[i], stored.Children[i]); differs {
+		if d, differs := c.encodingDifference(in.Children[i], stored.Children[i]); differs {
 			return d, true
 		}
 	}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"strings"
-	"unicode"
 	"unicode/utf8"
 
 	"github.com/apache/arrow-go/v18/arrow"
@@ -20,12 +19,6 @@ var scalars = map[string]record.Kind{
 	"boolean": record.Boolean, "tinyint": record.TinyInt, "smallint": record.SmallInt, "int": record.Int, "bigint": record.BigInt, "float": record.Float,
 	"double": record.Double, "string": record.String, "binary": record.Bytes, "date": record.Date, "timestamp": record.Timestamp,
 }
-
-// Hive's years are 1 to 9999. These are the days since 1970.
-const (
-	firstDay, lastDay = -719162, 2932896
-	microsPerDay      = 86_400_000_000
-)
 
 // ParseColumn returns the values that a column holds. Timestamps have microseconds.
 func ParseColumn(column metastore.Column) (fit.Column, error) {
@@ -66,15 +59,11 @@ func (p *parser) dataType(depth int) fit.Column {
 			text := values.(*array.String).Value(row)
 			return len(text) <= length || utf8.RuneCountInString(text) <= length
 		}
-	case "date":
-		c.Min, c.Max = firstDay, lastDay
-	case "timestamp":
-		c.Min, c.Max = firstDay*microsPerDay, (lastDay+1)*microsPerDay-1
 	}
 	if c.Type.Kind == record.Null {
 		p.fail("the type %s is not supported", name)
 	}
-	return c
+	return c.Within(Types.Limits(c.Declared))
 }
 
 func (p *parser) nestedType(name string, depth int) fit.Column {
@@ -102,38 +91,4 @@ func (p *parser) nestedType(name string, depth int) fit.Column {
 	c := fit.Nested(map[string]record.Kind{"array": record.Array, "map": record.Map, "struct": record.Row}[name], children...)
 	c.Declared = name + "<" + strings.Join(declared, ",") + ">"
 	return c
-}
-
-// typeName returns the type of a new column. Hive has no TIME, and few engines read its type for instants.
-func typeName(t record.Type) (name string, err error) {
-	part := func(t record.Type) string {
-		name, invalid := typeName(t)
-		err = cmp.Or(err, invalid)
-		return name
-	}
-	t = fit.Plain(t)
-	switch t.Kind {
-	case record.Null, record.Time:
-		name = "string"
-	case record.Bytes:
-		name = "binary"
-	case record.Timestamp, record.TimestampTZ:
-		name = "timestamp"
-	case record.Array:
-		name = "array<" + part(*t.Elem) + ">"
-	case record.Map:
-		name = "map<" + part(*t.Key) + "," + part(*t.Elem) + ">"
-	case record.Row:
-		var fields []string
-		for _, f := range t.Fields {
-			if strings.ContainsFunc(f.Name, func(r rune) bool { return r != '_' && !unicode.IsLetter(r) && !unicode.IsDigit(r) }) {
-				return "", fmt.Errorf("the name of the field %q is not valid in Hive; rename it, or cast the column to a string", f.Name)
-			}
-			fields = append(fields, f.Name+":"+part(f.Type))
-		}
-		name = "struct<" + strings.Join(fields, ",") + ">"
-	default:
-		name = t.Text()
-	}
-	return name, err
 }

@@ -23,37 +23,10 @@ var primitives = []struct {
 	{ice.BooleanType{}, record.Of(record.Boolean)}, {ice.Int32Type{}, record.Of(record.Int)}, {ice.Int64Type{}, record.Of(record.BigInt)},
 	{ice.Float32Type{}, record.Of(record.Float)}, {ice.Float64Type{}, record.Of(record.Double)},
 	{ice.StringType{}, record.Of(record.String)}, {ice.BinaryType{}, record.Of(record.Bytes)},
+	{ice.UUIDType{}, record.Of(record.String)},
 	{ice.DateType{}, record.Of(record.Date)}, {ice.TimeType{}, record.Of(record.Time)},
 	{ice.TimestampType{}, record.Of(record.Timestamp)}, {ice.TimestampTzType{}, record.Of(record.TimestampTZ)},
 	{ice.TimestampNsType{}, record.Type{Kind: record.Timestamp, Scale: 9}}, {ice.TimestampTzNsType{}, record.Type{Kind: record.TimestampTZ, Scale: 9}},
-}
-
-// TypeFor returns the type that stores t in a table of a format version. nextID numbers nested fields. Nanoseconds need version 3.
-func TypeFor(t record.Type, version int, nextID func() int) ice.Type {
-	t = fit.Plain(t)
-	switch t.Kind {
-	case record.TinyInt, record.SmallInt:
-		return ice.Int32Type{}
-	case record.Decimal:
-		return ice.DecimalTypeOf(t.Precision, t.Scale)
-	case record.Array:
-		return &ice.ListType{ElementID: nextID(), Element: TypeFor(*t.Elem, version, nextID)}
-	case record.Map:
-		return &ice.MapType{KeyID: nextID(), ValueID: nextID(), KeyType: TypeFor(*t.Key, version, nextID), ValueType: TypeFor(*t.Elem, version, nextID)}
-	case record.Row:
-		row := &ice.StructType{}
-		for _, f := range t.Fields {
-			row.FieldList = append(row.FieldList, ice.NestedField{ID: nextID(), Name: f.Name, Type: TypeFor(f.Type, version, nextID)})
-		}
-		return row
-	}
-	nanos := t.Nanos() && version >= 3 && t.Kind != record.Time
-	for _, p := range primitives {
-		if p.read.Kind == t.Kind && p.read.Nanos() == nanos {
-			return p.stored
-		}
-	}
-	return ice.StringType{} // for NULL
 }
 
 func children(t ice.Type) []ice.NestedField {
@@ -113,7 +86,18 @@ func Column(f ice.NestedField) (c fit.Column, _ error) {
 	if f.Required {
 		c.Declared += " (required)"
 	}
-	return c, nil
+	return c.Within(Types.Limits(f.Type.String())), nil
+}
+
+// ContentOf returns what the texts of a type, or of its elements, are.
+func ContentOf(t ice.Type) record.Content {
+	switch t := t.(type) {
+	case ice.UUIDType:
+		return record.UUID
+	case *ice.ListType:
+		return ContentOf(t.Element)
+	}
+	return ""
 }
 
 // Schema returns the schema of batches with some fields.

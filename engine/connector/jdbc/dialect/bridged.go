@@ -9,16 +9,21 @@ import (
 	"seikan/engine/record"
 )
 
+// Sorter is a dialect with types that ORDER BY refuses.
+type Sorter interface {
+	// Sortable reports whether ORDER BY takes a column.
+	Sortable(c record.Column) bool
+}
+
 // Bridged is a dialect behind a JDBC driver, of which the connector assumes only what all such databases can do. Statements have one row and
 // are executed in batches: the arguments of each row begin with the ordinal 1. Text is split by samples, and old rows are replaced by
 // DELETE and INSERT.
 type Bridged interface {
+	Sorter
 	// PrepareInsert returns the statement that inserts or upserts rows with the columns of Target.Stored.
 	PrepareInsert(conn *sql.Conn, s *Target) (stmt driver.Stmt, text string, err error)
 	// AllowNull returns the statement that drops NOT NULL, or "" if Retype does that.
 	AllowNull(table, column string) string
-	// Sortable reports whether ORDER BY takes a column.
-	Sortable(c record.Column) bool
 	// DeleteActs returns why a DELETE of a table's rows may do more than TRUNCATE, or "".
 	DeleteActs(ctx context.Context, conn *sql.Conn, path record.TablePath) (reason string, err error)
 	// TablesBeginning returns at least the names of the tables that begin with that of prefix, in its schema.

@@ -55,27 +55,6 @@ var Types = &typemap.Table{
 	Unwrap: func(declared string) string { return strings.TrimSuffix(declared, " zerofill") },
 }
 
-// DorisTypes and StarRocksTypes are those that the Jdbc sink uses, which writes nested values as text.
-var (
-	DorisTypes = &typemap.Table{
-		System: string(jdbcurl.Doris),
-		Rules:  slices.Concat([]typemap.Rule{{Kinds: textOrNested, Creates: "STRING"}}, dorisRules, datetimeRules),
-		Types:  dorisStored,
-	}
-	StarRocksTypes = &typemap.Table{
-		System: string(jdbcurl.StarRocks),
-		Rules: slices.Concat([]typemap.Rule{
-			{Kinds: textOrNested, Creates: "VARCHAR(1048576)"}, // STRING has only 65533 bytes
-			{Kinds: typemap.Of(record.Bytes), Creates: "VARBINARY"},
-			{Kinds: timestampKinds, Creates: "DATETIME"},
-		}, dorisRules),
-		Types: slices.Concat([]typemap.Type{
-			{Names: []string{"datetime"}, Holds: []typemap.Class{typemap.LocalTimes}, Digits: 6, Min: firstDay, Max: lastMoment},
-			dialect.Holding([]string{"varbinary"}, typemap.Bytes),
-		}, dorisStored),
-	}
-)
-
 // TypeTable implements dialect.Types.
 func (d family) TypeTable() *typemap.Table {
 	switch {
@@ -107,7 +86,6 @@ const (
 
 var (
 	timestampKinds = typemap.Of(record.Timestamp, record.TimestampTZ)
-	textOrNested   = slices.Concat(dialect.TextKinds, dialect.NestedKinds)
 	jsonClasses    = []typemap.Class{typemap.JSONValues, typemap.Arrays, typemap.Maps, typemap.Rows}
 
 	commonRules = []typemap.Rule{
@@ -124,10 +102,6 @@ var (
 		{Kinds: timestampKinds, If: dialect.BelowMicroseconds, Creates: "DATETIME({digits})"},
 		{Kinds: timestampKinds, Creates: "DATETIME(6)"},
 	}
-	dorisRules = append([]typemap.Rule{
-		{Kinds: typemap.Of(record.Boolean), Creates: "BOOLEAN"},
-		{Kinds: typemap.Of(record.Time), Creates: "VARCHAR(20)"},
-	}, commonRules...)
 
 	commonTypes = []typemap.Type{
 		{Names: []string{"tinyint", "boolean"}, Holds: []typemap.Class{typemap.Integers, typemap.Booleans},
@@ -142,8 +116,6 @@ var (
 		{Names: []string{"date"}, Holds: []typemap.Class{typemap.Dates}, Min: "0001-01-01", Max: "9999-12-31"},
 		{Names: []string{"datetime"}, Holds: []typemap.Class{typemap.LocalTimes}, Sized: true, Min: firstDay, Max: lastMoment},
 	}
-	dorisStored = append(slices.Clip(commonTypes), dialect.Holding([]string{"string", "varchar", "char", "text"},
-		append([]typemap.Class{typemap.Texts, typemap.Times, typemap.UUIDs, typemap.ObjectIDs}, jsonClasses...)...))
 )
 
 func stampType(c record.Column) string {

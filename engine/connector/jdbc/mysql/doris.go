@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"database/sql/driver"
 	"fmt"
+	"regexp"
 	"strings"
 
 	"github.com/go-sql-driver/mysql"
@@ -32,6 +33,14 @@ func (dorisDialect) LedgerDDL(string) string          { return "" }
 // Ascending and Exact compare texts by their bytes, as Doris always does.
 func (dorisDialect) Ascending(expr string, _ record.Column, _ bool) string { return expr }
 func (dorisDialect) Exact(expr string) string                              { return expr }
+
+// unsortableType matches the types that ORDER BY refuses.
+var unsortableType = regexp.MustCompile(`(?i)^(jsonb?|variant|array|map|struct|bitmap|hll|quantile_state|percentile|agg_state)\b`)
+
+// Sortable implements dialect.Sorter.
+func (dorisDialect) Sortable(c record.Column) bool {
+	return c.Content != record.JSON && !unsortableType.MatchString(c.Source)
+}
 
 func (dorisDialect) Hash(expr string, parts int) string {
 	return fmt.Sprintf("(ABS(MURMUR_HASH3_32(%s)) %% %d)", expr, parts)
