@@ -54,7 +54,7 @@ func TestEveryOptionCounts(t *testing.T) {
 						kind, name, _ := strings.Cut(like, " ")
 						e.skip(plugin.FindSpec(kind, name).Options)
 					}
-					e.skip([]option.Option{plugin.RoundingOption, plugin.OutOfRangeOption}) // the engine's: see limits_test.go
+					e.skip([]option.Option{plugin.RoundingOption, plugin.OutOfRangeOption}) // the engine applies and tests them
 					e.prepare(trial)
 					e.options(spec.Options, nil)
 				})

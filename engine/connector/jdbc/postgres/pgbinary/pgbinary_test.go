@@ -90,6 +90,47 @@ func TestValuesOfTheServer(t *testing.T) {
 	}
 }
 
+func TestSentinels(t *testing.T) {
+	t.Parallel()
+	const dateArrayOID = 1182
+	for _, c := range []struct {
+		oid  uint32
+		hex  string
+		want record.Sentinel
+	}{
+		{dateOID, "7fffffff", record.Infinity},
+		{dateOID, "80000000", record.MinusInfinity},
+		{dateOID, "00002245", record.NoSentinel},
+		{timestampOID, "8000000000000000", record.MinusInfinity},
+		{timestamptzOID, "7fffffffffffffff", record.Infinity},
+		{numericOID, "00000000c0000000", record.NaN},
+		{numericOID, "00000000d0000000", record.Infinity},
+		{numericOID, "00000000f0000000", record.MinusInfinity},
+		{dateArrayOID, "00000001000000000000043a0000000100000001" + "0000000480000000", record.MinusInfinity},
+	} {
+		v, err := hex.DecodeString(c.hex)
+		if err != nil {
+			t.Fatal(err)
+		}
+		typ, _ := TypeOf(c.oid, -1)
+		d, err := NewDecoder([]Column{{Name: "c", OID: c.oid, Type: typ, Sentinels: true}}, []array.Builder{builder(typ)})
+		if err == nil {
+			err = d.Row([][]byte{v})
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		columns, _ := d.Build()
+		values := columns[0]
+		if list, ok := values.(*array.List); ok {
+			values = list.ListValues()
+		}
+		if got := record.SentinelAt(values, 0); got != c.want {
+			t.Errorf("type %d, %s: %q, want %q", c.oid, c.hex, got, c.want)
+		}
+	}
+}
+
 // transfer encodes a column for a target and decodes it again.
 func transfer(t *testing.T, from record.Type, col arrow.Array, oid uint32, modifier int32) (arrow.Array, error) {
 	t.Helper()
