@@ -92,4 +92,5 @@ func (s server) digits(t *testing.T) {
 
 	sh.Must(s.put("/narrow", `{"mappings":{"properties":{"n":{"type":"byte"}}}}`))
 	sh.Fails("out_of_range", write(compatible, "index = narrow"))
+	sh.Must(cmp.Or(write(compatible, "index = narrow, out_of_range = CLAMP"), s.finds("narrow", `{"term":{"n":127}}`, 1)))
 }

@@ -154,6 +154,10 @@ func TestTheSinkReportsDistantOverwritesAndADoubtfulUnit(t *testing.T) {
 	s.Must(s.Run("run", s.Job("", input, s.block("measurement = digits, rounding = ALLOW"))))
 	s.Says("decimals are rounded")
 	s.Must(s.answers("SELECT * FROM digits", `{"time":1000000000,"d":0.1}`))
+
+	input = s.Input("schema { fields { time = timestamp, n = int } }", `{"time":"9999-12-31T00:00:00","n":1}`+"\n")
+	s.Must(s.Run("run", s.Job("", input, s.block("measurement = late, out_of_range = CLAMP"))))
+	s.Must(s.answers("SELECT * FROM late", `{"time":9223372036854775000,"n":1}`))
 }
 
 func TestRetentionPolicies(t *testing.T) {
