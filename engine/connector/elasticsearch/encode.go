@@ -171,7 +171,8 @@ func (d *documents) append(c *bulk.Change, row int) error {
 			}
 		}
 		if changed && d.exactOnly && own.form != asJSON {
-			err := fmt.Errorf("column %s: %.100s has more digits than its %s field keeps", column.Name, dst[start:], own.field.declared())
+			const text = "column %s: %.100s has more digits than its %s field keeps"
+			err := fmt.Errorf(text, column.Name, dst[start:], own.field.declared())
 			return advice.Add(err, "%s, or set rounding = %s in the sink", own.changed.Remedy, plugin.RoundAllow)
 		}
 		if changed {

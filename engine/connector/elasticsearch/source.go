@@ -260,7 +260,8 @@ func (t *table) items(hits []hit, array, fraction func(path string)) []scan.Item
 			continue
 		}
 		n := normalizer{complete: t.complete, declared: t.declared, json: t.jsonFields(h.Index), array: array, fraction: fraction}
-		text, err := n.object(make([]byte, 0, len(h.Source)+64), map[string][]byte{idField: textvalue.AppendJSONString(nil, h.ID)}, h.Source, columns, t.mapping, "")
+		members := map[string][]byte{idField: textvalue.AppendJSONString(nil, h.ID)}
+		text, err := n.object(make([]byte, 0, len(h.Source)+64), members, h.Source, columns, t.mapping, "")
 		item.Err = err
 		if err == nil {
 			item.Text = text

@@ -63,7 +63,8 @@ func init() {
 	plugin.RegisterSource(&plugin.SourceFactory{New: newSource, Connect: connect, Spec: &option.Spec{Name: "InfluxDB", Category: "databases",
 		Summary: "Reads an InfluxDB measurement or the result of an InfluxQL query.", Example: example, Options: slices.Concat(sharedOptions, readOptions),
 		Rules: []option.Rule{server, option.AtLeastOne("measurement", "sql"), option.Together("split_column", "lower_bound", "upper_bound")}}})
-	plugin.RegisterSink(&plugin.SinkFactory{Promises: promises, Prototype: (*sink)(nil), Types: []*typemap.Table{types}, Rounds: true,
+	plugin.RegisterSink(&plugin.SinkFactory{Promises: promises, Prototype: (*sink)(nil),
+		Types: []*typemap.Table{types}, Rounds: true,
 		New: newSink, Connect: connect, MultiTable: true, Guarantee: guarantee, Spec: &option.Spec{Name: "InfluxDB", Category: "databases",
 			Summary: "Writes rows to InfluxDB as points.", Example: example, Options: slices.Concat(sharedOptions, writeOptions),
 			Rules: []option.Rule{server}}})
