@@ -22,6 +22,7 @@ import (
 type store struct {
 	name, address string
 	followsKeys   bool // a mirror continues when the primary key changes
+	embedsJSON    bool // a JSON value outside the key is part of the document instead of a string
 	// read returns the documents of a table as JSON objects, and nothing if it does not exist.
 	read func(table string) (string, error)
 	// put writes the document of a row, in JSON.
@@ -90,10 +91,14 @@ func startElasticsearch(t *testing.T) store {
 func startMongoDB(t *testing.T) store {
 	env := parts.Own(t, "mongodb").Env
 	py := pymongo.Open(t, env, "shop")
-	py.Run(`plain = lambda v: v.astimezone().replace(tzinfo=None).isoformat() if isinstance(v, datetime.datetime) else str(v)`)
-	s := store{name: "MongoDB", address: env["MONGODB_URL"] + "/shop?authSource=admin", followsKeys: true}
+	py.Run(`def plain(v):
+    if isinstance(v, dict): return "{%s}" % ",".join(json.dumps(name) + ":" + plain(member) for name, member in v.items())
+    if isinstance(v, list): return "[%s]" % ",".join(map(plain, v))
+    if isinstance(v, Decimal128): return str(v)
+    return json.dumps(str(v.as_uuid()) if isinstance(v, Binary) else v, default=str)`)
+	s := store{name: "MongoDB", address: env["MONGODB_URL"] + "/shop?authSource=admin", followsKeys: true, embedsJSON: true}
 	s.read = func(collection string) (string, error) {
-		return py.Try(fmt.Sprintf(`for d in db[%q].find({}, {"_id": 0}): print(json.dumps(d, default=plain))`, collection))
+		return py.Try(fmt.Sprintf(`for d in db[%q].find({}, {"_id": 0}): print(plain(d))`, collection))
 	}
 	s.put = func(collection string, id int, document string) error {
 		_, err := py.Try(fmt.Sprintf(`db[%q].replace_one({"id": %d}, %s, upsert=True)`, collection, id, document))
@@ -115,6 +120,11 @@ type plainSource struct{ server }
 func (d plainSource) types(t *testing.T, r *rand.Rand) ([]columnType, string) {
 	plain := strings.Fields("bool int2 int4 int8 float8 numeric(10,2) text varchar varchar(5000) uuid jsonb")
 	all, script := d.server.types(t, r)
+	for i, c := range all {
+		if c.name == "jsonb" { // a document has only one kind of null
+			all[i].values = slices.DeleteFunc(slices.Clone(c.values), func(v string) bool { return v == quoteText("null") })
+		}
+	}
 	return slices.DeleteFunc(all, func(c columnType) bool { return !slices.Contains(plain, c.name) }), script
 }
 
@@ -161,13 +171,14 @@ func (d *documentTables) readCatalog() (catalog string, _ error) {
 	if err != nil {
 		return "", err
 	}
-	columns := map[string]map[string]bool{} // by table, in hexadecimal
+	columns := map[string]map[string]bool{} // whether it has embedded JSON, by table and column, in hexadecimal
 	for line := range strings.FieldsSeq(declared) {
 		fields := strings.Split(line, ",")
 		if columns[fields[0]] == nil {
 			columns[fields[0]] = map[string]bool{}
 		}
-		columns[fields[0]][fields[1]] = true
+		inKey := strings.Contains(fields[3], hex.EncodeToString([]byte("key ")))
+		columns[fields[0]][fields[1]] = d.store.embedsJSON && fields[2] == hex.EncodeToString([]byte("jsonb")) && !inKey
 	}
 	d.rows = map[string][]map[string]json.RawMessage{}
 	for table, names := range columns {
@@ -176,8 +187,13 @@ func (d *documentTables) readCatalog() (catalog string, _ error) {
 			return "", err
 		}
 		for _, row := range d.rows[string(name)] {
-			for field := range row {
-				names[hex.EncodeToString([]byte(field))] = true
+			for field, value := range row {
+				column := hex.EncodeToString([]byte(field))
+				embedded := names[column]
+				names[column] = embedded
+				if embedded && string(value) != "null" {
+					row[field], _ = json.Marshal(string(value)) // a string always succeeds
+				}
 			}
 		}
 		for column := range maps.Keys(names) {
