@@ -149,7 +149,8 @@ func (s *sink) keepEncoding(ctx context.Context, task plugin.Task) error {
 		return err
 	}
 	if state == marked && !s.job.Upgraded("0.3.0") && document.Varies(s.table) {
-		return retry.Permanent(fmt.Errorf("collection %s has native types, which nodes of 0.2.0 cannot write; upgrade all nodes", s.Name))
+		const text = "collection %s has native types, which nodes of 0.2.0 cannot write; upgrade all nodes"
+		return retry.Permanent(fmt.Errorf(text, s.Name))
 	}
 	s.target.native.Store(state == marked || state == absent && s.wantsNative())
 	if state == absent {

@@ -69,8 +69,8 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 	}
 	policy.First = time.Duration(opts.Int("retry.interval")) * time.Millisecond
 	policy.Max = max(policy.Max, policy.First)
-	s.Sink = bulk.Sink{Server: server.Hosts, Name: s.path.String(), MaxRows: max(int(opts.Int("buffer-flush.max-rows")), 0), Retry: &policy, Bind: s.encode,
-		Open: bulk.SendFunc((sender{server}).send).Open}
+	s.Sink = bulk.Sink{Server: server.Hosts, Name: s.path.String(), MaxRows: max(int(opts.Int("buffer-flush.max-rows")), 0),
+		Retry: &policy, Bind: s.encode, Open: bulk.SendFunc((sender{server}).send).Open}
 	if err := s.chooseKey(ctx, job, server, opts); err != nil {
 		return nil, err
 	}
@@ -102,7 +102,9 @@ func (s *sink) chooseKey(ctx context.Context, job plugin.Job, server *Server, op
 		return opts.Problem("primary-key", "", "%v", err)
 	}
 	for _, i := range s.KeyColumns {
-		if c := s.table.Columns[i]; s.upserts && s.encoding.Timestamps == document.TruncatedDates && (c.Type.Kind == record.Timestamp || c.Type.Kind == record.TimestampTZ) {
+		c := s.table.Columns[i]
+		isTimestamp := c.Type.Kind == record.Timestamp || c.Type.Kind == record.TimestampTZ
+		if s.upserts && s.encoding.Timestamps == document.TruncatedDates && isTimestamp {
 			job.Report(report.Difference{Code: report.KeysMayMerge, Table: s.table.Table(), Column: c.Name,
 				Cause:  "rows whose keys differ by less than a millisecond become one document",
 				Remedy: "set timestamp_as = string"})

@@ -34,7 +34,8 @@ type Decoder struct {
 // appender reports whether a value fits its builder, and appends it if so and if write is set.
 type appender func(v bsoncore.Value, write bool) bool
 
-// NewDecoder returns a decoder for the documents of a table. It shows dates and local times in a zone, unless their column has one.
+// NewDecoder returns a decoder for the documents of a table. It shows dates and local times in a zone, unless
+// their column has one.
 func NewDecoder(table *record.Schema, zone *time.Location) *Decoder {
 	d := &Decoder{table: table, rows: array.NewRecordBuilder(memory.DefaultAllocator, table.Arrow()), index: map[string]int{}, filled: make([]bool, len(table.Columns)),
 		extra: slices.IndexFunc(table.Columns, isExtra), inExtra: map[string]int64{}, zone: zone}

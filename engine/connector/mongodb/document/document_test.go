@@ -87,7 +87,8 @@ func TestTextsOfOtherSystems(t *testing.T) {
 			t.Errorf("%s: got %s, %v", c.text, got, err)
 		}
 		if err == nil && c.numeral != nil {
-			back, _ := decoded([]record.Column{{Name: "v", Type: record.Of(record.String), Origin: record.Origin{Source: sourceOf(b.Schema, b.Schema.Columns[0])}}}, doc)
+			origin := record.Origin{Source: sourceOf(b.Schema, b.Schema.Columns[0])}
+			back, _ := decoded([]record.Column{{Name: "v", Type: record.Of(record.String), Origin: origin}}, doc)
 			if got := back.Data.Column(0).ValueStr(0); strings.TrimRight(got, "0") != strings.TrimRight(c.text, "0") {
 				t.Errorf("%s is read back as %s", c.text, got)
 			}
@@ -106,7 +107,8 @@ func TestEqualNumbersAreOneKey(t *testing.T) {
 func TestContentsHoldForEveryValueOfAColumn(t *testing.T) {
 	const id, uuid = `{"$oid":"0123456789abcdef01234567"}`, `{"$uuid":"01234567-89ab-cdef-0123-456789abcdef"}`
 	var s Sample
-	s.Add(parsed(t, `{"_id":`+id+`,"owner":`+id+`,"token":`+uuid+`,"name":"x","doc":{"a":1},"odd":{"$a":1},"mixed":{},"ids":[`+id+`]}`))
+	s.Add(parsed(t, `{"_id":`+id+`,"owner":`+id+`,"token":`+uuid+`,"name":"x",
+		"doc":{"a":1},"odd":{"$a":1},"mixed":{},"ids":[`+id+`]}`))
 	s.Add(parsed(t, `{"doc":null,"odd":{},"mixed":1}`))
 	for nested, want := range map[bool]string{
 		true:  "_id= owner=objectid token=uuid name= doc= odd=json{} mixed=json ids=objectid _extra_fields=json{}",

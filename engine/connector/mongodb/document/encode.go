@@ -15,6 +15,7 @@ import (
 	"go.mongodb.org/mongo-driver/v2/bson"
 	"go.mongodb.org/mongo-driver/v2/x/bsonx/bsoncore"
 
+	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
 )
@@ -50,7 +51,8 @@ func Encoder(b *record.Batch, only []string, e Encoding) func(dst []byte, row in
 	writers := make([]writer, len(columns))
 	for i, c := range columns {
 		sources[i] = e.Source(b.Schema, c)
-		writers[i] = writer{timestamps: e.timestampsOf(c), inKey: slices.Contains(e.Key, c.Name), days: e.Zone(), times: e.TimeZone(c)}
+		writers[i] = writer{timestamps: e.timestampsOf(c), inKey: slices.Contains(e.Key, c.Name), days: e.Zone(),
+			times: e.timeZone(c), shown: e.shownZone(c)}
 	}
 	return func(dst []byte, row int) (_ []byte, err error) {
 		rest := bson.Raw{5, 0, 0, 0, 0}
@@ -81,9 +83,11 @@ type writer struct {
 	timestamps  Timestamps
 	inKey       bool
 	days, times *time.Location // the zones of dates and of local times
+	shown       *time.Location // see Encoding.shownZone
 }
 
-func (w *writer) element(dst []byte, name string, t record.Type, source string, column arrow.Array, row int) (_ []byte, err error) {
+func (w *writer) element(dst []byte, name string, t record.Type, source string, column arrow.Array,
+	row int) (_ []byte, err error) {
 	if strings.IndexByte(name, 0) >= 0 {
 		return dst, errZeroInName
 	}
@@ -158,6 +162,13 @@ func (w *writer) scalar(dst []byte, name string, t record.Type, column arrow.Arr
 		if w.timestamps != Strings {
 			return w.date(dst, name, t, timeOf(a, row))
 		}
+		if w.shown != nil {
+			instant := array.NewSlice(a, int64(row), int64(row+1))
+			defer instant.Release()
+			column, row = fit.Rezone(instant, time.UTC, w.shown), 0
+			defer column.Release()
+			t.Kind = record.Timestamp
+		}
 	}
 	return bsoncore.AppendStringElement(dst, name, string(textvalue.Printer(t, textvalue.Options{})(nil, column, row))), nil
 }
@@ -168,7 +179,10 @@ func timeOf(a *array.Timestamp, row int) time.Time {
 
 func (w *writer) date(dst []byte, name string, t record.Type, at time.Time) ([]byte, error) {
 	exists := true
-	if t.Kind == record.Timestamp {
+	if w.shown != nil {
+		at = wallClock(at.In(w.shown)).UTC()
+	}
+	if t.Kind == record.Timestamp || w.shown != nil {
 		at, exists = local(at, w.times)
 	}
 	switch inexact := w.timestamps == ExactDates && at.Nanosecond()%1e6 != 0; {

@@ -129,7 +129,9 @@ func innermost(c record.Column) record.Column {
 // Varies reports whether Encoding.Native changes the documents of a table.
 func Varies(table *record.Schema) bool {
 	hasContent := func(c record.Column) bool { return c.Content != "" }
-	hasLocalTimes := func(c record.Column) bool { return contains(c.Type, record.Date, record.Timestamp) }
+	hasLocalTimes := func(c record.Column) bool {
+		return c.LocalZone != nil || contains(c.Type, record.Date, record.Timestamp)
+	}
 	return slices.ContainsFunc(Undecided(table), hasContent) || slices.ContainsFunc(table.Columns, hasLocalTimes)
 }
 
@@ -191,12 +193,20 @@ func (e Encoding) Zone() *time.Location {
 	return time.Local
 }
 
-// TimeZone returns the time zone in which the local times of a column become instants.
-func (e Encoding) TimeZone(c record.Column) *time.Location {
+// timeZone returns the time zone in which the local times of a column become instants.
+func (e Encoding) timeZone(c record.Column) *time.Location {
 	if e.Native {
 		return cmp.Or(c.Zone, time.UTC)
 	}
 	return time.Local
+}
+
+// shownZone returns the zone of the local times as which the collection has always got the instants of a column, or nil.
+func (e Encoding) shownZone(c record.Column) *time.Location {
+	if e.Native {
+		return nil
+	}
+	return c.LocalZone
 }
 
 func (e Encoding) timestampsOf(c record.Column) Timestamps {

@@ -115,6 +115,55 @@ func TestNativeTimesKeepTheInstantOfAZone(t *testing.T) {
 	}
 }
 
+func TestInstantsStayLocalTimesInAnOldCollection(t *testing.T) {
+	east := time.FixedZone("east", 8*3600)
+	const stored = `{"v":{"$date":"2024-02-29T20:00:00Z"}}`
+	written := func(kind record.Kind, m record.Meaning, e Encoding) string {
+		b, invalid := decoded([]record.Column{{Name: "v", Type: record.Of(kind), Meaning: m}}, parsed(t, stored))
+		doc, err := Encoder(b, nil, e)(nil, 0)
+		if err = cmp.Or(invalid, err); err != nil {
+			t.Fatal(err)
+		}
+		text, _ := toJSON(doc, false) // the encoder has checked it
+		return string(text)
+	}
+	exact := record.Meaning{LocalZone: east}
+	for _, e := range []Encoding{{}, {Timestamps: Strings}} {
+		if got, want := written(record.TimestampTZ, exact, e), written(record.Timestamp, record.Meaning{Zone: east}, e); got != want {
+			t.Errorf("%+v: got %s, want %s", e, got, want)
+		}
+	}
+	if got := written(record.TimestampTZ, exact, Encoding{Native: true}); got != stored {
+		t.Errorf("a native collection gets %s", got)
+	}
+}
+
+func TestChangedValuesAreCounted(t *testing.T) {
+	times := record.Column{Name: "v", Type: record.ArrayOf(record.Of(record.TimestampTZ))}
+	const fine = `["2024-01-01T00:00:00.000001Z",null,"2024-01-01T00:00:00.001Z","1960-01-01T00:00:00.0019Z"]`
+	for _, c := range []struct {
+		column   record.Column
+		value    string
+		encoding Encoding
+		want     string
+	}{
+		{times, fine, Encoding{Timestamps: TruncatedDates}, "values_rounded 2"},
+		{times, fine, Encoding{Truncates: true}, "values_rounded 2"},
+		{times, fine, Encoding{Truncates: true, Timestamps: Strings}, ""},
+		{times, fine, Encoding{Truncates: true, Key: []string{"v"}}, ""},
+		{textColumn(record.JSON), `" null"`, Encoding{Native: true}, "values_nulled 1"},
+		{textColumn(record.JSON), `"[null]"`, Encoding{Native: true}, ""},
+		{textColumn(record.JSON), `"null"`, Encoding{}, ""},
+	} {
+		b, err := decoded([]record.Column{c.column}, parsed(t, `{"v":`+c.value+"}"))
+		got := ""
+		c.encoding.ReportValues(func(d report.Difference) { got = fmt.Sprint(d.Code, " ", d.Count) }, b)
+		if err != nil || got != c.want {
+			t.Errorf("%s with %+v: got %q, %v", c.value, c.encoding, got, err)
+		}
+	}
+}
+
 func TestWrappedValuesAreReported(t *testing.T) {
 	var s Sample
 	s.Add(parsed(t, `{"_id":1,"born":{"$date":"1990-01-01T00:00:00Z"},"plain":1,"price":1}`))

@@ -48,10 +48,10 @@ func (e Encoding) textLoss(table *record.Schema, c record.Column) (report.Differ
 const copyAnew = "drop the collection, and copy again with env.types = native"
 
 func (e Encoding) reportZone(to report.Reporter, table string, c record.Column, target string) {
-	hasTimes := e.Timestamps != Strings && contains(c.Type, record.Timestamp)
+	hasTimes := e.Timestamps != Strings && (e.shownZone(c) != nil || contains(c.Type, record.Timestamp))
 	shift := fit.Shift{Column: c.Name, From: time.UTC, To: e.Zone()}
 	if hasTimes {
-		shift.From = cmp.Or(c.Zone, time.UTC)
+		shift.From = cmp.Or(c.Zone, e.shownZone(c), time.UTC)
 	}
 	switch {
 	case !hasTimes && !contains(c.Type, record.Date), !shift.Moves():
