@@ -90,6 +90,20 @@ func (types ColumnTypes) leftToConvert(s *Inspection) (out ColumnTypes) {
 	return out
 }
 
+// hiddenContents returns the types that restore the UUID and JSON columns of Parquet files. A type for any other column
+// makes the job declare all of them, and a declared string is plain text.
+func (s *Inspection) hiddenContents() (out ColumnTypes) {
+	if s.Format != "parquet" {
+		return nil
+	}
+	for _, c := range s.declared.Columns {
+		if c.Content != "" && c.Type.Kind == record.String {
+			out = append(out, ColumnType{c.Name, convert.Target{Type: c.Type, Content: c.Content}})
+		}
+	}
+	return out
+}
+
 // columnName returns a name without the table of the place before it. A name that begins with one of the columns, as
 // that of a nested field does, stays as it is.
 func (p Endpoint) columnName(name string, columns []string) string {

@@ -148,6 +148,9 @@ func (c Copy) look(ctx context.Context, from Endpoint, size int64, printed bool)
 			size = LargeSample
 		default:
 			t.converted = c.Types.leftToConvert(t.Inspection)
+			if target.Native {
+				t.converted = append(t.converted, t.hiddenContents()...)
+			}
 			t.Notes = slices.Concat(t.Notes, notes, c.formatNotes(t.Inspection))
 			return t, nil
 		}

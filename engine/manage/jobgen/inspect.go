@@ -157,7 +157,7 @@ func (s *Inspection) retyped(types map[string]record.Type) (infer.Declaration, e
 		if i < 0 {
 			return infer.Declaration{}, infer.NoColumn(name, table.Names())
 		}
-		columns[i].Type = types[name]
+		columns[i].Type, columns[i].Content = types[name], ""
 	}
 	return infer.Declaration{Columns: columns, Unproven: true}, nil
 }
