@@ -12,8 +12,8 @@ var Types = &typemap.Table{
 		{Kinds: typemap.Of(record.Float, record.Double), Creates: "floating-point text"},
 		{Kinds: typemap.Of(record.Time, record.Timestamp), Creates: "time text"},
 		{Kinds: typemap.Of(record.TimestampTZ), Creates: "time text with offset"},
-		{Kinds: typemap.Of(record.String, record.Boolean, record.TinyInt, record.SmallInt, record.Int, record.BigInt, record.Decimal,
-			record.Bytes, record.Date, record.Array, record.Map, record.Row), Creates: "text"},
+		{Kinds: typemap.Of(record.String, record.Boolean, record.TinyInt, record.SmallInt, record.Int,
+			record.BigInt, record.Decimal, record.Bytes, record.Date, record.Array, record.Map, record.Row), Creates: "text"},
 	},
 	Types: []typemap.Type{
 		{Names: []string{"text"}, Holds: []typemap.Class{typemap.Texts, typemap.Booleans, typemap.Integers, typemap.Decimals,

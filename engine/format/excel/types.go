@@ -18,8 +18,8 @@ var Types = &typemap.Table{
 	System: "Excel",
 	Rules: []typemap.Rule{
 		{Kinds: typemap.Of(record.Boolean), Creates: "boolean"},
-		{Kinds: typemap.Of(record.TinyInt, record.SmallInt, record.Int, record.BigInt, record.Float, record.Double, record.Decimal),
-			Creates: "number"},
+		{Kinds: typemap.Of(record.TinyInt, record.SmallInt, record.Int, record.BigInt, record.Float,
+			record.Double, record.Decimal), Creates: "number"},
 		{Kinds: typemap.Of(record.Date), Creates: "date"},
 		{Kinds: typemap.Of(record.Time), Creates: "time"},
 		{Kinds: typemap.Of(record.Timestamp), Creates: "date and time"},

@@ -272,7 +272,8 @@ func TestEmbeddedValuesAreReadAsJSON(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, "in.json"), []byte(lines), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	const options = "file_format_type = json, schema { fields { doc = string } }, column_formats = [{ column = doc, as_json = true }]"
+	const options = "file_format_type = json, schema { fields { doc = string } }\n" +
+		"column_formats = [{ column = doc, as_json = true }]"
 	rows, _ := readReporting(t, dir, options)
 	content := mustSource(t, dir, `path = "$DIR", `+options).Tables()[0].Columns[0].Content
 	equal(t, []string{rows, string(content)}, []string{`"a\n" [1.10,{"$oid":"1"}] {"$oid":"1"}`, "json"})

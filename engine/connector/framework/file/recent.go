@@ -33,7 +33,9 @@ func (s *sink) recentFiles(ctx context.Context) (files []Info, all bool, err err
 	if errors.Is(err, fs.ErrNotExist) {
 		err = nil
 	}
-	slices.SortFunc(search.found, func(a, b Info) int { return cmp.Or(b.ModTime.Compare(a.ModTime), strings.Compare(b.Path, a.Path)) })
+	slices.SortFunc(search.found, func(a, b Info) int {
+		return cmp.Or(b.ModTime.Compare(a.ModTime), strings.Compare(b.Path, a.Path))
+	})
 	n := min(len(search.found), examinedFiles)
 	return search.found[:n], !search.cut && n == len(search.found), err
 }
