@@ -111,7 +111,7 @@ func (r *copyRequest) copy(ctx context.Context, t *terminal) (int, error) {
 	if r.run.json && (r.print || c.To.Stream) {
 		return exitUsage, errors.New("-o json prints the report to standard output: omit it with --print and with the target -")
 	}
-	if c.Env, err = jobgen.WithTypes(c.Env, r.typesMode); err != nil {
+	if err := c.ChooseTypes(r.typesMode); err != nil {
 		return exitUsage, err
 	}
 	if r.run.strict {

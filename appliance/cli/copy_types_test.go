@@ -24,6 +24,12 @@ func TestTypeConvertsTheColumnsOfADatabase(t *testing.T) {
 	b.run("copy", from+"/shops", "-", "--type", "shops.zone=decimal(3,1)").check(t, 0, []string{"01067,1.0"}, nil)
 }
 
+func TestStandardOutputKeepsItsEncoding(t *testing.T) {
+	b := newBench(t)
+	notes := b.file("notes.csv", "doc\n[1]\n")
+	b.run("copy", notes, "-", "--format", "json", "--type", "doc=json").check(t, 0, []string{`{"doc":"[1]"}`}, nil)
+}
+
 func TestTypeNamesTheTableOfAFile(t *testing.T) {
 	b := newBench(t)
 	people := b.file("people.csv", "zip,token\n10115,0B5E7C1A-52D4-4C7E-9F3B-6A1D2E3F4A5B\n")

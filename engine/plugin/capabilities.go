@@ -53,6 +53,7 @@ type (
 		DataReplacer
 		GuaranteeReporter
 		ImpactReporter
+		InstantTarget
 		JoinableSink
 		KeyedSink
 		NodeBound

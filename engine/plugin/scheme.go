@@ -111,6 +111,17 @@ type TargetInspector interface {
 	Inspect(ctx context.Context) (TargetInfo, error)
 }
 
+// ExactInstants in the comment of a column says that the column was created for instants that are not shifted. See
+// fit.Shift.InKey.
+const ExactInstants = "[seikan: exact instants]"
+
+// InstantTarget is a Sink that can tell whether its target was created for instants, or may have local times in their
+// place. It takes an input without columns.
+type InstantTarget interface {
+	// TakesInstants reports whether the target was created for instants in some columns, or is missing and will record that.
+	TakesInstants(ctx context.Context, columns []string) (bool, error)
+}
+
 // TargetInfo describes the current state of a sink's target.
 type TargetInfo struct {
 	// Columns is nil if the table does not exist. A column that takes values of any type has the type NULL.
@@ -124,6 +135,8 @@ type TargetInfo struct {
 	// NumberDigits is the greatest precision of a decimal that a new column stores as a number, or 0 if there is no
 	// such limit.
 	NumberDigits int
+	// Arrays indicates that a new column can be an array of single values, although the Scheme is Flat.
+	Arrays bool
 	// Holds reports whether a new column of a type keeps all values of that type.
 	Holds func(record.Type) bool
 }

@@ -4,6 +4,7 @@ package wholedatabase
 
 import (
 	"fmt"
+	"os"
 	"path/filepath"
 	"strings"
 	"syscall"
@@ -134,4 +135,41 @@ func TestACutoverAppliesALastSchemaChange(t *testing.T) {
 	source.run("ALTER TABLE t ADD v int DEFAULT 3")
 	seikan(t, state, 0, append(args, "--cutover")...)
 	target.expect("SELECT sum(v) FROM t", "6")
+}
+
+func TestJSONListsBecomeArraysInANewTable(t *testing.T) {
+	t.Parallel()
+	target := newDatabase(t, "postgres", "")
+	file := filepath.Join(t.TempDir(), "rows.jsonl")
+	if err := os.WriteFile(file, []byte(`{"id": 1, "plain": [1, 2], "mixed": [1, "a"]}`), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for range 2 {
+		seikan(t, t.TempDir(), 0, "copy", file, target.url+"/lists", "--key", "id")
+	}
+	target.expect("SELECT plain[2], mixed->>1 FROM lists", "2 a")
+}
+
+// TestTypeAppliesToTheSnapshotAndTheLog also changes the columns of a converted table, and resumes without a named column.
+func TestTypeAppliesToTheSnapshotAndTheLog(t *testing.T) {
+	t.Parallel()
+	source := newDatabase(t, "postgres", `CREATE TABLE deals (id serial PRIMARY KEY, ends date, token text, price numeric, gone int);
+		INSERT INTO deals VALUES (1, 'infinity', NULL, 1.50, 1), (2, '9999-12-31', NULL, 'NaN', 2)`)
+	target := newDatabase(t, "postgres", "")
+	state := t.TempDir()
+	args := []string{"copy", source.url, target.url, "--follow",
+		"--type", "deals.ends*=string", "--type", "id=bigint", "--type", "token=uuid", "--type", "gone=string"}
+	const token = "0b5e7c1a-52d4-4c7e-9f3b-6a1d2e3f4a5b"
+	follow(t, state, args, syscall.SIGTERM, func() {
+		source.run(`UPDATE deals SET ends = '-infinity', token = '` + token + `' WHERE id = 2;
+			ALTER TABLE deals ADD ends_at timestamp, DROP gone;
+			INSERT INTO deals VALUES (3, NULL, NULL, 3, 'infinity')`)
+		target.arrives("SELECT ends_at FROM deals WHERE id = 3", "infinity")
+	})
+	source.run("DELETE FROM deals WHERE id = 1")
+	seikan(t, state, 0, append(args, "--cutover")...)
+	target.expect("SELECT id, ends, token, price FROM deals ORDER BY id", "2 -infinity "+token+" NaN, 3   3")
+	target.expect("SELECT pg_typeof(id), pg_typeof(ends), pg_typeof(token), pg_typeof(price), pg_typeof(ends_at) FROM deals LIMIT 1",
+		"bigint text uuid numeric text")
+	target.expect("INSERT INTO deals DEFAULT VALUES RETURNING id", "4")
 }

@@ -211,6 +211,20 @@ func TestCopyKeepsTextInTextColumns(t *testing.T) {
 	s.returns("SELECT * FROM t WHERE id = 1", "1 31.12.2026 1,5 TRUE 2026-12-31")
 }
 
+func TestCopyGivesATargetOneFormOfInstants(t *testing.T) {
+	s := newSite(t)
+	s.sql("CREATE TABLE t (at DateTime('Asia/Shanghai'), n Int32) ENGINE = MergeTree ORDER BY at",
+		"INSERT INTO t VALUES ('2024-03-01 02:00:00', 1)",
+		"CREATE TABLE old (at DateTime64(6, 'UTC'), n Int32) ENGINE = ReplacingMergeTree ORDER BY at",
+		"INSERT INTO old VALUES ('2024-03-01 02:00:00', 0)") // as release 0.2.0 has written it
+	url := "clickhouse://" + s.addr + "/parts/"
+	for _, target := range []string{"old", "new", "new"} {
+		s.Must(s.Run("copy", url+"t", url+target, "--key", "at", "--type", "n=bigint"))
+	}
+	s.returns("SELECT toString(at, 'UTC'), n FROM old FINAL", "2024-03-01 02:00:00.000000 1")
+	s.returns("SELECT toString(toDateTime(at), 'UTC'), n FROM new FINAL", "2024-02-29 18:00:00 1")
+}
+
 func TestKillsNeitherLoseNorDoubleRows(t *testing.T) {
 	s, kills := newSite(t), seeds.Count(6, 50)
 	rows := (kills + 1) * 4 * plugin.BatchRows

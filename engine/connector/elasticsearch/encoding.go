@@ -38,6 +38,43 @@ func (m mapping) encoding() encoding {
 	return encoding{native: native, objects: native, json: slices.Clone(m.Meta.JSON)}
 }
 
+// TakesInstants implements plugin.InstantTarget. An index whose mapping comes from a template records no columns.
+func (s *sink) TakesInstants(ctx context.Context, columns []string) (bool, error) {
+	t := s.target
+	if t.perRow || !isIndexName(t.name) {
+		return false, nil
+	}
+	indexes, err := t.definitions(ctx, t.name)
+	if err == nil && len(indexes) > 0 {
+		return writeIndex(t.name, indexes).mapping().recordsInstants(columns), nil
+	}
+	var simulated struct {
+		Template struct{ Mappings map[string]any }
+	}
+	if err == nil {
+		err = t.call(ctx, "POST", "/_index_template/_simulate_index/"+url.PathEscape(t.name), nil, &simulated)
+	}
+	if status := endpoint.Status(err); status == http.StatusForbidden || status == http.StatusNotFound {
+		return status == http.StatusNotFound, nil
+	}
+	return err == nil && len(simulated.Template.Mappings) == 0, err
+}
+
+// recordsInstants reports whether the index was created with some of the columns, and with instants in all of these.
+func (m mapping) recordsInstants(columns []string) bool {
+	found := false
+	for _, recorded := range m.Meta.Columns {
+		if !slices.Contains(columns, recorded[0]) {
+			continue
+		}
+		if t, err := record.ParseType(recorded[1]); err != nil || t.Kind != record.TimestampTZ {
+			return false
+		}
+		found = true
+	}
+	return found
+}
+
 // successor returns the encoding of an index that replaces this one.
 func (m mapping) successor() encoding {
 	e := m.encoding()

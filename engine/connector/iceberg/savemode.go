@@ -209,7 +209,7 @@ func (s *sink) definition() (d catalog.Definition, _ error) {
 		if slices.Contains(s.keyOf(s.input), c.Name) {
 			c.Zone = nil // its instants would stay shifted, see fit.Shift.InKey
 		}
-		fields = append(fields, ice.NestedField{ID: i + 1, Name: c.Name, Doc: c.Comment, Required: slices.Contains(key, c.Name),
+		fields = append(fields, ice.NestedField{ID: i + 1, Name: c.Name, Doc: docOf(c), Required: slices.Contains(key, c.Name),
 			Type: declarer.Type(c)})
 	}
 	text := strings.ReplaceAll(s.opts.String(partitionsKey), "${partition_keys}", strings.Join(s.input.PartitionKeys, ","))

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	ice "github.com/apache/iceberg-go"
@@ -64,6 +65,7 @@ var (
 	_ plugin.TableNamer        = (*sink)(nil)
 	_ plugin.TablePreparer     = (*sink)(nil)
 	_ plugin.RowCounter        = (*sink)(nil)
+	_ plugin.InstantTarget     = (*sink)(nil)
 	_ plugin.TargetInspector   = (*sink)(nil)
 	_ plugin.TargetChecker     = joined(nil)
 )
@@ -213,10 +215,25 @@ func (s *sink) Inspect(ctx context.Context) (info plugin.TargetInfo, _ error) {
 	}
 	for _, f := range t.Schema().Fields() {
 		c, _ := datafile.Column(f) // bind reports an unsupported type
-		info.Columns = append(info.Columns, record.Column{Name: f.Name, Type: c.Type, NotNull: f.Required})
+		info.Columns = append(info.Columns, record.Column{Name: f.Name, Type: c.Type, NotNull: f.Required, Comment: f.Doc})
 	}
 	info.HasRows, err = table.HasFiles(ctx, t, s.branch)
 	return info, err
+}
+
+// TakesInstants implements plugin.InstantTarget.
+func (s *sink) TakesInstants(ctx context.Context, _ []string) (bool, error) {
+	info, err := s.Inspect(ctx)
+	marked := func(c record.Column) bool { return strings.Contains(c.Comment, plugin.ExactInstants) }
+	return info.New || slices.ContainsFunc(info.Columns, marked), err
+}
+
+// docOf returns the doc of a new field. It tells a later copy that instants which a source can show as local times are exact.
+func docOf(c record.Column) string {
+	if c.LocalZone == nil {
+		return c.Comment
+	}
+	return strings.TrimSpace(c.Comment + " " + plugin.ExactInstants)
 }
 
 func (s *sink) Committer(_ context.Context, task plugin.Task) (plugin.Committer, error) {

@@ -129,6 +129,12 @@ func (t *target) storedForms(ctx context.Context, table *record.Schema, key []st
 	return e.Stored, nil
 }
 
+// TakesInstants implements plugin.InstantTarget.
+func (s *sink) TakesInstants(ctx context.Context, _ []string) (bool, error) {
+	state, err := s.target.marking(ctx)
+	return state == marked || state == absent, err
+}
+
 // wantsNative reports whether the sink gives a new collection native types. It adds no index where these change nothing.
 func (s *sink) wantsNative() bool {
 	mayGetColumns := s.job.Captured && !slices.ContainsFunc(s.table.Columns, document.Completes)

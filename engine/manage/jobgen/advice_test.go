@@ -10,6 +10,11 @@ func TestAdviceNamesFlags(t *testing.T) {
 		`name it in the option "encoding"`:                          `name it with --set encoding=VALUE`,
 		`column "it's": field "b": declare the column as string`:    `column "it's": field "b": use --type 'it'\''s.b=string'`,
 		`a set of rows and path; use --set encoding=GBK`:            `a set of rows and path; use --set encoding=GBK`,
+
+		`table a: table db.b, column c d: beyond; give the column a wider type`: `table a: table db.b, column c d: beyond; ` +
+			`use --type 'a.c d=string' for a new table (drop the table if this copy has created it)`,
+		`table a, column b: use copy --type COLUMN=string`: `table a, column b: use --type a.b=string`,
+		`set out_of_range in the sink`:                     `use --set out_of_range=CLAMP or NULL`,
 	} {
 		if got := AsFlags(message); got != want {
 			t.Errorf("got  %s\nwant %s", got, want)

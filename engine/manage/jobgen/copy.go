@@ -62,6 +62,9 @@ func (c Copy) draft(ctx context.Context, size int64, printed bool) (*Job, error)
 	if _, err := c.To.sinkBlock(c.WriteRequest); err != nil { // before any data is read
 		return nil, err
 	}
+	if err := c.keepLocalTimes(ctx, printed); err != nil {
+		return nil, err
+	}
 	j := &Job{}
 	places, err := c.sheets(ctx, j)
 	if err != nil {
@@ -166,6 +169,7 @@ func (c Copy) inferTarget(ctx context.Context, stored plugin.TargetInfo, printed
 	if c.Query == "" { // otherwise, the columns of the target are not those of the source
 		target.Existing = stored.Columns
 		target.Flat = c.flat()
+		target.Arrays = stored.Arrays && stored.New && isNative(c.Env)
 		target.Verbatim = c.verbatim()
 	}
 	if k, _ := kindOf(c.To.Path, c.Format); k.format == "orc" { // which stores a time of day as a timestamp, and is read in microseconds

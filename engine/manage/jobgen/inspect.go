@@ -115,7 +115,7 @@ func (s *Inspection) open(ctx context.Context, target infer.Target) (err error) 
 		if s.Source, err = s.newSource(ctx); err != nil || len(target.Types) == 0 {
 			return err
 		}
-		s.declared, err = s.retyped(target.Types)
+		s.declared, err = s.retyped(target)
 	} else {
 		if s.Format == "excel" { // cells have no spelling to keep
 			target.Verbatim = infer.VerbatimNone
@@ -145,19 +145,25 @@ func (s *Inspection) open(ctx context.Context, target infer.Target) (err error) 
 var errNoColumns = errors.New("the data has neither rows nor column names")
 
 // retyped returns the columns that the data has by itself, with the types that the user has chosen.
-func (s *Inspection) retyped(types map[string]record.Type) (infer.Declaration, error) {
+func (s *Inspection) retyped(target infer.Target) (infer.Declaration, error) {
 	if !s.place.declaresTypes() {
 		return infer.Declaration{}, usage("only copy converts the columns of a database with --type; here, use CAST in --query")
 	}
 	table := s.Source.Tables()[0]
 	columns := slices.Clone(table.Columns)
-	types = s.place.byColumn(types, table.Names())
+	types := s.place.byColumn(target.Types, table.Names())
 	for _, name := range slices.Sorted(maps.Keys(types)) {
 		i := table.Index(name)
 		if i < 0 {
 			return infer.Declaration{}, infer.NoColumn(name, table.Names())
 		}
 		columns[i].Type, columns[i].Content = types[name], ""
+	}
+	if target.Native && s.place.hasInstantsOption() { // it reads all columns, and a declared one would stay a local time
+		columns = slices.DeleteFunc(columns, func(c record.Column) bool {
+			_, chosen := types[c.Name]
+			return !chosen
+		})
 	}
 	return infer.Declaration{Columns: columns, Unproven: true}, nil
 }

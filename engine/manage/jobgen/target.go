@@ -98,24 +98,30 @@ func (p Endpoint) inspect(ctx context.Context, table string) (plugin.TargetInfo,
 	if !p.Scheme.Flat && !p.Scheme.Typed {
 		return plugin.TargetInfo{}, nil
 	}
-	block, err := p.sinkBlock(plugin.WriteRequest{Table: table})
-	if err != nil {
-		return plugin.TargetInfo{}, err
-	}
-	block.Remove("primary_keys") // the columns are not known yet
-	block.Remove("primary_key")
-	block.Remove("create_constraints") // nor is the source
-	factory, _ := plugin.FindSink(p.Scheme.Plugin)
-	opts, problems := factory.Spec.Parse(block)
-	if err := problems.Err(); err != nil {
-		return plugin.TargetInfo{}, err
-	}
-	input := &record.Schema{Path: record.TablePath{Table: table}}
-	sink, err := factory.New(ctx, unlogged, input.Freeze(), opts)
+	sink, err := p.openSink(ctx, table)
 	if inspector, ok := sink.(plugin.TargetInspector); ok && err == nil {
 		return inspector.Inspect(ctx)
 	}
 	return plugin.TargetInfo{}, err
+}
+
+// openSink returns the sink of a table of the place, for an input without columns.
+func (p Endpoint) openSink(ctx context.Context, table string) (plugin.Sink, error) {
+	block, err := p.sinkBlock(plugin.WriteRequest{Table: table})
+	if err != nil {
+		return nil, err
+	}
+	block.Remove("primary_keys") // the columns are not known yet
+	block.Remove("primary_key")
+	block.Remove("primary-key")
+	block.Remove("create_constraints") // nor is the source
+	factory, _ := plugin.FindSink(p.Scheme.Plugin)
+	opts, problems := factory.Spec.Parse(block)
+	if err := problems.Err(); err != nil {
+		return nil, err
+	}
+	input := &record.Schema{Path: record.TablePath{Table: table}}
+	return factory.New(ctx, unlogged, input.Freeze(), opts)
 }
 
 // kind is a kind of file to write.

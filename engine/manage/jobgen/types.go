@@ -23,15 +23,16 @@ func TypesOption() option.Addition {
 	return option.Addition{Key: TypesKey, Owner: "env", Since: plan.EnvSpec.Find(TypesKey).Since}
 }
 
-// WithTypes returns the options of env for a value of --types. A TypesKey that the user has set takes precedence.
-func WithTypes(env []*conf.Field, mode string) ([]*conf.Field, error) {
+// ChooseTypes applies a value of --types to Env. A TypesKey that the user has set takes precedence. Standard output keeps
+// the compatible encoding, because nothing tells what its reader expects.
+func (c *Copy) ChooseTypes(mode string) error {
 	if mode != NativeTypes && mode != CompatibleTypes {
-		return nil, usage("--types %s: expected native or compatible; --type sets the type of a column", mode)
+		return usage("--types %s: expected native or compatible; --type sets the type of a column", mode)
 	}
-	if mode == CompatibleTypes || hasKey(env, TypesKey) {
-		return env, nil
+	if mode == NativeTypes && !c.To.Stream && !hasKey(c.Env, TypesKey) {
+		c.Env = slices.Insert(c.Env, 0, conf.Entry(TypesKey, NativeTypes))
 	}
-	return slices.Insert(env, 0, conf.Entry(TypesKey, NativeTypes)), nil
+	return nil
 }
 
 // isNative reports whether the options of env choose native types.

@@ -26,6 +26,8 @@ type Target struct {
 	Evolves bool
 	// Flat indicates that columns hold single values, so that lists are read as JSON text.
 	Flat bool
+	// Arrays exempts from Flat the lists whose elements are single values of one type.
+	Arrays bool
 	// Verbatim says which values the target writes as text anyway, so that they can keep their spelling.
 	Verbatim Verbatim
 	// Holds reports whether a new column of a type keeps all values of the type. It may be nil.
@@ -251,13 +253,25 @@ func (d *declarer) declareNested(v *value, path, flat string, old *record.Column
 			fields[i] = record.Field{Name: m.name, Type: d.declare(m, path+"."+m.name, flat+"_"+m.name)}
 		}
 		return record.RowOf(fields...)
-	case d.Flat && v.opaque == "":
+	case d.Flat && v.opaque == "" && !(d.Arrays && d.isPlainList(v)):
 	case v.opaque == "" && !scalars && !v.objects:
 		return record.ArrayOf(d.declare(v.element, path, flat))
 	default:
 		d.noteDoubt(path, Type{Doubt: cmp.Or(v.opaque, "its JSON values have no common structure")})
 	}
 	return d.read(path, Type{}, stringType, textvalue.Exact)
+}
+
+// isPlainList reports whether all values are lists of strings, or of numbers or booleans that have one type.
+func (d *declarer) isPlainList(v *value) bool {
+	e := v.element
+	if v.objects || v.forms != [3]bool{} || e == nil || !e.isScalar() || e.values == 0 {
+		return false
+	}
+	if e.forms[textvalue.Text] {
+		return !e.forms[textvalue.Typed]
+	}
+	return e.Type(d.hint).Kind != record.String
 }
 
 // adopt returns the type in which to read a column that the target has as stored.

@@ -21,6 +21,7 @@ var (
 	_ plugin.TableNamer        = (*Sink)(nil)
 	_ plugin.TablePreparer     = (*Sink)(nil)
 	_ plugin.RowCounter        = (*Sink)(nil)
+	_ plugin.InstantTarget     = (*Sink)(nil)
 	_ plugin.TargetInspector   = (*Sink)(nil)
 	_ plugin.Finisher          = joined(nil)
 	_ plugin.TargetChecker     = joined(nil)

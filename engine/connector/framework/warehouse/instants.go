@@ -1,16 +1,37 @@
 package warehouse
 
 import (
+	"context"
 	"slices"
 
 	"seikan/engine/foundation/report"
+	"seikan/engine/plugin"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 )
 
-// ExactInstants in the comment of a key column says that the column was created for instants that are not shifted. See
-// fit.Shift.InKey.
-const ExactInstants = "[seikan: exact instants]"
+// ExactInstants is the comment of the columns in Table.Exact.
+const ExactInstants = plugin.ExactInstants
+
+// TakesInstants implements plugin.InstantTarget.
+func (s *Sink) TakesInstants(ctx context.Context, columns []string) (bool, error) {
+	if !s.CreatesInstants {
+		return false, nil
+	}
+	stored, err := s.Server.Describe(ctx, s.Path)
+	if stored == nil {
+		return err == nil, err
+	}
+	hasLocalTimes := func(name string) bool {
+		c := stored.Find(name)
+		if c == nil {
+			return false
+		}
+		shiftedKey := slices.Contains(stored.Merged, c.Name) && !slices.Contains(stored.Exact, c.Name)
+		return c.Type.Kind != record.TimestampTZ || shiftedKey
+	}
+	return !slices.ContainsFunc(columns, hasLocalTimes), nil
+}
 
 // shiftOf returns the shift of an input column in a column of t, or false if there is none.
 func (s *Sink) shiftOf(t *Table, in record.Column, stored fit.Column) (fit.Shift, bool) {

@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"errors"
 	"os"
+	"strings"
 
 	"seikan/engine/connector/jdbc/connection"
 	"seikan/engine/connector/jdbc/dialect"
@@ -85,6 +86,8 @@ func (s *sink) CountRows(ctx context.Context) (rows int64, err error) {
 // Inspect implements plugin.TargetInspector.
 func (s *sink) Inspect(ctx context.Context) (plugin.TargetInfo, error) {
 	out := plugin.TargetInfo{Holds: s.holdsExactly, NumberDigits: s.Dialect.Traits().NumberDigits}
+	list, _ := s.Dialect.Declare(record.Column{Type: record.ArrayOf(record.Of(record.BigInt))}, true) // "" if there is none
+	out.Arrays = strings.HasSuffix(list, "[]")
 	file := s.Dialect.File(s.c.Endpoint)
 	_, err := os.Stat(file)
 	if noFile := file != "" && err != nil; noFile || s.own != nil || s.modes.Recreates() {
