@@ -4,7 +4,8 @@ import "testing"
 
 func TestTypeConvertsTheColumnsOfADatabase(t *testing.T) {
 	b := newBench(t)
-	b.wantSQLite(`CREATE TABLE zones (id INTEGER PRIMARY KEY, zip INT NOT NULL DEFAULT 0 CHECK (zip < 99999), loose, rank INT CHECK (rank > 0));
+	b.wantSQLite(`CREATE TABLE zones (id INTEGER PRIMARY KEY, zip INT NOT NULL DEFAULT 0 CHECK (zip < 99999),
+			loose, rank INT CHECK (rank > 0));
 		CREATE TABLE shops (zip TEXT, zone INT REFERENCES zones);
 		INSERT INTO zones VALUES (1, 10115, x'00ff', 1), (2, 80331, 1.5, 2);
 		INSERT INTO shops VALUES ('01067', 1);
@@ -20,7 +21,8 @@ func TestTypeConvertsTheColumnsOfADatabase(t *testing.T) {
 	job := b.file("job.conf", b.run("copy", from, to, "--type", "zones.zip=string", "--print").out)
 	b.run("verify", job).check(t, 0, []string{"no differences"}, nil)
 
-	b.run("copy", from+"/shops", to+"/numbers", "--type", "zip=int").check(t, 1, nil, []string{"01067", "does not fit the type int"})
+	b.run("copy", from+"/shops", to+"/numbers", "--type", "zip=int").
+		check(t, 1, nil, []string{"01067", "does not fit the type int"})
 	b.run("copy", from+"/shops", "-", "--type", "shops.zone=decimal(3,1)").check(t, 0, []string{"01067,1.0"}, nil)
 }
 
@@ -45,6 +47,6 @@ func TestConstraintsPassATransformThatKeepsTheTables(t *testing.T) {
 	job := b.run("copy", "sqlite:"+b.dir+"/shop.db", "sqlite:"+b.dir+"/new.db", "--print").out
 	job += `transform { Sql { query = "select id, age from dual" } }`
 	b.run("run", b.file("job.conf", job)).check(t, 0, nil, []string{"a transform changes one of its columns"})
-	b.wantSQLite("ATTACH '"+b.dir+`/new.db' AS new; SELECT (SELECT sum(age) FROM new.people) || ' ' || sum(sql LIKE '%age > 0%') || ' ' ||
-		sum(sql LIKE '%ssn%') FROM new.sqlite_schema`, "70 1 0")
+	b.wantSQLite("ATTACH '"+b.dir+`/new.db' AS new; SELECT (SELECT sum(age) FROM new.people) || ' ' ||
+		sum(sql LIKE '%age > 0%') || ' ' || sum(sql LIKE '%ssn%') FROM new.sqlite_schema`, "70 1 0")
 }

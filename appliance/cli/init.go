@@ -87,7 +87,8 @@ func blocksOf(ctx context.Context, t *terminal, source, from string, given corre
 	if err != nil {
 		return nil, err
 	}
-	sight, err := jobgen.Inspect(ctx, place, jobgen.LargeSample, infer.Target{Types: wanted.Types.ByName(), Flat: wanted.Query == ""})
+	target := infer.Target{Types: wanted.Types.ByName(), Flat: wanted.Query == ""}
+	sight, err := jobgen.Inspect(ctx, place, jobgen.LargeSample, target)
 	if err != nil {
 		return nil, err
 	}

@@ -153,7 +153,8 @@ func TestJSONListsBecomeArraysInANewTable(t *testing.T) {
 // TestTypeAppliesToTheSnapshotAndTheLog also changes the columns of a converted table, and resumes without a named column.
 func TestTypeAppliesToTheSnapshotAndTheLog(t *testing.T) {
 	t.Parallel()
-	source := newDatabase(t, "postgres", `CREATE TABLE deals (id serial PRIMARY KEY, ends date, token text, price numeric, gone int);
+	source := newDatabase(t, "postgres", `
+		CREATE TABLE deals (id serial PRIMARY KEY, ends date, token text, price numeric, gone int);
 		INSERT INTO deals VALUES (1, 'infinity', NULL, 1.50, 1), (2, '9999-12-31', NULL, 'NaN', 2)`)
 	target := newDatabase(t, "postgres", "")
 	state := t.TempDir()
@@ -169,7 +170,7 @@ func TestTypeAppliesToTheSnapshotAndTheLog(t *testing.T) {
 	source.run("DELETE FROM deals WHERE id = 1")
 	seikan(t, state, 0, append(args, "--cutover")...)
 	target.expect("SELECT id, ends, token, price FROM deals ORDER BY id", "2 -infinity "+token+" NaN, 3   3")
-	target.expect("SELECT pg_typeof(id), pg_typeof(ends), pg_typeof(token), pg_typeof(price), pg_typeof(ends_at) FROM deals LIMIT 1",
-		"bigint text uuid numeric text")
+	target.expect(`SELECT pg_typeof(id), pg_typeof(ends), pg_typeof(token), pg_typeof(price), pg_typeof(ends_at)
+		FROM deals LIMIT 1`, "bigint text uuid numeric text")
 	target.expect("INSERT INTO deals DEFAULT VALUES RETURNING id", "4")
 }

@@ -30,14 +30,17 @@ func init() {
 var spec = &option.Spec{
 	Name:    "Convert",
 	Summary: "Converts columns of one or several tables to other types.",
-	Doc:     "A row is rejected if the new type cannot hold its value exactly. All other columns, keys and schema changes pass unchanged.",
+	Doc: "A row is rejected if the new type cannot hold its value exactly. " +
+		"All other columns, keys and schema changes pass unchanged.",
 	Options: []option.Option{{
 		Key: "columns", Main: true, Type: option.Objects, Since: "0.3.0",
 		Doc: "The columns and their new types. If several entries match a column, the last one applies.",
 		Fields: []option.Option{
 			{Key: "column", Main: true, Type: option.String, Example: "orders.valid_to",
-				Doc: "`COLUMN` in any table, or `TABLE.COLUMN`. The table may have its schema and database. Both may contain `*` and `?`."},
-			{Key: "type", Main: true, Type: option.String, Example: "string", Doc: "A type of the schema block, `uuid` or `json`."},
+				Doc: "`COLUMN` in any table, or `TABLE.COLUMN`. The table may have its schema and database. " +
+					"Both may contain `*` and `?`."},
+			{Key: "type", Main: true, Type: option.String, Example: "string",
+				Doc: "A type of the schema block, `uuid` or `json`."},
 		},
 		Rules: []option.Rule{option.Required("column", "type")},
 	}},
