@@ -49,6 +49,7 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 	s := &sink{index: bulk.ParseTemplate(opts.String("index"), indexColumn), delimiter: opts.String("key_delimiter"),
 		merge: opts.String("write_mode") == "merge", exactOnly: opts.String(plugin.RoundingOption.Key) == plugin.RoundReject}
 	s.target = &target{client: c, name: strings.ToLower(opts.String("index")), table: table, perRow: len(s.index) > 1}
+	s.target.log = job.Log
 	s.target.encoding = newEncoding(job, table)
 	if from, ok := job.Source.(*source); ok && from.tables[table.Table()] != nil {
 		s.target.original = from.tables[table.Table()].mapping

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"log/slog"
 	"net/http"
 	"strings"
 
@@ -19,6 +20,7 @@ import (
 // target is the index of a sink, as a savemode.Target.
 type target struct {
 	*client
+	log          *slog.Logger
 	name         string
 	table        *record.Schema
 	original     field    // the mapping of the source, if the rows come unchanged from another index
@@ -72,7 +74,23 @@ func (t *target) create(ctx context.Context, body any) error {
 	if err != nil {
 		return errors.Join(fmt.Errorf("create the mapping: %w", err), t.call(ctx, "DELETE", indexPath(t.name), nil, nil))
 	}
+	t.announceSubfields(wanted)
 	return nil
+}
+
+// announceSubfields names the new fields whose microseconds a search finds only in their subfield. Nothing is lost, so
+// that is no difference.
+func (t *target) announceSubfields(created mapping) {
+	var names []string
+	for _, c := range t.table.Columns {
+		if created.Properties[c.Name].declared() == preciseDate {
+			names = append(names, c.Name)
+		}
+	}
+	if names != nil {
+		t.log.Warn("a date field compares milliseconds; search its subfield nanos for all digits of the times since 1970",
+			"index", t.name, "fields", strings.Join(names, ", "))
+	}
 }
 
 // Drop leaves the encoding of the index to the one that Create makes next.
