@@ -75,10 +75,20 @@ func noteLateStart(t *report.Table, p *plan.Pipeline, path []plan.Step, counts m
 // noteSkipped explains in the note of a table why its counts do not add up after a restart from the position in a
 // ledger. A ledger has only the numbers of the rows that were read and written.
 func noteSkipped(t *report.Table, path []plan.Step, counts map[string]int64) {
-	skipped := slices.ContainsFunc(path, func(step plan.Step) bool { return counts[countKey(skippedRows, step)] > 0 })
-	if skipped && t.Read > t.Written+t.Filtered+t.Rejected {
+	if hasSkipped(path, counts) && t.Read > t.Written+t.Filtered+t.Rejected {
 		addNote(t, "rows that were filtered or rejected between the last checkpoint and a restart are counted only as read")
 	}
+}
+
+// noteSkippedValues warns that such a restart may also have lost the counts of the values that the sink's options changed.
+func noteSkippedValues(t *report.Table, sink plan.SinkTable, path []plan.Step, counts map[string]int64) {
+	if sink.Values.NeedsLimits() && hasSkipped(path, counts) {
+		addNote(t, "values that rounding or out_of_range changed between the last checkpoint and a restart are not counted")
+	}
+}
+
+func hasSkipped(path []plan.Step, counts map[string]int64) bool {
+	return slices.ContainsFunc(path, func(step plan.Step) bool { return counts[countKey(skippedRows, step)] > 0 })
 }
 
 func addNote(t *report.Table, note string) { t.Note = strings.TrimPrefix(t.Note+"; "+note, "; ") }

@@ -47,9 +47,15 @@ func withoutTarget(sink *plan.SinkNode) *Adjuster {
 // Apply returns the rows of b for the writer. It passes the others to task.Dirty with their original values, and
 // reports the changed values. The caller releases the result, and still owns b.
 func (a *Adjuster) Apply(ctx context.Context, task plugin.Task, b *record.Batch) (*record.Batch, error) {
+	out, _, err := a.apply(ctx, task, b)
+	return out, err
+}
+
+// apply is Apply, and also returns the number of rejected rows.
+func (a *Adjuster) apply(ctx context.Context, task plugin.Task, b *record.Batch) (out *record.Batch, refused int, err error) {
 	result, err := a.adjust(ctx, task, b)
 	if err != nil {
-		return nil, err
+		return nil, 0, err
 	}
 	defer result.Batch.Release()
 	for row, problem := range result.Rejected {
@@ -59,13 +65,15 @@ func (a *Adjuster) Apply(ctx context.Context, task plugin.Task, b *record.Batch)
 		rejected := plugin.DirtyRow{Raw: b.RowText(row), Values: b.EncodeRow(row), Err: retry.Permanent(problem),
 			Table: b.Schema.Table(), Split: b.Split, At: record.Position{Rows: b.Ordinal(row)}}
 		if err := task.Dirty(ctx, rejected); err != nil {
-			return nil, err
+			return nil, 0, err
 		}
+		refused++
 	}
 	for _, d := range result.Differences {
 		task.Report(d)
 	}
-	return result.Accepted()
+	out, err = result.Accepted()
+	return out, refused, err
 }
 
 // Expected returns the rows that a complete target would have for b. Unlike Apply, it keeps the rows that are rejected,
@@ -120,6 +128,14 @@ func (a *Adjuster) key() (names []string) {
 		}
 	}
 	return names
+}
+
+// tableError lets a mirror continue without a table, unless the sink only appends: no resync gives it the missed changes.
+func (a *Adjuster) tableError(table string, err error) error {
+	if len(a.key()) == 0 {
+		return err
+	}
+	return &plugin.TableError{Table: table, Err: err}
 }
 
 // follow notes a schema change, after which the target has other limits.

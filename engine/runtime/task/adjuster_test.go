@@ -2,6 +2,7 @@ package task
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"testing"
 
@@ -94,9 +95,39 @@ func TestAnAdjusterFollowsTheKeyAndTheLimitsOfASchemaChange(t *testing.T) {
 	}
 }
 
+func TestOnlyASinkWithAKeyLetsAMirrorStopTheTable(t *testing.T) {
+	t.Parallel()
+	schema := &record.Schema{Columns: []record.Column{{Name: "id", Type: record.Of(record.BigInt)}}}
+	for _, key := range [][]int{nil, {0}} {
+		a := NewAdjuster(plan.SinkTable{Schema: schema, Sink: &limitedSink{key: key}, Values: adjust.Policy{Range: adjust.Null}})
+		var failed *plugin.TableError
+		if stops := errors.As(a.tableError("t", errors.New("rejected")), &failed); stops != (key != nil) {
+			t.Errorf("with the key %v, the table is stopped: %t", key, stops)
+		}
+	}
+}
+
 func numbers(schema *record.Schema, values ...int64) *record.Batch {
 	b := array.NewRecordBuilder(memory.DefaultAllocator, schema.Arrow())
 	defer b.Release()
 	b.Field(0).(*array.Int64Builder).AppendValues(values, nil)
 	return record.NewBatch(schema, b.NewRecordBatch())
+}
+
+func TestARestartFromALedgerSaysThatChangedValuesAreNotAllCounted(t *testing.T) {
+	t.Parallel()
+	path := []plan.Step{{Table: "t"}}
+	clamps := adjust.Policy{Range: adjust.Clamp}
+	for _, c := range []struct {
+		policy  adjust.Policy
+		skipped int64
+		noted   bool
+	}{{clamps, 5, true}, {clamps, 0, false}, {adjust.Policy{Sentinels: true}, 5, false}} {
+		var table report.Table
+		counts := map[string]int64{countKey(skippedRows, path[0]): c.skipped}
+		noteSkippedValues(&table, plan.SinkTable{Values: c.policy}, path, counts)
+		if (table.Note != "") != c.noted {
+			t.Errorf("%+v: the note is %q", c, table.Note)
+		}
+	}
 }

@@ -139,6 +139,7 @@ func (pc *PipelineCoordinator) report() report.Report {
 			pc.describeComparison(target, &t, excluded)
 			noteLateStart(&t, p, paths[target], counts)
 			noteSkipped(&t, paths[target], counts)
+			noteSkippedValues(&t, table, paths[target], counts)
 			out.Tables = append(out.Tables, t)
 		}
 	}

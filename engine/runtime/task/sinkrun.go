@@ -130,11 +130,13 @@ func (r *sinkRunner) write(ctx context.Context, b *record.Batch) error {
 	if t.adjuster == nil {
 		return r.writeRows(ctx, t, b)
 	}
-	adjusted, err := t.adjuster.Apply(ctx, r.adjusting, b)
+	adjusted, refused, err := t.adjuster.apply(ctx, r.adjusting, b)
 	if err != nil {
-		return r.wrap(t.group, &plugin.TableError{Table: t.name, Err: err})
+		return r.wrap(t.group, t.adjuster.tableError(t.name, err))
 	}
 	defer adjusted.Release()
+	// The old rows of rejected updates count as written, as they do when a writer skips them.
+	t.counter.Written.Add(int64(b.Rows() - refused - adjusted.Rows()))
 	if b.IsPart() && adjusted.Rows() == 0 { // a ledger would take it for the last part
 		r.noteUnwritten(t, 0)
 		return nil

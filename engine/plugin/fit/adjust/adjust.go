@@ -132,7 +132,8 @@ func (r *Result) reject(b *record.Batch, row int, err error) {
 	}
 }
 
-// Accepted returns the rows that may be written. The caller releases them, in addition to Batch.
+// Accepted returns the rows that may be written. An update without its new row loses its old row too, which a topic or
+// a file would take for a delete. The caller releases the rows, in addition to Batch.
 func (r Result) Accepted() (*record.Batch, error) {
 	if r.Rejected == nil {
 		r.Batch.Retain()
@@ -141,6 +142,11 @@ func (r Result) Accepted() (*record.Batch, error) {
 	keep := make([]bool, len(r.Rejected))
 	for row, err := range r.Rejected {
 		keep[row] = err == nil
+	}
+	for u := range r.Batch.Updates() {
+		if r.Batch.Kind(u.Old) == record.UpdateBefore && !slices.Contains(keep[u.New:u.End], true) {
+			clear(keep[u.Old:u.New])
+		}
 	}
 	return record.Filter(r.Batch, keep)
 }

@@ -222,10 +222,11 @@ func TestChangesKeepTheirKeysAndPositions(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if want := []string{"1|255|1.00", "2|255|1.00", "2|255|1.00", "3|1|1.00", "4|1|null"}; !slices.Equal(rowsOf(out), want) {
+	if want := []string{"1|255|1.00", "2|255|1.00", "2|255|1.00", "4|1|null"}; !slices.Equal(rowsOf(out), want) {
 		t.Errorf("rows %q, want %q", rowsOf(out), want)
 	}
-	if !slices.Equal(out.Ordinals, []int64{1, 3, 4, 5, 7}) || out.To.Rows != 7 || !out.Note(3).Unpaired || out.Kind(4) != record.Delete {
+	keepsKinds := out.BeginsUpdate(1) && out.Kind(3) == record.Delete
+	if !slices.Equal(out.Ordinals, []int64{1, 3, 4, 7}) || out.To.Rows != 7 || !keepsKinds {
 		t.Errorf("the rows have lost their places: %+v", out)
 	}
 	if !strings.Contains(result.Rejected[1].Error(), "a value in a key is never changed") {
