@@ -20,6 +20,7 @@ import (
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/bulk"
+	"seikan/engine/plugin/fit"
 	"seikan/engine/plugin/savemode"
 	"seikan/engine/record"
 	"seikan/engine/record/schemaconf"
@@ -174,6 +175,25 @@ func (s *sink) ReadBack(opts *option.Values) (plugin.ReadBackConfig, error) {
 	}
 	block.Put("schema", conf.ObjectOf("fields", fields))
 	return read, nil
+}
+
+// KeptZones returns the zones whose local times a collection without native types gets in place of instants, for verify.
+func (s *sink) KeptZones(ctx context.Context) (map[string]*time.Location, error) {
+	state, err := s.target.marking(ctx)
+	if err != nil || state == marked || state == absent {
+		return nil, err
+	}
+	readAs := document.Encoding{}.Zone()
+	if s.encoding.Timestamps == document.Strings {
+		readAs = time.UTC
+	}
+	zones := map[string]*time.Location{}
+	for _, c := range s.table.Columns {
+		if c.LocalZone != nil && (fit.Shift{From: c.LocalZone, To: readAs}).Moves() {
+			zones[c.Name] = c.LocalZone
+		}
+	}
+	return zones, nil
 }
 
 // maxDocument is the size limit of a document. A larger one would fail the whole request.

@@ -81,7 +81,9 @@ func (types ColumnTypes) leftToConvert(s *Inspection) (out ColumnTypes) {
 		at := table.Index(t.Name)
 		isRead := at < 0 && t.Content == "" // a nested field
 		if at >= 0 {
-			isRead = table.Columns[at].Type.Equal(t.Type) && table.Columns[at].Content == t.Content
+			c := table.Columns[at]
+			showsInstants := c.Type.Kind == record.Timestamp && c.Zone != nil // which only Convert makes plain local times
+			isRead = c.Type.Equal(t.Type) && c.Content == t.Content && !showsInstants
 		}
 		if !isRead {
 			out = append(out, t)

@@ -64,9 +64,48 @@ func TestAShiftedInstantIsADifference(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		table.compareInZones(nil, from, from, to)
+		table.compareInZones(sinkZones{}, from, from, to)
 		if got := compared(t, table, source, target); (got == "") != equal {
 			t.Errorf("%s: the differences are %q, want equal = %t", stored, got, equal)
+		}
+	}
+}
+
+func TestInstantsAreComparedInTheZoneThatTheTargetKeeps(t *testing.T) {
+	t.Parallel()
+	east := time.FixedZone("+08:00", 8*3600)
+	const instant, inUTC, inEast = "2024-03-01T02:00:00Z", "2024-03-01T02:00:00", "2024-03-01T10:00:00"
+	for name, c := range map[string]struct {
+		native            bool
+		kept, shown       *time.Location
+		typ, stored       string
+		equal, repairable bool
+	}{
+		"exact":              {true, nil, nil, "timestamp_tz", instant, true, true},
+		"exact, in UTC":      {true, time.UTC, nil, "timestamp", inUTC, true, true},
+		"exact, shown":       {true, nil, east, "timestamp", inEast, true, false},
+		"exact, local input": {false, time.UTC, nil, "timestamp", inUTC, true, false},
+		"local times":        {true, east, nil, "timestamp", inEast, true, false},
+		"mixed":              {true, east, nil, "timestamp", inUTC, false, false},
+		"shifted":            {true, east, nil, "timestamp_tz", inEast + "Z", false, false},
+	} {
+		for _, key := range []string{"id", "v"} {
+			from, source := oneValue(t, "timestamp", record.Meaning{Zone: east}, inEast)
+			if c.native {
+				from, source = oneValue(t, "timestamp_tz", record.Meaning{LocalZone: east}, instant)
+			}
+			to, target := oneValue(t, c.typ, record.Meaning{Zone: c.shown}, c.stored)
+			table, err := New(from, to, nil, []string{key}, true, 10)
+			if err != nil {
+				t.Fatal(err)
+			}
+			table.compareInZones(sinkZones{kept: map[string]*time.Location{"v": c.kept}}, from, from, to)
+			if got := compared(t, table, source, target); (got == "") != c.equal {
+				t.Errorf("%s by %s: the differences are %q, want equal = %t", name, key, got, c.equal)
+			}
+			if want := c.repairable || key == "id"; (table.shiftedKey == nil) != want {
+				t.Errorf("%s by %s: the obstacle to a repair is %v, want repairable = %t", name, key, table.shiftedKey, want)
+			}
 		}
 	}
 }

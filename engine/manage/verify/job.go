@@ -160,7 +160,11 @@ func (c *Comparison) findOrOpen(
 		}
 		return t, nil
 	}
-	t, err := openTarget(ctx, c.common, source, st.Schema, written, o)
+	zones, err := zonesOf(ctx, st.Sink, st.Schema, written)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", sink.Action, err)
+	}
+	t, err := openTarget(ctx, c.common, source, st.Schema, written, zones, o)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", sink.Action, err)
 	}
@@ -208,7 +212,10 @@ type schemalessSource interface {
 }
 
 // openTarget opens what a sink has written. It is read verbatim if the rows of from are.
-func openTarget(ctx context.Context, common plugin.Job, from plugin.Source, input *record.Schema, w plugin.ReadBackConfig, o Options) (*target, error) {
+func openTarget(
+	ctx context.Context, common plugin.Job, from plugin.Source, input *record.Schema,
+	w plugin.ReadBackConfig, zones sinkZones, o Options,
+) (*target, error) {
 	factory, ok := plugin.FindSource(w.Plugin)
 	if !ok {
 		return nil, fmt.Errorf("there is no source %s", w.Plugin)
@@ -247,7 +254,7 @@ func openTarget(ctx context.Context, common plugin.Job, from plugin.Source, inpu
 		table.target.readVerbatim(source, columns)
 	}
 	table.compareByMeaning(logical, theirs)
-	table.compareInZones(w.Zone, input, logical, theirs)
+	table.compareInZones(zones, input, logical, theirs)
 	if w.OtherFields != "" {
 		table.expectNoOtherFields(columns.Index(w.OtherFields))
 	}

@@ -2,20 +2,46 @@ package verify
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"slices"
 	"time"
 
 	"github.com/apache/arrow-go/v18/arrow"
 
+	"seikan/engine/plugin"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 )
 
-// compareInZones compares instants as local times. If the source shows them in a zone, the target must have the same instants. Other local
-// times and dates are compared in the zone in which the sink converts them, which may be nil for UTC. input is what the sink gets; source and
-// target have the usual types.
-func (t *Table) compareInZones(sinkZone *time.Location, input, source, target *record.Schema) {
+// zoneKeeper is a sink that writes the instants of some columns as local times, depending on what its target has.
+type zoneKeeper interface {
+	// KeptZones returns the zones of those local times, by the name of the input column.
+	KeptZones(ctx context.Context) (map[string]*time.Location, error)
+}
+
+// sinkZones are the zones in which a sink converts between instants and local times.
+type sinkZones struct {
+	usual *time.Location            // nil for UTC
+	kept  map[string]*time.Location // see zoneKeeper
+}
+
+func zonesOf(ctx context.Context, sink plugin.Sink, input *record.Schema, w plugin.ReadBackConfig) (sinkZones, error) {
+	zones := sinkZones{usual: w.Zone}
+	keeper, keeps := sink.(zoneKeeper)
+	hasZone := func(c record.Column) bool { return c.Zone != nil || c.LocalZone != nil }
+	if !keeps || !slices.ContainsFunc(input.Columns, hasZone) {
+		return zones, nil
+	}
+	var err error
+	zones.kept, err = keeper.KeptZones(ctx)
+	return zones, err
+}
+
+// compareInZones compares instants as local times. If the source shows them in a zone, the target must have the same
+// instants. Other local times and dates are compared in the zone in which the sink converts them. input is what the sink
+// gets; source and target have the usual types.
+func (t *Table) compareInZones(zones sinkZones, input, source, target *record.Schema) {
 	local := func(s *side, usual *record.Schema, i int) bool {
 		kind := s.types[i].Kind
 		if kind == record.String { // it may be read verbatim
@@ -24,23 +50,45 @@ func (t *Table) compareInZones(sinkZone *time.Location, input, source, target *r
 		return kind == record.Timestamp || kind == record.Date
 	}
 	for i := range t.columns {
-		sourceZone := input.Columns[t.source.index[i]].Zone
+		in := input.Columns[t.source.index[i]]
+		kept := zones.kept[in.Name]
 		targetZone := zoneOf(t.target.types[i], target.Columns[t.target.index[i]])
 		switch {
-		case sourceZone != nil && targetZone != nil:
-			t.target.hash[i] = rezoned(t.target.hash[i], targetZone, sourceZone)
-			if sourceZone.String() != targetZone.String() {
-				t.source.showZone(i, sourceZone)
+		case in.Zone != nil && targetZone != nil:
+			t.target.hash[i] = rezoned(t.target.hash[i], targetZone, in.Zone)
+			if in.Zone.String() != targetZone.String() {
+				t.source.showZone(i, in.Zone)
 				t.target.showZone(i, targetZone)
 			}
-			t.noteShiftedKey(i, input.Columns[t.source.index[i]], cmp.Or(sinkZone, targetZone))
-		case sinkZone == nil:
+			t.noteShiftedKey(i, in.Zone, cmp.Or(zones.usual, targetZone),
+				"empty the table, and copy it again with the column as timestamp_tz")
+		case kept != nil && targetZone != nil: // the target takes those local times for the ones of another zone
+			t.source.hash[i] = rezoned(t.source.hash[i], time.UTC, targetZone)
+			t.target.showZone(i, targetZone)
+			t.refuseKey(i, fmt.Errorf("the key column %s gets the local times of %s in place of instants; "+
+				"drop the target, and copy it again", in.Name, kept))
+		case kept != nil:
+			t.compareAsLocalTimes(i, cmp.Or(in.Zone, time.UTC), kept)
+		case in.LocalZone != nil && local(&t.target, target, i):
+			t.compareAsLocalTimes(i, time.UTC, cmp.Or(targetZone, zones.usual, time.UTC))
+		case zones.usual == nil:
 		case t.source.types[i].Kind == record.TimestampTZ && local(&t.target, target, i):
-			t.source.hash[i] = rezoned(t.source.hash[i], time.UTC, sinkZone)
+			t.source.hash[i] = rezoned(t.source.hash[i], time.UTC, zones.usual)
 		case t.target.types[i].Kind == record.TimestampTZ && local(&t.source, source, i):
-			t.target.hash[i] = rezoned(t.target.hash[i], time.UTC, sinkZone)
+			t.target.hash[i] = rezoned(t.target.hash[i], time.UTC, zones.usual)
 		}
 	}
+}
+
+// compareAsLocalTimes compares a column whose instants the source shows in one zone, and the target in another.
+func (t *Table) compareAsLocalTimes(i int, from, to *time.Location) {
+	if from.String() == to.String() {
+		return
+	}
+	t.source.hash[i] = rezoned(t.source.hash[i], from, to)
+	t.source.showZone(i, from)
+	t.target.showZone(i, to)
+	t.noteShiftedKey(i, from, to, "drop the table, and copy it again with native types and a sink in UTC")
 }
 
 // zoneOf returns the zone in which a column that is read as a type shows instants, or nil if it has none.
@@ -70,12 +118,18 @@ func (s *side) withZone(i int, text *string) *string {
 	return new(*text + " " + s.zones[i].String())
 }
 
-// noteShiftedKey prevents repairs by a key whose instants the sink may leave shifted. They would delete the rows that they write.
-func (t *Table) noteShiftedKey(i int, in record.Column, targetZone *time.Location) {
-	shift, found := fit.ShiftOf(in, t.columns[i].name, targetZone)
-	if found && shift.Moves() && slices.Contains(t.result.Keys, shift.Column) {
-		t.shiftedKey = fmt.Errorf("the source shows the key column %s in the time zone %s, and the target in %s; empty the table, and copy it again with the column as timestamp_tz",
-			shift.Column, shift.From, shift.To)
+// noteShiftedKey prevents repairs by a key that the two sides show in different zones. They would delete the wrong rows.
+func (t *Table) noteShiftedKey(i int, from, to *time.Location, remedy string) {
+	if from.String() != to.String() && (fit.Shift{From: from, To: to}).Moves() {
+		t.refuseKey(i, fmt.Errorf("the source shows the key column %s in the time zone %s, and the target in %s; %s",
+			t.columns[i].name, from, to, remedy))
+	}
+}
+
+// refuseKey prevents repairs if column i is part of the key.
+func (t *Table) refuseKey(i int, reason error) {
+	if slices.Contains(t.result.Keys, t.columns[i].name) {
+		t.shiftedKey = reason
 	}
 }
 

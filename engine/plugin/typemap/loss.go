@@ -28,7 +28,9 @@ func (t *Table) Loss(in record.Column, declared string) (report.Difference, bool
 	switch made := stored.Holds[0]; {
 	case class == Instants && made == LocalTimes:
 		d.Cause = fmt.Sprintf("instants are stored as %s, which has no time zone", stored.Names[0])
-		d.Remedy = "if local times are what you want, cast the column to timestamp in a transform, or use copy --type COLUMN=timestamp"
+		// A CAST in Sql would keep the zone.
+		d.Remedy = "if local times are what you want, make the column a timestamp with the Convert transform, " +
+			"or use copy --type COLUMN=timestamp"
 	case made == Texts:
 		d.Cause = fmt.Sprintf("%s are stored as %s, which accepts any text and compares as text", class, stored.Names[0])
 		d.Remedy = convertToText

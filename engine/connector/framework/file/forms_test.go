@@ -156,6 +156,7 @@ func TestJSONFilesKeepTheFormsOfTheirDirectory(t *testing.T) {
 		"old, replaced":      {map[string]string{"a.json": compatibleLine}, "data_save_mode = DROP_DATA", true, false},
 		"old partition":      {map[string]string{"key=1/a.json": compatibleLine}, byKey, true, false},
 		"old single file":    {map[string]string{"rows.json": compatibleLine}, oneFile + replacer, true, false},
+		"old, other text":    {map[string]string{"a.json": `{"doc":"{}","at":"NZ"}` + "\n"}, "", true, false},
 		"old scalar":         {map[string]string{"a.json": withDoc(compatibleLine, `"1"`)}, "", true, false},
 		"native":             {map[string]string{"a.json": nulls + nativeLine}, "", false, true},
 		"embedded string":    {map[string]string{"a.json": withDoc(nativeLine, `"a"`)}, "", false, true},
@@ -228,6 +229,10 @@ func TestParquetSourceHasTheContentOnWhichFilesAgree(t *testing.T) {
 	equal(t, []string{native, declared, contents("")}, []string{"uuid,json", ",", ","})
 }
 
+type zoneKeeper interface {
+	KeptZones(ctx context.Context) (map[string]*time.Location, error)
+}
+
 func TestInstantsStayLocalTimesWhereTheyWere(t *testing.T) {
 	t.Parallel()
 	for _, format := range []string{"csv", "text", "json", "xml, xml_use_attr_format = false", "excel", "orc", "parquet"} {
@@ -243,6 +248,10 @@ func TestInstantsStayLocalTimesWhereTheyWere(t *testing.T) {
 					row = "2024-02-29T18:00:00Z"
 				}
 				files = append(files, j.run(t, row))
+				zones, err := j.sink(t).(zoneKeeper).KeptZones(t.Context())
+				if kept := zones["at"] == eastOfUTC; err != nil || kept != (old && !local) {
+					t.Errorf("%s, begun with local times %t: the kept zones are %v: %v", format, old, zones, err)
+				}
 			}
 			if files[0] != files[1] {
 				t.Errorf("%s, begun with local times %t: %q differs from %q", format, old, files[1], files[0])

@@ -41,6 +41,18 @@ func (s *sink) ReadBack(opts *option.Values) (plugin.ReadBackConfig, error) {
 	return plugin.ReadBackConfig{Plugin: s.connector.Name, Name: "directory " + s.dir, Block: block}, nil
 }
 
+// KeptZones returns the zones in which the files have the instants of input columns as local times, for verify.
+func (s *sink) KeptZones(ctx context.Context) (map[string]*time.Location, error) {
+	chosen := s.chooseForms(ctx, slog.New(slog.DiscardHandler))
+	zones := map[string]*time.Location{}
+	for _, c := range s.twoFormed() {
+		if c.LocalZone != nil && !chosen[c.Name] {
+			zones[c.Name] = c.LocalZone
+		}
+	}
+	return zones, ctx.Err()
+}
+
 // restoresInstants reports whether local times of the input are written as instants.
 func (s *sink) restoresInstants() bool {
 	for i, c := range s.schema.Columns {

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"log/slog"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -162,6 +163,9 @@ func bestEvidence(c record.Column, texts *array.String) evidence {
 	return best
 }
 
+// instantText matches the end of an instant. In an old file without a header, another column may be in its place.
+var instantText = regexp.MustCompile(`\d:\d\d(\.\d+)? ?(Z|UTC)$`)
+
 // evidenceOf examines the text of a time, or the JSON text of a value in a JSON file.
 func evidenceOf(c record.Column, text string) evidence {
 	isTime := c.Content != record.JSON
@@ -169,7 +173,7 @@ func evidenceOf(c record.Column, text string) evidence {
 	switch {
 	case text == "":
 		return noValue
-	case isTime && (strings.HasSuffix(text, "Z") || strings.HasSuffix(text, "UTC")):
+	case isTime && instantText.MatchString(text):
 		return nativeValue
 	case isTime:
 		return compatibleValue

@@ -56,9 +56,14 @@ func (s *sink) reportLosses(task plugin.Task) {
 		return
 	}
 	for i, c := range s.schema.Columns {
-		if d, lost := s.types.Loss(c, s.declare(s.written.Columns[i])); lost {
-			task.ReportFor(s.schema.Table(), d)
+		d, lost := s.types.Loss(c, s.declare(s.written.Columns[i]))
+		if !lost {
+			continue
 		}
+		if compatible, native := s.forms(c); s.declare(compatible) != s.declare(native) {
+			d.Remedy += "; a new target is an empty directory that the job may list"
+		}
+		task.ReportFor(s.schema.Table(), d)
 	}
 }
 

@@ -2,6 +2,8 @@ package sink
 
 import (
 	"cmp"
+	"context"
+	"database/sql"
 	"slices"
 	"time"
 
@@ -64,4 +66,32 @@ func (s *sink) reportLocalForms(info *dialect.TableInfo, to report.Reporter) {
 				"because instants would not match its rows",
 			"drop the table, and let a job with native types create it"))
 	}
+}
+
+// KeptZones returns the zones in which the table has the instants of input columns as local times, for verify.
+func (s *sink) KeptZones(ctx context.Context) (map[string]*time.Location, error) {
+	if s.own != nil || s.c.FileIsMissing(s.Dialect) {
+		return nil, nil
+	}
+	var info *dialect.TableInfo
+	err := s.connected(ctx, func(conn *sql.Conn) (err error) {
+		info, err = s.Dialect.Describe(ctx, conn, s.Path)
+		return err
+	})
+	if err != nil || info == nil {
+		return nil, err
+	}
+	zones := map[string]*time.Location{}
+	for i, in := range s.Input.Columns {
+		stored := s.StoredColumn(info, i)
+		hasInstants := in.Zone != nil || in.LocalZone != nil
+		marked := stored != nil && s.c.Target != nil && schema.IsMarkedForInstants(*stored)
+		if hasInstants && marked && !s.holdsInstants(*stored) {
+			zones[in.Name] = cmp.Or(s.c.Zone(), time.UTC)
+		}
+	}
+	for _, c := range s.localForms(info) {
+		zones[s.Input.Columns[c.input].Name] = c.From
+	}
+	return zones, nil
 }
