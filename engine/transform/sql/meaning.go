@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"seikan/engine/plugin"
 	"seikan/engine/plugin/typemap"
 	"seikan/engine/record"
 	"seikan/engine/transform/expr"
@@ -12,7 +13,7 @@ import (
 )
 
 // giveMeanings sets the Meaning of the columns that the select list names. A CAST asks for plain text.
-func (t *transform) giveMeanings(nativeTypes bool) {
+func (t *transform) giveMeanings(job plugin.Job) {
 	columns := slices.Clone(t.schema.Columns)
 	for i, o := range t.outputs {
 		if o.written == nil {
@@ -20,7 +21,10 @@ func (t *transform) giveMeanings(nativeTypes bool) {
 		}
 		m := meaningOf(o.written, t.input)
 		if m.Content == "" && columns[i].Content != "" {
-			columns[i] = columns[i].Rewritten(nativeTypes)
+			columns[i] = columns[i].Rewritten(job.NativeTypes)
+		}
+		if job.OldDefaults && o.column < 0 { // the job has written computed values as plain local times
+			m.Zone = nil
 		}
 		columns[i].Meaning = m
 	}

@@ -84,3 +84,11 @@ func TestACastHidesTheDeclaredTypeOnlyFromNativeTypes(t *testing.T) {
 		}
 	}
 }
+
+func TestAJobFromAnEarlierReleaseKeepsComputingPlainLocalTimes(t *testing.T) {
+	t.Parallel()
+	got, warnings := selectFromDocuments(t, plugin.Job{OldDefaults: true}, "SELECT COALESCE(seen, made) AS latest FROM t")
+	if got.Zone != nil || !strings.Contains(warnings, "AT TIME ZONE") {
+		t.Errorf("got %+v, and the warnings %q", got.Meaning, warnings)
+	}
+}

@@ -65,7 +65,7 @@ func newTransform(_ context.Context, job plugin.Job, input *record.Schema, opts 
 	if err != nil {
 		return nil, problem(opts, query, err)
 	}
-	t.giveMeanings(job.NativeTypes)
+	t.giveMeanings(job)
 	for i, o := range t.outputs {
 		if o.program == nil {
 			continue
