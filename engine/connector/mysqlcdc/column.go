@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	jdbcmysql "seikan/engine/connector/jdbc/mysql"
 	"seikan/engine/record"
 )
 
@@ -207,7 +208,7 @@ func (a *alteration) column(c declaration, collation string) column {
 		c.charset = charsetClause{}
 	}
 	a.db.setType(&out.Column, c.typ, a.collation(c.charset, collation))
-	if a.db.mariadb && c.validJSON && typeOf(out.Column).is("longtext") {
+	if a.db.mariadb && c.validJSON && jdbcmysql.MayBeCheckedJSON(out.Column) {
 		out.Content = record.JSON
 	}
 	if c.typ.is("timestamp") && a.st.implicitTimestamp && !c.null && !c.generated {

@@ -24,7 +24,7 @@ import (
 const maxJSONDepth = 100
 
 // keepAsText is the advice for a document that the type JSON cannot hold.
-const keepAsText = "store it in a longtext, or declare the column as string for a new table"
+const keepAsText = "alter the column to longtext, or declare the column as string before the table is created"
 
 // jsonLiteral returns the function that writes input column i to a column of MySQL's type JSON, or nil if it goes to another type.
 // MariaDB's JSON is a text.

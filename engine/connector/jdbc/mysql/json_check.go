@@ -10,18 +10,22 @@ import (
 	"seikan/engine/record"
 )
 
-// markCheckedJSON sets the Content of MariaDB's JSON columns, which its catalog lists as longtext. It reads SHOW CREATE
-// TABLE, because information_schema hides checks from a user who may only read.
+// MayBeCheckedJSON reports whether a column has the type and the collation with which MariaDB lists its JSON.
+func MayBeCheckedJSON(c record.Column) bool {
+	return strings.HasPrefix(c.Source, "longtext") && c.Collation == "utf8mb4_bin"
+}
+
+// markCheckedJSON sets the Content of MariaDB's JSON columns. It reads SHOW CREATE TABLE for a table that may have one,
+// because information_schema hides checks from a user who may only read.
 func (d family) markCheckedJSON(ctx context.Context, conn *sql.Conn, path record.TablePath, columns []record.Column) {
-	long := func(c record.Column) bool { return strings.HasPrefix(c.Source, "longtext") }
-	if !slices.ContainsFunc(columns, long) {
+	if !slices.ContainsFunc(columns, MayBeCheckedJSON) {
 		return
 	}
 	var create string
 	// A user with privileges on single columns is refused, and reads the columns as texts.
 	_ = dialect.Texts(ctx, conn, d, "SHOW CREATE TABLE "+d.Table(path), nil, func(row []string) { create = row[1] })
 	for i, c := range columns {
-		if long(c) && checksJSON(create, c.Name) {
+		if MayBeCheckedJSON(c) && checksJSON(create, c.Name) {
 			columns[i].Content = record.JSON
 		}
 	}

@@ -118,14 +118,15 @@ func (d family) newCopy(conn *sql.Conn, s *dialect.Target, columns []int, types 
 	c := &pgCopy{d: d, conn: conn, columns: columns, names: strings.Join(dialect.QuoteAll(d, s.Names(columns)), ", ")}
 	var from []record.Type
 	var to []pgbinary.Target
-	converted := false // a text that the binary format would pass on as it is
+	converted := false // a value that the binary format would pass on in its usual form
 	for _, i := range columns {
-		converted = converted || s.Input.Columns[i].Type.Kind == record.String && conversion(s, i) != nil
+		in := s.Input.Columns[i]
+		converted = converted || (in.Type.Kind == record.String || in.LocalZone != nil) && conversion(s, i) != nil
 		oid, ok := types[s.Columns[i]]
 		if !ok {
 			return nil // the statement will say what is missing
 		}
-		from = append(from, s.Input.Columns[i].Type)
+		from = append(from, in.Type)
 		to = append(to, pgbinary.Target{Name: s.Columns[i], OID: oid})
 	}
 	var err error

@@ -82,7 +82,8 @@ func (family) Hint(err error, statement string) string {
 		return "check the option user, and pg_hba.conf on the server"
 	case "22P05":
 		if strings.Contains(e.Detail, `\u0000`) {
-			return "jsonb cannot hold this character; store it in a json column, or declare the column as string for a new table"
+			return "jsonb cannot hold this character; alter the column to json, " +
+				"or declare the column as string before the table is created"
 		}
 	case "3D000":
 		return "the url option names the database"

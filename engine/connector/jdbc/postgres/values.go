@@ -132,6 +132,9 @@ func conversion(s *dialect.Target, i int) printer {
 			}
 			return append(dst, v...), nil
 		}
+	case from.LocalZone != nil && to.Type.Kind == record.String: // its rows have no offset
+		from.Type.Kind = record.Timestamp
+		return infallible(pgbinary.Printer(from.Type))
 	case kind == record.Float && to.Type.Kind == record.Double:
 		return func(dst []byte, col arrow.Array, row int) ([]byte, error) {
 			return strconv.AppendFloat(dst, float64(col.(*array.Float32).Value(row)), 'g', -1, 64), nil

@@ -28,11 +28,19 @@ func (s *sink) localForms(info *dialect.TableInfo) (out []shift) {
 		if in.LocalZone == nil || stored == nil || !s.hasLocalForm(i, info.Schema, *stored) {
 			continue
 		}
-		if found := (fit.Shift{Column: stored.Name, From: in.LocalZone, To: cmp.Or(s.c.Zone(), time.UTC)}); found.Moves() {
+		if found := (fit.Shift{Column: stored.Name, From: in.LocalZone, To: s.shownZone(*stored)}); found.Moves() {
 			out = append(out, shift{found, i})
 		}
 	}
 	return out
+}
+
+// shownZone returns the zone in which instants become the local times of a column. Only MySQL uses the session's for a text.
+func (s *sink) shownZone(stored record.Column) *time.Location {
+	if s.c.Target == nil || stored.Type.Kind == record.String && !s.c.Target.Product.MySQLProtocol() {
+		return time.UTC
+	}
+	return cmp.Or(s.c.Zone(), time.UTC)
 }
 
 // hasLocalForm reports whether a job without native types writes the local times of input column i to a column unchanged.
@@ -65,6 +73,24 @@ func (s *sink) reportLocalForms(info *dialect.TableInfo, to report.Reporter) {
 			"the column gets the local times of the source's time zone, as without native types, "+
 				"because instants would not match its rows",
 			"drop the table, and let a job with native types create it"))
+	}
+	s.reportMissingOffsets(info, to)
+}
+
+// reportMissingOffsets names the columns for instants that store a source's local times as they are, which only SQLite does.
+func (s *sink) reportMissingOffsets(info *dialect.TableInfo, to report.Reporter) {
+	if s.Dialect.Traits().Typed {
+		return
+	}
+	for i, in := range s.Input.Columns {
+		stored := s.StoredColumn(info, i)
+		if in.Zone == nil || stored == nil || stored.Type.Kind != record.TimestampTZ {
+			continue
+		}
+		c := fit.Shift{Column: stored.Name, From: in.Zone, To: time.UTC}
+		to(c.Difference(s.Input.Table(), s.Path.Table,
+			"a column for instants gets local times without an offset, which do not match the instants that it has",
+			fit.ExactSource+", then empty the table and copy it again"))
 	}
 }
 

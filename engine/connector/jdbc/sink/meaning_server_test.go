@@ -237,10 +237,21 @@ func TestAColumnKeepsInstantsOrTheLocalTimesOfItsSource(t *testing.T) {
 				jdbctest.Exec(t, db, "DROP TABLE t")
 				return slices.Concat(run(t, true, db, ""), run(t, true, db, "data_save_mode = DROP_DATA"), run(t, true, db, ""))
 			})
-			if name != "sqlite" {
-				run(t, false, db, "")
-			}
 			jdbctest.WantRows(t, jdbctest.Rows(t, db, hours), "00")
+			found := run(t, false, db, "")
+			if name != "sqlite" {
+				jdbctest.WantRows(t, jdbctest.Rows(t, db, hours), "00")
+			} else if len(found) != 1 || found[0].Code != report.TimesShifted {
+				t.Errorf("local times among instants are reported as %+v", found)
+			}
 		})
 	}
+	t.Run("text in postgres", func(t *testing.T) {
+		t.Parallel()
+		db := jdbctest.PostgresDB(t, "CREATE TABLE t (id text PRIMARY KEY)")
+		run(t, false, db, "")
+		run(t, true, db, "")
+		run(t, true, db+"&options=-c%20TimeZone=Asia/Tokyo", "")
+		jdbctest.WantRows(t, jdbctest.Rows(t, db, "SELECT id FROM t"), "2024-03-01 08:00:00")
+	})
 }
