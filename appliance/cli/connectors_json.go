@@ -15,6 +15,7 @@ type specView struct {
 	Rules    []string        `json:"rules,omitempty"`
 	Example  string          `json:"example,omitempty"`
 	Promises plugin.Promises `json:"promises,omitempty"`
+	Types    []string        `json:"types,omitempty"` // the systems whose types a sink declares
 }
 
 type optionView struct {
@@ -37,11 +38,21 @@ func viewSpecs(specs []*option.Spec, full bool) []specView {
 		out[i] = specView{Kind: s.Kind, Name: s.Name, Summary: s.Summary}
 		if full {
 			out[i].Promises = promisesOf(s)
+			out[i].Types = typeSystemsOf(s)
 			out[i].Doc, out[i].Example = s.Doc, s.Example
 			out[i].Options, out[i].Rules = viewOptions(s.Options, s.Rules), ruleTexts(s.Rules)
 		}
 	}
 	return out
+}
+
+func typeSystemsOf(s *option.Spec) (systems []string) {
+	if f, ok := plugin.FindSink(s.Name); ok && s.Kind == "sink" {
+		for _, table := range f.Types {
+			systems = append(systems, table.System)
+		}
+	}
+	return systems
 }
 
 func viewOptions(options []option.Option, rules []option.Rule) []optionView {

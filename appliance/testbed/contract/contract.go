@@ -46,6 +46,10 @@ type Case struct {
 	// WriteOnly are the columns that the source returns in another type. Only Rows checks them.
 	WriteOnly []string
 	Program   string // "" for the usual one with failpoints
+	// Target reads the types and values that the sink has stored. If the sink declares types, the case needs either Target or
+	// WithoutTarget, which says why it has none.
+	Target        *Target
+	WithoutTarget string
 }
 
 // checks are the parts of the contract. Each also fails if the program prints the password.
@@ -54,11 +58,12 @@ var checks = map[string]func(*trial) error{
 	"wrong password": (*trial).wrongPassword, "cut connection": (*trial).cutConnection, "hung call": (*trial).hungCall, "kill": (*trial).kill, "restart": (*trial).restart,
 	"faithful copy": (*trial).faithfulCopy, "keys": (*trial).keys, "failed replace": (*trial).failedReplace,
 	"retry": (*trial).retry, "mirror": (*trial).mirror,
+	"meaning": (*trial).meaning, "limits": (*trial).limits, "change stream": (*trial).changeStream,
 }
 
-// WithPromises returns the names of some checks, and of those that follow the promises of a sink.
+// WithPromises returns the names of some checks, and of those that follow the promises and the types of a sink.
 func WithPromises(names ...string) []string {
-	return append(names, "faithful copy", "keys", "failed replace", "retry", "mirror")
+	return append(names, "faithful copy", "keys", "failed replace", "retry", "mirror", "meaning", "limits", "change stream")
 }
 
 // inapplicable is the result of a check that does not apply to a case, and says why.
@@ -99,8 +104,9 @@ func Check(t *testing.T, c Case, name string) error {
 	r := &trial{Case: c, Shell: NewShell(t), table: "t" + strings.ToLower(rand.Text()[:10]), proxy: newProxy(t, c.Addr, c.Advertised)}
 	r.program = cmp.Or(c.Program, r.program)
 	r.test = t
-	var err error
-	if r.promises, err = r.askPromises(); err == nil {
+	facts, err := r.askFacts()
+	if err == nil {
+		r.promises, r.typeTables = facts.Promises, facts.Types
 		err = checks[name](r)
 	}
 	output := r.Output()
@@ -117,10 +123,11 @@ func Check(t *testing.T, c Case, name string) error {
 type trial struct {
 	Case
 	*Shell
-	table    string
-	proxy    *proxy
-	promises plugin.Promises
-	test     *testing.T
+	table      string
+	proxy      *proxy
+	promises   plugin.Promises
+	typeTables []string
+	test       *testing.T
 }
 
 func (r *trial) block(template, schema, more string) string {

@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"seikan/appliance/testbed/lakes"
 	"seikan/appliance/testbed/parts"
 )
 
@@ -31,14 +32,30 @@ func restarting(s *parts.Server) func() {
 func fileCase(block, dir, onDisk string) Case {
 	block += fmt.Sprintf("\nfile_format_type = json, path = %q, ", dir+"/@TABLE@")
 	return Case{Sink: block + fmt.Sprintf("tmp_path = %q", dir+"/tmp"), Source: block + "@SCHEMA@", SaveModes: true,
-		Rows: func(table string) (string, error) { return Files(filepath.Join(onDisk, table)) }}
+		WithoutTarget: "it shares its formats with LocalFile",
+		Rows:          func(table string) (string, error) { return Files(filepath.Join(onDisk, table)) }}
 }
 
 func TestFilesKeepTheContract(t *testing.T) {
 	t.Parallel()
 	t.Run("LocalFile", func(t *testing.T) {
 		dir := t.TempDir()
-		Run(t, fileCase("LocalFile {", dir, dir))
+		c := fileCase("LocalFile {", dir, dir)
+		c.Target = InJSON(c.Rows)
+		Run(t, c)
+	})
+	t.Run("Parquet", func(t *testing.T) {
+		t.Parallel()
+		session, err := lakes.Start("")
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer session.Close()
+		dir := t.TempDir()
+		c := fileCase("LocalFile {", dir, dir)
+		c.Sink = strings.Replace(c.Sink, "= json", "= parquet", 1)
+		c.Target = InParquet(session, dir)
+		Run(t, c, "meaning", "limits")
 	})
 	for name, part := range map[string]string{"SftpFile": "SFTP", "FtpFile": "FTP"} {
 		t.Run(name, func(t *testing.T) {
@@ -107,6 +124,15 @@ func TestFilesKeepTheContract(t *testing.T) {
 		}
 		Run(t, c)
 	})
+}
+
+func TestASinkWithTypesCannotOmitTheirCheck(t *testing.T) {
+	t.Parallel()
+	c := fileCase("LocalFile {", "out", "")
+	c.WithoutTarget = ""
+	if err := Check(t, c, "meaning"); err == nil || !strings.Contains(err.Error(), "the case needs Target") {
+		t.Errorf("got %v", err)
+	}
 }
 
 // objectRows returns the Rows of a bucket that get sends requests to.

@@ -3,7 +3,6 @@
 package contract
 
 import (
-	"cmp"
 	"fmt"
 	"net"
 	"path/filepath"
@@ -43,25 +42,10 @@ func TestPostgreSQLKeepsTheContract(t *testing.T) {
 	c.Restart = restarting(server)
 	c.Without = []string{"c_vector"}
 	c.WriteOnly = []string{"c_map", "c_row"} // they come back as text
+	c.Target = InPostgreSQL(psql)
 	c.Tables = func() (string, error) { return psql("SELECT tablename FROM pg_tables") }
 	c.Rows = func(table string) (string, error) { return psql("SELECT to_json(t) FROM " + table + " t") }
 	runDatabase(t, c)
-}
-
-// jsonRows returns the Rows of a database without a function that turns a row into JSON. columns is the query for the
-// names of a table's columns. spellings are the expressions for columns whose values json_object would not spell as JSON lines do.
-func jsonRows(sql func(string) (string, error), columns string, spellings map[string]string) func(string) (string, error) {
-	return func(table string) (string, error) {
-		names, err := sql(fmt.Sprintf(columns, table))
-		if names == "" || err != nil {
-			return "", err
-		}
-		var members []string
-		for name := range strings.FieldsSeq(names) {
-			members = append(members, fmt.Sprintf("'%s', %s", name, cmp.Or(spellings[name], name)))
-		}
-		return sql("SELECT json_object(" + strings.Join(members, ", ") + ") FROM " + table)
-	}
 }
 
 func TestMySQLKeepsTheContract(t *testing.T) {
@@ -79,6 +63,7 @@ func TestMySQLKeepsTheContract(t *testing.T) {
 	c.Restart = restarting(server)
 	c.Without = []string{"c_vector"}
 	c.WriteOnly = []string{"c_instant", "c_array", "c_map", "c_row"} // they come back as a timestamp in UTC, and as text
+	c.Target = InMySQL(mysql)
 	c.Tables = func() (string, error) { return mysql("SHOW TABLES") }
 	c.Rows = jsonRows(mysql, "SELECT column_name FROM information_schema.columns WHERE table_schema = DATABASE() AND table_name = '%s'", map[string]string{
 		"c_boolean":   "CAST(ELT(c_boolean + 1, 'false', 'true') AS JSON)",
@@ -102,6 +87,7 @@ func TestSQLiteKeepsTheContract(t *testing.T) {
 	c := databaseCase(fmt.Sprintf(`Jdbc { url = "jdbc:sqlite:%s"`, file), "@TABLE@", sqlite)
 	c.Without = []string{"c_vector"}
 	c.WriteOnly = []string{"c_float", "c_array", "c_map", "c_row"} // they come back as a double, and as text
+	c.Target = InSQLite(sqlite)
 	c.Tables = func() (string, error) { return sqlite("SELECT name FROM sqlite_schema WHERE type = 'table'") }
 	c.Rows = jsonRows(sqlite, "SELECT name FROM pragma_table_info('%s')", map[string]string{
 		"c_boolean": "json(CASE c_boolean WHEN 0 THEN 'false' WHEN 1 THEN 'true' END)",

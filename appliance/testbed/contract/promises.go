@@ -9,8 +9,6 @@ import (
 	"strings"
 	"sync"
 
-	"seikan/appliance/testbed/parts"
-	"seikan/appliance/testbed/seeds"
 	"seikan/appliance/testbed/wait"
 	"seikan/engine/foundation/report"
 	"seikan/engine/plugin"
@@ -19,20 +17,26 @@ import (
 
 // The checks of this file follow the plugin.Promises of the sink, so a Case cannot omit one by leaving a field empty.
 
-// declared caches the plugin.Promises of each program and sink.
+// sinkFacts are the declarations of a sink, as the program prints them.
+type sinkFacts struct {
+	Promises plugin.Promises
+	Types    []string
+}
+
+// declared caches the sinkFacts of each program and sink.
 var declared sync.Map
 
-// askPromises asks the program what the sink of a case promises.
-func (r *trial) askPromises() (plugin.Promises, error) {
+// askFacts asks the program what the sink of a case declares.
+func (r *trial) askFacts() (sinkFacts, error) {
 	name := strings.Fields(r.Sink)[0]
-	ask, _ := declared.LoadOrStore(r.program+" "+name, sync.OnceValues(func() (plugin.Promises, error) {
-		var sinks []struct{ Promises plugin.Promises }
+	ask, _ := declared.LoadOrStore(r.program+" "+name, sync.OnceValues(func() (sinkFacts, error) {
+		var sinks []sinkFacts
 		if err := r.JSON(&sinks, "connectors", name, "--kind", "sink"); err != nil {
-			return nil, err
+			return sinkFacts{}, err
 		}
-		return sinks[0].Promises, nil
+		return sinks[0], nil
 	}))
-	return ask.(func() (plugin.Promises, error))()
+	return ask.(func() (sinkFacts, error))()
 }
 
 // requires returns why a promise is not checked, or nil.
@@ -218,29 +222,23 @@ func (r *trial) mirror() error {
 	if err := r.requires(plugin.Mirrors); err != nil {
 		return err
 	}
-	if !seeds.ReleaseCheck() {
-		return inapplicable("it starts a PostgreSQL server, so make release-check runs it")
-	}
-	e := parts.Own(r.test, "postgres").Env
-	psql := func(sql string) error {
-		_, err := Client("psql", e["POSTGRES_URL"], "-c", sql)
+	psql, source, err := r.ownPostgres("items")
+	if err != nil {
 		return err
 	}
 	options := r.Conditions
 	for _, option := range quotedOption.FindAllStringSubmatch(r.promises[plugin.Mirrors].Condition, -1) {
 		options += "\n" + option[1]
 	}
-	created := psql("CREATE TABLE items (id bigint PRIMARY KEY, name text); INSERT INTO items VALUES (1, '1'), (2, '2')")
+	_, created := psql("CREATE TABLE items (id bigint PRIMARY KEY, name text); INSERT INTO items VALUES (1, '1'), (2, '2')")
 	if err := cmp.Or(created, r.Run("run", r.promisingJob("", SimpleSchema, Numbered(2, 4), ""))); err != nil {
 		return err
 	}
-	source := fmt.Sprintf(`Postgres-CDC { base-url = "jdbc:postgresql://%s/%s", username = %q, password = %q, `+
-		`table-names = ["%[2]s.public.items"] }`, e["POSTGRES_ADDR"], e["POSTGRES_DB"], e["POSTGRES_USER"], e["POSTGRES_PASSWORD"])
 	r.Start("run", r.Job("job.mode = STREAMING, mirror = true, checkpoint.interval = 300", source, r.block(r.Sink, "", options)))
 	if err := wait.Poll(func() error { return r.holds(Numbered(1, 2), false) }); err != nil {
 		return fmt.Errorf("a mirror does not prune: %w", err)
 	}
-	if err := psql("DELETE FROM items WHERE id = 1; INSERT INTO items VALUES (3, '3')"); err != nil {
+	if _, err := psql("DELETE FROM items WHERE id = 1; INSERT INTO items VALUES (3, '3')"); err != nil {
 		return err
 	}
 	return wait.Poll(func() error { return r.holds(Numbered(2, 3), false) })

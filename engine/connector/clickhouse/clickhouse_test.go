@@ -82,6 +82,7 @@ func TestContract(t *testing.T) {
 		return "", nil
 	}
 	c.Tables = func() (string, error) { return s.try("SHOW TABLES") }
+	c.Target = contract.InClickHouse(s.addr, "parts")
 	c.Conditions = "primary_key = id, support_upsert = true"
 	contract.Run(t, c)
 	c.Sink += ", " + c.Conditions

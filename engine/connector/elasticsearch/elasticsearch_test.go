@@ -110,7 +110,7 @@ func TestElasticsearch(t *testing.T) {
 			t.Run("existing indexes", s.existingIndexes)
 			t.Run("released checkpoints", s.releasedCheckpoints)
 			const block = `Elasticsearch { hosts = ["@ADDR@"], username = ann, password = "@PASSWORD@", index = "@TABLE@"`
-			checks := []string{"types", "changes", "rejected row", "save modes"}
+			checks := []string{"types", "changes", "rejected row", "save modes", "meaning"}
 			if part == "elasticsearch8" || seeds.ReleaseCheck() {
 				checks = nil
 			}
@@ -119,6 +119,7 @@ func TestElasticsearch(t *testing.T) {
 					own.Kill()
 					own.Start()
 				},
+				Target: contract.InElasticsearch(string(s)),
 				Tables: func() (string, error) { return s.call("GET", "/_cat/indices?h=index", "") },
 				Refuse: func(index string) error {
 					return s.put("/"+index, `{"mappings":{"properties":{"name":{"type":"long"}}}}`)

@@ -42,6 +42,12 @@ func TestHive(t *testing.T) {
 			_, err := eval(fmt.Sprintf(`create(%q, "id bigint, name varchar(2)")`, table))
 			return err
 		}}
+	c.Target = &contract.Target{Rows: c.Rows, Ranged: true, Scaled: true,
+		Types: func(table string) (string, error) {
+			return eval(fmt.Sprintf(`"\n".join(c.name + " " + c.type for c in table(%q).sd.cols)`, table))
+		},
+		Native: map[string]string{"m_decimal": "decimal.*", "m_int64": "bigint", "m_date": "date", "m_local": "timestamp",
+			"m_micro": "timestamp", "m_instant": "timestamp", "m_uuid": "string", "m_json": "string", "m_array": "array<bigint>"}}
 	var checks sync.WaitGroup
 	checks.Go(func() { t.Run("contract", func(t *testing.T) { contract.Run(t, c) }) })
 	t.Run("rules", func(t *testing.T) {

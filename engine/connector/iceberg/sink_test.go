@@ -33,6 +33,7 @@ func TestContract(t *testing.T) {
 			return own.Run(`rest.table_exists(%q) and java("read", %[1]q)`, "default."+table)
 		}}
 	c.Conditions = keyed
+	c.Target = contract.InIceberg(own, "default.")
 	c.Untested = map[plugin.Promise]string{plugin.Retries: "a table cannot refuse a text"}
 	contract.Run(t, c)
 	c.Sink, c.Keyed = block+keyed, true

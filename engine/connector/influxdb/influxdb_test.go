@@ -70,6 +70,7 @@ func TestInfluxDBKeepsTheContract(t *testing.T) {
 			s.own.Start()
 		},
 		Rows: func(table string) (string, error) { return s.query("SELECT * FROM "+table, "") }}
+	c.WithoutTarget = "a point has only numbers, booleans and texts"
 	contract.Run(t, c)
 
 	// With a time column, repeated writes leave no duplicates.

@@ -30,11 +30,14 @@ func TestMongoDBKeepsTheContract(t *testing.T) {
 	py := pymongo.Open(t, server.Env, "parts")
 	py.Run(`plain = lambda v: base64.b64encode(v).decode() if isinstance(v, bytes) else (v + datetime.timedelta(hours=12)).date().isoformat()`) // midnight in the machine's zone
 	const block = `MongoDB { uri = "mongodb://parts:@PASSWORD@@@ADDR@/?directConnection=true", database = parts, collection = "@TABLE@", `
+	target := contract.InMongoDB(py)
+	target.Options += ", timestamp_as = date" // overrides the strings of the other checks
 	contract.Run(t, contract.Case{Addr: server.Env["MONGODB_ADDR"], Password: server.Env["MONGODB_PASSWORD"], Keyed: true, SaveModes: true, Without: []string{"c_decimal"},
 		Sink: block + "upsert-enable = true, primary-key = [id], timestamp_as = string", Source: block + "@SCHEMA@",
 		Rows: func(table string) (string, error) {
 			return py.Try(`for d in db.` + table + `.find({}, {"_id": 0}): print(json.dumps(d, default=plain))`)
 		},
+		Target: target,
 		Tables: func() (string, error) { return py.Try(`print(db.list_collection_names())`) },
 		Refuse: func(table string) error {
 			_, err := py.Try(`db.create_collection("` + table + `", validator={"name": {"$ne": "bad"}})`)

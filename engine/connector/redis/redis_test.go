@@ -105,6 +105,7 @@ func TestTheContractCatchesBrokenSinks(t *testing.T) {
 		{"merges two keys", "keys", "merged without a report"},
 		{"drops a row in a thousand", "faithful copy", "got 1499, want 1500"},
 		{"empties and fails", "failed replace", "has lost the old rows"},
+		{"shifts an instant", "meaning", "m_instant has 2024-02-29T13:00"},
 	} {
 		c := s.contractCase()
 		c.Program = program
@@ -114,9 +115,22 @@ func TestTheContractCatchesBrokenSinks(t *testing.T) {
 			c.Keyed = false
 			c.Sink = strings.Replace(c.Sink, "= hash", "= list", 1)
 		}
+		if broken.check == "meaning" {
+			c.Conditions = "" // so that a row is one JSON value
+			c.Target = contract.InJSON(c.Rows)
+		}
 		if err := contract.Check(t, c, broken.check); err == nil || !strings.Contains(err.Error(), broken.violation) {
 			t.Errorf("%v: %v", broken, err)
 		}
+	}
+
+	dir := t.TempDir()
+	forgetful := contract.Case{Program: program,
+		Sink:   fmt.Sprintf(`Forgetful { file_format_type = json, path = "%s/@TABLE@", tmp_path = "%[1]s/tmp"`, dir),
+		Target: contract.InJSON(func(table string) (string, error) { return contract.Files(filepath.Join(dir, table)) })}
+	err := contract.Check(t, forgetful, "meaning")
+	if err == nil || !strings.Contains(err.Error(), "m_json is stored as string instead of object") {
+		t.Errorf("a sink that forgets the meaning: %v", err)
 	}
 }
 

@@ -153,6 +153,21 @@ func (c cluster) tableNames() (names string, _ error) {
 	return names, cmp.Or(err, rows.Err())
 }
 
+func (c cluster) columnTypes(table string) (lines string, _ error) {
+	rows, err := c.db.Query(fmt.Sprintf("SELECT column_name, column_type FROM information_schema.columns "+
+		"WHERE table_schema = '%s' AND table_name = '%s'", c.database, table))
+	if err != nil {
+		return "", err
+	}
+	defer rows.Close()
+	for err == nil && rows.Next() {
+		var name, declared string
+		err = rows.Scan(&name, &declared)
+		lines += name + " " + declared + "\n"
+	}
+	return lines, cmp.Or(err, rows.Err())
+}
+
 func (c cluster) has(table, want string) {
 	got, err := c.rows(table)
 	if err = cmp.Or(err, contract.Equal(got, want)); err != nil {
@@ -168,8 +183,11 @@ func (c cluster) contract(t *testing.T) {
 	k := contract.Case{Sink: viaSQL + keyed, Source: viaSQL, Addr: c.MySQL, Password: c.password, Rows: c.rows, Refuse: c.refusing, Keyed: true, SaveModes: true,
 		Without: []string{"c_instant", "c_array", "c_map", "c_row", "c_vector"}}
 	k.Tables = c.tableNames
+	k.Target = &contract.Target{Rows: c.rows, Types: c.columnTypes, Ranged: true, Scaled: true,
+		Native: map[string]string{"m_decimal": "decimal.*", "m_int64": "bigint.*", "m_date": "date", "m_local": "datetime.*",
+			"m_micro": "datetime.*", "m_uuid": "string|text|varchar.*", "m_json": "json", "m_array": "array<bigint.*>"}}
 	contract.Run(t, k, "types", "changes", "many tables", "save modes", "wrong password", "cut connection", "kill",
-		"faithful copy", "keys", "failed replace", "mirror")
+		"faithful copy", "keys", "failed replace", "mirror", "meaning", "limits", "change stream")
 	k.Sink = viaHTTP + ", sink.enable-2pc = true"
 	k.Source = viaHTTP
 	k.Addr = c.Frontend

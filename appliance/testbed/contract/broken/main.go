@@ -1,4 +1,4 @@
-// Command broken is Seikan with a deliberately faulty sink, to show that the contract catches each fault.
+// Command broken is Seikan with deliberately faulty sinks, to show that the contract catches each fault.
 package main
 
 import (
@@ -50,7 +50,23 @@ func main() {
 			}
 			return sink, nil
 		}})
+	registerForgetful()
 	os.Exit(cli.Main(os.Args, os.Stdin, os.Stdout, os.Stderr))
+}
+
+// registerForgetful adds a file sink that takes UUIDs and JSON for any text, and so has nothing to report.
+func registerForgetful() {
+	sound, _ := plugin.FindSink("LocalFile")
+	forgetful := *sound
+	forgetful.Spec = sound.Spec.With(nil)
+	forgetful.Spec.Name = "Forgetful"
+	forgetful.New = func(ctx context.Context, job plugin.Job, table *record.Schema, opts *option.Values) (plugin.Sink, error) {
+		for i := range table.Columns {
+			table.Columns[i].Content = ""
+		}
+		return sound.New(ctx, job, table, opts)
+	}
+	plugin.RegisterSink(&forgetful)
 }
 
 // emptying deletes the old rows without announcing it, and then fails.
@@ -86,6 +102,9 @@ func inject(s *bulk.Sink, opts *option.Values) {
 			c, err := encoder(dst, row, remove)
 			if fault == "merges two keys" {
 				c.Data = bytes.ReplaceAll(c.Data, []byte(":A\r\n"), []byte(":a\r\n"))
+			}
+			if fault == "shifts an instant" {
+				c.Data = bytes.ReplaceAll(c.Data, []byte("T18:00:00.123"), []byte("T13:00:00.123"))
 			}
 			if fault == "rounds" {
 				c.Data = bytes.ReplaceAll(c.Data, []byte("775807"), []byte("776000"))

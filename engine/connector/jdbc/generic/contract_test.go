@@ -84,7 +84,8 @@ func (s server) contract(without ...string) contract.Case {
 	block := fmt.Sprintf(`Jdbc { url = %q, user = %q, password = "@PASSWORD@", `, s.url, s.user)
 	return contract.Case{Addr: s.addr, Password: s.password, Keyed: true, SaveModes: true, Without: append(without, "c_array", "c_map", "c_row", "c_vector"),
 		Sink: block + `table = "@TABLE@", field_ide = ORIGINAL, generate_sink_sql = true, primary_keys = [id]`, Source: block + `table_path = "@TABLE@"`,
-		Rows: func(table string) (string, error) { return s.sql(`SELECT * FROM "` + table + `"`) },
+		WithoutTarget: "no query gives the types of every server",
+		Rows:          func(table string) (string, error) { return s.sql(`SELECT * FROM "` + table + `"`) },
 		Tables: func() (string, error) {
 			if strings.HasPrefix(s.url, "jdbc:derby:") {
 				return s.sql("SELECT tablename FROM sys.systables")
