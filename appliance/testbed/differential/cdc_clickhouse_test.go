@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"seikan/appliance/testbed/contract"
 	"seikan/appliance/testbed/parts"
 )
 
@@ -21,6 +22,7 @@ func TestChangesArriveInClickHouse(t *testing.T) {
 		{withoutMirror, "postgres", "ClickHouse", gate},
 		{duringCopy, "MySQL", "ClickHouse", gate},
 	}, 8, target)
+	sqlFeedsKeepMeaning(t, target(t, "", "native").url(), contract.InClickHouse(strings.TrimPrefix(address, "http://"), "native"))
 	t.Run("killed_before_the_first_checkpoint", func(t *testing.T) {
 		t.Parallel()
 		alterBeforeFirstCheckpoint(t, newServer(t, "postgres", "early_c"), target(t, "", "early"), "savemode.after", true)

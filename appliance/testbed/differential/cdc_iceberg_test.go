@@ -30,6 +30,8 @@ func TestChangesArriveInIceberg(t *testing.T) {
 		{withoutMirror, "postgres", "Iceberg", gate},
 		{duringCopy, "MySQL", "Iceberg", gate},
 	}, 8, target)
+	native := lake{session: session, dir: t.TempDir()}
+	sqlFeedsKeepMeaning(t, native.url(), contract.InIceberg(session, native.dir+"/"))
 	t.Run("killed_before_the_first_checkpoint", func(t *testing.T) {
 		t.Parallel()
 		alterBeforeFirstCheckpoint(t, newServer(t, "MySQL", "early_i"), target(t, "", ""), "savemode.after", true)

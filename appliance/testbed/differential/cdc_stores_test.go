@@ -13,6 +13,7 @@ import (
 	"strings"
 	"testing"
 
+	"seikan/appliance/testbed/contract"
 	"seikan/appliance/testbed/parts"
 	"seikan/appliance/testbed/pymongo"
 	"seikan/appliance/testbed/seeds"
@@ -31,17 +32,28 @@ type store struct {
 	repeat func(table string, id int) error
 	// bookkeeping returns the names of the sets in which resyncs record keys.
 	bookkeeping func() (string, error)
+	target      *contract.Target
+	// asSource, unless nil, checks the store's own log of changes.
+	asSource func(*testing.T)
 }
 
 func TestChangesArriveInElasticsearch(t *testing.T) { eachStoreStream(t, startElasticsearch) }
 
 func TestChangesArriveInMongoDB(t *testing.T) { eachStoreStream(t, startMongoDB) }
 
-// eachStoreStream runs mirrorAndRepair, and in a release check also the generated workloads, each with a new server.
+// eachStoreStream runs mirrorAndRepair and the checks of meaning, and in a release check also the generated workloads, each
+// with a new server.
 func eachStoreStream(t *testing.T, start func(*testing.T) store) {
 	t.Parallel()
 	if !seeds.Replaying() {
-		t.Run("one_command", func(t *testing.T) { mirrorAndRepair(t, start(t)) })
+		t.Run("one_server", func(t *testing.T) {
+			to := start(t)
+			t.Run("one_command", func(t *testing.T) { mirrorAndRepair(t, to) })
+			sqlFeedsKeepMeaning(t, to.address, to.target)
+			if to.asSource != nil {
+				to.asSource(t)
+			}
+		})
 		if !seeds.ReleaseCheck() {
 			return
 		}
@@ -63,6 +75,7 @@ func startElasticsearch(t *testing.T) store {
 			"http://"+address+path, "--data-binary", "@-")
 	}
 	s := store{name: "Elasticsearch", address: "elasticsearch://" + address, followsKeys: true}
+	s.target = contract.InElasticsearch(address)
 	s.read = func(index string) (documents string, err error) {
 		var result struct {
 			Hits struct {
@@ -97,6 +110,8 @@ func startMongoDB(t *testing.T) store {
     if isinstance(v, Decimal128): return str(v)
     return json.dumps(str(v.as_uuid()) if isinstance(v, Binary) else v, default=str)`)
 	s := store{name: "MongoDB", address: env["MONGODB_URL"] + "/shop?authSource=admin", followsKeys: true, embedsJSON: true}
+	s.target = contract.InMongoDB(py)
+	s.asSource = func(t *testing.T) { mongoDBKeepsMeaning(t, env, s) }
 	s.read = func(collection string) (string, error) {
 		return py.Try(fmt.Sprintf(`for d in db[%q].find({}, {"_id": 0}): print(plain(d))`, collection))
 	}
