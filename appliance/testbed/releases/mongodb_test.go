@@ -17,22 +17,27 @@ import (
 	"seikan/appliance/testbed/wait"
 )
 
+// newMongoDB returns a database that is dropped at the end of the test.
+func newMongoDB(t *testing.T, uri, name string) *mongo.Database {
+	conn, err := mongo.Connect(options.Client().ApplyURI(uri))
+	must(t, err)
+	t.Cleanup(func() {
+		must(t, conn.Database(name).Drop(context.Background()))
+		must(t, conn.Disconnect(context.Background()))
+	})
+	return conn.Database(name)
+}
+
 // newCollection returns the collection items of a new database with documents for the IDs up to count, and a URI for jobs.
 func newCollection(t *testing.T, count int) (items *mongo.Collection, uri string) {
 	name := uniqueName()
 	uri = parts.Env(t, "mongodb", "MONGODB_URL")["MONGODB_URL"] + "/" + name + "?authSource=admin"
-	conn, err := mongo.Connect(options.Client().ApplyURI(uri))
-	must(t, err)
-	items = conn.Database(name).Collection("items")
-	t.Cleanup(func() {
-		must(t, items.Database().Drop(context.Background()))
-		must(t, conn.Disconnect(context.Background()))
-	})
+	items = newMongoDB(t, uri, name).Collection("items")
 	var documents []bson.M
 	for id := 1; id <= count; id++ {
 		documents = append(documents, bson.M{"_id": id, "id": id, "name": "first"})
 	}
-	_, err = items.InsertMany(t.Context(), documents)
+	_, err := items.InsertMany(t.Context(), documents)
 	must(t, err)
 	return items, uri
 }
