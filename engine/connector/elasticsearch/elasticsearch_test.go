@@ -102,6 +102,8 @@ func TestElasticsearch(t *testing.T) {
 				t.Run("binary key", s.binaryKey)
 				t.Run("existing encodings", s.existingEncodings)
 				t.Run("digits", s.digits)
+				t.Run("chosen types", s.chosenTypes)
+				t.Run("hidden mappings", s.hiddenMappings)
 			}
 			if part == "elasticsearch8" || seeds.ReleaseCheck() {
 				t.Run("replace", s.replace)

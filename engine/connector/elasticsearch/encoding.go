@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"slices"
 
+	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/endpoint"
 	"seikan/engine/record"
@@ -54,8 +55,8 @@ func (s *sink) TakesInstants(ctx context.Context, columns []string) (bool, error
 	if err == nil {
 		err = t.call(ctx, "POST", "/_index_template/_simulate_index/"+url.PathEscape(t.name), nil, &simulated)
 	}
-	if status := endpoint.Status(err); status == http.StatusForbidden || status == http.StatusNotFound {
-		return status == http.StatusNotFound, nil
+	if retry.IsPermanent(err) { // the user may lack the privilege, and the server the request
+		return endpoint.Status(err) == http.StatusNotFound, nil
 	}
 	return err == nil && len(simulated.Template.Mappings) == 0, err
 }
@@ -154,6 +155,9 @@ func (c *client) mappingOf(ctx context.Context, name string) (m mapping, _ error
 		return m, nil
 	}
 	indexes, err := c.definitions(ctx, name)
+	if endpoint.Status(err) == http.StatusForbidden { // OpenSearch has a separate permission for mappings
+		indexes, err = c.definitionsAt(ctx, indexPath(name)+"/_mapping")
+	}
 	if err != nil {
 		return m, err
 	}

@@ -65,7 +65,7 @@ func (t *target) newLayout(table *record.Schema, m mapping) *layout {
 		own.form = t.formOf(c, own, m)
 		original, copied := t.original.find(c.Name)
 		asInSource := copied && original.declared() == own.field.declared()
-		if own.mapped && own.form == asString && c.Sink == "" && !asInSource {
+		if own.mapped && own.form == asString && !own.isChosenFor(c) && !asInSource {
 			own.precision = own.field.precision()
 			own.precision.Array = c.Type.Kind == record.Array
 		}
@@ -92,6 +92,9 @@ func (t *target) formOf(c record.Column, own *member, m mapping) form {
 	}
 	return asString
 }
+
+// isChosenFor reports whether the field has the type that the job names for its column.
+func (m *member) isChosenFor(c record.Column) bool { return chosenType(c, true) == m.field.declared() }
 
 // exactTest returns the test for the values whose digits the field indexes, or nil if these are all.
 func (m *member) exactTest(t record.Type) fit.ValueTest {
@@ -131,7 +134,7 @@ func lossOf(c record.Column, own *member) (report.Difference, bool) {
 	switch {
 	case own.form != asString:
 		return report.Difference{}, false
-	case isDate && element.Type.Kind == record.Timestamp && typemap.ClassOf(element) == typemap.Instants && c.Sink == "":
+	case isDate && element.Type.Kind == record.Timestamp && typemap.ClassOf(element) == typemap.Instants && !own.isChosenFor(c):
 		return report.Difference{Code: report.TimesShifted, Column: c.Name,
 			Cause:  "instants are sent as local times of the source's zone, which the index takes for UTC",
 			Remedy: fit.ExactSource}, true

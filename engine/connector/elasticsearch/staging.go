@@ -56,9 +56,13 @@ func beginsWithAny(name string, prefixes []string) bool {
 }
 
 // definitions returns the indexes behind a name.
-func (c *client) definitions(ctx context.Context, name string) (all []definition, _ error) {
+func (c *client) definitions(ctx context.Context, name string) ([]definition, error) {
+	return c.definitionsAt(ctx, indexPath(name)+"?flat_settings=true")
+}
+
+func (c *client) definitionsAt(ctx context.Context, path string) (all []definition, _ error) {
 	var found map[string]definition
-	err := c.call(ctx, "GET", indexPath(name)+"?flat_settings=true", nil, &found)
+	err := c.call(ctx, "GET", path, nil, &found)
 	if endpoint.Status(err) == http.StatusNotFound {
 		return nil, nil
 	}

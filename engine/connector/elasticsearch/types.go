@@ -143,15 +143,13 @@ func fieldNamed(declared string) field {
 	return field{Type: declared}
 }
 
-// chosenType returns the type that the job has chosen for a column, or "". Without native types, a name that is not in types
-// is meant for another sink of the job.
+// chosenType returns the type that the job has chosen for a column, or "". Without native types, the choice is meant for
+// another sink of the job.
 func chosenType(c record.Column, native bool) string {
-	name := strings.ToLower(strings.TrimSpace(c.Sink))
-	_, known := types.Find(name)
-	if native || known && !strings.ContainsAny(name, "( ") {
-		return name
+	if !native {
+		return ""
 	}
-	return ""
+	return strings.ToLower(strings.TrimSpace(c.Sink))
 }
 
 // declared returns the name of a field's type in types.

@@ -5,6 +5,9 @@ package elasticsearch_test
 import (
 	"cmp"
 	"fmt"
+	"net/http"
+	"path"
+	"slices"
 	"strings"
 	"testing"
 
@@ -93,4 +96,37 @@ func (s server) digits(t *testing.T) {
 	sh.Must(s.put("/narrow", `{"mappings":{"properties":{"n":{"type":"byte"}}}}`))
 	sh.Fails("out_of_range", write(compatible, "index = narrow"))
 	sh.Must(cmp.Or(write(compatible, "index = narrow, out_of_range = CLAMP"), s.finds("narrow", `{"term":{"n":127}}`, 1)))
+}
+
+func (s server) chosenTypes(t *testing.T) {
+	sh := contract.NewShell(t)
+	const job = `env { %s }
+source { %s }
+transform { DefineSinkType { columns = [{ column = name, type = keyword }] } }
+sink { %s }`
+	source := sh.Input(contract.SimpleSchema, `{"id":1,"name":"Oslo"}`)
+	write := func(env, index string) error {
+		return sh.Run("run", sh.File(".conf", fmt.Sprintf(job, env, source, s.block("index = "+index))))
+	}
+	const exact = `{"term":{"name":"Oslo"}}` // a text has only lower case
+	sh.Must(cmp.Or(write(native, "chosen"), s.finds("chosen", exact, 1)))
+	sh.Must(cmp.Or(write(compatible, "unchosen"), s.finds("unchosen", exact, 0)))
+}
+
+func (s server) hiddenMappings(t *testing.T) {
+	sh := contract.NewShell(t)
+	const row = `{"id":1,"doc":{"a":1},"tags":[1]}`
+	write := func(index string, allowed ...string) error {
+		front := server(s.behind(t, func(w http.ResponseWriter, r *http.Request) bool {
+			refused := r.Method != "PUT" && !slices.Contains(allowed, path.Base(r.URL.Path))
+			if refused {
+				w.WriteHeader(http.StatusForbidden)
+			}
+			return refused
+		}))
+		return sh.Run("run", sh.Job(native, sh.Input(withJSON, row), front.block("primary_keys = [id], index = "+index)))
+	}
+	sh.Must(cmp.Or(s.put("/hidden", `{}`), write("hidden", "_bulk", "_count")))
+	sh.Must(s.holds("hidden", `{"id":1,"doc":"{\"a\":1}","tags":"[1]"}`))
+	sh.Must(cmp.Or(write("shown", "_bulk", "_count", "_mapping"), s.holds("shown", row)))
 }

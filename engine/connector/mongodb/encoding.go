@@ -120,7 +120,7 @@ func (t *target) storedForms(ctx context.Context, table *record.Schema, key []st
 		}
 	}
 	for _, name := range key { // an earlier release may have added a few keys as text, and must find these again
-		if pattern := e.Stored[name].TextPattern(); pattern != "" {
+		for _, pattern := range e.Stored[name].TextPatterns() {
 			if err := observe(bson.M{name: bson.Regex{Pattern: pattern}}, 1, 1); err != nil {
 				return nil, err
 			}
@@ -188,6 +188,9 @@ func (t *target) markIfUnused(ctx context.Context) error {
 		found, err = Lookup(ctx, c, t.path)
 		return err
 	})
+	if isRefusal(err) { // a user who may not list collections cannot see a validator
+		return nil
+	}
 	if found == nil || found.Derived || found.options.Lookup("validator").Type != 0 {
 		return err
 	}
@@ -251,6 +254,8 @@ func (s *Source) ReadAs(ctx context.Context, input *record.Schema, key []string)
 		columns[i].Source = e.Source(input, c)
 		if e.Native {
 			columns[i].Zone = c.Zone
+		} else {
+			columns[i].LocalZone = c.LocalZone
 		}
 	}
 	t.schema = t.schema.WithColumns(columns)

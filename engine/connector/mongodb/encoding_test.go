@@ -83,6 +83,11 @@ db.c.insert_many([{"_id": i == 1200 and str(o) or ObjectId()} for i in range(240
 	s.py.Run(`assert db.c.count_documents({}) == 2400 and db.c.find_one({"name": "new"})["_id"] == str(o)`)
 	s.Says("finds only one of these forms")
 	s.Says("reads an ObjectId as its text")
+
+	s.py.Run(`db.a.delete_many({}); db.a.insert_one({"_id": {"n": -1}, "name": "new"})
+db.d.insert_many([{"_id": i == 1200 and '{"n":-1}' or {"n": i}} for i in range(2400)])`)
+	s.Must(s.Run("run", job("d")))
+	s.py.Run(`assert db.d.count_documents({}) == 2400 and db.d.find_one({"name": "new"})["_id"] == '{"n":-1}'`)
 }
 
 func (s site) microsecondsAreTruncatedOutsideKeys() {
@@ -90,7 +95,31 @@ func (s site) microsecondsAreTruncatedOutsideKeys() {
 	s.Must(s.Run("copy", file, s.url("/a"), "--key", "id", "-o", "json"))
 	s.Says(`"code": *"values_rounded"[^}]*"column": *"at"[^}]*"count": *1\b`)
 	s.py.Run(`assert [d["at"].microsecond for d in db.a.find()] == [1000, 1000]`)
+	source := s.Input(`schema { fields { id = int, at = timestamp_tz, all = "array<timestamp_tz>" } }`,
+		`{"id":1,"at":"2024-01-01T00:00:00.001999Z","all":["1960-01-01T00:00:00.001999Z"]}`)
+	job := s.Job("", source, s.block("collection = c, primary-key = [id], rounding = ALLOW"))
+	s.Must(s.Run("run", job))
+	s.Must(s.Run("verify", job))
+	s.Says("lower precision of the target: a(t, all|ll, at)")
+	s.py.Run(`db.c.update_one({}, {"$set": {"at": DatetimeMS(1704067200002)}})`)
+	s.Fails("1 row with differences", s.Run("verify", job))
 	s.Fails("a key must stay exact", s.Run("copy", file, s.url("/b"), "--key", "at"))
 	s.Must(s.Run("copy", file, s.url("/b"), "--key", "at", "--set", "timestamp_as=string", "--replace", "--strict"))
 	s.py.Run(`assert db.b.count_documents({"at": {"$type": "string"}}) == db.b.count_documents({}) == 2`)
+}
+
+func (s site) narrowUsersKeepWriting() {
+	s.py.Run(`db.create_collection("inserts"); db.create_collection("indexes")
+def add(name, *actions):
+    db.command("createRole", name, privileges=[{"resource": {"db": db.name, "collection": name}, "actions": actions}], roles=[])
+    db.command("createUser", name, pwd="her-secret", roles=[name])
+add("inserts", "insert"); add("indexes", "insert", "find", "listIndexes")
+db.command("createUser", "all", pwd="her-secret", roles=["readWrite"])`)
+	source := s.Input("schema { fields { name = string, day = date } }", `{"name":"a","day":"2024-02-29"}`)
+	for _, user := range []string{"inserts", "indexes", "all"} {
+		const block = `MongoDB { uri = "%s/%s", username = %s, password = her-secret, collection = %[3]s }`
+		s.Must(s.Run("run", s.Job("types = native", source, fmt.Sprintf(block, s.root, s.name, user))))
+		s.py.Run(fmt.Sprintf(`assert db[%q].count_documents({"name": "a"}) == 1`, user))
+	}
+	s.py.Run(`assert [n for n in db.list_collection_names() if "_seikan_native_types" in db[n].index_information()] == ["all"]`)
 }

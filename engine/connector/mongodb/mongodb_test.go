@@ -73,7 +73,7 @@ func TestWithAServer(t *testing.T) {
 		"deadlines": site.readsWithADeadline, "arrays": site.aKeyDoesNotMatchWithinAnArray, "identical": site.identicalDocumentsAreReported,
 		"replace": site.aFailedReplaceKeepsTheOldDocuments, "switch": site.aSwitchSurvivesKills, "first": site.deletingFirstIsAnnounced,
 		"cluster": site.aClusterSwitchesOnce, "encodings": site.collectionsKeepTheirEncoding, "ids": site.declaredIDsFindObjectIDs,
-		"micros": site.microsecondsAreTruncatedOutsideKeys} {
+		"micros": site.microsecondsAreTruncatedOutsideKeys, "narrow": site.narrowUsersKeepWriting} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			test(site{contract.NewShell(t), t, pymongo.Open(t, env, name), env["MONGODB_URL"], name})

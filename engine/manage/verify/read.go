@@ -111,11 +111,14 @@ func (c *Comparison) takeSource(ctx context.Context, t *target, b *record.Batch)
 		t.table.Source(b)
 		return nil
 	}
-	expected, err := t.adjuster.Expected(ctx, c.task("verify"), b)
+	expected, rounded, err := t.adjuster.Expected(ctx, c.task("verify"), b)
 	if err != nil {
 		return err
 	}
 	defer expected.Release()
+	for _, name := range rounded {
+		t.table.noteRounded(name)
+	}
 	t.table.Source(expected)
 	return nil
 }

@@ -77,7 +77,7 @@ func (c *Comparison) decode(ctx context.Context, t *target, row rejected.Row) (*
 		return nil, nil, err
 	}
 	defer given.Release()
-	b, err := t.adjuster.Expected(ctx, c.task("retry"), given)
+	b, _, err := t.adjuster.Expected(ctx, c.task("retry"), given)
 	return b, missing, err
 }
 

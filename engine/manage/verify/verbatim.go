@@ -57,8 +57,14 @@ func (s *side) printer(i int) textvalue.Print {
 }
 
 func (t *Table) noteRounding(own, other record.Column) {
-	if rounded(own.Type, other.Type) && !slices.Contains(t.result.Rounded, own.Name) {
-		t.result.Rounded = append(t.result.Rounded, own.Name)
+	if rounded(own.Type, other.Type) {
+		t.noteRounded(own.Name)
+	}
+}
+
+func (t *Table) noteRounded(column string) {
+	if !slices.Contains(t.result.Rounded, column) {
+		t.result.Rounded = append(t.result.Rounded, column)
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
@@ -78,10 +79,16 @@ func (a *Adjuster) apply(ctx context.Context, task plugin.Task, b *record.Batch)
 
 // Expected returns the rows that a complete target would have for b. Unlike Apply, it keeps the rows that are rejected,
 // and reports nothing. Such rows may have a record.Sentinel, so they need Apply before they are written. The caller
-// releases the result, and still owns b.
-func (a *Adjuster) Expected(ctx context.Context, task plugin.Task, b *record.Batch) (*record.Batch, error) {
+// releases the result, and still owns b. rounded has the columns that have lost digits.
+func (a *Adjuster) Expected(ctx context.Context, task plugin.Task,
+	b *record.Batch) (_ *record.Batch, rounded []string, _ error) {
 	result, err := a.adjust(ctx, task, b)
-	return result.Batch, err
+	for _, d := range result.Differences {
+		if d.Code == report.ValuesRounded {
+			rounded = append(rounded, d.Column)
+		}
+	}
+	return result.Batch, rounded, err
 }
 
 func (a *Adjuster) adjust(ctx context.Context, task plugin.Task, b *record.Batch) (adjust.Result, error) {

@@ -34,20 +34,19 @@ type Decoder struct {
 // appender reports whether a value fits its builder, and appends it if so and if write is set.
 type appender func(v bsoncore.Value, write bool) bool
 
-// NewDecoder returns a decoder for the documents of a table. It shows dates and local times in a zone, unless
-// their column has one.
+// NewDecoder returns a decoder for the documents of a table. It shows dates and local times in a zone. For a column
+// with a zone of its own, it undoes the conversion of an Encoder.
 func NewDecoder(table *record.Schema, zone *time.Location) *Decoder {
 	d := &Decoder{table: table, rows: array.NewRecordBuilder(memory.DefaultAllocator, table.Arrow()), index: map[string]int{}, filled: make([]bool, len(table.Columns)),
 		extra: slices.IndexFunc(table.Columns, isExtra), inExtra: map[string]int64{}, zone: zone}
 	d.all = slices.IndexFunc(table.Columns, func(c record.Column) bool { return isRaw(c) || c.Source == Whole })
 	for i, c := range table.Columns {
-		times := cmp.Or(c.Zone, zone)
-		add := d.appender(d.rows.Field(i), c.Type, c.Source, times)
+		add := d.appender(d.rows.Field(i), c.Type, c.Source, c.Meaning)
 		takesAny := slices.Contains([]string{"", fromJSON, fromPlainJSON, orUUID, orObjectID, orDocument}, c.Source)
 		if c.Name == ID && c.Type.Kind == record.String && (!takesAny || d.all >= 0) {
 			add = texts(d.rows.Field(i), asKey, cmp.Or(c.Source, fromObjectID))
 		} else if c.Name == ID && c.NotNull && c.Type.Kind < record.Array {
-			add = d.values(d.rows.Field(i), c.Type, c.Source, times)
+			add = d.values(d.rows.Field(i), c.Type, c.Source, c.Meaning)
 		}
 		d.columns = append(d.columns, add)
 		if i != d.extra && i != d.all {
@@ -141,8 +140,8 @@ func (d *Decoder) Build() arrow.RecordBatch { return d.rows.NewRecordBatch() }
 // Release frees the rows that have not been built.
 func (d *Decoder) Release() { d.rows.Release() }
 
-func (d *Decoder) appender(b array.Builder, t record.Type, source string, times *time.Location) appender {
-	add, nested := d.values(b, t, source, times), t.Kind >= record.Array
+func (d *Decoder) appender(b array.Builder, t record.Type, source string, m record.Meaning) appender {
+	add, nested := d.values(b, t, source, m), t.Kind >= record.Array
 	return func(v bsoncore.Value, write bool) bool {
 		if v.Type != bsoncore.TypeNull && (v.Type != bsoncore.TypeUndefined || d.extra >= 0) {
 			return (!nested || !write || add(v, false)) && add(v, write) // a builder cannot take back half a value
@@ -155,7 +154,7 @@ func (d *Decoder) appender(b array.Builder, t record.Type, source string, times 
 }
 
 // values is appender for values that are not null.
-func (d *Decoder) values(builder array.Builder, t record.Type, source string, times *time.Location) appender {
+func (d *Decoder) values(builder array.Builder, t record.Type, source string, m record.Meaning) appender {
 	inferred := d.extra >= 0
 	switch b := builder.(type) {
 	case *array.StringBuilder:
@@ -187,15 +186,15 @@ func (d *Decoder) values(builder array.Builder, t record.Type, source string, ti
 		return scalars(b.Append, func(v bsoncore.Value) (arrow.Time64, bool) { return asTime(v, t) })
 	case *array.TimestampBuilder:
 		return scalars(b.Append, func(v bsoncore.Value) (arrow.Timestamp, bool) {
-			at, ok := asTimestamp(v, t, times)
+			at, ok := asWrittenTimestamp(v, t, m, d.zone)
 			return at, ok && (v.Type == bsoncore.TypeDateTime || !inferred)
 		})
 	case *array.ListBuilder:
-		add := d.appender(b.ValueBuilder(), elementOf(t), source, times)
+		add := d.appender(b.ValueBuilder(), elementOf(t), source, m)
 		return containers(bsoncore.TypeArray, b.Append, func(_ []byte, v bsoncore.Value, write bool) bool { return add(v, write) })
 	case *array.MapBuilder:
 		keys, named := b.KeyBuilder().(*array.StringBuilder)
-		add := d.appender(b.ItemBuilder(), elementOf(t), source, times)
+		add := d.appender(b.ItemBuilder(), elementOf(t), source, m)
 		return containers(bsoncore.TypeEmbeddedDocument, b.Append, func(name []byte, v bsoncore.Value, write bool) bool {
 			if write {
 				keys.BinaryBuilder.Append(name)
@@ -203,7 +202,7 @@ func (d *Decoder) values(builder array.Builder, t record.Type, source string, ti
 			return named && utf8.Valid(name) && add(v, write)
 		})
 	case *array.StructBuilder:
-		return d.members(b, t, source, times)
+		return d.members(b, t, source, m)
 	}
 	return func(bsoncore.Value, bool) bool { return false }
 }
@@ -249,13 +248,13 @@ func containers(kind bsoncore.Type, begin func(valid bool), add func(name []byte
 }
 
 // members appends documents to a ROW. If the table keeps all fields, one with other members does not fit.
-func (d *Decoder) members(b *array.StructBuilder, t record.Type, source string, times *time.Location) appender {
+func (d *Decoder) members(b *array.StructBuilder, t record.Type, source string, m record.Meaning) appender {
 	index := map[string]int{}
 	members := make([]appender, len(t.Fields))
 	filled := make([]bool, len(t.Fields))
 	for i, f := range t.Fields {
 		index[f.Name] = i
-		members[i] = d.appender(b.FieldBuilder(i), f.Type, memberSource(source, f.Name), times)
+		members[i] = d.appender(b.FieldBuilder(i), f.Type, memberSource(source, f.Name), m)
 	}
 	add := containers(bsoncore.TypeEmbeddedDocument, b.Append, func(name []byte, v bsoncore.Value, write bool) bool {
 		i, known := index[string(name)]

@@ -52,7 +52,7 @@ func Encoder(b *record.Batch, only []string, e Encoding) func(dst []byte, row in
 	for i, c := range columns {
 		sources[i] = e.Source(b.Schema, c)
 		writers[i] = writer{timestamps: e.timestampsOf(c), inKey: slices.Contains(e.Key, c.Name), days: e.Zone(),
-			times: e.timeZone(c), shown: e.shownZone(c)}
+			times: e.timeZone(c), shown: e.shownZone(c), instants: e.Native && c.Zone != nil}
 	}
 	return func(dst []byte, row int) (_ []byte, err error) {
 		rest := bson.Raw{5, 0, 0, 0, 0}
@@ -84,6 +84,7 @@ type writer struct {
 	inKey       bool
 	days, times *time.Location // the zones of dates and of local times
 	shown       *time.Location // see Encoding.shownZone
+	instants    bool           // local times stand for instants, and have their text
 }
 
 func (w *writer) element(dst []byte, name string, t record.Type, source string, column arrow.Array,
@@ -162,15 +163,26 @@ func (w *writer) scalar(dst []byte, name string, t record.Type, column arrow.Arr
 		if w.timestamps != Strings {
 			return w.date(dst, name, t, timeOf(a, row))
 		}
-		if w.shown != nil {
-			instant := array.NewSlice(a, int64(row), int64(row+1))
-			defer instant.Release()
-			column, row = fit.Rezone(instant, time.UTC, w.shown), 0
-			defer column.Release()
-			t.Kind = record.Timestamp
+		if w.shown != nil || w.instants {
+			return bsoncore.AppendStringElement(dst, name, w.rezonedText(t, a, row)), nil
 		}
 	}
 	return bsoncore.AppendStringElement(dst, name, string(textvalue.Printer(t, textvalue.Options{})(nil, column, row))), nil
+}
+
+// rezonedText returns the text of an instant in the form that the collection has, whichever form the source delivers.
+func (w *writer) rezonedText(t record.Type, a *array.Timestamp, row int) string {
+	from, to := time.UTC, w.shown
+	t.Kind = record.Timestamp
+	if w.instants {
+		from, to = w.times, time.UTC
+		t.Kind = record.TimestampTZ
+	}
+	value := array.NewSlice(a, int64(row), int64(row+1))
+	defer value.Release()
+	moved := fit.Rezone(value, from, to)
+	defer moved.Release()
+	return string(textvalue.Printer(t, textvalue.Options{})(nil, moved, 0))
 }
 
 func timeOf(a *array.Timestamp, row int) time.Time {

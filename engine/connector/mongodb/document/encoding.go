@@ -41,15 +41,18 @@ const (
 // only reports whether the set has a typed form, but not its text.
 func (f Forms) only(typed Forms) bool { return f&(typed|typed<<1) == typed }
 
-// TextPattern returns a regular expression for the strings that would contradict the UUIDs or ObjectIds of a field, or "".
-func (f Forms) TextPattern() string {
-	switch {
-	case f.only(objectIDs):
-		return "^[0-9a-fA-F]{24}$"
-	case f.only(uuids):
-		return "^[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}$"
+// TextPatterns returns regular expressions for the strings that would contradict the typed forms of a field.
+func (f Forms) TextPatterns() (patterns []string) {
+	if f.only(objectIDs) {
+		patterns = append(patterns, "^[0-9a-fA-F]{24}$")
 	}
-	return ""
+	if f.only(uuids) {
+		patterns = append(patterns, "^[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}$")
+	}
+	if f.only(documents) {
+		patterns = append(patterns, `^(\{\s*["}]|\[)`)
+	}
+	return patterns
 }
 
 // Observe adds the forms of a stored document's values in some columns to Stored, which must not be nil.
@@ -219,11 +222,12 @@ func (e Encoding) timestampsOf(c record.Column) Timestamps {
 
 // Limits returns what the field of a column keeps. Only timestamps can have more digits, and Timestamps may decide about these.
 func (e Encoding) Limits(c record.Column) fit.Limits {
-	declared, err := Types.Declare(c, e.Native)
+	declared, err := Types.Declare(innermost(c), e.Native)
 	if err != nil {
 		return fit.Limits{}
 	}
 	limits := Types.Limits(declared)
+	limits.Precision.Array = c.Type.Kind == record.Array
 	if cmp.Or(e.Timestamps, ExactDates) != ExactDates || slices.Contains(e.Key, c.Name) {
 		limits.Precision = fit.Precision{}
 	}

@@ -115,20 +115,29 @@ func TestNativeTimesKeepTheInstantOfAZone(t *testing.T) {
 	}
 }
 
-func TestInstantsStayLocalTimesInAnOldCollection(t *testing.T) {
+func TestBothFormsOfAnInstantAreStoredAlike(t *testing.T) {
 	east := time.FixedZone("east", 8*3600)
 	const stored = `{"v":{"$date":"2024-02-29T20:00:00Z"}}`
 	written := func(kind record.Kind, m record.Meaning, e Encoding) string {
-		b, invalid := decoded([]record.Column{{Name: "v", Type: record.Of(kind), Meaning: m}}, parsed(t, stored))
+		columns := []record.Column{{Name: "v", Type: record.Of(kind), Meaning: m}}
+		b, invalid := decoded([]record.Column{{Name: "v", Type: record.Of(kind), Meaning: record.Meaning{Zone: m.Zone}}},
+			parsed(t, stored))
+		b.Schema = b.Schema.WithColumns(columns)
 		doc, err := Encoder(b, nil, e)(nil, 0)
 		if err = cmp.Or(invalid, err); err != nil {
 			t.Fatal(err)
+		}
+		if e.Native == (m.Zone != nil) { // the collection has the other form
+			back, err := decoded(columns, doc)
+			if err != nil || back.Data.Column(0).ValueStr(0) != b.Data.Column(0).ValueStr(0) {
+				t.Errorf("%s with %+v is read back as %v, %v", kind, e, back.Data.Column(0), err)
+			}
 		}
 		text, _ := toJSON(doc, false) // the encoder has checked it
 		return string(text)
 	}
 	exact := record.Meaning{LocalZone: east}
-	for _, e := range []Encoding{{}, {Timestamps: Strings}} {
+	for _, e := range []Encoding{{}, {Timestamps: Strings}, {Native: true}, {Native: true, Timestamps: Strings}} {
 		if got, want := written(record.TimestampTZ, exact, e), written(record.Timestamp, record.Meaning{Zone: east}, e); got != want {
 			t.Errorf("%+v: got %s, want %s", e, got, want)
 		}

@@ -32,10 +32,10 @@ func (e Encoding) ReportTypes(to report.Reporter, table *record.Schema, target s
 func (e Encoding) textLoss(table *record.Schema, c record.Column) (report.Difference, bool) {
 	stored := e.Stored[c.Name]
 	inKey := slices.Contains(e.Key, c.Name)
-	switch mixed := stored&(stored>>1)&(uuids|objectIDs) != 0; {
+	switch mixed := stored&(stored>>1)&(uuids|objectIDs|documents) != 0; {
 	case inKey && mixed:
 		return report.Difference{Code: report.RowsExtra, Column: c.Name,
-			Cause:  "a field of the key has both UUIDs or ObjectIds and their texts, and a row finds only one of these forms",
+			Cause:  "a field of the key has both typed values and their texts, and a row finds only one of these forms",
 			Remedy: "convert the texts in the collection, and delete the documents that then have the same key"}, true
 	case inKey && c.Content == record.JSON:
 		return report.Difference{}, false

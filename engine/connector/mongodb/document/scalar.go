@@ -131,6 +131,32 @@ func asTimestamp(v bsoncore.Value, t record.Type, zone *time.Location) (arrow.Ti
 	return arrow.Timestamp(at.UnixMicro()), ok
 }
 
+// asWrittenTimestamp is asTimestamp for a column that may be stored in the other form of instants: that of a native
+// collection if it has a Zone, and that of an old one if it has a LocalZone.
+func asWrittenTimestamp(v bsoncore.Value, t record.Type, m record.Meaning, zone *time.Location) (arrow.Timestamp, bool) {
+	switch {
+	case m.Zone != nil:
+		t.Kind = record.TimestampTZ
+	case m.LocalZone != nil:
+		t.Kind = record.Timestamp
+	default:
+		return asTimestamp(v, t, zone)
+	}
+	unit := arrow.Microsecond
+	if t.Nanos() {
+		unit = arrow.Nanosecond
+	}
+	n, ok := asTimestamp(v, t, zone)
+	stored := n.ToTime(unit)
+	var at time.Time
+	if m.Zone != nil {
+		at = wallClock(stored.In(m.Zone))
+	} else {
+		at, _ = local(stored, m.LocalZone) // a time that the zone skips has not been written, and will differ
+	}
+	return n + arrow.Timestamp(at.Sub(stored)/unit.Multiplier()), ok
+}
+
 // wallClock returns the instant at which UTC shows what the zone of at shows.
 func wallClock(at time.Time) time.Time {
 	_, offset := at.Zone()
