@@ -16,6 +16,7 @@ import (
 	"seikan/engine/jobfile/job"
 	"seikan/engine/manage/jobgen"
 	"seikan/engine/manage/submit"
+	"seikan/engine/plugin"
 )
 
 // copyDatabase copies the tables of a database. The same command resumes a copy that was interrupted.
@@ -121,6 +122,7 @@ func copyDefinition(file *job.File) []byte {
 	if sinks := root.Get("sink"); sinks != nil {
 		for _, sink := range sinks.Value.Items {
 			sink.Remove("tmp_path")
+			sink.Remove(plugin.RoundingOption.Key) // it comes with native types
 		}
 	}
 	return conf.JSON(root)

@@ -18,7 +18,7 @@ func TestACopyResumesWithTheOptionsThatAReleaseAdded(t *testing.T) {
 		return copyDefinition(file)
 	}
 	released := definition("", "path = out")
-	if !bytes.Equal(released, definition("types = native", `path = out, tmp_path = "out/.seikan-tmp"`)) {
+	if !bytes.Equal(released, definition("types = native", `path = out, rounding = ALLOW, tmp_path = "out/.seikan-tmp"`)) {
 		t.Error("a copy that release 0.2.0 began does not resume")
 	}
 	if bytes.Equal(released, definition("", "path = other")) {

@@ -73,6 +73,17 @@ func (s site) oldTablesKeepTheirTypes() {
 		s.Must(s.Run("run", s.Job(strict, source, s.block("table = timed, primary_key = at, support_upsert = true"))))
 	}
 	s.returns("SELECT toUnixTimestamp(at) FROM timed FINAL", "1714528800")
+
+	// A key that was not created for instants has local times.
+	s.sql("CREATE TABLE shifted (at DateTime('UTC')) ENGINE = ReplacingMergeTree ORDER BY at",
+		"INSERT INTO shifted VALUES ('2024-05-01 10:00:00')")
+	upsertWith := func(instants string) error {
+		source := s.block(`sql = "SELECT toDateTime(1714528800, 'Asia/Shanghai') AS at", instants = ` + instants)
+		return s.Run("run", s.Job(native, source, s.block("table = shifted, support_upsert = true")))
+	}
+	s.Fails("would duplicate the rows.*set instants = local", upsertWith("auto"))
+	s.Must(upsertWith("local"))
+	s.returns("SELECT count() FROM shifted FINAL", "1")
 }
 
 func (s site) schemaChangesKeepTheEncoding(t *testing.T) {

@@ -48,6 +48,7 @@ func (s *sink) reportTypes(t *target, task plugin.Task) {
 		if o.constant != nil {
 			continue
 		}
+		o.ReportLocalForm(task.Report, s.input.Columns[o.input], t.input, t.path.String())
 		if d, lost := ddl.Types.LossIn(s.input.Columns[o.input], o.Column); lost {
 			task.ReportFor(t.input, d)
 		}

@@ -70,9 +70,13 @@ func (s *sink) bind(t *catalog.Table, input *record.Schema) (_ *binding, err err
 		if slices.Contains(key, in.Name) || key == nil && slices.Contains(t.Schema().IdentifierFieldIDs, all[at].ID) {
 			b.Key, c.NotNull = append(b.Key, i), c.NotNull || s.upsert
 		}
+		findsRows := s.upsert || s.job.Captured && !s.job.History
+		identifies := findsRows && slices.Contains(b.Key, i) || slices.Contains(t.Schema().IdentifierFieldIDs, all[at].ID)
+		if err := c.CheckLocalForm(in); err != nil && identifies && !strings.Contains(all[at].Doc, plugin.ExactInstants) {
+			return nil, err
+		}
 		if shift, found := c.ShiftOf(in); found && s.job.Upgraded("0.3.0") {
-			findsRows := s.upsert || s.job.Captured && !s.job.History
-			shift.InKey = findsRows && slices.Contains(b.Key, i) || slices.Contains(t.Schema().IdentifierFieldIDs, all[at].ID)
+			shift.InKey = identifies
 			c, b.Shifts = c.Correcting(shift), append(b.Shifts, shift)
 		}
 		b.Columns = append(b.Columns, c)
@@ -135,8 +139,9 @@ func (b *binding) reportShifts(to report.Reporter, target catalog.Name) {
 }
 
 // reportTypes reports the columns whose type in the table says less than that of the input.
-func (b *binding) reportTypes(to report.Reporter) {
+func (b *binding) reportTypes(to report.Reporter, target catalog.Name) {
 	for i, in := range b.input.Columns {
+		b.Columns[i].ReportLocalForm(to, in, b.input.Table(), target.String())
 		if d, lost := datafile.Types.LossIn(in, b.Columns[i]); lost {
 			d.Table = b.input.Table()
 			to(d)

@@ -194,7 +194,8 @@ func (a *alteration) modify(i int, change *record.SchemaChange, c record.ColumnC
 	f.Required = f.Required && (to.NotNull || slices.Contains(a.keyOf(change.After), to.Name))
 	was := change.Before.Index(c.OldName)
 	hadUUIDs := was >= 0 && change.Before.Columns[was].Content == record.UUID && datafile.ContentOf(f.Type) == record.UUID
-	needsText := hadUUIDs && to.Content != record.UUID
+	replaceable := a.checkUnused(*f) == nil && !a.Shared() // otherwise, the column rejects the texts that are no UUIDs
+	needsText := hadUUIDs && to.Content != record.UUID && replaceable
 	if was >= 0 && change.Before.Columns[was].Type.Equal(to.Type) && !needsText {
 		return nil
 	}

@@ -263,7 +263,7 @@ func (j joined) CheckTarget(ctx context.Context) error {
 		case err == nil && !s.Recreates() && !s.adapts():
 			var b *binding
 			if b, err = s.bind(t, s.input); err == nil {
-				b.reportTypes(s.job.Report)
+				b.reportTypes(s.job.Report, s.name)
 				b.reportShifts(s.job.Report, s.name)
 			}
 		}

@@ -168,7 +168,7 @@ func (w *writer) bind(ctx context.Context, input int, schema *record.Schema) (_ 
 		o.shifts = b.Shifts
 		b.reportShifts(w.task.Report, s.name)
 	}
-	b.reportTypes(w.task.Report)
+	b.reportTypes(w.task.Report, s.name)
 	o.bindings[input] = b
 	return b, nil
 }

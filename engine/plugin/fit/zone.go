@@ -120,6 +120,36 @@ func (c Column) ShiftOf(in record.Column) (Shift, bool) {
 	return Shift{}, false
 }
 
+// LocalFormOf returns the shift between the instants of an input with a record.Meaning.LocalZone and the values that c
+// has if it got their local times unchanged. It returns false if both are the same.
+func (c Column) LocalFormOf(in record.Column) (Shift, bool) {
+	in.Zone = in.LocalZone
+	s, found := ShiftOf(in, c.Name, c.Zone)
+	return s, found && s.Moves()
+}
+
+const keepLocalForm = "set instants = local in the source; " +
+	"if the table has no such rows, declare the column as timestamp_tz in schema"
+
+// CheckLocalForm fails if c, which identifies rows, may have the local times of an input that now has instants.
+func (c Column) CheckLocalForm(in record.Column) error {
+	s, differs := c.LocalFormOf(in)
+	if !differs {
+		return nil
+	}
+	return fmt.Errorf("key column %q was not created for instants, which would duplicate the rows that have local times of %s; %s",
+		c.Name, s.From, keepLocalForm)
+}
+
+// ReportLocalForm reports a column without a time zone that gets other values than it did without native types.
+func (c Column) ReportLocalForm(to report.Reporter, in record.Column, table, target string) {
+	if s, differs := c.LocalFormOf(in); differs && c.Type.Kind != record.TimestampTZ {
+		to(s.Difference(table, target,
+			"the column gets the times of another zone than without native types, so they do not match the rows of such runs",
+			keepLocalForm))
+	}
+}
+
 // Correcting returns c with the zone of a shift's input for local times, unless the shift is in a key.
 func (c Column) Correcting(s Shift) Column {
 	if s.InKey {

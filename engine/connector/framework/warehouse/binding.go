@@ -36,6 +36,9 @@ func (s *Sink) bind(t *Table) (*binding, error) {
 			return nil, retry.Permanent(fmt.Errorf("column %s of table %s has the unsupported type %s", stored.Name, t.Path, stored.Declared))
 		}
 		c := stored.For(in.Type)
+		if err := c.CheckLocalForm(in); err != nil && s.CreatesInstants && s.isOldKey(t, in, c) {
+			return nil, retry.Permanent(err)
+		}
 		if shift, found := s.shiftOf(t, in, c); found {
 			c = c.Correcting(shift)
 			b.Shifts = append(b.Shifts, shift)

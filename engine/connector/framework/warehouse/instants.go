@@ -20,14 +20,15 @@ func (s *Sink) TakesInstants(ctx context.Context, columns []string) (bool, error
 	}
 	stored, err := s.Server.Describe(ctx, s.Path)
 	if stored == nil {
-		return err == nil, err
+		return err == nil && !s.Options.Given(TemplateKey), err // a template may leave out the comment
 	}
 	hasLocalTimes := func(name string) bool {
 		c := stored.Find(name)
 		if c == nil {
 			return false
 		}
-		shiftedKey := slices.Contains(stored.Merged, c.Name) && !slices.Contains(stored.Exact, c.Name)
+		mayIdentify := slices.Contains(stored.Merged, c.Name) || slices.Contains(stored.Key, c.Name)
+		shiftedKey := mayIdentify && !slices.Contains(stored.Exact, c.Name)
 		return c.Type.Kind != record.TimestampTZ || shiftedKey
 	}
 	return !slices.ContainsFunc(columns, hasLocalTimes), nil
@@ -39,9 +40,14 @@ func (s *Sink) shiftOf(t *Table, in record.Column, stored fit.Column) (fit.Shift
 	if !found || !s.Job.Upgraded("0.3.0") {
 		return shift, false
 	}
-	identifies := slices.Contains(s.KeyNames, in.Name) || slices.Contains(t.Merged, stored.Name)
-	shift.InKey = identifies && !slices.Contains(t.Exact, stored.Name)
+	shift.InKey = s.isOldKey(t, in, stored)
 	return shift, true
+}
+
+// isOldKey reports whether a column of t identifies rows, and may have shifted values.
+func (s *Sink) isOldKey(t *Table, in record.Column, stored fit.Column) bool {
+	identifies := slices.Contains(s.KeyNames, in.Name) || slices.Contains(t.Merged, stored.Name)
+	return identifies && !slices.Contains(t.Exact, stored.Name)
 }
 
 // createsExact reports whether a new key column for an input gets the comment ExactInstants. A table that is rebuilt keeps its old keys.

@@ -71,6 +71,7 @@ func (s *Sink) Limits(ctx context.Context, task plugin.Task, input *record.Schem
 // reportTypes reports the columns whose type in the target says less than that of the input.
 func (b *binding) reportTypes(to report.Reporter) {
 	for i, in := range b.sink.Input.Columns {
+		b.Columns[i].ReportLocalForm(to, in, b.sink.Input.Table(), b.table.Path.String())
 		d, differs := b.sink.encodingDifference(fit.Of(in.Name, fit.Plain(in.Type)), b.Columns[i])
 		if !differs {
 			d, differs = b.sink.Types.LossIn(in, b.Columns[i])
