@@ -32,7 +32,7 @@ const optionValue = `( = ("(?:[^"\\]|\\.)*"|\w+|\[[^\[\]]+\]))?`
 var (
 	setAdvice    = regexp.MustCompile(`((?:^|[^-\w])(?:or |and )?)([Ss]et|and|or) ([a-z]\w*(?:[.-]\w+)*)` + optionValue)
 	optionAdvice = regexp.MustCompile(`in the option "([\w.]+)"`)
-	typeAdvice   = regexp.MustCompile(`declare the column as (\w+)( in schema)?`)
+	typeAdvice   = regexp.MustCompile(`declare the column as (\w+)( in schema| in the schema of a ClickHouse source)?`)
 	columnName   = regexp.MustCompile(`(?:column|field) "([^"\\]+)"`)
 	widerAdvice  = regexp.MustCompile(`give the (?:column|field) a wider type`)
 	anyLine      = regexp.MustCompile(`.+`)

@@ -13,6 +13,8 @@ func TestAdviceNamesFlags(t *testing.T) {
 
 		`table a: table db.b, column c d: beyond; give the column a wider type`: `table a: table db.b, column c d: beyond; ` +
 			`use --type 'a.c d=string' for a new table (drop the table if this copy has created it)`,
+		`declare the column as timestamp_tz in the schema of a ClickHouse source`: `use --type COLUMN=timestamp_tz`,
+
 		`table a, column b: use copy --type COLUMN=string`: `table a, column b: use --type a.b=string`,
 		`set out_of_range in the sink`:                     `use --set out_of_range=CLAMP or NULL`,
 	} {
