@@ -43,7 +43,7 @@ func writeReference(dir string) (int, error) {
 	pages := map[string]string{"README.md": indexPage(), "env.md": specPage(plan.EnvSpec), "configuration.md": configurationPage(),
 		"sql-functions.md": functionsPage(), "rest-api.md": restPage(), "error-codes.md": codesPage(),
 		"sql-views.md": viewsPage(), "commands.md": commandsPage(), "connectors.md": matrixPage(), "storage-keys.md": storageKeysPage(),
-		"difference-codes.md": differencesPage(), "types.md": typesPage()}
+		"difference-codes.md": differencesPage(), "type-mappings.md": typesPage()}
 	for _, s := range plugin.Specs("") {
 		pages[pageName(s)] = specPage(s)
 	}
@@ -90,7 +90,7 @@ These pages are generated from the code that runs, so they describe this version
 | [Commands](commands.md) | Every command and flag |
 | [Connector matrix](connectors.md) | Every source and sink, with its delivery guarantee and its promises |
 | [env](env.md) | The options of the ` + "`env`" + ` block, which apply to the whole job |
-| [Types](types.md) | The type that each sink creates, and what the types of each system hold |
+| [Type mappings](type-mappings.md) | The type that each sink creates, and what the types of each system hold |
 | [SQL functions](sql-functions.md) | Every function of the Sql transform |
 | [REST API](rest-api.md) | Every call, with parameters, answers and status codes |
 | [Views of the job history](sql-views.md) | Every view and column that [SQL](../sql.md) can query |

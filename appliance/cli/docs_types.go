@@ -27,7 +27,7 @@ func typesPage() string {
 		return strings.Compare(strings.ToLower(a.System), strings.ToLower(b.System))
 	})
 	var b strings.Builder
-	b.WriteString(generated + "\n# Types by system\n\n" +
+	b.WriteString(generated + "\n# Type mappings\n\n" +
 		"For each system, the first table gives the type of a new column: the first row that matches applies, and rows marked " +
 		"*native* only with `env.types = native`. `p` and `s` are the precision and scale of a decimal, and `digits` are those " +
 		"after the second. The second table says which values an existing column keeps with their meaning. " +
