@@ -1,6 +1,9 @@
 package cli_test
 
-import "testing"
+import (
+	"fmt"
+	"testing"
+)
 
 func TestTypeConvertsTheColumnsOfADatabase(t *testing.T) {
 	b := newBench(t)
@@ -49,4 +52,43 @@ func TestConstraintsPassATransformThatKeepsTheTables(t *testing.T) {
 	b.run("run", b.file("job.conf", job)).check(t, 0, nil, []string{"a transform changes one of its columns"})
 	b.wantSQLite("ATTACH '"+b.dir+`/new.db' AS new; SELECT (SELECT sum(age) FROM new.people) || ' ' ||
 		sum(sql LIKE '%age > 0%') || ' ' || sum(sql LIKE '%ssn%') FROM new.sqlite_schema`, "70 1 0")
+}
+
+func TestParquetInstantsKeepTheirFormInSQLite(t *testing.T) {
+	b := newBench(t)
+	events, to := b.dir+"/events.parquet", "sqlite:"+b.dir+"/shop.db/"
+	b.run("copy", b.file("events.csv", "at,n\n2024-01-15T10:00:00Z,1\n"), events).check(t, 0, nil, nil)
+	for _, more := range [][]string{nil, nil, {"--type", "n=string"}} {
+		b.run(append([]string{"copy", events, to + "new", "--key", "at"}, more...)...).check(t, 0, nil, nil)
+		b.wantSQLite("SELECT group_concat(at) FROM new", "2024-01-15T10:00:00Z")
+	}
+
+	b.wantSQLite(`CREATE TABLE old (at TIMESTAMP_TZ PRIMARY KEY, n INT);
+		INSERT INTO old VALUES ('2024-01-15 10:00:00', 0);
+		SELECT count(*) FROM old`, "1")
+	b.run("copy", events, to+"old", "--key", "at").check(t, 0, nil, []string{"instants without an offset"})
+	b.wantSQLite("SELECT group_concat(at || '|' || n) FROM old", "2024-01-15 10:00:00|1")
+}
+
+func TestNativeJobReadsTheInstantsOfParquetFiles(t *testing.T) {
+	b := newBench(t)
+	events := b.dir + "/events.parquet"
+	b.run("copy", b.file("events.csv", "at,local\n2024-01-15T10:00:00Z,2024-01-15 10:00:00\n"), events).check(t, 0, nil, nil)
+	const job = `env { types = %s }
+		source { LocalFile { path = %q, file_format_type = parquet } }
+		sink { Jdbc { url = "jdbc:sqlite:%s/shop.db", generate_sink_sql = true, table = %s, primary_keys = [at] } }`
+	for _, run := range [][2]string{{"native", "new"}, {"compatible", "old"}, {"native", "old"}} {
+		file := b.file("job.conf", fmt.Sprintf(job, run[0], events, b.dir, run[1]))
+		b.run("run", file).check(t, 0, nil, nil)
+		b.run("verify", file).check(t, 0, []string{"no differences"}, nil)
+	}
+	b.wantSQLite("SELECT group_concat(at || '|' || local) FROM new", "2024-01-15T10:00:00Z|2024-01-15 10:00:00")
+	b.wantSQLite("SELECT group_concat(at) FROM old", "2024-01-15 10:00:00")
+}
+
+func TestTypeJSONTakesTheValuesOfJSONFilesAsWritten(t *testing.T) {
+	b := newBench(t)
+	values := b.file("values.jsonl", `{"j":"123"}`+"\n"+`{"j":123}`+"\n"+`{"j":"x"}`+"\n"+`{"j":{"a":1}}`+"\n")
+	b.run("copy", values, "sqlite:"+b.dir+"/shop.db/t", "--type", "j=json").check(t, 0, nil, nil)
+	b.wantSQLite("SELECT group_concat(j, ' ') FROM t", `"123" 123 "x" {"a":1}`)
 }

@@ -35,6 +35,12 @@ type Annotated interface {
 	Content(column int) record.Content
 }
 
+// WallClocked is a File that shows instants as the local times of UTC.
+type WallClocked interface {
+	// StoresInstants reports whether the file declares a column that is not nested as instants.
+	StoresInstants(column int) bool
+}
+
 // Truncator is a File whose timestamps may have more digits than their ReadType.
 type Truncator interface {
 	// Truncated reports whether any value that was read so far has lost its nanoseconds.

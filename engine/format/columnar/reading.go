@@ -19,7 +19,13 @@ type Reading struct {
 	OpenFile   func(in *Source, size int64) (File, error)
 	Projection Projection
 	warned     plugin.WarnOnce
+
+	keepsInstants bool
 }
+
+// KeepInstants makes Schema return a TimestampTZ with a LocalZone for each undeclared column that all WallClocked files
+// store as instants.
+func (r *Reading) KeepInstants() { r.keepsInstants = true }
 
 // input is an open file and the source of its bytes.
 type input struct {

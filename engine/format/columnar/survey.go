@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/apache/arrow-go/v18/arrow"
 
@@ -44,7 +45,7 @@ func (r *Reading) Schema(ctx context.Context, files []plugin.File) (*record.Sche
 	if len(files) == 0 && !r.Projection.declares() {
 		return schema.Freeze(), nil
 	}
-	s := &survey{Projection: r.Projection}
+	s := &survey{Projection: r.Projection, keepsInstants: r.keepsInstants}
 	if s.declares() {
 		var err error
 		if s.schema, err = s.apply(schema); err != nil || len(files) == 0 {
@@ -78,6 +79,9 @@ func (r *Reading) Schema(ctx context.Context, files []plugin.File) (*record.Sche
 	}
 	for i := range s.columns {
 		s.columns[i].Type = known(s.columns[i].Type)
+		if s.columns[i].LocalZone != nil {
+			s.columns[i].Type.Kind = record.TimestampTZ
+		}
 	}
 	return s.apply(schema.WithColumns(s.columns))
 }
@@ -107,6 +111,8 @@ type survey struct {
 	columns []record.Column // the same with their types, unless there is a schema
 	from    []string        // the first file that has each column
 	path    []string        // columns that the job names and the path of a file has
+
+	keepsInstants bool // see Reading.KeepInstants
 }
 
 func (s *survey) add(f File, name string) error {
@@ -162,9 +168,15 @@ func (s *survey) addType(f File, i, at int) error {
 	if annotated, ok := f.(Annotated); ok {
 		own.Content = annotated.Content(i)
 	}
+	if clocked, ok := f.(WallClocked); ok && s.keepsInstants && t.Kind == record.Timestamp && clocked.StoresInstants(i) {
+		own.LocalZone = time.UTC
+	}
 	if at < 0 {
 		s.columns = append(s.columns, own)
 		return nil
+	}
+	if own.LocalZone == nil && t.Kind != record.Null {
+		s.columns[at].LocalZone = nil
 	}
 	s.columns[at].Content = mergeContents(s.columns[at], own)
 	have := &s.columns[at].Type

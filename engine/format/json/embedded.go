@@ -1,6 +1,8 @@
 package json
 
 import (
+	stdjson "encoding/json"
+	"slices"
 	"strings"
 
 	"github.com/apache/arrow-go/v18/arrow/array"
@@ -58,6 +60,28 @@ func embeddedPrinter(texts *array.String) delimited.RowPrinter {
 		if texts.IsNull(row) {
 			return append(dst, "null"...)
 		}
-		return textvalue.CompactJSON(dst, data[offsets[row]-offsets[0]:offsets[row+1]-offsets[0]])
+		start := len(dst)
+		dst = textvalue.CompactJSON(dst, data[offsets[row]-offsets[0]:offsets[row+1]-offsets[0]])
+		if isAmbiguous(dst[start:]) {
+			return slices.Insert(dst, start, embeddedMark)
+		}
+		return dst
 	}
+}
+
+// embeddedMark precedes an embedded string that looks like the JSON text of a value. To readers, the mark is white space.
+const embeddedMark = '\t'
+
+// isAmbiguous reports whether a compact JSON value is a string that contains a JSON text, such as "123".
+func isAmbiguous(value []byte) bool {
+	if len(value) == 0 || value[0] != '"' {
+		return false
+	}
+	var inner string
+	return stdjson.Unmarshal(value, &inner) == nil && stdjson.Valid([]byte(inner))
+}
+
+// EmbeddedMark returns the bytes that show that the strings of a column in a file are embedded values, and not JSON texts.
+func EmbeddedMark(column string) []byte {
+	return append(textvalue.AppendJSONString(nil, column), ':', embeddedMark, '"')
 }

@@ -147,6 +147,12 @@ func (f *file) Type(column int) (record.Type, error) {
 // Content implements columnar.Annotated.
 func (f *file) Content(column int) record.Content { return f.contents[column] }
 
+// StoresInstants implements columnar.WallClocked. int96 does not say what its values are.
+func (f *file) StoresInstants(column int) bool {
+	t, isTimestamp := f.arrow.Manifest.Fields[column].Field.Type.(*arrow.TimestampType)
+	return isTimestamp && t.TimeZone != "" && !f.int96(column)
+}
+
 // ReadType implements columnar.File.
 func (f *file) ReadType(column int, t record.Type) arrow.DataType {
 	if f.int96(column) && !t.Nanos() {

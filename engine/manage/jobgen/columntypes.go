@@ -1,12 +1,15 @@
 package jobgen
 
 import (
+	"context"
 	"slices"
 	"strings"
 
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/record/infer"
+	"seikan/engine/record/textvalue"
 	"seikan/engine/transform/convert"
 )
 
@@ -90,6 +93,26 @@ func (types ColumnTypes) leftToConvert(s *Inspection) (out ColumnTypes) {
 		}
 	}
 	return out
+}
+
+// readAsJSON makes the source of JSON files deliver the columns of the type json as they are written. A conversion would
+// get a string without its quotes.
+func (s *Inspection) readAsJSON(ctx context.Context, types ColumnTypes) (err error) {
+	if s.Format != "json" || !s.place.hasFiles() {
+		return nil
+	}
+	var declared infer.Declaration
+	for _, t := range types {
+		if t.Content == record.JSON && t.Type.Kind == record.String && s.Source.Tables()[0].Index(t.Name) >= 0 {
+			declared.Formats = append(declared.Formats, conf.ObjectOf("column", t.Name, textvalue.ColumnJSONKey, true))
+		}
+	}
+	if declared.Formats == nil {
+		return nil
+	}
+	declared.AddFormats(s.Block)
+	s.Source, err = s.newSource(ctx)
+	return err
 }
 
 // hiddenContents returns the types that restore the UUID and JSON columns of Parquet files. A type for any other column

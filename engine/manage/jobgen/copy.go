@@ -150,8 +150,14 @@ func (c Copy) look(ctx context.Context, from Endpoint, size int64, printed bool)
 		case t.Sampled && t.declared.Undecided && size < LargeSample:
 			size = LargeSample
 		default:
+			if err := t.readAsJSON(ctx, c.Types.leftToConvert(t.Inspection)); err != nil {
+				return t, err
+			}
 			t.converted = c.Types.leftToConvert(t.Inspection)
 			if target.Native {
+				if err := c.keepParquetForms(ctx, &t, printed); err != nil {
+					return t, err
+				}
 				t.converted = append(t.converted, t.hiddenContents()...)
 			}
 			t.Notes = slices.Concat(t.Notes, notes, c.formatNotes(t.Inspection))

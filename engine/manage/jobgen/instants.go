@@ -4,11 +4,14 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strings"
 
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 	"seikan/engine/record/infer"
+	"seikan/engine/record/schemaconf"
+	"seikan/engine/record/textvalue"
 )
 
 // instantsKey is the option of a source that delivers instants as such with native types, and otherwise as the local
@@ -75,4 +78,59 @@ func (p Endpoint) takesInstants(ctx context.Context, table string, columns []str
 		return false, err
 	}
 	return target.TakesInstants(ctx, columns)
+}
+
+// keepParquetForms makes a source of Parquet files deliver local times, unless the existing table takes its instants.
+// Releases before 0.3.0 gave instants only to a table that the copy created.
+func (c Copy) keepParquetForms(ctx context.Context, t *table, printed bool) error {
+	if t.Format != "parquet" || t.Block.Get(textvalue.StrictnessOption.Key) != nil {
+		return nil
+	}
+	found, err := Inspect(ctx, t.place, FirstSample, infer.Target{})
+	if err != nil || found.Source == nil { // the files agree only on local times
+		t.Block.Put(textvalue.StrictnessOption.Key, textvalue.Lenient.String())
+		return ctx.Err()
+	}
+	var columns []string
+	for _, column := range found.Source.Tables()[0].Columns {
+		if column.Type.Kind == record.TimestampTZ {
+			columns = append(columns, column.Name)
+		}
+	}
+	if columns == nil {
+		return nil
+	}
+	exact, err := c.To.takesInstants(ctx, cmp.Or(c.To.Table, t.name), columns)
+	if err != nil && !printed {
+		return err
+	}
+	if exact {
+		c.declareInstants(t, columns)
+		return nil
+	}
+	t.Block.Put(textvalue.StrictnessOption.Key, textvalue.Lenient.String())
+	if err == nil && c.To.URL != "" {
+		t.Notes = append(t.Notes, "The table has instants without an offset, so it gets more of them. "+
+			"If it also has instants with an offset, a key may be doubled; to get one form, drop the table and copy again.")
+	}
+	return nil
+}
+
+// declareInstants restores the instants among the columns that a job declares because of --type. Only SQLite needs that:
+// other databases convert a local time for a column of instants.
+func (c Copy) declareInstants(t *table, instants []string) {
+	if len(t.declared.Columns) == 0 || !strings.HasPrefix(c.To.URL, "jdbc:sqlite:") {
+		return
+	}
+	chosen := t.place.byColumn(c.Types.ByName(), t.Source.Tables()[0].Names())
+	for i, column := range t.declared.Columns {
+		_, isChosen := chosen[column.Name]
+		storesInstants := slices.ContainsFunc(t.stored.Columns, func(stored record.Column) bool {
+			return strings.EqualFold(stored.Name, column.Name) && stored.Type.Kind == record.TimestampTZ
+		})
+		if storesInstants && !isChosen && slices.Contains(instants, column.Name) {
+			t.declared.Columns[i].Type.Kind = record.TimestampTZ
+		}
+	}
+	t.Block.Put("schema", conf.ObjectOf("fields", schemaconf.FieldsOf(t.declared.Columns)))
 }

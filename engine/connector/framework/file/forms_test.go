@@ -182,6 +182,26 @@ func TestJSONFilesKeepTheFormsOfTheirDirectory(t *testing.T) {
 	}
 }
 
+func TestEmbeddedStringsThatLookLikeJSONKeepTheirForm(t *testing.T) {
+	t.Parallel()
+	for doc, want := range map[string]string{`"123"`: "\t" + `"123"`, `"{}"`: "\t" + `"{}"`, `"a"`: `"a"`} {
+		dir := t.TempDir()
+		for _, native := range []bool{true, true, false} {
+			got := newTypedJob(t, dir, jsonOut, native).run(t, "∅|"+doc+"|∅")
+			equal(t, []string{got}, []string{`{"key":null,"doc":` + want + `,"at":null}` + "\n"})
+		}
+	}
+}
+
+func TestJSONValuesInArraysAreReported(t *testing.T) {
+	t.Parallel()
+	j := newTypedJob(t, t.TempDir(), jsonOut, true)
+	j.table = formattest.Schema(t, "docs array<string>", "texts array<string>")
+	j.table.Columns[0].Content = record.JSON
+	j.prepare(t)
+	equal(t, []string{j.reported(report.TypePoorer)}, []string{"docs"})
+}
+
 func TestWritersFollowTheSaveModes(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

@@ -1,9 +1,11 @@
 package file
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
+	"io"
 	"log/slog"
 	"regexp"
 	"slices"
@@ -12,6 +14,7 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow/array"
 
+	jsonformat "seikan/engine/format/json"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -20,6 +23,9 @@ import (
 
 // examinedRows is how many rows of a file are searched for a value that shows the form of a column.
 const examinedRows = 50_000
+
+// examinedBytes is how much of a file is searched for a mark.
+const examinedBytes = 16 << 20
 
 // chooseForms returns the forms that the existing files have. A column of which they have no values follows env.types.
 // If that cannot be determined, a column gets the compatible form, because earlier releases wrote no other.
@@ -72,7 +78,10 @@ func (s *sink) storedForms(ctx context.Context, info Info, columns []record.Colu
 		return nil, false, err
 	}
 	if !s.hasOwnSchema() {
-		return formsOfValues(ctx, reading, f, stored, columns)
+		if found, whole, err = formsOfValues(ctx, reading, f, stored, columns); err != nil {
+			return found, whole, err
+		}
+		return found, whole, addMarkedForms(ctx, f, columns, found)
 	}
 	found = nativeColumns{}
 	for _, c := range columns {
@@ -138,6 +147,45 @@ func formsOfValues(
 		b.Release()
 	}
 	return found, false, nil
+}
+
+// addMarkedForms corrects the forms of the JSON columns whose values look like JSON texts, but are marked as embedded.
+func addMarkedForms(ctx context.Context, f plugin.File, columns []record.Column, found nativeColumns) error {
+	for _, c := range columns {
+		if native, known := found[c.Name]; !known || native || c.Content != record.JSON {
+			continue
+		}
+		marked, err := hasMark(ctx, f, c.Name)
+		if err != nil {
+			return err
+		}
+		found[c.Name] = marked
+	}
+	return nil
+}
+
+// hasMark reports whether a column has, near the start of a JSON file, the jsonformat.EmbeddedMark.
+func hasMark(ctx context.Context, f plugin.File, column string) (marked bool, err error) {
+	in, err := f.Open(ctx)
+	if err != nil {
+		return false, err
+	}
+	defer func() { err = errors.Join(err, in.Close()) }()
+	mark := jsonformat.EmbeddedMark(column)
+	window := make([]byte, 64<<10+len(mark))
+	for kept, read := 0, 0; read < examinedBytes; kept = copy(window, window[len(window)-len(mark):]) {
+		n, err := io.ReadFull(in, window[kept:])
+		switch {
+		case bytes.Contains(window[:kept+n], mark):
+			return true, nil
+		case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
+			return false, nil
+		case err != nil:
+			return false, err
+		}
+		read += n
+	}
+	return false, nil
 }
 
 // evidence is what a value says about the form of its column. A greater one overrules a lesser one.

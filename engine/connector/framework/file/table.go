@@ -10,6 +10,7 @@ import (
 	"strings"
 	"syscall"
 
+	"seikan/engine/format/columnar"
 	"seikan/engine/format/compress"
 	"seikan/engine/format/delimited"
 	"seikan/engine/foundation/retry"
@@ -18,6 +19,7 @@ import (
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 	"seikan/engine/record/schemaconf"
+	"seikan/engine/record/textvalue"
 )
 
 // table is one table of a source: a set of files and how to read them.
@@ -98,7 +100,7 @@ func (c Connector) newTable(ctx context.Context, run plugin.Job, opts *option.Va
 	if err != nil {
 		return nil, err
 	}
-	if err := t.columns(ctx, opts, declared, name); err != nil {
+	if err := t.columns(ctx, run, opts, declared, name); err != nil {
 		return nil, err
 	}
 	return t, nil
@@ -130,7 +132,7 @@ func declaration(opts *option.Values, noFiles bool) (*record.Schema, record.Tabl
 }
 
 // columns determines the schemas.
-func (t *table) columns(ctx context.Context, opts *option.Values, declared *record.Schema, name record.TablePath) error {
+func (t *table) columns(ctx context.Context, run plugin.Job, opts *option.Values, declared *record.Schema, name record.TablePath) error {
 	t.partitioned = opts.Bool("parse_partition_from_path")
 	if t.partitioned && t.found.files.len() > 0 {
 		t.partitions = partitionNames(t.found.files.at(0).Path)
@@ -147,6 +149,9 @@ func (t *table) columns(ctx context.Context, opts *option.Values, declared *reco
 	var err error
 	if t.reading, err = t.format.Reading(opts, declared, wanted); err != nil {
 		return err
+	}
+	if r, ok := t.reading.(*columnar.Reading); ok && run.NativeTypes && !opts.Given(textvalue.StrictnessOption.Key) {
+		r.KeepInstants()
 	}
 	files, done, err := t.inputs(ctx)
 	if err != nil {

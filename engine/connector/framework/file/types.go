@@ -13,6 +13,7 @@ import (
 	"seikan/engine/format/json"
 	"seikan/engine/format/orc"
 	"seikan/engine/format/parquet"
+	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/fit"
@@ -56,6 +57,11 @@ func (s *sink) reportLosses(task plugin.Task) {
 		return
 	}
 	for i, c := range s.schema.Columns {
+		if s.types == json.Types && c.Sink == "" && c.Type.Kind == record.Array && c.Content == record.JSON {
+			task.ReportFor(s.schema.Table(), report.Difference{Code: report.TypePoorer, Column: c.Name,
+				Cause:  "the JSON values in an array are stored as strings in a JSON array",
+				Remedy: "make the array one JSON value in the source's query, as to_jsonb does in PostgreSQL"})
+		}
 		d, lost := s.types.Loss(c, s.declare(s.written.Columns[i]))
 		if !lost {
 			continue

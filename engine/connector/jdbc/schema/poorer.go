@@ -85,6 +85,11 @@ func (s *Table) exceedsNumbers(c record.Column) bool {
 func (s *Table) loss(c record.Column, declared string) (report.Difference, bool) {
 	types := s.Dialect.TypeTable()
 	d, lost := types.Loss(c, declared)
+	if !lost && quotesElements(c, declared) {
+		return report.Difference{Code: report.TypePoorer, Column: c.Name,
+			Cause:  "the JSON values in an array are stored as strings in a JSON array",
+			Remedy: "make the array one JSON value in the source's query, as to_jsonb does in PostgreSQL"}, true
+	}
 	if !lost || strings.EqualFold(s.WithoutForeignType(c).Source, declared) {
 		return report.Difference{}, false
 	}
@@ -99,6 +104,12 @@ func (s *Table) loss(c record.Column, declared string) (report.Difference, bool)
 		return d, !s.NativeTypes
 	}
 	return d, true
+}
+
+// quotesElements reports whether a column with arrays of JSON values is stored as a JSON array of their texts.
+func quotesElements(c record.Column, declared string) bool {
+	isJSON := strings.EqualFold(declared, "json") || strings.EqualFold(declared, "jsonb")
+	return isJSON && c.Sink == "" && c.Type.Kind == record.Array && c.Content == record.JSON
 }
 
 // keepsInstantsInUTC reports whether a type is the database's best for instants, because it has no wide type with a zone.

@@ -25,6 +25,7 @@ var (
 	_ plugin.DataReplacer      = (*sink)(nil)
 	_ plugin.GuaranteeReporter = (*sink)(nil)
 	_ plugin.ImpactReporter    = (*sink)(nil)
+	_ plugin.InstantTarget     = (*sink)(nil)
 	_ plugin.JoinableSink      = (*sink)(nil)
 	_ plugin.KeyedSink         = (*sink)(nil)
 	_ plugin.LimitedSink       = (*sink)(nil)

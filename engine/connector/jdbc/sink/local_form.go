@@ -5,6 +5,7 @@ import (
 	"context"
 	"database/sql"
 	"slices"
+	"strings"
 	"time"
 
 	"seikan/engine/connector/jdbc/dialect"
@@ -120,4 +121,32 @@ func (s *sink) KeptZones(ctx context.Context) (map[string]*time.Location, error)
 		zones[s.Input.Columns[c.input].Name] = c.From
 	}
 	return zones, nil
+}
+
+// TakesInstants implements plugin.InstantTarget. The sink keeps the form of each column by its type, except in SQLite,
+// where a column for instants may have been filled with local times.
+func (s *sink) TakesInstants(ctx context.Context, columns []string) (bool, error) {
+	if s.Dialect.Traits().Typed || s.own != nil || s.c.FileIsMissing(s.Dialect) {
+		return true, nil
+	}
+	hasLocalTimes := false
+	err := s.connected(ctx, func(conn *sql.Conn) error {
+		info, err := s.Dialect.Describe(ctx, conn, s.Path)
+		if err != nil || info == nil {
+			return err
+		}
+		var terms []string
+		for _, c := range info.Schema.Columns {
+			named := slices.ContainsFunc(columns, func(name string) bool { return s.Dialect.SameName(name, c.Name) })
+			if named && c.Type.Kind == record.TimestampTZ {
+				terms = append(terms, s.Dialect.Quote(c.Name)+" LIKE '____-__-__ __:__:__%'") // instants have a T
+			}
+		}
+		if terms == nil {
+			return nil
+		}
+		ask := "SELECT EXISTS (SELECT 1 FROM " + s.Name() + " WHERE " + strings.Join(terms, " OR ") + ")"
+		return conn.QueryRowContext(ctx, ask).Scan(&hasLocalTimes)
+	})
+	return err == nil && !hasLocalTimes, err
 }

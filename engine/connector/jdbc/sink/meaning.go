@@ -26,7 +26,7 @@ func (s *sink) normalizedTexts() (out []alteration) {
 			out = append(out, s.alteration(i, failing(fit.TextTest(isCanonicalUUID).OnStrings()), report.ValuesChanged,
 				"strings are converted to UUIDs in this column, which drops their case and formatting",
 				"make it a text column to keep them"))
-		case parses && in.Content == record.JSON && !s.IsParsedJSON(in):
+		case parses && !s.IsParsedJSON(in):
 			out = append(out, s.alteration(i, failing(fit.TextTest(hasDistinctKeys).OnStrings()), report.ValuesChanged,
 				"JSON objects repeat a key, and the column keeps only its last value",
 				"make it a text column to keep them"))

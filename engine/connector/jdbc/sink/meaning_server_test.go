@@ -180,6 +180,16 @@ func TestTextsThatATypeNormalizesAreCounted(t *testing.T) {
 	})
 }
 
+func TestJSONColumnsReportWhatPlainTextsAndArraysLose(t *testing.T) {
+	t.Parallel()
+	db := jdbctest.PostgresDB(t, "CREATE TABLE t (doc jsonb, docs jsonb)")
+	texts := writeAll(t, typedSink(t, true, db, jdbctest.SchemaOf("doc string"), generated), `+I|{"a":1,"a":2}`)
+	wantDifference(t, texts[0], "doc", 1, "repeat a key")
+	arrays := jdbctest.SchemaOf("docs array<string>")
+	arrays.Columns[0].Content = record.JSON
+	wantPoorer(t, writeAll(t, typedSink(t, true, db, arrays, generated), `+I|["1"]`), "docs")
+}
+
 func TestMySQLAcceptsTheLimitsOfItsColumns(t *testing.T) {
 	t.Parallel()
 	db := jdbctest.MySQLDB(t, "mysql",
