@@ -52,7 +52,7 @@ func (t *sourceTable) reportDifferences(job plugin.Job, hosts int) {
 		job.Log.Warn(oneHost+"; "+readAll, "table", table)
 	}
 	for _, c := range t.columns {
-		if c.Type.Kind == record.Timestamp && c.Zone != nil && fit.OffsetVaries(c.Zone) {
+		if slices.ContainsFunc(timestamps(c), repeatsAnHour) {
 			job.Report(report.Difference{Code: report.TimesShifted, Table: table, Column: c.Name,
 				Cause:  "the column is read as local time, which repeats an hour when daylight saving time ends",
 				Remedy: "set instants = exact, or declare the column as timestamp_tz in schema, to keep instants"})
@@ -63,4 +63,9 @@ func (t *sourceTable) reportDifferences(job plugin.Job, hosts int) {
 			Cause:  "the column has a type without an equivalent, and is read as text",
 			Remedy: "convert the column in sql, or declare it as string in schema to accept the text"})
 	}
+}
+
+// repeatsAnHour reports whether a timestamp is read as the local time of a zone with daylight saving time.
+func repeatsAnHour(c fit.Column) bool {
+	return c.Type.Kind == record.Timestamp && c.Zone != nil && fit.OffsetVaries(c.Zone)
 }

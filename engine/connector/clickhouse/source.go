@@ -33,8 +33,6 @@ type source struct {
 	client  *client
 	tables  []*sourceTable
 	readers int
-	// exact indicates that DateTime and DateTime64 are delivered as instants, unless the job declares another type.
-	exact bool
 }
 
 var (
@@ -63,7 +61,10 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 		c.database = opts.String("database")
 	}
 	instants := opts.String(instantsKey)
-	s := &source{client: c, readers: job.Parallelism, exact: instants == "exact" || instants == "auto" && job.NativeTypes}
+	if instants == "auto" && job.NativeTypes {
+		instants = "exact"
+	}
+	s := &source{client: c, readers: job.Parallelism}
 	s.Rereads = true
 	s.Splits = s.splits
 	s.Read = s.read
@@ -74,7 +75,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 	for _, entry := range list.Entries {
 		var t *sourceTable
 		err := retry.Planning(job.Started, job.Log).Do(ctx, func() (err error) {
-			if t, err = c.plan(ctx, job, entry.Own, s.exact); err != nil {
+			if t, err = c.plan(ctx, job, entry.Own, instants); err != nil {
 				return err
 			}
 			return c.keepJSONNumbers(ctx, job, t)
@@ -145,7 +146,7 @@ func (s *source) Reads(ctx context.Context) (out []plugin.Dataset) {
 	return out
 }
 
-func (c *client) plan(ctx context.Context, job plugin.Job, opts *option.Values, exact bool) (*sourceTable, error) {
+func (c *client) plan(ctx context.Context, job plugin.Job, opts *option.Values, instants string) (*sourceTable, error) {
 	path, err := record.ParseTablePath(cmp.Or(opts.String("table_path"), "default"), false)
 	path.Database = cmp.Or(path.Database, c.database, "default")
 	if err != nil || path.Schema != "" || opts.String("table_path")+opts.String("sql") == "" {
@@ -162,7 +163,7 @@ func (c *client) plan(ctx context.Context, job plugin.Job, opts *option.Values, 
 	}
 	var expressions []string
 	for _, stored := range columns {
-		column := readable(stored, exact)
+		column := readable(stored, instants == "exact" || instants == "scalar" && stored.Children == nil)
 		meaning := record.Meaning{Content: contentOf(stored), Numeral: numeralOf(stored, job.TargetDigits)}
 		if column.Type.Kind == record.TimestampTZ {
 			meaning.LocalZone = stored.Zone

@@ -40,8 +40,9 @@ var tableOptions = []option.Option{
 const instantsKey = "instants"
 
 var instantsOption = option.Option{Key: instantsKey, Group: option.Data, Since: "0.3.0",
-	Type: option.Enum, Choices: []string{"auto", "local", "exact"}, Default: "auto",
+	Type: option.Enum, Choices: []string{"auto", "local", "scalar", "exact"}, Default: "auto",
 	Doc: "How DateTime and DateTime64 are read: `local` as TIMESTAMP in the column's time zone, `exact` as TIMESTAMP_TZ. " +
+		"`scalar` is `local` within arrays, maps and tuples, and otherwise `exact`. " +
 		"`auto` is `exact` with `env.types = native`, and otherwise `local`."}
 
 const routed = "a Distributed table routes rows by its own sharding key."

@@ -2,7 +2,6 @@ package elasticsearch
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,6 +13,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/bulk"
@@ -33,9 +33,8 @@ func (s *sink) bind(ctx context.Context, task plugin.Task, b *record.Batch) (bul
 	if s.compareIndexes != nil && !s.target.perRow {
 		s.compareIndexes()
 	}
-	indexOf, invalid := s.indexTemplate().Bind(b)
-	idOf, err := s.id.BindKey(b, bulk.KeyFormat{OnlyText: true})
-	if err := cmp.Or(invalid, err); err != nil {
+	indexOf, err := s.indexTemplate().Bind(b)
+	if err != nil {
 		return nil, retry.Permanent(err)
 	}
 	byIndex, err := s.documentsOf(ctx, task, b, indexOf)
@@ -43,11 +42,14 @@ func (s *sink) bind(ctx context.Context, task plugin.Task, b *record.Batch) (bul
 		return nil, err
 	}
 	return func(dst []byte, row int, remove bool) (c bulk.Change, _ error) {
-		index, invalid := indexOf(row)
-		id, differs, err := idOf(row)
+		index, err := indexOf(row)
+		if err != nil {
+			return c, err
+		}
+		d := byIndex[string(index)]
+		id, differs, err := d.idOf(row)
 		c.Differs = differs
 		action := "index"
-		err = cmp.Or(invalid, err)
 		switch {
 		case err != nil:
 			return c, err
@@ -63,7 +65,6 @@ func (s *sink) bind(ctx context.Context, task plugin.Task, b *record.Batch) (bul
 			action = "update"
 		}
 
-		d := byIndex[string(index)]
 		dst = append(append(append(dst, `{"`...), action...), `":{"_index":`...)
 		dst = textvalue.AppendJSONString(dst, d.index)
 		if s.id != nil {
@@ -100,8 +101,12 @@ func (s *sink) documentsOf(ctx context.Context, task plugin.Task, b *record.Batc
 		if err != nil {
 			return nil, err
 		}
-		d := &documents{layout: l, index: index, columns: b.Data.Columns(), merge: s.merge && s.id != nil, exactOnly: s.exactOnly}
-		for i, c := range b.Schema.Columns {
+		kept := l.converted(b)
+		d := &documents{layout: l, index: index, columns: kept.Data.Columns(), merge: s.merge && s.id != nil, exactOnly: s.exactOnly}
+		if d.idOf, err = s.id.BindKey(kept, bulk.KeyFormat{OnlyText: true}); err != nil {
+			return nil, retry.Permanent(err)
+		}
+		for i, c := range kept.Schema.Columns {
 			d.exact = append(d.exact, l.members[i].exactTest(c.Type))
 		}
 		byIndex[string(name)] = d
@@ -113,6 +118,7 @@ func (s *sink) documentsOf(ctx context.Context, task plugin.Task, b *record.Batc
 type documents struct {
 	*layout
 	index     string
+	idOf      func(row int) ([]byte, *report.Difference, error)
 	columns   []arrow.Array
 	exact     []fit.ValueTest // by column; nil if the field indexes all digits
 	merge     bool

@@ -34,8 +34,9 @@ const (
 // layout says how the rows of one version of a table are written to an index. It is safe for concurrent use.
 type layout struct {
 	mapping mapping
-	table   *record.Schema
-	members []*member // one for each column
+	input   *record.Schema
+	table   *record.Schema // input with the forms that the index keeps
+	members []*member      // one for each column
 }
 
 // member is a column as a member of the documents.
@@ -53,8 +54,8 @@ type member struct {
 
 // newLayout decides from the mapping alone, never from the mode of the job, so that all writers of an index agree.
 func (t *target) newLayout(table *record.Schema, m mapping) *layout {
-	l := &layout{mapping: m, table: table}
-	for _, c := range table.Columns {
+	l := &layout{mapping: m, input: table, table: t.keptForms(table, m)}
+	for _, c := range l.table.Columns {
 		own := &member{}
 		l.members = append(l.members, own)
 		if c.Name == idField {
@@ -137,7 +138,7 @@ func lossOf(c record.Column, own *member) (report.Difference, bool) {
 	case isDate && element.Type.Kind == record.Timestamp && typemap.ClassOf(element) == typemap.Instants && !own.isChosenFor(c):
 		return report.Difference{Code: report.TimesShifted, Column: c.Name,
 			Cause:  "instants are sent as local times of the source's zone, which the index takes for UTC",
-			Remedy: fit.ExactSource}, true
+			Remedy: fit.ExactSource + ", then delete the index and copy it again"}, true
 	case own.mapped:
 		return types.Loss(element, own.field.declared())
 	case element.Content == record.JSON: // a dynamic template may do better for other texts
@@ -208,7 +209,7 @@ func (s *sink) layoutOf(ctx context.Context, task plugin.Task, index string, b *
 			return nil, err
 		}
 		l = s.target.newLayout(b.Schema, m)
-	case l.table != b.Schema:
+	case l.input != b.Schema:
 		l = s.target.newLayout(b.Schema, l.mapping)
 	}
 	for i, c := range b.Schema.Columns {

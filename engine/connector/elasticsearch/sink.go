@@ -63,6 +63,7 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 	s.merge = s.merge && (!exclusive || opts.Given("write_mode"))
 	s.target.exclusive = exclusive
 	s.id = bulk.JoinColumns(s.keys, s.delimiter)
+	s.target.idColumns = s.keys
 	s.Preparer = savemode.NewStaged(job, table, opts, s.target)
 	s.Sink = bulk.Sink{Server: c.hosts[0].Host, Name: s.target.name, MaxRows: int(opts.Int("max_batch_size")),
 		Bind: s.bind, Open: bulk.SendFunc(c.bulk).Open}

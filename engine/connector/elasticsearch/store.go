@@ -91,6 +91,9 @@ func (t *target) alter(ctx context.Context, task plugin.Task, change *record.Sch
 	if err != nil {
 		return err
 	}
+	for i, recorded := range wanted.Meta.Columns {
+		wanted.Meta.Columns[i][1] = present.keptForm(t.table.Columns[t.table.Index(recorded[0])], false).Type.Text()
+	}
 	existing := field{Properties: present.Properties}
 	added := slices.DeleteFunc(wanted.Meta.JSON, func(name string) bool {
 		_, found := existing.find(name)

@@ -28,6 +28,7 @@ type target struct {
 	encoding     encoding // of the index that Create makes
 	perRow       bool     // the name depends on the rows, and the server creates the indexes
 	exclusive    bool     // see bulk.Exclusive
+	idColumns    []string // the columns that make up the ID of a document
 }
 
 func (t *target) Dataset(ctx context.Context) plugin.Dataset { return t.datasets(ctx, t.name)[0] }

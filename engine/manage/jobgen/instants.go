@@ -33,31 +33,71 @@ func (c *Copy) keepLocalTimes(ctx context.Context, printed bool) error {
 		return err
 	}
 	var columns []string
-	nested := false
+	var nested []record.Column
 	for _, column := range found.Source.Tables()[0].Columns {
 		if column.Type.Kind == record.Timestamp {
 			columns = append(columns, column.Name)
 		} else if hasTimestamps(column.Type) {
-			nested = true
+			nested = append(nested, column)
 		}
 	}
+	table := cmp.Or(c.To.Table, c.From.Name())
 	exact := false
 	switch {
-	case nested: // no target records their form
-	case columns == nil:
+	case columns == nil && nested == nil:
 		return nil
 	case c.Query != "": // its expressions were written for local times
 	case c.To.hasFiles() || c.To.URL != "": // these sinks keep the form of each column, see record.Meaning.LocalZone
-		return nil
-	default:
-		if exact, err = c.To.takesInstants(ctx, cmp.Or(c.To.Table, c.From.Name()), columns); err != nil && !printed {
+		exact = true
+	case columns != nil:
+		if exact, err = c.To.takesInstants(ctx, table, columns); err != nil && !printed {
 			return err
 		}
 	}
-	if !exact {
-		c.From.Settings = append(slices.Clip(c.From.Settings), conf.Entry(instantsKey, "local"))
+	choice := "local"
+	if exact {
+		if nested == nil {
+			return nil
+		}
+		stored, err := c.To.inspectArrays(ctx, table)
+		if err != nil && !printed {
+			return err
+		}
+		if takesNestedInstants(stored, nested) {
+			return nil
+		}
+		choice = "scalar"
 	}
+	c.From.Settings = append(slices.Clip(c.From.Settings), conf.Entry(instantsKey, choice))
 	return nil
+}
+
+// inspectArrays describes a table of a database that may have typed arrays. It returns nothing for other places.
+func (p Endpoint) inspectArrays(ctx context.Context, table string) (plugin.TargetInfo, error) {
+	if p.URL == "" {
+		return plugin.TargetInfo{}, nil
+	}
+	sink, err := p.openSink(ctx, table)
+	target, ok := sink.(plugin.TargetInspector)
+	if err != nil || !ok {
+		return plugin.TargetInfo{}, err
+	}
+	return target.Inspect(ctx)
+}
+
+// takesNestedInstants reports whether a target has, or will create, arrays of instants for all of some nested columns.
+// No other type tells a later copy which form its rows have.
+func takesNestedInstants(stored plugin.TargetInfo, nested []record.Column) bool {
+	isArrayOf := func(t record.Type, kind record.Kind) bool { return t.Kind == record.Array && t.Elem.Kind == kind }
+	for _, c := range nested {
+		hasInstants := func(own record.Column) bool {
+			return strings.EqualFold(own.Name, c.Name) && isArrayOf(own.Type, record.TimestampTZ)
+		}
+		if !isArrayOf(c.Type, record.Timestamp) || !stored.New && !slices.ContainsFunc(stored.Columns, hasInstants) {
+			return false
+		}
+	}
+	return stored.Arrays
 }
 
 func hasTimestamps(t record.Type) bool {

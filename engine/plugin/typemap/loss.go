@@ -3,6 +3,7 @@ package typemap
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"seikan/engine/foundation/report"
 	"seikan/engine/plugin/fit"
@@ -21,6 +22,11 @@ func (t *Table) Loss(in record.Column, declared string) (report.Difference, bool
 		return report.Difference{}, false
 	}
 	stored, known := t.Find(declared)
+	if known && t.dropsNestedZone(in, stored, declared) {
+		return report.Difference{Code: report.TypePoorer, Column: in.Name,
+			Cause:  fmt.Sprintf("the instants within %s are stored as local times without a time zone", class),
+			Remedy: "set instants = exact in the ClickHouse source of every run, and write to a new target"}, true
+	}
 	if !known || slices.Contains(stored.Holds, class) {
 		return report.Difference{}, false
 	}
@@ -41,6 +47,18 @@ func (t *Table) Loss(in record.Column, declared string) (report.Difference, bool
 		d.Remedy = fmt.Sprintf("give the column the type %s, as env.types = native does in a new target; %s", better, d.Remedy)
 	}
 	return d, true
+}
+
+// dropsNestedZone reports whether a nested input shows instants as local times that a stored type takes as they are.
+func (t *Table) dropsNestedZone(in record.Column, stored Type, declared string) bool {
+	if !slices.Contains([]Class{Arrays, Maps, Rows}, ClassOf(in)) || in.Zone == nil || isUTC(in.Zone) {
+		return false
+	}
+	if element, isArray := strings.CutSuffix(declared, "[]"); isArray {
+		typ, known := t.Find(element)
+		return known && !slices.Contains(typ.Holds, Instants)
+	}
+	return stored.Holds[0] == JSONValues || stored.Holds[0] == Texts
 }
 
 // LossIn is Loss for a stored column or, if that keeps its meaning, for the first of its parts that does not.

@@ -66,6 +66,8 @@ func TestLossesOfMeaning(t *testing.T) {
 	t.Parallel()
 	zoned := columnOf(record.Of(record.Timestamp), "")
 	zoned.Zone = time.FixedZone("+08:00", 8*3600)
+	list := zoned
+	list.Type = record.ArrayOf(zoned.Type)
 	chosen := columnOf(textType, record.UUID)
 	chosen.Sink = "text"
 	for name, c := range map[string]struct {
@@ -79,6 +81,9 @@ func TestLossesOfMeaning(t *testing.T) {
 		"instant as local time":  {columnOf(record.Of(record.TimestampTZ), ""), "timestamp(3)", "with time zone"},
 		"instant shown in zone":  {zoned, "timestamp", "with time zone"},
 		"instant as instant":     {zoned, "timestamp(3) with time zone", ""},
+		"list of local times":    {list, "timestamp(6)[]", "instants = exact"},
+		"list as text":           {list, "text", "instants = exact"},
+		"list of instants":       {list, "timestamp(6) with time zone[]", ""},
 		"best type there is":     {columnOf(textType, record.ObjectID), "text", ""},
 		"chosen by the job":      {chosen, "text", ""},
 		"text in a richer type":  {columnOf(textType, ""), "uuid", ""},

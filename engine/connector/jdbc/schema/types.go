@@ -86,18 +86,25 @@ func fixedTextCollation(typ, collation string) string {
 	return collation
 }
 
-// instantsMark ends the comment of a column that was created for instants which are local times without native types.
+// InstantsMark ends the comment of a column that was created for instants which are local times without native types.
 // The type alone does not tell it from a column with those local times.
-const instantsMark = "[instants]"
+const InstantsMark = "[instants]"
 
 // IsMarkedForInstants reports whether a job with native types has created a column for the instants of a LocalZone.
 func IsMarkedForInstants(stored record.Column) bool {
-	return strings.HasSuffix(stored.Comment, instantsMark)
+	return strings.HasSuffix(stored.Comment, InstantsMark)
 }
 
 // hasOtherLocalForm reports whether the connection would store the instants of a column differently as the source's local times.
 func (s *Table) hasOtherLocalForm(c record.Column) bool {
 	return c.LocalZone != nil && c.Sink == "" && (!s.InUTC || fit.Shift{From: c.LocalZone, To: time.UTC}.Moves())
+}
+
+// MayComeAsLocalTimes reports whether another job could store the instants of an input column differently, as local times.
+// A column of ClickHouse whose type the job declares does not tell its zone.
+func (s *Table) MayComeAsLocalTimes(c record.Column) bool {
+	declared := c.Type.Kind == record.TimestampTZ && c.LocalZone == nil && s.Input.Catalog == "Clickhouse"
+	return declared || s.hasOtherLocalForm(c)
 }
 
 // commentOf returns the comment of a new column.
@@ -106,5 +113,5 @@ func (s *Table) commentOf(c record.Column) string {
 		return c.Comment
 	}
 	const room = 1000 // MySQL keeps 1024 characters
-	return strings.TrimSpace(dialect.Shortened(c.Comment, room) + " " + instantsMark)
+	return strings.TrimSpace(dialect.Shortened(c.Comment, room) + " " + InstantsMark)
 }

@@ -67,13 +67,51 @@ func toLocalForms(forms []shift) (out []shift) {
 	return out
 }
 
+// markEmptyKeys marks the key columns for instants in an empty table of PostgreSQL, so that this job and all later ones write
+// exact instants to them. It updates info. It changes nothing unless the user owns the table.
+func (s *sink) markEmptyKeys(ctx context.Context, conn *sql.Conn, info *dialect.TableInfo) error {
+	d, comments := s.Dialect.(dialect.Commenter)
+	if !comments || !s.NativeTypes || s.c.Target == nil || s.c.Target.Product != jdbcurl.PostgreSQL || s.stages() {
+		return nil
+	}
+	var marked [][2]string
+	for i, in := range s.Input.Columns {
+		stored := s.StoredColumn(info, i)
+		if stored != nil && s.MayComeAsLocalTimes(in) && s.holdsInstants(*stored) && s.hasLocalForm(i, info.Schema, *stored) {
+			marked = append(marked, [2]string{stored.Name, strings.TrimSpace(stored.Comment + " " + schema.InstantsMark)})
+		}
+	}
+	if marked == nil {
+		return nil
+	}
+	const owns = "SELECT pg_has_role(relowner, 'USAGE') AND relkind IN ('r', 'p') FROM pg_class WHERE oid = $1::text::regclass"
+	var allowed bool
+	if err := conn.QueryRowContext(ctx, owns, s.Dialect.Table(s.Path)).Scan(&allowed); err != nil || !allowed {
+		return err
+	}
+	if found, err := s.hasRows(ctx, conn); found || err != nil {
+		return err
+	}
+	if err := dialect.ExecAll(ctx, conn, s.Dialect, d.Comments(s.Dialect.Table(s.Path), "", marked)...); err != nil {
+		return err
+	}
+	for _, c := range marked {
+		info.Schema.Columns[info.Schema.Index(c[0])].Comment = c[1]
+	}
+	return nil
+}
+
 // reportLocalForms names the columns of an existing table that get local times in place of instants.
 func (s *sink) reportLocalForms(info *dialect.TableInfo, to report.Reporter) {
 	for _, c := range s.localForms(info) {
-		to(c.Difference(s.Input.Table(), s.Path.Table,
-			"the column gets the local times of the source's time zone, as without native types, "+
-				"because instants would not match its rows",
-			"drop the table, and let a job with native types create it"))
+		cause := "the column gets the local times of the source's time zone, as without native types, " +
+			"because it was not created for instants"
+		remedy := "drop the table, and let a job with native types create it"
+		if s.c.Target != nil && s.holdsInstants(*s.StoredColumn(info, c.input)) {
+			cause = "the key column gets shifted instants, as without native types, because its comment does not say that it has exact ones"
+			remedy = "delete the rows with shifted instants, and end the column's comment with " + schema.InstantsMark
+		}
+		to(c.Difference(s.Input.Table(), s.Path.Table, cause, remedy))
 	}
 	s.reportMissingOffsets(info, to)
 }
@@ -86,6 +124,9 @@ func (s *sink) reportMissingOffsets(info *dialect.TableInfo, to report.Reporter)
 	for i, in := range s.Input.Columns {
 		stored := s.StoredColumn(info, i)
 		if in.Zone == nil || stored == nil || stored.Type.Kind != record.TimestampTZ {
+			continue
+		}
+		if dialect.RestoresInstants(s.Dialect, in, *stored) {
 			continue
 		}
 		c := fit.Shift{Column: stored.Name, From: in.Zone, To: time.UTC}

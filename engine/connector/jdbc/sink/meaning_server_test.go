@@ -248,14 +248,25 @@ func TestAColumnKeepsInstantsOrTheLocalTimesOfItsSource(t *testing.T) {
 				return slices.Concat(run(t, true, db, ""), run(t, true, db, "data_save_mode = DROP_DATA"), run(t, true, db, ""))
 			})
 			jdbctest.WantRows(t, jdbctest.Rows(t, db, hours), "00")
-			found := run(t, false, db, "")
-			if name != "sqlite" {
-				jdbctest.WantRows(t, jdbctest.Rows(t, db, hours), "00")
-			} else if len(found) != 1 || found[0].Code != report.TimesShifted {
-				t.Errorf("local times among instants are reported as %+v", found)
-			}
+			run(t, false, db, "")
+			jdbctest.WantRows(t, jdbctest.Rows(t, db, hours), "00")
 		})
 	}
+	t.Run("key of an application", func(t *testing.T) {
+		t.Parallel()
+		const hours = "SELECT extract(hour FROM id AT TIME ZONE 'UTC')::int FROM t"
+		db := jdbctest.PostgresDB(t, "CREATE TABLE t (id timestamptz PRIMARY KEY)")
+		run(t, false, db, "")
+		if found := run(t, true, db, ""); len(found) != 1 || !strings.Contains(found[0].Remedy, "comment with [instants]") {
+			t.Errorf("shifted keys are reported as %+v", found)
+		}
+		jdbctest.WantRows(t, jdbctest.Rows(t, db, hours), "8")
+		jdbctest.Exec(t, db, "TRUNCATE t")
+		if found := slices.Concat(run(t, true, db, ""), run(t, true, db, ""), run(t, false, db, "")); len(found) > 0 {
+			t.Errorf("exact keys are reported as %+v", found)
+		}
+		jdbctest.WantRows(t, jdbctest.Rows(t, db, hours), "0")
+	})
 	t.Run("text in postgres", func(t *testing.T) {
 		t.Parallel()
 		db := jdbctest.PostgresDB(t, "CREATE TABLE t (id text PRIMARY KEY)")

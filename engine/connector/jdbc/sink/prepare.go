@@ -161,6 +161,9 @@ func (p *preparation) inspect(
 	if s.modes.Recreates() {
 		return info, nil
 	}
+	if err := s.markEmptyKeys(ctx, p.conn, info); err != nil {
+		return nil, err
+	}
 	s.ReportStoredTypes(info, p.task.Report)
 	s.reportLocalForms(info, p.task.Report)
 	s.reportDiscards(ctx, p.conn, info, p.task)

@@ -6,12 +6,14 @@ import (
 	"database/sql/driver"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 )
 
@@ -83,6 +85,11 @@ func (d files) BindColumn(s *dialect.Target, i int) func(arrow.Array) dialect.Ce
 		from.Type.Kind = record.Timestamp
 		local, _ := d.Binder(from.Type) // which exists for every timestamp
 		return local
+	}
+	if to := s.Existing(i); to != nil && dialect.RestoresInstants(d, from, *to) {
+		from.Type.Kind = record.TimestampTZ
+		exact, _ := d.Binder(from.Type) // which exists for every timestamp
+		return func(a arrow.Array) dialect.Cell { return exact(fit.Rezone(a, from.Zone, time.UTC)) }
 	}
 	return d.Stored(from)
 }

@@ -1,0 +1,38 @@
+package elasticsearch
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
+	"seikan/engine/transform/transformtest"
+)
+
+func TestAnIndexKeepsInstantsOrLocalTimes(t *testing.T) {
+	zone := time.FixedZone("+09:00", 9*3600)
+	local := record.Column{Name: "at", Type: record.Of(record.Timestamp), Meaning: record.Meaning{Zone: zone}}
+	exact := record.Column{Name: "at", Type: record.Of(record.TimestampTZ), Meaning: record.Meaning{LocalZone: zone}}
+	rows := map[string]record.Column{`[{"at": "2024-03-01T09:00:00"}]`: local, `[{"at": "2024-03-01T00:00:00Z"}]`: exact}
+	for name, c := range map[string]struct {
+		meta meta
+		want string
+	}{
+		"native":     {meta{Types: nativeTypes, Columns: [][2]string{{"at", exact.Type.Text()}}}, `"2024-03-01T00:00`},
+		"compatible": {meta{Columns: [][2]string{{"at", local.Type.Text()}}}, `"2024-03-01T09:00`},
+		"template":   {meta{}, `"2024-03-01T09:00`},
+	} {
+		texts := map[string]bool{}
+		for row, column := range rows {
+			table := (&record.Schema{}).WithColumns([]record.Column{column})
+			l := (&target{table: table, idColumns: []string{"at"}}).newLayout(table, mapping{Meta: c.meta})
+			b := l.converted(transformtest.Batch(t, table, row))
+			text := string(textvalue.AppendJSON(nil, b.Schema.Columns[0].Type, b.Data.Column(0), 0))
+			texts[text] = true
+			if !strings.HasPrefix(text, c.want) || len(texts) > 1 {
+				t.Errorf("%s: %s is written as %v", name, row, texts)
+			}
+		}
+	}
+}
