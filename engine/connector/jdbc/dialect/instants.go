@@ -12,7 +12,6 @@ func RestoresInstants(d Dialect, in, stored record.Column) bool {
 	if in.Type.Kind != record.Timestamp || in.Zone == nil || stored.Type.Kind != record.TimestampTZ {
 		return false
 	}
-	in.Type.Kind = record.TimestampTZ
-	created, err := d.Declare(record.Column{Type: in.Type}, true)
-	return err == nil && strings.EqualFold(created, stored.Source)
+	created, err := d.Declare(record.Column{Type: record.Of(record.TimestampTZ)}, true)
+	return err == nil && strings.HasPrefix(strings.ToUpper(stored.Source), created) // with any digits
 }
