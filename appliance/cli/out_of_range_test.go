@@ -70,3 +70,22 @@ sink { %s }`, login, db.name, sink("followed", "out_of_range = CLAMP")))
 	p.signal(syscall.SIGTERM)
 	p.wait()
 }
+
+func TestUnconstrainedNumericHasRemedies(t *testing.T) {
+	h := newHunt(t)
+	db := newPostgres(t, "thirds", `CREATE TABLE t (id int PRIMARY KEY, x numeric); INSERT INTO t VALUES (1, 2/3.0)`)
+	job := func(transform, options string) {
+		h.file("load.conf", fmt.Sprintf(`env { job.name = load }
+			source { Jdbc { %s, table_path = public.t } }
+			transform { %s }
+			sink { Console { %s } }`, strings.TrimPrefix(db.options, "base-"), transform, options))
+	}
+	job("", "")
+	h.says(1, `(?s)18 digits after the point.*rounding = ALLOW.*--type`, "run", "load.conf")
+	job("", "rounding = ALLOW")
+	h.says(0, `0\.666666666666666667\b`, "run", "load.conf")
+	for _, typ := range []string{"string", "decimal(38,20)"} {
+		job(fmt.Sprintf("Convert { columns = [{ column = x, type = %q }] }", typ), "")
+		h.says(0, `0\.66666666666666666667\b`, "run", "load.conf")
+	}
+}

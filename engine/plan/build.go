@@ -175,6 +175,8 @@ func (b *builder) planSources(nodes []*node) {
 		j.Pipeline = i + 1
 		j.TargetSystem = targetSystem(n)
 		j.Sentinels = wantsSentinels(n)
+		j.ReadsNumeral = numeralReader(n, j)
+		j.Rounds = !feeds(n, forbidsRounding)
 		if j.NativeTypes {
 			j.TargetDigits = targetDigits(n)
 		}

@@ -84,6 +84,27 @@ func targetSystem(source *node) (system string) {
 	return system
 }
 
+// numeralReader returns the plugin.Job.ReadsNumeral of a source.
+func numeralReader(source *node, job plugin.Job) func(record.TablePath, string) bool {
+	lacksNumerals := func(n *node) bool {
+		f, found := plugin.FindSink(n.name)
+		return !found || !f.Numerals
+	}
+	if job.NativeTypes && job.TargetSystem != "" && !slices.ContainsFunc(source.consumers(), lacksNumerals) {
+		return func(record.TablePath, string) bool { return true }
+	}
+	if len(source.children) != 1 || !source.children[0].keepsRows() {
+		return nil
+	}
+	n := source.children[0]
+	f, _ := plugin.FindTransform(n.name) // keepsRows has found it
+	opts, problems := f.Spec.Parse(n.block)
+	if f.ReadsNumerals == nil || problems.Err() != nil { // problems are reported when the transform is made
+		return nil
+	}
+	return f.ReadsNumerals(opts)
+}
+
 // targetDigits returns the plugin.Job.TargetDigits of a source in a job with native types.
 func targetDigits(source *node) (digits int) {
 	for i, n := range source.children {

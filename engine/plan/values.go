@@ -58,6 +58,16 @@ func asksForSentinels(n *node) bool {
 	return ranges[opts.String(plugin.OutOfRangeOption.Key)] != adjust.Reject
 }
 
+// forbidsRounding reports whether a node is a sink without rounding = ALLOW.
+func forbidsRounding(n *node) bool {
+	f, found := plugin.FindSink(n.name)
+	if n.kind != "sink" || !found {
+		return n.kind == "sink"
+	}
+	opts, _ := f.Spec.Parse(n.block) // problems are reported when the sink is made
+	return opts.String(plugin.RoundingOption.Key) != plugin.RoundAllow
+}
+
 func refusesSentinels(n *node) bool {
 	f, found := plugin.FindTransform(n.name)
 	return n.kind == "transform" && (!found || f.Sentinels == plugin.RefusesSentinels)

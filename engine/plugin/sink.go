@@ -34,6 +34,8 @@ type SinkFactory struct {
 	// DecimalDigits is the greatest precision of the decimals that the sink creates with env.types = native, if that exceeds
 	// a DECIMAL and the sink has no System. See Job.TargetDigits.
 	DecimalDigits int
+	// Numerals indicates that the sink keeps all digits of any record.Numeral. See Job.ReadsNumeral.
+	Numerals bool
 	// New makes the sink of one table. Placeholders in opts are already replaced.
 	New func(ctx context.Context, job Job, table *record.Schema, opts *option.Values) (Sink, error)
 	// Connect is nil if there is nothing to connect to.

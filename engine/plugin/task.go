@@ -68,6 +68,12 @@ type Job struct {
 	// TargetDigits is the least SinkFactory.DecimalDigits of the sinks of a source, with NativeTypes and no transform in
 	// between. The source may deliver decimals of up to that precision as a record.Numeral.
 	TargetDigits int
+	// ReadsNumeral, unless nil, reports whether the source may deliver a column as a record.Numeral: either its only consumer
+	// is a transform that converts the column, or the job has NativeTypes and all sinks have SinkFactory.Numerals.
+	ReadsNumeral func(table record.TablePath, column string) bool
+	// Rounds indicates that all sinks of a source have rounding = ALLOW. The source may then round a value outside its keys
+	// that has more digits than the column's type, and reports that.
+	Rounds bool
 	// Sentinels indicates that a source should deliver infinity and its like as a record.Sentinel instead of rejecting
 	// the row, except in a column that is Verbatim. The plan sets it if a sink has out_of_range = CLAMP or NULL or a
 	// transform has PrintsSentinels, and no transform on the way has RefusesSentinels. record.SentinelAt recognizes the

@@ -17,6 +17,8 @@ type TransformFactory struct {
 	// columns, of which it may only convert some. It can read Verbatim columns, so Job.TargetSystem and Job.Source
 	// apply through it.
 	KeepsRows bool
+	// ReadsNumerals returns the Job.ReadsNumeral of the source before a transform with KeepsRows. It may be nil.
+	ReadsNumerals func(opts *option.Values) func(table record.TablePath, column string) bool
 	// CheckInputs, unless nil, is called once per plan with all tables that reach the transform. It may return warnings.
 	CheckInputs func(ctx context.Context, job Job, inputs []*record.Schema, opts *option.Values) error
 	// New is called once per subtask, and once more to plan. It must have no side effects.

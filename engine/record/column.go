@@ -49,6 +49,9 @@ const (
 type Numeral struct {
 	Precision, Scale int // as declared; Precision is 0 without a limit
 	Places           int // the scale of the DECIMAL as which the column is read otherwise
+	// OnlyText indicates that the source never reads the column as a DECIMAL, so existing targets have text. A sink whose
+	// numbers have fewer digits, or that cannot tell the type of a stored column, keeps writing text.
+	OnlyText bool `json:",omitempty"`
 }
 
 // Origin is how a column is declared in the system that it came from, in that system's terms.

@@ -164,7 +164,10 @@ func (c *client) plan(ctx context.Context, job plugin.Job, opts *option.Values, 
 	var expressions []string
 	for _, stored := range columns {
 		column := readable(stored, instants == "exact" || instants == "scalar" && stored.Children == nil)
-		meaning := record.Meaning{Content: contentOf(stored), Numeral: numeralOf(stored, job.TargetDigits)}
+		meaning := record.Meaning{Content: contentOf(stored)}
+		if job.NativeTypes {
+			meaning.Numeral = numeralOf(stored)
+		}
 		if column.Type.Kind == record.TimestampTZ {
 			meaning.LocalZone = stored.Zone
 		}
@@ -259,18 +262,21 @@ func contentOf(stored fit.Column) record.Content {
 	return map[string]record.Content{"UUID": record.UUID, "JSON": record.JSON}[name]
 }
 
-// numeralOf returns the digits of a decimal that is read as text, or nil unless the target takes that many.
-func numeralOf(stored fit.Column, targetDigits int) *record.Numeral {
+// wideIntegers has the digits of the integer types that exceed a DECIMAL.
+var wideIntegers = map[string]int{"Int128": 39, "UInt128": 39, "Int256": 77, "UInt256": 78}
+
+// numeralOf returns the digits of a number that is read as text, or nil for other columns.
+func numeralOf(stored fit.Column) *record.Numeral {
 	name, args, _ := warehouse.SplitCall(unwrap(stored.Declared))
+	if digits := wideIntegers[name]; digits > 0 {
+		return &record.Numeral{Precision: digits, OnlyText: true}
+	}
 	if name != "Decimal" || stored.Type.Kind != record.String {
 		return nil
 	}
 	precision, _ := strconv.Atoi(args[0]) // the server has written both
 	scale, _ := strconv.Atoi(args[1])
-	if precision > targetDigits {
-		return nil
-	}
-	return &record.Numeral{Precision: precision, Scale: scale, Places: min(scale, 38)}
+	return &record.Numeral{Precision: precision, Scale: scale, Places: min(scale, 38), OnlyText: true}
 }
 
 // localZone returns the zone in which a column shows instants as local times, or nil unless all of its timestamps have the same.

@@ -32,6 +32,21 @@ func TestNativeTypes(t *testing.T) {
 	s.valuesBeyondTheRange()
 }
 
+func TestWideNumbersAreNumerals(t *testing.T) {
+	t.Parallel()
+	for declared, want := range map[string]record.Numeral{
+		"Nullable(Decimal(60, 5))": {Precision: 60, Scale: 5, Places: 5, OnlyText: true},
+		"UInt256":                  {Precision: 78, OnlyText: true},
+		"Int128":                   {Precision: 39, OnlyText: true},
+		"Decimal(38, 5)":           {},
+		"String":                   {},
+	} {
+		if got := cmp.Or(numeralOf(parseColumn("n", declared, "UTC")), &record.Numeral{}); *got != want {
+			t.Errorf("%s: got %+v, want %+v", declared, *got, want)
+		}
+	}
+}
+
 func (s site) hasTypes(table, want string) {
 	s.returns("SELECT type FROM system.columns WHERE database = 'parts' AND table = '"+table+"' AND NOT startsWith(name, '_') "+
 		"ORDER BY position FORMAT TSVRaw", want)

@@ -32,7 +32,7 @@ var (
 
 	isNumeral = typemap.Condition{
 		Text:  "with numbers that may exceed a decimal",
-		Holds: func(c record.Column) bool { return c.Numeral != nil },
+		Holds: func(c record.Column) bool { return c.Numeral != nil && !c.Numeral.OnlyText },
 	}
 	hasMicroseconds = typemap.Condition{
 		Text:  "with more than milliseconds",

@@ -34,6 +34,7 @@ func init() {
 		Prototype:         sink.Prototype,
 		Types:             types(),
 		Rounds:            true,
+		Numerals:          true,
 		MultiTable:        true,
 		ExactlyOnceOption: "is_exactly_once",
 		System:            sink.System,

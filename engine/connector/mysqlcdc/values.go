@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"time"
 
+	"seikan/engine/connector/jdbc/mysql"
 	"seikan/engine/record"
 )
 
@@ -45,6 +46,9 @@ func (d *decoder) value(column int, raw []byte) (driver.Value, error) {
 		return v, nil
 	case typeDecimal:
 		d.text = appendDecimal(d.text[:0], raw, f.a, f.b)
+		if c.Numeral != nil {
+			d.text = mysql.NumeralText(d.text, c.Numeral)
+		}
 		return d.text, nil
 	case typeBit:
 		if c.Type.Kind == record.Bytes {

@@ -39,6 +39,8 @@ func (d *decoder) prepare() error {
 	for i, c := range d.schema.Columns {
 		columns[i] = pgbinary.Column{Name: c.Name, OID: d.layout.columns[i].oid, Type: c.Type, Verbatim: c.Verbatim}
 		columns[i].Sentinels = d.s.db.conn.Target.Sentinels
+		columns[i].Rounded = pgbinary.Rounding(d.s.db.conn.Target.Rounded, d.schema, i)
+		columns[i].Logged = true
 	}
 	d.builders = array.NewRecordBuilder(memory.DefaultAllocator, d.schema.Arrow())
 	var err error

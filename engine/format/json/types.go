@@ -28,7 +28,7 @@ var Types = &typemap.Table{
 			Holds: []typemap.Class{typemap.JSONValues}, Note: "JSON's null is written like a null"},
 		{Names: []string{"boolean"}, Holds: []typemap.Class{typemap.Booleans}},
 		{Names: []string{"number"}, Holds: []typemap.Class{typemap.Decimals, typemap.Integers, typemap.Floats},
-			Note: "NaN and the infinities are written as strings"},
+			Infinite: true, Note: "NaN and the infinities are written as strings"},
 		{Names: []string{"Base64 string"}, Holds: []typemap.Class{typemap.Bytes}},
 		{Names: []string{"time string"}, Holds: []typemap.Class{typemap.LocalTimes, typemap.Times}, Digits: 9},
 		{Names: []string{"time string with offset"}, Holds: []typemap.Class{typemap.Instants}, Digits: 9},

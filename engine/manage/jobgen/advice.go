@@ -36,7 +36,8 @@ var (
 	columnName   = regexp.MustCompile(`(?:column|field) "([^"\\]+)"`)
 	widerAdvice  = regexp.MustCompile(`give the (?:column|field) a wider type`)
 	anyLine      = regexp.MustCompile(`.+`)
-	plainColumn  = regexp.MustCompile(`(?:column|field) "?([^\s":;,][^":;,]*)"?: `)
+	plainColumn  = regexp.MustCompile(`(?:^\s*|[:,] )(?:column|field) "?([^\s":;,][^":;,]*)"?: `)
+	serverText   = regexp.MustCompile(`status \d{3}: |rejected the row: |\{"`)
 	sourceTable  = regexp.MustCompile(`table ([^\s":;,]+)[:,] `)
 )
 
@@ -59,17 +60,29 @@ func AsFlags(message string) string {
 
 // withTypeFlag rewrites the advice to give another type to the column that a line names.
 func withTypeFlag(line string) string {
-	column := plainColumn.FindStringSubmatch(line)
-	if column == nil {
+	const dropFirst = " (drop the table if this copy has created it)"
+	name := namedColumn(line)
+	if name == "" && !serverText.MatchString(line) { // such as the remedy of a difference
 		return line
 	}
-	name := column[1]
-	if table := sourceTable.FindStringSubmatch(line); table != nil {
-		name = table[1] + "." + name
-	}
-	flag := "use --type " + infer.ShellWord(name+"=string")
+	flag := "use --type " + infer.ShellWord(cmp.Or(name, "COLUMN")+"=string")
+	line = strings.ReplaceAll(line, "new target, use copy --type COLUMN=string", "new target, "+flag+dropFirst)
 	line = strings.ReplaceAll(line, "use copy --type COLUMN=string", flag)
-	return widerAdvice.ReplaceAllLiteralString(line, flag+" for a new table (drop the table if this copy has created it)")
+	return widerAdvice.ReplaceAllLiteralString(line, flag+" for a new table"+dropFirst)
+}
+
+// namedColumn returns the column that the context of an error names, with its table if that is known, or "". The
+// response of a server is no such context, because it may quote any value.
+func namedColumn(line string) string {
+	own := serverText.Split(line, 2)[0]
+	column := plainColumn.FindStringSubmatch(own)
+	if column == nil {
+		return ""
+	}
+	if table := sourceTable.FindStringSubmatch(own); table != nil {
+		return table[1] + "." + column[1]
+	}
+	return column[1]
 }
 
 // asSetFlag rewrites a match of setAdvice, unless it is not about an option.

@@ -13,6 +13,12 @@ func TestAdviceNamesFlags(t *testing.T) {
 
 		`table a: table db.b, column c d: beyond; give the column a wider type`: `table a: table db.b, column c d: beyond; ` +
 			`use --type 'a.c d=string' for a new table (drop the table if this copy has created it)`,
+		`table n: status 400: {"reason":"failed: field [f] in '1', column x: y"}; give the field a wider type`: `table n: ` +
+			`status 400: {"reason":"failed: field [f] in '1', column x: y"}; ` +
+			`use --type COLUMN=string for a new table (drop the table if this copy has created it)`,
+		`table i, column d: infinity; for a new target, use copy --type COLUMN=string`: `table i, column d: infinity; ` +
+			`for a new target, use --type i.d=string (drop the table if this copy has created it)`,
+
 		`declare the column as timestamp_tz in the schema of a ClickHouse source`: `use --type COLUMN=timestamp_tz`,
 
 		`table a, column b: use copy --type COLUMN=string`: `table a, column b: use --type a.b=string`,

@@ -227,6 +227,9 @@ func openTarget(
 	logical, system := logicalOf(from, input)
 	common.Parallelism = 1
 	common.TargetSystem = system
+	if slices.ContainsFunc(input.Columns, isTextNumeral) {
+		common.ReadsNumeral = func(record.TablePath, string) bool { return true }
+	}
 	source, err := factory.New(ctx, common, opts)
 	if err != nil {
 		return nil, err

@@ -36,6 +36,9 @@ func withLogicalColumns(table, logical *record.Schema) *record.Schema {
 	return table.WithColumns(columns)
 }
 
+// isTextNumeral reports whether a column has numbers that its source can deliver only as text.
+func isTextNumeral(c record.Column) bool { return c.Numeral != nil && c.Numeral.OnlyText }
+
 // readVerbatim asks source how to interpret the columns of a table.
 func (s *side) readVerbatim(source plugin.Source, table *record.Schema) {
 	v, ok := source.(plugin.VerbatimSource)
@@ -75,6 +78,11 @@ func (t *Table) compareByMeaning(source, target *record.Schema) {
 		own := source.Columns[t.source.index[i]]
 		other := target.Columns[t.target.index[i]]
 		if t.compareLiterals(i, own, other) {
+			continue
+		}
+		if isTextNumeral(own) && numeric(other.Type) {
+			t.source.hash[i] = t.source.numerals(i, floatBits(other.Type, other.Type))
+			t.target.hash[i] = t.target.numerals(i, floatBits(other.Type, other.Type))
 			continue
 		}
 		a, b := t.source.types[i], t.target.types[i]

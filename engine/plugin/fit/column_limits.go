@@ -121,6 +121,9 @@ func (c Column) Advise(err error, values arrow.Array, from record.Type, row int)
 		return advice.Add(err, "to cut off the digits after the second that the type lacks, set rounding = ALLOW in the sink")
 	}
 	if !passes(anyDigits.changed(func(part *Column) { part.Min, part.Max = 0, 0 })) {
+		if from.Kind == record.String && c.Type.Kind != record.String {
+			return advice.Add(err, "to keep the text, change the column to a text type, or drop the table to have it created again")
+		}
 		return err
 	}
 	if l := c.LimitsFor(from); l.Max != "" {

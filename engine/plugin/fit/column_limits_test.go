@@ -45,7 +45,8 @@ func TestAdviceNamesTheOptionThatHelps(t *testing.T) {
 	for value, want := range map[string]string{
 		"2024-01-01 10:00:00.5": "set rounding = ALLOW in the sink",
 		"9999-12-31 10:00:00.5": "2106-02-07 14:28:15; to write the nearest value or null, set out_of_range = CLAMP or NULL in the sink",
-		"soon":                  "does not fit the type DateTime",
+		"soon": "does not fit the type DateTime; " +
+			"to keep the text, change the column to a text type, or drop the table to have it created again",
 	} {
 		b := array.NewStringBuilder(memory.DefaultAllocator)
 		b.AppendValues([]string{"2024-01-01 10:00:00", value}, nil)

@@ -10,5 +10,6 @@ type Limits struct {
 	Precision Precision
 	// Infinite indicates that the column has the infinities, and NaN if it is numeric.
 	Infinite bool
+	NoNaN    bool // the column lacks NaN although it is Infinite
 	NotNull  bool
 }

@@ -17,7 +17,7 @@ func (t *Table) Limits(declared string) fit.Limits {
 	if !known {
 		return fit.Limits{Declared: declared}
 	}
-	l := fit.Limits{Declared: declared, Min: typ.Min, Max: typ.Max, Infinite: typ.Infinite}
+	l := fit.Limits{Declared: declared, Min: typ.Min, Max: typ.Max, Infinite: typ.Infinite, NoNaN: typ.NoNaN}
 	size, scale, sized := sizeOf(t.unwrap(declared))
 	digits := typ.Digits
 	if sized && typ.Sized {

@@ -66,6 +66,7 @@ type Type struct {
 	Bits int
 	// Infinite indicates that the type has the infinities, and NaN if it is a number.
 	Infinite bool
+	NoNaN    bool   // the type lacks NaN although it is Infinite
 	Note     string // for the manual
 }
 

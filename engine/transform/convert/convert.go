@@ -24,6 +24,8 @@ func init() {
 		CheckInputs: checkInputs,
 		KeepsRows:   true,
 		Sentinels:   plugin.PrintsSentinels,
+
+		ReadsNumerals: readsNumerals,
 	})
 }
 

@@ -103,6 +103,16 @@ func lastMatch(rules []*rule, table record.TablePath, column string) *rule {
 	return nil
 }
 
+// readsNumerals implements plugin.TransformFactory.ReadsNumerals. A text or another decimal may hold what the source's
+// DECIMAL does not.
+func readsNumerals(opts *option.Values) func(record.TablePath, string) bool {
+	rules, _ := parseRules(opts) // open reports the error
+	return func(table record.TablePath, column string) bool {
+		r := lastMatch(rules, table, column)
+		return r != nil && (r.target.Type.Kind == record.String || r.target.Type.Kind == record.Decimal)
+	}
+}
+
 // problem returns an error about the rule. It names no option, because the rule may come from a flag.
 func (r *rule) problem(label, format string, args ...any) conf.Diagnostic {
 	message := fmt.Sprintf("cannot convert %q: %s", r.name, fmt.Sprintf(format, args...))

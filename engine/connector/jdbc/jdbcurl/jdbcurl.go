@@ -64,6 +64,8 @@ type Target struct {
 	Coerced report.Reporter
 
 	Sentinels bool // see plugin.Job
+	// Rounded, unless it is nil, allows rounding a numeric of PostgreSQL to the scale of its DECIMAL. It is called for each such value.
+	Rounded report.Reporter
 
 	Unknown  []string // parameters that nothing uses, in order
 	Warnings []string // about parameters that apply only in part

@@ -83,6 +83,9 @@ func (d family) ReadRows(ctx context.Context, conn *sql.Conn, statement string, 
 			if i < len(schema.Columns) {
 				c.Type = schema.Columns[i].Type
 				c.Verbatim = schema.Columns[i].Verbatim
+				if d.target != nil {
+					c.Rounded = pgbinary.Rounding(d.target.Rounded, schema, i)
+				}
 			}
 			r.columns = append(r.columns, c)
 		}

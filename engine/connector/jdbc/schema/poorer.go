@@ -41,7 +41,7 @@ func (s *Table) poorerTypes(layout *dialect.Layout) (out []report.Difference) {
 		} else {
 			add(poorerType(c, layout.Columns[i].Type))
 		}
-		if s.isUnique(i) && ignoresCase(c) && s.respectsCase(layout.Columns[i]) {
+		if s.Input.IsUnique(c.Name) && ignoresCase(c) && s.respectsCase(layout.Columns[i]) {
 			add("the source ignores case in this unique column and the target does not, "+
 				"so it accepts duplicates and lookups find fewer rows",
 				"create the table with a column that ignores case, such as citext in PostgreSQL or TEXT COLLATE NOCASE in SQLite,")
@@ -134,16 +134,6 @@ func poorerType(c record.Column, declared string) (cause, remedy string) {
 			"create the table with the precision and scale that the values need"
 	}
 	return "", ""
-}
-
-// isUnique reports whether a column is in the primary key or in a unique key of the input.
-func (s *Table) isUnique(i int) bool {
-	name := s.Input.Columns[i].Name
-	if key := s.Input.PrimaryKey; key != nil && slices.Contains(key.Columns, name) {
-		return true
-	}
-	inUniqueKey := func(k record.ConstraintKey) bool { return k.Kind == record.UniqueKey && hasColumn(k, name) }
-	return slices.ContainsFunc(s.Input.Constraints, inUniqueKey)
 }
 
 // ignoresCase reports whether the source takes texts of a column for equal that differ only in case.

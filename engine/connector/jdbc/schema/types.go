@@ -50,7 +50,7 @@ func hasFixedText(c record.Column) bool {
 func (s *Table) isIndexed(i int) bool {
 	name := s.Input.Columns[i].Name
 	inIndex := func(k record.ConstraintKey) bool { return hasColumn(k, name) }
-	return slices.Contains(s.Keys, i) || s.isUnique(i) || slices.ContainsFunc(s.Input.Constraints, inIndex)
+	return slices.Contains(s.Keys, i) || s.Input.IsUnique(s.Input.Columns[i].Name) || slices.ContainsFunc(s.Input.Constraints, inIndex)
 }
 
 // storedType returns the type of an existing column, with the name JSON for MariaDB's checked text.

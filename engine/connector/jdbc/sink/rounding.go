@@ -21,6 +21,7 @@ type narrowColumn struct {
 	allowed  bool // such values are written, and counted in the report
 
 	numericKey bool // the test is one of numericKeyTests
+	widest     bool // evolve_schema would give the column no more digits
 }
 
 // narrowColumns returns the columns whose values must be tested. info is nil if the sink has yet to create the table.
@@ -77,7 +78,9 @@ func (s *sink) roundingTest(i int, declared string, p fit.Precision) *narrowColu
 	if format := dialect.SpecialPrinterOf(s.Dialect, in); format != nil {
 		exact = exact.OrNotFinite(format)
 	}
+	const microsecondDigits = 6
 	c := &narrowColumn{index: i, declared: declared, exact: exact}
+	c.widest = p.Kind.Temporal() && p.Scale >= microsecondDigits || in.Numeral != nil
 	switch s.rounding {
 	case plugin.RoundAllow:
 		c.allowed = true
@@ -132,6 +135,9 @@ func (w *tableWriter) exactRows(b *record.Batch, v verb, rows []int) []int {
 		print := textvalue.Printer(w.s.Input.Columns[c.index].Type, textvalue.Options{DateTime: textvalue.DateTimeDashShort})
 		format := "column %s: %.60q would be rounded or truncated to fit %s; " +
 			"widen the column, round the value in a transform, or set rounding = %s in the sink"
+		if c.widest {
+			format = "column %s: %.60q would be rounded or truncated to fit %s; to accept that, set rounding = %s in the sink"
+		}
 		if c.numericKey {
 			format = "column %s: the text %.60q would become a number in %s, and could replace the row of another key; " +
 				"change the column to a text type, cast the value in a transform, or set rounding = %s in the sink"

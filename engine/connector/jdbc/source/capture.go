@@ -37,6 +37,9 @@ type CaptureOptions struct {
 	Excluded func(table *record.Schema, column string) bool
 	// TargetSystem is that of plugin.Job if the log can give values verbatim, too.
 	TargetSystem string
+	// Numerals indicates that the log can give a decimal as a record.Numeral.
+	Numerals bool
+	numerals numeralChoice // set by NewCapture
 	// IndexAsKey makes the first unique index without nulls the key of a table that has no primary key.
 	IndexAsKey bool
 	// OwnRows leaves out the rows of tables that inherit from one.
@@ -63,6 +66,12 @@ func NewCapture(ctx context.Context, job plugin.Job, c *Connection, o CaptureOpt
 		maxSpread: 100,
 		threshold: 1000,
 		rate:      1000,
+	}
+	if o.Numerals {
+		var err error
+		if o.numerals, err = capturedNumerals(ctx, job, d); err != nil {
+			return nil, err
+		}
 	}
 	err := c.Do(ctx, func(ctx context.Context, conn *sql.Conn) error {
 		var err error
@@ -137,6 +146,10 @@ func capturedTable(ctx context.Context, conn *sql.Conn, d dialect.Dialect, wante
 		t.logical = t.schema
 		t.logged = capturedVerbatim(v, t.logged)
 		t.schema = o.visible(t.logged)
+	} else if read := withNumerals(d, t.logged, o.numerals); read != t.logged {
+		t.logical = t.schema
+		t.logged = read
+		t.schema = o.visible(read)
 	}
 	return t, nil
 }
@@ -156,9 +169,9 @@ func capturedVerbatim(v dialect.VerbatimReader, t *record.Schema) *record.Schema
 func (c *Capture) Conform(t *record.Schema) *record.Schema {
 	t = withNulls(c.dialect, t)
 	if v, ok := c.dialect.(dialect.VerbatimReader); ok && v.System() == c.options.TargetSystem {
-		t = capturedVerbatim(v, t)
+		return capturedVerbatim(v, t)
 	}
-	return t
+	return withNumerals(c.dialect, t, c.options.numerals)
 }
 
 // Tables returns the tables with all columns that the log has. Batches lack those that are not Visible.

@@ -38,6 +38,7 @@ func CaptureConnection(job plugin.Job, o CaptureOptions) (*Connection, error) {
 	c.WarnOfParameters(job.Log)
 	c.Verbatim = c.Target.Product.MySQLProtocol() // a position may have an invalid date
 	c.Target.Sentinels = job.Sentinels
+	c.Target.Rounded = roundingReporter(job)
 	if !job.Mirror {
 		c.Target.Coerced = oncePerColumn(job.Report)
 	}
@@ -109,4 +110,12 @@ func (c *Connection) Probe(ctx context.Context, option, search string) (plugin.C
 // Failed explains an error of the database, and marks it as permanent if another attempt cannot help. statement may be empty.
 func (c *Connection) Failed(err error, statement string) error {
 	return dialect.Failed(connection.ServerDialect(c.Target), err, statement)
+}
+
+// roundingReporter returns the jdbcurl.Target.Rounded of a job.
+func roundingReporter(job plugin.Job) report.Reporter {
+	if !job.Rounds {
+		return nil
+	}
+	return oncePerColumn(job.Report)
 }

@@ -45,6 +45,7 @@ func New(ctx context.Context, job plugin.Job, opts *option.Values) (plugin.Sourc
 	if c.Target != nil {
 		c.Target.OwnSQL = hasOwnSQL(opts)
 		c.Target.Sentinels = job.Sentinels
+		c.Target.Rounded = roundingReporter(job)
 	}
 	if err := c.Check(d, job.Log); err != nil {
 		return nil, connection.Blame(opts, "url", err)

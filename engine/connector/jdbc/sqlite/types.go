@@ -39,7 +39,7 @@ var Types = &typemap.Table{
 		dialect.Holding([]string{"INTEGER", "INT", "TINYINT", "SMALLINT", "BIGINT", "BOOLEAN"},
 			typemap.Integers, typemap.Booleans),
 		{Names: []string{"DOUBLE", "FLOAT", "REAL"}, Holds: []typemap.Class{typemap.Floats}, Bits: 64, Infinite: true,
-			Note: "no NaN"},
+			NoNaN: true, Note: "no NaN"},
 		{Names: []string{"DECIMAL", "NUMERIC"}, Holds: []typemap.Class{typemap.Decimals, typemap.Integers},
 			Note: "64-bit integers, or 15 to 17 significant digits"},
 		dialect.Holding([]string{"BLOB"}, typemap.Bytes),

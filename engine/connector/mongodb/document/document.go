@@ -54,7 +54,7 @@ func isOwn(table *record.Schema) bool {
 // sourceOf returns which BSON values the strings of a column stand for in any collection, or "" if it does not say.
 func sourceOf(table *record.Schema, c record.Column) string {
 	switch {
-	case c.Numeral != nil:
+	case becomesDecimal(c):
 		return fromNumeral + strconv.Itoa(c.Numeral.Places)
 	case c.Source == "", c.Source == Whole, !isOwn(table):
 		return ""

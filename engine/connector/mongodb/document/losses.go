@@ -42,6 +42,10 @@ func (e Encoding) textLoss(table *record.Schema, c record.Column) (report.Differ
 	}
 	d, loses := Types.Loss(innermost(c), e.textType(table, c))
 	d.Remedy = copyAnew + "; if text is what you want, cast the column to string in a transform, or use copy --type COLUMN=string"
+	if c.Numeral != nil {
+		d.Remedy = "a Decimal128 has 34 digits; if the values fit, use copy --type COLUMN=decimal(34,S) for a new collection, " +
+			"and if text is what you want, --type COLUMN=string"
+	}
 	return d, loses
 }
 

@@ -13,7 +13,10 @@ const (
 	typeJSON     = "object, array or scalar"
 )
 
-var isNumeral = typemap.Condition{Text: "that holds decimals", Holds: func(c record.Column) bool { return c.Numeral != nil }}
+var isNumeral = typemap.Condition{Text: "that holds decimals", Holds: becomesDecimal}
+
+// becomesDecimal reports whether the texts of a column are written as Decimal128.
+func becomesDecimal(c record.Column) bool { return c.Numeral != nil && !c.Numeral.OnlyText }
 
 // Types has the BSON types of the values that the sink writes.
 var Types = &typemap.Table{

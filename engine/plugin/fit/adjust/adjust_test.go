@@ -10,6 +10,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
+	"seikan/engine/format/json"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
@@ -125,6 +126,11 @@ func TestValues(t *testing.T) {
 		limits      fit.Limits
 		value, want string // want begins with ! for a part of an error
 	}{
+		{nulls, of(record.Double), fit.Limits{Infinite: true, NoNaN: true}, "NaN", "null"},
+		{nulls, of(record.Double), fit.Limits{Infinite: true, NoNaN: true}, "Infinity", "Infinity"},
+		{nulls, numeral, fit.Limits{Min: "-9.9", Max: "9.9"}, "Infinity", "null"},
+		{clamps, numeral, fit.Limits{Min: "-9.9", Max: "9.9"}, "-10", "-9.9"},
+		{clamps, of(record.Double), json.Types.Limits("number"), "NaN", "NaN"},
 		{allow, decimal(10, 4), money, "1.005", "1.0100"},
 		{allow, decimal(10, 4), money, "-1.005", "-1.0100"},
 		{allow, decimal(10, 4), money, "1.0049", "1.0000"},

@@ -20,12 +20,12 @@ type numbers struct {
 	precision       fit.Precision
 	exact           fit.ValueTest // nil if no value is rounded
 	least, greatest *big.Rat      // nil without a limit
-	infinite        bool
+	infinite, nan   bool          // the target has such values
 }
 
 // numberScanner returns the scanner for a numeric column or a record.Numeral, or nil if all values are left alone.
 func numberScanner(p Policy, in record.Column, l fit.Limits) scanner {
-	n := &numbers{Policy: p, precision: l.Precision, infinite: l.Infinite}
+	n := &numbers{Policy: p, precision: l.Precision, infinite: l.Infinite, nan: l.Infinite && !l.NoNaN}
 	if l.Precision.Kind == record.Decimal {
 		n.exact = l.Precision.Test(in.Type)
 	}
@@ -158,7 +158,7 @@ func floatJudge[T float32 | float64](n *numbers, bits int, largest T, next func(
 		switch {
 		case value >= -largest && value <= largest:
 			return o.judge(n, value, values, at)
-		case n.infinite || n.Range == Reject:
+		case n.Range == Reject, n.nan, n.infinite && !math.IsNaN(float64(value)):
 			return value, fits
 		case value > 0:
 			return o.greatest, beyond
@@ -214,7 +214,7 @@ func smallStep(p fit.Precision, t record.Type) int64 {
 // numeralJudge judges the texts of numbers. A target that is no number keeps all of them.
 func numeralJudge(n *numbers) judge[string] {
 	return func(text string, values arrow.Array, at int) (string, verdict) {
-		if n.precision.Kind != record.Decimal {
+		if n.precision.Kind != record.Decimal && n.greatest == nil {
 			return text, fits
 		}
 		x := parseNumber(text)

@@ -45,6 +45,9 @@ type cell struct {
 	valid    []byte // bitmap, empty without nulls
 	nulls    int
 
+	rounded func() // see Column
+	logged  bool
+
 	builder array.Builder // for others
 	append  func(v []byte) error
 }
@@ -66,6 +69,8 @@ func newCell(c Column, builder array.Builder) (out cell, err error) {
 		out.layout = micros
 	case numericOID:
 		out.layout = numerics
+		out.rounded = c.Rounded
+		out.logged = c.Logged
 		out.limit = decimal128.GetMaxValue(int32(c.Type.Precision))
 	case textOID, varcharOID, bpcharOID, nameOID, xmlOID, jsonOID, byteaOID:
 		out.layout = texts
@@ -130,6 +135,9 @@ func (c *cell) add(row int, v []byte) error {
 		}
 		if c.verbatim && errors.Is(err, errNaN) {
 			c.decimals = append(c.decimals, NaN)
+			return nil
+		}
+		if err = c.addInexact(v, err); err == nil {
 			return nil
 		}
 	case texts:

@@ -25,6 +25,10 @@ type Column struct {
 	Verbatim bool
 	// Sentinels indicates that the infinities and NaN become a record.Sentinel instead of an error, unless the column is verbatim.
 	Sentinels bool
+	// Rounded, unless nil, allows rounding a numeric to the scale of Type. It is called for each such value.
+	Rounded func()
+	// Logged indicates that the values come from the log, which cannot give a numeric as text.
+	Logged bool
 }
 
 // binary reports whether the column is read in binary format.

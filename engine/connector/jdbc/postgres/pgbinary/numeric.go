@@ -78,6 +78,9 @@ func decimalOf(v []byte, t *record.Type, limit *decimal128.Num) (decimal128.Num,
 		return decimal128.FromI64(int64(n)), nil
 	}
 	n, minus, err := parseNumeric(v, t.Scale)
+	if errors.Is(err, errOverflow) {
+		return decimal128.Num{}, tooLarge(*t)
+	}
 	if err != nil {
 		return decimal128.Num{}, err
 	}
@@ -127,8 +130,21 @@ func parseShort(v []byte, scale int) (n uint64, minus, ok bool) {
 }
 
 func tooLarge(t record.Type) error {
-	return fmt.Errorf("a number with more than %d digits before the point does not fit into %s; cast the column in a query", t.Precision-t.Scale, t)
+	return digitsError(fmt.Sprintf("a number with more than %d digits before the point does not fit into %s", t.Precision-t.Scale, t))
 }
+
+func tooPrecise(scale int) error {
+	return digitsError(fmt.Sprintf("a number with more than %d digits after the point", scale))
+}
+
+// digitsError is the error for a finite number that a DECIMAL cannot hold.
+type digitsError string
+
+// Error returns the problem and the remedy that any job has.
+func (e digitsError) Error() string { return string(e) + "; cast the column in a query" }
+
+// errOverflow is the error of parseNumeric for a result of more than 127 bits.
+var errOverflow = errors.New("the number is too large")
 
 // parseNumeric returns a value times 10^scale.
 func parseNumeric(v []byte, scale int) (n uint128, minus bool, err error) {
@@ -163,14 +179,14 @@ func parseNumeric(v []byte, scale int) (n uint128, minus bool, err error) {
 	by, rest := uint64(10000), uint64(last)
 	for exponent < 0 && exponent > -4 {
 		if rest%10 != 0 {
-			return n, false, fmt.Errorf("a number with more than %d digits after the point; cast the column in a query", scale)
+			return n, false, tooPrecise(scale)
 		}
 		by /= 10
 		rest /= 10
 		exponent++
 	}
 	if exponent < 0 {
-		return n, false, fmt.Errorf("a number with more than %d digits after the point; cast the column in a query", scale)
+		return n, false, tooPrecise(scale)
 	}
 	if ok {
 		n, ok = n.times(by, rest)
@@ -179,7 +195,7 @@ func parseNumeric(v []byte, scale int) (n uint128, minus bool, err error) {
 		n, ok = n.times(powers[min(exponent, 19)], 0)
 	}
 	if !ok {
-		return n, false, errors.New("a number with more than 38 digits; cast the column in a query")
+		return n, false, errOverflow
 	}
 	return n, minus, nil
 }

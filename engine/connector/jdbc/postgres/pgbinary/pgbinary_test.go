@@ -59,7 +59,7 @@ func TestValuesOfTheServer(t *testing.T) {
 		{numericOID, (10<<16 | 2) + 4, "000200000000000200010d48", "Decimal(10, 2) 1.34"},
 		{numericOID, (10<<16 | 2) + 4, "0002000040000002000100c8", "Decimal(10, 2) -1.02"},
 		{numericOID, (10<<16 | 2) + 4, "0000000000000002", "Decimal(10, 2) 0"},
-		{numericOID, 38<<16 + 4, "000100090000000003e7", "more than 38 digits"},
+		{numericOID, 38<<16 + 4, "000100090000000003e7", "more than 38 digits before the point"},
 		{numericOID, (10<<16 | 2) + 4, "00000000c0000000", "NaN has no equivalent"},
 		{numericOID, (10<<16 | 2) + 4, "00000000d0000000", "infinity has no equivalent"},
 		{numericOID, (10<<16 | 2) + 4, "00020000000000030001000a", "more than 2 digits after the point"},
