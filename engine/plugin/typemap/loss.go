@@ -22,10 +22,8 @@ func (t *Table) Loss(in record.Column, declared string) (report.Difference, bool
 		return report.Difference{}, false
 	}
 	stored, known := t.Find(declared)
-	if known && t.dropsNestedZone(in, stored, declared) {
-		return report.Difference{Code: report.TypePoorer, Column: in.Name,
-			Cause:  fmt.Sprintf("the instants within %s are stored as local times without a time zone", class),
-			Remedy: "set instants = exact in the ClickHouse source of every run, and write to a new target"}, true
+	if d, lost := NestedZoneLoss(in); lost && known && t.takesLocalTimes(stored, declared) {
+		return d, true
 	}
 	if !known || slices.Contains(stored.Holds, class) {
 		return report.Difference{}, false
@@ -49,11 +47,19 @@ func (t *Table) Loss(in record.Column, declared string) (report.Difference, bool
 	return d, true
 }
 
-// dropsNestedZone reports whether a nested input shows instants as local times that a stored type takes as they are.
-func (t *Table) dropsNestedZone(in record.Column, stored Type, declared string) bool {
-	if !slices.Contains([]Class{Arrays, Maps, Rows}, ClassOf(in)) || in.Zone == nil || isUTC(in.Zone) {
-		return false
+// NestedZoneLoss returns what a nested input loses if its local times are stored as they are, or false if they are no instants.
+func NestedZoneLoss(in record.Column) (report.Difference, bool) {
+	class := ClassOf(in)
+	if !slices.Contains([]Class{Arrays, Maps, Rows}, class) || in.Sink != "" || in.Zone == nil || isUTC(in.Zone) {
+		return report.Difference{}, false
 	}
+	return report.Difference{Code: report.TypePoorer, Column: in.Name,
+		Cause:  fmt.Sprintf("the instants within %s are stored as local times without a time zone", class),
+		Remedy: "set instants = exact in the ClickHouse source of every run, and write to a new target"}, true
+}
+
+// takesLocalTimes reports whether a stored type takes the local times in a nested value as they are.
+func (t *Table) takesLocalTimes(stored Type, declared string) bool {
 	if element, isArray := strings.CutSuffix(declared, "[]"); isArray {
 		typ, known := t.Find(element)
 		return known && !slices.Contains(typ.Holds, Instants)

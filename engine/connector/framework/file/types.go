@@ -62,6 +62,10 @@ func (s *sink) reportLosses(task plugin.Task) {
 				Cause:  "the JSON values in an array are stored as strings in a JSON array",
 				Remedy: "make the array one JSON value in the source's query, as to_jsonb does in PostgreSQL"})
 		}
+		if d, lost := typemap.NestedZoneLoss(c); lost {
+			task.ReportFor(s.schema.Table(), d)
+			continue
+		}
 		d, lost := s.types.Loss(c, s.declare(s.written.Columns[i]))
 		if !lost {
 			continue
