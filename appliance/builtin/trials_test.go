@@ -105,6 +105,11 @@ sink { LocalFile { path = "${dir}/out", tmp_path = "${dir}/tmp" } }`,
 		`env { }
 source { FakeSource { seed = 1, row.num = 40, split.num = 4, split.read-interval = 1000, string.length = 200000, schema { table = fake, fields { id = string } } } }
 sink { Console { log.print.data = false, log.print.delay.ms = 100 } }`,
+		// A column with a meaning.
+		`env { }
+source { FakeSource { row.num = 1, string.fake.mode = template, string.template = ["[1]"], schema { fields { doc = string } } } }
+transform { Convert { columns = [ { column = doc, type = json } ] } }
+sink { LocalFile { path = "${dir}/out", tmp_path = "${dir}/tmp", file_format_type = json } }`,
 		// More rejected rows than are kept.
 		`env { dirty.max-count = 20000 }
 source { FakeSource { row.num = 10001, string.fake.mode = template, string.template = ["{"], schema { table = fake, fields { doc = string } } } }

@@ -179,7 +179,7 @@ func TestClusterRestoresNewestCheckpointWithOtherParallelism(t *testing.T) {
 	}
 	job = b.file("parallel.conf", strings.Replace(string(text), "env {", "env { parallelism = ${p:3},", 1))
 	vars := fmt.Sprintf("rows=%d,splits=200", rows/3)
-	c.run("job", "submit", job, "--job-id", "58", "-i", vars).check(t, 0, nil, nil)
+	c.run("job", "submit", job, "--job-id", "58", "-i", vars+",rate=100").check(t, 0, nil, nil)
 	c.dev.waitFor("committed files", func() bool { return len(b.files("out")) > 0 })
 	c.run("job", "savepoint", "58").check(t, 0, []string{"SAVEPOINT_DONE"}, nil)
 	before := b.rows()

@@ -34,7 +34,10 @@ func TestLedgerOfALiveTableNeedsOneWriter(t *testing.T) {
 		for i := range c.tables {
 			source.tables = append(source.tables, table(string(rune('a'+i))))
 		}
-		p := &plan.Pipeline{Source: &plan.SourceNode{Source: source}, Transforms: make([]*plan.TransformNode, c.transforms), Sinks: c.sinks}
+		p := &plan.Pipeline{Source: &plan.SourceNode{Source: source}, Sinks: c.sinks}
+		for range c.transforms {
+			p.Transforms = append(p.Transforms, &plan.TransformNode{Factory: &plugin.TransformFactory{}})
+		}
 		if got := p.ExactlyOnce(); got != c.want {
 			t.Errorf("%s: exactly once is %v", name, got)
 		}

@@ -128,7 +128,7 @@ func (c Column) LocalFormOf(in record.Column) (Shift, bool) {
 	return s, found && s.Moves()
 }
 
-const keepLocalForm = "set instants = local in the source; " +
+const keepLocalForm = "set instants = local in a ClickHouse source, or strictness = LENIENT for Parquet; " +
 	"if the table has no such rows, declare the column as timestamp_tz in schema"
 
 // CheckLocalForm fails if c, which identifies rows, may have the local times of an input that now has instants.

@@ -1,7 +1,6 @@
 package sql
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -101,20 +100,18 @@ func commonMeaning(branches []syntax.Expr, input *record.Schema) (common record.
 	return common
 }
 
-// lostZone returns a warning if an output column is a plain local time that is computed from instants. It does not get
+// lostZone returns the input of instants from which an output column computes a plain local time. It does not get
 // their Zone, because such an expression may be the job's own way to convert them.
-func (t *transform) lostZone(column int) []string {
+func (t *transform) lostZone(column int) (record.Column, bool) {
 	c := t.schema.Columns[column]
 	_, converted := t.outputs[column].written.(*syntax.AtZone)
 	if c.Type.Kind != record.Timestamp || c.Zone != nil || converted {
-		return nil
+		return record.Column{}, false
 	}
 	for _, i := range t.DerivedFrom(column) {
 		if from := t.input.Columns[i]; from.Zone != nil && typemap.ClassOf(from) == typemap.Instants {
-			const text = "the result lacks the time zone of %s, so a column for instants interprets it in the sink's zone; " +
-				"add AT TIME ZONE '%s' to keep the instant"
-			return []string{fmt.Sprintf(text, from.Name, from.Zone)}
+			return from, true
 		}
 	}
-	return nil
+	return record.Column{}, false
 }

@@ -70,8 +70,12 @@ func newTransform(_ context.Context, job plugin.Job, input *record.Schema, opts 
 		if o.program == nil {
 			continue
 		}
-		for _, warning := range slices.Concat(o.program.Warnings(), t.lostZone(i)) {
+		for _, warning := range o.program.Warnings() {
 			opts.Warn(opts.Problem("query", "", "column %q: %s", o.name, warning))
+		}
+		if from, lost := t.lostZone(i); lost {
+			opts.Warn(opts.Problem("query", "", "column %q: the result lacks the time zone of %s, so a column for instants "+
+				"interprets it in the sink's zone; add AT TIME ZONE '%s' to keep the instant", o.name, from.Name, from.Zone))
 		}
 	}
 	if len(t.views) == 0 {
