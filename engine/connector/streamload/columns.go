@@ -21,8 +21,8 @@ import (
 var (
 	typeText   = regexp.MustCompile(`(?s)^(\w+)(?:\((\d+)(?:, *(\d+))?\)|<(.*)>)?`)
 	fieldText  = regexp.MustCompile("(?s)^`?([^`: ]+)`?[: ]+(.*)")
-	plainKinds = map[string]record.Kind{"boolean": record.Boolean, "tinyint": record.TinyInt, "smallint": record.SmallInt, "int": record.Int, "bigint": record.BigInt,
-		"ipv4": record.String, "ipv6": record.String, "variant": record.String}
+	plainKinds = map[string]record.Kind{"boolean": record.Boolean, "tinyint": record.TinyInt, "smallint": record.SmallInt,
+		"int": record.Int, "bigint": record.BigInt, "ipv4": record.String, "ipv6": record.String, "variant": record.String}
 )
 
 // column returns what a type of DESC can hold. Its Type is NULL if JSON cannot fill it.
@@ -89,7 +89,8 @@ func (s *server) nested(base, members string) (fit.Column, bool) {
 			start = i + 1
 		}
 	}
-	if children == nil || base == "map" && len(children) != 2 || slices.ContainsFunc(children, func(c fit.Column) bool { return c.Type.Kind == record.Null }) {
+	unsupported := func(c fit.Column) bool { return c.Type.Kind == record.Null }
+	if children == nil || base == "map" && len(children) != 2 || slices.ContainsFunc(children, unsupported) {
 		return fit.Column{}, false
 	}
 	return fit.Nested(map[string]record.Kind{"array": record.Array, "map": record.Map, "struct": record.Row}[base], children...), true

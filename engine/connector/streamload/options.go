@@ -31,8 +31,8 @@ type product struct {
 
 var (
 	doris = &product{name: jdbcurl.Doris, keyModel: "UNIQUE", deleteMarker: "__DORIS_DELETE_SIGN__", nodesKey: "fenodes", headersKey: "doris.config",
-		prefixKey: "sink.label-prefix", deleteKey: "sink.enable-delete", retriesKey: "sink.max-retries", waitKey: "sink.visibility-timeout-ms",
-		filterKey: "doris.filter.query", types: dorisTypes}
+		prefixKey: "sink.label-prefix", deleteKey: "sink.enable-delete", retriesKey: "sink.max-retries",
+		waitKey: "sink.visibility-timeout-ms", filterKey: "doris.filter.query", types: dorisTypes}
 	starRocks = &product{name: jdbcurl.StarRocks, keyModel: "PRIMARY", deleteMarker: "__op", nodesKey: "nodeUrls", headersKey: "starrocks.config",
 		prefixKey: "labelPrefix", deleteKey: "enable_upsert_delete", retriesKey: "max_retries", waitKey: "label_state_timeout_ms",
 		filterKey: "scan_filter", types: starRocksTypes}

@@ -81,7 +81,8 @@ func TestTextsOfOtherSystems(t *testing.T) {
 		{numeral, "12345678901234567890.500000000000000000", `{"$numberDecimal":"12345678901234567890.50000000000000"}`},
 		{nil, `{"_value": {"$numberInt": "5"}}`, "5"}, {nil, `{"_value":true}`, "true"}, {nil, `{"_value":5}`, `"{\"_value\":5}"`}, {nil, `{"_value":{}}`, `"{\"_value\":{}}"`},
 	} {
-		b, _ := decoded([]record.Column{{Name: "v", Type: record.Of(record.String), Meaning: record.Meaning{Numeral: c.numeral}}}, parsed(t, fmt.Sprintf(`{"v":%q}`, c.text)))
+		column := record.Column{Name: "v", Type: record.Of(record.String), Meaning: record.Meaning{Numeral: c.numeral}}
+		b, _ := decoded([]record.Column{column}, parsed(t, fmt.Sprintf(`{"v":%q}`, c.text)))
 		doc, err := Encoder(b, nil, Encoding{})(nil, 0)
 		if got, _ := toJSON(doc, false); (err != nil) != (c.want == "") || err == nil && string(got) != `{"v":`+c.want+"}" {
 			t.Errorf("%s: got %s, %v", c.text, got, err)
