@@ -181,7 +181,7 @@ func (c *client) plan(ctx context.Context, job plugin.Job, opts *option.Values, 
 			if column.Type.Kind == record.Bytes && stored.Binary { // a cast drops the trailing NULs of a FixedString
 				expression = "substring(" + c.Quote(stored.Name) + ", 1)"
 			}
-		} else if stored.Type.Kind == record.Null {
+		} else if stored.Type.Kind == record.Null || job.NativeTypes && nestsNumerals(stored) {
 			t.untyped = append(t.untyped, stored)
 		}
 		meaning.Zone = localZone(column)
@@ -277,6 +277,11 @@ func numeralOf(stored fit.Column) *record.Numeral {
 	precision, _ := strconv.Atoi(args[0]) // the server has written both
 	scale, _ := strconv.Atoi(args[1])
 	return &record.Numeral{Precision: precision, Scale: scale, Places: min(scale, 38), OnlyText: true}
+}
+
+// nestsNumerals reports whether a nested column has numbers that are read as text. Only a whole column can say so to a sink.
+func nestsNumerals(stored fit.Column) bool {
+	return slices.ContainsFunc(stored.Children, func(part fit.Column) bool { return numeralOf(part) != nil || nestsNumerals(part) })
 }
 
 // localZone returns the zone in which a column shows instants as local times, or nil unless all of its timestamps have the same.

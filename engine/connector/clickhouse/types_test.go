@@ -47,6 +47,20 @@ func TestWideNumbersAreNumerals(t *testing.T) {
 	}
 }
 
+func TestNestedWideNumbersAreFound(t *testing.T) {
+	t.Parallel()
+	for declared, want := range map[string]bool{
+		"Array(Nullable(Decimal(60, 5)))": true,
+		"Map(String, Array(UInt256))":     true,
+		"Array(Decimal(38, 5))":           false,
+		"Decimal(60, 5)":                  false,
+	} {
+		if got := nestsNumerals(parseColumn("n", declared, "UTC")); got != want {
+			t.Errorf("%s: got %t", declared, got)
+		}
+	}
+}
+
 func (s site) hasTypes(table, want string) {
 	s.returns("SELECT type FROM system.columns WHERE database = 'parts' AND table = '"+table+"' AND NOT startsWith(name, '_') "+
 		"ORDER BY position FORMAT TSVRaw", want)
