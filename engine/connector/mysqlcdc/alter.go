@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"seikan/engine/connector/framework/cdc"
+	jdbcmysql "seikan/engine/connector/jdbc/mysql"
 	"seikan/engine/record"
 )
 
@@ -130,4 +131,7 @@ func (a *alteration) convert(c *record.Column, collation string) {
 		typ.name = texts[max(i, slices.Index(texts, sized(texts, blobSizes[i]/cmp.Or(from.width, 1)*to.width)))]
 	}
 	a.db.setType(c, typ, collation)
+	if c.Content == record.JSON && !jdbcmysql.MayBeCheckedJSON(*c) { // the catalog then lists MariaDB's JSON as a plain text
+		c.Content = ""
+	}
 }
