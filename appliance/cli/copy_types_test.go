@@ -29,6 +29,21 @@ func TestTypeConvertsTheColumnsOfADatabase(t *testing.T) {
 	b.run("copy", from+"/shops", "-", "--type", "shops.zone=decimal(3,1)").check(t, 0, []string{"01067,1.0"}, nil)
 }
 
+func TestTypeKeepsValuesThatExceedTheirDeclaration(t *testing.T) {
+	b := newBench(t)
+	const at = "2024-03-01 10:11:12.123456789"
+	b.wantSQLite(`CREATE TABLE t (size INT, created DATETIME);
+		INSERT INTO t VALUES (5000000000, '`+at+`+00:00');
+		SELECT count(*) FROM t`, "1")
+	from := "sqlite:" + b.dir + "/shop.db/t"
+	b.run("copy", from, "-").check(t, 1, nil, []string{"t.size=bigint"})
+	b.run("copy", from, "-", "--type", "t.size=bigint").check(t, 1, nil, []string{"t.created=string"})
+	b.run("copy", from, "-", "--type", "t.size=bigint", "--type", "t.created=string").
+		check(t, 0, []string{"5000000000," + at + "+00:00"}, nil)
+	b.run("copy", from, from+"2", "--type", "t.size=bigint", "--type", "t.created=timestamp(9)").check(t, 0, nil, nil)
+	b.wantSQLite("SELECT size || ' ' || created FROM t2", "5000000000 "+at)
+}
+
 func TestStandardOutputKeepsItsEncoding(t *testing.T) {
 	b := newBench(t)
 	notes := b.file("notes.csv", "doc\n[1]\n")

@@ -176,6 +176,7 @@ func (b *builder) planSources(nodes []*node) {
 		j.TargetSystem = targetSystem(n)
 		j.Sentinels = wantsSentinels(n)
 		j.ReadsNumeral = numeralReader(n, j)
+		j.Conversions = conversionsAfter(n)
 		j.Rounds = !feeds(n, forbidsRounding)
 		if j.NativeTypes {
 			j.TargetDigits = targetDigits(n)

@@ -93,16 +93,21 @@ func numeralReader(source *node, job plugin.Job) func(record.TablePath, string) 
 	if job.NativeTypes && job.TargetSystem != "" && !slices.ContainsFunc(source.consumers(), lacksNumerals) {
 		return func(record.TablePath, string) bool { return true }
 	}
+	return nil
+}
+
+// conversionsAfter returns the plugin.Job.Conversions of a source.
+func conversionsAfter(source *node) plugin.Conversions {
 	if len(source.children) != 1 || !source.children[0].keepsRows() {
 		return nil
 	}
 	n := source.children[0]
 	f, _ := plugin.FindTransform(n.name) // keepsRows has found it
 	opts, problems := f.Spec.Parse(n.block)
-	if f.ReadsNumerals == nil || problems.Err() != nil { // problems are reported when the transform is made
+	if f.Conversions == nil || problems.Err() != nil { // problems are reported when the transform is made
 		return nil
 	}
-	return f.ReadsNumerals(opts)
+	return f.Conversions(opts)
 }
 
 // targetDigits returns the plugin.Job.TargetDigits of a source in a job with native types.

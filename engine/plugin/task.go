@@ -68,9 +68,12 @@ type Job struct {
 	// TargetDigits is the least SinkFactory.DecimalDigits of the sinks of a source, with NativeTypes and no transform in
 	// between. The source may deliver decimals of up to that precision as a record.Numeral.
 	TargetDigits int
-	// ReadsNumeral, unless nil, reports whether the source may deliver a column as a record.Numeral: either its only consumer
-	// is a transform that converts the column, or the job has NativeTypes and all sinks have SinkFactory.Numerals.
+	// ReadsNumeral, unless nil, reports whether the source may deliver a column as a record.Numeral. The plan sets it if the
+	// job has NativeTypes and all sinks have SinkFactory.Numerals.
 	ReadsNumeral func(table record.TablePath, column string) bool
+	// Conversions is nil unless the only consumer of a source is a transform that converts columns. The source may deliver
+	// those in a type that holds more of their values than the usual one.
+	Conversions Conversions
 	// Rounds indicates that all sinks of a source have rounding = ALLOW. The source may then round a value outside its keys
 	// that has more digits than the column's type, and reports that.
 	Rounds bool

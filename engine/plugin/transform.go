@@ -17,13 +17,16 @@ type TransformFactory struct {
 	// columns, of which it may only convert some. It can read Verbatim columns, so Job.TargetSystem and Job.Source
 	// apply through it.
 	KeepsRows bool
-	// ReadsNumerals returns the Job.ReadsNumeral of the source before a transform with KeepsRows. It may be nil.
-	ReadsNumerals func(opts *option.Values) func(table record.TablePath, column string) bool
+	// Conversions returns the Job.Conversions of the source before a transform with KeepsRows. It may be nil.
+	Conversions func(opts *option.Values) Conversions
 	// CheckInputs, unless nil, is called once per plan with all tables that reach the transform. It may return warnings.
 	CheckInputs func(ctx context.Context, job Job, inputs []*record.Schema, opts *option.Values) error
 	// New is called once per subtask, and once more to plan. It must have no side effects.
 	New func(ctx context.Context, job Job, input *record.Schema, opts *option.Values) (Transform, error)
 }
+
+// Conversions returns the Type and Content to which a transform converts a column, or false if the column passes unchanged.
+type Conversions func(table record.TablePath, column string) (to record.Column, converted bool)
 
 // SentinelUse is what a transform does with a record.Sentinel.
 type SentinelUse uint8

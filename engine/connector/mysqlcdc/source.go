@@ -70,7 +70,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 		return nil, err
 	}
 	o.Begin = db.Begin
-	o.Numerals = !cdc.WritesRecords(opts)
+	o.Widens = !cdc.WritesRecords(opts)
 	capture, pattern, err := relational.NewCapture(ctx, job, opts, c, o, cdc.Catalog{
 		List: func(ctx context.Context) ([]cdc.CapturedTable, error) { return db.chooseTables(ctx, job, opts, o) },
 		Inspect: func(ctx context.Context, tables []*record.Schema) error {

@@ -5,6 +5,9 @@ package mysqlcdc
 import (
 	"strings"
 	"testing"
+
+	"seikan/engine/connector/framework/cdc/cdctest"
+	"seikan/engine/record"
 )
 
 // everyType has a column of each type that all servers have, and everyValue rows with the values at their limits.
@@ -46,6 +49,21 @@ func TestTheLogHasTheValuesOfTheSnapshot(t *testing.T) {
 			columns(t, got[2*i+1], "+U|"+id+"|1|"+rest)
 			columns(t, got[8+i], "-D|"+id+"|1|"+rest)
 		}
+	})
+}
+
+func TestATimeThatIsConvertedToTextKeepsDurations(t *testing.T) {
+	everywhere(t, func(t *testing.T, s *server) {
+		s.exec("CREATE TABLE t (id int PRIMARY KEY, a time, b time(6))",
+			"INSERT INTO t VALUES (1, '838:59:59', '-00:00:01.5'), (2, '-30:00:00', '08:00:00')")
+		job := cdctest.Job
+		job.Conversions = func(_ record.TablePath, column string) (record.Column, bool) {
+			return record.Column{Type: record.Of(record.String)}, column != "id"
+		}
+		r := cdctest.StartJob(t, job, "MySQL-CDC", s.block("table-names = [t]"), nil)
+		same(t, "snapshot", r.Rows(2), "+I|1|838:59:59|-00:00:01.5", "+I|2|-30:00:00|08:00:00")
+		s.exec("DELETE FROM t ORDER BY id")
+		same(t, "log", r.Rows(2), "-D|1|838:59:59|-00:00:01.5", "-D|2|-30:00:00|08:00:00")
 	})
 }
 

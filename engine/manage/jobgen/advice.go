@@ -65,10 +65,15 @@ func withTypeFlag(line string) string {
 	if name == "" && !serverText.MatchString(line) { // such as the remedy of a difference
 		return line
 	}
-	flag := "use --type " + infer.ShellWord(cmp.Or(name, "COLUMN")+"=string")
-	line = strings.ReplaceAll(line, "new target, use copy --type COLUMN=string", "new target, "+flag+dropFirst)
-	line = strings.ReplaceAll(line, "use copy --type COLUMN=string", flag)
-	return widerAdvice.ReplaceAllLiteralString(line, flag+" for a new table"+dropFirst)
+	flag := func(typeName string) string {
+		return "use --type " + infer.ShellWord(cmp.Or(name, "COLUMN")+"="+typeName)
+	}
+	for _, typeName := range []string{"string", "bigint"} {
+		general := "use copy --type COLUMN=" + typeName
+		line = strings.ReplaceAll(line, "new target, "+general, "new target, "+flag(typeName)+dropFirst)
+		line = strings.ReplaceAll(line, general, flag(typeName))
+	}
+	return widerAdvice.ReplaceAllLiteralString(line, flag("string")+" for a new table"+dropFirst)
 }
 
 // namedColumn returns the column that the context of an error names, with its table if that is known, or "". The

@@ -22,6 +22,7 @@ func TestAdviceNamesFlags(t *testing.T) {
 		`declare the column as timestamp_tz in the schema of a ClickHouse source`: `use --type COLUMN=timestamp_tz`,
 
 		`table a, column b: use copy --type COLUMN=string`: `table a, column b: use --type a.b=string`,
+		`table a, column b: use copy --type COLUMN=bigint`: `table a, column b: use --type a.b=bigint`,
 		`set out_of_range in the sink`:                     `use --set out_of_range=CLAMP or NULL`,
 	} {
 		if got := AsFlags(message); got != want {

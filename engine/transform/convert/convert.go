@@ -24,8 +24,7 @@ func init() {
 		CheckInputs: checkInputs,
 		KeepsRows:   true,
 		Sentinels:   plugin.PrintsSentinels,
-
-		ReadsNumerals: readsNumerals,
+		Conversions: conversions,
 	})
 }
 

@@ -103,13 +103,17 @@ func lastMatch(rules []*rule, table record.TablePath, column string) *rule {
 	return nil
 }
 
-// readsNumerals implements plugin.TransformFactory.ReadsNumerals. A text or another decimal may hold what the source's
-// DECIMAL does not.
-func readsNumerals(opts *option.Values) func(record.TablePath, string) bool {
+// conversions implements plugin.TransformFactory.Conversions.
+func conversions(opts *option.Values) plugin.Conversions {
 	rules, _ := parseRules(opts) // open reports the error
-	return func(table record.TablePath, column string) bool {
+	return func(table record.TablePath, column string) (to record.Column, converted bool) {
 		r := lastMatch(rules, table, column)
-		return r != nil && (r.target.Type.Kind == record.String || r.target.Type.Kind == record.Decimal)
+		if r == nil {
+			return to, false
+		}
+		to.Type = r.target.Type
+		to.Content = r.target.Content
+		return to, true
 	}
 }
 

@@ -125,7 +125,7 @@ func (d family) reader(table *record.Schema, c record.Column, builder array.Buil
 			return other(v)
 		}, nil
 	case *array.StringBuilder:
-		if textForm(c) {
+		if textForm(c) || parseType(c.Source).kind == "time" {
 			return textFormReader(b, other), nil
 		}
 		return func(v driver.Value) error {
@@ -246,8 +246,13 @@ func (d family) coerce(table *record.Schema, c record.Column, change report.Diff
 	return true
 }
 
-// readDuration is the advice for a TIME of MySQL that is negative or exceeds a day.
-const readDuration = "to keep durations, read the column with CAST(... AS CHAR) in the option query, or in seikan copy --query"
+// WideType implements dialect.WideReader. A TIME may be negative or exceed a day.
+func (server) WideType(c, to record.Column) record.Type {
+	if c.Type.Kind == record.Time && dialect.IsPlainText(to) {
+		return to.Type
+	}
+	return c.Type
+}
 
 // moments reads dates and times. MySQL can store dates that do not exist, such as 0000-00-00 and 2026-02-00.
 func (d family) moments(table *record.Schema, c record.Column, b array.Builder, other func(driver.Value) error, add func(text []byte) bool) func(driver.Value) error {
@@ -264,7 +269,7 @@ func (d family) moments(table *record.Schema, c record.Column, b array.Builder, 
 			return nil
 		}
 		if c.Type.Kind == record.Time {
-			return advice.Add(other(v), readDuration)
+			return advice.AddColumnType(other(v), dialect.KeepAsText+", and with --follow also --restart")
 		}
 		if len(text) < 10 || text[4] != '-' || !bytes.Equal(text[5:7], []byte("00")) && !bytes.Equal(text[8:10], []byte("00")) {
 			return other(v)

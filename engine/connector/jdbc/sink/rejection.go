@@ -37,6 +37,11 @@ func (w *tableWriter) reject(b *record.Batch, row int, err error) {
 		err = fmt.Errorf("%w; set out_of_range in the sink to clamp such values or to write null", err)
 		err = advice.AddColumnType(err, "to keep them, give the column a wider type")
 	}
+	if name := w.beyondDeclared(b, row); name != "" {
+		// The line names the source's table, as --type expects.
+		err = fmt.Errorf("%w\n  table %s, column %s: the text is longer than the source declares", err, w.s.Input.Table(), name)
+		err = advice.AddColumnType(err, dialect.KeepAsText)
+	}
 	if w.strategies.has(upsertInPlace) && w.d.Duplicate(err) {
 		err = fmt.Errorf("%w; %s", err, notExchanged)
 	}
@@ -50,6 +55,24 @@ func (w *tableWriter) reject(b *record.Batch, row int, err error) {
 		Split:  b.Split,
 		At:     record.Position{Rows: b.Ordinal(row)},
 	})
+}
+
+// beyondDeclared returns a column whose text exceeds the length that the source declares, as in SQLite, or "". A column
+// that is known to be long enough in the target does not count.
+func (w *tableWriter) beyondDeclared(b *record.Batch, row int) string {
+	for i, c := range w.s.Input.Columns {
+		texts, ok := b.Data.Column(i).(*array.String)
+		if !ok || c.Verbatim || c.Length == nil || *c.Length <= 0 || texts.IsNull(row) {
+			continue
+		}
+		length := int64(utf8.RuneCountInString(texts.Value(row)))
+		to := w.s.Existing(i)
+		fitsTarget := to != nil && (to.Length == nil || length <= *to.Length)
+		if length > *c.Length && !fitsTarget {
+			return c.Name
+		}
+	}
+	return ""
 }
 
 // rejection rewrites the error of a statement that failed because of one row. It names the column instead of the statement.

@@ -37,9 +37,9 @@ type CaptureOptions struct {
 	Excluded func(table *record.Schema, column string) bool
 	// TargetSystem is that of plugin.Job if the log can give values verbatim, too.
 	TargetSystem string
-	// Numerals indicates that the log can give a decimal as a record.Numeral.
-	Numerals bool
-	numerals numeralChoice // set by NewCapture
+	// Widens indicates that the log can give a decimal as a record.Numeral, and the types of a dialect.WideReader.
+	Widens bool
+	widen  widening // set by NewCapture
 	// IndexAsKey makes the first unique index without nulls the key of a table that has no primary key.
 	IndexAsKey bool
 	// OwnRows leaves out the rows of tables that inherit from one.
@@ -67,9 +67,9 @@ func NewCapture(ctx context.Context, job plugin.Job, c *Connection, o CaptureOpt
 		threshold: 1000,
 		rate:      1000,
 	}
-	if o.Numerals {
+	if o.Widens {
 		var err error
-		if o.numerals, err = capturedNumerals(ctx, job, d); err != nil {
+		if o.widen, err = capturedWidening(ctx, job, d); err != nil {
 			return nil, err
 		}
 	}
@@ -146,7 +146,7 @@ func capturedTable(ctx context.Context, conn *sql.Conn, d dialect.Dialect, wante
 		t.logical = t.schema
 		t.logged = capturedVerbatim(v, t.logged)
 		t.schema = o.visible(t.logged)
-	} else if read := withNumerals(d, t.logged, o.numerals); read != t.logged {
+	} else if read := widened(t.logged, o.widen); read != t.logged {
 		t.logical = t.schema
 		t.logged = read
 		t.schema = o.visible(read)
@@ -171,7 +171,7 @@ func (c *Capture) Conform(t *record.Schema) *record.Schema {
 	if v, ok := c.dialect.(dialect.VerbatimReader); ok && v.System() == c.options.TargetSystem {
 		return capturedVerbatim(v, t)
 	}
-	return withNumerals(c.dialect, t, c.options.numerals)
+	return widened(t, c.options.widen)
 }
 
 // Tables returns the tables with all columns that the log has. Batches lack those that are not Visible.

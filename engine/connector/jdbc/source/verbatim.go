@@ -22,11 +22,12 @@ func (s *Source) readVerbatim(job plugin.Job) {
 	s.config.Verbatim = s.config.Target != nil && s.config.Target.Product.MySQLProtocol() && !s.hasOwnQuery() &&
 		(v.System() == targetSystem || slices.ContainsFunc(s.tables, (*table).orderedByTime))
 	if v.System() != targetSystem {
-		s.readNumerals(job)
+		s.readWide(job)
 		return
 	}
+	widen := logicalWidening(job, s.dialect)
 	for _, t := range s.tables {
-		t.logical, t.schema = t.schema, verbatim(v, t.schema)
+		t.logical, t.schema = widened(t.schema, widen), verbatim(v, t.schema)
 	}
 }
 

@@ -184,7 +184,9 @@ func (files) SameName(a, b string) bool { return strings.EqualFold(a, b) }
 
 // Selected hides declared date types from the driver, which would convert texts to time.Time.
 func (files) Selected(expr string, c record.Column) string {
-	if c.Type.Kind.Temporal() || hasLiterals(c) {
+	declared, _ := sqliteType(c.Source)
+	timeAsText := c.Type.Kind == record.String && declared.Kind.Temporal()
+	if c.Type.Kind.Temporal() || timeAsText || hasLiterals(c) {
 		return "+" + expr
 	}
 	return expr

@@ -15,6 +15,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/decimal128"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
 )
@@ -30,6 +31,24 @@ func misfit(v driver.Value, t record.Type) error {
 	}
 	return textvalue.Wrong(fmt.Append(nil, v), t, textvalue.Expected(t))
 }
+
+// WideType implements dialect.WideReader. Every integer may have 64 bits, and every time any number of digits.
+func (files) WideType(c, to record.Column) record.Type {
+	t := c.Type
+	narrow := t.Kind == record.TinyInt || t.Kind == record.SmallInt || t.Kind == record.Int
+	switch {
+	case narrow:
+		return record.Of(record.BigInt)
+	case !hasFraction(t):
+	case dialect.IsPlainText(to):
+		return to.Type
+	case hasFraction(to.Type) && cmp.Or(to.Type.Scale, 6) > cmp.Or(t.Scale, 6):
+		t.Scale = to.Type.Scale
+	}
+	return t
+}
+
+func hasFraction(t record.Type) bool { return t.Kind.Temporal() && t.Kind != record.Date }
 
 func (files) reader(t record.Type, builder array.Builder) (func(driver.Value) error, error) {
 	switch b := builder.(type) {
@@ -103,7 +122,8 @@ func (files) reader(t record.Type, builder array.Builder) (func(driver.Value) er
 		return func(v driver.Value) error {
 			if x, ok := v.(string); ok && t.Kind != record.Date && fractionDigits(x) > digits {
 				b.AppendNull()
-				return fmt.Errorf("%.40q has more than %d fractional digits; round it in a query, or cast it to text there", x, digits)
+				err := fmt.Errorf("%.40q has more than %d fractional digits", x, digits)
+				return advice.AddColumnType(err, dialect.KeepAsText+", or round it in a query")
 			}
 			if x, ok := v.(string); ok && stamps != nil { // the usual case
 				if n, ok := textvalue.ParseTimestamp(dialect.ViewBytes(x), t); ok {
@@ -147,6 +167,7 @@ func integers(t record.Type, b array.Builder, add func(int64)) func(driver.Value
 				add(x)
 				return nil
 			}
+			return advice.AddColumnType(absent(v, t, b), "to keep it in a new target, use copy --type COLUMN=bigint")
 		case float64:
 			if n := int64(x); float64(n) == x && n >= low && n <= high && math.Abs(x) < 1<<63 {
 				add(n)
