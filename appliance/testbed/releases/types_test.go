@@ -75,7 +75,9 @@ var keyedDestinations = map[string]func(*site) destination{
 	"ClickHouse": func(s *site) destination {
 		addr, _ := newClickHouse(s)
 		name := s.storedName()
-		return destination{Target: contract.InClickHouse(addr, name), url: "clickhouse+http://" + addr + "/" + name}
+		env := parts.Env(s.t, "clickhouse", "CLICKHOUSE_USER", "CLICKHOUSE_PASSWORD")
+		login := url.UserPassword(env["CLICKHOUSE_USER"], env["CLICKHOUSE_PASSWORD"]).String()
+		return destination{Target: contract.InClickHouse(addr, name), url: "clickhouse+http://" + login + "@" + addr + "/" + name}
 	},
 	"MongoDB": func(s *site) destination {
 		env, name := parts.Env(s.t, "mongodb", "MONGODB_URL", "MONGODB_PYTHON"), uniqueName()
