@@ -32,8 +32,6 @@ func TestTheApplicationCanUseTheCopy(t *testing.T) {
 						want = append(want, "ON UPDATE clause of column hired")
 					}
 					switch { // poorer types
-					case from == "postgres" && family(to) == "mysql":
-						want = append(want, "staff.hired")
 					case from == "postgres" && to == "sqlite":
 						want = append(want, "staff.pay")
 					case family(from) == "mysql" && to == "postgres":
