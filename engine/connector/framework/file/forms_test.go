@@ -313,7 +313,7 @@ func TestLimitsFollowTheFormat(t *testing.T) {
 	for options, want := range map[string]string{
 		"csv": "0 digits, until , infinite true",
 		`csv, datetime_format = "yyyy-MM-dd'T'HH:mm:ss.SSS"`: "3 digits, until , infinite true",
-		"json":    "9 digits, until , infinite false",
+		"json":    "9 digits, until , infinite true", // as strings
 		"parquet": "9 digits, until , infinite true",
 		"excel":   "3 digits, until 9999-12-31 23:59:59.999, infinite false",
 	} {
