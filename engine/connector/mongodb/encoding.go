@@ -23,7 +23,7 @@ import (
 //
 // An index records that a collection has native types. It is sparse and on a field that no document has, so it stays empty.
 // It needs no privilege beyond readWrite, appears together with a new collection, follows a rename or a backup, and ends
-// with a drop. It is only added to a collection without documents, before any writer of the job has read it.
+// with a drop. The sink creates it only in an empty collection, before any writer of the job has read it.
 //
 // The forms of single fields come from a sample, which the job takes before the save modes and keeps in its notes.
 

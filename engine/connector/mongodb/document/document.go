@@ -36,7 +36,9 @@ const (
 const (
 	fromPlainJSON = "plain json" // any value, as the JSON of another system
 	// These are like a declared STRING, but a text that looks like a value of the type stands for one.
-	orUUID, orObjectID, orDocument = "uuid?", "objectId?", "object?"
+	orUUID     = "uuid?"
+	orObjectID = "objectId?"
+	orDocument = "object?"
 )
 
 // Catalog is the record.Schema.Catalog of collections. It tells their values of Source from the types of other databases.

@@ -211,7 +211,7 @@ func smallStep(p fit.Precision, t record.Type) int64 {
 	return int64(math.Pow10(dropped))
 }
 
-// numeralJudge judges the texts of numbers. A target that is no number keeps all of them.
+// numeralJudge judges the texts of numbers. A non-numeric target keeps all of them.
 func numeralJudge(n *numbers) judge[string] {
 	return func(text string, values arrow.Array, at int) (string, verdict) {
 		if n.precision.Kind != record.Decimal && n.greatest == nil {

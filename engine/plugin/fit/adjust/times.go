@@ -163,7 +163,7 @@ func (t *times) number(at time.Time) int64 {
 	}
 }
 
-// parseTime reads a limit, or returns false if it is no time. A time of day is on 1970-01-01, and a date as the upper
+// parseTime reads a limit, or returns false if it is invalid. A time of day is on 1970-01-01, and a date as the upper
 // limit stands for its last moment.
 func parseTime(text string, zone *time.Location, upper bool) (time.Time, bool) {
 	date, clock, _ := strings.Cut(text, " ")
