@@ -32,12 +32,13 @@ func TestConnectionListsTablesOfServers(t *testing.T) {
 					"CREATE VIEW recent AS SELECT * FROM Orders WHERE id > 1", "CREATE TABLE `order items` (a int)", "CREATE TABLE parts (a int)")
 			}
 			block := fmt.Sprintf("url = %q", db)
+			ofAnotherTest := func(name string) bool { return strings.Contains(name, ".") && name != elsewhere }
 			for _, kind := range []string{"source", "sink"} {
 				found, err := try(t, kind, block, "", nil)
 				if err != nil || !strings.HasPrefix(found.System, system) {
 					t.Fatalf("%s: %+v, %v", kind, found, err)
 				}
-				mine := slices.DeleteFunc(found.Tables, func(name string) bool { return strings.Contains(name, ".") && name != elsewhere }) // of other tests
+				mine := slices.DeleteFunc(found.Tables, ofAnotherTest)
 				want := []string{"Orders", "order items", "parts", "recent"}
 				if elsewhere != "" {
 					want = append(want, elsewhere)
@@ -50,12 +51,14 @@ func TestConnectionListsTablesOfServers(t *testing.T) {
 					read(t, db, fmt.Sprintf("table_path = %q", name))
 				}
 			}
-			if found, err := try(t, "source", block, "ORDER", nil); err != nil || len(found.Tables) != 2 {
-				t.Errorf("a search finds %q, %v", found.Tables, err)
+			found, err := try(t, "source", block, "ORDER", nil)
+			matches := slices.DeleteFunc(found.Tables, ofAnotherTest)
+			if err != nil || !slices.Equal(matches, []string{"Orders", "order items"}) {
+				t.Errorf("a search finds %q, %v", matches, err)
 			}
 			jdbctest.WantRows(t, read(t, db, "table_path = recent"), "+I|2|Bo")
 			address, _, _ := strings.Cut(db, "?")
-			_, err := try(t, "source", fmt.Sprintf("url = %q, user = parts, password = hunter22", address), "", nil)
+			_, err = try(t, "source", fmt.Sprintf("url = %q, user = parts, password = hunter22", address), "", nil)
 			jdbctest.WantError(t, err, address, "parts", "check the options user and password")
 			if text := err.Error(); strings.Contains(text, "hunter22") || strings.ContainsAny(text, "\n\t") {
 				t.Errorf("a wrong password: %s", text)
