@@ -121,6 +121,7 @@ func (b *builder) resolveConnection(n *node) bool {
 			return err == nil && !bytes.Equal(conf.JSON(now), planned)
 		})
 	}
+	n.written = n.block
 	n.block = block
 	return true
 }
@@ -202,6 +203,7 @@ func (b *builder) planSources(nodes []*node) {
 			Source:     src,
 			Tables:     src.Tables(),
 			sentinels:  j.Sentinels,
+			written:    n.written,
 		}
 		for _, t := range sn.Tables {
 			t.Freeze()

@@ -18,7 +18,8 @@ type node struct {
 	index       int    // position in its list
 	name        string // plugin_name as registered
 	block       *conf.Node
-	connection  string // the named one
+	written     *conf.Node // block without the options of a named connection
+	connection  string     // the named one
 	inputs      []string
 	output      string
 	at          conf.Pos // of the block

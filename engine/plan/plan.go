@@ -66,7 +66,8 @@ type SourceNode struct {
 	Source     plugin.Source
 	Tables     []*record.Schema
 
-	sentinels bool // see plugin.Job.Sentinels
+	sentinels bool       // see plugin.Job.Sentinels
+	written   *conf.Node // see node
 }
 
 // SinkNode is a sink of a pipeline. It has an inner sink for each table.
@@ -82,7 +83,8 @@ type SinkNode struct {
 	Overwrites bool
 	Replicas   int // writers per table and subtask
 
-	checkpointed bool // the job is a batch job with checkpoint.interval
+	checkpointed bool       // the job is a batch job with checkpoint.interval
+	written      *conf.Node // see node
 }
 
 // SinkTable is the part of a SinkNode that writes one table.

@@ -70,7 +70,7 @@ func (b *builder) planSink(n *node, p *Pipeline, inputs []int) *SinkNode {
 // newSink makes the plugin's sink for each of the tables. It returns nil after reporting an error.
 func (b *builder) newSink(n *node, p *Pipeline, inputs []int, tables []*record.Schema) *SinkNode {
 	f, _ := plugin.FindSink(n.name)
-	sn := &SinkNode{Index: n.index, Connection: n.connection, Factory: f, Inputs: inputs, Replicas: 1}
+	sn := &SinkNode{Index: n.index, Connection: n.connection, Factory: f, Inputs: inputs, Replicas: 1, written: n.written}
 	label := "MultiTableSink"
 	if !f.MultiTable {
 		label = tables[0].Table()

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"seikan/engine/jobfile/change"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/record"
 )
@@ -13,6 +14,8 @@ type TransformFactory struct {
 	Spec *option.Spec
 	// Sentinels says whether the input may have a record.Sentinel. See Job.Sentinels.
 	Sentinels SentinelUse
+	// Defines is the aspect of a target's contents that the transform's options decide. The default is change.Transform.
+	Defines change.Aspect
 	// KeepsRows indicates that the transform returns each row that it does not reject, in its table and with the same
 	// columns, of which it may only convert some. It can read Verbatim columns, so Job.TargetSystem and Job.Source
 	// apply through it.

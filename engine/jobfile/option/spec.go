@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"seikan/engine/jobfile/change"
 )
 
 // Type is the type of an option's value.
@@ -70,6 +72,9 @@ type Option struct {
 	// Since is the release that introduced the option; "" for 0.2.0 and earlier. Older nodes would ignore the option, so a cluster
 	// refuses it until all of its nodes are upgraded.
 	Since string
+	// Defines is the aspect of a target's contents that the option of a source or sink decides, or "" if it decides none. A job
+	// whose option changes copies the affected tables again.
+	Defines change.Aspect
 }
 
 // The groups of options.

@@ -1,0 +1,112 @@
+// Package change compares two versions of a job table by table.
+//
+// The planner describes a job as a [Version], which is stored with the state that the job produces: its checkpoints, cursors
+// and lists of delivered files. [Compare] tells which tables can keep that state; start reading there. The package does no
+// I/O.
+package change
+
+import (
+	"bytes"
+	"compress/gzip"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+)
+
+// Aspect is a part of a job's definition that decides what a target table contains. The values are stored and shown.
+type Aspect string
+
+// The aspects, in the order in which a plan lists them.
+const (
+	Source    Aspect = "source"    // the system and the data that are read
+	Target    Aspect = "target"    // the system and the table, topic or path that are written
+	Key       Aspect = "key"       // the columns that identify a row
+	Masks     Aspect = "masks"     // the columns that are masked, and how
+	Filter    Aspect = "filter"    // the rows that are included
+	Columns   Aspect = "columns"   // the columns that are included, and their names
+	Types     Aspect = "types"     // the types and formats of the values
+	Transform Aspect = "transform" // any other computation
+	Cursor    Aspect = "cursor"    // the column by which an incremental source finds new rows
+)
+
+// Aspects lists every Aspect.
+var Aspects = []Aspect{Source, Target, Key, Masks, Filter, Columns, Types, Transform, Cursor}
+
+// Version describes what one version of a job writes. It depends on the job file and on the names of the source's tables.
+// It holds neither secrets nor option values other than the names of tables and columns.
+type Version struct {
+	Tables []Table `json:"tables"`
+}
+
+// Table is a table of a source, with every target that gets its rows.
+type Table struct {
+	Pipeline int    `json:"pipeline"` // from 1
+	Name     string `json:"name"`     // record.Schema.Table of the source
+	// KeepsState indicates that a run reads only what earlier runs have not: the source follows a log or a queue, has a cursor,
+	// or remembers files. Otherwise every run copies the table in full.
+	KeepsState bool `json:"keeps_state,omitempty"`
+	// Rereads indicates that the source can read the whole table again, by a resync or by resetting its cursor.
+	Rereads bool    `json:"rereads,omitempty"`
+	Mirror  bool    `json:"mirror,omitempty"` // env.mirror
+	Routes  []Route `json:"routes"`
+}
+
+// Route is the way from a table of a source to one target.
+type Route struct {
+	// Digests has a Digest of the options that define each aspect, as the job file writes them. An aspect without options has
+	// no entry. Two routes are equal if their digests are.
+	Digests map[Aspect]string `json:"digests"`
+	// TargetName is the target's name in its system, with variables filled in.
+	TargetName string `json:"target"`
+	// Overwrites indicates that a row that is written again replaces itself by its key.
+	Overwrites bool `json:"overwrites,omitempty"`
+	// Omitted has the columns of the source that the target lacks, and Computed those of the target that the source lacks.
+	// A renamed column is in both.
+	Omitted  []string `json:"omitted,omitempty"`
+	Computed []string `json:"computed,omitempty"`
+}
+
+// digestBytes keeps the Version of a thousand tables small, and an accidental collision out of reach.
+const digestBytes = 8
+
+// Digest returns a short fingerprint of texts and their order.
+func Digest(texts ...string) string {
+	sum := sha256.Sum256(fmt.Appendf(nil, "%q", texts))
+	return hex.EncodeToString(sum[:digestBytes])
+}
+
+// OfPipeline returns the part of the version that belongs to a pipeline.
+func (v Version) OfPipeline(pipeline int) Version {
+	var out Version
+	for _, t := range v.Tables {
+		if t.Pipeline == pipeline {
+			out.Tables = append(out.Tables, t)
+		}
+	}
+	return out
+}
+
+// Encode returns the stored form of the version, which is compressed JSON.
+func (v Version) Encode() ([]byte, error) {
+	var out bytes.Buffer
+	w := gzip.NewWriter(&out)
+	if err := errors.Join(json.NewEncoder(w).Encode(v), w.Close()); err != nil {
+		return nil, fmt.Errorf("encode the definition of the job's tables: %w", err)
+	}
+	return out.Bytes(), nil
+}
+
+// Decode parses the result of Version.Encode.
+func Decode(data []byte) (Version, error) {
+	var v Version
+	r, err := gzip.NewReader(bytes.NewReader(data))
+	if err == nil {
+		err = json.NewDecoder(r).Decode(&v)
+	}
+	if err != nil {
+		return Version{}, fmt.Errorf("decode the stored definition of the job's tables: %w", err)
+	}
+	return v, nil
+}
