@@ -67,6 +67,9 @@ type Submit struct {
 	File         string `json:",omitempty"` // of a new job without a name: the path of its file, see FileKind
 	Owner        string
 	After        int64 // of a new job: its pipelines' attempts start after this number
+	// NoCursors indicates, for a new job, that it neither uses nor moves cursors and lists of delivered files, also when it is
+	// restored. Nodes before 0.3.0 ignore it, so the caller must refuse it until all nodes are upgraded.
+	NoCursors bool `json:",omitempty"`
 }
 
 // CreateJob adds a job in status INITIALIZING. op is the ID of the user's request. If the same
@@ -107,6 +110,9 @@ func (j *Jobs) creation(ctx context.Context, s Submit, op string) []db.Statement
 		j.statusEvent(s.ID, Initializing, ""))
 	if s.File != "" { // with the job: its tasks look for earlier runs at once
 		out = append(out, j.event(s.ID, FileKind, s.File, ""))
+	}
+	if s.NoCursors {
+		out = append(out, db.S("UPDATE job SET no_cursors = 1 WHERE id = ?", s.ID))
 	}
 	out = append(out, j.auditOf(ctx, JobSubmitted, s.ID)...)
 	out = append(out, j.keepSource(ctx, s)...)

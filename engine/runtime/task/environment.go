@@ -63,7 +63,13 @@ func (e Environment) Coordinator(ctx context.Context, p *plan.Plan, t plugin.Tas
 		cfg.Interval = e.Interval
 	}
 	if cfg.Pipeline.Source != nil && cfg.Pipeline.Source.Source.Traits().OnlyNew {
-		cfg.Delivered = &incremental.List{Jobs: e.Jobs, Blobs: e.Blobs, Log: t.Log, JobID: t.JobID, Pipeline: t.Pipeline, Now: time.Now}
+		noCursors, err := e.Jobs.NoCursors(ctx, t.JobID)
+		if err != nil {
+			return cfg, err
+		}
+		if !noCursors {
+			cfg.Delivered = &incremental.List{Jobs: e.Jobs, Blobs: e.Blobs, Log: t.Log, JobID: t.JobID, Pipeline: t.Pipeline, Now: time.Now}
+		}
 	}
 	if !restore {
 		return cfg, nil
