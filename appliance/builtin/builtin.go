@@ -44,6 +44,7 @@ import (
 	_ "seikan/engine/transform/filterrowkind"
 	_ "seikan/engine/transform/jsonpath"
 	_ "seikan/engine/transform/llm"
+	_ "seikan/engine/transform/mask"
 	_ "seikan/engine/transform/metadata"
 	_ "seikan/engine/transform/regexextract"
 	_ "seikan/engine/transform/replace"

@@ -151,6 +151,7 @@ sink { Jdbc { url = "jdbc:sqlite:${dir}/x.db", table = t, generate_sink_sql = tr
   custom_config { custom_response_parse = "$.choices[*].message.content", custom_request_headers { a = b }, custom_request_body { messages = [ { content = "${input}" } ] } }`),
 	}}},
 	"transform RegexExtract":     {{jobs: []string{through(`RegexExtract { source_field = name, regex_pattern = "^(\\w+) (\\w+)$", output_fields = [first, last] }`)}}},
+	"transform Mask":             {{jobs: []string{through(`Mask { columns { name = hash }, hash_key = "0123456789abcdef0123456789abcdef" }`)}}},
 	"transform Metadata":         {{jobs: []string{through(`Metadata { metadata_fields { Table = origin, RowKind = change } }`)}}},
 	"transform Replace":          {{jobs: []string{through(`Replace { replace_field = name, pattern = "[AB]", replacement = "-", is_regex = true }`), through(`Replace { replace_field = name, pattern = "n.", replacement = "-" }`)}}},
 	"transform RowKindExtractor": {{jobs: []string{through(`RowKindExtractor { }`)}}},

@@ -19,6 +19,7 @@ type lineage struct {
 	origins []map[string][]string // by vertex and table: the source's tables, once for each path
 	targets map[string][]Target   // by table of the source
 	shared  map[Target]bool       // it has more than one origin
+	masked  map[string]bool       // by table of the source: a mask applies to its rows
 	merges  int                   // the first vertex, counting sinks too, that merges tables; 0 if there is none
 }
 
@@ -30,6 +31,7 @@ func (p *Pipeline) traced() *lineage {
 
 func trace(p *Pipeline) *lineage {
 	l := &lineage{origins: []map[string][]string{{}}, targets: map[string][]Target{}, shared: map[Target]bool{}}
+	l.masked = map[string]bool{}
 	for _, t := range p.Source.Tables {
 		l.origins[0][t.Table()] = []string{t.Table()}
 	}
@@ -42,6 +44,9 @@ func trace(p *Pipeline) *lineage {
 		out := map[string][]string{}
 		for _, table := range t.Tables {
 			from := joinLeaving(l.origins, t.Inputs, table.Input.Table(), len(t.Tables) == 1)
+			for _, origin := range from {
+				l.masked[origin] = l.masked[origin] || len(table.masks) > 0
+			}
 			for _, s := range table.Outputs {
 				out[s.Table()] = append(out[s.Table()], from...)
 				noteMerge(i+1, out[s.Table()])

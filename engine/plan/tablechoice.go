@@ -17,11 +17,12 @@ import (
 type tableChoice struct {
 	options  []*option.Values // as many as tables
 	warnings conf.Diagnostics
+	strict   bool // a table that passes unchanged by mistake would leak values, so the warnings are errors
 }
 
 // chooseTables returns the options of a transform for each of its input tables.
-func chooseTables(o *option.Values, tables []*record.Schema) (*tableChoice, error) {
-	out := &tableChoice{options: make([]*option.Values, len(tables))}
+func chooseTables(o *option.Values, tables []*record.Schema, strict bool) (*tableChoice, error) {
+	out := &tableChoice{options: make([]*option.Values, len(tables)), strict: strict}
 	names := make([]string, len(tables))
 	for i, t := range tables {
 		names[i] = t.Table()
@@ -41,6 +42,9 @@ func chooseTables(o *option.Values, tables []*record.Schema) (*tableChoice, erro
 			}
 			out.warn(entry, plugin.TablePath, label, "no table %q reaches this transform", path)
 			continue
+		}
+		if strict && out.options[i] != nil && out.options[i] != o {
+			out.warn(entry, plugin.TablePath, "list all of its columns in one entry", "table %q is listed twice", path)
 		}
 		out.options[i] = entry
 	}
@@ -80,6 +84,6 @@ func (c *tableChoice) applyPattern(o *option.Values, names []string) (matched bo
 
 func (c *tableChoice) warn(o *option.Values, key, label, format string, args ...any) {
 	p := o.Problem(key, label, format, args...)
-	p.Code, p.Warning = "CFG-013", true
+	p.Code, p.Warning = "CFG-013", !c.strict
 	c.warnings.Add(p)
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"seikan/engine/jobfile/change"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -33,6 +34,7 @@ type TransformTable struct {
 
 	history bool  // the transform is a plugin.HistoryTransform
 	copies  []int // see copiedColumns
+	masks   []plugin.Mask
 }
 
 // Output returns the schemas of the tables that leave the transform.
@@ -137,7 +139,7 @@ func (b *builder) planTransforms(order []*node) {
 				tn.Job.Inputs = append(tn.Job.Inputs, p.output)
 			}
 		}
-		choice, err := chooseTables(o, in)
+		choice, err := chooseTables(o, in, f.Defines == change.Masks)
 		if err != nil {
 			b.problems.AddErr(n.at, err)
 			continue
@@ -188,6 +190,7 @@ func (b *builder) transformTable(tn *TransformNode, in *record.Schema, o *option
 	out.Outputs = plugin.Schemas(t)
 	_, out.history = t.(plugin.HistoryTransform)
 	out.copies = copiedColumns(t)
+	out.masks = masksOf(t)
 	for _, s := range out.Outputs {
 		s.Freeze()
 	}

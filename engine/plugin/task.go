@@ -111,6 +111,9 @@ type Job struct {
 
 	// FindConnection returns the plugin and the options of a named connection. nil finds none.
 	FindConnection func(ctx context.Context, name string) (*option.Spec, *conf.Node, error)
+	// HashKey returns the secret with which a Masker hashes values, and creates it at the first call in a cluster or a local
+	// state. It may be nil.
+	HashKey func(ctx context.Context) ([]byte, error)
 	// ReadUpload returns a file that was uploaded to the cluster, by its path in the job. It is nil without a cluster.
 	ReadUpload func(ctx context.Context, path string) ([]byte, error)
 	// Guard refuses the node's own configuration, keys and state. A plugin that opens local files
@@ -178,6 +181,10 @@ type Task struct {
 	// Shares reports whether a target of a source's table is a Pruner that is Shared, and no SchemalessSink, so that
 	// another table may alter its columns. It may be nil.
 	Shares func(table string) bool
+	// Masked reports whether a Masker hides columns of a source's table. A column that is added to such a table may be as
+	// private as those, so it must wait for approval even if other schema changes are applied at once. Masked may be nil.
+	// Outside a task, see plan.Pipeline.Masked.
+	Masked func(table string) bool
 	// Schemaless reports whether a target of a source's table is a SchemalessSink that KeepsOldFields. It may be nil.
 	Schemaless func(table string) bool
 	// Prepared returns, by table, the definitions of a source with the trait Evolves with which the job has begun to

@@ -34,7 +34,24 @@ func (s *Spec) Parse(v *conf.Node) (*Values, conf.Diagnostics) {
 	}
 	out := p.object(v, s.Options, rules, owner, true)
 	out.partial = partial && len(s.Rules) > 0
+	out.passOnInherited()
 	return out, p.problems
+}
+
+// passOnInherited gives the options that are Inherited to the objects for single tables.
+func (v *Values) passOnInherited() {
+	for _, list := range v.options {
+		if !list.PerTable || v.given[list.Key] == nil {
+			continue
+		}
+		for _, table := range v.given[list.Key].objects {
+			for _, o := range v.options {
+				if o.Inherited && v.Given(o.Key) && !table.Given(o.Key) {
+					table.given[o.Key] = v.given[o.Key]
+				}
+			}
+		}
+	}
 }
 
 // onlyPerTable reports whether a block sets options for single tables and none for the others.
@@ -43,6 +60,7 @@ func (s *Spec) onlyPerTable(v *conf.Node) bool {
 	for i := range s.Options {
 		switch o := &s.Options[i]; {
 		case v.Lookup(o.Key) == nil && !slices.ContainsFunc(o.Aliases, func(old string) bool { return v.Lookup(old) != nil }):
+		case o.Inherited:
 		case !o.PerTable:
 			return false
 		default:

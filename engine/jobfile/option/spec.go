@@ -62,6 +62,8 @@ type Option struct {
 	// PerTable indicates that each object has the options of the plugin for a single table. If a block has no others, the plugin's rules
 	// do not apply to the block itself.
 	PerTable bool
+	// Inherited indicates that the objects of a PerTable option take the option from the block, unless they set it.
+	Inherited bool
 	// Group is the heading of the option in forms and lists, such as Connection. Options without one come last.
 	Group string
 	// PerJob indicates that an option of the group Connection belongs to the job, and not to a named connection.

@@ -58,6 +58,7 @@ func (c *Subtask) openReader(ctx context.Context) (err error) {
 	task.Transformed = len(p.Transforms) > 0
 	task.Prunes = p.Prunes
 	task.Shares = p.Shares
+	task.Masked = p.Masked
 	task.Schemaless = p.Schemaless
 	task.Replaces = p.Replaces
 	cannotFollow := func(r *sinkRunner) bool { return !r.followsSchemas() }
