@@ -34,7 +34,9 @@ type Job struct {
 	Version      int64         `json:"Version"` // grows with each change
 	Metrics      string        `json:"Metrics"` // final counters as JSON
 	Shape        string        `json:"Shape"`   // summary of the plan as JSON, once it exists
-	submitOp     string
+	// Approval is Submit.Approval; not in lists.
+	Approval string `json:"Approval,omitempty"`
+	submitOp string
 }
 
 // IsFrom says whether the job's present run was submitted by the request op.
@@ -70,6 +72,8 @@ type Submit struct {
 	// NoCursors indicates, for a new job, that it neither uses nor moves cursors and lists of delivered files, also when it is
 	// restored. Nodes before 0.3.0 ignore it, so the caller must refuse it until all nodes are upgraded.
 	NoCursors bool `json:",omitempty"`
+	// Approval is a change.Approval as JSON; empty: none. A restart without one keeps the old one if Text stays the same.
+	Approval string `json:",omitempty"`
 }
 
 // CreateJob adds a job in status INITIALIZING. op is the ID of the user's request. If the same
@@ -116,6 +120,9 @@ func (j *Jobs) creation(ctx context.Context, s Submit, op string) []db.Statement
 	}
 	out = append(out, j.auditOf(ctx, JobSubmitted, s.ID)...)
 	out = append(out, j.keepSource(ctx, s)...)
+	if s.Approval != "" {
+		out = append(out, j.keepApproval(ctx, s)...)
+	}
 	return out
 }
 
@@ -131,7 +138,10 @@ func (j *Jobs) recorded(ctx context.Context, id string) (Job, error) {
 
 // Job returns a job with its text, or ErrNotFound.
 func (j *Jobs) Job(ctx context.Context, id string) (Job, error) {
-	rows, err := j.query(ctx, "SELECT "+jobColumns+", text FROM job WHERE id = ?", id)
+	rows, err := j.query(ctx, "SELECT "+jobColumns+", text, approval FROM job WHERE id = ?", id)
+	if lacksColumn(err) {
+		rows, err = j.query(ctx, "SELECT "+jobColumns+", text, '' FROM job WHERE id = ?", id)
+	}
 	if err != nil {
 		return Job{}, err
 	}
@@ -140,6 +150,7 @@ func (j *Jobs) Job(ctx context.Context, id string) (Job, error) {
 	}
 	job := scanJob(rows[0])
 	job.Text = rows[0].text()
+	job.Approval = rows[0].text()
 	return job, nil
 }
 

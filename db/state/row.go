@@ -30,6 +30,10 @@ func lacksTable(err error) bool {
 	return err != nil && strings.Contains(err.Error(), "no such table: ")
 }
 
+func lacksColumn(err error) bool {
+	return err != nil && strings.Contains(err.Error(), "no such column: ")
+}
+
 func (j *Jobs) query(ctx context.Context, sql string, args ...any) ([]*row, error) {
 	rows, err := j.store.Query(ctx, db.S(sql, args...))
 	if lacksTable(err) {

@@ -106,7 +106,9 @@ func (p *Pipeline) route(source *record.Schema, target Target, d definition) cha
 	table := sink.Tables[target.Table]
 	spec := sink.Factory.Spec
 	d[change.Target] = append(d[change.Target], spec.Name, sink.Connection, table.Table)
-	d.addOptions(spec, schemaconf.ResolvePlaceholders(sink.written, table.Schema, keysWithoutPlaceholders(spec)))
+	if sink.written != nil {
+		d.addOptions(spec, schemaconf.ResolvePlaceholders(sink.written, table.Schema, keysWithoutPlaceholders(spec)))
+	}
 	r := change.Route{
 		Digests:    map[change.Aspect]string{},
 		TargetName: table.Table,

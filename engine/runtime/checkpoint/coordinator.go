@@ -267,6 +267,7 @@ func (c *Coordinator) putManifest(ctx context.Context, d Store) (Ref, error) {
 	m.Owner = c.Origin.Owner
 	m.Dialect = c.Origin.Dialect
 	m.NativeTypes = c.Origin.NativeTypes
+	m.Definition = c.Origin.Definition
 	if c.Annotate != nil {
 		c.Annotate(m)
 	}

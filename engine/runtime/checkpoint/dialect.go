@@ -2,8 +2,6 @@ package checkpoint
 
 import (
 	"context"
-	"errors"
-	"fmt"
 
 	"seikan/db/state"
 	"seikan/engine/plugin"
@@ -28,27 +26,15 @@ func (d Dialect) OldDefaults() bool { return d < KeysDialect }
 // WithSavedRules returns job with the rules of the checkpoints from which it continues: the oldest of their dialects,
 // and their types. Without checkpoints, the newest dialect and the job file apply.
 func WithSavedRules(ctx context.Context, jobs *state.Jobs, blobs storage.Store, job plugin.Job) (plugin.Job, error) {
-	all, err := jobs.Checkpoints(ctx, job.ID, maxCheckpoints)
+	manifests, err := newestManifests(ctx, jobs, blobs, job.ID)
 	if err != nil {
-		return job, fmt.Errorf("list the checkpoints of job %s: %w", job.ID, err)
+		return job, err
 	}
 	oldest := KeysDialect
-	seen := map[int64]bool{}
-	for _, c := range all { // the newest first
-		if c.Status != state.CheckpointCompleted || seen[c.PipelineID] {
-			continue
-		}
-		m, err := loadManifest(ctx, jobs, blobs, c.Key)
-		switch {
-		case errors.Is(err, ErrDamaged), errors.Is(err, storage.ErrNotExist), errors.Is(err, state.ErrNotFound):
-			continue // the restore reports it, and takes an older one
-		case err != nil:
-			return job, fmt.Errorf("read checkpoint %d of job %s: %w", c.ID, job.ID, err)
-		}
+	for _, m := range manifests {
 		oldest = min(oldest, m.Dialect)
 		job.NativeTypes = m.NativeTypes // the same in all pipelines
 		job.KeepsTypes = true
-		seen[c.PipelineID] = true
 	}
 	job.OldTypes = oldest < TypesDialect
 	job.OldDefaults = oldest.OldDefaults()

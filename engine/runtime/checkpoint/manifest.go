@@ -43,6 +43,8 @@ type Manifest struct {
 	Dialect  Dialect          `json:"dialect,omitempty"`
 	// NativeTypes is plugin.Job.NativeTypes of the first run.
 	NativeTypes bool `json:"native_types,omitempty"`
+	// Definition is the encoded change.Version of the pipeline that wrote the checkpoint. Releases before 0.3.0 ignore it.
+	Definition []byte `json:"definition,omitempty"`
 	// Acknowledged indicates that all Commits are done. It is in the checkpoint's row.
 	Acknowledged bool `json:"-"`
 }

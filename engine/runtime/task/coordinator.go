@@ -30,6 +30,7 @@ type CoordinatorConfig struct {
 	Task       plugin.Task          // identity: job, run, pipeline, attempt; other fields are filled in
 	Owner      *checkpoint.Owner    // the cluster; nil in local mode
 	Manifest   *checkpoint.Manifest // checkpoint to restore; nil: start from the beginning
+	Definition []byte               // see checkpoint.Manifest
 	Interval   time.Duration        // between checkpoints; 0: none
 	Timeout    time.Duration
 	TickOrigin time.Time
@@ -144,7 +145,8 @@ func (pc *PipelineCoordinator) Prepare(ctx context.Context) error {
 		Config: checkpoint.Config{Subtasks: p.Parallelism, Interval: pc.cfg.Interval, Timeout: pc.cfg.Timeout,
 			Tolerable: pc.cfg.Plan.Env.TolerableFailures, Counters: m.Counters},
 		Origin: checkpoint.Manifest{JobID: pc.cfg.Task.JobID, RunID: pc.cfg.Task.RunID, Pipeline: p.ID,
-			Attempt: pc.cfg.Task.Attempt, Owner: pc.cfg.Owner, Dialect: m.Dialect, NativeTypes: pc.cfg.Plan.Env.NativeTypes},
+			Attempt: pc.cfg.Task.Attempt, Owner: pc.cfg.Owner, Dialect: m.Dialect, NativeTypes: pc.cfg.Plan.Env.NativeTypes,
+			Definition: pc.cfg.Definition},
 		Rows:           pc.cfg.Rows,
 		Blobs:          pc.cfg.Blobs,
 		Tasks:          pc,

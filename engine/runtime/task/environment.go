@@ -71,6 +71,12 @@ func (e Environment) Coordinator(ctx context.Context, p *plan.Plan, t plugin.Tas
 			cfg.Delivered = &incremental.List{Jobs: e.Jobs, Blobs: e.Blobs, Log: t.Log, JobID: t.JobID, Pipeline: t.Pipeline, Now: time.Now}
 		}
 	}
+	if cfg.Pipeline.Source != nil {
+		var err error
+		if cfg.Definition, err = p.VersionOf(cfg.Pipeline).Encode(); err != nil {
+			return cfg, err
+		}
+	}
 	if !restore {
 		return cfg, nil
 	}
