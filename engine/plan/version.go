@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"slices"
 
 	"seikan/engine/jobfile/change"
@@ -23,10 +24,14 @@ func (p *Plan) Version() change.Version {
 // VersionOf is Version for one pipeline.
 func (p *Plan) VersionOf(pipeline *Pipeline) change.Version {
 	var v change.Version
-	traits := pipeline.Source.Source.Traits()
-	_, captured := pipeline.Source.Source.(plugin.ChangeSource)
-	transforms := pipeline.transformDefinitions()
-	for _, s := range pipeline.Source.Tables {
+	source := pipeline.Source
+	traits := source.Source.Traits()
+	_, captured := source.Source.(plugin.ChangeSource)
+	ofBlock := definition{change.Source: {source.Factory.Spec.Name, source.Connection}}
+	ofBlock.addOptions(source.Factory.Spec.Options, source.written, sourceAspects)
+	ofEntries := source.entryDefinitions()
+	ofTransforms := pipeline.transformDefinitions()
+	for _, s := range source.Tables {
 		t := change.Table{
 			Pipeline:   pipeline.ID,
 			Name:       s.Table(),
@@ -34,70 +39,100 @@ func (p *Plan) VersionOf(pipeline *Pipeline) change.Version {
 			Rereads:    traits.Resyncs || traits.OnlyNew,
 			Mirror:     p.Env.Mirror,
 		}
+		_, location := locationOf(source.Source, source.Factory.Spec, source.Options, s.Table())
 		for _, target := range pipeline.Targets(s.Table()) {
 			d := definition{}
-			d.addSource(pipeline.Source, s.Table())
-			d.add(transforms[s.Table()])
-			t.Routes = append(t.Routes, pipeline.route(s, target, d))
+			d.merge(ofBlock)
+			d.merge(ofEntries[s.Table()])
+			d.merge(ofTransforms[s.Table()])
+			r := pipeline.route(s, target, d)
+			r.SourceLocation = location
+			t.Routes = append(t.Routes, r)
 		}
 		v.Tables = append(v.Tables, t)
 	}
 	return v
 }
 
-// definition has the texts of the options that define each aspect of a route.
-type definition map[change.Aspect][]string
-
-func (d definition) add(other definition) {
-	for aspect, texts := range other {
-		d[aspect] = append(d[aspect], texts...)
-	}
-}
-
-func (d definition) addOptions(spec *option.Spec, block *conf.Node) {
-	for _, o := range spec.Options {
-		if f := block.Lookup(o.Key); f != nil && o.Defines != "" {
-			d[o.Defines] = append(d[o.Defines], o.Key, asWritten(f.Value))
-		}
-	}
-}
-
-func (d definition) addSource(source *SourceNode, table string) {
-	d[change.Source] = append(d[change.Source], source.Factory.Spec.Name, source.Connection, table)
-	d.addOptions(source.Factory.Spec, source.written)
-}
-
 // asWritten returns the text of an option's value in the job file.
 func asWritten(value *conf.Node) string { return string(conf.JSON(value)) }
+
+// tableLists are the options in which a source's block has an entry for each table.
+var tableLists = []string{"table_list", "tables_configs", "index_list", "table-names-config"}
+
+// entryDefinitions returns what the entries of the source's list of tables contribute to each table.
+func (s *SourceNode) entryDefinitions() map[string]definition {
+	out := map[string]definition{}
+	for _, key := range tableLists {
+		list := s.Factory.Spec.Find(key)
+		if list == nil || !s.Options.Given(key) {
+			continue
+		}
+		entries := s.Options.Objects(key)
+		for i, t := range s.Tables {
+			d := definition{}
+			for _, entry := range s.entriesOf(i, entries) {
+				d.addOptions(list.Fields, entry.Raw(), sourceAspects)
+			}
+			if s.Connection != "" {
+				delete(d, change.Source) // the entries have copies of the connection's options
+			}
+			out[t.Table()] = d
+		}
+	}
+	return out
+}
+
+// entriesOf returns the entries that may apply to the table at a position.
+func (s *SourceNode) entriesOf(table int, entries []*option.Values) []*option.Values {
+	if listed, ok := s.Source.(plugin.ListedSource); ok {
+		if entry := listed.EntryOf(s.Tables[table].Table()); entry != nil {
+			return []*option.Values{entry}
+		}
+		return nil
+	}
+	if len(entries) == len(s.Tables) {
+		return entries[table : table+1]
+	}
+	return entries
+}
 
 // transformDefinitions returns what the transforms contribute to each table of the source.
 func (p *Pipeline) transformDefinitions() map[string]definition {
 	out := map[string]definition{}
 	for _, t := range p.Transforms {
-		aspect := t.Factory.Defines
-		if aspect == "" {
-			aspect = change.Transform
-		}
+		aspect := cmp.Or(t.Factory.Defines, change.Transform)
 		for _, table := range t.Tables {
 			if table.Options == nil {
 				continue
 			}
-			texts := []string{t.Factory.Spec.Name}
-			for _, o := range t.Factory.Spec.Options {
-				selectsTables := o.Key == plugin.TableTransform || o.Key == plugin.TableMatchRegex
-				if f := table.Options.Raw().Lookup(o.Key); f != nil && !selectsTables {
-					texts = append(texts, o.Key, asWritten(f.Value))
-				}
-			}
+			texts := transformTexts(t.Factory.Spec, table.Options.Raw())
 			for _, origin := range p.Origins(t.Inputs, table.Input.Table()) {
 				if out[origin] == nil {
 					out[origin] = definition{}
 				}
-				out[origin].add(definition{aspect: texts})
+				out[origin].add(aspect, texts...)
 			}
 		}
 	}
 	return out
+}
+
+// transformTexts returns the options that decide what a transform does to a table. A secret counts only if it declares that it
+// does, as the key of a hash would; a login does not.
+func transformTexts(spec *option.Spec, block *conf.Node) []string {
+	texts := []string{spec.Name}
+	for _, o := range spec.Options {
+		selectsTables := o.Key == plugin.TableTransform || o.Key == plugin.TableMatchRegex
+		connects := o.Defines == "" && (o.Sensitive || o.Group == option.Connection)
+		if selectsTables || connects || o.Defines == change.Nothing {
+			continue
+		}
+		if value := valueOf(o, block); value != nil {
+			texts = append(texts, o.Key, asWritten(value))
+		}
+	}
+	return texts
 }
 
 // route completes the definition of a source's table with that of a target.
@@ -105,24 +140,42 @@ func (p *Pipeline) route(source *record.Schema, target Target, d definition) cha
 	sink := p.Sinks[target.Sink]
 	table := sink.Tables[target.Table]
 	spec := sink.Factory.Spec
-	d[change.Target] = append(d[change.Target], spec.Name, sink.Connection, table.Table)
+	d.add(change.Target, spec.Name, sink.Connection, table.Table)
 	if sink.written != nil {
-		d.addOptions(spec, schemaconf.ResolvePlaceholders(sink.written, table.Schema, keysWithoutPlaceholders(spec)))
+		block := schemaconf.ResolvePlaceholders(sink.written, table.Schema, keysWithoutPlaceholders(spec))
+		d.addOptions(spec.Options, block, sinkAspects)
 	}
 	r := change.Route{
 		Digests:    map[change.Aspect]string{},
-		TargetName: table.Table,
 		Overwrites: sink.replacingKey(table) != nil,
 		Omitted:    columnsOnlyIn(source, table.Schema),
 		Computed:   columnsOnlyIn(table.Schema, source),
 	}
-	if namer, ok := table.Sink.(plugin.TableNamer); ok {
-		_, r.TargetName = namer.NameOf(table.Table)
-	}
+	r.TargetName, r.TargetLocation = locationOf(table.Sink, spec, table.Options, table.Table)
 	for aspect, texts := range d {
 		r.Digests[aspect] = change.Digest(texts...)
 	}
 	return r
+}
+
+// placeQualifiers are the options that tell two places apart, although plugin.TableNamer may give them one address and name.
+var placeQualifiers = []string{"port", "endpoint", "fs.s3a.endpoint", "file_name", "virtual_host", "db_num", "rp",
+	"iceberg.table.commit-branch"}
+
+// locationOf returns the name that a table of a source or sink has in its system, and a digest of where the table is at present.
+// The digest is "" if the plugin does not tell.
+func locationOf(sourceOrSink any, spec *option.Spec, opts *option.Values, table string) (name, location string) {
+	system, name := locate(sourceOrSink, spec, opts, "", table)
+	if name == "" {
+		return table, ""
+	}
+	texts := []string{spec.Name, withoutLoginAndSettings(system.Address), name}
+	for _, key := range placeQualifiers {
+		if f := opts.Raw().Lookup(key); f != nil {
+			texts = append(texts, key, f.Value.Text)
+		}
+	}
+	return name, change.Digest(texts...)
 }
 
 // columnsOnlyIn returns the names of the columns of a that b lacks.

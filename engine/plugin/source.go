@@ -96,6 +96,12 @@ type IncrementalSource interface {
 	MissedIfAppended() []report.Difference
 }
 
+// ListedSource is a Source whose list of tables need not have one entry for each table, in the same order.
+type ListedSource interface {
+	// EntryOf returns the entry of the list that applies to a table, or nil.
+	EntryOf(table string) *option.Values
+}
+
 // TableNamer is a Source or a Sink that knows what its tables are called in their system, for lineage.
 type TableNamer interface {
 	// NameOf returns the table, topic or path behind a table of the job, and the address of its system. An empty system

@@ -69,6 +69,7 @@ type tableID struct {
 
 // Compare returns what happens to each table if a job that has written before continues as after.
 func Compare(before, after Version) Plan {
+	before = respelled(before, after)
 	old := map[tableID]Table{}
 	for _, t := range before.Tables {
 		old[tableID{t.Pipeline, t.Name}] = t
@@ -101,6 +102,41 @@ func Compare(before, after Version) Plan {
 	return plan
 }
 
+// respelled returns before with the digests that after has for the same sources and targets.
+func respelled(before, after Version) Version {
+	type place struct {
+		table    tableID
+		aspect   Aspect
+		location string
+	}
+	placesOf := func(t Table, r Route) []place {
+		id := tableID{t.Pipeline, t.Name}
+		return []place{{id, Source, r.SourceLocation}, {id, Target, r.TargetLocation}}
+	}
+	digests := map[place]string{}
+	for _, t := range after.Tables {
+		for _, r := range t.Routes {
+			for _, p := range placesOf(t, r) {
+				digests[p] = r.Digests[p.aspect]
+			}
+		}
+	}
+	var out Version
+	for _, t := range before.Tables {
+		t.Routes = slices.Clone(t.Routes)
+		for i, r := range t.Routes {
+			t.Routes[i].Digests = maps.Clone(r.Digests)
+			for _, p := range placesOf(t, r) {
+				if digest := digests[p]; digest != "" && p.location != "" {
+					t.Routes[i].Digests[p.aspect] = digest
+				}
+			}
+		}
+		out.Tables = append(out.Tables, t)
+	}
+	return out
+}
+
 // compare fills in the change of a table that both versions have.
 func (c *TableChange) compare(before, after Table) {
 	differs := map[Aspect]bool{}
@@ -110,6 +146,9 @@ func (c *TableChange) compare(before, after Table) {
 		if !existed {
 			differs[Target] = true
 			c.NewTargets = append(c.NewTargets, is.TargetName)
+			// A namesake at another address may be the same table on a server that has moved.
+			namesake := slices.Contains(namesOf(before.Routes), is.TargetName)
+			duplicates = duplicates || namesake && !is.Overwrites
 		} else {
 			duplicates = duplicates || !is.Overwrites
 			c.offerDeletions(was, is)

@@ -31,7 +31,10 @@ const (
 	Cursor    Aspect = "cursor"    // the column by which an incremental source finds new rows
 )
 
-// Aspects lists every Aspect.
+// Nothing is what an option or a transform defines that has no effect on the rows, such as a batch size.
+const Nothing Aspect = "nothing"
+
+// Aspects lists every Aspect but Nothing.
 var Aspects = []Aspect{Source, Target, Key, Masks, Filter, Columns, Types, Transform, Cursor}
 
 // Version describes what one version of a job writes. It depends on the job file and on the names of the source's tables.
@@ -58,6 +61,10 @@ type Route struct {
 	// Digests has a Digest of the options that define each aspect, as the job file writes them. An aspect without options has
 	// no entry. Two routes are equal if their digests are.
 	Digests map[Aspect]string `json:"digests"`
+	// SourceLocation and TargetLocation are digests of where the tables are, with variables and connections filled in. They
+	// show that two versions mean the same table although they write its address or name differently.
+	SourceLocation string `json:"source_location,omitempty"`
+	TargetLocation string `json:"target_location,omitempty"`
 	// TargetName is the target's name in its system, with variables filled in.
 	TargetName string `json:"target"`
 	// Overwrites indicates that a row that is written again replaces itself by its key.

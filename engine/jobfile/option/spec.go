@@ -74,8 +74,8 @@ type Option struct {
 	// Since is the release that introduced the option; "" for 0.2.0 and earlier. Older nodes would ignore the option, so a cluster
 	// refuses it until all of its nodes are upgraded.
 	Since string
-	// Defines is the aspect of a target's contents that the option of a source or sink decides, or "" if it decides none. A job
-	// whose option changes copies the affected tables again.
+	// Defines is the aspect of a target's contents that the option decides. A job whose option changes copies the affected tables
+	// again. If Defines is "", the planner goes by the option's name and group; see engine/plan/aspects.go.
 	Defines change.Aspect
 }
 

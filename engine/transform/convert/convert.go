@@ -11,6 +11,7 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow"
 
+	"seikan/engine/jobfile/change"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -20,6 +21,7 @@ import (
 func init() {
 	plugin.RegisterTransform(&plugin.TransformFactory{
 		Spec:        spec,
+		Defines:     change.Types,
 		New:         open,
 		CheckInputs: checkInputs,
 		KeepsRows:   true,

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"seikan/engine/jobfile/change"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -14,7 +15,12 @@ import (
 )
 
 func init() {
-	plugin.RegisterTransform(&plugin.TransformFactory{Spec: spec, Sentinels: plugin.PassesSentinels, New: open})
+	plugin.RegisterTransform(&plugin.TransformFactory{
+		Spec:      spec,
+		Defines:   change.Types,
+		Sentinels: plugin.PassesSentinels,
+		New:       open,
+	})
 }
 
 var spec = &option.Spec{

@@ -9,6 +9,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 
+	"seikan/engine/jobfile/change"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -16,7 +17,11 @@ import (
 )
 
 func init() {
-	plugin.RegisterTransform(&plugin.TransformFactory{Spec: spec, New: open})
+	plugin.RegisterTransform(&plugin.TransformFactory{
+		Spec:    spec,
+		Defines: change.Masks,
+		New:     open,
+	})
 }
 
 const (
@@ -37,7 +42,8 @@ var spec = &option.Spec{
 		"4 billion values.",
 	Options: []option.Option{
 		{Key: "fields", Main: true, Type: option.List, Doc: "Columns to encrypt or decrypt."},
-		{Key: "key", Group: option.Connection, Main: true, Type: option.String, Sensitive: true, Doc: "Key in Base64, with or without `base64:` before it: 16, 24 or 32 bytes, as `openssl rand -base64 32` prints them.", Example: "AAAAAAAAAAAAAAAAAAAAAA=="},
+		{Key: "key", Group: option.Connection, Main: true, Type: option.String, Sensitive: true, Defines: change.Masks,
+			Doc: "Key in Base64, with or without `base64:` before it: 16, 24 or 32 bytes, as `openssl rand -base64 32` prints them.", Example: "AAAAAAAAAAAAAAAAAAAAAA=="},
 		{Key: "algorithm", Main: true, Type: option.Enum, Choices: []string{aesGCM, aesCBC}, Default: aesGCM, Doc: "AES_GCM also detects changed texts."},
 		{Key: "mode", Main: true, Type: option.Enum, Choices: []string{encrypt, decrypt}, Default: encrypt, Doc: "Whether to encrypt or decrypt."},
 	},

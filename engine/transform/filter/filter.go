@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"seikan/engine/jobfile/change"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -12,7 +13,12 @@ import (
 )
 
 func init() {
-	plugin.RegisterTransform(&plugin.TransformFactory{Spec: spec, Sentinels: plugin.PassesSentinels, New: open})
+	plugin.RegisterTransform(&plugin.TransformFactory{
+		Spec:      spec,
+		Defines:   change.Columns,
+		Sentinels: plugin.PassesSentinels,
+		New:       open,
+	})
 }
 
 var spec = &option.Spec{

@@ -5,13 +5,19 @@ import (
 	"context"
 	"fmt"
 
+	"seikan/engine/jobfile/change"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
 
 func init() {
-	plugin.RegisterTransform(&plugin.TransformFactory{Spec: spec, Sentinels: plugin.PassesSentinels, New: open})
+	plugin.RegisterTransform(&plugin.TransformFactory{
+		Spec:      spec,
+		Defines:   change.Filter,
+		Sentinels: plugin.PassesSentinels,
+		New:       open,
+	})
 }
 
 var spec = &option.Spec{

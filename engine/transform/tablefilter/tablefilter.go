@@ -4,6 +4,7 @@ package tablefilter
 import (
 	"context"
 
+	"seikan/engine/jobfile/change"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -12,7 +13,12 @@ import (
 )
 
 func init() {
-	plugin.RegisterTransform(&plugin.TransformFactory{Spec: spec, Sentinels: plugin.PassesSentinels, New: open})
+	plugin.RegisterTransform(&plugin.TransformFactory{
+		Spec:      spec,
+		Defines:   change.Nothing,
+		Sentinels: plugin.PassesSentinels,
+		New:       open,
+	})
 }
 
 var spec = &option.Spec{

@@ -47,6 +47,7 @@ type source struct {
 	retained string
 	reads    func(ctx context.Context) []plugin.Dataset
 	unlogged []plugin.UnloggedRule
+	entries  map[string]*option.Values // see entriesByTable
 
 	planned         map[string]*record.Schema // the tables of capture
 	visible         []*record.Schema          // the same without excluded columns
@@ -73,6 +74,7 @@ func NewSource(c Config) plugin.Source {
 		release:  c.Release,
 		retained: c.Retained,
 		reads:    c.Reads,
+		entries:  entriesByTable(c.Options),
 		unlogged: c.Rules,
 		planned:  byName(c.Capture.Tables()),
 		mirror:   c.Mirror,

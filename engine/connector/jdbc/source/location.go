@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"seikan/engine/connector/jdbc/connection"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -16,6 +17,15 @@ func (s *Source) NameOf(table string) (system, name string) {
 		path = t.path
 	}
 	return s.config.NameOf(s.dialect, path)
+}
+
+// EntryOf implements plugin.ListedSource.
+func (s *Source) EntryOf(table string) *option.Values {
+	t, err := s.find(table)
+	if err != nil {
+		return nil
+	}
+	return t.entry
 }
 
 // Reads implements plugin.DataReader. It names the stored tables behind the source's views and queries, as far as the database tells.

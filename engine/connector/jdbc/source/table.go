@@ -32,6 +32,7 @@ type orderColumn struct {
 // table is a table or query to read.
 type table struct {
 	schema  *record.Schema
+	entry   *option.Values // of table_list, or the source's block
 	logical *record.Schema // schema with its usual types if it has others, see readVerbatim; otherwise nil
 	logged  *record.Schema // of a Capture: schema with the excluded columns
 	from    string         // what follows FROM; its alias is tmp
@@ -122,6 +123,7 @@ func tablesOf(ctx context.Context, conn *sql.Conn, d dialect.Dialect, c connecti
 		}
 		t.countsRows = opts.Bool("use_select_count") || t.hasOwnQuery
 		_, ordered := t.order()
+		t.entry = block
 		t.matched = block.Bool("use_regex")
 		t.checksummed = opts.Bool("resume_without_key") && !ordered && t.info != nil && !opts.Bool("consistent_snapshot")
 		if b, ok := d.(dialect.Sorter); ok && !t.unique {
