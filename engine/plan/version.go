@@ -55,7 +55,7 @@ func (p *Plan) VersionOf(pipeline *Pipeline) change.Version {
 }
 
 // asWritten returns the text of an option's value in the job file.
-func asWritten(value *conf.Node) string { return string(conf.JSON(value)) }
+func asWritten(value *conf.Node) string { return string(conf.JSON(value.AsWritten())) }
 
 // tableLists are the options in which a source's block has an entry for each table.
 var tableLists = []string{"table_list", "tables_configs", "index_list", "table-names-config"}

@@ -42,6 +42,9 @@ type Node struct {
 	Items  []*Node  // List
 	Fields []*Field // Object, in file order; keys are unique
 	Pos    Pos
+	// Template identifies what the file has written for a String or a List with variables, whatever their values are. It is a
+	// digest, because the text may contain a secret. It is "" for a value without variables.
+	Template string
 }
 
 // Field is one entry of an Object.
@@ -102,6 +105,22 @@ func (v *Node) Clone() *Node {
 		out.Fields = append(out.Fields, &Field{Key: f.Key, KeyPos: f.KeyPos, Value: f.Value.Clone()})
 	}
 	return &out
+}
+
+// AsWritten returns a copy of v in which each value with variables is replaced by a text that stands for its Template. The copies
+// of two values are equal if the file writes them alike.
+func (v *Node) AsWritten() *Node {
+	if v.Template != "" {
+		return TextAt(v.Pos, "${"+v.Template+"}")
+	}
+	out := &Node{Kind: v.Kind, Text: v.Text, Quoted: v.Quoted, Pos: v.Pos}
+	for _, item := range v.Items {
+		out.Items = append(out.Items, item.AsWritten())
+	}
+	for _, f := range v.Fields {
+		out.Fields = append(out.Fields, &Field{Key: f.Key, KeyPos: f.KeyPos, Value: f.Value.AsWritten()})
+	}
+	return out
 }
 
 // Set replaces the value of key, or adds key at the end.

@@ -119,6 +119,7 @@ func Parse(name string, text []byte, opts Options) (*File, error) {
 		return f, problems
 	}
 	f.Root = root
+	readTemplates(root)
 	if opts.Only != nil {
 		f.only(*opts.Only, opts, &problems)
 	} else {

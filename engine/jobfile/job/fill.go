@@ -18,6 +18,7 @@ type filler struct {
 	reported map[string]bool                // messages
 	groups   map[*conf.Node]map[string]bool // of regular expressions, by plugin
 	texts    map[string]indexed             // of the job file and its includes
+	replaced int                            // references so far
 }
 
 // valueContext is where a value stands.
@@ -133,7 +134,12 @@ func (w *filler) value(v *conf.Node, at valueContext) {
 func (w *filler) text(v *conf.Node, at valueContext) {
 	sound := w.opts.Specs == nil || w.checkEnds(v, at)
 	if strings.Contains(v.Text, "${") && (w.opts.Variables != nil || w.opts.Specs != nil) {
-		if text := w.replace(v.Text, v, at); text != v.Text {
+		before := w.replaced
+		text := w.replace(v.Text, v, at)
+		if w.replaced > before && !at.holdsSecret() { // also if a reference stands for itself until a saved job starts
+			v.Template = templateOf(v.Text, text)
+		}
+		if text != v.Text {
 			v.Text, v.Quoted = text, true
 		}
 	}
@@ -166,7 +172,9 @@ func (w *filler) replace(text string, v *conf.Node, at valueContext) string {
 			continue
 		}
 		value, ok := w.lookup(r, v, at)
-		if !ok {
+		if ok {
+			w.replaced++
+		} else {
 			value = text[:r.length]
 		}
 		if value == "" {
@@ -234,6 +242,7 @@ func (w *filler) elements(v *conf.Node, at valueContext) {
 	item := v.Items[0]
 	before, quoted := item.Text, item.Quoted
 	w.value(item, at)
+	v.Template = item.Template
 	if o := at.option; o == nil || o.Type != option.List || item.Text == before {
 		return
 	}

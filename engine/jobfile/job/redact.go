@@ -19,6 +19,7 @@ const Masked = secret.Masked
 func Redact(v *conf.Node, sensitive func(plugin, key string) bool) *conf.Node {
 	out := v.Clone()
 	if out != nil {
+		out.Remove(templates)
 		eachSecret(out, "", "", sensitive, func(e *conf.Field) { e.Value = conf.TextAt(e.Value.Pos, Masked) })
 		maskTexts(out)
 	}

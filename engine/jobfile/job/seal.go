@@ -68,7 +68,7 @@ func (s *Sealer) Seal(v *conf.Node, sensitive func(plugin, key string) bool) (*c
 		whole := sensitive(plugin, e.Key) || sensitive(plugin, key) || name != "username" && slices.Contains(shaded, name) ||
 			textHolds(e.Value, plugin, key+".", sensitive)
 		// A schedule fills in its start in the stored text, which it cannot do in a sealed value.
-		if !whole && (!secret.Contains(text) || strings.Contains(text, "${"+RunDate+"}") || strings.Contains(text, "${"+RunTime+"}")) {
+		if !whole && (!secret.Contains(text) || refersToStart(text)) {
 			return text, nil
 		}
 		closed := s.SealText(e.Key, text)

@@ -34,9 +34,10 @@ func (f *File) SetEnv(key string, value any) {
 }
 
 // Plain returns the configuration to record or send. It resets shade.identifier, because the options are already
-// decoded and must not be decoded again.
+// decoded and must not be decoded again. It adds a section from which Parse restores each conf.Node.Template.
 func (f *File) Plain() *conf.Node {
 	root := f.Root.Clone()
+	writeTemplates(root)
 	env := root.Get("env")
 	if env == nil {
 		return root

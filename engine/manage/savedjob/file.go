@@ -46,6 +46,7 @@ func (v *Service) runOf(ctx context.Context, s state.SavedJob, version int64) (r
 	if err == nil {
 		err = json.Unmarshal([]byte(text), &run)
 	}
+	run.Text = job.WithStartTemplates(run.Text)
 	return run, err
 }
 
