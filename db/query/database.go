@@ -62,6 +62,7 @@ func openDatabase(path string, dialect Dialect) (_ *database, err error) {
 			_ = d.close()
 		}
 	}()
+	registerDateTrunc()
 	if once := dialects[dialect].Once; once != nil {
 		once()
 	}

@@ -139,7 +139,7 @@ var keywords = map[string]string{
 // functions are those of other databases, with what to use here.
 var functions = map[string]string{
 	"now": "Use datetime('now').", "getdate": "Use datetime('now').", "current_timestamp": "Write CURRENT_TIMESTAMP without parentheses.", "sysdate": "Use datetime('now').",
-	"date_trunc": months, "date_format": months, "to_char": months, "year": months, "month": months, "day": months, "hour": months, "date_part": months,
+	"date_format": months, "to_char": months, "year": months, "month": months, "day": months, "hour": months, "date_part": months,
 	"datediff": ages, "timestampdiff": ages, "age": ages, "date_add": intervals, "date_sub": intervals, "dateadd": intervals,
 	"truncate": "Use trunc(x) or round(x, 1).", "string_agg": "Use group_concat(x, ', ').", "array_agg": "Use json_group_array(x).", "greatest": "Use max(a, b).",
 	"least": "Use min(a, b).", "left": "Use substr(x, 1, n).", "right": "Use substr(x, -n).", "isnull": "Use ifnull(x, y).", "nvl": "Use ifnull(x, y).",

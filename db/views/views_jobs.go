@@ -24,6 +24,10 @@ func firstLine(text string) string {
 	return "substr(" + text + ", 1, instr(" + text + " || '\n', '\n') - 1)"
 }
 
+// rejectedBefore is SQL for the rejected rows with which run r began: a restored run continues the count of its predecessor.
+const rejectedBefore = `CASE r.restored_from WHEN '' THEN 0 ELSE COALESCE((SELECT e.rejected_rows FROM run e
+	WHERE e.job_id = r.job_id AND e.start_no < r.start_no ORDER BY e.start_no DESC LIMIT 1), 0) END`
+
 // asOf is SQL for the time of the newest copy.
 const asOf = "(SELECT value FROM mark WHERE name = '" + MarkAsOf + "')"
 
@@ -99,6 +103,11 @@ JOIN run l ON l.n = (SELECT n FROM run WHERE job_key = k.job_key ORDER BY submit
 		text("stop_reason", "r.stop_reason", "why it was stopped: CANCEL, SAVEPOINT or STOP; empty if nobody asked"),
 		count("difference_count", "(SELECT p.differences FROM report p WHERE p.run = r.n)",
 			"its rows in report_differences; NULL if it has no report, like runs of releases before 0.3.0"),
+		count("run_source_rows", "max(0, r.source_rows - r.source_rows_before)", "rows that this run alone has read; use it for sums"),
+		count("run_sink_rows", "max(0, r.sink_rows - r.sink_rows_before)", "rows that this run alone has written; use it for sums"),
+		bytes("run_source_bytes", "max(0, r.source_bytes - r.source_bytes_before)", "size of the rows that this run alone has read"),
+		bytes("run_sink_bytes", "max(0, r.sink_bytes - r.sink_bytes_before)", "size of the rows that this run alone has written"),
+		count("run_rejected_rows", "max(0, r.rejected_rows - "+rejectedBefore+")", "rows that this run alone has rejected"),
 	}, "run r"},
 
 	{"job_configs", "Job files, with secrets masked. Runs with the same file share a row.", [][]column{

@@ -1,6 +1,10 @@
 package pgsql
 
-import "strings"
+import (
+	"strings"
+
+	"seikan/db/query"
+)
 
 // fieldsOf are the parts of a time that strftime knows, for extract.
 var fieldsOf = map[string]string{
@@ -86,7 +90,7 @@ func dateTrunc(w *writer, n *node) {
 		w.refuse(n, "date_trunc of an interval is not supported")
 	}
 	if ok {
-		if _, known := truncate(field, zeroTime); !known {
+		if _, known := query.Truncate(field, zeroTime); !known {
 			w.refuse(n, "unit "+quote(field)+" not recognized: use second, minute, hour, day, week, month, quarter or year")
 		}
 	}

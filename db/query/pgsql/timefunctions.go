@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"seikan/db/query"
 )
 
 var zeroTime time.Time
@@ -32,7 +34,7 @@ var timeFunctions = map[string]scalar{
 		if err != nil {
 			return nil, err
 		}
-		t, ok := truncate(textOf(a[0]), t)
+		t, ok := query.Truncate(textOf(a[0]), t)
 		if !ok {
 			return nil, fmt.Errorf("unit %q not recognized: use second, minute, hour, day, week, month, quarter or year", textOf(a[0]))
 		}

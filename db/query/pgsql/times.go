@@ -5,11 +5,13 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"seikan/db/query"
 )
 
 // The layouts of times and dates in the history.
 const (
-	timeLayout = "2006-01-02 15:04:05.000"
+	timeLayout = query.TimeLayout
 	dateLayout = "2006-01-02"
 )
 
@@ -157,40 +159,4 @@ func parseClock(s string) (seconds float64, ok bool) {
 		seconds = -seconds
 	}
 	return seconds, true
-}
-
-// truncate cuts a time off at a unit.
-func truncate(unit string, t time.Time) (time.Time, bool) {
-	y, m, d := t.Date()
-	unit = strings.TrimSuffix(strings.ToLower(unit), "s")
-	switch unit {
-	case "millisecond", "microsecond":
-		return t.Truncate(time.Millisecond), true
-	case "second":
-		return t.Truncate(time.Second), true
-	case "minute":
-		return t.Truncate(time.Minute), true
-	case "hour":
-		return t.Truncate(time.Hour), true
-	case "day":
-	case "week":
-		d -= (int(t.Weekday()) + 6) % 7
-	case "month":
-		d = 1
-	case "quarter":
-		m, d = (m-1)/3*3+1, 1
-	case "year":
-		m, d = 1, 1
-	case "decade":
-		y = y / 10 * 10
-		m = 1
-		d = 1
-	case "century":
-		y = (y-1)/100*100 + 1
-		m = 1
-		d = 1
-	default:
-		return t, false
-	}
-	return time.Date(y, m, d, 0, 0, 0, 0, time.UTC), true
 }
