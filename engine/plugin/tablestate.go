@@ -4,6 +4,7 @@ import (
 	"context"
 	"strings"
 
+	"seikan/engine/foundation/schemachange"
 	"seikan/engine/record"
 )
 
@@ -32,6 +33,10 @@ type TableStatus struct {
 	NoResync string `json:"no_resync,omitempty"`
 	// Leftover says why the target may have rows that the source lacks until a resync deletes them, or is "".
 	Leftover string `json:"leftover,omitempty"`
+	// Change is the change of the table's schema that its targets have not followed, or nil.
+	Change *schemachange.Change `json:"change,omitempty"`
+	// Ignored indicates that Change does not wait for a decision.
+	Ignored bool `json:"ignored,omitempty"`
 }
 
 // StartAnew is the advice in the text of a TableError that a resync would only repeat.
@@ -61,6 +66,9 @@ type TableRequest struct {
 	Prune bool `json:"prune,omitempty"`
 	// Failure is the error for which the table is stopped; "" asks for a resync.
 	Failure string `json:"failure,omitempty"`
+	// Decision, unless empty, is about the schema change whose ID is Change, and asks for nothing else.
+	Decision schemachange.Decision `json:"decision,omitempty"`
+	Change   string                `json:"change,omitempty"`
 }
 
 // TableError is an error that concerns only one table of a plugin's input, or of a source. With env.mirror, a permanent

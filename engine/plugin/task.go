@@ -7,6 +7,7 @@ import (
 
 	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/report"
+	"seikan/engine/foundation/schemachange"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin/connpool"
@@ -37,6 +38,13 @@ type Job struct {
 	Origin Source
 	// Mirror indicates that the targets must equal the source, whatever that deletes (env.mirror).
 	Mirror bool
+	// SchemaChanges is env.schema-changes. A source with the trait Resyncs follows it by itself; for other batch sources, the
+	// engine does.
+	SchemaChanges schemachange.Policy
+	// Evolves indicates that a sink of a batch job may add the columns that its target lacks, and widen others.
+	Evolves bool
+	// AcceptedSchemas returns what earlier runs of a batch job have written, for a pipeline. It is nil unless the plan is for a run.
+	AcceptedSchemas func(ctx context.Context, pipeline int) (AcceptedSchemas, error)
 	// NativeTypes indicates that new targets get the types that keep the meaning of the values, and that no result
 	// depends on the time zone of the process (env.types). A target that exists keeps its encoding regardless.
 	NativeTypes bool

@@ -28,6 +28,8 @@ type SchemaChange struct {
 	Statement     string // the source's own DDL, when there was one
 	// Disposable indicates that all rows are copied again and the target mirrors the source, so values that cannot be converted may be dropped.
 	Disposable bool
+	// Relaxes indicates that the Changes only let columns allow null. The columns of the target keep their types.
+	Relaxes bool
 }
 
 // ChangeKind is what happened to a column.
