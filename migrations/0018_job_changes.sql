@@ -5,3 +5,38 @@ ALTER TABLE job ADD COLUMN approval TEXT NOT NULL DEFAULT '';
 
 -- 1 if the job neither uses nor moves cursors and lists of delivered files, as a backfill does not.
 ALTER TABLE job ADD COLUMN no_cursors INTEGER NOT NULL DEFAULT 0;
+
+-- What is yet to be deleted or released in other systems for a saved job, which may have been removed. detail is JSON that
+-- depends on kind, and file is the digest of a cleanup_file.
+CREATE TABLE cleanup (
+  id           TEXT PRIMARY KEY,
+  job_name     TEXT NOT NULL,
+  kind         TEXT NOT NULL,
+  name         TEXT NOT NULL,
+  statement    TEXT NOT NULL,
+  detail       TEXT NOT NULL,
+  file         TEXT NOT NULL,
+  requested_by TEXT NOT NULL,
+  created_ms   INTEGER NOT NULL,
+  status       TEXT NOT NULL,
+  problem      TEXT NOT NULL,
+  attempts     INTEGER NOT NULL,
+  next_ms      INTEGER NOT NULL,
+  begun        INTEGER NOT NULL,
+  revision     INTEGER NOT NULL
+) STRICT;
+
+-- The job files, with sealed secrets, that lead to the systems of cleanups.
+CREATE TABLE cleanup_file (
+  digest      TEXT PRIMARY KEY,
+  text        TEXT NOT NULL,
+  text_format TEXT NOT NULL
+) STRICT;
+
+-- The attempt of a pipeline that has stored its rows of source_table last.
+CREATE TABLE table_report (
+  job_id      TEXT NOT NULL REFERENCES job (id) ON DELETE CASCADE,
+  pipeline_id INTEGER NOT NULL,
+  attempt     INTEGER NOT NULL,
+  PRIMARY KEY (job_id, pipeline_id)
+) STRICT;

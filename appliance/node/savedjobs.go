@@ -11,6 +11,7 @@ import (
 	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/secret"
 	"seikan/engine/manage/savedjob"
+	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/runtime/task"
 )
@@ -64,4 +65,23 @@ func (a *jobAPI) tryPlanHere(ctx context.Context, row state.Job) (problem string
 		return fmt.Sprintf("a source or sink did not respond within %v", tryPlanWithin), nil
 	}
 	return secret.Mask(failure.Error()), ctx.Err()
+}
+
+// planHere is savedjob.Service.Build.
+func (a *jobAPI) planHere(ctx context.Context, row state.Job) (p *plan.Plan, err error) {
+	file, err := a.opened(row)
+	if err != nil {
+		return nil, err
+	}
+	oldest, err := a.gate.oldest(ctx)
+	if err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, tryPlanWithin)
+	defer cancel()
+	err = task.CatchPanic(a.Log, func() (err error) {
+		p, err = a.build(ctx, row, file, plugin.Job{Log: slog.New(slog.DiscardHandler), OldestRelease: oldest.release})
+		return err
+	})
+	return p, err
 }

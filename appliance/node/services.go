@@ -40,6 +40,8 @@ func (s *Server) startServices() {
 		Upgraded: s.upgraded,
 		Admit:    s.jobAPI.gate.admit,
 		TryPlan:  s.jobAPI.tryPlan,
+		Build:    s.jobAPI.planHere,
+		Alone:    func() bool { return len(s.leader.members()) == 1 },
 		Compare:  s.compareScheduled,
 		Now:      time.Now,
 		Log:      s.Log,
@@ -149,6 +151,14 @@ func (l *leader) verifySavedJobs(ctx context.Context) {
 	failures := outage.Log{To: l.Log, Tolerate: 1, What: "cannot compare a saved job; retrying"}
 	for clock.Sleep(ctx, 5*time.Second) == nil {
 		failures.Note(ctx, l.services.Saved.Verify(ctx))
+	}
+}
+
+// cleanUp carries out the cleanups of saved jobs while this node is master.
+func (l *leader) cleanUp(ctx context.Context) {
+	failures := outage.Log{To: l.Log, Tolerate: 1, What: "cannot clean up after a saved job; retrying"}
+	for clock.Sleep(ctx, time.Second) == nil {
+		failures.Note(ctx, l.services.Saved.CleanUp(ctx))
 	}
 }
 

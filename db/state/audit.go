@@ -56,6 +56,11 @@ const (
 	JobResumed        = "job_resumed"
 	JobRemoved        = "job_removed"
 
+	CleanupRequested = "cleanup_requested" // this and the next three have the job in Schedule, and what is deleted in Data
+	CleanupDone      = "cleanup_done"
+	CleanupCanceled  = "cleanup_canceled" // because the data is needed
+	CleanupDismissed = "cleanup_dismissed"
+
 	ConnectionSaved   = "connection_saved" // this and the following have the name in Data
 	ConnectionRemoved = "connection_removed"
 	ChannelSaved      = "alert_channel_saved"

@@ -119,8 +119,8 @@ func (j *Jobs) IsContinuous(ctx context.Context, jobID string) (bool, error) {
 }
 
 // SaveJob lets edit change a saved job, whose Version is 0 if it is new. A changed Job becomes the next version. A changed schedule
-// has its first start after now. edit is called again after a concurrent change.
-func (j *Jobs) SaveJob(ctx context.Context, name string, edit func(*SavedJob) error) (SavedJob, error) {
+// has its first start after now. edit is called again after a concurrent change. The cleanups are stored with a new version.
+func (j *Jobs) SaveJob(ctx context.Context, name string, edit func(*SavedJob) error, cleanups ...Cleanup) (SavedJob, error) {
 	return once(ctx, j, "save job "+name, j.newID(), func() (d decision[SavedJob], err error) {
 		old, err := j.SavedJob(ctx, name)
 		if err != nil && !errors.Is(err, ErrNotFound) {
@@ -152,7 +152,12 @@ func (j *Jobs) SaveJob(ctx context.Context, name string, edit func(*SavedJob) er
 				db.S("INSERT INTO job_version(name, version, job_json, owner, changed_ms) VALUES (?, ?, ?, ?, ?)", name, old.Version, old.Job, old.Owner, ms(old.Changed)))
 		}
 		d.statements = append(d.statements, j.auditOfSaved(ctx, *s, ScheduleSaved, JobSaved)...)
-		return d, nil
+		if s.Job == old.Job {
+			return d, nil
+		}
+		requested, err := j.addCleanups(ctx, cleanups)
+		d.statements = append(d.statements, requested...)
+		return d, err
 	})
 }
 
@@ -250,11 +255,21 @@ func (j *Jobs) auditOfSaved(ctx context.Context, s SavedJob, ofSchedule, action 
 	return []db.Statement{j.audit(action, "", AuditDetail{Actor: by, Schedule: s.Name})}
 }
 
-// RemoveSavedJob deletes a saved job with its versions. Its runs remain.
-func (j *Jobs) RemoveSavedJob(ctx context.Context, name string) error {
+// RemoveSavedJob deletes a saved job with its versions and its Deletions, and stores the cleanups that it leaves. Its runs remain.
+func (j *Jobs) RemoveSavedJob(ctx context.Context, name string, cleanups ...Cleanup) error {
 	return j.do(ctx, "remove job "+name, func() ([]db.Statement, error) {
 		s, err := j.SavedJob(ctx, name)
+		if err != nil {
+			return nil, err
+		}
+		deletions, err := j.Deletions(ctx, name)
+		if err != nil {
+			return nil, err
+		}
+		left, err := j.addCleanups(ctx, cleanups)
 		out := append(unchanged(s), db.S("DELETE FROM schedule WHERE name = ?", name))
+		out = append(out, j.endCleanups(CleanupCanceled, deletions...)...)
+		out = append(out, left...)
 		if !s.legacy {
 			out = append(out, db.S("DELETE FROM job_version WHERE name = ?", name), db.S("DELETE FROM table_check WHERE job_name = ?", name))
 		}

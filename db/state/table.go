@@ -119,6 +119,11 @@ func (j *Jobs) SaveTables(ctx context.Context, jobID string, pipeline, attempt i
 		if err != nil {
 			return nil, err
 		}
+		note, err := j.noteTableReport(ctx, jobID, pipeline, attempt)
+		if err != nil {
+			return nil, err
+		}
+		out = append(out, note...)
 		stored, err := j.reportedTables(ctx, jobID)
 		if err != nil {
 			return nil, err

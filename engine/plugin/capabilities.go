@@ -51,6 +51,7 @@ type (
 
 		CountedSink
 		DataReplacer
+		Dropper
 		GuaranteeReporter
 		ImpactReporter
 		InstantTarget

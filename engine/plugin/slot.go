@@ -22,4 +22,10 @@ type SlotState struct {
 	Exists bool
 	Active bool   // a session is reading it
 	Owner  string // the ID of the job that has created it; "" if none is recorded
+	// RetainedBytes is the size of the log that the server keeps for the slot.
+	RetainedBytes int64
+	// Publication is the name of the publication that the source reads, or "" if that does not exist. DropsPublication indicates
+	// that it exists only for this slot, so that Drop drops it.
+	Publication      string
+	DropsPublication bool
 }

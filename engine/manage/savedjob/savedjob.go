@@ -23,6 +23,7 @@ import (
 	"seikan/engine/jobfile/job"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/manage/schedule"
+	"seikan/engine/plan"
 	"seikan/engine/plugin"
 )
 
@@ -39,8 +40,11 @@ type Service struct {
 	Plugins  func() plugin.Job                              // what the node provides to plugins
 	// TryPlan plans a job without starting it, and returns why that fails, or "".
 	TryPlan func(context.Context, state.Job) (problem string, err error)
-	Now     func() time.Time
-	Log     *slog.Logger
+	// Build plans a job on this node without starting it.
+	Build func(context.Context, state.Job) (*plan.Plan, error)
+	Alone func() bool // reports whether the cluster has only this node
+	Now   func() time.Time
+	Log   *slog.Logger
 }
 
 // The triggers.

@@ -8,6 +8,7 @@ import (
 var (
 	_ plugin.CountedSink       = (*Sink)(nil)
 	_ plugin.DataReplacer      = (*Sink)(nil)
+	_ plugin.Dropper           = (*Sink)(nil)
 	_ plugin.GuaranteeReporter = (*Sink)(nil)
 	_ plugin.ImpactReporter    = (*Sink)(nil)
 	_ plugin.JoinableSink      = (*Sink)(nil)

@@ -1,0 +1,52 @@
+package sink
+
+import (
+	"context"
+	"database/sql"
+	"fmt"
+	"slices"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+// Writes implements plugin.Dropper.
+func (s *sink) Writes(context.Context) plugin.Dataset {
+	if s.own != nil {
+		return plugin.Dataset{}
+	}
+	return s.c.Dataset(s.Dialect, s.Path)
+}
+
+// FindDrop implements plugin.Dropper.
+func (s *sink) FindDrop(ctx context.Context, column string) (plugin.Drop, error) {
+	if s.c.FileIsMissing(s.Dialect) {
+		return plugin.Drop{}, nil
+	}
+	var info *dialect.TableInfo
+	err := s.connected(ctx, func(conn *sql.Conn) (err error) {
+		info, err = s.Dialect.Describe(ctx, conn, s.Path)
+		return err
+	})
+	if err != nil || info == nil {
+		return plugin.Drop{}, err
+	}
+	statement := "DROP TABLE " + s.Dialect.Table(s.Path)
+	if column != "" {
+		same := func(c record.Column) bool { return s.Dialect.SameName(c.Name, s.ColumnName(column)) }
+		i := slices.IndexFunc(info.Schema.Columns, same)
+		if i < 0 {
+			return plugin.Drop{}, nil
+		}
+		name := info.Schema.Columns[i].Name
+		statement = "ALTER TABLE " + s.Dialect.Table(s.Path) + " DROP COLUMN " + s.Dialect.Quote(name)
+		if key := info.Schema.PrimaryKey; key != nil && slices.Contains(key.Columns, name) { // the key would go with it
+			return plugin.Drop{Statement: statement}, retry.Permanent(fmt.Errorf("column %s is part of the primary key", name))
+		}
+	}
+	return plugin.Drop{Statement: statement, Do: func(ctx context.Context) error {
+		return s.connected(ctx, func(conn *sql.Conn) error { return s.execute(ctx, conn, statement) })
+	}}, nil
+}

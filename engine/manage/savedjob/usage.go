@@ -1,0 +1,220 @@
+package savedjob
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"seikan/db/state"
+	"seikan/engine/foundation/report"
+	"seikan/engine/plan"
+	"seikan/engine/plugin"
+)
+
+// hasCopied reports whether a run has brought a table of its source to its targets, or has no such table.
+func (v *Service) hasCopied(ctx context.Context, run state.Job, table string) (bool, error) {
+	if run.Status == state.Finished {
+		backfill, err := v.Jobs.NoCursors(ctx, run.ID)
+		if err != nil || backfill {
+			return false, err
+		}
+		r, err := v.Jobs.Report(ctx, run.ID)
+		return !slices.ContainsFunc(r.Differences, lacksRows), err
+	}
+	if run.Status != state.Running || run.Mode != streaming {
+		return false, nil
+	}
+	return v.follows(ctx, run, table)
+}
+
+// lacksRows reports whether a difference means that the old target may have rows that the new one has not.
+func lacksRows(d report.Difference) bool {
+	codes := []report.Code{report.RowsRejected, report.RowsMissing, report.InputSkipped, report.ReadIncomplete}
+	return slices.Contains(codes, d.Code)
+}
+
+// follows is hasCopied for a streaming run. A resumed run shows the states that its tables had before, until it has stored its own.
+func (v *Service) follows(ctx context.Context, run state.Job, table string) (bool, error) {
+	pipelines, err := v.Jobs.Pipelines(ctx, run.ID)
+	if err != nil {
+		return false, err
+	}
+	reported := map[int64]bool{}
+	for _, p := range pipelines {
+		if p.ID == 0 || p.RunNo != run.RunNo {
+			continue
+		}
+		last, err := v.Jobs.LatestCheckpoint(ctx, run.ID, p.ID)
+		if errors.Is(err, state.ErrNotFound) {
+			return false, nil
+		}
+		if err != nil || last.Attempt != p.Attempt {
+			return false, err
+		}
+		if reported[p.ID], err = v.Jobs.TablesReported(ctx, run.ID, p.ID, p.Attempt); err != nil {
+			return false, err
+		}
+	}
+	tables, err := v.Jobs.Tables(ctx, run.ID)
+	if err != nil || len(reported) == 0 {
+		return false, err
+	}
+	return !slices.ContainsFunc(tables, func(t state.Table) bool {
+		current, runs := reported[t.Pipeline]
+		complete := (t.State == state.TableFollowing || t.State == state.TableDone) && !t.ResyncRequested
+		return runs && (!current || t.Name == table && !complete)
+	}), nil
+}
+
+// usage finds out what jobs read and write. It plans each job file once, and so serves one pass over the cleanups.
+type usage struct {
+	*Service
+	plans    map[[2]string]planned // by the name and the text of a job
+	versions map[string]int64      // of the saved jobs, at the first question
+}
+
+type planned struct {
+	plan *plan.Plan
+	uses []plan.Use
+	err  error
+}
+
+func (u *usage) of(ctx context.Context, row state.Job) planned {
+	key := [2]string{row.Name, row.Text}
+	p, known := u.plans[key]
+	if known {
+		return p
+	}
+	if p.plan, p.err = u.Build(ctx, row); p.err == nil {
+		p.uses = p.plan.Uses(ctx)
+	}
+	u.plans[key] = p
+	return p
+}
+
+func (u *usage) ofVersion(ctx context.Context, s state.SavedJob, version int64) planned {
+	row, err := u.rowToPlan(ctx, s, version)
+	if err != nil {
+		return planned{err: err}
+	}
+	return u.of(ctx, row)
+}
+
+func (u *usage) ofRun(ctx context.Context, id string) planned {
+	row, err := u.Jobs.Job(ctx, id)
+	if err != nil {
+		return planned{err: err}
+	}
+	return u.of(ctx, row)
+}
+
+func (u *usage) savedVersions(ctx context.Context) (map[string]int64, error) {
+	all, err := u.Jobs.SavedJobHeads(ctx)
+	versions := map[string]int64{}
+	for _, s := range all {
+		versions[s.Name] = s.Version
+	}
+	return versions, err
+}
+
+// isCurrent reports whether no job was saved while the others were planned.
+func (u *usage) isCurrent(ctx context.Context) (bool, error) {
+	now, err := u.savedVersions(ctx)
+	return maps.Equal(now, u.versions), err
+}
+
+// objection returns why the data of a deletion that job s has requested must stay, or the zero verdict.
+func (u *usage) objection(ctx context.Context, s state.SavedJob, d deletion) verdict {
+	if u.plans == nil {
+		versions, err := u.savedVersions(ctx)
+		if err != nil {
+			return failed(err)
+		}
+		u.versions = versions
+		u.plans = map[[2]string]planned{}
+	}
+	if u.versions[s.Name] != s.Version {
+		return failed(errors.New("the job was changed meanwhile"))
+	}
+	own := []planned{u.ofRun(ctx, s.JobID)} // a restore may have given the run another file
+	for version := d.Version; version <= s.Version; version++ {
+		own = append(own, u.ofVersion(ctx, s, version))
+	}
+	for _, p := range own {
+		if p.err != nil {
+			return failed(fmt.Errorf("it is unknown whether the job needs the data: %w", p.err))
+		}
+		if objection := d.ownObjection(p.uses); objection != (verdict{}) {
+			return objection
+		}
+	}
+	if !d.Removed && !own[0].plan.Reads(d.Table) {
+		return canceled("a later version has removed table %s", d.Table)
+	}
+	return u.othersObjection(ctx, s, d)
+}
+
+// othersObjection is objection for the other saved jobs and running jobs.
+func (u *usage) othersObjection(ctx context.Context, own state.SavedJob, d deletion) verdict {
+	saved, err := u.Jobs.SavedJobs(ctx)
+	if err != nil {
+		return failed(err)
+	}
+	runs, err := u.Jobs.JobHeads(ctx)
+	if err != nil {
+		return failed(err)
+	}
+	others := map[string]planned{}
+	for _, s := range saved {
+		if s.Name != own.Name {
+			others[s.Name] = u.ofVersion(ctx, s, 0)
+		}
+	}
+	for _, run := range runs {
+		if !run.Status.Ended() && run.ID != own.JobID {
+			others[run.Name+" ("+run.ID+")"] = u.ofRun(ctx, run.ID)
+		}
+	}
+	var unknown verdict
+	for _, name := range slices.Sorted(maps.Keys(others)) {
+		if slices.ContainsFunc(others[name].uses, d.touches) {
+			return stopped("job %s reads or writes the data", name)
+		}
+		if err := others[name].err; err != nil {
+			unknown = failed(fmt.Errorf("it is unknown whether job %s needs the data: %w", name, err))
+		}
+	}
+	return unknown
+}
+
+// ownObjection returns why the uses of the requesting job forbid a deletion, or the zero verdict.
+func (d deletion) ownObjection(uses []plan.Use) verdict {
+	isColumn := func(name string) bool { return strings.EqualFold(name, d.Column) }
+	for _, use := range uses {
+		sameTarget := strings.EqualFold(use.Name, d.Target) || slices.Equal(use.Data.Within, d.Data.Within)
+		switch {
+		case !d.touches(use):
+		case !use.Writes:
+			return stopped("the job reads the data")
+		case !sameTarget:
+			return stopped("the data overlaps %s, which the job writes", use.Name)
+		case d.Column == "" || slices.ContainsFunc(use.Columns, isColumn):
+			return canceled("the job writes the data again")
+		}
+	}
+	return verdict{}
+}
+
+// touches reports whether a use may concern the target of a deletion. Names count too, because another address may lead to the
+// same system.
+func (d deletion) touches(use plan.Use) bool {
+	return contains(d.Data, use.Data) || contains(use.Data, d.Data) || strings.EqualFold(use.Name, d.Target)
+}
+
+// contains reports whether inner is outer or a part of it.
+func contains(outer, inner plugin.Dataset) bool {
+	return len(outer.Within) > 0 && slices.Contains(inner.Within, outer.Within[len(outer.Within)-1])
+}
