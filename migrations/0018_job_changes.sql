@@ -39,4 +39,9 @@ CREATE TABLE table_report (
   pipeline_id INTEGER NOT NULL,
   attempt     INTEGER NOT NULL,
   PRIMARY KEY (job_id, pipeline_id)
+
+-- Secrets that the installation has generated, such as the key of hashed columns. Each is sealed with the cluster key.
+CREATE TABLE secret (
+  name   TEXT PRIMARY KEY,
+  sealed TEXT NOT NULL
 ) STRICT;

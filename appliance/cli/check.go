@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"seikan/engine/manage/hashkey"
 	"seikan/engine/manage/submit"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
@@ -48,7 +49,9 @@ func checkFile(ctx context.Context, t *terminal, path string, variables []string
 		t.show(err, submit.Excerpts(file))
 		return coded{code: exitConfig}
 	}
-	p, err := plan.Build(ctx, file, plugin.Job{NeedsTargets: true, FindConnection: t.findConnection, Log: slog.New(newLogHandler(t, slog.LevelWarn))})
+	common := plugin.Job{NeedsTargets: true, FindConnection: t.findConnection, Log: slog.New(newLogHandler(t, slog.LevelWarn))}
+	common.HashKey = t.hashKey((*hashkey.Store).Key)
+	p, err := plan.Build(ctx, file, common)
 	if err != nil {
 		t.show(err, submit.Excerpts(file))
 		return coded{code: exitConfig}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"seikan/engine/manage/hashkey"
 	"seikan/engine/manage/submit"
 	"seikan/engine/manage/verify"
 	"seikan/engine/plan"
@@ -75,6 +76,7 @@ func (t *terminal) retryWith(path string, variables []string) func(context.Conte
 			return nil, fmt.Errorf("%w (--file)", err)
 		}
 		common := plugin.Job{FindConnection: t.findConnection, Log: slog.New(newLogHandler(t, slog.LevelError))}
+		common.HashKey = t.hashKey((*hashkey.Store).Existing)
 		p, err := plan.Build(ctx, file, common)
 		if err != nil {
 			return nil, err

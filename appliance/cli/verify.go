@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"seikan/engine/manage/hashkey"
 	"seikan/engine/manage/submit"
 	"seikan/engine/manage/verify"
 	"seikan/engine/plan"
@@ -81,6 +82,7 @@ func (r verifyRequest) run(ctx context.Context, t *terminal, what string) int {
 	}
 	file, err := t.loadJob(ctx, what, r.variables)
 	common := plugin.Job{FindConnection: t.findConnection, Log: slog.New(newLogHandler(t, slog.LevelError))}
+	common.HashKey = t.hashKey((*hashkey.Store).Existing)
 	common.Connections = connpool.New(connpool.IdleTimeout, connpool.MaxIdle, common.Log)
 	defer common.Connections.Close()
 	var p *plan.Plan

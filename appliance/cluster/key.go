@@ -52,6 +52,19 @@ func (k *Keyring) useKey(key []byte) error {
 	return nil
 }
 
+// Former returns the sealer of the key that the present one has replaced. Its file has the suffix .old.
+func (k *Keyring) Former() (*job.Sealer, error) {
+	path := k.Config.ClusterKeyFile + ".old"
+	key, err := ReadKey(path)
+	switch {
+	case err != nil:
+		return nil, err
+	case len(key) == 0:
+		return nil, fmt.Errorf("put the former key into %s on every node", path)
+	}
+	return job.NewSealer(key)
+}
+
 // reread activates the key that an administrator copies to this node while it waits for a cluster.
 func (k *Keyring) reread() {
 	if k.Disk.ClusterID() != "" {

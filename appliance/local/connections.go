@@ -12,6 +12,7 @@ import (
 	"seikan/db/state"
 	"seikan/engine/jobfile/job"
 	"seikan/engine/manage/connection"
+	"seikan/engine/manage/hashkey"
 )
 
 // Connections returns the service for this user's named connections.
@@ -24,6 +25,9 @@ func (l *State) Connections() *connection.Service {
 	}
 	return s
 }
+
+// HashKey returns the store of this user's hash key.
+func (l *State) HashKey() *hashkey.Store { return &hashkey.Store{Jobs: l.Jobs, Sealer: l.sealer} }
 
 // sealer reads the key of the connections, and creates it the first time.
 func (l *State) sealer() (*job.Sealer, error) {

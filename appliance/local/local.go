@@ -201,6 +201,7 @@ func (l *State) SubmitIf(
 		Saved:          checkpoint.EnumeratorStates(l.Jobs, m.Blobs, j.ID),
 		Connections:    pool,
 		FindConnection: l.Connections().Find,
+		HashKey:        l.HashKey().Key,
 		Identity:       func(context.Context) (string, error) { return j.Identity().String(), nil },
 	}
 	if common, err = checkpoint.WithSavedRules(ctx, l.Jobs, m.Blobs, common); err != nil {

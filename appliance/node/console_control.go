@@ -20,7 +20,13 @@ var _ consoleapi.Control = consoleControl{}
 
 // Plugins implements consoleapi.Control.
 func (c consoleControl) Plugins() plugin.Job {
-	return plugin.Job{Guard: c.s.jobAPI.private, Connections: c.s.jobAPI.warm, FindConnection: c.s.services.Connections.Find, ReadUpload: c.s.services.Uploads.Read}
+	return plugin.Job{
+		Guard:          c.s.jobAPI.private,
+		Connections:    c.s.jobAPI.warm,
+		FindConnection: c.s.services.Connections.Find,
+		ReadUpload:     c.s.services.Uploads.Read,
+		HashKey:        c.s.services.HashKey.Key,
+	}
 }
 
 // Services implements consoleapi.Control.

@@ -11,6 +11,7 @@ import (
 	"seikan/db/views"
 	"seikan/engine/manage/alert"
 	"seikan/engine/manage/connection"
+	"seikan/engine/manage/hashkey"
 	"seikan/engine/manage/savedjob"
 	"seikan/engine/manage/upload"
 	"seikan/engine/runtime/crash"
@@ -43,6 +44,7 @@ func assemble(c *core) *Server {
 		Alerts:      &alert.Service{},
 		Rejected:    &rejected.Service{},
 		Uploads:     &upload.Store{},
+		HashKey:     &hashkey.Store{},
 	}
 	s.peers = cluster.NewPeers(e)
 	s.network = &cluster.Network{Env: e}

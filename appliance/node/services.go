@@ -17,6 +17,7 @@ import (
 	"seikan/engine/jobfile/job"
 	"seikan/engine/manage/alert"
 	"seikan/engine/manage/connection"
+	"seikan/engine/manage/hashkey"
 	"seikan/engine/manage/savedjob"
 	"seikan/engine/manage/upload"
 	"seikan/engine/runtime/rejected"
@@ -48,6 +49,7 @@ func (s *Server) startServices() {
 	}
 	s.services.Saved.Plugins = consoleControl{s}.Plugins
 	*s.services.Rejected = rejected.Service{Jobs: s.jobs, Blobs: s.Blobs, Write: s.retryRejected, AtMaster: s.changeRejected}
+	*s.services.HashKey = hashkey.Store{Jobs: s.jobs, Sealer: sealer, Former: s.keys.Former}
 	*s.services.Uploads = upload.Store{Blobs: s.Blobs}
 	*s.services.Connections = connection.Service{Jobs: s.jobs, Sealer: sealer, Everywhere: s.probeEverywhere, Upgraded: s.upgraded, Admit: s.jobAPI.gate.admit}
 	*s.services.Alerts = alert.Service{Jobs: s.jobs, Sealer: sealer, Upgraded: s.upgraded, Admit: s.jobAPI.gate.admit,

@@ -289,6 +289,7 @@ func (a *jobAPI) build(ctx context.Context, row state.Job, file *job.File, commo
 	common.Guard = a.private
 	common.Connections = a.warm
 	common.FindConnection = a.services.Connections.Find
+	common.HashKey = a.services.HashKey.Key
 	common.ReadUpload = a.services.Uploads.Read
 	common.Saved = checkpoint.EnumeratorStates(a.jobs, a.Blobs, row.ID)
 	common.Identity = func(ctx context.Context) (string, error) {

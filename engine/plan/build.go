@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"seikan/engine/foundation/conceal"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/conf"
@@ -41,6 +42,7 @@ func Build(ctx context.Context, file *job.File, common plugin.Job) (*Plan, error
 	env.keepTypesOf(common)
 	common.NativeTypes = env.NativeTypes
 	common.Differences = new(report.Set)
+	common.HashKey = cachedKey(common.HashKey)
 	b := &builder{ctx: ctx, env: env, common: common, problems: &problems,
 		tables: map[*node][]*record.Schema{}, source: map[*node]*SourceNode{}, transform: map[*node]*TransformNode{}}
 	known := true
@@ -183,6 +185,9 @@ func (b *builder) planSources(nodes []*node) {
 			j.TargetDigits = targetDigits(n)
 		}
 		j.Reserve = reserve
+		if feeds(n, isMask) {
+			j.Log = conceal.Log(j.Log, nil)
+		}
 		src, err := f.New(b.ctx, j, o)
 		if err != nil {
 			b.reportFailure(n, err)
@@ -298,12 +303,18 @@ func (b *builder) planPipeline(id int, source *node, order, sinks []*node) *Pipe
 		b.reportFailure(source, err)
 		return p
 	}
+	if p.contents, err = b.traceMasks(p); err != nil {
+		b.reportFailure(source, err)
+		return p
+	}
 	reached := slices.DeleteFunc(slices.Clone(sinks), func(n *node) bool { return len(inputVertices(n.parents, vertex)) == 0 })
 	p.sinkCount = len(reached)
 	for _, n := range reached {
 		if sink := b.planSink(n, p, inputVertices(n.parents, vertex)); sink != nil {
 			p.Sinks = append(p.Sinks, sink)
+			b.checkMaskedSink(p, sink)
 		}
 	}
+	p.noteExposures()
 	return p
 }

@@ -1,9 +1,16 @@
 package plan
 
 import (
+	"context"
+	"fmt"
 	"slices"
+	"strings"
+	"sync"
 
+	"seikan/engine/jobfile/change"
+	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
+	"seikan/engine/record"
 )
 
 // masksOf returns the columns that a transform hides.
@@ -14,11 +21,197 @@ func masksOf(t plugin.Transform) []plugin.Mask {
 	return nil
 }
 
-// Masked is plugin.Task.Masked.
-func (p *Pipeline) Masked(table string) bool { return p.traced().masked[table] }
+func isMask(n *node) bool {
+	f, found := plugin.FindTransform(n.name)
+	return n.kind == "transform" && found && f.Defines == change.Masks
+}
 
-// identifies reports whether a key of a transform's input, with its columns copied or masked, is a key of the output.
+// identifies reports whether a transform is a mask after which a key of its input still identifies the rows.
 func (t TransformTable) identifies(key []string) bool {
 	lost := func(m plugin.Mask) bool { return !m.Distinct && slices.Contains(key, m.Column) }
 	return len(t.masks) > 0 && !slices.ContainsFunc(t.masks, lost)
+}
+
+// cachedKey returns a plugin.Job.HashKey that calls find until it succeeds, and not once for each table and subtask.
+func cachedKey(find func(context.Context) ([]byte, error)) func(context.Context) ([]byte, error) {
+	if find == nil {
+		return nil
+	}
+	var mu sync.Mutex
+	var cached []byte
+	return func(ctx context.Context) ([]byte, error) {
+		mu.Lock()
+		defer mu.Unlock()
+		if cached != nil {
+			return cached, nil
+		}
+		key, err := find(ctx)
+		if err == nil {
+			cached = key
+		}
+		return key, err
+	}
+}
+
+// content is what a column has. Columns that are copies of each other share one.
+type content struct {
+	from    []*content   // what it is computed from, unless it is the result of a mask
+	mask    *plugin.Mask // of which it is the result, or nil
+	masked  bool         // a mask hides it
+	private bool         // it is masked, or something that is masked is computed from it
+}
+
+func (c *content) makePrivate() {
+	if c.private {
+		return
+	}
+	c.private = true
+	for _, from := range c.from {
+		from.makePrivate()
+	}
+}
+
+// reveals reports whether the content is private, or computed from one that is.
+func (c *content) reveals() bool { return c.private || slices.ContainsFunc(c.from, (*content).reveals) }
+
+// namedContent is a column of a table at a vertex. Where several paths lead there, a column has one for each.
+type namedContent struct {
+	column string
+	*content
+}
+
+// contents has, by vertex and table, the columns that leave the vertex.
+type contents []map[string][]namedContent
+
+// traceMasks follows the columns of a pipeline through its transforms. It returns nil if the pipeline has no masks.
+func (b *builder) traceMasks(p *Pipeline) (contents, error) {
+	if !slices.ContainsFunc(p.Transforms, func(t *TransformNode) bool { return t.Factory.Defines == change.Masks }) {
+		return nil, nil
+	}
+	all := contents{{}}
+	for _, t := range p.Source.Tables {
+		for _, name := range t.Names() {
+			all[0][t.Table()] = append(all[0][t.Table()], namedContent{name, &content{}})
+		}
+	}
+	for _, t := range p.Transforms {
+		out := map[string][]namedContent{}
+		for _, table := range t.Tables {
+			in := joinLeaving(all, t.Inputs, table.Input.Table(), len(t.Tables) == 1)
+			if err := b.addContents(out, t, table, in); err != nil {
+				return nil, err
+			}
+		}
+		all = append(all, out)
+	}
+	return all, nil
+}
+
+// addContents adds to out the columns of the tables that a transform makes of one with the columns in.
+func (b *builder) addContents(out map[string][]namedContent, node *TransformNode, table TransformTable, in []namedContent) error {
+	if table.Options == nil {
+		out[table.Input.Table()] = append(out[table.Input.Table()], in...)
+		return nil
+	}
+	t, err := node.Factory.New(b.ctx, node.Job, table.Input, table.Options)
+	if err != nil {
+		return err
+	}
+	byName := map[string][]*content{}
+	for _, c := range in {
+		byName[c.column] = append(byName[c.column], c.content)
+	}
+	of := func(columns ...int) (found []*content) {
+		for _, i := range columns {
+			found = append(found, byName[table.Input.Columns[i].Name]...)
+		}
+		return found
+	}
+	for k, s := range table.Outputs {
+		for i, name := range s.Names() {
+			made := []*content{{}}
+			switch mask := slices.IndexFunc(table.masks, func(m plugin.Mask) bool { return m.Column == name }); {
+			case mask >= 0:
+				made[0].mask = &table.masks[mask]
+				hide(of(i))
+			case table.copies != nil && table.copies[i] >= 0:
+				made = of(table.copies[i])
+			case k == 0:
+				made[0].from = of(derivedFrom(t, table.Input, s, i)...)
+			default: // a further table of a plugin.Router may have whole rows in one column
+				made[0].from = of(everyColumn(table.Input)...)
+			}
+			for _, c := range made {
+				out[s.Table()] = append(out[s.Table()], namedContent{name, c})
+			}
+		}
+	}
+	return t.Close()
+}
+
+func hide(all []*content) {
+	for _, c := range all {
+		c.masked = true
+		c.makePrivate()
+	}
+}
+
+func everyColumn(s *record.Schema) []int {
+	all := make([]int, len(s.Columns))
+	for i := range all {
+		all[i] = i
+	}
+	return all
+}
+
+// Masked is plugin.Task.Masked.
+func (p *Pipeline) Masked(table string) bool { return p.traced().masked[table] }
+
+// MaskedColumns returns the columns of a sink's table that are the results of masks, or are computed from these.
+func (p *Pipeline) MaskedColumns(s *SinkNode, table string) (names []string) {
+	for _, c := range p.contentsOf(s, table) {
+		if c.followsMask() {
+			names = append(names, c.column)
+		}
+	}
+	return names
+}
+
+func (c *content) followsMask() bool {
+	return c.mask != nil || slices.ContainsFunc(c.from, (*content).followsMask)
+}
+
+func (p *Pipeline) contentsOf(s *SinkNode, table string) []namedContent {
+	if p.contents == nil {
+		return nil
+	}
+	return joinLeaving(p.contents, s.Inputs, table, len(s.Tables) == 1)
+}
+
+// checkMaskedSink warns if a sink gets values that a mask hides from another, and refuses a key that a mask makes ambiguous.
+func (b *builder) checkMaskedSink(p *Pipeline, s *SinkNode) {
+	if p.contents == nil {
+		return
+	}
+	for _, t := range s.Tables {
+		var key []int
+		if keyed, ok := t.Sink.(plugin.KeyedSink); ok {
+			key = keyed.Key()
+		}
+		var unmasked []string
+		for _, c := range p.contentsOf(s, t.Table) {
+			if c.masked && !slices.Contains(unmasked, c.column) {
+				unmasked = append(unmasked, c.column)
+			}
+			if c.mask != nil && !c.mask.Distinct && slices.Contains(key, t.Schema.Index(c.column)) {
+				b.problems.Add(conf.Diagnostic{Code: "CFG-040", Pos: t.Options.Pos(), Help: "mask the column with hash",
+					Message: fmt.Sprintf("the key of %s has column %s, whose mask gives different rows the same value", s.Action, c.column)})
+			}
+		}
+		if len(unmasked) > 0 {
+			b.problems.Add(conf.Diagnostic{Pos: t.Options.Pos(), Warning: true,
+				Message: fmt.Sprintf("%s gets unmasked values in %s of table %s", s.Action, strings.Join(unmasked, ", "), t.Table),
+				Help:    "to hide them, let the sink read the output of Mask, and mask each copy of a column"})
+		}
+	}
 }

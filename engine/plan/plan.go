@@ -51,7 +51,9 @@ type Pipeline struct {
 
 	sinkCount int // how many Sinks there will be, for the guarantee of those that are made first
 
-	keys derivedKeys
+	keys      derivedKeys
+	contents  contents    // nil without masks
+	exposures []*Exposure // by vertex; nil without masks
 
 	lineageOnce sync.Once
 	lineage     *lineage

@@ -106,7 +106,7 @@ func (p *Pipeline) transformDefinitions() map[string]definition {
 			if table.Options == nil {
 				continue
 			}
-			texts := transformTexts(t.Factory.Spec, table.Options.Raw())
+			texts := transformTexts(t.Factory.Spec, table.Options)
 			for _, origin := range p.Origins(t.Inputs, table.Input.Table()) {
 				if out[origin] == nil {
 					out[origin] = definition{}
@@ -120,7 +120,7 @@ func (p *Pipeline) transformDefinitions() map[string]definition {
 
 // transformTexts returns the options that decide what a transform does to a table. A secret counts only if it declares that it
 // does, as the key of a hash would; a login does not.
-func transformTexts(spec *option.Spec, block *conf.Node) []string {
+func transformTexts(spec *option.Spec, opts *option.Values) []string {
 	texts := []string{spec.Name}
 	for _, o := range spec.Options {
 		selectsTables := o.Key == plugin.TableTransform || o.Key == plugin.TableMatchRegex
@@ -128,7 +128,11 @@ func transformTexts(spec *option.Spec, block *conf.Node) []string {
 		if selectsTables || connects || o.Defines == change.Nothing {
 			continue
 		}
-		if value := valueOf(o, block); value != nil {
+		if o.Sensitive && opts.Given(o.Key) { // usually a variable, whose value is what matters
+			texts = append(texts, o.Key, change.Digest(o.Key, opts.String(o.Key)))
+			continue
+		}
+		if value := valueOf(o, opts.Raw()); value != nil {
 			texts = append(texts, o.Key, asWritten(value))
 		}
 	}

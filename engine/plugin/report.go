@@ -13,7 +13,12 @@ func (j Job) Report(d report.Difference) { j.Differences.Report(j.Log, d) }
 
 // Report adds a difference to the report of the run, and logs it once. Counts are added up, and go back to those of the
 // checkpoint after a restart. It takes a lock, so call it for a batch rather than for each value.
-func (t Task) Report(d report.Difference) { t.Differences.Report(t.Log, d) }
+func (t Task) Report(d report.Difference) {
+	if t.Conceal != nil {
+		d.Example = ""
+	}
+	t.Differences.Report(t.Log, d)
+}
 
 // ReportFor reports differences of a table that were found by code which does not know the table, such as a format.
 func (t Task) ReportFor(table string, differences ...report.Difference) {

@@ -193,6 +193,9 @@ type Task struct {
 	// private as those, so it must wait for approval even if other schema changes are applied at once. Masked may be nil.
 	// Outside a task, see plan.Pipeline.Masked.
 	Masked func(table string) bool
+	// Conceal is nil unless the plugin sees values that a Masker hides. The engine then removes them from its rejected rows, errors,
+	// differences and log records. See Reason for an error that the plugin keeps.
+	Conceal func(error) error
 	// Schemaless reports whether a target of a source's table is a SchemalessSink that KeepsOldFields. It may be nil.
 	Schemaless func(table string) bool
 	// Prepared returns, by table, the definitions of a source with the trait Evolves with which the job has begun to
@@ -236,6 +239,7 @@ const ReadAhead = 8 << 20
 type DirtyRow struct {
 	Raw    []byte // the row's bytes as found, as far as known
 	Values []byte // from record.Batch.EncodeRow, if a sink has rejected the row and can retry it
+	Cells  Cells  // the row by column, if known; without them, a job with masks withholds all of Raw
 	Err    error  // what is wrong, naming file and line or column where known
 	Table  string
 	Split  string

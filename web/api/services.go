@@ -12,6 +12,7 @@ import (
 	"seikan/db/state"
 	"seikan/engine/manage/alert"
 	"seikan/engine/manage/connection"
+	"seikan/engine/manage/hashkey"
 	"seikan/engine/manage/savedjob"
 	"seikan/engine/manage/schedule"
 	"seikan/engine/manage/upload"
@@ -25,6 +26,7 @@ type Services struct {
 	Alerts      *alert.Service
 	Rejected    *rejected.Service
 	Uploads     *upload.Store
+	HashKey     *hashkey.Store
 }
 
 // none is the body of a request or an answer that has none.

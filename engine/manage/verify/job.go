@@ -122,6 +122,7 @@ func (c *Comparison) open(ctx context.Context, o Options) error {
 				if t.streams == 0 || st.Values.Sentinels { // no stream of a shared target may bring sentinels to its writer
 					t.adjuster = task.NewAdjuster(st)
 				}
+				t.table.withholdMasked(pipeline.MaskedColumns(sink, st.Table))
 				onlyTable := len(sink.Tables) == 1
 				key := stream{sink, st.Table}
 				if onlyTable {

@@ -10,6 +10,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"seikan/engine/foundation/clock"
+	"seikan/engine/foundation/conceal"
 	"seikan/engine/foundation/report"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
@@ -29,7 +30,7 @@ func (c *Comparison) compare(ctx context.Context) error {
 				continue
 			}
 			if !errors.Is(err, errCompareWhole) {
-				return err
+				return t.parts.pipeline.Exposure(0).Error(err)
 			}
 			t.parts = nil
 			t.table.reset()
@@ -130,6 +131,9 @@ func (c *Comparison) readTarget(ctx context.Context, t *target, source plugin.So
 	task.Dirty = func(_ context.Context, row plugin.DirtyRow) error {
 		mu.Lock()
 		defer mu.Unlock()
+		if t.table.hasMasks() {
+			row.Err = conceal.Replace(row.Err, "the reason is withheld, because the table has masked columns")
+		}
 		t.table.reject(&t.table.result.TargetRejected, row)
 		return nil
 	}
@@ -137,6 +141,9 @@ func (c *Comparison) readTarget(ctx context.Context, t *target, source plugin.So
 		t.table.Target(b)
 		return c.throttle(ctx, b)
 	})
+	if t.table.hasMasks() {
+		err = conceal.Error(err, nil)
+	}
 	if err != nil && !errors.Is(err, context.Canceled) {
 		err = fmt.Errorf("read %s: %w", t.place, err)
 	}

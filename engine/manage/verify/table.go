@@ -24,8 +24,9 @@ const (
 
 // column is a column that both sides have.
 type column struct {
-	name string
-	key  bool
+	name   string
+	key    bool
+	masked bool // see withholdMasked
 }
 
 // phase is what the current round is for.

@@ -43,7 +43,7 @@ func (s *side) fetch(t *Table, b *record.Batch, row int, key uint64, deleted boo
 			col := b.Data.Column(s.index[i])
 			out.hashes = append(out.hashes, hashOne(s.hash[i], col, row))
 			text := shortened(textOf(s.printer(i), col, row))
-			out.texts = append(out.texts, s.withZone(i, text))
+			out.texts = append(out.texts, t.shown(s, i, s.withZone(i, text)))
 		}
 	}
 	s.values[key] = append(held, out)

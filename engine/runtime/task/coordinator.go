@@ -129,7 +129,8 @@ func (pc *PipelineCoordinator) Prepare(ctx context.Context) error {
 	}
 	var source plugin.Enumerator
 	if !restored.Done {
-		task := pc.task(p.Source.Action)
+		task := p.Exposure(0).Task(pc.task(p.Source.Action))
+		task.Masked = p.Masked
 		task.ExactlyOnce, task.Prunes = p.ExactlyOnce(), p.Prunes
 		if source, err = p.Source.Source.Enumerator(ctx, task, restored.State); err != nil {
 			return pc.located(fmt.Errorf("%s: %w", p.Source.Action, err), 0)
@@ -139,6 +140,7 @@ func (pc *PipelineCoordinator) Prepare(ctx context.Context) error {
 	defer pc.mu.Unlock()
 	restored.Splits = withHeld(restored.Splits, m.Writers)
 	pc.enumeration = NewEnumeration(source, p.Parallelism, restored)
+	pc.enumeration.exposure = p.Exposure(0)
 	pc.enumeration.withheld = pc.savesSplits()
 	pc.enumeration.handover.saved = pc.enumeration.handover.listener != nil
 	pc.coordinator = &checkpoint.Coordinator{

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 	"seikan/engine/runtime/checkpoint"
@@ -15,6 +16,7 @@ import (
 // Enumeration hands out the splits of one pipeline and remembers which are left to read.
 type Enumeration struct {
 	source      plugin.Enumerator
+	exposure    *plan.Exposure // of source
 	parallelism int
 	mu          sync.Mutex
 	state       *plugin.State // of source, after the last Discover
@@ -143,7 +145,7 @@ func (e *Enumeration) discover(ctx context.Context) (more bool, again time.Durat
 	}
 	d, err := e.source.Discover(ctx)
 	if err != nil {
-		return false, 0, fmt.Errorf("find splits: %w", err)
+		return false, 0, fmt.Errorf("find splits: %w", e.exposure.Error(err))
 	}
 	if err := e.found(d); err != nil {
 		return false, 0, err

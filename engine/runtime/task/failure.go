@@ -34,6 +34,9 @@ func located(err error, first int, p *plan.Pipeline, vertex int) error {
 	if err == nil || errors.As(err, &known) || errors.Is(err, context.Canceled) {
 		return err
 	}
+	if isTransform := vertex > 0 && vertex <= len(p.Transforms); !isTransform { // see transform.withoutValues
+		err = p.Exposure(vertex).Error(err)
+	}
 	e := &vertexError{error: err, vertex: first + vertex}
 	var spec *option.Spec
 	var options *option.Values

@@ -49,7 +49,7 @@ func (c *Subtask) openReader(ctx context.Context) (err error) {
 	p := c.cfg.Pipeline
 	traits := p.Source.Source.Traits()
 	c.concurrent, c.unbounded = traits.Concurrent, traits.Unbounded
-	task := c.task(p.Source.Action, 0, c.reading, &c.passed)
+	task := p.Exposure(0).Task(c.task(p.Source.Action, 0, c.reading, &c.passed))
 	reject := task.Dirty
 	task.Dirty = func(ctx context.Context, row plugin.DirtyRow) error {
 		c.reading.Table(row.Table).Read.Add(1) // it will be in no batch
@@ -90,7 +90,7 @@ func (c *Subtask) openRunner(ctx context.Context, s *plan.SinkNode, index, repli
 		counters: c.cfg.Counters.part(),
 	}
 	r.activity.Store("idle")
-	task := c.task(s.Action, replica, r.counters, &r.passed)
+	task := c.cfg.Pipeline.Exposure(c.sinkVertex(index)).Task(c.task(s.Action, replica, r.counters, &r.passed))
 	task.Differences = &r.differences
 	r.adjusting = task
 	reject := task.Dirty

@@ -20,6 +20,9 @@ func Sample(ctx context.Context, p *plan.Plan, pipeline *plan.Pipeline, n int, s
 	task := plugin.Task{Pipeline: pipeline.ID, Action: pipeline.Source.Action, Parallelism: 1, Attempt: 1,
 		BatchRows: n, First: n, Log: bad.Log, Now: time.Now, Dirty: bad.Add}
 	c := newSubtaskWithoutSinks(p, pipeline, task, bad)
+	exposure := pipeline.Exposure(0)
+	task = exposure.Task(task)
+	defer func() { err = exposure.Error(err) }()
 	enumerator, err := pipeline.Source.Source.Enumerator(ctx, task, nil)
 	if err != nil {
 		return fmt.Errorf("%s: %w", pipeline.Source.Action, err)
@@ -82,7 +85,7 @@ func (c *Subtask) sample(ctx context.Context, splits *Enumeration, n int, show f
 func (c *Subtask) showRows(ctx context.Context, b *record.Batch, show func(*plan.SinkNode, *record.Batch)) error {
 	err := c.transformBatch(ctx, b, func(sink int, out *record.Batch) error {
 		node := c.cfg.Pipeline.Sinks[sink]
-		adjusted, err := withoutTarget(node).Apply(ctx, c.cfg.Task, out)
+		adjusted, err := withoutTarget(node).Apply(ctx, c.cfg.Pipeline.Exposure(c.sinkVertex(sink)).Task(c.cfg.Task), out)
 		if err != nil {
 			return err
 		}

@@ -25,7 +25,8 @@ func Scan(ctx context.Context, p *plan.Plan, pipeline *plan.Pipeline, source plu
 	if err := c.openTransforms(ctx); err != nil {
 		return err
 	}
-	return plugin.ReadAll(ctx, source, c.cfg.Task, func(b *record.Batch) error {
+	exposure := pipeline.Exposure(0)
+	err = plugin.ReadAll(ctx, source, exposure.Task(c.cfg.Task), func(b *record.Batch) error {
 		b.Retain()
 		return c.transformBatch(ctx, b, func(i int, out *record.Batch) error {
 			if out.Rows() == 0 {
@@ -34,6 +35,7 @@ func Scan(ctx context.Context, p *plan.Plan, pipeline *plan.Pipeline, source plu
 			return yield(pipeline.Sinks[i], out)
 		})
 	})
+	return exposure.Error(err)
 }
 
 // newSubtaskWithoutSinks returns a subtask that only transforms, for Scan and Sample.

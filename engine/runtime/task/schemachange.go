@@ -65,6 +65,9 @@ func (t *transform) follow(ctx context.Context, in *record.SchemaChange) ([]*rec
 	if err != nil {
 		return nil, err
 	}
+	if err := checkMasksFollow(next, in.Changes); err != nil {
+		return nil, errors.Join(err, next.Close())
+	}
 	old := t.tables[k]
 	t.tables[k] = next
 	known, after := plugin.Schemas(old), plugin.Schemas(next)

@@ -20,20 +20,25 @@ type transform struct {
 	log    *slog.Logger
 	slow   bool // see plugin.SlowTransform
 
+	exposure *plan.Exposure
+	current  *record.Batch // in apply
+
 	rejected atomic.Int64 // rows, since the flow has last counted them
 }
 
 func (c *Subtask) openTransforms(ctx context.Context) error {
 	for i, node := range c.cfg.Pipeline.Transforms {
 		t := &transform{
-			node:   node,
-			log:    c.cfg.Task.Log,
-			tables: make([]plugin.Transform, len(node.Tables)),
-			task:   c.withRowLocator(c.task(node.Action, 0, c.reading, &c.passed)),
+			node:     node,
+			log:      c.cfg.Task.Log,
+			tables:   make([]plugin.Transform, len(node.Tables)),
+			exposure: c.cfg.Pipeline.Exposure(i + 1),
 		}
+		t.task = c.withRowLocator(t.exposure.Task(c.task(node.Action, 0, c.reading, &c.passed)))
 		reject := t.task.Dirty
 		t.task.Dirty = func(ctx context.Context, row plugin.DirtyRow) error {
 			t.rejected.Add(1)
+			t.addCells(&row)
 			return reject(ctx, row)
 		}
 		c.transforms = append(c.transforms, t) // also if one cannot be opened, so that the others are closed
@@ -73,6 +78,8 @@ func (t *transform) apply(ctx context.Context, in *record.Batch, yield func(*rec
 	if k < 0 {
 		return fmt.Errorf("%s: a batch of table %s, which the plan does not have", t.node.Action, in.Schema.Table())
 	}
+	t.current = in
+	defer func() { t.current = nil }()
 	if t.node.Tables[k].DeletesByKey {
 		out, err := applyDeletingByKey(ctx, t.tables[k], t.task, in)
 		if err != nil {
@@ -130,7 +137,7 @@ func (t *transform) failed(err error) error {
 	if err == nil {
 		return nil
 	}
-	return fmt.Errorf("%s: %w", t.node.Action, err)
+	return fmt.Errorf("%s: %w", t.node.Action, t.withoutValues(err))
 }
 
 func (t *transform) close() error {

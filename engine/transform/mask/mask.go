@@ -42,7 +42,8 @@ var spec = &option.Spec{
 		{Key: "columns", Main: true, Type: option.Map, Since: "0.3.0", Example: `{ email = "hash" }`,
 			Doc: "The mask of each column: `null`, `keep_last:N` for the last N characters, or `hash`. " +
 				"A key column allows only `hash`."},
-		{Key: "hash_key", Type: option.String, Sensitive: true, Inherited: true, Group: option.Connection, Since: "0.3.0",
+		{Key: "hash_key", Type: option.String, Sensitive: true, Inherited: true, Group: option.Connection,
+			Since: "0.3.0", Defines: change.Masks,
 			Doc: "The key of `hash`, with at least 32 characters. Set it to get the same hashes in several installations. " +
 				"By default, each cluster or local state has its own."},
 	},

@@ -44,7 +44,7 @@ func ParseRule(text string) (Rule, error) {
 	case name == "hash" && !hasNumber:
 		return Rule{kind: hashed}, nil
 	case name != "keep_last":
-		return Rule{}, fmt.Errorf("unknown mask %.40q", text)
+		return Rule{}, fmt.Errorf("unknown mask %q", text)
 	}
 	kept, err := strconv.Atoi(number)
 	if err != nil || kept < 1 || kept > maxKept {

@@ -242,8 +242,10 @@ func (c *collector) add(r *tableRows, kind record.RowKind, row [][]byte) {
 	r.times = append(r.times, c.follower.current.Time.UnixMilli())
 	if err := r.decoder.Add(row); err != nil {
 		r.rejected = append(r.rejected, len(r.kinds)-1)
+		text, cells := r.describe(row)
 		c.rejected = append(c.rejected, plugin.DirtyRow{
-			Raw:   r.text(row),
+			Raw:   text,
+			Cells: cells,
 			Err:   retry.Permanent(fmt.Errorf("table %s, %w", r.schema.Table(), err)),
 			Table: r.schema.Table(),
 			Split: c.follower.split.ID,
@@ -256,19 +258,13 @@ func (c *collector) add(r *tableRows, kind record.RowKind, row [][]byte) {
 	}
 }
 
-// text describes a row for the report of a rejected row.
-func (r *tableRows) text(row [][]byte) []byte {
+// describe returns the text and the cells of a rejected row. A document has no cells.
+func (r *tableRows) describe(row [][]byte) ([]byte, plugin.Cells) {
 	if p, ok := r.decoder.(RowPrinter); ok {
-		return p.RowText(row)
+		return p.RowText(row), nil
 	}
-	var out []byte
-	for i, c := range r.schema.Columns {
-		if i > 0 {
-			out = append(out, ", "...)
-		}
-		out = fmt.Appendf(out, "%s = %s", c.Name, r.decoder.Text(i, row[i]))
-	}
-	return out
+	cells := plugin.CellsOf(r.schema, func(i int) string { return r.decoder.Text(i, row[i]) })
+	return cells.Text(), cells
 }
 
 // flush passes on the window. end is why the section ends, or nil.

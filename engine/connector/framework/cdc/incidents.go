@@ -80,7 +80,7 @@ func (f *follower) fail(table string, err error) error {
 	if !f.reader.source.mirror {
 		return retry.Permanent(err)
 	}
-	f.noteIncident(incident{Table: table, Failed: true, What: err.Error()})
+	f.noteIncident(incident{Table: table, Failed: true, What: f.reader.task.Reason(err)})
 	return nil
 }
 

@@ -79,7 +79,7 @@ func (f *follower) copyPage(ctx context.Context, out *collector) (end *endReason
 	case errors.As(err, &changed):
 		return f.awaitChange(table, changed.Now), nil
 	case retry.IsPermanent(err):
-		f.noteIncident(incident{Table: t.Table(), Differs: true, What: "it cannot be copied: " + err.Error()})
+		f.noteIncident(incident{Table: t.Table(), Differs: true, What: "it cannot be copied: " + f.reader.task.Reason(err)})
 		return &endReason{}, nil
 	case err != nil:
 		return nil, err

@@ -78,8 +78,10 @@ func (f *filler) add() {
 func (f *filler) reject(reason error) {
 	table := f.owner.table.schema.Table()
 	f.drop = append(f.drop, f.rows-1)
+	cells := plugin.CellsOf(f.owner.table.schema, f.reader.Text)
 	f.bad = append(f.bad, plugin.DirtyRow{
-		Raw:   f.text(),
+		Raw:   cells.Text(),
+		Cells: cells,
 		Err:   retry.Permanent(fmt.Errorf("table %s, %w", table, reason)),
 		Table: table,
 		Split: f.owner.split.ID,
@@ -111,18 +113,6 @@ func (f *filler) keyChanged() bool {
 	}
 	f.keptIsNewer = true
 	return moved
-}
-
-// text formats the row for the report of a rejected row.
-func (f *filler) text() []byte {
-	var out []byte
-	for i, c := range f.owner.table.schema.Columns {
-		if i > 0 {
-			out = append(out, ", "...)
-		}
-		out = fmt.Appendf(out, "%s = %s", c.Name, f.reader.Text(i))
-	}
-	return out
 }
 
 // batch returns the current batch and starts a new one.

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/conceal"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
@@ -109,7 +110,8 @@ func (e *enumerator) findNew(ctx context.Context, resumed bool) error {
 			return err
 		}
 		if !resumed {
-			log.Info("only new rows are read", "table", t.schema.Table(), "column", t.column.name, "above", w.low.text(), "up_to", w.high.text())
+			log.Info("only new rows are read", "table", t.schema.Table(), "column", t.column.name,
+				"above", conceal.Value(w.low.text()), "up_to", conceal.Value(w.high.text()))
 		}
 		if err := w.overlap(t, e.task.Overwrites); err != nil {
 			return err

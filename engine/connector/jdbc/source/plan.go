@@ -269,7 +269,7 @@ func (p *planner) even(low, high driver.Value, parts int) ([]bounds, error) {
 		from, fok := day(low)
 		to, tok := day(high)
 		if !fok || !tok {
-			return nil, fmt.Errorf("partition_column %s: %v or %v is not a date", p.table.column.name, low, high)
+			return nil, fmt.Errorf("partition_column %s: %q or %q is not a date", p.table.column.name, fmt.Sprint(low), fmt.Sprint(high))
 		}
 		date := func(n int64) driver.Value { return string(textvalue.AppendDate(nil, int32(n), textvalue.DateDash)) }
 		return ranges(integerCuts(from, to, parts, date)), nil
@@ -277,7 +277,7 @@ func (p *planner) even(low, high driver.Value, parts int) ([]bounds, error) {
 	from, fok := number(low)
 	to, tok := number(high)
 	if !fok || !tok {
-		return nil, fmt.Errorf("partition_column %s: %v or %v is not a number", p.table.column.name, low, high)
+		return nil, fmt.Errorf("partition_column %s: %q or %q is not a number", p.table.column.name, fmt.Sprint(low), fmt.Sprint(high))
 	}
 	return ranges(floatCuts(from, to, parts)), nil
 }
