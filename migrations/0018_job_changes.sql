@@ -39,6 +39,7 @@ CREATE TABLE table_report (
   pipeline_id INTEGER NOT NULL,
   attempt     INTEGER NOT NULL,
   PRIMARY KEY (job_id, pipeline_id)
+) STRICT;
 
 -- Secrets that the installation has generated, such as the key of hashed columns. Each is sealed with the cluster key.
 CREATE TABLE secret (
