@@ -46,3 +46,17 @@ CREATE TABLE secret (
   name   TEXT PRIMARY KEY,
   sealed TEXT NOT NULL
 ) STRICT;
+
+-- after_job is the saved job whose finished runs start this one. labels is a sorted list, separated by commas. An empty overlap
+-- or missed, and a time limit of 0, stand for the default.
+ALTER TABLE schedule ADD COLUMN after_job TEXT NOT NULL DEFAULT '';
+ALTER TABLE schedule ADD COLUMN labels TEXT NOT NULL DEFAULT '';
+ALTER TABLE schedule ADD COLUMN time_limit_ms INTEGER NOT NULL DEFAULT 0;
+ALTER TABLE schedule ADD COLUMN overlap TEXT NOT NULL DEFAULT '';
+ALTER TABLE schedule ADD COLUMN missed TEXT NOT NULL DEFAULT '';
+-- These are JSON, or empty: the starts that wait for their turn, the parameters of the request, how the newest start came about,
+-- and the newest backfill.
+ALTER TABLE schedule ADD COLUMN queued TEXT NOT NULL DEFAULT '';
+ALTER TABLE schedule ADD COLUMN request_parameters TEXT NOT NULL DEFAULT '';
+ALTER TABLE schedule ADD COLUMN origin TEXT NOT NULL DEFAULT '';
+ALTER TABLE schedule ADD COLUMN backfill TEXT NOT NULL DEFAULT '';

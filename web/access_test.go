@@ -175,6 +175,8 @@ V2 POST /api/v1/saved-jobs                401 401 403 403 409 409 401
 V2 GET /api/v1/saved-jobs/{name}          401 401 409 409 409 409 401
 V2 DELETE /api/v1/saved-jobs/{name}       401 401 403 403 409 409 401
 V2 POST /api/v1/saved-jobs/{name}/actions 401 401 403 403 409 409 401
+V2 POST /api/v1/saved-jobs/{name}/backfill 401 401 403 403 409 409 401
+V2 POST /api/v1/saved-job-actions         401 401 403 403 409 409 401
 V2 GET /api/v1/next-starts                401 401 200 200 200 200 401
 V2 GET /api/v1/connection-types           401 401 200 200 200 200 401
 V2 GET /api/v1/connections                401 401 200 200 200 200 401

@@ -140,6 +140,8 @@ var APIRoutes = []APIRoute{
 	{get, "/saved-jobs/{name}", auth.Viewer, &api.GetSavedJob},
 	{del, "/saved-jobs/{name}", auth.Operator, &api.RemoveSavedJob},
 	{post, "/saved-jobs/{name}/actions", auth.Operator, &api.ActOnSavedJob},
+	{post, "/saved-jobs/{name}/backfill", auth.Operator, &api.BackfillSavedJob},
+	{post, "/saved-job-actions", auth.Operator, &api.ActOnLabel},
 	{get, "/next-starts", auth.Viewer, &api.PreviewSchedule},
 	{get, "/connection-types", auth.Viewer, &api.ListConnectionTypes},
 	{get, "/connections", auth.Viewer, &api.ListConnections},

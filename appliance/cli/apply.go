@@ -90,6 +90,9 @@ func applyCommand(t *terminal) *cobra.Command {
 		if err != nil {
 			return err
 		}
+		if requests, err = orderRequests(c.Context(), client, requests, prune); err != nil {
+			return withCode(fmt.Errorf("%w\nnothing was saved", err))
+		}
 		remove := func(name string) error {
 			_, err := removeSaved(c.Context(), t, client, savedjob.RemoveRequest{Name: name, KeepSlot: keepSlot})
 			return err

@@ -23,6 +23,9 @@ func removeSaved(ctx context.Context, t *terminal, client *api.Client, r savedjo
 		}
 	}
 	printSlots(t, removal)
+	for _, follower := range removal.Followers {
+		printNotes(t, fmt.Sprintf("job %s ran after %s and has become manual", follower, r.Name))
+	}
 	return removal, err
 }
 

@@ -36,11 +36,12 @@ func saveCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {
 	f.StringVar(&r.Verify, "verify", "", "compare source and target at these `TIMES`, or off")
 	f.StringVarP(&r.Name, "name", "n", "", "job name; overrides env.job.name")
 	f.StringArrayVarP(&variables, "variable", "i", nil, "set `key=value` for ${key} in the file (repeatable)")
-	f.StringVar(&r.Trigger, "trigger", "", "manual (default of a new job), schedule or continuous")
+	f.StringVar(&r.Trigger, "trigger", "", "manual (default of a new job), schedule, continuous or after")
 	f.StringVar(&r.Schedule, "schedule", "", "start at these `TIMES`, as in crontab(5)")
 	f.StringVar(&r.Timezone, "timezone", "", "time zone of the schedule (default: UTC)")
 	f.StringVar(&r.Apply, "apply", "", "`HOW` a streaming job gets the file: resume (default), start_over (without its position) or later")
 	f.Int64Var(&r.RestoreVersion, "restore-version", 0, "save version `N` again instead of a file")
+	triggerFlags(c, &r.Settings)
 	c.RunE = func(c *cobra.Command, args []string) error {
 		r.AfterFailure = *afterFailure
 		switch {
@@ -50,6 +51,9 @@ func saveCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {
 			if err := t.readInto(&r, args[0], variables); err != nil {
 				return err
 			}
+		}
+		if err := checkNodeKnows(c.Context(), t, *p, r); err != nil {
+			return err
 		}
 		var result savedjob.Result
 		if err := ask(c.Context(), t, *p, "saved.save", r, &result); err != nil {
@@ -70,6 +74,7 @@ func (t *terminal) loadToSave(path string, variables []string, start time.Time) 
 		given, _ := job.ParseVariables(variables) // they are valid
 		opts := job.Local(savedjob.WithStart(given, time.Time{}))
 		opts.Specs = submit.Specs
+		opts.KeepParameters = true
 		file, err = job.Load(path, opts)
 	}
 	if err != nil {
@@ -97,7 +102,7 @@ func (t *terminal) readInto(r *savedjob.Request, path string, variables []string
 }
 
 func triggerText(j savedjob.Job) string {
-	text := cmp.Or(strings.TrimSpace(j.Schedule+" "+j.Timezone), j.Trigger)
+	text := cmp.Or(strings.TrimSpace(j.Schedule+" "+j.Timezone), strings.TrimSpace(j.Trigger+" "+j.After))
 	if j.Paused {
 		text += " (paused)"
 	}

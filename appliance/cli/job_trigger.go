@@ -32,12 +32,17 @@ func triggerCommands(t *terminal, s *scope, output *string) []*cobra.Command {
 		})
 	}
 	startOver := false
+	var variables []string
 	act := func(what string) action {
 		return func(ctx context.Context, name string) error {
 			if startOver {
 				what = savedjob.StartOver
 			}
-			return actOnSaved(ctx, t, *s.clusterTarget, savedjob.Action{Name: name, Action: what}, *output)
+			given, err := parseParameters(variables)
+			if err != nil {
+				return err
+			}
+			return actOnSaved(ctx, t, *s.clusterTarget, savedjob.Action{Name: name, Action: what, Parameters: given}, *output)
 		}
 	}
 	pause := func(on bool) action {
@@ -47,9 +52,14 @@ func triggerCommands(t *terminal, s *scope, output *string) []*cobra.Command {
 		if startOver {
 			return coded{exitUsage, errors.New("--start-over needs a cluster; seikan run FILE starts a new run here")}
 		}
+		if len(variables) > 0 {
+			return coded{exitUsage, errors.New("-i needs a cluster; seikan run FILE -i … starts a run here")}
+		}
 		return startScheduled(ctx, t, name, false)
 	}, act(savedjob.Run))
 	run.Flags().BoolVar(&startOver, "start-over", false, "discard the position and read everything again; rows deleted in the source meanwhile stay in the target")
+	run.Flags().StringArrayVarP(&variables, "variable", "i", nil, parameterUsage)
+	orLabel := func(what string, c *cobra.Command) *cobra.Command { return acceptLabel(c, t, s, what, output) }
 	keepSlot := false
 	remove := one("remove", "Remove a saved job and drop its replication slot; its runs stay in the history",
 		func(ctx context.Context, name string) error { return removeSchedule(ctx, t, name, *output) },
@@ -57,25 +67,34 @@ func triggerCommands(t *terminal, s *scope, output *string) []*cobra.Command {
 			return removeFromCluster(ctx, t, *s.clusterTarget, savedjob.RemoveRequest{Name: name, KeepSlot: keepSlot}, *output)
 		})
 	remove.Flags().BoolVar(&keepSlot, "keep-slot", false, keepSlotUsage)
-	return []*cobra.Command{run,
-		one("pause", "Pause a saved job: a schedule starts nothing, a continuous job stops with a savepoint", pause(true), act(savedjob.Pause)),
-		one("resume", "Resume a saved job", pause(false), act(savedjob.Resume)),
+	return []*cobra.Command{orLabel(savedjob.Run, run),
+		orLabel(savedjob.Pause, one("pause", "Pause a saved job: a schedule starts nothing, a continuous job stops with a savepoint",
+			pause(true), act(savedjob.Pause))),
+		orLabel(savedjob.Resume, one("resume", "Resume a saved job", pause(false), act(savedjob.Resume))),
 		remove,
-		{Use: "saved", Short: "List the saved jobs with their triggers", Args: cobra.NoArgs, RunE: func(c *cobra.Command, _ []string) (err error) {
-			var all []savedjob.Job
-			if s.cluster() {
-				err = ask(c.Context(), t, *s.clusterTarget, "saved.list", api.Empty{}, &all)
-			} else {
-				err = withSchedules(c.Context(), t, func(jobs *state.Jobs) (err error) {
-					all, err = savedjob.List(c.Context(), jobs, time.Now())
-					return err
-				})
-			}
-			if err != nil {
+		savedCommand(t, s, output)}
+}
+
+// savedCommand is seikan job saved.
+func savedCommand(t *terminal, s *scope, output *string) *cobra.Command {
+	c := &cobra.Command{Use: "saved", Short: "List the saved jobs with their triggers", Args: cobra.NoArgs}
+	label := c.Flags().String("label", "", "list only the jobs with this `LABEL`")
+	c.RunE = func(c *cobra.Command, _ []string) (err error) {
+		var all []savedjob.Job
+		if s.cluster() {
+			err = ask(c.Context(), t, *s.clusterTarget, "saved.list", api.Empty{}, &all)
+		} else {
+			err = withSchedules(c.Context(), t, func(jobs *state.Jobs) (err error) {
+				all, err = savedjob.List(c.Context(), jobs, time.Now())
 				return err
-			}
-			return printSaved(t, all, *output)
-		}}}
+			})
+		}
+		if err != nil {
+			return err
+		}
+		return printSaved(t, savedjob.WithLabel(all, *label), *output)
+	}
+	return c
 }
 
 // tell returns a function that calls a method of the cluster with a name, and prints result with that name.
@@ -89,6 +108,11 @@ func tell(t *terminal, p *clusterTarget, output *string, method, result string) 
 }
 
 func actOnSaved(ctx context.Context, t *terminal, p clusterTarget, a savedjob.Action, output string) error {
+	if len(a.Parameters) > 0 {
+		if err := newerNode(ask(ctx, t, p, "saved.triggers", api.Empty{}, nil)); err != nil {
+			return err
+		}
+	}
 	var j savedjob.Job
 	if err := ask(ctx, t, p, "saved.act", a, &j); err != nil {
 		return err

@@ -60,6 +60,9 @@ func (r scheduleRequest) createOnCluster(ctx context.Context, t *terminal, p clu
 	request.Filled = true
 	request.Source = string(file.Text)
 	request.SourceFormat = job.FormatOf(file.Name)
+	if err := checkNodeKnows(ctx, t, p, savedjob.Request{Resolved: request.Text}); err != nil {
+		return err
+	}
 	var v schedules.View
 	if err := ask(ctx, t, p, "schedule.save", api.ScheduleRequest{Job: &request, Times: r.times, Zone: r.zone, Alert: r.alert, AfterFailure: *r.afterFailure}, &v); err != nil {
 		return err

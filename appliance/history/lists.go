@@ -57,7 +57,8 @@ func readLists(ctx context.Context, jobs *state.Jobs, now time.Time) (map[views.
 		views.SavedJobs: rowsOf(all, func(j savedjob.Job) []any {
 			return []any{j.Name, j.Trigger, j.Schedule, j.Timezone, j.Paused, j.Version, j.SavedBy, j.SavedMS, j.NextMS, j.JobID, j.Skipped, j.Problem}
 		}),
-		views.JobVersions: rowsOf(versions, func(v state.JobVersion) []any { return []any{v.Name, v.Version, v.SavedBy, v.SavedMS} }),
+		views.SavedSettings: rowsOf(all, settingsRow),
+		views.JobVersions:   rowsOf(versions, func(v state.JobVersion) []any { return []any{v.Name, v.Version, v.SavedBy, v.SavedMS} }),
 		views.Connections: rowsOf(connections, func(c connection.View) []any {
 			return []any{c.Name, c.Plugin, c.Address, jsonArray(c.UsedBy), c.SavedBy, c.SavedMS, c.TestedMS, c.Problem}
 		}),
@@ -67,6 +68,17 @@ func readLists(ctx context.Context, jobs *state.Jobs, now time.Time) (map[views.
 			return []any{a.ID, a.Rule, a.Kind, a.Subject, a.JobID, a.Cause, a.FiredMS, a.ResolvedMS}
 		}),
 	}, errors.Join(jobsErr, versionsErr, connectionsErr, channelsErr, rulesErr, alertsErr)
+}
+
+// settingsRow returns the row of a job in views.SavedSettings.
+func settingsRow(j savedjob.Job) []any {
+	limit, _ := time.ParseDuration(j.TimeLimit) // 0 for the empty text
+	var b savedjob.BackfillProgress
+	if j.Backfill != nil {
+		b = *j.Backfill
+	}
+	return []any{j.Name, j.After, jsonArray(j.LabelList()), limit.Milliseconds(), j.Overlap, j.Missed, int64(j.Queued),
+		b.Status, int64(b.Total), int64(b.Finished)}
 }
 
 func rowsOf[T any](items []T, row func(T) []any) [][]any {

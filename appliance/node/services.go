@@ -65,11 +65,15 @@ func (s *Server) serviceHandlers(all map[string]adminHandler) {
 		"saved.list": to(func(ctx context.Context, _ api.Empty) ([]savedjob.Job, error) {
 			return savedjob.List(ctx, s.jobs, time.Now())
 		}),
-		"saved.show":   to(jobs.Show),
-		"saved.save":   to(jobs.Save),
-		"saved.plan":   to(s.jobAPI.tryPlanHere),
-		"saved.act":    to(jobs.Act),
-		"saved.delete": to(jobs.Remove),
+		"saved.show":      to(jobs.Show),
+		"saved.save":      to(jobs.Save),
+		"saved.plan":      to(s.jobAPI.tryPlanHere),
+		"saved.act":       to(jobs.Act),
+		"saved.act.label": to(jobs.ActOnLabel),
+		"saved.backfill":  to(jobs.Backfill),
+		// Release 0.2.0 would ignore the parameters of an action and new settings, so the command line asks for this method first.
+		"saved.triggers": done(func(context.Context, api.Empty) error { return nil }),
+		"saved.delete":   to(jobs.Remove),
 		// The command line of release 0.2.0 has no --keep-slot, and would not say that a slot was dropped.
 		"saved.remove": to(func(ctx context.Context, name string) (savedjob.Removal, error) {
 			return jobs.Remove(ctx, savedjob.RemoveRequest{Name: name, KeepSlot: true})

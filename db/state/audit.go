@@ -55,6 +55,8 @@ const (
 	JobPaused         = "job_paused"
 	JobResumed        = "job_resumed"
 	JobRemoved        = "job_removed"
+	BackfillStarted   = "backfill_started" // or resumed: Count runs in the range Data
+	BackfillAborted   = "backfill_canceled"
 
 	CleanupRequested = "cleanup_requested" // this and the next three have the job in Schedule, and what is deleted in Data
 	CleanupDone      = "cleanup_done"
@@ -101,6 +103,8 @@ type AuditDetail struct {
 	Count int    `json:"count,omitempty"`
 	// Schedule is the name of the saved job.
 	Schedule string `json:"schedule,omitempty"`
+	// Parameters are the values with which a run of a saved job was submitted.
+	Parameters Parameters `json:"parameters,omitempty"`
 	// Table is the table of a resync, which deletes rows from the target tables in Prunes.
 	Table  string `json:"table,omitempty"`
 	Prunes string `json:"prunes,omitempty"`
@@ -129,6 +133,15 @@ func (j *Jobs) auditOf(ctx context.Context, action, jobID string) []db.Statement
 		return nil
 	}
 	return []db.Statement{j.audit(action, jobID, AuditDetail{Actor: by})}
+}
+
+// auditOfSubmit returns the event of a new job with its parameters, if ctx has an actor.
+func (j *Jobs) auditOfSubmit(ctx context.Context, s Submit) []db.Statement {
+	by, known := ActorOf(ctx)
+	if !known {
+		return nil
+	}
+	return []db.Statement{j.audit(JobSubmitted, s.ID, AuditDetail{Actor: by, Parameters: s.Parameters})}
 }
 
 func (j *Jobs) audit(action, jobID string, d AuditDetail) db.Statement {

@@ -12,7 +12,8 @@ import (
 	"seikan/engine/foundation/secret"
 )
 
-// SavedJob is a job file with its trigger: a schedule if it has Times, else continuous or manual.
+// SavedJob is a job file with its trigger: a schedule if it has Times, another job if it has After, else continuous
+// or manual.
 type SavedJob struct {
 	Name         string // of the job, or the path of its file if it has none
 	Times        string // a cron expression
@@ -25,6 +26,12 @@ type SavedJob struct {
 	Alert        string    // target of --on-failure; may be empty
 	Owner        string    // who saved this version
 	Changed      time.Time // when
+
+	After     string        // the saved job whose finished runs start this one
+	Labels    string        // sorted, separated by commas
+	TimeLimit time.Duration // of a run; 0: none
+	Overlap   string        // for a start during a run: SkipStart, QueueStart, or empty for the default
+	Missed    string        // for starts during an outage: RunOnce, SkipStart, RunAll, or empty for RunOnce
 
 	Verify   string    // cron expression of comparisons, in Zone or else UTC; may be empty
 	Verified time.Time // comparisons until then are done
@@ -39,8 +46,14 @@ type SavedJob struct {
 	Skipped     int64     // starts since then that were skipped because the job was still running
 	Alerted     bool      // the newest message to Alert is about a failure
 
-	revision int64 // of the row
-	legacy   bool  // the table lacks the columns of migration 14
+	RequestGiven Parameters // for the run of Request
+	Queued       Queue
+	Origin       Origin   // of the newest start
+	Backfill     Backfill // the newest one
+
+	noTriggerColumns bool  // the table lacks the columns of migration 18
+	revision         int64 // of the row
+	legacy           bool  // the table lacks the columns of migration 14
 }
 
 // The values of SavedJob.AfterFailure.
@@ -68,24 +81,34 @@ const (
 	keptVersions = 50
 )
 
-func (j *Jobs) savedJobs(ctx context.Context, columns, where string, args ...any) (out []SavedJob, legacy bool, err error) {
-	added := addedColumns
-	_, err = j.query(ctx, hasSavedJobs)
-	legacy = errors.Is(err, ErrUpgrading)
-	if legacy {
-		added = "0, '', 1, 1, '', '', NULL, ''"
-	} else if err != nil {
-		return nil, false, err
+// savedHeadColumns are savedColumns without the job file.
+var savedHeadColumns = strings.Replace(savedColumns, "job_json", "''", 1)
+
+// savedJobs reads saved jobs. blank is an empty one that knows which columns the table has.
+func (j *Jobs) savedJobs(ctx context.Context, columns, where string, args ...any) (out []SavedJob, blank SavedJob, _ error) {
+	migrated, err := j.query(ctx, "SELECT 1 FROM pragma_table_info('schedule') WHERE name IN ('continuous', 'after_job')")
+	if err != nil {
+		return nil, blank, err
 	}
-	rows, err := j.query(ctx, "SELECT "+columns+", "+added+" FROM schedule "+where, args...)
+	blank = SavedJob{legacy: len(migrated) == 0, noTriggerColumns: len(migrated) < 2}
+	added, triggers := addedColumns, triggerColumns
+	if blank.legacy {
+		added = "0, '', 1, 1, '', '', NULL, ''"
+	}
+	if blank.noTriggerColumns {
+		triggers = noTriggerColumns
+	}
+	rows, err := j.query(ctx, "SELECT "+columns+", "+added+", "+triggers+" FROM schedule "+where, args...)
 	for _, r := range rows {
 		s := SavedJob{Name: r.text(), Times: r.text(), Zone: r.text(), Paused: r.number() == 1, Job: r.text(), Alert: r.text(), Owner: r.text(), Changed: r.time(),
 			Done: r.time(), Started: r.time(), JobID: r.text(), Problem: r.text(), Skipped: r.number(), Alerted: r.number() == 1, revision: r.number(),
-			Continuous: r.number() == 1, AfterFailure: r.text(), Version: r.number(), RunVersion: r.number(), Request: Request(r.text()), Verify: r.text(), Verified: r.time(), legacy: legacy}
+			Continuous: r.number() == 1, AfterFailure: r.text(), Version: r.number(), RunVersion: r.number(), Request: Request(r.text()), Verify: r.text(), Verified: r.time(), legacy: blank.legacy}
 		r.decode(&s.RequestedBy)
+		s.scanTrigger(r)
+		s.noTriggerColumns = blank.noTriggerColumns
 		out = append(out, s)
 	}
-	return out, legacy, err
+	return out, blank, err
 }
 
 // SavedJobs returns all saved jobs by name.
@@ -96,15 +119,16 @@ func (j *Jobs) SavedJobs(ctx context.Context) ([]SavedJob, error) {
 
 // SavedJobHeads is SavedJobs without Job, which may be long.
 func (j *Jobs) SavedJobHeads(ctx context.Context) ([]SavedJob, error) {
-	all, _, err := j.savedJobs(ctx, strings.Replace(savedColumns, "job_json", "''", 1), "ORDER BY name")
+	all, _, err := j.savedJobs(ctx, savedHeadColumns, "ORDER BY name")
 	return all, err
 }
 
 // SavedJob returns a saved job, or ErrNotFound and one that has only its name.
 func (j *Jobs) SavedJob(ctx context.Context, name string) (SavedJob, error) {
-	all, legacy, err := j.savedJobs(ctx, savedColumns, "WHERE name = ?", name)
+	all, blank, err := j.savedJobs(ctx, savedColumns, "WHERE name = ?", name)
 	if len(all) == 0 {
-		return SavedJob{Name: name, legacy: legacy}, cmp.Or(err, fmt.Errorf("saved job %s: %w", name, ErrNotFound))
+		blank.Name = name
+		return blank, cmp.Or(err, fmt.Errorf("saved job %s: %w", name, ErrNotFound))
 	}
 	return all[0], nil
 }
@@ -131,11 +155,13 @@ func (j *Jobs) SaveJob(ctx context.Context, name string, edit func(*SavedJob) er
 		if err := edit(s); err != nil || *s == old {
 			return d, err
 		}
-		if s.legacy && (s.Times == "" || s.AfterFailure != "") {
+		if s.legacy && (s.Times == "" || s.AfterFailure != "") || s.wouldLoseSettings() {
 			return d, ErrUpgrading
 		}
-		if old.Version == 0 || s.Times != old.Times || s.Zone != old.Zone || old.Paused && !s.Paused {
+		newTrigger := s.Times != old.Times || s.Zone != old.Zone || s.After != old.After
+		if old.Version == 0 || newTrigger || old.Paused && !s.Paused {
 			s.Done, s.Skipped = j.now(), 0
+			s.Queued = ""
 		}
 		if s.Verify != old.Verify {
 			s.Verified = j.now()
@@ -147,6 +173,9 @@ func (j *Jobs) SaveJob(ctx context.Context, name string, edit func(*SavedJob) er
 			s.Changed = j.now()
 		}
 		d.statements = append(s.update(), db.S("UPDATE schedule SET job_json = ? WHERE name = ?", s.Job, name))
+		if s.After != "" && s.After != old.After {
+			d.statements = append(guardOrder(*s), d.statements...)
+		}
 		if s.Job != old.Job && old.Version > 0 && !s.legacy {
 			d.statements = append(d.statements, db.S("DELETE FROM job_version WHERE name = ? AND (version >= ? OR version <= ?)", name, old.Version, s.Version-keptVersions),
 				db.S("INSERT INTO job_version(name, version, job_json, owner, changed_ms) VALUES (?, ?, ?, ?, ?)", name, old.Version, old.Job, old.Owner, ms(old.Changed)))
@@ -188,7 +217,10 @@ func (j *Jobs) ChangeSavedJob(ctx context.Context, name string, change func(*Sav
 		if err := change(&d.result); err != nil || d.result == old {
 			return d, err
 		}
-		d.statements = d.result.update()
+		if d.result.wouldLoseSettings() {
+			return d, ErrUpgrading
+		}
+		d.statements = append(d.result.update(), j.auditOfBackfill(ctx, old, d.result)...)
 		switch paused := d.result.Paused; {
 		case paused && !old.Paused:
 			d.statements = append(d.statements, j.auditOfSaved(ctx, old, SchedulePaused, JobPaused)...)
@@ -201,14 +233,22 @@ func (j *Jobs) ChangeSavedJob(ctx context.Context, name string, change func(*Sav
 
 // AdvanceSavedJob stores a modified saved job and, in the same write, starts run: as Restart does if it has RestoredFrom, otherwise
 // as CreateJob does. run may be nil. It returns ErrConflict if the saved job has changed since it was read, so a start happens once.
-func (j *Jobs) AdvanceSavedJob(ctx context.Context, s SavedJob, run *Submit) error {
+// followers are modified jobs that run after s. They are stored in the same write, on the same condition.
+func (j *Jobs) AdvanceSavedJob(ctx context.Context, s SavedJob, run *Submit, followers ...SavedJob) error {
 	op := j.newID()
 	_, err := once(ctx, j, "start job "+s.Name, op, func() (d decision[struct{}], err error) {
-		stored, err := j.SavedJob(ctx, s.Name)
+		var updates []db.Statement
+		for _, next := range append([]SavedJob{s}, followers...) {
+			stored, err := j.SavedJob(ctx, next.Name)
+			if err != nil {
+				return d, err
+			}
+			if stored.revision != next.revision {
+				return d, fmt.Errorf("%w: the saved job has changed", ErrConflict)
+			}
+			updates = append(updates, next.update()...)
+		}
 		switch {
-		case err != nil:
-		case stored.revision != s.revision:
-			err = fmt.Errorf("%w: the saved job has changed", ErrConflict)
 		case run == nil:
 		case run.RestoredFrom != "":
 			d, err = j.restart(ctx, *run, op)
@@ -217,8 +257,7 @@ func (j *Jobs) AdvanceSavedJob(ctx context.Context, s SavedJob, run *Submit) err
 			first.RunID = j.newID()
 			d.statements = j.creation(ctx, first, op)
 		}
-		next := s
-		d.statements = append(next.update(), d.statements...)
+		d.statements = append(updates, d.statements...)
 		return d, err
 	})
 	return err
@@ -239,6 +278,10 @@ func (s *SavedJob) update() []db.Statement {
 		columns += ", " + addedColumns
 		args = append(args, s.Continuous, s.AfterFailure, s.Version, s.RunVersion, string(s.Request), s.Verify, ms(s.Verified), detailOf(s.RequestedBy))
 	}
+	if !s.noTriggerColumns {
+		columns += ", " + triggerColumns
+		args = append(args, s.triggerValues()...)
+	}
 	return append(out, db.S("INSERT OR REPLACE INTO schedule("+columns+") VALUES (?, ?, ?, ?, COALESCE((SELECT job_json FROM schedule WHERE name = ?), '')"+
 		strings.Repeat(", ?", len(args)-5)+")", args...))
 }
@@ -255,7 +298,8 @@ func (j *Jobs) auditOfSaved(ctx context.Context, s SavedJob, ofSchedule, action 
 	return []db.Statement{j.audit(action, "", AuditDetail{Actor: by, Schedule: s.Name})}
 }
 
-// RemoveSavedJob deletes a saved job with its versions and its Deletions, and stores the cleanups that it leaves. Its runs remain.
+// RemoveSavedJob deletes a saved job with its versions and its Deletions, and stores the cleanups that it leaves. Its runs remain,
+// and the jobs that ran after it become manual.
 func (j *Jobs) RemoveSavedJob(ctx context.Context, name string, cleanups ...Cleanup) error {
 	return j.do(ctx, "remove job "+name, func() ([]db.Statement, error) {
 		s, err := j.SavedJob(ctx, name)
@@ -270,6 +314,7 @@ func (j *Jobs) RemoveSavedJob(ctx context.Context, name string, cleanups ...Clea
 		out := append(unchanged(s), db.S("DELETE FROM schedule WHERE name = ?", name))
 		out = append(out, j.endCleanups(CleanupCanceled, deletions...)...)
 		out = append(out, left...)
+		out = append(out, releaseFollowers(s)...)
 		if !s.legacy {
 			out = append(out, db.S("DELETE FROM job_version WHERE name = ?", name), db.S("DELETE FROM table_check WHERE job_name = ?", name))
 		}

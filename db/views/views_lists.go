@@ -7,12 +7,13 @@ import (
 	"strings"
 )
 
-// List is a table that is a copy of a list in the state. Its rows have the columns in tables_v3.sql.
+// List is a table that is a copy of a list in the state. Its rows have the columns in tables_v3.sql or settingTables.
 type List string
 
 // The lists.
 const (
 	SavedJobs     List = "saved_job"
+	SavedSettings List = "saved_setting"
 	JobVersions   List = "saved_version"
 	Connections   List = "saved_connection"
 	AlertChannels List = "alert_channel"
@@ -37,7 +38,7 @@ func (w *Writer) putLists(ctx context.Context, lists map[List][][]any) error {
 
 var savedJobColumns = [][]column{
 	text("job_key", "s.name", "name of the job, as in jobs"),
-	text("trigger_type", "s.trigger_type", "manual, schedule or continuous"),
+	text("trigger_type", "s.trigger_type", "manual, schedule, continuous or after"),
 	text("schedule", "s.times", "cron expression; empty for other triggers"),
 	text("timezone", "s.zone", "time zone of the schedule"),
 	count("is_paused", "s.paused", "1 if the trigger is paused, else 0"),
@@ -48,11 +49,37 @@ var savedJobColumns = [][]column{
 	text("last_job_id", "s.job_id", "job ID of the last start"),
 	count("skipped_starts", "s.skipped", "starts since then that were skipped because the job was still running"),
 	text("start_error", "s.problem", "why the last start failed; empty if it did not"),
+	text("after_job_key", "x.after_job", "the job whose finished runs start this one; empty for other triggers"),
+	text("labels_json", "x.labels", "its labels"),
+	millis("time_limit_ms", "nullif(x.time_limit_ms, 0)", "how long a run may take; NULL without a limit"),
+	text("overlap", "x.overlap", "skip or queue, for a start during a run; empty for the default"),
+	text("missed", "x.missed", "once, skip or all, for starts during an outage; empty for the default"),
+	count("queued_starts", "x.queued", "starts that wait for their turn"),
+	text("backfill_status", "x.backfill", "running, stopped, canceled or finished; empty if the job has had no backfill"),
+	count("backfill_runs", "x.backfill_runs", "runs of the newest backfill"),
+	count("backfill_finished_runs", "x.backfill_finished", "how many of them have finished"),
 }
 
+// settingTables do not raise the version of the file, for the reason that tables_report.sql gives.
+const settingTables = `
+CREATE TABLE IF NOT EXISTS saved_setting (
+  name TEXT NOT NULL,
+  after_job TEXT NOT NULL,
+  labels TEXT NOT NULL,
+  time_limit_ms INTEGER NOT NULL,
+  overlap TEXT NOT NULL,
+  missed TEXT NOT NULL,
+  queued INTEGER NOT NULL,
+  backfill TEXT NOT NULL,
+  backfill_runs INTEGER NOT NULL,
+  backfill_finished INTEGER NOT NULL
+) STRICT;`
+
+const savedJobTables = "saved_job s LEFT JOIN saved_setting x ON x.name = s.name"
+
 var listViews = []view{
-	{"saved_jobs", "Saved jobs with their triggers.", savedJobColumns, "saved_job s"},
-	{"schedules", "Saved jobs that a schedule starts.", savedJobColumns, "saved_job s WHERE s.trigger_type = 'schedule'"},
+	{"saved_jobs", "Saved jobs with their triggers.", savedJobColumns, savedJobTables},
+	{"schedules", "Saved jobs that a schedule starts.", savedJobColumns, savedJobTables + " WHERE s.trigger_type = 'schedule'"},
 	{"job_versions", "Versions of saved jobs.", [][]column{
 		text("job_key", "v.name", "the job in saved_jobs"),
 		count("version", "v.version", "number of the version, from 1"),

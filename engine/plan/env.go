@@ -27,6 +27,8 @@ var EnvSpec = &option.Spec{
 		{Key: "savemode.execute.location", Type: option.Enum, Choices: []string{"CLUSTER", "CLIENT"}, Default: "CLUSTER", NoEffect: "save modes always run as a task of the job.", Doc: "Where save modes run."},
 		{Key: "jars", Type: option.String, NoEffect: "every connector is built in.", Doc: "Files to add to the class path."},
 		{Key: "tag_filter", Group: option.Job, Type: option.Map, Doc: "Tags a worker must have to run this job."},
+		{Key: job.ParametersKey, Group: option.Job, Type: option.Map, Since: "0.3.0", Example: `{ region = "eu" }`,
+			Doc: "Variables with their defaults. A saved job fills them in at each start, so a single run can be given other values."},
 		{Key: "custom_parameters", Type: option.Map, NoEffect: "it is only stored and shown with the job.", Doc: "Any map."},
 		{Key: "shade.identifier", Type: option.String, Default: "default", Doc: "How secrets in this file are encrypted: default (they are not), base64 or aes.", Example: "base64"},
 		{Key: "shade.key-file", Type: option.String, Doc: "File with the key for shade.identifier = aes.", Example: "/data/shade.key"},

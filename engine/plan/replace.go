@@ -114,6 +114,18 @@ func (p *Pipeline) Replaces(ctx context.Context) bool {
 	return false
 }
 
+// Replaced returns the data that the sinks of the job delete.
+func (p *Plan) Replaced(ctx context.Context) (out []plugin.Dataset) {
+	for _, pipeline := range p.Pipelines {
+		for _, s := range pipeline.Sinks {
+			for _, t := range s.Tables {
+				out = append(out, t.replaces(ctx)...)
+			}
+		}
+	}
+	return out
+}
+
 // replaces returns the data that the sink of a table deletes.
 func (t SinkTable) replaces(ctx context.Context) []plugin.Dataset {
 	if r, ok := t.Sink.(plugin.DataReplacer); ok {

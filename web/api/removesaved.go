@@ -9,7 +9,7 @@ import (
 )
 
 // RemoveSavedJob removes a saved job.
-var RemoveSavedJob = Operation{Summary: "Removes a saved job and drops the replication slots that only it needs. Its runs stay in the history. Without a slot, the answer is 204.",
+var RemoveSavedJob = Operation{Summary: "Removes a saved job and drops the replication slots that only it needs. Its runs stay in the history. Without a slot and a job that runs after it, the answer is 204.",
 	Query:  []Parameter{{"keep_slot", "`true` keeps its replication slots, so that its savepoints can still be restored."}},
 	Answer: savedjob.Removal{}, MayBeEmpty: true, Do: (*API).removeSavedJob}
 
@@ -26,7 +26,7 @@ func (a *API) removeSavedJob(c *Call) error {
 	if err != nil {
 		return refused(err)
 	}
-	if len(removal.Slots) == 0 {
+	if len(removal.Slots)+len(removal.Followers) == 0 {
 		return c.NoContent(http.StatusNoContent)
 	}
 	return c.answer(removal)

@@ -89,11 +89,9 @@ func listOperation[Out any](summary string, list func(context.Context, *state.Jo
 // The operations of saved jobs.
 var (
 	ListSummaries = Operation{Summary: "Lists jobs by name with their last runs, problems first.", Answer: JobSummaries{}, Do: (*API).jobSummaries, Query: append([]Parameter{
-		{"q", "Part of the name or of a table."}, {"show", "`attention`, `running`, `paused` or `unsaved`."}, {"trigger", "`manual`, `schedule` or `continuous`."}}, paging...)}
-	ListSavedJobs = listOperation("Lists saved jobs.", func(ctx context.Context, jobs *state.Jobs) ([]savedjob.Job, error) {
-		return savedjob.List(ctx, jobs, time.Now())
-	})
-	GetSavedJob = serviceOperation("Shows a saved job with its file, secrets hidden.", func(c *Call, s Services, _ none) (savedjob.Details, error) {
+		{"q", "Part of the name or of a table."}, {"show", "`attention`, `running`, `paused` or `unsaved`."}, {"trigger", "`manual`, `schedule`, `continuous` or `after`."}, labelParameter}, paging...)}
+	ListSavedJobs = Operation{Summary: "Lists saved jobs.", Query: []Parameter{labelParameter}, Answer: []savedjob.Job{}, Do: (*API).savedJobs}
+	GetSavedJob   = serviceOperation("Shows a saved job with its file, secrets hidden.", func(c *Call, s Services, _ none) (savedjob.Details, error) {
 		version, err := strconv.ParseInt(cmp.Or(c.QueryParam("version"), "0"), 10, 64)
 		if err != nil {
 			return savedjob.Details{}, badParameter("version: expected a number.")
@@ -103,13 +101,33 @@ var (
 	SaveJob = serviceOperation("Saves a job file as the next version of a job, or changes its trigger.", func(c *Call, s Services, r savedjob.Request) (savedjob.Result, error) {
 		return s.Saved.Save(c.ctx(), r)
 	})
-	ActOnSavedJob = serviceOperation("Pauses, resumes, runs or starts over a saved job.", func(c *Call, s Services, a savedjob.Action) (savedjob.Job, error) {
+	ActOnSavedJob = serviceOperation("Pauses, resumes, runs or starts over a saved job, or resumes or cancels its backfill.", func(c *Call, s Services, a savedjob.Action) (savedjob.Job, error) {
 		a.Name = c.Param("name")
 		return s.Saved.Act(c.ctx(), a)
 	})
+	ActOnLabel = serviceOperation("Pauses, resumes or runs the saved jobs with a label, and names those that it skips.",
+		func(c *Call, s Services, a savedjob.LabelAction) (savedjob.LabelResult, error) {
+			return s.Saved.ActOnLabel(c.ctx(), a)
+		})
+	BackfillSavedJob = serviceOperation("Runs a saved job for each of its scheduled starts in a range of dates, or lists these runs.",
+		func(c *Call, s Services, r savedjob.BackfillRequest) (savedjob.BackfillResult, error) {
+			r.Name = c.Param("name")
+			return s.Saved.Backfill(c.ctx(), r)
+		})
 	PreviewSchedule = Operation{Summary: "Lists the next starts of a schedule.", Query: []Parameter{{"schedule", "A cron expression."}, {"timezone", "Default: UTC."}},
 		Answer: NextStarts{}, Do: (*API).nextStarts}
 )
+
+var labelParameter = Parameter{"label", "Only the saved jobs with this label."}
+
+// savedJobs implements ListSavedJobs. Like a listOperation, it needs no master.
+func (a *API) savedJobs(c *Call) error {
+	all, err := savedjob.List(db.StaleIfLeaderless(c.ctx(), func() bool { return true }), a.b.Jobs(), time.Now())
+	if err != nil {
+		return err
+	}
+	return c.answer(savedjob.WithLabel(all, c.QueryParam("label")))
+}
 
 // The operations of connections.
 var (

@@ -112,7 +112,7 @@ func (s *JobSummary) place() rowCursor {
 
 func (a *API) jobSummaries(c *Call) error {
 	show, showErr := oneOf(c, "show", summaryGroups...)
-	trigger, triggerErr := oneOf(c, "trigger", savedjob.Manual, savedjob.Scheduled, savedjob.Continuous)
+	trigger, triggerErr := oneOf(c, "trigger", savedjob.Manual, savedjob.Scheduled, savedjob.Continuous, savedjob.After)
 	p, pageErr := pageOf(c, "status")
 	all, err := a.summaries(c.ctx())
 	if err = cmp.Or(showErr, triggerErr, pageErr, err); err != nil {
@@ -123,6 +123,9 @@ func (a *API) jobSummaries(c *Call) error {
 	var found []*JobSummary
 	for _, s := range all {
 		if !strings.Contains(s.text, q) || trigger != "" && (s.Saved == nil || s.Saved.Trigger != trigger) {
+			continue
+		}
+		if label := c.QueryParam("label"); label != "" && (s.Saved == nil || !s.Saved.HasLabel(label)) {
 			continue
 		}
 		out.Counts["all"]++

@@ -13,6 +13,7 @@ import (
 
 	"seikan/appliance/api"
 	"seikan/appliance/testbed"
+	"seikan/appliance/testbed/seeds"
 	"seikan/appliance/testbed/wait"
 	"seikan/engine/manage/alert"
 	"seikan/engine/manage/savedjob"
@@ -86,5 +87,50 @@ func TestAScheduledStartHappensOnceWhenItsMasterDies(t *testing.T) {
 	wait.NoError(t, "the list of runs", func() error { return first.REST(http.MethodGet, "/finished-jobs", "", &runs) })
 	if len(runs) != 1 || job.Skipped != 0 {
 		t.Errorf("%d runs of %+v", len(runs), job.Job)
+	}
+}
+
+// The masters die around the start of a backfill's second run, and around the start of a job after another.
+func TestBackfillsAndFollowersStartOnceWhenTheirMasterDies(t *testing.T) {
+	t.Parallel()
+	for _, point := range seeds.Plus([]string{"saved.start.after"}, "saved.start.before") {
+		t.Run(point, func(t *testing.T) {
+			t.Parallel()
+			c, ask := withoutNamespaces(t)
+			const text = `env {}
+				source { FakeSource { schema { fields { id = int } } } }
+				transform { Sql { query = "select '${run_date}' as d from dual" } }
+				sink { Console {} }`
+			ask("saved.save", savedjob.Request{Name: "load", Text: text}, nil)
+			ask("saved.save", savedjob.Request{Name: "report", Text: text, Settings: savedjob.Settings{After: "load"}}, nil)
+			// Another node takes the request and its first start, so the master dies at the second one.
+			killMasterAfter := func(method string, request any) {
+				master := c.WaitMaster()
+				master.Arm(point)
+				if err := c.ClientOf(c.Others(master)[0]).Ask(t.Context(), method, request, nil); err != nil {
+					t.Log("the answer was lost:", err)
+				}
+				master.WaitExit()
+				master.Start()
+				c.WaitHealthy()
+			}
+			var job savedjob.Details
+			killMasterAfter("saved.backfill", savedjob.BackfillRequest{Name: "load", From: "2024-01-01", To: "2024-01-02"})
+			wait.Arrived(t, "the backfill", func() bool {
+				ask("saved.show", savedjob.Ref{Name: "load"}, &job)
+				return job.Backfill.Status == "finished"
+			})
+			killMasterAfter("saved.act", savedjob.Action{Name: "load", Action: savedjob.Run})
+			wait.Arrived(t, "the follower", func() bool {
+				job = savedjob.Details{}
+				ask("saved.show", savedjob.Ref{Name: "report"}, &job)
+				return job.Status == "FINISHED" && job.Queued == 0
+			})
+			var runs []struct{ JobName string }
+			wait.NoError(t, "the list of runs", func() error { return c.WaitMaster().REST(http.MethodGet, "/finished-jobs", "", &runs) })
+			if got := fmt.Sprint(runs); got != "[{report} {load} {load} {load}]" {
+				t.Errorf("the runs are %s", got)
+			}
+		})
 	}
 }

@@ -69,6 +69,9 @@ type Options struct {
 	Only *Block
 	// Decoded indicates that encrypted options are decoded already, whatever shade.identifier says.
 	Decoded bool
+	// KeepParameters leaves the references to the file's Parameters, which each start of a saved job fills in. A variable with the
+	// name of a parameter becomes its default.
+	KeepParameters bool
 	// Raw keeps variables and encrypted options as written, to show or rewrite the file.
 	Raw bool
 	// Test replaces the sources and sinks of the job. nil: they stay.

@@ -13,6 +13,7 @@ type filler struct {
 	file     *File
 	opts     Options
 	problems *conf.Diagnostics
+	declared map[string]string              // see File.Parameters
 	names    []string                       // all variables of the job file
 	unset    map[string]bool                // reported
 	reported map[string]bool                // messages
@@ -66,6 +67,7 @@ func (f *File) fill(opts Options, problems *conf.Diagnostics) {
 	if opts.Specs != nil {
 		env.spec = opts.Specs("env", "env")
 	}
+	w.declare(env)
 	w.fields(f.Env, env)
 	for _, s := range []struct {
 		name    string
@@ -103,6 +105,9 @@ func (w *filler) fields(v *conf.Node, outer valueContext) {
 		if at.section == "env" && at.key == "dirty.sink" && e.Value.Kind == conf.Object {
 			w.plugin("sink", e.Value)
 			continue
+		}
+		if at.section == "env" && at.key == ParametersKey {
+			continue // see declare
 		}
 		w.checkKey(e, at)
 		if e.Key != pluginName {
@@ -196,6 +201,9 @@ func (w *filler) lookup(r reference, v *conf.Node, at valueContext) (value strin
 	if value, ok := w.secret(r, v, at); ok {
 		return value, true
 	}
+	if value, ok := w.parameter(r.name, at); ok {
+		return value, true
+	}
 	value, given := w.opts.Variables[r.name]
 	o := at.option
 	if variableName.MatchString(r.name) && (given || r.hasDefault || o != nil && !o.Replaces(r.name) && !w.isGroup(r.name, at)) {
@@ -241,9 +249,11 @@ func isReference(v *conf.Node) bool {
 func (w *filler) elements(v *conf.Node, at valueContext) {
 	item := v.Items[0]
 	before, quoted := item.Text, item.Quoted
+	r, _ := parseReference(before)
+	_, isParameter := w.declared[r.name] // its value stays one text
 	w.value(item, at)
 	v.Template = item.Template
-	if o := at.option; o == nil || o.Type != option.List || item.Text == before {
+	if o := at.option; o == nil || o.Type != option.List || item.Text == before || isParameter {
 		return
 	}
 	elements, ok := option.TextList(item.Text)

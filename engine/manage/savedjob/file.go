@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"seikan/db/state"
@@ -30,14 +29,6 @@ func WithStart(given map[string]string, start time.Time) map[string]string {
 		out[name] = cmp.Or(value, out[name])
 	}
 	return out
-}
-
-// fillStart replaces the references to run_date and run_time in a text.
-func fillStart(text string, start time.Time) string {
-	return strings.NewReplacer(
-		schedule.DateReference, start.Format(time.DateOnly),
-		schedule.TimeReference, start.Format(time.TimeOnly),
-	).Replace(text)
 }
 
 // runOf returns what a start of a version submits.
@@ -79,7 +70,7 @@ func editable(run state.Submit) (state.Source, error) {
 		return state.Source{}, err
 	}
 	shown := submit.Shown(stored)
-	opts := job.Options{Variables: WithStart(nil, time.Time{})}
+	opts := job.Options{Variables: WithStart(nil, time.Time{}), KeepParameters: true}
 	own, err := job.Parse("job."+run.Source.Format, []byte(run.Source.Text), opts)
 	if err == nil && canonical(submit.Redact(own.Root)) == canonical(submit.Redact(stored.Root)) {
 		return run.Source, nil
@@ -125,7 +116,7 @@ func (v *Service) contentOf(run state.Submit) (string, error) {
 func (v *Service) parse(ctx context.Context, r Request) (*submit.Job, error) {
 	format := cmp.Or(r.Format, "hocon")
 	text := r.Text
-	opts := job.Options{Variables: WithStart(r.Variables, time.Time{}), Specs: submit.Specs}
+	opts := job.Options{Variables: WithStart(r.Variables, time.Time{}), Specs: submit.Specs, KeepParameters: true}
 	request := submit.Request{Name: r.Name, Filled: true, Source: r.Text, SourceFormat: format}
 	if !slices.Contains([]string{"hocon", "json", "sql"}, format) {
 		return nil, submit.Invalid("unknown format %.70q: expected hocon, json or sql", format)
@@ -161,6 +152,9 @@ func (v *Service) parse(ctx context.Context, r Request) (*submit.Job, error) {
 		if _, err := v.Jobs.Connection(ctx, name); errors.Is(err, state.ErrNotFound) {
 			return nil, submit.Invalid("%v in the cluster; create it first", err)
 		}
+	}
+	if err := checkParameters(file); err != nil {
+		return nil, err
 	}
 	// Check the file as a start would submit it.
 	submitted := fillStart(string(conf.JSON(file.Plain())), v.Now())

@@ -34,7 +34,8 @@ type RemoveRequest struct {
 
 // Removal says what became of the replication slots of a removed job.
 type Removal struct {
-	Slots []SlotOutcome `json:"slots,omitempty"`
+	Slots     []SlotOutcome `json:"slots,omitempty"`
+	Followers []string      `json:"followers,omitempty"` // the jobs that ran after it, which have become manual
 }
 
 // SlotOutcome is what became of a replication slot.
@@ -73,6 +74,9 @@ func (v *Service) Remove(ctx context.Context, r RemoveRequest) (Removal, error) 
 	}
 	out, err := v.releaseSlots(ctx, r) // first, so that an interrupted removal can be repeated
 	if err != nil {
+		return out, err
+	}
+	if out.Followers, err = v.followersOf(ctx, s); err != nil {
 		return out, err
 	}
 	return out, v.Jobs.RemoveSavedJob(ctx, r.Name)

@@ -31,6 +31,8 @@ type Request struct {
 	// a job that is running or continuous.
 	Apply  string `json:"apply,omitempty"`
 	DryRun bool   `json:"dry_run,omitempty"`
+	// OrderChecked lets a dry run accept the job that After names, because the client saves both and has checked their order.
+	OrderChecked bool `json:"order_checked,omitempty"`
 	// Hook, if set, replaces the sealed target of --on-failure and ends a pause, as seikan schedule does.
 	Hook *string `json:"-"`
 }
@@ -179,7 +181,7 @@ func (v *Service) edit(ctx context.Context, s *state.SavedJob, r Request, run st
 		return submit.Conflict("job %s was changed meanwhile and now has version %d; compare it with yours",
 			s.Name, s.Version)
 	}
-	if err := r.Settings.apply(s, run.Mode); err != nil {
+	if err := v.applySettings(ctx, s, r, run.Mode); err != nil {
 		return err
 	}
 	if r.Hook != nil {
@@ -254,53 +256,5 @@ func (v *Service) requestRestart(
 		return nil
 	}
 	s.RequestedBy, _ = state.ActorOf(ctx)
-	return nil
-}
-
-// apply checks the settings and writes those that are not empty to a saved job with this job.mode.
-func (c Settings) apply(s *state.SavedJob, mode string) error {
-	if err := c.applyTrigger(s, mode); err != nil {
-		return err
-	}
-	if !slices.Contains([]string{"", state.ResumeAfterFailure, state.RestartAfterFailure}, c.AfterFailure) {
-		return submit.Invalid("after_failure: expected resume or restart, not %.70q", c.AfterFailure)
-	}
-	s.AfterFailure = cmp.Or(c.AfterFailure, s.AfterFailure)
-	s.Verify = cmp.Or(c.Verify, s.Verify)
-	if s.Verify == "" || s.Verify == "off" {
-		s.Verify = ""
-		return nil
-	}
-	if _, err := schedule.Parse(s.Verify, "UTC"); err != nil {
-		return submit.Invalid("verify: %v", err)
-	}
-	return nil
-}
-
-func (c Settings) applyTrigger(s *state.SavedJob, mode string) error {
-	if c.Trigger == "" && c.Schedule != "" {
-		c.Trigger = Scheduled
-	}
-	trigger := cmp.Or(c.Trigger, triggerOf(*s))
-	switch {
-	case trigger == Scheduled:
-		s.Times = cmp.Or(c.Schedule, s.Times)
-		s.Zone = cmp.Or(c.Timezone, s.Zone, "UTC")
-		s.Continuous = false
-		if _, err := schedule.Parse(s.Times, s.Zone); err != nil {
-			return submit.Invalid("invalid schedule: %v", err)
-		}
-	case trigger != Manual && trigger != Continuous:
-		return submit.Invalid("trigger: expected manual, schedule or continuous, not %.70q", trigger)
-	case c.Schedule != "" || c.Timezone != "":
-		return submit.Invalid("a %s job has no schedule and no time zone", trigger)
-	case trigger == Continuous && mode != streaming:
-		return submit.Invalid(`a continuous job needs job.mode = "STREAMING"; give a batch job a schedule`)
-	default:
-		s.Times = ""
-		s.Zone = ""
-		s.Continuous = trigger == Continuous
-		s.Paused = s.Paused && s.Continuous
-	}
 	return nil
 }

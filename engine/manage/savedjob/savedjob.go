@@ -4,6 +4,7 @@
 // Start reading at [Service.Save] in save.go, and then at Service.step in start.go, which carries out what
 // schedule.Decide says. file.go handles the job files of versions, moved.go detects changes with which a job cannot
 // resume, and remove.go and slots.go delete a job with its replication slots.
+// settings.go has the triggers, parameters.go the values that each start fills in, and backfill.go the checks of a backfill.
 //
 // A start must never happen twice, although any node may take a step: the run and the changed saved job are stored in
 // one conditional write. A job must never resume with a file that its position does not fit, and a replication slot
@@ -47,25 +48,6 @@ type Service struct {
 	Log   *slog.Logger
 }
 
-// The triggers.
-const (
-	Manual     = "manual"
-	Scheduled  = "schedule"
-	Continuous = "continuous"
-)
-
-// Settings say when a saved job starts. In a Request, empty ones stay as they are.
-type Settings struct {
-	Trigger  string `json:"trigger,omitempty" yaml:"trigger,omitempty"`   // manual, schedule or continuous
-	Schedule string `json:"schedule,omitempty" yaml:"schedule,omitempty"` // a cron expression
-	Timezone string `json:"timezone,omitempty" yaml:"timezone,omitempty"` // default: UTC
-	// AfterFailure is resume if the trigger resumes a failed run from its checkpoint. With restart, the default on a cluster, a schedule
-	// starts a new run and a continuous job stays failed.
-	AfterFailure string `json:"after_failure,omitempty" yaml:"after_failure,omitempty"`
-	// Verify is when source and target are compared: a cron expression in the time zone of the schedule, else in UTC, or off.
-	Verify string `json:"verify,omitempty" yaml:"verify,omitempty"`
-}
-
 // Job is a saved job without its file.
 type Job struct {
 	Name string `json:"name"`
@@ -81,36 +63,27 @@ type Job struct {
 	Skipped    int64  `json:"skipped_starts,omitempty"` // since then, because it was still running
 	Pending    bool   `json:"start_pending,omitempty"`  // a start waits until the last run has stopped
 	Problem    string `json:"problem,omitempty"`        // why the last start failed
-}
-
-func triggerOf(s state.SavedJob) string {
-	switch {
-	case s.Times != "":
-		return Scheduled
-	case s.Continuous:
-		return Continuous
-	}
-	return Manual
+	Queued     int    `json:"queued_starts,omitempty"`  // that wait for their turn
+	// Given are the values that the last run got instead of the defaults of its parameters.
+	Given    map[string]string `json:"last_parameters,omitempty"`
+	Backfill *BackfillProgress `json:"backfill,omitempty"` // the newest one
 }
 
 func viewOf(s state.SavedJob, f schedule.Facts) Job {
 	v := Job{
-		Name: secret.Mask(s.Name),
-		Settings: Settings{
-			Trigger:      triggerOf(s),
-			Schedule:     s.Times,
-			Timezone:     s.Zone,
-			AfterFailure: s.AfterFailure,
-			Verify:       s.Verify,
-		},
-		Paused:  s.Paused,
-		Version: s.Version,
-		SavedBy: s.Owner,
-		SavedMS: s.Changed.UnixMilli(),
-		JobID:   s.JobID,
-		Status:  string(f.Last.Status),
-		Skipped: s.Skipped,
-		Pending: s.Request != "",
+		Name:     secret.Mask(s.Name),
+		Settings: settingsOf(s),
+		Paused:   s.Paused,
+		Version:  s.Version,
+		SavedBy:  s.Owner,
+		SavedMS:  s.Changed.UnixMilli(),
+		JobID:    s.JobID,
+		Status:   string(f.Last.Status),
+		Skipped:  s.Skipped,
+		Pending:  s.Request != "",
+		Queued:   len(s.Queued.Starts()),
+		Given:    s.Origin.Given.Values(),
+		Backfill: progressOf(s.Backfill),
 	}
 	if s.JobID != "" {
 		v.RunVersion = s.RunVersion
@@ -180,6 +153,9 @@ type Details struct {
 	Text     string             `json:"text"`     // secrets masked
 	Format   string             `json:"format"`   // hocon, json or sql
 	Versions []state.JobVersion `json:"versions"` // the newest first
+	// Parameters can be given to a run. They are listed with their defaults, which are empty for run_date and run_time.
+	Parameters map[string]string `json:"parameters,omitempty"`
+	Followers  []string          `json:"followers,omitempty"` // the jobs that run after this one
 }
 
 // Ref names a version of a saved job. Version 0 is the current one.
@@ -203,6 +179,19 @@ func (v *Service) Show(ctx context.Context, r Ref) (out Details, err error) {
 		return out, err
 	}
 	out = Details{Job: viewOf(s, f), Mode: run.Mode, Text: source.Text, Format: source.Format}
+	out.Parameters = parametersOf(run)
+	if out.Followers, err = v.followersOf(ctx, s); err != nil {
+		return out, err
+	}
 	out.Versions, err = v.Jobs.JobVersions(ctx, s.Name)
 	return out, err
+}
+
+// followersOf returns the names of the jobs that run after a saved job.
+func (v *Service) followersOf(ctx context.Context, s state.SavedJob) (names []string, _ error) {
+	followers, err := v.Jobs.Followers(ctx, s)
+	for _, follower := range followers {
+		names = append(names, follower.Name)
+	}
+	return names, err
 }

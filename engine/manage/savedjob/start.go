@@ -22,12 +22,17 @@ const (
 	Resume    = "resume"
 	Run       = "run"
 	StartOver = "start_over"
+
+	ResumeBackfill = "resume_backfill"
+	CancelBackfill = "cancel_backfill"
 )
 
 // Action is something to do with a saved job.
 type Action struct {
 	Name   string `json:"name,omitempty"`
-	Action string `json:"action"` // pause, resume, run or start_over
+	Action string `json:"action"` // pause, resume, run, start_over, resume_backfill or cancel_backfill
+	// Parameters replace, for one run, the defaults of the parameters that the file declares, or run_date and run_time.
+	Parameters map[string]string `json:"parameters,omitempty"`
 }
 
 // Act records an action and takes its first step. The master takes the others.
@@ -37,38 +42,83 @@ func (v *Service) Act(ctx context.Context, a Action) (Job, error) {
 			return Job{}, err
 		}
 	}
-	var refused error // without the prefix that ChangeSavedJob adds
-	_, err := v.Jobs.ChangeSavedJob(ctx, a.Name, func(s *state.SavedJob) error {
-		f, err := v.facts(ctx, *s)
-		if err != nil {
-			return err
-		}
-		s.RequestedBy, _ = state.ActorOf(ctx)
-		refused = applyAction(s, a.Action, f)
-		return refused
-	})
-	if err != nil {
-		return Job{}, cmp.Or(refused, err)
+	if err := v.checkParametersOf(ctx, a); err != nil {
+		return Job{}, err
 	}
-	out, err := v.advance(ctx, a.Name)
+	if a.Action == ResumeBackfill {
+		return v.resumeBackfill(ctx, a.Name)
+	}
+	out, err := v.change(ctx, a.Name, func(s *state.SavedJob, f schedule.Facts) error {
+		if a.Action != CancelBackfill {
+			s.RequestedBy, _ = state.ActorOf(ctx)
+		}
+		return applyAction(s, a, f)
+	})
 	if err != nil {
 		return out, err
 	}
 	// Pausing, and resuming a schedule, start nothing, so a problem is not their failure.
-	startsNothing := a.Action == Pause || (a.Action == Resume && out.Trigger != Continuous)
+	startsNothing := a.Action == Pause || a.Action == CancelBackfill || (a.Action == Resume && out.Trigger != Continuous)
 	if out.Problem != "" && !startsNothing {
 		return out, submit.Conflict("%s", out.Problem)
 	}
 	return out, nil
 }
 
+// checkParametersOf returns an error unless the job can run with the parameters of an action.
+func (v *Service) checkParametersOf(ctx context.Context, a Action) error {
+	if len(a.Parameters) == 0 {
+		return nil
+	}
+	if a.Action != Run {
+		return submit.Invalid("only the action run has parameters")
+	}
+	if err := v.Admit(ctx, addition("parameters")); err != nil {
+		return err
+	}
+	s, err := v.Jobs.SavedJob(ctx, a.Name)
+	if err != nil {
+		return err
+	}
+	run, err := v.runOf(ctx, s, 0)
+	if err != nil {
+		return err
+	}
+	return v.checkGiven(run, a.Parameters)
+}
+
+// change lets edit modify a saved job, takes the next step, and returns the job's state after that.
+func (v *Service) change(ctx context.Context, name string, edit func(*state.SavedJob, schedule.Facts) error) (Job, error) {
+	var refused error // without the prefix that ChangeSavedJob adds
+	_, err := v.Jobs.ChangeSavedJob(ctx, name, func(s *state.SavedJob) error {
+		f, err := v.facts(ctx, *s)
+		if err != nil {
+			return err
+		}
+		refused = edit(s, f)
+		return refused
+	})
+	if err != nil {
+		return Job{}, cmp.Or(refused, err)
+	}
+	return v.advance(ctx, name)
+}
+
 // applyAction records in a saved job what an action asks for.
-func applyAction(s *state.SavedJob, action string, f schedule.Facts) error {
+func applyAction(s *state.SavedJob, a Action, f schedule.Facts) error {
+	action := a.Action
+	given := state.ParametersOf(a.Parameters)
+	backfills := s.Backfill.Status == state.BackfillRunning || s.Backfill.Status == state.BackfillStopped
 	switch {
+	case action == CancelBackfill && !backfills:
+		return submit.Conflict("job %s has no backfill to cancel", s.Name)
+	case action == CancelBackfill:
+		s.Backfill.Status = state.BackfillCanceled
 	case (action == Pause || action == Resume) && triggerOf(*s) == Manual:
 		return submit.Conflict("job %s has no trigger to %s: it runs on request", s.Name, action)
 	case action == Pause:
 		s.Paused = true
+		s.Queued = ""
 	case action == Resume && !s.Continuous:
 		if s.Paused {
 			s.Paused = false
@@ -76,14 +126,22 @@ func applyAction(s *state.SavedJob, action string, f schedule.Facts) error {
 		}
 	case action == Run && f.Running:
 		return submit.Conflict("job %s is already running", s.Name)
+	case action == Run && s.Request != "" && given+s.RequestGiven != "":
+		return submit.Conflict("job %s is about to start with other values", s.Name)
+	case given != "":
+		s.Request = state.RequestRun
+		s.RequestGiven = given
+		return checkNoResume(*s, f)
 	case action == Run || action == Resume:
 		s.Request = cmp.Or(s.Request, state.RequestRun)
 		s.Paused = s.Paused && !s.Continuous
 	case action == StartOver:
 		s.Request = state.RequestStartOver
+		s.RequestGiven = ""
 		s.Paused = s.Paused && !s.Continuous
 	default:
-		return submit.Invalid("action: expected pause, resume, run or start_over, not %.70q", action)
+		return submit.Invalid("action: expected pause, resume, run, start_over, resume_backfill or cancel_backfill, not %.70q",
+			action)
 	}
 	return nil
 }
@@ -130,18 +188,27 @@ func (v *Service) step(ctx context.Context, name string) error {
 	if byTrigger && action != schedule.Stop {
 		by = state.Actor{Name: s.Owner, Client: triggerOf(s)}
 	}
+	if action == schedule.Start && next.Origin.Backfill {
+		by = state.Actor{Name: s.Backfill.By.Name, Client: "backfill"}
+	}
+	followers, err := v.startedFollowers(ctx, s, f)
+	if err != nil {
+		return err
+	}
 	ctx = state.WithActor(ctx, by)
 	switch action {
+	case schedule.Fail:
+		err = v.failLateRun(ctx, s)
 	case schedule.Stop:
 		_, err = v.Jobs.SetDesired(ctx, s.JobID, state.WantSavepoint)
 	case schedule.Start, schedule.Resume:
-		err = v.start(ctx, next, action == schedule.Resume, by.Name)
+		err = v.start(ctx, next, action == schedule.Resume, by.Name, followers)
 	case schedule.Skip:
 		v.Log.Warn("the start of a scheduled job is skipped because it is still running",
 			"name", name, "planned", next.Done)
 		fallthrough
 	default:
-		err = v.Jobs.AdvanceSavedJob(ctx, next, nil)
+		err = v.Jobs.AdvanceSavedJob(ctx, next, nil, followers...)
 	}
 	if errors.Is(err, state.ErrConflict) {
 		return nil
@@ -150,15 +217,33 @@ func (v *Service) step(ctx context.Context, name string) error {
 	return err
 }
 
-// start submits the current version of a saved job, or resumes its last run with it, in the write that stores s.
-func (v *Service) start(ctx context.Context, s state.SavedJob, resume bool, user string) error {
+// startedFollowers returns the jobs that the next step of s gives a start, because its last run has finished.
+func (v *Service) startedFollowers(ctx context.Context, s state.SavedJob, f schedule.Facts) ([]state.SavedJob, error) {
+	if !schedule.StartsFollowers(s, f) {
+		return nil, nil
+	}
+	followers, err := v.Jobs.Followers(ctx, s)
+	for i := range followers {
+		followers[i] = schedule.Follow(followers[i], s, f.Last)
+	}
+	return followers, err
+}
+
+// failLateRun lets the master stop the last run of a job as it stops any run that fails.
+func (v *Service) failLateRun(ctx context.Context, s state.SavedJob) error {
+	reason := fmt.Sprintf("the run exceeded the job's time limit of %v", s.TimeLimit)
+	_, err := v.Jobs.Move(ctx, s.JobID, state.Move{To: state.Failing, Error: reason, Failure: &state.Failure{Summary: reason}})
+	return err
+}
+
+// start submits the current version of a saved job, or resumes its last run with it, in the write that stores s and
+// followers.
+func (v *Service) start(ctx context.Context, s state.SavedJob, resume bool, user string, followers []state.SavedJob) error {
 	run, err := v.runOf(ctx, s, 0)
 	if err != nil {
 		return err
 	}
-	start := startOf(s)
-	run.Name = fillStart(run.Name, start)
-	run.Text = fillStart(run.Text, start)
+	fillRun(&run, s)
 	run.Owner = user
 	if filepath.IsAbs(s.Name) { // a job without a name is saved under its path
 		run.File = s.Name
@@ -168,7 +253,7 @@ func (v *Service) start(ctx context.Context, s state.SavedJob, resume bool, user
 		run.Repeats, err = v.checkResume(ctx, s.JobID, run)
 		if errors.Is(err, submit.ErrInvalid) {
 			s.Problem = err.Error()
-			return v.Jobs.AdvanceSavedJob(ctx, s, nil)
+			return v.Jobs.AdvanceSavedJob(ctx, s, nil, followers...)
 		}
 		if err != nil {
 			return err
@@ -178,21 +263,16 @@ func (v *Service) start(ctx context.Context, s state.SavedJob, resume bool, user
 	}
 	run.ID = s.JobID
 	failpoint.Point("saved.start.before")
-	err = v.Jobs.AdvanceSavedJob(ctx, s, &run)
+	err = v.Jobs.AdvanceSavedJob(ctx, s, &run, followers...)
 	failpoint.Point("saved.start.after")
 	if err == nil {
-		v.Log.Info("saved job started", "name", s.Name, "planned", start, "job", run.ID)
+		v.Log.Info("saved job started", "name", s.Name, "planned", startOf(s), "job", run.ID)
 	}
 	return err
 }
 
-// startOf returns the planned time of the newest start, in the zone of the schedule.
-func startOf(s state.SavedJob) time.Time {
-	if times, err := schedule.Parse(s.Times, s.Zone); err == nil {
-		return s.Started.In(times.Zone())
-	}
-	return s.Started
-}
+// startOf returns the planned time of the newest start, in the zone of its run_date.
+func startOf(s state.SavedJob) time.Time { return schedule.StartOf(s) }
 
 // checkResume returns a submit.ErrInvalid if a run cannot continue with a file, and otherwise which rows would be
 // written again.

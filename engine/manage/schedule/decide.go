@@ -17,6 +17,7 @@ const (
 	Start                // a new run
 	Resume               // the last run, from its checkpoint
 	Stop                 // the last run, with a savepoint
+	Fail                 // the last run, which has exceeded its time limit
 )
 
 // Facts are what Decide needs besides the saved job.
@@ -53,19 +54,21 @@ const NoPosition = "the job has no position to resume from, because its last run
 const resumeDelay = time.Minute
 
 // Decide returns the next step for a saved job, and the job as it is to be stored with that step. It is pure, and
-// serves timers and clusters alike. Several missed starts happen once.
+// serves timers and clusters alike.
 func Decide(s state.SavedJob, f Facts) (Action, state.SavedJob, error) {
-	start := f.Now.Truncate(time.Second).UTC()
+	if exceedsTimeLimit(s, f) {
+		return Fail, s, nil
+	}
+	noteOutcome(&s, f)
+	start := state.Start{At: f.Now.Truncate(time.Second).UTC()}
 	due := false
 	if s.Times != "" && !s.Paused {
 		times, err := Parse(s.Times, s.Zone)
 		if err != nil {
 			return Wait, s, err
 		}
-		if planned, isDue := times.Due(s.Done, f.Now); isDue {
-			start = planned.UTC()
-			due = true
-			s.Done = planned.UTC()
+		if due = takeDue(&s, f, times); due {
+			start.At = s.Done
 		}
 	}
 	if f.Running {
@@ -73,10 +76,21 @@ func Decide(s state.SavedJob, f Facts) (Action, state.SavedJob, error) {
 		return action, s, nil
 	}
 	action := whileStopped(&s, f, &start, due)
+	backfills := action == Wait && s.Backfill.Status == state.BackfillRunning && !AwaitsResume(s, f)
+	if backfills {
+		var err error
+		if start.Given, err = nextOfBackfill(s.Backfill); err != nil {
+			return Wait, s, err
+		}
+		action = Start
+	}
 	if action == Start || (action == Resume && s.Started.IsZero()) {
-		s.Started = start
+		_, offset := start.At.Zone()
+		s.Started = start.At.UTC()
+		s.Origin = state.Origin{Given: start.Given, Offset: offset, Backfill: backfills}
 	}
 	if action != Wait {
+		s.Origin.Awaited = true
 		s.Problem = ""
 		s.Skipped = 0
 		s.RunVersion = s.Version
@@ -84,10 +98,26 @@ func Decide(s state.SavedJob, f Facts) (Action, state.SavedJob, error) {
 	return action, s, nil
 }
 
+// exceedsTimeLimit reports whether the last run is to be stopped because it takes too long.
+func exceedsTimeLimit(s state.SavedJob, f Facts) bool {
+	canFail := f.Last.Desired == state.WantRun && state.CanMove(f.Last.Status, state.Failing)
+	return s.TimeLimit > 0 && canFail && f.Now.Sub(f.Last.Submitted) > s.TimeLimit
+}
+
+// AwaitsResume reports whether the next start resumes the last run. A run with given values is never resumed, and must not
+// take the place of one that is.
+func AwaitsResume(s state.SavedJob, f Facts) bool {
+	stopped := f.Last.Status == state.Failed || f.Last.Status == state.SavepointDone
+	return stopped && Resumes(s, false) && s.Origin.Given == ""
+}
+
 // whileRunning decides for a job that is running, and updates s. due reports that a planned start has come.
 func whileRunning(s *state.SavedJob, last state.Job, due bool) Action {
 	if due {
 		s.Skipped++
+		return Skip
+	}
+	if skipQueued(s) {
 		return Skip
 	}
 	active := last.ID != "" && !last.Status.Ended() && last.Status != state.Failing && last.Desired == state.WantRun
@@ -97,40 +127,48 @@ func whileRunning(s *state.SavedJob, last state.Job, due bool) Action {
 	switch {
 	case s.Continuous && s.Paused, s.Request == state.RequestApply, s.Request == state.RequestStartOver:
 		return Stop
-	case s.Request == state.RequestRun:
+	case s.Request == state.RequestRun && s.RequestGiven == "": // a run with given values is not the one that is running
 		s.Request = ""
 	}
 	return Wait
 }
 
 // whileStopped decides for a job that is not running, and updates s. It changes start if the new run stands for an
-// earlier planned start.
-func whileStopped(s *state.SavedJob, f Facts, start *time.Time, due bool) Action {
+// earlier planned start, or is given values.
+func whileStopped(s *state.SavedJob, f Facts, start *state.Start, due bool) Action {
 	if s.Continuous && s.Paused {
 		return Wait
 	}
 	request := s.Request
 	last := f.Last
 	s.Request = ""
+	start.Given, s.RequestGiven = s.RequestGiven, ""
+	if request == state.RequestCatchUp && last.Status != state.Finished {
+		dequeue(s) // each start resumes a failed run only once
+	}
+	queued := s.Queued != "" && !s.Paused
 	resumable := last.Status == state.Failed || last.Status == state.SavepointDone
 	requested := request == state.RequestRun || request == state.RequestApply
 	streaming := last.Mode == "STREAMING"
 	switch {
-	case request == state.RequestStartOver:
+	case request == state.RequestStartOver, start.Given != "":
 		return Start
 	case requested && lostPosition(*s, last): // a new snapshot would miss the rows that were deleted since
 		s.Problem = NoPosition
 	case requested && streaming && resumable:
 		return Resume
-	case (requested || due) && resumable && Resumes(*s, false):
-		if due {
+	case (requested || due || queued) && AwaitsResume(*s, f):
+		if due || queued {
 			s.Request = state.RequestCatchUp
 		}
 		return Resume
 	case requested || due:
 		return Start
-	case request == state.RequestCatchUp && last.Status == state.Finished && !s.Paused:
-		*start = s.Done
+	case queued:
+		*start = dequeue(s)
+		return Start
+	case request == state.RequestCatchUp && last.Status == state.Finished && s.After == "" && !s.Paused:
+		start.At = s.Done
 		return Start
 	case resumesByItself(*s, f):
 		return Resume

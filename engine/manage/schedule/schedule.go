@@ -1,7 +1,8 @@
 // Package schedule says when a saved job starts, for clusters and for the timers of a single host alike.
 //
 // Start reading at [Decide] in decide.go, which returns the next step for a saved job. [Times] in schedule.go computes
-// the starts of a cron expression in a time zone, and calendar.go translates them for systemd.
+// the starts of a cron expression in a time zone, and calendar.go translates them for systemd. queue.go has the starts
+// that wait, after.go the trigger "after another job", and backfill.go the runs over a range of dates.
 //
 // Decide must depend only on its arguments. A planned start must never happen twice, not even when the clock is
 // put back, and no start may overlap a run of the same job.

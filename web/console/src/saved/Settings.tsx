@@ -73,7 +73,7 @@ function Setting({ title, hint, children }: { title: string; hint: string; child
   )
 }
 
-function TriggerForm({ job: { name, job_mode, trigger, schedule, timezone, after_failure } }: { job: SavedDetails }) {
+function TriggerForm({ job: { name, job_mode, trigger, schedule, timezone, after, after_failure } }: { job: SavedDetails }) {
   const t = useText()
   const { run, error } = useChange()
   const stored: Trigger = { trigger, schedule, timezone, after_failure }
@@ -85,7 +85,7 @@ function TriggerForm({ job: { name, job_mode, trigger, schedule, timezone, after
   }
   return (
     <form className="trigger" ref={form} onSubmit={save}>
-      <TriggerFields value={value} change={setValue} streaming={job_mode === 'STREAMING'} />
+      <TriggerFields value={value} change={setValue} streaming={job_mode === 'STREAMING'} after={after} />
       <Refusal error={error} />
       <div className="row">
         <RoleButton needs="operator" className="primary" onClick={() => form.current?.requestSubmit()}>

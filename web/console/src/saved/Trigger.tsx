@@ -1,6 +1,6 @@
 import './saved.css'
 
-import { ActivityIcon, CalendarClockIcon, MousePointerClickIcon } from 'lucide-react'
+import { ActivityIcon, CalendarClockIcon, CornerDownRightIcon, MousePointerClickIcon } from 'lucide-react'
 import { useState } from 'react'
 
 import type { SavedJob } from '../api/client'
@@ -13,13 +13,20 @@ import { cronOf, type Repetition, repetitionOf } from './cron'
 import { useText } from './text'
 
 /** When a saved job starts. */
-export type Trigger = Pick<SavedJob, 'trigger' | 'schedule' | 'timezone' | 'after_failure'>
+export type Trigger = Pick<SavedJob, 'trigger' | 'schedule' | 'timezone' | 'after' | 'after_failure'>
 
 const zones = ['UTC', ...Intl.supportedValuesOf('timeZone')]
 
 /** A trigger in a few words. */
-export function TriggerText({ trigger, schedule = '', timezone }: Trigger) {
+export function TriggerText({ trigger, schedule = '', timezone, after }: Trigger) {
   const t = useText()
+  if (after)
+    return (
+      <span className="route">
+        <CornerDownRightIcon className="i" aria-hidden />
+        {t('afterJob', { job: after })}
+      </span>
+    )
   const { repeat, time } = repetitionOf(schedule)
   const Icon = schedule ? CalendarClockIcon : trigger === 'continuous' ? ActivityIcon : MousePointerClickIcon
   return (
@@ -35,17 +42,19 @@ interface Props {
   change: (value: Trigger) => void
 }
 
-/** The fields of a trigger. Only a streaming job can be continuous. */
-export function TriggerFields({ value, change, streaming }: Props & { streaming: boolean }) {
+/** The fields of a trigger. Only a streaming job can be continuous. `after` is the job that this one is saved to run after. */
+export function TriggerFields({ value, change, streaming, after }: Props & { streaming: boolean; after?: string }) {
   const t = useText()
   const { trigger = 'manual', after_failure } = value
   const kinds = (['manual', 'schedule', 'continuous'] as const).filter(kind => kind !== 'continuous' || streaming)
+  const options: [string, string][] = kinds.map(kind => [kind, t(kind)])
+  if (after) options.push(['after', t('afterJob', { job: after })])
   const choose = (kind: string) =>
     kind !== trigger && change({ trigger: kind, after_failure, ...(kind === 'schedule' && { schedule: '0 2 * * *', timezone: Intl.DateTimeFormat().resolvedOptions().timeZone }) })
   return (
     <>
       <div className="row">
-        <Choice<string> label={t('trigger')} value={trigger} choose={choose} options={kinds.map(kind => [kind, t(kind)])} />
+        <Choice<string> label={t('trigger')} value={trigger} choose={choose} options={options} />
       </div>
       {trigger === 'schedule' && <ScheduleFields value={value} change={change} />}
       {trigger !== 'manual' && (
@@ -54,8 +63,8 @@ export function TriggerFields({ value, change, streaming }: Props & { streaming:
           value={after_failure ?? 'restart'}
           choose={chosen => change({ ...value, after_failure: chosen })}
           options={[
-            ['restart', t(trigger === 'schedule' ? 'startNew' : 'stayFailed')],
-            ['resume', t(trigger === 'schedule' ? 'resumeFirst' : 'resumeSoon')],
+            ['restart', t(trigger === 'continuous' ? 'stayFailed' : 'startNew')],
+            ['resume', t(trigger === 'continuous' ? 'resumeSoon' : 'resumeFirst')],
           ]}
         />
       )}

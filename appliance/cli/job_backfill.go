@@ -1,0 +1,88 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"seikan/db/state"
+	"seikan/engine/manage/savedjob"
+	"seikan/engine/manage/schedule"
+)
+
+// backfillCommand is seikan job backfill.
+func backfillCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {
+	var r savedjob.BackfillRequest
+	var variables []string
+	var resume, cancel bool
+	c := namedCommand("backfill", "Run a saved job for each of its starts in a range of dates", func(ctx context.Context, name string) error {
+		begins := r.From+r.To != "" || r.DryRun || len(variables) > 0
+		if resume && cancel || begins && (resume || cancel || r.From == "" || r.To == "") {
+			return coded{exitUsage, errors.New("backfill expects --from and --to, or --resume, or --cancel")}
+		}
+		if begins {
+			r.Name = name
+			return beginBackfill(ctx, t, *p, r, variables, *output)
+		}
+		var j savedjob.Job
+		var err error
+		switch {
+		case resume:
+			err = ask(ctx, t, *p, "saved.act", savedjob.Action{Name: name, Action: savedjob.ResumeBackfill}, &j)
+		case cancel:
+			err = ask(ctx, t, *p, "saved.act", savedjob.Action{Name: name, Action: savedjob.CancelBackfill}, &j)
+		default:
+			err = ask(ctx, t, *p, "saved.show", savedjob.Ref{Name: name}, &j)
+		}
+		if err != nil {
+			return err
+		}
+		return printBackfill(t, j, *output)
+	})
+	c.Long = fmt.Sprintf("Backfill starts one run for each scheduled start from --from to --to, or for each day if the job has no schedule.\n"+
+		"The runs, at most %d, take place one at a time, and a failed one stops the backfill. Without flags, it shows the progress.",
+		schedule.MaxBackfill)
+	c.Example = "  seikan job backfill sales --from 2026-01-01 --to 2026-01-31 --dry-run\n  seikan job backfill sales"
+	f := c.Flags()
+	f.StringVar(&r.From, "from", "", "the first `DATE`, such as 2026-01-31")
+	f.StringVar(&r.To, "to", "", "the last `DATE`")
+	f.StringArrayVarP(&variables, "variable", "i", nil, parameterUsage)
+	f.BoolVar(&r.DryRun, "dry-run", false, "only check the backfill and list its runs")
+	f.BoolVar(&resume, "resume", false, "continue a backfill that has stopped, with the run that did not finish")
+	f.BoolVar(&cancel, "cancel", false, "start no more runs; the current one continues")
+	return c
+}
+
+func beginBackfill(
+	ctx context.Context, t *terminal, p clusterTarget, r savedjob.BackfillRequest, variables []string, output string,
+) (err error) {
+	if r.Parameters, err = parseParameters(variables); err != nil {
+		return err
+	}
+	var result savedjob.BackfillResult
+	if err := ask(ctx, t, p, "saved.backfill", r, &result); err != nil {
+		return err
+	}
+	if !r.DryRun {
+		return printBackfill(t, result.Job, output)
+	}
+	printNotes(t, fmt.Sprintf("this is a dry run; the backfill would have %s", counted(len(result.Runs), "run")))
+	return printTable(t, output, result.Runs, "RUN DATE\tRUN TIME", func(run savedjob.BackfillRun) []any {
+		return []any{run.RunDate, run.RunTime}
+	})
+}
+
+func printBackfill(t *terminal, j savedjob.Job, output string) error {
+	b := j.Backfill
+	if b == nil {
+		return fmt.Errorf("backfill of job %s: %w", j.Name, state.ErrNotFound)
+	}
+	if output == "json" {
+		return printJSON(t, b)
+	}
+	return printTable(t, output, []savedjob.Job{j}, "JOB\tFROM\tTO\tSTATUS\tFINISHED RUNS\tPROBLEM", func(savedjob.Job) []any {
+		return []any{j.Name, b.From, b.To, b.Status, fmt.Sprintf("%d of %d", b.Finished, b.Total), b.Problem}
+	})
+}

@@ -1,0 +1,129 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"seikan/appliance/api"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/job"
+	"seikan/engine/manage/savedjob"
+)
+
+// parameterUsage describes -i of job run and job backfill.
+const parameterUsage = "give a parameter of the job another value: `key=value` (repeatable)"
+
+// triggerFlags adds the flags of job save that say when and for how long a job runs.
+func triggerFlags(c *cobra.Command, s *savedjob.Settings) {
+	f := c.Flags()
+	f.StringVar(&s.After, "after", "", "start after each finished run of this saved `JOB`")
+	f.StringVar(&s.Overlap, "overlap", "", "`HOW` to treat a start during a run: skip (default of a schedule) or queue")
+	f.StringVar(&s.Missed, "missed", "", "`WHICH` starts to make up for after an outage: once (default), skip or all")
+	f.StringVar(&s.TimeLimit, "time-limit", "", "fail a run that takes longer than this `DURATION`, such as 1h30m, or off")
+	f.Func("label", "replace the labels of the job by these `LABELS`, separated by commas; \"\" removes all", func(list string) error {
+		labels := append([]string{}, s.LabelList()...)
+		labels = append(labels, strings.FieldsFunc(list, func(r rune) bool { return r == ',' })...)
+		s.Labels = &labels
+		return nil
+	})
+}
+
+// parseParameters reads the arguments of -i. Unlike for a job file, an argument that would be ignored is an error.
+func parseParameters(args []string) (map[string]string, error) {
+	given, problems := job.ParseVariables(args)
+	if len(problems) > 0 {
+		return nil, coded{exitUsage, errors.New("-i expects key=value, once for each parameter")}
+	}
+	return given, nil
+}
+
+// needsTriggers reports whether a node of release 0.2.0 would ignore a part of a request.
+func needsTriggers(r savedjob.Request) bool {
+	root, err := conf.ParseJSON("job.json", []byte(r.Resolved))
+	hasParameters := err == nil && root.Lookup("env."+job.ParametersKey) != nil
+	return hasParameters || len(r.Additions()) > 0
+}
+
+// checkNodeKnows fails if the node that answers would ignore a part of a request.
+func checkNodeKnows(ctx context.Context, t *terminal, p clusterTarget, r savedjob.Request) error {
+	if !needsTriggers(r) {
+		return nil
+	}
+	return newerNode(ask(ctx, t, p, "saved.triggers", api.Empty{}, nil))
+}
+
+// newerNode explains the error of a node that does not know the method saved.triggers.
+func newerNode(err error) error {
+	if errors.Is(err, api.ErrRequest) {
+		return errors.New("parameters, labels and these settings require release 0.3.0 on all nodes; upgrade them first")
+	}
+	return err
+}
+
+// orderRequests checks the order of the jobs that apply saves, and sorts them so that each save is valid by itself.
+func orderRequests(ctx context.Context, client *api.Client, requests []savedjob.Request, prune bool) ([]savedjob.Request, error) {
+	if slices.ContainsFunc(requests, needsTriggers) {
+		if err := newerNode(client.Ask(ctx, "saved.triggers", api.Empty{}, nil)); err != nil {
+			return nil, err
+		}
+	}
+	var saved []savedjob.Job
+	if err := client.Ask(ctx, "saved.list", api.Empty{}, &saved); err != nil {
+		return nil, err
+	}
+	requested := map[string]bool{}
+	for _, r := range requests {
+		requested[r.Name] = true
+	}
+	for _, r := range requests {
+		if prune && r.After != "" && !requested[r.After] {
+			return nil, coded{exitConfig, fmt.Errorf("job %s cannot run after %s, which has no file and is pruned", r.Name, r.After)}
+		}
+	}
+	ordered, err := savedjob.InOrder(requests, saved)
+	for i := range ordered {
+		ordered[i].OrderChecked = true
+	}
+	return ordered, err
+}
+
+// acceptLabel lets a command for one saved job take --label instead of the name.
+func acceptLabel(c *cobra.Command, t *terminal, s *scope, action string, output *string) *cobra.Command {
+	label := c.Flags().String("label", "", "instead of NAME, all jobs with this `LABEL`; those to which the action does not apply are skipped")
+	checkName, onName := c.Args, c.RunE
+	c.Args = func(c *cobra.Command, args []string) error {
+		switch {
+		case !c.Flags().Changed("label"):
+			return checkName(c, args)
+		case len(args) > 0 || c.Flags().Changed("variable") || c.Flags().Changed("start-over"):
+			return coded{exitUsage, errors.New("--label cannot be combined with a name, -i or --start-over")}
+		}
+		return nil
+	}
+	c.RunE = func(c *cobra.Command, args []string) error {
+		if !c.Flags().Changed("label") {
+			return onName(c, args)
+		}
+		if !s.cluster() {
+			return coded{exitUsage, errors.New("--label needs a cluster: add -m cluster")}
+		}
+		var result savedjob.LabelResult
+		a := savedjob.LabelAction{Label: *label, Action: action}
+		if err := ask(c.Context(), t, *s.clusterTarget, "saved.act.label", a, &result); err != nil {
+			return withCode(err)
+		}
+		if *output == "json" {
+			return printJSON(t, result)
+		}
+		for _, skipped := range result.Skipped {
+			printNotes(t, fmt.Sprintf("skipped %s: %s", skipped.Name, skipped.Reason))
+		}
+		return printSaved(t, result.Jobs, *output)
+	}
+	return c
+}

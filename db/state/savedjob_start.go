@@ -1,0 +1,169 @@
+package state
+
+import (
+	"context"
+	"encoding/json"
+	"strings"
+	"time"
+
+	"seikan/db"
+)
+
+// The values of SavedJob.Overlap and SavedJob.Missed.
+const (
+	SkipStart  = "skip"  // Overlap or Missed: the start does not happen
+	QueueStart = "queue" // Overlap: the start waits for the end of the run
+	RunOnce    = "once"  // Missed: only the newest of the starts happens
+	RunAll     = "all"   // Missed: all starts happen, in order
+)
+
+// Parameters are values by name. They are a JSON object, or empty, so that saved jobs can be compared.
+type Parameters string
+
+// ParametersOf returns the Parameters with these values.
+func ParametersOf(values map[string]string) Parameters {
+	if len(values) == 0 {
+		return ""
+	}
+	return Parameters(detailOf(values))
+}
+
+// Values returns the values by name in a new map.
+func (p Parameters) Values() map[string]string {
+	out := map[string]string{}
+	_ = json.Unmarshal([]byte(p), &out) // only the empty text is not JSON
+	return out
+}
+
+// Start is a start of a saved job.
+type Start struct {
+	At    time.Time  `json:"at"`              // the time that it stands for, in the zone of its run_date
+	Given Parameters `json:"given,omitempty"` // values that replace the defaults
+}
+
+// Queue has the starts that wait for their turn. It is a JSON array, or empty, so that saved jobs can be compared.
+type Queue string
+
+// QueueOf returns the Queue with these starts.
+func QueueOf(starts []Start) Queue {
+	if len(starts) == 0 {
+		return ""
+	}
+	return Queue(detailOf(starts))
+}
+
+// Starts returns the starts, the oldest first.
+func (q Queue) Starts() (out []Start) {
+	_ = json.Unmarshal([]byte(q), &out) // only the empty text is not JSON
+	return out
+}
+
+// Origin says how the newest start of a saved job came about.
+type Origin struct {
+	Given    Parameters `json:"given,omitempty"`    // see Start
+	Offset   int        `json:"offset,omitempty"`   // of the zone of Start.At, in seconds east of UTC
+	Backfill bool       `json:"backfill,omitempty"` // it is a run of a backfill
+	Awaited  bool       `json:"awaited,omitempty"`  // the success of the run has yet to be passed on
+}
+
+// Backfill is a series of runs, one for each start of a schedule in a range of dates.
+type Backfill struct {
+	Status  string     `json:"status,omitempty"` // empty if the job has had none
+	From    string     `json:"from,omitempty"`   // the first date
+	To      string     `json:"to,omitempty"`     // the last date
+	Times   string     `json:"times,omitempty"`  // the schedule when the backfill began
+	Zone    string     `json:"zone,omitempty"`
+	Given   Parameters `json:"given,omitempty"`   // for all of its runs
+	Version int64      `json:"version,omitempty"` // of the file that was checked for it
+	Total   int        `json:"total,omitempty"`   // number of runs
+	Done    int        `json:"done,omitempty"`    // number of finished runs
+	Problem string     `json:"problem,omitempty"` // why it has stopped
+	By      Actor      `json:"by,omitzero"`
+}
+
+// The values of Backfill.Status.
+const (
+	BackfillRunning  = "running"
+	BackfillStopped  = "stopped" // by a problem; it can be resumed
+	BackfillCanceled = "canceled"
+	BackfillFinished = "finished"
+)
+
+// LabelList returns the labels of a saved job, sorted.
+func (s SavedJob) LabelList() []string {
+	if s.Labels == "" {
+		return nil
+	}
+	return strings.Split(s.Labels, ",")
+}
+
+// triggerColumns are those of migration 18, and noTriggerColumns their defaults.
+const (
+	triggerColumns   = "after_job, labels, time_limit_ms, overlap, missed, queued, request_parameters, origin, backfill"
+	noTriggerColumns = "'', '', 0, '', '', '', '', '', ''"
+)
+
+// scanTrigger reads the triggerColumns.
+func (s *SavedJob) scanTrigger(r *row) {
+	s.After = r.text()
+	s.Labels = r.text()
+	s.TimeLimit = r.duration()
+	s.Overlap = r.text()
+	s.Missed = r.text()
+	s.Queued = Queue(r.text())
+	s.RequestGiven = Parameters(r.text())
+	r.decode(&s.Origin)
+	r.decode(&s.Backfill)
+}
+
+// triggerValues returns the values of the triggerColumns.
+func (s *SavedJob) triggerValues() []any {
+	return []any{s.After, s.Labels, s.TimeLimit.Milliseconds(), s.Overlap, s.Missed, string(s.Queued), string(s.RequestGiven),
+		detailOf(s.Origin), detailOf(s.Backfill)}
+}
+
+// wouldLoseSettings reports whether a saved job has something for which the table has no column yet.
+func (s *SavedJob) wouldLoseSettings() bool {
+	hasSettings := s.After+s.Labels+s.Overlap+s.Missed != "" || s.TimeLimit != 0
+	return s.noTriggerColumns && (hasSettings || s.RequestGiven != "" || s.Backfill.Status != "")
+}
+
+// guardOrder guards a write against a concurrent one that removes the job that s runs after, or closes a cycle with it.
+func guardOrder(s SavedJob) []db.Statement {
+	return db.Guard(`EXISTS (SELECT 1 FROM schedule WHERE name = ?) AND NOT EXISTS (
+		WITH RECURSIVE earlier(name) AS (SELECT ? UNION SELECT after_job FROM schedule JOIN earlier USING (name))
+		SELECT 1 FROM earlier WHERE name = ?)`, s.After, s.After, s.Name)
+}
+
+// Followers returns the saved jobs that run after a job, by name and without Job.
+func (j *Jobs) Followers(ctx context.Context, of SavedJob) ([]SavedJob, error) {
+	if of.noTriggerColumns {
+		return nil, nil
+	}
+	all, _, err := j.savedJobs(ctx, savedHeadColumns, "WHERE after_job = ? ORDER BY name", of.Name)
+	return all, err
+}
+
+// releaseFollowers returns the statements that make the jobs that run after s manual.
+func releaseFollowers(s SavedJob) []db.Statement {
+	if s.noTriggerColumns {
+		return nil
+	}
+	const manual = "UPDATE schedule SET after_job = '', paused = 0, queued = '', version = version + 1 WHERE after_job = ?"
+	return []db.Statement{db.S(manual, s.Name)}
+}
+
+// auditOfBackfill returns the event of a backfill that a user has started, resumed or canceled.
+func (j *Jobs) auditOfBackfill(ctx context.Context, old, s SavedJob) []db.Statement {
+	by, known := ActorOf(ctx)
+	if !known || s.Backfill.Status == old.Backfill.Status {
+		return nil
+	}
+	action := BackfillStarted
+	if s.Backfill.Status == BackfillCanceled {
+		action = BackfillAborted
+	}
+	detail := AuditDetail{Actor: by, Schedule: s.Name, Data: s.Backfill.From + ".." + s.Backfill.To}
+	detail.Count = s.Backfill.Total - s.Backfill.Done
+	return []db.Statement{j.audit(action, "", detail)}
+}

@@ -1,0 +1,89 @@
+package schedule
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"time"
+
+	"seikan/db/state"
+	"seikan/engine/jobfile/job"
+)
+
+// MaxBackfill is how many runs a backfill may have.
+const MaxBackfill = 1000
+
+// BackfillStarts returns the starts of a backfill, the oldest first. Without a schedule, there is one at each midnight in UTC.
+func BackfillStarts(b state.Backfill) ([]time.Time, error) {
+	times, err := Parse(cmp.Or(b.Times, "@daily"), cmp.Or(b.Zone, "UTC"))
+	if err != nil {
+		return nil, err
+	}
+	from, fromErr := time.Parse(time.DateOnly, b.From)
+	_, toErr := time.Parse(time.DateOnly, b.To)
+	if fromErr != nil || toErr != nil || b.From > b.To {
+		return nil, fmt.Errorf("from %.20q to %.20q: expected two dates such as 2026-01-31, the earlier one first", b.From, b.To)
+	}
+	var starts []time.Time
+	// Dates are compared as text, because a day need not have a midnight in the zone.
+	for next := times.Next(from.AddDate(0, 0, -1)); !next.IsZero(); next = times.Next(next) {
+		date := next.Format(time.DateOnly)
+		if date > b.To {
+			break
+		}
+		if date < b.From {
+			continue
+		}
+		if len(starts) == MaxBackfill {
+			return nil, fmt.Errorf("a backfill may have at most %d runs; end this one before %s", MaxBackfill, date)
+		}
+		starts = append(starts, next)
+	}
+	if len(starts) == 0 {
+		return nil, fmt.Errorf("the schedule has no start from %s to %s", b.From, b.To)
+	}
+	return starts, nil
+}
+
+// nextOfBackfill returns the values of the next run of a backfill.
+func nextOfBackfill(b state.Backfill) (state.Parameters, error) {
+	starts, err := BackfillStarts(b)
+	if err != nil {
+		return "", err
+	}
+	if len(starts) != b.Total {
+		return "", fmt.Errorf("the rules of time zone %s have changed; cancel the backfill", b.Zone)
+	}
+	values := b.Given.Values()
+	values[job.RunDate] = starts[b.Done].Format(time.DateOnly)
+	values[job.RunTime] = starts[b.Done].Format(time.TimeOnly)
+	return state.ParametersOf(values), nil
+}
+
+// noteOutcome records how the last run has ended, before another one takes its place.
+func noteOutcome(s *state.SavedJob, f Facts) {
+	b := &s.Backfill
+	ofBackfill := s.Origin.Awaited && s.Origin.Backfill
+	if f.Last.Status == state.Finished {
+		s.Origin.Awaited = false
+	}
+	switch {
+	case ofBackfill && f.Last.Status == state.Finished: // also a failed run that somebody has restored
+		b.Done++
+		if b.Done == b.Total {
+			b.Status = state.BackfillFinished
+			b.Problem = ""
+		}
+	case b.Status != state.BackfillRunning:
+	case ofBackfill && !runsBackfill(*s, f):
+		values := s.Origin.Given.Values()
+		outcome := strings.ToLower(cmp.Or(string(f.Last.Status), "unknown"))
+		b.Status = state.BackfillStopped
+		b.Problem = fmt.Sprintf("the run for %s %s, job %s, has the status %s",
+			values[job.RunDate], values[job.RunTime], s.JobID, outcome)
+	}
+	if b.Status == state.BackfillRunning && b.Version != s.Version && !runsBackfill(*s, f) {
+		b.Status = state.BackfillStopped
+		b.Problem = fmt.Sprintf("the job file has changed to version %d", s.Version)
+	}
+}
