@@ -41,6 +41,13 @@ CREATE TABLE table_report (
   PRIMARY KEY (job_id, pipeline_id)
 ) STRICT;
 
+-- The change of a saved job that no run has carried out yet, as JSON: what the user has approved, and which version resumes if
+-- the new one fails.
+CREATE TABLE job_change (
+  name   TEXT PRIMARY KEY,
+  change TEXT NOT NULL
+) STRICT;
+
 -- Secrets that the installation has generated, such as the key of hashed columns. Each is sealed with the cluster key.
 CREATE TABLE secret (
   name   TEXT PRIMARY KEY,

@@ -20,6 +20,7 @@ import (
 	"seikan/appliance/api"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/manage/savedjob"
+	"seikan/engine/manage/submit"
 )
 
 // manifestFile has the settings of the job files in a folder.
@@ -70,7 +71,7 @@ func jobFilesIn(dir string) (files []string, err error) {
 }
 
 func applyCommand(t *terminal) *cobra.Command {
-	var variables []string
+	var variables, deletions []string
 	var dryRun, prune, keepSlot bool
 	c := &cobra.Command{Use: "apply DIR", Short: "Save all job files of a folder in the cluster", Args: exactlyOne("a folder"),
 		Long: "Apply saves each job file in DIR, with its trigger from " + manifestFile + ". It checks all files before it saves any.\n" +
@@ -78,7 +79,8 @@ func applyCommand(t *terminal) *cobra.Command {
 		Example: "  seikan export jobs\n  seikan apply jobs --dry-run\n  seikan apply jobs --prune"}
 	p, output := clusterTargetFlags(c), outputFlag(c)
 	c.Flags().StringArrayVarP(&variables, "variable", "i", nil, "set `key=value` for ${key} in the files (repeatable)")
-	c.Flags().BoolVar(&dryRun, "dry-run", false, "only show what would change")
+	c.Flags().BoolVar(&dryRun, "dry-run", false, "only show what would change, table by table")
+	deleteFlag(c, &deletions)
 	c.Flags().BoolVar(&prune, "prune", false, "remove the saved jobs that have no file in DIR, and drop their replication slots")
 	c.Flags().BoolVar(&keepSlot, "keep-slot", false, keepSlotUsage)
 	c.RunE = func(c *cobra.Command, args []string) error {
@@ -101,6 +103,11 @@ func applyCommand(t *terminal) *cobra.Command {
 			remove = nil
 		}
 		results, err := applyAll(c.Context(), client, requests, remove, true)
+		if err == nil && len(deletions) > 0 {
+			if err = assignDeletions(requests, results, deletions); err == nil {
+				results, err = applyAll(c.Context(), client, requests, remove, true)
+			}
+		}
 		if err != nil {
 			return withCode(fmt.Errorf("%w\nnothing was saved", err))
 		}
@@ -178,4 +185,32 @@ func applyAll(
 		results = append(results, savedjob.Result{Job: j, Change: "removed"})
 	}
 	return results, nil
+}
+
+// assignDeletions gives each deletion to the request whose dry run offers it, and ties that request to the plan of its dry run.
+func assignDeletions(requests []savedjob.Request, dryRuns []savedjob.Result, ids []string) error {
+	if slices.Equal(ids, []string{savedjob.NoDeletion}) {
+		for i := range requests {
+			requests[i].Delete = ids
+		}
+		return nil
+	}
+	for _, id := range ids {
+		var jobs []string
+		for i := range requests {
+			review := dryRuns[i].Plan
+			if review != nil && slices.ContainsFunc(review.Deletions, func(o savedjob.Offer) bool { return o.ID == id }) {
+				requests[i].Delete = append(requests[i].Delete, id)
+				requests[i].Plan = review.Digest
+				jobs = append(jobs, requests[i].Name)
+			}
+		}
+		switch {
+		case len(jobs) == 0:
+			return submit.Invalid("--delete: no change offers %q; --dry-run lists those that may be requested", id)
+		case len(jobs) > 1:
+			return submit.Invalid("--delete: the jobs %s all offer %q; request it with seikan job save", strings.Join(jobs, ", "), id)
+		}
+	}
+	return nil
 }

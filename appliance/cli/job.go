@@ -42,6 +42,7 @@ func jobCommand(t *terminal, name string) *cobra.Command {
 	}
 	c.AddCommand(&cobra.Command{Use: "list", Short: "List the runs, newest first", Args: cobra.NoArgs, RunE: list})
 	c.AddCommand(triggerCommands(t, s, output)...)
+	c.AddCommand(planCommand(t, s, output))
 	for _, sub := range []*cobra.Command{submitCommand(t, s.clusterTarget, output), restoreCommand(t, s.clusterTarget, output), logsCommand(t, s.clusterTarget, output), diffCommand(t, s.clusterTarget, output),
 		saveCommand(t, s.clusterTarget, output), versionsCommand(t, s.clusterTarget, output),
 		backfillCommand(t, s.clusterTarget, output)} {

@@ -30,7 +30,8 @@ func saveCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {
 	var variables []string
 	c := &cobra.Command{Use: "save [FILE]", Short: "Save a job file in the cluster, with a trigger", Args: atMostOne("a job file"),
 		Long: "Save stores a job file as the next version of the job with its name. Settings that are not given stay as they are.\n" +
-			"A streaming job that is running or continuous stops with a savepoint and resumes with the new version.\nWithout FILE, it changes the settings of the job that -n names.",
+			"A streaming job that is running or continuous stops with a savepoint and resumes with the new version.\n" +
+			"If the job has run, save first plans the change and prints what it does to each table; see seikan job plan.\nWithout FILE, it changes the settings of the job that -n names.",
 		Example: "  seikan job save sales.conf --schedule \"0 2 * * *\" --timezone Europe/Berlin\n  seikan job save orders.conf --trigger continuous\n  seikan job save -n sales --restore-version 3"}
 	f, afterFailure := c.Flags(), afterFailureFlag(c)
 	f.StringVar(&r.Verify, "verify", "", "compare source and target at these `TIMES`, or off")
@@ -42,6 +43,8 @@ func saveCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {
 	f.StringVar(&r.Apply, "apply", "", "`HOW` a streaming job gets the file: resume (default), start_over (without its position) or later")
 	f.Int64Var(&r.RestoreVersion, "restore-version", 0, "save version `N` again instead of a file")
 	triggerFlags(c, &r.Settings)
+	deleteFlag(c, &r.Delete)
+	f.StringVar(&r.Plan, "plan", "", "save only if the plan still has this `DIGEST`, which seikan job plan prints")
 	c.RunE = func(c *cobra.Command, args []string) error {
 		r.AfterFailure = *afterFailure
 		switch {
@@ -56,7 +59,11 @@ func saveCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {
 			return err
 		}
 		var result savedjob.Result
-		if err := ask(c.Context(), t, *p, "saved.save", r, &result); err != nil {
+		err := ask(c.Context(), t, *p, "saved.save", r, &result)
+		if r.Plan != "" && errors.Is(err, state.ErrConflict) {
+			return errors.Join(err, printPresentPlan(c.Context(), t, *p, r, *output))
+		}
+		if err != nil {
 			return withCode(err)
 		}
 		return printChanges(t, []savedjob.Result{result}, *output)
@@ -119,6 +126,10 @@ func printChanges(t *terminal, results []savedjob.Result, output string) error {
 		return []any{r.Name, r.Change, triggerText(r.Job), next}
 	})
 	for _, r := range results {
+		if r.Plan != nil && output != "json" {
+			fmt.Fprintln(t.out)
+			err = errors.Join(err, printReview(t, r.Name, r.Plan))
+		}
 		if r.Starts && r.Problem != "" {
 			err = errors.Join(err, fmt.Errorf("job %s was not started: %s", r.Name, r.Problem))
 		}

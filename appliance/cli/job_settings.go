@@ -51,7 +51,7 @@ func needsTriggers(r savedjob.Request) bool {
 
 // checkNodeKnows fails if the node that answers would ignore a part of a request.
 func checkNodeKnows(ctx context.Context, t *terminal, p clusterTarget, r savedjob.Request) error {
-	if !needsTriggers(r) {
+	if !needsTriggers(r) && !r.DryRun && r.Plan == "" && len(r.Delete) == 0 {
 		return nil
 	}
 	return newerNode(ask(ctx, t, p, "saved.triggers", api.Empty{}, nil))
@@ -60,7 +60,7 @@ func checkNodeKnows(ctx context.Context, t *terminal, p clusterTarget, r savedjo
 // newerNode explains the error of a node that does not know the method saved.triggers.
 func newerNode(err error) error {
 	if errors.Is(err, api.ErrRequest) {
-		return errors.New("parameters, labels and these settings require release 0.3.0 on all nodes; upgrade them first")
+		return errors.New("plans, parameters, labels and these settings require release 0.3.0 on all nodes; upgrade them first")
 	}
 	return err
 }

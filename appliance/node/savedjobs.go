@@ -2,14 +2,10 @@ package node
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"log/slog"
-	"time"
 
 	"seikan/db/state"
 	"seikan/engine/foundation/release"
-	"seikan/engine/foundation/secret"
 	"seikan/engine/manage/savedjob"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
@@ -26,45 +22,27 @@ func (a *jobAPI) outlasts(ctx context.Context, jobID string) (bool, error) {
 	return err == nil && !release.Before(oldest.release, "0.3.0"), err
 }
 
-// tryPlanWithin is shorter than the minute for which the command line waits for an answer.
-const tryPlanWithin = 45 * time.Second
-
 // tryPlan is savedjob.Service.TryPlan. It asks the master, which plans every run and may see other files and servers than this node.
-func (a *jobAPI) tryPlan(ctx context.Context, row state.Job) (problem string, err error) {
+func (a *jobAPI) tryPlan(ctx context.Context, trial savedjob.Trial) (out savedjob.Outcome, err error) {
 	oldest, err := a.gate.oldest(ctx)
 	if err != nil {
-		return "", err
+		return out, err
 	}
 	if release.Before(oldest.release, "0.3.0") { // the master may not know the method
-		return a.tryPlanHere(ctx, row)
+		return a.tryPlanHere(ctx, trial)
 	}
-	err = a.peers.AskMaster(ctx, "saved.plan", row, &problem)
-	return problem, err
+	err = a.peers.AskMaster(ctx, "saved.plan", trial, &out)
+	return out, err
 }
 
-// tryPlanHere plans a job without starting it, and returns why that fails, or "".
-func (a *jobAPI) tryPlanHere(ctx context.Context, row state.Job) (problem string, err error) {
-	file, err := a.opened(row)
-	if err != nil {
-		return "", err
-	}
+// tryPlanHere is savedjob.Planner.Try on this node.
+func (a *jobAPI) tryPlanHere(ctx context.Context, trial savedjob.Trial) (savedjob.Outcome, error) {
 	oldest, err := a.gate.oldest(ctx)
 	if err != nil {
-		return "", err
+		return savedjob.Outcome{}, err
 	}
-	within, cancel := context.WithTimeout(ctx, tryPlanWithin)
-	defer cancel()
-	failure := task.CatchPanic(a.Log, func() error {
-		_, err := a.build(within, row, file, plugin.Job{Log: slog.New(slog.DiscardHandler), OldestRelease: oldest.release})
-		return err
-	})
-	switch {
-	case failure == nil:
-		return "", nil
-	case errors.Is(within.Err(), context.DeadlineExceeded):
-		return fmt.Sprintf("a source or sink did not respond within %v", tryPlanWithin), nil
-	}
-	return secret.Mask(failure.Error()), ctx.Err()
+	planner := savedjob.Planner{Jobs: a.jobs, Blobs: a.Blobs, Build: a.planHere, Upgraded: !release.Before(oldest.release, "0.3.0")}
+	return planner.Try(ctx, trial)
 }
 
 // planHere is savedjob.Service.Build.
@@ -77,7 +55,7 @@ func (a *jobAPI) planHere(ctx context.Context, row state.Job) (p *plan.Plan, err
 	if err != nil {
 		return nil, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, tryPlanWithin)
+	ctx, cancel := context.WithTimeout(ctx, savedjob.PlanWithin)
 	defer cancel()
 	err = task.CatchPanic(a.Log, func() (err error) {
 		p, err = a.build(ctx, row, file, plugin.Job{Log: slog.New(slog.DiscardHandler), OldestRelease: oldest.release})

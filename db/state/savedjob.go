@@ -51,6 +51,9 @@ type SavedJob struct {
 	Origin       Origin   // of the newest start
 	Backfill     Backfill // the newest one
 
+	Change       PendingChange
+	storedChange PendingChange
+
 	noTriggerColumns bool  // the table lacks the columns of migration 18
 	revision         int64 // of the row
 	legacy           bool  // the table lacks the columns of migration 14
@@ -108,6 +111,9 @@ func (j *Jobs) savedJobs(ctx context.Context, columns, where string, args ...any
 		s.noTriggerColumns = blank.noTriggerColumns
 		out = append(out, s)
 	}
+	if err == nil && len(out) > 0 {
+		err = j.addChanges(ctx, out, where, args...)
+	}
 	return out, blank, err
 }
 
@@ -126,7 +132,7 @@ func (j *Jobs) SavedJobHeads(ctx context.Context) ([]SavedJob, error) {
 // SavedJob returns a saved job, or ErrNotFound and one that has only its name.
 func (j *Jobs) SavedJob(ctx context.Context, name string) (SavedJob, error) {
 	all, blank, err := j.savedJobs(ctx, savedColumns, "WHERE name = ?", name)
-	if len(all) == 0 {
+	if len(all) == 0 || err != nil {
 		blank.Name = name
 		return blank, cmp.Or(err, fmt.Errorf("saved job %s: %w", name, ErrNotFound))
 	}
@@ -143,7 +149,7 @@ func (j *Jobs) IsContinuous(ctx context.Context, jobID string) (bool, error) {
 }
 
 // SaveJob lets edit change a saved job, whose Version is 0 if it is new. A changed Job becomes the next version. A changed schedule
-// has its first start after now. edit is called again after a concurrent change. The cleanups are stored with a new version.
+// has its first start after now. edit is called again after a concurrent change. The cleanups are stored with a new version or Change.
 func (j *Jobs) SaveJob(ctx context.Context, name string, edit func(*SavedJob) error, cleanups ...Cleanup) (SavedJob, error) {
 	return once(ctx, j, "save job "+name, j.newID(), func() (d decision[SavedJob], err error) {
 		old, err := j.SavedJob(ctx, name)
@@ -181,10 +187,10 @@ func (j *Jobs) SaveJob(ctx context.Context, name string, edit func(*SavedJob) er
 				db.S("INSERT INTO job_version(name, version, job_json, owner, changed_ms) VALUES (?, ?, ?, ?, ?)", name, old.Version, old.Job, old.Owner, ms(old.Changed)))
 		}
 		d.statements = append(d.statements, j.auditOfSaved(ctx, *s, ScheduleSaved, JobSaved)...)
-		if s.Job == old.Job {
+		if s.Job == old.Job && s.Change == old.Change {
 			return d, nil
 		}
-		requested, err := j.addCleanups(ctx, cleanups)
+		requested, err := j.replaceCleanups(ctx, old, *s, cleanups)
 		d.statements = append(d.statements, requested...)
 		return d, err
 	})
@@ -237,7 +243,7 @@ func (j *Jobs) ChangeSavedJob(ctx context.Context, name string, change func(*Sav
 func (j *Jobs) AdvanceSavedJob(ctx context.Context, s SavedJob, run *Submit, followers ...SavedJob) error {
 	op := j.newID()
 	_, err := once(ctx, j, "start job "+s.Name, op, func() (d decision[struct{}], err error) {
-		var updates []db.Statement
+		var updates, events []db.Statement
 		for _, next := range append([]SavedJob{s}, followers...) {
 			stored, err := j.SavedJob(ctx, next.Name)
 			if err != nil {
@@ -247,6 +253,7 @@ func (j *Jobs) AdvanceSavedJob(ctx context.Context, s SavedJob, run *Submit, fol
 				return d, fmt.Errorf("%w: the saved job has changed", ErrConflict)
 			}
 			updates = append(updates, next.update()...)
+			events = append(events, j.returnEvent(stored, next)...)
 		}
 		switch {
 		case run == nil:
@@ -258,6 +265,7 @@ func (j *Jobs) AdvanceSavedJob(ctx context.Context, s SavedJob, run *Submit, fol
 			d.statements = j.creation(ctx, first, op)
 		}
 		d.statements = append(updates, d.statements...)
+		d.statements = append(d.statements, events...)
 		return d, err
 	})
 	return err
@@ -270,7 +278,7 @@ func unchanged(s SavedJob) []db.Statement {
 
 // update returns the guarded statements that store everything but Job.
 func (s *SavedJob) update() []db.Statement {
-	out := unchanged(*s)
+	out := append(unchanged(*s), s.updateChange()...)
 	s.revision++
 	columns := savedColumns
 	args := []any{s.Name, s.Times, s.Zone, s.Paused, s.Name, s.Alert, s.Owner, ms(s.Changed), s.Done.UnixMilli(), ms(s.Started), s.JobID, secret.Mask(s.Problem), s.Skipped, s.Alerted, s.revision}
@@ -318,6 +326,8 @@ func (j *Jobs) RemoveSavedJob(ctx context.Context, name string, cleanups ...Clea
 		if !s.legacy {
 			out = append(out, db.S("DELETE FROM job_version WHERE name = ?", name), db.S("DELETE FROM table_check WHERE job_name = ?", name))
 		}
+		s.Change = PendingChange{}
+		out = append(out, s.updateChange()...)
 		return append(out, j.auditOfSaved(ctx, s, ScheduleRemoved, JobRemoved)...), err
 	})
 }

@@ -18,6 +18,7 @@ type (
 		LogRetainer
 		Releaser
 		RestrictedSource
+		RowEstimator
 		Sampler
 		Selector
 		SnapshotSource

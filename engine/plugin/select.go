@@ -14,6 +14,13 @@ type SnapshotSource interface {
 	Snapshot(ctx context.Context) (Source, error)
 }
 
+// RowEstimator is a Source whose server keeps statistics about its tables.
+type RowEstimator interface {
+	// EstimateRows returns about how many rows some tables have, without reading them. It omits those for which that is unknown.
+	// After an error, it returns the estimates so far.
+	EstimateRows(ctx context.Context, tables []string) (map[string]int64, error)
+}
+
 // RestrictedSource is a Source whose server may hide rows from the job's user.
 type RestrictedSource interface {
 	// CheckAllRowsVisible returns an error if a row that the source does not return from a table may still exist.

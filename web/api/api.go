@@ -16,6 +16,7 @@ import (
 	"github.com/labstack/echo/v4"
 
 	"seikan/engine/foundation/secret"
+	"seikan/engine/manage/savedjob"
 	"seikan/web/auth"
 )
 
@@ -35,6 +36,8 @@ type Problem struct {
 	// Line and Column tell where the error in an SQL statement is, from 1 and in characters.
 	Line   int `json:"line,omitempty"`
 	Column int `json:"column,omitempty"`
+	// Plan is the present plan of a change that was requested with another one (code plan_changed).
+	Plan *savedjob.Review `json:"plan,omitempty"`
 }
 
 // Error returns the detail.

@@ -10,6 +10,7 @@ import (
 	"seikan/db/state"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/job"
+	"seikan/engine/manage/savedjob"
 	"seikan/engine/manage/submit"
 )
 
@@ -177,7 +178,10 @@ func (a *API) rerun(c *Call, control Control, row state.Job) (id string, err err
 // refused says why a job or a node was not changed.
 func refused(err error) error {
 	var problems conf.Diagnostics
+	var stale savedjob.StaleError
 	switch {
+	case errors.As(err, &stale):
+		return &Problem{Status: http.StatusConflict, Code: "plan_changed", Detail: sentenceOf(err), Plan: stale.Plan}
 	case errors.Is(err, state.ErrNotFound):
 		return &Problem{Status: http.StatusNotFound, Code: "not_found", Detail: sentenceOf(err)}
 	case errors.Is(err, state.ErrConflict), errors.Is(err, state.ErrNoCheckpoint), errors.Is(err, state.ErrExists):

@@ -17,26 +17,27 @@ import (
 // placeKeys are the options that choose, besides the address, which log is read and which tables get its changes.
 var placeKeys = map[string][]string{"source": {"slot.name"}, "sink": {"database", "table", "path", "topic"}}
 
-// changedPlaces lists the changes after which the position of a change data capture job would refer to another log, or
-// a target would lack the snapshot.
-func (v *Service) changedPlaces(ctx context.Context, before, after *job.File) (changes []string, _ error) {
+// changedPlaces lists the changes after which the position of a change data capture job would refer to another log. Unless the
+// files were compared table by table, it also lists those after which a target would lack the snapshot.
+func (v *Service) changedPlaces(ctx context.Context, before, after *job.File, compared bool) ([]string, error) {
 	if !slices.ContainsFunc(before.Source, isCDC) {
 		return nil, nil
+	}
+	changes, err := v.changedPlacesOf(ctx, "source", before.Source, after.Source)
+	slices.Sort(changes)
+	if err != nil || compared {
+		return changes, err
 	}
 	addedSinks := len(after.Sink) - len(before.Sink)
 	addedSources := len(after.Source) - len(before.Source)
 	if addedSinks > addedSources {
 		changes = append(changes, "a new sink would lack the rows that were copied so far")
 	}
-	ofSources, err := v.changedPlacesOf(ctx, "source", before.Source, after.Source)
-	if err != nil {
-		return nil, err
-	}
 	ofSinks, err := v.changedPlacesOf(ctx, "sink", before.Sink, after.Sink)
 	if err != nil {
 		return nil, err
 	}
-	changes = slices.Concat(changes, ofSources, ofSinks)
+	changes = append(changes, ofSinks...)
 	slices.Sort(changes)
 	return changes, nil
 }

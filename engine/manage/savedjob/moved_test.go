@@ -28,8 +28,16 @@ sink { Jdbc { url = "jdbc:postgresql://etl:old@b/copy", table = t } }`
 		{"= t }", "= u }", "the table of sink 1 has changed"},
 		{"= t }", "= t }\nJdbc {}", "a new sink would lack the rows that were copied so far"},
 	} {
-		if got, err := new(Service).changedPlaces(t.Context(), parse(text), parse(strings.Replace(text, c.old, c.new, 1))); err != nil || strings.Join(got, "; ") != c.want {
-			t.Errorf("%s: %q, %v", c.new, got, err)
+		edited := parse(strings.Replace(text, c.old, c.new, 1))
+		for _, compared := range []bool{false, true} {
+			want := c.want
+			if compared && !strings.Contains(want, "source") { // a new target gets its own snapshot
+				want = ""
+			}
+			got, err := new(Service).changedPlaces(t.Context(), parse(text), edited, compared)
+			if err != nil || strings.Join(got, "; ") != want {
+				t.Errorf("%s, compared %v: %q, %v", c.new, compared, got, err)
+			}
 		}
 	}
 }

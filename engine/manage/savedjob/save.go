@@ -33,6 +33,11 @@ type Request struct {
 	DryRun bool   `json:"dry_run,omitempty"`
 	// OrderChecked lets a dry run accept the job that After names, because the client saves both and has checked their order.
 	OrderChecked bool `json:"order_checked,omitempty"`
+	// Delete has the IDs of the deletions to carry out with this change, from those that a dry run offers. Without any, the
+	// request of an earlier save remains for the tables whose change is the same; ["none"] withdraws it.
+	Delete []string `json:"delete,omitempty"`
+	// Plan is the digest of the plan that was reviewed. The request is refused if the plan has changed since.
+	Plan string `json:"plan,omitempty"`
 	// Hook, if set, replaces the sealed target of --on-failure and ends a pause, as seikan schedule does.
 	Hook *string `json:"-"`
 }
@@ -42,6 +47,8 @@ type Result struct {
 	Job
 	Change string `json:"change"` // created, changed or unchanged
 	Starts bool   `json:"starts"` // the job starts or restarts because of the change
+	// Plan is what the change does to the targets. It is omitted if the file is unchanged, or the job has nothing to continue.
+	Plan *Review `json:"plan,omitempty"`
 }
 
 // Later is the Request.Apply that leaves a streaming job as it is until its next start.
@@ -50,6 +57,8 @@ const Later = "later"
 const (
 	maxName = 255 // bytes
 	maxFile = 1 << 20
+	// maxReviews is how often a request is reviewed while others change its job.
+	maxReviews = 3
 )
 
 // Save creates or changes a saved job. A file that differs from the current one becomes the next version.
@@ -69,7 +78,18 @@ func (v *Service) Save(ctx context.Context, r Request) (out Result, err error) {
 	if err != nil {
 		return out, err
 	}
-	if err := v.checkPlannable(ctx, r, run); err != nil {
+	for reviews := 1; ; reviews++ {
+		out, err = v.saveReviewed(ctx, r, run)
+		if !errors.Is(err, errOvertaken) || reviews == maxReviews {
+			return out, err
+		}
+	}
+}
+
+// saveReviewed reviews a version, and saves it unless the job has changed meanwhile.
+func (v *Service) saveReviewed(ctx context.Context, r Request, run state.Submit) (out Result, err error) {
+	a, err := v.approve(ctx, r, run)
+	if err != nil {
 		return out, err
 	}
 	var refused error // without the prefix that SaveJob adds
@@ -78,7 +98,11 @@ func (v *Service) Save(ctx context.Context, r Request) (out Result, err error) {
 		if refused = v.edit(ctx, &s, r, run); refused != nil {
 			return refused
 		}
+		if refused = a.record(&s, *stored); refused != nil {
+			return refused
+		}
 		out = Result{
+			Plan:   a.review,
 			Job:    viewOf(s, schedule.Facts{Now: v.Now()}),
 			Change: "changed",
 			Starts: s.Request != stored.Request && !s.Paused,
@@ -92,45 +116,12 @@ func (v *Service) Save(ctx context.Context, r Request) (out Result, err error) {
 			*stored = s
 		}
 		return nil
-	})
+	}, a.cleanups...)
 	if err != nil || r.DryRun {
 		return out, cmp.Or(refused, err)
 	}
 	out.Job, err = v.advance(ctx, r.Name)
 	return out, err
-}
-
-// checkPlannable refuses a request that would stop a running job for a version that cannot be planned.
-func (v *Service) checkPlannable(ctx context.Context, r Request, run state.Submit) error {
-	if run.Mode != streaming {
-		return nil
-	}
-	s, err := v.Jobs.SavedJob(ctx, r.Name)
-	if err != nil && !errors.Is(err, state.ErrNotFound) {
-		return err
-	}
-	before := s
-	if err := v.edit(ctx, &s, r, run); err != nil {
-		return err
-	}
-	restarts := s.Request == state.RequestApply || s.Request == state.RequestStartOver
-	unchanged := s.Request == before.Request && s.Job == before.Job
-	if !restarts || unchanged {
-		return nil
-	}
-	f, err := v.facts(ctx, s)
-	if err != nil || !f.Running {
-		return err
-	}
-	row := state.Job{ID: s.JobID, Name: run.Name, Text: fillStart(run.Text, v.Now()), TextFormat: run.TextFormat}
-	if s.Request == state.RequestStartOver { // without the checkpoints of the present run
-		row.ID = v.NewID()
-	}
-	problem, err := v.TryPlan(ctx, row)
-	if err != nil || problem == "" {
-		return err
-	}
-	return submit.Invalid("the new version cannot be planned, so it was not saved and the job keeps running: %s", problem)
 }
 
 // newVersion returns the version that a request saves, and completes the request's name.
@@ -194,7 +185,7 @@ func (v *Service) edit(ctx context.Context, s *state.SavedJob, r Request, run st
 	if run.Mode != streaming || r.Hook != nil {
 		return nil
 	}
-	return v.requestRestart(ctx, s, old, r.Apply, run)
+	return v.requestRestart(ctx, s, old, r.Apply)
 }
 
 // setFile gives a saved job a new file, unless the current version has the same one.
@@ -220,9 +211,7 @@ func (v *Service) setFile(ctx context.Context, s *state.SavedJob, run state.Subm
 const streaming = "STREAMING"
 
 // requestRestart requests the start that brings a change to a streaming job.
-func (v *Service) requestRestart(
-	ctx context.Context, s *state.SavedJob, old state.SavedJob, apply string, run state.Submit,
-) error {
+func (v *Service) requestRestart(ctx context.Context, s *state.SavedJob, old state.SavedJob, apply string) error {
 	if s.JobID == "" { // a job that was only submitted so far keeps its position
 		runs, err := v.Jobs.SameJob(ctx, s.Name, "", 1)
 		if err != nil {
@@ -243,12 +232,6 @@ func (v *Service) requestRestart(
 	case apply == Later:
 		return nil
 	case apply == Resume || resumesByDefault:
-		if f.Last.Mode == streaming && f.Last.Status != state.Finished {
-			run.Text = fillStart(run.Text, startOf(*s))
-			if _, err := v.checkResume(ctx, s.JobID, run); err != nil {
-				return err
-			}
-		}
 		s.Request = state.RequestApply
 	case s.Continuous && !old.Continuous:
 		s.Request = state.RequestRun

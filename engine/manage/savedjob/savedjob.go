@@ -2,8 +2,9 @@
 // the command line all use [Service].
 //
 // Start reading at [Service.Save] in save.go, and then at Service.step in start.go, which carries out what
-// schedule.Decide says. file.go handles the job files of versions, moved.go detects changes with which a job cannot
-// resume, and remove.go and slots.go delete a job with its replication slots.
+// schedule.Decide says. approve.go decides whether a version may be saved, from the plan that trial.go makes and review.go
+// describes, and pending.go hands the result to the job's runs. file.go handles the job files of versions, moved.go detects
+// changes with which a job cannot resume, and remove.go and slots.go delete a job with its replication slots.
 // settings.go has the triggers, parameters.go the values that each start fills in, and backfill.go the checks of a backfill.
 //
 // A start must never happen twice, although any node may take a step: the run and the changed saved job are stored in
@@ -39,8 +40,8 @@ type Service struct {
 	Admit    func(context.Context, []option.Addition) error // fails while a node would ignore one of the options
 	Compare  func(ctx context.Context, jobID string) error  // returns when the result is recorded
 	Plugins  func() plugin.Job                              // what the node provides to plugins
-	// TryPlan plans a job without starting it, and returns why that fails, or "".
-	TryPlan func(context.Context, state.Job) (problem string, err error)
+	// TryPlan is Planner.Try on the master.
+	TryPlan func(context.Context, Trial) (Outcome, error)
 	// Build plans a job on this node without starting it.
 	Build func(context.Context, state.Job) (*plan.Plan, error)
 	Alone func() bool // reports whether the cluster has only this node
@@ -88,7 +89,8 @@ func viewOf(s state.SavedJob, f schedule.Facts) Job {
 	if s.JobID != "" {
 		v.RunVersion = s.RunVersion
 	}
-	if !f.Running {
+	v.Problem = s.Change.Problem
+	if !f.Running && s.Problem != "" {
 		v.Problem = s.Problem
 	}
 	if times, err := schedule.Parse(s.Times, s.Zone); err == nil && !s.Paused {
@@ -133,7 +135,11 @@ func List(ctx context.Context, jobs *state.Jobs, now time.Time) ([]Job, error) {
 
 func (v *Service) facts(ctx context.Context, s state.SavedJob) (schedule.Facts, error) {
 	runs, err := v.Jobs.RunsOf(ctx, s)
-	return schedule.FactsOf(s, runs, v.Now()), err
+	f := schedule.FactsOf(s, runs, v.Now())
+	if err == nil {
+		f.Effect, err = v.effect(ctx, s, f.Last)
+	}
+	return f, err
 }
 
 // read returns a saved job with its facts.

@@ -159,6 +159,7 @@ func (v *Service) advance(ctx context.Context, name string) (Job, error) {
 func (v *Service) Pass(ctx context.Context) error {
 	var failures []error
 	err := forEachSavedJob(db.Stale(ctx), v.Jobs, v.Now(), func(s state.SavedJob, f schedule.Facts) {
+		f.Effect, _ = v.effect(db.Stale(ctx), s, f.Last) // after an error, step reads it again or a later pass does
 		action, next, err := schedule.Decide(s, f)
 		if action != schedule.Wait || next != s {
 			err = v.step(ctx, s.Name)
@@ -236,10 +237,15 @@ func (v *Service) failLateRun(ctx context.Context, s state.SavedJob) error {
 	return err
 }
 
-// start submits the current version of a saved job, or resumes its last run with it, in the write that stores s and
+// start submits the RunVersion of a saved job, or resumes its last run with it, in the write that stores s and
 // followers.
 func (v *Service) start(ctx context.Context, s state.SavedJob, resume bool, user string, followers []state.SavedJob) error {
-	run, err := v.runOf(ctx, s, 0)
+	run, err := v.runOf(ctx, s, s.RunVersion)
+	if errors.Is(err, state.ErrNotFound) {
+		s.Change.Problem = ""
+		s.Problem = fmt.Sprintf("version %d has failed, and version %d is too old to be resumed", s.Version, s.RunVersion)
+		return v.Jobs.AdvanceSavedJob(ctx, s, nil, followers...)
+	}
 	if err != nil {
 		return err
 	}
@@ -250,7 +256,9 @@ func (v *Service) start(ctx context.Context, s state.SavedJob, resume bool, user
 	}
 	if resume {
 		run.RestoredFrom = "latest"
-		run.Repeats, err = v.checkResume(ctx, s.JobID, run)
+	}
+	if returns := s.RunVersion != s.Version; resume && !returns { // the previous version has written the position itself
+		run.Repeats, err = v.checkResume(ctx, s.JobID, run, s.Change.Compared)
 		if errors.Is(err, submit.ErrInvalid) {
 			s.Problem = err.Error()
 			return v.Jobs.AdvanceSavedJob(ctx, s, nil, followers...)
@@ -258,8 +266,12 @@ func (v *Service) start(ctx context.Context, s state.SavedJob, resume bool, user
 		if err != nil {
 			return err
 		}
-	} else {
+	}
+	if !resume {
 		s.JobID = v.NewID()
+	}
+	if err := v.handOver(ctx, &s, &run, resume); err != nil {
+		return err
 	}
 	run.ID = s.JobID
 	failpoint.Point("saved.start.before")
@@ -275,8 +287,8 @@ func (v *Service) start(ctx context.Context, s state.SavedJob, resume bool, user
 func startOf(s state.SavedJob) time.Time { return schedule.StartOf(s) }
 
 // checkResume returns a submit.ErrInvalid if a run cannot continue with a file, and otherwise which rows would be
-// written again.
-func (v *Service) checkResume(ctx context.Context, jobID string, run state.Submit) (repeats string, err error) {
+// written again. compared says that the run knows what has changed, and can therefore fill new targets.
+func (v *Service) checkResume(ctx context.Context, jobID string, run state.Submit, compared bool) (repeats string, err error) {
 	h, err := submit.ReadHistory(ctx, v.Jobs, jobID)
 	if err != nil {
 		return "", err
@@ -291,7 +303,7 @@ func (v *Service) checkResume(ctx context.Context, jobID string, run state.Submi
 	}
 	misfits := submit.Misfits(before, file)
 	if len(misfits) == 0 {
-		if misfits, err = v.changedPlaces(ctx, before, file); err != nil {
+		if misfits, err = v.changedPlaces(ctx, before, file, compared); err != nil {
 			return "", err
 		}
 	}

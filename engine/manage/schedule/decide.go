@@ -25,6 +25,7 @@ type Facts struct {
 	Now     time.Time
 	Last    state.Job // of the newest start; zero if there is none, or if it has expired
 	Running bool      // the job is running, whoever has started it
+	Effect  Effect    // of Last, if it runs a pending change
 }
 
 // FactsOf returns the facts of a saved job from its runs, see state.Jobs.RunsOf.
@@ -60,6 +61,9 @@ func Decide(s state.SavedJob, f Facts) (Action, state.SavedJob, error) {
 		return Fail, s, nil
 	}
 	noteOutcome(&s, f)
+	if settleChange(&s, f) {
+		return Resume, s, nil
+	}
 	start := state.Start{At: f.Now.Truncate(time.Second).UTC()}
 	due := false
 	if s.Times != "" && !s.Paused {

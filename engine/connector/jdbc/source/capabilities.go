@@ -11,6 +11,7 @@ var (
 	_ plugin.DataReader        = (*Capture)(nil)
 	_ plugin.IncrementalSource = (*Capture)(nil)
 	_ plugin.RestrictedSource  = (*Capture)(nil)
+	_ plugin.RowEstimator      = (*Source)(nil)
 	_ plugin.Selector          = (*Capture)(nil)
 	_ plugin.SnapshotSource    = (*Capture)(nil)
 	_ plugin.TableNamer        = (*Capture)(nil)

@@ -1,0 +1,163 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"seikan/appliance/local"
+	"seikan/engine/jobfile/change"
+	"seikan/engine/manage/savedjob"
+	"seikan/engine/manage/submit"
+)
+
+func deleteFlag(c *cobra.Command, ids *[]string) {
+	c.Flags().StringArrayVar(ids, "delete", nil,
+		"after the copy, carry out the deletion with this `ID` of the plan (repeatable); none withdraws earlier requests")
+}
+
+// jobPlan is what seikan job plan prints as JSON.
+type jobPlan struct {
+	Name string           `json:"name"`
+	Plan *savedjob.Review `json:"plan"` // null if there is nothing to compare
+}
+
+func planCommand(t *terminal, s *scope, output *string) *cobra.Command {
+	var name string
+	var variables []string
+	c := &cobra.Command{
+		Use:   "plan FILE",
+		Short: "Show what a changed job file would do to each table",
+		Long: "Plan compares a job file with the version that has written the job's targets. It lists the tables that would be added,\n" +
+			"removed or copied again, and the deletions that seikan job save --delete may request. It changes nothing.\n\n" +
+			"Exit codes: 0 the plan was printed, 3 the file is invalid or cannot run.",
+		Example: "  seikan job plan orders.conf\n" +
+			"  seikan job plan orders.conf -o json\n" +
+			"  seikan job plan nightly.conf -m local   # for a job of seikan run",
+		Args: exactlyOne("a job file"),
+	}
+	c.Flags().StringVarP(&name, "name", "n", "", "job name; overrides env.job.name")
+	c.Flags().StringArrayVarP(&variables, "variable", "i", nil, "set `key=value` for ${key} in the file (repeatable)")
+	c.RunE = func(c *cobra.Command, args []string) error {
+		if !s.cluster() {
+			return planLocally(c.Context(), t, runRequest{file: args[0], name: name, variables: variables}, *output)
+		}
+		r := savedjob.Request{Name: name}
+		if err := t.readInto(&r, args[0], variables); err != nil {
+			return err
+		}
+		return printPresentPlan(c.Context(), t, *s.clusterTarget, r, *output)
+	}
+	return c
+}
+
+// printPresentPlan prints the plan of a request without saving anything.
+func printPresentPlan(ctx context.Context, t *terminal, p clusterTarget, r savedjob.Request, output string) error {
+	r.DryRun = true
+	r.Plan = ""
+	r.Delete = nil
+	if err := checkNodeKnows(ctx, t, p, r); err != nil {
+		return err
+	}
+	var result savedjob.Result
+	if err := ask(ctx, t, p, "saved.save", r, &result); err != nil {
+		return withCode(err)
+	}
+	why := "it has no position or cursor that the file would continue"
+	if result.Change == "unchanged" {
+		why = "the file is unchanged"
+	}
+	return printPlan(t, jobPlan{result.Name, result.Plan}, why, output)
+}
+
+func planLocally(ctx context.Context, t *terminal, r runRequest, output string) error {
+	file, err := t.loadFile(r.file, r.variables, false)
+	if err != nil {
+		t.show(err, submit.Excerpts(file))
+		return coded{code: exitConfig}
+	}
+	dir, err := local.StateDir()
+	if err != nil {
+		return err
+	}
+	l, err := local.Open(ctx, dir, slog.New(newLogHandler(t, slog.LevelWarn)))
+	if err != nil {
+		return err
+	}
+	name, review, err := l.Review(ctx, r.request(), file)
+	if err = errors.Join(err, l.Close()); err != nil {
+		return withCode(err)
+	}
+	return printPlan(t, jobPlan{name, review}, "it has no position or cursor on this machine that the file would continue", output)
+}
+
+// printPlan prints a plan, or why there is none.
+func printPlan(t *terminal, p jobPlan, why, output string) error {
+	switch {
+	case output == "json":
+		return printJSON(t, p)
+	case p.Plan == nil:
+		fmt.Fprintf(t.out, "There is nothing to compare for job %s: %s.\n", printable(p.Name), why)
+		return nil
+	}
+	return printReview(t, p.Name, p.Plan)
+}
+
+// printReview prints the tables that change, with their remedies and the deletions on offer.
+func printReview(t *terminal, job string, r *savedjob.Review) error {
+	if !r.Compared {
+		fmt.Fprintf(t.out, "Job %s was not compared. %s\n", printable(job), withoutControls(strings.Join(strings.Fields(r.Note), " ")))
+		return nil
+	}
+	changed := slices.DeleteFunc(slices.Clone(r.Tables), func(table savedjob.ReviewedTable) bool {
+		return table.Change == string(change.Unchanged)
+	})
+	fmt.Fprintf(t.out, "Plan %s of job %s: %s changed, %d unchanged\n",
+		r.Digest, printable(job), counted(len(changed), "table"), len(r.Tables)-len(changed))
+	if len(changed) > 0 {
+		fmt.Fprintln(t.out)
+		if err := printTable(t, "table", changed, "CHANGE\tTABLE\tTARGETS\tROWS\tWHY", reviewedRow); err != nil {
+			return err
+		}
+	}
+	for _, table := range changed {
+		if remark := remarkOf(table); remark != "" {
+			fmt.Fprintf(t.out, "\n%s: %s\n", printable(table.Table), withoutControls(remark))
+		}
+	}
+	if len(r.Deletions) == 0 {
+		return nil
+	}
+	fmt.Fprint(t.out, "\nThese deletions happen only if you request them with --delete ID:\n\n")
+	return printTable(t, "table", r.Deletions, "ID\tREQUESTED\tDELETION\tIF KEPT", func(o savedjob.Offer) []any {
+		requested := "no"
+		if o.Requested {
+			requested = "yes"
+		}
+		return []any{o.ID, requested, o.Effect, o.IfKept}
+	})
+}
+
+func reviewedRow(table savedjob.ReviewedTable) []any {
+	var rows any = ""
+	if table.Rows != nil {
+		rows = *table.Rows
+	}
+	return []any{strings.ReplaceAll(table.Change, "_", " "), table.Table, strings.Join(table.Targets, ", "), rows, table.Reason}
+}
+
+// remarkOf returns what the user must know about a table besides its row in the plan, or "".
+func remarkOf(table savedjob.ReviewedTable) string {
+	switch {
+	case table.MirrorDeletes:
+		return "The job is a mirror, so the rows that the new version does not write are deleted."
+	case table.Duplicates != nil:
+		return fmt.Sprintf("%s would be written twice. %s", counted(*table.Duplicates, "row"), table.Remedy)
+	}
+	return table.Remedy
+}

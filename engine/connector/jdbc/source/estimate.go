@@ -1,0 +1,32 @@
+package source
+
+import (
+	"context"
+	"errors"
+
+	"seikan/engine/connector/jdbc/connection"
+)
+
+// EstimateRows implements plugin.RowEstimator. Statistics say nothing about the result of a query.
+func (s *Source) EstimateRows(ctx context.Context, tables []string) (_ map[string]int64, err error) {
+	db, conn, err := connection.Open(ctx, s.dialect, s.config)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { err = errors.Join(err, connection.Release(conn, err == nil), db.Close()) }()
+	estimates := map[string]int64{}
+	for _, name := range tables {
+		t, err := s.find(name)
+		if err != nil || t.hasOwnQuery {
+			continue
+		}
+		rows, known, err := s.dialect.Estimate(ctx, conn, t.path)
+		if err != nil {
+			return estimates, err
+		}
+		if known {
+			estimates[name] = rows
+		}
+	}
+	return estimates, nil
+}

@@ -1,0 +1,213 @@
+package savedjob
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"seikan/engine/jobfile/change"
+)
+
+// Review says what a new version does to the targets of a job that has run.
+type Review struct {
+	// Compared is false if the effect is unknown. Note then says why, and Tables is empty.
+	Compared bool   `json:"compared"`
+	Note     string `json:"note,omitempty"`
+	// Digest changes with the saved job, its state and the schema of its source. See Request.Plan.
+	Digest    string          `json:"digest"`
+	Tables    []ReviewedTable `json:"tables"`
+	Deletions []Offer         `json:"deletions"`
+	// Restricts indicates that the new version may withhold data that the old one delivers.
+	Restricts bool `json:"restricts,omitempty"`
+	// ReturnsTo is the version that resumes if the new one fails before writing.
+	ReturnsTo int64 `json:"returns_to_version,omitempty"`
+}
+
+// ReviewedTable is the effect of a change on one table of a source.
+type ReviewedTable struct {
+	Pipeline   int      `json:"pipeline"`
+	Table      string   `json:"table"`
+	Change     string   `json:"change"`             // unchanged, added, removed, copied_again or out_of_sync
+	Reasons    []string `json:"reasons,omitempty"`  // source, target, key, masks, filter, columns, types, transform or cursor
+	Reason     string   `json:"reason"`             // as a sentence
+	Obstacle   string   `json:"obstacle,omitempty"` // with out_of_sync: would_duplicate or cannot_reread
+	Remedy     string   `json:"remedy,omitempty"`   // of the obstacle
+	Targets    []string `json:"targets"`
+	NewTargets []string `json:"new_targets,omitempty"`
+	// MirrorDeletes indicates that env.mirror deletes the rows that the new version does not write, without a request.
+	MirrorDeletes bool `json:"mirror_deletes,omitempty"`
+	// Rows estimates how many rows are copied. It is omitted if that is unknown.
+	Rows *int64 `json:"estimated_rows,omitempty"`
+	// Duplicates is how many rows the append-only targets have, and would get a second time. It is omitted if that is unknown.
+	Duplicates *int64 `json:"duplicated_rows,omitempty"`
+}
+
+// Offer is a deletion that the user may request with a change.
+type Offer struct {
+	ID        string `json:"id"`   // for Request.Delete
+	Kind      string `json:"kind"` // rows, column or table
+	Target    string `json:"target"`
+	Column    string `json:"column,omitempty"`
+	Effect    string `json:"effect"`  // as a sentence
+	IfKept    string `json:"if_kept"` // as a sentence
+	Requested bool   `json:"requested"`
+}
+
+// StaleError is the refusal of a request whose Plan is not the present one. It is a state.ErrConflict.
+type StaleError struct {
+	error
+	Plan *Review // nil if there is nothing to compare
+}
+
+// Unwrap returns the conflict.
+func (e StaleError) Unwrap() error { return e.error }
+
+// UnapprovedReviewOf describes the outcome of a trial for a job that is not saved. Its runs delete nothing because of a change,
+// and a streaming one does not copy a table again by itself.
+func UnapprovedReviewOf(name string, o Outcome) *Review {
+	r := reviewOf(name, o)
+	r.Deletions = []Offer{}
+	for i := range r.Tables {
+		t := &r.Tables[i]
+		switch {
+		case !o.Streaming:
+		case t.Change == string(change.CopiedAgain):
+			t.Change = string(change.OutOfSync)
+			t.MirrorDeletes = false
+			t.Rows = nil
+			t.Remedy = fmt.Sprintf("After the restore, copy it again: seikan jobs resync %q %q", name, t.Table)
+		case t.Remedy != "":
+			t.Remedy = "Empty the job's targets, and run the file without --restore."
+		}
+	}
+	return r
+}
+
+// reviewOf describes the outcome of a trial. name is that of the job, for commands in remedies.
+func reviewOf(name string, o Outcome) *Review {
+	if !o.Compared {
+		return notCompared(o.whyNotCompared())
+	}
+	r := &Review{Compared: true, Digest: o.Digest, Tables: []ReviewedTable{}, Deletions: []Offer{}}
+	for _, t := range o.Tables {
+		r.Tables = append(r.Tables, t.reviewed(name, o.Streaming))
+		r.Restricts = r.Restricts || t.Restricts
+		for _, d := range t.Deletions {
+			if !slices.ContainsFunc(r.Deletions, func(other Offer) bool { return other.ID == d.ID() }) {
+				r.Deletions = append(r.Deletions, offerOf(d, slices.Contains(t.Aspects, change.Masks)))
+			}
+		}
+	}
+	return r
+}
+
+// notCompared returns the review of a change whose effect is unknown, and which may therefore withhold data.
+func notCompared(note string) *Review {
+	return &Review{Note: note, Digest: change.Digest("not compared"), Tables: []ReviewedTable{}, Deletions: []Offer{}, Restricts: true}
+}
+
+func (r *Review) markRequested(deletions []change.Deletion) {
+	for i, offer := range r.Deletions {
+		r.Deletions[i].Requested = slices.ContainsFunc(deletions, func(d change.Deletion) bool { return d.ID() == offer.ID })
+	}
+}
+
+func (o Outcome) whyNotCompared() string {
+	const effect = "The effect of the change is unknown, and the job keeps its position or cursor"
+	switch {
+	case o.Problem != "":
+		return fmt.Sprintf("%s. Save the file again before its first run to compare it. It cannot be planned: %s", effect, o.Problem)
+	case o.OldProblem != "":
+		return fmt.Sprintf("%s. The version that last ran cannot be planned: %s", effect, o.OldProblem)
+	}
+	return effect + ". Its state does not say which version wrote it."
+}
+
+func (t TriedTable) reviewed(job string, streaming bool) ReviewedTable {
+	out := ReviewedTable{
+		Pipeline:      t.Pipeline,
+		Table:         t.Table,
+		Change:        string(t.Kind),
+		Reason:        t.reason(),
+		Obstacle:      string(t.Obstacle),
+		Remedy:        t.remedy(job, streaming),
+		Targets:       t.Targets,
+		NewTargets:    t.NewTargets,
+		MirrorDeletes: t.MirrorDeletes && t.Kind == change.CopiedAgain,
+		Rows:          t.Rows,
+		Duplicates:    t.Duplicates,
+	}
+	for _, aspect := range t.Aspects {
+		out.Reasons = append(out.Reasons, string(aspect))
+	}
+	return out
+}
+
+func (t TriedTable) reason() string {
+	switch {
+	case t.Kind == change.Unchanged && t.KeepsState:
+		return "It continues from its position."
+	case t.Kind == change.Unchanged:
+		return "Every run copies it in full."
+	case t.Kind == change.Added:
+		return "It is new to the job."
+	case t.Kind == change.Removed:
+		return "It is no longer read, and its targets are kept."
+	}
+	var aspects []string
+	for _, aspect := range t.Aspects {
+		aspects = append(aspects, string(aspect))
+	}
+	changed := "Its " + inWords(aspects) + " changed"
+	switch {
+	case t.Obstacle == change.CannotReread:
+		return changed + ", but the source cannot read it again."
+	case t.Obstacle == change.WouldDuplicate:
+		return fmt.Sprintf("%s, but copying it again would duplicate the rows of %s.", changed, inWords(t.AppendOnly))
+	case !t.KeepsState:
+		return changed + ", and every run copies it in full."
+	}
+	return changed + "."
+}
+
+func (t TriedTable) remedy(job string, streaming bool) string {
+	switch {
+	case t.Obstacle == change.CannotReread:
+		return "To read what the source still has, empty the job's targets and save with --apply start_over."
+	case t.Obstacle != change.WouldDuplicate:
+		return ""
+	case streaming:
+		return fmt.Sprintf("Replace %s by a new target, or empty the job's targets and save with --apply start_over.",
+			inWords(t.AppendOnly))
+	}
+	return fmt.Sprintf("Replace %s by a new target, or empty the job's targets and run: seikan job forget %q", inWords(t.AppendOnly), job)
+}
+
+// inWords joins words as in "a, b and c".
+func inWords(words []string) string {
+	if len(words) < 2 {
+		return strings.Join(words, "")
+	}
+	last := len(words) - 1
+	return strings.Join(words[:last], ", ") + " and " + words[last]
+}
+
+// offerOf describes a deletion. masks reports that the masks of its table have changed.
+func offerOf(d change.Deletion, masks bool) Offer {
+	o := Offer{ID: d.ID(), Kind: string(d.Kind), Target: d.Target, Column: d.Column}
+	switch d.Kind {
+	case change.DeleteRows:
+		o.Effect = fmt.Sprintf("Delete the rows of %s that the new version does not write.", d.Target)
+		o.IfKept = "They are no longer updated."
+	case change.DropColumn:
+		o.Effect = fmt.Sprintf("Drop the column %s of %s.", d.Column, d.Target)
+		o.IfKept = "Its values stay readable."
+	case change.DropTarget:
+		o.Effect = fmt.Sprintf("Drop %s.", d.Target)
+		o.IfKept = "Its rows are no longer updated."
+	}
+	if masks {
+		o.IfKept = "The data stays without the new masks."
+	}
+	return o
+}

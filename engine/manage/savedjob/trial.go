@@ -1,0 +1,266 @@
+package savedjob
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"seikan/db/state"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/foundation/secret"
+	"seikan/engine/jobfile/change"
+	"seikan/engine/plan"
+	"seikan/engine/plugin"
+	"seikan/engine/runtime/checkpoint"
+	"seikan/storage"
+)
+
+// Trial is a version of a job to plan without starting it.
+type Trial struct {
+	Job state.Job `json:"job"` // with a new ID
+	// Last is the run with whose state Job is compared, with its file. Without one, Job is only planned.
+	Last *state.Job `json:"last,omitempty"`
+	// Before is change.Approval.Before of a change that is still pending. It takes the place of the file of Last.
+	Before []byte `json:"before,omitempty"`
+}
+
+// Outcome is the result of a Trial.
+type Outcome struct {
+	Problem string `json:"problem,omitempty"` // why the version cannot be planned
+	// Faulty indicates that the version itself causes Problem, so that neither waiting nor the next day's data will help.
+	Faulty     bool   `json:"faulty,omitempty"`
+	OldProblem string `json:"old_problem,omitempty"` // why the version that last ran cannot be planned, if that was necessary
+
+	Compared  bool         `json:"compared,omitempty"`
+	Streaming bool         `json:"streaming,omitempty"`
+	Upgraded  bool         `json:"upgraded,omitempty"` // all nodes carry out changes
+	Tables    []TriedTable `json:"tables,omitempty"`
+	Digest    string       `json:"digest,omitempty"` // of both versions and the source's schema
+	Before    []byte       `json:"before,omitempty"` // see change.Approval
+}
+
+// TriedTable is the change of a table, with what the plan and the servers say about it.
+type TriedTable struct {
+	change.TableChange
+	KeepsState bool     `json:"keeps_state,omitempty"` // see change.Table
+	AppendOnly []string `json:"append_only,omitempty"` // the targets that have rows of the table, and would get them twice
+	Rows       *int64   `json:"rows,omitempty"`        // see ReviewedTable
+	Duplicates *int64   `json:"duplicates,omitempty"`
+	Digest     string   `json:"digest"` // of the table in both versions
+}
+
+// Planner carries out trials where the job's runs are planned: on the master, or in local mode.
+type Planner struct {
+	Jobs  *state.Jobs
+	Blobs storage.Store
+	Build func(context.Context, state.Job) (*plan.Plan, error)
+
+	Upgraded bool // see Outcome
+}
+
+const (
+	// PlanWithin limits planning. With countWithin, it is less than the minute for which the command line waits for an answer.
+	PlanWithin = 45 * time.Second
+	// countWithin limits the counts of a trial, which are only informative.
+	countWithin = 3 * time.Second
+	countAtOnce = 4
+)
+
+// Try plans a version and compares it with the one that wrote the job's state. It changes nothing.
+func (p Planner) Try(ctx context.Context, t Trial) (Outcome, error) {
+	within, cancel := context.WithTimeout(ctx, PlanWithin)
+	defer cancel()
+	out := Outcome{Streaming: t.Job.Mode == streaming, Upgraded: p.Upgraded}
+	if out.Streaming && t.Last != nil { // the sources continue from its checkpoints
+		t.Job.ID = t.Last.ID
+	}
+	built, failure := p.Build(within, t.Job)
+	if failure != nil {
+		out.Problem = problemOf(within, failure)
+		out.Faulty = within.Err() == nil && retry.IsPermanent(failure) && (out.Streaming || p.lastKeepsState(within, t))
+		return out, ctx.Err()
+	}
+	if t.Last == nil {
+		return out, nil
+	}
+	before, found, err := p.stored(ctx, *t.Last)
+	switch {
+	case err != nil:
+		return out, err
+	case found:
+	case t.Before != nil:
+		out.Before = t.Before
+		before, err = change.Decode(t.Before)
+	case t.Last.Text == "":
+		return out, nil
+	default:
+		old, failure := p.Build(within, *t.Last)
+		if failure != nil {
+			out.OldProblem = problemOf(within, failure)
+			return out, ctx.Err()
+		}
+		before = old.Version()
+		out.Before, err = before.Encode()
+	}
+	if err != nil {
+		return out, err
+	}
+	if err := out.compare(before, built); err != nil {
+		return out, err
+	}
+	countRows(ctx, built, out.Tables)
+	return out, nil
+}
+
+func problemOf(within context.Context, failure error) string {
+	if errors.Is(within.Err(), context.DeadlineExceeded) {
+		return fmt.Sprintf("a source or sink did not respond within %v", PlanWithin)
+	}
+	return secret.Mask(failure.Error())
+}
+
+// lastKeepsState reports whether the batch job that last ran has a cursor, and can still be planned. If it cannot, the cause may
+// lie outside the file, such as data that arrives only before each run.
+func (p Planner) lastKeepsState(ctx context.Context, t Trial) bool {
+	if t.Last == nil || t.Last.Text == "" {
+		return false
+	}
+	old, err := p.Build(ctx, *t.Last)
+	return err == nil && slices.ContainsFunc(old.Version().Tables, func(t change.Table) bool { return t.KeepsState })
+}
+
+// stored returns the version that is stored with the state of a run.
+func (p Planner) stored(ctx context.Context, last state.Job) (v change.Version, found bool, err error) {
+	if last.Mode == streaming {
+		return checkpoint.StoredVersion(ctx, p.Jobs, p.Blobs, last.ID)
+	}
+	return v, false, nil
+}
+
+type tableID struct {
+	pipeline int
+	name     string
+}
+
+func tablesOf(v change.Version) map[tableID]change.Table {
+	byID := map[tableID]change.Table{}
+	for _, t := range v.Tables {
+		byID[tableID{t.Pipeline, t.Name}] = t
+	}
+	return byID
+}
+
+// compare fills in what change.Compare says.
+func (o *Outcome) compare(before change.Version, built *plan.Plan) error {
+	after := built.Version()
+	was, is := tablesOf(before), tablesOf(after)
+	digests := sourceColumns(built)
+	for _, c := range change.Compare(before, after) {
+		id := tableID{c.Pipeline, c.Table}
+		both, err := json.Marshal([]change.Table{was[id], is[id]})
+		if err != nil {
+			return err
+		}
+		t := TriedTable{TableChange: c, KeepsState: is[id].KeepsState, Digest: change.Digest(string(both))}
+		for _, r := range is[id].Routes {
+			namesake := slices.ContainsFunc(was[id].Routes, func(old change.Route) bool { return old.TargetName == r.TargetName })
+			hasRows := namesake || !slices.Contains(c.NewTargets, r.TargetName)
+			if c.Obstacle == change.WouldDuplicate && !r.Overwrites && hasRows {
+				t.AppendOnly = append(t.AppendOnly, r.TargetName)
+			}
+		}
+		o.Tables = append(o.Tables, t)
+		digests = append(digests, t.Digest)
+	}
+	o.Compared = true
+	o.Digest = change.Digest(digests...)
+	return nil
+}
+
+// sourceColumns returns the names and types of the columns that a plan reads.
+func sourceColumns(p *plan.Plan) (texts []string) {
+	for _, pipeline := range p.Pipelines {
+		for _, table := range pipeline.Source.Tables {
+			for _, c := range table.Columns {
+				texts = append(texts, c.Name, c.Type.String())
+			}
+		}
+	}
+	return texts
+}
+
+// countRows adds the numbers of rows that the servers tell within countWithin.
+func countRows(ctx context.Context, p *plan.Plan, tables []TriedTable) {
+	ctx, cancel := context.WithTimeout(ctx, countWithin)
+	defer cancel()
+	var counting errgroup.Group
+	counting.SetLimit(countAtOnce)
+	for _, pipeline := range p.Pipelines {
+		counting.Go(func() error {
+			estimateRows(ctx, pipeline, tables)
+			return nil
+		})
+	}
+	for i := range tables {
+		t := &tables[i]
+		if t.Obstacle != change.WouldDuplicate || ctx.Err() != nil {
+			continue
+		}
+		counting.Go(func() error {
+			t.Duplicates = rowsOfTargets(ctx, p.Pipelines[t.Pipeline-1], t)
+			return nil
+		})
+	}
+	_ = counting.Wait() // a count that fails stays unknown
+}
+
+// estimateRows sets Rows of the tables that a pipeline would copy, as far as its source has statistics.
+func estimateRows(ctx context.Context, p *plan.Pipeline, tables []TriedTable) {
+	copied := map[string]*TriedTable{}
+	for i := range tables {
+		if t := &tables[i]; t.Pipeline == p.ID && (t.Kind == change.Added || t.Kind == change.CopiedAgain) {
+			copied[t.Table] = t
+		}
+	}
+	if len(copied) == 0 {
+		return
+	}
+	source := p.Source.Source
+	if captured, ok := source.(plugin.SnapshotSource); ok {
+		source, _ = captured.Snapshot(ctx) // nil if the tables cannot be read by themselves
+	}
+	estimator, ok := source.(plugin.RowEstimator)
+	if !ok {
+		return
+	}
+	estimates, _ := estimator.EstimateRows(ctx, slices.Sorted(maps.Keys(copied))) // the others stay unknown
+	for name, rows := range estimates {
+		copied[name].Rows = &rows
+	}
+}
+
+// rowsOfTargets returns how many rows the append-only targets of a table have, or nil if that is unknown.
+func rowsOfTargets(ctx context.Context, p *plan.Pipeline, t *TriedTable) *int64 {
+	var sum int64
+	for i, target := range p.Targets(t.Table) {
+		if !slices.Contains(t.AppendOnly, t.Targets[i]) {
+			continue
+		}
+		counter, ok := p.Sinks[target.Sink].Tables[target.Table].Sink.(plugin.RowCounter)
+		if !ok {
+			return nil
+		}
+		rows, err := counter.CountRows(ctx)
+		if err != nil {
+			return nil
+		}
+		sum += rows
+	}
+	return &sum
+}
