@@ -139,6 +139,10 @@ type Split struct {
 	// Owner is the subtask (modulo the parallelism) that must read the split, plus one; 0 lets
 	// any idle reader take it.
 	Owner int `json:"owner,omitempty"`
+	// Pass is the record.Batch.Pass of the split's rows. A split with an Action stands for that action on Table, and no reader
+	// gets it. Only the engine sets them.
+	Pass   int               `json:"pass,omitempty"`
+	Action record.ActionKind `json:"action,omitempty"`
 }
 
 // Discovery is what an enumerator found.

@@ -215,6 +215,9 @@ type Task struct {
 // DeliveryHistory records what earlier runs of the same job have delivered: items with a key, such as the path of a
 // file, and a version.
 type DeliveryHistory interface {
+	// Scope returns a text, which may be empty, that the keys of all items of a table must contain. The engine has a table read
+	// in full by changing its scope.
+	Scope(table string) string
 	// Known returns a function that tells the version in which an item was delivered, and false if it was not.
 	Known(ctx context.Context) (func(key string) (version string, known bool), error)
 	// Claim reserves items for this run, in place of its earlier claim. It returns those that no other run has reserved.

@@ -4,6 +4,7 @@ package releases
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"seikan/appliance/testbed"
@@ -39,6 +40,28 @@ func TestNextRunReadsOnlyNewRows(t *testing.T) {
 			name := "by_" + column
 			s.run("run", "-q", name+".conf")
 			sameRows(t, name, s.csvRows(name), []string{"1", "2"})
+		}
+	})
+}
+
+// The state of an earlier release belongs to the target that the job has at the upgrade. A script that gives each run its own
+// directory still gets only the new rows in each.
+func TestAdoptedCursorAndOtherTargets(t *testing.T) {
+	t.Parallel()
+	eachSite(t, incrementalSample, func(t *testing.T, s *site) {
+		original, source := s.read("by_id.conf"), s.sqlite("source.db")
+		for _, id := range []string{"2", "3"} {
+			source.exec("INSERT INTO log VALUES (" + id + ", NULL)")
+			s.run("run", "-q", s.write("by_id.conf", strings.Replace(original, "path = by_id", "path = day"+id, 1)))
+			sameRows(t, "day"+id, s.csvRows("day"+id), []string{id})
+		}
+		before, _, _ := strings.Cut(original, "sink {")
+		keyed := `sink { Jdbc { url = "jdbc:sqlite:copy.db", generate_sink_sql = true, table = log, primary_keys = [id] } }`
+		s.run("run", "-q", s.write("by_id.conf", before+keyed))
+		var rows int
+		must(t, s.sqlite("copy.db").QueryRow("SELECT count(*) FROM log").Scan(&rows))
+		if rows != 3 {
+			t.Errorf("the new table has %d of 3 rows", rows)
 		}
 	})
 }

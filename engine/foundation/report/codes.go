@@ -48,7 +48,7 @@ var Meanings = []Meaning{
 	{KeysMayMerge, "The target may take different keys of the source for equal."},
 	{ChangesAppended, "Updates and deletes arrive as additional rows, and the old rows stay."},
 	{ChangesMissed, "Some updates or deletes of the source do not reach the target."},
-	{OutOfSync, "A table of a continuous job differs until it is resynced."},
+	{OutOfSync, "A table of a continuous or incremental job differs until it is copied again."},
 	{SchemaDiffers, "The target did not follow a change of the source's schema, or is defined differently."},
 	{ColumnOmitted, "A column or field of the source does not become a column of the target."},
 	{TypePoorer, "A column has a type in the target that says less or compares differently."},

@@ -7,6 +7,9 @@
 //
 // Start with List.Claim and List.Finish; verdictOn decides about the claims of other runs. An item must never enter the
 // list before its rows are committed.
+//
+// The items belong to a source and its targets. List.Begin compares each table with its track, the definition that has
+// produced its items, and decider.decideTable says whether the table keeps them.
 package incremental
 
 import (
@@ -16,11 +19,13 @@ import (
 	"log/slog"
 	"maps"
 	"math"
+	"slices"
 	"strings"
 	"time"
 
 	"seikan/db/state"
 	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/change"
 	"seikan/engine/plugin"
 	"seikan/storage"
 )
@@ -37,6 +42,8 @@ type List struct {
 	folder string
 	parts  map[string]bool // names of those in known
 	known  items
+
+	decisions map[string]decision // of Begin, by table
 }
 
 var _ plugin.DeliveryHistory = (*List)(nil)
@@ -100,13 +107,14 @@ func (l *List) refresh(ctx context.Context) (items, error) {
 				return nil, err
 			}
 			l.parts[name] = true
+			if !isFirst {
+				maps.DeleteFunc(part, func(key string, i item) bool { return l.known[key] == i }) // a merged part repeats them
+				fresh.merge(part)
+			}
 			if len(l.known) == 0 {
 				l.known = part
 			} else {
 				l.known.merge(part)
-			}
-			if !isFirst {
-				fresh.merge(part)
 			}
 		}
 		if !gone {
@@ -244,6 +252,10 @@ func (l *List) Finish(ctx context.Context) error {
 	if err := l.open(ctx); err != nil {
 		return err
 	}
+	at := l.Now().UnixMilli()
+	if err := l.mergeParts(ctx, at); err != nil {
+		return err
+	}
 	mine, err := read(ctx, l.Blobs, l.claimName())
 	if errors.Is(err, storage.ErrNotExist) { // nothing was new, or an earlier call has finished
 		return nil
@@ -251,13 +263,8 @@ func (l *List) Finish(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	at := l.Now().UnixMilli()
 	for key, i := range mine {
 		mine[key] = item{version: i.version, at: at}
-	}
-	merged, err := l.mergeParts(ctx, mine)
-	if err != nil {
-		return err
 	}
 	if len(mine) > 0 {
 		name := fmt.Sprintf("%s%s%013d-%s-%d", l.folder, partsFolder, at, l.JobID, l.Pipeline)
@@ -265,27 +272,36 @@ func (l *List) Finish(ctx context.Context) error {
 			return err
 		}
 	}
-	return l.Blobs.Delete(ctx, append(merged, l.claimName())...)
+	return l.Blobs.Delete(ctx, l.claimName())
 }
 
-// mergeParts adds all parts of the list to into if there are too many, and returns their names.
-func (l *List) mergeParts(ctx context.Context, into items) (merged []string, _ error) {
+// mergeParts replaces the parts of other runs by one if there are too many. That part has no owner, because the other pipelines of
+// this run must still read it.
+func (l *List) mergeParts(ctx context.Context, at int64) error {
 	names, err := list(ctx, l.Blobs, l.folder+partsFolder)
+	names = slices.DeleteFunc(names, func(name string) bool {
+		job, _, _ := owner(name)
+		return job == l.JobID
+	})
 	if err != nil || len(names) < maxParts {
-		return nil, err
+		return err
 	}
+	all := items{}
 	for _, name := range names {
 		part, err := read(ctx, l.Blobs, name)
 		if errors.Is(err, storage.ErrNotExist) {
-			continue // in a part that another run has just written
+			return nil // another run or pipeline has just merged the parts
 		}
 		if err != nil {
-			return nil, err
+			return err
 		}
-		into.merge(part)
-		merged = append(merged, name)
+		all.merge(part)
 	}
-	return merged, nil
+	merged := fmt.Sprintf("%s%s%013d-%s-merged", l.folder, partsFolder, at, change.Digest(names...))
+	if err := write(ctx, l.Blobs, merged, all); err != nil {
+		return err
+	}
+	return l.Blobs.Delete(ctx, names...)
 }
 
 func (l *List) claimName() string {

@@ -11,6 +11,10 @@ type incremental struct{ *enumerator }
 
 var _ plugin.SplitListener = incremental{}
 
+func (e incremental) key() string {
+	return e.task.History.Scope(e.source.Readings[0].Schema().Table()) + e.source.HistoryKey
+}
+
 // Discover starts the split at the token of the previous run. Discovery ends only once the new token is claimed.
 func (e incremental) Discover(ctx context.Context) (plugin.Discovery, error) {
 	if e.Listed {
@@ -24,7 +28,7 @@ func (e incremental) Discover(ctx context.Context) (plugin.Discovery, error) {
 	if err != nil {
 		return found, err
 	}
-	token, _ := known(e.source.HistoryKey)
+	token, _ := known(e.key())
 	found.Splits[0].At.Token = []byte(token)
 	found.Done = false
 	return found, nil
@@ -41,6 +45,6 @@ func (e incremental) claim(ctx context.Context, token []byte) error {
 	if _, err := e.task.History.Known(ctx); err != nil { // Claim skips keys that were delivered since the last call of Known
 		return err
 	}
-	_, err := e.task.History.Claim(ctx, map[string]string{e.source.HistoryKey: string(token)})
+	_, err := e.task.History.Claim(ctx, map[string]string{e.key(): string(token)})
 	return err
 }

@@ -127,12 +127,15 @@ func (pc *PipelineCoordinator) Prepare(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if err := pc.beginDeliveries(ctx, restored); err != nil {
+		return pc.located(fmt.Errorf("%s: %w", p.Source.Action, err), 0)
+	}
 	var source plugin.Enumerator
 	if !restored.Done {
 		task := p.Exposure(0).Task(pc.task(p.Source.Action))
 		task.Masked = p.Masked
 		task.ExactlyOnce, task.Prunes = p.ExactlyOnce(), p.Prunes
-		if source, err = p.Source.Source.Enumerator(ctx, task, restored.State); err != nil {
+		if source, err = pc.openEnumerator(ctx, task, restored.State); err != nil {
 			return pc.located(fmt.Errorf("%s: %w", p.Source.Action, err), 0)
 		}
 	}
@@ -264,7 +267,7 @@ func (pc *PipelineCoordinator) Run(ctx context.Context) (kind record.BarrierKind
 	pc.acknowledgeEnd(ctx)
 	if pc.cfg.Delivered != nil {
 		failpoint.Point("delivered.before")
-		err = pc.cfg.Delivered.Finish(ctx)
+		err = pc.finishDeliveries(ctx)
 		failpoint.Point("delivered.after")
 	}
 	return kind, err

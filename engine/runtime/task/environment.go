@@ -11,7 +11,6 @@ import (
 	"seikan/engine/foundation/report"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
-	"seikan/engine/plugin/incremental"
 	"seikan/engine/runtime/checkpoint"
 	"seikan/storage"
 )
@@ -63,13 +62,11 @@ func (e Environment) Coordinator(ctx context.Context, p *plan.Plan, t plugin.Tas
 		cfg.Interval = e.Interval
 	}
 	if cfg.Pipeline.Source != nil && cfg.Pipeline.Source.Source.Traits().OnlyNew {
-		noCursors, err := e.Jobs.NoCursors(ctx, t.JobID)
+		list, err := e.delivered(ctx, t)
 		if err != nil {
 			return cfg, err
 		}
-		if !noCursors {
-			cfg.Delivered = &incremental.List{Jobs: e.Jobs, Blobs: e.Blobs, Log: t.Log, JobID: t.JobID, Pipeline: t.Pipeline, Now: time.Now}
-		}
+		cfg.Delivered = list
 	}
 	if cfg.Pipeline.Source != nil {
 		var err error

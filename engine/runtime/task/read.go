@@ -133,6 +133,9 @@ func (c *Subtask) wait(ctx context.Context) error {
 // startSplit starts to read a split at its own position, or further on if the ledgers of all sinks already hold
 // more.
 func (c *Subtask) startSplit(ctx context.Context, s plugin.Split) error {
+	if s.Action != "" {
+		return c.runAction(ctx, s)
+	}
 	at, found, err := c.resumePosition(ctx, s)
 	if err != nil {
 		return err
@@ -177,6 +180,9 @@ func (c *Subtask) processBatch(ctx context.Context, b *record.Batch) error {
 		t.ReadBytes.Add(b.Bytes)
 		c.countKinds(&t.readKinds, b)
 		c.meter.rows[0].out.Add(int64(n))
+	}
+	if s := c.splits[b.Split]; s != nil && s.Pass != 0 {
+		b.Pass = s.Pass
 	}
 	// route releases the batch, so what is needed afterwards is copied here.
 	id := b.Split

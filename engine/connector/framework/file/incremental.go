@@ -34,8 +34,8 @@ func newOptions() []option.Option {
 type Absolute interface{ Absolute(path string) string }
 
 // key returns a function that identifies a file among those that a job has delivered. Two tables may have the same files.
-func (t *table) key() func(Info) string {
-	prefix, root := t.schema.Table()+"|", t.root
+func (t *table) key(history plugin.DeliveryHistory) func(Info) string {
+	prefix, root := history.Scope(t.schema.Table())+t.schema.Table()+"|", t.root
 	if a, ok := t.sys.(Absolute); ok {
 		root = a.Absolute(root)
 	}
@@ -76,7 +76,7 @@ func (s *source) selectFiles(ctx context.Context, task plugin.Task, resumed bool
 		}
 		out[i].files = (files{})
 		if len(mine) > 0 {
-			key := t.key()
+			key := t.key(task.History)
 			for f := range t.found.files.all() {
 				if _, is := mine[key(f)]; is {
 					out[i].files.add(f)
@@ -102,7 +102,7 @@ func (s *source) claim(ctx context.Context, task plugin.Task) (map[string]string
 		if !t.onlyNew {
 			continue
 		}
-		keyOf := t.key()
+		keyOf := t.key(task.History)
 		for f := range t.found.files.all() {
 			key, now := keyOf(f), version(f)
 			switch before, is := known(key); {

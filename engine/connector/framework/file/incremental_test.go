@@ -16,6 +16,8 @@ import (
 // earlier are the files that a job has delivered.
 type earlier struct{ known, mine map[string]string }
 
+func (*earlier) Scope(string) string { return "" }
+
 func (e *earlier) Known(context.Context) (func(string) (string, bool), error) {
 	return func(key string) (string, bool) {
 		version, known := e.known[key]

@@ -23,6 +23,7 @@ import (
 
 // window is the range of incremental_column that a run reads.
 type window struct {
+	name       string       // in the keys of the table's items
 	key        string       // of the greatest value among the items of earlier runs
 	first      bool         // no run has delivered rows
 	nulls      bool         // the column has only nulls, and their rows are read
@@ -92,7 +93,7 @@ func (e *enumerator) findNew(ctx context.Context, resumed bool) error {
 		return err
 	}
 	log := cmp.Or(e.task.Log, slog.New(slog.DiscardHandler))
-	e.windows = e.source.windows(known)
+	e.windows = e.source.windows(known, e.task.History.Scope)
 	var claims map[string]string
 	if resumed {
 		claims, err = e.task.History.Claimed(ctx)
@@ -141,16 +142,18 @@ func (w *window) overlap(t *table, overwrites bool) error {
 }
 
 // windows returns a window for each incremental table, with the key of its greatest value in this database.
-func (s *Source) windows(known func(string) (string, bool)) map[*table]*window {
+func (s *Source) windows(known func(string) (string, bool), scope func(table string) string) map[*table]*window {
 	out, address := map[*table]*window{}, s.address()
 	for _, t := range s.tables {
 		if !t.onlyNew {
 			continue
 		}
-		out[t] = &window{key: t.valueKey()}
-		if first, ok := known(t.databaseKey()); ok && first != address {
-			out[t].key += otherDatabase + address
+		w := &window{name: scope(t.schema.Table()) + t.schema.Table() + "|" + t.column.name}
+		w.key = w.valueKey()
+		if first, ok := known(w.databaseKey()); ok && first != address {
+			w.key += otherDatabase + address
 		}
+		out[t] = w
 	}
 	return out
 }
@@ -158,8 +161,8 @@ func (s *Source) windows(known func(string) (string, bool)) map[*table]*window {
 // followClaim lets a resumed run continue with the values that it began with, even if the address has changed.
 func (e *enumerator) followClaim(claims map[string]string, log *slog.Logger) {
 	keys, moved := claimedKeys(claims), false
-	for t, w := range e.windows {
-		if key, ok := keys[t.valueKey()]; ok && key != w.key {
+	for _, w := range e.windows {
+		if key, ok := keys[w.valueKey()]; ok && key != w.key {
 			w.key, moved = key, true
 		}
 	}
@@ -187,14 +190,14 @@ func (e *enumerator) claim(ctx context.Context, known func(string) (string, bool
 		if key != "" {
 			fresh[key] = value
 		}
-		_, owned := known(t.databaseKey())
+		_, owned := known(w.databaseKey())
 		if !owned && (key != "" || w.low != nil) {
-			fresh[t.databaseKey()] = address
+			fresh[w.databaseKey()] = address
 		}
 		switch {
 		case !owned && w.low != nil:
 			adopted = append(adopted, t.schema.Table())
-		case w.key != t.valueKey() && w.first && key != "":
+		case w.key != w.valueKey() && w.first && key != "":
 			unknown = append(unknown, t.schema.Table())
 		}
 	}

@@ -6,7 +6,8 @@ import (
 	"strings"
 )
 
-// The list of what earlier runs delivered has these items for an incremental column, where NAME is "table|column":
+// The list of what earlier runs delivered has these items for an incremental column, where NAME is the table's scope and
+// "table|column":
 //
 //	column|NAME          the greatest value in the first database that the job has read; earlier versions know only this one
 //	database|NAME        the address of that database
@@ -16,10 +17,10 @@ import (
 const otherDatabase = "|@"
 
 // valueKey returns the key of the greatest value in the job's first database.
-func (t *table) valueKey() string { return "column|" + t.schema.Table() + "|" + t.column.name }
+func (w *window) valueKey() string { return "column|" + w.name }
 
 // databaseKey returns the key of the address of the job's first database.
-func (t *table) databaseKey() string { return "database|" + t.schema.Table() + "|" + t.column.name }
+func (w *window) databaseKey() string { return "database|" + w.name }
 
 func nullsKey(valueKey string) string { return "nulls|" + valueKey }
 

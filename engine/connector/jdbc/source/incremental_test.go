@@ -21,6 +21,8 @@ type earlier struct {
 	log         strings.Builder // the warnings of the last run
 }
 
+func (*earlier) Scope(string) string { return "" }
+
 func (e *earlier) Known(context.Context) (func(string) (string, bool), error) {
 	return func(key string) (string, bool) {
 		v, known := e.known[key]

@@ -1,0 +1,201 @@
+package incremental
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strconv"
+
+	"seikan/engine/foundation/report"
+	"seikan/engine/jobfile/change"
+	"seikan/storage"
+)
+
+// Begin decides which tables of the pipeline keep their state, and stores that before any row is written, so that a run which
+// fails cannot leave its rows under another version's name. It returns the differences that the job's changes have caused. Begin
+// precedes all other calls of an attempt.
+func (l *List) Begin(ctx context.Context, start Start) ([]report.Difference, error) {
+	if _, err := l.Known(ctx); err != nil {
+		return nil, err
+	}
+	tracks, err := tracksIn(l.known)
+	if err != nil || len(tracks) == 0 && !start.Upgraded { // an older node may start the next run
+		return nil, err
+	}
+	if len(tracks) == 0 && (len(l.known) > 0 || start.Resumed) {
+		if tracks, err = l.adopt(ctx, start); err != nil {
+			return nil, err
+		}
+	}
+	d := decider{Start: start, jobID: l.JobID, pipeline: l.Pipeline, tracks: tracks}
+	d.adopted = slices.ContainsFunc(tracks, func(t track) bool { return t.Adopted })
+	decisions, changed, err := d.decide()
+	if err != nil {
+		return nil, err
+	}
+	l.decisions = map[string]decision{}
+	var differences []report.Difference
+	for _, one := range decisions {
+		l.decisions[one.table.Name] = one
+		changed = append(changed, one.track)
+		differences = append(differences, one.differences()...)
+		if one.again {
+			l.Log.Info("the table is read in full, because the job has changed", "table", one.table.Name)
+		}
+	}
+	return differences, l.store(ctx, changed, l.Now().UnixMilli())
+}
+
+// adopt gives state without tracks to the version before the approved one, or else to the present version. It stores the tracks of
+// all pipelines, because another one may fail before it begins.
+func (l *List) adopt(ctx context.Context, start Start) (tracks []track, err error) {
+	before := start.Version
+	if start.Approval != nil && len(start.Approval.Before) > 0 {
+		if before, err = change.Decode(start.Approval.Before); err != nil {
+			return nil, err
+		}
+	}
+	tables, pipelines := distinct(before.Tables)
+	for i, t := range tables {
+		if t.KeepsState {
+			tracks = append(tracks, track{ID: fingerprint(t), Name: t.Name, Pipelines: pipelines[i], Routes: routesOf(t), Adopted: true})
+		}
+	}
+	return tracks, l.store(ctx, tracks, 0) // older than whatever another pipeline has stored since
+}
+
+// store adds the tracks that have changed to the list, in one write. at is the time in milliseconds.
+func (l *List) store(ctx context.Context, tracks []track, at int64) error {
+	part := items{}
+	for _, t := range tracks {
+		text, err := json.Marshal(t)
+		if err != nil {
+			return err
+		}
+		if old := l.known[trackKey+t.ID]; old.version != string(text) {
+			part[trackKey+t.ID] = item{version: string(text), at: max(at, old.at+1)} // the clocks of nodes may differ
+		}
+	}
+	if len(part) == 0 {
+		return nil
+	}
+	name := fmt.Sprintf("%s%s%013d-%s-%s-%d", l.folder, partsFolder, at, change.Digest(fmt.Sprint(part)), l.JobID, l.Pipeline)
+	if err := write(ctx, l.Blobs, name, part); err != nil {
+		return err
+	}
+	l.parts[name] = true
+	l.known.merge(part)
+	return nil
+}
+
+// Scope implements plugin.DeliveryHistory.
+func (l *List) Scope(table string) string { return l.decisions[table].track.Scope }
+
+// Pruned returns the tables whose full copy in this run ends by deleting all other rows from their targets.
+func (l *List) Pruned() []string {
+	var tables []string
+	for name, d := range l.decisions {
+		if d.track.Prune == l.JobID {
+			tables = append(tables, name)
+		}
+	}
+	slices.Sort(tables)
+	return tables
+}
+
+// IsCurrent reports whether no later run has started a table over.
+func (l *List) IsCurrent(ctx context.Context, table string) (bool, error) {
+	if _, err := l.refresh(ctx); err != nil {
+		return false, err
+	}
+	return l.isCurrent(l.decisions[table].track), nil
+}
+
+func (l *List) isCurrent(t track) bool {
+	var stored track
+	return json.Unmarshal([]byte(l.known[trackKey+t.ID].version), &stored) == nil && stored.Scope == t.Scope
+}
+
+// Settle records what the run has done to the targets, after its last commit and before Finish. hasRead reports whether the run
+// has read rows of a table.
+func (l *List) Settle(ctx context.Context, hasRead func(table string) bool) error {
+	if _, err := l.Known(ctx); err != nil {
+		return err
+	}
+	var tracks []track
+	for name, d := range l.decisions {
+		t := d.track
+		if hasRead(name) {
+			t = d.delivered
+		}
+		if t.Prune == l.JobID {
+			t.Prune = ""
+		}
+		if l.isCurrent(t) {
+			tracks = append(tracks, t)
+		}
+	}
+	return l.store(ctx, tracks, l.Now().UnixMilli())
+}
+
+// StoredVersion returns the version of a job that its cursors and lists of delivered files belong to. A target that is out of sync
+// differs from every version. found is false if the job has no state, or only that of a release before 0.3.0.
+func StoredVersion(ctx context.Context, blobs storage.Store, name string) (v change.Version, found bool, err error) {
+	l := List{Blobs: blobs, folder: folderOf(name, "")}
+	if _, err := l.refresh(ctx); err != nil {
+		return v, false, err
+	}
+	tracks, err := tracksIn(l.known)
+	for _, t := range tracks {
+		if t.Dormant {
+			continue
+		}
+		t.Routes = slices.DeleteFunc(t.Routes, func(r route) bool { return r.Unused })
+		for _, pipeline := range t.Pipelines {
+			v.Tables = append(v.Tables, t.table(pipeline, true))
+		}
+	}
+	return v, len(tracks) > 0, err
+}
+
+// startOver is the remedy that works for every job.
+const startOver = "empty the targets of the job and run seikan jobs forget NAME (seikan job forget NAME on a cluster), " +
+	"so that the next run copies everything"
+
+// differences returns how the targets of a table differ from what the present version would have written from scratch.
+func (d decision) differences() []report.Difference {
+	var out []report.Difference
+	remedy := startOver
+	if d.emptying {
+		remedy = "empty the targets of the table; the next run then copies it again"
+	}
+	add := func(code report.Code, column, cause, remedy string, r route) {
+		out = append(out, report.Difference{Code: code, Table: d.table.Name, Column: column, Cause: cause, Remedy: remedy,
+			Example: "target " + strconv.Quote(r.TargetName)})
+	}
+	for _, r := range d.delivered.Routes {
+		if r.Unused {
+			continue
+		}
+		if r.Doubted {
+			add(report.OutOfSync, "", "the source or target has changed, but the job began before release 0.3.0 and continues "+
+				"with new data only, so the target may lack earlier rows",
+				"if the name of the target changes on purpose, write the changing part as a variable, such as ${day}, and run the job "+
+					"once with its last value; otherwise "+startOver, r)
+		} else if r.Behind && d.outOfSync {
+			add(report.OutOfSync, "", "the job has changed, but the table was not copied again, because that could duplicate rows; "+
+				"the target lacks rows or has rows of an earlier version", remedy, r)
+		}
+		for _, left := range r.Left {
+			if left.Kind == change.DeleteRows {
+				add(report.RowsExtra, "", "the target may have rows of an earlier version of the job that copying again has not "+
+					"overwritten, with the values of that version", remedy, r)
+				continue
+			}
+			add(report.SchemaDiffers, left.Column, "the job no longer writes the column, and the target still has its earlier values",
+				remedy, r)
+		}
+	}
+	return out
+}

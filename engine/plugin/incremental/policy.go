@@ -1,0 +1,250 @@
+package incremental
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"unicode"
+
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/change"
+)
+
+func compare(before, after change.Table) change.TableChange {
+	return change.Compare(change.Version{Tables: []change.Table{before}}, change.Version{Tables: []change.Table{after}})[0]
+}
+
+// decideTable compares a table with its track.
+func (d *decider) decideTable(table change.Table, old track) (decision, error) {
+	edit := compare(old.table(table.Pipeline, false), table)
+	kind := edit.Kind
+	if kind == change.Unchanged {
+		kind = compare(old.table(table.Pipeline, true), table).Kind
+	}
+	switch {
+	case d.Resumed:
+		return keep(table, old, kind != change.Unchanged), nil
+	case d.doubts(table, old, edit):
+		return keep(table, withDoubts(table, old), false), nil
+	}
+	unfinishedPrune := old.Prune != "" && old.Prune != d.jobID
+	addedBack := old.Dormant && d.Approval != nil
+	if kind == change.CopiedAgain || (unfinishedPrune || addedBack) && overwrites(table) {
+		return d.copyAgain(table, old, edit), nil
+	}
+	hasLeftovers := slices.ContainsFunc(old.Routes, func(r route) bool { return !r.Unused && len(r.Left) > 0 })
+	if kind == change.Unchanged && !hasLeftovers && !old.Dormant {
+		return keep(table, old, false), nil
+	}
+	contents := d.contentsOf(table, old)
+	if isEmptied(table, contents) {
+		return d.copyAgain(table, old, edit), nil
+	}
+	if changesCursor(table, old) {
+		return decision{}, retry.Permanent(fmt.Errorf("table %s has another cursor column than in earlier runs, and reading it again "+
+			"would duplicate rows in a target that only appends. Go back to the earlier column, or %s", table.Name, startOver))
+	}
+	out := keep(table, old, kind != change.Unchanged)
+	out.emptying = !old.Adopted && !slices.Contains(contents, Unknown)
+	return out, nil
+}
+
+func overwrites(t change.Table) bool {
+	return !slices.ContainsFunc(t.Routes, func(r change.Route) bool { return !r.Overwrites })
+}
+
+// changesCursor reports whether a table finds its new rows by another column, for which no earlier run has stored a value.
+func changesCursor(table change.Table, old track) bool {
+	return len(table.Routes) > 0 && slices.ContainsFunc(old.Routes, func(was route) bool {
+		before, after := was.Digests[change.Cursor], table.Routes[0].Digests[change.Cursor]
+		return !was.Unused && before != "" && after != "" && before != after
+	})
+}
+
+// contentsOf returns the contents of each target of a table, where they prove that rows of the table are absent.
+func (d *decider) contentsOf(table change.Table, old track) []Contents {
+	out := make([]Contents, len(table.Routes))
+	if old.Adopted && d.Approval == nil { // its consumer may have been emptying the target all along
+		return out
+	}
+	for i, is := range table.Routes {
+		was := old.find(is)
+		followsVariable := was != nil && was.TargetLocation != is.TargetLocation
+		if !followsVariable && !d.isShared(is) {
+			out[i] = d.Contents(table.Name, i)
+		}
+	}
+	return out
+}
+
+// isEmptied reports whether a target of a table is empty, and copying the table again duplicates nothing in the others.
+func isEmptied(table change.Table, contents []Contents) bool {
+	for i, r := range table.Routes {
+		if !r.Overwrites && contents[i] != Empty {
+			return false
+		}
+	}
+	return slices.Contains(contents, Empty)
+}
+
+// doubts reports whether the change of a job that began before 0.3.0 may be no change for its author. A script that puts the date
+// into the target's name has always got only the new rows in each target, and must continue to.
+func (d *decider) doubts(table change.Table, old track, edit change.TableChange) bool {
+	if !old.Adopted {
+		return false
+	}
+	unsaved := d.Approval == nil
+	if unsaved && slices.Contains(edit.Aspects, change.Source) {
+		return true
+	}
+	return slices.ContainsFunc(table.Routes, func(is change.Route) bool {
+		if old.find(is) != nil {
+			return false
+		}
+		looksDated := slices.ContainsFunc(old.Routes, func(was route) bool {
+			return withoutDigits(was.TargetName) == withoutDigits(is.TargetName)
+		})
+		if is.Overwrites {
+			return unsaved && looksDated
+		}
+		return unsaved || looksDated
+	})
+}
+
+func withoutDigits(name string) string {
+	return strings.Join(strings.FieldsFunc(name, unicode.IsDigit), "")
+}
+
+// maxRoutes limits the targets that a track remembers of a job that gets a new one for each run.
+const maxRoutes = 100
+
+// withDoubts returns a track that continues with the table's present definition.
+func withDoubts(table change.Table, old track) track {
+	t := old.clone()
+	for _, is := range table.Routes {
+		if was := t.find(is); was != nil {
+			was.Route = is
+			was.Doubted = true
+			continue
+		}
+		t.Routes = append(t.Routes, route{Route: is, Doubted: true})
+	}
+	if excess := len(t.Routes) - max(maxRoutes, 2*len(table.Routes)); excess > 0 {
+		t.Routes = slices.Delete(t.Routes, len(table.Routes), len(table.Routes)+excess) // the adopted targets come first
+	}
+	return t
+}
+
+// keep continues a track.
+func keep(table change.Table, old track, outOfSync bool) decision {
+	t := old.clone()
+	t.Dormant = false
+	for i := range t.Routes {
+		t.Routes[i].Unused = true
+	}
+	var differing []change.Route
+	for _, is := range table.Routes {
+		was := t.find(is)
+		if was == nil {
+			differing = append(differing, is)
+			continue
+		}
+		was.Unused = false
+		alone := change.Table{Routes: []change.Route{is}}
+		if compare(change.Table{Routes: []change.Route{was.Route}}, alone).Kind != change.Unchanged {
+			differing = append(differing, is)
+			continue
+		}
+		// The same target is written differently, so the author has replaced the date by a variable.
+		was.Doubted = was.Doubted && was.Digests[change.Target] == is.Digests[change.Target]
+		was.Route = is
+	}
+	delivered := t.clone()
+	for i, r := range delivered.Routes {
+		delivered.Routes[i].Behind = r.Behind || r.Unused
+	}
+	for _, is := range differing {
+		if was := delivered.find(is); was != nil {
+			was.Behind = true
+			continue
+		}
+		delivered.Routes = append(delivered.Routes, route{Route: is, Behind: true})
+	}
+	return decision{table: table, track: t, delivered: delivered, outOfSync: outOfSync}
+}
+
+// copyAgain gives a table an empty scope. The track is replaced if it has a target of the table, and otherwise left for going back.
+func (d *decider) copyAgain(table change.Table, old track, edit change.TableChange) decision {
+	t := d.newTrack(table)
+	t.Pipelines = old.Pipelines
+	out := decision{table: table, again: true}
+	if old.fit(table) >= fitsTarget {
+		t.ID = old.ID
+		if d.prunes(table, old) {
+			t.Prune = d.jobID
+		}
+		contents := d.contentsOf(table, old)
+		for i, is := range table.Routes {
+			if was := old.find(is); was != nil && contents[i] != Empty {
+				t.Routes[i].Left = d.leftIn(*was, is, edit, t.Prune != "")
+			}
+		}
+		out.emptying = !old.Adopted && !slices.Contains(contents, Unknown)
+		for _, was := range old.Routes {
+			if t.find(was.Route) == nil {
+				t.Routes = append(t.Routes, route{Route: was.Route, Left: was.Left, Unused: true, Behind: true})
+			}
+		}
+	}
+	out.track = t
+	out.delivered = t
+	return out
+}
+
+// prunes reports whether the full copy of a table ends by deleting all other rows. That affects all of its targets.
+func (d *decider) prunes(table change.Table, old track) bool {
+	if !d.Upgraded || slices.ContainsFunc(table.Routes, d.isShared) || !d.Prunes(table.Name) {
+		return false
+	}
+	return !slices.ContainsFunc(table.Routes, func(is change.Route) bool {
+		was := old.find(is)
+		isPending := old.Prune != "" && was != nil && !was.Unused
+		rows := change.Deletion{Kind: change.DeleteRows, Table: table.Name, Target: is.TargetName}
+		return !isPending && !d.isRequested(rows)
+	})
+}
+
+func (d *decider) isRequested(deletion change.Deletion) bool {
+	return d.Approval != nil && slices.ContainsFunc(d.Approval.Delete, func(requested change.Deletion) bool {
+		return requested.Table == deletion.Table && requested.ID() == deletion.ID()
+	})
+}
+
+// leftIn returns what stays in a target after a table was copied again.
+func (d *decider) leftIn(was route, is change.Route, edit change.TableChange, pruned bool) []change.Deletion {
+	var left []change.Deletion
+	mayLeaveRows := edit.Restricts || slices.Contains(edit.Aspects, change.Key)
+	for _, deletion := range edit.Deletions {
+		if deletion.Target == is.TargetName && (deletion.Kind != change.DeleteRows || mayLeaveRows) {
+			left = append(left, deletion)
+		}
+	}
+	for _, earlier := range was.Left {
+		isWritten := slices.Contains(without(was.Omitted, is.Omitted), earlier.Column) || slices.Contains(is.Computed, earlier.Column)
+		isListed := slices.ContainsFunc(left, func(other change.Deletion) bool { return other.ID() == earlier.ID() })
+		if !isWritten && !isListed {
+			left = append(left, earlier)
+		}
+	}
+	return slices.DeleteFunc(left, func(deletion change.Deletion) bool {
+		if deletion.Kind == change.DeleteRows {
+			return pruned
+		}
+		return deletion.Kind == change.DropTarget || d.isRequested(deletion)
+	})
+}
+
+// without returns the elements of list that other lacks.
+func without(list, other []string) []string {
+	return slices.DeleteFunc(slices.Clone(list), func(s string) bool { return slices.Contains(other, s) })
+}
