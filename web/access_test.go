@@ -174,6 +174,9 @@ V2 GET /api/v1/saved-jobs                 401 401 200 200 200 200 401
 V2 POST /api/v1/saved-jobs                401 401 403 403 409 409 401
 V2 GET /api/v1/saved-jobs/{name}          401 401 409 409 409 409 401
 V2 DELETE /api/v1/saved-jobs/{name}       401 401 403 403 409 409 401
+V2 GET /api/v1/saved-jobs/{name}/holdings 401 401 403 403 409 409 401
+V2 GET /api/v1/cleanups                   401 401 200 200 200 200 401
+V2 DELETE /api/v1/cleanups/{cleanup}      401 401 403 403 409 409 401
 V2 POST /api/v1/saved-jobs/{name}/actions 401 401 403 403 409 409 401
 V2 POST /api/v1/saved-jobs/{name}/backfill 401 401 403 403 409 409 401
 V2 POST /api/v1/saved-job-actions         401 401 403 403 409 409 401

@@ -72,7 +72,7 @@ func jobFilesIn(dir string) (files []string, err error) {
 
 func applyCommand(t *terminal) *cobra.Command {
 	var variables, deletions []string
-	var dryRun, prune, keepSlot bool
+	var dryRun, prune bool
 	c := &cobra.Command{Use: "apply DIR", Short: "Save all job files of a folder in the cluster", Args: exactlyOne("a folder"),
 		Long: "Apply saves each job file in DIR, with its trigger from " + manifestFile + ". It checks all files before it saves any.\n" +
 			"A secret that is masked or omitted keeps its stored value. Files and folders whose names begin with _ or . are not jobs.",
@@ -82,7 +82,7 @@ func applyCommand(t *terminal) *cobra.Command {
 	c.Flags().BoolVar(&dryRun, "dry-run", false, "only show what would change, table by table")
 	deleteFlag(c, &deletions)
 	c.Flags().BoolVar(&prune, "prune", false, "remove the saved jobs that have no file in DIR, and drop their replication slots")
-	c.Flags().BoolVar(&keepSlot, "keep-slot", false, keepSlotUsage)
+	removal := removalFlags(c)
 	c.RunE = func(c *cobra.Command, args []string) error {
 		requests, err := t.readFolder(args[0], variables)
 		if err != nil {
@@ -96,7 +96,9 @@ func applyCommand(t *terminal) *cobra.Command {
 			return withCode(fmt.Errorf("%w\nnothing was saved", err))
 		}
 		remove := func(name string) error {
-			_, err := removeSaved(c.Context(), t, client, savedjob.RemoveRequest{Name: name, KeepSlot: keepSlot})
+			removal.Name = name
+			held, err := removeSaved(c.Context(), t, client, *removal, dryRun)
+			printHoldings(t, name, held)
 			return err
 		}
 		if !prune {
@@ -112,6 +114,11 @@ func applyCommand(t *terminal) *cobra.Command {
 			return withCode(fmt.Errorf("%w\nnothing was saved", err))
 		}
 		if dryRun {
+			for _, r := range results {
+				if r.Change == "removed" {
+					err = errors.Join(err, remove(r.Name)) // only lists what the job holds
+				}
+			}
 			printNotes(t, "this is a dry run; nothing was saved")
 		} else {
 			results, err = applyAll(c.Context(), client, requests, remove, false)

@@ -5,21 +5,38 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"strings"
+
+	"github.com/spf13/cobra"
 
 	"seikan/appliance/api"
+	"seikan/db/state"
 	"seikan/engine/manage/savedjob"
 )
 
-// keepSlotUsage describes --keep-slot.
-const keepSlotUsage = "keep the PostgreSQL replication slots of a removed job, so that its savepoints can still be restored"
+// removalFlags adds the flags that say what a removal keeps.
+func removalFlags(c *cobra.Command) *savedjob.RemoveRequest {
+	r := new(savedjob.RemoveRequest)
+	c.Flags().BoolVar(&r.KeepSlot, "keep-slot", false,
+		"keep the PostgreSQL replication slots of a removed job, so that its savepoints can still be restored")
+	c.Flags().BoolVar(&r.Purge, "purge", false,
+		"also delete the cursors, lists of delivered files, rejected rows and alert rules of a removed job")
+	return r
+}
 
-// removeSaved removes a saved job from a cluster, and says what became of its replication slots.
-func removeSaved(ctx context.Context, t *terminal, client *api.Client, r savedjob.RemoveRequest) (savedjob.Removal, error) {
-	var removal savedjob.Removal
-	err := client.Ask(ctx, "saved.delete", r, &removal)
-	if errors.Is(err, api.ErrRequest) { // a node of release 0.2.0
+// removeSaved removes a saved job from a cluster, or with dryRun finds out what that would do.
+func removeSaved(
+	ctx context.Context, t *terminal, client *api.Client, r savedjob.RemoveRequest, dryRun bool,
+) (removal savedjob.Removal, err error) {
+	if dryRun { // a method of its own, so that no node can mistake it for a removal
+		err = client.Ask(ctx, "saved.holdings", r, &removal)
+		return removal, err
+	}
+	err = client.Ask(ctx, "saved.delete", r, &removal)
+	if errors.Is(err, api.ErrRequest) && !r.Purge { // a node of release 0.2.0
 		if err = client.Ask(ctx, "saved.remove", r.Name, nil); err == nil {
-			fmt.Fprintf(t.err, "warning: the node is not upgraded and drops no replication slot; if job %s has one, drop it with pg_drop_replication_slot\n", r.Name)
+			fmt.Fprintf(t.err, "warning: the node is not upgraded and drops no replication slot; "+
+				"if job %s has one, drop it with pg_drop_replication_slot\n", r.Name)
 		}
 	}
 	printSlots(t, removal)
@@ -39,22 +56,84 @@ func printSlots(t *terminal, removal savedjob.Removal) {
 	}
 }
 
+// printHoldings lists on standard error what a removal has done with everything that a job held, or would do.
+func printHoldings(t *terminal, name string, removal savedjob.Removal) {
+	for _, h := range removal.Holdings {
+		fmt.Fprintln(t.err, withoutControls(fmt.Sprintf("job %s: %s: %s", name, holdingText(h), outcomeText(h))))
+	}
+}
+
+func holdingText(h savedjob.Holding) string {
+	text := strings.TrimSpace(strings.ReplaceAll(h.Kind, "_", " ") + " " + h.Name)
+	if h.Server != "" {
+		text += " on " + h.Server
+	}
+	switch {
+	case h.Count > 0:
+		text += fmt.Sprintf(" (%d)", h.Count)
+	case h.Bytes > 0:
+		text += " (" + size(h.Bytes) + ")"
+	}
+	return text
+}
+
+func outcomeText(h savedjob.Holding) string {
+	if h.Reason == "" {
+		return string(h.Outcome)
+	}
+	return string(h.Outcome) + ": " + h.Reason
+}
+
 // removeFromCluster is seikan job remove.
-func removeFromCluster(ctx context.Context, t *terminal, p clusterTarget, r savedjob.RemoveRequest, output string) error {
+func removeFromCluster(ctx context.Context, t *terminal, p clusterTarget, r savedjob.RemoveRequest, dryRun bool, output string) error {
 	client, _, err := t.dial(ctx, p, slog.New(newLogHandler(t, slog.LevelWarn)))
 	if err != nil {
 		return err
 	}
-	removal, err := removeSaved(ctx, t, client, r)
+	removal, err := removeSaved(ctx, t, client, r, dryRun)
 	if err != nil {
 		return err
 	}
 	result := fmt.Sprintf("job %s removed", r.Name)
-	if output != "json" {
-		return printResult(t, output, result)
+	if dryRun {
+		result = fmt.Sprintf("this is a dry run; job %s was not removed", r.Name)
 	}
-	return printJSON(t, struct {
-		Result string `json:"result"`
-		savedjob.Removal
-	}{result, removal})
+	switch {
+	case output == "json":
+		return printJSON(t, struct {
+			Result string `json:"result"`
+			savedjob.Removal
+		}{result, removal})
+	case dryRun:
+		printNotes(t, result)
+		return printTable(t, output, removal.Holdings, "THE JOB HOLDS\tON REMOVAL", func(h savedjob.Holding) []any {
+			return []any{holdingText(h), outcomeText(h)}
+		})
+	}
+	printHoldings(t, r.Name, removal)
+	return printResult(t, output, result)
+}
+
+// cleanupsCommand is seikan job cleanups.
+func cleanupsCommand(t *terminal, s *scope, output *string) *cobra.Command {
+	c := &cobra.Command{Use: "cleanups", Args: cobra.NoArgs,
+		Short: "List what the cluster has yet to delete after a saved job was changed or removed"}
+	dismiss := c.Flags().String("dismiss", "", "end the cleanup with this `ID` without deleting anything")
+	c.RunE = func(c *cobra.Command, _ []string) error {
+		if *dismiss != "" {
+			var ended state.Cleanup
+			if err := ask(c.Context(), t, *s.clusterTarget, "cleanup.dismiss", *dismiss, &ended); err != nil {
+				return withCode(err)
+			}
+			return printResult(t, *output, withoutControls("cleanup dismissed; "+ended.Name+" is left as it is"))
+		}
+		var all []state.Cleanup
+		if err := ask(c.Context(), t, *s.clusterTarget, "cleanup.list", api.Empty{}, &all); err != nil {
+			return withCode(err)
+		}
+		return printTable(t, *output, all, "ID\tJOB\tDELETES\tSTATUS\tPROBLEM\tBY HAND", func(c state.Cleanup) []any {
+			return []any{c.ID, c.Job, c.Name, c.Status, c.Problem, c.Statement}
+		})
+	}
+	return c
 }

@@ -3,10 +3,13 @@
 package cli_test
 
 import (
+	"crypto/sha256"
 	"fmt"
 	"io"
 	"net/http"
 	"net/http/cookiejar"
+	"os"
+	"regexp"
 	"strings"
 	"testing"
 )
@@ -79,4 +82,81 @@ sink { Jdbc { url = "jdbc:sqlite:%[1]s.db", generate_sink_sql = true, table = t 
 		t.Errorf("slots and publications: %s", got)
 	}
 	h.says(0, `^\[\]`, "job", "saved", "-m", "cluster", "-o", "json")
+}
+
+func TestASlotThatCannotBeDroppedYetIsRetried(t *testing.T) {
+	h := newHunt(t)
+	source := newPostgres(t, "pending", "CREATE TABLE orders (id int PRIMARY KEY); INSERT INTO orders VALUES (1), (2)")
+	node := h.startNode()
+	names := []string{"late", "taken", "dismissed"}
+	for _, name := range names {
+		h.file(name+".conf", fmt.Sprintf(`env { job.name = %[1]s, job.mode = STREAMING, checkpoint.interval = 100 }
+source { Postgres-CDC { %[2]s, table-names = ["public.orders"], slot.name = %[3]s_%[1]s } }
+sink { Jdbc { url = "jdbc:sqlite:%[1]s.db", generate_sink_sql = true, table = t } }`, name, source.options, source.name))
+		h.output(0, "job", "save", name+".conf")
+		h.output(0, "job", "run", name, "-m", "cluster")
+	}
+	runs := map[string]string{}
+	for _, name := range names {
+		node.waitFor("the rows of "+name, func() bool { return h.query(name+".db", "SELECT count(*) FROM t") == "2" })
+		runs[name] = regexp.MustCompile(name + ` .* (\d{10,}) `).FindStringSubmatch(h.output(0, "job", "saved", "-m", "cluster"))[1]
+	}
+	keys := sha256.Sum256([]byte(runs["late"])) // as an interrupted resync leaves it
+	h.query("late.db", fmt.Sprintf("CREATE TABLE t_seikan_keys_%x_1 (id int)", keys[:3]))
+	h.says(0, `replication slot \w+_late on .* pending: a run of the job has not ended\n(?s:.*)work table .* pending`,
+		"job", "remove", "late", "-m", "cluster", "--dry-run")
+	h.says(0, `^\[\]`, "job", "cleanups", "-o", "json")
+	for _, name := range names {
+		h.says(0, `was not dropped yet: a run of the job has not ended`, "job", "remove", name, "-m", "cluster")
+	}
+	if _, answer := h.signIn()("GET", "/overview", ""); strings.Count(answer, `"kind":"cleanup_pending"`) != len(names) {
+		t.Errorf("the overview: %s", answer)
+	}
+	listed := h.output(0, "job", "cleanups")
+	h.output(0, "job", "cleanups", "--dismiss", regexp.MustCompile(`(\d+) +dismissed +replication slot`).FindStringSubmatch(listed)[1])
+	h.output(0, "job", "save", "taken.conf") // it continues from the run of the removed job
+	node.signal(os.Kill)
+	node.wait()
+	node = h.serve()
+	for _, name := range names {
+		node.waitFor("the run of "+name, func() bool {
+			return strings.Contains(h.output(0, "job", "show", runs[name], "-m", "cluster"), "RUNNING")
+		})
+		h.output(0, "job", "savepoint", runs[name], "-m", "cluster")
+	}
+	node.waitFor("the cleanups", func() bool { return strings.HasPrefix(h.output(0, "job", "cleanups", "-o", "json"), "[]") })
+
+	const left = `SELECT string_agg(split_part(slot_name, '_', 3), ' ' ORDER BY slot_name) FROM pg_replication_slots
+		WHERE database = current_database()`
+	if got := source.value(left); got != "dismissed taken" {
+		t.Errorf("slots: %s", got)
+	}
+	h.expect("late.db", "SELECT group_concat(name) FROM sqlite_master WHERE type = 'table' AND name <> 'seikan_ledger'", "t")
+}
+
+func TestAStreamingJobDropsItsOldTargetAfterTheCopy(t *testing.T) {
+	h := newHunt(t)
+	source := newPostgres(t, "dropping", "CREATE TABLE orders (id int PRIMARY KEY); INSERT INTO orders VALUES (1), (2)")
+	target := newPostgres(t, "dropped", "CREATE TABLE b (id int PRIMARY KEY)")
+	node := h.startNode()
+	save := func(table string, flags ...string) {
+		h.file("j.conf", fmt.Sprintf(`env { job.name = j, job.mode = STREAMING, checkpoint.interval = 100 }
+source { Postgres-CDC { %s, table-names = ["public.orders"], slot.name = %s } }
+sink { Jdbc { %s, generate_sink_sql = true, table = %s } }`,
+			source.options, source.name, strings.Replace(target.options, "base-url", "url", 1), table))
+		h.output(0, append([]string{"job", "save", "j.conf"}, flags...)...)
+	}
+	save("a", "--trigger", "continuous")
+	node.waitFor("the table", func() bool { return target.value("SELECT (to_regclass('a') IS NOT NULL)::text") == "true" })
+	node.waitFor("the rows", func() bool { return target.value("SELECT count(*)::text FROM a") == "2" })
+	// The trigger records how many rows the new target has when the old one is dropped.
+	target.exec(`CREATE TABLE seen (n bigint);
+CREATE FUNCTION note() RETURNS event_trigger LANGUAGE plpgsql AS $$ BEGIN
+  INSERT INTO seen SELECT (SELECT count(*) FROM b) FROM pg_event_trigger_dropped_objects() WHERE object_identity = 'public.a'; END $$;
+CREATE EVENT TRIGGER note ON sql_drop EXECUTE FUNCTION note()`)
+	save("b", "--delete", "table:public.a")
+	h.awaitCleanups(node, "[]")
+	if got := target.value("SELECT coalesce(string_agg(n::text, ' '), 'never') FROM seen"); got != "2" {
+		t.Errorf("rows in the new target when the old one was dropped: %s", got)
+	}
 }

@@ -60,18 +60,27 @@ func triggerCommands(t *terminal, s *scope, output *string) []*cobra.Command {
 	run.Flags().BoolVar(&startOver, "start-over", false, "discard the position and read everything again; rows deleted in the source meanwhile stay in the target")
 	run.Flags().StringArrayVarP(&variables, "variable", "i", nil, parameterUsage)
 	orLabel := func(what string, c *cobra.Command) *cobra.Command { return acceptLabel(c, t, s, what, output) }
-	keepSlot := false
-	remove := one("remove", "Remove a saved job and drop its replication slot; its runs stay in the history",
-		func(ctx context.Context, name string) error { return removeSchedule(ctx, t, name, *output) },
+	var removal *savedjob.RemoveRequest
+	dryRun := false
+	remove := one("remove", "Remove a saved job and release what it holds, such as its replication slot; its runs stay in the history",
 		func(ctx context.Context, name string) error {
-			return removeFromCluster(ctx, t, *s.clusterTarget, savedjob.RemoveRequest{Name: name, KeepSlot: keepSlot}, *output)
+			if dryRun || removal.Purge {
+				return coded{exitUsage, errors.New("--dry-run and --purge need a cluster; add -m cluster")}
+			}
+			return removeSchedule(ctx, t, name, *output)
+		},
+		func(ctx context.Context, name string) error {
+			removal.Name = name
+			return removeFromCluster(ctx, t, *s.clusterTarget, *removal, dryRun, *output)
 		})
-	remove.Flags().BoolVar(&keepSlot, "keep-slot", false, keepSlotUsage)
+	removal = removalFlags(remove)
+	remove.Flags().BoolVar(&dryRun, "dry-run", false, "only list what the job holds, and what removing it would release")
 	return []*cobra.Command{orLabel(savedjob.Run, run),
 		orLabel(savedjob.Pause, one("pause", "Pause a saved job: a schedule starts nothing, a continuous job stops with a savepoint",
 			pause(true), act(savedjob.Pause))),
 		orLabel(savedjob.Resume, one("resume", "Resume a saved job", pause(false), act(savedjob.Resume))),
 		remove,
+		cleanupsCommand(t, s, output),
 		savedCommand(t, s, output)}
 }
 

@@ -82,6 +82,12 @@ func (h *hunt) startNode() *process {
 	if err := h.home.Write(); err != nil {
 		h.t.Fatal(err)
 	}
+	return h.serve()
+}
+
+// serve starts the node of h.home, and waits until it is ready.
+func (h *hunt) serve() *process {
+	h.t.Helper()
 	node := h.begin(h.command("server"))
 	node.waitFor("readiness", func() bool {
 		status, _ := h.request("GET", "/-/ready", "")

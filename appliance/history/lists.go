@@ -49,6 +49,7 @@ func (c *Copy) copyLists(ctx context.Context) error {
 func readLists(ctx context.Context, jobs *state.Jobs, now time.Time) (map[views.List][][]any, error) {
 	all, jobsErr := savedjob.List(ctx, jobs, now)
 	versions, versionsErr := jobs.JobVersions(ctx, "")
+	cleanups, cleanupsErr := jobs.Cleanups(ctx)
 	connections, connectionsErr := connection.List(ctx, jobs)
 	channels, channelsErr := jobs.AlertChannels(ctx)
 	rules, rulesErr := jobs.AlertRules(ctx)
@@ -59,6 +60,9 @@ func readLists(ctx context.Context, jobs *state.Jobs, now time.Time) (map[views.
 		}),
 		views.SavedSettings: rowsOf(all, settingsRow),
 		views.JobVersions:   rowsOf(versions, func(v state.JobVersion) []any { return []any{v.Name, v.Version, v.SavedBy, v.SavedMS} }),
+		views.Cleanups: rowsOf(cleanups, func(c state.Cleanup) []any {
+			return []any{c.ID, c.Job, string(c.Kind), c.Name, string(c.Status), c.Problem, c.Statement, c.Attempts, c.CreatedMS, c.NextMS}
+		}),
 		views.Connections: rowsOf(connections, func(c connection.View) []any {
 			return []any{c.Name, c.Plugin, c.Address, jsonArray(c.UsedBy), c.SavedBy, c.SavedMS, c.TestedMS, c.Problem}
 		}),
@@ -67,7 +71,7 @@ func readLists(ctx context.Context, jobs *state.Jobs, now time.Time) (map[views.
 		views.Alerts: rowsOf(alerts, func(a state.Alert) []any {
 			return []any{a.ID, a.Rule, a.Kind, a.Subject, a.JobID, a.Cause, a.FiredMS, a.ResolvedMS}
 		}),
-	}, errors.Join(jobsErr, versionsErr, connectionsErr, channelsErr, rulesErr, alertsErr)
+	}, errors.Join(jobsErr, versionsErr, cleanupsErr, connectionsErr, channelsErr, rulesErr, alertsErr)
 }
 
 // settingsRow returns the row of a job in views.SavedSettings.

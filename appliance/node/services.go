@@ -42,6 +42,7 @@ func (s *Server) startServices() {
 		Admit:    s.jobAPI.gate.admit,
 		TryPlan:  s.jobAPI.tryPlan,
 		Build:    s.jobAPI.planHere,
+		Rejected: s.services.Rejected,
 		Alone:    func() bool { return len(s.leader.members()) == 1 },
 		Compare:  s.compareScheduled,
 		Now:      time.Now,
@@ -74,10 +75,14 @@ func (s *Server) serviceHandlers(all map[string]adminHandler) {
 		// Release 0.2.0 would ignore the parameters of an action and new settings, so the command line asks for this method first.
 		"saved.triggers": done(func(context.Context, api.Empty) error { return nil }),
 		"saved.delete":   to(jobs.Remove),
+		"saved.holdings": to(jobs.PlanRemoval),
 		// The command line of release 0.2.0 has no --keep-slot, and would not say that a slot was dropped.
 		"saved.remove": to(func(ctx context.Context, name string) (savedjob.Removal, error) {
 			return jobs.Remove(ctx, savedjob.RemoveRequest{Name: name, KeepSlot: true})
 		}),
+
+		"cleanup.list":    to(func(ctx context.Context, _ api.Empty) ([]state.Cleanup, error) { return s.jobs.Cleanups(ctx) }),
+		"cleanup.dismiss": to(jobs.Dismiss),
 
 		"connection.list":   to(func(ctx context.Context, _ api.Empty) ([]connection.View, error) { return connection.List(ctx, s.jobs) }),
 		"connection.save":   to(connections.Save),

@@ -40,7 +40,8 @@ func (j *Jobs) RemoveAlertChannel(ctx context.Context, name string) error {
 // AlertRule is a condition that fires alerts.
 type AlertRule struct {
 	Name string `json:"name"`
-	// Kind is failed, stalled, lag, out_of_sync, retained_log, rejected_rows, differences, missed_start, no_success or node_lost.
+	// Kind is failed, stalled, lag, out_of_sync, retained_log, rejected_rows, differences, cleanup, missed_start, no_success
+	// or node_lost.
 	Kind string `json:"kind"`
 	Job  string `json:"job,omitempty"` // its name; empty: all jobs
 	// Threshold is in seconds for lag and no_success, in percent for retained_log, and in rows for rejected_rows.

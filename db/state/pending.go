@@ -129,6 +129,12 @@ func (j *Jobs) cleanupUnchanged(ctx context.Context, c Cleanup) ([]db.Statement,
 	return db.Guard("EXISTS ("+same+")", c.ID, c.revision), err
 }
 
+// CheckCleanup returns ErrConflict if a cleanup has changed or ended since it was read.
+func (j *Jobs) CheckCleanup(ctx context.Context, c Cleanup) error {
+	_, err := j.cleanupUnchanged(ctx, c)
+	return err
+}
+
 // UpdateCleanup stores Status, Problem, Attempts, NextMS and Begun. It returns ErrConflict if the cleanup has changed or ended
 // since it was read.
 func (j *Jobs) UpdateCleanup(ctx context.Context, c *Cleanup) error {

@@ -40,3 +40,17 @@ CREATE TABLE IF NOT EXISTS report_difference (
   remedy TEXT NOT NULL,
   PRIMARY KEY (run, n)
 ) STRICT, WITHOUT ROWID;
+
+-- A copy of the cleanups in the state.
+CREATE TABLE IF NOT EXISTS cleanup (
+  id TEXT NOT NULL PRIMARY KEY,
+  job TEXT NOT NULL,
+  kind TEXT NOT NULL,
+  name TEXT NOT NULL,
+  status TEXT NOT NULL,
+  problem TEXT NOT NULL,
+  statement TEXT NOT NULL,
+  attempts INTEGER NOT NULL,
+  created_ms INTEGER NOT NULL,
+  next_ms INTEGER NOT NULL
+) STRICT, WITHOUT ROWID;

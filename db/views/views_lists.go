@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// List is a table that is a copy of a list in the state. Its rows have the columns in tables_v3.sql or settingTables.
+// List is a table that is a copy of a list in the state. Its rows have the columns in tables_v3.sql, tables_report.sql or settingTables.
 type List string
 
 // The lists.
@@ -15,6 +15,7 @@ const (
 	SavedJobs     List = "saved_job"
 	SavedSettings List = "saved_setting"
 	JobVersions   List = "saved_version"
+	Cleanups      List = "cleanup"
 	Connections   List = "saved_connection"
 	AlertChannels List = "alert_channel"
 	AlertRules    List = "alert_rule"
@@ -86,6 +87,18 @@ var listViews = []view{
 		text("saved_by", "v.saved_by", "who saved it"),
 		instant("saved", "v.saved_ms", "when it was saved"),
 	}, "saved_version v"},
+	{"cleanups", "What has yet to be deleted after a saved job was changed or removed.", [][]column{
+		text("cleanup_id", "c.id", "ID"),
+		text("job_key", "c.job", "name of the job, which may have been removed"),
+		text("kind", "c.kind", "column, table, replication_slot or work_tables"),
+		text("object_name", "c.name", "what is deleted"),
+		text("status", "c.status", "waiting, retrying or stopped"),
+		text("problem", "c.problem", "why the last attempt failed; empty if there was none"),
+		text("manual_statement", "c.statement", "how to do the cleanup by hand"),
+		count("attempts", "c.attempts", "attempts that have failed"),
+		instant("requested", "c.created_ms", "when it was requested"),
+		instant("next_attempt", "nullif(c.next_ms, 0)", "when it is retried"),
+	}, "cleanup c"},
 	{"connections", "Named connections, without secrets.", [][]column{
 		text("connection_name", "c.name", "name"),
 		text("plugin_name", "c.plugin", "connector"),

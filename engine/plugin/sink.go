@@ -40,6 +40,8 @@ type SinkFactory struct {
 	New func(ctx context.Context, job Job, table *record.Schema, opts *option.Values) (Sink, error)
 	// Connect is nil if there is nothing to connect to.
 	Connect ConnectFunc
+	// Held is nil if the sink cannot tell what its target keeps for a run.
+	Held HeldFunc
 }
 
 // Guarantee is what a sink can promise about rows that are read again after a failure.

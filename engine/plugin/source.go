@@ -28,6 +28,8 @@ type SourceFactory struct {
 	// Slot returns the replication slot that the options name, without connecting. It is nil if the server keeps
 	// nothing for a job.
 	Slot func(job Job, opts *option.Values) (ReplicationSlot, error)
+	// Held is nil if the system keeps nothing else for a job. What it returns is never released.
+	Held HeldFunc
 }
 
 // Source reads tables. One Source serves the enumerator and all readers of a node.

@@ -1,6 +1,9 @@
 package api
 
-import "seikan/engine/runtime/rpc"
+import (
+	"seikan/db/state"
+	"seikan/engine/runtime/rpc"
+)
 
 // Overview is what needs attention, and how the cluster is doing.
 type Overview struct {
@@ -38,12 +41,14 @@ const (
 	IssueHighLag            IssueKind = "high_lag"
 	IssueJobWaiting         IssueKind = "job_waiting"
 	IssueCheckpointsFailing IssueKind = "checkpoints_failing"
+	IssueCleanupPending     IssueKind = "cleanup_pending" // something could not be deleted for a saved job
 	IssueStateFull          IssueKind = "state_full"
 	IssueNoStandby          IssueKind = "no_standby" // the cluster stops if another node fails
 )
 
 // IssueKinds are all kinds of issues, the worst first.
-var IssueKinds = []IssueKind{IssueStateFull, IssueNodeOffline, IssueNoStandby, IssueJobFailed, IssueJobStalled, IssueCheckpointsFailing, IssueHighLag, IssueJobWaiting}
+var IssueKinds = []IssueKind{IssueStateFull, IssueNodeOffline, IssueNoStandby, IssueJobFailed, IssueJobStalled, IssueCheckpointsFailing,
+	IssueCleanupPending, IssueHighLag, IssueJobWaiting}
 
 // Issue is something that needs attention.
 type Issue struct {
@@ -59,6 +64,8 @@ type Issue struct {
 	SameCause []string  `json:"same_cause,omitempty"` // names of other jobs that failed with the same Detail
 	Vertex    string    `json:"vertex,omitempty"`     // the bottleneck's plugin
 	Busy      float64   `json:"busy_ratio,omitempty"`
+	// Cleanup is the oldest of the job's Count cleanups that need attention.
+	Cleanup *state.Cleanup `json:"cleanup,omitempty"`
 }
 
 // Node is a member of the cluster.

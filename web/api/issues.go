@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"time"
+
+	"seikan/db/state"
 )
 
 // Limits from which something is an issue.
@@ -23,7 +25,8 @@ type issueFacts struct {
 	// failing is how many checkpoints have failed in a row, by job.
 	failing map[string]int
 	// state is the share of the state's limit that is in use.
-	state float64
+	state    float64
+	cleanups []state.Cleanup // the oldest first
 }
 
 // issuesOf returns what needs attention, the worst first.
@@ -67,6 +70,7 @@ func issuesOf(f issueFacts) []Issue {
 		}
 		out = append(out, issue)
 	}
+	out = append(out, cleanupIssues(f.cleanups)...)
 	for _, n := range f.nodes {
 		if n.State == "offline" {
 			issue := Issue{Kind: IssueNodeOffline, AtMS: f.now, Node: n.Addr}
@@ -82,5 +86,21 @@ func issuesOf(f issueFacts) []Issue {
 	slices.SortStableFunc(out, func(a, b Issue) int {
 		return cmp.Or(cmp.Compare(slices.Index(IssueKinds, a.Kind), slices.Index(IssueKinds, b.Kind)), cmp.Compare(b.AtMS, a.AtMS))
 	})
+	return out
+}
+
+// cleanupIssues returns an issue for each job with cleanups that have failed.
+func cleanupIssues(cleanups []state.Cleanup) (out []Issue) {
+	for _, c := range cleanups {
+		if !c.IsIssue() {
+			continue
+		}
+		if i := slices.IndexFunc(out, func(issue Issue) bool { return issue.JobName == c.Job }); i >= 0 {
+			out[i].Count++
+			continue
+		}
+		out = append(out, Issue{Kind: IssueCleanupPending, AtMS: c.CreatedMS, JobName: c.Job, Count: 1, Cleanup: &c,
+			Detail: c.Name + " is not deleted: " + c.Problem})
+	}
 	return out
 }

@@ -29,7 +29,12 @@ func (a *API) overview(c *Call) error {
 	if err != nil {
 		return err
 	}
-	issues := issuesOf(issueFacts{now: out.AtMS, jobs: jobs, nodes: nodes, spare: spare(facts), failing: failing, state: stateUse(nodes)})
+	cleanups, err := a.b.Jobs().Cleanups(db.Stale(c.ctx()))
+	if err != nil {
+		return err
+	}
+	issues := issuesOf(issueFacts{cleanups: cleanups,
+		now: out.AtMS, jobs: jobs, nodes: nodes, spare: spare(facts), failing: failing, state: stateUse(nodes)})
 	out.IssueCount = len(issues)
 	out.Issues = issues[:min(len(issues), 5)]
 	out.MoreIssues = issues[len(out.Issues):min(len(issues), 105)]

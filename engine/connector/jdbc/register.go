@@ -31,6 +31,7 @@ func init() {
 		Spec:              sink.Spec(),
 		Guarantee:         sink.Guarantee,
 		Promises:          sink.Promises,
+		Held:              sink.Held,
 		Prototype:         sink.Prototype,
 		Types:             types(),
 		Rounds:            true,

@@ -67,15 +67,29 @@ func replicationSlot(job plugin.Job, opts *option.Values) (plugin.ReplicationSlo
 // inspectSlot is plugin.ReplicationSlot.Inspect. A slot of the same name in another database is not that of the job.
 func (db *database) inspectSlot(ctx context.Context) (found plugin.SlotState, err error) {
 	err = db.conn.Do(ctx, func(ctx context.Context, conn *sql.Conn) error {
-		const ask = "SELECT count(*) > 0, coalesce(bool_or(active), false) FROM pg_replication_slots WHERE slot_name = $1 AND database = current_database()"
-		if err := conn.QueryRowContext(ctx, ask, db.slot).Scan(&found.Exists, &found.Active); err != nil {
+		const ask = `SELECT count(*) > 0, coalesce(bool_or(active), false), coalesce(max(pg_wal_lsn_diff(
+  CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END, restart_lsn)), 0)::bigint,
+  coalesce((SELECT pubname::text FROM pg_publication WHERE pubname = $2), '')
+FROM pg_replication_slots WHERE slot_name = $1 AND database = current_database()`
+		row := conn.QueryRowContext(ctx, ask, db.slot, db.publication.name)
+		if err := row.Scan(&found.Exists, &found.Active, &found.RetainedBytes, &found.Publication); err != nil {
 			return db.conn.Failed(err, ask)
 		}
-		owner, _, err := db.owner(ctx, conn)
+		owner, others, err := db.owner(ctx, conn)
+		if err != nil {
+			return err
+		}
 		found.Owner = owner.job
+		found.DropsPublication, err = db.publishesOnlyForSlot(ctx, conn, others)
 		return err
 	})
 	return found, err
+}
+
+// publishesOnlyForSlot reports whether the publication goes with the slot. others is as for owner.
+func (db *database) publishesOnlyForSlot(ctx context.Context, conn *sql.Conn, others []string) (bool, error) {
+	owns, err := db.ownsPublication(ctx, conn)
+	return owns && len(others) == 0 && db.publication.name == db.slot, err
 }
 
 // dropIdle drops the slot, which the server refuses while a session reads it. The publication goes too, unless it may have other readers.
@@ -84,14 +98,14 @@ func (db *database) dropIdle(ctx context.Context, conn *sql.Conn) error {
 	if err != nil {
 		return err
 	}
-	owns, err := db.ownsPublication(ctx, conn)
+	exclusive, err := db.publishesOnlyForSlot(ctx, conn, others)
 	if err != nil {
 		return err
 	}
 	if err := db.exec(ctx, conn, "SELECT pg_drop_replication_slot("+literal(db.slot)+")"); err != nil {
 		return err
 	}
-	if !owns || len(others) > 0 || db.publication.name != db.slot {
+	if !exclusive {
 		return nil
 	}
 	if err := db.exec(ctx, conn, "DROP PUBLICATION IF EXISTS "+quoted(db.publication.name)); err != nil && db.log != nil {

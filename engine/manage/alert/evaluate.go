@@ -31,6 +31,7 @@ type JobFacts struct {
 	Written, Rejected int64           // in this run
 	Unsynced          int             // tables that need a resync
 	Difference        string          // one that the last comparison has found
+	Uncleaned         string          // what a cleanup has failed to delete
 	Removed           bool            // the saved job was removed, and has not run since
 	Recovered         bool            // the streaming run has completed a checkpoint
 	Outage            string          // what keeps failing, once a run that is retried without limit has used up the usual retries
@@ -202,6 +203,10 @@ func checkEndedRun(r state.AlertRule, e EndedRun) verdict {
 // checkJob applies a rule to the present state of a job. open is its alert, or zero.
 func checkJob(r state.AlertRule, j *JobFacts, open state.Alert, now, success time.Time) verdict {
 	switch {
+	case r.Kind == Cleanup && j.Uncleaned != "":
+		return holds("not deleted: %s", j.Uncleaned)
+	case r.Kind == Cleanup:
+		return verdict{clear: true}
 	case j.Removed:
 		return moot("the job was removed")
 	case j.Saved.Paused:

@@ -47,6 +47,7 @@ func TestEachRuleFiresOnceAndResolvesOnce(t *testing.T) {
 		RetainedLog:  {retained(81), retained(79), retained(10)},
 		RejectedRows: {ended(state.Finished, 1), ended(state.Canceled, 0), ended(state.Finished, 0)},
 		Differences:  {reported(state.Failed, "rows_missing"), reported(state.Failed), reported(state.Finished)},
+		Cleanup:      {job(JobFacts{Removed: true, Uncleaned: "slot s"}), Facts{}, job(JobFacts{Removed: true})},
 		MissedStart:  {nightly(1, 0), Facts{}, nightly(0, 0)},
 		NoSuccess:    {nightly(0, 27*time.Hour), Facts{}, nightly(0, 0)},
 		NodeLost:     {offline(time.Minute), offline(time.Second), offline(0)},

@@ -35,6 +35,9 @@ func (m *Monitor) gather(
 	if err := m.addDifferences(ctx, &f); err != nil {
 		return f, err
 	}
+	if err := m.addCleanups(ctx, &f); err != nil {
+		return f, err
+	}
 	if err := m.addRecoveries(ctx, &f, firing); err != nil {
 		return f, err
 	}
@@ -143,6 +146,17 @@ func (m *Monitor) addDifferences(ctx context.Context, f *Facts) error {
 		f.job(d.Job).Difference = d.Difference
 	}
 	return nil
+}
+
+// addCleanups adds the cleanups that have failed, without their problems, which quote errors.
+func (m *Monitor) addCleanups(ctx context.Context, f *Facts) error {
+	cleanups, err := m.Jobs.Cleanups(ctx)
+	for _, c := range cleanups {
+		if c.IsIssue() {
+			f.job(c.Job).Uncleaned = c.Name
+		}
+	}
+	return err
 }
 
 // addRecoveries finds out which streaming jobs have completed a checkpoint since their newest alert fired.

@@ -27,6 +27,7 @@ const (
 	RetainedLog  = "retained_log"
 	RejectedRows = "rejected_rows"
 	Differences  = "differences"
+	Cleanup      = "cleanup"
 	MissedStart  = "missed_start"
 	NoSuccess    = "no_success"
 	NodeLost     = "node_lost"
@@ -92,6 +93,12 @@ var Kinds = map[string]Kind{
 		fired:    "The target of job %s differs from its source",
 		resolved: "Job %s reports no differences",
 		nextStep: "Follow the remedies that seikan job report lists.",
+		since:    "0.3.0",
+	},
+	Cleanup: {
+		fired:    "A cleanup for job %s is not done",
+		resolved: "Job %s has no failed cleanup",
+		nextStep: "Fix the problem that seikan job cleanups shows, or run its statement and dismiss the cleanup.",
 		since:    "0.3.0",
 	},
 	MissedStart: {

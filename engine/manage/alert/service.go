@@ -118,7 +118,7 @@ func (s *Service) SaveChannel(ctx context.Context, c Channel) error {
 	}
 	var rules []state.AlertRule
 	if len(existing.Channels) == 0 {
-		rules = missingDefaultRules(existing.Rules)
+		rules = slices.DeleteFunc(missingDefaultRules(existing.Rules), func(r state.AlertRule) bool { return s.admit(ctx, r) != nil })
 	}
 	row := state.AlertChannel{
 		Name:   c.Name,
@@ -127,6 +127,15 @@ func (s *Service) SaveChannel(ctx context.Context, c Channel) error {
 		Sealed: sealer.SealText("channel "+c.Name, string(encode(c.Settings))),
 	}
 	return s.Jobs.SaveAlertChannel(ctx, row, rules)
+}
+
+// admit fails while a node would ignore a rule.
+func (s *Service) admit(ctx context.Context, r state.AlertRule) error {
+	since := Kinds[r.Kind].since
+	if since == "" {
+		return nil
+	}
+	return s.Admit(ctx, []option.Addition{{Key: r.Kind, Owner: "alert rules", Since: since}})
 }
 
 // missingDefaultRules returns the default rules whose name is free and whose kind no rule has for all jobs yet.
@@ -187,10 +196,8 @@ func (s *Service) SaveRule(ctx context.Context, r state.AlertRule) error {
 	if err := s.Upgraded(ctx); err != nil {
 		return err
 	}
-	if since := Kinds[r.Kind].since; since != "" {
-		if err := s.Admit(ctx, []option.Addition{{Key: r.Kind, Owner: "alert rules", Since: since}}); err != nil {
-			return err
-		}
+	if err := s.admit(ctx, r); err != nil {
+		return err
 	}
 	for _, name := range r.Channels {
 		if _, err := s.channel(ctx, name); err != nil {

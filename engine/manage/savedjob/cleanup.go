@@ -90,6 +90,10 @@ func (v *Service) attempt(ctx context.Context, c *state.Cleanup, known *usage) v
 	switch c.Kind {
 	case state.CleanupColumn, state.CleanupTable:
 		return v.attemptDeletion(ctx, c, known)
+	case state.CleanupSlot:
+		return v.attemptSlot(ctx, *c)
+	case state.CleanupWorkTable:
+		return v.attemptRun(ctx, *c)
 	}
 	return verdict{} // of a later release
 }

@@ -1,6 +1,7 @@
 package savedjob
 
 import (
+	"errors"
 	"strings"
 	"testing"
 
@@ -9,30 +10,41 @@ import (
 
 func TestOnlyASlotThatNobodyElseNeedsIsDropped(t *testing.T) {
 	t.Parallel()
-	own := plugin.ReplicationSlot{Name: "s", Server: "a:1"}
+	type slot = plugin.ReplicationSlot
+	own := slot{Name: "s", Server: "a:1"}
 	idle := plugin.SlotState{Exists: true, Owner: "1"}
-	other := func(slot plugin.ReplicationSlot) slotFacts { return slotFacts{others: []usedSlot{{slot, "other"}}} }
+	active := plugin.SlotState{Exists: true, Owner: "1", Active: true}
+	down := errors.New("refused")
+	other := func(s slot) slotFacts {
+		return slotFacts{found: idle, others: []usedSlot{{ReplicationSlot: s, job: "other"}}}
+	}
 	for name, c := range map[string]struct {
-		slot  plugin.ReplicationSlot
-		found plugin.SlotState
-		facts slotFacts
-		want  string
+		slot   slot
+		facts  slotFacts
+		want   Disposal
+		reason string
 	}{
-		"unused":              {own, idle, slotFacts{}, ""},
-		"on another server":   {own, idle, other(plugin.ReplicationSlot{Name: "s", Server: "b:1"}), ""},
-		"with another name":   {own, idle, other(plugin.ReplicationSlot{Name: "t", Server: "a:1", Borrowed: true}), ""},
-		"shared":              {own, idle, other(own), "job other uses it"},
-		"borrowed by another": {own, idle, other(plugin.ReplicationSlot{Name: "s", Server: "alias:1", Borrowed: true}), "job other uses it"},
-		"borrowed":            {plugin.ReplicationSlot{Name: "s", Borrowed: true}, idle, slotFacts{}, "earliest"},
-		"kept":                {own, idle, slotFacts{keep: true}, "to keep it"},
-		"running":             {own, idle, slotFacts{running: true}, "has not ended"},
-		"without an owner":    {own, plugin.SlotState{Exists: true}, slotFacts{}, "no recorded owner"},
-		"of another job":      {own, plugin.SlotState{Exists: true, Owner: "2"}, slotFacts{}, "belongs to job 2"},
-		"active":              {own, plugin.SlotState{Exists: true, Owner: "1", Active: true}, slotFacts{}, "active"},
+		"unused":               {own, slotFacts{found: idle}, Released, ""},
+		"gone":                 {own, slotFacts{}, Released, ""},
+		"on another server":    {own, other(slot{Name: "s", Server: "b:1"}), Released, ""},
+		"with another name":    {own, other(slot{Name: "t", Server: "a:1", Borrowed: true}), Released, ""},
+		"shared":               {own, other(own), Kept, "job other uses it"},
+		"borrowed by another":  {own, other(slot{Name: "s", Server: "alias:1", Borrowed: true}), Kept, "job other uses it"},
+		"borrowed":             {slot{Name: "s", Borrowed: true}, slotFacts{found: idle}, Kept, "earliest"},
+		"kept":                 {own, slotFacts{found: idle, keep: true}, Kept, "to keep it"},
+		"kept and unreachable": {own, slotFacts{unknown: down, keep: true}, Kept, "to keep it"},
+		"without an owner":     {own, slotFacts{found: plugin.SlotState{Exists: true}}, Kept, "no recorded owner"},
+		"of another job":       {own, slotFacts{found: plugin.SlotState{Exists: true, Owner: "2"}}, Kept, "belongs to job 2"},
+		"running":              {own, slotFacts{found: idle, running: true}, Pending, "has not ended"},
+		"yet to be created":    {own, slotFacts{running: true}, Pending, "has not ended"},
+		"active":               {own, slotFacts{found: active}, Pending, "active"},
+		"active in a dry run":  {own, slotFacts{found: active, stopsFirst: true}, Released, ""},
+		"unreachable":          {own, slotFacts{unknown: down}, Pending, "refused"},
+		"others unknown":       {own, slotFacts{found: idle, othersErr: down}, Pending, "unknown whether"},
 	} {
 		c.facts.runs = []string{"1"}
-		if got := c.facts.reasonToKeep(c.slot, c.found); !strings.Contains(got, c.want) || c.want == "" && got != "" {
-			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		if got, reason := c.facts.decide(c.slot); got != c.want || !strings.Contains(reason, c.reason) {
+			t.Errorf("%s: got %s %q, want %s %q", name, got, reason, c.want, c.reason)
 		}
 	}
 }

@@ -4,7 +4,8 @@
 // Start reading at [Service.Save] in save.go, and then at Service.step in start.go, which carries out what
 // schedule.Decide says. approve.go decides whether a version may be saved, from the plan that trial.go makes and review.go
 // describes, and pending.go hands the result to the job's runs. file.go handles the job files of versions, moved.go detects
-// changes with which a job cannot resume, and remove.go and slots.go delete a job with its replication slots.
+// changes with which a job cannot resume, and remove.go deletes a job and releases what it holds (release_*.go).
+// What has to wait, including the deletions that a change requests (deletions.go), is a cleanup for the master (cleanup.go).
 // settings.go has the triggers, parameters.go the values that each start fills in, and backfill.go the checks of a backfill.
 //
 // A start must never happen twice, although any node may take a step: the run and the changed saved job are stored in
@@ -27,6 +28,7 @@ import (
 	"seikan/engine/manage/schedule"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
+	"seikan/engine/runtime/rejected"
 )
 
 // Service manages saved jobs. Any node may use it, because all writes are conditional.
@@ -43,10 +45,11 @@ type Service struct {
 	// TryPlan is Planner.Try on the master.
 	TryPlan func(context.Context, Trial) (Outcome, error)
 	// Build plans a job on this node without starting it.
-	Build func(context.Context, state.Job) (*plan.Plan, error)
-	Alone func() bool // reports whether the cluster has only this node
-	Now   func() time.Time
-	Log   *slog.Logger
+	Build    func(context.Context, state.Job) (*plan.Plan, error)
+	Rejected *rejected.Service // also for its checkpoint storage
+	Alone    func() bool       // reports whether the cluster has only this node
+	Now      func() time.Time
+	Log      *slog.Logger
 }
 
 // Job is a saved job without its file.

@@ -7,25 +7,32 @@ import (
 
 	"seikan/db/state"
 	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/job"
 	"seikan/engine/plugin"
 )
-
-// maxRuns limits how many runs are searched for replication slots.
-const maxRuns = 1000
 
 // usedSlot is a slot in the file of a job.
 type usedSlot struct {
 	plugin.ReplicationSlot
-	job string // its name
+	job  string    // its name
+	file state.Job // with Text and TextFormat
 }
 
-// slotsOf returns the replication slots in a stored job file, without connecting. A source whose options cannot be read
-// has none.
-func (v *Service) slotsOf(ctx context.Context, row state.Job) (slots []plugin.ReplicationSlot, _ error) {
+// slotsOf returns the replication slots in a stored job file.
+func (v *Service) slotsOf(ctx context.Context, name string, row state.Job) (used []usedSlot, _ error) {
 	file, err := v.Open(row)
 	if err != nil {
 		return nil, err
 	}
+	slots, err := v.slotsIn(ctx, file)
+	for _, slot := range slots {
+		used = append(used, usedSlot{slot, name, row})
+	}
+	return used, err
+}
+
+// slotsIn returns the replication slots of a job file, without connecting. A source whose options cannot be read has none.
+func (v *Service) slotsIn(ctx context.Context, file *job.File) (slots []plugin.ReplicationSlot, _ error) {
 	common := v.Plugins()
 	common.Log = v.Log
 	for _, block := range file.Source {
@@ -52,7 +59,7 @@ func (v *Service) slotsOf(ctx context.Context, row state.Job) (slots []plugin.Re
 }
 
 // slotsOfRun returns the replication slots of a run. A run that has expired has none.
-func (v *Service) slotsOfRun(ctx context.Context, id string) ([]plugin.ReplicationSlot, error) {
+func (v *Service) slotsOfRun(ctx context.Context, id string) ([]usedSlot, error) {
 	row, err := v.Jobs.Job(ctx, id)
 	if errors.Is(err, state.ErrNotFound) {
 		return nil, nil
@@ -60,70 +67,57 @@ func (v *Service) slotsOfRun(ctx context.Context, id string) ([]plugin.Replicati
 	if err != nil {
 		return nil, err
 	}
-	return v.slotsOf(ctx, row)
+	return v.slotsOf(ctx, id, row)
 }
 
 // slotsOfSaved returns the replication slots of the current version of a saved job.
-func (v *Service) slotsOfSaved(ctx context.Context, s state.SavedJob) ([]plugin.ReplicationSlot, error) {
+func (v *Service) slotsOfSaved(ctx context.Context, s state.SavedJob) ([]usedSlot, error) {
 	run, err := v.runOf(ctx, s, 0)
 	if err != nil || run.Mode != streaming {
 		return nil, err
 	}
-	return v.slotsOf(ctx, rowOf(run))
+	return v.slotsOf(ctx, s.Name, rowOf(run))
 }
 
-// ownSlots returns the slots of a saved job, including those that earlier versions have left, and the IDs of its
-// streaming runs.
-func (v *Service) ownSlots(ctx context.Context, s state.SavedJob) (slots []plugin.ReplicationSlot, runs []string, _ error) {
-	all, err := v.Jobs.SameJob(ctx, s.Name, "", maxRuns)
-	if err != nil {
-		return nil, nil, err
-	}
-	for _, run := range all {
-		if run.Mode == streaming {
-			runs = append(runs, run.ID)
+// ownSlots returns the slots of a saved job, including those that earlier versions have left in its runs.
+func (v *Service) ownSlots(ctx context.Context, s state.SavedJob, runs []state.Job) (slots []usedSlot, _ error) {
+	var found []usedSlot
+	for _, run := range runs {
+		if run.Mode != streaming {
+			continue
 		}
-	}
-	isLast := func(run state.Job) bool { return run.ID == s.JobID }
-	if s.JobID != "" && !slices.ContainsFunc(all, isLast) { // it has expired, or its name has variables
-		runs = append(runs, s.JobID)
-	}
-	var found []plugin.ReplicationSlot
-	for _, id := range runs {
-		more, err := v.slotsOfRun(ctx, id)
+		more, err := v.slotsOfRun(ctx, run.ID)
 		if err != nil {
-			return nil, nil, err
+			return nil, err
 		}
 		found = append(found, more...)
 	}
 	current, err := v.slotsOfSaved(ctx, s)
 	for _, slot := range append(found, current...) { // the newest run decides how a slot is used
-		same := func(known plugin.ReplicationSlot) bool { return known.Name == slot.Name && known.Server == slot.Server }
+		same := func(known usedSlot) bool { return known.Name == slot.Name && known.Server == slot.Server }
 		if !slices.ContainsFunc(slots, same) {
 			slots = append(slots, slot)
 		}
 	}
-	return slots, runs, err
+	return slots, err
 }
 
 // otherSlots returns the slots that other jobs may need: saved jobs, running jobs, and stopped jobs that have borrowed
 // theirs. Any other stopped job is recorded as the owner of its slot.
-func (v *Service) otherSlots(ctx context.Context, own state.SavedJob, ownRuns []string) (out []usedSlot, _ error) {
+func (v *Service) otherSlots(ctx context.Context, ownName string, ownRuns []string) (out []usedSlot, _ error) {
 	saved, err := v.Jobs.SavedJobs(ctx)
 	if err != nil {
 		return nil, err
 	}
 	for _, s := range saved {
-		if s.Name == own.Name {
+		if s.Name == ownName {
 			continue
 		}
 		slots, err := v.slotsOfSaved(ctx, s)
 		if err != nil {
 			return nil, err
 		}
-		for _, slot := range slots {
-			out = append(out, usedSlot{slot, s.Name})
-		}
+		out = append(out, slots...)
 	}
 	live, _, err := v.Jobs.Jobs(ctx, state.Live(), "", 100_000)
 	if err != nil {
@@ -144,7 +138,7 @@ func (v *Service) otherSlots(ctx context.Context, own state.SavedJob, ownRuns []
 		}
 		for _, slot := range slots {
 			if slot.Borrowed || !run.Status.Ended() {
-				out = append(out, usedSlot{slot, run.ID})
+				out = append(out, slot)
 			}
 		}
 	}

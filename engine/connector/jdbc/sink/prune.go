@@ -330,12 +330,21 @@ func keysOf(b *record.Batch, key []int, schema *record.Schema) (*record.Batch, e
 // dropKeyTables drops the key tables of a job that will not continue.
 func (j *joined) dropKeyTables(ctx context.Context, conn *sql.Conn, job string) error {
 	d := j.first.Dialect
+	tables, err := keyTablesOf(ctx, conn, d, job)
+	for _, path := range tables {
+		err = errors.Join(err, dialect.ExecAll(ctx, conn, d, "DROP TABLE "+d.Table(path)))
+	}
+	return err
+}
+
+// keyTablesOf lists the key tables of a job.
+func keyTablesOf(ctx context.Context, conn *sql.Conn, d dialect.Dialect, job string) (tables []record.TablePath, _ error) {
 	names, err := dialect.StoredTables(ctx, conn, d)
 	for _, name := range names {
 		path, invalid := record.ParseTablePath(name, d.Traits().SchemaFirst)
 		if invalid == nil && strings.Contains(path.Table, keyTableMark(job)) {
-			err = errors.Join(err, dialect.ExecAll(ctx, conn, d, "DROP TABLE "+d.Table(path)))
+			tables = append(tables, path)
 		}
 	}
-	return err
+	return tables, err
 }

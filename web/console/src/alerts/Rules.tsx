@@ -13,7 +13,7 @@ import { useFormat } from '../i18n/format'
 import { Remove } from './Remove'
 import { useText } from './text'
 
-const kinds = ['failed', 'stalled', 'lag', 'out_of_sync', 'retained_log', 'rejected_rows', 'differences', 'missed_start', 'no_success', 'node_lost'] as const
+const kinds = ['failed', 'stalled', 'lag', 'out_of_sync', 'retained_log', 'rejected_rows', 'differences', 'cleanup', 'missed_start', 'no_success', 'node_lost'] as const
 export type RuleKind = (typeof kinds)[number]
 
 /** The thresholds of new rules, in the API's units. */

@@ -20,6 +20,7 @@ export default {
   retained_log: 'Retained log near its limit',
   rejected_rows: 'Rejected rows',
   differences: 'Target differs from source',
+  cleanup: 'Cleanup not done',
   missed_start: 'Missed start',
   no_success: 'No recent success',
   node_lost: 'Node lost',

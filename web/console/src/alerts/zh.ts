@@ -22,6 +22,7 @@ export default {
   retained_log: '日志保留量接近上限',
   rejected_rows: '出现脏数据',
   differences: '目标端与源端有差异',
+  cleanup: '清理未完成',
   missed_start: '错过调度',
   no_success: '超时未成功',
   node_lost: '节点失联',

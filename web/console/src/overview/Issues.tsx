@@ -43,7 +43,7 @@ export function Issues({ issues: first, more, all, nodes, now }: Props) {
         {issues.map(issue => {
           const [to, action] = step(issue)
           return (
-            <li key={`${issue.kind} ${issue.job_id} ${issue.node}`}>
+            <li key={`${issue.kind} ${issue.job_id} ${issue.job_name} ${issue.node}`}>
               <Status state={issue.kind === 'job_failed' || issue.kind === 'state_full' ? 'failed' : 'waiting'} icon={icons[issue.kind]}>
                 {t(issue.kind)}
               </Status>
@@ -52,6 +52,7 @@ export function Issues({ issues: first, more, all, nodes, now }: Props) {
                   {issue.job_name || (issue.node && (names.get(issue.node) ?? issue.node)) || t('cluster')}
                 </Link>
                 <p>{sentence(issue, now, t, format)}</p>
+                {issue.cleanup?.statement && <p>{t('cleanupByHand', { statement: issue.cleanup.statement })}</p>}
                 {issue.same_cause && <p>{t('sameCause', { count: issue.same_cause.length, jobs: format.list(issue.same_cause.slice(0, 10)) })}</p>}
               </div>
               <Time className="num" ms={issue.at_ms} />
@@ -87,6 +88,8 @@ function step({ kind, job_id: job, node }: Issue) {
       return [`/jobs/${job}#checkpoints`, 'viewCheckpoints'] as const
     case 'job_waiting':
       return [`/jobs/${job}`, 'viewJob'] as const
+    case 'cleanup_pending':
+      return ['/manual/saved-jobs#cleanups', 'viewCleanups'] as const
     default:
       return ['/nodes', 'viewNodes'] as const
   }
@@ -111,6 +114,7 @@ function sentence(issue: Issue, now: number, t: ReturnType<typeof useText>, form
     case 'no_standby':
       return t('noStandby')
     case 'job_waiting':
+    case 'cleanup_pending':
       return detail
   }
 }

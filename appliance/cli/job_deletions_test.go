@@ -1,0 +1,86 @@
+package cli_test
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// awaitCleanups waits until the list of cleanups contains a text.
+func (h *hunt) awaitCleanups(node *process, text string) {
+	h.t.Helper()
+	node.waitFor("cleanups with "+text, func() bool { return strings.Contains(h.output(0, "job", "cleanups", "-o", "json"), text) })
+}
+
+func TestRequestedDeletionsFollowTheCopy(t *testing.T) {
+	h := newHunt(t)
+	node := h.startNode()
+	h.query("in.db", "CREATE TABLE people (id INTEGER PRIMARY KEY, tax TEXT)")
+	h.query("in.db", "INSERT INTO people VALUES (1, 'a'), (2, 'b')")
+	write := func(name, transform, table, dir string) {
+		h.file(name+".conf", fmt.Sprintf(`env { job.name = %s }
+source { Jdbc { url = "jdbc:sqlite:in.db", table_path = people, incremental_column = id } }
+transform { %s }
+sink {
+  Jdbc { url = "jdbc:sqlite:out.db", generate_sink_sql = true, table = %s, primary_keys = [id] }
+  %s
+}`, name, transform, table, dir))
+	}
+	runs := 0
+	run := func(name string) {
+		h.output(0, "job", "run", name)
+		runs++
+		h.ended(node, runs)
+	}
+	const withoutTax = `Filter { exclude_fields = [tax] }`
+	const columns = "SELECT group_concat(name) FROM pragma_table_info('a')"
+	write("crm", "", "a", "")
+	h.output(0, "job", "save", "crm.conf")
+	run("crm")
+
+	write("crm", withoutTax, "a", "")
+	h.output(0, "job", "save", "crm.conf", "--delete", "column:a.tax")
+	h.says(0, `column tax of table a .* waiting`, "job", "cleanups")
+	h.expect("out.db", columns, "id,tax")
+	run("crm")
+	h.awaitCleanups(node, "[]")
+	h.expect("out.db", columns, "id")
+
+	h.file("reader.conf", `env { job.name = reader }
+source { Jdbc { url = "jdbc:sqlite:out.db", table_path = a } }
+sink { Console {} }`)
+	h.output(0, "job", "save", "reader.conf")
+	files := func(dir string) string { return fmt.Sprintf(`LocalFile { path = %q, file_format_type = json }`, dir) }
+	write("crm", withoutTax, "b", files("old"))
+	h.output(0, "job", "save", "crm.conf", "--delete", "table:a")
+	run("crm")
+	h.awaitCleanups(node, "job reader reads or writes the data")
+	h.expect("out.db", "SELECT count(*) FROM a", "2")
+
+	h.file("old/mine.json", "{}")
+	write("crm", withoutTax, "c", files("new"))
+	h.output(0, "job", "save", "crm.conf", "--delete", "table:b", "--delete", "table:old")
+	run("crm")
+	node.waitFor("the deletions", func() bool { return !strings.Contains(h.output(0, "job", "cleanups"), "waiting") })
+	h.expect("out.db", "SELECT group_concat(name) FROM sqlite_master WHERE name IN ('a', 'b', 'c')", "a,c")
+	if left, _ := filepath.Glob(filepath.Join(h.dir, "old", "*.json")); len(left) != 1 || filepath.Base(left[0]) != "mine.json" {
+		t.Errorf("the old directory has %v", left)
+	}
+	if copied, err := os.ReadDir(filepath.Join(h.dir, "new")); len(copied) == 0 {
+		t.Errorf("the new directory is empty: %v", err)
+	}
+	node.waitFor("the audit events", func() bool {
+		return h.query("node/state/history.db", "SELECT count(*) FROM events WHERE event_type = 'cleanup_done'") == "3"
+	})
+
+	h.says(0, `cursors .* kept: .*--purge`, "job", "remove", "crm", "--dry-run")
+	h.says(0, `cursors .*: kept`, "job", "remove", "crm")
+	h.output(0, "job", "save", "crm.conf")
+	h.says(0, `cursors .*: released`, "job", "remove", "crm", "--purge")
+	h.output(0, "job", "save", "crm.conf")
+	if held := h.output(0, "job", "remove", "crm", "--dry-run"); strings.Contains(held, "cursors") {
+		t.Errorf("after a purge:\n%s", held)
+	}
+}

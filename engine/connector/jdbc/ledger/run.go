@@ -1,0 +1,22 @@
+package ledger
+
+import (
+	"context"
+	"database/sql"
+	"strings"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/record"
+)
+
+// RowsOfRun counts the rows that all sinks of the run have in the ledger, and returns the statement that deletes them.
+func (l *Ledger) RowsOfRun(ctx context.Context, conn *sql.Conn) (rows int64, deletion string, _ error) {
+	info, err := l.d.Describe(ctx, conn, record.TablePath{Table: l.name})
+	if err != nil || info == nil {
+		return 0, "", err
+	}
+	from := " FROM " + l.d.Quote(l.name) + " WHERE run_id = '" + strings.ReplaceAll(l.sink[0].(string), "'", "''") + "'"
+	count := "SELECT COUNT(*)" + from
+	err = conn.QueryRowContext(ctx, count).Scan(&rows)
+	return rows, "DELETE" + from, dialect.Failed(l.d, err, count)
+}
