@@ -67,3 +67,6 @@ ALTER TABLE schedule ADD COLUMN queued TEXT NOT NULL DEFAULT '';
 ALTER TABLE schedule ADD COLUMN request_parameters TEXT NOT NULL DEFAULT '';
 ALTER TABLE schedule ADD COLUMN origin TEXT NOT NULL DEFAULT '';
 ALTER TABLE schedule ADD COLUMN backfill TEXT NOT NULL DEFAULT '';
+
+-- The state.RequestChange, as JSON, of a request that follows from a changed job file. It is empty for other requests.
+ALTER TABLE table_request ADD COLUMN change TEXT NOT NULL DEFAULT '';

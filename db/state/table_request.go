@@ -15,15 +15,22 @@ type TableRequest struct {
 	Table   string
 	Prune   bool
 	Failure string
+	Change  RequestChange
 	attempt int64 // that ended with Failure
 }
 
 // TableRequests returns the requests for a pipeline that no checkpoint is known to reflect, oldest first.
 func (j *Jobs) TableRequests(ctx context.Context, jobID string, pipeline int64) ([]TableRequest, error) {
-	rows, err := j.query(ctx, "SELECT number, name, prune, failure, attempt FROM table_request WHERE job_id = ? AND pipeline_id = ? ORDER BY number", jobID, pipeline)
+	const rest = " FROM table_request WHERE job_id = ? AND pipeline_id = ? ORDER BY number"
+	rows, err := j.query(ctx, "SELECT number, name, prune, failure, attempt, change"+rest, jobID, pipeline)
+	if lacksColumn(err) {
+		rows, err = j.query(ctx, "SELECT number, name, prune, failure, attempt, ''"+rest, jobID, pipeline)
+	}
 	var out []TableRequest
 	for _, r := range rows {
-		out = append(out, TableRequest{Number: r.number(), Table: r.text(), Prune: r.number() != 0, Failure: r.text(), attempt: r.number()})
+		request := TableRequest{Number: r.number(), Table: r.text(), Prune: r.number() != 0, Failure: r.text(), attempt: r.number()}
+		r.decode(&request.Change)
+		out = append(out, request)
 	}
 	return out, err
 }
@@ -112,8 +119,12 @@ func (j *Jobs) RequestResync(ctx context.Context, jobID, table string, prune boo
 			return d, err
 		}
 		d.result = Resync{Table: tables[0].Name, Prunes: []string{}}
+		replace := "DELETE FROM table_request WHERE job_id = ? AND name = ? AND failure = ''"
+		if j.requestsHaveChanges(ctx) { // the source must still learn what a change has left behind
+			replace += " AND change = ''"
+		}
 		d.statements = append(db.Guard("(SELECT version FROM job WHERE id = ?) = ?", jobID, job.Version),
-			db.S("DELETE FROM table_request WHERE job_id = ? AND name = ? AND failure = ''", jobID, d.result.Table))
+			db.S(replace, jobID, d.result.Table))
 		for _, t := range tables {
 			if prune {
 				d.result.Prunes = append(d.result.Prunes, t.Prunes...)

@@ -31,6 +31,7 @@ func (p *Plan) VersionOf(pipeline *Pipeline) change.Version {
 	ofBlock.addOptions(source.Factory.Spec.Options, source.written, sourceAspects)
 	ofEntries := source.entryDefinitions()
 	ofTransforms := pipeline.transformDefinitions()
+	masked := pipeline.maskedColumns()
 	for _, s := range source.Tables {
 		t := change.Table{
 			Pipeline:   pipeline.ID,
@@ -45,6 +46,8 @@ func (p *Plan) VersionOf(pipeline *Pipeline) change.Version {
 			d.merge(ofBlock)
 			d.merge(ofEntries[s.Table()])
 			d.merge(ofTransforms[s.Table()])
+			sink := pipeline.Sinks[target.Sink]
+			d.addMaskedKey(masked[s.Table()], sink.keyNames(sink.Tables[target.Table]))
 			r := pipeline.route(s, target, d)
 			r.SourceLocation = location
 			t.Routes = append(t.Routes, r)
@@ -154,6 +157,10 @@ func (p *Pipeline) route(source *record.Schema, target Target, d definition) cha
 		Overwrites: sink.replacingKey(table) != nil,
 		Omitted:    columnsOnlyIn(source, table.Schema),
 		Computed:   columnsOnlyIn(table.Schema, source),
+		Redefined:  redefinedColumns(source, table.Schema),
+		KeyColumns: sink.keyNames(table),
+		Sink:       target.Sink,
+		Plugin:     spec.Name,
 	}
 	r.TargetName, r.TargetLocation = locationOf(table.Sink, spec, table.Options, table.Table)
 	for aspect, texts := range d {

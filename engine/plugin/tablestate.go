@@ -66,6 +66,22 @@ type TableRequest struct {
 	Prune bool `json:"prune,omitempty"`
 	// Failure is the error for which the table is stopped; "" asks for a resync.
 	Failure string `json:"failure,omitempty"`
+	// Change is set if the request follows from a changed job file. It then asks for a resync only with Copy.
+	Change *TableChange `json:"change,omitempty"`
+}
+
+// TableChange is what a changed job file means for the targets of a table.
+type TableChange struct {
+	// Reason says why the targets no longer fit. It is "" for a table that joins the job, which is copied in any case.
+	Reason string `json:"reason,omitempty"`
+	// Copy asks for a resync. Without one, the table is out of sync.
+	Copy bool `json:"copy,omitempty"`
+	// Moved indicates that the table has none of its old targets any more, so what was left in those does not apply.
+	Moved bool `json:"moved,omitempty"`
+	// Leftover is TableStatus.Leftover from here on, if it is not "".
+	Leftover string `json:"leftover,omitempty"`
+	// Foreign indicates that a target has rows which the job has not written. Even a mirror keeps them, until a request has Prune.
+	Foreign bool `json:"foreign,omitempty"`
 	// Decision, unless empty, is about the schema change whose ID is Change, and asks for nothing else.
 	Decision schemachange.Decision `json:"decision,omitempty"`
 	Change   string                `json:"change,omitempty"`

@@ -172,8 +172,11 @@ type Task struct {
 	// Redefined indicates, for the save modes, that an interrupted attempt may have created the tables with other
 	// columns or keys. Schema changes precede the rows then.
 	Redefined bool
-	Log       *slog.Logger
-	Now       func() time.Time
+	// Revision identifies a change of the job file, for the save modes of its new targets and for a writer that only adapts a
+	// target to it by ChangeSchema. It is "" for all other tasks.
+	Revision string
+	Log      *slog.Logger
+	Now      func() time.Time
 	// Differences collects what Report is given. With nil, differences are only logged.
 	Differences *report.Set
 	// Dirty rejects a row that cannot be read, converted or written. It returns nil if the job's limits

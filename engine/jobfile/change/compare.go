@@ -85,9 +85,11 @@ func Compare(before, after Version) Plan {
 		if existed {
 			c.compare(was, t)
 			c.offerDrops(was, written)
+			c.offerLeftColumns(before.Left, was, t)
 		} else {
 			c.NewTargets = c.Targets
 		}
+		c.offerForeignRows(t, mirrored, before.Left)
 		c.MirrorDeletes = t.Mirror && !slices.ContainsFunc(t.Routes, func(r Route) bool { return !mirrored[r.Digests[Target]] })
 		plan = append(plan, c)
 	}
@@ -121,7 +123,7 @@ func respelled(before, after Version) Version {
 			}
 		}
 	}
-	var out Version
+	out := Version{Left: before.Left}
 	for _, t := range before.Tables {
 		t.Routes = slices.Clone(t.Routes)
 		for i, r := range t.Routes {

@@ -50,7 +50,7 @@ func TestP13Compare(t *testing.T) {
 		want          outcome
 	}{
 		"no edit":   {following(), following(), outcome{Kind: Unchanged}},
-		"new table": {Version{}, following(mirror), outcome{Kind: Added}},
+		"new table": {Version{}, following(mirror), outcome{Kind: Added, Deletions: []string{"rows:t"}}},
 		"removed":   {following(), Version{}, outcome{Kind: Removed, Restricts: true, Deletions: []string{"table:t"}}},
 		"new mask": {following(), following(with(Masks)),
 			outcome{Kind: CopiedAgain, Restricts: true, Deletions: []string{"rows:t"}}},
@@ -75,7 +75,7 @@ func TestP13Compare(t *testing.T) {
 		"a mirror's own target": {following(mirror), following(mirror, with(Filter)),
 			outcome{Kind: CopiedAgain, Restricts: true, MirrorDeletes: true, Deletions: []string{"rows:t"}}},
 		"a mirror's new target": {following(mirror), following(mirror, movedTo("u", "server/u")),
-			outcome{Kind: CopiedAgain, Deletions: []string{"table:t"}}},
+			outcome{Kind: CopiedAgain, Deletions: []string{"table:t", "rows:u"}}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			plan := Compare(c.before, c.after)

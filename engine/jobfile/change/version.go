@@ -41,6 +41,8 @@ var Aspects = []Aspect{Source, Target, Key, Masks, Filter, Columns, Types, Trans
 // It holds neither secrets nor option values other than the names of tables and columns.
 type Version struct {
 	Tables []Table `json:"tables"`
+	// Left is, in the Version of a checkpoint, the result of LeftBehind.
+	Left []Deletion `json:"left,omitempty"`
 }
 
 // Table is a table of a source, with every target that gets its rows.
@@ -73,6 +75,20 @@ type Route struct {
 	// A renamed column is in both.
 	Omitted  []string `json:"omitted,omitempty"`
 	Computed []string `json:"computed,omitempty"`
+	// Redefined has the columns of the target that the source lacks or defines differently, by name.
+	Redefined map[string]Column `json:"redefined,omitempty"`
+	// KeyColumns are those by which the target replaces rows.
+	KeyColumns []string `json:"key_columns,omitempty"`
+	// Sink is the position of the sink in its pipeline, and Plugin the name of its plugin.
+	Sink   int    `json:"sink,omitempty"`
+	Plugin string `json:"plugin,omitempty"`
+}
+
+// Column is the definition of a target's column.
+type Column struct {
+	Type    string `json:"type"`
+	Length  int64  `json:"length,omitempty"` // 0: no limit
+	NotNull bool   `json:"not_null,omitempty"`
 }
 
 // digestBytes keeps the Version of a thousand tables small, and an accidental collision out of reach.

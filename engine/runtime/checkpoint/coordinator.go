@@ -268,6 +268,7 @@ func (c *Coordinator) putManifest(ctx context.Context, d Store) (Ref, error) {
 	m.Dialect = c.Origin.Dialect
 	m.NativeTypes = c.Origin.NativeTypes
 	m.Definition = c.Origin.Definition
+	m.FileDigest = c.Origin.FileDigest
 	if c.Annotate != nil {
 		c.Annotate(m)
 	}

@@ -26,7 +26,7 @@ func (d Dialect) OldDefaults() bool { return d < KeysDialect }
 // WithSavedRules returns job with the rules of the checkpoints from which it continues: the oldest of their dialects,
 // and their types. Without checkpoints, the newest dialect and the job file apply.
 func WithSavedRules(ctx context.Context, jobs *state.Jobs, blobs storage.Store, job plugin.Job) (plugin.Job, error) {
-	manifests, err := newestManifests(ctx, jobs, blobs, job.ID)
+	manifests, err := NewestManifests(ctx, jobs, blobs, job.ID)
 	if err != nil {
 		return job, err
 	}

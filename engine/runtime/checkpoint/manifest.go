@@ -45,6 +45,8 @@ type Manifest struct {
 	NativeTypes bool `json:"native_types,omitempty"`
 	// Definition is the encoded change.Version of the pipeline that wrote the checkpoint. Releases before 0.3.0 ignore it.
 	Definition []byte `json:"definition,omitempty"`
+	// FileDigest identifies the job's stored text. It may be empty.
+	FileDigest string `json:"file_digest,omitempty"`
 	// Acknowledged indicates that all Commits are done. It is in the checkpoint's row.
 	Acknowledged bool `json:"-"`
 }

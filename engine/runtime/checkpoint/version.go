@@ -15,7 +15,7 @@ import (
 func StoredVersion(
 	ctx context.Context, jobs *state.Jobs, blobs storage.Store, jobID string,
 ) (v change.Version, found bool, err error) {
-	manifests, err := newestManifests(ctx, jobs, blobs, jobID)
+	manifests, err := NewestManifests(ctx, jobs, blobs, jobID)
 	if err != nil {
 		return v, false, err
 	}
@@ -28,13 +28,14 @@ func StoredVersion(
 			return change.Version{}, false, fmt.Errorf("checkpoint %d of job %s: %w", m.Checkpoint, jobID, err)
 		}
 		v.Tables = append(v.Tables, part.Tables...)
+		v.Left = append(v.Left, part.Left...)
 		found = true
 	}
 	return v, found, nil
 }
 
-// newestManifests returns the newest intact manifest of each pipeline of a job.
-func newestManifests(ctx context.Context, jobs *state.Jobs, blobs storage.Store, jobID string) ([]*Manifest, error) {
+// NewestManifests returns the newest intact manifest of each pipeline of a job.
+func NewestManifests(ctx context.Context, jobs *state.Jobs, blobs storage.Store, jobID string) ([]*Manifest, error) {
 	all, err := jobs.Checkpoints(ctx, jobID, maxCheckpoints)
 	if err != nil {
 		return nil, fmt.Errorf("list the checkpoints of job %s: %w", jobID, err)

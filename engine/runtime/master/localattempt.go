@@ -106,6 +106,9 @@ func (r *LocalRun) runAttempt(
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	env := r.local.environment()
+	if err := env.ApplyChange(ctx, cfg); err != nil {
+		return "", err
+	}
 	if cfg.Task.Requests, err = env.WatchRequests(ctx, cfg.Plan, cfg.Task); err != nil {
 		return "", err
 	}

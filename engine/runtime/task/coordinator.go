@@ -30,7 +30,6 @@ type CoordinatorConfig struct {
 	Task       plugin.Task          // identity: job, run, pipeline, attempt; other fields are filled in
 	Owner      *checkpoint.Owner    // the cluster; nil in local mode
 	Manifest   *checkpoint.Manifest // checkpoint to restore; nil: start from the beginning
-	Definition []byte               // see checkpoint.Manifest
 	Interval   time.Duration        // between checkpoints; 0: none
 	Timeout    time.Duration
 	TickOrigin time.Time
@@ -57,6 +56,8 @@ type CoordinatorConfig struct {
 	Keys *KeySets
 	// Claim is state.Notes.Claim.
 	Claim func(ctx context.Context, key, text string) (bool, error)
+
+	revision revision
 }
 
 // SubtaskHandle is a subtask as its coordinator sees it, in this process or on another node.
@@ -151,7 +152,7 @@ func (pc *PipelineCoordinator) Prepare(ctx context.Context) error {
 			Tolerable: pc.cfg.Plan.Env.TolerableFailures, Counters: m.Counters},
 		Origin: checkpoint.Manifest{JobID: pc.cfg.Task.JobID, RunID: pc.cfg.Task.RunID, Pipeline: p.ID,
 			Attempt: pc.cfg.Task.Attempt, Owner: pc.cfg.Owner, Dialect: m.Dialect, NativeTypes: pc.cfg.Plan.Env.NativeTypes,
-			Definition: pc.cfg.Definition},
+			Definition: pc.cfg.revision.definition, FileDigest: pc.cfg.revision.fileDigest},
 		Rows:           pc.cfg.Rows,
 		Blobs:          pc.cfg.Blobs,
 		Tasks:          pc,

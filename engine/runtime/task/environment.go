@@ -68,14 +68,8 @@ func (e Environment) Coordinator(ctx context.Context, p *plan.Plan, t plugin.Tas
 		}
 		cfg.Delivered = list
 	}
-	if cfg.Pipeline.Source != nil {
-		var err error
-		if cfg.Definition, err = p.VersionOf(cfg.Pipeline).Encode(); err != nil {
-			return cfg, err
-		}
-	}
 	if !restore {
-		return cfg, nil
+		return cfg, e.describe(ctx, &cfg)
 	}
 	cfg.DiscardUnrecorded = func(ctx context.Context) { retention.DiscardUnrecorded(ctx, t.JobID, t.Pipeline) }
 	m, err := checkpoint.Newest(ctx, e.Jobs, e.Blobs, t.JobID, t.Pipeline, t.Log)
@@ -83,7 +77,10 @@ func (e Environment) Coordinator(ctx context.Context, p *plan.Plan, t plugin.Tas
 		t.Log.Info("restoring from checkpoint", "checkpoint", m.Checkpoint, "kind", m.Kind, "splits", m.Enumeration.Len())
 	}
 	cfg.Manifest = m
-	return cfg, err
+	if err != nil {
+		return cfg, err
+	}
+	return cfg, e.describe(ctx, &cfg)
 }
 
 // Release tells the source and the sinks of a pipeline that its job was canceled. The job does not wait for them for long.

@@ -48,6 +48,11 @@ func (pc *PipelineCoordinator) differences(counters map[string]int64) []report.D
 	)
 }
 
+// reportedDifferences adds what changes of the job have left behind. That does not fail a strict job, which no longer writes it.
+func (pc *PipelineCoordinator) reportedDifferences(counters map[string]int64) []report.Difference {
+	return report.Merge(pc.differences(counters), leftDifferences(pc.cfg.revision.after.Left))
+}
+
 // tableStates returns the newest states of the source's tables, if it has any.
 func (pc *PipelineCoordinator) tableStates() []plugin.TableStatus {
 	pc.mu.Lock()
@@ -127,7 +132,7 @@ func (pc *PipelineCoordinator) report() report.Report {
 	p := pc.cfg.Pipeline
 	paths := p.Paths()
 	excluded := pc.cfg.Plan.NotCompared(p)
-	out := report.Report{Differences: pc.differences(counters)}
+	out := report.Report{Differences: pc.reportedDifferences(counters)}
 	for i, s := range p.Sinks {
 		for k, table := range s.Tables {
 			target := plan.Target{Sink: i, Table: k}
@@ -221,7 +226,7 @@ func (pc *PipelineCoordinator) awaitNewReport(ctx context.Context, tick <-chan t
 			return
 		case <-pc.checkpointed:
 			counters, _ := pc.account.totals()
-			if failed || !slices.EqualFunc(stored, pc.differences(counters), report.Difference.Repeats) {
+			if failed || !slices.EqualFunc(stored, pc.reportedDifferences(counters), report.Difference.Repeats) {
 				return
 			}
 		}

@@ -33,7 +33,7 @@ func (e Environment) WatchRequests(ctx context.Context, p *plan.Plan, t plugin.T
 		all := *known.Load()
 		for _, r := range stored { // the list only grows, because a replica may be behind what was read before
 			if len(all) == 0 || r.Number > all[len(all)-1].Number {
-				all = append(all, plugin.TableRequest{Number: r.Number, Table: r.Table, Prune: r.Prune, Failure: r.Failure})
+				all = append(all, sourceRequest(r))
 			}
 		}
 		all = slices.Clip(all)
@@ -56,6 +56,15 @@ func (e Environment) WatchRequests(ctx context.Context, p *plan.Plan, t plugin.T
 		}
 	}()
 	return func() []plugin.TableRequest { return *known.Load() }, nil
+}
+
+// sourceRequest returns a stored request as a source gets it.
+func sourceRequest(r state.TableRequest) plugin.TableRequest {
+	out := plugin.TableRequest{Number: r.Number, Table: r.Table, Prune: r.Prune, Failure: r.Failure}
+	if c := r.Change; c.Revision != "" {
+		out.Change = &plugin.TableChange{Reason: c.Reason, Copy: c.Copy, Moved: c.Moved, Leftover: c.Leftover, Foreign: c.Foreign}
+	}
+	return out
 }
 
 // TableStoppedError ends an attempt after which its pipeline starts again without a table. It does not count as a

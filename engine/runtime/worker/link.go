@@ -98,12 +98,16 @@ func (r *runningTask) runSubtask(ctx context.Context, shared *sharedPlan) error 
 	if !slices.Equal(welcome.Tables, pipeline.FoundTables()) {
 		return errOtherTables
 	}
+	identity := r.identity(shared) // the coordinator has added the requests of a changed job before it let subtasks connect
+	if identity.Requests, err = r.w.environment().WatchRequests(ctx, shared.plan, identity); err != nil {
+		return err
+	}
 	counters := task.NewCounters(nil)
 	subtask := task.NewSubtask(task.SubtaskConfig{
 		Pipeline:    pipeline,
 		Env:         shared.plan.Env,
 		Dirty:       shared.plan.Dirty,
-		Task:        r.identity(shared),
+		Task:        identity,
 		Splits:      coordinator,
 		Writers:     welcome.Writers,
 		StateBlobs:  r.stateBlobs(shared, welcome.StateBlobLimit),

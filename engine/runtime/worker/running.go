@@ -26,8 +26,6 @@ type runningTask struct {
 	cancel   context.CancelCauseFunc
 	ended    chan struct{}
 
-	tableRequests func() []plugin.TableRequest // only the task's own goroutine uses it
-
 	mu            sync.Mutex
 	state         rpc.TaskState
 	err           error
@@ -138,12 +136,7 @@ func (r *runningTask) run(ctx context.Context, shared *sharedPlan) (record.Barri
 
 // runPipeline runs the coordinator or a subtask.
 func (r *runningTask) runPipeline(ctx context.Context, shared *sharedPlan) (kind record.BarrierKind, err error) {
-	watching, stop := context.WithCancel(ctx)
-	defer stop()
 	env := r.w.environment()
-	if r.tableRequests, err = env.WatchRequests(watching, shared.plan, r.identity(shared)); err != nil {
-		return "", err
-	}
 	if r.spec.Role == rpc.Coordinator {
 		kind, err = r.runCoordinator(ctx, shared)
 	} else {
@@ -271,7 +264,6 @@ func (r *runningTask) identity(shared *sharedPlan) plugin.Task {
 		Subtask:   r.spec.Subtask,
 		Completes: r.spec.Completes,
 		Notes:     r.w.cfg.Jobs.Notes(r.spec.JobID),
-		Requests:  r.tableRequests,
 		Log:       r.log,
 		Now:       now,
 
@@ -287,7 +279,7 @@ func (r *runningTask) identity(shared *sharedPlan) plugin.Task {
 func (r *runningTask) prepare(ctx context.Context, shared *sharedPlan) error {
 	r.setState(rpc.Running)
 	allowed := r.w.leaseCheck(ctx)
-	err := task.SaveModes(ctx, r.w.cfg.Jobs, shared.plan, r.identity(shared), allowed)
+	err := r.w.environment().SaveModes(ctx, shared.plan, r.identity(shared), allowed)
 	if err != nil && allowed() == nil {
 		r.endUnstarted(ctx, shared, retry.IsPermanent(err))
 	}
@@ -377,6 +369,15 @@ func (r *runningTask) runCoordinator(ctx context.Context, shared *sharedPlan) (k
 		if err != nil {
 			return "", err
 		}
+	}
+	env := r.w.environment()
+	if err := env.ApplyChange(ctx, cfg); err != nil {
+		return "", err
+	}
+	watching, stop := context.WithCancel(ctx)
+	defer stop()
+	if cfg.Task.Requests, err = env.WatchRequests(watching, shared.plan, cfg.Task); err != nil {
+		return "", err
 	}
 	coordinator := task.NewPipelineCoordinator(cfg)
 	defer func() { err = errors.Join(err, coordinator.Close()) }()

@@ -34,7 +34,7 @@ func (f *follower) mute(table string) {
 // noteRequests records the requests that no section has handled, and lets the section end if there are any.
 //
 // A failed table returns to the log with its present definition, which older rows may not have. So its resync waits until the log has been
-// read to its end, unless a table must be stopped first.
+// read to its end, unless a table must be stopped or kept from deleting rows first.
 func (f *follower) noteRequests(ctx context.Context) error {
 	if f.reader.task.Requests == nil {
 		return nil
@@ -42,7 +42,9 @@ func (f *follower) noteRequests(ctx context.Context) error {
 	requests := slices.Clone(f.reader.task.Requests())
 	requests = slices.DeleteFunc(requests, func(r plugin.TableRequest) bool { return r.Number <= f.section.Handled })
 	revives := slices.ContainsFunc(requests, func(r plugin.TableRequest) bool { return f.section.failed(r.Table) })
-	stops := slices.ContainsFunc(requests, func(r plugin.TableRequest) bool { return r.Failure != "" })
+	stops := slices.ContainsFunc(requests, func(r plugin.TableRequest) bool {
+		return r.Failure != "" || r.Change != nil && r.Change.Foreign
+	})
 	if revives && !stops {
 		if f.revival == "" {
 			end, err := f.reader.source.db.End(ctx)
@@ -57,9 +59,24 @@ func (f *follower) noteRequests(ctx context.Context) error {
 	}
 	for _, r := range requests {
 		f.endDue = true
-		f.noteIncident(incident{Table: r.Table, Request: r.Number, Prune: r.Prune, Failed: r.Failure != "", What: r.Failure})
+		in := incident{Request: r.Number, Prune: r.Prune, Failed: r.Failure != "", What: r.Failure}
+		if r.Change != nil {
+			in.Edited = true
+			in.Change = *r.Change
+		}
+		for _, in.Table = range f.requestedTables(r) {
+			f.noteIncident(in)
+		}
 	}
 	return nil
+}
+
+// requestedTables returns the tables that a request is about. The engine knows only one table of a source that makes records.
+func (f *follower) requestedTables(r plugin.TableRequest) []string {
+	if r.Change == nil || f.reader.records == nil || len(f.section.Tables) == 0 {
+		return []string{r.Table}
+	}
+	return slices.Sorted(maps.Keys(byName(f.section.Tables)))
 }
 
 // stopped reports whether the newest request for a table stops it.
@@ -107,7 +124,7 @@ func (f *follower) onCleared(e *Event) bool {
 		return false
 	}
 	in := incident{Table: name, What: abridged(cmp.Or(e.Statement, "TRUNCATE"))}
-	in.Cleared = f.reader.rules(name).clears()
+	in.Cleared = f.rules(name).clears()
 	if in.Cleared {
 		f.at.Cleared = append(slices.Clip(f.at.Cleared), name)
 	} else {
@@ -190,7 +207,7 @@ func (f *follower) onOutdatedFields(change *endReason) Effect {
 	if schemaless == nil || !schemaless(name) || f.reader.records != nil {
 		return 0
 	}
-	r := f.reader.rules(name)
+	r := f.rules(name)
 	before, changes := f.reader.source.visibleChanges(change.Before, change.Schema, change.Changes)
 	isEmpty := slices.Contains(f.at.Cleared, name)
 	switch {

@@ -169,7 +169,11 @@ func (e *enumerator) dropRemovedTables(next *section) (tables []*record.Schema) 
 	for _, name := range next.States.names() {
 		if e.source.planned[name] == nil || staying[name] == nil && !next.failed(name) {
 			e.rememberDefinition(next.States[name].Target)
-			delete(next.States, name)
+			state := tableState{}
+			if e.source.planned[name] != nil {
+				state = next.States[name].awaitingCopy()
+			}
+			next.States.set(name, state)
 			delete(next.From.Pages, name)
 		}
 	}

@@ -24,6 +24,14 @@ func (r *reader) fixedColumns() bool {
 
 func (r *reader) rules(table string) rules { return r.source.rules(r.task, table, r.fixedColumns()) }
 
+// rules is reader.rules with what the section and its requests say about the table.
+func (f *follower) rules(table string) rules {
+	r := f.reader.rules(table)
+	isForeign := func(in incident) bool { return in.Table == table && in.Change.Foreign }
+	r.foreign = f.section.States[table].Foreign || slices.ContainsFunc(f.at.Incidents, isForeign)
+	return r
+}
+
 // output decides which columns the rows of a table get, and tells the writers.
 func (r *reader) output(sec *section, table int) (out output, err error) {
 	t := sec.Tables[table]
@@ -183,6 +191,12 @@ func (f *follower) actions() (due []record.TableAction) {
 	for _, a := range sec.Actions {
 		if i, found := index[a.Table]; !found || f.muted[i] {
 			continue
+		}
+		if f.rules(a.Table).foreign { // the action was meant for the previous target
+			if a.Kind != record.EndPass && a.Kind != record.AbandonPass {
+				continue
+			}
+			a.Kind = record.AbandonPass
 		}
 		state := sec.States[a.Table]
 		passIsCurrent := state.Pass == a.Pass && state.Prune

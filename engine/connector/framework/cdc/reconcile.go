@@ -28,7 +28,8 @@ func (e *enumerator) reconcile(ctx context.Context, next *section, tables []*rec
 	for _, t := range tables {
 		name := t.Table()
 		now := e.source.capture.Visible(t)
-		replaced := copied && e.source.rules(e.task, name, false).clears() // no value that the target has now will remain
+		clears := e.source.rules(e.task, name, false).clears() && !next.States[name].Foreign
+		replaced := copied && clears // no value that the target has now will remain
 		candidates := prepared[name]
 		if left := e.takeRemembered(name); left != nil || slices.Contains(e.Removed, name) {
 			if !replaced { // the table may be another one, and the target keeps the rows of both

@@ -52,14 +52,15 @@ func (e *enumerator) applyIncidents(ctx context.Context, last, next *section, en
 		if e.source.planned[in.Table] == nil {
 			continue
 		}
-		if in.Request > 0 && !in.Failed {
+		if in.resyncs() {
 			ready, err := e.revive(ctx, next, in.Table)
 			if err != nil {
 				return err
 			}
-			if !ready {
+			if !ready && !in.Edited {
 				continue
 			}
+			in.Change.Copy = in.Change.Copy && ready // otherwise the table is out of sync
 		}
 		e.applyIncident(last, next, in, end.Next.Fixed)
 	}
@@ -86,7 +87,7 @@ func (e *enumerator) applyIncident(last, next *section, in incident, fixed bool)
 	name := in.Table
 	before := next.States[name]
 	at := indexOf(next.Tables, name)
-	if at < 0 && !in.Failed {
+	if at < 0 && !in.Failed && !in.Edited {
 		return
 	}
 	after := before.after(in, e.source.rules(e.task, name, fixed), e.Section+1)

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
 
@@ -15,6 +16,8 @@ type tableState struct {
 	Failure string `json:"failure,omitempty"` // why its rows are not delivered
 	// Leftover is why the target may have rows that the source lacks. It outlasts every pass that does not prune.
 	Leftover string `json:"leftover,omitempty"`
+	// Foreign indicates that the target has rows which the job has not written, so that only a request deletes rows.
+	Foreign bool `json:"foreign,omitempty"`
 	// Target is the definition that the target of a failed table has. The table leaves the log at the next end of a transaction.
 	Target    *record.Schema `json:"target,omitempty"`
 	Abandoned int            `json:"abandoned,omitempty"` // the pass that the target of a failed table still records
@@ -47,6 +50,14 @@ type incident struct {
 
 	Request int64 `json:"request,omitempty"` // the number of a request; it asks for a resync unless Failed is set
 	Prune   bool  `json:"prune,omitempty"`
+	// Edited indicates that the request follows from a changed job file. It then asks for a resync only with Change.Copy.
+	Edited bool               `json:"edited,omitempty"`
+	Change plugin.TableChange `json:"change,omitzero"`
+}
+
+// resyncs reports whether the incident is a request to copy the table.
+func (in incident) resyncs() bool {
+	return in.Request > 0 && !in.Failed && (!in.Edited || in.Change.Copy)
 }
 
 // rules holds the settings of the job and the abilities of the target for one table.
@@ -56,14 +67,22 @@ type rules struct {
 	ignoresBulk bool // the target is meant to miss bulk changes
 	overwrites  bool // the target replaces rows by their key, so the table can be copied again unasked
 	prunable    bool // rows can be deleted from the target without knowing their keys
+	foreign     bool // see tableState.Foreign
 }
 
 // clears reports whether a TRUNCATE is applied.
-func (r rules) clears() bool { return r.mirror && r.prunable }
+func (r rules) clears() bool { return r.mirror && r.prunable && !r.foreign }
 
 // after returns the state of a table after an incident. A new pass gets the number pass.
 func (s tableState) after(in incident, r rules, pass int) tableState {
+	if in.Change.Moved {
+		s.Leftover = ""
+		s.Foreign = false
+	}
+	r.foreign = s.Foreign
 	next := s.transition(in, r, pass)
+	next.Foreign = in.Change.Foreign || s.Foreign && !in.Prune
+	s.Leftover = cmp.Or(s.Leftover, in.Change.Leftover)
 	switch {
 	case in.Cleared && next.Failure == "":
 	case in.hidesDeletes(r):
@@ -84,7 +103,7 @@ func (s tableState) finished() tableState {
 	if s.Prune {
 		return tableState{Differs: s.Differs}
 	}
-	return tableState{Differs: s.Differs, Leftover: s.Leftover}
+	return tableState{Differs: s.Differs, Leftover: s.Leftover, Foreign: s.Foreign}
 }
 
 // transition is after without regard to Leftover.
@@ -93,6 +112,8 @@ func (s tableState) transition(in incident, r rules, pass int) tableState {
 	switch {
 	case in.Failed:
 		return tableState{Failure: cmp.Or(s.Failure, in.What), Target: s.Target, Abandoned: cmp.Or(s.pruningPass(), s.Abandoned)}
+	case in.Edited:
+		return s.edited(in, r, pass)
 	case in.Request > 0:
 		return tableState{Pass: pass, Cause: "a resync was requested", Prune: in.Prune && r.prunable}
 	case s.Failure != "":
@@ -128,6 +149,34 @@ func (s tableState) transition(in incident, r rules, pass int) tableState {
 	s.Cause = in.What
 	s.Prune = prunes
 	return s
+}
+
+// edited is transition for a request that follows from a changed job file.
+func (s tableState) edited(in incident, r rules, pass int) tableState {
+	c := in.Change
+	// A pass that is under way was not asked to delete the rows that this change leaves behind.
+	keepsPruning := s.Prune && c.Leftover == "" && !c.Foreign
+	prunes := r.prunable && (in.Prune || keepsPruning)
+	switch {
+	case c.Copy:
+		return tableState{Pass: pass, Cause: c.Reason, Prune: prunes}
+	case s.Failure != "":
+		return s
+	case c.Reason == "": // the table is about to join, and admit starts its pass
+		s.Prune = prunes && r.overwrites
+		return s
+	}
+	s.Differs = cmp.Or(s.Differs, c.Reason)
+	s.Prune = keepsPruning
+	return s
+}
+
+// awaitingCopy returns what stays of the state of a table that is copied from its beginning when it joins the job.
+func (s tableState) awaitingCopy() tableState {
+	if s.Foreign {
+		return tableState{Foreign: true, Leftover: s.Leftover}
+	}
+	return tableState{Prune: s.Prune}
 }
 
 // tableStates are the states of the tables that do not simply follow the log.

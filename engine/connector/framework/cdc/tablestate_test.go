@@ -3,6 +3,7 @@ package cdc
 import (
 	"testing"
 
+	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
 
@@ -38,6 +39,42 @@ func TestStateAfterAnIncident(t *testing.T) {
 			want: tableState{Pass: 7, Cause: "a resync was requested"}},
 	} {
 		if got := c.before.transition(c.in, c.rules, 7); got != c.want {
+			t.Errorf("%s: got %+v, want %+v", name, got, c.want)
+		}
+	}
+}
+
+func TestP13StateAfterAChangeOfTheJob(t *testing.T) {
+	mirror := rules{mirror: true, overwrites: true, prunable: true}
+	edit := func(prune bool, c plugin.TableChange) incident {
+		return incident{Request: 1, Edited: true, Prune: prune, Change: c}
+	}
+	copies := plugin.TableChange{Reason: "edit", Copy: true}
+	filters := plugin.TableChange{Reason: "edit", Copy: true, Leftover: "rows"}
+	foreign := edit(false, plugin.TableChange{Foreign: true, Leftover: "rows"})
+	moves := plugin.TableChange{Reason: "edit", Copy: true, Moved: true}
+	joins := incident{Missing: true, What: "added"}
+	for name, c := range map[string]struct {
+		incidents []incident
+		want      tableState
+	}{
+		"without an approval": {[]incident{edit(false, plugin.TableChange{Reason: "edit"})}, tableState{Differs: "edit"}},
+		"a copy keeps rows":   {[]incident{edit(false, filters)}, tableState{Pass: 7, Cause: "edit", Leftover: "rows"}},
+		"a second change keeps a requested deletion": {[]incident{edit(true, filters), edit(false, copies)},
+			tableState{Pass: 7, Cause: "edit", Prune: true, Leftover: "rows"}},
+		"unless that would delete more": {[]incident{edit(true, filters), edit(false, filters)},
+			tableState{Pass: 7, Cause: "edit", Leftover: "rows"}},
+		"a new target has no leftovers": {[]incident{foreign, edit(false, moves)}, tableState{Pass: 7, Cause: "edit"}},
+		"a mirror keeps foreign rows": {[]incident{foreign, joins},
+			tableState{Pass: 7, Cause: "added", Leftover: "rows", Foreign: true}},
+		"until a resync deletes them": {[]incident{foreign, {Request: 2, Prune: true}},
+			tableState{Pass: 7, Cause: "a resync was requested", Prune: true, Leftover: "rows"}},
+	} {
+		var got tableState
+		for _, in := range c.incidents {
+			got = got.after(in, mirror, 7)
+		}
+		if got != c.want {
 			t.Errorf("%s: got %+v, want %+v", name, got, c.want)
 		}
 	}

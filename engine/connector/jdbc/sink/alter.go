@@ -17,12 +17,19 @@ import (
 // skips changes that the target already has. Because of the barrier before the change, all writers have written their
 // rows with the old columns. sharers are the other input tables with the same target.
 func (w *tableWriter) changeSchema(ctx context.Context, change *record.SchemaChange, sharers []*tableWriter) error {
-	if w.s.own != nil && change.Before.SameRow(change.After) && !schemadiff.Has(change.Changes, record.RenameColumn) {
+	keepsRow := change.Before.SameRow(change.After) && !schemadiff.Has(change.Changes, record.RenameColumn)
+	if w.s.own != nil && (keepsRow || w.task.Revision != "") { // a changed job has a query for its new columns
 		return nil
 	}
 	if w.s.own != nil {
 		return retry.Permanent(fmt.Errorf("the columns of table %s changed (%s), which a custom query cannot follow; use generate_sink_sql, or start the job again with another query",
 			w.s.Input.Table(), change.Statement))
+	}
+	if w.task.Revision != "" {
+		var err error
+		if change, err = w.withoutKnownColumns(ctx, change); err != nil {
+			return err
+		}
 	}
 	if len(change.Changes) == 0 { // the target stays as it is
 		return w.follow(change)
@@ -52,6 +59,20 @@ func (w *tableWriter) changeSchema(ctx context.Context, change *record.SchemaCha
 		return fmt.Errorf("changing the columns of table %s: %w", w.s.table(), err)
 	}
 	return w.follow(change)
+}
+
+// withoutKnownColumns saves a query for each column that a change adds and the target has. A changed job adds all of its columns.
+func (w *tableWriter) withoutKnownColumns(ctx context.Context, change *record.SchemaChange) (*record.SchemaChange, error) {
+	info, err := w.d.Describe(ctx, w.conn, w.s.Path)
+	if err != nil || info == nil {
+		return change, err
+	}
+	out := *change
+	out.Changes = slices.DeleteFunc(slices.Clone(change.Changes), func(c record.ColumnChange) bool {
+		isStored := func(stored record.Column) bool { return w.d.SameName(stored.Name, w.s.ColumnName(c.Column.Name)) }
+		return c.Kind == record.AddColumn && slices.ContainsFunc(info.Schema.Columns, isStored)
+	})
+	return &out, nil
 }
 
 // evolveAgain handles a change that the target has refused.
@@ -84,7 +105,7 @@ func (w *tableWriter) evolveAgain(ctx context.Context, change *record.SchemaChan
 
 // evolve applies the changes of the columns, and then those of the keys. after is the sink for the new definition.
 func (w *tableWriter) evolve(ctx context.Context, change *record.SchemaChange, after *sink, sharers []*tableWriter) error {
-	rekeys := schemadiff.Has(change.Changes, record.ChangeKey) && !w.s.namedKey
+	rekeys := schemadiff.Has(change.Changes, record.ChangeKey) && (!w.s.namedKey || w.task.Revision != "")
 	if rekeys && len(sharers) > 0 {
 		return retry.Permanent(errors.New("the primary key has changed, and other tables have the same target: name its key with primary_keys, and restore the job"))
 	}

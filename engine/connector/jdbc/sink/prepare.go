@@ -209,6 +209,9 @@ func (p *preparation) prepareOnce(ctx context.Context, s *sink, info *dialect.Ta
 	if s.c.Bridged && s.joins && s.sharing > 1 {
 		return retry.Permanent(fmt.Errorf("several tables are written to %s, and each would delete the rows of the others; empty it before the job, and append", s.Path))
 	}
+	if p.task.Revision != "" && s.runsCustomSQL() && (info != nil || s.own != nil) { // it may delete what the job has written
+		return nil
+	}
 	prepared := *s
 	prepared.redefined = p.task.Redefined
 	prepared.Report = p.task.Report
@@ -229,5 +232,6 @@ func (p *preparation) prepareOnce(ctx context.Context, s *sink, info *dialect.Ta
 	if p.ledger == nil || s.stages() || fenced && harmlessToRepeat {
 		return s.applySaveModes(ctx, p.conn, info)
 	}
-	return p.ledger.ApplySaveModesOnce(ctx, p.conn, s.Input.Table(), func() error { return s.applySaveModes(ctx, p.conn, info) })
+	name := s.Input.Table() + p.task.Revision // a changed job may give the table another target
+	return p.ledger.ApplySaveModesOnce(ctx, p.conn, name, func() error { return s.applySaveModes(ctx, p.conn, info) })
 }

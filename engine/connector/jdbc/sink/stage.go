@@ -32,9 +32,9 @@ type stagerState struct {
 	Target string `json:"target,omitempty"` // the key of the table, if Direct or Kept is set
 }
 
-// newStager returns nil if the old rows are gone already.
+// newStager returns nil if the old rows are gone already, or if the writer only alters the table.
 func (s *sink) newStager(task plugin.Task, states []plugin.State) (*stager, error) {
-	if !s.stages() {
+	if !s.stages() || task.Revision != "" {
 		return nil, nil
 	}
 	out := &stager{table: s, staging: s.staging(task.JobID)}

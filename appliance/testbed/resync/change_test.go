@@ -1,0 +1,37 @@
+//go:build cdc
+
+package resync
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestP13ARestoreWithAChangedFileCopiesNothingAndSaysSo(t *testing.T) {
+	t.Parallel()
+	j := newJob(t, "postgres", "postgres")
+	j.source.run(`CREATE TABLE people (id int PRIMARY KEY, pin int NOT NULL, city text NOT NULL);
+INSERT INTO people VALUES (1, 1234, 'Oslo');
+CREATE TABLE notes (id int PRIMARY KEY); INSERT INTO notes VALUES (1)`)
+	j.tables = "people notes"
+	j.start()
+	j.state("people", "following")
+	j.equal("SELECT * FROM people")
+
+	j.transforms = `Sql { table_match_regex = ".*people"
+query = "select id, concat('pin ', id) as pin, id * 2 as twice from people" }`
+	j.restart()
+	if line := j.state("people", "out of sync"); !strings.Contains(line, "the job has changed (transform)") {
+		t.Error(line)
+	}
+	j.restart()
+	j.source.run("INSERT INTO people VALUES (2, 5678, 'Lyon'); INSERT INTO notes VALUES (2)")
+	j.has("SELECT * FROM people ORDER BY id", "1 1234 Oslo NULL, 2 pin 2 NULL 4")
+	j.equal("SELECT * FROM notes ORDER BY id")
+	j.state("people", "out of sync")
+
+	j.seikan("jobs", "resync", "resync", "people", "--yes")
+	j.has("SELECT id, pin, twice FROM people ORDER BY id", "1 pin 1 2, 2 pin 2 4")
+	j.state("people", "following")
+	j.state("notes", "following")
+}

@@ -1,0 +1,64 @@
+package state
+
+import (
+	"context"
+	"fmt"
+
+	"seikan/db"
+)
+
+// RequestChange is the part of a TableRequest that follows from a changed job file. See plugin.TableRequest for the fields
+// without a comment.
+type RequestChange struct {
+	Checkpoint int64  `json:"checkpoint"`          // from which the changed job continues
+	Revision   string `json:"revision"`            // identifies the change
+	Retargets  bool   `json:"retargets,omitempty"` // the table gets a new target
+	Reason     string `json:"reason,omitempty"`
+	Copy       bool   `json:"copy,omitempty"`
+	Moved      bool   `json:"moved,omitempty"`
+	Leftover   string `json:"leftover,omitempty"`
+	Foreign    bool   `json:"foreign,omitempty"`
+}
+
+// requestsHaveChanges reports whether an upgrade has added the column of RequestChange.
+func (j *Jobs) requestsHaveChanges(ctx context.Context) bool {
+	_, err := j.query(db.Stale(ctx), "SELECT change FROM table_request LIMIT 0")
+	return !lacksColumn(err)
+}
+
+// ReplaceTableRequests deletes some requests of a pipeline and adds others, in one write. It returns ErrConflict if the attempt
+// has been replaced, and ErrUpgrading if the store cannot hold a RequestChange yet.
+func (j *Jobs) ReplaceTableRequests(ctx context.Context, jobID string, pipeline, attempt int64, old, added []TableRequest) error {
+	what := fmt.Sprintf("request tables of pipeline %d of job %s", pipeline, jobID)
+	return j.do(ctx, what, func() ([]db.Statement, error) {
+		if !j.requestsHaveChanges(ctx) {
+			return nil, ErrUpgrading
+		}
+		out, err := j.currentAttempt(ctx, jobID, pipeline, attempt)
+		if err != nil {
+			return nil, err
+		}
+		for _, r := range old {
+			out = append(out, db.S("DELETE FROM table_request WHERE job_id = ? AND number = ?", jobID, r.Number))
+		}
+		const setChange = `UPDATE table_request SET change = ?
+			WHERE job_id = ? AND number = (SELECT last_table_request FROM job WHERE id = ?)`
+		for _, r := range added {
+			r.Failure = storable(r.Failure)
+			out = append(out, addRequest(jobID, pipeline, r)...)
+			out = append(out, db.S(setChange, detailOf(r.Change), jobID, jobID))
+		}
+		return out, nil
+	})
+}
+
+// TextAtCheckpoint returns the text of the ended run of a job that took a checkpoint, or "" if its history is gone.
+func (j *Jobs) TextAtCheckpoint(ctx context.Context, key Key) (string, error) {
+	rows, err := j.query(ctx, `SELECT r.text FROM job_run r JOIN checkpoint c ON c.job_id = r.job_id
+		WHERE c.job_id = ? AND c.pipeline_id = ? AND c.id = ? AND c.trigger_ms BETWEEN r.submit_ms AND r.finish_ms
+		ORDER BY r.run_no DESC LIMIT 1`, key.JobID, key.PipelineID, key.ID)
+	if err != nil || len(rows) == 0 {
+		return "", err
+	}
+	return rows[0].text(), nil
+}

@@ -1,0 +1,241 @@
+package task
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"strings"
+
+	"seikan/db/state"
+	"seikan/engine/foundation/report"
+	"seikan/engine/foundation/secret"
+	"seikan/engine/jobfile/change"
+)
+
+// ApplyChange adapts the targets of a pipeline to a changed job file, and records which tables are copied again or are out of
+// sync. It must precede WatchRequests and the attempt.
+func (e Environment) ApplyChange(ctx context.Context, cfg CoordinatorConfig) error {
+	if cfg.Manifest == nil || cfg.Pipeline.Source == nil {
+		return nil
+	}
+	r, t := &cfg.revision, cfg.Task
+	resyncs := cfg.Pipeline.Source.Source.Traits().Resyncs && cfg.Plan.Upgraded("0.3.0")
+	var pending []state.TableRequest
+	if resyncs {
+		stored, err := e.Jobs.TableRequests(ctx, t.JobID, int64(t.Pipeline))
+		if err != nil && !errors.Is(err, state.ErrUpgrading) {
+			return err
+		}
+		pending = slices.DeleteFunc(stored, func(q state.TableRequest) bool {
+			return q.Change.Revision == "" || q.Change.Checkpoint != cfg.Manifest.Checkpoint
+		})
+	}
+	if len(pending) > 0 && pending[0].Change.Revision == r.id { // an earlier attempt has done all of this
+		return nil
+	}
+	refusals, differences, err := alterTargets(ctx, cfg)
+	if err != nil {
+		return err
+	}
+	requests, err := requestsOf(ctx, cfg, refusals)
+	if err != nil {
+		return err
+	}
+	if err := e.addLasting(ctx, cfg, differences); err != nil {
+		return err
+	}
+	requests = withAbandoned(requests, pending, r.after)
+	if len(requests)+len(pending) == 0 {
+		return nil
+	}
+	if !resyncs {
+		return e.addLasting(ctx, cfg, unrepairedDifferences(requests))
+	}
+	for i := range requests {
+		requests[i].Change.Checkpoint = cfg.Manifest.Checkpoint
+		requests[i].Change.Revision = r.id
+	}
+	return e.Jobs.ReplaceTableRequests(ctx, t.JobID, int64(t.Pipeline), t.Attempt, pending, requests)
+}
+
+// addLasting adds differences to all later reports of the job. The state store has them before a row is written, and the
+// checkpoints have them while the store cannot, during an upgrade.
+func (e Environment) addLasting(ctx context.Context, cfg CoordinatorConfig, differences []report.Difference) error {
+	for _, d := range differences {
+		d.Log(cfg.Log)
+	}
+	cfg.Manifest.Account.Differences = report.Merge(cfg.Manifest.Account.Differences, differences)
+	return e.Jobs.AddSaveModeDifferences(ctx, cfg.Task.JobID, int64(cfg.Task.Pipeline), differences)
+}
+
+// requestsOf returns what the source must do about the changed tables. refusals are those of alterTargets.
+func requestsOf(ctx context.Context, cfg CoordinatorConfig, refusals map[string]error) (out []state.TableRequest, err error) {
+	r := &cfg.revision
+	for i, t := range r.after.Tables {
+		if r.unclear {
+			unclear := state.RequestChange{Reason: unclearChange, Leftover: unclearChange}
+			out = append(out, state.TableRequest{Table: t.Name, Change: unclear})
+		}
+		if r.changes == nil {
+			continue
+		}
+		c := r.changes[i]
+		// A position in a log is valid at another address only if that has the same database, as after a failover.
+		failsOver := r.approval == nil && slices.Equal(c.Aspects, []change.Aspect{change.Source})
+		if failsOver && cfg.Pipeline.Source.Source.Traits().Resyncs {
+			continue
+		}
+		foreign := false
+		if keepsForeignRows(c, r.approval) && cfg.Pipeline.Prunes(t.Name) != nil {
+			if foreign, err = hasForeignRows(ctx, cfg.Pipeline, t, c); err != nil {
+				return nil, err
+			}
+		}
+		request, needed := requestFor(c, r.approval, foreign)
+		request.Change.Moved = hasMoved(r.before[t.Name], t)
+		if refusal := refusals[t.Name]; refusal != nil && request.Change.Copy {
+			text := "the target cannot follow the changed job; alter it yourself: " + refusal.Error()
+			request.Failure = truncateText(secret.Mask(text), longestReason)
+		}
+		if needed {
+			out = append(out, request)
+		}
+	}
+	return out, nil
+}
+
+// hasMoved reports whether a table that had targets has none of them any more.
+func hasMoved(before, after change.Table) bool {
+	continues := func(is change.Route) bool {
+		_, found := change.Predecessor(before, is)
+		return found
+	}
+	return len(before.Routes) > 0 && !slices.ContainsFunc(after.Routes, continues)
+}
+
+const unclearChange = "the job was restored with other transforms or sinks than those of its checkpoint"
+
+// keepsForeignRows reports whether the rows of a new target could have been deleted on request, and were not. A restore without an
+// approval treats the tables that it adds like those of a new job.
+func keepsForeignRows(c change.TableChange, approval *change.Approval) bool {
+	ofNewTarget := func(d change.Deletion) bool {
+		return d.Kind == change.DeleteRows && slices.Contains(c.NewTargets, d.Target)
+	}
+	addedByRestore := c.Kind == change.Added && approval == nil
+	return slices.ContainsFunc(c.Deletions, ofNewTarget) && !addedByRestore && !prunesAll(c, approval)
+}
+
+// prunesAll reports whether rows may be deleted from all targets of a table, as far as they have any to delete. A resync prunes
+// either all targets or none.
+func prunesAll(c change.TableChange, approval *change.Approval) bool {
+	if approval == nil {
+		return false
+	}
+	offered := slices.DeleteFunc(slices.Clone(c.Deletions), func(d change.Deletion) bool { return d.Kind != change.DeleteRows })
+	unrequested := func(target string) bool {
+		return !slices.ContainsFunc(offered, func(d change.Deletion) bool { return d.Target == target && approval.Requests(d) })
+	}
+	return c.MirrorDeletes || len(offered) > 0 && !slices.ContainsFunc(c.Targets, unrequested)
+}
+
+// requestFor returns the request for a table, and whether it needs one. foreign indicates that a new target has rows which stay.
+func requestFor(c change.TableChange, approval *change.Approval, foreign bool) (state.TableRequest, bool) {
+	out := state.TableRequest{Table: c.Table, Change: state.RequestChange{Foreign: foreign, Retargets: len(c.NewTargets) > 0}}
+	if foreign {
+		out.Change.Leftover = "the target had rows before the job wrote it"
+	}
+	switch c.Kind {
+	case change.Unchanged:
+		return out, false
+	case change.Added:
+		out.Prune = !c.MirrorDeletes && prunesAll(c, approval)
+		return out, out.Prune || foreign
+	}
+	var aspects []string
+	for _, a := range c.Aspects {
+		aspects = append(aspects, string(a))
+	}
+	out.Change.Reason = "the job has changed (" + strings.Join(aspects, ", ") + ")"
+	out.Change.Copy = c.Kind == change.CopiedAgain && approval != nil
+	out.Prune = out.Change.Copy && prunesAll(c, approval)
+	if leavesRows(c) {
+		out.Change.Leftover = out.Change.Reason + "; rows that it no longer writes keep their old values, also where it masks them"
+	}
+	return out, true
+}
+
+// leavesRows reports whether copying a table again may leave rows of the old version in a target. A mask alone leaves none,
+// because one that gives rows other keys changes the aspect Key.
+func leavesRows(c change.TableChange) bool {
+	choosesRows := slices.ContainsFunc(c.Aspects, func(a change.Aspect) bool {
+		return a == change.Source || a == change.Key || a == change.Filter || a == change.Transform
+	})
+	keepsTarget := len(c.NewTargets) < len(c.Targets)
+	return choosesRows && keepsTarget || c.Obstacle == change.WouldDuplicate
+}
+
+// withAbandoned adds what follows from the requests of another version that has continued from the same checkpoint and has taken
+// none. That version may have written rows, which ledgers keep from being written again.
+func withAbandoned(requests, abandoned []state.TableRequest, v change.Version) []state.TableRequest {
+	for _, old := range abandoned {
+		table := slices.IndexFunc(v.Tables, func(t change.Table) bool { return t.Name == old.Table })
+		if table < 0 || old.Change.Reason == "" {
+			continue
+		}
+		leftover := old.Change.Leftover
+		if old.Change.Retargets {
+			leftover = "deletes may have gone to the target of another version of the job"
+		}
+		if i := slices.IndexFunc(requests, func(r state.TableRequest) bool { return r.Table == old.Table }); i >= 0 {
+			if own := &requests[i].Change; !own.Retargets || !old.Change.Retargets {
+				own.Leftover = cmp.Or(own.Leftover, leftover)
+			}
+			continue
+		}
+		appends := slices.ContainsFunc(v.Tables[table].Routes, func(r change.Route) bool { return !r.Overwrites })
+		requests = append(requests, state.TableRequest{Table: old.Table, Change: state.RequestChange{
+			Reason:   "another version of the job may have written rows",
+			Copy:     old.Change.Copy && !appends,
+			Leftover: leftover,
+		}})
+	}
+	return requests
+}
+
+// unrepairedDifferences describes requests that the source cannot take.
+func unrepairedDifferences(requests []state.TableRequest) (out []report.Difference) {
+	for _, r := range requests {
+		if r.Change.Reason == "" {
+			continue
+		}
+		out = append(out, report.Difference{
+			Code:    report.OutOfSync,
+			Table:   r.Table,
+			Cause:   "the job continues with a changed file, and what it wrote before is not written again",
+			Remedy:  "start the job anew into an empty target, from the beginning of its source",
+			Example: r.Change.Reason,
+		})
+	}
+	return out
+}
+
+// leftDifferences describes the columns and targets that changes of a job have left behind.
+func leftDifferences(left []change.Deletion) (out []report.Difference) {
+	for _, d := range left {
+		difference := report.Difference{
+			Code:   report.SchemaDiffers,
+			Table:  d.Table,
+			Column: d.Column,
+			Cause:  "the job no longer writes this column, and " + d.Target + " keeps its old values",
+			Remedy: "request the deletion " + d.ID() + " when you save the job, or drop the column in the target",
+		}
+		if d.Kind == change.DropTarget {
+			difference.Code = report.ChangesMissed
+			difference.Cause = "the job no longer writes " + d.Target + ", which keeps its rows"
+			difference.Remedy = "drop it if you do not need these rows"
+		}
+		out = append(out, difference)
+	}
+	return out
+}

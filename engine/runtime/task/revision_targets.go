@@ -1,0 +1,201 @@
+package task
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"seikan/engine/foundation/report"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/change"
+	"seikan/engine/plan"
+	"seikan/engine/plugin"
+	"seikan/engine/runtime/checkpoint"
+)
+
+// SaveModes is the function SaveModes, after it has prepared the targets that a changed job file gives to the job's tables.
+func (e Environment) SaveModes(ctx context.Context, p *plan.Plan, identity plugin.Task, allowed func() error) error {
+	if err := e.prepareChangedTargets(ctx, p, identity, allowed); err != nil {
+		return err
+	}
+	return SaveModes(ctx, e.Jobs, p, identity, allowed)
+}
+
+func (e Environment) prepareChangedTargets(ctx context.Context, p *plan.Plan, identity plugin.Task, allowed func() error) error {
+	manifests, err := checkpoint.NewestManifests(ctx, e.Jobs, e.Blobs, identity.JobID)
+	if err != nil {
+		return err
+	}
+	for _, m := range manifests {
+		if m.Pipeline > len(p.Pipelines) {
+			continue
+		}
+		pipeline := p.Pipelines[m.Pipeline-1]
+		cfg := CoordinatorConfig{Plan: p, Pipeline: pipeline, Task: identity, Manifest: m}
+		if err := e.describe(ctx, &cfg); err != nil {
+			return err
+		}
+		routes := cfg.revision.routes(pipeline)
+		for i, s := range pipeline.Sinks {
+			ofSink := slices.DeleteFunc(slices.Clone(routes), func(r route) bool { return r.Sink != i })
+			if len(ofSink) == 0 || !hasSaveModes(s) {
+				continue
+			}
+			if err := e.prepareRoutes(ctx, cfg, s, ofSink, allowed); err != nil {
+				return located(fmt.Errorf("%s: %w", s.Action, err), p.FirstVertex(pipeline.ID), pipeline, pipeline.SinkVertex(i))
+			}
+		}
+	}
+	return nil
+}
+
+// prepareRoutes applies the save modes of a sink to its new targets, and records them as done for the old ones.
+func (e Environment) prepareRoutes(
+	ctx context.Context, cfg CoordinatorConfig, s *plan.SinkNode, routes []route, allowed func() error,
+) error {
+	r, task := &cfg.revision, cfg.Task
+	task.Pipeline = cfg.Pipeline.ID
+	task.Parallelism = cfg.Pipeline.Parallelism
+	task.Action = s.Action
+	task.Revision = r.id
+	task.Notes = e.Jobs.Notes(task.JobID)
+	task.Differences = new(report.Set)
+	done, err := e.Jobs.SaveModesDone(ctx, task.JobID, saveModeKey(s))
+	if err != nil {
+		return err
+	}
+	if err := checkRestore(ctx, s, task, done); err != nil {
+		return err
+	}
+	doneBefore, err := e.Jobs.SaveModesDone(ctx, task.JobID, saveModeKey(s)+r.id)
+	if err != nil {
+		return err
+	}
+	waiting := map[int]bool{}
+	var settled []string
+	for _, route := range routes {
+		t := s.Tables[route.Table]
+		_, recorded := done[t.Table]
+		_, repeated := doneBefore[t.Table]
+		if recorded && !slices.Contains(r.changes[route.source].NewTargets, route.is.TargetName) {
+			continue
+		}
+		step := keepTarget
+		if !repeated {
+			step = inspectTarget(ctx, t, route.continues).step(r.approval != nil)
+		}
+		switch step {
+		case refuseTarget:
+			const text = "the save modes would delete the rows of %s, which the job has not written so far: " +
+				"empty it yourself, or choose save modes that keep its rows"
+			return retry.Permanent(fmt.Errorf(text, route.is.TargetName))
+		case prepareTarget:
+			waiting[route.Table] = true
+			settled = append(settled, t.Table)
+		case keepTarget:
+			settled = append(settled, t.Table)
+		}
+	}
+	if err := e.prepareWaiting(ctx, s, waiting, task, allowed); err != nil || len(settled) == 0 {
+		return err
+	}
+	return e.Jobs.MarkSaveMode(ctx, task.JobID, saveModeKey(s), settled...)
+}
+
+// prepareWaiting applies the save modes of some tables of a sink, once for the revision of task.
+func (e Environment) prepareWaiting(
+	ctx context.Context, s *plan.SinkNode, waiting map[int]bool, task plugin.Task, allowed func() error,
+) error {
+	for _, g := range s.Groups() {
+		var tables []int
+		for index, i := range g.Tables {
+			if waiting[i] {
+				tables = append(tables, index)
+			}
+		}
+		err := applyInChunks(ctx, task, tables, false, func(ctx context.Context, tables []int) error {
+			if err := prepareTables(ctx, s, g, task, tables, allowed); err != nil {
+				return err
+			}
+			if err := e.Jobs.AddSaveModeDifferences(ctx, task.JobID, int64(task.Pipeline), task.Differences.Take()); err != nil {
+				return err
+			}
+			names := make([]string, len(tables))
+			for i, index := range tables {
+				names[i] = s.Tables[g.Tables[index]].Table
+			}
+			return e.Jobs.MarkSaveMode(ctx, task.JobID, saveModeKey(s)+task.Revision, names...)
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// targetFacts describes the target of a table that a changed job has written before, there or elsewhere.
+type targetFacts struct {
+	continues bool // see route
+	missing   bool // the save modes would create something
+	replaces  bool // they delete the rows that they find
+	losesRows bool // and there may be some
+}
+
+func inspectTarget(ctx context.Context, t plan.SinkTable, continues bool) targetFacts {
+	facts := targetFacts{continues: continues, missing: true, replaces: replacesRows(ctx, t)}
+	facts.losesRows = facts.replaces
+	if reporter, ok := t.Sink.(plugin.ImpactReporter); ok {
+		impact := reporter.Impact(ctx)
+		facts.missing = len(impact.Creates) > 0
+		facts.losesRows = len(impact.Deletes) > 0
+	}
+	return facts
+}
+
+func replacesRows(ctx context.Context, t plan.SinkTable) bool {
+	replacer, ok := t.Sink.(plugin.DataReplacer)
+	return ok && len(replacer.Replaces(ctx)) > 0
+}
+
+// targetStep is what the save modes do with such a target.
+type targetStep int
+
+const (
+	keepTarget    targetStep = iota // nothing
+	prepareTarget                   // they are applied
+	refuseTarget                    // the job fails before it writes
+	leaveTarget                     // they are applied unless the job has recorded them for the sink and the table
+)
+
+func (f targetFacts) step(approved bool) targetStep {
+	switch {
+	case f.continues && (f.losesRows || !f.missing):
+		return keepTarget
+	case !f.continues && f.replaces && !approved:
+		return leaveTarget
+	case f.losesRows:
+		return refuseTarget
+	}
+	return prepareTarget
+}
+
+// hasForeignRows reports whether one of the new targets of a table may have rows.
+func hasForeignRows(ctx context.Context, p *plan.Pipeline, t change.Table, c change.TableChange) (bool, error) {
+	for k, target := range p.Targets(t.Name) {
+		if !slices.Contains(c.NewTargets, t.Routes[k].TargetName) {
+			continue
+		}
+		counter, ok := p.Sinks[target.Sink].Tables[target.Table].Sink.(plugin.RowCounter)
+		if !ok {
+			return true, nil
+		}
+		rows, err := counter.CountRows(ctx)
+		if err != nil {
+			return false, fmt.Errorf("count the rows of %s: %w", t.Routes[k].TargetName, err)
+		}
+		if rows > 0 {
+			return true, nil
+		}
+	}
+	return false, nil
+}
