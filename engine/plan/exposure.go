@@ -103,7 +103,8 @@ func (e *Exposure) Row(row plugin.DirtyRow) plugin.DirtyRow {
 		place += "column " + column + ": "
 	}
 	if row.Locate == nil {
-		row.Locate = func(context.Context) string { return "" } // the engine names the split and the row instead
+		position := fmt.Sprintf("split %s, position %d", row.Split, row.At.Rows) // in place of the one in the error
+		row.Locate = func(context.Context) string { return position }
 	}
 	row.Err = retry.Permanent(withheld(row.Err, place+"the row is invalid; "+detailsWithheld))
 	row.Raw = []byte(conceal.Withheld)

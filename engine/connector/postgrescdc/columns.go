@@ -29,6 +29,7 @@ func (d definition) withColumns(columns []attribute, e *entry) *change {
 	origins, byName := d.origins(columns)
 	if byName {
 		c.note(cdc.Rewrites, "a column has taken the name of another one")
+		c.hidesRenames = slices.ContainsFunc(columns, d.hasOtherName)
 	}
 	names := d.schema.Names()
 	for i, name := range names {
@@ -72,6 +73,12 @@ func (d definition) origins(columns []attribute) (out []int, byName bool) {
 		out[i] = d.schema.Index(columns[i].Name)
 	}
 	return out, byName
+}
+
+// hasOtherName reports whether d has a column under another name.
+func (d definition) hasOtherName(a attribute) bool {
+	i := slices.IndexFunc(d.Columns, func(f columnFacts) bool { return f.Number == a.Number })
+	return a.Number != 0 && i >= 0 && d.schema.Columns[i].Name != a.Name
 }
 
 // column describes an attribute as the Jdbc source does.

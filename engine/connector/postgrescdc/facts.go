@@ -169,6 +169,8 @@ type change struct {
 	steps      []record.ColumnChange
 	effect     cdc.Effect
 	reasons    []string // for the effect
+
+	hidesRenames bool // see cdc.Event
 }
 
 func (c *change) note(effect cdc.Effect, reason string) {

@@ -288,7 +288,7 @@ func (r *receiver) report(table int, c *change) error {
 	t.dirty = true
 	r.pending = true
 	r.add(cdc.Event{Kind: cdc.Columns, Table: table, Schema: c.schema, Changes: c.steps, Effect: c.effect, Adopted: true,
-		Statement: strings.Join(c.reasons, "; ")})
+		Statement: strings.Join(c.reasons, "; "), HidesRenames: c.hidesRenames})
 	return nil
 }
 

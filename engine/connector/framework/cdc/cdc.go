@@ -107,6 +107,8 @@ type Event struct {
 	Effect        Effect                // Columns, Altered
 	Adopted       bool                  // Columns: the log already uses the new Options, so it need not be opened again for them
 	Err           error                 // Broken: what was found, without advice on how to copy the table again
+	// HidesRenames indicates, for Columns, that Changes match the columns by name although some were renamed.
+	HidesRenames bool
 	// Redefined lists, for Columns, the columns that keep their name and type but have other values from here on, such as an
 	// enumeration with new members. The log must be reopened with these definitions under every policy for schema changes.
 	Redefined []record.ColumnChange

@@ -154,6 +154,9 @@ func (s *session) handle(e *Event, boundary bool) (*endReason, error) {
 		f.endIfIncidents()
 		return f.endAt(e.Offset), nil
 	case Columns:
+		if err := f.checkMaskedNames(e); err != nil {
+			return nil, err
+		}
 		end := f.onColumns(e)
 		if e.Offset != "" {
 			f.moveTo(e.Offset)

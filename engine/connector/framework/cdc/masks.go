@@ -1,0 +1,30 @@
+package cdc
+
+import (
+	"fmt"
+	"slices"
+
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+// checkMaskedNames stops a table with masks if a Columns event gives one of its columns the name of another. Masks and targets
+// find columns by name, so the values of a masked column could continue under a name that has no mask.
+func (f *follower) checkMaskedNames(e *Event) error {
+	t := f.section.Tables[e.Table]
+	masked := f.reader.task.Masked
+	if masked == nil || !masked(t.Table()) || f.repeated() || f.muted[e.Table] || !reusesName(e, t, f.section.Kept[t.Table()]) {
+		return nil
+	}
+	const text = "a column of table %s has taken the name of another one, so a mask may no longer apply to its values; " +
+		"correct the masks, %s"
+	return f.fail(t.Table(), fmt.Errorf(text, t.Table(), plugin.StartAnew))
+}
+
+// reusesName reports whether a Columns event gives a column a name that another one has in t, or in kept, which may be nil.
+func reusesName(e *Event, t, kept *record.Schema) bool {
+	return e.HidesRenames || slices.ContainsFunc(e.Changes, func(c record.ColumnChange) bool {
+		taken := t.Index(c.Column.Name) >= 0 || kept != nil && kept.Index(c.Column.Name) >= 0
+		return c.Kind == record.RenameColumn && c.OldName != c.Column.Name && taken
+	})
+}
