@@ -13,7 +13,8 @@ func TestMasksApplyToTheSnapshotAndTheLog(t *testing.T) {
 	db := newPostgres(t, "masked", `CREATE TABLE t (id numeric PRIMARY KEY, email text NOT NULL, born date);
 		ALTER TABLE t REPLICA IDENTITY FULL;
 		INSERT INTO t VALUES (1, 'MARKER-1', NULL), (2, 'MARKER-2', NULL), (3, 'MARKER-3', 'infinity')`)
-	h.file("follow.conf", fmt.Sprintf(`env { job.name = follow, job.mode = STREAMING, checkpoint.interval = 100, dirty.max-count = 9 }
+	h.file("follow.conf", fmt.Sprintf(`env { job.name = follow, job.mode = STREAMING, checkpoint.interval = 100
+			dirty.max-count = 9 }
 		source { Postgres-CDC { %s, table-names = ["%[2]s.public.t"], slot.name = %[2]s, schema-changes.enabled = true } }
 		transform { Mask { columns { id = hash, email = "keep_last:1" }, hash_key = %[3]q } }
 		sink { Jdbc { url = "jdbc:sqlite:out.db", database = main, table = t, generate_sink_sql = true } }`,
@@ -23,7 +24,8 @@ func TestMasksApplyToTheSnapshotAndTheLog(t *testing.T) {
 	p.waitFor("the snapshot", func() bool {
 		return h.query("out.db", rows) == hashOf(ownHashKey, "1")+"****1 "+hashOf(ownHashKey, "2")+"****2"
 	})
-	db.exec(`INSERT INTO t VALUES (4, 'MARKER-4', 'infinity'); UPDATE t SET email = 'MARKER-5' WHERE id = 1; DELETE FROM t WHERE id = 2`)
+	db.exec(`INSERT INTO t VALUES (4, 'MARKER-4', 'infinity');
+		UPDATE t SET email = 'MARKER-5' WHERE id = 1; DELETE FROM t WHERE id = 2`)
 	changed := hashOf(ownHashKey, "1") + "****5"
 	p.waitFor("the changes", func() bool { return h.query("out.db", rows) == changed })
 

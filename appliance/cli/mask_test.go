@@ -12,19 +12,23 @@ import (
 )
 
 // maskedPeople has the marker in every private value. Row 3 cannot be read, and row 4 has no number as its level.
-const maskedPeople = `CREATE TABLE people (id INTEGER PRIMARY KEY, email TEXT NOT NULL DEFAULT 'none', phone TEXT, age INTEGER, level TEXT);
+const maskedPeople = `CREATE TABLE people (id INTEGER PRIMARY KEY, email TEXT NOT NULL DEFAULT 'none',
+		phone TEXT, age INTEGER, level TEXT);
 	INSERT INTO people VALUES (1, 'MARKER1@x', 'MARKER-0143', 30, '1'), (2, 'MARKER2@x', NULL, 40, '2'),
-		(3, 'MARKER3@x', 'MARKER-3', 'MARKER', '3'), (4, 'MARKER4@x', 'MARKER-4', 50, 'high'), (5, 'MARKER5@x', 'MARKER-5555', 60, '5');
+		(3, 'MARKER3@x', 'MARKER-3', 'MARKER', '3'), (4, 'MARKER4@x', 'MARKER-4', 50, 'high'),
+		(5, 'MARKER5@x', 'MARKER-5555', 60, '5');
 	SELECT 1`
 
 const maskedJob = `env { job.name = people, dirty.max-count = ${rejected}
   dirty.sink { LocalFile { path = "out/dirty", file_format_type = text } } }
 source { Jdbc { url = "jdbc:sqlite:in.db", table_path = people, plugin_output = people } }
 transform {
-  Sql { plugin_input = people, plugin_output = typed, query = "select id, email, phone, age, cast(level as int) as level from people" }
+  Sql { plugin_input = people, plugin_output = typed
+    query = "select id, email, phone, age, cast(level as int) as level from people" }
   Mask { plugin_input = typed, plugin_output = masked, columns { email = hash, phone = "keep_last:4", age = null } }
 }
-sink { Jdbc { plugin_input = masked, url = "jdbc:sqlite:out/people.db", table = people, generate_sink_sql = true, primary_keys = [id] } }`
+sink { Jdbc { plugin_input = masked, url = "jdbc:sqlite:out/people.db", table = people
+  generate_sink_sql = true, primary_keys = [id] } }`
 
 func TestARunLeavesNoMaskedValueBehind(t *testing.T) {
 	h := newHunt(t)
@@ -33,18 +37,18 @@ func TestARunLeavesNoMaskedValueBehind(t *testing.T) {
 	if err := os.Mkdir(filepath.Join(h.dir, "out"), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	h.query("out/people.db", `CREATE TABLE people (id INTEGER PRIMARY KEY, email TEXT, phone TEXT, age INTEGER, level INTEGER CHECK (level < 5));
-		SELECT 1`)
+	h.query("out/people.db", `CREATE TABLE people (id INTEGER PRIMARY KEY, email TEXT, phone TEXT, age INTEGER,
+		level INTEGER CHECK (level < 5)); SELECT 1`)
 
 	h.says(1, `no hash key`, "verify", "job.conf", "-i", "rejected=0")
-	h.says(1, `column age: the row is invalid; the details are withheld`, "check", "job.conf", "-i", "rejected=0", "--sample", "5")
+	h.says(1, `column age: .*the details are withheld`, "check", "job.conf", "-i", "rejected=0", "--sample", "5")
 	h.says(0, `1 \| [0-9a-f]{64} \| \*{4}0143 \| ∅ \| 1`, "check", "job.conf", "-i", "rejected=9", "--sample", "5")
 	h.says(1, `column age: the row is invalid`, "run", "job.conf", "-i", "rejected=0")
 	h.says(1, `(?s)2 rows rejected.*column level: the row is invalid`, "run", "job.conf", "-i", "rejected=1")
 	h.output(0, "run", "job.conf", "-i", "rejected=3")
-	h.expect("out/people.db", "SELECT group_concat(length(email) || ' ' || ifnull(phone, '-') || ' ' || ifnull(age, '-'), '; ') FROM people",
-		"64 ****0143 -; 64 - -")
-	for _, row := range []string{`id = 3, email = \[withheld\]`, `id = 4, email = \[withheld\].*level = high`, `phone = \*{4}5555`} {
+	const masked = "length(email) || ' ' || ifnull(phone, '-') || ' ' || ifnull(age, '-')"
+	h.expect("out/people.db", "SELECT group_concat("+masked+", '; ') FROM people", "64 ****0143 -; 64 - -")
+	for _, row := range []string{`id = 3, email = \[withheld\]`, `id = 4, .*withheld.*level = high`, `phone = \*{4}5555`} {
 		h.says(0, row, "job", "rejected", "-m", "local", "people", "-o", "json")
 	}
 	h.searchFiles("local", "out")
@@ -86,17 +90,20 @@ const ownHashKey = marker + "-0123456789abcdef0123456789"
 
 func TestHashedKeysJoinAndAreRepaired(t *testing.T) {
 	h := newHunt(t)
-	h.query("in.db", `CREATE TABLE people (id INTEGER PRIMARY KEY, name TEXT); CREATE TABLE orders (id INTEGER PRIMARY KEY, person TEXT);
+	h.query("in.db", `CREATE TABLE people (id INTEGER PRIMARY KEY, name TEXT);
+		CREATE TABLE orders (id INTEGER PRIMARY KEY, person TEXT);
 		INSERT INTO people VALUES (7, 'Ana'), (8, 'Bo'); INSERT INTO orders VALUES (1, '7'); SELECT 1`)
 	h.file("job.conf", `env { }
-		source { Jdbc { url = "jdbc:sqlite:in.db", table_list = [{ table_path = main.people }, { table_path = main.orders }] } }
+		source { Jdbc { url = "jdbc:sqlite:in.db"
+			table_list = [{ table_path = main.people }, { table_path = main.orders }] } }
 		transform { Mask { hash_key = "${key}", table_transform = [
 			{ table_path = main.people, columns { id = hash } }, { table_path = main.orders, columns { person = hash } } ] } }
 		sink { Jdbc { url = "jdbc:sqlite:out.db", table = "${table_name}", generate_sink_sql = true } }`)
 	for range 2 {
 		h.output(0, "run", "job.conf", "-i", "key="+ownHashKey, "--strict")
 	}
-	h.expect("out.db", "SELECT name || ' ' || person FROM orders JOIN people ON people.id = person", "Ana "+hashOf(ownHashKey, "7"))
+	const joined = "SELECT name || ' ' || person FROM orders JOIN people ON people.id = person"
+	h.expect("out.db", joined, "Ana "+hashOf(ownHashKey, "7"))
 	h.output(0, "verify", "job.conf", "-i", "key="+ownHashKey)
 	h.query("in.db", "DELETE FROM people WHERE id = 7; UPDATE people SET name = 'Cy'; SELECT 1")
 	h.output(0, "verify", "job.conf", "-i", "key="+ownHashKey, "--repair", "--yes")

@@ -52,9 +52,12 @@ func (k *Keyring) useKey(key []byte) error {
 	return nil
 }
 
-// Former returns the sealer of the key that the present one has replaced. Its file has the suffix .old.
+// FormerKeySuffix ends the name of the file that keeps a cluster key after its replacement.
+const FormerKeySuffix = ".old"
+
+// Former returns the sealer of the key that the present one has replaced.
 func (k *Keyring) Former() (*job.Sealer, error) {
-	path := k.Config.ClusterKeyFile + ".old"
+	path := k.Config.ClusterKeyFile + FormerKeySuffix
 	key, err := ReadKey(path)
 	switch {
 	case err != nil:

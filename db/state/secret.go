@@ -17,7 +17,8 @@ func (j *Jobs) Secret(ctx context.Context, name string) (string, error) {
 
 // SwapSecret stores a sealed secret, unless the stored one is no longer old. An empty old stands for none.
 func (j *Jobs) SwapSecret(ctx context.Context, name, old, sealed string) error {
-	const swap = "INSERT INTO secret(name, sealed) VALUES (?, ?) ON CONFLICT (name) DO UPDATE SET sealed = excluded.sealed WHERE sealed = ?"
+	const swap = `INSERT INTO secret(name, sealed) VALUES (?, ?)
+		ON CONFLICT (name) DO UPDATE SET sealed = excluded.sealed WHERE sealed = ?`
 	return j.do(ctx, "store the "+name, func() ([]db.Statement, error) {
 		return []db.Statement{db.S(swap, name, sealed, old)}, nil
 	})

@@ -57,7 +57,8 @@ func cachedKey(find func(context.Context) ([]byte, error)) func(context.Context)
 type content struct {
 	from    []*content   // what it is computed from, unless it is the result of a mask
 	mask    *plugin.Mask // of which it is the result, or nil
-	masked  bool         // a mask hides it
+	masked  bool         // a mask hides it, or something that is computed from it alone
+	guessed bool         // from may have more than it is computed from
 	private bool         // it is masked, or something that is masked is computed from it
 }
 
@@ -137,7 +138,10 @@ func (b *builder) addContents(out map[string][]namedContent, node *TransformNode
 			case table.copies != nil && table.copies[i] >= 0:
 				made = of(table.copies[i])
 			case k == 0:
-				made[0].from = of(derivedFrom(t, table.Input, s, i)...)
+				from := derivedFrom(t, table.Input, s, i)
+				_, knows := t.(plugin.ColumnDeriver)
+				made[0].from = of(from...)
+				made[0].guessed = !knows && len(from) > 1
 			default: // a further table of a plugin.Router may have whole rows in one column
 				made[0].from = of(everyColumn(table.Input)...)
 			}
@@ -153,7 +157,15 @@ func hide(all []*content) {
 	for _, c := range all {
 		c.masked = true
 		c.makePrivate()
+		if len(c.from) == 1 {
+			hide(c.from)
+		}
 	}
+}
+
+// leaks is reveals without what is only suspected, for a warning.
+func (c *content) leaks() bool {
+	return c.masked || !c.guessed && slices.ContainsFunc(c.from, (*content).leaks)
 }
 
 func everyColumn(s *record.Schema) []int {
@@ -200,18 +212,20 @@ func (b *builder) checkMaskedSink(p *Pipeline, s *SinkNode) {
 		}
 		var unmasked []string
 		for _, c := range p.contentsOf(s, t.Table) {
-			if c.masked && !slices.Contains(unmasked, c.column) {
+			if c.leaks() && !slices.Contains(unmasked, c.column) {
 				unmasked = append(unmasked, c.column)
 			}
 			if c.mask != nil && !c.mask.Distinct && slices.Contains(key, t.Schema.Index(c.column)) {
+				const ambiguous = "the key of %s has column %s, whose mask gives different rows the same value"
 				b.problems.Add(conf.Diagnostic{Code: "CFG-040", Pos: t.Options.Pos(), Help: "mask the column with hash",
-					Message: fmt.Sprintf("the key of %s has column %s, whose mask gives different rows the same value", s.Action, c.column)})
+					Message: fmt.Sprintf(ambiguous, s.Action, c.column)})
 			}
 		}
 		if len(unmasked) > 0 {
 			b.problems.Add(conf.Diagnostic{Pos: t.Options.Pos(), Warning: true,
-				Message: fmt.Sprintf("%s gets unmasked values in %s of table %s", s.Action, strings.Join(unmasked, ", "), t.Table),
-				Help:    "to hide them, let the sink read the output of Mask, and mask each copy of a column"})
+				Message: fmt.Sprintf("%s gets unmasked values in %s of table %s",
+					s.Action, strings.Join(unmasked, ", "), t.Table),
+				Help: "to hide them, let the sink read the output of Mask, and mask each copy of a column"})
 		}
 	}
 }

@@ -18,7 +18,8 @@ import (
 func planMasked(t *testing.T, url, transforms, sinks string, variables map[string]string) (*plan.Plan, error) {
 	t.Helper()
 	text := fmt.Sprintf(`env { }
-		source { Jdbc { plugin_output = in, url = %q, table_list = [{ table_path = people }, { table_path = orders }] } }
+		source { Jdbc { plugin_output = in, url = %q
+			table_list = [{ table_path = people }, { table_path = orders }] } }
 		transform { %s }
 		sink { %s }`, url, transforms, sinks)
 	file, err := job.Parse("job.conf", []byte(text), job.Options{Variables: variables})
@@ -68,7 +69,8 @@ func TestOnlyPluginsBeforeAMaskAreExposed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if len(p.Warnings) != 1 || !strings.HasPrefix(p.Warnings[0].Message, "Sink[1]-Console-MultiTableSink gets unmasked values in email") {
+	const warning = "Sink[1]-Console-MultiTableSink gets unmasked values in email"
+	if len(p.Warnings) != 1 || !strings.HasPrefix(p.Warnings[0].Message, warning) {
 		t.Errorf("the warnings are %v", p.Warnings)
 	}
 	pipeline := p.Pipelines[0]
@@ -91,10 +93,12 @@ func TestOnlyPluginsBeforeAMaskAreExposed(t *testing.T) {
 		{pipeline.SinkVertex(1), people, nil, "[withheld]"},
 		{pipeline.SinkVertex(1), orders, nil, "raw"},
 	} {
-		given := plugin.DirtyRow{Table: c.table, Raw: []byte("raw"), Values: []byte("a@b"), Cells: c.cells, Err: errors.New("bad a@b")}
+		given := plugin.DirtyRow{Table: c.table, Raw: []byte("raw"), Values: []byte("a@b"), Cells: c.cells,
+			Err: errors.New("bad a@b")}
 		row := pipeline.Exposure(c.vertex).Row(given)
 		unchanged := c.want == "raw"
-		if string(row.Raw) != c.want || strings.Contains(row.Err.Error(), "a@b") != unchanged || (row.Values != nil) != unchanged {
+		quotes := strings.Contains(row.Err.Error(), "a@b")
+		if string(row.Raw) != c.want || quotes != unchanged || (row.Values != nil) != unchanged {
 			t.Errorf("vertex %d, table %s: got %s and %v, want %s", c.vertex, c.table, row.Raw, row.Err, c.want)
 		}
 	}
@@ -114,7 +118,8 @@ func TestAnotherHashKeyChangesTheMasks(t *testing.T) {
 	if changed := changedTables(change.Compare(version("a"), version("a"))); changed != nil {
 		t.Errorf("the same key changes %v", changed)
 	}
-	if changed := changedTables(change.Compare(version("a"), version("b"))); len(changed) != 1 || !strings.Contains(changed[0], "[masks]") {
+	changed := changedTables(change.Compare(version("a"), version("b")))
+	if len(changed) != 1 || !strings.Contains(changed[0], "[masks]") {
 		t.Errorf("another key changes %v", changed)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/conceal"
 	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -130,7 +131,7 @@ func (c *Fields) look(ctx context.Context, h Head, l *Layout) error {
 			"file", h.File.Name(), "header", strings.Join(m.Header, ", "))
 	}
 	if m.Doubt != nil {
-		l.Note("doubt", header.DoubtText, "file", h.File.Name(), "row", strings.Join(m.Doubt, ", "))
+		l.Note("doubt", header.DoubtText, "file", h.File.Name(), "row", conceal.Value(strings.Join(m.Doubt, ", ")))
 	}
 	if err := c.complete(ctx, h.File, &m, l); err != nil || !c.strict || m.rowNames {
 		return err

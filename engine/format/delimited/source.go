@@ -11,6 +11,7 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow"
 
+	"seikan/engine/foundation/conceal"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -247,7 +248,7 @@ func (r *reader) Next(ctx context.Context) (*record.Batch, error) {
 func (r *reader) end() error {
 	if s, ok := r.layout.Scanner.(Splitter); ok && r.source.Fields != nil && r.layout.Width > 1 && len(r.last) > 0 && isTotal(r.last, s) {
 		r.source.warned.Warn(r.task.Log, "total", "the last row seems to contain totals, but is read as data. Remove it with a Sql transform",
-			"file", r.file.Name(), "row", string(r.last))
+			"file", r.file.Name(), "row", conceal.Value(r.last))
 	}
 	if r.layout.End == nil || r.start > 0 {
 		return nil

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"seikan/engine/format/delimited"
+	"seikan/engine/foundation/conceal"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
@@ -123,7 +124,7 @@ func (r *reading) lookAt(b *book, from *sheet) (l *layout, missing []string, err
 		}
 	}
 	if m.Doubt != nil {
-		l.Note("doubt", header.DoubtText, "row", strings.Join(m.Doubt, ", "))
+		l.Note("doubt", header.DoubtText, "row", conceal.Value(strings.Join(m.Doubt, ", ")))
 	}
 	if m.Header != nil {
 		return l, m.Missing, nil

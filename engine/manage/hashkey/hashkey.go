@@ -70,7 +70,8 @@ func (s *Store) Existing(ctx context.Context) ([]byte, error) {
 // sealAgain opens the key with the former cluster key, and stores it sealed with the present one.
 func (s *Store) sealAgain(ctx context.Context, present *job.Sealer, sealed string) ([]byte, error) {
 	if s.Former == nil {
-		return nil, retry.Permanent(errors.New("the hash key is sealed with another key; restore connections.key in the state directory"))
+		const text = "the hash key is sealed with another key; restore connections.key in the state directory"
+		return nil, retry.Permanent(errors.New(text))
 	}
 	former, err := s.Former()
 	if err != nil {

@@ -90,7 +90,8 @@ func people(t *testing.T) *record.Schema {
 	for i, name := range s.Names()[:4] {
 		s.Columns[i].NotNull = true
 		s.Columns[i].Default = "x"
-		s.Constraints = append(s.Constraints, record.ConstraintKey{Name: name, Kind: record.UniqueKey, Columns: []record.KeyColumn{{Name: name}}})
+		unique := record.ConstraintKey{Name: name, Kind: record.UniqueKey, Columns: []record.KeyColumn{{Name: name}}}
+		s.Constraints = append(s.Constraints, unique)
 	}
 	return s
 }

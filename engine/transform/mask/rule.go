@@ -70,7 +70,8 @@ func (r Rule) column(from record.Column) record.Column {
 	if r.kind == keepsLast {
 		length = int64(len(stars) + r.kept)
 	}
-	return record.Column{Name: from.Name, Type: record.Of(record.String), NotNull: from.NotNull, Length: &length, Comment: from.Comment}
+	text := record.Of(record.String)
+	return record.Column{Name: from.Name, Type: text, NotNull: from.NotNull, Length: &length, Comment: from.Comment}
 }
 
 // masked is a column with its rule.
