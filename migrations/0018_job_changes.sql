@@ -70,3 +70,32 @@ ALTER TABLE schedule ADD COLUMN backfill TEXT NOT NULL DEFAULT '';
 
 -- The state.RequestChange, as JSON, of a request that follows from a changed job file. It is empty for other requests.
 ALTER TABLE table_request ADD COLUMN change TEXT NOT NULL DEFAULT '';
+
+-- The changes of source tables that have not reached the targets. owner is the ID of a job with change data capture, or the name
+-- or file of a batch job, whose newest run is job_id. change is JSON. ignored is what the run has reported, and decision what a
+-- user has chosen: for change data capture as the table request with the number request, and for a batch job until a run has
+-- applied it. unfinished has, as JSON by job ID, the run_no of the jobs that had begun before the decision.
+CREATE TABLE schema_change (
+  owner       TEXT NOT NULL,
+  pipeline_id INTEGER NOT NULL,
+  name        TEXT NOT NULL,
+  job_id      TEXT NOT NULL REFERENCES job (id) ON DELETE CASCADE,
+  change_id   TEXT NOT NULL,
+  change      TEXT NOT NULL,
+  ignored     INTEGER NOT NULL,
+  since_ms    INTEGER NOT NULL,
+  decision    TEXT NOT NULL DEFAULT '',
+  request     INTEGER NOT NULL DEFAULT 0,
+  unfinished  TEXT NOT NULL DEFAULT '{}',
+  PRIMARY KEY (owner, pipeline_id, name)
+) STRICT;
+
+CREATE INDEX schema_change_by_job ON schema_change (job_id);
+
+-- The definitions of the source tables for which the targets of a batch job were made. owner is as in schema_change.
+CREATE TABLE accepted_schema (
+  owner       TEXT NOT NULL,
+  pipeline_id INTEGER NOT NULL,
+  definitions BLOB NOT NULL,
+  PRIMARY KEY (owner, pipeline_id)
+) STRICT;

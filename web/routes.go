@@ -178,6 +178,8 @@ var APIRoutes = []APIRoute{
 	{get, "/jobs/{job}/comparisons", auth.Viewer, &api.ListComparisons},
 	{post, "/jobs/{job}/comparisons", auth.Operator, &api.CompareJob},
 	{post, "/jobs/{job}/resyncs", auth.Operator, &api.ResyncTable},
+	{get, "/jobs/{job}/schema-changes", auth.Viewer, &api.GetSchemaChanges},
+	{post, "/jobs/{job}/schema-changes", auth.Operator, &api.DecideSchemaChanges},
 
 	{get, "/users", auth.Admin, &api.ListUsers},
 	{post, "/users", auth.Admin, &api.AddUser},

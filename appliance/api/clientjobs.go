@@ -6,6 +6,7 @@ import (
 
 	"seikan/db/state"
 	"seikan/engine/foundation/report"
+	"seikan/engine/foundation/schemachange"
 	"seikan/engine/manage/submit"
 )
 
@@ -118,6 +119,27 @@ func (c *Client) CountTables(ctx context.Context) (out map[string]state.TableCou
 func (c *Client) RequestResync(ctx context.Context, id, table string, prune bool) (out state.Resync, err error) {
 	err = c.Ask(ctx, "job.resync", ResyncRequest{id, table, prune}, &out)
 	return out, err
+}
+
+// SchemaChanges returns the schema changes of a job, see state.Jobs.SchemaChanges.
+func (c *Client) SchemaChanges(ctx context.Context, id string) (out []state.SchemaChange, err error) {
+	err = c.Ask(ctx, "job.schema", JobRequest{ID: id}, &out)
+	return out, err
+}
+
+// DecideSchemaChanges approves or ignores schema changes, see state.Jobs.DecideSchemaChanges.
+func (c *Client) DecideSchemaChanges(
+	ctx context.Context, id string, changes []string, decision schemachange.Decision,
+) (out []state.SchemaChange, err error) {
+	err = c.Ask(ctx, "job.schema.decide", SchemaDecision{id, changes, decision}, &out)
+	return out, err
+}
+
+// SchemaDecision is a decision about the schema changes of a job that have some IDs.
+type SchemaDecision struct {
+	ID       string                `json:"id"`
+	Changes  []string              `json:"changes"`
+	Decision schemachange.Decision `json:"decision"`
 }
 
 // ResyncRequest asks a job to copy a table again.

@@ -93,6 +93,10 @@ sink { Jdbc { url = "jdbc:sqlite:${dir}/counts.db", table = t, generate_sink_sql
 		`env { }
 source { FakeSource { seed = 1, row.num = 9, split.num = 3, split.read-interval = 1000, schema { table = fake, fields { id = int } } } }
 sink { LocalFile { path = "${dir}/out", tmp_path = "${dir}/tmp" } }`,
+		// A column that the target lacks.
+		`env { job.retry.times = 0 }
+source { FakeSource { seed = 1, row.num = 1, schema { table = fake, fields { id = bigint, city = string } } } }
+sink { Jdbc { url = "jdbc:sqlite:${dir}/orders.db", table = orders, generate_sink_sql = true } }`,
 		// Rows that are rejected.
 		"env { }\nsource { " + people + " }\ntransform { JsonPath { columns = [ { src_field = doc, path = \"$.a\", dest_field = b } ] } }\nsink { Console { } }",
 		"env { dirty.max-count = 9 }\nsource { " + people + " }\ntransform { JsonPath { columns = [ { src_field = doc, path = \"$.a\", dest_field = b } ] } }\nsink { Console { } }",

@@ -62,6 +62,7 @@ func jobCommand(t *terminal, name string) *cobra.Command {
 		}
 		return s.withJobs(ctx, t, f)
 	}
+	c.AddCommand(schemaCommand(t, output, withJob))
 	c.AddCommand(resyncCommand(t, output, withJob), rejectedCommand(t, output, withJob), reportCommand(t, output, withJob))
 	one := func(names []string, short string, fits func(state.Status) bool, f func(ctx context.Context, b jobStore, id string) error) {
 		sub := &cobra.Command{Use: names[0] + " ID", Aliases: names[1:], Short: short, Args: exactlyOne("a job id"), RunE: func(c *cobra.Command, args []string) error {

@@ -9,6 +9,7 @@ import (
 	"seikan/appliance/local"
 	"seikan/db/state"
 	"seikan/engine/foundation/report"
+	"seikan/engine/foundation/schemachange"
 	"seikan/engine/plugin/incremental"
 )
 
@@ -26,6 +27,8 @@ type jobStore interface {
 	CountTables(ctx context.Context) (map[string]state.TableCounts, error)
 	ReportOfRun(ctx context.Context, id string, runNo int64) (report.Report, error)
 	RequestResync(ctx context.Context, id, table string, prune bool) (state.Resync, error)
+	SchemaChanges(ctx context.Context, id string) ([]state.SchemaChange, error)
+	DecideSchemaChanges(ctx context.Context, id string, changes []string, decision schemachange.Decision) ([]state.SchemaChange, error)
 	// Forget deletes the list of what a job has delivered, and returns false if there is none. The job has a name or a file.
 	Forget(ctx context.Context, name, file string) (bool, error)
 	// Reap marks jobs whose process has died as failed.

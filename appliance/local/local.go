@@ -24,6 +24,7 @@ import (
 	"seikan/engine/runtime/checkpoint"
 	"seikan/engine/runtime/master"
 	"seikan/engine/runtime/rejected"
+	"seikan/engine/runtime/task"
 	blobs "seikan/storage/local"
 )
 
@@ -207,6 +208,7 @@ func (l *State) SubmitIf(
 	if common, err = checkpoint.WithSavedRules(ctx, l.Jobs, m.Blobs, common); err != nil {
 		return nil, nil, nil, err
 	}
+	common.AcceptedSchemas = task.AcceptedSchemas(l.Jobs, common)
 	if p, err = plan.Build(ctx, file, common); err != nil {
 		return nil, nil, nil, err
 	}

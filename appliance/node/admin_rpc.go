@@ -114,6 +114,12 @@ func (s *Server) handlers() map[string]adminHandler {
 		"jobs.tables": to(func(ctx context.Context, _ api.Empty) (map[string]state.TableCounts, error) {
 			return s.jobs.CountTables(ctx)
 		}),
+		"job.schema": to(func(ctx context.Context, q api.JobRequest) ([]state.SchemaChange, error) {
+			return s.jobs.SchemaChanges(ctx, q.ID)
+		}),
+		"job.schema.decide": to(func(ctx context.Context, q api.SchemaDecision) ([]state.SchemaChange, error) {
+			return s.jobs.DecideSchemaChanges(ctx, q.ID, q.Changes, q.Decision)
+		}),
 		"job.resync":  to(s.resync),
 		"job.logs":    to(s.logAPI.jobLogs),
 		"job.compare": to(s.compareJob),

@@ -32,6 +32,7 @@ import (
 	"seikan/engine/runtime/checkpoint"
 	"seikan/engine/runtime/master"
 	"seikan/engine/runtime/rpc"
+	"seikan/engine/runtime/task"
 	"seikan/engine/runtime/worker"
 )
 
@@ -296,6 +297,7 @@ func (a *jobAPI) build(ctx context.Context, row state.Job, file *job.File, commo
 		name, file, err := a.jobs.Identity(ctx, row)
 		return name + file, err
 	}
+	common.AcceptedSchemas = task.AcceptedSchemas(a.jobs, common)
 	p, err := plan.Build(ctx, file, common)
 	return p, unit.Explain(err)
 }

@@ -63,6 +63,9 @@ const (
 	CleanupCanceled  = "cleanup_canceled" // because the data is needed
 	CleanupDismissed = "cleanup_dismissed"
 
+	SchemaChangeApproved = "schema_change_approved" // of Table; Data describes the change, as in the next one
+	SchemaChangeIgnored  = "schema_change_ignored"
+
 	ConnectionSaved   = "connection_saved" // this and the following have the name in Data
 	ConnectionRemoved = "connection_removed"
 	ChannelSaved      = "alert_channel_saved"
@@ -108,6 +111,8 @@ type AuditDetail struct {
 	// Table is the table of a resync, which deletes rows from the target tables in Prunes.
 	Table  string `json:"table,omitempty"`
 	Prunes string `json:"prunes,omitempty"`
+	// DropsColumns indicates that the approval of a schema change drops columns from the targets.
+	DropsColumns bool `json:"drops_columns,omitempty"`
 	QueryDetail
 }
 

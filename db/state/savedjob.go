@@ -318,8 +318,13 @@ func (j *Jobs) RemoveSavedJob(ctx context.Context, name string, cleanups ...Clea
 		if err != nil {
 			return nil, err
 		}
+		schemas, err := j.forgetSchemas(ctx, s)
+		if err != nil {
+			return nil, err
+		}
 		left, err := j.addCleanups(ctx, cleanups)
 		out := append(unchanged(s), db.S("DELETE FROM schedule WHERE name = ?", name))
+		out = append(out, schemas...)
 		out = append(out, j.endCleanups(CleanupCanceled, deletions...)...)
 		out = append(out, left...)
 		out = append(out, releaseFollowers(s)...)

@@ -2,11 +2,13 @@ package state
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
 	"seikan/db"
+	"seikan/engine/foundation/schemachange"
 )
 
 // TableRequest asks the source of a pipeline to copy a table again, or to stop it. See plugin.TableRequest.
@@ -16,20 +18,27 @@ type TableRequest struct {
 	Prune   bool
 	Failure string
 	Change  RequestChange
-	attempt int64 // that ended with Failure
+	// A request with a Decision is about the SchemaChange with that ID.
+	Decision     schemachange.Decision
+	SchemaChange string
+	attempt      int64 // that ended with Failure
 }
 
 // TableRequests returns the requests for a pipeline that no checkpoint is known to reflect, oldest first.
 func (j *Jobs) TableRequests(ctx context.Context, jobID string, pipeline int64) ([]TableRequest, error) {
-	const rest = " FROM table_request WHERE job_id = ? AND pipeline_id = ? ORDER BY number"
-	rows, err := j.query(ctx, "SELECT number, name, prune, failure, attempt, change"+rest, jobID, pipeline)
-	if lacksColumn(err) {
-		rows, err = j.query(ctx, "SELECT number, name, prune, failure, attempt, ''"+rest, jobID, pipeline)
+	const rest = ", '', '' FROM table_request WHERE job_id = ? AND pipeline_id = ?"
+	const decisions = ` UNION ALL SELECT request, name, 0, '', 0, '', decision, change_id FROM schema_change
+		WHERE owner = ? AND pipeline_id = ? AND request > 0 ORDER BY 1`
+	rows, err := j.query(ctx, "SELECT number, name, prune, failure, attempt, change"+rest+decisions, jobID, pipeline, jobID, pipeline)
+	if lacksColumn(err) || errors.Is(err, ErrUpgrading) {
+		rows, err = j.query(ctx, "SELECT number, name, prune, failure, attempt, ''"+rest+" ORDER BY 1", jobID, pipeline)
 	}
 	var out []TableRequest
 	for _, r := range rows {
 		request := TableRequest{Number: r.number(), Table: r.text(), Prune: r.number() != 0, Failure: r.text(), attempt: r.number()}
 		r.decode(&request.Change)
+		request.Decision = schemachange.Decision(r.text())
+		request.SchemaChange = r.text()
 		out = append(out, request)
 	}
 	return out, err

@@ -22,6 +22,15 @@ import (
 // connect to their systems to get schemas. The plan's warnings do not stop the job. common has what all plugins get:
 // the job's ID and log, and what the node provides. Build adds the settings from the job file.
 func Build(ctx context.Context, file *job.File, common plugin.Job) (*Plan, error) {
+	plan, err := build(ctx, file, common, nil)
+	if common.AcceptedSchemas == nil {
+		return plan, err
+	}
+	return withAcceptedSchemas(ctx, file, common, plan, err)
+}
+
+// build is Build with the present columns of the sources' tables, or with those that schemas chooses.
+func build(ctx context.Context, file *job.File, common plugin.Job, schemas *schemaReviewer) (*Plan, error) {
 	var problems conf.Diagnostics
 	env, envProblems := ParseEnv(file.Env)
 	problems = append(problems, envProblems...)
@@ -39,11 +48,12 @@ func Build(ctx context.Context, file *job.File, common plugin.Job) (*Plan, error
 	common.ConfigDir = filepath.Dir(file.Name)
 	common.Env = env.Raw
 	common.Mirror = env.Mirror
+	common.SchemaChanges = env.SchemaChanges
 	env.keepTypesOf(common)
 	common.NativeTypes = env.NativeTypes
 	common.Differences = new(report.Set)
 	common.HashKey = cachedKey(common.HashKey)
-	b := &builder{ctx: ctx, env: env, common: common, problems: &problems,
+	b := &builder{ctx: ctx, env: env, common: common, problems: &problems, schemas: schemas,
 		tables: map[*node][]*record.Schema{}, source: map[*node]*SourceNode{}, transform: map[*node]*TransformNode{}}
 	known := true
 	for _, n := range slices.Concat(sources, transforms, sinks) {
@@ -102,6 +112,7 @@ type builder struct {
 	env         Env
 	common      plugin.Job
 	problems    *conf.Diagnostics
+	schemas     *schemaReviewer              // may be nil
 	connections []func(context.Context) bool // see Plan
 	tables      map[*node][]*record.Schema   // the output of each source and transform that has no errors
 	source      map[*node]*SourceNode
@@ -213,6 +224,7 @@ func (b *builder) planSources(nodes []*node) {
 		for _, t := range sn.Tables {
 			t.Freeze()
 		}
+		b.schemas.hold(i+1, sn)
 		b.source[n], b.tables[n] = sn, sn.Tables
 	}
 }
@@ -278,6 +290,7 @@ func (b *builder) planPipelines(sources, order, sinks []*node) *Plan {
 	b.warnOfMissedRows(plan)
 	b.withdrawMetRules(plan, sources)
 	b.warnOfFixedColumns(plan)
+	b.warnOfUnusedSchemaPolicy(plan)
 	b.checkGuarantees(plan)
 	for i, p := range plan.Pipelines {
 		b.announceKeys(p)

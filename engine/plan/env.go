@@ -4,6 +4,7 @@ import (
 	"strings"
 	"time"
 
+	"seikan/engine/foundation/schemachange"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/job"
 	"seikan/engine/jobfile/option"
@@ -38,6 +39,10 @@ var EnvSpec = &option.Spec{
 			Since: "0.3.0",
 			Doc: "The types of new targets. native keeps the meaning of UUIDs, JSON and instants; " +
 				"compatible creates the types and encodings that SeaTunnel job files expect."},
+		{Key: schemachange.Key, Group: option.Job, Type: option.Enum, Choices: []string{"apply", "ask", "ignore"}, Since: "0.3.0",
+			Doc: "What happens when the columns of a source table change, in change data capture and between the runs of a batch job. " +
+				"apply adds and widens columns, and asks before it loses data; ask copies the old columns until the change is " +
+				"approved; ignore keeps the target's columns."},
 		{Key: "strict", Group: option.Errors, Type: option.Bool, Default: false, Since: "0.3.0",
 			Doc: "Fail the job if its report has any difference between source and target."},
 		{Key: "memory.bytes", Group: option.Job, Type: option.Long, Default: 16 << 20, Min: 1 << 20, Max: 1 << 40, Doc: "Bytes of rows a job may hold in its queues."},
@@ -63,6 +68,7 @@ type Env struct {
 	BytesPerSecond     int64 // 0 means no limit
 	BestEffort         bool
 	Mirror             bool
+	SchemaChanges      schemachange.Policy
 	NativeTypes        bool
 	Strict             bool // any difference fails the job
 	MemoryBytes        int64
@@ -107,6 +113,7 @@ func ParseEnv(v *conf.Node) (Env, conf.Diagnostics) {
 		BytesPerSecond:     o.Int("read_limit.bytes_per_second"),
 		BestEffort:         o.String("guarantee") == "best-effort",
 		Mirror:             o.Bool("mirror"),
+		SchemaChanges:      schemachange.Policy(o.String(schemachange.Key)),
 		NativeTypes:        o.String("types") == "native",
 		Strict:             o.Bool("strict"),
 		MemoryBytes:        o.Int("memory.bytes"),

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"seikan/engine/foundation/schemachange"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
 )
@@ -135,6 +136,9 @@ func (p *Pipeline) Merges() string {
 
 // warnOfFixedColumns names what keeps the schema changes of a source from reaching its targets.
 func (b *builder) warnOfFixedColumns(plan *Plan) {
+	if b.env.SchemaChanges == schemachange.Ask || b.env.SchemaChanges == schemachange.Ignore { // no change stops the job
+		return
+	}
 	for _, p := range plan.Pipelines {
 		if !p.Source.Source.Traits().Evolves || p.Merges() == "" {
 			continue

@@ -9,6 +9,7 @@ import (
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/drift"
 	"seikan/engine/plugin/fit/adjust"
 	"seikan/engine/record"
 )
@@ -67,6 +68,10 @@ type SourceNode struct {
 	Options    *option.Values
 	Source     plugin.Source
 	Tables     []*record.Schema
+	// Schemas is nil unless the tables of a batch source are compared with those of earlier runs.
+	Schemas *SchemaReview
+	// Projections convert the rows of the tables for which Tables has older columns than the source, by table.
+	Projections map[string]*drift.Projection
 
 	sentinels bool       // see plugin.Job.Sentinels
 	written   *conf.Node // see node

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"seikan/engine/foundation/schemachange"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -110,6 +111,7 @@ func (b *builder) newSink(n *node, p *Pipeline, inputs []int, tables []*record.S
 		}
 		j.Replayable = replayable[sn.Replicas]
 		j.Consumed = consumed
+		j.Evolves = b.env.SchemaChanges == schemachange.Apply && !b.env.Streaming && !p.hasMasks()
 		j.Key = p.sinkKey(n, inputs, t.Table(), len(tables) == 1)
 		j.SharesTarget = targets.shares(i)
 		var onAppend func(context.Context, plugin.Task)

@@ -68,6 +68,9 @@ type TableRequest struct {
 	Failure string `json:"failure,omitempty"`
 	// Change is set if the request follows from a changed job file. It then asks for a resync only with Copy.
 	Change *TableChange `json:"change,omitempty"`
+	// Decision, unless empty, is about the SchemaChange with that ID, and asks for nothing else.
+	Decision     schemachange.Decision `json:"decision,omitempty"`
+	SchemaChange string                `json:"schema_change,omitempty"`
 }
 
 // TableChange is what a changed job file means for the targets of a table.

@@ -42,13 +42,14 @@ const (
 	IssueJobWaiting         IssueKind = "job_waiting"
 	IssueCheckpointsFailing IssueKind = "checkpoints_failing"
 	IssueCleanupPending     IssueKind = "cleanup_pending" // something could not be deleted for a saved job
+	IssueSchemaChanged      IssueKind = "schema_changed"  // changes of Count tables wait for approval
 	IssueStateFull          IssueKind = "state_full"
 	IssueNoStandby          IssueKind = "no_standby" // the cluster stops if another node fails
 )
 
 // IssueKinds are all kinds of issues, the worst first.
 var IssueKinds = []IssueKind{IssueStateFull, IssueNodeOffline, IssueNoStandby, IssueJobFailed, IssueJobStalled, IssueCheckpointsFailing,
-	IssueCleanupPending, IssueHighLag, IssueJobWaiting}
+	IssueCleanupPending, IssueHighLag, IssueSchemaChanged, IssueJobWaiting}
 
 // Issue is something that needs attention.
 type Issue struct {

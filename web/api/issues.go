@@ -24,6 +24,8 @@ type issueFacts struct {
 	spare int // voters that may fail; -1: this cluster has no standby by design
 	// failing is how many checkpoints have failed in a row, by job.
 	failing map[string]int
+	// schemas are the issues of schema changes that wait for approval.
+	schemas []Issue
 	// state is the share of the state's limit that is in use.
 	state    float64
 	cleanups []state.Cleanup // the oldest first
@@ -71,6 +73,7 @@ func issuesOf(f issueFacts) []Issue {
 		out = append(out, issue)
 	}
 	out = append(out, cleanupIssues(f.cleanups)...)
+	out = append(out, f.schemas...)
 	for _, n := range f.nodes {
 		if n.State == "offline" {
 			issue := Issue{Kind: IssueNodeOffline, AtMS: f.now, Node: n.Addr}

@@ -29,11 +29,15 @@ func (a *API) overview(c *Call) error {
 	if err != nil {
 		return err
 	}
+	schemas, err := a.schemaIssues(c.ctx())
+	if err != nil {
+		return err
+	}
 	cleanups, err := a.b.Jobs().Cleanups(db.Stale(c.ctx()))
 	if err != nil {
 		return err
 	}
-	issues := issuesOf(issueFacts{cleanups: cleanups,
+	issues := issuesOf(issueFacts{cleanups: cleanups, schemas: schemas,
 		now: out.AtMS, jobs: jobs, nodes: nodes, spare: spare(facts), failing: failing, state: stateUse(nodes)})
 	out.IssueCount = len(issues)
 	out.Issues = issues[:min(len(issues), 5)]

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -11,9 +12,11 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 	ice "github.com/apache/iceberg-go"
 
+	"seikan/engine/connector/iceberg/catalog"
 	"seikan/engine/connector/iceberg/datafile"
 	"seikan/engine/connector/iceberg/table"
 	"seikan/engine/foundation/retry"
+	"seikan/engine/plugin"
 	"seikan/engine/record"
 	"seikan/engine/record/schemadiff"
 )
@@ -37,6 +40,20 @@ type backfill struct {
 // adapts reports whether the table gets the columns of the input without a schema change.
 func (s *sink) adapts() bool {
 	return s.opts.Bool(evolutionKey) || s.job.Mirror && !s.opts.Given(evolutionKey)
+}
+
+var _ plugin.TableAlterer = (*sink)(nil)
+
+// AlterTable implements plugin.TableAlterer.
+func (s *sink) AlterTable(ctx context.Context, task plugin.Task, change *record.SchemaChange) error {
+	if s.Recreates() || s.opts.Given(evolutionKey) && !s.opts.Bool(evolutionKey) {
+		return nil
+	}
+	_, err := s.change(ctx, task, func(e *table.Edit) error { return s.alter(e).follow(task.JobID, change) })
+	if errors.Is(err, catalog.ErrNotFound) {
+		return nil
+	}
+	return s.fail(err)
 }
 
 // alteration changes the schema within an edit.

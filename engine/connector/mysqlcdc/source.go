@@ -93,17 +93,21 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 	if err := inspect(ctx, db.tables); err != nil {
 		return nil, err
 	}
-	d := opts.Object("debezium")
-	includesSchemaChanges := d != nil && d.Bool("include.schema.changes")
+	evolves := ""
+	if d := opts.Object("debezium"); d != nil && d.Bool("include.schema.changes") {
+		evolves = "debezium"
+	}
 	config := cdc.Config{
 		Database: db,
 		Capture:  capture,
-		Changes:  cdc.PolicyOf(opts, includesSchemaChanges),
 		Mirror:   job.Mirror,
 		Options:  opts,
 		Pattern:  pattern,
 		Rules:    inspected.Rules,
 		Stop:     db.stopOffset(opts),
+	}
+	if err := config.ChoosePolicy(job, evolves); err != nil {
+		return nil, err
 	}
 	if start := db.startOffset(opts); start != nil {
 		config.Start = func(ctx context.Context, _ cdc.Offset) (cdc.Offset, error) { return start(ctx) }

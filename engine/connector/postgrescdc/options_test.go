@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"seikan/engine/connector/framework/cdc/cdctest"
+	"seikan/engine/foundation/schemachange"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/pathguard"
 	"seikan/engine/plugin/plugintest"
@@ -138,4 +139,18 @@ func TestACheckSaysWhatIsMissing(t *testing.T) {
 			cdctest.WantError(t, err, c.want...)
 		})
 	}
+}
+
+func TestSchemaChangesOfEnv(t *testing.T) {
+	t.Parallel()
+	s := newServer(t, "postgres")
+	block := s.block("") + "table-names = [changing]"
+	cdctest.Approvals(t, s.exec, func(job plugin.Job) *cdctest.Run {
+		slot := "slot.name = " + s.name
+		return cdctest.StartJob(t, job, "Postgres-CDC", strings.Replace(block, slot, slot+"_"+string(job.SchemaChanges), 1), nil)
+	})
+	job := cdctest.Job
+	job.SchemaChanges = schemachange.Ask
+	_, err := cdctest.New(t, job, "Postgres-CDC", block+", schema-changes.enabled = true")
+	cdctest.WantError(t, err, "conflicts with schema-changes = ask")
 }

@@ -110,7 +110,10 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 	} else if err := inspected.all(ctx, tables, entries); err != nil {
 		return nil, err
 	}
-	config := cdc.Config{Database: db, Capture: capture, Changes: cdc.PolicyOf(opts, false), Mirror: job.Mirror, Options: opts, Pattern: pattern, Release: db.release, Retained: db.retained()}
+	config := cdc.Config{Database: db, Capture: capture, Mirror: job.Mirror, Options: opts, Pattern: pattern, Release: db.release, Retained: db.retained()}
+	if err := config.ChoosePolicy(job, ""); err != nil {
+		return nil, err
+	}
 	config.Rules = inspected.Rules
 	switch opts.String("startup.mode") {
 	case earliest:

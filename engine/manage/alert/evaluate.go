@@ -30,6 +30,7 @@ type JobFacts struct {
 	Counted           bool            // Written and Rejected are known
 	Written, Rejected int64           // in this run
 	Unsynced          int             // tables that need a resync
+	SchemaChanges     int             // tables whose schema changes wait for approval
 	Difference        string          // one that the last comparison has found
 	Uncleaned         string          // what a cleanup has failed to delete
 	Removed           bool            // the saved job was removed, and has not run since
@@ -211,9 +212,11 @@ func checkJob(r state.AlertRule, j *JobFacts, open state.Alert, now, success tim
 		return moot("the job was removed")
 	case j.Saved.Paused:
 		return moot("the job is paused")
+	case r.Kind == OutOfSync && j.SchemaChanges > 0:
+		return holds("%s%d", schemaChangesWait, j.SchemaChanges)
 	case r.Kind == OutOfSync && j.Difference != "":
 		return verdict{cause: j.Difference}
-	case r.Kind == OutOfSync && j.Run.Mode == "BATCH":
+	case r.Kind == OutOfSync && (j.Run.Mode == "BATCH" || !j.running() && strings.HasPrefix(open.Cause, schemaChangesWait)):
 		return verdict{clear: true}
 	case r.Kind == MissedStart:
 		return checkMissedStart(j)
@@ -264,6 +267,9 @@ func checkMissedStart(j *JobFacts) verdict {
 	}
 	return verdict{clear: true}
 }
+
+// schemaChangesWait begins the cause of an alert about JobFacts.SchemaChanges.
+const schemaChangesWait = "tables with schema changes that wait for approval: "
 
 // keepsFailing begins the cause of an alert about JobFacts.Outage.
 const keepsFailing = "the job keeps failing, and is retried until it works: "

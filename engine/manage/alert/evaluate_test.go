@@ -73,6 +73,24 @@ func TestEachRuleFiresOnceAndResolvesOnce(t *testing.T) {
 	}
 }
 
+func TestASchemaChangeAlertsUntilItIsDecided(t *testing.T) {
+	t.Parallel()
+	rules := []state.AlertRule{{Name: "r", Kind: OutOfSync}}
+	for _, run := range []state.Job{{}, {ID: "1", Mode: "BATCH", Status: state.Finished}, {ID: "1", Mode: "STREAMING", Status: state.Running}} {
+		facts := func(tables int) Facts {
+			return Facts{Now: time.UnixMilli(1), Jobs: map[string]*JobFacts{"orders": {Run: run, SchemaChanges: tables}}}
+		}
+		fired := Evaluate(rules, nil, facts(2), state.RandomID)
+		if len(fired) != 1 || !strings.HasSuffix(fired[0].Cause, "wait for approval: 2") {
+			t.Fatalf("%+v: fired %+v", run, fired)
+		}
+		firing := []state.Alert{fired[0].Alert}
+		if len(Evaluate(rules, firing, facts(1), state.RandomID)) != 0 || len(Evaluate(rules, firing, facts(0), state.RandomID)) != 1 {
+			t.Errorf("%+v: the alert does not end with the last decision", run)
+		}
+	}
+}
+
 func TestOnlyAReportResolvesDifferences(t *testing.T) {
 	t.Parallel()
 	rule := state.AlertRule{Kind: Differences}

@@ -38,6 +38,9 @@ func (m *Monitor) gather(
 	if err := m.addCleanups(ctx, &f); err != nil {
 		return f, err
 	}
+	if err := m.addSchemaChanges(ctx, &f, names); err != nil {
+		return f, err
+	}
 	if err := m.addRecoveries(ctx, &f, firing); err != nil {
 		return f, err
 	}
@@ -155,6 +158,15 @@ func (m *Monitor) addCleanups(ctx context.Context, f *Facts) error {
 		if c.IsIssue() {
 			f.job(c.Job).Uncleaned = c.Name
 		}
+	}
+	return err
+}
+
+// addSchemaChanges counts the tables whose schema changes wait for approval.
+func (m *Monitor) addSchemaChanges(ctx context.Context, f *Facts, names savedNames) error {
+	waiting, err := m.Jobs.WaitingSchemaChanges(ctx)
+	for _, w := range waiting {
+		f.job(names.of(w.JobID, w.JobName)).SchemaChanges += w.Tables
 	}
 	return err
 }

@@ -33,6 +33,9 @@ func (s *Service) messageOf(c Change) Message {
 	status := "firing"
 	title := fmt.Sprintf(kind.fired, subject)
 	lastLine := "Next step: " + kind.nextStep
+	if strings.HasPrefix(c.Cause, schemaChangesWait) {
+		lastLine = "Next step: Review the changes with seikan job schema, and approve or ignore them."
+	}
 	if c.ResolvedMS != 0 {
 		status = "resolved"
 		lastLine = "Duration: " + roundedDuration(c.ResolvedMS-c.FiredMS).String()

@@ -10,6 +10,7 @@ import (
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/jdbcurl"
+	"seikan/engine/foundation/schemachange"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -78,6 +79,9 @@ func (d Database) followText() ([]byte, error) {
 		"table-exclude-pattern", excluded,
 		"schema-changes.enabled", true,
 	)
+	if slices.ContainsFunc(d.Env, func(f *conf.Field) bool { return f.Key == schemachange.Key }) {
+		source.Remove("schema-changes.enabled")
+	}
 	if d.Names != nil {
 		source.Remove("table-pattern")
 		source.Remove("table-exclude-pattern")

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"seikan/engine/foundation/schemachange"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
 )
@@ -23,9 +24,10 @@ type Guided struct {
 	Format      string `json:"format,omitempty"`       // of files and messages
 	Existing    string `json:"existing,omitempty"`     // what happens to rows in the target: keep (default), replace, or stop the job
 	Follow      bool   `json:"follow,omitempty"`       // copy changes afterwards
+	Scheduled   bool   `json:"scheduled,omitempty"`    // the job runs repeatedly
 	Encoding    string `json:"encoding,omitempty"`     // of a source file; default: detected
 	MaxRejected int    `json:"max_rejected,omitempty"` // rows that the job may reject, all of which it keeps
-	// Compatible leaves out env.types, for a cluster with a node that does not know the option.
+	// Compatible leaves out env.types and env.schema-changes, for a cluster with a node that does not know these options.
 	Compatible bool `json:"-"`
 }
 
@@ -39,6 +41,9 @@ func Uploaded(path string, job plugin.Job) (Endpoint, bool) {
 func (g Guided) env() (env []*conf.Field) {
 	if !g.Compatible {
 		env = append(env, conf.Entry(TypesKey, NativeTypes))
+	}
+	if !g.Compatible && (g.Follow || g.Scheduled) {
+		env = append(env, conf.Entry(schemachange.Key, string(schemachange.Ask)))
 	}
 	if g.MaxRejected != 0 {
 		env = append(env, conf.Entry("dirty.max-count", g.MaxRejected), conf.Entry("dirty.keep-all", true))

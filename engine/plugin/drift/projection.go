@@ -1,6 +1,7 @@
 package drift
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 
@@ -12,6 +13,9 @@ import (
 	"seikan/engine/record"
 	"seikan/engine/record/schemadiff"
 )
+
+// ErrMisfit is wrapped by the error for a value that does not fit the old type of its column.
+var ErrMisfit = errors.New("a value does not fit the type that the target keeps")
 
 // Projection gives rows other columns.
 type Projection struct {
@@ -83,8 +87,7 @@ func (p *Projection) Places(columns []int) (out []int) {
 	return out
 }
 
-// Apply returns data with the columns of To. It takes ownership of data. It fails if a value does not fit the old type of its
-// column; the error does not quote the value.
+// Apply returns data with the columns of To. It takes ownership of data. The error may wrap ErrMisfit, and quotes no value.
 func (p *Projection) Apply(data arrow.RecordBatch) (arrow.RecordBatch, error) {
 	defer data.Release()
 	columns := make([]arrow.Array, len(p.Columns))
@@ -109,7 +112,7 @@ func (p *Projection) Apply(data arrow.RecordBatch) (arrow.RecordBatch, error) {
 
 // convert returns values with the type of a column.
 func convert(values arrow.Array, to record.Column) (arrow.Array, error) {
-	misfit := fmt.Errorf("column %s has a value that does not fit the type %s, which the target keeps; %s", to.Name, typeOf(to), Remedy)
+	misfit := fmt.Errorf("column %s: %w, %s; %s", to.Name, ErrMisfit, typeOf(to), Remedy)
 	from, err := fit.TypeOf(values.DataType())
 	if err != nil || !convertible(from, to.Type) {
 		return nil, misfit

@@ -41,7 +41,7 @@ func (l *List) Begin(ctx context.Context, start Start) ([]report.Difference, err
 		changed = append(changed, one.track)
 		differences = append(differences, one.differences()...)
 		if one.again {
-			l.Log.Info("the table is read in full, because the job has changed", "table", one.table.Name)
+			l.Log.Info("the table is read in full, because the job or the table has changed", "table", one.table.Name)
 		}
 	}
 	return differences, l.store(ctx, changed, l.Now().UnixMilli())

@@ -28,6 +28,8 @@ type Start struct {
 	Contents func(table string, route int) Contents
 	// Prunes reports whether the targets of a table can delete the rows that a full copy has not written.
 	Prunes func(table string) bool
+	// Rereads reports whether a change of a table's schema requires a full copy. It may be nil.
+	Rereads func(table string) bool
 }
 
 // decision is what a run does with one table.

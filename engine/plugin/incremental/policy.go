@@ -29,7 +29,8 @@ func (d *decider) decideTable(table change.Table, old track) (decision, error) {
 	}
 	unfinishedPrune := old.Prune != "" && old.Prune != d.jobID
 	addedBack := old.Dormant && d.Approval != nil
-	if kind == change.CopiedAgain || (unfinishedPrune || addedBack) && overwrites(table) {
+	rereads := d.Rereads != nil && d.Rereads(table.Name)
+	if kind == change.CopiedAgain || (unfinishedPrune || addedBack || rereads) && overwrites(table) {
 		return d.copyAgain(table, old, edit), nil
 	}
 	hasLeftovers := slices.ContainsFunc(old.Routes, func(r route) bool { return !r.Unused && len(r.Left) > 0 })

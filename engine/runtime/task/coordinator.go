@@ -50,6 +50,9 @@ type CoordinatorConfig struct {
 	StoreReport func(context.Context, report.Report) error
 	// SaveModeDifferences are those that the pipeline's save modes have found.
 	SaveModeDifferences func(context.Context) ([]report.Difference, error)
+	// AcceptSchemas records that a batch run has written the tables of its plan. keptCursors indicates that the attempt could not
+	// read a table in full because of a change. AcceptSchemas may be nil.
+	AcceptSchemas func(ctx context.Context, keptCursors bool) error
 	// Delivered remembers what the job delivers, for a source that reads only what is new; else nil.
 	Delivered *incremental.List
 	// Keys is SubtaskConfig.Keys, for an Attempt.
@@ -270,6 +273,9 @@ func (pc *PipelineCoordinator) Run(ctx context.Context) (kind record.BarrierKind
 		failpoint.Point("delivered.before")
 		err = pc.finishDeliveries(ctx)
 		failpoint.Point("delivered.after")
+	}
+	if err == nil && pc.cfg.AcceptSchemas != nil {
+		err = pc.cfg.AcceptSchemas(ctx, pc.cfg.Delivered != nil && pc.cfg.Manifest != nil)
 	}
 	return kind, err
 }

@@ -30,6 +30,7 @@ func (pc *PipelineCoordinator) beginDeliveries(ctx context.Context, restored che
 		Resumed:  restored.State != nil || restored.Done,
 		Upgraded: pc.cfg.Plan.Upgraded("0.3.0"),
 		Contents: func(table string, route int) incremental.Contents { return pc.contentsOf(ctx, table, route) },
+		Rereads:  p.Rereads,
 		Prunes:   func(table string) bool { return p.Prunes(table) != nil },
 	}
 	for _, pipeline := range pc.cfg.Plan.Pipelines {

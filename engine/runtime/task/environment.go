@@ -46,6 +46,7 @@ func (e Environment) Coordinator(ctx context.Context, p *plan.Plan, t plugin.Tas
 		Rows:           checkpoint.NewRows(e.Jobs, t.JobID, t.Pipeline, t.Attempt),
 		TickOrigin:     e.Jobs.TickOrigin(),
 		Blobs:          e.Blobs,
+		AcceptSchemas:  e.acceptSchemas(p, t),
 		StoreTables:    e.storeTables(t),
 		StoreReport: func(ctx context.Context, r report.Report) error {
 			return e.Jobs.SaveReport(ctx, t.JobID, int64(t.Pipeline), t.Attempt, r)

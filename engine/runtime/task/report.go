@@ -12,6 +12,7 @@ import (
 	"seikan/engine/foundation/report"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/drift"
 )
 
 // plannedDifferences returns the differences of a job's plan for the report of one pipeline. Only the first pipeline gets
@@ -83,6 +84,9 @@ func rejectedDifferences(counters map[string]int64) (out []report.Difference) {
 
 func outOfSyncDifferences(tables []plugin.TableStatus) (out []report.Difference) {
 	for _, t := range tables {
+		if t.Change != nil {
+			out = append(out, drift.Difference(t.Table, t.Change, t.Ignored))
+		}
 		d := report.Difference{Code: report.OutOfSync, Table: t.Table, Remedy: tableRemedy(t)}
 		reason := t.Reason
 		switch {
@@ -109,6 +113,8 @@ func tableRemedy(t plugin.TableStatus) string {
 	switch {
 	case t.NoResync != "":
 		return "start the job anew into an empty target; the table cannot be resynced: " + t.NoResync
+	case t.State == plugin.TableFailed && t.Change != nil:
+		return drift.Remedy
 	case t.State == plugin.TableFailed && plugin.NeedsNewStart(t.Reason):
 		return plugin.StartAnew
 	case t.Leftover != "" && len(t.Prunes) == 0:

@@ -19,6 +19,9 @@ import (
 // restore; as long as it is not recorded, no row has been written. allowed is called before each one, because a
 // process that was paused must not start what another may have done since. (Invariant 8)
 func SaveModes(ctx context.Context, jobs *state.Jobs, p *plan.Plan, identity plugin.Task, allowed func() error) error {
+	if err := noteSchemaChanges(ctx, jobs, p, identity); err != nil {
+		return err
+	}
 	fresh := &freshTables{emptied: map[freshTable]bool{}}
 	for _, pipeline := range p.Pipelines {
 		if err := saveModesOf(ctx, jobs, p, pipeline, identity, allowed, fresh); err != nil {
@@ -56,7 +59,11 @@ func saveModesOf(
 			task.Differences = new(report.Set)
 		}
 		task.Emptied = func(table string) { fresh.add(s, table, true) }
-		if err := saveModesOfSink(ctx, jobs, p.Env, pipeline, s, task, allowed, fresh); err != nil {
+		err := alterTargets(ctx, pipeline, s, task, allowed)
+		if err == nil {
+			err = saveModesOfSink(ctx, jobs, p.Env, pipeline, s, task, allowed, fresh)
+		}
+		if err != nil {
 			return located(fmt.Errorf("%s: %w", s.Action, err), p.FirstVertex(pipeline.ID), pipeline, 1+len(pipeline.Transforms)+i)
 		}
 	}
@@ -74,7 +81,7 @@ func sinksToPrepare(p *plan.Plan, pipeline *plan.Pipeline) []*plan.SinkNode {
 // HasSaveModes says whether SaveModes has anything to do.
 func HasSaveModes(p *plan.Plan) bool {
 	for _, pipeline := range p.Pipelines {
-		if slices.ContainsFunc(sinksToPrepare(p, pipeline), hasSaveModes) {
+		if len(driftsOf(pipeline)) > 0 || slices.ContainsFunc(sinksToPrepare(p, pipeline), hasSaveModes) {
 			return true
 		}
 	}

@@ -60,7 +60,8 @@ func (e Environment) WatchRequests(ctx context.Context, p *plan.Plan, t plugin.T
 
 // sourceRequest returns a stored request as a source gets it.
 func sourceRequest(r state.TableRequest) plugin.TableRequest {
-	out := plugin.TableRequest{Number: r.Number, Table: r.Table, Prune: r.Prune, Failure: r.Failure}
+	out := plugin.TableRequest{Number: r.Number, Table: r.Table, Prune: r.Prune, Failure: r.Failure,
+		Decision: r.Decision, SchemaChange: r.SchemaChange}
 	if c := r.Change; c.Revision != "" {
 		out.Change = &plugin.TableChange{Reason: c.Reason, Copy: c.Copy, Moved: c.Moved, Leftover: c.Leftover, Foreign: c.Foreign}
 	}

@@ -149,10 +149,17 @@ const longestReason = 1000
 func (e Environment) storeTables(t plugin.Task) func(context.Context, plugin.TableReport) error {
 	return func(ctx context.Context, r plugin.TableReport) error {
 		tables := make([]state.Table, len(r.Tables))
+		found := state.FoundSchemaChanges{Owner: t.JobID, JobID: t.JobID, Pipeline: int64(t.Pipeline), Handled: r.Handled}
 		for i, s := range r.Tables {
+			if s.Change != nil {
+				found.Changes = append(found.Changes, storedChange(s.Table, s.Change, s.Ignored))
+			}
 			tables[i] = state.Table{Name: s.Table, State: state.TableState(s.State),
 				Reason: truncateText(s.Reason, longestReason), Prunes: s.Prunes, NoResync: s.NoResync}
 		}
-		return e.Jobs.SaveTables(ctx, t.JobID, int64(t.Pipeline), t.Attempt, tables, r.Handled)
+		if err := e.Jobs.SaveTables(ctx, t.JobID, int64(t.Pipeline), t.Attempt, tables, r.Handled); err != nil {
+			return err
+		}
+		return e.Jobs.SaveSchemaChanges(ctx, found)
 	}
 }

@@ -36,7 +36,7 @@ func write() ([]byte, error) {
 	d.reflector = jsonschema.Reflector{AllowAdditionalProperties: true, Mapper: enumeration, Namer: nameOf}
 	for _, folder := range []string{"./web/api", "./web/auth", "./engine/manage/savedjob", "./engine/manage/connection",
 		"./engine/manage/alert", "./engine/plan", "./engine/manage/jobgen", "./engine/runtime/rejected", "./db/state",
-		"./engine/foundation/report"} {
+		"./engine/foundation/report", "./engine/foundation/schemachange"} {
 		if err := d.reflector.AddGoComments("seikan", folder); err != nil {
 			return nil, fmt.Errorf("read comments: %w", err)
 		}
@@ -114,6 +114,9 @@ func (d *document) schema(v any) (object, error) {
 
 // nameOf names a schema. The types of the services get the name of their package in front.
 func nameOf(t reflect.Type) string {
+	if t.PkgPath() == "seikan/engine/foundation/schemachange" {
+		return "SchemaChange" + t.Name()
+	}
 	if t == reflect.TypeFor[report.Table]() || t == reflect.TypeFor[report.Difference]() {
 		return "Report" + t.Name()
 	}

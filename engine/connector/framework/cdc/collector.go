@@ -4,12 +4,13 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/drift"
 	"seikan/engine/record"
 )
 
@@ -160,7 +161,7 @@ func (c *collector) change(e *Event) {
 	case added == 2 && before == record.Delete && e.Survivor == nil:
 		r.note(first).Moved = true
 	case added > 0 && len(e.Unchanged) > 0:
-		r.note(first + added - 1).Unchanged = r.output.projection.places(e.Unchanged)
+		r.note(first + added - 1).Unchanged = r.output.projection.Places(e.Unchanged)
 	}
 }
 
@@ -192,19 +193,6 @@ func (r *tableRows) note(row int) *record.RowNote {
 		r.notes = append(r.notes, make([]record.RowNote, row+1-len(r.notes))...)
 	}
 	return &r.notes[row]
-}
-
-// places maps column indexes of the log to column indexes after the projection. p may be nil.
-func (p *projection) places(columns []int) (out []int) {
-	if p == nil {
-		return slices.Clone(columns)
-	}
-	for i, c := range p.columns {
-		if slices.Contains(columns, c) {
-			out = append(out, i)
-		}
-	}
-	return out
 }
 
 // rows returns the number of rows that an event has.
@@ -269,13 +257,13 @@ func (r *tableRows) describe(row [][]byte) ([]byte, plugin.Cells) {
 
 // flush passes on the window. end is why the section ends, or nil.
 func (c *collector) flush(ctx context.Context, end *endReason) error {
-	to, err := c.position(end)
-	if err != nil {
-		return err
-	}
 	w := &window{rejected: c.rejected}
 	for _, r := range c.changed {
 		b, err := r.batch()
+		if errors.Is(err, drift.ErrMisfit) {
+			c.follower.stopHeld(r.schema.Table(), err.Error())
+			continue
+		}
 		if err != nil {
 			w.release()
 			return err
@@ -285,6 +273,14 @@ func (c *collector) flush(ctx context.Context, end *endReason) error {
 		b.To = c.from
 		b.Continues = true
 		w.events = append(w.events, record.Event{Batch: b})
+	}
+	if end != nil && end.Stopped && len(c.follower.at.Incidents) > 0 { // the enumerator must handle them before the source stops
+		end = &endReason{Fixed: end.Fixed}
+	}
+	to, err := c.position(end)
+	if err != nil {
+		w.release()
+		return err
 	}
 	if len(w.events) == 1 {
 		w.events[0].Batch.To = to
@@ -309,9 +305,14 @@ func (c *collector) flush(ctx context.Context, end *endReason) error {
 
 // batch returns the rows of a table.
 func (r *tableRows) batch() (*record.Batch, error) {
+	defer r.reset()
 	schema, data := r.schema, r.decoder.Build()
 	if p := r.output.projection; p != nil {
-		schema, data = p.to, p.apply(data)
+		projected, err := p.Apply(data)
+		if err != nil {
+			return nil, err
+		}
+		schema, data = p.To, projected
 	}
 	b := record.NewBatch(schema, data)
 	if r.notes != nil {
@@ -321,22 +322,25 @@ func (r *tableRows) batch() (*record.Batch, error) {
 	b.Notes = r.notes
 	b.Ordinals = r.ordinals
 	b.SetTimes(r.times, time.Now())
-	rejected := r.rejected
-	r.kinds = nil
-	r.notes = nil
-	r.ordinals = nil
-	r.times = nil
-	r.rejected = nil
-	if len(rejected) == 0 {
+	if len(r.rejected) == 0 {
 		return b, nil
 	}
 	keep := make([]bool, b.Rows())
 	for i := range keep {
 		keep[i] = true
 	}
-	for _, i := range rejected {
+	for _, i := range r.rejected {
 		keep[i] = false
 	}
 	defer b.Release()
 	return record.Filter(b, keep)
+}
+
+// reset forgets the rows of the window.
+func (r *tableRows) reset() {
+	r.kinds = nil
+	r.notes = nil
+	r.ordinals = nil
+	r.times = nil
+	r.rejected = nil
 }

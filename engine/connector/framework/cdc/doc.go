@@ -13,6 +13,7 @@
 //   - A window holds the rows of all tables between two positions in the log (collector.go).
 //   - An incident is something that the log cannot express as rows, such as TRUNCATE (incidents.go). It changes the
 //     state of its table (tablestate.go).
+//   - A held table keeps its old columns, because a schema change waits for approval (holds.go).
 //   - A pass copies a table again, page by page, while the log is read (pages.go).
 //
 // The package must never confirm an offset to the database before a completed checkpoint contains it, and never leave

@@ -19,6 +19,7 @@ type progress struct {
 	From    positionToken             `json:"from"`              // where the log continues after the tables
 	Tables  []*record.Schema          `json:"tables"`            // with their columns there
 	Kept    map[string]*record.Schema `json:"kept,omitempty"`    // see section
+	Holds   holds                     `json:"holds,omitempty"`   // see section
 	Reading []string                  `json:"reading,omitempty"` // tables whose snapshots are read now; none while the log is read
 	Plan    *plugin.State             `json:"plan,omitempty"`    // state of the Capture's enumerator for those tables
 	Planned bool                      `json:"planned,omitempty"` // all of their splits have been found
@@ -59,12 +60,7 @@ func (s *source) Enumerator(ctx context.Context, task plugin.Task, state *plugin
 	if e.Unread == nil { // an empty map is not saved
 		e.Unread = map[string]bool{}
 	}
-	for _, t := range e.Tables {
-		restoreDefaults(t)
-	}
-	for _, t := range e.Kept {
-		restoreDefaults(t)
-	}
+	e.issued().restoreDefaults()
 	if e.Next != nil {
 		e.Next.restoreDefaults()
 	}
@@ -123,6 +119,7 @@ func (e *enumerator) readBefore(ctx context.Context, next *section, tables []*re
 	e.From = next.From
 	e.Tables = next.Tables
 	e.Kept = next.Kept
+	e.Holds = next.Holds
 	e.States = next.States
 	e.Handled = next.Handled
 	e.Actions = next.Actions
@@ -171,7 +168,7 @@ func (e *enumerator) discoverTableSplits(ctx context.Context) (plugin.Discovery,
 		if e.Section > 0 { // a table that comes back may get the same splits again
 			split.ID += fmt.Sprintf("@%d", e.Section)
 		}
-		if err := e.wrapSplit(split, e.source.capture.Visible(tables[split.Table])); err != nil {
+		if err := e.wrapSplit(split, e.snapshotColumns(tables[split.Table])); err != nil {
 			return found, err
 		}
 		e.Unread[split.ID] = true
@@ -221,7 +218,7 @@ func (e *enumerator) SplitsRead(ctx context.Context, splits []plugin.Split) erro
 
 // prepareFollowing makes the next section of the log, once the tables have been read.
 func (e *enumerator) prepareFollowing(ctx context.Context) (err error) {
-	next := &section{From: e.From, Tables: e.Tables, Kept: e.Kept, States: e.States, Handled: e.Handled, Actions: e.Actions}
+	next := &section{From: e.From, Tables: e.Tables, Kept: e.Kept, Holds: e.Holds, States: e.States, Handled: e.Handled, Actions: e.Actions}
 	if len(e.Read) > 0 {
 		if next.Until, err = e.source.db.End(ctx); err != nil {
 			return err

@@ -69,6 +69,9 @@ func (r *reader) follow(ctx context.Context, split plugin.Split, sec *section) (
 	if err := f.noteRequests(ctx); err != nil {
 		return nil, err
 	}
+	if !sec.Brief && r.task.Transformed && f.approves() { // a transform may name the new columns already
+		return f, f.endAtOnce()
+	}
 	f.endDue = f.endDue || len(f.at.Options) > 0
 	events, err := f.open()
 	if err != nil {
@@ -117,7 +120,7 @@ func (f *follower) endAtOnce() error {
 	at := f.at
 	at.Next = &endReason{Fixed: f.reader.fixedColumns()}
 	token, err := json.Marshal(at)
-	last := &record.Batch{Split: f.split.ID, From: f.split.At, To: record.Position{Token: token, Done: true}}
+	last := &record.Batch{Split: f.split.ID, From: f.split.At, To: record.Position{Rows: f.rows, Token: token, Done: true}}
 	f.events = append(f.events, record.Event{Batch: last})
 	f.cancel = func() {}
 	close(f.out)

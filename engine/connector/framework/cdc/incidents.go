@@ -59,7 +59,8 @@ func (f *follower) noteRequests(ctx context.Context) error {
 	}
 	for _, r := range requests {
 		f.endDue = true
-		in := incident{Request: r.Number, Prune: r.Prune, Failed: r.Failure != "", What: r.Failure}
+		in := incident{Request: r.Number, Prune: r.Prune, Failed: r.Failure != "", What: r.Failure,
+			Decision: r.Decision, SchemaChange: r.SchemaChange}
 		if r.Change != nil {
 			in.Edited = true
 			in.Change = *r.Change

@@ -37,8 +37,8 @@ func (e *enumerator) advance(ctx context.Context, ended plugin.Split) error {
 	next.Brief = false
 	next.Unread = false
 	next.CopyAgain = false
-	if e.source.changes == Evolve { // the target has got the columns of last.Tables
-		next.Kept = nil
+	if e.source.changes == Evolve {
+		e.settle(&last, &next)
 	}
 	if reason.Passed || reason.Tables {
 		next.Pieces = nil
@@ -72,10 +72,11 @@ func (e *enumerator) applyColumnChange(next *section, reason *endReason) (ready 
 	before := next.Tables[reason.Table]
 	name := before.Table()
 	reason.Before = before
+	held := e.withhold(next, reason)
 	switch {
 	case next.failed(name): // no policy applies, because the target gets no changes
 	case reason.SameRow: // the rows still fit the target, so no policy stops the job
-		if e.source.changes == Evolve && len(reason.Changes) > 0 {
+		if e.source.changes == Evolve && len(reason.Changes) > 0 && !held {
 			next.Changed = reason
 		}
 		next.Tables = withTable(next.Tables, reason.Schema)
@@ -88,7 +89,7 @@ func (e *enumerator) applyColumnChange(next *section, reason *endReason) (ready 
 	case e.source.changes == Discard:
 		e.log.Warn("the columns of a table have changed, and the target keeps its own (schema-changes.policy = discard)", "table", name, "change", reason.described())
 		next.keep(before)
-	default:
+	case !held:
 		next.Changed = reason
 	}
 	next.Tables = withTable(next.Tables, reason.Schema)
@@ -162,6 +163,7 @@ func (e *enumerator) dropRemovedTables(next *section) (tables []*record.Schema) 
 		} else if !next.failed(name) && !slices.Contains(e.Removed, name) {
 			e.Removed = append(e.Removed, name)
 			e.rememberDefinition(t)
+			next.Holds.set(name, hold{})
 			e.reportIfGone(next, name)
 		}
 	}
@@ -174,6 +176,7 @@ func (e *enumerator) dropRemovedTables(next *section) (tables []*record.Schema) 
 				state = next.States[name].awaitingCopy()
 			}
 			next.States.set(name, state)
+			next.Holds.set(name, hold{})
 			delete(next.From.Pages, name)
 		}
 	}
@@ -213,9 +216,10 @@ func (e *enumerator) reportIfGone(next *section, table string) {
 // issueSection returns the split of the next section.
 func (e *enumerator) issueSection() (plugin.Split, error) {
 	next := e.Next
-	next.Brief = next.Changed != nil || len(next.Actions) > 0 || len(next.Kept) > 0 && e.source.changes == Evolve
+	next.Brief = next.Changed != nil || len(next.Actions) > 0 || next.Unread || e.altersTargets(next)
 	e.Tables = next.Tables
 	e.Kept = next.Kept
+	e.Holds = next.Holds
 	e.States = maps.Clone(next.States)
 	e.Handled = next.Handled
 	e.Pruning = nil

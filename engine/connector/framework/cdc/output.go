@@ -6,6 +6,7 @@ import (
 
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
+	"seikan/engine/plugin/drift"
 	"seikan/engine/record"
 	"seikan/engine/record/schemadiff"
 )
@@ -14,7 +15,17 @@ import (
 type output struct {
 	change     *record.SchemaChange // comes before the rows; nil if the writers know the columns
 	schema     *record.Schema       // of the rows
-	projection *projection          // nil if the rows have the columns of the log
+	projection *drift.Projection    // nil if the rows have the columns of the log
+	held       *drift.Drift         // nil unless the table is held
+	relaxation *record.SchemaChange // comes before change; may be nil
+}
+
+// projectionFrom returns the projection for rows that have other columns than those of the log.
+func (o output) projectionFrom(from *record.Schema) (*drift.Projection, error) {
+	if o.held != nil {
+		return o.held.Projection(from, o.schema), nil
+	}
+	return project(from, o.schema)
 }
 
 // fixedColumns reports whether the rows must have the columns of the plan.
@@ -51,7 +62,14 @@ func (r *reader) output(sec *section, table int) (out output, err error) {
 	evolves := r.source.changes == Evolve
 	if kept != nil && evolves && !fixed {
 		change.Before = kept
-		change.Changes = schemadiff.Between(kept, t)
+		change.Changes = schemadiff.Complete(kept, t, sec.Holds[name].History)
+		if h := sec.Holds[name]; h.Approval != "" {
+			d := r.source.driftOf(kept, t, h)
+			out.relaxation = r.relaxation(d)
+			d = d.Approve(h.Approval)
+			change.Before = d.Target
+			change.Changes = d.Changes
+		}
 	}
 	change.Before, change.Changes = r.source.visibleChanges(change.Before, t, change.Changes)
 	switch {
@@ -66,7 +84,7 @@ func (r *reader) output(sec *section, table int) (out output, err error) {
 	}
 	to = r.source.withMeanings(r.source.capture.Visible(to))
 	out.schema = to
-	if len(change.Changes) > 0 && !fixed || !sameShape(known, to) {
+	if len(change.Changes) > 0 && !fixed || !sameShape(known, to) || out.relaxation != nil {
 		change.Before = r.source.withMeanings(change.Before)
 		change.Changes = r.source.changesWithMeanings(name, change.Changes)
 		change.After = to
@@ -79,7 +97,7 @@ func (r *reader) output(sec *section, table int) (out output, err error) {
 	if sec.Brief {
 		return out, nil
 	}
-	for _, column := range out.projection.missing() {
+	for _, column := range out.projection.Missing() {
 		r.task.Report(report.Difference{
 			Code:   report.ValuesNulled,
 			Table:  name,
@@ -124,6 +142,9 @@ func (f *follower) open() ([]record.Event, error) {
 	var events, changes, passStarts []record.Event
 	for i := range tables {
 		change, err := f.openTable(i)
+		if relaxation := f.outputs[i].relaxation; relaxation != nil && change != nil {
+			events = append(events, record.Event{Change: relaxation})
+		}
 		switch {
 		case err != nil:
 			return nil, err
@@ -161,8 +182,16 @@ func (f *follower) openTable(table int) (change *record.SchemaChange, err error)
 		f.at.omit(name)
 		return nil, nil
 	}
-	if f.outputs[table], err = f.reader.output(sec, table); err != nil {
-		return nil, f.fail(name, err)
+	switch d := source.heldIn(f.reader.task, sec, name); {
+	case d == nil:
+		if f.outputs[table], err = f.reader.output(sec, table); err != nil {
+			return nil, f.fail(name, err)
+		}
+	case d.Blocked() != "":
+		f.stopHeld(name, d.Blocked()+"; "+drift.Remedy)
+		return nil, nil
+	default:
+		f.outputs[table] = f.reader.heldOutput(sec, sec.Tables[table], d)
 	}
 	change = f.outputs[table].change
 	wasDiscarding := sec.Kept[name] != nil && !sec.Brief // the policy was discard until this restore

@@ -129,7 +129,7 @@ func (f *follower) awaitChange(table int, now *record.Schema) *endReason {
 // sendPage passes on the rows of a page, and then the position after it.
 func (f *follower) sendPage(ctx context.Context, out *collector, table int, p *Page) error {
 	t := f.section.Tables[table]
-	projection, err := project(f.reader.source.capture.Visible(t), f.outputs[table].schema)
+	projection, err := f.outputs[table].projectionFrom(f.reader.source.capture.Visible(t))
 	if err != nil {
 		return tableError(t.Table(), retry.Permanent(err))
 	}
@@ -138,7 +138,10 @@ func (f *follower) sendPage(ctx context.Context, out *collector, table int, p *P
 		b.Data.Retain()
 		rows := record.NewBatch(f.outputs[table].schema, b.Data)
 		if projection != nil {
-			rows = projection.batch(rows)
+			if rows, err = projection.Batch(rows); err != nil { // only the rows of a held table are converted
+				f.stopHeld(t.Table(), err.Error())
+				break
+			}
 		}
 		// Positions count only the rows of the log, which come again in the same order. A ledger takes these rows wherever it is.
 		rows.Ordinals = slices.Repeat([]int64{math.MaxInt64}, rows.Rows())

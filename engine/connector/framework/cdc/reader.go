@@ -6,6 +6,7 @@ import (
 
 	"seikan/engine/format/changelog"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/drift"
 	"seikan/engine/record"
 )
 
@@ -20,7 +21,7 @@ type reader struct {
 	ended    []*record.Batch           // final batches of splits that were abandoned
 
 	change     *record.SchemaChange // comes before the next rows of a snapshot; nil if the writers know their columns
-	projection *projection          // of these rows; nil if they have all columns
+	projection *drift.Projection    // of these rows; nil if they have all columns
 	pass       int                  // of these rows
 
 	records   *changelog.Records // see source

@@ -11,6 +11,7 @@ import (
 func (e *enumerator) TableReport() plugin.TableReport {
 	out := plugin.TableReport{Handled: e.Handled}
 	current := byName(e.Tables)
+	issued := e.issued()
 	reading := map[string]bool{}
 	for _, name := range e.Reading {
 		reading[name] = true
@@ -40,6 +41,7 @@ func (e *enumerator) TableReport() plugin.TableReport {
 		if e.Stopped && status.State == plugin.TableFollowing {
 			status.State = plugin.TableDone
 		}
+		e.reportHold(&status, issued)
 		out.Tables = append(out.Tables, status)
 	}
 	return out

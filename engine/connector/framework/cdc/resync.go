@@ -52,6 +52,12 @@ func (e *enumerator) applyIncidents(ctx context.Context, last, next *section, en
 		if e.source.planned[in.Table] == nil {
 			continue
 		}
+		if in.Decision != "" {
+			if err := e.decide(ctx, last, next, in, end.Next.Fixed); err != nil {
+				return err
+			}
+			continue
+		}
 		if in.resyncs() {
 			ready, err := e.revive(ctx, next, in.Table)
 			if err != nil {

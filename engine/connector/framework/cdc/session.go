@@ -218,11 +218,7 @@ func (s *session) betweenTransactions(ctx context.Context, end *endReason) (*end
 
 // endSection passes on the last window of the section.
 func (s *session) endSection(ctx context.Context, end *endReason) error {
-	f := s.follower
-	if end.Stopped && len(f.at.Incidents) > 0 { // the enumerator must handle the incidents before the source stops
-		end = &endReason{}
-	}
-	end.Fixed = f.reader.fixedColumns()
+	end.Fixed = s.follower.reader.fixedColumns()
 	return s.collector.flush(ctx, end)
 }
 

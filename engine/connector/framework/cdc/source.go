@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"seikan/engine/format/changelog"
+	"seikan/engine/foundation/schemachange"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -20,6 +21,8 @@ type Config struct {
 	Stop func(ctx context.Context) (Offset, error)
 	// Changes says what happens when the columns of a table change. The default is Discard.
 	Changes Policy
+	// Approval is plugin.Job.SchemaChanges. It says which changes wait for approval if Changes is Evolve.
+	Approval schemachange.Policy
 	// Mirror is plugin.Job.Mirror.
 	Mirror bool
 	// Options is the source's block, whose spec includes the package's Options. It may be nil.
@@ -42,6 +45,7 @@ type source struct {
 	start    func(ctx context.Context, prepared Offset) (Offset, error)
 	stop     func(ctx context.Context) (Offset, error)
 	changes  Policy
+	approval schemachange.Policy
 	pattern  *Pattern
 	release  func(ctx context.Context, saved bool) error
 	retained string
@@ -70,6 +74,7 @@ func NewSource(c Config) plugin.Source {
 		start:    c.Start,
 		stop:     c.Stop,
 		changes:  c.Changes,
+		approval: c.Approval,
 		pattern:  c.Pattern,
 		release:  c.Release,
 		retained: c.Retained,

@@ -50,6 +50,8 @@ type section struct {
 	Tables []*record.Schema `json:"tables"` // with their columns at From
 	// Kept has the definitions that the targets have, where they differ from Tables.
 	Kept map[string]*record.Schema `json:"kept,omitempty"`
+	// Holds has what else is known of the tables whose changes wait for approval.
+	Holds holds `json:"holds,omitempty"`
 	// Changed is the change of columns with which the section begins. The change may have been applied already.
 	Changed *endReason `json:"changed,omitempty"`
 	// Until is where the log has passed all snapshots. Before, the tables are not as they were at any one moment.
@@ -101,6 +103,7 @@ func (s *section) restoreDefaults() {
 	for _, t := range s.Kept {
 		restoreDefaults(t)
 	}
+	s.Holds.restoreDefaults()
 	for _, state := range s.States {
 		if state.Target != nil {
 			restoreDefaults(state.Target)

@@ -98,8 +98,8 @@ func (r *reader) pollTable(ctx context.Context) (record.Event, error) {
 	}
 	r.split.At = e.Batch.To
 	e.Batch.Pass = r.pass
-	if r.projection != nil && e.Batch.Data != nil {
-		e.Batch = r.projection.batch(e.Batch)
+	if err == nil && r.projection != nil && e.Batch.Data != nil {
+		e.Batch, err = r.projection.Batch(e.Batch)
 	}
 	return e, err
 }

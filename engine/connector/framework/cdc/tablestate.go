@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"seikan/engine/foundation/schemachange"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -53,11 +54,14 @@ type incident struct {
 	// Edited indicates that the request follows from a changed job file. It then asks for a resync only with Change.Copy.
 	Edited bool               `json:"edited,omitempty"`
 	Change plugin.TableChange `json:"change,omitzero"`
+	// A request with a Decision is about the SchemaChange with that ID, and asks for no resync.
+	Decision     schemachange.Decision `json:"decision,omitempty"`
+	SchemaChange string                `json:"schema_change,omitempty"`
 }
 
 // resyncs reports whether the incident is a request to copy the table.
 func (in incident) resyncs() bool {
-	return in.Request > 0 && !in.Failed && (!in.Edited || in.Change.Copy)
+	return in.Request > 0 && !in.Failed && in.Decision == "" && (!in.Edited || in.Change.Copy)
 }
 
 // rules holds the settings of the job and the abilities of the target for one table.

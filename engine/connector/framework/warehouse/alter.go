@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"seikan/engine/foundation/retry"
+	"seikan/engine/plugin"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 	"seikan/engine/record/schemadiff"
@@ -33,6 +34,25 @@ func (w *Writer) ChangeSchema(ctx context.Context, table int, change *record.Sch
 		return fmt.Errorf("alter table %s (%s): %w", e.Path, schemadiff.Describe(change.Changes), err)
 	}
 	return nil
+}
+
+// AlterTable implements plugin.TableAlterer.
+func (s *Sink) AlterTable(ctx context.Context, task plugin.Task, change *record.SchemaChange) error {
+	if s.Recreates() {
+		return nil
+	}
+	e := evolution{Sink: s, change: change}
+	for _, other := range s.block.inputs[s.Path] {
+		if other != s {
+			e.shards = append(e.shards, other.Input)
+		}
+	}
+	return retry.Outage(task.Log).Do(ctx, func() error {
+		if t, err := s.Server.Describe(ctx, s.Path); t == nil || err != nil {
+			return err
+		}
+		return e.apply(ctx)
+	})
 }
 
 // evolution is a schema change of a sink, whose Input is the new definition.

@@ -19,6 +19,7 @@ var (
 	_ plugin.ReadableSink      = (*Sink)(nil)
 	_ plugin.RepairableSink    = (*Sink)(nil)
 	_ plugin.SwitchingSink     = (*Sink)(nil)
+	_ plugin.TableAlterer      = (*Sink)(nil)
 	_ plugin.TableNamer        = (*Sink)(nil)
 	_ plugin.TablePreparer     = (*Sink)(nil)
 	_ plugin.RowCounter        = (*Sink)(nil)

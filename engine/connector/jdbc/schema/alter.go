@@ -1,6 +1,7 @@
 package schema
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"slices"
@@ -41,6 +42,35 @@ func (s *Table) applyChanges(ctx context.Context, conn *sql.Conn, changes []reco
 			if err := dialect.ExecAll(ctx, conn, s.Dialect, statement); err != nil {
 				return err
 			}
+		}
+	}
+	return nil
+}
+
+// AllowNulls lets the columns that some changes modify allow null. They keep their types, which a user may have chosen.
+func (s *Table) AllowNulls(ctx context.Context, conn *sql.Conn, changes []record.ColumnChange) error {
+	table, err := s.definition(ctx, conn)
+	if err != nil {
+		return err
+	}
+	for _, stored := range table.Columns {
+		isModified := func(c record.ColumnChange) bool {
+			return c.Kind == record.ModifyColumn && s.Dialect.SameName(stored.Name, s.ColumnName(c.Column.Name))
+		}
+		if !stored.NotNull || s.isKey(stored.Name) || !slices.ContainsFunc(changes, isModified) {
+			continue
+		}
+		nullable := stored
+		nullable.NotNull = false
+		statement := s.Dialect.Retype(s.Dialect.Table(s.Path), stored, nullable, storedType(stored))
+		if d, ok := s.Dialect.(dialect.Bridged); ok {
+			statement = cmp.Or(d.AllowNull(s.Dialect.Table(s.Path), stored.Name), statement)
+		}
+		if statement == "" { // the target rejects the rows with null
+			continue
+		}
+		if err := dialect.ExecAll(ctx, conn, s.Dialect, statement); err != nil {
+			return err
 		}
 	}
 	return nil

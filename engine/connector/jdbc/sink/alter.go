@@ -2,13 +2,17 @@ package sink
 
 import (
 	"context"
+	"database/sql"
 	"errors"
 	"fmt"
 	"slices"
 
+	"seikan/engine/connector/jdbc/connection"
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/connector/jdbc/schema"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
+	"seikan/engine/plugin"
 	"seikan/engine/record"
 	"seikan/engine/record/schemadiff"
 )
@@ -105,21 +109,57 @@ func (w *tableWriter) evolveAgain(ctx context.Context, change *record.SchemaChan
 
 // evolve applies the changes of the columns, and then those of the keys. after is the sink for the new definition.
 func (w *tableWriter) evolve(ctx context.Context, change *record.SchemaChange, after *sink, sharers []*tableWriter) error {
-	rekeys := schemadiff.Has(change.Changes, record.ChangeKey) && (!w.s.namedKey || w.task.Revision != "")
+	return w.s.alter(ctx, w.conn, w.transaction, w.task, change, after, sharers)
+}
+
+// AlterTable implements plugin.TableAlterer.
+func (s *sink) AlterTable(ctx context.Context, task plugin.Task, change *record.SchemaChange) error {
+	if s.own != nil || s.modes.Recreates() {
+		return nil
+	}
+	db, conn, err := connection.Await(ctx, s.Dialect, s.c)
+	if err != nil {
+		return err
+	}
+	transact := func(ctx context.Context, do func(context.Context) error) error {
+		return dialect.InTransaction(ctx, context.WithoutCancel(ctx), conn, s.Dialect, do)
+	}
+	var sharers []*tableWriter
+	for _, other := range s.siblings() {
+		if other != s && other.key() == s.key() {
+			sharers = append(sharers, &tableWriter{s: other})
+		}
+	}
+	info, err := s.Dialect.Describe(ctx, conn, s.Path)
+	if err == nil && info != nil {
+		err = s.alter(ctx, conn, transact, task, change, s, sharers)
+	}
+	return errors.Join(err, connection.Release(conn, err == nil), db.Close())
+}
+
+// alter is tableWriter.evolve on any connection.
+func (s *sink) alter(
+	ctx context.Context, conn *sql.Conn, transact schema.Transact, task plugin.Task,
+	change *record.SchemaChange, after *sink, sharers []*tableWriter,
+) error {
+	if change.Relaxes {
+		return s.AllowNulls(ctx, conn, change.Changes)
+	}
+	rekeys := schemadiff.Has(change.Changes, record.ChangeKey) && (!s.namedKey || task.Revision != "")
 	if rekeys && len(sharers) > 0 {
 		return retry.Permanent(errors.New("the primary key has changed, and other tables have the same target: name its key with primary_keys, and restore the job"))
 	}
 	first, last := columnChanges(change, rekeys, sharers)
-	if err := w.s.DropUniqueKeys(ctx, w.conn, change); err != nil {
+	if err := s.DropUniqueKeys(ctx, conn, change); err != nil {
 		return err
 	}
-	if err := w.s.Reporting(w.task.Report).Alter(ctx, w.conn, w.transaction, first); err != nil || !rekeys {
+	if err := s.Reporting(task.Report).Alter(ctx, conn, transact, first); err != nil || !rekeys {
 		return err
 	}
-	if err := after.ChangeKey(ctx, w.conn, change); err != nil {
+	if err := after.ChangeKey(ctx, conn, change); err != nil {
 		return err
 	}
-	return after.Reporting(w.task.Report).Alter(ctx, w.conn, w.transaction, last)
+	return after.Reporting(task.Report).Alter(ctx, conn, transact, last)
 }
 
 // columnChanges returns the changes to apply before the key is changed, and those to apply afterwards. rekeys says that the

@@ -30,6 +30,7 @@ var (
 	_ plugin.JoinableSink      = (*sink)(nil)
 	_ plugin.KeyedSink         = (*sink)(nil)
 	_ plugin.LimitedSink       = (*sink)(nil)
+	_ plugin.TableAlterer      = (*sink)(nil)
 	_ plugin.NodeBound         = (*sink)(nil)
 	_ plugin.Pruner            = (*sink)(nil)
 	_ plugin.ReadableSink      = (*sink)(nil)

@@ -129,7 +129,11 @@ func New(ctx context.Context, job plugin.Job, input *record.Schema, opts *option
 	}
 	s.UpdatesKey = s.modes.DataStep() == savemode.RequireKey
 	s.correctsInstants = job.Upgraded("0.3.0")
-	s.evolves = opts.Bool("evolve_schema") && !s.modes.Recreates()
+	if policy := job.SchemaChanges; policy != "" && opts.Given("evolve_schema") {
+		return nil, opts.Problem("evolve_schema", "remove one of them", "%s conflicts with schema-changes = %s in env",
+			"evolve_schema", policy)
+	}
+	s.evolves = (opts.Bool("evolve_schema") || job.Evolves) && !s.modes.Recreates()
 	if opts.Given("batch_size") {
 		s.batchRows = int(opts.Int("batch_size"))
 	}

@@ -28,7 +28,7 @@ export function Component() {
   const steps = allSteps.filter(s => !upload || s !== 'trigger')
   const step = steps[at]!
   const picking = step === 'tables' && !upload
-  const job: Guided = { name: `${choices.source?.split('/').pop()}-to-${choices.target}`, source: '', target: '', tables: [], max_rejected: upload ? 0 : 100, ...choices, follow: at > 2 && trigger.trigger === 'continuous' }
+  const job: Guided = { name: `${choices.source?.split('/').pop()}-to-${choices.target}`, source: '', target: '', tables: [], max_rejected: upload ? 0 : 100, ...choices, follow: at > 2 && trigger.trigger === 'continuous', scheduled: at > 2 && !!trigger.schedule }
   const change = (part: Partial<Guided>) => setChoices(before => ({ ...before, ...part }))
   const connections = useGet('/connections')
   const catalog = useGet('/connections/{name}/catalog', { params: { path: { name: job.source }, query: { list: 'tables' } } }, { enabled: picking })

@@ -86,6 +86,7 @@ function step({ kind, job_id: job, node }: Issue) {
       return [`/jobs/${job}`, 'viewGraph'] as const
     case 'checkpoints_failing':
       return [`/jobs/${job}#checkpoints`, 'viewCheckpoints'] as const
+    case 'schema_changed':
     case 'job_waiting':
       return [`/jobs/${job}`, 'viewJob'] as const
     case 'cleanup_pending':
@@ -113,6 +114,8 @@ function sentence(issue: Issue, now: number, t: ReturnType<typeof useText>, form
       return t('stateFull')
     case 'no_standby':
       return t('noStandby')
+    case 'schema_changed':
+      return t('schemaChanged', { count })
     case 'job_waiting':
     case 'cleanup_pending':
       return detail

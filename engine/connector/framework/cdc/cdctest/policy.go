@@ -4,6 +4,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"seikan/engine/foundation/schemachange"
+	"seikan/engine/plugin"
 )
 
 // Policies adds a column to a table under each schema-changes.policy. start returns a job that follows the table "changing"; from is nil for
@@ -33,6 +36,32 @@ func Policies(t *testing.T, exec func(statements ...string), start func(options 
 			}
 		} else if got := r.Rows(1); !slices.Equal(got, []string{want}) || (len(r.Changes) > 0) != strings.HasSuffix(want, "5") {
 			t.Errorf("%s: %q after %d changes of columns", options, got, len(r.Changes))
+		}
+		r.Stop()
+	}
+}
+
+// Approvals adds a column to a table and then drops one, under each value of env.schema-changes. start returns a job that follows the
+// table "changing".
+func Approvals(t *testing.T, exec func(statements ...string), start func(job plugin.Job) *Run) {
+	t.Helper()
+	for policy, want := range map[schemachange.Policy][]string{
+		schemachange.Apply:  {"+I|2|2|5", "+I|3|null|5"},
+		schemachange.Ask:    {"+I|2|2", "+I|3|null"},
+		schemachange.Ignore: {"+I|2|2", "+I|3|null"},
+	} {
+		exec("DROP TABLE IF EXISTS changing", "CREATE TABLE changing (id int PRIMARY KEY, a int)", "INSERT INTO changing VALUES (1, 1)")
+		job := Job
+		job.SchemaChanges = policy
+		r := start(job)
+		r.Rows(1)
+		exec("ALTER TABLE changing ADD b int DEFAULT 5", "INSERT INTO changing (id, a) VALUES (2, 2)")
+		got := r.Rows(1)
+		exec("ALTER TABLE changing DROP a", "INSERT INTO changing (id) VALUES (3)")
+		got = append(got, r.Rows(1)...)
+		status := r.enumerator.(plugin.TableReporter).TableReport().Tables[0]
+		if !slices.Equal(got, want) || status.Change == nil || !status.Change.Drops() || status.Ignored != (policy == schemachange.Ignore) {
+			t.Errorf("%s: got %q, want %q; the table has the status %+v", policy, got, want, status)
 		}
 		r.Stop()
 	}
