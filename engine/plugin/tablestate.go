@@ -85,9 +85,6 @@ type TableChange struct {
 	Leftover string `json:"leftover,omitempty"`
 	// Foreign indicates that a target has rows which the job has not written. Even a mirror keeps them, until a request has Prune.
 	Foreign bool `json:"foreign,omitempty"`
-	// Decision, unless empty, is about the schema change whose ID is Change, and asks for nothing else.
-	Decision schemachange.Decision `json:"decision,omitempty"`
-	Change   string                `json:"change,omitempty"`
 }
 
 // TableError is an error that concerns only one table of a plugin's input, or of a source. With env.mirror, a permanent

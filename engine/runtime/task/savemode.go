@@ -59,7 +59,7 @@ func saveModesOf(
 			task.Differences = new(report.Set)
 		}
 		task.Emptied = func(table string) { fresh.add(s, table, true) }
-		err := alterTargets(ctx, pipeline, s, task, allowed)
+		err := followDrifts(ctx, pipeline, s, task, allowed)
 		if err == nil {
 			err = saveModesOfSink(ctx, jobs, p.Env, pipeline, s, task, allowed, fresh)
 		}

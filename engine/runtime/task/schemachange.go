@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/change"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 	"seikan/engine/record/schemadiff"
@@ -88,7 +89,7 @@ func (t *transform) follow(ctx context.Context, in *record.SchemaChange) ([]*rec
 		switch {
 		case len(in.Changes) == 0:
 		case steps == nil: // the job was restored with options that only fit the new columns
-			change.Changes = changesByName(in, after[i])
+			change.Changes = append(t.maskedDrops(in), changesByName(in, after[i])...)
 		default:
 			before, kept := steps[0][i], steps[1][i]
 			renamed := steps[2][i]
@@ -144,6 +145,14 @@ func changesOver(before, kept, renamed, after *record.Schema) (out []record.Colu
 		}
 	}
 	return schemadiff.Complete(before, after, out)
+}
+
+// maskedDrops returns the dropped columns of an input if the transform is a mask, which keeps the names of all columns.
+func (t *transform) maskedDrops(in *record.SchemaChange) []record.ColumnChange {
+	if t.node.Factory.Defines != change.Masks {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(in.Changes), func(c record.ColumnChange) bool { return c.Kind != record.DropColumn })
 }
 
 // changesByName returns the changes of an input that concern columns of the output with the same name, and adds the

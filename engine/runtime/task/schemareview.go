@@ -112,8 +112,8 @@ func (e Environment) acceptSchemas(p *plan.Plan, t plugin.Task) func(context.Con
 	}
 }
 
-// alterTargets applies the changes of a batch pipeline's tables to the targets of one sink.
-func alterTargets(ctx context.Context, p *plan.Pipeline, s *plan.SinkNode, task plugin.Task, allowed func() error) error {
+// followDrifts applies the changes of a batch pipeline's tables to the targets of one sink.
+func followDrifts(ctx context.Context, p *plan.Pipeline, s *plan.SinkNode, task plugin.Task, allowed func() error) error {
 	if !slices.Contains(p.Sinks, s) { // dirty.sink has its own columns
 		return nil
 	}
@@ -129,7 +129,7 @@ func alterTargets(ctx context.Context, p *plan.Pipeline, s *plan.SinkNode, task 
 			if err := allowed(); err != nil {
 				return err
 			}
-			if err := alterTarget(ctx, p, s, task, &change); err != nil {
+			if err := followDrift(ctx, p, s, task, &change); err != nil {
 				return fmt.Errorf("alter the target of table %s: %w", d.Source.Table(), err)
 			}
 		}
@@ -137,8 +137,8 @@ func alterTargets(ctx context.Context, p *plan.Pipeline, s *plan.SinkNode, task 
 	return nil
 }
 
-// alterTarget takes a change of the source through the transforms to a sink.
-func alterTarget(ctx context.Context, p *plan.Pipeline, s *plan.SinkNode, task plugin.Task, change *record.SchemaChange) error {
+// followDrift takes a change of the source through the transforms to a sink.
+func followDrift(ctx context.Context, p *plan.Pipeline, s *plan.SinkNode, task plugin.Task, change *record.SchemaChange) error {
 	byVertex := [][]*record.SchemaChange{{change}}
 	for _, node := range p.Transforms {
 		var out []*record.SchemaChange

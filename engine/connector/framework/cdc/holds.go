@@ -10,6 +10,7 @@ import (
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/drift"
 	"seikan/engine/record"
+	"seikan/engine/record/schemadiff"
 )
 
 // A table is held while its targets keep the definition in section.Kept, because a schema change waits for approval or is ignored.
@@ -185,10 +186,19 @@ func (e *enumerator) decide(ctx context.Context, last, next *section, in inciden
 	case fixed:
 		what += ", but a transform or the sink cannot pass it on; alter the target yourself, and restore the job"
 		e.applyIncident(last, next, incident{Table: name, Differs: true, What: what}, fixed)
-	case !failed && (d.LacksValues() || d.MayLackRows() && rules.overwrites):
+	case failed: // it is being copied
+	case next.States[name].Differs != "" && rules.overwrites: // only a request ends that state
+		e.applyIncident(last, next, incident{Table: name, Request: in.Request, Prune: rules.mirror}, fixed)
+	case d.LacksValues() || d.MayLackRows() && rules.overwrites:
 		e.applyIncident(last, next, incident{Table: name, Effect: Rewrites, What: what}, fixed)
 	}
 	return nil
+}
+
+// writesNulls reports whether a table is held although the source has dropped one of its columns.
+func (e *enumerator) writesNulls(sec *section, table string) bool {
+	d := e.source.heldIn(e.task, sec, table)
+	return d != nil && schemadiff.Has(d.Changes, record.DropColumn)
 }
 
 // decided returns the change that a decision is about, or nil if the table has changed again.

@@ -96,7 +96,11 @@ func (e *enumerator) applyIncident(last, next *section, in incident, fixed bool)
 	if at < 0 && !in.Failed && !in.Edited {
 		return
 	}
-	after := before.after(in, e.source.rules(e.task, name, fixed), e.Section+1)
+	r := e.source.rules(e.task, name, fixed)
+	if in.Effect == Rewrites && e.writesNulls(next, name) { // copying it again would erase the values of a dropped column
+		r.overwrites = false
+	}
+	after := before.after(in, r, e.Section+1)
 	if after.Failure != "" && before.Failure == "" && at >= 0 {
 		after.Target = cmp.Or(last.changedFrom(name), last.Kept[name], next.changedFrom(name), next.Tables[at])
 		if next.changedFrom(name) != nil {
