@@ -275,7 +275,7 @@ func (pc *PipelineCoordinator) Run(ctx context.Context) (kind record.BarrierKind
 		failpoint.Point("delivered.after")
 	}
 	if err == nil && pc.cfg.AcceptSchemas != nil {
-		err = pc.cfg.AcceptSchemas(ctx, pc.cfg.Delivered != nil && pc.cfg.Manifest != nil)
+		err = pc.cfg.AcceptSchemas(ctx, pc.cfg.Delivered != nil && pc.cfg.Manifest.Checkpoint > 0)
 	}
 	return kind, err
 }
