@@ -100,6 +100,8 @@ sink { Jdbc { url = "jdbc:sqlite:${dir}/orders.db", table = orders, generate_sin
 		// Rows that are rejected.
 		"env { }\nsource { " + people + " }\ntransform { JsonPath { columns = [ { src_field = doc, path = \"$.a\", dest_field = b } ] } }\nsink { Console { } }",
 		"env { dirty.max-count = 9 }\nsource { " + people + " }\ntransform { JsonPath { columns = [ { src_field = doc, path = \"$.a\", dest_field = b } ] } }\nsink { Console { } }",
+		// A variable that a parameter can set.
+		"env { }\nsource { " + people + " }\ntransform { Sql { query = \"select '${region:none}' as r from people\" } }\nsink { Console { } }",
 		// A row that leaves a filter.
 		"env { }\nsource { " + people + " }\ntransform { Sql { query = \"select * from people where price > 1\" } }\nsink { Console { } }",
 		// A sink that blocks checkpoints.

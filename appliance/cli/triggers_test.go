@@ -87,6 +87,10 @@ func TestABackfillRunsEachDayAndResumes(t *testing.T) {
 	target := h.sqlite("daily.db")
 	target(`CREATE TABLE t (d TEXT, region TEXT, fixed TEXT);
 		CREATE TRIGGER leap BEFORE INSERT ON t WHEN new.d = '2024-02-29' BEGIN SELECT RAISE(ABORT, 'no leap day'); END`)
+	h.output(0, "job", "backfill", "daily", "--from", "2024-02-29", "--to", "2024-03-01")
+	h.shows(node, `stopped +0 of 2`, "job", "backfill", "daily")
+	h.says(0, `canceled +0 of 2`, "job", "backfill", "daily", "--cancel")
+	h.says(1, "no backfill that has stopped", "job", "backfill", "daily", "--resume")
 	h.output(0, backfill...)
 	h.shows(node, `stopped +1 of 3 +the run for 2024-02-29`, "job", "backfill", "daily")
 	h.says(1, "resume it, or cancel it", backfill...)

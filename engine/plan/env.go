@@ -99,6 +99,7 @@ func ParseEnv(v *conf.Node) (Env, conf.Diagnostics) {
 	if !strings.EqualFold(o.String("shade.identifier"), "aes") {
 		o.Ignore("shade.key-file", "only shade.identifier = aes has a key")
 	}
+	o.Tree(job.ParametersKey) // they were used when the file was read
 	ms := func(key string) time.Duration { return time.Duration(o.Int(key)) * time.Millisecond }
 	env := Env{
 		JobName:            o.String("job.name"),

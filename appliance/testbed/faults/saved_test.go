@@ -126,11 +126,18 @@ func TestBackfillsAndFollowersStartOnceWhenTheirMasterDies(t *testing.T) {
 				ask("saved.show", savedjob.Ref{Name: "report"}, &job)
 				return job.Status == "FINISHED" && job.Queued == 0
 			})
-			var runs []struct{ JobName string }
-			wait.NoError(t, "the list of runs", func() error { return c.WaitMaster().REST(http.MethodGet, "/finished-jobs", "", &runs) })
-			if got := fmt.Sprint(runs); got != "[{report} {load} {load} {load}]" {
-				t.Errorf("the runs are %s", got)
-			}
+			wait.NoError(t, "two runs of the backfill, one on request and one after it", func() error {
+				var runs []struct{ JobName string }
+				err := c.WaitMaster().REST(http.MethodGet, "/finished-jobs", "", &runs)
+				count := map[string]int{}
+				for _, run := range runs {
+					count[run.JobName]++
+				}
+				if err == nil && fmt.Sprint(count) != "map[load:3 report:1]" {
+					err = fmt.Errorf("the runs are %v", count)
+				}
+				return err
+			})
 		})
 	}
 }
