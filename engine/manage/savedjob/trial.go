@@ -17,6 +17,7 @@ import (
 	"seikan/engine/jobfile/change"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/incremental"
 	"seikan/engine/runtime/checkpoint"
 	"seikan/storage"
 )
@@ -89,7 +90,7 @@ func (p Planner) Try(ctx context.Context, t Trial) (Outcome, error) {
 	if t.Last == nil {
 		return out, nil
 	}
-	before, found, err := p.stored(ctx, *t.Last)
+	before, found, err := p.stored(ctx, *t.Last, built)
 	switch {
 	case err != nil:
 		return out, err
@@ -136,11 +137,15 @@ func (p Planner) lastKeepsState(ctx context.Context, t Trial) bool {
 }
 
 // stored returns the version that is stored with the state of a run.
-func (p Planner) stored(ctx context.Context, last state.Job) (v change.Version, found bool, err error) {
+func (p Planner) stored(ctx context.Context, last state.Job, next *plan.Plan) (v change.Version, found bool, err error) {
 	if last.Mode == streaming {
 		return checkpoint.StoredVersion(ctx, p.Jobs, p.Blobs, last.ID)
 	}
-	return v, false, nil
+	readsAll := func(p *plan.Pipeline) bool { return !p.Source.Source.Traits().OnlyNew }
+	if slices.ContainsFunc(next.Pipelines, readsAll) { // nothing is stored about such a source
+		return v, false, nil
+	}
+	return incremental.StoredVersion(ctx, p.Blobs, last.Name)
 }
 
 type tableID struct {
