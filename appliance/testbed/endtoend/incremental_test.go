@@ -177,7 +177,8 @@ func TestP13AddedColumnReachesTheTarget(t *testing.T) {
 func TestP13DeliveredFilesFollowTheTarget(t *testing.T) {
 	j := newEditedJob(t)
 	in, out := t.TempDir(), t.TempDir()
-	source := fmt.Sprintf("LocalFile { path = %q, file_format_type = csv, discovery_mode = new, schema { fields { id = int } } }", in)
+	source := fmt.Sprintf("LocalFile { path = %q, file_format_type = csv, discovery_mode = new\n"+
+		"schema { fields { id = int } } }", in)
 	for n, c := range []struct{ written, day, folder, want string }{
 		{"${day}", "mon", "mon", "0"},
 		{"${day}", "tue", "tue", "1"},

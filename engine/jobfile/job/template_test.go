@@ -9,7 +9,8 @@ import (
 
 const templated = `env { }
 source { FakeSource { } }
-sink { Jdbc { url = "jdbc:mysql://h/${db}?password=${pw:hunter2}", a.path = "out/${day:1}/${run_date}", table = "${table_name}" } }`
+sink { Jdbc { url = "jdbc:mysql://h/${db}?password=${pw:hunter2}", a.path = "out/${day:1}/${run_date}"
+  table = "${table_name}" } }`
 
 func writtenSink(f *File) string { return string(conf.JSON(f.Sink[0].AsWritten())) }
 

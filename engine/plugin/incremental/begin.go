@@ -59,7 +59,8 @@ func (l *List) adopt(ctx context.Context, start Start) (tracks []track, err erro
 	tables, pipelines := distinct(before.Tables)
 	for i, t := range tables {
 		if t.KeepsState {
-			tracks = append(tracks, track{ID: fingerprint(t), Name: t.Name, Pipelines: pipelines[i], Routes: routesOf(t), Adopted: true})
+			adopted := track{ID: fingerprint(t), Name: t.Name, Pipelines: pipelines[i], Routes: routesOf(t), Adopted: true}
+			tracks = append(tracks, adopted)
 		}
 	}
 	return tracks, l.store(ctx, tracks, 0) // older than whatever another pipeline has stored since
@@ -160,8 +161,8 @@ func StoredVersion(ctx context.Context, blobs storage.Store, name string) (v cha
 }
 
 // startOver is the remedy that works for every job.
-const startOver = "empty the targets of the job and run seikan jobs forget NAME (seikan job forget NAME on a cluster), " +
-	"so that the next run copies everything"
+const startOver = "empty the targets of the job and run seikan jobs forget NAME " +
+	"(seikan job forget NAME on a cluster), so that the next run copies everything"
 
 // differences returns how the targets of a table differ from what the present version would have written from scratch.
 func (d decision) differences() []report.Difference {

@@ -132,10 +132,12 @@ func TestP13StateBelongsToASourceAndATarget(t *testing.T) {
 			{"t k", "", "1"}, {"t k:x", "", "1 2 rows_extra"}, {"t k:x", "", "3 rows_extra"}, {"t k:x", "empty", "1 2 3 4"}},
 		"pruned once": {
 			{"t k", "", "1"}, {"t k:x", "saved prune fails", "1 2 pruned"}, {"t k:x", "", "1 2 3 pruned"}, {"t k:x", "", "4"}},
-		"adopted":                {{"t k", "old", "1"}, {"t k", "", "2"}, {"t kraw", "", "1 2 3"}},
-		"adopted twins":          {{"t a|t b", "old", "1 | 1"}, {"t a|t b", "", "2 | 2"}, {"t a", "", "3"}, {"t a|t b", "", "4 | 4 out_of_sync"}},
-		"saved before adoption":  {{"t a", "old", "1"}, {"t b", "saved", "1 2"}, {"t a", "saved", "2 3"}},
-		"a script's keyed table": {{"t k1", "old", "1"}, {"t k2", "", "2"}, {"t k3", "", "3 out_of_sync"}, {"t k3", "", "4 out_of_sync"}},
+		"adopted": {{"t k", "old", "1"}, {"t k", "", "2"}, {"t kraw", "", "1 2 3"}},
+		"adopted twins": {
+			{"t a|t b", "old", "1 | 1"}, {"t a|t b", "", "2 | 2"}, {"t a", "", "3"}, {"t a|t b", "", "4 | 4 out_of_sync"}},
+		"saved before adoption": {{"t a", "old", "1"}, {"t b", "saved", "1 2"}, {"t a", "saved", "2 3"}},
+		"a script's keyed table": {
+			{"t k1", "old", "1"}, {"t k2", "", "2"}, {"t k3", "", "3 out_of_sync"}, {"t k3", "", "4 out_of_sync"}},
 		"a script's directory": {
 			{"t mon", "old", "1"}, {"t tue", "empty", "2"}, {"t wed", "empty", "3 out_of_sync"}, {"t $wed", "", "4"}, {"t $thu", "", "5"}},
 	} {

@@ -174,7 +174,7 @@ func keep(table change.Table, old track, outOfSync bool) decision {
 	return decision{table: table, track: t, delivered: delivered, outOfSync: outOfSync}
 }
 
-// copyAgain gives a table an empty scope. The track is replaced if it has a target of the table, and otherwise left for going back.
+// copyAgain gives a table an empty scope. The old track is replaced if it has a target of the table, and otherwise kept.
 func (d *decider) copyAgain(table change.Table, old track, edit change.TableChange) decision {
 	t := d.newTrack(table)
 	t.Pipelines = old.Pipelines

@@ -11,8 +11,8 @@ import (
 	"seikan/engine/jobfile/change"
 )
 
-// A track is the state of one table of a source, with the definition that has produced it. The table's cursor or files are the items
-// whose keys contain Scope, so a table is read in full by giving it a new Scope. A track is itself an item of the list, which
+// A track is the state of one table of a source, with the definition that has produced it. The table's cursor or files are the
+// items whose keys contain Scope, so a table is read in full by giving it a new Scope. A track is itself an item of the list, which
 // releases before 0.3.0 keep and ignore.
 type track struct {
 	ID        string `json:"id"`

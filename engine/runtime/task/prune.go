@@ -16,8 +16,9 @@ const fullCopyPass = 1
 // pruningVersion marks the state of a pruning enumerator. The versions of sources are positive.
 const pruningVersion = -1
 
-// pruning surrounds the splits of a bounded source with a pass over some of its tables, which deletes the rows that the source has
-// not delivered. A checkpoint separates the steps, because pruning is a plugin.SplitListener. The exported fields are its state.
+// pruning surrounds the splits of a bounded source with a pass over some of its tables, which deletes the rows that the source
+// has not delivered. A checkpoint separates the steps, because pruning is a plugin.SplitListener. The exported fields are its
+// state.
 type pruning struct {
 	open      func(ctx context.Context, state *plugin.State) (plugin.Enumerator, error)
 	isCurrent func(ctx context.Context, table string) (bool, error)
@@ -34,7 +35,9 @@ type pruning struct {
 var _ plugin.SplitListener = (*pruning)(nil)
 
 // openEnumerator opens the enumerator of the source, inside a pruning one if the run prunes.
-func (pc *PipelineCoordinator) openEnumerator(ctx context.Context, task plugin.Task, state *plugin.State) (plugin.Enumerator, error) {
+func (pc *PipelineCoordinator) openEnumerator(
+	ctx context.Context, task plugin.Task, state *plugin.State,
+) (plugin.Enumerator, error) {
 	source, list := pc.cfg.Pipeline.Source.Source, pc.cfg.Delivered
 	e := &pruning{open: func(ctx context.Context, state *plugin.State) (plugin.Enumerator, error) {
 		return source.Enumerator(ctx, task, state)
