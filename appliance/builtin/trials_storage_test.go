@@ -36,6 +36,10 @@ var databaseSource = trial{
 		readDatabase(`query = "select * from orders", partition_column = id`),
 		readDatabase(`query = "select timeout, cache_size from pragma_busy_timeout, pragma_cache_size"`),
 		readDatabase(`table_list = [ { table_path = orders } ]`),
+		writeDatabase(`Jdbc { url = "jdbc:sqlite:${dir}/orders.db", table_path = orders }`,
+			`generate_sink_sql = true, table = keyed, is_exactly_once = false`),
+		writeDatabase(`Jdbc { url = "jdbc:sqlite:${dir}/orders.db", table_list = [ { table_path = orders } ] }`,
+			`generate_sink_sql = true, table = keyed, is_exactly_once = false`),
 		readDatabase(`table_list = [ { query = "select * from orders", partition_column = id } ]`),
 	},
 }

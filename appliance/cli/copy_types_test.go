@@ -64,7 +64,7 @@ func TestConstraintsPassATransformThatKeepsTheTables(t *testing.T) {
 		SELECT count(*) FROM people`, "2")
 	job := b.run("copy", "sqlite:"+b.dir+"/shop.db", "sqlite:"+b.dir+"/new.db", "--print").out
 	job += `transform { Sql { query = "select id, age from dual" } }`
-	b.run("run", b.file("job.conf", job)).check(t, 0, nil, []string{"a transform changes one of its columns"})
+	b.run("run", b.file("job.conf", job)).check(t, 0, nil, []string{"a transform leaves out one of its columns"})
 	b.wantSQLite("ATTACH '"+b.dir+`/new.db' AS new; SELECT (SELECT sum(age) FROM new.people) || ' ' ||
 		sum(sql LIKE '%age > 0%') || ' ' || sum(sql LIKE '%ssn%') FROM new.sqlite_schema`, "70 1 0")
 }

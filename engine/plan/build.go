@@ -187,7 +187,7 @@ func (b *builder) planSources(nodes []*node) {
 		}
 		j := b.job(b.parallelism(n))
 		j.Pipeline = i + 1
-		j.TargetSystem = targetSystem(n)
+		j.TargetSystem = targetSystem(n, j.NativeTypes)
 		j.Sentinels = wantsSentinels(n)
 		j.ReadsNumeral = numeralReader(n, j)
 		j.Conversions = conversionsAfter(n)

@@ -100,6 +100,8 @@ type SinkTable struct {
 	Schema  *record.Schema
 	Options *option.Values
 	Sink    plugin.Sink
+	// Derivation is plugin.Job.Derivation.
+	Derivation *plugin.Derivation
 	// KeyOrigin says where the key of plugin.KeyedSink comes from, and with MayRepeat whether two rows of the source can
 	// have the same. It is MergedKey as well if another table of the job has the same target, and NoKey if the sink has
 	// no key. Whether a repeated key replaces a row is up to plugin.GuaranteeReporter.Overwrites.

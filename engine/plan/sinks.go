@@ -83,7 +83,7 @@ func (b *builder) newSink(n *node, p *Pipeline, inputs []int, tables []*record.S
 	}
 	replayable := map[int]bool{} // by the number of replicas; asking the source may take as long as it has tables
 	consumed := p.Source.Source != nil && p.Source.Source.Traits().Consumes
-	histories := p.histories()
+	histories, derivations := p.histories(), p.derivations()
 	source, origin := b.sourceOf(n), b.originOf(n)
 	targets := &blockTargets{tables: tables, counts: map[string]map[string]int{}}
 	for _, t := range tables {
@@ -103,6 +103,7 @@ func (b *builder) newSink(n *node, p *Pipeline, inputs []int, tables []*record.S
 		_, j.Captured = p.Source.Source.(plugin.ChangeSource)
 		j.History = histories.reach(inputs, t.Table(), len(tables) == 1)
 		j.Source, j.Origin = source, origin
+		j.Derivation = derivations.reaching(inputs, t.Table(), len(tables) == 1)
 		if len(sn.Tables) > 0 {
 			j.Previous = sn.Tables[len(sn.Tables)-1].Sink
 		}
@@ -125,7 +126,7 @@ func (b *builder) newSink(n *node, p *Pipeline, inputs []int, tables []*record.S
 			sn.Guarantee = f.Guarantee(o)
 		}
 		sn.Tables = append(sn.Tables, SinkTable{Table: t.Table(), Schema: t, Options: o, Sink: s, OnAppend: onAppend, key: j.Key,
-			Values: valuePolicy(p.Source, f, s, o)})
+			Values: valuePolicy(p.Source, f, s, o), Derivation: j.Derivation})
 	}
 	return sn
 }

@@ -13,11 +13,24 @@ func (n *node) keepsRows() bool {
 	return n.kind == "transform" && found && f.KeepsRows && len(n.parents) == 1
 }
 
-// consumers returns the nodes that read the rows of n, directly or behind transforms that keep them.
-func (n *node) consumers() (out []*node) {
+// onlyPicks reports whether a node and all transforms behind it have plugin.TransformFactory.PicksColumns and a single input,
+// and whether all sinks behind it have Numerals.
+func (n *node) onlyPicks() bool {
+	if n.kind == "sink" {
+		f, found := plugin.FindSink(n.name)
+		return found && f.Numerals
+	}
+	f, found := plugin.FindTransform(n.name)
+	doesMore := func(child *node) bool { return !child.onlyPicks() }
+	return found && f.PicksColumns && len(n.parents) == 1 && !slices.ContainsFunc(n.children, doesMore)
+}
+
+// consumers returns the nodes that read the rows of n, directly or behind transforms that keep them. With native types, the last
+// transforms may also pick columns; other jobs have always read their tables with the usual types then.
+func (n *node) consumers(native bool) (out []*node) {
 	for _, child := range n.children {
-		if child.keepsRows() {
-			out = append(out, child.consumers()...)
+		if child.keepsRows() || native && child.kind == "transform" && child.onlyPicks() {
+			out = append(out, child.consumers(native)...)
 		} else {
 			out = append(out, child)
 		}
@@ -64,8 +77,8 @@ func (p *Pipeline) KeepsRows() bool {
 }
 
 // targetSystem returns the plugin.Job.TargetSystem of a source.
-func targetSystem(source *node) (system string) {
-	for i, n := range source.consumers() {
+func targetSystem(source *node, native bool) (system string) {
+	for i, n := range source.consumers(native) {
 		f, ok := plugin.FindSink(n.name)
 		union := len(n.parents) > 1 // all inputs of a sink must have the same types
 		if n.kind != "sink" || !ok || f.System == nil || union {
@@ -90,7 +103,7 @@ func numeralReader(source *node, job plugin.Job) func(record.TablePath, string) 
 		f, found := plugin.FindSink(n.name)
 		return !found || !f.Numerals
 	}
-	if job.NativeTypes && job.TargetSystem != "" && !slices.ContainsFunc(source.consumers(), lacksNumerals) {
+	if job.NativeTypes && job.TargetSystem != "" && !slices.ContainsFunc(source.consumers(true), lacksNumerals) {
 		return func(record.TablePath, string) bool { return true }
 	}
 	return nil
@@ -107,7 +120,7 @@ func conversionsAfter(source *node) plugin.Conversions {
 	if f.Conversions == nil || problems.Err() != nil { // problems are reported when the transform is made
 		return nil
 	}
-	return f.Conversions(opts)
+	return conversionsByTable(f, opts)
 }
 
 // targetDigits returns the plugin.Job.TargetDigits of a source in a job with native types.

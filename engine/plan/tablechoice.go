@@ -31,10 +31,11 @@ func chooseTables(o *option.Values, tables []*record.Schema, strict bool) (*tabl
 	if err != nil {
 		return nil, err
 	}
+	positions := positionsOf(tables)
 	for _, entry := range o.Objects(plugin.TableTransform) {
 		path := entry.String(plugin.TablePath)
-		i := slices.Index(names, path)
-		if i < 0 {
+		i, found := positions[path]
+		if !found {
 			entry.ReadAll()
 			label := "the tables are " + strings.Join(names, ", ")
 			if near := option.Nearest(path, names); near != "" {
@@ -86,4 +87,27 @@ func (c *tableChoice) warn(o *option.Values, key, label, format string, args ...
 	p := o.Problem(key, label, format, args...)
 	p.Code, p.Warning = "CFG-013", !c.strict
 	c.warnings.Add(p)
+}
+
+// conversionsByTable returns the conversions of a transform whose tables are not known yet, each with the options that
+// chooseTables will give it.
+func conversionsByTable(f *plugin.TransformFactory, o *option.Values) plugin.Conversions {
+	ofEntries := map[string]plugin.Conversions{}
+	for _, entry := range o.Objects(plugin.TableTransform) {
+		ofEntries[entry.String(plugin.TablePath)] = f.Conversions(entry)
+	}
+	re, err := regex.Full(o.String(plugin.TableMatchRegex), 0)
+	if err != nil { // chooseTables reports it
+		return nil
+	}
+	ofBlock := f.Conversions(o)
+	return func(table record.TablePath, column string) (record.Column, bool) {
+		if own := ofEntries[table.String()]; own != nil {
+			return own(table, column)
+		}
+		if matches, _ := re.Match(table.String()); !matches && o.Given(plugin.TableMatchRegex) { // see above for the error
+			return record.Column{}, false
+		}
+		return ofBlock(table, column)
+	}
 }

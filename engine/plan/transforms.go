@@ -21,6 +21,8 @@ type TransformNode struct {
 	Job     plugin.Job     // what Factory.New is given
 	Inputs  []int          // vertices it reads
 	Tables  []TransformTable
+
+	positions map[string]int // in Tables, by input table, if there are several
 }
 
 // TransformTable is the part of a TransformNode that transforms one table.
@@ -32,6 +34,7 @@ type TransformTable struct {
 	// It is a plugin.ColumnCopier then.
 	DeletesByKey bool
 
+	filters bool  // the transform drops rows because of their values
 	history bool  // the transform is a plugin.HistoryTransform
 	copies  []int // see copiedColumns
 	masks   []plugin.Mask
@@ -40,11 +43,13 @@ type TransformTable struct {
 // Output returns the schemas of the tables that leave the transform.
 func (t *TransformNode) Output() []*record.Schema {
 	var out []*record.Schema
+	positions := make(map[string]int, len(t.Tables))
 	for _, table := range t.Tables {
 		for _, s := range table.Outputs {
-			if i := slices.IndexFunc(out, func(o *record.Schema) bool { return o.Table() == s.Table() }); i >= 0 {
+			if i, merged := positions[s.Table()]; merged {
 				out[i] = withCommonMeanings(out[i], s)
 			} else {
+				positions[s.Table()] = len(out)
 				out = append(out, s)
 			}
 		}
@@ -57,7 +62,10 @@ func (t *TransformNode) Find(table string) int {
 	if len(t.Tables) == 1 { // also for inputs that are joined under the name of the first
 		return 0
 	}
-	return slices.IndexFunc(t.Tables, func(o TransformTable) bool { return o.Input.Table() == table })
+	if i, found := t.positions[table]; found {
+		return i
+	}
+	return -1
 }
 
 // within returns the transform as part of a pipeline, with the tables that reach it there.
@@ -68,17 +76,25 @@ func (t *TransformNode) within(p *Pipeline, inputs []int) *TransformNode {
 	if len(t.Tables) == 1 {
 		return &out
 	}
+	reaching := positionsOf(p.inputTables(inputs))
 	out.Tables = nil
+	out.positions = make(map[string]int, len(reaching))
 	for _, table := range t.Tables {
-		if slices.ContainsFunc(inputs, func(v int) bool { return hasTable(p.Vertex(v), table.Input.Table()) }) {
+		if _, reaches := reaching[table.Input.Table()]; reaches {
+			out.positions[table.Input.Table()] = len(out.Tables)
 			out.Tables = append(out.Tables, table)
 		}
 	}
 	return &out
 }
 
-func hasTable(schemas []*record.Schema, name string) bool {
-	return slices.ContainsFunc(schemas, func(s *record.Schema) bool { return s.Table() == name })
+// positionsOf returns the positions of tables by their names, which must differ.
+func positionsOf(tables []*record.Schema) map[string]int {
+	positions := make(map[string]int, len(tables))
+	for i, t := range tables {
+		positions[t.Table()] = i
+	}
+	return positions
 }
 
 // inputVertices returns the vertex numbers of the parents that belong to a pipeline.
@@ -97,14 +113,19 @@ func inputVertices(parents []*node, vertex map[*node]int) []int {
 func (b *builder) inputs(n *node) []*record.Schema {
 	join := !slices.ContainsFunc(n.parents, func(p *node) bool { return len(b.tables[p]) > 1 })
 	var out []*record.Schema
+	positions := map[string]int{}
 	for _, p := range n.parents {
 		if len(b.tables[p]) == 0 {
 			return nil // reported at the parent
 		}
 		for _, t := range b.tables[p] {
-			i := slices.IndexFunc(out, func(o *record.Schema) bool { return join || o.Table() == t.Table() })
-			switch {
-			case i < 0:
+			name := t.Table()
+			if join {
+				name = ""
+			}
+			switch i, known := positions[name]; {
+			case !known:
+				positions[name] = len(out)
 				out = append(out, t)
 			case !out[i].SameRow(t):
 				b.problems.Add(conf.Diagnostic{Code: "CFG-062", Pos: n.at,
@@ -190,6 +211,9 @@ func (b *builder) transformTable(tn *TransformNode, in *record.Schema, o *option
 	out.Outputs = plugin.Schemas(t)
 	_, out.history = t.(plugin.HistoryTransform)
 	out.copies = copiedColumns(t)
+	if f, ok := t.(plugin.RowFilter); ok {
+		out.filters = len(f.FilterColumns()) > 0
+	}
 	out.masks = masksOf(t)
 	for _, s := range out.Outputs {
 		s.Freeze()
@@ -207,15 +231,14 @@ func (b *builder) mergeable(n *node, tn *TransformNode) bool {
 			Help:    "the tables are " + strings.Join(tablesOf(tn), ", ")})
 		return false
 	}
+	positions := positionsOf(all)
 	for _, t := range tn.Tables {
 		for _, s := range t.Outputs {
-			for _, o := range all {
-				if s.Table() == o.Table() && !s.SameRow(o) {
-					b.problems.Add(conf.Diagnostic{Code: "CFG-062", Pos: n.at,
-						Message: fmt.Sprintf("%s: several tables become %s, and their columns differ", n.title(), s.Table()),
-						Label:   difference(o, s), Help: "give the tables the same columns first, or different names"})
-					return false
-				}
+			if o := all[positions[s.Table()]]; !s.SameRow(o) {
+				b.problems.Add(conf.Diagnostic{Code: "CFG-062", Pos: n.at,
+					Message: fmt.Sprintf("%s: several tables become %s, and their columns differ", n.title(), s.Table()),
+					Label:   difference(o, s), Help: "give the tables the same columns first, or different names"})
+				return false
 			}
 		}
 	}

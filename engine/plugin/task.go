@@ -36,6 +36,8 @@ type Job struct {
 	// Origin is, for a sink, the source whose tables all reach it under their own names, or nil. Any transform may have
 	// changed their rows and columns.
 	Origin Source
+	// Derivation is, for a sink, what transforms have made of the table of the source. It is nil if they merge tables.
+	Derivation *Derivation
 	// Mirror indicates that the targets must equal the source, whatever that deletes (env.mirror).
 	Mirror bool
 	// SchemaChanges is env.schema-changes. A source with the trait Resyncs follows it by itself; for other batch sources, the
@@ -71,7 +73,8 @@ type Job struct {
 	// Replayable indicates that the source of a sink gives the same rows again from the same position, see SourceTraits.
 	Replayable bool
 	// TargetSystem is the SinkFactory.System of all sinks of a source, if they have the same and only transforms with
-	// KeepsRows are in between. A source of that kind may deliver values that no column type can hold as their text.
+	// KeepsRows or PicksColumns are in between. A source of that kind may deliver values that no column type can hold
+	// as their text.
 	TargetSystem string
 	// TargetDigits is the least SinkFactory.DecimalDigits of the sinks of a source, with NativeTypes and no transform in
 	// between. The source may deliver decimals of up to that precision as a record.Numeral.

@@ -20,6 +20,9 @@ type TransformFactory struct {
 	// columns, of which it may only convert some. It can read Verbatim columns, so Job.TargetSystem and Job.Source
 	// apply through it.
 	KeepsRows bool
+	// PicksColumns indicates that the transform only selects, orders and renames columns. In a job with native types,
+	// Job.TargetSystem applies through such transforms if they are the last ones before sinks with Numerals.
+	PicksColumns bool
 	// Conversions returns the Job.Conversions of the source before a transform with KeepsRows. It may be nil.
 	Conversions func(opts *option.Values) Conversions
 	// CheckInputs, unless nil, is called once per plan with all tables that reach the transform. It may return warnings.

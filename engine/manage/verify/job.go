@@ -108,8 +108,9 @@ func (c *Comparison) open(ctx context.Context, o Options) error {
 		}
 		c.sources = append(c.sources, source)
 		c.streams[i] = map[stream]*target{}
-		for _, sink := range pipeline.Sinks {
-			for _, st := range sink.Tables {
+		origins := originsByTarget(pipeline)
+		for sinkAt, sink := range pipeline.Sinks {
+			for tableAt, st := range sink.Tables {
 				readable, ok := st.Sink.(plugin.ReadableSink)
 				if !ok {
 					unreadable = append(unreadable, sink.Factory.Spec.Name)
@@ -130,10 +131,10 @@ func (c *Comparison) open(ctx context.Context, o Options) error {
 				}
 				c.streams[i][key] = t
 				t.streams++
-				for _, name := range origins(pipeline, sink.Inputs, st.Table, onlyTable) {
+				for _, name := range origins[plan.Target{Sink: sinkAt, Table: tableAt}] {
 					t.from = append(t.from, sourceTable{source, name})
 				}
-				t.parts = newPartReader(pipeline, source, sink, st.Table, t)
+				t.parts = newPartReader(pipeline, source, sink, st, t)
 			}
 		}
 	}
@@ -141,6 +142,17 @@ func (c *Comparison) open(ctx context.Context, o Options) error {
 		return fmt.Errorf("nothing can be compared: the output of %s cannot be read back", unreadable[0])
 	}
 	return nil
+}
+
+// originsByTarget returns the tables of the source whose rows reach each target.
+func originsByTarget(p *plan.Pipeline) map[plan.Target][]string {
+	out := map[plan.Target][]string{}
+	for _, t := range p.Source.Tables {
+		for _, target := range p.Targets(t.Table()) {
+			out[target] = append(out[target], t.Table())
+		}
+	}
+	return out
 }
 
 // findOrOpen returns the target of a table of a sink. Tables that are written to the same place share one.
@@ -165,7 +177,7 @@ func (c *Comparison) findOrOpen(
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", sink.Action, err)
 	}
-	t, err := openTarget(ctx, c.common, source, st.Schema, written, zones, o)
+	t, err := openTarget(ctx, c.common, source, st, written, zones, o)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", sink.Action, err)
 	}
@@ -214,7 +226,7 @@ type schemalessSource interface {
 
 // openTarget opens what a sink has written. It is read verbatim if the rows of from are.
 func openTarget(
-	ctx context.Context, common plugin.Job, from plugin.Source, input *record.Schema,
+	ctx context.Context, common plugin.Job, from plugin.Source, st plan.SinkTable,
 	w plugin.ReadBackConfig, zones sinkZones, o Options,
 ) (*target, error) {
 	factory, ok := plugin.FindSource(w.Plugin)
@@ -225,7 +237,8 @@ func openTarget(
 	if err := problems.Err(); err != nil {
 		return nil, err
 	}
-	logical, system := logicalOf(from, input)
+	input := st.Schema
+	logical, system := logicalOf(from, input, st.Derivation)
 	common.Parallelism = 1
 	common.TargetSystem = system
 	if slices.ContainsFunc(input.Columns, isTextNumeral) {
@@ -252,7 +265,7 @@ func openTarget(
 	if err != nil {
 		return nil, err
 	}
-	theirs, _ := logicalOf(source, columns)
+	theirs, _ := logicalOf(source, columns, nil)
 	if system != "" {
 		table.source.readVerbatim(from, input)
 		table.target.readVerbatim(source, columns)

@@ -37,25 +37,26 @@ type partReader struct {
 	target       plugin.Selector
 	input, names []string // columns of the sink's input, and their names in the target
 	types        []record.Type
+	derivation   *plugin.Derivation
 }
 
 // newPartReader returns how to read t in parts, or nil.
-func newPartReader(pipeline *plan.Pipeline, source plugin.Source, sink *plan.SinkNode, table string, t *target) *partReader {
+func newPartReader(pipeline *plan.Pipeline, source plugin.Source, sink *plan.SinkNode, st plan.SinkTable, t *target) *partReader {
 	sourceSelector, sourceHasParts := source.(plugin.Selector)
 	targetSelector, targetHasParts := t.source.(plugin.Selector)
-	from := origins(pipeline, sink.Inputs, table, len(sink.Tables) == 1)
-	if !sourceHasParts || !targetHasParts || len(from) != 1 {
+	if !sourceHasParts || !targetHasParts || st.Derivation == nil {
 		return nil
 	}
 	c := &partReader{
-		pipeline: pipeline,
-		sink:     sink,
-		table:    table,
-		source:   sourceSelector,
-		from:     from[0],
-		target:   targetSelector,
-		input:    t.input.Names(),
-		names:    t.names,
+		pipeline:   pipeline,
+		sink:       sink,
+		table:      st.Table,
+		source:     sourceSelector,
+		from:       st.Derivation.Source.Table(),
+		derivation: st.Derivation,
+		target:     targetSelector,
+		input:      t.input.Names(),
+		names:      t.names,
 	}
 	if len(sink.Tables) == 1 {
 		c.table = ""
@@ -67,29 +68,6 @@ func newPartReader(pipeline *plan.Pipeline, source plugin.Source, sink *plan.Sin
 		c.types = append(c.types, column.Type)
 	}
 	return c
-}
-
-// origins returns the tables of the source whose rows reach a table, from some vertices of a pipeline.
-// With anyTable, the name of the table does not matter.
-func origins(p *plan.Pipeline, vertices []int, table string, anyTable bool) (out []string) {
-	for _, v := range vertices {
-		for _, s := range p.Vertex(v) {
-			if !anyTable && s.Table() != table {
-				continue
-			}
-			if v == 0 {
-				out = append(out, s.Table())
-				continue
-			}
-			tn := p.Transforms[v-1]
-			for _, of := range tn.Tables {
-				if slices.ContainsFunc(of.Outputs, func(o *record.Schema) bool { return o.Table() == s.Table() }) {
-					out = append(out, origins(p, tn.Inputs, of.Input.Table(), len(tn.Tables) == 1)...)
-				}
-			}
-		}
-	}
-	return out
 }
 
 // byParts compares a target part by part.
@@ -201,7 +179,7 @@ func (c *Comparison) readPart(ctx context.Context, t *target, part plugin.RowSub
 // column returns the column of the sink's input that seems to have the values of a column of the source, or -1. Whether that is
 // so shows in the rows.
 func (p *partReader) column(name string, t *Table) int {
-	if i := slices.Index(p.input, name); i >= 0 {
+	if i := slices.Index(p.input, p.derivation.Of(name).Name); i >= 0 {
 		return i
 	}
 	if i := slices.IndexFunc(p.input, func(n string) bool { return strings.EqualFold(n, name) }); i >= 0 {
@@ -210,21 +188,10 @@ func (p *partReader) column(name string, t *Table) int {
 	return slices.Index(p.input, t.columns[t.lookup].name)
 }
 
-// sourceColumn returns the column of the source that seems to have the values of the lookup column.
+// sourceColumn returns the column of the source that has the values of the lookup column, or "" if a transform changes them. The
+// source would not find its rows by such values, and they would count as deleted.
 func (p *partReader) sourceColumn(t *Table) string {
-	name := t.columns[t.lookup].name
-	for _, s := range p.source.Tables() {
-		if s.Table() != p.from {
-			continue
-		}
-		if i := slices.IndexFunc(s.Columns, func(c record.Column) bool { return strings.EqualFold(c.Name, name) }); i >= 0 {
-			return s.Columns[i].Name
-		}
-		if s.PrimaryKey != nil {
-			return s.PrimaryKey.Columns[0]
-		}
-	}
-	return name
+	return p.derivation.CopyOf(t.columns[t.lookup].name)
 }
 
 // membership returns a function that reports whether a value belongs to a part, or false if that cannot be told for the type.

@@ -68,10 +68,13 @@ func (c *Comparison) look(ctx context.Context, t *target) error {
 	return c.lookAt(ctx, t, slices.Collect(maps.Keys(t.table.suspects)))
 }
 
+// findsSingleRows reports whether the rows of some keys can be read without all others.
+func (t *target) findsSingleRows() bool { return t.parts != nil && t.parts.sourceColumn(t.table) != "" }
+
 // lookAt compares some suspects of a target again.
 func (c *Comparison) lookAt(ctx context.Context, t *target, keys []uint64) error {
 	values, ok := t.table.beginLook(keys)
-	if t.parts != nil && ok {
+	if t.findsSingleRows() && ok {
 		err := c.readPart(ctx, t, plugin.RowSubset{Column: t.parts.sourceColumn(t.table), Values: values})
 		if err == nil {
 			t.table.settle()

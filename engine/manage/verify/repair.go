@@ -67,7 +67,7 @@ func (c *Comparison) repair(ctx context.Context, t *target, task plugin.Task) (e
 	}
 	defer func() { err = errors.Join(err, w.Close()) }()
 	size := repairedKeys
-	if t.parts == nil { // each time, everything is read
+	if !t.findsSingleRows() { // each time, everything is read
 		size = heldKeys
 	}
 	t.table.source.keep, t.table.target.keep = true, true

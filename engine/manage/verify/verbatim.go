@@ -2,6 +2,7 @@ package verify
 
 import (
 	"bytes"
+	"cmp"
 	"hash/maphash"
 	"slices"
 	"strconv"
@@ -16,21 +17,23 @@ import (
 )
 
 // logicalOf returns a table with its usual types and the kind of its database if source reads it verbatim, otherwise table and "".
-func logicalOf(source plugin.Source, table *record.Schema) (*record.Schema, string) {
+// derivation is nil if the columns have the names that they have in source.
+func logicalOf(source plugin.Source, table *record.Schema, derivation *plugin.Derivation) (*record.Schema, string) {
 	if v, ok := source.(plugin.VerbatimSource); ok {
 		if logical, system := v.Logical(table.Table()); logical != nil {
-			return withLogicalColumns(table, logical), system
+			return withLogicalColumns(table, logical, cmp.Or(derivation, &plugin.Derivation{})), system
 		}
 	}
 	return table, ""
 }
 
 // withLogicalColumns returns a table with the usual types of the columns that no transform has converted.
-func withLogicalColumns(table, logical *record.Schema) *record.Schema {
+func withLogicalColumns(table, logical *record.Schema, derivation *plugin.Derivation) *record.Schema {
 	columns := slices.Clone(table.Columns)
-	for i, c := range columns {
-		if at := logical.Index(c.Name); at >= 0 && (c.Verbatim || c.Numeral != nil) {
-			columns[i] = logical.Columns[at]
+	for _, c := range logical.Columns {
+		c.Name = derivation.Of(c.Name).Name
+		if i := table.Index(c.Name); i >= 0 && (columns[i].Verbatim || columns[i].Numeral != nil) {
+			columns[i] = c
 		}
 	}
 	return table.WithColumns(columns)

@@ -21,6 +21,7 @@ func Scan(ctx context.Context, p *plan.Plan, pipeline *plan.Pipeline, source plu
 	task := plugin.Task{Pipeline: pipeline.ID, Action: pipeline.Source.Action, Parallelism: 1, Attempt: 1,
 		Log: bad.Log, Now: time.Now, Dirty: bad.Add}
 	c := newSubtaskWithoutSinks(p, pipeline, task, bad)
+	c.scans = true
 	defer func() { err = errors.Join(err, c.close()) }()
 	if err := c.openTransforms(ctx); err != nil {
 		return err

@@ -64,6 +64,7 @@ type Subtask struct {
 	lag        sourceLag
 	openSplits sync.Map // openSplit by ID
 	unbounded  bool     // the source's trait
+	scans      bool     // it may read only one of many tables, so the transform of each is opened for its first batch
 
 	barriers   chan record.Barrier // newest barrier requested
 	complete   chan int64          // newest completed checkpoint

@@ -43,7 +43,7 @@ func (c *Subtask) openTransforms(ctx context.Context) error {
 		}
 		c.transforms = append(c.transforms, t) // also if one cannot be opened, so that the others are closed
 		for k, table := range node.Tables {
-			if table.Options == nil {
+			if table.Options == nil || c.scans && len(node.Tables) > 1 {
 				continue
 			}
 			var err error
@@ -80,6 +80,13 @@ func (t *transform) apply(ctx context.Context, in *record.Batch, yield func(*rec
 	}
 	t.current = in
 	defer func() { t.current = nil }()
+	if table := &t.node.Tables[k]; t.tables[k] == nil && table.Options != nil { // see Subtask.scans
+		opened, err := t.open(ctx, k, table.Input)
+		if err != nil {
+			return t.failed(err)
+		}
+		t.tables[k] = opened
+	}
 	if t.node.Tables[k].DeletesByKey {
 		out, err := applyDeletingByKey(ctx, t.tables[k], t.task, in)
 		if err != nil {

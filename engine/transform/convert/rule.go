@@ -81,7 +81,12 @@ func parseRules(opts *option.Values) (rules []*rule, _ error) {
 
 // Matches reports whether a value of the option column names a column of a table.
 func Matches(name string, table record.TablePath, column string) bool {
-	return (&rule{readings: readingsOf(name)}).matches(table, column)
+	return Matcher(name)(table, column)
+}
+
+// Matcher returns Matches for one name and many columns.
+func Matcher(name string) func(table record.TablePath, column string) bool {
+	return (&rule{readings: readingsOf(name)}).matches
 }
 
 // matches reports whether the rule names a column of a table.
@@ -125,25 +130,47 @@ func (r *rule) problem(label, format string, args ...any) conf.Diagnostic {
 
 // checkInputs reports the rules that match no column.
 func checkInputs(ctx context.Context, job plugin.Job, inputs []*record.Schema, opts *option.Values) error {
-	rules, err := parseRules(opts)
+	problems, err := unmatched(inputs, opts)
 	if err != nil {
 		return err
 	}
-	var problems conf.Diagnostics
-	for _, r := range rules {
-		if slices.ContainsFunc(inputs, r.matchesSome) {
+	byName := make(map[string][]*record.Schema, len(inputs))
+	for _, t := range inputs {
+		byName[t.Table()] = []*record.Schema{t}
+	}
+	for _, entry := range opts.Objects(plugin.TableTransform) {
+		table := byName[entry.String(plugin.TablePath)]
+		if table == nil { // the plan reports it
 			continue
 		}
-		p := r.problem(suggestion(r.name, inputs), "no column has this name")
-		if p.Warning, err = mayHaveBegun(ctx, job); err != nil { // its source may have dropped the column since
+		ofEntry, err := unmatched(table, entry)
+		if err != nil {
 			return err
 		}
-		problems.Add(p)
+		problems = append(problems, ofEntry...)
 	}
 	if len(problems) == 0 {
 		return nil
 	}
+	begun, err := mayHaveBegun(ctx, job) // then its source may have dropped the column since
+	if err != nil {
+		return err
+	}
+	for i := range problems {
+		problems[i].Warning = begun
+	}
 	return problems
+}
+
+// unmatched returns a problem for each rule of a block or an entry that matches no column of some tables.
+func unmatched(tables []*record.Schema, opts *option.Values) (problems conf.Diagnostics, _ error) {
+	rules, err := parseRules(opts)
+	for _, r := range rules {
+		if !slices.ContainsFunc(tables, r.matchesSome) {
+			problems.Add(r.problem(suggestion(r.name, tables), "no column has this name"))
+		}
+	}
+	return problems, err
 }
 
 func (r *rule) matchesSome(table *record.Schema) bool {

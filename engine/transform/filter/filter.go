@@ -14,10 +14,11 @@ import (
 
 func init() {
 	plugin.RegisterTransform(&plugin.TransformFactory{
-		Spec:      spec,
-		Defines:   change.Columns,
-		Sentinels: plugin.PassesSentinels,
-		New:       open,
+		Spec:         spec,
+		Defines:      change.Columns,
+		Sentinels:    plugin.PassesSentinels,
+		PicksColumns: true,
+		New:          open,
 	})
 }
 

@@ -54,8 +54,8 @@ func newTransform(_ context.Context, job plugin.Job, input *record.Schema, opts 
 	if sel.Distinct {
 		warn(0, "DISTINCT has no effect in a transform, which sees one row at a time")
 	}
-	if names := inputNames(job, input); !slices.ContainsFunc(names, func(n string) bool { return strings.EqualFold(n, sel.From) }) {
-		warn(sel.FromAt.At(), "no input is called %s; the query reads %s", sel.From, names[0])
+	if own := append(slices.Clone(job.Inputs), input.Table()); !isInput(sel.From, own, job.Tables) {
+		warn(sel.FromAt.At(), "no input is called %s; the query reads %s", sel.From, own[0])
 	}
 	column := expr.Compile
 	if job.OldTypes {
@@ -84,14 +84,13 @@ func newTransform(_ context.Context, job plugin.Job, input *record.Schema, opts 
 	return t, nil
 }
 
-// inputNames returns the names that are right after FROM: those of plugin_input, and those of the tables.
-func inputNames(job plugin.Job, input *record.Schema) []string {
-	names := append(slices.Clone(job.Inputs), input.Table())
-	names = append(names, job.Tables...)
-	for _, path := range names {
-		names = append(names, path[strings.LastIndexByte(path, '.')+1:])
+// isInput reports whether a name is right after FROM: dual, which stands for any table, or one of some lists, with or without
+// its database and schema.
+func isInput(name string, lists ...[]string) bool {
+	matches := func(path string) bool {
+		return strings.EqualFold(name, path) || strings.EqualFold(name, path[strings.LastIndexByte(path, '.')+1:])
 	}
-	return names
+	return matches("dual") || slices.ContainsFunc(lists, func(list []string) bool { return slices.ContainsFunc(list, matches) })
 }
 
 // problem returns an error with its position in the job file, if possible that of the word in question.

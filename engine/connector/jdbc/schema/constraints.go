@@ -47,7 +47,7 @@ func (c *Completion) Run(ctx context.Context) error {
 		if !isListed {
 			continue
 		}
-		g := &design{table: s, defined: c.Definitions, leftOut: allOmitted(c.Definitions.of(s).LeftOut)}
+		g := &design{table: s, defined: c.Definitions, leftOut: c.Definitions.leftOut(s)}
 		if c.hasAdditions(s) { // which saves a query for each plain table
 			if g, err = s.design(ctx, c.Conn, c.Definitions); err != nil {
 				return err

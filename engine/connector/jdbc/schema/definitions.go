@@ -1,6 +1,7 @@
 package schema
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"slices"
@@ -9,7 +10,7 @@ import (
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/sqltext"
 	"seikan/engine/foundation/report"
-	"seikan/engine/record"
+	"seikan/engine/plugin"
 )
 
 // Definitions are the definitions of the stored tables that a source reads, for create_constraints.
@@ -22,11 +23,11 @@ type Definitions struct {
 	at         map[string]int               // positions in source.Tables, by input table
 	names      map[string]int               // how many tables, indexes and constraints have each name, in lower case
 	referenced map[int][]dialect.ForeignKey // by the position of the parent table
-	rewritten  map[string][]string          // by input table, the columns that transforms have computed or left out
+	derived    []*derivedTable              // by position in source.Tables
 }
 
 // NewDefinitions relates the definitions of a source, whose SQL has the given flavor, to the target of each of its
-// tables. follows says that the rows come from change data capture.
+// tables, and restates source for the columns that these get. follows says that the rows come from change data capture.
 func NewDefinitions(source *dialect.Definitions, flavor sqltext.Flavor, targets []*Table, follows bool) *Definitions {
 	d := &Definitions{
 		source:     source,
@@ -35,15 +36,22 @@ func NewDefinitions(source *dialect.Definitions, flavor sqltext.Flavor, targets 
 		targets:    targets,
 		at:         map[string]int{},
 		names:      map[string]int{},
-		rewritten:  map[string][]string{},
 		referenced: map[int][]dialect.ForeignKey{},
+	}
+	for _, t := range targets {
+		derivation := cmp.Or(t.Derivation, &plugin.Derivation{Source: t.Input})
+		d.derived = append(d.derived, &derivedTable{Derivation: derivation, flavor: flavor})
+	}
+	for i, t := range d.derived {
+		source.Tables[i] = t.definition(source.Tables[i])
+		source.Tables[i].ForeignKeys = t.foreignKeys(source.Tables[i].ForeignKeys, d.derived)
 	}
 	count := func(name string) { d.names[strings.ToLower(name)]++ }
 	for i, defined := range source.Tables {
 		target := targets[i]
 		d.at[target.Input.Table()] = i
 		count(target.Path.Table)
-		for _, k := range target.Input.Constraints {
+		for _, k := range d.withKeys(target).Input.Constraints {
 			count(k.Name)
 		}
 		for _, c := range defined.Checks {
@@ -57,22 +65,29 @@ func NewDefinitions(source *dialect.Definitions, flavor sqltext.Flavor, targets 
 	return d
 }
 
-// MarkRewritten finds the columns of the source's tables that do not reach the targets with their declared types. What
-// the source defines for such a column may not suit the values that arrive.
-func (d *Definitions) MarkRewritten(tables []*record.Schema) {
-	for _, read := range tables {
-		at, stored := d.at[read.Table()]
-		if !stored {
-			continue
-		}
-		input := d.targets[at].Input
-		for _, c := range read.Columns {
-			i := input.Index(c.Name)
-			if i < 0 || !input.Columns[i].Type.Equal(c.Type) || input.Columns[i].Origin != c.Origin {
-				d.rewritten[read.Table()] = append(d.rewritten[read.Table()], c.Name)
-			}
-		}
+// derivedOf returns what transforms make of a table's source. For a query, it has no changes.
+func (d *Definitions) derivedOf(t *Table) *derivedTable {
+	if i, stored := d.at[t.Input.Table()]; stored {
+		return d.derived[i]
 	}
+	return &derivedTable{Derivation: &plugin.Derivation{Source: t.Input}}
+}
+
+// withKeys returns a table whose input has the plain indexes that hold for its derived columns.
+func (d *Definitions) withKeys(t *Table) *Table {
+	derived := d.derivedOf(t)
+	if len(derived.Columns) == 0 {
+		return t
+	}
+	out, input := *t, *t.Input
+	input.Constraints = derived.keys()
+	out.Input = input.WithColumns(input.Columns)
+	return &out
+}
+
+// leftOut returns the differences of a table that are known without its design.
+func (d *Definitions) leftOut(t *Table) []report.Difference {
+	return append(allOmitted(d.of(t).LeftOut), d.derivedOf(t).leftOut...)
 }
 
 // of returns the definition of a table's input. It is empty for a query, and if d is nil.

@@ -9,6 +9,7 @@ import (
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/sqltext"
 	"seikan/engine/foundation/report"
+	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
 
@@ -64,7 +65,7 @@ func newDesign(s *Table, defined *Definitions, layout *dialect.Layout, lacking [
 		native:  defined.native(s),
 		flavor:  s.Dialect.(dialect.Definer).Flavor(),
 	}
-	g.leftOut = allOmitted(g.source.LeftOut)
+	g.leftOut = defined.leftOut(s)
 	if g.native {
 		g.after = slices.Clone(g.source.After)
 		g.addTableOptions()
@@ -74,7 +75,7 @@ func newDesign(s *Table, defined *Definitions, layout *dialect.Layout, lacking [
 	for _, c := range g.source.Clauses {
 		if i := s.inputIndex(c.Column); i >= 0 {
 			g.addClause(i, c)
-		} else if defined.follows && !g.rewritten(c.Column) { // the log does not have it
+		} else if defined.follows { // the log does not have it
 			g.leftOut = append(g.leftOut, report.Difference{
 				Code:   report.ColumnOmitted,
 				Column: c.Column,
@@ -135,12 +136,10 @@ func (g *design) addClause(i int, c dialect.ColumnClause) {
 	s, ok := g.table, true
 	column, typ := s.Input.Columns[i], g.layout.Columns[i].Type
 	p := tablePart{about: fmt.Sprintf("%s of column %s", c.Kind, c.Column), column: i, kind: c.Kind}
-	rewritten := g.rewritten(c.Column)
+	converted := g.converted(column.Name)
 	stillCounts := c.Kind == dialect.AutoIncrement && column.Type.Kind.Integer()
 	switch {
-	case c.Kind == dialect.Generated && g.usesRewritten(c.Native):
-		ok = false
-	case g.native && (!rewritten || stillCounts):
+	case g.native && (!converted || stillCounts):
 		p.clause = c.Native
 	case c.Kind == dialect.Default:
 		p.clause, ok = sqltext.TranslateDefault(c.Expression, g.defined.flavor, g.flavor, column.Type.Kind, typ)
@@ -158,7 +157,7 @@ func (g *design) addClause(i int, c dialect.ColumnClause) {
 			g.before = append(g.before, made.Before...)
 			g.after = append(g.after, made.After...)
 		}
-	case c.Kind == dialect.Enumeration && len(c.Values) > 0 && !rewritten:
+	case c.Kind == dialect.Enumeration && len(c.Values) > 0 && !converted:
 		values := make([]string, len(c.Values))
 		for n, v := range c.Values {
 			values[n] = sqltext.String(v, g.flavor)
@@ -174,22 +173,15 @@ func (g *design) addClause(i int, c dialect.ColumnClause) {
 	}
 }
 
-// rewritten reports whether a transform has computed a column of the source, or left it out.
-func (g *design) rewritten(column string) bool {
-	names := g.defined.rewritten[g.table.Input.Table()]
-	return slices.ContainsFunc(names, func(name string) bool { return strings.EqualFold(name, column) })
-}
-
-// usesRewritten reports whether some SQL of the source names a rewritten column.
-func (g *design) usesRewritten(text string) bool {
-	return slices.ContainsFunc(sqltext.Scan(text, g.defined.flavor), func(t sqltext.Token) bool { return g.rewritten(t.Name()) })
-}
-
-// usesDropped reports whether some SQL of the source names a column that a transform has left out.
-func (g *design) usesDropped(text string) bool {
-	return slices.ContainsFunc(sqltext.Scan(text, g.defined.flavor), func(t sqltext.Token) bool {
-		return g.rewritten(t.Name()) && g.table.inputIndex(t.Name()) < 0
-	})
+// converted reports whether a transform has given a column of the input another declaration than it has in the source.
+func (g *design) converted(column string) bool {
+	derived := g.defined.derivedOf(g.table)
+	for _, c := range derived.Columns {
+		if c == (plugin.DerivedColumn{Name: column, Values: plugin.Converted}) {
+			return true
+		}
+	}
+	return false
 }
 
 // name returns the name of an index or a constraint in the target. Databases differ in where it must be unique, so it keeps the source's
@@ -219,13 +211,22 @@ func (g *design) addConstraint(about, name, text string) {
 // created reports whether an index is the key with which the table is created.
 func (g *design) created(index dialect.Index) bool {
 	s := g.table
-	if primary := s.Input.PrimaryKey; index.Primary && primary != nil && slices.Equal(fold(primary.Columns), fold(s.Names(s.Keys))) {
+	if index.Primary && len(s.Keys) > 0 && slices.Equal(fold(g.primaryColumns(index)), fold(s.Names(s.Keys))) {
 		return true
 	}
 	isColumn := func(c record.KeyColumn, i int) bool { return c.Name == s.Input.Columns[i].Name }
 	return slices.ContainsFunc(s.Input.Constraints, func(k record.ConstraintKey) bool {
 		return k.Name == index.Name && k.Kind == record.UniqueKey && slices.EqualFunc(k.Columns, s.Keys, isColumn)
 	})
+}
+
+// primaryColumns returns the columns of the source's primary key. The input may have another key, or none.
+func (g *design) primaryColumns(index dialect.Index) (names []string) {
+	parts, _ := sqltext.Scan(index.Constraint, g.defined.flavor).Group()
+	for _, part := range parts.Split() {
+		names = append(names, part.At(0).Name())
+	}
+	return names
 }
 
 func (g *design) addIndexes() {
@@ -238,8 +239,8 @@ func (g *design) addIndexes() {
 		plain := slices.ContainsFunc(s.Input.Constraints, func(k record.ConstraintKey) bool { return k.Name == index.Name })
 		switch {
 		case g.created(index), g.native && index.Early:
-		case g.native && g.usesDropped(a.constraint+" "+index.Create.Tail): // SQLite would take a quoted name for a string
-			g.leftOut = append(g.leftOut, omitted(a.about+": a transform leaves out one of its columns"))
+		case index.Primary && s.Input.PrimaryKey != nil && !slices.Equal(fold(g.primaryColumns(index)), fold(s.Input.PrimaryKey.Columns)):
+			g.leftOut = append(g.leftOut, omitted(a.about+": the job chooses another primary key"))
 		case g.native:
 			g.indexes = append(g.indexes, a)
 		case !plain && (!index.Primary || s.Input.PrimaryKey == nil):
@@ -258,7 +259,7 @@ func (g *design) addIndexes() {
 
 func (g *design) addForeignKey(n int, k dialect.ForeignKey) {
 	s := g.table
-	about := fmt.Sprintf("foreign key (%s) to %s", strings.Join(k.Columns, ", "), k.ParentPath.Table)
+	about := aboutForeignKey(k)
 	if k.To == dialect.Outside {
 		d := omitted(fmt.Sprintf("%s: table %s is not copied", about, k.ParentPath))
 		d.Remedy = "drop the target table, and copy both tables together"
@@ -266,9 +267,6 @@ func (g *design) addForeignKey(n int, k dialect.ForeignKey) {
 		return
 	}
 	parent, options := g.defined.targets[k.To], k.Options
-	if k.ParentColumns == nil && parent.Input.PrimaryKey != nil {
-		k.ParentColumns = parent.Input.PrimaryKey.Columns
-	}
 	if !g.native {
 		options = ""
 		if k.OnDelete != "" {
@@ -289,14 +287,7 @@ func (g *design) addForeignKey(n int, k dialect.ForeignKey) {
 }
 
 func (g *design) addCheck(n int, c dialect.Check) {
-	about, text := "check "+cmp.Or(c.Name, c.Condition), c.Native
-	if c.Column != "" {
-		about += " of column " + c.Column
-	}
-	if g.rewritten(c.Column) || g.usesRewritten(cmp.Or(c.Condition, c.Native)) {
-		g.leftOut = append(g.leftOut, omitted(about+": a transform changes one of its columns"))
-		return
-	}
+	about, text := aboutCheck(c), c.Native
 	if !g.native {
 		condition, ok := sqltext.Translate(c.Condition, g.defined.flavor, g.flavor, func(name string) (string, bool) {
 			return g.operand(cmp.Or(c.Column, name), c.Column != "" && name != "VALUE")

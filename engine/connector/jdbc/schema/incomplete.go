@@ -26,7 +26,7 @@ func (s *Table) design(ctx context.Context, conn *sql.Conn, defined *Definitions
 	if err != nil {
 		return nil, err
 	}
-	if s, err = s.withTypesOf(ctx, conn); err != nil {
+	if s, err = defined.withKeys(s).withTypesOf(ctx, conn); err != nil {
 		return nil, err
 	}
 	s = s.withKeyTypes(defined)
@@ -113,7 +113,7 @@ func (s *Table) CreateIncomplete(ctx context.Context, conn *sql.Conn, defined *D
 	if err := g.create(ctx, conn); err != nil {
 		return err
 	}
-	return g.addEarlyIndexes(ctx, conn, s.Input, defined)
+	return g.addEarlyIndexes(ctx, conn, g.table.Input, defined)
 }
 
 // addEarlyIndexes adds the indexes that cannot wait for the end of the load.

@@ -12,6 +12,7 @@ import (
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
+	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
 
@@ -26,6 +27,8 @@ type Table struct {
 	InUTC          bool         // the connection converts instants to the local times of UTC
 	StagedFor      string       // if not empty, the table is a working table of the target with this name
 	Log            *slog.Logger // for warnings outside a task; may be nil
+	// Derivation is plugin.Job.Derivation.
+	Derivation *plugin.Derivation
 	// Report gets the differences of the table when it is declared. It is nil except in the save modes, and after Reporting.
 	Report report.Reporter
 

@@ -16,13 +16,11 @@ type block struct {
 	source  *source.Source // the plugin.Job.Source if it is a Jdbc source, or nil
 	// defining has the definitions for create_constraints: it reads the tables of plugin.Job.Origin. It may be nil.
 	defining  *source.Source
-	origin    plugin.Source // see plugin.Job
-	whole     bool          // it reads the tables that match a pattern
-	streaming bool          // rows cannot wait for the end of the job
-	mirror    bool          // see plugin.Job
-	captured  bool          // see plugin.Job
-	unchanged bool          // no transform adds, drops or moves rows
-	rejects   bool          // env.dirty allows rejected rows
+	whole     bool // it reads the tables that match a pattern
+	streaming bool // rows cannot wait for the end of the job
+	mirror    bool // see plugin.Job
+	captured  bool // see plugin.Job
+	rejects   bool // env.dirty allows rejected rows
 
 	mu       sync.Mutex
 	defined  *schema.Definitions // nil until they are read
@@ -39,11 +37,9 @@ func (s *sink) join(job plugin.Job) {
 		s.block = &block{
 			byInput:   map[string]*sink{},
 			replaced:  map[string]int64{},
-			origin:    job.Origin,
 			streaming: job.Streaming || job.Consumed,
 			mirror:    job.Mirror,
 			captured:  job.Captured,
-			unchanged: job.Source != nil,
 			rejects:   job.AllowsRejected,
 		}
 		s.block.source, _ = job.Source.(*source.Source)

@@ -55,7 +55,6 @@ func (b *block) definitions(ctx context.Context) (*schema.Definitions, error) {
 	}
 	flavor := b.defining.Dialect().(dialect.Definer).Flavor()
 	b.defined = schema.NewDefinitions(defined, flavor, tables, b.captured)
-	b.defined.MarkRewritten(b.origin.Tables())
 	return b.defined, nil
 }
 

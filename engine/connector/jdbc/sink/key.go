@@ -25,7 +25,8 @@ func (s *sink) keyNames(ctx context.Context, job plugin.Job, opts *option.Values
 	// Without a primary key, rows are written by the first unique index, even if it allows nulls. Only a change stream
 	// needs to know beforehand whether the target has that index.
 	var index []string
-	if all := dialect.KeysOf(s.Input); own == nil && len(all) > 0 {
+	keepsPrimary := opts.Bool("create_constraints") && hasRenamedKey(job) // foreign keys refer to it
+	if all := dialect.KeysOf(s.Input); own == nil && len(all) > 0 && !keepsPrimary {
 		index = all[0]
 	}
 	if index != nil && (!job.Captured || !slices.Equal(index, job.Key.Columns)) {
@@ -48,6 +49,16 @@ func (s *sink) keyNames(ctx context.Context, job plugin.Job, opts *option.Values
 	}
 	s.NotNull = key != nil
 	return key, err
+}
+
+// hasRenamedKey reports whether the key of the rows is the primary key of the source, which a transform has dropped by renaming it.
+func hasRenamedKey(job plugin.Job) bool {
+	d := job.Derivation
+	if d == nil || d.Source.PrimaryKey == nil {
+		return false
+	}
+	becomes := func(source, derived string) bool { return d.Of(source).Name == derived }
+	return slices.EqualFunc(d.Source.PrimaryKey.Columns, job.Key.Columns, becomes)
 }
 
 // inspectKey is keys.Sink.Inspect.

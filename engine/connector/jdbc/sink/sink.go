@@ -84,6 +84,7 @@ type sink struct {
 
 	correctsInstants bool // see instants.go
 
+	distinct    bool // see staysDistinct
 	exactKey    bool // see key
 	joins       bool // another of these sinks replaces the old rows
 	sharing     int  // number of sinks of the job that write to the table, including this one; 0 if not known
@@ -117,6 +118,7 @@ func New(ctx context.Context, job plugin.Job, input *record.Schema, opts *option
 			NativeTypes:    job.NativeTypes,
 			InUTC:          c.Zone() == nil,
 			Log:            job.Log,
+			Derivation:     job.Derivation,
 		},
 		c:         c,
 		rounding:  opts.String("rounding"),
@@ -146,6 +148,7 @@ func New(ctx context.Context, job plugin.Job, input *record.Schema, opts *option
 	if err := s.possible(opts); err != nil {
 		return nil, err
 	}
+	s.distinct = staysDistinct(job, input)
 	s.join(job)
 	s.chooseSwitcher(job)
 	if err := s.chooseConstraints(opts); err != nil {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
 
@@ -21,10 +22,27 @@ type collision struct {
 	err   error
 }
 
+// staysDistinct reports whether values that differ in the source differ in each column of the input. Without native types, a job
+// whose transforms select or rename anything has always rejected the rows that collide.
+func staysDistinct(job plugin.Job, input *record.Schema) bool {
+	d := job.Derivation
+	if d == nil {
+		return job.Source != nil
+	}
+	distinct := map[string]bool{}
+	for _, c := range d.Source.Columns {
+		if derived := d.Of(c.Name); derived.Values <= plugin.Hashed {
+			distinct[derived.Name] = true
+		}
+	}
+	mayRepeat := func(c record.Column) bool { return !distinct[c.Name] }
+	return (job.Source != nil || job.Origin != nil && job.NativeTypes) && !slices.ContainsFunc(input.Columns, mayRepeat)
+}
+
 // displaces reports whether a row that was refused may replace another one.
 func (w *tableWriter) displaces(refused error) bool {
 	s := w.s
-	mirrorsSource := s.block.mirror && s.block.captured && s.block.unchanged && s.sharing <= 1
+	mirrorsSource := s.block.mirror && s.block.captured && s.distinct && s.sharing <= 1
 	return mirrorsSource && s.Upserts() && !w.strategies.has(unfold) && w.d.Duplicate(refused)
 }
 

@@ -9,6 +9,9 @@ import (
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/sqltext"
+	"seikan/engine/jobfile/option"
+	"seikan/engine/record"
+	"seikan/engine/record/schemadiff"
 )
 
 // UniqueKey implements plugin.KeyedSource.
@@ -19,12 +22,37 @@ func (s *Source) UniqueKey(name string) []string {
 		return nil
 	case t.info == nil:
 		return t.queryKey
-	case t.schema.PrimaryKey != nil:
-		return t.schema.PrimaryKey.Columns
 	}
-	if keys := t.schema.NotNullKeys(); len(keys) > 0 {
-		return keys[0]
+	keys := t.schema.NotNullKeys()
+	if declared := t.info.Schema.PrimaryKey; declared != nil {
+		keys = slices.Insert(keys, 0, declared.Columns)
 	}
+	isChosen := func(key []string) bool {
+		return t.schema.PrimaryKey != nil && schemadiff.SameSet(key, t.schema.PrimaryKey.Columns)
+	}
+	if len(keys) == 0 {
+		return nil
+	}
+	return keys[max(slices.IndexFunc(keys, isChosen), 0)]
+}
+
+// chooseKey applies the option primary_keys. The table is still split and ordered by the keys that the database enforces.
+func (t *table) chooseKey(block *option.Values) error {
+	names := block.List("primary_keys")
+	if len(names) == 0 {
+		return nil
+	}
+	for i, name := range names {
+		if t.schema.Index(name) < 0 {
+			return block.Problem("primary_keys", "one of "+strings.Join(t.schema.Names(), ", "), "%s has no column %q", t.schema.Table(), name)
+		}
+		if slices.Contains(names[:i], name) {
+			return block.Problem("primary_keys", "each column once", "column %q is listed twice", name)
+		}
+	}
+	keyed := *t.schema
+	keyed.PrimaryKey = &record.PrimaryKey{Columns: names}
+	t.schema = &keyed
 	return nil
 }
 

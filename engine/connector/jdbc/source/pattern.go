@@ -88,6 +88,15 @@ func withoutExcluded(d dialect.Dialect, c connection.Config, opts *option.Values
 	return named, nil
 }
 
+// withoutListed removes the tables that a pattern has found and that have an entry of their own.
+func withoutListed(named []namedTable) []namedTable {
+	listed := map[string]bool{}
+	for _, n := range named {
+		listed[n.name] = listed[n.name] || !n.block.Bool("use_regex")
+	}
+	return slices.DeleteFunc(named, func(n namedTable) bool { return listed[n.name] && n.block.Bool("use_regex") })
+}
+
 // fullNames returns the names by which a pattern may mean a table: alone, and after its schema and its database.
 func fullNames(d dialect.Dialect, c connection.Config, table string) []string {
 	path, _ := record.ParseTablePath(table, true) // it comes from the catalog

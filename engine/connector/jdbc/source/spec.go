@@ -3,6 +3,7 @@ package source
 import (
 	"seikan/engine/connector/jdbc/connection"
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/jobfile/change"
 	"seikan/engine/jobfile/option"
 )
 
@@ -14,6 +15,8 @@ var tableOptions = []option.Option{
 	{Key: "partition_num", Group: option.Reading, Type: option.Int, Min: 1, Max: 1 << 20, Doc: "Number of ranges if `query` and `partition_column` are set. Default: 10."},
 	{Key: "partition_lower_bound", Group: option.Reading, Doc: "Minimum value of `partition_column` to read. Default: the minimum in the table."},
 	{Key: "partition_upper_bound", Group: option.Reading, Doc: "Maximum value of `partition_column` to read. Default: the maximum in the table."},
+	{Key: "primary_keys", Since: "0.3.0", Defines: change.Key, Group: option.Table, Type: option.List, Example: "[id, name]",
+		Doc: "Columns that identify a row in the target, in place of the primary key."},
 	{Key: "incremental_column", Group: option.Reading, Main: true, Doc: "Column that grows with each new or changed row, such as an ID or the time of the last change. Each run reads only the rows above the greatest value that earlier runs of the same job delivered. Runs belong to the same job if `job.name` is the same or, without one, the job file. `seikan jobs forget NAME` starts over."},
 	{Key: "incremental_overlap", Group: option.Reading, Type: option.Long, Min: 0, Max: 1 << 40, Default: int64(0), Doc: "How far below that value to read again, for rows that were committed late: in seconds for times and dates, otherwise as a number. The target needs a key, so that rows are replaced and not added."},
 }

@@ -108,7 +108,7 @@ func tablesOf(ctx context.Context, conn *sql.Conn, d dialect.Dialect, c connecti
 	if err != nil {
 		return nil, err
 	}
-	for _, n := range named {
+	for _, n := range withoutListed(named) {
 		block := n.block
 		t, err := tableOf(ctx, conn, d, opts, n, infos, condition)
 		if err != nil {
@@ -196,7 +196,7 @@ func tableOf(ctx context.Context, conn *sql.Conn, d dialect.Dialect, opts *optio
 	if !t.onlyNew && block.String("partition_column") == "" {
 		t.keepOrder(d, query, condition)
 	}
-	return t, nil
+	return t, t.chooseKey(block)
 }
 
 // filtered applies where_condition, which may be empty, to a table or a subquery.

@@ -1,0 +1,47 @@
+package plugin
+
+import "seikan/engine/record"
+
+// Derivation says what transforms have made of a table of a source.
+type Derivation struct {
+	Source *record.Schema
+	// Columns has the columns of Source that do not arrive unchanged under their own names.
+	Columns map[string]DerivedColumn
+	// Filtered indicates that a transform drops rows because of their values.
+	Filtered bool
+}
+
+// DerivedColumn is what has become of a column of a source.
+type DerivedColumn struct {
+	Name   string // "" if it is left out
+	Values ValueChange
+}
+
+// ValueChange is how the values of a column relate to those of the source. Each one keeps less than the one before.
+type ValueChange uint8
+
+// The changes of values.
+const (
+	Copied    ValueChange = iota
+	Converted             // the same values in another type
+	Hashed                // other values, which are equal if and only if the original ones are
+	Replaced              // any other values, or none
+)
+
+// Of returns what has become of a column of the source.
+func (d *Derivation) Of(column string) DerivedColumn {
+	if derived, changed := d.Columns[column]; changed {
+		return derived
+	}
+	return DerivedColumn{Name: column}
+}
+
+// CopyOf returns the column of the source whose values a derived column has unchanged, or "" if there is none.
+func (d *Derivation) CopyOf(derived string) string {
+	for _, c := range d.Source.Columns {
+		if d.Of(c.Name) == (DerivedColumn{Name: derived}) {
+			return c.Name
+		}
+	}
+	return ""
+}
