@@ -22,7 +22,7 @@ import (
 type copyRequest struct {
 	run                    runRequest
 	source, target         string
-	keys                   []string
+	keys, masks, cursors   []string
 	format, typesMode      string
 	replace, print, evolve bool
 	corrections
@@ -52,12 +52,16 @@ func copyCommand(t *terminal) *cobra.Command {
 			"are copied until Ctrl-C, which offers a cutover. Rows that the source does not have are deleted from the target's\n" +
 			"tables, including rows that were there before. On a terminal, the first start asks if these tables have rows.\n" +
 			"A MongoDB target keeps such rows unless you add --yes.\n\n" +
+			"With --mask, the values of a column are replaced before they are written or shown. With --incremental, the same command\n" +
+			"copies only the rows that are new or changed since its last run, and replaces rows by their key.\n\n" +
 			"With --print, it only prints the job file, to change it, check it or run it on a cluster.",
 		Example: "  seikan copy customers.jsonl sqlite:shop.db/customers --key id\n" +
 			"  seikan copy 'exports/*.csv' s3://my-bucket/exports.parquet --type zip=string\n" +
 			"  seikan copy sqlite:shop.db totals.xlsx --query 'select city, count(*) from customers group by city'\n" +
 			"  seikan copy mysql://app@old/shop postgresql://app@new/shop --exclude 'log_*'\n" +
 			"  seikan copy postgresql://app@old/shop postgresql://app@new/shop --follow\n" +
+			"  seikan copy postgresql://app@old/shop sqlite:test.db --mask email --mask users.phone=keep_last:4\n" +
+			"  seikan copy postgresql://app@old/shop/orders sqlite:shop.db/orders --incremental updated_at\n" +
 			"  seikan copy sqlite:shop.db/customers - | head\n" +
 			"  seikan copy customers.csv sqlite:shop.db/customers --print > job.conf",
 		Args: func(_ *cobra.Command, args []string) error {
@@ -81,6 +85,10 @@ func copyCommand(t *terminal) *cobra.Command {
 	}
 	f := c.Flags()
 	f.StringSliceVarP(&r.keys, "key", "k", nil, "`COLUMN` that identifies a row; rows with a known key are updated, not added (repeatable)")
+	f.StringArrayVar(&r.masks, "mask", nil,
+		"hide the values of a column, `[TABLE.]COLUMN[=MASK]`, with hash (the default), null or keep_last:N (repeatable)")
+	f.StringArrayVar(&r.cursors, "incremental", nil,
+		"copy only the rows whose `[TABLE.]COLUMN` has grown since the last run of the same command (repeatable)")
 	f.BoolVar(&r.replace, "replace", false,
 		"replace the target's rows or files when the copy is complete, or warn that they are deleted first")
 	f.BoolVar(&r.evolve, "evolve", false, "add the columns that the target table lacks, and widen those that are too narrow")
@@ -113,6 +121,14 @@ func (r *copyRequest) copy(ctx context.Context, t *terminal) (int, error) {
 	}
 	if err := c.ChooseTypes(r.typesMode); err != nil {
 		return exitUsage, err
+	}
+	c.Choices.Cursors = r.cursors
+	if c.Choices.Masks, err = jobgen.ParseMasks(r.masks); err != nil {
+		return exitUsage, err
+	}
+	if r.cursors != nil { // a cursor belongs to the places as the job file writes them, whatever the working directory is
+		c.From.MakeAbsolute()
+		c.To.MakeAbsolute()
 	}
 	if r.run.strict {
 		c.Env = append(c.Env, conf.Entry(jobgen.StrictKey, true))
@@ -160,9 +176,16 @@ func (r *copyRequest) name(from, to jobgen.Endpoint) string {
 		if absolute, err := filepath.Abs(p.Path); err == nil && p.IsLocal() {
 			return absolute
 		}
+		if r.cursors != nil && p.URL != "" {
+			return secret.Mask(p.Absolute()) + "/" + p.Table
+		}
 		return secret.Mask(text)
 	}
-	return "copy " + where(from, r.source) + " to " + where(to, r.target)
+	name := "copy " + where(from, r.source) + " to " + where(to, r.target)
+	if r.cursors != nil {
+		name += " --incremental"
+	}
+	return name
 }
 
 // jobError is the end of a job that runJob has reported.

@@ -48,7 +48,18 @@ func (r *copyRequest) copyDatabase(ctx context.Context, t *terminal, c jobgen.Co
 		Env:         c.Env,
 		Snapshot:    true,
 	}
+	notes, err := d.Choose(ctx, c.Choices)
+	if errors.As(err, new(jobgen.UsageError)) {
+		return exitUsage, err
+	}
+	if err != nil {
+		return exitFailed, err
+	}
+	printNotes(t, notes...)
 	shown := d
+	if r.print && r.masks != nil && !r.follows {
+		printNotes(t, "The job file masks the columns that the source has now. Add the masks of later tables and columns to it.")
+	}
 	if r.print {
 		printNotes(t, shown.From.HidePassword("SOURCE_PASSWORD")...)
 		printNotes(t, shown.To.HidePassword("TARGET_PASSWORD")...)
@@ -81,7 +92,7 @@ func (r *copyRequest) copyDatabase(ctx context.Context, t *terminal, c jobgen.Co
 	case r.follows && !r.run.follow.finished:
 	case code == exitCanceled && to.URL != "":
 		fmt.Fprintln(t.err, "note: the target may lack rows, indexes and constraints; the same command starts over and completes it")
-	case code != exitOK && !to.StoresTables() && !r.replace:
+	case code != exitOK && !to.StoresTables() && !r.replace && r.cursors == nil:
 		fmt.Fprintln(t.err, "note: if the table folders contain files, --replace replaces them")
 	case code == exitOK && !r.run.quiet && (to.URL == "" || r.noConstraints):
 		fmt.Fprintln(t.err, "note: only the tables are copied, without views, triggers, defaults, checks and foreign keys")
@@ -139,6 +150,9 @@ func (r *copyRequest) databaseName(from, to jobgen.Endpoint) string {
 		if flag[1] != "" {
 			words = append(words, flag[:]...)
 		}
+	}
+	if r.cursors != nil {
+		words = append(words, "--incremental")
 	}
 	return strings.Join(words, " ")
 }

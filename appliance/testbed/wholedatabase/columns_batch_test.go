@@ -49,7 +49,8 @@ source { Jdbc { plugin_output = read, url = "jdbc:%s", table_list = [
 	checkClinic(t, target, seikan(t, state, 0, "run", job))
 	target.expect(clinicRows, "Ann ****0001 30 1.50, Bo ****0001 40 2.25, a, new 1")
 
-	source.run("UPDATE tags SET at = 3; INSERT INTO tags VALUES ('late', 1, 0), ('next', 2, 2); UPDATE people SET age = 41 WHERE id = 2")
+	source.run(`UPDATE tags SET at = 3; INSERT INTO tags VALUES ('late', 1, 0), ('next', 2, 2);
+		UPDATE people SET age = 41 WHERE id = 2`)
 	seikan(t, state, 0, "run", job)
 	target.expect(clinicRows, "Ann ****0001 30 1.50, Bo ****0001 41 2.25, a, new 3, next 2")
 
@@ -64,7 +65,8 @@ source { Jdbc { plugin_output = read, url = "jdbc:%s", table_list = [
 // TestDefinitionsFollowRenamesToEachKind also has values that only a verbatim copy keeps.
 func TestDefinitionsFollowRenamesToEachKind(t *testing.T) {
 	t.Parallel()
-	const tables = `CREATE TABLE p (id int PRIMARY KEY, code varchar(9) NOT NULL UNIQUE, n int DEFAULT 5, gone int UNIQUE, CHECK (n > 0));
+	const tables = `CREATE TABLE p (id int PRIMARY KEY, code varchar(9) NOT NULL UNIQUE, n int DEFAULT 5,
+			gone int UNIQUE, CHECK (n > 0));
 		CREATE TABLE c (id int PRIMARY KEY, p int, day date, FOREIGN KEY (p) REFERENCES p (id));
 		INSERT INTO p VALUES (1, 'a', 1, 1)`
 	for _, pair := range [][2]string{{"postgres", "postgres"}, {"mysql", "mysql"}, {"postgres", "mariadb"}, {"sqlite", "postgres"}} {

@@ -21,8 +21,9 @@ import (
 type Copy struct {
 	Name                string // of the job
 	From, To            Endpoint
-	plugin.WriteRequest               // its Table is ignored
-	Types               ColumnTypes   // that the user has chosen
+	plugin.WriteRequest             // its Table is ignored
+	Types               ColumnTypes // that the user has chosen
+	Choices             Choices
 	Query               string        // of a Sql transform, or ""
 	Snapshot            bool          // read one snapshot of a database if that takes no lock
 	Env                 []*conf.Field // options that the user has set
@@ -47,10 +48,14 @@ type table struct {
 	numbers []record.Column
 	// converted are the types that a transform gives to the columns of the source.
 	converted ColumnTypes
+	chosen    chosenTable // empty unless the copy has Choices
 }
 
 // Print returns a job file for the user to keep.
 func (c Copy) Print(ctx context.Context) (*Job, error) {
+	if err := c.checkCursors(); err != nil {
+		return nil, err
+	}
 	if c.To.Stream {
 		c.To.Path = "${folder}/"
 	}
@@ -78,6 +83,11 @@ func (c Copy) draft(ctx context.Context, size int64, printed bool) (*Job, error)
 		if err != nil {
 			return nil, err
 		}
+		if !c.Choices.empty() {
+			if err := c.choose(&t); err != nil {
+				return nil, err
+			}
+		}
 		j.tables = append(j.tables, t)
 		j.Notes = append(j.Notes, t.Notes...)
 		if t.Sampled && !printed {
@@ -88,7 +98,7 @@ func (c Copy) draft(ctx context.Context, size int64, printed bool) (*Job, error)
 		return nil, errNoColumns
 	}
 	if len(j.tables) == 1 {
-		j.tables[0].numbers = c.fittingDecimals(ctx, j.tables[0], size)
+		j.tables[0].numbers = j.tables[0].chosen.unchanged(c.fittingDecimals(ctx, j.tables[0], size))
 	}
 	return j, c.write(j, printed)
 }
@@ -118,6 +128,8 @@ func (c Copy) sheets(ctx context.Context, j *Job) (places []Endpoint, _ error) {
 		return []Endpoint{c.From}, nil
 	case len(places) > 1 && (c.Query != "" || len(c.Types) > 0):
 		return nil, usage("--query and --type are for one table; to choose a sheet, set sheet_name = %q", s.Sheet)
+	case len(places) > 1 && !c.Choices.empty():
+		return nil, usage("masks and other choices of columns are for one table; to choose a sheet, set sheet_name = %q", s.Sheet)
 	case len(s.Hidden) > 0:
 		j.Notes = append(j.Notes, fmt.Sprintf("These sheets are skipped: %s. To copy one, set sheet_name = %q.", infer.List(s.Hidden), s.Hidden[0]))
 	}
@@ -135,6 +147,9 @@ func (c Copy) look(ctx context.Context, from Endpoint, size int64, printed bool)
 		notes = []string{fmt.Sprintf("The types do not depend on the target, which cannot be read: %v", err)}
 	}
 	target := c.inferTarget(ctx, t.stored, printed)
+	if c.Choices.hasMasks() {
+		from.masked = c.masks
+	}
 	for {
 		t.Inspection, err = Inspect(ctx, from, size, target)
 		if err != nil {
@@ -172,7 +187,9 @@ func (c Copy) inferTarget(ctx context.Context, stored plugin.TargetInfo, printed
 	if c.From.declaresTypes() {
 		target.Types = c.Types.ByName()
 	}
-	if c.Query == "" { // otherwise, the columns of the target are not those of the source
+	if choice := c.onlyChoice(); c.Query == "" && len(choice.Include)+len(choice.Exclude)+len(choice.Rename) > 0 {
+		target.Flat = c.flat()
+	} else if c.Query == "" { // otherwise, the columns of the target are not those of the source
 		target.Existing = stored.Columns
 		target.Flat = c.flat()
 		target.Arrays = stored.Arrays && stored.New && isNative(c.Env)

@@ -35,6 +35,8 @@ type Database struct {
 	Snapshot        bool          // read one snapshot if that takes no lock
 	Format          string        // of files; "" for csv
 	Within          string        // in an Ungrouped target, the name of the only one of Names, or the prefix of several
+
+	chosen []chosenTable // see Choose
 }
 
 // IsDatabase reports whether the place is a database without one of its tables.
@@ -65,6 +67,21 @@ func (p Endpoint) Absolute() string {
 		return p.Scheme.Names[0] + ":" + p.Options.Fields[0].Value.Text + p.Path
 	}
 	return absolutePath(p.Path)
+}
+
+// MakeAbsolute replaces a relative path of a local folder or a SQLite database by the absolute one.
+func (p *Endpoint) MakeAbsolute() {
+	switch {
+	case p.Connection != "" || p.Stream:
+	case strings.HasPrefix(p.URL, sqlite):
+		p.URL = p.Absolute()
+		p.Options = p.Options.Clone()
+		p.Options.Put("url", p.URL)
+	case p.IsLocal() && strings.HasSuffix(p.Path, "/"):
+		p.Path = p.Absolute() + "/"
+	case p.IsLocal():
+		p.Path = p.Absolute()
+	}
 }
 
 // absolutePath returns path itself if the working directory is unknown.
@@ -155,8 +172,12 @@ func (d Database) Text() ([]byte, error) {
 // jobFile returns the text of the job from its sections.
 func (d Database) jobFile(env *conf.Node, source, sink *conf.Field) []byte {
 	sections := []*conf.Field{conf.Entry("env", env), source}
-	if steps := d.Types.steps(); steps != nil {
+	steps := append(d.Types.steps(), stepsByTable(d.chosen, d.pathInJob)...)
+	if len(steps) > 0 {
 		sections = append(sections, conf.Entry("transform", &conf.Node{Kind: conf.List, Items: steps}))
+	}
+	if len(steps) > 1 {
+		chain("tables", slices.Concat(source.Value.Items, steps, sink.Value.Items))
 	}
 	return formatFields(append(sections, sink)...)
 }
@@ -238,8 +259,12 @@ func (d Database) source() *conf.Node {
 	for _, name := range d.Names {
 		tables.Items = append(tables.Items, conf.ObjectOf("table_path", name))
 	}
+	all := conf.ObjectOf("table_path", ".*", "use_regex", true)
 	if tables.Items == nil {
-		block.Fields = append(block.Fields, conf.ObjectOf("table_path", ".*", "use_regex", true).Fields...)
+		tables.Items = append(tables.Items, all)
+	}
+	if tables.Items = d.withReadOptions(tables.Items); slices.Equal(tables.Items, []*conf.Node{all}) {
+		block.Fields = append(block.Fields, all.Fields...)
 	} else {
 		block.Fields = append(block.Fields, conf.Entry("table_list", tables))
 	}

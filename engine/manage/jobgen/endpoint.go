@@ -29,6 +29,7 @@ type Endpoint struct {
 	readUpload func(context.Context, string) ([]byte, error) // see Uploaded
 	Connection string                                        // name of the connection that Options are from, or ""
 	Followed   bool                                          // it is the source of a copy that follows changes
+	masked     func(column string) bool                      // nil without masks
 }
 
 const sqlite = jdbc.SQLitePrefix

@@ -10,7 +10,10 @@ import (
 // FlatQuery returns the query that makes a column of each nested field, for targets whose columns hold single values. It is "" if the
 // columns need no change. A row stays whole if the target has a column of its name.
 func (s *Inspection) FlatQuery(table string, existing []record.Column) string {
-	columns := s.Source.Tables()[0].Columns
+	return flatQuery(table, s.Source.Tables()[0].Columns, existing)
+}
+
+func flatQuery(table string, columns, existing []record.Column) string {
 	var fields []string
 	taken := map[string]bool{}
 	nested := false

@@ -61,13 +61,10 @@ func (d Database) followText() ([]byte, error) {
 		return nil, err
 	}
 	plugin := "MySQL-CDC"
-	schema := ""
+	schema := defaultSchema(t)
 	prefix := regexp.QuoteMeta(t.Database + ".")
 	if t.Product == jdbcurl.PostgreSQL {
-		plugin, schema = "Postgres-CDC", "public"
-		if len(t.Schemas) > 0 {
-			schema = t.Schemas[0]
-		}
+		plugin = "Postgres-CDC"
 		prefix += "(" + regexp.QuoteMeta(schema+".") + ")?"
 	}
 	tables, excluded := d.followPatterns(prefix)
@@ -92,6 +89,7 @@ func (d Database) followText() ([]byte, error) {
 			source.Put(to, f.Value)
 		}
 	}
+	d.addKeys(source)
 	d.From.setPassword(source)
 	if d.Slot() != "" {
 		source.Fields = append(source.Fields, conf.Entry("slot.name", d.Slot()))
@@ -101,6 +99,17 @@ func (d Database) followText() ([]byte, error) {
 		table = "${table_short_name:" + schema + "}"
 	}
 	return d.followJob(plugin, source, table)
+}
+
+// defaultSchema returns the schema of the tables that a plain copy names without one, or "" for MySQL.
+func defaultSchema(t *jdbcurl.Target) string {
+	switch {
+	case t.Product != jdbcurl.PostgreSQL:
+		return ""
+	case len(t.Schemas) > 0:
+		return t.Schemas[0]
+	}
+	return "public"
 }
 
 // followPatterns returns the regular expressions of the tables to follow and to skip. prefix matches the database and

@@ -27,6 +27,8 @@ type Guided struct {
 	Scheduled   bool   `json:"scheduled,omitempty"`    // the job runs repeatedly
 	Encoding    string `json:"encoding,omitempty"`     // of a source file; default: detected
 	MaxRejected int    `json:"max_rejected,omitempty"` // rows that the job may reject, all of which it keeps
+	// Columns has the choices for some of Tables. For an uploaded file, the name of its only entry does not matter.
+	Columns map[string]TableChoice `json:"columns,omitempty"`
 	// Compatible leaves out env.types and env.schema-changes, for a cluster with a node that does not know these options.
 	Compatible bool `json:"-"`
 }
@@ -60,6 +62,8 @@ func (g Guided) Text(ctx context.Context, from, to Endpoint) (string, error) {
 		return "", errors.New("existing: expected keep, replace or stop")
 	case to.hasFiles() && path.Clean("/"+g.Within) == "/":
 		return "", errors.New("name a folder in the target")
+	case g.Existing == "stop" && Choices{ByTable: g.Columns}.hasCursors():
+		return "", errors.New("an incremental copy adds rows to those of its earlier runs, so it must keep existing rows")
 	case g.Existing == "stop" && !to.hasSaveModes():
 		return "", fmt.Errorf("a %s target cannot be checked for existing rows", to.Scheme.Plugin)
 	case g.Existing == "stop":
@@ -113,6 +117,9 @@ func (g Guided) database(ctx context.Context, from, to Endpoint) ([]byte, error)
 	case to.IsDatabase() && from.Same(ctx, to):
 		return nil, errors.New("the source and the target are the same database; choose another target or schema")
 	}
+	if _, err := d.Choose(ctx, Choices{ByTable: g.Columns}); err != nil {
+		return nil, err
+	}
 	if _, err := d.Check(ctx); err != nil {
 		return nil, err
 	}
@@ -120,6 +127,11 @@ func (g Guided) database(ctx context.Context, from, to Endpoint) ([]byte, error)
 }
 
 func (g Guided) oneTable(ctx context.Context, from, to Endpoint) ([]byte, error) {
+	for name := range g.Columns {
+		if len(g.Columns) > 1 || from.readUpload == nil && !slices.Contains(g.Tables, name) {
+			return nil, fmt.Errorf("columns: table %s is not the one that is copied", name)
+		}
+	}
 	switch {
 	case len(g.Tables) > 1:
 		return nil, errors.New("a job between these systems copies one table; choose one")
@@ -135,7 +147,8 @@ func (g Guided) oneTable(ctx context.Context, from, to Endpoint) ([]byte, error)
 		to.Table = g.Within
 	}
 	request := plugin.WriteRequest{Replace: g.Existing == "replace", Format: g.Format}
-	j, err := Copy{Name: g.Name, From: from, To: to, Env: g.env(), WriteRequest: request}.Print(ctx)
+	c := Copy{Name: g.Name, From: from, To: to, Env: g.env(), WriteRequest: request, Choices: Choices{ByTable: g.Columns}}
+	j, err := c.Print(ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -26,6 +26,9 @@ func (c Copy) write(j *Job, printed bool) error {
 	if c.Snapshot && first.Plugin == "Jdbc" {
 		preferSnapshot(source)
 	}
+	if first.chosen.Cursor != "" {
+		source.Put("incremental_column", first.chosen.Cursor)
+	}
 	c.To.Settings = c.moveSettingsToSink(source, first.Format)
 	j.Notes = append(j.Notes, notes...)
 	if printed {
@@ -41,9 +44,9 @@ func (c Copy) write(j *Job, printed bool) error {
 	apply(env, c.Env)
 	sections := []*conf.Field{conf.Entry("env", env), section("source", first.Plugin, source)}
 	if c.Query == "" && c.flat() {
-		c.Query = first.FlatQuery(first.name, first.stored.Columns)
+		c.Query = flatQuery(first.name, first.chosen.arriving(first.Source.Tables()[0].Columns), first.stored.Columns)
 	}
-	steps := append(first.converted.steps(), transforms(c.Query, first.numbers)...)
+	steps := slices.Concat(first.converted.steps(), first.chosen.steps(), transforms(c.Query, first.numbers))
 	if len(steps) > 0 {
 		sections = append(sections, conf.Entry("transform", &conf.Node{Kind: conf.List, Items: steps}))
 	}
@@ -87,13 +90,16 @@ func (c Copy) moveSettingsToSink(source *conf.Node, format string) []*conf.Field
 func (c Copy) keyedRequest(t table) plugin.WriteRequest {
 	request := c.WriteRequest
 	request.Native = isNative(c.Env)
+	if len(c.Keys) == 0 {
+		request.Keys = t.chosen.newNames(t.chosen.Key)
+	}
 	key := t.Source.Tables()[0].PrimaryKey
 	switch {
 	case c.Query != "": // its result may lack the key
 	case key != nil:
-		request.SourceKey = key.Columns
-	case t.Key != "" && len(c.Keys) == 0 && c.To.Scheme.Flat:
-		request.Keys = []string{t.Key}
+		request.SourceKey = t.chosen.newNames(key.Columns)
+	case t.Key != "" && len(request.Keys) == 0 && c.To.Scheme.Flat:
+		request.Keys = []string{t.chosen.newName(t.Key)}
 	}
 	return request
 }

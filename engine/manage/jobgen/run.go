@@ -34,6 +34,9 @@ type Runner struct {
 
 // Run copies the data. The source must have been fetched. A file appears, and a stream gets its rows, when all of them are written.
 func (c Copy) Run(ctx context.Context, r Runner) error {
+	if err := c.checkCursors(); err != nil {
+		return err
+	}
 	singleFile := c.To.Stream || c.To.IsFile()
 	if singleFile && (hasKey(c.Env, "parallelism") || hasKey(c.Env, "checkpoint.interval")) {
 		return usage("a single file is written by one writer at once; for parallelism or checkpoints, copy to a folder")
@@ -77,6 +80,9 @@ func (c Copy) run(ctx context.Context, r Runner) error {
 			return err
 		}
 		cause := advice.Without(plugin.MismatchOf(err))
+		if c.Choices.hasMasks() {
+			cause = "a row does not fit its types"
+		}
 		r.Note("The sample was not representative: " + cause + ". Nothing was written. The copy starts over, with columns that fit all rows.")
 		size = plugin.WholeData
 	}
@@ -94,7 +100,7 @@ func (c Copy) check(ctx context.Context, t table, r Runner) error {
 	source := t.Source.Tables()[0]
 	keyed := len(c.Keys) > 0 || c.To.sets("primary_keys") || source.PrimaryKey != nil || source.HasUniqueKey()
 	appends := !keyed && !c.Replace && !c.To.sets("data_save_mode")
-	if t.stored.HasRows && appends && !t.Source.Traits().OnlyNew {
+	if t.stored.HasRows && appends && !t.Source.Traits().OnlyNew && t.chosen.Cursor == "" {
 		r.Warn(fmt.Sprintf("table %s already has rows, and this copy adds its rows even if they are the same; use --key COLUMN to update them, or --replace to replace them",
 			cmp.Or(c.To.Table, t.name)))
 	}
@@ -110,6 +116,9 @@ func checkTask(reject func(plugin.DirtyRow) error) plugin.Task {
 
 // rejection returns the error of a copy whose check has found a row that cannot be read.
 func (c Copy) rejection(t table, cause error) error {
+	if c.Choices.hasMasks() {
+		cause = errMaskedRow
+	}
 	typesOfTarget := !t.Rejects && t.stored.Columns != nil && !c.Evolve
 	if !typesOfTarget {
 		return fmt.Errorf("%w\n  nothing was written; %s", cause, SkipAdvice)

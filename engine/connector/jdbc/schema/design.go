@@ -229,6 +229,12 @@ func (g *design) primaryColumns(index dialect.Index) (names []string) {
 	return names
 }
 
+// replacedKey reports whether an index is the source's primary key, and the input has another.
+func (g *design) replacedKey(index dialect.Index) bool {
+	chosen := g.table.Input.PrimaryKey
+	return index.Primary && chosen != nil && !slices.Equal(fold(g.primaryColumns(index)), fold(chosen.Columns))
+}
+
 func (g *design) addIndexes() {
 	s, table := g.table, g.table.Dialect.Table(g.table.Path)
 	if !s.CreatesIndexes {
@@ -239,7 +245,7 @@ func (g *design) addIndexes() {
 		plain := slices.ContainsFunc(s.Input.Constraints, func(k record.ConstraintKey) bool { return k.Name == index.Name })
 		switch {
 		case g.created(index), g.native && index.Early:
-		case index.Primary && s.Input.PrimaryKey != nil && !slices.Equal(fold(g.primaryColumns(index)), fold(s.Input.PrimaryKey.Columns)):
+		case g.replacedKey(index):
 			g.leftOut = append(g.leftOut, omitted(a.about+": the job chooses another primary key"))
 		case g.native:
 			g.indexes = append(g.indexes, a)

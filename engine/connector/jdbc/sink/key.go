@@ -51,7 +51,8 @@ func (s *sink) keyNames(ctx context.Context, job plugin.Job, opts *option.Values
 	return key, err
 }
 
-// hasRenamedKey reports whether the key of the rows is the primary key of the source, which a transform has dropped by renaming it.
+// hasRenamedKey reports whether the key of the rows is the primary key of the source, which a transform has
+// dropped by renaming it.
 func hasRenamedKey(job plugin.Job) bool {
 	d := job.Derivation
 	if d == nil || d.Source.PrimaryKey == nil {

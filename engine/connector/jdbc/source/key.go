@@ -44,7 +44,8 @@ func (t *table) chooseKey(block *option.Values) error {
 	}
 	for i, name := range names {
 		if t.schema.Index(name) < 0 {
-			return block.Problem("primary_keys", "one of "+strings.Join(t.schema.Names(), ", "), "%s has no column %q", t.schema.Table(), name)
+			known := "one of " + strings.Join(t.schema.Names(), ", ")
+			return block.Problem("primary_keys", known, "%s has no column %q", t.schema.Table(), name)
 		}
 		if slices.Contains(names[:i], name) {
 			return block.Problem("primary_keys", "each column once", "column %q is listed twice", name)
