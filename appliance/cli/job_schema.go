@@ -22,7 +22,7 @@ type schemaRequest struct {
 }
 
 // schemaCommand shows and decides the schema changes of a job. with opens the jobs that have this one.
-func schemaCommand(t *terminal, output *string, with func(ctx context.Context, job string, f func(l jobStore) error) error) *cobra.Command {
+func schemaCommand(t *terminal, output *string, with func(context.Context, string, func(jobStore) error) error) *cobra.Command {
 	var r schemaRequest
 	c := &cobra.Command{Use: "schema JOB [TABLE]", Short: "Show, approve or ignore the schema changes that wait in a job",
 		Long: "JOB is the id or the name of a job with env.schema-changes. TABLE is the full name of a table of its source, or an\n" +
@@ -115,11 +115,12 @@ func (r schemaRequest) choose(all []state.SchemaChange) ([]state.SchemaChange, e
 			return nil, fmt.Errorf("job %s has no schema change %s: it was applied, or the table has changed again", r.job, id)
 		}
 	}
+	waiting := keep(func(c state.SchemaChange) bool { return c.Decision == "" })
 	switch {
 	case len(r.ids) > 0:
 		return keep(func(c state.SchemaChange) bool { return slices.Contains(r.ids, c.ID) }), nil
-	case r.table == "" && (r.approve || r.ignore) && slices.ContainsFunc(all, func(c state.SchemaChange) bool { return c.Decision == "" }):
-		return keep(func(c state.SchemaChange) bool { return c.Decision == "" }), nil // earlier decisions stand
+	case r.table == "" && (r.approve || r.ignore) && len(waiting) > 0: // earlier decisions stand
+		return waiting, nil
 	}
 	return all, nil
 }

@@ -7,7 +7,8 @@ import (
 	"seikan/db/state"
 )
 
-// schemaJob creates the table users in shop.db, and returns the file of a job that copies it to the table out of the same database.
+// schemaJob creates the table users in shop.db, and returns the file of a job that copies it to the table out of the same
+// database.
 func (b *bench) schemaJob(env, source, transform, sink string) string {
 	b.wantSQLite(`CREATE TABLE IF NOT EXISTS users (id int PRIMARY KEY, mail text, fax text);
 		INSERT OR IGNORE INTO users(id, mail) VALUES (1, 'a'); SELECT 1`, "1")
@@ -41,7 +42,8 @@ func TestAnIncrementalJobCopiesWhatItMissedAfterAnApproval(t *testing.T) {
 	b.run("run", file).check(t, 0, []string{"until the change is approved"}, nil)
 	b.wantSQLite(columnsOfOut, "u_id u_mail u_fax")
 	b.wantSQLite("SELECT group_concat(u_mail || coalesce(u_fax, '-')) FROM out", "af,b-")
-	b.run("jobs", "schema", "users").check(t, 0, []string{"waits for approval", "dropped  fax", "added    level", "copies the table again"}, nil)
+	b.run("jobs", "schema", "users").
+		check(t, 0, []string{"waits for approval", "dropped  fax", "added    level", "copies the table again"}, nil)
 
 	shown := b.schemaChangeID()
 	b.wantSQLite("ALTER TABLE users ADD city text; UPDATE users SET level = id, city = 'Faro'; SELECT 1", "1")

@@ -28,7 +28,7 @@ type jobStore interface {
 	ReportOfRun(ctx context.Context, id string, runNo int64) (report.Report, error)
 	RequestResync(ctx context.Context, id, table string, prune bool) (state.Resync, error)
 	SchemaChanges(ctx context.Context, id string) ([]state.SchemaChange, error)
-	DecideSchemaChanges(ctx context.Context, id string, changes []string, decision schemachange.Decision) ([]state.SchemaChange, error)
+	DecideSchemaChanges(ctx context.Context, id string, changes []string, d schemachange.Decision) ([]state.SchemaChange, error)
 	// Forget deletes the list of what a job has delivered, and returns false if there is none. The job has a name or a file.
 	Forget(ctx context.Context, name, file string) (bool, error)
 	// Reap marks jobs whose process has died as failed.

@@ -39,8 +39,8 @@ type storedChange struct {
 // streaming reports whether the change is one of change data capture.
 func (c SchemaChange) streaming() bool { return c.stored.owner == c.JobID }
 
-// currentChange holds for the rows c of schema_change, with their job j, that still matter. A job with change data capture may end
-// for good or be started anew. A batch run that finishes without finding the change no longer follows env.schema-changes.
+// currentChange holds for the rows c of schema_change, with their job j, that still matter. A job with change data capture may
+// end for good or be started anew. A batch run that finishes without finding the change no longer follows env.schema-changes.
 const currentChange = `NOT (c.owner = j.id AND j.status IN ('FINISHED', 'CANCELED'))
 	AND NOT (j.status IN ('FINISHED', 'CANCELED', 'FAILED', 'SAVEPOINT_DONE') AND j.name NOT IN ('', '` + DefaultName + `') AND EXISTS (
 		SELECT 1 FROM job n WHERE n.name = j.name AND n.submit_ms > j.submit_ms AND (n.status = 'FINISHED' OR c.owner = j.id)))`
@@ -88,7 +88,8 @@ func (j *Jobs) WaitingSchemaChanges(ctx context.Context) ([]WaitingSchemaChanges
 	scan := func(r *row) WaitingSchemaChanges {
 		return WaitingSchemaChanges{r.text(), r.text(), int(r.number()), r.time()}
 	}
-	return list(ctx, j, scan, `SELECT j.id, j.name, count(*), min(c.since_ms) FROM schema_change c CROSS JOIN job j ON j.id = c.job_id
+	return list(ctx, j, scan, `SELECT j.id, j.name, count(*), min(c.since_ms)
+		FROM schema_change c CROSS JOIN job j ON j.id = c.job_id
 		WHERE c.decision = '' AND NOT c.ignored AND `+currentChange+" GROUP BY c.owner ORDER BY c.owner")
 }
 
@@ -163,10 +164,12 @@ func (j *Jobs) saveSchemaChange(found FoundSchemaChanges, old, c SchemaChange) (
 	return out
 }
 
-// DecideSchemaChanges records a decision about the changes of a job that have some IDs, and returns them. A running job with change
-// data capture follows it at once, and any other job in its next run. The error is ErrConflict if the job does not have one of the
-// changes, as after a further change of the table; then nothing is recorded.
-func (j *Jobs) DecideSchemaChanges(ctx context.Context, jobID string, ids []string, choice schemachange.Decision) ([]SchemaChange, error) {
+// DecideSchemaChanges records a decision about the changes of a job that have some IDs, and returns them. A running job with
+// change data capture follows it at once, and any other job in its next run. The error is ErrConflict if the job does not have
+// one of the changes, as after a further change of the table; then nothing is recorded.
+func (j *Jobs) DecideSchemaChanges(
+	ctx context.Context, jobID string, ids []string, choice schemachange.Decision,
+) ([]SchemaChange, error) {
 	return once(ctx, j, "decide about schema changes", j.newID(), func() (d decision[[]SchemaChange], err error) {
 		all, err := j.SchemaChanges(ctx, jobID)
 		if err != nil {
@@ -192,8 +195,8 @@ func chooseSchemaChanges(all []SchemaChange, ids []string, choice schemachange.D
 	}
 	for _, id := range ids {
 		if !slices.ContainsFunc(all, func(c SchemaChange) bool { return c.ID == id }) {
-			return nil, refused{ErrConflict, fmt.Sprintf("the job has no schema change %s: it was applied, or the table has changed again; "+
-				"review the present changes", id)}
+			return nil, refused{ErrConflict, fmt.Sprintf("the job has no schema change %s: "+
+				"it was applied, or the table has changed again; review the present changes", id)}
 		}
 	}
 	for _, c := range all {
@@ -230,7 +233,8 @@ func (j *Jobs) decideSchemaChange(ctx context.Context, c SchemaChange, choice sc
 		action = SchemaChangeApproved
 	}
 	by, _ := ActorOf(ctx)
-	detail := AuditDetail{Actor: by, Table: c.Table, Data: storable(c.Summary), DropsColumns: choice == schemachange.ApprovedAll && c.Drops()}
+	detail := AuditDetail{Actor: by, Table: c.Table, Data: storable(c.Summary)}
+	detail.DropsColumns = choice == schemachange.ApprovedAll && c.Drops()
 	return append(out, j.audit(action, c.JobID, detail))
 }
 
@@ -242,11 +246,12 @@ type AcceptedSchemas struct {
 	Late bool
 }
 
-// AcceptedSchemas returns the definitions and the decisions for a pipeline of a batch job, which need not be recorded yet. A decision
-// does not apply to a run that was in progress, so that all tasks of a run have the same plan.
+// AcceptedSchemas returns the definitions and the decisions for a pipeline of a batch job, which need not be recorded yet. A
+// decision does not apply to a run that was in progress, so that all tasks of a run have the same plan.
 func (j *Jobs) AcceptedSchemas(ctx context.Context, owner, jobID string, pipeline int64) (AcceptedSchemas, error) {
 	out := AcceptedSchemas{Decisions: map[string]schemachange.Decision{}}
-	stored, err := list(ctx, j, (*row).blob, "SELECT definitions FROM accepted_schema WHERE owner = ? AND pipeline_id = ?", owner, pipeline)
+	const definitions = "SELECT definitions FROM accepted_schema WHERE owner = ? AND pipeline_id = ?"
+	stored, err := list(ctx, j, (*row).blob, definitions, owner, pipeline)
 	if err != nil || len(stored) == 0 {
 		return out, err
 	}

@@ -28,7 +28,8 @@ func TestADecisionIsARequestUntilACheckpointHasIt(t *testing.T) {
 	want(t, err, ErrConflict)
 	ok(t, j.SaveSchemaChanges(ctx, found))
 	requests := must[[]TableRequest](t)(j.TableRequests(ctx, "1", 1))
-	if len(requests) != 1 || requests[0] != (TableRequest{Number: 1, Table: "s.a", Decision: schemachange.Approved, SchemaChange: "new"}) {
+	approval := TableRequest{Number: 1, Table: "s.a", Decision: schemachange.Approved, SchemaChange: "new"}
+	if len(requests) != 1 || requests[0] != approval {
 		t.Errorf("requests are %+v", requests)
 	}
 	if waiting() != 0 {

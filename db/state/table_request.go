@@ -29,7 +29,8 @@ func (j *Jobs) TableRequests(ctx context.Context, jobID string, pipeline int64) 
 	const rest = ", '', '' FROM table_request WHERE job_id = ? AND pipeline_id = ?"
 	const decisions = ` UNION ALL SELECT request, name, 0, '', 0, '', decision, change_id FROM schema_change
 		WHERE owner = ? AND pipeline_id = ? AND request > 0 ORDER BY 1`
-	rows, err := j.query(ctx, "SELECT number, name, prune, failure, attempt, change"+rest+decisions, jobID, pipeline, jobID, pipeline)
+	rows, err := j.query(ctx, "SELECT number, name, prune, failure, attempt, change"+rest+decisions,
+		jobID, pipeline, jobID, pipeline)
 	if lacksColumn(err) || errors.Is(err, ErrUpgrading) {
 		rows, err = j.query(ctx, "SELECT number, name, prune, failure, attempt, ''"+rest+" ORDER BY 1", jobID, pipeline)
 	}

@@ -18,8 +18,8 @@ import (
 	"seikan/engine/record/schemadiff"
 )
 
-// A batch job with env.schema-changes, or with masks, compares the tables of its sources with those that earlier runs have written.
-// A table whose change waits is planned with its old columns, and the engine converts the rows that it reads.
+// A batch job with env.schema-changes, or with masks, compares the tables of its sources with those that earlier runs have
+// written. A table whose change waits is planned with its old columns, and the engine converts the rows that it reads.
 
 // SchemaReview is how the tables of a batch source differ from those of earlier runs.
 type SchemaReview struct {
@@ -44,7 +44,8 @@ type TableDrift struct {
 	Change *schemachange.Change
 }
 
-// Rereads reports whether the run must read a table in full, whatever earlier runs have delivered, because its schema has changed.
+// Rereads reports whether the run must read a table in full, whatever earlier runs have delivered, because its schema has
+// changed.
 func (p *Pipeline) Rereads(table string) bool {
 	review := p.Source.Schemas
 	return review != nil && slices.ContainsFunc(review.Drifts, func(d *TableDrift) bool {
@@ -110,7 +111,8 @@ func (s *SchemaReview) held() []*TableDrift {
 	return slices.DeleteFunc(slices.Clone(s.Drifts), func(d *TableDrift) bool { return d.Applied != nil })
 }
 
-// review compares the tables of a source. It returns nil for a source that follows the policy by itself, and for a job without a name.
+// review compares the tables of a source. It returns nil for a source that follows the policy by itself, and for a job without
+// a name.
 func (r *schemaReviewer) review(pipeline int, source *SourceNode) *SchemaReview {
 	before := r.accepted[pipeline-1]
 	if before.Owner == "" || source.Source.Traits().Resyncs {

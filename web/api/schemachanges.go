@@ -77,7 +77,8 @@ func (a *API) decideSchemaChanges(c *Call) error {
 func (a *API) schemaIssues(ctx context.Context) (issues []Issue, _ error) {
 	waiting, err := a.b.Jobs().WaitingSchemaChanges(db.Stale(ctx))
 	for _, w := range waiting {
-		issues = append(issues, Issue{Kind: IssueSchemaChanged, AtMS: w.Since.UnixMilli(), JobID: w.JobID, JobName: w.JobName, Count: w.Tables})
+		issues = append(issues, Issue{Kind: IssueSchemaChanged, AtMS: w.Since.UnixMilli(), JobID: w.JobID,
+			JobName: w.JobName, Count: w.Tables})
 	}
 	return issues, err
 }

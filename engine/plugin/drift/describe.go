@@ -18,8 +18,8 @@ func (d *Drift) ID() string {
 	return change.Digest(d.Source.Table(), fmt.Sprint(columnsOf(d.Target)), fmt.Sprint(columnsOf(d.Source)), fmt.Sprint(d.steps()))
 }
 
-// Describe returns the drift as users see it. masked indicates that the table has masks, and repeatable that its rows can be copied
-// again without duplicates.
+// Describe returns the drift as users see it. masked indicates that the table has masks, and repeatable that its rows can be
+// copied again without duplicates.
 func (d *Drift) Describe(masked, repeatable bool) *schemachange.Change {
 	return &schemachange.Change{
 		ID:          d.ID(),

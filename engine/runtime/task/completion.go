@@ -8,6 +8,21 @@ import (
 	"seikan/engine/plugin"
 )
 
+// complete follows the last commit of a pipeline. A strict job fails before a Completer can publish its rows.
+func (pc *PipelineCoordinator) complete(ctx context.Context) error {
+	pc.compareTargets(ctx)
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	if err := pc.checkStrict(); err != nil {
+		return err
+	}
+	if err := pc.completeSinks(ctx); err != nil {
+		return err
+	}
+	return pc.checkStrict()
+}
+
 // completeSinks lets the sinks do what must follow all rows.
 func (pc *PipelineCoordinator) completeSinks(ctx context.Context) error {
 	for i, s := range pc.sinks() {

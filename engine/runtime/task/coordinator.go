@@ -280,21 +280,6 @@ func (pc *PipelineCoordinator) Run(ctx context.Context) (kind record.BarrierKind
 	return kind, err
 }
 
-// complete follows the last commit of a pipeline. A strict job fails before a Completer can publish its rows.
-func (pc *PipelineCoordinator) complete(ctx context.Context) error {
-	pc.compareTargets(ctx)
-	if err := ctx.Err(); err != nil {
-		return err
-	}
-	if err := pc.checkStrict(); err != nil {
-		return err
-	}
-	if err := pc.completeSinks(ctx); err != nil {
-		return err
-	}
-	return pc.checkStrict()
-}
-
 // run returns when the final checkpoint of the attempt is committed, or at the first error.
 func (pc *PipelineCoordinator) run(ctx context.Context) (kind record.BarrierKind, err error) {
 	ctx, cancel := context.WithCancel(ctx)

@@ -83,7 +83,8 @@ func noteSchemaChanges(ctx context.Context, jobs *state.Jobs, p *plan.Plan, iden
 		}
 		for _, d := range driftsOf(pipeline) {
 			if d.Applied == nil && d.Change.Blocked != "" {
-				blocked = retry.Permanent(fmt.Errorf("the schema of table %s has changed: %s; %s", d.Source.Table(), d.Change.Blocked, drift.Remedy))
+				blocked = retry.Permanent(fmt.Errorf("the schema of table %s has changed: %s; %s",
+					d.Source.Table(), d.Change.Blocked, drift.Remedy))
 			}
 		}
 	}

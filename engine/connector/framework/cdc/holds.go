@@ -13,10 +13,10 @@ import (
 	"seikan/engine/record/schemadiff"
 )
 
-// A table is held while its targets keep the definition in section.Kept, because a schema change waits for approval or is ignored.
-// Its rows get the old columns. A decision arrives as a request; after an approval, a brief section alters the targets, and a pass
-// copies what they have missed. Reader and enumerator derive whether a table is held from the section and the job's options, so a
-// restore with another policy applies no change by accident.
+// A table is held while its targets keep the definition in section.Kept, because a schema change waits for approval or is
+// ignored. Its rows get the old columns. A decision arrives as a request; after an approval, a brief section alters the
+// targets, and a pass copies what they have missed. Reader and enumerator derive whether a table is held from the section and
+// the job's options, so a restore with another policy applies no change by accident.
 
 // hold is what a section knows of a table's schema changes, besides section.Kept.
 type hold struct {
@@ -65,8 +65,8 @@ func (s *source) driftOf(kept, now *record.Schema, h hold) *drift.Drift {
 	return drift.Between(s.capture.Visible(kept), s.capture.Visible(now), h.History)
 }
 
-// held returns how a table differs from the definition that its targets have, or nil unless the table is held. kept and now may be
-// nil. A table that has been held stays so, because its targets have missed values.
+// held returns how a table differs from the definition that its targets have, or nil unless the table is held. kept and now may
+// be nil. A table that has been held stays so, because its targets have missed values.
 func (s *source) held(task plugin.Task, kept, now *record.Schema, h hold) *drift.Drift {
 	if kept == nil || now == nil || h.Approval != "" || !s.mayHold(task, now.Table()) {
 		return nil

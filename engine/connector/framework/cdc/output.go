@@ -91,7 +91,10 @@ func (r *reader) output(sec *section, table int) (out output, err error) {
 		out.change = &change
 		r.tables[name] = to
 	}
-	if out.projection, err = project(t, to); err != nil || out.projection == nil {
+	if fixed && kept != nil && !evolves && isMasked(r.task, name) { // a later plan has the new columns, which no mask covers
+		out.held = r.source.driftOf(kept, t, hold{})
+	}
+	if out.projection, err = out.projectionFrom(t); err != nil || out.projection == nil {
 		return out, err
 	}
 	if sec.Brief {

@@ -9,8 +9,8 @@ import (
 	"seikan/engine/plugin"
 )
 
-// Policies adds a column to a table under each schema-changes.policy. start returns a job that follows the table "changing"; from is nil for
-// a new one.
+// Policies adds a column to a table under each schema-changes.policy. start returns a job that follows the table "changing";
+// from is nil for a new one.
 func Policies(t *testing.T, exec func(statements ...string), start func(options string, from *Saved) *Run) {
 	t.Helper()
 	for options, want := range map[string]string{
@@ -41,8 +41,8 @@ func Policies(t *testing.T, exec func(statements ...string), start func(options 
 	}
 }
 
-// Approvals adds a column to a table and then drops one, under each value of env.schema-changes. start returns a job that follows the
-// table "changing".
+// Approvals adds a column to a table and then drops one, under each value of env.schema-changes. start returns a job that
+// follows the table "changing".
 func Approvals(t *testing.T, exec func(statements ...string), start func(job plugin.Job) *Run) {
 	t.Helper()
 	for policy, want := range map[schemachange.Policy][]string{
@@ -60,7 +60,8 @@ func Approvals(t *testing.T, exec func(statements ...string), start func(job plu
 		exec("ALTER TABLE changing DROP a", "INSERT INTO changing (id) VALUES (3)")
 		got = append(got, r.Rows(1)...)
 		status := r.enumerator.(plugin.TableReporter).TableReport().Tables[0]
-		if !slices.Equal(got, want) || status.Change == nil || !status.Change.Drops() || status.Ignored != (policy == schemachange.Ignore) {
+		isReported := status.Change != nil && status.Change.Drops() && status.Ignored == (policy == schemachange.Ignore)
+		if !slices.Equal(got, want) || !isReported {
 			t.Errorf("%s: got %q, want %q; the table has the status %+v", policy, got, want, status)
 		}
 		r.Stop()
