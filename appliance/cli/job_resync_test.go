@@ -1,42 +1,52 @@
+//go:build cdc
+
 package cli_test
 
 import (
-	"log/slog"
+	"fmt"
+	"strings"
 	"testing"
 
-	"seikan/appliance/local"
-	"seikan/db/state"
+	"seikan/appliance/testbed/wait"
 )
 
-// TestResyncSaysWhatItDeletes stores tables for a job that has failed, as its source would have.
-func TestResyncSaysWhatItDeletes(t *testing.T) {
-	b := newBench(t)
-	l, err := local.Open(t.Context(), b.state, slog.New(slog.DiscardHandler))
-	if err != nil {
-		t.Fatal(err)
+func TestP13ASavedChangeCopiesOnlyItsTableAgain(t *testing.T) {
+	h := newHunt(t)
+	source := newPostgres(t, "change_from", `CREATE TABLE people (id int PRIMARY KEY, pin int NOT NULL, city text NOT NULL);
+INSERT INTO people VALUES (1, 1234, 'Oslo'), (2, 5678, 'Lyon');
+CREATE TABLE notes (id int PRIMARY KEY, note text); INSERT INTO notes VALUES (1, 'copied')`)
+	target := newPostgres(t, "change_to", "SELECT 1")
+	h.startNode()
+	save := func(transforms string, flags ...string) {
+		h.file("crm.conf", fmt.Sprintf(`env { job.name = crm, job.mode = STREAMING, checkpoint.interval = 100 }
+source { Postgres-CDC { %s, table-names = ["public.people", "public.notes"], slot.name = %s } }
+transform { %s }
+sink { Jdbc { %s, generate_sink_sql = true } }`,
+			source.options, source.name, transforms, strings.Replace(target.options, "base-url", "url", 1)))
+		h.output(0, append([]string{"job", "save", "crm.conf"}, flags...)...)
 	}
-	defer l.Close()
-	if _, err = l.Jobs.CreateJob(t.Context(), state.Submit{ID: "7", Name: "shop", Mode: "STREAMING"}, "submit"); err == nil {
-		_, err = l.Jobs.StartAttempt(t.Context(), "7", 1)
+	has := func(query, want string) {
+		t.Helper()
+		wait.Equal(t, query, func() string {
+			if got := target.value(query); got != want {
+				return fmt.Sprintf("got %q, want %q", got, want)
+			}
+			return ""
+		})
 	}
-	if err == nil {
-		err = l.Jobs.SaveTables(t.Context(), "7", 1, 1, []state.Table{
-			{Name: "shop.log", State: state.TableFollowing, NoResync: "it has no key"},
-			{Name: "shop.orders", State: state.TableOutOfSync, Reason: "TRUNCATE", Prunes: []string{"orders_copy"}},
-			{Name: "shop.users", State: state.TableFollowing}}, 0)
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	b.run("jobs", "show", "7").check(t, 0, []string{"warning: 1 table out of sync", "table shop.orders: out of sync since", ": TRUNCATE\n  table shop.log: following", "TABLE_OUT_OF_SYNC shop.orders: TRUNCATE\n"}, nil)
-	b.run("jobs", "resync", "shop", "orders").check(t, 1, nil, []string{"deletes the rows of orders_copy", "nothing was changed"})
-	b.run("jobs", "resync", "shop", "log").check(t, 1, nil, []string{"it has no key"})
-	b.run("jobs", "resync", "shop", "none").check(t, 5, nil, []string{"its tables are shop.log, shop.orders, shop.users"})
-	b.run("jobs", "resync", "shop", "users").check(t, 0, []string{"begins when it is restored"}, []string{"It deletes nothing"})
-	b.run("jobs", "resync", "shop", "orders", "--keep-rows", "-o", "json").check(t, 0, []string{`"prunes": []`}, []string{"It deletes nothing"})
-	b.run("job", "resync", "7", "orders", "--yes", "-o", "json").check(t, 0, []string{`"orders_copy"`}, nil)
-	b.run("jobs", "show", "7", "-o", "json").check(t, 0, []string{`"tables_out_of_sync": 1`, `"state": "out_of_sync"`, `"resync_requested": true`}, nil)
-	if got, err := l.Jobs.TableRequests(t.Context(), "7", 1); err != nil || len(got) != 2 || got[0].Prune || !got[1].Prune {
-		t.Errorf("requests are %+v, %v", got, err)
-	}
+	const people = "SELECT coalesce(string_agg(p::text, ' ' ORDER BY id), '') FROM people p"
+	const notes = "SELECT coalesce(string_agg(note, ' ' ORDER BY id), '') FROM notes"
+	save("", "--trigger", "continuous")
+	has("SELECT count(*)::text FROM pg_tables WHERE tablename IN ('people', 'notes')", "2")
+	has(people, "(1,1234,Oslo) (2,5678,Lyon)")
+	has(notes, "copied")
+	source.exec("INSERT INTO notes VALUES (2, 'logged')") // the first copy is in a checkpoint once this arrives
+	has(notes, "copied logged")
+	target.exec("UPDATE notes SET note = 'untouched' WHERE id = 1")
+
+	save(`Sql { table_match_regex = ".*people", query = "select id, 'masked' as pin from people where id > 1" }`,
+		"--delete", "rows:public.people", "--delete", "column:public.people.city")
+	has(people, "(2,masked)")
+	source.exec("INSERT INTO notes VALUES (3, 'later')")
+	has(notes, "untouched logged later")
 }
