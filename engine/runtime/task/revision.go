@@ -81,12 +81,14 @@ func (e Environment) compareVersions(ctx context.Context, cfg *CoordinatorConfig
 	if err != nil {
 		return retry.Permanent(err)
 	}
-	if m.FileDigest == r.fileDigest { // other tables or columns are the source's doing, and the approval is used up
+	before := all.OfPipeline(cfg.Pipeline.ID)
+	before.Left = all.Left
+	// With the same file, other tables or columns are the source's doing. Only the key of a hash may be missing from its text.
+	hasOtherMasks := func(c change.TableChange) bool { return slices.Contains(c.Aspects, change.Masks) }
+	if m.FileDigest == r.fileDigest && !slices.ContainsFunc(change.Compare(before, r.after), hasOtherMasks) {
 		r.after.Left = slices.DeleteFunc(all.Left, r.approval.Requests)
 		return nil
 	}
-	before := all.OfPipeline(cfg.Pipeline.ID)
-	before.Left = all.Left
 	r.compare(before, cfg.Pipeline.Source.Source.Traits().FindsTables)
 	return nil
 }

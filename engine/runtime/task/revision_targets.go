@@ -171,7 +171,7 @@ func (f targetFacts) step(approved bool) targetStep {
 	switch {
 	case f.continues && (f.losesRows || !f.missing):
 		return keepTarget
-	case !f.continues && f.replaces && !approved:
+	case !f.continues && !approved && (f.replaces || !f.missing): // the user may have renamed the table by hand
 		return leaveTarget
 	case f.losesRows:
 		return refuseTarget

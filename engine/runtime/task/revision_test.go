@@ -105,6 +105,7 @@ func TestP13SaveModesDeleteNothingAfterAChange(t *testing.T) {
 		"a new one to replace":     {targetFacts{missing: true, replaces: true}, true, prepareTarget},
 		"a new one with rows":      {targetFacts{replaces: true, losesRows: true}, true, refuseTarget},
 		"the same, restored":       {targetFacts{replaces: true, losesRows: true}, false, leaveTarget},
+		"a renamed one, restored":  {targetFacts{}, false, leaveTarget},
 		"the old one":              {targetFacts{continues: true}, true, keepTarget},
 		"the old one with rows":    {targetFacts{continues: true, missing: true, replaces: true, losesRows: true}, true, keepTarget},
 		"its namesake, if missing": {targetFacts{continues: true, missing: true}, true, prepareTarget},
