@@ -19,32 +19,31 @@ func TestRequestedDeletionsFollowTheCopy(t *testing.T) {
 	node := h.startNode()
 	h.query("in.db", "CREATE TABLE people (id INTEGER PRIMARY KEY, tax TEXT)")
 	h.query("in.db", "INSERT INTO people VALUES (1, 'a'), (2, 'b')")
-	write := func(name, transform, table, dir string) {
-		h.file(name+".conf", fmt.Sprintf(`env { job.name = %s }
-source { Jdbc { url = "jdbc:sqlite:in.db", table_path = people, incremental_column = id } }
-transform { %s }
+	write := func(fields, table, otherSink string) {
+		h.file("crm.conf", fmt.Sprintf(`env { job.name = crm }
+source { Jdbc { url = "jdbc:sqlite:in.db", table_path = people, incremental_column = id, plugin_output = all } }
+transform { Filter { include_fields = [%s], plugin_input = all, plugin_output = some } }
 sink {
-  Jdbc { url = "jdbc:sqlite:out.db", generate_sink_sql = true, table = %s, primary_keys = [id] }
+  Jdbc { url = "jdbc:sqlite:out.db", generate_sink_sql = true, table = %s, primary_keys = [id], plugin_input = some }
   %s
-}`, name, transform, table, dir))
+}`, fields, table, otherSink))
 	}
 	runs := 0
-	run := func(name string) {
-		h.output(0, "job", "run", name)
+	run := func() {
+		h.output(0, "job", "run", "crm")
 		runs++
 		h.ended(node, runs)
 	}
-	const withoutTax = `Filter { exclude_fields = [tax] }`
 	const columns = "SELECT group_concat(name) FROM pragma_table_info('a')"
-	write("crm", "", "a", "")
+	write("id, tax", "a", "")
 	h.output(0, "job", "save", "crm.conf")
-	run("crm")
+	run()
 
-	write("crm", withoutTax, "a", "")
+	write("id", "a", "")
 	h.output(0, "job", "save", "crm.conf", "--delete", "column:a.tax")
 	h.says(0, `column tax of table a .* waiting`, "job", "cleanups")
 	h.expect("out.db", columns, "id,tax")
-	run("crm")
+	run()
 	h.awaitCleanups(node, "[]")
 	h.expect("out.db", columns, "id")
 
@@ -52,17 +51,19 @@ sink {
 source { Jdbc { url = "jdbc:sqlite:out.db", table_path = a } }
 sink { Console {} }`)
 	h.output(0, "job", "save", "reader.conf")
-	files := func(dir string) string { return fmt.Sprintf(`LocalFile { path = %q, file_format_type = json }`, dir) }
-	write("crm", withoutTax, "b", files("old"))
+	files := func(dir string) string {
+		return fmt.Sprintf(`LocalFile { path = %q, file_format_type = json, plugin_input = some }`, dir)
+	}
+	write("id", "b", files("old"))
 	h.output(0, "job", "save", "crm.conf", "--delete", "table:a")
-	run("crm")
+	run()
 	h.awaitCleanups(node, "job reader reads or writes the data")
 	h.expect("out.db", "SELECT count(*) FROM a", "2")
 
 	h.file("old/mine.json", "{}")
-	write("crm", withoutTax, "c", files("new"))
+	write("id", "c", files("new"))
 	h.output(0, "job", "save", "crm.conf", "--delete", "table:b", "--delete", "table:old")
-	run("crm")
+	run()
 	node.waitFor("the deletions", func() bool { return !strings.Contains(h.output(0, "job", "cleanups"), "waiting") })
 	h.expect("out.db", "SELECT group_concat(name) FROM sqlite_master WHERE name IN ('a', 'b', 'c')", "a,c")
 	if left, _ := filepath.Glob(filepath.Join(h.dir, "old", "*.json")); len(left) != 1 || filepath.Base(left[0]) != "mine.json" {

@@ -152,7 +152,8 @@ sink { Jdbc { %s, generate_sink_sql = true, table = %s } }`,
 	// The trigger records how many rows the new target has when the old one is dropped.
 	target.exec(`CREATE TABLE seen (n bigint);
 CREATE FUNCTION note() RETURNS event_trigger LANGUAGE plpgsql AS $$ BEGIN
-  INSERT INTO seen SELECT (SELECT count(*) FROM b) FROM pg_event_trigger_dropped_objects() WHERE object_identity = 'public.a'; END $$;
+  INSERT INTO seen SELECT (SELECT count(*) FROM b) FROM pg_event_trigger_dropped_objects()
+  WHERE object_type = 'table' AND object_identity = 'public.a'; END $$;
 CREATE EVENT TRIGGER note ON sql_drop EXECUTE FUNCTION note()`)
 	save("b", "--delete", "table:public.a")
 	h.awaitCleanups(node, "[]")

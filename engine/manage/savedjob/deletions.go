@@ -172,7 +172,11 @@ func (v *Service) attemptDeletion(ctx context.Context, c *state.Cleanup, known *
 		}
 		return verdict{}
 	}
-	if copied, err := v.hasCopied(ctx, f.Last, d.Table); err != nil || !copied {
+	copied, err := v.hasCopied(ctx, f.Last, d)
+	if errors.Is(err, errLacksRows) {
+		return failed(err)
+	}
+	if err != nil || !copied {
 		return v.postponed(err)
 	}
 	if objection := known.objection(ctx, s, d); objection != (verdict{}) {

@@ -14,30 +14,36 @@ import (
 	"seikan/engine/plugin"
 )
 
-// hasCopied reports whether a run has brought a table of its source to its targets, or has no such table.
-func (v *Service) hasCopied(ctx context.Context, run state.Job, table string) (bool, error) {
-	if run.Status == state.Finished {
-		backfill, err := v.Jobs.NoCursors(ctx, run.ID)
-		if err != nil || backfill {
-			return false, err
-		}
-		r, err := v.Jobs.Report(ctx, run.ID)
-		return !slices.ContainsFunc(r.Differences, lacksRows), err
+// errLacksRows keeps a deletion from following a run that has finished.
+var errLacksRows = errors.New("the report of the last run says that the new target may lack rows")
+
+// hasCopied reports whether a run has brought the table of a deletion to its new targets.
+func (v *Service) hasCopied(ctx context.Context, run state.Job, d deletion) (bool, error) {
+	if run.Status == state.Running && run.Mode == streaming {
+		return v.follows(ctx, run, d)
 	}
-	if run.Status != state.Running || run.Mode != streaming {
+	if run.Status != state.Finished {
 		return false, nil
 	}
-	return v.follows(ctx, run, table)
+	if backfill, err := v.Jobs.NoCursors(ctx, run.ID); err != nil || backfill {
+		return false, err
+	}
+	r, err := v.Jobs.Report(ctx, run.ID)
+	if err == nil && !d.Removed && slices.ContainsFunc(r.Differences, lacksRows) {
+		err = errLacksRows
+	}
+	return err == nil, err
 }
 
 // lacksRows reports whether a difference means that the old target may have rows that the new one has not.
 func lacksRows(d report.Difference) bool {
-	codes := []report.Code{report.RowsRejected, report.RowsMissing, report.InputSkipped, report.ReadIncomplete}
+	codes := []report.Code{report.RowsRejected, report.RowsMissing, report.InputSkipped, report.ReadIncomplete, report.OutOfSync}
 	return slices.Contains(codes, d.Code)
 }
 
 // follows is hasCopied for a streaming run. A resumed run shows the states that its tables had before, until it has stored its own.
-func (v *Service) follows(ctx context.Context, run state.Job, table string) (bool, error) {
+// Its requests to copy tables are stored before its first checkpoint.
+func (v *Service) follows(ctx context.Context, run state.Job, d deletion) (bool, error) {
 	pipelines, err := v.Jobs.Pipelines(ctx, run.ID)
 	if err != nil {
 		return false, err
@@ -62,10 +68,13 @@ func (v *Service) follows(ctx context.Context, run state.Job, table string) (boo
 	if err != nil || len(reported) == 0 {
 		return false, err
 	}
+	// A source that makes records of its changes has states for other tables than the one that it delivers.
+	awaitsAll := !d.Removed && !slices.ContainsFunc(tables, func(t state.Table) bool { return t.Name == d.Table })
 	return !slices.ContainsFunc(tables, func(t state.Table) bool {
 		current, runs := reported[t.Pipeline]
 		complete := (t.State == state.TableFollowing || t.State == state.TableDone) && !t.ResyncRequested
-		return runs && (!current || t.Name == table && !complete)
+		awaited := awaitsAll || t.Name == d.Table
+		return runs && (!current || awaited && !complete)
 	}), nil
 }
 
