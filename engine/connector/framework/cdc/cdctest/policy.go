@@ -46,9 +46,9 @@ func Policies(t *testing.T, exec func(statements ...string), start func(options 
 func Approvals(t *testing.T, exec func(statements ...string), start func(job plugin.Job) *Run) {
 	t.Helper()
 	for policy, want := range map[schemachange.Policy][]string{
-		schemachange.Apply:  {"+I|2|2|5", "+I|3|null|5"},
-		schemachange.Ask:    {"+I|2|2", "+I|3|null"},
-		schemachange.Ignore: {"+I|2|2", "+I|3|null"},
+		schemachange.Apply:  {"+I|2|2|5", "+I|3|∅|5"},
+		schemachange.Ask:    {"+I|2|2", "+I|3|∅"},
+		schemachange.Ignore: {"+I|2|2", "+I|3|∅"},
 	} {
 		exec("DROP TABLE IF EXISTS changing", "CREATE TABLE changing (id int PRIMARY KEY, a int)", "INSERT INTO changing VALUES (1, 1)")
 		job := Job
