@@ -33,8 +33,8 @@ func planCommand(t *terminal, s *scope, output *string) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "plan FILE",
 		Short: "Show what a changed job file would do to each table",
-		Long: "Plan compares a job file with the version that has written the job's targets. It lists the tables that would be added,\n" +
-			"removed or copied again, and the deletions that seikan job save --delete may request. It changes nothing.\n\n" +
+		Long: "Plan compares a job file with the version that has written the job's targets. It lists the tables that\n" +
+			"would be added, removed or copied again, and the deletions that save --delete may request. It changes nothing.\n\n" +
 			"Exit codes: 0 the plan was printed, 3 the file is invalid or cannot run.",
 		Example: "  seikan job plan orders.conf\n" +
 			"  seikan job plan orders.conf -o json\n" +
@@ -59,6 +59,7 @@ func planCommand(t *terminal, s *scope, output *string) *cobra.Command {
 // printPresentPlan prints the plan of a request without saving anything.
 func printPresentPlan(ctx context.Context, t *terminal, p clusterTarget, r savedjob.Request, output string) error {
 	r.DryRun = true
+	r.Compare = true
 	r.Plan = ""
 	r.Delete = nil
 	if err := checkNodeKnows(ctx, t, p, r); err != nil {
@@ -68,11 +69,7 @@ func printPresentPlan(ctx context.Context, t *terminal, p clusterTarget, r saved
 	if err := ask(ctx, t, p, "saved.save", r, &result); err != nil {
 		return withCode(err)
 	}
-	why := "it has no position or cursor that the file would continue"
-	if result.Change == "unchanged" {
-		why = "the file is unchanged"
-	}
-	return printPlan(t, jobPlan{result.Name, result.Plan}, why, output)
+	return printPlan(t, jobPlan{result.Name, result.Plan}, output)
 }
 
 func planLocally(ctx context.Context, t *terminal, r runRequest, output string) error {
@@ -93,16 +90,15 @@ func planLocally(ctx context.Context, t *terminal, r runRequest, output string) 
 	if err = errors.Join(err, l.Close()); err != nil {
 		return withCode(err)
 	}
-	return printPlan(t, jobPlan{name, review}, "it has no position or cursor on this machine that the file would continue", output)
+	return printPlan(t, jobPlan{name, review}, output)
 }
 
-// printPlan prints a plan, or why there is none.
-func printPlan(t *terminal, p jobPlan, why, output string) error {
+func printPlan(t *terminal, p jobPlan, output string) error {
 	switch {
 	case output == "json":
 		return printJSON(t, p)
 	case p.Plan == nil:
-		fmt.Fprintf(t.out, "There is nothing to compare for job %s: %s.\n", printable(p.Name), why)
+		fmt.Fprintf(t.out, "There is nothing to compare for job %s: it has no run that the file would continue.\n", printable(p.Name))
 		return nil
 	}
 	return printReview(t, p.Name, p.Plan)

@@ -4,7 +4,9 @@ import (
 	"database/sql"
 	"encoding/json"
 	"fmt"
+	"io"
 	"net/http"
+	"net/http/cookiejar"
 	"os"
 	"path/filepath"
 	"strings"
@@ -24,6 +26,33 @@ func (h *hunt) execute(file, statements string) {
 	if _, err := db.Exec(statements); err != nil {
 		h.t.Fatal(err)
 	}
+}
+
+// signIn returns a function that calls the console's API as an operator.
+func (h *hunt) signIn() func(method, path, body string) (status int, answer string) {
+	const password = "a-long-password-1"
+	add := h.command("user", "add", "ana", "--role", "operator")
+	add.Stdin = strings.NewReader(password + "\n")
+	h.finish(add).check(h.t, 0, nil, nil)
+	jar, _ := cookiejar.New(nil) // it never fails
+	call := func(method, path, body string) (int, string) {
+		h.t.Helper()
+		url := fmt.Sprintf("http://127.0.0.1:%d/api/v1%s", h.home.HTTP, path)
+		r, err := http.NewRequestWithContext(h.t.Context(), method, url, strings.NewReader(body))
+		if err != nil {
+			h.t.Fatal(err)
+		}
+		r.Header.Set("Content-Type", "application/json")
+		response, err := (&http.Client{Jar: jar}).Do(r)
+		if err != nil {
+			h.t.Fatal(err)
+		}
+		defer response.Body.Close()
+		answer, _ := io.ReadAll(response.Body)
+		return response.StatusCode, string(answer)
+	}
+	call("POST", "/session", fmt.Sprintf(`{"name": "ana", "password": %q}`, password))
+	return call
 }
 
 // plan returns what seikan job plan says about a file.
@@ -78,18 +107,44 @@ func TestP13AChangeIsPlannedBeforeItIsSaved(t *testing.T) {
 	h.execute("in.db", "ALTER TABLE people ADD COLUMN note TEXT")
 	h.says(1, `(?s)copied again.*has changed since the plan`, "job", "save", "jobs/people.conf", "--plan", reviewed.Digest)
 	body := fmt.Sprintf(`{"text": %q, "plan": %q}`, peopleJob(fewer, upserts), reviewed.Digest)
-	status, answer := h.request(http.MethodPost, "/api/v1/saved-jobs", body)
+	status, answer := h.signIn()(http.MethodPost, "/saved-jobs", body)
 	if status != http.StatusConflict || !strings.Contains(answer, `"plan_changed"`) || !strings.Contains(answer, `"copied_again"`) {
 		t.Errorf("a save with an outdated plan: %d %s", status, answer)
 	}
 	h.says(0, `people +2 `, "job", "saved")
 
-	h.says(0, `rows:\S+ +yes`, "apply", "jobs", "--delete", rows)
+	column := reviewed.Deletions[1].ID
+	h.says(0, `(?s)rows:\S+ +no.*column:\S+ +yes`, "apply", "jobs", "--delete", column)
+	h.says(0, `(?s)rows:\S+ +no.*column:\S+ +no`, "job", "save", "-n", "people", "--delete", "none")
+	h.says(0, `(?s)rows:\S+ +yes.*column:\S+ +yes`, "job", "save", "-n", "people", "--delete", rows, "--delete", column)
 	h.file("jobs/people.conf", peopleJob(fewer, upserts+", batch_size = 10"))
 	h.says(0, `rows:\S+ +yes`, "job", "save", "jobs/people.conf", "--plan", h.plan("jobs/people.conf").Digest)
 	h.output(0, "job", "run", "people")
 	h.ended(node, 2)
-	h.says(0, "the file is unchanged", "job", "plan", "jobs/people.conf")
+	h.expect("out.db", "SELECT group_concat(id) FROM (SELECT id FROM t ORDER BY id)", "2,3")
+	node.waitFor("the dropped column", func() bool {
+		return h.query("out.db", "SELECT count(*) FROM pragma_table_info('t') WHERE name = 'tax'") == "0"
+	})
+	h.says(0, "0 tables changed, 1 unchanged", "job", "plan", "jobs/people.conf")
+}
+
+func TestP13ALocalPlanCountsTheRowsThatWouldBeDuplicated(t *testing.T) {
+	h := newHunt(t)
+	h.execute("in.db", people)
+	h.file("people.conf", peopleJob("select * from dual", "table = t, enable_upsert = false"))
+	h.execute("out.db", "CREATE TABLE t (id INTEGER, tax TEXT, changed INTEGER)")
+	h.output(0, "run", "people.conf")
+	h.file("people.conf", peopleJob("select id, 'hidden' as tax, changed from dual", "table = t, enable_upsert = false"))
+	table := h.plan("people.conf", "-m", "local").Tables[0]
+	if table.Obstacle != "would_duplicate" || table.Duplicates == nil || *table.Duplicates != 3 {
+		t.Fatalf("%+v", table)
+	}
+	h.says(0, `(?s)out of sync.*3 rows would be written twice.*seikan jobs forget`, "jobs", "plan", "people.conf")
+
+	h.execute("out.db", "DELETE FROM t")
+	h.output(0, "jobs", "forget", "people")
+	h.output(0, "run", "people.conf")
+	h.expect("out.db", "SELECT count(*) FROM t WHERE tax = 'hidden'", "3")
 }
 
 func TestP13TheOldVersionResumesIfTheNewOneFailsBeforeWriting(t *testing.T) {
@@ -113,7 +168,8 @@ sink { Jdbc { url = "jdbc:sqlite:out.db", driver = "org.sqlite.JDBC", generate_s
 	node.waitFor("rows", func() bool { return h.query("out.db", "SELECT count(*) > 0 FROM t") == "1" })
 
 	h.execute("out.db", "CREATE TABLE closed (id INTEGER CHECK (0), secret TEXT)")
-	failing := strings.NewReplacer("table = t", "table = closed, batch_size = 1", "interval = 100", "interval = 600000").Replace(stream)
+	failing := strings.Replace(stream, "table = t", "table = closed, batch_size = 1", 1)
+	failing = strings.Replace(failing, "interval = 100", "interval = 600000", 1) // so that the first row precedes any checkpoint
 	h.file("clicks.conf", failing)
 	h.says(0, "out of sync.*cannot read it again", "job", "save", "clicks.conf")
 	shows("version 2 failed before it wrote anything, so version 1 was resumed")

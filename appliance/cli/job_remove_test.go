@@ -5,40 +5,12 @@ package cli_test
 import (
 	"crypto/sha256"
 	"fmt"
-	"io"
 	"net/http"
-	"net/http/cookiejar"
 	"os"
 	"regexp"
 	"strings"
 	"testing"
 )
-
-// signIn returns a function that calls the console's API as an operator.
-func (h *hunt) signIn() func(method, path, body string) (status int, answer string) {
-	const password = "a-long-password-1"
-	add := h.command("user", "add", "ana", "--role", "operator")
-	add.Stdin = strings.NewReader(password + "\n")
-	h.finish(add).check(h.t, 0, nil, nil)
-	jar, _ := cookiejar.New(nil) // it never fails
-	call := func(method, path, body string) (int, string) {
-		h.t.Helper()
-		r, err := http.NewRequestWithContext(h.t.Context(), method, fmt.Sprintf("http://127.0.0.1:%d/api/v1%s", h.home.HTTP, path), strings.NewReader(body))
-		if err != nil {
-			h.t.Fatal(err)
-		}
-		r.Header.Set("Content-Type", "application/json")
-		response, err := (&http.Client{Jar: jar}).Do(r)
-		if err != nil {
-			h.t.Fatal(err)
-		}
-		defer response.Body.Close()
-		answer, _ := io.ReadAll(response.Body)
-		return response.StatusCode, string(answer)
-	}
-	call("POST", "/session", fmt.Sprintf(`{"name": "ana", "password": %q}`, password))
-	return call
-}
 
 func TestRemovingAJobDropsOnlyItsOwnSlot(t *testing.T) {
 	h := newHunt(t)

@@ -72,8 +72,8 @@ func (p proposal) startsOver() bool {
 func (p proposal) needsComparison() bool {
 	waits := p.old.RunVersion != p.old.Version || (p.old.Change.Version != 0 && !p.facts.Running)
 	namesFile := p.Text != "" || p.Resolved != "" || p.RestoreVersion != 0
-	onlySettings := !namesFile && p.Apply == "" && len(p.Delete) == 0 && p.Plan == ""
-	return !p.startsOver() && (p.newFile() || (waits && !onlySettings))
+	asked := p.Compare || len(p.Delete) > 0 || p.Plan != ""
+	return !p.startsOver() && (p.newFile() || asked || (waits && (namesFile || p.Apply != "")))
 }
 
 func (v *Service) propose(ctx context.Context, r Request, run state.Submit) (p proposal, err error) {
@@ -132,7 +132,12 @@ func (v *Service) approve(ctx context.Context, r Request, run state.Submit) (a a
 	switch {
 	case !o.Upgraded:
 		return a, checkOldNodes(o, r)
-	case !o.Compared && !p.newFile(): // an earlier comparison is better than none
+	case p.newFile() || p.restarts():
+	case !o.Compared: // an earlier comparison is better than none
+		return a, nil
+	case p.old.Change.Started && p.facts.Running && len(r.Delete) > 0:
+		return a, submit.Conflict("job %s is carrying out the change already, so its deletions cannot be changed", r.Name)
+	case p.old.Change.Version == 0 && p.old.RunVersion == p.old.Version && len(r.Delete) == 0: // nothing is left to approve
 		return a, nil
 	}
 	deletions, keys := requestedDeletions(o.Tables, r.Delete, strings.Fields(p.old.Change.Requested))
@@ -272,15 +277,16 @@ func (a approved) check(r Request) error {
 		}
 	}
 	if r.Plan != "" && r.Plan != digest {
-		refusal := submit.Conflict("job %s or the schema of its source has changed since the plan was made; review the new plan", r.Name)
-		return StaleError{refusal, a.review}
+		const refusal = "job %s or the schema of its source has changed since the plan was made; review the new plan"
+		return StaleError{submit.Conflict(refusal, r.Name), a.review}
 	}
 	if slices.Equal(r.Delete, []string{NoDeletion}) {
 		return nil
 	}
 	for _, id := range r.Delete {
 		if !slices.Contains(offered, id) {
-			return submit.Invalid("delete: the change does not offer %.200q; it offers: %s", id, cmp.Or(strings.Join(offered, ", "), "nothing"))
+			offers := cmp.Or(strings.Join(offered, ", "), "nothing")
+			return submit.Invalid("delete: the change does not offer %.200q; it offers: %s", id, offers)
 		}
 	}
 	return nil
@@ -308,7 +314,9 @@ func approvalOf(c state.PendingChange) (a change.Approval, err error) {
 }
 
 // pendingChange returns the change that the job's next runs carry out.
-func (p proposal) pendingChange(o Outcome, restricts bool, deletions []change.Deletion, keys []string) (state.PendingChange, error) {
+func (p proposal) pendingChange(
+	o Outcome, restricts bool, deletions []change.Deletion, keys []string,
+) (state.PendingChange, error) {
 	approval, err := json.Marshal(change.Approval{Delete: deletions, Before: o.Before})
 	c := state.PendingChange{Version: p.old.Version}
 	switch {
@@ -349,8 +357,10 @@ func (v *Service) previousVersion(ctx context.Context, p proposal) (int64, error
 		return 0, nil
 	case earlier.Started && p.facts.Running: // the position may come to belong to either of two versions
 		return 0, nil
-	case earlier.Version != 0:
+	case earlier.Previous != 0 || earlier.Started:
 		return earlier.Previous, nil
+	case !p.newFile() && p.old.RunVersion == p.old.Version:
+		return 0, nil
 	case p.old.RunVersion == 0 || p.facts.Last.Status == state.Failed: // no version is known to work
 		return 0, nil
 	}

@@ -13,6 +13,7 @@ func TestP13ARunWroteNothingOnlyIfThatIsCertain(t *testing.T) {
 	t.Parallel()
 	const none, some = `{"SinkWriteCount#t":0}`, `{"SinkWriteCount#t":3}`
 	reported := []state.Pipeline{{ID: 1, Permanent: true}}
+	restarted := []state.Pipeline{{ID: 1, Permanent: true, Restores: 1}}
 	for name, c := range map[string]struct {
 		status     state.Status
 		metrics    string
@@ -26,7 +27,7 @@ func TestP13ARunWroteNothingOnlyIfThatIsCertain(t *testing.T) {
 		"a later row failed":   {state.Failed, some, reported, 7, schedule.MayHaveWritten},
 		"without counters":     {state.Failed, "", reported, 7, schedule.MayHaveWritten},
 		"a lost task":          {state.Failed, none, []state.Pipeline{{ID: 1}}, 7, schedule.MayHaveWritten},
-		"a second attempt":     {state.Failed, none, []state.Pipeline{{ID: 1, Permanent: true, Restores: 1}}, 7, schedule.MayHaveWritten},
+		"a second attempt":     {state.Failed, none, restarted, 7, schedule.MayHaveWritten},
 		"starting":             {state.Running, "", nil, 7, schedule.MayHaveWritten},
 		"checkpointed":         {state.Failed, none, reported, 8, schedule.CarriedOut},
 		"one of two pipelines": {state.Failed, none, []state.Pipeline{{ID: 1}, {ID: 2, Permanent: true}}, 8, schedule.MayHaveWritten},

@@ -71,6 +71,7 @@ func UnapprovedReviewOf(name string, o Outcome) *Review {
 		t := &r.Tables[i]
 		switch {
 		case !o.Streaming:
+			t.Remedy = o.Tables[i].remedy("seikan jobs", name, false)
 		case t.Change == string(change.CopiedAgain):
 			t.Change = string(change.OutOfSync)
 			t.MirrorDeletes = false
@@ -103,7 +104,8 @@ func reviewOf(name string, o Outcome) *Review {
 
 // notCompared returns the review of a change whose effect is unknown, and which may therefore withhold data.
 func notCompared(note string) *Review {
-	return &Review{Note: note, Digest: change.Digest("not compared"), Tables: []ReviewedTable{}, Deletions: []Offer{}, Restricts: true}
+	digest := change.Digest("not compared")
+	return &Review{Note: note, Digest: digest, Tables: []ReviewedTable{}, Deletions: []Offer{}, Restricts: true}
 }
 
 func (r *Review) markRequested(deletions []change.Deletion) {
@@ -130,7 +132,7 @@ func (t TriedTable) reviewed(job string, streaming bool) ReviewedTable {
 		Change:        string(t.Kind),
 		Reason:        t.reason(),
 		Obstacle:      string(t.Obstacle),
-		Remedy:        t.remedy(job, streaming),
+		Remedy:        t.remedy("seikan job", job, streaming),
 		Targets:       t.Targets,
 		NewTargets:    t.NewTargets,
 		MirrorDeletes: t.MirrorDeletes && t.Kind == change.CopiedAgain,
@@ -162,6 +164,8 @@ func (t TriedTable) reason() string {
 	switch {
 	case t.Obstacle == change.CannotReread:
 		return changed + ", but the source cannot read it again."
+	case t.Obstacle == change.WouldDuplicate && slices.Contains(t.Aspects, change.Cursor):
+		return fmt.Sprintf("%s, so its runs fail instead of duplicating the rows of %s.", changed, inWords(t.AppendOnly))
 	case t.Obstacle == change.WouldDuplicate:
 		return fmt.Sprintf("%s, but copying it again would duplicate the rows of %s.", changed, inWords(t.AppendOnly))
 	case !t.KeepsState:
@@ -170,7 +174,8 @@ func (t TriedTable) reason() string {
 	return changed + "."
 }
 
-func (t TriedTable) remedy(job string, streaming bool) string {
+// remedy returns what overcomes the obstacle. jobs is the command for the job's kind of state.
+func (t TriedTable) remedy(jobs, job string, streaming bool) string {
 	switch {
 	case t.Obstacle == change.CannotReread:
 		return "To read what the source still has, empty the job's targets and save with --apply start_over."
@@ -180,7 +185,8 @@ func (t TriedTable) remedy(job string, streaming bool) string {
 		return fmt.Sprintf("Replace %s by a new target, or empty the job's targets and save with --apply start_over.",
 			inWords(t.AppendOnly))
 	}
-	return fmt.Sprintf("Replace %s by a new target, or empty the job's targets and run: seikan job forget %q", inWords(t.AppendOnly), job)
+	return fmt.Sprintf("Replace %s by a new target, or empty the job's targets and run: %s forget %q",
+		inWords(t.AppendOnly), jobs, job)
 }
 
 // inWords joins words as in "a, b and c".

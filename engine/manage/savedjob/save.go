@@ -38,6 +38,8 @@ type Request struct {
 	Delete []string `json:"delete,omitempty"`
 	// Plan is the digest of the plan that was reviewed. The request is refused if the plan has changed since.
 	Plan string `json:"plan,omitempty"`
+	// Compare asks for a plan even if the file is unchanged. It then offers what earlier changes have left in the targets.
+	Compare bool `json:"compare,omitempty"`
 	// Hook, if set, replaces the sealed target of --on-failure and ends a pause, as seikan schedule does.
 	Hook *string `json:"-"`
 }

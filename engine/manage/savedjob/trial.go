@@ -90,11 +90,12 @@ func (p Planner) Try(ctx context.Context, t Trial) (Outcome, error) {
 	if t.Last == nil {
 		return out, nil
 	}
-	before, found, err := p.stored(ctx, *t.Last, built)
+	before, found, err := p.stored(ctx, *t.Last)
 	switch {
 	case err != nil:
 		return out, err
 	case found:
+		before = p.withFullCopies(within, before, built.Version(), *t.Last)
 	case t.Before != nil:
 		out.Before = t.Before
 		before, err = change.Decode(t.Before)
@@ -137,15 +138,36 @@ func (p Planner) lastKeepsState(ctx context.Context, t Trial) bool {
 }
 
 // stored returns the version that is stored with the state of a run.
-func (p Planner) stored(ctx context.Context, last state.Job, next *plan.Plan) (v change.Version, found bool, err error) {
+func (p Planner) stored(ctx context.Context, last state.Job) (v change.Version, found bool, err error) {
 	if last.Mode == streaming {
 		return checkpoint.StoredVersion(ctx, p.Jobs, p.Blobs, last.ID)
 	}
-	readsAll := func(p *plan.Pipeline) bool { return !p.Source.Source.Traits().OnlyNew }
-	if slices.ContainsFunc(next.Pipelines, readsAll) { // nothing is stored about such a source
-		return v, false, nil
+	name, file, err := p.Jobs.Identity(ctx, last)
+	if err != nil {
+		return v, false, err
 	}
-	return incremental.StoredVersion(ctx, p.Blobs, last.Name)
+	return incremental.StoredVersion(ctx, p.Blobs, name, file)
+}
+
+// withFullCopies completes the stored version of a batch job with the tables that every run copies in full, which have no state.
+func (p Planner) withFullCopies(ctx context.Context, stored, after change.Version, last state.Job) change.Version {
+	hasNoState := func(t change.Table) bool { return !t.KeepsState }
+	if last.Mode == streaming || !slices.ContainsFunc(after.Tables, hasNoState) {
+		return stored
+	}
+	others := after // unless the file of the last run says otherwise
+	if last.Text != "" {
+		if old, err := p.Build(ctx, last); err == nil {
+			others = old.Version()
+		}
+	}
+	known := tablesOf(stored)
+	for _, t := range others.Tables {
+		if _, isStored := known[tableID{t.Pipeline, t.Name}]; hasNoState(t) && !isStored {
+			stored.Tables = append(stored.Tables, t)
+		}
+	}
+	return stored
 }
 
 type tableID struct {
@@ -173,6 +195,12 @@ func (o *Outcome) compare(before change.Version, built *plan.Plan) error {
 			return err
 		}
 		t := TriedTable{TableChange: c, KeepsState: is[id].KeepsState, Digest: change.Digest(string(both))}
+		// Rows are deleted by the pass that copies a table again, if its targets can do that.
+		copied := c.Kind == change.Added || c.Kind == change.CopiedAgain
+		if prunes := copied && t.KeepsState && built.Pipelines[c.Pipeline-1].Prunes(c.Table) != nil; !prunes {
+			t.Deletions = slices.DeleteFunc(t.Deletions, func(d change.Deletion) bool { return d.Kind == change.DeleteRows })
+			t.MirrorDeletes = false
+		}
 		for _, r := range is[id].Routes {
 			namesake := slices.ContainsFunc(was[id].Routes, func(old change.Route) bool { return old.TargetName == r.TargetName })
 			hasRows := namesake || !slices.Contains(c.NewTargets, r.TargetName)

@@ -42,7 +42,8 @@ func settleChange(s *state.SavedJob, f Facts) (returns bool) {
 			"correct the cause and run the job, or save another version", failed, c.Previous, c.Version)
 		return false
 	}
-	c.Problem = fmt.Sprintf("%s, so version %d was resumed; correct the cause and save the job with --apply resume", failed, c.Previous)
+	c.Problem = fmt.Sprintf("%s, so version %d was resumed; correct the cause and save the job with --apply resume",
+		failed, c.Previous)
 	s.RunVersion = c.Previous
 	s.Origin.Awaited = true
 	return true

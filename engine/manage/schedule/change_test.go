@@ -32,7 +32,9 @@ func TestP13TheOldVersionResumesOnlyIfThatIsSafe(t *testing.T) {
 		"carried out":      {state.SavedJob{Change: started}, state.Running, CarriedOut, Wait, 2, false, false},
 		"failed later":     {state.SavedJob{Change: started}, state.Failed, CarriedOut, Wait, 2, false, false},
 		"paused":           {state.SavedJob{Change: started, Paused: true}, state.Failed, WroteNothing, Wait, 2, false, true},
-		"run again":        {state.SavedJob{Change: started, Request: state.RequestRun}, state.Failed, WroteNothing, Resume, 2, false, true},
+		"run again": {
+			state.SavedJob{Change: started, Request: state.RequestRun}, state.Failed, WroteNothing, Resume, 2, false, true,
+		},
 	} {
 		c.job.Continuous = true
 		c.job.JobID = "1"

@@ -142,8 +142,8 @@ func (l *List) Settle(ctx context.Context, hasRead func(table string) bool) erro
 
 // StoredVersion returns the version of a job that its cursors and lists of delivered files belong to. A target that is out of sync
 // differs from every version. found is false if the job has no state, or only that of a release before 0.3.0.
-func StoredVersion(ctx context.Context, blobs storage.Store, name string) (v change.Version, found bool, err error) {
-	l := List{Blobs: blobs, folder: folderOf(name, "")}
+func StoredVersion(ctx context.Context, blobs storage.Store, name, file string) (v change.Version, found bool, err error) {
+	l := List{Blobs: blobs, folder: folderOf(name, file)}
 	if _, err := l.refresh(ctx); err != nil {
 		return v, false, err
 	}

@@ -159,7 +159,7 @@ func TestP13StateBelongsToASourceAndATarget(t *testing.T) {
 func TestStoredVersion(t *testing.T) {
 	j := newJob(t)
 	changes := func(after string) (out []string) {
-		stored, found, err := StoredVersion(t.Context(), j.list.Blobs, "job")
+		stored, found, err := StoredVersion(t.Context(), j.list.Blobs, "job", "")
 		j.check(err)
 		for _, c := range change.Compare(stored, versionOf(after)) {
 			out = append(out, fmt.Sprint(found, " ", c.Table, " ", c.Kind))
