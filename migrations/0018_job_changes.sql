@@ -99,3 +99,12 @@ CREATE TABLE accepted_schema (
   definitions BLOB NOT NULL,
   PRIMARY KEY (owner, pipeline_id)
 ) STRICT;
+
+-- How many rejected rows each run keeps in the checkpoint storage, as the master last counted them. name is the job's name in
+-- alerts. A row stays as long as the rejected rows do, which may be longer than the run's own row.
+CREATE TABLE kept_rejected (
+  job_id TEXT PRIMARY KEY,
+  name TEXT NOT NULL,
+  row_count INTEGER NOT NULL,
+  since_ms INTEGER NOT NULL
+) STRICT;

@@ -28,6 +28,7 @@ func rejectedCommand(t *terminal, output *string, with func(ctx context.Context,
 	f := c.Flags()
 	f.BoolVar(&retry, "retry", false, "write the rows to their targets; exit code 1 if some remain")
 	f.BoolVar(&discard, "discard", false, "delete the rows")
+	f.BoolVar(&r.AllRuns, "all-runs", false, "also the rows that other runs of the job keep")
 	f.StringVar(&r.Search, "search", "", "only rows with this `TEXT` in their table or reason")
 	f.StringSliceVar(&r.IDs, "id", nil, "only these rows")
 	f.StringVar(&file, "file", "", "job `FILE` for a retry without a cluster, which stores no passwords")
@@ -56,7 +57,9 @@ func rejectedCommand(t *terminal, output *string, with func(ctx context.Context,
 					return failed
 				}
 				defer release()
-				out, err = (&rejected.Service{Jobs: here.l.Jobs, Blobs: here.l.Master.Blobs, Write: t.retryWith(file, variables)}).DoHere(c.Context(), r)
+				service := rejected.Service{Jobs: here.l.Jobs, Blobs: here.l.Master.Blobs, Write: t.retryWith(file, variables),
+					Unnamed: submit.Unnamed}
+				out, err = service.DoHere(c.Context(), r)
 			} else {
 				err = l.(clusterJobs).Ask(c.Context(), "rejected", r, &out)
 			}

@@ -28,6 +28,41 @@ sink { Jdbc { url = "jdbc:sqlite:to.db", database = main, table = t, generate_si
 	h.says(0, `(?s)rows_rejected.*\(2\)`, "jobs", "report", "load") // the kept row and the discarded one
 }
 
+func TestRejectedRowsStayAnIssueUntilNoRunKeepsAny(t *testing.T) {
+	h := newHunt(t)
+	h.query("from.db", "CREATE TABLE t (id INTEGER PRIMARY KEY, v TEXT); INSERT INTO t VALUES (1, 'a'), (2, 'bad')")
+	h.query("to.db", `CREATE TABLE t (id INTEGER PRIMARY KEY, v TEXT);
+		CREATE TRIGGER picky BEFORE INSERT ON t WHEN new.v = 'bad' BEGIN SELECT RAISE(ABORT, 'not wanted'); END`)
+	h.file("load.conf", `env { job.name = load, dirty.max-count = 9 }
+source { Jdbc { url = "jdbc:sqlite:from.db", table_path = t } }
+sink { Jdbc { url = "jdbc:sqlite:to.db", database = main, table = t, generate_sink_sql = true, primary_keys = [id] } }`)
+	node := h.startNode()
+	call := h.signIn()
+	answers := func(path, pattern string) bool {
+		_, answer := call("GET", path, "")
+		return regexp.MustCompile(pattern).MatchString(answer)
+	}
+	const firing = `"kind":"rejected_rows"[^}]*"fired_ms":\d+[^}]*}`
+	const resolved = `"kind":"rejected_rows"[^}]*"resolved_ms":[1-9]`
+	h.output(0, "alert", "rule", "set", "open", "--kind", "rejected_rows")
+	for run := 1; run <= 2; run++ {
+		h.output(0, "job", "submit", "load.conf", "--wait")
+		issue := fmt.Sprintf(`"kind":"rows_rejected"[^}]*"job_name":"load"[^}]*"count":%d`, run)
+		node.waitFor("the issue", func() bool { return answers("/overview", issue) })
+	}
+	node.waitFor("the alert", func() bool { return answers("/alerts", firing) })
+
+	h.query("to.db", "DROP TRIGGER picky")
+	h.says(0, `1 row retried, 0 rows kept`, "job", "rejected", "-m", "cluster", "load", "--retry")
+	if !answers("/overview", `"kind":"rows_rejected"[^}]*"count":1`) || answers("/alerts", resolved) {
+		t.Error("the row of the first run is no longer open")
+	}
+	h.says(0, `1 row discarded, 0 rows kept`, "job", "rejected", "-m", "cluster", "load", "--all-runs", "--discard")
+	node.waitFor("the end of the issue and the alert", func() bool {
+		return !answers("/overview", "rows_rejected") && answers("/alerts", resolved)
+	})
+}
+
 func TestRetriesOfKeylessRowsWriteWhatTheSourceStillHasOnce(t *testing.T) {
 	h := newHunt(t)
 	h.query("from.db", "CREATE TABLE t (v TEXT); INSERT INTO t VALUES ('twin'), ('twin'), ('old')")

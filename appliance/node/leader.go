@@ -94,6 +94,7 @@ func (l *leader) lead(ctx context.Context, changes <-chan struct{}) {
 	wg.Go(func() { l.verifySavedJobs(ctx) })
 	wg.Go(func() { l.cleanUp(ctx) })
 	wg.Go(func() { l.expireRowData(ctx) })
+	wg.Go(func() { l.countRejected(ctx) })
 	if l.Config.EarlyDeathProof {
 		wg.Go(func() { l.quorum.ProveDeaths(ctx) })
 	}

@@ -19,6 +19,7 @@ import (
 	"seikan/engine/manage/connection"
 	"seikan/engine/manage/hashkey"
 	"seikan/engine/manage/savedjob"
+	"seikan/engine/manage/submit"
 	"seikan/engine/manage/upload"
 	"seikan/engine/runtime/rejected"
 	"seikan/engine/runtime/rpc"
@@ -49,7 +50,8 @@ func (s *Server) startServices() {
 		Log:      s.Log,
 	}
 	s.services.Saved.Plugins = consoleControl{s}.Plugins
-	*s.services.Rejected = rejected.Service{Jobs: s.jobs, Blobs: s.Blobs, Write: s.retryRejected, AtMaster: s.changeRejected}
+	*s.services.Rejected = rejected.Service{Jobs: s.jobs, Blobs: s.Blobs, Write: s.retryRejected, AtMaster: s.changeRejected,
+		Unnamed: submit.Unnamed}
 	*s.services.HashKey = hashkey.Store{Jobs: s.jobs, Sealer: sealer, Former: s.keys.Former}
 	*s.services.Uploads = upload.Store{Blobs: s.Blobs}
 	*s.services.Connections = connection.Service{Jobs: s.jobs, Sealer: sealer, Everywhere: s.probeEverywhere, Upgraded: s.upgraded, Admit: s.jobAPI.gate.admit}
@@ -173,6 +175,14 @@ func (l *leader) cleanUp(ctx context.Context) {
 	}
 }
 
+// countRejected keeps the numbers of rejected rows up to date while this node is master.
+func (l *leader) countRejected(ctx context.Context) {
+	failures := outage.Log{To: l.Log, Tolerate: 1, What: "cannot count the rejected rows; retrying"}
+	for clock.Sleep(ctx, 2*time.Second) == nil {
+		failures.Note(ctx, l.services.Rejected.CountIfDue(ctx))
+	}
+}
+
 // expireRowData deletes old rejected rows and unused uploads while this node is master.
 func (l *leader) expireRowData(ctx context.Context) {
 	failures := outage.Log{To: l.Log, What: "cannot delete old rejected rows or uploads; retrying"}
@@ -185,7 +195,8 @@ func (l *leader) expireRowData(ctx context.Context) {
 func (l *leader) monitorAlerts(ctx context.Context) {
 	service := *l.services.Alerts
 	service.Jobs = l.Master.Jobs // a deposed master then reads no more messages
-	(&alert.Monitor{Service: &service, Master: l.Master, Log: l.Log, Members: func() map[string]bool {
+	countedAt := l.services.Rejected.CountedAt
+	(&alert.Monitor{Service: &service, Master: l.Master, Log: l.Log, CountedAt: countedAt, Members: func() map[string]bool {
 		lost := map[string]bool{}
 		for _, n := range l.members() {
 			lost[n.Addr] = !n.Online && !n.Stopped

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"maps"
+	"slices"
 
 	"seikan/db"
 	"seikan/engine/foundation/report"
@@ -26,7 +27,7 @@ func (s storedReport) rejected(table string) (n int64) {
 	return n
 }
 
-// afterRetries returns the report without the differences that retries have removed.
+// afterRetries returns the report with the retried rows counted as written, and without the differences that they were.
 func (s storedReport) afterRetries() report.Report {
 	out := s.Report
 	out.Differences = nil
@@ -38,6 +39,16 @@ func (s storedReport) afterRetries() report.Report {
 			d.Count -= retried
 		}
 		out.Differences = append(out.Differences, d)
+	}
+	left := maps.Clone(s.Retried)
+	out.Tables = slices.Clone(s.Tables)
+	for i := range out.Tables {
+		t := &out.Tables[i]
+		if n := min(left[t.Table], t.Rejected); n > 0 {
+			t.Rejected -= n
+			t.Written += n
+			left[t.Table] -= n
+		}
 	}
 	return out
 }

@@ -28,7 +28,8 @@ type issueFacts struct {
 	schemas []Issue
 	// state is the share of the state's limit that is in use.
 	state    float64
-	cleanups []state.Cleanup // the oldest first
+	cleanups []state.Cleanup      // the oldest first
+	rejected []state.KeptRejected // the oldest first
 }
 
 // issuesOf returns what needs attention, the worst first.
@@ -74,6 +75,7 @@ func issuesOf(f issueFacts) []Issue {
 	}
 	out = append(out, cleanupIssues(f.cleanups)...)
 	out = append(out, f.schemas...)
+	out = append(out, rejectedIssues(f.rejected)...)
 	for _, n := range f.nodes {
 		if n.State == "offline" {
 			issue := Issue{Kind: IssueNodeOffline, AtMS: f.now, Node: n.Addr}
@@ -104,6 +106,22 @@ func cleanupIssues(cleanups []state.Cleanup) (out []Issue) {
 		}
 		out = append(out, Issue{Kind: IssueCleanupPending, AtMS: c.CreatedMS, JobName: c.Job, Count: 1, Cleanup: &c,
 			Detail: c.Name + " is not deleted: " + c.Problem})
+	}
+	return out
+}
+
+// rejectedIssues returns an issue for each job that keeps rejected rows.
+func rejectedIssues(kept []state.KeptRejected) (out []Issue) {
+	byName := map[string]int{} // index in out
+	for _, k := range kept {
+		i, known := byName[k.Name]
+		if !known {
+			i = len(out)
+			byName[k.Name] = i
+			out = append(out, Issue{Kind: IssueRowsRejected, AtMS: k.Since.UnixMilli(), JobName: k.Name})
+		}
+		out[i].JobID = k.JobID
+		out[i].Count += int(k.Rows)
 	}
 	return out
 }

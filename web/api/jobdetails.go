@@ -88,6 +88,15 @@ func (a *API) job(c *Call) error {
 		out.RestartCount += int(p.Restores)
 		out.Permanent = out.Permanent || p.Permanent && e.row.Status.Ended()
 	}
+	kept, err := a.b.Jobs().KeptRejected(db.Stale(c.ctx()))
+	if err != nil {
+		return err
+	}
+	for _, k := range kept {
+		if k.JobID == e.row.ID || k.Name == e.job.JobName {
+			out.OpenRejectedRows += k.Rows
+		}
+	}
 	if out.Actions, err = a.actions(c.ctx(), e); err != nil {
 		return err
 	}

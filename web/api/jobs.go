@@ -69,10 +69,12 @@ type JobList struct {
 // JobDetails is what a job's page shows above its tabs.
 type JobDetails struct {
 	Job
-	Delivery         string `json:"delivery"` // exactly-once, at-least-once or best-effort; "": unknown
-	CheckpointMS     *int64 `json:"checkpoint_ms"`
-	CheckpointID     int64  `json:"checkpoint_id,omitempty"`
-	RestoredFrom     string `json:"restored_from,omitempty"` // such as "savepoint 12"
+	Delivery     string `json:"delivery"` // exactly-once, at-least-once or best-effort; "": unknown
+	CheckpointMS *int64 `json:"checkpoint_ms"`
+	CheckpointID int64  `json:"checkpoint_id,omitempty"`
+	RestoredFrom string `json:"restored_from,omitempty"` // such as "savepoint 12"
+	// OpenRejectedRows counts the rejected rows of all runs of the job that are neither written nor discarded.
+	OpenRejectedRows int64  `json:"open_rejected_rows,omitempty"`
 	Runs             int    `json:"runs"`
 	Tables           int    `json:"tables"` // of its sources
 	Exceptions       int    `json:"exceptions"`

@@ -37,7 +37,11 @@ func (a *API) overview(c *Call) error {
 	if err != nil {
 		return err
 	}
-	issues := issuesOf(issueFacts{cleanups: cleanups, schemas: schemas,
+	kept, err := a.b.Jobs().KeptRejected(db.Stale(c.ctx()))
+	if err != nil {
+		return err
+	}
+	issues := issuesOf(issueFacts{cleanups: cleanups, schemas: schemas, rejected: kept,
 		now: out.AtMS, jobs: jobs, nodes: nodes, spare: spare(facts), failing: failing, state: stateUse(nodes)})
 	out.IssueCount = len(issues)
 	out.Issues = issues[:min(len(issues), 5)]

@@ -47,6 +47,11 @@ func (a *API) jobTables(c *Call) error {
 	if err != nil {
 		return err
 	}
+	retried, err := a.b.Jobs().RetriedRows(db.Stale(c.ctx()), e.row.ID)
+	if err != nil {
+		return err
+	}
+	countRetries(all, retried)
 	addChecks(all, checks, e.row.Status == state.Finished)
 	out := addProgress(all, e.row, progress)
 	q := strings.ToLower(c.QueryParam("q"))
@@ -64,6 +69,16 @@ func (a *API) jobTables(c *Call) error {
 	part, next := cut(all, p, place)
 	out.Tables, out.Next = append(out.Tables, part...), next
 	return c.answer(out)
+}
+
+// countRetries counts the rejected rows that retries have written as written ones.
+func countRetries(tables []TableStats, retried map[string]int64) {
+	for i := range tables {
+		t := &tables[i]
+		n := min(retried[t.Table], t.RejectedRows)
+		t.RejectedRows -= n
+		t.SinkRows += n
+	}
 }
 
 // countersOf returns a job's counters, and how much they grow each second: now, or on average if the job has ended.

@@ -20,6 +20,7 @@ type Facts struct {
 	Ended     []EndedRun               // since the last evaluation, in order
 	Offline   map[string]time.Duration // for how long each member has not responded, by address; 0: it does
 	Successes map[string]int64         // when jobs last finished, in milliseconds
+	CountedAt time.Time                // JobFacts.Kept includes the rows that were rejected until then
 }
 
 // JobFacts describe a job.
@@ -29,6 +30,7 @@ type JobFacts struct {
 	Rate              *master.JobRate // nil: unknown
 	Counted           bool            // Written and Rejected are known
 	Written, Rejected int64           // in this run
+	Kept, MostKept    int64           // rejected rows that are neither written nor discarded: of all runs, and of the one with the most
 	Unsynced          int             // tables that need a resync
 	SchemaChanges     int             // tables whose schema changes wait for approval
 	Difference        string          // one that the last comparison has found
@@ -160,6 +162,9 @@ func (e *evaluation) checkJobs() {
 		}
 		lastSuccess := time.UnixMilli(e.facts.Successes[name])
 		v := checkJob(e.rule, j, e.open[name], e.facts.Now, lastSuccess)
+		if e.rule.Kind == RejectedRows && !j.Removed {
+			v = checkRejectedRows(e.rule, j, e.open[name], e.facts.CountedAt)
+		}
 		e.apply(v, name, j.Run.ID, j.Written+j.Rejected)
 	}
 }
@@ -198,7 +203,7 @@ func checkEndedRun(r state.AlertRule, e EndedRun) verdict {
 	case r.Kind == Differences:
 		return checkReport(e.Report, e.Status == state.Finished)
 	}
-	return verdict{clear: (r.Kind == Failed || r.Kind == RejectedRows) && e.Status == state.Finished}
+	return verdict{clear: r.Kind == Failed && e.Status == state.Finished}
 }
 
 // checkJob applies a rule to the present state of a job. open is its alert, or zero.
@@ -285,8 +290,6 @@ func checkRunningJob(r state.AlertRule, j *JobFacts, open state.Alert) verdict {
 			return holds("tables that may differ from the source: %d", j.Unsynced)
 		}
 		return verdict{clear: true}
-	case RejectedRows:
-		return checkRejectedRows(r, j, open)
 	case Differences:
 		return checkReport(j.Report, j.Recovered) // a restarted job may need some rows to find a difference again
 	case Stalled:
@@ -299,13 +302,15 @@ func checkRunningJob(r state.AlertRule, j *JobFacts, open state.Alert) verdict {
 	return verdict{}
 }
 
-func checkRejectedRows(r state.AlertRule, j *JobFacts, open state.Alert) verdict {
-	tooMany := j.Rejected > r.Threshold
-	if tooMany && j.Run.Status == state.Running && j.Rate != nil {
-		return holds("rejected rows: %d", j.Rejected)
-	}
-	if !tooMany && j.Counted && j.Run.Mode == "STREAMING" && j.restartedSince(open) {
-		return moot("the job was restarted")
+// checkRejectedRows fires for a run with too many rejected rows, and resolves only when the job keeps none. Neither a pause nor
+// a later run writes them.
+func checkRejectedRows(r state.AlertRule, j *JobFacts, open state.Alert, countedAt time.Time) verdict {
+	tooMany := j.MostKept > r.Threshold || j.Rejected > r.Threshold
+	switch {
+	case j.Kept == 0:
+		return verdict{clear: countedAt.UnixMilli() > open.FiredMS}
+	case tooMany && !j.Saved.Paused:
+		return holds("rejected rows: %d", max(j.Kept, j.Rejected))
 	}
 	return verdict{}
 }

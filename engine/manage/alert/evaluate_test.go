@@ -39,13 +39,15 @@ func TestEachRuleFiresOnceAndResolvesOnce(t *testing.T) {
 	reported := func(status state.Status, codes ...string) Facts {
 		return Facts{Ended: []EndedRun{{Name: "orders", Status: status, Report: state.ReportSummary{Codes: codes, Complete: true}}}}
 	}
+	counted := job(JobFacts{})
+	counted.CountedAt = now.Add(time.Second)
 	cases := map[string]struct{ bad, undecided, good Facts }{
 		Failed:       {ended(state.Failed, 0), job(JobFacts{Run: run}), ended(state.Finished, 0)},
 		Stalled:      {stream(5, master.JobRate{StalledMS: 60_000}), stream(5, master.JobRate{}), stream(6, master.JobRate{})},
 		Lag:          {stream(5, master.JobRate{LagMS: 301_000}), stream(6, master.JobRate{LagMS: 299_000}), stream(7, master.JobRate{})},
 		OutOfSync:    {job(JobFacts{Run: run, Unsynced: 1}), job(JobFacts{}), job(JobFacts{Run: run})},
 		RetainedLog:  {retained(81), retained(79), retained(10)},
-		RejectedRows: {ended(state.Finished, 1), ended(state.Canceled, 0), ended(state.Finished, 0)},
+		RejectedRows: {job(JobFacts{Kept: 1, MostKept: 1}), ended(state.Finished, 0), counted},
 		Differences:  {reported(state.Failed, "rows_missing"), reported(state.Failed), reported(state.Finished)},
 		Cleanup:      {job(JobFacts{Removed: true, Uncleaned: "slot s"}), Facts{}, job(JobFacts{Removed: true})},
 		MissedStart:  {nightly(1, 0), Facts{}, nightly(0, 0)},
@@ -69,6 +71,29 @@ func TestEachRuleFiresOnceAndResolvesOnce(t *testing.T) {
 		}
 		if got != "fired at 2, resolved at 5" {
 			t.Errorf("%s: %s", name, got)
+		}
+	}
+}
+
+func TestRejectedRowsAlertUntilNoneIsKept(t *testing.T) {
+	t.Parallel()
+	rule := state.AlertRule{Kind: RejectedRows, Threshold: 2}
+	firing := state.Alert{FiredMS: 1000}
+	paused := state.SavedJob{Paused: true}
+	for name, c := range map[string]struct {
+		job       JobFacts
+		countedMS int64
+		want      verdict
+	}{
+		"too many in one run":      {JobFacts{Kept: 4, MostKept: 3}, 2000, holds("rejected rows: 4")},
+		"more than can be kept":    {JobFacts{Kept: 1, MostKept: 1, Rejected: 9}, 2000, holds("rejected rows: 9")},
+		"some are left":            {JobFacts{Kept: 1, MostKept: 1}, 2000, verdict{}},
+		"paused":                   {JobFacts{Kept: 3, MostKept: 3, Saved: paused}, 2000, verdict{}},
+		"not counted yet":          {JobFacts{Rejected: 3}, 500, verdict{}},
+		"all written or discarded": {JobFacts{Rejected: 3}, 2000, verdict{clear: true}},
+	} {
+		if got := checkRejectedRows(rule, &c.job, firing, time.UnixMilli(c.countedMS)); got != c.want {
+			t.Errorf("%s: %+v, want %+v", name, got, c.want)
 		}
 	}
 }

@@ -41,6 +41,9 @@ func (m *Monitor) gather(
 	if err := m.addSchemaChanges(ctx, &f, names); err != nil {
 		return f, err
 	}
+	if err := m.addKeptRows(ctx, &f); err != nil {
+		return f, err
+	}
 	if err := m.addRecoveries(ctx, &f, firing); err != nil {
 		return f, err
 	}
@@ -167,6 +170,20 @@ func (m *Monitor) addSchemaChanges(ctx context.Context, f *Facts, names savedNam
 	waiting, err := m.Jobs.WaitingSchemaChanges(ctx)
 	for _, w := range waiting {
 		f.job(names.of(w.JobID, w.JobName)).SchemaChanges += w.Tables
+	}
+	return err
+}
+
+// addKeptRows adds the rejected rows that are neither written nor discarded.
+func (m *Monitor) addKeptRows(ctx context.Context, f *Facts) error {
+	if m.CountedAt != nil { // before the counts are read, which are then at least as new
+		f.CountedAt = m.CountedAt()
+	}
+	kept, err := m.Jobs.KeptRejected(ctx)
+	for _, k := range kept {
+		j := f.job(k.Name)
+		j.Kept += k.Rows
+		j.MostKept = max(j.MostKept, k.Rows)
 	}
 	return err
 }

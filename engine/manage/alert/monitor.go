@@ -20,6 +20,8 @@ import (
 
 // Monitor applies the rules and delivers messages on the master. Everything that it must not forget is in the state.
 type Monitor struct {
+	// CountedAt returns when the master last began to count the rejected rows that jobs keep. It may be nil.
+	CountedAt func() time.Time
 	*Service
 	Master *master.Cluster
 	// Members returns whether each member of the cluster is lost, by address. A node that was stopped on request is not.

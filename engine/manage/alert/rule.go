@@ -86,7 +86,7 @@ var Kinds = map[string]Kind{
 	RejectedRows: {
 		Unit:     Rows,
 		fired:    "Job %s rejected rows",
-		resolved: "Job %s finished without too many rejected rows",
+		resolved: "The rejected rows of job %s are written or discarded",
 		nextStep: "Retry or discard them under Rejected rows.",
 	},
 	Differences: {

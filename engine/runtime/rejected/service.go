@@ -24,8 +24,11 @@ type Service struct {
 	Write func(ctx context.Context, jobID string, rows []Row) (map[string]error, error)
 	// AtMaster calls DoHere on the master, so that two nodes do not write the same row.
 	AtMaster func(context.Context, Request) (Result, error)
+	// Unnamed reports whether a job name is a default, which unrelated jobs share. It may be nil.
+	Unnamed func(name string) bool
 
 	changing sync.Mutex
+	census   census
 }
 
 // Request selects rows of a job, and says what to do with them.
@@ -35,6 +38,7 @@ type Request struct {
 	IDs     []string `json:"ids,omitempty"`      // default: all
 	Search  string   `json:"search,omitempty"`   // part of the table or of the reason
 	UntilMS int64    `json:"until_ms,omitempty"` // leaves out rows that were rejected later
+	AllRuns bool     `json:"all_runs,omitempty"` // also the rows that other runs of the same job keep
 	Limit   int      `json:"limit,omitempty"`    // of the rows in the result; default: all
 }
 
@@ -71,6 +75,36 @@ func (s *Service) DoHere(ctx context.Context, r Request) (out Result, err error)
 		s.changing.Lock()
 		defer s.changing.Unlock()
 	}
+	runs := []string{r.JobID}
+	if r.AllRuns {
+		if runs, err = s.runsOf(ctx, r.JobID); err != nil {
+			return out, err
+		}
+	}
+	out.Rows = []Row{}
+	for _, r.JobID = range runs {
+		ofRun, err := s.doForRun(ctx, r)
+		out.Rows = append(out.Rows, ofRun.Rows...)
+		out.Total += ofRun.Total
+		out.Removed += ofRun.Removed
+		if err != nil {
+			return out, err
+		}
+	}
+	if r.Limit > 0 {
+		out.Rows = out.Rows[:min(len(out.Rows), r.Limit)]
+	}
+	if out.Removed == 0 {
+		return out, nil
+	}
+	if err := s.recount(context.WithoutCancel(ctx)); err != nil {
+		return out, fmt.Errorf("the rows are removed, but the overview still counts them: %w", err)
+	}
+	return out, nil
+}
+
+// doForRun carries out a request for the rows of one job ID.
+func (s *Service) doForRun(ctx context.Context, r Request) (out Result, err error) {
 	objects, err := read(ctx, s.Blobs, r.JobID)
 	out.Rows = r.selected(objects)
 	if err != nil || len(out.Rows) == 0 {
@@ -91,6 +125,7 @@ func (s *Service) DoHere(ctx context.Context, r Request) (out Result, err error)
 	for i := range out.Rows {
 		row := &out.Rows[i]
 		row.Values = nil
+		row.JobID = r.JobID
 		if problems[row.ID] != nil {
 			row.Reason = secret.Mask(problems[row.ID].Error())
 		} else if r.Action != "list" {

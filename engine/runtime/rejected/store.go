@@ -47,6 +47,7 @@ type Row struct {
 	Pipeline int    `json:"pipeline"`
 	Action   string `json:"action"`           // the source, transform or sink that has rejected it
 	Values   []byte `json:"values,omitempty"` // for a retry; not in lists
+	JobID    string `json:"job_id,omitempty"` // of the run that has rejected it; only in lists
 }
 
 func folder(jobID string) string { return root + jobID + "/" }

@@ -86,6 +86,8 @@ function step({ kind, job_id: job, node }: Issue) {
       return [`/jobs/${job}`, 'viewGraph'] as const
     case 'checkpoints_failing':
       return [`/jobs/${job}#checkpoints`, 'viewCheckpoints'] as const
+    case 'rows_rejected':
+      return [`/jobs/${job}#rejected`, 'viewRejected'] as const
     case 'schema_changed':
     case 'job_waiting':
       return [`/jobs/${job}`, 'viewJob'] as const
@@ -114,6 +116,8 @@ function sentence(issue: Issue, now: number, t: ReturnType<typeof useText>, form
       return t('stateFull')
     case 'no_standby':
       return t('noStandby')
+    case 'rows_rejected':
+      return t('rowsRejected', { count })
     case 'schema_changed':
       return t('schemaChanged', { count })
     case 'job_waiting':

@@ -1,0 +1,92 @@
+package state
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"seikan/db"
+	"seikan/engine/foundation/report"
+)
+
+// KeptRejected counts the rejected rows of a job ID that are neither written nor discarded.
+type KeptRejected struct {
+	JobID string
+	Name  string // of its saved job, or else its own, or else JobID
+	Rows  int64
+	Since time.Time // when the first were counted
+}
+
+// KeptRejected lists the job IDs that keep rejected rows, the oldest first.
+func (j *Jobs) KeptRejected(ctx context.Context) ([]KeptRejected, error) {
+	scan := func(r *row) KeptRejected { return KeptRejected{r.text(), r.text(), r.number(), r.time()} }
+	return list(ctx, j, scan, "SELECT job_id, name, row_count, since_ms FROM kept_rejected ORDER BY since_ms, job_id")
+}
+
+// SaveKeptRejected replaces the counts, which are given by job ID. nameOf is called for the IDs that had none. It returns
+// ErrUpgrading until the schema has the counts.
+func (j *Jobs) SaveKeptRejected(ctx context.Context, counts map[string]int64, nameOf func(jobID string) (string, error)) error {
+	return j.do(ctx, "save the numbers of rejected rows", func() ([]db.Statement, error) {
+		if _, err := j.query(ctx, "SELECT 1 FROM kept_rejected LIMIT 0"); err != nil {
+			return nil, err
+		}
+		stored, err := j.KeptRejected(ctx)
+		if err != nil {
+			return nil, err
+		}
+		var out []db.Statement
+		added := maps.Clone(counts)
+		for _, k := range stored {
+			delete(added, k.JobID)
+			switch rows := counts[k.JobID]; {
+			case rows == 0:
+				out = append(out, db.S("DELETE FROM kept_rejected WHERE job_id = ?", k.JobID))
+			case rows != k.Rows:
+				out = append(out, db.S("UPDATE kept_rejected SET row_count = ? WHERE job_id = ?", rows, k.JobID))
+			}
+		}
+		for _, id := range slices.Sorted(maps.Keys(added)) {
+			if added[id] == 0 {
+				continue
+			}
+			name, err := nameOf(id)
+			if err != nil {
+				return nil, err
+			}
+			out = append(out, db.S("INSERT OR REPLACE INTO kept_rejected VALUES (?, ?, ?, ?)", id, name, added[id], j.now().UnixMilli()))
+		}
+		return out, nil
+	})
+}
+
+// RejectionsChange returns a number that changes whenever a report with rejected rows is stored.
+func (j *Jobs) RejectionsChange(ctx context.Context) (int64, error) {
+	const newest = "SELECT change FROM run_report WHERE instr(codes, ?) ORDER BY change DESC LIMIT 1"
+	changes, err := list(ctx, j, (*row).number, newest, string(report.RowsRejected))
+	if len(changes) == 0 {
+		return 0, err
+	}
+	return changes[0], err
+}
+
+// RetriedRows returns, by table, how many of the rows that a job ID has rejected were written by retries.
+func (j *Jobs) RetriedRows(ctx context.Context, jobID string) (map[string]int64, error) {
+	const newest = `SELECT report FROM run_report r WHERE job_id = ?
+		AND run_no = (SELECT max(run_no) FROM run_report WHERE job_id = r.job_id AND pipeline_id = r.pipeline_id)`
+	packed, err := list(ctx, j, (*row).blob, newest, jobID)
+	if err != nil {
+		return nil, err
+	}
+	retried := map[string]int64{}
+	for _, data := range packed {
+		stored, err := unpackReport(data)
+		if err != nil {
+			return nil, err
+		}
+		for table, n := range stored.Retried {
+			retried[table] += n
+		}
+	}
+	return retried, nil
+}

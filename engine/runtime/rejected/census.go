@@ -1,0 +1,128 @@
+package rejected
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"sync"
+	"time"
+
+	"seikan/db"
+	"seikan/db/state"
+)
+
+// census keeps the counts of the state store equal to the storage, so that issues and alerts need no access to the storage.
+type census struct {
+	mu      sync.Mutex // held while counting, so that an older count never replaces a newer one
+	change  int64      // state.Jobs.RejectionsChange at the last count
+	settled bool       // the last two counts had the same change
+
+	timeMu sync.Mutex
+	began  time.Time // of the last count that succeeded
+}
+
+// CountedAt returns when the last count of this process began. The counts include every row that was stored before.
+func (s *Service) CountedAt() time.Time {
+	s.census.timeMu.Lock()
+	defer s.census.timeMu.Unlock()
+	return s.census.began
+}
+
+// CountIfDue updates state.Jobs.KeptRejected if a run has reported rejected rows, and every ExpireEvery. The master calls it
+// regularly. Each report causes two counts, because a task may store its rows just after it.
+func (s *Service) CountIfDue(ctx context.Context) error {
+	change, err := s.Jobs.RejectionsChange(db.Stale(ctx))
+	if err != nil {
+		return err
+	}
+	s.census.mu.Lock()
+	defer s.census.mu.Unlock()
+	unchanged := change == s.census.change
+	if unchanged && s.census.settled && time.Since(s.CountedAt()) < ExpireEvery {
+		return nil
+	}
+	if err := s.count(ctx); err != nil {
+		return err
+	}
+	s.census.change = change
+	s.census.settled = unchanged
+	return nil
+}
+
+// recount updates the counts after rows were removed.
+func (s *Service) recount(ctx context.Context) error {
+	s.census.mu.Lock()
+	defer s.census.mu.Unlock()
+	s.census.settled = false // CountIfDue repeats a count that fails
+	return s.count(ctx)
+}
+
+func (s *Service) count(ctx context.Context) error {
+	began := time.Now()
+	counts, err := CountByJob(ctx, s.Blobs)
+	if err != nil {
+		return err
+	}
+	err = s.Jobs.SaveKeptRejected(ctx, counts, func(jobID string) (string, error) { return s.nameOf(ctx, jobID) })
+	if err != nil && !errors.Is(err, state.ErrUpgrading) {
+		return err
+	}
+	s.census.timeMu.Lock()
+	defer s.census.timeMu.Unlock()
+	s.census.began = began
+	return nil
+}
+
+// nameOf returns state.KeptRejected.Name.
+func (s *Service) nameOf(ctx context.Context, jobID string) (string, error) {
+	saved, err := s.Jobs.SavedJobHeads(ctx)
+	if err != nil {
+		return "", err
+	}
+	if i := slices.IndexFunc(saved, func(j state.SavedJob) bool { return j.JobID == jobID }); i >= 0 {
+		return saved[i].Name, nil
+	}
+	run, err := s.Jobs.Job(ctx, jobID)
+	if err != nil && !errors.Is(err, state.ErrNotFound) {
+		return "", err
+	}
+	if s.Unnamed != nil && s.Unnamed(run.Name) {
+		return jobID, nil
+	}
+	return cmp.Or(run.Name, jobID), nil
+}
+
+// runsOf returns a job ID, followed by the others of the same job that keep rows, the newest first.
+func (s *Service) runsOf(ctx context.Context, jobID string) ([]string, error) {
+	name, err := s.nameOf(ctx, jobID)
+	if err != nil {
+		return nil, err
+	}
+	counts, err := CountByJob(ctx, s.Blobs)
+	if err != nil {
+		return nil, err
+	}
+	kept, err := s.Jobs.KeptRejected(ctx)
+	if err != nil {
+		return nil, err
+	}
+	names := map[string]string{}
+	for _, k := range kept {
+		names[k.JobID] = k.Name
+	}
+	var others []string
+	for id := range counts {
+		if names[id] == "" { // not counted yet, or without a cluster
+			if names[id], err = s.nameOf(ctx, id); err != nil {
+				return nil, err
+			}
+		}
+		if id != jobID && names[id] == name && validJobID.MatchString(id) {
+			others = append(others, id)
+		}
+	}
+	slices.Sort(others)
+	slices.Reverse(others)
+	return append([]string{jobID}, others...), nil
+}
