@@ -38,3 +38,27 @@ func TestMasksApplyToTheSnapshotAndTheLog(t *testing.T) {
 	h.says(0, `"id = \[withheld\], email = \[withheld\], born = [^[]`, "job", "rejected", "-m", "local", "follow", "-o", "json")
 	h.searchFiles("local", "out.db")
 }
+
+func TestMaskedColumnsFitTheDefinitionsThatAreCopied(t *testing.T) {
+	h := newHunt(t)
+	from := newPostgres(t, "unmasked", `CREATE DOMAIN day AS date NOT NULL;
+		CREATE TABLE people (id serial PRIMARY KEY, email text NOT NULL UNIQUE CHECK (email LIKE '%@%'), born day,
+			phone bigint DEFAULT 0 UNIQUE CHECK (phone >= 0), tags int[]);
+		CREATE TABLE orders (id int PRIMARY KEY, person bigint REFERENCES people);
+		INSERT INTO people VALUES (1, 'MARKER@1', '1980-01-01', 15550143, '{1}'), (2, 'MARKER@2', '1990-01-01', 25550143, NULL);
+		INSERT INTO orders VALUES (1, 2)`)
+	to := newPostgres(t, "hidden", "SELECT 1")
+	h.file("job.conf", fmt.Sprintf(`env { }
+		source { Jdbc { %[1]s, table_list = [{ table_path = %[2]s.public.people }, { table_path = %[2]s.public.orders }] } }
+		transform { Mask { table_transform = [
+			{ table_path = %[2]s.public.people, columns { id = hash, email = hash, born = null, phone = "keep_last:4" } }
+			{ table_path = %[2]s.public.orders, columns { person = hash } } ] } }
+		sink { Jdbc { %[3]s, database = %[4]s, table = "public.${table_name}", generate_sink_sql = true, create_constraints = true } }`,
+		strings.TrimPrefix(from.options, "base-"), from.name, strings.TrimPrefix(to.options, "base-"), to.name))
+	h.output(0, "run", "job.conf")
+	const joined = "SELECT concat_ws(' ', length(email), born, phone) FROM orders JOIN people ON people.id = person"
+	if got := to.value(joined); got != "64 ****0143" {
+		t.Errorf("the target has %q", got)
+	}
+	h.output(0, "verify", "job.conf")
+}
