@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"seikan/appliance/testbed/seeds"
+	"seikan/appliance/testbed/wait"
 )
 
 // pair is two systems between which tests copy a table while something fails.
@@ -65,8 +66,18 @@ func (c copying) drop() {
 // check compares all rows of the target with those of the source.
 func (c copying) check(t *testing.T, label string) {
 	t.Helper()
+	rows := c.to.rows()
+	if c.to.lags && len(rows) < copyRows {
+		wait.Equal(t, label, func() string {
+			rows = c.to.rows()
+			if len(rows) < copyRows {
+				return fmt.Sprintf("only %d of %d rows are visible", len(rows), copyRows)
+			}
+			return ""
+		})
+	}
 	seen := map[string]int{}
-	for _, line := range c.to.rows() {
+	for _, line := range rows {
 		seen[line]++
 	}
 	missing := 0

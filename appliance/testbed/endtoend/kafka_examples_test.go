@@ -105,7 +105,5 @@ func TestKafkaExamples(t *testing.T) {
 	wait.Arrived(t, "the topic is copied", func() bool { return messages("orders_copy") >= 2 })
 	job, _ = run("postgres-to-topic.conf")
 	job.finish()
-	if n := messages("customers"); n < 1 {
-		t.Errorf("%d messages from the table", n)
-	}
+	wait.Arrived(t, "the table is in the topic", func() bool { return messages("customers") >= 1 })
 }

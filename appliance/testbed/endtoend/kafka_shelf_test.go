@@ -109,6 +109,7 @@ func topicShelf(t *testing.T, name, address, format string, messages func(i int)
 			return fmt.Sprintf(`Kafka { bootstrap.servers = %q, topic = %q, semantics = EXACTLY_ONCE %s }`, address, to, options)
 		},
 		rows: func() []string { return topicRows(t, address, to) },
+		lags: true,
 		drop: func() {
 			if _, err := admin.DeleteTopics(t.Context(), from, to); err != nil {
 				t.Errorf("delete topics: %v", err)

@@ -3,11 +3,13 @@ package endtoend
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"io"
 	"net/http"
 	"testing"
 
 	"seikan/appliance/testbed/parts"
+	"seikan/appliance/testbed/ports"
 )
 
 // proxy is a proxy of Toxiproxy between a job and a server.
@@ -22,8 +24,13 @@ func newProxy(t *testing.T, name, upstream string) *proxy {
 	t.Helper()
 	api := parts.Env(t, "toxiproxy", "TOXIPROXY_URL")["TOXIPROXY_URL"] + "/proxies"
 	p := &proxy{t: t, url: api + "/" + name}
+	free, err := ports.Free(1) // the kernel could give an ephemeral port to another listener while the proxy is disabled
+	if err != nil {
+		t.Fatal(err)
+	}
 	var made struct{ Listen string }
-	p.ask("POST", api, map[string]any{"name": name, "listen": "127.0.0.1:0", "upstream": upstream, "enabled": true}, &made)
+	listen := fmt.Sprint("127.0.0.1:", free[0])
+	p.ask("POST", api, map[string]any{"name": name, "listen": listen, "upstream": upstream, "enabled": true}, &made)
 	p.address = made.Listen
 	t.Cleanup(func() { p.ask("DELETE", p.url, nil, nil) })
 	return p

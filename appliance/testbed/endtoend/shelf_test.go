@@ -28,6 +28,8 @@ type shelf struct {
 	sink   func(options string) string // creates an empty target, with a key only if the options name one, and returns the block of a job file
 	rows   func() []string             // of the target, as CSV
 	drop   func()
+	// lags is set if committed rows become visible later. Kafka confirms a commit before it marks it in the partitions.
+	lags bool
 }
 
 const sinkBlock = `Jdbc { url = %q, user = %q, password = %q, generate_sink_sql = true, table = target, enable_upsert = false, is_exactly_once = true %s }`

@@ -264,6 +264,10 @@ func TestTransactions(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+	wait.For(t, "both transactions have their markers", func() bool { // the coordinator answers before it writes them
+		ends, err := b.admin.ListCommittedOffsets(t.Context(), topic)
+		return err == nil && ends[topic][0].Offset == 4
+	})
 	if got := b.read(options(topic, "")); !slices.Equal(got, []string{"+I|0"}) {
 		t.Fatalf("rows %q", got)
 	}

@@ -50,6 +50,7 @@ func TestAServerChanges(t *testing.T) {
 	anew.Stop()
 	same(t, "the new slot", s.rows("SELECT wal_status FROM pg_replication_slots"), "reserved")
 
+	s.awaitIdleSlot()
 	s.exec("SELECT pg_drop_replication_slot('"+s.name+"')", "ALTER SYSTEM SET wal_level = replica")
 	restart()
 	_, err := cdctest.New(t, cdctest.Job, "Postgres-CDC", s.block(one))

@@ -17,6 +17,14 @@ import (
 	"seikan/engine/plugin"
 )
 
+// awaitIdleSlot waits until the server has noticed that the reader of the slot is gone. A reader does not wait for that.
+func (s *server) awaitIdleSlot() {
+	s.t.Helper()
+	wait.For(s.t, "the slot is not in use", func() bool {
+		return len(s.rows("SELECT 1 FROM pg_replication_slots WHERE active AND slot_name = '"+s.name+"'")) == 0
+	})
+}
+
 // occupy reads the slot in place of a job.
 func (s *server) occupy(application string) {
 	s.t.Helper()
@@ -42,6 +50,7 @@ func (s *server) interrupted() *cdctest.Saved {
 	r.Rows(1)
 	saved := r.Checkpoint()
 	r.Stop()
+	s.awaitIdleSlot()
 	s.exec("INSERT INTO t VALUES (3)")
 	return saved
 }
@@ -53,6 +62,7 @@ func TestASlotThatIsInUse(t *testing.T) {
 		r := s.follow(one, saved)
 		same(t, "after a kill", r.Rows(1), "+I|3")
 		r.Stop()
+		s.awaitIdleSlot()
 		s.occupy("Debezium")
 		err := s.follow(one, saved).Err()
 		cdctest.WantError(t, err, "in use by Debezium", "user parts", "slot.name")
@@ -76,6 +86,7 @@ func TestAJobNeverContinuesWithoutItsLog(t *testing.T) {
 		}
 		_ = e.Close()
 		cdctest.WantError(t, s.follow(one, saved).Err(), "the slot begins at", "Another job", "copies the tables again")
+		s.awaitIdleSlot()
 		s.exec("SELECT pg_drop_replication_slot('" + s.name + "')")
 		cdctest.WantError(t, s.follow(one, saved).Err(), "no longer exists", "failover", "copies the tables again")
 	})

@@ -39,8 +39,20 @@ func PostgresOf(t testing.TB, part string, statements ...string) string {
 	return url
 }
 
+// PostgresAlone returns the URL of a new database on the named part, in whose schema public it runs the statements. It is for tests
+// that list or search all schemas, which in the database of PostgresDB would find those of concurrent tests.
+func PostgresAlone(t testing.TB, part string, statements ...string) string {
+	t.Helper()
+	return newDatabase(t, part, " WITH (FORCE)", statements)
+}
+
 // MySQLDB returns the URL of a new database on a real MySQL or MariaDB, in which it runs the statements.
 func MySQLDB(t testing.TB, part string, statements ...string) string {
+	t.Helper()
+	return newDatabase(t, part, "", statements)
+}
+
+func newDatabase(t testing.TB, part, dropOptions string, statements []string) string {
 	t.Helper()
 	name := strings.ToUpper(part)
 	e := parts.Env(t, part, name+"_JDBC_URL", name+"_USER", name+"_PASSWORD")
@@ -48,7 +60,7 @@ func MySQLDB(t testing.TB, part string, statements ...string) string {
 	server := e[name+"_JDBC_URL"]
 	database := fmt.Sprintf("t%d_%d", os.Getpid(), Schemas.Add(1))
 	Exec(t, server+account, "CREATE DATABASE "+database)
-	t.Cleanup(func() { Exec(t, server+account, "DROP DATABASE "+database) })
+	t.Cleanup(func() { Exec(t, server+account, "DROP DATABASE "+database+dropOptions) })
 	url := server[:strings.LastIndexByte(server, '/')+1] + database + account
 	Exec(t, url, statements...)
 	return url

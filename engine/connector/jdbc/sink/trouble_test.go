@@ -7,6 +7,7 @@ import (
 	"net"
 	"regexp"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 
@@ -140,52 +141,64 @@ func TestACommitWithoutAnAnswerIsNotRepeated(t *testing.T) {
 	})
 }
 
-// TestADeadlockIsRepeated locks two rows in the other order than the writer.
+// TestADeadlockIsRepeated locks rows 1 and 3 in the other order than the writer. PostgreSQL looks for a deadlock once, soon after
+// a session begins to wait. A lock on row 2 therefore delays the writer until its wait for row 3 is the one that closes the cycle.
 func TestADeadlockIsRepeated(t *testing.T) {
 	t.Parallel()
 	in := jdbctest.SchemaOf("id int", "name string")
 	onServers(t, func(t *testing.T, db string) {
 		jdbctest.Exec(t, db, "CREATE TABLE t (id int PRIMARY KEY, name varchar(20))", "CREATE TABLE ballast (id int)")
-		jdbctest.Exec(t, db, "INSERT INTO t VALUES (1, 'old'), (2, 'old')")
-		other, err := jdbctest.Pool(t, db).Conn(t.Context())
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer other.Close()
-		run := func(statements ...string) {
-			for _, s := range statements {
-				if _, err := other.ExecContext(t.Context(), s); err != nil {
-					t.Errorf("%s: %v", s, err)
+		jdbctest.Exec(t, db, "INSERT INTO t VALUES (1, 'old'), (2, 'old'), (3, 'old')")
+		session := func() func(statements ...string) {
+			conn, err := jdbctest.Pool(t, db).Conn(t.Context())
+			if err != nil {
+				t.Fatal(err)
+			}
+			t.Cleanup(func() { conn.Close() })
+			return func(statements ...string) {
+				for _, s := range statements {
+					if _, err := conn.ExecContext(t.Context(), s); err != nil {
+						t.Errorf("%s: %v", s, err)
+					}
 				}
 			}
 		}
+		other, delay := session(), session()
 		waiting := "SELECT count(*) FROM pg_locks l WHERE NOT l.granted AND " +
 			"EXISTS (SELECT 1 FROM pg_locks k WHERE k.pid = l.pid AND k.relation = 't'::regclass)"
 		if strings.HasPrefix(db, "jdbc:mysql:") { // the transaction that has written less is rolled back
 			waiting = "SELECT count(*) FROM information_schema.innodb_trx WHERE trx_state = 'LOCK WAIT' AND " +
 				"trx_mysql_thread_id IN (SELECT id FROM information_schema.processlist WHERE db = DATABASE())"
-			run("START TRANSACTION", "INSERT INTO ballast WITH RECURSIVE s (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM s WHERE i < 500) SELECT i FROM s")
+			other("START TRANSACTION", "INSERT INTO ballast WITH RECURSIVE s (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM s WHERE i < 500) SELECT i FROM s")
 		} else {
-			run("SET deadlock_timeout = '60s'", "BEGIN")
+			other("SET deadlock_timeout = '60s'", "BEGIN")
 		}
-		run("UPDATE t SET name = 'other' WHERE id = 2")
-		written := make(chan error, 1)
-		go func() {
-			written <- write(t, defaultSink(t, db, in, generated+"primary_keys = [id]"), plugintest.Task(t, 1), batch(t, in, "+I|1|new", "+I|2|new", "+I|3|new"))
-		}()
 		watcher := jdbctest.Pool(t, db)
-		wait.For(t, "the writer waits for a lock", func() bool {
-			var n int
-			if err := watcher.QueryRow(waiting).Scan(&n); err != nil {
-				t.Fatal(err)
-			}
-			return n > 0
-		})
-		run("UPDATE t SET name = 'other' WHERE id = 1", "COMMIT")
-		if err := <-written; err != nil {
-			t.Fatal(err)
+		awaitBlocked := func(what string, sessions int) {
+			wait.For(t, what, func() bool {
+				var n int
+				if err := watcher.QueryRow(waiting).Scan(&n); err != nil {
+					t.Fatal(err)
+				}
+				return n >= sessions
+			})
 		}
-		jdbctest.WantRows(t, jdbctest.Rows(t, db, "SELECT id, name FROM t ORDER BY id"), "1|new", "2|new", "3|new")
+		delay("BEGIN", "UPDATE t SET name = 'delay' WHERE id = 2")
+		other("UPDATE t SET name = 'other' WHERE id = 3")
+		var running sync.WaitGroup
+		t.Cleanup(running.Wait)
+		running.Go(func() {
+			rows := batch(t, in, "+I|1|new", "+I|2|new", "+I|3|new", "+I|4|new")
+			if err := write(t, defaultSink(t, db, in, generated+"primary_keys = [id]"), plugintest.Task(t, 1), rows); err != nil {
+				t.Error(err)
+			}
+		})
+		awaitBlocked("the writer waits for row 2", 1)
+		running.Go(func() { other("UPDATE t SET name = 'other' WHERE id = 1", "COMMIT") })
+		awaitBlocked("the other session waits for row 1", 2)
+		delay("ROLLBACK")
+		running.Wait()
+		jdbctest.WantRows(t, jdbctest.Rows(t, db, "SELECT id, name FROM t ORDER BY id"), "1|new", "2|new", "3|new", "4|new")
 	})
 }
 

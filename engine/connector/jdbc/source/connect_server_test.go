@@ -22,39 +22,37 @@ func TestConnectionListsTablesOfServers(t *testing.T) {
 			elsewhere := ""
 			var db string
 			if strings.HasPrefix(part, "postgres") {
-				db = jdbctest.PostgresOf(t, part, `CREATE TABLE "Orders" (id int PRIMARY KEY, "full name" text)`, `INSERT INTO "Orders" VALUES (1, 'Ann'), (2, 'Bo')`,
+				db = jdbctest.PostgresAlone(t, part, `CREATE TABLE "Orders" (id int PRIMARY KEY, "full name" text)`,
+					`INSERT INTO "Orders" VALUES (1, 'Ann'), (2, 'Bo')`,
 					`CREATE VIEW recent AS SELECT * FROM "Orders" WHERE id > 1`, `CREATE TABLE "order items" (a int)`, `CREATE TABLE parts (a int) PARTITION BY RANGE (a)`,
 					`CREATE TABLE parts_1 PARTITION OF parts FOR VALUES FROM (0) TO (9)`)
-				other := jdbctest.PostgresOf(t, part, `CREATE TABLE "Elsewhere" (a int)`)
-				elsewhere = other[strings.LastIndexByte(other, '=')+1:] + ".Elsewhere"
+				jdbctest.Exec(t, db, "CREATE SCHEMA other", `CREATE TABLE other."Elsewhere" (a int)`)
+				elsewhere = "other.Elsewhere"
 			} else {
 				db = jdbctest.MySQLDB(t, part, "CREATE TABLE Orders (id int PRIMARY KEY, `full name` text)", "INSERT INTO Orders VALUES (1, 'Ann'), (2, 'Bo')",
 					"CREATE VIEW recent AS SELECT * FROM Orders WHERE id > 1", "CREATE TABLE `order items` (a int)", "CREATE TABLE parts (a int)")
 			}
 			block := fmt.Sprintf("url = %q", db)
-			ofAnotherTest := func(name string) bool { return strings.Contains(name, ".") && name != elsewhere }
 			for _, kind := range []string{"source", "sink"} {
 				found, err := try(t, kind, block, "", nil)
 				if err != nil || !strings.HasPrefix(found.System, system) {
 					t.Fatalf("%s: %+v, %v", kind, found, err)
 				}
-				mine := slices.DeleteFunc(found.Tables, ofAnotherTest)
 				want := []string{"Orders", "order items", "parts", "recent"}
 				if elsewhere != "" {
 					want = append(want, elsewhere)
 				}
 				slices.Sort(want)
-				if !slices.Equal(mine, want) {
-					t.Errorf("%s: %q instead of %q", kind, mine, want)
+				if !slices.Equal(found.Tables, want) {
+					t.Errorf("%s: %q instead of %q", kind, found.Tables, want)
 				}
-				for _, name := range mine {
+				for _, name := range found.Tables {
 					read(t, db, fmt.Sprintf("table_path = %q", name))
 				}
 			}
 			found, err := try(t, "source", block, "ORDER", nil)
-			matches := slices.DeleteFunc(found.Tables, ofAnotherTest)
-			if err != nil || !slices.Equal(matches, []string{"Orders", "order items"}) {
-				t.Errorf("a search finds %q, %v", matches, err)
+			if err != nil || !slices.Equal(found.Tables, []string{"Orders", "order items"}) {
+				t.Errorf("a search finds %q, %v", found.Tables, err)
 			}
 			jdbctest.WantRows(t, read(t, db, "table_path = recent"), "+I|2|Bo")
 			address, _, _ := strings.Cut(db, "?")

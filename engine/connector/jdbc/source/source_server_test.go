@@ -12,7 +12,10 @@ import (
 
 func TestTablesByPattern(t *testing.T) {
 	t.Parallel()
-	for _, create := range []func(testing.TB, ...string) string{jdbctest.SQLiteFile, jdbctest.PostgresDB} {
+	postgres := func(t testing.TB, statements ...string) string {
+		return jdbctest.PostgresAlone(t, "postgres", statements...)
+	}
+	for _, create := range []func(testing.TB, ...string) string{jdbctest.SQLiteFile, postgres} {
 		path := create(t, "CREATE TABLE order_2 (id int PRIMARY KEY)", "CREATE TABLE order_10 (id int PRIMARY KEY)", "CREATE TABLE orders (id int PRIMARY KEY)", "CREATE VIEW order_3 AS SELECT * FROM orders")
 		names := func(text string) string {
 			var out []string
@@ -28,7 +31,7 @@ func TestTablesByPattern(t *testing.T) {
 			t.Errorf("read %s", got)
 		}
 		if strings.HasPrefix(path, "jdbc:") {
-			if got := names(`table_path = "parts\\.t\\d+_\\d+\\.order.*", use_regex = true`); got != "order_10 order_2 orders" {
+			if got := names(`table_path = "t\\d+_\\d+\\.public\\.order.*", use_regex = true`); got != "order_10 order_2 orders" {
 				t.Errorf("read %s", got)
 			}
 		}
