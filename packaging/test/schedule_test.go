@@ -25,9 +25,12 @@ sink { LocalFile { path = "out/${run_date}", file_format_type = csv } }
 END
 sed 's,good,bad,; s,out/,/dev/null/,' /root/good.conf >/home/ann/bad.conf`)
 	m.wait("ann systemctl --user show --property=UnitPath", "/home/ann")
+	m.sh("date +%F >first-day") // midnight may pass before or after the planned start
 	m.sh(`seikan schedule good.conf "* * * * *"`)
 	has(t, m.sh(`ann seikan schedule bad.conf "* * * * *" --on-failure 'cat >>alerts' 2>&1`), "job bad is scheduled", "loginctl enable-linger")
 	m.wait("seikan schedule", "FINISHED")
 	m.wait("cat /home/ann/alerts", "Seikan job bad on schedule failed: ")
-	m.sh(`ls out/$(date +%F)/*.csv && seikan schedule remove good && ann seikan schedule remove bad && test -z "$(systemctl list-timers --all --no-legend 'seikan-schedule*')"`)
+	m.sh("ls out/$(cat first-day)/*.csv || ls out/$(date +%F)/*.csv")
+	m.sh("seikan schedule remove good && ann seikan schedule remove bad")
+	m.sh(`test -z "$(systemctl list-timers --all --no-legend 'seikan-schedule*')"`)
 }

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
+	"syscall"
 	"testing"
 
 	"seikan/appliance/testbed/lacking"
@@ -36,6 +37,9 @@ func newHost(t *testing.T) host {
 
 func (h host) write(path, text string) {
 	h.t.Helper()
+	// A process that another test starts meanwhile would inherit the open file, and running the file would fail with ETXTBSY.
+	syscall.ForkLock.RLock()
+	defer syscall.ForkLock.RUnlock()
 	if err := os.WriteFile(filepath.Join(h.dir, path), []byte(text), 0o755); err != nil {
 		h.t.Fatal(err)
 	}

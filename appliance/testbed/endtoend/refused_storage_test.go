@@ -88,10 +88,13 @@ func TestAWrongClockIsWarnedOfAndSignaturesHold(t *testing.T) {
 				patient := checkpointsAt(keys)
 				patient.Timeout = wait.Timeout // only a rejected signature may fail a checkpoint
 				c := newCluster(t, 1, patient)
+				began := time.Now()
 				c.Nodes[0].StartWith(func(cmd *exec.Cmd) error { return clock.Start(cmd, ahead) })
 				c.WaitHealthy()
+				// Servers may return the time in whole seconds, and the measurement includes the delay of a response.
+				most := time.Since(began) + 2*time.Second
 				warned := 0
-				for _, by := range []time.Duration{-time.Second, 0, time.Second} { // servers may return the time in whole seconds
+				for by := -time.Second; by <= most; by += time.Second {
 					warned += c.Logged("WARN", "the clock of this machine differs from that of the storage", fmt.Sprintf("ahead=%s", ahead+by))
 				}
 				if warned != 1 {
