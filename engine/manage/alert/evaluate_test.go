@@ -181,7 +181,7 @@ func TestCausesHaveNoRowData(t *testing.T) {
 func TestTheAlertsOfARemovedJobEnd(t *testing.T) {
 	t.Parallel()
 	for kind := range Kinds {
-		if kind == NodeLost {
+		if kind == NodeLost || kind == Cleanup { // a cleanup outlasts its job
 			continue
 		}
 		rules := []state.AlertRule{{Name: "r", Kind: kind, Job: "orders", Threshold: 1}}
