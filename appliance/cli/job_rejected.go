@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"seikan/db/state"
 	"seikan/engine/manage/hashkey"
 	"seikan/engine/manage/submit"
 	"seikan/engine/manage/verify"
@@ -57,8 +58,8 @@ func rejectedCommand(t *terminal, output *string, with func(ctx context.Context,
 					return failed
 				}
 				defer release()
-				service := rejected.Service{Jobs: here.l.Jobs, Blobs: here.l.Master.Blobs, Write: t.retryWith(file, variables),
-					Unnamed: submit.Unnamed}
+				service := rejected.Service{Jobs: here.l.Jobs, Blobs: here.l.Master.Blobs, Unnamed: submit.Unnamed,
+					Write: t.retryWith(here.l.Jobs, file, variables)}
 				out, err = service.DoHere(c.Context(), r)
 			} else {
 				err = l.(clusterJobs).Ask(c.Context(), "rejected", r, &out)
@@ -72,8 +73,16 @@ func rejectedCommand(t *terminal, output *string, with func(ctx context.Context,
 	return c
 }
 
-func (t *terminal) retryWith(path string, variables []string) func(context.Context, string, []rejected.Row) (map[string]error, error) {
+// retryWith returns a rejected.Service.Write that uses the job file at path or, if path is empty, that of the run.
+func (t *terminal) retryWith(
+	jobs *state.Jobs, path string, variables []string,
+) func(context.Context, string, []rejected.Row) (map[string]error, error) {
 	return func(ctx context.Context, jobID string, rows []rejected.Row) (map[string]error, error) {
+		if path == "" {
+			if err := submit.CheckMasksCurrent(ctx, jobs, jobID); err != nil {
+				return nil, err
+			}
+		}
 		file, err := t.loadJob(ctx, cmp.Or(path, jobID), variables)
 		if err != nil {
 			return nil, fmt.Errorf("%w (--file)", err)

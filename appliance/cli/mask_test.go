@@ -61,6 +61,23 @@ func TestARunLeavesNoMaskedValueBehind(t *testing.T) {
 	h.searchFiles("local")
 }
 
+func TestARetryDoesNotBypassALaterMask(t *testing.T) {
+	h := newHunt(t)
+	h.query("in.db", "CREATE TABLE t (id INTEGER PRIMARY KEY, email TEXT); INSERT INTO t VALUES (1, 'a@x'); SELECT 1")
+	h.query("out.db", "CREATE TABLE t (id INTEGER PRIMARY KEY, email TEXT CHECK (length(email) > 3)); SELECT 1")
+	const job = `env { job.name = people, dirty.max-count = 1 }
+		source { Jdbc { url = "jdbc:sqlite:in.db", table_path = t } }
+		transform { %s }
+		sink { Jdbc { url = "jdbc:sqlite:out.db", table = t, generate_sink_sql = true } }`
+	for _, transform := range []string{"", "Mask { columns { email = hash } }"} {
+		h.file("job.conf", fmt.Sprintf(job, transform))
+		h.output(0, "run", "job.conf")
+	}
+	h.query("in.db", "UPDATE t SET email = 'MARKER@x'; SELECT 1")
+	h.says(1, "has other masks", "job", "rejected", "-m", "local", "people", "--all-runs", "--retry")
+	h.expect("out.db", "SELECT length(email) FROM t", "64")
+}
+
 func TestARowOfAFileIsWithheldAsAWhole(t *testing.T) {
 	h := newHunt(t)
 	for format, rows := range map[string]string{

@@ -29,6 +29,9 @@ func (s *Server) changeRejected(ctx context.Context, r rejected.Request) (out re
 
 // retryRejected is rejected.Service.Write.
 func (s *Server) retryRejected(ctx context.Context, jobID string, rows []rejected.Row) (problems map[string]error, _ error) {
+	if err := submit.CheckMasksCurrent(ctx, s.jobs, jobID); err != nil {
+		return nil, err
+	}
 	file, common, err := consoleControl{s}.ofRun(ctx, jobID)
 	if err != nil {
 		return nil, err

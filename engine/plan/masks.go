@@ -7,7 +7,6 @@ import (
 	"strings"
 	"sync"
 
-	"seikan/engine/jobfile/change"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -21,9 +20,14 @@ func masksOf(t plugin.Transform) []plugin.Mask {
 	return nil
 }
 
-func isMask(n *node) bool {
-	f, found := plugin.FindTransform(n.name)
-	return n.kind == "transform" && found && f.Defines == change.Masks
+// MaskName is the name of the transform that is a plugin.Masker. FieldEncrypt also defines change.Masks, but keeps the rules of
+// SeaTunnel, which lets its choice of tables match nothing.
+const MaskName = "Mask"
+
+func isMask(n *node) bool { return n.kind == "transform" && n.name == MaskName }
+
+func (p *Pipeline) hasMasks() bool {
+	return slices.ContainsFunc(p.Transforms, func(t *TransformNode) bool { return t.Factory.Spec.Name == MaskName })
 }
 
 // identifies reports whether a transform is a mask after which a key of its input still identifies the rows.
@@ -86,7 +90,7 @@ type contents []map[string][]namedContent
 
 // traceMasks follows the columns of a pipeline through its transforms. It returns nil if the pipeline has no masks.
 func (b *builder) traceMasks(p *Pipeline) (contents, error) {
-	if !slices.ContainsFunc(p.Transforms, func(t *TransformNode) bool { return t.Factory.Defines == change.Masks }) {
+	if !p.hasMasks() {
 		return nil, nil
 	}
 	all := contents{{}}

@@ -11,6 +11,7 @@ import (
 	"seikan/engine/jobfile/job"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
+	_ "seikan/engine/transform/fieldencrypt"
 	_ "seikan/engine/transform/mask"
 )
 
@@ -59,6 +60,19 @@ func TestMasksThatMissAreErrors(t *testing.T) {
 		if _, err := planMasked(t, url, c.transforms, c.sinks, nil); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: got %v, want %q", c.transforms, err, c.want)
 		}
+	}
+}
+
+func TestFieldEncryptMayMatchNoTable(t *testing.T) {
+	t.Parallel()
+	const transform = `FieldEncrypt { plugin_input = in, plugin_output = out, table_match_regex = later
+		fields = [email], key = "AAAAAAAAAAAAAAAAAAAAAA==" }`
+	p, err := planMasked(t, peopleAndOrders(t), transform, behindMasks, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !strings.Contains(fmt.Sprint(p.Warnings), "matches no table") {
+		t.Errorf("the warnings are %v", p.Warnings)
 	}
 }
 

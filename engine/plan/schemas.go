@@ -237,10 +237,6 @@ func (r *schemaReviewer) block(plan *Plan) *Plan {
 	return plan
 }
 
-func (p *Pipeline) hasMasks() bool {
-	return slices.ContainsFunc(p.Transforms, func(t *TransformNode) bool { return t.Factory.Defines == change.Masks })
-}
-
 // warnOfUnusedSchemaPolicy warns if no source of a streaming job reports schema changes.
 func (b *builder) warnOfUnusedSchemaPolicy(plan *Plan) {
 	captures := func(p *Pipeline) bool { return p.Source.Source.Traits().Resyncs }

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/jobfile/change"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -160,7 +159,7 @@ func (b *builder) planTransforms(order []*node) {
 				tn.Job.Inputs = append(tn.Job.Inputs, p.output)
 			}
 		}
-		choice, err := chooseTables(o, in, f.Defines == change.Masks)
+		choice, err := chooseTables(o, in, isMask(n))
 		if err != nil {
 			b.problems.AddErr(n.at, err)
 			continue

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"seikan/engine/foundation/retry"
-	"seikan/engine/jobfile/change"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 	"seikan/engine/record/schemadiff"
@@ -89,7 +88,7 @@ func (t *transform) follow(ctx context.Context, in *record.SchemaChange) ([]*rec
 		switch {
 		case len(in.Changes) == 0:
 		case steps == nil: // the job was restored with options that only fit the new columns
-			change.Changes = append(t.maskedDrops(in), changesByName(in, after[i])...)
+			change.Changes = append(maskedDrops(next, in), changesByName(in, after[i])...)
 		default:
 			before, kept := steps[0][i], steps[1][i]
 			renamed := steps[2][i]
@@ -148,8 +147,8 @@ func changesOver(before, kept, renamed, after *record.Schema) (out []record.Colu
 }
 
 // maskedDrops returns the dropped columns of an input if the transform is a mask, which keeps the names of all columns.
-func (t *transform) maskedDrops(in *record.SchemaChange) []record.ColumnChange {
-	if t.node.Factory.Defines != change.Masks {
+func maskedDrops(t plugin.Transform, in *record.SchemaChange) []record.ColumnChange {
+	if _, masks := t.(plugin.Masker); !masks {
 		return nil
 	}
 	return slices.DeleteFunc(slices.Clone(in.Changes), func(c record.ColumnChange) bool { return c.Kind != record.DropColumn })
