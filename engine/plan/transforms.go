@@ -211,7 +211,7 @@ func (b *builder) transformTable(tn *TransformNode, in *record.Schema, o *option
 	_, out.history = t.(plugin.HistoryTransform)
 	out.copies = copiedColumns(t)
 	if f, ok := t.(plugin.RowFilter); ok {
-		out.filters = len(f.FilterColumns()) > 0
+		out.filters = f.FilterColumns() != nil
 	}
 	out.masks = masksOf(t)
 	for _, s := range out.Outputs {

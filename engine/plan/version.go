@@ -32,6 +32,7 @@ func (p *Plan) VersionOf(pipeline *Pipeline) change.Version {
 	ofEntries := source.entryDefinitions()
 	ofTransforms := pipeline.transformDefinitions()
 	masked := pipeline.maskedColumns()
+	hasOtherRows := pipeline.tablesWithOtherRows()
 	for _, s := range source.Tables {
 		t := change.Table{
 			Pipeline:   pipeline.ID,
@@ -39,6 +40,9 @@ func (p *Plan) VersionOf(pipeline *Pipeline) change.Version {
 			KeepsState: captured || traits.Unbounded || traits.OnlyNew,
 			Rereads:    traits.Resyncs || traits.OnlyNew,
 			Mirror:     p.Env.Mirror,
+		}
+		if captured {
+			t.Verbatim = verbatimTypes(source.Source, s)
 		}
 		_, location := locationOf(source.Source, source.Factory.Spec, source.Options, s.Table())
 		for _, target := range pipeline.Targets(s.Table()) {
@@ -48,8 +52,11 @@ func (p *Plan) VersionOf(pipeline *Pipeline) change.Version {
 			d.merge(ofTransforms[s.Table()])
 			sink := pipeline.Sinks[target.Sink]
 			d.addMaskedKey(masked[s.Table()], sink.keyNames(sink.Tables[target.Table]))
-			r := pipeline.route(s, target, d)
+			r := pipeline.route(source.WithExcluded(s), target, d)
 			r.SourceLocation = location
+			if !hasOtherRows[s.Table()] {
+				r.KeyOrigin = keyOrigin(sink.Tables[target.Table].Derivation, r.KeyColumns)
+			}
 			t.Routes = append(t.Routes, r)
 		}
 		v.Tables = append(v.Tables, t)

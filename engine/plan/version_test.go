@@ -100,6 +100,13 @@ func TestP13EditsAffectOnlyTheirTables(t *testing.T) {
 			[]string{"b copied_again [columns] column:b.ssn"}},
 		"a filter": {noTransform, `transform { Sql { table_match_regex = a, query = "select * from a where id > 5" } }`,
 			[]string{"a copied_again [transform] rows:a"}},
+		"a constant filter": {noTransform, `transform { Sql { table_match_regex = a, query = "select * from a where 1 = 0" } }`,
+			[]string{"a copied_again [transform] rows:a"}},
+		"a computed column": {noTransform, `transform { Sql { table_match_regex = a, query = "select *, id + 1 as n from a" } }`,
+			[]string{"a copied_again [transform]"}},
+		"a computed key": {noTransform,
+			`transform { Sql { table_match_regex = a, query = "select id + 1 as id, changed, ssn from a" } }`,
+			[]string{"a copied_again [transform] rows:a"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			after := storedVersion(t, dir, strings.Replace(incrementalJob, c.old, c.new, 1))
@@ -107,5 +114,30 @@ func TestP13EditsAffectOnlyTheirTables(t *testing.T) {
 				t.Errorf("got %q, want %q", got, c.want)
 			}
 		})
+	}
+}
+
+func TestP13AnotherValueOfAVariableIsNoChangeToAnOldCheckpoint(t *testing.T) {
+	t.Parallel()
+	parse := func(table string) *job.File {
+		const text = `env {}
+source { FakeSource { schema { fields { id = int } } } }
+sink { Jdbc { url = "jdbc:sqlite:%s", generate_sink_sql = true, table = %q } }`
+		data := fmt.Appendf(nil, text, filepath.Join(t.TempDir(), "out.db"), table)
+		f, err := job.Parse("job.conf", data, job.Options{Variables: map[string]string{"day": "2"}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return f
+	}
+	old := parse("t_1")
+	p, err := plan.Build(t.Context(), old, plugin.Job{Log: slog.New(slog.DiscardHandler)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for table, want := range map[string]bool{"t_1": true, "t_${day}": true, "t_2": false} {
+		if got := p.WriteAlike(old, parse(table)); got != want {
+			t.Errorf("%s: got %t, want %t", table, got, want)
+		}
 	}
 }

@@ -56,23 +56,24 @@ func sameBlocks(specs map[string]*option.Spec, define func(*option.Spec, *conf.N
 		if nameOf(a) != nameOf(b) || spec == nil {
 			return nameOf(a) == nameOf(b)
 		}
-		return maps.EqualFunc(define(spec, filledIn(a)), define(spec, filledIn(b)), slices.Equal)
+		return maps.EqualFunc(define(spec, a), define(spec, withValuesOf(a, b)), slices.Equal)
 	}
 }
 
-// filledIn returns a copy of a block whose values count instead of their variables, which older releases did not store.
-func filledIn(block *conf.Node) *conf.Node {
+// withValuesOf returns a copy of a block in which each value with variables is the one that an old block has in its place. Older
+// releases stored no variables, and another value of a variable is no change.
+func withValuesOf(old, block *conf.Node) *conf.Node {
+	if block.Template != "" {
+		return old
+	}
 	out := block.Clone()
-	var forget func(*conf.Node)
-	forget = func(v *conf.Node) {
-		v.Template = ""
-		for _, f := range v.Fields {
-			forget(f.Value)
-		}
-		for _, item := range v.Items {
-			forget(item)
+	for i, f := range out.Fields {
+		if was := old.Get(f.Key); was != nil {
+			out.Fields[i].Value = withValuesOf(was.Value, f.Value)
 		}
 	}
-	forget(out)
+	for i := range min(len(out.Items), len(old.Items)) {
+		out.Items[i] = withValuesOf(old.Items[i], out.Items[i])
+	}
 	return out
 }

@@ -104,6 +104,12 @@ type ListedSource interface {
 	EntryOf(table string) *option.Values
 }
 
+// ColumnExcluder is a Source whose options may leave out columns of its tables.
+type ColumnExcluder interface {
+	// ExcludedColumns returns the columns of a table that Tables lacks for that reason.
+	ExcludedColumns(table string) []record.Column
+}
+
 // TableNamer is a Source or a Sink that knows what its tables are called in their system, for lineage.
 type TableNamer interface {
 	// NameOf returns the table, topic or path behind a table of the job, and the address of its system. An empty system

@@ -5,6 +5,9 @@ package resync
 import (
 	"strings"
 	"testing"
+
+	"seikan/appliance/testbed"
+	"seikan/appliance/testbed/seeds"
 )
 
 func TestP13ARestoreWithAChangedFileCopiesNothingAndSaysSo(t *testing.T) {
@@ -34,4 +37,28 @@ query = "select id, concat('pin ', id) as pin, id * 2 as twice from people" }`
 	j.has("SELECT id, pin, twice FROM people ORDER BY id", "1 pin 1 2, 2 pin 2 4")
 	j.state("people", "following")
 	j.state("notes", "following")
+}
+
+func TestP13AColumnThatTheSourceExcludesAllowsNull(t *testing.T) {
+	seeds.Variation(t)
+	t.Parallel()
+	j := newJob(t, "postgres", "postgres")
+	j.source.run("CREATE TABLE people (id int PRIMARY KEY, pin int NOT NULL, tags text[]); INSERT INTO people VALUES (1, 1234)")
+	j.tables = "people"
+	j.start()
+	j.state("people", "following")
+	j.equal("SELECT * FROM people")
+
+	j.transforms = `Sql { query = "select * from people where id > 1" }`
+	out, err := testbed.Command(t, j.dir, "job", "plan", j.file(), "-m", "local").CombinedOutput()
+	if !strings.Contains(string(out), "column tags") {
+		t.Errorf("the plan accepts a transform that cannot read the log's types: %v\n%s", err, out)
+	}
+
+	j.transforms = ""
+	j.options = `debezium { column.exclude.list = "public.people.pin" }`
+	j.restart()
+	j.state("people", "out of sync")
+	j.source.run("INSERT INTO people VALUES (2, 5678)")
+	j.has("SELECT id, pin FROM people ORDER BY id", "1 1234, 2 NULL")
 }

@@ -115,11 +115,17 @@ func respelled(before, after Version) Version {
 		id := tableID{t.Pipeline, t.Name}
 		return []place{{id, Source, r.SourceLocation}, {id, Target, r.TargetLocation}}
 	}
+	type spelling struct {
+		table  tableID
+		digest string
+	}
 	digests := map[place]string{}
+	kept := map[spelling]bool{} // several targets may have one location, such as two routing keys of an exchange
 	for _, t := range after.Tables {
 		for _, r := range t.Routes {
 			for _, p := range placesOf(t, r) {
 				digests[p] = r.Digests[p.aspect]
+				kept[spelling{p.table, r.Digests[p.aspect]}] = true
 			}
 		}
 	}
@@ -129,7 +135,7 @@ func respelled(before, after Version) Version {
 		for i, r := range t.Routes {
 			t.Routes[i].Digests = maps.Clone(r.Digests)
 			for _, p := range placesOf(t, r) {
-				if digest := digests[p]; digest != "" && p.location != "" {
+				if digest := digests[p]; digest != "" && p.location != "" && !kept[spelling{p.table, r.Digests[p.aspect]}] {
 					t.Routes[i].Digests[p.aspect] = digest
 				}
 			}
@@ -181,14 +187,19 @@ func (c *TableChange) compare(before, after Table) {
 
 // counterpart returns the old route to the same target. If there is none, it returns the first old route and false.
 func counterpart(before []Route, is Route) (Route, bool) {
-	i := slices.IndexFunc(before, func(r Route) bool { return maps.Equal(r.Digests, is.Digests) })
-	if i < 0 {
-		i = slices.IndexFunc(before, func(r Route) bool { return r.Digests[Target] == is.Digests[Target] })
+	equal := func(r Route) bool { return maps.Equal(r.Digests, is.Digests) }
+	sameTarget := func(r Route) bool { return r.Digests[Target] == is.Digests[Target] }
+	for _, matches := range []func(Route) bool{equal, sameTarget} {
+		// Two sinks may differ only in what no digest has, such as their logins. Each must keep its own state.
+		i := slices.IndexFunc(before, func(r Route) bool { return r.Sink == is.Sink && matches(r) })
+		if i < 0 {
+			i = slices.IndexFunc(before, matches)
+		}
+		if i >= 0 {
+			return before[i], true
+		}
 	}
-	switch {
-	case i >= 0:
-		return before[i], true
-	case len(before) > 0:
+	if len(before) > 0 {
 		return before[0], false
 	}
 	return Route{}, false
@@ -208,9 +219,9 @@ func restricts(was, is Route) bool {
 // offerDeletions adds what stays in a target that both versions write.
 func (c *TableChange) offerDeletions(was, is Route) {
 	// Copying again overwrites only the rows that are still included and whose key has the same value.
-	leavesRows := slices.ContainsFunc([]Aspect{Source, Key, Masks, Filter, Transform}, func(a Aspect) bool {
-		return was.Digests[a] != is.Digests[a]
-	})
+	differs := func(a Aspect) bool { return was.Digests[a] != is.Digests[a] }
+	keepsRows := is.KeyOrigin != "" && is.KeyOrigin == was.KeyOrigin
+	leavesRows := slices.ContainsFunc([]Aspect{Source, Key, Masks, Filter}, differs) || differs(Transform) && !keepsRows
 	if leavesRows && is.Overwrites {
 		c.offer(DeleteRows, is.TargetName, "")
 	}

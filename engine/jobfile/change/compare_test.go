@@ -82,7 +82,8 @@ func TestP13Compare(t *testing.T) {
 			if len(plan) != 1 {
 				t.Fatalf("%d tables in %+v", len(plan), plan)
 			}
-			got := outcome{Kind: plan[0].Kind, Obstacle: plan[0].Obstacle, Restricts: plan.Restricts(), MirrorDeletes: plan[0].MirrorDeletes}
+			table := plan[0]
+			got := outcome{Kind: table.Kind, Obstacle: table.Obstacle, Restricts: plan.Restricts(), MirrorDeletes: table.MirrorDeletes}
 			for _, d := range plan.Deletions() {
 				got.Deletions = append(got.Deletions, d.ID())
 			}
@@ -90,5 +91,21 @@ func TestP13Compare(t *testing.T) {
 				t.Errorf("got %+v, want %+v", got, c.want)
 			}
 		})
+	}
+}
+
+func TestP13SimilarSinksKeepTheirRoutes(t *testing.T) {
+	t.Parallel()
+	for _, digest := range []string{"target", "another routing key"} {
+		second := following(appendOnly).Tables[0].Routes[0]
+		second.Sink = 1
+		second.Digests[Target] = digest
+		v := following(appendOnly, func(t *Table) { t.Routes = append(t.Routes, second) })
+		if c := Compare(v, v)[0]; c.Kind != Unchanged || c.Deletions != nil {
+			t.Errorf("%s: got %+v", digest, c)
+		}
+		if was, _ := Predecessor(v.Tables[0], second); was.Sink != second.Sink {
+			t.Errorf("%s: the second sink continues sink %d", digest, was.Sink)
+		}
 	}
 }

@@ -56,6 +56,8 @@ type Table struct {
 	Rereads bool    `json:"rereads,omitempty"`
 	Mirror  bool    `json:"mirror,omitempty"` // env.mirror
 	Routes  []Route `json:"routes"`
+	// Verbatim has the types of the columns that a log gives in a form for a database of its own kind, by name.
+	Verbatim map[string]string `json:"verbatim,omitempty"`
 }
 
 // Route is the way from a table of a source to one target.
@@ -79,6 +81,9 @@ type Route struct {
 	Redefined map[string]Column `json:"redefined,omitempty"`
 	// KeyColumns are those by which the target replaces rows.
 	KeyColumns []string `json:"key_columns,omitempty"`
+	// KeyOrigin is a Digest of KeyColumns and of the source's columns whose values they have. It is "" if a transform may drop
+	// rows or compute the key.
+	KeyOrigin string `json:"key_origin,omitempty"`
 	// Sink is the position of the sink in its pipeline, and Plugin the name of its plugin.
 	Sink   int    `json:"sink,omitempty"`
 	Plugin string `json:"plugin,omitempty"`

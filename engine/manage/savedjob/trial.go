@@ -113,6 +113,11 @@ func (p Planner) Try(ctx context.Context, t Trial) (Outcome, error) {
 	if err != nil {
 		return out, err
 	}
+	if failure := built.CheckLogTypes(before); failure != nil && out.Streaming {
+		out.Problem = failure.Error()
+		out.Faulty = true
+		return out, nil
+	}
 	if err := out.compare(before, built); err != nil {
 		return out, err
 	}

@@ -38,7 +38,8 @@ func alterTargets(ctx context.Context, cfg CoordinatorConfig) (refusals map[stri
 		if r.approval == nil || schemaless {
 			route.was.KeyColumns = route.is.KeyColumns
 		}
-		alteration, otherTypes := alterationOf(p.Source.Tables[route.source], t.Schema, route.was, route.is)
+		source := p.Source.WithExcluded(p.Source.Tables[route.source])
+		alteration, otherTypes := alterationOf(source, t.Schema, route.was, route.is)
 		for _, column := range otherTypes {
 			kept = append(kept, keptType(t.Table, column))
 		}

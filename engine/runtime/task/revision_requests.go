@@ -172,7 +172,8 @@ func leavesRows(c change.TableChange) bool {
 		return a == change.Source || a == change.Key || a == change.Filter || a == change.Transform
 	})
 	keepsTarget := len(c.NewTargets) < len(c.Targets)
-	return choosesRows && keepsTarget || c.Obstacle == change.WouldDuplicate
+	deletesRows := func(d change.Deletion) bool { return d.Kind == change.DeleteRows }
+	return choosesRows && keepsTarget && slices.ContainsFunc(c.Deletions, deletesRows) || c.Obstacle == change.WouldDuplicate
 }
 
 // withAbandoned adds what follows from the requests of another version that has continued from the same checkpoint and has taken

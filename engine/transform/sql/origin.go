@@ -7,7 +7,7 @@ func (t *transform) FilterColumns() []int {
 	if t.where == nil {
 		return nil
 	}
-	return t.where.Columns()
+	return append([]int{}, t.where.Columns()...) // a constant condition tests no column
 }
 
 // DerivedFrom implements plugin.ColumnDeriver.

@@ -7,6 +7,7 @@ var (
 	_ plugin.TableReporter      = (*enumerator)(nil)
 	_ plugin.CheckpointListener = (*reader)(nil)
 	_ plugin.ChangeSource       = (*source)(nil)
+	_ plugin.ColumnExcluder     = (*source)(nil)
 	_ plugin.DataReader         = (*source)(nil)
 	_ plugin.LogRetainer        = (*source)(nil)
 	_ plugin.Releaser           = (*source)(nil)

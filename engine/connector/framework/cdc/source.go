@@ -114,6 +114,19 @@ func (s *source) Tables() []*record.Schema {
 	return s.visible
 }
 
+// ExcludedColumns implements plugin.ColumnExcluder.
+func (s *source) ExcludedColumns(table string) []record.Column {
+	t := s.planned[table]
+	if t == nil {
+		return nil
+	}
+	visible := s.capture.Visible(t)
+	if visible == t {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(t.Columns), func(c record.Column) bool { return visible.Index(c.Name) >= 0 })
+}
+
 func (s *source) UnloggedRules() []plugin.UnloggedRule { return s.unlogged }
 
 func (s *source) Traits() plugin.SourceTraits {
