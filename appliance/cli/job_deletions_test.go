@@ -39,6 +39,10 @@ sink {
 	h.output(0, "job", "save", "crm.conf")
 	run()
 
+	h.file("broken.conf", `env { job.name = broken }
+source { Jdbc { url = "jdbc:sqlite:in.db", table_path = missing } }
+sink { Console {} }`)
+	h.output(0, "job", "save", "broken.conf") // it cannot be planned, but has nothing to do with the targets
 	write("id", "a", "")
 	h.output(0, "job", "save", "crm.conf", "--delete", "column:a.tax")
 	h.says(0, `column tax of table a .* waiting`, "job", "cleanups")
@@ -64,7 +68,9 @@ sink { Console {} }`)
 	write("id", "c", files("new"))
 	h.output(0, "job", "save", "crm.conf", "--delete", "table:b", "--delete", "table:old")
 	run()
-	node.waitFor("the deletions", func() bool { return !strings.Contains(h.output(0, "job", "cleanups"), "waiting") })
+	node.waitFor("the deletions", func() bool {
+		return h.query("node/state/history.db", "SELECT count(*) FROM events WHERE event_type = 'cleanup_done'") == "3"
+	})
 	h.expect("out.db", "SELECT group_concat(name) FROM sqlite_master WHERE name IN ('a', 'b', 'c')", "a,c")
 	if left, _ := filepath.Glob(filepath.Join(h.dir, "old", "*.json")); len(left) != 1 || filepath.Base(left[0]) != "mine.json" {
 		t.Errorf("the old directory has %v", left)
@@ -72,9 +78,6 @@ sink { Console {} }`)
 	if copied, err := os.ReadDir(filepath.Join(h.dir, "new")); len(copied) == 0 {
 		t.Errorf("the new directory is empty: %v", err)
 	}
-	node.waitFor("the audit events", func() bool {
-		return h.query("node/state/history.db", "SELECT count(*) FROM events WHERE event_type = 'cleanup_done'") == "3"
-	})
 
 	h.says(0, `cursors .* kept: .*--purge`, "job", "remove", "crm", "--dry-run")
 	h.says(0, `cursors .*: kept`, "job", "remove", "crm")

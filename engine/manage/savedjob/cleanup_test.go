@@ -48,6 +48,30 @@ func TestDataThatTheJobNeedsIsNotDeleted(t *testing.T) {
 	}
 }
 
+func TestOnlyAJobThatMentionsTheTargetOrItsSystemMayUseIt(t *testing.T) {
+	t.Parallel()
+	const server = "jdbc:postgresql://dw.example:5432/shop"
+	for _, c := range []struct {
+		address, text string
+		want          bool
+	}{
+		{server, `"jdbc:postgresql://crm.example/shop", "old_orders"`, false},
+		{server, `"hostname": "DW.example"`, true},
+		{server, `"select * from\nOrders"`, true},
+		{"dw:8030,dw2:8030", `"jdbc:mysql://dw:9030"`, true},
+		{"dw:8030", `"jdbc:mysql://crm:9030"`, false},
+		{"jdbc:sqlite:/data/out.db", `"jdbc:sqlite:out.db"`, true},
+		{"jdbc:sqlite:/data/out.db", `"jdbc:sqlite:in.db"`, false},
+		{"jdbc:postgresql://[::1]/shop", `"anything"`, true},
+		{"", `"plugin_name": "LocalFile"`, true},
+		{"", `"plugin_name": "Kafka"`, false},
+	} {
+		if got := mentionOf("public.orders", c.address, "LocalFile").MatchString(c.text); got != c.want {
+			t.Errorf("%s in %s: %v", c.address, c.text, got)
+		}
+	}
+}
+
 func TestCleanupsAreRetriedWithBackoff(t *testing.T) {
 	t.Parallel()
 	for attempts, want := range map[int64]time.Duration{0: firstRetry, 2: 4 * firstRetry, 9: lastRetry, 1000: lastRetry} {

@@ -179,19 +179,19 @@ func (v *Service) attemptDeletion(ctx context.Context, c *state.Cleanup, known *
 	if err != nil || !copied {
 		return v.postponed(err)
 	}
-	if objection := known.objection(ctx, s, d); objection != (verdict{}) {
-		return objection
-	}
-	return v.deleteOnce(ctx, c, d, known)
-}
-
-// deleteOnce carries out a deletion. It is repeated only if the target has answered that the last attempt left the data, because
-// otherwise the data may be new.
-func (v *Service) deleteOnce(ctx context.Context, c *state.Cleanup, d deletion, known *usage) verdict {
 	file, err := v.fileOf(ctx, *c)
 	if err != nil {
 		return failed(err)
 	}
+	if objection := known.objection(ctx, s, d, file); objection != (verdict{}) {
+		return objection
+	}
+	return v.deleteOnce(ctx, c, d, file, known)
+}
+
+// deleteOnce carries out a deletion. It is repeated only if the target has answered that the last attempt left the data, because
+// otherwise the data may be new.
+func (v *Service) deleteOnce(ctx context.Context, c *state.Cleanup, d deletion, file *job.File, known *usage) verdict {
 	sink, err := v.dropperOf(ctx, d, file)
 	if err != nil {
 		return failed(err)

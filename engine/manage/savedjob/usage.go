@@ -5,11 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
 	"seikan/db/state"
 	"seikan/engine/foundation/report"
+	"seikan/engine/jobfile/job"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 )
@@ -86,6 +88,7 @@ type usage struct {
 }
 
 type planned struct {
+	row  state.Job // zero if it cannot be read
 	plan *plan.Plan
 	uses []plan.Use
 	err  error
@@ -97,6 +100,7 @@ func (u *usage) of(ctx context.Context, row state.Job) planned {
 	if known {
 		return p
 	}
+	p.row = row
 	if p.plan, p.err = u.Build(ctx, row); p.err == nil {
 		p.uses = p.plan.Uses(ctx)
 	}
@@ -135,8 +139,8 @@ func (u *usage) isCurrent(ctx context.Context) (bool, error) {
 	return maps.Equal(now, u.versions), err
 }
 
-// objection returns why the data of a deletion that job s has requested must stay, or the zero verdict.
-func (u *usage) objection(ctx context.Context, s state.SavedJob, d deletion) verdict {
+// objection returns why the data that file has written must stay despite a deletion of job s, or the zero verdict.
+func (u *usage) objection(ctx context.Context, s state.SavedJob, d deletion, file *job.File) verdict {
 	if u.plans == nil {
 		versions, err := u.savedVersions(ctx)
 		if err != nil {
@@ -163,11 +167,17 @@ func (u *usage) objection(ctx context.Context, s state.SavedJob, d deletion) ver
 	if !d.Removed && !own[0].plan.Reads(d.Table) {
 		return canceled("a later version has removed table %s", d.Table)
 	}
-	return u.othersObjection(ctx, s, d)
+	sink := file.Sink[d.Output.Sink]
+	place, err := u.placeOf(ctx, "sink", sink)
+	if err != nil {
+		return failed(err)
+	}
+	return u.othersObjection(ctx, s, d, mentionOf(d.Target, place["address"], pluginOf(sink)))
 }
 
-// othersObjection is objection for the other saved jobs and running jobs.
-func (u *usage) othersObjection(ctx context.Context, own state.SavedJob, d deletion) verdict {
+// othersObjection is objection for the other saved jobs and running jobs. One that cannot be planned counts only if it
+// has the mention.
+func (u *usage) othersObjection(ctx context.Context, own state.SavedJob, d deletion, mention *regexp.Regexp) verdict {
 	saved, err := u.Jobs.SavedJobs(ctx)
 	if err != nil {
 		return failed(err)
@@ -192,7 +202,7 @@ func (u *usage) othersObjection(ctx context.Context, own state.SavedJob, d delet
 		if slices.ContainsFunc(others[name].uses, d.touches) {
 			return stopped("job %s reads or writes the data", name)
 		}
-		if err := others[name].err; err != nil {
+		if err := others[name].err; err != nil && u.mayHave(ctx, others[name].row, mention) {
 			unknown = failed(fmt.Errorf("it is unknown whether job %s needs the data: %w", name, err))
 		}
 	}
