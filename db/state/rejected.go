@@ -1,7 +1,9 @@
 package state
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"maps"
 	"slices"
 	"time"
@@ -24,12 +26,21 @@ func (j *Jobs) KeptRejected(ctx context.Context) ([]KeptRejected, error) {
 	return list(ctx, j, scan, "SELECT job_id, name, row_count, since_ms FROM kept_rejected ORDER BY since_ms, job_id")
 }
 
+// CountsRejected reports whether an upgrade has created the table of KeptRejected.
+func (j *Jobs) CountsRejected(ctx context.Context) (bool, error) {
+	_, err := j.query(ctx, "SELECT 1 FROM kept_rejected LIMIT 0")
+	if errors.Is(err, ErrUpgrading) {
+		return false, nil
+	}
+	return err == nil, err
+}
+
 // SaveKeptRejected replaces the counts, which are given by job ID. nameOf is called for the IDs that had none. It returns
 // ErrUpgrading until the schema has the counts.
 func (j *Jobs) SaveKeptRejected(ctx context.Context, counts map[string]int64, nameOf func(jobID string) (string, error)) error {
 	return j.do(ctx, "save the numbers of rejected rows", func() ([]db.Statement, error) {
-		if _, err := j.query(ctx, "SELECT 1 FROM kept_rejected LIMIT 0"); err != nil {
-			return nil, err
+		if counts, err := j.CountsRejected(ctx); !counts {
+			return nil, cmp.Or(err, ErrUpgrading)
 		}
 		stored, err := j.KeptRejected(ctx)
 		if err != nil {

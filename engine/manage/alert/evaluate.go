@@ -21,6 +21,7 @@ type Facts struct {
 	Offline   map[string]time.Duration // for how long each member has not responded, by address; 0: it does
 	Successes map[string]int64         // when jobs last finished, in milliseconds
 	CountedAt time.Time                // JobFacts.Kept includes the rows that were rejected until then
+	Uncounted bool                     // JobFacts.Kept is unknown until all nodes are upgraded
 }
 
 // JobFacts describe a job.
@@ -163,7 +164,7 @@ func (e *evaluation) checkJobs() {
 		lastSuccess := time.UnixMilli(e.facts.Successes[name])
 		v := checkJob(e.rule, j, e.open[name], e.facts.Now, lastSuccess)
 		if e.rule.Kind == RejectedRows && !j.Removed {
-			v = checkRejectedRows(e.rule, j, e.open[name], e.facts.CountedAt)
+			v = checkRejectedRows(e.rule, j, e.open[name], e.facts)
 		}
 		e.apply(v, name, j.Run.ID, j.Written+j.Rejected)
 	}
@@ -304,11 +305,12 @@ func checkRunningJob(r state.AlertRule, j *JobFacts, open state.Alert) verdict {
 
 // checkRejectedRows fires for a run with too many rejected rows, and resolves only when the job keeps none. Neither a pause nor
 // a later run writes them.
-func checkRejectedRows(r state.AlertRule, j *JobFacts, open state.Alert, countedAt time.Time) verdict {
+func checkRejectedRows(r state.AlertRule, j *JobFacts, open state.Alert, f Facts) verdict {
 	tooMany := j.MostKept > r.Threshold || j.Rejected > r.Threshold
 	switch {
-	case j.Kept == 0:
-		return verdict{clear: countedAt.UnixMilli() > open.FiredMS}
+	case f.Uncounted && !j.running():
+	case j.Kept == 0 && !f.Uncounted:
+		return verdict{clear: f.CountedAt.UnixMilli() > open.FiredMS}
 	case tooMany && !j.Saved.Paused:
 		return holds("rejected rows: %d", max(j.Kept, j.Rejected))
 	}

@@ -92,9 +92,13 @@ func TestRejectedRowsAlertUntilNoneIsKept(t *testing.T) {
 		"not counted yet":          {JobFacts{Rejected: 3}, 500, verdict{}},
 		"all written or discarded": {JobFacts{Rejected: 3}, 2000, verdict{clear: true}},
 	} {
-		if got := checkRejectedRows(rule, &c.job, firing, time.UnixMilli(c.countedMS)); got != c.want {
+		if got := checkRejectedRows(rule, &c.job, firing, Facts{CountedAt: time.UnixMilli(c.countedMS)}); got != c.want {
 			t.Errorf("%s: %+v, want %+v", name, got, c.want)
 		}
+	}
+	running := JobFacts{Run: state.Job{ID: "1", Status: state.Running}, Rejected: 3}
+	if got := checkRejectedRows(rule, &running, state.Alert{}, Facts{Uncounted: true}); got.cause == "" {
+		t.Errorf("during an upgrade: %+v", got)
 	}
 }
 

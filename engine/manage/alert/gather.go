@@ -179,6 +179,10 @@ func (m *Monitor) addKeptRows(ctx context.Context, f *Facts) error {
 	if m.CountedAt != nil { // before the counts are read, which are then at least as new
 		f.CountedAt = m.CountedAt()
 	}
+	counts, err := m.Jobs.CountsRejected(ctx)
+	if f.Uncounted = !counts; f.Uncounted {
+		return err
+	}
 	kept, err := m.Jobs.KeptRejected(ctx)
 	for _, k := range kept {
 		j := f.job(k.Name)

@@ -59,13 +59,16 @@ func (s *Service) recount(ctx context.Context) error {
 }
 
 func (s *Service) count(ctx context.Context) error {
+	if stores, err := s.Jobs.CountsRejected(db.Stale(ctx)); !stores { // the count stays due
+		return err
+	}
 	began := time.Now()
 	counts, err := CountByJob(ctx, s.Blobs)
 	if err != nil {
 		return err
 	}
 	err = s.Jobs.SaveKeptRejected(ctx, counts, func(jobID string) (string, error) { return s.nameOf(ctx, jobID) })
-	if err != nil && !errors.Is(err, state.ErrUpgrading) {
+	if err != nil {
 		return err
 	}
 	s.census.timeMu.Lock()
