@@ -257,16 +257,10 @@ func (c *Cluster) gates() string { return filepath.Join(c.Dir, "gates") }
 // Client returns a client in this process that tries all nodes of a cluster on loopback.
 func (c *Cluster) Client() *api.Client {
 	c.t.Helper()
-	return c.ClientOf(c.Nodes...)
-}
-
-// ClientOf is Client for some of the nodes.
-func (c *Cluster) ClientOf(nodes ...*Node) *api.Client {
-	c.t.Helper()
 	cfg, problems := config.Load(config.Options{Role: config.Client, Home: c.Nodes[0].Home.Dir})
 	c.check(problems.Err())
 	cfg.Client.Members = nil
-	for _, n := range nodes {
+	for _, n := range c.Nodes {
 		cfg.Client.Members = append(cfg.Client.Members, config.Member{Host: "127.0.0.1", Port: n.Home.Port})
 	}
 	client, err := api.NewClient(cfg, slog.New(slog.DiscardHandler))

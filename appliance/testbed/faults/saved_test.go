@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"slices"
+	"sync"
 	"testing"
 	"time"
 
@@ -97,19 +98,29 @@ func TestBackfillsAndFollowersStartOnceWhenTheirMasterDies(t *testing.T) {
 		t.Run(point, func(t *testing.T) {
 			t.Parallel()
 			c, ask := withoutNamespaces(t)
-			const text = `env {}
-				source { FakeSource { schema { fields { id = int } } } }
-				transform { Sql { query = "select '${run_date}' as d from dual" } }
-				sink { Console {} }`
+			var held sync.Mutex // keeps runs from finishing
+			source := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+				held.Lock()
+				defer held.Unlock()
+				fmt.Fprint(w, "a row")
+			}))
+			defer source.Close()
+			text := fmt.Sprintf(`env {}
+				source { Http { url = "%s/${run_date}" } }
+				sink { Console {} }`, source.URL)
 			ask("saved.save", savedjob.Request{Name: "load", Text: text}, nil)
 			ask("saved.save", savedjob.Request{Name: "report", Text: text, Settings: savedjob.Settings{After: "load"}}, nil)
-			// Another node takes the request and its first start, so the master dies at the second one.
-			killMasterAfter := func(method string, request any) {
+			// The master is armed only after the answer, because a client repeats a request whose answer is lost.
+			armAfter := func(method string, request any) *testbed.Node {
+				held.Lock()
+				defer held.Unlock()
+				ask(method, request, nil)
 				master := c.WaitMaster()
 				master.Arm(point)
-				if err := c.ClientOf(c.Others(master)[0]).Ask(t.Context(), method, request, nil); err != nil {
-					t.Log("the answer was lost:", err)
-				}
+				return master
+			}
+			killMasterAfter := func(method string, request any) {
+				master := armAfter(method, request)
 				master.WaitExit()
 				master.Start()
 				c.WaitHealthy()
