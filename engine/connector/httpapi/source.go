@@ -14,6 +14,8 @@ import (
 	"time"
 
 	jsonformat "seikan/engine/format/json"
+	"seikan/engine/foundation/secret"
+	"seikan/engine/jobfile/change"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -89,8 +91,20 @@ func (a authenticator) textSource(job plugin.Job, opts *option.Values, isJSON bo
 		s.growing, err = parsePath(o, "field", "$."+strings.TrimPrefix(o.String("field"), "$."))
 	}
 	s.Source = scan.Source{Readings: []plugin.MessageReading{scan.Text("content")}, Read: s.read, HistoryKey: s.identity(),
+		RequestKey:   requestAsWritten(opts),
 		SourceTraits: plugin.SourceTraits{Unbounded: job.Streaming, Rereads: true, OnlyNew: s.growing != nil && !job.Streaming}}
 	return s, cmp.Or(err, s.template.with(s.paging.field, "", false).with(s.parameter, "", false).checkFilled(opts))
+}
+
+// requestAsWritten returns scan.Source.RequestKey.
+func requestAsWritten(opts *option.Values) string {
+	var texts []string
+	for _, key := range []string{"url", "params", "body", "incremental.parameter", "incremental.field"} {
+		if f := opts.Raw().Lookup(key); f != nil {
+			texts = append(texts, key, secret.Mask(string(conf.JSON(f.Value.AsWritten()))))
+		}
+	}
+	return change.Digest(texts...)
 }
 
 // identity changes with what the source requests, but not with its credentials.

@@ -119,6 +119,22 @@ func TestHttpIncrementalExample(t *testing.T) {
 	sh.Must(cmp.Or(sh.Reads("", source, ""), sh.Reads("", source, "")))
 }
 
+func TestAChangedRequestReportsPossibleDuplicates(t *testing.T) {
+	sh := contract.NewShell(t)
+	const row = `[{"id":1}]`
+	api := scripted(t, `after=0`, row, `after=0`, row, `after=0`, row)
+	run := func(query, shop string, flags ...string) error {
+		source := fmt.Sprintf(`Http { url = "%s?shop=${shop}%s", %s incremental { field = id, parameter = after, initial = 0 } }`,
+			api, query, ids)
+		job := sh.Job("job.name = shops, job.retry.times = 0", source, "LocalFile { path = out, tmp_path = tmp, file_format_type = json }")
+		return sh.Run(append([]string{"run", job, "-i", "shop=" + shop}, flags...)...)
+	}
+	sh.Must(run("", "a"))
+	sh.Must(run("", "b", "--strict")) // another value of a variable is other data
+	sh.Must(run("&fields=all", "a"))
+	sh.Says("may have rows twice")
+}
+
 func TestHttpPolls(t *testing.T) {
 	sh := contract.NewShell(t)
 	api := scripted(t, `after=0`, `[{"id":10},{"id":9}]`, `after=10`, "[]", `after=10`, "404||")

@@ -3,6 +3,7 @@ package scan
 import (
 	"context"
 
+	"seikan/engine/foundation/report"
 	"seikan/engine/plugin"
 )
 
@@ -11,8 +12,31 @@ type incremental struct{ *enumerator }
 
 var _ plugin.SplitListener = incremental{}
 
-func (e incremental) key() string {
-	return e.task.History.Scope(e.source.Readings[0].Schema().Table()) + e.source.HistoryKey
+func (e incremental) table() string { return e.source.Readings[0].Schema().Table() }
+
+func (e incremental) key() string { return e.task.History.Scope(e.table()) + e.source.HistoryKey }
+
+// requestMarks returns the keys of the items which say that the targets have got rows of any request, and of the present one.
+func (e incremental) requestMarks() (anyRequest, present string) {
+	anyRequest = e.task.History.Scope(e.table()) + "request|" + e.table() + "|"
+	return anyRequest, anyRequest + e.source.RequestKey
+}
+
+// reportChangedRequest is for a run without a token.
+func (e incremental) reportChangedRequest(known func(key string) (string, bool)) {
+	anyRequest, present := e.requestMarks()
+	_, hasRun := known(anyRequest)
+	_, isKnown := known(present)
+	if !hasRun || isKnown || e.task.Overwrites {
+		return
+	}
+	e.task.Report(report.Difference{
+		Code:  report.RowsExtra,
+		Table: e.table(),
+		Cause: "the request has changed, so it starts from the initial value, and a target that only appends may have rows twice",
+		Remedy: "empty the targets of the job and run seikan jobs forget NAME (seikan job forget NAME on a cluster), " +
+			"so that the next run copies everything",
+	})
 }
 
 // Discover starts the split at the token of the previous run. Discovery ends only once the new token is claimed.
@@ -28,7 +52,10 @@ func (e incremental) Discover(ctx context.Context) (plugin.Discovery, error) {
 	if err != nil {
 		return found, err
 	}
-	token, _ := known(e.key())
+	token, continues := known(e.key())
+	if !continues {
+		e.reportChangedRequest(known)
+	}
 	found.Splits[0].At.Token = []byte(token)
 	found.Done = false
 	return found, nil
@@ -42,9 +69,17 @@ func (e incremental) SplitsRead(ctx context.Context, splits []plugin.Split) erro
 }
 
 func (e incremental) claim(ctx context.Context, token []byte) error {
-	if _, err := e.task.History.Known(ctx); err != nil { // Claim skips keys that were delivered since the last call of Known
+	known, err := e.task.History.Known(ctx) // Claim skips keys that were delivered since the last call of Known
+	if err != nil {
 		return err
 	}
-	_, err := e.task.History.Claim(ctx, map[string]string{e.key(): string(token)})
+	wanted := map[string]string{e.key(): string(token)}
+	anyRequest, present := e.requestMarks()
+	for _, mark := range []string{anyRequest, present} {
+		if _, isKnown := known(mark); !isKnown {
+			wanted[mark] = "read"
+		}
+	}
+	_, err = e.task.History.Claim(ctx, wanted)
 	return err
 }

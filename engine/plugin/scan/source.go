@@ -19,6 +19,8 @@ type Source struct {
 	plugin.SourceTraits
 	// HistoryKey, with the trait OnlyNew and a single split, identifies the data. A run starts from the last token of the previous one.
 	HistoryKey string
+	// RequestKey identifies the request as the job file writes it. Unlike HistoryKey, it is the same for all values of variables.
+	RequestKey string
 	// Splits lists all splits, and is retried during an outage. nil means a single split.
 	Splits func(ctx context.Context) ([]plugin.Split, error)
 	// Read passes the rows of a split to out, from split.At.Token on, and must return when ctx ends. It runs in its own goroutine.
