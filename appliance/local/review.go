@@ -30,7 +30,7 @@ func (l *State) Review(ctx context.Context, r submit.Request, file *job.File) (n
 	if err != nil || !found || !savedjob.Continues(last, row.Mode) {
 		return name, nil, err
 	}
-	planner := savedjob.Planner{Jobs: l.Jobs, Blobs: l.Master.Blobs}
+	planner := savedjob.Planner{Jobs: l.Jobs, Blobs: l.Master.Blobs, Unsaved: true}
 	planner.Build = func(ctx context.Context, row state.Job) (*plan.Plan, error) {
 		common, err := checkpoint.WithSavedRules(ctx, l.Jobs, l.Master.Blobs, plugin.Job{
 			ID:             row.ID,

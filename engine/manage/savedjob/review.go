@@ -147,6 +147,12 @@ func (t TriedTable) reviewed(job string, streaming bool) ReviewedTable {
 
 func (t TriedTable) reason() string {
 	switch {
+	case t.Doubted:
+		return "The job began before release 0.3.0, so its targets get only new data."
+	case t.Returns && t.Kind == change.OutOfSync:
+		return "A target lacks rows, but copying it again would duplicate the rows of another one."
+	case t.Returns:
+		return "It continues where its targets left off, or is copied again if they are empty."
 	case t.Kind == change.Unchanged && t.KeepsState:
 		return "It continues from its position."
 	case t.Kind == change.Unchanged:
@@ -177,6 +183,8 @@ func (t TriedTable) reason() string {
 // remedy returns what overcomes the obstacle. jobs is the command for the job's kind of state.
 func (t TriedTable) remedy(jobs, job string, streaming bool) string {
 	switch {
+	case t.Returns && t.Kind == change.OutOfSync:
+		return fmt.Sprintf("To copy everything, empty the job's targets and run: %s forget %q", jobs, job)
 	case t.Obstacle == change.CannotReread:
 		return "To read what the source still has, empty the job's targets and save with --apply start_over."
 	case t.Obstacle != change.WouldDuplicate:

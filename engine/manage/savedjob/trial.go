@@ -54,6 +54,9 @@ type TriedTable struct {
 	Rows       *int64   `json:"rows,omitempty"`        // see ReviewedTable
 	Duplicates *int64   `json:"duplicates,omitempty"`
 	Digest     string   `json:"digest"` // of the table in both versions
+	// Returns indicates that the table continues where an earlier version has left its targets.
+	Returns bool `json:"returns,omitempty"`
+	Doubted bool `json:"doubted,omitempty"` // see incremental.Continued
 }
 
 // Planner carries out trials where the job's runs are planned: on the master, or in local mode.
@@ -63,6 +66,7 @@ type Planner struct {
 	Build func(context.Context, state.Job) (*plan.Plan, error)
 
 	Upgraded bool // see Outcome
+	Unsaved  bool // the runs get no change.Approval
 }
 
 const (
@@ -121,8 +125,46 @@ func (p Planner) Try(ctx context.Context, t Trial) (Outcome, error) {
 	if err := out.compare(before, built); err != nil {
 		return out, err
 	}
+	if !out.Streaming {
+		if err := p.markContinued(ctx, *t.Last, before, built.Version(), out.Tables); err != nil {
+			return out, err
+		}
+	}
 	countRows(ctx, built, out.Tables)
 	return out, nil
+}
+
+// markContinued corrects the tables of a batch job that differ from the last version, but that the next run does not copy.
+func (p Planner) markContinued(ctx context.Context, last state.Job, before, after change.Version, tables []TriedTable) error {
+	name, file, err := p.Jobs.Identity(ctx, last)
+	if err != nil {
+		return err
+	}
+	forecast := incremental.Forecast{Name: name, File: file, Before: before, After: after, Saved: !p.Unsaved}
+	continued, err := forecast.Continued(ctx, p.Blobs)
+	byID := map[tableID]incremental.Continued{}
+	for _, c := range continued {
+		byID[tableID{c.Pipeline, c.Table}] = c
+	}
+	for i := range tables {
+		t := &tables[i]
+		c, continues := byID[tableID{t.Pipeline, t.Table}]
+		if !continues || t.Kind != change.Added && t.Kind != change.CopiedAgain {
+			continue
+		}
+		t.Kind = change.Unchanged
+		t.Returns = true
+		t.Doubted = c.Doubted
+		if c.Behind || c.Doubted {
+			t.Kind = change.OutOfSync
+		}
+		t.MirrorDeletes = false
+		// Nothing is deleted for a copy that does not take place.
+		t.Deletions = slices.DeleteFunc(t.Deletions, func(d change.Deletion) bool {
+			return d.Kind == change.DeleteRows || t.Kind == change.OutOfSync
+		})
+	}
+	return err
 }
 
 func problemOf(within context.Context, failure error) string {

@@ -56,14 +56,19 @@ func (l *List) adopt(ctx context.Context, start Start) (tracks []track, err erro
 			return nil, err
 		}
 	}
-	tables, pipelines := distinct(before.Tables)
+	tracks = adoptedTracks(before)
+	return tracks, l.store(ctx, tracks, 0) // older than whatever another pipeline has stored since
+}
+
+func adoptedTracks(v change.Version) (tracks []track) {
+	tables, pipelines := distinct(v.Tables)
 	for i, t := range tables {
 		if t.KeepsState {
 			adopted := track{ID: fingerprint(t), Name: t.Name, Pipelines: pipelines[i], Routes: routesOf(t), Adopted: true}
 			tracks = append(tracks, adopted)
 		}
 	}
-	return tracks, l.store(ctx, tracks, 0) // older than whatever another pipeline has stored since
+	return tracks
 }
 
 // store adds the tracks that have changed to the list, in one write. at is the time in milliseconds.

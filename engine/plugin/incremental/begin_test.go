@@ -181,6 +181,32 @@ func TestStoredVersion(t *testing.T) {
 	}
 }
 
+func TestAForecastSaysWhichTablesKeepTheirState(t *testing.T) {
+	for _, c := range []struct {
+		runs        []step
+		after, want string
+	}{
+		{[]step{{version: "t a"}}, "t b", "[]"},
+		{[]step{{version: "t a"}}, "u b|t a", "[{2 t false false}]"},
+		{[]step{{version: "t a"}, {version: "t b"}}, "t a", "[{1 t false false}]"},
+		{[]step{{version: "t a"}, {version: "t k"}}, "t k a", "[{1 t true false}]"},
+		{[]step{{version: "t a1", how: "old"}}, "t a2", "[{1 t false true}]"},
+	} {
+		t.Run(c.after, func(t *testing.T) {
+			j := newJob(t)
+			f := Forecast{Name: "job", After: versionOf(c.after), Saved: true}
+			for n, s := range c.runs {
+				j.perform(n+1, n+1, s, "")
+				f.Before = versionOf(s.version)
+			}
+			got, err := f.Continued(t.Context(), j.list.Blobs)
+			if err != nil || fmt.Sprint(got) != c.want {
+				t.Errorf("%v, then %q: got %v, %v; want %s", c.runs, c.after, got, err, c.want)
+			}
+		})
+	}
+}
+
 // A pipeline that ends first merges the parts, which the others have yet to read.
 func TestMergingHidesNothingFromOtherPipelines(t *testing.T) {
 	j := newJob(t)
