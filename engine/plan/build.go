@@ -224,7 +224,7 @@ func (b *builder) planSources(nodes []*node) {
 		for _, t := range sn.Tables {
 			t.Freeze()
 		}
-		b.schemas.hold(i+1, sn)
+		b.schemas.hold(b.ctx, i+1, sn)
 		b.source[n], b.tables[n] = sn, sn.Tables
 	}
 }

@@ -164,7 +164,7 @@ func driftOf(before plugin.AcceptedSchemas, now *record.Schema, policy schemacha
 }
 
 // hold gives a source the old definitions of the tables whose changes wait. r may be nil.
-func (r *schemaReviewer) hold(pipeline int, source *SourceNode) {
+func (r *schemaReviewer) hold(ctx context.Context, pipeline int, source *SourceNode) {
 	if r == nil {
 		return
 	}
@@ -172,11 +172,29 @@ func (r *schemaReviewer) hold(pipeline int, source *SourceNode) {
 	source.Tables = slices.Clone(source.Tables)
 	source.Projections = map[string]*drift.Projection{}
 	for _, d := range source.Schemas.held() {
-		source.Tables[slices.Index(source.Tables, d.Source)] = d.Target
-		if p := d.Projection(d.Source, d.Target); p != nil {
+		written := d.Target
+		if r.plain != nil && d.Blocked() == "" && r.plain.Pipelines[pipeline-1].keepsOtherColumns(ctx, d.Source.Table()) {
+			written = d.WithoutDropped() // null would erase the old values
+		}
+		source.Tables[slices.Index(source.Tables, d.Source)] = written
+		if p := d.Projection(d.Source, written); p != nil {
 			source.Projections[d.Source.Table()] = p
 		}
 	}
+}
+
+// keepsOtherColumns reports whether all targets of a table keep the values of the columns that the job does not write.
+func (p *Pipeline) keepsOtherColumns(ctx context.Context, table string) bool {
+	for _, target := range p.Targets(table) {
+		sink := p.Sinks[target.Sink].Tables[target.Table].Sink
+		if keyed, ok := sink.(plugin.KeyedSink); !ok || !keyed.KeepsUnchanged() {
+			return false
+		}
+		if replacer, ok := sink.(plugin.DataReplacer); ok && len(replacer.Replaces(ctx)) > 0 {
+			return false
+		}
+	}
+	return true
 }
 
 // describe completes the drifts of a plan, which may be nil, and adds their differences.

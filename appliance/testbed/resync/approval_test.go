@@ -38,6 +38,8 @@ INSERT INTO users VALUES (2, 'b', 'g', 2, 8); ALTER TABLE users DROP fax; INSERT
 		j.restart()
 		s.run("ALTER TABLE users " + s.either("ALTER n TYPE bigint", "MODIFY n bigint") + "; INSERT INTO users VALUES (4, 'd', 4, 1)")
 		j.has("SELECT id, mail, n FROM users WHERE id > 3", "4 d 4")
+		s.run("UPDATE users SET n = 11 WHERE id = 1")
+		j.has("SELECT n, coalesce(fax, '-') FROM users WHERE id = 1", "11 f")
 
 		s.run("INSERT INTO users VALUES (5, 'e', 5000000000, 2)")
 		j.state("users", "failed")

@@ -176,9 +176,14 @@ func (d *Drift) Approve(decision schemachange.Decision) *Drift {
 	if decision == schemachange.ApprovedAll {
 		return d
 	}
+	return Between(d.WithoutDropped(), d.Source, d.Changes)
+}
+
+// WithoutDropped returns Target without the columns that the source has dropped.
+func (d *Drift) WithoutDropped() *record.Schema {
 	remaining := slices.DeleteFunc(slices.Clone(d.Target.Columns), func(c record.Column) bool {
 		_, exists := d.now(c.Name)
 		return !exists
 	})
-	return Between(d.Target.WithColumns(remaining), d.Source, d.Changes)
+	return d.Target.WithColumns(remaining)
 }

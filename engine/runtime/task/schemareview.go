@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/foundation/schemachange"
 	"seikan/engine/plan"
@@ -49,6 +50,25 @@ func driftsOf(p *plan.Pipeline) []*plan.TableDrift {
 		return nil
 	}
 	return p.Source.Schemas.Drifts
+}
+
+// keptColumns describes the dropped columns that the approvals of a batch run leave in its targets.
+func keptColumns(p *plan.Pipeline) (out []report.Difference) {
+	for _, d := range driftsOf(p) {
+		for _, c := range d.Target.Columns {
+			if !d.Approved || d.Applied.Target.Index(c.Name) >= 0 {
+				continue
+			}
+			out = append(out, report.Difference{
+				Code:   report.SchemaDiffers,
+				Table:  d.Source.Table(),
+				Column: c.Name,
+				Cause:  "the source has dropped the column, and the approval leaves its earlier values in the target",
+				Remedy: "drop the column in the target if you do not need these values",
+			})
+		}
+	}
+	return out
 }
 
 // foundChanges returns the changes of a batch pipeline that users see. finished leaves out those that the run has completed.

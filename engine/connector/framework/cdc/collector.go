@@ -50,6 +50,7 @@ type tableRows struct {
 	schema   *record.Schema
 	output   output
 	key      []int
+	spared   []int // the columns of the output that updates leave as they are in the target
 	decoder  Decoder
 	misfits  MisfitDecoder // nil if the decoder is no MisfitDecoder, or has reported a misfit
 	kinds    []record.RowKind
@@ -69,6 +70,7 @@ func newCollector(f *follower, log Log) (*collector, error) {
 		}
 		r := &tableRows{schema: f.reader.source.withMeanings(t), decoder: d, output: f.outputs[i]}
 		r.misfits, _ = d.(MisfitDecoder)
+		r.spared = f.sparedColumns(i)
 		if t.PrimaryKey != nil {
 			for _, name := range t.PrimaryKey.Columns {
 				r.key = append(r.key, t.Index(name))
@@ -160,6 +162,8 @@ func (c *collector) change(e *Event) {
 	switch added := len(r.kinds) - first; {
 	case added == 2 && before == record.Delete && e.Survivor == nil:
 		r.note(first).Moved = true
+	case added > 0 && len(r.spared) > 0 && c.consistent && r.kinds[first+added-1] == record.UpdateAfter:
+		r.note(first + added - 1).Unchanged = append(r.output.projection.Places(e.Unchanged), r.spared...)
 	case added > 0 && len(e.Unchanged) > 0:
 		r.note(first + added - 1).Unchanged = r.output.projection.Places(e.Unchanged)
 	}

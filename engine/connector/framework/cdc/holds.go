@@ -250,6 +250,24 @@ func (r *reader) heldOutput(sec *section, t *record.Schema, d *drift.Drift) outp
 	return out
 }
 
+// sparedColumns returns the dropped columns of a held table, whose old values an update would replace by null. Such an update
+// inserts no row, so the result is nil unless the targets have all rows, and can apply it.
+func (f *follower) sparedColumns(table int) (columns []int) {
+	out, t := f.outputs[table], f.section.Tables[table]
+	if out.held == nil || out.projection == nil || t.HasUniqueKey() || f.section.States[t.Table()].Differs != "" {
+		return nil
+	}
+	if f.reader.task.Transformed || !slices.Contains(f.reader.source.partial, t.Table()) {
+		return nil
+	}
+	for i, from := range out.projection.Columns {
+		if from < 0 {
+			columns = append(columns, i)
+		}
+	}
+	return columns
+}
+
 // relaxation returns the change that lets columns allow null, or nil if none is needed.
 func (r *reader) relaxation(d *drift.Drift) *record.SchemaChange {
 	if len(d.Relaxed) == 0 {

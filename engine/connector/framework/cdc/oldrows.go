@@ -25,8 +25,12 @@ func (s *source) OldRows(ctx context.Context) (map[string]plugin.OldRows, error)
 
 // OmitUnchanged implements plugin.ChangeSource. Unless the job copies the tables first, the target may lack the row that an update changes.
 func (s *source) OmitUnchanged(tables []string) {
+	if s.start != nil || s.records != nil {
+		return
+	}
+	s.partial = tables
 	db, ok := s.db.(PartialLog)
-	if !ok || s.start != nil || s.records != nil {
+	if !ok {
 		return
 	}
 	var planned []*record.Schema

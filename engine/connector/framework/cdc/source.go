@@ -56,6 +56,7 @@ type source struct {
 	planned         map[string]*record.Schema // the tables of capture
 	visible         []*record.Schema          // the same without excluded columns
 	records         *changelog.Records        // nil if the rows stay as they are
+	partial         []string                  // the tables whose updates may leave out values
 	mirror          bool
 	ignoresBulk     bool
 	ignoresTruncate bool
