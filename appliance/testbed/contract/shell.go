@@ -27,6 +27,8 @@ type Shell struct {
 	t       testing.TB
 	program string
 	files   int
+
+	readsTo string // the target of all calls of Reads, because a new one would get all rows again
 }
 
 // Tags are the build tags of the program under test.
@@ -148,7 +150,13 @@ func (s *Shell) Fails(pattern string, err error) {
 
 // Reads runs a source, and compares its rows with JSON lines.
 func (s *Shell) Reads(env, source, want string) error {
-	out := s.t.TempDir()
+	if s.readsTo == "" {
+		s.readsTo = s.t.TempDir()
+	}
+	out := s.readsTo
+	if err := errors.Join(os.RemoveAll(out), os.Mkdir(out, 0o700)); err != nil {
+		return err
+	}
 	if err := s.Run("run", s.Job(env, source, fmt.Sprintf("LocalFile { path = %q, tmp_path = tmp, file_format_type = json }", out))); err != nil {
 		return err
 	}
