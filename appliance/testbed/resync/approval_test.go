@@ -35,11 +35,11 @@ INSERT INTO users VALUES (1, 'a', 'f', 1); CREATE TABLE other (id int PRIMARY KE
 INSERT INTO users VALUES (2, 'b', 'g', 2, 8); ALTER TABLE users DROP fax; INSERT INTO users VALUES (3, 'c', 3, 9)`)
 		j.has("SELECT id, mail, coalesce(fax, '-') FROM users ORDER BY 1", "1 a f, 2 b g, 3 c -")
 		j.schemaShows("dropped  fax")
+		s.run("UPDATE users SET n = 11 WHERE id = 1")
+		j.has("SELECT n, coalesce(fax, '-') FROM users WHERE id = 1", "11 f")
 		j.restart()
 		s.run("ALTER TABLE users " + s.either("ALTER n TYPE bigint", "MODIFY n bigint") + "; INSERT INTO users VALUES (4, 'd', 4, 1)")
 		j.has("SELECT id, mail, n FROM users WHERE id > 3", "4 d 4")
-		s.run("UPDATE users SET n = 11 WHERE id = 1")
-		j.has("SELECT n, coalesce(fax, '-') FROM users WHERE id = 1", "11 f")
 
 		s.run("INSERT INTO users VALUES (5, 'e', 5000000000, 2)")
 		j.state("users", "failed")

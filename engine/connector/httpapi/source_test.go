@@ -126,7 +126,8 @@ func TestAChangedRequestReportsPossibleDuplicates(t *testing.T) {
 	run := func(query, shop string, flags ...string) error {
 		source := fmt.Sprintf(`Http { url = "%s?shop=${shop}%s", %s incremental { field = id, parameter = after, initial = 0 } }`,
 			api, query, ids)
-		job := sh.Job("job.name = shops, job.retry.times = 0", source, "LocalFile { path = out, tmp_path = tmp, file_format_type = json }")
+		const sink = "LocalFile { path = out, tmp_path = tmp, file_format_type = json }"
+		job := sh.Job("job.name = shops, job.retry.times = 0", source, sink)
 		return sh.Run(append([]string{"run", job, "-i", "shop=" + shop}, flags...)...)
 	}
 	sh.Must(run("", "a"))

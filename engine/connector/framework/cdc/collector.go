@@ -101,6 +101,11 @@ func (c *collector) pastSnapshots() bool {
 	if f.at.Skip > 0 || f.section.CopyAgain {
 		return false
 	}
+	return f.reachedUntil()
+}
+
+// reachedUntil reports whether the log has been read as far as it went at the end of the snapshots.
+func (f *follower) reachedUntil() bool {
 	return f.section.Until == "" || f.reader.source.db.Reached(f.at.Offset, f.section.Until)
 }
 
@@ -162,7 +167,7 @@ func (c *collector) change(e *Event) {
 	switch added := len(r.kinds) - first; {
 	case added == 2 && before == record.Delete && e.Survivor == nil:
 		r.note(first).Moved = true
-	case added > 0 && len(r.spared) > 0 && c.consistent && r.kinds[first+added-1] == record.UpdateAfter:
+	case added > 0 && len(r.spared) > 0 && r.kinds[first+added-1] == record.UpdateAfter && f.reachedUntil():
 		r.note(first + added - 1).Unchanged = append(r.output.projection.Places(e.Unchanged), r.spared...)
 	case added > 0 && len(e.Unchanged) > 0:
 		r.note(first + added - 1).Unchanged = r.output.projection.Places(e.Unchanged)

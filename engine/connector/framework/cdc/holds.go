@@ -254,7 +254,9 @@ func (r *reader) heldOutput(sec *section, t *record.Schema, d *drift.Drift) outp
 // inserts no row, so the result is nil unless the targets have all rows, and can apply it.
 func (f *follower) sparedColumns(table int) (columns []int) {
 	out, t := f.outputs[table], f.section.Tables[table]
-	if out.held == nil || out.projection == nil || t.HasUniqueKey() || f.section.States[t.Table()].Differs != "" {
+	state := f.section.States[t.Table()]
+	mayLackRows := state.Pass != 0 || state.Differs != "" || f.section.CopyAgain
+	if out.held == nil || out.projection == nil || t.HasUniqueKey() || mayLackRows {
 		return nil
 	}
 	if f.reader.task.Transformed || !slices.Contains(f.reader.source.partial, t.Table()) {
