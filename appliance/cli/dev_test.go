@@ -246,11 +246,11 @@ sink { Console { log.print.data = false } }`)
 	c.run("job", "diff", "55").check(t, 2, nil, []string{"--help"})
 
 	c.json(&job, "job", "submit", slow, "--job-id", "57")
-	c.run("job", "restore", "57").check(t, 1, nil, []string{"it is RUNNING. Stop it first"})
 	c.dev.waitFor("rows", func() bool {
 		c.json(&job, "job", "show", "57")
 		return job.Read > 0
 	})
+	c.run("job", "restore", "57").check(t, 1, nil, []string{"it is RUNNING. Stop it first"})
 	c.json(&job, "job", "savepoint", "57")
 	if job.Status != "SAVEPOINT_DONE" {
 		t.Errorf("%+v", job)

@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -20,7 +21,7 @@ import (
 )
 
 // patience is how long anything that must happen is waited for.
-const patience = 30 * time.Second
+const patience = wait.Timeout
 
 // bench is a folder with job files and a state directory of its own.
 type bench struct {
@@ -183,7 +184,12 @@ func (p *process) waitFor(what string, so func() bool) {
 // waitPublished waits until files were committed.
 func (p *process) waitPublished() {
 	p.b.t.Helper()
-	p.waitFor("committed files", func() bool { return len(p.b.files("out")) > 0 })
+	p.waitFor("committed files", p.b.published)
+}
+
+// published reports whether files were committed. Before it starts, the sink moves a hidden file there to test a rename.
+func (b *bench) published() bool {
+	return slices.ContainsFunc(b.files("out"), func(path string) bool { return !strings.HasPrefix(filepath.Base(path), ".") })
 }
 
 type shown struct {

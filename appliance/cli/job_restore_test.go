@@ -29,7 +29,7 @@ type numbered struct {
 
 func newNumbered(b *bench) numbered {
 	b.t.Helper()
-	const files, each = 80, 200
+	const files, each = 300, 200 // half a minute, unless the rate is raised
 	if err := os.Mkdir(filepath.Join(b.dir, "in"), 0o700); err != nil {
 		b.t.Fatal(err)
 	}
@@ -180,7 +180,7 @@ func TestClusterRestoresNewestCheckpointWithOtherParallelism(t *testing.T) {
 	job = b.file("parallel.conf", strings.Replace(string(text), "env {", "env { parallelism = ${p:3},", 1))
 	vars := fmt.Sprintf("rows=%d,splits=200", rows/3)
 	c.run("job", "submit", job, "--job-id", "58", "-i", vars+",rate=100").check(t, 0, nil, nil)
-	c.dev.waitFor("committed files", func() bool { return len(b.files("out")) > 0 })
+	c.dev.waitFor("committed files", b.published)
 	c.run("job", "savepoint", "58").check(t, 0, []string{"SAVEPOINT_DONE"}, nil)
 	before := b.rows()
 	c.run("job", "restore", "58", job, "-i", vars+",rate=10000000,p=2", "--wait").check(t, 0, []string{"end with state FINISHED"}, []string{"fits"})

@@ -36,8 +36,8 @@ func TestJobsOfFormat1KeepTheirColumnTypes(t *testing.T) {
 	b.unpack("testdata/prices-031d948.tar.gz")
 	job := b.file("prices.conf", fmt.Sprintf(prices, filepath.Join(b.dir, "out"), filepath.Join(b.dir, "tmp")))
 
-	p := b.start("run", job, "--restore", id)
-	p.waitFor("a file of the restored job", func() bool { return len(b.files("out")) > 0 })
+	p := b.start("run", job, "--restore", id, "-i", "rate=2") // it must not end before the savepoint
+	p.waitFor("a file of the restored job", b.published)
 	b.run("jobs", "savepoint", id).check(t, 0, []string{"SAVEPOINT_DONE"}, nil)
 	p.wait()
 	b.run("run", job, "--restore", id, "-i", "rate=100000").check(t, 0, []string{"FINISHED"}, nil)

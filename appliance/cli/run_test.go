@@ -118,8 +118,10 @@ func TestSecondInterruptEndsAtOnceAndTheJobCanBeRestored(t *testing.T) {
 	b := newBench(t)
 	p := b.start("run", b.slow(), "--job-id", id)
 	p.waitPublished()
+	p.signal(syscall.SIGSTOP) // so that the job cannot end between the two signals
 	p.signal(os.Interrupt)
 	p.signal(syscall.SIGTERM) // two of the same kind may be delivered as one
+	p.signal(syscall.SIGCONT)
 	if r := p.wait(); r.code != 130 {
 		t.Fatalf("exit code %d\n%s%s", r.code, r.out, r.err)
 	}

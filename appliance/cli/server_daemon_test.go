@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -21,11 +22,10 @@ func (b *bench) script(home, name string, args ...string) result {
 		b.t.Fatal(err)
 	}
 	program := filepath.Join(bin, "seikan") // the script that stops nodes goes by the program's path
-	if text, err := os.ReadFile(c.Path); err != nil {
-		b.t.Fatal(err)
-	} else if _, err := os.Stat(program); err != nil {
-		if err := os.WriteFile(program, text, 0o700); err != nil {
-			b.t.Fatal(err)
+	if _, err := os.Stat(program); err != nil {
+		// Another process copies it: a child forked while this one had the file open for writing would cause ETXTBSY.
+		if out, err := exec.Command("cp", c.Path, program).CombinedOutput(); err != nil {
+			b.t.Fatalf("%v: %s", err, out)
 		}
 	}
 	c.Path = filepath.Join(bin, name)

@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"seikan/appliance/testbed"
+	"seikan/appliance/testbed/wait"
 )
 
 // systemd hears what a node says to its service manager.
@@ -112,9 +113,7 @@ func TestNodeReportsItsStateToSystemd(t *testing.T) {
 
 	p.signal(syscall.SIGTERM)
 	p.wait()
-	if end := manager.all(); !strings.Contains(end, "STOPPING=1") {
-		t.Errorf("it stopped without a word:\n%s", end)
-	}
+	wait.Arrived(t, "the notice that the node stops", func() bool { return strings.Contains(manager.all(), "STOPPING=1") })
 }
 
 // TestAFailedStartTellsSystemdWhy: systemctl status shows the last STATUS of a node that is being started again.
@@ -137,7 +136,7 @@ func TestAFailedStartTellsSystemdWhy(t *testing.T) {
 	p.wait().check(t, 1, nil, []string{"seatunnel.engine.http.port"})
 	p.waitFor("the last status", func() bool {
 		said := manager.all()
-		last := said[strings.LastIndex(said, "STATUS="):]
+		last := said[max(0, strings.LastIndex(said, "STATUS=")):]
 		return strings.HasPrefix(last, "STATUS=failed: ") && strings.Contains(last, "seatunnel.engine.http.port")
 	})
 }

@@ -210,6 +210,7 @@ sink { Jdbc { url = "jdbc:mysql://127.0.0.1:1/db?user=me&password=`+secret+`-url
 	path := filepath.Join(b.dir, "bundle.tgz")
 	r := b.home("support-bundle", "-f", path)
 	server.signal(syscall.SIGTERM)
+	server.wait() // it writes to the directory of the test
 	r.check(t, 0, []string{path + ": "}, nil)
 	if info, err := os.Stat(path); err != nil || info.Mode().Perm() != 0o600 {
 		t.Errorf("%v, %v", info.Mode(), err)

@@ -3,6 +3,7 @@ package node
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -37,11 +38,22 @@ func TestComparisonsStayInTheHistory(t *testing.T) {
 	if first.Error != "" || len(first.Targets) != 1 || first.Targets[0].SourceRows != 9 || first.Targets[0].Extra != 5 || first.Targets[0].Target != "table t" {
 		t.Fatalf("%+v", first)
 	}
+	c.nodes[0].comparing.waitDone() // a comparison records more after its result, and the next one is refused until then
 	c.call(post, "/jobs/"+id+"/comparisons", `{"repair":true}`, 204)
 	if last := c.comparisons(id, 2).Comparisons[0]; !last.Repaired || last.Error != "" || last.Targets[0].Missing+last.Targets[0].Changed+last.Targets[0].Extra != 0 {
 		t.Errorf("after the repair: %+v", last)
 	}
 	c.call(post, "/jobs/404/comparisons", `{"repair":false}`, 404)
+}
+
+// waitDone waits until the comparisons that have begun are done.
+func (c *comparing) waitDone() {
+	c.mu.Lock()
+	all := maps.Clone(c.all)
+	c.mu.Unlock()
+	for _, one := range all {
+		<-one.done
+	}
 }
 
 // comparisons returns those of a job once there are n.

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"seikan/appliance/testbed/wait"
@@ -47,20 +48,26 @@ func TestWatchdogNamesTheStuckLoop(t *testing.T) {
 
 func TestRaftMayStandStillOnlyWhileItTakesOverACopy(t *testing.T) {
 	t.Parallel()
-	bytes, leads := int64(1), false
-	live := func() error { return nil }
-	p := &Watchdog{leads: func() bool { return leads }, bytes: func() int64 { return bytes },
-		raft: probe{name: "Raft", ask: func() error { select {} }}, master: probe{ask: live}, worker: probe{ask: live}}
-	for _, step := range []struct {
-		bytes int64
-		leads bool
-		alive bool
-	}{{1, false, true}, {2, false, true}, {2, false, false}, {3, true, false}, {4, false, true}} {
-		bytes, leads = step.bytes, step.leads
-		if err := p.Check(within / 1000); (err == nil) != step.alive {
-			t.Errorf("%+v: %v", step, err)
+	synctest.Test(t, func(t *testing.T) {
+		bytes, leads := int64(1), false
+		live := func() error { return nil }
+		stuck := func() error {
+			<-t.Context().Done()
+			return nil
 		}
-	}
+		p := &Watchdog{leads: func() bool { return leads }, bytes: func() int64 { return bytes },
+			raft: probe{name: "Raft", ask: stuck}, master: probe{ask: live}, worker: probe{ask: live}}
+		for _, step := range []struct {
+			bytes int64
+			leads bool
+			alive bool
+		}{{1, false, true}, {2, false, true}, {2, false, false}, {3, true, false}, {4, false, true}} {
+			bytes, leads = step.bytes, step.leads
+			if err := p.Check(within); (err == nil) != step.alive {
+				t.Errorf("%+v: %v", step, err)
+			}
+		}
+	})
 }
 
 func TestASlowDiskIsGivenTimeWhileANodeStarts(t *testing.T) {

@@ -127,12 +127,12 @@ func TestWhatTheConsoleSaysAboutAnActionIsWhatHappens(t *testing.T) {
 
 	// From the newest, a savepoint.
 	c.act(id, `{"action":"savepoint"}`, state.SavepointDone)
+	savepoint := c.completed(id)[0]
 	c.expect(id, "restore", "reads_from_savepoint no_rows_repeated")
 	c.expect(id, "cancel", "The job is SAVEPOINT_DONE.")
 	c.act(id, `{"action":"restore"}`, state.Running)
 
 	// Canceling leaves only savepoints.
-	savepoint := c.completed(id)[0]
 	wait.For(c.t, "a checkpoint after the restore", func() bool { return c.completed(id)[0] > savepoint })
 	if got, _ := c.effect(id, "cancel"); !strings.HasPrefix(got, "written_until_checkpoint ") || !strings.HasSuffix(got, " position_lost savepoint_remains") {
 		t.Errorf("canceling: %s", got)

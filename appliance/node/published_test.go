@@ -12,13 +12,14 @@ import (
 )
 
 func TestAFailedJobSaysWhatIsInItsTarget(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 1)
 	dir := t.TempDir()
 	if err := os.Mkdir(filepath.Join(dir, "in"), 0o700); err != nil {
 		t.Fatal(err)
 	}
 	// The rate makes sure that a checkpoint comes before the invalid row.
-	for name, text := range map[string]string{"a.csv": strings.Repeat("1\n", 700), "b.csv": "x\n"} {
+	for name, text := range map[string]string{"a.csv": strings.Repeat("1\n", 1800), "b.csv": "x\n"} {
 		if err := os.WriteFile(filepath.Join(dir, "in", name), []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}

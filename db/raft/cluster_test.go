@@ -108,9 +108,11 @@ func TestDeposedLeaderCannotWrite(t *testing.T) {
 func TestWriteWithoutMajorityIsUnknown(t *testing.T) {
 	t.Parallel()
 	nodes := three(t)
+	nodes[1].disconnect()
+	nodes[2].disconnect()
+	res, err := nodes[0].LeaderStore().Write(soon(t), op("a"))
 	nodes[1].kill()
 	nodes[2].kill()
-	res, err := nodes[0].LeaderStore().Write(soon(t), op("a"))
 	if res.Outcome != db.Unknown || err == nil {
 		t.Errorf("write without a majority is %v: %v", res.Outcome, err)
 	}

@@ -174,13 +174,14 @@ func TestQueryIsRetriedAfterConnectionLoss(t *testing.T) {
 // unplugged is a network on which connecting to a node blocks forever once it is unplugged.
 type unplugged struct {
 	Layer
-	from  atomic.Value // string: the node
-	tried chan struct{}
+	from  atomic.Value  // string: the node
+	tried chan struct{} // closed at the first attempt
+	once  sync.Once
 }
 
 func (l *unplugged) Dial(addr string, timeout time.Duration) (net.Conn, error) {
 	if l.from.Load() == addr {
-		close(l.tried)
+		l.once.Do(func() { close(l.tried) })
 		select {}
 	}
 	conn, err := l.Layer.Dial(addr, timeout)

@@ -97,7 +97,8 @@ func TestReadSurvivesLostLeadershipCheck(t *testing.T) {
 	}
 	awaitMember(t, first, other.ID(), func(m Member) bool { return m.Voter })
 	number(t, first.LeaderStore(), "SELECT count(*) FROM op") // the term's first read goes through the log
-	other.kill()
+	other.disconnect()
+	defer other.kill()
 	read := make(chan error, 1)
 	go func() {
 		_, err := first.LeaderStore().Query(soon(t), db.S("SELECT count(*) FROM op"))

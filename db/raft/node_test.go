@@ -2,14 +2,17 @@ package raft
 
 import (
 	"context"
+	"fmt"
 	"io"
 	"log/slog"
 	"net"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
 
+	"seikan/appliance/testbed/ports"
 	"seikan/appliance/testbed/wait"
 
 	"github.com/rqlite/rqlite/v8/cluster"
@@ -25,8 +28,16 @@ type testNode struct {
 	ln  net.Listener
 }
 
+// listen opens a port. For port 0, it takes one that the kernel gives to no other socket while a node is stopped.
 func listen(t testing.TB, addr string) net.Listener {
 	t.Helper()
+	if host, unchosen := strings.CutSuffix(addr, ":0"); unchosen {
+		free, err := ports.Free(1)
+		if err != nil {
+			t.Fatal(err)
+		}
+		addr = fmt.Sprint(host, ":", free[0])
+	}
 	var err error
 	for range 100 { // a port that was just closed
 		var ln net.Listener
@@ -92,11 +103,16 @@ func (n *testNode) stop() error {
 	return err
 }
 
-// kill stops the node without notifying the others.
-func (n *testNode) kill() {
+// disconnect makes the node unreachable. Unlike kill, it does not wait for the disk, which may take longer than a leader's lease.
+func (n *testNode) disconnect() {
 	_ = n.ln.Close()
 	_ = n.raftGate.Load().Close()
 	_ = n.clusterGate.Load().Close()
+}
+
+// kill stops the node without notifying the others.
+func (n *testNode) kill() {
+	n.disconnect()
 	n.closeOnce.Do(func() {
 		n.cancel()
 		_ = n.svc.Close()
@@ -121,7 +137,7 @@ func (n *testNode) againAs(t testing.TB, advertise string) *testNode {
 }
 
 func soon(t testing.TB) context.Context {
-	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), wait.Timeout)
 	t.Cleanup(cancel)
 	return ctx
 }
