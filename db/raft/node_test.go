@@ -103,7 +103,7 @@ func (n *testNode) stop() error {
 	return err
 }
 
-// disconnect makes the node unreachable. Unlike kill, it does not wait for the disk, which may take longer than a leader's lease.
+// disconnect makes the node unreachable. Unlike kill, it does not wait for the disk, during which a lease may expire.
 func (n *testNode) disconnect() {
 	_ = n.ln.Close()
 	_ = n.raftGate.Load().Close()
