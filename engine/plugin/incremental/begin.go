@@ -95,6 +95,42 @@ func (l *List) store(ctx context.Context, tracks []track, at int64) error {
 	return nil
 }
 
+// EarlierRoutes returns a function that finds the route by which a table has last written the target of another route. It may
+// precede Begin. The approval may be nil.
+func (l *List) EarlierRoutes(
+	ctx context.Context, approval *change.Approval,
+) (func(table string, is change.Route) (change.Route, bool), error) {
+	if _, err := l.Known(ctx); err != nil {
+		return nil, err
+	}
+	tracks, err := tracksIn(l.known)
+	if err != nil {
+		return nil, err
+	}
+	if len(tracks) == 0 && approval != nil && len(approval.Before) > 0 { // Begin will adopt the state
+		before, err := change.Decode(approval.Before)
+		if err != nil {
+			return nil, err
+		}
+		for _, t := range before.Tables {
+			tracks = append(tracks, track{Name: t.Name, Routes: routesOf(t)})
+		}
+	}
+	byName := map[string][]track{}
+	for _, t := range tracks {
+		byName[t.Name] = append(byName[t.Name], t)
+	}
+	return func(table string, is change.Route) (was change.Route, found bool) {
+		for _, t := range byName[table] {
+			if r := t.find(is); r != nil && (!found || !t.Dormant) {
+				was = r.Route
+				found = true
+			}
+		}
+		return was, found
+	}, nil
+}
+
 // Scope implements plugin.DeliveryHistory.
 func (l *List) Scope(table string) string { return l.decisions[table].track.Scope }
 

@@ -40,19 +40,27 @@ func (pc *PipelineCoordinator) beginDeliveries(ctx context.Context, restored che
 			start.Others.Tables = append(start.Others.Tables, pc.cfg.Plan.VersionOf(pipeline).Tables...)
 		}
 	}
-	approval, err := list.Jobs.Approval(ctx, list.JobID)
-	if err == nil && approval != "" {
-		start.Approval = &change.Approval{}
-		err = json.Unmarshal([]byte(approval), start.Approval)
-	}
-	if err != nil {
-		return fmt.Errorf("read the approval of the run: %w", err)
+	var err error
+	if start.Approval, err = approvalOf(ctx, list); err != nil {
+		return err
 	}
 	differences, err := list.Begin(ctx, start)
 	for _, d := range differences {
 		pc.account.planned.Report(pc.cfg.Log, d)
 	}
 	return err
+}
+
+// approvalOf returns the approval of the run that uses a list, or nil.
+func approvalOf(ctx context.Context, list *incremental.List) (approval *change.Approval, _ error) {
+	text, err := list.Jobs.Approval(ctx, list.JobID)
+	if err == nil && text != "" {
+		err = json.Unmarshal([]byte(text), &approval)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read the approval of the run: %w", err)
+	}
+	return approval, nil
 }
 
 // contentsOf implements incremental.Start.Contents. The routes of a table are in the order of its targets.

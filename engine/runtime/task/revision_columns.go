@@ -24,11 +24,8 @@ func alterTargets(ctx context.Context, cfg CoordinatorConfig) (refusals map[stri
 	defer writers.close()
 	for _, route := range r.routes(p) {
 		c, t := r.changes[route.source], p.Sinks[route.Sink].Tables[route.Table]
-		reshapes := slices.ContainsFunc(c.Aspects, func(a change.Aspect) bool {
-			return a != change.Filter && a != change.Cursor && a != change.Target
-		})
 		_, hasColumns := t.Sink.(plugin.KeyedSink) // files and topics take any rows
-		if !route.continues || !reshapes || !hasColumns {
+		if !route.continues || !slices.ContainsFunc(c.Aspects, reshapes) || !hasColumns {
 			continue
 		}
 		if !cfg.Plan.Env.Streaming && replacesRows(ctx, t) { // the rows go to a staging table
@@ -53,6 +50,11 @@ func alterTargets(ctx context.Context, cfg CoordinatorConfig) (refusals map[stri
 		}
 	}
 	return refusals, kept, nil
+}
+
+// reshapes reports whether an aspect may decide the columns or the key of a target.
+func reshapes(a change.Aspect) bool {
+	return a != change.Filter && a != change.Cursor && a != change.Target
 }
 
 func keptType(table, column string) report.Difference {

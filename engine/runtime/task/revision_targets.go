@@ -18,6 +18,11 @@ func (e Environment) SaveModes(ctx context.Context, p *plan.Plan, identity plugi
 	if err := e.prepareChangedTargets(ctx, p, identity, allowed); err != nil {
 		return err
 	}
+	for _, pipeline := range p.Pipelines {
+		if err := e.alterIncrementalTargets(ctx, p, pipeline, identity, allowed); err != nil {
+			return err
+		}
+	}
 	return SaveModes(ctx, e.Jobs, p, identity, allowed)
 }
 
