@@ -40,22 +40,19 @@ func (v *Service) DeletionCleanups(
 	if len(drops) == 0 {
 		return nil, nil
 	}
-	old, before, err := v.writerOf(ctx, s, drops[0])
-	if err != nil {
-		return nil, submit.Invalid("%s cannot be deleted, because the version that has written it cannot be planned: %s; %s",
-			drops[0].ID(), secret.Mask(err.Error()), byHand(drops[0], ""))
-	}
-	file, err := v.Open(old)
-	if err != nil {
-		return nil, err
-	}
+	writers := pastWriters{service: v, job: s}
 	for _, d := range drops {
 		i := slices.IndexFunc(changes, func(c change.TableChange) bool { return slices.Contains(c.Deletions, d) })
 		if i < 0 {
 			return nil, submit.Invalid("%s is not left behind by this change", d.ID())
 		}
+		old, err := writers.of(ctx, d)
+		if err != nil {
+			return nil, submit.Invalid("%s cannot be deleted, because the version that has written it cannot be planned: %s; %s",
+				d.ID(), secret.Mask(err.Error()), byHand(d, ""))
+		}
 		detail := deletion{Deletion: d, Version: s.Version + 1, Removed: changes[i].Kind == change.Removed}
-		statement, err := v.examine(ctx, &detail, before.OutputsOf(d), file)
+		statement, err := v.examine(ctx, &detail, old.plan.OutputsOf(d), old.file)
 		if err == nil && changes[i].Kind == change.OutOfSync {
 			err = fmt.Errorf("table %s is not copied again", d.Table)
 		}
@@ -67,7 +64,7 @@ func (v *Service) DeletionCleanups(
 			return nil, err
 		}
 		c := state.Cleanup{ID: v.NewID(), Job: s.Name, Kind: state.CleanupTable, Name: detail.Data.Name, Statement: statement,
-			Status: state.CleanupWaiting, Detail: string(text), File: state.Source{Text: old.Text, Format: old.TextFormat}}
+			Status: state.CleanupWaiting, Detail: string(text), File: state.Source{Text: old.row.Text, Format: old.row.TextFormat}}
 		if d.Kind == change.DropColumn {
 			c.Kind = state.CleanupColumn
 			c.Name = "column " + d.Column + " of " + c.Name
@@ -75,22 +72,6 @@ func (v *Service) DeletionCleanups(
 		cleanups = append(cleanups, c)
 	}
 	return cleanups, nil
-}
-
-// writerOf returns the file and the plan that have written the data of a deletion: those of the job's last run, or else those of its
-// current version.
-func (v *Service) writerOf(ctx context.Context, s state.SavedJob, d change.Deletion) (state.Job, *plan.Plan, error) {
-	if last, err := v.Jobs.Job(ctx, s.JobID); err == nil {
-		if p, err := v.Build(ctx, last); err == nil && len(p.OutputsOf(d)) > 0 {
-			return last, p, nil
-		}
-	}
-	row, err := v.rowToPlan(ctx, s, 0)
-	if err != nil {
-		return row, nil, err
-	}
-	p, err := v.Build(ctx, row)
-	return row, p, err
 }
 
 // rowToPlan returns a version of a saved job as it would start now. Version 0 is the current one.
@@ -167,10 +148,14 @@ func (v *Service) attemptDeletion(ctx context.Context, c *state.Cleanup, known *
 		return v.postponed(err)
 	}
 	if s.RunVersion < d.Version {
-		if f.Last.Submitted.After(time.UnixMilli(c.CreatedMS)) {
-			return canceled("version %d was resumed", s.RunVersion)
+		if !f.Last.Submitted.After(time.UnixMilli(c.CreatedMS)) {
+			return verdict{}
 		}
-		return verdict{}
+		// The run was read after the job, so it may be the new version's. A pending request may still start that version.
+		if s, err = v.Jobs.SavedJob(ctx, c.Job); err != nil || s.RunVersion >= d.Version || s.Request != "" {
+			return v.postponed(err)
+		}
+		return canceled("version %d was resumed", s.RunVersion)
 	}
 	copied, err := v.hasCopied(ctx, f.Last, d)
 	if errors.Is(err, errLacksRows) {
