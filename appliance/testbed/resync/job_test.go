@@ -23,7 +23,7 @@ func TestMain(m *testing.M) { os.Exit(testbed.Main(m)) }
 
 // database is a new database, and its client.
 type database struct {
-	t          *testing.T
+	t          testing.TB
 	kind, name string
 	login      string // options of a job file
 	client     []string
@@ -31,7 +31,7 @@ type database struct {
 
 var databases atomic.Int64
 
-func newDatabase(t *testing.T, kind, script string) database {
+func newDatabase(t testing.TB, kind, script string) database {
 	t.Helper()
 	prefix := strings.ToUpper(kind)
 	env := parts.Env(t, kind, prefix+"_ADDR", prefix+"_USER", prefix+"_PASSWORD", prefix+"_DB")
