@@ -37,7 +37,8 @@ SELECT 1`, tables))
 			`env { job.name = %s, job.mode = STREAMING, checkpoint.interval = 1000 }
 source { Postgres-CDC { %s, slot.name = %s, table-pattern = %q } }
 transform { %s }
-sink { Jdbc { %s, generate_sink_sql = true } }`, savedName, j.source.login, j.source.name, j.table(".*"), transform, j.target.login)}
+sink { Jdbc { %s, generate_sink_sql = true } }`,
+			savedName, j.source.login, j.source.name, j.table(".*"), transform, j.target.login)}
 		if err := j.ask("saved.save", request, nil); err != nil {
 			b.Fatal(err)
 		}

@@ -20,9 +20,9 @@ import (
 	"seikan/engine/manage/savedjob"
 )
 
-// TestP13AnEditedFollowingJobEqualsANewOne and its sibling save random edits while the source changes and the node is killed. After
-// each round, a target must have every row and value that the version writes from scratch. It may have further rows or columns only
-// if the report says so.
+// TestP13AnEditedFollowingJobEqualsANewOne and its sibling save random edits while the source changes and the node is killed.
+// After each round, a target must have every row and value that the version writes from scratch. It may have further rows or
+// columns only if the report says so.
 func TestP13AnEditedFollowingJobEqualsANewOne(t *testing.T) { testEdits(t, true) }
 
 func TestP13AnEditedIncrementalJobEqualsANewOne(t *testing.T) { testEdits(t, false) }
@@ -137,7 +137,7 @@ func (j *editedJob) round() {
 	}
 }
 
-// changeRows changes each table, also those that the job omits. An incremental job cannot see that a row has left its table or filter.
+// changeRows changes each table, also those that the job omits. An incremental job cannot see rows leave a table or a filter.
 func (j *editedJob) changeRows() {
 	j.rows++
 	script := ""
@@ -280,7 +280,8 @@ type row map[string]any
 
 // read returns the rows of the version's targets in a schema, by the name of their source.
 func (j *editedJob) read(schema string) (tables map[string][]row, err error) {
-	const rows = "'%[1]s', (SELECT jsonb_agg((SELECT jsonb_object_agg(key, value) FROM jsonb_each_text(to_jsonb(t)))) FROM %s%[1]s t)"
+	const values = "(SELECT jsonb_object_agg(key, value) FROM jsonb_each_text(to_jsonb(t)))"
+	const rows = "'%[1]s', (SELECT jsonb_agg(" + values + ") FROM %s%[1]s t)"
 	var fields []string
 	for _, name := range j.names() {
 		fields = append(fields, fmt.Sprintf(rows, name, schema+"."+j.prefix))

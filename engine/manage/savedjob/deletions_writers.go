@@ -19,8 +19,8 @@ type pastWriter struct {
 	err  error
 }
 
-// pastWriters finds the files that have written the data of deletions, and plans each of them once. The job's state may be several
-// versions old, because a save can overtake the previous one.
+// pastWriters finds the files that have written the data of deletions, and plans each of them once. The job's state may be
+// several versions old, because a save can overtake the previous one.
 type pastWriters struct {
 	service *Service
 	job     state.SavedJob
