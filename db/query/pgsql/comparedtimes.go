@@ -35,7 +35,9 @@ func normalizeTimes(text string, args []any, now time.Time) string {
 		if next == i || tokens.at(next).is("||") {
 			continue
 		}
-		if compared || slices.ContainsFunc(comparisonSigns, tokens.at(next).is) && (tokens.timeColumnEnds(next+1) || tokens.at(next+2).is(".") && tokens.timeColumnEnds(next+3)) {
+		precedes := slices.ContainsFunc(comparisonSigns, tokens.at(next).is) && tokens.timeColumnBegins(next+1)
+		truncated := tokens.at(i-4).is("date_trunc") && before.is(",")
+		if compared || precedes || truncated {
 			out.WriteString(text[done:tokens[i].at] + "'" + at.Format(timeLayout) + "'")
 			done, i = tokens[next-1].end, next-1
 		}
@@ -62,23 +64,45 @@ func (l tokenList) at(i int) token {
 	return l[i]
 }
 
-// timeColumnEnds reports whether token i ends a time column or its minimum or maximum, perhaps followed by NOT.
+// timeColumnEnds reports whether token i ends a time in the stored layout, perhaps followed by NOT: a time column, a call of
+// date_trunc, or the minimum or maximum of either.
 func (l tokenList) timeColumnEnds(i int) bool {
 	if l.at(i).is("not") {
 		i--
 	}
 	if l.at(i).is(")") {
-		i--
-		function := l.at(i - 2)
-		if l.at(i - 1).is(".") {
-			function = l.at(i - 4)
-		}
-		if !function.is("min") && !function.is("max") {
-			return false
-		}
+		function := l.at(l.partner(i, -1) - 1)
+		return function.is("date_trunc") || (function.is("min") || function.is("max")) && l.timeColumnEnds(i-1)
 	}
 	t := l.at(i)
 	return (t.kind == tokenWord || t.kind == tokenQuoted) && strings.HasSuffix(t.text, "_at")
+}
+
+// timeColumnBegins is timeColumnEnds for the first token.
+func (l tokenList) timeColumnBegins(i int) bool {
+	switch {
+	case l.at(i + 1).is("("):
+		return l.timeColumnEnds(l.partner(i+1, 1))
+	case l.at(i + 1).is("."):
+		return l.timeColumnEnds(i + 2)
+	}
+	return l.timeColumnEnds(i)
+}
+
+// partner returns the position of the parenthesis that matches token i, searching in the direction step. Without one, the
+// position is outside the list.
+func (l tokenList) partner(i, step int) int {
+	for depth := 0; i >= 0 && i < len(l); i += step {
+		if l[i].is("(") {
+			depth++
+		} else if l[i].is(")") {
+			depth--
+		}
+		if depth == 0 {
+			break
+		}
+	}
+	return i
 }
 
 // followsComparison reports whether token i begins an operand that a time column is compared with.

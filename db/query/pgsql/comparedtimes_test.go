@@ -22,3 +22,22 @@ func TestComparedTimesGetTheStoredLayout(t *testing.T) {
 		}
 	}
 }
+
+func TestTimesComparedWithDateTruncGetTheStoredLayout(t *testing.T) {
+	t.Parallel()
+	const day = "date_trunc('day', max(r.finished_at), 'UTC')"
+	const midnight = "'2026-03-30 00:00:00.000'"
+	for text, want := range map[string]string{
+		day + " = '2026-03-30'":                day + " = " + midnight,
+		"'2026-03-30' <= " + day:               midnight + " <= " + day,
+		day + " NOT IN ('2026-03-30')":         day + " NOT IN (" + midnight + ")",
+		day + " > now() - interval '36 hours'": day + " > " + midnight,
+		day + " = date_trunc('day', now())":    day + " = date_trunc('day', '2026-03-31 12:00:00.000')",
+		"date(" + day + ") = '2026-03-30'":     "",
+		"'2026-03-30' = date_trunc('day', x":   "",
+	} {
+		if got := normalizeTimes(text, nil, time.Date(2026, 3, 31, 12, 0, 0, 0, time.UTC)); got != cmp.Or(want, text) {
+			t.Errorf("%s becomes %s", text, got)
+		}
+	}
+}
