@@ -115,6 +115,20 @@ func (h *hunt) sqlite(file string) func(statements string) {
 	}
 }
 
+func TestRunningALabelLeavesFollowersToTheirUpstreamJob(t *testing.T) {
+	h := newHunt(t)
+	node := h.startNode()
+	for _, name := range []string{"load", "clean", "audit"} {
+		h.file(name+".conf", datedJob(name, "t", ""))
+	}
+	h.output(0, "job", "save", "load.conf", "-i", "fixed=b", "--label", "nightly")
+	h.output(0, "job", "save", "clean.conf", "-i", "fixed=b", "--after", "load")
+	h.output(0, "job", "save", "audit.conf", "-i", "fixed=b", "--after", "clean", "--label", "nightly")
+	h.says(0, "skipped audit: it starts when clean has finished", "job", "run", "--label", "nightly")
+	h.ended(node, 3)
+	h.expect("audit.db", "SELECT count(*) FROM t", h.query("load.db", "SELECT count(*) FROM t"))
+}
+
 func TestARunFailsAtItsTimeLimit(t *testing.T) {
 	h := newHunt(t)
 	node := h.startNode()

@@ -54,7 +54,21 @@ func (v *Service) ActOnLabel(ctx context.Context, a LabelAction) (LabelResult, e
 	if len(labeled) == 0 {
 		return out, fmt.Errorf("saved jobs with the label %.70q: %w", a.Label, state.ErrNotFound)
 	}
+	byName := map[string]Job{}
+	for _, j := range all {
+		byName[j.Name] = j
+	}
+	if a.Action == Run { // whether a job starts decides about its followers
+		slices.SortStableFunc(labeled, func(a, b Job) int { return len(startersOf(a, byName)) - len(startersOf(b, byName)) })
+	}
+	wasStarted := func(name string) bool {
+		return slices.ContainsFunc(out.Jobs, func(j Job) bool { return j.Name == name })
+	}
 	for i, j := range labeled {
+		if a.Action == Run && slices.ContainsFunc(startersOf(j, byName), wasStarted) {
+			out.Skipped = append(out.Skipped, SkippedJob{j.Name, fmt.Sprintf("it starts when %s has finished", j.After)})
+			continue
+		}
 		if a.Action == Run && j.Trigger == Continuous && j.Paused { // running it would end the pause
 			out.Skipped = append(out.Skipped, SkippedJob{j.Name, "it is continuous and paused; resume it"})
 			continue
@@ -64,10 +78,18 @@ func (v *Service) ActOnLabel(ctx context.Context, a LabelAction) (LabelResult, e
 		case errors.Is(err, state.ErrConflict), errors.Is(err, state.ErrNotFound):
 			out.Skipped = append(out.Skipped, SkippedJob{j.Name, err.Error()})
 		case err != nil:
-			return out, fmt.Errorf("job %s, after %d of %d jobs in the order of their names: %w", j.Name, i, len(labeled), err)
+			return out, fmt.Errorf("job %s, after %d of %d jobs: %w", j.Name, i, len(labeled), err)
 		default:
 			out.Jobs = append(out.Jobs, changed)
 		}
 	}
 	return out, nil
+}
+
+// startersOf returns the jobs whose runs lead to a run of j, the nearest first. A paused job does not follow another.
+func startersOf(j Job, byName map[string]Job) (names []string) {
+	for ; j.After != "" && !j.Paused && !slices.Contains(names, j.After); j = byName[j.After] {
+		names = append(names, j.After)
+	}
+	return names
 }
