@@ -194,5 +194,9 @@ func schemaNotes(c schemachange.Change) (notes []string) {
 	add(c.LeavesGaps, "Old rows get no values in new columns, because copying them again would duplicate them.")
 	add(c.NeedsDrop, "An approval needs --drop-columns: a dropped column is in the key, or another one has its name.")
 	add(c.Drops() && !c.NeedsDrop, "Dropped columns stay in the target unless you add --drop-columns.")
+	add(c.ErasesDropped, "The target replaces whole rows, so each row that is written again loses its values in dropped columns, "+
+		"even without --drop-columns. Save these values first if you need them.")
+	add(c.MissesDeletes, "The table is stopped. Rows that the source has deleted since stay in the target after an approval; "+
+		"the report then says how to remove them, usually with seikan job resync.")
 	return notes
 }

@@ -97,3 +97,15 @@ func TestATransformGetsNullForADroppedColumn(t *testing.T) {
 	b.run("run", file).check(t, 0, []string{"is ignored"}, nil)
 	b.wantSQLite("SELECT count(*) || ' ' || count(fax) FROM out", "2 0")
 }
+
+func TestAChangeSaysThatADroppedColumnLosesItsValues(t *testing.T) {
+	b := newBench(t)
+	file := b.schemaJob("schema-changes = ask", "", "", "data_save_mode = DROP_DATA")
+	b.run("run", file).check(t, 0, nil, nil)
+	b.wantSQLite("ALTER TABLE users DROP fax; SELECT 1", "1")
+	b.run("run", file).check(t, 0, nil, nil)
+	b.run("jobs", "schema", "users").check(t, 0, []string{"loses its values in dropped columns"}, nil)
+	b.run("jobs", "schema", "users", "--approve").check(t, 0, nil, nil)
+	b.run("run", file).check(t, 0, nil, nil)
+	b.run("jobs", "report", "users").check(t, 0, []string{"values_nulled", "fax"}, nil)
+}

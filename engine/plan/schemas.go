@@ -77,18 +77,18 @@ func withAcceptedSchemas(ctx context.Context, file *job.File, common plugin.Job,
 		r.accepted = append(r.accepted, accepted)
 	}
 	if !r.needsOldColumns() {
-		return r.describe(plain), plainErr
+		return r.describe(ctx, plain), plainErr
 	}
 	held, err := build(ctx, file, common, r)
 	switch {
 	case err == nil:
-		return r.describe(held), nil
+		return r.describe(ctx, held), nil
 	case plain == nil:
 		return nil, plainErr
 	case !retry.IsPermanent(err):
 		return nil, err
 	}
-	return r.block(r.describe(plain)), nil
+	return r.block(r.describe(ctx, plain)), nil
 }
 
 // needsOldColumns reviews the plain plan, and reports whether another one may be needed.
@@ -197,8 +197,23 @@ func (p *Pipeline) keepsOtherColumns(ctx context.Context, table string) bool {
 	return true
 }
 
+// ReplacesRows is plugin.Task.ReplacesRows.
+func (p *Pipeline) ReplacesRows(table string) bool {
+	return slices.ContainsFunc(p.Targets(table), func(target Target) bool {
+		node := p.Sinks[target.Sink]
+		t := node.Tables[target.Table]
+		if keyed, ok := t.Sink.(plugin.KeyedSink); ok && keyed.KeepsUnchanged() {
+			return false
+		}
+		if schemaless, ok := t.Sink.(plugin.SchemalessSink); ok && schemaless.KeepsOldFields() {
+			return false
+		}
+		return len(node.replacingKey(t)) > 0
+	})
+}
+
 // describe completes the drifts of a plan, which may be nil, and adds their differences.
-func (r *schemaReviewer) describe(plan *Plan) *Plan {
+func (r *schemaReviewer) describe(ctx context.Context, plan *Plan) *Plan {
 	if plan == nil {
 		return nil
 	}
@@ -210,6 +225,7 @@ func (r *schemaReviewer) describe(plan *Plan) *Plan {
 		repeatable := repeatableTables(plan.VersionOf(p))
 		for _, d := range review.Drifts {
 			d.Change = d.Describe(p.Masked(d.Source.Table()), repeatable[d.Source.Table()])
+			d.Change.ErasesDropped = d.Change.Drops() && (p.ReplacesRows(d.Source.Table()) || p.Replaces(ctx))
 			plan.Differences = report.Merge(plan.Differences, d.differences(review.Partial))
 		}
 	}

@@ -195,6 +195,9 @@ type Task struct {
 	// Shares reports whether a target of a source's table is a Pruner that is Shared, and no SchemalessSink, so that
 	// another table may alter its columns. It may be nil.
 	Shares func(table string) bool
+	// ReplacesRows reports whether a target of a source's table overwrites all columns of a row, also those that the job does not
+	// write. Only enumerators have it.
+	ReplacesRows func(table string) bool
 	// Masked reports whether a Masker hides columns of a source's table. A column that is added to such a table may be as
 	// private as those, so it must wait for approval even if other schema changes are applied at once. Masked may be nil.
 	// Outside a task, see plan.Pipeline.Masked.

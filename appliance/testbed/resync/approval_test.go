@@ -46,10 +46,17 @@ INSERT INTO users VALUES (2, 'b', 'g', 2, 8); ALTER TABLE users DROP fax; INSERT
 		s.run("INSERT INTO other VALUES (1)")
 		j.equal("SELECT * FROM other")
 		j.schemaShows("retyped  n")
+		j.schemaShows("Rows that the source has deleted since stay in the target")
 		j.seikan("jobs", "schema", "resync", "--approve", "users")
 		j.equal("SELECT id, address, n, level FROM users ORDER BY 1")
 		j.has("SELECT fax FROM users WHERE id < 3 ORDER BY id", "f, g")
 		j.schemaShows("no schema changes")
+		j.await("the report of the missed deletes", func() string {
+			if out := j.seikan("jobs", "report", "resync"); !strings.Contains(out, "the table got no deletes") {
+				return out
+			}
+			return ""
+		})
 	})
 }
 

@@ -49,6 +49,10 @@ type Change struct {
 	CopiesAgain bool `json:"copies_again,omitempty"`
 	// LeavesGaps indicates that old rows will lack values, because copying the table again would duplicate rows.
 	LeavesGaps bool `json:"leaves_gaps,omitempty"`
+	// ErasesDropped indicates that a row that is written again loses its values in dropped columns, whatever the decision.
+	ErasesDropped bool `json:"erases_dropped,omitempty"`
+	// MissesDeletes indicates that the table is stopped, and that an approval leaves the rows that the source has deleted since.
+	MissesDeletes bool `json:"misses_deletes,omitempty"`
 }
 
 // Column is a column of a source's table.

@@ -106,3 +106,14 @@ func Difference(table string, c *schemachange.Change, ignored bool) report.Diffe
 	}
 	return d
 }
+
+// Erased returns what the report says of a dropped column that stays in a target which replaces whole rows.
+func Erased(table, column string) report.Difference {
+	return report.Difference{
+		Code:   report.ValuesNulled,
+		Table:  table,
+		Column: column,
+		Cause:  "the source has dropped the column, and rows that are written again lose their values in it, because they are replaced",
+		Remedy: "restore the values from a backup if you need them, or drop the column in the target",
+	}
+}

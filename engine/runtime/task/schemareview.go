@@ -59,6 +59,10 @@ func keptColumns(p *plan.Pipeline) (out []report.Difference) {
 			if !d.Approved || d.Applied.Target.Index(c.Name) >= 0 {
 				continue
 			}
+			if d.Change.ErasesDropped {
+				out = append(out, drift.Erased(d.Source.Table(), c.Name))
+				continue
+			}
 			out = append(out, report.Difference{
 				Code:   report.SchemaDiffers,
 				Table:  d.Source.Table(),

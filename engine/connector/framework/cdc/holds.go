@@ -181,6 +181,7 @@ func (e *enumerator) decide(ctx context.Context, last, next *section, in inciden
 	h.Approval = in.Decision
 	h.OwnColumns = h.OwnColumns || len(d.Approve(in.Decision).Target.Columns) < len(d.Target.Columns)
 	next.Holds.set(name, h)
+	e.reportErased(d, in.Decision)
 	what := "a schema change was approved (" + abridged(d.Describe(false, false).Summary) + ")"
 	switch {
 	case fixed:
@@ -193,6 +194,24 @@ func (e *enumerator) decide(ctx context.Context, last, next *section, in inciden
 		e.applyIncident(last, next, incident{Table: name, Effect: Rewrites, What: what}, fixed)
 	}
 	return nil
+}
+
+func (e *enumerator) replacesRows(table string) bool {
+	return e.task.ReplacesRows != nil && e.task.ReplacesRows(table)
+}
+
+// reportErased reports the dropped columns that an approval leaves in targets which cannot keep their values.
+func (e *enumerator) reportErased(d *drift.Drift, decision schemachange.Decision) {
+	table := d.Source.Table()
+	if !e.replacesRows(table) {
+		return
+	}
+	written := d.Approve(decision).Target
+	for _, c := range d.Target.Columns {
+		if written.Index(c.Name) < 0 {
+			e.task.Report(drift.Erased(table, c.Name))
+		}
+	}
 }
 
 // writesNulls reports whether a table is held although the source has dropped one of its columns.
@@ -217,7 +236,10 @@ func (e *enumerator) reportHold(status *plugin.TableStatus, issued *section) {
 	if d == nil {
 		return
 	}
-	status.Change = d.Describe(isMasked(e.task, name), e.source.rules(e.task, name, false).overwrites)
+	rules := e.source.rules(e.task, name, false)
+	status.Change = d.Describe(isMasked(e.task, name), rules.overwrites)
+	status.Change.ErasesDropped = status.Change.Drops() && e.replacesRows(name)
+	status.Change.MissesDeletes = issued.failed(name) && !(rules.mirror && rules.prunable)
 	status.Ignored = e.source.approval == schemachange.Ignore || issued.Holds[name].Ignored == status.Change.ID
 }
 
@@ -290,6 +312,8 @@ func (f *follower) approves() bool {
 // stopHeld stops a held table whose rows cannot have the old columns. The other tables continue, even without a mirror, and
 // the approval copies the table again.
 func (f *follower) stopHeld(table, why string) {
-	f.noteIncident(incident{Table: table, Failed: true, What: why})
+	stop := incident{Table: table, Failed: true, What: why}
+	stop.Change.Leftover = "the table got no deletes while a schema change had stopped it" // outlasts the approval, unlike why
+	f.noteIncident(stop)
 	f.endDue = true
 }
