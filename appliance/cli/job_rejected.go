@@ -6,11 +6,14 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"seikan/db/state"
+	"seikan/engine/jobfile/job"
 	"seikan/engine/manage/hashkey"
+	"seikan/engine/manage/savedjob"
 	"seikan/engine/manage/submit"
 	"seikan/engine/manage/verify"
 	"seikan/engine/plan"
@@ -78,11 +81,6 @@ func (t *terminal) retryWith(
 	jobs *state.Jobs, path string, variables []string,
 ) func(context.Context, string, []rejected.Row) (map[string]error, error) {
 	return func(ctx context.Context, jobID string, rows []rejected.Row) (map[string]error, error) {
-		if path == "" {
-			if err := submit.CheckMasksCurrent(ctx, jobs, jobID); err != nil {
-				return nil, err
-			}
-		}
 		file, err := t.loadJob(ctx, cmp.Or(path, jobID), variables)
 		if err != nil {
 			return nil, fmt.Errorf("%w (--file)", err)
@@ -93,7 +91,22 @@ func (t *terminal) retryWith(
 		if err != nil {
 			return nil, err
 		}
-		return verify.Retry(ctx, p, common, rows)
+		retry := savedjob.Retry{Jobs: jobs, Plan: p}
+		retry.Write = func(rows []rejected.Row) (map[string]error, error) { return verify.Retry(ctx, p, common, rows) }
+		if path != "" { // the user has chosen the version
+			return retry.Write(rows)
+		}
+		retry.Build = func(version state.Job) (*plan.Plan, error) {
+			if strings.Contains(version.Text, job.Masked) {
+				return nil, errors.New("its user names and passwords are not stored (--file)")
+			}
+			file, err := submit.ParseStored(version, nil)
+			if err != nil {
+				return nil, err
+			}
+			return plan.Build(ctx, file, common)
+		}
+		return retry.Do(ctx, jobID, rows)
 	}
 }
 
@@ -108,6 +121,9 @@ func printKeptRows(t *terminal, action string, out rejected.Result, output strin
 			fmt.Fprintf(t.out, "%s %s, ", counted(out.Removed, "row"), map[string]string{"retry": "retried", "discard": "discarded"}[action])
 		}
 		fmt.Fprintf(t.out, "%s kept\n", counted(out.Total, "row"))
+		if out.InOtherRuns > 0 {
+			fmt.Fprintf(t.out, "other runs of the job keep %s; add --all-runs to include them\n", counted(out.InOtherRuns, "row"))
+		}
 	}
 	if action == "retry" && out.Total > 0 {
 		return errors.New("not all rows could be written")

@@ -74,7 +74,7 @@ func TestARetryDoesNotBypassALaterMask(t *testing.T) {
 		h.output(0, "run", "job.conf")
 	}
 	h.query("in.db", "UPDATE t SET email = 'MARKER@x'; SELECT 1")
-	h.says(1, "has other masks", "job", "rejected", "-m", "local", "people", "--all-runs", "--retry")
+	h.says(1, "definition of this table has changed", "job", "rejected", "-m", "local", "people", "--all-runs", "--retry")
 	h.expect("out.db", "SELECT length(email) FROM t", "64")
 }
 

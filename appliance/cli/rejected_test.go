@@ -53,7 +53,7 @@ sink { Jdbc { url = "jdbc:sqlite:to.db", database = main, table = t, generate_si
 	node.waitFor("the alert", func() bool { return answers("/alerts", firing) })
 
 	h.query("to.db", "DROP TRIGGER picky")
-	h.says(0, `1 row retried, 0 rows kept`, "job", "rejected", "-m", "cluster", "load", "--retry")
+	h.says(0, `1 row retried, 0 rows kept\nother runs.* 1 row.*--all-runs`, "job", "rejected", "-m", "cluster", "load", "--retry")
 	if !answers("/overview", `"kind":"rows_rejected"[^}]*"count":1`) || answers("/alerts", resolved) {
 		t.Error("the row of the first run is no longer open")
 	}
@@ -61,6 +61,37 @@ sink { Jdbc { url = "jdbc:sqlite:to.db", database = main, table = t, generate_si
 	node.waitFor("the end of the issue and the alert", func() bool {
 		return !answers("/overview", "rows_rejected") && answers("/alerts", resolved)
 	})
+}
+
+func TestARetryLeavesOutTablesThatASavedVersionHasChanged(t *testing.T) {
+	h := newHunt(t)
+	h.query("from.db", "CREATE TABLE t (id INTEGER PRIMARY KEY, v TEXT); INSERT INTO t VALUES (1, 'a'), (2, 'bad')")
+	h.query("to.db", `CREATE TABLE t (id INTEGER PRIMARY KEY, v TEXT);
+		CREATE TRIGGER picky BEFORE INSERT ON t WHEN new.v = 'bad' BEGIN SELECT RAISE(ABORT, 'not wanted'); END`)
+	node := h.startNode()
+	save := func(transform, sink string) {
+		h.file("load.conf", fmt.Sprintf(`env { job.name = load, dirty.max-count = 9, parameters { low = 5 } }
+source { Jdbc { url = "jdbc:sqlite:from.db", table_path = t, where_condition = "where id > ${low}" } }
+transform { %s }
+sink { Jdbc { url = "jdbc:sqlite:to.db", database = main, generate_sink_sql = true, primary_keys = [id], %s } }`, transform, sink))
+		h.output(0, "job", "save", "load.conf")
+	}
+	save("", "table = t")
+	h.output(0, "job", "run", "load", "-i", "low=0")
+	h.ended(node, 1)
+	h.query("to.db", "DROP TRIGGER picky")
+	for transform, sink := range map[string]string{
+		`Sql { query = "select * from dual where id <> 2" }`: "table = t",
+		`Mask { columns { v = "null" } }`:                    "table = t",
+		"":                                                   "table = other",
+	} {
+		save(transform, sink)
+		h.says(1, `(?s)has changed since the run.*0 rows retried`, "job", "rejected", "-m", "cluster", "load", "--retry")
+	}
+	h.expect("to.db", "SELECT group_concat(v) FROM t", "a")
+	save("", "table = t, batch_size = 7")
+	h.says(0, `1 row retried`, "job", "rejected", "-m", "cluster", "load", "--retry")
+	h.expect("to.db", "SELECT group_concat(v) FROM t", "a,bad")
 }
 
 func TestRetriesOfKeylessRowsWriteWhatTheSourceStillHasOnce(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 
 	"seikan/db/state"
 	"seikan/engine/foundation/secret"
+	"seikan/engine/manage/savedjob"
 	"seikan/engine/manage/submit"
 	"seikan/engine/manage/verify"
 	"seikan/engine/plan"
@@ -29,9 +30,6 @@ func (s *Server) changeRejected(ctx context.Context, r rejected.Request) (out re
 
 // retryRejected is rejected.Service.Write.
 func (s *Server) retryRejected(ctx context.Context, jobID string, rows []rejected.Row) (problems map[string]error, _ error) {
-	if err := submit.CheckMasksCurrent(ctx, s.jobs, jobID); err != nil {
-		return nil, err
-	}
 	file, common, err := consoleControl{s}.ofRun(ctx, jobID)
 	if err != nil {
 		return nil, err
@@ -42,7 +40,16 @@ func (s *Server) retryRejected(ctx context.Context, jobID string, rows []rejecte
 		err = reachable(p, s.network.Alone)
 	}
 	if err == nil {
-		problems, err = verify.Retry(ctx, p, common, rows)
+		retry := savedjob.Retry{Jobs: s.jobs, Plan: p}
+		retry.Write = func(rows []rejected.Row) (map[string]error, error) { return verify.Retry(ctx, p, common, rows) }
+		retry.Build = func(version state.Job) (*plan.Plan, error) {
+			file, err := s.jobAPI.opened(version)
+			if err != nil {
+				return nil, err
+			}
+			return plan.Build(ctx, file, common)
+		}
+		problems, err = retry.Do(ctx, jobID, rows)
 	}
 	if err != nil {
 		return nil, submit.Conflict("the rows cannot be retried: %s", secret.Mask(err.Error()))

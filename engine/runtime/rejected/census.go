@@ -96,19 +96,20 @@ func (s *Service) nameOf(ctx context.Context, jobID string) (string, error) {
 	return cmp.Or(run.Name, jobID), nil
 }
 
-// runsOf returns a job ID, followed by the others of the same job that keep rows, the newest first.
-func (s *Service) runsOf(ctx context.Context, jobID string) ([]string, error) {
+// runsOf returns a job ID, followed by the others of the same job that keep rows, the newest first, and how many rows
+// the others keep.
+func (s *Service) runsOf(ctx context.Context, jobID string) (runs []string, inOthers int, _ error) {
 	name, err := s.nameOf(ctx, jobID)
 	if err != nil {
-		return nil, err
+		return nil, 0, err
 	}
 	counts, err := CountByJob(ctx, s.Blobs)
 	if err != nil {
-		return nil, err
+		return nil, 0, err
 	}
 	kept, err := s.Jobs.KeptRejected(ctx)
 	if err != nil {
-		return nil, err
+		return nil, 0, err
 	}
 	names := map[string]string{}
 	for _, k := range kept {
@@ -118,14 +119,15 @@ func (s *Service) runsOf(ctx context.Context, jobID string) ([]string, error) {
 	for id := range counts {
 		if names[id] == "" { // not counted yet, or without a cluster
 			if names[id], err = s.nameOf(ctx, id); err != nil {
-				return nil, err
+				return nil, 0, err
 			}
 		}
 		if id != jobID && names[id] == name && validJobID.MatchString(id) {
 			others = append(others, id)
+			inOthers += int(counts[id])
 		}
 	}
 	slices.Sort(others)
 	slices.Reverse(others)
-	return append([]string{jobID}, others...), nil
+	return append([]string{jobID}, others...), inOthers, nil
 }

@@ -47,6 +47,8 @@ type Result struct {
 	Rows    []Row `json:"rows"`
 	Total   int   `json:"total"`
 	Removed int   `json:"removed"` // retried or discarded
+	// InOtherRuns counts the rows that other runs of the job keep. It is absent if the request includes them.
+	InOtherRuns int `json:"in_other_runs,omitempty"`
 }
 
 var (
@@ -75,11 +77,13 @@ func (s *Service) DoHere(ctx context.Context, r Request) (out Result, err error)
 		s.changing.Lock()
 		defer s.changing.Unlock()
 	}
-	runs := []string{r.JobID}
-	if r.AllRuns {
-		if runs, err = s.runsOf(ctx, r.JobID); err != nil {
-			return out, err
-		}
+	runs, inOtherRuns, err := s.runsOf(ctx, r.JobID)
+	if err != nil {
+		return out, err
+	}
+	if !r.AllRuns {
+		runs = runs[:1]
+		out.InOtherRuns = inOtherRuns
 	}
 	out.Rows = []Row{}
 	for _, r.JobID = range runs {
