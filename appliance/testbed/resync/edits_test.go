@@ -113,7 +113,11 @@ func (j *editedJob) begin() {
 // round makes as many edits as there are kinds, at random moments of what the previous one has begun.
 func (j *editedJob) round() {
 	for i, kind := range j.r.Perm(kindsOfEdits) {
+		prefix := j.prefix
 		j.edit(j.r, kind)
+		if j.follows && j.prefix != prefix { // a following job does not adapt a target to which it returns
+			j.prefix += prefix
+		}
 		j.total.edits.Add(1)
 		deletes := j.r.IntN(4) // none, some or all; each offer draws from its own sequence, because their number depends on timing
 		some := rand.New(rand.NewPCG(j.r.Uint64(), 0))
