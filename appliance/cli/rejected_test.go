@@ -73,7 +73,8 @@ func TestARetryLeavesOutTablesThatASavedVersionHasChanged(t *testing.T) {
 		h.file("load.conf", fmt.Sprintf(`env { job.name = load, dirty.max-count = 9, parameters { low = 5 } }
 source { Jdbc { url = "jdbc:sqlite:from.db", table_path = t, where_condition = "where id > ${low}" } }
 transform { %s }
-sink { Jdbc { url = "jdbc:sqlite:to.db", database = main, generate_sink_sql = true, primary_keys = [id], %s } }`, transform, sink))
+sink { Jdbc { url = "jdbc:sqlite:to.db", database = main, generate_sink_sql = true, primary_keys = [id], %s } }`,
+			transform, sink))
 		h.output(0, "job", "save", "load.conf")
 	}
 	save("", "table = t")

@@ -23,8 +23,8 @@ type Retry struct {
 	Write func([]rejected.Row) (map[string]error, error)
 }
 
-var errOutdated = errors.New("the job's definition of this table has changed since the run, so a retry could write what the job " +
-	"excludes or masks; discard the row, and let the changed job copy the table again")
+var errOutdated = errors.New("the job's definition of this table has changed since the run, so a retry could write " +
+	"what the job excludes or masks; discard the row, and let the changed job copy the table again")
 
 // Do is rejected.Service.Write. It leaves out the rows of the tables that the present version of the job defines differently.
 func (r Retry) Do(ctx context.Context, jobID string, rows []rejected.Row) (map[string]error, error) {
