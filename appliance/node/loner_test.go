@@ -63,7 +63,7 @@ func (l *loner) start() error {
 	}
 	cfg := &config.Config{StateDir: l.stateDir(), MinFreeBytes: l.minFree, Role: config.Hybrid, ClusterName: l.name, BackupCount: 1, Slots: config.Slots{Dynamic: true},
 		Network:    config.Network{Port: l.port, PortCount: 1, Members: []config.Member{{Host: "127.0.0.1", Port: l.port}}},
-		Checkpoint: config.Checkpoint{Interval: time.Second, Timeout: 30 * time.Second, MaxRetained: 3}, Lease: time.Second,
+		Checkpoint: config.Checkpoint{Interval: time.Second, Timeout: 30 * time.Second, MaxRetained: 3}, Lease: 4 * time.Second,
 		MapStore: config.MapStore{Enabled: true, ClusterName: "copied"}, VoterReplace: time.Minute, ClusterKeyFile: l.keyFile()}
 	s, err := Start(l.t.Context(), StartOptions{Config: cfg, Blobs: l.blobs, Backups: l.backups, Version: "test", Log: slog.New(slog.NewTextHandler(&l.log, nil)),
 		Fatal: func(err error) { l.t.Error(err) }})

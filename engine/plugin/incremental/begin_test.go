@@ -142,7 +142,9 @@ func TestP13StateBelongsToASourceAndATarget(t *testing.T) {
 			{"t mon", "old", "1"}, {"t tue", "empty", "2"}, {"t wed", "empty", "3 out_of_sync"}, {"t $wed", "", "4"}, {"t $thu", "", "5"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			j, rows, before := newJob(t), 0, ""
+			j := newJob(t)
+			rows := 0
+			before := ""
 			for n, s := range steps {
 				if !strings.Contains(s.how, "idle") {
 					rows++
