@@ -308,7 +308,11 @@ func (j *editedJob) check(want map[string][]row) (reported []string, err error) 
 	if err != nil {
 		return nil, err
 	}
-	said, err := j.cluster.Client().ReportOfRun(j.t.Context(), job.JobID, int64(len(runs)))
+	var newest int64
+	for _, run := range runs {
+		newest = max(newest, run.RunNo)
+	}
+	said, err := j.cluster.Client().ReportOfRun(j.t.Context(), job.JobID, newest)
 	if err != nil {
 		return nil, err
 	}
