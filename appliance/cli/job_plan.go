@@ -126,6 +126,9 @@ func printReview(t *terminal, job string, r *savedjob.Review) error {
 			fmt.Fprintf(t.out, "\n%s: %s\n", printable(table.Table), withoutControls(remark))
 		}
 	}
+	for _, warning := range r.Warnings {
+		fmt.Fprintf(t.out, "\n%s\n", withoutControls(warning))
+	}
 	if len(r.Deletions) == 0 {
 		return nil
 	}

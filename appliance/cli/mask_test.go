@@ -71,6 +71,10 @@ func TestARetryDoesNotBypassALaterMask(t *testing.T) {
 		sink { Jdbc { url = "jdbc:sqlite:out.db", table = t, generate_sink_sql = true } }`
 	for _, transform := range []string{"", "Mask { columns { email = hash } }"} {
 		h.file("job.conf", fmt.Sprintf(job, transform))
+		if transform != "" {
+			h.says(0, `keeps 1 rejected row without the new masks.*rejected "people" -m local --all-runs --discard`,
+				"job", "plan", "job.conf", "-m", "local")
+		}
 		h.output(0, "run", "job.conf")
 	}
 	h.query("in.db", "UPDATE t SET email = 'MARKER@x'; SELECT 1")

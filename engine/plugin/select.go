@@ -14,6 +14,12 @@ type SnapshotSource interface {
 	Snapshot(ctx context.Context) (Source, error)
 }
 
+// TableCounter is a Source whose server can count the rows of a table.
+type TableCounter interface {
+	// CountTable returns the exact number of rows that the source would read from a table.
+	CountTable(ctx context.Context, table string) (int64, error)
+}
+
 // RowEstimator is a Source whose server keeps statistics about its tables.
 type RowEstimator interface {
 	// EstimateRows returns about how many rows some tables have, without reading them. It omits those for which that is unknown.

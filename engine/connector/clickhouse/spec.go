@@ -79,7 +79,7 @@ func init() {
 		spec.Example = spec.Name + ` { host = "localhost:8123", database = "shop", table = "orders" }`
 		plugin.RegisterSink(&plugin.SinkFactory{Promises: promises, Prototype: (*warehouse.Sink)(nil),
 			Spec: spec.With(options, warehouse.CustomSQLRule), New: newSink, Guarantee: guarantee,
-			Types: []*typemap.Table{types}, DecimalDigits: maxDigits,
+			Types: []*typemap.Table{types}, DecimalDigits: maxDigits, History: history,
 			ExactlyOnceOption: "is_exactly_once", Connect: connect("table"), MultiTable: true})
 	}
 	spec.Summary = "Inserts, updates and deletes rows in ClickHouse."
@@ -147,3 +147,7 @@ func guarantee(opts *option.Values) plugin.Guarantee {
 	}
 	return plugin.Ledger
 }
+
+// history is plugin.SinkFactory.History.
+const history = "%[1]s keeps the old values until ClickHouse merges its parts, and a query without FINAL returns them. " +
+	"After the copy, run: OPTIMIZE TABLE %[1]s FINAL"

@@ -110,8 +110,12 @@ func init() {
 	plugin.RegisterSource(&plugin.SourceFactory{Spec: spec.With(sourceOptions(), option.AtLeastOne("table", "table_list")), New: newSource, Connect: connect})
 	spec.Summary = "Appends, updates and deletes rows in Apache Iceberg tables, and compacts them."
 	plugin.RegisterSink(&plugin.SinkFactory{Promises: plugin.TablePromises(savemode.FirstCommitTerms), Prototype: (*sink)(nil),
-		Spec: spec.With(sinkOptions()), New: newSink, Connect: connect, MultiTable: true, Committer: true,
+		Spec: spec.With(sinkOptions()), New: newSink, Connect: connect, MultiTable: true, Committer: true, History: history,
 		Types:     []*typemap.Table{datafile.Types},
 		Guarantee: func(*option.Values) plugin.Guarantee { return plugin.TwoPhaseCommit }})
 	plugin.RegisterScheme(scheme)
 }
+
+// history is plugin.SinkFactory.History.
+const history = "%[1]s keeps the old values in its data files and older snapshots. After the copy, rewrite its data files and " +
+	"expire those snapshots, for example with Spark's procedures rewrite_data_files and expire_snapshots."

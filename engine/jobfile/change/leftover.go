@@ -19,6 +19,17 @@ func Predecessor(before Table, is Route) (Route, bool) {
 	return before.Routes[i], true
 }
 
+// Remasked returns the indexes of the routes of after that write other masks into a target of before.
+func Remasked(before, after Table) (routes []int) {
+	for i, is := range after.Routes {
+		was, continues := Predecessor(before, is)
+		if continues && is.Digests[Masks] != "" && is.Digests[Masks] != was.Digests[Masks] {
+			routes = append(routes, i)
+		}
+	}
+	return routes
+}
+
 // Requests reports whether the user has requested a deletion. The approval may be nil.
 func (a *Approval) Requests(d Deletion) bool { return a != nil && slices.Contains(a.Delete, d) }
 

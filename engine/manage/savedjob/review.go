@@ -21,6 +21,8 @@ type Review struct {
 	Restricts bool `json:"restricts,omitempty"`
 	// ReturnsTo is the version that resumes if the new one fails before writing.
 	ReturnsTo int64 `json:"returns_to_version,omitempty"`
+	// Warnings say where values from before a new mask stay, and how to delete them.
+	Warnings []string `json:"warnings,omitempty"`
 }
 
 // ReviewedTable is the effect of a change on one table of a source.
@@ -67,6 +69,7 @@ func (e StaleError) Unwrap() error { return e.error }
 func UnapprovedReviewOf(name string, o Outcome) *Review {
 	r := reviewOf(name, o)
 	r.Deletions = []Offer{}
+	r.Warnings = o.Unmasked.warnings(name, " -m local")
 	for i := range r.Tables {
 		t := &r.Tables[i]
 		switch {
@@ -90,6 +93,7 @@ func reviewOf(name string, o Outcome) *Review {
 		return notCompared(o.whyNotCompared())
 	}
 	r := &Review{Compared: true, Digest: o.Digest, Tables: []ReviewedTable{}, Deletions: []Offer{}}
+	r.Warnings = o.Unmasked.warnings(name, "")
 	for _, t := range o.Tables {
 		r.Tables = append(r.Tables, t.reviewed(name, o.Streaming))
 		r.Restricts = r.Restricts || t.Restricts

@@ -44,6 +44,7 @@ type Outcome struct {
 	Tables    []TriedTable `json:"tables,omitempty"`
 	Digest    string       `json:"digest,omitempty"` // of both versions and the source's schema
 	Before    []byte       `json:"before,omitempty"` // see change.Approval
+	Unmasked  Unmasked     `json:"unmasked,omitzero"`
 }
 
 // TriedTable is the change of a table, with what the plan and the servers say about it.
@@ -131,6 +132,7 @@ func (p Planner) Try(ctx context.Context, t Trial) (Outcome, error) {
 		}
 	}
 	countRows(ctx, built, out.Tables)
+	out.Unmasked = p.findUnmasked(ctx, before, built, t.Last.ID)
 	return out, nil
 }
 

@@ -96,6 +96,25 @@ func (s *Service) nameOf(ctx context.Context, jobID string) (string, error) {
 	return cmp.Or(run.Name, jobID), nil
 }
 
+// CountByTable returns how many rows of each table a run and the other runs of its job keep. It shows no row, and is not audited.
+func (s *Service) CountByTable(ctx context.Context, jobID string) (map[string]int, error) {
+	runs, _, err := s.runsOf(ctx, jobID)
+	if err != nil {
+		return nil, err
+	}
+	counts := map[string]int{}
+	for _, run := range runs {
+		objects, err := read(ctx, s.Blobs, run)
+		if err != nil {
+			return nil, err
+		}
+		for _, row := range (Request{}).selected(objects) {
+			counts[row.Table]++
+		}
+	}
+	return counts, nil
+}
+
 // runsOf returns a job ID, followed by the others of the same job that keep rows, the newest first, and how many rows
 // the others keep.
 func (s *Service) runsOf(ctx context.Context, jobID string) (runs []string, inOthers int, _ error) {

@@ -45,6 +45,9 @@ func (e Environment) ApplyChange(ctx context.Context, cfg CoordinatorConfig) err
 	if err := e.addLasting(ctx, cfg, differences); err != nil {
 		return err
 	}
+	if resyncs {
+		e.noteUnmaskedRows(ctx, cfg, requests)
+	}
 	requests = withAbandoned(requests, pending, r.after)
 	if len(requests)+len(pending) == 0 {
 		return nil
@@ -165,8 +168,8 @@ func requestFor(c change.TableChange, approval *change.Approval, foreign bool) (
 	return out, true
 }
 
-// leavesRows reports whether copying a table again may leave rows of the old version in a target. A mask alone leaves none,
-// because one that gives rows other keys changes the aspect Key.
+// leavesRows reports whether copying a table again may leave rows of the old version in a target. A mask that gives rows other
+// keys changes the aspect Key. For other masks, see noteUnmaskedRows.
 func leavesRows(c change.TableChange) bool {
 	choosesRows := slices.ContainsFunc(c.Aspects, func(a change.Aspect) bool {
 		return a == change.Source || a == change.Key || a == change.Filter || a == change.Transform

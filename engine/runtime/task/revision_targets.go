@@ -43,10 +43,11 @@ func (e Environment) prepareChangedTargets(ctx context.Context, p *plan.Plan, id
 		routes := cfg.revision.routes(pipeline)
 		for i, s := range pipeline.Sinks {
 			ofSink := slices.DeleteFunc(slices.Clone(routes), func(r route) bool { return r.Sink != i })
-			if len(ofSink) == 0 || !hasSaveModes(s) {
+			added := cfg.revision.addedTables(pipeline, i)
+			if len(ofSink)+len(added) == 0 || !hasSaveModes(s) {
 				continue
 			}
-			if err := e.prepareRoutes(ctx, cfg, s, ofSink, allowed); err != nil {
+			if err := e.prepareRoutes(ctx, cfg, s, ofSink, added, allowed); err != nil {
 				return located(fmt.Errorf("%s: %w", s.Action, err), p.FirstVertex(pipeline.ID), pipeline, pipeline.SinkVertex(i))
 			}
 		}
@@ -54,9 +55,25 @@ func (e Environment) prepareChangedTargets(ctx context.Context, p *plan.Plan, id
 	return nil
 }
 
-// prepareRoutes applies the save modes of a sink to its new targets, and records them as done for the old ones.
+// addedTables returns the tables of a sink that get the rows of tables which the old version did not read.
+func (r *revision) addedTables(p *plan.Pipeline, sink int) (tables []int) {
+	for _, c := range r.changes {
+		if c.Kind != change.Added {
+			continue
+		}
+		for _, target := range p.Targets(c.Table) {
+			if target.Sink == sink {
+				tables = append(tables, target.Table)
+			}
+		}
+	}
+	return tables
+}
+
+// prepareRoutes applies the save modes of a sink to its new targets, and records them as done for the old ones. added is the
+// result of addedTables.
 func (e Environment) prepareRoutes(
-	ctx context.Context, cfg CoordinatorConfig, s *plan.SinkNode, routes []route, allowed func() error,
+	ctx context.Context, cfg CoordinatorConfig, s *plan.SinkNode, routes []route, added []int, allowed func() error,
 ) error {
 	r, task := &cfg.revision, cfg.Task
 	task.Pipeline = cfg.Pipeline.ID
@@ -77,7 +94,24 @@ func (e Environment) prepareRoutes(
 		return err
 	}
 	waiting := map[int]bool{}
-	var settled []string
+	var settled, examined []string
+	for _, table := range added {
+		t := s.Tables[table]
+		_, recorded := done[t.Table]
+		_, repeated := doneBefore[t.Table]
+		switch {
+		case repeated:
+		case recorded && inspectTarget(ctx, t, true).step(r.approval != nil) == prepareTarget: // dropped since an earlier version
+			waiting[table] = true
+		default: // SaveModes prepares the target of a table that the job has never read, and a later attempt must not repeat that
+			examined = append(examined, t.Table)
+		}
+	}
+	if len(examined) > 0 {
+		if err := e.Jobs.MarkSaveMode(ctx, task.JobID, saveModeKey(s)+r.id, examined...); err != nil {
+			return err
+		}
+	}
 	for _, route := range routes {
 		t := s.Tables[route.Table]
 		_, recorded := done[t.Table]

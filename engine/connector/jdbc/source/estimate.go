@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"seikan/engine/connector/jdbc/connection"
+	"seikan/engine/connector/jdbc/dialect"
 )
 
 // EstimateRows implements plugin.RowEstimator. Statistics say nothing about the result of a query.
@@ -29,4 +30,19 @@ func (s *Source) EstimateRows(ctx context.Context, tables []string) (_ map[strin
 		}
 	}
 	return estimates, nil
+}
+
+// CountTable implements plugin.TableCounter.
+func (s *Source) CountTable(ctx context.Context, table string) (rows int64, _ error) {
+	t, err := s.find(table)
+	if err != nil {
+		return 0, err
+	}
+	db, conn, err := connection.Open(ctx, s.dialect, s.config)
+	if err != nil {
+		return 0, err
+	}
+	count := "SELECT COUNT(*) FROM " + t.from
+	err = dialect.Failed(s.dialect, conn.QueryRowContext(ctx, count).Scan(&rows), count)
+	return rows, errors.Join(err, connection.Release(conn, err == nil), db.Close())
 }
