@@ -84,6 +84,7 @@ CREATE TABLE returns (id int PRIMARY KEY); INSERT INTO returns VALUES (1), (2)`)
 	j.source.run("INSERT INTO stays VALUES (2); INSERT INTO returns VALUES (3)")
 	j.equal("SELECT * FROM returns ORDER BY id")
 	j.equal("SELECT * FROM stays ORDER BY id")
+	j.state("returns", "following")
 }
 
 func TestP13RowsThatOnlyTheTargetHasAreReportedAfterAMask(t *testing.T) {

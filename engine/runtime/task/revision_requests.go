@@ -6,6 +6,7 @@ import (
 	"errors"
 	"slices"
 	"strings"
+	"time"
 
 	"seikan/db/state"
 	"seikan/engine/foundation/report"
@@ -47,6 +48,9 @@ func (e Environment) ApplyChange(ctx context.Context, cfg CoordinatorConfig) err
 	}
 	if resyncs {
 		e.noteUnmaskedRows(ctx, cfg, requests)
+		if requests, err = e.withFreshTargets(ctx, cfg, requests); err != nil {
+			return err
+		}
 	}
 	requests = withAbandoned(requests, pending, r.after)
 	if len(requests)+len(pending) == 0 {
@@ -106,6 +110,29 @@ func requestsOf(ctx context.Context, cfg CoordinatorConfig, refusals map[string]
 		}
 	}
 	return out, nil
+}
+
+// withFreshTargets tells the source which of the tables that it once read have new targets, which have missed no delete.
+func (e Environment) withFreshTargets(
+	ctx context.Context, cfg CoordinatorConfig, requests []state.TableRequest,
+) (_ []state.TableRequest, err error) {
+	r := &cfg.revision
+	if r.changes == nil {
+		return requests, nil
+	}
+	prepared := make([]map[string]time.Time, len(cfg.Pipeline.Sinks))
+	for i, s := range cfg.Pipeline.Sinks {
+		if prepared[i], err = e.Jobs.SaveModesDone(ctx, cfg.Task.JobID, saveModeKey(s)+r.id); err != nil {
+			return nil, err
+		}
+	}
+	for _, c := range r.changes {
+		requested := slices.ContainsFunc(requests, func(q state.TableRequest) bool { return q.Table == c.Table })
+		if c.Kind == change.Added && !requested && returnsToEmptyTargets(ctx, cfg.Pipeline, c.Table, prepared) {
+			requests = append(requests, state.TableRequest{Table: c.Table, Change: state.RequestChange{Moved: true}})
+		}
+	}
+	return requests, nil
 }
 
 // hasMoved reports whether a table that had targets has none of them any more.

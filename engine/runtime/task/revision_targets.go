@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
@@ -70,6 +71,26 @@ func (r *revision) addedTables(p *plan.Pipeline, sink int) (tables []int) {
 	return tables
 }
 
+// examinedKey returns the name under which the revision records the added tables of a sink that it need not prepare again.
+func (r *revision) examinedKey(s *plan.SinkNode) string { return saveModeKey(s) + r.id + "-examined" }
+
+// returnsToEmptyTargets reports whether all targets of an added table were prepared again, and are known to have no rows.
+// prepared has the tables that the revision has prepared, by sink.
+func returnsToEmptyTargets(ctx context.Context, p *plan.Pipeline, table string, prepared []map[string]time.Time) bool {
+	targets := p.Targets(table)
+	for _, target := range targets {
+		t := p.Sinks[target.Sink].Tables[target.Table]
+		counter, counts := t.Sink.(plugin.RowCounter)
+		if _, again := prepared[target.Sink][t.Table]; !again || !counts {
+			return false
+		}
+		if rows, err := counter.CountRows(ctx); err != nil || rows > 0 {
+			return false
+		}
+	}
+	return len(targets) > 0
+}
+
 // prepareRoutes applies the save modes of a sink to its new targets, and records them as done for the old ones. added is the
 // result of addedTables.
 func (e Environment) prepareRoutes(
@@ -93,14 +114,19 @@ func (e Environment) prepareRoutes(
 	if err != nil {
 		return err
 	}
+	examinedBefore, err := e.Jobs.SaveModesDone(ctx, task.JobID, r.examinedKey(s))
+	if err != nil {
+		return err
+	}
 	waiting := map[int]bool{}
 	var settled, examined []string
 	for _, table := range added {
 		t := s.Tables[table]
 		_, recorded := done[t.Table]
 		_, repeated := doneBefore[t.Table]
+		_, seen := examinedBefore[t.Table]
 		switch {
-		case repeated:
+		case repeated || seen:
 		case recorded && inspectTarget(ctx, t, true).step(r.approval != nil) == prepareTarget: // dropped since an earlier version
 			waiting[table] = true
 		default: // SaveModes prepares the target of a table that the job has never read, and a later attempt must not repeat that
@@ -108,7 +134,7 @@ func (e Environment) prepareRoutes(
 		}
 	}
 	if len(examined) > 0 {
-		if err := e.Jobs.MarkSaveMode(ctx, task.JobID, saveModeKey(s)+r.id, examined...); err != nil {
+		if err := e.Jobs.MarkSaveMode(ctx, task.JobID, r.examinedKey(s), examined...); err != nil {
 			return err
 		}
 	}

@@ -96,6 +96,9 @@ func (e *enumerator) applyIncident(last, next *section, in incident, fixed bool)
 	if at < 0 && !in.Failed && !in.Edited {
 		return
 	}
+	if in.Change.Moved {
+		e.Removed = slices.DeleteFunc(e.Removed, func(removed string) bool { return removed == name })
+	}
 	r := e.source.rules(e.task, name, fixed)
 	if in.Effect == Rewrites && e.writesNulls(next, name) { // copying it again would erase the values of a dropped column
 		r.overwrites = false
