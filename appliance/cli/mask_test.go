@@ -66,7 +66,7 @@ func TestARetryDoesNotBypassALaterMask(t *testing.T) {
 	h.query("in.db", "CREATE TABLE t (id INTEGER PRIMARY KEY, email TEXT); INSERT INTO t VALUES (1, 'a@x'); SELECT 1")
 	h.query("out.db", "CREATE TABLE t (id INTEGER PRIMARY KEY, email TEXT CHECK (length(email) > 3)); SELECT 1")
 	const job = `env { job.name = people, dirty.max-count = 1 }
-		source { Jdbc { url = "jdbc:sqlite:in.db", table_path = t } }
+		source { Jdbc { url = "jdbc:sqlite:in.db", table_path = t, incremental_column = id } }
 		transform { %s }
 		sink { Jdbc { url = "jdbc:sqlite:out.db", table = t, generate_sink_sql = true } }`
 	for _, transform := range []string{"", "Mask { columns { email = hash } }"} {
