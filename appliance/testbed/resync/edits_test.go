@@ -304,15 +304,11 @@ func (j *editedJob) check(want map[string][]row) (reported []string, err error) 
 	if err != nil {
 		return nil, err
 	}
-	runs, err := j.cluster.Client().Runs(j.t.Context(), job.JobID)
+	run, err := j.cluster.Client().Job(j.t.Context(), job.JobID)
 	if err != nil {
 		return nil, err
 	}
-	var newest int64
-	for _, run := range runs {
-		newest = max(newest, run.RunNo)
-	}
-	said, err := j.cluster.Client().ReportOfRun(j.t.Context(), job.JobID, newest)
+	said, err := j.cluster.Client().ReportOfRun(j.t.Context(), job.JobID, run.RunNo)
 	if err != nil {
 		return nil, err
 	}
