@@ -66,20 +66,31 @@ func TestARetryDoesNotBypassALaterMask(t *testing.T) {
 	h.query("in.db", "CREATE TABLE t (id INTEGER PRIMARY KEY, email TEXT); INSERT INTO t VALUES (1, 'a@x'); SELECT 1")
 	h.query("out.db", "CREATE TABLE t (id INTEGER PRIMARY KEY, email TEXT CHECK (length(email) > 3)); SELECT 1")
 	const job = `env { job.name = people, dirty.max-count = 1 }
-		source { Jdbc { url = "jdbc:sqlite:in.db", table_path = t, incremental_column = id } }
+		source { Jdbc { url = "jdbc:sqlite:in.db", table_path = t } }
 		transform { %s }
 		sink { Jdbc { url = "jdbc:sqlite:out.db", table = t, generate_sink_sql = true } }`
 	for _, transform := range []string{"", "Mask { columns { email = hash } }"} {
 		h.file("job.conf", fmt.Sprintf(job, transform))
-		if transform != "" {
-			h.says(0, `keeps 1 rejected row without the new masks.*rejected "people" -m local --all-runs --discard`,
-				"job", "plan", "job.conf", "-m", "local")
-		}
 		h.output(0, "run", "job.conf")
 	}
 	h.query("in.db", "UPDATE t SET email = 'MARKER@x'; SELECT 1")
 	h.says(1, "definition of this table has changed", "job", "rejected", "-m", "local", "people", "--all-runs", "--retry")
 	h.expect("out.db", "SELECT length(email) FROM t", "64")
+}
+
+func TestAPlanCountsTheRejectedRowsThatAMaskMisses(t *testing.T) {
+	h := newHunt(t)
+	h.query("in.db", "CREATE TABLE t (id INTEGER PRIMARY KEY, email TEXT); INSERT INTO t VALUES (1, 'a@x'); SELECT 1")
+	h.query("out.db", "CREATE TABLE t (id INTEGER PRIMARY KEY, email TEXT CHECK (length(email) > 3)); SELECT 1")
+	const job = `env { job.name = people, dirty.max-count = 1 }
+		source { Jdbc { url = "jdbc:sqlite:in.db", table_path = t, incremental_column = id } }
+		transform { %s }
+		sink { Jdbc { url = "jdbc:sqlite:out.db", table = t, generate_sink_sql = true } }`
+	h.file("job.conf", fmt.Sprintf(job, ""))
+	h.output(0, "run", "job.conf")
+	h.file("job.conf", fmt.Sprintf(job, "Mask { columns { email = hash } }"))
+	h.says(0, `keeps 1 rejected row without the new masks.*rejected "people" -m local --all-runs --discard`,
+		"job", "plan", "job.conf", "-m", "local")
 }
 
 func TestARowOfAFileIsWithheldAsAWhole(t *testing.T) {
