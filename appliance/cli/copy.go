@@ -129,6 +129,8 @@ func (r *copyRequest) copy(ctx context.Context, t *terminal) (int, error) {
 	if r.cursors != nil { // a cursor belongs to the places as the job file writes them, whatever the working directory is
 		c.From.MakeAbsolute()
 		c.To.MakeAbsolute()
+		r.run.onlyNew = true
+		r.run.restore = restoreLast
 	}
 	if r.run.strict {
 		c.Env = append(c.Env, conf.Entry(jobgen.StrictKey, true))

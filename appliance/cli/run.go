@@ -48,6 +48,7 @@ type runRequest struct {
 
 	restart   bool            // of --restore last: start over in any case
 	abandoned *state.Job      // the failed run of a copy that this one starts over; may be nil
+	onlyNew   bool            // a copy with --incremental
 	byTable   bool            // show the progress of each table
 	follow    *followRun      // nil unless it is a copy that follows changes
 	begun     func(id string) // gets the id of the job that was started or resumed; may be nil

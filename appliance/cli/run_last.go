@@ -88,6 +88,13 @@ func (r *runRequest) last(ctx context.Context, t *terminal, l *local.State, file
 			do, r.abandoned = startNew, &last
 		}
 	}
+	if do == startNew && found && r.onlyNew && last.Status != state.Finished {
+		if abandoned, err := l.Abandon(ctx, same, last.ID); err != nil {
+			return fail(exitFailed, err)
+		} else if !abandoned { // starting over would duplicate rows
+			do, r.abandoned = resume, nil
+		}
+	}
 	given, _ := job.ParseVariables(r.variables) // checked before
 	switch do {
 	case leaveRunning:

@@ -58,7 +58,7 @@ func jobFailed(t *terminal, log *slog.Logger, r runRequest, id string, err error
 	switch {
 	case r.follow != nil:
 		resume = "after fixing the cause, the same command resumes the copy; with --restart, it starts over"
-	case r.text != nil && r.restore != "" && retry.IsPermanent(err):
+	case r.text != nil && r.restore != "" && !r.onlyNew && retry.IsPermanent(err):
 		resume = "this run has resumed an earlier one. If the source or the target has changed since, run the same command again: it starts over"
 	case r.text != nil && plugin.MismatchOf(err) != nil:
 		resume = jobgen.SkipAdvice

@@ -110,3 +110,9 @@ func (l *State) checkDelivered(ctx context.Context, j *submit.Job, p *plan.Plan)
 	earlier := incremental.List{Jobs: l.Jobs, Blobs: l.Master.Blobs, Log: l.log}
 	return earlier.Check(ctx, same.Name, same.File)
 }
+
+// Abandon is incremental.List.Abandon.
+func (l *State) Abandon(ctx context.Context, same submit.Identity, jobID string) (bool, error) {
+	earlier := incremental.List{Jobs: l.Jobs, Blobs: l.Master.Blobs, Log: l.log}
+	return earlier.Abandon(ctx, same.Name, same.File, jobID)
+}

@@ -53,7 +53,7 @@ func build(ctx context.Context, file *job.File, common plugin.Job, schemas *sche
 	common.NativeTypes = env.NativeTypes
 	common.Differences = new(report.Set)
 	common.HashKey = cachedKey(common.HashKey)
-	b := &builder{ctx: ctx, env: env, common: common, problems: &problems, schemas: schemas,
+	b := &builder{ctx: ctx, file: file, env: env, common: common, problems: &problems, schemas: schemas,
 		tables: map[*node][]*record.Schema{}, source: map[*node]*SourceNode{}, transform: map[*node]*TransformNode{}}
 	known := true
 	for _, n := range slices.Concat(sources, transforms, sinks) {
@@ -108,6 +108,7 @@ func withoutDuplicates(problems conf.Diagnostics) conf.Diagnostics {
 
 // builder holds what Build knows so far. Its methods report to problems and continue where they can.
 type builder struct {
+	file        *job.File
 	ctx         context.Context
 	env         Env
 	common      plugin.Job
@@ -269,7 +270,7 @@ func (b *builder) checkOptions(nodes []*node) {
 
 // planPipelines makes a pipeline for each source, and checks the whole plan. order has the transforms in topological order.
 func (b *builder) planPipelines(sources, order, sinks []*node) *Plan {
-	plan := &Plan{Env: b.env}
+	plan := &Plan{Env: b.env, file: b.file}
 	b.checkUnions(sinks)
 	for i, source := range sources {
 		plan.Pipelines = append(plan.Pipelines, b.planPipeline(i+1, source, order, sinks))

@@ -7,6 +7,7 @@ import (
 
 	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/job"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/drift"
@@ -34,6 +35,8 @@ type Plan struct {
 	Differences []report.Difference
 	// LateDifferences collects what plugins give to plugin.Job.Report once the job runs. It may be nil.
 	LateDifferences *report.Set
+
+	file *job.File // from which it was built
 }
 
 // Upgraded is plugin.Job.Upgraded, for the engine.

@@ -116,7 +116,7 @@ func (p *Pipeline) transformDefinitions() map[string]definition {
 			if table.Options == nil {
 				continue
 			}
-			texts := transformTexts(t.Factory.Spec, table.Options)
+			texts := transformTexts(t.Factory.Spec, table.Options, aspect)
 			for _, origin := range p.Origins(t.Inputs, table.Input.Table()) {
 				if out[origin] == nil {
 					out[origin] = definition{}
@@ -130,8 +130,12 @@ func (p *Pipeline) transformDefinitions() map[string]definition {
 
 // transformTexts returns the options that decide what a transform does to a table. A secret counts only if it declares that it
 // does, as the key of a hash would; a login does not.
-func transformTexts(spec *option.Spec, opts *option.Values) []string {
+func transformTexts(spec *option.Spec, opts *option.Values, aspect change.Aspect) []string {
 	texts := []string{spec.Name}
+	block := opts.Raw()
+	if aspect == change.Masks { // whatever a variable decides, rows must not keep an earlier mask
+		block = filledIn(block)
+	}
 	for _, o := range spec.Options {
 		selectsTables := o.Key == plugin.TableTransform || o.Key == plugin.TableMatchRegex
 		connects := o.Defines == "" && (o.Sensitive || o.Group == option.Connection)
@@ -142,7 +146,7 @@ func transformTexts(spec *option.Spec, opts *option.Values) []string {
 			texts = append(texts, o.Key, change.Digest(o.Key, opts.String(o.Key)))
 			continue
 		}
-		if value := valueOf(o, opts.Raw()); value != nil {
+		if value := valueOf(o, block); value != nil {
 			texts = append(texts, o.Key, asWritten(value))
 		}
 	}
@@ -155,9 +159,11 @@ func (p *Pipeline) route(source *record.Schema, target Target, d definition) cha
 	table := sink.Tables[target.Table]
 	spec := sink.Factory.Spec
 	d.add(change.Target, spec.Name, sink.Connection, table.Table)
+	variable := false
 	if sink.written != nil {
 		block := schemaconf.ResolvePlaceholders(sink.written, table.Schema, keysWithoutPlaceholders(spec))
 		d.addOptions(spec.Options, block, sinkAspects)
+		variable = hasVariableTarget(spec, block)
 	}
 	r := change.Route{
 		Digests:    map[change.Aspect]string{},
@@ -168,12 +174,21 @@ func (p *Pipeline) route(source *record.Schema, target Target, d definition) cha
 		KeyColumns: sink.keyNames(table),
 		Sink:       target.Sink,
 		Plugin:     spec.Name,
+		Variable:   variable,
 	}
 	r.TargetName, r.TargetLocation = locationOf(table.Sink, spec, table.Options, table.Table)
 	for aspect, texts := range d {
 		r.Digests[aspect] = change.Digest(texts...)
 	}
 	return r
+}
+
+// hasVariableTarget reports whether a variable contributes to the target that a sink's block names.
+func hasVariableTarget(spec *option.Spec, block *conf.Node) bool {
+	return slices.ContainsFunc(spec.Options, func(o option.Option) bool {
+		value := valueOf(o, block)
+		return value != nil && aspectOf(o, sinkAspects) == change.Target && asWritten(value) != asWritten(filledIn(value))
+	})
 }
 
 // placeQualifiers are the options that tell two places apart, although plugin.TableNamer may give them one address and name.

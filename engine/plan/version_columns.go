@@ -142,6 +142,9 @@ type maskedColumn struct {
 	inKey bool // of the transform's input
 }
 
+// HasMask reports whether a plugin.Masker changes a table of the source.
+func (p *Pipeline) HasMask(table string) bool { return len(p.maskedColumns()[table]) > 0 }
+
 // maskedColumns returns the columns with a mask, by table of the source.
 func (p *Pipeline) maskedColumns() map[string][]maskedColumn {
 	out := map[string][]maskedColumn{}

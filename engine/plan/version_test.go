@@ -141,3 +141,36 @@ sink { Jdbc { url = "jdbc:sqlite:%s", generate_sink_sql = true, table = %q } }`
 		}
 	}
 }
+
+func TestEditedComparesWithTheFileOfAnEarlierRun(t *testing.T) {
+	t.Parallel()
+	const text = `env {}
+source { FakeSource { schema { fields { id = int } } } }
+transform { Sql { query = "select * from dual where id < 4" } }
+sink { Jdbc { url = "jdbc:sqlite:DIR/out.db", generate_sink_sql = true, table = t_1, batch_size = 1 } }`
+	parse := func(old, edited string) *job.File {
+		data := strings.NewReplacer("DIR", t.TempDir(), old, edited).Replace(text)
+		f, err := job.Parse("job.conf", []byte(data), job.Options{Variables: map[string]string{"n": "2"}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return f
+	}
+	earlier := parse("t_1", "t_1")
+	for edit, want := range map[[2]string]bool{
+		{"batch_size = 1", "batch_size = 2"}: false,
+		{"t_1", `"t_${n}"`}:                  false,
+		{"< 4", "< ${n}"}:                    false,
+		{"t_1", "other"}:                     true,
+		{"< 4", "< 5"}:                       true,
+		{"id = int", "id = bigint"}:          true,
+	} {
+		p, err := plan.Build(t.Context(), parse(edit[0], edit[1]), plugin.Job{Log: slog.New(slog.DiscardHandler)})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := p.Edited(p.Pipelines[0], earlier); got != want {
+			t.Errorf("%q: got %t, want %t", edit, got, want)
+		}
+	}
+}

@@ -98,6 +98,10 @@ type IncrementalSource interface {
 	MissedIfAppended() []report.Difference
 }
 
+// CursorRepeats is the cause of a difference of IncrementalSource.MissedIfAppended. It concerns only rows that are added later.
+const CursorRepeats = "incremental_column is not unique, so a row that is added with the greatest value of an earlier run " +
+	"is never read"
+
 // ListedSource is a Source whose list of tables need not have one entry for each table, in the same order.
 type ListedSource interface {
 	// EntryOf returns the entry of the list that applies to a table, or nil.

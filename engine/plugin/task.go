@@ -213,6 +213,8 @@ type Task struct {
 	// Emptied tells the engine, during the save modes, that the target of a table starts without rows. That saves
 	// CountedSink.CountTarget before the run. It is safe for concurrent use, and may be nil.
 	Emptied func(table string)
+	// Created tells the engine that TablePreparer.PrepareTable has created a target that was missing. It may be nil.
+	Created func()
 	// Replaces reports whether the rows of a reader take the place of what a target holds, see DataReplacer. It may be nil.
 	Replaces func(ctx context.Context) bool
 	// Notes is nil outside the tasks of a job.

@@ -71,6 +71,8 @@ type Route struct {
 	TargetLocation string `json:"target_location,omitempty"`
 	// TargetName is the target's name in its system, with variables filled in.
 	TargetName string `json:"target"`
+	// Variable indicates that the job file names the target with a variable.
+	Variable bool `json:"variable,omitempty"`
 	// Overwrites indicates that a row that is written again replaces itself by its key.
 	Overwrites bool `json:"overwrites,omitempty"`
 	// Omitted has the columns of the source that the target lacks, and Computed those of the target that the source lacks.

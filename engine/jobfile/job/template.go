@@ -1,6 +1,8 @@
 package job
 
 import (
+	"maps"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -60,21 +62,32 @@ func readTemplates(root *conf.Node) {
 	eachValue(root, "", func(v *conf.Node, path string) { v.Template = byPlace[change.Digest(path)] })
 }
 
-// WithStartTemplates returns the stored JSON of a saved job in which each value with ${run_date} or ${run_time} has a template.
-// Releases before 0.3.0 stored none. Text that cannot be parsed is returned as it is, for the planner to report.
+// WithStartTemplates returns the stored JSON of a saved job in which only the values that each start fills in have templates.
+// Variables that were resolved on saving count by their values, as they do in a job that a release before 0.3.0 has saved. Text
+// that cannot be parsed is returned as it is, for the planner to report.
 func WithStartTemplates(stored string) string {
-	if !refersToStart(stored) || strings.Contains(stored, `"`+templates+`"`) {
+	if !strings.Contains(stored, "${") && !strings.Contains(stored, `"`+templates+`"`) {
 		return stored
 	}
 	root, err := conf.ParseJSON("job.json", []byte(stored))
 	if err != nil {
 		return stored
 	}
+	names := []string{RunDate, RunTime}
+	if env := root.Get("env"); env != nil {
+		names = slices.AppendSeq(names, maps.Keys((&File{Env: env.Value}).Parameters()))
+	}
+	changed := root.Get(templates) != nil
+	root.Remove(templates)
 	eachValue(root, "", func(v *conf.Node, _ string) {
-		if refersToStart(v.Text) {
+		if slices.ContainsFunc(names, func(name string) bool { return strings.Contains(v.Text, "${"+name+"}") }) {
 			v.Template = templateOf(v.Text, v.Text)
+			changed = true
 		}
 	})
+	if !changed {
+		return stored
+	}
 	writeTemplates(root)
 	return string(conf.JSON(root))
 }

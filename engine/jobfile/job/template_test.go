@@ -72,3 +72,24 @@ func TestSavedJobOfAnEarlierReleaseGetsTemplates(t *testing.T) {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
 }
+
+func TestVariablesOfASavedJobCountByValue(t *testing.T) {
+	t.Parallel()
+	const text = `env { parameters { region = eu } }
+source { F { } }
+sink { L { table = "${table}", path = "${folder}/${run_date}", file = "${region}" } }`
+	started := func(table, folder, start string) string {
+		variables := map[string]string{"table": table, "folder": folder, RunDate: "${run_date}"}
+		saved := mustParse(t, "j.conf", text, Options{Variables: variables, KeepParameters: true})
+		stored := WithStartTemplates(WithStartTemplates(string(conf.JSON(saved.Plain()))))
+		stored = strings.NewReplacer("${run_date}", start, "${region}", start).Replace(stored)
+		return writtenSink(mustParse(t, "j.json", stored, Options{}))
+	}
+	first := started("staging", "a", "mon")
+	if other := started("staging", "a", "tue"); other != first {
+		t.Errorf("another start is a change: %s and %s", first, other)
+	}
+	if started("prod", "a", "mon") == first || started("staging", "b", "mon") == first {
+		t.Errorf("another value is no change: %s", first)
+	}
+}

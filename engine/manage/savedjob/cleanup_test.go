@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/change"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
@@ -79,6 +80,14 @@ func TestCleanupsAreRetriedWithBackoff(t *testing.T) {
 		verdict{reason: "refused"}.apply(&c, time.UnixMilli(0))
 		if c.NextMS != want.Milliseconds() || !c.IsIssue() || c.Attempts != attempts+1 {
 			t.Errorf("after %d attempts: %+v", attempts, c)
+		}
+	}
+}
+
+func TestACursorThatRepeatsDoesNotDelayADeletion(t *testing.T) {
+	for cause, want := range map[string]bool{plugin.CursorRepeats: false, "row security hides rows": true} {
+		if got := lacksRows(report.Difference{Code: report.ReadIncomplete, Cause: cause}); got != want {
+			t.Errorf("%s: got %t, want %t", cause, got, want)
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 
 	"seikan/db/state"
 	"seikan/engine/foundation/secret"
+	"seikan/engine/jobfile/job"
 	"seikan/engine/manage/schedule"
 	"seikan/engine/manage/submit"
 )
@@ -150,7 +151,9 @@ func (v *Service) newVersion(ctx context.Context, r *Request) (state.Submit, err
 		}
 	}
 	by, _ := state.ActorOf(ctx)
-	return j.Row(by.Name, v.Seal)
+	run, err := j.Row(by.Name, v.Seal)
+	run.Text = job.WithStartTemplates(run.Text)
+	return run, err
 }
 
 func checkName(name string) error {

@@ -40,7 +40,7 @@ func (v *Service) hasCopied(ctx context.Context, run state.Job, d deletion) (boo
 // lacksRows reports whether a difference means that the old target may have rows that the new one has not.
 func lacksRows(d report.Difference) bool {
 	codes := []report.Code{report.RowsRejected, report.RowsMissing, report.InputSkipped, report.ReadIncomplete, report.OutOfSync}
-	return slices.Contains(codes, d.Code)
+	return slices.Contains(codes, d.Code) && d.Cause != plugin.CursorRepeats
 }
 
 // follows is hasCopied for a streaming run. A resumed run shows the states that its tables had before, until it has stored its own.

@@ -4,8 +4,8 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
-	"strconv"
 
 	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/change"
@@ -51,12 +51,24 @@ func (l *List) Begin(ctx context.Context, start Start) ([]report.Difference, err
 // all pipelines, because another one may fail before it begins.
 func (l *List) adopt(ctx context.Context, start Start) (tracks []track, err error) {
 	before := start.Version
-	if start.Approval != nil && len(start.Approval.Before) > 0 {
+	isKnown := start.Approval != nil && len(start.Approval.Before) > 0
+	if isKnown {
 		if before, err = change.Decode(start.Approval.Before); err != nil {
 			return nil, err
 		}
 	}
 	tracks = adoptedTracks(before)
+	for i := range tracks {
+		edit := NoEdit
+		if !isKnown && start.Edit != nil {
+			if edit, err = start.Edit(tracks[i].table(tracks[i].Pipelines[0], false)); err != nil {
+				return nil, err
+			}
+		}
+		for k := range tracks[i].Routes {
+			tracks[i].Routes[k].adopt(edit, l.JobID)
+		}
+	}
 	return tracks, l.store(ctx, tracks, 0) // older than whatever another pipeline has stored since
 }
 
@@ -69,6 +81,18 @@ func adoptedTracks(v change.Version) (tracks []track) {
 		}
 	}
 	return tracks
+}
+
+// adopt makes a route say what is known about the runs before the one with the ID jobID.
+func (r *route) adopt(edit Edit, jobID string) {
+	if r.Variable {
+		r.Since = jobID
+	}
+	r.Doubted = edit == OtherFile
+	if edit == MaskAdded {
+		r.Digests = maps.Clone(r.Digests)
+		delete(r.Digests, change.Masks)
+	}
 }
 
 // store adds the tracks that have changed to the list, in one write. at is the time in milliseconds.
@@ -171,6 +195,7 @@ func (l *List) Settle(ctx context.Context, hasRead func(table string) bool) erro
 		if hasRead(name) {
 			t = d.delivered
 		}
+		t.Copying = false
 		if t.Prune == l.JobID {
 			t.Prune = ""
 		}
@@ -199,45 +224,4 @@ func StoredVersion(ctx context.Context, blobs storage.Store, name, file string) 
 		}
 	}
 	return v, len(tracks) > 0, err
-}
-
-// startOver is the remedy that works for every job.
-const startOver = "empty the targets of the job and run seikan jobs forget NAME " +
-	"(seikan job forget NAME on a cluster), so that the next run copies everything"
-
-// differences returns how the targets of a table differ from what the present version would have written from scratch.
-func (d decision) differences() []report.Difference {
-	var out []report.Difference
-	remedy := startOver
-	if d.emptying {
-		remedy = "empty the targets of the table; the next run then copies it again"
-	}
-	add := func(code report.Code, column, cause, remedy string, r route) {
-		out = append(out, report.Difference{Code: code, Table: d.table.Name, Column: column, Cause: cause, Remedy: remedy,
-			Example: "target " + strconv.Quote(r.TargetName)})
-	}
-	for _, r := range d.delivered.Routes {
-		if r.Unused {
-			continue
-		}
-		if r.Doubted {
-			add(report.OutOfSync, "", "the source or target has changed, but the job began before release 0.3.0 and continues "+
-				"with new data only, so the target may lack earlier rows",
-				"if the name of the target changes on purpose, write the changing part as a variable, such as ${day}, and run the job "+
-					"once with its last value; otherwise "+startOver, r)
-		} else if r.Behind && d.outOfSync {
-			add(report.OutOfSync, "", "the job has changed, but the table was not copied again, because that could duplicate rows; "+
-				"the target lacks rows or has rows of an earlier version", remedy, r)
-		}
-		for _, left := range r.Left {
-			if left.Kind == change.DeleteRows {
-				add(report.RowsExtra, "", "the target may have rows of an earlier version of the job that copying again has not "+
-					"overwritten, with the values of that version", remedy, r)
-				continue
-			}
-			add(report.SchemaDiffers, left.Column, "the job no longer writes the column, and the target still has its earlier values",
-				remedy, r)
-		}
-	}
-	return out
 }

@@ -27,6 +27,7 @@ func versionOf(text string) (v change.Version) {
 			}
 			digests := map[change.Aspect]string{change.Target: target, change.Filter: filter, change.Cursor: "column" + cursor}
 			r := change.Route{Digests: digests, TargetName: name, TargetLocation: "at " + location, Overwrites: name[0] == 'k'}
+			r.Variable = isVariable
 			t.Routes = append(t.Routes, r)
 		}
 		v.Tables = append(v.Tables, t)
@@ -37,8 +38,10 @@ func versionOf(text string) (v change.Version) {
 // step is a run. Before the nth run, the row n is added to each table.
 type step struct {
 	version string
-	how     string // any of: old (release), fails, saved, prune, empty (targets), resumed, idle (no new row)
-	want    string // by pipeline: the rows that are read, and the codes of the differences
+	// how has any of: old (release), fails, saved, prune, empty (targets), dropped (first target), resumed, idle (no new row),
+	// edited (file), masked.
+	how  string
+	want string // by pipeline: the rows that are read, and the codes of the differences
 }
 
 func (j *job) perform(n, rows int, s step, before string) string {
@@ -50,6 +53,19 @@ func (j *job) perform(n, rows int, s step, before string) string {
 			return Empty
 		}
 		return HasRows
+	}
+	start.Created = func(_ string, route int) bool { return is("dropped") && route == 0 }
+	start.Edit = func(change.Table) (Edit, error) {
+		if is("edited") {
+			return OtherFile, nil
+		}
+		if is("masked") {
+			return MaskAdded, nil
+		}
+		return NoEdit, nil
+	}
+	if is("masked") {
+		version.Tables[0].Routes[0].Digests[change.Masks] = "hash"
 	}
 	if is("saved") {
 		encoded, err := versionOf(before).Encode()
@@ -93,6 +109,9 @@ func (j *job) read(l *List, start Start, table string, rows int, fails bool) str
 	for _, d := range differences {
 		words = append(words, string(d.Code))
 	}
+	for _, d := range slices.Concat(l.LeftRows(func(string, int) bool { return false }), l.Recreated()) {
+		words = append(words, string(d.Code))
+	}
 	if !fails {
 		j.check(l.Settle(ctx, func(string) bool { return len(cursor) < rows }))
 		j.check(l.Finish(ctx))
@@ -132,6 +151,14 @@ func TestP13StateBelongsToASourceAndATarget(t *testing.T) {
 			{"t k", "", "1"}, {"t k:x", "", "1 2 rows_extra"}, {"t k:x", "", "3 rows_extra"}, {"t k:x", "empty", "1 2 3 4"}},
 		"pruned once": {
 			{"t k", "", "1"}, {"t k:x", "saved prune fails", "1 2 pruned"}, {"t k:x", "", "1 2 3 pruned"}, {"t k:x", "", "4"}},
+		"dropped":             {{"t a", "dropped empty", "1"}, {"t a", "dropped empty", "1 2"}, {"t a", "empty", "3"}},
+		"one of two dropped":  {{"t a b", "", "1"}, {"t a b", "dropped", "2 out_of_sync"}, {"t a b", "empty", "1 2 3"}},
+		"a variable's table":  {{"t $k", "old", "1"}, {"t $k", "dropped", "2"}, {"t $k2", "dropped", "3"}},
+		"masked at adoption":  {{"t k", "old", "1"}, {"t k", "masked", "1 2 rows_extra"}},
+		"masked, append-only": {{"t a", "old", "1"}, {"t a", "masked", "2 out_of_sync"}, {"t a", "masked", "3 out_of_sync"}},
+		"edited at adoption":  {{"t k", "old", "1"}, {"t k2", "edited", "2 out_of_sync"}, {"t k2", "", "3 out_of_sync"}},
+		"a staging table": {
+			{"t a", "old", "1"}, {"t a", "dropped empty", "2 out_of_sync"}, {"t a", "", "3 out_of_sync"}, {"t a", "empty", "4"}},
 		"adopted": {{"t k", "old", "1"}, {"t k", "", "2"}, {"t kraw", "", "1 2 3"}},
 		"adopted twins": {
 			{"t a|t b", "old", "1 | 1"}, {"t a|t b", "", "2 | 2"}, {"t a", "", "3"}, {"t a|t b", "", "4 | 4 out_of_sync"}},

@@ -16,6 +16,16 @@ const (
 	HasRows
 )
 
+// Edit is what shows that a table was changed since its state was stored without a version.
+type Edit uint8
+
+// The answers of Start.Edit.
+const (
+	NoEdit    Edit = iota // as far as is known
+	MaskAdded             // the table has a mask, which releases before 0.3.0 lack
+	OtherFile             // the last run had a file that writes something else
+)
+
 // Start describes a run that begins, or begins again.
 type Start struct {
 	Version  change.Version   // of the whole job, limited to the sources with the trait OnlyNew
@@ -26,6 +36,10 @@ type Start struct {
 	Upgraded bool
 	// Contents tells whether the target of a table's route has rows. It is only called for the pipeline's changed tables.
 	Contents func(table string, route int) Contents
+	// Created reports whether the run has created the target of a table's route. It may be nil.
+	Created func(table string, route int) bool
+	// Edit is called for each table of Version when state is adopted for it. It may be nil.
+	Edit func(change.Table) (Edit, error)
 	// Prunes reports whether the targets of a table can delete the rows that a full copy has not written.
 	Prunes func(table string) bool
 	// Rereads reports whether a change of a table's schema requires a full copy. It may be nil.
@@ -71,7 +85,7 @@ func (d *decider) decide() (decisions []decision, dormant []track, err error) {
 			continue
 		}
 		old.Pipelines = pipelines[i]
-		one, err := d.decideTable(table, old)
+		one, err := d.decideTable(table, d.withLosses(table, old))
 		if err != nil {
 			return nil, nil, err
 		}
@@ -151,7 +165,11 @@ func (d *decider) trackOf(table change.Table, matched int, used []bool, begun ma
 
 func (d *decider) newTrack(table change.Table) track {
 	id := change.Digest(d.jobID, fingerprint(table))
-	return track{ID: id, Name: table.Name, Scope: id + "|", Routes: routesOf(table), Adopted: d.adopted}
+	t := track{ID: id, Name: table.Name, Scope: id + "|", Routes: routesOf(table), Adopted: d.adopted}
+	for i := range t.Routes {
+		t.Routes[i].Since = d.jobID
+	}
+	return t
 }
 
 // gather moves to t the routes of a table that unused tracks have, so that a target which has rows is not taken for a new one.

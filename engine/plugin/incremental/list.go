@@ -235,6 +235,37 @@ func (l *List) Check(ctx context.Context, name, file string) error {
 	return nil
 }
 
+// Abandon gives up the claims of a run that has ended, so that a new run delivers their data again. It returns false, and changes
+// nothing, if that could duplicate rows: the run must be resumed.
+func (l *List) Abandon(ctx context.Context, name, file, jobID string) (bool, error) {
+	names, err := list(ctx, l.Blobs, folderOf(name, file)+claimsFolder)
+	if err != nil {
+		return false, err
+	}
+	var abandoned []string
+	for _, name := range names {
+		job, pipeline, _ := owner(name)
+		if job != jobID {
+			continue
+		}
+		r, err := l.runOf(ctx, job, pipeline)
+		if err != nil {
+			return false, err
+		}
+		if verdictOn(r, math.MaxInt64) != unfinished {
+			continue
+		}
+		if !r.repeatable {
+			return false, nil
+		}
+		abandoned = append(abandoned, name)
+	}
+	if len(abandoned) == 0 {
+		return true, nil
+	}
+	return true, l.Blobs.Delete(ctx, abandoned...)
+}
+
 // Claimed implements plugin.DeliveryHistory.
 func (l *List) Claimed(ctx context.Context) (map[string]string, error) {
 	if err := l.open(ctx); err != nil {

@@ -50,6 +50,33 @@ func (d *decider) decideTable(table change.Table, old track) (decision, error) {
 	return out, nil
 }
 
+// withLosses returns a track that says which targets have lost their rows, because this run had to create them again.
+func (d *decider) withLosses(table change.Table, old track) track {
+	t := old.clone()
+	for i, is := range table.Routes {
+		was := t.find(is)
+		switch {
+		case was == nil, was.Since == d.jobID:
+		case was.TargetLocation != is.TargetLocation: // a variable has another value
+			was.Since = d.jobID
+			was.Recreated = false
+			was.Refilled = false
+		case d.Resumed || d.Created == nil:
+		case !d.Created(table.Name, i):
+			if was.Refilled && d.Contents(table.Name, i) == Empty { // a consumer takes the rows
+				was.Recreated = false
+				was.Refilled = false
+			}
+		case t.Adopted: // its consumer may have been dropping the target all along
+			was.Recreated = true
+			was.Refilled = false
+		default:
+			was.Behind = true
+		}
+	}
+	return t
+}
+
 func overwrites(t change.Table) bool {
 	return !slices.ContainsFunc(t.Routes, func(r change.Route) bool { return !r.Overwrites })
 }
@@ -163,6 +190,7 @@ func keep(table change.Table, old track, outOfSync bool) decision {
 	delivered := t.clone()
 	for i, r := range delivered.Routes {
 		delivered.Routes[i].Behind = r.Behind || r.Unused
+		delivered.Routes[i].Refilled = r.Recreated
 	}
 	for _, is := range differing {
 		if was := delivered.find(is); was != nil {
@@ -178,6 +206,7 @@ func keep(table change.Table, old track, outOfSync bool) decision {
 func (d *decider) copyAgain(table change.Table, old track, edit change.TableChange) decision {
 	t := d.newTrack(table)
 	t.Pipelines = old.Pipelines
+	t.Copying = true
 	out := decision{table: table, again: true}
 	if old.fit(table) >= fitsTarget {
 		t.ID = old.ID

@@ -25,6 +25,8 @@ type track struct {
 	Adopted bool `json:"adopted,omitempty"`
 	// Dormant indicates that the latest version does not use the track. Going back to its targets continues it.
 	Dormant bool `json:"dormant,omitempty"`
+	// Copying indicates that the table is read in full because of a change, until a run has finished that.
+	Copying bool `json:"copying,omitempty"`
 	// Prune is the ID of the run whose full copy ends by deleting all other rows, until that run has done so.
 	Prune string `json:"prune,omitempty"`
 }
@@ -36,6 +38,11 @@ type route struct {
 	Behind  bool              `json:"behind,omitempty"`  // the target lacks rows, or has rows of another definition
 	Doubted bool              `json:"doubted,omitempty"` // the target may continue an earlier one, see doubts
 	Left    []change.Deletion `json:"left,omitempty"`    // what changes have left in the target
+	// Since is the ID of the run that began to write at TargetLocation, and so may create the target.
+	Since string `json:"since,omitempty"`
+	// Recreated indicates that a run of an adopted job has created the target again, and Refilled that it has got rows since.
+	Recreated bool `json:"recreated,omitempty"`
+	Refilled  bool `json:"refilled,omitempty"`
 }
 
 // trackKey begins the keys of tracks.

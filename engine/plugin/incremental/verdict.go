@@ -15,6 +15,7 @@ type run struct {
 	claimOrder int64 // number of its claim, 0: not recorded yet
 	direct     bool  // its sinks publish rows before a checkpoint, and a repeated row is an additional one
 	committed  bool  // it may have committed a checkpoint
+	repeatable bool  // its sinks replace the rows that they get again
 }
 
 type verdict uint8
@@ -69,6 +70,7 @@ func (l *List) runOf(ctx context.Context, id string, pipeline int) (r run, err e
 	for _, p := range shape.Pipelines {
 		if p.ID == pipeline {
 			r.direct = p.Direct && p.Rerun != ""
+			r.repeatable = p.Rerun == ""
 		}
 	}
 	pipelines, err := l.Jobs.Pipelines(ctx, id)

@@ -67,6 +67,9 @@ func (p Preparer) ApplyModes(ctx context.Context, task plugin.Task) (Plan, error
 		if err := p.applySchemaStep(ctx, plan.Schema); err != nil {
 			return err
 		}
+		if plan.Schema == CreateTarget && task.Created != nil {
+			task.Created()
+		}
 		return p.applyDataStep(ctx, plan.Data)
 	})
 	if err != nil {

@@ -81,6 +81,7 @@ type PipelineCoordinator struct {
 
 	account      *account
 	reported     report.Set               // differences that the enumerator, the committers and the completers have found
+	unenforced   report.Set               // differences that do not fail a strict job
 	checkpointed chan struct{}            // has an element if a checkpoint has been recorded since the report was looked at
 	drained      atomic.Bool              // the source was read to its end, and all rows are committed
 	compared     atomic.Pointer[compared] // empty until the targets are compared

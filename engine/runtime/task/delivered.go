@@ -4,9 +4,14 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"slices"
+	"sync"
 	"time"
 
+	"seikan/db/state"
+	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/change"
+	"seikan/engine/jobfile/job"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/incremental"
 	"seikan/engine/runtime/checkpoint"
@@ -30,6 +35,8 @@ func (pc *PipelineCoordinator) beginDeliveries(ctx context.Context, restored che
 		Resumed:  restored.State != nil || restored.Done,
 		Upgraded: pc.cfg.Plan.Upgraded("0.3.0"),
 		Contents: func(table string, route int) incremental.Contents { return pc.contentsOf(ctx, table, route) },
+		Created:  pc.createdTargets(ctx),
+		Edit:     pc.edits(ctx),
 		Rereads:  p.Rereads,
 		Prunes:   func(table string) bool { return p.Prunes(table) != nil },
 	}
@@ -48,6 +55,9 @@ func (pc *PipelineCoordinator) beginDeliveries(ctx context.Context, restored che
 	for _, d := range differences {
 		pc.account.planned.Report(pc.cfg.Log, d)
 	}
+	for _, d := range list.Recreated() {
+		pc.unenforced.Report(pc.cfg.Log, d)
+	}
 	return err
 }
 
@@ -61,6 +71,90 @@ func approvalOf(ctx context.Context, list *incremental.List) (approval *change.A
 		return nil, fmt.Errorf("read the approval of the run: %w", err)
 	}
 	return approval, nil
+}
+
+// createdTargets returns incremental.Start.Created.
+func (pc *PipelineCoordinator) createdTargets(ctx context.Context) func(table string, route int) bool {
+	starts := loadStarts(ctx, pc.task(""))
+	return func(table string, route int) bool {
+		at := pc.cfg.Pipeline.Targets(table)[route]
+		t := pc.cfg.Pipeline.Sinks[at.Sink].Tables[at.Table]
+		if t.Destination == nil || !starts[t.Destination.ID].Emptied {
+			return false
+		}
+		replacer, canReplace := t.Sink.(plugin.DataReplacer)
+		return !canReplace || len(replacer.Replaces(ctx)) == 0
+	}
+}
+
+// edits returns incremental.Start.Edit.
+func (pc *PipelineCoordinator) edits(ctx context.Context) func(change.Table) (incremental.Edit, error) {
+	edited := sync.OnceValues(func() (map[int]bool, error) { return pc.editedPipelines(ctx) })
+	return func(t change.Table) (incremental.Edit, error) {
+		if pc.cfg.Plan.Pipelines[t.Pipeline-1].HasMask(t.Name) {
+			return incremental.MaskAdded, nil
+		}
+		pipelines, err := edited()
+		if pipelines[t.Pipeline] {
+			return incremental.OtherFile, nil
+		}
+		return incremental.NoEdit, err
+	}
+}
+
+// runsSearched is how far back editedPipelines looks for a run that has finished.
+const runsSearched = 100
+
+// editedPipelines returns the IDs of the pipelines that the last finished run had otherwise, if the history has that run.
+func (pc *PipelineCoordinator) editedPipelines(ctx context.Context) (map[int]bool, error) {
+	jobs := pc.cfg.Delivered.Jobs
+	own, err := jobs.Job(ctx, pc.cfg.Task.JobID)
+	if err != nil {
+		return nil, err
+	}
+	name, file, err := jobs.Identity(ctx, own)
+	if err != nil {
+		return nil, err
+	}
+	runs, err := jobs.SameJob(ctx, name, file, runsSearched)
+	i := slices.IndexFunc(runs, func(run state.Job) bool { return run.Status == state.Finished })
+	if err != nil || i < 0 {
+		return nil, err
+	}
+	last, err := jobs.Job(ctx, runs[i].ID)
+	if err != nil {
+		return nil, err
+	}
+	earlier, unreadable := job.Stored("job.json", []byte(last.Text), nil)
+	if unreadable != nil { // nothing is known
+		return nil, nil
+	}
+	edited := map[int]bool{}
+	for _, p := range pc.cfg.Plan.Pipelines {
+		edited[p.ID] = pc.cfg.Plan.Edited(p, earlier)
+	}
+	return edited, nil
+}
+
+// hasOnlyWritten reports whether the target of a table's route is proven to have no other rows than this run has written.
+func (pc *PipelineCoordinator) hasOnlyWritten(ctx context.Context, c *comparison, table string, route int) bool {
+	at := pc.cfg.Pipeline.Targets(table)[route]
+	i := slices.IndexFunc(c.targets, func(t *comparedTarget) bool { return slices.Contains(t.tables, at) })
+	if i < 0 {
+		return false
+	}
+	t := c.targets[i]
+	e := c.evidence[t]
+	v := decideByKeys(*e)
+	counted, canCount := t.sink().(plugin.CountedSink)
+	isExact := v.comparison == report.KeysChecked && e.Changes == 0 && !e.Rereads && !e.incomplete && !e.shared
+	if !canCount || !isExact {
+		return false
+	}
+	ctx, cancel := context.WithTimeout(ctx, countTimeout)
+	defer cancel()
+	rows, err := counted.CountTarget(ctx, pc.task(t.node().Action), 0)
+	return err == nil && rows == e.Written-v.replaced
 }
 
 // contentsOf implements incremental.Start.Contents. The routes of a table are in the order of its targets.
@@ -80,12 +174,23 @@ func (pc *PipelineCoordinator) contentsOf(ctx context.Context, table string, rou
 	return incremental.HasRows
 }
 
-// finishDeliveries adds what the run has delivered to the list.
+// finishDeliveries adds what the run has delivered to the list. Rows that a copy has left fail a strict job only then, so that the
+// run need not be resumed.
 func (pc *PipelineCoordinator) finishDeliveries(ctx context.Context) error {
 	counters, _ := pc.account.totals()
 	hasRead := func(table string) bool { return counters["SourceReceivedCount#"+table] > 0 }
+	compared := sync.OnceValue(func() *comparison { return pc.newComparison(ctx) })
+	left := pc.cfg.Delivered.LeftRows(func(table string, route int) bool {
+		return pc.hasOnlyWritten(ctx, compared(), table, route)
+	})
+	for _, d := range left {
+		pc.account.planned.Report(pc.cfg.Log, d)
+	}
 	if err := pc.cfg.Delivered.Settle(ctx, hasRead); err != nil {
 		return err
 	}
-	return pc.cfg.Delivered.Finish(ctx)
+	if err := pc.cfg.Delivered.Finish(ctx); err != nil {
+		return err
+	}
+	return checkStrict(pc.cfg.Plan.Env, left)
 }

@@ -16,6 +16,7 @@ import (
 // targetStart is the state of a target after the save modes. With the zero value it is not known.
 type targetStart struct {
 	Empty      bool   `json:"empty,omitempty"`
+	Emptied    bool   `json:"emptied,omitempty"`     // the save modes have created it, or deleted its rows
 	NotCounted string `json:"not_counted,omitempty"` // why a count at the end would say nothing
 }
 
@@ -57,6 +58,7 @@ func storeNote(ctx context.Context, task plugin.Task, key string, value any) err
 type freshTables struct {
 	mu      sync.Mutex
 	emptied map[freshTable]bool // true if the sink has said that the target starts without rows
+	created map[freshTable]bool // see plugin.Task.Created
 }
 
 type freshTable struct{ sink, table string }
@@ -71,6 +73,15 @@ func (f *freshTables) add(s *plan.SinkNode, table string, emptied bool) {
 	f.emptied[key] = f.emptied[key] || emptied
 }
 
+func (f *freshTables) addCreated(s *plan.SinkNode, table string) {
+	if f == nil {
+		return
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.created[freshTable{saveModeKey(s), table}] = true
+}
+
 // probeTimeout limits how long a job waits to learn which targets of a pipeline are empty.
 const probeTimeout = 30 * time.Second
 
@@ -79,6 +90,7 @@ const probeTimeout = 30 * time.Second
 func probeTargets(ctx context.Context, p *plan.Plan, identity plugin.Task, fresh *freshTables) error {
 	prepared := map[*plan.Destination]int{}
 	emptied := map[*plan.Destination]int{}
+	created := map[*plan.Destination]bool{}
 	for _, pipeline := range p.Pipelines {
 		for _, s := range pipeline.Sinks {
 			sink := saveModeKey(s)
@@ -89,6 +101,9 @@ func probeTargets(ctx context.Context, p *plan.Plan, identity plugin.Task, fresh
 				}
 				if empty {
 					emptied[t.Destination]++
+				}
+				if empty || fresh.created[freshTable{sink, t.Table}] {
+					created[t.Destination] = true
 				}
 			}
 		}
@@ -101,7 +116,7 @@ func probeTargets(ctx context.Context, p *plan.Plan, identity plugin.Task, fresh
 			switch {
 			case !counted || prepared[t.Destination] < t.Tables || t.Pipelines[0] != pipeline.ID:
 			case emptied[t.Destination] == t.Tables:
-				found[t.ID] = targetStart{Empty: true}
+				found[t.ID] = targetStart{Empty: true, Emptied: true}
 			default:
 				unknown = append(unknown, t)
 			}
@@ -109,7 +124,9 @@ func probeTargets(ctx context.Context, p *plan.Plan, identity plugin.Task, fresh
 		identity.Pipeline = pipeline.ID
 		identity.Parallelism = pipeline.Parallelism
 		for t, count := range countTargets(ctx, identity, unknown, 1, probeTimeout) {
-			found[t.ID] = startOf(count)
+			start := startOf(count)
+			start.Emptied = created[t.Destination]
+			found[t.ID] = start
 		}
 	}
 	if len(found) == 0 {

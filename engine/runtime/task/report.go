@@ -51,7 +51,8 @@ func (pc *PipelineCoordinator) differences(counters map[string]int64) []report.D
 
 // reportedDifferences adds what changes of the job have left behind. That does not fail a strict job, which no longer writes it.
 func (pc *PipelineCoordinator) reportedDifferences(counters map[string]int64) []report.Difference {
-	return report.Merge(pc.differences(counters), leftDifferences(pc.cfg.revision.after.Left), keptColumns(pc.cfg.Pipeline))
+	left := leftDifferences(pc.cfg.revision.after.Left)
+	return report.Merge(pc.differences(counters), left, keptColumns(pc.cfg.Pipeline), pc.unenforced.List())
 }
 
 // tableStates returns the newest states of the source's tables, if it has any.

@@ -179,7 +179,7 @@ func (e Environment) prepareWaiting(
 			}
 		}
 		err := applyInChunks(ctx, task, tables, false, func(ctx context.Context, tables []int) error {
-			if err := prepareTables(ctx, s, g, task, tables, allowed); err != nil {
+			if err := prepareTables(ctx, s, g, task, tables, allowed, nil); err != nil {
 				return err
 			}
 			if err := e.Jobs.AddSaveModeDifferences(ctx, task.JobID, int64(task.Pipeline), task.Differences.Take()); err != nil {

@@ -22,7 +22,7 @@ func SaveModes(ctx context.Context, jobs *state.Jobs, p *plan.Plan, identity plu
 	if err := noteSchemaChanges(ctx, jobs, p, identity); err != nil {
 		return err
 	}
-	fresh := &freshTables{emptied: map[freshTable]bool{}}
+	fresh := &freshTables{emptied: map[freshTable]bool{}, created: map[freshTable]bool{}}
 	for _, pipeline := range p.Pipelines {
 		if err := saveModesOf(ctx, jobs, p, pipeline, identity, allowed, fresh); err != nil {
 			return err
@@ -141,7 +141,7 @@ func saveModesOfSink(
 			}
 			err := prepareRecorded(ctx, jobs, p, s, names, task, func(task plugin.Task) error {
 				failpoint.Point("savemode.before")
-				err := prepareTables(ctx, s, g, task, tables, allowed)
+				err := prepareTables(ctx, s, g, task, tables, allowed, fresh)
 				failpoint.Point("savemode.after")
 				return err
 			})
@@ -187,7 +187,10 @@ func applyInChunks(ctx context.Context, task plugin.Task, tables []int, concurre
 }
 
 // prepareTables applies the save modes of some tables of a group, together if its sink can do that.
-func prepareTables(ctx context.Context, s *plan.SinkNode, g plan.SinkGroup, task plugin.Task, tables []int, allowed func() error) error {
+func prepareTables(
+	ctx context.Context, s *plan.SinkNode, g plan.SinkGroup, task plugin.Task, tables []int, allowed func() error,
+	fresh *freshTables,
+) error {
 	if preparer, ok := g.Joined.(plugin.JoinedPreparer); ok {
 		return preparer.PrepareTables(ctx, task, tables, allowed)
 	}
@@ -200,6 +203,7 @@ func prepareTables(ctx context.Context, s *plan.SinkNode, g plan.SinkGroup, task
 		if err := allowed(); err != nil {
 			return err
 		}
+		task.Created = func() { fresh.addCreated(s, t.Table) }
 		if err := preparer.PrepareTable(ctx, task); err != nil {
 			return fmt.Errorf("prepare %s: %w", strings.TrimSpace("table "+t.Table), err)
 		}

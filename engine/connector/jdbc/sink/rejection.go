@@ -3,6 +3,7 @@ package sink
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"strings"
 	"unicode/utf8"
 
@@ -83,9 +84,32 @@ func (w *tableWriter) rejection(b *record.Batch, row int, err error) error {
 	}
 	err = dialect.Annotate(w.d, failed.Err, failed.Statement, "%s rejected the row", w.d.Name())
 	if column := w.rejectedColumn(b, row, failed); column != "" {
-		return fmt.Errorf("column %s: %w", column, err)
+		err = fmt.Errorf("column %s: %w", column, err)
+	}
+	if tooLong.MatchString(failed.Err.Error()) && w.lacksWidth(b, row) {
+		return fmt.Errorf("%w; set evolve_schema = true to widen the column", err)
 	}
 	return err
+}
+
+// tooLong matches what databases say about a text that exceeds its column.
+var tooLong = regexp.MustCompile(`too long|too large|truncated`)
+
+// lacksWidth reports whether a text of a row is too long for the target, but not for its own column, as a hash may be.
+func (w *tableWriter) lacksWidth(b *record.Batch, row int) bool {
+	for i, c := range w.s.Input.Columns {
+		texts, ok := b.Data.Column(i).(*array.String)
+		to := w.s.Existing(i)
+		if !ok || texts.IsNull(row) || to == nil || to.Length == nil || *to.Length <= 0 {
+			continue
+		}
+		length := int64(utf8.RuneCountInString(texts.Value(row)))
+		fitsOwn := c.Length == nil || *c.Length <= 0 || length <= *c.Length
+		if length > *to.Length && fitsOwn {
+			return true
+		}
+	}
+	return false
 }
 
 // rejectedColumn returns "" if the column is not known, or if the database names it.

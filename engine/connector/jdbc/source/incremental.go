@@ -18,6 +18,7 @@ import (
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
+	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
 
@@ -75,7 +76,7 @@ func (s *Source) MissedIfAppended() (out []report.Difference) {
 			Code:   report.ReadIncomplete,
 			Table:  t.schema.Table(),
 			Column: t.column.name,
-			Cause:  "incremental_column is not unique, so a row that is added with the greatest value of an earlier run is never read",
+			Cause:  plugin.CursorRepeats,
 			Remedy: "use a unique column, or a target that replaces rows by a key; " +
 				"incremental_overlap reads such rows, but repeats others",
 		})
