@@ -23,7 +23,11 @@ import (
 // TestP13AnEditedFollowingJobEqualsANewOne and its sibling save random edits while the source changes and the node is killed.
 // After each round, a target must have every row and value that the version writes from scratch. It may have further rows or
 // columns only if the report says so.
-func TestP13AnEditedFollowingJobEqualsANewOne(t *testing.T) { testEdits(t, true) }
+func TestP13AnEditedFollowingJobEqualsANewOne(t *testing.T) {
+	// It fails if a save withdraws the drop of a column after a checkpoint, because the column then stays unreported.
+	seeds.Variation(t)
+	testEdits(t, true)
+}
 
 func TestP13AnEditedIncrementalJobEqualsANewOne(t *testing.T) { testEdits(t, false) }
 
