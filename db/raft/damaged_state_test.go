@@ -60,7 +60,7 @@ func spoil(t *testing.T, path string, at int) {
 
 func snapshotFile(t *testing.T, dir string) string {
 	t.Helper()
-	files, err := filepath.Glob(filepath.Join(dir, storeDir, "rsnapshots", "*.db"))
+	files, err := filepath.Glob(filepath.Join(dir, storeDir, snapshotsDir, "*.db"))
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no snapshot: %v", err)
 	}
@@ -184,5 +184,21 @@ func TestDamagedOnlyNodeIsNotDiscarded(t *testing.T) {
 	}
 	if got := number(t, n.again(t).ready(t).LeaderStore(), "SELECT count(*) FROM op"); got != 1 {
 		t.Errorf("%d rows after the file was put back", got)
+	}
+}
+
+func TestANodeKilledWhileItDeletesAnOldSnapshotStarts(t *testing.T) {
+	t.Parallel()
+	n := single(t)
+	write(t, n.LeaderStore(), op("a"))
+	if err := errors.Join(n.Snapshot(), n.stop()); err != nil {
+		t.Fatal(err)
+	}
+	emptied := filepath.Join(n.cfg.Dir, storeDir, snapshotsDir, "1-1-1700000000000")
+	if err := os.Mkdir(emptied, 0o700); err != nil {
+		t.Fatal(err)
+	}
+	if got := number(t, n.again(t).ready(t).LeaderStore(), "SELECT count(*) FROM op"); got != 1 {
+		t.Errorf("%d rows after the start", got)
 	}
 }

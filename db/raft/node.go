@@ -180,6 +180,9 @@ func (n *Node) openOrDiscard(remembered []Member) error {
 
 // openStore creates and opens rqlite's store. It returns a damage error if the files are at fault.
 func (n *Node) openStore() error {
+	if err := finishReaping(filepath.Join(n.cfg.Dir, storeDir, snapshotsDir)); err != nil {
+		return fmt.Errorf("delete an old snapshot: %w", err)
+	}
 	g := newGate(n.cfg.Raft, n.cfg.Advertise, true, false)
 	g.resolve = n.addresses.endpointOf
 	g.unreachable = func(p endpoint) { n.addresses.moved.swap(p.id, p, endpoint{}) } // it reports its address again when it is back

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"seikan/db/state"
-	"seikan/engine/foundation/failpoint"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/foundation/secret"
 	"seikan/engine/jobfile/change"
@@ -207,7 +206,6 @@ func (v *Service) deleteOnce(ctx context.Context, c *state.Cleanup, d deletion, 
 	within, cancel := context.WithTimeout(ctx, systemWithin)
 	defer cancel()
 	err = drop.Do(within)
-	failpoint.Point("cleanup.deleted")
 	if err == nil {
 		return done
 	}
