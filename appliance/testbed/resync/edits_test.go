@@ -24,7 +24,6 @@ import (
 // After each round, a target must have every row and value that the version writes from scratch. It may have further rows or
 // columns only if the report says so.
 func TestP13AnEditedFollowingJobEqualsANewOne(t *testing.T) {
-	// It fails if a save withdraws the drop of a column after a checkpoint, because the column then stays unreported.
 	seeds.Variation(t)
 	testEdits(t, true)
 }

@@ -34,15 +34,15 @@ func Remasked(before, after Table) (routes []int) {
 func (a *Approval) Requests(d Deletion) bool { return a != nil && slices.Contains(a.Delete, d) }
 
 // LeftBehind returns the columns and targets that stay after a change, including those of earlier changes that the new version
-// does not write either. plan is the result of Compare, and approval may be nil.
-func LeftBehind(before, after Version, plan Plan, approval *Approval) []Deletion {
+// does not write either. plan is the result of Compare. A request to drop one has no effect, because it can be withdrawn.
+func LeftBehind(before, after Version, plan Plan) []Deletion {
 	written := targetsOf(after)
 	earlier := slices.DeleteFunc(slices.Clone(before.Left), func(d Deletion) bool {
 		return d.Kind != DropTarget || written[d.Target] // Compare offers the columns again
 	})
 	var left []Deletion
 	for _, d := range slices.Concat(earlier, plan.Deletions()) {
-		if d.Kind != DeleteRows && !approval.Requests(d) && !slices.Contains(left, d) {
+		if d.Kind != DeleteRows && !slices.Contains(left, d) {
 			left = append(left, d)
 		}
 	}

@@ -18,6 +18,7 @@ import (
 	"seikan/engine/manage/submit"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
+	"seikan/engine/runtime/checkpoint"
 )
 
 // deletion is the Detail of a cleanup that drops a column or a target.
@@ -170,7 +171,15 @@ func (v *Service) attemptDeletion(ctx context.Context, c *state.Cleanup, known *
 	if objection := known.objection(ctx, s, d, file); objection != (verdict{}) {
 		return objection
 	}
-	return v.deleteOnce(ctx, c, d, file, known)
+	if result := v.deleteOnce(ctx, c, d, file, known); result != done {
+		return result
+	}
+	if f.Last.Mode == streaming {
+		if err := checkpoint.MarkDropped(ctx, v.Jobs, f.Last.ID, d.Deletion); err != nil {
+			return failed(err)
+		}
+	}
+	return done
 }
 
 // deleteOnce carries out a deletion. It is repeated only if the target has answered that the last attempt left the data, because

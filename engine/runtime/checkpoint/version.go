@@ -27,8 +27,12 @@ func StoredVersion(
 		if err != nil {
 			return change.Version{}, false, fmt.Errorf("checkpoint %d of job %s: %w", m.Checkpoint, jobID, err)
 		}
+		left, err := WithoutDropped(ctx, jobs, jobID, m.Pipeline, part.Left)
+		if err != nil {
+			return change.Version{}, false, err
+		}
 		v.Tables = append(v.Tables, part.Tables...)
-		v.Left = append(v.Left, part.Left...)
+		v.Left = append(v.Left, left...)
 		found = true
 	}
 	return v, found, nil

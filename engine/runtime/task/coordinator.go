@@ -15,6 +15,7 @@ import (
 	"seikan/engine/foundation/failpoint"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/change"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/incremental"
@@ -79,9 +80,12 @@ type PipelineCoordinator struct {
 	committers  map[target]plugin.Committer
 	completed   chan int64 // newest completed checkpoint
 
-	account      *account
-	reported     report.Set               // differences that the enumerator, the committers and the completers have found
-	unenforced   report.Set               // differences that do not fail a strict job
+	account    *account
+	reported   report.Set // differences that the enumerator, the committers and the completers have found
+	unenforced report.Set // differences that do not fail a strict job
+
+	staying atomic.Pointer[[]change.Deletion] // see reportedLeftovers
+
 	checkpointed chan struct{}            // has an element if a checkpoint has been recorded since the report was looked at
 	drained      atomic.Bool              // the source was read to its end, and all rows are committed
 	compared     atomic.Pointer[compared] // empty until the targets are compared

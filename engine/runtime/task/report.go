@@ -51,7 +51,7 @@ func (pc *PipelineCoordinator) differences(counters map[string]int64) []report.D
 
 // reportedDifferences adds what changes of the job have left behind. That does not fail a strict job, which no longer writes it.
 func (pc *PipelineCoordinator) reportedDifferences(counters map[string]int64) []report.Difference {
-	left := leftDifferences(pc.cfg.revision.after.Left)
+	left := leftDifferences(pc.reportedLeftovers())
 	return report.Merge(pc.differences(counters), left, keptColumns(pc.cfg.Pipeline), pc.unenforced.List())
 }
 
@@ -215,6 +215,7 @@ func (pc *PipelineCoordinator) storeReports(ctx context.Context) {
 	ticker := time.NewTicker(storeReportEvery)
 	defer ticker.Stop()
 	for ctx.Err() == nil {
+		pc.reviewLeftovers(ctx)
 		r := pc.report()
 		err := pc.storeReport(ctx, r)
 		failing.Note(ctx, err)
@@ -232,6 +233,7 @@ func (pc *PipelineCoordinator) awaitNewReport(ctx context.Context, tick <-chan t
 		case <-tick:
 			return
 		case <-pc.checkpointed:
+			pc.reviewLeftovers(ctx)
 			counters, _ := pc.account.totals()
 			if failed || !slices.EqualFunc(stored, pc.reportedDifferences(counters), report.Difference.Repeats) {
 				return

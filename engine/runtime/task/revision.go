@@ -32,6 +32,9 @@ type revision struct {
 	before   map[string]change.Table // by name
 	approval *change.Approval        // nil if the user has agreed to nothing
 	unclear  bool                    // the job file has changed, and the checkpoint has no Version that tells how
+
+	left    leftovers
+	staying []change.Deletion // of left, when the attempt began
 }
 
 // describe sets the revision of an attempt. It changes nothing outside cfg.
@@ -58,7 +61,9 @@ func (e Environment) describe(ctx context.Context, cfg *CoordinatorConfig) (err 
 	}
 	r.id = "@" + change.Digest(fmt.Sprint(cfg.Manifest.Checkpoint), string(r.definition), row.Approval)
 	r.moveStates(cfg.Pipeline, cfg.Manifest)
-	return nil
+	r.left = leftovers{jobs: e.Jobs, jobID: row.ID, name: row.Name, pipeline: cfg.Pipeline.ID, all: r.after.Left}
+	r.staying, err = r.left.staying(ctx)
+	return err
 }
 
 // compareVersions compares the pipeline with the one that took the checkpoint.
@@ -86,7 +91,7 @@ func (e Environment) compareVersions(ctx context.Context, cfg *CoordinatorConfig
 	// With the same file, other tables or columns are the source's doing. Only the key of a hash may be missing from its text.
 	hasOtherMasks := func(c change.TableChange) bool { return slices.Contains(c.Aspects, change.Masks) }
 	if m.FileDigest == r.fileDigest && !slices.ContainsFunc(change.Compare(before, r.after), hasOtherMasks) {
-		r.after.Left = slices.DeleteFunc(all.Left, r.approval.Requests)
+		r.after.Left = all.Left
 		return nil
 	}
 	r.compare(before, cfg.Pipeline.Source.Source.Traits().FindsTables)
@@ -103,7 +108,7 @@ func (r *revision) compare(before change.Version, findsTables bool) {
 	if findsTables {
 		r.changes = r.changes[:len(r.after.Tables)]
 	}
-	r.after.Left = change.LeftBehind(before, r.after, r.changes, r.approval)
+	r.after.Left = change.LeftBehind(before, r.after, r.changes)
 }
 
 // fileDiffers reports whether the run that took a checkpoint had a job file that writes something else.

@@ -12,6 +12,7 @@ import (
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/secret"
 	"seikan/engine/jobfile/change"
+	"seikan/engine/runtime/checkpoint"
 )
 
 // ApplyChange adapts the targets of a pipeline to a changed job file, and records which tables are copied again or are out of
@@ -21,6 +22,9 @@ func (e Environment) ApplyChange(ctx context.Context, cfg CoordinatorConfig) err
 		return nil
 	}
 	r, t := &cfg.revision, cfg.Task
+	if err := checkpoint.ForgetDropped(ctx, e.Jobs, t.JobID, cfg.Pipeline.ID, r.after.Left); err != nil {
+		return err
+	}
 	resyncs := cfg.Pipeline.Source.Source.Traits().Resyncs && cfg.Plan.Upgraded("0.3.0")
 	var pending []state.TableRequest
 	if resyncs {
