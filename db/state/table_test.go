@@ -84,7 +84,11 @@ func TestNumbersOfRequestsAreNeverReused(t *testing.T) {
 	request := func(table string, prune bool, want string) {
 		t.Helper()
 		must[Resync](t)(j.RequestResync(ctx, "1", table, prune))
-		if got := fmt.Sprint(must[[]TableRequest](t)(j.TableRequests(ctx, "1", 1))); got != want {
+		var requests []string
+		for _, r := range must[[]TableRequest](t)(j.TableRequests(ctx, "1", 1)) {
+			requests = append(requests, fmt.Sprintf("{%d %s %t %s %d}", r.Number, r.Table, r.Prune, r.Failure, r.attempt))
+		}
+		if got := fmt.Sprint(requests); got != want {
 			t.Errorf("requests are %s, want %s", got, want)
 		}
 	}

@@ -26,7 +26,7 @@ type forgetful struct {
 }
 
 func (f *forgetful) Query(ctx context.Context, s db.Statement) (*db.Rows, error) {
-	if strings.HasSuffix(s.SQL, ", text FROM job WHERE id = ?") && f.fails.Add(-1) >= 0 {
+	if strings.HasSuffix(s.SQL, ", text, approval FROM job WHERE id = ?") && f.fails.Add(-1) >= 0 {
 		return nil, errors.New("the disk does not answer")
 	}
 	return f.Store.Query(ctx, s)
