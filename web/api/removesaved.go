@@ -43,7 +43,7 @@ var (
 func (c *Call) queryFlag(name string) (bool, error) {
 	on, err := strconv.ParseBool(cmp.Or(c.QueryParam(name), "false"))
 	if err != nil {
-		return false, badParameter(name + ": expected true or false.")
+		return false, badParameter("%s: expected true or false.", name)
 	}
 	return on, nil
 }

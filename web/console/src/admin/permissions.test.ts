@@ -10,7 +10,7 @@ const paths: Partial<Record<(typeof permissions)[number][0], string[]>> = {
   mayQuery: ['/sql'],
   mayAct: ['/jobs', '/uploads'],
   mayTest: ['/editor', '/connections/{name}/test', '/connections/{name}/catalog'],
-  maySave: ['/saved-jobs', '/alerts/rules'],
+  maySave: ['/saved-jobs', '/saved-job-actions', '/cleanups', '/alerts/rules'],
   mayConnect: ['/connections', '/alerts/channels', '/alerts/test'],
   mayNodes: ['/nodes/{node}/effect', '/nodes/{node}/actions', '/nodes/{node}/tags'],
   mayManage: ['/users', '/nodes/{node}/logs', '/nodes/{node}/config'],

@@ -15,7 +15,7 @@ interface Secret extends Range {
 // Secrets are found by their names, not by the descriptions of plugins: drafts are also cleaned before anybody is signed in,
 // and they need not be valid. The server's counterpart is engine/secret.
 // A browser test compares the names with the options that plugins call sensitive.
-const names = String.raw`pass(?:word|wd|phrase)\d?|pwd|(?<![\w.-])(?:pass|sig)|(?<=[?&]u=[^&\s]*&)p|(?<=[?&])p(?==[^&\s]*&u=)|signature|secret|token|credentials?|auth|authorization(?:_code)?|appid|key_encoded|user\.info|(?:secret|access|account|api|private|session|keystore)[._-]?key`
+const names = String.raw`pass(?:word|wd|phrase)\d?|pwd|(?<![\w.-])(?:pass|sig)|(?<=[?&]u=[^&\s]*&)p|(?<=[?&])p(?==[^&\s]*&u=)|signature|secret|token|credentials?|auth|authorization(?:_code)?|appid|key_encoded|user\.info|(?:secret|access|account|api|hash|private|session|keystore)[._-]?key`
 /** Options all of whose entries are secrets. */
 const maps = String.raw`custom_request_headers|hadoop_s3_properties|(?<![\w.-])headers(?=["']?\s*[:=]?\s*\{|\.)|(?<![\w-])header(?=["']?\s*[:=]?\s*\{|\.)`
 /** The URL of a chat robot or of a RabbitMQ broker is a secret. */
