@@ -191,7 +191,7 @@ func (j *Jobs) DecideSchemaChanges(
 // chooseSchemaChanges returns the changes with some IDs, if a decision is possible for all of them.
 func chooseSchemaChanges(all []SchemaChange, ids []string, choice schemachange.Decision) (chosen []SchemaChange, _ error) {
 	if choice != schemachange.Ignored && !choice.Approves() {
-		return nil, refused{ErrConflict, fmt.Sprintf("%q is no decision", choice)}
+		return nil, refused{ErrConflict, fmt.Sprintf("invalid decision %q", choice)}
 	}
 	for _, id := range ids {
 		if !slices.ContainsFunc(all, func(c SchemaChange) bool { return c.ID == id }) {

@@ -113,7 +113,7 @@ func sameBlocks(specs map[string]*option.Spec, define func(*option.Spec, *conf.N
 }
 
 // withValuesOf returns a copy of a block in which each value with variables is the one that an old block has in its place. Older
-// releases stored no variables, and another value of a variable is no change.
+// releases stored no variables, and another value of a variable is not a change.
 func withValuesOf(old, block *conf.Node) *conf.Node {
 	if block.Template != "" {
 		return old

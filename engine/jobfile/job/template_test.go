@@ -90,6 +90,6 @@ sink { L { table = "${table}", path = "${folder}/${run_date}", file = "${region}
 		t.Errorf("another start is a change: %s and %s", first, other)
 	}
 	if started("prod", "a", "mon") == first || started("staging", "b", "mon") == first {
-		t.Errorf("another value is no change: %s", first)
+		t.Errorf("another value does not count as a change: %s", first)
 	}
 }

@@ -46,7 +46,7 @@ func failed(err error) verdict {
 	return verdict{reason: secret.Mask(err.Error())}
 }
 
-// postponed returns the zero verdict. An error of the state store is no issue of a cleanup whose time may not have come.
+// postponed returns the zero verdict. An error of the state store is not an issue of a cleanup whose time may not have come.
 func (v *Service) postponed(err error) verdict {
 	if err != nil {
 		v.Log.Debug("it is unknown whether a cleanup is due", "error", err)

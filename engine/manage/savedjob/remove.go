@@ -81,7 +81,7 @@ func (v *Service) PlanRemoval(ctx context.Context, request RemoveRequest) (Remov
 }
 
 // Remove deletes a saved job and its versions, and releases what the job has created and no other job uses. A continuous run
-// stops with a savepoint; other runs continue. What cannot be released yet becomes a cleanup, and is no error.
+// stops with a savepoint; other runs continue. What cannot be released yet becomes a cleanup, and is not an error.
 func (v *Service) Remove(ctx context.Context, request RemoveRequest) (Removal, error) {
 	s, err := v.Jobs.SavedJob(ctx, request.Name)
 	if err == nil && s.Continuous {
