@@ -105,7 +105,8 @@ func (j *Jobs) savedJobs(ctx context.Context, columns, where string, args ...any
 	for _, r := range rows {
 		s := SavedJob{Name: r.text(), Times: r.text(), Zone: r.text(), Paused: r.number() == 1, Job: r.text(), Alert: r.text(), Owner: r.text(), Changed: r.time(),
 			Done: r.time(), Started: r.time(), JobID: r.text(), Problem: r.text(), Skipped: r.number(), Alerted: r.number() == 1, revision: r.number(),
-			Continuous: r.number() == 1, AfterFailure: r.text(), Version: r.number(), RunVersion: r.number(), Request: Request(r.text()), Verify: r.text(), Verified: r.time(), legacy: blank.legacy}
+			Continuous: r.number() == 1, AfterFailure: r.text(), Version: r.number(), RunVersion: r.number(),
+			Request: Request(r.text()), Verify: r.text(), Verified: r.time(), legacy: blank.legacy}
 		r.decode(&s.RequestedBy)
 		s.scanTrigger(r)
 		s.noTriggerColumns = blank.noTriggerColumns
