@@ -15,4 +15,5 @@ export default {
   close: 'Close',
   needsRole: 'Requires the {{role}} role',
   stalled: 'Stalled',
+  steps: 'Steps',
 } as const

@@ -18,4 +18,5 @@ export default {
   close: '关闭',
   needsRole: '需要 {{role}} 角色',
   stalled: '停滞',
+  steps: '步骤',
 } satisfies Chinese<typeof en>
