@@ -16,3 +16,11 @@ export const savedPath = (name: string) => `/saved/${encodeURIComponent(name)}`
 
 /** The editor for a run: with the saved job's file if there is one, so that a fix reaches the next start. */
 export const editorPath = (job: { saved_as?: string; job_id?: string }) => (job.saved_as ? `/submit?saved=${encodeURIComponent(job.saved_as)}` : `/submit?job=${job.job_id}`)
+
+/** The wizard for a saved job, optionally at a step and with the panel of a table open. */
+export function editPath(name: string, { step, table }: { step?: string; table?: string } = {}): string {
+  const query = new URLSearchParams()
+  if (step) query.set('step', step)
+  if (table) query.set('table', table)
+  return `${savedPath(name)}/edit${query.size ? `?${query}` : ''}`
+}
