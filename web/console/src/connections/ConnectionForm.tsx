@@ -2,7 +2,8 @@ import { CircleCheckIcon, OctagonXIcon } from 'lucide-react'
 import { useState } from 'react'
 
 import { useChange } from '../api/change'
-import { api, type ConnectionOutcome, type ConnectionView, type Plugin } from '../api/client'
+import { api, type ConnectionOutcome, type ConnectionView } from '../api/client'
+import { useGet } from '../api/queries'
 import { Field } from '../components/Field'
 import { FormDialog, Refusal } from '../components/FormDialog'
 import { Select } from '../components/Select'
@@ -11,18 +12,19 @@ import { useText } from './text'
 import { partsOf, pasted, urlOf } from './url'
 
 interface Props {
-  types: readonly Plugin[]
   /** Undefined for a new connection. */
   stored?: ConnectionView
   close: () => void
-  saved: (name: string) => Promise<void>
+  /** Called after the connection is stored. The caller closes the drawer. */
+  saved: (name: string) => void | Promise<void>
 }
 
 const begin = (plugin: string): Record<string, string> => (plugin === 'Jdbc' ? { url: 'jdbc:postgresql:///' } : {})
 
 /** Creates or changes a connection. It sends only what was typed, and tests from all nodes before it saves. */
-export function ConnectionForm({ types, stored, close, saved }: Props) {
+export function ConnectionForm({ stored, close, saved }: Props) {
   const t = useText()
+  const types = useGet('/connection-types').data ?? []
   const [name, setName] = useState(stored?.name ?? '')
   const [plugin, setPlugin] = useState(stored?.plugin ?? 'Jdbc')
   const [typed, setTyped] = useState(stored ? {} : begin(plugin))

@@ -21,7 +21,6 @@ type Asked = { add: true } | { edit: ConnectionView } | { remove: string } | { r
 export function Component() {
   const t = useText()
   const { data, error, refetch } = useGet('/connections', undefined, { every: 5000 })
-  const types = useGet('/connection-types').data
   const [asked, setAsked] = useState<Asked>()
   const columns = useColumns(setAsked)
   const close = () => setAsked(undefined)
@@ -57,7 +56,7 @@ export function Component() {
           }
         />
       )}
-      {types && asked && ('add' in asked || 'edit' in asked) && <ConnectionForm types={types} stored={'edit' in asked ? asked.edit : undefined} close={close} saved={saved} />}
+      {asked && ('add' in asked || 'edit' in asked) && <ConnectionForm stored={'edit' in asked ? asked.edit : undefined} close={close} saved={saved} />}
       {asked && 'remove' in asked && (
         <FormDialog
           title={t('removeTitle', { name: asked.remove })}
