@@ -153,6 +153,7 @@ var APIRoutes = []APIRoute{
 	{post, "/connections/{name}/test", auth.Operator, &api.TestSavedConnection},
 	{get, "/connections/{name}/catalog", auth.Operator, &api.GetCatalog},
 	{post, "/editor/draft", auth.Operator, &api.DraftJob},
+	{post, "/editor/choices", auth.Operator, &api.ReadChoices},
 	{post, "/uploads", auth.Operator, &api.UploadFile},
 	{post, "/jobs/{job}/rejected", auth.Operator, &api.ActOnRejected},
 	{get, "/tables", auth.Viewer, &api.ListLineage},

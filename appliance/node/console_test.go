@@ -268,6 +268,7 @@ func TestTheConsoleAPIIsAsDocumented(t *testing.T) {
 		"POST /alerts/rules":               {{"/alerts/rules", `{"name":"late","kind":"lag"}`, 204}},
 		"DELETE /alerts/rules/{name}":      {{"/alerts/rules/late", "", 204}},
 		"GET /connections/{name}/catalog":  {{"/connections/shop/catalog", "", 200}, {"/connections/none/catalog", "", 404}},
+		"POST /editor/choices":             {{"/editor/choices", `{"text":"env {","format":"hocon"}`, 200}},
 		"POST /editor/draft":               {{"/editor/draft", `{"name":"a","source":"shop","target":"shop","tables":[]}`, 422}},
 		"POST /uploads":                    {{"/uploads?name=a.csv", "", 400}},
 		"POST /jobs/{job}/rejected":        {{"/jobs/7/rejected", `{"action":"list"}`, 200}, {"/jobs/..%2F/rejected", `{"action":"list"}`, 404}},

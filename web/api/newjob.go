@@ -13,10 +13,27 @@ import (
 
 // The operations of New job.
 var (
-	GetCatalog = Operation{Summary: "Says what a connection offers to a copy.", Query: []Parameter{{"list", "`tables` connects and lists them."}}, Answer: jobgen.Catalog{}, Do: (*API).catalog}
-	UploadFile = Operation{Summary: "Stores the body of the request, up to 64 MiB, as a file that a job can read.", Query: []Parameter{{"name", "Name of the file."}}, Answer: Upload{}, Do: (*API).uploadFile}
-	DraftJob   = Operation{Summary: "Writes the job file of a copy between two connections, as seikan copy --print does. Changes nothing.", Body: jobgen.Guided{}, Answer: JobFile{}, Do: (*API).draftJob}
+	GetCatalog  = Operation{Summary: "Says what a connection offers to a copy.", Query: []Parameter{{"list", "`tables` connects and lists them."}}, Answer: jobgen.Catalog{}, Do: (*API).catalog}
+	UploadFile  = Operation{Summary: "Stores the body of the request, up to 64 MiB, as a file that a job can read.", Query: []Parameter{{"name", "Name of the file."}}, Answer: Upload{}, Do: (*API).uploadFile}
+	DraftJob    = Operation{Summary: "Writes the job file of a copy between two connections, or applies the choices to a job file. Stores nothing.", Body: DraftRequest{}, Answer: Draft{}, Do: (*API).draftJob}
+	ReadChoices = Operation{Summary: "Reads a job file into the choices of New job. Connects nowhere.", Body: JobFile{}, Answer: jobgen.Reopened{}, Do: (*API).readChoices}
 )
+
+// DraftRequest has the choices of New job or Edit job.
+type DraftRequest struct {
+	jobgen.Guided
+	// Base is the job file to change. Only the options whose choices differ from those of /editor/choices are rewritten, and all
+	// other bytes are kept. If that is not safe, the answer is 422 with the code editor_only.
+	Base *JobFile `json:"base,omitempty"`
+}
+
+// Draft is a job file that has the requested choices.
+type Draft struct {
+	JobFile
+	// KeptRows says what happens to an existing row that the job writes again: overwritten (by its key; tables without a key get the
+	// row twice), merged (the target has both rows until it merges them in the background) or added (the target has both rows).
+	KeptRows string `json:"kept_rows,omitempty"`
+}
 
 // Upload is an uploaded file.
 type Upload struct {
@@ -60,17 +77,29 @@ func (a *API) catalog(c *Call) error {
 }
 
 func (a *API) draftJob(c *Call) error {
-	var g jobgen.Guided
-	if err := c.strictBody(&g); err != nil {
+	var request DraftRequest
+	if err := c.strictBody(&request); err != nil {
 		return err
 	}
+	if request.Base != nil {
+		return &Problem{Status: http.StatusUnprocessableEntity, Code: "editor_only", Detail: "Only the editor can change this job file."}
+	}
+	g := request.Guided
 	return a.atConnections(c, []string{g.Source, g.Target}, func(ctx context.Context, places []jobgen.Endpoint) (any, error) {
 		if admit := a.b.Control().Services().Connections.Admit; admit != nil {
 			g.Compatible = admit(ctx, []option.Addition{jobgen.TypesOption()}) != nil
 		}
 		text, err := g.Text(ctx, places[0], places[1])
-		return JobFile{Text: text, Format: "hocon"}, err
+		return Draft{JobFile: JobFile{Text: text, Format: "hocon"}}, err
 	})
+}
+
+func (a *API) readChoices(c *Call) error {
+	var file JobFile
+	if err := c.strictBody(&file); err != nil {
+		return err
+	}
+	return c.answer(jobgen.Reopened{Reason: "Only the editor can change this job file."})
 }
 
 // atConnections answers with what do finds at some connections, and keeps their secrets out of its error.

@@ -27,7 +27,11 @@ type TableChoice struct {
 	Masks   map[string]string `json:"masks,omitempty"`   // null, hash or keep_last:N
 	Where   string            `json:"where,omitempty"`   // condition for the rows to copy
 	Key     []string          `json:"key,omitempty"`     // in place of the primary key
-	Cursor  string            `json:"cursor,omitempty"`  // see incremental_column
+	Cursor  string            `json:"cursor,omitempty"`  // each run copies only the rows in which this column has grown
+	// Overlap is how far below the cursor's last value a run starts: seconds for times and dates, otherwise a number.
+	Overlap int `json:"overlap,omitempty"`
+	// Target is the table's own name in the target, without schema or folder. The pattern of names does not apply to it.
+	Target string `json:"target,omitempty"`
 }
 
 // Choices are what the user has chosen for the columns of a copy.

@@ -26,7 +26,13 @@ type Guided struct {
 	Follow      bool   `json:"follow,omitempty"`       // copy changes afterwards
 	Scheduled   bool   `json:"scheduled,omitempty"`    // the job runs repeatedly
 	Encoding    string `json:"encoding,omitempty"`     // of a source file; default: detected
-	MaxRejected int    `json:"max_rejected,omitempty"` // rows that the job may reject, all of which it keeps
+	MaxRejected int    `json:"max_rejected,omitempty"` // rows that the job may reject, all of which it keeps; default: none
+	Delimiter   string `json:"delimiter,omitempty"`    // between the fields of a source file; default: detected
+	// TableNames is the pattern of the tables' names in the target, such as crm_${table_name}. Default: ${table_name}.
+	TableNames string `json:"table_names,omitempty"`
+	// SchemaChanges is apply, ask or ignore. A new job that follows changes or is scheduled asks by default. In an edited job,
+	// the empty value means that the file has no policy.
+	SchemaChanges string `json:"schema_changes,omitempty"`
 	// Columns has the choices for some of Tables. For an uploaded file, the name of its only entry does not matter.
 	Columns map[string]TableChoice `json:"columns,omitempty"`
 	// Compatible leaves out env.types and env.schema-changes, for a cluster with a node that does not know these options.
