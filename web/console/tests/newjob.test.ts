@@ -6,7 +6,7 @@ import { expect, inject, onTestFinished, test } from 'vitest'
 import { settled, useBrowser, visit } from './browser'
 import { fits, isAccessible, readsWell } from './checks'
 import { cancel, program } from './cluster'
-import { startPostgres } from './postgres'
+import { usePostgres } from './postgres'
 import { shot } from './shots'
 
 const open = useBrowser()
@@ -14,7 +14,7 @@ const cluster = inject('cluster')
 const seikan = (...args: string[]) => execFileSync(program, args, { env: { SEATUNNEL_HOME: cluster.nodes[0]?.home }, encoding: 'utf8', stdio: 'pipe' })
 
 test('two connections become a copy of 20 tables that follows changes, in ten clicks', { timeout: 300_000 }, async () => {
-  const { host, psql } = await startPostgres()
+  const { host, psql } = usePostgres()
   const tables = Array.from({ length: 20 }, (_, i) => `t${i + 10}`)
   const create = (table: string) => `CREATE TABLE ${table} (id int PRIMARY KEY, v text); INSERT INTO ${table} SELECT i, md5(i || '${table}') FROM generate_series(1, 100) i;`
   psql('postgres', "CREATE DATABASE crm; CREATE DATABASE warehouse; CREATE ROLE etl LOGIN SUPERUSER PASSWORD 'first-secret'")

@@ -1,24 +1,51 @@
 import { execFileSync } from 'node:child_process'
-import { chmodSync } from 'node:fs'
-import { resolve } from 'node:path'
+import { randomBytes } from 'node:crypto'
 
-import { onTestFinished } from 'vitest'
+import { inject } from 'vitest'
 
-import { folder } from './cluster'
-import { freePorts } from './ports'
+import { program } from './cluster'
 
-/** Starts PostgreSQL until the test ends. psql runs statements as its superuser. */
-export async function startPostgres() {
-  const [root, remove] = folder()
-  chmodSync(root, 0o755) // the server has a user of its own
-  const [port] = await freePorts(1)
-  const env = { ...process.env, PARTS_ROOT: root, PARTS_DISPOSABLE: '1', POSTGRES_PORT: `${port}` }
-  const script = resolve(import.meta.dirname, '../../../appliance/testbed/parts/postgres.sh')
-  const url = new URL(execFileSync('bash', ['-ec', 'eval "$("$0" start)"; echo "$POSTGRES_URL"', script], { env, encoding: 'utf8' }))
-  onTestFinished(() => {
-    execFileSync(script, ['stop'], { env })
-    remove()
-  })
-  const psql = (database: string, input: string) => execFileSync('psql', ['-XqAt', '-v', 'ON_ERROR_STOP=1', new URL(database, url).href], { input, encoding: 'utf8' }).trim()
-  return { host: url.host, psql }
+/** Runs the program as a client of the tests' cluster, and returns what it prints. */
+export function seikan(...args: string[]): string {
+  const env = { SEATUNNEL_HOME: inject('cluster').nodes[0]?.home }
+  return execFileSync(program, args, { env, encoding: 'utf8', stdio: 'pipe' })
+}
+
+/** A name that no other test has, nor an earlier attempt of this test. It is valid for a database, a connection and a job. */
+export const uniqueName = (prefix: string) => `${prefix}_${randomBytes(2).toString('hex')}`
+
+/** The PostgreSQL server that all tests share. psql runs statements as its superuser. */
+export function usePostgres() {
+  const url = new URL(inject('postgres'))
+  const psql = (database: string, input: string) => {
+    const args = ['-XqAt', '-v', 'ON_ERROR_STOP=1', new URL(database, url).href]
+    return execFileSync('psql', args, { input, encoding: 'utf8', stdio: 'pipe' }).trim()
+  }
+  return { host: url.host, user: url.username, password: url.password, psql }
+}
+
+/** A database with a saved connection of the same name. */
+export interface Database {
+  name: string
+  psql: (statements: string) => string
+  /** The result of a query, or its error: expect.poll can wait with it for a table that does not exist yet. */
+  query: (statement: string) => string
+}
+
+/** Creates a database whose name begins with a prefix, runs statements in it, and saves a connection to it. */
+export function addConnection(prefix: string, statements = ''): Database {
+  const { host, user, password, psql } = usePostgres()
+  const name = uniqueName(prefix)
+  psql('postgres', `CREATE DATABASE ${name}`)
+  psql(name, statements)
+  const options = [`url=jdbc:postgresql://${host}/${name}`, `user=${user}`, `password=${password}`]
+  seikan('connection', 'set', name, '-m', 'cluster', '--type', 'Jdbc', ...options)
+  const query = (statement: string) => {
+    try {
+      return psql(name, statement)
+    } catch (error) {
+      return String(error)
+    }
+  }
+  return { name, psql: input => psql(name, input), query }
 }

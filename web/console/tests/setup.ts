@@ -4,21 +4,33 @@ import type { TestProject } from 'vitest/node'
 
 import { type Cluster, startCluster, submit } from './cluster'
 import { orders, priceList, prices, returns } from './jobs'
+import { startServer } from './servers'
 
 declare module 'vitest' {
   export interface ProvidedContext {
     cluster: Cluster
     /** The session of an admin, as a cookie's name and value. */
     session: { name: string; value: string }
+    /** The URL of a PostgreSQL server, with its superuser. */
+    postgres: string
     /** IDs of jobs. */
     jobs: { orders: string; prices: string; returns: string }
   }
 }
 
-/** Starts the cluster and the jobs that all tests use, once. */
+/** Starts the cluster, the database server and the jobs that all tests use, once. */
 export default async function setup(project: TestProject) {
-  const [cluster, stop] = await startCluster()
+  const postgres = await startServer('postgres')
+  const [cluster, stopCluster] = await startCluster().catch((error: unknown) => {
+    postgres.stop()
+    throw error
+  })
+  const stop = async () => {
+    await stopCluster()
+    postgres.stop()
+  }
   try {
+    project.provide('postgres', postgres.env.POSTGRES_URL!)
     project.provide('cluster', cluster)
     writeFileSync(`${cluster.dir}/prices.csv`, priceList)
     project.provide('session', await signIn(cluster.signIn))
