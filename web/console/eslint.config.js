@@ -3,10 +3,13 @@ import a11y from 'eslint-plugin-jsx-a11y'
 import hooks from 'eslint-plugin-react-hooks'
 import ts from 'typescript-eslint'
 
+import { noCycle } from './eslint.cycles.js'
+
 export default ts.config(
   { ignores: ['dist', 'public', 'src/api/schema.d.ts', '*.js'] },
   ts.configs.recommendedTypeChecked,
   { languageOptions: { parserOptions: { projectService: true, tsconfigRootDir: import.meta.dirname } } },
+  { plugins: { seikan: { rules: { 'no-cycle': noCycle } } }, rules: { 'seikan/no-cycle': 'error' } },
   {
     files: ['src/**/*.{ts,tsx}'],
     ...a11y.flatConfigs.recommended,

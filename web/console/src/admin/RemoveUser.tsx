@@ -3,8 +3,8 @@ import { useState } from 'react'
 
 import { api, Problem } from '../api/client'
 import { Dialog } from '../components/Dialog'
+import type { Account } from './account'
 import { useText } from './text'
-import type { Account } from './Users'
 
 interface Props {
   user?: Account

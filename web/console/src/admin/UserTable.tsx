@@ -3,8 +3,8 @@ import { useMemo } from 'react'
 import { type Column, Table } from '../components/Table'
 import { Time } from '../components/Time'
 import { type Role, roles, useAccess } from '../shell/access'
+import type { Account } from './account'
 import { useText } from './text'
-import type { Account } from './Users'
 
 interface Props {
   /** Undefined: still loading. */

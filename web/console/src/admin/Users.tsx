@@ -3,17 +3,16 @@ import { OctagonXIcon, PlusIcon } from 'lucide-react'
 import { useState } from 'react'
 
 import { api, Problem } from '../api/client'
-import { type Answer, keyOf, useGet } from '../api/queries'
+import { keyOf, useGet } from '../api/queries'
 import { Failure } from '../components/Blank'
 import type { Role } from '../shell/access'
+import type { Account } from './account'
 import { AddUser } from './AddUser'
 import { type Link, LinkNote } from './LinkNote'
 import { Permissions } from './Permissions'
 import { RemoveUser } from './RemoveUser'
 import { useText } from './text'
 import { UserTable } from './UserTable'
-
-export type Account = Answer<'/users'>[number]
 
 /** The users, with what admins do with them. */
 export function Users() {

@@ -1,4 +1,4 @@
-import type { Line } from './Chart'
+import type { Line } from './types'
 import { colorOf, dashes } from './colors'
 
 /** The legend of a chart: each line with its color and dash. */

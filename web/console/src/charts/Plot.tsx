@@ -5,7 +5,7 @@ import { useEffect, useRef, useState } from 'react'
 import UPlot from 'uplot'
 
 import { useFormat } from '../i18n/format'
-import type { ChartProps, Mark } from './Chart'
+import type { ChartProps, Mark } from './types'
 import { colorOf, dashes, palette } from './colors'
 import { ticks } from './scale'
 

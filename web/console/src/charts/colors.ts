@@ -1,4 +1,4 @@
-import type { Color, Line } from './Chart'
+import type { Color, Line } from './types'
 
 const order: Color[] = ['c1', 'c2', 'c3', 'c4', 'c5', 'c6']
 

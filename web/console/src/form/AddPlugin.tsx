@@ -5,7 +5,7 @@ import type { Plugin } from '../api/client'
 import { Choice } from '../components/Choice'
 import { Dialog } from '../components/Dialog'
 import { type Kind, kinds } from './blocks'
-import { BlockIcon } from './Blocks'
+import { BlockIcon } from './BlockIcon'
 import { useText } from './text'
 
 interface Props {

@@ -1,9 +1,9 @@
-import { BracesIcon, PlusIcon, SettingsIcon } from 'lucide-react'
+import { PlusIcon } from 'lucide-react'
 import { useState } from 'react'
 
 import type { Plugin } from '../api/client'
-import { PluginIcon } from '../components/Plugins'
 import { AddPlugin } from './AddPlugin'
+import { BlockIcon } from './BlockIcon'
 import type { Block, Kind } from './blocks'
 import type { Spotted } from './problems'
 import { useText } from './text'
@@ -56,10 +56,4 @@ export function Blocks({ blocks, current, plugins, wrong, choose, add }: Props) 
       />
     </nav>
   )
-}
-
-/** The icon of a part of a job. */
-export function BlockIcon({ kind, name }: Pick<Block, 'kind' | 'name'>) {
-  if (kind === 'env') return <SettingsIcon className="i" aria-hidden />
-  return kind === 'transform' ? <BracesIcon className="i" aria-hidden /> : <PluginIcon name={name} />
 }

@@ -1,6 +1,7 @@
 import type { Node } from '../api/client'
 import { useGet } from '../api/queries'
-import { Chart, type ChartProps } from '../charts/Chart'
+import { Chart } from '../charts/Chart'
+import type { ChartProps } from '../charts/types'
 import { Failure } from '../components/Blank'
 import { useFormat } from '../i18n/format'
 import { useText } from './text'

@@ -1,6 +1,7 @@
 import type { Node } from '../api/client'
 import { useGet } from '../api/queries'
-import { Chart, type Line } from '../charts/Chart'
+import { Chart } from '../charts/Chart'
+import type { Line } from '../charts/types'
 import { Keys } from '../charts/Keys'
 import { Failure } from '../components/Blank'
 import { useFormat } from '../i18n/format'

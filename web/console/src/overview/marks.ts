@@ -1,5 +1,5 @@
 import type { Event } from '../api/client'
-import type { Mark } from '../charts/Chart'
+import type { Mark } from '../charts/types'
 import { useText } from './text'
 
 const hostOf = (address = '') => address.replace(/:\d+$/, '')

@@ -1,6 +1,7 @@
 import type { JobDetails, Series, Vertex } from '../../api/client'
 import { useGet } from '../../api/queries'
-import { Chart, type Line } from '../../charts/Chart'
+import { Chart } from '../../charts/Chart'
+import type { Line } from '../../charts/types'
 import { Keys } from '../../charts/Keys'
 import { Empty, Failure } from '../../components/Blank'
 import { Choice } from '../../components/Choice'

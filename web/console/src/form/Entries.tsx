@@ -1,82 +1,12 @@
-import { PlusIcon, XIcon } from 'lucide-react'
-import { type ReactNode, useEffect, useId, useRef, useState } from 'react'
+import { useEffect, useId, useRef, useState } from 'react'
 
-import type { PluginOption } from '../api/client'
 import { entryOf, type Path } from './blocks'
 import { useEditing, useTyped } from './editing'
-import { Doc, Wrong } from './Labeled'
-import { type FieldProps, InFile, OptionField } from './OptionField'
-import { inLines, shown } from './options'
+import { Add, Frame, Remove } from './Frame'
+import { Wrong } from './Labeled'
+import { type FieldProps, InFile } from './Scalars'
 import { useText } from './text'
-import type { Entry, List, Obj } from './tree'
-
-/** Fields in lines, of which some have two. */
-export function Fields({ options, inside, owner }: { options: readonly PluginOption[]; inside: Path; owner: Obj | undefined }) {
-  return inLines(options).map(line => {
-    const fields = line.map(option => <OptionField key={option.key} option={option} inside={inside} owner={owner} />)
-    return line.length > 1 ? (
-      <div className="pair" key={line[0]!.key}>
-        {fields}
-      </div>
-    ) : (
-      fields
-    )
-  })
-}
-
-/** A frame around the fields of an option that has several. */
-function Frame({ option, path, children }: { option: PluginOption; path: Path; children: ReactNode }) {
-  const t = useText()
-  const { error } = useEditing()
-  const id = useId()
-  return (
-    <div className="nested" role="group" aria-labelledby={id} data-option={path.join('.')}>
-      <span className="name-line">
-        <code translate="no" id={id}>
-          {option.key}
-        </code>
-        {option.required && <span className="dim">{t('required')}</span>}
-      </span>
-      <Wrong error={error(path)} />
-      <span className="hint">
-        <Doc text={option.doc} />
-      </span>
-      {children}
-    </div>
-  )
-}
-
-/** The options of an object. */
-export function Nested({ option, path, node }: FieldProps<Obj>) {
-  const { all } = useEditing()
-  return (
-    <Frame option={option} path={path}>
-      <Fields options={shown(option.options ?? [], node, all)} inside={path} owner={node} />
-    </Frame>
-  )
-}
-
-/** A list of objects, each with its fields. */
-export function Items({ option, path, node }: FieldProps<List>) {
-  const t = useText()
-  const { all, set, remove } = useEditing()
-  const items = node?.members ?? []
-  const name = option.key
-  return (
-    <Frame option={option} path={path}>
-      {items.map(({ value }, i) => (
-        <div className="item" key={i} role="group" aria-label={`${name} ${i + 1}`}>
-          <span className="name-line">
-            <span className="dim">{i + 1}</span>
-            <Remove label={t('removeItem', { name, number: i + 1 })} remove={() => remove(items.length > 1 ? [...path, i] : path)} />
-          </span>
-          {value.kind === 'object' ? <Fields options={shown(option.options ?? [], value, all)} inside={[...path, i]} owner={value} /> : <InFile option={{ ...option, doc: '' }} path={[...path, i]} node={value} />}
-        </div>
-      ))}
-      <Add label={t('addItem', { name })} add={() => set([...path, items.length], {})} />
-    </Frame>
-  )
-}
+import type { Entry, Obj } from './tree'
 
 /** Keys with values. */
 export function Entries({ option, path, node }: FieldProps<Obj>) {
@@ -199,22 +129,5 @@ function Row({ entry, path, index, labels, suggestions, focus, next, last }: Row
       </div>
       <Wrong error={wrong} />
     </>
-  )
-}
-
-function Add({ label, add }: { label: string; add: () => void }) {
-  return (
-    <button type="button" className="btn small add" onClick={add}>
-      <PlusIcon className="i" aria-hidden />
-      {label}
-    </button>
-  )
-}
-
-function Remove({ label, remove }: { label: string; remove: () => void }) {
-  return (
-    <button type="button" className="btn quiet small icon push" aria-label={label} title={label} onClick={remove}>
-      <XIcon className="i" aria-hidden />
-    </button>
   )
 }
