@@ -61,6 +61,8 @@ ALTER TABLE schedule ADD COLUMN labels TEXT NOT NULL DEFAULT '';
 ALTER TABLE schedule ADD COLUMN time_limit_ms INTEGER NOT NULL DEFAULT 0;
 ALTER TABLE schedule ADD COLUMN overlap TEXT NOT NULL DEFAULT '';
 ALTER TABLE schedule ADD COLUMN missed TEXT NOT NULL DEFAULT '';
+-- skip if a run of after_job that has rejected rows starts nothing.
+ALTER TABLE schedule ADD COLUMN after_rejected TEXT NOT NULL DEFAULT '';
 -- These are JSON, or empty: the starts that wait for their turn, the parameters of the request, how the newest start came about,
 -- and the newest backfill.
 ALTER TABLE schedule ADD COLUMN queued TEXT NOT NULL DEFAULT '';

@@ -22,6 +22,7 @@ const parameterUsage = "give a parameter of the job another value: `key=value` (
 func triggerFlags(c *cobra.Command, s *savedjob.Settings) {
 	f := c.Flags()
 	f.StringVar(&s.After, "after", "", "start after each finished run of this saved `JOB`")
+	f.StringVar(&s.AfterRejected, "after-rejected", "", "`WHAT` to do if that run has rejected rows: start (default) or skip")
 	f.StringVar(&s.Overlap, "overlap", "", "`HOW` to treat a start during a run: skip (default of a schedule) or queue")
 	f.StringVar(&s.Missed, "missed", "", "`WHICH` starts to make up for after an outage: once (default), skip or all")
 	f.StringVar(&s.TimeLimit, "time-limit", "", "fail a run that takes longer than this `DURATION`, such as 1h30m, or off")

@@ -32,6 +32,8 @@ type SavedJob struct {
 	TimeLimit time.Duration // of a run; 0: none
 	Overlap   string        // for a start during a run: SkipStart, QueueStart, or empty for the default
 	Missed    string        // for starts during an outage: RunOnce, SkipStart, RunAll, or empty for RunOnce
+	// AfterRejected is for a run of After that has rejected rows: SkipStart, StartAnyway, or empty for StartAnyway.
+	AfterRejected string
 
 	Verify   string    // cron expression of comparisons, in Zone or else UTC; may be empty
 	Verified time.Time // comparisons until then are done

@@ -9,12 +9,13 @@ import (
 	"seikan/db"
 )
 
-// The values of SavedJob.Overlap and SavedJob.Missed.
+// The values of SavedJob.Overlap, SavedJob.Missed and SavedJob.AfterRejected.
 const (
-	SkipStart  = "skip"  // Overlap or Missed: the start does not happen
-	QueueStart = "queue" // Overlap: the start waits for the end of the run
-	RunOnce    = "once"  // Missed: only the newest of the starts happens
-	RunAll     = "all"   // Missed: all starts happen, in order
+	SkipStart   = "skip"  // the start does not happen
+	QueueStart  = "queue" // Overlap: the start waits for the end of the run
+	RunOnce     = "once"  // Missed: only the newest of the starts happens
+	RunAll      = "all"   // Missed: all starts happen, in order
+	StartAnyway = "start" // AfterRejected: the start happens
 )
 
 // Parameters are values by name. They are a JSON object, or empty, so that saved jobs can be compared.
@@ -99,8 +100,8 @@ func (s SavedJob) LabelList() []string {
 
 // triggerColumns are those of migration 18, and noTriggerColumns their defaults.
 const (
-	triggerColumns   = "after_job, labels, time_limit_ms, overlap, missed, queued, request_parameters, origin, backfill"
-	noTriggerColumns = "'', '', 0, '', '', '', '', '', ''"
+	triggerColumns   = "after_job, labels, time_limit_ms, overlap, missed, queued, request_parameters, origin, backfill, after_rejected"
+	noTriggerColumns = "'', '', 0, '', '', '', '', '', '', ''"
 )
 
 // scanTrigger reads the triggerColumns.
@@ -114,17 +115,18 @@ func (s *SavedJob) scanTrigger(r *row) {
 	s.RequestGiven = Parameters(r.text())
 	r.decode(&s.Origin)
 	r.decode(&s.Backfill)
+	s.AfterRejected = r.text()
 }
 
 // triggerValues returns the values of the triggerColumns.
 func (s *SavedJob) triggerValues() []any {
 	return []any{s.After, s.Labels, s.TimeLimit.Milliseconds(), s.Overlap, s.Missed, string(s.Queued), string(s.RequestGiven),
-		detailOf(s.Origin), detailOf(s.Backfill)}
+		detailOf(s.Origin), detailOf(s.Backfill), s.AfterRejected}
 }
 
 // wouldLoseSettings reports whether a saved job has something for which the table has no column yet.
 func (s *SavedJob) wouldLoseSettings() bool {
-	hasSettings := s.After+s.Labels+s.Overlap+s.Missed != "" || s.TimeLimit != 0
+	hasSettings := s.After+s.Labels+s.Overlap+s.Missed+s.AfterRejected != "" || s.TimeLimit != 0
 	return s.noTriggerColumns && (hasSettings || s.RequestGiven != "" || s.Backfill.Status != "")
 }
 

@@ -63,15 +63,17 @@ func (a *API) runs(c *Call) error {
 	}
 	out := Runs{Runs: []Run{}}
 	var configs []string
-	const ofJob = "FROM job_runs WHERE job_key = (SELECT job_key FROM job_runs WHERE job_id = ? LIMIT 1)"
+	const ofJob = "FROM job_runs r WHERE job_key = (SELECT job_key FROM job_runs WHERE job_id = ? LIMIT 1)"
 	err = a.query(c.ctx(), func(r *sql.Rows) error {
 		var run Run
 		var latest bool
 		var config sql.NullString
+		var client, parameters string
 		if err := r.Scan(&run.RunNo, &run.JobID, &run.Status, &run.SubmittedMS, &run.StartedMS, &run.FinishedMS, &run.RestoredFrom, &run.SourceRows, &run.SinkRows,
-			&run.SubmittedBy, &run.Error, &config, &latest); err != nil {
+			&run.SubmittedBy, &run.Error, &config, &latest, &client, &parameters); err != nil {
 			return err
 		}
+		run.RunOrigin = originOf(client, parameters)
 		run.State = stateOf(state.Status(run.Status))
 		if now := byID[run.JobID]; latest && now != nil && !now.older {
 			j := now.now(live)
@@ -86,7 +88,7 @@ func (a *API) runs(c *Call) error {
 		configs = append(configs, config.String)
 		return nil
 	}, `SELECT run_no, job_id, status, submitted_ms, started_ms, finished_ms, restored_checkpoint_id, source_rows, sink_rows, submitted_by, error_summary,
-		config_sha256, is_latest `+ofJob+" AND run_no < ? ORDER BY run_no DESC LIMIT ?", e.job.JobID, before, p.limit+1)
+		config_sha256, is_latest, `+originColumns+" "+ofJob+" AND run_no < ? ORDER BY run_no DESC LIMIT ?", e.job.JobID, before, p.limit+1)
 	if err != nil {
 		return err
 	}

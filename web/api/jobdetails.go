@@ -97,6 +97,15 @@ func (a *API) job(c *Call) error {
 			out.OpenRejectedRows += k.Rows
 		}
 	}
+	waiting, err := a.b.Jobs().WaitingSchemaChanges(db.Stale(c.ctx()))
+	if err != nil {
+		return err
+	}
+	for _, w := range waiting {
+		if w.JobID == e.row.ID {
+			out.SchemaChanges += w.Tables
+		}
+	}
 	if out.Actions, err = a.actions(c.ctx(), e); err != nil {
 		return err
 	}
@@ -105,15 +114,17 @@ func (a *API) job(c *Call) error {
 	}
 	var failures, runs int
 	var at, id sql.NullInt64
-	err = a.query(c.ctx(), func(r *sql.Rows) error { return r.Scan(&failures, &runs, &at, &id) }, `SELECT
+	var client, parameters string
+	err = a.query(c.ctx(), func(r *sql.Rows) error { return r.Scan(&failures, &runs, &at, &id, &client, &parameters) }, `SELECT
 		(SELECT count(DISTINCT fingerprint) FROM exceptions WHERE job_id = r.job_id),
 		(SELECT count(*) FROM job_runs o WHERE o.job_key = r.job_key),
 		(SELECT max(completed_ms) FROM checkpoints WHERE job_id = r.job_id AND status = 'COMPLETED'),
-		(SELECT max(checkpoint_id) FROM checkpoints WHERE job_id = r.job_id AND status = 'COMPLETED')
+		(SELECT max(checkpoint_id) FROM checkpoints WHERE job_id = r.job_id AND status = 'COMPLETED'), `+originColumns+`
 		FROM job_runs r WHERE r.job_id = ? AND r.is_latest = 1`, e.job.JobID)
 	if err != nil {
 		return err
 	}
+	out.RunOrigin = originOf(client, parameters)
 	out.Exceptions = failures
 	out.Runs = max(out.Runs, runs)
 	out.CheckpointID = id.Int64

@@ -82,6 +82,9 @@ type JobDetails struct {
 	Permanent        bool   `json:"permanent,omitempty"` // not retried, because it would fail again
 	CheckpointsEvery int64  `json:"checkpoint_interval_ms,omitempty"`
 	SavedAs          string `json:"saved_as,omitempty"` // name of the saved job that it is a run of
+	RunOrigin
+	// SchemaChanges counts the tables whose schema changes wait for a decision.
+	SchemaChanges int `json:"waiting_schema_changes,omitempty"`
 	// Actions can be done with the job now (JobAction), the most useful first.
 	Actions []string `json:"actions"`
 }
@@ -265,6 +268,7 @@ type Run struct {
 	SubmittedBy   string   `json:"submitted_by"`
 	Error         string   `json:"error,omitempty"`
 	ConfigChanged bool     `json:"config_changed"` // since the run before
+	RunOrigin
 }
 
 // Runs are a page of runs, the newest first.

@@ -90,13 +90,18 @@ func listOperation[Out any](summary string, list func(context.Context, *state.Jo
 var (
 	ListSummaries = Operation{Summary: "Lists jobs by name with their last runs, problems first.", Answer: JobSummaries{}, Do: (*API).jobSummaries, Query: append([]Parameter{
 		{"q", "Part of the name or of a table."}, {"show", "`attention`, `running`, `paused` or `unsaved`."}, {"trigger", "`manual`, `schedule`, `continuous` or `after`."}, labelParameter}, paging...)}
-	ListSavedJobs = Operation{Summary: "Lists saved jobs.", Query: []Parameter{labelParameter}, Answer: []savedjob.Job{}, Do: (*API).savedJobs}
+	ListSavedJobs = Operation{Summary: "Lists saved jobs.", Query: []Parameter{labelParameter, upstreamParameter}, Answer: []savedjob.Job{}, Do: (*API).savedJobs}
 	GetSavedJob   = serviceOperation("Shows a saved job with its file, secrets hidden.", func(c *Call, s Services, _ none) (savedjob.Details, error) {
 		version, err := strconv.ParseInt(cmp.Or(c.QueryParam("version"), "0"), 10, 64)
 		if err != nil {
 			return savedjob.Details{}, badParameter("version: expected a number.")
 		}
-		return s.Saved.Show(c.ctx(), savedjob.Ref{Name: c.Param("name"), Version: version})
+		out, err := s.Saved.Show(c.ctx(), savedjob.Ref{Name: c.Param("name"), Version: version})
+		out.Problem = c.say(out.Problem)
+		if out.Backfill != nil {
+			out.Backfill.Problem = c.say(out.Backfill.Problem)
+		}
+		return out, err
 	}, Parameter{"version", "Of the file. Default: the current one."})
 	SaveJob = serviceOperation("Saves a job file as the next version of a job, or changes its trigger.", func(c *Call, s Services, r savedjob.Request) (savedjob.Result, error) {
 		return s.Saved.Save(c.ctx(), r)
@@ -120,11 +125,16 @@ var (
 
 var labelParameter = Parameter{"label", "Only the saved jobs with this label."}
 
+var upstreamParameter = Parameter{"upstream_of", "Only the jobs that the job with this name could run after. Empty: a new job."}
+
 // savedJobs implements ListSavedJobs. Like a listOperation, it needs no master.
 func (a *API) savedJobs(c *Call) error {
 	all, err := savedjob.List(db.StaleIfLeaderless(c.ctx(), func() bool { return true }), a.b.Jobs(), time.Now())
 	if err != nil {
 		return err
+	}
+	if c.Request().URL.Query().Has(upstreamParameter.Name) {
+		all = savedjob.Upstreams(c.QueryParam(upstreamParameter.Name), all)
 	}
 	return c.answer(savedjob.WithLabel(all, c.QueryParam("label")))
 }

@@ -165,6 +165,7 @@ type Details struct {
 	// Parameters can be given to a run. They are listed with their defaults, which are empty for run_date and run_time.
 	Parameters map[string]string `json:"parameters,omitempty"`
 	Followers  []string          `json:"followers,omitempty"` // the jobs that run after this one
+	RunDate    string            `json:"run_date,omitempty"`  // that a run would get now, if the file uses it
 }
 
 // Ref names a version of a saved job. Version 0 is the current one.
@@ -189,6 +190,10 @@ func (v *Service) Show(ctx context.Context, r Ref) (out Details, err error) {
 	}
 	out = Details{Job: viewOf(s, f), Mode: run.Mode, Text: source.Text, Format: source.Format}
 	out.Parameters = parametersOf(run)
+	if _, used := out.Parameters[job.RunDate]; used {
+		now := state.SavedJob{Times: s.Times, Zone: s.Zone, Started: f.Now}
+		out.RunDate = schedule.StartOf(now).Format(time.DateOnly)
+	}
 	if out.Followers, err = v.followersOf(ctx, s); err != nil {
 		return out, err
 	}

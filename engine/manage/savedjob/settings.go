@@ -29,6 +29,8 @@ type Settings struct {
 	Schedule string `json:"schedule,omitempty" yaml:"schedule,omitempty"` // a cron expression
 	Timezone string `json:"timezone,omitempty" yaml:"timezone,omitempty"` // default: UTC
 	After    string `json:"after,omitempty" yaml:"after,omitempty"`       // the saved job whose finished runs start this one
+	// AfterRejected says what a run of that job does if it has rejected rows: start this job anyway, the default, or skip the start.
+	AfterRejected string `json:"after_rejected,omitempty" yaml:"after_rejected,omitempty"`
 	// AfterFailure is resume if the trigger resumes a failed run from its checkpoint. With restart, the default on a cluster, a schedule
 	// starts a new run and a continuous job stays failed.
 	AfterFailure string `json:"after_failure,omitempty" yaml:"after_failure,omitempty"`
@@ -68,14 +70,15 @@ func triggerOf(s state.SavedJob) string {
 
 func settingsOf(s state.SavedJob) Settings {
 	c := Settings{
-		Trigger:      triggerOf(s),
-		Schedule:     s.Times,
-		Timezone:     s.Zone,
-		After:        s.After,
-		AfterFailure: s.AfterFailure,
-		Overlap:      s.Overlap,
-		Missed:       s.Missed,
-		Verify:       s.Verify,
+		Trigger:       triggerOf(s),
+		Schedule:      s.Times,
+		Timezone:      s.Zone,
+		After:         s.After,
+		AfterRejected: s.AfterRejected,
+		AfterFailure:  s.AfterFailure,
+		Overlap:       s.Overlap,
+		Missed:        s.Missed,
+		Verify:        s.Verify,
 	}
 	if s.TimeLimit > 0 {
 		c.TimeLimit = s.TimeLimit.String()
@@ -97,11 +100,12 @@ func (c Settings) LabelList() []string {
 // Additions returns the settings that are given and that nodes of an earlier release would ignore.
 func (c Settings) Additions() (out []option.Addition) {
 	given := map[string]bool{
-		"after":      c.After != "",
-		"overlap":    c.Overlap != "",
-		"missed":     c.Missed != "",
-		"time_limit": c.TimeLimit != "" && c.TimeLimit != off,
-		"labels":     len(c.LabelList()) > 0,
+		"after":          c.After != "",
+		"after_rejected": c.AfterRejected != "",
+		"overlap":        c.Overlap != "",
+		"missed":         c.Missed != "",
+		"time_limit":     c.TimeLimit != "" && c.TimeLimit != off,
+		"labels":         len(c.LabelList()) > 0,
 	}
 	for _, key := range slices.Sorted(maps.Keys(given)) {
 		if given[key] {
@@ -170,6 +174,20 @@ func InOrder(requests []Request, saved []Job) ([]Request, error) {
 	return slices.SortedStableFunc(slices.Values(requests), byDepth), nil
 }
 
+// Upstreams returns those of all saved jobs that the named job, which need not exist, could run after: the jobs that are not
+// continuous and would form no cycle with it.
+func Upstreams(name string, all []Job) []Job {
+	after := map[string]string{}
+	for _, j := range all {
+		after[j.Name] = j.After
+	}
+	return slices.DeleteFunc(slices.Clone(all), func(j Job) bool {
+		after[name] = j.Name
+		_, err := schedule.Depth(name, after)
+		return err != nil || j.Trigger == Continuous
+	})
+}
+
 // trigger returns the trigger that the settings name or imply, or "".
 func (c Settings) trigger() string {
 	switch {
@@ -193,7 +211,10 @@ func (c Settings) apply(s *state.SavedJob, mode string) error {
 		return submit.Invalid("overlap: expected skip or queue, not %.70q", c.Overlap)
 	case !slices.Contains([]string{"", state.RunOnce, state.SkipStart, state.RunAll}, c.Missed):
 		return submit.Invalid("missed: expected once, skip or all, not %.70q", c.Missed)
+	case !slices.Contains([]string{"", state.StartAnyway, state.SkipStart}, c.AfterRejected):
+		return submit.Invalid("after_rejected: expected start or skip, not %.70q", c.AfterRejected)
 	}
+	s.AfterRejected = cmp.Or(c.AfterRejected, s.AfterRejected)
 	s.AfterFailure = cmp.Or(c.AfterFailure, s.AfterFailure)
 	s.Overlap = cmp.Or(c.Overlap, s.Overlap)
 	s.Missed = cmp.Or(c.Missed, s.Missed)

@@ -3,6 +3,7 @@ package savedjob
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -14,6 +15,7 @@ import (
 	"seikan/engine/foundation/failpoint"
 	"seikan/engine/manage/schedule"
 	"seikan/engine/manage/submit"
+	"seikan/engine/runtime/task"
 )
 
 // The actions.
@@ -224,10 +226,30 @@ func (v *Service) startedFollowers(ctx context.Context, s state.SavedJob, f sche
 		return nil, nil
 	}
 	followers, err := v.Jobs.Followers(ctx, s)
-	for i := range followers {
-		followers[i] = schedule.Follow(followers[i], s, f.Last)
+	if err != nil || len(followers) == 0 {
+		return nil, err
 	}
-	return followers, err
+	rejected, err := v.rejectedBy(ctx, f.Last.ID)
+	if err != nil {
+		return nil, err
+	}
+	for i := range followers {
+		followers[i] = schedule.Follow(followers[i], s, f.Last, rejected)
+	}
+	return followers, nil
+}
+
+// rejectedBy returns how many rows a run that has ended has rejected.
+func (v *Service) rejectedBy(ctx context.Context, jobID string) (int64, error) {
+	run, err := v.Jobs.Job(ctx, jobID)
+	if err != nil || run.Metrics == "" {
+		return 0, err
+	}
+	var counters map[string]int64
+	if err := json.Unmarshal([]byte(run.Metrics), &counters); err != nil {
+		return 0, fmt.Errorf("read the counters of job %s: %w", jobID, err)
+	}
+	return task.Sum(counters, "DirtyCount"), nil
 }
 
 // failLateRun lets the master stop the last run of a job as it stops any run that fails.

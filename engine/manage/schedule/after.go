@@ -26,9 +26,14 @@ func StartsFollowers(s state.SavedJob, f Facts) bool {
 }
 
 // Follow returns a job with a start for the finished run of the job that it runs after. The start has the run_date and run_time
-// of that run. A job that is paused, or did not follow yet when the run finished, stays as it is.
-func Follow(follower, upstream state.SavedJob, run state.Job) state.SavedJob {
+// of that run. A job that is paused, or did not follow yet when the run finished, stays as it is. rejected is how many rows
+// the run has rejected; a job that skips such a run gets a problem instead of a start.
+func Follow(follower, upstream state.SavedJob, run state.Job, rejected int64) state.SavedJob {
 	if follower.Paused || run.Finished.Before(follower.Done) {
+		return follower
+	}
+	if rejected > 0 && follower.AfterRejected == state.SkipStart {
+		follower.Problem = fmt.Sprintf("the start is skipped, because run %s of %s has rejected rows", run.ID, upstream.Name)
 		return follower
 	}
 	given := upstream.Origin.Given.Values()

@@ -46,7 +46,7 @@ func (p *played) run(script string) {
 		}
 		switch word {
 		case "upstream":
-			p.job = Follow(p.job, state.SavedJob{Started: p.now}, state.Job{Finished: p.now})
+			p.job = Follow(p.job, state.SavedJob{Started: p.now}, state.Job{Finished: p.now}, 0)
 		case "edit":
 			p.job.Version++
 		}
@@ -153,10 +153,10 @@ func TestAFollowerGetsTheDateOfItsUpstreamRun(t *testing.T) {
 	upstream := state.SavedJob{Times: "0 1 * * *", Zone: "Asia/Shanghai", Started: noon.Add(5 * time.Hour)}
 	upstream.Origin.Given = `{"region":"us","run_time":"03:00:00"}`
 	p := play(t, state.SavedJob{After: "a"})
-	if early := Follow(p.job, upstream, state.Job{Finished: noon.Add(-time.Second)}); early != p.job {
+	if early := Follow(p.job, upstream, state.Job{Finished: noon.Add(-time.Second)}, 0); early != p.job {
 		t.Errorf("a run that finished before the job followed starts it: %+v", early)
 	}
-	p.job = Follow(p.job, upstream, state.Job{Finished: noon})
+	p.job = Follow(p.job, upstream, state.Job{Finished: noon}, 0)
 	p.run("")
 	if got := StartOf(p.job).Format(time.DateTime); got != "2026-03-06 01:00:00" || p.job.Origin.Given != `{"run_time":"03:00:00"}` {
 		t.Errorf("the start is %s with %s", got, p.job.Origin.Given)
@@ -194,6 +194,21 @@ func TestDepth(t *testing.T) {
 	} {
 		if got := fmt.Sprintln(Depth(name, after)); !strings.Contains(got, want) {
 			t.Errorf("%s: %s", name, got)
+		}
+	}
+}
+
+func TestRunWithRejectedRowsStartsNoFollowerThatSkipsIt(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		setting  string
+		rejected int64
+		starts   bool
+	}{{"", 1, true}, {state.StartAnyway, 1, true}, {state.SkipStart, 0, true}, {state.SkipStart, 1, false}} {
+		follower := state.SavedJob{After: "load", AfterRejected: c.setting}
+		got := Follow(follower, state.SavedJob{Name: "load", Started: noon}, state.Job{ID: "1", Finished: noon}, c.rejected)
+		if (got.Queued != "") != c.starts || (got.Problem == "") != c.starts {
+			t.Errorf("%+v: queued %q, problem %q", c, got.Queued, got.Problem)
 		}
 	}
 }
