@@ -20,9 +20,13 @@ test('every page of the manual opens, and every link in it leads somewhere', asy
   const known = new Set(['/console/manual', ...plugins.map(({ kind, name }) => `/console/connectors/${kind}/${name}`)])
   const links = new Map<string, string>()
   for (const { page: name, title } of pages) {
-    await visit(page, `/manual/${name}`)
-    await page.locator('article h1').waitFor()
-    expect(await page.title()).toBe(`${title} · Seikan`)
+    // A reload for each page would take most of the time of this test.
+    await page.evaluate(path => {
+      history.pushState(null, '', path)
+      dispatchEvent(new PopStateEvent('popstate'))
+    }, `/console/manual/${name}`)
+    await page.locator('article h1').getByText(title, { exact: true }).waitFor()
+    await expect.poll(() => page.title()).toBe(`${title} · Seikan`)
     for (const id of await page.locator('article [id]').evaluateAll(all => all.map(e => e.id))) known.add(`/console/manual/${name}#${id}`)
     known.add(`/console/manual/${name}`)
     for (const to of await page.locator('main a').evaluateAll(all => all.map(a => (a as HTMLAnchorElement).href))) links.set(to.replace(new URL(api).origin, ''), name)
