@@ -55,7 +55,7 @@ func (r *trial) survives(fault func()) error {
 	}
 	fault()
 	gate.Release()
-	return cmp.Or(running.Wait(), r.complete(job))
+	return cmp.Or(r.Wait(running), r.complete(job))
 }
 
 func (r *trial) restart() error {
@@ -99,7 +99,7 @@ func (r *trial) hungCall() error {
 	r.proxy.hung.Store(true)
 	gate.Release()
 	wait.For(r.t, "a call hangs", r.proxy.swallowed.Load)
-	return cmp.Or(running.Process.Signal(os.Interrupt), mustFail("canceling a hung call", running.Wait()))
+	return cmp.Or(running.Process.Signal(os.Interrupt), mustFail("canceling a hung call", r.Wait(running)))
 }
 
 // proxy forwards TCP connections.

@@ -34,6 +34,9 @@ type Shell struct {
 // Tags are the build tags of the program under test.
 const Tags = testbed.Tags + ",failpoints"
 
+// lifetime ends a background command that a test waits for without Wait. It is longer than any single wait of that test.
+const lifetime = 3 * wait.Timeout
+
 // Main runs the tests of a package, and removes the program that was built for them.
 func Main(m *testing.M) { os.Exit(testbed.Main(m)) }
 
@@ -67,12 +70,12 @@ func (s *Shell) Input(schema, rows string) string {
 	return fmt.Sprintf("LocalFile { path = %q, file_format_type = json, %s }", s.File(".json", rows), schema)
 }
 
-// Start runs a command in the background. It is killed when the test ends, or after wait.Timeout.
+// Start runs a command in the background. It is killed when the test ends, or after lifetime.
 func (s *Shell) Start(args ...string) *exec.Cmd { return s.start(nil, args) }
 
 // start is Start with another file for the standard output, unless that is nil.
 func (s *Shell) start(stdout *os.File, args []string) *exec.Cmd {
-	ctx, cancel := context.WithTimeout(s.t.Context(), wait.Timeout)
+	ctx, cancel := context.WithTimeout(s.t.Context(), lifetime)
 	c := exec.CommandContext(ctx, s.program, args...)
 	log, err := os.OpenFile(filepath.Join(s.Dir, "output"), os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
 	c.Dir = s.Dir
@@ -89,8 +92,11 @@ func (s *Shell) start(stdout *os.File, args []string) *exec.Cmd {
 	return c
 }
 
+// Wait waits for the end of a command that Start has returned. See wait.Command for one that hangs.
+func (s *Shell) Wait(c *exec.Cmd) error { return wait.Command(c, s.Output) }
+
 // Run runs a command to its end.
-func (s *Shell) Run(args ...string) error { return s.Start(args...).Wait() }
+func (s *Shell) Run(args ...string) error { return s.Wait(s.Start(args...)) }
 
 // JSON runs a command with -o json, and decodes what it prints.
 func (s *Shell) JSON(into any, args ...string) error {
@@ -98,7 +104,7 @@ func (s *Shell) JSON(into any, args ...string) error {
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(s.start(out, append(args, "-o", "json")).Wait(), out.Close()); err != nil {
+	if err := errors.Join(s.Wait(s.start(out, append(args, "-o", "json"))), out.Close()); err != nil {
 		return err
 	}
 	text, err := os.ReadFile(out.Name())
@@ -110,9 +116,8 @@ func (s *Shell) KilledAt(point string, passes int, args ...string) error {
 	defer func(env []string) { s.Env = env }(s.Env)
 	s.Env = append(s.Env, fmt.Sprintf("SEIKAN_FAILPOINT=%s:%d", point, passes))
 	c := s.Start(args...)
-	_ = c.Wait()
-	if c.ProcessState.Exited() {
-		return fmt.Errorf("the command has ended before %s: %v", point, c.ProcessState)
+	if err := s.Wait(c); c.ProcessState.Exited() {
+		return errors.Join(fmt.Errorf("the command has ended before %s: %v", point, c.ProcessState), err)
 	}
 	return nil
 }

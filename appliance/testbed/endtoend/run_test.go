@@ -2,7 +2,6 @@ package endtoend
 
 import (
 	"bytes"
-	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -79,13 +78,7 @@ func (p place) wait(c *exec.Cmd) ended {
 		p.t.Fatal(err)
 	}
 	inherited := ownPeak()
-	ctx, cancel := context.WithTimeout(context.Background(), wait.Timeout)
-	defer cancel()
-	stop := context.AfterFunc(ctx, func() { _ = c.Process.Kill() }) // it may have just ended
-	err := c.Wait()
-	if !stop() {
-		p.t.Fatalf("%v hangs\n%s", c.Args[1:], tail(out.String()))
-	}
+	err := wait.Command(c, out.String)
 	var exit *exec.ExitError
 	if err != nil && !errors.As(err, &exit) {
 		p.t.Fatal(err)

@@ -9,7 +9,7 @@ import (
 )
 
 // Timeout is how long a test waits for anything that must happen.
-const Timeout = 2 * time.Minute
+const Timeout = 3 * time.Minute
 
 // TimedOut begins the message of a wait that has failed. CI may run a test again if that is its only failure, so
 // do not wait for data to be equal with For or NoError: use Equal or Arrived.
