@@ -90,10 +90,9 @@ sink { Jdbc { url = "jdbc:sqlite:%[1]s.db", generate_sink_sql = true, table = t 
 	node.signal(os.Kill)
 	node.wait()
 	node = h.serve()
+	source.exec("INSERT INTO orders VALUES (3)") // the status would still be RUNNING from before the kill
 	for _, name := range names {
-		node.waitFor("the run of "+name, func() bool {
-			return strings.Contains(h.output(0, "job", "show", runs[name], "-m", "cluster"), "RUNNING")
-		})
+		node.waitFor("the new row of "+name, func() bool { return h.query(name+".db", "SELECT count(*) FROM t") == "3" })
 		h.output(0, "job", "savepoint", runs[name], "-m", "cluster")
 	}
 	node.waitFor("the cleanups", func() bool { return strings.HasPrefix(h.output(0, "job", "cleanups", "-o", "json"), "[]") })
