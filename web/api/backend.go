@@ -109,6 +109,7 @@ type API struct {
 	hub       *hub
 	growth    growth
 	recent    recent
+	systems   savedSystems
 	loads     loads
 	following logTailCache
 	trying    chan struct{}          // has an element for each job file that connects to its systems

@@ -2,6 +2,7 @@ package api
 
 import (
 	"seikan/db/state"
+	"seikan/engine/manage/savedjob"
 	"seikan/engine/runtime/rpc"
 )
 
@@ -19,7 +20,7 @@ type Overview struct {
 	Nodes          []Node           `json:"nodes"`
 	Hours          []Hour           `json:"hours"` // ended runs of the last 24 hours, the oldest first
 	Events         []Event          `json:"events"`
-	AnyJobs        bool             `json:"any_jobs"` // false: no job was ever submitted
+	AnyJobs        bool             `json:"any_jobs"` // false: no job is saved, and none was ever submitted
 }
 
 // Hour counts the runs that ended within an hour.
@@ -66,6 +67,8 @@ type Issue struct {
 	SameCause []string  `json:"same_cause,omitempty"` // names of other jobs that failed with the same Detail
 	Vertex    string    `json:"vertex,omitempty"`     // the bottleneck's plugin
 	Busy      float64   `json:"busy_ratio,omitempty"`
+	// Targets are those of a job with rejected rows.
+	Targets []savedjob.JobSystem `json:"targets,omitempty"`
 	// Cleanup is the oldest of the job's Count cleanups that need attention.
 	Cleanup *state.Cleanup `json:"cleanup,omitempty"`
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"seikan/db/state"
+	"seikan/engine/manage/savedjob"
 	"seikan/engine/plan"
 	"seikan/engine/runtime/master"
 	"seikan/engine/runtime/task"
@@ -49,6 +50,7 @@ func newEntry(row state.Job) *entry {
 		e.delivery = shape.Delivery
 		e.replaces = shape.Replaces
 		e.flows = shape.Flows
+		e.job.JobSystems = savedjob.SystemsOfFlows(shape.Flows)
 		for _, p := range shape.Pipelines {
 			e.parts = append(e.parts, pipelineShape{p.ID, 1 + p.Committers + p.Parallelism})
 			e.slots += 1 + p.Committers + p.Parallelism

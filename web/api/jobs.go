@@ -1,6 +1,9 @@
 package api
 
-import "seikan/engine/plugin"
+import (
+	"seikan/engine/manage/savedjob"
+	"seikan/engine/plugin"
+)
 
 // JobState groups SeaTunnel's statuses as the console shows them.
 type JobState string
@@ -36,6 +39,8 @@ type Job struct {
 	SinkRows      int64    `json:"sink_rows"`
 	RejectedRows  int64    `json:"rejected_rows"`
 	NotKeptRows   int64    `json:"not_kept_rows,omitempty"` // rejected rows beyond the limits of their store
+	// JobSystems are absent until the job is planned, and for a job that only the history knows.
+	savedjob.JobSystems
 	// The next fields are of jobs that are running now.
 	SourceRowsPerS *float64  `json:"source_rows_per_s,omitempty"`
 	SinkRowsPerS   *float64  `json:"sink_rows_per_s,omitempty"`

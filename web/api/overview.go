@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"seikan/db"
+	"seikan/engine/manage/savedjob"
 )
 
 func (a *API) overview(c *Call) error {
@@ -25,6 +26,13 @@ func (a *API) overview(c *Call) error {
 		return err
 	}
 	out.Nodes, out.AlertsFiring = nodes, len(firing)
+	if !out.AnyJobs {
+		saved, err := savedjob.List(db.Stale(c.ctx()), a.b.Jobs(), now)
+		if err != nil {
+			return err
+		}
+		out.AnyJobs = len(saved) > 0
+	}
 	failing, err := a.failing.get(c.ctx())
 	if err != nil {
 		return err
@@ -43,6 +51,7 @@ func (a *API) overview(c *Call) error {
 	}
 	issues := issuesOf(issueFacts{cleanups: cleanups, schemas: schemas, rejected: kept,
 		now: out.AtMS, jobs: jobs, nodes: nodes, spare: spare(facts), failing: failing, state: stateUse(nodes)})
+	nameTargets(issues, jobs)
 	out.IssueCount = len(issues)
 	out.Issues = issues[:min(len(issues), 5)]
 	out.MoreIssues = issues[len(out.Issues):min(len(issues), 105)]
@@ -60,6 +69,21 @@ func (a *API) overview(c *Call) error {
 		out.Events = []Event{}
 	}
 	return c.answer(out)
+}
+
+// nameTargets adds the targets that lack the rows to the issues of rejected rows.
+func nameTargets(issues []Issue, jobs []listed) {
+	byJob := map[string]*Issue{}
+	for i := range issues {
+		if issues[i].Kind == IssueRowsRejected {
+			byJob[issues[i].JobID] = &issues[i]
+		}
+	}
+	for i := range jobs {
+		if issue := byJob[jobs[i].JobID]; issue != nil {
+			issue.Targets = jobs[i].Targets
+		}
+	}
 }
 
 // blame adds the bottleneck to an issue of a job.

@@ -7,17 +7,25 @@ import (
 	"strings"
 
 	"seikan/db"
+	"seikan/db/state"
 	"seikan/engine/manage/savedjob"
 	"seikan/engine/manage/submit"
 )
 
 // JobSummary is a job with all runs of its name.
 type JobSummary struct {
-	Name          string        `json:"name"`
+	Name string `json:"name"`
+	// JobSystems are those of the saved file, or else of the last run.
+	savedjob.JobSystems
 	Saved         *savedjob.Job `json:"saved,omitempty"`
 	Last          *Job          `json:"last,omitempty"` // the run that has not ended, or else the newest
 	Runs          []RunMark     `json:"runs"`           // at most 12, the newest first
 	LastSuccessMS *int64        `json:"last_success_ms,omitempty"`
+	// OpenRejectedRows counts the rejected rows of all runs that are neither written nor discarded.
+	OpenRejectedRows int64 `json:"open_rejected_rows,omitempty"`
+	// SchemaChanges counts the tables whose schema changes wait for a decision on the run SchemaJobID.
+	SchemaChanges int    `json:"schema_changes,omitempty"`
+	SchemaJobID   string `json:"schema_job_id,omitempty"`
 
 	text string // see searchText
 }
@@ -34,29 +42,60 @@ type JobSummaries struct {
 	Counts map[string]int `json:"counts"` // of all, attention, running, paused and unsaved
 	Total  int            `json:"total"`
 	Next   string         `json:"next"`
+	// The other fields do not depend on the filters.
+	AllJobs     int      `json:"all_jobs"`
+	AllRuns     int      `json:"all_runs"`
+	Labels      []string `json:"labels"`      // to choose from as filters
+	Connections []string `json:"connections"` // likewise
+}
+
+const lastRuns = 12
+
+// summaryFacts is what summaries are made of.
+type summaryFacts struct {
+	saved    []savedjob.Job
+	systems  map[savedVersion]savedjob.JobSystems
+	runs     []listed // the newest first
+	rejected []state.KeptRejected
+	schemas  []state.WaitingSchemaChanges
+}
+
+// readSummaryFacts needs the same few queries for any number of jobs.
+func (a *API) readSummaryFacts(ctx context.Context) (f summaryFacts, err error) {
+	if f.runs, err = a.allJobs(ctx); err != nil {
+		return f, err
+	}
+	if f.saved, err = savedjob.List(db.Stale(ctx), a.b.Jobs(), a.now()); err != nil {
+		return f, err
+	}
+	if f.systems, err = a.systemsOfSaved(ctx, f.saved); err != nil {
+		return f, err
+	}
+	if f.rejected, err = a.b.Jobs().KeptRejected(db.Stale(ctx)); err != nil {
+		return f, err
+	}
+	f.schemas, err = a.b.Jobs().WaitingSchemaChanges(db.Stale(ctx))
+	return f, err
 }
 
 func (a *API) summaries(ctx context.Context) ([]*JobSummary, error) {
-	runs, err := a.allJobs(ctx)
-	if err != nil {
-		return nil, err
-	}
-	all, err := savedjob.List(db.Stale(ctx), a.b.Jobs(), a.now())
-	return summarize(all, runs), err
+	f, err := a.readSummaryFacts(ctx)
+	return summarize(f), err
 }
 
-// summarize groups runs, the newest first, by name. A run without a name is a job of its own.
-func summarize(all []savedjob.Job, runs []listed) (out []*JobSummary) {
+// summarize groups runs by name. A run without a name is a job of its own.
+func summarize(f summaryFacts) (out []*JobSummary) {
 	byName := map[string]*JobSummary{}
 	byID := map[string]*JobSummary{}
-	for i, j := range all {
-		s := &JobSummary{Name: j.Name, Saved: &all[i], Runs: []RunMark{}, text: strings.ToLower(j.Name)}
+	for i := range f.saved {
+		j := &f.saved[i]
+		s := &JobSummary{Name: j.Name, JobSystems: f.systems[savedVersionOf(j)], Saved: j, Runs: []RunMark{}, text: strings.ToLower(j.Name)}
 		out = append(out, s)
 		byName[j.Name] = s
 		byID[j.JobID] = s
 	}
-	for i := range runs {
-		r := &runs[i]
+	for i := range f.runs {
+		r := &f.runs[i]
 		s := cmp.Or(byID[r.JobID], byName[r.JobName])
 		if s == nil {
 			s = &JobSummary{Name: r.JobName}
@@ -65,29 +104,48 @@ func summarize(all []savedjob.Job, runs []listed) (out []*JobSummary) {
 				byName[r.JobName] = s
 			}
 		}
-		if s.Last == nil || s.Last.FinishedMS != nil && r.FinishedMS == nil {
-			s.Last, s.text = &r.Job, s.text+"\n"+r.text
+		byID[r.JobID] = s
+		s.addRun(r)
+	}
+	for _, kept := range f.rejected {
+		if s := cmp.Or(byID[kept.JobID], byName[kept.Name]); s != nil {
+			s.OpenRejectedRows += kept.Rows
 		}
-		if len(s.Runs) < 12 {
-			s.Runs = append(s.Runs, RunMark{r.JobID, r.State})
-		}
-		if s.LastSuccessMS == nil && r.State == JobFinished {
-			s.LastSuccessMS = r.FinishedMS
+	}
+	for _, waiting := range f.schemas {
+		if s := byID[waiting.JobID]; s != nil {
+			s.SchemaChanges += waiting.Tables
+			s.SchemaJobID = waiting.JobID
 		}
 	}
 	return out
 }
 
+// addRun adds a run that is older than those before.
+func (s *JobSummary) addRun(r *listed) {
+	if s.Last == nil || s.Last.FinishedMS != nil && r.FinishedMS == nil {
+		s.Last = &r.Job
+		s.text += "\n" + r.text
+	}
+	if len(s.Sources) == 0 { // a run that could not be planned has none
+		s.JobSystems = r.JobSystems
+	}
+	if len(s.Runs) < lastRuns {
+		s.Runs = append(s.Runs, RunMark{r.JobID, r.State})
+	}
+	if s.LastSuccessMS == nil && r.State == JobFinished {
+		s.LastSuccessMS = r.FinishedMS
+	}
+}
+
 var summaryGroups = []string{"attention", "running", "paused", "unsaved"}
 
 func (s *JobSummary) in(group string) bool {
-	j := s.Last
 	switch group {
 	case "attention":
-		return !s.in("paused") && (s.Saved != nil && s.Saved.Problem != "" ||
-			j != nil && (j.State == JobFailed || j.Waiting != "" || j.StalledMS > 0 || j.TablesOutOfSync+j.TablesFailed > 0 || j.LagMS != nil && *j.LagMS >= highLag.Milliseconds()))
+		return s.failed() || s.hindered() || s.awaitsDecision()
 	case "running":
-		return j != nil && j.FinishedMS == nil
+		return s.Last != nil && s.Last.FinishedMS == nil
 	case "paused":
 		return s.Saved != nil && s.Saved.Paused
 	case "unsaved":
@@ -96,36 +154,86 @@ func (s *JobSummary) in(group string) bool {
 	return true
 }
 
+// failed reports whether the last start or run of a job that is not paused has failed.
+func (s *JobSummary) failed() bool {
+	startFailed := s.Saved != nil && s.Saved.Problem != ""
+	return !s.in("paused") && (startFailed || s.Last != nil && s.Last.State == JobFailed)
+}
+
+// hindered reports whether the run of a job that is not paused waits, falls behind or misses tables.
+func (s *JobSummary) hindered() bool {
+	j := s.Last
+	if j == nil || s.in("paused") {
+		return false
+	}
+	lags := j.LagMS != nil && *j.LagMS >= highLag.Milliseconds()
+	return lags || j.Waiting != "" || j.StalledMS > 0 || j.TablesOutOfSync+j.TablesFailed > 0
+}
+
+// awaitsDecision reports whether rows or schema changes wait for a user. A pause does not end that.
+func (s *JobSummary) awaitsDecision() bool { return s.OpenRejectedRows > 0 || s.SchemaChanges > 0 }
+
+// rank is the job's place in the list: problems first, the worst at the top.
+func (s *JobSummary) rank() int {
+	idle := s.Saved != nil && !s.Saved.Paused
+	return slices.Index([]bool{s.failed(), s.hindered(), s.awaitsDecision(), s.in("running"), idle, s.in("paused"), true}, true)
+}
+
 func (s *JobSummary) place() rowCursor {
-	p := rowCursor{Sort: "status", Text: s.Name, N: 2}
+	p := rowCursor{Sort: "status", Text: s.Name, N: float64(s.rank())}
 	if s.Saved == nil {
 		p.ID = s.Last.JobID
 	}
-	for i, rank := range []float64{0, 1, 3, 4} {
-		if s.in(summaryGroups[i]) {
-			p.N = rank
-			break
-		}
-	}
 	return p
+}
+
+// summaryFilter selects jobs. Empty fields select all.
+type summaryFilter struct {
+	q          string // in lower case
+	trigger    string
+	label      string
+	connection string
+}
+
+func (f summaryFilter) matches(s *JobSummary) bool {
+	switch {
+	case f.trigger != "" && (s.Saved == nil || s.Saved.Trigger != f.trigger),
+		f.label != "" && (s.Saved == nil || !s.Saved.HasLabel(f.label)),
+		f.connection != "" && !slices.Contains(s.Connections(), f.connection):
+		return false
+	}
+	return strings.Contains(s.text, f.q)
 }
 
 func (a *API) jobSummaries(c *Call) error {
 	show, showErr := oneOf(c, "show", summaryGroups...)
 	trigger, triggerErr := oneOf(c, "trigger", savedjob.Manual, savedjob.Scheduled, savedjob.Continuous, savedjob.After)
 	p, pageErr := pageOf(c, "status")
-	all, err := a.summaries(c.ctx())
+	facts, err := a.readSummaryFacts(c.ctx())
 	if err = cmp.Or(showErr, triggerErr, pageErr, err); err != nil {
 		return err
 	}
-	out := JobSummaries{Jobs: []JobSummary{}, Counts: map[string]int{}}
-	q := strings.ToLower(c.QueryParam("q"))
+	f := summaryFilter{
+		q:          strings.ToLower(c.QueryParam("q")),
+		trigger:    trigger,
+		label:      c.QueryParam("label"),
+		connection: c.QueryParam("connection"),
+	}
+	out := listSummaries(summarize(facts), f, show, p)
+	out.AllRuns = len(facts.runs)
+	return c.answer(out)
+}
+
+// listSummaries returns a page of the jobs that match a filter and are in the group show.
+func listSummaries(all []*JobSummary, f summaryFilter, show string, p page) JobSummaries {
+	out := JobSummaries{Jobs: []JobSummary{}, Counts: map[string]int{}, AllJobs: len(all), Labels: []string{}, Connections: []string{}}
 	var found []*JobSummary
 	for _, s := range all {
-		if !strings.Contains(s.text, q) || trigger != "" && (s.Saved == nil || s.Saved.Trigger != trigger) {
-			continue
+		out.Connections = append(out.Connections, s.Connections()...)
+		if s.Saved != nil {
+			out.Labels = append(out.Labels, s.Saved.LabelList()...)
 		}
-		if label := c.QueryParam("label"); label != "" && (s.Saved == nil || !s.Saved.HasLabel(label)) {
+		if !f.matches(s) {
 			continue
 		}
 		out.Counts["all"]++
@@ -138,11 +246,15 @@ func (a *API) jobSummaries(c *Call) error {
 			found = append(found, s)
 		}
 	}
+	slices.Sort(out.Labels)
+	out.Labels = slices.Compact(out.Labels)
+	slices.Sort(out.Connections)
+	out.Connections = slices.Compact(out.Connections)
 	slices.SortFunc(found, func(a, b *JobSummary) int { return a.place().compare(b.place()) })
 	out.Total = len(found)
 	found, out.Next = cut(found, p, (*JobSummary).place)
 	for _, s := range found {
 		out.Jobs = append(out.Jobs, *s)
 	}
-	return c.answer(out)
+	return out
 }

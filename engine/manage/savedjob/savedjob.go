@@ -158,6 +158,7 @@ func (v *Service) read(ctx context.Context, name string) (state.SavedJob, schedu
 // Details are a saved job with the file of one version.
 type Details struct {
 	Job
+	JobSystems
 	Mode     string             `json:"job_mode"` // BATCH or STREAMING
 	Text     string             `json:"text"`     // secrets masked
 	Format   string             `json:"format"`   // hocon, json or sql
@@ -193,6 +194,9 @@ func (v *Service) Show(ctx context.Context, r Ref) (out Details, err error) {
 	if _, used := out.Parameters[job.RunDate]; used {
 		now := state.SavedJob{Times: s.Times, Zone: s.Zone, Started: f.Now}
 		out.RunDate = schedule.StartOf(now).Format(time.DateOnly)
+	}
+	if out.JobSystems, err = systemsOfRun(run); err != nil {
+		return out, err
 	}
 	if out.Followers, err = v.followersOf(ctx, s); err != nil {
 		return out, err

@@ -10,10 +10,12 @@ export default {
   copied: 'Copied',
   unreachable: 'The node is not responding. The page retries by itself.',
   to: 'to',
+  localFiles: 'Local files',
   loading: 'Loading',
   ago: '{{time}} ago',
   close: 'Close',
   needsRole: 'Requires the {{role}} role',
   stalled: 'Stalled',
   steps: 'Steps',
+  newJob: 'New job',
 } as const

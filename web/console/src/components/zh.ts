@@ -13,10 +13,12 @@ export default {
   copied: '已复制',
   unreachable: '节点无响应，页面会自动重试。',
   to: '到',
+  localFiles: '本地文件',
   loading: '加载中',
   ago: '{{time}}前',
   close: '关闭',
   needsRole: '需要 {{role}} 角色',
   stalled: '停滞',
   steps: '步骤',
+  newJob: '新建作业',
 } satisfies Chinese<typeof en>
