@@ -14,14 +14,17 @@ interface Props {
   /** Makes it a confirmation: the text of the safe button, which gets the focus. */
   keep?: string
   destructive?: boolean
+  /** The form cannot be sent yet. */
+  disabled?: boolean
   drawer?: boolean
+  broad?: boolean
   /** More buttons. */
   extra?: ReactNode
   children: ReactNode
 }
 
 /** A dialog that sends one change, and shows why if that fails. It is open while it is rendered. */
-export function FormDialog({ title, close, send, action, keep, destructive, drawer, extra, children }: Props) {
+export function FormDialog({ title, close, send, action, keep, destructive, disabled, drawer, broad, extra, children }: Props) {
   const t = useText()
   const { run, busy, error } = useChange()
   const [opener] = useState(() => document.activeElement as HTMLElement | null)
@@ -32,7 +35,7 @@ export function FormDialog({ title, close, send, action, keep, destructive, draw
     void run(async () => (await send()) === false || close())
   }
   return (
-    <Dialog title={title} opened close={close} drawer={drawer}>
+    <Dialog title={title} opened close={close} drawer={drawer} broad={broad}>
       <form onSubmit={submit}>
         {children}
         <Refusal error={error} />
@@ -41,7 +44,7 @@ export function FormDialog({ title, close, send, action, keep, destructive, draw
           <button type="button" className="btn" onClick={close} data-autofocus={keep ? true : undefined}>
             {keep ?? t('close')}
           </button>
-          <button className={destructive ? 'btn destroy' : 'btn primary'} aria-disabled={busy}>
+          <button className={destructive ? 'btn destroy' : 'btn primary'} disabled={disabled} aria-disabled={busy}>
             {action}
           </button>
         </div>

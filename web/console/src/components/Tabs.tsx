@@ -9,14 +9,15 @@ export interface Tab {
   content: () => ReactNode
 }
 
-/** The parts of a page. The URL names the one that is open; the arrow keys switch. */
-export function Tabs({ label, tabs }: { label: string; tabs: Tab[] }) {
+/** The parts of a page. The URL names the one that is open; the arrow keys switch. Without a name, initial or the first is open. */
+export function Tabs({ label, tabs, initial }: { label: string; tabs: Tab[]; initial?: string }) {
   const id = useId()
   const place = useLocation()
   const navigate = useNavigate()
-  const open = tabs.find(tab => `#${tab.id}` === place.hash) ?? tabs[0]
+  const open = tabs.find(tab => `#${tab.id}` === place.hash) ?? tabs.find(tab => tab.id === initial) ?? tabs[0]
   if (!open) return null
-  const choose = (tab: Tab) => void navigate({ search: '', hash: tab === tabs[0] ? '' : tab.id }, { replace: true, preventScrollReset: true })
+  const unnamed = initial ? undefined : tabs[0]
+  const choose = (tab: Tab) => void navigate({ search: '', hash: tab === unnamed ? '' : tab.id }, { replace: true, preventScrollReset: true })
   const press = (e: KeyboardEvent<HTMLElement>) => {
     const at = tabs.indexOf(open)
     const next = { ArrowLeft: tabs.at(at - 1), ArrowRight: tabs[(at + 1) % tabs.length], Home: tabs[0], End: tabs.at(-1) }[e.key]

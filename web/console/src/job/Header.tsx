@@ -1,51 +1,132 @@
+import { ClockIcon, HourglassIcon, PauseIcon, TriangleAlertIcon } from 'lucide-react'
 import { Link } from 'react-router'
 
-import type { JobDetails } from '../api/client'
+import type { JobDetails, SavedDetails } from '../api/client'
 import { ID } from '../components/Command'
-import { Stalled, Status } from '../components/Status'
-import { Age } from '../components/Time'
+import { Route } from '../components/Route'
+import { Status } from '../components/Status'
+import { Age, Time } from '../components/Time'
 import { useFormat } from '../i18n/format'
-import { SavedActions, SavedFacts } from '../saved/Controls'
-import { editorPath, useSaved } from '../saved/saved'
-import { mayAct, useAccess } from '../shell/access'
+import { SavedActions } from '../saved/SavedActions'
+import { NextStart, SavedNotes } from '../saved/SavedFacts'
 import { JobActions } from './actions/JobActions'
+import { Parameters, useStarter } from './origin'
+import { sectionLink } from './tabs'
 import { useText } from './text'
 
-/** The name of a job, its status and when it ran. */
-export function Header({ job }: { job: JobDetails }) {
+interface Props {
+  /** The run on the page. Undefined for a saved job without one. */
+  job?: JobDetails
+  /** Undefined for a job that is not saved, and while it loads. */
+  saved?: SavedDetails
+}
+
+/** The name of a job, what needs attention, where and when it runs, and its actions. */
+export function Header({ job, saved }: Props) {
   const t = useText()
-  const { data } = useSaved(job.saved_as)
-  const saved = job.saved_as ? data : undefined
-  const operator = mayAct(useAccess().data, 'operator')
+  // A run that has failed before it was planned does not know its systems.
+  const routed = job?.sources?.length ? job : (saved ?? job)
   return (
-    <div className="head job-head">
+    <div className="head job-head" aria-busy={!!job?.saved_as && !saved}>
       <div>
         <div className="row">
-          <h1 translate="no">{job.job_name}</h1>
-          <Status state={job.state} chip>
-            {job.status === 'DOING_SAVEPOINT' ? t('creatingSavepoint') : job.status === 'CANCELING' ? t('canceling') : undefined}
-          </Status>
-          {!!job.stalled_ms && <Stalled chip />}
+          <h1 translate="no">{job?.job_name ?? saved?.name}</h1>
+          <State job={job} saved={saved} />
+          {job && <Attention job={job} />}
         </div>
         <p className="meta">
-          <span>{t(job.job_mode === 'STREAMING' ? 'streaming' : 'batch')}</span>
-          <span>
-            <Ran job={job} />
-          </span>
-          <span>{job.submitted_by ? t('runBy', { run: job.run_no, user: job.submitted_by }) : t('run', { run: job.run_no })}</span>
-          <ID text={job.job_id} label={t('copyID')} />
+          {routed && <Route job={routed} />}
+          {saved && <NextStart job={saved} />}
+          {job && !job.saved_as && <span>{t(job.job_mode === 'STREAMING' ? 'streaming' : 'batch')}</span>}
+          {job ? <RunFacts job={job} saved={saved} /> : <span>{t('version', { version: saved?.version ?? 0 })}</span>}
         </p>
-        {saved && <SavedFacts job={saved} />}
-        {job.state === 'waiting' && job.waiting && <p className="waiting">{job.waiting}</p>}
+        {saved && <SavedNotes job={saved} shown={job?.job_id} />}
+        {job?.state === 'waiting' && job.waiting && <p className="waiting">{job.waiting}</p>}
       </div>
-      {saved && <SavedActions job={saved} />}
-      {!job.saved_as && job.state === 'failed' && operator && (
-        <Link className="btn push" to={editorPath(job)}>
-          {t('editFailed')}
+      {saved && <SavedActions job={saved} shown={job} />}
+      {job && !job.saved_as && <JobActions job={job} />}
+    </div>
+  )
+}
+
+function State({ job, saved }: Props) {
+  const t = useText()
+  const paused = saved?.paused && (
+    <Status state="canceled" icon={PauseIcon} chip>
+      {t('paused')}
+    </Status>
+  )
+  const stoppedByPause = paused && saved.trigger === 'continuous' && job?.state === 'savepoint'
+  if (stoppedByPause) return paused
+  return (
+    <>
+      {job ? (
+        <RunState job={job} />
+      ) : (
+        <Status state="canceled" icon={ClockIcon} chip>
+          {t(saved?.last_job_id ? 'runExpired' : 'notRun')}
+        </Status>
+      )}
+      {paused}
+    </>
+  )
+}
+
+function RunState({ job }: { job: JobDetails }) {
+  const t = useText()
+  const stopping = { DOING_SAVEPOINT: t('creatingSavepoint'), CANCELING: t('canceling') }[job.status]
+  if (job.stalled_ms && !stopping) {
+    return (
+      <Status state="waiting" icon={HourglassIcon} chip>
+        {t('stalled')}
+      </Status>
+    )
+  }
+  return (
+    <Status state={job.state} chip>
+      {stopping}
+    </Status>
+  )
+}
+
+/** Links to what waits for a decision. */
+function Attention({ job }: { job: JobDetails }) {
+  const t = useText()
+  const { open_rejected_rows: rejected, waiting_schema_changes: changes } = job
+  return (
+    <>
+      {!!rejected && (
+        <Link className="status waiting chip" to={sectionLink('rejected')} replace>
+          <TriangleAlertIcon className="i" aria-hidden />
+          {t('openRejected', { count: rejected })}
         </Link>
       )}
-      <JobActions job={job.saved_as ? { ...job, actions: job.actions.filter(action => action === 'cancel' || (action === 'savepoint' && saved?.trigger !== 'continuous')) } : job} />
-    </div>
+      {!!changes && (
+        <Link className="status waiting chip" to={`/jobs/${job.job_id}/schema`}>
+          <TriangleAlertIcon className="i" aria-hidden />
+          {t('schemaWaits', { count: changes })}
+        </Link>
+      )}
+    </>
+  )
+}
+
+function RunFacts({ job, saved }: Props & { job: JobDetails }) {
+  const t = useText()
+  const user = useStarter()(job)
+  const run = job.run_no
+  // Only the version of the latest run is recorded.
+  const version = saved?.last_job_id === job.job_id ? saved.last_version : undefined
+  const withVersion = version && (user ? t('runByVersion', { run, user, version }) : t('runVersion', { run, version }))
+  return (
+    <>
+      <span>
+        <Ran job={job} />
+      </span>
+      <span>{withVersion || (user ? t('runBy', { run, user }) : t('run', { run }))}</span>
+      <Parameters values={job.parameters} />
+      <ID text={job.job_id} label={t('copyID')} />
+    </>
   )
 }
 
@@ -58,10 +139,5 @@ function Ran({ job }: { job: JobDetails }) {
   if (job.state === 'running') return t.rich('runningFor', { time: <Age since={since} /> })
   if (job.state === 'waiting') return t.rich('waitingFor', { time: <Age since={job.submitted_ms} /> })
   if (job.finished_ms === null) return null
-  const time = (
-    <time dateTime={new Date(job.finished_ms).toISOString()} title={format.exact(job.finished_ms)}>
-      {format.time(job.finished_ms)}
-    </time>
-  )
-  return t.rich(ended[job.state], { time, duration: format.duration(job.finished_ms - since) })
+  return t.rich(ended[job.state], { time: <Time ms={job.finished_ms} />, duration: format.duration(job.finished_ms - since) })
 }

@@ -1,60 +1,80 @@
+import { Link } from 'react-router'
+
 import type { JobDetails } from '../api/client'
 import { Fact, Facts } from '../components/Facts'
 import { Age } from '../components/Time'
 import { useFormat } from '../i18n/format'
 import { useNow } from '../i18n/now'
+import { sectionLink } from './tabs'
 import { useText } from './text'
 
-/** The most important values of a job. Those that are off are amber and say why. */
+/** The most important values of a running job. Those that are off are amber and say why. */
 export function JobFacts({ job }: { job: JobDetails }) {
   const t = useText()
   const format = useFormat()
+  const stalled = !!job.stalled_ms
+  const rising = job.lag_rising || stalled
+  const retains = !!job.retained_log?.bytes || !!job.retained_log?.lifetime_ms
+  const lacksRows = !!job.open_rejected_rows || !!job.not_kept_rows
   const delivery = { 'exactly-once': t('exactlyOnce'), 'at-least-once': t('atLeastOnce'), 'best-effort': t('bestEffort') }[job.delivery]
-  const rejected = (
-    <Fact name={t('rejected')} off={job.rejected_rows > 0} unit={t('rowsUnit', { count: job.rejected_rows })}>
-      {format.number(job.rejected_rows)}
-    </Fact>
-  )
-  const { bytes = 0, limit_bytes: limit = 0, lifetime_ms: lifetime = 0 } = job.retained_log ?? {}
-  const nearLimit = limit ? bytes >= 0.8 * limit : lifetime > 0 && (job.lag_ms ?? 0) >= 0.8 * lifetime
-  const retained = lifetime
-    ? t('positionExpires', { time: format.duration(Math.max(0, lifetime - (job.lag_ms ?? 0))) })
-    : bytes > 0 && t('retainedLog', { size: format.bytes(bytes) + (limit ? ` / ${format.bytes(limit)}` : '') })
-  if (job.state !== 'running') {
-    const took = job.finished_ms === null ? 0 : job.finished_ms - (job.started_ms ?? job.submitted_ms)
-    return (
-      <Facts>
-        <Fact name={t('totalRead')}>{format.number(job.source_rows)}</Fact>
-        <Fact name={t('totalWritten')}>{format.number(job.sink_rows)}</Fact>
-        {rejected}
-        {took > 0 && (
-          <Fact name={t('meanRate')} unit={t('rowsPerS')}>
-            {format.compact((job.sink_rows * 1000) / took)}
-          </Fact>
-        )}
-        {delivery && <Fact name={t('delivery')}>{delivery}</Fact>}
-      </Facts>
-    )
-  }
   return (
     <Facts>
-      <Fact name={t('read')} unit={t('rowsPerS')} live>
-        {format.number(job.source_rows_per_s ?? 0)}
-      </Fact>
-      <Fact name={t('written')} unit={t('rowsPerS')} live>
+      {!retains && (
+        <Fact name={t('read')} unit={t('rowsPerS')} live>
+          {format.number(job.source_rows_per_s ?? 0)}
+        </Fact>
+      )}
+      <Fact name={t('written')} unit={t('rowsPerS')} off={stalled} live>
         {format.number(job.sink_rows_per_s ?? 0)}
       </Fact>
       {job.lag_ms !== undefined && (
-        <Fact name={t('lag')} off={job.lag_rising || !!job.stalled_ms || nearLimit} unit={(job.lag_rising || !!job.stalled_ms) && t('andRising')} note={retained} live>
+        <Fact name={t('lag')} off={rising} unit={rising && t('andRising')} live>
           {format.duration(job.lag_ms)}
         </Fact>
       )}
-      {job.job_mode === 'STREAMING' || job.checkpoint_ms !== null ? <LastCheckpoint job={job} /> : rejected}
-      {delivery && <Fact name={t('delivery')}>{delivery}</Fact>}
+      {retains && <RetainedLog job={job} />}
+      {(job.job_mode === 'STREAMING' || job.checkpoint_ms !== null) && <LastCheckpoint job={job} />}
+      {delivery && !lacksRows && <Fact name={t('delivery')}>{delivery}</Fact>}
       <Fact name={t('totalWritten')} live>
         {format.number(job.sink_rows)}
       </Fact>
+      {lacksRows && <Rejected job={job} />}
     </Facts>
+  )
+}
+
+/** From this share of its limit, the retained log needs attention. */
+const nearLimit = 0.8
+
+function RetainedLog({ job }: { job: JobDetails }) {
+  const t = useText()
+  const format = useFormat()
+  const { bytes = 0, limit_bytes: limit = 0, lifetime_ms: lifetime = 0 } = job.retained_log ?? {}
+  if (lifetime) {
+    const lag = job.lag_ms ?? 0
+    return (
+      <Fact name={t('positionExpiresIn')} off={lag >= nearLimit * lifetime}>
+        {format.duration(Math.max(0, lifetime - lag))}
+      </Fact>
+    )
+  }
+  return (
+    <Fact name={t('retainedLogTitle')} off={limit > 0 && bytes >= nearLimit * limit} unit={limit > 0 && t('ofLimit', { limit: format.bytes(limit) })}>
+      {format.bytes(bytes)}
+    </Fact>
+  )
+}
+
+function Rejected({ job }: { job: JobDetails }) {
+  const t = useText()
+  const format = useFormat()
+  const { open_rejected_rows: open = 0, not_kept_rows: notKept = 0 } = job
+  return (
+    <Fact name={t('rejected')} off unit={t('rowsUnit', { count: open })} note={notKept > 0 && t('moreNotKept', { count: notKept })}>
+      <Link className="waiting" to={sectionLink('rejected')} replace>
+        {format.number(open)}
+      </Link>
+    </Fact>
   )
 }
 

@@ -1,34 +1,19 @@
-import './job.css'
-
 import { SearchXIcon } from 'lucide-react'
-import { lazy, Suspense } from 'react'
-import { Link, useParams } from 'react-router'
+import { useState } from 'react'
+import { Link, Navigate, useLocation, useParams } from 'react-router'
 
-import type { JobDetails } from '../api/client'
+import type { JobDetails, Problem } from '../api/client'
 import { useLive } from '../api/live'
 import { Empty, Failure } from '../components/Blank'
-import { type Tab, Tabs } from '../components/Tabs'
-import { useFormat } from '../i18n/format'
+import { useSaved } from '../saved/saved'
 import { Page } from '../shell/Page'
 import { Bones } from './Bones'
 import { Header } from './Header'
 import { JobFacts } from './JobFacts'
+import { JobTabs } from './JobTabs'
 import { useText } from './text'
 
-// Each tab loads when it is opened, with the libraries that only it needs.
-const GraphTab = lazy(() => import('./graph/GraphTab'))
-const TablesTab = lazy(() => import('./tables/TablesTab'))
-const RejectedTab = lazy(() => import('./rejected/RejectedTab'))
-const MetricsTab = lazy(() => import('./metrics/MetricsTab'))
-const CheckpointsTab = lazy(() => import('./checkpoints/CheckpointsTab'))
-const ExceptionsTab = lazy(() => import('./exceptions/ExceptionsTab'))
-const FailedTab = lazy(() => import('./exceptions/FailedTab'))
-const LogsTab = lazy(() => import('./LogsTab'))
-const ConfigTab = lazy(() => import('./config/ConfigTab'))
-const ComparisonsTab = lazy(() => import('./comparisons/ComparisonsTab'))
-const Settings = lazy(() => import('../saved/Settings'))
-const RunsTab = lazy(() => import('./runs/RunsTab'))
-
+/** The page of a job, with one of its runs. */
 export function Component() {
   const { job = '' } = useParams()
   return <JobPage key={job} id={job} />
@@ -39,65 +24,45 @@ function JobPage({ id }: { id: string }) {
   const { data: job, error, refetch } = useLive(`job:${id}`)
   return (
     <Page title={job?.job_name ?? id} above={[{ title: t('jobs'), to: '/jobs' }]}>
-      {!job && <h1 className="sr">{t('job')}</h1>}
-      {job ? (
-        <>
-          <Header job={job} />
-          {job.state !== 'failed' && <JobFacts job={job} />}
-          <JobTabs job={job} />
-        </>
-      ) : error?.status === 404 ? (
-        <Empty title={t('noJob', { id })} icon={SearchXIcon} page>
-          <p>{t('noJobWhy')}</p>
-          <Link className="btn" to="/jobs">
-            {t('allJobs')}
-          </Link>
-        </Empty>
-      ) : error ? (
-        <Failure title={t('jobFailed')} error={error} retry={() => void refetch()} />
-      ) : (
-        <Bones lines={4} />
-      )}
+      {job ? <Run job={job} /> : <NoRun id={id} error={error} retry={() => void refetch()} />}
     </Page>
   )
 }
 
-function JobTabs({ job }: { job: JobDetails }) {
-  const t = useText()
-  const { number } = useFormat()
-  const failed = job.state === 'failed'
-  const tab = (id: string, title: string, content: () => React.ReactNode, badge?: React.ReactNode): Tab => ({
-    id,
-    title,
-    badge,
-    content: () => <Suspense fallback={<Bones lines={5} />}>{content()}</Suspense>,
-  })
-  const count = (n: number, className = '') => n > 0 && <span className={`badge ${className}`}>{number(n)}</span>
-  const exceptions = tab(
-    'exceptions',
-    t('exceptions'),
-    () => (failed ? <FailedTab job={job} /> : <ExceptionsTab job={job} />),
-    count(job.exceptions, failed ? 'failed' : ''),
-  )
-  const graph = tab('graph', t('graph'), () => <GraphTab job={job} />)
-  const tables = tab('tables', t('tables'), () => <TablesTab job={job} />)
-  const checkpoints = !!job.checkpoint_interval_ms || job.checkpoint_ms !== null || job.job_mode === 'STREAMING'
+function Run({ job }: { job: JobDetails }) {
+  const { hash } = useLocation()
+  const { data } = useSaved(job.saved_as)
+  const saved = job.saved_as ? data : undefined
+  // A requested start may have to wait for the end of this run. The page then moves on to the new one.
+  const [replaced, setReplaced] = useState(false)
+  const isLatest = saved?.last_job_id === job.job_id
+  if (isLatest && replaced !== !!saved.start_pending) setReplaced(!replaced)
+  if (replaced && saved && !isLatest) return <Navigate to={{ pathname: `/jobs/${saved.last_job_id}`, hash }} replace />
   return (
-    <Tabs
-      label={t('job')}
-      tabs={[
-        ...(failed ? [exceptions] : []),
-        ...(job.tables > 1 ? [tables, graph] : [graph, tables]),
-        ...(job.rejected_rows > 0 || failed || job.saved_as ? [tab('rejected', t('rejectedRows'), () => <RejectedTab job={job} />)] : []),
-        tab('metrics', t('metrics'), () => <MetricsTab job={job} />),
-        ...(checkpoints ? [tab('checkpoints', t('checkpoints'), () => <CheckpointsTab job={job} />)] : []),
-        ...(failed ? [] : [exceptions]),
-        tab('logs', t('logs'), () => <LogsTab job={job} />),
-        tab('config', t('config'), () => <ConfigTab job={job} />),
-        tab('comparisons', t('comparisons'), () => <ComparisonsTab job={job} />),
-        tab('runs', t('runs'), () => <RunsTab job={job} />, count(job.runs)),
-        ...(job.saved_as ? [tab('settings', t('settings'), () => <Settings name={job.saved_as ?? ''} />)] : []),
-      ]}
-    />
+    <>
+      <Header job={job} saved={saved} />
+      {job.state === 'running' && <JobFacts job={job} />}
+      <JobTabs job={job} savedAs={job.saved_as} />
+    </>
+  )
+}
+
+function NoRun({ id, error, retry }: { id: string; error: Problem | null; retry: () => void }) {
+  const t = useText()
+  if (error?.status === 404) {
+    return (
+      <Empty title={t('noJob', { id })} icon={SearchXIcon} page>
+        <p>{t('noJobWhy')}</p>
+        <Link className="btn" to="/jobs">
+          {t('allJobs')}
+        </Link>
+      </Empty>
+    )
+  }
+  return (
+    <>
+      <h1 className="sr">{t('job')}</h1>
+      {error ? <Failure title={t('jobFailed')} error={error} retry={retry} /> : <Bones lines={4} />}
+    </>
   )
 }

@@ -54,7 +54,7 @@ function Jobs({ jobs, direction }: { jobs: readonly LineageJob[]; direction: 'fr
   const t = useText()
   const lines = jobs.map(({ job_id, job_name, state, table }, i) => (
     <div key={i} style={{ paddingBlock: 3 }}>
-      <Link className="name" to={`/jobs/${job_id}#tables`} translate="no">
+      <Link className="name" to={`/jobs/${job_id}#report`} translate="no">
         {job_name}
       </Link>
       {state === 'failed' && <span className="subline failed">{t('failed')}</span>}

@@ -1,30 +1,64 @@
-import { Link, useParams } from 'react-router'
+import { useQuery } from '@tanstack/react-query'
+import { SearchXIcon } from 'lucide-react'
+import { Link, Navigate, useLocation, useParams } from 'react-router'
 
+import type { Problem, SavedDetails } from '../api/client'
+import { get, keyOf, useGet } from '../api/queries'
+import { Empty, Failure } from '../components/Blank'
+import { Bones } from '../job/Bones'
+import { Header } from '../job/Header'
+import { JobTabs } from '../job/JobTabs'
 import { Page } from '../shell/Page'
-import { SavedActions, SavedFacts } from './Controls'
-import { useSaved } from './saved'
 import { useText } from './text'
-import Settings from './Settings'
 
-/** A saved job apart from its runs, of which it may have none. */
+/** Leads to the latest run of a saved job, and is the job's page while there is none. */
 export function Component() {
   const t = useText()
   const { name = '' } = useParams()
-  const { data, isPlaceholderData } = useSaved(name)
-  const job = isPlaceholderData ? undefined : data
   return (
     <Page title={name} above={[{ title: t('jobs'), to: '/jobs' }]}>
-      <div className="head">
-        <div>
-          <div className="row">
-            <h1 translate="no">{name}</h1>
-            {job && (job.last_job_id ? <Link to={`/jobs/${job.last_job_id}`}>{t('lastRun')}</Link> : <span className="tag">{t('notRun')}</span>)}
-          </div>
-          {job && <SavedFacts job={job} />}
-        </div>
-        {job && <SavedActions job={job} />}
-      </div>
-      <Settings key={name} name={name} />
+      <SavedJob key={name} name={name} />
     </Page>
+  )
+}
+
+function SavedJob({ name }: { name: string }) {
+  const t = useText()
+  const { search, hash } = useLocation()
+  const init = { params: { path: { name } } }
+  // An earlier answer could name the run before the one that has just been started.
+  const saved = useQuery<SavedDetails, Problem>({
+    queryKey: keyOf('/saved-jobs/{name}', init),
+    queryFn: ({ signal }) => get('/saved-jobs/{name}', init, signal),
+    refetchOnMount: 'always',
+    refetchInterval: 3000,
+  })
+  const job = saved.isFetchedAfterMount ? saved.data : undefined
+  const latest = job?.last_job_id ?? ''
+  // A run without a status may be gone from the history, too.
+  const old = useGet('/jobs/{job}', { params: { path: { job: latest } } }, { enabled: !!latest && !job?.last_status })
+  if (saved.error?.status === 404) {
+    return (
+      <Empty title={t('noSavedJob', { job: name })} icon={SearchXIcon} page>
+        <Link className="btn" to="/jobs">
+          {t('allJobs')}
+        </Link>
+      </Empty>
+    )
+  }
+  if (latest && (job?.last_status || old.data)) return <Navigate to={{ pathname: `/jobs/${latest}`, search, hash }} replace />
+  if (job && (!latest || old.error)) {
+    return (
+      <>
+        <Header saved={job} />
+        <JobTabs savedAs={name} />
+      </>
+    )
+  }
+  return (
+    <>
+      <h1 className="sr">{name}</h1>
+      {saved.error ? <Failure title={t('loadFailed')} error={saved.error} retry={() => void saved.refetch()} /> : <Bones lines={4} />}
+    </>
   )
 }

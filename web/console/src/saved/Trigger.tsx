@@ -1,38 +1,25 @@
-import './saved.css'
-
 import { ActivityIcon, CalendarClockIcon, CornerDownRightIcon, MousePointerClickIcon } from 'lucide-react'
-import { useState } from 'react'
+import type { ReactNode } from 'react'
 
-import type { SavedJob } from '../api/client'
-import { useGet } from '../api/queries'
 import { Choice } from '../components/Choice'
-import { Field } from '../components/Field'
-import { Select } from '../components/Select'
-import { Time } from '../components/Time'
-import { cronOf, type Repetition, repetitionOf } from './cron'
+import { AfterFields } from './AfterFields'
+import { ScheduleFields } from './ScheduleFields'
 import { useText } from './text'
+import { type Trigger, triggerOfKind } from './triggers'
+import { TriggerWords } from './TriggerWords'
 
-/** When a saved job starts. */
-export type Trigger = Pick<SavedJob, 'trigger' | 'schedule' | 'timezone' | 'after' | 'after_failure'>
+export type { Trigger }
 
-const zones = ['UTC', ...Intl.supportedValuesOf('timeZone')]
+const icons = { manual: MousePointerClickIcon, schedule: CalendarClockIcon, after: CornerDownRightIcon, continuous: ActivityIcon }
+type Kind = keyof typeof icons
 
-/** A trigger in a few words. */
-export function TriggerText({ trigger, schedule = '', timezone, after }: Trigger) {
-  const t = useText()
-  if (after)
-    return (
-      <span className="route">
-        <CornerDownRightIcon className="i" aria-hidden />
-        {t('afterJob', { job: after })}
-      </span>
-    )
-  const { repeat, time } = repetitionOf(schedule)
-  const Icon = schedule ? CalendarClockIcon : trigger === 'continuous' ? ActivityIcon : MousePointerClickIcon
+/** A trigger in a few words, with its icon. */
+export function TriggerText(trigger: Trigger) {
+  const Icon = icons[(trigger.trigger ?? 'manual') as Kind]
   return (
-    <span className="route" title={timezone}>
+    <span className="route" title={trigger.timezone}>
       <Icon className="i" aria-hidden />
-      {!schedule ? t(trigger === 'continuous' ? 'continuous' : 'manual') : repeat === 'custom' ? <code>{schedule}</code> : t(`${repeat}At`, { time: repeat === 'hourly' ? time.slice(3) : time })}
+      <TriggerWords trigger={trigger} />
     </span>
   )
 }
@@ -40,72 +27,35 @@ export function TriggerText({ trigger, schedule = '', timezone, after }: Trigger
 interface Props {
   value: Trigger
   change: (value: Trigger) => void
+  /** Of the job, if it is saved already. */
+  name?: string
+  /** More fields. */
+  children?: ReactNode
 }
 
-/** The fields of a trigger. Only a streaming job can be continuous. `after` is the job that this one is saved to run after. */
-export function TriggerFields({ value, change, streaming, after }: Props & { streaming: boolean; after?: string }) {
+/** The choice of a trigger, with its fields. Only a streaming job can be continuous. */
+export function TriggerFields({ streaming, ...details }: Props & { streaming: boolean }) {
   const t = useText()
-  const { trigger = 'manual', after_failure } = value
-  const kinds = (['manual', 'schedule', 'continuous'] as const).filter(kind => kind !== 'continuous' || streaming)
-  const options: [string, string][] = kinds.map(kind => [kind, t(kind)])
-  if (after) options.push(['after', t('afterJob', { job: after })])
-  const choose = (kind: string) =>
-    kind !== trigger && change({ trigger: kind, after_failure, ...(kind === 'schedule' && { schedule: '0 2 * * *', timezone: Intl.DateTimeFormat().resolvedOptions().timeZone }) })
+  const { value, change } = details
+  const kinds = (Object.keys(icons) as Kind[]).filter(kind => kind !== 'continuous' || streaming)
   return (
     <>
       <div className="row">
-        <Choice<string> label={t('trigger')} value={trigger} choose={choose} options={options} />
-      </div>
-      {trigger === 'schedule' && <ScheduleFields value={value} change={change} />}
-      {trigger !== 'manual' && (
-        <Select
-          label={t('afterFailure')}
-          value={after_failure ?? 'restart'}
-          choose={chosen => change({ ...value, after_failure: chosen })}
-          options={[
-            ['restart', t(trigger === 'continuous' ? 'stayFailed' : 'startNew')],
-            ['resume', t(trigger === 'continuous' ? 'resumeSoon' : 'resumeFirst')],
-          ]}
+        <Choice<string>
+          label={t('trigger')}
+          value={value.trigger ?? 'manual'}
+          choose={kind => change(triggerOfKind(kind, value))}
+          options={kinds.map(kind => [kind, t(kind)])}
         />
-      )}
+      </div>
+      <TriggerDetails {...details} />
     </>
   )
 }
 
-function ScheduleFields({ value, change }: Props) {
-  const t = useText()
-  const { schedule = '', timezone = 'UTC' } = value
-  const [{ repeat, time }, setRepetition] = useState(() => repetitionOf(schedule))
-  const next = useGet('/next-starts', { params: { query: { schedule, timezone } } }).data
-  const set = (repetition: Repetition) => {
-    setRepetition(repetition)
-    if (repetition.repeat !== 'custom') change({ ...value, schedule: cronOf(repetition) })
-  }
-  return (
-    <>
-      <div className="field-row">
-        <Select label={t('repeat')} value={repeat} choose={chosen => set({ repeat: chosen, time })} options={(['hourly', 'daily', 'weekdays', 'custom'] as const).map(r => [r, t(r)] as const)} />
-        {repeat === 'custom' ? (
-          <Field label={t('cron')} required value={schedule} onChange={e => change({ ...value, schedule: e.target.value })} />
-        ) : repeat === 'hourly' ? (
-          <Field label={t('minute')} required type="number" min={0} max={59} value={Number(time.slice(3))} onChange={e => set({ repeat, time: `02:${e.target.value.padStart(2, '0')}` })} />
-        ) : (
-          <Field label={t('at')} required pattern="[0-9]{1,2}:[0-9]{2}" placeholder="02:00" value={time} onChange={e => set({ repeat, time: e.target.value })} />
-        )}
-        <Select label={t('timezone')} value={timezone} choose={chosen => change({ ...value, timezone: chosen })} options={[...new Set([...zones, timezone])].map(zone => [zone, zone])} />
-      </div>
-      <div className="next-starts" role="status">
-        <b>{t('nextStarts')}</b>
-        {next?.problem && <p className="failed">{next.problem}</p>}
-        <ul>
-          {next?.starts_ms.map(ms => (
-            <li key={ms}>
-              <Time ms={ms} />
-            </li>
-          ))}
-        </ul>
-        <p className="dim">{t('scheduleRules')}</p>
-      </div>
-    </>
-  )
+/** The fields of a trigger whose kind is chosen elsewhere, with triggerOfKind. */
+export function TriggerDetails(props: Props) {
+  if (props.value.trigger === 'schedule') return <ScheduleFields {...props} />
+  if (props.value.trigger === 'after') return <AfterFields {...props} />
+  return props.children
 }

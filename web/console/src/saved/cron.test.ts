@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 
 import { cronOf, repetitionOf } from './cron'
 
-test.each(['5 * * * *', '0 0 * * *', '30 23 * * 1-5'])('the form keeps %s', cron => {
+test.each(['5 * * * *', '0 0 * * *', '30 23 * * 1-5', '*/15 * * * *', '0 6 * * 0'])('the form keeps %s', cron => {
   expect(cronOf(repetitionOf(cron))).toBe(cron)
 })
 

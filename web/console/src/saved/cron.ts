@@ -1,18 +1,41 @@
-/** A schedule as the form shows it. time is HH:MM; an hourly schedule uses only its minutes. */
+/** The ways in which the form lets a schedule repeat. */
+export const repeats = ['weekdays', 'daily', 'hourly', 'quarterly', 'weekly', 'custom'] as const
+
+/** A schedule as the form shows it. time is HH:MM; an hourly schedule uses only its minutes. day is that of a weekly one, Sunday 0. */
 export interface Repetition {
-  repeat: 'hourly' | 'daily' | 'weekdays' | 'custom'
+  repeat: (typeof repeats)[number]
   time: string
+  day: number
 }
 
-/** Reads a cron expression. All but three common forms are custom. */
+const everyQuarterHour = '*/15 * * * *'
+const defaults: Repetition = { repeat: 'custom', time: '02:00', day: 1 }
+
+/** Reads a cron expression. All but the common forms are custom. */
 export function repetitionOf(cron: string): Repetition {
-  const [, minute, hour, days] = /^([0-5]?\d) (\*|[01]?\d|2[0-3]) \* \* (\*|1-5)$/.exec(cron) ?? []
-  if (!minute || !hour || (hour === '*' && days !== '*')) return { repeat: 'custom', time: '02:00' }
-  return { repeat: hour === '*' ? 'hourly' : days === '*' ? 'daily' : 'weekdays', time: `${hour.replace('*', '2').padStart(2, '0')}:${minute.padStart(2, '0')}` }
+  if (cron === everyQuarterHour) return { ...defaults, repeat: 'quarterly' }
+  const [, minute, hour, days] = /^([0-5]?\d) (\*|[01]?\d|2[0-3]) \* \* (\*|1-5|[0-6])$/.exec(cron) ?? []
+  if (!minute || !hour) return defaults
+  const time = `${hour.replace('*', '2').padStart(2, '0')}:${minute.padStart(2, '0')}`
+  if (hour === '*') return days === '*' ? { ...defaults, repeat: 'hourly', time } : defaults
+  if (days === '*') return { ...defaults, repeat: 'daily', time }
+  if (days === '1-5') return { ...defaults, repeat: 'weekdays', time }
+  return { repeat: 'weekly', time, day: Number(days) }
 }
 
 /** Writes a cron expression. */
-export function cronOf({ repeat, time }: Repetition): string {
+export function cronOf({ repeat, time, day }: Repetition): string {
   const [hour = 0, minute = 0] = time.split(':').map(Number)
-  return `${minute} ${repeat === 'hourly' ? '*' : hour} * * ${repeat === 'weekdays' ? '1-5' : '*'}`
+  switch (repeat) {
+    case 'quarterly':
+      return everyQuarterHour
+    case 'hourly':
+      return `${minute} * * * *`
+    case 'weekdays':
+      return `${minute} ${hour} * * 1-5`
+    case 'weekly':
+      return `${minute} ${hour} * * ${day}`
+    default:
+      return `${minute} ${hour} * * *`
+  }
 }

@@ -1,17 +1,22 @@
 import { api } from '../api/client'
-import { useGet } from '../api/queries'
+import { queries, useGet } from '../api/queries'
 
 /** A saved job with its current file, kept up to date. */
 export function useSaved(name: string | undefined) {
   return useGet('/saved-jobs/{name}', { params: { path: { name: name ?? '' } } }, { enabled: !!name, every: 3000 })
 }
 
-/** Pauses, resumes, runs or starts over a saved job. */
-export async function actOn(name: string, action: 'pause' | 'resume' | 'run' | 'start_over') {
-  return (await api.POST('/saved-jobs/{name}/actions', { params: { path: { name } }, body: { action } })).data
+/** Reloads the saved job that the page shows. */
+export const refreshSaved = () => queries.invalidateQueries({ queryKey: ['/saved-jobs/{name}'] })
+
+type Action = 'pause' | 'resume' | 'run' | 'start_over' | 'resume_backfill' | 'cancel_backfill'
+
+/** Acts on a saved job. parameters are for one run. */
+export async function actOn(name: string, action: Action, parameters?: Record<string, string>) {
+  return (await api.POST('/saved-jobs/{name}/actions', { params: { path: { name } }, body: { action, parameters } })).data
 }
 
-/** The page of a saved job that needs no run. */
+/** The page of a saved job, which leads to its latest run if it has one. */
 export const savedPath = (name: string) => `/saved/${encodeURIComponent(name)}`
 
 /** The editor for a run: with the saved job's file if there is one, so that a fix reaches the next start. */

@@ -2,13 +2,14 @@
 const parts: readonly (readonly [page: RegExp, part: string])[] = [
   [/^\/overview/, '/manual/quick-start'],
   [/^\/submit/, '/manual/job-files'],
-  [/^\/jobs\/\d+.*#checkpoints/, '/manual/jobs#restore-a-job'],
-  [/^\/jobs\/\d+.*#exceptions/, '/manual/jobs#find-out-why-a-job-failed'],
+  [/^\/jobs\/\d+.*section=checkpoints/, '/manual/jobs#restore-a-job'],
+  [/^\/jobs\/\d+.*#problems/, '/manual/jobs#find-out-why-a-job-failed'],
   [/^\/jobs\/\d+.*#metrics/, '/manual/monitoring#where-a-job-is-slow'],
-  [/^\/jobs\/\d+.*#config/, '/manual/job-files'],
+  [/^\/jobs\/\d+.*section=config/, '/manual/job-files'],
   [/^\/(saved|jobs.*#settings)/, '/manual/saved-jobs'],
   [/^\/new/, '/manual/new-job'],
-  [/^\/(tables|jobs.*#tables)/, '/manual/tables'],
+  [/^\/jobs\/\d+.*#report/, '/manual/report'],
+  [/^\/tables/, '/manual/tables'],
   [/^\/connections/, '/manual/connections'],
   [/^\/alerts/, '/manual/alerts'],
   [/^\/jobs/, '/manual/jobs'],
@@ -21,7 +22,7 @@ const parts: readonly (readonly [page: RegExp, part: string])[] = [
   [/^\/(admin|password)/, '/manual/access'],
 ]
 
-/** The part of the manual about a page, such as /jobs/7#checkpoints. */
+/** The part of the manual about a page, such as /jobs/7#problems. */
 export function partAbout(page: string): string {
   return parts.find(([pattern]) => pattern.test(page))?.[1] ?? '/manual'
 }

@@ -45,7 +45,7 @@ export function Confirm({ submission: { question, answer, cancel }, edited }: { 
         <>
           <p>{question.changed}</p>
           {newer && edited && (
-            <Link to={newer === edited ? `/jobs/${newer}#runs` : `/jobs/${newer}?compare=${edited}#config`} target="_blank">
+            <Link to={newer === edited ? `/jobs/${newer}#runs` : `/jobs/${newer}?compare=${edited}&section=config#runs`} target="_blank">
               {t('compare')}
             </Link>
           )}

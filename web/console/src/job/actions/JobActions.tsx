@@ -1,16 +1,20 @@
-import { BookmarkIcon, CircleSlashIcon, LockIcon, type LucideIcon, RotateCcwIcon } from 'lucide-react'
+import { BookmarkIcon, CircleSlashIcon, FileCodeIcon, LockIcon, type LucideIcon, RotateCcwIcon } from 'lucide-react'
 import { useId, useState } from 'react'
+import { useNavigate } from 'react-router'
 
 import type { JobDetails } from '../../api/client'
 import { useFocusInGroup } from '../../components/focus'
+import { RoleButton } from '../../components/RoleButton'
+import { editorPath } from '../../saved/saved'
 import { mayAct, useAccess } from '../../shell/access'
 import { type Action, ActionDialog, type Asked } from './ActionDialog'
+import { MoreMenu } from './MoreMenu'
 import { useText } from './text'
 
 const icons: Record<Action, LucideIcon> = { savepoint: BookmarkIcon, cancel: CircleSlashIcon, restore: RotateCcwIcon, rerun: RotateCcwIcon }
 const texts = { savepoint: 'stop', cancel: 'cancel', restore: 'restore', rerun: 'rerun' } as const
 
-/** The buttons that stop and start a job. Users who may not do that see them disabled. */
+/** The buttons that stop and start a job that is not saved. Users who may not do that see them disabled. */
 export function JobActions({ job }: { job: JobDetails }) {
   const t = useText()
   const { data: access } = useAccess()
@@ -19,8 +23,16 @@ export function JobActions({ job }: { job: JobDetails }) {
   const actions = job.actions as Action[]
   const [group, acted] = useFocusInGroup(actions.join())
   const may = mayAct(access, 'operator')
+  const navigate = useNavigate()
+  const edit = () => void navigate(editorPath(job))
+  const failed = job.state === 'failed'
   return (
     <div className="row" ref={group}>
+      {failed && (
+        <RoleButton needs="operator" icon={FileCodeIcon} onClick={edit}>
+          {t('edit')}
+        </RoleButton>
+      )}
       {actions.map(action => {
         const Icon = may ? icons[action] : LockIcon
         return (
@@ -37,6 +49,7 @@ export function JobActions({ job }: { job: JobDetails }) {
           </button>
         )
       })}
+      <MoreMenu name={job.job_name} first={[!failed && { text: t('edit'), icon: FileCodeIcon, act: edit }]} />
       {!may && actions.length > 0 && (
         <span className="dim" id={why}>
           {t('needsRoleYours', { role: access?.user?.role ?? '' })}

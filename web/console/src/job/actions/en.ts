@@ -6,6 +6,9 @@ export default {
   restoreFrom: 'Restore…',
   fromCheckpoint: 'from checkpoint {{id}}',
   needsRole: 'Requires the operator role',
+  more: 'More',
+  openInSQL: 'Open in SQL',
+  edit: 'Edit job',
   needsRoleYours: 'Requires the operator role. Your role is {{role}}.',
 
   savepointTitle: 'Stop {{job}} with a savepoint?',

@@ -9,6 +9,9 @@ export default {
   restoreFrom: '恢复…',
   fromCheckpoint: '从检查点 {{id}}',
   needsRole: '需要 operator 角色',
+  more: '更多',
+  openInSQL: '在 SQL 中打开',
+  edit: '编辑作业',
   needsRoleYours: '需要 operator 角色，你当前的角色是 {{role}}。',
 
   savepointTitle: '创建保存点并停止 {{job}}？',

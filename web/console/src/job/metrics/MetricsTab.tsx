@@ -8,12 +8,14 @@ import { Choice } from '../../components/Choice'
 import { useFilters } from '../../components/filters'
 import { useFormat } from '../../i18n/format'
 import { Bones } from '../Bones'
+import { Checkpoints } from '../checkpoints/Checkpoints'
 import { useMarks } from '../marks'
 import { useText } from '../text'
 
 const ranges = ['15m', '1h', '6h', '24h'] as const
 type Range = (typeof ranges)[number]
 
+/** The Metrics tab: the charts of a run, then its checkpoints. */
 export default function MetricsTab({ job }: { job: JobDetails }) {
   const t = useText()
   const [{ range }, change] = useFilters(['range'])
@@ -22,6 +24,7 @@ export default function MetricsTab({ job }: { job: JobDetails }) {
   const metrics = useGet('/jobs/{job}/metrics', { params: { path, query: { range: chosen } } }, { every: job.state === 'running' && 15_000 })
   const graph = useGet('/jobs/{job}/graph', { params: { path } })
   const vertices = graph.data?.pipelines.flatMap(p => p.vertices) ?? []
+  const hasCheckpoints = !!job.checkpoint_interval_ms || job.checkpoint_ms !== null || job.job_mode === 'STREAMING'
   return (
     <>
       <div className="list-bar">
@@ -33,6 +36,14 @@ export default function MetricsTab({ job }: { job: JobDetails }) {
         <Failure title={t('metricsFailed')} error={metrics.error} retry={() => void metrics.refetch()} />
       ) : (
         <Bones lines={6} />
+      )}
+      {hasCheckpoints && (
+        <>
+          <h2 className="merged" id="checkpoints">
+            {t('checkpoints')}
+          </h2>
+          <Checkpoints job={job} />
+        </>
       )}
     </>
   )

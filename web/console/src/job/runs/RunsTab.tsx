@@ -1,4 +1,6 @@
-import { useMemo } from 'react'
+import './runs.css'
+
+import { useMemo, useState } from 'react'
 import { Link } from 'react-router'
 
 import type { JobDetails, Run } from '../../api/client'
@@ -7,57 +9,126 @@ import { Status } from '../../components/Status'
 import { type Column, Table } from '../../components/Table'
 import { Age, Time } from '../../components/Time'
 import { useFormat } from '../../i18n/format'
+import { BackfillProgress } from '../../saved/BackfillProgress'
+import { JobFile } from '../config/JobFile'
+import { Parameters, useStarter } from '../origin'
 import { usePages } from '../pages'
+import { sectionLink } from '../tabs'
 import { useText } from '../text'
 
+/** Rows to begin with, so that the job file stays near. */
+const few = 10
+
+/** The Runs tab: the backfill, the runs of the job, and the job file of the selected run. */
 export default function RunsTab({ job }: { job: JobDetails }) {
   const t = useText()
+  return (
+    <>
+      {job.saved_as && <BackfillProgress name={job.saved_as} />}
+      <Runs job={job} />
+      <h2 className="merged" id="config">
+        {t('fileOfRun', { run: job.run_no })}
+      </h2>
+      <JobFile job={job} />
+    </>
+  )
+}
+
+function Runs({ job }: { job: JobDetails }) {
+  const t = useText()
+  const list = usePages('/jobs/{job}/runs', job.job_id, {}, 5000)
+  const all = useMemo(() => list.pages?.flatMap(page => page.runs), [list.pages])
+  const columns = useColumns(job)
+  const [asked, ask] = useState(few)
+  if (list.error && !all) return <Failure title={t('runsFailed')} error={list.error} retry={list.retry} />
+  const selected = all?.findIndex(run => run.run_no === job.run_no) ?? 0
+  const count = Math.max(asked, selected + 1)
+  const total = list.first?.total ?? 0
+  const showMore = () => {
+    ask(count + 100)
+    list.seen(all?.length ?? 0)(0, count + 100)
+  }
+  return (
+    <>
+      <Table label={t('runs')} className="runs job-runs" columns={columns} rows={all?.slice(0, count)} id={run => String(run.run_no)} />
+      {all && count < total && (
+        <div className="pager">
+          <span>{t('someOf', { count: Math.min(count, all.length), total })}</span>
+          <button type="button" className="btn small" onClick={showMore}>
+            {t('showMore')}
+          </button>
+        </div>
+      )}
+    </>
+  )
+}
+
+function useColumns({ job_id: shownID, run_no: shownNo }: JobDetails): Column<Run>[] {
+  const t = useText()
   const format = useFormat()
-  const list = usePages('/jobs/{job}/runs', job.job_id, {}, 10_000)
-  const rows = useMemo(() => list.pages?.flatMap(page => page.runs), [list.pages])
-  const columns = useMemo(
-    (): Column<Run>[] => [
-      {
-        id: 'run',
-        title: t('runTitle'),
-        cell: run =>
-          run.job_id === job.job_id ? (
-            <span className="strong" aria-current="true">{run.run_no}</span>
-          ) : (
-            <Link className="name" to={`/jobs/${run.job_id}`}>
-              {run.run_no}
-            </Link>
-          ),
-      },
+  return useMemo(
+    () => [
+      { id: 'run', title: t('runTitle'), cell: run => <RunNumber run={run} shownID={shownID} shownNo={shownNo} /> },
       { id: 'status', title: t('status'), cell: run => <Status state={run.state} /> },
-      { id: 'started', title: t('started'), className: 'nowrap', cell: run => <Time ms={run.started_ms ?? run.submitted_ms} /> },
+      { id: 'started', title: t('started'), className: 'nowrap', cell: run => <Time ms={startOf(run)} /> },
       { id: 'restored', title: t('restoredFrom'), className: 'wide nowrap', cell: run => <Restored from={run.restored_from} /> },
       {
         id: 'duration',
         title: t('duration'),
         className: 'right nowrap',
-        cell: run => (run.finished_ms === null ? <Age since={run.started_ms ?? run.submitted_ms} /> : format.duration(run.finished_ms - (run.started_ms ?? run.submitted_ms))),
+        cell: run => (run.finished_ms === null ? <Age since={startOf(run)} /> : format.duration(run.finished_ms - startOf(run))),
       },
       { id: 'rows', title: t('rowsWritten'), className: 'right wide2', cell: run => format.compact(run.sink_rows) },
-      { id: 'note', title: t('note'), className: 'dim wide run-note', cell: run => (run.error ? <span translate="no">{run.error}</span> : run.config_changed ? t('fileChanged') : null) },
-      { id: 'user', title: t('user'), className: 'wide', cell: run => <span translate="no">{run.submitted_by || '–'}</span> },
+      { id: 'note', title: t('note'), className: 'dim wide job-run-note', cell: run => <Note run={run} /> },
+      { id: 'user', title: t('startedBy'), className: 'wide', cell: run => <Starter run={run} /> },
       {
         id: 'compare',
         title: t('compare'),
         untitled: true,
         className: 'right',
         cell: run =>
-          run.job_id !== job.job_id && (
-            <Link className="btn small" to={{ search: `?compare=${run.job_id}`, hash: 'config' }} aria-label={t('compareWith', { run: run.run_no })}>
+          run.job_id !== shownID && (
+            <Link className="btn small" to={sectionLink('config', `compare=${run.job_id}`)} aria-label={t('compareWith', { run: run.run_no })}>
               {t('compare')}
             </Link>
           ),
       },
     ],
-    [t, format, job.job_id],
+    [t, format, shownID, shownNo],
   )
-  if (list.error && !rows) return <Failure title={t('runsFailed')} error={list.error} retry={list.retry} />
-  return <Table label={t('runs')} className="runs" columns={columns} rows={rows} total={list.first?.next ? list.first.total : undefined} id={run => run.job_id} onView={list.seen(rows?.length ?? 0)} />
+}
+
+const startOf = (run: Run) => run.started_ms ?? run.submitted_ms
+
+/** A link to a run. A restored run shares its page with the runs that it continues. */
+function RunNumber({ run, shownID, shownNo }: { run: Run; shownID: string; shownNo: number }) {
+  if (run.job_id === shownID) {
+    return (
+      <span className="strong" aria-current={run.run_no === shownNo || undefined}>
+        {run.run_no}
+      </span>
+    )
+  }
+  return (
+    <Link className="name" to={`/jobs/${run.job_id}#runs`}>
+      {run.run_no}
+    </Link>
+  )
+}
+
+function Note({ run }: { run: Run }) {
+  const t = useText()
+  // Other values of the parameters change the file of a run, too.
+  const note = run.error || (run.config_changed && !run.parameters && t('fileChanged'))
+  return (
+    <>
+      <Parameters values={run.parameters} /> <span title={run.error}>{note}</span>
+    </>
+  )
+}
+
+function Starter({ run }: { run: Run }) {
+  return <span translate="no">{useStarter()(run) || '–'}</span>
 }
 
 /** "savepoint 12" in the language of the page. */

@@ -15,7 +15,8 @@ import { CheckpointTable } from './CheckpointTable'
 /** Rows to begin with. The charts show more. */
 const few = 10
 
-export default function CheckpointsTab({ job }: { job: JobDetails }) {
+/** The checkpoints of a job, with the buttons that restore them. */
+export function Checkpoints({ job }: { job: JobDetails }) {
   const t = useText()
   const list = usePages('/jobs/{job}/checkpoints', job.job_id, {}, job.state === 'running' && 3000)
   const all = useMemo(() => list.pages?.flatMap(page => page.checkpoints), [list.pages])

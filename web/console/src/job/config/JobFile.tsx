@@ -6,7 +6,7 @@ import { useGet } from '../../api/queries'
 import { Empty, Failure } from '../../components/Blank'
 import { Choice } from '../../components/Choice'
 import { useFilters } from '../../components/filters'
-import { editorPath } from '../../saved/saved'
+import { editorPath, editPath } from '../../saved/saved'
 import { mayAct, useAccess } from '../../shell/access'
 import { Bones } from '../Bones'
 import { Changes, Code } from '../code/Code'
@@ -15,7 +15,8 @@ import { readable } from '../code/readable'
 import { useText } from '../text'
 import { CopyFile } from './CopyFile'
 
-export default function ConfigTab({ job }: { job: JobDetails }) {
+/** The job file of a run, or its changes since another run. */
+export function JobFile({ job }: { job: JobDetails }) {
   const t = useText()
   const { data: access } = useAccess()
   const [{ compare, file }, change] = useFilters(['compare', 'file'])
@@ -44,7 +45,7 @@ export default function ConfigTab({ job }: { job: JobDetails }) {
         <span className="push" />
         <CopyFile text={text} />
         {mayAct(access, 'operator') && (
-          <Link className="btn" to={editorPath(job)}>
+          <Link className="btn" to={job.saved_as ? editPath(job.saved_as) : editorPath(job)}>
             <PencilIcon className="i" aria-hidden />
             <span>{t(job.saved_as ? 'editSaved' : 'editRun')}</span>
           </Link>

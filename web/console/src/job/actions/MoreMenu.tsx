@@ -1,0 +1,65 @@
+import { Menu } from '@mantine/core'
+import { EllipsisIcon, type LucideIcon, TerminalIcon } from 'lucide-react'
+import { useRef } from 'react'
+import { Link } from 'react-router'
+
+import { mayAct, useAccess } from '../../shell/access'
+import { hashOf } from '../../sql/link'
+import { useText } from './text'
+
+/** An action of operators, or false in place of one that does not apply. */
+type Item = { text: string; icon: LucideIcon; act: () => void } | false
+
+interface Props {
+  /** Of the job. */
+  name: string
+  first: Item[]
+  /** The actions that interrupt or delete something. */
+  last?: Item[]
+}
+
+function runsQuery(name: string): string {
+  return [
+    'SELECT run_no, status, started_at, duration_ms, source_rows, sink_rows, rejected_rows',
+    'FROM job_runs',
+    `WHERE job_name = '${name.replaceAll("'", "''")}'`,
+    'ORDER BY submitted_ms DESC',
+  ].join('\n')
+}
+
+/** The menu with the rarer actions of a job. */
+export function MoreMenu({ name, first, last = [] }: Props) {
+  const t = useText()
+  const may = mayAct(useAccess().data, 'operator')
+  const button = useRef<HTMLButtonElement>(null)
+  const itemOf = (item: Item) => {
+    if (!item) return null
+    const choose = () => {
+      button.current?.focus() // a dialog returns the focus there
+      item.act()
+    }
+    return (
+      <Menu.Item key={item.text} disabled={!may} onClick={choose} leftSection={<item.icon className="i" aria-hidden />}>
+        {item.text}
+      </Menu.Item>
+    )
+  }
+  return (
+    <Menu position="bottom-end" offset={4} width={220} returnFocus={false} transitionProps={{ duration: 0 }}>
+      <Menu.Target>
+        <button ref={button} className="btn icon" aria-label={t('more')}>
+          <EllipsisIcon className="i" aria-hidden />
+        </button>
+      </Menu.Target>
+      <Menu.Dropdown>
+        {first.map(itemOf)}
+        <Menu.Item component={Link} to={`/sql${hashOf(runsQuery(name))}`} leftSection={<TerminalIcon className="i" aria-hidden />}>
+          {t('openInSQL')}
+        </Menu.Item>
+        {last.length > 0 && <Menu.Divider />}
+        {last.map(itemOf)}
+        {!may && <Menu.Label>{t('needsRole')}</Menu.Label>}
+      </Menu.Dropdown>
+    </Menu>
+  )
+}

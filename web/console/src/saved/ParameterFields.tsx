@@ -1,0 +1,31 @@
+import { Field } from '../components/Field'
+import { changedValues, type Values } from './parameters'
+import { useText } from './text'
+
+interface Props {
+  defaults: Values
+  entered: Values
+  enter: (values: Values) => void
+}
+
+/** A field for each parameter. Those that differ from their default are marked. */
+export function ParameterFields({ defaults, entered, enter }: Props) {
+  const t = useText()
+  const changed = changedValues(entered, defaults)
+  const hintOf = (name: string, value: string) => {
+    if (name === 'run_date') return t('defaultToday')
+    if (name === 'run_time') return t('defaultNow')
+    return value ? t('defaultIs', { value }) : t('defaultEmpty')
+  }
+  return Object.entries(defaults).map(([name, value]) => (
+    <Field
+      key={name}
+      label={<code translate="no">{name}</code>}
+      className={Object.hasOwn(changed, name) ? 'input mono edited' : 'input mono'}
+      hint={hintOf(name, value)}
+      placeholder={name === 'run_time' ? 'HH:MM:SS' : value}
+      value={entered[name] ?? value}
+      onChange={e => enter({ ...entered, [name]: e.target.value })}
+    />
+  ))
+}

@@ -1,0 +1,81 @@
+import {
+  BookmarkIcon,
+  CalendarClockIcon,
+  CircleSlashIcon,
+  PauseIcon,
+  PencilIcon,
+  PlayIcon,
+  RotateCcwIcon,
+  Trash2Icon,
+} from 'lucide-react'
+import { useState } from 'react'
+import { useNavigate } from 'react-router'
+
+import type { JobDetails, SavedDetails } from '../api/client'
+import { RoleButton } from '../components/RoleButton'
+import { ActionDialog, type Asked } from '../job/actions/ActionDialog'
+import { MoreMenu } from '../job/actions/MoreMenu'
+import { BackfillDialog } from './BackfillDialog'
+import { defaultsOf, type Values } from './parameters'
+import { usePause } from './pause'
+import { RemoveJob } from './RemoveJob'
+import { RunDialog } from './RunDialog'
+import { actOn, editPath, savedPath } from './saved'
+import { StartOver } from './StartOver'
+import { useText } from './text'
+
+const ended = ['', 'FAILED', 'FINISHED', 'CANCELED', 'SAVEPOINT_DONE']
+
+/** The buttons and the menu of a saved job. shown is the run on the page, if the job has one. */
+export function SavedActions({ job, shown }: { job: SavedDetails; shown?: JobDetails }) {
+  const t = useText()
+  const navigate = useNavigate()
+  const pause = usePause(job)
+  const [dialog, open] = useState<'run' | 'backfill' | 'startOver' | 'remove'>()
+  const [asked, ask] = useState<Asked>()
+  const close = () => open(undefined)
+  const continuous = job.trigger === 'continuous'
+  const streaming = job.job_mode === 'STREAMING'
+  const canStart = ended.includes(job.last_status ?? '') && !(continuous && job.paused)
+  const hasParameters = Object.keys(defaultsOf(job)).length > 0
+  const can = (action: string) => !!shown?.actions.includes(action)
+  const start = async (parameters?: Values) => {
+    await actOn(job.name, 'run', parameters)
+    await navigate(savedPath(job.name))
+  }
+  const startText = hasParameters ? 'runAsk' : 'run'
+  const pauseText = pause.asks ? 'pauseAsk' : 'pause'
+  return (
+    <div className="row">
+      {canStart && (
+        <RoleButton needs="operator" icon={PlayIcon} onClick={() => (hasParameters ? open('run') : void pause.run(start))}>
+          {t(continuous && job.last_job_id ? 'resume' : startText)}
+        </RoleButton>
+      )}
+      {job.trigger !== 'manual' && (
+        <RoleButton needs="operator" icon={job.paused ? PlayIcon : PauseIcon} onClick={pause.toggle}>
+          {t(job.paused ? 'resume' : pauseText)}
+        </RoleButton>
+      )}
+      <RoleButton needs="operator" icon={PencilIcon} onClick={() => void navigate(editPath(job.name))}>
+        {t('edit')}
+      </RoleButton>
+      <MoreMenu
+        name={job.name}
+        first={[!streaming && { text: t('backfillAsk'), icon: CalendarClockIcon, act: () => open('backfill') }]}
+        last={[
+          streaming && !!job.last_job_id && { text: t('startOverAsk'), icon: RotateCcwIcon, act: () => open('startOver') },
+          can('savepoint') && !continuous && { text: t('stopAsk'), icon: BookmarkIcon, act: () => ask({ action: 'savepoint' }) },
+          can('cancel') && { text: t('cancelRunAsk'), icon: CircleSlashIcon, act: () => ask({ action: 'cancel' }) },
+          { text: t('deleteAsk'), icon: Trash2Icon, act: () => open('remove') },
+        ]}
+      />
+      {pause.dialog}
+      {dialog === 'run' && <RunDialog job={job} start={start} backfill={() => open('backfill')} close={close} />}
+      {dialog === 'backfill' && <BackfillDialog job={job} close={close} />}
+      {dialog === 'startOver' && <StartOver name={job.name} close={close} />}
+      {dialog === 'remove' && <RemoveJob job={job} close={close} />}
+      {shown && <ActionDialog job={shown} asked={asked} close={() => ask(undefined)} />}
+    </div>
+  )
+}

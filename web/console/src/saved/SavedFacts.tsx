@@ -1,0 +1,54 @@
+import { Link } from 'react-router'
+
+import type { SavedJob } from '../api/client'
+import { useFormat } from '../i18n/format'
+import { useCalendar } from './calendar'
+import { savedPath } from './saved'
+import { useText } from './text'
+import { TriggerWords } from './TriggerWords'
+
+/** When a saved job starts next, as a part of its header. */
+export function NextStart({ job }: { job: SavedJob }) {
+  const t = useText()
+  const format = useFormat()
+  const calendar = useCalendar()
+  const { after, next_start_ms: next } = job
+  if (next) return <span title={format.exact(next)}>{t('nextStart', { time: calendar.start(next) })}</span>
+  if (!after) return <span><TriggerWords trigger={job} /></span>
+  const upstream = (
+    <Link className="plain" to={savedPath(after)} translate="no">
+      {after}
+    </Link>
+  )
+  return <span>{t.rich('afterJob', { job: upstream })}</span>
+}
+
+/** What is under way for a saved job, and why it does not start. shown is the ID of the run on the page. */
+export function SavedNotes({ job, shown }: { job: SavedJob; shown?: string }) {
+  const t = useText()
+  const { backfill, last_job_id: latest } = job
+  const isLatest = shown === latest
+  const outdated = isLatest && !!job.last_version && job.last_version !== job.version
+  const backfills = backfill?.status === 'running' || backfill?.status === 'stopped'
+  const notes = [
+    !!shown && !!latest && !isLatest && (
+      <Link key="latest" to={savedPath(job.name)}>
+        {t('latestRun')}
+      </Link>
+    ),
+    outdated && <span key="version">{t('nextUses', { version: job.version })}</span>,
+    job.start_pending && !job.paused && <span key="pending">{t('pending')}</span>,
+    !!job.queued_starts && <span key="queued">{t('queued', { count: job.queued_starts })}</span>,
+    backfills && (
+      <Link key="backfill" to={{ hash: 'runs' }} replace>
+        {t(`backfill_${backfill.status as 'running' | 'stopped'}`, { done: backfill.finished_runs, total: backfill.total_runs })}
+      </Link>
+    ),
+  ].filter(Boolean)
+  return (
+    <>
+      {notes.length > 0 && <p className="meta">{notes}</p>}
+      {job.problem && <div className="failed">{job.problem}</div>}
+    </>
+  )
+}
