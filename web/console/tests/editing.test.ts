@@ -86,7 +86,7 @@ test('an edited job resumes from its savepoint, and starts over only after a con
     await expect.poll(async () => (await job()).status).toBe('RUNNING')
     await fetch(`${origin}/stop-job`, { method: 'POST', body: JSON.stringify({ jobId: id, isStopWithSavePoint: true }) })
     await expect.poll(async () => (await job()).state).toBe('savepoint')
-    await visit(page, `/jobs/${id}#config`)
+    await visit(page, `/jobs/${id}#runs`)
     await page.getByRole('link', { name: 'Edit and run' }).click()
     await file(page).focus()
     await page.keyboard.insertText('\n# changed')

@@ -10,7 +10,7 @@ const name = 'orders-to-warehouse-eu'
 test.each([1280, 1440])('a wide font cuts off no status and no ordinary name at %i px', async width => {
   const id = await run(talkative.replace('talkative', name))
   const { page } = await open({ ...plain, width })
-  for (const path of ['/overview', '/jobs', '/jobs#runs', `/jobs/${id}#tables`, '/tables']) {
+  for (const path of ['/overview', '/jobs', '/jobs#runs', `/jobs/${id}#report`, '/tables']) {
     await visit(page, path)
     await page.evaluate(() => document.documentElement.style.setProperty('--font-sans', '"DejaVu Sans", monospace'))
     await settled(page)

@@ -59,7 +59,7 @@ test('errors lead to their cause and fix, and pages to their part of the manual'
   const row = page.locator('[id="CFG-012"].on')
   await row.waitFor()
   expect((await row.boundingBox())!.y).toBeLessThan(800)
-  await visit(page, `/jobs/${inject('jobs').orders}#checkpoints`)
+  await visit(page, `/jobs/${inject('jobs').orders}?section=checkpoints#metrics`)
   expect(await page.getByRole('link', { name: 'Manual: help on this page' }).getAttribute('href')).toBe('/console/manual/jobs#restore-a-job')
   await page.locator('main').focus()
   await page.keyboard.press('?')

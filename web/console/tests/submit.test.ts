@@ -175,7 +175,7 @@ test('options are completed', async () => {
 
 test('the file of a job is edited and run again', async () => {
   const { page, errors } = await open()
-  await visit(page, `/jobs/${inject('jobs').returns}#config`)
+  await visit(page, `/jobs/${inject('jobs').returns}#runs`)
   await page.getByRole('link', { name: 'Edit and run' }).press('Enter')
   await page.getByRole('heading', { level: 1, name: 'returns-export' }).waitFor()
   await file(page).focus()
