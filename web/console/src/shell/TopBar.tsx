@@ -21,7 +21,7 @@ interface Props {
 export function TopBar({ access, crumbs, search }: Props) {
   const t = useText()
   const connection = useConnection()
-  const { pathname, search, hash } = useLocation()
+  const place = useLocation()
   const user = access.user?.name ?? ''
   const signOut = async () => {
     await api.DELETE('/session')
@@ -43,7 +43,7 @@ export function TopBar({ access, crumbs, search }: Props) {
         <span>{t(connection)}</span>
       </span>
       {!pathname.startsWith('/manual') && (
-        <Link className="btn quiet icon help" to={partAbout(pathname + search + hash)} target="_blank" aria-label={t('help')} title={t('help')}>
+        <Link className="btn quiet icon help" to={partAbout(place.pathname + place.search + place.hash)} target="_blank" aria-label={t('help')} title={t('help')}>
           <CircleHelpIcon className="i" aria-hidden />
         </Link>
       )}
