@@ -42,7 +42,7 @@ export function TopBar({ access, crumbs, search }: Props) {
         <i />
         <span>{t(connection)}</span>
       </span>
-      {!pathname.startsWith('/manual') && (
+      {!place.pathname.startsWith('/manual') && (
         <Link className="btn quiet icon help" to={partAbout(place.pathname + place.search + place.hash)} target="_blank" aria-label={t('help')} title={t('help')}>
           <CircleHelpIcon className="i" aria-hidden />
         </Link>
