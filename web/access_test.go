@@ -195,6 +195,7 @@ V2 POST /api/v1/alerts/test               401 401 403 403 403 409 401
 V2 POST /api/v1/alerts/rules              401 401 403 403 409 409 401
 V2 DELETE /api/v1/alerts/rules/{name}     401 401 403 403 409 409 401
 V2 GET /api/v1/connections/{name}/catalog 401 401 403 403 409 409 401
+V2 POST /api/v1/editor/sample             401 401 403 403 400 400 401
 V2 POST /api/v1/editor/draft              401 401 403 403 400 400 401
 V2 POST /api/v1/editor/choices            401 401 403 403 400 400 401
 V2 GET /api/v1/tables                     401 401 200 200 200 200 401

@@ -152,6 +152,7 @@ var APIRoutes = []APIRoute{
 	{del, "/connections/{name}", auth.Admin, &api.RemoveConnection},
 	{post, "/connections/{name}/test", auth.Operator, &api.TestSavedConnection},
 	{get, "/connections/{name}/catalog", auth.Operator, &api.GetCatalog},
+	{post, "/editor/sample", auth.Operator, &api.SampleTable},
 	{post, "/editor/draft", auth.Operator, &api.DraftJob},
 	{post, "/editor/choices", auth.Operator, &api.ReadChoices},
 	{post, "/uploads", auth.Operator, &api.UploadFile},

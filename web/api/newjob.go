@@ -13,7 +13,7 @@ import (
 
 // The operations of New job.
 var (
-	GetCatalog  = Operation{Summary: "Says what a connection offers to a copy.", Query: []Parameter{{"list", "`tables` connects and lists them."}}, Answer: jobgen.Catalog{}, Do: (*API).catalog}
+	GetCatalog  = Operation{Summary: "Says what a connection offers to a copy.", Query: []Parameter{{"list", "`tables` connects and lists them, with their checks."}, {"table", "Lists only this table of a database, with its columns."}}, Answer: jobgen.Catalog{}, Do: (*API).catalog}
 	UploadFile  = Operation{Summary: "Stores the body of the request, up to 64 MiB, as a file that a job can read.", Query: []Parameter{{"name", "Name of the file."}}, Answer: Upload{}, Do: (*API).uploadFile}
 	DraftJob    = Operation{Summary: "Writes the job file of a copy between two connections, or applies the choices to a job file. Stores nothing.", Body: DraftRequest{}, Answer: Draft{}, Do: (*API).draftJob}
 	ReadChoices = Operation{Summary: "Reads a job file into the choices of New job. Connects nowhere.", Body: JobFile{}, Answer: jobgen.Reopened{}, Do: (*API).readChoices}
@@ -72,6 +72,9 @@ func (a *API) catalog(c *Call) error {
 		return err
 	}
 	return a.atConnections(c, []string{c.Param("name")}, func(ctx context.Context, places []jobgen.Endpoint) (any, error) {
+		if table := c.QueryParam("table"); table != "" {
+			return places[0].CatalogOf(ctx, a.b.Control().Plugins(), table)
+		}
 		return places[0].Catalog(ctx, a.b.Control().Plugins(), list != "")
 	})
 }

@@ -84,17 +84,22 @@ func (p *Preview) add(vertex int, plugin string, b *record.Batch) {
 	}
 	t := &p.Tables[i]
 	for row := range b.Rows() {
-		cells := make([]*string, b.Data.NumCols())
-		for n := range cells {
-			if column := b.Data.Column(n); column.IsValid(row) {
-				text := column.ValueStr(row)
-				if len(text) > longest {
-					text = strings.ToValidUTF8(text[:longest], "") + "…"
-				}
-				cells[n] = &text
-			}
-		}
-		t.Rows = append(t.Rows, cells)
+		t.Rows = append(t.Rows, cellsOf(b, row))
 		t.Kinds = append(t.Kinds, b.Kind(row).Short())
 	}
+}
+
+// cellsOf returns the values of a row as texts, and nil for null.
+func cellsOf(b *record.Batch, row int) []*string {
+	cells := make([]*string, b.Data.NumCols())
+	for n := range cells {
+		if column := b.Data.Column(n); column.IsValid(row) {
+			text := column.ValueStr(row)
+			if len(text) > longest {
+				text = strings.ToValidUTF8(text[:longest], "") + "…"
+			}
+			cells[n] = &text
+		}
+	}
+	return cells
 }

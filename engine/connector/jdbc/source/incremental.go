@@ -32,6 +32,11 @@ type window struct {
 	rereadsLow bool         // rows with the value low are read again
 }
 
+// CanBeCursor reports whether incremental_column accepts a column of a type.
+func CanBeCursor(t record.Type) bool {
+	return splittable(t) || t.Kind == record.Timestamp || t.Kind == record.TimestampTZ
+}
+
 // incrementalOn makes the table one of which each run reads only the rows above what earlier runs delivered.
 func (t *table) incrementalOn(block *option.Values, name string) error {
 	for _, other := range []string{"partition_column", "partition_lower_bound", "partition_upper_bound"} {
@@ -44,7 +49,7 @@ func (t *table) incrementalOn(block *option.Values, name string) error {
 		return block.Problem("incremental_column", "one of "+strings.Join(t.schema.Names(), ", "), "%s has no column %q", t.schema.Table(), name)
 	}
 	c := t.schema.Columns[i]
-	if !splittable(c.Type) && c.Type.Kind != record.Timestamp && c.Type.Kind != record.TimestampTZ {
+	if !CanBeCursor(c.Type) {
 		return block.Problem("incremental_column", "a time, a date or a number that only increases", "column %q is a %s", name, c.Type)
 	}
 	t.overlap = block.Int("incremental_overlap")
