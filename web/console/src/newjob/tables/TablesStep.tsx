@@ -1,6 +1,22 @@
-import type { Guided } from '../../api/client'
-import { TablePicker } from '../TablePicker'
+import './tables.css'
+
+import { useMemo, useState } from 'react'
+import { useParams } from 'react-router'
+
+import type { Catalog, Guided, JobFile } from '../../api/client'
+import { Failure } from '../../components/Blank'
+import { Field } from '../../components/Field'
+import { useFilters } from '../../components/filters'
+import { FlowBody } from '../../components/Flow'
+import { Bones } from '../../job/Bones'
 import { useCatalog } from './catalog'
+import { CheckedTables } from './CheckedTables'
+import { changedTables, choiceOf, type ListedTable, listTables, type TableChoice, withTables } from './choices'
+import { JobFields } from './JobFields'
+import { type CustomPart, customTransforms, useReopened } from './saved'
+import { ShapedTables } from './ShapedTables'
+import { TablePanel } from './TablePanel'
+import { useText } from './text'
 
 interface Props {
   job: Guided
@@ -12,7 +28,162 @@ interface Props {
 }
 
 /** The Tables step for a connection, with its heading. It is a child of `.flow`, between the stepper and the footer. */
-export function TablesStep({ job, change }: Props) {
-  const { data } = useCatalog(job.source)
-  return <TablePicker tables={data?.tables} more={data?.more} chosen={job.tables} choose={tables => change({ tables })} />
+export function TablesStep({ job, change, original, base }: Props) {
+  const t = useText()
+  const { name: saved } = useParams()
+  const file = useMemo(() => (base === undefined ? undefined : { text: base, format: 'hocon', saved }), [base, saved])
+  const catalog = useCatalog(job.source)
+  const reopened = useReopened(file)
+  const title = t(original ? 'tables' : 'choose')
+
+  const failed = [catalog, reopened].find(query => query.error && !query.data)
+  if (failed?.error) {
+    return (
+      <FlowBody title={title}>
+        <Failure title={t('listFailed', { source: job.source })} error={failed.error} retry={() => void failed.refetch()} />
+      </FlowBody>
+    )
+  }
+  if (!catalog.data || (file && !reopened.data)) {
+    return (
+      <FlowBody title={title}>
+        <Bones lines={6} />
+      </FlowBody>
+    )
+  }
+  const { kind, tables } = catalog.data
+  const locked = reopened.data?.locked ?? []
+  const cannotList = kind === 'topics' && !tables.length // some protocols cannot list their queues
+  if (kind === 'files' || cannotList) return <NamedSource job={job} change={change} isFiles={kind === 'files'} locked={locked} />
+  return (
+    <ListedSource
+      {...{ job, change, original, file, locked }}
+      catalog={catalog.data}
+      parts={reopened.data?.custom}
+      checkAgain={() => void catalog.refetch()}
+    />
+  )
+}
+
+/** A source whose file, folder or queue is typed. */
+function NamedSource({ job, change, isFiles, locked }: Props & { isFiles: boolean; locked: readonly string[] }) {
+  const t = useText()
+  const rename = (name: string) => change(withTables([name], () => choiceOf(job, job.tables[0] ?? '')))
+  return (
+    <FlowBody title={t(isFiles ? 'chooseFiles' : 'chooseName')}>
+      <Field
+        label={t(isFiles ? 'path' : 'sourceName')}
+        placeholder={isFiles ? '/exports/*.csv' : undefined}
+        value={job.tables[0] ?? ''}
+        readOnly={locked.includes('tables')}
+        onChange={e => rename(e.target.value)}
+      />
+      {isFiles && (
+        <Field
+          label={t('encoding')}
+          placeholder="UTF-8, GBK, Shift_JIS"
+          value={job.encoding ?? ''}
+          readOnly={locked.includes('encoding')}
+          onChange={e => change({ encoding: e.target.value })}
+        />
+      )}
+    </FlowBody>
+  )
+}
+
+interface ListedProps extends Omit<Props, 'base'> {
+  catalog: Catalog
+  file?: JobFile
+  locked: readonly string[]
+  parts?: readonly CustomPart[]
+  checkAgain: () => void
+}
+
+/** A source that lists its tables. Those of a database have a panel, which Edit job always shows. */
+function ListedSource({ job, change, original, catalog, file, locked, parts, checkAgain }: ListedProps) {
+  const t = useText()
+  const [filters, setFilters] = useFilters(['table'])
+  const [first] = useState(job) // the list keeps its order while tables are changed
+  const [leftOut] = useState(() => new Map<string, TableChoice>()) // a table that is chosen again gets its masks back
+  const custom = useMemo(() => customTransforms(parts), [parts])
+  const tables = useMemo(() => inOrder(catalog, first, original, custom), [catalog, first, original, custom])
+  const prefix = useTargetPrefix(job)
+  const isDatabase = catalog.kind === 'database'
+
+  const chosen = new Set(job.tables)
+  const choiceFor = (table: string) => (chosen.has(table) ? choiceOf(job, table) : (leftOut.get(table) ?? choiceOf(original, table)))
+  const choose = (names: string[]) => {
+    for (const table of job.tables) leftOut.set(table, choiceOf(job, table))
+    change(withTables(names, choiceFor))
+  }
+  const setChoice = (name: string, choice: TableChoice) => {
+    const names = chosen.has(name) ? job.tables : [...job.tables, name]
+    change(withTables(names, table => (table === name ? choice : choiceOf(job, table))))
+  }
+  const selection = { chosen: job.tables, choose, locked: locked.includes('tables') }
+  const open = (table?: ListedTable) => setFilters({ table: table?.name })
+  const opened = isDatabase ? (tableNamed(tables, filters.table) ?? (original && tables[0])) : undefined
+  const fields = isDatabase && <JobFields {...{ job, change, tables, prefix, locked }} isSaved={!!original} />
+  const incomplete = catalog.more && <p className="waiting">{t('more')}</p>
+
+  if (!opened) {
+    const lead = catalog.checked ? t('lead', { source: job.source }) : isDatabase && t('leadWithoutEstimates')
+    return (
+      <FlowBody title={t(original ? 'tables' : 'choose')} lead={lead}>
+        {fields}
+        {incomplete}
+        {!tables.length && <p>{t('noTables')}</p>}
+        {tables.length > 0 && <CheckedTables {...{ job, catalog, tables, checkAgain }} {...selection} open={isDatabase ? open : undefined} />}
+      </FlowBody>
+    )
+  }
+  return (
+    <div className="shape">
+      <div className="shape-list">
+        <h1 tabIndex={-1}>{t('tables')}</h1>
+        {fields}
+        {incomplete}
+        <ShapedTables {...{ job, original, tables, custom, prefix, opened, open }} {...selection} />
+      </div>
+      <TablePanel
+        key={opened.name}
+        {...{ job, tables, prefix, file, locked, checkAgain }}
+        table={opened}
+        choice={choiceFor(opened.name)}
+        saved={choiceOf(original, opened.name)}
+        change={choice => setChoice(opened.name, choice)}
+        custom={custom.get(opened.name) ?? []}
+        isSql={!!catalog.sql}
+        close={original ? undefined : () => open()}
+      />
+    </div>
+  )
+}
+
+/** Finds the table of a link, which may have the database before its name. */
+function tableNamed(tables: readonly ListedTable[], name: string): ListedTable | undefined {
+  if (!name) return undefined
+  return tables.find(table => table.name === name || table.label === name) ?? tables.find(table => name.endsWith(`.${table.label}`))
+}
+
+/** Lists the tables. In Edit job, the changed ones come first, then those with choices, then the others that the job reads. */
+function inOrder(catalog: Catalog, job: Guided, original: Guided | undefined, custom: ReadonlyMap<string, unknown>): ListedTable[] {
+  const tables = listTables(catalog.tables, [...job.tables, ...(original?.tables ?? [])])
+  if (!original) return tables
+  const changes = changedTables(job, original)
+  const chosen = new Set(job.tables)
+  const rank = ({ name }: ListedTable) => {
+    if (changes.has(name)) return 0
+    if (custom.has(name) || Object.keys(choiceOf(job, name)).length > 0) return 1
+    return chosen.has(name) ? 2 : 3
+  }
+  return tables.sort((a, b) => rank(a) - rank(b))
+}
+
+/** What stands before the names of the targets: a schema or a folder. It is empty until the target is chosen. */
+function useTargetPrefix({ target, within }: Guided): string {
+  const catalog = useCatalog(target, {}).data
+  if (!catalog || !within) return ''
+  if (catalog.kind === 'files') return within.replace(/\/*$/, '/')
+  return catalog.schemas ? `${within}.` : ''
 }
