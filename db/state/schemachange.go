@@ -252,10 +252,12 @@ func (j *Jobs) AcceptedSchemas(ctx context.Context, owner, jobID string, pipelin
 	out := AcceptedSchemas{Decisions: map[string]schemachange.Decision{}}
 	const definitions = "SELECT definitions FROM accepted_schema WHERE owner = ? AND pipeline_id = ?"
 	stored, err := list(ctx, j, (*row).blob, definitions, owner, pipeline)
-	if err != nil || len(stored) == 0 {
+	if err != nil {
 		return out, err
 	}
-	out.Definitions = stored[0]
+	if len(stored) > 0 { // otherwise the decisions are about tables that have moved here from another pipeline
+		out.Definitions = stored[0]
+	}
 	changes, err := j.schemaChanges(ctx, "c.owner = ? AND c.pipeline_id = ? AND c.decision <> ''", owner, pipeline)
 	if err != nil || len(changes) == 0 {
 		return out, err

@@ -69,10 +69,13 @@ func withAcceptedSchemas(ctx context.Context, file *job.File, common plugin.Job,
 		return plain, plainErr
 	}
 	r := &schemaReviewer{policy: env.SchemaChanges, plain: plain}
-	for i := range file.Source {
-		accepted, err := common.AcceptedSchemas(ctx, i+1)
+	for pipeline := 1; ; pipeline++ { // earlier runs may have had more sources
+		accepted, err := common.AcceptedSchemas(ctx, pipeline)
 		if err != nil {
 			return nil, fmt.Errorf("read the schemas of earlier runs: %w", err)
+		}
+		if pipeline > len(file.Source) && len(accepted.Tables) == 0 {
+			break
 		}
 		r.accepted = append(r.accepted, accepted)
 	}
@@ -119,8 +122,10 @@ func (r *schemaReviewer) review(pipeline int, source *SourceNode) *SchemaReview 
 		return nil
 	}
 	out := &SchemaReview{Owner: before.Owner, Partial: before.Partial}
-	next := map[string]*record.Schema{}
-	maps.Copy(next, before.Tables) // a table that returns to the job finds its old target
+	stored := before.Tables
+	before.Tables = r.movedTo(source)
+	maps.Copy(before.Tables, stored)
+	next := maps.Clone(before.Tables) // a table that returns to the job finds its old target
 	for _, t := range source.Tables {
 		name := t.Table()
 		masked := r.plain == nil || r.plain.Pipelines[pipeline-1].Masked(name)
@@ -134,12 +139,32 @@ func (r *schemaReviewer) review(pipeline int, source *SourceNode) *SchemaReview 
 			next[name] = t
 		}
 	}
-	if !maps.Equal(next, before.Tables) {
+	if !maps.Equal(next, stored) {
 		for _, name := range slices.Sorted(maps.Keys(next)) {
 			out.Accepted = append(out.Accepted, next[name])
 		}
 	}
 	return out
+}
+
+// movedTo returns the definitions of a source's tables that are stored for pipelines that no longer read them, as after the sources
+// were reordered.
+func (r *schemaReviewer) movedTo(source *SourceNode) map[string]*record.Schema {
+	moved := map[string]*record.Schema{}
+	for i, accepted := range r.accepted {
+		stillRead := map[string]bool{}
+		if r.plain != nil && i < len(r.plain.Pipelines) {
+			for _, t := range r.plain.Pipelines[i].Source.Tables {
+				stillRead[t.Table()] = true
+			}
+		}
+		for _, t := range source.Tables {
+			if old := accepted.Tables[t.Table()]; old != nil && !stillRead[t.Table()] {
+				moved[t.Table()] = old
+			}
+		}
+	}
+	return moved
 }
 
 // driftOf decides what a run does about the present definition of a table. It returns nil if it need not do anything.

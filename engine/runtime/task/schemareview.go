@@ -26,6 +26,12 @@ func AcceptedSchemas(jobs *state.Jobs, job plugin.Job) func(context.Context, int
 			return out, err
 		}
 		stored, err := jobs.AcceptedSchemas(ctx, out.Owner, job.ID, int64(pipeline))
+		if err != nil {
+			return out, err
+		}
+		noCursors, err := jobs.NoCursors(ctx, job.ID)
+		out.Decisions = stored.Decisions
+		out.Partial = stored.Late || noCursors
 		if err != nil || stored.Definitions == nil {
 			return out, err
 		}
@@ -37,10 +43,7 @@ func AcceptedSchemas(jobs *state.Jobs, job plugin.Job) func(context.Context, int
 		for _, t := range tables {
 			out.Tables[t.Table()] = t.Freeze()
 		}
-		noCursors, err := jobs.NoCursors(ctx, job.ID)
-		out.Decisions = stored.Decisions
-		out.Partial = stored.Late || noCursors
-		return out, err
+		return out, nil
 	}
 }
 
