@@ -346,16 +346,33 @@ type JobVersion struct {
 	Version int64  `json:"version"`
 	SavedBy string `json:"saved_by"`
 	SavedMS int64  `json:"saved_ms"`
+	Note    string `json:"note,omitempty"` // only from NotedVersions
 }
 
 // JobVersions returns the versions of a saved job, or of all if name is empty, the newest first.
 func (j *Jobs) JobVersions(ctx context.Context, name string) ([]JobVersion, error) {
+	return j.jobVersions(ctx, name, "''")
+}
+
+// NotedSubmit is SavedJob.Job: what a version starts, and what its author has said about it.
+type NotedSubmit struct {
+	Submit
+	Note string `json:",omitempty"`
+}
+
+// NotedVersions is JobVersions with the notes, for which it reads the file of each version.
+func (j *Jobs) NotedVersions(ctx context.Context, name string) ([]JobVersion, error) {
+	return j.jobVersions(ctx, name, "coalesce(job_json ->> 'Note', '')")
+}
+
+// jobVersions reads versions. note is the SQL expression for their notes.
+func (j *Jobs) jobVersions(ctx context.Context, name, note string) ([]JobVersion, error) {
 	if _, err := j.query(ctx, hasSavedJobs); errors.Is(err, ErrUpgrading) {
 		return []JobVersion{}, nil
 	}
-	return list(ctx, j, func(r *row) JobVersion { return JobVersion{r.text(), r.number(), r.text(), r.number()} },
-		`SELECT name, version, owner, changed_ms FROM job_version WHERE ? IN ('', name)
-		UNION ALL SELECT name, file_version, owner, changed_ms FROM schedule WHERE ? IN ('', name) ORDER BY 1, 2 DESC`, name, name)
+	return list(ctx, j, func(r *row) JobVersion { return JobVersion{r.text(), r.number(), r.text(), r.number(), r.text()} },
+		`SELECT name, version, owner, changed_ms, `+note+` FROM job_version WHERE ? IN ('', name)
+		UNION ALL SELECT name, file_version, owner, changed_ms, `+note+` FROM schedule WHERE ? IN ('', name) ORDER BY 1, 2 DESC`, name, name)
 }
 
 // JobOfVersion returns the Job that s had in a version, 0 for the current one, or ErrNotFound.

@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"strings"
 
+	"seikan/engine/manage/savedjob"
 	"seikan/web/api/chinese"
 )
 
@@ -46,5 +47,24 @@ func (j *JobCheck) translate(say func(string) string) {
 		for i := range j.Plan.Vertices {
 			j.Plan.Vertices[i].Delivery = say(j.Plan.Vertices[i].Delivery)
 		}
+	}
+}
+
+// translateReview replaces the texts of a plan that have no code. r may be nil.
+func translateReview(r *savedjob.Review, say func(string) string) {
+	if r == nil {
+		return
+	}
+	r.Problem = say(r.Problem)
+	if r.Unmasked != nil {
+		for i, history := range r.Unmasked.Histories {
+			r.Unmasked.Histories[i] = say(history)
+		}
+	}
+}
+
+func translateRemoval(r savedjob.Removal, say func(string) string) {
+	for i := range r.Holdings {
+		r.Holdings[i].Reason = say(r.Holdings[i].Reason)
 	}
 }

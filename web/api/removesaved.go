@@ -2,10 +2,10 @@ package api
 
 import (
 	"cmp"
-	"context"
 	"net/http"
 	"strconv"
 
+	"seikan/db"
 	"seikan/db/state"
 	"seikan/engine/manage/savedjob"
 )
@@ -29,10 +29,12 @@ var (
 			if err != nil {
 				return savedjob.Removal{}, err
 			}
-			return s.Saved.PlanRemoval(c.ctx(), r)
+			removal, err := s.Saved.PlanRemoval(c.ctx(), r)
+			translateRemoval(removal, c.say)
+			return removal, err
 		}, removalParameters...)
-	ListCleanups = listOperation("Lists what has yet to be deleted after a saved job was changed or removed.",
-		func(ctx context.Context, jobs *state.Jobs) ([]state.Cleanup, error) { return jobs.Cleanups(ctx) })
+	ListCleanups = Operation{Summary: "Lists what has yet to be deleted after a saved job was changed or removed.",
+		Answer: []state.Cleanup{}, Do: (*API).cleanups}
 	DismissCleanup = serviceOperation("Ends a cleanup without deleting anything.", func(c *Call, s Services, _ none) (none, error) {
 		_, err := s.Saved.Dismiss(c.ctx(), c.Param("cleanup"))
 		return none{}, err
@@ -71,5 +73,19 @@ func (a *API) removeSavedJob(c *Call) error {
 	if len(removal.Slots)+len(removal.Followers) == 0 && !details {
 		return c.NoContent(http.StatusNoContent)
 	}
+	translateRemoval(removal, c.say)
 	return c.answer(removal)
+}
+
+// cleanups implements ListCleanups. Like a listOperation, it needs no master.
+func (a *API) cleanups(c *Call) error {
+	all, err := a.b.Jobs().Cleanups(db.StaleIfLeaderless(c.ctx(), func() bool { return true }))
+	if err != nil {
+		return err
+	}
+	for i := range all {
+		all[i].Name = c.say(all[i].Name)
+		all[i].Problem = c.say(all[i].Problem)
+	}
+	return c.answer(all)
 }

@@ -105,7 +105,9 @@ var (
 		return out, err
 	}, Parameter{"version", "Of the file. Default: the current one."})
 	SaveJob = serviceOperation("Saves a job file as the next version of a job, or changes its trigger.", func(c *Call, s Services, r savedjob.Request) (savedjob.Result, error) {
-		return s.Saved.Save(c.ctx(), r)
+		result, err := s.Saved.Save(c.ctx(), r)
+		translateReview(result.Plan, c.say)
+		return result, err
 	})
 	ActOnSavedJob = serviceOperation("Pauses, resumes, runs or starts over a saved job, or resumes or cancels its backfill.", func(c *Call, s Services, a savedjob.Action) (savedjob.Job, error) {
 		a.Name = c.Param("name")

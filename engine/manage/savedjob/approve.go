@@ -19,6 +19,9 @@ import (
 // NoDeletion is the Request.Delete that withdraws the deletions that an earlier save has requested.
 const NoDeletion = "none"
 
+// NoPlan is the Request.Plan of a change whose dry run has had no plan.
+const NoPlan = "none"
+
 // approved is a request that has passed its review.
 type approved struct {
 	basis  state.SavedJob // as it was reviewed
@@ -107,7 +110,7 @@ func (v *Service) approve(ctx context.Context, r Request, run state.Submit) (a a
 	}
 	misfit := v.checkPosition(ctx, p, true) // before the planner, which cannot continue from such a position
 	if misfit != nil && !p.resumes() && errors.Is(misfit, submit.ErrInvalid) {
-		a.review = notCompared(fmt.Sprintf("Its next start will be refused: %v.", misfit))
+		a.review = notCompared("start_refused", misfit.Error(), fmt.Sprintf("Its next start will be refused: %v.", misfit))
 		return a, a.check(r)
 	}
 	if misfit != nil {
@@ -269,7 +272,7 @@ func Continues(last state.Job, mode string) bool {
 // check refuses a request that was made for another plan, or names a deletion that the change does not offer.
 func (a approved) check(r Request) error {
 	var offered []string
-	digest := ""
+	digest := NoPlan
 	if a.review != nil {
 		digest = a.review.Digest
 		for _, o := range a.review.Deletions {

@@ -13,6 +13,9 @@ type Review struct {
 	// Compared is false if the effect is unknown. Note then says why, and Tables is empty.
 	Compared bool   `json:"compared"`
 	Note     string `json:"note,omitempty"`
+	// NoteCode identifies Note: unplanned, old_unplanned, unknown_writer or start_refused. Problem is the error that Note quotes.
+	NoteCode string `json:"note_code,omitempty"`
+	Problem  string `json:"problem,omitempty"`
 	// Digest changes with the saved job, its state and the schema of its source. See Request.Plan.
 	Digest    string          `json:"digest"`
 	Tables    []ReviewedTable `json:"tables"`
@@ -22,7 +25,8 @@ type Review struct {
 	// ReturnsTo is the version that resumes if the new one fails before writing.
 	ReturnsTo int64 `json:"returns_to_version,omitempty"`
 	// Warnings say where values from before a new mask stay, and how to delete them.
-	Warnings []string `json:"warnings,omitempty"`
+	Warnings []string  `json:"warnings,omitempty"`
+	Unmasked *Unmasked `json:"unmasked,omitempty"` // the facts of Warnings
 }
 
 // ReviewedTable is the effect of a change on one table of a source.
@@ -36,6 +40,11 @@ type ReviewedTable struct {
 	Remedy     string   `json:"remedy,omitempty"`   // of the obstacle
 	Targets    []string `json:"targets"`
 	NewTargets []string `json:"new_targets,omitempty"`
+	// ReasonCode identifies Reason: continues, full_copy, returns, added, removed, changed or changed_full_copy, and with out_of_sync
+	// would_duplicate, cursor_would_duplicate, cannot_reread, target_behind or began_earlier.
+	ReasonCode string   `json:"reason_code"`
+	AppendOnly []string `json:"append_only,omitempty"` // the targets that would get rows twice
+	TableDetails
 	// MirrorDeletes indicates that env.mirror deletes the rows that the new version does not write, without a request.
 	MirrorDeletes bool `json:"mirror_deletes,omitempty"`
 	// Rows estimates how many rows are copied. It is omitted if that is unknown.
@@ -53,6 +62,7 @@ type Offer struct {
 	Effect    string `json:"effect"`  // as a sentence
 	IfKept    string `json:"if_kept"` // as a sentence
 	Requested bool   `json:"requested"`
+	Unmasked  bool   `json:"unmasked,omitempty"` // the data lacks the new masks
 }
 
 // StaleError is the refusal of a request whose Plan is not the present one. It is a state.ErrConflict.
@@ -90,10 +100,13 @@ func UnapprovedReviewOf(name string, o Outcome) *Review {
 // reviewOf describes the outcome of a trial. name is that of the job, for commands in remedies.
 func reviewOf(name string, o Outcome) *Review {
 	if !o.Compared {
-		return notCompared(o.whyNotCompared())
+		return o.notCompared()
 	}
 	r := &Review{Compared: true, Digest: o.Digest, Tables: []ReviewedTable{}, Deletions: []Offer{}}
 	r.Warnings = o.Unmasked.warnings(name, "")
+	if len(r.Warnings) > 0 {
+		r.Unmasked = &o.Unmasked
+	}
 	for _, t := range o.Tables {
 		r.Tables = append(r.Tables, t.reviewed(name, o.Streaming))
 		r.Restricts = r.Restricts || t.Restricts
@@ -107,9 +120,10 @@ func reviewOf(name string, o Outcome) *Review {
 }
 
 // notCompared returns the review of a change whose effect is unknown, and which may therefore withhold data.
-func notCompared(note string) *Review {
+func notCompared(code, problem, note string) *Review {
 	digest := change.Digest("not compared")
-	return &Review{Note: note, Digest: digest, Tables: []ReviewedTable{}, Deletions: []Offer{}, Restricts: true}
+	return &Review{Note: note, NoteCode: code, Problem: problem, Digest: digest, Tables: []ReviewedTable{}, Deletions: []Offer{},
+		Restricts: true}
 }
 
 func (r *Review) markRequested(deletions []change.Deletion) {
@@ -118,15 +132,18 @@ func (r *Review) markRequested(deletions []change.Deletion) {
 	}
 }
 
-func (o Outcome) whyNotCompared() string {
+// notCompared returns the review of an outcome without a comparison.
+func (o Outcome) notCompared() *Review {
 	const effect = "The effect of the change is unknown, and the job keeps its position or cursor"
 	switch {
 	case o.Problem != "":
-		return fmt.Sprintf("%s. Save the file again before its first run to compare it. It cannot be planned: %s", effect, o.Problem)
+		note := fmt.Sprintf("%s. Save the file again before its first run to compare it. It cannot be planned: %s", effect, o.Problem)
+		return notCompared("unplanned", o.Problem, note)
 	case o.OldProblem != "":
-		return fmt.Sprintf("%s. The version that last ran cannot be planned: %s", effect, o.OldProblem)
+		note := fmt.Sprintf("%s. The version that last ran cannot be planned: %s", effect, o.OldProblem)
+		return notCompared("old_unplanned", o.OldProblem, note)
 	}
-	return effect + ". Its state does not say which version wrote it."
+	return notCompared("unknown_writer", "", effect+". Its state does not say which version wrote it.")
 }
 
 func (t TriedTable) reviewed(job string, streaming bool) ReviewedTable {
@@ -135,6 +152,9 @@ func (t TriedTable) reviewed(job string, streaming bool) ReviewedTable {
 		Table:         t.Table,
 		Change:        string(t.Kind),
 		Reason:        t.reason(),
+		ReasonCode:    t.reasonCode(),
+		AppendOnly:    t.AppendOnly,
+		TableDetails:  t.Details,
 		Obstacle:      string(t.Obstacle),
 		Remedy:        t.remedy("seikan job", job, streaming),
 		Targets:       t.Targets,
@@ -149,39 +169,54 @@ func (t TriedTable) reviewed(job string, streaming bool) ReviewedTable {
 	return out
 }
 
-func (t TriedTable) reason() string {
+// reasonCode returns ReviewedTable.ReasonCode.
+func (t TriedTable) reasonCode() string {
 	switch {
 	case t.Doubted:
-		return "The job began before release 0.3.0, so its targets get only new data."
+		return "began_earlier"
 	case t.Returns && t.Kind == change.OutOfSync:
-		return "A target lacks rows, but copying it again would duplicate the rows of another one."
+		return "target_behind"
 	case t.Returns:
-		return "It continues where its targets left off, or is copied again if they are empty."
+		return "returns"
 	case t.Kind == change.Unchanged && t.KeepsState:
-		return "It continues from its position."
+		return "continues"
 	case t.Kind == change.Unchanged:
-		return "Every run copies it in full."
-	case t.Kind == change.Added:
-		return "It is new to the job."
-	case t.Kind == change.Removed:
-		return "It is no longer read, and its targets are kept."
+		return "full_copy"
+	case t.Kind == change.Added || t.Kind == change.Removed:
+		return string(t.Kind)
+	case t.Obstacle == change.WouldDuplicate && slices.Contains(t.Aspects, change.Cursor):
+		return "cursor_would_duplicate"
+	case t.Obstacle != "":
+		return string(t.Obstacle)
+	case !t.KeepsState:
+		return "changed_full_copy"
 	}
+	return "changed"
+}
+
+// reasonSentences have the sentence of each ReviewedTable.ReasonCode.
+var reasonSentences = map[string]string{
+	"began_earlier":          "The job began before release 0.3.0, so its targets get only new data.",
+	"target_behind":          "A target lacks rows, but copying it again would duplicate the rows of another one.",
+	"returns":                "It continues where its targets left off, or is copied again if they are empty.",
+	"continues":              "It continues from its position.",
+	"full_copy":              "Every run copies it in full.",
+	"added":                  "It is new to the job.",
+	"removed":                "It is no longer read, and its targets are kept.",
+	"cannot_reread":          "Its {aspects} changed, but the source cannot read it again.",
+	"cursor_would_duplicate": "Its {aspects} changed, so its runs fail instead of duplicating the rows of {targets}.",
+	"would_duplicate":        "Its {aspects} changed, but copying it again would duplicate the rows of {targets}.",
+	"changed_full_copy":      "Its {aspects} changed, and every run copies it in full.",
+	"changed":                "Its {aspects} changed.",
+}
+
+func (t TriedTable) reason() string {
 	var aspects []string
 	for _, aspect := range t.Aspects {
 		aspects = append(aspects, string(aspect))
 	}
-	changed := "Its " + inWords(aspects) + " changed"
-	switch {
-	case t.Obstacle == change.CannotReread:
-		return changed + ", but the source cannot read it again."
-	case t.Obstacle == change.WouldDuplicate && slices.Contains(t.Aspects, change.Cursor):
-		return fmt.Sprintf("%s, so its runs fail instead of duplicating the rows of %s.", changed, inWords(t.AppendOnly))
-	case t.Obstacle == change.WouldDuplicate:
-		return fmt.Sprintf("%s, but copying it again would duplicate the rows of %s.", changed, inWords(t.AppendOnly))
-	case !t.KeepsState:
-		return changed + ", and every run copies it in full."
-	}
-	return changed + "."
+	values := strings.NewReplacer("{aspects}", inWords(aspects), "{targets}", inWords(t.AppendOnly))
+	return values.Replace(reasonSentences[t.reasonCode()])
 }
 
 // remedy returns what overcomes the obstacle. jobs is the command for the job's kind of state.
@@ -212,7 +247,7 @@ func inWords(words []string) string {
 
 // offerOf describes a deletion. masks reports that the masks of its table have changed.
 func offerOf(d change.Deletion, masks bool) Offer {
-	o := Offer{ID: d.ID(), Kind: string(d.Kind), Target: d.Target, Column: d.Column}
+	o := Offer{ID: d.ID(), Kind: string(d.Kind), Target: d.Target, Column: d.Column, Unmasked: masks}
 	switch d.Kind {
 	case change.DeleteRows:
 		o.Effect = fmt.Sprintf("Delete the rows of %s that the new version does not write.", d.Target)

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+	"unicode/utf8"
 
 	"seikan/db/state"
 	"seikan/engine/foundation/secret"
@@ -37,10 +38,12 @@ type Request struct {
 	// Delete has the IDs of the deletions to carry out with this change, from those that a dry run offers. Without any, the
 	// request of an earlier save remains for the tables whose change is the same; ["none"] withdraws it.
 	Delete []string `json:"delete,omitempty"`
-	// Plan is the digest of the plan that was reviewed. The request is refused if the plan has changed since.
+	// Plan is the digest of the plan that was reviewed, or none if there was none. The request is refused if the plan has changed since.
 	Plan string `json:"plan,omitempty"`
 	// Compare asks for a plan even if the file is unchanged. It then offers what earlier changes have left in the targets.
 	Compare bool `json:"compare,omitempty"`
+	// Note says what has changed, and why. It is stored with the new version, if there is one.
+	Note string `json:"note,omitempty"`
 	// Hook, if set, replaces the sealed target of --on-failure and ends a pause, as seikan schedule does.
 	Hook *string `json:"-"`
 }
@@ -50,6 +53,8 @@ type Result struct {
 	Job
 	Change string `json:"change"` // created, changed or unchanged
 	Starts bool   `json:"starts"` // the job starts or restarts because of the change
+	// NewVersion is the version that the file becomes. It is omitted if the file is unchanged.
+	NewVersion int64 `json:"new_version,omitempty"`
 	// Plan is what the change does to the targets. It is omitted if the file is unchanged, or the job has nothing to continue.
 	Plan *Review `json:"plan,omitempty"`
 }
@@ -60,6 +65,7 @@ const Later = "later"
 const (
 	maxName = 255 // bytes
 	maxFile = 1 << 20
+	maxNote = 200 // characters
 	// maxReviews is how often a request is reviewed while others change its job.
 	maxReviews = 3
 )
@@ -68,6 +74,9 @@ const (
 func (v *Service) Save(ctx context.Context, r Request) (out Result, err error) {
 	if !slices.Contains([]string{"", Resume, StartOver, Later}, r.Apply) {
 		return out, submit.Invalid("apply: expected resume, start_over or later, not %.70q", r.Apply)
+	}
+	if utf8.RuneCountInString(r.Note) > maxNote || strings.ContainsFunc(r.Note, unicode.IsControl) {
+		return out, submit.Invalid("note: expected one line of at most %d characters", maxNote)
 	}
 	if r.Hook == nil { // seikan schedule works with all releases, and has no limit
 		if max(len(r.Text), len(r.Resolved)) > maxFile {
@@ -109,6 +118,9 @@ func (v *Service) saveReviewed(ctx context.Context, r Request, run state.Submit)
 			Job:    viewOf(s, schedule.Facts{Now: v.Now()}),
 			Change: "changed",
 			Starts: s.Request != stored.Request && !s.Paused,
+		}
+		if s.Job != stored.Job {
+			out.NewVersion = stored.Version + 1
 		}
 		if s.Version == 0 {
 			out.Change = "created"
@@ -184,7 +196,7 @@ func (v *Service) edit(ctx context.Context, s *state.SavedJob, r Request, run st
 		s.Alert = *r.Hook
 		s.Paused = false
 	}
-	if err := v.setFile(ctx, s, run); err != nil {
+	if err := v.setFile(ctx, s, run, r.Note); err != nil {
 		return err
 	}
 	if run.Mode != streaming || r.Hook != nil {
@@ -194,7 +206,7 @@ func (v *Service) edit(ctx context.Context, s *state.SavedJob, r Request, run st
 }
 
 // setFile gives a saved job a new file, unless the current version has the same one.
-func (v *Service) setFile(ctx context.Context, s *state.SavedJob, run state.Submit) error {
+func (v *Service) setFile(ctx context.Context, s *state.SavedJob, run state.Submit, note string) error {
 	if s.Version > 0 {
 		current, err := v.runOf(ctx, *s, 0)
 		if err != nil {
@@ -205,7 +217,7 @@ func (v *Service) setFile(ctx context.Context, s *state.SavedJob, run state.Subm
 			return err
 		}
 	}
-	text, err := json.Marshal(run)
+	text, err := json.Marshal(state.NotedSubmit{Submit: run, Note: secret.Mask(strings.TrimSpace(note))})
 	if err != nil {
 		return err
 	}

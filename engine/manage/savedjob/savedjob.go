@@ -201,7 +201,7 @@ func (v *Service) Show(ctx context.Context, r Ref) (out Details, err error) {
 	if out.Followers, err = v.followersOf(ctx, s); err != nil {
 		return out, err
 	}
-	out.Versions, err = v.Jobs.JobVersions(ctx, s.Name)
+	out.Versions, err = v.Jobs.NotedVersions(ctx, s.Name)
 	return out, err
 }
 

@@ -58,6 +58,8 @@ type TriedTable struct {
 	// Returns indicates that the table continues where an earlier version has left its targets.
 	Returns bool `json:"returns,omitempty"`
 	Doubted bool `json:"doubted,omitempty"` // see incremental.Continued
+
+	Details TableDetails `json:"details,omitzero"`
 }
 
 // Planner carries out trials where the job's runs are planned: on the master, or in local mode.
@@ -244,6 +246,9 @@ func (o *Outcome) compare(before change.Version, built *plan.Plan) error {
 			return err
 		}
 		t := TriedTable{TableChange: c, KeepsState: is[id].KeepsState, Digest: change.Digest(string(both))}
+		if len(c.Aspects) > 0 {
+			t.Details = detailsOf(built.Pipelines[c.Pipeline-1], was[id], is[id])
+		}
 		// Rows are deleted by the pass that copies a table again, if its targets can do that.
 		copied := c.Kind == change.Added || c.Kind == change.CopiedAgain
 		if prunes := copied && t.KeepsState && built.Pipelines[c.Pipeline-1].Prunes(c.Table) != nil; !prunes {
