@@ -1,10 +1,15 @@
-import type { JobFile } from '../api/client'
+import type { JobFile, SavedRequest } from '../api/client'
 
-/** A new file for a saved job, and the version from which it was made. */
+/** A new file for a saved job. */
 export interface Proposal {
   name: string
+  /** The version from which the file was made, or 0 if the job has only been submitted so far. */
   version: number
   file: Pick<JobFile, 'text' | 'format' | 'variables' | 'based_on'>
+  /** The trigger and labels, if they are saved with the file. */
+  settings?: Partial<SavedRequest>
+  /** The earlier version whose file this is. Its secrets are restored with it. */
+  restores?: number
   /** Called once the file is saved. */
   done?: () => void
 }
@@ -25,3 +30,6 @@ export const restorePath = (name: string, version: number) => `${reviewPath(name
 
 /** The page on which a run's schema changes are approved or ignored. */
 export const schemaPath = (job: string) => `/jobs/${job}/schema`
+
+/** The page of what has yet to be deleted after jobs were changed or deleted. */
+export const cleanupsPath = '/cleanups'

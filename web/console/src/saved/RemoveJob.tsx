@@ -1,40 +1,101 @@
+import { useQuery } from '@tanstack/react-query'
+import { CheckIcon, RotateCcwIcon, UnplugIcon } from 'lucide-react'
 import { useState } from 'react'
 import { useNavigate } from 'react-router'
 
-import { api, type SavedDetails } from '../api/client'
-import type { components } from '../api/schema'
+import { api, type Problem, type SavedDetails } from '../api/client'
+import { get } from '../api/queries'
+import { Failure } from '../components/Blank'
+import { Command } from '../components/Command'
 import { FormDialog } from '../components/FormDialog'
-import { notifyUntilClosed } from '../components/Notice'
-import { useText } from './text'
+import { notify, notifyUntilClosed } from '../components/Notice'
+import { useFormat } from '../i18n/format'
+import { useLanguage } from '../i18n/language'
+import { Bones } from '../job/Bones'
+import { type Holding, Holdings, isSlot } from '../review/Holdings'
+import { Effect, Warning } from '../review/parts'
+import { cleanupsPath } from '../review/paths'
+import { isRunning } from '../review/plan'
+import { useText } from '../review/text'
+import { pinned } from '../review/usePlan'
 
-/** Asks before it deletes a saved job, and then says what became of the job's replication slots. */
+/** What the cluster keeps for a job, and deletes only on request. */
+const isPurgeable = (holding: Holding) => ['cursors', 'rejected_rows', 'alert_rule'].includes(holding.kind)
+
+/** Lists what a saved job holds, and deletes the job. What cannot be released yet is then shown among the cleanups. */
 export function RemoveJob({ job, close }: { job: SavedDetails; close: () => void }) {
   const t = useText()
+  const format = useFormat()
   const navigate = useNavigate()
   const [keepSlot, setKeepSlot] = useState(false)
-  const describe = ({ slot, server, dropped, reason, statement, unusable_savepoints }: components['schemas']['SavedSlotOutcome']) => {
-    if (!dropped) return t('slotKept', { slot, server, reason: reason ?? '', statement: statement ?? '' })
-    if (!unusable_savepoints?.length) return t('slotDropped', { slot, server })
-    return t('slotDroppedWithSavepoints', { slot, server, savepoints: unusable_savepoints.join(', ') })
-  }
+  const [keepState, setKeepState] = useState(false)
+  const [running] = useState(isRunning(job))
+  const outlives = running && job.trigger !== 'continuous' // such a run is not stopped, and needs the state
+  const paramsFor = (purge: boolean) => ({ path: { name: job.name }, query: { keep_slot: `${keepSlot}`, purge: `${purge}` } })
+  const purges = !keepState && !outlives
+  const { data, error, isFetching, refetch } = useQuery<Holding[], Problem>({
+    queryKey: ['holdings', paramsFor(purges), useLanguage()],
+    queryFn: async () => (await get('/saved-jobs/{name}/holdings', { params: paramsFor(purges) })).holdings ?? [],
+    ...pinned,
+  })
+  const holdings = data ?? []
+  const slots = holdings.filter(isSlot)
+
   const remove = async () => {
-    const { data } = await api.DELETE('/saved-jobs/{name}', { params: { path: { name: job.name }, query: { keep_slot: `${keepSlot}` } } })
-    if (data?.slots?.length) notifyUntilClosed(data.slots.map(describe).join(' '))
-    await navigate('/jobs')
+    const { path, query } = paramsFor(purges && holdings.some(isPurgeable)) // never more than the list has shown
+    const { data: removal } = await api.DELETE('/saved-jobs/{name}', { params: { path, query: { ...query, details: 'true' } } })
+    const after = removal?.holdings ?? []
+    const pending = after.some(holding => holding.outcome === 'pending')
+    const kept = after.find(holding => isSlot(holding) && holding.outcome === 'kept')
+    const freed = after.find(holding => isSlot(holding) && holding.outcome === 'released')
+    if (kept) notifyUntilClosed(t('deletedSlotKept', { job: job.name, server: kept.server ?? '', statement: kept.statement ?? '' }))
+    else if (pending) notify(t('deletedPending', { job: job.name }))
+    else if (freed) notify(t('deletedFreed', { job: job.name, size: format.bytes(freed.bytes ?? 0), server: freed.server ?? '' }))
+    else notify(t('jobDeleted', { job: job.name }))
+    await navigate(pending ? cleanupsPath : '/jobs')
   }
   return (
-    <FormDialog title={t('removeTitle', { job: job.name })} close={close} send={remove} action={t('remove')} keep={t('keepJob')} destructive>
-      <p>{t('removeEffect')}</p>
-      <p>{t('removeHint')}</p>
-      {job.job_mode === 'STREAMING' && (
-        <>
-          <p>{t('removeSlot')}</p>
-          <label className="check">
-            <input type="checkbox" checked={keepSlot} onChange={() => setKeepSlot(!keepSlot)} />
-            {t('keepSlot')}
-          </label>
-        </>
+    <FormDialog
+      title={t('deleteTitle', { job: job.name })}
+      close={close}
+      send={remove}
+      action={t('deleteJob')}
+      keep={t('keepJob')}
+      disabled={isFetching}
+      destructive
+      broad
+    >
+      {running && <p className="dim">{t(outlives ? 'runContinues' : 'runStops')}</p>}
+      {slots.map(slot => slot.outcome === 'pending' && <PendingSlot key={`${slot.server} ${slot.name}`} slot={slot} />)}
+      {error && <Failure title={t('holdingsFailed')} error={error} retry={() => void refetch()} />}
+      {data ? <Holdings job={job} holdings={data} /> : !error && <Bones lines={4} />}
+      {(slots.length > 0 || keepSlot || error) && (
+        <label className="check">
+          <input type="checkbox" checked={keepSlot} onChange={() => setKeepSlot(!keepSlot)} />
+          {t('keepSlot')}
+        </label>
       )}
+      {holdings.some(isPurgeable) && !outlives && (
+        <label className="check">
+          <input type="checkbox" checked={keepState} onChange={() => setKeepState(!keepState)} />
+          {t('keepState')}
+        </label>
+      )}
+      <ul className="effects">
+        <Effect icon={CheckIcon}>{t('targetsKept')}</Effect>
+        <Effect icon={RotateCcwIcon}>{t(slots.some(slot => slot.outcome !== 'kept') ? 'losesPosition' : 'cannotUndo')}</Effect>
+      </ul>
     </FormDialog>
+  )
+}
+
+function PendingSlot({ slot }: { slot: Holding }) {
+  const t = useText()
+  return (
+    <Warning icon={UnplugIcon} title={t('slotPending')}>
+      <p className="refusal">{slot.reason}</p>
+      <p>{t('slotPendingHint', { server: slot.server ?? '' })}</p>
+      {slot.statement && <Command text={slot.statement} />}
+    </Warning>
   )
 }

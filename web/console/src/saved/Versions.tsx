@@ -1,14 +1,14 @@
 import { useState } from 'react'
+import { useNavigate } from 'react-router'
 
-import { api, type SavedDetails } from '../api/client'
+import type { SavedDetails } from '../api/client'
 import { useGet } from '../api/queries'
 import { Choice } from '../components/Choice'
-import { FormDialog } from '../components/FormDialog'
 import { RoleButton } from '../components/RoleButton'
 import { useFormat } from '../i18n/format'
 import { Changes, Code } from '../job/code/Code'
 import { around, diff } from '../job/code/diff'
-import { ApplyChoice } from './SaveDialog'
+import { restorePath } from '../review/paths'
 import { useText } from './text'
 
 function useVersion(name: string, version: number | undefined) {
@@ -20,23 +20,22 @@ function useVersion(name: string, version: number | undefined) {
 export function Versions({ job }: { job: SavedDetails }) {
   const t = useText()
   const format = useFormat()
+  const navigate = useNavigate()
   const [chosen, choose] = useState(job.version)
   const [shown, show] = useState<'changes' | 'file'>('changes')
-  const [apply, setApply] = useState<string>()
   const previous = job.versions.find(v => v.version < chosen)?.version
   const file = useVersion(job.name, chosen)
   const before = useVersion(job.name, previous)
-  const hasPosition = job.job_mode === 'STREAMING' && !!job.last_job_id
   const changes = file && before && shown === 'changes' ? around(diff(before.text, file.text)) : undefined
-  const restore = () => api.POST('/saved-jobs', { body: { name: job.name, restore_version: chosen, if_version: job.version, apply: hasPosition ? apply : undefined } })
   return (
     <div className="versions">
       <ul>
-        {job.versions.map(({ version, saved_ms, saved_by }) => (
+        {job.versions.map(({ version, saved_ms, saved_by, note }) => (
           <li key={version}>
             <button type="button" aria-pressed={version === chosen} onClick={() => choose(version)}>
               <b>{t('version', { version })}</b>
               {version === job.version && <span className="tag">{t('latest')}</span>}
+              {note && <q>{note}</q>}
               <span>{t('savedBy', { time: format.time(saved_ms), user: saved_by || '–' })}</span>
             </button>
           </li>
@@ -58,7 +57,7 @@ export function Versions({ job }: { job: SavedDetails }) {
             t('file')
           )}
           {chosen !== job.version && (
-            <RoleButton needs="operator" className="small" onClick={() => setApply('resume')}>
+            <RoleButton needs="operator" className="small" onClick={() => void navigate(restorePath(job.name, chosen))}>
               {t('restoreAsk')}
             </RoleButton>
           )}
@@ -66,12 +65,6 @@ export function Versions({ job }: { job: SavedDetails }) {
         {file && !changes && <Code text={file.text} format={file.format} label={t('file')} />}
         {file && changes && (changes.length ? <Changes changes={changes} format={file.format} label={t('changes', { version: previous ?? 0 })} /> : <p className="blank">{t('onlySecrets')}</p>)}
       </div>
-      {apply && (
-        <FormDialog title={t('restoreTitle', { version: chosen })} close={() => setApply(undefined)} send={restore} action={t('restore')} destructive={apply === 'start_over'}>
-          <p>{t('restoreEffect')}</p>
-          {hasPosition && <ApplyChoice value={apply} choose={setApply} />}
-        </FormDialog>
-      )}
     </div>
   )
 }

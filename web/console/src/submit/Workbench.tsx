@@ -6,6 +6,7 @@ import type { JobCheck, JobProblem } from '../api/client'
 import { keyOf, queries, useGet } from '../api/queries'
 import { Editor, replace } from '../editor/Editor'
 import { change, goTo, mark } from '../editor/marks'
+import { propose } from '../review/paths'
 import { SaveDialog } from '../saved/SaveDialog'
 import { Bar } from './Bar'
 import { useCheck } from './check'
@@ -46,11 +47,14 @@ export function Workbench({ restart }: { restart: () => void }) {
   const submission = useSubmit(draft, checks, show, forget)
   const preview = usePreview(draft)
   const [saving, setSaving] = useState<JobCheck>()
-  // The plan says what a run deletes. A job whose source does not exist yet has none, and can still be saved.
-  const save = () => void makePlan().then(checked => setSaving(checked?.answer))
   const saved = () => {
     forget()
     left.draft = undefined
+  }
+  const save = () => {
+    if (draft.saved) return void navigate(propose({ ...draft.saved, file: fileOf(draft), done: saved }))
+    // The plan says what a run deletes. A job whose source does not exist yet has none, and can still be saved.
+    void makePlan().then(checked => setSaving(checked?.answer))
   }
   const open = useCallback(
     (text: string, name: string) => {
@@ -119,7 +123,6 @@ export function Workbench({ restart }: { restart: () => void }) {
         <SaveDialog
           file={fileOf(draft)}
           name={saving.job_name}
-          edited={draft.saved}
           streaming={!!saving.streaming}
           deletes={saving.plan?.vertices.flatMap(v => v.deletes ?? []) ?? []}
           problem={saving.problems.find(p => !p.warning)?.message}

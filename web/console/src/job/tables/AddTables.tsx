@@ -1,40 +1,38 @@
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
+import { useNavigate } from 'react-router'
 
-import { api } from '../../api/client'
-import { alwaysNew, get } from '../../api/queries'
+import type { Problem } from '../../api/client'
+import { Failure } from '../../components/Blank'
 import { FormDialog, Refusal } from '../../components/FormDialog'
-import { check, isReady, routesOf } from '../../newjob/check'
-import { Mapping } from '../../newjob/Mapping'
 import { TablePicker } from '../../newjob/TablePicker'
-import { withTables } from './names'
-import { useText } from './text'
+import { propose } from '../../review/paths'
+import { useText } from '../../review/text'
+import { pinned } from '../../review/usePlan'
+import { extensionOf, type Extension, sharedRoute } from './extension'
 
-/** Returns the file of a saved job, the tables that it reads, and the others of its source. */
-async function survey(name: string) {
-  const { text, format, version } = await get('/saved-jobs/{name}', { params: { path: { name } } })
-  const file = { text, format, saved: name }
-  const [{ data: found }, now] = await Promise.all([api.POST('/editor/connection', { body: { ...file, kind: 'source', block: 0 } }), check(file)])
-  const read = new Set(routesOf(now).map(route => route.read))
-  const isRead = (table: string) => [...read].some(path => `.${path}`.endsWith(`.${table}`))
-  return { file, version, read, more: !!found?.more, tables: found?.tables.filter(table => !isRead(table)).map(table => ({ name: table })) }
-}
-
-/** Adds tables to a saved change data capture job, after showing where each one goes. */
+/** Chooses further tables for a saved change data capture job, and hands its new file to Review changes. */
 export function AddTables({ name, close }: { name: string; close: () => void }) {
   const t = useText()
+  const navigate = useNavigate()
   const [chosen, choose] = useState<string[]>([])
-  const { data: job, error } = useQuery({ queryKey: ['add tables', name], queryFn: () => survey(name), ...alwaysNew })
-  const text = job && withTables(job.file.text, chosen)
-  const checked = useQuery({ queryKey: ['added tables', name, text], queryFn: () => check({ ...job!.file, text: text! }), enabled: !!text && chosen.length > 0, ...alwaysNew })
-  const send = async () => isReady(checked.data, job?.read) && (await api.POST('/saved-jobs', { body: { name, text, format: job?.file.format, if_version: job?.version } }))
+  const { data: job, error, refetch } = useQuery<Extension | null, Problem>({
+    queryKey: ['add tables', name],
+    queryFn: () => extensionOf(name),
+    ...pinned,
+  })
+  const review = async () => {
+    if (!job) return
+    const file = await job.fileWith(chosen)
+    const shared = await sharedRoute(file, job.read)
+    if (shared) throw new Error(t('sharedTarget', { table: shared.source, target: shared.target }))
+    await navigate(propose({ name, version: job.version, file }))
+  }
   return (
-    <FormDialog drawer title={t('add')} close={close} send={send} action={t('add')}>
-      <p>{t('addEffect')}</p>
-      <Refusal error={job && !text ? t('noList') : (error ?? checked.error)?.message} />
-      {!error && (!job || text) && <TablePicker tables={job?.tables} more={job?.more} chosen={chosen} choose={choose} />}
-      {chosen.length > 0 && !checked.error && <Mapping checked={checked.data} except={job?.read} />}
-      {checked.data?.plan?.mirror && <p className="waiting">{t('mirrors')}</p>}
+    <FormDialog title={t('addTables')} close={close} send={review} action={t('review')} disabled={!chosen.length} broad>
+      {error && <Failure title={t('tablesFailed')} error={error} retry={() => void refetch()} />}
+      {job === null && <Refusal error={t('noList')} />}
+      {!error && job !== null && <TablePicker tables={job?.tables} more={job?.more} chosen={chosen} choose={choose} />}
     </FormDialog>
   )
 }

@@ -1,0 +1,60 @@
+import { HistoryIcon, TriangleAlertIcon } from 'lucide-react'
+import { Link } from 'react-router'
+
+import { useFormat } from '../i18n/format'
+import { Warning } from './parts'
+import { useText } from './text'
+import type { Trial } from './usePlan'
+
+type NoteCode = 'unplanned' | 'old_unplanned' | 'unknown_writer' | 'start_refused'
+
+/** Tells that somebody has saved the job since the version from which a file was made. */
+export function Overtaken({ trial: { job }, version }: { trial: Trial; version: number }) {
+  const t = useText()
+  const format = useFormat()
+  if (!job || job.version === version) return null
+  return (
+    <Warning icon={HistoryIcon} title={t('overtaken', { version: job.version, time: format.time(job.saved_ms), user: job.saved_by || '–' })}>
+      <p>{t('overtakenHint')}</p>
+    </Warning>
+  )
+}
+
+/** The warnings of a plan that are not about one of its rows. */
+export function Warnings({ trial: { job, result, check } }: { trial: Trial }) {
+  const t = useText()
+  const plan = result?.plan
+  const { histories = [], rejected, uncounted } = plan?.unmasked ?? {}
+  const failure = plan?.problem ? undefined : check?.problems.find(problem => !problem.warning)
+  return (
+    <>
+      {plan?.note_code && (
+        <Warning icon={TriangleAlertIcon} title={t(plan.note_code as NoteCode)}>
+          <p className="refusal">{plan.problem}</p>
+        </Warning>
+      )}
+      {failure && (
+        <Warning icon={TriangleAlertIcon} title={t('wouldFail')}>
+          <p className="refusal">{failure.message}</p>
+        </Warning>
+      )}
+      {histories.length > 0 && (
+        <Warning icon={TriangleAlertIcon} title={t('oldValues')}>
+          {histories.map(history => (
+            <p key={history}>{history}</p>
+          ))}
+        </Warning>
+      )}
+      {(rejected || uncounted) && (
+        <Warning icon={TriangleAlertIcon} title={rejected ? t('rejectedUnmasked', { count: rejected }) : t('rejectedUncounted')}>
+          <p>{t('discardRejected')}</p>
+          {job?.last_job_id && (
+            <Link to={`/jobs/${job.last_job_id}#problems`} target="_blank">
+              {t('viewRejected')}
+            </Link>
+          )}
+        </Warning>
+      )}
+    </>
+  )
+}
