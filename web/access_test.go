@@ -199,6 +199,8 @@ V2 POST /api/v1/editor/sample             401 401 403 403 400 400 401
 V2 POST /api/v1/editor/draft              401 401 403 403 400 400 401
 V2 POST /api/v1/editor/choices            401 401 403 403 400 400 401
 V2 GET /api/v1/tables                     401 401 200 200 200 200 401
+V2 POST /api/v1/editor/readiness          401 401 403 403 400 400 401
+V2 POST /api/v1/uploads/sample            401 401 403 403 400 400 401
 V2 POST /api/v1/uploads                   401 401 403 403 409 409 401
 V2 POST /api/v1/jobs/{job}/rejected       401 401 403 403 409 409 401
 V2 GET /api/v1/users                      401 401 403 403 403 200 401

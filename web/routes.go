@@ -156,6 +156,8 @@ var APIRoutes = []APIRoute{
 	{post, "/editor/draft", auth.Operator, &api.DraftJob},
 	{post, "/editor/choices", auth.Operator, &api.ReadChoices},
 	{post, "/uploads", auth.Operator, &api.UploadFile},
+	{post, "/uploads/sample", auth.Operator, &api.SampleUpload},
+	{post, "/editor/readiness", auth.Operator, &api.CheckReadiness},
 	{post, "/jobs/{job}/rejected", auth.Operator, &api.ActOnRejected},
 	{get, "/tables", auth.Viewer, &api.ListLineage},
 	{get, "/alerts", auth.Viewer, &api.GetAlerts},

@@ -270,6 +270,8 @@ func TestTheConsoleAPIIsAsDocumented(t *testing.T) {
 		"GET /connections/{name}/catalog":  {{"/connections/shop/catalog", "", 200}, {"/connections/none/catalog", "", 404}},
 		"POST /editor/choices":             {{"/editor/choices", `{"text":"env {","format":"hocon"}`, 200}},
 		"POST /editor/draft":               {{"/editor/draft", `{"name":"a","source":"shop","target":"shop","tables":[]}`, 422}},
+		"POST /editor/readiness":           {{"/editor/readiness", `{"text":"env {","format":"hocon"}`, 422}},
+		"POST /uploads/sample":             {{"/uploads/sample", `{"path":"shop"}`, 400}},
 		"POST /uploads":                    {{"/uploads?name=a.csv", "", 400}},
 		"POST /jobs/{job}/rejected":        {{"/jobs/7/rejected", `{"action":"list"}`, 200}, {"/jobs/..%2F/rejected", `{"action":"list"}`, 404}},
 		"GET /tables":                      {{"/tables", "", 200}},

@@ -13,6 +13,7 @@ import (
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/readiness"
 	"seikan/engine/record"
 )
 
@@ -26,6 +27,7 @@ type inspection struct {
 func (i *inspection) all(ctx context.Context, tables []*record.Schema) error {
 	i.settings()
 	if len(i.Errors) == 0 {
+		readiness.Record(ctx, readiness.Check{Code: "binlog", Passed: true})
 		if err := i.rights(ctx); err != nil {
 			return err
 		}
@@ -111,11 +113,15 @@ func (i *inspection) rights(ctx context.Context) error {
 			err = i.db.try(ctx, o)
 		}
 	}
-	if err == nil || !denied(err) {
+	if err != nil && !denied(err) {
 		return err
 	}
 	user := i.Options.String("username")
-	i.Reject("username", "GRANT REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO '"+user+"'@'%'", "user %s may not read the server's log", user)
+	grant := "GRANT REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO '" + user + "'@'%'"
+	readiness.Record(ctx, readiness.Check{Code: "log_access", Passed: err == nil, Values: map[string]string{"user": user}, Statement: grant})
+	if err != nil {
+		i.Reject("username", grant, "user %s may not read the server's log", user)
+	}
 	return nil
 }
 

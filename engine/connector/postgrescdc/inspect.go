@@ -5,12 +5,14 @@ import (
 	"database/sql"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"seikan/engine/connector/framework/cdc"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/readiness"
 	"seikan/engine/record"
 )
 
@@ -87,25 +89,39 @@ func (i *inspection) server(ctx context.Context, conn *sql.Conn) error {
 	const ask = `SELECT current_setting('wal_level'), current_user,
   coalesce((SELECT rolreplication OR rolsuper OR EXISTS (SELECT 1 FROM pg_roles m WHERE m.rolname IN ('rds_replication', 'azure_pg_admin') AND pg_has_role(m.oid, 'MEMBER')) FROM pg_roles WHERE rolname = current_user), false),
   current_setting('max_replication_slots')::int - (SELECT count(*) FROM pg_replication_slots), EXISTS (SELECT 1 FROM pg_replication_slots WHERE slot_name = $1),
-  coalesce(current_setting('max_slot_wal_keep_size', true), '-1')`
+  coalesce(current_setting('max_slot_wal_keep_size', true), '-1'), current_setting('max_replication_slots')`
+	const (
+		enableDecoding = "ALTER SYSTEM SET wal_level = logical"
+		listSlots      = "SELECT slot_name, active FROM pg_replication_slots"
+		limitLog       = "ALTER SYSTEM SET max_slot_wal_keep_size = '50GB'"
+	)
 	var free int
-	var level, user, keeps string
+	var level, user, keeps, slots string
 	var may, exists bool
-	if err := conn.QueryRowContext(ctx, ask, i.db.slot).Scan(&level, &user, &may, &free, &exists, &keeps); err != nil {
+	if err := conn.QueryRowContext(ctx, ask, i.db.slot).Scan(&level, &user, &may, &free, &exists, &keeps, &slots); err != nil {
 		return i.db.conn.Failed(err, ask)
 	}
+	allowReading := "ALTER ROLE " + quoted(user) + " REPLICATION"
+	hasSlot := free > 0 || exists
+	slotCounts := map[string]string{"free": strconv.Itoa(free), "total": slots}
+	readiness.Record(ctx,
+		readiness.Check{Code: "wal_level", Passed: level == "logical", Values: map[string]string{"level": level}, Statement: enableDecoding},
+		readiness.Check{Code: "replication_slots", Passed: hasSlot, Values: slotCounts, Statement: listSlots},
+		readiness.Check{Code: "log_access", Passed: may, Values: map[string]string{"user": user}, Statement: allowReading},
+		readiness.Check{Code: "log_limit", Passed: keeps != "-1", Warning: true, Values: map[string]string{"limit": keeps}, Statement: limitLog},
+	)
 	if level != "logical" {
-		i.Reject("base-url", "ALTER SYSTEM SET wal_level = logical; then restart the server", "logical decoding is disabled: wal_level is %s, not logical", level)
+		i.Reject("base-url", enableDecoding+"; then restart the server", "logical decoding is disabled: wal_level is %s, not logical", level)
 	}
 	if !may {
-		i.Reject("username", "ALTER ROLE "+quoted(user)+" REPLICATION", "user %s may not read the log", user)
+		i.Reject("username", allowReading, "user %s may not read the log", user)
 	}
-	if free <= 0 && !exists {
-		i.Reject("slot.name", "drop one that is not needed: SELECT slot_name, active FROM pg_replication_slots; or ALTER SYSTEM SET max_replication_slots, and restart the server",
+	if !hasSlot {
+		i.Reject("slot.name", "drop one that is not needed: "+listSlots+"; or ALTER SYSTEM SET max_replication_slots, and restart the server",
 			"all replication slots of the server are in use")
 	}
 	if keeps == "-1" {
-		i.Warn("slot.name", "ALTER SYSTEM SET max_slot_wal_keep_size = '50GB'; SELECT pg_reload_conf()",
+		i.Warn("slot.name", limitLog+"; SELECT pg_reload_conf()",
 			"while the job is stopped, the server keeps its log for the slot, until its disk is full; max_slot_wal_keep_size limits that")
 	}
 	return nil

@@ -42,6 +42,20 @@ func (s *Table) Evolve(ctx context.Context, conn *sql.Conn, info *dialect.TableI
 	return info, nil
 }
 
+// Stricter returns the stored columns that cannot hold all values of their input columns.
+func (s *Table) Stricter(info *dialect.TableInfo) (columns []string) {
+	for i, in := range s.Input.Columns {
+		stored := s.StoredColumn(info, i)
+		if stored == nil {
+			continue
+		}
+		if _, narrower := s.widened(*stored, in); narrower || stored.NotNull && !in.NotNull {
+			columns = append(columns, stored.Name)
+		}
+	}
+	return columns
+}
+
 // evolution returns the statements that add or widen the column for input column i, if any are needed.
 func (s *Table) evolution(ctx context.Context, conn *sql.Conn, info *dialect.TableInfo, i int, known dialect.Collations) ([]string, error) {
 	c := s.Input.Columns[i]

@@ -1,0 +1,62 @@
+package jobgen
+
+import (
+	"context"
+	"regexp"
+
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+	"seikan/engine/record/infer"
+)
+
+// FileReading says how an uploaded file is read.
+type FileReading struct {
+	Path      string            `json:"path"`
+	Encoding  string            `json:"encoding,omitempty"`  // default: detected
+	Delimiter string            `json:"delimiter,omitempty"` // default: detected
+	Types     map[string]string `json:"types,omitempty"`     // by column; default: detected
+}
+
+// Inspect detects what the reading leaves open.
+func (r FileReading) Inspect(ctx context.Context, file Endpoint) (*Inspection, error) {
+	if r.Encoding != "" {
+		file.Settings = append(file.Settings, conf.Entry("encoding", r.Encoding))
+	}
+	if r.Delimiter != "" {
+		file.Settings = append(file.Settings, conf.Entry("field_delimiter", r.Delimiter))
+	}
+	var pairs []string
+	for column, name := range r.Types {
+		pairs = append(pairs, column+"="+name)
+	}
+	types, err := ParseTypes(pairs)
+	if err != nil {
+		return nil, err
+	}
+	found, err := Inspect(ctx, file, LargeSample, infer.Target{Types: types.ByName()})
+	if err != nil {
+		return nil, err
+	}
+	if found.Source == nil {
+		return nil, found.SeveralTables()
+	}
+	return found, nil
+}
+
+// ReadAll passes all rows of the Source to yield, except those that cannot be read, whose errors go to rejected.
+func (s *Inspection) ReadAll(ctx context.Context, yield func(*record.Batch), rejected func(error)) error {
+	task := checkTask(func(row plugin.DirtyRow) error {
+		rejected(row.Err)
+		return nil
+	})
+	_, err := plugin.ReadSample(ctx, task, s.Source, plugin.WholeData, yield)
+	return err
+}
+
+var typeFlag = regexp.MustCompile(`use (?:copy )?--type (?:'(?:[^']|'\\'')*'|\S*[^\s.,;])`)
+
+// WithoutFlags rewrites advice for the console, which has a field for the type of each column.
+func WithoutFlags(message string) string {
+	return typeFlag.ReplaceAllLiteralString(message, "choose the column's type")
+}

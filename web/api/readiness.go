@@ -1,0 +1,164 @@
+package api
+
+import (
+	"context"
+	"errors"
+	"regexp"
+	"slices"
+	"strings"
+
+	"seikan/engine/foundation/secret"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/job"
+	"seikan/engine/manage/jobgen"
+	"seikan/engine/manage/submit"
+	"seikan/engine/plan"
+	"seikan/engine/plugin"
+	"seikan/engine/plugin/readiness"
+)
+
+// CheckReadiness is the check of New job and Edit job.
+var CheckReadiness = Operation{
+	Summary: "Plans a job file, and says whether its source and targets are ready, without naming options. Writes nothing.",
+	Body:    JobFile{},
+	Answer:  Readiness{},
+	Do:      (*API).checkReadiness,
+}
+
+// Readiness says whether the systems of a job are ready for it.
+type Readiness struct {
+	Planned  bool              `json:"planned"`  // false: a check or a finding keeps the job from running
+	Checks   []readiness.Check `json:"checks"`   // of the source's server, for change data capture
+	Findings []Finding         `json:"findings"` // the problems that Checks does not have
+	Targets  []TargetState     `json:"targets"`  // empty unless the job is planned
+}
+
+// Finding is a problem for a reader who has not written the job file.
+type Finding struct {
+	Warning   bool   `json:"warning,omitempty"` // the job can run
+	Section   string `json:"section,omitempty"` // source, transform or sink
+	Message   string `json:"message"`
+	Advice    string `json:"advice,omitempty"`
+	Statement string `json:"statement,omitempty"` // solves the problem
+}
+
+// TargetState is a table of the source with one of its targets.
+type TargetState struct {
+	readiness.Target
+	Table      string `json:"table"`                // as the choices of New job name it
+	Source     string `json:"source"`               // table, topic or path in its system
+	Name       string `json:"name"`                 // of the target in its system
+	Connection string `json:"connection,omitempty"` // of the target
+	Keyed      bool   `json:"keyed,omitempty"`      // the rows arrive with a primary key
+	// Deletes names the existing data that a run deletes.
+	Deletes []string `json:"deletes,omitempty"`
+}
+
+func (a *API) checkReadiness(c *Call) error {
+	var in JobFile
+	if err := c.jobBody(&in); err != nil {
+		return err
+	}
+	file, err := a.parse(c.ctx(), &in, job.Options{Specs: submit.Specs})
+	if err != nil {
+		return wrongFile(err)
+	}
+	ctx, done, err := a.try(c.ctx())
+	if err != nil {
+		return err
+	}
+	defer done()
+	ctx, checklist := readiness.WithChecklist(ctx)
+	planned, err := a.build(ctx, file)
+	var problems conf.Diagnostics
+	if err != nil && !errors.As(err, &problems) {
+		return err
+	}
+	out := Readiness{Planned: err == nil, Checks: checklist.Checks(), Findings: []Finding{}, Targets: []TargetState{}}
+	if out.Planned {
+		problems = planned.Warnings
+		out.Targets = examineTargets(ctx, planned)
+	}
+	for _, p := range problems {
+		if finding, ok := findingOf(p, out.Checks, c.say); ok {
+			out.Findings = append(out.Findings, finding)
+		}
+	}
+	return c.answer(out)
+}
+
+var (
+	optionPrefix = regexp.MustCompile(`^option "[^"]*" of (?:source|transform|sink) [\w-]+: `)
+	// helpStatement finds complete SQL at the start of a help or after a colon. The words that follow it are in lower case.
+	helpStatement = regexp.MustCompile(`(?:^|: )((?:ALTER|CREATE|GRANT|SET GLOBAL) [^…]*?)(?:$|; [a-z]|, and )`)
+)
+
+// findingOf rewrites a diagnostic. It returns false if a check says the same, or for a warning that only concerns the file.
+func findingOf(p conf.Diagnostic, checks []readiness.Check, say func(string) string) (Finding, bool) {
+	message := optionPrefix.ReplaceAllString(secret.Mask(p.Message), "")
+	solves := func(c readiness.Check) bool { return c.Statement != "" && strings.Contains(p.Help, c.Statement) }
+	if slices.ContainsFunc(checks, solves) || p.Warning && strings.HasPrefix(message, `option "`) {
+		return Finding{}, false
+	}
+	section, _, _ := strings.Cut(p.Plugin, "/")
+	out := Finding{Warning: p.Warning, Section: section, Message: say(jobgen.WithoutFlags(message))}
+	if strings.HasPrefix(p.Help, "seikan ") {
+		return out, true
+	}
+	out.Advice = say(jobgen.WithoutFlags(secret.Mask(p.Help)))
+	if found := helpStatement.FindStringSubmatch(p.Help); found != nil {
+		out.Statement = found[1]
+		out.Advice = strings.Trim(strings.Replace(out.Advice, out.Statement, "", 1), ";, ")
+	}
+	return out, true
+}
+
+// examineTargets describes the target of each table of a plan.
+func examineTargets(ctx context.Context, p *plan.Plan) []TargetState {
+	out := []TargetState{}
+	for _, pl := range p.Pipelines {
+		for _, read := range pl.Source.Tables {
+			for _, at := range pl.Targets(read.Table()) {
+				sink := pl.Sinks[at.Sink]
+				table := sink.Tables[at.Table]
+				state := TargetState{
+					Table:      read.Path.Quoted(),
+					Source:     nameIn(pl.Source.Source, read.Table()),
+					Name:       nameIn(table.Sink, table.Table),
+					Connection: sink.Connection,
+					Keyed:      table.Schema.PrimaryKey != nil,
+				}
+				state.Target, state.Deletes = examine(ctx, table.Sink)
+				out = append(out, state)
+			}
+		}
+	}
+	return out
+}
+
+// nameIn returns the name that a table has in the system of a source or sink.
+func nameIn(connector any, table string) string {
+	if namer, ok := connector.(plugin.TableNamer); ok {
+		if _, name := namer.NameOf(table); name != "" {
+			return secret.Mask(name)
+		}
+	}
+	return table
+}
+
+// examine returns the state of a sink's target, and the data that a run deletes. What cannot be read stays unknown.
+func examine(ctx context.Context, sink plugin.Sink) (found readiness.Target, deletes []string) {
+	examiner, examines := sink.(readiness.Examiner)
+	if examines {
+		found, _ = examiner.Examine(ctx) // the result has what is known
+	}
+	reporter, reports := sink.(plugin.ImpactReporter)
+	if !reports || found.State == readiness.Missing {
+		return found, nil
+	}
+	impact := reporter.Impact(ctx)
+	if !examines && len(impact.Creates) > 0 && len(impact.Deletes) == 0 {
+		found.State = readiness.Missing
+	}
+	return found, impact.Deletes
+}

@@ -1,0 +1,87 @@
+package api
+
+import (
+	"context"
+	"errors"
+	"strings"
+
+	"seikan/engine/manage/jobgen"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+)
+
+// SampleUpload shows an uploaded file in New job.
+var SampleUpload = Operation{
+	Summary: "Reads an uploaded file, and returns its columns and first rows. Writes nothing.",
+	Body:    jobgen.FileReading{},
+	Answer:  UploadSample{},
+	Do:      (*API).sampleUpload,
+}
+
+// UploadSample is what a job would read from an uploaded file.
+type UploadSample struct {
+	Encoding  string       `json:"encoding,omitempty"`  // of a text file
+	Delimiter string       `json:"delimiter,omitempty"` // of a file with delimited fields
+	Columns   []PlanColumn `json:"columns"`
+	FirstRows [][]*string  `json:"first_rows"`
+	Rows      int          `json:"rows"`              // that can be read
+	Rejected  int          `json:"rejected"`          // rows that cannot
+	Reasons   []string     `json:"reasons,omitempty"` // of the first rejected rows
+	Notes     []string     `json:"notes,omitempty"`   // what is in doubt
+}
+
+// An UploadSample has at most so many rows and reasons.
+const (
+	uploadSampleRows    = 6
+	uploadSampleReasons = 3
+)
+
+func (a *API) sampleUpload(c *Call) error {
+	var reading jobgen.FileReading
+	if err := c.strictBody(&reading); err != nil {
+		return err
+	}
+	if !strings.HasPrefix(reading.Path, plugin.UploadPrefix) {
+		return badParameter("path: expected the path of an uploaded file.")
+	}
+	c.Response().Header().Set("Cache-Control", "no-store")
+	return a.atConnections(c, []string{reading.Path}, func(ctx context.Context, places []jobgen.Endpoint) (any, error) {
+		sample, err := readUpload(ctx, reading, places[0], c.say)
+		if err != nil {
+			return nil, errors.New(jobgen.WithoutFlags(err.Error()))
+		}
+		return sample, nil
+	})
+}
+
+func readUpload(ctx context.Context, reading jobgen.FileReading, file jobgen.Endpoint, say func(string) string) (*UploadSample, error) {
+	found, err := reading.Inspect(ctx, file)
+	if err != nil {
+		return nil, err
+	}
+	out := &UploadSample{
+		Encoding:  found.Encoding,
+		Delimiter: found.Delimiter,
+		Columns:   planColumns(found.Source.Tables()[0]),
+		FirstRows: [][]*string{},
+	}
+	for _, note := range found.Notes {
+		out.Notes = append(out.Notes, say(jobgen.WithoutFlags(note)))
+	}
+	read := func(b *record.Batch) {
+		out.Rows += b.Rows()
+		if len(out.FirstRows) < uploadSampleRows {
+			var preview Preview
+			preview.add(0, "", b)
+			rows := append(out.FirstRows, preview.Tables[0].Rows...)
+			out.FirstRows = rows[:min(len(rows), uploadSampleRows)]
+		}
+	}
+	rejected := func(err error) {
+		out.Rejected++
+		if len(out.Reasons) < uploadSampleReasons {
+			out.Reasons = append(out.Reasons, say(sentenceOf(errors.New(jobgen.WithoutFlags(err.Error())))))
+		}
+	}
+	return out, found.ReadAll(ctx, read, rejected)
+}
