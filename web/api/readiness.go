@@ -27,10 +27,10 @@ var CheckReadiness = Operation{
 
 // Readiness says whether the systems of a job are ready for it.
 type Readiness struct {
-	Planned  bool              `json:"planned"`  // false: a check or a finding keeps the job from running
-	Checks   []readiness.Check `json:"checks"`   // of the source's server, for change data capture
-	Findings []Finding         `json:"findings"` // the problems that Checks does not have
-	Targets  []TargetState     `json:"targets"`  // empty unless the job is planned
+	Planned  bool                    `json:"planned"`  // false: a check or a finding keeps the job from running
+	Checks   []readiness.ServerCheck `json:"checks"`   // of the source's server, for change data capture
+	Findings []Finding               `json:"findings"` // the problems that Checks does not have
+	Targets  []TargetState           `json:"targets"`  // empty unless the job is planned
 }
 
 // Finding is a problem for a reader who has not written the job file.
@@ -94,9 +94,9 @@ var (
 )
 
 // findingOf rewrites a diagnostic. It returns false if a check says the same, or for a warning that only concerns the file.
-func findingOf(p conf.Diagnostic, checks []readiness.Check, say func(string) string) (Finding, bool) {
+func findingOf(p conf.Diagnostic, checks []readiness.ServerCheck, say func(string) string) (Finding, bool) {
 	message := optionPrefix.ReplaceAllString(secret.Mask(p.Message), "")
-	solves := func(c readiness.Check) bool { return c.Statement != "" && strings.Contains(p.Help, c.Statement) }
+	solves := func(c readiness.ServerCheck) bool { return c.Statement != "" && strings.Contains(p.Help, c.Statement) }
 	if slices.ContainsFunc(checks, solves) || p.Warning && strings.HasPrefix(message, `option "`) {
 		return Finding{}, false
 	}

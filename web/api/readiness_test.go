@@ -24,7 +24,7 @@ func TestFindingsHaveStatementsAndNameNoOption(t *testing.T) {
 			t.Errorf("%s: got %+v, want %+v", help, got, want)
 		}
 	}
-	checks := []readiness.Check{{Code: "log_access", Statement: "ALTER ROLE etl REPLICATION"}}
+	checks := []readiness.ServerCheck{{Code: "log_access", Statement: "ALTER ROLE etl REPLICATION"}}
 	if got, ok := findingOf(conf.Diagnostic{Help: "ALTER ROLE etl REPLICATION"}, checks, same); ok {
 		t.Errorf("a check is repeated as %+v", got)
 	}

@@ -27,7 +27,7 @@ type inspection struct {
 func (i *inspection) all(ctx context.Context, tables []*record.Schema) error {
 	i.settings()
 	if len(i.Errors) == 0 {
-		readiness.Record(ctx, readiness.Check{Code: "binlog", Passed: true})
+		readiness.Record(ctx, readiness.ServerCheck{Code: "binlog", Passed: true})
 		if err := i.rights(ctx); err != nil {
 			return err
 		}
@@ -118,7 +118,7 @@ func (i *inspection) rights(ctx context.Context) error {
 	}
 	user := i.Options.String("username")
 	grant := "GRANT REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO '" + user + "'@'%'"
-	readiness.Record(ctx, readiness.Check{Code: "log_access", Passed: err == nil, Values: map[string]string{"user": user}, Statement: grant})
+	readiness.Record(ctx, readiness.ServerCheck{Code: "log_access", Passed: err == nil, Values: map[string]string{"user": user}, Statement: grant})
 	if err != nil {
 		i.Reject("username", grant, "user %s may not read the server's log", user)
 	}

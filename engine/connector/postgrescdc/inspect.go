@@ -105,10 +105,10 @@ func (i *inspection) server(ctx context.Context, conn *sql.Conn) error {
 	hasSlot := free > 0 || exists
 	slotCounts := map[string]string{"free": strconv.Itoa(free), "total": slots}
 	readiness.Record(ctx,
-		readiness.Check{Code: "wal_level", Passed: level == "logical", Values: map[string]string{"level": level}, Statement: enableDecoding},
-		readiness.Check{Code: "replication_slots", Passed: hasSlot, Values: slotCounts, Statement: listSlots},
-		readiness.Check{Code: "log_access", Passed: may, Values: map[string]string{"user": user}, Statement: allowReading},
-		readiness.Check{Code: "log_limit", Passed: keeps != "-1", Warning: true, Values: map[string]string{"limit": keeps}, Statement: limitLog},
+		readiness.ServerCheck{Code: "wal_level", Passed: level == "logical", Values: map[string]string{"level": level}, Statement: enableDecoding},
+		readiness.ServerCheck{Code: "replication_slots", Passed: hasSlot, Values: slotCounts, Statement: listSlots},
+		readiness.ServerCheck{Code: "log_access", Passed: may, Values: map[string]string{"user": user}, Statement: allowReading},
+		readiness.ServerCheck{Code: "log_limit", Passed: keeps != "-1", Warning: true, Values: map[string]string{"limit": keeps}, Statement: limitLog},
 	)
 	if level != "logical" {
 		i.Reject("base-url", enableDecoding+"; then restart the server", "logical decoding is disabled: wal_level is %s, not logical", level)

@@ -8,8 +8,8 @@ import (
 	"sync"
 )
 
-// Check is the result of checking one setting or privilege of a server.
-type Check struct {
+// ServerCheck is the result of checking one setting or privilege of a server.
+type ServerCheck struct {
 	// Code is wal_level, replication_slots, log_access, log_limit or binlog.
 	Code   string `json:"code"`
 	Passed bool   `json:"passed"`
@@ -24,7 +24,7 @@ type Check struct {
 // Checklist collects the checks of a plan.
 type Checklist struct {
 	mu     sync.Mutex
-	checks []Check
+	checks []ServerCheck
 }
 
 type checklistKey struct{}
@@ -36,7 +36,7 @@ func WithChecklist(ctx context.Context) (context.Context, *Checklist) {
 }
 
 // Record adds checks to the list of the context, if it has one. A check replaces an earlier one with the same code.
-func Record(ctx context.Context, checks ...Check) {
+func Record(ctx context.Context, checks ...ServerCheck) {
 	list, ok := ctx.Value(checklistKey{}).(*Checklist)
 	if !ok {
 		return
@@ -47,16 +47,16 @@ func Record(ctx context.Context, checks ...Check) {
 		if check.Passed {
 			check.Statement = ""
 		}
-		list.checks = slices.DeleteFunc(list.checks, func(earlier Check) bool { return earlier.Code == check.Code })
+		list.checks = slices.DeleteFunc(list.checks, func(earlier ServerCheck) bool { return earlier.Code == check.Code })
 		list.checks = append(list.checks, check)
 	}
 }
 
 // Checks returns the recorded checks in their order. The result is not nil.
-func (l *Checklist) Checks() []Check {
+func (l *Checklist) Checks() []ServerCheck {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return append([]Check{}, l.checks...)
+	return append([]ServerCheck{}, l.checks...)
 }
 
 // The states of a Target.

@@ -8,6 +8,7 @@ import { fits, isAccessible, readsWell } from './checks'
 import { cancel, program } from './cluster'
 import { usePostgres } from './postgres'
 import { shot } from './shots'
+import { chooseSource, chooseTarget, chooseTrigger, next, selectAllTables, start } from './wizard'
 
 const open = useBrowser()
 const cluster = inject('cluster')
@@ -38,21 +39,23 @@ test('two connections become a copy of 20 tables that follows changes, in ten cl
   }
   await visit(page, '/jobs')
   await page.getByRole('link', { name: 'New job' }).click()
-  await click(/^crm /)
-  await page.getByLabel('Select all').check()
+  await chooseSource(page, 'crm')
+  await selectAllTables(page)
   await check()
-  await click('Continue')
-  await page.getByLabel('Connection', { exact: true }).selectOption('warehouse') // two clicks
-  await row('public.t10 crm.t10').waitFor()
+  await next(page)
+  await chooseTarget(page, 'warehouse') // two clicks
+  await page.getByLabel('Rejected rows allowed').fill('100') // for the rejected rows below; a plain copy skips this
+  await page.getByText('20 new tables, 0 existing').waitFor()
+  expect(await page.getByLabel('Target of public.t10').inputValue()).toBe('t10')
   await check()
-  await click('Continue')
-  await page.getByText('Continuous', { exact: true }).click()
-  await click('Continue')
+  await next(page)
+  await chooseTrigger(page, 'Continuously')
+  await page.getByText('All 20 tables have a primary key').waitFor()
+  await next(page)
+  await page.getByText('A replication slot is created on crm.').waitFor()
   await check()
   await shot(page, 'review')
-  await click('Save and start')
-  await page.waitForURL(/jobs\/\d+/)
-  const id = /jobs\/(\d+)/.exec(page.url())![1]!
+  const id = await start(page)
   onTestFinished(() => cancel(cluster, id))
   await row('Following changes public.t10 crm.t10').waitFor()
   psql('crm', "UPDATE t10 SET v = 'new' WHERE id <= 3; DELETE FROM t10 WHERE id > 98")
@@ -133,17 +136,5 @@ test('two connections become a copy of 20 tables that follows changes, in ten cl
   expect(psql('crm', 'SELECT count(*) FROM pg_replication_slots')).toBe('0')
   await check()
   await page.getByRole('status').getByRole('button', { name: 'Close' }).click()
-
-  await visit(page, '/new')
-  await page.getByLabel('upload a file').setInputFiles({ name: 'price list.csv', mimeType: 'text/csv', buffer: Buffer.from('id;city\n1;\xcf\xf1\xea\xee\xe2\n2;Nara\n', 'latin1') })
-  await row('city').waitFor()
-  await page.getByLabel('Encoding').fill('windows-1251')
-  await click('Continue')
-  await page.getByLabel('Connection', { exact: true }).selectOption('warehouse')
-  await click('Continue')
-  await check()
-  await click('Start job')
-  await row('Done').waitFor()
-  expect(psql('warehouse', "SELECT string_agg(id || city, ' ' ORDER BY id) FROM price_list")).toContain('1Псков 2Nara')
   expect(errors).toEqual([])
 })

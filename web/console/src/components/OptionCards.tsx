@@ -23,7 +23,7 @@ interface Props<V extends string> {
 export function OptionCards<V extends string>({ label, options, value, choose, stacked }: Props<V>) {
   const name = useId()
   return (
-    <div className={`choices ${stacked ? 'stacked' : ''}`} role="radiogroup" aria-label={label}>
+    <div className={`choices ${stacked ? 'stacked' : ''}`} role="radiogroup" aria-label={label} data-rove>
       {options.map(option => (
         <label key={option.value} className="choice">
           <input

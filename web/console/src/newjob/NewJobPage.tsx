@@ -1,116 +1,164 @@
-import { useEffect, useRef, useState } from 'react'
-import { Link } from 'react-router'
+import { useState } from 'react'
+import { Link, useNavigate, useSearchParams } from 'react-router'
 
-import type { ConnectionView, Guided, Upload } from '../api/client'
-import { useGet } from '../api/queries'
-import { Field } from '../components/Field'
-import { Refusal } from '../components/FormDialog'
-import { type Trigger, TriggerFields } from '../saved/Trigger'
+import type { Guided, JobFile } from '../api/client'
+import { Flow, FlowFooter } from '../components/Flow'
+import { useFormat } from '../i18n/format'
+import type { Trigger } from '../saved/Trigger'
 import { Page } from '../shell/Page'
 import { edit } from '../submit/draft'
-import { isReady } from './check'
 import { useDrafted } from './draft'
-import { Mapping } from './Mapping'
-import { Review } from './Review'
-import { TablePicker } from './TablePicker'
+import { FileDrawer } from './FileDrawer'
+import { FileButton, ForOperators, NextButton, Steps } from './Frame'
+import { useLeaveGuard } from './leaving'
+import { ReviewStep } from './ReviewStep'
+import { SourceStep } from './SourceStep'
+import { useStatus } from './status'
+import { allSteps, stepLink, type StepName, useStep } from './steps'
+import { Summary } from './Summary'
+import { useSystem } from './system'
+import { useChosenTables } from './tables/catalog'
+import { TablesStep } from './tables/TablesStep'
+import { isReady, placeIn } from './targets'
 import { TargetStep } from './TargetStep'
 import { useText } from './text'
-import { UploadColumns, UploadField } from './Upload'
+import { TriggerStep } from './TriggerStep'
+import { useUploadSample } from './upload'
+import { type Uploaded, UploadField } from './UploadField'
+import { UploadStep } from './UploadStep'
 
-const allSteps = ['source', 'tables', 'target', 'trigger', 'review'] as const
-
+/** Creates a job step by step. */
 export function Component() {
   const t = useText()
-  const [at, go] = useState(0)
-  const [choices, setChoices] = useState<Partial<Guided>>({})
-  const [trigger, setTrigger] = useState<Trigger>({ trigger: 'manual' })
-  const [upload, setUpload] = useState<Upload>()
-  const steps = allSteps.filter(s => !upload || s !== 'trigger')
-  const step = steps[at]!
-  const picking = step === 'tables' && !upload
-  const job: Guided = { name: `${choices.source?.split('/').pop()}-to-${choices.target}`, source: '', target: '', tables: [], max_rejected: upload ? 0 : 100, ...choices, follow: at > 2 && trigger.trigger === 'continuous', scheduled: at > 2 && !!trigger.schedule }
-  const change = (part: Partial<Guided>) => setChoices(before => ({ ...before, ...part }))
-  const connections = useGet('/connections')
-  const catalog = useGet('/connections/{name}/catalog', { params: { path: { name: job.source }, query: { list: 'tables' } } }, { enabled: picking })
-  const source = catalog.isPlaceholderData ? undefined : catalog.data
-  const unlisted = source?.kind === 'topics' && !source.tables.length // some protocols cannot list their queues
-  const planning = at > 1 && !!job.target
-  const { data: drafted, error } = useDrafted(job, planning)
-  const heading = useRef<HTMLHeadingElement>(null)
-  useEffect(() => {
-    if (at > 0) heading.current?.focus()
-  }, [at])
-  const ready = step === 'tables' ? !picking || job.tables.some(name => name) : isReady(drafted?.checked)
-  const begin = (name: string, uploaded?: Upload) => {
-    setUpload(uploaded)
-    if (name !== job.source) setChoices({ source: name })
-    setTrigger({ trigger: 'manual' })
-    go(1)
-  }
-  const back = (
-    <button className="btn" onClick={() => go(at - 1)}>
-      {t('back')}
-    </button>
-  )
   return (
     <Page title={t('title')} above={[{ title: t('jobs'), to: '/jobs' }]}>
-      <div className="new-job">
-        <div className="list-bar">
-          <ol className="new-job-steps" aria-label={t('steps')}>
-            {steps.map(s => (
-              <li key={s} aria-current={s === step ? 'step' : undefined}>
-                {t(s)}
-              </li>
-            ))}
-          </ol>
-          <Link className="push" to="/submit" onClick={() => drafted && edit({ text: drafted.text, format: 'hocon', variables: {} })}>
-            {t(drafted ? 'openEditor' : 'writeFile')}
-          </Link>
-        </div>
-        <h1 ref={heading} tabIndex={-1}>
-          {t(upload && step === 'tables' ? 'title_columns' : `title_${step}`)}
-        </h1>
-        {step === 'source' && <Sources connections={connections.data} choose={begin} />}
-        {step === 'source' && <UploadField done={uploaded => begin(uploaded.path, uploaded)} />}
-        {step === 'tables' && (upload || source?.kind === 'files') && <Field label={t('encoding')} placeholder="UTF-8, GBK, Shift_JIS" value={job.encoding ?? ''} onChange={e => change({ encoding: e.target.value })} />}
-        {step === 'tables' && upload && <UploadColumns upload={upload} />}
-        {picking && source?.kind === 'files' && <Field label={t('path')} placeholder="/exports/*.csv" value={job.tables[0] ?? ''} onChange={e => change({ tables: [e.target.value] })} />}
-        {picking && unlisted && <Field label={t('sourceName')} value={job.tables[0] ?? ''} onChange={e => change({ tables: [e.target.value] })} />}
-        {picking && source?.kind !== 'files' && !unlisted && !catalog.error && <TablePicker tables={source?.tables} more={source?.more} chosen={job.tables} choose={tables => change({ tables })} />}
-        {step === 'target' && <TargetStep job={job} change={change} source={source} connections={connections.data ?? []} />}
-        {step === 'trigger' && source?.follows && <p className="dim">{t('continuousHint')}</p>}
-        {step === 'trigger' && <TriggerFields value={trigger} change={setTrigger} streaming={!!source?.follows} />}
-        <Refusal error={(planning ? error : step === 'tables' ? catalog.error : connections.error)?.message} />
-        {planning && !error && (step === 'target' || (step === 'trigger' && drafted && !ready)) && <Mapping checked={drafted?.checked} />}
-        {step === 'review' && <Review job={job} change={change} trigger={upload ? undefined : trigger} drafted={drafted} back={back} />}
-        {step !== 'source' && step !== 'review' && (
-          <div className="new-job-actions">
-            {back}
-            <button className="btn primary" aria-disabled={!ready} onClick={() => ready && go(at + 1)}>
-              {t('next')}
-            </button>
-          </div>
-        )}
-      </div>
+      <ForOperators>
+        <NewJob />
+      </ForOperators>
     </Page>
   )
 }
 
-function Sources({ connections, choose }: { connections?: readonly ConnectionView[]; choose: (name: string) => void }) {
+/** The choices of a new job. Another source discards them. */
+function useChoices() {
+  const [choices, setChoices] = useState<Partial<Guided>>({})
+  const [trigger, setTrigger] = useState<Trigger>({ trigger: 'manual' })
+  const [upload, setUpload] = useState<Uploaded>()
+  const [furthest, setFurthest] = useState<StepName>('source')
+  const sourceName = upload?.name.replace(/\..*/, '') ?? choices.source
+  const job: Guided = {
+    name: `${sourceName}-to-${choices.target}`,
+    source: '',
+    target: '',
+    tables: [],
+    ...choices,
+    follow: trigger.trigger === 'continuous',
+    scheduled: trigger.trigger === 'schedule' || trigger.trigger === 'after',
+  }
+  const change = (part: Partial<Guided>) => setChoices(before => ({ ...before, ...part }))
+  const begin = (source: string, uploaded?: Uploaded) => {
+    if (source === job.source) return
+    setChoices({ source })
+    setTrigger({ trigger: 'manual' })
+    setUpload(uploaded)
+    setFurthest('tables')
+  }
+  const steps = allSteps.filter(step => !upload || step !== 'trigger')
+  const reachable = steps.slice(0, steps.indexOf(furthest) + 1)
+  const reach = (step: StepName) => reachable.includes(step) || setFurthest(step)
+  return { job, change, trigger, setTrigger, upload, begin, steps, reachable, reach }
+}
+
+/** Whether the second step is finished, what its footer says, and how the review describes the source. */
+function useSelection(job: Guided, upload: Uploaded | undefined) {
   const t = useText()
-  return (
+  const format = useFormat()
+  const tables = useChosenTables(job)
+  const { data: sample, isPlaceholderData } = useUploadSample(job, !!upload)
+  if (!upload) return { ...tables, title: t('tablesFrom', { count: job.tables.length, source: job.source }) }
+  const title = `${upload.name}, ${format.bytes(upload.bytes)}`
+  if (!sample || isPlaceholderData) return { ready: false, summary: '', title }
+  const summary = t(sample.rejected ? 'rowsRejected' : 'rowsReady', { count: sample.rows, rejected: sample.rejected })
+  return { ready: true, summary, title }
+}
+
+function NewJob() {
+  const t = useText()
+  const navigate = useNavigate()
+  const [query] = useSearchParams()
+  const { job, change, trigger, setTrigger, upload, begin, steps, reachable, reach } = useChoices()
+  const step = useStep(reachable, 'source')
+  const [showsFile, setShowsFile] = useState(false)
+  const guard = useLeaveGuard(job.tables.length > 0 || !!upload)
+  const source = useSystem(upload ? '' : job.source)
+  const place = placeIn(useSystem(job.target), source)
+  const selection = useSelection(job, upload)
+  // What change data capture lacks is the concern of the Trigger step, and must not hide the targets.
+  const checked = step === 'target' ? { ...job, follow: false } : job
+  const drafted = useDrafted(checked, undefined, !!job.target && step !== 'source' && step !== 'tables')
+  const status = useStatus(step, job, drafted)
+
+  const at = steps.indexOf(step)
+  const lacksUpstream = step === 'trigger' && trigger.trigger === 'after' && !trigger.after
+  const ready = step === 'tables' ? selection.ready : isReady(drafted.readiness, job.target) && !lacksUpstream
+  const go = (next: StepName) => {
+    reach(next)
+    void navigate(stepLink(next))
+  }
+  const chooseSource = (name: string, uploaded?: Uploaded) => {
+    begin(name, uploaded)
+    void navigate(stepLink('tables'))
+  }
+  const openEditor = (file: JobFile) => {
+    edit({ text: file.text, format: 'hocon', variables: {} })
+    guard.allow()
+    void navigate('/submit')
+  }
+  const back = (
+    <Link className="btn" to={at > 0 ? stepLink(steps[at - 1]!) : '/jobs'}>
+      {t(at > 0 ? 'back' : 'backToJobs')}
+    </Link>
+  )
+  const chosenTrigger = reachable.includes('review') ? trigger.trigger : undefined
+  const header = (
     <>
-      {connections?.length === 0 && <p>{t('noConnections')}</p>}
-      <div className="new-job-cards">
-        {connections?.map(({ name, address, problem }) => (
-          <button key={name} className="option-card" translate="no" onClick={() => choose(name)}>
-            <b>{name}</b> <span className={`subline ${problem ? 'failed' : 'dim'}`}>{problem ?? address}</span>
-          </button>
-        ))}
-      </div>
-      <p>
-        <Link to="/connections">{t('connections')}</Link>
-      </p>
+      <Steps steps={steps} current={step} reachable={reachable} job={job} trigger={chosenTrigger} upload={upload?.name} />
+      {step === 'source' && <FileButton onClick={() => void navigate('/submit')}>{t('bringFile')}</FileButton>}
+      {step !== 'source' && <FileButton onClick={() => setShowsFile(true)}>{t('viewFile')}</FileButton>}
     </>
+  )
+  const uploadFirst = query.get('start') === 'upload'
+  const uploadField = <UploadField focused={uploadFirst} done={file => chooseSource(file.path, file)} />
+  const savedTrigger = upload ? undefined : trigger
+  const showsPanel = step === 'tables' && query.has('table')
+  return (
+    <Flow layout={showsPanel ? 'shaping' : undefined} header={header}>
+      {step === 'source' && <SourceStep chosen={job.source} choose={chooseSource} upload={uploadField} uploadFirst={uploadFirst} />}
+      {step === 'tables' && (upload ? <UploadStep file={upload} job={job} change={change} /> : <TablesStep job={job} change={change} />)}
+      {step === 'target' && <TargetStep job={job} change={change} source={source} drafted={drafted} />}
+      {step === 'trigger' && <TriggerStep job={job} trigger={trigger} change={setTrigger} follows={!!source?.follows} drafted={drafted} />}
+      {step === 'review' && (
+        <ReviewStep
+          job={job}
+          rename={name => change({ name })}
+          trigger={savedTrigger}
+          drafted={drafted}
+          summary={<Summary job={job} trigger={savedTrigger} source={{ title: selection.title, detail: selection.summary }} place={place} />}
+          back={back}
+          openEditor={openEditor}
+          done={guard.allow}
+        />
+      )}
+      {step === 'source' && <FlowFooter back={back} status={t('sourceContinues')} />}
+      {step !== 'source' && step !== 'review' && (
+        <FlowFooter back={back} status={step === 'tables' ? selection.summary : status}>
+          <NextButton ready={ready} onClick={() => go(steps[at + 1]!)}>
+            {t('next')}
+          </NextButton>
+        </FlowFooter>
+      )}
+      {showsFile && <FileDrawer job={job} close={() => setShowsFile(false)} openEditor={openEditor} />}
+      {guard.dialog}
+    </Flow>
   )
 }

@@ -1,3 +1,6 @@
 import type { RouteObject } from 'react-router'
 
-export const routes: RouteObject[] = [{ path: 'new', lazy: () => import('./NewJobPage') }]
+export const routes: RouteObject[] = [
+  { path: 'new', lazy: () => import('./NewJobPage') },
+  { path: 'saved/:name/edit', lazy: () => import('./EditJobPage') },
+]

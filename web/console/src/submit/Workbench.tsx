@@ -15,6 +15,7 @@ import { fileOf, fixed, type Format, formatOf, formats, left, withFormat } from 
 import { Drop } from './Drop'
 import { FirstRows } from './FirstRows'
 import { newID } from './keeper'
+import { EditorOnly } from './EditorOnly'
 import { languageOf } from './language'
 import { usePreview } from './preview'
 import { Problems } from './Problems'
@@ -94,6 +95,7 @@ export function Workbench({ restart }: { restart: () => void }) {
       />
       <div className="submit">
         <div className="write">
+          <EditorOnly />
           {restored && <Restored at={restored} discard={discard} />}
           <Editor
             label={t('jobFile')}

@@ -8,6 +8,7 @@ export default {
   jobFile: 'Job file',
   format: 'File format',
   openFile: 'Open file',
+  editorOnly: 'The wizard can’t edit this job safely, so its file is open here. {{reason}}',
   restored: 'Restored your draft from {{time}}',
   discard: 'Discard',
   templates: 'Templates',

@@ -1,0 +1,130 @@
+import { useState } from 'react'
+import { Link, useNavigate } from 'react-router'
+
+import type { Guided, JobFile, Reopened, SavedDetails } from '../api/client'
+import { Flow, FlowBody, FlowFooter } from '../components/Flow'
+import { Bones } from '../job/Bones'
+import { ReviewChanges } from '../review/ReviewChanges'
+import { ViewDiff } from '../review/ViewDiff'
+import { editorPath, savedPath } from '../saved/saved'
+import { sameTrigger, type Trigger, triggerOf } from '../saved/triggers'
+import { edit, type Format } from '../submit/draft'
+import { countChanges } from './changes'
+import { CustomParts } from './CustomParts'
+import { draftOf, useDrafted } from './draft'
+import { Problems, useProblems } from './Findings'
+import { FileButton, NextButton, Steps } from './Frame'
+import { useLeaveGuard } from './leaving'
+import { SourceStep } from './SourceStep'
+import { useStatus } from './status'
+import { allSteps, stepLink, useStep } from './steps'
+import { useSystem } from './system'
+import { useChosenTables } from './tables/catalog'
+import { TablesStep } from './tables/TablesStep'
+import { isReady } from './targets'
+import { TargetStep } from './TargetStep'
+import { useText } from './text'
+import { TriggerStep } from './TriggerStep'
+
+interface Props {
+  saved: SavedDetails
+  reopened: Reopened
+  /** The choices of the saved version. */
+  original: Guided
+}
+
+/** The edited choices, and how they differ from the saved ones. */
+function useEdit({ saved, original }: Props) {
+  const t = useText()
+  const savedTrigger = triggerOf(saved)
+  const [choices, setChoices] = useState(original)
+  const [trigger, setTrigger] = useState<Trigger>(savedTrigger)
+  // A streaming job can also be started by hand, so only another kind of trigger changes the job's mode.
+  const follow = trigger.trigger === savedTrigger.trigger ? original.follow : trigger.trigger === 'continuous'
+  const job = { ...choices, follow }
+  const change = (part: Partial<Guided>) => setChoices(before => ({ ...before, ...part }))
+  const settings = sameTrigger(trigger, savedTrigger) ? undefined : trigger
+  const changed = countChanges(choices, original)
+  const changedSettings = changed.settings + (settings ? 1 : 0)
+  const sentences = [
+    changed.tables > 0 && t('tablesChanged', { count: changed.tables }),
+    changedSettings > 0 && t('settingsChanged', { count: changedSettings }),
+    saved.last_status === 'RUNNING' ? t('keepsRunning', { version: saved.last_version ?? saved.version }) : t('notSaved'),
+  ]
+  const unsaved = changed.tables + changedSettings > 0
+  return { job, change, trigger, setTrigger, settings, unsaved, summary: unsaved ? sentences.filter(Boolean).join(' ') : t('noChanges') }
+}
+
+/** The wizard for a saved job. Every step is reachable, and the last one reviews the changes. */
+export function EditJob(props: Props) {
+  const { saved, reopened, original } = props
+  const { name, version } = saved
+  const t = useText()
+  const navigate = useNavigate()
+  const { job, change, trigger, setTrigger, settings, unsaved, summary } = useEdit(props)
+  const step = useStep(allSteps, 'tables')
+  const guard = useLeaveGuard(unsaved)
+  const base: JobFile = { text: saved.text, format: saved.format, saved: name }
+  const source = useSystem(job.source)
+  const tables = useChosenTables(job)
+  const drafted = useDrafted(job, base, step !== 'source' && step !== 'tables')
+  const problems = useProblems(drafted, job.target)
+  const status = useStatus(step, job, drafted)
+  const locked = reopened.locked ?? []
+
+  const openEditor = async () => {
+    const file = unsaved ? await draftOf(job, base).catch(() => undefined) : base
+    if (!file) return navigate(editorPath({ saved_as: name })) // the choices cannot come along, so the guard asks
+    edit({ text: file.text, format: file.format as Format, variables: {}, saved: { name, version } })
+    if (!settings) guard.allow() // a trigger is not in the file
+    await navigate('/submit')
+  }
+  const chooseSource = (connection: string) => {
+    if (connection !== job.source) change({ source: connection, tables: [], columns: undefined })
+    void navigate(stepLink('tables'))
+  }
+  const isChecked = step === 'target' || step === 'trigger'
+  const blocked = isChecked ? !isReady(drafted.readiness, job.target) : !tables.ready
+  const obstacle = isChecked ? status : tables.summary
+  const file = step === 'review' && drafted.file ? { text: drafted.file.text, format: drafted.file.format } : undefined
+  const header = (
+    <>
+      <Steps steps={allSteps} current={step} reachable={allSteps} job={job} trigger={trigger.trigger ?? 'manual'} />
+      <div className="row">
+        {file && <ViewDiff name={name} version={version} file={file} />}
+        <FileButton onClick={() => void openEditor()}>{t('editFile')}</FileButton>
+      </div>
+    </>
+  )
+  const discard = (
+    <Link className="btn" to={savedPath(name)} onClick={guard.allow}>
+      {t(unsaved ? 'discard' : 'backToJob')}
+    </Link>
+  )
+  const layouts = { source: undefined, tables: 'shaping', target: undefined, trigger: undefined, review: 'planning' } as const
+  const follows = !!original.follow || (!!source?.follows && !locked.includes('follow'))
+  const backToTables = () => void navigate(stepLink('tables'))
+  return (
+    <Flow layout={layouts[step]} header={header}>
+      {step !== 'review' && <CustomParts parts={reopened.custom ?? []} file={base} openEditor={() => void openEditor()} />}
+      {step === 'source' && <SourceStep chosen={job.source} choose={chooseSource} locked={locked.includes('source')} />}
+      {step === 'tables' && <TablesStep job={job} change={change} original={original} base={saved.text} />}
+      {step === 'target' && <TargetStep job={job} change={change} source={source} drafted={drafted} locked={locked} />}
+      {step === 'trigger' && (
+        <TriggerStep job={job} trigger={trigger} change={setTrigger} follows={follows} drafted={drafted} savedAs={name} />
+      )}
+      {step === 'review' && !file && (
+        <FlowBody title={t('reviewChanges')}>{drafted.error ? <Problems outcomes={problems} drafted={drafted} /> : <Bones lines={6} />}</FlowBody>
+      )}
+      {file && <ReviewChanges name={name} version={version} file={file} settings={settings} back={backToTables} done={guard.allow} />}
+      {!file && (
+        <FlowFooter back={discard} status={blocked ? obstacle : summary}>
+          <NextButton ready={unsaved && !blocked && step !== 'review'} onClick={() => void navigate(stepLink('review'))}>
+            {t('reviewChanges')}
+          </NextButton>
+        </FlowFooter>
+      )}
+      {guard.dialog}
+    </Flow>
+  )
+}

@@ -1,0 +1,38 @@
+import { expect, test } from 'vitest'
+
+import type { Guided, Readiness, TargetState } from '../api/client'
+import { countChanges } from './changes'
+import { askedTargets, existingRows, isReady, rowsOf } from './targets'
+
+const job: Guided = { name: 'copy', source: 'crm', target: 'dw', tables: ['crm.public.a', 'crm.public.b'] }
+const target = (source: string, name: string, more?: Partial<TargetState>) => ({ table: source, source, name, connection: 'dw', ...more })
+const planned = (...targets: TargetState[]): Readiness => ({ planned: true, checks: [], findings: [], targets })
+
+test('a choice that was undone is no change', () => {
+  const undone = { ...job, tables: ['crm.public.b', 'crm.public.a'], table_names: '', columns: { 'crm.public.a': { masks: {}, key: [] } } }
+  expect(countChanges(undone, job)).toEqual({ tables: 0, settings: 0 })
+})
+
+test('added, removed and edited tables are counted apart from settings', () => {
+  const tables = ['crm.public.a', 'crm.public.c']
+  const edited = { ...job, tables, table_names: 'x_${table_name}', columns: { 'crm.public.a': { where: 'id > 1' } } }
+  expect(countChanges(edited, job)).toEqual({ tables: 3, settings: 1 })
+})
+
+test('a shared target or a missing privilege blocks the job, and a second connection does not', () => {
+  expect(isReady(planned(target('a', 'x'), target('a', 'x', { connection: 'lake' })), 'dw')).toBe(true)
+  expect(isReady(planned(target('a', 'x'), target('b', 'x')), 'dw')).toBe(false)
+  expect(isReady(planned(target('a', 'x', { grant: 'GRANT' })), 'dw')).toBe(false)
+  expect(isReady({ ...planned(), planned: false }, 'dw')).toBe(false)
+})
+
+test('the table that takes the target of another one comes first', () => {
+  const asked = askedTargets({ ...job, within: 'crm', table_names: 'x_${table_name}', columns: { 'crm.public.b': { target: 'x_a' } } })
+  expect(rowsOf(asked, 'dw')[0]).toMatchObject({ source: 'public.b', name: 'crm.x_a', sharedWith: 'public.a' })
+})
+
+test('existing rows have no total unless all targets have an estimate', () => {
+  const known = target('a', 'a', { state: 'has_rows', rows: 5 })
+  expect(existingRows([known, target('b', 'b', { state: 'missing' })]).rows).toBe(5)
+  expect(existingRows([known, target('b', 'b', { state: 'has_rows' })]).rows).toBe(0)
+})

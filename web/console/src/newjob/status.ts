@@ -1,0 +1,24 @@
+import type { Guided } from '../api/client'
+import type { Drafted } from './draft'
+import type { StepName } from './steps'
+import { askedTargets, isReady, rowsOf } from './targets'
+import { useText } from './text'
+
+/** The footer's text for the Target and Trigger steps: what was found, or why the user cannot continue. */
+export function useStatus(step: StepName, job: Guided, { readiness, error }: Drafted): string {
+  const t = useText()
+  if (!job.target) return ''
+  if (!readiness && !error) return t('checking')
+  if (isReady(readiness, job.target)) {
+    const states = readiness?.targets.map(target => target.state) ?? []
+    if (step !== 'target' || !states.every(Boolean)) return ''
+    const count = states.filter(state => state === 'missing').length
+    return t('newAndExisting', { count, existing: states.length - count })
+  }
+  const targets = readiness?.planned ? readiness.targets : askedTargets(job)
+  if (step === 'target' && rowsOf(targets, job.target).some(row => row.sharedWith)) return t('ownTargets')
+  const failedChecks = readiness?.checks.filter(check => !check.passed && !check.warning) ?? []
+  const errors = readiness?.findings.filter(finding => !finding.warning) ?? []
+  const count = Math.max(1, failedChecks.length + errors.length)
+  return t(step === 'trigger' ? 'fixOrTrigger' : 'fixToContinue', { count })
+}
