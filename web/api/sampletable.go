@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"seikan/db/state"
-	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/job"
 	"seikan/engine/manage/jobgen"
 	"seikan/engine/manage/submit"
@@ -47,13 +46,14 @@ type TableSample struct {
 
 // SampleRow is a row of the source, and what it becomes.
 type SampleRow struct {
-	Source []*string `json:"source"`
-	Result []*string `json:"result,omitempty"` // absent if the row is left out
+	Source   []*string `json:"source"`
+	Result   []*string `json:"result,omitempty"`   // absent if the row is left out or rejected
+	Rejected string    `json:"rejected,omitempty"` // why a transform rejects the row
 }
 
 const (
 	shownSampleRows = 3
-	triedSampleRows = 200 // to tell how many rows a filter matches
+	triedSampleRows = 200 // to tell how many rows a filter matches, and to find one that does not fit its type
 )
 
 func (a *API) sampleTable(c *Call) error {
@@ -101,24 +101,10 @@ func (a *API) samplePlan(ctx context.Context, from jobgen.Endpoint, in SampleReq
 		return nil, nil, err
 	}
 	p, err := a.build(ctx, file)
-	var found conf.Diagnostics
-	if in.File != nil || !errors.As(err, &found) {
-		return p, nil, err
+	if problem := jobgen.SampleProblem(err); problem != nil && in.File == nil {
+		return nil, problem, nil
 	}
-	for _, d := range found {
-		if field := jobgen.FieldOfTransform(strings.TrimPrefix(d.Plugin, "transform/")); field != "" && !d.Warning {
-			return nil, &jobgen.ChoiceProblem{Field: field, Message: reasonOf(d)}, nil
-		}
-	}
-	return nil, nil, err
-}
-
-// reasonOf returns the message of a diagnostic without the option and the plugin, which the user has not written.
-func reasonOf(d conf.Diagnostic) string {
-	if _, reason, found := strings.Cut(d.Message, ": "); found && d.Option != "" {
-		return reason
-	}
-	return d.Message
+	return p, nil, err
 }
 
 // read fills the sample.
@@ -132,22 +118,20 @@ func (s *TableSample) read(ctx context.Context, p *plan.Plan, in SampleRequest) 
 		s.SourceColumns = b.Schema.Names()
 		rows = append(rows, SampleRow{Source: cellsOf(b, 0)})
 	}
-	var first *plan.SinkNode
 	show := func(sink *plan.SinkNode, b *record.Batch) {
-		if first == nil {
-			first = sink
-		}
-		if row := &rows[len(rows)-1]; sink == first && b.Rows() > 0 && row.Result == nil {
+		if row := &rows[len(rows)-1]; sink == pipeline.Sinks[0] && b.Rows() > 0 && row.Result == nil {
 			s.ResultColumns = b.Schema.Names()
 			row.Result = cellsOf(b, 0)
 			s.Matched++
 		}
 	}
+	reject := func(row plugin.DirtyRow) { rows[len(rows)-1].Rejected = sentenceOf(row.Err) }
 	tried := shownSampleRows
-	if in.File != nil || in.Choice.Where != "" {
+	if in.File != nil || in.Choice.Where != "" || len(in.Choice.Types) > 0 {
 		tried = triedSampleRows
 	}
-	if err := task.Trace(ctx, p, pipeline, source, tried, read, show); err != nil {
+	tracer := task.Tracer{Read: read, Arrived: show, Rejected: reject}
+	if err := task.Trace(ctx, p, pipeline, source, tried, tracer); err != nil {
 		return err
 	}
 	s.Read = len(rows)

@@ -2,11 +2,15 @@ package jobgen
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
+	"seikan/engine/transform/expr/syntax"
 )
 
 // ChoiceProblem says what is wrong with a TableChoice.
@@ -31,6 +35,7 @@ func (p Endpoint) SampleJob(ctx context.Context, job plugin.Job, table string, c
 	}
 	chosen.Cursor = ""
 	chosen.Overlap = 0
+	chosen.Target = ""
 	d := Database{From: p, Names: []string{table}, chosen: []chosenTable{chosen}}
 	reader, source, err := d.tablesSource(false)
 	if err != nil {
@@ -50,7 +55,7 @@ func (t chosenTable) problem() (found *ChoiceProblem) {
 	partial := chosenTable{Schema: t.Schema}
 	blame := func(field, column string) {
 		if err := partial.check(); err != nil && found == nil {
-			found = &ChoiceProblem{Field: field, Column: column, Message: err.Error()}
+			found = &ChoiceProblem{Field: field, Column: column, Message: reasonOf(err, err.Error())}
 		}
 	}
 	blameEach := func(field string, from map[string]string, to *map[string]string) {
@@ -72,12 +77,42 @@ func (t chosenTable) problem() (found *ChoiceProblem) {
 	blame("where", "")
 	partial.Cursor = t.Cursor
 	blame("cursor", "")
+	partial.Target = t.Target
+	blame("target", "")
 	partial = t
 	blame("", "")
 	return found
 }
 
-// FieldOfTransform returns the JSON name of the field of TableChoice that a transform of a SampleJob carries out, or "".
-func FieldOfTransform(plugin string) string {
-	return map[string]string{"Convert": "types", "Sql": "where", "Mask": "masks", "Filter": "exclude", "FieldRename": "rename"}[plugin]
+// fieldOfStep has the field of TableChoice that each transform of a SampleJob carries out.
+var fieldOfStep = map[string]string{
+	"transform/Convert":     "types",
+	"transform/Sql":         "where",
+	"transform/Mask":        "masks",
+	"transform/Filter":      "exclude",
+	"transform/FieldRename": "rename",
+}
+
+// SampleProblem returns the choice because of which a SampleJob cannot be planned, or nil if err has another cause.
+func SampleProblem(err error) *ChoiceProblem {
+	var found conf.Diagnostics
+	if !errors.As(err, &found) {
+		return nil
+	}
+	for _, d := range found {
+		if field := fieldOfStep[d.Plugin]; field != "" && !d.Warning {
+			subject := fmt.Sprintf("option %q of %s: ", d.Option, strings.Replace(d.Plugin, "/", " ", 1))
+			return &ChoiceProblem{Field: field, Message: reasonOf(d, strings.TrimPrefix(d.Message, subject))}
+		}
+	}
+	return nil
+}
+
+// reasonOf returns message, or for an error in a filter its reason alone: the user has not written the query around the filter.
+func reasonOf(err error, message string) string {
+	var inQuery *syntax.Error
+	if errors.As(err, &inQuery) {
+		return inQuery.Message
+	}
+	return message
 }

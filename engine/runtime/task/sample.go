@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"math"
 	"time"
 
 	"seikan/engine/plan"
@@ -16,21 +17,29 @@ import (
 // Sample reads about n rows of a pipeline, applies its transforms and shows what would reach each sink. No sink
 // is opened.
 func Sample(ctx context.Context, p *plan.Plan, pipeline *plan.Pipeline, n int, show func(*plan.SinkNode, *record.Batch)) error {
-	return readFirst(ctx, p, pipeline, pipeline.Source.Source, n, func(c *Subtask, b *record.Batch) error {
-		return c.showRows(ctx, b, show)
-	})
+	bad := &BadRows{Budget: p.Env.Dirty, Log: slog.New(slog.DiscardHandler)}
+	c := newSubtaskWithoutSinks(p, pipeline, sampleTask(pipeline, n, bad), bad)
+	return c.readFirst(ctx, pipeline.Source.Source, c.cfg.Task, func(b *record.Batch) error { return c.showRows(ctx, b, show) })
 }
 
-// Trace is Sample for one row at a time, from a source that has tables of the pipeline's own source. It calls read with
-// each row, and then show with what that row becomes. A row that a filter leaves out is not shown.
-func Trace(ctx context.Context, p *plan.Plan, pipeline *plan.Pipeline, source plugin.Source, n int, read func(*record.Batch),
-	show func(*plan.SinkNode, *record.Batch)) error {
-	return readFirst(ctx, p, pipeline, source, n, func(c *Subtask, b *record.Batch) error {
+// Tracer is told what happens to each row of Trace. The batches are valid during the call.
+type Tracer struct {
+	Read     func(*record.Batch)                 // the next row of the source
+	Arrived  func(*plan.SinkNode, *record.Batch) // what a sink would receive of that row
+	Rejected func(plugin.DirtyRow)               // a transform has rejected that row, whatever the limits of the job are
+}
+
+// Trace is Sample for one row at a time, from a source that has tables of the pipeline's own source.
+func Trace(ctx context.Context, p *plan.Plan, pipeline *plan.Pipeline, source plugin.Source, n int, tracer Tracer) error {
+	unreadable := &BadRows{Budget: p.Env.Dirty, Log: slog.New(slog.DiscardHandler)}
+	bad := &BadRows{Budget: plan.Dirty{MaxCount: math.MaxInt64}, Log: unreadable.Log, seen: tracer.Rejected}
+	c := newSubtaskWithoutSinks(p, pipeline, sampleTask(pipeline, n, bad), bad)
+	return c.readFirst(ctx, source, sampleTask(pipeline, n, unreadable), func(b *record.Batch) error {
 		defer b.Release()
 		for i := range b.Rows() {
 			row := b.Slice(i, i+1)
-			read(row)
-			if err := c.showRows(ctx, row, show); err != nil {
+			tracer.Read(row)
+			if err := c.showRows(ctx, row, tracer.Arrived); err != nil {
 				return err
 			}
 		}
@@ -38,15 +47,15 @@ func Trace(ctx context.Context, p *plan.Plan, pipeline *plan.Pipeline, source pl
 	})
 }
 
-// sampleVisitor gets sampled rows, and the subtask that can transform them. It takes over the batch's reference.
-type sampleVisitor func(*Subtask, *record.Batch) error
-
-// readFirst passes about n rows of a source to visit.
-func readFirst(ctx context.Context, p *plan.Plan, pipeline *plan.Pipeline, source plugin.Source, n int, visit sampleVisitor) (err error) {
-	bad := &BadRows{Budget: p.Env.Dirty, Log: slog.New(slog.DiscardHandler)}
-	task := plugin.Task{Pipeline: pipeline.ID, Action: pipeline.Source.Action, Parallelism: 1, Attempt: 1,
+// sampleTask returns the task that reads the first n rows.
+func sampleTask(pipeline *plan.Pipeline, n int, bad *BadRows) plugin.Task {
+	return plugin.Task{Pipeline: pipeline.ID, Action: pipeline.Source.Action, Parallelism: 1, Attempt: 1,
 		BatchRows: n, First: n, Log: bad.Log, Now: time.Now, Dirty: bad.Add}
-	c := newSubtaskWithoutSinks(p, pipeline, task, bad)
+}
+
+// readFirst opens the transforms, and passes the first rows of a source to visit, which takes over the batch's reference.
+func (c *Subtask) readFirst(ctx context.Context, source plugin.Source, task plugin.Task, visit func(*record.Batch) error) (err error) {
+	pipeline := c.cfg.Pipeline
 	exposure := pipeline.Exposure(0)
 	task = exposure.Task(task)
 	defer func() { err = exposure.Error(err) }()
@@ -62,13 +71,13 @@ func readFirst(ctx context.Context, p *plan.Plan, pipeline *plan.Pipeline, sourc
 	if c.reader, err = source.Reader(ctx, task); err != nil {
 		return fmt.Errorf("%s: %w", pipeline.Source.Action, err)
 	}
-	return c.sample(ctx, splits, n, visit)
+	return c.sample(ctx, splits, task.First, visit)
 }
 
 // sampleTime limits the wait for a source with few rows or none. Transforms may take longer: a language model does.
 const sampleTime = 10 * time.Second
 
-func (c *Subtask) sample(ctx context.Context, splits *Enumeration, n int, visit sampleVisitor) error {
+func (c *Subtask) sample(ctx context.Context, splits *Enumeration, n int, visit func(*record.Batch) error) error {
 	reading, cancel := context.WithTimeout(ctx, sampleTime)
 	defer cancel()
 	discovery, err := splits.source.Discover(reading)
@@ -90,7 +99,7 @@ func (c *Subtask) sample(ctx context.Context, splits *Enumeration, n int, visit 
 			}
 			if rows := min(n, b.Rows()); rows > 0 {
 				n -= rows
-				err = visit(c, b.Slice(0, rows))
+				err = visit(b.Slice(0, rows))
 			}
 			done := b.To.Done
 			b.Release()

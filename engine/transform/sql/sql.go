@@ -105,6 +105,7 @@ func problem(opts *option.Values, query string, err error) conf.Diagnostic {
 	}
 	p := opts.Problem("query", "here", "%s", err)
 	p.Pos = inside(p.Pos, query, se)
+	p.Cause = se
 	return p
 }
 

@@ -1,5 +1,5 @@
 import type { UseQueryResult } from '@tanstack/react-query'
-import { FunnelIcon } from 'lucide-react'
+import { FunnelIcon, OctagonXIcon } from 'lucide-react'
 import { useState } from 'react'
 
 import type { Guided, Problem } from '../../api/client'
@@ -72,7 +72,8 @@ function Rows({ sample, side, choice, isCustom }: Pick<Props, 'choice' | 'isCust
         <tbody>
           {sample.rows.map((row, i) => {
             const cells = row[side]
-            if (!cells) return <LeftOut key={i} name={namesRows ? row.source[0] : undefined} columns={columns.length} />
+            const name = namesRows ? row.source[0] : undefined
+            if (!cells) return <LeftOut key={i} name={name} columns={columns.length} rejected={row.rejected} />
             return (
               <tr key={i} translate="no">
                 {cells.map((value, n) => (
@@ -89,8 +90,10 @@ function Rows({ sample, side, choice, isCustom }: Pick<Props, 'choice' | 'isCust
   )
 }
 
-function LeftOut({ name, columns }: { name?: string | null; columns: number }) {
+/** A row that the target does not receive. rejected is the reason, unless a filter leaves the row out. */
+function LeftOut({ name, columns, rejected }: { name?: string | null; columns: number; rejected?: string }) {
   const t = useText()
+  const Icon = rejected ? OctagonXIcon : FunnelIcon
   return (
     <tr className="sample-left-out">
       {name && (
@@ -99,9 +102,9 @@ function LeftOut({ name, columns }: { name?: string | null; columns: number }) {
         </td>
       )}
       <td colSpan={Math.max(1, name ? columns - 1 : columns)}>
-        <span>
-          <FunnelIcon className="i" aria-hidden />
-          {t('leftOut')}
+        <span className={rejected && 'failed'}>
+          <Icon className="i" aria-hidden />
+          {rejected ? t('rejected', { reason: rejected }) : t('leftOut')}
         </span>
       </td>
     </tr>

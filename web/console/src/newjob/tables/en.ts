@@ -133,6 +133,7 @@ export default {
   source: 'Source',
   result: 'Result',
   leftOut: 'Left out by the filter',
+  rejected: 'Rejected: {{reason}}',
   noRows: 'The table has no rows.',
   sampleFailed: 'Couldn’t read sample rows',
   sampleInvalid: 'Correct the error to see sample rows.',

@@ -128,6 +128,7 @@ export default {
   source: '数据源',
   result: '结果',
   leftOut: '已被过滤条件排除',
+  rejected: '脏数据：{{reason}}',
   noRows: '这张表没有数据。',
   sampleFailed: '无法读取示例数据',
   sampleInvalid: '更正错误后即可查看示例数据。',
