@@ -5,6 +5,8 @@ import { resolve } from 'node:path'
 export interface Guide {
   /** The commands that are about the example's files. */
   scripts: string[]
+  /** The job file to begin with. */
+  outline: string
   /** The options to fill in, form by form. */
   forms: [key: string, value: string][][]
   /** The buttons and links to choose. */
@@ -18,6 +20,7 @@ export function readGuide(): Guide {
   const tables = page.matchAll(/^\| Option \| Value \|\n\|---\|---\|\n((?:\|.*\n)+)/gm)
   return {
     scripts: [...page.matchAll(/^```sh\n(.*?)^```/gms)].map(([, script = '']) => script).filter(script => script.includes('/tmp/')),
+    outline: /^```text\n(env .*?)^```/ms.exec(page)?.[1] ?? '',
     forms: [...tables].map(([, rows = '']) => [...rows.matchAll(/^\| `(.+?)` \| `(.+)` \|$/gm)].map(([, key = '', value = '']) => [key, value])),
     buttons: [...page.matchAll(/\*\*(.+?)\*\*/g)].map(([, name = '']) => name),
   }

@@ -13,9 +13,7 @@ test('a job is built from a form, previewed, submitted, stopped with a savepoint
   const { tabTo, press, enter, focused } = keyboardOf(page)
   const status = (text: string) => page.locator('.job-head .status').getByText(text, { exact: true }).waitFor()
   const folder = `${inject('cluster').dir}/by-keyboard`
-  await visit(page, '/overview')
-  await keyboard.press('g')
-  await keyboard.press('s')
+  await visit(page, '/submit')
   await tabTo('Plan', 'tab')
   await keyboard.press('ArrowRight')
 

@@ -51,9 +51,7 @@ test('the files to begin with are valid', () => {
 test('a job is written, fixed, tried and submitted by keyboard alone', async () => {
   const { page, errors } = await open()
   const folder = `${cluster.dir}/submitted`
-  await visit(page, '/overview')
-  await page.keyboard.press('g')
-  await page.keyboard.press('s')
+  await visit(page, '/submit')
   await write(page, job('returns-to-file', `LocalFil { path = "${folder}", file_format_type = "csv" }`))
 
   // The mistake is shown at its place, and the button corrects it.
@@ -203,8 +201,9 @@ test('analysts learn which role they need', async () => {
   await page.getByLabel('Password').fill(password)
   await page.keyboard.press('Enter')
   await page.getByRole('heading', { name: 'Requires the operator role' }).waitFor()
-  expect(await page.getByRole('navigation', { name: 'Pages' }).getByRole('link', { name: 'Submit job' }).count()).toBe(0)
   await isAccessible(page)
+  await page.getByRole('navigation', { name: 'Pages' }).getByRole('link', { name: 'Jobs' }).click()
+  await page.getByRole('button', { name: 'New job', disabled: true }).waitFor()
 })
 
 test('completion knows every option of every plugin', async () => {

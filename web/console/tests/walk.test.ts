@@ -17,7 +17,7 @@ const { SEIKAN_LINK: installed, SEIKAN_SHELL: shell = 'bash -c' } = process.env
 test('a new user creates the admin, builds a job, finds out why it fails, fixes it and restores it', async () => {
   const [dir, remove] = folder()
   const [link, stop] = installed ? [installed, () => undefined] : await startFresh()
-  const { scripts, forms, buttons } = readGuide()
+  const { scripts, outline, forms, buttons } = readGuide()
   const literal = installed || shots // screenshots show the paths
   const here = (text: string) => (literal ? text : text.replaceAll('/tmp', dir))
   const run = (script = '') => {
@@ -27,7 +27,7 @@ test('a new user creates the admin, builds a job, finds out why it fails, fixes 
   try {
     const { page, errors } = await open({ ...plain, width: 1280 }, { signedIn: false })
     const used: string[] = []
-    const choose = async (name: string, role: 'button' | 'link' = 'button') => {
+    const choose = async (name: string, role: 'button' | 'link' | 'tab' = 'button') => {
       used.push(name)
       await page.getByRole(role, { name, exact: true }).click()
     }
@@ -40,10 +40,12 @@ test('a new user creates the admin, builds a job, finds out why it fails, fixes 
     await settled(page)
 
     run(scripts.shift())
-    await page.getByLabel('Source').selectOption('LocalFile')
-    await page.getByLabel('Sink').selectOption('LocalFile')
     await shot(page, 'first-visit')
-    await choose('Create job', 'link')
+    used.push('Open a job file')
+    await page.getByRole('link', { name: 'Open a job file' }).click()
+    await page.getByRole('textbox', { name: 'Job file' }).press('Control+a')
+    await page.keyboard.insertText(outline)
+    await choose('Form', 'tab')
     const parts = page.getByRole('navigation', { name: 'Parts of the job' })
     await parts.getByRole('button', { name: 'LocalFile Source' }).click()
     await fillIn(page, forms.shift(), here)

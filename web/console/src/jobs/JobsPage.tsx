@@ -1,41 +1,37 @@
-import { PlusIcon } from 'lucide-react'
-import { Link, Navigate, useLocation } from 'react-router'
+import { Navigate, useLocation } from 'react-router'
 
+import { NewJobButton } from '../components/NewJobButton'
 import { Tabs } from '../components/Tabs'
-import { mayAct, useAccess } from '../shell/access'
+import { useFormat } from '../i18n/format'
 import { Page } from '../shell/Page'
 import { Runs } from './Runs'
 import { Summaries } from './Summaries'
+import { useSummaries } from './summaryList'
 import { useText } from './text'
+
+/** The filters that only the list of runs has. */
+const runFilters = /[?&](state|mode|connector|user|since|sort)=/
 
 export function Component() {
   const t = useText()
+  const format = useFormat()
   const { search, hash } = useLocation()
-  const may = mayAct(useAccess().data, 'operator')
-  if (!hash && /[?&](state|mode|connector|user|since|sort)=/.test(search)) return <Navigate to={{ search, hash: 'runs' }} replace /> // only runs have these filters
+  const { data } = useSummaries()
+  if (!hash && runFilters.test(search)) return <Navigate to={{ search, hash: 'runs' }} replace />
+  const badge = (count = 0) => count > 0 && <span className="badge">{format.number(count)}</span>
   return (
     <Page title={t('title')}>
-      <div className="head">
+      <div className="head jobs-head">
         <div>
           <h1>{t('title')}</h1>
         </div>
-        {may && (
-          <div className="row">
-            <Link className="btn" to="/submit">
-              {t('submit')}
-            </Link>
-            <Link className="btn primary" to="/new">
-              <PlusIcon className="i" aria-hidden />
-              <span>{t('newJob')}</span>
-            </Link>
-          </div>
-        )}
+        <NewJobButton />
       </div>
       <Tabs
         label={t('title')}
         tabs={[
-          { id: 'jobs', title: t('title'), content: () => <Summaries /> },
-          { id: 'runs', title: t('runs'), content: () => <Runs /> },
+          { id: 'jobs', title: t('title'), badge: badge(data?.all_jobs), content: () => <Summaries /> },
+          { id: 'runs', title: t('runs'), badge: badge(data?.all_runs), content: () => <Runs /> },
         ]}
       />
     </Page>

@@ -3,9 +3,8 @@ import './jobs.css'
 import { WorkflowIcon } from 'lucide-react'
 import { Link, useSearchParams } from 'react-router'
 
-import type { JobState } from '../api/client'
+import type { Job, JobState } from '../api/client'
 import { Empty, Failure } from '../components/Blank'
-import { Command } from '../components/Command'
 import { useFilters } from '../components/filters'
 import { StateIcon } from '../components/Status'
 import { Table } from '../components/Table'
@@ -19,6 +18,8 @@ import { useText } from './text'
 
 const states: JobState[] = ['running', 'waiting', 'failed', 'finished', 'canceled', 'savepoint']
 
+const idOfRun = (run: Job) => run.job_id
+
 /** All runs, with filters. */
 export function Runs() {
   const t = useText()
@@ -27,7 +28,7 @@ export function Runs() {
   const { rows, total, latest, added, error, refresh, onView } = useJobs(filters)
   const { sort, ...narrowing } = filters
   const filtered = Object.values(narrowing).some(Boolean)
-  const [selection, selected] = useSelection(rows)
+  const [selection, selected] = useSelection(rows, idOfRun)
   const refreshFromTop = () => {
     refresh()
     window.scrollTo({ top: 0 })
@@ -52,7 +53,7 @@ export function Runs() {
             label={t('title')}
             columns={columns}
             rows={rows}
-            id={job => job.job_id}
+            id={idOfRun}
             total={total}
             onView={onView}
             sort={sort || 'status'}
@@ -66,9 +67,8 @@ export function Runs() {
                   </button>
                 </Empty>
               ) : (
-                <Empty title={t('none')} icon={WorkflowIcon}>
-                  <p>{t('noneHint')}</p>
-                  <Command text="seatunnel.sh --config job.conf" />
+                <Empty title={t('noRuns')} icon={WorkflowIcon}>
+                  <p>{t('noRunsHint')}</p>
                 </Empty>
               )
             }

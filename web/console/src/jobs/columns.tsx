@@ -2,7 +2,7 @@ import { useMemo } from 'react'
 import { Link } from 'react-router'
 
 import type { Job } from '../api/client'
-import { Plugins } from '../components/Plugins'
+import { Route } from '../components/Route'
 import { Spark } from '../components/Spark'
 import { Status } from '../components/Status'
 import type { Column } from '../components/Table'
@@ -17,13 +17,18 @@ function Duration({ job, format }: { job: Job; format: Formats }) {
   return job.finished_ms == null ? <Age since={job.started_ms} /> : format.duration(job.finished_ms - job.started_ms)
 }
 
+function PickRun({ job }: { job: Job }) {
+  const format = useFormat()
+  return <Pick id={job.job_id} label={`${job.job_name}, ${format.time(job.started_ms ?? job.submitted_ms)}`} />
+}
+
 /** The columns of the list. On phones a job takes two lines: name and rate, status and progress. */
 export function useColumns(): Column<Job>[] {
   const t = useText()
   const format = useFormat()
   return useMemo(
     () => [
-      { id: 'pick', title: '', head: <PickAll />, className: 'pick', width: 32, bone: 15, cell: job => <Pick job={job} /> },
+      { id: 'pick', title: '', head: <PickAll />, className: 'pick', width: 32, bone: 15, cell: job => <PickRun job={job} /> },
       { id: 'status', title: t('state'), className: 'st', width: 120, sort: true, bone: 72, cell: job => <Status state={job.state} /> },
       {
         id: 'name',
@@ -36,7 +41,7 @@ export function useColumns(): Column<Job>[] {
           </Link>
         ),
       },
-      { id: 'plugins', title: t('plugins'), className: 'wide pl', width: 250, bone: 150, cell: job => <Plugins sources={job.source_plugins} sinks={job.sink_plugins} /> },
+      { id: 'plugins', title: t('route'), className: 'wide pl', width: 250, bone: 150, cell: job => <Route job={job} /> },
       {
         id: 'rate',
         title: t('rowsPerS'),

@@ -1,9 +1,9 @@
-import { CircleDashedIcon, CirclePauseIcon } from 'lucide-react'
+import { ChevronDownIcon, CircleDashedIcon, CirclePauseIcon } from 'lucide-react'
 import { useMemo } from 'react'
 import { Link } from 'react-router'
 
 import type { JobSummary } from '../api/client'
-import { Plugins } from '../components/Plugins'
+import { Route } from '../components/Route'
 import { Stalled, Status } from '../components/Status'
 import type { Column } from '../components/Table'
 import { Age, Time } from '../components/Time'
@@ -11,46 +11,39 @@ import { ActiveSwitch } from '../saved/Controls'
 import { editorPath, savedPath } from '../saved/saved'
 import { TriggerText } from '../saved/Trigger'
 import { mayAct, useAccess } from '../shell/access'
+import { Pick, PickAll } from './bulk/Pick'
+import { JobMenu } from './JobMenu'
 import { Progress } from './Progress'
-import { cause } from './progress'
+import { idOf, type Remark, remarksOf } from './summary'
 import { useText } from './text'
 
-/** The columns of the list of jobs. */
+const none = <span className="faint">–</span>
+
+/** The columns of the list of jobs. On phones a job takes two lines: name and switch, status and freshness. */
 export function useSummaryColumns(): Column<JobSummary>[] {
   const t = useText()
-  const may = mayAct(useAccess().data, 'operator')
-  return useMemo(
-    () => [
-      { id: 'status', title: t('state'), cell: job => <SummaryStatus job={job} /> },
-      { id: 'job', title: t('job'), className: 'job-about', cell: job => <Name job={job} /> },
-      { id: 'plugins', title: t('plugins'), className: 'wide2', cell: ({ last }) => !!last?.source_plugins.length && <Plugins sources={last.source_plugins} sinks={last.sink_plugins} /> },
+  return useMemo(() => {
+    const sorted = (
+      <span className="sorted-by">
+        {t('state')}
+        <ChevronDownIcon className="i" aria-hidden />
+      </span>
+    )
+    const pick = (job: JobSummary) => <Pick id={idOf(job)} label={t('select', { job: job.name })} />
+    const nextStart = ({ saved }: JobSummary) => (saved?.next_start_ms ? <Time ms={saved.next_start_ms} /> : none)
+    return [
+      { id: 'pick', title: '', head: <PickAll />, className: 'pick', bone: 15, cell: pick },
+      { id: 'status', title: t('state'), head: sorted, className: 'st', cell: job => <SummaryStatus job={job} /> },
+      { id: 'job', title: t('job'), className: 'jn', cell: job => <Name job={job} /> },
+      { id: 'route', title: t('route'), className: 'wide', cell: job => <Route job={job.sources ? job : (job.last ?? {})} /> },
       { id: 'trigger', title: t('trigger'), className: 'wide', cell: job => <TriggerText {...job.saved} /> },
-      { id: 'runs', title: t('lastRuns'), className: 'wide', cell: job => <LastRuns job={job} /> },
-      {
-        id: 'freshness',
-        title: t('freshness'),
-        className: 'wide nowrap dim',
-        cell: ({ last, last_success_ms: success }) => (last?.state === 'running' && last.job_mode === 'STREAMING' ? <Progress job={last} /> : success ? t.rich('ago', { time: <Age since={success} /> }) : '–'),
-      },
-      { id: 'next', title: t('nextStart'), className: 'wide nowrap dim', cell: ({ saved }) => (saved?.next_start_ms ? <Time ms={saved.next_start_ms} /> : '–') },
-      {
-        id: 'active',
-        title: t('active'),
-        className: 'right',
-        cell: ({ saved, last }) =>
-          saved ? (
-            <ActiveSwitch job={saved} />
-          ) : (
-            may && (
-              <Link className="btn small" to={editorPath(last ?? {})}>
-                {t('saveAsk')}
-              </Link>
-            )
-          ),
-      },
-    ],
-    [t, may],
-  )
+      { id: 'runs', title: t('lastRuns'), className: 'wide2', cell: job => <LastRuns job={job} /> },
+      { id: 'freshness', title: t('freshness'), className: 'nowrap dim pr', cell: job => <Freshness job={job} /> },
+      { id: 'next', title: t('nextStart'), className: 'nowrap dim next-start', cell: nextStart },
+      { id: 'active', title: t('active'), className: 'rt', bone: 28, cell: job => <Active job={job} /> },
+      { id: 'more', title: t('actions'), untitled: true, className: 'wide', bone: 16, cell: job => <JobMenu job={job} /> },
+    ]
+  }, [t])
 }
 
 function SummaryStatus({ job: { saved, last } }: { job: JobSummary }) {
@@ -64,36 +57,76 @@ function SummaryStatus({ job: { saved, last } }: { job: JobSummary }) {
   )
 }
 
-function Name({ job: { name, saved, last } }: { job: JobSummary }) {
+function Name({ job }: { job: JobSummary }) {
   const t = useText()
-  const unsynced = (last?.tables_out_of_sync ?? 0) + (last?.tables_failed ?? 0)
-  const problem = saved?.problem || (last?.state === 'failed' && cause(last.error ?? '')) || (unsynced > 0 && t('unsynced', { count: unsynced }))
-  const remark = problem || last?.waiting || (!!last?.rejected_rows && t('rejected', { count: last.rejected_rows }))
+  const { name, saved, last } = job
   return (
     <>
-      <Link className="name" to={last ? `/jobs/${last.job_id}` : savedPath(name)} translate="no">
-        {name}
-      </Link>{' '}
-      {!saved && <span className="tag">{t('unsaved')}</span>}
-      {remark && (
-        <span className={`subline ${problem ? 'failed' : 'dim'}`} title={remark}>
-          {remark}
-        </span>
-      )}
+      <div className="name-and-labels">
+        <Link className="name" to={last ? `/jobs/${last.job_id}` : savedPath(name)} translate="no">
+          {name}
+        </Link>
+        {saved?.labels?.map(label => (
+          <span key={label} className="label-pill" translate="no">
+            {label}
+          </span>
+        ))}
+        {!saved && <span className="tag">{t('unsaved')}</span>}
+      </div>
+      {remarksOf(job).map(remark => (
+        <RemarkLine key={remark.kind} remark={remark} />
+      ))}
     </>
+  )
+}
+
+function RemarkLine({ remark }: { remark: Remark }) {
+  const t = useText()
+  if ('text' in remark) {
+    return (
+      <span className={`subline ${remark.kind === 'failure' ? 'failed' : 'dim'}`} title={remark.text}>
+        {remark.text}
+      </span>
+    )
+  }
+  return (
+    <Link className={`subline ${remark.kind === 'unsynced' ? 'failed' : 'waiting'}`} to={remark.to}>
+      {t(remark.kind, { count: remark.count })}
+    </Link>
+  )
+}
+
+/** The lag of a streaming job, since when it is paused, or when the job last succeeded. */
+function Freshness({ job: { saved, last, last_success_ms: success } }: { job: JobSummary }) {
+  const t = useText()
+  if (last?.state === 'running' && last.job_mode === 'STREAMING') return <Progress job={last} />
+  if (saved?.paused && last?.state === 'savepoint' && last.finished_ms) return t.rich('pausedAgo', { time: <Age since={last.finished_ms} /> })
+  return success ? t.rich('ago', { time: <Age since={success} /> }) : none
+}
+
+/** The switch of a saved job, or the way to save one that was only submitted. */
+function Active({ job: { saved, last } }: { job: JobSummary }) {
+  const t = useText()
+  const may = mayAct(useAccess().data, 'operator')
+  if (saved) return <ActiveSwitch job={saved} />
+  if (!may) return null
+  return (
+    <Link className="btn small" to={editorPath(last ?? {})}>
+      {t('saveAsk')}
+    </Link>
   )
 }
 
 /** The bars are too narrow to be targets of their own, so together they lead to the list of runs. */
 function LastRuns({ job: { runs, last } }: { job: JobSummary }) {
   const t = useText()
+  if (!last) return null
+  const failed = runs.filter(run => run.state === 'failed').length
   return (
-    last && (
-      <Link className="last-runs" to={`/jobs/${last.job_id}#runs`} aria-label={t('failedOf', { failed: runs.filter(run => run.state === 'failed').length, runs: runs.length })}>
-        {Array.from({ length: 12 }, (_, i) => (
-          <i key={i} className={runs[11 - i]?.state} />
-        ))}
-      </Link>
-    )
+    <Link className="last-runs" to={`/jobs/${last.job_id}#runs`} aria-label={t('failedOf', { failed, runs: runs.length })}>
+      {Array.from({ length: 12 }, (_, i) => (
+        <i key={i} className={runs[11 - i]?.state} />
+      ))}
+    </Link>
   )
 }

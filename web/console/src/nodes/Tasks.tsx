@@ -4,7 +4,7 @@ import { Link } from 'react-router'
 
 import type { Node } from '../api/client'
 import { Empty } from '../components/Blank'
-import { Plugins } from '../components/Plugins'
+import { Route } from '../components/Route'
 import { type Column, Table } from '../components/Table'
 import { useFormat } from '../i18n/format'
 import { markOf } from './marks'
@@ -59,7 +59,7 @@ function useColumns(): Column<Row>[] {
           )
         },
       },
-      { id: 'plugins', title: t('sourceAndSink'), className: 'wide', cell: ({ task }) => task && <Plugins sources={task.source_plugins} sinks={task.sink_plugins} /> },
+      { id: 'plugins', title: t('sourceAndSink'), className: 'wide', cell: ({ task }) => task && <Route job={task} /> },
       {
         id: 'subtask',
         title: t('subtask'),

@@ -1,7 +1,7 @@
 import { Link } from 'react-router'
 
 import type { Job } from '../api/client'
-import { Plugins } from '../components/Plugins'
+import { Route } from '../components/Route'
 import { Spark } from '../components/Spark'
 import { useFormat } from '../i18n/format'
 import { highLag } from '../jobs/progress'
@@ -39,7 +39,7 @@ export function Busiest({ jobs }: { jobs: Job[] }) {
                     </Link>
                   </td>
                   <td className="wide">
-                    <Plugins sources={job.source_plugins} sinks={job.sink_plugins} />
+                    <Route job={job} />
                   </td>
                   <td className="right nowrap">
                     <Spark values={job.recent ?? []} /> <span className="rate">{format.number(job.sink_rows_per_s ?? 0)}</span>

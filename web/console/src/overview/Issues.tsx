@@ -1,5 +1,5 @@
-import { CircleAlertIcon, DatabaseIcon, GaugeIcon, type LucideIcon, OctagonXIcon, ServerOffIcon, UnplugIcon } from 'lucide-react'
-import { useState } from 'react'
+import { CircleAlertIcon, DatabaseIcon, GaugeIcon, type LucideIcon, OctagonXIcon, ServerOffIcon, TriangleAlertIcon, UnplugIcon } from 'lucide-react'
+import { lazy, Suspense, useState } from 'react'
 import { Link } from 'react-router'
 
 import type { Issue, Node } from '../api/client'
@@ -10,6 +10,8 @@ import { shortError } from '../jobs/progress'
 import { namesOf } from '../nodes/slots'
 import { useText } from './text'
 
+const Cleanups = lazy(() => import('./Cleanups'))
+
 const icons: Partial<Record<Issue['kind'], LucideIcon>> = {
   job_failed: OctagonXIcon,
   node_offline: UnplugIcon,
@@ -17,6 +19,9 @@ const icons: Partial<Record<Issue['kind'], LucideIcon>> = {
   checkpoints_failing: CircleAlertIcon,
   state_full: DatabaseIcon,
   no_standby: ServerOffIcon,
+  rows_rejected: TriangleAlertIcon,
+  schema_changed: TriangleAlertIcon,
+  cleanup_pending: TriangleAlertIcon,
 }
 
 interface Props {
@@ -32,7 +37,6 @@ interface Props {
 /** What needs attention, the worst first, each with its next step. */
 export function Issues({ issues: first, more, all, nodes, now }: Props) {
   const t = useText()
-  const format = useFormat()
   const [expanded, setExpanded] = useState(false)
   const issues = expanded ? [...first, ...more] : first
   if (!issues.length) return null
@@ -40,28 +44,14 @@ export function Issues({ issues: first, more, all, nodes, now }: Props) {
   return (
     <>
       <ul className="needs" aria-label={t('attention')}>
-        {issues.map(issue => {
-          const [to, action] = step(issue)
-          return (
-            <li key={`${issue.kind} ${issue.job_id} ${issue.job_name} ${issue.node}`}>
-              <Status state={issue.kind === 'job_failed' || issue.kind === 'state_full' ? 'failed' : 'waiting'} icon={icons[issue.kind]}>
-                {t(issue.kind)}
-              </Status>
-              <div>
-                <Link className="name" to={to} translate="no">
-                  {issue.job_name || (issue.node && (names.get(issue.node) ?? issue.node)) || t('cluster')}
-                </Link>
-                <p>{sentence(issue, now, t, format)}</p>
-                {issue.cleanup?.statement && <p>{t('cleanupByHand', { statement: issue.cleanup.statement })}</p>}
-                {issue.same_cause && <p>{t('sameCause', { count: issue.same_cause.length, jobs: format.list(issue.same_cause.slice(0, 10)) })}</p>}
-              </div>
-              <Time className="num" ms={issue.at_ms} />
-              <Link className="btn" to={to}>
-                {t(action)}
-              </Link>
-            </li>
-          )
-        })}
+        {issues.map(issue => (
+          <IssueRow
+            key={`${issue.kind} ${issue.job_id} ${issue.job_name} ${issue.node}`}
+            issue={issue}
+            name={issue.job_name || (issue.node && (names.get(issue.node) ?? issue.node)) || t('cluster')}
+            now={now}
+          />
+        ))}
       </ul>
       {more.length > 0 && (
         <p className="more-needs">
@@ -74,25 +64,66 @@ export function Issues({ issues: first, more, all, nodes, now }: Props) {
   )
 }
 
-/** Where the next step is, and its name. */
+function IssueRow({ issue, name, now }: { issue: Issue; name: string; now: number }) {
+  const t = useText()
+  const format = useFormat()
+  const [to, action] = step(issue)
+  const [opened, setOpened] = useState(false)
+  const target = issue.targets?.length === 1 ? issue.targets[0] : undefined
+  const missingIn = target?.connection && t('rowsMissingIn', { count: issue.count ?? 0, target: target.name })
+  return (
+    <li>
+      <Status state={issue.kind === 'job_failed' || issue.kind === 'state_full' ? 'failed' : 'waiting'} icon={icons[issue.kind]}>
+        {t(issue.kind)}
+      </Status>
+      <div>
+        {to ? (
+          <Link className="name" to={to} translate="no">
+            {name}
+          </Link>
+        ) : (
+          <span className="strong" translate="no">
+            {name}
+          </span>
+        )}
+        <p>{missingIn || sentence(issue, now, t, format)}</p>
+        {issue.same_cause && <p>{t('sameCause', { count: issue.same_cause.length, jobs: format.list(issue.same_cause.slice(0, 10)) })}</p>}
+      </div>
+      <Time className="num" ms={issue.at_ms} />
+      {to ? (
+        <Link className="btn" to={to}>
+          {t(action)}
+        </Link>
+      ) : (
+        <button className="btn" onClick={() => setOpened(true)}>
+          {t(action)}
+        </button>
+      )}
+      <Suspense>{opened && <Cleanups job={name} close={() => setOpened(false)} />}</Suspense>
+    </li>
+  )
+}
+
+/** Where the next step is, and its name. Cleanups have a dialog instead of a page, because their job may be deleted. */
 function step({ kind, job_id: job, node }: Issue) {
   switch (kind) {
     case 'job_failed':
-      return [`/jobs/${job}#exceptions`, 'viewError'] as const
+      return [`/jobs/${job}#problems`, 'viewError'] as const
     case 'node_offline':
       return [`/nodes/${node}`, 'viewNode'] as const
     case 'job_stalled':
     case 'high_lag':
-      return [`/jobs/${job}`, 'viewGraph'] as const
+      return [`/jobs/${job}#graph`, 'viewGraph'] as const
     case 'checkpoints_failing':
       return [`/jobs/${job}#checkpoints`, 'viewCheckpoints'] as const
     case 'rows_rejected':
-      return [`/jobs/${job}#rejected`, 'viewRejected'] as const
+      return [`/jobs/${job}#problems`, 'viewRejected'] as const
     case 'schema_changed':
+      return [`/jobs/${job}/schema`, 'reviewSchema'] as const
     case 'job_waiting':
       return [`/jobs/${job}`, 'viewJob'] as const
     case 'cleanup_pending':
-      return ['/manual/saved-jobs#cleanups', 'viewCleanups'] as const
+      return [undefined, 'viewCleanups'] as const
     default:
       return ['/nodes', 'viewNodes'] as const
   }

@@ -6,6 +6,7 @@ import { Link } from 'react-router'
 import type { Overview } from '../api/client'
 import { useLive } from '../api/live'
 import { Failure } from '../components/Blank'
+import { NewJobButton } from '../components/NewJobButton'
 import { EventText } from '../events/EventText'
 import { useFormat } from '../i18n/format'
 import { Page } from '../shell/Page'
@@ -45,6 +46,7 @@ function Summary({ of }: { of: Overview }) {
             })}
           </h1>
         </div>
+        <NewJobButton />
       </div>
       <Issues issues={of.issues} more={of.more_issues ?? []} all={of.issue_count} nodes={of.nodes} now={of.at_ms} />
       <div className="cols">

@@ -2,7 +2,7 @@ import { Fragment } from 'react'
 
 import type { Access } from '../api/client'
 import { Dialog } from '../components/Dialog'
-import { mainPages, pagesOf } from './pages'
+import { keyedPages, pagesOf } from './pages'
 import { capsOf, editing, everywhere, moving } from './shortcuts'
 import { useText } from './text'
 
@@ -45,7 +45,7 @@ export function Shortcuts({ access, opened, close }: Props) {
 
 function Keys({ keys, access }: { keys: Readonly<Record<string, Does<typeof everywhere> | Does<typeof editing> | Does<typeof moving>>>; access: Access }) {
   const t = useText()
-  const pages = pagesOf(mainPages, access)
+  const pages = pagesOf(keyedPages, access)
   return (
     <dl className="pairs keys-list">
       {Object.entries(keys).map(([pressed, does]) => (

@@ -3,7 +3,6 @@ export default {
   pages: 'Pages',
   overview: 'Overview',
   jobs: 'Jobs',
-  submit: 'Submit job',
   nodes: 'Nodes',
   sql: 'SQL',
   connectors: 'Connectors',

@@ -2,7 +2,7 @@ import { useEffect, useRef } from 'react'
 import { useNavigate } from 'react-router'
 
 import type { Access } from '../api/client'
-import { mainPages, pagesOf } from './pages'
+import { keyedPages, pagesOf } from './pages'
 import { doesOf } from './shortcuts'
 
 const fields = 'input, textarea, select, [contenteditable]'
@@ -26,7 +26,7 @@ export function useKeys(access: Access | undefined, does: { search: () => void; 
         return
       }
       if (writing || e.ctrlKey || e.metaKey || e.altKey || document.querySelector('[aria-modal="true"]')) return
-      const page = pagesOf(mainPages, access).find(p => p.key === e.key)
+      const page = pagesOf(keyedPages, access).find(p => p.key === e.key)
       if (page && Date.now() - g < 1000) void navigate(page.to)
       g = action === 'open' ? Date.now() : 0
       if (action === 'help') does.help()

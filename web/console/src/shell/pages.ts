@@ -1,11 +1,11 @@
-import { BellIcon, BookOpenIcon, CableIcon, CirclePlusIcon, GaugeIcon, HistoryIcon, type LucideIcon, PlugIcon, ServerIcon, SettingsIcon, TableIcon, TerminalIcon, WorkflowIcon } from 'lucide-react'
+import { BellIcon, BookOpenIcon, CableIcon, GaugeIcon, HistoryIcon, type LucideIcon, PlugIcon, ServerIcon, SettingsIcon, TableIcon, TerminalIcon, WorkflowIcon } from 'lucide-react'
 
 import type { Access } from '../api/client'
 import { mayAct, type Role } from './access'
 
 interface Place {
   to: string
-  text: 'overview' | 'jobs' | 'submit' | 'tables' | 'connections' | 'alerts' | 'nodes' | 'sql' | 'connectors' | 'events' | 'admin' | 'manual'
+  text: 'overview' | 'jobs' | 'tables' | 'connections' | 'alerts' | 'nodes' | 'sql' | 'connectors' | 'events' | 'admin' | 'manual'
   icon: LucideIcon
   /** g, then this key, opens the page. */
   key?: string
@@ -13,23 +13,26 @@ interface Place {
   role?: Role
 }
 
-/** The sidebar's first group. */
+/** The sidebar's first group, which is the bottom bar on phones. */
 export const mainPages: Place[] = [
   { to: '/overview', text: 'overview', icon: GaugeIcon, key: 'o' },
   { to: '/jobs', text: 'jobs', icon: WorkflowIcon, key: 'j' },
-  { to: '/submit', text: 'submit', icon: CirclePlusIcon, key: 's', role: 'operator' },
-  { to: '/tables', text: 'tables', icon: TableIcon },
+  { to: '/tables', text: 'tables', icon: TableIcon, key: 't' },
   { to: '/connections', text: 'connections', icon: CableIcon, key: 'c' },
   { to: '/alerts', text: 'alerts', icon: BellIcon, key: 'a' },
-  { to: '/nodes', text: 'nodes', icon: ServerIcon, key: 'n' },
-  { to: '/sql', text: 'sql', icon: TerminalIcon, key: 'q', role: 'analyst' },
 ]
 
+/** The sidebar's second group. */
 export const otherPages: Place[] = [
-  { to: '/connectors', text: 'connectors', icon: PlugIcon },
+  { to: '/nodes', text: 'nodes', icon: ServerIcon, key: 'n' },
+  { to: '/sql', text: 'sql', icon: TerminalIcon, key: 'q', role: 'analyst' },
   { to: '/events', text: 'events', icon: HistoryIcon },
+  { to: '/connectors', text: 'connectors', icon: PlugIcon },
   { to: '/admin', text: 'admin', icon: SettingsIcon, role: 'admin' },
 ]
+
+/** The pages that have a shortcut. */
+export const keyedPages = [...mainPages, ...otherPages].filter(page => page.key)
 
 /** Below the sidebar's groups. */
 export const manual: Place = { to: '/manual', text: 'manual', icon: BookOpenIcon }

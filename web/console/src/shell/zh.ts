@@ -6,7 +6,6 @@ export default {
   pages: '页面',
   overview: '概览',
   jobs: '作业',
-  submit: '提交作业',
   nodes: '节点',
   sql: 'SQL',
   connectors: '连接器',

@@ -1,7 +1,5 @@
 import { type KeyboardEvent, useContext } from 'react'
 
-import type { Job } from '../../api/client'
-import { useFormat } from '../../i18n/format'
 import { SelectionContext } from './selection'
 import { useText } from './text'
 
@@ -16,16 +14,15 @@ function move(e: KeyboardEvent<HTMLInputElement>) {
   if (e.shiftKey && !next.checked) next.click()
 }
 
-/** Selects a job of the list. */
-export function Pick({ job }: { job: Job }) {
-  const format = useFormat()
+/** Selects a row of the list. */
+export function Pick({ id, label }: { id: string; label: string }) {
   const { ids, pick } = useContext(SelectionContext)
   return (
     <input
       type="checkbox"
-      aria-label={`${job.job_name}, ${format.time(job.started_ms ?? job.submitted_ms)}`}
-      checked={ids.has(job.job_id)}
-      onChange={e => pick(job.job_id, e.target.checked, (e.nativeEvent as MouseEvent).shiftKey)}
+      aria-label={label}
+      checked={ids.has(id)}
+      onChange={e => pick(id, e.target.checked, (e.nativeEvent as MouseEvent).shiftKey)}
       onKeyDown={move}
     />
   )

@@ -1,7 +1,5 @@
 import { createContext, useCallback, useEffect, useMemo, useRef, useState } from 'react'
 
-import type { Job } from '../../api/client'
-
 type IDs = ReadonlySet<string>
 
 /** The selection after a checkbox was changed; with an anchor, all rows from there get the same value. */
@@ -32,11 +30,11 @@ export interface Selection {
 export const SelectionContext = createContext<Selection>({ ids: new Set(), all: false, some: false, pick: () => undefined, pickAll: () => undefined })
 
 /** The selected jobs. Only those in the list count: nothing happens to a job that a filter hides. */
-export function useSelection(rows: readonly Job[] | undefined): [Selection, Job[]] {
+export function useSelection<R>(rows: readonly R[] | undefined, idOf: (row: R) => string): [Selection, R[]] {
   const [ids, setIDs] = useState<IDs>(new Set())
   const anchor = useRef<string>(undefined)
   const order = useRef<string[]>([])
-  const jobs = useMemo(() => rows?.filter(job => ids.has(job.job_id)) ?? [], [rows, ids])
+  const jobs = useMemo(() => rows?.filter(job => ids.has(idOf(job))) ?? [], [rows, ids, idOf])
   const pick = useCallback((id: string, on: boolean, range: boolean) => {
     const from = range ? anchor.current : undefined
     anchor.current = id
@@ -46,7 +44,7 @@ export function useSelection(rows: readonly Job[] | undefined): [Selection, Job[
   const some = jobs.length > 0
   const all = some && jobs.length === rows?.length
   useEffect(() => {
-    order.current = rows?.map(job => job.job_id) ?? []
-  }, [rows])
+    order.current = rows?.map(idOf) ?? []
+  }, [rows, idOf])
   return [useMemo(() => ({ ids, all, some, pick, pickAll }), [ids, all, some, pick, pickAll]), jobs]
 }

@@ -1,0 +1,31 @@
+import type { JobSummary } from '../api/client'
+import { cause } from './progress'
+
+/** Identifies a row. Jobs without a name of their own share one, and differ in their run. */
+export const idOf = (job: JobSummary) => (job.saved ? job.name : `${job.name} ${job.runs.at(-1)?.job_id}`)
+
+/** The jobs in the order of some IDs. The other jobs follow in their own order. */
+export function inOrder(jobs: readonly JobSummary[], order: readonly string[]): JobSummary[] {
+  const place = (job: JobSummary) => order.indexOf(idOf(job)) + 1 || order.length + 1
+  return jobs.toSorted((a, b) => place(a) - place(b))
+}
+
+/** A line below a job's name: a sentence of the server, or a number of things with the page that shows them. */
+export type Remark =
+  | { kind: 'failure' | 'wait'; text: string }
+  | { kind: 'unsynced' | 'schemaChanges' | 'rejectedRows'; count: number; to: string }
+
+/** What needs attention in a job, the worst first. */
+export function remarksOf({ saved, last, open_rejected_rows, schema_changes, schema_job_id }: JobSummary): Remark[] {
+  const remarks: Remark[] = []
+  const failure = saved?.problem || (last?.state === 'failed' && cause(last.error ?? ''))
+  if (failure) remarks.push({ kind: 'failure', text: failure })
+  if (!last) return remarks
+  if (last.waiting) remarks.push({ kind: 'wait', text: last.waiting })
+  const page = `/jobs/${last.job_id}`
+  const unsynced = (last.tables_out_of_sync ?? 0) + (last.tables_failed ?? 0)
+  if (unsynced) remarks.push({ kind: 'unsynced', count: unsynced, to: `${page}#report` })
+  if (schema_changes) remarks.push({ kind: 'schemaChanges', count: schema_changes, to: `/jobs/${schema_job_id}/schema` })
+  if (open_rejected_rows) remarks.push({ kind: 'rejectedRows', count: open_rejected_rows, to: `${page}#problems` })
+  return remarks
+}
