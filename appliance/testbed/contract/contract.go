@@ -71,6 +71,9 @@ type inapplicable string
 
 func (reason inapplicable) Error() string { return "does not apply: " + string(reason) }
 
+// checksAtOnce leaves each check enough of the processors and of the server to end well within wait.Timeout.
+const checksAtOnce = 8
+
 // Run runs the named checks, or all of them. Those that do not apply are skipped with the reason.
 func Run(t *testing.T, c Case, names ...string) {
 	if names == nil {
@@ -88,10 +91,16 @@ func Run(t *testing.T, c Case, names ...string) {
 		})
 	}
 	var running sync.WaitGroup
+	slots := make(chan struct{}, checksAtOnce)
 	for _, name := range names {
-		if name != "restart" {
-			running.Go(func() { run(name) })
+		if name == "restart" {
+			continue
 		}
+		slots <- struct{}{}
+		running.Go(func() {
+			defer func() { <-slots }()
+			run(name)
+		})
 	}
 	running.Wait()
 	if slices.Contains(names, "restart") {
