@@ -108,7 +108,7 @@ export function EditJob(props: Props) {
     <Flow layout={layouts[step]} header={header}>
       {step !== 'review' && <CustomParts parts={reopened.custom ?? []} file={base} openEditor={() => void openEditor()} />}
       {step === 'source' && <SourceStep chosen={job.source} choose={chooseSource} locked={locked.includes('source')} />}
-      {step === 'tables' && <TablesStep job={job} change={change} original={original} base={saved.text} />}
+      {step === 'tables' && <TablesStep job={job} change={change} reopened={reopened} base={base} />}
       {step === 'target' && <TargetStep job={job} change={change} source={source} drafted={drafted} locked={locked} />}
       {step === 'trigger' && (
         <TriggerStep job={job} trigger={trigger} change={setTrigger} follows={follows} drafted={drafted} savedAs={name} />

@@ -53,7 +53,7 @@ function useChoices() {
     tables: [],
     ...choices,
     follow: trigger.trigger === 'continuous',
-    scheduled: trigger.trigger === 'schedule' || trigger.trigger === 'after',
+    scheduled: !upload, // any saved job may run again, so each gets the policy that the Tables step shows
   }
   const change = (part: Partial<Guided>) => setChoices(before => ({ ...before, ...part }))
   const begin = (source: string, uploaded?: Uploaded) => {

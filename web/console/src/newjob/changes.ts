@@ -1,4 +1,5 @@
 import type { Guided } from '../api/client'
+import { changedTables } from './tables/choices'
 
 /** A value as text in which the order of keys, and empty or missing values, make no difference. */
 function canonical(value: unknown): string {
@@ -14,13 +15,10 @@ const differ = (a: unknown, b: unknown) => canonical(a) !== canonical(b)
 
 /** Counts the tables that were added, removed or edited, and the other choices that have changed. */
 export function countChanges(job: Guided, original: Guided): { tables: number; settings: number } {
-  const now = new Set(job.tables)
-  const before = new Set(original.tables)
-  const isChanged = (table: string) => now.has(table) !== before.has(table) || differ(job.columns?.[table], original.columns?.[table])
   const fields = Object.keys({ ...original, ...job }) as (keyof Guided)[]
   const settings = fields.filter(field => field !== 'tables' && field !== 'columns')
   return {
-    tables: [...new Set([...now, ...before])].filter(isChanged).length,
+    tables: changedTables(job, original).size,
     settings: settings.filter(field => differ(job[field], original[field])).length,
   }
 }

@@ -248,12 +248,5 @@ export default {
   pluginOptions_one: '1 option of {{plugin}}',
   pluginOptions_other: '{{count}} options of {{plugin}}',
 
-  search: 'Search tables',
-  selectAll: 'Select all',
-  keyless: 'No primary key',
-  keylessHint: 'Select all leaves out tables without a primary key. They can be copied, but rows are not matched on a second run.',
-  noTables: 'No tables to choose from',
-  more: 'The list is incomplete. Name other tables in the job file.',
-  chosen: '{{chosen}} of {{all}} selected',
   shared: 'Another table has this target, too',
 } as const

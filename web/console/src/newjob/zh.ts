@@ -227,12 +227,5 @@ export default {
   jobOptions_other: '{{count}} 个作业选项',
   pluginOptions_other: '{{plugin}} 的 {{count}} 个选项',
 
-  search: '搜索表',
-  selectAll: '全选',
-  keyless: '无主键',
-  keylessHint: '全选不包含无主键的表。这些表可以复制，但再次运行时无法匹配已有数据。',
-  noTables: '没有可选的表',
-  more: '列表不完整，其他表请在作业文件中指定。',
-  chosen: '已选 {{chosen}} / {{all}}',
   shared: '另一张表也写入此目标',
 } satisfies Chinese<typeof en>

@@ -2,11 +2,11 @@ import { useQuery } from '@tanstack/react-query'
 import { PencilIcon, RotateCcwIcon, XIcon } from 'lucide-react'
 import { useState } from 'react'
 
-import type { Guided, JobFile } from '../../api/client'
+import type { Guided, JobFile, Reopened } from '../../api/client'
 import { Failure } from '../../components/Blank'
 import { Bones } from '../../job/Bones'
 import { useCatalog } from './catalog'
-import { isSameChoice, type ListedTable, patternName, sharingTarget } from './choices'
+import { choiceOf, isSameChoice, type ListedTable, patternName, sharingTarget } from './choices'
 import { Columns } from './Columns'
 import { CursorFields } from './CursorFields'
 import { CustomTransform } from './CustomTransform'
@@ -15,20 +15,19 @@ import { FieldError } from './FieldError'
 import { FilterField, KeyField } from './RowFields'
 import { sampleQuery } from './sample'
 import { SampleRows } from './SampleRows'
-import type { CustomPart } from './saved'
+import { customTransforms, mayBeCustom } from './saved'
 import { FailedCheck, Fix } from './TableFacts'
 import { useText } from './text'
 
-interface Props extends Pick<Editing, 'choice' | 'saved' | 'change'> {
+interface Props extends Pick<Editing, 'choice' | 'change'> {
   job: Guided
   table: ListedTable
   tables: readonly ListedTable[]
   /** The schema or folder of the targets. */
   prefix: string
-  /** The saved job file, its transforms that apply to the table but are no choices, and the fields that it locks. */
-  file?: JobFile
-  custom: readonly CustomPart[]
-  locked: readonly string[]
+  /** In Edit job, the saved version and its file. */
+  reopened?: Reopened
+  base?: JobFile
   /** The source is a SQL database, so the table can get another key and a cursor. */
   isSql: boolean
   checkAgain: () => void
@@ -37,15 +36,17 @@ interface Props extends Pick<Editing, 'choice' | 'saved' | 'change'> {
 
 /** How one table is copied: its target, columns, rows and key, with sample rows. */
 export function TablePanel(props: Props) {
-  const { job, table, tables, prefix, choice, saved, change, file, custom, locked, isSql, checkAgain, close } = props
+  const { job, table, tables, prefix, choice, change, reopened, base, isSql, checkAgain, close } = props
   const t = useText()
   const [undone, setUndone] = useState(0) // resets what the fields hold beside the choice
   const isReadable = !table.problem?.blocks
   const isChosen = job.tables.includes(table.name)
   const described = useCatalog(isReadable ? job.source : '', { table: table.name })
-  const sampledFile = custom.length > 0 && isChosen ? file : undefined
+  const saved = choiceOf(reopened?.job, table.name)
+  const custom = customTransforms(reopened).get(table.name) ?? []
+  const sampledFile = mayBeCustom(reopened, table.name) ? base : undefined
   const sample = useQuery({ ...sampleQuery(job, table.name, choice, sampledFile), enabled: isReadable })
-  const locks = [...locked, ...custom.flatMap(part => part.locks ?? [])]
+  const locks = [...(reopened?.locked ?? []), ...custom.flatMap(part => part.locks ?? [])]
   const editing: Editing = {
     columns: described.data?.tables[0]?.columns ?? [],
     primaryKey: described.data?.tables[0]?.primary_key ?? [],
@@ -57,7 +58,8 @@ export function TablePanel(props: Props) {
   }
   const sharing = sharingTarget(job, tables, table)
   const targetError = sharing ? t('sharedTarget', { table: sharing.label }) : errorOf(editing, 'target')
-  const hasColumns = !editing.isLocked('exclude') || !editing.isLocked('masks')
+  const isSetByFile = custom.length > 0 && editing.isLocked('exclude') && editing.isLocked('masks')
+  const hidesColumns = isSetByFile && !choice.masks // masks that the wizard has set stay visible
   const undo = () => {
     change(saved)
     setUndone(undone + 1)
@@ -93,12 +95,12 @@ export function TablePanel(props: Props) {
             <Fix table={table} source={job.source} checkAgain={checkAgain} />
           </div>
         )}
-        {file && custom.map((part, i) => <CustomTransform key={i} part={part} file={file} setsColumns={!hasColumns} />)}
+        {base && custom.map((part, i) => <CustomTransform key={i} part={part} file={base} setsColumns={hidesColumns} />)}
         {described.error && <Failure title={t('columnsFailed')} error={described.error} retry={() => void described.refetch()} />}
         {described.isLoading && <Bones lines={5} />}
         {described.data && (
           <>
-            {(hasColumns || !custom.length) && <Columns editing={editing} />}
+            {!hidesColumns && <Columns editing={editing} />}
             <div className="shape-rows">
               {(!editing.isLocked('where') || choice.where) && <FilterField editing={editing} sample={sample.data} />}
               {isSql && <KeyField editing={editing} />}

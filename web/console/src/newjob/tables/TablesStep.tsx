@@ -1,19 +1,19 @@
 import './tables.css'
 
 import { useMemo, useState } from 'react'
-import { useParams } from 'react-router'
 
-import type { Catalog, Guided, JobFile } from '../../api/client'
+import type { Catalog, Guided, JobFile, Reopened } from '../../api/client'
 import { Failure } from '../../components/Blank'
 import { Field } from '../../components/Field'
 import { useFilters } from '../../components/filters'
 import { FlowBody } from '../../components/Flow'
 import { Bones } from '../../job/Bones'
+import { useSystem } from '../system'
 import { useCatalog } from './catalog'
 import { CheckedTables } from './CheckedTables'
-import { changedTables, choiceOf, type ListedTable, listTables, type TableChoice, withTables } from './choices'
+import { changedTables, choiceOf, type ListedTable, listTables, type TableChoice, withChoice, withTables } from './choices'
 import { JobFields } from './JobFields'
-import { type CustomPart, customTransforms, useReopened } from './saved'
+import { customTransforms } from './saved'
 import { ShapedTables } from './ShapedTables'
 import { TablePanel } from './TablePanel'
 import { useText } from './text'
@@ -21,53 +21,35 @@ import { useText } from './text'
 interface Props {
   job: Guided
   change: (part: Partial<Guided>) => void
-  /** In Edit job, the choices of the saved version. */
-  original?: Guided
-  /** In Edit job, the text of the saved version. */
-  base?: string
+  /** In Edit job, the choices of the saved version, and what the wizard cannot change. */
+  reopened?: Reopened
+  /** In Edit job, the file of the saved version. */
+  base?: JobFile
 }
 
 /** The Tables step for a connection, with its heading. It is a child of `.flow`, between the stepper and the footer. */
-export function TablesStep({ job, change, original, base }: Props) {
+export function TablesStep(props: Props) {
   const t = useText()
-  const { name: saved } = useParams()
-  const file = useMemo(() => (base === undefined ? undefined : { text: base, format: 'hocon', saved }), [base, saved])
-  const catalog = useCatalog(job.source)
-  const reopened = useReopened(file)
-  const title = t(original ? 'tables' : 'choose')
-
-  const failed = [catalog, reopened].find(query => query.error && !query.data)
-  if (failed?.error) {
+  const { source } = props.job
+  const { data: catalog, error, refetch } = useCatalog(source)
+  const checkAgain = () => void refetch()
+  if (!catalog) {
     return (
-      <FlowBody title={title}>
-        <Failure title={t('listFailed', { source: job.source })} error={failed.error} retry={() => void failed.refetch()} />
+      <FlowBody title={t(props.reopened ? 'tables' : 'choose')}>
+        {error ? <Failure title={t('listFailed', { source })} error={error} retry={checkAgain} /> : <Bones lines={6} />}
       </FlowBody>
     )
   }
-  if (!catalog.data || (file && !reopened.data)) {
-    return (
-      <FlowBody title={title}>
-        <Bones lines={6} />
-      </FlowBody>
-    )
-  }
-  const { kind, tables } = catalog.data
-  const locked = reopened.data?.locked ?? []
-  const cannotList = kind === 'topics' && !tables.length // some protocols cannot list their queues
-  if (kind === 'files' || cannotList) return <NamedSource job={job} change={change} isFiles={kind === 'files'} locked={locked} />
-  return (
-    <ListedSource
-      {...{ job, change, original, file, locked }}
-      catalog={catalog.data}
-      parts={reopened.data?.custom}
-      checkAgain={() => void catalog.refetch()}
-    />
-  )
+  const isFiles = catalog.kind === 'files'
+  const cannotList = catalog.kind === 'topics' && !catalog.tables.length // some protocols cannot list their queues
+  if (isFiles || cannotList) return <NamedSource {...props} isFiles={isFiles} />
+  return <ListedSource {...props} catalog={catalog} checkAgain={checkAgain} />
 }
 
 /** A source whose file, folder or queue is typed. */
-function NamedSource({ job, change, isFiles, locked }: Props & { isFiles: boolean; locked: readonly string[] }) {
+function NamedSource({ job, change, reopened, isFiles }: Props & { isFiles: boolean }) {
   const t = useText()
+  const locked = reopened?.locked ?? []
   const rename = (name: string) => change(withTables([name], () => choiceOf(job, job.tables[0] ?? '')))
   return (
     <FlowBody title={t(isFiles ? 'chooseFiles' : 'chooseName')}>
@@ -91,21 +73,20 @@ function NamedSource({ job, change, isFiles, locked }: Props & { isFiles: boolea
   )
 }
 
-interface ListedProps extends Omit<Props, 'base'> {
+interface ListedProps extends Props {
   catalog: Catalog
-  file?: JobFile
-  locked: readonly string[]
-  parts?: readonly CustomPart[]
   checkAgain: () => void
 }
 
 /** A source that lists its tables. Those of a database have a panel, which Edit job always shows. */
-function ListedSource({ job, change, original, catalog, file, locked, parts, checkAgain }: ListedProps) {
+function ListedSource({ job, change, reopened, base, catalog, checkAgain }: ListedProps) {
   const t = useText()
+  const original = reopened?.job
+  const locked = reopened?.locked ?? []
   const [filters, setFilters] = useFilters(['table'])
   const [first] = useState(job) // the list keeps its order while tables are changed
   const [leftOut] = useState(() => new Map<string, TableChoice>()) // a table that is chosen again gets its masks back
-  const custom = useMemo(() => customTransforms(parts), [parts])
+  const custom = useMemo(() => customTransforms(reopened), [reopened])
   const tables = useMemo(() => inOrder(catalog, first, original, custom), [catalog, first, original, custom])
   const prefix = useTargetPrefix(job)
   const isDatabase = catalog.kind === 'database'
@@ -116,9 +97,9 @@ function ListedSource({ job, change, original, catalog, file, locked, parts, che
     for (const table of job.tables) leftOut.set(table, choiceOf(job, table))
     change(withTables(names, choiceFor))
   }
-  const setChoice = (name: string, choice: TableChoice) => {
-    const names = chosen.has(name) ? job.tables : [...job.tables, name]
-    change(withTables(names, table => (table === name ? choice : choiceOf(job, table))))
+  const setChoice = (table: string, choice: TableChoice) => {
+    const edited = withChoice(job, table, choice)
+    change({ tables: edited.tables, columns: edited.columns })
   }
   const selection = { chosen: job.tables, choose, locked: locked.includes('tables') }
   const open = (table?: ListedTable) => setFilters({ table: table?.name })
@@ -133,7 +114,9 @@ function ListedSource({ job, change, original, catalog, file, locked, parts, che
         {fields}
         {incomplete}
         {!tables.length && <p>{t('noTables')}</p>}
-        {tables.length > 0 && <CheckedTables {...{ job, catalog, tables, checkAgain }} {...selection} open={isDatabase ? open : undefined} />}
+        {tables.length > 0 && (
+          <CheckedTables {...{ job, catalog, tables, checkAgain }} {...selection} open={isDatabase ? open : undefined} />
+        )}
       </FlowBody>
     )
   }
@@ -147,12 +130,10 @@ function ListedSource({ job, change, original, catalog, file, locked, parts, che
       </div>
       <TablePanel
         key={opened.name}
-        {...{ job, tables, prefix, file, locked, checkAgain }}
+        {...{ job, tables, prefix, reopened, base, checkAgain }}
         table={opened}
         choice={choiceFor(opened.name)}
-        saved={choiceOf(original, opened.name)}
         change={choice => setChoice(opened.name, choice)}
-        custom={custom.get(opened.name) ?? []}
         isSql={!!catalog.sql}
         close={original ? undefined : () => open()}
       />
@@ -182,7 +163,7 @@ function inOrder(catalog: Catalog, job: Guided, original: Guided | undefined, cu
 
 /** What stands before the names of the targets: a schema or a folder. It is empty until the target is chosen. */
 function useTargetPrefix({ target, within }: Guided): string {
-  const catalog = useCatalog(target, {}).data
+  const catalog = useSystem(target)
   if (!catalog || !within) return ''
   if (catalog.kind === 'files') return within.replace(/\/*$/, '/')
   return catalog.schemas ? `${within}.` : ''

@@ -67,6 +67,12 @@ export function withTables(tables: string[], choiceFor: (table: string) => Table
   return { tables, columns: Object.fromEntries(choices.filter(([, choice]) => Object.keys(choice).length > 0)) }
 }
 
+/** A job that reads a table with this choice. */
+export function withChoice(job: Guided, table: string, choice: TableChoice): Guided {
+  const tables = job.tables.includes(table) ? job.tables : [...job.tables, table]
+  return { ...job, ...withTables(tables, name => (name === table ? choice : choiceOf(job, name))) }
+}
+
 /** The tables that differ from the saved version. */
 export function changedTables(job: Guided, original: Guided): Map<string, 'added' | 'edited' | 'removed'> {
   const changes = new Map<string, 'added' | 'edited' | 'removed'>()

@@ -3,7 +3,7 @@ import { queryOptions } from '@tanstack/react-query'
 import { api, type Guided, type JobFile, type Problem } from '../../api/client'
 import { alwaysNew } from '../../api/queries'
 import type { components } from '../../api/schema'
-import type { TableChoice } from './choices'
+import { type TableChoice, withChoice } from './choices'
 
 /** Some rows of a table, before and after its transforms. */
 export type TableSample = components['schemas']['TableSample']
@@ -22,7 +22,7 @@ export function sampleQuery(job: Guided, table: string, choice: TableChoice, bas
     queryKey: ['table sample', request, base && job],
     queryFn: async ({ signal }) => {
       await new Promise(done => setTimeout(done, typingPause))
-      const draft = base && (await api.POST('/editor/draft', { body: { ...job, base }, signal })).data!
+      const draft = base && (await api.POST('/editor/draft', { body: { ...withChoice(job, table, choice), base }, signal })).data!
       const file = draft && { ...base, text: draft.text }
       return (await api.POST('/editor/sample', { body: { ...request, file }, signal })).data!
     },

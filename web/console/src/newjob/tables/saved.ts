@@ -1,29 +1,21 @@
-import { useQuery } from '@tanstack/react-query'
-
-import { api, type JobFile, type Problem } from '../../api/client'
-import type { components } from '../../api/schema'
-
-type Reopened = components['schemas']['Reopened']
+import type { Reopened } from '../../api/client'
 
 /** A part of a job file that only the editor can change. */
-export type CustomPart = components['schemas']['CustomPart']
+export type CustomPart = NonNullable<Reopened['custom']>[number]
 
-/** What the wizard cannot change in a saved job file. */
-export function useReopened(file: JobFile | undefined) {
-  return useQuery<Reopened, Problem>({
-    queryKey: ['reopened', file],
-    queryFn: async ({ signal }) => (await api.POST('/editor/choices', { body: file!, signal })).data!,
-    enabled: !!file,
-    placeholderData: undefined,
-    staleTime: Infinity,
-  })
-}
+const transformsOf = (reopened?: Reopened) => reopened?.custom?.filter(({ section }) => section === 'transform') ?? []
 
-/** The transforms of the file that the choices cannot express, by table. */
-export function customTransforms(custom: readonly CustomPart[] = []): Map<string, CustomPart[]> {
+/** The transforms of a saved file that the choices cannot express, by table. */
+export function customTransforms(reopened?: Reopened): Map<string, CustomPart[]> {
   const byTable = new Map<string, CustomPart[]>()
-  for (const part of custom.filter(({ section }) => section === 'transform')) {
+  for (const part of transformsOf(reopened)) {
     for (const table of part.tables ?? []) byTable.set(table, [...(byTable.get(table) ?? []), part])
   }
   return byTable
+}
+
+/** Whether a table may pass through transforms that its choice lacks. For a table that is new to the job, any of them may apply. */
+export function mayBeCustom(reopened: Reopened | undefined, table: string): boolean {
+  const isKnown = !!reopened?.job?.tables.includes(table) && !reopened.locked?.includes('masks')
+  return transformsOf(reopened).some(part => !isKnown || part.tables?.includes(table))
 }
