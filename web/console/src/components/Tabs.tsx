@@ -1,4 +1,4 @@
-import { type KeyboardEvent, type ReactNode, useId } from 'react'
+import { type KeyboardEvent, type ReactNode, useEffect, useId } from 'react'
 import { useLocation, useNavigate } from 'react-router'
 
 export interface Tab {
@@ -15,6 +15,13 @@ export function Tabs({ label, tabs, initial }: { label: string; tabs: Tab[]; ini
   const place = useLocation()
   const navigate = useNavigate()
   const open = tabs.find(tab => `#${tab.id}` === place.hash) ?? tabs.find(tab => tab.id === initial) ?? tabs[0]
+  const openID = `${id}-${open?.id}`
+  useEffect(() => {
+    // On a phone, the open tab may be beyond the edge. scrollIntoView would scroll the page, too.
+    const tab = document.getElementById(openID)
+    const list = tab?.parentElement
+    if (tab && list) list.scrollLeft += Math.max(0, tab.getBoundingClientRect().right - list.getBoundingClientRect().right)
+  }, [openID])
   if (!open) return null
   const unnamed = initial ? undefined : tabs[0]
   const choose = (tab: Tab) => void navigate({ search: '', hash: tab === unnamed ? '' : tab.id }, { replace: true, preventScrollReset: true })

@@ -124,8 +124,8 @@ function RunFacts({ job, saved }: Props & { job: JobDetails }) {
         <Ran job={job} />
       </span>
       <span>{withVersion || (user ? t('runBy', { run, user }) : t('run', { run }))}</span>
-      <Parameters values={job.parameters} />
       <ID text={job.job_id} label={t('copyID')} />
+      <Parameters values={job.parameters} />
     </>
   )
 }

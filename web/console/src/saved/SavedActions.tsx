@@ -15,6 +15,7 @@ import type { JobDetails, SavedDetails } from '../api/client'
 import { RoleButton } from '../components/RoleButton'
 import { ActionDialog, type Asked } from '../job/actions/ActionDialog'
 import { MoreMenu } from '../job/actions/MoreMenu'
+import { mayAct, useAccess } from '../shell/access'
 import { BackfillDialog } from './BackfillDialog'
 import { defaultsOf, type Values } from './parameters'
 import { usePause } from './pause'
@@ -30,6 +31,7 @@ const ended = ['', 'FAILED', 'FINISHED', 'CANCELED', 'SAVEPOINT_DONE']
 export function SavedActions({ job, shown }: { job: SavedDetails; shown?: JobDetails }) {
   const t = useText()
   const navigate = useNavigate()
+  const may = mayAct(useAccess().data, 'operator')
   const pause = usePause(job)
   const [dialog, open] = useState<'run' | 'backfill' | 'startOver' | 'remove'>()
   const [asked, ask] = useState<Asked>()
@@ -70,6 +72,7 @@ export function SavedActions({ job, shown }: { job: SavedDetails; shown?: JobDet
           { text: t('deleteAsk'), icon: Trash2Icon, act: () => open('remove') },
         ]}
       />
+      {!may && <span className="dim">{t('needsOperator')}</span>}
       {pause.dialog}
       {dialog === 'run' && <RunDialog job={job} start={start} backfill={() => open('backfill')} close={close} />}
       {dialog === 'backfill' && <BackfillDialog job={job} close={close} />}

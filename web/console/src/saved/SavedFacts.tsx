@@ -1,3 +1,5 @@
+import './saved.css'
+
 import { Link } from 'react-router'
 
 import type { SavedJob } from '../api/client'
@@ -48,7 +50,7 @@ export function SavedNotes({ job, shown }: { job: SavedJob; shown?: string }) {
   return (
     <>
       {notes.length > 0 && <p className="meta">{notes}</p>}
-      {job.problem && <div className="failed">{job.problem}</div>}
+      {job.problem && <div className="failed start-problem">{job.problem}</div>}
     </>
   )
 }
