@@ -115,7 +115,7 @@ function step({ kind, job_id: job, node }: Issue) {
     case 'high_lag':
       return [`/jobs/${job}#graph`, 'viewGraph'] as const
     case 'checkpoints_failing':
-      return [`/jobs/${job}#checkpoints`, 'viewCheckpoints'] as const
+      return [`/jobs/${job}?section=checkpoints#metrics`, 'viewCheckpoints'] as const
     case 'rows_rejected':
       return [`/jobs/${job}#problems`, 'viewRejected'] as const
     case 'schema_changed':

@@ -8,6 +8,7 @@ import { ErrorCode } from '../../manual/ErrorCode'
 import { Code } from '../code/Code'
 import { moment, Moment } from '../Moment'
 import { NodeLink } from '../NodeLink'
+import { sectionLink } from '../tabs'
 import { useText } from '../text'
 import { CopyError } from './CopyError'
 
@@ -33,7 +34,7 @@ export function Cause({ exception: e, time, outcome }: { exception: Exception; t
         <div className="blame">
           <div className="blame-head">
             <span>{e.line ? t('fileLine', { line: String(e.line) }) : t('jobFile')}</span>
-            <Link to={{ hash: 'config' }}>{t('viewConfig')}</Link>
+            <Link to={sectionLink('config')}>{t('viewConfig')}</Link>
           </div>
           <Code text={e.excerpt.join('\n')} format="hocon" from={e.excerpt_from ?? 1} marked={e.line} mark={e.resolved ? 'odd' : 'bad'} label={t('jobFile')} />
         </div>

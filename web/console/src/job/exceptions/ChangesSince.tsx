@@ -4,6 +4,7 @@ import type { Run } from '../../api/client'
 import { useGet } from '../../api/queries'
 import { diff } from '../code/diff'
 import { readable } from '../code/readable'
+import { sectionLink } from '../tabs'
 import { useText } from '../text'
 
 /** Whether the job file changed since another run. */
@@ -15,7 +16,7 @@ export function ChangesSince({ job, run }: { job: string; run: Run }) {
   if (!changed) return <p className="dim">{t('noChanges')}</p>
   return (
     <p className="dim">
-      {t('linesChanged', { count: changed })} <Link to={{ search: `?compare=${run.job_id}`, hash: 'config' }}>{t('viewChanges')}</Link>
+      {t('linesChanged', { count: changed })} <Link to={sectionLink('config', `compare=${run.job_id}`)}>{t('viewChanges')}</Link>
     </p>
   )
 }
