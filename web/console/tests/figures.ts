@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { gzipSync } from 'node:zlib'
 
 import type { Page } from 'playwright-core'
@@ -8,6 +8,8 @@ import { useBrowser, visit } from './browser'
 import { submit } from './cluster'
 import { large, talkative } from './jobs'
 import { listMany } from './many'
+import { addConnection, seikan } from './postgres'
+import { editJob } from './wizard'
 
 const open = useBrowser()
 const cluster = inject('cluster')
@@ -64,6 +66,46 @@ test.each([
   }
   tell(`${what}, after its data arrived`, `${ms(median(times))}, at most ${ms(Math.max(...times))}`)
 }, 300_000)
+
+test('Edit job with 1,000 tables', async () => {
+  const tables = Array.from({ length: 1000 }, (_, i) => `t${1000 + i}`)
+  const { name } = addConnection('thousand', tables.map(table => `CREATE TABLE ${table} (id int PRIMARY KEY, v text);`).join(''))
+  const target = addConnection('copies')
+  writeFileSync(
+    `${cluster.dir}/${name}.conf`,
+    `env { job.name = ${name}, job.mode = BATCH }
+source { Jdbc { connection = ${name}, table_list = [${tables.map(table => `{ table_path = ${table} }`).join()}] } }
+sink { Jdbc { connection = ${target.name}, generate_sink_sql = true, table = "public.\${table_name}" } }`,
+  )
+  seikan('job', 'save', `${cluster.dir}/${name}.conf`, '-m', 'cluster')
+  const { page } = await open()
+  await editJob(page, name)
+  const search = page.getByLabel('Search tables')
+  const actions: Record<string, (i: number) => Promise<void>> = {
+    'typing in the search': i => search.press(i % 2 ? 'Backspace' : '7'),
+    'opening a table': i => page.getByRole('button', { name: `public.${tables[i + 1]}` }).click(),
+    'ticking a table': () => page.getByRole('checkbox', { name: 'public.t1003' }).click(),
+    'selecting all': () => page.getByRole('checkbox', { name: 'Select all' }).click(),
+  }
+  for (const [what, act] of Object.entries(actions)) {
+    const times: number[] = []
+    for (let i = 0; i < 8; i++) times.push(await responseTime(page, () => act(i)))
+    tell(`Edit job with 1,000 tables, ${what}`, `${ms(median(times))}, at most ${ms(Math.max(...times))}`)
+  }
+}, 300_000)
+
+/** The time from the click or key press that act causes until the next frame is drawn. */
+async function responseTime(page: Page, act: () => Promise<void>): Promise<number> {
+  const measured = await page.evaluateHandle(() => ({
+    took: new Promise<number>(done => {
+      // A task that is queued in a frame's callback runs after the frame is painted.
+      const measure = ({ timeStamp }: Event) => requestAnimationFrame(() => setTimeout(() => done(performance.now() - timeStamp)))
+      for (const type of ['click', 'input']) addEventListener(type, measure, { once: true, capture: true })
+    }),
+  }))
+  await act()
+  return measured.evaluate(({ took }) => took)
+}
 
 test('log line', async () => {
   const job = await submit(cluster, talkative)

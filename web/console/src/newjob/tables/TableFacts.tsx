@@ -11,7 +11,9 @@ type ProblemCode = 'unreadable' | 'hidden_rows' | 'no_key'
 /** The estimated rows of a table. */
 export function Estimate({ table }: { table: ListedTable }) {
   const format = useFormat()
-  return table.estimated_rows === undefined ? <span className="faint">–</span> : format.axis(table.estimated_rows)
+  const rows = table.estimated_rows
+  if (rows === undefined) return <span className="faint">–</span>
+  return format.axis(rows < 1000 ? rows : Number(rows.toPrecision(2)))
 }
 
 /** The primary key of a table. */

@@ -31,12 +31,16 @@ interface Props extends Pick<Editing, 'choice' | 'change'> {
   /** The source is a SQL database, so the table can get another key and a cursor. */
   isSql: boolean
   checkAgain: () => void
+  /** The user has opened the panel. On a phone, the focus also scrolls to it. */
+  takesFocus: boolean
   close?: () => void
 }
 
+const focus = (heading: HTMLElement | null) => heading?.focus()
+
 /** How one table is copied: its target, columns, rows and key, with sample rows. */
 export function TablePanel(props: Props) {
-  const { job, table, tables, prefix, choice, change, reopened, base, isSql, checkAgain, close } = props
+  const { job, table, tables, prefix, choice, change, reopened, base, isSql, checkAgain, takesFocus, close } = props
   const t = useText()
   const [undone, setUndone] = useState(0) // resets what the fields hold beside the choice
   const isReadable = !table.problem?.blocks
@@ -68,7 +72,9 @@ export function TablePanel(props: Props) {
   return (
     <section className="shape-panel" aria-label={table.label}>
       <header>
-        <h2 translate="no">{table.label}</h2>
+        <h2 translate="no" tabIndex={-1} ref={takesFocus ? focus : undefined}>
+          {table.label}
+        </h2>
         <span className="faint" aria-hidden>
           →
         </span>

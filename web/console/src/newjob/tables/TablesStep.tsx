@@ -84,6 +84,7 @@ function ListedSource({ job, change, reopened, base, catalog, checkAgain }: List
   const original = reopened?.job
   const locked = reopened?.locked ?? []
   const [filters, setFilters] = useFilters(['table'])
+  const [clicked, setClicked] = useState<string>()
   const [first] = useState(job) // the list keeps its order while tables are changed
   const [leftOut] = useState(() => new Map<string, TableChoice>()) // a table that is chosen again gets its masks back
   const custom = useMemo(() => customTransforms(reopened), [reopened])
@@ -102,7 +103,10 @@ function ListedSource({ job, change, reopened, base, catalog, checkAgain }: List
     change({ tables: edited.tables, columns: edited.columns })
   }
   const selection = { chosen: job.tables, choose, locked: locked.includes('tables') }
-  const open = (table?: ListedTable) => setFilters({ table: table?.name })
+  const open = (table?: ListedTable) => {
+    setFilters({ table: table?.name })
+    setClicked(table?.name)
+  }
   const opened = isDatabase ? (tableNamed(tables, filters.table) ?? (original && tables[0])) : undefined
   const fields = isDatabase && <JobFields {...{ job, change, tables, prefix, locked }} isSaved={!!original} />
   const incomplete = catalog.more && <p className="waiting">{t('more')}</p>
@@ -134,6 +138,7 @@ function ListedSource({ job, change, reopened, base, catalog, checkAgain }: List
         table={opened}
         choice={choiceFor(opened.name)}
         change={choice => setChoice(opened.name, choice)}
+        takesFocus={clicked === opened.name}
         isSql={!!catalog.sql}
         close={original ? undefined : () => open()}
       />
