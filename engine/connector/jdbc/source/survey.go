@@ -69,10 +69,12 @@ func (s *Source) surveyOf(t *table, found dialect.Survey) (out TableSurvey) {
 	if rows, known := found.Rows[listed]; known {
 		out.Rows = &rows
 	}
+	qualified := t.path
+	qualified.Schema = cmp.Or(t.path.Schema, s.dialect.DefaultSchema(s.config.Endpoint)) // in MySQL, the database
 	if s.dialect.Traits().SchemaFirst {
-		out.Schema = cmp.Or(t.path.Schema, s.dialect.DefaultSchema(s.config.Endpoint))
+		out.Schema = qualified.Schema
 	}
-	quoted := s.dialect.Table(record.TablePath{Database: t.path.Database, Schema: out.Schema, Table: t.path.Table})
+	quoted := s.dialect.Table(qualified)
 	if found.Unreadable[listed] {
 		out.Grant = fmt.Sprintf("GRANT SELECT ON %s TO %s;", quoted, found.User)
 	}

@@ -28,7 +28,9 @@ export function errorOf({ problem }: Editing, field: keyof TableChoice): string 
   return problem?.field === field ? problem.message : undefined
 }
 
+const editedClass = 'shape-edited'
+
 /** The class of a control: tinted if its value differs from the saved one. */
 export function tintClass(value: unknown, saved: unknown): string {
-  return (value || '') === (saved || '') ? '' : 'shape-edited'
+  return (value || '') === (saved || '') ? '' : editedClass
 }
