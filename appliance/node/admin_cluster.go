@@ -31,6 +31,8 @@ type clusterAPI struct {
 
 	meter *rest.Meter
 	https *https
+	// reach returns whether other hosts can open the console, and its URLs.
+	reach func() (bool, []string)
 }
 
 func (c *clusterAPI) about(ctx context.Context) api.About {
@@ -244,6 +246,7 @@ func (c *clusterAPI) statsHere(ctx context.Context, _ api.Empty) (rest.NodeStats
 	if cert := c.https.certificate(); cert != nil {
 		v.CertificateEnds = cert.NotAfter
 	}
+	_, v.ConsoleURLs = c.reach()
 	return v, ctx.Err()
 }
 

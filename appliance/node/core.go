@@ -69,6 +69,7 @@ func assemble(c *core) *Server {
 	s.placement = &placement{core: c, peers: s.peers, quorum: s.quorum}
 	s.clusterAPI = &clusterAPI{
 		core:      c,
+		reach:     s.http.reach,
 		formation: s.formation,
 		gossip:    s.gossip,
 		peers:     s.peers,

@@ -23,6 +23,7 @@ import (
 	"seikan/engine/manage/upload"
 	"seikan/engine/runtime/rejected"
 	"seikan/engine/runtime/rpc"
+	"seikan/web/api/chinese"
 )
 
 // startServices gives the services what they need of the node, once its store is open.
@@ -56,7 +57,7 @@ func (s *Server) startServices() {
 	*s.services.Uploads = upload.Store{Blobs: s.Blobs}
 	*s.services.Connections = connection.Service{Jobs: s.jobs, Sealer: sealer, Everywhere: s.probeEverywhere, Upgraded: s.upgraded, Admit: s.jobAPI.gate.admit}
 	*s.services.Alerts = alert.Service{Jobs: s.jobs, Sealer: sealer, Upgraded: s.upgraded, Admit: s.jobAPI.gate.admit,
-		Cluster: s.Config.ClusterName, Console: s.consoleURL, Now: time.Now}
+		Cluster: s.Config.ClusterName, Console: s.consoleURL, Now: time.Now, Chinese: chinese.Message}
 }
 
 // serviceHandlers adds the methods for saved jobs, connections and alerts.

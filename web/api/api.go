@@ -60,7 +60,7 @@ func Fail(c echo.Context, err error) error {
 	default:
 		p = &Problem{Status: http.StatusInternalServerError, Detail: "This didn't work because of an internal error. The log of this node has the details."}
 	}
-	full := *p
+	full := reworderFor(nil, c.Request()).answer(*p, "").(Problem)
 	full.Title = http.StatusText(full.Status)
 	full.Detail = secret.Mask(say(c.Request(), full.Detail))
 	if full.Code == "" {

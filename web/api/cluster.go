@@ -98,6 +98,8 @@ type Node struct {
 	StartedMS      *int64   `json:"started_ms"`
 	RowsPerS       float64  `json:"rows_per_s"` // written here
 	Tasks          []Task   `json:"tasks"`
+	// ConsoleURLs are the origins at which the node serves the console: by its host's name first, or only for its own host.
+	ConsoleURLs []string `json:"console_urls,omitempty"`
 }
 
 // Task is what a slot is used for.

@@ -30,6 +30,8 @@ type topic struct {
 	of   *Operation
 	job  string
 	args string
+	// wording is the value of wordingHeader with which the operation is called.
+	wording string
 
 	// The next fields are guarded by hub.mu.
 	listeners map[*listener]bool
@@ -37,6 +39,9 @@ type topic struct {
 	event     []byte // the newest one, without its ID
 	version   uint32 // of the event's content; 0: there is none yet
 }
+
+// key identifies the topics that have the same events.
+func (t *topic) key() string { return t.wording + " " + t.name }
 
 // listener is an open stream.
 type listener struct{ wake chan struct{} }
@@ -76,10 +81,10 @@ func (h *hub) listen(names []*topic, l *listener) (all []*topic, leave func()) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	for _, t := range names {
-		if known := h.topics[t.name]; known != nil {
+		if known := h.topics[t.key()]; known != nil {
 			t = known
 		} else {
-			h.topics[t.name] = t
+			h.topics[t.key()] = t
 			var ctx context.Context
 			ctx, t.stop = context.WithCancel(context.Background())
 			go h.keep(ctx, t)
@@ -94,7 +99,7 @@ func (h *hub) listen(names []*topic, l *listener) (all []*topic, leave func()) {
 			delete(t.listeners, l)
 			if len(t.listeners) == 0 {
 				t.stop()
-				delete(h.topics, t.name)
+				delete(h.topics, t.key())
 			}
 		}
 	}
@@ -129,6 +134,7 @@ func (h *hub) answer(ctx context.Context, t *topic) (data []byte, err error) {
 	if err != nil {
 		return nil, fmt.Errorf("topic %s: %w", t.name, err)
 	}
+	r.Header.Set(wordingHeader, t.wording)
 	var w answerWriter
 	c := h.echo.NewContext(r, &w)
 	c.SetParamNames("job")

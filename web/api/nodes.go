@@ -115,6 +115,7 @@ func nodeOf(f *NodeFact, jobs map[string]*entry) Node {
 		total := int64(s.PhysicalTotal)
 		n.CPURatio = &load
 		n.CPUCores = s.Processors
+		n.ConsoleURLs = s.ConsoleURLs
 		n.MemUsedBytes = &used
 		n.MemTotalBytes = &total
 		n.StartedMS, n.StateMaxBytes = ms(s.Started), s.StateMax

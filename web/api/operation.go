@@ -36,12 +36,16 @@ type Call struct {
 	User *auth.Login // who asks; nil: nobody is signed in, which only open operations allow
 	// Again checks the login again during a long request, and returns an error if the user lost access. It may be nil.
 	Again func() error
+
+	api *API // set by Serve
 }
 
 func (c *Call) ctx() context.Context { return c.Request().Context() }
 
-// answer sends v with status 200.
-func (c *Call) answer(v any) error { return c.JSON(http.StatusOK, v) }
+// answer sends v with status 200, worded for the console if that is the client.
+func (c *Call) answer(v any) error {
+	return c.JSON(http.StatusOK, reworderFor(c.api, c.Request()).answer(v, c.Param("job")))
+}
 
 const (
 	cursor    = "cursor"

@@ -59,7 +59,8 @@ var (
 	SearchAll = Operation{Summary: "Searches jobs, nodes, tables, connectors with their options, and the manual.",
 		Query: []Parameter{{"q", "What to search for. It may be a question."}, {"kind", "`manual`: only the manual, with more results."}}, Answer: Search{}, Do: (*API).search}
 	GetStream = Operation{Summary: "Sends changes as server-sent events. Each event is named after its topic, and its data is what the topic's GET operation answers. An event named `ping`, whose data is the address of the node that sends, comes every 2 seconds.",
-		Query: []Parameter{{"topics", "Separated by commas: `overview`, `jobs`, `nodes`, `job:ID`, `graph:ID`, `logs:ID`. Each takes the parameters of its operation, such as `jobs?state=running`, URL-encoded."}}, Do: (*API).stream, Long: true}
+		Query: []Parameter{{"topics", "Separated by commas: `overview`, `jobs`, `nodes`, `job:ID`, `graph:ID`, `logs:ID`. Each takes the parameters of its operation, such as `jobs?state=running`, URL-encoded."},
+			{"wording", "`en` or `zh`: messages as the console shows them, as with the header `Seikan-Wording` of other operations."}}, Do: (*API).stream, Long: true}
 	GetOpenAPI = Operation{Summary: "This document.", Do: (*API).openAPI}
 )
 

@@ -23,6 +23,7 @@ import (
 
 // Serve checks the query of a request and does the operation.
 func (o *Operation) Serve(a *API, c *Call) error {
+	c.api = a
 	if err := o.check(c.QueryParams()); err != nil {
 		return err
 	}

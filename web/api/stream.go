@@ -22,12 +22,17 @@ const (
 // stream sends the topics that the request names, until the client disconnects. The ID of an event has the versions of all
 // topics, so that a client that reconnects gets only what has changed, on any node.
 func (a *API) stream(c *Call) error {
+	language, err := oneOf(c, "wording", "en", "zh")
+	if err != nil {
+		return err
+	}
 	var topics []*topic
 	for name := range strings.SplitSeq(c.QueryParam("topics"), ",") {
 		t, err := topicOf(name)
 		if err != nil {
 			return err
 		}
+		t.wording = language
 		topics = append(topics, t)
 	}
 	if len(topics) > maxTopics {

@@ -47,6 +47,8 @@ type NodeStats struct {
 	StateMax   int64     `json:"state_max,omitempty"` // size at which jobs are rejected; 0: never
 	// CertificateEnds is when the certificate of the HTTP port expires; zero: it has none.
 	CertificateEnds time.Time `json:"certificate_ends,omitzero"`
+	// ConsoleURLs are the addresses at which the node serves the console.
+	ConsoleURLs []string `json:"console_urls,omitempty"`
 }
 
 // Meter measures the NodeStats of this process.

@@ -3,12 +3,15 @@ package alert
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"strings"
 
 	"seikan/db/state"
 	"seikan/engine/manage/submit"
+	"seikan/engine/manage/wording"
+	"seikan/engine/runtime/master"
 )
 
 // CauseOf says why a run has ended with an error. It uses only the facts that were recorded with the error, never its
@@ -18,7 +21,7 @@ func CauseOf(ctx context.Context, jobs *state.Jobs, jobID string, runNo int64, m
 		return state.ProcessEnded, nil
 	}
 	failure, err := jobs.FailureOf(ctx, jobID, runNo, message)
-	if err != nil || failure.Option != "path" {
+	if err != nil {
 		return describe(failure, ""), err
 	}
 	job, err := jobs.Job(ctx, jobID)
@@ -26,7 +29,26 @@ func CauseOf(ctx context.Context, jobs *state.Jobs, jobID string, runNo int64, m
 	if restarted || errors.Is(err, state.ErrNotFound) {
 		return describe(failure, ""), nil
 	}
+	failure.Plugin = cmp.Or(connectionOf(job, failure.Vertex), failure.Plugin)
+	if failure.Option != "path" {
+		return describe(failure, ""), err
+	}
 	return describe(failure, lineOf(job, failure.Line)), err
+}
+
+// connectionOf describes a vertex of a job by its named connection, or returns "".
+func connectionOf(job state.Job, vertexID int) string {
+	summary, err := master.ReadPlanSummary(job.Shape)
+	var dag master.Dag
+	if err != nil || json.Unmarshal(summary.Dag, &dag) != nil { // the job has failed before it had a plan
+		return ""
+	}
+	for _, v := range dag.Vertices {
+		if v.ID == vertexID {
+			return wording.Connected(v.Name, summary.Flows)
+		}
+	}
+	return ""
 }
 
 // lineOf returns a line of the job file as people see it, or "".

@@ -21,7 +21,8 @@ type Settings struct {
 	User     string `json:"user,omitempty"`
 	Password string `json:"password,omitempty"`
 	From     string `json:"from,omitempty"`
-	To       string `json:"to,omitempty"` // addresses, separated by commas
+	To       string `json:"to,omitempty"`       // addresses, separated by commas
+	Language string `json:"language,omitempty"` // of the messages: zh, or empty for English
 }
 
 // transport is a kind of channel.
@@ -32,6 +33,9 @@ type transport struct {
 }
 
 const email = "email"
+
+// chinese is the only Settings.Language besides English.
+const chinese = "zh"
 
 var transports = map[string]transport{
 	email:      {minInterval: time.Second, send: sendEmail},
@@ -51,11 +55,13 @@ func (s Settings) check(kind string) error {
 			kind, strings.Join(slices.Sorted(maps.Keys(transports)), ", "))
 	case s.Secret != "" && !t.signs:
 		return submit.Invalid("a channel of kind %s has no signing secret", kind)
+	case s.Language != "" && s.Language != chinese:
+		return submit.Invalid("language: expected zh, or none for English, not %.70q", s.Language)
 	case kind == email:
 		return s.checkEmail()
 	case err != nil || !IsURL(s.URL) || u.Host == "" || strings.Contains(s.URL, secret.Masked):
 		return submit.Invalid("url: expected the whole http or https address of the webhook")
-	case s != (Settings{URL: s.URL, Secret: s.Secret}):
+	case s != (Settings{URL: s.URL, Secret: s.Secret, Language: s.Language}):
 		return submit.Invalid("a channel of kind %s has no settings for email", kind)
 	}
 	return nil

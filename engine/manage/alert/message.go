@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"seikan/db/state"
+	"seikan/engine/manage/wording"
 )
 
 // Message is what a channel receives. A webhook gets it as JSON.
@@ -34,7 +35,7 @@ func (s *Service) messageOf(c Change) Message {
 	title := fmt.Sprintf(kind.fired, subject)
 	lastLine := "Next step: " + kind.nextStep
 	if strings.HasPrefix(c.Cause, schemaChangesWait) {
-		lastLine = "Next step: Review the changes with seikan job schema, and approve or ignore them."
+		lastLine = "Next step: Review the changes on the job's page, and approve or ignore them."
 	}
 	if c.ResolvedMS != 0 {
 		status = "resolved"
@@ -45,7 +46,7 @@ func (s *Service) messageOf(c Change) Message {
 			title = "Resolved: " + fmt.Sprintf(kind.resolved, subject)
 		}
 	}
-	cause := "Cause: " + clip(c.Cause, maxCause)
+	cause := "Cause: " + clip(wording.Plain(c.Cause, nil), maxCause)
 	since := "Since: " + time.UnixMilli(c.FiredMS).UTC().Format("2006-01-02 15:04:05 MST")
 	m := s.message(c.ID+"-"+status, status, title, page, cause, since, lastLine)
 	m.Alert = c.Alert
@@ -53,12 +54,22 @@ func (s *Service) messageOf(c Change) Message {
 }
 
 func (s *Service) message(id, status, title, page string, lines ...string) Message {
-	m := Message{ID: id, Status: status, Cluster: s.Cluster, Title: "[Seikan] " + oneLine(title)}
+	m := Message{ID: id, Status: status, Cluster: s.Cluster, Title: titlePrefix + oneLine(title)}
 	if console := s.Console(); console != "" {
 		m.Link = console + page
 	}
 	lines = slices.Concat([]string{m.Title}, lines, []string{"Cluster: " + s.Cluster, m.Link})
 	m.Text = strings.TrimSpace(strings.Join(lines, "\n"))
+	return m
+}
+
+const titlePrefix = "[Seikan] "
+
+// translated returns the message with its title and text in another language.
+func (m Message) translated(translate func(string) string) Message {
+	body := strings.TrimPrefix(m.Text, m.Title)
+	m.Title = titlePrefix + translate(strings.TrimPrefix(m.Title, titlePrefix))
+	m.Text = m.Title + translate(body)
 	return m
 }
 

@@ -87,18 +87,18 @@ var Kinds = map[string]Kind{
 		Unit:     Rows,
 		fired:    "Job %s rejected rows",
 		resolved: "The rejected rows of job %s are written or discarded",
-		nextStep: "Retry or discard them under Rejected rows.",
+		nextStep: "Retry or discard them on the job's Problems tab.",
 	},
 	Differences: {
 		fired:    "The target of job %s differs from its source",
 		resolved: "Job %s reports no differences",
-		nextStep: "Follow the remedies that seikan job report lists.",
+		nextStep: "Follow the remedies in the job's report.",
 		since:    "0.3.0",
 	},
 	Cleanup: {
 		fired:    "A cleanup for job %s is not done",
 		resolved: "Job %s has no failed cleanup",
-		nextStep: "Fix the problem that seikan job cleanups shows, or run its statement and dismiss the cleanup.",
+		nextStep: "Fix the problem that the overview shows. The cleanup is retried.",
 		since:    "0.3.0",
 	},
 	MissedStart: {

@@ -25,6 +25,8 @@ type Service struct {
 	Now      func() time.Time
 	// Admit fails while a node would ignore one of the additions.
 	Admit func(context.Context, []option.Addition) error
+	// Chinese translates the lines of a message for the channels that ask for it.
+	Chinese func(string) string
 }
 
 // Channel is where alerts are sent.
@@ -116,6 +118,11 @@ func (s *Service) SaveChannel(ctx context.Context, c Channel) error {
 	if err := s.Upgraded(ctx); err != nil {
 		return err
 	}
+	if c.Settings.Language != "" {
+		if err := s.Admit(ctx, []option.Addition{{Key: "language", Owner: "alert channels", Since: "0.3.0"}}); err != nil {
+			return err
+		}
+	}
 	var rules []state.AlertRule
 	if len(existing.Channels) == 0 {
 		rules = slices.DeleteFunc(missingDefaultRules(existing.Rules), func(r state.AlertRule) bool { return s.admit(ctx, r) != nil })
@@ -154,6 +161,9 @@ func (s *Service) send(ctx context.Context, c Channel, m Message) error {
 	t, known := transports[c.Kind]
 	if !known {
 		return fmt.Errorf("this version of Seikan cannot send to %s; upgrade this node", c.Kind)
+	}
+	if c.Settings.Language == chinese {
+		m = m.translated(s.Chinese)
 	}
 	ctx, cancel := context.WithTimeout(ctx, sendTimeout)
 	defer cancel()

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"regexp"
+	"strings"
 	"time"
 
 	"seikan/db/state"
@@ -22,6 +23,11 @@ type Result struct {
 	System string `json:"system,omitempty"` // what answered, with its version
 	TookMS int64  `json:"took_ms"`
 	Error  string `json:"error,omitempty"`
+	// LoginRejected indicates that a database answered, and did not accept the user or the password.
+	LoginRejected bool `json:"login_rejected,omitempty"`
+	// Tables is how many tables, topics or files the test saw. With MoreTables, there are more than that.
+	Tables     int  `json:"tables,omitempty"`
+	MoreTables bool `json:"more_tables,omitempty"`
 }
 
 // ProbeTimeout limits the test of a connection.
@@ -61,15 +67,22 @@ func (s *Service) Probe(ctx context.Context, c state.Connection, guard pathguard
 		common := plugin.Job{Guard: guard, Env: conf.ObjectOf(), Log: slog.New(slog.DiscardHandler)}
 		found, err = factory.Connect(ctx, common, options, "")
 	}
-	out := Result{System: found.System, TookMS: time.Since(began).Milliseconds()}
+	out := Result{System: found.System, TookMS: time.Since(began).Milliseconds(), Tables: len(found.Tables), MoreTables: found.More}
 	switch {
 	case err == nil:
 	case ctx.Err() != nil:
 		out.Error = fmt.Sprintf("no answer within %s", ProbeTimeout)
 	default:
 		out.Error = Explain(err, block)
+		out.LoginRejected = rejectsLogin(err)
 	}
 	return out
+}
+
+// rejectsLogin reports whether an error is of the SQLSTATE class "invalid authorization specification".
+func rejectsLogin(err error) bool {
+	var sql interface{ SQLState() string }
+	return errors.As(err, &sql) && strings.HasPrefix(sql.SQLState(), "28")
 }
 
 // inOption is how errors of options begin, see option.Values.Problem.

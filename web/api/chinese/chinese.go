@@ -4,7 +4,7 @@
 // A file in texts, like the zh.txt of a connector, has two lines for each text, first English, then Chinese. Between them stand empty lines and comments that
 // begin with #. A name in braces, such as {key}, stands for any text; its value is translated too, if that is possible. A text
 // that is missing stays English. TestChineseTexts in the folder appliance names the missing ones, and those that are no longer
-// used.
+// used. A name that begins with word, such as {wordtable}, stands for a text without spaces.
 package chinese
 
 import (
@@ -25,6 +25,7 @@ type entry struct {
 	english, chinese string
 	pattern          *regexp.Regexp // nil if english has no names in braces
 	fixed            int            // length of english without them
+	longest          string         // of the texts between them
 }
 
 type dictionary struct {
@@ -79,21 +80,27 @@ func entries() (out []entry) {
 	return out
 }
 
-// value is what a name stands for: not two sentences.
-const value = `(?:[^.]|\.[^ ])+?`
+// valueOf returns the pattern of what a name stands for: one word, or anything but two sentences.
+func valueOf(name string) string {
+	if strings.HasPrefix(name, "{word") {
+		return `[^ ]+`
+	}
+	return `(?:[^.]|\.[^ ])+?`
+}
 
 func newEntry(english, chinese string) entry {
 	e := entry{english: english, chinese: chinese, fixed: len(english)}
 	at, pattern := 0, "^"
 	for _, m := range named.FindAllStringIndex(english, -1) {
 		if name := english[m[0]:m[1]]; name[0] != '$' {
-			pattern += regexp.QuoteMeta(english[at:m[0]]) + "(?P<" + name[1:len(name)-1] + ">" + value + ")"
+			pattern += regexp.QuoteMeta(english[at:m[0]]) + "(?P<" + name[1:len(name)-1] + ">" + valueOf(name) + ")"
 			at = m[1]
 			e.fixed -= len(name)
 		}
 	}
 	if at > 0 {
 		e.pattern = regexp.MustCompile(pattern + regexp.QuoteMeta(english[at:]) + "$")
+		e.longest = slices.MaxFunc(named.Split(english, -1), func(a, b string) int { return len(a) - len(b) })
 	}
 	return e
 }
@@ -141,6 +148,9 @@ func (b dictionary) one(english string) (string, bool) {
 		return chinese, true
 	}
 	for _, e := range b.patterns {
+		if !strings.Contains(english, e.longest) { // much faster than the pattern
+			continue
+		}
 		values := e.pattern.FindStringSubmatch(english)
 		if values == nil {
 			continue

@@ -7,13 +7,18 @@ import { createRoot } from 'react-dom/client'
 import { RouterProvider } from 'react-router/dom'
 
 import { queries } from './api/queries'
+import { reconnect } from './api/stream'
 import { onLanguage } from './i18n/language'
 import { router } from './router'
 import { keeper } from './submit/keeper'
 import { theme } from './theme/theme'
 
 keeper.clean()
-onLanguage(() => void queries.invalidateQueries()) // the API answers in the language of the page
+// The API answers in the language of the page.
+onLanguage(() => {
+  reconnect()
+  void queries.invalidateQueries()
+})
 
 const root = document.getElementById('root')
 if (root) {

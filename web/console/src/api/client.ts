@@ -96,6 +96,7 @@ export function onSignedOut(call: () => void): () => void {
 api.use({
   onRequest({ request }) {
     request.headers.set('Accept-Language', document.documentElement.lang)
+    request.headers.set('Seikan-Wording', document.documentElement.lang)
   },
   async onResponse({ response, schemaPath }) {
     if (response.status < 500) hear()

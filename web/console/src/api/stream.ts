@@ -43,12 +43,14 @@ function change(to: Connection) {
 function connect() {
   planned = undefined
   const topics = [...listeners.keys()].sort().join(',')
-  if (topics === open && source && source.readyState !== EventSource.CLOSED) return
+  const wording = document.documentElement.lang.startsWith('zh') ? 'zh' : 'en'
+  const url = `/api/v1/stream?topics=${encodeURIComponent(topics)}&wording=${wording}`
+  if (url === open && source && source.readyState !== EventSource.CLOSED) return
   source?.close()
   source = undefined
-  open = topics
+  open = url
   if (!topics) return
-  const next = new EventSource(`/api/v1/stream?topics=${encodeURIComponent(topics)}`)
+  const next = new EventSource(url)
   source = next
   next.onopen = () => change('live')
   next.onerror = () => {

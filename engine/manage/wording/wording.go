@@ -1,0 +1,96 @@
+// Package wording words the engine's messages for people who use the console or receive alerts. It works on finished texts, so that
+// it also applies to the stored errors of earlier runs and releases.
+//
+// Start with [Plain]. Nothing may decide anything by its result, and logs, the REST API and the command line never use it.
+package wording
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"seikan/engine/plan"
+)
+
+// Plain returns a message without the names of vertices, and with advice that needs no command line. flows are those of the job that
+// the message is about, or nil.
+func Plain(message string, flows []plan.Flow) string {
+	message = vertexName.ReplaceAllStringFunc(message, func(name string) string {
+		v, _ := parseVertex(name) // the pattern has matched
+		return v.describe(flows)
+	})
+	return withoutCommands(message)
+}
+
+// Connected describes a vertex by its named connection, such as "the target warehouse". It returns "" if that is unknown.
+func Connected(name string, flows []plan.Flow) string {
+	v, ok := parseVertex(name)
+	if !ok {
+		return ""
+	}
+	if systems := v.systems(flows); len(systems) == 1 && systems[0].Connection != "" {
+		return v.describe(flows)
+	}
+	return ""
+}
+
+// vertexName matches the names that package plan gives to vertices. That of a sink ends with MultiTableSink or with its input table.
+var vertexName = regexp.MustCompile(`(Source|Transform)\[(\d+)\]-(\w+(?:-\w+)*)|` +
+	`(Sink)\[(\d+)\]-(\w+)(?:-[\pL\pN_$-]+(?:\.[\pL\pN_$-]+)*)?|` +
+	`(Dirty)()-(\w+)-[\pL\pN_$-]+(?:\.[\pL\pN_$-]+)*`)
+
+// vertex is a source, transform or sink of a job.
+type vertex struct {
+	kind   string // Source, Transform, Sink or Dirty
+	index  int    // among the blocks of its kind, from 0
+	plugin string
+}
+
+// parseVertex returns the first vertex that a text names.
+func parseVertex(text string) (vertex, bool) {
+	groups := vertexName.FindStringSubmatch(text)
+	if groups == nil {
+		return vertex{}, false
+	}
+	parts := groups[1:]
+	for parts[0] == "" { // each alternative of the pattern has three groups
+		parts = parts[3:]
+	}
+	index, _ := strconv.Atoi(parts[1]) // 0 for the sink of rejected rows, which has none
+	return vertex{kind: parts[0], index: index, plugin: parts[2]}, true
+}
+
+// systems returns the systems that the job reads or writes with the plugin of the vertex.
+func (v vertex) systems(flows []plan.Flow) (out []plan.System) {
+	for _, flow := range flows {
+		system := map[string]plan.System{"Source": flow.From, "Sink": flow.To}[v.kind]
+		if strings.EqualFold(system.Plugin, v.plugin) && !slices.Contains(out, system) {
+			out = append(out, system)
+		}
+	}
+	return out
+}
+
+// describe names the vertex by its connection if only one is possible, and otherwise by its plugin and its place in the job file.
+func (v vertex) describe(flows []plan.Flow) string {
+	if v.kind == "Dirty" {
+		return "the target for rejected rows"
+	}
+	systems := v.systems(flows)
+	switch {
+	case len(systems) == 1 && systems[0].Connection != "":
+		return fmt.Sprintf(byConnection[v.kind], systems[0].Connection)
+	case len(systems) > 1 || v.index > 0:
+		return fmt.Sprintf(byPosition[v.kind], v.index+1, v.plugin)
+	}
+	return fmt.Sprintf(byPlugin[v.kind], v.plugin)
+}
+
+// Each phrase is written out, because translations are found by their English text.
+var (
+	byConnection = map[string]string{"Source": "the source %s", "Sink": "the target %s"}
+	byPlugin     = map[string]string{"Source": "the %s source", "Transform": "the %s transform", "Sink": "the %s target"}
+	byPosition   = map[string]string{"Source": "source %d (%s)", "Transform": "transform %d (%s)", "Sink": "target %d (%s)"}
+)

@@ -1,0 +1,128 @@
+package api
+
+import (
+	"context"
+	"net/http"
+	"reflect"
+	"strings"
+
+	"seikan/engine/manage/wording"
+	"seikan/engine/plan"
+	"seikan/web/api/chinese"
+)
+
+// wordingHeader asks for messages as the console shows them, in the language that is its value. Other clients get the engine's own
+// messages, which are those of the logs and the REST API.
+const wordingHeader = "Seikan-Wording"
+
+// messageFields are the JSON names of the fields that hold sentences of the engine.
+var messageFields = map[string]bool{
+	"cause": true, "detail": true, "error": true, "failure": true, "failure_reason": true, "help": true, "message": true,
+	"no_resync": true, "note": true, "notes": true, "obstacle": true, "old_problem": true, "problem": true, "reason": true,
+	"reasons": true, "remedy": true, "root_cause": true, "unrepairable": true, "waiting": true, "warnings": true,
+}
+
+// reworder words the messages in an answer for the console.
+type reworder struct {
+	language string // empty: the client is not the console
+	// flowsOf returns the flows of a job, or nil.
+	flowsOf func(jobID string) []plan.Flow
+}
+
+// reworderFor returns the reworder of a request. Without an API, it knows no jobs.
+func reworderFor(a *API, r *http.Request) reworder {
+	return reworder{
+		language: r.Header.Get(wordingHeader),
+		flowsOf:  func(jobID string) []plan.Flow { return a.flowsOf(r.Context(), jobID) },
+	}
+}
+
+// flowsOf returns the flows of a job, or nil if they are unknown.
+func (a *API) flowsOf(ctx context.Context, jobID string) []plan.Flow {
+	if a == nil || jobID == "" {
+		return nil
+	}
+	_, byID, err := a.entries(ctx)
+	if err != nil || byID[jobID] == nil { // the message then names plugins instead of connections
+		return nil
+	}
+	return byID[jobID].flows
+}
+
+// text words one message about a job; jobID may be empty.
+func (w reworder) text(message, jobID string) string {
+	isCode := !strings.ContainsAny(message, " [")
+	if w.language == "" || isCode {
+		return message
+	}
+	var flows []plan.Flow
+	if mayNameVertex := strings.Contains(message, "]-"); mayNameVertex {
+		flows = w.flowsOf(jobID)
+	}
+	message = wording.Plain(message, flows)
+	if strings.HasPrefix(w.language, "zh") {
+		return chinese.Message(message)
+	}
+	return message
+}
+
+// answer returns a copy of an answer with its messages reworded. The original may be shared, and is not changed.
+func (w reworder) answer(answer any, jobID string) any {
+	if w.language == "" || answer == nil {
+		return answer
+	}
+	out := reflect.New(reflect.TypeOf(answer)).Elem()
+	out.Set(reflect.ValueOf(answer))
+	w.value(out, false, jobID)
+	return out.Interface()
+}
+
+// value rewords v in place, after copying what it refers to. It enters no maps and interfaces, which hold the users' own data.
+func (w reworder) value(v reflect.Value, isMessage bool, jobID string) {
+	switch v.Kind() {
+	case reflect.String:
+		if isMessage {
+			v.SetString(w.text(v.String(), jobID))
+		}
+	case reflect.Struct:
+		w.fields(v, jobID)
+	case reflect.Pointer:
+		if v.IsNil() {
+			return
+		}
+		clone := reflect.New(v.Type().Elem())
+		clone.Elem().Set(v.Elem())
+		w.value(clone.Elem(), isMessage, jobID)
+		v.Set(clone)
+	case reflect.Slice:
+		element := v.Type().Elem().Kind()
+		mayHoldMessages := isMessage || element == reflect.Struct || element == reflect.Pointer
+		if v.Len() == 0 || !mayHoldMessages {
+			return
+		}
+		v.Set(reflect.AppendSlice(reflect.MakeSlice(v.Type(), 0, v.Len()), v))
+		for i := range v.Len() {
+			w.value(v.Index(i), isMessage, jobID)
+		}
+	}
+}
+
+// fields rewords the fields of a struct. One with a JobID is about that job.
+func (w reworder) fields(v reflect.Value, jobID string) {
+	if v.Type() == reflect.TypeFor[LogLine]() {
+		return
+	}
+	if field, ok := v.Type().FieldByName("JobID"); ok && field.Type.Kind() == reflect.String {
+		if id, err := v.FieldByIndexErr(field.Index); err == nil && id.String() != "" {
+			jobID = id.String()
+		}
+	}
+	for i := range v.NumField() {
+		field := v.Type().Field(i)
+		isEmbeddedStruct := field.Anonymous && field.Type.Kind() == reflect.Struct
+		if field.IsExported() || isEmbeddedStruct {
+			name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
+			w.value(v.Field(i), messageFields[name], jobID)
+		}
+	}
+}
