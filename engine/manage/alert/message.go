@@ -41,7 +41,7 @@ func (s *Service) messageOf(c Change) Message {
 		status = "resolved"
 		lastLine = "Duration: " + roundedDuration(c.ResolvedMS-c.FiredMS).String()
 		if c.Moot != "" {
-			title = "Closed, because " + c.Moot + ": " + title
+			title = fmt.Sprintf("Closed, because %s: %s", c.Moot, title)
 		} else {
 			title = "Resolved: " + fmt.Sprintf(kind.resolved, subject)
 		}

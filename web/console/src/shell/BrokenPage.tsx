@@ -1,6 +1,7 @@
-import { OctagonXIcon, RefreshCwIcon } from 'lucide-react'
+import { OctagonXIcon, RefreshCwIcon, UnplugIcon } from 'lucide-react'
 import { useRouteError } from 'react-router'
 
+import { useConnection } from '../api/live'
 import { useText } from './text'
 
 /** Instead of a page whose code failed, or whose files are gone because the program was updated. */
@@ -9,6 +10,16 @@ export function BrokenPage() {
   const error = useRouteError()
   const text = error instanceof Error ? error.message : String(error)
   const updated = /dynamically imported module|module script|preload/i.test(text)
+  const lost = useConnection() === 'lost'
+  if (updated && lost) {
+    // A reload would replace the console, with its links to the other nodes, by the browser's error page.
+    return (
+      <div className="blank" role="alert">
+        <UnplugIcon className="i" aria-hidden />
+        <h1>{t('unreachable')}</h1>
+      </div>
+    )
+  }
   const Icon = updated ? RefreshCwIcon : OctagonXIcon
   return (
     <div className="blank" role="alert">

@@ -3,6 +3,7 @@ import { UnplugIcon } from 'lucide-react'
 import { useAge } from '../api/live'
 import { reconnect, streamNow } from '../api/stream'
 import { useFormat } from '../i18n/format'
+import { OtherNodes } from './OtherNodes'
 import { useText } from './text'
 
 /** Says that the node stopped responding, after 10 s. What was loaded stays on screen. */
@@ -18,6 +19,7 @@ export function Silence() {
         {/* Only the first seconds are announced. */}
         <b aria-live="off">{t('silent', { node: streamNow.node() || location.host, time: format.duration(age * 1000) })}</b>{' '}
         <span>{t('silentSince', { time: format.seconds(streamNow.heard()) })}</span>
+        <OtherNodes />
       </div>
       <button className="btn small" onClick={reconnect}>
         {t('retry')}

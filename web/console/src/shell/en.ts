@@ -75,6 +75,7 @@ export default {
   unreachableHint: '{{host}} is not responding. Check that the node runs. This page retries every 5 s.',
   retry: 'Retry now',
   silent: 'No response from {{node}} for {{time}}.',
+  otherNodes: 'Open this page on another node: {{links}}',
   silentSince: 'Showing data from {{time}}. Reconnecting…',
   tables: 'Tables',
   connections: 'Connections',

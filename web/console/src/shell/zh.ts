@@ -78,6 +78,7 @@ export default {
   unreachableHint: '{{host}} 无响应，请确认节点正在运行。页面每 5 秒自动重试。',
   retry: '立即重试',
   silent: '{{node}} 已 {{time}}无响应。',
+  otherNodes: '在其他节点打开此页面：{{links}}',
   silentSince: '当前显示 {{time}} 的数据，正在重连…',
   tables: '表',
   connections: '连接',
