@@ -1,27 +1,17 @@
+import './alerts.css'
+
 import { PlusIcon } from 'lucide-react'
 import { useState } from 'react'
 
 import { useChange } from '../api/change'
 import { type AlertChannel, api } from '../api/client'
-import { Field } from '../components/Field'
-import { FormDialog, Refusal } from '../components/FormDialog'
+import { Refusal } from '../components/FormDialog'
 import { notify } from '../components/Notice'
 import { RoleButton } from '../components/RoleButton'
-import { Select } from '../components/Select'
 import { useFormat } from '../i18n/format'
-import { Remove } from './Remove'
+import { ChannelForm } from './ChannelForm'
+import { type ChannelKind, channelKinds } from './kinds'
 import { useText } from './text'
-
-/** The text fields of each kind of channel. */
-const fields = {
-  email: ['server', 'from', 'to', 'user', 'password'],
-  slack: ['url'],
-  dingtalk: ['url', 'secret'],
-  feishu: ['url', 'secret'],
-  wecom: ['url'],
-  webhook: ['url', 'secret'],
-} as const
-type ChannelKind = keyof typeof fields
 
 /** Where alerts are sent, with the result of the last delivery. */
 export function Channels({ channels }: { channels: readonly AlertChannel[] }) {
@@ -39,6 +29,7 @@ export function Channels({ channels }: { channels: readonly AlertChannel[] }) {
       <ul className="channels">
         {channels.map(c => (
           <li key={c.name}>
+            <KindIcon kind={c.kind as ChannelKind} />
             <div>
               <b translate="no">{c.name}</b>
               <span className="subline dim">{c.sent_ms ? t('delivered', { kind: t(c.kind as ChannelKind), time: format.time(c.sent_ms) }) : t(c.kind as ChannelKind)}</span>
@@ -69,46 +60,11 @@ function SendTest({ channel }: { channel: AlertChannel }) {
   )
 }
 
-function ChannelForm({ stored, taken, close }: { stored: AlertChannel; taken: readonly string[]; close: () => void }) {
-  const t = useText()
-  const [channel, setChannel] = useState(stored)
-  const [removing, setRemoving] = useState(false)
-  const { name, kind, settings } = channel
-  const set = (key: string, value: string) => setChannel({ ...channel, settings: { ...settings, [key]: value } })
-  const exists = !stored.name && taken.includes(name)
-  if (removing) return <Remove of="channels" name={name} close={close} />
+function KindIcon({ kind }: { kind: ChannelKind }) {
+  const Icon = channelKinds[kind].icon
   return (
-    <FormDialog
-      title={stored.name ? t('editOf', { name }) : t('addChannel')}
-      close={close}
-      send={async () => !exists && (await api.POST('/alerts/channels', { body: channel }))}
-      action={t('saveChannel')}
-      extra={
-        stored.name && (
-          <button type="button" className="btn danger" onClick={() => setRemoving(true)}>
-            {t('removeAsk')}
-          </button>
-        )
-      }
-    >
-      {!stored.name && (
-        <div className="field-row">
-          <Field label={t('name')} required data-autofocus autoComplete="off" value={name} error={exists && t('nameTaken')} onChange={e => setChannel({ ...channel, name: e.target.value })} />
-          <Select label={t('kind')} value={kind} choose={chosen => setChannel({ name, kind: chosen, settings: {} })} options={(Object.keys(fields) as ChannelKind[]).map(k => [k, t(k)])} />
-        </div>
-      )}
-      {fields[kind as ChannelKind].map(key => {
-        const secret = key === 'secret' || key === 'password'
-        return (
-          <Field key={key} label={t(key)} type={secret ? 'password' : 'text'} autoComplete={secret ? 'new-password' : 'off'} required={!secret && key !== 'user'} value={settings[key] ?? ''} onChange={e => set(key, e.target.value)} />
-        )
-      })}
-      {kind === 'email' && (
-        <Select label={t('security')} value={settings.security ?? 'starttls'} choose={chosen => set('security', chosen)} options={Object.entries({ starttls: 'STARTTLS (587)', tls: 'TLS (465)', none: t('unencrypted') })} />
-      )}
-      <div className="row">
-        <SendTest channel={channel} />
-      </div>
-    </FormDialog>
+    <span className="channel-icon">
+      <Icon className="i" aria-hidden />
+    </span>
   )
 }

@@ -1,3 +1,5 @@
+import './alerts.css'
+
 import { PlusIcon } from 'lucide-react'
 import { useMemo, useState } from 'react'
 import { Link } from 'react-router'
@@ -10,6 +12,7 @@ import { RoleButton } from '../components/RoleButton'
 import { Select } from '../components/Select'
 import { type Column, Table } from '../components/Table'
 import { useFormat } from '../i18n/format'
+import type { ChannelKind } from './kinds'
 import { Remove } from './Remove'
 import { useText } from './text'
 
@@ -56,7 +59,7 @@ function useColumns(edit: (rule: AlertRule) => void): Column<AlertRule>[] {
         cell: ({ kind, threshold = 0 }) => hasThreshold(kind) && (kind === 'rejected_rows' ? format.number(threshold) : kind === 'retained_log' ? format.percent(threshold / 100) : format.duration(threshold * 1000)),
       },
       { id: 'job', title: t('setFor'), className: 'dim', cell: r => r.job ?? t(r.kind === 'node_lost' ? 'cluster' : 'allJobs') },
-      { id: 'channels', title: t('sendTo'), className: 'wide dim', cell: r => r.channels?.join(', ') ?? t('allChannels') },
+      { id: 'channels', title: t('sendTo'), className: 'wide dim', cell: r => (r.channels ? <Tags names={r.channels} /> : t('allChannels')) },
       {
         id: 'actions',
         title: t('actions'),
@@ -73,6 +76,18 @@ function useColumns(edit: (rule: AlertRule) => void): Column<AlertRule>[] {
   )
 }
 
+function Tags({ names }: { names: readonly string[] }) {
+  return (
+    <span className="rule-tags" translate="no">
+      {names.map(name => (
+        <span key={name} className="tag">
+          {name}
+        </span>
+      ))}
+    </span>
+  )
+}
+
 function RuleForm({ stored, taken, channels, close }: { stored: AlertRule; taken: readonly string[]; channels: readonly AlertChannel[]; close: () => void }) {
   const t = useText()
   const [rule, setRule] = useState(stored)
@@ -84,34 +99,41 @@ function RuleForm({ stored, taken, channels, close }: { stored: AlertRule; taken
     for (let n = 2; !stored.name && taken.includes(name); n++) name = `${kind}-${n}`
     return api.POST('/alerts/rules', { body: { ...rule, name, job: kind === 'node_lost' ? undefined : rule.job } })
   }
+  const toggle = (name: string, on: boolean) => setRule({ ...rule, channels: on ? [...chosen, name] : chosen.filter(c => c !== name) })
   if (removing) return <Remove of="rules" name={stored.name} close={close} />
   return (
     <FormDialog
+      broad
       title={t(stored.name ? 'editRule' : 'addRule')}
       close={close}
       send={send}
       action={t('saveRule')}
       extra={
         stored.name && (
-          <button type="button" className="btn danger" onClick={() => setRemoving(true)}>
+          <button type="button" className="btn danger first-act" onClick={() => setRemoving(true)}>
             {t('removeAsk')}
           </button>
         )
       }
     >
-      <Select label={t('when')} value={kind} choose={k => setRule({ ...rule, kind: k, threshold: hasThreshold(k) ? thresholds[k] : 0 })} options={kinds.map(k => [k, t(k)])} />
-      {hasThreshold(kind) && (
-        <Field key={kind} label={t(`limit_${kind}`)} type="number" required min={0} step="any" defaultValue={(rule.threshold ?? 0) / unit} onChange={e => setRule({ ...rule, threshold: Math.round(Number(e.target.value) * unit) })} />
-      )}
-      {kind !== 'node_lost' && <Field label={t('job')} placeholder={t('allJobs')} value={rule.job ?? ''} onChange={e => setRule({ ...rule, job: e.target.value })} />}
+      <div className="field-row">
+        <Select label={t('when')} value={kind} choose={k => setRule({ ...rule, kind: k, threshold: hasThreshold(k) ? thresholds[k] : 0 })} options={kinds.map(k => [k, t(k)])} />
+        {hasThreshold(kind) && (
+          <Field key={kind} label={t(`limit_${kind}`)} type="number" required min={0} step="any" defaultValue={(rule.threshold ?? 0) / unit} onChange={e => setRule({ ...rule, threshold: Math.round(Number(e.target.value) * unit) })} />
+        )}
+      </div>
+      {kind !== 'node_lost' && <Field label={t('setFor')} placeholder={t('allJobs')} value={rule.job ?? ''} onChange={e => setRule({ ...rule, job: e.target.value })} />}
       <fieldset className="option-cards">
         <legend>{t('sendTo')}</legend>
-        {channels.map(({ name }) => (
-          <label key={name} className="check" translate="no">
-            <input type="checkbox" checked={chosen.includes(name)} onChange={e => setRule({ ...rule, channels: e.target.checked ? [...chosen, name] : chosen.filter(other => other !== name) })} />
-            {name}
-          </label>
-        ))}
+        <div className="rule-channels">
+          {channels.map(({ name, kind: channelKind }) => (
+            <label key={name} className="check">
+              <input type="checkbox" checked={chosen.includes(name)} onChange={e => toggle(name, e.target.checked)} />
+              <span translate="no">{name}</span>
+              <span className="faint">{t(channelKind as ChannelKind)}</span>
+            </label>
+          ))}
+        </div>
         <span className="subline dim">{t('noneIsAll')}</span>
       </fieldset>
     </FormDialog>

@@ -34,15 +34,17 @@ interface Props {
   /** Instead of the state's own icon. */
   icon?: LucideIcon
   chip?: boolean
+  /** Only screen readers read the word. */
+  iconOnly?: boolean
 }
 
 /** A status: icon, word and color. */
-export function Status({ state, children, icon: Icon, chip }: Props) {
+export function Status({ state, children, icon: Icon, chip, iconOnly }: Props) {
   const t = useText()
   return (
     <span className={`status ${state}${chip ? ' chip' : ''}`}>
       {Icon ? <Icon className="i" aria-hidden /> : <StateIcon state={state} />}
-      {children ?? t(state)}
+      {iconOnly ? <span className="sr">{t(state)}</span> : (children ?? t(state))}
     </span>
   )
 }

@@ -1,15 +1,23 @@
-import { CircleCheckIcon, OctagonXIcon } from 'lucide-react'
-import { useState } from 'react'
+import './connections.css'
+
+import { PlugZapIcon } from 'lucide-react'
+import { type MouseEvent, useState } from 'react'
 
 import { useChange } from '../api/change'
 import { api, type ConnectionOutcome, type ConnectionView } from '../api/client'
 import { useGet } from '../api/queries'
+import { Failure } from '../components/Blank'
 import { Field } from '../components/Field'
 import { FormDialog, Refusal } from '../components/FormDialog'
-import { Select } from '../components/Select'
-import { useFormat } from '../i18n/format'
+import { ConnectionFields } from './ConnectionFields'
+import { changesOf, textOf, type Typed } from './draft'
+import { labelOf } from './labels'
+import { SystemPicker } from './SystemPicker'
+import { pluginOf, systemOf } from './systems'
+import { TestResults } from './TestResults'
 import { useText } from './text'
-import { partsOf, pasted, urlOf } from './url'
+import { serverSystemOf } from './url'
+import { UsedBy } from './UsedBy'
 
 interface Props {
   /** Undefined for a new connection. */
@@ -19,124 +27,102 @@ interface Props {
   saved: (name: string) => void | Promise<void>
 }
 
-const begin = (plugin: string): Record<string, string> => (plugin === 'Jdbc' ? { url: 'jdbc:postgresql:///' } : {})
-
 /** Creates or changes a connection. It sends only what was typed, and tests from all nodes before it saves. */
 export function ConnectionForm({ stored, close, saved }: Props) {
   const t = useText()
-  const types = useGet('/connection-types').data ?? []
+  const types = useGet('/connection-types')
   const [name, setName] = useState(stored?.name ?? '')
-  const [plugin, setPlugin] = useState(stored?.plugin ?? 'Jdbc')
-  const [typed, setTyped] = useState(stored ? {} : begin(plugin))
-  const [all, setAll] = useState(false)
-  const [outcome, setOutcome] = useState<ConnectionOutcome | 'testing'>()
-  const forced = useChange()
-  const options = types.find(type => type.name === plugin)?.options ?? []
-  const shown = options.filter(o => all || o.main || o.required || o.key in (stored?.options ?? {}))
-  const isSecret = (key: string) => options.some(o => o.key === key && o.sensitive)
-  const valueOf = (key: string) => {
-    const value = isSecret(key) ? '' : (stored?.options[key] ?? '')
-    return typed[key] ?? (typeof value === 'string' ? value : JSON.stringify(value))
+  const [chosen, setChosen] = useState(stored ? systemOf(stored) : 'PostgreSQL')
+  const [choices, setChoices] = useState(0) // each choice of a system empties the fields
+  const [typed, setTyped] = useState<Typed>({})
+  const [test, setTest] = useState<{ of: Typed; outcome?: ConnectionOutcome }>()
+  const sideAction = useChange()
+  const plugin = pluginOf(chosen)
+  const options = types.data?.find(type => type.name === plugin)?.options ?? []
+  const outcome = test?.of === typed ? test.outcome : undefined
+  const failed = !!outcome?.results.some(result => result.error)
+  const userOption = options.find(option => labelOf(plugin, option.key) === 'label_user')
+  // A pasted URL may be that of another database than the chosen one.
+  const system = (plugin === 'Jdbc' && serverSystemOf(typed.url ?? '')) || chosen
+
+  const choose = (next: string) => {
+    setChosen(next)
+    setChoices(choices + 1)
+    setTyped({})
   }
-  const type = (values: Record<string, string>) => {
-    setTyped({ ...typed, ...values })
-    setOutcome(undefined)
+  const type = (values: Typed) => {
+    if (Object.entries(values).some(([key, value]) => typed[key] !== value)) setTyped({ ...typed, ...values })
   }
-  const choosePlugin = (chosen: string) => {
-    setPlugin(chosen)
-    setTyped(begin(chosen))
-  }
-  const send = async (force: boolean) => {
-    const changes = Object.entries(typed).flatMap(([key, value]) => (value || !isSecret(key) ? [[key, value || null] as const] : []))
-    setOutcome('testing')
-    const { data } = await api.POST('/connections', { body: { name, plugin, create: !stored, force, options: Object.fromEntries(changes) } }).finally(() => setOutcome(undefined))
+  /** A refusal quotes the keys of options, which the form does not show. */
+  const withLabels = (message: string) =>
+    message.replace(/"([\w.-]+)"/g, (quoted, key: string) => {
+      const isServerURL = plugin === 'Jdbc' && key === 'url'
+      const label = isServerURL ? 'label_address' : labelOf(plugin, key)
+      return label && options.some(option => option.key === key) ? `"${t(label)}"` : quoted
+    })
+  const send = async (how: { force?: boolean; dry_run?: boolean }) => {
+    setTest({ of: typed })
+    const body = { name, plugin, create: !stored, options: changesOf(typed, options), ...how }
+    const { data } = await api.POST('/connections', { body }).catch((problem: Error) => {
+      setTest(undefined)
+      throw new Error(withLabels(problem.message))
+    })
+    setTest({ of: typed, outcome: data })
     if (data?.saved) await saved(name)
-    else setOutcome(data)
     return false
   }
+  const testOrForce = ({ currentTarget }: MouseEvent<HTMLButtonElement>) => {
+    if (currentTarget.form?.reportValidity()) void sideAction.run(() => send(failed ? { force: true } : { dry_run: true }))
+  }
+
   return (
     <FormDialog
       drawer
       title={stored ? t('editOf', { name }) : t('add')}
       close={close}
-      send={() => send(false)}
-      action={t('save')}
+      send={() => send({ dry_run: failed })}
+      action={t(failed ? 'testAgain' : 'save')}
+      disabled={!types.data}
       extra={
-        typeof outcome === 'object' && (
-          <button type="button" className="btn" onClick={() => void forced.run(() => send(true))}>
-            {t('saveAnyway')}
-          </button>
-        )
+        <button type="button" className="btn first-act" disabled={!types.data} onClick={testOrForce}>
+          {!failed && <PlugZapIcon className="i" aria-hidden />}
+          {t(failed ? 'saveAnyway' : 'test')}
+        </button>
       }
     >
+      {types.error && <Failure title={t('typesFailed')} error={types.error} retry={() => void types.refetch()} />}
+      {!stored && <SystemPicker types={types.data ?? []} system={system} choose={choose} />}
       {!stored && (
-        <div className="field-row">
-          <Field label={t('name')} required data-autofocus autoComplete="off" value={name} onChange={e => setName(e.target.value)} />
-          <Select label={t('type')} value={plugin} choose={choosePlugin} options={types.map(p => [p.name, p.name])} />
-        </div>
-      )}
-      {plugin === 'Jdbc' && <Server url={valueOf('url')} change={url => type({ url })} />}
-      {shown.map(o => (
         <Field
-          key={o.key}
-          label={<code translate="no">{o.key}</code>}
-          type={o.sensitive ? 'password' : 'text'}
-          autoComplete={o.sensitive ? 'new-password' : 'off'}
-          spellCheck={false}
-          hint={o.doc.replace(/`/g, '').split(/(?<=\.) |(?<=。)/)[0]}
-          placeholder={o.sensitive ? undefined : o.example?.replace(/^"(.*)"$/, '$1')}
-          value={valueOf(o.key)}
-          onChange={e => type(o.key === 'url' ? pasted(e.target.value) : { [o.key]: e.target.value })}
+          label={t('name')}
+          hint={t.rich('nameHint', { code: <code translate="no">{`connection = "${name || '…'}"`}</code> })}
+          required
+          data-autofocus
+          autoComplete="off"
+          value={name}
+          onChange={e => setName(e.target.value)}
         />
-      ))}
-      {options.some(o => !o.main) && (
-        <label className="check">
-          <input type="checkbox" checked={all} onChange={() => setAll(!all)} />
-          {t('allOptions')}
-        </label>
       )}
-      {stored && <p className="dim">{t('sealed')}</p>}
-      <div role="status">{outcome === 'testing' ? t('testing') : outcome && <Results outcome={outcome} />}</div>
-      <Refusal error={forced.error} />
-      {!!stored?.used_by.length && (
-        <div>
-          <h3>{t('jobs', { count: stored.used_by.length })}</h3>
-          <p className="dim">{t('usedHint')}</p>
-          <p translate="no">{stored.used_by.join(', ')}</p>
-        </div>
-      )}
+      <ConnectionFields
+        key={choices}
+        system={system}
+        options={options}
+        draft={{ plugin, stored, typed, type }}
+        loginRejected={!!outcome?.results.some(result => result.login_rejected)}
+      />
+      <div className="connection-test" role="status">
+        {test && !test.outcome && t('testing')}
+        {outcome && (
+          <TestResults
+            outcome={outcome}
+            user={userOption ? textOf(userOption, typed, stored) : ''}
+            hasTables={plugin === 'Jdbc'}
+            edited={!!stored && Object.keys(typed).length > 0}
+          />
+        )}
+      </div>
+      {!test && <Refusal error={sideAction.error} />}
+      {!!stored?.used_by.length && <UsedBy jobs={stored.used_by} />}
     </FormDialog>
-  )
-}
-
-/** The parts of a JDBC URL as fields of their own. */
-function Server({ url, change }: { url: string; change: (url: string) => void }) {
-  const t = useText()
-  const parts = partsOf(url)
-  const set = (part: Partial<typeof parts>) => change(urlOf({ ...parts, ...part }))
-  return (
-    <div className="field-row">
-      <Select label={t('system')} value={parts.system} choose={system => set({ system })} options={Object.entries({ postgresql: 'PostgreSQL', mysql: 'MySQL', mariadb: 'MariaDB', '': t('otherSystem') })} />
-      {parts.system && <Field label={t('host')} required value={parts.host} onChange={e => set({ host: e.target.value })} />}
-      {parts.system && <Field label={t('database')} value={parts.database} onChange={e => set({ database: e.target.value })} />}
-    </div>
-  )
-}
-
-function Results({ outcome }: { outcome: ConnectionOutcome }) {
-  const t = useText()
-  const format = useFormat()
-  return (
-    <ul className="effects">
-      {outcome.results.map(({ node, error, system, took_ms }) => (
-        <li key={node}>
-          {error ? <OctagonXIcon className="i failed" aria-hidden /> : <CircleCheckIcon className="i finished" aria-hidden />}
-          <span>
-            {error ? t('notReached', { node }) : t('reached', { node, time: format.duration(took_ms) })}
-            <span className="subline dim">{error ?? system}</span>
-          </span>
-        </li>
-      ))}
-    </ul>
   )
 }

@@ -1,0 +1,54 @@
+import { Fragment } from 'react'
+
+import type { ConnectionView, PluginOption } from '../api/client'
+import { Field } from '../components/Field'
+import { textOf, type Typed } from './draft'
+import { labelOf, needsNoHint } from './labels'
+import { useText } from './text'
+
+/** The state of the form, as its fields need it. */
+export interface Draft {
+  plugin: string
+  stored?: ConnectionView
+  typed: Typed
+  type: (values: Typed) => void
+}
+
+interface Props {
+  option: PluginOption
+  draft: Draft
+  error?: string | false
+}
+
+/** The field of an option, with its label if it has one, and otherwise with its key. */
+export function OptionField({ option, draft: { plugin, stored, typed, type }, error }: Props) {
+  const t = useText()
+  const label = labelOf(plugin, option.key)
+  const hasStoredSecret = option.sensitive && option.key in (stored?.options ?? {})
+  const explained = !label || !(option.sensitive || needsNoHint.includes(label))
+  const title = label === 'label_password' && hasStoredSecret ? t('newPassword') : label && t(label)
+  return (
+    <Field
+      label={title ?? <code translate="no">{option.key}</code>}
+      type={option.sensitive ? 'password' : 'text'}
+      autoComplete={option.sensitive ? 'new-password' : 'off'}
+      spellCheck={false}
+      required={option.required && !hasStoredSecret}
+      error={error}
+      hint={explained && <Description text={option.doc} />}
+      placeholder={option.sensitive ? undefined : placeholderOf(option)}
+      value={textOf(option, typed, stored)}
+      onChange={e => type({ [option.key]: e.target.value })}
+    />
+  )
+}
+
+function placeholderOf(option: PluginOption): string | undefined {
+  if (['string', 'number', 'boolean'].includes(typeof option.default)) return String(option.default)
+  return option.example?.replace(/^"(.*)"$/, '$1')
+}
+
+/** A description in which backticks mark code. */
+function Description({ text }: { text: string }) {
+  return text.split('`').map((part, i) => (i % 2 ? <code key={i}>{part}</code> : <Fragment key={i}>{part}</Fragment>))
+}

@@ -1,0 +1,22 @@
+import type { ConnectionView, PluginOption } from '../api/client'
+
+/** What was typed into the form, by the keys of the options. */
+export type Typed = Readonly<Record<string, string>>
+
+/** The text of an option's field. That of a stored secret is empty. */
+export function textOf(option: PluginOption, typed: Typed, stored?: ConnectionView): string {
+  const value = typed[option.key] ?? (option.sensitive ? '' : stored?.options[option.key]) ?? ''
+  if (Array.isArray(value)) return value.join(', ')
+  return typeof value === 'string' ? value : JSON.stringify(value)
+}
+
+/** The options to send: only those that were typed. An empty field removes its option, but keeps a stored secret. */
+export function changesOf(typed: Typed, options: readonly PluginOption[]): Record<string, unknown> {
+  const changes: Record<string, unknown> = {}
+  for (const { key, sensitive, type } of options) {
+    const text = typed[key]
+    if (text) changes[key] = type === 'list' ? text.split(',').map(item => item.trim()) : text
+    else if (text === '' && !sensitive) changes[key] = null
+  }
+  return changes
+}
