@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"log/slog"
+	"sync"
 	"time"
 
 	"github.com/labstack/echo/v4"
@@ -114,6 +115,8 @@ type API struct {
 	following logTailCache
 	trying    chan struct{}          // has an element for each job file that connects to its systems
 	failing   cached[map[string]int] // checkpoints that have failed in a row, by job
+	// consoles has the last ConsoleURLs of each node by its ID, because a busy node may miss a request for them.
+	consoles sync.Map
 }
 
 // New returns the API of a node.

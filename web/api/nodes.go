@@ -26,6 +26,7 @@ func (a *API) nodeList(c *Call) (NodeFacts, []Node, error) {
 	for i := range facts.Nodes {
 		out[i] = nodeOf(&facts.Nodes[i], jobs)
 		a.loads.add(&out[i])
+		out[i].ConsoleURLs = a.consoleURLs(&facts.Nodes[i])
 	}
 	if slices.ContainsFunc(out, func(n Node) bool { return n.State == "offline" }) {
 		err = a.query(c.ctx(), func(r *sql.Rows) error {
@@ -43,6 +44,16 @@ func (a *API) nodeList(c *Call) (NodeFacts, []Node, error) {
 		}, "SELECT node_id, last_seen_ms FROM nodes WHERE last_seen_ms IS NOT NULL")
 	}
 	return facts, out, err
+}
+
+// consoleURLs returns where a node has last said that it serves the console, or nil.
+func (a *API) consoleURLs(f *NodeFact) []string {
+	if f.Stats != nil {
+		a.consoles.Store(f.ID, f.Stats.ConsoleURLs)
+	}
+	known, _ := a.consoles.Load(f.ID)
+	urls, _ := known.([]string) // nil if the node has never answered
+	return urls
 }
 
 // readNodes also remembers what the tasks have done, to tell how fast they are.
@@ -115,7 +126,6 @@ func nodeOf(f *NodeFact, jobs map[string]*entry) Node {
 		total := int64(s.PhysicalTotal)
 		n.CPURatio = &load
 		n.CPUCores = s.Processors
-		n.ConsoleURLs = s.ConsoleURLs
 		n.MemUsedBytes = &used
 		n.MemTotalBytes = &total
 		n.StartedMS, n.StateMaxBytes = ms(s.Started), s.StateMax

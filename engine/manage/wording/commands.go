@@ -37,11 +37,20 @@ var replacements = []replacement{
 
 	// Choices of New job.
 	replace(`use --key COLUMN to update them, or --replace to replace them`, "choose a key to update them, or replace the existing rows"),
-	replace(`(?:use|add) --replace`, "replace the existing rows"),
+	replace(`; add --replace to replace it`, "; choose another target, or replace the existing rows"),
+	replace(`use --replace`, "replace the existing rows"),
 	replace(`use --set ([\w.-]+)=`, "set %s = "),
 	replace(`skip (it|the table) with --exclude`, "deselect %s"),
 	replace(`name a column with --incremental`, "choose a cursor column"),
 	replace(`name another with --key`, "choose another key"),
+	replace(`omit --follow or --incremental`, "choose another trigger, or copy all rows"),
+	replace(`omit --replace`, "keep the existing rows"),
+	replace(`so --replace[^;]* (?:does|do) not apply`, "so its existing rows cannot be replaced"),
+	replace(`--replace cannot be used`, "existing files cannot be replaced"),
+	replace(`--evolve is not supported for this target`, "this target cannot follow schema changes"),
+	replace(`--follow (cannot|keeps|needs|reads)`, "a continuous job %s"),
+	replace(`--(?:type|mask) (\S+): `, "%s: "),
+	replace(`--type names column`, "a type is set for column"),
 	replace(`--format parquet can`, "Parquet files can"),
 
 	// Actions on a job.

@@ -27,11 +27,21 @@ export async function fits(page: Page) {
   expect(wide, `wider than the window on ${page.url()}`).toEqual([])
 }
 
-/** Asserts that texts are complete, and that data with markup has become text. */
+/** Asserts that texts are complete and name no vertex as the engine does, and that data with markup has become text. */
 export async function readsWell(page: Page) {
   const text = await page.locator('body').innerText()
   expect(text.match(/.*(\{\{\w|\bundefined\b|\bNaN\b|\[object).*/g), `text on ${page.url()}`).toBeNull()
   expect(await page.locator('img[src="x"]').count(), `markup that became elements on ${page.url()}`).toBe(0)
+  if (/^\/console\/(sql|manual)\b/.test(new URL(page.url()).pathname)) return // they show the engine's own names
+  const logs = await page.locator('.log-frame').count()
+  const outsideLogs = logs ? await page.evaluate(textOutsideLogs) : text
+  expect(outsideLogs.match(/.*\b(Source|Transform|Sink)\[\d+\]-.*/g), `names of vertices on ${page.url()}`).toBeNull()
+}
+
+function textOutsideLogs(): string {
+  const body = document.body.cloneNode(true) as HTMLElement
+  body.querySelectorAll('.log-frame').forEach(log => log.remove())
+  return body.textContent ?? ''
 }
 
 const controls = 'a[href], button, input, select, textarea, summary, [tabindex="0"]'

@@ -2,7 +2,7 @@ import { type ChildProcess, execFileSync } from 'node:child_process'
 import { createServer, connect, type Socket } from 'node:net'
 
 import type { Route } from 'playwright-core'
-import { afterAll, inject, test } from 'vitest'
+import { afterAll, expect, inject, test } from 'vitest'
 
 import { settled, useBrowser, visit } from './browser'
 import { fits, isAccessible } from './checks'
@@ -14,7 +14,7 @@ const cluster = inject('cluster')
 let restarted: ChildProcess | undefined
 afterAll(() => restarted && end(restarted))
 
-test('an open page recovers after the master was killed, and shows the node that is offline', async () => {
+test('an open page recovers after the master was killed, shows the node that is offline, and a page of that node offers the others', async () => {
   const { page } = await open()
   await visit(page, '/nodes')
   await page.getByRole('heading', { name: '3 nodes online' }).waitFor()
@@ -25,6 +25,19 @@ test('an open page recovers after the master was killed, and shows the node that
   const name = await master.filter({ hasNotText: serving }).innerText()
   const node = cluster.nodes.find(n => n.addr === name)
   if (!node) throw new Error(`the master ${name} is not a node of the cluster`)
+
+  // A second page is served by the master, once that knows where the others serve the console.
+  const origin = `http://${new URL(cluster.url).hostname}:${new URL(node.url).port}`
+  const knowsConsoles = async () => {
+    const { nodes } = (await (await page.request.get(`${origin}/api/v1/nodes`)).json()) as { nodes?: { console_urls?: string[] }[] }
+    return nodes?.every(n => n.console_urls)
+  }
+  await expect.poll(knowsConsoles).toBe(true)
+  const stranded = await page.context().newPage()
+  stranded.setDefaultTimeout(60_000)
+  await stranded.goto(`${origin}/console/overview?kept=1`)
+  await settled(stranded)
+  await stranded.getByRole('status').getByText('Live', { exact: true }).waitFor()
   process.kill(node.pid, 'SIGKILL')
 
   await page.getByRole('heading', { name: '2 of 3 nodes online' }).waitFor()
@@ -35,6 +48,12 @@ test('an open page recovers after the master was killed, and shows the node that
   await settled(page)
   await isAccessible(page)
   await fits(page)
+
+  const banner = stranded.getByRole('alert').filter({ hasText: `No response from ${name}` })
+  await banner.getByRole('link', { name: serving }).click()
+  await expect.poll(() => stranded.url()).toBe(`${cluster.url}/overview?kept=1`)
+  await settled(stranded)
+  await stranded.close()
 
   ;[restarted] = await start(['server', '--home', node.home], output => (output.includes('ready') ? true : undefined))
   await page.getByText('Online', { exact: true }).waitFor()

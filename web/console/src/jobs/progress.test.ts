@@ -3,12 +3,12 @@ import { expect, test } from 'vitest'
 import { cause, shortError } from './progress'
 
 test('an error begins with what is wrong', () => {
-  expect(shortError('pipeline 1: Source[0]-LocalFile: /in/prices.csv, line 3: "n/a" is not a number')).toBe('/in/prices.csv, line 3: "n/a" is not a number')
-  expect(shortError('Sink[1]-MySQL-CDC: connection refused')).toBe('connection refused')
+  expect(shortError('pipeline 1: /in/prices.csv, line 3: "n/a" is not a number')).toBe('/in/prices.csv, line 3: "n/a" is not a number')
+  expect(shortError('the target crm: connection refused')).toBe('the target crm: connection refused')
   expect(shortError('401: token expired')).toBe('401: token expired')
 })
 
 test('a cell shows the cause of an error, not its place', () => {
-  expect(cause('pipeline 1: Source[0]-LocalFile: /in/prices.csv, line 3, column "price": "n/a" is not a number')).toBe('"n/a" is not a number')
-  expect(cause('Sink[1]-Jdbc: connection refused')).toBe('connection refused')
+  expect(cause('pipeline 1: the LocalFile source: /in/prices.csv, line 3, column "price": "n/a" is not a number')).toBe('"n/a" is not a number')
+  expect(cause('pipeline 2: connection refused')).toBe('connection refused')
 })

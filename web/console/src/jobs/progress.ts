@@ -6,7 +6,7 @@ export function cause(error: string): string {
   return shortError(error).replace(/^.*?, line \d+(, column ("[^"]*"|\d+))?: /, '')
 }
 
-/** An error without the names of pipeline and task before it: lists have no room for them. */
+/** An error without the number of its pipeline, for which lists have no room. */
 export function shortError(text: string): string {
-  return text.replace(/^(pipeline \d+: )?(\w+\[\d+\]-[\w-]+: )?/, '')
+  return text.replace(/^pipeline \d+: /, '')
 }

@@ -20,8 +20,7 @@ export function Cause({ exception: e, time, outcome }: { exception: Exception; t
   const t = useText()
   const format = useFormat()
   // The root cause is already on the page: what is before it tells where it happened.
-  const rest = e.message.endsWith(e.root_cause) ? e.message.slice(0, -e.root_cause.length).replace(/[:\s]+$/, '') : e.message
-  const place = e.vertex ? rest.replace(/^(Source|Transform|Sink)\[\d+\]-[\w-]+(: |$)/, '') : rest // the vertex is named below
+  const place = e.message.endsWith(e.root_cause) ? e.message.slice(0, -e.root_cause.length).replace(/[:：\s]+$/, '') : e.message
   return (
     <>
       {place && (
