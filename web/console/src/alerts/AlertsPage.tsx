@@ -13,7 +13,8 @@ import { Age, Time } from '../components/Time'
 import { useFormat } from '../i18n/format'
 import { Page } from '../shell/Page'
 import { Channels } from './Channels'
-import { type RuleKind, Rules } from './Rules'
+import type { RuleKind } from './ruleKinds'
+import { AddRule, Rules } from './Rules'
 import { useText } from './text'
 
 export function Component() {
@@ -25,6 +26,7 @@ export function Component() {
     <Page title={t('title')}>
       <div className="head">
         <h1>{firing.length ? t('headline', { count: firing.length }) : t('title')}</h1>
+        <AddRule />
       </div>
       {error && !data && <Failure title={t('loadFailed')} error={error} retry={() => void refetch()} />}
       <div className="cols">
@@ -45,12 +47,14 @@ export function Component() {
               }
             />
           </section>
-          <section className="section">
-            <header>
-              <h2>{t('rules')}</h2>
-            </header>
-            <Rules />
-          </section>
+          {data?.rules.length !== 0 && (
+            <section className="section">
+              <header>
+                <h2>{t('rules')}</h2>
+              </header>
+              <Rules />
+            </section>
+          )}
         </div>
         <Channels channels={data?.channels ?? []} />
       </div>

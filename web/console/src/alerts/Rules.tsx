@@ -14,10 +14,8 @@ import { type Column, Table } from '../components/Table'
 import { useFormat } from '../i18n/format'
 import type { ChannelKind } from './kinds'
 import { Remove } from './Remove'
+import { type RuleKind, ruleKinds } from './ruleKinds'
 import { useText } from './text'
-
-const kinds = ['failed', 'stalled', 'lag', 'out_of_sync', 'retained_log', 'rejected_rows', 'differences', 'cleanup', 'missed_start', 'no_success', 'node_lost'] as const
-export type RuleKind = (typeof kinds)[number]
 
 /** The thresholds of new rules, in the API's units. */
 const thresholds = { lag: 300, retained_log: 80, rejected_rows: 0, no_success: 26 * 3600 }
@@ -38,10 +36,31 @@ export function Rules({ job }: { job?: string }) {
         </p>
       )}
       {rules?.length !== 0 && <Table label={t('rules')} columns={columns} rows={rules} id={r => r.name} />}
-      <RoleButton needs="operator" icon={PlusIcon} onClick={() => setEdited({ name: '', kind: 'failed', job })}>
+      {job && <AddRule job={job} />}
+      {edited && data && <RuleForm stored={edited} taken={data.rules.map(r => r.name)} channels={data.channels} close={() => setEdited(undefined)} />}
+    </>
+  )
+}
+
+/** The button for a new rule, for one job or for all. */
+export function AddRule({ job }: { job?: string }) {
+  const t = useText()
+  const { data } = useGet('/alerts')
+  const [open, setOpen] = useState(false)
+  const isNextStep = !job && !!data?.channels.length
+  return (
+    <>
+      <RoleButton needs="operator" className={isNextStep ? 'primary' : ''} icon={PlusIcon} onClick={() => setOpen(true)}>
         {t('addRule')}
       </RoleButton>
-      {edited && data && <RuleForm stored={edited} taken={data.rules.map(r => r.name)} channels={data.channels} close={() => setEdited(undefined)} />}
+      {open && data && (
+        <RuleForm
+          stored={{ name: '', kind: 'failed', job }}
+          taken={data.rules.map(r => r.name)}
+          channels={data.channels}
+          close={() => setOpen(false)}
+        />
+      )}
     </>
   )
 }
@@ -117,7 +136,7 @@ function RuleForm({ stored, taken, channels, close }: { stored: AlertRule; taken
       }
     >
       <div className="field-row">
-        <Select label={t('when')} value={kind} choose={k => setRule({ ...rule, kind: k, threshold: hasThreshold(k) ? thresholds[k] : 0 })} options={kinds.map(k => [k, t(k)])} />
+        <Select label={t('when')} value={kind} choose={k => setRule({ ...rule, kind: k, threshold: hasThreshold(k) ? thresholds[k] : 0 })} options={ruleKinds.map(k => [k, t(k)])} />
         {hasThreshold(kind) && (
           <Field key={kind} label={t(`limit_${kind}`)} type="number" required min={0} step="any" defaultValue={(rule.threshold ?? 0) / unit} onChange={e => setRule({ ...rule, threshold: Math.round(Number(e.target.value) * unit) })} />
         )}

@@ -10,15 +10,14 @@ import { useText } from './text'
 
 interface Props {
   system: string
-  options: readonly PluginOption[]
   draft: Draft
   loginRejected: boolean
 }
 
 /** The fields of a system: the main ones with labels, and the others folded. */
-export function ConnectionFields({ system, options, draft, loginRejected }: Props) {
+export function ConnectionFields({ system, draft, loginRejected }: Props) {
   const t = useText()
-  const { plugin, stored } = draft
+  const { plugin, options, stored } = draft
   const isStored = (option: PluginOption) => option.key in (stored?.options ?? {})
   const main = options.filter(option => option.main || option.required || labelOf(plugin, option.key))
   const more = options.filter(option => !main.includes(option))

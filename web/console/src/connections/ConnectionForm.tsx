@@ -106,8 +106,7 @@ export function ConnectionForm({ stored, close, saved }: Props) {
       <ConnectionFields
         key={choices}
         system={system}
-        options={options}
-        draft={{ plugin, stored, typed, type }}
+        draft={{ plugin, options, stored, typed, type }}
         loginRejected={!!outcome?.results.some(result => result.login_rejected)}
       />
       <div className="connection-test" role="status">

@@ -1,5 +1,3 @@
-import { Fragment } from 'react'
-
 import type { ConnectionView, PluginOption } from '../api/client'
 import { Field } from '../components/Field'
 import { textOf, type Typed } from './draft'
@@ -9,6 +7,7 @@ import { useText } from './text'
 /** The state of the form, as its fields need it. */
 export interface Draft {
   plugin: string
+  options: readonly PluginOption[]
   stored?: ConnectionView
   typed: Typed
   type: (values: Typed) => void
@@ -21,8 +20,9 @@ interface Props {
 }
 
 /** The field of an option, with its label if it has one, and otherwise with its key. */
-export function OptionField({ option, draft: { plugin, stored, typed, type }, error }: Props) {
+export function OptionField({ option, draft, error }: Props) {
   const t = useText()
+  const { plugin, stored, typed, type } = draft
   const label = labelOf(plugin, option.key)
   const hasStoredSecret = option.sensitive && option.key in (stored?.options ?? {})
   const explained = !label || !(option.sensitive || needsNoHint.includes(label))
@@ -35,7 +35,7 @@ export function OptionField({ option, draft: { plugin, stored, typed, type }, er
       spellCheck={false}
       required={option.required && !hasStoredSecret}
       error={error}
-      hint={explained && <Description text={option.doc} />}
+      hint={explained && <Description text={option.doc} draft={draft} />}
       placeholder={option.sensitive ? undefined : placeholderOf(option)}
       value={textOf(option, typed, stored)}
       onChange={e => type({ [option.key]: e.target.value })}
@@ -48,7 +48,13 @@ function placeholderOf(option: PluginOption): string | undefined {
   return option.example?.replace(/^"(.*)"$/, '$1')
 }
 
-/** A description in which backticks mark code. */
-function Description({ text }: { text: string }) {
-  return text.split('`').map((part, i) => (i % 2 ? <code key={i}>{part}</code> : <Fragment key={i}>{part}</Fragment>))
+/** A description in which backticks mark code. The key of another field becomes its label. */
+function Description({ text, draft: { plugin, options } }: { text: string; draft: Draft }) {
+  const t = useText()
+  return text.split('`').map((part, i) => {
+    if (i % 2 === 0) return part
+    const isOtherField = options.some(other => other.key === part)
+    const label = isOtherField && labelOf(plugin, part)
+    return label ? t(label) : <code key={i}>{part}</code>
+  })
 }

@@ -3,6 +3,8 @@ import './events.css'
 import { createElement, type ReactNode } from 'react'
 import { Link } from 'react-router'
 
+import { isRuleKind } from '../alerts/ruleKinds'
+import { useText as useAlertText } from '../alerts/text'
 import type { Event } from '../api/client'
 import { iconOf } from './icons'
 import { sentenceOf } from './sentences'
@@ -20,6 +22,9 @@ const sqlShown = 200
 export function EventText({ event }: { event: Event }) {
   const t = useText()
   const { event_type: type, actor, job_id: job, node, message, attrs = {} } = event
+  const alertText = useAlertText()
+  /** The message of an alert begins with the kind of its rule. */
+  const withKind = (text = '') => text.replace(/^\w+(?=: )/, kind => (isRuleKind(kind) ? alertText(kind) : kind))
   const values: Record<string, ReactNode> = {
     ...attrs,
     count: Number(attrs.count || 1),
@@ -34,7 +39,7 @@ export function EventText({ event }: { event: Event }) {
         {node}
       </Link>
     ),
-    message,
+    message: type.startsWith('alert_') ? withKind(message) : message,
     sql: <code translate="no">{attrs.sql?.replace(/\s+/g, ' ').slice(0, sqlShown)}</code>,
   }
   const key = sentenceOf(event)
