@@ -9,7 +9,7 @@ export interface Tab {
   content: () => ReactNode
 }
 
-/** The parts of a page. The URL names the one that is open; the arrow keys switch. Without a name, initial or the first is open. */
+/** The parts of a page. The one that the URL names is open, or else initial, or the first. The arrow keys switch. */
 export function Tabs({ label, tabs, initial }: { label: string; tabs: Tab[]; initial?: string }) {
   const id = useId()
   const place = useLocation()
@@ -24,7 +24,8 @@ export function Tabs({ label, tabs, initial }: { label: string; tabs: Tab[]; ini
   }, [openID])
   if (!open) return null
   const unnamed = initial ? undefined : tabs[0]
-  const choose = (tab: Tab) => void navigate({ search: '', hash: tab === unnamed ? '' : tab.id }, { replace: true, preventScrollReset: true })
+  const choose = (tab: Tab) =>
+    void navigate({ search: '', hash: tab === unnamed ? '' : tab.id }, { replace: true, preventScrollReset: true })
   const press = (e: KeyboardEvent<HTMLElement>) => {
     const at = tabs.indexOf(open)
     const next = { ArrowLeft: tabs.at(at - 1), ArrowRight: tabs[(at + 1) % tabs.length], Home: tabs[0], End: tabs.at(-1) }[e.key]

@@ -8,6 +8,12 @@ import { useNow } from '../i18n/now'
 import { sectionLink } from './tabs'
 import { useText } from './text'
 
+const deliveries: Record<string, 'exactlyOnce' | 'atLeastOnce' | 'bestEffort'> = {
+  'exactly-once': 'exactlyOnce',
+  'at-least-once': 'atLeastOnce',
+  'best-effort': 'bestEffort',
+}
+
 /** The most important values of a running job. Those that are off are amber and say why. */
 export function JobFacts({ job }: { job: JobDetails }) {
   const t = useText()
@@ -16,7 +22,7 @@ export function JobFacts({ job }: { job: JobDetails }) {
   const rising = job.lag_rising || stalled
   const retains = !!job.retained_log?.bytes || !!job.retained_log?.lifetime_ms
   const lacksRows = !!job.open_rejected_rows || !!job.not_kept_rows
-  const delivery = { 'exactly-once': t('exactlyOnce'), 'at-least-once': t('atLeastOnce'), 'best-effort': t('bestEffort') }[job.delivery]
+  const delivery = deliveries[job.delivery]
   return (
     <Facts>
       {!retains && (
@@ -34,7 +40,7 @@ export function JobFacts({ job }: { job: JobDetails }) {
       )}
       {retains && <RetainedLog job={job} />}
       {(job.job_mode === 'STREAMING' || job.checkpoint_ms !== null) && <LastCheckpoint job={job} />}
-      {delivery && !lacksRows && <Fact name={t('delivery')}>{delivery}</Fact>}
+      {delivery && !lacksRows && <Fact name={t('delivery')}>{t(delivery)}</Fact>}
       <Fact name={t('totalWritten')} live>
         {format.number(job.sink_rows)}
       </Fact>
@@ -59,7 +65,11 @@ function RetainedLog({ job }: { job: JobDetails }) {
     )
   }
   return (
-    <Fact name={t('retainedLogTitle')} off={limit > 0 && bytes >= nearLimit * limit} unit={limit > 0 && t('ofLimit', { limit: format.bytes(limit) })}>
+    <Fact
+      name={t('retainedLogTitle')}
+      off={limit > 0 && bytes >= nearLimit * limit}
+      unit={limit > 0 && t('ofLimit', { limit: format.bytes(limit) })}
+    >
       {format.bytes(bytes)}
     </Fact>
   )
@@ -70,7 +80,12 @@ function Rejected({ job }: { job: JobDetails }) {
   const format = useFormat()
   const { open_rejected_rows: open = 0, not_kept_rows: notKept = 0 } = job
   return (
-    <Fact name={t('rejected')} off unit={t('rowsUnit', { count: open })} note={notKept > 0 && t('moreNotKept', { count: notKept })}>
+    <Fact
+      name={t('rejected')}
+      off
+      unit={t('rowsUnit', { count: open })}
+      note={notKept > 0 && t('moreNotKept', { count: notKept })}
+    >
       <Link className="waiting" to={sectionLink('rejected')} replace>
         {format.number(open)}
       </Link>

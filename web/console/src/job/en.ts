@@ -62,18 +62,15 @@ export default {
   exactlyOnce: 'Exactly once',
   atLeastOnce: 'At least once',
   bestEffort: 'Best effort',
-  totalRead: 'Total rows read',
   totalWritten: 'Total rows written',
   rejected: 'Rejected',
   rowsUnit_one: 'row',
   rowsUnit_other: 'rows',
-  meanRate: 'Average throughput',
 
   graph: 'Graph',
   tables: 'Tables',
   metrics: 'Metrics',
   checkpoints: 'Checkpoints',
-  exceptions: 'Exceptions',
   logs: 'Logs',
   runs: 'Runs',
 
@@ -282,5 +279,4 @@ export default {
   settings: 'Settings',
   editSaved: 'Edit job',
   targetBlocks: 'Rows are waiting for the {{name}} sink. Check the target for locks and outages.',
-  rejectedRows: 'Rejected rows',
 } as const

@@ -63,17 +63,14 @@ export default {
   exactlyOnce: '精确一次',
   atLeastOnce: '至少一次',
   bestEffort: '尽力而为',
-  totalRead: '累计读取条数',
   totalWritten: '累计写入条数',
   rejected: '脏数据',
   rowsUnit_other: '条',
-  meanRate: '平均吞吐量',
 
   graph: '作业图',
   tables: '表',
   metrics: '指标',
   checkpoints: '检查点',
-  exceptions: '异常',
   logs: '日志',
   runs: '运行记录',
 
@@ -272,5 +269,4 @@ export default {
   settings: '设置',
   editSaved: '编辑作业',
   targetBlocks: '数据正在等待 {{name}} 写入，请检查目标端是否有锁或服务中断。',
-  rejectedRows: '被拒绝的行',
 } satisfies Chinese<typeof en>

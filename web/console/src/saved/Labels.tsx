@@ -47,7 +47,14 @@ export function Labels({ job }: { job: SavedDetails }) {
           send={() => save([...labels, added.trim()])}
           action={t('addLabel')}
         >
-          <Field label={t('label')} hint={t('labelHint')} required data-autofocus value={added} onChange={e => setAdded(e.target.value)} />
+          <Field
+            label={t('label')}
+            hint={t('labelHint')}
+            required
+            data-autofocus
+            value={added}
+            onChange={e => setAdded(e.target.value)}
+          />
         </FormDialog>
       )}
     </>

@@ -26,20 +26,28 @@ export function RunDialog({ job, start, backfill, close }: Props) {
   const [entered, enter] = useState<Values>({})
   const defaults = defaultsOf(job)
   const changed = changedValues(entered, defaults)
+  const next = job.next_start_ms
   const toBackfill = 'run_date' in defaults && (
     <button type="button" className="btn quiet to-backfill" onClick={backfill}>
       {t('backfillRange')}
     </button>
   )
   return (
-    <FormDialog title={t('runTitle', { job: job.name })} close={close} send={() => start(changed)} action={t('runJob')} extra={toBackfill} broad>
+    <FormDialog
+      title={t('runTitle', { job: job.name })}
+      close={close}
+      send={() => start(changed)}
+      action={t('runJob')}
+      extra={toBackfill}
+      broad
+    >
       <div className="field-row">
         <ParameterFields defaults={defaults} entered={entered} enter={enter} />
       </div>
       <ul className="effects">
         <Effect icon={InfoIcon}>{t('runOnly')}</Effect>
         {Object.keys(changed).length > 0 && <Effect icon={CheckIcon}>{t('runKeepsCursors')}</Effect>}
-        {!!job.next_start_ms && <Effect icon={CheckIcon}>{t('runKeepsSchedule', { time: calendar.start(job.next_start_ms) })}</Effect>}
+        {!!next && <Effect icon={CheckIcon}>{t('runKeepsSchedule', { time: calendar.start(next) })}</Effect>}
       </ul>
     </FormDialog>
   )

@@ -58,7 +58,8 @@ function SavedJob({ name }: { name: string }) {
   return (
     <>
       <h1 className="sr">{name}</h1>
-      {saved.error ? <Failure title={t('loadFailed')} error={saved.error} retry={() => void saved.refetch()} /> : <Bones lines={4} />}
+      {saved.error && <Failure title={t('loadFailed')} error={saved.error} retry={() => void saved.refetch()} />}
+      {!saved.error && <Bones lines={4} />}
     </>
   )
 }

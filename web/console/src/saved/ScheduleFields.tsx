@@ -1,6 +1,6 @@
 import './saved.css'
 
-import { type ReactNode, useState } from 'react'
+import { type ChangeEvent, type ReactNode, useState } from 'react'
 
 import { useGet } from '../api/queries'
 import { Field } from '../components/Field'
@@ -75,9 +75,9 @@ function TimeFields({ repetition, set }: { repetition: Repetition; set: (next: R
   const { repeat, time, day } = repetition
   if (repeat === 'quarterly') return null
   if (repeat === 'hourly') {
-    const setMinute = (minute: string) => set({ ...repetition, time: `02:${minute.padStart(2, '0')}` })
+    const setMinute = (e: ChangeEvent<HTMLInputElement>) => set({ ...repetition, time: `02:${e.target.value.padStart(2, '0')}` })
     const minute = Number(time.split(':')[1] ?? 0)
-    return <Field label={t('minute')} required type="number" min={0} max={59} value={minute} onChange={e => setMinute(e.target.value)} />
+    return <Field label={t('minute')} required type="number" min={0} max={59} value={minute} onChange={setMinute} />
   }
   return (
     <>

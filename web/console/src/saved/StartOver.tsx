@@ -12,7 +12,14 @@ export function StartOver({ name, close }: { name: string; close: () => void }) 
   const navigate = useNavigate()
   const send = () => actOn(name, 'start_over').then(() => navigate(savedPath(name)))
   return (
-    <FormDialog title={t('startOverTitle', { job: name })} close={close} send={send} action={t('startOver')} keep={t('keepPosition')} destructive>
+    <FormDialog
+      title={t('startOverTitle', { job: name })}
+      close={close}
+      send={send}
+      action={t('startOver')}
+      keep={t('keepPosition')}
+      destructive
+    >
       <ul className="effects">
         <Effect icon={XIcon} color="failed">
           {t('startOverLoses')}

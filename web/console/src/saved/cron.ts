@@ -1,10 +1,12 @@
 /** The ways in which the form lets a schedule repeat. */
 export const repeats = ['weekdays', 'daily', 'hourly', 'quarterly', 'weekly', 'custom'] as const
 
-/** A schedule as the form shows it. time is HH:MM; an hourly schedule uses only its minutes. day is that of a weekly one, Sunday 0. */
+/** A schedule as the form shows it. */
 export interface Repetition {
   repeat: (typeof repeats)[number]
+  /** HH:MM. An hourly schedule uses only the minutes. */
   time: string
+  /** Of a weekly schedule; Sunday is 0. */
   day: number
 }
 

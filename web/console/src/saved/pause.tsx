@@ -9,7 +9,10 @@ import { Effect } from './Effect'
 import { actOn } from './saved'
 import { useText } from './text'
 
-/** Pauses and resumes a job. Pausing a continuous job interrupts it, so it asks first. run sends any change, and notifies of its refusal. */
+/**
+ * Pauses and resumes a job. Pausing a continuous job interrupts it, so it asks first.
+ * run sends any other change, and notifies of its refusal.
+ */
 export function usePause(job: SavedJob) {
   const t = useText()
   const [asking, setAsking] = useState(false)

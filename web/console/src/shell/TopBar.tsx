@@ -1,7 +1,7 @@
 import { Menu } from '@mantine/core'
 import { BookOpenIcon, CircleHelpIcon, KeyRoundIcon, LockIcon, LogOutIcon, SearchIcon, UserIcon } from 'lucide-react'
 import type { RefCallback } from 'react'
-import { Link, useLocation } from 'react-router'
+import { createPath, Link, useLocation } from 'react-router'
 
 import { api } from '../api/client'
 import type { Access } from '../api/client'
@@ -43,7 +43,7 @@ export function TopBar({ access, crumbs, search }: Props) {
         <span>{t(connection)}</span>
       </span>
       {!place.pathname.startsWith('/manual') && (
-        <Link className="btn quiet icon help" to={partAbout(place.pathname + place.search + place.hash)} target="_blank" aria-label={t('help')} title={t('help')}>
+        <Link className="btn quiet icon help" to={partAbout(createPath(place))} target="_blank" aria-label={t('help')} title={t('help')}>
           <CircleHelpIcon className="i" aria-hidden />
         </Link>
       )}

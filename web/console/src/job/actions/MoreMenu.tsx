@@ -32,6 +32,7 @@ export function MoreMenu({ name, first, last = [] }: Props) {
   const t = useText()
   const may = mayAct(useAccess().data, 'operator')
   const button = useRef<HTMLButtonElement>(null)
+  const sqlLink = `/sql${hashOf(runsQuery(name))}`
   const itemOf = (item: Item) => {
     if (!item) return null
     const choose = () => {
@@ -53,7 +54,7 @@ export function MoreMenu({ name, first, last = [] }: Props) {
       </Menu.Target>
       <Menu.Dropdown>
         {first.map(itemOf)}
-        <Menu.Item component={Link} to={`/sql${hashOf(runsQuery(name))}`} leftSection={<TerminalIcon className="i" aria-hidden />}>
+        <Menu.Item component={Link} to={sqlLink} leftSection={<TerminalIcon className="i" aria-hidden />}>
           {t('openInSQL')}
         </Menu.Item>
         {last.length > 0 && <Menu.Divider />}

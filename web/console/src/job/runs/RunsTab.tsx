@@ -50,7 +50,13 @@ function Runs({ job }: { job: JobDetails }) {
   }
   return (
     <>
-      <Table label={t('runs')} className="runs job-runs" columns={columns} rows={all?.slice(0, count)} id={run => String(run.run_no)} />
+      <Table
+        label={t('runs')}
+        className="runs job-runs"
+        columns={columns}
+        rows={all?.slice(0, count)}
+        id={run => String(run.run_no)}
+      />
       {all && count < total && (
         <div className="pager">
           <span>{t('someOf', { count: Math.min(count, all.length), total })}</span>
@@ -88,7 +94,11 @@ function useColumns({ job_id: shownID, run_no: shownNo }: JobDetails): Column<Ru
         className: 'right',
         cell: run =>
           run.job_id !== shownID && (
-            <Link className="btn small" to={sectionLink('config', `compare=${run.job_id}`)} aria-label={t('compareWith', { run: run.run_no })}>
+            <Link
+              className="btn small"
+              to={sectionLink('config', `compare=${run.job_id}`)}
+              aria-label={t('compareWith', { run: run.run_no })}
+            >
               {t('compare')}
             </Link>
           ),
