@@ -110,3 +110,12 @@ CREATE TABLE kept_rejected (
   row_count INTEGER NOT NULL,
   since_ms INTEGER NOT NULL
 ) STRICT;
+
+-- The differences of reports that users have accepted, each with the count that it had. owner is the name of a saved job, or else
+-- a job ID.
+CREATE TABLE accepted_difference (
+  owner     TEXT NOT NULL,
+  id        TEXT NOT NULL,
+  row_count INTEGER NOT NULL,
+  PRIMARY KEY (owner, id)
+) STRICT;

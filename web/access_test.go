@@ -129,6 +129,7 @@ V2 GET /api/v1/jobs/{job}/exceptions      401 401 404 404 404 404 401
 V2 GET /api/v1/jobs/{job}/logs            401 401 404 404 404 404 401
 V2 GET /api/v1/jobs/{job}/config          401 401 404 404 404 404 401
 V2 GET /api/v1/jobs/{job}/runs            401 401 404 404 404 404 401
+V2 GET /api/v1/jobs/{job}/report/summary  401 401 404 404 404 404 401
 V2 GET /api/v1/jobs/{job}/comparisons     401 401 404 404 404 404 401
 V2 GET /api/v1/nodes                      401 401 200 200 200 200 401
 V2 GET /api/v1/nodes/{node}               401 401 404 404 404 404 401
@@ -168,6 +169,7 @@ V2 POST /api/v1/jobs                      401 401 403 403 409 409 401
 V2 GET /api/v1/jobs/{job}/effect          401 401 403 403 404 404 401
 V2 POST /api/v1/jobs/{job}/actions        401 401 403 403 409 409 401
 V2 POST /api/v1/jobs/{job}/comparisons    401 401 403 403 409 409 401
+V2 POST /api/v1/jobs/{job}/report/acceptances 401 401 403 403 400 400 401
 V2 POST /api/v1/jobs/{job}/resyncs        401 401 403 403 400 400 401
 V2 GET /api/v1/jobs/{job}/schema-changes  401 401 404 404 404 404 401
 V2 POST /api/v1/jobs/{job}/schema-changes 401 401 403 403 400 400 401

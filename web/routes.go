@@ -111,6 +111,7 @@ var APIRoutes = []APIRoute{
 	{get, "/jobs/{job}/graph", auth.Viewer, &api.GetGraph},
 	{get, "/jobs/{job}/tables", auth.Viewer, &api.ListTables},
 	{get, "/jobs/{job}/report", auth.Viewer, &api.GetReport},
+	{get, "/jobs/{job}/report/summary", auth.Viewer, &api.GetReportSummary},
 	{get, "/jobs/{job}/metrics", auth.Viewer, &api.GetJobMetrics},
 	{get, "/jobs/{job}/checkpoints", auth.Viewer, &api.ListCheckpoints},
 	{get, "/jobs/{job}/exceptions", auth.Viewer, &api.ListExceptions},
@@ -182,6 +183,7 @@ var APIRoutes = []APIRoute{
 	{get, "/jobs/{job}/comparisons", auth.Viewer, &api.ListComparisons},
 	{post, "/jobs/{job}/comparisons", auth.Operator, &api.CompareJob},
 	{post, "/jobs/{job}/resyncs", auth.Operator, &api.ResyncTable},
+	{post, "/jobs/{job}/report/acceptances", auth.Operator, &api.AcceptDifference},
 	{get, "/jobs/{job}/schema-changes", auth.Viewer, &api.GetSchemaChanges},
 	{post, "/jobs/{job}/schema-changes", auth.Operator, &api.DecideSchemaChanges},
 

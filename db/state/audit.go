@@ -66,6 +66,9 @@ const (
 	SchemaChangeApproved = "schema_change_approved" // of Table; Data describes the change, as in the next one
 	SchemaChangeIgnored  = "schema_change_ignored"
 
+	DifferenceAccepted = "difference_accepted" // of Table; Data is its code, as in the next one
+	DifferenceReopened = "difference_reopened"
+
 	ConnectionSaved   = "connection_saved" // this and the following have the name in Data
 	ConnectionRemoved = "connection_removed"
 	ChannelSaved      = "alert_channel_saved"

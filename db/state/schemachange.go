@@ -285,5 +285,6 @@ func (j *Jobs) forgetSchemas(ctx context.Context, s SavedJob) ([]db.Statement, e
 	return []db.Statement{
 		db.S("DELETE FROM schema_change WHERE owner IN (?, ?)", s.Name, s.JobID),
 		db.S("DELETE FROM accepted_schema WHERE owner = ?", s.Name),
+		db.S("DELETE FROM accepted_difference WHERE owner = ?", s.Name),
 	}, nil
 }

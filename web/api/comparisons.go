@@ -1,6 +1,7 @@
 package api
 
 import (
+	"context"
 	"database/sql"
 	"encoding/json"
 	"net/http"
@@ -36,9 +37,17 @@ func (a *API) comparisons(c *Call) error {
 	if err != nil {
 		return err
 	}
+	out, err := a.comparisonsOf(c.ctx(), e)
+	if err != nil {
+		return err
+	}
+	return c.answer(out)
+}
+
+func (a *API) comparisonsOf(ctx context.Context, e *entry) (Comparisons, error) {
 	out := Comparisons{Comparisons: []Comparison{}}
 	first := true
-	err = a.query(c.ctx(), func(r *sql.Rows) error {
+	err := a.query(ctx, func(r *sql.Rows) error {
 		var at int64
 		var kind, detail string
 		if err := r.Scan(&at, &kind, &detail); err != nil {
@@ -62,10 +71,7 @@ func (a *API) comparisons(c *Call) error {
 		return nil
 	}, `SELECT event_ms, event_type, attrs_json FROM events WHERE job_id = ? AND event_type IN ('compared', ?, ?)
 		ORDER BY event_ms DESC, CAST(event_id AS INTEGER) DESC LIMIT ?`, e.job.JobID, state.JobCompared, state.JobRepaired, 2*shownComparisons)
-	if err != nil {
-		return err
-	}
-	return c.answer(out)
+	return out, err
 }
 
 // compareJob implements CompareJob.

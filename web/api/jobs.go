@@ -178,6 +178,8 @@ type TableStats struct {
 	Prunes          []string `json:"prunes,omitempty"`
 	NoResync        string   `json:"no_resync,omitempty"`        // why it cannot be resynced
 	ResyncRequested bool     `json:"resync_requested,omitempty"` // the resync has not begun yet
+	// AllRead indicates that the copy has read every row. The state changes at the next checkpoint.
+	AllRead bool `json:"all_read,omitempty"`
 }
 
 // CopyProgress is how far a copy is that has not ended. Unknown values are omitted.
@@ -191,6 +193,8 @@ type CopyProgress struct {
 type Tables struct {
 	Tables []TableStats   `json:"tables"`
 	Counts map[string]int `json:"counts"` // of all tables, by state
+	// CopiedTables counts the tables whose copy has ended or has read every row.
+	CopiedTables int `json:"copied_tables"`
 	CopyProgress
 	Total int    `json:"total"`
 	Next  string `json:"next"`

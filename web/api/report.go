@@ -48,12 +48,7 @@ func (a *API) jobReport(c *Call) error {
 			return badParameter("run: expected a number from 1 to %d, not %q.", last, clip(text))
 		}
 	}
-	stored, err := a.b.Jobs().ReportOfRun(db.Stale(c.ctx()), e.job.JobID, out.Run)
-	out.Report = &stored
-	if errors.Is(err, state.ErrNoReport) {
-		out.Report, err = a.archivedReport(c.ctx(), views.StartKey{JobID: e.job.JobID, StartNo: out.Run})
-	}
-	if err != nil {
+	if out.Report, err = a.reportOfRun(c.ctx(), e, out.Run); err != nil {
 		return err
 	}
 	if out.Report == nil {
@@ -68,6 +63,15 @@ func (a *API) jobReport(c *Call) error {
 		out.Total.add(t)
 	}
 	return c.answer(out)
+}
+
+// reportOfRun returns the report of a run from the state store or the history, or nil.
+func (a *API) reportOfRun(ctx context.Context, e *entry, runNo int64) (*report.Report, error) {
+	stored, err := a.b.Jobs().ReportOfRun(db.Stale(ctx), e.job.JobID, runNo)
+	if errors.Is(err, state.ErrNoReport) {
+		return a.archivedReport(ctx, views.StartKey{JobID: e.job.JobID, StartNo: runNo})
+	}
+	return &stored, err
 }
 
 func (sum *ReportTotal) add(t report.Table) {

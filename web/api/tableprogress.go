@@ -48,6 +48,10 @@ func addProgress(tables []TableStats, job state.Job, live *master.JobProgress) T
 		t.LagMS = s.LagMS
 		t.CopyProgress = CopyProgress{s.Copied, s.Estimate, s.Left.Milliseconds()}
 		out.Counts[t.State]++
+		t.AllRead = live != nil && !live.Tables[t.Table].Pending && hasBegun(*t)
+		if t.AllRead || s.State == state.TableFollowing || s.State == state.TableDone || s.State == state.TableOutOfSync {
+			out.CopiedTables++
+		}
 		if pending := live != nil && live.Tables[t.Table].Pending; pending || s.State == state.TableWaiting {
 			out.CopiedRows = out.CopiedRows + s.Copied
 			remaining = remaining + max(0, s.Estimate-s.Copied)
@@ -63,6 +67,13 @@ func addProgress(tables []TableStats, job state.Job, live *master.JobProgress) T
 		}
 	}
 	return out
+}
+
+// hasBegun reports whether the stored state of a table is that of a copy which has delivered rows. That state changes only at a
+// checkpoint, so a short copy still has the state waiting when it ends. The rows of a resync may be those of an earlier copy.
+func hasBegun(t TableStats) bool {
+	firstCopy := t.State == string(state.TableWaiting) && t.Reason == "" && t.SourceRows > 0
+	return t.StateSinceMS != nil && (firstCopy || t.State == string(state.TableCopying))
 }
 
 // addChecks adds the results of comparisons, sorted by table. The states of a job that follows changes include them already.

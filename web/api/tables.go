@@ -24,36 +24,14 @@ func (a *API) jobTables(c *Call) error {
 	if err != nil {
 		return err
 	}
-	counters, rates, err := a.countersOf(c.ctx(), e)
-	if err != nil {
-		return err
-	}
 	only, err := oneOf(c, "state", state.TableStates...)
 	if err != nil {
 		return err
 	}
-	states, err := a.b.Jobs().Tables(db.Stale(c.ctx()), e.row.ID)
+	all, out, err := a.tablesOfJob(c.ctx(), e)
 	if err != nil {
 		return err
 	}
-	var progress *master.JobProgress
-	if !e.row.Status.Ended() {
-		if live, _ := a.b.Live(c.ctx(), e.row.ID); live != nil { // without a master, the stored states remain
-			progress = live.Progress
-		}
-	}
-	all := withRoutes(withStates(tablesOf(counters, rates), states), e.flows)
-	checks, err := a.b.Jobs().TableChecks(db.Stale(c.ctx()), e.job.JobName)
-	if err != nil {
-		return err
-	}
-	retried, err := a.b.Jobs().RetriedRows(db.Stale(c.ctx()), e.row.ID)
-	if err != nil {
-		return err
-	}
-	countRetries(all, retried)
-	addChecks(all, checks, e.row.Status == state.Finished)
-	out := addProgress(all, e.row, progress)
 	q := strings.ToLower(c.QueryParam("q"))
 	all = slices.DeleteFunc(all, func(t TableStats) bool {
 		return !strings.Contains(strings.ToLower(t.Table+"\n"+t.Source+"\n"+strings.Join(t.Targets, "\n")), q) || only != "" && t.State != string(only)
@@ -69,6 +47,50 @@ func (a *API) jobTables(c *Call) error {
 	part, next := cut(all, p, place)
 	out.Tables, out.Next = append(out.Tables, part...), next
 	return c.answer(out)
+}
+
+// tablesOfJob returns all tables of a job with their states, and their totals without a page.
+func (a *API) tablesOfJob(ctx context.Context, e *entry) ([]TableStats, Tables, error) {
+	counters, rates, err := a.countersOf(ctx, e)
+	if err != nil {
+		return nil, Tables{}, err
+	}
+	states, err := a.b.Jobs().Tables(db.Stale(ctx), e.row.ID)
+	if err != nil {
+		return nil, Tables{}, err
+	}
+	var progress *master.JobProgress
+	if !e.row.Status.Ended() {
+		if live, _ := a.b.Live(ctx, e.row.ID); live != nil { // without a master, the stored states remain
+			progress = live.Progress
+		}
+	}
+	all := withRoutes(withStates(tablesOf(counters, rates), states), e.flows)
+	checks, err := a.b.Jobs().TableChecks(db.Stale(ctx), e.job.JobName)
+	if err != nil {
+		return nil, Tables{}, err
+	}
+	retried, err := a.b.Jobs().RetriedRows(db.Stale(ctx), e.row.ID)
+	if err != nil {
+		return nil, Tables{}, err
+	}
+	countRetries(all, retried)
+	addChecks(all, checks, e.row.Status == state.Finished)
+	return all, addProgress(all, e.row, progress), nil
+}
+
+// countRetriesOf counts the rejected rows of a run that retries have written as written ones.
+func (a *API) countRetriesOf(ctx context.Context, jobID string, written, rejected *int64) error {
+	if *rejected == 0 {
+		return nil
+	}
+	retried, err := a.b.Jobs().RetriedRows(db.Stale(ctx), jobID)
+	for _, n := range retried {
+		n = min(n, *rejected)
+		*rejected -= n
+		*written += n
+	}
+	return err
 }
 
 // countRetries counts the rejected rows that retries have written as written ones.

@@ -20,8 +20,8 @@ type Record struct {
 
 // TargetRecord is the result for a target of the job.
 type TargetRecord struct {
-	Target     string   `json:"target"` // such as "table orders"
-	Tables     []string `json:"-"`      // of the source, whose rows it gets
+	Target     string   `json:"target"`           // such as "table orders"
+	Tables     []string `json:"tables,omitempty"` // of the source, whose rows it gets
 	SourceRows int64    `json:"source_rows"`
 	TargetRows int64    `json:"target_rows"`
 	Missing    int64    `json:"missing"`  // rows that only the source has

@@ -40,6 +40,12 @@ type Request struct {
 	UntilMS int64    `json:"until_ms,omitempty"` // leaves out rows that were rejected later
 	AllRuns bool     `json:"all_runs,omitempty"` // also the rows that other runs of the same job keep
 	Limit   int      `json:"limit,omitempty"`    // of the rows in the result; default: all
+	// Causes selects the rows with these causes, by ID.
+	Causes []string `json:"causes,omitempty"`
+	// Contains selects the rows that have this text in their values, their table or their reason.
+	Contains string `json:"contains,omitempty"`
+	// ByCause makes a list return causes instead of rows. Limit then applies to each cause.
+	ByCause bool `json:"by_cause,omitempty"`
 }
 
 // Result is the selected rows that remain, the newest first. After a retry, their reasons say why they remain.
@@ -49,6 +55,9 @@ type Result struct {
 	Removed int   `json:"removed"` // retried or discarded
 	// InOtherRuns counts the rows that other runs of the job keep. It is absent if the request includes them.
 	InOtherRuns int `json:"in_other_runs,omitempty"`
+	// Causes are the 50 most frequent causes among all selected rows, and MoreCauses counts the others.
+	Causes     []Cause `json:"causes,omitempty"`
+	MoreCauses int     `json:"more_causes,omitempty"`
 }
 
 var (
@@ -65,7 +74,38 @@ func (s *Service) Do(ctx context.Context, r Request) (Result, error) {
 	if r.Action == "list" {
 		return s.DoHere(ctx, r)
 	}
+	if r.Causes != nil || r.Contains != "" { // a master of 0.2.0 ignores these filters, and would change all rows
+		var err error
+		if r.IDs, err = s.selectedIDs(ctx, r); err != nil {
+			return Result{}, err
+		}
+	}
+	if r.IDs != nil && len(r.IDs) == 0 { // the master would not receive an empty list
+		return Result{Rows: []Row{}}, nil
+	}
 	return s.AtMaster(ctx, r)
+}
+
+// selectedIDs returns the IDs of the rows that a request selects in any run of the job. The list is not nil.
+func (s *Service) selectedIDs(ctx context.Context, r Request) ([]string, error) {
+	if !validJobID.MatchString(r.JobID) {
+		return nil, fmt.Errorf("%w: expected the ID of a job", state.ErrNotFound)
+	}
+	runs, _, err := s.runsOf(ctx, r.JobID)
+	if err != nil {
+		return nil, err
+	}
+	ids := []string{}
+	for _, run := range runs {
+		objects, err := read(ctx, s.Blobs, run)
+		if err != nil {
+			return nil, err
+		}
+		for _, row := range r.selected(objects) {
+			ids = append(ids, row.ID)
+		}
+	}
+	return ids, nil
 }
 
 // DoHere carries out a request in this process, one change at a time.
@@ -94,6 +134,10 @@ func (s *Service) DoHere(ctx context.Context, r Request) (out Result, err error)
 		if err != nil {
 			return out, err
 		}
+	}
+	if r.groups() {
+		out.Causes, out.MoreCauses = groupByCause(out.Rows, r.Limit)
+		out.Rows = []Row{}
 	}
 	if r.Limit > 0 {
 		out.Rows = out.Rows[:min(len(out.Rows), r.Limit)]
@@ -128,10 +172,13 @@ func (s *Service) doForRun(ctx context.Context, r Request) (out Result, err erro
 	done := map[string]bool{}
 	for i := range out.Rows {
 		row := &out.Rows[i]
-		row.Values = nil
+		if !r.groups() { // groupByCause makes cells of them
+			row.Values = nil
+		}
 		row.JobID = r.JobID
 		if problems[row.ID] != nil {
 			row.Reason = secret.Mask(problems[row.ID].Error())
+			row.Message = ""
 		} else if r.Action != "list" {
 			done[row.ID] = true
 		}
@@ -139,7 +186,7 @@ func (s *Service) doForRun(ctx context.Context, r Request) (out Result, err erro
 	out.Rows = slices.DeleteFunc(out.Rows, func(row Row) bool { return done[row.ID] })
 	out.Total = len(out.Rows)
 	out.Removed = len(done)
-	if r.Limit > 0 {
+	if r.Limit > 0 && !r.groups() {
 		out.Rows = out.Rows[:min(out.Total, r.Limit)]
 	}
 	if len(done) == 0 {
@@ -176,20 +223,37 @@ func (s *Service) reportRetry(ctx context.Context, jobID string, objects []objec
 	return nil
 }
 
+func (r Request) groups() bool { return r.ByCause && r.Action == "list" }
+
+// matches reports whether a row passes Search, Contains and Causes.
+func (r Request) matches(row Row) bool {
+	has := func(text, part string) bool {
+		return part == "" || strings.Contains(strings.ToLower(text), strings.ToLower(part))
+	}
+	about := row.Table + "\n" + row.Reason
+	if !has(about, r.Search) || !has(about+"\n"+row.Text, r.Contains) {
+		return false
+	}
+	return r.Causes == nil || slices.Contains(r.Causes, causeOf(row).ID)
+}
+
 // selected returns the rows that the request selects, the newest first. A row that was rejected again appears once.
 func (r Request) selected(objects []object) []Row {
 	out := []Row{}
 	seen := map[string]bool{}
-	search := strings.ToLower(r.Search)
+	ids := map[string]bool{}
+	for _, id := range r.IDs {
+		ids[id] = true
+	}
 	for _, o := range slices.Backward(objects) {
 		for _, row := range slices.Backward(o.rows) {
-			listed := r.IDs == nil || slices.Contains(r.IDs, row.ID)
+			listed := r.IDs == nil || ids[row.ID]
 			oldEnough := r.UntilMS == 0 || row.AtMS <= r.UntilMS
 			if seen[row.ID] || !listed || !oldEnough {
 				continue
 			}
-			if strings.Contains(strings.ToLower(row.Table+"\n"+row.Reason), search) {
-				seen[row.ID] = true
+			seen[row.ID] = true
+			if r.matches(row) {
 				out = append(out, row)
 			}
 		}

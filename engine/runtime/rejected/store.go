@@ -1,7 +1,7 @@
 // Package rejected keeps the rows that jobs reject in the checkpoint storage, for people to inspect, retry or discard.
 //
 // Start reading at [Writer.Add] in writer.go, which tasks call, and then at [Service.DoHere] in service.go, which
-// serves people. store.go has the stored format.
+// serves people. store.go has the stored format, and causes.go groups rows for the console.
 //
 // A row must never be deleted unless it was written to its target, discarded on request, or is older than [MaxAge]. No
 // row is shown, retried or discarded before the audit log has recorded the request.
@@ -48,6 +48,15 @@ type Row struct {
 	Action   string `json:"action"`           // the source, transform or sink that has rejected it
 	Values   []byte `json:"values,omitempty"` // for a retry; not in lists
 	JobID    string `json:"job_id,omitempty"` // of the run that has rejected it; only in lists
+	// Key names the columns of the row's key.
+	Key []string `json:"key,omitempty"`
+	// Message is Reason without its place and advice, if that is shorter.
+	Message string `json:"message,omitempty"`
+	// Statement is SQL after which the target accepts the row.
+	Statement string `json:"statement,omitempty"`
+	// Cells are the columns of the row, if they are known. Rows with Values get them, and Change, only in a Cause.
+	Cells  []Cell `json:"cells,omitempty"`
+	Change string `json:"change,omitempty"` // INSERT, UPDATE_BEFORE, UPDATE_AFTER or DELETE
 }
 
 func folder(jobID string) string { return root + jobID + "/" }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -12,6 +13,8 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/refusal"
 	"seikan/engine/foundation/secret"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -47,12 +50,13 @@ const (
 var columnName = regexp.MustCompile(
 	`(?i)\b(?:column|field) (?:["']([^"']+)["']|([^\s:,]+)[:,])|NULL constraint failed: \S+\.(\S+)`)
 
-// Add keeps a row that a task has rejected. After an error, the row is not kept.
-func (w *Writer) Add(ctx context.Context, task plugin.Task, dirty plugin.DirtyRow) error {
+// Add keeps a row that a task has rejected, with the names of its key columns. After an error, the row is not kept.
+func (w *Writer) Add(ctx context.Context, task plugin.Task, dirty plugin.DirtyRow, key []string) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	now := task.Now()
 	size := int64(len(dirty.Raw) + len(dirty.Values)*4/3) // Values are stored as base64
+	size += int64(len(dirty.Cells.Text()))
 	if len(w.pending) == 0 && now.Sub(w.counted) > recountEvery {
 		w.recount(ctx)
 		w.counted = task.Now()
@@ -61,7 +65,9 @@ func (w *Writer) Add(ctx context.Context, task plugin.Task, dirty plugin.DirtyRo
 		return ErrFull
 	}
 	w.last = max(now.UnixMicro(), w.last+1)
-	w.pending = append(w.pending, rowOf(task, dirty, w.last))
+	row := rowOf(task, dirty, w.last)
+	row.Key = key
+	w.pending = append(w.pending, row)
 	w.rows++
 	w.bytes += size
 	if w.Durable {
@@ -98,7 +104,32 @@ func rowOf(task plugin.Task, dirty plugin.DirtyRow, order int64) Row {
 	if m := columnName.FindStringSubmatch(row.Reason); m != nil {
 		row.Column = cmp.Or(m[1:]...)
 	}
+	for _, cell := range dirty.Cells {
+		row.Cells = append(row.Cells, Cell{Column: cell.Column, Text: cell.Text})
+	}
+	if row.Values != nil { // without them, a mask may have withheld what the chain of errors quotes
+		row.explain(dirty.Err)
+	}
 	return row
+}
+
+// explain sets Message and Statement from the error that has rejected the row.
+func (r *Row) explain(err error) {
+	if message := secret.Mask(advice.Without(err)); message != r.Reason {
+		r.Message = message
+	}
+	refused, ok := errors.AsType[*refusal.Error](err)
+	if !ok {
+		return
+	}
+	r.Message = cmp.Or(secret.Mask(refused.Message), r.Message)
+	widen, allowNull := refused.Fixes(r.Column)
+	switch causeOf(*r).Kind {
+	case TooLong, OutOfRange:
+		r.Statement = widen
+	case Null:
+		r.Statement = allowNull
+	}
 }
 
 // recount counts the job's rows and bytes on the storage. It keeps the old numbers during an outage.

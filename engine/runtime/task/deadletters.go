@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"sync"
 	"time"
 
@@ -70,11 +71,11 @@ func NewBadRows(budget plan.Dirty, log *slog.Logger, blobs storage.Store, jobID 
 }
 
 // keep stores a row that Add has allowed. If that fails, it counts the row, or returns an error with env.dirty.keep-all.
-func (b *BadRows) keep(ctx context.Context, t plugin.Task, row plugin.DirtyRow, counter *Counter) error {
+func (b *BadRows) keep(ctx context.Context, t plugin.Task, row plugin.DirtyRow, key []string, counter *Counter) error {
 	if b.Kept == nil {
 		return nil
 	}
-	switch err := b.Kept.Add(ctx, t, row); {
+	switch err := b.Kept.Add(ctx, t, row, key); {
 	case err == nil:
 	case b.Budget.KeepAll && errors.Is(err, rejected.ErrFull):
 		return retry.Permanent(fmt.Errorf("a rejected row cannot be kept: %w", err))
@@ -84,6 +85,49 @@ func (b *BadRows) keep(ctx context.Context, t plugin.Task, row plugin.DirtyRow, 
 		b.warned.Warn(b.Log, "full", "further rejected rows are only counted", "reason", err)
 		if t.Completes { // see countKinds
 			counter.notKept.Add(1)
+		}
+	}
+	return nil
+}
+
+// rejectedKeys remembers the result of keyColumns for each table, because a job may reject millions of rows.
+type rejectedKeys struct {
+	pipeline *plan.Pipeline
+	action   string
+	byTable  sync.Map
+}
+
+func (k *rejectedKeys) of(table string) []string {
+	key, known := k.byTable.Load(table)
+	if !known {
+		key = keyColumns(k.pipeline, k.action, table)
+		k.byTable.Store(table, key)
+	}
+	return key.([]string)
+}
+
+// keyColumns returns the key of the rows that an action rejects: the one by which a sink finds them, or else the source's.
+func keyColumns(p *plan.Pipeline, action, table string) []string {
+	for _, sink := range p.Sinks {
+		at := slices.IndexFunc(sink.Tables, func(t plan.SinkTable) bool { return t.Table == table })
+		if sink.Action != action || at < 0 {
+			continue
+		}
+		keyed, ok := sink.Tables[at].Sink.(plugin.KeyedSink)
+		if !ok || len(keyed.Key()) == 0 {
+			break
+		}
+		var names []string
+		for i, column := range sink.Tables[at].Schema.Columns {
+			if slices.Contains(keyed.Key(), i) {
+				names = append(names, column.Name)
+			}
+		}
+		return names
+	}
+	for _, t := range p.Source.Tables {
+		if t.Table() == table && t.PrimaryKey != nil {
+			return t.PrimaryKey.Columns
 		}
 	}
 	return nil

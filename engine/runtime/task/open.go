@@ -118,12 +118,14 @@ func (c *Subtask) task(action string, replica int, counters *Counters, passed *a
 	t := c.cfg.Task
 	t.Action, t.Replica = action, replica
 	t.Differences = &c.differences
+	keys := &rejectedKeys{pipeline: c.cfg.Pipeline, action: action}
 	t.Dirty = func(ctx context.Context, row plugin.DirtyRow) error {
 		counters.Table(row.Table).Dirty.Add(1)
 		if err := c.cfg.Bad.Add(ctx, row); err != nil {
 			return err
 		}
-		if err := c.cfg.Bad.keep(ctx, t, row, counters.Table(row.Table)); err != nil {
+		key := keys.of(row.Table)
+		if err := c.cfg.Bad.keep(ctx, t, row, key, counters.Table(row.Table)); err != nil {
 			return err
 		}
 		if c.dirty == nil {

@@ -40,7 +40,7 @@ sink { Console { log.print.data = false } }`
 
 test.each([
   ['job page with 200 vertices', large, 'graph', '[data-vertex]'],
-  ['Tables tab with 1,000 tables', thousandTables, 'tables', '.job-tables .name'],
+  ['Report tab with 1,000 tables', thousandTables, 'report', '.run-report .name'],
 ])('%s', async (what, file, tab, content) => {
   const job = await submit(cluster, file)
   const { page } = await open()
@@ -59,7 +59,7 @@ test.each([
     await page.waitForFunction(() => performance.getEntriesByName('drawn').length)
     const took = await page.evaluate(tab => {
       const [drawn] = performance.getEntriesByName('drawn')
-      const data = performance.getEntriesByType('resource').find(e => new URL(e.name).pathname.endsWith(`/${tab}`)) as PerformanceResourceTiming
+      const data = performance.getEntriesByType('resource').find(e => new URL(e.name).pathname.includes(`/${tab}`) && e.name.includes('/api/')) as PerformanceResourceTiming
       return (drawn?.startTime ?? NaN) - data.responseEnd
     }, tab)
     if (i) times.push(took) // the first visit fills the browser's cache

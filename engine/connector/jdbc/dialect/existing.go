@@ -71,3 +71,10 @@ type Widener interface {
 	// Widen returns the statements that give a column a type which holds all of its values.
 	Widen(ctx context.Context, conn *sql.Conn, table *TableInfo, column, typ string) ([]string, error)
 }
+
+// Suggester is a dialect with statements that people can run to let a column accept a rejected row. Each changes nothing else,
+// and fails rather than change a value, because the column may have been altered since the job read its definition.
+type Suggester interface {
+	SuggestType(table, column, typ string) string
+	SuggestNull(table, column string) string
+}

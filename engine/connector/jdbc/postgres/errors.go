@@ -131,3 +131,13 @@ func pgPrivilege(object, statement string) string {
 	}
 	return "SELECT"
 }
+
+// SuggestType implements dialect.Suggester.
+func (d family) SuggestType(table, column, typ string) string {
+	return "ALTER TABLE " + table + " ALTER " + d.Quote(column) + " TYPE " + typ + ";"
+}
+
+// SuggestNull implements dialect.Suggester.
+func (d family) SuggestNull(table, column string) string {
+	return "ALTER TABLE " + table + " ALTER " + d.Quote(column) + " DROP NOT NULL;"
+}

@@ -11,6 +11,7 @@ import (
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/refusal"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -33,6 +34,10 @@ func (w *tableWriter) refuse(b *record.Batch, row int, err error) {
 func (w *tableWriter) reject(b *record.Batch, row int, err error) {
 	d, checksRange := w.d.(dialect.RangeChecker)
 	outOfRange := checksRange && d.OutOfRange(err)
+	refused := &refusal.Error{Fixes: w.s.Fixes}
+	if failed, ok := errors.AsType[*dialect.StatementError](err); ok {
+		refused.Message = failed.Err.Error()
+	}
 	err = w.rejection(b, row, err)
 	if outOfRange {
 		err = fmt.Errorf("%w; set out_of_range in the sink to clamp such values or to write null", err)
@@ -46,12 +51,13 @@ func (w *tableWriter) reject(b *record.Batch, row int, err error) {
 	if w.strategies.has(upsertInPlace) && w.d.Duplicate(err) {
 		err = fmt.Errorf("%w; %s", err, notExchanged)
 	}
+	refused.Err = fmt.Errorf("table %s: %w", w.s.table(), err)
 	given := w.asGiven(b, row)
 	defer given.Release()
 	w.rejected = append(w.rejected, plugin.DirtyRow{
 		Raw:    given.RowText(0),
 		Values: given.EncodeRow(0),
-		Err:    retry.Permanent(fmt.Errorf("table %s: %w", w.s.table(), err)),
+		Err:    retry.Permanent(refused),
 		Table:  w.s.Input.Table(),
 		Split:  b.Split,
 		At:     record.Position{Rows: b.Ordinal(row)},

@@ -1,14 +1,18 @@
 import type { JobDetails } from '../../api/client'
 import ExceptionsTab from '../exceptions/ExceptionsTab'
 import FailedTab from '../exceptions/FailedTab'
-import RejectedTab from '../rejected/RejectedTab'
+import { RejectedRows } from '../rejected/RejectedRows'
 
-/** The Problems tab: the exceptions of a run, then the rejected rows of the job. */
+/** The Problems tab: the exceptions of a run, then the rejected rows of all runs of its job. */
 export default function ProblemsTab({ job }: { job: JobDetails }) {
+  const failed = job.state === 'failed'
+  // The number of open rows follows the run's counter by some seconds.
+  const hasRejected = !!job.open_rejected_rows || job.rejected_rows > 0
   return (
     <>
-      {job.state === 'failed' ? <FailedTab job={job} /> : <ExceptionsTab job={job} />}
-      <RejectedTab job={job} />
+      {failed && <FailedTab job={job} />}
+      {!failed && (job.exceptions > 0 || !hasRejected) && <ExceptionsTab job={job} />}
+      {hasRejected && <RejectedRows job={job} />}
     </>
   )
 }

@@ -2,11 +2,11 @@ import { ActivityIcon, ClockIcon, TriangleAlertIcon } from 'lucide-react'
 import { useMemo } from 'react'
 
 import type { TableStats } from '../../api/client'
-import { RoleButton } from '../../components/RoleButton'
 import { Status } from '../../components/Status'
 import type { Column } from '../../components/Table'
 import { Time } from '../../components/Time'
 import { useFormat } from '../../i18n/format'
+import { CopyAgainButton } from './CopyAgain'
 import { Progress } from './Progress'
 import { useText } from './text'
 
@@ -43,10 +43,10 @@ export function useColumns({ running, copying, streaming, verified, copyAgain }:
       cell: row => format.number(row[id]),
     })
     const all: (Column<TableStats> | false | undefined)[] = [
-      { id: 'state', title: t('state'), cell: row => <State table={row} /> },
+      { id: 'state', title: t('state'), cell: row => <TableState table={row} /> },
       { id: 'source', title: t('source'), cell: row => <Source table={row} /> },
       { id: 'target', title: t('target'), className: 'wide dim', cell: row => <span translate="no">{row.target_tables?.join(', ') ?? '–'}</span> },
-      copying && { id: 'snapshot', title: t('snapshot'), className: 'wide dim nowrap', cell: row => <Progress {...row} /> },
+      copying && { id: 'snapshot', title: t('snapshot'), className: 'wide dim nowrap', cell: row => <Progress table={row} /> },
       ...(copying ? [] : streaming ? (['inserts', 'updates', 'deletes'] as const).map(kind => count(kind, t(kind), 'wide2')) : [count('source_rows', t('read'))]),
       count('sink_rows', t('written'), ''),
       running ? count('rows_per_s', t('rate')) : { id: 'size', title: t('size'), className: 'right wide', cell: row => format.bytes(row.sink_bytes || row.source_bytes) },
@@ -58,19 +58,15 @@ export function useColumns({ running, copying, streaming, verified, copyAgain }:
         title: t('actions'),
         untitled: true,
         className: 'right nowrap',
-        cell: row =>
-          row.state_since_ms && (
-            <RoleButton needs="operator" className={row.reason ? 'small' : 'small on-hover'} label={t('againOf', { table: row.source_table ?? row.table_path })} onClick={() => copyAgain(row)}>
-              {t('againAsk')}
-            </RoleButton>
-          ),
+        cell: row => <CopyAgainButton table={row} ask={copyAgain} />,
       },
     ]
     return all.filter(column => !!column)
   }, [t, format, running, copying, streaming, verified, copyAgain])
 }
 
-function State({ table }: { table: TableStats }) {
+/** The state of a table: icon, word and color. */
+export function TableState({ table }: { table: TableStats }) {
   const t = useText()
   const state = tableStates.find(s => s === table.state)
   if (table.resync_requested) return <Status {...looks.waiting}>{t('requested')}</Status>

@@ -1,0 +1,139 @@
+import './rejected.css'
+
+import { CircleCheckIcon, LockIcon, RotateCcwIcon } from 'lucide-react'
+import { useState } from 'react'
+import { Link } from 'react-router'
+
+import type { JobDetails, RejectedCause, RejectedRow } from '../../api/client'
+import { Empty, Failure } from '../../components/Blank'
+import { useFilters } from '../../components/filters'
+import { csvOf } from '../../events/csv'
+import { useFormat } from '../../i18n/format'
+import { mayAct, useAccess } from '../../shell/access'
+import { Bones } from '../Bones'
+import { type Download, DownloadMenu } from '../DownloadMenu'
+import { Headline } from '../Headline'
+import { SearchField } from '../SearchField'
+import { CauseTable } from './CauseTable'
+import { idOf } from './cells'
+import { actOnRejected, newestOf, type Selection, useCauses } from './requests'
+import { RowPanel } from './RowPanel'
+import { type RowsChange, RowsDialog } from './RowsDialog'
+import { useText } from './text'
+
+/** Rows of each cause at first, and after Show more. */
+const [fewRows, manyRows] = [10, 200]
+
+/** The rejected rows of all runs of a job, by cause. Their values require the operator role. */
+export function RejectedRows({ job }: { job: JobDetails }) {
+  const t = useText()
+  const { data: access } = useAccess()
+  return (
+    <div className="rejected-rows" id="rejected">
+      {!!job.not_kept_rows && <p className="failed">{t('notKept', { rows: job.not_kept_rows })}</p>}
+      {mayAct(access, 'operator') ? (
+        <OpenRows job={job} />
+      ) : (
+        <Empty title={t('open', { count: job.open_rejected_rows ?? 0 })} icon={LockIcon}>
+          <p>{t('needsRole')}</p>
+        </Empty>
+      )}
+    </div>
+  )
+}
+
+function OpenRows({ job }: { job: JobDetails }) {
+  const t = useText()
+  const [filters, setFilters] = useFilters(['reason', 'row'])
+  const [search, setSearch] = useState('') // not in the URL, because it may be a value of a row
+  const [limit, setLimit] = useState(fewRows)
+  const [change, ask] = useState<RowsChange>()
+  const { data, error, refetch, isPlaceholderData } = useCauses(job, limit, search)
+  if (error) return <Failure title={t('loadFailed')} error={error} retry={() => void refetch()} />
+  if (!data) return <Bones lines={5} />
+  if (!data.total && !search && !isPlaceholderData) return <Empty title={t('none')} icon={CircleCheckIcon} />
+
+  const all = data.causes ?? []
+  const reason = all.some(cause => cause.kind === filters.reason) ? filters.reason : ''
+  const causes = reason ? all.filter(cause => cause.kind === reason) : all
+  const count = reason ? rowsIn(causes) : data.total
+  const selection = { contains: search, causes: reason ? causes.map(cause => cause.id) : undefined, until_ms: newestOf(causes) }
+  const listed = causes.flatMap(cause => cause.rows.map(row => ({ cause, row })))
+  const selected = listed.find(({ row }) => idOf(row) === filters.row) ?? listed[0]
+  const select = (row: RejectedRow) => {
+    setFilters({ row: idOf(row) })
+    document.getElementById('selected-row')?.scrollIntoView({ block: 'nearest' }) // on a narrow screen it is below the list
+  }
+  // The count of an earlier answer may belong to another search.
+  const askFor = (action: RowsChange['action']) => !isPlaceholderData && ask({ action, job: job.job_id, selection, count })
+  const reasons = t('reasons', { count: all.length + (data.more_causes ?? 0) })
+  return (
+    <>
+      <Headline title={t(search ? 'matching' : 'headline', { count: data.total, reasons })} details={[t('stayOpen')]}>
+        {count > 0 && (
+          <>
+            <button type="button" className="btn quiet" onClick={() => askFor('discard')}>
+              {t('discardAsk')}
+            </button>
+            <DownloadMenu label={t('download')} files={filesOf(job.job_id, selection)} />
+            <button type="button" className="btn primary" onClick={() => askFor('retry')}>
+              <RotateCcwIcon className="i" aria-hidden />
+              <span>{t('retryAsk', { count })}</span>
+            </button>
+          </>
+        )}
+      </Headline>
+      <div className="with-row">
+        <div>
+          <div className="list-bar">
+            <Reasons causes={all} total={data.total} reason={reason} />
+            <SearchField label={t('search')} value={search} search={setSearch} />
+          </div>
+          <CauseTable
+            causes={causes}
+            selected={selected?.row}
+            select={select}
+            showMore={limit < manyRows ? () => setLimit(manyRows) : undefined}
+          />
+          {!count && <Empty title={t('noneFound')} />}
+          {!reason && !!data.more_causes && <p className="dim">{t('moreCauses', { count: data.more_causes })}</p>}
+        </div>
+        {selected && <RowPanel key={idOf(selected.row)} {...selected} ask={ask} />}
+      </div>
+      {change && <RowsDialog change={change} close={() => ask(undefined)} />}
+    </>
+  )
+}
+
+const rowsIn = (causes: readonly RejectedCause[]) => causes.reduce((sum, cause) => sum + cause.count, 0)
+
+function Reasons({ causes, total, reason }: { causes: readonly RejectedCause[]; total: number; reason: string }) {
+  const t = useText()
+  const { number } = useFormat()
+  const pill = (kind: string, title: string, count: number) => (
+    <Link key={kind} to={{ search: kind && `reason=${kind}`, hash: 'problems' }} replace aria-current={kind === reason || undefined}>
+      <span>{title}</span>
+      <b>{number(count)}</b>
+    </Link>
+  )
+  const kinds = [...new Set(causes.map(cause => cause.kind))]
+  return (
+    <nav className="pills" aria-label={t('reason')}>
+      {pill('', t('all'), total)}
+      {kinds.map(kind => pill(kind, t(`kind_${kind}`), rowsIn(causes.filter(cause => cause.kind === kind))))}
+    </nav>
+  )
+}
+
+function filesOf(job: string, selection: Selection): Download[] {
+  const list = async () => (await actOnRejected(job, { ...selection, action: 'list' })).rows
+  const csv = async () => {
+    const lines = (await list()).map(row => [new Date(row.at_ms).toISOString(), row.table, row.column ?? '', row.reason, row.text])
+    return csvOf([['time', 'table', 'column', 'reason', 'row'], ...lines])
+  }
+  const jsonLines = async () => (await list()).map(row => `${JSON.stringify(row)}\n`).join('')
+  return [
+    { format: 'CSV', name: `rejected-${job}.csv`, text: csv },
+    { format: 'JSON Lines', name: `rejected-${job}.jsonl`, text: jsonLines },
+  ]
+}

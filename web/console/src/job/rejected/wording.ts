@@ -1,0 +1,25 @@
+import type { RejectedCause, RejectedRow } from '../../api/client'
+import type { useText } from './text'
+
+type Translate = ReturnType<typeof useText>
+
+/** What the target or the reader has said about a row. */
+export const messageOf = (row: RejectedRow) => row.message ?? row.reason
+
+/** The table of a cause, with its column if that is known. A table with a schema is named without its database. */
+export function placeOf({ table, column }: Pick<RejectedCause, 'table' | 'column'>): string {
+  const name = table.replace(/^[^."]+\.(?=[^."]+\.[^."]+$)/, '')
+  return column ? `${name}.${column}` : name
+}
+
+/** The heading of a cause. One of no known kind has the message of its newest row. */
+export function titleOf(t: Translate, { kind, limit, rows: [newest] }: RejectedCause): string {
+  if (kind === 'unknown') return newest ? messageOf(newest) : t('kind_unknown')
+  if (kind === 'null') return t('title_null')
+  return limit ? t(`title_${kind}`, { limit }) : t(`kind_${kind}`)
+}
+
+/** What to do about a cause. Only a row that has reached a target has a change, and can be retried. */
+export function adviceFor(t: Translate, cause: RejectedCause): string {
+  return cause.rows[0]?.change ? t(`fix_${cause.kind}`) : t('fix_source')
+}

@@ -1,0 +1,17 @@
+import type { JobDetails, ReportSummary, Tables } from '../../api/client'
+
+type Job = Pick<JobDetails, 'state' | 'job_mode' | 'open_rejected_rows'>
+type States = Pick<Tables, 'counts'>
+
+/** Whether the tab shows the progress of a copy instead of the report. */
+export function isCopying(job: Job, { counts }: States): boolean {
+  if (job.state !== 'running') return false
+  return job.job_mode !== 'STREAMING' || !!counts.waiting || !!counts.copying
+}
+
+/** Whether anything says that the target may not equal the source. Accepted differences do not. */
+export function needsAttention(job: Job, summary: Pick<ReportSummary, 'findings' | 'verdicts'>, { counts }: States): boolean {
+  const interrupted = job.state === 'failed' || job.state === 'canceled'
+  const differs = !!summary.verdicts.rows_differ || summary.findings.some(finding => !finding.accepted)
+  return interrupted || differs || !!job.open_rejected_rows || !!counts.failed || !!counts.out_of_sync
+}
