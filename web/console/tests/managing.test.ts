@@ -27,6 +27,7 @@ const languages: ('en' | 'zh')[] = process.env.SEIKAN_RELEASE_CHECK || process.e
 test.each(languages)('a scheduled job fails, alerts, and is fixed through its file and its connection, in %s', async language => {
   const textsOf = async (part: string) => ((await import(`../src/${part}/${language}.ts`)) as { default: Record<string, string> }).default
   const [alerts, connections, saved, submit] = await Promise.all([textsOf('alerts'), textsOf('connections'), textsOf('saved'), textsOf('submit')])
+  const review = await textsOf('review')
   const { page, errors } = await open({ ...plain, language })
   const dialog = page.getByRole('dialog')
   const click = (name = '?') => page.getByRole('button', { name, exact: true }).last().click()
@@ -84,7 +85,8 @@ test.each(languages)('a scheduled job fails, alerts, and is fixed through its fi
   await click(saved.edit)
   await page.locator('.cm-content').fill(file('sales'))
   await click(submit.saveAsk)
-  await confirm(saved.save)
+  await page.getByRole('button', { name: review.save, exact: true }).waitFor()
+  await confirm(review.save)
   for (const table of ['seles', 'sales']) await page.locator('.versions').getByText(`FROM ${table}`).waitFor()
   await check()
 

@@ -19,12 +19,14 @@ export interface Deletion {
 
 interface Props {
   deletions: readonly Deletion[]
+  /** The name of the system that has the data, if that is certain. */
+  target?: string
   chosen: readonly string[]
   choose: (ids: string[]) => void
 }
 
 /** The deletions of a plan, each with its own checkbox. */
-export function Deletions({ deletions, chosen, choose }: Props) {
+export function Deletions({ deletions, target, chosen, choose }: Props) {
   const t = useText()
   const [shown, more] = useFirst(deletions)
   if (!deletions.length) return null
@@ -32,7 +34,7 @@ export function Deletions({ deletions, chosen, choose }: Props) {
   return (
     <section className="section deletions">
       <header>
-        <h2>{t('deleteData')}</h2>
+        <h2>{target ? t('deleteDataIn', { target }) : t('deleteData')}</h2>
         <span className="dim">{t('optional')}</span>
       </header>
       <ul>

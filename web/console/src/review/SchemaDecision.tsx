@@ -18,6 +18,8 @@ import { useText } from './text'
 
 type Decisions = Partial<Record<'approve' | 'approve_drop' | 'ignore', SchemaChange[]>>
 
+const onlyConnection = (systems: JobDetails['sources']) => (systems?.length === 1 ? systems[0]?.connection : undefined)
+
 interface Props {
   job: JobDetails
   changes: SchemaChange[]
@@ -82,10 +84,12 @@ export function SchemaDecision({ job, changes, outdated, showNewChanges }: Props
       )}
     </>
   )
+  const source = onlyConnection(job.sources) ?? t('theSource')
+  const offers = scope.filter(change => droppedBy(change).length > 0).map(deletionOf)
   const lead = waiting.some(change => change.blocked) ? 'untilDecidedBlocked' : 'untilDecided'
   return (
     <>
-      <FlowBody title={t('schemaChanged', { count: changes.length })} lead={t(waiting.length ? lead : 'allDecided')}>
+      <FlowBody title={t('schemaChanged', { count: changes.length, source })} lead={t(waiting.length ? lead : 'allDecided')}>
         {outdated && (
           <Warning icon={RefreshCwIcon} title={t('schemaOutdated')}>
             <p>{t('schemaOutdatedHint')}</p>
@@ -104,7 +108,7 @@ export function SchemaDecision({ job, changes, outdated, showNewChanges }: Props
               />
             ))}
           </ChangeTable>
-          <Deletions deletions={scope.filter(change => droppedBy(change).length > 0).map(deletionOf)} chosen={drops} choose={setDrops} />
+          <Deletions deletions={offers} target={onlyConnection(job.targets)} chosen={drops} choose={setDrops} />
         </PlanColumns>
       </FlowBody>
       <FlowFooter back={back} status={error ? <Refusal error={error} /> : <DeletesData deletes={losses.length > 0} />}>

@@ -7,6 +7,7 @@ import type { Problem } from '../api/client'
 import { get, useGet } from '../api/queries'
 import { Empty, Failure } from '../components/Blank'
 import { Flow } from '../components/Flow'
+import { Route } from '../components/Route'
 import { Time } from '../components/Time'
 import { Bones } from '../job/Bones'
 import { Page } from '../shell/Page'
@@ -56,7 +57,12 @@ export function Component() {
       )
     }
     const since = Math.min(...changes.map(change => change.since_ms))
-    const header = <span className="dim">{t.rich('detected', { time: <Time ms={since} /> })}</span>
+    const header = (
+      <span className="row">
+        <Route job={job} />
+        <span className="dim">{t.rich('detected', { time: <Time ms={since} /> })}</span>
+      </span>
+    )
     const showNewChanges = () => reload().then(() => setOutdated(true))
     return (
       <Flow layout="planning" header={header}>

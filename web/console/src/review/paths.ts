@@ -27,9 +27,3 @@ export function propose(proposal: Proposal): string {
 
 /** The review of saving an earlier version as the next one. */
 export const restorePath = (name: string, version: number) => `${reviewPath(name)}?restore=${version}`
-
-/** The page on which a run's schema changes are approved or ignored. */
-export const schemaPath = (job: string) => `/jobs/${job}/schema`
-
-/** The page of what has yet to be deleted after jobs were changed or deleted. */
-export const cleanupsPath = '/cleanups'

@@ -3,5 +3,4 @@ import type { RouteObject } from 'react-router'
 export const routes: RouteObject[] = [
   { path: 'saved/:name/review', lazy: () => import('./ReviewPage') },
   { path: 'jobs/:job/schema', lazy: () => import('./SchemaPage') },
-  { path: 'cleanups', lazy: () => import('./CleanupsPage') },
 ]

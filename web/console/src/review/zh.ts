@@ -3,7 +3,6 @@ import type en from './en'
 
 export default {
   jobs: '作业',
-  job: '作业',
   review: '确认变更',
   changing: '{{job}} 的新版本',
   restoring: '将 {{job}} 的版本 {{version}} 恢复为新版本',
@@ -134,6 +133,7 @@ export default {
   saved: '{{job}} 已保存为版本 {{version}}',
 
   deleteData: '删除目标端的数据',
+  deleteDataIn: '删除 {{target}} 中的数据',
   optional: '可选，且无法撤销。',
   delete_rows: '删除 {{target}} 中新版本不写入的数据',
   delete_column: '删除 {{target}} 的列 {{column}}',
@@ -168,10 +168,11 @@ export default {
   following: '增量同步中的表',
   lag: '延迟',
 
+  theSource: '数据源',
   schemaFailed: '无法加载表结构变更',
   noSchemaChanges: '没有待确认的表结构变更',
   detected: '发现于 {{time}}',
-  schemaChanged_other: '数据源中 {{count}} 张表的结构已变更',
+  schemaChanged_other: '{{source}} 中 {{count}} 张表的结构已变更',
   untilDecided: '在你决定之前，这些表按原有的列写入。',
   untilDecidedBlocked: '应用变更之前，其中一些表无法写入。',
   allDecided: '没有等待决定的变更。',
@@ -266,23 +267,6 @@ export default {
   deletedFreed: '已删除 {{job}}，在 {{server}} 上释放了 {{size}} 日志。',
   deletedPending: '已删除 {{job}}。未能释放的资源将自动重试。',
   deletedSlotKept: '已删除 {{job}}。其复制槽会持续保留日志，直到你在 {{server}} 上执行：{{statement}}',
-
-  cleanups: '待清理项',
-  cleanupsHint: '作业变更或删除后，数据源和目标端中尚待删除的内容。',
-  cleanupsFailed: '无法加载待清理项',
-  noCleanups: '没有待删除的内容',
-  toDelete: '待删除',
-  status: '状态',
-  actions: '操作',
-  cleanup_waiting: '尚未开始',
-  cleanup_retrying: '重试中',
-  cleanup_stopped: '需手动处理',
-  dismissAsk: '不再清理…',
-  dismissOf: '不再清理… {{name}}',
-  dismissTitle: '不再清理此项？',
-  dismissEffect: 'Seikan 不会再删除此项，并关闭相应的问题：{{name}}',
-  keepCleanup: '继续清理',
-  dismiss: '不再清理',
 
   addTables: '添加表',
   tablesFailed: '无法列出表',

@@ -14,7 +14,6 @@ import { useLanguage } from '../i18n/language'
 import { Bones } from '../job/Bones'
 import { type Holding, Holdings, isSlot } from '../review/Holdings'
 import { Effect, Warning } from '../review/parts'
-import { cleanupsPath } from '../review/paths'
 import { isRunning } from '../review/plan'
 import { useText } from '../review/text'
 import { pinned } from '../review/usePlan'
@@ -22,7 +21,7 @@ import { pinned } from '../review/usePlan'
 /** What the cluster keeps for a job, and deletes only on request. */
 const isPurgeable = (holding: Holding) => ['cursors', 'rejected_rows', 'alert_rule'].includes(holding.kind)
 
-/** Lists what a saved job holds, and deletes the job. What cannot be released yet is then shown among the cleanups. */
+/** Lists what a saved job holds, and deletes the job. What cannot be released yet becomes an issue on the overview. */
 export function RemoveJob({ job, close }: { job: SavedDetails; close: () => void }) {
   const t = useText()
   const format = useFormat()
@@ -52,7 +51,7 @@ export function RemoveJob({ job, close }: { job: SavedDetails; close: () => void
     else if (pending) notify(t('deletedPending', { job: job.name }))
     else if (freed) notify(t('deletedFreed', { job: job.name, size: format.bytes(freed.bytes ?? 0), server: freed.server ?? '' }))
     else notify(t('jobDeleted', { job: job.name }))
-    await navigate(pending ? cleanupsPath : '/jobs')
+    await navigate(pending ? '/overview' : '/jobs')
   }
   return (
     <FormDialog
