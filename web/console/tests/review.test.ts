@@ -27,7 +27,7 @@ sink { Jdbc { connection = ${warehouse.name}, generate_sink_sql = true, table = 
   const held = () => crm.query(`SELECT (${slots}), (SELECT count(*) FROM pg_publication)`)
   save(file(), '--trigger', 'continuous')
   onTestFinished(() => {
-    if (seikan('job', 'list', '--saved', '-m', 'cluster').includes(name)) seikan('job', 'remove', name, '-m', 'cluster')
+    if (seikan('job', 'saved', '-m', 'cluster').includes(name)) seikan('job', 'remove', name, '-m', 'cluster')
   })
 
   const { page, errors } = await open()

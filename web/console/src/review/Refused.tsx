@@ -24,10 +24,10 @@ export function Problems({ trial }: { trial: Trial }) {
   const [shown, more] = useFirst(problemsOf(trial))
   return (
     <ChangeTable subject={t('where')} more={more}>
-      {shown.map(({ line, message, expected, help }, i) => (
+      {shown.map(({ line, message, expected, fix, help }, i) => (
         <ChangeRow key={i} look={look} change={t('cannotRun')} subject={<span>{line ? t('line', { line }) : t('wholeJob')}</span>}>
           {message}
-          {expected && <Detail>{expected}</Detail>}
+          {fix && <Detail>{expected}</Detail>}
           {help && <Detail>{help}</Detail>}
         </ChangeRow>
       ))}

@@ -4,11 +4,12 @@ import { Link, useNavigate } from 'react-router'
 
 import { useChange } from '../api/change'
 import { api, type JobDetails, Problem } from '../api/client'
+import { useGet } from '../api/queries'
 import { FlowBody, FlowFooter } from '../components/Flow'
 import { Refusal } from '../components/FormDialog'
 import { notify } from '../components/Notice'
 import { RoleButton } from '../components/RoleButton'
-import { ChangeTable } from './ChangeTable'
+import { ChangeRow, ChangeTable } from './ChangeTable'
 import { ConfirmDeletions, DeletesData, type Deletion, Deletions } from './Deletions'
 import { Columns, Effect, PlanColumns, useFirst, Warning } from './parts'
 import { shortener } from './plan'
@@ -107,6 +108,7 @@ export function SchemaDecision({ job, changes, outdated, showNewChanges }: Props
                 toggleRevived={() => toggleRevived(change.id)}
               />
             ))}
+            <UnchangedRow job={job} changed={changes.length} />
           </ChangeTable>
           <Deletions deletions={offers} target={onlyConnection(job.targets)} chosen={drops} choose={setDrops} />
         </PlanColumns>
@@ -124,6 +126,20 @@ export function SchemaDecision({ job, changes, outdated, showNewChanges }: Props
         {asking && <ConfirmDeletions losses={losses} send={approve} close={() => setAsking(false)} />}
       </FlowFooter>
     </>
+  )
+}
+
+const unchanged = { icon: CheckIcon, className: 'canceled' }
+
+function UnchangedRow({ job, changed }: { job: JobDetails; changed: number }) {
+  const t = useText()
+  const tables = useGet('/jobs/{job}/tables', { params: { path: { job: job.job_id }, query: { limit: '1' } } }).data
+  const count = (tables?.total ?? 0) - changed
+  if (count <= 0) return null
+  return (
+    <ChangeRow look={unchanged} change={t('unchanged')} subject={<span>{t('tables', { count })}</span>}>
+      {t('allAsBefore')}
+    </ChangeRow>
   )
 }
 

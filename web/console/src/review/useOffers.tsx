@@ -8,7 +8,7 @@ export function useOffers(plan: ChangePlan | undefined): Deletion[] {
   const t = useText()
   const describe = ({ id, target, column = '', unmasked, requested, ...offer }: Offer): Deletion => {
     const kind = offer.kind as 'rows' | 'column' | 'table'
-    const ifKept = t(unmasked ? 'keptUnmasked' : `kept_${kind}`)
+    const ifKept = t(unmasked && kind !== 'column' ? 'keptUnmasked' : `kept_${kind}`)
     return {
       id,
       title: t.rich(`delete_${kind}`, { target, column: <Columns names={[column]} /> }),

@@ -137,7 +137,7 @@ export default {
   optional: '可选，且无法撤销。',
   delete_rows: '删除 {{target}} 中新版本不写入的数据',
   delete_column: '删除 {{target}} 的列 {{column}}',
-  delete_table: '删除 {{target}}',
+  delete_table: '删除目标端 {{target}}',
   kept_rows: '如果保留，这些数据不再更新。',
   kept_column: '如果保留，该列的值仍可读取。',
   kept_table: '如果保留，其中的数据不再更新。',
