@@ -101,9 +101,10 @@ test('two connections become a copy of 20 tables that follows changes, in ten cl
   const add = async (table: string) => {
     await click('Add tables')
     await page.getByRole('dialog').getByLabel(table).check()
-    await page.getByRole('dialog').getByText(`crm.${table}`).waitFor()
     await check()
-    await click('Add tables')
+    await click('Review changes')
+    await row(`Added public.${table} Copied, then follows changes Its rows go to crm.${table}`).waitFor()
+    await click('Save and apply')
   }
   psql('crm', create('late'))
   tables.push('late')
@@ -133,14 +134,6 @@ test('two connections become a copy of 20 tables that follows changes, in ten cl
   await check()
   await expect.poll(() => seikan('sql', '--format', 'csv', '-c', "SELECT state FROM run_tables WHERE target_table = 'crm.late'")).toContain('following')
 
-  await visit(page, `/jobs/${id}#settings`)
-  await click('Delete job…')
-  expect(await page.getByLabel('Keep the replication slot').isChecked()).toBe(false)
-  await check()
-  await click('Delete job')
-  await page.getByRole('status').getByText('was dropped. These savepoints can no longer be restored: savepoint').waitFor()
-  expect(psql('crm', 'SELECT count(*) FROM pg_replication_slots')).toBe('0')
-  await check()
-  await page.getByRole('status').getByRole('button', { name: 'Close' }).click()
+  seikan('job', 'remove', 'crm-to-warehouse', '-m', 'cluster')
   expect(errors).toEqual([])
 })

@@ -99,6 +99,8 @@ sink { Jdbc { connection = ${warehouse.name}, generate_sink_sql = true, table = 
   await click('Delete job…')
   await page.getByRole('row', { name: /^Replication slot .* Dropped/ }).waitFor()
   await page.getByRole('row', { name: /^Publication .* Dropped/ }).waitFor()
+  await page.getByText('Without the slot, the job can’t be restored.').first().waitFor()
+  expect(await page.getByLabel('Keep the replication slot').isChecked()).toBe(false)
   await check()
   await click('Delete job')
   await page.getByRole('status').getByText(`${name} deleted.`).waitFor()
