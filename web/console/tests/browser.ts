@@ -101,3 +101,11 @@ export async function settled(page: Page) {
   await page.locator('h1').first().waitFor()
   await expect.poll(() => page.locator('.bone, [aria-busy="true"]').count(), { message: `parts of ${page.url()} that are still loading` }).toBe(0)
 }
+
+/** Replaces the editor's job file through Open file. fill() may lose its selection to the editor, and then appends. */
+export async function replaceJobFile(page: Page, text: string) {
+  const lines = page.locator('.cm-line')
+  await lines.first().waitFor()
+  await page.locator('input[type=file]').setInputFiles({ name: 'job.conf', mimeType: 'text/plain', buffer: Buffer.from(text) })
+  await expect.poll(() => lines.allTextContents()).toEqual(text.split('\n'))
+}

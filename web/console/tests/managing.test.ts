@@ -6,7 +6,7 @@ import { text } from 'node:stream/consumers'
 
 import { expect, inject, onTestFinished, test } from 'vitest'
 
-import { plain, settled, useBrowser, visit } from './browser'
+import { plain, replaceJobFile, settled, useBrowser, visit } from './browser'
 import { fits, isAccessible, readsWell } from './checks'
 import { program } from './cluster'
 
@@ -83,9 +83,9 @@ test.each(languages)('a scheduled job fails, alerts, and is fixed through its fi
   await page.getByText('no such table: seles').first().waitFor()
   await check()
   await click(saved.edit)
-  await page.locator('.cm-content').fill(file('sales'))
+  await replaceJobFile(page, file('sales'))
   await click(submit.saveAsk)
-  await page.getByRole('button', { name: review.save, exact: true }).waitFor()
+  await page.getByRole('heading', { name: review.whenYouSave }).waitFor()
   await confirm(review.save)
   for (const table of ['seles', 'sales']) await page.locator('.versions').getByText(`FROM ${table}`).waitFor()
   await check()

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs'
 
 import { expect, inject, onTestFinished, test } from 'vitest'
 
-import { settled, useBrowser, visit } from './browser'
+import { replaceJobFile, settled, useBrowser, visit } from './browser'
 import { fits, isAccessible, readsWell, worksByKeyboard } from './checks'
 import { addConnection, seikan, uniqueName } from './postgres'
 
@@ -31,7 +31,7 @@ sink { Jdbc { connection = ${warehouse.name}, generate_sink_sql = true, table = 
   })
 
   const { page, errors } = await open()
-  const click = (text: string | RegExp) => page.getByRole('button', { name: text, exact: true }).last().click()
+  const click = (text: string) => page.getByRole('button', { name: text, exact: true }).last().click()
   const heading = (text: string) => page.getByRole('heading', { name: text }).waitFor()
   const check = async () => {
     await settled(page)
@@ -51,8 +51,8 @@ sink { Jdbc { connection = ${warehouse.name}, generate_sink_sql = true, table = 
   await copied('(1,t1,m1) (2,t2,m2) (3,t3,m3)')
 
   const edit = async (transform: string) => {
-    await page.locator('.cm-content').fill(file(transform))
-    await click(/^Save/)
+    await replaceJobFile(page, file(transform))
+    await click('Save…')
   }
   await visit(page, `/submit?saved=${name}`)
   await edit('Filter { exclude_fields = [taks] }')
