@@ -9,7 +9,6 @@ import (
 	"seikan/engine/jobfile/job"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
-	"seikan/engine/record/schemaconf"
 )
 
 // Output is what it takes, besides the job file, to make the sink of one table again when its source may be gone. It is stored
@@ -63,7 +62,7 @@ func (o Output) Open(ctx context.Context, file *job.File, common plugin.Job) (pl
 	}
 	f, _ := plugin.FindSink(n.name)
 	o.Schema.Freeze()
-	opts, ok := b.parse(f.Spec, schemaconf.ResolvePlaceholders(n.block, o.Schema, keysWithoutPlaceholders(f.Spec)))
+	opts, ok := b.parse(f.Spec, blockForTable(f.Spec, n.block, o.Schema))
 	if !ok {
 		return nil, problems.Err()
 	}

@@ -10,7 +10,6 @@ import (
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
-	"seikan/engine/record/schemaconf"
 )
 
 // checkUnions checks sinks with inputs from several plugins.
@@ -65,6 +64,7 @@ func (b *builder) planSink(n *node, p *Pipeline, inputs []int) *SinkNode {
 		return nil
 	}
 	*b.problems = append(*b.problems, sn.unused()...)
+	*b.problems = append(*b.problems, unknownTargets(sn.Factory.Spec, n.block, tables)...)
 	return sn
 }
 
@@ -87,7 +87,7 @@ func (b *builder) newSink(n *node, p *Pipeline, inputs []int, tables []*record.S
 	source, origin := b.sourceOf(n), b.originOf(n)
 	targets := &blockTargets{tables: tables, counts: map[string]map[string]int{}}
 	for _, t := range tables {
-		targets.blocks = append(targets.blocks, schemaconf.ResolvePlaceholders(n.block, t, keysWithoutPlaceholders(f.Spec)))
+		targets.blocks = append(targets.blocks, blockForTable(f.Spec, n.block, t))
 	}
 	for i, t := range tables {
 		o, ok := b.parse(f.Spec, targets.blocks[i])

@@ -9,7 +9,6 @@ import (
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
-	"seikan/engine/record/schemaconf"
 )
 
 // Version describes what the job writes, for change.Compare.
@@ -161,7 +160,7 @@ func (p *Pipeline) route(source *record.Schema, target Target, d definition) cha
 	d.add(change.Target, spec.Name, sink.Connection, table.Table)
 	variable := false
 	if sink.written != nil {
-		block := schemaconf.ResolvePlaceholders(sink.written, table.Schema, keysWithoutPlaceholders(spec))
+		block := blockForTable(spec, sink.written, table.Schema)
 		d.addOptions(spec.Options, block, sinkAspects)
 		variable = hasVariableTarget(spec, block)
 	}

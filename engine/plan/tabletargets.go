@@ -1,0 +1,53 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+	"seikan/engine/record/schemaconf"
+)
+
+// blockForTable returns the options of a sink for one table: with its entry of plugin.TableTargets, and without placeholders.
+func blockForTable(spec *option.Spec, block *conf.Node, table *record.Schema) *conf.Node {
+	if targets := tableTargets(spec, block); targets != nil {
+		own := *block
+		own.Fields = slices.Clone(block.Fields)
+		own.Remove(plugin.TableTargets)
+		if entry := targets.Get(table.Table()); entry != nil {
+			key := plugin.TargetKey(spec)
+			own.Remove(key)
+			own.Set(key, entry.KeyPos, entry.Value)
+		}
+		block = &own
+	}
+	return schemaconf.ResolvePlaceholders(block, table, keysWithoutPlaceholders(spec))
+}
+
+// tableTargets returns the value of plugin.TableTargets, or nil if it is absent or invalid.
+func tableTargets(spec *option.Spec, block *conf.Node) *conf.Node {
+	f := block.Get(plugin.TableTargets)
+	if f == nil || f.Value.Kind != conf.Object || spec.Find(plugin.TableTargets) == nil {
+		return nil
+	}
+	return f.Value
+}
+
+// unknownTargets warns of the entries of plugin.TableTargets that name none of the tables.
+func unknownTargets(spec *option.Spec, block *conf.Node, tables []*record.Schema) (warnings conf.Diagnostics) {
+	targets := tableTargets(spec, block)
+	if targets == nil {
+		return nil
+	}
+	positions := positionsOf(tables)
+	for _, entry := range targets.Fields {
+		if _, found := positions[entry.Key]; !found {
+			message := fmt.Sprintf("no table %q reaches this sink", entry.Key)
+			warnings.Add(conf.Diagnostic{Code: "CFG-013", Pos: entry.KeyPos, Warning: true, Message: message})
+		}
+	}
+	return warnings
+}
