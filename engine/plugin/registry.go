@@ -26,7 +26,7 @@ func RegisterTransform(f *TransformFactory) {
 // RegisterSink registers a sink under its spec's name. Call it from init.
 func RegisterSink(f *SinkFactory) {
 	addLimitOptions(f.Spec)
-	addTableTargets(f)
+	addTableTargets(f.Spec)
 	register(sinks, "sink", f.Spec, f)
 }
 

@@ -1,6 +1,8 @@
 package plugin
 
 import (
+	"slices"
+
 	"seikan/engine/jobfile/change"
 	"seikan/engine/jobfile/option"
 )
@@ -14,25 +16,29 @@ var targetKeys = []string{"table", "path", "index", "collection", "topic", "key"
 // TargetKey returns the option of a sink that TableTargets replaces, or "" if the sink has none.
 func TargetKey(spec *option.Spec) string {
 	for _, key := range targetKeys {
-		if o := spec.Find(key); o != nil && o.Key == key && o.Group != option.Connection && !o.Sensitive && !o.Excluded {
+		if o := spec.Find(key); o != nil && o.Key == key && o.Main && (o.Group == option.Table || o.PerJob) {
 			return key
 		}
 	}
 	return ""
 }
 
-// addTableTargets adds TableTargets to the spec of a sink that can write several tables. The planner applies the option.
-func addTableTargets(f *SinkFactory) {
-	key := TargetKey(f.Spec)
-	if key == "" || !f.MultiTable || f.Spec.Find(TableTargets) != nil {
+// addTableTargets adds TableTargets to the spec of a sink. The planner applies the option. It is in the group of the option that
+// it replaces, so that it cannot send rows elsewhere with secrets that the user has not entered.
+func addTableTargets(spec *option.Spec) {
+	key := TargetKey(spec)
+	if key == "" || spec.Find(TableTargets) != nil {
 		return
 	}
-	f.Spec.Options = f.Spec.With([]option.Option{{
-		Key:     TableTargets,
-		Type:    option.Map,
-		Group:   option.Table,
-		Since:   "0.3.0",
-		Defines: change.Nothing,
-		Doc:     "Values of `" + key + "` for single tables, by the names that `seikan check` prints for these tables.",
-	}}).Options
+	replaced := spec.Find(key)
+	spec.Options = append(slices.Clip(spec.Options), option.Option{
+		Key:          TableTargets,
+		Type:         option.Map,
+		Group:        replaced.Group,
+		PerJob:       replaced.PerJob,
+		Placeholders: replaced.Placeholders,
+		Since:        "0.3.0",
+		Defines:      change.Nothing,
+		Doc:          "Values of `" + key + "` for single tables, by the names that `seikan check` prints for these tables.",
+	})
 }

@@ -30,8 +30,8 @@ type DraftRequest struct {
 // Draft is a job file that has the requested choices.
 type Draft struct {
 	JobFile
-	// KeptRows says what happens to an existing row that the job writes again: overwritten (by its key; tables without a key get the
-	// row twice), merged (the target has both rows until it merges them in the background) or added (the target has both rows).
+	// KeptRows says what happens to an existing row that the job writes again: overwritten (by its key, if the table has one),
+	// merged (ClickHouse may show both rows until it merges them, unless a query has FINAL) or added (the target has both rows).
 	KeptRows string `json:"kept_rows,omitempty"`
 }
 
@@ -85,7 +85,7 @@ func (a *API) draftJob(c *Call) error {
 		return err
 	}
 	if request.Base != nil {
-		return &Problem{Status: http.StatusUnprocessableEntity, Code: "editor_only", Detail: "Only the editor can change this job file."}
+		return a.rewriteJob(c, request.Guided, *request.Base)
 	}
 	g := request.Guided
 	return a.atConnections(c, []string{g.Source, g.Target}, func(ctx context.Context, places []jobgen.Endpoint) (any, error) {
@@ -93,22 +93,13 @@ func (a *API) draftJob(c *Call) error {
 			g.Compatible = admit(ctx, []option.Addition{jobgen.TypesOption()}) != nil
 		}
 		text, err := g.Text(ctx, places[0], places[1])
-		return Draft{JobFile: JobFile{Text: text, Format: "hocon"}}, err
+		return Draft{JobFile: JobFile{Text: text, Format: "hocon"}, KeptRows: places[1].KeptRows()}, err
 	})
-}
-
-func (a *API) readChoices(c *Call) error {
-	var file JobFile
-	if err := c.strictBody(&file); err != nil {
-		return err
-	}
-	return c.answer(jobgen.Reopened{Reason: "Only the editor can change this job file."})
 }
 
 // atConnections answers with what do finds at some connections, and keeps their secrets out of its error.
 func (a *API) atConnections(c *Call, names []string, do func(context.Context, []jobgen.Endpoint) (any, error)) error {
-	control, err := a.control()
-	if err != nil {
+	if _, err := a.control(); err != nil {
 		return err
 	}
 	ctx, done, err := a.try(c.ctx())
@@ -117,25 +108,55 @@ func (a *API) atConnections(c *Call, names []string, do func(context.Context, []
 	}
 	defer done()
 	places := make([]jobgen.Endpoint, len(names))
-	blocks := &conf.Node{Kind: conf.List}
+	finder := &placeFinder{api: a, ctx: ctx}
 	for i, name := range names {
-		if place, is := jobgen.Uploaded(name, control.Plugins()); is && i == 0 {
-			places[i] = place
-			continue
+		find := finder.connection
+		if i == 0 {
+			find = finder.place
 		}
-		spec, values, err := control.Services().Connections.Find(ctx, name)
-		if err != nil {
-			return refused(err)
+		if places[i], err = find(name); err != nil {
+			return err
 		}
-		if places[i], err = jobgen.NamedEndpoint(name, spec, values, ""); err != nil {
-			return badParameter("%s", sentenceOf(err))
-		}
-		blocks.Items = append(blocks.Items, values.Clone())
-		blocks.Items[len(blocks.Items)-1].Put("plugin_name", spec.Name)
 	}
 	out, err := do(ctx, places)
 	if err != nil {
-		return &Problem{Status: http.StatusUnprocessableEntity, Code: "invalid_job", Detail: whyNot(ctx, err, conf.ObjectOf("source", blocks))}
+		return finder.problem(err)
 	}
 	return c.answer(out)
+}
+
+// placeFinder looks up the connections of one request, and knows their secrets.
+type placeFinder struct {
+	api    *API
+	ctx    context.Context
+	blocks []*conf.Node
+}
+
+// place returns an uploaded file or a connection.
+func (f *placeFinder) place(name string) (jobgen.Endpoint, error) {
+	if place, is := jobgen.Uploaded(name, f.api.b.Control().Plugins()); is {
+		return place, nil
+	}
+	return f.connection(name)
+}
+
+func (f *placeFinder) connection(name string) (jobgen.Endpoint, error) {
+	spec, values, err := f.api.b.Control().Services().Connections.Find(f.ctx, name)
+	if err != nil {
+		return jobgen.Endpoint{}, refused(err)
+	}
+	block := values.Clone()
+	block.Put("plugin_name", spec.Name)
+	f.blocks = append(f.blocks, block)
+	place, err := jobgen.NamedEndpoint(name, spec, values, "")
+	if err != nil {
+		return place, badParameter("%s", sentenceOf(err))
+	}
+	return place, nil
+}
+
+// problem returns the answer for an error at the connections, without their secrets.
+func (f *placeFinder) problem(err error) *Problem {
+	secrets := conf.ObjectOf("source", &conf.Node{Kind: conf.List, Items: f.blocks})
+	return &Problem{Status: http.StatusUnprocessableEntity, Code: "invalid_job", Detail: whyNot(f.ctx, err, secrets)}
 }

@@ -17,7 +17,9 @@ type scanner struct {
 	unclear int // the first place where a value is joined from containers or appended to, or -1
 }
 
-func isComment(text string) bool { return strings.HasPrefix(text, "#") || strings.HasPrefix(text, "//") }
+func isComment(text string) bool {
+	return strings.HasPrefix(text, "#") || strings.HasPrefix(text, "//")
+}
 
 func (s *scanner) rest() string { return s.text[s.at:] }
 
@@ -112,7 +114,9 @@ func (s *scanner) key() string {
 	return key
 }
 
-func (s *scanner) endsValue() bool { return s.at == len(s.text) || s.isAt("\n,}]") || isComment(s.rest()) }
+func (s *scanner) endsValue() bool {
+	return s.at == len(s.text) || s.isAt("\n,}]") || isComment(s.rest())
+}
 
 func (s *scanner) value(of *span) {
 	of.valueStart = s.at

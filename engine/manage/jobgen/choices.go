@@ -94,7 +94,7 @@ func (c Choices) resolve(tables []*record.Schema) ([]chosenTable, error) {
 		delete(unknown, t.Path.Quoted())
 	}
 	if len(unknown) > 0 {
-		return nil, usage("columns: table %s is not among those that are copied", slices.Min(slices.Collect(maps.Keys(unknown))))
+		return nil, usage("table %s is not among those that are copied", slices.Min(slices.Collect(maps.Keys(unknown))))
 	}
 	for _, m := range c.Masks {
 		if err := eachMatch(out, "--mask", m.Name, func(t *chosenTable, column string) { t.Masks[column] = m.Rule }); err != nil {
@@ -188,6 +188,9 @@ func (t chosenTable) check() error {
 	if len(t.Include) > 0 && len(t.Exclude) > 0 {
 		return errors.New("list either the included or the excluded columns")
 	}
+	if t.Overlap < 0 {
+		return errors.New("the overlap cannot be negative")
+	}
 	if _, masked := t.Masks[t.Cursor]; masked {
 		return fmt.Errorf("column %s cannot be both masked and the cursor, because the job stores its greatest value", t.Cursor)
 	}
@@ -240,12 +243,13 @@ func (t chosenTable) query() string { return "SELECT * FROM dual WHERE " + t.Whe
 var choiceSteps = []struct {
 	plugin  string
 	options func(chosenTable) *conf.Node
+	read    func(*TableChoice, *conf.Node) bool // the reverse of options; false if no choice stands for the options
 }{
-	{"Convert", chosenTable.convertOptions},
-	{"Sql", chosenTable.sqlOptions},
-	{"Mask", chosenTable.maskOptions},
-	{"Filter", chosenTable.filterOptions},
-	{"FieldRename", chosenTable.renameOptions},
+	{"Convert", chosenTable.convertOptions, (*TableChoice).readConvert},
+	{"Sql", chosenTable.sqlOptions, (*TableChoice).readSQL},
+	{"Mask", chosenTable.maskOptions, (*TableChoice).readMask},
+	{"Filter", chosenTable.filterOptions, (*TableChoice).readFilter},
+	{"FieldRename", chosenTable.renameOptions, (*TableChoice).readRename},
 }
 
 func (t chosenTable) convertOptions() *conf.Node {

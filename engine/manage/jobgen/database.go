@@ -37,6 +37,7 @@ type Database struct {
 	Within          string        // in an Ungrouped target, the name of the only one of Names, or the prefix of several
 
 	chosen []chosenTable // see Choose
+	naming naming        // of the tables in the target
 }
 
 // IsDatabase reports whether the place is a database without one of its tables.
@@ -145,13 +146,22 @@ const (
 
 // Text returns the job file.
 func (d Database) Text() ([]byte, error) {
+	root, err := d.tree()
+	if err != nil {
+		return nil, err
+	}
+	return conf.Format(root), nil
+}
+
+// tree returns the contents of the job file. It connects nowhere.
+func (d Database) tree() (*conf.Node, error) {
 	for _, p := range []Endpoint{d.From, d.To} {
 		if t := p.server(); t != nil && t.Product.MySQLProtocol() && t.Database == "" {
 			return nil, errors.New("the MySQL URL names no database; expected mysql://HOST/DATABASE")
 		}
 	}
 	if d.Follow {
-		return d.followText()
+		return d.followTree()
 	}
 	env := conf.ObjectOf("job.name", d.Name, "job.mode", "BATCH")
 	sink, err := d.batchSink(env)
@@ -169,8 +179,8 @@ func (d Database) Text() ([]byte, error) {
 	return d.jobFile(env, section("source", name, source), sink), nil
 }
 
-// jobFile returns the text of the job from its sections.
-func (d Database) jobFile(env *conf.Node, source, sink *conf.Field) []byte {
+// jobFile returns the job from its sections.
+func (d Database) jobFile(env *conf.Node, source, sink *conf.Field) *conf.Node {
 	sections := []*conf.Field{conf.Entry("env", env), source}
 	steps := append(d.Types.steps(), stepsByTable(d.chosen, d.pathInJob)...)
 	if len(steps) > 0 {
@@ -179,7 +189,7 @@ func (d Database) jobFile(env *conf.Node, source, sink *conf.Field) []byte {
 	if len(steps) > 1 {
 		chain("tables", slices.Concat(source.Value.Items, steps, sink.Value.Items))
 	}
-	return formatFields(append(sections, sink)...)
+	return &conf.Node{Kind: conf.Object, Fields: append(sections, sink)}
 }
 
 // batchSink returns the sink section of a copy that does not follow changes, and adds what that sink needs to env.
@@ -205,7 +215,7 @@ func (d Database) batchSink(env *conf.Node) (*conf.Field, error) {
 // folderSink returns the sink section that writes each table to its own folder.
 func (d Database) folderSink() (*conf.Field, error) {
 	folder := d.To
-	folder.Path = filepath.Join(d.To.Path, "${table_full_name}") + "/"
+	folder.Path = d.folderOf(d.naming.apply("${table_full_name}"))
 	block, err := folder.sinkBlock(plugin.WriteRequest{Replace: d.Replace, Evolve: d.Evolve, Format: d.Format})
 	if err != nil {
 		return nil, err
@@ -214,8 +224,11 @@ func (d Database) folderSink() (*conf.Field, error) {
 	if !d.Replace && !d.To.sets("data_save_mode") {
 		block.Put("data_save_mode", "ERROR_WHEN_DATA_EXISTS")
 	}
+	d.addOwnTargets(block, func(_ record.TablePath, name string) string { return d.folderOf(name) })
 	return section("sink", d.To.Scheme.Plugin, block), nil
 }
+
+func (d Database) folderOf(table string) string { return filepath.Join(d.To.Path, table) + "/" }
 
 var wildcards = strings.NewReplacer(`\*`, ".*", `\?`, ".")
 
@@ -297,7 +310,9 @@ func (d Database) targetName(table string) string {
 	return d.Within + "_" + table
 }
 
-func (d Database) databaseSink(table string) (*conf.Field, error) {
+// databaseSink returns the sink section for tables whose usual name has some placeholders.
+func (d Database) databaseSink(usual string) (*conf.Field, error) {
+	table := d.naming.apply(usual)
 	if d.To.URL == "" {
 		r := plugin.WriteRequest{Table: d.targetName(table), Replace: d.Replace, Evolve: d.Evolve, Repeatable: true}
 		r.Mirror, r.Confirmed = d.mirrors(), d.Confirmed
@@ -306,6 +321,9 @@ func (d Database) databaseSink(table string) (*conf.Field, error) {
 		if err != nil {
 			return nil, err
 		}
+		d.addOwnTargets(block, func(_ record.TablePath, name string) string {
+			return strings.Replace(textOf(block, d.To.targetKey()), r.Table, name, 1) // Redis appends the key
+		})
 		return section("sink", d.To.Scheme.Plugin, block), nil
 	}
 	mode := "UPSERT_DATA"
@@ -316,6 +334,7 @@ func (d Database) databaseSink(table string) (*conf.Field, error) {
 	if d.Evolve {
 		block.Put("evolve_schema", true)
 	}
+	d.addOwnTargets(block, func(path record.TablePath, name string) string { return d.naming.schemaOf(usual, path) + name })
 	return section("sink", "Jdbc", d.To.block(block)), nil
 }
 

@@ -112,8 +112,16 @@ func (t chosenTable) readOptions() (options []*conf.Field) {
 	if len(t.Key) > 0 {
 		options = append(options, conf.Entry("primary_keys", t.Key))
 	}
+	return append(options, t.cursorOptions()...)
+}
+
+// cursorOptions returns the options with which a Jdbc source reads only the changed rows of the table.
+func (t chosenTable) cursorOptions() (options []*conf.Field) {
 	if t.Cursor != "" {
 		options = append(options, conf.Entry("incremental_column", t.Cursor))
+	}
+	if t.Cursor != "" && t.Overlap != 0 {
+		options = append(options, conf.Entry("incremental_overlap", t.Overlap))
 	}
 	return options
 }

@@ -44,8 +44,8 @@ func (d Database) Slot() string {
 	return fmt.Sprintf("seikan_copy_%.6x", sha256.Sum256([]byte(d.Name)))
 }
 
-// followText returns the job file of a copy that follows changes. Its tables, and their names in the target, are those of a plain copy.
-func (d Database) followText() ([]byte, error) {
+// followTree is tree for a copy that follows changes. Its tables, and their names in the target, are those of a plain copy.
+func (d Database) followTree() (*conf.Node, error) {
 	if d.From.Scheme.ReadTables != nil {
 		if !d.To.StoresTables() {
 			return nil, errFollowToFolder
@@ -141,7 +141,7 @@ func (d Database) mirrors() bool {
 }
 
 // followJob returns the job file that keeps the target's tables, whose name has placeholders, in sync with a source.
-func (d Database) followJob(plugin string, source *conf.Node, table string) ([]byte, error) {
+func (d Database) followJob(plugin string, source *conf.Node, table string) (*conf.Node, error) {
 	env := conf.ObjectOf("job.name", d.Name, "job.mode", "STREAMING", "mirror", true)
 	if !strings.HasPrefix(d.To.URL, sqlite) {
 		env.Fields = append(env.Fields, conf.Entry("parallelism", databaseReaders))

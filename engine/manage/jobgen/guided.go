@@ -1,6 +1,7 @@
 package jobgen
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,6 +12,7 @@ import (
 	"seikan/engine/foundation/schemachange"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/savemode"
 )
 
 // Guided is a copy between two named connections, as the console's New job describes it.
@@ -46,34 +48,50 @@ func Uploaded(path string, job plugin.Job) (Endpoint, bool) {
 	return p, strings.HasPrefix(path, plugin.UploadPrefix) && !strings.ContainsAny(path, "*?")
 }
 
+// The values of Guided.Existing.
+const (
+	keepRows    = "keep"
+	replaceRows = "replace"
+	stopAtRows  = "stop"
+)
+
 func (g Guided) env() (env []*conf.Field) {
 	if !g.Compatible {
 		env = append(env, conf.Entry(TypesKey, NativeTypes))
 	}
-	if !g.Compatible && (g.Follow || g.Scheduled) {
-		env = append(env, conf.Entry(schemachange.Key, string(schemachange.Ask)))
+	if g.SchemaChanges != "" {
+		env = append(env, conf.Entry(schemachange.Key, g.SchemaChanges))
 	}
 	if g.MaxRejected != 0 {
-		env = append(env, conf.Entry("dirty.max-count", g.MaxRejected), conf.Entry("dirty.keep-all", true))
+		env = append(env, conf.Entry(maxRejectedKey, g.MaxRejected), conf.Entry("dirty.keep-all", true))
 	}
 	return env
 }
 
-// Text returns the job file, which has no secrets. from and to are the NamedPlaces of the connections. It may read a sample.
+// Text returns the job file, which has no secrets. from and to are the NamedEndpoints of the connections. It may read a sample.
 func (g Guided) Text(ctx context.Context, from, to Endpoint) (string, error) {
-	switch {
-	case len(g.Tables) == 0 && from.readUpload == nil:
-		return "", errors.New("choose at least one table")
-	case !slices.Contains([]string{"", "keep", "replace", "stop"}, g.Existing):
-		return "", errors.New("existing: expected keep, replace or stop")
-	case to.hasFiles() && path.Clean("/"+g.Within) == "/":
-		return "", errors.New("name a folder in the target")
-	case g.Existing == "stop" && Choices{ByTable: g.Columns}.hasCursors():
-		return "", errors.New("an incremental copy adds rows to those of its earlier runs, so it must keep existing rows")
-	case g.Existing == "stop" && !to.hasSaveModes():
-		return "", fmt.Errorf("a %s target cannot be checked for existing rows", to.Scheme.Plugin)
-	case g.Existing == "stop":
-		to.Settings = []*conf.Field{conf.Entry("data_save_mode", "ERROR_WHEN_DATA_EXISTS")}
+	if g.SchemaChanges == "" && !g.Compatible && (g.Follow || g.Scheduled) {
+		g.SchemaChanges = string(schemachange.Ask)
+	}
+	if err := g.check(from, to); err != nil {
+		return "", withoutFlags(err)
+	}
+	write := g.oneTableText
+	copiesOne := to.Scheme.Ungrouped && len(g.Tables) == 1 && !g.Follow
+	if from.IsDatabase() && to.TakesTables() && !copiesOne {
+		write = g.databaseText
+	}
+	text, err := write(ctx, from, to)
+	if err != nil {
+		return "", withoutFlags(err)
+	}
+	return WithConnections(text, from, to)
+}
+
+// withSettings returns the places with the options that the choices set directly.
+func (g Guided) withSettings(from, to Endpoint) (_, _ Endpoint) {
+	if g.Existing == stopAtRows {
+		to.Settings = []*conf.Field{conf.Entry(saveModeKey, savemode.ErrorIfData)}
 	}
 	if to.hasFiles() {
 		to.Path = path.Clean("/"+g.Within) + "/"
@@ -81,79 +99,107 @@ func (g Guided) Text(ctx context.Context, from, to Endpoint) (string, error) {
 	if g.Encoding != "" {
 		from.Settings = append(from.Settings, conf.Entry("encoding", g.Encoding))
 	}
-	write := g.oneTable
-	copiesOne := to.Scheme.Ungrouped && len(g.Tables) == 1 && !g.Follow
-	if from.IsDatabase() && to.TakesTables() && !copiesOne {
-		write = g.database
+	if g.Delimiter != "" {
+		from.Settings = append(from.Settings, conf.Entry("field_delimiter", g.Delimiter))
 	}
-	text, err := write(ctx, from, to)
-	if err != nil {
-		return "", err
-	}
-	return WithConnections(text, from, to)
+	return from, to
 }
 
-func (p Endpoint) hasSaveModes() bool {
-	spec := plugin.FindSpec("sink", p.Scheme.Plugin)
-	return spec != nil && spec.Find("data_save_mode") != nil
-}
-
-func (g Guided) database(ctx context.Context, from, to Endpoint) ([]byte, error) {
+// database returns the copy of several tables, without the choices of their columns.
+func (g Guided) database(from, to Endpoint) Database {
+	from, to = g.withSettings(from, to)
 	d := Database{
 		Name:        g.Name,
 		From:        from,
 		To:          to,
 		Names:       g.Tables,
-		Replace:     g.Existing == "replace",
+		Replace:     g.Existing == replaceRows,
 		Constraints: true,
 		Follow:      g.Follow,
 		Format:      g.Format,
 		Env:         g.env(),
+		naming:      naming{pattern: g.TableNames},
 	}
 	if g.Follow && !d.Replace {
 		d.Env = append(d.Env, conf.Entry("mirror", false)) // it would delete the rows that the source lacks
 	}
 	switch {
-	case to.hasFiles() && g.Existing != "stop" && !d.Replace:
-		d.To.Settings = []*conf.Field{conf.Entry("data_save_mode", "APPEND_DATA")}
+	case to.hasFiles() && g.Existing != stopAtRows && !d.Replace:
+		d.To.Settings = []*conf.Field{conf.Entry(saveModeKey, savemode.AppendData)}
 	case to.Scheme.Ungrouped:
 		d.Within = g.Within
-	case d.keepsSchemas() && g.Within != "":
-		d.To.Settings = append(d.To.Settings, conf.Entry("table", g.Within+".${table_name}"))
-	case to.IsDatabase() && from.Same(ctx, to):
-		return nil, errors.New("the source and the target are the same database; choose another target or schema")
+	case d.keepsSchemas():
+		d.naming.schema = g.Within
 	}
-	if _, err := d.Choose(ctx, Choices{ByTable: g.Columns}); err != nil {
+	return d
+}
+
+func (g Guided) databaseText(ctx context.Context, from, to Endpoint) ([]byte, error) {
+	d := g.database(from, to)
+	if !to.Scheme.Ungrouped && d.naming.schema == "" && to.IsDatabase() && from.Same(ctx, to) {
+		return nil, errSameDatabase
+	}
+	byPath := map[string]TableChoice{}
+	for name, choice := range g.Columns {
+		if slices.Contains(g.Tables, name) {
+			name = d.pathOf(name).Quoted()
+		}
+		byPath[name] = choice
+	}
+	if _, err := d.Choose(ctx, Choices{ByTable: byPath}); err != nil {
 		return nil, err
 	}
 	if _, err := d.Check(ctx); err != nil {
 		return nil, err
 	}
-	return d.Text()
+	root, err := d.tree()
+	if err != nil {
+		return nil, err
+	}
+	return conf.Format(root), d.checkTargets(root.Get("sink").Value.Items[0])
 }
 
-func (g Guided) oneTable(ctx context.Context, from, to Endpoint) ([]byte, error) {
+var errSameDatabase = errors.New("the source and the target are the same database; choose another target or schema")
+
+// oneTable returns the copy of a single table, topic or path.
+func (g Guided) oneTable(from, to Endpoint) (Copy, error) {
 	for name := range g.Columns {
 		if len(g.Columns) > 1 || from.readUpload == nil && !slices.Contains(g.Tables, name) {
-			return nil, fmt.Errorf("columns: table %s is not the one that is copied", name)
+			return Copy{}, fmt.Errorf("table %s is not the one that is copied", name)
 		}
 	}
+	from, to = g.withSettings(from, to)
 	switch {
 	case len(g.Tables) > 1:
-		return nil, errors.New("a job between these systems copies one table; choose one")
+		return Copy{}, errors.New("a job between these systems copies one table; choose one")
 	case g.Follow:
-		return nil, errors.New("change data capture requires a database as both source and target")
+		return Copy{}, errors.New("change data capture requires a database as both source and target")
 	case from.readUpload != nil:
 	case from.hasFiles():
 		from.Path = path.Clean("/" + g.Tables[0])
 	default:
 		from.Table = g.Tables[0]
 	}
-	if !to.hasFiles() {
-		to.Table = g.Within
-	}
-	request := plugin.WriteRequest{Replace: g.Existing == "replace", Format: g.Format}
+	request := plugin.WriteRequest{Replace: g.Existing == replaceRows, Format: g.Format}
 	c := Copy{Name: g.Name, From: from, To: to, Env: g.env(), WriteRequest: request, Choices: Choices{ByTable: g.Columns}}
+	own := c.onlyChoice().Target
+	patterned := ""
+	if isOwnPattern(g.TableNames) {
+		patterned = strings.ReplaceAll(g.TableNames, tableName, from.Name())
+	}
+	if to.hasFiles() {
+		c.To.Path = path.Join(to.Path, cmp.Or(own, patterned)) + "/"
+	} else {
+		c.To.Table = cmp.Or(own, g.Within, patterned)
+	}
+	return c, nil
+}
+
+func (g Guided) oneTableText(ctx context.Context, from, to Endpoint) ([]byte, error) {
+	c, err := g.oneTable(from, to)
+	if err != nil {
+		return nil, err
+	}
 	j, err := c.Print(ctx)
 	if err != nil {
 		return nil, err

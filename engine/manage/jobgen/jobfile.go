@@ -26,9 +26,7 @@ func (c Copy) write(j *Job, printed bool) error {
 	if c.Snapshot && first.Plugin == "Jdbc" {
 		preferSnapshot(source)
 	}
-	if first.chosen.Cursor != "" {
-		source.Put("incremental_column", first.chosen.Cursor)
-	}
+	apply(source, first.chosen.cursorOptions())
 	c.To.Settings = c.moveSettingsToSink(source, first.Format)
 	j.Notes = append(j.Notes, notes...)
 	if printed {

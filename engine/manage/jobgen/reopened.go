@@ -5,7 +5,7 @@ type Reopened struct {
 	Job    *Guided `json:"job,omitempty"`    // absent if only the editor can change the file
 	Reason string  `json:"reason,omitempty"` // why Job is absent
 	// Locked lists the fields of Job, by their JSON names, that only the editor can change in this file. A field of the entries
-	// of columns, such as cursor, is locked for all tables.
+	// of columns, such as cursor, is locked for all tables; target means that field, and not the connection.
 	Locked []string `json:"locked,omitempty"`
 	// Custom lists what the choices cannot express, in the order of the file. An edit keeps these parts as they are.
 	Custom []CustomPart `json:"custom,omitempty"`

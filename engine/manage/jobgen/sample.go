@@ -42,7 +42,7 @@ func (p Endpoint) SampleJob(ctx context.Context, job plugin.Job, table string, c
 		return "", nil, err
 	}
 	env := conf.ObjectOf("job.mode", "BATCH", TypesKey, NativeTypes)
-	text := d.jobFile(env, section("source", reader, source), section("sink", "Console", conf.ObjectOf()))
+	text := conf.Format(d.jobFile(env, section("source", reader, source), section("sink", "Console", conf.ObjectOf())))
 	file, err := WithConnections(text, p, Endpoint{})
 	return file, nil, err
 }
