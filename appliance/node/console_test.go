@@ -268,7 +268,7 @@ func TestTheConsoleAPIIsAsDocumented(t *testing.T) {
 		"POST /alerts/rules":               {{"/alerts/rules", `{"name":"late","kind":"lag"}`, 204}},
 		"DELETE /alerts/rules/{name}":      {{"/alerts/rules/late", "", 204}},
 		"GET /connections/{name}/catalog":  {{"/connections/shop/catalog", "", 200}, {"/connections/none/catalog", "", 404}},
-		"POST /editor/choices":             {{"/editor/choices", `{"text":"env {","format":"hocon"}`, 200}},
+		"POST /editor/choices":             {{"/editor/choices", `{"text":"env {","format":"hocon"}`, 200}, {"/editor/choices", `{"format":"x"}`, 400}},
 		"POST /editor/draft":               {{"/editor/draft", `{"name":"a","source":"shop","target":"shop","tables":[]}`, 422}},
 		"POST /editor/readiness":           {{"/editor/readiness", `{"text":"env {","format":"hocon"}`, 422}},
 		"POST /uploads/sample":             {{"/uploads/sample", `{"path":"shop"}`, 400}},

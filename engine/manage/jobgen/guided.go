@@ -74,7 +74,7 @@ func (g Guided) Text(ctx context.Context, from, to Endpoint) (string, error) {
 		g.SchemaChanges = string(schemachange.Ask)
 	}
 	if err := g.check(from, to); err != nil {
-		return "", withoutFlags(err)
+		return "", forWizard(err)
 	}
 	write := g.oneTableText
 	copiesOne := to.Scheme.Ungrouped && len(g.Tables) == 1 && !g.Follow
@@ -83,7 +83,7 @@ func (g Guided) Text(ctx context.Context, from, to Endpoint) (string, error) {
 	}
 	text, err := write(ctx, from, to)
 	if err != nil {
-		return "", withoutFlags(err)
+		return "", forWizard(err)
 	}
 	return WithConnections(text, from, to)
 }

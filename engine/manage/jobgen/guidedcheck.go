@@ -88,9 +88,9 @@ var (
 	flagWords     = strings.NewReplacer("--follow", "change data capture", "--key", "a key", "--format", "a format")
 )
 
-// withoutFlags words an error of a copy for the users of the console.
-func withoutFlags(err error) error {
-	text := flagWords.Replace(commandAdvice.ReplaceAllString(err.Error(), ""))
+// forWizard words an error of a copy for the users of the console.
+func forWizard(err error) error {
+	text := flagWords.Replace(commandAdvice.ReplaceAllString(WithoutFlags(err.Error()), ""))
 	if text == err.Error() {
 		return err
 	}

@@ -80,7 +80,7 @@ func open(text string, places Places) (*openFile, error) {
 	f.readTransforms()
 	f.readSink()
 	if f.generated, err = f.generate(f.choices, f.from, f.to); err != nil {
-		return nil, EditorOnly{withoutFlags(err)}
+		return nil, EditorOnly{forWizard(err)}
 	}
 	if !strings.EqualFold(textOf(f.source, nameKey), textOf(f.generated.source, nameKey)) {
 		return nil, otherPlugin(f.source)

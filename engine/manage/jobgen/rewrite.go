@@ -35,7 +35,7 @@ func (g Guided) Rewrite(text string, places Places) (string, error) {
 		err = f.checkChange(g, to, next)
 	}
 	if err != nil {
-		return "", withoutFlags(err)
+		return "", forWizard(err)
 	}
 	if next.equal(f.generated) {
 		return text, nil
