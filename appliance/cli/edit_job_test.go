@@ -9,12 +9,16 @@ import (
 	"strings"
 	"testing"
 
+	_ "seikan/engine/connector/localfile"
 	"seikan/engine/jobfile/change"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/job"
 	"seikan/engine/manage/jobgen"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
+	_ "seikan/engine/transform/fieldrename"
+	_ "seikan/engine/transform/filter"
+	_ "seikan/engine/transform/sql"
 )
 
 // wizard drafts and edits jobs between the SQLite databases shop and new, and the folders of a bench.
