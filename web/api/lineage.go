@@ -2,6 +2,7 @@ package api
 
 import (
 	"cmp"
+	"context"
 	"database/sql"
 	"slices"
 	"strings"
@@ -11,19 +12,24 @@ import (
 
 // ListLineage lists the tables that jobs read and write.
 var ListLineage = Operation{Summary: "Lists the tables, topics and paths that jobs read or write, problems first.", Answer: Lineage{}, Do: (*API).lineage,
-	Query: append([]Parameter{{"q", "Part of the name of a table, its system or its connection."}}, paging...)}
+	Query: append([]Parameter{{"q", "Part of the name of a table, its system or its connection."}, {"show", "`written` or `read`."},
+		{"connection", "Only the tables of this connection."}, {"name", "Only the tables with exactly this name."},
+		{"system", "Only the tables of exactly this system."}}, paging...)}
 
 // Lineage is a page of tables.
 type Lineage struct {
-	Tables []LineageTable `json:"tables"`
-	Total  int            `json:"total"`
-	Next   string         `json:"next"`
+	Tables      []LineageTable `json:"tables"`
+	Total       int            `json:"total"`
+	Next        string         `json:"next"`
+	Counts      map[string]int `json:"counts"`      // of all, written and read, among the tables that match every filter but show
+	Connections []string       `json:"connections"` // to choose from as filters
 }
 
 // LineageTable is a table, topic or path with the jobs on both sides.
 type LineageTable struct {
 	Name        string       `json:"name"`
 	System      string       `json:"system"` // its address, or else the connector
+	Plugin      string       `json:"plugin"`
 	Connection  string       `json:"connection,omitempty"`
 	LastWriteMS int64        `json:"last_write_ms,omitempty"` // by any job
 	Writers     []LineageJob `json:"writers"`
@@ -35,22 +41,76 @@ type LineageJob struct {
 	JobID string   `json:"job_id"` // of its last run
 	Name  string   `json:"job_name"`
 	State JobState `json:"state"`
-	Table string   `json:"table"` // on its other side
+	// Table is on the job's other side, as are System, Plugin and Connection.
+	Table       string `json:"table"`
+	System      string `json:"system"`
+	Plugin      string `json:"plugin"`
+	Connection  string `json:"connection,omitempty"`
+	LastWriteMS int64  `json:"last_write_ms,omitempty"` // by this job, to its target
 }
 
+// towards returns the job with a table as its other side.
+func (j LineageJob) towards(t LineageTable) LineageJob {
+	j.Table, j.System = t.Name, t.System
+	j.Plugin, j.Connection = t.Plugin, t.Connection
+	return j
+}
+
+// place puts the tables whose writer has failed first, and those that are only read last.
 func (t LineageTable) place() rowCursor {
-	p := rowCursor{Sort: "name", Text: t.Name, ID: t.System}
-	if !slices.ContainsFunc(t.Writers, func(j LineageJob) bool { return j.State == JobFailed }) {
-		p.N = 1
+	failed := slices.ContainsFunc(t.Writers, func(j LineageJob) bool { return j.State == JobFailed })
+	rank := slices.Index([]bool{failed, t.in("written"), true}, true)
+	return rowCursor{Sort: "name", N: float64(rank), Text: t.Name, ID: t.System}
+}
+
+func (t LineageTable) in(group string) bool {
+	switch group {
+	case "written":
+		return len(t.Writers) > 0
+	case "read":
+		return len(t.Readers) > 0
 	}
-	return p
+	return true
 }
 
 func (a *API) lineage(c *Call) error {
-	page, err := pageOf(c, "name")
-	if err != nil {
+	page, pageErr := pageOf(c, "name")
+	show, showErr := oneOf(c, "show", "written", "read")
+	all, err := a.readLineage(c.ctx())
+	if err = cmp.Or(pageErr, showErr, err); err != nil {
 		return err
 	}
+	q := strings.ToLower(c.QueryParam("q"))
+	has := func(parameter, value string) bool { return cmp.Or(c.QueryParam(parameter), value) == value }
+	out := Lineage{Counts: map[string]int{}, Connections: []string{}}
+	var found []LineageTable
+	for _, t := range all {
+		if t.Connection != "" && !slices.Contains(out.Connections, t.Connection) {
+			out.Connections = append(out.Connections, t.Connection)
+		}
+		chosen := has("connection", t.Connection) && has("name", t.Name) && has("system", t.System)
+		if !chosen || !strings.Contains(strings.ToLower(t.Name+"\n"+t.System+"\n"+t.Connection), q) {
+			continue
+		}
+		for _, group := range []string{"all", "written", "read"} {
+			if t.in(group) {
+				out.Counts[group]++
+			}
+		}
+		if t.in(show) {
+			found = append(found, t)
+		}
+	}
+	slices.Sort(out.Connections)
+	slices.SortFunc(found, func(a, b LineageTable) int { return a.place().compare(b.place()) })
+	out.Total = len(found)
+	found, out.Next = cut(found, page, LineageTable.place)
+	out.Tables = append([]LineageTable{}, found...)
+	return c.answer(out)
+}
+
+// readLineage returns the tables of each job's last planned run.
+func (a *API) readLineage(ctx context.Context) ([]LineageTable, error) {
 	all, index := []LineageTable{}, map[[2]string]int{}
 	find := func(t LineageTable) *LineageTable {
 		key := [2]string{t.System, t.Name}
@@ -63,25 +123,24 @@ func (a *API) lineage(c *Call) error {
 		found.LastWriteMS = max(found.LastWriteMS, t.LastWriteMS)
 		return found
 	}
-	if err := a.query(c.ctx(), func(r *sql.Rows) error {
+	err := a.query(ctx, func(r *sql.Rows) error {
 		var source, target LineageTable
-		var id, name, status string
-		err := r.Scan(&id, &name, &status, &source.System, &source.Connection, &source.Name, &target.System, &target.Connection, &target.Name, &target.LastWriteMS)
+		var job LineageJob
+		var status string
+		err := r.Scan(&job.JobID, &job.Name, &status, &source.System, &source.Plugin, &source.Connection, &source.Name,
+			&target.System, &target.Plugin, &target.Connection, &target.Name, &target.LastWriteMS)
+		job.State = stateOf(state.Status(status))
+		job.LastWriteMS = target.LastWriteMS
 		read := find(source)
-		read.Readers = append(read.Readers, LineageJob{id, name, stateOf(state.Status(status)), target.Name})
+		read.Readers = append(read.Readers, job.towards(target))
 		written := find(target)
-		written.Writers = append(written.Writers, LineageJob{id, name, stateOf(state.Status(status)), source.Name})
+		written.Writers = append(written.Writers, job.towards(source))
 		return err
-	}, `SELECT r.job_id, r.job_name, r.status, COALESCE(nullif(source_system, ''), source_plugin), source_connection, source_table,
-		COALESCE(nullif(target_system, ''), target_plugin), target_connection, target_table, COALESCE(last_write_ms, 0) FROM lineage l
-		CROSS JOIN job_runs r ON r.run_id = (SELECT run_id FROM job_runs WHERE job_key = l.job_key ORDER BY submitted_ms DESC LIMIT 1) ORDER BY r.submitted_ms DESC`); err != nil {
-		return err
-	}
-	q := strings.ToLower(c.QueryParam("q"))
-	all = slices.DeleteFunc(all, func(t LineageTable) bool {
-		return t.Name == "" || !strings.Contains(strings.ToLower(t.Name+"\n"+t.System+"\n"+t.Connection), q)
-	})
-	slices.SortFunc(all, func(a, b LineageTable) int { return a.place().compare(b.place()) })
-	part, next := cut(all, page, LineageTable.place)
-	return c.answer(Lineage{append([]LineageTable{}, part...), len(all), next})
+	}, `SELECT r.job_id, r.job_name, r.status,
+		COALESCE(nullif(source_system, ''), source_plugin), source_plugin, source_connection, source_table,
+		COALESCE(nullif(target_system, ''), target_plugin), target_plugin, target_connection, target_table, COALESCE(last_write_ms, 0)
+		FROM lineage l
+		CROSS JOIN job_runs r ON r.run_id = (SELECT run_id FROM job_runs WHERE job_key = l.job_key ORDER BY submitted_ms DESC LIMIT 1)
+		ORDER BY r.submitted_ms DESC`)
+	return slices.DeleteFunc(all, func(t LineageTable) bool { return t.Name == "" }), err
 }

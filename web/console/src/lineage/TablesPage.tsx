@@ -1,3 +1,5 @@
+import './lineage.css'
+
 import { useCallback, useMemo } from 'react'
 import { Link } from 'react-router'
 
@@ -5,27 +7,31 @@ import type { LineageJob, LineageTable } from '../api/client'
 import { useGet } from '../api/queries'
 import { Empty, Failure } from '../components/Blank'
 import { useFilters } from '../components/filters'
+import { NewJobButton } from '../components/NewJobButton'
 import { type Column, Table } from '../components/Table'
-import { Time } from '../components/Time'
+import { useFormat } from '../i18n/format'
 import { SearchField } from '../job/SearchField'
 import { Page } from '../shell/Page'
+import { SystemOf, WriteTime } from './parts'
 import { useText } from './text'
+
+const groups = ['all', 'written', 'read'] as const
+const none = <span className="faint">–</span>
+
+const pathOf = ({ name, system }: LineageTable) => `/tables/lineage?${new URLSearchParams({ name, system })}`
+const given = (filters: Record<string, string>) => Object.fromEntries(Object.entries(filters).filter(([, value]) => value))
 
 export function Component() {
   const t = useText()
-  const [{ q, cursor }, change] = useFilters(['q', 'cursor'])
-  const search = useCallback((text: string) => change({ q: text, cursor: '' }), [change])
-  const { data, error, refetch } = useGet('/tables', { params: { query: { q, limit: '100', ...(cursor && { cursor }) } } }, { every: 5000 })
-  const columns = useMemo(
-    (): Column<LineageTable>[] => [
-      { id: 'table', title: t('table'), className: 'refusal', cell: table => <b translate="no">{table.name}</b> },
-      { id: 'system', title: t('system'), className: 'wide dim refusal', cell: table => <span title={table.system}>{table.connection ?? table.system}</span> },
-      { id: 'writers', title: t('writers'), className: 'refusal', cell: table => <Jobs jobs={table.writers} direction="from" /> },
-      { id: 'readers', title: t('readers'), className: 'refusal', cell: table => <Jobs jobs={table.readers} direction="to" /> },
-      { id: 'written', title: t('lastWrite'), className: 'wide dim nowrap', cell: table => (table.last_write_ms ? <Time ms={table.last_write_ms} /> : '–') },
-    ],
-    [t],
-  )
+  const format = useFormat()
+  const columns = useColumns()
+  const [filters, change] = useFilters(['q', 'show', 'connection', 'cursor'])
+  const search = useCallback((q: string) => change({ q, cursor: '' }), [change])
+  const { data, error, refetch } = useGet('/tables', { params: { query: { ...given(filters), limit: '100' } } }, { every: 5000 })
+  const linkTo = (changes: Partial<typeof filters>) => ({
+    search: new URLSearchParams(given({ ...filters, cursor: '', ...changes })).toString(),
+  })
+  const connections = [...new Set([...(data?.connections ?? []), filters.connection])].filter(Boolean)
   return (
     <Page title={t('title')}>
       <div className="head">
@@ -33,43 +39,127 @@ export function Component() {
           <h1>{t('title')}</h1>
           <p>{t('hint')}</p>
         </div>
-        <SearchField label={t('search')} value={q} search={search} />
+      </div>
+      <div className="filters lineage-filters">
+        <nav className="pills" aria-label={t('show')}>
+          {groups.map(group => (
+            <Link
+              key={group}
+              to={linkTo({ show: group === 'all' ? '' : group })}
+              replace
+              aria-current={(filters.show || 'all') === group || undefined}
+            >
+              <span>{t(group)}</span>
+              {data && <b>{format.number(data.counts[group] ?? 0)}</b>}
+            </Link>
+          ))}
+        </nav>
+        <SearchField label={t('search')} value={filters.q} search={search} />
+        <select
+          className="input auto"
+          aria-label={t('system')}
+          value={filters.connection}
+          onChange={e => change({ connection: e.target.value, cursor: '' })}
+        >
+          <option value="">{t('anyConnection')}</option>
+          {connections.map(name => (
+            <option key={name}>{name}</option>
+          ))}
+        </select>
       </div>
       {error && !data ? (
         <Failure title={t('loadFailed')} error={error} retry={() => void refetch()} />
       ) : (
-        <Table label={t('title')} columns={columns} rows={data?.tables} id={table => `${table.system} ${table.name}`} empty={<Empty title={t('none')} />} />
+        <Table
+          className="lineage-tables"
+          label={t('title')}
+          columns={columns}
+          rows={data?.tables}
+          id={pathOf}
+          empty={<NoTables text={filters.q} narrowed={!!(filters.show || filters.connection)} />}
+        />
       )}
-      <div className="row">
-        {cursor && <Link to={{ search: new URLSearchParams({ q }).toString() }}>{t('firstPage')}</Link>}
-        {data?.next && <Link to={{ search: new URLSearchParams({ q, cursor: data.next }).toString() }}>{t('nextPage')}</Link>}
-      </div>
+      {data && (data.next || filters.cursor) && (
+        <div className="pager">
+          <span>{t('shownOf', { shown: data.tables.length, total: data.total })}</span>
+          {filters.cursor && (
+            <Link className="btn small" to={linkTo({})}>
+              {t('firstPage')}
+            </Link>
+          )}
+          {data.next && (
+            <Link className="btn small" to={linkTo({ cursor: data.next })}>
+              {t('nextPage')}
+            </Link>
+          )}
+        </div>
+      )}
     </Page>
   )
 }
 
-const shown = 2
-
-function Jobs({ jobs, direction }: { jobs: readonly LineageJob[]; direction: 'from' | 'to' }) {
+function useColumns(): Column<LineageTable>[] {
   const t = useText()
-  const lines = jobs.map(({ job_id, job_name, state, table }, i) => (
-    <div key={i} style={{ paddingBlock: 3 }}>
-      <Link className="name" to={`/jobs/${job_id}#report`} translate="no">
-        {job_name}
+  return useMemo(() => {
+    const name = (table: LineageTable) => (
+      <Link className="name" to={pathOf(table)} translate="no">
+        {table.name}
       </Link>
-      {state === 'failed' && <span className="subline failed">{t('failed')}</span>}
-      {table && <span className="subline dim">{t(direction, { table })}</span>}
-    </div>
-  ))
+    )
+    return [
+      { id: 'table', title: t('table'), cell: name },
+      { id: 'system', title: t('system'), cell: table => <SystemOf table={table} /> },
+      { id: 'writers', title: t('writers'), className: 'wide', cell: table => <Jobs table={table} jobs={table.writers} direction="from" /> },
+      { id: 'readers', title: t('readers'), className: 'wide2', cell: table => <Jobs table={table} jobs={table.readers} direction="to" /> },
+      { id: 'written', title: t('lastWrite'), className: 'dim', cell: table => <LastWrite table={table} /> },
+    ]
+  }, [t])
+}
+
+/** The job with the newest run, and a link to the others. */
+function Jobs({ table, jobs, direction }: { table: LineageTable; jobs: readonly LineageJob[]; direction: 'from' | 'to' }) {
+  const t = useText()
+  const [first] = jobs
+  if (!first) return none
+  const others = new Set(jobs.map(job => job.job_id)).size - 1
+  const otherSide = first.table && t(direction, { table: first.table })
   return (
     <>
-      {lines.length ? lines.slice(0, shown) : '–'}
-      {lines.length > shown && (
-        <details>
-          <summary>{t('others', { count: lines.length - shown })}</summary>
-          {lines.slice(shown)}
-        </details>
+      <Link className="lineage-job" to={`/jobs/${first.job_id}#report`} translate="no" title={otherSide}>
+        {first.job_name}
+      </Link>{' '}
+      <span className="sr">{otherSide}</span>{' '}
+      {others > 0 && (
+        <Link className="dim" to={pathOf(table)}>
+          {t('andMore', { count: others })}
+        </Link>
       )}
     </>
+  )
+}
+
+function LastWrite({ table: { last_write_ms: ms, writers } }: { table: LineageTable }) {
+  const t = useText()
+  const time = !!ms && <WriteTime ms={ms} />
+  if (!writers.some(job => job.state === 'failed')) return time || none
+  return <span className="failed">{time ? t.rich('writeThenFailure', { time }) : t('runFailed')}</span>
+}
+
+/** Why the list is empty. narrowed: a filter besides the text is set. */
+function NoTables({ text, narrowed }: { text: string; narrowed: boolean }) {
+  const t = useText()
+  const unused = text ? t('noneNamed', { text }) : t('none')
+  return (
+    <Empty title={narrowed ? t('noMatches') : unused}>
+      <p>{t('noneHint')}</p>
+      <div className="row">
+        {(text || narrowed) && (
+          <Link className="btn" to="/tables" replace>
+            {t('clear')}
+          </Link>
+        )}
+        <NewJobButton />
+      </div>
+    </Empty>
   )
 }

@@ -1,3 +1,6 @@
 import type { RouteObject } from 'react-router'
 
-export const routes: RouteObject[] = [{ path: 'tables', lazy: () => import('./TablesPage') }]
+export const routes: RouteObject[] = [
+  { path: 'tables', lazy: () => import('./TablesPage') },
+  { path: 'tables/lineage', lazy: () => import('./TablePage') },
+]
