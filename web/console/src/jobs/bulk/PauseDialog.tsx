@@ -32,7 +32,14 @@ export function PauseDialog({ names: selected, close }: { names: readonly string
     { id: 'effect', title: t('whatHappens'), cell: job => <Effect job={job} /> },
   ]
   return (
-    <FormDialog title={t('pauseTitle', { count })} close={close} send={send} action={t('pauseDo', { count })} keep={t('keepRunning')}>
+    <FormDialog
+      title={t('pauseTitle', { count })}
+      close={close}
+      send={send}
+      action={t('pauseDo', { count })}
+      keep={t('keepRunning')}
+      broad
+    >
       {error ? (
         <Refusal error={error.message} />
       ) : (
