@@ -5,7 +5,7 @@ import { fits, isAccessible, readsWell, worksByKeyboard } from './checks'
 import { addConnection, type Database, seikan, uniqueName } from './postgres'
 
 const open = useBrowser()
-const leapDay = '0 2 29 2 *'
+const inHalfAYear = `0 2 1 ${((new Date().getMonth() + 6) % 12) + 1} *`
 
 const table = (name: string, rows: number) =>
   `CREATE TABLE ${name} (id int PRIMARY KEY); INSERT INTO ${name} SELECT generate_series(1, ${rows});`
@@ -39,10 +39,10 @@ test('a job is found by label and connection, jobs are run and paused together, 
   const warehouse = addConnection('warehouse')
   const lake = addConnection('lake')
   const stores = uniqueName('stores')
-  const orders = await save('orders', copy(shop, warehouse, 'orders'), { schedule: leapDay, labels: [stores] })
+  const orders = await save('orders', copy(shop, warehouse, 'orders'), { schedule: inHalfAYear, labels: [stores] })
   const items = await save('items', copy(shop, lake, 'items'), { labels: [stores] })
   const stock = await save('stock', follow(shop, warehouse, 'stock'), { trigger: 'continuous', labels: [stores] })
-  const unlabeled = await save('unlabeled', copy(shop, lake, 'orders'), { schedule: leapDay })
+  const unlabeled = await save('unlabeled', copy(shop, lake, 'orders'), { schedule: inHalfAYear })
   const { page, errors } = await open()
   const list = page.getByRole('region', { name: 'Jobs', exact: true })
   const names = async () => (await list.locator('.name').allInnerTexts()).sort()
@@ -76,7 +76,7 @@ test('a job is found by label and connection, jobs are run and paused together, 
   await press('Pause…')
   const dialog = page.getByRole('dialog', { name: 'Pause 2 jobs?' })
   await dialog.getByRole('row').filter({ hasText: stock }).getByText('Stops with a savepoint').waitFor()
-  await dialog.getByText(`Skipped, started manually: ${items}.`).waitFor()
+  await dialog.getByText(`Skipped, manual trigger: ${items}.`).waitFor()
   await isAccessible(page)
   await press('Pause 2 jobs')
   for (const name of [orders, stock]) await row(name).getByText('Paused', { exact: true }).waitFor()
@@ -90,8 +90,9 @@ test('a job is found by label and connection, jobs are run and paused together, 
   await row(stock).getByText(stores).waitFor()
   expect(warehouse.psql('SELECT count(*) FROM stock'), 'while the job is paused').toBe('3')
   await press('Resume')
-  await notice(`2 jobs resumed. Skipped, started manually: ${items}.`)
+  await notice(`2 jobs resumed. Skipped, manual trigger: ${items}.`)
   await expect.poll(() => warehouse.query('SELECT count(*) FROM stock')).toBe('4')
+  await row(stock).getByText('Running', { exact: true }).waitFor()
   await press('Clear selection')
   await page.setViewportSize({ width: 390, height: 844 })
   await page.getByRole('navigation', { name: 'Pages' }).getByRole('link', { name: 'Alerts' }).waitFor()
@@ -113,5 +114,12 @@ test('a job is found by label and connection, jobs are run and paused together, 
   }
   await expect.poll(() => volume(stock), { interval: 500 }).toBe(warehouse.psql('SELECT count(*) FROM stock'))
   await expect.poll(() => volume(orders), { interval: 500 }).toBe(warehouse.psql('SELECT count(*) FROM orders'))
+
+  await page.getByRole('link', { name: 'Tables', exact: true }).click()
+  await page.getByRole('heading', { level: 1, name: 'Tables' }).waitFor()
+  await page.getByRole('combobox', { name: 'Connection' }).selectOption(lake.name)
+  await page.getByRole('row').filter({ hasText: lake.name }).getByRole('link', { name: 'public.items' }).click()
+  await page.getByRole('group', { name: 'Written by' }).getByRole('link', { name: items }).getByText(shop.name).waitFor()
+  await isAccessible(page)
   expect(errors).toEqual([])
 })

@@ -29,7 +29,7 @@ export function useColumns(): Column<Job>[] {
   return useMemo(
     () => [
       { id: 'pick', title: '', head: <PickAll />, className: 'pick', width: 32, bone: 15, cell: job => <PickRun job={job} /> },
-      { id: 'status', title: t('state'), className: 'st', width: 120, sort: true, bone: 72, cell: job => <Status state={job.state} /> },
+      { id: 'status', title: t('state'), className: 'st', width: 112, sort: true, bone: 72, cell: job => <Status state={job.state} /> },
       {
         id: 'name',
         title: t('job'),
@@ -41,12 +41,12 @@ export function useColumns(): Column<Job>[] {
           </Link>
         ),
       },
-      { id: 'plugins', title: t('route'), className: 'wide pl', width: 250, bone: 150, cell: job => <Route job={job} /> },
+      { id: 'plugins', title: t('route'), className: 'wide pl', width: 232, bone: 150, cell: job => <Route job={job} /> },
       {
         id: 'rate',
         title: t('rowsPerS'),
         className: 'right rt',
-        width: 172,
+        width: 156,
         bone: 100,
         cell: job =>
           job.sink_rows_per_s != null && (
@@ -57,7 +57,7 @@ export function useColumns(): Column<Job>[] {
       },
       { id: 'rows', title: t('rowsWritten'), className: 'right wide', width: 100, sort: 'down', bone: 56, cell: job => <span title={format.number(job.sink_rows)}>{format.compact(job.sink_rows)}</span> },
       { id: 'progress', title: t('progress'), className: 'pr', cell: job => <Progress job={job} /> },
-      { id: 'started', title: t('started'), className: 'dim wide', width: 126, sort: 'down', bone: 44, cell: job => job.started_ms != null && <Time ms={job.started_ms} /> },
+      { id: 'started', title: t('started'), className: 'dim wide', width: 112, sort: 'down', bone: 44, cell: job => job.started_ms != null && <Time ms={job.started_ms} /> },
       { id: 'user', title: t('userHead'), className: 'dim wide3', width: 96, bone: 40, cell: job => <span translate="no">{job.submitted_by}</span> },
       { id: 'duration', title: t('duration'), className: 'right dim wide du', width: 96, sort: 'down', bone: 48, cell: job => <Duration job={job} format={format} /> },
     ],

@@ -55,6 +55,7 @@ export default {
   failedOf: 'Last runs: {{failed}} of {{runs}} failed',
   freshness: 'Lag or last success',
   ago: '{{time}} ago',
+  tomorrow: 'Tomorrow {{time}}',
   nextStart: 'Next start',
   active: 'Active',
   saveAsk: 'Save…',

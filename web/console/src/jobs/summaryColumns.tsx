@@ -7,6 +7,9 @@ import { Route } from '../components/Route'
 import { Stalled, Status } from '../components/Status'
 import type { Column } from '../components/Table'
 import { Age, Time } from '../components/Time'
+import { useFormat } from '../i18n/format'
+import { useNow } from '../i18n/now'
+import { daysBetween } from '../saved/calendar'
 import { ActiveSwitch } from '../saved/Controls'
 import { editorPath, savedPath } from '../saved/saved'
 import { TriggerText } from '../saved/Trigger'
@@ -30,7 +33,7 @@ export function useSummaryColumns(): Column<JobSummary>[] {
       </span>
     )
     const pick = (job: JobSummary) => <Pick id={idOf(job)} label={t('select', { job: job.name })} />
-    const nextStart = ({ saved }: JobSummary) => (saved?.next_start_ms ? <Time ms={saved.next_start_ms} /> : none)
+    const nextStart = ({ saved }: JobSummary) => (saved?.next_start_ms ? <NextStart ms={saved.next_start_ms} /> : none)
     return [
       { id: 'pick', title: '', head: <PickAll />, className: 'pick', bone: 15, cell: pick },
       { id: 'status', title: t('state'), head: sorted, className: 'st', cell: job => <SummaryStatus job={job} /> },
@@ -100,8 +103,16 @@ function RemarkLine({ remark }: { remark: Remark }) {
 function Freshness({ job: { saved, last, last_success_ms: success } }: { job: JobSummary }) {
   const t = useText()
   if (last?.state === 'running' && last.job_mode === 'STREAMING') return <Progress job={last} />
-  if (saved?.paused && last?.state === 'savepoint' && last.finished_ms) return t.rich('pausedAgo', { time: <Age since={last.finished_ms} /> })
+  const pausedAt = saved?.paused && last?.state === 'savepoint' && last.finished_ms
+  if (pausedAt) return t.rich('pausedAgo', { time: <Age since={pausedAt} /> })
   return success ? t.rich('ago', { time: <Age since={success} /> }) : none
+}
+
+function NextStart({ ms }: { ms: number }) {
+  const t = useText()
+  const format = useFormat()
+  if (daysBetween(useNow(), ms) !== 1) return <Time ms={ms} />
+  return <span title={format.exact(ms)}>{t('tomorrow', { time: format.clock(ms) })}</span>
 }
 
 /** The switch of a saved job, or the way to save one that was only submitted. */

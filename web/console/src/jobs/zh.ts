@@ -56,6 +56,7 @@ export default {
   failedOf: '最近 {{runs}} 次运行中有 {{failed}} 次失败',
   freshness: '延迟或最近成功',
   ago: '{{time}}前',
+  tomorrow: '明天 {{time}}',
   nextStart: '下次运行',
   active: '启用',
   saveAsk: '保存…',

@@ -19,8 +19,7 @@ interface Props {
 async function addLabel({ name, saved }: JobSummary, label: string): Promise<Skipped | undefined> {
   if (!saved) return { name, reason: '', code: 'not_saved' }
   try {
-    // A label must not restart a job whose newest version waits for the next start.
-    await api.POST('/saved-jobs', { body: { name, labels: [...(saved.labels ?? []), label], apply: 'later' } })
+    await api.POST('/saved-jobs', { body: { name, labels: [...(saved.labels ?? []), label] } })
     return undefined
   } catch (failed) {
     return { name, reason: (failed as Error).message }

@@ -7,6 +7,7 @@ import { alwaysNew, useGet } from '../../api/queries'
 import { FormDialog, Refusal } from '../../components/FormDialog'
 import { type Column, Table } from '../../components/Table'
 import { useFormat } from '../../i18n/format'
+import { useCalendar } from '../../saved/calendar'
 import { actOnJobs, useReport } from './actOnJobs'
 import { bySkipCode } from './skipped'
 import { useText } from './text'
@@ -63,12 +64,13 @@ export function PauseDialog({ names: selected, close }: { names: readonly string
 function Effect({ job }: { job: SavedJob }) {
   const t = useText()
   const format = useFormat()
+  const calendar = useCalendar()
   const all = useGet('/saved-jobs').data ?? []
   const followers = all.filter(other => other.after === job.name && !other.paused).map(other => other.name)
   const continuous = job.trigger === 'continuous'
   const remarks = [
     continuous && t('sourceRetains'),
-    job.next_start_ms && t('nextSkipped', { time: format.time(job.next_start_ms) }),
+    job.next_start_ms && t('nextSkipped', { time: calendar.start(job.next_start_ms) }),
     followers.length > 0 && t('followersWait', { count: followers.length, jobs: format.list(followers) }),
   ].filter(Boolean)
   return (
