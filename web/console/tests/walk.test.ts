@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process'
 import type { Page } from 'playwright-core'
 import { expect, test } from 'vitest'
 
-import { plain, settled, useBrowser } from './browser'
+import { plain, replaceJobFile, settled, useBrowser } from './browser'
 import { folder, startFresh } from './cluster'
 import { readGuide } from './guide'
 import { shot, shots } from './shots'
@@ -43,8 +43,7 @@ test('a new user creates the admin, builds a job, finds out why it fails, fixes 
     await shot(page, 'first-visit')
     used.push('Open a job file')
     await page.getByRole('link', { name: 'Open a job file' }).click()
-    await page.getByRole('textbox', { name: 'Job file' }).press('Control+a')
-    await page.keyboard.insertText(outline)
+    await replaceJobFile(page, outline)
     await choose('Form', 'tab')
     const parts = page.getByRole('navigation', { name: 'Parts of the job' })
     await parts.getByRole('button', { name: 'LocalFile Source' }).click()
@@ -71,6 +70,8 @@ test('a new user creates the admin, builds a job, finds out why it fails, fixes 
       await previous.waitFor({ state: 'detached' })
       await status('Failed')
     } while (!(await page.getByRole('button', { name: 'Restore job…' }).count()))
+    used.push('Problems')
+    await page.getByRole('tab', { name: 'Problems' }).click()
     await page.getByRole('heading', { name: /^"n\/a" is not a valid Decimal/ }).waitFor()
     await page.getByText(/tuesday.csv, line 4, column "price"$/).waitFor()
     await settled(page)
