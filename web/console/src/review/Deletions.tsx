@@ -5,6 +5,7 @@ import type { ReactNode } from 'react'
 
 import { FormDialog } from '../components/FormDialog'
 import { Effect, useFirst } from './parts'
+import { toggled } from './plan'
 import { useText } from './text'
 
 /** Data in a target that is deleted only if the user asks for it. */
@@ -30,7 +31,7 @@ export function Deletions({ deletions, target, chosen, choose }: Props) {
   const t = useText()
   const [shown, more] = useFirst(deletions)
   if (!deletions.length) return null
-  const toggle = (id: string) => choose(chosen.includes(id) ? chosen.filter(other => other !== id) : [...chosen, id])
+  const toggle = (id: string) => choose(toggled(chosen, id))
   return (
     <section className="section deletions">
       <header>

@@ -29,8 +29,9 @@ export const PlanTable = memo(function PlanTable({ tables, streaming }: { tables
   const rowOf = (table: TableChange) => {
     const kind = table.change as keyof typeof looks
     const rows = isCopied(table) ? rowsOf(table) : undefined
+    const key = `${table.pipeline} ${table.table}`
     return (
-      <ChangeRow key={`${table.pipeline} ${table.table}`} look={looks[kind]} change={t(kind)} subject={short(table.table)} rows={rows}>
+      <ChangeRow key={key} look={looks[kind]} change={t(kind)} subject={short(table.table)} rows={rows}>
         <TableEffect table={table} streaming={streaming} />
       </ChangeRow>
     )

@@ -22,10 +22,11 @@ export function problemsOf({ check, refusal = '' }: Trial): Partial<JobProblem>[
 export function Problems({ trial }: { trial: Trial }) {
   const t = useText()
   const [shown, more] = useFirst(problemsOf(trial))
+  const placeOf = (line: number | undefined) => <span>{line ? t('line', { line }) : t('wholeJob')}</span>
   return (
     <ChangeTable subject={t('where')} more={more}>
       {shown.map(({ line, message, expected, fix, help }, i) => (
-        <ChangeRow key={i} look={look} change={t('cannotRun')} subject={<span>{line ? t('line', { line }) : t('wholeJob')}</span>}>
+        <ChangeRow key={i} look={look} change={t('cannotRun')} subject={placeOf(line)}>
           {message}
           {fix && <Detail>{expected}</Detail>}
           {help && <Detail>{help}</Detail>}

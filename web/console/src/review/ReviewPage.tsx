@@ -75,9 +75,10 @@ function Review({ proposal }: { proposal: Proposal }) {
   const isFirstPage = useLocation().key === 'default'
   const { name, restores } = proposal
   const back = () => void (isFirstPage ? navigate(savedPath(name)) : navigate(-1))
+  const subject = restores ? t('restoring', { job: name, version: restores }) : t('changing', { job: name })
   const header = (
     <>
-      <span className="dim clip">{restores ? t('restoring', { job: name, version: restores }) : t('changing', { job: name })}</span>
+      <span className="dim clip">{subject}</span>
       <ViewDiff {...proposal} />
     </>
   )

@@ -12,7 +12,7 @@ import { RoleButton } from '../components/RoleButton'
 import { ChangeRow, ChangeTable } from './ChangeTable'
 import { ConfirmDeletions, DeletesData, type Deletion, Deletions } from './Deletions'
 import { Columns, Effect, PlanColumns, useFirst, Warning } from './parts'
-import { shortener } from './plan'
+import { shortener, toggled } from './plan'
 import { approvalsOf, droppedBy, inScope, type SchemaChange } from './schema'
 import { SchemaRow } from './SchemaRow'
 import { useText } from './text'
@@ -47,7 +47,11 @@ export function SchemaDecision({ job, changes, outdated, showNewChanges }: Props
 
   const deletionOf = (change: SchemaChange): Deletion => ({
     id: change.id,
-    title: t.rich('dropColumns', { count: droppedBy(change).length, columns: <Columns names={droppedBy(change)} />, table: short(change.table) }),
+    title: t.rich('dropColumns', {
+      count: droppedBy(change).length,
+      columns: <Columns names={droppedBy(change)} />,
+      table: short(change.table),
+    }),
     ifKept: t(change.needs_drop ? 'needsDrop' : 'keptStale'),
     ifDeleted: t('valuesDeleted'),
     warns: change.needs_drop,
@@ -71,7 +75,7 @@ export function SchemaDecision({ job, changes, outdated, showNewChanges }: Props
   }
   const approve = () => decide(approvals, t('schemaApproved'))
   const ignore = () => decide({ ignore: waiting }, t('schemaIgnored'))
-  const toggleRevived = (id: string) => setRevived(revived.includes(id) ? revived.filter(other => other !== id) : [...revived, id])
+  const toggleRevived = (id: string) => setRevived(toggled(revived, id))
 
   const back = (
     <>
@@ -146,13 +150,14 @@ function UnchangedRow({ job, changed }: { job: JobDetails; changed: number }) {
 function Consequences({ job, applied, waiting }: { job: JobDetails; applied: SchemaChange[]; waiting: number }) {
   const t = useText()
   const follows = job.job_mode === 'STREAMING' && !job.finished_ms
+  const when = follows ? 'alteredNow' : 'alteredLater'
   const copied = applied.filter(change => change.copies_again).length
   return (
     <>
       <h2>{t('whenYouApply')}</h2>
       <ul className="effects">
         {applied.length === 0 && <Effect icon={InfoIcon}>{t('nothingToApply')}</Effect>}
-        {applied.length > 0 && <Effect icon={CheckIcon}>{t(follows ? 'alteredNow' : 'alteredLater', { count: applied.length })}</Effect>}
+        {applied.length > 0 && <Effect icon={CheckIcon}>{t(when, { count: applied.length })}</Effect>}
         {copied > 0 && <Effect icon={ClockIcon}>{t('copiedAgain', { count: copied })}</Effect>}
       </ul>
       {waiting > 0 && (

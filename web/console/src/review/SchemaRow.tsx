@@ -41,6 +41,7 @@ export function SchemaRow(props: Props) {
   const { change, name, revived, toggleRevived } = props
   const kind = kindOf(props)
   const exposes = change.masked && change.steps.some(step => step.kind === 'added' || step.kind === 'renamed')
+  const dropEffect = change.erases_dropped ? 'erases' : 'getsNull'
   const copies = change.copies_again && kind !== 'ignored'
   return (
     <ChangeRow look={looks[kind]} change={t(kind)} subject={name} rows={copies ? t('allRows') : undefined}>
@@ -54,7 +55,7 @@ export function SchemaRow(props: Props) {
           })}
         </div>
       ))}
-      {droppedBy(change).length > 0 && <Detail warns={change.erases_dropped}>{t(change.erases_dropped ? 'erases' : 'getsNull')}</Detail>}
+      {droppedBy(change).length > 0 && <Detail warns={change.erases_dropped}>{t(dropEffect)}</Detail>}
       {change.blocked && !isApproved(change) && <Detail warns>{t('blocked')}</Detail>}
       {exposes && <Detail warns>{t('exposes')}</Detail>}
       {change.leaves_gaps && <Detail warns>{t('leavesGaps')}</Detail>}

@@ -13,8 +13,9 @@ export function Overtaken({ trial: { job }, version }: { trial: Trial; version: 
   const t = useText()
   const format = useFormat()
   if (!job || job.version === version) return null
+  const title = t('overtaken', { version: job.version, time: format.time(job.saved_ms), user: job.saved_by || '–' })
   return (
-    <Warning icon={HistoryIcon} title={t('overtaken', { version: job.version, time: format.time(job.saved_ms), user: job.saved_by || '–' })}>
+    <Warning icon={HistoryIcon} title={title}>
       <p>{t('overtakenHint')}</p>
     </Warning>
   )

@@ -18,6 +18,7 @@ export function WhenYouSave({ trial }: { trial: Trial }) {
   const version = result?.new_version ?? job?.version ?? 1
   const { rows, unknown } = rowsToCopy(plan?.tables ?? [])
   const remasked = (plan?.tables ?? []).filter(table => table.masked_columns && table.change === 'copied_again')
+  const unmasked = remasked.flatMap(table => table.targets)
   const replaced = check?.plan?.vertices.flatMap(vertex => vertex.deletes ?? []) ?? []
   const list = (names: string[]) => {
     if (names.length <= listed) return format.list(names)
@@ -31,9 +32,7 @@ export function WhenYouSave({ trial }: { trial: Trial }) {
         {request.apply === 'start_over' && <Effect icon={TriangleAlertIcon}>{t('startOverEffect')}</Effect>}
         {rows > 0 && <Effect icon={ClockIcon}>{t('rowsCopied', { rows: format.axis(rows) })}</Effect>}
         {unknown > 0 && <Effect icon={ClockIcon}>{t('unknownCopied', { count: unknown })}</Effect>}
-        {remasked.length > 0 && (
-          <Effect icon={TriangleAlertIcon}>{t('unmaskedUntil', { targets: list(remasked.flatMap(table => table.targets)) })}</Effect>
-        )}
+        {unmasked.length > 0 && <Effect icon={TriangleAlertIcon}>{t('unmaskedUntil', { targets: list(unmasked) })}</Effect>}
         {replaced.length > 0 && <Effect icon={XIcon}>{t('runsDelete', { targets: list(replaced) })}</Effect>}
         {plan?.returns_to_version && (
           <Effect icon={RotateCcwIcon}>{t('fallsBack', { version, previous: plan.returns_to_version })}</Effect>
@@ -53,6 +52,8 @@ function Start({ trial: { job, request, result }, version }: { trial: Trial; ver
   }
   if (result?.starts) return <Effect icon={PlayIcon}>{t('starts', { version })}</Effect>
   if (!result?.new_version && job?.last_version === version) return <Effect icon={CheckIcon}>{t('sameFile', { version })}</Effect>
-  if (result?.next_start_ms) return <Effect icon={ClockIcon}>{t('nextRunAt', { version, time: format.time(result.next_start_ms) })}</Effect>
+  if (result?.next_start_ms) {
+    return <Effect icon={ClockIcon}>{t('nextRunAt', { version, time: format.time(result.next_start_ms) })}</Effect>
+  }
   return <Effect icon={ClockIcon}>{t('nextRun', { version })}</Effect>
 }

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 
-import { type ChangePlan, deletionsOf, divide, type Offer, offersOf, requestOf, rowsToCopy, shortener, type TableChange } from './plan'
+import type { ChangePlan, Offer, TableChange } from './plan'
+import { deletionsOf, divide, offersOf, requestOf, rowsToCopy, shortener } from './plan'
 import { approvalsOf, inScope, type SchemaChange } from './schema'
 
 const table = (name: string, change: string, more: Partial<TableChange> = {}): TableChange => {
@@ -18,7 +19,8 @@ test('a save without a chosen deletion withdraws those of an earlier save', () =
 })
 
 test('the rows that a mirror deletes anyway are not offered as a choice', () => {
-  const plan = planOf([table('a', 'copied_again', { mirror_deletes: true })], [offer('rows', 'a'), offer('column', 'a'), offer('rows', 'b')])
+  const mirrored = table('a', 'copied_again', { mirror_deletes: true })
+  const plan = planOf([mirrored], [offer('rows', 'a'), offer('column', 'a'), offer('rows', 'b')])
   expect(offersOf(plan).map(({ id }) => id)).toEqual(['column:a', 'rows:b'])
 })
 
@@ -43,7 +45,8 @@ test.each([
 })
 
 test('a request leaves the date to each start, and restores a version by its number', () => {
-  const proposal = { name: 'a', version: 2, file: { text: 'x', format: 'hocon', variables: { run_date: '2020-01-01', region: 'eu' } } }
+  const file = { text: 'x', format: 'hocon', variables: { run_date: '2020-01-01', region: 'eu' } }
+  const proposal = { name: 'a', version: 2, file }
   expect(requestOf(proposal).variables).toEqual({ region: 'eu' })
   expect(requestOf({ ...proposal, restores: 1 })).toEqual({ name: 'a', restore_version: 1 })
 })

@@ -24,8 +24,9 @@ export function isRunning(job: Pick<SavedJob, 'last_status'> | undefined): boole
 /** The part of a request that names a proposal's file and settings. */
 export function requestOf({ name, file, settings, restores }: Proposal): SavedRequest {
   if (restores) return { name, restore_version: restores }
-  const fixed = Object.entries(file.variables ?? {}).filter(([variable]) => !/^run_(date|time)$/.test(variable)) // each start sets these
-  return { ...settings, name, text: file.text, format: file.format, based_on: file.based_on, variables: Object.fromEntries(fixed) }
+  const isSetByEachStart = (variable: string) => variable === 'run_date' || variable === 'run_time'
+  const variables = Object.fromEntries(Object.entries(file.variables ?? {}).filter(([variable]) => !isSetByEachStart(variable)))
+  return { ...settings, name, text: file.text, format: file.format, based_on: file.based_on, variables }
 }
 
 /** The deletions of a request. If the user has chosen none, those of an earlier save must not remain. */
@@ -72,4 +73,9 @@ export function shortener(names: readonly string[]): (name: string) => string {
   const [prefix] = /^[^.]+\./.exec(names[0] ?? '') ?? []
   if (!prefix || !names.every(name => name.startsWith(prefix) && name.includes('.', prefix.length))) return name => name
   return name => name.slice(prefix.length)
+}
+
+/** A selection with an ID added, or removed if it has the ID. */
+export function toggled(ids: readonly string[], id: string): string[] {
+  return ids.includes(id) ? ids.filter(other => other !== id) : [...ids, id]
 }

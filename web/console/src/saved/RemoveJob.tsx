@@ -47,9 +47,10 @@ export function RemoveJob({ job, close }: { job: SavedDetails; close: () => void
     const pending = after.some(holding => holding.outcome === 'pending')
     const kept = after.find(holding => isSlot(holding) && holding.outcome === 'kept')
     const freed = after.find(holding => isSlot(holding) && holding.outcome === 'released')
-    if (kept) notifyUntilClosed(t('deletedSlotKept', { job: job.name, server: kept.server ?? '', statement: kept.statement ?? '' }))
+    const values = { job: job.name, server: (kept ?? freed)?.server ?? '' }
+    if (kept) notifyUntilClosed(t('deletedSlotKept', { ...values, statement: kept.statement ?? '' }))
     else if (pending) notify(t('deletedPending', { job: job.name }))
-    else if (freed) notify(t('deletedFreed', { job: job.name, size: format.bytes(freed.bytes ?? 0), server: freed.server ?? '' }))
+    else if (freed) notify(t('deletedFreed', { ...values, size: format.bytes(freed.bytes ?? 0) }))
     else notify(t('jobDeleted', { job: job.name }))
     await navigate(pending ? '/overview' : '/jobs')
   }

@@ -52,8 +52,5 @@ export default {
   again: 'Copy again',
   keep: 'Keep the table',
   add: 'Add tables',
-  addEffect: 'The job stops with a savepoint and resumes with the new tables. The other tables keep their position.',
-  noList: "This job doesn't list its tables in table-names. Edit its file instead.",
-  mirrors: "The job is a mirror: if a target table exists, its rows that the source doesn't have are deleted.",
   equal: 'Last found equal',
 } as const

@@ -24,7 +24,8 @@ async function flowsOf(file: JobFile): Promise<Route[][]> {
 }
 
 async function byChoices(job: Guided, base: JobFile): Promise<Offered> {
-  const { tables, more } = await get('/connections/{name}/catalog', { params: { path: { name: job.source }, query: { list: 'tables' } } })
+  const params = { path: { name: job.source }, query: { list: 'tables' } }
+  const { tables, more } = await get('/connections/{name}/catalog', { params })
   const fileWith = async (added: readonly string[]) => {
     const { data } = await api.POST('/editor/draft', { body: { ...job, tables: [...job.tables, ...added], base } })
     return { ...base, text: data?.text ?? base.text }

@@ -52,8 +52,5 @@ export default {
   again: '重新同步',
   keep: '保持不变',
   add: '添加表',
-  addEffect: '作业将创建保存点并停止，随后带着新表恢复运行。其他表保留位点。',
-  noList: '此作业未通过 table-names 列出表，请直接编辑作业文件。',
-  mirrors: '此作业为镜像作业：如果目标表已存在，其中源端没有的数据将被删除。',
   equal: '上次一致',
 } satisfies Chinese<typeof en>
