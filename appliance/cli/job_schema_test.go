@@ -90,32 +90,37 @@ func TestANewColumnOfAMaskedTableWaits(t *testing.T) {
 }
 
 func TestANewColumnWaitsAlthoughItsSourceHasMoved(t *testing.T) {
-	for _, order := range [][]string{{"teams", "users"}, {"teams", "rooms", "users"}} {
-		b := newBench(t)
-		b.wantSQLite(`CREATE TABLE users (id int PRIMARY KEY); CREATE TABLE teams (id int PRIMARY KEY);
+	t.Parallel()
+	t.Run("swapped", func(t *testing.T) { moveSourceAndAddColumn(t, "teams", "users") })
+	t.Run("to a new pipeline", func(t *testing.T) { moveSourceAndAddColumn(t, "teams", "rooms", "users") })
+}
+
+// moveSourceAndAddColumn runs a job that reads users and teams, and then one that reads the tables of order.
+func moveSourceAndAddColumn(t *testing.T, order ...string) {
+	b := newBench(t)
+	b.wantSQLite(`CREATE TABLE users (id int PRIMARY KEY); CREATE TABLE teams (id int PRIMARY KEY);
 			CREATE TABLE rooms (id int PRIMARY KEY); INSERT INTO users VALUES (1); SELECT 1`, "1")
-		jobOf := func(tables ...string) string {
-			url := "jdbc:sqlite:" + b.dir + "/shop.db"
-			var sources, sinks string
-			for _, table := range tables {
-				sources += fmt.Sprintf("Jdbc { url = %q, table_path = %[2]s, plugin_output = %[2]s }\n", url, table)
-				sinks += fmt.Sprintf("Jdbc { url = %q, table = out_%[2]s, plugin_input = %[2]s, generate_sink_sql = true }\n", url, table)
-			}
-			const format = "env { job.name = users, schema-changes = ask }\nsource { %s }\nsink { %s }"
-			return b.file("users.conf", fmt.Sprintf(format, sources, sinks))
+	jobOf := func(tables ...string) string {
+		url := "jdbc:sqlite:" + b.dir + "/shop.db"
+		var sources, sinks string
+		for _, table := range tables {
+			sources += fmt.Sprintf("Jdbc { url = %q, table_path = %[2]s, plugin_output = %[2]s }\n", url, table)
+			sinks += fmt.Sprintf("Jdbc { url = %q, table = out_%[2]s, plugin_input = %[2]s, generate_sink_sql = true }\n", url, table)
 		}
-		const columns = "SELECT group_concat(name, ' ') FROM pragma_table_info('out_users')"
-		b.run("run", jobOf("users", "teams")).check(t, 0, nil, nil)
-		b.wantSQLite("ALTER TABLE users ADD mobile text; SELECT 1", "1")
-		file := jobOf(order...)
-		for range 2 {
-			b.run("run", file).check(t, 0, []string{"until the change is approved"}, nil)
-			b.wantSQLite(columns, "id")
-		}
-		b.run("jobs", "schema", "users", "--approve").check(t, 0, nil, nil)
-		b.run("run", file).check(t, 0, nil, nil)
-		b.wantSQLite(columns, "id mobile")
+		const format = "env { job.name = users, schema-changes = ask }\nsource { %s }\nsink { %s }"
+		return b.file("users.conf", fmt.Sprintf(format, sources, sinks))
 	}
+	const columns = "SELECT group_concat(name, ' ') FROM pragma_table_info('out_users')"
+	b.run("run", jobOf("users", "teams")).check(t, 0, nil, nil)
+	b.wantSQLite("ALTER TABLE users ADD mobile text; SELECT 1", "1")
+	file := jobOf(order...)
+	for range 2 {
+		b.run("run", file).check(t, 0, []string{"until the change is approved"}, nil)
+		b.wantSQLite(columns, "id")
+	}
+	b.run("jobs", "schema", "users", "--approve").check(t, 0, nil, nil)
+	b.run("run", file).check(t, 0, nil, nil)
+	b.wantSQLite(columns, "id mobile")
 }
 
 func TestATransformGetsNullForADroppedColumn(t *testing.T) {
