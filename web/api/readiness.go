@@ -45,7 +45,7 @@ type Finding struct {
 // TargetState is a table of the source with one of its targets.
 type TargetState struct {
 	readiness.Target
-	Table      string `json:"table"`                // as the choices of New job name it
+	Table      string `json:"table"`                // the full path, whose end is the table's name in the choices of New job
 	Source     string `json:"source"`               // table, topic or path in its system
 	Name       string `json:"name"`                 // of the target in its system
 	Connection string `json:"connection,omitempty"` // of the target
@@ -93,6 +93,12 @@ var (
 	helpStatement = regexp.MustCompile(`(?:^|: )((?:ALTER|CREATE|GRANT|SET GLOBAL) [^…]*?)(?:$|; [a-z]|, and )`)
 )
 
+// wizardAdvice names the fields of the wizard in place of their options.
+var wizardAdvice = strings.NewReplacer(
+	"name columns that identify a row as primaryKeys in table-names-config", "choose a key for the table in the Tables step",
+	"each job needs its own slot.name", "give the job another name, so that it gets a slot of its own",
+)
+
 // findingOf rewrites a diagnostic. It returns false if a check says the same, or for a warning that only concerns the file.
 func findingOf(p conf.Diagnostic, checks []readiness.ServerCheck, say func(string) string) (Finding, bool) {
 	message := optionPrefix.ReplaceAllString(secret.Mask(p.Message), "")
@@ -105,7 +111,7 @@ func findingOf(p conf.Diagnostic, checks []readiness.ServerCheck, say func(strin
 	if strings.HasPrefix(p.Help, "seikan ") {
 		return out, true
 	}
-	out.Advice = say(jobgen.WithoutFlags(secret.Mask(p.Help)))
+	out.Advice = say(wizardAdvice.Replace(jobgen.WithoutFlags(secret.Mask(p.Help))))
 	if found := helpStatement.FindStringSubmatch(p.Help); found != nil {
 		out.Statement = found[1]
 		out.Advice = strings.Trim(strings.Replace(out.Advice, out.Statement, "", 1), ";, ")

@@ -80,7 +80,8 @@ func readUpload(ctx context.Context, reading jobgen.FileReading, file jobgen.End
 	rejected := func(err error) {
 		out.Rejected++
 		if len(out.Reasons) < uploadSampleReasons {
-			out.Reasons = append(out.Reasons, say(sentenceOf(errors.New(jobgen.WithoutFlags(err.Error())))))
+			reason := strings.TrimPrefix(jobgen.WithoutFlags(err.Error()), reading.Path+", ")
+			out.Reasons = append(out.Reasons, say(sentenceOf(errors.New(reason))))
 		}
 	}
 	return out, found.ReadAll(ctx, read, rejected)

@@ -7,6 +7,7 @@ import { Failure } from '../components/Blank'
 import { FlowBody } from '../components/Flow'
 import { PluginIcon } from '../components/Plugins'
 import { ConnectionForm } from '../connections/ConnectionForm'
+import { productOf, shortAddress, systemOf } from '../connections/systems'
 import { Bones } from '../job/Bones'
 import { useText } from './text'
 
@@ -81,6 +82,7 @@ export function SourceStep({ chosen, choose, locked, upload, uploadFirst }: Prop
 function Card({ connection, current, choose }: { connection: ConnectionView; current: boolean; choose: (name: string) => void }) {
   const t = useText()
   const { name, plugin, address, problem } = connection
+  const system = `${productOf(systemOf(connection))} · ${shortAddress(address)}`
   return (
     <button className="choice source-card" aria-current={current || undefined} onClick={() => choose(name)}>
       <span className="source-icon">
@@ -88,7 +90,7 @@ function Card({ connection, current, choose }: { connection: ConnectionView; cur
       </span>
       <span>
         <b translate="no">{name}</b>{' '}
-        {problem ? <span className="failed">{t('failing', { problem })}</span> : <span translate="no">{`${plugin} · ${address}`}</span>}
+        {problem ? <span className="failed">{t('failing', { problem })}</span> : <span translate="no">{system}</span>}
       </span>
     </button>
   )

@@ -7,11 +7,12 @@ import { FlowBody } from '../components/Flow'
 import { OptionCards } from '../components/OptionCards'
 import { Select } from '../components/Select'
 import { ConnectionForm } from '../connections/ConnectionForm'
+import { productOf, systemOf } from '../connections/systems'
 import { useFormat } from '../i18n/format'
 import type { Drafted } from './draft'
 import { Problems, useProblems } from './Findings'
 import { useSystem } from './system'
-import { existingRows, placeIn, targetDefaults } from './targets'
+import { asksForSharedTarget, existingRows, placeIn, targetDefaults } from './targets'
 import { TargetTable } from './TargetTable'
 import { useText } from './text'
 
@@ -43,10 +44,11 @@ export function TargetStep({ job, change, source, drafted, locked = [] }: Props)
     const system = await get('/connections/{name}/catalog', { params: { path: { name } } }).catch(() => undefined) // the draft reports it
     change({ target: name, ...targetDefaults(job.source, placeIn(system, source)) })
   }
-  const options = connections.map(({ name, plugin }): [string, string] => [name, `${name} (${plugin})`])
+  const options = connections.map((c): [string, string] => [c.name, `${c.name} (${productOf(systemOf(c))})`])
   if (!job.target) options.unshift(['', t('choose')])
   options.push([addConnection, t('addConnectionOption')])
   const renames = source?.kind === 'database' && place !== 'topic' && !locked.includes('table_names')
+  const tableShowsRefusal = renames && !drafted.readiness?.planned && !!job.within && asksForSharedTarget(job)
   return (
     <FlowBody title={t('title_target')} lead={t('lead_target')}>
       <div className="wizard-fields">
@@ -80,7 +82,7 @@ export function TargetStep({ job, change, source, drafted, locked = [] }: Props)
         )}
       </div>
       {target && place !== 'topic' && <ExistingRows job={job} change={change} drafted={drafted} locked={locked.includes('existing')} />}
-      <Problems outcomes={problems} drafted={drafted} />
+      {!tableShowsRefusal && <Problems outcomes={problems} drafted={drafted} />}
       {job.target && <TargetTable job={job} change={change} drafted={drafted} renames={renames} />}
       {adding && <ConnectionForm close={() => setAdding(false)} saved={choose} />}
     </FlowBody>

@@ -1,12 +1,12 @@
 import { CircleXIcon, PencilIcon, TriangleAlertIcon } from 'lucide-react'
 import { useState } from 'react'
 
-import type { Guided } from '../api/client'
+import type { Guided, TargetState } from '../api/client'
 import { Status } from '../components/Status'
 import { useFormat } from '../i18n/format'
 import { Bones } from '../job/Bones'
 import type { Drafted } from './draft'
-import { askedTargets, rowsOf, type TargetRow } from './targets'
+import { asChosen, askedTargets, rowsOf, type TargetRow } from './targets'
 import { useText } from './text'
 
 interface Props {
@@ -25,11 +25,11 @@ export function TargetTable({ job, change, drafted, renames }: Props) {
   const [all, setAll] = useState(false)
   const { readiness, error } = drafted
   // The previous targets stay during a check, so that a name field keeps the focus.
-  const [previous, setPrevious] = useState(readiness)
-  if (readiness && readiness !== previous) setPrevious(readiness)
-  const refused = !!error || previous?.planned === false
+  const [planned, setPlanned] = useState<TargetState[]>()
+  if (readiness?.planned && readiness.targets !== planned) setPlanned(readiness.targets)
+  const refused = !!error || readiness?.planned === false
   if (refused && !renames) return null
-  const targets = refused ? askedTargets(job) : previous?.targets
+  const targets = refused ? askedTargets(job, planned) : planned && asChosen(planned, job)
   if (!targets) return <Bones lines={5} />
   const rows = rowsOf(targets, job.target)
   const rename = (table: string, target: string) => change({ columns: { ...job.columns, [table]: { ...job.columns?.[table], target } } })
@@ -42,7 +42,9 @@ export function TargetTable({ job, change, drafted, renames }: Props) {
             <th>{t('sourceTable')}</th>
             <td className="target-arrow" />
             <th>{t('targetTable')}</th>
-            <th colSpan={2}>{t('inTarget', { target: job.target })}</th>
+            <th className="wide" colSpan={2}>
+              {t('inTarget', { target: job.target })}
+            </th>
           </tr>
         </thead>
         <tbody>
@@ -74,7 +76,8 @@ function Rename({ row, rename }: { row: TargetRow; rename: (table: string, targe
   const t = useText()
   const [, prefix = '', name = ''] = /^(.*[./])?(.+)$/s.exec(row.name) ?? []
   const [typed, setTyped] = useState<{ over: string; text: string }>()
-  const text = typed?.over === name ? typed.text : name
+  if (typed && typed.over !== name) setTyped(undefined)
+  const text = typed?.text ?? name
   const apply = () => {
     if (text !== name) rename(row.table, text.trim())
     if (!text.trim()) setTyped(undefined)
@@ -110,7 +113,7 @@ function State({ row }: { row: TargetRow }) {
   const stricter = row.stricter ?? []
   return (
     <>
-      <td>
+      <td className="wide">
         {row.state === 'missing' && <span className="dim">{t('willBeCreated')}</span>}
         {row.state === 'empty' && t('existsEmpty')}
         {row.state === 'has_rows' && (row.rows ? t('existsAbout', { count: row.rows, rows: format.compact(row.rows) }) : t('existsWithRows'))}

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 
 import type { Guided, Readiness, TargetState } from '../api/client'
 import { countChanges } from './changes'
-import { askedTargets, existingRows, isReady, rowsOf } from './targets'
+import { asChosen, askedTargets, existingRows, isReady, rowsOf } from './targets'
 
 const job: Guided = { name: 'copy', source: 'crm', target: 'dw', tables: ['crm.public.a', 'crm.public.b'] }
 const target = (source: string, name: string, more?: Partial<TargetState>) => ({ table: source, source, name, connection: 'dw', ...more })
@@ -28,7 +28,12 @@ test('a shared target or a missing privilege blocks the job, and a second connec
 
 test('the table that takes the target of another one comes first', () => {
   const asked = askedTargets({ ...job, within: 'crm', table_names: 'x_${table_name}', columns: { 'crm.public.b': { target: 'x_a' } } })
-  expect(rowsOf(asked, 'dw')[0]).toMatchObject({ source: 'public.b', name: 'crm.x_a', sharedWith: 'public.a' })
+  expect(rowsOf(asked, 'dw')[0]).toMatchObject({ source: 'crm.public.b', name: 'crm.x_a', sharedWith: 'crm.public.a' })
+})
+
+test('a planned table is found among the choices by its longest name', () => {
+  const found = asChosen([target('crm.public.a', 'x'), target('crm.sales.a', 'y')], { ...job, tables: ['a', 'sales.a'] })
+  expect(found.map(({ table }) => table)).toEqual(['a', 'sales.a'])
 })
 
 test('existing rows have no total unless all targets have an estimate', () => {

@@ -209,7 +209,7 @@ export default {
   alreadyHaveAbout_other: '{{tables}} already have about {{rows}} rows.',
   stricterColumns_one: 'The target column {{example}} is stricter than its source.',
   stricterColumns_other: '{{count}} target columns, such as {{example}}, are stricter than their source.',
-  noRejects: 'No row is left out: one that doesn’t fit fails the run.',
+  noRejects: 'No row may be rejected: one that doesn’t fit fails the run.',
   rejects_one: '1 row that doesn’t fit is kept as a rejected row; one more fails the run.',
   rejects_other: 'Up to {{count}} rows that don’t fit are kept as rejected rows; one more fails the run.',
   createsSlot: 'A replication slot is created on {{source}}. It stays until you delete the job.',
@@ -247,6 +247,4 @@ export default {
   jobOptions_other: '{{count}} job options',
   pluginOptions_one: '1 option of {{plugin}}',
   pluginOptions_other: '{{count}} options of {{plugin}}',
-
-  shared: 'Another table has this target, too',
 } as const

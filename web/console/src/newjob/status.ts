@@ -1,7 +1,7 @@
 import type { Guided } from '../api/client'
 import type { Drafted } from './draft'
 import type { StepName } from './steps'
-import { askedTargets, isReady, rowsOf } from './targets'
+import { asksForSharedTarget, isReady, rowsOf } from './targets'
 import { useText } from './text'
 
 /** The footer's text for the Target and Trigger steps: what was found, or why the user cannot continue. */
@@ -15,8 +15,8 @@ export function useStatus(step: StepName, job: Guided, { readiness, error }: Dra
     const count = states.filter(state => state === 'missing').length
     return t('newAndExisting', { count, existing: states.length - count })
   }
-  const targets = readiness?.planned ? readiness.targets : askedTargets(job)
-  if (step === 'target' && rowsOf(targets, job.target).some(row => row.sharedWith)) return t('ownTargets')
+  const shares = readiness?.planned ? rowsOf(readiness.targets, job.target).some(row => row.sharedWith) : asksForSharedTarget(job)
+  if (shares) return t('ownTargets')
   const failedChecks = readiness?.checks.filter(check => !check.passed && !check.warning) ?? []
   const errors = readiness?.findings.filter(finding => !finding.warning) ?? []
   const count = Math.max(1, failedChecks.length + errors.length)

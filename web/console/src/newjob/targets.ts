@@ -47,15 +47,30 @@ function urgency(row: TargetRow): number {
   return row.state === 'has_rows' ? 1 : 0
 }
 
-/** The targets that the choices ask for. A job that cannot be planned has no others, and its names must still be editable. */
-export function askedTargets(job: Guided): TargetState[] {
-  return job.tables.map(table => {
-    const parts = table.split('.')
-    const byPattern = (job.table_names || '${table_name}').split('${table_name}').join(parts.at(-1))
-    const name = job.columns?.[table]?.target || byPattern
-    return { table, source: parts.slice(-2).join('.'), name: job.within ? `${job.within}.${name}` : name }
+/** Gives targets the names that their tables have in the choices, which may leave out the database and the schema. */
+export function asChosen(targets: readonly TargetState[], job: Guided): TargetState[] {
+  const chosen = new Set(job.tables)
+  return targets.map(target => {
+    const endings = target.table.split('.').map((_, i, parts) => parts.slice(i).join('.'))
+    return { ...target, table: endings.find(name => chosen.has(name)) ?? target.table }
   })
 }
+
+/**
+ * The targets that the choices ask for. A job that cannot be planned has no others, and its names must still be editable.
+ * The targets of an earlier plan tell what the tables are called in the source.
+ */
+export function askedTargets(job: Guided, earlier: readonly TargetState[] = []): TargetState[] {
+  const sources = new Map(asChosen(earlier, job).map(target => [target.table, target.source]))
+  return job.tables.map(table => {
+    const byPattern = (job.table_names || '${table_name}').split('${table_name}').join(table.split('.').at(-1))
+    const name = job.columns?.[table]?.target || byPattern
+    return { table, source: sources.get(table) ?? table, name: job.within ? `${job.within}.${name}` : name }
+  })
+}
+
+/** Whether the choices give two tables the same target. */
+export const asksForSharedTarget = (job: Guided) => rowsOf(askedTargets(job), job.target).some(row => row.sharedWith)
 
 /** The different statements that add missing privileges. */
 export function grantsOf(readiness: Readiness | undefined): string[] {

@@ -194,7 +194,7 @@ export default {
   alreadyHave_other: '{{tables}} 已有数据。',
   alreadyHaveAbout_other: '{{tables}} 已有约 {{rows}} 条数据。',
   stricterColumns_other: '{{example}} 等 {{count}} 个目标列的限制比数据源更严。',
-  noRejects: '不会跳过任何数据：只要有一条无法写入，运行即失败。',
+  noRejects: '不允许脏数据：只要有一条无法写入，运行即失败。',
   rejects_other: '最多 {{count}} 条无法写入的数据会作为脏数据保留，超出则运行失败。',
   createsSlot: '将在 {{source}} 上创建一个复制槽，删除作业前会一直保留。',
   saveOnly: '仅保存',
@@ -226,6 +226,4 @@ export default {
   secondSource: '第二个数据源 {{name}}',
   jobOptions_other: '{{count}} 个作业选项',
   pluginOptions_other: '{{plugin}} 的 {{count}} 个选项',
-
-  shared: '另一张表也写入此目标',
 } satisfies Chinese<typeof en>

@@ -1,5 +1,5 @@
 import { KeyboardIcon } from 'lucide-react'
-import { Link, NavLink } from 'react-router'
+import { Link, NavLink, useLocation } from 'react-router'
 
 import type { Access } from '../api/client'
 import { useLive } from '../api/live'
@@ -11,10 +11,12 @@ export function Sidebar({ access, showKeys }: { access: Access; showKeys: () => 
   const t = useText()
   const overview = useLive('overview').data
   const counts: Partial<Record<string, number>> = { jobs: overview?.counts.running, alerts: overview?.alerts_firing }
+  // The wizard and the pages of saved jobs belong to Jobs, although their paths are not below it.
+  const section = useLocation().pathname.replace(/^\/(new|saved)\b/, '/jobs').split('/')[1]
   const list = (pages: typeof mainPages) =>
     pagesOf(pages, access).map(({ to, text, icon: Icon }) => (
       <li key={to}>
-        <NavLink to={to}>
+        <Link to={to} aria-current={to === `/${section}` ? 'page' : undefined}>
           <Icon className="i" aria-hidden />
           <span>{t(text)}</span>
           {!!counts[text] && (
@@ -22,7 +24,7 @@ export function Sidebar({ access, showKeys }: { access: Access; showKeys: () => 
               {counts[text]}
             </span>
           )}
-        </NavLink>
+        </Link>
       </li>
     ))
   return (
