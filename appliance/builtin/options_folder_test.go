@@ -38,7 +38,7 @@ func checkTriedInFolder(t *testing.T, spec *option.Spec) {
 	}
 	shared := option.Spec{Options: slices.Concat(endpoint.TLSOptions(),
 		[]option.Option{savemode.SchemaOption(), savemode.DataOption(), bulk.ReplicaOption, bulk.ExclusiveOption},
-		[]option.Option{plugin.RoundingOption, plugin.OutOfRangeOption},
+		optionsOfTheEngine(spec),
 		messages.Options(plugin.MessageFormat.ReadOptions, messages.All()...), messages.Options(plugin.MessageFormat.WriteOptions, messages.All()...))}
 	for _, o := range spec.Options {
 		for _, field := range append([]option.Option{o}, o.Fields...) {

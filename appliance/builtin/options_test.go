@@ -54,13 +54,22 @@ func TestEveryOptionCounts(t *testing.T) {
 						kind, name, _ := strings.Cut(like, " ")
 						e.skip(plugin.FindSpec(kind, name).Options)
 					}
-					e.skip([]option.Option{plugin.RoundingOption, plugin.OutOfRangeOption}) // the engine applies and tests them
+					e.skip(optionsOfTheEngine(spec))
 					e.prepare(trial)
 					e.options(spec.Options, nil)
 				})
 			})
 		}
 	}
+}
+
+// optionsOfTheEngine returns the options of a sink that the engine applies and tests.
+func optionsOfTheEngine(spec *option.Spec) []option.Option {
+	options := []option.Option{plugin.RoundingOption, plugin.OutOfRangeOption}
+	if targets := spec.Find(plugin.TableTargets); targets != nil {
+		options = append(options, *targets)
+	}
+	return options
 }
 
 // experiment tries the options of one spec.
