@@ -18,6 +18,8 @@ interface Props {
 export function CustomTransform({ part: { plugin = '', lines }, file, setsColumns }: Props) {
   const t = useText()
   const fileLines = file.text.split('\n')
+  const place = (first: number, last: number) =>
+    first === last ? t('fileLine', { line: String(first) }) : t('fileLines', { first: String(first), last: String(last) })
   return (
     <>
       <div>
@@ -27,14 +29,14 @@ export function CustomTransform({ part: { plugin = '', lines }, file, setsColumn
       {lines.map(({ first, last }) => (
         <div key={first} className="file-part">
           <div>
-            <span>{t('fileLines', { first: String(first), last: String(last) })}</span>
+            <span>{place(first, last)}</span>
             <Link to={editorPath({ saved_as: file.saved })}>{t('editFile')}</Link>
           </div>
           <Code
             text={fileLines.slice(first - 1, last).join('\n')}
             format="hocon"
             from={first}
-            label={t('fileLines', { first: String(first), last: String(last) })}
+            label={place(first, last)}
           />
         </div>
       ))}

@@ -125,6 +125,7 @@ export default {
   customTitle: 'A {{plugin}} transform sets this table’s columns and rows',
   customAlso: 'A {{plugin}} transform also applies to this table',
   customHint: 'Change the transform in the job file.',
+  fileLine: 'Job file, line {{line}}',
   fileLines: 'Job file, lines {{first}} to {{last}}',
   editFile: 'Edit in the file',
   sample: 'Sample rows',

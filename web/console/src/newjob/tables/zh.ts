@@ -120,6 +120,7 @@ export default {
   customTitle: '这张表的列和数据由 {{plugin}} 转换决定',
   customAlso: '{{plugin}} 转换也作用于这张表',
   customHint: '请在作业文件中修改该转换。',
+  fileLine: '作业文件第 {{line}} 行',
   fileLines: '作业文件第 {{first}} 至 {{last}} 行',
   editFile: '在文件中编辑',
   sample: '示例数据',
