@@ -8,11 +8,13 @@ export default function ProblemsTab({ job }: { job: JobDetails }) {
   const failed = job.state === 'failed'
   // The number of open rows follows the run's counter by some seconds.
   const hasRejected = !!job.open_rejected_rows || job.rejected_rows > 0
+  // A run that ends before its next checkpoint keeps rows that it has not counted.
+  const interrupted = failed || job.state === 'canceled'
   return (
     <>
       {failed && <FailedTab job={job} />}
       {!failed && (job.exceptions > 0 || !hasRejected) && <ExceptionsTab job={job} />}
-      {hasRejected && <RejectedRows job={job} />}
+      {(hasRejected || interrupted) && <RejectedRows job={job} onlyIfAny={!hasRejected} />}
     </>
   )
 }

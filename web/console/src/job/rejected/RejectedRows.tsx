@@ -24,15 +24,22 @@ import { useText } from './text'
 /** Rows of each cause at first, and after Show more. */
 const [fewRows, manyRows] = [10, 200]
 
+interface Props {
+  job: JobDetails
+  /** No rows are known, so nothing is shown unless some are found. */
+  onlyIfAny: boolean
+}
+
 /** The rejected rows of all runs of a job, by cause. Their values require the operator role. */
-export function RejectedRows({ job }: { job: JobDetails }) {
+export function RejectedRows({ job, onlyIfAny }: Props) {
   const t = useText()
-  const { data: access } = useAccess()
+  const operator = mayAct(useAccess().data, 'operator')
+  if (onlyIfAny && !operator) return null
   return (
     <div className="rejected-rows" id="rejected">
       {!!job.not_kept_rows && <p className="failed">{t('notKept', { rows: job.not_kept_rows })}</p>}
-      {mayAct(access, 'operator') ? (
-        <OpenRows job={job} />
+      {operator ? (
+        <OpenRows job={job} onlyIfAny={onlyIfAny} />
       ) : (
         <Empty title={t('open', { count: job.open_rejected_rows ?? 0 })} icon={LockIcon}>
           <p>{t('needsRole')}</p>
@@ -42,13 +49,14 @@ export function RejectedRows({ job }: { job: JobDetails }) {
   )
 }
 
-function OpenRows({ job }: { job: JobDetails }) {
+function OpenRows({ job, onlyIfAny }: Props) {
   const t = useText()
   const [filters, setFilters] = useFilters(['reason', 'row'])
   const [search, setSearch] = useState('') // not in the URL, because it may be a value of a row
   const [limit, setLimit] = useState(fewRows)
   const [change, ask] = useState<RowsChange>()
   const { data, error, refetch, isPlaceholderData } = useCauses(job, limit, search)
+  if (onlyIfAny && !search && !isPlaceholderData && !data?.total) return null
   if (error) return <Failure title={t('loadFailed')} error={error} retry={() => void refetch()} />
   if (!data) return <Bones lines={5} />
   if (!data.total && !search && !isPlaceholderData) return <Empty title={t('none')} icon={CircleCheckIcon} />
