@@ -109,7 +109,8 @@ test('a difference is accepted, and the target is compared and repaired', async 
   await page.reload()
   await page.getByText('1 accepted difference').waitFor()
 
-  db.psql('DELETE FROM copies WHERE id > 1')
+  // A comparison counts the rounded value as different, and no repair could change that.
+  db.psql('UPDATE people SET height = round(height, 2); DELETE FROM copies WHERE id > 1')
   await click('Compare rows')
   await heading('2 rows differ')
   await line.getByText('2 missing').waitFor()
