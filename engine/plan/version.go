@@ -116,6 +116,9 @@ func (p *Pipeline) transformDefinitions() map[string]definition {
 				continue
 			}
 			texts := transformTexts(t.Factory.Spec, table.Options, aspect)
+			if hasNoOptions := len(texts) == 1; hasNoOptions && t.Factory.PicksColumns { // it has only entries for other tables
+				continue
+			}
 			for _, origin := range p.Origins(t.Inputs, table.Input.Table()) {
 				if out[origin] == nil {
 					out[origin] = definition{}
