@@ -123,6 +123,9 @@ func (p Endpoint) Same(ctx context.Context, other Endpoint) bool {
 
 // server returns the parsed URL of a database server, or nil for other places and invalid URLs.
 func (p Endpoint) server() *jdbcurl.Target {
+	if p.parsed != nil {
+		return p.parsed
+	}
 	t, isServer, _ := jdbcurl.Parse(p.URL, nil)
 	if !isServer {
 		return nil

@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc"
+	"seikan/engine/connector/jdbc/jdbcurl"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
 )
@@ -30,6 +31,7 @@ type Endpoint struct {
 	Connection string                                        // name of the connection that Options are from, or ""
 	Followed   bool                                          // it is the source of a copy that follows changes
 	masked     func(column string) bool                      // nil without masks
+	parsed     *jdbcurl.Target                               // URL of a named connection, which a job needs for each of its tables
 }
 
 const sqlite = jdbc.SQLitePrefix

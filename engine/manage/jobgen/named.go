@@ -24,6 +24,7 @@ func NamedEndpoint(name string, spec *option.Spec, values *conf.Node, within str
 	}
 	if spec.Name == "Jdbc" {
 		p.URL = values.Get("url").Value.Text
+		p.parsed = p.server()
 	}
 	return p, nil
 }

@@ -99,7 +99,7 @@ func (d Database) pathOf(name string) record.TablePath {
 		database, table, _ := strings.Cut(name, ".")
 		return record.TablePath{Database: database, Table: table}
 	}
-	hasSchemas := d.From.URL != "" && !strings.HasPrefix(d.From.URL, sqlite) && !isMySQL(d.From.URL)
+	hasSchemas := d.From.URL != "" && !strings.HasPrefix(d.From.URL, sqlite) && !d.From.isMySQL()
 	path, err := record.ParseTablePath(name, hasSchemas)
 	if err != nil { // the source reports it
 		return record.TablePath{Table: name}
@@ -107,8 +107,8 @@ func (d Database) pathOf(name string) record.TablePath {
 	return path
 }
 
-func isMySQL(url string) bool {
-	server := Endpoint{URL: url}.server()
+func (p Endpoint) isMySQL() bool {
+	server := p.server()
 	return server != nil && server.Product.MySQLProtocol()
 }
 
