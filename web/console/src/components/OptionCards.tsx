@@ -25,6 +25,7 @@ export function OptionCards<V extends string>({ label, options, value, choose, s
   return (
     <div className={`choices ${stacked ? 'stacked' : ''}`} role="radiogroup" aria-label={label} data-rove>
       {options.map(option => (
+        // eslint-disable-next-line jsx-a11y/label-has-associated-control -- its text is deeper than the rule looks
         <label key={option.value} className="choice">
           <input
             type="radio"
