@@ -2,7 +2,9 @@ package jobgen
 
 import (
 	"context"
+	"maps"
 	"regexp"
+	"slices"
 
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
@@ -26,11 +28,7 @@ func (r FileReading) Inspect(ctx context.Context, file Endpoint) (*Inspection, e
 	if r.Delimiter != "" {
 		file.Settings = append(file.Settings, conf.Entry("field_delimiter", r.Delimiter))
 	}
-	var pairs []string
-	for column, name := range r.Types {
-		pairs = append(pairs, column+"="+name)
-	}
-	types, err := ParseTypes(pairs)
+	types, err := typesByColumn(r.Types)
 	if err != nil {
 		return nil, err
 	}
@@ -42,6 +40,27 @@ func (r FileReading) Inspect(ctx context.Context, file Endpoint) (*Inspection, e
 		return nil, found.SeveralTables()
 	}
 	return found, nil
+}
+
+func typesByColumn(names map[string]string) (ColumnTypes, error) {
+	var pairs []string
+	for _, column := range slices.Sorted(maps.Keys(names)) {
+		pairs = append(pairs, column+"="+names[column])
+	}
+	return ParseTypes(pairs)
+}
+
+// readChosenTypes makes the source read its columns as the chosen types, as a FileReading does. The transform that would
+// otherwise convert them refuses text such as 007 as a number.
+func (c *Copy) readChosenTypes() (err error) {
+	choice := c.onlyChoice()
+	if len(choice.Types) == 0 {
+		return nil
+	}
+	c.Types, err = typesByColumn(choice.Types)
+	choice.Types = nil
+	c.Choices.ByTable = map[string]TableChoice{c.From.Name(): choice}
+	return err
 }
 
 // ReadAll passes all rows of the Source to yield, except those that cannot be read, whose errors go to rejected.

@@ -200,6 +200,11 @@ func (g Guided) oneTableText(ctx context.Context, from, to Endpoint) ([]byte, er
 	if err != nil {
 		return nil, err
 	}
+	if from.readUpload != nil {
+		if err := c.readChosenTypes(); err != nil {
+			return nil, err
+		}
+	}
 	j, err := c.Print(ctx)
 	if err != nil {
 		return nil, err

@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs'
 import type { Page } from 'playwright-core'
 import { expect, inject, test } from 'vitest'
 
-import { settled, useBrowser } from './browser'
+import { settled, useBrowser, visit } from './browser'
 import { fits, isAccessible, readsWell, worksByKeyboard } from './checks'
 import { addConnection, seikan, uniqueName, usePostgres } from './postgres'
 import {
@@ -155,5 +155,36 @@ test('an incremental copy gets a table prefix, and all rows reach the new target
   await click(page, 'Run now')
   await expect.poll(() => target.query('SELECT count(*) FROM copy.old_orders')).toBe('101')
   expect(target.psql('SELECT count(*) FROM copy.orders')).toBe('100')
+  expect(errors).toEqual([])
+})
+
+test('an upload gets its encoding, types and key, and a job without connections opens in the editor', slow, async () => {
+  const target = addConnection('prices')
+  const { page, errors } = await open({ language: 'en', theme: 'dark', width: 390 })
+  await visit(page, '/new?start=upload')
+  await check(page)
+  const buffer = Buffer.from('id;city;zip\n1;\xcf\xf1\xea\xee\xe2;007\n2;Nara;630\n', 'latin1')
+  await page.getByLabel('Drop a data file').setInputFiles({ name: 'price list.csv', mimeType: 'text/csv', buffer })
+  await page.getByLabel('Encoding').selectOption('windows-1251')
+  await page.getByRole('cell', { name: 'Псков' }).waitFor()
+  expect(await page.locator('main').innerText()).not.toContain('--')
+  await page.getByLabel('Type of zip').selectOption('Whole number')
+  await page.getByLabel('Primary key').selectOption('id')
+  await page.getByRole('cell', { name: '7', exact: true }).waitFor()
+  await check(page)
+  await next(page)
+  await chooseTarget(page, target.name)
+  await next(page)
+  await check(page)
+  await start(page, 'Start job')
+  await finished(page)
+  expect(target.psql('SELECT city, zip + 1 FROM price_list ORDER BY id')).toBe('Псков|8\nNara|631')
+  expect(target.psql("SELECT count(*) FROM pg_index WHERE indrelid = 'price_list'::regclass AND indisprimary")).toBe('1')
+
+  const name = uniqueName('generated')
+  save(`env { job.name = ${name} }\nsource { FakeSource { schema { fields { id = int } } } }\nsink { Console {} }`)
+  await visit(page, `/saved/${name}/edit`)
+  await page.getByText('The wizard can’t edit this job safely').waitFor()
+  await page.getByRole('textbox', { name: 'Job file' }).getByText('FakeSource').waitFor()
   expect(errors).toEqual([])
 })
