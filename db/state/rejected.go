@@ -71,10 +71,13 @@ func (j *Jobs) SaveKeptRejected(ctx context.Context, counts map[string]int64, na
 	})
 }
 
-// RejectionsChange returns a number that changes whenever a report with rejected rows is stored.
+// RejectionsChange returns a number that changes whenever a report with rejected rows is stored, and when a run fails or is
+// canceled, because its report lacks the rows since its last checkpoint.
 func (j *Jobs) RejectionsChange(ctx context.Context) (int64, error) {
-	const newest = "SELECT change FROM run_report WHERE instr(codes, ?) ORDER BY change DESC LIMIT 1"
-	changes, err := list(ctx, j, (*row).number, newest, string(report.RowsRejected))
+	const lastEnd = " + coalesce((SELECT max(finish_ms) FROM job WHERE status = ? AND finish_ms IS NOT NULL), 0)"
+	const lastReport = "coalesce((SELECT change FROM run_report WHERE instr(codes, ?) ORDER BY change DESC LIMIT 1), 0)"
+	changes, err := list(ctx, j, (*row).number, "SELECT "+lastReport+lastEnd+lastEnd,
+		string(report.RowsRejected), string(Failed), string(Canceled))
 	if len(changes) == 0 {
 		return 0, err
 	}

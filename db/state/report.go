@@ -30,7 +30,7 @@ func (j *Jobs) SaveReport(ctx context.Context, jobID string, pipeline, attempt i
 		if err != nil {
 			return nil, err
 		}
-		write, err := last.replace(last.followedBy(r))
+		write, err := last.replace(last.followedBy(r, attempt))
 		if len(write) == 0 {
 			return nil, err
 		}
@@ -47,7 +47,7 @@ func (j *Jobs) SaveFirstReport(ctx context.Context, jobID string, pipeline int64
 		if err != nil || last.ofCurrentRun {
 			return nil, err
 		}
-		return last.replace(last.followedBy(r))
+		return last.replace(last.followedBy(r, 0))
 	})
 }
 

@@ -52,7 +52,7 @@ func packWithin(r storedReport, limit int) ([]byte, error) {
 	for keep := max(len(r.Tables), len(r.Differences)); ; keep = keep * 2 / 3 {
 		var packed bytes.Buffer
 		w := gzip.NewWriter(&packed)
-		if err := json.NewEncoder(w).Encode(storedReport{r.Shortened(keep), r.Retried}); err != nil {
+		if err := json.NewEncoder(w).Encode(storedReport{r.Shortened(keep), r.Retried, r.Early}); err != nil {
 			return nil, err
 		}
 		if err := w.Close(); err != nil || packed.Len() <= limit || keep == 0 {

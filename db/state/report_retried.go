@@ -15,6 +15,8 @@ type storedReport struct {
 	report.Report
 	// Retried has, by table, how many of the rejected rows have been written since.
 	Retried map[string]int64 `json:"retried,omitempty"`
+	// Early has, by table, the retries of rows that the report has not counted yet.
+	Early map[string]Retry `json:"early,omitempty"`
 }
 
 // rejected returns the number of rejected rows of a table, including the retried ones.
@@ -53,14 +55,45 @@ func (s storedReport) afterRetries() report.Report {
 	return out
 }
 
-// followedBy returns the pipeline's next report with the retries of s. If a restart has taken back rejections, they count
-// as the retried ones, so that a retry never hides another row.
-func (s storedReport) followedBy(r report.Report) storedReport {
-	next := storedReport{storableReport(r), map[string]int64{}}
+// withoutRetries returns a report to which retries can be added.
+func withoutRetries(r report.Report) storedReport {
+	return storedReport{Report: r, Retried: map[string]int64{}, Early: map[string]Retry{}}
+}
+
+// addRetry counts the written rows of a table as far as the report has counted them. The others wait for the next report of the
+// attempt that has rejected them; any other attempt may never count them.
+func (s storedReport) addRetry(table string, retry Retry) {
+	if early := s.Early[table]; early.Attempt >= retry.Attempt {
+		if early.Attempt > retry.Attempt {
+			retry.Attempt = early.Attempt
+			retry.OfAttempt = 0
+		}
+		retry.Written += early.Written
+		retry.OfAttempt += early.Written
+	}
+	counted := max(0, min(retry.Written, s.rejected(table)-s.Retried[table]-retry.Kept))
+	if counted > 0 {
+		s.Retried[table] += counted
+	}
+	delete(s.Early, table)
+	if uncounted := retry.OfAttempt - counted; uncounted > 0 && retry.Attempt > 0 {
+		s.Early[table] = Retry{Written: uncounted, Kept: retry.Kept, Attempt: retry.Attempt, OfAttempt: uncounted}
+	}
+}
+
+// followedBy returns the next report of the pipeline, which an attempt has made, with the retries of s. If a restart has taken
+// back rejections, they count as the retried ones, so that a retry never hides another row.
+func (s storedReport) followedBy(r report.Report, attempt int64) storedReport {
+	next := withoutRetries(storableReport(r))
 	for table, retried := range s.Retried {
 		takenBack := max(s.rejected(table)-next.rejected(table), 0)
 		if retried > takenBack {
 			next.Retried[table] = retried - takenBack
+		}
+	}
+	for table, early := range s.Early {
+		if early.Attempt == attempt {
+			next.addRetry(table, early)
 		}
 	}
 	return next
@@ -105,22 +138,39 @@ func (last reportRow) replace(next storedReport) ([]db.Statement, error) {
 }
 
 // Retry counts the rejected rows of a table that a retry has written, and those that are still kept.
-type Retry struct{ Written, Kept int64 }
+type Retry struct {
+	Written int64 `json:"written"`
+	Kept    int64 `json:"kept"`
+	// Attempt is the newest attempt of the pipeline that has rejected written rows, or 0. OfAttempt counts those rows.
+	Attempt   int64 `json:"attempt"`
+	OfAttempt int64 `json:"of_attempt"`
+}
+
+// AddWritten counts a written row that an attempt has rejected.
+func (r *Retry) AddWritten(attempt int64) {
+	r.Written++
+	if attempt > r.Attempt {
+		r.Attempt = attempt
+		r.OfAttempt = 0
+	}
+	if attempt == r.Attempt {
+		r.OfAttempt++
+	}
+}
 
 // ReportRetry takes retried rows out of the differences of a pipeline's report. Rows that the report has not counted yet are
-// ignored, because the pipeline may never count them. It returns ErrUpgrading until the schema has reports.
+// taken out when their attempt counts them. It returns ErrUpgrading until the schema has reports.
 func (j *Jobs) ReportRetry(ctx context.Context, jobID string, pipeline int64, byTable map[string]Retry) error {
 	return j.do(ctx, "report the retried rows of job "+jobID, func() ([]db.Statement, error) {
 		last, err := j.lastReport(ctx, jobID, pipeline)
 		if err != nil || !last.ofCurrentRun {
 			return nil, err
 		}
-		next := storedReport{last.Report, map[string]int64{}}
+		next := withoutRetries(last.Report)
 		maps.Copy(next.Retried, last.Retried)
+		maps.Copy(next.Early, last.Early)
 		for table, retry := range byTable {
-			if retried := min(last.Retried[table]+retry.Written, last.rejected(table)-retry.Kept); retried > last.Retried[table] {
-				next.Retried[table] = retried
-			}
+			next.addRetry(table, retry)
 		}
 		return last.replace(next)
 	})

@@ -111,7 +111,7 @@ func TestReportFollowsRetriesAndHidesNoOtherRow(t *testing.T) {
 		return j.SaveReport(ctx, "1", 1, 1, reportOf(1, "a", report.Difference{Code: report.RowsRejected, Table: "a", Count: n}))
 	}
 	retried := func(written, kept int64) error {
-		return j.ReportRetry(ctx, "1", 1, map[string]Retry{"a": {written, kept}})
+		return j.ReportRetry(ctx, "1", 1, map[string]Retry{"a": {Written: written, Kept: kept}})
 	}
 	leaves := func(want int64, err error) {
 		t.Helper()
@@ -131,4 +131,48 @@ func TestReportFollowsRetriesAndHidesNoOtherRow(t *testing.T) {
 	leaves(1, counted(4))
 	leaves(1, counted(2)) // a restart
 	leaves(2, counted(3))
+}
+
+func TestEarlyRetryCountsOnlyInTheAttemptThatHasRejectedTheRow(t *testing.T) {
+	t.Parallel()
+	j, ctx := withTables(t), t.Context()
+	retry := func(attempt, kept int64) {
+		t.Helper()
+		r := Retry{Kept: kept}
+		r.AddWritten(attempt)
+		ok(t, j.ReportRetry(ctx, "1", 1, map[string]Retry{"a": r}))
+	}
+	leaves := func(attempt, counted, want int64) {
+		t.Helper()
+		rejected := report.Difference{Code: report.RowsRejected, Table: "a", Count: counted}
+		ok(t, j.SaveReport(ctx, "1", 1, attempt, reportOf(1, "a", rejected)))
+		if got := (storedReport{Report: must[report.Report](t)(j.Report(ctx, "1"))}); got.rejected("a") != want {
+			t.Fatalf("the report has %v, want %d rejected rows", got.Differences, want)
+		}
+	}
+	leaves(1, 1, 1)
+	retry(1, 2)
+	retry(1, 1)
+	leaves(1, 1, 1)
+	leaves(1, 2, 1)
+	leaves(1, 3, 1)
+	leaves(1, 4, 2)
+
+	retry(1, 2) // the attempt ends before it counts this row
+	second := must[Pipeline](t)(j.StartAttempt(ctx, "1", 1)).Attempt
+	leaves(second, 5, 3)
+	retry(1, 3)
+	leaves(second, 6, 4)
+}
+
+// A run that fails before a checkpoint keeps rows that no report counts.
+func TestRejectedRowsAreCountedAgainAfterAFailure(t *testing.T) {
+	t.Parallel()
+	j, ctx := withTables(t), t.Context()
+	before := must[int64](t)(j.RejectionsChange(ctx))
+	must[Job](t)(j.SetStatus(ctx, "1", []Status{Running}, Failing))
+	must[Job](t)(j.FinishJob(ctx, "1", Failed, "broken", ""))
+	if after := must[int64](t)(j.RejectionsChange(ctx)); after == before {
+		t.Errorf("the change is still %d", after)
+	}
 }

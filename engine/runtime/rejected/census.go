@@ -29,8 +29,8 @@ func (s *Service) CountedAt() time.Time {
 	return s.census.began
 }
 
-// CountIfDue updates state.Jobs.KeptRejected if a run has reported rejected rows, and every ExpireEvery. The master calls it
-// regularly. Each report causes two counts, because a task may store its rows just after it.
+// CountIfDue updates state.Jobs.KeptRejected if a run has reported rejected rows or was interrupted, and every ExpireEvery. The
+// master calls it regularly. Each report causes two counts, because a task may store its rows just after it.
 func (s *Service) CountIfDue(ctx context.Context) error {
 	change, err := s.Jobs.RejectionsChange(db.Stale(ctx))
 	if err != nil {

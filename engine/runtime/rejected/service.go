@@ -208,7 +208,7 @@ func (s *Service) reportRetry(ctx context.Context, jobID string, objects []objec
 		}
 		retry := byPipeline[row.Pipeline][row.Table]
 		if written[row.ID] {
-			retry.Written++
+			retry.AddWritten(row.Attempt)
 		} else {
 			retry.Kept++
 		}

@@ -48,6 +48,8 @@ type Row struct {
 	Action   string `json:"action"`           // the source, transform or sink that has rejected it
 	Values   []byte `json:"values,omitempty"` // for a retry; not in lists
 	JobID    string `json:"job_id,omitempty"` // of the run that has rejected it; only in lists
+	// Attempt is the attempt of the pipeline that has rejected the row.
+	Attempt int64 `json:"attempt,omitempty"`
 	// Key names the columns of the row's key.
 	Key []string `json:"key,omitempty"`
 	// Message is Reason without its place and advice, if that is shorter.

@@ -92,6 +92,7 @@ func rowOf(task plugin.Task, dirty plugin.DirtyRow, order int64) Row {
 		Reason:   secret.Mask(dirty.Err.Error()),
 		Text:     string(dirty.Raw),
 		Pipeline: task.Pipeline,
+		Attempt:  task.Attempt,
 		Action:   task.Action,
 		Values:   dirty.Values,
 	}
