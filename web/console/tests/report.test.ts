@@ -23,6 +23,7 @@ sink { Jdbc { connection = "${db.name}", generate_sink_sql = true, database = "$
   await visit(page, `/saved/${name}`)
   await page.getByRole('button', { name: 'Run now' }).click()
   await page.locator('.job-head .status').getByText('Finished', { exact: true }).waitFor()
+  await page.getByRole('tab', { name: 'Report' }).click() // the page of a slow run opens on its bottleneck
   return name
 }
 

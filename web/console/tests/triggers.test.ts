@@ -85,6 +85,7 @@ test('a job runs with parameters, and another one runs after it', async () => {
   await header.getByText('region = south, run_date = 2020-03-02').waitFor()
   await visit(page, `/saved/${report}`)
   await header.getByText('Run 1 by trigger, version 1').waitFor()
+  await header.locator('.status').getByText('Finished', { exact: true }).waitFor() // before the job is removed
   expect(errors).toEqual([])
 })
 

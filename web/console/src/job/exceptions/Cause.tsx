@@ -11,6 +11,7 @@ import { NodeLink } from '../NodeLink'
 import { sectionLink } from '../tabs'
 import { useText } from '../text'
 import { CopyError } from './CopyError'
+import { placeOf } from './place'
 
 /** A line this long is a whole file in one line, which explains nothing. */
 const longLine = 1000
@@ -19,8 +20,7 @@ const longLine = 1000
 export function Cause({ exception: e, time, outcome }: { exception: Exception; time?: boolean; outcome?: string }) {
   const t = useText()
   const format = useFormat()
-  // The root cause is already on the page: what is before it tells where it happened.
-  const place = e.message.endsWith(e.root_cause) ? e.message.slice(0, -e.root_cause.length).replace(/[:：\s]+$/, '') : e.message
+  const place = placeOf(e)
   return (
     <>
       {place && (

@@ -21,7 +21,7 @@ interface Facts {
 export function ReportHeadline({ children, ...facts }: Facts & { children: ReactNode }) {
   const t = useText()
   const format = useFormat()
-  const fine = !facts.summary.total.rejected && !needsAttention(facts.job, facts.summary, facts.tables)
+  const fine = !facts.job.stalled_ms && !facts.summary.total.rejected && !needsAttention(facts.job, facts.summary, facts.tables)
   return (
     <Headline title={titleOf(t, facts)} details={detailsOf(t, format, facts)} fine={fine}>
       {children}
