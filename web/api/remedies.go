@@ -19,8 +19,9 @@ var inConsole = strings.NewReplacer(
 	"replace the rows with seikan copy --replace or data_save_mode = DROP_DATA", "run the job again, replacing the existing rows",
 	" with --replace, or with data_save_mode = DROP_DATA", ", replacing the existing rows",
 	"submit the job again or add --restart to seikan copy", "start the job over",
-	"start over with seikan job forget", "start the job over",
-	"run seikan jobs forget NAME (seikan job forget NAME on a cluster)", "start the job over",
+	// Start over keeps the cursors, and the console has no button that resets them.
+	"start over with seikan job forget", "run seikan job forget NAME",
+	"run seikan jobs forget NAME (seikan job forget NAME on a cluster)", "run seikan job forget NAME",
 	"use copy --type COLUMN=", "change its type to ",
 	"--type COLUMN=", "to ",
 	"seikan verify finds the difference, and the cutover of seikan copy --follow removes it",

@@ -6,6 +6,7 @@ import (
 	"reflect"
 	"strings"
 
+	"seikan/db/state"
 	"seikan/engine/manage/wording"
 	"seikan/engine/plan"
 	"seikan/web/api/chinese"
@@ -21,6 +22,9 @@ var messageFields = map[string]bool{
 	"no_resync": true, "note": true, "notes": true, "obstacle": true, "old_problem": true, "problem": true, "reason": true,
 	"reasons": true, "remedy": true, "root_cause": true, "unrepairable": true, "waiting": true, "warnings": true,
 }
+
+// verbatim are the types whose fields of these names stay as they are: the lines of logs, and the notes that users write.
+var verbatim = map[reflect.Type]bool{reflect.TypeFor[LogLine](): true, reflect.TypeFor[state.JobVersion](): true}
 
 // reworder words the messages in an answer for the console.
 type reworder struct {
@@ -109,7 +113,7 @@ func (w reworder) value(v reflect.Value, isMessage bool, jobID string) {
 
 // fields rewords the fields of a struct. One with a JobID is about that job.
 func (w reworder) fields(v reflect.Value, jobID string) {
-	if v.Type() == reflect.TypeFor[LogLine]() {
+	if verbatim[v.Type()] {
 		return
 	}
 	if field, ok := v.Type().FieldByName("JobID"); ok && field.Type.Kind() == reflect.String {

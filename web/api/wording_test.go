@@ -3,6 +3,7 @@ package api
 import (
 	"testing"
 
+	"seikan/db/state"
 	"seikan/engine/plan"
 )
 
@@ -27,6 +28,9 @@ func TestOnlyTheConsoleGetsRewordedMessages(t *testing.T) {
 		}
 		if line := w.answer(LogLine{Message: stored}, "7").(LogLine); line.Message != stored {
 			t.Errorf("%q: the log says %q", language, line.Message)
+		}
+		if version := w.answer(state.JobVersion{Note: stored}, "").(state.JobVersion); version.Note != stored {
+			t.Errorf("%q: the user's note says %q", language, version.Note)
 		}
 	}
 }
