@@ -108,7 +108,9 @@ test('a job is found by label and connection, jobs are run and paused together, 
   await press('How many rows did each job write per week?')
   const result = page.getByRole('grid', { name: 'Result' })
   const volume = async (job: string) => {
-    await page.getByRole('textbox', { name: 'SQL query' }).press('Control+Enter')
+    // A new run cancels the one before, so each must get its answer.
+    const editor = page.getByRole('textbox', { name: 'SQL query' })
+    await Promise.all([page.waitForResponse('**/api/v1/sql'), editor.press('Control+Enter')])
     const weeks = await result.getByRole('row').filter({ hasText: job }).allInnerTexts()
     return String(weeks.reduce((sum, week) => sum + Number(/\d+\s*$/.exec(week)?.[0]), 0))
   }
@@ -118,7 +120,8 @@ test('a job is found by label and connection, jobs are run and paused together, 
   await page.getByRole('link', { name: 'Tables', exact: true }).click()
   await page.getByRole('heading', { level: 1, name: 'Tables' }).waitFor()
   await page.getByRole('combobox', { name: 'Connection' }).selectOption(lake.name)
-  await page.getByRole('row').filter({ hasText: lake.name }).getByRole('link', { name: 'public.items' }).click()
+  const inLake = page.locator('.lineage-system', { hasText: lake.name })
+  await page.getByRole('row').filter({ has: inLake }).getByRole('link', { name: 'public.items' }).click()
   await page.getByRole('group', { name: 'Written by' }).getByRole('link', { name: items }).getByText(shop.name).waitFor()
   await isAccessible(page)
   expect(errors).toEqual([])
