@@ -31,7 +31,7 @@ interface Props extends Proposal {
 export function ReviewChanges({ back, ...proposal }: Props) {
   const t = useText()
   const [apply, setApply] = useState<Apply>('resume')
-  const { data, error, isFetching, refetch } = usePlan(proposal, apply)
+  const { data, error, isFetching, isPlaceholderData, refetch } = usePlan(proposal, apply)
   const replan = async () => (await refetch()).data
   const backButton = (
     <button type="button" className="btn" onClick={back}>
@@ -39,7 +39,8 @@ export function ReviewChanges({ back, ...proposal }: Props) {
     </button>
   )
   if (data && !error) {
-    return <Reviewed {...{ proposal, apply, setApply, replan }} trial={data} planning={isFetching} back={backButton} />
+    const planning = isFetching || isPlaceholderData
+    return <Reviewed {...{ proposal, apply, setApply, replan, planning }} trial={data} back={backButton} />
   }
   return (
     <>

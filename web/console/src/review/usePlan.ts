@@ -38,7 +38,8 @@ async function tryOut(proposal: Proposal, apply: Apply): Promise<Trial> {
   const { name, version, file, restores } = proposal
   const job = version ? await get('/saved-jobs/{name}', { params: { path: { name } } }) : undefined
   const request = { ...requestOf(proposal), if_version: job?.version ?? 0, compare: true }
-  const restartsNeedlessly = apply === 'resume' && !restores && file.text === job?.text
+  const isApplied = (job?.last_version ?? job?.version) === job?.version
+  const restartsNeedlessly = apply === 'resume' && !restores && file.text === job?.text && isApplied
   if (hasPosition(job) && !restartsNeedlessly) request.apply = apply
   const tried = await dryRun(request)
   if (hasPosition(job) && tried.result?.plan?.compared) return { job, request, ...tried }

@@ -27,21 +27,22 @@ export function RemoveJob({ job, close }: { job: SavedDetails; close: () => void
   const format = useFormat()
   const navigate = useNavigate()
   const [keepSlot, setKeepSlot] = useState(false)
-  const [keepState, setKeepState] = useState(false)
+  const [purge, setPurge] = useState(false)
   const [running] = useState(isRunning(job))
   const outlives = running && job.trigger !== 'continuous' // such a run is not stopped, and needs the state
-  const paramsFor = (purge: boolean) => ({ path: { name: job.name }, query: { keep_slot: `${keepSlot}`, purge: `${purge}` } })
-  const purges = !keepState && !outlives
-  const { data, error, isFetching, refetch } = useQuery<Holding[], Problem>({
-    queryKey: ['holdings', paramsFor(purges), useLanguage()],
-    queryFn: async () => (await get('/saved-jobs/{name}/holdings', { params: paramsFor(purges) })).holdings ?? [],
+  const path = { name: job.name }
+  const query = { keep_slot: `${keepSlot}`, purge: `${purge}` }
+  const { data, error, isFetching, isPlaceholderData, refetch } = useQuery<Holding[], Problem>({
+    queryKey: ['holdings', path, query, useLanguage()],
+    queryFn: async () => (await get('/saved-jobs/{name}/holdings', { params: { path, query } })).holdings ?? [],
     ...pinned,
   })
   const holdings = data ?? []
   const slots = holdings.filter(isSlot)
+  const losesSlot = error ? job.job_mode === 'STREAMING' && !keepSlot : slots.some(slot => slot.outcome !== 'kept')
+  const purgesUnlisted = purge && !!error
 
   const remove = async () => {
-    const { path, query } = paramsFor(purges && holdings.some(isPurgeable)) // never more than the list has shown
     const { data: removal } = await api.DELETE('/saved-jobs/{name}', { params: { path, query: { ...query, details: 'true' } } })
     const after = removal?.holdings ?? []
     const pending = after.some(holding => holding.outcome === 'pending')
@@ -61,13 +62,14 @@ export function RemoveJob({ job, close }: { job: SavedDetails; close: () => void
       send={remove}
       action={t('deleteJob')}
       keep={t('keepJob')}
-      disabled={isFetching}
+      disabled={isFetching || isPlaceholderData || purgesUnlisted}
       destructive
       broad
     >
       {running && <p className="dim">{t(outlives ? 'runContinues' : 'runStops')}</p>}
       {slots.map(slot => slot.outcome === 'pending' && <PendingSlot key={`${slot.server} ${slot.name}`} slot={slot} />)}
       {error && <Failure title={t('holdingsFailed')} error={error} retry={() => void refetch()} />}
+      {error && losesSlot && <p>{t('unlistedSlot')}</p>}
       {data ? <Holdings job={job} holdings={data} /> : !error && <Bones lines={4} />}
       {(slots.length > 0 || keepSlot || error) && (
         <label className="check">
@@ -75,15 +77,15 @@ export function RemoveJob({ job, close }: { job: SavedDetails; close: () => void
           {t('keepSlot')}
         </label>
       )}
-      {holdings.some(isPurgeable) && !outlives && (
+      {(purge || holdings.some(isPurgeable)) && !outlives && (
         <label className="check">
-          <input type="checkbox" checked={keepState} onChange={() => setKeepState(!keepState)} />
-          {t('keepState')}
+          <input type="checkbox" checked={purge} onChange={() => setPurge(!purge)} />
+          {t('purge')}
         </label>
       )}
       <ul className="effects">
         <Effect icon={CheckIcon}>{t('targetsKept')}</Effect>
-        <Effect icon={RotateCcwIcon}>{t(slots.some(slot => slot.outcome !== 'kept') ? 'losesPosition' : 'cannotUndo')}</Effect>
+        <Effect icon={RotateCcwIcon}>{t(losesSlot ? 'losesPosition' : 'cannotUndo')}</Effect>
       </ul>
     </FormDialog>
   )
