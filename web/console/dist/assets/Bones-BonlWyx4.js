@@ -1,1 +1,0 @@
-import{t as e}from"./text-CspGQjIf.js";import{N as t}from"./base-C2IB9bt3.js";var n=t(),r=[38,64,52,71,45,58];function i({lines:t}){let i=e();return(0,n.jsx)(`div`,{className:`bones`,role:`status`,"aria-label":i(`loading`),children:Array.from({length:t},(e,t)=>(0,n.jsx)(`span`,{className:`bone`,style:{width:`${r[t%r.length]}%`}},t))})}export{i as t};

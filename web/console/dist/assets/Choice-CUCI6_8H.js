@@ -1,1 +1,0 @@
-import{N as e}from"./base-C2IB9bt3.js";var t=e();function n({label:e,options:n,value:r,choose:i}){return(0,t.jsx)(`div`,{className:`seg`,role:`group`,"aria-label":e,children:n.map(([e,n])=>(0,t.jsx)(`button`,{type:`button`,"aria-pressed":e===r,onClick:()=>i(e),children:n},e))})}export{n as t};

@@ -1,1 +1,0 @@
-import{t as e}from"./LogView-DtdtFjmU.js";import{n as t}from"./NodeLink-BRhx1t6Z.js";import{N as n}from"./base-C2IB9bt3.js";var r=n();function i({job:n}){let i=t();return(0,r.jsx)(e,{owner:{job:n.job_id},nodes:[...i.keys()],names:i,file:`${n.job_name}-${n.job_id}.log`})}export{i as default};

@@ -1,0 +1,1 @@
+var e={},t=e=>`/saved/${encodeURIComponent(e)}/review`;function n(n){return e.proposal=n,t(n.name)}var r=(e,n)=>`${t(e)}?restore=${n}`;export{n,r,e as t};
