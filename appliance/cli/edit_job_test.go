@@ -126,6 +126,34 @@ func TestEditedNamesAndOverlapTakeEffect(t *testing.T) {
 		(SELECT group_concat(name) FROM pragma_table_info('shop_orders', 'new'))`, "1,2,3 people id,buyer,note")
 }
 
+func TestAnEditKeepsAnIncrementalCopyRepeatable(t *testing.T) {
+	type choices = map[string]jobgen.TableChoice
+	w := wizard{newBench(t)}
+	w.wantSQLite(clients+"; CREATE TABLE notes (n INT); SELECT 2", "2")
+	incremental := choices{"log": {Cursor: "changed"}}
+	for _, c := range []struct {
+		before, after choices
+		added         []string
+		want          string
+	}{
+		{incremental, nil, nil, "table log has neither a key nor a cursor"},
+		{incremental, incremental, []string{"notes"}, "table notes has neither a key nor a cursor"},
+		{nil, incremental, nil, "table log has no key"},
+		{incremental, incremental, []string{"plans"}, "<nil>"},
+		{incremental, choices{"log": {Key: []string{"email"}}}, nil, "<nil>"},
+		{nil, choices{"users": {Cursor: "id"}}, nil, "<nil>"},
+	} {
+		g := jobgen.Guided{Name: "j", Source: "shop", Target: "new", Tables: []string{"users", "log"}, Columns: c.before}
+		text, _ := w.draft(g)
+		g.Tables = append(g.Tables, c.added...)
+		g.Columns = c.after
+		err := jobgen.CheckRepetition(t.Context(), text, w.must(g.Rewrite(text, w.place)), w.place)
+		if !strings.Contains(fmt.Sprint(err), c.want) {
+			t.Errorf("%+v: got %v", c, err)
+		}
+	}
+}
+
 func TestNewJobNamesFoldersAndReadsASeparator(t *testing.T) {
 	w := wizard{newBench(t)}
 	w.wantSQLite(clients, "2")

@@ -35,9 +35,17 @@ func (a *API) readChoices(c *Call) error {
 
 // rewriteJob answers with a job file that has been changed to some choices.
 func (a *API) rewriteJob(c *Call, choices jobgen.Guided, base JobFile) error {
+	ctx, done, err := a.try(c.ctx())
+	if err != nil {
+		return err
+	}
+	defer done()
 	draft := Draft{JobFile: base}
-	err := a.withJobFile(c, base, func(places jobgen.Places) (err error) {
+	err = a.withJobFile(c, base, func(places jobgen.Places) (err error) {
 		if draft.Text, err = choices.Rewrite(base.Text, places); err != nil {
+			return err
+		}
+		if err := jobgen.CheckRepetition(ctx, base.Text, draft.Text, places); err != nil {
 			return err
 		}
 		target, err := places(choices.Target)

@@ -60,7 +60,8 @@ func (p Endpoint) Catalog(ctx context.Context, job plugin.Job, list bool) (Catal
 	if out.SQL {
 		// If a table cannot be described, the names alone let the user avoid it.
 		if source, err := (Database{From: p}).openTables(ctx, job); err == nil {
-			return out, out.addTables(ctx, source)
+			out.addTables(ctx, source)
+			return out, nil
 		}
 	}
 	factory, _ := plugin.FindSource(p.Scheme.Plugin)
@@ -141,11 +142,12 @@ func (p Endpoint) describeTable(ctx context.Context, job plugin.Job, table strin
 }
 
 // addTables lists the tables of a Jdbc source with their checks.
-func (c *Catalog) addTables(ctx context.Context, source plugin.Source) (err error) {
+func (c *Catalog) addTables(ctx context.Context, source plugin.Source) {
 	var surveys []jdbcsource.TableSurvey
 	if jdbc, ok := source.(*jdbcsource.Source); ok {
-		if surveys, err = jdbc.Survey(ctx); err != nil {
-			return err
+		// A server that only speaks the protocol may lack the statistics. Its tables are listed without checks.
+		if found, err := jdbc.Survey(ctx); err == nil {
+			surveys = found
 		}
 	}
 	c.Checked = surveys != nil
@@ -160,7 +162,6 @@ func (c *Catalog) addTables(ctx context.Context, source plugin.Source) (err erro
 		entry.Problem = worstProblem(survey, entry.Keyless)
 		c.Tables = append(c.Tables, entry)
 	}
-	return nil
 }
 
 func worstProblem(survey jdbcsource.TableSurvey, keyless bool) *TableProblem {

@@ -16,7 +16,7 @@ import (
 // check fails if the choices contradict each other or the kinds of the two systems.
 func (g Guided) check(from, to Endpoint) error {
 	policies := []schemachange.Policy{"", schemachange.Apply, schemachange.Ask, schemachange.Ignore}
-	hasCursors := Choices{ByTable: g.Columns}.hasCursors()
+	hasCursors := g.hasCursors()
 	switch {
 	case len(g.Tables) == 0 && from.readUpload == nil:
 		return errors.New("choose at least one table")

@@ -47,12 +47,12 @@ func (g Guided) Rewrite(text string, places Places) (string, error) {
 	if text, err = f.doc.Text(); err != nil {
 		return "", EditorOnly{err}
 	}
-	return text, verify(text, places, next)
+	return text, f.verify(text, places, next)
 }
 
 // verify fails unless the choices of a job file stand for the wanted options. It does not compare the choices themselves,
 // because two may mean the same, such as a table's own name and the table of a job that has only one.
-func verify(text string, places Places, wanted blocks) error {
+func (f *openFile) verify(text string, places Places, wanted blocks) error {
 	result, err := open(text, places)
 	if err != nil {
 		return err
@@ -60,7 +60,20 @@ func verify(text string, places Places, wanted blocks) error {
 	if !wanted.equal(result.generated) {
 		return editorOnly("the change conflicts with a part of the job file that only the editor can change")
 	}
+	// The pattern of a custom transform may match a new table. A new name would then hide a column from a mask.
+	for _, part := range result.custom {
+		for _, table := range part.Tables {
+			differences := result.choices.Columns[table].differences(f.choices.Columns[table])
+			if label := changedLock(differences, part.Locks); label != "" {
+				return lockedForTable(table, label)
+			}
+		}
+	}
 	return nil
+}
+
+func lockedForTable(table, label string) error {
+	return editorOnly("for table %s, only the editor can change %s", table, label)
 }
 
 func (b blocks) equal(other blocks) bool {
@@ -174,7 +187,7 @@ func (f *openFile) checkLocks(g Guided) error {
 	for _, table := range f.tablesOf(g) {
 		differences := g.Columns[table].differences(f.choices.Columns[table])
 		if label := changedLock(differences, slices.Concat(f.locked, locks[table])); label != "" {
-			return editorOnly("for table %s, only the editor can change %s", table, label)
+			return lockedForTable(table, label)
 		}
 	}
 	return nil
@@ -218,7 +231,7 @@ func (f *openFile) mistakes(g Guided, to Endpoint, b blocks) []error {
 	if g.Source == g.Target && to.IsDatabase() && d.naming.schema == "" {
 		sameDatabase = errSameDatabase
 	}
-	if to.hasFiles() && (Choices{ByTable: g.Columns}).hasCursors() {
+	if to.hasFiles() && g.hasCursors() {
 		if i := slices.IndexFunc(g.Tables, func(table string) bool { return g.Columns[table].Cursor == "" }); i >= 0 {
 			repeatedRows = fmt.Errorf("table %s has no cursor column, so each run would add its rows to the files again", g.Tables[i])
 		}

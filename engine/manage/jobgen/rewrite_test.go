@@ -181,6 +181,20 @@ func TestRewriteRefuses(t *testing.T) {
 	}
 }
 
+func TestANewTableCannotEscapeACustomMask(t *testing.T) {
+	t.Parallel()
+	text := jobText(followed, toWarehouse) + `transform { Mask { table_match_regex = ".*", columns { "*mail" = hash } } }`
+	g := reopen(t, text).Job
+	g.Tables = append(g.Tables, "b")
+	if _, err := g.Rewrite(text, places); err != nil {
+		t.Fatal(err)
+	}
+	g.Columns["b"] = jobgen.TableChoice{Rename: map[string]string{"email": "address"}}
+	if _, err := g.Rewrite(text, places); err == nil || !strings.Contains(err.Error(), "can change the column names") {
+		t.Errorf("got %v", err)
+	}
+}
+
 func TestReopenRefuses(t *testing.T) {
 	t.Parallel()
 	for want, replacement := range map[string][2]string{

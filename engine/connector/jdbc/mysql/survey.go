@@ -11,7 +11,8 @@ import (
 
 var _ dialect.Surveyor = server{}
 
-// Survey implements dialect.Surveyor for the database of the URL. The server does not list tables without any privilege.
+// Survey implements dialect.Surveyor for the database of the URL. The server does not list tables without any privilege,
+// so a column without privileges comes from a server that does not report them.
 func (d server) Survey(ctx context.Context, conn *sql.Conn) (dialect.Survey, error) {
 	out := dialect.Survey{RowNumber: "bigint AUTO_INCREMENT", Rows: map[string]int64{}, Unreadable: map[string]bool{}}
 	sizes := "SELECT " + pathPart("table_name") + ", table_rows FROM information_schema.tables WHERE table_schema = DATABASE()"
@@ -24,7 +25,7 @@ func (d server) Survey(ctx context.Context, conn *sql.Conn) (dialect.Survey, err
 		return out, err
 	}
 	denied := "SELECT DISTINCT " + pathPart("table_name") + `, CURRENT_USER() FROM information_schema.columns
-WHERE table_schema = DATABASE() AND privileges NOT LIKE '%select%'`
+WHERE table_schema = DATABASE() AND privileges <> '' AND privileges NOT LIKE '%select%'`
 	err = dialect.Texts(ctx, conn, d, denied, nil, func(row []string) {
 		out.Unreadable[row[0]] = true
 		at := max(strings.LastIndexByte(row[1], '@'), 0)
