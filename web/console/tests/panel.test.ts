@@ -90,7 +90,7 @@ sink { Jdbc { connection = ${warehouse.name}, generate_sink_sql = true, table = 
   await editJob(page, name)
   await button(page, 'public.contacts').click()
   await samples(page).getByRole('row', { name: '1 555-0141 t1 emea' }).waitFor()
-  expect(await page.getByLabel('Mask of id').locator('option').allTextContents()).toEqual(['No mask', 'Hash'])
+  await expect.poll(() => page.getByLabel('Mask of id').locator('option').allTextContents()).toEqual(['No mask', 'Hash'])
   await page.getByLabel('Mask of phone').selectOption('Keep last')
   expect(await page.locator('main').innerText()).not.toContain('555-0141') // at once, not only with the next sample
   await box(page, 'Include tax').uncheck()

@@ -22,11 +22,12 @@ export async function selectAllTables(page: Page) {
   await page.getByRole('checkbox', { name: 'Select all' }).check()
 }
 
-/** Continues with the next step. */
+/** Continues with the next step, and waits until it is shown. The URL changes earlier. */
 export async function next(page: Page) {
-  const before = page.url()
+  const current = page.locator('.stepper [aria-current=step] b')
+  const before = (await current.textContent()) ?? ''
   await button(page, 'Continue').click()
-  await page.waitForURL(url => url.href !== before)
+  await current.filter({ hasNotText: before }).waitFor()
 }
 
 /** Chooses the target's connection, and waits until its fields are there. within is its schema, folder, table or topic. */

@@ -42,19 +42,18 @@ export function TargetStep({ job, change, source, drafted, locked = [] }: Props)
     setAdding(name === addConnection)
     if (name === addConnection) return
     const system = await get('/connections/{name}/catalog', { params: { path: { name } } }).catch(() => undefined) // the draft reports it
-    change({ target: name, ...targetDefaults(job.source, placeIn(system, source)) })
+    const defaults = Object.entries(targetDefaults(job.source, placeIn(system, source)))
+    change({ target: name, ...Object.fromEntries(defaults.filter(([field]) => !locked.includes(field))) })
   }
   const options = connections.map((c): [string, string] => [c.name, `${c.name} (${productOf(systemOf(c))})`])
   if (!job.target) options.unshift(['', t('choose')])
   options.push([addConnection, t('addConnectionOption')])
-  const renames = source?.kind === 'database' && place !== 'topic' && !locked.includes('table_names')
+  const renames = source?.kind === 'database' && place !== 'topic' && !locked.includes('target')
   const tableShowsRefusal = renames && !drafted.readiness?.planned && !!job.within && asksForSharedTarget(job)
   return (
     <FlowBody title={t('title_target')} lead={t('lead_target')}>
       <div className="wizard-fields">
-        <fieldset disabled={locked.includes('target')}>
-          <Select label={t('connection')} value={job.target} choose={name => void choose(name)} options={options} />
-        </fieldset>
+        <Select label={t('connection')} value={job.target} choose={name => void choose(name)} options={options} />
         {place && (
           <Field
             label={t(place)}

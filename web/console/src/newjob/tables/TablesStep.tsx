@@ -9,7 +9,7 @@ import { useFilters } from '../../components/filters'
 import { FlowBody } from '../../components/Flow'
 import { Bones } from '../../job/Bones'
 import { useSystem } from '../system'
-import { useCatalog } from './catalog'
+import { isUpload, useCatalog } from './catalog'
 import { CheckedTables } from './CheckedTables'
 import { changedTables, choiceOf, type ListedTable, listTables, type TableChoice, withChoice, withTables } from './choices'
 import { JobFields } from './JobFields'
@@ -33,6 +33,7 @@ export function TablesStep(props: Props) {
   const { source } = props.job
   const { data: catalog, error, refetch } = useCatalog(source)
   const checkAgain = () => void refetch()
+  if (isUpload(source)) return <FlowBody title={t('tables')}>{t('locked')}</FlowBody>
   if (!catalog) {
     return (
       <FlowBody title={t(props.reopened ? 'tables' : 'choose')}>

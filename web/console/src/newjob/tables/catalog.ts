@@ -17,7 +17,9 @@ export interface ChosenTables {
 }
 
 const catalogPath = '/connections/{name}/catalog'
-const isUpload = (source: string) => source.startsWith('upload:')
+
+/** Whether a source is an uploaded file, which has no catalog. */
+export const isUpload = (source: string) => source.startsWith('upload:')
 
 /** What a connection offers: with list its tables and their checks, with table the columns of that one. */
 export function useCatalog(connection: string, query: { list?: string; table?: string } = { list: 'tables' }) {

@@ -14,8 +14,12 @@ export function customTransforms(reopened?: Reopened): Map<string, CustomPart[]>
   return byTable
 }
 
-/** Whether a table may pass through transforms that its choice lacks. For a table that is new to the job, any of them may apply. */
+const selectsRows = ({ section, options }: CustomPart) =>
+  section === 'source' && !!options?.some(key => key === 'query' || key === 'where_condition')
+
+/** Whether a query or transforms that its choice lacks may apply to a table. For a table that is new to the job, any of them may. */
 export function mayBeCustom(reopened: Reopened | undefined, table: string): boolean {
+  if (reopened?.custom?.some(selectsRows)) return true
   const isKnown = !!reopened?.job?.tables.includes(table) && !reopened.locked?.includes('masks')
   return transformsOf(reopened).some(part => !isKnown || part.tables?.includes(table))
 }
