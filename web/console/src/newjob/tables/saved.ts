@@ -17,7 +17,7 @@ export function customTransforms(reopened?: Reopened): Map<string, CustomPart[]>
 const selectsRows = ({ section, options }: CustomPart) =>
   section === 'source' && !!options?.some(key => key === 'query' || key === 'where_condition')
 
-/** Whether a query or transforms that its choice lacks may apply to a table. For a table that is new to the job, any of them may. */
+/** Whether a query or transform that its choice lacks may apply to a table. Any of them may apply to a table that is new. */
 export function mayBeCustom(reopened: Reopened | undefined, table: string): boolean {
   if (reopened?.custom?.some(selectsRows)) return true
   const isKnown = !!reopened?.job?.tables.includes(table) && !reopened.locked?.includes('masks')
