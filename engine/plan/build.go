@@ -164,12 +164,18 @@ func checkSchemaBlocks(spec *option.Spec, o *option.Values) conf.Diagnostics {
 		if opt.Type != option.Schema {
 			continue
 		}
-		if v := o.Tree(opt.Key); v != nil && v.Kind == conf.Object {
+		if v := o.Tree(opt.Key); v != nil && v.Kind == conf.Object && !onlyNamesFiles(spec, v) {
 			_, err := schemaconf.ParseSchema(v)
 			problems.AddErr(v.Pos, err)
 		}
 	}
 	return problems
+}
+
+// onlyNamesFiles reports whether a schema block names the table of a file source, and leaves the columns to the files.
+func onlyNamesFiles(spec *option.Spec, schema *conf.Node) bool {
+	hasColumns := schema.Lookup("fields") != nil || schema.Lookup("columns") != nil
+	return spec.Find("file_format_type") != nil && schema.Lookup("table") != nil && !hasColumns
 }
 
 // planSources creates the sources, which may connect to find their tables.

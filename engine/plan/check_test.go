@@ -59,3 +59,17 @@ sink { Consol { } }`), job.Options{})
 		t.Errorf("%v", err)
 	}
 }
+
+// New job writes such a block for Parquet and ORC files, which have their own columns.
+func TestCheckAcceptsASchemaThatOnlyNamesFiles(t *testing.T) {
+	t.Parallel()
+	f, err := job.Parse("job.conf", []byte(`env { }
+source { LocalFile { path = "/orders", file_format_type = "parquet", schema { table = "orders" } } }
+sink { Console { } }`), job.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := plan.Check(f); err != nil {
+		t.Error(err)
+	}
+}
