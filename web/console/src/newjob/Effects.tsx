@@ -2,6 +2,7 @@ import { CheckIcon, InfoIcon, TriangleAlertIcon, XIcon } from 'lucide-react'
 
 import type { Guided, Readiness } from '../api/client'
 import { useFormat } from '../i18n/format'
+import { useSystem } from './system'
 import { existingRows } from './targets'
 import { useText } from './text'
 
@@ -22,7 +23,8 @@ export function Effects({ job, readiness: { targets, checks }, keptRows }: Props
   const format = useFormat()
   const effects: [keyof typeof icons, string][] = []
   const created = targets.filter(target => target.state === 'missing').length
-  if (created > 0) effects.push(['finished', t('creates', { count: created, target: job.target })])
+  const creates = useSystem(job.target)?.kind === 'files' ? 'createsFolders' : 'creates'
+  if (created > 0) effects.push(['finished', t(creates, { count: created, target: job.target })])
 
   const { filled, rows } = existingRows(targets)
   const deleted = [...new Set(targets.flatMap(target => target.deletes ?? []))]

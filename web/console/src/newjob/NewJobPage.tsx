@@ -75,6 +75,9 @@ function useSelection(job: Guided, upload: Uploaded | undefined) {
   const format = useFormat()
   const tables = useChosenTables(job)
   const { data: sample, isPlaceholderData } = useUploadSample(job, !!upload)
+  const kind = useSystem(upload ? '' : job.source)?.kind
+  const isPathOrTopic = (kind === 'files' || kind === 'topics') && job.tables.length === 1
+  if (isPathOrTopic) return { ...tables, title: t('nameFrom', { name: job.tables[0]!, source: job.source }) }
   if (!upload) return { ...tables, title: t('tablesFrom', { count: job.tables.length, source: job.source }) }
   const title = `${upload.name}, ${format.bytes(upload.bytes)}`
   if (!sample || isPlaceholderData) return { ready: false, summary: '', title }
