@@ -14,7 +14,7 @@ export interface Kind {
   product: string
   /** The script in appliance/testbed/parts. */
   server: string
-  /** The server starts in about a second, so every run has this kind. */
+  /** Every run has this kind. The others take longer, and are left to the release check. */
   quick?: boolean
   /** The type of the connection. */
   type: string
@@ -105,7 +105,6 @@ export const kinds: Kind[] = [
   {
     product: 'FTP',
     server: 'ftp',
-    quick: true,
     type: 'FtpFile',
     options: env => ({ ...address(env.FTP_ADDR), user: env.FTP_USER, password: env.FTP_PASSWORD }),
     format: 'csv',
