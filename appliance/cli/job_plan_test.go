@@ -147,6 +147,24 @@ func TestP13ALocalPlanCountsTheRowsThatWouldBeDuplicated(t *testing.T) {
 	h.expect("out.db", "SELECT count(*) FROM t WHERE tax = 'hidden'", "3")
 }
 
+func TestP13APlanSaysThatAFirstCursorDuplicatesRows(t *testing.T) {
+	h := newHunt(t)
+	node := h.startNode()
+	h.execute("in.db", people)
+	h.execute("out.db", "CREATE TABLE t (id INTEGER, tax TEXT, changed INTEGER)")
+	incremental := peopleJob("select * from dual", "table = t, enable_upsert = false")
+	h.file("people.conf", strings.Replace(incremental, ", incremental_column = changed", "", 1))
+	h.output(0, "job", "save", "people.conf")
+	h.output(0, "job", "run", "people")
+	h.ended(node, 1)
+
+	h.file("people.conf", incremental)
+	h.says(0, "the next run copies it in full and duplicates the rows", "job", "save", "people.conf")
+	h.output(0, "job", "run", "people")
+	h.ended(node, 2)
+	h.expect("out.db", "SELECT count(*) FROM t", "6")
+}
+
 func TestP13TheOldVersionResumesIfTheNewOneFailsBeforeWriting(t *testing.T) {
 	h := newHunt(t)
 	node := h.startNode()

@@ -41,7 +41,7 @@ type ReviewedTable struct {
 	Targets    []string `json:"targets"`
 	NewTargets []string `json:"new_targets,omitempty"`
 	// ReasonCode identifies Reason: continues, full_copy, returns, added, removed, changed or changed_full_copy, and with out_of_sync
-	// would_duplicate, cursor_would_duplicate, cannot_reread, target_behind or began_earlier.
+	// duplicates, would_duplicate, cursor_would_duplicate, cannot_reread, target_behind or began_earlier.
 	ReasonCode string   `json:"reason_code"`
 	AppendOnly []string `json:"append_only,omitempty"` // the targets that would get rows twice
 	TableDetails
@@ -184,6 +184,8 @@ func (t TriedTable) reasonCode() string {
 		return "full_copy"
 	case t.Kind == change.Added || t.Kind == change.Removed:
 		return string(t.Kind)
+	case t.Obstacle == change.WouldDuplicate && t.FirstState:
+		return "duplicates"
 	case t.Obstacle == change.WouldDuplicate && slices.Contains(t.Aspects, change.Cursor):
 		return "cursor_would_duplicate"
 	case t.Obstacle != "":
@@ -205,6 +207,7 @@ var reasonSentences = map[string]string{
 	"removed":                "It is no longer read, and its targets are kept.",
 	"cannot_reread":          "Its {aspects} changed, but the source cannot read it again.",
 	"cursor_would_duplicate": "Its {aspects} changed, so its runs fail instead of duplicating the rows of {targets}.",
+	"duplicates":             "Its {aspects} changed, so the next run copies it in full and duplicates the rows of {targets}.",
 	"would_duplicate":        "Its {aspects} changed, but copying it again would duplicate the rows of {targets}.",
 	"changed_full_copy":      "Its {aspects} changed, and every run copies it in full.",
 	"changed":                "Its {aspects} changed.",
@@ -228,6 +231,8 @@ func (t TriedTable) remedy(jobs, job string, streaming bool) string {
 		return "To read what the source still has, empty the job's targets and save with --apply start_over."
 	case t.Obstacle != change.WouldDuplicate:
 		return ""
+	case t.FirstState:
+		return fmt.Sprintf("Replace %s by a new target, or empty the target before the next run.", inWords(t.AppendOnly))
 	case streaming:
 		return fmt.Sprintf("Replace %s by a new target, or empty the job's targets and save with --apply start_over.",
 			inWords(t.AppendOnly))

@@ -58,6 +58,8 @@ type TriedTable struct {
 	// Returns indicates that the table continues where an earlier version has left its targets.
 	Returns bool `json:"returns,omitempty"`
 	Doubted bool `json:"doubted,omitempty"` // see incremental.Continued
+	// FirstState indicates that the old version has left no position or cursor, so the new one begins with all rows.
+	FirstState bool `json:"first_state,omitempty"`
 
 	Details TableDetails `json:"details,omitzero"`
 }
@@ -76,7 +78,7 @@ const (
 	// PlanWithin limits planning. With countWithin, it is less than the minute for which the command line waits for an answer.
 	PlanWithin = 45 * time.Second
 	// countWithin limits the counts of a trial, which are only informative.
-	countWithin = 3 * time.Second
+	countWithin = 10 * time.Second
 	countAtOnce = 4
 )
 
@@ -246,6 +248,7 @@ func (o *Outcome) compare(before change.Version, built *plan.Plan) error {
 			return err
 		}
 		t := TriedTable{TableChange: c, KeepsState: is[id].KeepsState, Digest: change.Digest(string(both))}
+		t.FirstState = t.KeepsState && !was[id].KeepsState
 		if len(c.Aspects) > 0 {
 			t.Details = detailsOf(built.Pipelines[c.Pipeline-1], was[id], is[id])
 		}

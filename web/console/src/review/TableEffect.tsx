@@ -84,6 +84,14 @@ function Obstacle({ table, streaming }: Props) {
     )
   }
   const targets = format.list(table.append_only ?? [])
+  if (table.reason_code === 'duplicates') {
+    return (
+      <>
+        <Detail warns>{t('nextRunDuplicates', { targets })}</Detail>
+        <Detail>{t('newTargetOrEmpty')}</Detail>
+      </>
+    )
+  }
   const count = table.duplicated_rows
   return (
     <>

@@ -87,6 +87,8 @@ export default {
   wouldDuplicateRows_one: 'Copying it again would duplicate {{count}} row of {{targets}}.',
   wouldDuplicateRows_other: 'Copying it again would duplicate {{count}} rows of {{targets}}.',
   rowsStay: 'Its existing rows stay as they are, without any new masks.',
+  nextRunDuplicates: 'The next run copies it in full, which duplicates the rows of {{targets}}.',
+  newTargetOrEmpty: 'Choose a new target, or empty the target before that run.',
   runsFail: 'The job’s runs fail instead.',
   emptyAndStartOver: 'To read what the source still has, empty the job’s targets and choose Start over.',
   newTargetOrStartOver: 'Choose a new target, or empty the job’s targets and choose Start over.',

@@ -83,6 +83,8 @@ export default {
   wouldDuplicate: '重新同步会使 {{targets}} 的数据重复。',
   wouldDuplicateRows_other: '重新同步会使 {{targets}} 的 {{count}} 条数据重复。',
   rowsStay: '已有数据保持原样，也不会应用新的脱敏规则。',
+  nextRunDuplicates: '下次运行会全量同步该表，使 {{targets}} 的数据重复。',
+  newTargetOrEmpty: '请改用新的目标端，或在下次运行前清空目标端。',
   runsFail: '因此作业运行会失败。',
   emptyAndStartOver: '如需读取数据源中仍有的数据，请清空目标端并选择“从头开始”。',
   newTargetOrStartOver: '请改用新的目标端，或清空目标端并选择“从头开始”。',
