@@ -72,8 +72,8 @@ type Target struct {
 	Rows  int64  `json:"rows,omitempty"`  // estimated; absent if it is unknown
 	// Stricter are the columns that refuse some values which the source can have.
 	Stricter []string `json:"stricter,omitempty"`
-	// Grant is the statement that lets the user create or write the table. It is absent unless a privilege is known to be missing.
-	Grant string `json:"grant,omitempty"`
+	// Grants are the statements that let the user do what the job does. They are absent unless a privilege is known to be missing.
+	Grants []string `json:"grants,omitempty"`
 }
 
 // Examiner is a sink that describes its target without changing it.

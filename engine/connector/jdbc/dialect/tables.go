@@ -41,3 +41,10 @@ func FirstNames(names []string) string {
 // OwnTables is a regular expression for the ends of the names of the tables that a sink keeps for itself: the default ledger, its lists and
 // staging tables.
 const OwnTables = `(^|\.)(seikan_ledger|` + IncompleteList + `|` + Markers + `)$|_seikan_(new|old|keys_[0-9a-f]{6})_[0-9a-f]{8}$`
+
+// Needs is what a job does in a database besides creating a missing table and inserting into it.
+type Needs struct {
+	Staging       bool // it creates a staging table next to the target, and replaces the target's rows
+	Dropping      bool // it drops the target
+	DefaultSchema bool // it creates a table of its own, such as IncompleteList, in the default schema
+}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"errors"
+	"strings"
 
 	"seikan/engine/connector/jdbc/connection"
 	"seikan/engine/connector/jdbc/dialect"
@@ -15,8 +16,8 @@ var _ readiness.Examiner = (*sink)(nil)
 
 // granter is a dialect that can tell whether the user may create or write a table.
 type granter interface {
-	// MissingGrant returns the statement that adds a missing privilege, or "".
-	MissingGrant(ctx context.Context, conn *sql.Conn, path record.TablePath) (string, error)
+	// MissingGrants returns the statements that add missing privileges.
+	MissingGrants(ctx context.Context, conn *sql.Conn, path record.TablePath, needs dialect.Needs) ([]string, error)
 }
 
 // countedBelow is the estimate below which rows are counted, because the statistics of small tables are often far off.
@@ -35,13 +36,9 @@ func (s *sink) Examine(ctx context.Context) (found readiness.Target, err error) 
 		return found, err
 	}
 	defer func() { err = errors.Join(err, connection.Release(conn, false), db.Close()) }()
-	if d, ok := s.Dialect.(granter); ok {
-		if found.Grant, err = d.MissingGrant(ctx, conn, s.Path); err != nil {
-			return found, err
-		}
-	}
-	info, err := s.Dialect.Describe(ctx, conn, s.Path)
-	if err != nil {
+	info, describeErr := s.Dialect.Describe(ctx, conn, s.Path) // a missing privilege may be why this fails
+	found.Grants, err = s.missingGrants(ctx, conn, info != nil || describeErr != nil)
+	if err = errors.Join(describeErr, err); err != nil {
 		return found, err
 	}
 	if info == nil {
@@ -60,6 +57,23 @@ func (s *sink) Examine(ctx context.Context) (found readiness.Target, err error) 
 	found.State = readiness.HasRows
 	found.Rows, err = s.estimateRows(ctx, conn)
 	return found, err
+}
+
+// missingGrants returns the statements without which the job would fail. exists says whether the target does.
+func (s *sink) missingGrants(ctx context.Context, conn *sql.Conn, exists bool) ([]string, error) {
+	d, ok := s.Dialect.(granter)
+	if !ok {
+		return nil, nil
+	}
+	needs := dialect.Needs{Staging: s.stages(), Dropping: s.modes.Recreates(), DefaultSchema: s.constraints && !exists}
+	if s.required && !strings.Contains(s.ledger, ".") { // a job does without a ledger that it does not require
+		ledger, err := s.Dialect.Describe(ctx, conn, record.TablePath{Table: s.ledger})
+		if err != nil {
+			return nil, err
+		}
+		needs.DefaultSchema = needs.DefaultSchema || ledger == nil
+	}
+	return d.MissingGrants(ctx, conn, s.Path, needs)
 }
 
 // estimateRows returns about how many rows the target has, or 0 if the database has no statistics.

@@ -101,7 +101,7 @@ function Rename({ row, rename }: { row: TargetRow; rename: (table: string, targe
 function State({ row }: { row: TargetRow }) {
   const t = useText()
   const format = useFormat()
-  if (row.sharedWith || row.grant) {
+  if (row.sharedWith || row.grants) {
     return (
       <td colSpan={2}>
         <Status state="failed" icon={CircleXIcon}>

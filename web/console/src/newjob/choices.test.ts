@@ -22,7 +22,7 @@ test('added, removed and edited tables are counted apart from settings', () => {
 test('a shared target or a missing privilege blocks the job, and a second connection does not', () => {
   expect(isReady(planned(target('a', 'x'), target('a', 'x', { connection: 'lake' })), 'dw')).toBe(true)
   expect(isReady(planned(target('a', 'x'), target('b', 'x')), 'dw')).toBe(false)
-  expect(isReady(planned(target('a', 'x', { grant: 'GRANT' })), 'dw')).toBe(false)
+  expect(isReady(planned(target('a', 'x', { grants: ['GRANT'] })), 'dw')).toBe(false)
   expect(isReady({ ...planned(), planned: false }, 'dw')).toBe(false)
 })
 

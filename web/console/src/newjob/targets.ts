@@ -42,7 +42,7 @@ export function rowsOf(targets: readonly TargetState[], connection: string): Tar
 
 function urgency(row: TargetRow): number {
   if (row.sharedWith) return 4
-  if (row.grant) return 3
+  if (row.grants) return 3
   if (row.stricter?.length) return 2
   return row.state === 'has_rows' ? 1 : 0
 }
@@ -74,7 +74,7 @@ export const asksForSharedTarget = (job: Guided) => rowsOf(askedTargets(job), jo
 
 /** The different statements that add missing privileges. */
 export function grantsOf(readiness: Readiness | undefined): string[] {
-  return [...new Set(readiness?.targets.flatMap(target => target.grant ?? []))]
+  return [...new Set(readiness?.targets.flatMap(target => target.grants ?? []))]
 }
 
 /** Whether the job can run, may write all targets, and merges no tables. */
