@@ -79,9 +79,29 @@ func causeOf(row Row) Cause {
 	return cause
 }
 
-// groupByCause returns the most frequent causes with their first limit rows, or with all if limit is 0, and the number of the
-// other causes.
-func groupByCause(rows []Row, limit int) (causes []Cause, omitted int) {
+// group replaces the rows of a result by their most frequent causes, each with its first limit rows, or with all if limit is 0.
+func (r *Result) group(limit int) {
+	causes := groupByCause(r.Rows, limit)
+	r.Kinds = map[Kind]int{}
+	for _, cause := range causes {
+		r.Kinds[cause.Kind] += cause.Count
+	}
+	for _, row := range r.Rows {
+		r.NewestMS = max(r.NewestMS, row.AtMS)
+	}
+	r.Rows = []Row{}
+	r.Causes = causes[:min(len(causes), maxCauses)]
+	r.MoreCauses = len(causes) - len(r.Causes)
+	for _, cause := range r.Causes {
+		for i := range cause.Rows {
+			cause.Rows[i].decodeValues()
+			cause.Rows[i].Values = nil
+		}
+	}
+}
+
+// groupByCause returns all causes, the most frequent first.
+func groupByCause(rows []Row, limit int) (causes []Cause) {
 	index := map[string]int{}
 	for _, row := range rows {
 		cause := causeOf(row)
@@ -97,13 +117,5 @@ func groupByCause(rows []Row, limit int) (causes []Cause, omitted int) {
 		}
 	}
 	slices.SortStableFunc(causes, func(a, b Cause) int { return cmp.Compare(b.Count, a.Count) })
-	omitted = max(0, len(causes)-maxCauses)
-	causes = causes[:len(causes)-omitted]
-	for _, cause := range causes {
-		for i := range cause.Rows {
-			cause.Rows[i].decodeValues()
-			cause.Rows[i].Values = nil
-		}
-	}
-	return causes, omitted
+	return causes
 }

@@ -20,7 +20,7 @@ func TestRowsAreGroupedByCause(t *testing.T) {
 		{Table: "a", Reason: `new row for relation "a" violates check constraint "positive"`},
 		{Table: "a", Reason: `new row for relation "a" violates check constraint "even"`},
 	}
-	causes, _ := groupByCause(rows, 2)
+	causes := groupByCause(rows, 2)
 	var got []string
 	for _, c := range causes {
 		got = append(got, fmt.Sprintf("%s %s.%s %s: %d of %d", c.Kind, c.Table, c.Column, c.Limit, len(c.Rows), c.Count))
@@ -58,5 +58,23 @@ func TestEmptyListOfIDsDoesNotReachTheMaster(t *testing.T) {
 	}}
 	if _, err := s.Do(t.Context(), Request{JobID: "7", Action: "discard", IDs: []string{}}); err != nil {
 		t.Fatal(err)
+	}
+}
+
+func TestUnlistedCausesAreCountedAndSelected(t *testing.T) {
+	var rows []Row
+	for i := range maxCauses + 5 {
+		const reason = "ERROR: value too long for type character varying(20) (SQLSTATE 22001)"
+		rows = append(rows, Row{ID: fmt.Sprint(i), Table: fmt.Sprint("t", i), Reason: reason, AtMS: int64(i + 1)})
+	}
+	rows = append(rows, Row{ID: "other", Table: "t", Reason: "refused", AtMS: 1})
+	listed := Result{Rows: rows}
+	listed.group(1)
+	if listed.MoreCauses != 6 || listed.Kinds["too_long"] != maxCauses+5 || listed.Kinds["unknown"] != 1 {
+		t.Errorf("%d more causes, and the kinds %v", listed.MoreCauses, listed.Kinds)
+	}
+	selected := Request{Kind: "too_long", UntilMS: listed.NewestMS}.selected([]object{{rows: rows}})
+	if len(selected) != maxCauses+5 {
+		t.Errorf("%d rows are selected", len(selected))
 	}
 }

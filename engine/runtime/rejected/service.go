@@ -42,6 +42,8 @@ type Request struct {
 	Limit   int      `json:"limit,omitempty"`    // of the rows in the result; default: all
 	// Causes selects the rows with these causes, by ID.
 	Causes []string `json:"causes,omitempty"`
+	// Kind selects the rows whose causes are of this kind.
+	Kind string `json:"kind,omitempty"`
 	// Contains selects the rows that have this text in their values, their table or their reason.
 	Contains string `json:"contains,omitempty"`
 	// ByCause makes a list return causes instead of rows. Limit then applies to each cause.
@@ -58,6 +60,9 @@ type Result struct {
 	// Causes are the 50 most frequent causes among all selected rows, and MoreCauses counts the others.
 	Causes     []Cause `json:"causes,omitempty"`
 	MoreCauses int     `json:"more_causes,omitempty"`
+	// Kinds counts all selected rows by the kind of their cause, and NewestMS is the time of the newest. Both come with Causes.
+	Kinds    map[Kind]int `json:"kinds,omitempty"`
+	NewestMS int64        `json:"newest_ms,omitempty"`
 }
 
 var (
@@ -74,7 +79,7 @@ func (s *Service) Do(ctx context.Context, r Request) (Result, error) {
 	if r.Action == "list" {
 		return s.DoHere(ctx, r)
 	}
-	if r.Causes != nil || r.Contains != "" { // a master of 0.2.0 ignores these filters, and would change all rows
+	if r.Causes != nil || r.Kind != "" || r.Contains != "" { // a master of 0.2.0 ignores these filters, and would change all rows
 		var err error
 		if r.IDs, err = s.selectedIDs(ctx, r); err != nil {
 			return Result{}, err
@@ -136,8 +141,7 @@ func (s *Service) DoHere(ctx context.Context, r Request) (out Result, err error)
 		}
 	}
 	if r.groups() {
-		out.Causes, out.MoreCauses = groupByCause(out.Rows, r.Limit)
-		out.Rows = []Row{}
+		out.group(r.Limit)
 	}
 	if r.Limit > 0 {
 		out.Rows = out.Rows[:min(len(out.Rows), r.Limit)]
@@ -172,7 +176,7 @@ func (s *Service) doForRun(ctx context.Context, r Request) (out Result, err erro
 	done := map[string]bool{}
 	for i := range out.Rows {
 		row := &out.Rows[i]
-		if !r.groups() { // groupByCause makes cells of them
+		if !r.groups() { // Result.group makes cells of them
 			row.Values = nil
 		}
 		row.JobID = r.JobID
@@ -225,13 +229,16 @@ func (s *Service) reportRetry(ctx context.Context, jobID string, objects []objec
 
 func (r Request) groups() bool { return r.ByCause && r.Action == "list" }
 
-// matches reports whether a row passes Search, Contains and Causes.
+// matches reports whether a row passes Search, Contains, Kind and Causes.
 func (r Request) matches(row Row) bool {
 	has := func(text, part string) bool {
 		return part == "" || strings.Contains(strings.ToLower(text), strings.ToLower(part))
 	}
 	about := row.Table + "\n" + row.Reason
 	if !has(about, r.Search) || !has(about+"\n"+row.Text, r.Contains) {
+		return false
+	}
+	if r.Kind != "" && causeOf(row).Kind != Kind(r.Kind) {
 		return false
 	}
 	return r.Causes == nil || slices.Contains(r.Causes, causeOf(row).ID)

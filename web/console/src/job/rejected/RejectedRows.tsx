@@ -16,7 +16,7 @@ import { Headline } from '../Headline'
 import { SearchField } from '../SearchField'
 import { CauseTable } from './CauseTable'
 import { idOf } from './cells'
-import { actOnRejected, newestOf, type Selection, useCauses } from './requests'
+import { actOnRejected, type Selection, useCauses } from './requests'
 import { RowPanel } from './RowPanel'
 import { type RowsChange, RowsDialog } from './RowsDialog'
 import { useText } from './text'
@@ -62,10 +62,11 @@ function OpenRows({ job, onlyIfAny }: Props) {
   if (!data.total && !search && !isPlaceholderData) return <Empty title={t('none')} icon={CircleCheckIcon} />
 
   const all = data.causes ?? []
-  const reason = all.some(cause => cause.kind === filters.reason) ? filters.reason : ''
+  const kinds = countsByKind(data.kinds)
+  const [reason, count] = kinds.find(([kind]) => kind === filters.reason) ?? ['', data.total]
   const causes = reason ? all.filter(cause => cause.kind === reason) : all
-  const count = reason ? rowsIn(causes) : data.total
-  const selection = { contains: search, causes: reason ? causes.map(cause => cause.id) : undefined, until_ms: newestOf(causes) }
+  const unlisted = count - causes.reduce((sum, cause) => sum + cause.count, 0)
+  const selection = { contains: search, kind: reason, until_ms: data.newest_ms } // spares the rows that come later
   const listed = causes.flatMap(cause => cause.rows.map(row => ({ cause, row })))
   const selected = listed.find(({ row }) => idOf(row) === filters.row) ?? listed[0]
   const select = (row: RejectedRow) => {
@@ -94,7 +95,7 @@ function OpenRows({ job, onlyIfAny }: Props) {
       <div className="with-row">
         <div>
           <div className="list-bar">
-            <Reasons causes={all} total={data.total} reason={reason} />
+            <Reasons kinds={kinds} total={data.total} reason={reason} />
             <SearchField label={t('search')} value={search} search={setSearch} />
           </div>
           <CauseTable
@@ -105,6 +106,7 @@ function OpenRows({ job, onlyIfAny }: Props) {
           />
           {!count && <Empty title={t('noneFound')} />}
           {!reason && !!data.more_causes && <p className="dim">{t('moreCauses', { count: data.more_causes })}</p>}
+          {reason && unlisted > 0 && <p className="dim">{t('moreInDownload', { count: unlisted })}</p>}
         </div>
         {selected && <RowPanel key={idOf(selected.row)} {...selected} ask={ask} />}
       </div>
@@ -113,9 +115,14 @@ function OpenRows({ job, onlyIfAny }: Props) {
   )
 }
 
-const rowsIn = (causes: readonly RejectedCause[]) => causes.reduce((sum, cause) => sum + cause.count, 0)
+type KindCount = [kind: RejectedCause['kind'], rows: number]
 
-function Reasons({ causes, total, reason }: { causes: readonly RejectedCause[]; total: number; reason: string }) {
+/** The most frequent kind comes first. */
+function countsByKind(kinds: Record<string, number> = {}): KindCount[] {
+  return (Object.entries(kinds) as KindCount[]).sort(([, a], [, b]) => b - a)
+}
+
+function Reasons({ kinds, total, reason }: { kinds: readonly KindCount[]; total: number; reason: string }) {
   const t = useText()
   const { number } = useFormat()
   const pill = (kind: string, title: string, count: number) => (
@@ -124,11 +131,10 @@ function Reasons({ causes, total, reason }: { causes: readonly RejectedCause[]; 
       <b>{number(count)}</b>
     </Link>
   )
-  const kinds = [...new Set(causes.map(cause => cause.kind))]
   return (
     <nav className="pills" aria-label={t('reason')}>
       {pill('', t('all'), total)}
-      {kinds.map(kind => pill(kind, t(`kind_${kind}`), rowsIn(causes.filter(cause => cause.kind === kind))))}
+      {kinds.map(([kind, rows]) => pill(kind, t(`kind_${kind}`), rows))}
     </nav>
   )
 }

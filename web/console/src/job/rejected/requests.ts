@@ -22,7 +22,7 @@ export function useCauses(job: JobDetails, limit: number, contains = '') {
   })
 }
 
-/** The time of the newest row of some causes. A request with this until_ms spares the rows that the user has not seen. */
-export function newestOf(causes: readonly RejectedCause[]): number {
-  return Math.max(...causes.flatMap(cause => cause.rows.map(row => row.at_ms)))
+/** The time of a cause's newest row. A request with this until_ms spares the rows that the user has not seen. */
+export function newestOf(cause: RejectedCause): number {
+  return Math.max(...cause.rows.map(row => row.at_ms))
 }

@@ -47,7 +47,7 @@ function Causes({ job }: { job: JobDetails }) {
   const causes = data.causes ?? []
   const more = Math.max(0, causes.length - shownCauses) + (data.more_causes ?? 0)
   const retry = (cause: RejectedCause) => {
-    const selection = { causes: [cause.id], until_ms: newestOf([cause]) }
+    const selection = { causes: [cause.id], until_ms: newestOf(cause) }
     ask({ action: 'retry', job: job.job_id, selection, count: cause.count })
   }
   return (
