@@ -3,6 +3,7 @@ package state
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"maps"
 	"slices"
@@ -84,22 +85,37 @@ func (j *Jobs) RejectionsChange(ctx context.Context) (int64, error) {
 	return changes[0], err
 }
 
-// RetriedRows returns, by table, how many of the rows that a job ID has rejected were written by retries.
-func (j *Jobs) RetriedRows(ctx context.Context, jobID string) (map[string]int64, error) {
-	const newest = `SELECT report FROM run_report r WHERE job_id = ?
-		AND run_no = (SELECT max(run_no) FROM run_report WHERE job_id = r.job_id AND pipeline_id = r.pipeline_id)`
-	packed, err := list(ctx, j, (*row).blob, newest, jobID)
+// RetriedRows returns, by job ID and table, how many of the rejected rows were written by retries.
+func (j *Jobs) RetriedRows(ctx context.Context, jobIDs ...string) (map[string]map[string]int64, error) {
+	if len(jobIDs) == 0 {
+		return nil, nil
+	}
+	ids, err := json.Marshal(jobIDs)
 	if err != nil {
 		return nil, err
 	}
-	retried := map[string]int64{}
-	for _, data := range packed {
-		stored, err := unpackReport(data)
+	type packedReport struct {
+		jobID string
+		data  []byte
+	}
+	scan := func(r *row) packedReport { return packedReport{r.text(), r.blob()} }
+	const newest = `SELECT job_id, report FROM run_report r WHERE job_id IN (SELECT value FROM json_each(?))
+		AND run_no = (SELECT max(run_no) FROM run_report WHERE job_id = r.job_id AND pipeline_id = r.pipeline_id)`
+	reports, err := list(ctx, j, scan, newest, string(ids))
+	if err != nil {
+		return nil, err
+	}
+	retried := map[string]map[string]int64{}
+	for _, packed := range reports {
+		stored, err := unpackReport(packed.data)
 		if err != nil {
 			return nil, err
 		}
+		if retried[packed.jobID] == nil {
+			retried[packed.jobID] = map[string]int64{}
+		}
 		for table, n := range stored.Retried {
-			retried[table] += n
+			retried[packed.jobID][table] += n
 		}
 	}
 	return retried, nil

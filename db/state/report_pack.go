@@ -42,7 +42,11 @@ func storableReport(r report.Report) report.Report {
 	r.Differences = slices.Clone(r.Differences)
 	for i := range r.Differences {
 		d := &r.Differences[i]
-		clean(&d.Table, &d.Column, &d.Cause, &d.Remedy, &d.Example)
+		statement := d.Statement
+		clean(&d.Table, &d.Column, &d.Cause, &d.Remedy, &d.Example, &statement)
+		if statement != d.Statement { // nobody should run a statement that was cut or masked
+			d.Statement = ""
+		}
 	}
 	return r
 }

@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"reflect"
+	"strings"
 	"testing"
 
 	"seikan/engine/foundation/report"
@@ -131,6 +132,27 @@ func TestReportFollowsRetriesAndHidesNoOtherRow(t *testing.T) {
 	leaves(1, counted(4))
 	leaves(1, counted(2)) // a restart
 	leaves(2, counted(3))
+}
+
+func TestRetriedRowsOfSeveralJobs(t *testing.T) {
+	t.Parallel()
+	j, ctx := withTables(t), t.Context()
+	ok(t, j.SaveReport(ctx, "1", 1, 1, reportOf(1, "a", report.Difference{Code: report.RowsRejected, Table: "a", Count: 3})))
+	ok(t, j.ReportRetry(ctx, "1", 1, map[string]Retry{"a": {Written: 2, Kept: 1}}))
+	got, err := j.RetriedRows(ctx, "2", "1")
+	if err != nil || len(got) != 1 || got["1"]["a"] != 2 {
+		t.Errorf("got %v, %v", got, err)
+	}
+}
+
+func TestAStatementIsStoredWholeOrNotAtAll(t *testing.T) {
+	t.Parallel()
+	const short = `SELECT setval('"a: b"', 7)`
+	long := "SELECT " + strings.Repeat("1 + ", longestReportText) + "1"
+	got := storableReport(reportOf(1, "a", report.Difference{Statement: short}, report.Difference{Statement: long})).Differences
+	if got[0].Statement != short || got[1].Statement != "" {
+		t.Errorf("stored %q and %.20q", got[0].Statement, got[1].Statement)
+	}
 }
 
 func TestEarlyRetryCountsOnlyInTheAttemptThatHasRejectedTheRow(t *testing.T) {

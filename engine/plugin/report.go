@@ -16,6 +16,7 @@ func (j Job) Report(d report.Difference) { j.Differences.Report(j.Log, d) }
 func (t Task) Report(d report.Difference) {
 	if t.Conceal != nil {
 		d.Example = ""
+		d.Statement = ""
 	}
 	t.Differences.Report(t.Log, d)
 }

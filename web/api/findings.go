@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
-	"strings"
 
 	"seikan/db"
 	"seikan/db/state"
@@ -27,10 +26,8 @@ type ReportFinding struct {
 	report.Difference
 	SourceTable string `json:"source_table,omitempty"`
 	// Action is the console's step towards the remedy.
-	Action string `json:"action,omitempty" jsonschema:"enum=change_type,enum=change_key,enum=copy_again,enum=review_schema,enum=view_rows"`
-	// Statement is SQL for the target that removes the difference. Like Example, it is only for operators and admins.
-	Statement string `json:"statement,omitempty"`
-	Accepted  bool   `json:"accepted,omitempty"`
+	Action   string `json:"action,omitempty" jsonschema:"enum=change_type,enum=change_key,enum=copy_again,enum=review_schema,enum=view_rows"`
+	Accepted bool   `json:"accepted,omitempty"`
 }
 
 // DifferenceAcceptance accepts a difference as it was shown.
@@ -81,9 +78,7 @@ func (f *ReportFinding) describe(c *Call) {
 	f.Action = actionFor(f.Difference)
 	if !c.User.Role.Includes(auth.Operator) { // the role that may read rejected rows
 		f.Example = ""
-	}
-	if strings.HasPrefix(f.Remedy, "run the statement ") { // the example is the statement, and why the target has refused it
-		f.Statement, _, _ = strings.Cut(f.Example, ": ")
+		f.Statement = ""
 	}
 	f.Cause = consoleSentence(f.Cause, c.say)
 	f.Remedy = consoleSentence(f.Remedy, c.say)

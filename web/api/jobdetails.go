@@ -88,7 +88,7 @@ func (a *API) job(c *Call) error {
 		out.RestartCount += int(p.Restores)
 		out.Permanent = out.Permanent || p.Permanent && e.row.Status.Ended()
 	}
-	if err := a.countRetriesOf(c.ctx(), out.JobID, &out.SinkRows, &out.RejectedRows); err != nil {
+	if err := a.countRetriesOf(c.ctx(), &out.Job); err != nil {
 		return err
 	}
 	kept, err := a.b.Jobs().KeptRejected(db.Stale(c.ctx()))

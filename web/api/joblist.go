@@ -52,11 +52,12 @@ func (a *API) jobs(c *Call) error {
 		now = p.after.Clock
 	}
 	out := listJobs(all, f, cmp.Or(sort, "status"), p, now)
+	runs := make([]*Job, len(out.Jobs))
 	for i := range out.Jobs {
-		j := &out.Jobs[i]
-		if err := a.countRetriesOf(c.ctx(), j.JobID, &j.SinkRows, &j.RejectedRows); err != nil {
-			return err
-		}
+		runs[i] = &out.Jobs[i]
+	}
+	if err := a.countRetriesOf(c.ctx(), runs...); err != nil {
+		return err
 	}
 	if err := a.addRecent(c.ctx(), out.Jobs); err != nil {
 		a.log.Debug("the console shows jobs without their recent throughput", "error", err)

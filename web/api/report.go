@@ -57,6 +57,7 @@ func (a *API) jobReport(c *Call) error {
 	if !c.User.Role.Includes(auth.Operator) { // the role that may read rejected rows
 		for i := range out.Report.Differences {
 			out.Report.Differences[i].Example = ""
+			out.Report.Differences[i].Statement = ""
 		}
 	}
 	for _, t := range out.Report.Tables {

@@ -137,9 +137,11 @@ func (a *API) lineFactsOf(ctx context.Context, e *entry) (lineFacts, error) {
 	if facts.counters, _, err = a.countersOf(ctx, e); err != nil {
 		return facts, err
 	}
-	if facts.retried, err = a.b.Jobs().RetriedRows(db.Stale(ctx), e.row.ID); err != nil {
+	retried, err := a.b.Jobs().RetriedRows(db.Stale(ctx), e.row.ID)
+	if err != nil {
 		return facts, err
 	}
+	facts.retried = retried[e.row.ID]
 	comparisons, err := a.comparisonsOf(ctx, e)
 	if err != nil {
 		return facts, err

@@ -74,21 +74,26 @@ func (a *API) tablesOfJob(ctx context.Context, e *entry) ([]TableStats, Tables, 
 	if err != nil {
 		return nil, Tables{}, err
 	}
-	countRetries(all, retried)
+	countRetries(all, retried[e.row.ID])
 	addChecks(all, checks, e.row.Status == state.Finished)
 	return all, addProgress(all, e.row, progress), nil
 }
 
-// countRetriesOf counts the rejected rows of a run that retries have written as written ones.
-func (a *API) countRetriesOf(ctx context.Context, jobID string, written, rejected *int64) error {
-	if *rejected == 0 {
-		return nil
+// countRetriesOf counts the rejected rows of runs that retries have written as written ones, with one query for all runs.
+func (a *API) countRetriesOf(ctx context.Context, runs ...*Job) error {
+	var ids []string
+	for _, run := range runs {
+		if run.RejectedRows > 0 {
+			ids = append(ids, run.JobID)
+		}
 	}
-	retried, err := a.b.Jobs().RetriedRows(db.Stale(ctx), jobID)
-	for _, n := range retried {
-		n = min(n, *rejected)
-		*rejected -= n
-		*written += n
+	retried, err := a.b.Jobs().RetriedRows(db.Stale(ctx), ids...)
+	for _, run := range runs {
+		for _, n := range retried[run.JobID] {
+			n = min(n, run.RejectedRows)
+			run.RejectedRows -= n
+			run.SinkRows += n
+		}
 	}
 	return err
 }

@@ -22,6 +22,8 @@ type Difference struct {
 	Remedy string `json:"remedy"`
 	// Example locates or quotes the first occurrence. SQL views and alerts leave it out, because it may have a value.
 	Example string `json:"example,omitempty"`
+	// Statement is SQL for the target that removes the difference. Like Example, it may have a value.
+	Statement string `json:"statement,omitempty"`
 }
 
 // String returns the difference on one line, without its example.

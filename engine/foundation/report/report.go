@@ -3,7 +3,7 @@
 // Start reading at [Report]. Plugins add a [Difference] through plugin.Job.Report or plugin.Task.Report, and the
 // coordinator of each pipeline adds the counts (engine/runtime/task/report.go). codes.go lists the kinds of differences.
 //
-// Only Difference.Example may contain a value of a row, because everything else reaches SQL views and alerts.
+// Only Difference.Example and Statement may contain a value of a row, because everything else reaches SQL views and alerts.
 package report
 
 // Report is the account of a run, or of one of its pipelines. The report of a continuous job is its current state.

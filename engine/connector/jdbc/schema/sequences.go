@@ -45,10 +45,11 @@ func AdvanceSequences(ctx context.Context, conn *sql.Conn, tables []*Table, defi
 		}
 		if reason != "" {
 			to(report.Difference{
-				Code:    report.ObjectOmitted,
-				Cause:   "cannot advance a sequence past the copied keys, so inserts may fail: " + o.About,
-				Remedy:  "run the statement as a user with the required privilege",
-				Example: o.SQL + ": " + reason,
+				Code:      report.ObjectOmitted,
+				Cause:     "cannot advance a sequence past the copied keys, so inserts may fail: " + o.About,
+				Remedy:    "run the statement as a user with the required privilege",
+				Example:   o.SQL + ": " + reason,
+				Statement: o.SQL,
 			})
 		}
 	}
