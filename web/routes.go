@@ -182,6 +182,7 @@ var APIRoutes = []APIRoute{
 	{post, "/jobs/{job}/actions", auth.Operator, &api.ActOnJob},
 	{get, "/jobs/{job}/comparisons", auth.Viewer, &api.ListComparisons},
 	{post, "/jobs/{job}/comparisons", auth.Operator, &api.CompareJob},
+	{del, "/jobs/{job}/cursors", auth.Operator, &api.ResetCursors},
 	{post, "/jobs/{job}/resyncs", auth.Operator, &api.ResyncTable},
 	{post, "/jobs/{job}/report/acceptances", auth.Operator, &api.AcceptDifference},
 	{get, "/jobs/{job}/schema-changes", auth.Viewer, &api.GetSchemaChanges},

@@ -201,6 +201,7 @@ func TestTheConsoleAPIIsAsDocumented(t *testing.T) {
 		"GET /jobs/{job}/runs":           of("/runs"),
 		"GET /jobs/{job}/comparisons":    of("/comparisons"),
 		"POST /jobs/{job}/comparisons":   {{"/jobs/7/comparisons", `{}`, 404}},
+		"DELETE /jobs/{job}/cursors":     {{"/jobs/7/cursors", "", 404}, {"/jobs/" + runs + "/cursors", "", 409}},
 		"POST /jobs/{job}/resyncs":       {{"/jobs/7/resyncs", `{"table":"orders"}`, 404}, {"/jobs/" + runs + "/resyncs", `{"table":"orders"}`, 409}, {"/jobs/" + runs + "/resyncs", `{}`, 400}},
 		"GET /jobs/{job}/schema-changes": {{"/jobs/7/schema-changes", "", 404}, {"/jobs/" + runs + "/schema-changes", "", 200}},
 		"POST /jobs/{job}/schema-changes": {

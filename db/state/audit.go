@@ -33,6 +33,7 @@ const (
 	JobCompared     = "job_compared"     // source and target
 	JobRepaired     = "job_repaired"     // rows of the target were made equal to those of the source
 	ResyncRequested = "resync_requested" // of Table
+	CursorsReset    = "cursors_reset"    // the next run reads everything
 
 	RejectedViewed    = "rejected_viewed" // Data is the number of rows, as in the next two
 	RejectedRetried   = "rejected_retried"

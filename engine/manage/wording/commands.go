@@ -14,15 +14,27 @@ type replacement struct {
 
 func replace(advice, plain string) replacement { return replacement{regexp.MustCompile(advice), plain} }
 
-const columnType = `(\w+(?:\([^)]*\))?)`
+const (
+	columnType   = `(\w+(?:\([^)]*\))?)`
+	resetCursors = "choose Reset cursors in the job's menu"
+)
 
-// replacements are applied in order. Commands for which the console has no button, such as seikan job forget, stay.
+// replacements are applied in order. Commands for which the console has no button stay.
 var replacements = []replacement{
+	// Remedies in reports.
+	replace(`seikan job rejected lists the rows with their errors; correct the cause, and retry them or run the job again`,
+		"correct the cause and retry the rows, or run the job again; discarded rows stay in this report"),
+	replace(` with seikan job resync, without --keep-rows`, ", and let the copy delete the rows that the source no longer has"),
+	replace(`, with primary_keys or seikan copy --key`, ""),
+	replace(`replace the rows with seikan copy --replace or data_save_mode = DROP_DATA`, "run the job again, replacing the existing rows"),
+	replace(` with --replace, or with data_save_mode = DROP_DATA`, ", replacing the existing rows"),
+	replace(`submit the job again or add --restart to seikan copy`, "start the job over"),
+	replace(`the cutover of seikan copy --follow removes it`, "Repair removes it"),
+
 	// Advice that has a form for job files next to the one for seikan copy.
 	replace(`(?:, or use copy --type COLUMN=\w+| \(copy(?::)? --\w+\)| or (?:seikan )?copy --(?:replace|key))`, ""),
-	replace(` or add --restart to seikan copy|, or add --restart to seikan copy|, and with --follow also --restart`, ""),
+	replace(`, or add --restart to seikan copy|, and with --follow also --restart`, ""),
 	replace(`, as seikan copy does between two databases|, without --keep-rows| and copy --replace`, ""),
-	replace(`, and the cutover of seikan copy --follow removes it`, ""),
 	replace(`use (?:seikan copy )?--replace,? or (?:with )?data_save_mode`, "set data_save_mode"),
 	replace(`(?:seikan copy )?--replace,? or (?:with )?data_save_mode`, "data_save_mode"),
 
@@ -59,8 +71,11 @@ var replacements = []replacement{
 	replace(`run seikan job resync`, "copy the table again"),
 	replace(`seikan job resync copies it again`, "copy the table again"),
 	replace(` with seikan job (?:resync|schema)`, ""),
-	replace(`check (?:the result|it) with seikan verify`, "compare the target with the source"),
-	replace(`seikan verify finds`, "a comparison finds"),
+	replace(`check the result with seikan verify`, "check the result with Compare rows"),
+	replace(`with seikan verify`, "with Compare rows"),
+	replace(`seikan verify finds`, "Compare rows finds"),
+	replace(`(?:run|start over with) seikan jobs? forget(?: NAME)?(?: \(seikan job forget NAME on a cluster\))?`, resetCursors),
+	replace(`run: seikan jobs? forget "(?:[^"\\]|\\.)*"`, resetCursors+"."),
 	replace(`save with --apply start_over`, "start the job over"),
 	replace(`save the job with --apply resume`, "save the job again"),
 	replace(`; --keep-slot removes the job without them|; --purge deletes that`, ""),
@@ -74,8 +89,8 @@ var replacements = []replacement{
 	replace(`in the url option`, "in the URL"),
 }
 
-// withoutCommands applies the replacements.
-func withoutCommands(message string) string {
+// WithoutCommands returns a message whose advice needs no command line.
+func WithoutCommands(message string) string {
 	mayHaveAdvice := strings.Contains(message, "--") || strings.Contains(message, "seikan ") || strings.Contains(message, " option")
 	if !mayHaveAdvice {
 		return message

@@ -21,7 +21,7 @@ func Plain(message string, flows []plan.Flow) string {
 		v, _ := parseVertex(name) // the pattern has matched
 		return v.describe(flows)
 	})
-	return withoutCommands(message)
+	return WithoutCommands(message)
 }
 
 // Connected describes a vertex by its named connection, such as "the target warehouse". It returns "" if that is unknown.

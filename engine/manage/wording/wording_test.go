@@ -44,7 +44,13 @@ func TestAdviceNeedsNoCommandLine(t *testing.T) {
 		"would duplicate them; use --replace or data_save_mode = DROP_DATA": "would duplicate them; set data_save_mode = DROP_DATA",
 		"start it with --replSet":                                           "start it with --replSet",
 		drift.Remedy:                                                        "review the change, and approve it",
-		plugin.StartAnew:                                                    "delete the rows of the table from the target, and submit the job again",
+		plugin.StartAnew:                                                    "delete the rows of the table from the target, and start the job over",
+
+		"empty the target, and start over with seikan job forget":                    "empty the target, and " + resetCursors,
+		`empty the targets and run: seikan job forget "a \"b\""`:                     "empty the targets and " + resetCursors + ".",
+		"run seikan jobs forget NAME (seikan job forget NAME on a cluster), so that": resetCursors + ", so that",
+		"check it with seikan verify and restore the job":                            "check it with Compare rows and restore the job",
+		"if seikan verify finds that":                                                "if Compare rows finds that",
 	} {
 		if got := Plain(message, nil); got != want {
 			t.Errorf("%s: got %q, want %q", message, got, want)

@@ -104,7 +104,7 @@ func (s *sink) roundings(narrow []*narrowColumn) (out []alteration) {
 		default:
 			out = append(out, s.alteration(c.index, failing(c.exact), report.ValuesRounded,
 				"values are rounded or truncated to fit this column",
-				"widen it to keep them"+reject))
+				"give the column a type with more digits to keep the values"+reject))
 		}
 	}
 	return out

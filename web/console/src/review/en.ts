@@ -92,8 +92,8 @@ export default {
   runsFail: 'The job’s runs fail instead.',
   emptyAndStartOver: 'To read what the source still has, empty the job’s targets and choose Start over.',
   newTargetOrStartOver: 'Choose a new target, or empty the job’s targets and choose Start over.',
-  newTargetOrForget: 'Choose a new target, or empty the job’s targets and reset its cursors with seikan job forget NAME.',
-  forgetToCopy: 'To copy everything, empty the job’s targets and reset its cursors with seikan job forget NAME.',
+  newTargetOrForget: 'Choose a new target, or empty the job’s targets and choose Reset cursors in the job’s menu.',
+  forgetToCopy: 'To copy everything, empty the job’s targets and choose Reset cursors in the job’s menu.',
 
   outdated: 'The job or the schema of its source has changed since you reviewed it',
   outdatedHint: 'Nothing was saved. This is the new plan, and no deletion is selected.',

@@ -88,8 +88,8 @@ export default {
   runsFail: '因此作业运行会失败。',
   emptyAndStartOver: '如需读取数据源中仍有的数据，请清空目标端并选择“从头开始”。',
   newTargetOrStartOver: '请改用新的目标端，或清空目标端并选择“从头开始”。',
-  newTargetOrForget: '请改用新的目标端，或清空目标端并运行 seikan job forget NAME 重置作业的游标。',
-  forgetToCopy: '如需同步全部数据，请清空目标端并运行 seikan job forget NAME 重置作业的游标。',
+  newTargetOrForget: '请改用新的目标端，或清空目标端，并在作业菜单中选择“重置游标”。',
+  forgetToCopy: '如需同步全部数据，请清空目标端，并在作业菜单中选择“重置游标”。',
 
   outdated: '在你确认期间，作业或数据源的表结构发生了变化',
   outdatedHint: '未保存任何内容。以下是新的计划，删除项均未勾选。',

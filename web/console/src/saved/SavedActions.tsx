@@ -64,6 +64,7 @@ export function SavedActions({ job, shown }: { job: SavedDetails; shown?: JobDet
       </RoleButton>
       <MoreMenu
         name={job.name}
+        batchRun={streaming ? undefined : shown?.job_id}
         first={[!streaming && { text: t('backfillAsk'), icon: CalendarClockIcon, act: () => open('backfill') }]}
         last={[
           streaming && !!job.last_job_id && { text: t('startOverAsk'), icon: RotateCcwIcon, act: () => open('startOver') },

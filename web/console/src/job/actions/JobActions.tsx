@@ -49,7 +49,11 @@ export function JobActions({ job }: { job: JobDetails }) {
           </button>
         )
       })}
-      <MoreMenu name={job.job_name} first={[!failed && { text: t('edit'), icon: FileCodeIcon, act: edit }]} />
+      <MoreMenu
+        name={job.job_name}
+        first={[!failed && { text: t('edit'), icon: FileCodeIcon, act: edit }]}
+        batchRun={job.job_mode === 'STREAMING' ? undefined : job.job_id}
+      />
       {!may && actions.length > 0 && (
         <span className="dim" id={why}>
           {t('needsRoleYours', { role: access?.user?.role ?? '' })}

@@ -1,10 +1,11 @@
 import { Menu } from '@mantine/core'
-import { EllipsisIcon, type LucideIcon, TerminalIcon } from 'lucide-react'
-import { useRef } from 'react'
+import { EllipsisIcon, type LucideIcon, RewindIcon, TerminalIcon } from 'lucide-react'
+import { useRef, useState } from 'react'
 import { Link } from 'react-router'
 
 import { mayAct, useAccess } from '../../shell/access'
 import { hashOf } from '../../sql/link'
+import { ResetCursors } from './ResetCursors'
 import { useText } from './text'
 
 /** An action of operators, or false in place of one that does not apply. */
@@ -16,6 +17,8 @@ interface Props {
   first: Item[]
   /** The actions that interrupt or delete something. */
   last?: Item[]
+  /** The ID of a run of a batch job. With it, the menu offers to reset the job's cursors. */
+  batchRun?: string
 }
 
 function runsQuery(name: string): string {
@@ -28,10 +31,13 @@ function runsQuery(name: string): string {
 }
 
 /** The menu with the rarer actions of a job. */
-export function MoreMenu({ name, first, last = [] }: Props) {
+export function MoreMenu({ name, first, last = [], batchRun }: Props) {
   const t = useText()
   const may = mayAct(useAccess().data, 'operator')
   const button = useRef<HTMLButtonElement>(null)
+  const [resets, setResets] = useState(false)
+  const reset = { text: t('resetAsk'), icon: RewindIcon, act: () => setResets(true) }
+  const risky = batchRun ? [reset, ...last] : last
   const sqlLink = `/sql${hashOf(runsQuery(name))}`
   const itemOf = (item: Item) => {
     if (!item) return null
@@ -46,21 +52,24 @@ export function MoreMenu({ name, first, last = [] }: Props) {
     )
   }
   return (
-    <Menu position="bottom-end" offset={4} width={220} returnFocus={false} transitionProps={{ duration: 0 }}>
-      <Menu.Target>
-        <button ref={button} className="btn icon" aria-label={t('more')}>
-          <EllipsisIcon className="i" aria-hidden />
-        </button>
-      </Menu.Target>
-      <Menu.Dropdown>
-        {first.map(itemOf)}
-        <Menu.Item component={Link} to={sqlLink} leftSection={<TerminalIcon className="i" aria-hidden />}>
-          {t('openInSQL')}
-        </Menu.Item>
-        {last.length > 0 && <Menu.Divider />}
-        {last.map(itemOf)}
-        {!may && <Menu.Label>{t('needsRole')}</Menu.Label>}
-      </Menu.Dropdown>
-    </Menu>
+    <>
+      <Menu position="bottom-end" offset={4} width={220} returnFocus={false} transitionProps={{ duration: 0 }}>
+        <Menu.Target>
+          <button ref={button} className="btn icon" aria-label={t('more')}>
+            <EllipsisIcon className="i" aria-hidden />
+          </button>
+        </Menu.Target>
+        <Menu.Dropdown>
+          {first.map(itemOf)}
+          <Menu.Item component={Link} to={sqlLink} leftSection={<TerminalIcon className="i" aria-hidden />}>
+            {t('openInSQL')}
+          </Menu.Item>
+          {risky.length > 0 && <Menu.Divider />}
+          {risky.map(itemOf)}
+          {!may && <Menu.Label>{t('needsRole')}</Menu.Label>}
+        </Menu.Dropdown>
+      </Menu>
+      {resets && batchRun && <ResetCursors name={name} run={batchRun} close={() => setResets(false)} />}
+    </>
   )
 }

@@ -66,4 +66,12 @@ export default {
   savepoints_deleted_other: 'Savepoints {{ids}} are deleted.',
   writes_again: 'All rows are written to {{names}} again. Existing rows may be duplicated.',
   replaces_data: 'The save mode in the job file deletes existing data.',
+
+  resetAsk: 'Reset cursors…',
+  resetTitle: 'Reset the cursors of {{job}}?',
+  resetCopies: 'The next run copies all rows and files again, not only the new ones.',
+  resetDuplicates: 'A target that only appends, such as files or a table without a key, gets duplicates unless you empty it first.',
+  reset: 'Reset cursors',
+  resetKeep: 'Keep cursors',
+  resetDone: 'Reset the cursors of {{job}}',
 } as const

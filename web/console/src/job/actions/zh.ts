@@ -62,4 +62,12 @@ export default {
   savepoints_deleted_other: '保存点 {{ids}} 会被删除。',
   writes_again: '所有数据会再次写入 {{names}}，已有数据可能重复。',
   replaces_data: '作业文件中的保存模式会删除已有数据。',
+
+  resetAsk: '重置游标…',
+  resetTitle: '重置 {{job}} 的游标？',
+  resetCopies: '下次运行将重新同步全部数据和文件，而不只是新增部分。',
+  resetDuplicates: '只追加的目标端（如文件或无主键的表）如不先清空，将出现重复数据。',
+  reset: '重置游标',
+  resetKeep: '保留游标',
+  resetDone: '已重置 {{job}} 的游标',
 } satisfies Chinese<typeof en>
