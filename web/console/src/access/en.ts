@@ -46,5 +46,4 @@ export default {
   linkExpiredHint: 'Links work once and expire after 30 minutes. To print a new one, run on the host of any node:',
   inviteExpiredHint: 'Links work once. Ask an admin for a new one.',
   haveAccount: 'Already have an account? {{signIn}}',
-  copy: 'Copy',
 } as const

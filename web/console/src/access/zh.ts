@@ -47,5 +47,4 @@ export default {
   linkExpiredHint: '链接仅可使用一次，30 分钟后过期。如需新链接，请在任一节点的主机上运行：',
   inviteExpiredHint: '链接仅可使用一次。请联系管理员获取新链接。',
   haveAccount: '已有账号？{{signIn}}',
-  copy: '复制',
 } satisfies Chinese<typeof en>

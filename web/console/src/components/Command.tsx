@@ -15,6 +15,18 @@ export function Copy({ text, label }: { text: string; label?: string }) {
   )
 }
 
+/** A button with a label that copies text. The label confirms it. */
+export function CopyButton({ text, label, quiet }: { text: string; label: string; quiet?: boolean }) {
+  const t = useText()
+  const [copied, copy] = useCopy(text)
+  return (
+    <button type="button" className={quiet ? 'btn quiet' : 'btn'} onClick={copy}>
+      {copied ? <CheckIcon className="i finished" aria-hidden /> : <CopyIcon className="i" aria-hidden />}
+      {copied ? t('copied') : label}
+    </button>
+  )
+}
+
 /** An ID with its copy button. */
 export function ID({ text, label }: { text: string; label?: string }) {
   const t = useText()

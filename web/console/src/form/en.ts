@@ -7,7 +7,6 @@ export default {
   sink: 'Sink',
   sqlTitle: 'Edit SQL files as text',
   sqlHint: 'Forms are for job files in HOCON and JSON.',
-  unknown: 'Unknown plugin',
   unknownHint: 'Remove {{name}}, or correct its name in the file.',
 
   add: 'Add',

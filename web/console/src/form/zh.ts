@@ -10,7 +10,6 @@ export default {
   sink: '目标端',
   sqlTitle: 'SQL 文件请直接编辑文本',
   sqlHint: '表单适用于 HOCON 和 JSON 格式的作业文件。',
-  unknown: '未知插件',
   unknownHint: '请移除 {{name}}，或在文件中更正名称。',
 
   add: '添加',

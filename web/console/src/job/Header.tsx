@@ -1,10 +1,10 @@
-import { ClockIcon, HourglassIcon, PauseIcon, TriangleAlertIcon } from 'lucide-react'
+import { ClockIcon, PauseIcon, TriangleAlertIcon } from 'lucide-react'
 import { Link } from 'react-router'
 
 import type { JobDetails, SavedDetails } from '../api/client'
 import { ID } from '../components/Command'
 import { Route } from '../components/Route'
-import { Status } from '../components/Status'
+import { Stalled, Status } from '../components/Status'
 import { Age, Time } from '../components/Time'
 import { useFormat } from '../i18n/format'
 import { SavedActions } from '../saved/SavedActions'
@@ -75,13 +75,7 @@ function State({ job, saved }: Props) {
 function RunState({ job }: { job: JobDetails }) {
   const t = useText()
   const stopping = { DOING_SAVEPOINT: t('creatingSavepoint'), CANCELING: t('canceling') }[job.status]
-  if (job.stalled_ms && !stopping) {
-    return (
-      <Status state="waiting" icon={HourglassIcon} chip>
-        {t('stalled')}
-      </Status>
-    )
-  }
+  if (job.stalled_ms && !stopping) return <Stalled chip />
   return (
     <Status state={job.state} chip>
       {stopping}

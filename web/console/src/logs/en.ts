@@ -28,6 +28,4 @@ export default {
   none: 'No log lines yet',
   noneFound: 'No lines match these filters',
   clear: 'Clear filters',
-  lines_one: '{{count}} line',
-  lines_other: '{{count}} lines',
 } as const

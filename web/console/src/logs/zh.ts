@@ -29,5 +29,4 @@ export default {
   none: '暂无日志',
   noneFound: '没有符合条件的日志',
   clear: '清除筛选',
-  lines_other: '{{count}} 行',
 } satisfies Chinese<typeof en>

@@ -5,6 +5,7 @@ import type { JobDetails } from '../../api/client'
 import { useGet } from '../../api/queries'
 import { Empty, Failure } from '../../components/Blank'
 import { Choice } from '../../components/Choice'
+import { CopyButton } from '../../components/Command'
 import { useFilters } from '../../components/filters'
 import { editorPath, editPath } from '../../saved/saved'
 import { mayAct, useAccess } from '../../shell/access'
@@ -13,7 +14,6 @@ import { Changes, Code } from '../code/Code'
 import { around, diff } from '../code/diff'
 import { readable } from '../code/readable'
 import { useText } from '../text'
-import { CopyFile } from './CopyFile'
 
 /** The job file of a run, or its changes since another run. */
 export function JobFile({ job }: { job: JobDetails }) {
@@ -43,7 +43,7 @@ export function JobFile({ job }: { job: JobDetails }) {
         )}
         <span className="dim">{t('secretsHidden')}</span>
         <span className="push" />
-        <CopyFile text={text} />
+        <CopyButton text={text} label={t('copyFile')} />
         {mayAct(access, 'operator') && (
           <Link className="btn" to={job.saved_as ? editPath(job.saved_as) : editorPath(job)}>
             <PencilIcon className="i" aria-hidden />

@@ -3,6 +3,7 @@ import type { ReactNode } from 'react'
 import { Link } from 'react-router'
 
 import type { Exception } from '../../api/client'
+import { CopyButton } from '../../components/Command'
 import { useFormat } from '../../i18n/format'
 import { ErrorCode } from '../../manual/ErrorCode'
 import { Code } from '../code/Code'
@@ -10,7 +11,6 @@ import { moment, Moment } from '../Moment'
 import { NodeLink } from '../NodeLink'
 import { sectionLink } from '../tabs'
 import { useText } from '../text'
-import { CopyError } from './CopyError'
 import { placeOf } from './place'
 
 /** A line this long is a whole file in one line, which explains nothing. */
@@ -67,7 +67,7 @@ export function Cause({ exception: e, time, outcome }: { exception: Exception; t
           <ScrollTextIcon className="i" aria-hidden />
           {t('logsAt', { time: moment(e.last_ms, format) })}
         </Link>
-        <CopyError text={e.stack ? `${e.message}\n\n${e.stack}` : e.message} />
+        <CopyButton text={e.stack ? `${e.message}\n\n${e.stack}` : e.message} label={t('copyError')} quiet />
       </div>
     </>
   )

@@ -51,6 +51,5 @@ export default {
   prune: "Delete the rows of {{tables}} that the source doesn't have",
   again: 'Copy again',
   keep: 'Keep the table',
-  add: 'Add tables',
   equal: 'Last found equal',
 } as const

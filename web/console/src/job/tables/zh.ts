@@ -51,6 +51,5 @@ export default {
   prune: '删除 {{tables}} 中源端不存在的数据',
   again: '重新同步',
   keep: '保持不变',
-  add: '添加表',
   equal: '上次一致',
 } satisfies Chinese<typeof en>
