@@ -80,6 +80,9 @@ func (f *ReportFinding) describe(c *Call) {
 		f.Example = ""
 		f.Statement = ""
 	}
+	if f.Code == report.RowsMissing || f.Code == report.RowsExtra || f.Code == report.RowsReplaced { // other examples are values
+		f.Example = c.say(f.Example)
+	}
 	f.Cause = consoleSentence(f.Cause, c.say)
 	f.Remedy = consoleSentence(f.Remedy, c.say)
 }

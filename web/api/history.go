@@ -70,7 +70,7 @@ func (a *API) runs(c *Call) error {
 		var config sql.NullString
 		var client, parameters string
 		if err := r.Scan(&run.RunNo, &run.JobID, &run.Status, &run.SubmittedMS, &run.StartedMS, &run.FinishedMS, &run.RestoredFrom, &run.SourceRows, &run.SinkRows,
-			&run.SubmittedBy, &run.Error, &config, &latest, &client, &parameters); err != nil {
+			&run.RunSinkRows, &run.SubmittedBy, &run.Error, &config, &latest, &client, &parameters); err != nil {
 			return err
 		}
 		run.RunOrigin = originOf(client, parameters)
@@ -80,6 +80,8 @@ func (a *API) runs(c *Call) error {
 			run.Status = j.Status
 			run.State = j.State
 			run.SourceRows = j.SourceRows
+			earlierRows := run.SinkRows - run.RunSinkRows
+			run.RunSinkRows = max(0, j.SinkRows-earlierRows)
 			run.SinkRows = j.SinkRows
 			run.FinishedMS = j.FinishedMS
 			run.Error = j.Error
@@ -87,8 +89,8 @@ func (a *API) runs(c *Call) error {
 		out.Runs = append(out.Runs, run)
 		configs = append(configs, config.String)
 		return nil
-	}, `SELECT run_no, job_id, status, submitted_ms, started_ms, finished_ms, restored_checkpoint_id, source_rows, sink_rows, submitted_by, error_summary,
-		config_sha256, is_latest, `+originColumns+" "+ofJob+" AND run_no < ? ORDER BY run_no DESC LIMIT ?", e.job.JobID, before, p.limit+1)
+	}, `SELECT run_no, job_id, status, submitted_ms, started_ms, finished_ms, restored_checkpoint_id, source_rows, sink_rows, run_sink_rows,
+		submitted_by, error_summary, config_sha256, is_latest, `+originColumns+" "+ofJob+" AND run_no < ? ORDER BY run_no DESC LIMIT ?", e.job.JobID, before, p.limit+1)
 	if err != nil {
 		return err
 	}

@@ -274,6 +274,7 @@ type Run struct {
 	RestoredFrom  string   `json:"restored_from,omitempty"`
 	SourceRows    int64    `json:"source_rows"`
 	SinkRows      int64    `json:"sink_rows"`
+	RunSinkRows   int64    `json:"run_sink_rows"` // without those of the runs that this one continues
 	SubmittedBy   string   `json:"submitted_by"`
 	Error         string   `json:"error,omitempty"`
 	ConfigChanged bool     `json:"config_changed"` // since the run before

@@ -6,14 +6,16 @@ import (
 	"unicode/utf8"
 )
 
-// sentenceOf writes an error as a sentence.
+// sentenceOf writes an error as a sentence. A name such as run_date keeps its case.
 func sentenceOf(err error) string {
 	text := strings.TrimSpace(err.Error())
 	first, size := utf8.DecodeRuneInString(text)
 	if text == "" {
 		return text
 	}
-	text = string(unicode.ToUpper(first)) + text[size:]
+	if word, _, _ := strings.Cut(text, " "); !strings.Contains(word, "_") {
+		text = string(unicode.ToUpper(first)) + text[size:]
+	}
 	if !strings.HasSuffix(text, ".") {
 		text += "."
 	}

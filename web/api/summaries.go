@@ -176,7 +176,8 @@ func (s *JobSummary) awaitsDecision() bool { return s.OpenRejectedRows > 0 || s.
 // rank is the job's place in the list: problems first, the worst at the top.
 func (s *JobSummary) rank() int {
 	idle := s.Saved != nil && !s.Saved.Paused
-	return slices.Index([]bool{s.failed(), s.hindered(), s.awaitsDecision(), s.in("running"), idle, s.in("paused"), true}, true)
+	runFailed := s.failed() && s.Last != nil && s.Last.State == JobFailed // worse than a start that was skipped or refused
+	return slices.Index([]bool{runFailed, s.failed(), s.hindered(), s.awaitsDecision(), s.in("running"), idle, s.in("paused"), true}, true)
 }
 
 func (s *JobSummary) place() rowCursor {

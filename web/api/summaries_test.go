@@ -16,7 +16,8 @@ func TestOpenProblemsOutlastRunsAndPauses(t *testing.T) {
 		return listed{Job: Job{JobID: id, JobName: name, State: s, FinishedMS: ptr(int64(1))}}
 	}
 	all := summarize(summaryFacts{
-		saved: []savedjob.Job{{Name: "clean"}, {Name: "paused", Paused: true}, {Name: "schema"}, {Name: "wrong"}},
+		saved: []savedjob.Job{{Name: "clean"}, {Name: "paused", Paused: true}, {Name: "schema"}, {Name: "wrong"},
+			{Name: "follower", Problem: "the start is skipped"}},
 		runs: []listed{
 			run("5", "wrong", JobFailed), run("4", "schema", JobFinished), run("3", "clean", JobFinished),
 			run("2", "paused", JobSavepoint), run("1", "paused", JobSavepoint),
@@ -29,11 +30,11 @@ func TestOpenProblemsOutlastRunsAndPauses(t *testing.T) {
 	for _, j := range jobs {
 		names = append(names, j.Name)
 	}
-	if want := []string{"wrong", "paused", "schema"}; !slices.Equal(names, want) {
+	if want := []string{"wrong", "follower", "paused", "schema"}; !slices.Equal(names, want) {
 		t.Fatalf("the jobs that need attention are %v, want %v", names, want)
 	}
-	if jobs[1].OpenRejectedRows != 8 || jobs[2].SchemaChanges != 2 || jobs[2].SchemaJobID != "4" {
-		t.Errorf("got %+v and %+v, want 8 rejected rows, and 2 schema changes of run 4", jobs[1], jobs[2])
+	if jobs[2].OpenRejectedRows != 8 || jobs[3].SchemaChanges != 2 || jobs[3].SchemaJobID != "4" {
+		t.Errorf("got %+v and %+v, want 8 rejected rows, and 2 schema changes of run 4", jobs[2], jobs[3])
 	}
 }
 

@@ -17,6 +17,7 @@ import (
 // Plain returns a message without the names of vertices, and with advice that needs no command line. flows are those of the job that
 // the message is about, or nil.
 func Plain(message string, flows []plan.Flow) string {
+	message = withoutOptionKeys(withoutRepeatedTable(message))
 	message = vertexName.ReplaceAllStringFunc(message, func(name string) string {
 		v, _ := parseVertex(name) // the pattern has matched
 		return v.describe(flows)

@@ -4,7 +4,8 @@
 // A file in texts, like the zh.txt of a connector, has two lines for each text, first English, then Chinese. Between them stand empty lines and comments that
 // begin with #. A name in braces, such as {key}, stands for any text; its value is translated too, if that is possible. A text
 // that is missing stays English. TestChineseTexts in the folder appliance names the missing ones, and those that are no longer
-// used. A name that begins with word, such as {wordtable}, stands for a text without spaces.
+// used. A name that begins with word, such as {wordtable}, stands for a text without spaces; one that begins with quoted, for
+// a value in double quotes; and one that begins with phrase, for a single part of a [Message].
 package chinese
 
 import (
@@ -80,10 +81,15 @@ func entries() (out []entry) {
 	return out
 }
 
-// valueOf returns the pattern of what a name stands for: one word, or anything but two sentences.
+// valueOf returns the pattern of what a name stands for: by default, anything but two sentences.
 func valueOf(name string) string {
-	if strings.HasPrefix(name, "{word") {
+	switch {
+	case strings.HasPrefix(name, "{word"):
 		return `[^ ]+`
+	case strings.HasPrefix(name, "{quoted"):
+		return `"(?:[^"\\]|\\.)*"…?`
+	case strings.HasPrefix(name, "{phrase"):
+		return `(?:[^:;]|[:;][^ ])+?`
 	}
 	return `(?:[^.]|\.[^ ])+?`
 }

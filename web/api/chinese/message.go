@@ -43,6 +43,11 @@ func (b dictionary) parts(english string, limit int) string {
 		}
 		return translated + separator.chinese + b.parts(rest, limit-1)
 	}
+	if valid, isExpectation := strings.CutPrefix(english, "expected "); isExpectation { // see advice.Expected
+		if chinese, ok := b.find(valid); ok {
+			return "应为" + chinese
+		}
+	}
 	return b.facts(english)
 }
 

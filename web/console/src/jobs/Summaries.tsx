@@ -38,7 +38,12 @@ export function Summaries() {
     <div className="summaries">
       <div className="summaries-top">
         {selected.length > 0 ? (
-          <JobsBulk selected={selected} labels={data?.labels ?? []} clear={() => selection.pickAll(false)} />
+          <JobsBulk
+            selected={selected}
+            labels={data?.labels ?? []}
+            onOtherPages={data && selection.all ? data.total - data.jobs.length : 0}
+            clear={() => selection.pickAll(false)}
+          />
         ) : (
           <SummaryFilter list={data} filters={filters} change={change} />
         )}

@@ -21,6 +21,7 @@ import { idOf, type Remark, remarksOf } from './summary'
 import { useText } from './text'
 
 const none = <span className="faint">–</span>
+const browserZone = Intl.DateTimeFormat().resolvedOptions().timeZone
 
 /** The columns of the list of jobs. On phones a job takes two lines: name and switch, status and freshness. */
 export function useSummaryColumns(): Column<JobSummary>[] {
@@ -39,7 +40,7 @@ export function useSummaryColumns(): Column<JobSummary>[] {
       { id: 'status', title: t('state'), head: sorted, className: 'st', cell: job => <SummaryStatus job={job} /> },
       { id: 'job', title: t('job'), className: 'jn', cell: job => <Name job={job} /> },
       { id: 'route', title: t('route'), className: 'wide', cell: job => <Route job={job.sources ? job : (job.last ?? {})} /> },
-      { id: 'trigger', title: t('trigger'), className: 'wide', cell: job => <TriggerText {...job.saved} /> },
+      { id: 'trigger', title: t('trigger'), className: 'wide', cell: job => <Trigger job={job} /> },
       { id: 'runs', title: t('lastRuns'), className: 'wide2', cell: job => <LastRuns job={job} /> },
       { id: 'freshness', title: t('freshness'), className: 'nowrap dim pr', cell: job => <Freshness job={job} /> },
       { id: 'next', title: t('nextStart'), className: 'nowrap dim next-start', cell: nextStart },
@@ -106,6 +107,22 @@ function Freshness({ job: { saved, last, last_success_ms: success } }: { job: Jo
   const pausedAt = saved?.paused && last?.state === 'savepoint' && last.finished_ms
   if (pausedAt) return t.rich('pausedAgo', { time: <Age since={pausedAt} /> })
   return success ? t.rich('ago', { time: <Age since={success} /> }) : none
+}
+
+/** The next start is in the browser's time zone, so a schedule in another one names it. */
+function Trigger({ job: { saved } }: { job: JobSummary }) {
+  const zone = saved?.schedule && saved.timezone
+  const isForeign = !!zone && zone !== browserZone
+  return (
+    <>
+      <TriggerText {...saved} />
+      {isForeign && (
+        <span className="subline dim" translate="no">
+          {zone}
+        </span>
+      )}
+    </>
+  )
 }
 
 function NextStart({ ms }: { ms: number }) {

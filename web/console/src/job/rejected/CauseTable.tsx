@@ -30,7 +30,9 @@ export function CauseTable({ causes, selected, select, showMore }: Props) {
             <th colSpan={3} scope="rowgroup">
               {titleOf(t, cause)}{' '}
               <span className="dim">
-                {t.rich('rowsIn', { count: cause.count, place: <code translate="no">{placeOf(cause)}</code> })}
+                {placeOf(cause)
+                  ? t.rich('rowsIn', { count: cause.count, place: <code translate="no">{placeOf(cause)}</code> })
+                  : t('rowCount', { count: cause.count })}
               </span>
             </th>
           </tr>

@@ -20,6 +20,7 @@ import { actOnRejected, type Selection, useCauses } from './requests'
 import { RowPanel } from './RowPanel'
 import { type RowsChange, RowsDialog } from './RowsDialog'
 import { useText } from './text'
+import { canRetry } from './wording'
 
 /** Rows of each cause at first, and after Show more. */
 const [fewRows, manyRows] = [10, 200]
@@ -85,10 +86,12 @@ function OpenRows({ job, onlyIfAny }: Props) {
               {t('discardAsk')}
             </button>
             <DownloadMenu label={t('download')} files={filesOf(job.job_id, selection)} />
-            <button type="button" className="btn primary" onClick={() => askFor('retry')}>
-              <RotateCcwIcon className="i" aria-hidden />
-              <span>{t('retryAsk', { count })}</span>
-            </button>
+            {(causes.some(canRetry) || !!data.more_causes) && (
+              <button type="button" className="btn primary" onClick={() => askFor('retry')}>
+                <RotateCcwIcon className="i" aria-hidden />
+                <span>{t('retryAsk', { count })}</span>
+              </button>
+            )}
           </>
         )}
       </Headline>

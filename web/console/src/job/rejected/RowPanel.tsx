@@ -7,7 +7,7 @@ import { Refusal } from '../../components/FormDialog'
 import { faultyCell, keyText, textOf } from './cells'
 import { type RowsChange, useRetry } from './RowsDialog'
 import { useText } from './text'
-import { adviceFor, messageOf, placeOf } from './wording'
+import { adviceFor, canRetry, messageOf, placeOf } from './wording'
 
 interface Props {
   row: RejectedRow
@@ -33,7 +33,7 @@ export function RowPanel({ row, cause, ask }: Props) {
   return (
     <section className="panel one-row" id="selected-row" aria-label={t('selected')}>
       <header>
-        <h3 translate="no">{[placeOf({ table: row.table }), keyText(row)].filter(Boolean).join(', ')}</h3>
+        <h3 translate="no">{[placeOf({ table: row.table }), keyText(row)].filter(Boolean).join(', ') || t('selected')}</h3>
         {change && <span className="dim">{t(change)}</span>}
       </header>
       <div className="body">
@@ -48,10 +48,12 @@ export function RowPanel({ row, cause, ask }: Props) {
         </div>
         <Refusal error={error} />
         <div className="row">
-          <button type="button" className="btn" aria-disabled={busy} onClick={() => void run(() => retry(job, selection))}>
-            <RotateCcwIcon className="i" aria-hidden />
-            <span>{t('retryRow')}</span>
-          </button>
+          {canRetry(cause) && (
+            <button type="button" className="btn" aria-disabled={busy} onClick={() => void run(() => retry(job, selection))}>
+              <RotateCcwIcon className="i" aria-hidden />
+              <span>{t('retryRow')}</span>
+            </button>
+          )}
           <button type="button" className="btn quiet" onClick={() => ask({ action: 'discard', job, selection, count: 1 })}>
             {t('discardRow')}
           </button>

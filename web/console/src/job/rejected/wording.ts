@@ -6,10 +6,10 @@ type Translate = ReturnType<typeof useText>
 /** What the target or the reader has said about a row. */
 export const messageOf = (row: RejectedRow) => row.message ?? row.reason
 
-/** The table of a cause, with its column if that is known. A table with a schema is named without its database. */
+/** The table of a cause, with its column if that is known. A table with a schema is named without its database. Files may have no table. */
 export function placeOf({ table, column }: Pick<RejectedCause, 'table' | 'column'>): string {
   const name = table.replace(/^[^."]+\.(?=[^."]+\.[^."]+$)/, '')
-  return column ? `${name}.${column}` : name
+  return [name, column].filter(Boolean).join('.')
 }
 
 /** The heading of a cause. One of no known kind has the message of its newest row. */
@@ -19,7 +19,10 @@ export function titleOf(t: Translate, { kind, limit, rows: [newest] }: RejectedC
   return limit ? t(`title_${kind}`, { limit }) : t(`kind_${kind}`)
 }
 
-/** What to do about a cause. Only a row that has reached a target has a change, and can be retried. */
+/** Whether the rows of a cause can be retried. Only a row that has reached a target can, and has a change. */
+export const canRetry = (cause: RejectedCause) => !!cause.rows[0]?.change
+
+/** What to do about a cause. */
 export function adviceFor(t: Translate, cause: RejectedCause): string {
-  return cause.rows[0]?.change ? t(`fix_${cause.kind}`) : t('fix_source')
+  return canRetry(cause) ? t(`fix_${cause.kind}`) : t('fix_source')
 }

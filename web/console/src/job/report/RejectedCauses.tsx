@@ -11,7 +11,7 @@ import { idOf, keyOf, textOf } from '../rejected/cells'
 import { newestOf, useCauses } from '../rejected/requests'
 import { type RowsChange, RowsDialog } from '../rejected/RowsDialog'
 import { useText } from '../rejected/text'
-import { adviceFor, placeOf, titleOf } from '../rejected/wording'
+import { adviceFor, canRetry, placeOf, titleOf } from '../rejected/wording'
 import { CopySQL } from './CopySQL'
 
 const shownKeys = 6
@@ -69,6 +69,8 @@ function Cause({ cause, retry }: { cause: RejectedCause; retry: () => void }) {
   const t = useText()
   const [newest] = cause.rows
   if (!newest) return null
+  const place = placeOf(cause)
+  const title = titleOf(t, cause)
   return (
     <li>
       <span className="finding-kind">
@@ -77,7 +79,7 @@ function Cause({ cause, retry }: { cause: RejectedCause; retry: () => void }) {
         </Status>
       </span>
       <div>
-        <b>{t.rich('causeAt', { place: <code translate="no">{placeOf(cause)}</code>, cause: titleOf(t, cause) })}</b>
+        <b>{place ? t.rich('causeAt', { place: <code translate="no">{place}</code>, cause: title }) : title}</b>
         <p>{adviceFor(t, cause)}</p>
         <Keys cause={cause} />
       </div>
@@ -89,9 +91,11 @@ function Cause({ cause, retry }: { cause: RejectedCause; retry: () => void }) {
             {t('viewRows')}
           </Link>
         )}
-        <button type="button" className="btn small" onClick={retry}>
-          {t('retryCause')}
-        </button>
+        {canRetry(cause) && (
+          <button type="button" className="btn small" onClick={retry}>
+            {t('retryCause')}
+          </button>
+        )}
       </div>
     </li>
   )

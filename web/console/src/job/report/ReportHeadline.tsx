@@ -6,7 +6,7 @@ import { csvOf } from '../../events/csv'
 import { type Formats, useFormat } from '../../i18n/format'
 import { type Download, DownloadMenu } from '../DownloadMenu'
 import { Headline } from '../Headline'
-import { needsAttention } from './outcome'
+import { isInterrupted, needsAttention } from './outcome'
 import { useText } from './text'
 
 type Translate = ReturnType<typeof useText>
@@ -39,6 +39,7 @@ function titleOf(t: Translate, { job, summary, tables: { counts } }: Facts): str
   }
   if (rejected) return t('writtenRejected', { written, count: read, rejected })
   if (job.state === 'finished' && written === read && read > 0) return t('allWritten', { count: read })
+  if (isInterrupted(job)) return t('writtenUntilCheckpoint', { written, count: read })
   return t('writtenOf', { written, count: read })
 }
 
@@ -47,6 +48,7 @@ function detailsOf(t: Translate, format: Formats, { job, summary }: Facts): stri
   const out: string[] = []
   if (job.state === 'failed') out.push(t('failedEarly'))
   if (job.state === 'canceled') out.push(t('canceledEarly'))
+  if (isInterrupted(job) && job.sink_rows > total.written) out.push(t('endsAtCheckpoint', { count: job.sink_rows }))
   if (job.job_mode === 'STREAMING') out.push(t('spansRuns'))
   if (total.filtered) out.push(t('wereFiltered', { count: total.filtered }))
   if (total.replaced) out.push(t('wereReplaced', { count: total.replaced }))

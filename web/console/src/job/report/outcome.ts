@@ -9,9 +9,11 @@ export function isCopying(job: Job, { counts }: States): boolean {
   return job.job_mode !== 'STREAMING' || !!counts.waiting || !!counts.copying
 }
 
+/** Whether a run has ended without a final checkpoint, so that its report lacks the last rows. */
+export const isInterrupted = ({ state }: Pick<Job, 'state'>) => state === 'failed' || state === 'canceled'
+
 /** Whether anything says that the target may not equal the source. Accepted differences do not. */
 export function needsAttention(job: Job, summary: Pick<ReportSummary, 'findings' | 'verdicts'>, { counts }: States): boolean {
-  const interrupted = job.state === 'failed' || job.state === 'canceled'
   const differs = !!summary.verdicts.rows_differ || summary.findings.some(finding => !finding.accepted)
-  return interrupted || differs || !!job.open_rejected_rows || !!counts.failed || !!counts.out_of_sync
+  return isInterrupted(job) || differs || !!job.open_rejected_rows || !!counts.failed || !!counts.out_of_sync
 }

@@ -84,7 +84,7 @@ function useColumns({ job_id: shownID, run_no: shownNo }: JobDetails): Column<Ru
         className: 'right nowrap',
         cell: run => (run.finished_ms === null ? <Age since={startOf(run)} /> : format.duration(run.finished_ms - startOf(run))),
       },
-      { id: 'rows', title: t('rowsWritten'), className: 'right wide2', cell: run => format.compact(run.sink_rows) },
+      { id: 'rows', title: t('rowsWritten'), className: 'right wide2', cell: run => format.compact(run.run_sink_rows) },
       { id: 'note', title: t('note'), className: 'dim wide job-run-note', cell: run => <Note run={run} /> },
       { id: 'user', title: t('startedBy'), className: 'wide', cell: run => <Starter run={run} /> },
       {

@@ -12,11 +12,13 @@ interface Props {
   selected: readonly JobSummary[]
   /** The labels that jobs have, as suggestions. */
   labels: readonly string[]
+  /** How many jobs match the filters, but are on other pages. */
+  onOtherPages: number
   clear: () => void
 }
 
 /** What can be done with the selected jobs. They stay selected, so that paused jobs can be resumed together. */
-export function JobsBulk({ selected, labels, clear }: Props) {
+export function JobsBulk({ selected, labels, onOtherPages, clear }: Props) {
   const t = useText()
   const may = mayAct(useAccess().data, 'operator')
   const { act, busy } = useActOnJobs()
@@ -46,6 +48,7 @@ export function JobsBulk({ selected, labels, clear }: Props) {
       {button(RotateCcwIcon, t('resume'), () => act('resume', names), !saved.some(job => job.paused) && t('nonePaused'))}
       {button(PlayIcon, t('run'), () => act('run', names), noneSaved)}
       {button(TagIcon, t('addLabel'), () => setDialog('label'), noneSaved)}
+      {onOtherPages > 0 && <span className="waiting">{t('onOtherPages', { count: onOtherPages })}</span>}
       {!may && <span className="dim">{t('needsOperator')}</span>}
       <button className="btn quiet push" onClick={clear}>
         {t('clear')}

@@ -1,7 +1,9 @@
 export default {
-  selectAll: 'Select all jobs',
+  selectAll: 'Select all jobs on this page',
   selected_one: '{{count}} selected',
   selected_other: '{{count}} selected',
+  onOtherPages_one: '{{count}} job on another page is not selected.',
+  onOtherPages_other: '{{count}} jobs on other pages are not selected.',
   clear: 'Clear selection',
   savepoint: 'Stop with savepoint…',
   cancel: 'Cancel jobs…',

@@ -2,8 +2,9 @@ import type { Chinese } from '../../i18n/texts'
 import type en from './en'
 
 export default {
-  selectAll: '全选作业',
+  selectAll: '全选本页作业',
   selected_other: '已选 {{count}} 个',
+  onOtherPages_other: '其他页的 {{count}} 个作业未选中。',
   clear: '取消选择',
   savepoint: '创建保存点并停止…',
   cancel: '取消作业…',
