@@ -24,7 +24,8 @@ func TestRequestedDeletionsFollowTheCopy(t *testing.T) {
 source { Jdbc { url = "jdbc:sqlite:in.db", table_path = people, incremental_column = id, plugin_output = all } }
 transform { Filter { include_fields = [%s], plugin_input = all, plugin_output = some } }
 sink {
-  Jdbc { url = "jdbc:sqlite:out.db", generate_sink_sql = true, table = %s, primary_keys = [id], plugin_input = some }
+  Jdbc { url = "jdbc:sqlite:out.db", generate_sink_sql = true, table = %s, primary_keys = [id], create_constraints = true,
+    plugin_input = some }
   %s
 }`, fields, table, otherSink))
 	}

@@ -93,6 +93,22 @@ func TestAPlanCountsTheRejectedRowsThatAMaskMisses(t *testing.T) {
 		"job", "plan", "job.conf", "-m", "local")
 }
 
+func TestAPlanNamesTheMasksThatAreRemoved(t *testing.T) {
+	h := newHunt(t)
+	node := h.startNode()
+	h.query("in.db", "CREATE TABLE t (id INTEGER PRIMARY KEY, email TEXT, phone TEXT); INSERT INTO t VALUES (1, 'a', '5'); SELECT 1")
+	const job = `env { job.name = people }
+		source { Jdbc { url = "jdbc:sqlite:in.db", table_path = t, incremental_column = id } }
+		transform { Mask { columns { %s } } }
+		sink { Jdbc { url = "jdbc:sqlite:out.db", table = t, generate_sink_sql = true } }`
+	h.file("job.conf", fmt.Sprintf(job, "email = hash, phone = hash"))
+	h.output(0, "job", "save", "job.conf")
+	h.output(0, "job", "run", "people")
+	h.ended(node, 1)
+	h.file("job.conf", fmt.Sprintf(job, "email = hash"))
+	h.says(0, `no longer masks phone of table`, "job", "plan", "job.conf")
+}
+
 func TestARowOfAFileIsWithheldAsAWhole(t *testing.T) {
 	h := newHunt(t)
 	for format, rows := range map[string]string{

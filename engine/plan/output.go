@@ -11,6 +11,9 @@ import (
 	"seikan/engine/record"
 )
 
+// needsSource is the option that a sink refuses without its source. It only affects the creation of tables.
+const needsSource = "create_constraints"
+
 // Output is what it takes, besides the job file, to make the sink of one table again when its source may be gone. It is stored
 // as JSON.
 type Output struct {
@@ -62,7 +65,10 @@ func (o Output) Open(ctx context.Context, file *job.File, common plugin.Job) (pl
 	}
 	f, _ := plugin.FindSink(n.name)
 	o.Schema.Freeze()
-	opts, ok := b.parse(f.Spec, blockForTable(f.Spec, n.block, o.Schema))
+	block := *n.block
+	block.Fields = slices.Clone(block.Fields)
+	block.Remove(needsSource)
+	opts, ok := b.parse(f.Spec, blockForTable(f.Spec, &block, o.Schema))
 	if !ok {
 		return nil, problems.Err()
 	}

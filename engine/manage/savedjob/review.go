@@ -110,9 +110,14 @@ func reviewOf(name string, o Outcome) *Review {
 	for _, t := range o.Tables {
 		r.Tables = append(r.Tables, t.reviewed(name, o.Streaming))
 		r.Restricts = r.Restricts || t.Restricts
+		if columns := t.Details.UnmaskedColumns; len(columns) > 0 {
+			r.Warnings = append(r.Warnings, fmt.Sprintf("The job no longer masks %s of table %s, and writes the values in clear.",
+				inWords(columns), t.Table))
+		}
+		masks := slices.Contains(t.Aspects, change.Masks) && !t.Details.onlyUnmasks()
 		for _, d := range t.Deletions {
 			if !slices.ContainsFunc(r.Deletions, func(other Offer) bool { return other.ID == d.ID() }) {
-				r.Deletions = append(r.Deletions, offerOf(d, slices.Contains(t.Aspects, change.Masks)))
+				r.Deletions = append(r.Deletions, offerOf(d, masks))
 			}
 		}
 	}

@@ -9,10 +9,12 @@ import (
 
 // TableDetails name the columns and targets that differ in a table that both versions read.
 type TableDetails struct {
-	MaskedColumns  []string `json:"masked_columns,omitempty"`  // all that the new version masks, if the masks have changed
+	MaskedColumns  []string `json:"masked_columns,omitempty"`  // that the new version masks, if the masks have changed
 	AddedColumns   []string `json:"added_columns,omitempty"`   // that only the new version writes
 	RemovedColumns []string `json:"removed_columns,omitempty"` // that only the old version writes
 	OldTargets     []string `json:"old_targets,omitempty"`     // that only the old version writes from this table
+
+	UnmaskedColumns []string `json:"unmasked_columns,omitempty"` // that the old version masks, and the new one writes in clear
 }
 
 // detailsOf compares the two versions of a table. p is its pipeline in the new version.
@@ -38,6 +40,43 @@ func detailsOf(p *plan.Pipeline, before, after change.Table) (d TableDetails) {
 		}
 	}
 	return d
+}
+
+// noteRemovedMasks completes the details of a table with the masks that only the old version has. If there are any,
+// MaskedColumns keeps only the new ones.
+func (d *TableDetails) noteRemovedMasks(old, now *plan.Pipeline, table string) {
+	var before []string
+	for _, target := range old.Targets(table) {
+		sink := old.Sinks[target.Sink]
+		before = appendNew(before, old.MaskedColumns(sink, sink.Tables[target.Table].Table), nil)
+	}
+	wasClear := clearColumns(old, table)
+	for _, name := range clearColumns(now, table) {
+		if slices.Contains(before, name) && !slices.Contains(wasClear, name) {
+			d.UnmaskedColumns = append(d.UnmaskedColumns, name)
+		}
+	}
+	if len(d.UnmaskedColumns) > 0 {
+		d.MaskedColumns = appendNew(nil, d.MaskedColumns, before)
+	}
+}
+
+// onlyUnmasks reports whether masks are removed, and no column is newly masked.
+func (d TableDetails) onlyUnmasks() bool {
+	return len(d.UnmaskedColumns) > 0 && len(d.MaskedColumns) == 0
+}
+
+// clearColumns returns the columns that a target of a table gets without a mask.
+func clearColumns(p *plan.Pipeline, table string) (names []string) {
+	for _, target := range p.Targets(table) {
+		sink := p.Sinks[target.Sink]
+		written := sink.Tables[target.Table]
+		masked := p.MaskedColumns(sink, written.Table)
+		for _, c := range written.Schema.Columns {
+			names = appendNew(names, []string{c.Name}, masked)
+		}
+	}
+	return names
 }
 
 // appendNew appends the names that neither list nor except has.

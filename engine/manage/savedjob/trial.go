@@ -135,6 +135,7 @@ func (p Planner) Try(ctx context.Context, t Trial) (Outcome, error) {
 			return out, err
 		}
 	}
+	p.findRemovedMasks(within, *t.Last, built, out.Tables)
 	countRows(ctx, built, out.Tables)
 	out.Unmasked = p.findUnmasked(ctx, before, built, t.Last.ID)
 	return out, nil

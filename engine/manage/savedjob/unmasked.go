@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"seikan/db/state"
 	"seikan/engine/jobfile/change"
 	"seikan/engine/plan"
 	"seikan/engine/runtime/rejected"
@@ -53,6 +54,24 @@ func (p Planner) findUnmasked(ctx context.Context, before change.Version, built 
 		}
 	}
 	return u
+}
+
+// findRemovedMasks sets the UnmaskedColumns of the tables whose masks have changed. A stored version does not name its masked
+// columns, so they stay unknown if the file of the last run cannot be planned.
+func (p Planner) findRemovedMasks(ctx context.Context, last state.Job, built *plan.Plan, tables []TriedTable) {
+	hasOtherMasks := func(t TriedTable) bool { return slices.Contains(t.Aspects, change.Masks) }
+	if last.Text == "" || !slices.ContainsFunc(tables, hasOtherMasks) {
+		return
+	}
+	old, err := p.Build(ctx, last)
+	if err != nil {
+		return
+	}
+	for i := range tables {
+		if t := &tables[i]; hasOtherMasks(*t) && t.Pipeline <= len(old.Pipelines) {
+			t.Details.noteRemovedMasks(old.Pipelines[t.Pipeline-1], built.Pipelines[t.Pipeline-1], t.Table)
+		}
+	}
 }
 
 // warnings returns Review.Warnings. flags are those that a command needs to find the job.

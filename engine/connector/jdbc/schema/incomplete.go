@@ -224,7 +224,15 @@ func (g *design) try(ctx context.Context, conn *sql.Conn, parts []tablePart, kee
 
 // OpenIncompleteList creates the list, and keeps other jobs from dropping it until the transaction ends.
 func OpenIncompleteList(ctx context.Context, conn *sql.Conn, d dialect.Dialect) error {
-	if err := (dialect.Replacement{Dialect: d}).Lock(ctx, conn, dialect.IncompleteList, true); err != nil {
+	locks := dialect.Replacement{Dialect: d}
+	if err := locks.Lock(ctx, conn, dialect.IncompleteList, true); err != nil {
+		return err
+	}
+	if info, err := d.Describe(ctx, conn, record.TablePath{Table: dialect.IncompleteList}); err != nil || info != nil {
+		return err
+	}
+	// In PostgreSQL, IF NOT EXISTS fails if another transaction is creating the table.
+	if err := locks.Lock(ctx, conn, "creation of "+dialect.IncompleteList, false); err != nil {
 		return err
 	}
 	const columns = " (id VARCHAR(64) NOT NULL PRIMARY KEY, left_out TEXT)"

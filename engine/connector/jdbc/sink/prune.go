@@ -107,8 +107,11 @@ func (w *writer) applyActions(ctx context.Context, actions []action) error {
 	}
 	for len(rest) > 0 {
 		refused, err := w.tryActions(ctx, rest)
-		if err != nil && (!retry.IsPermanent(err) || len(refused) == len(rest)) {
+		if err != nil && !retry.IsPermanent(err) {
 			return err
+		}
+		if len(refused) == len(rest) {
+			return w.pruneUnreferenced(ctx, refused, err)
 		}
 		rest = refused
 	}
@@ -124,17 +127,24 @@ func (w *writer) tryActions(ctx context.Context, actions []action) (failed []act
 			continue
 		}
 		failed = append(failed, a)
-		last = &plugin.TableError{
-			Table: a.table.s.Input.Table(),
-			Err:   fmt.Errorf("deleting the rows of table %s that the source does not have: %w", a.table.s.table(), err),
-		}
-		if w.d.Classify(err) == dialect.RejectedRow {
-			last = retry.Permanent(last)
-		} else if !retry.IsPermanent(err) {
+		last = a.failure(err)
+		if !retry.IsPermanent(last) {
 			break
 		}
 	}
 	return failed, last
+}
+
+// failure returns the error of the job for an error of the action.
+func (a action) failure(err error) error {
+	failure := &plugin.TableError{
+		Table: a.table.s.Input.Table(),
+		Err:   fmt.Errorf("deleting the rows of table %s that the source does not have: %w", a.table.s.table(), err),
+	}
+	if a.table.d.Classify(err) == dialect.RejectedRow {
+		return retry.Permanent(failure)
+	}
+	return failure
 }
 
 // checkNoCascade fails if emptying some tables would let a foreign key change rows of another table. The source has not changed those.
@@ -236,24 +246,6 @@ func (w *tableWriter) createKeyTable(ctx context.Context, s, keys *sink) error {
 	}
 	if err != nil {
 		return fmt.Errorf("creating a table for the keys of the copied rows: %w", err)
-	}
-	return nil
-}
-
-// prune deletes the rows whose keys are not in the key table.
-func (w *tableWriter) prune(ctx context.Context, s, keys *sink) error {
-	table := w.d.Table(s.Path)
-	equal := make([]string, len(keys.Columns))
-	for i, name := range keys.Columns {
-		equal[i] = "seikan_keys." + w.d.Quote(name) + " = " + table + "." + w.d.Quote(name)
-	}
-	statement := "DELETE FROM " + table + " WHERE NOT EXISTS (SELECT 1 FROM " + w.d.Table(keys.Path) + " seikan_keys WHERE " + strings.Join(equal, " AND ") + ")"
-	result, err := w.conn.ExecContext(ctx, statement)
-	if err != nil {
-		return dialect.Failed(w.d, err, statement)
-	}
-	if n, err := result.RowsAffected(); err == nil && n > 0 {
-		w.task.Log.Info("rows that the source does not have are deleted", "table", s.table(), "rows", n)
 	}
 	return nil
 }

@@ -8,6 +8,9 @@ import (
 	"seikan/engine/connector/jdbc/dialect"
 )
 
+// countedBelow is the estimate below which a table is counted, because the statistics of small and new tables are far off.
+const countedBelow = 10_000
+
 // EstimateRows implements plugin.RowEstimator. Statistics say nothing about the result of a query.
 func (s *Source) EstimateRows(ctx context.Context, tables []string) (_ map[string]int64, err error) {
 	db, conn, err := connection.Open(ctx, s.dialect, s.config)
@@ -25,9 +28,16 @@ func (s *Source) EstimateRows(ctx context.Context, tables []string) (_ map[strin
 		if err != nil {
 			return estimates, err
 		}
-		if known {
-			estimates[name] = rows
+		if !known {
+			continue
 		}
+		if rows < countedBelow {
+			count := "SELECT COUNT(*) FROM " + s.dialect.Table(t.path)
+			if err := conn.QueryRowContext(ctx, count).Scan(&rows); err != nil {
+				return estimates, dialect.Failed(s.dialect, err, count)
+			}
+		}
+		estimates[name] = rows
 	}
 	return estimates, nil
 }

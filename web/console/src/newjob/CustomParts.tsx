@@ -13,6 +13,12 @@ interface Props {
   openEditor: () => void
 }
 
+const optionTexts: Partial<Record<string, 'jobOptions' | 'sourceOptions' | 'targetOptions'>> = {
+  env: 'jobOptions',
+  source: 'sourceOptions',
+  sink: 'targetOptions',
+}
+
 /** Says which parts of a job only the editor can change, and shows their lines on request. */
 export function CustomParts({ parts, file, openEditor }: Props) {
   const t = useText()
@@ -20,7 +26,7 @@ export function CustomParts({ parts, file, openEditor }: Props) {
   const [open, setOpen] = useState(false)
   if (parts.length === 0) return null
   const nameOf = ({ section, plugin = '', connection, options }: CustomPart) => {
-    if (options?.length) return t(section === 'env' ? 'jobOptions' : 'pluginOptions', { count: options.length, plugin })
+    if (options?.length) return t(optionTexts[section] ?? 'pluginOptions', { count: options.length, plugin })
     if (section === 'transform') return t('customTransform', { plugin })
     return t(section === 'sink' ? 'secondTarget' : 'secondSource', { name: connection ?? plugin })
   }

@@ -51,7 +51,7 @@ export function TargetTable({ job, change, drafted, renames }: Props) {
           {(all ? rows : rows.slice(0, firstRows)).map(row => (
             <tr key={row.table}>
               <td className="name" translate="no">
-                {row.source}
+                {row.source.replace(/^upload:[^/]*\//, '')}
               </td>
               <td className="target-arrow faint" aria-hidden>
                 →

@@ -248,6 +248,10 @@ export default {
   secondSource: 'Second source {{name}}',
   jobOptions_one: '1 job option',
   jobOptions_other: '{{count}} job options',
+  sourceOptions_one: '1 option of the source',
+  sourceOptions_other: '{{count}} options of the source',
+  targetOptions_one: '1 option of the target',
+  targetOptions_other: '{{count}} options of the target',
   pluginOptions_one: '1 option of {{plugin}}',
   pluginOptions_other: '{{count}} options of {{plugin}}',
 } as const

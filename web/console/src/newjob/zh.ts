@@ -227,5 +227,7 @@ export default {
   secondTarget: '第二个目标端 {{name}}',
   secondSource: '第二个数据源 {{name}}',
   jobOptions_other: '{{count}} 个作业选项',
+  sourceOptions_other: '源端的 {{count}} 个选项',
+  targetOptions_other: '目标端的 {{count}} 个选项',
   pluginOptions_other: '{{plugin}} 的 {{count}} 个选项',
 } satisfies Chinese<typeof en>

@@ -82,7 +82,7 @@ function Held({ job, holding, dropsSlot }: { job: SavedDetails; holding: Holding
   const external = kind as 'replication_slot' | 'publication' | 'ledger_rows' | 'work_table' | 'consumer_group'
   return (
     <>
-      {lines(t.rich(`held_${external}`, { name: <Columns names={[name]} /> }), t(bytes ? 'retains' : 'on', { server, size }))}
+      {lines(t.rich(`held_${external}`, { name: <Columns names={[name]} /> }), t(bytes ? 'retains' : 'on', { server: withoutScheme(server), size }))}
       {outcome === 'kept' && reason && <span className="subline dim">{t('keptBecause', { reason })}</span>}
       {outcome === 'kept' && isSlot(holding) && <span className="subline waiting">{t('slotFillsDisk')}</span>}
       {outcome === 'kept' && statement && <Command text={statement} />}
@@ -117,3 +117,6 @@ function Outcome({ holding: { kind, outcome, bytes } }: { holding: Holding }) {
   if (isDropped && bytes) return status(XIcon, t('droppedFrees', { size: format.bytes(bytes) }))
   return status(XIcon, t(isDropped ? 'dropped' : 'deleted'))
 }
+
+/** The address in a JDBC URL, without its scheme and parameters. */
+const withoutScheme = (server: string) => server.replace(/^jdbc:\w+:(?:\/\/)?([^?]*).*$/, '$1')

@@ -72,14 +72,14 @@ function Reviewed({ proposal, trial, planning, replan, apply, setApply, back }: 
   const [note, setNote] = useState('')
   const [outdated, setOutdated] = useState(false)
   // A deletion is chosen for one plan, and never carries over to another.
-  const [choice, setChoice] = useState({ trial, ids: [] as string[] })
-  const chosen = choice.trial === trial ? choice.ids : []
+  const [choice, setChoice] = useState({ digest: plan?.digest, ids: [] as string[] })
+  const chosen = choice.digest === plan?.digest ? choice.ids.filter(id => offers.some(offer => offer.id === id)) : []
 
   const showNewPlan = async (error: unknown) => {
     if (!(error instanceof Problem) || error.status !== 409) throw error
     const now = await replan()
     if (error.body.code !== 'plan_changed' && now?.job?.version === job?.version) throw error
-    setChoice({ trial, ids: [] })
+    setChoice({ digest: undefined, ids: [] })
     setOutdated(true)
   }
   const save = async () => {
@@ -119,7 +119,7 @@ function Reviewed({ proposal, trial, planning, replan, apply, setApply, back }: 
           {result ? <Warnings trial={trial} /> : <Problems trial={trial} />}
           {result && !plan && <p className="dim">{t(request.apply === 'start_over' ? 'allTablesAgain' : 'noPosition')}</p>}
           {plan?.compared && <PlanTable tables={plan.tables} streaming={hasPosition(job) || !!trial.check?.streaming} />}
-          <Deletions deletions={offers} chosen={chosen} choose={ids => setChoice({ trial, ids })} />
+          <Deletions deletions={offers} chosen={chosen} choose={ids => setChoice({ digest: plan?.digest, ids })} />
         </PlanColumns>
       </FlowBody>
       <SaveFooter {...{ trial, planning, replan, save, back }} deletions={offers.filter(offer => chosen.includes(offer.id))} />

@@ -62,6 +62,7 @@ function Differences({ table }: { table: TableChange }) {
   return (
     <Detail>
       {masked && <>{t.rich('masked', { columns: <Columns names={masked} /> })} </>}
+      {table.unmasked_columns && <>{t.rich('unmasked', { columns: <Columns names={table.unmasked_columns} /> })} </>}
       {added && <>{t.rich('nowWritten', { columns: <Columns names={added} /> })} </>}
       {removed && <>{t.rich('notWritten', { columns: <Columns names={removed} /> })} </>}
       {new_targets && <>{t('writtenTo', { targets: format.list(new_targets) })} </>}

@@ -2,7 +2,7 @@ import { HistoryIcon, TriangleAlertIcon } from 'lucide-react'
 import { Link } from 'react-router'
 
 import { useFormat } from '../i18n/format'
-import { Warning } from './parts'
+import { Columns, Warning } from './parts'
 import { useText } from './text'
 import type { Trial } from './usePlan'
 
@@ -27,8 +27,14 @@ export function Warnings({ trial: { job, result, check } }: { trial: Trial }) {
   const plan = result?.plan
   const { histories = [], rejected, uncounted } = plan?.unmasked ?? {}
   const failure = plan?.problem ? undefined : check?.problems.find(problem => !problem.warning)
+  const exposed = (plan?.tables ?? []).flatMap(({ table, unmasked_columns = [] }) => unmasked_columns.map(name => `${table}.${name}`))
   return (
     <>
+      {exposed.length > 0 && (
+        <Warning icon={TriangleAlertIcon} title={t('masksRemoved')}>
+          <p>{t.rich('unmasked', { columns: <Columns names={exposed} /> })}</p>
+        </Warning>
+      )}
       {plan?.note_code && (
         <Warning icon={TriangleAlertIcon} title={t(plan.note_code as NoteCode)}>
           <p className="refusal">{plan.problem}</p>
