@@ -201,6 +201,9 @@ func printCompared(w io.Writer, r verify.Compared) error {
 	if r.Repeated > 0 {
 		fmt.Fprintf(w, "not in the target, because a later row of the source has the same key (%s): %s\n", printable(strings.Join(r.Keys, ", ")), counted(r.Repeated, "row"))
 	}
+	if r.Outside > 0 {
+		fmt.Fprintf(w, "not compared, because the run's parameters do not select them: %s of the target\n", counted(r.Outside, "row"))
+	}
 	printRejected(w, "source", r.SourceRejected)
 	printRejected(w, "target", r.TargetRejected)
 	if r.Changing > 0 {

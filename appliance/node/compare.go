@@ -128,7 +128,7 @@ func (s *Server) compare(ctx context.Context, q api.CompareRequest) (*comparison
 		}
 		within, cancel := context.WithTimeout(running, limit)
 		defer cancel()
-		record, results := compared(within, file, common, q, rate, s.network.Alone)
+		record, results := s.compared(within, file, common, q, rate)
 		message, detail := record.Event()
 		err := s.jobs.AddEvent(running, q.ID, state.ComparedKind, message, detail)
 		switch {
@@ -148,8 +148,10 @@ func (s *Server) compare(ctx context.Context, q api.CompareRequest) (*comparison
 	return c, nil
 }
 
-// compared compares source and target of a job. anyFiles says that the files of all nodes are on this host.
-func compared(ctx context.Context, file *job.File, common plugin.Job, q api.CompareRequest, rate int, anyFiles bool) (verify.Record, []verify.Compared) {
+// compared compares source and target of a job.
+func (s *Server) compared(
+	ctx context.Context, file *job.File, common plugin.Job, q api.CompareRequest, rate int,
+) (verify.Record, []verify.Compared) {
 	began := time.Now()
 	failed := func(err error) (verify.Record, []verify.Compared) {
 		return (*verify.Comparison)(nil).Record(began, q.Repair, err), nil
@@ -159,14 +161,22 @@ func compared(ctx context.Context, file *job.File, common plugin.Job, q api.Comp
 	if err != nil {
 		return failed(err)
 	}
-	if err := reachable(p, anyFiles); err != nil {
+	if err := reachable(p, s.network.Alone); err != nil {
 		return failed(fmt.Errorf("%w; run seikan verify with the job file on the node that has the data", err))
 	}
 	o := verify.Options{Keys: q.Keys, Limit: max(q.Limit, 1), Repair: true, Wait: q.Wait, RowsPerSecond: rate}
 	if o.Wait < 0 {
 		o.Wait = verify.DefaultWait(p)
 	}
+	if o.Partial, err = savedjob.IsPartial(ctx, s.jobs, q.ID); err != nil {
+		return failed(err)
+	}
 	c, err := verify.Job(ctx, p, common, o)
+	if err == nil { // only now, because the job may be saved during a long comparison
+		if refusal := s.retryOf(ctx, p, common).CheckRepair(ctx, q.ID); refusal != nil {
+			c.ForbidRepair(errors.New(secret.Mask(refusal.Error())))
+		}
+	}
 	if err == nil && q.Repair {
 		err = c.Repair(ctx)
 	}
@@ -180,7 +190,7 @@ func compared(ctx context.Context, file *job.File, common plugin.Job, q api.Comp
 	return record, c.Results()
 }
 
-// reachable returns an error if a job's data may be on another host.
+// reachable returns an error if a job's data may be on another host. anyFiles says that the files of all nodes are on this host.
 func reachable(p *plan.Plan, anyFiles bool) error {
 	for _, pipeline := range p.Pipelines {
 		if bound := pipeline.NodeBound(); bound.Reason != "" && !anyFiles {

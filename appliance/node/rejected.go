@@ -10,6 +10,7 @@ import (
 	"seikan/engine/manage/submit"
 	"seikan/engine/manage/verify"
 	"seikan/engine/plan"
+	"seikan/engine/plugin"
 	"seikan/engine/runtime/rejected"
 )
 
@@ -40,19 +41,24 @@ func (s *Server) retryRejected(ctx context.Context, jobID string, rows []rejecte
 		err = reachable(p, s.network.Alone)
 	}
 	if err == nil {
-		retry := savedjob.Retry{Jobs: s.jobs, Plan: p}
+		retry := s.retryOf(ctx, p, common)
 		retry.Write = func(rows []rejected.Row) (map[string]error, error) { return verify.Retry(ctx, p, common, rows) }
-		retry.Build = func(version state.Job) (*plan.Plan, error) {
-			file, err := s.jobAPI.opened(version)
-			if err != nil {
-				return nil, err
-			}
-			return plan.Build(ctx, file, common)
-		}
 		problems, err = retry.Do(ctx, jobID, rows)
 	}
 	if err != nil {
 		return nil, submit.Conflict("the rows cannot be retried: %s", secret.Mask(err.Error()))
 	}
 	return problems, nil
+}
+
+// retryOf returns the Retry for the plan of a run, without its Write.
+func (s *Server) retryOf(ctx context.Context, p *plan.Plan, common plugin.Job) savedjob.Retry {
+	build := func(version state.Job) (*plan.Plan, error) {
+		file, err := s.jobAPI.opened(version)
+		if err != nil {
+			return nil, err
+		}
+		return plan.Build(ctx, file, common)
+	}
+	return savedjob.Retry{Jobs: s.jobs, Plan: p, Build: build}
 }

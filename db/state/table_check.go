@@ -11,6 +11,7 @@ import (
 // TableCheck is the last comparison of a table of a saved job.
 type TableCheck struct {
 	Job, Table string
+	Began      time.Time
 	Equal      time.Time // when it was last found equal
 	Difference string    // "" if there was none, or if the table was copied again since
 }
@@ -23,8 +24,8 @@ const differs = `(c.difference <> '' AND NOT EXISTS (SELECT 1 FROM schedule s JO
 	WHERE s.name = c.job_name AND t.name = c.name AND t.since_ms > c.checked_ms))`
 
 func (j *Jobs) tableChecks(ctx context.Context, where string, args ...any) ([]TableCheck, error) {
-	return list(ctx, j, func(r *row) TableCheck { return TableCheck{r.text(), r.text(), r.time(), r.text()} },
-		"SELECT job_name, name, equal_ms, iif("+differs+", difference, '') FROM table_check c WHERE "+where+" ORDER BY 1, 2", args...)
+	return list(ctx, j, func(r *row) TableCheck { return TableCheck{r.text(), r.text(), r.time(), r.time(), r.text()} },
+		"SELECT job_name, name, checked_ms, equal_ms, iif("+differs+", difference, '') FROM table_check c WHERE "+where+" ORDER BY 1, 2", args...)
 }
 
 // TableChecks returns the checks of a saved job.

@@ -113,8 +113,9 @@ type API struct {
 	systems   savedSystems
 	loads     loads
 	following logTailCache
-	trying    chan struct{}          // has an element for each job file that connects to its systems
-	failing   cached[map[string]int] // checkpoints that have failed in a row, by job
+	trying    chan struct{}            // has an element for each job file that connects to its systems
+	failing   cached[map[string]int]   // checkpoints that have failed in a row, by job
+	missing   cached[map[string]int64] // Job.MissingRows, by job
 	// consoles has the last ConsoleURLs of each node by its ID, because a busy node may miss a request for them.
 	consoles sync.Map
 }
@@ -133,6 +134,7 @@ func New(b Backend, cfg Config) *API {
 	a := &API{b: b, cfg: cfg, now: cfg.Clock, log: cfg.Log, trying: make(chan struct{}, tries)}
 	a.cluster = cached[NodeFacts]{now: cfg.Clock, read: a.readNodes}
 	a.failing = cached[map[string]int]{now: cfg.Clock, read: a.readFailing, every: 5 * time.Second}
+	a.missing = cached[map[string]int64]{now: cfg.Clock, read: a.readMissing, every: 5 * time.Second}
 	a.live = cached[Running]{now: cfg.Clock, read: a.readRunning}
 	a.hub = &hub{api: a, echo: echo.New(), topics: map[string]*topic{}}
 	return a

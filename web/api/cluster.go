@@ -44,6 +44,7 @@ const (
 	IssueCheckpointsFailing IssueKind = "checkpoints_failing"
 	IssueCleanupPending     IssueKind = "cleanup_pending" // something could not be deleted for a saved job
 	IssueRowsRejected       IssueKind = "rows_rejected"   // Count rows are neither written nor discarded; JobID is the newest run with some
+	IssueRowsMissing        IssueKind = "rows_missing"    // Count is Job.MissingRows
 	IssueSchemaChanged      IssueKind = "schema_changed"  // changes of Count tables wait for approval
 	IssueStateFull          IssueKind = "state_full"
 	IssueNoStandby          IssueKind = "no_standby" // the cluster stops if another node fails
@@ -51,7 +52,7 @@ const (
 
 // IssueKinds are all kinds of issues, the worst first.
 var IssueKinds = []IssueKind{IssueStateFull, IssueNodeOffline, IssueNoStandby, IssueJobFailed, IssueJobStalled, IssueCheckpointsFailing,
-	IssueRowsRejected, IssueCleanupPending, IssueHighLag, IssueSchemaChanged, IssueJobWaiting}
+	IssueRowsMissing, IssueRowsRejected, IssueCleanupPending, IssueHighLag, IssueSchemaChanged, IssueJobWaiting}
 
 // Issue is something that needs attention.
 type Issue struct {

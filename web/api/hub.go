@@ -32,6 +32,8 @@ type topic struct {
 	args string
 	// wording is the value of wordingHeader with which the operation is called.
 	wording string
+	// withholds is Call.withholdsValues of its listeners.
+	withholds bool
 
 	// The next fields are guarded by hub.mu.
 	listeners map[*listener]bool
@@ -41,7 +43,7 @@ type topic struct {
 }
 
 // key identifies the topics that have the same events.
-func (t *topic) key() string { return t.wording + " " + t.name }
+func (t *topic) key() string { return fmt.Sprintf("%s %t %s", t.wording, t.withholds, t.name) }
 
 // listener is an open stream.
 type listener struct{ wake chan struct{} }
@@ -139,7 +141,7 @@ func (h *hub) answer(ctx context.Context, t *topic) (data []byte, err error) {
 	c := h.echo.NewContext(r, &w)
 	c.SetParamNames("job")
 	c.SetParamValues(t.job)
-	err = t.of.Serve(h.api, &Call{Context: c})
+	err = t.of.Serve(h.api, &Call{Context: c, withholds: t.withholds})
 	return bytes.TrimSpace(w.body.Bytes()), err
 }
 

@@ -55,6 +55,10 @@ func issuesOf(f issueFacts) []Issue {
 			issue.Kind = IssueJobFailed
 			issue.AtMS = *j.FinishedMS
 			issue.Detail = j.Error
+		case j.MissingRows > 0 && newest && j.FinishedMS != nil:
+			issue.Kind = IssueRowsMissing
+			issue.AtMS = *j.FinishedMS
+			issue.Count = int(j.MissingRows)
 		case j.StalledMS > 0:
 			issue.Kind = IssueJobStalled
 			issue.StalledMS = j.StalledMS

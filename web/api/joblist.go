@@ -96,9 +96,14 @@ func (a *API) allJobs(ctx context.Context) ([]listed, error) {
 		return nil, err
 	}
 	live := a.running(ctx)
+	missing, err := a.missing.get(ctx)
+	if err != nil {
+		a.log.Debug("the console shows old numbers of missing rows", "error", err)
+	}
 	out := make([]listed, len(entries))
 	for i, e := range entries {
 		out[i] = listed{Job: e.now(live), tables: e.tables, text: e.text}
+		out[i].MissingRows = missing[e.job.JobID]
 	}
 	return out, nil
 }

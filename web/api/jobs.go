@@ -39,6 +39,8 @@ type Job struct {
 	SinkRows      int64    `json:"sink_rows"`
 	RejectedRows  int64    `json:"rejected_rows"`
 	NotKeptRows   int64    `json:"not_kept_rows,omitempty"` // rejected rows beyond the limits of their store
+	// MissingRows, in lists, are the rows that the newest run of a job wrote and then missed in its count of the targets.
+	MissingRows int64 `json:"missing_rows,omitempty"`
 	// JobSystems are absent until the job is planned, and for a job that only the history knows.
 	savedjob.JobSystems
 	// The next fields are of jobs that are running now.
@@ -168,6 +170,8 @@ type TableStats struct {
 	Deletes      int64    `json:"deletes"`
 	LagMS        *int64   `json:"lag_ms,omitempty"`   // while it follows changes
 	EqualMS      *int64   `json:"equal_ms,omitempty"` // when a comparison last found its targets equal
+	// DifferedBefore says that the last comparison found a difference, but that it was made before this run.
+	DifferedBefore bool `json:"differed_before,omitempty"`
 	CopyProgress
 	// State is waiting, copying, following, done, out_of_sync or failed.
 	State string `json:"state,omitempty"`

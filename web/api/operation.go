@@ -37,14 +37,22 @@ type Call struct {
 	// Again checks the login again during a long request, and returns an error if the user lost access. It may be nil.
 	Again func() error
 
-	api *API // set by Serve
+	api       *API // set by Serve
+	withholds bool // of a topic, which has no User; see withholdsValues
 }
 
 func (c *Call) ctx() context.Context { return c.Request().Context() }
 
 // answer sends v with status 200, worded for the console if that is the client.
 func (c *Call) answer(v any) error {
-	return c.JSON(http.StatusOK, reworderFor(c.api, c.Request()).answer(v, c.Param("job")))
+	w := reworderFor(c.api, c.Request())
+	w.withholds = c.withholdsValues()
+	return c.JSON(http.StatusOK, w.answer(v, c.Param("job")))
+}
+
+// withholdsValues reports whether the reader lacks the role that may see the values of rows.
+func (c *Call) withholdsValues() bool {
+	return c.withholds || c.User != nil && !c.User.Role.Includes(auth.Operator)
 }
 
 const (

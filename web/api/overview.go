@@ -71,7 +71,7 @@ func (a *API) overview(c *Call) error {
 	return c.answer(out)
 }
 
-// nameTargets adds the targets that lack the rows to the issues of rejected rows.
+// nameTargets adds the targets of their jobs to the issues of rejected rows.
 func nameTargets(issues []Issue, jobs []listed) {
 	byJob := map[string]*Issue{}
 	for i := range issues {

@@ -155,7 +155,7 @@ func (l *ReportLine) addComparison(results []verify.TargetRecord, sinks int) {
 	}
 	r := results[0]
 	l.Compared = &r
-	l.InTarget = &r.TargetRows
+	l.InTarget = new(r.TargetRows + r.Outside)
 	l.Note = ""
 	switch {
 	case r.Missing+r.Changed+r.Extra > 0:

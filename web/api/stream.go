@@ -33,6 +33,7 @@ func (a *API) stream(c *Call) error {
 			return err
 		}
 		t.wording = language
+		t.withholds = c.withholdsValues()
 		topics = append(topics, t)
 	}
 	if len(topics) > maxTopics {

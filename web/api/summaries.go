@@ -167,7 +167,7 @@ func (s *JobSummary) hindered() bool {
 		return false
 	}
 	lags := j.LagMS != nil && *j.LagMS >= highLag.Milliseconds()
-	return lags || j.Waiting != "" || j.StalledMS > 0 || j.TablesOutOfSync+j.TablesFailed > 0
+	return lags || j.Waiting != "" || j.StalledMS > 0 || j.TablesOutOfSync+j.TablesFailed > 0 || j.MissingRows > 0
 }
 
 // awaitsDecision reports whether rows or schema changes wait for a user. A pause does not end that.

@@ -77,12 +77,17 @@ func hasBegun(t TableStats) bool {
 }
 
 // addChecks adds the results of comparisons, sorted by table. The states of a job that follows changes include them already.
-func addChecks(tables []TableStats, checks []state.TableCheck, finished bool) {
+// A difference that was found before a finished run may be gone.
+func addChecks(tables []TableStats, checks []state.TableCheck, run state.Job) {
 	for i := range tables {
 		t := &tables[i]
 		if k, found := slices.BinarySearchFunc(checks, t.Table, func(c state.TableCheck, name string) int { return cmp.Compare(c.Table, name) }); found {
 			t.EqualMS = ms(checks[k].Equal)
-			if finished && checks[k].Difference != "" {
+			switch {
+			case run.Status != state.Finished || checks[k].Difference == "":
+			case checks[k].Began.Before(run.Submitted):
+				t.DifferedBefore = true
+			default:
 				t.State = string(state.TableOutOfSync)
 				t.Reason = checks[k].Difference
 			}

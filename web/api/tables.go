@@ -75,7 +75,7 @@ func (a *API) tablesOfJob(ctx context.Context, e *entry) ([]TableStats, Tables, 
 		return nil, Tables{}, err
 	}
 	countRetries(all, retried[e.row.ID])
-	addChecks(all, checks, e.row.Status == state.Finished)
+	addChecks(all, checks, e.row)
 	return all, addProgress(all, e.row, progress), nil
 }
 

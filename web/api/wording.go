@@ -2,11 +2,13 @@ package api
 
 import (
 	"context"
+	"maps"
 	"net/http"
 	"reflect"
 	"strings"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/conceal"
 	"seikan/engine/manage/wording"
 	"seikan/engine/plan"
 	"seikan/web/api/chinese"
@@ -23,12 +25,20 @@ var messageFields = map[string]bool{
 	"reasons": true, "remedy": true, "root_cause": true, "unrepairable": true, "waiting": true, "warnings": true,
 }
 
+// errorFields are the JSON names of the fields that may hold the error of a run.
+var errorFields = map[string]bool{
+	"detail": true, "error": true, "failure": true, "failure_reason": true, "message": true, "problem": true, "reason": true,
+	"root_cause": true, "stack": true,
+}
+
 // verbatim are the types whose fields of these names stay as they are: the lines of logs, and the notes that users write.
 var verbatim = map[reflect.Type]bool{reflect.TypeFor[LogLine](): true, reflect.TypeFor[state.JobVersion](): true}
 
 // reworder words the messages in an answer for the console.
 type reworder struct {
 	language string // empty: the client is not the console
+	// withholds says that the reader may not see the values of rows, which errors quote.
+	withholds bool
 	// flowsOf returns the flows of a job, or nil.
 	flowsOf func(jobID string) []plan.Flow
 }
@@ -72,7 +82,7 @@ func (w reworder) text(message, jobID string) string {
 
 // answer returns a copy of an answer with its messages reworded. The original may be shared, and is not changed.
 func (w reworder) answer(answer any, jobID string) any {
-	if w.language == "" || answer == nil {
+	if w.language == "" && !w.withholds || answer == nil {
 		return answer
 	}
 	out := reflect.New(reflect.TypeOf(answer)).Elem()
@@ -126,7 +136,31 @@ func (w reworder) fields(v reflect.Value, jobID string) {
 		isEmbeddedStruct := field.Anonymous && field.Type.Kind() == reflect.Struct
 		if field.IsExported() || isEmbeddedStruct {
 			name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
+			if w.withholds {
+				withholdValues(v.Field(i), name)
+			}
 			w.value(v.Field(i), messageFields[name], jobID)
 		}
 	}
+}
+
+// withholdValues removes the quotations from a field with an error, and from the errors among the attributes of an event.
+func withholdValues(field reflect.Value, name string) {
+	if errorFields[name] && field.Kind() == reflect.String {
+		field.SetString(conceal.Text(field.String(), nil))
+	}
+	if name != "attrs" {
+		return
+	}
+	attrs, _ := field.Interface().(map[string]string) // other types have no errors
+	if len(attrs) == 0 {
+		return
+	}
+	attrs = maps.Clone(attrs)
+	for key, text := range attrs {
+		if errorFields[key] {
+			attrs[key] = conceal.Text(text, nil)
+		}
+	}
+	field.Set(reflect.ValueOf(attrs))
 }

@@ -22,6 +22,9 @@ type Options struct {
 	Wait time.Duration
 	// Repair finds all rows that differ, for Comparison.Repair.
 	Repair bool
+	// Partial says that other runs write other rows to the same targets. The rows that only a target has are then counted as
+	// Result.Outside, and a repair keeps them.
+	Partial bool
 	// RowsPerSecond limits how fast each side is read; 0 means no limit.
 	RowsPerSecond int
 }
@@ -275,6 +278,7 @@ func openTarget(
 	if w.OtherFields != "" {
 		table.expectNoOtherFields(columns.Index(w.OtherFields))
 	}
+	table.partial = o.Partial
 	if o.Wait > 0 || o.Repair {
 		table.maxKeys = max(table.maxKeys, heldKeys)
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"time"
 )
 
@@ -29,6 +30,8 @@ type TargetRecord struct {
 	Extra      int64    `json:"extra"`    // rows that only the target has
 	Changing   int64    `json:"changing"` // rows that changed all the time and were not compared
 	More       bool     `json:"more"`     // there may be more differences
+	// Outside counts the rows that only the target has, if the run covers only a part of it. TargetRows does not include them.
+	Outside int64 `json:"outside,omitempty"`
 	// Unrepairable says why the target cannot be repaired.
 	Unrepairable string `json:"unrepairable,omitempty"`
 }
@@ -51,6 +54,7 @@ func (c *Comparison) Record(began time.Time, repaired bool, err error) Record {
 			Missing:    r.Missed + r.Repeated + r.SourceRejected.Rows,
 			Changed:    r.Changed,
 			Extra:      r.Extra,
+			Outside:    r.Outside,
 			Changing:   r.Changing,
 			More:       r.More || r.TargetRejected.Rows > 0,
 		}
@@ -92,6 +96,8 @@ func (r Record) Event() (message, detail string) {
 		message = r.Error
 	case differ == 0 && !equal:
 		message = "not all rows could be compared"
+	case differ == 0 && slices.ContainsFunc(r.Targets, func(t TargetRecord) bool { return t.Outside > 0 }):
+		message = "the rows of this run are equal"
 	case differ == 0:
 		message = "source and target are equal"
 	default:

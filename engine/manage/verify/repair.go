@@ -24,6 +24,13 @@ const (
 	maxRepairs = 3
 )
 
+// ForbidRepair makes all targets unrepairable for a reason.
+func (c *Comparison) ForbidRepair(reason error) {
+	for _, t := range c.targets {
+		t.unrepairable = reason
+	}
+}
+
 // Repair writes the rows that differ to the targets, with the sinks of the job, and looks again. Each row is read again right
 // before. If the job writes a newer one at the same moment, the second look finds it.
 func (c *Comparison) Repair(ctx context.Context) error {

@@ -21,6 +21,8 @@ type Result struct {
 	Rows                   []Row // the first ones
 	// Repeated is the number of rows of the source that the target lacks because a later row with the same key replaces them.
 	Repeated int64
+	// Outside is the number of rows that only the target has, with Options.Partial. They are not included in Target.
+	Outside int64
 	// SourceRejected and TargetRejected are not included in Source and Target.
 	SourceRejected, TargetRejected Rejected
 }
@@ -63,6 +65,10 @@ func (t *Table) settle() {
 	now := time.Now()
 	for key := range t.found {
 		mine, theirs := t.source.values[key], t.target.values[key]
+		if t.partial && len(mine) == 0 { // the row has left the run's part of the source since it was found
+			t.result.Outside += int64(len(theirs))
+			theirs = nil
+		}
 		t.recount(key, count{len(unmatched(mine, nil)), len(unmatched(theirs, nil))})
 		next := &suspect{since: now}
 		for _, r := range append(slices.Clip(theirs), mine...) {

@@ -81,6 +81,11 @@ func (t *Table) locate() {
 		t.result.Repeated += int64(repeated)
 		t.result.Source -= int64(all - repeated - len(mine)) // changes of a row are not further rows
 		theirs = withoutDeletes(theirs)
+		if t.partial && all == 0 {
+			t.result.Target -= int64(len(theirs))
+			t.result.Outside += int64(len(theirs))
+			continue
+		}
 		if sameRows(mine, theirs) {
 			continue
 		}

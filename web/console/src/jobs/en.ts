@@ -61,6 +61,8 @@ export default {
   saveAsk: 'Save…',
   unsynced_one: '{{count}} table is out of sync',
   unsynced_other: '{{count}} tables are out of sync',
+  missingRows_one: '{{count}} written row did not reach the target',
+  missingRows_other: '{{count}} written rows did not reach the target',
   firstPage: 'First page',
   nextPage: 'Next page',
   route: 'Source and target',

@@ -13,7 +13,7 @@ export function inOrder(jobs: readonly JobSummary[], order: readonly string[]): 
 /** A line below a job's name: a sentence of the server, or a number of things with the page that shows them. */
 export type Remark =
   | { kind: 'failure' | 'wait'; text: string }
-  | { kind: 'unsynced' | 'schemaChanges' | 'rejectedRows'; count: number; to: string }
+  | { kind: 'unsynced' | 'missingRows' | 'schemaChanges' | 'rejectedRows'; count: number; to: string }
 
 /** What needs attention in a job, the worst first. */
 export function remarksOf({ saved, last, open_rejected_rows, schema_changes, schema_job_id }: JobSummary): Remark[] {
@@ -25,6 +25,7 @@ export function remarksOf({ saved, last, open_rejected_rows, schema_changes, sch
   const page = `/jobs/${last.job_id}`
   const unsynced = (last.tables_out_of_sync ?? 0) + (last.tables_failed ?? 0)
   if (unsynced) remarks.push({ kind: 'unsynced', count: unsynced, to: `${page}#report` })
+  if (last.missing_rows) remarks.push({ kind: 'missingRows', count: last.missing_rows, to: `${page}#report` })
   if (schema_changes) remarks.push({ kind: 'schemaChanges', count: schema_changes, to: `/jobs/${schema_job_id}/schema` })
   if (open_rejected_rows) remarks.push({ kind: 'rejectedRows', count: open_rejected_rows, to: `${page}#problems` })
   return remarks

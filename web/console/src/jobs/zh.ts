@@ -61,6 +61,7 @@ export default {
   active: '启用',
   saveAsk: '保存…',
   unsynced_other: '{{count}} 张表不同步',
+  missingRows_other: '{{count}} 条已写入的数据未到达目标端',
   firstPage: '第一页',
   nextPage: '下一页',
   route: '数据源与目标端',

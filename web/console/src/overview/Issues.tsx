@@ -19,6 +19,7 @@ const icons: Partial<Record<Issue['kind'], LucideIcon>> = {
   checkpoints_failing: CircleAlertIcon,
   state_full: DatabaseIcon,
   no_standby: ServerOffIcon,
+  rows_missing: TriangleAlertIcon,
   rows_rejected: TriangleAlertIcon,
   schema_changed: TriangleAlertIcon,
   cleanup_pending: TriangleAlertIcon,
@@ -70,7 +71,7 @@ function IssueRow({ issue, name, now }: { issue: Issue; name: string; now: numbe
   const [to, action] = step(issue)
   const [opened, setOpened] = useState(false)
   const target = issue.targets?.length === 1 ? issue.targets[0] : undefined
-  const missingIn = target?.connection && t('rowsMissingIn', { count: issue.count ?? 0, target: target.name })
+  const rejectedFor = target?.connection && t('rejectedFor', { count: issue.count ?? 0, target: target.name })
   return (
     <li>
       <Status state={issue.kind === 'job_failed' || issue.kind === 'state_full' ? 'failed' : 'waiting'} icon={icons[issue.kind]}>
@@ -86,7 +87,7 @@ function IssueRow({ issue, name, now }: { issue: Issue; name: string; now: numbe
             {name}
           </span>
         )}
-        <p>{missingIn || sentence(issue, now, t, format)}</p>
+        <p>{rejectedFor || sentence(issue, now, t, format)}</p>
         {issue.same_cause && <p>{t('sameCause', { count: issue.same_cause.length, jobs: format.list(issue.same_cause.slice(0, 10)) })}</p>}
       </div>
       <Time className="num" ms={issue.at_ms} />
@@ -116,6 +117,8 @@ function step({ kind, job_id: job, node }: Issue) {
       return [`/jobs/${job}#graph`, 'viewGraph'] as const
     case 'checkpoints_failing':
       return [`/jobs/${job}?section=checkpoints#metrics`, 'viewCheckpoints'] as const
+    case 'rows_missing':
+      return [`/jobs/${job}#report`, 'viewJob'] as const
     case 'rows_rejected':
       return [`/jobs/${job}#problems`, 'viewRejected'] as const
     case 'schema_changed':
@@ -147,6 +150,8 @@ function sentence(issue: Issue, now: number, t: ReturnType<typeof useText>, form
       return t('stateFull')
     case 'no_standby':
       return t('noStandby')
+    case 'rows_missing':
+      return t('rowsMissing', { count })
     case 'rows_rejected':
       return t('rowsRejected', { count })
     case 'schema_changed':

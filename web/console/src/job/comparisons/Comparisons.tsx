@@ -16,6 +16,7 @@ type Comparison = Answer<'/jobs/{job}/comparisons'>['comparisons'][number]
 type Target = NonNullable<Comparison['targets']>[number]
 
 const differingRows = (target: Target) => target.missing + target.changed + target.extra
+const outsideRows = (targets: readonly Target[]) => targets.reduce((sum, target) => sum + (target.outside ?? 0), 0)
 const isEqual = (target: Target) =>
   !differingRows(target) && !target.changing && !target.more && target.source_rows === target.target_rows
 
@@ -50,6 +51,7 @@ export function Comparisons({ job }: { job: JobDetails }) {
   if (!last) return null
   const unequal = last.targets?.filter(target => !isEqual(target)) ?? []
   const differing = unequal.filter(differingRows)
+  const outside = outsideRows(last.targets ?? [])
   const unrepairable = differing.find(target => target.unrepairable)?.unrepairable
   return (
     <section className="section" id="comparison">
@@ -63,6 +65,7 @@ export function Comparisons({ job }: { job: JobDetails }) {
         )}
       </header>
       {unequal.length > 0 && <Targets targets={unequal} />}
+      {outside > 0 && <p className="dim">{t('outside', { count: outside })}</p>}
       {unrepairable && <p className="dim">{t('unrepairable', { reason: unrepairable })}</p>}
       {earlier.length > 0 && <Earlier comparisons={earlier} />}
       {repairing && <RepairDialog job={job.job_id} targets={differing} close={() => setRepairing(false)} />}
@@ -74,7 +77,8 @@ export function Comparisons({ job }: { job: JobDetails }) {
 function resultOf(t: ReturnType<typeof useText>, { error, targets = [], repaired }: Comparison): string {
   if (error) return error
   const count = targets.reduce((sum, target) => sum + differingRows(target), 0)
-  const withoutDifference = targets.every(isEqual) ? t('equal') : t('incomplete')
+  const equal = outsideRows(targets) ? t('equalPart') : t('equal')
+  const withoutDifference = targets.every(isEqual) ? equal : t('incomplete')
   const found = count ? t('rowsDiffer', { count }) : withoutDifference
   return repaired ? t('afterRepair', { found }) : found
 }
@@ -117,6 +121,7 @@ function RepairDialog({ job, targets, close }: { job: string; targets: readonly 
           <li key={target}>{t('repairs', { target, inserts: missing, updates: changed, deletes: extra })}</li>
         ))}
       </ul>
+      {targets.some(target => target.extra > 0) && <p>{t('repairDeletes')}</p>}
       <p>{t('repairHow')}</p>
     </FormDialog>
   )

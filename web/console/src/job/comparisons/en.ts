@@ -6,6 +6,9 @@ export default {
   rowsDiffer_one: '{{count}} row differs',
   rowsDiffer_other: '{{count}} rows differ',
   equal: 'Source and target are equal',
+  equalPart: 'The rows of this run are equal',
+  outside_one: "{{count}} row of the target isn't selected by this run's parameters. It isn't compared, and a repair keeps it.",
+  outside_other: "{{count}} rows of the target aren't selected by this run's parameters. They aren't compared, and a repair keeps them.",
   incomplete: 'Not all rows could be compared',
   afterRepair: 'After the repair: {{found}}',
   earlier: 'Earlier comparisons',
@@ -24,6 +27,7 @@ export default {
   repairTitle: 'Make the target equal to the source?',
   repairNot: 'Change nothing',
   repairs: '{{target}}: inserts {{inserts}}, changes {{updates}} and deletes {{deletes}} rows',
+  repairDeletes: 'Rows that only the target has are deleted, even if another run or application wrote them.',
   repairHow: 'Rows are compared again right before they are written. The job can keep running.',
   unrepairable: "The target can't be repaired: {{reason}}",
 } as const

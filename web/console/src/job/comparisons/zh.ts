@@ -8,6 +8,8 @@ export default {
   loadFailed: '无法加载核对结果',
   rowsDiffer_other: '{{count}} 条数据不一致',
   equal: '数据源与目标端一致',
+  equalPart: '本次运行的数据一致',
+  outside_other: '目标端有 {{count}} 条数据不在本次运行的参数范围内。它们不参与核对，修复时也会保留。',
   incomplete: '部分数据未能核对',
   afterRepair: '修复后：{{found}}',
   earlier: '以前的核对',
@@ -26,6 +28,7 @@ export default {
   repairTitle: '要让目标端与数据源一致吗？',
   repairNot: '不做更改',
   repairs: '{{target}}：插入 {{inserts}} 条，更新 {{updates}} 条，删除 {{deletes}} 条',
+  repairDeletes: '仅目标端有的数据会被删除，即使它们由其他运行或应用写入。',
   repairHow: '写入之前会再次核对每条数据。作业可以继续运行。',
   unrepairable: '无法修复目标端：{{reason}}',
 } satisfies Chinese<typeof en>

@@ -64,7 +64,7 @@ export function Lines({ job, summary, expand, copyAgain }: Props) {
     explained('replaced'),
     summary.total.deleted > 0 && explained('deleted'),
     count('in_target', 'wide'),
-    { id: 'verdict', title: t('comparison'), className: 'report-gap nowrap', cell: ({ line }) => line && <Verdict line={line} /> },
+    { id: 'verdict', title: t('comparison'), className: 'report-gap nowrap', cell: ({ line }) => line && <Result line={line} /> },
     job.state === 'running' && { id: 'lag', title: t('lag'), className: 'right wide dim nowrap', cell: lag },
     copyAgain && {
       id: 'actions',
@@ -97,6 +97,21 @@ function Count({ value, toProblems }: { value: number | null; toProblems: boolea
     <Link className="waiting strong" to={{ hash: 'problems' }}>
       {number(value)}
     </Link>
+  )
+}
+
+/** The verdict, and what an earlier comparison found if the line has no result of its own. */
+function Result({ line }: { line: ReportLine }) {
+  const t = useText()
+  const { compared, live } = line
+  // Only tables that follow changes have state_since_ms, and other reasons to be out of sync.
+  const differedLast = live?.state === 'out_of_sync' && !live.state_since_ms
+  return (
+    <>
+      <Verdict line={line} />
+      {!compared && live?.differed_before && <span className="subline dim">{t('differedBefore')}</span>}
+      {!compared && differedLast && <span className="subline dim">{t('differedLast')}</span>}
+    </>
   )
 }
 

@@ -38,6 +38,11 @@ function titleOf(t: Translate, { job, summary, tables: { counts } }: Facts): str
     return t('followingRejected', { count: following, rejected: t('rowsRejected', { count: rejected }) })
   }
   if (rejected) return t('writtenRejected', { written, count: read, rejected })
+  const inTarget = summary.total.in_target
+  if (summary.findings.some(finding => finding.code === 'rows_missing') && !summary.verdicts.rows_match) {
+    if (inTarget === null || inTarget >= written) return t('writtenButMissing', { count: written })
+    return t('writtenInTarget', { count: written, inTarget })
+  }
   if (job.state === 'finished' && written === read && read > 0) return t('allWritten', { count: read })
   if (isInterrupted(job)) return t('writtenUntilCheckpoint', { written, count: read })
   return t('writtenOf', { written, count: read })
