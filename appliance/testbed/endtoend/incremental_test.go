@@ -135,6 +135,35 @@ func TestP13CursorFollowsTheTarget(t *testing.T) {
 	j.expect(all, log, "out_of_sync", "log", "103|103")
 }
 
+func TestP13AnEditedJobWithoutACursor(t *testing.T) {
+	j := newEditedJob(t)
+	sink := j.toTable("table = a, primary_keys = [id]")
+	saved := func(source string, deletes bool) string {
+		before, err := j.last.Encode()
+		j.check(err)
+		approval := change.Approval{Before: before}
+		if deletes {
+			approval.Delete = change.Compare(j.last, j.plan(source, sink).Version()).Deletions()
+		}
+		text, err := json.Marshal(approval)
+		j.check(err)
+		return j.run(source, sink, state.Submit{Approval: string(text)}, false)
+	}
+	filtered := func(after int) string {
+		return fmt.Sprintf(`Jdbc { url = %q, table_path = a, where_condition = "where id > %d" }`, jdbctest.URL(j.source), after)
+	}
+	withoutNote := fmt.Sprintf("Jdbc { url = %q, table_path = a }", jdbctest.URL(j.source)) +
+		" }\ntransform { Filter { exclude_fields = [note] }" // plan closes the block
+	j.expect(withoutNote, sink, "", "a", "100|100")
+	if got := saved(filtered(5), false); got != "rows_extra" { // the target gets the column note
+		t.Fatalf("got %q, want rows_extra", got)
+	}
+	if got := saved(filtered(10), true); got != "" {
+		t.Fatalf("got %q after the deletion", got)
+	}
+	j.has("a", "90|90")
+}
+
 func TestP13RowsOutsideANewFilter(t *testing.T) {
 	j := newEditedJob(t)
 	sink := j.toTable("table = a")

@@ -5,8 +5,8 @@ package change
 type Approval struct {
 	// Delete has the deletions that were requested for this change.
 	Delete []Deletion `json:"delete,omitempty"`
-	// Before is the encoded Version that the job had before. It applies only to state that was stored without a Version, as that
-	// of release 0.2.0 was.
+	// Before is the encoded Version that the job had before. It applies to tables without state, to a run that starts over, and to
+	// state that was stored without a Version, as that of release 0.2.0 was.
 	Before []byte `json:"before,omitempty"`
 }
 

@@ -7,8 +7,10 @@ import (
 	"slices"
 
 	"seikan/db/state"
+	"seikan/engine/jobfile/change"
 	"seikan/engine/manage/schedule"
 	"seikan/engine/manage/submit"
+	"seikan/engine/runtime/checkpoint"
 	"seikan/engine/runtime/master"
 	"seikan/engine/runtime/task"
 )
@@ -37,6 +39,72 @@ func (v *Service) handOver(ctx context.Context, s *state.SavedJob, run *state.Su
 	from, err := json.Marshal(newestCheckpoints(h))
 	c.From = string(from)
 	return err
+}
+
+// tellOfTargets completes the approval of a run that continues no position with what is known about its targets. last is the ID
+// of the run before it.
+func (v *Service) tellOfTargets(ctx context.Context, name, last string, run *state.Submit) error {
+	approval, err := approvalOf(state.PendingChange{Approval: run.Approval})
+	if err != nil {
+		return err
+	}
+	if run.Mode == streaming {
+		approval.Before, err = v.discardedVersion(ctx, last)
+	} else {
+		approval.Before, err = v.withLeftovers(ctx, name, approval.Before)
+	}
+	if err != nil || len(approval.Before) == 0 {
+		return err
+	}
+	text, err := json.Marshal(approval)
+	run.Approval = string(text)
+	return err
+}
+
+// discardedVersion returns the encoded version that has written the targets of a streaming run, or nil if that is unknown.
+func (v *Service) discardedVersion(ctx context.Context, jobID string) ([]byte, error) {
+	stored, found, err := checkpoint.StoredVersion(ctx, v.Jobs, v.Rejected.Blobs, jobID)
+	if err != nil { // starting over is the remedy for a damaged checkpoint
+		v.Log.Warn("the targets are not adapted, because the last checkpoint cannot be read", "job", jobID, "error", err)
+	}
+	if found {
+		return stored.Encode()
+	}
+	text, err := v.Jobs.Approval(ctx, jobID) // the run may have failed before it adapted the targets
+	if err != nil {
+		return nil, err
+	}
+	earlier, err := approvalOf(state.PendingChange{Approval: text})
+	return earlier.Before, err
+}
+
+// runsSearched is how far back withLeftovers looks for a run that has finished.
+const runsSearched = 100
+
+// withLeftovers adds to an encoded version, which may be nil, the leftovers that a batch job's last finished run has reported.
+func (v *Service) withLeftovers(ctx context.Context, name string, encoded []byte) ([]byte, error) {
+	runs, err := v.Jobs.SameJob(ctx, name, "", runsSearched)
+	i := slices.IndexFunc(runs, func(run state.Job) bool { return run.Status == state.Finished })
+	if err != nil || i < 0 {
+		return encoded, err
+	}
+	reported, err := v.Jobs.Report(ctx, runs[i].ID)
+	if err != nil { // such as that of a run of release 0.2.0
+		v.Log.Debug("the report of the last run is unknown", "job", runs[i].ID, "error", err)
+		return encoded, nil
+	}
+	left := task.ReportedLeftovers(reported.Differences)
+	if len(left) == 0 {
+		return encoded, nil
+	}
+	var before change.Version
+	if len(encoded) > 0 {
+		if before, err = change.Decode(encoded); err != nil {
+			return nil, err
+		}
+	}
+	before.Left = left
+	return before.Encode()
 }
 
 // newestCheckpoints returns the number of the newest completed checkpoint of each pipeline.

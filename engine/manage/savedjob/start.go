@@ -289,11 +289,17 @@ func (v *Service) start(ctx context.Context, s state.SavedJob, resume bool, user
 			return err
 		}
 	}
+	last := s.JobID
 	if !resume {
 		s.JobID = v.NewID()
 	}
 	if err := v.handOver(ctx, &s, &run, resume); err != nil {
 		return err
+	}
+	if !resume && last != "" {
+		if err := v.tellOfTargets(ctx, s.Name, last, &run); err != nil {
+			return err
+		}
 	}
 	run.ID = s.JobID
 	failpoint.Point("saved.start.before")

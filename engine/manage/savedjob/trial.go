@@ -19,6 +19,7 @@ import (
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/incremental"
 	"seikan/engine/runtime/checkpoint"
+	"seikan/engine/runtime/task"
 	"seikan/storage"
 )
 
@@ -103,8 +104,10 @@ func (p Planner) Try(ctx context.Context, t Trial) (Outcome, error) {
 	switch {
 	case err != nil:
 		return out, err
+	case found && !out.Streaming && slices.ContainsFunc(built.Version().Tables, hasNoState):
+		before = p.withFullCopies(within, before, built.Version(), t)
+		out.Before, err = before.Encode()
 	case found:
-		before = p.withFullCopies(within, before, built.Version(), *t.Last)
 	case t.Before != nil:
 		out.Before = t.Before
 		before, err = change.Decode(t.Before)
@@ -127,7 +130,7 @@ func (p Planner) Try(ctx context.Context, t Trial) (Outcome, error) {
 		out.Faulty = true
 		return out, nil
 	}
-	if err := out.compare(before, built); err != nil {
+	if err := out.compare(ctx, before, built); err != nil {
 		return out, err
 	}
 	if !out.Streaming {
@@ -204,16 +207,21 @@ func (p Planner) stored(ctx context.Context, last state.Job) (v change.Version, 
 }
 
 // withFullCopies completes the stored version of a batch job with the tables that every run copies in full, which have no state.
-func (p Planner) withFullCopies(ctx context.Context, stored, after change.Version, last state.Job) change.Version {
-	hasNoState := func(t change.Table) bool { return !t.KeepsState }
-	if last.Mode == streaming || !slices.ContainsFunc(after.Tables, hasNoState) {
-		return stored
-	}
+func (p Planner) withFullCopies(ctx context.Context, stored, after change.Version, trial Trial) change.Version {
 	others := after // unless the file of the last run says otherwise
-	if last.Text != "" {
-		if old, err := p.Build(ctx, last); err == nil {
-			others = old.Version()
+	isKnown := false
+	if pending, err := change.Decode(trial.Before); err == nil { // the last run may have failed before it changed the targets
+		others, isKnown = pending, true
+	} else if trial.Last.Text != "" {
+		if old, err := p.Build(ctx, *trial.Last); err == nil {
+			others, isKnown = old.Version(), true
 		}
+	}
+	if last := tablesOf(others); isKnown { // a table that has lost its cursor has been written since
+		stored.Tables = slices.DeleteFunc(stored.Tables, func(t change.Table) bool {
+			since, found := last[tableID{t.Pipeline, t.Name}]
+			return found && hasNoState(since)
+		})
 	}
 	known := tablesOf(stored)
 	for _, t := range others.Tables {
@@ -223,6 +231,8 @@ func (p Planner) withFullCopies(ctx context.Context, stored, after change.Versio
 	}
 	return stored
 }
+
+func hasNoState(t change.Table) bool { return !t.KeepsState }
 
 type tableID struct {
 	pipeline int
@@ -238,7 +248,7 @@ func tablesOf(v change.Version) map[tableID]change.Table {
 }
 
 // compare fills in what change.Compare says.
-func (o *Outcome) compare(before change.Version, built *plan.Plan) error {
+func (o *Outcome) compare(ctx context.Context, before change.Version, built *plan.Plan) error {
 	after := built.Version()
 	was, is := tablesOf(before), tablesOf(after)
 	digests := sourceColumns(built)
@@ -255,7 +265,8 @@ func (o *Outcome) compare(before change.Version, built *plan.Plan) error {
 		}
 		// Rows are deleted by the pass that copies a table again, if its targets can do that.
 		copied := c.Kind == change.Added || c.Kind == change.CopiedAgain
-		if prunes := copied && t.KeepsState && built.Pipelines[c.Pipeline-1].Prunes(c.Table) != nil; !prunes {
+		t.MirrorDeletes = t.MirrorDeletes && t.KeepsState
+		if !copied || !o.prunes(ctx, built, after, t) {
 			t.Deletions = slices.DeleteFunc(t.Deletions, func(d change.Deletion) bool { return d.Kind == change.DeleteRows })
 			t.MirrorDeletes = false
 		}
@@ -272,6 +283,15 @@ func (o *Outcome) compare(before change.Version, built *plan.Plan) error {
 	o.Compared = true
 	o.Digest = change.Digest(digests...)
 	return nil
+}
+
+// prunes reports whether copying a table can end by deleting all other rows from its targets.
+func (o *Outcome) prunes(ctx context.Context, built *plan.Plan, after change.Version, t TriedTable) bool {
+	pipeline := built.Pipelines[t.Pipeline-1]
+	if t.KeepsState {
+		return pipeline.Prunes(t.Table) != nil
+	}
+	return !o.Streaming && len(t.Deletions) > 0 && task.PrunesFullCopy(ctx, after, pipeline, t.Table)
 }
 
 // sourceColumns returns the names and types of the columns that a plan reads.

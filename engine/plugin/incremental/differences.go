@@ -12,6 +12,13 @@ import (
 const startOver = "empty the targets of the job and run seikan jobs forget NAME " +
 	"(seikan job forget NAME on a cluster), so that the next run copies everything"
 
+const (
+	emptyTargets    = "empty the targets of the table; the next run then copies it again"
+	leftColumnCause = "the job no longer writes the column, and the target still has its earlier values"
+	leftRowsCause   = "the target may have rows of an earlier version of the job that copying again has " +
+		"not overwritten, with the values of that version"
+)
+
 // differences returns how the targets of a table differ from what the present version would have written from scratch. The
 // rows that a copy in this run may leave are absent, see List.LeftRows.
 func (d decision) differences() []report.Difference {
@@ -35,8 +42,7 @@ func (d decision) differences() []report.Difference {
 		}
 		for _, left := range r.Left {
 			if left.Kind != change.DeleteRows {
-				add(report.SchemaDiffers, left.Column,
-					"the job no longer writes the column, and the target still has its earlier values", remedy, r)
+				add(report.SchemaDiffers, left.Column, leftColumnCause, remedy, r)
 			} else if !d.track.Copying {
 				out = append(out, d.leftRows(r))
 			}
@@ -52,14 +58,24 @@ func (d decision) difference(code report.Code, column, cause, remedy string, r r
 
 func (d decision) remedy() string {
 	if d.emptying {
-		return "empty the targets of the table; the next run then copies it again"
+		return emptyTargets
 	}
 	return startOver
 }
 
 func (d decision) leftRows(r route) report.Difference {
-	return d.difference(report.RowsExtra, "", "the target may have rows of an earlier version of the job that copying again has "+
-		"not overwritten, with the values of that version", d.remedy(), r)
+	return d.difference(report.RowsExtra, "", leftRowsCause, d.remedy(), r)
+}
+
+// LeftDifference describes rows or a column of an earlier version in a target that the next run fills if it is empty.
+func LeftDifference(left change.Deletion) report.Difference {
+	d := report.Difference{Code: report.RowsExtra, Table: left.Table, Column: left.Column, Cause: leftRowsCause,
+		Remedy: emptyTargets, Example: "target " + strconv.Quote(left.Target)}
+	if !isRows(left) {
+		d.Code = report.SchemaDiffers
+		d.Cause = leftColumnCause
+	}
+	return d
 }
 
 func isRows(d change.Deletion) bool { return d.Kind == change.DeleteRows }

@@ -83,8 +83,8 @@ type PipelineCoordinator struct {
 	account    *account
 	reported   report.Set // differences that the enumerator, the committers and the completers have found
 	unenforced report.Set // differences that do not fail a strict job
-
-	staying atomic.Pointer[[]change.Deletion] // see reportedLeftovers
+	fullCopy   fullCopy
+	staying    atomic.Pointer[[]change.Deletion] // see reportedLeftovers
 
 	checkpointed chan struct{}            // has an element if a checkpoint has been recorded since the report was looked at
 	drained      atomic.Bool              // the source was read to its end, and all rows are committed
@@ -139,6 +139,7 @@ func (pc *PipelineCoordinator) Prepare(ctx context.Context) error {
 	if err := pc.beginDeliveries(ctx, restored); err != nil {
 		return pc.located(fmt.Errorf("%s: %w", p.Source.Action, err), 0)
 	}
+	pc.beginFullCopy(ctx)
 	var source plugin.Enumerator
 	if !restored.Done {
 		task := p.Exposure(0).Task(pc.task(p.Source.Action))
@@ -279,6 +280,8 @@ func (pc *PipelineCoordinator) Run(ctx context.Context) (kind record.BarrierKind
 		failpoint.Point("delivered.before")
 		err = pc.finishDeliveries(ctx)
 		failpoint.Point("delivered.after")
+	} else {
+		err = pc.finishFullCopy(ctx)
 	}
 	if err == nil && pc.cfg.AcceptSchemas != nil {
 		err = pc.cfg.AcceptSchemas(ctx, pc.cfg.Delivered != nil && pc.cfg.Manifest.Checkpoint > 0)

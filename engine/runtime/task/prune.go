@@ -42,15 +42,17 @@ func (pc *PipelineCoordinator) openEnumerator(
 	e := &pruning{open: func(ctx context.Context, state *plugin.State) (plugin.Enumerator, error) {
 		return source.Enumerator(ctx, task, state)
 	}}
-	if list == nil {
-		return e.open(ctx, state)
+	e.isCurrent = func(context.Context, string) (bool, error) { return true, nil } // the runs of a saved job do not overlap
+	pruned := pc.fullCopy.pruned
+	if list != nil {
+		e.isCurrent = list.IsCurrent
+		pruned = list.Pruned()
 	}
-	e.isCurrent = list.IsCurrent
 	switch {
 	case state != nil && state.Version == pruningVersion:
 		return e, json.Unmarshal(state.Data, e)
-	case state == nil && list.Pruned() != nil:
-		e.Tables = list.Pruned()
+	case state == nil && pruned != nil:
+		e.Tables = pruned
 		return e, nil
 	}
 	return e.open(ctx, state)

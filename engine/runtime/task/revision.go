@@ -33,6 +33,9 @@ type revision struct {
 	approval *change.Approval        // nil if the user has agreed to nothing
 	unclear  bool                    // the job file has changed, and the checkpoint has no Version that tells how
 
+	copyApproval *change.Approval // of a batch pipeline without a cursor; see approvedBefore
+	copyBefore   change.Version
+
 	left    leftovers
 	staying []change.Deletion // of left, when the attempt began
 }
@@ -44,6 +47,11 @@ func (e Environment) describe(ctx context.Context, cfg *CoordinatorConfig) (err 
 	}
 	r := &cfg.revision
 	r.after = cfg.Plan.VersionOf(cfg.Pipeline)
+	if copiesInFull(cfg.Plan, r.after) {
+		if r.copyApproval, r.copyBefore, err = approvedBefore(ctx, e.Jobs, cfg.Task.JobID); err != nil {
+			return err
+		}
+	}
 	var row state.Job
 	if cfg.Manifest != nil || cfg.Plan.Env.Streaming { // most batch jobs are never restored
 		if row, err = e.Jobs.Job(ctx, cfg.Task.JobID); err != nil {
@@ -64,6 +72,10 @@ func (e Environment) describe(ctx context.Context, cfg *CoordinatorConfig) (err 
 	r.left = leftovers{jobs: e.Jobs, jobID: row.ID, name: row.Name, pipeline: cfg.Pipeline.ID, all: r.after.Left}
 	r.staying, err = r.left.staying(ctx)
 	return err
+}
+
+func copiesInFull(p *plan.Plan, v change.Version) bool {
+	return !p.Env.Streaming && !slices.ContainsFunc(v.Tables, func(t change.Table) bool { return t.KeepsState })
 }
 
 // compareVersions compares the pipeline with the one that took the checkpoint.

@@ -21,7 +21,6 @@ func (e Environment) alterIncrementalTargets(
 		return nil
 	}
 	task.Pipeline = pipeline.ID
-	task.Differences = new(report.Set)
 	list, err := e.delivered(ctx, task)
 	if err != nil || list == nil {
 		return err
@@ -34,20 +33,37 @@ func (e Environment) alterIncrementalTargets(
 	if err != nil {
 		return err
 	}
+	return e.alterBeforeRun(ctx, p, pipeline, task, formerRoutes{find: earlier, rekeys: approval != nil}, allowed)
+}
+
+// formerRoutes says how the targets of a pipeline were written, and how far they are adapted.
+type formerRoutes struct {
+	find        func(table string, is change.Route) (was change.Route, found bool)
+	rekeys      bool // a target gets a new key
+	addsColumns bool // the target of an unchanged table gets the columns that it lacks
+}
+
+// alterBeforeRun adapts the existing targets of a pipeline before its save modes.
+func (e Environment) alterBeforeRun(
+	ctx context.Context, p *plan.Plan, pipeline *plan.Pipeline, task plugin.Task, former formerRoutes, allowed func() error,
+) error {
+	task.Pipeline = pipeline.ID
+	task.Differences = new(report.Set)
 	for i, t := range p.VersionOf(pipeline).Tables {
 		for k, target := range pipeline.Targets(t.Name) {
 			is, sink := t.Routes[k], pipeline.Sinks[target.Sink]
 			table := sink.Tables[target.Table]
-			was, continues := earlier(t.Name, is)
+			was, continues := former.find(t.Name, is)
 			differs := func(a change.Aspect) bool { return reshapes(a) && was.Digests[a] != is.Digests[a] }
 			alterer, alters := table.Sink.(plugin.TableAlterer)
-			if !continues || !alters || !slices.ContainsFunc(change.Aspects, differs) {
+			if !continues || !alters || !former.addsColumns && !slices.ContainsFunc(change.Aspects, differs) {
 				continue
 			}
-			if approval == nil {
+			if !former.rekeys {
 				was.KeyColumns = is.KeyColumns
 			}
-			alteration, otherTypes := alterationOf(pipeline.Source.Tables[i], table.Schema, was, is)
+			source := pipeline.Source.WithExcluded(pipeline.Source.Tables[i])
+			alteration, otherTypes := alterationOf(source, table.Schema, was, is)
 			for _, column := range otherTypes {
 				task.Report(keptType(table.Table, column))
 			}

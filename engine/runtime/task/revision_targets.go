@@ -24,6 +24,9 @@ func (e Environment) SaveModes(ctx context.Context, p *plan.Plan, identity plugi
 			return err
 		}
 	}
+	if err := e.alterRecopiedTargets(ctx, p, identity, allowed); err != nil {
+		return err
+	}
 	return SaveModes(ctx, e.Jobs, p, identity, allowed)
 }
 
