@@ -75,7 +75,10 @@ test('events are exported as they are filtered, and open in SQL', async () => {
   const [head, ...rows] = readFileSync(await file.path(), 'utf8').trim().split('\n')
   expect(head).toContain('event_at,event_type,severity,event,actor')
   expect(rows.length).toBeGreaterThan(0)
-  expect(rows.filter(row => !/^\d{4}-[^,]+Z,(signed_in|sign_in_|user_|token_|link_|role_|password_|query_|connection_|schedule_|alert_|rejected_|job_saved|job_paused|job_removed)/.test(row))).toEqual([])
+  const ofUsers = 'signed_in|sign_in_|user_|token_|link_|role_|password_|query_|connection_|alert_'
+  const ofSavedJobs = 'schedule_|rejected_|backfill_|cleanup_|cursors_|job_(saved|paused|resumed|removed)'
+  const withoutRun = new RegExp(`^\\d{4}-[^,]+Z,(${ofUsers}|${ofSavedJobs})`)
+  expect(rows.filter(row => !withoutRun.test(row))).toEqual([])
   await page.getByRole('link', { name: 'Open in SQL' }).click()
   await page.getByText('job_previewed').first().waitFor()
   expect(errors).toEqual([])

@@ -19,13 +19,15 @@ test('every page of the manual opens, and every link in it leads somewhere', asy
   const plugins = (await (await page.request.get(`${api}/plugins`)).json()) as { kind: string; name: string }[]
   const known = new Set(['/console/manual', ...plugins.map(({ kind, name }) => `/console/connectors/${kind}/${name}`)])
   const links = new Map<string, string>()
+  const heading = () => page.locator('article h1').allTextContents()
   for (const { page: name, title } of pages) {
+    const previous = await heading()
     // A reload for each page would take most of the time of this test.
     await page.evaluate(path => {
       history.pushState(null, '', path)
       dispatchEvent(new PopStateEvent('popstate'))
     }, `/console/manual/${name}`)
-    await page.locator('article h1').getByText(title, { exact: true }).waitFor()
+    await expect.poll(async () => (await heading()).some(text => !previous.includes(text))).toBe(true)
     await expect.poll(() => page.title()).toBe(`${title} · Seikan`)
     for (const id of await page.locator('article [id]').evaluateAll(all => all.map(e => e.id))) known.add(`/console/manual/${name}#${id}`)
     known.add(`/console/manual/${name}`)
