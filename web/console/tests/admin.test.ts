@@ -76,7 +76,7 @@ test('events are exported as they are filtered, and open in SQL', async () => {
   expect(head).toContain('event_at,event_type,severity,event,actor')
   expect(rows.length).toBeGreaterThan(0)
   const ofUsers = 'signed_in|sign_in_|user_|token_|link_|role_|password_|query_|connection_|alert_'
-  const ofSavedJobs = 'schedule_|rejected_|backfill_|cleanup_|cursors_|job_(saved|paused|resumed|removed)'
+  const ofSavedJobs = 'schedule_|rejected_|backfill_|cleanup_|cursors_|difference_|schema_change_|job_(saved|paused|resumed|removed)'
   const withoutRun = new RegExp(`^\\d{4}-[^,]+Z,(${ofUsers}|${ofSavedJobs})`)
   expect(rows.filter(row => !withoutRun.test(row))).toEqual([])
   await page.getByRole('link', { name: 'Open in SQL' }).click()
