@@ -19,6 +19,7 @@ import (
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/runtime/master"
+	"seikan/engine/runtime/task"
 )
 
 // editedJob is a job that reads only what is new, and whose file changes between its runs.
@@ -54,6 +55,11 @@ func (j *editedJob) fromTable(options string) string {
 
 func (j *editedJob) toTable(options string) string {
 	return fmt.Sprintf("Jdbc { url = %q, generate_sink_sql = true\n%s }", jdbctest.URL(j.target), options)
+}
+
+// toCheckedTable is toTable for a target that enforces its foreign keys.
+func (j *editedJob) toCheckedTable(options string) string {
+	return fmt.Sprintf("Jdbc { url = %q, generate_sink_sql = true\n%s }", jdbctest.URL(j.target)+"?foreign_keys=on", options)
 }
 
 func (j *editedJob) plan(source, sink string) *plan.Plan {
@@ -137,7 +143,7 @@ func TestP13CursorFollowsTheTarget(t *testing.T) {
 
 func TestP13AnEditedJobWithoutACursor(t *testing.T) {
 	j := newEditedJob(t)
-	sink := j.toTable("table = a, primary_keys = [id]")
+	sink := j.toCheckedTable("table = a, primary_keys = [id]")
 	saved := func(source string, deletes bool) string {
 		before, err := j.last.Encode()
 		j.check(err)
@@ -162,6 +168,32 @@ func TestP13AnEditedJobWithoutACursor(t *testing.T) {
 		t.Fatalf("got %q after the deletion", got)
 	}
 	j.has("a", "90|90")
+
+	jdbctest.Exec(t, j.target, referenceRow15...)
+	saved(filtered(20), true)
+	j.has("a", "81|81")
+	report, err := j.local.Jobs.Report(t.Context(), strconv.Itoa(j.runs))
+	j.check(err)
+	if left := task.ReportedLeftovers(report.Differences); len(left) != 1 {
+		t.Errorf("the next run learns of %v from %v, want the referenced row", left, report.Differences)
+	}
+}
+
+// referenceRow15 keeps a row of the target from being deleted.
+var referenceRow15 = []string{"CREATE TABLE child (id INTEGER REFERENCES a)", "INSERT INTO child VALUES (15)"}
+
+func TestP13EveryRunReportsRowsThatAForeignKeyHasKept(t *testing.T) {
+	j := newEditedJob(t)
+	sink := j.toCheckedTable("table = a")
+	filtered := j.fromTable(`where_condition = "where id > 20"`)
+	j.expect(j.fromTable(""), sink, "", "a", "100|100")
+	jdbctest.Exec(t, j.target, referenceRow15...)
+	if got := j.run(filtered, sink, state.Submit{}, true); !strings.Contains(got, "rows_extra") {
+		t.Fatalf("the deletion: got %q, want rows_extra", got)
+	}
+	j.expect(filtered, sink, "rows_extra", "a", "81|81")
+	jdbctest.Exec(t, j.target, "DELETE FROM child", "DELETE FROM a")
+	j.expect(filtered, sink, "", "a", "80|80")
 }
 
 func TestP13RowsOutsideANewFilter(t *testing.T) {

@@ -80,6 +80,25 @@ func LeftDifference(left change.Deletion) report.Difference {
 
 func isRows(d change.Deletion) bool { return d.Kind == change.DeleteRows }
 
+// RememberKept records the targets that, according to kept, still have rows which this run was to delete, so that later runs
+// report these rows too. Call it before LeftRows.
+func (l *List) RememberKept(kept func(table string, route int) bool) {
+	for _, name := range l.Pruned() {
+		d := l.decisions[name]
+		for i, is := range d.table.Routes {
+			if !kept(name, i) {
+				continue
+			}
+			rows := change.Deletion{Kind: change.DeleteRows, Pipeline: d.table.Pipeline, Table: name, Target: is.TargetName}
+			for _, r := range []*route{d.delivered.find(is), d.track.find(is)} {
+				if r != nil && !slices.ContainsFunc(r.Left, isRows) {
+					r.Left = append(slices.Clone(r.Left), rows)
+				}
+			}
+		}
+	}
+}
+
 // LeftRows returns the differences of the targets in which a copy in this run may leave rows of an earlier version. It forgets
 // those that, according to onlyWritten, have no other rows than the run has written. Call it before Settle.
 func (l *List) LeftRows(onlyWritten func(table string, route int) bool) (out []report.Difference) {

@@ -180,6 +180,7 @@ func (pc *PipelineCoordinator) finishDeliveries(ctx context.Context) error {
 	counters, _ := pc.account.totals()
 	hasRead := func(table string) bool { return counters["SourceReceivedCount#"+table] > 0 }
 	compared := sync.OnceValue(func() *comparison { return pc.newComparison(ctx) })
+	pc.cfg.Delivered.RememberKept(pc.keptRows)
 	left := pc.cfg.Delivered.LeftRows(func(table string, route int) bool {
 		return pc.hasOnlyWritten(ctx, compared(), table, route)
 	})

@@ -105,7 +105,8 @@ type fullCopy struct {
 // leftover is data of an earlier version that may stay in the target of a table's route.
 type leftover struct {
 	change.Deletion
-	route int
+	route  int
+	pruned bool // the run deletes these rows, as far as the target lets it
 }
 
 // beginFullCopy sets pc.fullCopy. It must precede the first row of the attempt.
@@ -130,12 +131,8 @@ func (pc *PipelineCoordinator) beginFullCopy(ctx context.Context) {
 		}
 		for route := range t.Routes {
 			for _, d := range pc.leftInTarget(ctx, t, route, c, slices.Contains(remasked, route)) {
-				isDeleted := prunes
-				if d.Kind == change.DropColumn {
-					isDeleted = r.copyApproval.Requests(d)
-				}
-				if !isDeleted {
-					pc.fullCopy.left = append(pc.fullCopy.left, leftover{d, route})
+				if isRows(d) || !r.copyApproval.Requests(d) {
+					pc.fullCopy.left = append(pc.fullCopy.left, leftover{Deletion: d, route: route, pruned: prunes})
 				}
 			}
 		}
@@ -178,6 +175,15 @@ func (pc *PipelineCoordinator) leftInTarget(
 
 func isRows(d change.Deletion) bool { return d.Kind == change.DeleteRows }
 
+// keptRows reports whether a target of a table has told this run of rows that it could not delete.
+func (pc *PipelineCoordinator) keptRows(table string, route int) bool {
+	at := pc.cfg.Pipeline.Targets(table)[route]
+	input := pc.cfg.Pipeline.Sinks[at.Sink].Tables[at.Table].Schema.Table()
+	return slices.ContainsFunc(pc.account.found.List(), func(d report.Difference) bool {
+		return d.Code == report.RowsExtra && d.Table == input
+	})
+}
+
 // finishFullCopy reports what earlier versions have left in the targets. Only rows fail a strict job.
 func (pc *PipelineCoordinator) finishFullCopy(ctx context.Context) error {
 	compared := sync.OnceValue(func() *comparison { return pc.newComparison(ctx) })
@@ -187,6 +193,7 @@ func (pc *PipelineCoordinator) finishFullCopy(ctx context.Context) error {
 		switch {
 		case !isRows(left.Deletion):
 			pc.unenforced.Report(pc.cfg.Log, d)
+		case left.pruned && !pc.keptRows(left.Table, left.route):
 		case !pc.hasOnlyWritten(ctx, compared(), left.Table, left.route):
 			pc.account.planned.Report(pc.cfg.Log, d)
 			rows = append(rows, d)
