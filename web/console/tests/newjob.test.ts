@@ -1,23 +1,29 @@
-import { execFileSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 
 import { expect, inject, onTestFinished, test } from 'vitest'
 
 import { settled, useBrowser, visit } from './browser'
 import { fits, isAccessible, readsWell } from './checks'
-import { cancel, program } from './cluster'
-import { usePostgres } from './postgres'
+import { cancel } from './cluster'
+import { seikan, usePostgres } from './postgres'
 import { shot } from './shots'
 import { chooseSource, chooseTarget, chooseTrigger, next, selectAllTables, start } from './wizard'
 
 const open = useBrowser()
 const cluster = inject('cluster')
-const seikan = (...args: string[]) => execFileSync(program, args, { env: { SEATUNNEL_HOME: cluster.nodes[0]?.home }, encoding: 'utf8', stdio: 'pipe' })
 
-test('two connections become a copy of 20 tables that follows changes, in ten clicks', { timeout: 300_000 }, async () => {
+/** Removes what an attempt that timed out has left. The names are fixed, because the manual's pictures show them. */
+async function removeEarlierAttempt() {
+  if (seikan('job', 'saved', '-m', 'cluster').includes('crm-to-warehouse')) seikan('job', 'remove', 'crm-to-warehouse', '-m', 'cluster')
+  const drop = 'DROP DATABASE IF EXISTS crm WITH (FORCE); DROP DATABASE IF EXISTS warehouse WITH (FORCE); DROP ROLE IF EXISTS etl'
+  await expect.poll(() => usePostgres().psql('postgres', drop)).toBe('') // fails while the job holds its replication slot
+}
+
+test('two connections become a copy of 20 tables that follows changes, in ten clicks', async () => {
   const { host, psql } = usePostgres()
   const tables = Array.from({ length: 20 }, (_, i) => `t${i + 10}`)
   const create = (table: string) => `CREATE TABLE ${table} (id int PRIMARY KEY, v text); INSERT INTO ${table} SELECT i, md5(i || '${table}') FROM generate_series(1, 100) i;`
+  await removeEarlierAttempt()
   psql('postgres', "CREATE DATABASE crm; CREATE DATABASE warehouse; CREATE ROLE etl LOGIN SUPERUSER PASSWORD 'first-secret'")
   psql('crm', `${tables.map(create).join('')} CREATE TABLE keyless (v text)`)
   const connect = (password: string) => {

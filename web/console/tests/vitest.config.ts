@@ -9,6 +9,7 @@ export default defineConfig({
     exclude: process.env.SEIKAN_SOAK ? [] : ['walk.test.ts'],
     globalSetup: './setup.ts',
     fileParallelism: false,
+    cache: false, // with it, the order of the files would depend on earlier runs
     isolate: false, // loading Playwright takes a second
     // No test says how fast something is: in CI, the browser shares its cores with clusters and databases.
     testTimeout: 600_000,

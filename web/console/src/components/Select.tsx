@@ -6,7 +6,7 @@ interface Props<V extends string> {
   value: string
   choose: (value: V) => void
   hint?: string
-  /** The empty value is no choice. */
+  /** The empty value cannot be chosen. */
   required?: boolean
 }
 

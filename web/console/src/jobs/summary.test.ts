@@ -14,7 +14,7 @@ test('open rejected rows and schema changes are shown beside a failure, each wit
   ])
 })
 
-test('rejected rows that were retried or discarded are no remark', () => {
+test('rejected rows that were retried or discarded are not mentioned', () => {
   expect(remarksOf(job('prices', { last: { job_id: '7', state: 'finished', rejected_rows: 8 } }))).toEqual([])
 })
 

@@ -8,7 +8,7 @@ const job: Guided = { name: 'copy', source: 'crm', target: 'dw', tables: ['crm.p
 const target = (source: string, name: string, more?: Partial<TargetState>) => ({ table: source, source, name, connection: 'dw', ...more })
 const planned = (...targets: TargetState[]): Readiness => ({ planned: true, checks: [], findings: [], targets })
 
-test('a choice that was undone is no change', () => {
+test('a choice that was undone does not count as a change', () => {
   const undone = { ...job, tables: ['crm.public.b', 'crm.public.a'], table_names: '', columns: { 'crm.public.a': { masks: {}, key: [] } } }
   expect(countChanges(undone, job)).toEqual({ tables: 0, settings: 0 })
 })
