@@ -208,6 +208,13 @@ func TestTheConsoleAPIIsAsDocumented(t *testing.T) {
 			{"/jobs/" + runs + "/schema-changes", `{"changes":["a"],"decision":"approve"}`, 409},
 			{"/jobs/" + runs + "/schema-changes", `{"changes":["a"],"decision":"maybe"}`, 400},
 		},
+		"GET /jobs/{job}/report/summary": of("/report/summary"),
+		"POST /jobs/{job}/report/acceptances": {
+			{"/jobs/7/report/acceptances", `{"id":"a","count":1,"accepted":true}`, 404},
+			{"/jobs/" + ended + "/report/acceptances", `{"id":"a","count":1,"accepted":true}`, 409},
+		},
+		"POST /editor/sample": {{"/editor/sample", `{}`, 400}, {"/editor/sample", `{"source":"none","table":"t"}`, 404}},
+
 		"GET /nodes":                 {{"/nodes", "", 200}},
 		"GET /nodes/{node}":          {{"/nodes/" + node, "", 200}, {"/nodes/x", "", 404}},
 		"GET /nodes/{node}/metrics":  {{"/nodes/" + strings.ReplaceAll(node, ":", "%3A") + "/metrics", "", 200}, {"/nodes/x/metrics", "", 404}},

@@ -63,6 +63,7 @@ var numbers = map[string]string{
 	"/tables .tables[].updates": "SELECT updates FROM t WHERE side = 'source'",
 	"/tables .tables[].deletes": "SELECT deletes FROM t WHERE side = 'source'",
 	"/tables .copied_rows":      "SELECT sum(rows) FROM t WHERE side = 'source'",
+	"/tables .copied_tables":    "SELECT count(*) FROM run_tables t JOIN r USING (run_id) WHERE t.state = 'done'",
 	"/tables .counts.done":      "SELECT count(*) FROM run_tables t JOIN r USING (run_id) WHERE t.state = 'done'",
 	" .tables":                  "SELECT count(*) FROM run_tables JOIN r USING (run_id)",
 	"/tables .total":            "SELECT count(DISTINCT table_path) FROM t",
@@ -76,7 +77,8 @@ var numbers = map[string]string{
 
 	"/runs .runs[].run_no": "SELECT run_no FROM r", "/runs .runs[].submitted_ms": "SELECT submitted_ms FROM r", "/runs .runs[].started_ms": "SELECT started_ms FROM r",
 	"/runs .runs[].finished_ms": "SELECT finished_ms FROM r", "/runs .runs[].source_rows": "SELECT source_rows FROM r", "/runs .runs[].sink_rows": "SELECT sink_rows FROM r",
-	"/runs .total": "SELECT run_count FROM jobs WHERE job_id = ?1",
+	"/runs .runs[].run_sink_rows": "SELECT run_sink_rows FROM r",
+	"/runs .total":                "SELECT run_count FROM jobs WHERE job_id = ?1",
 }
 
 // leaves collects the numbers of a JSON value by path. Keys that are tables become *.

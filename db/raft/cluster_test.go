@@ -85,9 +85,7 @@ func TestDeposedLeaderCannotWrite(t *testing.T) {
 	nodes := three(t)
 	changes, cancel := nodes[1].LeaderChanges()
 	defer cancel()
-	if err := nodes[0].Stepdown(nodes[1].ID()); err != nil {
-		t.Fatal(err)
-	}
+	nodes[0].transferTo(t, nodes[1])
 	for !nodes[1].IsLeader() {
 		select {
 		case <-changes:

@@ -229,9 +229,7 @@ func TestUnsentWriteIsRetried(t *testing.T) {
 		wrote <- err
 	}()
 	<-wire.tried
-	if err := nodes[0].Stepdown(nodes[2].ID()); err != nil {
-		t.Fatal(err)
-	}
+	nodes[0].transferTo(t, nodes[2])
 	if err := <-wrote; err != nil {
 		t.Error(err)
 	}
@@ -280,15 +278,11 @@ func TestWriteWaitsForLeaderThatIsReelected(t *testing.T) {
 		return ended
 	}
 	wrote, read := ask(true), ask(false)
-	if err := nodes[0].Stepdown(nodes[1].ID()); err != nil {
-		t.Fatal(err)
-	}
+	nodes[0].transferTo(t, nodes[1])
 	<-armed
 	<-armed
 	leads(nodes[1])
-	if err := nodes[1].Stepdown(nodes[0].ID()); err != nil {
-		t.Fatal(err)
-	}
+	nodes[1].transferTo(t, nodes[0])
 	leads(nodes[0])
 	for done := false; !done; { // the write may also see the change once, or have seen it before
 		select {

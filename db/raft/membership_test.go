@@ -75,9 +75,7 @@ func TestNonVoterFollowsAndCanBePromoted(t *testing.T) {
 		t.Errorf("%d voters after promotion", n)
 	}
 	write(t, worker.Forwarding(), op("b"))
-	if err := first.Stepdown(worker.ID()); err != nil {
-		t.Fatal(err)
-	}
+	first.transferTo(t, worker)
 	worker.ready(t)
 	wait.For(t, "the promoted node leads", worker.IsLeader)
 	if err := worker.SetVoter(soon(t), worker.ID(), false); err == nil {

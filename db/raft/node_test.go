@@ -228,3 +228,14 @@ func (p *nodeSlot) Query(ctx context.Context, s db.Statement) (*db.Rows, error) 
 }
 
 func (p *nodeSlot) Close() error { return nil }
+
+// transferTo transfers leadership, and repeats a transfer that times out: it must fit into the short election timeout of the tests.
+func (n *testNode) transferTo(t *testing.T, target *testNode) {
+	t.Helper()
+	wait.NoError(t, "leadership is transferred", func() error {
+		if target.IsLeader() {
+			return nil
+		}
+		return n.Stepdown(target.ID())
+	})
+}

@@ -36,9 +36,7 @@ func joinAsLeader(t *testing.T, n, leader *testNode) {
 		t.Fatal(err)
 	}
 	n.ready(t)
-	if err := leader.Stepdown(n.ID()); err != nil {
-		t.Fatal(err)
-	}
+	leader.transferTo(t, n)
 	wait.For(t, "the new node leads", n.IsLeader)
 	n.ready(t)
 }
