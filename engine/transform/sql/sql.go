@@ -49,7 +49,9 @@ func newTransform(_ context.Context, job plugin.Job, input *record.Schema, opts 
 		return nil, problem(opts, query, err)
 	}
 	warn := func(at int, format string, args ...any) {
-		opts.Warn(problem(opts, query, syntax.ErrorAt(query, at, format, args...)))
+		warning := problem(opts, query, syntax.ErrorAt(query, at, format, args...))
+		warning.Cause = nil // each table has its own, and Warn keeps only one of equal warnings
+		opts.Warn(warning)
 	}
 	if sel.Distinct {
 		warn(0, "DISTINCT has no effect in a transform, which sees one row at a time")
