@@ -38,7 +38,7 @@ run: build ## move real data: airports.csv into Parquet files and an SQLite data
 	  -i data=packaging/home/examples/data -i out=$(OUT) && \
 	echo && echo "The result is in $(OUT):" && find $(OUT) -type f ! -name '*-wal' ! -name '*-shm' | sort | sed 's/^/  /'
 
-test: ## tests that need only Go (about 4 minutes); lists the other ones at its end
+test: ## tests that need only Go (about 8 minutes); lists the other ones at its end
 	@$(STAGE) unit $(TESTFLAGS)
 	@printf '\nAll passed. These tests have targets of their own; most need root on Debian 12:\n'
 	@grep -hE '^[a-z]+-test:.*## ' $(MAKEFILE_LIST) | $(DESCRIBE)
