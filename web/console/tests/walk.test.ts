@@ -40,6 +40,7 @@ test('a new user creates the admin, builds a job, finds out why it fails, fixes 
     await settled(page)
 
     run(scripts.shift())
+    await page.getByRole('link', { name: 'Open a job file' }).waitFor()
     await shot(page, 'first-visit')
     used.push('Open a job file')
     await page.getByRole('link', { name: 'Open a job file' }).click()
