@@ -117,9 +117,9 @@ func TestNewOptionsAndDefaultsWaitForAllNodes(t *testing.T) {
 		}
 		return j.ID
 	}
-	refused := func(err error, words ...string) {
+	refused := func(err error, since string, words ...string) {
 		t.Helper()
-		for _, w := range append(words, "requires release "+release.Current, "node "+addr) {
+		for _, w := range append(words, "requires release "+since, "node "+addr) {
 			if !errors.Is(err, state.ErrConflict) || !strings.Contains(err.Error(), w) {
 				t.Errorf("the error lacks %q: %v", w, err)
 			}
@@ -130,19 +130,19 @@ func TestNewOptionsAndDefaultsWaitForAllNodes(t *testing.T) {
 
 	c.announce(c.nodes[other], release.Unreported)
 	_, err := submitted("added = true")
-	refused(err, `option "added" of source Recent`, "upgrade all nodes first")
+	refused(err, release.Current, `option "added" of source Recent`, "upgrade all nodes first")
 	if _, err := callAdmin[api.Resealing](t, s, "key.reseal", api.KeyRequest{}); err == nil || !strings.Contains(err.Error(), "upgrade and start "+addr) {
 		t.Errorf("the cluster key is rotated: %v", err)
 	}
 	_, err = submitted("tables = [{ added = true }]")
-	refused(err, `option "added" of tables[0] of source Recent`)
+	refused(err, release.Current, `option "added" of tables[0] of source Recent`)
 	_, err = s.services.Saved.Save(t.Context(), savedjob.Request{Text: recentJob("added = true")})
-	refused(err, `option "added"`)
+	refused(err, release.Current, `option "added"`)
 	_, err = s.services.Connections.Save(t.Context(), connection.Request{Name: "recent", Plugin: "Recent", Options: map[string]any{"proxy": "p"}})
-	refused(err, `option "proxy"`)
+	refused(err, release.Current, `option "proxy"`)
 	_, err = s.services.Connections.Save(t.Context(), connection.Request{Name: "recent", Plugin: "Recent", Options: map[string]any{"password": "${secret:a}"}})
-	refused(err, `"${secret:NAME}" of connection recent`)
-	refused(s.services.Alerts.SaveRule(t.Context(), state.AlertRule{Name: "d", Kind: "differences"}), `"differences" of alert rules`)
+	refused(err, "0.3.0", `"${secret:NAME}" of connection recent`)
+	refused(s.services.Alerts.SaveRule(t.Context(), state.AlertRule{Name: "d", Kind: "differences"}), "0.3.0", `"differences" of alert rules`)
 	during := start("", false)
 	s.http.tokenLimit.days.Store(30)
 	if days := s.http.accounts.MaxTokenDays(t.Context()); days != 0 {
@@ -160,7 +160,7 @@ func TestNewOptionsAndDefaultsWaitForAllNodes(t *testing.T) {
 
 	c.stopAndMiss(other, s)
 	_, err = submitted("added = true")
-	refused(err, "is offline", "seikan cluster remove "+addr)
+	refused(err, release.Current, "is offline", "seikan cluster remove "+addr)
 
 	c.start(other)
 	c.announce(c.nodes[other], release.Current)
