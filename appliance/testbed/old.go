@@ -13,16 +13,21 @@ import (
 )
 
 // Previous is the commit of the newest release.
-const Previous = "284b0770"
+const Previous = "eca912ca"
 
 // Releases returns the commits whose programs this run upgrades from, newest first: Previous, and in a release check also
 // the older releases.
-func Releases() []string { return seeds.Plus([]string{Previous}, "001bff20", "031d948") }
+func Releases() []string { return seeds.Plus([]string{Previous}, "284b0770", "001bff20", "031d948") }
 
 // At returns the path of the program built from an earlier commit, which is kept in the user's cache. If the commit is not
 // available, as in a source archive or a shallow clone, the test fails in CI and is skipped elsewhere.
+//
+// A build takes minutes, so any commit but Previous makes the test a variation.
 func At(t testing.TB, commit string) string {
 	t.Helper()
+	if commit != Previous {
+		seeds.Variation(t)
+	}
 	top, err := exec.Command("git", "rev-parse", "--show-toplevel").Output()
 	if err != nil || exec.Command("git", "cat-file", "-e", commit+"^{commit}").Run() != nil {
 		lacking.Skip(t, "the Git history does not have commit %s; git fetch --unshallow gets it", commit)

@@ -24,9 +24,6 @@ const (
 func upgradeFrom(t *testing.T, commit string, first int) testbed.Options {
 	t.Helper()
 	netns.Require(t)
-	if commit != testbed.Previous {
-		seeds.Variation(t)
-	}
 	o := calm()
 	o.Programs = []string{testbed.At(t, commit), testbed.Failpoints(t)}
 	o.Program = first
@@ -62,19 +59,33 @@ func upgrading(t *testing.T, commit string, to Target, upgrade func(*scene)) {
 	})
 }
 
-// TestNodesAreUpgradedOneByOne upgrades one node after the other from each release while a job runs, and
+// TestNodesAreUpgradedOneByOne upgrades one node after the other from the previous release while a job runs, and
 // downgrades one in between.
 func TestNodesAreUpgradedOneByOne(t *testing.T) {
+	upgrading(t, testbed.Previous, fileTarget(), func(s *scene) {
+		third := s.Others(s.home)[1]
+		s.becomes(s.Others(s.home)[0], newProgram)
+		s.becomes(third, newProgram)
+		s.becomes(third, oldProgram) // two versions, either may lead
+		s.becomes(s.home, newProgram)
+		s.becomes(third, newProgram)
+	})
+}
+
+// TestAStoppedClusterIsUpgradedFromAnyRelease stops all nodes while a job runs, and starts them with the current program.
+func TestAStoppedClusterIsUpgradedFromAnyRelease(t *testing.T) {
+	seeds.Variation(t) // the package releases opens a node of each release
 	t.Parallel()
 	for _, release := range testbed.Releases() {
 		t.Run(release, func(t *testing.T) {
 			upgrading(t, release, fileTarget(), func(s *scene) {
-				third := s.Others(s.home)[1]
-				s.becomes(s.Others(s.home)[0], newProgram)
-				s.becomes(third, newProgram)
-				s.becomes(third, oldProgram) // two versions, either may lead
-				s.becomes(s.home, newProgram)
-				s.becomes(third, newProgram)
+				for _, n := range s.Nodes {
+					n.Stop()
+					n.Program = newProgram
+				}
+				s.StartAll()
+				s.WaitHealthy()
+				s.more()
 			})
 		})
 	}

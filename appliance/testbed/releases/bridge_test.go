@@ -48,9 +48,9 @@ func (h h2) run(statements string) (values []string) {
 
 func (h h2) writeJob(limit string) string {
 	login := fmt.Sprintf("url = %q, user = app, password = secret", h.url)
-	return h.write("job.conf", `env { job.mode = BATCH, job.name = bridge, checkpoint.interval = 40000, `+limit+` }
-source { Jdbc { `+login+`, table_path = "PUBLIC.ITEMS" } }
-sink { Jdbc { `+login+`, generate_sink_sql = true, table = "PUBLIC.COPIED", is_exactly_once = true, enable_upsert = false, batch_size = 100 } }`)
+	return h.writeMovableJob(`env { job.mode = BATCH, job.name = bridge, checkpoint.interval = 40000, ` + limit + ` }
+source { Jdbc { ` + login + `, table_path = "PUBLIC.ITEMS" } }
+sink { Jdbc { ` + login + `, generate_sink_sql = true, table = "PUBLIC.COPIED", is_exactly_once = true, enable_upsert = false, batch_size = 100 } }`)
 }
 
 func TestLedgerResumesThroughAJDBCDriver(t *testing.T) {

@@ -28,10 +28,8 @@ const (
 func recordCluster(s *site, file string) {
 	s = s.onNode()
 	node := s.startNode()
-	if r := s.try(password+"\n", "user", "add", "ana", "--role", "operator"); r.code != 0 {
-		s.t.Fatalf("add a user: %s", r.stderr)
-	}
-	session := signIn(s)
+	addOperator(s, "ana")
+	session := signIn(s, "ana")
 	var token struct{ Secret string }
 	must(s.t, json.Unmarshal([]byte(callAPI(s, session, "", "/tokens", `{"name": "etl", "role": "analyst", "days": 0}`)), &token))
 	s.write("token", token.Secret)
@@ -61,7 +59,7 @@ func TestUsersSchedulesAndHistoryAreKept(t *testing.T) {
 		if !slices.Equal(listed.Users, []user{{"ana", "operator"}}) {
 			t.Errorf("the users are %v", listed.Users)
 		}
-		signIn(s)
+		signIn(s, "ana")
 		if queries := callAPI(s, nil, s.read("token"), "/sql/queries", ""); !strings.Contains(queries, `"all runs"`) {
 			t.Errorf("the saved query is gone: %.300s", queries)
 		}
@@ -82,11 +80,18 @@ func TestUsersSchedulesAndHistoryAreKept(t *testing.T) {
 	})
 }
 
-func signIn(s *site) http.CookieJar {
+func addOperator(s *site, name string) {
+	s.t.Helper()
+	if r := s.try(password+"\n", "user", "add", name, "--role", "operator"); r.code != 0 {
+		s.t.Fatalf("add a user: %s", r.stderr)
+	}
+}
+
+func signIn(s *site, name string) http.CookieJar {
 	s.t.Helper()
 	session, err := cookiejar.New(nil)
 	must(s.t, err)
-	callAPI(s, session, "", "/session", fmt.Sprintf(`{"name": "ana", "password": %q}`, password))
+	callAPI(s, session, "", "/session", fmt.Sprintf(`{"name": %q, "password": %q}`, name, password))
 	return session
 }
 

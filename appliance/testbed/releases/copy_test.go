@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"seikan/appliance/testbed"
+	"seikan/appliance/testbed/seeds"
 	"seikan/appliance/testbed/wait"
 )
 
@@ -72,6 +73,7 @@ func TestCopyOfADatabaseResumes(t *testing.T) {
 }
 
 func TestPausedCopyOfADatabaseIsCutOver(t *testing.T) {
+	seeds.Variation(t) // of TestAnInterruptedCutoverIsUndoneAndRepeated
 	t.Parallel()
 	eachRelease(t, sinceConnectors, func(t *testing.T, s *site) {
 		source, target := newShop(s)
@@ -98,7 +100,7 @@ func TestPausedCopyOfADatabaseIsCutOver(t *testing.T) {
 
 func TestPartitionsKeepTheirDirectories(t *testing.T) {
 	t.Parallel()
-	eachRelease(t, testbed.Previous, func(t *testing.T, s *site) {
+	eachRelease(t, sinceConnectors, func(t *testing.T, s *site) {
 		s.write("job.conf", `env { job.mode = BATCH }
 source { LocalFile { path = in.csv, file_format_type = csv, schema { fields { id = int, p = string } } } }
 sink { LocalFile { path = out, tmp_path = tmp, have_partition = true, partition_by = [p] } }`)
@@ -108,7 +110,11 @@ sink { LocalFile { path = out, tmp_path = tmp, have_partition = true, partition_
 		s.program = testbed.Seikan(t)
 		s.write("in.csv", "2,a=b\n3,10:30\n")
 		s.run("run", "job.conf")
-		sameRows(t, "the old partition", s.csvRows("out/p=a=b"), []string{"1", "2"})
-		sameRows(t, "the new partition", s.csvRows("out/p=10:30"), []string{"3"})
+		old, added := "out/p=a%3Db", "out/p=10%3A30"
+		if s.hasOldDefaults() {
+			old, added = "out/p=a=b", "out/p=10:30"
+		}
+		sameRows(t, "the old partition", s.csvRows(old), []string{"1", "2"})
+		sameRows(t, "the new partition", s.csvRows(added), []string{"3"})
 	})
 }

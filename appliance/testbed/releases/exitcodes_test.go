@@ -57,6 +57,8 @@ func TestExitCodesOfLocalCommands(t *testing.T) {
 		{"check good.conf", 0},
 		{"check invalid.conf", 3},
 		{"jobs show 9", 5},
+		{"jobs show none", 5},
+		{"jobs report 9", 5},
 		{"connectors Nothing", 5},
 		{"sql --local -c nonsense", 1},
 		{"connection set", 2},
@@ -89,6 +91,7 @@ func TestExitCodesOfRetries(t *testing.T) {
 		{"jobs rejected 1 --retry", 1}, // the rows are rejected again
 		{"jobs rejected 1 --discard", 0},
 		{"jobs rejected 1 --retry", 0},
+		{"run prices.conf --strict", 1},
 	})
 }
 
@@ -108,6 +111,11 @@ func TestExitCodesOfClusterCommands(t *testing.T) {
 		{"job save good.conf -n good", 0},
 		{"job save invalid.conf -n invalid", 3},
 		{"job versions good", 0},
+		{"job plan good.conf -n good", 0},
+		{"job plan invalid.conf -n good", 3},
+		{"job cutover 1 --yes", 1}, // it has ended
+		{"job cutover none --yes", 5},
+		{"job backfill none", 5},
 		{"job run none", 5},
 		{"job pause none", 5},
 		{"job remove none", 5},

@@ -44,8 +44,8 @@ func TestNextRunReadsOnlyNewRows(t *testing.T) {
 	})
 }
 
-// The state of an earlier release belongs to the target that the job has at the upgrade. A script that gives each run its own
-// directory still gets only the new rows in each.
+// The state of a release up to 0.2.0 belongs to the target that the job has at the upgrade. A script that gives each run its own
+// directory still gets only the new rows in each. With the state of a later release, a new directory gets all rows.
 func TestAdoptedCursorAndOtherTargets(t *testing.T) {
 	t.Parallel()
 	eachSite(t, incrementalSample, func(t *testing.T, s *site) {
@@ -53,7 +53,11 @@ func TestAdoptedCursorAndOtherTargets(t *testing.T) {
 		for _, id := range []string{"2", "3"} {
 			source.exec("INSERT INTO log VALUES (" + id + ", NULL)")
 			s.run("run", "-q", s.write("by_id.conf", strings.Replace(original, "path = by_id", "path = day"+id, 1)))
-			sameRows(t, "day"+id, s.csvRows("day"+id), []string{id})
+			want := source.rows("SELECT id FROM log")
+			if s.hasOldDefaults() {
+				want = []string{id}
+			}
+			sameRows(t, "day"+id, s.csvRows("day"+id), want)
 		}
 		before, _, _ := strings.Cut(original, "sink {")
 		keyed := `sink { Jdbc { url = "jdbc:sqlite:copy.db", generate_sink_sql = true, table = log, primary_keys = [id] } }`
@@ -63,6 +67,36 @@ func TestAdoptedCursorAndOtherTargets(t *testing.T) {
 		if rows != 3 {
 			t.Errorf("the new table has %d of 3 rows", rows)
 		}
+	})
+}
+
+// cursorsSample is an incremental job with a cursor for each of two folders. It has written row 1 to former, and then the rows 1
+// and 2 to latest.
+const cursorsSample = "cursors.tar.zst"
+
+func addRowAndCopy(s *site, id int, folder string) {
+	s.t.Helper()
+	source := s.sqlite("source.db")
+	source.exec("CREATE TABLE IF NOT EXISTS log (id INTEGER PRIMARY KEY, changed TIMESTAMP)")
+	source.exec("INSERT INTO log VALUES (?, ?)", id, fmt.Sprintf("2026-01-%02d 10:00:00", id))
+	must(s.t, source.Close())
+	s.run("run", "-q", s.write("moved.conf", `env { job.mode = BATCH, job.name = moved }
+source { Jdbc { url = "jdbc:sqlite:`+siteDir+`/source.db", table_path = log, incremental_column = changed } }
+sink { LocalFile { path = "`+siteDir+"/"+folder+`", tmp_path = tmp, file_format_type = csv, sink_columns = [id] } }`))
+	sameRows(s.t, folder, s.csvRows(folder), numbered("%d", 1, id))
+}
+
+func recordCursors(s *site, file string) {
+	addRowAndCopy(s, 1, "former")
+	addRowAndCopy(s, 2, "latest")
+	s.pack(file, homeDir)
+}
+
+func TestEachTargetContinuesFromItsOwnCursor(t *testing.T) {
+	t.Parallel()
+	eachSite(t, cursorsSample, func(_ *testing.T, s *site) {
+		addRowAndCopy(s, 3, "latest")
+		addRowAndCopy(s, 4, "former")
 	})
 }
 

@@ -94,3 +94,10 @@ func (s *site) waitForCheckpoint(id string) {
 	before := s.waitForJob(id, "runs", func(j job) bool { return j.Status == "RUNNING" }).checkpoint()
 	s.waitForJob(id, "has a new checkpoint", func(j job) bool { return j.checkpoint() > before+1 }) // one may be in progress
 }
+
+// runFile runs a job to its end, on the node or locally, depending on the site's state.
+func (s *site) runFile(conf string, flags ...string) {
+	s.t.Helper()
+	command := map[string][]string{nodeState: {"job", "submit", conf, "--wait"}, localState: {"run", "-q", conf}}[s.state]
+	s.run(append(command, flags...)...)
+}

@@ -92,13 +92,13 @@ sink {
 	delivered(current)
 }
 
-// TestRestoredChangesStayWithoutAKey restores twice, because the job's later checkpoints must remember how it began.
-func TestRestoredChangesStayWithoutAKey(t *testing.T) {
+// TestRestoredChangesKeepTheirKeyOrStayWithoutOne restores twice, because the job's later checkpoints must remember how it began.
+func TestRestoredChangesKeepTheirKeyOrStayWithoutOne(t *testing.T) {
 	t.Parallel()
-	eachRelease(t, sinceCDC, restoreChangesWithoutAKey)
+	eachRelease(t, sinceCDC, restoreChanges)
 }
 
-func restoreChangesWithoutAKey(t *testing.T, s *site) {
+func restoreChanges(t *testing.T, s *site) {
 	broker := parts.Env(t, "kafka", "KAFKA_ADDR")["KAFKA_ADDR"]
 	topic := uniqueName()
 	client, err := kgo.NewClient(kgo.SeedBrokers(broker))
@@ -144,8 +144,13 @@ sink { Kafka { bootstrap.servers = %q, topic = %s, format = debezium_json } }`, 
 	keyOfNextRow("1", "--job-id", "1")
 	s.program = testbed.Seikan(t)
 	for range 2 {
-		if key := keyOfNextRow("1", "--restore", "last"); key != "" {
-			t.Errorf("the restored job writes the key %s", key)
+		key := keyOfNextRow("1", "--restore", "last")
+		want := fmt.Sprintf(`{"id":%d}`, rows)
+		if s.hasOldDefaults() {
+			want = ""
+		}
+		if key != want {
+			t.Errorf("the restored job writes the key %q instead of %q", key, want)
 		}
 	}
 	job := s.read(conf)

@@ -27,9 +27,9 @@ const (
 )
 
 func writeLedgerJob(s *site, target *database, limit string) string {
-	return s.write("job.conf", `env { job.mode = BATCH, job.name = ledger, checkpoint.interval = 5000, `+limit+` }
+	return s.writeMovableJob(`env { job.mode = BATCH, job.name = ledger, checkpoint.interval = 5000, ` + limit + ` }
 source { Jdbc { url = "jdbc:sqlite:source.db", table_path = items } }
-sink { `+target.sink("copied", "is_exactly_once = true, enable_upsert = false, batch_size = 100")+` }`)
+sink { ` + target.sink("copied", "is_exactly_once = true, enable_upsert = false, batch_size = 100") + ` }`)
 }
 
 func TestLedgerResumesInTheMiddleOfATable(t *testing.T) {

@@ -65,9 +65,9 @@ func TestInterruptedLoadsArriveOnce(t *testing.T) {
 
 // writeSinkJob writes a job that gives the IDs of in.csv to a sink.
 func writeSinkJob(s *site, sink, limit string) string {
-	return s.write("job.conf", `env { job.mode = BATCH, job.name = sink, job.retry.times = 0, checkpoint.interval = 2000, `+limit+` }
-source { LocalFile { path = in.csv, file_format_type = csv, `+idSchema+` } }
-sink { `+sink+` }`)
+	return s.writeMovableJob(`env { job.mode = BATCH, job.name = sink, job.retry.times = 0, checkpoint.interval = 2000, ` + limit + ` }
+source { LocalFile { path = in.csv, file_format_type = csv, ` + idSchema + ` } }
+sink { ` + sink + ` }`)
 }
 
 // startSinkJob starts such a job, slowly enough for many checkpoints.

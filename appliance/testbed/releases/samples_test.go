@@ -6,16 +6,27 @@ import (
 	"flag"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"seikan/appliance/testbed"
+	"seikan/appliance/testbed/seeds"
 )
 
 // The releases that introduced what the live tests use.
 const (
 	sinceCDC        = "001bff20"
 	sinceConnectors = "284b0770"
+	sinceCutovers   = "eca912ca"
 )
+
+// beforeNativeTypes is the last release without native types, default keys, and cursors that belong to their targets.
+const beforeNativeTypes = "284b0770"
+
+// hasOldDefaults reports whether the site's work began with beforeNativeTypes or an earlier release.
+func (s *site) hasOldDefaults() bool {
+	return slices.Contains([]string{"031d948", "001bff20", beforeNativeTypes}, s.release)
+}
 
 var (
 	recordHome   = flag.String("home", "", "TestRecord: the SEATUNNEL_HOME of a release")
@@ -51,6 +62,14 @@ func TestRecord(t *testing.T) {
 	}
 	record(savedSample, recordSaved)
 	record(bridgeSample, recordBridge)
+	record(cursorsSample, recordCursors)
+	record(masksSample, recordMasks)
+	record(reportsSample, recordReports)
+	record(triggersSample, recordTriggerSettings)
+	record(accessSample, recordAccess)
+	for name, target := range storedTargets {
+		record(targetSample(name), func(s *site, file string) { recordTarget(s, target(s), file) })
+	}
 	for name, source := range continuedSources {
 		record(sourceSample(name), source.record)
 	}
@@ -72,12 +91,27 @@ func eachRelease(t *testing.T, oldest string, check func(t *testing.T, s *site))
 	for _, commit := range testbed.Releases() {
 		t.Run(commit, func(t *testing.T) {
 			t.Parallel()
-			check(t, newSite(t, testbed.At(t, commit)))
+			s := newSite(t, testbed.At(t, commit))
+			s.release = commit
+			check(t, s)
 		})
 		if commit == oldest {
 			return
 		}
 	}
+}
+
+// repeatedSamples are, by release, those in which a connector's state has the same format as in the next release. They are left
+// to the release check. The engine's part of their checkpoints is also in stateSample, which every run opens for all releases.
+var repeatedSamples = map[string][]string{
+	"001bff20": {ledgerSample("mysql"), ledgerSample("postgres")},
+	"284b0770": {
+		ledgerSample("mysql"), ledgerSample("postgres"), ledgerSample("sqlite"), bridgeSample,
+		loadSample("clickhouse-inserted"), loadSample("doris"), loadSample("starrocks"),
+		icebergSample("append"), icebergSample("upsert"),
+		sourceSample("clickhouse"), sourceSample("doris"), sourceSample("iceberg"), sourceSample("influxdb"),
+		sourceSample("rabbitmq"), sourceSample("redis"), sourceSample("starrocks"),
+	},
 }
 
 // eachSample runs check in parallel for each release that has the sample.
@@ -88,18 +122,24 @@ func eachSample(t *testing.T, name string, check func(t *testing.T, file string)
 	files, err := filepath.Glob(filepath.Join("testdata", "*", name))
 	must(t, err)
 	for _, file := range files {
-		t.Run(filepath.Base(filepath.Dir(file)), func(t *testing.T) {
+		t.Run(releaseOf(file), func(t *testing.T) {
+			if slices.Contains(repeatedSamples[releaseOf(file)], name) {
+				seeds.Variation(t)
+			}
 			t.Parallel()
 			check(t, file)
 		})
 	}
 }
 
+func releaseOf(sample string) string { return filepath.Base(filepath.Dir(sample)) }
+
 // eachSite is eachSample for archives. The site has the archive's files and the current program.
 func eachSite(t *testing.T, name string, check func(t *testing.T, s *site)) {
 	t.Helper()
 	eachSample(t, name, func(t *testing.T, file string) {
 		s := newSite(t, testbed.Seikan(t))
+		s.release = releaseOf(file)
 		s.unpack(file)
 		check(t, s)
 	})

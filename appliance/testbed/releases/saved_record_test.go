@@ -33,8 +33,16 @@ func recordSaved(s *site, file string) {
 	recordAlerts(s, web)
 	recordTableStates(s)
 
+	recordListings(s, savedListings...)
+	s.write("version-1", s.run("job", "versions", "orders", "--show", "1"))
+	node.stop(syscall.SIGTERM)
+	s.pack(file, homeDir, "live.conf")
+}
+
+// recordListings stores the output of commands for checkListings.
+func recordListings(s *site, commands ...string) {
 	listings := map[string]json.RawMessage{}
-	for _, command := range savedListings {
+	for _, command := range commands {
 		var listing json.RawMessage
 		s.decode(&listing, strings.Fields(command)...)
 		listings[command] = listing
@@ -42,9 +50,6 @@ func recordSaved(s *site, file string) {
 	text, err := json.Marshal(listings)
 	must(s.t, err)
 	s.write("listings.json", string(text))
-	s.write("version-1", s.run("job", "versions", "orders", "--show", "1"))
-	node.stop(syscall.SIGTERM)
-	s.pack(file, homeDir, "live.conf")
 }
 
 func setConnection(s *site, mode string) {

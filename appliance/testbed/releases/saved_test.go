@@ -99,7 +99,7 @@ func checkListings(s *site) {
 }
 
 // changingFields depend on what the node has done since its start, or on the age of the sample.
-var changingFields = []string{"sent_ms", "last_status", "checkpoints", "events"}
+var changingFields = []string{"sent_ms", "last_status", "checkpoints", "events", "setup_url"}
 
 // scalars returns a line with the path and the value of each scalar in a JSON value. A path identifies an element of a list
 // by its name or ID if it has one, so that a list may grow.

@@ -84,6 +84,13 @@ func newClickHouse(s *site) (addr string, query func(string) []string) {
 	return addr, func(statement string) []string { return lines(post(s.t, addr, "/?database="+name, statement)) }
 }
 
+// clickHouseURL returns the URL of that database for seikan copy.
+func clickHouseURL(s *site, addr string) string {
+	env := parts.Env(s.t, "clickhouse", "CLICKHOUSE_USER", "CLICKHOUSE_PASSWORD")
+	login := url.UserPassword(env["CLICKHOUSE_USER"], env["CLICKHOUSE_PASSWORD"]).String()
+	return "clickhouse+http://" + login + "@" + addr + "/" + s.storedName()
+}
+
 // splitTables are the tables of a source that has a split for each table, with their rows as a VALUES list.
 var splitTables = map[string]string{
 	"a": strings.Join(numbered("(%d)", 1, firstSplitRows), ", "),

@@ -11,6 +11,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"syscall"
@@ -38,6 +39,7 @@ const siteDir = "/proc/self/cwd"
 type site struct {
 	t          *testing.T
 	program    string
+	release    string // the commit of the release that has begun the work, if there is one
 	dir        string
 	state      string // nodeState or localState
 	port, http int
@@ -70,6 +72,22 @@ func (s *site) write(name, text string) string {
 	must(s.t, os.MkdirAll(filepath.Dir(s.path(name)), 0o700))
 	must(s.t, os.WriteFile(s.path(name), []byte(text), 0o600))
 	return name
+}
+
+// serverValue matches the values of a job file that differ between test runs: addresses, names of databases, and ports.
+var serverValue = regexp.MustCompile(`"([^"\s]*(?:127\.0\.0\.1|releases_)[^"\s]*)"|\b(port = )(\d+)`)
+
+// writeMovableJob writes job.conf with an environment variable in place of each serverValue. A checkpoint identifies sources
+// and targets as the file writes them, so a sample then continues on other servers as an unchanged job.
+func (s *site) writeMovableJob(text string) string {
+	s.t.Helper()
+	count := 0
+	return s.write("job.conf", serverValue.ReplaceAllStringFunc(text, func(match string) string {
+		groups := serverValue.FindStringSubmatch(match)
+		count++
+		s.env = append(s.env, fmt.Sprintf("SERVER_%d=%s%s", count, groups[1], groups[3]))
+		return fmt.Sprintf(`%s"${SERVER_%d}"`, groups[2], count)
+	}))
 }
 
 // writeInput writes a file for a source. Sources recognize it by its time, of which an archive keeps whole seconds.

@@ -66,8 +66,8 @@ func withoutRepeatsAbove(once int, ids []string) []string {
 }
 
 func writeSourceJob(s *site, source, limit string) string {
-	return s.write("job.conf", `env { job.mode = BATCH, job.name = source, checkpoint.interval = 2000, `+limit+` }
-source { `+source+` }
+	return s.writeMovableJob(`env { job.mode = BATCH, job.name = source, checkpoint.interval = 2000, ` + limit + ` }
+source { ` + source + ` }
 sink { LocalFile { path = out, tmp_path = tmp, file_format_type = csv, sink_columns = [id] } }`)
 }
 

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"seikan/appliance/testbed"
+	"seikan/appliance/testbed/seeds"
 	"seikan/appliance/testbed/wait"
 )
 
@@ -17,6 +18,9 @@ func TestAJobOfManyTablesMovesBetweenVersions(t *testing.T) {
 	t.Parallel()
 	for name, transform := range map[string]string{"direct": "", "transformed": "Filter { include_fields = [id, name] }"} {
 		t.Run(name, func(t *testing.T) {
+			if transform != "" {
+				seeds.Variation(t)
+			}
 			t.Parallel()
 			eachRelease(t, sinceCDC, func(t *testing.T, s *site) { moveBetweenVersions(t, s, transform) })
 		})

@@ -23,8 +23,7 @@ import (
 	"seikan/appliance/testbed/wait"
 )
 
-// The tests in this file let the last release without native types fill a target, which must then keep its encoding.
-const beforeNativeTypes = "284b0770"
+// The tests in this file let an earlier release fill a target, which must then keep its encoding.
 
 // destination is a new target of seikan copy.
 type destination struct {
@@ -32,7 +31,7 @@ type destination struct {
 	// url is that of the database, and query follows the name of a table in it.
 	url, query string
 	flags      []string
-	refused    []string // columns that the old release does not write
+	refused    []string // columns that beforeNativeTypes does not write
 }
 
 func (d destination) of(table string) string { return d.url + "/" + table + d.query }
@@ -75,10 +74,7 @@ var keyedDestinations = map[string]func(*site) destination{
 	},
 	"ClickHouse": func(s *site) destination {
 		addr, _ := newClickHouse(s)
-		name := s.storedName()
-		env := parts.Env(s.t, "clickhouse", "CLICKHOUSE_USER", "CLICKHOUSE_PASSWORD")
-		login := url.UserPassword(env["CLICKHOUSE_USER"], env["CLICKHOUSE_PASSWORD"]).String()
-		return destination{Target: contract.InClickHouse(addr, name), url: "clickhouse+http://" + login + "@" + addr + "/" + name}
+		return destination{Target: contract.InClickHouse(addr, s.storedName()), url: clickHouseURL(s, addr)}
 	},
 	"MongoDB": func(s *site) destination {
 		env, name := parts.Env(s.t, "mongodb", "MONGODB_URL", "MONGODB_PYTHON"), uniqueName()
@@ -98,9 +94,10 @@ var keyedDestinations = map[string]func(*site) destination{
 	},
 }
 
-// The gate tests each keyed destination with either a repeated copy or a resumed follow.
+// The gate tests each keyed destination with a repeated copy, a resumed follow or a targetSample.
 var (
-	copied   = []string{"SQLite", "MongoDB", "Iceberg", "MySQL"}
+	copied   = []string{"SQLite", "MySQL"}
+	sampled  = []string{"MongoDB", "Iceberg"}
 	followed = []string{"PostgreSQL", "ClickHouse"}
 )
 
@@ -130,7 +127,20 @@ type upgrade struct {
 	to     destination
 }
 
-// eachDestination runs check in parallel for each destination. variations are left to the release check.
+func newUpgrade(s *site, to destination) upgrade {
+	s.env = []string{contract.Zone}
+	u := upgrade{site: s, to: to, source: s.newDatabase("postgres")}
+	u.Stream = &contract.Stream{From: contract.FromPostgreSQL(u.source.text), To: to.Target, Table: "items"}
+	if s.hasOldDefaults() {
+		for _, column := range to.refused {
+			delete(u.From.Columns, column)
+		}
+	}
+	must(s.t, u.Create())
+	return u
+}
+
+// eachDestination runs check in parallel for each destination and release. variations are left to the release check.
 func eachDestination(t *testing.T, destinations map[string]func(*site) destination, variations []string, check func(upgrade)) {
 	for name, create := range destinations {
 		t.Run(name, func(t *testing.T) {
@@ -138,15 +148,7 @@ func eachDestination(t *testing.T, destinations map[string]func(*site) destinati
 				seeds.Variation(t)
 			}
 			t.Parallel()
-			s := newSite(t, testbed.At(t, beforeNativeTypes))
-			s.env = []string{contract.Zone}
-			u := upgrade{site: s, to: create(s), source: s.newDatabase("postgres")}
-			u.Stream = &contract.Stream{From: contract.FromPostgreSQL(u.source.text), To: u.to.Target, Table: "items"}
-			for _, column := range u.to.refused {
-				delete(u.From.Columns, column)
-			}
-			must(t, u.Create())
-			check(u)
+			eachRelease(t, sinceConnectors, func(_ *testing.T, s *site) { check(newUpgrade(s, create(s))) })
 		})
 	}
 }
@@ -170,7 +172,7 @@ func await(p *process, check func() error) {
 
 func TestARepeatedCopyKeepsTheEncodingOfItsTable(t *testing.T) {
 	t.Parallel()
-	eachDestination(t, keyedDestinations, followed, func(u upgrade) {
+	eachDestination(t, keyedDestinations, slices.Concat(followed, sampled), func(u upgrade) {
 		u.copyTable()
 		must(u.t, cmp.Or(u.Sample(), u.Insert(), u.Update()))
 		u.program = testbed.Seikan(u.t)
@@ -202,8 +204,8 @@ func TestARepeatedCopyKeepsTheEncodingOfItsFolder(t *testing.T) {
 func TestAResumedFollowKeepsTheEncodingOfItsTable(t *testing.T) {
 	t.Parallel()
 	destinations := maps.Clone(keyedDestinations)
-	delete(destinations, "Elasticsearch") // that release does not follow a database into it
-	eachDestination(t, destinations, copied, func(u upgrade) {
+	delete(destinations, "Elasticsearch") // beforeNativeTypes does not follow a database into it
+	eachDestination(t, destinations, slices.Concat(copied, sampled), func(u upgrade) {
 		database := u.to.url + cmp.Or(u.to.query, "/")
 		command := []string{"copy", u.source.address(), database, "--follow", "--set", "checkpoint.interval=200"}
 		old := u.start(command...)
@@ -222,21 +224,23 @@ func TestARestoredJobKeepsItsTypes(t *testing.T) {
 	t.Parallel()
 	const native = "types = native"
 	for name, c := range map[string]struct {
-		old                   bool
+		release               string // that begins the job; "" for the current program
 		before, after, stored string
 	}{
-		"old release, then native": {old: true, after: native, stored: "longtext"},
-		"compatible, then native":  {after: native, stored: "longtext"},
-		"native, then compatible":  {before: native, stored: "json"},
+		"without native types, then native": {release: beforeNativeTypes, after: native, stored: "longtext"},
+		"released compatible, then native":  {release: testbed.Previous, after: native, stored: "longtext"},
+		"released native, then compatible":  {release: testbed.Previous, before: native, stored: "json"},
+		"compatible, then native":           {after: native, stored: "longtext"},
+		"native, then compatible":           {before: native, stored: "json"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if name == "compatible, then native" {
-				seeds.Variation(t) // the old release has the same types
+			if name == "compatible, then native" || name == "released native, then compatible" {
+				seeds.Variation(t) // the other program begins with the same types
 			}
 			t.Parallel()
 			s := newSite(t, testbed.Seikan(t))
-			if c.old {
-				s.program = testbed.At(t, beforeNativeTypes)
+			if c.release != "" {
+				s.program = testbed.At(t, c.release)
 			}
 			source, target := s.newDatabase("postgres"), s.newDatabase("mysql")
 			copyNewTable := func(table, types string, args ...string) *process {
