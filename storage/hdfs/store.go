@@ -94,7 +94,7 @@ func (s *Store) sweep(ctx context.Context) error {
 		return err
 	}
 	for _, e := range entries {
-		if time.Since(e.ModTime()) < staleAfter {
+		if time.Since(e.ModTime()) < staleAfter || !storage.IsUnfinished(e.Name()) {
 			continue
 		}
 		if err := s.removeAll(ctx, path.Join(tempDir, e.Name())); err != nil {

@@ -18,13 +18,14 @@ func TestOnlyStaleTemporaryFilesAreRemoved(t *testing.T) {
 	if _, err := s.Put(t.Context(), "object", strings.NewReader("x")); err != nil {
 		t.Fatal(err)
 	}
+	stale, young := randomName(), randomName()
 	old := time.Now().Add(-staleAfter - time.Hour)
-	for _, name := range []string{"old", "young"} {
+	for _, name := range []string{stale, young, "seatunnel"} {
 		if _, err := s.fill(t.Context(), path.Join(tempDir, name), strings.NewReader("x")); err != nil {
 			t.Fatal(err)
 		}
 	}
-	for _, name := range []string{tempDir + "/old", "object"} {
+	for _, name := range []string{tempDir + "/" + stale, tempDir + "/seatunnel", "object"} {
 		if err := s.client.Chtimes(s.at(name), old, old); err != nil {
 			t.Fatal(err)
 		}
@@ -33,7 +34,7 @@ func TestOnlyStaleTemporaryFilesAreRemoved(t *testing.T) {
 		t.Fatal(err)
 	}
 	left, err := s.readDir(t.Context(), tempDir)
-	if err != nil || len(left) != 1 || left[0].Name() != "young" {
+	if err != nil || len(left) != 2 || left[0].Name() != young || left[1].Name() != "seatunnel" { // the latter is a file sink's
 		t.Errorf("temporary files are %v (%v)", left, err)
 	}
 	if _, err := s.Stat(t.Context(), "object"); err != nil {

@@ -97,26 +97,27 @@ func TestOnlyStaleTemporaryFilesAreRemoved(t *testing.T) {
 	root := t.TempDir()
 	s := open(t, root)
 	put(t, s, "object", "x")
+	stale, young := randomName(), randomName()
 	old := time.Now().Add(-staleAfter - time.Hour)
 	for _, remove := range []func(){func() { s = open(t, root) }, func() {
 		if err := s.Sweep(t.Context()); err != nil {
 			t.Error(err)
 		}
 	}} {
-		for _, name := range []string{".seikan-tmp/old", ".seikan-tmp/young", "object"} {
+		for _, name := range []string{".seikan-tmp/" + stale, ".seikan-tmp/" + young, ".seikan-tmp/seatunnel", "object"} {
 			path := filepath.Join(root, name)
 			if err := os.WriteFile(path, []byte("x"), 0o600); err != nil {
 				t.Fatal(err)
 			}
-			if !strings.HasSuffix(name, "young") {
+			if !strings.HasSuffix(name, young) {
 				if err := os.Chtimes(path, old, old); err != nil {
 					t.Fatal(err)
 				}
 			}
 		}
 		remove()
-		left, err := s.readDir(tempDir)
-		if err != nil || len(left) != 1 || left[0].Name() != "young" {
+		left, err := os.ReadDir(filepath.Join(root, tempDir))
+		if err != nil || len(left) != 2 || left[0].Name() != young || left[1].Name() != "seatunnel" { // the latter is a file sink's
 			t.Errorf("temporary files are %v (%v)", left, err)
 		}
 	}
@@ -131,7 +132,7 @@ func TestOnlyStaleTemporaryFilesAreRemoved(t *testing.T) {
 			t.Error(err)
 		}
 	}
-	if _, err := s.Get(t.Context(), ".seikan-tmp/young", 0, -1); !errors.Is(err, storage.ErrName) {
+	if _, err := s.Get(t.Context(), ".seikan-tmp/"+young, 0, -1); !errors.Is(err, storage.ErrName) {
 		t.Errorf("a temporary file is an object: %v", err)
 	}
 }

@@ -37,6 +37,7 @@ type Store struct{ Blobs storage.Store }
 
 var (
 	unsafeInName = lazyregexp.New(`[^\pL\pN.-]+`)
+	objectName   = lazyregexp.New(`^` + root + `[A-Z2-7]{26,}$`) // see rand.Text
 	validPath    = lazyregexp.New(`^` + plugin.UploadPrefix + `(\w+)/[^/]+$`)
 )
 
@@ -86,7 +87,7 @@ func (s *Store) Expire(ctx context.Context, now time.Time, mentioned func(contex
 		return err
 	}
 	for _, o := range all {
-		if now.Sub(o.ModTime) < unusedFor {
+		if now.Sub(o.ModTime) < unusedFor || !objectName.MatchString(o.Name) {
 			continue
 		}
 		used, err := mentioned(ctx, strings.TrimPrefix(o.Name, root))

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"seikan/storage"
 	"seikan/storage/local"
 )
 
@@ -19,6 +20,10 @@ func TestAnUploadLivesAsLongAsItsJob(t *testing.T) {
 	if err != nil || !strings.HasSuffix(path, "/a_b.csv") {
 		t.Fatal(path, err)
 	}
+	const foreign = root + "notes.txt"
+	if _, err := blobs.Put(t.Context(), foreign, strings.NewReader("x")); err != nil {
+		t.Fatal(err)
+	}
 	for _, c := range []struct {
 		age       time.Duration
 		job, want string
@@ -27,5 +32,8 @@ func TestAnUploadLivesAsLongAsItsJob(t *testing.T) {
 		if data, _ := s.Read(t.Context(), path); err != nil || string(data) != c.want {
 			t.Errorf("%+v: %q, %v", c, data, err)
 		}
+	}
+	if _, err := storage.ReadAll(t.Context(), blobs, foreign); err != nil {
+		t.Errorf("a foreign file: %v", err)
 	}
 }

@@ -21,6 +21,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/lazyregexp"
 	"seikan/storage"
 )
 
@@ -33,6 +34,8 @@ const (
 
 // root has a folder for each job. Its objects are JSON arrays of rows, named MILLISECONDS-ROWS-RANDOM.json.
 const root = "seikan-rejected/"
+
+var objectName = lazyregexp.New(`^\d+-\d+-[0-9a-f]{16,}\.json$`)
 
 // Row is a rejected row.
 type Row struct {
@@ -134,7 +137,7 @@ func Expire(ctx context.Context, blobs storage.Store, now time.Time) error {
 	}
 	for _, o := range all {
 		newestMS, rows := parseName(o)
-		if rows <= 0 || now.Sub(time.UnixMilli(newestMS)) <= MaxAge {
+		if rows <= 0 || !objectName.MatchString(path.Base(o.Name)) || now.Sub(time.UnixMilli(newestMS)) <= MaxAge {
 			continue
 		}
 		if err := blobs.Delete(ctx, o.Name); err != nil {

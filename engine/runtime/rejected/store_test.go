@@ -1,9 +1,11 @@
 package rejected
 
 import (
+	"strings"
 	"testing"
 	"time"
 
+	"seikan/storage"
 	"seikan/storage/storagetest"
 )
 
@@ -14,8 +16,15 @@ func TestRowsExpire(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+	const foreign = root + "8/2024-05-export.json"
+	if _, err := blobs.Put(t.Context(), foreign, strings.NewReader("x")); err != nil {
+		t.Fatal(err)
+	}
 	if err := Expire(t.Context(), blobs, now); err != nil {
 		t.Fatal(err)
+	}
+	if _, err := storage.ReadAll(t.Context(), blobs, foreign); err != nil {
+		t.Errorf("a foreign file: %v", err)
 	}
 	if left, err := read(t.Context(), blobs, "7"); err != nil || len(left) != 1 || left[0].rows[0].ID != "recent" {
 		t.Errorf("%v, %v", left, err)
