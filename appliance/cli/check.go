@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"seikan/appliance/local"
 	"seikan/engine/manage/hashkey"
 	"seikan/engine/manage/submit"
 	"seikan/engine/plan"
@@ -52,7 +53,14 @@ func checkFile(ctx context.Context, t *terminal, path string, variables []string
 	}
 	common := plugin.Job{NeedsTargets: true, FindConnection: t.findConnection, Log: slog.New(newLogHandler(t, slog.LevelWarn))}
 	common.HashKey = t.hashKey((*hashkey.Store).Key)
+	common.File = path
+	if dir, err := local.StateDir(); err == nil {
+		common.StateDirs = local.Directories(dir)
+	}
 	p, err := plan.Build(ctx, file, common)
+	if err == nil {
+		err = errors.Join(p.RefusedDeletions(ctx)...)
+	}
 	if err != nil {
 		t.show(err, submit.Excerpts(file))
 		return coded{code: exitConfig}

@@ -91,7 +91,8 @@ func copyCommand(t *terminal) *cobra.Command {
 	f.BoolVar(&r.follows, "follow", false, "keep the target in sync after the initial copy (change data capture)")
 	f.BoolVar(&r.cutover, "cutover", false, "with --follow, catch up, compare the numbers of rows, add constraints, advance sequences and end the copy")
 	f.BoolVar(&r.verify, "verify", false, "with --follow, let the cutover compare all rows by key and value")
-	f.BoolVarP(&r.yes, "yes", "y", false, "with --follow, do not ask before deleting the target's rows that the source does not have")
+	f.BoolVarP(&r.yes, "yes", "y", false,
+		"with --replace, also delete a folder's other files of the same format; with --follow, do not ask before deleting the target's rows")
 	f.BoolVar(&r.print, "print", false, "print the job file and copy nothing")
 	f.BoolVarP(&r.run.quiet, "quiet", "q", false, "print neither progress nor statistics")
 	strictFlag(c, &r.run)
@@ -141,6 +142,9 @@ func (r *copyRequest) copy(ctx context.Context, t *terminal) (int, error) {
 		if strings.Trim(filepath.Dir(to.Path), "./") == "" { // a sink takes no "." for its directory
 			to.Path = to.Absolute()
 		}
+	}
+	if r.replace {
+		c.To.LimitReplacing(r.yes, r.print)
 	}
 	if !r.print && strings.Contains(c.From.Password.Text+" "+c.To.Password.Text, "${") { // the job file would take it for a variable
 		return exitUsage, errors.New("copy cannot use a password that contains ${ from the environment or a password file; put it into the URL, with %24 for $")

@@ -18,6 +18,31 @@ var errStaysCutOver = errors.New("nothing was copied or deleted")
 // errCutOver ends a copy whose target an application may be using since the cutover.
 var errCutOver = errors.New("nothing was copied or deleted\n  with --restart, it starts over and overwrites the target with the source")
 
+// errOtherFiles ends a copy whose folders have files of its format that it may not delete unasked.
+var errOtherFiles = errors.New("nothing was copied or deleted; choose another folder, or add --yes to delete these files")
+
+// approve returns why a new run must not start because of what it would delete.
+func (r runRequest) approve(ctx context.Context, t *terminal, p *plan.Plan) error {
+	if r.restore != "" {
+		return nil
+	}
+	if r.follow != nil {
+		return r.follow.confirmStart(ctx, t, p)
+	}
+	refusals := p.RefusedDeletions(ctx)
+	isCopy := r.text != nil
+	var lists []error
+	for _, err := range refusals {
+		if refused, _ := errors.AsType[plugin.RefusedDeletion](err); isCopy && refused.Confirmable {
+			lists = append(lists, refused)
+		}
+	}
+	if lists == nil {
+		return errors.Join(refusals...)
+	}
+	return fmt.Errorf("%w\n  %w", errors.Join(lists...), errOtherFiles)
+}
+
 // confirmStart says what a new copy overwrites. On a terminal, it returns errStaysCutOver or errDeclined unless the user agrees.
 // After a cutover, it returns errCutOver unless the user starts over or has emptied the target, as after a rehearsal.
 func (f *followRun) confirmStart(ctx context.Context, t *terminal, p *plan.Plan) error {

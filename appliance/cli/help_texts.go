@@ -42,6 +42,9 @@ binlog_format = ROW, and the user needs the right to replicate. Rows that the so
 target's tables, including rows that were there before. On a terminal, the first start asks if these tables have rows.
 A MongoDB target keeps such rows unless you add --yes.
 
+With --replace, a folder loses only the files that Seikan has named. If it or a subfolder has other files of the same format,
+the copy lists them and stops; --yes deletes them, too.
+
 With --incremental, the same command copies only the rows that are new or changed since its last run, and replaces rows by
 their key. It does not copy deletes, and only its first run copies rows in which the column is null.
 

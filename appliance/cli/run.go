@@ -263,12 +263,7 @@ func runOn(ctx context.Context, t *terminal, l *local.State, file *job.File, r r
 			return exitFailed
 		}
 	}
-	run, p, release, err := l.SubmitIf(ctx, r.request(), file, func(p *plan.Plan) error {
-		if r.follow == nil || r.restore != "" {
-			return nil
-		}
-		return r.follow.confirmStart(ctx, t, p)
-	})
+	run, p, release, err := l.SubmitIf(ctx, r.request(), file, func(p *plan.Plan) error { return r.approve(ctx, t, p) })
 	recorded()
 	var problems conf.Diagnostics
 	switch {
@@ -281,7 +276,10 @@ func runOn(ctx context.Context, t *terminal, l *local.State, file *job.File, r r
 	case errors.Is(err, errDeclined), errors.Is(err, errStaysCutOver):
 		fmt.Fprintln(t.err, err)
 		return exitCanceled
-	case errors.As(err, &problems):
+	case errors.Is(err, errOtherFiles):
+		t.show(err, nil)
+		return exitUsage
+	case errors.As(err, &problems), errors.As(err, new(plugin.RefusedDeletion)):
 		configError(t, log, r, err, file)
 		return exitConfig
 	case errors.Is(err, state.ErrExists):

@@ -62,6 +62,11 @@ func StateDir() (string, error) {
 	return filepath.Join(home, ".local", "state", "seikan"), nil
 }
 
+// Directories returns a state directory and the directories in it that jobs depend on.
+func Directories(dir string) []string {
+	return []string{dir, filepath.Join(dir, "run"), filepath.Join(dir, "checkpoints")}
+}
+
 // Open opens the state in dir and creates it if necessary.
 func Open(ctx context.Context, dir string, log *slog.Logger) (*State, error) {
 	if err := os.MkdirAll(filepath.Join(dir, "run"), 0o700); err != nil {
@@ -200,6 +205,8 @@ func (l *State) SubmitIf(
 	}
 	common := plugin.Job{
 		ID:             j.ID,
+		File:           r.Path,
+		StateDirs:      Directories(l.dir),
 		Log:            m.Log,
 		Saved:          checkpoint.EnumeratorStates(l.Jobs, m.Blobs, j.ID),
 		Surveys:        true,

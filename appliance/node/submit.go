@@ -309,6 +309,9 @@ func (a *jobAPI) build(ctx context.Context, row state.Job, file *job.File, commo
 	if err != nil {
 		return nil, err
 	}
+	if _, common.File, err = a.jobs.Identity(ctx, row); err != nil {
+		return nil, err
+	}
 	common.Guard = a.private
 	common.Connections = a.warm
 	if common.FindConnection == nil {

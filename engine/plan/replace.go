@@ -126,6 +126,24 @@ func (p *Plan) Replaced(ctx context.Context) (out []plugin.Dataset) {
 	return out
 }
 
+// RefusedDeletions returns the errors of all sinks that would not let a new run replace their targets, see plugin.DeletionChecker.
+func (p *Plan) RefusedDeletions(ctx context.Context) (refusals []error) {
+	for _, pipeline := range p.Pipelines {
+		for _, s := range preparedSinks(p, pipeline) {
+			for _, t := range s.Tables {
+				checker, ok := t.Sink.(plugin.DeletionChecker)
+				if !ok {
+					continue
+				}
+				if err := checker.CheckDeletion(ctx); err != nil {
+					refusals = append(refusals, err)
+				}
+			}
+		}
+	}
+	return refusals
+}
+
 // replaces returns the data that the sink of a table deletes.
 func (t SinkTable) replaces(ctx context.Context) []plugin.Dataset {
 	if r, ok := t.Sink.(plugin.DataReplacer); ok {

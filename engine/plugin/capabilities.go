@@ -53,6 +53,7 @@ type (
 
 		CountedSink
 		DataReplacer
+		DeletionChecker
 		Dropper
 		GuaranteeReporter
 		ImpactReporter

@@ -12,6 +12,22 @@ type DataReplacer interface {
 	DeletesFirst(ctx context.Context) Obstacle
 }
 
+// DeletionChecker is a DataReplacer whose target may also hold things that are not the job's to delete (P15).
+type DeletionChecker interface {
+	// CheckDeletion returns an error with the RefusedDeletion at which a new run would fail. It changes nothing, and returns
+	// nil if it cannot tell. The run makes the check again.
+	CheckDeletion(ctx context.Context) error
+}
+
+// RefusedDeletion is the error of a sink that does not replace its target because of what else is there.
+type RefusedDeletion struct {
+	Reason      error
+	Confirmable bool // the user may agree to the deletion of what Reason lists
+}
+
+// Error returns the reason.
+func (e RefusedDeletion) Error() string { return e.Reason.Error() }
+
 // Obstacle is the reason why a sink cannot keep the old data while it loads the new. The zero Obstacle is none.
 type Obstacle struct {
 	Reason string // follows "because"

@@ -136,6 +136,10 @@ type Job struct {
 	// asks it about each path first. The zero Guard allows every path: on the command line a job
 	// has the rights of the person who runs it.
 	Guard pathguard.Paths
+	// File is the path of the job file on the host that submitted it, or "". StateDirs hold the state of local mode. No save
+	// mode may delete them.
+	File      string
+	StateDirs []string
 	// Connections shares connections between tasks and keeps them open for the next job. A plugin
 	// with connections that are slow to open takes them from here. nil shares and keeps none.
 	Connections *connpool.Pool

@@ -22,6 +22,7 @@ import (
 type sink struct {
 	cluster  *cluster
 	clusters clusters // of the block
+	job      plugin.Job
 	opts     *option.Values
 	input    *record.Schema
 	path     record.TablePath
@@ -56,7 +57,7 @@ var (
 )
 
 func newSink(ctx context.Context, job plugin.Job, input *record.Schema, opts *option.Values) (_ plugin.Sink, err error) {
-	s := &sink{clusters: clusters{}, opts: opts, input: input, modes: savemode.Read(opts),
+	s := &sink{clusters: clusters{}, job: job, opts: opts, input: input, modes: savemode.Read(opts),
 		codec: opts.String(compress.OptionKey), temp: opts.String("tmp_path"), int96: opts.Bool(int96Key), rowsPerFile: opts.Int("batch_size")}
 	if previous, ok := job.Previous.(*sink); ok {
 		s.clusters = previous.clusters

@@ -51,7 +51,7 @@ func (s *sink) bind(ctx context.Context, stored *table) (_ *target, err error) {
 	}
 	all := t.conversion.schema
 	config := file.TableConfig{Connector: pluginName, Dir: t.location.Path, Schema: all.WithColumns(all.Columns[:len(t.Storage.Columns)]).Freeze(),
-		RowsPerFile: s.rowsPerFile, ReplaceWritten: s.replaceWritten, ReplaceAll: s.replaceAll, Sharing: s.sharing}
+		RowsPerFile: s.rowsPerFile, ReplaceWritten: s.replaceWritten, ReplaceAll: s.replaceAll, Sharing: s.sharing, Job: s.job}
 	if s.temp != "" {
 		config.Temp = hadoop.ParseLocation(s.temp).Path
 		if strings.HasPrefix(config.Temp+"/", config.Dir+"/") {

@@ -9,6 +9,7 @@ var (
 	_ plugin.RowLocator       = (*archiveReader)(nil)
 	_ plugin.SchemaChanger    = (*joinedWriter)(nil)
 	_ plugin.DataReplacer     = (*sink)(nil)
+	_ plugin.DeletionChecker  = (*sink)(nil)
 	_ plugin.Dropper          = (*sink)(nil)
 	_ plugin.ImpactReporter   = (*sink)(nil)
 	_ plugin.JoinableSink     = (*sink)(nil)

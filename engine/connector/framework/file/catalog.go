@@ -20,7 +20,8 @@ import (
 
 // TableConfig describes the files of a table whose layout comes from a catalog instead of options.
 type TableConfig struct {
-	Connector string // for messages
+	Connector string     // for messages
+	Job       plugin.Job // says what is protected from a replacement
 	System    System
 	Dir       string
 	Temp      string // for uncommitted files; "" for a hidden directory in Dir
@@ -46,6 +47,7 @@ func NewTable(c TableConfig) Table {
 		schema: c.Schema, written: c.Schema, writing: c.Writing, codec: c.Codec,
 		naming:    naming{expression: transactionVar, extension: c.Writing.Extension() + c.Codec.Suffix},
 		batchSize: c.RowsPerFile, static: c.Static, sharing: c.Sharing, warned: new(plugin.WarnOnce), listable: new(sync.Once)}
+	s.protect(c.Job)
 	for i := range c.Schema.Columns {
 		s.columns = append(s.columns, i)
 	}

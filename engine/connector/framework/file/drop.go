@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io/fs"
 	"path"
-	"regexp"
 	"strings"
 
 	"seikan/engine/foundation/retry"
@@ -30,54 +29,17 @@ func (s *sink) FindDrop(ctx context.Context, column string) (plugin.Drop, error)
 	if s.format.Name() == binaryFormat || named(s.opts) || strings.Contains(s.naming.expression, "/") {
 		return plugin.Drop{}, retry.Permanent(errors.New("the names of the files do not tell which of them the job has written"))
 	}
-	files, err := s.ownFiles(ctx, s.dir, s.naming.ownNames())
-	if err != nil || len(files) == 0 {
+	found, err := s.takeInventory(ctx, s.dir, s.keptDirectories(nil), s.naming.ownNames().MatchString)
+	if err != nil || len(found.own) == 0 {
 		return plugin.Drop{}, err
 	}
-	statement := fmt.Sprintf("delete the files in %s that are named like %s", s.dir, path.Base(files[0]))
+	statement := fmt.Sprintf("delete the files in %s that are named like %s", s.dir, path.Base(found.own[0].Path))
 	return plugin.Drop{Statement: statement, Do: func(ctx context.Context) error {
-		for _, name := range files {
-			if err := s.sys.Remove(ctx, name); err != nil && !errors.Is(err, fs.ErrNotExist) {
-				return writeError("delete", name, err)
+		for _, e := range found.own {
+			if err := s.sys.Remove(ctx, e.Path); err != nil && !errors.Is(err, fs.ErrNotExist) {
+				return writeError("delete", e.Path, err)
 			}
 		}
 		return nil
 	}}, nil
-}
-
-// ownFiles lists the files in a directory, and in its partitions, whose names match. It follows no link.
-func (s *sink) ownFiles(ctx context.Context, dir string, names *regexp.Regexp) (files []string, _ error) {
-	entries, err := s.sys.ReadDir(ctx, dir)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
-	}
-	if err != nil {
-		return nil, writeError("list", dir, err)
-	}
-	for _, e := range entries {
-		name := path.Base(e.Path)
-		isPartition := s.layout != nil && (!s.layout.keyed || strings.Contains(name, "="))
-		switch {
-		case e.Link || strings.HasPrefix(name, ".") || name == hiddenTemp:
-		case e.Dir && isPartition:
-			below, err := s.ownFiles(ctx, e.Path, names)
-			if err != nil {
-				return nil, err
-			}
-			files = append(files, below...)
-		case !e.Dir && names.MatchString(name):
-			files = append(files, e.Path)
-		}
-	}
-	return files, nil
-}
-
-// ownNames matches the results of name, and as few other names as possible.
-func (n naming) ownNames() *regexp.Regexp {
-	expression := strings.NewReplacer(
-		regexp.QuoteMeta(transactionVar), `T_.+`,
-		regexp.QuoteMeta(uuidVar), `[0-9a-f-]{36}`,
-		regexp.QuoteMeta(nowVar), `.*\d.*`,
-	).Replace(regexp.QuoteMeta(n.expression))
-	return regexp.MustCompile(`^` + expression + `(_\d+(r\d+)?)*` + regexp.QuoteMeta(n.extension) + `$`)
 }

@@ -58,6 +58,7 @@ func (s *sink) ShareTarget(sinks []plugin.Sink) {
 	type directory struct {
 		sinks    []*sink
 		replaces replacing // the most that the options of one of them say
+		scope    scope     // likewise
 		below    []string
 	}
 	dirs := map[string]*directory{}
@@ -68,19 +69,23 @@ func (s *sink) ShareTarget(sinks []plugin.Sink) {
 		}
 		name := path.Clean(other.dir)
 		if dirs[name] == nil {
-			dirs[name] = &directory{}
+			dirs[name] = &directory{scope: scopeOwn}
 		}
 		d := dirs[name]
 		d.sinks = append(d.sinks, other)
 		d.replaces = max(d.replaces, other.replacedByOptions())
+		if other.replacedByOptions() != replacesNothing {
+			d.scope = min(d.scope, other.scope)
+		}
 	}
 	for name, d := range dirs {
-		replaces := d.replaces
+		replaces, widest := d.replaces, d.scope
 		for p := name; p != path.Dir(p); p = path.Dir(p) {
 			if above := dirs[path.Dir(p)]; above != nil {
 				above.below = append(above.below, name)
 				if above.replaces == replacesAll {
 					replaces = replacesAll
+					widest = min(widest, above.scope)
 				}
 			}
 		}
@@ -88,6 +93,7 @@ func (s *sink) ShareTarget(sinks []plugin.Sink) {
 			other.sharing = len(d.sinks)
 			if !other.direct {
 				other.replaces = replaces
+				other.scope = widest
 			} else {
 				other.replacedByOthers = replaces != replacesNothing
 			}
@@ -249,17 +255,29 @@ func (c *committer) stillMine(ctx context.Context, all []*transaction) error {
 	})
 }
 
-// empty deletes the contents of a directory. It keeps the directory itself, which may be a link or a mount point,
-// uncommitted files, which may belong to other jobs, and directories of other sinks.
-func (s *sink) empty(ctx context.Context, dir string, all []*transaction) error {
+// keptDirectories returns those of uncommitted files, which may belong to other jobs, and those of other sinks.
+func (s *sink) keptDirectories(all []*transaction) []string {
 	kept := append([]string{path.Join(path.Clean(s.temp), "seatunnel")}, s.others...)
 	for _, t := range all {
 		kept = append(kept, path.Dir(path.Dir(path.Dir(t.Dir))))
 	}
 	slices.Sort(kept)
+	return slices.Compact(kept)
+}
+
+// empty deletes the contents of a directory, as far as the scope goes. It keeps the directory itself, which may be a link or a
+// mount point, and the keptDirectories.
+func (s *sink) empty(ctx context.Context, dir string, all []*transaction) error {
+	kept := s.keptDirectories(all)
+	if s.scope != scopeAll {
+		return s.removeInScope(ctx, dir, kept)
+	}
+	if err := s.checkEmptying(ctx, dir); err != nil {
+		return err
+	}
 	var inside [][]string
 	own := s.within(ctx, dir)
-	for _, k := range slices.Compact(kept) {
+	for _, k := range kept {
 		if chain := s.within(ctx, k); slices.Contains(chain, own[len(own)-1]) {
 			inside = append(inside, chain)
 		}
@@ -301,8 +319,7 @@ func (s *sink) emptyExcept(ctx context.Context, dir string, names []string, kept
 		}
 		around, exact := false, false // whether the entry contains something to keep, or is that
 		if e.Dir && !e.Link && len(kept) > 0 {
-			chain := s.within(ctx, e.Path)
-			id := chain[len(chain)-1]
+			id := s.identity(ctx, e.Path)
 			for _, k := range kept {
 				around = around || slices.Contains(k, id)
 				exact = exact || k[len(k)-1] == id

@@ -52,6 +52,9 @@ func (s *sink) applySaveModes(ctx context.Context) error {
 	if s.replaces != replacesNothing && strings.Contains(s.dir, "${") {
 		return s.opts.Problem("path", "a directory", "variable in %q has no value, so the directory to replace is unknown", s.dir)
 	}
+	if err := s.checkReplacement(ctx); err != nil {
+		return err
+	}
 	// With ReplacedOnCommit, the plan has no step that deletes.
 	plan := savemode.Decide(s.modes, savemode.Facts{Exists: exists, ReplacedOnCommit: s.replaces != replacesNothing})
 	switch {

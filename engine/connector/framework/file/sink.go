@@ -12,6 +12,7 @@ import (
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/pathguard"
 	"seikan/engine/plugin/savemode"
 	"seikan/engine/plugin/typemap"
 	"seikan/engine/record"
@@ -46,6 +47,9 @@ type sink struct {
 	replacedByOthers bool       // another sink of the job would delete the files of this direct one
 	modes            savemode.Modes
 	replaces         replacing
+	scope            scope                   // of replaces
+	protected        func() []plugin.Dataset // see protectedPlaces
+	guard            pathguard.Paths
 	static           string   // the partition of all rows, which is replaced even if there are none
 	confined         bool     // nothing is written next to dir
 	sharing          int      // number of sinks of the job that write to dir, including this one; 0 if not known
@@ -85,7 +89,7 @@ func (c Connector) newSink(table *record.Schema, opts *option.Values) (*sink, er
 		return nil, err
 	}
 	s.replaces = s.replacedByOptions()
-	return s, nil
+	return s, s.chooseScope()
 }
 
 // chooseDirectories reads path and tmp_path.

@@ -45,6 +45,7 @@ func SinkFactory(c Connector) *plugin.SinkFactory {
 		{Key: compress.ArchiveOptionKey, Type: option.Enum, Default: "none", Choices: compress.ArchiveOption().Choices, NoEffect: "sinks write no archives.", Doc: "Archive format."},
 		schemaMode,
 		dataMode,
+		replaceFiles,
 	}}
 	if c.NodeBound == "" {
 		lists = append(lists, []option.Option{publishMode})
@@ -87,6 +88,7 @@ func SinkFactory(c Connector) *plugin.SinkFactory {
 				return nil, err
 			}
 			s.native, s.upgraded = job.NativeTypes, job.Upgraded("0.3.0")
+			s.protect(job)
 			return s, s.openSystem(ctx, job, &spec)
 		},
 		Connect: c.connectSink,

@@ -325,15 +325,30 @@ func partitions(t *testing.T, c Case) {
 
 func replaceData(t *testing.T, c Case) {
 	dir := c.dir(t)
+	c.put(t, dir, map[string]string{"out/old.csv": "1,old\n", "out/sub/old.csv": "2,old\n", "out/sub/.git/HEAD": "x", "out_old/x.csv": "x"})
+	const replacing = "path = \"$DIR/out\"\nfile_format_type = csv\ndata_save_mode = DROP_DATA\nreplace_files = "
+	for scope, obstacle := range map[string]string{"ALL": "sub/.git", "OWN": "sub/old.csv"} {
+		err := c.Sink(t, plugintest.Schema(), dir, replacing+scope).(plugin.TablePreparer).PrepareTable(t.Context(), plugintest.Task(t, 1))
+		if !errors.As(err, new(plugin.RefusedDeletion)) || !strings.Contains(err.Error(), obstacle) {
+			t.Errorf("%s: %v", scope, err)
+		}
+	}
+	write(t, c.Sink(t, plugintest.Schema(), dir, replacing+"FORMAT"), 1)
+	if got := c.read(t, dir, csv); len(got) != 1 || !slices.Contains(c.files(t, dir), "out/sub/.git/HEAD") {
+		t.Errorf("%q in %q", got, c.files(t, dir))
+	}
+	if err := c.System(t).RemoveAll(t.Context(), dir+"/out/sub/.git"); err != nil {
+		t.Fatal(err)
+	}
+
 	c.put(t, dir, map[string]string{"out/old.csv": "1,old\n", "out/sub/old.csv": "2,old\n"})
-	write(t, c.Sink(t, plugintest.Schema(), dir, "path = \"$DIR/out\"\nfile_format_type = csv\ndata_save_mode = DROP_DATA"), 3)
+	write(t, c.Sink(t, plugintest.Schema(), dir, replacing+"ALL"), 3)
 	if got := c.read(t, dir, csv); !slices.Equal(got, []string{"+I|1|name 1", "+I|2|name 2", "+I|3|name 3"}) {
 		t.Errorf("%q", got)
 	}
-	for _, name := range c.files(t, dir) {
-		if !strings.HasPrefix(name, "out/T_") {
-			t.Errorf("left behind: %s", name)
-		}
+	left := slices.DeleteFunc(c.files(t, dir), func(name string) bool { return strings.HasPrefix(name, "out/T_") })
+	if !slices.Equal(left, []string{"out_old/x.csv"}) {
+		t.Errorf("beside the new files: %q", left)
 	}
 }
 
