@@ -133,6 +133,10 @@ func (r *trial) saveModes() error {
 	if !r.SaveModes {
 		return inapplicable("the sink has no save modes")
 	}
+	return r.besideNeighbor(r.eachSaveMode)
+}
+
+func (r *trial) eachSaveMode() error {
 	write := func(id int, mode string) error {
 		return r.Run("run", r.writeJob("", SimpleSchema, Numbered(id, id), mode))
 	}

@@ -117,7 +117,7 @@ func (r *trial) verifies(job, rows string) error {
 	if !r.keeps(plugin.Repairs) {
 		return nil
 	}
-	if err := r.Run("verify", job, "--repair", "--yes"); err != nil {
+	if err := r.besideNeighbor(func() error { return r.Run("verify", job, "--repair", "--yes") }); err != nil {
 		return fmt.Errorf("repair: %w", err)
 	}
 	return r.holds(rows, false)
@@ -222,6 +222,10 @@ func (r *trial) mirror() error {
 	if err := r.requires(plugin.Mirrors); err != nil {
 		return err
 	}
+	return r.besideNeighbor(r.followsAndPrunes)
+}
+
+func (r *trial) followsAndPrunes() error {
 	psql, source, err := r.ownPostgres("items")
 	if err != nil {
 		return err

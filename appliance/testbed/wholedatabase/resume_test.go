@@ -79,13 +79,16 @@ func TestAResumedCopyNoticesChanges(t *testing.T) {
 func TestTheSameCommandStartsOverAfterAnError(t *testing.T) {
 	t.Parallel()
 	source := newDatabase(t, "postgres", `CREATE TABLE a (n int); INSERT INTO a SELECT generate_series(1, 20000);
-CREATE TABLE z (id int PRIMARY KEY, day date); INSERT INTO z VALUES (1, 'infinity')`)
-	target, state := newDatabase(t, "sqlite", ""), t.TempDir()
+CREATE TABLE z (id int PRIMARY KEY, day date); INSERT INTO z VALUES (1, 'infinity'); CREATE TABLE b (id int PRIMARY KEY)`)
+	target := newDatabase(t, "sqlite", `CREATE TABLE a_old (n int); INSERT INTO a_old VALUES (7);
+CREATE TABLE b (id int PRIMARY KEY); INSERT INTO b VALUES (8)`)
+	state := t.TempDir()
 	seikan(t, state, 1, "copy", source.url, target.url)
 	target.run("INSERT INTO a VALUES (1)") // in case no transaction was committed
 	source.run("UPDATE z SET day = NULL; UPDATE a SET n = -n")
 	contains(t, seikan(t, state, 0, "copy", source.url, target.url), "its rows are deleted and copied again")
 	target.expect("SELECT count(*), max(n) FROM a; SELECT id FROM z", "20000 -1, 1")
+	target.expect("SELECT n FROM a_old; SELECT id FROM b", "7, 8")
 }
 
 // TestACopyReadsOneSnapshot moves rows to another table while the target holds the copy at its first row.

@@ -124,11 +124,17 @@ func TestRunsOfAJobShareTheList(t *testing.T) {
 		t.Errorf("forgotten during a run: %v", err)
 	}
 	j.ends(third, state.Finished)
+	neighbor := j.run("6", "sales_old")
+	j.claims(neighbor, "e")
+	j.ends(neighbor, state.Finished)
 	if found, err := Forget(t.Context(), j.list.Jobs, j.list.Blobs, "sales", ""); err != nil || !found {
 		t.Errorf("forget: %v, %v", found, err)
 	}
 	if got := j.knows(j.run("5", "sales")); got != "" {
 		t.Errorf("known after forgetting: %q", got)
+	}
+	if got := j.knows(j.run("7", "sales_old")); got != "e" {
+		t.Errorf("another job knows %q", got)
 	}
 }
 

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"maps"
+	"slices"
 	"strings"
 	"testing"
 
@@ -67,6 +69,24 @@ func (n named) CreateStaging(_ context.Context, name string, _ bool) error {
 func (n named) DropStaging(_ context.Context, name string) error {
 	delete(n.tables, name)
 	return nil
+}
+
+// listed is a target that takes all tables of its server for staging tables.
+type listed struct{ named }
+
+func (l listed) ListStaging(context.Context) ([]string, error) {
+	return slices.Collect(maps.Keys(l.tables)), nil
+}
+
+func TestP15OnlyStagingTablesAreLeftovers(t *testing.T) {
+	foreign := map[string]string{"t": "", "t_backup": "", "t_0123abcd_old": "", "u_0123abcd": ""}
+	tables := maps.Clone(foreign)
+	tables["t_0123abcd"] = ""
+	w := NewSwitcher(plugin.Job{}, new(record.Schema), Modes{CreateIfMissing, DropData}, listed{named{tables: tables}})
+	_, err := w.Stage(t.Context(), plugin.Task{Notes: notes{}, Log: slog.New(slog.DiscardHandler)}, false)
+	if err != nil || !maps.Equal(tables, foreign) {
+		t.Errorf("left are %v: %v", tables, err)
+	}
 }
 
 func TestAStagingTableServesOnlyItsOwnTarget(t *testing.T) {
