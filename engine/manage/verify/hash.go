@@ -3,6 +3,7 @@ package verify
 import (
 	"hash/maphash"
 	"math"
+	"math/rand/v2"
 
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
@@ -69,15 +70,15 @@ func rounded(source, target record.Type) bool {
 
 func nested(t record.Type) bool { return t.Elem != nil || t.Fields != nil || t.Kind > record.Row }
 
-// nullHash is the hash of a null.
-const nullHash = 0x6a09e667f3bcc909
+// Both are random, so that no two different rows have the same hash in every process.
+var (
+	seed     = maphash.MakeSeed()
+	nullHash = rand.Uint64()
+)
 
-// mix adds a value to a hash.
-func mix(h, v uint64) uint64 {
-	h = (h ^ v) * 0x9e3779b97f4a7c15
-	h = (h ^ h>>32) * 0xd6e8feb86659fd93
-	return h ^ h>>32
-}
+// mix returns the hash of an ordered pair, such as the hash of the preceding columns and a value. The words must not be combined
+// by arithmetic first, because small numbers would cancel each other out.
+func mix(h, v uint64) uint64 { return maphash.Comparable(seed, [2]uint64{h, v}) }
 
 // eachValue returns a hashing from the hash of one value.
 func eachValue[A arrow.Array](hash func(col A, row int) uint64) hashing {
@@ -141,8 +142,8 @@ func floats(t record.Type, single bool) hashing {
 		switch {
 		case v == 0: // there are two zeros
 			return 0
-		case math.IsNaN(v):
-			return 1
+		case math.IsNaN(v): // and many of these
+			return math.Float64bits(math.NaN())
 		}
 		return math.Float64bits(v)
 	})
@@ -222,8 +223,6 @@ func floorDivide(v, unit int64) int64 {
 	}
 	return q
 }
-
-var seed = maphash.MakeSeed()
 
 func texts(col arrow.Array, rows []uint64) {
 	if s, ok := col.(*array.String); ok {
