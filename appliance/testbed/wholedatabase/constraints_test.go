@@ -200,3 +200,26 @@ sink { Jdbc { url = "jdbc:`+url+`", generate_sink_sql = true } }`)
 	statement := regexp.MustCompile(`SELECT setval.*last_value`).FindString(out)
 	target.expect(strings.ReplaceAll(statement, `\"`, `"`)+"; SELECT nextval('stores_id_seq')", "2, 3")
 }
+
+func TestSequencesThatDefaultsNameByTextAreAdvanced(t *testing.T) {
+	t.Parallel()
+	const definitions = `CREATE SEQUENCE ids; CREATE SEQUENCE "It's" INCREMENT 10;
+CREATE TABLE t (id int PRIMARY KEY DEFAULT nextval('IDs'::text), n int NOT NULL DEFAULT nextval('public."It''s"'::varchar));`
+	const insert = "INSERT INTO t DEFAULT VALUES RETURNING id, n;"
+	source := newDatabase(t, "postgres", definitions+insert+insert)
+	target := newDatabase(t, "postgres", "")
+	copyTo := func(table string) string {
+		return seikan(t, t.TempDir(), 0, "run", jobFile(t, `env { }
+source { Jdbc { url = "jdbc:`+source.url+`", table_path = t } }
+sink { Jdbc { url = "jdbc:`+target.url+`", generate_sink_sql = true, create_constraints = true, table = "`+table+`" } }`))
+	}
+	copyTo("t")
+	target.expect(insert, "3 21")
+
+	target.run(`DELETE FROM t; ALTER SEQUENCE ids RESTART; ALTER SEQUENCE "It's" RESTART; CREATE SCHEMA app; CREATE SEQUENCE app.ids;
+CREATE TABLE app.t (id int PRIMARY KEY DEFAULT nextval('ids'::text), n int DEFAULT nextval('elsewhere'::text))`)
+	contains(t, copyTo("app.t"), "cannot advance a sequence", "elsewhere")
+	target.expect("SELECT nextval('app.ids')", "3")
+	copyTo("t")
+	target.expect(insert, "3 21")
+}

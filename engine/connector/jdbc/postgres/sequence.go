@@ -29,16 +29,27 @@ func advance(sequence string, increment int, query string) dialect.Object {
 		SQL: fmt.Sprintf("SELECT setval(%s, (%s)::bigint) FROM %s, (%s) t(used) WHERE used %s last_value", literal(sequence), value, sequence, query, behind)}
 }
 
-// Advances implements dialect.SequenceAdvancer.
-func (d server) Advances(ctx context.Context, conn *sql.Conn, tables []record.TablePath, reached func(int, string) (*int64, bool)) (out []dialect.Object, err error) {
-	const list = `SELECT r.n, a.attname, s.seqrelid::regclass, s.seqincrement
+// listGenerators returns the numeric columns that take their values from a sequence, with its name and increment. A default that names
+// the sequence by a text has no dependency on it, and finds it in the search path of the application. That is taken to begin with the
+// table's schema if ours does not show the table. The increment is null if there is no such sequence.
+const listGenerators = `SELECT r.n, a.attname, coalesce(s.seqrelid::regclass::text, u.name), s.seqincrement
 FROM ` + namedTables + ` JOIN pg_attribute a ON a.attrelid = r.oid AND NOT a.attisdropped AND (a.atthasdef OR a.attidentity <> '')
 JOIN pg_type t ON t.oid = a.atttypid AND t.typcategory = 'N'
-CROSS JOIN LATERAL (SELECT objid FROM pg_depend WHERE refclassid = 'pg_class'::regclass AND refobjid = r.oid AND refobjsubid = a.attnum AND deptype = 'i' AND a.attidentity <> ''
-  UNION ALL SELECT p.refobjid FROM pg_attrdef d JOIN pg_depend p ON p.classid = 'pg_attrdef'::regclass AND p.objid = d.oid
-  WHERE d.adrelid = r.oid AND d.adnum = a.attnum AND pg_get_expr(d.adbin, d.adrelid) ~ $2 OFFSET 0) u(oid)
-JOIN pg_sequence s ON s.seqrelid = u.oid ORDER BY r.n, a.attnum`
-	err = dialect.Texts(ctx, conn, d, list, []any{d.nameArray(tables), serial.String()}, func(row []string) {
+CROSS JOIN LATERAL (SELECT objid, NULL::text FROM pg_depend
+  WHERE refclassid = 'pg_class'::regclass AND refobjid = r.oid AND refobjsubid = a.attnum AND deptype = 'i' AND a.attidentity <> ''
+  UNION ALL SELECT coalesce(
+    (SELECT min(p.refobjid) FROM pg_depend p WHERE p.classid = 'pg_attrdef'::regclass AND p.objid = d.oid
+      AND p.refclassid = 'pg_class'::regclass AND p.refobjid <> r.oid),
+    (SELECT to_regclass(c.relnamespace::regnamespace::text || '.' || x.name)::oid FROM pg_class c
+      WHERE c.oid = r.oid AND NOT pg_table_is_visible(c.oid) AND strpos(x.name, '.') = 0),
+    to_regclass(x.name)::oid), x.name
+  FROM pg_attrdef d, replace(substring(pg_get_expr(d.adbin, d.adrelid) FROM $2::text), '''''', '''') x(name)
+  WHERE d.adrelid = r.oid AND d.adnum = a.attnum AND x.name IS NOT NULL OFFSET 0) u(oid, name)
+LEFT JOIN pg_sequence s ON s.seqrelid = u.oid WHERE s.seqrelid IS NOT NULL OR u.name IS NOT NULL ORDER BY r.n, a.attnum`
+
+// Advances implements dialect.SequenceAdvancer.
+func (d server) Advances(ctx context.Context, conn *sql.Conn, tables []record.TablePath, reached func(int, string) (*int64, bool)) (out []dialect.Object, err error) {
+	err = dialect.Texts(ctx, conn, d, listGenerators, []any{d.nameArray(tables), serial.String()}, func(row []string) {
 		last, wanted := reached(number(row[0]), row[1])
 		used, furthest := "max("+d.Quote(row[1])+")", "greatest"
 		if number(row[3]) < 0 {
@@ -47,19 +58,35 @@ JOIN pg_sequence s ON s.seqrelid = u.oid ORDER BY r.n, a.attnum`
 		if last != nil {
 			used = fmt.Sprintf("%s(%s, %d)", furthest, used, *last)
 		}
-		if wanted {
-			out = append(out, advance(row[2], number(row[3]), "SELECT "+used+" FROM "+d.Table(tables[number(row[0])])))
+		query := "SELECT " + used + " FROM " + d.Table(tables[number(row[0])])
+		switch {
+		case !wanted:
+		case row[3] == "": // the statement fails here and is reported, but works in the application's search path
+			out = append(out, dialect.Object{About: "value of sequence " + row[2],
+				SQL: fmt.Sprintf("SELECT setval(%s, greatest(nextval(%[1]s), (%s))::bigint)", literal(row[2]), query)})
+		default:
+			out = append(out, advance(row[2], number(row[3]), query))
 		}
 	})
 	return out, err
 }
 
-const nextValue = `nextval\('((?:[^']|'')*)'::regclass\)`
+// nextValue matches nextval('name'::regclass), and nextval(('name'::text)::regclass), which looks for the sequence at each call.
+const nextValue = `nextval\(\(?'((?:[^']|'')*)'(?:::[a-z ]+\))?::regclass\)`
 
 var (
 	serial        = lazyregexp.New(`^\(?` + nextValue + `(?:\)::[a-z]+)?$`)
 	usesSequences = lazyregexp.New(nextValue)
 )
+
+// folded returns a name as the server reads it: without its quotation marks, and in lower case outside them.
+func folded(name string) string {
+	parts := strings.Split(name, `"`)
+	for i := 0; i < len(parts); i += 2 {
+		parts[i] = strings.ToLower(parts[i])
+	}
+	return strings.Join(parts, "")
+}
 
 // sequence is a sequence of a source.
 type sequence struct {
@@ -71,14 +98,16 @@ type sequence struct {
 	table        int    // that owns it, or dialect.Outside
 	column       string
 	readable     bool
-	last         *int64 // nil if the sequence is at its start
+	last         *int64                  // nil if the sequence is at its start
+	users        []*dialect.ColumnClause // the clauses that name it
 }
 
 // sequences adds the sequences that the defaults of the tables use, those that they own and, with whole, those that nothing owns.
 func (d server) sequences(ctx context.Context, conn *sql.Conn, tables []record.TablePath, whole bool, out *dialect.Definitions) error {
 	list := `SELECT s.seqrelid::regclass, ` + hiddenSchema("c.relnamespace") + `, format_type(s.seqtypid, NULL),
   format('START %s INCREMENT %s MINVALUE %s MAXVALUE %s CACHE %s %s', s.seqstart, s.seqincrement, s.seqmin, s.seqmax, s.seqcache, CASE WHEN s.seqcycle THEN 'CYCLE' END),
-  s.seqstart, s.seqincrement, o.deptype::text, coalesce(r.n, -1), a.attname, (has_table_privilege(c.oid, 'SELECT') AND has_schema_privilege(c.relnamespace, 'USAGE'))::text
+  s.seqstart, s.seqincrement, o.deptype::text, coalesce(r.n, -1), a.attname, (has_table_privilege(c.oid, 'SELECT') AND has_schema_privilege(c.relnamespace, 'USAGE'))::text,
+  c.relnamespace::regnamespace::text
 FROM pg_sequence s JOIN pg_class c ON c.oid = s.seqrelid AND c.relpersistence <> 't'
 LEFT JOIN pg_depend o ON o.classid = 'pg_class'::regclass AND o.objid = c.oid AND o.deptype IN ('a', 'i', 'e')
 LEFT JOIN ` + namedTables + ` ON r.oid = o.refobjid LEFT JOIN pg_attribute a ON a.attrelid = r.oid AND a.attnum = o.refobjsubid ORDER BY c.oid`
@@ -86,7 +115,7 @@ LEFT JOIN ` + namedTables + ` ON r.oid = o.refobjid LEFT JOIN pg_attribute a ON 
 	for _, t := range out.Tables {
 		for i, c := range t.Clauses {
 			for _, m := range usesSequences.FindAllStringSubmatch(c.Native, -1) {
-				name := strings.ReplaceAll(m[1], "''", "'")
+				name := folded(strings.ReplaceAll(m[1], "''", "'"))
 				used[name] = append(used[name], &t.Clauses[i])
 			}
 		}
@@ -95,7 +124,8 @@ LEFT JOIN ` + namedTables + ` ON r.oid = o.refobjid LEFT JOIN pg_attribute a ON 
 	err := dialect.Texts(ctx, conn, d, list, []any{d.nameArray(tables)}, func(row []string) {
 		s := &sequence{name: row[0], schema: row[1], typ: row[2], options: row[3], start: int64(number(row[4])), increment: number(row[5]),
 			dependency: row[6], table: number(row[7]), column: row[8], readable: row[9] == "true"}
-		if s.table != dialect.Outside || used[s.name] != nil || whole && s.dependency == "" {
+		s.users = slices.Concat(used[folded(s.name)], used[folded(row[10]+"."+s.name)])
+		if s.table != dialect.Outside || len(s.users) > 0 || (whole && s.dependency == "") {
 			all = append(all, s)
 		}
 	})
@@ -104,7 +134,7 @@ LEFT JOIN ` + namedTables + ` ON r.oid = o.refobjid LEFT JOIN pg_attribute a ON 
 	}
 	var hidden []string
 	for _, s := range all {
-		s.addTo(d, out, used[s.name])
+		s.addTo(d, out)
 		if !s.readable {
 			hidden = append(hidden, s.name)
 		}
@@ -134,10 +164,10 @@ func (d server) lastValues(ctx context.Context, conn *sql.Conn, all []*sequence)
 	return nil
 }
 
-// addTo adds the sequence to the definitions. users are the clauses that name it.
-func (s *sequence) addTo(d server, out *dialect.Definitions, users []*dialect.ColumnClause) {
+// addTo adds the sequence to the definitions.
+func (s *sequence) addTo(d server, out *dialect.Definitions) {
 	counts := false // it generates the keys of a column
-	for _, c := range users {
+	for _, c := range s.users {
 		if c.Kind == dialect.AutoIncrement {
 			c.Last, counts = s.last, true
 		}
