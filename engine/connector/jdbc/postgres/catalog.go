@@ -203,7 +203,13 @@ ORDER BY r.n, i.indexrelid, k.n`
 }
 
 // fields returns the columns of a query's result as the server describes them.
-func (d family) fields(ctx context.Context, conn *sql.Conn, query string) (fields []pgconn.FieldDescription, err error) {
+func (d family) fields(ctx context.Context, conn *sql.Conn, query string) ([]pgconn.FieldDescription, error) {
+	described, err := d.describeStatement(ctx, conn, query)
+	return described.Fields, err
+}
+
+// describeStatement returns the types of a statement's parameters and results, without running it.
+func (d family) describeStatement(ctx context.Context, conn *sql.Conn, query string) (out pgconn.StatementDescription, err error) {
 	err = conn.Raw(func(c any) error {
 		conn := c.(*pgConn)
 		if err := conn.enter(ctx); err != nil {
@@ -211,11 +217,11 @@ func (d family) fields(ctx context.Context, conn *sql.Conn, query string) (field
 		}
 		described, err := conn.PgConn.Prepare(ctx, "", query, nil)
 		if err == nil {
-			fields = described.Fields
+			out = *described
 		}
 		return errors.Join(err, conn.leave())
 	})
-	return fields, dialect.Failed(d, err, query)
+	return out, dialect.Failed(d, err, query)
 }
 
 func (d family) DescribeQuery(ctx context.Context, conn *sql.Conn, query string) ([]dialect.QueryColumn, error) {

@@ -34,8 +34,11 @@ func (d server) TypeParameters(ctx context.Context, conn *sql.Conn, types []reco
 	}
 	chosen := statement(uncast) // its error is the one to report if none is valid
 	for _, form := range [][]string{uncast, castExceptText, allCast} {
-		_, err := d.fields(ctx, conn, statement(form))
+		described, err := d.describeStatement(ctx, conn, statement(form))
 		if err == nil {
+			if err := d.convertBytes(ctx, conn, types, described.ParamOIDs, form); err != nil {
+				return "", err
+			}
 			chosen = statement(form)
 			break
 		}
@@ -47,4 +50,22 @@ func (d server) TypeParameters(ctx context.Context, conn *sql.Conn, types []reco
 		}
 	}
 	return chosen, dialect.ExecAll(ctx, conn, d, "RELEASE SAVEPOINT seikan_parse")
+}
+
+// convertBytes changes the parameters whose bytes the server would take for the binary format of an inferred type, so that it reads
+// them as text.
+func (d server) convertBytes(ctx context.Context, conn *sql.Conn, types []record.Type, inferred []uint32, parameters []string) error {
+	for i, t := range types {
+		if t.Kind != record.Bytes || i >= len(inferred) {
+			continue
+		}
+		to, err := d.baseOf(ctx, conn, inferred[i])
+		if err != nil {
+			return err
+		}
+		if !takesBytes(to) && !textual.MatchString(to.Source) {
+			parameters[i] = "CAST(convert_from(" + parameters[i] + ", 'UTF8') AS " + to.Source + ")"
+		}
+	}
+	return nil
 }

@@ -142,6 +142,8 @@ func conversion(s *dialect.Target, i int) printer {
 		}
 	case (kind == record.Array || kind == record.Bytes) && textual.MatchString(to.Source):
 		return infallible(pgbinary.Printer(from.Type))
+	case kind == record.Bytes && !takesBytes(*to):
+		return bytesAsText(from, *to)
 	case kind == record.String && from.Verbatim && listArray.MatchString(from.Source) && textual.MatchString(to.Source):
 		return arrayAsJSON(from.Source)
 	case kind == record.String && from.Verbatim && from.Source == "money" && to.Source != "money" && to.Type.Kind.Numeric():

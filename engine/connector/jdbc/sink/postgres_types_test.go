@@ -75,3 +75,33 @@ func TestPostgresValuesWithoutCounterpartAreBadRows(t *testing.T) {
 		t.Error("bad rows are only left out if the job allows them")
 	}
 }
+
+func TestBytesAreNotTakenForTheBinaryFormatOfAType(t *testing.T) {
+	t.Parallel()
+	db := jdbctest.PostgresDB(t, "CREATE DOMAIN count AS int",
+		"CREATE TABLE t (n count PRIMARY KEY, f real, at timestamp, b bytea, u uuid)")
+	columns := []string{"n bytes", "f bytes", "at bytes", "b bytes", "u bytes"}
+	const uuid = "30313233-3435-3637-3839-616263646566"
+	for _, c := range []struct {
+		columns       []string
+		options, uuid string
+	}{
+		{columns[:4], generated, ""}, // by COPY
+		{columns, generated, uuid},
+		{columns, `query = "INSERT INTO t VALUES (?, ?, ?, ?, ?)"`, uuid},
+	} {
+		jdbctest.Exec(t, db, "DELETE FROM t")
+		schema := jdbctest.SchemaOf(c.columns...)
+		task, bad := jdbctest.Tolerant(t)
+		rows := batch(t, schema, "+I|1234|1.25|20240131|\xff|0123456789abcdef", "+I|abcd|∅|∅|∅|∅", "+I|\x00\x00\x00\x01|∅|∅|∅|∅")
+		if err := write(t, mustSink(t, db, schema, c.options), task, rows); err != nil || len(*bad) != 2 {
+			t.Fatalf("%s: %v, with the rejected rows %v", c.options, err, *bad)
+		}
+		jdbctest.WantRows(t, jdbctest.Rows(t, db, "SELECT format('%s %s %s %s %s', n, f, at::date, b, u) FROM t"), `1234 1.25 2024-01-31 \xff `+c.uuid)
+	}
+
+	jdbctest.Exec(t, db, "DELETE FROM t")
+	from := jdbctest.MySQLDB(t, "mariadb", "CREATE TABLE t (n bit(32), f bit(8))", "INSERT INTO t VALUES (7, 49)")
+	copied(t, from, "table_path = t", db, "generate_sink_sql = true\n table = t")
+	jdbctest.WantRows(t, jdbctest.Rows(t, db, "SELECT n || ' ' || f FROM t"), "7 49")
+}
