@@ -32,11 +32,11 @@ func (k Collations) Exact() string {
 // the source must differ in a key of the target, or an upsert would merge their rows.
 func (k Collations) Choose(c record.Column, key bool) string {
 	source := sourceCollation(c)
-	switch {
+	switch nearest := k.Nearest(source); {
 	case k == nil:
 		return ""
-	case k.has(source):
-		return source
+	case nearest != "":
+		return nearest
 	case key, source != "" && !strings.HasSuffix(source, "_ci"):
 		return k.Exact()
 	}
@@ -49,6 +49,10 @@ func (k Collations) Change(old string, c record.Column, key bool) string {
 	chosen := k.Choose(c, key)
 	from := charsetOf(old)
 	to := charsetOf(sourceCollation(c))
+	bothIgnoreCase := strings.HasSuffix(old, "_ci") && strings.HasSuffix(chosen, "_ci")
+	if !key && to == from && bothIgnoreCase && !k.has(c.Collation) { // another substitute could break the column's foreign keys
+		return old
+	}
 	if k == nil || old == "" || to == from && chosen != "" || to != from && to == "utf8mb4" {
 		return chosen
 	}

@@ -5,6 +5,7 @@ import (
 	"database/sql"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/report"
 )
 
 func (s *Table) collations(ctx context.Context, conn *sql.Conn) (dialect.Collations, error) {
@@ -26,4 +27,28 @@ func (s *Table) collations(ctx context.Context, conn *sql.Conn) (dialect.Collati
 		known[name] = true
 	}
 	return known, dialect.Failed(s.Dialect, rows.Err(), list)
+}
+
+// ReportNearKeys reports the key columns that a new table gives the nearest collation, because the server lacks that of the source.
+func (s *Table) ReportNearKeys(ctx context.Context, conn *sql.Conn, to report.Reporter) error {
+	for _, k := range s.Keys {
+		c := s.Input.Columns[k]
+		if c.Collation == "" || c.Sink != "" {
+			continue
+		}
+		known, err := s.collations(ctx, conn)
+		if err != nil || known == nil {
+			return err
+		}
+		if chosen := known.Choose(c, true); chosen != c.Collation && chosen != known.Exact() {
+			s.reportAll(to, report.Difference{
+				Code:    report.KeysMayMerge,
+				Column:  c.Name,
+				Cause:   "the target lacks the collation of this key, and the nearest one may treat keys with rare characters as equal",
+				Remedy:  "if seikan verify finds missing rows, make the column a varchar with a binary collation that does not pad, and resync the table",
+				Example: c.Collation + " becomes " + chosen,
+			})
+		}
+	}
+	return nil
 }

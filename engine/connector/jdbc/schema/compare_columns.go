@@ -104,7 +104,7 @@ func (t *tableComparison) compareOrder() {
 // compareDefaultCollation gives a table the collation for the columns that later migrations add: MySQL refuses a foreign key
 // between two collations. It changes no column, so a target that lacks it does not differ.
 func (t *tableComparison) compareDefaultCollation() {
-	want := t.design.source.Collation
+	want := t.design.collations.Nearest(t.design.source.Collation)
 	if !t.native || want == "" || want == t.has.Collation {
 		return
 	}
@@ -279,8 +279,12 @@ func (t *tableComparison) hasOtherNativeType(p *columnPair) bool {
 	if t.flavor != sqltext.MySQL || p.want.Content == record.JSON {
 		return otherType
 	}
-	known := t.layout.Columns[p.input].Collation == p.want.Collation // otherwise, the server lacks that of the source
-	return otherType || known && p.want.Collation != p.stored.Collation
+	chosen := t.layout.Columns[p.input].Collation
+	if chosen == p.want.Collation {
+		return otherType || chosen != p.stored.Collation
+	}
+	// The server lacks the collation of the source, so any substitute will do unless it begins to respect case.
+	return otherType || (strings.HasSuffix(chosen, "_ci") && !strings.HasSuffix(p.stored.Collation, "_ci"))
 }
 
 func (t *tableComparison) compareType(p *columnPair) {

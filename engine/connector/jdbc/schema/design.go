@@ -23,6 +23,8 @@ type design struct {
 	native  bool
 	flavor  sqltext.Flavor // of the target
 
+	collations dialect.Collations // of the target
+
 	creating bool             // the statements run in the transaction of the save modes, if DDL is transactional
 	scratch  record.TablePath // see CreateIncomplete
 

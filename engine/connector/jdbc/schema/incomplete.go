@@ -39,7 +39,9 @@ func (s *Table) designWith(known dialect.Collations, defined *Definitions) (*des
 	if err != nil {
 		return nil, err
 	}
-	return newDesign(s, defined, layout, lacking), nil
+	g := newDesign(s, defined, layout, lacking)
+	g.collations = known
+	return g, nil
 }
 
 // keyCharacters is the length that the texts of a foreign key share in MySQL if they have none. It leaves room for

@@ -141,7 +141,7 @@ func poorerType(c record.Column, declared string) (cause, remedy string) {
 
 // ignoresCase reports whether the source takes texts of a column for equal that differ only in case.
 func ignoresCase(c record.Column) bool {
-	if c.Verbatim { // the target gets the same type and collation, or reports that it lacks them
+	if c.Verbatim && c.Collation == "" { // except in MySQL, the target gets the same type and collation, or reports that it lacks them
 		return false
 	}
 	byCollation := strings.HasSuffix(c.Collation, "_ci") || strings.EqualFold(c.Native.Collation, "NOCASE")

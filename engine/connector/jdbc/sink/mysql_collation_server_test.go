@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"seikan/engine/connector/jdbc/jdbctest"
+	"seikan/engine/foundation/report"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
 	"seikan/engine/record"
@@ -19,11 +20,13 @@ func TestCreatedColumnsKeepTheirCollation(t *testing.T) {
 		{"mysql", "mysql", "utf8mb4_bin", "utf8mb4_bin"},
 		{"mysql", "mysql", "utf8mb4_0900_as_cs", "utf8mb4_0900_as_cs"},
 		{"mysql", "mariadb", "latin1_general_cs", "latin1_general_cs"},
-		{"mysql", "mariadb", "utf8mb4_0900_as_cs", "utf8mb4_nopad_bin"},
-		{"mysql", "mariadb", "utf8mb4_0900_ai_ci", "utf8mb4_nopad_bin"},
+		{"mysql", "mariadb", "utf8mb4_0900_as_cs", "utf8mb4_uca1400_nopad_as_cs"},
+		{"mysql", "mariadb", "utf8mb4_0900_ai_ci", "utf8mb4_uca1400_nopad_ai_ci"},
+		{"mysql", "mariadb", "utf8mb4_0900_bin", "utf8mb4_nopad_bin"},
+		{"mariadb", "mysql", "utf8mb4_uca1400_ai_ci", "utf8mb4_unicode_520_ci"},
 		{"mariadb", "mariadb", "utf8mb4_uca1400_as_cs", "utf8mb4_uca1400_as_cs"},
 		{"mariadb", "mysql", "utf8mb4_general_ci", "utf8mb4_general_ci"},
-		{"mariadb", "mysql", "utf8mb4_uca1400_nopad_as_cs", "utf8mb4_0900_bin"},
+		{"mariadb", "mysql", "utf8mb4_uca1400_nopad_as_cs", "utf8mb4_0900_as_cs"},
 	} {
 		t.Run(c.from+" to "+c.to+" "+c.collation, func(t *testing.T) {
 			t.Parallel()
@@ -33,9 +36,9 @@ func TestCreatedColumnsKeepTheirCollation(t *testing.T) {
 			copied(t, from, "table_path = t", to, "generate_sink_sql = true\n table = copy")
 			jdbctest.WantRows(t, jdbctest.Rows(t, to, "SELECT k, v FROM copy ORDER BY v"), jdbctest.Rows(t, from, "SELECT k, v FROM t ORDER BY v")...)
 			jdbctest.WantRows(t, jdbctest.Rows(t, to, keyCollation+"'copy'"), c.want)
-			if c.want == c.collation {
-				jdbctest.WantRows(t, jdbctest.Rows(t, to, "SELECT DISTINCT collation_name FROM information_schema.columns WHERE table_schema = DATABASE() AND table_name = 'copy' AND column_name <> 'v'"), c.want)
-			}
+			const lookups = "SELECT CONCAT(k = 'AB', k = 'àb', k = 'ab  ', k = 'ss') FROM "
+			jdbctest.WantRows(t, jdbctest.Rows(t, to, lookups+"copy ORDER BY v"), jdbctest.Rows(t, from, lookups+"t ORDER BY v")...)
+			jdbctest.WantRows(t, jdbctest.Rows(t, to, "SELECT DISTINCT collation_name FROM information_schema.columns WHERE table_schema = DATABASE() AND table_name = 'copy' AND column_name <> 'v'"), c.want)
 		})
 	}
 }
@@ -82,4 +85,19 @@ func TestAlteredColumnsKeepOrFollowTheirCollation(t *testing.T) {
 			jdbctest.WantRows(t, jdbctest.Rows(t, db, keyCollation+"'t' AND column_type = '"+step.source+"'"), step.want)
 		}
 	})
+}
+
+func TestAStreamReportsTheNearestCollationOfItsKey(t *testing.T) {
+	t.Parallel()
+	from := jdbctest.MySQLDB(t, "mysql", "CREATE TABLE t (k varchar(9) COLLATE utf8mb4_0900_ai_ci, same varchar(9) COLLATE utf8mb4_general_ci, PRIMARY KEY (k, same))")
+	s := mustSink(t, jdbctest.MySQLDB(t, "mariadb"), mustSource(t, from, "table_path = t").Tables()[0], "generate_sink_sql = true\n table = t")
+	s.(*sink).block.streaming = true
+	task := plugintest.Task(t, 1)
+	task.Differences = new(report.Set)
+	if err := write(t, s, task); err != nil {
+		t.Fatal(err)
+	}
+	if found := task.Differences.List(); len(found) != 1 || found[0].Code != report.KeysMayMerge || found[0].Column != "k" {
+		t.Errorf("the report has %+v", found)
+	}
 }

@@ -161,6 +161,11 @@ func (p *preparation) inspect(
 			return nil, err
 		}
 	}
+	if isNew := info == nil || s.modes.Recreates(); isNew && s.block.continuous() && s.Upserts() { // a batch run counts its rows
+		if err := s.ReportNearKeys(ctx, p.conn, p.task.Report); err != nil {
+			return nil, err
+		}
+	}
 	if info == nil {
 		return nil, p.createSchema(ctx, s, schemas)
 	}
