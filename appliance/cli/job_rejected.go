@@ -6,12 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"strings"
 
 	"github.com/spf13/cobra"
 
 	"seikan/db/state"
-	"seikan/engine/jobfile/job"
 	"seikan/engine/manage/hashkey"
 	"seikan/engine/manage/savedjob"
 	"seikan/engine/manage/submit"
@@ -77,7 +75,7 @@ func (t *terminal) retryWith(
 	jobs *state.Jobs, path string, variables []string,
 ) func(context.Context, string, []rejected.Row) (map[string]error, error) {
 	return func(ctx context.Context, jobID string, rows []rejected.Row) (map[string]error, error) {
-		file, err := t.loadJob(ctx, cmp.Or(path, jobID), variables)
+		file, _, err := t.loadJob(ctx, cmp.Or(path, jobID), variables)
 		if err != nil {
 			return nil, fmt.Errorf("%w (--file)", err)
 		}
@@ -87,23 +85,13 @@ func (t *terminal) retryWith(
 		if err != nil {
 			return nil, err
 		}
-		retry := savedjob.Retry{Jobs: jobs, Plan: p}
+		retry := localRetry(ctx, jobs, p, common)
 		retry.Write = func(rows []rejected.Row) (map[string]error, error) { return verify.Retry(ctx, p, common, rows) }
 		if path != "" { // the user has chosen the version
 			if err := savedjob.CheckNotCutOver(ctx, jobs, jobID); err != nil {
 				return nil, err
 			}
 			return retry.Write(rows)
-		}
-		retry.Build = func(version state.Job) (*plan.Plan, error) {
-			if strings.Contains(version.Text, job.Masked) {
-				return nil, errors.New("its user names and passwords are not stored (--file)")
-			}
-			file, err := submit.ParseStored(version, nil)
-			if err != nil {
-				return nil, err
-			}
-			return plan.Build(ctx, file, common)
 		}
 		return retry.Do(ctx, jobID, rows)
 	}

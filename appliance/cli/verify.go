@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"path/filepath"
 	"slices"
 	"strings"
 	"text/tabwriter"
@@ -13,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"seikan/engine/manage/hashkey"
+	"seikan/engine/manage/savedjob"
 	"seikan/engine/manage/submit"
 	"seikan/engine/manage/verify"
 	"seikan/engine/plan"
@@ -93,7 +95,7 @@ func (r verifyRequest) run(ctx context.Context, t *terminal, what string) int {
 		}
 		return r.follow(ctx, t, nil, on(false), on(true))
 	}
-	file, err := t.loadJob(ctx, what, r.variables)
+	file, id, err := t.loadJob(ctx, what, r.variables)
 	common := plugin.Job{Surveys: true, FindConnection: t.findConnection, Log: slog.New(newLogHandler(t, slog.LevelError))}
 	common.HashKey = t.hashKey((*hashkey.Store).Existing)
 	common.Connections = connpool.New(connpool.IdleTimeout, connpool.MaxIdle, common.Log)
@@ -110,15 +112,32 @@ func (r verifyRequest) run(ctx context.Context, t *terminal, what string) int {
 		differences, err := verify.Definitions(ctx, p)
 		return r.showDefinitions(t, differences, err)
 	}
-	if r.Repair && p.Env.Streaming {
+	if r.Repair && p.Env.Streaming && id == "" { // the repair of a run is refused instead
 		warnIfCutOver(ctx, t, p.Env.JobName, "a repair")
 	}
-	if r.Wait < 0 {
-		r.Wait = verify.DefaultWait(p)
+	of := savedjob.Compared{JobID: id}
+	if needsHistory := id != "" || p.HasVariableSource(); !needsHistory || !hasLocalState() {
+		return r.compareHere(ctx, t, localRetry(ctx, nil, p, common), of, common)
 	}
+	code := exitFailed
+	err = withLocal(ctx, t, func(l jobStore) (err error) {
+		if of.Path, err = filepath.Abs(what); err == nil {
+			code = r.compareHere(ctx, t, localRetry(ctx, l.(localJobs).l.Jobs, p, common), of, common)
+		}
+		return err
+	})
+	if err != nil {
+		t.show(err, nil)
+		return exitFailed
+	}
+	return code
+}
+
+// compareHere is follow for a job that this process reads.
+func (r verifyRequest) compareHere(ctx context.Context, t *terminal, run savedjob.Retry, of savedjob.Compared, common plugin.Job) int {
 	var c *verify.Comparison
-	return r.follow(ctx, t, submit.Excerpts(file), func() ([]verify.Compared, error) {
-		if c, err = verify.Job(ctx, p, common, r.Options); err != nil {
+	return r.follow(ctx, t, submit.Excerpts(run.Plan.File()), func() (_ []verify.Compared, err error) {
+		if c, err = run.Compare(ctx, of, common, r.Options); err != nil {
 			return nil, err
 		}
 		return c.Results(), nil
@@ -222,7 +241,7 @@ func printCompared(w io.Writer, r verify.Compared) error {
 		fmt.Fprintf(w, "not in the target, because a later row of the source has the same key (%s): %s\n", printable(strings.Join(r.Keys, ", ")), counted(r.Repeated, "row"))
 	}
 	if r.Outside > 0 {
-		fmt.Fprintf(w, "not compared, because the run's parameters do not select them: %s of the target\n", counted(r.Outside, "row"))
+		fmt.Fprintf(w, "not compared, because they may be from runs with other variables or dates: %s of the target\n", counted(r.Outside, "row"))
 	}
 	printRejected(w, "source", r.SourceRejected)
 	printRejected(w, "target", r.TargetRejected)
@@ -292,6 +311,7 @@ type comparedView struct {
 	NotCompared    []string         `json:"not_compared,omitempty"`
 	Rounded        []string         `json:"rounded,omitempty"`
 	Repeated       int64            `json:"repeated_keys,omitempty"`
+	Outside        int64            `json:"outside,omitempty"`
 	SourceRejected int64            `json:"source_rejected,omitempty"`
 	TargetRejected int64            `json:"target_rejected,omitempty"`
 	Rows           []differenceView `json:"rows"`
@@ -312,6 +332,7 @@ func viewCompared(r verify.Compared) comparedView {
 	v := comparedView{Sink: r.Sink, Target: r.Place, SourceRows: r.Source, TargetRows: r.Target, Differences: r.Differing, More: r.More, Changing: r.Changing, Inserts: r.Missed, Updates: r.Changed, Deletes: r.Extra, NotCompared: r.Missing, Rows: []differenceView{}}
 	v.Rounded = r.Rounded
 	v.Repeated = r.Repeated
+	v.Outside = r.Outside
 	v.SourceRejected = r.SourceRejected.Rows
 	v.TargetRejected = r.TargetRejected.Rows
 	for _, row := range r.Rows {

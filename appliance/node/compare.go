@@ -186,18 +186,7 @@ func (s *Server) compared(
 		return failed(fmt.Errorf("%w; run seikan verify with the job file on the node that has the data", err))
 	}
 	o := verify.Options{Keys: q.Keys, Limit: max(q.Limit, 1), Repair: true, Wait: q.Wait, RowsPerSecond: rate}
-	if o.Wait < 0 {
-		o.Wait = verify.DefaultWait(p)
-	}
-	if o.Partial, err = savedjob.IsPartial(ctx, s.jobs, q.ID); err != nil {
-		return failed(err)
-	}
-	c, err := verify.Job(ctx, p, common, o)
-	if err == nil { // only now, because the job may be saved during a long comparison
-		if refusal := s.retryOf(ctx, p, common).CheckRepair(ctx, q.ID); refusal != nil {
-			c.ForbidRepair(errors.New(secret.Conceal(refusal.Error())))
-		}
-	}
+	c, err := s.retryOf(ctx, p, common).Compare(ctx, savedjob.Compared{JobID: q.ID}, common, o)
 	if err == nil && q.Repair {
 		err = c.Repair(ctx)
 	}

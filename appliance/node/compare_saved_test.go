@@ -19,6 +19,12 @@ func TestRepairOfASavedJob(t *testing.T) {
 	t.Parallel()
 	c := newConsoleTest(t)
 	c.signIn()
+	for _, name := range []string{"daily", "daily ${run_date}"} {
+		repairSavedJob(t, c, name)
+	}
+}
+
+func repairSavedJob(t *testing.T, c *consoleTest, name string) {
 	path := filepath.Join(t.TempDir(), "data.db")
 	data, err := sql.Open("sqlite", path)
 	if err != nil {
@@ -39,11 +45,11 @@ func TestRepairOfASavedJob(t *testing.T) {
 		}
 	}
 	save := func(transform string) {
-		text, _ := json.Marshal(fmt.Sprintf(`env { job.name = daily }
+		text, _ := json.Marshal(fmt.Sprintf(`env { job.name = %[3]q }
 			source { Jdbc { url = "jdbc:sqlite:%[1]s", query = "SELECT id, note FROM s WHERE day = '${run_date}'" } }
 			%[2]s
-			sink { Jdbc { url = "jdbc:sqlite:%[1]s", generate_sink_sql = true, table = t, primary_keys = [id] } }`, path, transform))
-		c.call(route("POST", "/saved-jobs"), "/saved-jobs", `{"name":"daily","text":`+string(text)+`}`, 200)
+			sink { Jdbc { url = "jdbc:sqlite:%[1]s", generate_sink_sql = true, table = t, primary_keys = [id] } }`, path, transform, name))
+		c.call(route("POST", "/saved-jobs"), "/saved-jobs", `{"name":"`+name+`","text":`+string(text)+`}`, 200)
 	}
 	exec(`CREATE TABLE s (id INTEGER PRIMARY KEY, day TEXT, note TEXT);
 		CREATE TABLE t (id INTEGER PRIMARY KEY, note TEXT);
@@ -51,7 +57,7 @@ func TestRepairOfASavedJob(t *testing.T) {
 		INSERT INTO t VALUES (1, 'a')`)
 	save("")
 	run, err := c.nodes[0].services.Saved.Act(t.Context(),
-		savedjob.Action{Name: "daily", Action: savedjob.Run, Parameters: map[string]string{"run_date": "2026-01-02"}})
+		savedjob.Action{Name: name, Action: savedjob.Run, Parameters: map[string]string{"run_date": "2026-01-02"}})
 	if err != nil {
 		t.Fatal(err)
 	}

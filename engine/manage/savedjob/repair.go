@@ -3,14 +3,12 @@ package savedjob
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
-	"slices"
-	"strings"
 
 	"seikan/db/state"
-	"seikan/engine/jobfile/conf"
 	"seikan/engine/manage/submit"
+	"seikan/engine/manage/verify"
+	"seikan/engine/plugin"
 )
 
 var errOutdatedRun = errors.New("the job has changed since this run, so a repair could write what the job excludes or masks; " +
@@ -44,9 +42,8 @@ func CheckNotCutOver(ctx context.Context, jobs *state.Jobs, jobID string) error 
 	return nil
 }
 
-// CheckRepair returns an error if a job was cut over, or if its present version does not write all tables as one of its runs did.
-// It does not use Write.
-func (r Retry) CheckRepair(ctx context.Context, jobID string) error {
+// checkRepair returns an error if a job was cut over, or if its present version does not write all tables as one of its runs did.
+func (r Retry) checkRepair(ctx context.Context, jobID string) error {
 	if err := CheckNotCutOver(ctx, r.Jobs, jobID); err != nil {
 		return err
 	}
@@ -57,51 +54,23 @@ func (r Retry) CheckRepair(ctx context.Context, jobID string) error {
 	return err
 }
 
-// IsPartial reports whether parameters such as run_date select the rows of a run, so that other runs write other rows.
-func IsPartial(ctx context.Context, jobs *state.Jobs, jobID string) (bool, error) {
-	run, err := jobs.Job(ctx, jobID)
-	if err != nil {
-		return false, err
-	}
-	name, path, err := jobs.Identity(ctx, run)
-	if err != nil {
-		return false, err
-	}
-	s, err := jobs.SavedJob(ctx, name+path)
-	if errors.Is(err, state.ErrNotFound) || errors.Is(err, state.ErrUpgrading) {
-		return hadParameters(ctx, jobs, jobID)
-	}
-	if err != nil {
-		return false, err
-	}
-	version, err := (&Service{Jobs: jobs}).runOf(ctx, s, 0)
-	if err != nil {
-		return false, err
-	}
-	return selectsByParameters(version), nil
+// Compared is a run or, if JobID is empty, a job file. A file is the version that the user has chosen, so it is never outdated.
+type Compared struct {
+	JobID string
+	Path  string // absolute
 }
 
-// selectsByParameters reports whether the sources or transforms of a version use a parameter.
-func selectsByParameters(version state.Submit) bool {
-	selection := version.Text
-	if root, err := conf.ParseJSON("job.json", []byte(version.Text)); err == nil {
-		root.Fields = slices.DeleteFunc(root.Fields, func(f *conf.Field) bool { return f.Key == "sink" })
-		selection = string(conf.JSON(root))
+// Compare is verify.Job with the guards of a repair, which then keeps the rows of other runs and refuses an outdated run. A negative
+// o.Wait means the default. Compare does not use Write. For a file, it does not use Build, and Jobs is nil if there is no history.
+func (r Retry) Compare(ctx context.Context, of Compared, common plugin.Job, o verify.Options) (_ *verify.Comparison, err error) {
+	if o.Wait < 0 {
+		o.Wait = verify.DefaultWait(r.Plan)
 	}
-	for name := range parametersOf(version) {
-		if strings.Contains(selection, reference(name)) {
-			return true
-		}
+	if o.Partial, err = r.isPartial(ctx, of); err != nil {
+		return nil, err
 	}
-	return false
-}
-
-// hadParameters reports whether the submission of a run has recorded parameters, wherever the file used them.
-func hadParameters(ctx context.Context, jobs *state.Jobs, jobID string) (bool, error) {
-	const eventsOfSubmission = 10
-	events, err := jobs.Events(ctx, jobID, 0, eventsOfSubmission)
-	return slices.ContainsFunc(events, func(e state.Event) bool {
-		var detail state.AuditDetail
-		return e.Kind == state.AuditKind && json.Unmarshal([]byte(e.Detail), &detail) == nil && detail.Parameters != ""
-	}), err
+	if o.Repair && of.JobID != "" {
+		o.CheckRepair = func(ctx context.Context) error { return r.checkRepair(ctx, of.JobID) }
+	}
+	return verify.Job(ctx, r.Plan, common, o)
 }

@@ -14,7 +14,7 @@ import (
 	"seikan/engine/runtime/rejected"
 )
 
-// Retry writes rejected rows with the file of the run that has rejected them.
+// Retry writes rejected rows with the file of the run that has rejected them. Compare prepares a repair with that file.
 type Retry struct {
 	Jobs *state.Jobs
 	Plan *plan.Plan // of that file
@@ -101,19 +101,16 @@ func (r Retry) laterVersion(ctx context.Context, jobID string) (later *state.Job
 	if err != nil || name+path == "" {
 		return nil, false, err
 	}
-	newest := run
-	last, err := r.Jobs.SameJob(ctx, name, path, 1)
-	if err == nil && len(last) > 0 {
-		newest, err = r.Jobs.Job(ctx, last[0].ID)
-	}
+	newest, err := r.newestRun(ctx, run, name, path)
 	if err != nil {
 		return nil, false, err
 	}
-	s, err := r.Jobs.SavedJob(ctx, name+path)
+	s, err := r.savedJobNamed(ctx, name+path)
 	if err != nil && !errors.Is(err, state.ErrNotFound) && !errors.Is(err, state.ErrUpgrading) {
 		return nil, false, err
 	}
-	if saved = err == nil && (s.JobID == newest.ID || s.Changed.After(newest.Submitted)); saved {
+	namesEachRun := s.Name != name+path
+	if saved = err == nil && (namesEachRun || s.JobID == newest.ID || s.Changed.After(newest.Submitted)); saved {
 		later, err = r.savedSince(ctx, s, run)
 		return later, true, err
 	}

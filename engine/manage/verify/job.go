@@ -26,6 +26,9 @@ type Options struct {
 	// Partial says that other runs write other rows to the same targets. The rows that only a target has are then counted as
 	// Result.Outside, and a repair keeps them.
 	Partial bool
+	// CheckRepair returns why no target may be repaired, or nil. It is asked after the comparison and again before a repair, because
+	// the job may change meanwhile. It may be nil.
+	CheckRepair func(context.Context) error
 	// RowsPerSecond limits how fast each side is read; 0 means no limit.
 	RowsPerSecond int
 
@@ -78,6 +81,8 @@ type Comparison struct {
 	sources  []plugin.Source // of the pipelines
 	targets  []*target
 	streams  []map[stream]*target // of the pipelines
+
+	checkRepair func(context.Context) error // see Options
 }
 
 // Job compares what a job would write now with what its targets have. Nothing is written.
@@ -100,7 +105,12 @@ func Job(ctx context.Context, p *plan.Plan, common plugin.Job, o Options) (*Comp
 	if err := c.compare(ctx); err != nil {
 		return nil, err
 	}
-	return c, c.lookAgain(ctx, o.Wait)
+	if err := c.lookAgain(ctx, o.Wait); err != nil {
+		return c, err
+	}
+	c.checkRepair = o.CheckRepair
+	c.noteRefusal(ctx)
+	return c, nil
 }
 
 // Results returns how the targets differ.

@@ -11,6 +11,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
+	"seikan/engine/foundation/secret"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 	"seikan/engine/record/limit"
@@ -24,16 +25,24 @@ const (
 	maxRepairs = 3
 )
 
-// ForbidRepair makes all targets unrepairable for a reason.
-func (c *Comparison) ForbidRepair(reason error) {
+// noteRefusal makes all targets unrepairable if Options.CheckRepair says so.
+func (c *Comparison) noteRefusal(ctx context.Context) {
+	if c.checkRepair == nil {
+		return
+	}
+	refusal := c.checkRepair(ctx)
+	if refusal == nil {
+		return
+	}
 	for _, t := range c.targets {
-		t.unrepairable = reason
+		t.unrepairable = errors.New(secret.Conceal(refusal.Error()))
 	}
 }
 
 // Repair writes the rows that differ to the targets, with the sinks of the job, and looks again. Each row is read again right
 // before. If the job writes a newer one at the same moment, the second look finds it.
 func (c *Comparison) Repair(ctx context.Context) error {
+	c.noteRefusal(ctx)
 	for _, t := range c.targets {
 		if len(t.table.suspects) > 0 && t.unrepairable != nil {
 			return fmt.Errorf("%s cannot be repaired: %w", t.place, t.unrepairable)

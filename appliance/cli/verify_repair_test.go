@@ -1,0 +1,65 @@
+package cli_test
+
+import (
+	"fmt"
+	"testing"
+)
+
+const (
+	dailyRows = `CREATE TABLE s (id INTEGER PRIMARY KEY, day TEXT, note TEXT);
+		INSERT INTO s VALUES (1, '2020-01-01', 'a'), (2, '2999-01-02', 'b'); SELECT 1`
+	dailyJob = `env { job.name = "%s" }
+		source { Jdbc { url = "jdbc:sqlite:${from:in}.db", query = "SELECT * FROM s %s", split.size = "${size:9}" } }
+		transform { %s }
+		sink { Jdbc { url = "jdbc:sqlite:out.db", generate_sink_sql = true, table = "${to:t}", primary_keys = [id] } }`
+	dailyNotes = "SELECT group_concat(note) FROM (SELECT note FROM t ORDER BY id)"
+)
+
+func TestARepairKeepsTheRowsOfOtherRuns(t *testing.T) {
+	h := newHunt(t)
+	h.query("in.db", dailyRows)
+	h.query("out.db", `CREATE TABLE t (id INTEGER PRIMARY KEY, day TEXT, note TEXT);
+		CREATE TABLE other AS SELECT 1 AS id, 'foreign' AS note; SELECT 1`)
+	for _, c := range []struct{ name, where, transform, want string }{
+		{"variable", "WHERE day = '${day}'", "", "a,b"},
+		{"clock", "WHERE day > current_date", "", "a,b"},
+		{"transform", "", `Sql { query = "select * from s where day = '${day}'" }`, "a,b"},
+		{"constant", "WHERE id = 2", "", "b"},
+	} {
+		h.file("job.conf", fmt.Sprintf(dailyJob, c.name, c.where, c.transform))
+		h.output(0, "run", "job.conf", "-i", "day=2999-01-02")
+		for _, job := range [][]string{{c.name}, {"job.conf", "-i", "day=2999-01-02"}} {
+			h.query("out.db", "REPLACE INTO t VALUES (1, '2020-01-01', 'a'), (2, '', 'wrong'); SELECT 1")
+			h.output(0, append([]string{"verify", "--repair", "--yes"}, job...)...)
+			if got := h.query("out.db", dailyNotes); got != c.want {
+				t.Errorf("%s: the repair of %s leaves %q, want %q", c.name, job[0], got, c.want)
+			}
+		}
+	}
+
+	h.query("second.db", "CREATE TABLE s (id INTEGER PRIMARY KEY, day TEXT, note TEXT); INSERT INTO s VALUES (3, '', 'c'); SELECT 1")
+	h.file("job.conf", fmt.Sprintf(dailyJob, "shops", "", ""))
+	h.output(0, "run", "job.conf", "-i", "from=second")
+	h.says(0, `"outside": ?1`, "verify", "job.conf", "--repair", "--yes", "-o", "json")
+	h.expect("out.db", dailyNotes, "a,b,c")
+	h.expect("out.db", "SELECT note FROM other", "foreign")
+}
+
+func TestARepairRefusesAnOutdatedRun(t *testing.T) {
+	h := newHunt(t)
+	h.query("in.db", dailyRows)
+	const name, where = "daily [${run_date}]", "WHERE day = '${run_date}'"
+	repair := []string{"verify", "daily [2020-01-01]", "--repair", "--yes"}
+	h.file("job.conf", fmt.Sprintf(dailyJob, name, where, ""))
+	h.output(0, "run", "job.conf", "-i", "run_date=2020-01-01")
+	h.output(0, "run", "job.conf", "-i", "run_date=2999-01-02")
+	h.query("out.db", "UPDATE t SET note = 'x'; SELECT 1")
+	h.output(0, repair...)
+	h.expect("out.db", dailyNotes, "a,x")
+
+	h.file("job.conf", fmt.Sprintf(dailyJob, name, where, "Mask { columns { note = hash } }"))
+	h.output(0, "run", "job.conf", "-i", "run_date=2999-01-02")
+	h.query("out.db", "UPDATE t SET note = 'masked'; SELECT 1")
+	h.says(1, "the job has changed since this run", repair...)
+	h.expect("out.db", dailyNotes, "masked,masked")
+}

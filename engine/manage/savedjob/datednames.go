@@ -1,0 +1,86 @@
+package savedjob
+
+import (
+	"context"
+	"errors"
+	"regexp"
+	"strings"
+
+	"seikan/db/state"
+	"seikan/engine/jobfile/job"
+	"seikan/engine/manage/submit"
+)
+
+// With a name such as "sales ${run_date}", each run has its own name. This file finds the job of such a run.
+
+// examinedRuns is how many runs of a job, from the newest, are searched for one with a certain file.
+const examinedRuns = 200
+
+// nameTemplate returns the conf.Node.Template of a file's job.name, which is "" unless that has a variable.
+func nameTemplate(file *job.File) string {
+	if name := file.Env.Lookup("job.name"); name != nil {
+		return name.Value.Template
+	}
+	return ""
+}
+
+// storedRun returns a run with its file, whose secrets cannot be used.
+func (r Retry) storedRun(ctx context.Context, jobID string) (state.Job, *job.File, error) {
+	run, err := r.Jobs.Job(ctx, jobID)
+	if err != nil {
+		return run, nil, err
+	}
+	file, err := submit.ParseStored(run, nil)
+	return run, file, err
+}
+
+// newestRun returns the last run of the job to which a run with this identity belongs.
+func (r Retry) newestRun(ctx context.Context, run state.Job, name, path string) (state.Job, error) {
+	template := nameTemplate(r.Plan.File())
+	if template == "" || name == "" {
+		last, err := r.Jobs.SameJob(ctx, name, path, 1)
+		if err != nil || len(last) == 0 {
+			return run, err
+		}
+		return r.Jobs.Job(ctx, last[0].ID)
+	}
+	candidates, err := r.Jobs.NamedAlike(ctx, name, examinedRuns)
+	for _, id := range candidates {
+		other, file, err := r.storedRun(ctx, id)
+		if err != nil || other.Name == name || nameTemplate(file) == template {
+			return other, err
+		}
+	}
+	return run, err
+}
+
+// savedJobNamed returns the saved job whose runs get a name, or state.ErrNotFound.
+func (r Retry) savedJobNamed(ctx context.Context, name string) (state.SavedJob, error) {
+	s, err := r.Jobs.SavedJob(ctx, name)
+	if !errors.Is(err, state.ErrNotFound) {
+		return s, err
+	}
+	all, err := r.Jobs.SavedJobHeads(ctx)
+	if err != nil {
+		return s, err
+	}
+	for _, head := range all {
+		if fillsTo(head.Name, name) {
+			return r.Jobs.SavedJob(ctx, head.Name)
+		}
+	}
+	return s, state.ErrNotFound
+}
+
+// fillsTo reports whether some start replaces the references in the name of a saved job so that it becomes that of a run.
+func fillsTo(saved, run string) bool {
+	if !strings.Contains(saved, "${") {
+		return false
+	}
+	anyStart := strings.NewReplacer(
+		regexp.QuoteMeta(reference(job.RunDate)), `\d{4}-\d\d-\d\d`,
+		regexp.QuoteMeta(reference(job.RunTime)), `\d\d:\d\d:\d\d`,
+	)
+	matches, err := regexp.MatchString("^"+anyStart.Replace(regexp.QuoteMeta(saved))+"$", run)
+	return err == nil && matches
+}

@@ -1,0 +1,123 @@
+package savedjob
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"slices"
+	"strings"
+
+	"seikan/db/state"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/manage/submit"
+	"seikan/engine/plan"
+)
+
+// isPartial reports whether other runs of a job may write other rows to the same targets.
+func (r Retry) isPartial(ctx context.Context, of Compared) (bool, error) {
+	if of.JobID != "" {
+		if selected, err := isSelectedByParameters(ctx, r.Jobs, of.JobID); selected || err != nil {
+			return selected, err
+		}
+	}
+	switch {
+	case r.Plan.Env.Mirror && r.Plan.Env.Streaming: // its targets have no rows of other runs
+		return false, nil
+	case r.Plan.RowsVary():
+		return true, nil
+	case !r.Plan.HasVariableSource():
+		return false, nil
+	case nameTemplate(r.Plan.File()) != "": // the runs for other sources have other names
+		return true, nil
+	}
+	return r.hadOtherSource(ctx, of)
+}
+
+// hadOtherSource reports whether a recorded run of the same job has filled the same systems from other ones. Only that tells
+// a variable that chooses among databases from one that keeps an address out of the file.
+func (r Retry) hadOtherSource(ctx context.Context, of Compared) (bool, error) {
+	if r.Jobs == nil {
+		return false, nil
+	}
+	id, err := r.identityOf(ctx, of)
+	if err != nil || id.String() == "" {
+		return false, err
+	}
+	runs, err := r.Jobs.SameJob(ctx, id.Name, id.File, examinedRuns)
+	if err != nil {
+		return false, err
+	}
+	sources, sinks := plan.Addresses(r.Plan.File().Source), plan.Addresses(r.Plan.File().Sink)
+	for _, run := range runs {
+		_, file, err := r.storedRun(ctx, run.ID)
+		if err != nil {
+			return false, err
+		}
+		if plan.Addresses(file.Source) != sources && plan.Addresses(file.Sink) == sinks {
+			return true, nil
+		}
+	}
+	return false, nil
+}
+
+func (r Retry) identityOf(ctx context.Context, of Compared) (submit.Identity, error) {
+	if of.JobID == "" {
+		j := submit.Job{Request: submit.Request{Path: of.Path}, Env: r.Plan.Env}
+		return j.Identity(), nil
+	}
+	run, err := r.Jobs.Job(ctx, of.JobID)
+	if err != nil {
+		return submit.Identity{}, err
+	}
+	name, path, err := r.Jobs.Identity(ctx, run)
+	return submit.Identity{Name: name, File: path}, err
+}
+
+// isSelectedByParameters reports whether parameters such as run_date select the rows of a run.
+func isSelectedByParameters(ctx context.Context, jobs *state.Jobs, jobID string) (bool, error) {
+	run, err := jobs.Job(ctx, jobID)
+	if err != nil {
+		return false, err
+	}
+	name, path, err := jobs.Identity(ctx, run)
+	if err != nil {
+		return false, err
+	}
+	s, err := jobs.SavedJob(ctx, name+path)
+	if errors.Is(err, state.ErrNotFound) || errors.Is(err, state.ErrUpgrading) {
+		return hadParameters(ctx, jobs, jobID)
+	}
+	if err != nil {
+		return false, err
+	}
+	version, err := (&Service{Jobs: jobs}).runOf(ctx, s, 0)
+	if err != nil {
+		return false, err
+	}
+	return selectsByParameters(version), nil
+}
+
+// selectsByParameters reports whether the sources or transforms of a version use a parameter.
+func selectsByParameters(version state.Submit) bool {
+	selection := version.Text
+	if root, err := conf.ParseJSON("job.json", []byte(version.Text)); err == nil {
+		root.Fields = slices.DeleteFunc(root.Fields, func(f *conf.Field) bool { return f.Key == "sink" })
+		selection = string(conf.JSON(root))
+	}
+	for name := range parametersOf(version) {
+		if strings.Contains(selection, reference(name)) {
+			return true
+		}
+	}
+	return false
+}
+
+// hadParameters reports whether the submission of a run has recorded parameters, wherever the file used them.
+func hadParameters(ctx context.Context, jobs *state.Jobs, jobID string) (bool, error) {
+	const eventsOfSubmission = 10
+	events, err := jobs.Events(ctx, jobID, 0, eventsOfSubmission)
+	return slices.ContainsFunc(events, func(e state.Event) bool {
+		var detail state.AuditDetail
+		return e.Kind == state.AuditKind && json.Unmarshal([]byte(e.Detail), &detail) == nil && detail.Parameters != ""
+	}), err
+}

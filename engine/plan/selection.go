@@ -1,0 +1,97 @@
+package plan
+
+import (
+	"slices"
+	"strings"
+
+	"seikan/engine/foundation/lazyregexp"
+	"seikan/engine/jobfile/change"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
+)
+
+var (
+	// readsClock matches the present time in the dialects of SQL, and in the queries of MongoDB and Elasticsearch.
+	readsClock = lazyregexp.New(`(?i)\b(current[_ ](date|time|timestamp|datetime)|localtime(stamp)?|sys(date|timestamp)|utc_(date|time|timestamp))\b` +
+		`|\b(now(64)?|today|yesterday|age|cur(date|time)|get(utc)?date|sys(utc)?datetime(offset)?|(clock|statement|transaction)_timestamp)\s*\(` +
+		`|\b(unix_timestamp|unixepoch|julianday|date|datetime)\s*\(\s*\)` +
+		`|'(now|today|yesterday|tomorrow)'|\$\$now\b|(^|["{])now($|["}])|\bnow([-+]\d+|/)[ymwdhs]\b`)
+
+	// tuningKey matches the options that say how rows are read, and not which.
+	tuningKey = lazyregexp.New(`^(parallelism|partition_num|max_connections|server-id|slot\.name|plugin_(in|out)put)$` +
+		`|(batch|fetch|split|scroll|chunk)[._-]size|timeout|retr(y|ies)`)
+)
+
+// RowsVary reports whether a variable or the clock may choose the rows of a run, so that other runs of the same file write other rows.
+// An option counts unless it is known not to choose rows. The address of a database does not count, see HasVariableSource.
+func (p *Plan) RowsVary() bool {
+	for _, pipeline := range p.Pipelines {
+		if choosesRows(pipeline.Source.Factory.Spec, pipeline.Source.written, "") {
+			return true
+		}
+		for _, t := range pipeline.Transforms {
+			if t.Factory.Defines != change.Masks && choosesRows(t.Factory.Spec, t.Options.Raw(), "") {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// choosesRows is RowsVary for the value at key in the block of a plugin.
+func choosesRows(spec *option.Spec, v *conf.Node, key string) bool {
+	o := spec.At(key)
+	if o != nil && !mayChooseRows(*o, v) {
+		return false
+	}
+	if o == nil && tuningKey.MatchString(key) {
+		return false
+	}
+	if v.Template != "" || readsClock.MatchString(v.Text) {
+		return true
+	}
+	if o != nil && o.PerTable { // its objects have the options of the plugin
+		key = ""
+	}
+	inItem := func(item *conf.Node) bool { return choosesRows(spec, item, key) }
+	inField := func(f *conf.Field) bool { return choosesRows(spec, f.Value, strings.TrimPrefix(key+"."+f.Key, ".")) }
+	return slices.ContainsFunc(v.Items, inItem) || slices.ContainsFunc(v.Fields, inField)
+}
+
+func mayChooseRows(o option.Option, value *conf.Node) bool {
+	switch aspectOf(o, sourceAspects) {
+	case change.Filter:
+		return true
+	case change.Source: // the URL of an API is also its query
+		return o.Key == "url" && strings.HasPrefix(value.Text, "http")
+	}
+	namesData := slices.Contains([]string{"database", "namespace", "path"}, o.Key) || slices.Contains(tableLists, o.Key)
+	connects := o.Sensitive || (o.Group == option.Connection && !namesData)
+	return !connects && o.NoEffect == "" && o.Key != "schema" && !tuningKey.MatchString(o.Key)
+}
+
+// HasVariableSource reports whether a variable contributes to the address of a source.
+func (p *Plan) HasVariableSource() bool {
+	isVariable := func(v *conf.Node) bool { return asWritten(v) != asWritten(filledIn(v)) }
+	return slices.ContainsFunc(addressValues(p.File().Source), isVariable)
+}
+
+// Addresses returns a text that is equal for lists of blocks that name the same systems, whatever their logins are.
+func Addresses(blocks []*conf.Node) string {
+	var out strings.Builder
+	for _, v := range addressValues(blocks) {
+		out.WriteString(withoutLoginAndSettings(string(conf.JSON(v))))
+	}
+	return out.String()
+}
+
+func addressValues(blocks []*conf.Node) (out []*conf.Node) {
+	for _, block := range blocks {
+		for _, key := range append([]string{option.ConnectionKey}, addressKeys...) {
+			if f := block.Lookup(key); f != nil {
+				out = append(out, f.Value)
+			}
+		}
+	}
+	return out
+}

@@ -1,0 +1,22 @@
+package plan
+
+import "testing"
+
+func TestQueriesThatReadTheClock(t *testing.T) {
+	for query, want := range map[string]bool{
+		"where day = CURRENT_DATE - 1":          true,
+		"where at > now () - interval 1 day":    true,
+		"where day = date('now', '-1 day')":     true,
+		"where at > trunc(sysdate)":             true,
+		"where at > unix_timestamp() - 60":      true,
+		`{"range":{"at":{"gte":"now-1d/d"}}}`:   true,
+		`{"$expr":{"$gt":["$at","$$NOW"]}}`:     true,
+		"select age, today, date(at) from snow": false,
+		"where unix_timestamp(at) > 5":          false,
+		"select current_date_id from t":         false,
+	} {
+		if got := readsClock.MatchString(query); got != want {
+			t.Errorf("%s: got %v", query, got)
+		}
+	}
+}
