@@ -7,6 +7,7 @@ import (
 
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/job"
+	"seikan/engine/manage/savedjob"
 	"seikan/engine/manage/submit"
 )
 
@@ -23,7 +24,7 @@ func reviewRestore(ctx context.Context, b jobStore, req runRequest, file *job.Fi
 	}
 	var changes []string
 	if file != nil {
-		if changes, err = diffJobs(h.Job.Text, string(conf.JSON(submit.Redact(file.Plain())))); err != nil {
+		if changes, err = diffJobs(savedjob.WithoutTemplates(h.Job.Text), string(conf.JSON(submit.Redact(file.Plain())))); err != nil {
 			return nil, err
 		}
 	}

@@ -57,6 +57,12 @@ func TestARepairRefusesAnOutdatedRun(t *testing.T) {
 	h.output(0, repair...)
 	h.expect("out.db", dailyNotes, "a,x")
 
+	const forget = `UPDATE job SET text = json_remove(text, '$.variable_templates')
+		WHERE name LIKE '%2999%' RETURNING name`
+	h.expect("local/local.db", forget, "daily [2999-01-02]") // as 0.3.0 stored it
+	h.output(0, "verify", "daily [2999-01-02]", "--repair", "--yes")
+	h.expect("out.db", dailyNotes, "a,b")
+
 	h.file("job.conf", fmt.Sprintf(dailyJob, name, where, "Mask { columns { note = hash } }"))
 	h.output(0, "run", "job.conf", "-i", "run_date=2999-01-02")
 	h.query("out.db", "UPDATE t SET note = 'masked'; SELECT 1")

@@ -16,8 +16,10 @@ import (
 	"seikan/appliance/history"
 	"seikan/db/local"
 	"seikan/db/state"
+	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/job"
 	"seikan/engine/manage/exclusive"
+	"seikan/engine/manage/savedjob"
 	"seikan/engine/manage/submit"
 	"seikan/engine/manage/verify"
 	"seikan/engine/plan"
@@ -257,9 +259,15 @@ func (l *State) SubmitIf(
 	return run, p, release, err
 }
 
+// redactKeepingTemplates is redact for a new record, from which a repair must know the options that had variables.
+func redactKeepingTemplates(root *conf.Node) (*conf.Node, error) {
+	redacted := job.File{Root: submit.Redact(root)}
+	return redacted.Plain(), nil
+}
+
 // record stores the job with its secrets masked. A restore reads them from the job file again.
 func (l *State) record(ctx context.Context, j *submit.Job) (state.Job, error) {
-	next, err := j.Row(fmt.Sprintf("local:%d", os.Getpid()), redact)
+	next, err := j.Row(fmt.Sprintf("local:%d", os.Getpid()), redactKeepingTemplates)
 	if err != nil {
 		return state.Job{}, err
 	}
@@ -281,5 +289,8 @@ func (l *State) record(ctx context.Context, j *submit.Job) (state.Job, error) {
 		return state.Job{}, err
 	}
 	next.Repeats = r.Warning()
+	if savedjob.WithoutTemplates(next.Text) == h.Job.Text { // the checkpoints of an earlier release must still recognize their file
+		next.Text = h.Job.Text
+	}
 	return l.noted(ctx, j.Request)(l.Jobs.Restart(ctx, next, state.RandomID()))
 }

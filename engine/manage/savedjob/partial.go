@@ -19,6 +19,9 @@ func (r Retry) isPartial(ctx context.Context, of Compared) (bool, error) {
 		if selected, err := isSelectedByParameters(ctx, r.Jobs, of.JobID); selected || err != nil {
 			return selected, err
 		}
+		if unplaced, err := hasUnplacedVariables(ctx, r.Jobs, of.JobID); unplaced || err != nil {
+			return unplaced, err
+		}
 	}
 	switch {
 	case r.Plan.Env.Mirror && r.Plan.Env.Streaming: // its targets have no rows of other runs
@@ -120,4 +123,27 @@ func hadParameters(ctx context.Context, jobs *state.Jobs, jobID string) (bool, e
 		var detail state.AuditDetail
 		return e.Kind == state.AuditKind && json.Unmarshal([]byte(e.Detail), &detail) == nil && detail.Parameters != ""
 	}), err
+}
+
+// WithoutTemplates returns the text of a local run as releases before 0.4.0 stored it, which does not say where variables were used.
+func WithoutTemplates(text string) string {
+	root, err := conf.ParseJSON("job.json", []byte(text))
+	if err != nil {
+		return text
+	}
+	return string(conf.JSON(submit.Redact(root)))
+}
+
+// hasUnplacedVariables reports whether a local run was given variables, and its text does not say where they were used.
+func hasUnplacedVariables(ctx context.Context, jobs *state.Jobs, jobID string) (bool, error) {
+	command, found, err := jobs.Command(ctx, jobID)
+	if err != nil || !found {
+		return false, err
+	}
+	var variables map[string]string
+	if err := json.Unmarshal([]byte(command.Detail), &variables); err != nil || len(variables) == 0 {
+		return false, err
+	}
+	run, err := jobs.Job(ctx, jobID)
+	return WithoutTemplates(run.Text) == run.Text, err
 }

@@ -114,7 +114,7 @@ func (r Retry) laterVersion(ctx context.Context, jobID string) (later *state.Job
 		later, err = r.savedSince(ctx, s, run)
 		return later, true, err
 	}
-	if keyring.Identity(newest.Text) == keyring.Identity(run.Text) {
+	if keyring.Identity(newest.Text) == keyring.Identity(run.Text) || WithoutTemplates(newest.Text) == run.Text {
 		return nil, false, nil
 	}
 	return &newest, false, nil
