@@ -35,9 +35,6 @@ var (
 	amountName = lazyregexp.New(`(?i)^(currency(_?code)?|sub_?total|tax|discount|shipping)$`)
 	// pagingName matches the objects that describe a page. In others, a total is more likely an amount.
 	pagingName = lazyregexp.New(`(?i)^_?((response_?)?meta(_?data)?|pagination|paging|page(_?info)?|info|links)$`)
-	// selective matches a JSONPath that may not select one row for each that a total counts: it has a filter, an index, a
-	// slice, a deep scan or a list within a list.
-	selective = lazyregexp.New(`\[\s*[-?:\d]|\.\.|\*.*\*`)
 )
 
 // announcementDepth is how many levels of objects are searched. GraphQL nests its pageInfo deeply.
@@ -150,16 +147,13 @@ var linkStart = lazyregexp.New(`^(https?://|/.*\?|\?)`)
 // isLink tells a URL from a cursor, which may begin with a slash if it is Base64.
 func isLink(next string) bool { return linkStart.MatchString(next) }
 
-// takesWholeList reports whether the rows are all elements of a list, so that a total can refer to them.
+// takesWholeList reports whether the rows before any filter are all elements of a list, so that a total can refer to them.
 func (e extractor) takesWholeList(body []byte, rows int) bool {
-	path := e.content
-	if e.fields != nil {
-		path = e.fields[0].elements
-	}
+	path := cmp.Or(e.unfiltered(), e.list())
 	switch {
 	case path == nil:
 		return e.json && bytes.HasPrefix(bytes.TrimSpace(body), []byte("["))
-	case selective.MatchString(path.String()):
+	case path.Selective():
 		return false
 	case rows != 1:
 		return true

@@ -12,7 +12,7 @@ import (
 type facts struct {
 	announcement
 	page string // that was requested
-	rows int
+	rows int    // before the job's filter
 	// failure is what the response reports as an error, or "".
 	failure string
 	// follows is the cursor or URL where the job's paging expects it. found is a URL of the same origin elsewhere in the body.
@@ -83,8 +83,8 @@ func (p paging) decide(before tally, f facts) (d decision, err error) {
 		return decision{tally: before, skip: true}, nil
 	case f.failure != "":
 		return d, fmt.Errorf("the response reports an error: %s; if that is no error, set success_field", f.failure)
-	case f.unusable != nil && before.Extended: // the announcement was wrong
-		return decision{tally: before, skip: true, findings: p.reconcile(before, facts{})}, nil
+	case f.unusable != nil && before.Extended && p.numbered(): // the announcement may have been wrong
+		return decision{tally: before, skip: true, findings: p.reconcile(before, f)}, nil
 	case f.unusable != nil:
 		return d, f.unusable
 	}

@@ -54,9 +54,9 @@ func decisions(t *testing.T, s *source, token []byte, responses ...string) strin
 			n, _ := strconv.Atoi(list[1:])
 			return "[" + strings.TrimSuffix(strings.Repeat("{},", n), ",") + "]"
 		}))
-		rows, err := s.extractor.rows(response.Body)
-		f := facts{page: cmp.Or(at.Page, s.paging.first), failure: string(s.failure(response, len(rows)))}
-		err = cmp.Or(err, s.observe(&f, response, rows, &at))
+		p, err := s.extractor.page(response.Body, at.Page == "")
+		f := facts{page: cmp.Or(at.Page, s.paging.first), failure: string(s.failure(response, len(p.sent)))}
+		err = cmp.Or(err, s.observe(&f, response, p, &at))
 		d, failed := s.paging.decide(*at.Tally, f)
 		if err = cmp.Or(err, failed); err != nil {
 			return strings.Join(append(out, "fails: "+err.Error()), " ")
@@ -117,6 +117,13 @@ func TestDecisions(t *testing.T) {
 		{"the total of a single row", data, `{"d":{"total":30}}`, "end"},
 		{"the response is the row", "", `X-Total-Count: 9|{"total":30,"success":false}`, "end"},
 		{"a filter", `content_field = "$.d[?(@.a)]"`, `{"total":3,"d":[{"a":1},{"a":2},{}]}`, "end"},
+		{"a filter and a total", `content_field = "$.d[?(@.a)]"`, `{"total":3,"d":#2}`, "end certain.*"},
+		{"a filter and a link", `content_field = "$.d[?(@.a)]", pageing { page_type = Link }`, `{"next":"?p=2","d":#1}`, `/v1\?p=2`},
+		{"a filter of fields", `json_field { id = "$.d[?(@.a)].id" }, pageing {}`, `{"d":#2}; {"d":#0}`, "2 end"},
+		{"a filter that finds the list", `content_field = "$.d[?(@.e)].e[*]", pageing { page_type = Offset }`,
+			`{"d":[{"e":#3},{}]}; {"d":[{"e":#0},{}]}`, "3 end"},
+		{"null after the last page", numbers, `{"d":#2}; {"d":null}`, "2 end possible: .*null.*"},
+		{"null before the total", numbers, `{"total":5,"d":#2}; {"d":null}`, "2 end certain.*"},
 		{"lists in a list", `content_field = "$.d[*].e[*]"`, `{"total":3,"d":[{"e":#2},{"e":#0},{"e":#0}]}`, "end"},
 		{"a number of pages", data + "pageing { total_page_size = 2 }", `{"has_more":false,"d":#0}; {"has_more":true,"d":#1}`, "2 end certain.*"},
 		{"a later first page", data + "pageing { start_page_number = 3, batch_size = 2 }", `{"total":5,"d":#1}`, "end certain.*"},

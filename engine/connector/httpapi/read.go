@@ -71,11 +71,11 @@ func (s *source) awaitPoll(ctx context.Context) error {
 func (s *source) poll(ctx context.Context, at *position, out *scan.Output, first bool) error {
 	seen := earlierPages{numbers: map[[sha256.Size]byte]int{}}
 	for n := 1; ; n++ {
-		rows, f, err := s.fetch(ctx, at)
+		p, f, err := s.fetch(ctx, at)
 		if err != nil {
 			return fmt.Errorf("page %d: %w", n, err)
 		}
-		seen.compare(&f, rows, n)
+		seen.compare(&f, p.sent, n)
 		d, err := s.paging.decide(*at.Tally, f)
 		if err != nil {
 			return retry.Permanent(fmt.Errorf("page %d: %w", n, err))
@@ -84,7 +84,7 @@ func (s *source) poll(ctx context.Context, at *position, out *scan.Output, first
 			return err
 		}
 		if d.skip {
-			rows = nil
+			p.rows = nil
 		}
 		at.Page, at.Tally = d.next, &d.tally
 		if at.Page == "" {
@@ -94,7 +94,7 @@ func (s *source) poll(ctx context.Context, at *position, out *scan.Output, first
 		if s.paging.kind == byLink && at.Page != "" { // a link may contain a secret, which must not be stored
 			token = nil
 		}
-		if err := out.Emit(s.items(rows, n), token); err != nil || at.Page == "" {
+		if err := out.Emit(s.items(p.rows, n), token); err != nil || at.Page == "" {
 			return err
 		}
 		if !d.pause {
@@ -161,7 +161,7 @@ func (s *source) request(page, since string) endpoint.Request {
 var noSuchPage = []int{http.StatusBadRequest, http.StatusNotFound, http.StatusRequestedRangeNotSatisfiable, http.StatusUnprocessableEntity}
 
 // fetch requests the page of a position, and returns its rows and facts. It records the greatest incremental value in at.
-func (s *source) fetch(ctx context.Context, at *position) (rows [][]byte, f facts, err error) {
+func (s *source) fetch(ctx context.Context, at *position) (p page, f facts, err error) {
 	f.page = cmp.Or(at.Page, s.paging.first)
 	request := s.request(f.page, at.Since)
 	var response endpoint.Response
@@ -171,33 +171,30 @@ func (s *source) fetch(ctx context.Context, at *position) (rows [][]byte, f fact
 	})
 	if slices.Contains(noSuchPage, endpoint.Status(err)) && s.paging.numbered() {
 		f.unusable = err
-		return nil, f, nil
+		return page{}, f, nil
 	}
 	if err != nil {
-		return nil, f, err
+		return page{}, f, err
 	}
 	if response.Body, err = utf8Body(response, s.encoding); err != nil {
-		return nil, f, retry.Permanent(err)
+		return page{}, f, retry.Permanent(err)
 	}
-	rows, err = s.extractor.rows(response.Body)
-	if at.Tally.complete() && len(rows) == 1 && string(rows[0]) == "null" { // in place of an empty list
-		rows = nil
-	}
-	if failure := s.failure(response, len(rows)); failure != nil {
-		f.rows = len(rows)
+	p, err = s.extractor.page(response.Body, at.Page == "")
+	if failure := s.failure(response, len(p.sent)); failure != nil {
+		f.rows = len(p.sent)
 		f.failure = fmt.Sprintf("%.300s", s.mask(request, failure))
 		if err != nil {
 			f.failure += " (" + err.Error() + ")"
 		}
-		return nil, f, nil
+		return page{}, f, nil
 	}
 	if err == nil {
-		err = s.observe(&f, response, rows, at)
+		err = s.observe(&f, response, p, at)
 	}
 	if err != nil {
-		return nil, f, retry.Permanent(err)
+		return page{}, f, retry.Permanent(err)
 	}
-	return rows, f, nil
+	return p, f, nil
 }
 
 // failure returns what a response with a status 2xx says about an error, or nil.
@@ -209,18 +206,18 @@ func (s *source) failure(response endpoint.Response, rows int) []byte {
 }
 
 // observe fills in the facts of a response that reports no error.
-func (s *source) observe(f *facts, response endpoint.Response, rows [][]byte, at *position) (err error) {
+func (s *source) observe(f *facts, response endpoint.Response, p page, at *position) (err error) {
 	e := s.extractor
 	if e.json && !e.lines && response.Status != http.StatusNoContent && len(bytes.TrimSpace(response.Body)) == 0 {
 		return errors.New("the response is empty; expected JSON")
 	}
-	if !e.json && (s.paging.kind != "" || s.growing != nil) { // a text is one row, but the API counts its elements
+	if !e.json && !p.null && (s.paging.kind != "" || s.growing != nil) { // a text is one row, but the API counts its elements
 		if elements, err := (extractor{json: true, lines: e.lines}).rows(response.Body); err == nil {
-			rows = elements
+			p.rows, p.sent = elements, elements
 		}
 	}
-	for i := 0; s.growing != nil && i < len(rows); i++ {
-		value, err := findText(s.growing, rows[i])
+	for i := 0; s.growing != nil && i < len(p.rows); i++ {
+		value, err := findText(s.growing, p.rows[i])
 		if err != nil || value == "" {
 			return fmt.Errorf("row %d has no value for the incremental field %s", i+1, s.growing)
 		}
@@ -228,8 +225,8 @@ func (s *source) observe(f *facts, response endpoint.Response, rows [][]byte, at
 			at.Greatest = value
 		}
 	}
-	f.rows = len(rows)
-	f.null = e.nullMember(response.Body)
+	f.rows = len(p.sent)
+	f.null = p.null || e.nullMember(response.Body)
 	f.announcement, err = s.fields.correct(e.announced(response, f.rows), response, at.Page == "" && f.rows > 0)
 	if err != nil {
 		return err

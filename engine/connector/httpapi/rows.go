@@ -103,6 +103,54 @@ func (e extractor) rows(body []byte) (rows [][]byte, err error) {
 	return rows, nil
 }
 
+// list returns the path that selects a value for each row, or nil for the document.
+func (e extractor) list() *jsonpath.Path {
+	if e.fields != nil {
+		return e.fields[0].elements
+	}
+	return e.content
+}
+
+// unfiltered returns list without its filter, or nil if it has none.
+func (e extractor) unfiltered() *jsonpath.Path {
+	if e.list() == nil {
+		return nil
+	}
+	return e.list().Unfiltered()
+}
+
+// page is the content of a response.
+type page struct {
+	rows [][]byte // that the job reads
+	sent [][]byte // the rows before the job's filter, by which the API counts
+	null bool     // there is null in place of the list
+}
+
+// page returns the content of a response. Null stands for an empty list only after the first page, so that an API that
+// is failing does not empty a target.
+func (e extractor) page(body []byte, first bool) (p page, err error) {
+	if p.rows, err = e.rows(body); err != nil {
+		return p, err
+	}
+	if !first && len(p.rows) == 1 && e.isNull(body) {
+		return page{null: true}, nil
+	}
+	p.sent = p.rows
+	if all := e.unfiltered(); all != nil {
+		p.sent, err = extractor{json: true, lines: e.lines, content: all}.rows(body)
+	}
+	return p, err
+}
+
+// isNull reports whether the content of a response is null, as opposed to a list with a null.
+func (e extractor) isNull(body []byte) bool {
+	if e.content == nil {
+		return string(bytes.TrimSpace(body)) == "null"
+	}
+	value, err := e.content.Find(body)
+	return err == nil && string(value) == "null"
+}
+
 func (e extractor) jsonRows(document []byte) (rows [][]byte, err error) {
 	if end, err := textvalue.ScanJSON(document, 0); err != nil {
 		return nil, fmt.Errorf("the response is not valid JSON at byte %d: %w", end, err)

@@ -3,6 +3,7 @@ package jsonpath
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -20,14 +21,46 @@ type Path struct {
 // String returns the path as written.
 func (p *Path) String() string { return p.text }
 
+// Unfiltered returns the path of the values among which the final filters choose, or nil if there are none. A filter
+// is not final if a list within its matches follows. The result has the text of p.
+func (p *Path) Unfiltered() *Path {
+	first := -1
+	for i, s := range slices.Backward(p.steps) {
+		if s.filter != nil {
+			first = i
+		} else if !definite(p.steps[i : i+1]) {
+			break
+		}
+	}
+	if first < 0 || (first > 0 && p.steps[first-1].descend) {
+		return nil
+	}
+	return &Path{text: p.text, steps: append(p.steps[:first:first], step{candidates: true})}
+}
+
+// Selective reports whether the path may not select one value for each element of a list: it has a filter, an index, a
+// slice, a deep scan or a list within a list.
+func (p *Path) Selective() bool {
+	lists := 0
+	for _, s := range p.steps {
+		if s.wildcard || s.candidates {
+			lists++
+		} else if s.names == nil {
+			return true
+		}
+	}
+	return lists > 1
+}
+
 // step selects parts of a value. Exactly one of its fields is set.
 type step struct {
-	names    []string // members of an object
-	indexes  []int    // elements of an array; negative indexes count from the end
-	slice    *slice
-	filter   *jp.Filter
-	wildcard bool // all members or elements
-	descend  bool // the value itself and all its descendants
+	names      []string // members of an object
+	indexes    []int    // elements of an array; negative indexes count from the end
+	slice      *slice
+	filter     *jp.Filter
+	candidates bool // the values that a filter would test
+	wildcard   bool // all members or elements
+	descend    bool // the value itself and all its descendants
 }
 
 type slice struct{ from, to *int }

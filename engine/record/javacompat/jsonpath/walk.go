@@ -117,7 +117,9 @@ func (w *walker) spread(v []byte, s step, rest []step) (err error) {
 	switch {
 	case s.descend:
 		return w.descend(v, rest)
-	case s.wildcard:
+	case s.candidates && v[0] == '{':
+		next(v)
+	case s.wildcard, s.candidates:
 		children(v, next)
 	case s.filter != nil && v[0] == '{':
 		if s.filter.Match(decode(v)) {
