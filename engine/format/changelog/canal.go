@@ -34,7 +34,7 @@ func (Canal) Reading(_ context.Context, job plugin.Job, opts *option.Values, dec
 func (Canal) Writing(_ context.Context, _ plugin.Job, opts *option.Values, schema *record.Schema, _ string, part plugin.MessagePart) (plugin.MessageWriting, error) {
 	e := dataEnvelope(schema, "es", textvalue.AppendInt)
 	if opts.Bool(MergeUpdate.Key) { // Canal's consumers expect lists of rows; the default is the single object that SeaTunnel writes
-		for _, parts := range [][]string{e.insert[:], e.remove[:], e.update[:]} {
+		for _, parts := range [][]string{e.insert[:], e.remove[:], e.update[:], e.onlyNew[:]} {
 			for i := 1; i < len(parts); i++ {
 				parts[i-1], parts[i] = parts[i-1]+"[", "]"+parts[i]
 			}
@@ -49,9 +49,10 @@ func dataEnvelope(schema *record.Schema, time string, appendTime func(dst []byte
 		return `,"type":"` + kind + `","database":` + quoted(schema.Path.Database) + `,"table":` + quoted(schema.Path.Table) + `,"` + time + `":`
 	}
 	return envelope{
-		insert: [2]string{`{"data":`, end("INSERT")},
-		remove: [2]string{`{"data":`, end("DELETE")},
-		update: [3]string{`{"data":`, `,"old":`, end("UPDATE")},
-		time:   appendTime,
+		insert:  [2]string{`{"data":`, end("INSERT")},
+		remove:  [2]string{`{"data":`, end("DELETE")},
+		update:  [3]string{`{"data":`, `,"old":`, end("UPDATE")},
+		onlyNew: [2]string{`{"data":`, `,"old":null` + end("UPDATE")},
+		time:    appendTime,
 	}
 }

@@ -61,6 +61,7 @@ func (Debezium) Writing(_ context.Context, _ plugin.Job, opts *option.Values, sc
 		insert:   [2]string{`{"before":null,"after":`, end("c")},
 		remove:   [2]string{`{"before":`, `,"after":null` + end("d")},
 		update:   [3]string{`{"before":`, `,"after":`, end("u")},
+		onlyNew:  [2]string{`{"before":null,"after":`, end("u")},
 		oldFirst: true,
 		time:     textvalue.AppendInt,
 	})

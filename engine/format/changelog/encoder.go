@@ -20,6 +20,7 @@ import (
 type envelope struct {
 	insert, remove [2]string
 	update         [3]string // around the two rows of an update
+	onlyNew        [2]string // around the row of an update whose old row is unknown
 	oldFirst       bool      // the old row comes first in update
 	time           func(dst []byte, ms int64) []byte
 }
@@ -77,10 +78,7 @@ func (w *writing) Encode(_ context.Context, b *record.Batch, messages []plugin.M
 			text = row(append(text, e.update[1]...), second)
 			text = append(e.time(append(text, e.update[2]...), at(i)), '}')
 		default:
-			around := &e.insert
-			if kind == record.UpdateBefore || kind == record.Delete {
-				around = &e.remove
-			}
+			around := w.around(b, i)
 			text = row(append(text, around[0]...), i)
 			text = append(e.time(append(text, around[1]...), at(i)), '}')
 		}
@@ -94,6 +92,19 @@ func (w *writing) Encode(_ context.Context, b *record.Batch, messages []plugin.M
 		from = end
 	}
 	return nil, nil
+}
+
+// around returns the envelope of a row that is a message by itself.
+func (w *writing) around(b *record.Batch, i int) *[2]string {
+	kind := b.Kind(i)
+	oldRowRemoved := i > 0 && b.Kind(i-1) == record.UpdateBefore
+	switch {
+	case kind == record.UpdateBefore, kind == record.Delete:
+		return &w.envelope.remove
+	case w.merge && kind == record.UpdateAfter && !oldRowRemoved:
+		return &w.envelope.onlyNew
+	}
+	return &w.envelope.insert
 }
 
 // merges reports whether row i and the next one are an update that has not changed the key.

@@ -74,3 +74,18 @@ func TestWrittenChangesAreReadBack(t *testing.T) {
 		b.Release()
 	}
 }
+
+func TestAnUpdateWithoutItsOldRowStaysAnUpdate(t *testing.T) {
+	t.Parallel()
+	schema := formattest.Schema(t, "id int")
+	b := formattest.Batch(t, schema, "1", "2", "2", "3")
+	defer b.Release()
+	b.Kinds = []record.RowKind{record.UpdateAfter, record.UpdateBefore, record.UpdateAfter, record.UpdateAfter}
+	for _, f := range []plugin.MessageFormat{Debezium{}, Canal{}, Maxwell{}, OGG{}} {
+		written := func(options string) []string {
+			return decode(t, decoderOf(t, f, "", schema), schema, encode(t, f, options, b)...)
+		}
+		check(t, written("merge_update_event = true"), `0 +U {"id":1}`, `1 -U {"id":2}`, `1 +U {"id":2}`, `2 +U {"id":3}`)
+		check(t, written(""), `0 +I {"id":1}`, `1 -D {"id":2}`, `2 +I {"id":2}`, `3 +I {"id":3}`)
+	}
+}
