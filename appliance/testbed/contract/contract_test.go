@@ -60,7 +60,7 @@ func TestFilesKeepTheContract(t *testing.T) {
 		c := fileCase("LocalFile {", dir, dir)
 		c.Sink = strings.Replace(c.Sink, "= json", "= parquet", 1)
 		c.Target = InParquet(session, dir)
-		Run(t, c, seeds.Plus([]string{"meaning"}, "limits")...)
+		Run(t, c, seeds.Plus([]string{"meaning"}, "limits", "source meaning")...)
 	})
 	for name, part := range map[string]string{"SftpFile": "SFTP", "FtpFile": "FTP"} {
 		t.Run(name, func(t *testing.T) {
@@ -129,6 +129,18 @@ func TestFilesKeepTheContract(t *testing.T) {
 		}
 		Run(t, c, storageChecks...)
 	})
+}
+
+func TestFileFormatsAreReadWithTheirMeaning(t *testing.T) {
+	t.Parallel()
+	seeds.Variation(t)
+	for format, options := range map[string]string{"avro": "", "orc": "", "csv": "@SCHEMA@", "text": "@SCHEMA@",
+		"excel": "skip_header_row_number = 1, @SCHEMA@", "xml": "xml_row_tag = RECORD, xml_use_attr_format = false, @SCHEMA@"} {
+		t.Run(format, func(t *testing.T) {
+			block := `LocalFile { path = "@TABLE@", file_format_type = ` + format + "\n"
+			Run(t, Case{Sink: block + "tmp_path = tmp", Source: block + options}, "source meaning")
+		})
+	}
 }
 
 func TestASinkWithTypesCannotOmitTheirCheck(t *testing.T) {

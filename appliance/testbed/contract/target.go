@@ -25,6 +25,10 @@ type Target struct {
 	Ask       func(table, question string) (string, error)
 	// Options are those that the sink needs to accept all the values.
 	Options string
+	// Schemaless indicates that the source needs the schema option to know the types.
+	Schemaless bool
+	// Zoneless indicates that the type for instants is one for local times, so the source returns those of UTC.
+	Zoneless bool
 	// Ranged indicates that a column created for an INT holds no BIGINT, and Scaled that one for a decimal keeps only its scale.
 	Ranged, Scaled bool
 }

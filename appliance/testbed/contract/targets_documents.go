@@ -137,7 +137,7 @@ func InJSON(rows func(table string) (string, error)) *Target {
 		}
 		return lines, cmp.Or(err, invalid)
 	}
-	return &Target{Rows: rows, Types: types,
+	return &Target{Schemaless: true, Rows: rows, Types: types,
 		Native: map[string]string{"m_decimal": "number", "m_int64": "number", "m_date": "string", "m_local": "string",
 			"m_micro": "string", "m_instant": "instant", "m_uuid": "string", "m_json": "object", "m_array": "array"}}
 }

@@ -43,7 +43,7 @@ func TestHive(t *testing.T) {
 			_, err := eval(fmt.Sprintf(`create(%q, "id bigint, name varchar(2)")`, table))
 			return err
 		}}
-	c.Target = &contract.Target{Rows: c.Rows, Ranged: true, Scaled: true,
+	c.Target = &contract.Target{Rows: c.Rows, Ranged: true, Scaled: true, Zoneless: true,
 		Types: func(table string) (string, error) {
 			return eval(fmt.Sprintf(`"\n".join(c.name + " " + c.type for c in table(%q).sd.cols)`, table))
 		},

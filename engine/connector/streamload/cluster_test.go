@@ -189,7 +189,7 @@ func (c cluster) contract(t *testing.T) {
 			"m_micro": "datetime.*", "m_uuid": "string|text|varchar.*", "m_json": "json", "m_array": "array<bigint.*>"}}
 	checks := []string{"types", "changes", "wrong password", "cut connection", "faithful copy", "keys", "failed replace", "meaning"}
 	if *ownServer != "" || seeds.ReleaseCheck() {
-		checks = append(checks, "many tables", "save modes", "kill", "limits")
+		checks = append(checks, "many tables", "save modes", "kill", "limits", "source meaning")
 	}
 	contract.Run(t, k, append(checks, "mirror", "change stream")...)
 	k.Sink = viaHTTP + ", sink.enable-2pc = true"
