@@ -152,6 +152,15 @@ func (j Job) Upgraded(to string) bool {
 	return j.OldestRelease == "" || !release.Before(j.OldestRelease, to)
 }
 
+// InstantZone returns the record.Meaning.Zone for instants that a source has always shown as the local times of UTC. It
+// is nil while the cluster has nodes that would write them as local times.
+func (j Job) InstantZone() *time.Location {
+	if !j.Upgraded("0.4.0") {
+		return nil
+	}
+	return record.PlainUTC
+}
+
 // UploadPrefix begins the paths of Job.ReadUpload.
 const UploadPrefix = "upload:"
 

@@ -35,6 +35,18 @@ type Meaning struct {
 	Numeral *Numeral `json:",omitempty"`
 }
 
+// PlainUTC is the Zone of instants that releases before 0.4.0 delivered without one, such as those of Avro messages. It
+// converts like UTC, but the texts that are made of its times have no offset, because stored keys and hashes have none.
+var PlainUTC = time.FixedZone("UTC", 0)
+
+// TextZone returns the Zone by which local times are spelled as instants, or nil if they are spelled as they are.
+func (m Meaning) TextZone() *time.Location {
+	if m.Zone == PlainUTC {
+		return nil
+	}
+	return m.Zone
+}
+
 // Content says what the texts of a column are. The zero value stands for any text.
 type Content string
 
@@ -94,6 +106,8 @@ func (m Meaning) Common(o Meaning) Meaning {
 	m.Objects = m.Objects && o.Objects
 	if !sameZone(m.Zone, o.Zone) {
 		m.Zone = nil
+	} else if o.Zone == PlainUTC {
+		m.Zone = PlainUTC
 	}
 	if !sameZone(m.LocalZone, o.LocalZone) {
 		m.LocalZone = nil

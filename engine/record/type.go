@@ -166,3 +166,13 @@ func sameType(a, b *Type) bool {
 	}
 	return a.Equal(*b)
 }
+
+// Contains reports whether t or one of its parts has a kind.
+func (t Type) Contains(k Kind) bool {
+	for _, f := range t.Fields {
+		if f.Type.Contains(k) {
+			return true
+		}
+	}
+	return t.Kind == k || (t.Elem != nil && t.Elem.Contains(k)) || (t.Key != nil && t.Key.Contains(k))
+}

@@ -102,6 +102,7 @@ func TestElasticsearch(t *testing.T) {
 			t.Run("existing encodings", s.existingEncodings)
 			t.Run("digits", s.digits)
 			t.Run("date formats", s.dateFormats)
+			t.Run("instants", s.instants)
 			t.Run("copies", s.copies)
 			t.Run("coerced values", s.coercedValues)
 			t.Run("chosen types", s.chosenTypes)
@@ -208,4 +209,15 @@ func (s server) existingIndexes(t *testing.T) {
 	_, err := s.call("POST", "/rolled/_rollover", "")
 	sh.Must(err)
 	sh.Fails("the alias has several indexes", change("-D 1 a"))
+}
+
+func (s server) instants(t *testing.T) {
+	sh := contract.NewShell(t)
+	source := s.block("index = moments")
+	sh.Must(sh.ReadsInstants(source, func(id int, instant string) error {
+		return s.put(fmt.Sprint("/moments/_doc/", id), fmt.Sprintf(`{"id":%d,"m_instant":%q}`, id, instant))
+	}))
+	job := sh.Job("", source, s.block("index = moments_copy, primary_keys = [id]"))
+	sh.Must(cmp.Or(sh.Run("run", job), sh.Run("verify", job)))
+	sh.Must(sh.ReadsInstants(s.block("index = moments_copy"), func(int, string) error { return nil }))
 }

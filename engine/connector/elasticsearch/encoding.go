@@ -93,6 +93,9 @@ func (m mapping) successor() encoding {
 // mapping returns the mapping of the sink's table. It lacks the JSON fields, whose first values decide their types.
 func (t *target) mapping(system string, e encoding) (mapping, error) {
 	m := mapping{Properties: map[string]field{}, Meta: meta{Copy: e.whole && t.origin != nil}}
+	if m.Meta.Copy {
+		m.Meta.Instants = []string{}
+	}
 	if e.native {
 		m.Meta.Types = nativeTypes
 		m.Meta.Contents = map[string]record.Content{}
@@ -102,6 +105,9 @@ func (t *target) mapping(system string, e encoding) (mapping, error) {
 			continue
 		}
 		m.Meta.Columns = append(m.Meta.Columns, [2]string{c.Name, c.Type.Text()})
+		if c.Zone == record.PlainUTC {
+			m.Meta.Instants = append(m.Meta.Instants, c.Name)
+		}
 		if e.native && (c.Content == record.UUID || c.Content == record.ObjectID) {
 			m.Meta.Contents[c.Name] = c.Content
 		}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/apache/arrow-go/v18/arrow"
@@ -33,7 +34,7 @@ func (m mapping) keptForm(c record.Column, inID bool) record.Column {
 	hasInstants := kind == record.TimestampTZ && m.Meta.Types == nativeTypes
 	hasLocalTimes := kind == record.Timestamp || !recorded && inID
 	switch {
-	case c.Type.Kind == record.Timestamp && c.Zone != nil && hasInstants:
+	case c.Type.Kind == record.Timestamp && c.TextZone() != nil && hasInstants:
 		c.Type.Kind = record.TimestampTZ
 		c.Zone, c.LocalZone = nil, c.Zone
 	case c.Type.Kind == record.TimestampTZ && c.LocalZone != nil && hasLocalTimes:
@@ -98,4 +99,49 @@ func (s *sink) KeptZones(ctx context.Context) (map[string]*time.Location, error)
 		}
 	}
 	return zones, nil
+}
+
+// showsInstants reports whether the timestamps that the source reads into a column are instants. A date is one, unless
+// the sink has made its field for local times.
+func (m mapping) showsInstants(c record.Field) bool {
+	f, _ := field{Properties: m.Properties}.find(c.Name)
+	if !f.hasDatesFor(c.Type) {
+		return false
+	}
+	if m.Meta.Copy && m.Meta.Instants == nil { // release 0.3.0 has copied the dates of another index
+		return true
+	}
+	return !slices.ContainsFunc(m.Meta.Columns, func(recorded [2]string) bool {
+		if !strings.HasPrefix(c.Name+".", recorded[0]+".") || slices.Contains(m.Meta.Instants, recorded[0]) {
+			return false
+		}
+		t, err := record.ParseType(recorded[1])
+		return err == nil && (t.Contains(record.Timestamp) || t.Kind == record.Date)
+	})
+}
+
+// hasDatesFor reports whether all timestamps within a type are read from dates.
+func (f field) hasDatesFor(t record.Type) bool {
+	switch t.Kind {
+	case record.Array:
+		return f.hasDatesFor(*t.Elem)
+	case record.Row:
+		return !slices.ContainsFunc(t.Fields, func(member record.Field) bool { return !f.Properties[member.Name].hasDatesFor(member.Type) })
+	}
+	return f.isDate() || !t.Contains(record.Timestamp)
+}
+
+// showsInstants reports whether a column has timestamps that are instants in all indexes with its field.
+func (t *table) showsInstants(c record.Field) bool {
+	found := false
+	for _, m := range t.indexes {
+		if _, mapped := (field{Properties: m.Properties}).find(c.Name); !mapped {
+			continue
+		}
+		if !m.showsInstants(c) {
+			return false
+		}
+		found = true
+	}
+	return found && c.Type.Contains(record.Timestamp)
 }

@@ -1,6 +1,7 @@
 package elasticsearch
 
 import (
+	"encoding/json"
 	"strings"
 	"testing"
 	"time"
@@ -34,5 +35,34 @@ func TestAnIndexKeepsInstantsOrLocalTimes(t *testing.T) {
 				t.Errorf("%s: %s is written as %v", name, row, texts)
 			}
 		}
+	}
+}
+
+func TestDatesAreInstantsUnlessTheSinkWroteLocalTimes(t *testing.T) {
+	const dates, local = `"properties":{"at":{"type":"date"}}`, `,"_meta":{"seikan_columns":[["at","timestamp"]]`
+	for text, want := range map[string]bool{
+		dates:                                    true,
+		`"properties":{"at":{"type":"keyword"}}`: false,
+		dates + local + `}`:                      false,
+		dates + local + `,"seikan_instants":["at"]}`:                true,
+		dates + local + `,"seikan_copy":true}`:                      true, // as release 0.3.0 has stored it
+		dates + local + `,"seikan_copy":true,"seikan_instants":[]}`: false,
+	} {
+		var m mapping
+		if err := json.Unmarshal([]byte("{"+text+"}"), &m); err != nil {
+			t.Fatal(err)
+		}
+		indexes := table{indexes: map[string]mapping{"a": m, "empty": {}}}
+		if got := indexes.showsInstants(record.Field{Name: "at", Type: record.ArrayOf(record.Of(record.Timestamp))}); got != want {
+			t.Errorf("%s: got %t", text, got)
+		}
+	}
+}
+
+func TestIDsInPlainUTCKeepTheirText(t *testing.T) {
+	c := record.Column{Name: "at", Type: record.Of(record.Timestamp), Meaning: record.Meaning{Zone: record.PlainUTC}}
+	m := mapping{Meta: meta{Types: nativeTypes, Columns: [][2]string{{"at", "timestamp_tz"}}}}
+	if got := m.keptForm(c, true).Type; got.Kind != record.Timestamp {
+		t.Errorf("got %s", got)
 	}
 }

@@ -42,6 +42,8 @@ type meta struct {
 	Contents map[string]record.Content `json:"seikan_contents,omitempty"`
 	// JSON lists the JSON fields, whose values are embedded or escaped.
 	JSON []string `json:"seikan_json,omitempty"`
+	// Instants lists the Columns whose timestamps are instants in UTC. A Copy has the list even if it is empty.
+	Instants []string `json:"seikan_instants,omitzero"`
 	// Copy indicates that the sink created the index as a copy of another, with encoding.whole.
 	Copy bool `json:"seikan_copy,omitempty"`
 }

@@ -115,7 +115,11 @@ func (s *source) addTable(ctx context.Context, job plugin.Job, opts *option.Valu
 	schema := &record.Schema{Path: record.TablePath{Table: t.index}}
 	values := textvalue.Options{}
 	for _, c := range t.columns() {
-		schema.Columns = append(schema.Columns, record.Column{Name: c.Name, Type: c.Type, Meaning: t.meaningOf(c)})
+		meaning := t.meaningOf(c)
+		if t.showsInstants(c) {
+			meaning.Zone = job.InstantZone()
+		}
+		schema.Columns = append(schema.Columns, record.Column{Name: c.Name, Type: c.Type, Meaning: meaning})
 	}
 	if !t.declared {
 		values.Strictness = textvalue.Exact

@@ -253,7 +253,7 @@ func (s *Source) ReadAs(ctx context.Context, input *record.Schema, key []string)
 	for i, c := range input.Columns {
 		columns[i].Source = e.Source(input, c)
 		if e.Native {
-			columns[i].Zone = c.Zone
+			columns[i].Zone = c.TextZone()
 		} else {
 			columns[i].LocalZone = c.LocalZone
 		}

@@ -149,3 +149,15 @@ func TestDeclaredUUIDsAndJSONAreMarked(t *testing.T) {
 		}
 	}
 }
+
+func TestDebeziumWritesLocalTimesAsTimestampsOfConnect(t *testing.T) {
+	t.Parallel()
+	n, err := parseSchema(`{"type": "record", "name": "r", "fields": [{"name": "at", "type":
+		{"type": "long", "logicalType": "timestamp-millis", "connect.name": "org.apache.kafka.connect.data.Timestamp"}}]}`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if plain, inEvent := fieldsOf(n)[0], (&changes{value: n}).Fields()[0]; !plain.Instants || inEvent.Instants {
+		t.Errorf("instants in a record: %t, in a change event: %t", plain.Instants, inEvent.Instants)
+	}
+}

@@ -37,8 +37,16 @@ func (n *node) envelope() *node {
 	return after
 }
 
-// Fields implements typed.Layout.
-func (c *changes) Fields() []typed.Field { return fieldsOf(c.value) }
+// Fields implements typed.Layout. Debezium uses the timestamp of Kafka Connect for columns without a time zone.
+func (c *changes) Fields() []typed.Field {
+	fields := fieldsOf(c.value)
+	for i, f := range c.value.fields {
+		if f.node.has(func(n *node) bool { return n.connect == "org.apache.kafka.connect.data.Timestamp" }) {
+			fields[i].Instants = false
+		}
+	}
+	return fields
+}
 
 // Reader implements typed.Layout.
 func (c *changes) Reader(fields []int, into []arrays.Builder) (typed.Reader, error) {

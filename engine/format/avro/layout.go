@@ -23,6 +23,7 @@ func fieldsOf(n *node) []typed.Field {
 	for i, f := range n.fields {
 		out[i] = typed.Field{Name: f.name, Aliases: f.aliases, Type: f.node.arrowType(), Comment: f.doc, NotNull: !f.node.nullable()}
 		out[i].Content = f.node.textContent()
+		out[i].Instants = f.node.has(isInstant) && !f.node.has(isLocalTime)
 		if f.preset != nil {
 			out[i].Default = fmt.Append(nil, f.preset)
 		}

@@ -70,13 +70,13 @@ func (Messages) Reading(ctx context.Context, job plugin.Job, opts *option.Values
 		return nil, err
 	}
 	if schemas != nil {
-		return schemas.Reading(ctx, declared, topic, func(s *registry.Schema) (registry.Layouts, error) { return registered(s, declared) })
+		return schemas.Reading(ctx, job, declared, topic, func(s *registry.Schema) (registry.Layouts, error) { return registered(s, declared) })
 	}
 	n, err := schemaOf(opts, declared)
 	if err != nil {
 		return nil, err
 	}
-	return typed.NewReading(&layout{top: n, bare: true}, declared)
+	return typed.NewReading(job, &layout{top: n, bare: true}, declared)
 }
 
 // Writing implements plugin.MessageFormat.

@@ -33,6 +33,7 @@ type node struct {
 	name    string // type as in the schema: "int", or the full name of a record, an enum or a fixed
 	logical string // logical type, or the semantic type that Kafka Connect and Debezium name; "" for none
 	size    int    // bytes of a fixed
+	connect string // the name of the type in Kafka Connect, or ""
 	texts   record.Content
 	fields  []field
 	inner   *node   // elements of an array, values of a map
@@ -77,6 +78,7 @@ func parseSchema(text string, references ...string) (*node, error) {
 func build(s *avro.SchemaNode, named map[string]*node, space string) *node {
 	n := &node{name: s.Type, logical: logicalOf(s), precision: s.Precision, scale: s.Scale, size: s.Size, symbols: s.Symbols}
 	n.texts = contentOf(s)
+	n.connect, _ = s.Props["connect.name"].(string)
 	switch s.Type {
 	case "null":
 		n.kind = nullKind

@@ -1,6 +1,7 @@
 package avro
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/apache/arrow-go/v18/arrow"
@@ -60,10 +61,10 @@ func (n *node) within(outer []*node) arrow.DataType {
 // printsDecimal reports whether n is a decimal whose text is its digits.
 func (n *node) printsDecimal() bool { return n.inFile && n.logical == "decimal" }
 
-// integerType returns the type of int and long. The instants of messages are times without a zone, in UTC: most writers know no others.
+// integerType returns the type of int and long. The instants of messages are the local times of UTC, see typed.Field.Instants.
 func (n *node) integerType() arrow.DataType {
 	zone := ""
-	if n.inFile && strings.HasPrefix(n.logical, "timestamp-") {
+	if n.inFile && isInstant(n) {
 		zone = "UTC"
 	}
 	switch n.logical {
@@ -86,4 +87,21 @@ func (n *node) integerType() arrow.DataType {
 		return arrow.PrimitiveTypes.Int32
 	}
 	return arrow.PrimitiveTypes.Int64
+}
+
+func isInstant(n *node) bool { return strings.HasPrefix(n.logical, "timestamp-") }
+
+func isLocalTime(n *node) bool { return strings.HasPrefix(n.logical, "local-timestamp-") }
+
+// has reports whether n or one of its parts passes a test, apart from those that become texts. outer are the types around n.
+func (n *node) has(test func(*node) bool, outer ...*node) bool {
+	n = n.withoutNull()
+	if n == nil || slices.Contains(outer, n) {
+		return false
+	}
+	outer = append(outer, n)
+	if n.inner != nil {
+		return n.inner.has(test, outer...)
+	}
+	return test(n) || slices.ContainsFunc(n.fields, func(f field) bool { return f.node.has(test, outer...) })
 }

@@ -36,7 +36,7 @@ func (f Connect) Writing(_ context.Context, _ plugin.Job, opts *option.Values, _
 }
 
 // Infer implements plugin.MessageInferrer.
-func (Connect) Infer(_ context.Context, _ plugin.Job, opts *option.Values, topic string, first []plugin.Message) (*record.Schema, error) {
+func (Connect) Infer(_ context.Context, job plugin.Job, opts *option.Values, topic string, first []plugin.Message) (*record.Schema, error) {
 	for i := range first {
 		_, schema, err := new(connectMessages).open(first[i].Value)
 		if err != nil || schema == nil {
@@ -47,7 +47,7 @@ func (Connect) Infer(_ context.Context, _ plugin.Job, opts *option.Values, topic
 		}
 		if schema.Type == "struct" {
 			key := keySchema(&first[i])
-			return schemaOf(withKey(schema, key), key)
+			return schemaOf(withKey(schema, key), key, job.InstantZone())
 		}
 	}
 	return nil, errNoSchema(opts, topic, len(first))

@@ -83,7 +83,7 @@ func TestDeclaredUUIDsAndJSONAreMarked(t *testing.T) {
 	t.Parallel()
 	id := connectType{Type: "string", Name: "io.debezium.data.Uuid"}
 	fields := []connectType{id, {Type: "array", Items: &id}, {Type: "string", Name: "io.debezium.data.Json"}, {Type: "string"}}
-	schema, err := schemaOf(&connectType{Fields: fields}, nil)
+	schema, err := schemaOf(&connectType{Fields: fields}, nil, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strconv"
 
 	"seikan/engine/record"
@@ -78,6 +79,18 @@ func (t *connectType) content() record.Content {
 		return logicalContents[t.Name]
 	}
 	return ""
+}
+
+// hasLocalTimes reports whether the type or one of its parts is one of Debezium's timestamps without a time zone.
+func (t *connectType) hasLocalTimes() bool {
+	if t == nil || t.Name == "org.apache.kafka.connect.data.Timestamp" {
+		return false
+	}
+	if logicalForms[t.Name].kind == epoch || t.Name == "io.debezium.time.IsoTimestamp" {
+		return true
+	}
+	inField := func(f connectType) bool { return f.hasLocalTimes() }
+	return t.Items.hasLocalTimes() || t.Keys.hasLocalTimes() || t.Values.hasLocalTimes() || slices.ContainsFunc(t.Fields, inField)
 }
 
 // columnType returns the type of a column for the values.

@@ -42,7 +42,7 @@ func (f Debezium) Infer(_ context.Context, _ plugin.Job, opts *option.Values, to
 			continue
 		}
 		if row := rowType(schema); row != nil {
-			return schemaOf(row, keySchema(&first[i]))
+			return schemaOf(row, keySchema(&first[i]), nil)
 		}
 	}
 	return nil, errNoSchema(opts, topic, len(first))

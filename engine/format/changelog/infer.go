@@ -2,6 +2,7 @@ package changelog
 
 import (
 	"fmt"
+	"time"
 
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
@@ -11,7 +12,8 @@ import (
 )
 
 // schemaOf returns the columns of rows with a schema, and their key if the keys of the messages have the same columns.
-func schemaOf(row, key *connectType) (*record.Schema, error) {
+// zone is that of Kafka Connect's timestamps; nil for Debezium, which uses them for columns without a time zone.
+func schemaOf(row, key *connectType, zone *time.Location) (*record.Schema, error) {
 	out := &record.Schema{}
 	for i := range row.Fields {
 		f := &row.Fields[i]
@@ -20,6 +22,9 @@ func schemaOf(row, key *connectType) (*record.Schema, error) {
 			return nil, err
 		}
 		meaning := record.Meaning{Content: f.content()}
+		if t.Contains(record.Timestamp) && !f.hasLocalTimes() {
+			meaning.Zone = zone
+		}
 		out.Columns = append(out.Columns, record.Column{Name: f.Field, Type: t, NotNull: !f.Optional, Meaning: meaning})
 	}
 	if key == nil || len(key.Fields) == 0 {

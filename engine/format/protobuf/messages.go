@@ -73,16 +73,16 @@ func (Messages) Reading(ctx context.Context, job plugin.Job, opts *option.Values
 	}
 	if schemas != nil {
 		name := opts.String(messageName)
-		return schemas.Reading(ctx, declared, topic, func(s *registry.Schema) (registry.Layouts, error) { return registered(s, name) })
+		return schemas.Reading(ctx, job, declared, topic, func(s *registry.Schema) (registry.Layouts, error) { return registered(s, name) })
 	}
 	m, err := messageOf(ctx, opts)
 	if err != nil {
 		return nil, err
 	}
 	if opts.Bool(stripHeader) {
-		return typed.NewReading(stripped{&layout{m}}, declared)
+		return typed.NewReading(job, stripped{&layout{m}}, declared)
 	}
-	return typed.NewReading(&layout{m}, declared)
+	return typed.NewReading(job, &layout{m}, declared)
 }
 
 // Writing implements plugin.MessageFormat.

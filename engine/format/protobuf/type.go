@@ -7,6 +7,8 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"seikan/engine/format/typed"
+	"seikan/engine/plugin/fit"
+	"seikan/engine/record"
 )
 
 // form is how a table holds the values of a field.
@@ -92,6 +94,8 @@ func fieldsOf(m protoreflect.MessageDescriptor) []typed.Field {
 	for i := range out {
 		f := m.Fields().Get(i)
 		out[i] = typed.Field{Name: string(f.Name()), Aliases: []string{f.JSONName()}, Type: arrowType(f, within(nil, m))}
+		t, err := fit.TypeOf(out[i].Type)
+		out[i].Instants = err == nil && t.Contains(record.Timestamp) // Protobuf has no local times
 	}
 	return out
 }

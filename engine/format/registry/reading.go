@@ -20,7 +20,7 @@ type Reading struct {
 
 // Reading returns how to read the messages of a topic. parse reads a schema. Without declared columns, the table has those of the latest
 // schema of the topic.
-func (r *Registry) Reading(ctx context.Context, declared *record.Schema, topic string, parse func(*Schema) (Layouts, error)) (*Reading, error) {
+func (r *Registry) Reading(ctx context.Context, job plugin.Job, declared *record.Schema, topic string, parse func(*Schema) (Layouts, error)) (*Reading, error) {
 	out := &Reading{table: declared, schemas: cache{registry: r, parse: parse}}
 	columns := declared != nil && len(declared.Columns) > 0
 	name, err := r.Subject(topic, plugin.ValuePart)
@@ -43,6 +43,7 @@ func (r *Registry) Reading(ctx context.Context, declared *record.Schema, topic s
 		return nil, err
 	}
 	if columns {
+		out.table = typed.WithZones(job, declared, out.latest)
 		return out, nil
 	}
 	found, err := typed.Columns(out.latest)
@@ -52,7 +53,7 @@ func (r *Registry) Reading(ctx context.Context, declared *record.Schema, topic s
 	if out.table == nil {
 		out.table = &record.Schema{Path: record.TablePath{Table: topic}}
 	}
-	out.table = out.table.WithColumns(found)
+	out.table = typed.WithZones(job, out.table.WithColumns(found), out.latest)
 	return out, nil
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
 	"seikan/engine/format/columnar"
+	"seikan/engine/plugin"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
@@ -26,13 +27,14 @@ type Layout interface {
 
 // Field is a column as messages have it.
 type Field struct {
-	Name    string
-	Aliases []string // other names that it has had
-	Type    arrow.DataType
-	Content record.Content
-	Comment string
-	NotNull bool
-	Default []byte // text of the value for messages without the field; nil for null
+	Name     string
+	Aliases  []string // other names that it has had
+	Type     arrow.DataType
+	Content  record.Content
+	Instants bool // all timestamps in Type are instants, shown in UTC
+	Comment  string
+	NotNull  bool
+	Default  []byte // text of the value for messages without the field; nil for null
 }
 
 // Reader appends the rows of a message to builders and returns their kinds. If there is an error, the rows are complete anyway, but
@@ -54,6 +56,18 @@ func Columns(fields []Field) ([]record.Column, error) {
 		out[i].Content = f.Content
 	}
 	return out, nil
+}
+
+// WithZones returns a table in which the timestamps that are read from the instants among fields have their zone.
+func WithZones(job plugin.Job, table *record.Schema, fields []Field) *record.Schema {
+	columns := slices.Clone(table.Columns)
+	for i, c := range columns {
+		at, err := find(fields, []string{c.Name}) // the decoder reports an ambiguous name
+		if err == nil && at >= 0 && fields[at].Instants && c.Type.Contains(record.Timestamp) {
+			columns[i].Zone = job.InstantZone()
+		}
+	}
+	return table.WithColumns(columns)
 }
 
 // find returns the index of the field for a column, or -1. names are the column's name and its aliases. If there is no such field, it may

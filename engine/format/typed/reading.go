@@ -14,7 +14,7 @@ type reading struct {
 }
 
 // NewReading returns how to read messages that all have the same schema. Without declared columns, the table has all of its fields.
-func NewReading(l Layout, declared *record.Schema) (plugin.MessageReading, error) {
+func NewReading(job plugin.Job, l Layout, declared *record.Schema) (plugin.MessageReading, error) {
 	if declared == nil {
 		declared = &record.Schema{}
 	}
@@ -25,7 +25,7 @@ func NewReading(l Layout, declared *record.Schema) (plugin.MessageReading, error
 		}
 		declared = declared.WithColumns(columns)
 	}
-	return reading{declared.Freeze(), l}, nil
+	return reading{WithZones(job, declared, l.Fields()), l}, nil
 }
 
 // Schema implements plugin.MessageReading.

@@ -37,7 +37,7 @@ func (c *Copy) keepLocalTimes(ctx context.Context, printed bool) error {
 	for _, column := range found.Source.Tables()[0].Columns {
 		if column.Type.Kind == record.Timestamp {
 			columns = append(columns, column.Name)
-		} else if hasTimestamps(column.Type) {
+		} else if column.Type.Contains(record.Timestamp) {
 			nested = append(nested, column)
 		}
 	}
@@ -98,12 +98,6 @@ func takesNestedInstants(stored plugin.TargetInfo, nested []record.Column) bool 
 		}
 	}
 	return stored.Arrays
-}
-
-func hasTimestamps(t record.Type) bool {
-	inField := func(f record.Field) bool { return hasTimestamps(f.Type) }
-	return t.Kind == record.Timestamp || t.Elem != nil && hasTimestamps(*t.Elem) || t.Key != nil && hasTimestamps(*t.Key) ||
-		slices.ContainsFunc(t.Fields, inField)
 }
 
 // takesInstants asks the plugin.InstantTarget of a table of the place. It returns false for other sinks.

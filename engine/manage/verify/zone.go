@@ -96,7 +96,7 @@ func zoneOf(read record.Type, c record.Column) *time.Location {
 	if read.Kind == record.TimestampTZ {
 		return time.UTC
 	}
-	return c.Zone
+	return c.TextZone() // a sink writes local times unchanged to a field that is read in record.PlainUTC
 }
 
 // showZone adds a zone to the local times of column i in the result, which would otherwise look equal to shifted ones.

@@ -46,6 +46,15 @@ func (s Shift) Moves() bool {
 // ExactSource says how a source delivers instants as such, for remedies.
 const ExactSource = "declare the column as timestamp_tz in the schema of a ClickHouse source, or remove the time zone from a MySQL source"
 
+// KeyRemedy says how a table whose rows depend on the local times gets exact instants.
+func (s Shift) KeyRemedy() string {
+	if s.From == record.PlainUTC {
+		return "make the column a timestamp_tz with the Convert transform or copy --type COLUMN=timestamp_tz, " +
+			"then empty the table and copy it again"
+	}
+	return ExactSource + ", then empty the table and copy it again"
+}
+
 // Report reports what stays wrong in the column, if anything does. table is the name of the input table.
 func (s Shift) Report(to report.Reporter, table, target string) {
 	switch {
@@ -54,7 +63,7 @@ func (s Shift) Report(to report.Reporter, table, target string) {
 		to(s.Difference(table, target,
 			"the instants in a key column are shifted by the difference between two time zones, as in earlier releases, "+
 				"because correcting them would duplicate rows",
-			ExactSource+", then empty the table and copy it again"))
+			s.KeyRemedy()))
 	case OffsetVaries(s.From):
 		to(s.Difference(table, target,
 			"instants are restored from local times, so those of the hour that repeats when daylight saving time ends "+

@@ -55,6 +55,12 @@ func ClassOf(c record.Column) Class {
 	return classOfKind[kind]
 }
 
+// WantsInstants reports whether a new target with native types should get its type for instants for a column. That
+// includes record.PlainUTC, although a type for local times is no loss for it.
+func WantsInstants(c record.Column) bool {
+	return ClassOf(c) == Instants || (c.Type.Kind == record.Timestamp && c.Zone == record.PlainUTC)
+}
+
 func isUTC(zone *time.Location) bool {
 	return !fit.Shift{From: zone, To: time.UTC}.Moves()
 }

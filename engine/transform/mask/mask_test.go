@@ -72,6 +72,7 @@ func TestEqualValuesHaveOneHashInEveryType(t *testing.T) {
 		{typed(t, "date"), `"1980-02-03"`, "1980-02-03"},
 		{typed(t, "timestamp"), `"1980-02-03T04:05:06.500"`, "1980-02-03 04:05:06.5"},
 		{typed(t, "timestamp_tz"), `"1980-02-03T04:05:06.500Z"`, "1980-02-03T04:05:06.5Z"},
+		{record.Column{Type: local.Type, Meaning: record.Meaning{Zone: record.PlainUTC}}, `"1980-02-03T04:05:06.500"`, "1980-02-03 04:05:06.5"},
 		{local, `"1980-02-03T12:05:06.500"`, "1980-02-03T04:05:06.5Z"},
 		{record.Column{Type: text, Meaning: record.Meaning{Numeral: &record.Numeral{}}}, `"42.00"`, "42"},
 		{record.Column{Type: text, Meaning: record.Meaning{Content: record.UUID}}, `"AB-CD"`, "ab-cd"},

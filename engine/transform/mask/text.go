@@ -30,7 +30,7 @@ var padded = lazyregexp.New(`(?i)^(n?char|character|bpchar)\s*(\(|$)`)
 // textOf returns the text of column i of a table. source is where its rows come from, or nil.
 func textOf(source plugin.Source, table *record.Schema, i int) *text {
 	c := table.Columns[i]
-	t := &text{logical: c.Type, print: printer(c.Type, c.Zone), tidy: func(text []byte) []byte { return text }}
+	t := &text{logical: c.Type, print: printer(c.Type, c.TextZone()), tidy: func(text []byte) []byte { return text }}
 	if v, ok := source.(plugin.VerbatimSource); ok && c.Verbatim {
 		t.readVerbatim(v, table.Table(), c)
 	}
@@ -96,7 +96,7 @@ func (t *text) all(values arrow.Array) iter.Seq2[[]byte, bool] {
 	}
 }
 
-// printer returns the function that appends values of a type that are not null. zone is record.Meaning.Zone.
+// printer returns the function that appends values of a type that are not null. zone is record.Meaning.TextZone.
 func printer(t record.Type, zone *time.Location) textvalue.Print {
 	usual := textvalue.Printer(t, textvalue.Options{DateTime: textvalue.DateTimeDashShort})
 	return func(dst []byte, values arrow.Array, row int) []byte {

@@ -109,7 +109,7 @@ func (t *transform) lostZone(column int) (record.Column, bool) {
 		return record.Column{}, false
 	}
 	for _, i := range t.DerivedFrom(column) {
-		if from := t.input.Columns[i]; from.Zone != nil && typemap.ClassOf(from) == typemap.Instants {
+		if from := t.input.Columns[i]; from.Zone != nil && typemap.WantsInstants(from) {
 			return from, true
 		}
 	}

@@ -39,7 +39,7 @@ func (s *sink) forms(c record.Column) (compatible, native record.Column) {
 	switch rule, _ := s.types.Rule(c, true); {
 	case rule.Native:
 		native.Content = c.Content
-	case c.Type.Kind == record.Timestamp && typemap.ClassOf(c) == typemap.Instants:
+	case c.Type.Kind == record.Timestamp && typemap.WantsInstants(c):
 		native.Type.Kind = record.TimestampTZ
 	case c.Type.Kind == record.TimestampTZ && c.LocalZone != nil:
 		compatible.Type.Kind = record.Timestamp

@@ -12,7 +12,7 @@ var (
 	hasNanos = typemap.Condition{Text: "with nanoseconds, in format version 3",
 		Holds: func(c record.Column) bool { return c.Type.Nanos() }}
 	showsInstants = typemap.Condition{Text: "for instants that a source shows in a time zone, except in a key",
-		Holds: func(c record.Column) bool { return typemap.ClassOf(c) == typemap.Instants }}
+		Holds: typemap.WantsInstants}
 )
 
 // Types are the types of Iceberg. Its dates and timestamps have the range of their integers.

@@ -79,7 +79,7 @@ var plainJSON = typemap.Rule{Kinds: stringKind, Content: record.JSON, Native: tr
 
 var showsInstants = typemap.Condition{
 	Text:  "that shows instants in a time zone",
-	Holds: func(c record.Column) bool { return typemap.ClassOf(c) == typemap.Instants },
+	Holds: typemap.WantsInstants,
 }
 
 var otherRules = slices.Concat([]typemap.Rule{

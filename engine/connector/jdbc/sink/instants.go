@@ -42,7 +42,8 @@ func (s *sink) shifts(table *record.Schema, names []string) (out []shift) {
 		if !marked && !s.holdsInstants(table.Columns[at]) {
 			continue
 		}
-		found.InKey = !marked && !s.modes.Recreates() && (slices.Contains(s.Keys, i) || inUniqueKey(table, table.Columns[at].Name))
+		alwaysExact := marked && in.Zone != record.PlainUTC // release 0.3.0 shifted those in spite of the mark
+		found.InKey = !alwaysExact && !s.modes.Recreates() && (slices.Contains(s.Keys, i) || inUniqueKey(table, table.Columns[at].Name))
 		out = append(out, shift{found, i})
 	}
 	return out

@@ -5,6 +5,7 @@ package sink
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"seikan/engine/connector/jdbc/jdbctest"
 	"seikan/engine/plugin"
@@ -60,4 +61,24 @@ func TestARejectedRowKeepsTheLocalTimeOfTheSource(t *testing.T) {
 		t.Fatal(err)
 	}
 	jdbctest.WantRows(t, jdbctest.Rows(t, to, "SELECT id, at FROM t ORDER BY id"), "1|2024-05-01 02:00:00+00", "2|2024-05-01 02:00:00+00")
+}
+
+func TestOnlyKeysKeepTheShiftOfPlainUTC(t *testing.T) {
+	t.Parallel()
+	to := jdbctest.PostgresDB(t, "CREATE TABLE t (id timestamptz PRIMARY KEY, at timestamptz, local timestamp)",
+		"COMMENT ON COLUMN t.id IS '[instants]'")
+	input := &record.Schema{Path: record.TablePath{Table: "t"}, PrimaryKey: &record.PrimaryKey{Columns: []string{"id"}}}
+	for _, zone := range []*time.Location{nil, record.PlainUTC} { // as release 0.3.0 delivers them, and as later ones do
+		var columns []record.Column
+		for _, name := range []string{"id", "at", "local"} {
+			columns = append(columns, record.Column{Name: name, Type: record.Of(record.Timestamp), Meaning: record.Meaning{Zone: zone}})
+		}
+		input = input.WithColumns(columns)
+		task, _ := jdbctest.Tolerant(t)
+		b := transformtest.Batch(t, input, `[{"id": "2024-05-01T10:00:00", "at": "2024-05-01T10:00:00", "local": "2024-05-01T10:00:00"}]`)
+		if err := write(t, mustSink(t, to+"&options=-c+TimeZone=Asia/Tokyo", input, generated), task, b); err != nil {
+			t.Fatal(err)
+		}
+	}
+	jdbctest.WantRows(t, jdbctest.Rows(t, to, "SELECT * FROM t"), "2024-05-01 01:00:00+00|2024-05-01 10:00:00+00|2024-05-01 10:00:00")
 }

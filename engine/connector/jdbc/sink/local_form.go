@@ -132,7 +132,7 @@ func (s *sink) reportMissingOffsets(info *dialect.TableInfo, to report.Reporter)
 		c := fit.Shift{Column: stored.Name, From: in.Zone, To: time.UTC}
 		to(c.Difference(s.Input.Table(), s.Path.Table,
 			"a column for instants gets local times without an offset, which do not match the instants that it has",
-			fit.ExactSource+", then empty the table and copy it again"))
+			c.KeyRemedy()))
 	}
 }
 

@@ -52,7 +52,7 @@ func Encoder(b *record.Batch, only []string, e Encoding) func(dst []byte, row in
 	for i, c := range columns {
 		sources[i] = e.Source(b.Schema, c)
 		writers[i] = writer{timestamps: e.timestampsOf(c), inKey: slices.Contains(e.Key, c.Name), days: e.Zone(),
-			times: e.timeZone(c), shown: e.shownZone(c), instants: e.Native && c.Zone != nil}
+			times: e.timeZone(c), shown: e.shownZone(c), instants: e.Native && c.TextZone() != nil}
 	}
 	return func(dst []byte, row int) (_ []byte, err error) {
 		rest := bson.Raw{5, 0, 0, 0, 0}

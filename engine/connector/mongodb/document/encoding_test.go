@@ -147,6 +147,18 @@ func TestBothFormsOfAnInstantAreStoredAlike(t *testing.T) {
 	}
 }
 
+func TestTextsInPlainUTCGetNoOffset(t *testing.T) {
+	columns := []record.Column{{Name: "v", Type: record.Of(record.Timestamp), Meaning: record.Meaning{Zone: record.PlainUTC}}}
+	b, err := decoded(columns, parsed(t, `{"v":{"$date":"2024-02-29T20:00:00Z"}}`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	doc, err := Encoder(b, nil, Encoding{Native: true, Timestamps: Strings})(nil, 0)
+	if got, _ := toJSON(doc, false); err != nil || !strings.HasSuffix(string(got), `20:00:00"}`) {
+		t.Errorf("written as %s, %v", got, err)
+	}
+}
+
 func TestChangedValuesAreCounted(t *testing.T) {
 	times := record.Column{Name: "v", Type: record.ArrayOf(record.Of(record.TimestampTZ))}
 	const fine = `["2024-01-01T00:00:00.000001Z",null,"2024-01-01T00:00:00.001Z","1960-01-01T00:00:00.0019Z"]`
