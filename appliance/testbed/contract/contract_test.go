@@ -59,6 +59,7 @@ func TestFilesKeepTheContract(t *testing.T) {
 		dir := t.TempDir()
 		c := fileCase("LocalFile {", dir, dir)
 		c.Sink = strings.Replace(c.Sink, "= json", "= parquet", 1)
+		c.Source = strings.Replace(c.Source, "= json", "= parquet", 1)
 		c.Target = InParquet(session, dir)
 		Run(t, c, seeds.Plus([]string{"meaning"}, "limits", "source meaning")...)
 	})
@@ -135,9 +136,12 @@ func TestFileFormatsAreReadWithTheirMeaning(t *testing.T) {
 	t.Parallel()
 	seeds.Variation(t)
 	for format, options := range map[string]string{"avro": "", "orc": "", "csv": "@SCHEMA@", "text": "@SCHEMA@",
-		"excel": "skip_header_row_number = 1, @SCHEMA@", "xml": "xml_row_tag = RECORD, xml_use_attr_format = false, @SCHEMA@"} {
+		"excel": "skip_header_row_number = 1, @SCHEMA@", "xml": "xml_row_tag = RECORD, @SCHEMA@"} {
 		t.Run(format, func(t *testing.T) {
 			block := `LocalFile { path = "@TABLE@", file_format_type = ` + format + "\n"
+			if format == "xml" {
+				block += "xml_use_attr_format = false\n"
+			}
 			Run(t, Case{Sink: block + "tmp_path = tmp", Source: block + options}, "source meaning")
 		})
 	}
