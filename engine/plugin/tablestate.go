@@ -122,6 +122,13 @@ type RowCounter interface {
 	CountRows(ctx context.Context) (int64, error)
 }
 
+// Clearer is a RowCounter whose writer applies record.Clear even to a target without a key.
+type Clearer interface {
+	RowCounter
+	// Clearable identifies the target table and its server. It returns "" if other tables of the job have the same target.
+	Clearable() string
+}
+
 // SchemalessSink is a Sink whose target may have no columns to alter. After a schema change that would alter existing rows,
 // the source copies the table again if the target is pruned by a mirror, and otherwise marks the table out of sync.
 type SchemalessSink interface {

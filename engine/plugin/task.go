@@ -219,6 +219,9 @@ type Task struct {
 	// Prunes returns the names of the targets of a source's table if all of them are Pruners that get no rows of other
 	// tables, else nil. It may be nil.
 	Prunes func(table string) []string
+	// EmptyTargets returns a record.TableAction.Targets if all targets of a source's table are Clearers that are known to have
+	// no rows now, else "". Only enumerators have it.
+	EmptyTargets func(ctx context.Context, table string) string
 	// Shares reports whether a target of a source's table is a Pruner that is Shared, and no SchemalessSink, so that
 	// another table may alter its columns. It may be nil.
 	Shares func(table string) bool

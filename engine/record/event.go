@@ -62,6 +62,8 @@ type TableAction struct {
 	Pass  int        `json:"pass,omitempty"` // identifies a resync of the table, see Batch.Pass
 	// Former is, for Join, the name that the table had before in the same schema or database. It may be empty.
 	Former string `json:"former,omitempty"`
+	// Targets is, for Clear, set if the job has found targets empty that it could not otherwise delete from. It identifies them.
+	Targets string `json:"targets,omitempty"`
 }
 
 // ActionKind is what a TableAction does.

@@ -4,6 +4,8 @@ package differential
 
 import (
 	"fmt"
+	"math/rand/v2"
+	"regexp"
 	"strconv"
 	"strings"
 	"testing"
@@ -12,6 +14,7 @@ import (
 	"seikan/appliance/testbed/manual"
 	"seikan/appliance/testbed/parts"
 	"seikan/appliance/testbed/seeds"
+	"seikan/appliance/testbed/wait"
 )
 
 func TestChangesArriveInClickHouse(t *testing.T) {
@@ -25,6 +28,10 @@ func TestChangesArriveInClickHouse(t *testing.T) {
 		{duringCopy, "MySQL", "ClickHouse", variation},
 	}, 8, target)
 	sqlFeedsKeepMeaning(t, "postgres", target(t, "", "native").url(), contract.InClickHouse(strings.TrimPrefix(address, "http://"), "native"))
+	t.Run("interrupted_copy_without_key", func(t *testing.T) {
+		t.Parallel()
+		interruptKeylessCopy(t, newServer(t, "postgres", "keyless_c"), clickHouse{address: address, name: "keyless"})
+	})
 	t.Run("guide", func(t *testing.T) {
 		seeds.Variation(t)
 		t.Parallel()
@@ -38,6 +45,35 @@ func TestChangesArriveInClickHouse(t *testing.T) {
 		t.Parallel()
 		alterBeforeFirstCheckpoint(t, newServer(t, "postgres", "early_c"), target(t, "", "early"), "savemode.after", true)
 	})
+}
+
+// interruptKeylessCopy lets a table fail after three without a key were read. The target of one has a foreign row.
+func interruptKeylessCopy(t *testing.T, from server, to clickHouse) {
+	from.run(t, `CREATE TABLE audit AS SELECT generate_series(1, 2) n; ALTER TABLE audit REPLICA IDENTITY FULL;
+		CREATE TABLE bare AS TABLE audit;
+		CREATE TABLE filled AS TABLE audit; ALTER TABLE filled REPLICA IDENTITY FULL;
+		CREATE TABLE rates (id int PRIMARY KEY, rate numeric(10,2));
+		INSERT INTO rates SELECT g, 1.5 FROM generate_series(1, 50000) g; INSERT INTO rates VALUES (50001, 'NaN')`)
+	const prepare = "CREATE DATABASE keyless\nCREATE TABLE keyless.filled ENGINE = MergeTree ORDER BY () AS SELECT toInt32(9) n"
+	if _, err := (clickHouse{address: to.address, name: "default"}).try(prepare); err != nil {
+		t.Fatal(err)
+	}
+	j := newStream(t, rand.New(rand.NewPCG(0, 0)), from, to, nil, true)
+	j.command = []string{"copy", from.url(), to.url(), "--follow", "--yes",
+		"--set", "data_save_mode=APPEND_DATA", "--set", "checkpoint.interval=600000"}
+	j.start()
+	wait.For(t, "the tables are copied", func() bool { return strings.Contains(j.log(), "Following the changes") || !j.running() })
+	from.run(t, "INSERT INTO audit VALUES (3)")
+	wait.Equal(t, "each row is there once, and the foreign one stays", func() string {
+		got, err := to.try("SELECT n FROM audit ORDER BY n\nSELECT n FROM bare ORDER BY n\nSELECT max(n) FROM filled")
+		if got != "1\n2\n3\n1\n2\n9\n" {
+			return fmt.Sprintf("%q, %v", got, err)
+		}
+		return ""
+	})
+	if !regexp.MustCompile(`may be written twice.*filled|filled.*may be written twice`).MatchString(j.log()) {
+		t.Error("the table that cannot be emptied is not reported")
+	}
 }
 
 // clickHouse is a target, which curl reads. It lacks the methods of a source.

@@ -120,6 +120,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 		Stop:     db.stopOffset(opts),
 	}
 	config.FollowsKeyless = db.followsKeyless
+	config.Upgraded = job.Upgraded
 	if err := config.ChoosePolicy(job, evolves); err != nil {
 		return nil, err
 	}

@@ -154,6 +154,7 @@ func (pc *PipelineCoordinator) Prepare(ctx context.Context) error {
 		task.ReplacesRows = p.ReplacesRows
 		task.Renames = p.Renames
 		task.Omitted = p.Omitted
+		task.EmptyTargets = p.EmptyTargets
 		task.ExactlyOnce, task.Prunes = p.ExactlyOnce(), p.Prunes
 		if source, err = pc.openEnumerator(ctx, task, restored.State); err != nil {
 			return pc.located(fmt.Errorf("%s: %w", p.Source.Action, err), 0)

@@ -179,7 +179,9 @@ func (c *Subtask) processAction(ctx context.Context, action *record.TableAction)
 	if action.Kind == record.Join && !p.Renames(action.Table) { // the job was restored with other sinks
 		return nil
 	}
-	if action.Kind != record.AbandonPass && action.Kind != record.Join && p.Prunes(action.Table) == nil {
+	deletes := action.Kind != record.AbandonPass && action.Kind != record.Join
+	ownsRows := action.Targets != "" && action.Targets == p.ClearableTargets(action.Table)
+	if deletes && !ownsRows && p.Prunes(action.Table) == nil {
 		err := fmt.Errorf("%s: the job was restored with a target from which it cannot delete the rows of table %s; restore it with its old sinks", p.Source.Action, action.Table)
 		return &plugin.TableError{Table: action.Table, Err: retry.Permanent(err)}
 	}

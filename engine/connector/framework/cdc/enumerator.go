@@ -37,6 +37,7 @@ type progress struct {
 	Narrowed  []string            `json:"narrowed,omitempty"`  // see noteNarrowed
 	Unrenamed map[string][]string `json:"unrenamed,omitempty"` // by table, see noteOmittedJoins
 	Moved     []string            `json:"moved,omitempty"`     // see noteMoved
+	Empty     map[string]string   `json:"empty,omitempty"`     // by table, see noteEmptyTargets
 
 	// Tables, Kept and the following fields are copies of the newest section's, for TableReport and for the section after the tables that are read.
 	States  tableStates          `json:"states,omitempty"`
@@ -126,6 +127,7 @@ func (e *enumerator) read(ctx context.Context, tables []*record.Schema) error {
 	e.Read = nil
 	for _, t := range tables {
 		e.Reading = append(e.Reading, t.Table())
+		e.noteEmptyTargets(ctx, t)
 	}
 	if len(tables) == 0 && e.source.followsKeyless { // all are deferred
 		return e.prepareFollowing(ctx)
@@ -268,6 +270,7 @@ func (e *enumerator) prepareFollowing(ctx context.Context) (err error) {
 			e.finishPass(next, name)
 		}
 	}
+	e.reloadInterrupted(next)
 	e.reviewSnapshots(next)
 	next.CopyAgain = len(e.Stale) > 0
 	e.Next = next

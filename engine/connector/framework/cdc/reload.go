@@ -120,7 +120,7 @@ func (e *enumerator) reviewKeyless(next *section) {
 		why := e.unfollowable(next, t)
 		before := next.States[name]
 		if !e.source.matchesRows(e.task, name) {
-			if why != "" && before.Differs == "" {
+			if why != "" && before.Differs == "" && before.Reload == "" { // the incident would cancel a reload
 				e.applyIncident(next, next, incident{Table: name, Differs: true, What: why}, false)
 			}
 			continue
@@ -240,7 +240,7 @@ func (e *enumerator) beginReloads(ctx context.Context, next *section) (tables []
 		}
 		state := next.States[name]
 		next.States.set(name, tableState{Reload: state.Reload, Deferred: state.Deferred, Unaligned: state.Unaligned})
-		next.Actions = append(next.Actions, record.TableAction{Kind: record.Clear, Table: name})
+		next.Actions = append(next.Actions, record.TableAction{Kind: record.Clear, Table: name, Targets: e.Empty[name]})
 		e.log.Info("emptying the target, and copying the table", "table", name, "cause", state.Reload)
 	}
 	return tables, nil

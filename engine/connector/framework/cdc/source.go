@@ -27,6 +27,8 @@ type Config struct {
 	Mirror bool
 	// FollowsKeyless is the result of the function with that name, for a database whose tables may lack a key.
 	FollowsKeyless bool
+	// Upgraded is plugin.Job.Upgraded. It may be nil without FollowsKeyless.
+	Upgraded func(to string) bool
 	// Options is the source's block, whose spec includes the package's Options. It may be nil.
 	Options *option.Values
 	// Pattern finds other tables while the job runs; nil if the job names its tables.
@@ -73,6 +75,7 @@ type source struct {
 	partial         []string                  // the tables whose updates may leave out values
 	mirror          bool
 	followsKeyless  bool // see reload.go
+	reloadsAppended bool // see appended.go
 	ignoresBulk     bool
 	ignoresTruncate bool
 	chosePolicy     bool // changes is not merely the default
@@ -103,6 +106,7 @@ func NewSource(c Config) plugin.Source {
 		mirror:          c.Mirror,
 	}
 	s.followsKeyless = c.FollowsKeyless
+	s.reloadsAppended = c.FollowsKeyless && c.Upgraded("0.4.0")
 	for _, t := range c.Capture.Tables() {
 		s.visible = append(s.visible, c.Capture.Visible(t))
 	}

@@ -18,6 +18,10 @@ type tableSplit struct {
 	Data    []byte   `json:"data"`            // of the Capture
 	Again   bool     `json:"again,omitempty"` // format 2 only: the split repeats a stale table
 	Pass    int      `json:"pass,omitempty"`  // see record.Batch.Pass
+
+	// These are set only if the targets would append a row twice, see appended.go.
+	Attempt int64 `json:"attempt,omitempty"` // that has found the split
+	Reloads bool  `json:"reloads,omitempty"` // the table is reloaded if the split is given up
 }
 
 // givenUp is the token at the end of a split that was not read completely. Its table is stale, and is copied again by a pass.
@@ -25,7 +29,12 @@ const givenUp = `{"given_up":true}`
 
 // wrapSplit replaces the Data of a split by a tableSplit.
 func (e *enumerator) wrapSplit(split *plugin.Split, t *record.Schema) (err error) {
-	split.Data, err = json.Marshal(tableSplit{Columns: t.Names(), Data: split.Data, Pass: e.States[split.Table].pruningPass()})
+	p := tableSplit{Columns: t.Names(), Data: split.Data, Pass: e.States[split.Table].pruningPass()}
+	if e.source.repeatsRows(e.task, t) {
+		p.Attempt = e.task.Attempt
+		p.Reloads = e.Empty[split.Table] != ""
+	}
+	split.Data, err = json.Marshal(p)
 	return err
 }
 
@@ -46,9 +55,13 @@ func (r *reader) beginTableSplit(ctx context.Context, split plugin.Split) error 
 	r.projection = nil
 	r.pass = p.Pass
 	r.resumed = split.At.Rows > 0
-	if p.Again || r.stopped(split.Table) {
+	reloads := p.interrupted(r.task) && p.Reloads && r.source.mirror && r.source.reloadsAppended
+	if p.Again || reloads || r.stopped(split.Table) {
 		r.endSplit(split, []byte(givenUp))
 		return nil
+	}
+	if p.interrupted(r.task) {
+		r.task.Report(repeatedRows(split.Table))
 	}
 	if r.fixedColumns() {
 		return r.snapshot.Add(ctx, split)

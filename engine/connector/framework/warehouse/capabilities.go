@@ -6,6 +6,7 @@ import (
 )
 
 var (
+	_ plugin.Clearer           = (*Sink)(nil)
 	_ plugin.CountedSink       = (*Sink)(nil)
 	_ plugin.DataReplacer      = (*Sink)(nil)
 	_ plugin.Dropper           = (*Sink)(nil)

@@ -155,6 +155,14 @@ func (s *Sink) Prunable() string {
 	return s.Path.String()
 }
 
+// Clearable implements plugin.Clearer.
+func (s *Sink) Clearable() string {
+	if s.Shared() {
+		return ""
+	}
+	return s.Server.Address() + "/" + s.Path.String()
+}
+
 // NameOf implements plugin.TableNamer.
 func (s *Sink) NameOf(string) (system, name string) { return s.Server.Address(), s.Path.String() }
 
