@@ -91,8 +91,8 @@ func copyCommand(t *terminal) *cobra.Command {
 	f.BoolVar(&r.follows, "follow", false, "keep the target in sync after the initial copy (change data capture)")
 	f.BoolVar(&r.cutover, "cutover", false, "with --follow, catch up, compare the numbers of rows, add constraints, advance sequences and end the copy")
 	f.BoolVar(&r.verify, "verify", false, "with --follow, let the cutover compare all rows by key and value")
-	f.BoolVarP(&r.yes, "yes", "y", false,
-		"with --replace, also delete a folder's other files of the same format; with --follow, do not ask before deleting the target's rows")
+	f.BoolVarP(&r.yes, "yes", "y", false, "with --replace, also delete a folder's other files of the same format; "+
+		"with --follow, do not ask before deleting the target's rows; after a failed copy, add the rows that it has left again")
 	f.BoolVar(&r.print, "print", false, "print the job file and copy nothing")
 	f.BoolVarP(&r.run.quiet, "quiet", "q", false, "print neither progress nor statistics")
 	strictFlag(c, &r.run)
@@ -235,6 +235,7 @@ func (r *copyRequest) copyTable(ctx context.Context, t *terminal, c jobgen.Copy)
 				return err
 			}
 			r.run.provisional = j.Provisional
+			r.run.guard = r.guard(c.Name, j)
 			r.run.cause = &failed.cause
 			failed.code = runJob(ctx, t, r.run)
 			if failed.code != exitOK {

@@ -53,6 +53,9 @@ type runRequest struct {
 	follow    *followRun      // nil unless it is a copy that follows changes
 	begun     func(id string) // gets the id of the job that was started or resumed; may be nil
 
+	guard   *loadGuard // nil unless it is a copy that appends files to a table
+	resumes bool       // the same command continues the job, or starts it over without doubling rows
+
 	plainLog bool        // the log is shown without times
 	people   *textOutput // nil unless the output is for people
 
@@ -246,6 +249,7 @@ func runJob(ctx context.Context, t *terminal, r runRequest) int {
 func runOn(ctx context.Context, t *terminal, l *local.State, file *job.File, r runRequest, log *slog.Logger, started func(*master.LocalRun)) int {
 	recorded := func() {}
 	if r.restore == restoreLast {
+		r.resumes = true
 		var code int
 		if file, recorded, code = r.last(ctx, t, l, file); code != exitOK {
 			return code
@@ -263,7 +267,12 @@ func runOn(ctx context.Context, t *terminal, l *local.State, file *job.File, r r
 			return exitFailed
 		}
 	}
-	run, p, release, err := l.SubmitIf(ctx, r.request(), file, func(p *plan.Plan) error { return r.approve(ctx, t, p) })
+	run, p, release, err := l.SubmitIf(ctx, r.request(), file, func(p *plan.Plan) error {
+		if err := r.approve(ctx, t, p); err != nil {
+			return err
+		}
+		return r.guard.approve(ctx, l.Jobs, p)
+	})
 	recorded()
 	var problems conf.Diagnostics
 	switch {
@@ -295,6 +304,7 @@ func runOn(ctx context.Context, t *terminal, l *local.State, file *job.File, r r
 		return exitFailed
 	}
 	defer release()
+	r.guard.begin(ctx, l.Jobs.Notes(run.JobID()), log)
 	if err := r.follow.requestCutover(ctx, l.Jobs, run.JobID()); err != nil {
 		t.show(err, nil)
 		return exitFailed
@@ -335,6 +345,7 @@ func runOn(ctx context.Context, t *terminal, l *local.State, file *job.File, r r
 		t.show(fmt.Errorf("record the end of job %s: %w", run.JobID(), err), nil)
 		return exitFailed
 	}
+	r.guard.end(ctx, l.Jobs.Notes(run.JobID()), log, out)
 	jobs := localJobs{l.Jobs, l}
 	code := r.ended(ctx, t, jobs, log, out)
 	if r.text == nil {

@@ -37,6 +37,8 @@ type Job struct {
 	Notes []string
 	// Provisional indicates that the types come from a sample, and that the job fails with a plugin.Mismatch if other rows contradict them.
 	Provisional bool
+	// Load is nil unless the job adds the rows of files to a table without using a key.
+	Load *Load
 
 	tables []table
 }

@@ -38,6 +38,9 @@ func (c Copy) write(j *Job, printed bool) error {
 		return err
 	}
 	c.askForKey(first, sink)
+	if !printed { // the job of a file can be restored instead
+		j.Load = c.planLoad(j.tables, sink)
+	}
 	env := conf.ObjectOf("job.name", c.Name, "job.mode", "BATCH")
 	apply(env, c.Env)
 	sections := []*conf.Field{conf.Entry("env", env), section("source", first.Plugin, source)}

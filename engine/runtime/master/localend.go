@@ -69,9 +69,10 @@ func (r *LocalRun) end(ctx context.Context, status state.Status, cause error) (O
 		r.local.Log.Warn("cannot remove the job's staged data; a restore will", "error", err)
 	}
 	if status == state.Failed && !suspended {
-		if remark := r.publishedRemark(ctx); remark != "" {
+		left := r.publishedRows(ctx)
+		if remark := replaceRemark(ctx, r.local.Jobs.Notes(r.job.ID), r.job.ID, left); remark != "" {
 			message += remark
-			out.Err = fmt.Errorf("%w%s", out.Err, remark)
+			out.Err = &PartialError{Err: out.Err, Appended: appendedRows(left), remark: remark}
 		}
 	}
 	metrics, err := json.Marshal(out.Counters)

@@ -126,8 +126,31 @@ func writtenRows(counters map[string]int64, err error) int64 {
 	return task.Sum(counters, "SinkWriteCount")
 }
 
-// publishedRemark returns the remark for a job that has failed.
-func (r *LocalRun) publishedRemark(ctx context.Context) string {
+// PartialError is the error of a local job that has changed its targets before it failed.
+type PartialError struct {
+	Err error
+	// Appended is the number of rows in the targets that a new job would add again.
+	Appended int64
+	remark   string
+}
+
+// Error returns the cause, what the job has left, and the remedy for a job file.
+func (e *PartialError) Error() string { return e.Err.Error() + e.remark }
+
+// Unwrap returns the cause.
+func (e *PartialError) Unwrap() error { return e.Err }
+
+func appendedRows(all []published) (rows int64) {
+	for _, p := range all {
+		if p.rerun == rerunDoubles || p.rerun == rerunRepeats {
+			rows += p.rows
+		}
+	}
+	return rows
+}
+
+// publishedRows returns what the pipelines of a job that has failed have left.
+func (r *LocalRun) publishedRows(ctx context.Context) []published {
 	var all []published
 	for _, p := range r.plan.Pipelines {
 		rerun, direct := rerunOf(p)
@@ -139,7 +162,7 @@ func (r *LocalRun) publishedRemark(ctx context.Context) string {
 		}
 		all = append(all, published{rows, rerun})
 	}
-	return replaceRemark(ctx, r.local.Jobs.Notes(r.job.ID), r.job.ID, all)
+	return all
 }
 
 // publishedRemark returns the remark for a job that has failed, or "" if the job's rows cannot be read.

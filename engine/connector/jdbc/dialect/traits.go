@@ -23,6 +23,8 @@ type Traits struct {
 
 	// Savepoints says that a part of a transaction can be rolled back.
 	Savepoints bool
+	// LimitedTransactions says that a transaction fails by default if it is large or takes long.
+	LimitedTransactions bool
 	// AbortsOnError says that a transaction can only be rolled back after a failed statement.
 	AbortsOnError bool
 	// CheckAtOnce makes the rest of a transaction check deferred constraints after each statement. It is "" if nothing can.

@@ -15,6 +15,12 @@ import (
 // variant is for databases that imitate MySQL. Their plans have another form.
 type variant struct{ family }
 
+func (d variant) Traits() dialect.Traits {
+	t := d.family.Traits()
+	t.LimitedTransactions = true
+	return t
+}
+
 func newVariant(t *jdbcurl.Target) variant { return variant{family{target: t}} }
 
 // Estimate uses the statistics of the last ANALYZE. Without them, the rows are counted.

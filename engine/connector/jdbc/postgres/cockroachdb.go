@@ -17,6 +17,7 @@ type cockroachDialect struct{ variant }
 func (d cockroachDialect) Traits() dialect.Traits {
 	t := d.variant.Traits()
 	t.TransactionalDDL = false // a change of a table may fail after the COMMIT
+	t.LimitedTransactions = true
 	return t
 }
 

@@ -38,6 +38,6 @@
 //
 // # What the package must never do
 //
-// It never keeps a transaction open between two calls, never commits a position apart from its rows, never drops a
-// refused row without reporting it, and never repeats a transaction without a limit.
+// It never keeps a transaction open between two calls unless the job sets single_transaction, never commits a position
+// apart from its rows, never drops a refused row without reporting it, and never repeats a transaction without a limit.
 package sink

@@ -38,6 +38,9 @@ func (w *writer) commitWaiting(ctx context.Context) (grows bool, err error) {
 	if err := w.prepareWaiting(ctx); err != nil {
 		return false, err
 	}
+	if err := w.beginLong(ctx); err != nil {
+		return false, err
+	}
 	grows = !slices.ContainsFunc(w.waiting, (*tableWriter).folds)
 	commit := func(only *unit, tables []*tableWriter) error {
 		if err := w.commit(ctx, only); err != nil {

@@ -57,6 +57,11 @@ func (w *writer) hold(ctx context.Context, t *tableWriter, hasOrphan bool) error
 	if !t.refers {
 		return nil
 	}
+	if !w.d.Traits().TransactionalDDL { // creating the staging table would commit unnoticed
+		if err := w.commitLong(ctx); err != nil {
+			return err
+		}
+	}
 	if err := t.startHolding(ctx); err != nil {
 		return err
 	}

@@ -88,6 +88,7 @@ func (s *sink) Inspect(ctx context.Context) (plugin.TargetInfo, error) {
 	out := plugin.TargetInfo{Holds: s.holdsExactly, NumberDigits: s.Dialect.Traits().NumberDigits}
 	list, _ := s.Dialect.Declare(record.Column{Type: record.ArrayOf(record.Of(record.BigInt))}, true) // "" if there is none
 	out.Arrays = strings.HasSuffix(list, "[]")
+	out.Transactional = s.own == nil && s.hasLongTransactions()
 	file := s.Dialect.File(s.c.Endpoint)
 	_, err := os.Stat(file)
 	if noFile := file != "" && err != nil; noFile || s.own != nil || s.modes.Recreates() {
@@ -100,6 +101,7 @@ func (s *sink) Inspect(ctx context.Context) (plugin.TargetInfo, error) {
 	}
 	info, err := s.Dialect.Describe(ctx, conn, s.Path)
 	out.New = info == nil && err == nil
+	out.Transactional = out.Transactional && s.rollsBack(ctx, conn)
 	if info != nil {
 		out.Columns = info.Schema.Columns
 		out.HasRows = !s.empty(ctx, conn)

@@ -25,7 +25,8 @@ type session struct {
 	failed   bool      // the connection may be in an unknown state
 	all      []int     // 0, 1, 2, …
 
-	triggers *triggerSet // see writer.refreshTriggers; may be nil
+	long     *dialect.LongTransaction // the open one of single_transaction, or nil
+	triggers *triggerSet              // see writer.refreshTriggers; may be nil
 
 	rollbackCtx context.Context // for rollbacks
 	cutOff      context.CancelFunc
@@ -78,17 +79,21 @@ func (s *session) claim(ctx context.Context, name string) {
 	}
 }
 
-// transaction runs do in a transaction, again if another session was faster.
+// transaction runs do in a transaction, or as a step of the open one, again if another session was faster.
 func (s *session) transaction(ctx context.Context, do func(ctx context.Context) error) error {
 	defer func() { s.lastUsed = time.Now() }()
-	return dialect.InTransaction(ctx, s.rollbackCtx, s.conn, s.d, func(ctx context.Context) error {
+	marked := func(ctx context.Context) error {
 		if s.mark != "" {
 			if err := s.exec(ctx, s.mark); err != nil {
 				return err
 			}
 		}
 		return do(ctx)
-	})
+	}
+	if s.long != nil {
+		return s.long.Step(ctx, marked)
+	}
+	return dialect.InTransaction(ctx, s.rollbackCtx, s.conn, s.d, marked)
 }
 
 func (s *session) exec(ctx context.Context, statement string) error {
@@ -102,6 +107,10 @@ func (s *session) Interrupt() { s.cutOff() }
 // close ends the session. If reusable, and nothing has failed, the connection goes back to its pool.
 func (s *session) close(reusable bool) error {
 	defer s.cutOff()
+	if s.long != nil {
+		s.long.Rollback()
+		s.failed = true
+	}
 	if s.name != "" && !s.failed {
 		s.failed = s.d.(dialect.Evictor).Unclaim(s.rollbackCtx, s.conn, s.name) != nil
 	}

@@ -68,6 +68,8 @@ type sink struct {
 	ledgerOption string // ledger_table, whether or not a ledger is kept
 	required     bool   // the job file asks for exactly-once; otherwise, the ledger is kept if the job may do so
 
+	singleTransaction bool // see single_transaction.go
+
 	tables   []string     // of the whole input
 	checkLog *slog.Logger // for warnings of a job that is only checked; otherwise nil
 	// planReport gets the differences that are found while the job is planned.
@@ -155,6 +157,9 @@ func New(ctx context.Context, job plugin.Job, input *record.Schema, opts *option
 		return nil, err
 	}
 	if err := s.possible(opts); err != nil {
+		return nil, err
+	}
+	if err := s.chooseSingleTransaction(job, opts); err != nil {
 		return nil, err
 	}
 	s.distinct = staysDistinct(job, input)

@@ -58,6 +58,9 @@ func Spec() *option.Spec {
 		{Key: "is_primary_key_updated", Group: option.Writing, Type: option.Bool, Default: true, NoEffect: "an update never changes the key it was found by."},
 		{Key: "use_copy_statement", Group: option.Writing, Type: option.Bool, Default: false, Doc: "PostgreSQL's COPY.", NoEffect: "COPY is always used where it is possible."},
 		{Key: "batch_size", Group: option.Writing, Main: true, Type: option.Int, Default: int64(1000), Min: 1, Max: 1 << 30, Doc: "Number of rows after which a transaction is committed. If not set, it is up to 16384, and up to 131072 while a PostgreSQL table is loaded."},
+		{Key: "single_transaction", Group: option.Writing, Since: "0.4.0", Type: option.Bool, Default: false,
+			Doc: "Commit only at checkpoints, so that a batch job without `checkpoint.interval` writes all of its rows or none. " +
+				"It needs a parallelism of 1. `seikan copy` sets it when it appends files to a table."},
 		{Key: "max_retries", Group: option.Writing, Type: option.Int, Default: int64(0), Min: 0, Max: 1000, Doc: "How many times to retry a transaction that could not get its locks. Must be 0 if `is_exactly_once` is set to true."},
 		{Key: "is_exactly_once", Group: option.Writing, Main: true, Type: option.Bool, Default: true, Doc: "Write every row exactly once, by storing positions in a ledger table in the target database. If the source or the privileges of the user do not allow that, a job that sets this to true is rejected; one that does not set it writes rows at least once."},
 		{Key: "ledger_table", Group: option.Writing, OnlyWith: "is_exactly_once = true", Default: "seikan_ledger", Doc: "Name of the ledger table. It is created if it does not exist."},

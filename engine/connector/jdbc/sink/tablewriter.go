@@ -36,7 +36,8 @@ type tableWriter struct {
 	held   bool         // s is the table of held rows, see heldrows.go
 	holder *tableWriter // writes the held rows of change data capture, see heldrows_changes.go; or nil
 
-	loggedDisplacement bool // see displace
+	loggedDisplacement bool  // see displace
+	uncommitted        int64 // rows in the finished steps of session.long
 
 	// These last until the commit.
 	pending    []*record.Batch // the buffered rows; while a step is written, only those of the step
@@ -149,6 +150,9 @@ func (w *tableWriter) closeStatements() (err error) {
 // committed ends the table's part of a transaction.
 func (w *tableWriter) committed() {
 	w.reportCommitted()
+	if w.long != nil {
+		w.uncommitted += int64(w.rows)
+	}
 	w.resetStrategies()
 	w.compared = false
 	w.rejected = nil

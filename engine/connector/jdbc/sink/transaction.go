@@ -32,6 +32,8 @@ type transaction struct {
 // transaction that finds a table locked, up to max_retries times.
 func (w *writer) commit(ctx context.Context, only *unit) error {
 	tx := transaction{w: w, only: only, savepointPerUnit: !w.changes}
+	// The commit of a long transaction comes too late to reject single rows.
+	tx.checksAtOnce = w.long != nil && w.first.block.rejects && w.d.Traits().CheckAtOnce != ""
 	for tries := 1; ; tries++ {
 		err := tx.write(ctx)
 		if err == nil {
@@ -49,8 +51,8 @@ func (tx *transaction) write(ctx context.Context) error {
 	for {
 		tx.divide()
 		failed := tx.w.transaction(ctx, tx.writeWithoutTriggers)
-		if failed == nil {
-			return nil
+		if failed == nil || tx.w.long.Lost() {
+			return failed
 		}
 		adopted, err := tx.changeStrategy(ctx, failed)
 		if err != nil {

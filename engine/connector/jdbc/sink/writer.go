@@ -22,6 +22,7 @@ const (
 
 // writer collects the batches of all its tables and writes them in shared transactions, table by table. No transaction
 // stays open between calls: with SQLite's single write lock, all other writers would wait for this writer's input.
+// The exception is single_transaction, which allows only one writer.
 type writer struct {
 	*session
 	first     *sink // see joined
@@ -191,6 +192,9 @@ func (w *writer) Prepare(ctx context.Context, barrier record.Barrier) ([]plugin.
 	if err := w.flush(ctx); err != nil {
 		return nil, err
 	}
+	if err := w.commitLong(ctx); err != nil {
+		return nil, err
+	}
 	if err := w.act(ctx); err != nil {
 		return nil, err
 	}
@@ -242,7 +246,10 @@ func (w *writer) Flush(ctx context.Context) error {
 }
 
 // Buffered implements plugin.BufferedWriter.
-func (w *writer) Buffered(table int) int64 { return int64(w.tables[table].rows) }
+func (w *writer) Buffered(table int) int64 {
+	t := w.tables[table]
+	return int64(t.rows) + t.uncommitted
+}
 
 var _ plugin.HoldingWriter = (*writer)(nil)
 
@@ -260,6 +267,9 @@ func (w *writer) Spill(ctx context.Context) error {
 // ChangeSchema implements plugin.SchemaChanger.
 func (w *writer) ChangeSchema(ctx context.Context, table int, change *record.SchemaChange) error {
 	if err := w.flush(ctx); err != nil {
+		return err
+	}
+	if err := w.commitLong(ctx); err != nil {
 		return err
 	}
 	if err := w.revive(ctx); err != nil {
@@ -299,7 +309,7 @@ func (w *writer) Close() (err error) {
 
 // revive reconnects if the server has closed the idle session.
 func (w *writer) revive(ctx context.Context) error {
-	if w.alive(ctx) {
+	if w.long != nil || w.alive(ctx) { // another connection would lack the uncommitted rows
 		return nil
 	}
 	for t := range w.open {

@@ -1,0 +1,103 @@
+package jobgen
+
+import (
+	"context"
+	"errors"
+	"hash/fnv"
+	"slices"
+	"strings"
+
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/plugin"
+	"seikan/engine/plugin/savemode"
+	"seikan/engine/record"
+)
+
+// Load is a copy that appends the rows of files to a table. It cannot be resumed, because the files may be corrected after a failure.
+type Load struct {
+	// Atomic indicates that the rows are written in one transaction.
+	Atomic bool
+
+	source plugin.Source
+	masked bool
+}
+
+// planLoad returns nil if the copy is no Load. Otherwise, it makes the sink use one transaction if that is possible.
+func (c Copy) planLoad(tables []table, sink *conf.Node) *Load {
+	const option = "single_transaction"
+	source := tables[0].Source
+	if !c.From.hasFiles() || c.To.hasFiles() || source.Traits().OnlyNew || !c.appends(sink) {
+		return nil
+	}
+	transactional := !slices.ContainsFunc(tables, func(t table) bool { return !t.stored.Transactional })
+	if transactional && !c.To.sets(option) && !c.setsCommits() {
+		sink.Put(option, true)
+		return &Load{Atomic: true, source: source, masked: c.Choices.hasMasks()}
+	}
+	return &Load{source: source, masked: c.Choices.hasMasks()}
+}
+
+// appends reports whether a sink is told neither to update nor to delete rows.
+func (c Copy) appends(sink *conf.Node) bool {
+	mode := textOf(sink, saveModeKey)
+	keepsRows := mode == "" || strings.EqualFold(mode, savemode.AppendData)
+	recreates := strings.EqualFold(textOf(sink, "schema_save_mode"), savemode.Recreate)
+	return keepsRows && !recreates && !c.Replace && sink.Get("primary_keys") == nil
+}
+
+// setsCommits reports whether the user has set an option that asks for several transactions or writers.
+func (c Copy) setsCommits() bool {
+	keys := []string{"parallelism", "multi_table_sink_replica", "batch_size", "checkpoint.interval", "job.mode", "dirty.sink"}
+	settings := slices.Concat(c.Env, c.From.Settings, c.To.Settings)
+	return slices.ContainsFunc(keys, func(key string) bool { return hasKey(settings, key) })
+}
+
+// sampledRows is the greatest size of a Sample.
+const sampledRows = 100
+
+// Sample returns the hashes of the first rows, by which Contains recognizes the input after a correction. It is empty if
+// columns are masked, because their values could be guessed from the hashes.
+func (l *Load) Sample(ctx context.Context) (sample []uint64) {
+	if l.masked {
+		return nil
+	}
+	_ = l.eachHash(ctx, func(hash uint64) bool { // the job reports what cannot be read
+		sample = append(sample, hash)
+		return len(sample) < sampledRows
+	})
+	return sample
+}
+
+// Contains reports whether the input has at least half of the rows of a sample. That is true of an empty one.
+func (l *Load) Contains(ctx context.Context, sample []uint64) (bool, error) {
+	missing := map[uint64]bool{}
+	for _, hash := range sample {
+		missing[hash] = true
+	}
+	tolerated := len(missing) / 2
+	err := l.eachHash(ctx, func(hash uint64) bool {
+		delete(missing, hash)
+		return len(missing) > tolerated
+	})
+	return len(missing) <= tolerated, err
+}
+
+// eachHash calls more with the hash of each readable row, until it returns false.
+func (l *Load) eachHash(ctx context.Context, more func(hash uint64) bool) error {
+	enough := errors.New("enough rows")
+	task := checkTask(func(plugin.DirtyRow) error { return nil })
+	err := plugin.ReadAll(ctx, l.source, task, func(b *record.Batch) error {
+		for row := range b.Rows() {
+			hash := fnv.New64a()
+			hash.Write(b.RowText(row))
+			if !more(hash.Sum64()) {
+				return enough
+			}
+		}
+		return nil
+	})
+	if errors.Is(err, enough) {
+		return nil
+	}
+	return err
+}
