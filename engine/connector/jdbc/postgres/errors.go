@@ -34,6 +34,9 @@ func (family) Classify(err error) dialect.Failure {
 	case "54000", "P0001", "P0004": // a row that is larger than a page or an index entry; RAISE or ASSERT in a trigger
 		return dialect.RejectedRow
 	}
+	if isInvalidValue(e) {
+		return dialect.RejectedRow
+	}
 	switch e.Code[:2] {
 	case "21", "22", "23", "44": // a key twice in one statement, invalid data, constraints, check options of views
 		return dialect.RejectedRow
@@ -41,6 +44,16 @@ func (family) Classify(err error) dialect.Failure {
 		return dialect.Transient
 	}
 	return dialect.Permanent
+}
+
+// isInvalidValue reports whether the input function of a type has refused a value with the code of an invalid statement.
+// Only the server's source file tells the two apart.
+func isInvalidValue(e *pgconn.PgError) bool {
+	switch e.File {
+	case "regproc.c", "tsvector_parser.c", "tsquery.c", "jsonpath_scan.l":
+		return e.Code[:2] == "42" && e.Position == 0 // a position is that of a literal in the statement
+	}
+	return false
 }
 
 func (family) Duplicate(err error) bool { return pgCode(err) == "23505" }
