@@ -18,8 +18,6 @@ const (
 	textOID    = 25
 	varcharOID = 1043
 	tsqueryOID = 3615
-
-	tsqueryArrayOID = 3645
 )
 
 // withColumns returns the change to other columns. e is the entry of the same table, or nil.

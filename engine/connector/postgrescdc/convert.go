@@ -41,7 +41,7 @@ func (s *stream) convert(values []unconverted) (failed map[int]error, err error)
 		case len(values) == 1 && values[0].oid == tsqueryOID && string(*values[0].value) == emptyQuery:
 			*values[0].value = []byte{}
 			return nil
-		case len(values) == 1 && values[0].oid == tsqueryArrayOID && !s.text:
+		case len(values) == 1 && !s.text && s.catalog.isQueryArray(s.ctx, values[0].oid):
 			return convertQueries(values[0].value, func(queries []unconverted) error { return s.catalog.convert(s.ctx, queries, false) })
 		case len(values) == 1:
 			*values[0].value = nil
@@ -81,6 +81,13 @@ func (s *session) convert(ctx context.Context, values []unconverted, toBinary bo
 		}
 		return nil
 	})
+}
+
+// isQueryArray reports whether a type is known to be an array of tsquery, or of a domain over it.
+func (s *session) isQueryArray(ctx context.Context, oid uint32) bool {
+	const ask = "SELECT 1 FROM pg_type WHERE typarray = %d AND typsend = 'pg_catalog.tsquerysend'::regproc"
+	result := s.conn.ExecParams(ctx, fmt.Sprintf(ask, oid), nil, nil, nil, nil).Read()
+	return result.Err == nil && len(result.Rows) > 0
 }
 
 // convertQueries replaces an array of tsquery in binary format by its text. toText converts the elements other than emptyQuery.
