@@ -98,7 +98,7 @@ func blocksOf(ctx context.Context, t *terminal, source, from string, given corre
 	block, notes := sight.SourceBlock(place.Name(), true)
 	printNotes(t, append(sight.Notes, notes...)...)
 	out := map[string]*conf.Node{sight.Plugin: block}
-	if query := cmp.Or(wanted.Query, sight.FlatQuery(place.Name(), nil)); query != "" {
+	if query := cmp.Or(wanted.Query, sight.FlatQuery(place.Name())); query != "" {
 		out["Sql"] = conf.ObjectOf("query", query)
 	}
 	return out, nil

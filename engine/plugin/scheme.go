@@ -127,6 +127,8 @@ type TargetInfo struct {
 	// Columns is nil if the table does not exist. A column that takes values of any type has the type NULL.
 	// A column may be omitted if the sink checks its conversions.
 	Columns []record.Column
+	// Omitted names the columns that Columns omits.
+	Omitted []string
 	// Decimals names the decimal columns that Columns omits.
 	Decimals []string
 	// New indicates that the sink creates the table.

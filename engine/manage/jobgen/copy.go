@@ -202,6 +202,7 @@ func (c Copy) inferTarget(ctx context.Context, stored plugin.TargetInfo, printed
 		target.Flat = c.flat()
 	} else if c.Query == "" { // otherwise, the columns of the target are not those of the source
 		target.Existing = stored.Columns
+		target.Omitted = stored.Omitted
 		target.Flat = c.flat()
 		target.Arrays = stored.Arrays && stored.New && isNative(c.Env)
 		target.Verbatim = c.verbatim()

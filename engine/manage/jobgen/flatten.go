@@ -1,45 +1,102 @@
 package jobgen
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
 	"seikan/engine/record"
+	"seikan/engine/record/infer"
 )
 
 // FlatQuery returns the query that makes a column of each nested field, for targets whose columns hold single values. It is "" if the
-// columns need no change. A row stays whole if the target has a column of its name.
-func (s *Inspection) FlatQuery(table string, existing []record.Column) string {
-	return flatQuery(table, s.Source.Tables()[0].Columns, existing)
+// columns need no change.
+func (s *Inspection) FlatQuery(table string) string {
+	return flatQuery(table, infer.Flatten(s.Source.Tables()[0].Columns, nil, nil))
 }
 
-func flatQuery(table string, columns, existing []record.Column) string {
-	var fields []string
-	taken := map[string]bool{}
-	nested := false
-	var add func(expression, name string, t record.Type)
-	add = func(expression, name string, t record.Type) {
-		hasName := func(c record.Column) bool { return strings.EqualFold(c.Name, name) }
-		if t.Kind == record.Row && !slices.ContainsFunc(existing, hasName) {
-			nested = true
-			for _, f := range t.Fields {
-				add(expression+"."+quoted(f.Name), name+"_"+f.Name, f.Type)
-			}
-			return
-		}
-		for taken[strings.ToLower(name)] {
-			name += "_"
-		}
-		taken[strings.ToLower(name)] = true
-		if expression != quoted(name) {
-			expression += " as " + quoted(name)
-		}
-		fields = append(fields, expression)
+// flatten is FlatQuery for the target of a table, with a note for each new column that lacks its usual name.
+func (t table) flatten() (query string, notes []string, _ error) {
+	columns := infer.Flatten(t.chosen.arriving(t.Source.Tables()[0].Columns), t.stored.Columns, t.stored.Omitted)
+	stored := t.storedColumns()
+	if err := checkAmbiguous(t.name, columns, stored); err != nil {
+		return "", nil, err
 	}
 	for _, c := range columns {
-		add(quoted(c.Name), c.Name, c.Type)
+		if c.Name != c.UsualName() && !containsName(stored, c.Name) {
+			notes = append(notes, fmt.Sprintf("Field %s gets the column %s, because another field is also called %s. To choose the names, use --query.",
+				strings.Join(c.Path, "."), c.Name, c.UsualName()))
+		}
 	}
-	if !nested {
+	return flatQuery(t.name, columns), notes, nil
+}
+
+// storedColumns returns the names of all columns of the target, if that is an existing table.
+func (t table) storedColumns() []string {
+	return slices.Concat((&record.Schema{Columns: t.stored.Columns}).Names(), t.stored.Omitted)
+}
+
+// checkAmbiguous fails if a field may belong in either of two stored columns. Up to release 0.3.0, colliding fields got NAME, NAME_
+// and so on, in the order of each file.
+func checkAmbiguous(table string, columns []infer.FlatColumn, stored []string) error {
+	unclaimed := map[string]bool{}
+	for _, name := range stored {
+		unclaimed[strings.ToLower(name)] = true
+	}
+	claimed := map[string]bool{}
+	for _, c := range columns {
+		claimed[strings.ToLower(c.Name)] = true
+		delete(unclaimed, strings.ToLower(c.Name))
+	}
+	proposal := slices.Clone(columns)
+	first := -1
+	for i, c := range columns {
+		usual := c.UsualName()
+		renamed := c.Name != usual
+		other := usual + "_"
+		for renamed && claimed[strings.ToLower(other)] {
+			other += "_"
+		}
+		inDoubt := len(c.Path) > 1
+		if renamed {
+			inDoubt = !containsName(stored, c.Name)
+		}
+		if renamed && inDoubt && unclaimed[strings.ToLower(usual)] { // the first of several nested fields
+			proposal[i].Name = usual
+			delete(unclaimed, strings.ToLower(usual))
+			continue
+		}
+		if !inDoubt || !unclaimed[strings.ToLower(other)] || !containsName(stored, usual) {
+			continue
+		}
+		proposal[i].Name = other
+		claimed[strings.ToLower(other)] = true
+		if first < 0 {
+			first = i
+		}
+	}
+	if first < 0 {
+		return nil
+	}
+	return fmt.Errorf("field %s may belong in column %s or %s of the table: releases up to 0.3.0 chose by the order of the fields in each file\n"+
+		"  nothing was written. Check the rows of the table, and say which field goes where, as in --query %s",
+		strings.Join(columns[first].Path, "."), columns[first].UsualName(), proposal[first].Name, infer.ShellWord(flatQuery(table, proposal)))
+}
+
+func flatQuery(table string, columns []infer.FlatColumn) string {
+	fields := make([]string, len(columns))
+	changes := false
+	for i, c := range columns {
+		fields[i] = quoted(c.Path[0])
+		for _, name := range c.Path[1:] {
+			fields[i] += "." + quoted(name)
+		}
+		if fields[i] != quoted(c.Name) {
+			fields[i] += " as " + quoted(c.Name)
+			changes = true
+		}
+	}
+	if !changes {
 		return ""
 	}
 	return "select " + strings.Join(fields, ", ") + " from " + quoted(table)

@@ -45,7 +45,10 @@ func (c Copy) write(j *Job, printed bool) error {
 	apply(env, c.Env)
 	sections := []*conf.Field{conf.Entry("env", env), section("source", first.Plugin, source)}
 	if c.Query == "" && c.flat() {
-		c.Query = flatQuery(first.name, first.chosen.arriving(first.Source.Tables()[0].Columns), first.stored.Columns)
+		if c.Query, notes, err = first.flatten(); err != nil {
+			return err
+		}
+		j.Notes = append(j.Notes, notes...)
 	}
 	steps := slices.Concat(first.converted.steps(), first.chosen.steps(), transforms(c.Query, first.numbers))
 	if len(steps) > 0 {

@@ -24,6 +24,8 @@ type Target struct {
 	AllText bool
 	// Existing are the columns of the table that gets the rows, or nil.
 	Existing []record.Column
+	// Omitted names the columns of that table that Existing lacks, because their types demand nothing.
+	Omitted []string
 	// Evolves indicates that these columns are widened if they cannot hold the values.
 	Evolves bool
 	// Flat indicates that columns hold single values, so that lists are read as JSON text.
@@ -89,6 +91,7 @@ type declarer struct {
 	hint       Hint
 	semicolons bool                      // separate the fields, so that decimal commas need no note
 	existing   map[string]*record.Column // by name, and by name in lower case
+	flatNames  map[*value]string         // nil unless the target is Flat
 	used       map[string]bool           // keys of Types
 	shared     []string                  // notes that are about several columns, with %s for them
 	about      map[string][]string       // their columns
@@ -102,12 +105,15 @@ func (t *Table) Declare(target Target) (Declaration, error) {
 		d.existing[strings.ToLower(c.Name)] = cmp.Or(d.existing[strings.ToLower(c.Name)], &target.Existing[i])
 		d.existing[c.Name] = &target.Existing[i]
 	}
+	if target.Flat {
+		d.flatNames = t.flatNames(target)
+	}
 	if slices.ContainsFunc(t.root.members, func(m *value) bool { return m.Type(t.Hint).Decimal == "," }) && t.Hint != DecimalPoint {
 		d.hint = DecimalComma
 	}
 	for _, m := range t.root.members {
 		c := record.Column{Name: m.name, Type: d.declare(m, m.name, m.name)}
-		if old := d.stored(m.name); old != nil && old.Length != nil && c.Type.Kind == record.String && m.isScalar() && int64(m.longest) <= *old.Length {
+		if old := d.stored(m, m.name); old != nil && old.Length != nil && c.Type.Kind == record.String && m.isScalar() && int64(m.longest) <= *old.Length {
 			c.Length = old.Length
 		}
 		if d.hasJSON(m, c.Type) {
@@ -153,13 +159,23 @@ func List(names []string) string {
 
 func (v *value) isScalar() bool { return !v.objects && v.element == nil && v.opaque == "" }
 
-func (d *declarer) stored(name string) *record.Column {
+// isRow reports whether all values are objects with fields.
+func (v *value) isRow() bool {
+	return v.opaque == "" && v.forms == [3]bool{} && v.element == nil && len(v.members) > 0
+}
+
+// stored returns the existing column that gets a value with a usual name, or nil.
+func (d *declarer) stored(v *value, name string) *record.Column {
+	if d.Flat {
+		name = d.flatNames[v]
+	}
 	return cmp.Or(d.existing[name], d.existing[strings.ToLower(name)])
 }
 
 // declare returns the type of a column or nested field. flat is its name in a flat table.
 func (d *declarer) declare(v *value, path, flat string) record.Type {
-	guess, old := v.Type(d.hint), d.stored(flat)
+	flat = cmp.Or(d.flatNames[v], flat)
+	guess, old := v.Type(d.hint), d.stored(v, flat)
 	for _, name := range []string{path, flat} {
 		if t, chosen := d.Types[name]; chosen {
 			d.used[name] = true
@@ -251,7 +267,7 @@ func (d *declarer) declareNested(v *value, path, flat string, old *record.Column
 		d.Unproven = true
 		return old.Type
 	case old != nil:
-	case v.opaque == "" && !scalars && v.element == nil && len(v.members) > 0:
+	case v.isRow():
 		fields := make([]record.Field, len(v.members))
 		for i, m := range v.members {
 			fields[i] = record.Field{Name: m.name, Type: d.declare(m, path+"."+m.name, flat+"_"+m.name)}

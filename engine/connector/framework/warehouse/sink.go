@@ -179,7 +179,7 @@ func (s *Sink) ReadBack(*option.Values) (plugin.ReadBackConfig, error) {
 }
 
 // Inspect implements plugin.TargetInspector. It reports the text columns, into which a copy must not reformat dates or
-// numbers, and the names of the decimal columns.
+// numbers, and the names of the others.
 func (s *Sink) Inspect(ctx context.Context) (info plugin.TargetInfo, _ error) {
 	stored, err := s.Server.Describe(ctx, s.Path)
 	if stored == nil || s.Recreates() {
@@ -192,6 +192,8 @@ func (s *Sink) Inspect(ctx context.Context) (info plugin.TargetInfo, _ error) {
 		}
 		if c.Type.Kind == record.String && c.Spell == nil {
 			info.Columns = append(info.Columns, record.Column{Name: c.Name, Type: c.Type})
+		} else {
+			info.Omitted = append(info.Omitted, c.Name)
 		}
 	}
 	if len(stored.Merged) == 0 { // otherwise, a repeated row replaces itself
