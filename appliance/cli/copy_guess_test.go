@@ -202,3 +202,13 @@ func TestCopyKeepsTheLeadingZerosOfParquetFiles(t *testing.T) {
 	b.run("copy", number, table).check(t, 0, nil, nil)
 	b.run("copy", b.dir+"/f/01.parquet", table).check(t, 1, nil, []string{`"007"`, "--evolve"})
 }
+
+func TestCopyLetsTheTableSettleATieOfDelimiters(t *testing.T) {
+	b := newBench(t)
+	in := b.file("in.csv", "part;price, net\nbolt;1,5\nnut;2,5\n")
+	table := "sqlite:" + b.dir + "/shop.db/t"
+	b.run("copy", in, table).check(t, 1, nil, []string{"--set 'field_delimiter=,'", "--set 'field_delimiter=;'"})
+	b.run("copy", in, table, "--set", "field_delimiter=;").check(t, 0, nil, nil)
+	b.run("copy", in, table).check(t, 0, nil, nil)
+	b.wantSQLite(`SELECT group_concat("price, net") FROM t`, "1.5,2.5,1.5,2.5")
+}

@@ -47,7 +47,8 @@ func ReadHead(ctx context.Context, f plugin.File, opts *option.Values, enough fu
 }
 
 // Recognize determines how to read a file with one row per line. It returns nil if the file is not text. Without a
-// delimiter, the file has one column. given has the delimiter, if the user has set one, and the quotes.
+// delimiter, the file has one column. given has the delimiter, if the user has set one, and the quotes. If several
+// delimiters fit equally well, the Rivals of the result are all of them, and the caller must choose.
 func Recognize(ctx context.Context, f plugin.File, opts *option.Values, given Lines) (*plugin.Recognized, error) {
 	wanted := GivenHeader(opts)
 	given.End = endOption(opts)
@@ -57,7 +58,32 @@ func Recognize(ctx context.Context, f plugin.File, opts *option.Values, given Li
 	if err != nil || h.Text == nil {
 		return nil, err
 	}
-	delim, rows, err := h.fields(given, 100+max(wanted.Skip, 0))
+	delimiters := h.delimiters(given, examinedRows+max(wanted.Skip, 0))
+	r, err := h.recognize(given, cmp.Or(delimiters...), wanted)
+	if err != nil {
+		return nil, err
+	}
+	r.Encoding = charset.Name()
+	if len(delimiters) == 1 {
+		return r, nil
+	}
+	for _, delim := range delimiters {
+		other, err := h.recognize(given, delim, wanted)
+		if err != nil {
+			return nil, err
+		}
+		r.Rivals = append(r.Rivals, plugin.Rival{Key: FieldDelimiter.Key, Value: delim, Columns: other.Columns})
+	}
+	return r, nil
+}
+
+// examinedRows is the number of rows that decide the delimiter and the header.
+const examinedRows = 100
+
+// recognize determines how to read a file with a delimiter, or as one column if that is "".
+func (h *Head) recognize(given Lines, delim string, wanted infer.Given) (*plugin.Recognized, error) {
+	f := h.File
+	rows, err := h.fields(given, delim, examinedRows+max(wanted.Skip, 0))
 	if err != nil {
 		return nil, retry.Permanent(fmt.Errorf("%s: %w", f.Name(), err))
 	}
@@ -72,7 +98,7 @@ func Recognize(ctx context.Context, f plugin.File, opts *option.Values, given Li
 		widest := slices.MaxFunc(rows[min(head.First, len(rows)-1):], func(a, b []string) int { return len(a) - len(b) })
 		head.Names = infer.Distinct(make([]string, len(widest)))
 	}
-	r := &plugin.Recognized{Encoding: charset.Name(), Columns: head.Names, Optional: head.Optional, Header: head.At + 1, Notes: head.Notes(f.Name(), rows, wanted)}
+	r := &plugin.Recognized{Columns: head.Names, Optional: head.Optional, Header: head.At + 1, Notes: head.Notes(f.Name(), rows, wanted)}
 	if delim == "" && !given.Short {
 		r.Notes = append(r.Notes, h.shortRowsNotes(given)...)
 	}
@@ -94,7 +120,7 @@ func Recognize(ctx context.Context, f plugin.File, opts *option.Values, given Li
 // shortRowsNotes names the option for short rows if it would give columns to a file that has none without it.
 func (h *Head) shortRowsNotes(given Lines) []string {
 	given.Short = true
-	delim, _, _ := h.fields(given, 100) // a reader with the option reports the error
+	delim := cmp.Or(h.delimiters(given, examinedRows)...)
 	if delim == "" {
 		return nil
 	}
@@ -111,53 +137,37 @@ func GivenHeader(opts *option.Values) infer.Given {
 	return given
 }
 
-// fields splits the first rows with the delimiter that fits best: the one that gives most rows the same number of
-// fields, and of several, the one that gives more fields. The delimiter is "" if none fits.
-func (h *Head) fields(given Lines, most int) (delim string, rows [][]string, _ error) {
-	const maxFields = 20 * infer.MaxColumns // of all rows
-	split := func(delim string) (lines [][]byte, rows [][]string) {
-		l := given
-		g := newGrid(1)
-		fields := 0
-		l.Delim = []byte(delim)
-		for text := h.Text; len(rows) < most && fields < maxFields; g.reset() {
-			g.Max = 1
-			n := l.Scan(text, h.Last, g)
-			if g.Rows == 0 {
-				break
-			}
-			line := text[g.Spans[0].From:][:g.Spans[0].N]
-			lines = append(lines, line)
-			rows = append(rows, l.splitN(line, infer.MaxColumns+1))
-			text = text[n:]
-			fields += len(rows[len(rows)-1])
-		}
-		return lines, rows
-	}
-	delim = string(given.Delim)
-	best, width := 0.5, 1
-	for _, d := range usual {
-		if d == " " || given.Delim != nil { // texts have spaces, too
-			continue
-		}
-		lines, these := split(d)
-		if share, n := regular(these, given.Short); n > 1 && (share > best || share == best && delim != "" && n > width) {
-			best = share
-			width = n
-			delim = d
-			if _, every := spaced(lines, &Lines{Delim: []byte(d)}); every {
-				delim += " "
-			}
-		}
-	}
-	_, rows = split(cmp.Or(delim, "\x00"))
+// fields splits the first rows at a delimiter, or not at all if that is "".
+func (h *Head) fields(given Lines, delim string, most int) ([][]string, error) {
+	_, rows := h.split(given, cmp.Or(delim, "\x00"), most)
 	switch {
 	case len(rows) == 0 && !h.Last:
-		return "", nil, fmt.Errorf("the first row is longer than %d MiB", MaxRow>>20)
+		return nil, fmt.Errorf("the first row is longer than %d MiB", MaxRow>>20)
 	case slices.ContainsFunc(rows, func(row []string) bool { return len(row) > infer.MaxColumns }):
-		return "", nil, infer.ErrTooWide
+		return nil, infer.ErrTooWide
 	}
-	return delim, rows, nil
+	return rows, nil
+}
+
+// split returns the first lines and their fields.
+func (h *Head) split(l Lines, delim string, most int) (lines [][]byte, rows [][]string) {
+	const maxFields = 20 * infer.MaxColumns // of all rows
+	g := newGrid(1)
+	fields := 0
+	l.Delim = []byte(delim)
+	for text := h.Text; len(rows) < most && fields < maxFields; g.reset() {
+		g.Max = 1
+		n := l.Scan(text, h.Last, g)
+		if g.Rows == 0 {
+			break
+		}
+		line := text[g.Spans[0].From:][:g.Spans[0].N]
+		lines = append(lines, line)
+		rows = append(rows, l.splitN(line, infer.MaxColumns+1))
+		text = text[n:]
+		fields += len(rows[len(rows)-1])
+	}
+	return lines, rows
 }
 
 // regular returns the most frequent number of fields, and the share of the rows that have it. If rows may be short, those with

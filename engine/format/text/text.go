@@ -125,6 +125,9 @@ func (Format) Recognize(ctx context.Context, f plugin.File, p plugin.Probe) (*pl
 	if r.Delimiter == "" {
 		return &plugin.Recognized{Encoding: r.Encoding, Notes: []string{f.Name() + " is read as text, with one line in each row. If it has columns, set field_delimiter or set file_format_type."}}, nil
 	}
+	if p.Options.Given(delimited.FieldDelimiter.Key) { // a regular expression, which leaves nothing to choose
+		r.Rivals = nil
+	}
 	if r.Delimiter == "," {
 		r.Options = append(r.Options, conf.Entry(delimited.FieldDelimiter.Key, ","))
 	} else if r.Delimiter == defaultDelimiter {

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"seikan/engine/format/delimited"
 	"seikan/engine/format/excel"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
@@ -116,6 +117,9 @@ func (c Copy) sheets(ctx context.Context, j *Job) (places []Endpoint, _ error) {
 		return []Endpoint{c.From}, nil
 	}
 	s, err := survey(ctx, c.From, FirstSample/16)
+	if errors.As(err, new(*delimited.TieError)) { // no workbook, and its target may settle the tie
+		return []Endpoint{c.From}, nil
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -159,6 +163,10 @@ func (c Copy) look(ctx context.Context, from Endpoint, size int64, printed bool)
 	}
 	for {
 		t.Inspection, err = Inspect(ctx, from, size, target)
+		if delimiter, settled := c.storedDelimiter(ctx, t, err); settled {
+			from.Settings = append(slices.Clip(from.Settings), conf.Entry(delimiter.Key, delimiter.Value))
+			continue
+		}
 		if err != nil {
 			return t, err
 		}

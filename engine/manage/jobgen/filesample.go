@@ -3,6 +3,7 @@ package jobgen
 import (
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -78,6 +79,19 @@ func (r FileReading) Inspect(ctx context.Context, file Endpoint) (*Inspection, e
 		return nil, found.SeveralTables()
 	}
 	return found, nil
+}
+
+// surveyTiedUpload reads an upload with the first of the delimiters that fit it. The console offers the others beside the rows
+// that it shows, so an error would leave no way to choose.
+func surveyTiedUpload(ctx context.Context, file Endpoint, size int64, tie *delimited.TieError) (*Inspection, error) {
+	shown, other := tie.Choices[0], tie.Choices[1]
+	file.Settings = append(slices.Clip(file.Settings), conf.Entry(shown.Key, shown.Value))
+	s, err := survey(ctx, file, size)
+	if err != nil {
+		return nil, err
+	}
+	s.Notes = append(s.Notes, fmt.Sprintf("The fields may be separated by %q or by %q. Check the columns, and choose the separator.", shown.Value, other.Value))
+	return s, nil
 }
 
 const rowTagKey = "xml_row_tag"

@@ -94,6 +94,9 @@ func survey(ctx context.Context, place Endpoint, size int64) (*Inspection, error
 		return s, err
 	case factory.Inspect != nil:
 		found, err := factory.Inspect(ctx, place.job(), block, size)
+		if tie, isTie := errors.AsType[*delimited.TieError](err); isTie && place.readUpload != nil {
+			return surveyTiedUpload(ctx, place, size, tie)
+		}
 		if place.masked != nil && errors.Is(err, delimited.ErrNotUTF8) { // the error has examples
 			return nil, fmt.Errorf("%w; seikan look shows its text in each likely encoding", delimited.ErrNotUTF8)
 		}

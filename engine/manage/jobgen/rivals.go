@@ -64,12 +64,32 @@ func (c Copy) keptRows(ctx context.Context, t table) (plugin.Rival, bool) {
 		former := slices.IndexFunc(rivals, func(r plugin.Rival) bool { return r.Former })
 		return rivals[max(former, 0)], former >= 0
 	}
-	shared := func(columns []string) int {
-		return len(slices.DeleteFunc(slices.Clone(columns), func(name string) bool { return !containsName(stored, name) }))
-	}
+	shared := func(columns []string) int { return sharedNames(columns, stored) }
 	best := slices.MaxFunc(rivals, func(a, b plugin.Rival) int { return shared(a.Columns) - shared(b.Columns) })
 	own, other := shared(t.Columns), shared(best.Columns)
 	return best, other > own && own < len(t.Columns) || best.Former && other == own && other == len(stored) && other > 0
+}
+
+// storedDelimiter returns, if err is a tie of delimiters, the only one that gives the most columns of the target.
+func (c Copy) storedDelimiter(ctx context.Context, t table, err error) (best plugin.Rival, settled bool) {
+	tie, isTie := errors.AsType[*delimited.TieError](err)
+	if !isTie {
+		return best, false
+	}
+	stored, _ := c.storedNames(ctx, t) // unknown columns settle nothing
+	most := 0
+	for _, choice := range tie.Choices {
+		if shared := sharedNames(choice.Columns, stored); shared >= most {
+			settled = shared > most
+			best, most = choice, shared
+		}
+	}
+	return best, settled
+}
+
+// sharedNames returns how many of some names are among the stored ones.
+func sharedNames(names, stored []string) int {
+	return len(slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !containsName(stored, name) }))
 }
 
 // storedNames returns the columns of the target, or false if they are unknown or need not be those of the source.
@@ -77,8 +97,8 @@ func (c Copy) storedNames(ctx context.Context, t table) (names []string, known b
 	if c.Query != "" || len(c.onlyChoice().Rename) > 0 {
 		return nil, false
 	}
-	if len(t.stored.Columns) > 0 {
-		return (&record.Schema{Columns: t.stored.Columns}).Names(), true
+	if stored := t.storedColumns(); len(stored) > 0 {
+		return stored, true
 	}
 	found, err := c.earlier(ctx, t)
 	if err != nil || found == nil {

@@ -146,10 +146,22 @@ func (l *inspector) sight(ctx context.Context) (*plugin.Inspection, error) {
 	if len(all) == 0 {
 		return nil, errors.New(strings.Join(skipped[:min(len(skipped), samplePieces)], "\n"))
 	}
+	s := compare(all)
+	delimiter, err := settleTie(all, s.Format)
+	if err != nil {
+		return nil, err
+	}
+	if delimiter != "" {
+		block := l.opts.Raw().Clone()
+		block.Put(delimited.FieldDelimiter.Key, delimiter)
+		if err := l.use(block); err != nil {
+			return nil, err
+		}
+		return l.sight(ctx)
+	}
 	if parts := apart(all); parts != nil {
 		return &plugin.Inspection{Files: l.found.files.len(), Bytes: l.found.bytes(), Parts: append(parts, skipped...)}, nil
 	}
-	s := compare(all)
 	s.Notes = append(skipped, s.Notes...)
 	s.Files = l.found.files.len()
 	s.Bytes = l.found.bytes()

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"seikan/engine/format/delimited"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
 	"seikan/engine/record/header"
@@ -137,4 +138,28 @@ func onlyOf(all []inspectedFile, files *files, format string) string {
 		}
 	}
 	return ""
+}
+
+// settleTie returns "" unless several delimiters fit a file of a format. Then it returns the one that all other files have, or
+// else a *delimited.TieError.
+func settleTie(all []inspectedFile, format string) (delimiter string, _ error) {
+	var tied []inspectedFile
+	certain := map[string]bool{}
+	for _, f := range all {
+		switch {
+		case f.format != format || f.Delimiter == "":
+		case len(f.Rivals) > 0:
+			tied = append(tied, f)
+		default:
+			certain[f.Delimiter] = true
+		}
+	}
+	for _, f := range tied {
+		i := slices.IndexFunc(f.Rivals, func(r plugin.Rival) bool { return certain[r.Value] })
+		if i < 0 || len(certain) > 1 {
+			return "", &delimited.TieError{File: f.Path, Choices: f.Rivals}
+		}
+		delimiter = f.Rivals[i].Value
+	}
+	return delimiter, nil
 }

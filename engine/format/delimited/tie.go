@@ -1,0 +1,101 @@
+package delimited
+
+import (
+	"bytes"
+	"fmt"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+
+	"seikan/engine/plugin"
+)
+
+// TieError is the error for a file that several delimiters fit equally well. It quotes no data.
+type TieError struct {
+	File    string
+	Choices []plugin.Rival // at least two values of FieldDelimiter, with their columns
+}
+
+// Error names the delimiters, and the option that chooses each.
+func (e *TieError) Error() string {
+	var delimiters, remedies []string
+	for _, c := range e.Choices {
+		delimiters = append(delimiters, strconv.Quote(c.Value))
+		remedies = append(remedies, fmt.Sprintf("set %s = %q", c.Key, c.Value))
+	}
+	return fmt.Sprintf("the fields of %s may be separated by %s; %s", e.File, strings.Join(delimiters, " or by "), strings.Join(remedies, ", or "))
+}
+
+// candidate is a delimiter that gives most rows the same number of fields.
+type candidate struct {
+	delim string // one of usual, and perhaps a space
+	width int
+	lines [][]byte
+}
+
+// delimiters returns those that fit the first rows best: that give most rows the same number of fields. Several are a tie.
+func (h *Head) delimiters(given Lines, most int) (out []string) {
+	if given.Delim != nil {
+		return []string{string(given.Delim)}
+	}
+	var best []candidate
+	bestShare := 0.0
+	for _, delim := range usual {
+		if delim == " " { // texts have spaces, too
+			continue
+		}
+		lines, rows := h.split(given, delim, most)
+		share, width := regular(rows, given.Short)
+		if width <= 1 || share <= 0.5 || share < bestShare {
+			continue
+		}
+		if share > bestShare {
+			best, bestShare = nil, share
+		}
+		if _, every := spaced(lines, &Lines{Delim: []byte(delim)}); every {
+			delim += " "
+		}
+		best = append(best, candidate{delim, width, lines})
+	}
+	best = prefer(best, func(c candidate) bool { return separatorLine(c.lines) && bytes.IndexByte(c.lines[0], c.delim[0]) >= 0 })
+	best = prefer(best, func(c candidate) bool { return c.delim[0] == '\t' && isTSV(h.File.Name()) })
+	best = prefer(best, func(c candidate) bool { return c.isOutsideQuotes(given.Quote) })
+	best = prefer(best, func(c candidate) bool {
+		return !slices.ContainsFunc(best, func(other candidate) bool { return other.width > c.width })
+	})
+	best = prefer(best, func(c candidate) bool { return c.delim[0] == '\x01' }) // which no text has
+	for _, c := range best {
+		out = append(out, c.delim)
+	}
+	return out
+}
+
+// prefer returns the candidates that have a trait, or all if none has it.
+func prefer(all []candidate, has func(candidate) bool) []candidate {
+	if len(all) == 1 || !slices.ContainsFunc(all, has) {
+		return all
+	}
+	return slices.DeleteFunc(slices.Clone(all), func(c candidate) bool { return !has(c) })
+}
+
+// isOutsideQuotes reports whether some line has the delimiter outside a pair of quotes.
+func (c candidate) isOutsideQuotes(quote byte) bool {
+	for _, line := range c.lines {
+		parts := bytes.Split(line, []byte{quote})
+		for i, part := range parts {
+			enclosed := i%2 == 1 && i < len(parts)-1
+			if !enclosed && bytes.IndexByte(part, c.delim[0]) >= 0 {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// isTSV reports whether a name ends in .tsv, before the extension of a codec if it has one.
+func isTSV(name string) bool {
+	name = strings.ToLower(name)
+	last := path.Ext(name)
+	return last == ".tsv" || (last != ".csv" && strings.HasSuffix(name, ".tsv"+last))
+}
