@@ -97,16 +97,19 @@ func TestCopyContinuesTheDecimalsOfADirectory(t *testing.T) {
 	for _, format := range []string{"parquet", "orc"} {
 		t.Run(format, func(t *testing.T) {
 			b := newBench(t)
-			add := func(rows string, notes ...string) {
+			add := func(rows string) {
 				t.Helper()
-				b.run("copy", b.file("in.csv", rows), b.dir+"/out/", "--format", format).check(t, 0, nil, notes)
+				b.run("copy", b.file("in.csv", rows), b.dir+"/out/", "--format", format).check(t, 0, nil, nil)
 			}
 			add(unevenPrices)
 			add("id,price\n4,1.5\n5,2.25\n")
 			add("id,price\n6,7\n")
 			b.run("copy", b.dir+"/out/", "-").check(t, 0, []string{"3,5.50\n", "4,1.50\n", "6,7.00\n"}, nil)
-			add("id,price\n7,0.125\n8,0.5\n", "wider decimal")
-			b.run("copy", b.dir+"/out/", "-").check(t, 0, []string{"3,5.500\n", "7,0.125\n"}, nil)
+			finer := b.file("finer.csv", "id,price\n7,0.125\n8,0.5\n")
+			b.run("copy", finer, b.dir+"/out/", "--format", format).check(t, 1, nil, []string{"0.125", "copy the folder to a new one"})
+			b.run("copy", b.dir+"/out/", b.dir+"/wide/", "--format", format, "--type", "price=decimal(18,3)").check(t, 0, nil, nil)
+			b.run("copy", finer, b.dir+"/wide/", "--format", format).check(t, 0, nil, nil)
+			b.run("copy", b.dir+"/wide/", "-").check(t, 0, []string{"3,5.500\n", "7,0.125\n"}, nil)
 		})
 	}
 }

@@ -54,6 +54,9 @@ type table struct {
 	// converted are the types that a transform gives to the columns of the source.
 	converted ColumnTypes
 	chosen    chosenTable // empty unless the copy has Choices
+	// folder are the columns of the files to which the rows are added, and fitted the last conversions to their types.
+	folder []record.Column
+	fitted ColumnTypes
 }
 
 // Print returns a job file for the user to keep.
@@ -96,8 +99,12 @@ func (c Copy) draft(ctx context.Context, size int64, printed bool) (*Job, error)
 				return nil, err
 			}
 		}
+		conversions, err := c.fitToFolder(ctx, &t)
+		if err != nil {
+			return nil, err
+		}
 		j.tables = append(j.tables, t)
-		j.Notes = append(j.Notes, t.Notes...)
+		j.Notes = slices.Concat(j.Notes, t.Notes, conversions)
 		if t.Sampled && !printed {
 			j.Provisional = true
 		}
@@ -157,7 +164,17 @@ func (c Copy) look(ctx context.Context, from Endpoint, size int64, printed bool)
 		}
 		notes = []string{fmt.Sprintf("The types do not depend on the target, which cannot be read: %v", err)}
 	}
-	target := c.inferTarget(ctx, t.stored, printed)
+	described := t.stored
+	if c.To.hasFiles() {
+		if described, notes, err = c.storedFiles(ctx); err != nil {
+			return t, err
+		}
+	}
+	if c.addsFiles() {
+		t.folder = described.Columns
+	}
+	target := c.inferTarget(t.stored, described, printed)
+	target.InFiles = c.typesInFiles(t)
 	if c.Choices.hasMasks() {
 		from.masked = c.masks
 	}
@@ -200,8 +217,8 @@ func (c Copy) look(ctx context.Context, from Endpoint, size int64, printed bool)
 	}
 }
 
-// inferTarget describes the target for the inference of types.
-func (c Copy) inferTarget(ctx context.Context, stored plugin.TargetInfo, printed bool) infer.Target {
+// inferTarget describes the target for the inference of types. described is stored, or else what its files have.
+func (c Copy) inferTarget(stored, described plugin.TargetInfo, printed bool) infer.Target {
 	target := infer.Target{Evolves: c.Evolve || c.To.sets("evolve_schema"), Holds: stored.Holds}
 	if c.From.declaresTypes() {
 		target.Types = c.Types.ByName()
@@ -224,13 +241,11 @@ func (c Copy) inferTarget(ctx context.Context, stored plugin.TargetInfo, printed
 	target.Keys = c.keys()
 	target.Native = isNative(c.Env)
 	target.NumberDigits = stored.NumberDigits
-	described := c.lazyTarget(ctx, stored)
 	target.Decimal = c.decimalColumns(described)
 	if !target.Evolves {
 		target.TakesNested = func(column string) bool { return c.takesNested(column, described) }
 	}
 	if !printed {
-		target.InFiles = c.typesInFiles(described)
 		target.Strictness = textvalue.Literal
 	}
 	return target
@@ -238,7 +253,7 @@ func (c Copy) inferTarget(ctx context.Context, stored plugin.TargetInfo, printed
 
 // takesNested implements infer.Target.TakesNested. Rows that are added to others get such a column only if the others are
 // known to have it, or if the user names it.
-func (c Copy) takesNested(column string, target func() plugin.TargetInfo) bool {
+func (c Copy) takesNested(column string, info plugin.TargetInfo) bool {
 	typed := slices.ContainsFunc(c.Types, func(t ColumnType) bool {
 		return t.Name == column || c.From.columnName(t.Name, nil) == column
 	})
@@ -247,7 +262,6 @@ func (c Copy) takesNested(column string, target func() plugin.TargetInfo) bool {
 	if typed || queried || newFiles {
 		return true
 	}
-	info := target()
 	if len(info.Columns) == 0 {
 		return info.New || !c.To.hasFiles()
 	}
@@ -258,9 +272,8 @@ func (c Copy) takesNested(column string, target func() plugin.TargetInfo) bool {
 func (c Copy) formatNotes(s *Inspection) (notes []string) {
 	for _, column := range s.Source.Tables()[0].Columns {
 		t := column.Type
-		isTimestamp := t.Kind == record.Timestamp || t.Kind == record.TimestampTZ
 		switch {
-		case s.Format == "orc" && isTimestamp && !t.Nanos():
+		case s.Format == "orc" && isTimestamp(t) && !t.Nanos():
 			inNanos := infer.ShellWord(column.Name + "=" + t.Text() + "(9)")
 			notes = append(notes, fmt.Sprintf("Column %s is read in microseconds. If it has nanoseconds, use --type %s.", column.Name, inNanos))
 		case t.Kind == record.Bytes && c.To.hasFiles() && c.flat():

@@ -2,20 +2,15 @@ package jobgen
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"io/fs"
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/apache/arrow-go/v18/arrow"
 
-	"seikan/engine/connector/framework/file"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
-	"seikan/engine/record/infer"
 	"seikan/engine/record/textvalue"
 	"seikan/engine/transform/expr/syntax"
 )
@@ -43,42 +38,13 @@ func containsName(names []string, name string) bool {
 	return slices.ContainsFunc(names, func(other string) bool { return strings.EqualFold(other, name) })
 }
 
-// lazyTarget returns a function that describes the target. It looks at the files of the target when it is first called.
-func (c Copy) lazyTarget(ctx context.Context, stored plugin.TargetInfo) func() plugin.TargetInfo {
-	return sync.OnceValue(func() plugin.TargetInfo {
-		if c.To.hasFiles() {
-			return c.storedFiles(ctx)
-		}
-		return stored
-	})
-}
-
-// typesInFiles returns infer.Target.InFiles.
-func (c Copy) typesInFiles(target func() plugin.TargetInfo) func(column string) record.Type {
-	if !c.To.hasFiles() || c.Replace {
-		return nil
-	}
-	return func(column string) record.Type {
-		if c.Query != "" && !c.queryKeeps(column) {
-			return record.Type{}
-		}
-		for _, old := range target().Columns {
-			if strings.EqualFold(old.Name, column) {
-				return old.Type
-			}
-		}
-		return record.Type{}
-	}
-}
-
 // decimalColumns returns infer.Target.Decimal. A new target gets decimals. An existing one gets them only where it has them already, so
 // that no column mixes two types.
-func (c Copy) decimalColumns(target func() plugin.TargetInfo) func(column string) bool {
+func (c Copy) decimalColumns(info plugin.TargetInfo) func(column string) bool {
 	return func(column string) bool {
 		if c.Query != "" && !c.queryKeeps(column) {
 			return false
 		}
-		info := target()
 		isDecimal := func(old record.Column) bool {
 			return old.Type.Kind == record.Decimal && strings.EqualFold(old.Name, column)
 		}
@@ -95,26 +61,6 @@ func (c Copy) queryKeeps(column string) bool {
 	return slices.ContainsFunc(query.Items, func(item syntax.Item) bool {
 		return item.Star || item.Alias == "" && strings.EqualFold(item.Name(), column)
 	})
-}
-
-// storedFiles describes a target of Parquet, ORC or Avro files. The result is empty for other formats, and if the files cannot be read.
-func (c Copy) storedFiles(ctx context.Context) plugin.TargetInfo {
-	k, _ := kindOf(c.To.Path, c.Format)
-	if !slices.Contains([]string{"parquet", "orc", "avro"}, k.format) {
-		return plugin.TargetInfo{}
-	}
-	if c.To.IsFile() {
-		return plugin.TargetInfo{New: true}
-	}
-	folder, known := c.targetFolder()
-	if !known {
-		return plugin.TargetInfo{}
-	}
-	found, err := Inspect(ctx, folder, FirstSample, infer.Target{})
-	if err != nil || found.Source == nil {
-		return plugin.TargetInfo{New: errors.Is(err, fs.ErrNotExist) || errors.Is(err, file.ErrNoFiles)}
-	}
-	return plugin.TargetInfo{Columns: found.Source.Tables()[0].Columns}
 }
 
 // targetFolder returns the place from which the files of the target can be read, or false if only the job knows the folder.

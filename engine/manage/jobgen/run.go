@@ -89,10 +89,12 @@ func (c Copy) run(ctx context.Context, r Runner) error {
 	}
 }
 
-// check fails if a table that cannot take its rows back would reject one, and warns if the rows may be there already.
+// check fails if a table that cannot take its rows back would reject one, or a value does not fit the types of a folder.
+// It warns if the rows may be there already.
 func (c Copy) check(ctx context.Context, t table, r Runner) error {
 	tolerant := slices.ContainsFunc(c.Env, func(f *conf.Field) bool { return strings.HasPrefix(f.Key, "dirty") })
-	if !c.To.hasFiles() && !tolerant && (t.Rejects || t.declared.Unproven) {
+	tableMayReject := !c.To.hasFiles() && (t.Rejects || t.declared.Unproven)
+	if !tolerant && (tableMayReject || t.declared.UnprovenInFiles) {
 		task := checkTask(func(row plugin.DirtyRow) error { return c.rejection(t, row.Err) })
 		if err := plugin.ReadAll(ctx, t.Source, task, func(*record.Batch) error { return nil }); err != nil {
 			return err
@@ -119,6 +121,10 @@ func checkTask(reject func(plugin.DirtyRow) error) plugin.Task {
 func (c Copy) rejection(t table, cause error) error {
 	if c.Choices.hasMasks() {
 		cause = errMaskedRow
+	}
+	if t.declared.UnprovenInFiles && !t.Rejects {
+		return fmt.Errorf("%s\n  nothing was written. The types are those of the folder's files: to widen them, %s; %s",
+			advice.WithoutColumnType(cause), newFolderAdvice, SkipAdvice)
 	}
 	typesOfTarget := !t.Rejects && t.stored.Columns != nil && !c.Evolve
 	if !typesOfTarget {

@@ -69,6 +69,8 @@ type Declaration struct {
 	Undecided bool
 	// Unproven indicates that some values may not fit a type that the target has decided.
 	Unproven bool
+	// UnprovenInFiles is Unproven for the types of Target.InFiles.
+	UnprovenInFiles bool
 	// Respelled indicates that a column accepts any spelling of a number, so that a reader would not notice a code such as 12E3 in it.
 	Respelled bool
 }
@@ -112,7 +114,11 @@ func (t *Table) Declare(target Target) (Declaration, error) {
 		d.hint = DecimalComma
 	}
 	for _, m := range t.root.members {
-		c := record.Column{Name: m.name, Type: d.declare(m, m.name, m.name)}
+		var inFiles record.Type
+		if d.InFiles != nil {
+			inFiles = d.InFiles(m.name)
+		}
+		c := record.Column{Name: m.name, Type: d.declare(m, m.name, m.name, inFiles)}
 		if old := d.stored(m, m.name); old != nil && old.Length != nil && c.Type.Kind == record.String && m.isScalar() && int64(m.longest) <= *old.Length {
 			c.Length = old.Length
 		}
@@ -164,6 +170,9 @@ func (v *value) isRow() bool {
 	return v.opaque == "" && v.forms == [3]bool{} && v.element == nil && len(v.members) > 0
 }
 
+// isList reports whether all values are lists.
+func (v *value) isList() bool { return v.element != nil && v.forms == [3]bool{} && !v.objects }
+
 // stored returns the existing column that gets a value with a usual name, or nil.
 func (d *declarer) stored(v *value, name string) *record.Column {
 	if d.Flat {
@@ -172,8 +181,9 @@ func (d *declarer) stored(v *value, name string) *record.Column {
 	return cmp.Or(d.existing[name], d.existing[strings.ToLower(name)])
 }
 
-// declare returns the type of a column or nested field. flat is its name in a flat table.
-func (d *declarer) declare(v *value, path, flat string) record.Type {
+// declare returns the type of a column or nested field. flat is its name in a flat table, and inFiles its type in the
+// files of the target, or the zero Type.
+func (d *declarer) declare(v *value, path, flat string, inFiles record.Type) record.Type {
 	flat = cmp.Or(d.flatNames[v], flat)
 	guess, old := v.Type(d.hint), d.stored(v, flat)
 	for _, name := range []string{path, flat} {
@@ -184,8 +194,10 @@ func (d *declarer) declare(v *value, path, flat string) record.Type {
 		}
 	}
 	switch {
+	case !d.AllText && filesDecide(v, guess, inFiles):
+		return d.continueFiles(v, path, guess, inFiles)
 	case !v.isScalar():
-		return d.declareNested(v, path, flat, old)
+		return d.declareNested(v, path, flat, old, inFiles)
 	case d.AllText:
 		return d.read(path, guess, stringType, textvalue.Exact)
 	case old != nil && (old.Type.Kind < record.Bytes || old.Type.Kind.Temporal()) && old.Type.Kind != record.Null:
@@ -197,8 +209,6 @@ func (d *declarer) declare(v *value, path, flat string) record.Type {
 		guess = Type{Type: stringType, Irregular: !v.forms[textvalue.Untyped]}
 	case d.Verbatim == VerbatimStrings && v.forms == [3]bool{textvalue.Text: true} && !v.given.converts():
 		guess = Type{Type: stringType}
-	case d.continuesDecimal(v, guess, path):
-		return d.read(path, guess, d.continueDecimal(v, guess, path), textvalue.Exact)
 	case guess.decimal != nil && d.Decimal != nil && d.Decimal(flat) && !d.isKey(flat):
 		d.share(path, "Numbers differ in their trailing zeros in %s, and are read as decimals. To keep the text, use --type COLUMN=string.")
 		d.Respelled = true
@@ -220,31 +230,6 @@ func (d *declarer) declare(v *value, path, flat string) record.Type {
 	return d.read(path, guess, guess.Type, textvalue.Literal)
 }
 
-// continuesDecimal reports whether the values are numbers that a decimal holds, and the files of the target have the column as one.
-func (d *declarer) continuesDecimal(v *value, guess Type, path string) bool {
-	if d.InFiles == nil || !guess.Kind.Numeric() && guess.decimal == nil {
-		return false
-	}
-	stored := d.InFiles(path)
-	if stored.Kind != record.Decimal {
-		return false
-	}
-	wider := record.Wider(stored, v.narrowest(guess.Type))
-	return wider.Kind == record.Decimal && !v.numbers[v.notation()].exceeds(wider)
-}
-
-// continueDecimal returns the type of a column for which continuesDecimal is true. Readers of a directory expect one type in all files.
-func (d *declarer) continueDecimal(v *value, guess Type, path string) record.Type {
-	stored := d.InFiles(path)
-	wider := record.Wider(stored, v.narrowest(guess.Type))
-	if !wider.Equal(stored) {
-		d.share(path, "The new files need a wider decimal than the existing ones in %s. Some readers require one type: "+
-			"to get it, copy all rows again with --replace and --type COLUMN=TYPE.")
-	}
-	d.Respelled = true
-	return wider
-}
-
 func (d *declarer) isKey(name string) bool {
 	return slices.ContainsFunc(d.Keys, func(key string) bool { return strings.EqualFold(key, name) })
 }
@@ -260,22 +245,17 @@ func (d *declarer) fitted(v *value, name string, t record.Type) record.Type {
 	return t
 }
 
-func (d *declarer) declareNested(v *value, path, flat string, old *record.Column) record.Type {
-	scalars := v.forms != [3]bool{}
+func (d *declarer) declareNested(v *value, path, flat string, old *record.Column, inFiles record.Type) record.Type {
 	switch {
 	case old != nil && old.Type.Kind == record.Array && v.element != nil:
 		d.Unproven = true
 		return old.Type
 	case old != nil:
 	case v.isRow():
-		fields := make([]record.Field, len(v.members))
-		for i, m := range v.members {
-			fields[i] = record.Field{Name: m.name, Type: d.declare(m, path+"."+m.name, flat+"_"+m.name)}
-		}
-		return record.RowOf(fields...)
+		return d.declareRow(v, path, flat, inFiles)
 	case d.Flat && v.opaque == "" && !(d.Arrays && d.isPlainList(v)):
-	case v.opaque == "" && !scalars && !v.objects:
-		return record.ArrayOf(d.declare(v.element, path, flat))
+	case v.isList():
+		return record.ArrayOf(d.declare(v.element, path, flat, *cmp.Or(inFiles.Elem, &record.Type{})))
 	default:
 		d.noteDoubt(path, Type{Doubt: cmp.Or(v.opaque, "its JSON values have no common structure")})
 	}
@@ -325,7 +305,10 @@ func (d *declarer) read(path string, guess Type, t record.Type, limit textvalue.
 	case t.Kind == record.String:
 		guess.Marker, limit = "", max(limit, textvalue.Exact)
 	case guess.Remedy != "":
-		d.err = cmp.Or(d.err, fmt.Errorf("column %s cannot be read as %s, because %s; %s, or use --type COLUMN=string with --evolve", path, t.Text(), guess.Doubt, guess.Remedy))
+		if d.InFiles == nil {
+			guess.Remedy += ", or use --type COLUMN=string with --evolve"
+		}
+		d.err = cmp.Or(d.err, fmt.Errorf("column %s cannot be read as %s, because %s; %s", path, t.Text(), guess.Doubt, guess.Remedy))
 	case guess.Pattern != "" && t.Kind == guess.Kind:
 		set(patternKey(t.Kind), guess.Pattern)
 	case guess.Decimal != "" && t.Kind.Numeric():
