@@ -47,6 +47,9 @@ func checkCommand(t *terminal) *cobra.Command {
 // checkFile checks a file and prints the plan, or all problems. The error it returns has been printed.
 func checkFile(ctx context.Context, t *terminal, path string, variables []string, sample int) error {
 	file, err := t.loadFile(path, variables, false)
+	if err == nil {
+		err = submit.Unsupported(file, nil).Err()
+	}
 	if err != nil {
 		t.show(err, submit.Excerpts(file))
 		return coded{code: exitConfig}

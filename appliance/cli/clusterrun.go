@@ -72,6 +72,9 @@ func (r *clusterRun) submitted(ctx context.Context, t *terminal, log *slog.Logge
 			}
 			err = plan.Check(file)
 		}
+		if err == nil {
+			err = r.checkSupported(file)
+		}
 		if err != nil {
 			configError(t, log, r.runRequest, err, file)
 			return nil, nil, j, coded{code: exitConfig}

@@ -47,6 +47,7 @@ type runRequest struct {
 	appends     bool   // a copy, which warns if an earlier one wrote the same rows
 
 	restart   bool            // of --restore last: start over in any case
+	scheduled bool            // a start of a schedule
 	abandoned *state.Job      // the failed run of a copy that this one starts over; may be nil
 	onlyNew   bool            // a copy with --incremental
 	byTable   bool            // show the progress of each table
@@ -245,6 +246,14 @@ func runJob(ctx context.Context, t *terminal, r runRequest) int {
 	return code
 }
 
+// checkSupported refuses a new job with an option that Seikan would ignore although it changes the result.
+func (r runRequest) checkSupported(file *job.File) error {
+	if r.restore != "" || r.scheduled {
+		return nil
+	}
+	return submit.Unsupported(file, nil).Err()
+}
+
 // runOn runs a job on an open state. started gets the run once it has begun.
 func runOn(ctx context.Context, t *terminal, l *local.State, file *job.File, r runRequest, log *slog.Logger, started func(*master.LocalRun)) int {
 	recorded := func() {}
@@ -255,6 +264,10 @@ func runOn(ctx context.Context, t *terminal, l *local.State, file *job.File, r r
 			return code
 		}
 		defer recorded()
+	}
+	if err := r.checkSupported(file); err != nil {
+		configError(t, log, r, err, file)
+		return exitConfig
 	}
 	r.applyStrict(file)
 	if r.restore != "" {

@@ -213,6 +213,9 @@ func (s scheduledRun) check(t *terminal, start time.Time) (string, error) {
 	if err == nil {
 		err = plan.Check(file)
 	}
+	if err == nil {
+		err = submit.Unsupported(file, nil).Err()
+	}
 	if err != nil {
 		t.show(err, submit.Excerpts(file))
 		return "", coded{code: exitConfig}

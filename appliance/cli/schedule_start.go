@@ -140,7 +140,8 @@ func (r scheduledRun) run(ctx context.Context, t *terminal, s state.SavedJob, ti
 				fmt.Fprintf(t.err, "warning: the schedule does not show the resumed job: %v\n", err)
 			}
 		}
-		code = runJob(ctx, t, runRequest{file: r.File, name: r.Name, id: s.JobID, restore: restoreLast, restart: !schedule.Resumes(s, true), variables: append(startVariables(start), r.Variables...), begun: begun})
+		code = runJob(ctx, t, runRequest{file: r.File, name: r.Name, id: s.JobID, scheduled: true,
+			restore: restoreLast, restart: !schedule.Resumes(s, true), variables: append(startVariables(start), r.Variables...), begun: begun})
 		if code != exitOK || id == s.JobID {
 			return code, nil
 		}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"hash/fnv"
 	"log/slog"
 	"math"
@@ -147,6 +148,9 @@ func (a *jobAPI) submit(ctx context.Context, j *submit.Job) (row state.Job, err 
 			a.figures.pool.reject()
 			return row, full
 		}
+	}
+	if err := submit.Unsupported(j.File, nil).Err(); err != nil && !exists {
+		return row, fmt.Errorf("%w: %w", submit.ErrInvalid, err)
 	}
 	failpoint.Point("job.submit.before")
 	start := a.jobs.Restart

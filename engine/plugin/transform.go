@@ -107,6 +107,8 @@ const (
 func perTable(spec *option.Spec) {
 	own := append([]option.Option{{Key: TablePath, Main: true, Type: option.String, Group: option.Table,
 		Doc: "The table, as `database.table` or `database.schema.table`."}}, spec.Options...)
+	spec.Unsupported = append(spec.Unsupported,
+		option.Unsupported{Key: "rule_match_mode", Instead: "list each table once in table_transform, and add a transform for each further rule"})
 	spec.Options = append(slices.Clip(spec.Options),
 		option.Option{Key: TableMatchRegex, Type: option.String, Default: ".*", Group: option.Table, Example: `shop\\.order.*`,
 			Doc: "Which tables the options of this block apply to, if the input has several: a regular expression for the whole name, such as `shop.orders`. Other tables pass unchanged."},

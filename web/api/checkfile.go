@@ -116,6 +116,12 @@ func (a *API) checkJobFile(c *Call) error {
 			return err
 		}
 	}
+	if err == nil {
+		for _, p := range submit.Unsupported(file, nil) {
+			p.Warning = in.Saved != "" || in.BasedOn != "" // an existing job may keep the option; saving or submitting decides
+			problems = append(problems, p)
+		}
+	}
 	out := JobCheck{Problems: []JobProblem{}, Variables: []Variable{}, Plan: tried.Plan}
 	if out.Plan != nil {
 		out.Plan.SlotsFree = a.slotsFree(c.ctx())

@@ -5,6 +5,7 @@ package mongodbcdc
 import (
 	"math"
 
+	"seikan/engine/connector/framework/cdc"
 	"seikan/engine/connector/mongodb"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -49,5 +50,6 @@ func init() {
 		Summary: "Change data capture for MongoDB: takes a snapshot of collections, then follows their change stream.",
 		Example: `MongoDB-CDC { uri = "mongodb://localhost:27017", database = ["shop"], collection = ["shop.orders"] }`}
 	source := spec.With(sourceOptions, option.OneOf("uri", "hosts"), option.Required("collection")).With(mongodb.FormOptions)
+	source.Unsupported = cdc.UnsupportedWith("the key is always _id; name another with primary_keys in the sink")
 	plugin.RegisterSource(&plugin.SourceFactory{Spec: source, New: newSource, Connect: connect})
 }

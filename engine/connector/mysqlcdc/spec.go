@@ -24,6 +24,7 @@ func spec() *option.Spec {
 	s := &option.Spec{
 		Name:         "MySQL-CDC",
 		ConnectionOf: "Jdbc",
+		Unsupported:  cdc.Unsupported,
 		Summary:      "Change data capture for MySQL and MariaDB: takes a snapshot of tables, then streams their changes.",
 		Doc: "The tables are copied while they change, without locks. Then the job reads their changes from the binary log of the server, and each change arrives once. " +
 			"With MySQL, that needs GTIDs (`gtid_mode = ON`); without them, changes may arrive again, which is harmless for targets with a key.\n\n" +

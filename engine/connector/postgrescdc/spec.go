@@ -24,6 +24,7 @@ func spec() *option.Spec {
 	s := &option.Spec{
 		Name:         "Postgres-CDC",
 		ConnectionOf: "Jdbc",
+		Unsupported:  cdc.Unsupported,
 		Summary:      "Change data capture for PostgreSQL: takes a snapshot of tables, then streams their changes.",
 		Doc: "The tables are copied while they change, without locks. Then the job reads their changes from the server's log, and each change arrives once.\n\n" +
 			"The server must be PostgreSQL 14 or newer with `wal_level = logical`, and the user needs the attribute REPLICATION. Updates and deletes need a primary key, or `primaryKeys` in `table-names-config`. " +

@@ -160,6 +160,8 @@ type Spec struct {
 	Category string
 	// ConnectionOf is the plugin whose named connections this one uses; "" for its own.
 	ConnectionOf string
+	// Unsupported are the options for which a new job is refused. To Parse, they are unknown options.
+	Unsupported []Unsupported
 }
 
 // Find returns the option with the name or old name key, or nil.

@@ -146,6 +146,9 @@ func (v *Service) parse(ctx context.Context, r Request) (*submit.Job, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := submit.Unsupported(file, before).Err(); err != nil {
+		return nil, fmt.Errorf("%w: %w", submit.ErrInvalid, err)
+	}
 	if r.KeepSecrets {
 		submit.MaskOmitted(file, before)
 	}

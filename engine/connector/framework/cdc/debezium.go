@@ -30,6 +30,19 @@ var DebeziumOptions = []option.Option{
 	{Key: "decimal.handling.mode", Type: option.Enum, Choices: []string{"precise", "double", "string"}, Default: "precise", Doc: "With `format = compatible_debezium_json`: the type of decimals. `precise` writes them as JSON numbers with all digits."},
 }
 
+// Unsupported is the option.Spec.Unsupported of the connectors that have Options.
+var Unsupported = UnsupportedWith("name the key with primaryKeys in table-names-config")
+
+// UnsupportedWith is Unsupported for a connector that has another way to choose the key.
+func UnsupportedWith(keyAdvice string) []option.Unsupported {
+	const allKinds = "all kinds of changes are treated alike; to pass none on, set schema-changes.enabled = false"
+	return []option.Unsupported{
+		{Key: "debezium.message.key.columns", Instead: keyAdvice},
+		{Key: "schema-changes.include", Instead: allKinds},
+		{Key: "schema-changes.exclude", Instead: allKinds},
+	}
+}
+
 // unsupported is an option of Debezium or SeaTunnel that changes rows, and that no connector has.
 type unsupported struct {
 	key      *lazyregexp.Regexp
@@ -42,7 +55,6 @@ var unsupportedOptions = []unsupported{
 	{key: lazyregexp.New(`^debezium\.(database|schema|table)\.(include\.list|exclude\.list|whitelist|blacklist)$`), instead: "choose the tables with table-names or table-pattern"},
 	{key: lazyregexp.New(`^debezium\.column\.(whitelist|blacklist)$`), instead: "use column.include.list or column.exclude.list"},
 	{key: lazyregexp.New(`^debezium\.column\.(mask|truncate)\.`), instead: "leave the columns out with column.exclude.list, or change them in a transform"},
-	{key: lazyregexp.New(`^debezium\.message\.key\.columns$`), instead: "name the key with primaryKeys in table-names-config"},
 	{key: lazyregexp.New(`^debezium\.snapshot\.mode$`), harmless: []string{"initial", "when_needed", "exported"}, instead: "use startup.mode and stop.mode"},
 	{key: lazyregexp.New(`^debezium\.snapshot\.(select\.statement\.overrides|include\.collection\.list)`), instead: "all rows of all tables are copied; filter them in a transform"},
 	{key: lazyregexp.New(`^debezium\.(transforms|post\.processors|converters)$`), instead: "use the transforms of the job"},
@@ -53,7 +65,6 @@ var unsupportedOptions = []unsupported{
 	{key: lazyregexp.New(`^debezium\.skip\.messages\.without\.change$`), harmless: []string{"false"}, instead: "every update is passed on"},
 	{key: lazyregexp.New(`^debezium\.(hstore|interval)\.handling\.mode$`), instead: "such values are written as PostgreSQL prints them", records: true},
 	{key: lazyregexp.New(`^debezium\.money\.fraction\.digits$`), harmless: []string{"2"}, instead: "money has two decimal places"},
-	{key: lazyregexp.New(`^schema-changes\.(include|exclude)$`), instead: "schema-changes.policy applies to all kinds of changes"},
 }
 
 // matches reports whether an option of a block is u, with a value that would change the job's rows.
@@ -66,14 +77,9 @@ func (u unsupported) matches(opts *option.Values, key, value string) bool {
 
 // checkUnsupported refuses the options that would change rows if they were understood. A job that is already running only gets a warning.
 func checkUnsupported(job plugin.Job, opts *option.Values) error {
-	var problems conf.Diagnostics
+	problems := opts.FindUnsupported(Unsupported)
 	refuse := func(at conf.Pos, key, instead string) {
-		p := conf.Diagnostic{Pos: at, Message: opts.Owner() + " does not support " + key + ", which changes the rows", Help: instead}
-		if job.Started {
-			opts.Warn(p)
-		} else {
-			problems.Add(p)
-		}
+		problems.Add(conf.Diagnostic{Pos: at, Message: opts.Owner() + " does not support " + key + ", which changes the rows", Help: instead})
 	}
 	var walk func(prefix string, block *conf.Node)
 	walk = func(prefix string, block *conf.Node) {
@@ -95,7 +101,13 @@ func checkUnsupported(job plugin.Job, opts *option.Values) error {
 	if d := opts.Object("debezium"); d != nil && slices.ContainsFunc(skippedOperations(opts), isRowOperation) {
 		refuse(d.KeyPos("skipped.operations"), "debezium.skipped.operations", "leave out inserts, updates or deletes with the FilterRowKind transform")
 	}
-	return problems.Err()
+	if !job.Started {
+		return problems.Err()
+	}
+	for _, p := range problems {
+		opts.Warn(p)
+	}
+	return nil
 }
 
 func skippedOperations(opts *option.Values) []string {

@@ -45,6 +45,11 @@ func SourceFactory(c Connector) *plugin.SourceFactory {
 			Key: "tables_configs", PerJob: true, Aliases: []string{"table_list"}, AnyName: true, Group: option.Connection, Type: option.Objects, Fields: options, Rules: append([]option.Rule{option.Required(must...)}, c.Rules...),
 			Doc: "Several tables in one source: a list of blocks, each with the options for one table.",
 		}),
+		Unsupported: []option.Unsupported{
+			{Key: "sync_mode", Harmless: "full", Instead: "to read only new and changed files, set discovery_mode = new and on_changed_file = read"},
+			{Key: "post_sync_action", Harmless: "none", Instead: "source files are never moved or deleted; to read each one once, set discovery_mode = new"},
+			{Key: "sort_files_by_modification_time", Harmless: "false", Instead: "remove it if the order does not matter, or choose the files with file_filter_modified_start"},
+		},
 		Rules:   append([]option.Rule{option.OneOf("path", "tables_configs"), option.Together(must...)}, c.Rules...),
 		Example: c.Name + " {\n" + c.Example + "  path = \"/data/orders\"\n  file_format_type = \"csv\"\n  schema { fields { id = bigint, name = string } }\n}",
 	}

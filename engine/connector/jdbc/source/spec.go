@@ -26,6 +26,9 @@ func Spec() *option.Spec {
 	s := &option.Spec{
 		Name:    "Jdbc",
 		Summary: "Reads tables and queries of SQL databases.",
+		Unsupported: []option.Unsupported{
+			{Key: "handle_blob_as_string", Harmless: "false", Instead: "convert the column to string with the Convert transform"},
+		},
 		Doc: "Large tables are split into key ranges that are read in parallel. Rows whose key is null are read, too. " +
 			"Within a range, rows are read in key order, so that a restored job continues where it stopped. " +
 			"The result of a query without a key (a view, a join, GROUP BY) has no such order unless `partition_column` is set: after a failure, it is read again from the start.\n\n" +

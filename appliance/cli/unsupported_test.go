@@ -1,0 +1,48 @@
+package cli_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"seikan/engine/jobfile/job"
+	"seikan/engine/manage/submit"
+)
+
+func TestOptionsThatChangeTheResultAreFoundInAnySpelling(t *testing.T) {
+	t.Parallel()
+	for source, alternative := range map[string]string{
+		`LocalFile { sync_mode = FULL, post_sync_action = none }`:       "",
+		`S3File { sync_mode = update }`:                                 "on_changed_file = read",
+		`SftpFile { tables_configs = [{ post_sync_action = delete }] }`: "discovery_mode = new",
+		`MySQL-CDC { schema-changes.exclude = [] }`:                     "",
+		`MySQL-CDC { schema-changes.exclude = ["drop.column"] }`:        "schema-changes.enabled",
+		`MongoDB-CDC { schema-changes { include = ["add.column"] } }`:   "schema-changes.enabled",
+		`Postgres-CDC { debezium { "message.key.columns" = "a.b:c" } }`: "primaryKeys",
+	} {
+		file, err := job.Parse("job.conf", []byte("env {}\nsource { "+source+" }\nsink { Console {} }"), job.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		got := submit.Unsupported(file, nil).Error()
+		if !strings.Contains(got, alternative) || (got == "") != (alternative == "") {
+			t.Errorf("%s: got %q, want %q", source, got, alternative)
+		}
+		if err := submit.Unsupported(file, file).Err(); err != nil {
+			t.Errorf("%s cannot be saved again: %v", source, err)
+		}
+	}
+}
+
+func TestOnlyANewJobIsRefusedForAnOptionThatChangesTheResult(t *testing.T) {
+	s := newScheduling(t)
+	text := fmt.Sprintf(`env { job.name = "sync" }
+source { LocalFile { path = %q, file_format_type = text, sync_mode = full } }
+sink { Console {} }`, s.file("in.txt", "a\n"))
+	s.run(s.file("sync.conf", text), "0 2 * * *").check(t, 0, nil, nil)
+	path := s.file("sync.conf", strings.Replace(text, "= full", "= update", 1))
+	for _, command := range []string{"check", "run"} {
+		s.bench.run(command, path).check(t, 3, nil, []string{"does not support sync_mode", "discovery_mode = new"})
+	}
+	s.run("start", "sync").check(t, 0, nil, []string{`unknown option "sync_mode"`})
+}
