@@ -65,8 +65,8 @@ func (c Copy) storedFiles(ctx context.Context) (_ plugin.TargetInfo, notes []str
 	if !c.addsFiles() {
 		return plugin.TargetInfo{}, nil, nil
 	}
-	return plugin.TargetInfo{}, nil, fmt.Errorf("the files of the target are not one table: %s\n  nothing was written; move such files away, or %s",
-		advice.Without(err), newFolderAdvice)
+	return plugin.TargetInfo{}, nil, fmt.Errorf("the files of the target cannot be read as one table: %s\n"+
+		"  nothing was written; copy them one by one to a new folder with --type COLUMN=TYPE, and add the rows there", advice.Without(err))
 }
 
 func formatOf(block *conf.Node) string { return strings.ToLower(textOf(block, "file_format_type")) }
