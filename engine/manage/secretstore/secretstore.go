@@ -35,8 +35,8 @@ var validName = lazyregexp.New(`^[A-Za-z][A-Za-z0-9_-]*$`)
 // IsName reports whether a secret can have a name.
 func IsName(name string) bool { return validName.MatchString(name) }
 
-// Read returns the present value of a secret without the line end behind it, and makes secret.Conceal hide it. The error is
-// permanent unless the command has failed, whose server may be back soon.
+// Read returns the present value of a secret without the line end behind it, and makes secret.Conceal hide it. A secret that
+// is missing, empty or unreadable is an outage, and not a permanent error: the agent or server that provides it may start after the node.
 func (s Store) Read(ctx context.Context, name string) (string, error) {
 	if !IsName(name) {
 		return "", retry.Permanent(fmt.Errorf("%.70q is not the name of a secret", name))
@@ -48,7 +48,7 @@ func (s Store) Read(ctx context.Context, name string) (string, error) {
 	case len(content) > maxValue:
 		err = retry.Permanent(fmt.Errorf("it has more than %d KiB", maxValue>>10))
 	case value == "":
-		err = retry.Permanent(errors.New("it is empty"))
+		err = errors.New("it is empty")
 	default:
 		secret.Remember(name, value)
 		return value, nil
@@ -69,7 +69,7 @@ func (s Store) content(ctx context.Context, name string) ([]byte, error) {
 		err = failed.Err
 	}
 	if err != nil {
-		return nil, retry.Permanent(fmt.Errorf("%s/%s: %w; put the secret into this file on every node", s.Directory, name, err))
+		return nil, fmt.Errorf("%s/%s: %w; put the secret into this file on every node", s.Directory, name, err)
 	}
 	return content, nil
 }

@@ -30,7 +30,8 @@ func TestADirectoryHasAFileForEachSecret(t *testing.T) {
 	for name, want := range map[string]string{"empty": "it is empty", "large": "more than 64 KiB", "folder": "not a regular file",
 		"escapes": "escapes from parent", "missing": "no such file", "../plain": "not the name", "-v": "not the name", "1a": "not the name",
 		"a.key": "not the name", "": "not the name", "mounted\n": "not the name"} {
-		if _, err := store.Read(t.Context(), name); !retry.IsPermanent(err) || !strings.Contains(fmt.Sprint(err), want) {
+		permanent := name == "large" || want == "not the name"
+		if _, err := store.Read(t.Context(), name); retry.IsPermanent(err) != permanent || !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("%q: got %v, want %q", name, err, want)
 		}
 	}
