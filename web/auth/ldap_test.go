@@ -22,15 +22,17 @@ const (
 	userSecret   = "secret of a user"
 )
 
-// slapd is a directory, with the connection of its administrator.
-type slapd struct {
+// ldapServer is a directory, with the connection of its administrator.
+type ldapServer struct {
 	*parts.Server
 	admin *ldap.Conn
 }
 
+type slapd struct{ ldapServer }
+
 func TestLDAP(t *testing.T) {
 	t.Parallel()
-	s := &slapd{Server: parts.Own(t, "slapd")}
+	s := &slapd{ldapServer{Server: parts.Own(t, "slapd")}}
 	var err error
 	if s.admin, err = ldap.DialURL(s.Env["SLAPD_URL"]); err != nil {
 		t.Fatal(err)
@@ -57,7 +59,7 @@ func TestLDAP(t *testing.T) {
 }
 
 // add adds an entry. attributes are pairs of a name and a value.
-func (s *slapd) add(t *testing.T, dn string, attributes ...string) {
+func (s *ldapServer) add(t *testing.T, dn string, attributes ...string) {
 	t.Helper()
 	entry := ldap.NewAddRequest(dn, nil)
 	for i := 0; i < len(attributes); i += 2 {
@@ -78,7 +80,7 @@ func (s *slapd) addUser(t *testing.T, name, group string) {
 	}
 }
 
-func (s *slapd) change(t *testing.T, dn string, how func(*ldap.ModifyRequest, string, []string), attribute, value string) {
+func (s *ldapServer) change(t *testing.T, dn string, how func(*ldap.ModifyRequest, string, []string), attribute, value string) {
 	t.Helper()
 	change := ldap.NewModifyRequest(dn, nil)
 	how(change, attribute, []string{value})

@@ -43,7 +43,7 @@ var stages = map[string]stage{
 	"files": {servers: []string{"s3", "oss", "hdfs", "swift", "ftp", "sftp", "sqlite", "toxiproxy"}, raced: connectors, unraced: objectStores,
 		alone: []string{"seikan/appliance/testbed/endtoend"}},
 	"connectors": {servers: []string{"rediscluster", "iceberg", "lakereaders", "hdfs", "s3"}, versions: []string{"oss", "swift"},
-		own: []string{"elasticsearch8", "hive", "hiveserde", "influxdb", "mongodb", "rabbitmq", "slapd"}, flags: []string{"-p=3"}},
+		own: seeds.Plus([]string{"elasticsearch8", "hive", "hiveserde", "influxdb", "mongodb", "rabbitmq", "slapd"}, "samba"), flags: []string{"-p=3"}},
 	"models": {servers: []string{"models"}},
 
 	"releases":   {servers: []string{"postgres", "mysql", "kafka", "clickhouse", "influxdb", "jdbc", "lakereaders", "mongodb", "rabbitmq", "redis"}, flags: []string{"-parallel=8"}},

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/go-ldap/ldap/v3"
 )
@@ -172,15 +173,15 @@ func (d *Directory) dial(ctx context.Context) (*ldap.Conn, error) {
 	return conn, nil
 }
 
-// find returns the only enabled user who has a value in an attribute, or ErrGone.
+// find returns the only enabled and unexpired user who has a value in an attribute, or ErrGone.
 func (d *Directory) find(conn *ldap.Conn, attribute, value string) (user Identity, dn string, err error) {
 	c := d.config
 	filter := fmt.Sprintf("(&%s(%s=%s))", c.UserFilter, attribute, ldap.EscapeFilter(value))
-	entries, err := search(conn, c.UserBase, filter, 0, c.NameAttribute, c.IDAttribute, adFlags, lockedAt, locked)
+	entries, err := search(conn, c.UserBase, filter, 0, c.NameAttribute, c.IDAttribute, adFlags, adExpires, adSID, adPrimaryGroup, lockedAt, locked)
 	if err != nil {
 		return user, "", err
 	}
-	entries = slices.DeleteFunc(entries, disabled)
+	entries = slices.DeleteFunc(entries, func(e *ldap.Entry) bool { return disabled(e) || expired(e, time.Now()) })
 	if len(entries) == 0 {
 		return user, "", ErrGone
 	}
@@ -191,7 +192,10 @@ func (d *Directory) find(conn *ldap.Conn, attribute, value string) (user Identit
 	if user, err = d.identityOf(entry); err != nil {
 		return user, "", err
 	}
-	filter = strings.NewReplacer("{dn}", ldap.EscapeFilter(entry.DN), "{user}", ldap.EscapeFilter(user.Name)).Replace(c.GroupFilter)
+	if filter, err = withPrimaryGroup(conn, entry, c.GroupFilter); err != nil {
+		return user, "", err
+	}
+	filter = strings.NewReplacer("{dn}", ldap.EscapeFilter(entry.DN), "{user}", ldap.EscapeFilter(user.Name)).Replace(filter)
 	groups, err := search(conn, c.GroupBase, filter, 0, c.GroupAttribute)
 	for _, group := range groups {
 		user.Groups = append(user.Groups, group.GetEqualFoldAttributeValues(c.GroupAttribute)...)
