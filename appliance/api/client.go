@@ -43,7 +43,7 @@ type Client struct {
 
 // NewClient returns a client for the cluster in hazelcast-client.yaml.
 func NewClient(cfg *config.Config, log *slog.Logger) (*Client, error) {
-	_, _, call, err := certs.Load(cfg.TLS, log)
+	secure, err := certs.Load(cfg.TLS, log)
 	if err != nil {
 		return nil, err
 	}
@@ -56,8 +56,8 @@ func NewClient(cfg *config.Config, log *slog.Logger) (*Client, error) {
 			log.Warn("the cluster key is not used", "file", cfg.ClusterKeyFile, "error", err)
 		}
 	}
-	t := &http.Transport{DialContext: reach, ResponseHeaderTimeout: time.Minute, TLSClientConfig: call}
-	if call != nil {
+	t := &http.Transport{DialContext: reach, ResponseHeaderTimeout: time.Minute, TLSClientConfig: secure.Call}
+	if secure.Call != nil {
 		c.scheme = "https"
 	}
 	c.http = &http.Client{Transport: t}

@@ -4,47 +4,50 @@ package certs
 
 import (
 	"crypto/tls"
-	"crypto/x509"
-	"fmt"
 	"log/slog"
-	"os"
 
 	"seikan/appliance/config"
 )
 
-// Load reads seatunnel.seikan.tls and returns the TLS configuration of a node as a server, and as a client of
-// other nodes. All results are nil if TLS is not configured.
-func Load(c config.TLS, log *slog.Logger) (own *Reloadable, serve, call *tls.Config, err error) {
+// Loaded is what seatunnel.seikan.tls configures. All of it is nil if TLS is off.
+type Loaded struct {
+	Own         *Reloadable
+	Authorities *Authorities // nil without tls.ca
+	// Serve and Call are for a node as a server, and as a client of other nodes. They have the authorities of the time of
+	// loading; see Authorities.Refresh.
+	Serve, Call *tls.Config
+}
+
+// Load reads the files of seatunnel.seikan.tls.
+func Load(c config.TLS, log *slog.Logger) (Loaded, error) {
 	if !c.On() {
-		return nil, nil, nil, nil
+		return Loaded{}, nil
 	}
-	own = &Reloadable{Log: log}
-	serve = &tls.Config{MinVersion: tls.VersionTLS12, GetCertificate: own.toCaller}
-	call = &tls.Config{MinVersion: tls.VersionTLS12}
+	l := Loaded{Own: &Reloadable{Log: log}}
+	l.Serve = &tls.Config{MinVersion: tls.VersionTLS12, GetCertificate: l.Own.toCaller}
+	l.Call = &tls.Config{MinVersion: tls.VersionTLS12}
 	if c.Cert != "" { // only commands may have none
-		if _, err := own.Read("seatunnel.seikan.tls", c.Cert, c.Key); err != nil {
-			return nil, nil, nil, err
+		if _, err := l.Own.Read("seatunnel.seikan.tls", c.Cert, c.Key); err != nil {
+			return Loaded{}, err
 		}
-		call.GetClientCertificate = own.ToServer
+		l.Call.GetClientCertificate = l.Own.ToServer
 	}
 	if c.CA != "" {
-		pem, err := os.ReadFile(c.CA)
+		bundle, err := ReadBundle(c.CA)
 		if err != nil {
-			return nil, nil, nil, fmt.Errorf("read seatunnel.seikan.tls.ca: %w", err)
+			return Loaded{}, err
 		}
-		pool := x509.NewCertPool()
-		if !pool.AppendCertsFromPEM(pem) {
-			return nil, nil, nil, fmt.Errorf("read seatunnel.seikan.tls.ca: %s has no certificate in PEM format", c.CA)
-		}
-		serve.ClientCAs, call.RootCAs = pool, pool
+		l.Authorities = &Authorities{log: log, bundle: bundle}
+		l.Serve.ClientCAs = bundle.pool
+		l.Call.RootCAs = bundle.pool
 	}
 	switch c.ClientAuth {
 	case "require":
-		serve.ClientAuth = tls.RequireAndVerifyClientCert
+		l.Serve.ClientAuth = tls.RequireAndVerifyClientCert
 	case "optional":
-		serve.ClientAuth = tls.VerifyClientCertIfGiven
+		l.Serve.ClientAuth = tls.VerifyClientCertIfGiven
 	}
-	return own, serve, call, nil
+	return l, nil
 }
 
 // ForBrowsers returns the TLS configuration of the HTTP port with its own certificate. It never asks for certificates

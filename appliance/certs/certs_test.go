@@ -123,8 +123,8 @@ func TestCommandsNeedNoCertificate(t *testing.T) {
 	t.Parallel()
 	f := newFiles(t)
 	f.renew("authority")
-	_, _, call, err := Load(config.TLS{CA: f.cert}, slog.New(slog.DiscardHandler))
-	if err != nil || call == nil || call.RootCAs == nil || call.GetClientCertificate != nil {
+	loaded, err := Load(config.TLS{CA: f.cert}, slog.New(slog.DiscardHandler))
+	if call := loaded.Call; err != nil || call == nil || call.RootCAs == nil || call.GetClientCertificate != nil {
 		t.Errorf("%+v, %v", call, err)
 	}
 }

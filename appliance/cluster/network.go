@@ -21,11 +21,12 @@ type Network struct {
 
 	Port        *mux.Mux
 	Certificate *certs.Reloadable
-	TLS         *tls.Config  // nil: TLS is off
-	BindHost    string       // of the node's port; "": all addresses
-	host        string       // that other nodes connect to, unless public-address is set
-	addrs       []netip.Addr // candidates for that host, the most likely one first
-	Alone       bool         // the member list contains only this host
+	Authorities *certs.Authorities // nil without tls.ca
+	TLS         *tls.Config        // nil: TLS is off
+	BindHost    string             // of the node's port; "": all addresses
+	host        string             // that other nodes connect to, unless public-address is set
+	addrs       []netip.Addr       // candidates for that host, the most likely one first
+	Alone       bool               // the member list contains only this host
 	Listed      memberList
 }
 
@@ -41,25 +42,28 @@ func (n *Network) Open(ctx context.Context, identity func() mux.Identity) error 
 		n.BindHost = host
 	}
 	n.host, n.addrs = n.reached(ctx, peers)
-	own, serve, call, err := certs.Load(n.Config.TLS, n.Log)
+	secure, err := certs.Load(n.Config.TLS, n.Log)
 	if err != nil {
 		return err
 	}
-	n.Certificate, n.TLS = own, serve
+	n.Certificate = secure.Own
+	n.Authorities = secure.Authorities
+	n.TLS = secure.Serve
 	if why := n.Rejected(); why != "" {
 		n.Log.Error("other nodes reject this node, because its certificate is "+why, "file", n.Config.TLS.Cert, "hint", "replace the file; the node uses the new one at once")
 	}
-	n.Port, err = mux.Listen(ctx, mux.Config{Host: host, TLS: serve, ClientTLS: call, Port: n.Config.Network.Port, AutoIncrement: n.Config.Network.AutoIncrement,
+	n.Port, err = mux.Listen(ctx, mux.Config{Host: host, TLS: secure.Serve, ClientTLS: secure.Call, RefreshTLS: n.Authorities.Refresh,
+		Port: n.Config.Network.Port, AutoIncrement: n.Config.Network.AutoIncrement,
 		Count: n.Config.Network.PortCount, Identity: identity, Guard: n.Guard, Log: n.Log})
 	return err
 }
 
 // Rejected returns what is wrong with the certificate of this node, so that other nodes reject it; "" if nothing is.
 func (n *Network) Rejected() string {
-	if n.TLS == nil || n.TLS.ClientCAs == nil {
+	if n.Authorities == nil {
 		return ""
 	}
-	return n.Certificate.Fault(n.TLS.ClientCAs, time.Now())
+	return n.Certificate.Fault(n.Authorities.Current(), time.Now())
 }
 
 // MemberTexts returns members in the notation of the member list.

@@ -116,7 +116,7 @@ func (p *Mux) clientTLS(addr, serverName string) *tls.Config {
 	if p.cfg.ClientTLS == nil {
 		return nil
 	}
-	cfg := p.cfg.ClientTLS.Clone()
+	cfg := p.cfg.RefreshTLS(p.cfg.ClientTLS).Clone()
 	if cfg.ServerName == "" {
 		if serverName == "" {
 			serverName, _, _ = net.SplitHostPort(addr)

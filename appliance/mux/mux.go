@@ -33,6 +33,8 @@ type Config struct {
 	// TLS requires peers to use TLS 1.2 or newer. ClientTLS is for connections to them; its ServerName may
 	// be empty. Set both or none.
 	TLS, ClientTLS *tls.Config
+	// RefreshTLS returns what one handshake uses in place of TLS or ClientTLS, which it must not change. It may be nil.
+	RefreshTLS func(*tls.Config) *tls.Config
 	// AllowPlain also accepts peers without TLS, while a cluster is switched to TLS.
 	AllowPlain bool
 
@@ -85,6 +87,9 @@ func Listen(ctx context.Context, cfg Config) (*Mux, error) {
 	}
 	if cfg.Count == 0 {
 		cfg.Count = 100
+	}
+	if cfg.RefreshTLS == nil {
+		cfg.RefreshTLS = func(c *tls.Config) *tls.Config { return c }
 	}
 	if cfg.TLS != nil {
 		cfg.TLS = cfg.TLS.Clone()

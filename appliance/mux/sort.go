@@ -16,7 +16,7 @@ func (p *Mux) sort(c *conn) (net.Conn, Kind, bool) {
 	s, err := c.detect()
 	secure := s == tlsHello && p.cfg.TLS != nil
 	if secure {
-		t := tls.Server(c, p.cfg.TLS)
+		t := tls.Server(c, p.cfg.RefreshTLS(p.cfg.TLS))
 		if err = t.HandshakeContext(p.ctx); err != nil {
 			p.warn(c, "the TLS handshake failed: "+err.Error())
 			return nil, 0, false

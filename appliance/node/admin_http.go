@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"crypto/hmac"
-	"crypto/tls"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -176,7 +175,7 @@ func (s *httpServer) serveHTTP(ctx context.Context) error {
 	if v2 == nil {
 		return nil
 	}
-	v2 = web.BothHTTP(v2, func() *tls.Config { return s.https.config.Load() })
+	v2 = web.BothHTTP(v2, s.currentTLS)
 	server := web.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { s.restHandlers.v2.Load().ServeHTTP(w, r) }), s.Log)
 	server.ConnState = s.figures.connection
 	closing, cancel := context.WithCancel(context.WithoutCancel(ctx))

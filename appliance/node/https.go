@@ -72,6 +72,11 @@ func (h *https) selfSigned() bool {
 	return c != nil && certs.IsSelfSigned(c)
 }
 
+// currentTLS returns the configuration for one handshake on the HTTP or the PostgreSQL port; nil: HTTPS is off.
+func (s *httpServer) currentTLS() *tls.Config {
+	return s.network.Authorities.Refresh(s.https.config.Load())
+}
+
 // reach reports whether other hosts can open the console over HTTPS, and returns its URLs.
 func (s *httpServer) reach() (remote bool, urls []string) {
 	bound, err := netip.ParseAddrPort(s.HTTPAddr)

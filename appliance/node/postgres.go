@@ -2,7 +2,6 @@ package node
 
 import (
 	"context"
-	"crypto/tls"
 	"fmt"
 	"net"
 	"strconv"
@@ -24,7 +23,7 @@ func (s *Server) servePostgres(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("open the port for PostgreSQL clients: %w; stop the program that uses it, or set another seatunnel.seikan.sql.postgres-port", err)
 	}
-	server := postgres.New(postgres.Config{Queries: s.sql, Accounts: s.http.accounts, TLS: func() *tls.Config { return s.http.https.config.Load() }, Log: s.Log})
+	server := postgres.New(postgres.Config{Queries: s.sql, Accounts: s.http.accounts, TLS: s.http.currentTLS, Log: s.Log})
 	s.serving.Go(func() {
 		if err := server.Serve(ctx, l); err != nil {
 			s.Log.Warn("the port for PostgreSQL clients was closed", "error", err)

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"seikan/appliance/certs"
 	"seikan/appliance/cluster"
 	"seikan/appliance/config"
 )
@@ -16,13 +17,14 @@ var live = []string{
 	"seatunnel.seikan.logs.level", "seatunnel.seikan.logs.max-bytes", "seatunnel.seikan.logs.max-total-bytes", "seatunnel.seikan.logs.max-age-days", "seatunnel.seikan.logs.max-files",
 	"seatunnel.seikan.max-token-days",
 	"seatunnel.seikan.max-body-bytes", "seatunnel.seikan.state.", "seatunnel.engine.http.context-path", "hazelcast.network.rest-api.",
-	"hazelcast.member-attributes.", membersKey, certificateKey + "cert", certificateKey + "key",
+	"hazelcast.member-attributes.", membersKey, certificateKey + "cert", certificateKey + "key", authoritiesKey,
 	"seatunnel.seikan.http.cert", "seatunnel.seikan.http.key", "seatunnel.seikan.http.metrics-from",
 }
 
 const (
 	membersKey     = "hazelcast.network.join.tcp-ip.member-list"
 	certificateKey = "seatunnel.seikan.tls."
+	authoritiesKey = certificateKey + "ca"
 )
 
 // concerns reports whether a setting matters to a running node.
@@ -53,26 +55,17 @@ type Reloaded struct {
 // Reload applies what can be changed while the node runs. If it returns an error, nothing has changed. It is
 // not safe for concurrent use.
 func (s *Server) Reload(ctx context.Context, cfg *config.Config) (Reloaded, error) {
-	var out Reloaded
-	secured := s.network.Certificate != nil && cfg.TLS.Cert != "" // switching TLS on or off needs a restart
-	if secured {
-		renewed, err := s.network.Certificate.Read(strings.TrimSuffix(certificateKey, "."), cfg.TLS.Cert, cfg.TLS.Key) // the file names may be the same, with a renewed certificate
-		if err != nil {
-			return out, err
-		}
-		if renewed {
-			out.Applied = append(out.Applied, "the certificate of "+strings.TrimSuffix(certificateKey, "."))
-		}
-	}
-	renewed, err := s.http.https.load(cfg.HTTP, s.network.TLS, s.Log)
+	// Switching TLS or its authorities on or off needs a restart.
+	secured := s.network.Certificate != nil && cfg.TLS.Cert != ""
+	verifies := secured && s.network.Authorities != nil && cfg.TLS.CA != ""
+	renewed, err := s.reloadTLS(cfg, secured, verifies)
 	if err != nil {
-		return out, err
+		return Reloaded{}, err
 	}
-	if renewed {
-		out.Applied = append(out.Applied, "the certificate of seatunnel.seikan.http")
-	}
+	out := Reloaded{Applied: renewed}
 	for key, value := range changed(s.settings, settingsOf(cfg)) {
-		if isLive(key) && (secured || !strings.HasPrefix(key, certificateKey)) {
+		switched := (!secured && strings.HasPrefix(key, certificateKey)) || (!verifies && key == authoritiesKey)
+		if isLive(key) && !switched {
 			out.Applied = append(out.Applied, key)
 			s.settings[key] = value
 		} else {
@@ -106,6 +99,37 @@ func (s *Server) Reload(ctx context.Context, cfg *config.Config) (Reloaded, erro
 	slices.Sort(out.Applied)
 	slices.Sort(out.Restart)
 	return out, nil
+}
+
+// reloadTLS reads the certificates again, whose files may have the same names, and describes those that have changed. It reads that
+// of the node port only if secured, and the authorities only if verifies.
+func (s *Server) reloadTLS(cfg *config.Config, secured, verifies bool) (applied []string, err error) {
+	var bundle certs.Bundle
+	if verifies {
+		if bundle, err = certs.ReadBundle(cfg.TLS.CA); err != nil {
+			return nil, err
+		}
+	}
+	if secured {
+		renewed, err := s.network.Certificate.Read("seatunnel.seikan.tls", cfg.TLS.Cert, cfg.TLS.Key)
+		if err != nil {
+			return nil, err
+		}
+		if renewed {
+			applied = append(applied, "the certificate of seatunnel.seikan.tls")
+		}
+	}
+	renewed, err := s.http.https.load(cfg.HTTP, s.network.TLS, s.Log)
+	if err != nil {
+		return nil, err
+	}
+	if renewed {
+		applied = append(applied, "the certificate of seatunnel.seikan.http")
+	}
+	if verifies && s.network.Authorities.Use(bundle) {
+		applied = append(applied, "the authorities of "+authoritiesKey)
+	}
+	return applied, nil
 }
 
 // changed returns the settings of b that differ from a with their new values, "" for removed ones.

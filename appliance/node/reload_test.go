@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"crypto/ecdsa"
 	"crypto/elliptic"
@@ -37,13 +38,13 @@ type reloaded struct {
 }
 
 // files are the settings of a test in addition to the ports.
-type files struct{ http, engine, seikan, tls, hazelcast, members string }
+type files struct{ http, engine, seikan, tls, clientAuth, hazelcast, members string }
 
 func (r *reloaded) load(f files) *config.Config {
 	r.t.Helper()
 	for name, text := range map[string]string{
-		"seatunnel.yaml": fmt.Sprintf("seatunnel:\n  engine:\n    http: {enable-http: true, port: %d%s}\n%s  seikan:\n    tls: {client-auth: none%s}\n%s",
-			r.port[1], f.http, f.engine, f.tls, f.seikan),
+		"seatunnel.yaml": fmt.Sprintf("seatunnel:\n  engine:\n    http: {enable-http: true, port: %d%s}\n%s  seikan:\n    tls: {client-auth: %s%s}\n%s",
+			r.port[1], f.http, f.engine, cmp.Or(f.clientAuth, "none"), f.tls, f.seikan),
 		"hazelcast.yaml": fmt.Sprintf("hazelcast:\n  cluster-name: reloaded\n%s  network:\n    port: {port: %d, auto-increment: false}\n    join: {tcp-ip: {enabled: true, member-list: [%s]}}\n",
 			f.hazelcast, r.port[0], f.members),
 	} {
