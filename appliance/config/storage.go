@@ -19,6 +19,7 @@ import (
 type Storage struct {
 	Kind     string // one of open.Kinds, "" for none
 	Location string // without secrets
+	Keytab   string // path of the Kerberos keytab, or ""
 	Keys     map[string]string
 	outside  string // the type outside the keys, see open.Parse
 }
@@ -80,7 +81,7 @@ func readStorage(in storageInput, ps *conf.Diagnostics) Storage {
 		}
 	}
 	r.unknown(settings)
-	return Storage{Kind: settings.Kind, Location: settings.Location, Keys: r.keys, outside: in.kind}
+	return Storage{Kind: settings.Kind, Location: settings.Location, Keytab: settings.Keytab, Keys: r.keys, outside: in.kind}
 }
 
 // namespaceOf returns the namespace with a trailing slash.

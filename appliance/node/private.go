@@ -1,8 +1,10 @@
 package node
 
 import (
+	"os"
 	"path/filepath"
 	"regexp"
+	"strings"
 
 	"seikan/appliance/cluster"
 	"seikan/appliance/config"
@@ -31,9 +33,20 @@ func privateOf(c *config.Config) pathguard.Paths {
 	return pathguard.Of(append(paths, packagedPaths...)...).
 		WithFiles(c.TLS.Key, c.HTTP.Key).
 		WithFiles(c.Referenced...).
+		WithKeytabs(keytabsOf(c)...).
 		WithLogs(c.Logs.Dir, logNames(c.Logs)).
 		WithSecrets(c.Secrets.Paths()...).
 		Within(c.AllowedFolders...)
+}
+
+// keytabsOf returns the keytabs of the node's storages, and the default ones of its host and its environment.
+func keytabsOf(c *config.Config) []string {
+	paths := []string{c.Checkpoint.Storage.Keytab, c.MapStore.Storage.Keytab, "/etc/krb5.keytab"}
+	for _, variable := range []string{"KRB5_KTNAME", "KRB5_CLIENT_KTNAME"} {
+		path := strings.TrimPrefix(os.Getenv(variable), "FILE:")
+		paths = append(paths, strings.TrimPrefix(path, "WRFILE:"))
+	}
+	return paths
 }
 
 // logNames matches the current and the rotated logs of jobs, of this node, and of nodes with other roles that share its directory.

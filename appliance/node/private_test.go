@@ -21,17 +21,19 @@ func TestAJobCannotReachTheNodesOwnFiles(t *testing.T) {
 	secrets, credentials := t.TempDir(), t.TempDir()
 	storage := t.TempDir()
 	referenced := t.TempDir()
+	keytabs := t.TempDir()
 	c := startCluster(t, 1, func(cfg *config.Config) {
 		cfg.Secrets.Directory = secrets
 		cfg.CredentialsDir = credentials
 		cfg.Referenced = []string{referenced + "/a"}
+		cfg.Checkpoint.Storage.Keytab = keytabs + "/a"
 		cfg.Logs.Dir = storage // which the jobs below also use for data
 	})
 	rejected := filepath.Join(storage, "seikan-rejected", "1")
 	if err := errors.Join(os.MkdirAll(rejected, 0o700), os.Mkdir(storage+"/links", 0o700), os.Symlink(rejected+"/a", storage+"/links/a")); err != nil {
 		t.Fatal(err)
 	}
-	for _, dir := range []string{secrets, credentials, rejected, referenced} {
+	for _, dir := range []string{secrets, credentials, rejected, referenced, keytabs} {
 		if err := os.WriteFile(dir+"/a", []byte("private"), 0o600); err != nil {
 			t.Fatal(err)
 		}
@@ -56,6 +58,8 @@ sink { LocalFile { path = "%s", file_format_type = text, data_save_mode = DROP_D
 		"environment":             fmt.Sprintf(read, "/proc/self/environ"),
 		"secret":                  fmt.Sprintf(read, secrets+"/a"),
 		"referenced file":         fmt.Sprintf(read, referenced),
+		"keytab":                  fmt.Sprintf(read, keytabs),
+		"delete a keytab":         fmt.Sprintf(write, keytabs),
 		"log":                     fmt.Sprintf(read, storage+"/job-1.log.2026-01-31-1"),
 		"credential":              fmt.Sprintf(read, credentials),
 		"rejected rows":           fmt.Sprintf(read, rejected),
@@ -99,6 +103,35 @@ sink { Jdbc { url = "jdbc:sqlite:%s/x.db", generate_sink_sql = true, table = t, 
 		j := c.ended(submitText(t, c, fmt.Sprintf(custom, storage, statement)))
 		if (j.Status == state.Finished) != allowed || !allowed && !strings.Contains(j.Error, "authoriz") {
 			t.Errorf("%s: %s %s", statement, j.Status, j.Error)
+		}
+	}
+}
+
+func TestTheKeytabsOfANodeServeJobsOnlyForALogin(t *testing.T) {
+	r := &reloaded{t: t, home: t.TempDir(), port: [2]int{1, 2}}
+	keys := t.TempDir()
+	t.Setenv("KRB5_CLIENT_KTNAME", "FILE:"+keys+"/client")
+	if err := errors.Join(os.Mkdir(r.home+"/config", 0o700), os.WriteFile(keys+"/checkpoints", nil, 0o600),
+		os.WriteFile(keys+"/backups", nil, 0o600), os.WriteFile(keys+"/krb5.conf", nil, 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	storage := `storage.type: hdfs, fs.defaultFS: "hdfs://127.0.0.1:1", kerberosPrincipal: a@B, krb5_path: ` + keys +
+		"/krb5.conf, seatunnel.hadoop.dfs.namenode.kerberos.principal: nn/_HOST@B, "
+	guard := privateOf(r.load(files{
+		members:   "127.0.0.1",
+		engine:    "    checkpoint: {storage: {type: hdfs, plugin-config: {" + storage + "kerberosKeytabFilePath: " + keys + "/checkpoints}}}\n",
+		hazelcast: "  map: {engine*: {map-store: {enabled: true, properties: {type: hdfs, " + storage + "kerberos_keytab_path: " + keys + "/backups}}}}\n",
+	}))
+	for path, want := range map[string]struct{ read, login bool }{
+		keys + "/checkpoints":     {false, true},
+		keys + "/backups":         {false, true},
+		keys + "/client":          {false, true},
+		keys + "/other":           {true, true},
+		r.home + "/config/keytab": {false, false},
+	} {
+		read, login := guard.Path("open", path), guard.Keytab(path)
+		if (read == nil) != want.read || (login == nil) != want.login {
+			t.Errorf("%s: read: %v; login: %v", path, read, login)
 		}
 	}
 }

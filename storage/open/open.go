@@ -93,6 +93,7 @@ type Settings struct {
 	Namespace string
 	Location  string   // URL without secrets; ends with a slash
 	Unknown   []string // keys that this kind does not support, sorted
+	Keytab    string   // path of the Kerberos keytab, or ""
 
 	open func(context.Context) (storage.Store, error)
 }
@@ -121,6 +122,7 @@ func Parse(kind string, given map[string]string) (Settings, []error) {
 		var c hdfs.Config
 		c, own = hdfs.Parse(given, s.Namespace)
 		s.Location = location("hdfs://"+c.Name, c.Root)
+		s.Keytab = c.Keytab
 		s.open = func(ctx context.Context) (storage.Store, error) { return store(hdfs.Open(ctx, c)) }
 	case OSS:
 		var c oss.Config

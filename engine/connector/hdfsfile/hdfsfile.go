@@ -68,7 +68,7 @@ func configure(job plugin.Job, opts *option.Values) (hdfs.Config, error) {
 			continue
 		}
 		given[key] = value
-		if value == "" || key == defaultFS || key == user || key == principal {
+		if value == "" || key == defaultFS || key == user || key == principal || key == keytab {
 			continue
 		}
 		files := []string{value}
@@ -80,6 +80,9 @@ func configure(job plugin.Job, opts *option.Values) (hdfs.Config, error) {
 				return hdfs.Config{}, opts.Problem(key, "name a file elsewhere", "%v", err)
 			}
 		}
+	}
+	if err := job.Guard.Keytab(given[keytab]); err != nil && given[keytab] != "" {
+		return hdfs.Config{}, opts.Problem(keytab, "name a file elsewhere", "%v", err)
 	}
 	c, values := hdfs.Parse(given, "/")
 	problems := values.Errors()

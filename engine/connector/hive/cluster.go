@@ -50,8 +50,11 @@ func (known clusters) get(job plugin.Job, opts *option.Values) (_ *cluster, err 
 		Options: opts, Guard: job.Guard, Site: map[string]string{},
 		Principal: opts.String("kerberos_principal"), Keytab: opts.String("kerberos_keytab_path"), Krb5: opts.String("krb5_path")}}
 	c.native = job.NativeTypes
+	if err := job.Guard.Keytab(c.settings.Keytab); err != nil && c.settings.Keytab != "" {
+		return nil, opts.Problem("kerberos_keytab_path", "", "%v", err)
+	}
 	for _, o := range connectionOptions {
-		if o.Path && opts.String(o.Key) != "" {
+		if o.Path && o.Key != "kerberos_keytab_path" && opts.String(o.Key) != "" {
 			if err := job.Guard.Path("open", opts.String(o.Key)); err != nil {
 				return nil, opts.Problem(o.Key, "", "%v", err)
 			}

@@ -46,10 +46,11 @@ func nameOf(entry tables.Entry) catalog.Name {
 }
 
 func newConnection(job plugin.Job, opts *option.Values, unsafeCommits bool) (*connection, error) {
-	for _, key := range []string{"kerberos_keytab_path", "krb5_path"} {
-		if err := job.Guard.Path("open", opts.String(key)); err != nil && opts.Given(key) {
-			return nil, opts.Problem(key, "", "%v", err)
-		}
+	if err := job.Guard.Keytab(opts.String("kerberos_keytab_path")); err != nil && opts.Given("kerberos_keytab_path") {
+		return nil, opts.Problem("kerberos_keytab_path", "", "%v", err)
+	}
+	if err := job.Guard.Path("open", opts.String("krb5_path")); err != nil && opts.Given("krb5_path") {
+		return nil, opts.Problem("krb5_path", "", "%v", err)
 	}
 	s := hadoop.Settings{Site: map[string]string{}, Guard: job.Guard, Options: opts,
 		Principal: opts.String("kerberos_principal"), Keytab: opts.String("kerberos_keytab_path"), Krb5: opts.String("krb5_path")}

@@ -82,7 +82,7 @@ func (k *kerberosLogin) client() (*krb.Client, error) {
 			return client, err
 		}
 	}
-	if err := k.guard.Path("open", k.keytab); err != nil {
+	if err := k.guard.Keytab(k.keytab); err != nil {
 		return nil, err
 	}
 	keys, err := kerberos.LoadKeytab(k.keytab)

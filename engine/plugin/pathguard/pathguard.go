@@ -24,6 +24,7 @@ type rule struct {
 	path    string
 	allowed bool
 	secrets bool           // path belongs to a source of secrets
+	keytab  bool           // jobs may log in with path
 	rotates bool           // the links of path are resolved at each check, because a rotation may replace them
 	names   *regexp.Regexp // if set, only the files with such names are protected below path
 }
@@ -78,6 +79,15 @@ func (p Paths) WithFiles(paths ...string) Paths {
 		}
 	}
 	return p
+}
+
+// WithKeytabs is WithFiles for keytabs, which Keytab still allows.
+func (p Paths) WithKeytabs(paths ...string) Paths {
+	added := Paths{}.WithFiles(paths...)
+	for i := range added {
+		added[i].keytab = true
+	}
+	return slices.Concat(p, added)
 }
 
 // WithLogs also protects the files below dir whose names match. The others stay usable, because dir may be a shared one, such as /tmp.
@@ -155,6 +165,12 @@ func (p Paths) File(f *os.File) error {
 
 // Path refuses a path that is protected or is in a protected directory.
 func (p Paths) Path(op, path string) error { return p.check(op, path, false) }
+
+// Keytab is Path for a file that is only used for a Kerberos login, which does not disclose its keys. Jobs often share a principal
+// with the checkpoint storage, so a keytab of the node is refused only if another rule protects it.
+func (p Paths) Keytab(path string) error {
+	return slices.DeleteFunc(slices.Clone(p), func(r rule) bool { return r.keytab }).Path("open", path)
+}
 
 // Tree refuses what Path does, and directories that contain a protected path.
 func (p Paths) Tree(op, path string) error { return p.check(op, path, true) }
