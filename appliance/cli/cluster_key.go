@@ -159,7 +159,8 @@ func (k *keyCommand) forgetHashKey(ctx context.Context) error {
 	if err := k.ask(ctx, "key.forget-hash-key", nil); err != nil {
 		return err
 	}
-	return printResult(k.t, *k.output, "the hash key is deleted; new hashes do not match those in the targets, so copy hashed tables again")
+	return printResult(k.t, *k.output, "the hash key is deleted; new hashes do not match those in the targets, so copy hashed tables again, "+
+		"and start jobs with masks from the beginning")
 }
 
 func (k *keyCommand) status(ctx context.Context) error {

@@ -210,7 +210,7 @@ func (l *State) SubmitIf(
 		File:           r.Path,
 		StateDirs:      Directories(l.dir),
 		Log:            m.Log,
-		Saved:          checkpoint.EnumeratorStates(l.Jobs, m.Blobs, j.ID),
+		Saved:          checkpoint.EnumeratorStates(l.Jobs, m.Blobs, j.ID, l.HashKey().Key),
 		Surveys:        true,
 		Connections:    pool,
 		FindConnection: l.Connections().Find,

@@ -36,7 +36,7 @@ func (l *State) Review(ctx context.Context, r submit.Request, file *job.File) (n
 			Surveys:        true,
 			ID:             row.ID,
 			Log:            slog.New(slog.DiscardHandler),
-			Saved:          checkpoint.EnumeratorStates(l.Jobs, l.Master.Blobs, row.ID),
+			Saved:          checkpoint.EnumeratorStates(l.Jobs, l.Master.Blobs, row.ID, l.HashKey().Key),
 			FindConnection: l.Connections().Find,
 			Identity:       func(context.Context) (string, error) { return name, nil },
 		})

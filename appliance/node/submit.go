@@ -323,7 +323,7 @@ func (a *jobAPI) build(ctx context.Context, row state.Job, file *job.File, commo
 	}
 	common.HashKey = a.services.HashKey.Key
 	common.ReadUpload = a.services.Uploads.Read
-	common.Saved = checkpoint.EnumeratorStates(a.jobs, a.Blobs, row.ID)
+	common.Saved = checkpoint.EnumeratorStates(a.jobs, a.Blobs, row.ID, common.HashKey)
 	common.Identity = func(ctx context.Context) (string, error) {
 		name, file, err := a.jobs.Identity(ctx, row)
 		return name + file, err

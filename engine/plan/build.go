@@ -10,6 +10,7 @@ import (
 	"seikan/engine/foundation/conceal"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
+	"seikan/engine/foundation/seal"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/job"
 	"seikan/engine/jobfile/option"
@@ -95,6 +96,7 @@ func build(ctx context.Context, file *job.File, common plugin.Job, schemas *sche
 	plan.connections = b.connections
 	plan.OldestRelease = common.OldestRelease
 	plan.OldDefaults = common.OldDefaults
+	plan.Sealer = seal.New(common.HashKey, slices.ContainsFunc(transforms, isMask) && common.Upgraded("0.4.0"))
 	return plan, nil
 }
 

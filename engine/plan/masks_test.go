@@ -1,6 +1,7 @@
 package plan_test
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -135,5 +136,26 @@ func TestAnotherHashKeyChangesTheMasks(t *testing.T) {
 	changed := changedTables(change.Compare(version("a"), version("b")))
 	if len(changed) != 1 || !strings.Contains(changed[0], "[masks]") {
 		t.Errorf("another key changes %v", changed)
+	}
+}
+
+func TestStateIsSealedWithMasksOnceAllNodesCanOpenIt(t *testing.T) {
+	t.Parallel()
+	url := peopleAndOrders(t)
+	const mask = "Mask { columns { email = null } }"
+	for _, c := range []struct {
+		transform, oldest string
+		seals             bool
+	}{{mask, "", true}, {mask, "0.4.0", true}, {mask, "0.3.0", false}, {"", "", false}} {
+		const text = "env { }, source { Jdbc { url = %q, table_path = people } }, transform { %s }, sink { Console { } }"
+		file, err := job.Parse("job.conf", fmt.Appendf(nil, text, url, c.transform), job.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		key := func(context.Context) ([]byte, error) { return []byte("key"), nil }
+		p, err := plan.Build(t.Context(), file, plugin.Job{Log: slog.New(slog.DiscardHandler), OldestRelease: c.oldest, HashKey: key})
+		if err != nil || p.Sealer.Active() != c.seals {
+			t.Errorf("%+v: %v", c, err)
+		}
 	}
 }

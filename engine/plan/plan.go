@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"seikan/engine/foundation/report"
+	"seikan/engine/foundation/seal"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/job"
 	"seikan/engine/jobfile/option"
@@ -35,6 +36,9 @@ type Plan struct {
 	Differences []report.Difference
 	// LateDifferences collects what plugins give to plugin.Job.Report once the job runs. It may be nil.
 	LateDifferences *report.Set
+
+	// Sealer opens the state in checkpoints, cursors and ledgers. It also seals it if the job has masks and all nodes can open it.
+	Sealer *seal.Sealer
 
 	file *job.File // from which it was built
 }

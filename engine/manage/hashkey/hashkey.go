@@ -1,5 +1,5 @@
 // Package hashkey keeps the secret with which the Mask transform hashes values. A cluster or a local state has one, which is
-// sealed in its state store and so is part of its backups.
+// sealed in its state store and so is part of its backups. Jobs with masks also seal their state with it; see engine/foundation/seal.
 //
 // Start with Store. The key must never be shown, and never be replaced: targets have its hashes in their keys.
 package hashkey

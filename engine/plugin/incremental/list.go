@@ -25,6 +25,7 @@ import (
 
 	"seikan/db/state"
 	"seikan/engine/foundation/retry"
+	"seikan/engine/foundation/seal"
 	"seikan/engine/jobfile/change"
 	"seikan/engine/plugin"
 	"seikan/storage"
@@ -38,10 +39,14 @@ type List struct {
 	JobID    string
 	Pipeline int
 	Now      func() time.Time
+	// Sealer seals and opens the versions of items, such as cursors. It may be nil if only tracks or names of claims are needed.
+	Sealer *seal.Sealer
 
 	folder string
 	parts  map[string]bool // names of those in known
 	known  items
+	// exposed indicates that a stored version should be sealed, and is not.
+	exposed bool
 
 	decisions map[string]decision // of Begin, by table
 }
@@ -98,7 +103,7 @@ func (l *List) refresh(ctx context.Context) (items, error) {
 			if l.parts[name] || l.isOfOtherPipeline(name) {
 				continue
 			}
-			part, err := read(ctx, l.Blobs, name)
+			part, err := l.readOpened(ctx, name)
 			if errors.Is(err, storage.ErrNotExist) { // another run has merged it into a new part
 				gone = true
 				break
@@ -139,7 +144,7 @@ func (l *List) Claim(ctx context.Context, wanted map[string]string) (map[string]
 	for key, version := range wanted {
 		mine[key] = item{version: version}
 	}
-	if err := write(ctx, l.Blobs, l.claimName(), mine); err != nil {
+	if err := l.writeSealed(ctx, l.claimName(), mine); err != nil {
 		return nil, err
 	}
 	order, err := l.Jobs.Reserve(ctx, l.JobID, l.Pipeline)
@@ -158,7 +163,7 @@ func (l *List) Claim(ctx context.Context, wanted map[string]string) (map[string]
 		return delivered
 	})
 	if len(mine) < len(wanted) {
-		err = write(ctx, l.Blobs, l.claimName(), mine)
+		err = l.writeSealed(ctx, l.claimName(), mine)
 	}
 	return mine.versions(), err
 }
@@ -271,7 +276,7 @@ func (l *List) Claimed(ctx context.Context) (map[string]string, error) {
 	if err := l.open(ctx); err != nil {
 		return nil, err
 	}
-	mine, err := read(ctx, l.Blobs, l.claimName())
+	mine, err := l.readOpened(ctx, l.claimName())
 	return mine.versions(), err
 }
 
@@ -299,22 +304,23 @@ func (l *List) Finish(ctx context.Context) error {
 	}
 	if len(mine) > 0 {
 		name := fmt.Sprintf("%s%s%013d-%s-%d", l.folder, partsFolder, at, l.JobID, l.Pipeline)
-		if err := write(ctx, l.Blobs, name, mine); err != nil {
+		if err := l.writeSealed(ctx, name, mine); err != nil {
 			return err
 		}
 	}
 	return l.Blobs.Delete(ctx, l.claimName())
 }
 
-// mergeParts replaces the parts of other runs by one if there are too many. That part has no owner, because the other pipelines of
-// this run must still read it.
+// mergeParts replaces the parts of other runs by one if there are too many, or to seal them. That part has no owner, because
+// the other pipelines of this run must still read it.
 func (l *List) mergeParts(ctx context.Context, at int64) error {
 	names, err := list(ctx, l.Blobs, l.folder+partsFolder)
 	names = slices.DeleteFunc(names, func(name string) bool {
 		job, _, _ := owner(name)
 		return job == l.JobID
 	})
-	if err != nil || len(names) < maxParts {
+	due := len(names) >= maxParts || (l.exposed && len(names) > 0)
+	if err != nil || !due {
 		return err
 	}
 	all := items{}
@@ -329,7 +335,7 @@ func (l *List) mergeParts(ctx context.Context, at int64) error {
 		all.merge(part)
 	}
 	merged := fmt.Sprintf("%s%s%013d-%s-merged", l.folder, partsFolder, at, change.Digest(names...))
-	if err := write(ctx, l.Blobs, merged, all); err != nil {
+	if err := l.writeSealed(ctx, merged, all); err != nil {
 		return err
 	}
 	return l.Blobs.Delete(ctx, names...)

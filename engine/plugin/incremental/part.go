@@ -28,8 +28,11 @@ const (
 	claimsFolder = "claims/" // what runs have reserved
 )
 
-// header begins every object.
-const header = "seikan delivered 1"
+// One of these begins every object. Releases before 0.4.0 refuse the second, and so cannot take sealed versions for changed ones.
+const (
+	header       = "seikan delivered 1"
+	sealedHeader = "seikan delivered 2"
+)
 
 type item struct {
 	version string
@@ -101,7 +104,7 @@ func write(ctx context.Context, blobs storage.Store, name string, all items) err
 		return err
 	}
 	w := bufio.NewWriter(z)
-	fmt.Fprintln(w, header) // a Buffer takes everything
+	fmt.Fprintln(w, all.header()) // a Buffer takes everything
 	for _, key := range slices.Sorted(maps.Keys(all)) {
 		i := all[key]
 		w.WriteString(strconv.FormatInt(i.at, 10) + "\t" + i.version + "\t" + escape.Replace(key) + "\n")
@@ -130,7 +133,7 @@ func read(ctx context.Context, blobs storage.Store, name string) (items, error) 
 	out := items{}
 	lines := bufio.NewScanner(z)
 	lines.Buffer(nil, 1<<20)
-	if lines.Scan() && lines.Text() != header {
+	if lines.Scan() && lines.Text() != header && lines.Text() != sealedHeader {
 		return nil, damaged(fmt.Errorf("expected %q, got %q; a newer version may have written it", header, lines.Text()))
 	}
 	for lines.Scan() {

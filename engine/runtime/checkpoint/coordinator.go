@@ -12,6 +12,7 @@ import (
 
 	"seikan/engine/foundation/failpoint"
 	"seikan/engine/foundation/retry"
+	"seikan/engine/foundation/seal"
 	"seikan/engine/record"
 	"seikan/storage"
 )
@@ -73,7 +74,8 @@ type Coordinator struct {
 	Annotate func(*Manifest)
 	// StateBlobLimit is the size in bytes above which the enumerator's state is stored as a StateBlob, or 0 for never.
 	StateBlobLimit int
-	TickOrigin     time.Time // see state.Jobs.TickOrigin; default: the start of Run
+	Sealer         *seal.Sealer // see StateBlobs
+	TickOrigin     time.Time    // see state.Jobs.TickOrigin; default: the start of Run
 
 	initOnce sync.Once
 	wake     chan struct{} // signals that inbox has grown
@@ -269,6 +271,7 @@ func (c *Coordinator) putManifest(ctx context.Context, d Store) (Ref, error) {
 	m.NativeTypes = c.Origin.NativeTypes
 	m.Definition = c.Origin.Definition
 	m.FileDigest = c.Origin.FileDigest
+	m.Sealed = c.Sealer.Active()
 	if c.Annotate != nil {
 		c.Annotate(m)
 	}
@@ -278,6 +281,7 @@ func (c *Coordinator) putManifest(ctx context.Context, d Store) (Ref, error) {
 		Pipeline: m.Pipeline,
 		Attempt:  m.Attempt,
 		Limit:    c.StateBlobLimit,
+		Sealer:   c.Sealer,
 	}
 	if err := stateBlobs.saveEnumeration(ctx, m.Checkpoint, &m.Enumeration); err != nil {
 		return Ref{}, err

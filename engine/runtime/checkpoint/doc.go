@@ -8,6 +8,7 @@
 //  2. Collect. A barrier goes to every subtask. Each answers with an [Ack]: its readers' positions, its writers' state,
 //     and the work that its writers have prepared but not published.
 //  3. Store. The [Manifest] goes to the checkpoint storage (manifest.go), and large state beside it (stateblob.go).
+//     The state of a job with masks is encrypted in both (sealed.go).
 //  4. Record. The row becomes COMPLETED. This is the commit point.
 //  5. Commit. The sinks publish the prepared work (Coordinator.commit), and a later write to the rows acknowledges that.
 //

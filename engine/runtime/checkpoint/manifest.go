@@ -13,9 +13,9 @@ import (
 )
 
 // Manifests from OldestManifest to ManifestVersion can be read. Each is written in the oldest version that can
-// express it, so that older nodes can read as many as possible: version 2 is needed for state blobs.
+// express it, so that older nodes can read as many as possible: version 2 is needed for state blobs, and 3 for sealed state.
 const (
-	ManifestVersion = 2
+	ManifestVersion = 3
 	OldestManifest  = 1
 )
 
@@ -47,6 +47,8 @@ type Manifest struct {
 	Definition []byte `json:"definition,omitempty"`
 	// FileDigest identifies the job's stored text. It may be empty.
 	FileDigest string `json:"file_digest,omitempty"`
+	// Sealed indicates that the states of plugins, and the bounds and positions of splits, are encrypted. StateBlobs opens them.
+	Sealed bool `json:"sealed,omitempty"`
 	// Acknowledged indicates that all Commits are done. It is in the checkpoint's row.
 	Acknowledged bool `json:"-"`
 }
@@ -117,6 +119,9 @@ func (m *Manifest) StateBlobs() (out []*StateBlob) {
 // version is the oldest version that can express the manifest. Nodes that only read version 1 would ignore
 // state blobs.
 func (m *Manifest) version() int {
+	if m.Sealed {
+		return 3
+	}
 	if len(m.StateBlobs()) > 0 {
 		return 2
 	}

@@ -9,6 +9,7 @@ import (
 	"log/slog"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/seal"
 	"seikan/engine/plugin"
 	"seikan/storage"
 )
@@ -58,9 +59,9 @@ func Newest(
 	return nil, nil
 }
 
-// EnumeratorStates returns the plugin.Job.Saved of a job.
+// EnumeratorStates returns the plugin.Job.Saved of a job. hashKey is its plugin.Job.HashKey.
 func EnumeratorStates(
-	jobs *state.Jobs, blobs storage.Store, jobID string,
+	jobs *state.Jobs, blobs storage.Store, jobID string, hashKey func(context.Context) ([]byte, error),
 ) func(ctx context.Context, pipeline int) (*plugin.State, error) {
 	return func(ctx context.Context, pipeline int) (*plugin.State, error) {
 		quiet := slog.New(slog.DiscardHandler) // the restore itself logs damaged checkpoints
@@ -69,8 +70,11 @@ func EnumeratorStates(
 			return nil, err
 		}
 		withoutSplits := Enumeration{State: m.Enumeration.State, Blob: m.Enumeration.Blob}
-		e, err := StateBlobs{Blobs: blobs}.LoadEnumeration(ctx, withoutSplits)
-		return e.State, err
+		e, err := StateBlobs{Blobs: blobs, Sealer: seal.New(hashKey, false)}.LoadEnumeration(ctx, withoutSplits)
+		if err != nil {
+			return nil, err
+		}
+		return e.State, nil
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 	"slices"
 	"time"
 
+	"seikan/engine/foundation/seal"
 	"seikan/engine/plugin"
 	"seikan/storage"
 )
@@ -42,6 +43,7 @@ type StateBlobs struct {
 	Attempt  int64
 	Limit    int           // see StateBlobLimit; 0: all state is stored in the manifest
 	Timeout  time.Duration // for writing one; 0: no limit
+	Sealer   *seal.Sealer  // of all state that is saved or loaded, whether in a state blob or in the manifest
 }
 
 // part is the kind of state in a state blob, as it appears in its name.
@@ -58,16 +60,16 @@ func stateBlobName(o Object, what part, suffix string) string {
 	return fmt.Sprintf("%s%s/%d/%012d-%d.%s%s.state", Root, o.JobID, o.Pipeline, o.Checkpoint, o.Attempt, what, suffix)
 }
 
-// WriterOf moves the state of a writer to a state blob if it is large. table is the position of its table in the sink.
+// WriterOf seals the state of a writer, and moves it to a state blob if it is large. table is the position of its table in the sink.
 func (p StateBlobs) WriterOf(ctx context.Context, checkpoint int64, w *WriterState, table int) error {
 	suffix := fmt.Sprintf("-%d-%d-%d-%d", w.Sink, w.Subtask, w.Replica, table)
-	return p.moveIfLarge(ctx, checkpoint, partWriter, suffix, &w.State, &w.Blob)
+	return p.saveState(ctx, checkpoint, partWriter, suffix, &w.State, &w.Blob)
 }
 
-// CommitOf moves the state of prepared work to a state blob if it is large. The suffix of its name tells it apart from
+// CommitOf seals the state of prepared work, and moves it to a state blob if it is large. The suffix of its name tells it apart from
 // other work of the same checkpoint.
 func (p StateBlobs) CommitOf(ctx context.Context, checkpoint int64, c *Commit, suffix string) error {
-	return p.moveIfLarge(ctx, checkpoint, partCommit, "-"+suffix, &c.State, &c.Blob)
+	return p.saveState(ctx, checkpoint, partCommit, "-"+suffix, &c.State, &c.Blob)
 }
 
 // SplitsOf saves a long list of splits as a state blob. It returns nil if the list is short or state blobs are
@@ -76,17 +78,21 @@ func (p StateBlobs) SplitsOf(ctx context.Context, checkpoint int64, subtask int,
 	return p.saveSplits(ctx, checkpoint, fmt.Sprintf("-%d", subtask), splits)
 }
 
-// saveEnumeration saves the large parts of e and replaces them by references.
+// saveEnumeration seals e, saves its large parts and replaces them by references.
 func (p StateBlobs) saveEnumeration(ctx context.Context, checkpoint int64, e *Enumeration) error {
 	if e.State != nil {
 		s := *e.State // copied, because the enumerator keeps using its own
-		if err := p.moveIfLarge(ctx, checkpoint, partEnumerator, "", &s, &e.Blob); err != nil {
+		if err := p.saveState(ctx, checkpoint, partEnumerator, "", &s, &e.Blob); err != nil {
 			return err
 		}
 		e.State = &s
 	}
 	list, err := p.saveSplits(ctx, checkpoint, "", e.Splits)
-	if err != nil || list == nil {
+	if err != nil {
+		return err
+	}
+	if list == nil {
+		e.Splits, err = convertSplits(ctx, e.Splits, p.seal)
 		return err
 	}
 	e.Splits = nil
@@ -94,15 +100,21 @@ func (p StateBlobs) saveEnumeration(ctx context.Context, checkpoint int64, e *En
 	return nil
 }
 
-// moveIfLarge stores the data of s as a state blob if it exceeds the limit, and then replaces it with a reference in ref.
-func (p StateBlobs) moveIfLarge(
+// saveState seals the data of s. If that exceeds the limit, it becomes a state blob with a reference in ref. After an error,
+// s is unchanged.
+func (p StateBlobs) saveState(
 	ctx context.Context, checkpoint int64, what part, suffix string, s *plugin.State, ref **StateBlob,
 ) error {
-	if p.Limit <= 0 || len(s.Data) <= p.Limit {
+	data, err := p.seal(ctx, s.Data)
+	if err != nil {
+		return err
+	}
+	if p.Limit <= 0 || len(data) <= p.Limit {
+		s.Data = data
 		return nil
 	}
-	sum := checksum(s.Data)
-	blob, err := p.put(ctx, checkpoint, what, suffix, bytes.NewReader(s.Data))
+	sum := checksum(data)
+	blob, err := p.put(ctx, checkpoint, what, suffix, bytes.NewReader(data))
 	if err != nil {
 		return err
 	}
@@ -116,6 +128,10 @@ func (p StateBlobs) moveIfLarge(
 func (p StateBlobs) saveSplits(ctx context.Context, checkpoint int64, suffix string, splits []plugin.Split) (*StateBlob, error) {
 	if p.Limit <= 0 || encodedSize(splits) <= p.Limit {
 		return nil, nil
+	}
+	splits, err := convertSplits(ctx, splits, p.seal)
+	if err != nil {
+		return nil, err
 	}
 	upload := p.beginUpload(ctx, checkpoint, partSplits, suffix)
 	blob, err := upload.end(encodeSplits(upload, splits))
@@ -302,7 +318,7 @@ func (p StateBlobs) LoadCommits(ctx context.Context, commits []Commit) ([]plugin
 	out := make([]plugin.State, len(commits))
 	for i, c := range commits {
 		out[i] = c.State
-		if err := loadStateBlob(ctx, p.Blobs, &out[i], c.Blob); err != nil {
+		if err := p.loadState(ctx, &out[i], c.Blob); err != nil {
 			return nil, fmt.Errorf("read the uncommitted work of checkpoint %d: %w", c.Checkpoint, err)
 		}
 	}
@@ -312,17 +328,17 @@ func (p StateBlobs) LoadCommits(ctx context.Context, commits []Commit) ([]plugin
 // LoadWriter returns the saved state of a writer.
 func (p StateBlobs) LoadWriter(ctx context.Context, w WriterState) (plugin.State, error) {
 	s := w.State
-	if err := loadStateBlob(ctx, p.Blobs, &s, w.Blob); err != nil {
+	if err := p.loadState(ctx, &s, w.Blob); err != nil {
 		return s, fmt.Errorf("read the state of a writer: %w", err)
 	}
 	return s, nil
 }
 
-// LoadEnumeration reads the parts of an enumeration that are in state blobs.
+// LoadEnumeration reads the parts of an enumeration that are in state blobs, and opens what is sealed.
 func (p StateBlobs) LoadEnumeration(ctx context.Context, e Enumeration) (Enumeration, error) {
-	if e.State != nil && e.Blob != nil {
+	if e.State != nil {
 		s := *e.State
-		if err := loadStateBlob(ctx, p.Blobs, &s, e.Blob); err != nil {
+		if err := p.loadState(ctx, &s, e.Blob); err != nil {
 			return e, fmt.Errorf("read the enumerator's state: %w", err)
 		}
 		e.State = &s
@@ -335,6 +351,10 @@ func (p StateBlobs) LoadEnumeration(ctx context.Context, e Enumeration) (Enumera
 			return e, fmt.Errorf("read a list of splits: %w", err)
 		}
 		splits = append(splits, more...)
+	}
+	splits, err := convertSplits(ctx, splits, p.open)
+	if err != nil {
+		return e, fmt.Errorf("read the position of a split: %w", err)
 	}
 	e.Splits = splits
 	e.SplitLists = nil

@@ -138,6 +138,9 @@ func (pc *PipelineCoordinator) Prepare(ctx context.Context) error {
 	if err := pc.reopenTargets(ctx); err != nil {
 		return err
 	}
+	if err := pc.cfg.Plan.Sealer.Prepare(ctx); err != nil { // no row is written unless it can be checkpointed
+		return err
+	}
 	m, p := pc.cfg.Manifest, pc.cfg.Pipeline
 	restored, err := pc.StateBlobs().LoadEnumeration(ctx, m.Enumeration)
 	if err != nil {
@@ -182,6 +185,7 @@ func (pc *PipelineCoordinator) Prepare(ctx context.Context) error {
 		Approve:        pc.approve,
 		Annotate:       pc.account.saveIn,
 		StateBlobLimit: pc.cfg.StateBlobLimit,
+		Sealer:         pc.cfg.Plan.Sealer,
 		TickOrigin:     pc.cfg.TickOrigin,
 	}
 	return nil
@@ -191,7 +195,7 @@ func (pc *PipelineCoordinator) Prepare(ctx context.Context) error {
 func (pc *PipelineCoordinator) StateBlobs() checkpoint.StateBlobs {
 	t := pc.cfg.Task
 	return checkpoint.StateBlobs{Blobs: pc.cfg.Blobs, JobID: t.JobID, Pipeline: pc.cfg.Pipeline.ID, Attempt: t.Attempt,
-		Limit: pc.cfg.StateBlobLimit, Timeout: pc.cfg.Timeout}
+		Limit: pc.cfg.StateBlobLimit, Timeout: pc.cfg.Timeout, Sealer: pc.cfg.Plan.Sealer}
 }
 
 // Writers returns the saved writer states of one subtask. If the parallelism P has changed, subtask i gets the

@@ -12,17 +12,18 @@ import (
 	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/change"
 	"seikan/engine/jobfile/job"
+	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/incremental"
 	"seikan/engine/runtime/checkpoint"
 )
 
 // delivered returns the list of what earlier runs have delivered, or nil if the run neither uses nor moves cursors.
-func (e Environment) delivered(ctx context.Context, t plugin.Task) (*incremental.List, error) {
+func (e Environment) delivered(ctx context.Context, p *plan.Plan, t plugin.Task) (*incremental.List, error) {
 	if noCursors, err := e.Jobs.NoCursors(ctx, t.JobID); err != nil || noCursors {
 		return nil, err
 	}
-	return &incremental.List{Jobs: e.Jobs, Blobs: e.Blobs, Log: t.Log, JobID: t.JobID, Pipeline: t.Pipeline, Now: time.Now}, nil
+	return &incremental.List{Jobs: e.Jobs, Blobs: e.Blobs, Sealer: p.Sealer, Log: t.Log, JobID: t.JobID, Pipeline: t.Pipeline, Now: time.Now}, nil
 }
 
 // beginDeliveries lets the list of delivered data compare the job with the version that has produced the list.

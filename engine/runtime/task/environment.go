@@ -68,7 +68,7 @@ func (e Environment) Coordinator(ctx context.Context, p *plan.Plan, t plugin.Tas
 		cfg.Interval = e.Interval
 	}
 	if cfg.Pipeline.Source != nil && cfg.Pipeline.Source.Source.Traits().OnlyNew {
-		list, err := e.delivered(ctx, t)
+		list, err := e.delivered(ctx, p, t)
 		if err != nil {
 			return cfg, err
 		}

@@ -199,6 +199,10 @@ func (c *Subtask) processBatch(ctx context.Context, b *record.Batch) error {
 	// route releases the batch, so what is needed afterwards is copied here.
 	id := b.Split
 	to := b.To
+	if err := c.sealPositions(ctx, b); err != nil {
+		b.Release()
+		return err
+	}
 	continues := b.Continues
 	part, schema := b.IsPart(), b.Schema
 	c.withinPart = c.withinPart || part

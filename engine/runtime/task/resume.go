@@ -9,6 +9,19 @@ import (
 	"seikan/engine/record"
 )
 
+// sealPositions seals the tokens of a batch on its way to the sinks, whose ledgers store them in the target.
+func (c *Subtask) sealPositions(ctx context.Context, b *record.Batch) (err error) {
+	sealer := c.cfg.StateBlobs.Sealer
+	if !sealer.Active() {
+		return nil
+	}
+	if b.From.Token, err = sealer.Seal(ctx, b.From.Token); err != nil {
+		return err
+	}
+	b.To.Token, err = sealer.Seal(ctx, b.To.Token)
+	return err
+}
+
 // resumePosition returns the position from which a split must be read so that every writer gets its missing rows. It is
 // never before s.At. found reports whether a ledger was asked.
 func (c *Subtask) resumePosition(ctx context.Context, s plugin.Split) (at record.Position, found bool, err error) {
@@ -16,6 +29,9 @@ func (c *Subtask) resumePosition(ctx context.Context, s plugin.Split) (at record
 		p, ok, err := r.resume(ctx, s)
 		if err != nil {
 			return at, false, err
+		}
+		if p.Token, err = c.cfg.StateBlobs.Sealer.Open(ctx, p.Token); err != nil {
+			return at, false, fmt.Errorf("%s: read the position of split %s in the ledger: %w", r.node.Action, s.ID, err)
 		}
 		found = found || ok
 		if !ok || !p.After(s.At) { // the token of the checkpoint may be newer

@@ -21,7 +21,7 @@ func (e Environment) alterIncrementalTargets(
 		return nil
 	}
 	task.Pipeline = pipeline.ID
-	list, err := e.delivered(ctx, task)
+	list, err := e.delivered(ctx, p, task)
 	if err != nil || list == nil {
 		return err
 	}

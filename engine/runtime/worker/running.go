@@ -359,6 +359,7 @@ func (r *runningTask) stateBlobs(shared *sharedPlan, limit int) checkpoint.State
 		Pipeline: r.spec.Pipeline,
 		Attempt:  r.spec.Attempt,
 		Limit:    limit,
+		Sealer:   shared.plan.Sealer,
 		Timeout:  r.w.environment().CheckpointTimeout(shared.plan),
 	}
 }
