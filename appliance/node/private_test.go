@@ -52,6 +52,16 @@ func TestAJobCannotReachTheNodesOwnFiles(t *testing.T) {
 sink { Console {} }`
 	write := `source { FakeSource { row.num = 1, schema { fields { id = int } } } }
 sink { LocalFile { path = "%s", file_format_type = text, data_save_mode = DROP_DATA } }`
+	refused := func(name, text string) {
+		j, err := c.nodes[0].jobAPI.Submit(t.Context(), submit.Request{Format: "hocon", Text: "env { parallelism = 1 }\n" + text})
+		if err == nil {
+			j = c.ended(j.ID)
+			err = fmt.Errorf("%s: %s", j.Status, j.Error)
+		}
+		if j.Status == state.Finished || !strings.Contains(err.Error(), "jobs must not reach") {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
 	for name, text := range map[string]string{
 		"read":                    fmt.Sprintf(read, own+"/secret"),
 		"read by a link":          fmt.Sprintf(read, out+"/link/secret"),
@@ -65,23 +75,10 @@ sink { LocalFile { path = "%s", file_format_type = text, data_save_mode = DROP_D
 		"rejected rows":           fmt.Sprintf(read, rejected),
 		"rejected rows by a link": fmt.Sprintf(read, storage+"/links"),
 		"write":                   fmt.Sprintf(write, own+"/raft"),
-		"empty what is above":     fmt.Sprintf(write, filepath.Dir(own)),
 		"database": `source { FakeSource { row.num = 1, schema { fields { id = int } } } }
 sink { Jdbc { url = "jdbc:sqlite:` + own + `/x.db", driver = "org.sqlite.JDBC", generate_sink_sql = true, table = t } }`,
 	} {
-		t.Run(name, func(t *testing.T) {
-			j, err := c.nodes[0].jobAPI.Submit(t.Context(), submit.Request{Format: "hocon", Text: "env { parallelism = 1 }\n" + text})
-			if err == nil {
-				j = c.ended(j.ID)
-				err = fmt.Errorf("%s: %s", j.Status, j.Error)
-			}
-			if j.Status == state.Finished || !strings.Contains(err.Error(), "jobs must not reach") {
-				t.Errorf("%v", err)
-			}
-		})
-	}
-	if _, err := os.Stat(filepath.Join(own, "secret")); err != nil {
-		t.Error(err)
+		refused(name, text)
 	}
 
 	// Sinks stage their files in a folder that has the name of the storage's own, as in every job that the console writes.
@@ -103,6 +100,14 @@ sink { Jdbc { url = "jdbc:sqlite:%s/x.db", generate_sink_sql = true, table = t, 
 		j := c.ended(submitText(t, c, fmt.Sprintf(custom, storage, statement)))
 		if (j.Status == state.Finished) != allowed || !allowed && !strings.Contains(j.Error, "authoriz") {
 			t.Errorf("%s: %s %s", statement, j.Status, j.Error)
+		}
+	}
+
+	// Last, because that folder also has the test's checkpoint storage, which is not in the configuration and so is not protected.
+	refused("empty what is above", fmt.Sprintf(write, filepath.Dir(own)))
+	for _, path := range []string{own + "/secret", keytabs + "/a"} {
+		if _, err := os.Stat(path); err != nil {
+			t.Error(err)
 		}
 	}
 }
