@@ -17,7 +17,7 @@ type FailureReason string
 const (
 	ReasonFailure FailureReason = "FAILURE" // a task failed; only these count for job.retry.times
 	ReasonOffline FailureReason = "OFFLINE" // a node that ran one of its tasks went offline
-	ReasonMoved   FailureReason = "MOVED"   // the tasks were moved: a node was drained or stopped, or the pipeline has other tables now
+	ReasonMoved   FailureReason = "MOVED"   // the tasks were moved: a node was drained, stopped or too full, or the pipeline has other tables now
 )
 
 // FailureHistory counts the attempts of a pipeline that ended early in its current run.
@@ -51,6 +51,8 @@ type Failure struct {
 	Summary string `json:"summary,omitempty"`
 	Option  string `json:"option,omitempty"`  // of the job file, if the error is about one
 	Crashed string `json:"crashed,omitempty"` // the process of Node that the job has crashed
+	// Rebalanced indicates that the attempt was ended to balance the nodes.
+	Rebalanced bool `json:"rebalanced,omitempty"`
 }
 
 // How the errors of some runs begin.
@@ -100,6 +102,13 @@ func (j *Jobs) FailureHistory(ctx context.Context, jobID string, pipeline int64,
 		}
 	}
 	return out, err
+}
+
+// Rebalanced returns the pipelines that were moved to balance the nodes since a time. Only their JobID and ID are set.
+func (j *Jobs) Rebalanced(ctx context.Context, since time.Time) ([]Pipeline, error) {
+	scan := func(r *row) Pipeline { return Pipeline{JobID: r.text(), ID: r.number()} }
+	return list(ctx, j, scan, `SELECT job_id, json_extract(detail, '$.pipeline') FROM event
+		WHERE at_ms >= ? AND kind = ? AND iif(json_valid(detail), json_extract(detail, '$.rebalanced'), 0)`, since.UnixMilli(), string(ReasonMoved))
 }
 
 // AddFailure records an error of the job's current run that belongs to no pipeline and does not end the run.

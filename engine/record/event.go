@@ -4,6 +4,9 @@ package record
 type Barrier struct {
 	Checkpoint int64       `json:"Checkpoint"`
 	Kind       BarrierKind `json:"Kind"`
+	// Hold makes readers wait after the barrier until the next one arrives, which may be this one without Hold. The attempt may end
+	// while they wait.
+	Hold bool `json:"Hold,omitempty"`
 }
 
 // BarrierKind is the kind of checkpoint a barrier takes, in SeaTunnel's words.

@@ -325,7 +325,7 @@ func (w *writer) Prepare(ctx context.Context, barrier record.Barrier) ([]plugin.
 	if err := w.drain(ctx); err != nil {
 		return nil, err
 	}
-	w.reportMisses(ctx, barrier.Kind.Final())
+	w.reportMisses(ctx, barrier.Kind.Final() || barrier.Hold)
 	return make([]plugin.Prepared, len(w.tables)), w.storeKeys(ctx)
 }
 

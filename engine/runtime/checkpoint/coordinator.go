@@ -72,6 +72,8 @@ type Coordinator struct {
 	Approve func(context.Context, *Manifest) error
 	// Annotate may add to a manifest before it is stored. It may be nil.
 	Annotate func(*Manifest)
+	// Stays is called with the reason of a Stay. It may be nil if no move is offered.
+	Stays func(reason string)
 	// StateBlobLimit is the size in bytes above which the enumerator's state is stored as a StateBlob, or 0 for never.
 	StateBlobLimit int
 	Sealer         *seal.Sealer // see StateBlobs
@@ -185,6 +187,8 @@ func (c *Coordinator) carryOut(ctx context.Context, d Decision, work *sync.WaitG
 		work.Go(func() { c.abort(ctx, d) })
 	case Warn:
 		c.warn(d)
+	case Stay:
+		c.Stays(d.Reason)
 	}
 }
 

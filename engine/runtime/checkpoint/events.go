@@ -58,6 +58,9 @@ type (
 	// MoveAsked indicates that the pipeline should move to other nodes, from a checkpoint after which its readers stop.
 	// (Invariant 9)
 	MoveAsked struct{}
+	// MoveOffered is a MoveAsked that is abandoned unless the checkpoint is recorded and committed Within a time. Its readers only
+	// wait at the barrier, so that they can continue.
+	MoveOffered struct{ Within time.Duration }
 	// Wanted indicates that the source waits until a checkpoint with a higher number than After is complete.
 	Wanted struct{ After int64 }
 )
@@ -74,6 +77,7 @@ func (Broken) event()         {}
 func (Drained) event()        {}
 func (SavepointAsked) event() {}
 func (MoveAsked) event()      {}
+func (MoveOffered) event()    {}
 func (Wanted) event()         {}
 
 // Decision is something that the coordinator must do.
@@ -119,6 +123,8 @@ type (
 		Waiting    []int // subtasks
 		Reason     string
 	}
+	// Stay reports that the move of a MoveOffered is abandoned.
+	Stay struct{ Reason string }
 	// Fail ends the attempt.
 	Fail struct{ Err error }
 	// Finish ends the pipeline: its final checkpoint is complete and committed. With the kind Checkpoint only the
@@ -135,5 +141,6 @@ func (CommitAll) decision() {}
 func (Complete) decision()  {}
 func (Abort) decision()     {}
 func (Warn) decision()      {}
+func (Stay) decision()      {}
 func (Fail) decision()      {}
 func (Finish) decision()    {}

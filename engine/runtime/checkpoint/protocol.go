@@ -31,7 +31,8 @@ type Protocol struct {
 	drained      bool
 	savepoint    bool
 	moving       bool
-	wanted       int64 // the number that a completed checkpoint must have reached for the source to continue
+	offer        *offer // nil unless a move is offered
+	wanted       int64  // the number that a completed checkpoint must have reached for the source to continue
 
 	pending   *pending      // nil between checkpoints
 	tries     int64         // number of Allocates so far
@@ -51,6 +52,7 @@ type pending struct {
 	try      int64 // of its Allocate
 	kind     record.BarrierKind
 	last     bool // readers stop after it
+	optional bool // it is taken for an offered move, so its failure does not count
 	step     step
 	since    time.Duration
 	timeouts int // how often a last checkpoint has timed out
@@ -112,6 +114,8 @@ func (p *Protocol) handle(now time.Duration, e Event) []Decision {
 		p.savepoint = true
 	case MoveAsked:
 		p.moving = true
+	case MoveOffered:
+		p.acceptOffer(now, e)
 	case Wanted:
 		p.wanted = max(p.wanted, e.After+1)
 
@@ -135,7 +139,7 @@ func (p *Protocol) handle(now time.Duration, e Event) []Decision {
 		return p.acknowledge(e.Checkpoint)
 
 	case Tick:
-		return p.checkTimeout(now)
+		return append(p.checkOffer(now), p.checkTimeout(now)...)
 	case Failed:
 		if p.concernsPending(e) {
 			return p.abort(now, e.Err.Error())
@@ -155,10 +159,13 @@ func (p *Protocol) concernsPending(e Failed) bool {
 	return cp.id != 0 || cp.try == e.Try
 }
 
-// barrier returns the barrier that subtasks receive. To them a move is the same as a savepoint.
+// barrier returns the barrier that subtasks receive. To them a move is the same as a savepoint, unless it is optional.
 func (cp *pending) barrier() record.Barrier {
 	b := record.Barrier{Checkpoint: cp.id, Kind: cp.kind}
-	if cp.last && !cp.kind.Final() {
+	switch {
+	case cp.optional:
+		b.Hold = cp.last
+	case cp.last && !cp.kind.Final():
 		b.Kind = record.Savepoint
 	}
 	return b
@@ -193,13 +200,18 @@ func (p *Protocol) trigger(now time.Duration) []Decision {
 		counters: counters,
 		step:     allocating,
 	}
+	if p.offer != nil && !p.pending.last {
+		p.pending.last = true
+		p.pending.optional = true
+		p.offer.checkpoint = p.pending
+	}
 	return []Decision{Allocate{Kind: kind, Acknowledged: p.committed, Try: p.tries}}
 }
 
 // dueKind returns the kind of checkpoint that is due, if one is.
 func (p *Protocol) dueKind(now time.Duration) (kind record.BarrierKind, due bool) {
 	sourceWaits := p.recorded < p.wanted
-	requested := p.savepoint || p.drained || p.moving || sourceWaits
+	requested := p.savepoint || p.drained || p.moving || p.offer != nil || sourceWaits
 	switch {
 	case requested && now < p.notBefore:
 		return "", false
@@ -339,7 +351,7 @@ func (p *Protocol) checkTimeout(now time.Duration) []Decision {
 	}
 	const reason = "Checkpoint expired before completing. " +
 		"Please increase checkpoint timeout in the seatunnel.yaml or jobConfig env."
-	if !cp.last {
+	if !cp.last || cp.optional {
 		return p.abort(now, reason)
 	}
 	// Readers have stopped at a final barrier, and aborting it would undo their work, so it gets several timeouts.
@@ -356,14 +368,17 @@ func (p *Protocol) checkTimeout(now time.Duration) []Decision {
 func (p *Protocol) abort(now time.Duration, reason string) []Decision {
 	cp := p.pending
 	p.pending = nil
-	p.failures++
+	if !cp.optional {
+		p.failures++
+	}
 	p.nextPeriodic = now + p.cfg.Interval
-	backoff := time.Second << min(p.failures-1, 5)
+	backoff := time.Second << min(max(0, p.failures-1), 5)
 	p.notBefore = now + min(backoff, maxRetryPause)
 	decisions := []Decision{Warn{cp.id, unackedSubtasks(cp, p.cfg.Subtasks), reason}}
 	if cp.id != 0 {
 		decisions = append(decisions, Abort{cp.id, reason})
 	}
+	decisions = append(decisions, p.abandonOffer("the checkpoint failed: "+reason)...)
 	if p.failures <= p.cfg.Tolerable {
 		return decisions
 	}

@@ -91,6 +91,10 @@ func jobOf(a Action) string {
 		return a.Pipeline.JobID
 	case End:
 		return a.JobID
+	case Rebalance:
+		return a.Pipeline.JobID
+	case AbandonMove:
+		return a.Pipeline.JobID
 	case Hold:
 		return a.JobID
 	}
@@ -109,8 +113,17 @@ func (l *leadership) carryOut(ctx context.Context, a Action) error {
 		return l.savePipeline(ctx, a)
 	case End:
 		return l.endJob(ctx, a)
+	case AbandonMove:
+		return l.recordAbandonedMove(ctx, a)
 	}
 	return nil
+}
+
+func (l *leadership) recordAbandonedMove(ctx context.Context, a AbandonMove) error {
+	p := a.Pipeline
+	l.cluster.Log.Warn("move abandoned", "job", p.JobID, "pipeline", p.ID, "reason", a.Reason)
+	message := fmt.Sprintf("pipeline %d could not be moved to balance the cluster: %s", p.ID, a.Reason)
+	return l.jobs.AddEvent(ctx, p.JobID, state.WarningKind, message, "")
 }
 
 func (l *leadership) moveJob(ctx context.Context, m Move) error {

@@ -18,12 +18,15 @@ const otherTables = "started again: the source has other tables now"
 func (d *decider) nextStatus(j JobSnapshot, p PipelineSummary, attempt PipelineSnapshot, tasks []string) Save {
 	row := attempt.Row
 	reports := d.reports(j, p.ID, attempt)
-	if end, ended := reportedEnd(row, reports); ended {
+	if end, ended := d.reportedEnd(attempt, reports); ended {
 		return end
 	}
 	if report, failed := d.failedTask(reports, attempt); failed {
-		row.Permanent = report.Permanent
 		row.Failure = failureOf(report, attempt)
+		if d.revertMove(attempt, row.Failure.Node) {
+			return endAttempt(row, state.PipelineFailed, state.ReasonMoved, report.Error)
+		}
+		row.Permanent = report.Permanent
 		return endAttempt(row, state.PipelineFailed, d.failureReason(attempt), report.Error)
 	}
 	if end, ended := d.endByNode(attempt, reports); ended {
@@ -52,7 +55,8 @@ func endAttempt(row state.Pipeline, status state.PipelineStatus, reason state.Fa
 }
 
 // reportedEnd returns the end of an attempt that has finished, or that a task has ended in order to start again.
-func reportedEnd(row state.Pipeline, reports []rpc.TaskReport) (end Save, ended bool) {
+func (d *decider) reportedEnd(attempt PipelineSnapshot, reports []rpc.TaskReport) (end Save, ended bool) {
+	row := attempt.Row
 	for _, report := range reports {
 		if report.TableStopped {
 			return endAttempt(row, state.PipelineCanceled, state.ReasonMoved, report.Error), true
@@ -65,8 +69,7 @@ func reportedEnd(row state.Pipeline, reports []rpc.TaskReport) (end Save, ended 
 			continue
 		}
 		if report.Kind == record.Checkpoint {
-			const message = "moved to other nodes: a node is draining"
-			return endAttempt(row, state.PipelineCanceled, state.ReasonMoved, message), true
+			return d.endByMove(attempt, report), true
 		}
 		row.Status = state.PipelineFinished
 		row.FinalKind = state.Kind(report.Kind)

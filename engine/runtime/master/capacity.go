@@ -5,27 +5,58 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"seikan/engine/foundation/release"
+	"seikan/engine/runtime/rpc"
 )
 
 // nodeCapacity is what a node offers and how much of it is taken.
 type nodeCapacity struct {
-	id             string
-	node           *NodeSnapshot
-	lost           bool
-	silent         bool             // the node may be lost
-	volumesPending bool             // it has not yet named the volumes of the paths that the job needs
-	used           int              // slots
-	jobs           map[string]int64 // bytes of memory reserved, by job
-	bytes          int64            // the sum of jobs
+	id     string
+	node   *NodeSnapshot
+	lost   bool
+	silent bool             // the node may be lost
+	weight int              // its share of the subtasks, relative to the other nodes
+	jobs   map[string]int64 // bytes of memory reserved, by job
+	usage
 }
 
-// placementStep is one step of a trial placement, so that it can be undone.
+// usage is what tasks take of a node.
+type usage struct {
+	slots     int
+	subtasks  int
+	streaming int // subtasks of streaming jobs
+	bytes     int64
+}
+
+// add adds other to u, or subtracts it if sign is -1.
+func (u *usage) add(other usage, sign int) {
+	u.slots += sign * other.slots
+	u.subtasks += sign * other.subtasks
+	u.streaming += sign * other.streaming
+	u.bytes += int64(sign) * other.bytes
+}
+
+// usageOf returns what some tasks of a pipeline take, except for the memory of their job.
+func usageOf(j JobSnapshot, p PipelineSummary, tasks ...string) (u usage) {
+	for _, name := range tasks {
+		u.slots += p.slots(name)
+		if strings.HasPrefix(name, string(rpc.Subtask)) {
+			u.subtasks++
+		}
+	}
+	if j.isStreaming() {
+		u.streaming = u.subtasks
+	}
+	return u
+}
+
+// placementStep is one change of a node's usage, so that it can be undone.
 type placementStep struct {
-	node  int // index into decider.capacities
-	slots int
-	bytes int64
+	node int // index into decider.capacities
+	job  string
+	usage
 }
 
 // unavailable is the reason why a lost node, or one that is no worker, is rejected. Messages leave such nodes out.
@@ -52,20 +83,13 @@ func (c *nodeCapacity) sharesMounts(home TaskLocation, paths []string) bool {
 	return home.Files != "" && c.node.Info.Files == home.Files && !differs
 }
 
-// betterThan reports whether this node is a better choice than another. Silent nodes, which may be lost, come last, and
-// before them those that have not named their volumes yet. Otherwise the node with fewer slots taken is better.
-func (c *nodeCapacity) betterThan(other *nodeCapacity) bool {
-	switch {
-	case c.silent != other.silent:
-		return other.silent
-	case c.volumesPending != other.volumesPending:
-		return other.volumesPending
-	}
-	return c.used < other.used
-}
-
 // unavailable says that no task can run there: the node is lost, or is not a worker.
 func (c *nodeCapacity) unavailable() bool { return c.lost || c.node.Info.Role == "master" }
+
+// acceptsTasks reports whether the node is an online worker that takes new tasks.
+func (c *nodeCapacity) acceptsTasks() bool {
+	return !c.unavailable() && !c.node.Info.Draining && c.node.Info.Waits == ""
+}
 
 // hasWorkers reports whether any worker is online.
 func (d *decider) hasWorkers() bool {
@@ -115,7 +139,7 @@ func (c *nodeCapacity) rejects(j JobSnapshot, slots int) string {
 	info := &c.node.Info
 	_, hasMemory := c.jobs[j.Job.ID] // a job reserves its memory once on each node
 	switch {
-	case info.Slots > 0 && c.used+slots > info.Slots:
+	case info.Slots > 0 && c.slots+slots > info.Slots:
 		return fmt.Sprintf("with fewer than %d free slots", slots)
 	case !hasMemory && info.MemoryBytes > 0 && c.bytes+j.Summary.MemoryBytes > info.MemoryBytes:
 		return fmt.Sprintf("with less than %d bytes of free memory (env memory.bytes)", j.Summary.MemoryBytes)
@@ -132,34 +156,29 @@ func hasTags(have, want map[string]string) bool {
 	return true
 }
 
-// take reserves slots for a job and returns the memory that it newly reserved for it.
-func (c *nodeCapacity) take(j JobSnapshot, slots int) (bytes int64) {
-	c.used += slots
-	if j.Summary == nil {
-		return 0
+// take reserves capacity for tasks of a job. It returns u with the memory that it newly reserved for the job.
+func (c *nodeCapacity) take(j JobSnapshot, u usage) usage {
+	if _, has := c.jobs[j.Job.ID]; !has && j.Summary != nil && j.Summary.MemoryBytes > 0 {
+		if c.jobs == nil {
+			c.jobs = map[string]int64{}
+		}
+		u.bytes = j.Summary.MemoryBytes
+		c.jobs[j.Job.ID] = u.bytes
 	}
-	if _, has := c.jobs[j.Job.ID]; has {
-		return 0
-	}
-	if c.jobs == nil {
-		c.jobs = map[string]int64{}
-	}
-	c.jobs[j.Job.ID] = j.Summary.MemoryBytes
-	c.bytes += j.Summary.MemoryBytes
-	return j.Summary.MemoryBytes
+	c.add(u, 1)
+	return u
 }
 
-// undoTrial undoes the trial placement of one job.
-func (d *decider) undoTrial(job string) {
-	for _, t := range d.trial {
-		c := &d.capacities[t.node]
-		c.used -= t.slots
-		if t.bytes > 0 {
-			c.bytes -= t.bytes
-			delete(c.jobs, job)
+// undo takes back all placement steps except the first n.
+func (d *decider) undo(n int) {
+	for _, step := range d.steps[n:] {
+		c := &d.capacities[step.node]
+		c.add(step.usage, -1)
+		if step.bytes > 0 {
+			delete(c.jobs, step.job)
 		}
 	}
-	d.trial = d.trial[:0]
+	d.steps = d.steps[:n]
 }
 
 // countUsedCapacity counts the slots and the memory taken on each node: by running attempts, by ended ones whose tasks
@@ -186,10 +205,10 @@ func (d *decider) listCapacities() {
 	}
 	for _, reserved := range d.reserved {
 		if i, known := d.nodeIndex[reserved.id]; known {
-			d.capacities[i].used = reserved.used
-			d.capacities[i].bytes = reserved.bytes
+			d.capacities[i].usage = reserved.usage
 		}
 	}
+	d.weighNodes()
 }
 
 // pipelineKey identifies a pipeline among those of all jobs.
@@ -229,7 +248,7 @@ func (d *decider) reserveForStragglers(counted map[pipelineKey]int64) {
 				continue
 			}
 			if counted[pipelineKey{key.JobID, key.Pipeline}] != key.Attempt {
-				c.used += max(1, report.Slots)
+				c.slots += max(1, report.Slots)
 			}
 		}
 	}
@@ -243,16 +262,16 @@ func (d *decider) reserve(j JobSnapshot, pipeline int, p Placement) {
 	summary := summaryOf(j, pipeline)
 	for name, at := range p {
 		if i, known := d.nodeIndex[at.Node]; known {
-			d.capacities[i].take(j, summary.slots(name))
+			d.capacities[i].take(j, usageOf(j, summary, name))
 		}
 	}
 }
 
-// usedSlots are the slots taken on each node.
-func (d *decider) usedSlots() map[string]int {
-	out := make(map[string]int, len(d.capacities))
+// usageByNode returns what is taken of each node.
+func (d *decider) usageByNode() map[string]usage {
+	out := make(map[string]usage, len(d.capacities))
 	for i := range d.capacities {
-		out[d.capacities[i].id] = d.capacities[i].used
+		out[d.capacities[i].id] = d.capacities[i].usage
 	}
 	return out
 }

@@ -22,6 +22,7 @@ func Decide(s Snapshot) []Action {
 			d.decideJob(j)
 		}
 	}
+	d.rebalance()
 	return d.actions
 }
 
@@ -46,14 +47,16 @@ type decider struct {
 	Snapshot
 	capacities   []nodeCapacity          // sorted by node ID
 	nodeIndex    map[string]int          // into capacities, by node ID
-	trial        []placementStep         // what was placed since fits started
+	totalWeight  int                     // of the nodes that accept tasks
+	steps        []placementStep         // what was placed so far
+	layouts      map[string]layout       // by job ID, see layoutOf
 	homes        map[string]TaskLocation // node of each job's node-bound pipelines, see home
 	queueBlocked bool                    // an earlier job waits for capacity, and later ones must not overtake it
 	actions      []Action
 }
 
 func newDecider(s Snapshot) *decider {
-	d := &decider{Snapshot: s, homes: map[string]TaskLocation{}}
+	d := &decider{Snapshot: s, homes: map[string]TaskLocation{}, layouts: map[string]layout{}}
 	d.countUsedCapacity()
 	return d
 }
@@ -137,19 +140,32 @@ func (d *decider) decideWaiting(j JobSnapshot) {
 		return
 	}
 	reason, onlyLacksCapacity := d.fits(j)
+	mayWait := d.Wait || d.tooEarlyToReject()
 	switch {
 	case reason == "":
 		d.emit(Move{j.Job.ID, advanceTo(j, state.Running)})
 	case j.Summary.Binding != nil && !onlyLacksCapacity: // its node is offline or draining, as in a reboot
 		d.queue(j, reason)
-	case d.Wait || d.tooEarlyToReject():
-		d.queueBlocked = onlyLacksCapacity // a job that lacks more than capacity must not block the queue
+	case mayWait && onlyLacksCapacity:
+		d.awaitCapacity(j, reason)
+	case mayWait: // a job that lacks more than capacity must not block the queue
 		d.queue(j, reason)
 	case j.Job.Status != state.Pending && j.Job.Status != state.Scheduled:
 		d.queue(j, "") // stores the plan summary before the job fails, so that the plan can be inspected
 	default:
 		d.failFor(j, "NoEnoughResourceException: "+reason)
 	}
+}
+
+// awaitCapacity queues a job that lacks capacity. Later jobs wait behind it, unless no job that ends would make room for it.
+func (d *decider) awaitCapacity(j JobSnapshot, reason string) {
+	excess := d.exceedsCluster(j)
+	if excess == "" || d.tooEarlyToReject() {
+		d.queueBlocked = true
+		d.queue(j, reason)
+		return
+	}
+	d.queue(j, "the job exceeds the empty cluster: "+excess+"; add capacity, or lower the job's parallelism or memory.bytes")
 }
 
 // tooEarlyToReject reports whether more capacity is about to appear: workers have yet to report after a change of
@@ -252,8 +268,11 @@ func (d *decider) decideSaveModes(j JobSnapshot) (done bool) {
 	if d.decidePipeline(j, PipelineSummary{ID: saveModePipeline}, []string{string(rpc.Prepare)}) {
 		return true
 	}
+	// The save modes hold the job's memory on their node, and a small job must not hold it on a second one.
+	preferred := Placement{TaskName(rpc.Subtask, 0): j.Pipelines[saveModePipeline].Placement[string(rpc.Prepare)]}
 	for _, p := range j.Summary.Pipelines {
-		d.keepCapacity(j, p, tasksOf(p))
+		d.keepCapacity(j, p, tasksOf(p), preferred)
+		preferred = nil
 	}
 	return false
 }

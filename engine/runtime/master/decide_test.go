@@ -32,7 +32,7 @@ func TestStaticSlotsAreCounted(t *testing.T) {
 	facts().node("a", slots(2)).node("b", slots(2)).job("1", state.Pending).want(t, running)
 	busy := facts().node("a", slots(4)).node("b", slots(3)).job("0", state.Running, placed(state.PipelineRunning, time.Minute)).
 		says("0", "head", rpc.Running).says("0", "chain-0", rpc.Running).says("0", "chain-1", rpc.Running)
-	if used := newDecider(busy.Snapshot).usedSlots(); used["a"] != 3 || used["b"] != 1 {
+	if used := newDecider(busy.Snapshot).usageByNode(); used["a"].slots != 3 || used["b"].slots != 1 {
 		t.Errorf("slots taken: %v, not 2 of the head and 1 of a subtask, and 1", used)
 	}
 	busy.job("1", state.Pending).want(t, "1 is FAILING within 1m30s NoEnoughResourceException: no worker has enough capacity: 2 with fewer than 1 free slots")
@@ -75,7 +75,11 @@ func TestJobWithoutCapacityIsRejectedOrQueued(t *testing.T) {
 	f := facts().node("a", slots(2)).job("1", state.Pending).job("2", state.Pending, small)
 	f.want(t, "1 is FAILING within 1m30s NoEnoughResourceException: no worker has enough capacity: 1 with fewer than 1 free slots\n2 is RUNNING within 0s")
 	f.Wait = true
-	f.want(t, "1 holds: no worker has enough capacity: 1 with fewer than 1 free slots\n2 holds: waiting behind an earlier job")
+	f.want(t, "1 holds: the job exceeds the empty cluster: no worker has enough capacity: 1 with fewer than 1 free slots; "+
+		"add capacity, or lower the job's parallelism or memory.bytes\n2 is RUNNING within 0s")
+	busy := facts().node("a", slots(4)).job("0", state.Pending, small).job("1", state.Pending).job("2", state.Pending, small)
+	busy.Wait = true
+	busy.want(t, "0 is RUNNING within 0s\n1 holds: no worker has enough capacity: 1 with fewer than 1 free slots\n2 holds: waiting behind an earlier job")
 	f.Wait, f.Now = false, lease/2 // workers may not have reported to a new master yet
 	for id, n := range f.Nodes {
 		n.Heard = f.Now
@@ -375,10 +379,10 @@ func TestOnlyAJobWithoutCapacityBlocksTheQueue(t *testing.T) {
 	two(facts().node("a")).want(t, "1 holds: no worker has enough capacity: 1 lacking the tags map[team:red]\n2 is RUNNING within 0s")
 	two(facts().node("a").node("b", team, drained(time.Second))).
 		want(t, "1 holds: no worker has enough capacity: 1 draining, 1 lacking the tags map[team:red]\n2 is RUNNING within 0s")
-	two(facts().node("a").node("b", team, slots(3))).
-		want(t, "1 holds: no worker has enough capacity: 1 lacking the tags map[team:red], 1 with fewer than 1 free slots\n2 holds: waiting behind an earlier job")
-	two(facts().node("a").node("b", team, memory(99))).
-		want(t, "1 holds: no worker has enough capacity: 1 lacking the tags map[team:red], 1 with less than 100 bytes of free memory (env memory.bytes)\n2 holds: waiting behind an earlier job")
+	two(facts().node("a").node("b", team, slots(7)).job("0", state.Pending, red)).
+		want(t, "0 is RUNNING within 0s\n1 holds: no worker has enough capacity: 1 lacking the tags map[team:red], 1 with fewer than 1 free slots\n2 holds: waiting behind an earlier job")
+	two(facts().node("a").node("b", team, memory(199)).job("0", state.Pending, red)).
+		want(t, "0 is RUNNING within 0s\n1 holds: no worker has enough capacity: 1 lacking the tags map[team:red], 1 with less than 100 bytes of free memory (env memory.bytes)\n2 holds: waiting behind an earlier job")
 }
 
 // A short job waits for every write.

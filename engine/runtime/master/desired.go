@@ -48,6 +48,7 @@ func (d *decider) addDesiredTasks(desired map[NodeInstance][]rpc.TaskSpec, j Job
 		case rpc.Coordinator:
 			spec.Savepoint = j.Job.Status == state.DoingSavepoint
 			spec.Move = draining
+			spec.Rebalance = d.Balance.request(attempt.Row)
 			spec.StateBlobs = f.stateBlobs
 		case rpc.Settle:
 			spec.Canceled = j.Job.Status == state.Canceling

@@ -29,6 +29,11 @@
 //  8. End. The job is FINISHED when all its pipelines are (decideRunning in decide.go). A canceled or failed job first
 //     commits what its recorded checkpoints hold (stop.go). sweep.go deletes the checkpoints that are left over.
 //
+// # Balance
+//
+// share.go defines each node's share of the subtasks, and ranks the nodes for placement. rebalance.go moves running
+// pipelines toward the shares, with the memory of balance.go. restarting.go keeps pipelines for a node that returns.
+//
 // # What stops two masters from starting one job
 //
 // Raft elects one leader, but a deposed leader may not know yet that it is deposed. Four checks make that harmless.

@@ -30,6 +30,8 @@ type Cluster struct {
 	// Outlasts reports whether a job outlasts outages: it is retried until an error is permanent, instead of
 	// job.retry.times times. It may be nil.
 	Outlasts func(ctx context.Context, jobID string) (bool, error)
+	// MayRebalance reports whether running pipelines may be moved to balance the nodes. If it is nil, none is.
+	MayRebalance func(context.Context) (bool, error)
 
 	// Hosts reaches the nodes that have the local data of jobs. If it is nil, all jobs are planned on the master.
 	Hosts Hosts
@@ -51,6 +53,7 @@ type leadership struct {
 	workers      *workers          // their sessions, reports and desired tasks
 	planner      *planner          // makes plans beside the control loop
 	counters     *jobCounters      // as reported by tasks
+	balancer     *balancer         // remembers the moves of pipelines
 	cache        *stateCache       // decoded rows
 	inDoubt      inDoubt           // placements whose write got no answer
 	lastSnapshot Snapshot          // of the newest step
@@ -91,6 +94,7 @@ func (c *Cluster) Run(ctx context.Context) error {
 	group.Go(func() error { return l.counters.countFinals(inner) })
 	group.Go(func() error { return l.logStats(inner) })
 	group.Go(func() error { return l.watchDepartures(inner) })
+	group.Go(func() error { return l.balancer.watch(inner) })
 	return group.Wait()
 }
 
@@ -152,7 +156,11 @@ func (l *leadership) step(ctx context.Context) (acted bool, err error) {
 		return false, err
 	}
 	l.markProgress()
+	if s.Balance, err = l.balancer.of(ctx, s); err != nil {
+		return false, err
+	}
 	actions := Decide(s)
+	l.balancer.balance.note(actions, s.Now)
 	if l.cache.steady == nil {
 		l.cache.steady, s = splitSteady(s, actions, l.cache.known)
 	}
@@ -230,6 +238,7 @@ func newLeadership(c *Cluster, jobs *state.Jobs, epoch int64) *leadership {
 		workers:    newWorkers(t, counters),
 		planner:    newPlanner(t),
 		counters:   counters,
+		balancer:   newBalancer(t),
 		cache:      newStateCache(jobs),
 		inDoubt:    inDoubt{},
 		waiting:    map[string]string{},

@@ -49,13 +49,19 @@ const (
 	mutantNoFolder
 	mutantStartUnguarded
 	mutantStartForgotten
+	mutantHoldIgnored
+	mutantNeverReleased
+	mutantRestless
+	mutantMovesForgotten
 )
 
-var mutants = []struct {
+type knownMutant struct {
 	mutant mutant
 	what   string
 	seed   uint64
-}{
+}
+
+var mutants = []knownMutant{
 	{mutantNoLeaseWait, "the master places tasks again after a quarter of the lease", 40},
 	{mutantNotGone, "a failed attempt is followed at once, whatever still runs", 48},
 	{mutantOrderUnacknowledged, "an order on its way is not waited for", 48},
@@ -98,6 +104,10 @@ var mutants = []struct {
 // seed that found it last, which is tried first.
 func TestSimulationFindsEachMutant(t *testing.T) {
 	t.Parallel()
+	findMutants(t, newWorld, mutants)
+}
+
+func findMutants(t *testing.T, newWorld func(uint64, mutant) *world, mutants []knownMutant) {
 	for _, m := range mutants {
 		t.Run(m.what, func(t *testing.T) {
 			t.Parallel()

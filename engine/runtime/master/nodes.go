@@ -12,6 +12,11 @@ type NodeView struct {
 	Heard time.Duration    `json:"Heard"` // how long ago it last reported
 	Tasks []rpc.TaskReport `json:"Tasks"`
 	Slots int              `json:"Slots"` // taken
+	// Subtasks is the number that is placed on the node, and Share the number that would be in a perfect balance.
+	Subtasks int     `json:"Subtasks,omitempty"`
+	Share    float64 `json:"Share,omitempty"`
+	// ReservedBytes is the part of Info.MemoryBytes that jobs have reserved.
+	ReservedBytes int64 `json:"ReservedBytes,omitempty"`
 }
 
 // Nodes lists the workers that have reported. On other nodes the error is ErrNotMaster.
@@ -22,13 +27,24 @@ func (c *Cluster) Nodes() ([]NodeView, error) {
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	used := newDecider(l.lastSnapshot).usedSlots()
+	d := newDecider(l.lastSnapshot)
+	subtasks := 0
+	for _, u := range d.usageByNode() {
+		subtasks += u.subtasks
+	}
 	var out []NodeView
 	for _, n := range l.workers.nodes {
 		if n.snapshot.Tasks == nil { // it has not reported yet
 			continue
 		}
-		v := NodeView{Info: n.snapshot.Info, Heard: l.now() - n.snapshot.Heard, Slots: used[n.snapshot.Info.ID]}
+		v := NodeView{Info: n.snapshot.Info, Heard: l.now() - n.snapshot.Heard}
+		if i, known := d.nodeIndex[v.Info.ID]; known {
+			c := &d.capacities[i]
+			v.Slots = c.slots
+			v.Subtasks = c.subtasks
+			v.Share = d.shareOf(c, subtasks)
+			v.ReservedBytes = c.bytes
+		}
 		for _, t := range n.snapshot.Tasks {
 			v.Tasks = append(v.Tasks, t)
 		}

@@ -39,7 +39,7 @@ func (d *decider) beginAttempt(j JobSnapshot, p PipelineSummary, tasks []string)
 	reusable := inDoubt && len(placement) == len(tasks) && d.canStartAll(placement)
 	if !reusable {
 		var reason string
-		placement, reason = d.place(j, p, tasks)
+		placement, reason = d.place(j, p, tasks, d.preferredPlacement(j, p.ID))
 		if reason != "" {
 			if !d.failIfStranded(j) {
 				d.emit(Hold{j.Job.ID, reason})
@@ -66,6 +66,18 @@ func (d *decider) beginAttempt(j JobSnapshot, p PipelineSummary, tasks []string)
 	})
 }
 
+// preferredPlacement returns where the next attempt of a pipeline should run, or nil if the shares of the nodes decide.
+func (d *decider) preferredPlacement(j JobSnapshot, pipeline int) Placement {
+	attempt := j.Pipelines[pipeline]
+	if attempt.Failures.Last != state.ReasonMoved {
+		return nil
+	}
+	if d.nodeHasReturned(j, attempt) {
+		return attempt.Placement
+	}
+	return d.Balance.destination(attempt.Row)
+}
+
 // observe saves the status of an attempt that has not ended, if its tasks' reports change that status.
 func (d *decider) observe(j JobSnapshot, p PipelineSummary, attempt PipelineSnapshot, tasks []string) {
 	next := d.nextStatus(j, p, attempt, tasks)
@@ -90,7 +102,12 @@ func (d *decider) restart(j JobSnapshot, p PipelineSummary, attempt PipelineSnap
 		return
 	}
 	if d.Now-attempt.Since < wait {
-		d.keepCapacity(j, p, tasks)
+		d.keepCapacity(j, p, tasks, nil)
+		return
+	}
+	if at, awaited := d.restartingNode(j, attempt); awaited {
+		d.reserve(j, p.ID, attempt.Placement)
+		d.emit(Hold{j.Job.ID, WaitingFor(at.name()) + "it is restarting"})
 		return
 	}
 	d.beginAttempt(j, p, tasks)

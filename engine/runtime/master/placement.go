@@ -1,35 +1,80 @@
 package master
 
 import (
-	"fmt"
-	"maps"
 	"slices"
-	"strings"
 
 	"seikan/db/state"
 	"seikan/engine/runtime/rpc"
 )
 
+// layout is a way to place the tasks of a pipeline.
+type layout int
+
+const (
+	// byShare puts the coordinator beside the first subtask, and gives each node its share of the subtasks.
+	byShare layout = iota
+	// bySlots puts each task on the node with the fewest slots taken. It is for jobs that fit in no other way.
+	bySlots
+)
+
 // fits tries to place all pipelines of a job. If they fit, their capacity stays reserved and reason is "". Otherwise
-// onlyLacksCapacity reports whether the job would fit once other jobs release capacity.
+// onlyLacksCapacity reports whether the job has nodes that could run it.
 func (d *decider) fits(j JobSnapshot) (reason string, onlyLacksCapacity bool) {
-	homes := d.homes
-	defer func() { d.homes = homes }() // a trial does not choose the job's home
-	d.homes = map[string]TaskLocation{}
-	d.trial = d.trial[:0]
-	for _, p := range j.Summary.Pipelines {
-		if _, reason := d.place(j, p, tasksOf(p)); reason != "" {
-			onlyLacksCapacity = d.hasEligibleNode(j, p)
-			d.undoTrial(j.Job.ID)
-			return reason, onlyLacksCapacity
+	if _, reason := d.placeAll(j, j.Summary.Pipelines, byShare); reason == "" {
+		return "", false
+	}
+	failed, reason := d.placeAll(j, j.Summary.Pipelines, bySlots)
+	return reason, reason != "" && d.hasEligibleNode(j, failed)
+}
+
+// placeAll reserves capacity for all the pipelines or for none. It returns the first one that does not fit, and why.
+func (d *decider) placeAll(j JobSnapshot, pipelines []PipelineSummary, l layout) (failed PipelineSummary, reason string) {
+	home := d.homes[j.Job.ID]
+	defer func() { d.homes[j.Job.ID] = home }() // a trial does not choose the job's home
+	before := len(d.steps)
+	for _, p := range pipelines {
+		if _, reason := d.placeIn(l, j, p, tasksOf(p), nil); reason != "" {
+			d.undo(before)
+			return p, reason
 		}
 	}
-	return "", false
+	return PipelineSummary{}, ""
+}
+
+// exceedsCluster returns why a job would not fit even if no other job ran, or "".
+func (d *decider) exceedsCluster(j JobSnapshot) string {
+	empty := &decider{Snapshot: Snapshot{Now: d.Now, Lease: d.Lease, Nodes: d.Nodes}, homes: map[string]TaskLocation{}}
+	empty.listCapacities()
+	reason, _ := empty.fits(j)
+	return reason
+}
+
+// layoutOf returns the layout for the pipelines of a job that do not run. All get the same one, because a pipeline that fits
+// byShare may leave no room for the coordinator of the next.
+func (d *decider) layoutOf(j JobSnapshot) layout {
+	l, known := d.layouts[j.Job.ID]
+	if known || len(j.Summary.Pipelines) == 1 {
+		return l
+	}
+	unplaced := filter(j.Summary.Pipelines, func(p PipelineSummary) bool {
+		attempt, started := j.Pipelines[p.ID]
+		return !started || endedEarly(attempt.Row.Status)
+	})
+	fitsIn := func(l layout) bool {
+		defer d.undo(len(d.steps))
+		_, reason := d.placeAll(j, unplaced, l)
+		return reason == ""
+	}
+	if !fitsIn(byShare) && fitsIn(bySlots) {
+		l = bySlots
+	}
+	d.layouts[j.Job.ID] = l
+	return l
 }
 
 // keepCapacity reserves capacity for a pipeline that starts later, so that no waiting job takes it in this step.
-func (d *decider) keepCapacity(j JobSnapshot, p PipelineSummary, tasks []string) {
-	_, _ = d.place(j, p, tasks)
+func (d *decider) keepCapacity(j JobSnapshot, p PipelineSummary, tasks []string, preferred Placement) {
+	_, _ = d.place(j, p, tasks, preferred)
 }
 
 // hasEligibleNode reports whether a pipeline has a node where it could run if there were capacity.
@@ -111,83 +156,113 @@ func nodeBoundSlots(j JobSnapshot) (slots int) {
 	return slots
 }
 
-// place chooses a node for each task and reserves its capacity, or returns the reason why it cannot.
-func (d *decider) place(j JobSnapshot, p PipelineSummary, tasks []string) (Placement, string) {
-	if p.NodeBound != "" {
-		return d.placeOnOneNode(j, p, tasks)
-	}
-	placement := Placement{}
-	for _, name := range tasks {
-		want := demand{slots: p.slots(name), free: p.slots(name)}
-		if name == string(rpc.Prepare) { // its node becomes the home of the node-bound pipelines
-			want.free = max(want.free, nodeBoundSlots(j))
-			want.paths = j.Summary.paths()
-			if j.Summary.Binding != nil {
-				want.home = j.home()
-			}
+// place chooses a node for each task and reserves its capacity, or returns the reason why it cannot. A subtask goes to its node
+// in preferred, if it has one there and the node has room.
+func (d *decider) place(j JobSnapshot, p PipelineSummary, tasks []string, preferred Placement) (Placement, string) {
+	before := len(d.steps)
+	if d.layoutOf(j) == byShare {
+		if placement, reason := d.placeIn(byShare, j, p, tasks, preferred); reason == "" {
+			return placement, ""
 		}
+		d.undo(before)
+	}
+	return d.placeIn(bySlots, j, p, tasks, nil)
+}
+
+// placeIn is place in one layout. If it fails, the tasks that did fit keep their capacity.
+func (d *decider) placeIn(l layout, j JobSnapshot, p PipelineSummary, tasks []string, preferred Placement) (Placement, string) {
+	placement := Placement{}
+	siblings := map[string]int{}
+	for _, group := range groupTasks(l, p, tasks) {
+		want := d.demandOf(j, p, group)
+		want.layout = l
+		want.siblings = siblings
+		want.preferred = preferred[group[len(group)-1]].Node
 		at, reason := d.chooseNode(j, want)
-		if reason != "" {
+		switch {
+		case reason != "" && p.NodeBound != "":
+			return nil, reason + " (all tasks of this pipeline run on one node: " + p.NodeBound + ")"
+		case reason != "":
 			return nil, reason
+		case p.NodeBound != "":
+			d.homes[j.Job.ID] = at
 		}
-		placement[name] = at
+		siblings[at.Node] += want.subtasks
+		for _, name := range group {
+			placement[name] = at
+		}
 	}
 	return placement, ""
 }
 
-// placeOnOneNode is place for a node-bound pipeline. The node becomes the job's home.
-func (d *decider) placeOnOneNode(j JobSnapshot, p PipelineSummary, tasks []string) (Placement, string) {
-	want := demand{home: d.home(j), paths: j.Summary.paths()}
-	for _, name := range tasks {
-		want.slots += p.slots(name)
+// groupTasks divides tasks, in the order of tasksOf, into the groups that share a node.
+func groupTasks(l layout, p PipelineSummary, tasks []string) [][]string {
+	first := 1
+	switch {
+	case p.NodeBound != "":
+		first = len(tasks)
+	case l == byShare:
+		first = min(2, len(tasks))
 	}
-	want.free = want.slots
-	if want.home.Node == "" { // the job's other node-bound pipelines will follow
-		want.free = nodeBoundSlots(j)
-	}
-	at, reason := d.chooseNode(j, want)
-	if reason != "" {
-		return nil, reason + " (all tasks of this pipeline run on one node: " + p.NodeBound + ")"
-	}
-	d.homes[j.Job.ID] = at
-	placement := Placement{}
-	for _, name := range tasks {
-		placement[name] = at
-	}
-	return placement, ""
+	return slices.AppendSeq([][]string{tasks[:first]}, slices.Chunk(tasks[first:], 1))
 }
 
-// demand is what tasks need of their node.
+// demand is what a group of tasks needs of its node.
 type demand struct {
-	slots int          // to take now
+	usage              // to take now
 	free  int          // slots that must be free, including those for pipelines that will follow to the same node
 	home  TaskLocation // if set, the node must be this one or see the same files
 	paths []string     // the job's local paths
+
+	// These decide among the nodes that have room.
+	layout      layout
+	preferred   string         // ID of a node, or ""
+	parallelism int            // of the pipeline
+	siblings    map[string]int // the pipeline's subtasks so far, by node ID
 }
 
-// chooseNode takes slots on the best node that meets a demand (see nodeCapacity.betterThan), or returns the reason why
-// no node does.
+func (d *decider) demandOf(j JobSnapshot, p PipelineSummary, group []string) demand {
+	want := demand{usage: usageOf(j, p, group...), parallelism: p.Parallelism}
+	want.free = want.slots
+	switch {
+	case p.NodeBound != "":
+		want.home = d.home(j)
+		want.paths = j.Summary.paths()
+		if want.home.Node == "" { // the job's other node-bound pipelines will follow
+			want.free = nodeBoundSlots(j)
+		}
+	case p.ID == saveModePipeline: // its node becomes the home of the node-bound pipelines
+		want.free = max(want.free, nodeBoundSlots(j))
+		want.paths = j.Summary.paths()
+		if j.Summary.Binding != nil {
+			want.home = j.home()
+		}
+	}
+	return want
+}
+
+// chooseNode takes capacity on the node with the best rank among those that meet a demand, or returns the reason why no node does.
 func (d *decider) chooseNode(j JobSnapshot, want demand) (TaskLocation, string) {
 	best := -1
+	var bestRank rank
 	for i := range d.capacities {
 		c := &d.capacities[i]
-		_, c.volumesPending = c.node.unreportedVolume(want.paths)
 		if !c.seesFiles(want.home, want.paths) {
 			continue
 		}
-		if best >= 0 && !c.betterThan(&d.capacities[best]) {
+		r := d.rankOf(c, j, want)
+		if best >= 0 && !r.betterThan(bestRank) {
 			continue
 		}
 		if c.rejects(j, want.free) == "" {
-			best = i
+			best, bestRank = i, r
 		}
 	}
 	if best < 0 {
 		return TaskLocation{}, d.refusal(j, want)
 	}
 	c := &d.capacities[best]
-	bytes := c.take(j, want.slots)
-	d.trial = append(d.trial, placementStep{node: best, slots: want.slots, bytes: bytes})
+	d.steps = append(d.steps, placementStep{node: best, job: j.Job.ID, usage: c.take(j, want.usage)})
 	at := TaskLocation{
 		Node:        c.id,
 		Incarnation: c.node.Info.Incarnation,
@@ -199,62 +274,4 @@ func (d *decider) chooseNode(j JobSnapshot, want demand) (TaskLocation, string) 
 		at.Volumes = want.home.Volumes
 	}
 	return at, ""
-}
-
-// WaitingFor returns the prefix of the reason why a job waits for the node at addr, for example because the node has
-// the job's files and is offline.
-func WaitingFor(addr string) string { return waitingForNode + addr + ": " }
-
-const waitingForNode = "waiting for node "
-
-// isOffline follows WaitingFor for the node that has the local data of a job.
-const isOffline = "the job reads or writes files on it, and it is offline"
-
-// asPredicate turns the reason why a node is rejected into the rest of a sentence: "draining" into "is draining", and
-// "with fewer slots" into "has fewer slots".
-func asPredicate(why string) string {
-	if what, ok := strings.CutPrefix(why, "with "); ok {
-		return "has " + what
-	}
-	return "is " + why
-}
-
-// refusal explains why no node meets a demand.
-func (d *decider) refusal(j JobSnapshot, want demand) string {
-	home := want.home
-	rejected := map[string]int{} // number of nodes, by reason
-	for i := range d.capacities {
-		c := &d.capacities[i]
-		if c.seesFiles(home, want.paths) {
-			rejected[c.rejects(j, want.free)]++
-			continue
-		}
-		if path, remounted := c.node.remounted(home, want.paths); remounted && c.id == home.Node && !c.unavailable() {
-			return fmt.Sprintf("%s on node %s is not on the file system that the job started with: mount it again",
-				path, home.Addr)
-		}
-	}
-	delete(rejected, unavailable)
-	if len(rejected) == 0 {
-		if home.Node == "" {
-			return "waiting for a worker: none is online"
-		}
-		return WaitingFor(home.name()) + isOffline
-	}
-	if c := d.nodeAwaitingMount(); c != nil && c.seesFiles(home, want.paths) {
-		return WaitingFor(c.node.Info.Addr) + c.node.Info.Waits
-	}
-
-	reasons := slices.Sorted(maps.Keys(rejected))
-	var counts []string
-	for _, reason := range reasons {
-		counts = append(counts, fmt.Sprintf("%d %s", rejected[reason], reason))
-	}
-	if home.Node == "" {
-		return "no worker has enough capacity: " + strings.Join(counts, ", ")
-	}
-	if len(reasons) == 1 && rejected[reasons[0]] == 1 {
-		return fmt.Sprintf("node %s, which has the job's files, %s", home.name(), asPredicate(reasons[0]))
-	}
-	return fmt.Sprintf("node %s, which has the job's files, has no capacity: %s", home.name(), strings.Join(counts, ", "))
 }

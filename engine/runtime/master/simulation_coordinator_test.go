@@ -126,11 +126,12 @@ func (h *simCoordinator) lead() {
 
 func (h *simCoordinator) tick() {
 	h.tell(checkpoint.Tick{})
+	h.drain()
 	h.t.later(h.t.w.n.w.slow*150*time.Millisecond, h.tick)
 }
 
 func (h *simCoordinator) drain() {
-	if !h.drained && h.enumeration.Drained() {
+	if !h.drained && !h.t.w.n.w.streams.endless() && h.enumeration.Drained() {
 		h.drained = true
 		h.tell(checkpoint.Drained{})
 	}
@@ -196,9 +197,13 @@ func (h *simCoordinator) obey(d checkpoint.Decision) {
 		if w.mutant == mutantMoveReadsOn && h.asked == (checkpoint.MoveAsked{}) {
 			d.Barrier.Kind = record.Checkpoint
 		}
+		if w.mutant == mutantNeverReleased && d.Barrier.Checkpoint == h.barrier.Checkpoint {
+			return
+		}
+		d.Barrier.Hold = d.Barrier.Hold && w.mutant != mutantHoldIgnored
 		h.barrier = d.Barrier
 		h.each(func(c *simSubtask) {
-			if d.Barrier.Checkpoint > c.wanted.Checkpoint {
+			if d.Barrier.Checkpoint >= c.wanted.Checkpoint {
 				c.wanted = d.Barrier
 			}
 		})
@@ -258,11 +263,14 @@ func (h *simCoordinator) obey(d checkpoint.Decision) {
 			c.kept = slices.DeleteFunc(c.kept, func(k checkpoint.Commit) bool { return k.Checkpoint <= d.Checkpoint })
 		})
 		w.on(t.w.n, w.between(time.Millisecond, 50*time.Millisecond), func() { w.prune(job, pipeline, d.Checkpoint) })
+	case checkpoint.Stay:
+		t.abandoned = d.Reason
+		t.later(0, h.checkReleased)
 	case checkpoint.Fail:
 		t.fail(d.Err.Error())
 	case checkpoint.Finish:
 		for _, l := range h.links {
-			if d.Kind == record.Checkpoint && !l.chain.chain.final {
+			if d.Kind == record.Checkpoint && !l.chain.chain.stopped() {
 				w.fail("P2: %s/%d is moved while subtask %d reads on", job, pipeline, l.chain.spec.Subtask)
 			}
 		}

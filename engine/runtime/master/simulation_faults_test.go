@@ -75,6 +75,12 @@ func (n *simNode) drain() {
 	n.draining = true
 	n.worker.wake()
 	n.worker.patience(n.life)
+	if w.streams != nil && w.random.IntN(2) == 0 {
+		w.note("%s announces its return", n.id)
+		n.restarting = true
+		w.after(time.Second, n.restart)
+		return
+	}
 	stop := w.random.IntN(2) == 0
 	w.after(w.between(time.Second, 25*time.Second), func() {
 		if stop {
@@ -106,7 +112,7 @@ func (w *world) trouble() {
 	if !w.faulty {
 		return
 	}
-	n := w.nodes[w.random.IntN(len(w.nodes))]
+	n := w.nodes[w.random.IntN(simVoters)]
 	switch k := w.random.IntN(15); {
 	case k == 14 && !w.calm:
 		w.note("the store is slow")
@@ -130,10 +136,10 @@ func (w *world) partition(n *simNode) {
 	out := w.random.IntN(3) > 0
 	in := w.random.IntN(3) > 0
 	one := w.random.IntN(2) == 0
-	other := w.random.IntN(len(w.nodes))
+	other := w.random.IntN(simVoters)
 	w.note("%s is cut off: out %v, in %v, from one %v", n.id, out, in, one)
 	set := func(v bool) {
-		for i := range w.nodes {
+		for i := range simVoters {
 			if i == n.index || one && i != other {
 				continue
 			}

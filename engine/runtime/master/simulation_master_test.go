@@ -28,6 +28,7 @@ type simLeadership struct {
 	jobs     map[string]seenJob
 	orders   map[NodeInstance][]rpc.TaskSpec
 	paths    []string
+	balance  *Balance
 	decided  map[string]bool // nodes known at the last decision
 }
 
@@ -139,6 +140,7 @@ func (r *simLeadership) step() {
 			return
 		}
 		f := r.facts(jobs)
+		r.addBalance(&f)
 		r.number++
 		before, asked := r.orders, r.paths
 		r.orders = DesiredTasks(f)
@@ -166,7 +168,7 @@ func (r *simLeadership) step() {
 		if w.mutant == mutantAbruptMove {
 			actions = append(r.abrupt(f), actions...)
 		}
-		r.act(actions)
+		r.act(r.noteMoves(f, actions))
 	})
 }
 
@@ -384,6 +386,8 @@ func (r *simLeadership) carryOut(a Action, done func(error)) {
 			}
 			return err
 		}, done)
+	case Rebalance, AbandonMove:
+		done(nil)
 	default:
 		w.fail("unknown action %T", a)
 	}

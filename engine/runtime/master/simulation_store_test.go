@@ -187,6 +187,9 @@ func (w *world) submit(i int) {
 		spec.kinds[p+1] = sinkKind(w.random.IntN(2))
 	}
 	j := &jobRow{row: state.Job{ID: fmt.Sprintf("job%d", i), Status: state.Initializing, Desired: state.WantRun, RunNo: 1, RunID: fmt.Sprintf("run%d", i)}, spec: spec, pipes: map[int]*pipeRow{}, failed: map[int]map[int64]bool{}, settled: map[int]bool{}}
+	if w.streams != nil {
+		j.row.Mode = "STREAMING"
+	}
 	var try func()
 	try = func() {
 		if w.raft.leader < 0 { // not acknowledged: the user asks again
@@ -326,6 +329,9 @@ func (w *world) savePipeline(s state.Pipeline, fall state.FailureReason) error {
 		return state.ErrConflict
 	}
 	w.note("%s/%d attempt %d: %s -> %s %s %s", s.JobID, s.ID, s.Attempt, p.row.Status, s.Status, s.Error, fall)
+	if s.Failure != nil && s.Failure.Rebalanced {
+		w.rebalanced(s)
+	}
 	p.ran = p.row.Status == state.PipelineRunning
 	p.row.Status = s.Status
 	p.row.Error = s.Error

@@ -48,6 +48,12 @@ func (c *simSubtask) linkUp() {
 	t.later(w.between(20*time.Millisecond, 90*time.Millisecond), c.linkUp)
 }
 
+// stopped reports whether the reader has stopped at a barrier, or waits there.
+func (c *simSubtask) stopped() bool {
+	held := c.wanted.Hold && c.wanted.Checkpoint == c.passed
+	return c.final || held
+}
+
 func (c *simSubtask) next() {
 	w := c.t.w.n.w
 	c.t.later(w.slow*w.between(10*time.Millisecond, 70*time.Millisecond), c.work)
@@ -63,7 +69,7 @@ func (c *simSubtask) work() {
 		c.next()
 	case c.wanted.Checkpoint > c.passed:
 		c.pass(c.wanted)
-	case c.final:
+	case c.stopped(), w.streams.endless() && w.random.IntN(30) > 0: // the rows of a stream arrive slowly
 		c.next()
 	case c.split < 0:
 		c.asked = true

@@ -98,10 +98,12 @@ func (sw *simWorker) report() {
 	}
 	s.seq++
 	s.sent[s.seq] = sw.wall()
-	r := &rpc.Report{Node: rpc.NodeInfo{ID: sw.n.id, Incarnation: sw.n.incarnation(), Addr: sw.n.addr, Role: "master_and_worker", Slots: sw.n.slots, Draining: sw.n.draining, Volumes: true, Completes: true, Waits: sw.n.waits()},
+	r := &rpc.Report{Node: rpc.NodeInfo{ID: sw.n.id, Incarnation: sw.n.incarnation(), Addr: sw.n.addr, Role: "master_and_worker", Slots: sw.n.slots, Draining: sw.n.draining,
+		Restarting: sw.n.draining && sw.n.restarting, Processors: sw.n.processors, Volumes: true, Completes: true, Waits: sw.n.waits()},
 		Seq: s.seq, Epoch: sw.rules.Epoch(), ObservedGeneration: sw.rules.ObservedGeneration(), Volumes: maps.Clone(sw.volumes.names)}
 	for _, t := range sw.tasks {
-		r.Tasks = append(r.Tasks, rpc.TaskReport{TaskKey: t.spec.TaskKey, Slots: t.spec.Slots, State: t.state, Error: t.err, Link: t.link, Kind: t.kind})
+		r.Tasks = append(r.Tasks, rpc.TaskReport{TaskKey: t.spec.TaskKey, Slots: t.spec.Slots, State: t.state, Error: t.err, Link: t.link, Kind: t.kind,
+			Movable: t.head != nil && t.state == rpc.Running, Rebalance: t.rebalance, Abandoned: t.abandoned})
 	}
 	at := max(s.toMaster, w.now+w.delay())
 	s.toMaster = at
@@ -175,6 +177,9 @@ func (sw *simWorker) take(s *simSession, o *rpc.DesiredTasks) {
 			t.head.ask(checkpoint.SavepointAsked{})
 		case spec.Move:
 			t.head.ask(checkpoint.MoveAsked{})
+		case spec.Rebalance != 0 && spec.Rebalance != t.rebalance:
+			t.rebalance, t.abandoned = spec.Rebalance, ""
+			t.head.ask(checkpoint.MoveOffered{Within: time.Second})
 		}
 	}
 	for _, key := range stops {
@@ -253,6 +258,9 @@ type simTask struct {
 	kind   record.BarrierKind
 	head   *simCoordinator
 	chain  *simSubtask
+
+	rebalance int64 // see rpc.TaskReport
+	abandoned string
 }
 
 func (t *simTask) Ended() bool { return t.state.Ended() }
@@ -323,7 +331,7 @@ func (t *simTask) stop(reason string) {
 	w := t.w.n.w
 	w.note("%s: %s/%d attempt %d %s %d is told to stop: %s", t.w.n.id, t.spec.JobID, t.spec.Pipeline, t.spec.Attempt, t.spec.Role, t.spec.Subtask, reason)
 	w.stats.stops++
-	if t.chain != nil && !t.chain.final && w.calm && t.job().moving(t.spec) {
+	if t.chain != nil && !t.chain.stopped() && w.calm && t.job().moving(t.spec) {
 		w.fail("P4: %s/%d is moved without a checkpoint", t.spec.JobID, t.spec.Pipeline)
 	}
 	t.told, t.toldAt = true, w.now

@@ -58,6 +58,7 @@ type world struct {
 	lease    time.Duration
 	stats    simStats
 	schedule *simSchedule // nil: none
+	streams  *simStreams  // nil: all jobs are batch jobs
 }
 
 type simStats struct{ events, writes, checkpointWrites, checkpoints, restarts, moves, leaderships, stops int }
@@ -185,7 +186,9 @@ type simNode struct {
 	resumed     time.Duration // end of the last pause
 	rate        float64       // of its clock
 	slots       int
+	processors  int
 	draining    bool
+	restarting  bool          // it has announced its return
 	disks       int           // that were lost
 	mounted     time.Duration // when the share is
 	leader      int           // the node it takes for the master, -1 for none
@@ -207,6 +210,7 @@ func (n *simNode) start() {
 	n.life++
 	n.alive = true
 	n.draining = false
+	n.restarting = false
 	n.leader = -1
 	n.leadership = nil
 	n.mounted = n.w.now

@@ -23,6 +23,8 @@ type Snapshot struct {
 	Wait  bool // job-schedule-strategy WAIT: a job without capacity stays PENDING; else it fails
 	Nodes map[string]NodeSnapshot
 	Jobs  []JobSnapshot // not ended, oldest submit first
+	// Balance is what the master remembers of rebalancing. It is nil while no pipeline may be moved.
+	Balance *Balance
 
 	omitted  func(jobID string) bool // whether a job is left out of Jobs, see steadyJobs; nil if none is
 	reserved []nodeCapacity          // the capacity that the omitted jobs take
@@ -57,6 +59,8 @@ type JobSnapshot struct {
 	Pipelines    map[int]PipelineSnapshot // those that have started, by ID; see saveModePipeline
 	InDoubt      map[int]Placement        // placements whose write may still take effect, by pipeline
 }
+
+func (j JobSnapshot) isStreaming() bool { return j.Job.Mode == "STREAMING" }
 
 // saveModePipeline is the ID of the pipeline that runs a job's save modes. The plan's pipelines count from 1.
 const saveModePipeline = 0
@@ -205,16 +209,28 @@ type (
 		Error  string
 		Forced bool
 	}
+	// Rebalance asks the coordinator of an attempt to end it at a checkpoint, so that the next attempt can run at To.
+	Rebalance struct {
+		Pipeline state.Pipeline
+		From, To Placement
+	}
+	// AbandonMove gives up the last Rebalance of a pipeline, which continues or returns to where it was.
+	AbandonMove struct {
+		Pipeline state.Pipeline
+		Reason   string
+	}
 	// Hold says why a job waits.
 	Hold struct{ JobID, Reason string }
 )
 
-func (Plan) action()  {}
-func (Move) action()  {}
-func (Begin) action() {}
-func (Save) action()  {}
-func (End) action()   {}
-func (Hold) action()  {}
+func (Plan) action()        {}
+func (Move) action()        {}
+func (Begin) action()       {}
+func (Save) action()        {}
+func (End) action()         {}
+func (Hold) action()        {}
+func (Rebalance) action()   {}
+func (AbandonMove) action() {}
 
 // taskTitle names a task of a Placement in messages.
 func taskTitle(name string) string { return taskKey(JobSnapshot{}, 0, 0, name).Title() }

@@ -157,6 +157,7 @@ func (l *leadership) followHome(j *JobSnapshot, now time.Duration) {
 func (l *leadership) forgetEndedJobs() {
 	known := l.cache.known
 	maps.DeleteFunc(l.inDoubt, func(id string, _ map[int]placementInDoubt) bool { return known[id] == nil })
+	maps.DeleteFunc(l.balancer.balance.moves, func(key pipelineKey, _ move) bool { return known[key.job] == nil })
 	for id := range l.planner.plans {
 		if known[id] == nil {
 			l.planner.drop(id)

@@ -98,6 +98,10 @@ func (t *table) show() string {
 			out = append(out, strings.TrimSpace(fmt.Sprintf("%s/%d is %s: %s %s", a.Pipeline.JobID, a.Pipeline.ID, a.Pipeline.Status, a.Pipeline.Error, a.Failure)))
 		case End:
 			out = append(out, fmt.Sprintf("%s ends %s, forced %v", a.JobID, a.Status, a.Forced))
+		case Rebalance:
+			out = append(out, fmt.Sprintf("%s/%d moves to %s", a.Pipeline.JobID, a.Pipeline.ID, strings.Join(a.To.addrs(), " ")))
+		case AbandonMove:
+			out = append(out, fmt.Sprintf("%s/%d stays: %s", a.Pipeline.JobID, a.Pipeline.ID, a.Reason))
 		case Plan:
 			out = append(out, a.JobID+" is planned")
 		}

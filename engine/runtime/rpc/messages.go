@@ -64,6 +64,8 @@ type TaskSpec struct {
 	Savepoint bool `json:"savepoint,omitempty"`
 	// Move tells a coordinator to take a checkpoint and end, so that the pipeline can move to other nodes.
 	Move bool `json:"move,omitempty"`
+	// Rebalance asks a coordinator for a Move that it abandons if the checkpoint fails. It tries once for each number except 0.
+	Rebalance int64 `json:"rebalance,omitempty"`
 	// Canceled tells a settle task to release what the source keeps for a restore.
 	Canceled bool `json:"canceled,omitempty"`
 	// StateBlobs allows the coordinator's checkpoints to store large state in separate objects: every node can
@@ -102,6 +104,11 @@ type TaskReport struct {
 	TableStopped bool   `json:"table_stopped,omitempty"`
 	Activity     string `json:"doing,omitempty"`
 	Slots        int    `json:"slots,omitempty"` // of its TaskSpec
+	// Movable indicates that a coordinator would accept TaskSpec.Rebalance now.
+	Movable bool `json:"movable,omitempty"`
+	// Rebalance is the last TaskSpec.Rebalance that a coordinator has received, and Abandoned is why it has given up that move.
+	Rebalance int64  `json:"rebalance,omitempty"`
+	Abandoned string `json:"abandoned,omitempty"`
 	// Counters are those of the present attempt for a subtask, and those of earlier attempts for a coordinator.
 	Counters map[string]int64 `json:"counters,omitempty"`
 	Dirty    int64            `json:"dirty,omitempty"`
@@ -124,6 +131,10 @@ type NodeInfo struct {
 	Slots       int               `json:"slots"` // 0: dynamic
 	MemoryBytes int64             `json:"memory_bytes"`
 	Draining    bool              `json:"draining,omitempty"`
+	// Restarting indicates that a draining node has announced its return, so its streaming pipelines wait for it.
+	Restarting bool `json:"restarting,omitempty"`
+	// Processors is the number that the node may use; 0 up to 0.3.0.
+	Processors int `json:"processors,omitempty"`
 	// Release is release.Current of its program; "" up to 0.2.0.
 	Release string `json:"release,omitempty"`
 	// Files identifies the file tree that the node sees: nodes with the same value see the same files. ""

@@ -36,8 +36,25 @@ func (c *Subtask) Complete(id int64) {
 	sendLatest(c.complete, id)
 }
 
-// passBarrier saves the reader's positions and sends the barrier to every writer.
+// passBarrier answers a barrier, and returns when the reader may continue.
 func (c *Subtask) passBarrier(ctx context.Context, b record.Barrier) error {
+	err := c.forwardBarrier(ctx, b)
+	for err == nil && b.Hold {
+		c.activity.Store("waiting for the pipeline to move")
+		select {
+		case <-ctx.Done():
+			err = ctx.Err()
+		case id := <-c.complete:
+			err = c.notifyReader(ctx, id)
+		case b = <-c.barriers:
+			err = c.forwardBarrier(ctx, b)
+		}
+	}
+	return err
+}
+
+// forwardBarrier saves the reader's positions and sends the barrier to every writer, unless that was done already.
+func (c *Subtask) forwardBarrier(ctx context.Context, b record.Barrier) error {
 	if b.Checkpoint <= c.passed.Load() {
 		return nil
 	}

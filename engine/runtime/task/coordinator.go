@@ -82,6 +82,8 @@ type PipelineCoordinator struct {
 	committers  map[target]plugin.Committer
 	completed   chan int64 // newest completed checkpoint
 
+	resumesExactly bool // the source's traits may take long to compute
+
 	account    *account
 	reported   report.Set // differences that the enumerator, the committers and the completers have found
 	unenforced report.Set // differences that do not fail a strict job
@@ -95,9 +97,10 @@ type PipelineCoordinator struct {
 
 	storedReport atomic.Pointer[report.Report] // nil if it is not known what the state store has
 
-	mu       sync.Mutex
-	subtasks []SubtaskHandle
-	barrier  record.Barrier // newest one sent
+	mu        sync.Mutex
+	subtasks  []SubtaskHandle
+	barrier   record.Barrier // newest one sent
+	rebalance rebalanceRequest
 }
 
 // NewPipelineCoordinator makes a coordinator; nothing is opened before Prepare.
@@ -170,6 +173,7 @@ func (pc *PipelineCoordinator) Prepare(ctx context.Context) error {
 	pc.enumeration.exposure = p.Exposure(0)
 	pc.enumeration.caughtUp = pc.cfg.cutover.isReleasing()
 	pc.enumeration.withheld = pc.savesSplits()
+	pc.resumesExactly = resumesExactly(p.Source.Source.Traits(), pc.cfg.Plan.Env)
 	pc.enumeration.handover.saved = pc.enumeration.handover.listener != nil
 	pc.coordinator = &checkpoint.Coordinator{
 		Config: checkpoint.Config{Subtasks: p.Parallelism, Interval: pc.cfg.Interval, Timeout: pc.cfg.Timeout,
@@ -184,6 +188,7 @@ func (pc *PipelineCoordinator) Prepare(ctx context.Context) error {
 		Permanent:      retry.IsPermanent,
 		Approve:        pc.approve,
 		Annotate:       pc.account.saveIn,
+		Stays:          pc.abandonMove,
 		StateBlobLimit: pc.cfg.StateBlobLimit,
 		Sealer:         pc.cfg.Plan.Sealer,
 		TickOrigin:     pc.cfg.TickOrigin,
@@ -218,15 +223,16 @@ func (pc *PipelineCoordinator) Attach(i int, s SubtaskHandle) {
 	pc.mu.Lock()
 	pc.subtasks[i] = s
 	pc.mu.Unlock()
-	for sent := int64(0); ; { // repeated if a newer one was sent in the meantime, so that the newest comes last
+	var sent record.Barrier
+	for { // repeated if a newer one was sent in the meantime, so that the newest comes last
 		pc.mu.Lock()
 		b := pc.barrier
 		pc.mu.Unlock()
-		if b.Checkpoint == sent {
+		if b == sent {
 			return
 		}
 		s.Barrier(b)
-		sent = b.Checkpoint
+		sent = b
 	}
 }
 
@@ -259,17 +265,6 @@ func (pc *PipelineCoordinator) Savepoint() {
 	pc.mu.Unlock()
 	if c != nil { // else the request is repeated
 		c.Tell(checkpoint.SavepointAsked{})
-	}
-}
-
-// Move requests a checkpoint after which the readers stop, so that the pipeline can restart from it on other
-// nodes. Run then returns the kind Checkpoint.
-func (pc *PipelineCoordinator) Move() {
-	pc.mu.Lock()
-	c := pc.coordinator
-	pc.mu.Unlock()
-	if c != nil { // else the request is repeated
-		c.Tell(checkpoint.MoveAsked{})
 	}
 }
 

@@ -73,6 +73,18 @@ func (r *tableReports) following() bool {
 	return r.newest != nil && slices.ContainsFunc(r.newest.Tables, follows)
 }
 
+// copying reports whether a table is being copied or may be about to be.
+func (r *tableReports) copying() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.newest == nil {
+		return r.source != nil
+	}
+	return slices.ContainsFunc(r.newest.Tables, func(t plugin.TableStatus) bool {
+		return t.State == plugin.TableWaiting || t.State == plugin.TableCopying
+	})
+}
+
 func (r *tableReports) snapshot(barrier int64) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -227,6 +227,10 @@ func (r *runningTask) report() rpc.TaskReport {
 	if r.kind == record.Checkpoint && r.coordinator != nil {
 		out.Replan = r.coordinator.Splits().Outdated()
 	}
+	if r.coordinator != nil {
+		out.Movable = r.state == rpc.Running && r.coordinator.Movable()
+		out.Rebalance, out.Abandoned = r.coordinator.LastRebalance()
+	}
 	if r.subtask != nil {
 		out.Activity = r.subtask.Activity()
 		out.Counters = r.counters.Map()

@@ -218,6 +218,8 @@ func (w *Worker) reconcile(specs []rpc.TaskSpec, mayStart bool) {
 			r.askCoordinator((*task.PipelineCoordinator).Savepoint)
 		case s.Move:
 			r.askCoordinator((*task.PipelineCoordinator).Move)
+		case s.Rebalance != 0:
+			r.askCoordinator(func(c *task.PipelineCoordinator) { c.Rebalance(s.Rebalance) })
 		}
 	}
 	for _, key := range stop {

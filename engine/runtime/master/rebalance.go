@@ -1,0 +1,191 @@
+package master
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"seikan/db/state"
+	"seikan/engine/runtime/rpc"
+)
+
+// rebalance moves one streaming pipeline, if that brings the nodes closer to their shares of the streaming subtasks. Batch jobs
+// come and go, so they cause no move. Invariant 13: each move lowers the imbalance, so rebalancing ends.
+func (d *decider) rebalance() {
+	seesAllJobs := d.omitted == nil
+	if d.Balance == nil || !seesAllJobs {
+		return
+	}
+	if d.followMove() || d.Now < d.Balance.notBefore {
+		return
+	}
+	for _, c := range d.moveCandidates() {
+		if to := d.betterPlacement(*c.job, c.pipeline); to != nil {
+			attempt := c.job.Pipelines[c.pipeline.ID]
+			d.emit(Rebalance{Pipeline: attempt.Row, From: attempt.Placement, To: to})
+			return
+		}
+	}
+}
+
+// followMove reports whether the newest move is still in progress, and abandons it if its checkpoint has failed.
+func (d *decider) followMove() (inProgress bool) {
+	b := d.Balance
+	m := b.moves[b.latest]
+	i := slices.IndexFunc(d.Jobs, func(j JobSnapshot) bool { return j.Job.ID == b.latest.job })
+	if i < 0 || m.abandoned {
+		return false
+	}
+	attempt := d.Jobs[i].Pipelines[b.latest.pipeline]
+	runs := attempt.Row.Status == state.PipelineRunning
+	overdue := d.Now-m.at > b.times.probation
+	if attempt.Row.Attempt != m.attempt || !runs {
+		settled := runs && d.Now-attempt.Since >= b.times.settle
+		return !settled && !overdue
+	}
+	report := d.coordinatorReport(d.Jobs[i], attempt)
+	switch {
+	case report.Rebalance == b.request(attempt.Row) && report.Abandoned != "":
+		d.emit(AbandonMove{attempt.Row, report.Abandoned})
+	case overdue:
+		d.emit(AbandonMove{attempt.Row, "its coordinator did not answer"})
+	}
+	return true
+}
+
+func (d *decider) coordinatorReport(j JobSnapshot, attempt PipelineSnapshot) rpc.TaskReport {
+	const name = string(rpc.Coordinator)
+	return d.Nodes[attempt.Placement[name].Node].Tasks[taskKey(j, int(attempt.Row.ID), attempt.Row.Attempt, name)]
+}
+
+// moveCandidate is a pipeline that may be moved.
+type moveCandidate struct {
+	job      *JobSnapshot
+	pipeline PipelineSummary
+	relief   float64       // how much the imbalance falls if its fullest node loses a subtask
+	lastMove time.Duration // 0: never
+}
+
+// moveCandidates returns the movable pipelines of the nodes that have more than their share, those of the fullest node first.
+func (d *decider) moveCandidates() (all []moveCandidate) {
+	cheapest := math.Inf(1)
+	for i := range d.capacities {
+		if c := &d.capacities[i]; c.acceptsTasks() {
+			cheapest = min(cheapest, c.costOfNext(c.streaming))
+		}
+	}
+	for i := range d.Jobs {
+		j := &d.Jobs[i]
+		if !mayMove(*j) {
+			continue
+		}
+		for _, p := range j.Summary.Pipelines {
+			attempt := j.Pipelines[p.ID]
+			relief := d.relief(attempt.Placement)
+			if relief > cheapest && d.isMovable(*j, p) {
+				all = append(all, moveCandidate{j, p, relief, d.Balance.moveOf(attempt.Row).at})
+			}
+		}
+	}
+	slices.SortStableFunc(all, func(a, b moveCandidate) int {
+		return cmp.Or(
+			cmp.Compare(b.relief, a.relief),
+			cmp.Compare(a.lastMove, b.lastMove),
+			cmp.Compare(a.pipeline.Parallelism, b.pipeline.Parallelism),
+		)
+	})
+	return all
+}
+
+// mayMove reports whether a job is streaming, and this master could start its pipelines on any node.
+func mayMove(j JobSnapshot) bool {
+	runs := j.Job.Status == state.Running && j.Job.Desired == state.WantRun
+	startable := j.Summary != nil && j.PlanErr == nil && j.NewerVersion == "" && j.Missing == ""
+	return j.isStreaming() && runs && startable && j.Summary.Binding == nil
+}
+
+// relief returns moveCandidate.relief, or 0 if a node of the placement is leaving or may be lost.
+func (d *decider) relief(p Placement) (most float64) {
+	for _, at := range p {
+		if !d.canStartOn(at) {
+			return 0
+		}
+		c := &d.capacities[d.nodeIndex[at.Node]]
+		if c.silent {
+			return 0
+		}
+		most = max(most, c.costOfNext(c.streaming-1))
+	}
+	return most
+}
+
+func (d *decider) isMovable(j JobSnapshot, p PipelineSummary) bool {
+	attempt := j.Pipelines[p.ID]
+	last, moved := d.Balance.moves[keyOf(attempt.Row)]
+	if moved && d.Now-last.at < d.Balance.times.cooldown {
+		return false
+	}
+	return p.NodeBound == "" && attempt.Row.Status == state.PipelineRunning && d.coordinatorReport(j, attempt).Movable
+}
+
+// betterPlacement returns where a running pipeline would be placed now, or nil unless that lowers the imbalance.
+func (d *decider) betterPlacement(j JobSnapshot, p PipelineSummary) Placement {
+	defer d.undo(len(d.steps))
+	before := d.imbalance()
+	for name, at := range j.Pipelines[p.ID].Placement {
+		release := placementStep{node: d.nodeIndex[at.Node]}
+		release.add(usageOf(j, p, name), -1)
+		d.capacities[release.node].add(release.usage, 1)
+		d.steps = append(d.steps, release)
+	}
+	to, reason := d.placeIn(byShare, j, p, tasksOf(p), nil)
+	const roundingError = 1e-6
+	if reason != "" || d.imbalance() > before-roundingError {
+		return nil
+	}
+	return to
+}
+
+// imbalance is the measure of share.go for the streaming subtasks.
+func (d *decider) imbalance() (sum float64) {
+	for i := range d.capacities {
+		c := &d.capacities[i]
+		sum += float64(c.streaming*c.streaming) / float64(c.weight)
+	}
+	return sum
+}
+
+// endByMove returns the end of an attempt that has stopped at a checkpoint, as the master has asked.
+func (d *decider) endByMove(attempt PipelineSnapshot, coordinator rpc.TaskReport) Save {
+	row := attempt.Row
+	message := "moved to other nodes: a node is draining"
+	if at, draining := d.drainingNode(attempt); draining && d.Nodes[at.Node].Info.Restarting {
+		message = "stopped at a checkpoint: node " + at.name() + " is restarting"
+	}
+	if coordinator.Rebalance != 0 && coordinator.Abandoned == "" {
+		row.Failure = &state.Failure{Rebalanced: true}
+		message = "moved to balance the cluster, from " + strings.Join(attempt.Placement.addrs(), ", ")
+		if to := d.Balance.destination(row); to != nil {
+			message += " to " + strings.Join(to.addrs(), ", ")
+		}
+	}
+	return endAttempt(row, state.PipelineCanceled, state.ReasonMoved, message)
+}
+
+// revertMove reports whether an attempt has failed right after a move, and abandons the move if so. The new node may lack a route,
+// a driver or a secret, and that must not cost a healthy job its retries.
+func (d *decider) revertMove(attempt PipelineSnapshot, node string) bool {
+	m := d.Balance.moveOf(attempt.Row)
+	followsMove := m.from != nil && attempt.Row.Attempt == m.attempt+1 && !isSettling(attempt)
+	if !followsMove || d.Now-m.at > d.Balance.times.probation {
+		return false
+	}
+	if m.abandoned {
+		return m.returns
+	}
+	d.emit(AbandonMove{attempt.Row, fmt.Sprintf("it failed on node %s and returns to %s", node, strings.Join(m.from.addrs(), ", "))})
+	return true
+}

@@ -1,0 +1,40 @@
+package master
+
+import (
+	"time"
+
+	"seikan/db/state"
+)
+
+// A node that announces its return drains like any other, but its streaming pipelines wait for its next process. Only the node's
+// reports have the announcement, so a master that takes over during the wait places the pipelines elsewhere.
+
+// restartWithin is how long a pipeline waits for a node that has announced its return.
+const restartWithin = 10 * time.Second
+
+// restartingNode returns a node of an ended attempt that is expected to accept tasks again soon.
+func (d *decider) restartingNode(j JobSnapshot, attempt PipelineSnapshot) (TaskLocation, bool) {
+	mayWait := j.isStreaming() && j.Job.Desired == state.WantRun && attempt.Failures.Last == state.ReasonMoved
+	if !mayWait || d.Now-attempt.Since > restartWithin {
+		return TaskLocation{}, false
+	}
+	for _, name := range attempt.tasks() {
+		at := attempt.Placement[name]
+		info := d.Nodes[at.Node].Info
+		isStarting := info.Incarnation != at.Incarnation && info.Waits != ""
+		if info.Restarting || isStarting {
+			return at, true
+		}
+	}
+	return TaskLocation{}, false
+}
+
+// nodeHasReturned reports whether an attempt of a streaming job had a node that has a new process now.
+func (d *decider) nodeHasReturned(j JobSnapshot, attempt PipelineSnapshot) bool {
+	for _, at := range attempt.Placement {
+		if n, known := d.Nodes[at.Node]; known && n.Info.Incarnation != at.Incarnation {
+			return j.isStreaming()
+		}
+	}
+	return false
+}

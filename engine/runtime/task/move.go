@@ -1,0 +1,72 @@
+package task
+
+import (
+	"time"
+
+	"seikan/engine/foundation/secret"
+	"seikan/engine/plan"
+	"seikan/engine/plugin"
+	"seikan/engine/runtime/checkpoint"
+)
+
+// Move requests a checkpoint after which the readers stop, so that the pipeline can restart from it on other
+// nodes. Run then returns the kind Checkpoint.
+func (pc *PipelineCoordinator) Move() {
+	pc.mu.Lock()
+	c := pc.coordinator
+	pc.mu.Unlock()
+	if c != nil { // else the request is repeated
+		c.Tell(checkpoint.MoveAsked{})
+	}
+}
+
+// rebalanceWithin is how long readers may wait for the checkpoint of a move that only improves the balance.
+const rebalanceWithin = 15 * time.Second
+
+// rebalanceRequest is the last call of Rebalance.
+type rebalanceRequest struct {
+	number    int64
+	abandoned string // why
+}
+
+// resumesExactly reports whether a pipeline is endless, and neither loses nor repeats a row if it restarts from a checkpoint at
+// which its readers have stopped.
+func resumesExactly(source plugin.SourceTraits, env plan.Env) bool {
+	countsRowsOfAttempt := env.MaxRows > 0
+	return source.Unbounded && source.Stored && !source.Rereads && !countsRowsOfAttempt
+}
+
+// Movable reports whether a move would cost nothing but a pause: the pipeline resumes exactly, takes no snapshot, and is not
+// cutting over. It must not be called before Prepare has succeeded.
+func (pc *PipelineCoordinator) Movable() bool {
+	return pc.resumesExactly && pc.cfg.cutover == nil && !pc.enumeration.reports.copying()
+}
+
+// Rebalance is a Move that is abandoned unless the pipeline is Movable and its checkpoint succeeds in time. The readers then
+// continue. A repeated number has no effect. It must not be called before Prepare has succeeded.
+func (pc *PipelineCoordinator) Rebalance(number int64) {
+	pc.mu.Lock()
+	defer pc.mu.Unlock()
+	if pc.rebalance.number == number {
+		return
+	}
+	pc.rebalance = rebalanceRequest{number: number}
+	if !pc.Movable() {
+		pc.rebalance.abandoned = "it has begun to copy a table"
+		return
+	}
+	pc.coordinator.Tell(checkpoint.MoveOffered{Within: rebalanceWithin})
+}
+
+// LastRebalance returns the number of the last Rebalance, and why that move was abandoned, or "".
+func (pc *PipelineCoordinator) LastRebalance() (number int64, abandoned string) {
+	pc.mu.Lock()
+	defer pc.mu.Unlock()
+	return pc.rebalance.number, pc.rebalance.abandoned
+}
+
+func (pc *PipelineCoordinator) abandonMove(reason string) {
+	pc.mu.Lock()
+	defer pc.mu.Unlock()
+	pc.rebalance.abandoned = secret.Conceal(reason)
+}
