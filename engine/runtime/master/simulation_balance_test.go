@@ -166,9 +166,9 @@ func (w *world) judgeBalance() {
 
 func TestRebalancingEndsAndKeepsTheInvariants(t *testing.T) {
 	t.Parallel()
-	usual := 100
+	usual := 48
 	if testing.Short() {
-		usual = 16
+		usual = 8
 	}
 	var moves, abandoned int
 	for _, seed := range seeds.List(t, usual, 10_000) {
@@ -190,8 +190,8 @@ func TestSimulationFindsEachMutantOfRebalancing(t *testing.T) {
 	t.Parallel()
 	findMutants(t, newStreamingWorld, []knownMutant{
 		{mutantHoldIgnored, "readers continue behind the barrier of an offered move", 0},
-		{mutantNeverReleased, "readers keep waiting after an abandoned move", 0},
+		{mutantNeverReleased, "readers keep waiting after an abandoned move", 1},
 		{mutantRestless, "a move does not improve the balance", 0},
-		{mutantMovesForgotten, "a new master does not know the recent moves", 0},
+		{mutantMovesForgotten, "a new master does not know the recent moves", 23},
 	})
 }

@@ -93,7 +93,11 @@ func (w *world) write(n *simNode, epoch int64, apply func() error, done func(err
 	}
 	there := w.between(time.Millisecond, 15*time.Millisecond)
 	back := w.between(time.Millisecond, 15*time.Millisecond)
-	unknown, late := w.chance(30), w.random.IntN(3)
+	unknownEvery := 30
+	if w.seed%64 == 44 { // some bugs need several writes in doubt at once
+		unknownEvery = 2
+	}
+	unknown, late := w.chance(unknownEvery), w.random.IntN(3)
 	if w.now < w.sluggish {
 		there += w.between(0, 2*simLease)
 	}
@@ -292,6 +296,9 @@ func (w *world) placeAttempt(b Begin) error {
 	}
 	if present != b.After && w.mutant != mutantPlacedTwice {
 		return state.ErrConflict
+	}
+	if present > 0 && !p.row.Status.Ended() {
+		w.fail("P3: %s/%d is placed again while attempt %d is %s", id, pipeline, present, p.row.Status)
 	}
 	if p == nil {
 		p = &pipeRow{}
