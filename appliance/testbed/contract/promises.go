@@ -222,14 +222,14 @@ func (r *trial) mirror() error {
 	if err := r.requires(plugin.Mirrors); err != nil {
 		return err
 	}
-	return r.besideNeighbor(r.followsAndPrunes)
-}
-
-func (r *trial) followsAndPrunes() error {
 	psql, source, err := r.ownPostgres("items")
 	if err != nil {
 		return err
 	}
+	return r.besideNeighbor(func() error { return r.followsAndPrunes(psql, source) })
+}
+
+func (r *trial) followsAndPrunes(psql func(string) (string, error), source string) error {
 	options := r.Conditions
 	for _, option := range quotedOption.FindAllStringSubmatch(r.promises[plugin.Mirrors].Condition, -1) {
 		options += "\n" + option[1]
