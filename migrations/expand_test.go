@@ -105,7 +105,7 @@ func TestBreakingMigrationsAreDetected(t *testing.T) {
 		"ALTER TABLE job ADD COLUMN a TEXT NOT NULL DEFAULT ''",
 		"CREATE VIEW v AS SELECT id FROM job",
 	} {
-		if problems := checkExpanding(with(5, sql), OldestSupported); problems != nil {
+		if problems := checkExpanding(with(5, sql), lastUnmarked); problems != nil {
 			t.Errorf("refused, although it only adds: %v", problems)
 		}
 	}
@@ -115,14 +115,14 @@ func TestBreakingMigrationsAreDetected(t *testing.T) {
 		"ALTER TABLE job ADD COLUMN a TEXT REFERENCES pipeline(id)", "CREATE UNIQUE INDEX i ON job (name)", "CREATE TRIGGER t AFTER INSERT ON job BEGIN SELECT 1; END",
 		"UPDATE job SET name = ''", "DELETE FROM job", "INSERT INTO job(id) VALUES ('a')", "CREATE TABLE a (b TEXT REFERENCES job(id)) STRICT",
 	} {
-		if checkExpanding(with(5, sql), OldestSupported) == nil {
+		if checkExpanding(with(5, sql), lastUnmarked) == nil {
 			t.Errorf("passes as readable from 5: %s", sql)
 		}
-		if problems := checkExpanding(with(6, sql), OldestSupported); problems != nil {
+		if problems := checkExpanding(with(6, sql), lastUnmarked); problems != nil {
 			t.Errorf("refused, although it waits for every program: %v", problems)
 		}
 	}
-	if problems := checkExpanding(with(5, "CREATE TABLE a (b INTEGER) STRICT", "CREATE UNIQUE INDEX i ON a (b)", "INSERT INTO a(b) VALUES (1)"), OldestSupported); problems != nil {
+	if problems := checkExpanding(with(5, "CREATE TABLE a (b INTEGER) STRICT", "CREATE UNIQUE INDEX i ON a (b)", "INSERT INTO a(b) VALUES (1)"), lastUnmarked); problems != nil {
 		t.Errorf("a table of its own: %v", problems)
 	}
 	if checkExpanding(with(6, "DROP TABLE job"), 6) == nil {

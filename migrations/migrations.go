@@ -33,8 +33,8 @@ type Migration struct {
 // OldestSupported is the oldest schema that this program supports: features of later versions are
 // used only if the schema has them. While a node with an older program blocks migrations, nodes of
 // this version use the old schema. A store that is older than OldestSupported is migrated to it
-// first.
-const OldestSupported = 4
+// first. It is the schema of the previous release.
+const OldestSupported = 24
 
 // ReadableFrom is the oldest schema whose programs support the store after all the steps.
 func ReadableFrom(steps []Migration) int {

@@ -188,7 +188,7 @@ func undescribed(t *testing.T, owner string, options []option.Option) {
 		if o.Description() == "" {
 			t.Errorf("%s: option %s has no doc", owner, o.Key)
 		}
-		released := release.Before(release.Unreported, o.Since) && !release.Before(release.Current, o.Since)
+		released := !release.Includes(release.Unreported, o.Since) && release.Includes(release.Current, o.Since)
 		if o.Since != "" && !released {
 			t.Errorf("%s: option %s has Since %q, which is not after %s and up to release.Current", owner, o.Key, o.Since, release.Unreported)
 		}

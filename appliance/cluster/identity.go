@@ -15,6 +15,7 @@ import (
 	"seikan/appliance/config"
 	"seikan/db/durable"
 	"seikan/engine/foundation/failpoint"
+	"seikan/engine/foundation/release"
 	"seikan/engine/runtime/checkpoint"
 )
 
@@ -29,6 +30,8 @@ type Membership struct {
 	Planned int    `json:"planned"` // voters to wait for before the new cluster accepts jobs
 	// Replaces are the clusters that Recover abandoned, oldest first. Their nodes must not run their jobs again.
 	Replaces []string `json:"replaces"`
+	// Release is the one that last wrote the record; empty up to 0.3.0.
+	Release string `json:"release"`
 }
 
 // ReadMembership reads the record from a state directory.
@@ -92,6 +95,7 @@ type membershipFile struct {
 	Planned int    `json:"planned,omitempty"`
 
 	Replaces []string `json:"replaces,omitempty"`
+	Release  string   `json:"release"`
 }
 
 func (m *Membership) become(n membershipFile) error {
@@ -116,7 +120,28 @@ func (m *Membership) gathered() error {
 	return nil
 }
 
+// upgraded reports whether the node has been a member with this release before.
+func (m *Membership) upgraded() bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.ID != "" && m.Release == release.Current
+}
+
+// noteUpgrade records that a member runs this release. Other nodes record it when they join.
+func (m *Membership) noteUpgrade() error {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.ID == "" {
+		return nil
+	}
+	if err := m.note(membershipFile{ID: m.ID, Lost: m.Lost, Planned: m.Planned, Replaces: m.Replaces}); err != nil {
+		return fmt.Errorf("record this node's release: %w", err)
+	}
+	return nil
+}
+
 func (m *Membership) note(n membershipFile) error {
+	n.Release = release.Current
 	data, err := json.Marshal(n)
 	if err != nil {
 		return err
@@ -128,6 +153,7 @@ func (m *Membership) note(n membershipFile) error {
 	m.Lost = n.Lost
 	m.Planned = n.Planned
 	m.Replaces = n.Replaces
+	m.Release = n.Release
 	return nil
 }
 

@@ -13,6 +13,7 @@ import (
 	"seikan/appliance/cluster/member"
 	"seikan/appliance/config"
 	"seikan/appliance/mux"
+	"seikan/engine/foundation/release"
 )
 
 // Network knows the addresses of this node and of the listed nodes, and owns the node's port.
@@ -117,6 +118,7 @@ func (n *Network) Advertised() string {
 func (f *Formation) Identity() mux.Identity {
 	forms := f.forms() // read first: once forms returns "", the cluster ID below is set
 	id := mux.Identity{ClusterName: f.Config.ClusterName, ClusterID: f.Disk.ClusterID(), Forms: forms, Role: string(f.Config.Role), Version: f.Version, Replaces: f.Disk.Replaced()}
+	id.Release = release.Current
 	if f.Raft != nil {
 		id.NodeID = f.Raft.ID()
 	}

@@ -1,6 +1,7 @@
 package mux
 
 import (
+	"cmp"
 	"crypto/hmac"
 	"crypto/rand"
 	"crypto/sha256"
@@ -11,6 +12,8 @@ import (
 	"net"
 	"net/netip"
 	"slices"
+
+	"seikan/engine/foundation/release"
 )
 
 // Every stream between nodes begins with a handshake. After the byte of its Kind:
@@ -43,9 +46,14 @@ type Identity struct {
 	// Incremented means that the node uses a later port than the configured one.
 	Incremented bool   `json:"incremented,omitempty"`
 	Version     string `json:"version,omitempty"`
+	// Release is release.Current; empty up to 0.3.0, where only Version tells it.
+	Release string `json:"release,omitempty"`
 	// Replaces are the IDs of earlier clusters whose state this one continues after `seikan cluster recover`.
 	Replaces []string `json:"replaces,omitempty"`
 }
+
+// Expired reports whether the node is too old to share a cluster with this one. Such nodes only exchange identities.
+func (id Identity) Expired() bool { return release.Expired(cmp.Or(id.Release, id.Version)) }
 
 const (
 	version     = 1 // of the handshake
@@ -184,7 +192,7 @@ func (p *Mux) accept(c *conn, kind Kind) (refusal string, err error) {
 	case kind != identify && !proven && p.guard.requiresKey():
 		refusal = keyRequired
 	case kind != identify:
-		refusal = apart(h.ID, me)
+		refusal = cmp.Or(apart(h.ID, me), tooOld(h.ID))
 	}
 	v := verdict{Refuse: refusal}
 	if known {
@@ -215,6 +223,15 @@ func apart(peer, me Identity) string {
 	}
 	return fmt.Sprintf("the node at %s is in cluster %s, but %s is in cluster %s: two clusters named %q exist and cannot merge; "+
 		"to move a node to the other cluster, stop it and delete its state directory", peer.Addr, peer.ClusterID, me.Addr, me.ClusterID, me.ClusterName)
+}
+
+// tooOld returns why a node is rejected for its release, or "". Both nodes show it.
+func tooOld(peer Identity) string {
+	if !peer.Expired() {
+		return ""
+	}
+	return fmt.Sprintf("the node at %s runs %s, but a cluster with release %s admits only %s and later: upgrade that node",
+		peer.Addr, peer.Version, release.Current, release.Previous)
 }
 
 // introduce is the dialer's side of the handshake. It returns the identity of the acceptor.
@@ -259,6 +276,10 @@ func (p *Mux) introduce(c net.Conn, kind Kind) (Identity, error) {
 		return Identity{}, &RefusedError{ByUs: true, Reason: keyRequired}
 	case !both && !p.guard.Trusts(c.RemoteAddr(), c.LocalAddr()):
 		return Identity{}, &RefusedError{ByUs: true, Reason: "it is not in the member list and has not proved the cluster key"}
+	case kind != identify && v.ID.Expired():
+		reason := tooOld(v.ID)
+		p.warn(c, reason)
+		return Identity{}, &RefusedError{ByUs: true, Reason: reason}
 	}
 	return v.ID, nil
 }

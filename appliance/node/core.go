@@ -84,7 +84,7 @@ func assemble(c *core) *Server {
 		https:     &s.http.https,
 	}
 	s.logAPI = &logAPI{core: c, network: s.network, peers: s.peers}
-	s.record = newRecord(c, s.gossip, s.peers, s.info, s.jobAPI)
+	s.record = newRecord(c, s.gossip, s.peers, s.info)
 	s.leader = &leader{
 		core:      c,
 		formation: s.formation,

@@ -2,47 +2,33 @@ package node
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
 
 	"seikan/appliance/api"
 	"seikan/db/state"
-	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/secret"
 	"seikan/engine/manage/submit"
 	"seikan/engine/manage/verify"
 	"seikan/engine/plan"
 	"seikan/engine/runtime/master"
-	"seikan/engine/runtime/rpc"
 	"seikan/engine/runtime/task"
 )
 
-// cutOver requests a cutover, unless the job offers none, or a node that would ignore the request could run the job.
+// cutOver requests a cutover, unless the job offers none.
 func (s *Server) cutOver(ctx context.Context, q api.CutoverRequest) (state.Cutover, error) {
 	job, err := s.jobs.Job(ctx, q.ID)
 	if err != nil {
 		return state.Cutover{}, err
 	}
-	tables, tablesErr := s.jobs.Tables(ctx, q.ID)
-	nodes, nodesErr := s.clusterAPI.Nodes(ctx)
-	if err := errors.Join(tablesErr, nodesErr); err != nil {
-		return state.Cutover{}, err
-	}
-	if err := allCutOver(nodes); err != nil {
+	tables, err := s.jobs.Tables(ctx, q.ID)
+	if err != nil {
 		return state.Cutover{}, err
 	}
 	if why := master.NoCutover(job, len(tables)); why != "" {
 		return state.Cutover{}, submit.Conflict("%s", why)
 	}
 	return s.jobs.RequestCutover(ctx, q.ID, q.CutoverOptions)
-}
-
-// allCutOver returns an error if a node runs a release without cutovers.
-func allCutOver(nodes []master.NodeView) error {
-	return allCan(nodes, "cut over a job", func(i rpc.NodeInfo) bool {
-		return i.Release != "" && !release.Before(i.Release, "0.3.0")
-	})
 }
 
 // verifyRows is task.Environment.Verify.

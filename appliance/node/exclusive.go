@@ -1,20 +1,13 @@
 package node
 
 import (
-	"context"
-
-	"seikan/engine/foundation/release"
 	"seikan/engine/manage/exclusive"
 	"seikan/engine/plugin"
 )
 
 // exclusive returns what keeps a job from taking the replication slot or server ID of another.
 func (a *jobAPI) exclusive() *exclusive.Service {
-	upgraded := func(ctx context.Context) (bool, error) {
-		oldest, err := a.gate.oldest(ctx)
-		return !release.Before(oldest.release, "0.3.0"), err
-	}
-	return &exclusive.Service{Jobs: a.jobs, Open: a.opened, Plugins: a.pluginsFor, Upgraded: upgraded}
+	return &exclusive.Service{Jobs: a.jobs, Open: a.opened, Plugins: a.pluginsFor}
 }
 
 // pluginsFor returns what the plugins of a job need to connect.

@@ -3,14 +3,12 @@ package node
 import (
 	"cmp"
 	"context"
-	"fmt"
 
 	"golang.org/x/sync/singleflight"
 
 	"seikan/appliance/api"
 	"seikan/appliance/config"
 	"seikan/db/state"
-	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/secret"
 	"seikan/engine/jobfile/job"
 	"seikan/engine/manage/savedjob"
@@ -73,12 +71,6 @@ func (h *hosts) Members() (out []master.Member) {
 		out = append(out, master.Member{ID: m.ID, Addr: m.Addr, Online: m.Online})
 	}
 	return out
-}
-
-// Upgraded implements master.Hosts.
-func (h *hosts) Upgraded(ctx context.Context) (bool, error) {
-	oldest, err := h.s.jobAPI.gate.oldest(ctx)
-	return err == nil && !release.Before(oldest.release, "0.3.0"), err
 }
 
 // Declared implements master.Hosts.
@@ -190,13 +182,6 @@ func (h *hosts) move(ctx context.Context, q api.MoveRequest) (master.Moved, erro
 	id, addr, err := h.s.peers.Find(q.Node)
 	if err != nil {
 		return master.Moved{}, err
-	}
-	upgraded, err := h.Upgraded(ctx)
-	if err != nil {
-		return master.Moved{}, err
-	}
-	if !upgraded {
-		return master.Moved{}, fmt.Errorf("%w: jobs are bound to nodes only once all nodes run release 0.3.0", errUpgrading{})
 	}
 	moved, err := h.locator().Move(ctx, q.Job, addr)
 	if err != nil {

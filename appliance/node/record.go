@@ -35,16 +35,14 @@ type record struct {
 	sampler *history.Sampler
 	meter   *rest.Meter
 	info    func() rpc.NodeInfo
-	// counters returns the counters of running jobs, from the master.
-	counters func(ctx context.Context, ids []string) (map[string]map[string]int64, error)
-	memory   int64                          // of the machine
-	keeper   atomic.Pointer[history.Keeper] // nil: this node keeps no history
-	parts    parts
-	read     map[string]history.JournalRequest // of each other node, by ID
+	memory  int64                          // of the machine
+	keeper  atomic.Pointer[history.Keeper] // nil: this node keeps no history
+	parts   parts
+	read    map[string]history.JournalRequest // of each other node, by ID
 }
 
-func newRecord(c *core, gossip *cluster.Gossip, peers *cluster.Peers, info func() rpc.NodeInfo, jobs *jobAPI) *record {
-	return &record{core: c, info: info, counters: jobs.Counters, gossip: gossip, peers: peers, journal: &history.Journal{Life: c.Incarnation}, sampler: &history.Sampler{},
+func newRecord(c *core, gossip *cluster.Gossip, peers *cluster.Peers, info func() rpc.NodeInfo) *record {
+	return &record{core: c, info: info, gossip: gossip, peers: peers, journal: &history.Journal{Life: c.Incarnation}, sampler: &history.Sampler{},
 		meter: rest.NewMeter(), read: map[string]history.JournalRequest{}}
 }
 
@@ -209,8 +207,8 @@ func (r *record) collect(ctx context.Context) ([]views.Batch, error) {
 // totals returns the counters of running jobs from the answer that the master shares among all nodes.
 func (r *record) totals(ctx context.Context, ids []string) (map[string]map[string]int64, error) {
 	var all map[string]map[string]int64
-	if r.peers.AskMaster(ctx, "counters.all", api.Empty{}, &all) != nil { // a master of release 0.2.0 lacks the method
-		return r.counters(ctx, ids)
+	if err := r.peers.AskMaster(ctx, "counters.all", api.Empty{}, &all); err != nil {
+		return nil, err
 	}
 	out := make(map[string]map[string]int64, len(ids))
 	for _, id := range ids {

@@ -20,8 +20,6 @@ import (
 	"seikan/engine/manage/submit"
 	"seikan/engine/plugin"
 	rows "seikan/engine/record"
-	"seikan/engine/runtime/master"
-	"seikan/engine/runtime/rpc"
 	"seikan/web"
 )
 
@@ -237,21 +235,4 @@ func TestAFailedTableStopsAloneWithoutACluster(t *testing.T) {
 			t.Fatal(err)
 		}
 	})
-}
-
-func TestAResyncIsRefusedWhileAnOlderNodeCouldRunTheJob(t *testing.T) {
-	t.Parallel()
-	for name, c := range map[string]struct {
-		node    master.NodeView
-		refused bool
-	}{
-		"upgraded":         {master.NodeView{Info: rpc.NodeInfo{Addr: "a:1", Resyncs: true}}, false},
-		"older":            {master.NodeView{Info: rpc.NodeInfo{Addr: "a:1"}}, true},
-		"older, no worker": {master.NodeView{Info: rpc.NodeInfo{Addr: "a:1", Role: "master"}}, false},
-		"older, long gone": {master.NodeView{Info: rpc.NodeInfo{Addr: "a:1"}, Heard: time.Hour}, false},
-	} {
-		if err := allResync([]master.NodeView{c.node}); errors.Is(err, state.ErrConflict) != c.refused {
-			t.Errorf("%s: %v", name, err)
-		}
-	}
 }

@@ -26,7 +26,6 @@ type rotation struct {
 }
 
 const (
-	rotationSince = "0.3.0"
 	// resealAtOnce is the number of texts that one request reseals, so that it is answered in time.
 	resealAtOnce = 5000
 )
@@ -62,11 +61,11 @@ func keyStep[A any](s *Server, method string, step func(context.Context, api.Key
 // refusal returns why the key cannot be rotated, or "".
 func (r *rotation) refusal(ctx context.Context) (string, error) {
 	oldest, err := r.gate.oldest(ctx)
-	if err != nil || !release.Before(oldest.release, rotationSince) {
+	if err != nil || release.KeyRotation.In(oldest.release) {
 		return "", err
 	}
 	return fmt.Sprintf("rotating the cluster key requires release %s on all nodes: upgrade and start %s, or remove it",
-		rotationSince, oldest.addr), nil
+		release.KeyRotation, oldest.addr), nil
 }
 
 // report returns the progress of the rotation. All nodes read their key files for it.

@@ -12,25 +12,13 @@ import (
 	"seikan/engine/runtime/task"
 )
 
-// outlasts is master.Cluster.Outlasts. Like every changed default, it applies once all nodes are upgraded.
+// outlasts is master.Cluster.Outlasts.
 func (a *jobAPI) outlasts(ctx context.Context, jobID string) (bool, error) {
-	yes, err := savedjob.Outlasts(ctx, a.Master.Jobs, jobID)
-	if err != nil || !yes {
-		return false, err
-	}
-	oldest, err := a.gate.oldest(ctx)
-	return err == nil && !release.Before(oldest.release, "0.3.0"), err
+	return savedjob.Outlasts(ctx, a.Master.Jobs, jobID)
 }
 
 // tryPlan is savedjob.Service.TryPlan. It asks the node that plans the runs, which may see other files and servers than this one.
 func (a *jobAPI) tryPlan(ctx context.Context, trial savedjob.Trial) (out savedjob.Outcome, err error) {
-	oldest, err := a.gate.oldest(ctx)
-	if err != nil {
-		return out, err
-	}
-	if release.Before(oldest.release, "0.3.0") { // the master may not know the method
-		return a.tryPlanHere(ctx, trial)
-	}
 	location, err := a.hosts.locateVersion(ctx, trial)
 	switch {
 	case err != nil:
@@ -52,7 +40,7 @@ func (a *jobAPI) tryPlanHere(ctx context.Context, trial savedjob.Trial) (savedjo
 	if err != nil {
 		return savedjob.Outcome{}, err
 	}
-	planner := savedjob.Planner{Jobs: a.jobs, Blobs: a.Blobs, Build: a.planHere, Upgraded: !release.Before(oldest.release, "0.3.0")}
+	planner := savedjob.Planner{Jobs: a.jobs, Blobs: a.Blobs, Build: a.planHere, Upgraded: release.JobChanges.In(oldest.release)}
 	return planner.Try(ctx, trial)
 }
 

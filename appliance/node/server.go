@@ -143,6 +143,9 @@ func Start(ctx context.Context, o StartOptions) (s *Server, err error) {
 	if err := s.network.Open(ctx, s.formation.Identity); err != nil {
 		return nil, err
 	}
+	if err := s.network.CheckReleases(ctx); err != nil {
+		return nil, err
+	}
 	explainSingle(o.Config, s.network.Alone, o.Log)
 	explainPair(o.Config.Network, o.Log)
 	if err := cluster.DropUnfinished(s.Disk, filepath.Join(o.Config.StateDir, "raft")); err != nil {

@@ -22,7 +22,6 @@ import (
 	"seikan/engine/manage/submit"
 	"seikan/engine/manage/upload"
 	"seikan/engine/runtime/rejected"
-	"seikan/engine/runtime/rpc"
 	"seikan/web/api/chinese"
 )
 
@@ -38,7 +37,6 @@ func (s *Server) startServices() {
 		Open:     s.jobAPI.opened,
 		NewID:    s.jobAPI.ids.Next,
 		Wake:     s.jobAPI.wakeMaster,
-		Upgraded: s.upgraded,
 		Admit:    s.jobAPI.gate.admit,
 		Node:     s.submitNode(),
 		Locate:   s.hosts.locateVersion,
@@ -58,9 +56,9 @@ func (s *Server) startServices() {
 	*s.services.HashKey = hashkey.Store{Jobs: s.jobs, Sealer: sealer,
 		Remedy: "put the former cluster key into " + s.Config.ClusterKeyFile + cluster.FormerKeySuffix + " on every node"}
 	*s.services.Uploads = upload.Store{Blobs: s.Blobs}
-	*s.services.Connections = connection.Service{Jobs: s.jobs, Sealer: sealer, Everywhere: s.probeEverywhere, Upgraded: s.upgraded,
+	*s.services.Connections = connection.Service{Jobs: s.jobs, Sealer: sealer, Everywhere: s.probeEverywhere,
 		ReadSecret: s.Config.Secrets.Read, Admit: s.jobAPI.gate.admit}
-	*s.services.Alerts = alert.Service{Jobs: s.jobs, Sealer: sealer, Upgraded: s.upgraded, Admit: s.jobAPI.gate.admit,
+	*s.services.Alerts = alert.Service{Jobs: s.jobs, Sealer: sealer, Admit: s.jobAPI.gate.admit,
 		Cluster: s.Config.ClusterName, Console: s.consoleURL, Now: time.Now, Chinese: chinese.Message}
 }
 
@@ -117,14 +115,6 @@ func (s *Server) serviceHandlers(all map[string]adminHandler) {
 // done is to for a function without a result.
 func done[Q any](f func(context.Context, Q) error) adminHandler {
 	return to(func(ctx context.Context, q Q) (api.Empty, error) { return api.Empty{}, f(ctx, q) })
-}
-
-func (s *Server) upgraded(ctx context.Context) error {
-	nodes, err := s.clusterAPI.Nodes(ctx)
-	if err != nil {
-		return err
-	}
-	return allCan(nodes, "use saved jobs, connections or alerts", func(i rpc.NodeInfo) bool { return i.SavedJobs })
 }
 
 func (s *Server) consoleURL() string {

@@ -9,5 +9,5 @@ import (
 // rechecksUsers reports whether all nodes end the sessions and tokens of an external user who has lost access.
 func (g *upgradeGate) rechecksUsers(ctx context.Context) (bool, error) {
 	oldest, err := g.oldest(ctx)
-	return err == nil && !release.Before(oldest.release, "0.3.0"), err
+	return err == nil && release.SingleSignOn.In(oldest.release), err
 }

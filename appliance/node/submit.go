@@ -266,7 +266,7 @@ func (a *jobAPI) plan(ctx context.Context, row state.Job, log *slog.Logger) (*pl
 		return nil, err
 	}
 	p, err := a.build(ctx, row, file, plugin.Job{Log: log, OldestRelease: oldest.release})
-	if err == nil && row.Status == state.Initializing && p.Upgraded("0.3.0") {
+	if err == nil && row.Status == state.Initializing {
 		err = exclusive.CheckServers(ctx, a.pluginsFor(row.ID), file)
 	}
 	if err != nil || row.Status != state.Initializing || row.RestoredFrom != "" {

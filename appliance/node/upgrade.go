@@ -79,7 +79,7 @@ func (g *upgradeGate) oldest(ctx context.Context) (memberRelease, error) {
 	asking.Wait()
 	oldest := memberRelease{release: release.Current}
 	for _, m := range members {
-		if release.Before(m.release, oldest.release) {
+		if !release.Includes(m.release, oldest.release) {
 			oldest = m
 		}
 	}
@@ -113,7 +113,7 @@ func (g *upgradeGate) admit(ctx context.Context, options []option.Addition) erro
 // admit returns an error if this member would ignore one of the options.
 func (m memberRelease) admit(options []option.Addition) error {
 	for _, o := range options {
-		if !release.Before(m.release, o.Since) {
+		if release.Includes(m.release, o.Since) {
 			continue
 		}
 		remedy := fmt.Sprintf("node %s runs an earlier release; upgrade all nodes first, or remove the option", m.addr)

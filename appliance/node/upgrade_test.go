@@ -21,7 +21,7 @@ import (
 	"seikan/engine/plugin"
 )
 
-// upgradedInTasks has, by job ID, what plugin.Job.Upgraded told the source Recent in each plan for tasks.
+// upgradedInTasks has, by job ID, what plugin.Job.Has told the source Recent in each plan for tasks.
 var upgradedInTasks struct {
 	sync.Mutex
 	answers map[string][]bool
@@ -42,7 +42,7 @@ func init() {
 			upgradedInTasks.Lock()
 			defer upgradedInTasks.Unlock()
 			if j.Started {
-				upgradedInTasks.answers[j.ID] = append(upgradedInTasks.answers[j.ID], j.Upgraded(release.Current))
+				upgradedInTasks.answers[j.ID] = append(upgradedInTasks.answers[j.ID], j.Has(release.Current))
 			}
 			return sectionSource{}, nil
 		}})
@@ -113,7 +113,7 @@ func TestNewOptionsAndDefaultsWaitForAllNodes(t *testing.T) {
 			return len(answers) > 0
 		})
 		if answers[0] != upgraded {
-			t.Errorf("Upgraded is %v in the tasks", answers[0])
+			t.Errorf("Has is %v in the tasks", answers[0])
 		}
 		return j.ID
 	}
@@ -172,7 +172,7 @@ func TestNewOptionsAndDefaultsWaitForAllNodes(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if p, err := c.nodes[other].jobAPI.planStarted(t.Context(), row, s.Log); err != nil || p.Upgraded(release.Current) {
+	if p, err := c.nodes[other].jobAPI.planStarted(t.Context(), row, s.Log); err != nil || p.Has(release.Current) {
 		t.Errorf("a run that began during the upgrade gets the new defaults after a failover: %v", err)
 	}
 

@@ -57,8 +57,9 @@ func lockProgram(path string) (*os.File, error) {
 }
 
 // goBuild builds the program of a source tree. The Makefile's other flags come from the environment.
-func goBuild(tree, output, tags string) error {
-	c := exec.Command("go", "build", "-trimpath", "-buildvcs=false", "-ldflags=-s -w", "-tags", tags, "-o", output, "seikan/appliance")
+func goBuild(tree, output, tags string, linkerFlags ...string) error {
+	ldflags := "-ldflags=" + strings.Join(append(linkerFlags, "-s", "-w"), " ")
+	c := exec.Command("go", "build", "-trimpath", "-buildvcs=false", ldflags, "-tags", tags, "-o", output, "seikan/appliance")
 	c.Dir = tree
 	c.Env = append(os.Environ(), "GOGC=400") // the compiler spends less time collecting garbage
 	if out, err := c.CombinedOutput(); err != nil {

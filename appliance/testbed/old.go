@@ -15,9 +15,16 @@ import (
 // Previous is the commit of the newest release.
 const Previous = "eca912ca"
 
+// Expired is the commit of the newest release that cannot share a cluster with this program. Nodes recognize it by
+// ExpiredVersion, so it is built with that, as its packages were.
+const (
+	Expired        = "284b0770"
+	ExpiredVersion = "0.2.0"
+)
+
 // Releases returns the commits whose programs this run upgrades from, newest first: Previous, and in a release check also
 // the older releases.
-func Releases() []string { return seeds.Plus([]string{Previous}, "284b0770", "001bff20", "031d948") }
+func Releases() []string { return seeds.Plus([]string{Previous}, Expired, "001bff20", "031d948") }
 
 // At returns the path of the program built from an earlier commit, which is kept in the user's cache. If the commit is not
 // available, as in a source archive or a shallow clone, the test fails in CI and is skipped elsewhere.
@@ -45,7 +52,13 @@ func BuildAt(top, commit string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	kept := filepath.Join(cache, "seikan-testbed", commit, "seikan")
+	folder := commit
+	var linkerFlags []string
+	if commit == Expired {
+		folder += "-" + ExpiredVersion
+		linkerFlags = []string{"-X", "seikan/appliance/cli.Version=" + ExpiredVersion}
+	}
+	kept := filepath.Join(cache, "seikan-testbed", folder, "seikan")
 	lock, err := lockProgram(kept)
 	if err != nil {
 		return "", err
@@ -64,7 +77,7 @@ func BuildAt(top, commit string) (string, error) {
 	}
 	// An interrupted build must not leave a partial program under the final name.
 	partial := kept + ".partial"
-	if err := goBuild(tree, partial, Tags); err != nil {
+	if err := goBuild(tree, partial, Tags, linkerFlags...); err != nil {
 		return "", err
 	}
 	return kept, os.Rename(partial, kept)

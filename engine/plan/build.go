@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"seikan/engine/foundation/conceal"
+	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/foundation/seal"
@@ -96,7 +97,7 @@ func build(ctx context.Context, file *job.File, common plugin.Job, schemas *sche
 	plan.connections = b.connections
 	plan.OldestRelease = common.OldestRelease
 	plan.OldDefaults = common.OldDefaults
-	plan.Sealer = seal.New(common.HashKey, slices.ContainsFunc(transforms, isMask) && common.Upgraded("0.4.0"))
+	plan.Sealer = seal.New(common.HashKey, slices.ContainsFunc(transforms, isMask) && common.Has(release.SealedState))
 	return plan, nil
 }
 

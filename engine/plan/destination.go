@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"seikan/engine/foundation/release"
 	"seikan/engine/plugin"
 )
 
@@ -28,7 +29,7 @@ func (p *Plan) NotCompared(pipeline *Pipeline) string {
 		return "the rows are a stream of changes"
 	case pipeline.Source.Source.Traits().Unbounded:
 		return "the source has no end"
-	case !p.Upgraded("0.3.0"):
+	case !p.Has(release.ComparedLoads):
 		return "a node of the cluster is older than 0.3.0"
 	}
 	return ""

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"seikan/engine/foundation/platform"
+	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/schemachange"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/job"
@@ -172,7 +173,7 @@ func (e *Env) keepTypesOf(job plugin.Job) {
 
 // keepOldLimits turns off the limits of memory that older nodes of the cluster would not apply.
 func (e *Env) keepOldLimits(job plugin.Job) {
-	if !job.Upgraded("0.3.0") {
+	if !job.Has(release.MemoryLimits) {
 		e.MemoryScope = QueuesOnly
 		e.RowLimit = plugin.RowLimit{}
 	}

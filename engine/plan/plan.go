@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sync"
 
+	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/seal"
 	"seikan/engine/jobfile/conf"
@@ -43,9 +44,9 @@ type Plan struct {
 	file *job.File // from which it was built
 }
 
-// Upgraded is plugin.Job.Upgraded, for the engine.
-func (p *Plan) Upgraded(to string) bool {
-	return plugin.Job{OldestRelease: p.OldestRelease}.Upgraded(to)
+// Has is plugin.Job.Has, for the engine.
+func (p *Plan) Has(f release.Feature) bool {
+	return plugin.Job{OldestRelease: p.OldestRelease}.Has(f)
 }
 
 // Pipeline is a source with all transforms and sinks that its rows reach. It starts, fails, restarts and takes

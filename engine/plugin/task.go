@@ -111,7 +111,7 @@ type Job struct {
 	// keys and upserts.
 	OldDefaults bool
 	// OldestRelease is the release of the cluster's oldest node when the run was planned; "" without a cluster. See
-	// Upgraded.
+	// Has.
 	OldestRelease string
 	// Pipeline is the number of a source's pipeline, from 1.
 	Pipeline int
@@ -145,17 +145,17 @@ type Job struct {
 	Connections *connpool.Pool
 }
 
-// Upgraded reports whether all nodes ran at least a release when the run was planned. A default that the release has
-// changed applies only then. The answer is the same for all tasks of a run, also after a failover, and always true
+// Has reports whether all nodes had a feature when the run was planned. A default that the feature
+// changes applies only then. The answer is the same for all tasks of a run, also after a failover, and always true
 // without a cluster.
-func (j Job) Upgraded(to string) bool {
-	return j.OldestRelease == "" || !release.Before(j.OldestRelease, to)
+func (j Job) Has(f release.Feature) bool {
+	return j.OldestRelease == "" || f.In(j.OldestRelease)
 }
 
 // InstantZone returns the record.Meaning.Zone for instants that a source has always shown as the local times of UTC. It
 // is nil while the cluster has nodes that would write them as local times.
 func (j Job) InstantZone() *time.Location {
-	if !j.Upgraded("0.4.0") {
+	if !j.Has(release.UTCInstants) {
 		return nil
 	}
 	return record.PlainUTC

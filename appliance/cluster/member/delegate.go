@@ -10,6 +10,8 @@ import (
 	"strings"
 
 	"github.com/hashicorp/memberlist"
+
+	"seikan/engine/foundation/release"
 )
 
 // metaDelegate implements memberlist.Delegate, which provides this node's metadata.
@@ -31,7 +33,15 @@ func (t metaDelegate) NotifyMsg(text []byte) {
 // clusters.
 type admissionDelegate struct{ l *List }
 
+// NotifyAlive also keeps a node offline whose streams the port rejects for its release: its packets still arrive.
 func (a admissionDelegate) NotifyAlive(n *memberlist.Node) error {
+	if m, err := decode(n); err == nil && m.Release == "" && release.Expired(m.Version) {
+		return fmt.Errorf("node %s (%s) runs %s, which is older than %s: upgrade it", m.NodeID, m.RaftAddr, m.Version, release.Previous)
+	}
+	return a.checkCluster(n)
+}
+
+func (a admissionDelegate) checkCluster(n *memberlist.Node) error {
 	m, err := decode(n)
 	if err != nil {
 		return err
@@ -46,7 +56,7 @@ func (a admissionDelegate) NotifyAlive(n *memberlist.Node) error {
 
 func (a admissionDelegate) NotifyMerge(peers []*memberlist.Node) error {
 	for _, n := range peers {
-		if err := a.NotifyAlive(n); err != nil {
+		if err := a.checkCluster(n); err != nil {
 			return err
 		}
 	}

@@ -11,9 +11,6 @@ import (
 	"seikan/appliance/testbed/wait"
 )
 
-// olderSchema is an unreleased commit that cannot read today's schema of the state store, as all releases can.
-const olderSchema = "a5a11f9"
-
 // Indexes of the programs below.
 const (
 	oldProgram = iota
@@ -104,41 +101,51 @@ func TestUpgradeCanBeRolledBack(t *testing.T) {
 	})
 }
 
-// TestTheSchemaFollowsTheOldestProgram upgrades from a program with an older schema: the schema must change
-// once no node of the old version is left.
-func TestTheSchemaFollowsTheOldestProgram(t *testing.T) {
-	upgrading(t, olderSchema, fileTarget(), func(s *scene) {
-		migrated := func() bool {
-			return s.Logged("migrated the schema of the state store")+s.Logged("schema of the state store was raised") > 0
+// TestARollingUpgradeCannotSkipARelease: the node exits, and works again with its former program.
+func TestARollingUpgradeCannotSkipARelease(t *testing.T) {
+	upgrading(t, testbed.Expired, fileTarget(), func(s *scene) {
+		n := s.Others(s.home)[0]
+		n.Stop()
+		n.Program = newProgram
+		n.Start()
+		wait.For(s.t, "the node exits", func() bool { return n.Exit() != nil })
+		if n.Exit().Success() || n.Logged("runs "+testbed.ExpiredVersion, "upgrade all nodes to", "stop all nodes") == 0 {
+			s.t.Errorf("%v:\n%s", n.Exit(), n.Log())
 		}
-		last := s.Others(s.home)[1]
-		s.becomes(s.Others(s.home)[0], newProgram)
-		s.becomes(s.home, newProgram)
-		if migrated() {
-			s.t.Error("the schema was migrated beside an old program")
-		}
-		s.becomes(last, newProgram)
-		wait.For(s.t, "the schema is migrated", migrated)
+		n.Program = oldProgram
+		n.Start()
+		s.WaitHealthy()
 		s.more()
 	})
 }
 
-// TestOldNodeCannotDamageANewerStore adds a node of an old version that does not support the current schema: it
-// never becomes ready, and the other nodes are not affected.
-func TestOldNodeCannotDamageANewerStore(t *testing.T) {
-	under(t, 3, upgradeFrom(t, olderSchema, newProgram), loud(fileTarget()), func(s *scene) {
-		s.apart()
-		n := s.Others(s.master, s.home)[0]
-		a := testbed.Answer(s.Cluster, n.About)
-		n.Stop()
-		n.Program = oldProgram
-		n.Start()
-		s.more()
-		if err := s.master.Transfer(a.Node); err != nil {
-			s.t.Log(err)
+// TestAnExpiredNodeReturns: a node has missed the upgrade of its stopped cluster. The others reject it, and restart beside it.
+func TestAnExpiredNodeReturns(t *testing.T) {
+	upgrading(t, testbed.Expired, fileTarget(), func(s *scene) {
+		old := s.Others(s.home)[0]
+		for _, n := range s.Nodes {
+			n.Stop()
+		}
+		for _, n := range s.Others(old) {
+			n.Program = newProgram
+			n.Start()
 		}
 		s.more()
-		s.becomes(n, newProgram)
-		s.undisturbed()
+		old.Start()
+		wait.For(s.t, "the node is rejected", func() bool {
+			return s.home.Logged("runs "+testbed.ExpiredVersion, "upgrade that node") > 0
+		})
+		s.more()
+		s.home.Stop()
+		s.home.Start()
+		wait.For(s.t, "the restarted node has a master", func() bool {
+			a, err := s.home.About()
+			return err == nil && a.Ready
+		})
+		s.more()
+		if a := testbed.Answer(s.Cluster, old.About); a.Ready || a.Master != "" {
+			s.t.Errorf("the old node takes part: %+v", a)
+		}
+		s.becomes(old, newProgram)
 	})
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"seikan/engine/connector/framework/warehouse"
+	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
@@ -136,7 +137,7 @@ func (s *server) Writer(ctx context.Context, task plugin.Task, tables []*warehou
 		return nil, err
 	}
 	w.Writer = warehouse.NewWriter(ctx, task, tables, limits, w.load)
-	if tables[0].Job.Upgraded("0.3.0") { // an older node could not recover from an upload
+	if tables[0].Job.Has(release.BulkUploads) { // an older node could not recover from an upload
 		w.Upload = w.upload
 	}
 	return w, nil

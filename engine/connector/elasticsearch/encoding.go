@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"slices"
 
+	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/endpoint"
@@ -31,7 +32,7 @@ type encoding struct {
 
 // newEncoding returns the encoding of an index that does not exist. Changes of documents keep their shape in either mode.
 func newEncoding(job plugin.Job, table *record.Schema) encoding {
-	documents := job.Captured && table.Catalog == mongoCatalog && job.Upgraded("0.3.0") && !job.OldDefaults
+	documents := job.Captured && table.Catalog == mongoCatalog && job.Has(release.DocumentForms) && !job.OldDefaults
 	return encoding{native: job.NativeTypes, objects: job.NativeTypes || documents, whole: true}
 }
 

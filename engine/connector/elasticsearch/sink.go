@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"seikan/engine/foundation/lazyregexp"
+	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/conf"
@@ -52,7 +53,7 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 	s.report = job.Report
 	s.target.log = job.Log
 	s.target.encoding = newEncoding(job, table)
-	s.target.upgraded = job.Upgraded("0.3.0")
+	s.target.upgraded = job.Has(release.MappedDates)
 	if s.target.origin = originOf(job, table); s.target.origin != nil {
 		s.compareWithAll([]*origin{s.target.origin})
 	}

@@ -12,6 +12,7 @@ import (
 	"seikan/engine/connector/framework/file/hadoop"
 	"seikan/engine/connector/hive/ddl"
 	"seikan/engine/connector/hive/lazytext"
+	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
@@ -80,7 +81,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 			if err != nil {
 				return nil, err
 			}
-			scan.rejectsInvalid = !job.Upgraded("0.3.0")
+			scan.rejectsInvalid = !job.Has(release.HiveNulls)
 			s.scans = append(s.scans, scan)
 			s.byName[t.path.String()] = scan
 		}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"seikan/engine/format/json"
+	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
@@ -51,7 +52,7 @@ func newSink(_ context.Context, job plugin.Job, table *record.Schema, opts *opti
 		response, err := c.send(ctx, r)
 		if err == nil {
 			quote := func(text []byte) string { return fmt.Sprintf("status %d: %.300s", response.Status, c.mask(r, text)) }
-			return x.settle(rows, response, quote, job.Upgraded("0.3.0"))
+			return x.settle(rows, response, quote, job.Has(release.HTTPVerdicts))
 		}
 		if !slices.Contains([]int{400, 409, 413, 422}, endpoint.Status(err)) {
 			return err

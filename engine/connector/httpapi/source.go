@@ -14,6 +14,7 @@ import (
 	"time"
 
 	jsonformat "seikan/engine/format/json"
+	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/secret"
 	"seikan/engine/jobfile/change"
 	"seikan/engine/jobfile/conf"
@@ -87,7 +88,7 @@ func (a authenticator) textSource(job plugin.Job, opts *option.Values, isJSON bo
 	if s.paging, err = newPaging(opts.Object("pageing")); err != nil {
 		return nil, err
 	}
-	s.paging.obeys = job.Upgraded("0.3.0")
+	s.paging.obeys = job.Has(release.HTTPVerdicts)
 	s.paging.polls = job.Streaming
 	if s.fields, err = newPageFields(opts); err != nil {
 		return nil, err

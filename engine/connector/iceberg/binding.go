@@ -13,6 +13,7 @@ import (
 	"seikan/engine/connector/iceberg/catalog"
 	"seikan/engine/connector/iceberg/datafile"
 	"seikan/engine/connector/iceberg/table"
+	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
@@ -75,7 +76,7 @@ func (s *sink) bind(t *catalog.Table, input *record.Schema) (_ *binding, err err
 		if err := c.CheckLocalForm(in); err != nil && identifies && !strings.Contains(all[at].Doc, plugin.ExactInstants) {
 			return nil, err
 		}
-		if shift, found := c.ShiftOf(in); found && s.job.Upgraded("0.3.0") {
+		if shift, found := c.ShiftOf(in); found && s.job.Has(release.ZonedInstants) {
 			shift.InKey = identifies
 			c, b.Shifts = c.Correcting(shift), append(b.Shifts, shift)
 		}

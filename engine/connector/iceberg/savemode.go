@@ -16,6 +16,7 @@ import (
 	"seikan/engine/connector/iceberg/catalog"
 	"seikan/engine/connector/iceberg/datafile"
 	"seikan/engine/connector/iceberg/table"
+	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/savemode"
@@ -59,7 +60,7 @@ func (s *sink) PrepareTable(ctx context.Context, task plugin.Task) error {
 // hasDefinition reports whether the table exists just as the job would create it. Its rows can then be replaced by a
 // commit, which keeps them if the job fails.
 func (s *sink) hasDefinition(ctx context.Context) (bool, error) {
-	if !s.job.Upgraded("0.3.0") {
+	if !s.job.Has(release.StagedLoads) {
 		return false, nil
 	}
 	stored, err := s.load(ctx)

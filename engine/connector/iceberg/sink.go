@@ -14,6 +14,7 @@ import (
 	"seikan/engine/connector/iceberg/catalog"
 	"seikan/engine/connector/iceberg/datafile"
 	"seikan/engine/connector/iceberg/table"
+	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
@@ -80,7 +81,7 @@ func newSink(ctx context.Context, job plugin.Job, input *record.Schema, opts *op
 		equality: opts.String("delete_mode") == "equality",
 		branch:   cmp.Or(opts.String(branchKey), catalog.MainBranch), writeProperties: properties(opts, writePropsKey), createProperties: properties(opts, createPropsKey)}
 	s.Preparer = savemode.New(opts, target{s, ""})
-	s.upsert = s.DataStep() == savemode.RequireKey && (!opts.Given(upsertKey) || !job.Upgraded("0.3.0"))
+	s.upsert = s.DataStep() == savemode.RequireKey && (!opts.Given(upsertKey) || !job.Has(release.DefaultKeys))
 	s.upsert = s.upsert || bulk.Upserts(job, input.Table(), opts, upsertKey, job.Captured)
 	if previous, ok := job.Previous.(*sink); ok {
 		s.block = previous.block

@@ -12,6 +12,7 @@ import (
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
 
 	"seikan/engine/connector/mongodb/document"
+	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/fit"
@@ -142,7 +143,7 @@ func (s *sink) wantsNative() bool {
 }
 
 // followsForms reports whether all writers of the job, now and before a restore, fill fields in their stored forms.
-func (s *sink) followsForms() bool { return s.job.Upgraded("0.3.0") && !s.job.OldDefaults }
+func (s *sink) followsForms() bool { return s.job.Has(release.DocumentForms) && !s.job.OldDefaults }
 
 func (s *sink) formsNote(task plugin.Task) string {
 	return fmt.Sprintf("mongodb forms %s %s %s", task.Action, s.table.Table(), s.Name)
@@ -154,7 +155,7 @@ func (s *sink) keepEncoding(ctx context.Context, task plugin.Task) error {
 	if err != nil {
 		return err
 	}
-	if state == marked && !s.job.Upgraded("0.3.0") && document.Varies(s.table) {
+	if state == marked && !s.job.Has(release.DocumentForms) && document.Varies(s.table) {
 		const text = "collection %s has native types, which nodes of 0.2.0 cannot write; upgrade all nodes"
 		return retry.Permanent(fmt.Errorf(text, s.Name))
 	}

@@ -13,6 +13,7 @@ import (
 
 	"seikan/engine/connector/framework/cdc"
 	"seikan/engine/connector/mongodb/document"
+	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
@@ -126,7 +127,7 @@ func (s *Source) batches(ctx context.Context, c Client, t *table, b bounds, afte
 	flush := func() (err error) {
 		var token []byte
 		at := position{ID: last, Outgrown: earlier.Outgrown || growth != nil && growth.Table() != t.schema}
-		if s.reading.Followed && s.job.Upgraded("0.3.0") && !at.Outgrown { // release 0.2.0 takes the whole token for a bound of the index
+		if s.reading.Followed && s.job.Has(release.FollowedReads) && !at.Outgrown { // release 0.2.0 takes the whole token for a bound of the index
 			at.Misfit = cmp.Or(earlier.Misfit, decoder.Misfit())
 		}
 		if !at.Outgrown {

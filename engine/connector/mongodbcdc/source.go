@@ -13,6 +13,7 @@ import (
 	"seikan/engine/connector/framework/cdc"
 	"seikan/engine/connector/mongodb"
 	"seikan/engine/connector/mongodb/document"
+	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/foundation/schemachange"
 	"seikan/engine/jobfile/option"
@@ -117,7 +118,7 @@ func grows(job plugin.Job, opts *option.Values) (bool, error) {
 			"%s conflicts with schema-changes = %s in env", schemaChanges, job.SchemaChanges)
 	}
 	asked := opts.Bool(schemaChanges) || job.SchemaChanges != "" && job.SchemaChanges != schemachange.Ignore
-	return asked && job.Upgraded("0.3.0") && !job.OldDefaults, nil
+	return asked && job.Has(release.DocumentForms) && !job.OldDefaults, nil
 }
 
 func selectionOf(opts *option.Values, server *mongodb.Server) (s mongodb.Selection, _ error) {

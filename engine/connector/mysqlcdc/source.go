@@ -13,6 +13,7 @@ import (
 	"seikan/engine/connector/framework/cdc/relational"
 	_ "seikan/engine/connector/jdbc" // registers the connector whose connection options the source has
 	jdbcsource "seikan/engine/connector/jdbc/source"
+	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -56,7 +57,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 	db := &database{conn: c, timeout: o.Timeout, log: job.Log, differences: job.Differences, mirror: job.Mirror}
 	db.rowLimit = job.RowLimit
 	db.job = job.ID
-	db.locksID = job.Upgraded("0.3.0")
+	db.locksID = job.Has(release.ServerIDLocks)
 	db.followsKeyless = cdc.FollowsKeyless(job, opts)
 	if db.ids, err = replicaIDs(opts); err != nil {
 		return nil, err
@@ -67,7 +68,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 	if err := db.reserveID(ctx, job, opts); err != nil {
 		return nil, err
 	}
-	db.followsCascades = !db.logsCascades() && job.Upgraded("0.3.0")
+	db.followsCascades = !db.logsCascades() && job.Has(release.Cascades)
 	if o.TargetSystem, err = cdc.TargetSystem(ctx, job, opts); err != nil {
 		return nil, err
 	}
@@ -120,7 +121,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 		Stop:     db.stopOffset(opts),
 	}
 	config.FollowsKeyless = db.followsKeyless
-	config.Upgraded = job.Upgraded
+	config.Has = job.Has
 	if err := config.ChoosePolicy(job, evolves); err != nil {
 		return nil, err
 	}

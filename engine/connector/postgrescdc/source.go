@@ -119,7 +119,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 	}
 	config.Rules = inspected.Rules
 	config.FollowsKeyless = db.followsKeyless
-	config.Upgraded = job.Upgraded
+	config.Has = job.Has
 	config.Identify = identify
 	config.IdentifyColumns = identifyColumns
 	switch opts.String("startup.mode") {

@@ -13,6 +13,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"seikan/engine/format/messages"
+	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
@@ -58,7 +59,7 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 		Bind: func(_ context.Context, task plugin.Task, batch *record.Batch) (bulk.Encoder, error) {
 			rows, rejected, err := encode(batch)
 			mark := ""
-			if sourceQueue != "" && job.Upgraded("0.3.0") {
+			if sourceQueue != "" && job.Has(release.MessageProperties) {
 				mark = loopMark(task.RunID, sourceQueue, exchange, key)
 			}
 			received, _ := batch.Meta[propertiesColumn].(*array.Binary) // nil unless a message had properties
@@ -83,7 +84,7 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 
 // keepingOf keeps the expiration only on request: the messages of an existing job must not begin to expire.
 func keepingOf(job plugin.Job, opts *option.Values) keeping {
-	k := keeping{all: job.Upgraded("0.3.0"), format: opts.String("format"), user: opts.String("username")}
+	k := keeping{all: job.Has(release.MessageProperties), format: opts.String("format"), user: opts.String("username")}
 	if opts.Given("keep_properties") {
 		k.all = opts.Bool("keep_properties")
 		k.expiration = k.all

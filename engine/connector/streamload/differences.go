@@ -9,6 +9,7 @@ import (
 
 	"seikan/engine/connector/jdbc/mysql"
 	"seikan/engine/foundation/lazyregexp"
+	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/report"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/fit"
@@ -27,7 +28,7 @@ func (c *connection) reportTypes(job plugin.Job, stored []fit.Column, read *reco
 		}
 		d := report.Difference{Table: read.Table(), Column: names[0], Example: column.Declared}
 		switch _, isState := mysql.StateReader(c.name, column.Declared); {
-		case isState && !job.Upgraded("0.3.0"):
+		case isState && !job.Has(release.OpaqueColumns):
 			d.Code = report.ValuesNulled
 			d.Cause = "the server sends BITMAP, HLL and other aggregate states as null"
 			d.Remedy = "read the table with the Jdbc source and a query that converts the column, " +
@@ -49,7 +50,7 @@ var zonedFunction = lazyregexp.New(`(?i)\b((now|curdate|curtime|from_unixtime|un
 
 // reportFilterZone reports a filter that depends on the time zone while sessions are in UTC, as those of older nodes are.
 func reportFilterZone(job plugin.Job, filter string, read *record.Schema) {
-	if !job.Upgraded("0.3.0") && zonedFunction.MatchString(filter) && !strings.Contains(strings.ToLower(filter), "convert_tz") {
+	if !job.Has(release.ZonedInstants) && zonedFunction.MatchString(filter) && !strings.Contains(strings.ToLower(filter), "convert_tz") {
 		job.Report(report.Difference{Code: report.TimesShifted, Table: read.Table(),
 			Cause:  "functions such as now() in the filter are evaluated in UTC, not in the server's time zone",
 			Remedy: "upgrade all nodes, and run the job again"})

@@ -10,6 +10,7 @@ import (
 	"seikan/engine/connector/framework/warehouse"
 	_ "seikan/engine/connector/jdbc" // registers the source that does the reading
 	"seikan/engine/connector/jdbc/mysql"
+	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
@@ -179,7 +180,7 @@ func (c *connection) selectList(job plugin.Job, from tables.Entry, names []strin
 			items = append(items, name)
 		case function != "":
 			items = append(items, fmt.Sprintf("%s(%s) AS %[2]s", function, c.Quote(name)))
-		case c.unreadable(*column) && job.Upgraded("0.3.0"):
+		case c.unreadable(*column) && job.Has(release.OpaqueColumns):
 			return nil, from.Own.Problem("table", "", "column %s has the type %s, whose values cannot be read; name the other columns in %s",
 				name, column.Declared, c.fieldsKey)
 		default:

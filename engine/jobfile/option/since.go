@@ -24,7 +24,7 @@ func (v *Values) AddedAfter(oldest string) []Addition {
 		if g == nil {
 			continue
 		}
-		if release.Before(oldest, o.Since) {
+		if !release.Includes(oldest, o.Since) {
 			out = append(out, Addition{Key: o.Key, Owner: v.owner, Since: o.Since, Pos: g.field.KeyPos})
 			continue
 		}

@@ -18,12 +18,11 @@ import (
 
 // Service manages the channels and rules of a cluster.
 type Service struct {
-	Jobs     *state.Jobs
-	Sealer   func() (*job.Sealer, error)
-	Upgraded func(context.Context) error // fails while a node knows no alerts
-	Cluster  string                      // its name
-	Console  func() string               // URL of the console, for links; may be empty
-	Now      func() time.Time
+	Jobs    *state.Jobs
+	Sealer  func() (*job.Sealer, error)
+	Cluster string        // its name
+	Console func() string // URL of the console, for links; may be empty
+	Now     func() time.Time
 	// Admit fails while a node would ignore one of the additions.
 	Admit func(context.Context, []option.Addition) error
 	// Chinese translates the lines of a message for the channels that ask for it.
@@ -120,9 +119,6 @@ func (s *Service) SaveChannel(ctx context.Context, c Channel) error {
 	if err != nil {
 		return err
 	}
-	if err := s.Upgraded(ctx); err != nil {
-		return err
-	}
 	if c.Settings.Language != "" {
 		if err := s.Admit(ctx, []option.Addition{{Key: "language", Owner: "alert channels", Since: "0.3.0"}}); err != nil {
 			return err
@@ -206,9 +202,6 @@ func (s *Service) RemoveChannel(ctx context.Context, name string) error {
 func (s *Service) SaveRule(ctx context.Context, r state.AlertRule) error {
 	r.Threshold = cmp.Or(r.Threshold, Kinds[r.Kind].Default)
 	if err := checkRule(r); err != nil {
-		return err
-	}
-	if err := s.Upgraded(ctx); err != nil {
 		return err
 	}
 	if err := s.admit(ctx, r); err != nil {

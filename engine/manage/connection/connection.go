@@ -34,8 +34,6 @@ type Service struct {
 	ReadSecret func(ctx context.Context, name string) (string, error)
 	// Everywhere calls Probe on each node that runs tasks.
 	Everywhere func(context.Context, state.Connection) ([]Result, error)
-	// Upgraded returns an error while a node cannot use connections; nil in local mode.
-	Upgraded func(context.Context) error
 	// Admit returns an error while a node would ignore one of the options; nil in local mode.
 	Admit func(context.Context, []option.Addition) error
 }
@@ -159,7 +157,7 @@ func (s *Service) Find(ctx context.Context, name string) (*option.Spec, *conf.No
 func (s *Service) stored(ctx context.Context, name string) (state.Connection, error) {
 	c, err := s.Jobs.Connection(ctx, name)
 	switch {
-	case errors.Is(err, state.ErrNotFound) && s.Upgraded == nil:
+	case errors.Is(err, state.ErrNotFound) && s.Admit == nil:
 		return c, retry.Permanent(fmt.Errorf("%w on this machine; create it with seikan connection set", err))
 	case errors.Is(err, state.ErrNotFound):
 		return c, retry.Permanent(fmt.Errorf("%w in the cluster; an admin can create it in the console, or with seikan connection set -m cluster",

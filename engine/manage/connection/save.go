@@ -53,11 +53,6 @@ func (s *Service) Save(ctx context.Context, r Request) (out Outcome, err error) 
 	if err := submit.CheckName(r.Name); err != nil {
 		return out, err
 	}
-	if s.Upgraded != nil {
-		if err := s.Upgraded(ctx); err != nil {
-			return out, err
-		}
-	}
 	spec, old, err := s.current(ctx, r)
 	if err != nil {
 		return out, err

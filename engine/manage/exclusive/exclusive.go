@@ -42,8 +42,6 @@ type Service struct {
 	Jobs    *state.Jobs
 	Open    func(state.Job) (*job.File, error) // reads a stored file with its secrets
 	Plugins func(jobID string) plugin.Job      // what the node provides to plugins
-	// Upgraded reports whether all nodes make this check.
-	Upgraded func(context.Context) (bool, error)
 }
 
 // claim is a plugin.Exclusive of a job.
@@ -60,14 +58,8 @@ func (v *Service) Start(ctx context.Context, run *state.Submit, write func() err
 	if len(own) == 0 {
 		return write()
 	}
-	upgraded, err := v.Upgraded(ctx)
-	if err != nil {
-		return err
-	}
-	if !upgraded {
-		return write()
-	}
 	var others []claim
+	var err error
 	for range maxRounds {
 		if others, err = v.addStarted(ctx, run, others); err != nil {
 			return err

@@ -33,10 +33,9 @@ func newService(t *testing.T) *Service {
 	}
 	t.Cleanup(func() { _ = store.Close() })
 	return &Service{
-		Jobs:     state.New(store, time.Now, state.RandomID),
-		Open:     func(row state.Job) (*job.File, error) { return submit.ParseStored(row, nil) },
-		Plugins:  func(string) plugin.Job { return plugin.Job{} },
-		Upgraded: func(context.Context) (bool, error) { return true, nil },
+		Jobs:    state.New(store, time.Now, state.RandomID),
+		Open:    func(row state.Job) (*job.File, error) { return submit.ParseStored(row, nil) },
+		Plugins: func(string) plugin.Job { return plugin.Job{} },
 	}
 }
 
@@ -106,12 +105,5 @@ func TestARepeatedRequestAndAReplacementPass(t *testing.T) {
 	if _, err := v.Jobs.SetDesired(t.Context(), "1", state.WantCancel); err != nil {
 		t.Fatal(err)
 	}
-	mustStart(t, v, "2", "a@x")
-}
-
-func TestNothingIsRefusedUntilAllNodesAreUpgraded(t *testing.T) {
-	v := newService(t)
-	v.Upgraded = func(context.Context) (bool, error) { return false, nil }
-	mustStart(t, v, "1", "a@x")
 	mustStart(t, v, "2", "a@x")
 }

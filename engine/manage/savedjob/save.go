@@ -93,9 +93,6 @@ func (v *Service) Save(ctx context.Context, r Request) (out Result, err error) {
 		if max(len(r.Text), len(r.Resolved)) > maxFile {
 			return out, submit.Invalid("a saved job file may have at most %d MiB", maxFile>>20)
 		}
-		if err := v.Upgraded(ctx); err != nil {
-			return out, err
-		}
 	}
 	run, err := v.newVersion(ctx, &r)
 	if err != nil {

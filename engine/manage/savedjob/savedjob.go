@@ -33,15 +33,14 @@ import (
 
 // Service manages saved jobs. Any node may use it, because all writes are conditional.
 type Service struct {
-	Jobs     *state.Jobs
-	Seal     func(*conf.Node) (*conf.Node, error)
-	Open     func(state.Job) (*job.File, error)             // reads a stored file with its secrets
-	NewID    func() string                                  // of a job
-	Wake     func(context.Context)                          // tells the master of a change
-	Upgraded func(context.Context) error                    // fails while a node knows only schedules
-	Admit    func(context.Context, []option.Addition) error // fails while a node would ignore one of the options
-	Compare  func(ctx context.Context, jobID string) error  // returns when the result is recorded
-	Plugins  func() plugin.Job                              // what the node provides to plugins
+	Jobs    *state.Jobs
+	Seal    func(*conf.Node) (*conf.Node, error)
+	Open    func(state.Job) (*job.File, error)             // reads a stored file with its secrets
+	NewID   func() string                                  // of a job
+	Wake    func(context.Context)                          // tells the master of a change
+	Admit   func(context.Context, []option.Addition) error // fails while a node would ignore one of the options
+	Compare func(ctx context.Context, jobID string) error  // returns when the result is recorded
+	Plugins func() plugin.Job                              // what the node provides to plugins
 	// Node is the state.Submit.Node of the versions that are saved here.
 	Node string
 	// Locate says on which node a version with local files would run, and is nil without a cluster.

@@ -43,11 +43,6 @@ func (v *Service) Act(ctx context.Context, a Action) (Job, error) {
 	if err := v.Jobs.CheckJob(ctx, a.Name); err != nil {
 		return Job{}, err
 	}
-	if a.Action == Run || a.Action == StartOver {
-		if err := v.Upgraded(ctx); err != nil {
-			return Job{}, err
-		}
-	}
 	if err := v.checkParametersOf(ctx, a); err != nil {
 		return Job{}, err
 	}

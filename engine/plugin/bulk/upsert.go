@@ -1,6 +1,7 @@
 package bulk
 
 import (
+	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -20,7 +21,7 @@ func Upserts(job plugin.Job, table string, opts *option.Values, key string, mayC
 		job.Report(report.Difference{Code: report.RowsReplaced, Table: table, Cause: cause, Remedy: remedy})
 	}
 	switch {
-	case !job.Upgraded("0.3.0"):
+	case !job.Has(release.DefaultKeys):
 		if job.History || opts.Given(key) {
 			collapses("because "+key+" = false needs all nodes of the cluster to be upgraded",
 				"upgrade all nodes, and restore the job with "+key+" = false")

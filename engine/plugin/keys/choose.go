@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
@@ -73,7 +74,7 @@ func (s Sink) facts(job plugin.Job, table *record.Schema) Facts {
 		Asks:          s.Asks,
 		Changes:       s.Changes || job.Captured,
 		SeaTunnelUses: s.TakesPrimary && key.Primary || s.TakesUnique && table.HasUniqueKey(),
-		Earlier:       job.OldDefaults || !job.Upgraded("0.3.0"),
+		Earlier:       job.OldDefaults || !job.Has(release.DefaultKeys),
 	}
 	if s.Routes {
 		f.Appends = s.Appends

@@ -9,6 +9,7 @@ import (
 
 	"seikan/engine/foundation/failpoint"
 	"seikan/engine/foundation/lazyregexp"
+	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -113,7 +114,7 @@ func NewSwitcher(job plugin.Job, table *record.Schema, modes Modes, target Switc
 		Streaming: job.Streaming,
 		Captured:  job.Captured,
 		Consumed:  job.Consumed,
-		OldNodes:  !job.Upgraded("0.3.0"),
+		OldNodes:  !job.Has(release.StagedLoads),
 	}
 	return Switcher{Modes: modes, subject: target, facts: facts, stager: &stager{target: target, table: table.Table()}}
 }

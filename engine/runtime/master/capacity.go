@@ -119,13 +119,7 @@ func (c *nodeCapacity) excludes(j JobSnapshot) string {
 		return "waiting for its checkpoint directory"
 	case !hasTags(info.Tags, j.Summary.Tags):
 		return fmt.Sprintf("lacking the tags %v", j.Summary.Tags)
-	case j.Summary.Replaces && !info.ReplacesAtCommit: // nodes of both kinds would keep old data, or delete new data
-		return "with an older version, which cannot replace data together with newer ones"
-	case j.Summary.Mirror && !info.Resyncs:
-		return "with an older version, which ignores env.mirror"
-	case j.Summary.VerbatimLog && !info.Resyncs:
-		return "with an older version, which reads the log with other types"
-	case release.Before(cmp.Or(info.Release, release.Unreported), j.Summary.OldestRelease):
+	case !release.Includes(cmp.Or(info.Release, release.Unreported), j.Summary.OldestRelease):
 		return "with a release before " + j.Summary.OldestRelease + ", whose options and defaults the run uses"
 	}
 	return ""

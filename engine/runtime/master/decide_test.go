@@ -203,54 +203,18 @@ func TestPipelineLeavesADrainingNodeFromACheckpoint(t *testing.T) {
 		want(t, "1/1 begins on a:5801 c:5801")
 }
 
-// State blobs are written once every node reads them, and sinks rely on being completed once every node does that.
-func TestStateBlobsAreWrittenOnceAllNodesReadThem(t *testing.T) {
+// Workers of 0.3.0 write state blobs and complete sinks only if they are told to.
+func TestTasksAreToldToUseStateBlobsAndToComplete(t *testing.T) {
 	t.Parallel()
-	reads := func(f *NodeSnapshot) { f.Info.StateBlobs, f.Info.Completes = true, true }
-	unheard := func(f *NodeSnapshot) {
-		f.Dead = true
-		f.Info = rpc.NodeInfo{ID: f.Info.ID, Incarnation: f.Info.Incarnation}
-	} // see Cluster.MarkDead
-	both := func() *table { return facts().node("a", reads).node("b", reads) }
-	for _, c := range []struct {
-		f    *table
-		want bool
-	}{{both(), true}, {both().node("c"), false}, {both().node("c", unheard), true}} {
-		for instance, specs := range DesiredTasks(c.f.job("1", state.Running, placed(state.PipelineRunning, time.Second)).Snapshot) {
-			for _, s := range specs {
-				if s.StateBlobs != (c.want && s.Role == rpc.Coordinator) {
-					t.Errorf("%v: %s may write pieces: %v", instance, s.Role, s.StateBlobs)
-				}
-				if s.Completes != c.want {
-					t.Errorf("%v: %s has Completes = %v, want %v", instance, s.Role, s.Completes, c.want)
-				}
-			}
-		}
+	f := facts().node("a").node("b").job("1", state.Running, placed(state.PipelineRunning, time.Second))
+	desired := DesiredTasks(f.Snapshot)
+	if len(desired) == 0 {
+		t.Fatal("no tasks are desired")
 	}
-}
-
-// While a cluster is upgraded, a job that replaces data runs on nodes of the new version only.
-func TestJobsThatReplaceDataNeedNodesOfOneKind(t *testing.T) {
-	t.Parallel()
-	newer := func(f *NodeSnapshot) { f.Info.ReplacesAtCommit = true }
-	for _, replaces := range []bool{true, false} {
-		f := facts().node("a").node("b", newer).job("1", state.Running, func(j *JobSnapshot) { j.Summary.Replaces = replaces })
-		for _, n := range f.Nodes {
-			r := nodeCapacity{id: n.Info.ID, node: &n}
-			if why := r.excludes(f.Jobs[0]); (why != "") != (replaces && !n.Info.ReplacesAtCommit) {
-				t.Errorf("replaces %v, node %s: %q", replaces, n.Info.ID, why)
-			}
-		}
-	}
-}
-
-func TestOlderNodesGetNoChangesThatTheyWouldMisread(t *testing.T) {
-	t.Parallel()
-	for _, s := range []PlanSummary{{}, {Mirror: true}, {VerbatimLog: true}} {
-		for _, n := range facts().node("a").node("b", func(n *NodeSnapshot) { n.Info.Resyncs = true }).Nodes {
-			r := nodeCapacity{id: n.Info.ID, node: &n}
-			if why := r.excludes(JobSnapshot{Summary: &s}); (why != "") != ((s.Mirror || s.VerbatimLog) && !n.Info.Resyncs) {
-				t.Errorf("%+v, node %s: %q", s, n.Info.ID, why)
+	for instance, specs := range desired {
+		for _, s := range specs {
+			if s.StateBlobs != (s.Role == rpc.Coordinator) || !s.Completes {
+				t.Errorf("%v: %+v", instance, s)
 			}
 		}
 	}

@@ -12,7 +12,6 @@ import (
 // have not reported yet, since their tasks keep running through a change of master.
 func DesiredTasks(s Snapshot) map[NodeInstance][]rpc.TaskSpec {
 	d := &decider{Snapshot: s}
-	features := commonFeatures(s.Nodes)
 	desired := map[NodeInstance][]rpc.TaskSpec{}
 	for _, j := range s.Jobs {
 		running := j.Job.Status == state.Running || j.Job.Status == state.DoingSavepoint
@@ -22,7 +21,7 @@ func DesiredTasks(s Snapshot) map[NodeInstance][]rpc.TaskSpec {
 				continue
 			}
 			if running || isSettling(attempt) {
-				d.addDesiredTasks(desired, j, id, features)
+				d.addDesiredTasks(desired, j, id)
 			}
 		}
 	}
@@ -30,7 +29,7 @@ func DesiredTasks(s Snapshot) map[NodeInstance][]rpc.TaskSpec {
 }
 
 // addDesiredTasks adds the tasks of a pipeline's attempt to the nodes on which they are placed.
-func (d *decider) addDesiredTasks(desired map[NodeInstance][]rpc.TaskSpec, j JobSnapshot, pipeline int, f features) {
+func (d *decider) addDesiredTasks(desired map[NodeInstance][]rpc.TaskSpec, j JobSnapshot, pipeline int) {
 	attempt := j.Pipelines[pipeline]
 	summary := summaryOf(j, pipeline)
 	_, draining := d.drainingNode(attempt)
@@ -41,7 +40,7 @@ func (d *decider) addDesiredTasks(desired map[NodeInstance][]rpc.TaskSpec, j Job
 			RunNo:           j.Job.RunNo,
 			Slots:           summary.slots(name),
 			Restore:         attempt.Row.Restores > 0 || j.Job.RestoredFrom != "",
-			Completes:       f.completes,
+			Completes:       true,
 			CoordinatorAddr: attempt.Placement[string(rpc.Coordinator)].Addr,
 		}
 		switch rpc.Role(name) {
@@ -49,7 +48,7 @@ func (d *decider) addDesiredTasks(desired map[NodeInstance][]rpc.TaskSpec, j Job
 			spec.Savepoint = j.Job.Status == state.DoingSavepoint
 			spec.Move = draining
 			spec.Rebalance = d.Balance.request(attempt.Row)
-			spec.StateBlobs = f.stateBlobs
+			spec.StateBlobs = true
 		case rpc.Settle:
 			spec.Canceled = j.Job.Status == state.Canceling
 		}
@@ -57,21 +56,4 @@ func (d *decider) addDesiredTasks(desired map[NodeInstance][]rpc.TaskSpec, j Job
 		instance := NodeInstance{at.Node, at.Incarnation}
 		desired[instance] = append(desired[instance], spec)
 	}
-}
-
-// features are the capabilities of rpc.NodeInfo that decide which formats tasks may write.
-type features struct{ stateBlobs, completes bool }
-
-// commonFeatures returns the features that all nodes have, so that no task writes a format that the oldest node cannot
-// read.
-func commonFeatures(nodes map[string]NodeSnapshot) features {
-	common := features{stateBlobs: true, completes: true}
-	for _, n := range nodes {
-		if n.Info.Addr == "" { // the node died before it reported to this master
-			continue
-		}
-		common.stateBlobs = common.stateBlobs && n.Info.StateBlobs
-		common.completes = common.completes && n.Info.Completes
-	}
-	return common
 }

@@ -26,8 +26,6 @@ type Member struct {
 type Hosts interface {
 	// Members lists the nodes of the cluster, online or not.
 	Members() []Member
-	// Upgraded reports whether all members bind jobs to nodes.
-	Upgraded(ctx context.Context) (bool, error)
 	// Declared returns the local data and the tag filter that the file of a job names.
 	Declared(ctx context.Context, job state.Job) (plan.LocalData, map[string]string, error)
 	// Examine asks a node what it has at paths. It fails while the node cannot plan jobs.
@@ -77,9 +75,6 @@ const (
 func (l Locator) Preview(ctx context.Context, job state.Job, data plan.LocalData, tags map[string]string, submitted string) (Located, error) {
 	if data.Reason == "" {
 		return Located{}, nil
-	}
-	if upgraded, err := l.Hosts.Upgraded(ctx); err != nil || !upgraded {
-		return Located{}, err
 	}
 	key, err := l.Jobs.KeyOf(ctx, job)
 	if err != nil {

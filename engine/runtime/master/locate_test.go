@@ -13,14 +13,11 @@ import (
 // threeHosts are the workers a, b and c with their own disks.
 type threeHosts struct {
 	Hosts
-	upgraded bool
 }
 
 func (threeHosts) Members() []Member {
 	return []Member{{"a", "a:1", true}, {"b", "b:1", true}, {"c", "c:1", true}}
 }
-
-func (h threeHosts) Upgraded(context.Context) (bool, error) { return h.upgraded, nil }
 
 func (threeHosts) Examine(_ context.Context, addr string, _ []string) (*Examined, error) {
 	return host(strings.TrimSuffix(addr, ":1")), nil
@@ -30,14 +27,14 @@ func TestLaterRunsOfTheSameJobFindItsNode(t *testing.T) {
 	t.Parallel()
 	c, _ := leading(t)
 	ctx := t.Context()
-	l := Locator{Jobs: c.Jobs, Hosts: threeHosts{upgraded: true}}
+	l := Locator{Jobs: c.Jobs, Hosts: threeHosts{}}
 	must := func(_ any, err error) {
 		t.Helper()
 		if err != nil {
 			t.Fatal(err)
 		}
 	}
-	want := func(l Locator, s state.Submit, choice string) {
+	want := func(s state.Submit, choice string) {
 		t.Helper()
 		job, err := c.Jobs.CreateJob(ctx, s, s.ID)
 		must(job, err)
@@ -47,18 +44,17 @@ func TestLaterRunsOfTheSameJobFindItsNode(t *testing.T) {
 			t.Errorf("job %s: %s, want %s", s.ID, got, choice)
 		}
 	}
-	want(Locator{Jobs: c.Jobs, Hosts: threeHosts{}}, state.Submit{ID: "1", Name: "export", Node: "a:1"}, "none") // during an upgrade
-	want(l, state.Submit{ID: "2", Name: "export", Node: "b:1"}, "b submitted")
-	want(l, state.Submit{ID: "3", Name: "export", Node: "c:1"}, "b earlier_runs")
-	want(l, state.Submit{ID: "4", File: "/job.conf", Node: "c:1"}, "c submitted")
-	want(l, state.Submit{ID: "5", File: "/job.conf", Node: "a:1"}, "c earlier_runs")
-	want(l, state.Submit{ID: "6", Node: "a:1"}, "a submitted")
-	want(l, state.Submit{ID: "7", Node: "b:1"}, "b submitted")
+	want(state.Submit{ID: "2", Name: "export", Node: "b:1"}, "b submitted")
+	want(state.Submit{ID: "3", Name: "export", Node: "c:1"}, "b earlier_runs")
+	want(state.Submit{ID: "4", File: "/job.conf", Node: "c:1"}, "c submitted")
+	want(state.Submit{ID: "5", File: "/job.conf", Node: "a:1"}, "c earlier_runs")
+	want(state.Submit{ID: "6", Node: "a:1"}, "a submitted")
+	want(state.Submit{ID: "7", Node: "b:1"}, "b submitted")
 
 	must(l.Move(ctx, "export", "a:1"))
-	want(l, state.Submit{ID: "8", Name: "export", Node: "c:1"}, "a moved")
+	want(state.Submit{ID: "8", Name: "export", Node: "c:1"}, "a moved")
 	must(l.Move(ctx, "4", "b:1"))
-	want(l, state.Submit{ID: "9", File: "/job.conf", Node: "a:1"}, "b moved")
+	want(state.Submit{ID: "9", File: "/job.conf", Node: "a:1"}, "b moved")
 	if _, err := l.Move(ctx, "exprot", "a:1"); !errors.Is(err, state.ErrNotFound) {
 		t.Errorf("moving an unknown job: %v", err)
 	}
@@ -68,7 +64,7 @@ func TestLaterRunsOfTheSameJobFindItsNode(t *testing.T) {
 	must(c.Jobs.CreateJob(ctx, state.Submit{ID: "10", Name: "old"}, "10"))
 	must(c.Jobs.Move(ctx, "10", advanceTo(JobSnapshot{Job: state.Job{Status: state.Initializing}, Summary: mustSummary(t, summary)}, state.Running)))
 	must(c.Jobs.PlaceAttempt(ctx, "10", 1, 0, `{"head":{"node":"c","incarnation":"c.1","addr":"c:1","volumes":"c"}}`, 0))
-	want(l, state.Submit{ID: "11", Name: "old", Node: "a:1"}, "c earlier_runs")
+	want(state.Submit{ID: "11", Name: "old", Node: "a:1"}, "c earlier_runs")
 	if _, err := l.Move(ctx, "old", "a:1"); !errors.Is(err, state.ErrConflict) {
 		t.Errorf("moving a job that runs: %v", err)
 	}
@@ -118,7 +114,6 @@ func TestAJobNoticesWhenItsHostsChange(t *testing.T) {
 			c, _ := leading(t)
 			ctx := t.Context()
 			run := func(hosts someHosts) string {
-				hosts.upgraded = true
 				l := Locator{Jobs: c.Jobs, Hosts: hosts}
 				located, err := l.Preview(ctx, state.Job{Name: "export"}, plan.LocalData{Reason: "files", Outputs: []string{"/out"}}, nil, "a:1")
 				if err := errors.Join(err, l.record(ctx, located)); err != nil {

@@ -140,7 +140,8 @@ type NodeInfo struct {
 	// Files identifies the file tree that the node sees: nodes with the same value see the same files. ""
 	// matches no other node.
 	Files string `json:"files,omitempty"`
-	// StateBlobs indicates that the node reads checkpoints with state in separate objects.
+	// StateBlobs indicates that the node reads checkpoints with state in separate objects. Only nodes of 0.3.0 read this
+	// flag and the next four, and hold work back without them.
 	StateBlobs bool `json:"pieces,omitempty"`
 	// ReplacesAtCommit indicates that the node replaces old data in the first commit of a job, not at its start.
 	ReplacesAtCommit bool `json:"replaces_at_commit,omitempty"`

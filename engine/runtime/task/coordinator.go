@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"seikan/engine/foundation/failpoint"
+	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/change"
@@ -107,7 +108,7 @@ type PipelineCoordinator struct {
 func NewPipelineCoordinator(cfg CoordinatorConfig) *PipelineCoordinator {
 	if cfg.Manifest == nil {
 		cfg.Manifest = &checkpoint.Manifest{Dialect: checkpoint.KeysDialect}
-		if p := cfg.Plan; p != nil && (p.OldDefaults || !p.Upgraded("0.3.0")) {
+		if p := cfg.Plan; p != nil && (p.OldDefaults || !p.Has(release.DefaultKeys)) {
 			cfg.Manifest.Dialect = checkpoint.TypesDialect
 		}
 	}

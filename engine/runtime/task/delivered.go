@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/change"
 	"seikan/engine/jobfile/job"
@@ -34,7 +35,7 @@ func (pc *PipelineCoordinator) beginDeliveries(ctx context.Context, restored che
 	}
 	start := incremental.Start{
 		Resumed:   restored.State != nil || restored.Done,
-		Upgraded:  pc.cfg.Plan.Upgraded("0.3.0"),
+		Upgraded:  pc.cfg.Plan.Has(release.JobChanges),
 		Contents:  func(table string, route int) incremental.Contents { return pc.contentsOf(ctx, table, route) },
 		Created:   pc.createdTargets(ctx),
 		DropState: pc.dropStates(ctx),

@@ -45,7 +45,7 @@ func (q *queue) push(ctx context.Context, e record.Event) error {
 		if !q.budget.queues.TryAcquire(i.bytes) {
 			err := q.waiting(func() error { return q.budget.queues.Acquire(ctx, i.bytes) })
 			if err != nil {
-				release(e)
+				releaseBatch(e)
 				return err
 			}
 		}
@@ -128,7 +128,7 @@ func (q *queue) done(i item) {
 		q.budget.queues.Release(i.bytes)
 		q.add(-i.bytes, -int64(i.Batch.Rows()))
 	}
-	release(i.Event)
+	releaseBatch(i.Event)
 }
 
 // drain empties the queue once nobody pushes to it any more.
@@ -143,7 +143,7 @@ func (q *queue) drain() {
 	}
 }
 
-func release(e record.Event) {
+func releaseBatch(e record.Event) {
 	if e.Batch != nil {
 		e.Batch.Release()
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/secret"
 	"seikan/engine/jobfile/change"
@@ -25,7 +26,7 @@ func (e Environment) ApplyChange(ctx context.Context, cfg CoordinatorConfig) err
 	if err := checkpoint.ForgetDropped(ctx, e.Jobs, t.JobID, cfg.Pipeline.ID, r.after.Left); err != nil {
 		return err
 	}
-	resyncs := cfg.Pipeline.Source.Source.Traits().Resyncs && cfg.Plan.Upgraded("0.3.0")
+	resyncs := cfg.Pipeline.Source.Source.Traits().Resyncs && cfg.Plan.Has(release.JobChanges)
 	var pending []state.TableRequest
 	if resyncs {
 		stored, err := e.Jobs.TableRequests(ctx, t.JobID, int64(t.Pipeline))

@@ -10,6 +10,7 @@ import (
 
 	"seikan/db"
 	"seikan/db/state"
+	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/foundation/secret"
 	"seikan/engine/plan"
@@ -61,7 +62,7 @@ func (e Environment) WatchRequests(ctx context.Context, p *plan.Plan, t plugin.T
 // OutOfSync returns plugin.Task.OutOfSync for a task of the pipeline that t identifies.
 func (e Environment) OutOfSync(p *plan.Plan, t plugin.Task) func(ctx context.Context, table, reason string) error {
 	pipeline := p.Pipelines[t.Pipeline-1]
-	if !pipeline.Source.Source.Traits().Resyncs || !p.Upgraded("0.3.0") {
+	if !pipeline.Source.Source.Traits().Resyncs || !p.Has(release.JobChanges) {
 		return nil
 	}
 	return func(ctx context.Context, table, reason string) error {

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/foundation/secret"
 	"seikan/engine/plugin"
@@ -101,7 +102,7 @@ func (r *runningTask) runSubtask(ctx context.Context, shared *sharedPlan) error 
 	}
 	identity := r.identity(shared) // the coordinator has added the requests of a changed job before it let subtasks connect
 	// The workers of release 0.2.0 did not say this, so their jobs have kept the deleted rows of tables without a primary key.
-	identity.Overwrites = pipeline.Overwrites() && shared.plan.Upgraded("0.3.0") && !shared.plan.OldDefaults
+	identity.Overwrites = pipeline.Overwrites() && shared.plan.Has(release.KeylessCapture) && !shared.plan.OldDefaults
 	identity.OutOfSync = r.w.environment().OutOfSync(shared.plan, identity)
 	if identity.Requests, err = r.w.environment().WatchRequests(ctx, shared.plan, identity); err != nil {
 		return err

@@ -5,13 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"seikan/engine/record"
-	"seikan/engine/runtime/checkpoint"
 	"seikan/engine/runtime/rpc"
 	"seikan/engine/runtime/task"
 )
@@ -34,11 +32,7 @@ func (w *Worker) Link(stream rpc.Stream[rpc.CoordinatorMessage, rpc.SubtaskMessa
 		return fmt.Errorf("the coordinator planned %d subtasks, and this is subtask %d: what the job reads or writes has changed since it was submitted",
 			n, index)
 	}
-	welcome, err := welcomeFor(hello, coordinator.Writers(index), coordinator.StateBlobs().Limit)
-	if err != nil {
-		return err
-	}
-	welcome.Tables = r.tables
+	welcome := &rpc.Welcome{Writers: coordinator.Writers(index), StateBlobLimit: coordinator.StateBlobs().Limit, Tables: r.tables}
 	if err := subtask.send(rpc.CoordinatorMessage{Welcome: welcome}); err != nil {
 		return err
 	}
@@ -58,17 +52,6 @@ func (w *Worker) Link(stream rpc.Stream[rpc.CoordinatorMessage, rpc.SubtaskMessa
 			return err
 		}
 	}
-}
-
-// welcomeFor answers a subtask's hello. A subtask of an older version would start without the state it cannot
-// read, so it is refused.
-func welcomeFor(hello *rpc.SubtaskMessage, writers []checkpoint.WriterState, limit int) (*rpc.Welcome, error) {
-	needsStateBlobs := func(s checkpoint.WriterState) bool { return s.Blob != nil || s.Streamed }
-	if !hello.StateBlobs && slices.ContainsFunc(writers, needsStateBlobs) {
-		return nil, fmt.Errorf("subtask %d runs on a node of an older version, which cannot read the state of its writers: upgrade that node",
-			hello.Task.Subtask)
-	}
-	return &rpc.Welcome{Writers: writers, StateBlobLimit: limit}, nil
 }
 
 // coordinatorWait is how long a subtask waits for its coordinator to be started here: its own request may

@@ -3,6 +3,7 @@ package cdc
 import (
 	"slices"
 
+	"seikan/engine/foundation/release"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -28,7 +29,7 @@ func AcceptsKeyless(o *option.Values) bool {
 func FollowsKeyless(job plugin.Job, o *option.Values) bool {
 	const follow = "follow"
 	stops := o.Given("stop.mode") && o.String("stop.mode") != "never" // such a job cannot copy a table again
-	return o.String(keylessTables) == follow && job.Upgraded("0.3.0") && !job.OldDefaults && !WritesRecords(o) && !stops
+	return o.String(keylessTables) == follow && job.Has(release.KeylessCapture) && !job.OldDefaults && !WritesRecords(o) && !stops
 }
 
 // MatchesRows reports whether a source expects its targets to find the rows of a table without a key by all their values.

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"seikan/engine/format/changelog"
+	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/schemachange"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -27,8 +28,8 @@ type Config struct {
 	Mirror bool
 	// FollowsKeyless is the result of the function with that name, for a database whose tables may lack a key.
 	FollowsKeyless bool
-	// Upgraded is plugin.Job.Upgraded. It may be nil without FollowsKeyless.
-	Upgraded func(to string) bool
+	// Has is plugin.Job.Has. It may be nil without FollowsKeyless.
+	Has func(release.Feature) bool
 	// Options is the source's block, whose spec includes the package's Options. It may be nil.
 	Options *option.Values
 	// Pattern finds other tables while the job runs; nil if the job names its tables.
@@ -106,7 +107,7 @@ func NewSource(c Config) plugin.Source {
 		mirror:          c.Mirror,
 	}
 	s.followsKeyless = c.FollowsKeyless
-	s.reloadsAppended = c.FollowsKeyless && c.Upgraded("0.4.0")
+	s.reloadsAppended = c.FollowsKeyless && c.Has(release.KeylessReloads)
 	for _, t := range c.Capture.Tables() {
 		s.visible = append(s.visible, c.Capture.Visible(t))
 	}

@@ -15,6 +15,7 @@ import (
 	"seikan/engine/format/parquet"
 	"seikan/engine/format/text"
 	"seikan/engine/format/xml"
+	"seikan/engine/foundation/release"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 )
@@ -46,7 +47,7 @@ func findFormat(name string) plugin.Format {
 
 // checkRelease fails if the job may run on a node of a release that lacks the format.
 func checkRelease(job plugin.Job, opts *option.Values, format plugin.Format) error {
-	if job.Upgraded("0.3.0") {
+	if job.Has(release.AvroAndChangeFiles) {
 		return nil
 	}
 	switch format.(type) {

@@ -5,6 +5,7 @@ import (
 	"math"
 
 	"seikan/engine/format/compress"
+	"seikan/engine/foundation/release"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -87,7 +88,7 @@ func SinkFactory(c Connector) *plugin.SinkFactory {
 			if err := checkRelease(job, opts, s.format); err != nil {
 				return nil, err
 			}
-			s.native, s.upgraded = job.NativeTypes, job.Upgraded("0.3.0")
+			s.native, s.upgraded = job.NativeTypes, job.Has(release.FileForms)
 			s.protect(job)
 			return s, s.openSystem(ctx, job, &spec)
 		},

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/report"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/fit"
@@ -37,7 +38,7 @@ func (s *Sink) TakesInstants(ctx context.Context, columns []string) (bool, error
 // shiftOf returns the shift of an input column in a column of t, or false if there is none.
 func (s *Sink) shiftOf(t *Table, in record.Column, stored fit.Column) (fit.Shift, bool) {
 	shift, found := stored.ShiftOf(in)
-	if !found || !s.Job.Upgraded("0.3.0") {
+	if !found || !s.Job.Has(release.ZonedInstants) {
 		return shift, false
 	}
 	shift.InKey = s.isOldKey(t, in, stored)
@@ -54,7 +55,7 @@ func (s *Sink) isOldKey(t *Table, in record.Column, stored fit.Column) bool {
 func (s *Sink) createsExact(in record.Column) bool {
 	_, shifted := fit.ShiftOf(in, in.Name, nil)
 	mayShiftLater := in.LocalZone != nil // another run may deliver them as local times
-	if !shifted && !mayShiftLater || !s.CreatesInstants || !s.Job.Upgraded("0.3.0") {
+	if !shifted && !mayShiftLater || !s.CreatesInstants || !s.Job.Has(release.ZonedInstants) {
 		return false
 	}
 	if s.rebuilt == nil {

@@ -6,6 +6,7 @@ import (
 	"seikan/engine/connector/framework/cdc"
 	"seikan/engine/connector/jdbc/schema"
 	"seikan/engine/connector/jdbc/source"
+	"seikan/engine/foundation/release"
 	"seikan/engine/plugin"
 )
 
@@ -45,7 +46,7 @@ func (s *sink) join(job plugin.Job) {
 			streaming: job.Streaming || job.Consumed,
 			mirror:    job.Mirror,
 			captured:  job.Captured,
-			renames:   job.Mirror && job.Upgraded("0.3.0"),
+			renames:   job.Mirror && job.Has(release.MirroredRenames),
 			rejects:   job.AllowsRejected,
 
 			startsOver: startsOver(job),

@@ -10,6 +10,7 @@ import (
 	"seikan/engine/connector/jdbc/connection"
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/schema"
+	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
@@ -141,7 +142,7 @@ func New(ctx context.Context, job plugin.Job, input *record.Schema, opts *option
 		customSQL: opts.String("custom_sql"),
 	}
 	s.UpdatesKey = s.modes.DataStep() == savemode.RequireKey
-	s.correctsInstants = job.Upgraded("0.3.0")
+	s.correctsInstants = job.Has(release.ZonedInstants)
 	if policy := job.SchemaChanges; policy != "" && opts.Given("evolve_schema") {
 		return nil, opts.Problem("evolve_schema", "remove one of them", "%s conflicts with schema-changes = %s in env",
 			"evolve_schema", policy)

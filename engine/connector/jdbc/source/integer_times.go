@@ -2,6 +2,7 @@ package source
 
 import (
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/release"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 )
@@ -15,7 +16,7 @@ func (s *Source) readIntegerTimes(job plugin.Job, opts *option.Values) {
 		return
 	}
 	s.timeUnit = opts.String(key)
-	if !opts.Given(key) && !job.Upgraded("0.3.0") {
+	if !opts.Given(key) && !job.Has(release.IntegerTimes) {
 		s.timeUnit = dialect.UnitMilliseconds
 	}
 	for _, t := range s.tables {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/release"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -34,7 +35,7 @@ func (t *table) sortsByAll(ctx context.Context, conn *sql.Conn, d dialect.Dialec
 // refuseOpaque fails if a table has a column whose values would all be lost.
 func (s *Source) refuseOpaque(job plugin.Job) error {
 	typer, ok := s.dialect.(dialect.OpaqueTyper)
-	if !ok || !job.Upgraded("0.3.0") {
+	if !ok || !job.Has(release.OpaqueColumns) {
 		return nil
 	}
 	for _, t := range s.tables {

@@ -10,6 +10,7 @@ import (
 	"seikan/engine/connector/jdbc/connection"
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/jdbcurl"
+	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
@@ -48,7 +49,7 @@ func New(ctx context.Context, job plugin.Job, opts *option.Values) (plugin.Sourc
 	if c.Target != nil {
 		c.Target.OwnSQL = hasOwnSQL(opts)
 		isDoris := c.Target.Product == jdbcurl.Doris || c.Target.Product == jdbcurl.StarRocks
-		c.Target.ServerZone = isDoris && c.Target.OwnSQL && job.Upgraded("0.3.0")
+		c.Target.ServerZone = isDoris && c.Target.OwnSQL && job.Has(release.ZonedInstants)
 		c.Target.Sentinels = job.Sentinels
 		c.Target.Rounded = roundingReporter(job)
 	}

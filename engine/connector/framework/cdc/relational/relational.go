@@ -13,6 +13,7 @@ import (
 	"seikan/engine/connector/framework/cdc"
 	"seikan/engine/connector/jdbc/dialect"
 	jdbcsource "seikan/engine/connector/jdbc/source"
+	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -30,7 +31,7 @@ func NewCapture(
 ) (*jdbcsource.Capture, *cdc.Pattern, error) {
 	// Release 0.2.0 has accepted the other tables without a primary key, and checkpoints and targets have them so.
 	o.FollowsKeyless = cdc.FollowsKeyless(job, opts)
-	o.IndexAsKey = !o.FollowsKeyless && !cdc.AcceptsKeyless(opts) && job.Upgraded("0.3.0") && !job.OldDefaults
+	o.IndexAsKey = !o.FollowsKeyless && !cdc.AcceptsKeyless(opts) && job.Has(release.KeylessCapture) && !job.OldDefaults
 	open := func(ctx context.Context, tables []cdc.CapturedTable, excluded func(*record.Schema, string) bool) (cdc.Capture, error) {
 		some := o
 		some.Tables = tables

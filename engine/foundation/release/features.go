@@ -1,0 +1,72 @@
+package release
+
+// Feature is behavior that a cluster uses only once all of its nodes have it. Its value is the release that added it.
+type Feature string
+
+// In reports whether a release has the feature. "" has none.
+func (f Feature) In(release string) bool { return Includes(release, string(f)) }
+
+// The features of 0.4.0.
+const (
+	// KeylessReloads reloads tables without a primary key whose rows were appended.
+	KeylessReloads Feature = "0.4.0"
+	// SealedState encrypts the state of jobs with masks.
+	SealedState Feature = "0.4.0"
+	// UTCInstants marks the instants that a source shows as local times of UTC.
+	UTCInstants Feature = "0.4.0"
+	// Rebalancing moves streaming pipelines from full nodes to empty ones.
+	Rebalancing Feature = "0.4.0"
+	// AnnouncedRestarts lets streaming pipelines wait for a node that has announced its return.
+	AnnouncedRestarts Feature = "0.4.0"
+)
+
+// The features of 0.3.0. A run that was planned without them outlasts upgrades, and must keep its defaults and encodings.
+// Also, a member that runs 0.3.0 still admits older nodes.
+const (
+	// BulkUploads lets ClickHouse sinks stage rows in uploads.
+	BulkUploads Feature = "0.3.0"
+	// DocumentForms keeps the types and the nesting of MongoDB documents.
+	DocumentForms Feature = "0.3.0"
+	// MappedDates writes dates in the format of an Elasticsearch mapping.
+	MappedDates Feature = "0.3.0"
+	// KeylessCapture follows the changes of tables without a primary key.
+	KeylessCapture Feature = "0.3.0"
+	// AvroAndChangeFiles allows Avro files, and files with changes.
+	AvroAndChangeFiles Feature = "0.3.0"
+	// FileForms lets file sinks choose the forms of values and of partition directories.
+	FileForms Feature = "0.3.0"
+	// ZonedInstants converts instants between the time zones of source and target.
+	ZonedInstants Feature = "0.3.0"
+	// HiveNulls reads invalid text as null, as Hive does.
+	HiveNulls Feature = "0.3.0"
+	// HTTPVerdicts obeys what an HTTP response says about failures and further pages.
+	HTTPVerdicts Feature = "0.3.0"
+	// DefaultKeys gives sinks the source's key, and upserts by it.
+	DefaultKeys Feature = "0.3.0"
+	// StagedLoads replaces a target only when its new rows are complete.
+	StagedLoads Feature = "0.3.0"
+	// MirroredRenames follows renames in the targets of a mirror.
+	MirroredRenames Feature = "0.3.0"
+	// IntegerTimes reads times that are stored as integers.
+	IntegerTimes Feature = "0.3.0"
+	// OpaqueColumns handles columns whose values a source cannot read as they are stored.
+	OpaqueColumns Feature = "0.3.0"
+	// FollowedReads extends the resume tokens of MongoDB snapshots.
+	FollowedReads Feature = "0.3.0"
+	// ServerIDLocks locks the server ID of a MySQL capture.
+	ServerIDLocks Feature = "0.3.0"
+	// Cascades applies the foreign key cascades that MySQL does not log.
+	Cascades Feature = "0.3.0"
+	// MessageProperties keeps the properties of RabbitMQ messages.
+	MessageProperties Feature = "0.3.0"
+	// ComparedLoads compares the rows of a batch pipeline with its targets.
+	ComparedLoads Feature = "0.3.0"
+	// MemoryLimits limits the memory of readers and writers.
+	MemoryLimits Feature = "0.3.0"
+	// JobChanges brings the targets of a changed job up to date.
+	JobChanges Feature = "0.3.0"
+	// SingleSignOn ends the sessions and tokens of external users who have lost access.
+	SingleSignOn Feature = "0.3.0"
+	// KeyRotation lets nodes hold several cluster keys.
+	KeyRotation Feature = "0.3.0"
+)
