@@ -70,7 +70,7 @@ const (
 )
 
 const (
-	// maxEmptyNumbers ends a read of numbered pages that are empty and yet announce more.
+	// maxEmptyNumbers ends a read of empty pages that are requested only because each announces more.
 	maxEmptyNumbers = 10
 	// maxEmptyCursors fails a batch read of empty pages that do not say whether more follow. A filtered scan may have many.
 	maxEmptyCursors = 1000
@@ -83,7 +83,7 @@ func (p paging) decide(before tally, f facts) (d decision, err error) {
 		return decision{tally: before, skip: true}, nil
 	case f.failure != "":
 		return d, fmt.Errorf("the response reports an error: %s; if that is no error, set success_field", f.failure)
-	case f.unusable != nil && before.Extended && p.numbered(): // the announcement may have been wrong
+	case f.unusable != nil && before.Extended && p.mayOvershoot(before): // the announcement may have been wrong
 		return decision{tally: before, skip: true, findings: p.reconcile(before, f)}, nil
 	case f.unusable != nil:
 		return d, f.unusable
@@ -103,7 +103,7 @@ func (p paging) decide(before tally, f facts) (d decision, err error) {
 	case d.next != "" && t.Empty >= maxEmptyCursors && !saysMore:
 		return d, fmt.Errorf("%d pages in a row are empty, but each names another; set has_more_field to the field that marks the end", t.Empty)
 	case d.next == "" && p.obeys && p.last == 0:
-		namesNext := f.rows > 0 && cmp.Or(f.link, f.next) != ""
+		namesNext := f.found != "" || (f.rows > 0 && cmp.Or(f.link, f.next) != "")
 		announcesMore := saysMore || belowTotal || namesNext || p.belowLastPage(f)
 		if announcesMore && t.Empty < maxEmptyNumbers {
 			d.next = p.beyond(f)
@@ -115,6 +115,9 @@ func (p paging) decide(before tally, f facts) (d decision, err error) {
 	}
 	return d, nil
 }
+
+// mayOvershoot reports whether the page after those of a tally may be beyond the last. Some APIs put a link into every page.
+func (p paging) mayOvershoot(t tally) bool { return p.numbered() || (t.Extended && t.Empty > 0) }
 
 // count adds a page to a tally.
 func (p paging) count(t tally, f facts) tally {
@@ -209,6 +212,8 @@ func (p paging) reconcile(t tally, last facts) (all []finding) {
 		add(unsteady, report.RowsExtra, "the page after a short one repeats rows, because the API's offsets count rows that it hides", "",
 			"page by number, cursor or link, or give the target a key")
 	}
+	saysEnd := last.more != nil && !*last.more
+	hasOpenLink := last.found != "" && !saysEnd
 	switch {
 	case !t.Resumed && t.Rows < t.Least:
 		add(certain, report.ReadIncomplete, incomplete,
@@ -216,6 +221,13 @@ func (p paging) reconcile(t tally, last facts) (all []finding) {
 	case t.More:
 		add(certain, report.ReadIncomplete, incomplete,
 			"the API announces another page (by has_more or its number of pages), but the read has ended", p.remedy())
+	case hasOpenLink && t.complete():
+	case hasOpenLink && last.found == last.page && last.rows > 0:
+		add(certain, report.ReadIncomplete, incomplete, "the field "+last.nextField+" of a page with rows links to that same page",
+			"run the job again if the API has failed, or page by number, offset or cursor")
+	case hasOpenLink && t.Empty >= maxEmptyNumbers:
+		add(probable, report.ReadIncomplete, incomplete, fmt.Sprintf("%d pages in a row are empty, but each links to another", t.Empty),
+			"to follow more of them, set pageing.cursor_response_field to the link; if there are no more rows, set allow_incomplete = true")
 	default:
 		if w, reason, remedy := p.doubt(last); reason != "" {
 			add(w, report.ReadIncomplete, incomplete, reason, remedy)

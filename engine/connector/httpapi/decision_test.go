@@ -129,7 +129,13 @@ func TestDecisions(t *testing.T) {
 		{"a later first page", data + "pageing { start_page_number = 3, batch_size = 2 }", `{"total":5,"d":#1}`, "end certain.*"},
 		{"a feed", cursors, `{"has_more":true,"c":"a","d":#0}; {"has_more":false,"c":"b","d":#1}`, "a end"},
 		{"a link in the body", links, `{"@odata.nextLink":"?p=2","d":#1}; {"_links":{"next":{"href":"/v1?p=3"}},"d":#1}; {"next":"?p=4","d":#0}`,
-			`/v1\?p=2 /v1\?p=3 end`},
+			`/v1\?p=2 /v1\?p=3 /v1\?p=4`},
+		{"null with a link", links, `{"next":"?p=2","d":#1}; {"next":"?p=3","d":null}; {"next":"?p=3","d":#0}`, `/v1\?p=2 /v1\?p=3 end`},
+		{"a link to its own page", links, `{"next":"?p=2","d":#1}; {"next":"?p=2","d":#2}`, `/v1\?p=2 end certain: .*same page`},
+		{"such a link after the total", links, `{"total":3,"next":"?p=2","d":#1}; {"next":"?p=2","d":#2}`, `/v1\?p=2 end`},
+		{"a bare null", numbers, `{"d":#2}; null`, "2 end possible: .*null.*"},
+		{"a bare null after a cursor", cursors, `{"c":"a","d":#2}; null`, "a end possible: .*null.*"},
+		{"a bare null at the start", numbers, `null`, "fails: .*"},
 		{"a link to another origin", links, `{"next":"https://other.example.com/?p=2","d":#1}`, "end probable: .*the field next"},
 		{"a link of the row", "pageing { page_type = Link }", `{"next":"?post=2"}`, "end probable: .*"},
 		{"a link without paging", data, `Link: </2>;rel=next|{"d":#1}`, "end probable: .*links to another page"},
@@ -163,6 +169,7 @@ func TestDecisions(t *testing.T) {
 	check(plugin.Job{Streaming: true}, cursors, "", `{"has_more":false,"c":"b","d":#1}`, "pause b.")
 	check(plugin.Job{OldestRelease: "0.2.0"}, numbers, "", `{"has_more":true,"d":#1}`, "end certain")
 	check(plugin.Job{}, numbers, `{"page":"3","since":"a"}`, `{"total":25,"d":#1}`, "end.") // as release 0.2.0 has stored it
+	check(plugin.Job{}, links, `{"page":"a","tally":{"empty":9}}`, `{"next":"?p=2","d":#0}`, "end probable: 10 pages")
 	check(plugin.Job{}, cursors, `{"page":"a","tally":{"empty":999}}`, `{"c":"b","d":#0}`, "fails: 1000 pages in a row are empty")
 }
 

@@ -169,7 +169,7 @@ func (s *source) fetch(ctx context.Context, at *position) (p page, f facts, err 
 		response, err = s.send(ctx, request)
 		return err
 	})
-	if slices.Contains(noSuchPage, endpoint.Status(err)) && s.paging.numbered() {
+	if slices.Contains(noSuchPage, endpoint.Status(err)) && s.paging.mayOvershoot(*at.Tally) {
 		f.unusable = err
 		return page{}, f, nil
 	}

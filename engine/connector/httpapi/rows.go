@@ -129,11 +129,12 @@ type page struct {
 // page returns the content of a response. Null stands for an empty list only after the first page, so that an API that
 // is failing does not empty a target.
 func (e extractor) page(body []byte, first bool) (p page, err error) {
-	if p.rows, err = e.rows(body); err != nil {
-		return p, err
-	}
-	if !first && len(p.rows) == 1 && e.isNull(body) {
+	p.rows, err = e.rows(body)
+	if !first && len(p.rows) <= 1 && e.isNull(body) {
 		return page{null: true}, nil
+	}
+	if err != nil {
+		return p, err
 	}
 	p.sent = p.rows
 	if all := e.unfiltered(); all != nil {
@@ -142,13 +143,13 @@ func (e extractor) page(body []byte, first bool) (p page, err error) {
 	return p, err
 }
 
-// isNull reports whether the content of a response is null, as opposed to a list with a null.
+// isNull reports whether a response or its content is null, as opposed to a list with a null.
 func (e extractor) isNull(body []byte) bool {
-	if e.content == nil {
-		return string(bytes.TrimSpace(body)) == "null"
+	if bare := string(bytes.TrimSpace(body)) == "null"; bare || e.content == nil {
+		return bare
 	}
 	value, err := e.content.Find(body)
-	return err == nil && string(value) == "null"
+	return err == nil && string(value) == "null" && json.Valid(body)
 }
 
 func (e extractor) jsonRows(document []byte) (rows [][]byte, err error) {
