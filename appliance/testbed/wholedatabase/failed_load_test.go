@@ -85,3 +85,16 @@ func TestALoadIsRefusedOnlyIfItWouldDoubleRows(t *testing.T) {
 		})
 	}
 }
+
+func TestARefusedBatchIsNotRepeatedWithoutRollback(t *testing.T) {
+	t.Parallel()
+	d := newDatabase(t, "mariadb", fmt.Sprintf(checkedTable, "ENGINE = MyISAM"))
+	load := loader(t, d)
+	for _, rows := range []int{100, 2000} { // INSERT and LOAD DATA
+		contains(t, load(1, rows, 2*rows, -1, "--set", "dirty.max-count=1"), "ENGINE = InnoDB")
+		d.expect("SELECT count(*) - count(DISTINCT id) FROM t", "0")
+	}
+	d.run("DELETE FROM t; ALTER TABLE t ENGINE = InnoDB")
+	load(0, 1, 2000, -1, "--set", "dirty.max-count=1")
+	d.expect(countIDs, "1999 1999")
+}

@@ -13,6 +13,9 @@ import (
 type RollbackChecker interface {
 	// RollsBack reports whether a rollback undoes the writes to a table or, if it is missing, to a new one.
 	RollsBack(ctx context.Context, conn *sql.Conn, path record.TablePath) (bool, error)
+	// CheckRepeatable fails if the target is known to keep rows of a refused statement, which a repetition would add again.
+	// The error quotes the refusal, but does not wrap it.
+	CheckRepeatable(ctx context.Context, conn *sql.Conn, target *Target, refusal error) error
 }
 
 // LongTransaction is a transaction that is written in steps, each of which can fail and be repeated alone. It needs savepoints.

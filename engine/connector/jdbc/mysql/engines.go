@@ -3,8 +3,10 @@ package mysql
 import (
 	"context"
 	"database/sql"
+	"fmt"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
 )
 
@@ -18,4 +20,30 @@ func (d server) RollsBack(ctx context.Context, conn *sql.Conn, path record.Table
 	var engines int
 	err := conn.QueryRowContext(ctx, ask, d.named(path)...).Scan(&engines)
 	return engines > 0, dialect.Failed(d, err, ask)
+}
+
+// CheckRepeatable implements dialect.RollbackChecker. A view passes, because its engine is unknown.
+func (d server) CheckRepeatable(ctx context.Context, conn *sql.Conn, target *dialect.Target, refusal error) error {
+	if target.Upserts() {
+		return nil
+	}
+	const ask = `SELECT COALESCE(MAX(engine), '') FROM information_schema.engines WHERE transactions = 'NO' AND engine =
+(SELECT MAX(t.engine) FROM information_schema.tables t WHERE t.table_schema = COALESCE(?, DATABASE()) AND t.table_name = ?)`
+	var engine string
+	if err := conn.QueryRowContext(ctx, ask, d.named(target.Path)...).Scan(&engine); err != nil || engine == "" {
+		return dialect.Failed(d, err, ask)
+	}
+	return retry.Permanent(fmt.Errorf("%s\n  the engine %s cannot take back the other rows of the statement, so the job cannot continue; "+
+		"correct the row, or run ALTER TABLE %s ENGINE = InnoDB", refusal.Error(), engine, d.Table(target.Path)))
+}
+
+// checkRepeatable must precede the repetition of rows after a refusal.
+func (t *mysqlTable) checkRepeatable(ctx context.Context, refusal error) error {
+	checker, ok := t.d.(dialect.RollbackChecker)
+	if !ok || t.repeatable {
+		return nil
+	}
+	err := checker.CheckRepeatable(ctx, t.conn, t.s, refusal)
+	t.repeatable = err == nil
+	return err
 }

@@ -43,6 +43,8 @@ type mysqlTable struct {
 	required bool   // some values cannot be parameters
 	load     *mysqlLoad
 	buf      []byte
+
+	repeatable bool // checkRepeatable has passed
 }
 
 func (d family) Bulk(ctx context.Context, conn *sql.Conn, s *dialect.Target) (dialect.BulkTable, error) {
@@ -178,6 +180,9 @@ func (t *mysqlTable) send(ctx context.Context, rows []mysqlRow) (int, error) {
 	refused := t.insert(ctx, rows, 0, len(rows))
 	if refused == nil || t.d.Classify(refused) != dialect.RejectedRow {
 		return -1, refused
+	}
+	if err := t.checkRepeatable(ctx, refused); err != nil {
+		return -1, err
 	}
 	// Most errors name the row. It is tried alone, and otherwise found by halves.
 	from, to := 0, len(rows)

@@ -1,6 +1,7 @@
 package mysql
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"database/sql"
@@ -110,7 +111,10 @@ func (d family) field(t record.Type) (Literal, error) {
 // Put reports whether all rows are in the table. If not, none is. The savepoint seikan_bulk is just before them.
 func (l *mysqlLoad) Put(ctx context.Context, t *mysqlTable, rows []dialect.Piece) (done bool, err error) {
 	data := &mysqlData{l: l, columns: t.columns, rows: rows}
-	mysql.RegisterReaderHandler(l.name, func() io.Reader { return data })
+	mysql.RegisterReaderHandler(l.name, func() io.Reader {
+		data.began = true
+		return data
+	})
 	defer mysql.DeregisterReaderHandler(l.name)
 	var written, warnings int64
 	err = t.conn.Raw(func(c any) error {
@@ -144,7 +148,23 @@ func (l *mysqlLoad) Put(ctx context.Context, t *mysqlTable, rows []dialect.Piece
 			return false, dialect.Failed(t.d, err, l.statement)
 		}
 	}
+	if data.began {
+		if err := t.checkRepeatable(ctx, l.refusal(ctx, t, cmp.Or(data.err, err))); err != nil {
+			return false, err
+		}
+	}
 	return false, t.exec(ctx, "ROLLBACK TO SAVEPOINT seikan_bulk")
+}
+
+// refusal returns why a load has failed: its error, or else its first warning.
+func (l *mysqlLoad) refusal(ctx context.Context, t *mysqlTable, err error) error {
+	if err != nil {
+		return err
+	}
+	var level, code string
+	message := "no reason is given"
+	_ = t.conn.QueryRowContext(ctx, "SHOW WARNINGS LIMIT 1").Scan(&level, &code, &message) // there may be none
+	return errors.New("the server has changed or skipped a row: " + message)
 }
 
 // mysqlData is the data of a LOAD DATA, which it makes as the driver takes it.
@@ -154,6 +174,7 @@ type mysqlData struct {
 	rows    []dialect.Piece
 	arrays  []arrow.Array
 	row     int
+	began   bool // the server has asked for it
 	buf     []byte
 	sent    int
 	err     error // a value that MySQL does not have

@@ -119,6 +119,11 @@ func (k *binding) writeTogether(ctx context.Context, v verb, p *prepared, rows [
 	if w.d.Classify(err) != dialect.RejectedRow {
 		return cause
 	}
+	if checker, ok := w.d.(dialect.RollbackChecker); ok && v == put {
+		if err := checker.CheckRepeatable(ctx, w.conn, &w.s.Target, cause); err != nil {
+			return err
+		}
+	}
 	if err := w.continueAfter(ctx, cause); err != nil {
 		return err
 	}
