@@ -79,3 +79,27 @@ sink { LocalFile { path = "${out}", data_save_mode = DROP_DATA } }`)
 	}
 	b.wantFiles("jobs", "notes", "x.conf")
 }
+
+func TestP15ThePrintedJobOfAFileReplacesOnlyThatFile(t *testing.T) {
+	b := newBench(t)
+	b.touch("out/y.csv", "out/y_1.csv")
+	printed := b.run("copy", b.file("out/x.csv", "id\n1\n"), b.dir+"/out/y.csv", "--replace", "--print").out
+	b.run("run", b.file("job.conf", printed)).check(t, 0, nil, nil)
+	b.wantFiles("out", "x.csv", "y.csv", "y_1.csv")
+	if text, err := os.ReadFile(b.dir + "/out/y.csv"); string(text) != "id\n1\n" {
+		t.Errorf("y.csv has %q: %v", text, err)
+	}
+}
+
+func TestP15APartitionedCopyDeletesWhatItHasListed(t *testing.T) {
+	b := newBench(t)
+	replace := func(rows string, flags ...string) result {
+		args := []string{"copy", b.file("x.csv", "id,v\n"+rows), b.dir + "/out/", "--replace", "--set", `sink.partition_by=["v"]`, "--set", "sink.have_partition=true"}
+		return b.run(append(args, flags...)...)
+	}
+	replace("1,a\n2,b\n").check(t, 0, nil, nil)
+	b.touch("out/top.csv", "out/v=b/f.csv", "out/v=b/notes")
+	replace("3,a\n").check(t, 2, nil, []string{"top.csv", "v=b/f.csv"})
+	replace("3,a\n", "--yes").check(t, 0, nil, nil)
+	b.wantFiles("out", "v=a/T", "v=b/T", "v=b/notes")
+}

@@ -12,7 +12,6 @@ import (
 	"strings"
 
 	"seikan/engine/foundation/retry"
-	"seikan/engine/plugin/savemode"
 )
 
 // Exclusive is a System that can move a file without ever replacing another one. A System that cannot has a moment in
@@ -23,11 +22,11 @@ type Exclusive interface {
 	RenameNew(ctx context.Context, from, to string) error
 }
 
-// place moves a file into path. A file of another transaction is never replaced: names with the transaction or a UUID
-// are free, and other names get the next free number.
+// place moves a file into path. A file of another transaction is only replaced by replace_files = NAME: names with the
+// transaction or a UUID are free, and other names get the next free number.
 func (c *committer) place(ctx context.Context, t *transaction, f written) error {
 	from, to := t.from(f), t.to(f)
-	if c.sink.naming.unique() {
+	if c.sink.naming.unique() || c.sink.mayOverwrite(t, f) {
 		return c.sink.sys.Rename(ctx, from, to)
 	}
 	err := c.renameNew(ctx, from, to)
@@ -42,7 +41,7 @@ func (c *committer) place(ctx context.Context, t *transaction, f written) error 
 		case same:
 			return c.sink.sys.Remove(ctx, from)
 		case f.More:
-			return retry.Permanent(fmt.Errorf("%s exists and has different content; it is not replaced: delete it, or set data_save_mode = %s", to, savemode.DropData))
+			return retry.Permanent(fmt.Errorf("%s exists and has different content; it is not replaced: delete it, or write to another directory", to))
 		}
 	}
 	stem, extension := c.sink.naming.split(f.Name)
@@ -55,7 +54,7 @@ func (c *committer) place(ctx context.Context, t *transaction, f written) error 
 		if err := c.renameNew(ctx, from, other); !errors.Is(err, fs.ErrExist) {
 			if err == nil && t.Replaces == replacesNothing { // else the other file is the job's own
 				c.besides.Do(func() {
-					c.task.Log.Warn("a file with this name already exists; the new one gets the next free number. To replace old files, set data_save_mode = "+savemode.DropData,
+					c.task.Log.Warn("a file with this name already exists; the new one gets the next free number. To keep the name, delete the old file first",
 						"exists", to, "new", other)
 				})
 			}

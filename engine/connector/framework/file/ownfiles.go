@@ -25,14 +25,16 @@ const (
 	ReplaceAll    = "ALL"
 	ReplaceFormat = "FORMAT"
 	ReplaceOwn    = "OWN"
+	ReplaceName   = "NAME"
 )
 
 var replaceFiles = option.Option{Key: ReplaceFilesKey, Group: option.Writing, Type: option.Enum, Since: "0.4.0",
-	Choices: []string{ReplaceAll, ReplaceFormat, ReplaceOwn}, Default: ReplaceAll,
+	Choices: []string{ReplaceAll, ReplaceFormat, ReplaceOwn, ReplaceName}, Default: ReplaceAll,
 	Doc: "What DROP_DATA and RECREATE_SCHEMA delete in `path`. ALL: everything. OWN: only files that a Seikan sink has named; " +
-		"the job does not start if there are other files of its format. FORMAT: those files, too."}
+		"the job does not start if there are other files of its format. FORMAT: those files, too. " +
+		"NAME needs no save mode, and overwrites only the one file that the job writes."}
 
-// scope is a value of replace_files, as its index in the choices. A lower one deletes more.
+// scope is a value of replace_files other than NAME, as its index in the choices. A lower one deletes more.
 type scope int
 
 const (
@@ -43,6 +45,10 @@ const (
 
 // chooseScope reads replace_files.
 func (s *sink) chooseScope() error {
+	if s.opts.String(ReplaceFilesKey) == ReplaceName {
+		s.overwrites = true
+		return s.checkOverwriting()
+	}
 	if s.replaces == replacesNothing {
 		s.opts.Ignore(ReplaceFilesKey, "the save modes delete nothing")
 		return nil
@@ -52,6 +58,21 @@ func (s *sink) chooseScope() error {
 		return s.opts.Problem(ReplaceFilesKey, "", "binary files have any names, so only ALL can replace them")
 	}
 	return nil
+}
+
+// checkOverwriting fails unless NAME stands for exactly one file, which no other table of the job writes.
+func (s *sink) checkOverwriting() error {
+	oneFile := s.single && s.layout == nil && !strings.Contains(s.naming.expression, "${") && s.sharing <= 1
+	if oneFile && !s.direct && s.replaces == replacesNothing {
+		return nil
+	}
+	return s.opts.Problem(ReplaceFilesKey, "", "NAME needs one table, single_file_mode and a fixed name, without direct uploads or a save mode that deletes")
+}
+
+// mayOverwrite reports whether NAME covers a file. After the first transaction, the existing file may be the job's own.
+func (s *sink) mayOverwrite(t *transaction, f written) bool {
+	isFirst := strings.HasSuffix(t.Dir, "_1") // see transactionName
+	return s.overwrites && isFirst && f.Name == s.naming.expression+s.naming.extension
 }
 
 // inventory has the data files below a directory that a sink may be asked to delete.
@@ -166,6 +187,26 @@ func (s *sink) removeInScope(ctx context.Context, dir string, kept []string) err
 	if s.scope == scopeFormat {
 		old = append(old, found.others...)
 	}
+	return s.removeDurably(ctx, dir, old)
+}
+
+// removeOtherFiles deletes what FORMAT covers outside the partitions that a job replaces. It runs between commits, so it
+// does nothing unless the job's own files have its ID in their names.
+func (s *sink) removeOtherFiles(ctx context.Context, jobID string, all []*transaction) error {
+	knowsOwn := strings.Contains(s.naming.expression, transactionVar) && s.sharing <= 1
+	if s.scope != scopeFormat || s.replaces != replacesPartitions || !knowsOwn {
+		return nil
+	}
+	found, err := s.replaceable(ctx, s.dir, s.keptDirectories(all))
+	if err != nil {
+		return err
+	}
+	old := slices.DeleteFunc(found.others, func(e Info) bool { return strings.Contains(e.Path, "T_"+jobID+"_") })
+	return s.removeDurably(ctx, s.dir, old)
+}
+
+// removeDurably deletes some files below dir.
+func (s *sink) removeDurably(ctx context.Context, dir string, old []Info) error {
 	if err := s.remove(ctx, old); err != nil {
 		return writeError("delete the old files in", dir, err)
 	}

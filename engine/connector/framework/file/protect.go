@@ -14,6 +14,7 @@ import (
 
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
+	"seikan/engine/foundation/secret"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/location"
 )
@@ -69,6 +70,8 @@ func (s *sink) CheckDeletion(ctx context.Context) error {
 // checkReplacement fails if the sink must not replace the files of path. Partitions are not known before their commit.
 func (s *sink) checkReplacement(ctx context.Context) error {
 	switch {
+	case s.overwrites:
+		return s.checkOverwriting() // the other sinks are known by now
 	case s.replaces == replacesNothing || strings.Contains(s.dir, "${"):
 		return nil
 	case s.scope == scopeOwn:
@@ -97,9 +100,18 @@ func (s *sink) requireOnlyOwn(ctx context.Context) error {
 		names = append(names[:listedFiles], fmt.Sprintf("and %d more", more))
 	}
 	problem := fmt.Errorf("%s has other %s files, which would be read together with the new ones:\n    %s",
-		s.dir, s.format.Name(), strings.Join(names, "\n    "))
+		s.shown(s.dir), s.format.Name(), strings.Join(names, "\n    "))
 	return retry.Permanent(&advice.Error{Err: plugin.RefusedDeletion{Reason: problem, Confirmable: true}, Separator: "\n  ",
 		Advice: "move them away, or set replace_files = FORMAT to delete them"})
+}
+
+// shown returns a directory for messages, with its bucket if it is in one.
+func (s *sink) shown(dir string) string {
+	const key = "bucket"
+	if !has(s.connector.Options, key) || s.opts.String(key) == "" {
+		return dir
+	}
+	return strings.TrimSuffix(secret.Mask(s.opts.String(key)), "/") + path.Join("/", dir)
 }
 
 // checkEmptying fails if something protected would go with the contents of dir.
@@ -108,7 +120,7 @@ func (s *sink) checkEmptying(ctx context.Context, dir string) error {
 	if err != nil || lost == "" {
 		return err
 	}
-	refused := plugin.RefusedDeletion{Reason: fmt.Errorf("the save mode would delete everything in %s, but %s is protected", dir, lost)}
+	refused := plugin.RefusedDeletion{Reason: fmt.Errorf("the save mode would delete everything in %s, but %s is protected", s.shown(dir), lost)}
 	return retry.Permanent(advice.Add(refused, "write to a directory that has only the job's files, or set replace_files = OWN"))
 }
 

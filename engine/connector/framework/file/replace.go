@@ -163,6 +163,9 @@ func (c *committer) replace(ctx context.Context, all []*transaction) error {
 	if err != nil || !emptied.Load() {
 		return err
 	}
+	if err := c.sink.removeOtherFiles(ctx, c.task.JobID, all); err != nil {
+		return err
+	}
 	return writeError("sync", c.markerDir, c.sink.sys.Sync(ctx, c.markerDir)) // before any new file is there
 }
 

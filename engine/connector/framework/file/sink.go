@@ -48,6 +48,7 @@ type sink struct {
 	modes            savemode.Modes
 	replaces         replacing
 	scope            scope                   // of replaces
+	overwrites       bool                    // replace_files = NAME
 	protected        func() []plugin.Dataset // see protectedPlaces
 	guard            pathguard.Paths
 	static           string   // the partition of all rows, which is replaced even if there are none
