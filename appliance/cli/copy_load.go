@@ -61,6 +61,8 @@ func (g *loadGuard) approve(ctx context.Context, jobs *state.Jobs, p *plan.Plan)
 	g.sink = p.Pipelines[0].Sinks[0]
 	if !g.atomic() {
 		g.note.Before, g.counted = g.count(ctx)
+	}
+	if g.detectsKill() {
 		g.note.Sample = g.load.Sample(ctx)
 	}
 	if g.confirmed {
@@ -79,7 +81,7 @@ func (g *loadGuard) approve(ctx context.Context, jobs *state.Jobs, p *plan.Plan)
 			return fmt.Errorf("find out whether job %s has left rows of this input: %w", run.ID, err)
 		}
 		if repeats {
-			return fmt.Errorf("job %s of %s did not finish and has left rows of this input in the target, which this copy would add again"+
+			return fmt.Errorf("job %s of %s did not finish and seems to have left rows of this input in the target, which this copy would add again"+
 				"\n  nothing was written; %s", run.ID, run.Submitted.Local().Format(boxTime), leftRowsRemedy)
 		}
 	}
@@ -88,6 +90,10 @@ func (g *loadGuard) approve(ctx context.Context, jobs *state.Jobs, p *plan.Plan)
 
 // atomic reports whether the rows appear in the target together.
 func (g *loadGuard) atomic() bool { return g.load.Atomic || g.sink.Guarantee == plugin.TwoPhaseCommit }
+
+// detectsKill reports whether the next run can tell from a count that this one was killed after a commit. For an atomic
+// load, that is too rare to count a target that has rows.
+func (g *loadGuard) detectsKill() bool { return !g.atomic() || g.load.IntoEmpty }
 
 // repeats reports whether the target may still have rows of this input from the run with some notes.
 func (g *loadGuard) repeats(ctx context.Context, notes state.Notes) (bool, error) {
@@ -99,7 +105,7 @@ func (g *loadGuard) repeats(ctx context.Context, notes state.Notes) (bool, error
 	if err := json.Unmarshal([]byte(text), &earlier); err != nil {
 		return false, err
 	}
-	if rows, known := g.count(ctx); known && rows <= earlier.Before {
+	if rows, known := g.count(ctx); g.load.IntoEmpty || (known && rows <= earlier.Before) {
 		return false, notes.Set(ctx, leftRowsNote, "")
 	}
 	return g.load.Contains(ctx, earlier.Sample)
@@ -119,7 +125,7 @@ func (g *loadGuard) count(ctx context.Context) (sum int64, known bool) {
 
 // begin notes that the run leaves rows if it is killed.
 func (g *loadGuard) begin(ctx context.Context, notes state.Notes, log *slog.Logger) {
-	if g != nil && g.sink != nil && !g.atomic() {
+	if g != nil && g.sink != nil && g.detectsKill() {
 		g.record(ctx, notes, log, true)
 	}
 }

@@ -17,6 +17,8 @@ import (
 type Load struct {
 	// Atomic indicates that the rows are written in one transaction.
 	Atomic bool
+	// IntoEmpty indicates that the target of an Atomic load has no rows.
+	IntoEmpty bool
 
 	source plugin.Source
 	masked bool
@@ -32,7 +34,8 @@ func (c Copy) planLoad(tables []table, sink *conf.Node) *Load {
 	transactional := !slices.ContainsFunc(tables, func(t table) bool { return !t.stored.Transactional })
 	if transactional && !c.To.sets(option) && !c.setsCommits() {
 		sink.Put(option, true)
-		return &Load{Atomic: true, source: source, masked: c.Choices.hasMasks()}
+		hasRows := slices.ContainsFunc(tables, func(t table) bool { return t.stored.HasRows })
+		return &Load{Atomic: true, IntoEmpty: !hasRows, source: source, masked: c.Choices.hasMasks()}
 	}
 	return &Load{source: source, masked: c.Choices.hasMasks()}
 }
