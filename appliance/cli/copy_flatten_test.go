@@ -20,3 +20,17 @@ func TestCopyStopsAtTheAmbiguousColumnsOfEarlierReleases(t *testing.T) {
 	b.run("copy", in, table, "--query", query).check(t, 0, nil, nil)
 	b.wantSQLite("SELECT group_concat(user_id || ' ' || user_id_) FROM t", "1 91,2 92")
 }
+
+func TestCopyLetsATargetDecideOnCollidingFields(t *testing.T) {
+	b := newBench(t)
+	nested := b.file("a.jsonl", `{"user":{"id":3}}`)
+	both := b.file("b.jsonl", `{"user":{"id":2},"user_id":1}`)
+	table := "sqlite:" + b.dir + "/shop.db/t"
+	b.run("copy", nested, table).check(t, 0, nil, nil)
+	b.run("copy", both, table, "--evolve").check(t, 0, nil, []string{"which field has filled it"})
+
+	for _, in := range []string{both, nested} {
+		b.run("copy", in, b.dir+"/out/", "--format", "csv").check(t, 0, nil, nil)
+	}
+	b.run("copy", nested, b.dir+"/out/", "--format", "csv", "--print").check(t, 0, []string{"as user__dot__id"}, nil)
+}

@@ -1,8 +1,15 @@
 package cli_test
 
 import (
+	"bytes"
+	"os"
 	"strings"
 	"testing"
+
+	"github.com/apache/arrow-go/v18/arrow"
+	"github.com/apache/arrow-go/v18/arrow/array"
+	"github.com/apache/arrow-go/v18/arrow/memory"
+	"github.com/apache/arrow-go/v18/parquet/pqarrow"
 
 	"seikan/appliance/testbed/seeds"
 	"seikan/engine/manage/jobgen"
@@ -44,4 +51,32 @@ func TestCopyGivesAllFilesOfAFolderTheSameTypes(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestCopyKeepsTheFolderOfAnotherProgramReadable(t *testing.T) {
+	b := newBench(t)
+	fields := []arrow.Field{{Name: "amount", Type: arrow.PrimitiveTypes.Uint32}, {Name: "at", Type: &arrow.TimestampType{Unit: arrow.Millisecond}}}
+	table, err := array.TableFromJSON(memory.DefaultAllocator, arrow.NewSchema(fields, nil), []string{`[{"amount":1,"at":1}]`})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer table.Release()
+	var foreign bytes.Buffer
+	if err := pqarrow.WriteTable(table, &foreign, 1, nil, pqarrow.DefaultWriterProps()); err != nil {
+		t.Fatal(err)
+	}
+	b.touch("out/0.parquet")
+	b.file("out/0.parquet", foreign.String())
+	add := func(folder, text string) result {
+		return b.run("copy", b.file("in.csv", text), b.dir+folder, "--format", "parquet")
+	}
+	add("/out/", "amount\n-1\n").check(t, 1, nil, []string{"uint32", "copy the folder"})
+	add("/out/", "at\n2024-01-01 10:00:00.123456\n").check(t, 1, nil, []string{"timestamp[ms]"})
+	add("/out/", "AMOUNT,at\n4294967295,2024-01-01 10:00:00.123\n").check(t, 0, nil, nil)
+	b.wantFiles("out", "0.parquet", "T")
+	if added, err := os.ReadFile(b.files("out")[1]); !bytes.Contains(added, []byte("amount")) {
+		t.Errorf("the new file lacks the folder's column: %v", err)
+	}
+	b.run("copy", b.dir+"/out/", b.dir+"/wider/", "--format", "parquet").check(t, 0, nil, nil)
+	add("/wider/", "amount,at\n-1,2024-01-01 10:00:00.123456\n").check(t, 0, nil, nil)
 }

@@ -57,6 +57,12 @@ type table struct {
 	// folder are the columns of the files to which the rows are added, and fitted the last conversions to their types.
 	folder []record.Column
 	fitted ColumnTypes
+	// respelled renames the columns that folder has in another case.
+	respelled chosenTable
+	// limited are the columns of folder whose values checkLimits tests, by their names in the source.
+	limited map[string]record.Column
+	// header has the columns of the flat files to which nested fields are added.
+	header []string
 }
 
 // Print returns a job file for the user to keep.
@@ -210,6 +216,7 @@ func (c Copy) look(ctx context.Context, from Endpoint, size int64, printed bool)
 				}
 				t.converted = append(t.converted, t.hiddenContents()...)
 			}
+			t.header = c.folderHeader(ctx, t)
 			doubts, err := c.checkEncoding(ctx, t)
 			t.Notes = slices.Concat(t.Notes, notes, doubts, c.formatNotes(t.Inspection))
 			return t, err

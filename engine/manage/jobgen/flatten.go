@@ -1,6 +1,7 @@
 package jobgen
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -17,18 +18,33 @@ func (s *Inspection) FlatQuery(table string) string {
 
 // flatten is FlatQuery for the target of a table, with a note for each new column that lacks its usual name.
 func (t table) flatten() (query string, notes []string, _ error) {
-	columns := infer.Flatten(t.chosen.arriving(t.Source.Tables()[0].Columns), t.stored.Columns, t.stored.Omitted)
-	stored := t.storedColumns()
+	columns := infer.Flatten(t.chosen.arriving(t.Source.Tables()[0].Columns), t.stored.Columns, slices.Concat(t.stored.Omitted, t.header))
+	stored := slices.Concat(t.storedColumns(), t.header)
 	if err := checkAmbiguous(t.name, columns, stored); err != nil {
 		return "", nil, err
 	}
 	for _, c := range columns {
-		if c.Name != c.UsualName() && !containsName(stored, c.Name) {
-			notes = append(notes, fmt.Sprintf("Field %s gets the column %s, because another field is also called %s. To choose the names, use --query.",
-				strings.Join(c.Path, "."), c.Name, c.UsualName()))
+		if c.Name == c.UsualName() || containsName(stored, c.Name) {
+			continue
+		}
+		notes = append(notes, fmt.Sprintf("Field %s gets the column %s, because another field is also called %s. To choose the names, use --query.",
+			strings.Join(c.Path, "."), c.Name, c.UsualName()))
+		if containsName(stored, c.UsualName()) {
+			notes = append(notes, fmt.Sprintf("The target already has the column %s, and does not say which field has filled it. If that was %s, move the old values to %s.",
+				c.UsualName(), strings.Join(c.Path, "."), c.Name))
 		}
 	}
 	return flatQuery(t.name, columns), notes, nil
+}
+
+// folderHeader returns the columns of a folder of flat files if nested fields are added to it, and if they can be read.
+func (c Copy) folderHeader(ctx context.Context, t table) []string {
+	nested := slices.ContainsFunc(t.Source.Tables()[0].Columns, func(c record.Column) bool { return c.Type.Kind == record.Row })
+	if !nested || !c.flat() || !c.addsFiles() || c.To.IsFile() {
+		return nil
+	}
+	names, _ := c.storedNames(ctx, t)
+	return names
 }
 
 // storedColumns returns the names of all columns of the target, if that is an existing table.

@@ -125,6 +125,10 @@ func (c Copy) fitToFolder(ctx context.Context, t *table) (notes []string, _ erro
 	format := formatOf(sink.Options.Raw())
 	for _, column := range sink.Schema.Columns {
 		stored := t.inFolder(column.Name)
+		if err := c.respell(t, sink.Schema, column.Name, stored.Name); err != nil {
+			return nil, err
+		}
+		notes = append(notes, c.limit(t, column.Name, stored)...)
 		own := convert.Target{Type: column.Type, Content: column.Content}
 		wanted := convert.Target{Type: stored.Type, Content: stored.Content}
 		sinkChoosesZone := column.LocalZone != nil || c.To.sets("parquet_avro_write_timestamp_as_int96") ||
@@ -144,6 +148,21 @@ func (c Copy) fitToFolder(ctx context.Context, t *table) (notes []string, _ erro
 		notes = append(notes, fmt.Sprintf("Column %s, so it is converted. If a value does not fit, %s.", conflict, newFolderAdvice))
 	}
 	return notes, nil
+}
+
+// respell gives a column of the sink's input the case that it has in the folder. Some readers would take it for another column.
+func (c Copy) respell(t *table, input *record.Schema, name, stored string) error {
+	if stored == "" || slices.Contains(input.Names(), stored) {
+		return nil
+	}
+	if c.Choices.hasCursors() { // a new transform would make it start over
+		return fmt.Errorf("column %s is called %s in the files of the target\n  nothing was written; rename it in the source or in those files", name, stored)
+	}
+	if t.respelled.Rename == nil {
+		t.respelled.Rename = map[string]string{}
+	}
+	t.respelled.Rename[name] = stored
+	return nil
 }
 
 // planSink plans the job of a table, because only the plan knows the types that the source and the transforms deliver.

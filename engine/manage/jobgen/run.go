@@ -107,7 +107,7 @@ func (c Copy) check(ctx context.Context, t table, r Runner) error {
 		r.Warn(fmt.Sprintf("table %s already has rows, and this copy adds its rows even if they are the same; use --key COLUMN to update them, or --replace to replace them",
 			cmp.Or(c.To.Table, t.name)))
 	}
-	return nil
+	return t.checkLimits(ctx)
 }
 
 // checkTask returns a task that reads a source outside a job. reject returns the error for a rejected row.
