@@ -126,6 +126,11 @@ func (p *parser) object(v *conf.Node, options []Option, rules []Rule, owner stri
 		p.value(g, o, f.Value, owner)
 		out.given[o.Key] = g
 	}
+	for _, u := range p.spec.Unsupported {
+		if f := lookupDotted(v, u.Key); f != nil && u.allows(f.Value) {
+			used[f] = true
+		}
+	}
 	p.unknown(v, options, used, owner, top)
 	if p.connection != "" {
 		p.refuseShared(v, options)

@@ -160,7 +160,7 @@ type Spec struct {
 	Category string
 	// ConnectionOf is the plugin whose named connections this one uses; "" for its own.
 	ConnectionOf string
-	// Unsupported are the options for which a new job is refused. To Parse, they are unknown options.
+	// Unsupported are the options for which a new job is refused. To Parse, they are unknown unless their value is harmless.
 	Unsupported []Unsupported
 }
 
