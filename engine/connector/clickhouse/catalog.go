@@ -35,6 +35,8 @@ type storage struct {
 	deduplicates     bool
 	partitioned      bool
 	hasViews         bool
+	partitionKey     string
+	computed         map[string]string // the expressions of columns, by name
 }
 
 func storageOf(t *warehouse.Table) *storage { return t.Native.(*storage) }
@@ -58,6 +60,26 @@ func (s *storage) mergedBy(sortingKey []string) (columns []string) {
 	}
 	if s.version != "" {
 		columns = append(columns, s.version)
+	}
+	return columns
+}
+
+// placedBy returns the columns from which the partition, the shard and the merged columns of a row are computed, if rows are merged.
+func (s *storage) placedBy(merged []string) (columns []string) {
+	if s.plain() {
+		return nil
+	}
+	expressions := []string{s.partitionKey, s.shardingKey}
+	for _, name := range merged {
+		expressions = append(expressions, s.computed[name])
+	}
+	for i := 0; i < len(expressions); i++ {
+		for _, word := range operand.FindAllString(expressions[i], -1) {
+			if name := unquote(word); !slices.Contains(columns, name) {
+				columns = append(columns, name)
+				expressions = append(expressions, s.computed[name])
+			}
+		}
 	}
 	return columns
 }
@@ -98,7 +120,8 @@ var windowSetting = lazyregexp.New(`replicated_deduplication_window\s*=\s*'?(\d)
 func (c *client) describe(ctx context.Context, path record.TablePath, condition string) (*warehouse.Table, error) {
 	where := " WHERE database = " + literal(path.Database)
 	found, err := c.Query(ctx, "SELECT engine, engine_full, sorting_key, length(dependencies_table), timezone(), create_table_query,"+
-		" left(toString(fromUnixTimestamp64Micro(toInt64(253402300799000000), 'UTC')), 4) FROM system.tables"+where+" AND name = "+literal(path.Table))
+		" left(toString(fromUnixTimestamp64Micro(toInt64(253402300799000000), 'UTC')), 4), partition_key FROM system.tables"+
+		where+" AND name = "+literal(path.Table))
 	if len(found) == 0 {
 		return nil, err
 	}
@@ -109,8 +132,11 @@ func (c *client) describe(ctx context.Context, path record.TablePath, condition 
 	zone := found[0][4]
 	definition := found[0][5]
 	s := &storage{path: path, engine: engine, hasViews: views != "0", partitioned: strings.Contains(full, " PARTITION BY ")}
+	s.partitionKey = found[0][7]
+	s.computed = map[string]string{}
 	t := &warehouse.Table{Path: path, Native: s, Unprunable: strings.HasPrefix(engine, "Replicated")} // the key table would be on one replica
-	columns, err := c.Query(ctx, "SELECT name, type, comment FROM system.columns"+where+" AND table = "+literal(path.Table)+" AND "+condition+" ORDER BY position")
+	columns, err := c.Query(ctx, "SELECT name, type, comment, default_expression, toUInt8("+condition+") FROM system.columns"+
+		where+" AND table = "+literal(path.Table)+" ORDER BY position")
 	if err != nil {
 		return nil, err
 	}
@@ -132,6 +158,10 @@ func (c *client) describe(ctx context.Context, path record.TablePath, condition 
 	}
 	s = storageOf(t)
 	for _, row := range columns {
+		s.computed[row[0]] = cmp.Or(row[3], s.computed[row[0]])
+		if selected := row[4] == "1"; !selected {
+			continue
+		}
 		if s.deleted != deletedColumn || row[0] != versionColumn && row[0] != deletedColumn {
 			t.Columns = append(t.Columns, parseColumn(row[0], row[1], cmp.Or(c.zone, zone)))
 		}
@@ -140,6 +170,7 @@ func (c *client) describe(ctx context.Context, path record.TablePath, condition 
 		}
 	}
 	t.Merged = s.mergedBy(t.Key)
+	t.Placing = s.placedBy(t.Merged)
 	t.Final = strings.HasSuffix(s.engine, "MergeTree") && !s.plain()
 	t.Uncountable = s.uncountable()
 	if found[0][6] == "9999" {

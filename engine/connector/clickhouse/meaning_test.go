@@ -17,6 +17,7 @@ func TestInstantsAndHistories(t *testing.T) {
 	s := newSite(t)
 	s.instants()
 	s.instantsInKeys()
+	s.instantsInPartitions()
 	s.history()
 }
 
@@ -57,6 +58,14 @@ func (s site) instantsInKeys() {
 	repaired := s.block(`sql = "SELECT id, at FROM events", schema { fields { at = timestamp_tz } }`)
 	s.Must(s.Run("run", s.Job("", repaired, sink("old, data_save_mode = DROP_DATA"))))
 	s.returns("SELECT toUnixTimestamp(at) FROM old FINAL", "1714528800")
+}
+
+// instantsInPartitions writes a row again whose instant 0.3.0 has already corrected.
+func (s site) instantsInPartitions() {
+	s.sql("CREATE TABLE daily (id Int32, at DateTime('America/Lima'), day Date MATERIALIZED toDate(at)) "+
+		"ENGINE = ReplacingMergeTree PARTITION BY day ORDER BY id", "INSERT INTO daily VALUES (1, 1714528800)")
+	s.Must(s.Run("run", s.Job("", s.block(`sql = "SELECT id, at FROM events"`), s.block("table = daily"))))
+	s.returns("SELECT DISTINCT toUnixTimestamp(at) FROM daily", "1714528800")
 }
 
 func (s site) history() {

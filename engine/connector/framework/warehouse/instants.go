@@ -48,7 +48,9 @@ func (s *Sink) shiftOf(t *Table, in record.Column, stored fit.Column) (fit.Shift
 // isOldKey reports whether a column of t identifies rows, and may have shifted values.
 func (s *Sink) isOldKey(t *Table, in record.Column, stored fit.Column) bool {
 	identifies := slices.Contains(s.KeyNames, in.Name) || slices.Contains(t.Merged, stored.Name)
-	return identifies && !slices.Contains(t.Exact, stored.Name)
+	// 0.3.0 has corrected the instants of all other zones in these columns, so shifting those again would duplicate rows too.
+	places := in.Zone == record.PlainUTC && slices.Contains(t.Placing, stored.Name)
+	return (identifies || places) && !slices.Contains(t.Exact, stored.Name)
 }
 
 // createsExact reports whether a new key column for an input gets the comment ExactInstants. A table that is rebuilt keeps its old keys.

@@ -59,6 +59,8 @@ type Table struct {
 	Key     []string     // columns that cannot be altered, because rows are sorted or replaced by them
 	// Merged are the columns by which the server itself merges rows.
 	Merged []string
+	// Placing are the columns that decide whether rows meet in a merge, by their partition or shard, or through a computed column.
+	Placing []string
 	// Exact are the columns whose comment has ExactInstants.
 	Exact []string
 	// Rebuildable indicates that the default template would create an equivalent table.
