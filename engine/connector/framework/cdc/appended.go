@@ -33,10 +33,18 @@ func (e *enumerator) noteEmptyTargets(ctx context.Context, t *record.Schema) {
 	e.Empty[t.Table()] = targets
 }
 
+// ownedTargets returns the targets that may be emptied for a table, or "". A job that is restored without mirror has none.
+func (e *enumerator) ownedTargets(table string) string {
+	if !e.source.mirror {
+		return ""
+	}
+	return e.Empty[table]
+}
+
 // reloadInterrupted reloads the tables with a split that was given up, if their targets were empty before.
 func (e *enumerator) reloadInterrupted(next *section) {
 	for _, name := range e.Reading {
-		if _, stale := e.Stale[name]; !stale || e.Empty[name] == "" {
+		if _, stale := e.Stale[name]; !stale || e.ownedTargets(name) == "" {
 			delete(e.Empty, name)
 			continue
 		}

@@ -240,7 +240,7 @@ func (e *enumerator) beginReloads(ctx context.Context, next *section) (tables []
 		}
 		state := next.States[name]
 		next.States.set(name, tableState{Reload: state.Reload, Deferred: state.Deferred, Unaligned: state.Unaligned})
-		next.Actions = append(next.Actions, record.TableAction{Kind: record.Clear, Table: name, Targets: e.Empty[name]})
+		next.Actions = append(next.Actions, record.TableAction{Kind: record.Clear, Table: name, Targets: e.ownedTargets(name)})
 		e.log.Info("emptying the target, and copying the table", "table", name, "cause", state.Reload)
 	}
 	return tables, nil
