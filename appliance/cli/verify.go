@@ -150,6 +150,9 @@ func (r verifyRequest) compareHere(ctx context.Context, t *terminal, run savedjo
 // follow compares, repairs if the user wants that, and prints the results. It returns an exit code.
 func (r verifyRequest) follow(ctx context.Context, t *terminal, excerpts func(string) []byte, compare, repair func() ([]verify.Compared, error)) int {
 	results, err := compare()
+	if err == nil && r.Repair {
+		err = refusedRepair(results) // before the rows are shown, which may have values that the job now masks
+	}
 	if err == nil && r.Repair && differ(results) {
 		if *r.output != "json" {
 			err = r.print(t, results)
@@ -181,6 +184,15 @@ func (r verifyRequest) follow(ctx context.Context, t *terminal, excerpts func(st
 		return exitFailed
 	}
 	return exitOK
+}
+
+func refusedRepair(results []verify.Compared) error {
+	for _, c := range results {
+		if c.Differing > 0 && c.Refusal != "" {
+			return fmt.Errorf("%s cannot be repaired: %s", c.Place, c.Refusal)
+		}
+	}
+	return nil
 }
 
 func differ(results []verify.Compared) bool {
@@ -226,11 +238,14 @@ func printCompared(w io.Writer, r verify.Compared) error {
 		result = counted(r.Differing, "row") + " with differences"
 	} else if !r.Equal() {
 		result = "not known to be equal"
+	} else if r.Outside > 0 {
+		result = "the rows of this run are equal"
 	}
 	if r.More && r.Differing > 0 {
 		result = "at least " + result
 	}
-	fmt.Fprintf(w, "%s: %s in the source, %s in the target, %s\n", printable(r.Place), counted(r.Source, "row"), counted(r.Target, "row"), result)
+	fmt.Fprintf(w, "%s: %s in the source, %s in the target, %s\n", printable(r.Place),
+		counted(r.Source, "row"), counted(r.Target+r.Outside, "row"), result)
 	if len(r.Missing) > 0 {
 		fmt.Fprintf(w, "not compared, because the target does not have them: %s\n", printable(strings.Join(r.Missing, ", ")))
 	}

@@ -2,6 +2,7 @@ package cli_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 )
 
@@ -68,4 +69,32 @@ func TestARepairRefusesAnOutdatedRun(t *testing.T) {
 	h.query("out.db", "UPDATE t SET note = 'masked'; SELECT 1")
 	h.says(1, "the job has changed since this run", repair...)
 	h.expect("out.db", dailyNotes, "masked,masked")
+}
+
+func TestARepairKeepsTheRowsOfARenamedJob(t *testing.T) {
+	h := newHunt(t)
+	h.query("in.db", dailyRows)
+	h.query("second.db", "CREATE TABLE s (id INTEGER PRIMARY KEY, day TEXT, note TEXT); INSERT INTO s VALUES (3, '', 'c'); SELECT 1")
+	unnamed := strings.Replace(fmt.Sprintf(dailyJob, "", "", ""), `job.name = ""`, "", 1)
+	h.file("old.conf", unnamed)
+	h.file("new.conf", unnamed)
+	h.file("unknown.conf", strings.Replace(unnamed, "${from:", "${shop:", 1))
+	h.output(0, "run", "old.conf", "-i", "from=second")
+	h.output(0, "run", "new.conf")
+	h.says(1, "only in the target", "verify", "unknown.conf")
+	for _, file := range []string{"new.conf", "unknown.conf"} {
+		h.says(0, "3 rows in the target, the rows of this run are equal", "verify", file, "--repair", "--yes")
+		h.expect("out.db", dailyNotes, "a,b,c")
+	}
+}
+
+func TestARefusedRepairShowsNoValuesWhateverTheRunsAreNamed(t *testing.T) {
+	h := newHunt(t)
+	h.query("in.db", dailyRows)
+	h.file("job.conf", fmt.Sprintf(dailyJob, "m-${n}", "", ""))
+	h.output(0, "run", "job.conf", "-i", "n=mon")
+	h.file("job.conf", fmt.Sprintf(dailyJob, "m-${n}", "", "Mask { columns { note = hash } }"))
+	h.output(0, "run", "job.conf", "-i", "n=tuesday")
+	h.says(1, `^\s*error: .*the job has changed since this run.*\s*$`, "verify", "m-mon", "--repair", "--yes")
+	h.expect("out.db", "SELECT min(length(note)) FROM t", "64")
 }

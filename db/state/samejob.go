@@ -41,20 +41,10 @@ func (j *Jobs) SameJob(ctx context.Context, name, file string, limit int) ([]Job
 	return out, nil
 }
 
-// NamedAlike returns the IDs of the jobs whose names differ from name at most in their digits, the last one to start first.
-func (j *Jobs) NamedAlike(ctx context.Context, name string, limit int) ([]string, error) {
-	pattern := ""
-	for _, c := range name {
-		switch {
-		case '0' <= c && c <= '9':
-			pattern += "[0-9]"
-		case c == '*', c == '?', c == '[':
-			pattern += "[" + string(c) + "]"
-		default:
-			pattern += string(c)
-		}
-	}
-	return list(ctx, j, (*row).text, "SELECT id FROM job WHERE name GLOB ? ORDER BY submit_ms DESC, id DESC LIMIT ?", pattern, int64(limit))
+// WrittenAlike returns the IDs of the jobs that have a name, or a value with a conf.Node.Template, the last one to start first.
+func (j *Jobs) WrittenAlike(ctx context.Context, name, template string, limit int) ([]string, error) {
+	const query = "SELECT id FROM job WHERE name = NULLIF(?, '') OR instr(text, ?) > 0 ORDER BY submit_ms DESC, id DESC LIMIT ?"
+	return list(ctx, j, (*row).text, query, name, template, int64(limit))
 }
 
 // Command returns the last command that started a job, as recorded in the event, or false if it is not known.

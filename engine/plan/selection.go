@@ -11,16 +11,35 @@ import (
 )
 
 var (
-	// readsClock matches the present time in the dialects of SQL, and in the queries of MongoDB and Elasticsearch.
-	readsClock = lazyregexp.New(`(?i)\b(current[_ ](date|time|timestamp|datetime)|localtime(stamp)?|sys(date|timestamp)|utc_(date|time|timestamp))\b` +
+	// presentTime matches the present time in the dialects of SQL, and in the queries of MongoDB and Elasticsearch.
+	presentTime = lazyregexp.New(`(?i)\b(current[_ ](date|time|timestamp|datetime)|localtime(stamp)?|sys(date|timestamp)|utc_(date|time|timestamp))\b` +
 		`|\b(now(64)?|today|yesterday|age|cur(date|time)|get(utc)?date|sys(utc)?datetime(offset)?|(clock|statement|transaction)_timestamp)\s*\(` +
 		`|\b(unix_timestamp|unixepoch|julianday|date|datetime)\s*\(\s*\)` +
-		`|'(now|today|yesterday|tomorrow)'|\$\$now\b|(^|["{])now($|["}])|\bnow([-+]\d+|/)[ymwdhs]\b`)
+		`|\b(timeofday|nowInBlock|utctimestamp|current(date|time|timestamp))\s*\(|\bstrftime\s*\(\s*'[^']*'\s*\)` +
+		`|'[\s\d:.,[(]*(now|today|yesterday|tomorrow)\b|\$\$now\b|(^|["{])now($|["}])|\bnow([-+]\d+|/)[ymwdhs]\b`)
+
+	// quotedOrComment matches the quoted texts of SQL, and what is a comment in all its dialects.
+	quotedOrComment = lazyregexp.New(`'[^']*'|"[^"]*"|\x60[^\x60]*\x60|--[ \t][^\r\n]*|/\*(?s:.*?)\*/`)
+	// ambiguousSQL matches what only some dialects take for a quote, an escape or a comment.
+	ambiguousSQL = lazyregexp.New(`[\\$#[]|/\*M?!`)
 
 	// tuningKey matches the options that say how rows are read, and not which.
 	tuningKey = lazyregexp.New(`^(parallelism|partition_num|max_connections|server-id|slot\.name|plugin_(in|out)put)$` +
 		`|(batch|fetch|split|scroll|chunk)[._-]size|timeout|retr(y|ies)`)
 )
+
+// readsClock reports whether a text uses the present time. Comments count only if their extent depends on the dialect.
+func readsClock(text string) bool {
+	if ambiguousSQL.MatchString(text) {
+		return presentTime.MatchString(text)
+	}
+	return presentTime.MatchString(quotedOrComment.ReplaceAllStringFunc(text, func(part string) string {
+		if isComment := part[0] == '-' || part[0] == '/'; isComment {
+			return " "
+		}
+		return part
+	}))
+}
 
 // RowsVary reports whether a variable or the clock may choose the rows of a run, so that other runs of the same file write other rows.
 // An option counts unless it is known not to choose rows. The address of a database does not count, see HasVariableSource.
@@ -47,7 +66,7 @@ func choosesRows(spec *option.Spec, v *conf.Node, key string) bool {
 	if o == nil && tuningKey.MatchString(key) {
 		return false
 	}
-	if v.Template != "" || readsClock.MatchString(v.Text) {
+	if v.Template != "" || readsClock(v.Text) {
 		return true
 	}
 	if o != nil && o.PerTable { // its objects have the options of the plugin
@@ -74,6 +93,18 @@ func mayChooseRows(o option.Option, value *conf.Node) bool {
 func (p *Plan) HasVariableSource() bool {
 	isVariable := func(v *conf.Node) bool { return asWritten(v) != asWritten(filledIn(v)) }
 	return slices.ContainsFunc(addressValues(p.File().Source), isVariable)
+}
+
+// SourceTemplates returns the conf.Node.Template of each address of a source that has one.
+func (p *Plan) SourceTemplates() (templates []string) {
+	for _, address := range addressValues(p.File().Source) {
+		for _, v := range append([]*conf.Node{address}, address.Items...) {
+			if v.Template != "" {
+				templates = append(templates, v.Template)
+			}
+		}
+	}
+	return templates
 }
 
 // Addresses returns a text that is equal for lists of blocks that name the same systems, whatever their logins are.

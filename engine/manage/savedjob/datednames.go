@@ -44,7 +44,7 @@ func (r Retry) newestRun(ctx context.Context, run state.Job, name, path string) 
 		}
 		return r.Jobs.Job(ctx, last[0].ID)
 	}
-	candidates, err := r.Jobs.NamedAlike(ctx, name, examinedRuns)
+	candidates, err := r.Jobs.WrittenAlike(ctx, name, template, examinedRuns)
 	for _, id := range candidates {
 		other, file, err := r.storedRun(ctx, id)
 		if err != nil || other.Name == name || nameTemplate(file) == template {

@@ -14,7 +14,7 @@ import (
 )
 
 // isPartial reports whether other runs of a job may write other rows to the same targets.
-func (r Retry) isPartial(ctx context.Context, of Compared) (bool, error) {
+func (r Retry) isPartial(ctx context.Context, of Compared, repairs bool) (bool, error) {
 	if of.JobID != "" {
 		if selected, err := isSelectedByParameters(ctx, r.Jobs, of.JobID); selected || err != nil {
 			return selected, err
@@ -33,26 +33,46 @@ func (r Retry) isPartial(ctx context.Context, of Compared) (bool, error) {
 	case nameTemplate(r.Plan.File()) != "": // the runs for other sources have other names
 		return true, nil
 	}
-	return r.hadOtherSource(ctx, of)
-}
-
-// hadOtherSource reports whether a recorded run of the same job has filled the same systems from other ones. Only that tells
-// a variable that chooses among databases from one that keeps an address out of the file.
-func (r Retry) hadOtherSource(ctx context.Context, of Compared) (bool, error) {
-	if r.Jobs == nil {
-		return false, nil
-	}
-	id, err := r.identityOf(ctx, of)
-	if err != nil || id.String() == "" {
-		return false, err
-	}
-	runs, err := r.Jobs.SameJob(ctx, id.Name, id.File, examinedRuns)
+	runs, err := r.relatedRuns(ctx, of)
 	if err != nil {
 		return false, err
 	}
-	sources, sinks := plan.Addresses(r.Plan.File().Source), plan.Addresses(r.Plan.File().Sink)
+	if len(runs) == 0 { // the extra rows may be anyone's: a comparison reports them, and a repair keeps them
+		return repairs, nil
+	}
+	return r.hadOtherSource(ctx, runs)
+}
+
+// relatedRuns returns the IDs of the job's runs and, because it may have been renamed, of those that write a source's address alike.
+func (r Retry) relatedRuns(ctx context.Context, of Compared) (ids []string, _ error) {
+	if r.Jobs == nil {
+		return nil, nil
+	}
+	for _, template := range r.Plan.SourceTemplates() {
+		alike, err := r.Jobs.WrittenAlike(ctx, "", template, examinedRuns)
+		if err != nil {
+			return nil, err
+		}
+		ids = append(ids, alike...)
+	}
+	id, err := r.identityOf(ctx, of)
+	if err != nil || id.String() == "" {
+		return ids, err
+	}
+	runs, err := r.Jobs.SameJob(ctx, id.Name, id.File, examinedRuns)
 	for _, run := range runs {
-		_, file, err := r.storedRun(ctx, run.ID)
+		ids = append(ids, run.ID)
+	}
+	slices.Sort(ids)
+	return slices.Compact(ids), err
+}
+
+// hadOtherSource reports whether one of some runs has filled the same systems from other ones. Only that tells
+// a variable that chooses among databases from one that keeps an address out of the file.
+func (r Retry) hadOtherSource(ctx context.Context, runs []string) (bool, error) {
+	sources, sinks := plan.Addresses(r.Plan.File().Source), plan.Addresses(r.Plan.File().Sink)
+	for _, id := range runs {
+		_, file, err := r.storedRun(ctx, id)
 		if err != nil {
 			return false, err
 		}

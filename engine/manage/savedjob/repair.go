@@ -66,7 +66,7 @@ func (r Retry) Compare(ctx context.Context, of Compared, common plugin.Job, o ve
 	if o.Wait < 0 {
 		o.Wait = verify.DefaultWait(r.Plan)
 	}
-	if o.Partial, err = r.isPartial(ctx, of); err != nil {
+	if o.Partial, err = r.isPartial(ctx, of, o.Repair); err != nil {
 		return nil, err
 	}
 	if o.Repair && of.JobID != "" {

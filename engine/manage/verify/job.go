@@ -41,6 +41,8 @@ type Options struct {
 type Compared struct {
 	Sink  string // name of the plugin
 	Place string // what it has written to: "table orders"
+	// Refusal is the error of Options.CheckRepair, or "".
+	Refusal string `json:",omitempty"`
 	*Result
 }
 
@@ -83,6 +85,7 @@ type Comparison struct {
 	streams  []map[stream]*target // of the pipelines
 
 	checkRepair func(context.Context) error // see Options
+	refusal     string                      // of checkRepair
 }
 
 // Job compares what a job would write now with what its targets have. Nothing is written.
@@ -117,7 +120,7 @@ func Job(ctx context.Context, p *plan.Plan, common plugin.Job, o Options) (*Comp
 func (c *Comparison) Results() []Compared {
 	out := make([]Compared, len(c.targets))
 	for i, t := range c.targets {
-		out[i] = Compared{t.sink, t.place, t.table.Result()}
+		out[i] = Compared{t.sink, t.place, c.refusal, t.table.Result()}
 	}
 	return out
 }

@@ -34,8 +34,9 @@ func (c *Comparison) noteRefusal(ctx context.Context) {
 	if refusal == nil {
 		return
 	}
+	c.refusal = secret.Conceal(refusal.Error())
 	for _, t := range c.targets {
-		t.unrepairable = errors.New(secret.Conceal(refusal.Error()))
+		t.unrepairable = errors.New(c.refusal)
 	}
 }
 
