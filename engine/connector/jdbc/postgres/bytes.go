@@ -14,9 +14,9 @@ import (
 	"seikan/engine/record"
 )
 
-// madeOfBytes matches the types whose binary format is what other systems store: the 16 bytes of a UUID, the WKB of PostGIS, and the
-// byte strings of related products.
-var madeOfBytes = lazyregexp.New(`(?i)(^|\.)"?(uuid|geometry|geography|(tiny|medium|long)?blob|raw|varbyte|(var)?binary|binary varying)"?(\(.*\))?$`)
+// madeOfBytes matches the types whose binary format is what other systems store: the bytes of a UUID or MAC address, the WKB of
+// PostGIS, and the byte strings of related products.
+var madeOfBytes = lazyregexp.New(`(?i)(^|\.)"?(uuid|macaddr8?|geometry|geography|(tiny|medium|long)?blob|raw|varbyte|(var)?binary|binary varying)"?(\(.*\))?$`)
 
 // takesBytes reports whether bytes may be sent to a column as they are. The server takes them for the binary format of the column's
 // type, in which the text 1234 is the integer 825373492.
@@ -33,7 +33,8 @@ func bytesAsText(from, to record.Column) printer {
 			return new(big.Int).SetBytes(v).Append(dst, 10), nil
 		}
 		if isBitField || !utf8.Valid(v) || bytes.IndexByte(v, 0) >= 0 {
-			return dst, fmt.Errorf("the bytes are not the text of a value of type %s; declare the column as bytea, or convert it in the source's query", to.Source)
+			return dst, fmt.Errorf("the bytes are not the text of a value of type %s; "+
+				"alter the target column to bytea, or convert the value in the source's query", to.Source)
 		}
 		return append(dst, v...), nil
 	}

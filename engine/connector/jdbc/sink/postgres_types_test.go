@@ -105,3 +105,15 @@ func TestBytesAreNotTakenForTheBinaryFormatOfAType(t *testing.T) {
 	copied(t, from, "table_path = t", db, "generate_sink_sql = true\n table = t")
 	jdbctest.WantRows(t, jdbctest.Rows(t, db, "SELECT n || ' ' || f FROM t"), "7 49")
 }
+
+func TestBytesFillMACAddressesAndAreNotRounded(t *testing.T) {
+	t.Parallel()
+	db := jdbctest.PostgresDB(t, "CREATE TABLE t (n numeric(5,2), m macaddr, m8 macaddr8)")
+	schema := jdbctest.SchemaOf("n bytes", "m bytes", "m8 bytes")
+	task, bad := jdbctest.Tolerant(t)
+	rows := batch(t, schema, "+I|1.25|\x08\x001234|\x08\x00123456", "+I|1.256|∅|∅")
+	if err := write(t, mustSink(t, db, schema, generated), task, rows); err != nil || len(*bad) != 1 {
+		t.Fatalf("%v, with the rejected rows %v", err, *bad)
+	}
+	jdbctest.WantRows(t, jdbctest.Rows(t, db, "SELECT format('%s %s %s', n, m, m8) FROM t"), "1.25 08:00:31:32:33:34 08:00:31:32:33:34:35:36")
+}

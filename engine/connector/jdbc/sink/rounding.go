@@ -5,6 +5,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/apache/arrow-go/v18/arrow"
+	"github.com/apache/arrow-go/v18/arrow/array"
+
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/fit"
@@ -69,6 +72,10 @@ func (s *sink) declaredType(info *dialect.TableInfo, i int) (declared string, st
 func (s *sink) roundingTest(i int, declared string, p fit.Precision) *narrowColumn {
 	in := s.Input.Columns[i]
 	exact := p.Test(in.Type)
+	if s.parsesBytes(in, p) {
+		test := p.TextTest()
+		exact = func(values arrow.Array, row int) bool { return test(values.(*array.Binary).Value(row)) }
+	}
 	if exact == nil {
 		return nil
 	}
@@ -94,6 +101,12 @@ func (s *sink) roundingTest(i int, declared string, p fit.Precision) *narrowColu
 		c.length = p.Scale
 	}
 	return c
+}
+
+// parsesBytes reports whether a column of precision p reads the bytes of an input as the text of a number or a time.
+func (s *sink) parsesBytes(in record.Column, p fit.Precision) bool {
+	isText := in.Type.Kind == record.Bytes && !strings.HasPrefix(in.Source, "bit(")
+	return isText && s.Dialect.Traits().Typed && (p.Kind == record.Decimal || p.Kind.Temporal())
 }
 
 // keepsType reports whether input column i is read verbatim from a column that is declared in this way.
