@@ -91,7 +91,7 @@ INSERT INTO t (id, a, b) VALUES (1, 'Ann', 'Bob'), (2, 'É', NULL), (3, 'é', NU
 func TestUniqueColumnsIgnoreCaseInMySQLAsInMariaDB(t *testing.T) {
 	t.Parallel()
 	source := newDatabase(t, "mariadb", `CREATE TABLE t (id int PRIMARY KEY, email varchar(20) COLLATE utf8mb4_uca1400_ai_ci UNIQUE,
-  rare varchar(20) COLLATE utf8mb4_general_nopad_ci UNIQUE); INSERT INTO t VALUES (1, 'Ann', 'a')`)
+  rare varchar(20) COLLATE utf8mb4_uca1400_turkish_as_ci UNIQUE); INSERT INTO t VALUES (1, 'Ann', 'a')`)
 	target := newDatabase(t, "mysql", "")
 	job := jobFile(t, `env { }
 source { Jdbc { url = "jdbc:`+source.url+`", table_path = t } }

@@ -38,6 +38,21 @@ func (k Collations) Nearest(collation string) string {
 	return ""
 }
 
+// Similar returns a collation with the same rules for case and accents as one that ignores case and has no Nearest, or "".
+// It equates other common letters, such as ß and ss, so it must not be used for a key by which rows replace each other.
+func (k Collations) Similar(collation string) string {
+	similar := ""
+	if m := mariaDBUCA.FindStringSubmatch(collation); m != nil && m[2] != "turkish_" { // where I is not the capital of i
+		similar = "utf8mb4_0900_" + m[4]
+	} else if unicodePrefix.ReplaceAllString(collation, "") == "general_nopad_ci" {
+		similar = "utf8mb4_0900_ai_ci"
+	}
+	if !strings.HasSuffix(similar, "_ci") || !k.has(similar) || k.Nearest(collation) != "" {
+		return ""
+	}
+	return similar
+}
+
 // counterparts returns the candidates of Nearest, the best one first.
 func counterparts(collation string) (out []string) {
 	charset, rules, _ := strings.Cut(collation, "_")

@@ -53,6 +53,9 @@ func (s *Table) Alterations(table *record.Schema, change record.ColumnChange, kn
 	unique := slices.ContainsFunc(dialect.KeysOf(table), func(k []string) bool { return slices.Contains(k, table.Columns[is].Name) })
 	c.Name = after
 	c.Collation = known.Change(table.Columns[is].Collation, change.Column, key || unique)
+	if old := table.Columns[is].Collation; !key && old != "" && old == known.Similar(change.Column.Collation) {
+		c.Collation = old
+	}
 	more, err := s.modification(table.Columns[is], c, key)
 	return append(out, more...), err
 }

@@ -3,6 +3,7 @@ package schema
 import (
 	"context"
 	"database/sql"
+	"slices"
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/foundation/report"
@@ -27,6 +28,15 @@ func (s *Table) collations(ctx context.Context, conn *sql.Conn) (dialect.Collati
 		known[name] = true
 	}
 	return known, dialect.Failed(s.Dialect, rows.Err(), list)
+}
+
+// collationOf returns the collation of input column i in a new table, or "" for the table's default.
+func (s *Table) collationOf(known dialect.Collations, i int) string {
+	c := s.Input.Columns[i]
+	if similar := known.Similar(c.Collation); similar != "" && !slices.Contains(s.Keys, i) {
+		return similar
+	}
+	return known.Choose(c, s.inKey(i))
 }
 
 // ReportNearKeys reports the key columns that a new table gives the nearest collation, because the server lacks that of the source.

@@ -65,7 +65,7 @@ func (s *Table) layout(known dialect.Collations) (_ *dialect.Layout, lacking []r
 		}
 		column := dialect.LayoutColumn{Type: typ, Fixed: c.Sink != ""}
 		if !column.Fixed {
-			column.Collation = fixedTextCollation(typ, known.Choose(c, s.inKey(i)))
+			column.Collation = fixedTextCollation(typ, s.collationOf(known, i))
 		}
 		out.Columns = append(out.Columns, column)
 	}

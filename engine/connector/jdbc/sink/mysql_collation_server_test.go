@@ -101,3 +101,13 @@ func TestAStreamReportsTheNearestCollationOfItsKey(t *testing.T) {
 		t.Errorf("the report has %+v", found)
 	}
 }
+
+func TestASimilarCollationIgnoresCaseButMergesNoKeys(t *testing.T) {
+	t.Parallel()
+	from := jdbctest.MySQLDB(t, "mariadb", `CREATE TABLE t (k varchar(9) PRIMARY KEY, u varchar(9) UNIQUE,
+		p varchar(9) COLLATE utf8mb4_uca1400_persian_ai_ci UNIQUE) COLLATE utf8mb4_general_nopad_ci`,
+		"INSERT INTO t VALUES ('ß', 'a', 'a'), ('ss', 'b', 'b')")
+	to := jdbctest.MySQLDB(t, "mysql")
+	copied(t, from, "table_path = t", to, "generate_sink_sql = true\n table = t")
+	jdbctest.WantRows(t, jdbctest.Rows(t, to, "SELECT CONCAT(k, u = 'Á', p = 'Á') FROM t ORDER BY u"), "ß11", "ss00")
+}
