@@ -105,9 +105,8 @@ func (d *decider) restart(j JobSnapshot, p PipelineSummary, attempt PipelineSnap
 		d.keepCapacity(j, p, tasks, nil)
 		return
 	}
-	if at, awaited := d.restartingNode(j, attempt); awaited {
+	if d.awaitsRestart(j, attempt) { // without a Hold, which would ask for attention; the attempt's event names the node
 		d.reserve(j, p.ID, attempt.Placement)
-		d.emit(Hold{j.Job.ID, WaitingFor(at.name()) + "it is restarting"})
 		return
 	}
 	d.beginAttempt(j, p, tasks)

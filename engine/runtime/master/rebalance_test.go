@@ -116,9 +116,9 @@ func TestStreamingPipelinesWaitForANodeThatAnnouncesItsReturn(t *testing.T) {
 	}
 	returned := func(n *NodeSnapshot) { n.Info.Incarnation = "b.2" }
 	mounting := func(n *NodeSnapshot) { n.Info.Waits = "the checkpoint directory" }
-	const waits, moves = "0 holds: waiting for node b:5801: it is restarting", "0/1 begins on a:5801"
-	stopped(true).after(10*time.Second).want(t, waits)
-	stopped(true).node("b", returned, mounting).want(t, waits)
+	const moves = "0/1 begins on a:5801"
+	stopped(true).after(10*time.Second).want(t, "")
+	stopped(true).node("b", returned, mounting).want(t, "")
 	stopped(true).node("b", returned).want(t, "0/1 begins on b:5801")
 	stopped(true).after(11*time.Second).want(t, moves)
 	stopped(false).want(t, moves)

@@ -12,21 +12,20 @@ import (
 // restartWithin is how long a pipeline waits for a node that has announced its return.
 const restartWithin = 10 * time.Second
 
-// restartingNode returns a node of an ended attempt that is expected to accept tasks again soon.
-func (d *decider) restartingNode(j JobSnapshot, attempt PipelineSnapshot) (TaskLocation, bool) {
+// awaitsRestart reports whether a node of an ended attempt is expected to accept tasks again soon.
+func (d *decider) awaitsRestart(j JobSnapshot, attempt PipelineSnapshot) bool {
 	mayWait := j.isStreaming() && j.Job.Desired == state.WantRun && attempt.Failures.Last == state.ReasonMoved
 	if !mayWait || d.Now-attempt.Since > restartWithin {
-		return TaskLocation{}, false
+		return false
 	}
-	for _, name := range attempt.tasks() {
-		at := attempt.Placement[name]
+	for _, at := range attempt.Placement {
 		info := d.Nodes[at.Node].Info
 		isStarting := info.Incarnation != at.Incarnation && info.Waits != ""
 		if info.Restarting || isStarting {
-			return at, true
+			return true
 		}
 	}
-	return TaskLocation{}, false
+	return false
 }
 
 // nodeHasReturned reports whether an attempt of a streaming job had a node that has a new process now.
@@ -38,3 +37,6 @@ func (d *decider) nodeHasReturned(j JobSnapshot, attempt PipelineSnapshot) bool 
 	}
 	return false
 }
+
+// Restarting reports whether the node has announced its return, and is not overdue.
+func (v NodeView) Restarting() bool { return v.Info.Restarting && v.Heard <= restartWithin }

@@ -96,7 +96,7 @@ type workers struct {
 	loads    *loads
 	nodes    map[string]*node
 	desired  desiredTasks
-	admitted chan struct{} // a node was admitted and waits for its lease
+	admitted chan struct{} // a node waits for an answer: it was admitted, or is draining
 	unsteady atomic.Bool   // a job may be waiting for a node to apply a generation
 }
 
@@ -234,6 +234,9 @@ func (w *workers) handleReport(report *rpc.Report, session uint64) bool {
 	w.mu.Unlock()
 	for _, t := range report.Tasks {
 		w.loads.report(report.Node.Addr, t)
+	}
+	if changed && report.Node.Draining { // its process ends only when the report of its last task is answered
+		signal(w.admitted)
 	}
 	if changed {
 		w.wakeForNode()
