@@ -86,6 +86,9 @@ type NodeFact struct {
 	SlotsUsed int
 	Tasks     []rpc.TaskReport
 	Stats     *rest.NodeStats // nil: it did not respond
+	Usage     *NodeUsage      // nil: the master does not tell
+
+	Restarting bool // it has announced its return, and is still expected
 }
 
 // BackupFact is the state of the backups.

@@ -104,6 +104,18 @@ type Node struct {
 	Tasks          []Task   `json:"tasks"`
 	// ConsoleURLs are the origins at which the node serves the console: by its host's name first, or only for its own host.
 	ConsoleURLs []string `json:"console_urls,omitempty"`
+	// Usage is missing for a node that is offline or no worker, and while the master is of 0.3.0.
+	Usage *NodeUsage `json:"usage,omitempty"`
+
+	restarting bool
+}
+
+// NodeUsage is what the master has placed on a worker.
+type NodeUsage struct {
+	Subtasks      int     `json:"subtasks"`
+	Share         float64 `json:"share"`          // the subtasks that it would have in a perfect balance
+	ReservedBytes int64   `json:"reserved_bytes"` // of memory, by its jobs
+	MemoryBytes   int64   `json:"memory_bytes"`   // that jobs may reserve; 0: no limit
 }
 
 // Task is what a slot is used for.

@@ -88,8 +88,11 @@ func issuesOf(f issueFacts) []Issue {
 		out = append(out, Issue{Kind: IssueAuditFailing, AtMS: a.Since.UnixMilli(), Detail: a.Problem})
 	}
 	out = append(out, rejectedIssues(f.rejected)...)
+	restarting, lost := false, false
 	for _, n := range f.nodes {
-		if n.State == "offline" {
+		restarting = restarting || n.restarting
+		if n.State == "offline" && !n.restarting {
+			lost = true
 			issue := Issue{Kind: IssueNodeOffline, AtMS: f.now, Node: n.Addr}
 			if n.OfflineSinceMS != nil {
 				issue.AtMS = *n.OfflineSinceMS
@@ -97,7 +100,7 @@ func issuesOf(f issueFacts) []Issue {
 			out = append(out, issue)
 		}
 	}
-	if f.spare == 0 {
+	if onlyRestarts := restarting && !lost; f.spare == 0 && !onlyRestarts {
 		out = append(out, Issue{Kind: IssueNoStandby, AtMS: f.now})
 	}
 	slices.SortStableFunc(out, func(a, b Issue) int {

@@ -78,3 +78,15 @@ func TestBottleneck(t *testing.T) {
 		}
 	}
 }
+
+func TestARestartingNodeIsNoIssue(t *testing.T) {
+	t.Parallel()
+	f := issueFacts{nodes: []Node{nodeOf(&NodeFact{Addr: "n1:5801", Restarting: true}, nil)}}
+	if got := issuesOf(f); len(got) != 0 {
+		t.Errorf("the issues are %+v", got)
+	}
+	f.nodes = append(f.nodes, nodeOf(&NodeFact{Addr: "n2:5801"}, nil))
+	if got := issuesOf(f); len(got) != 2 {
+		t.Errorf("with a lost node and no standby, the issues are %+v", got)
+	}
+}

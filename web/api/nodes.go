@@ -109,7 +109,7 @@ func nodeOf(f *NodeFact, jobs map[string]*entry) Node {
 		host = f.Addr
 	}
 	n := Node{NodeID: f.ID, Addr: f.Addr, Host: host, Role: f.Role, State: "online", IsMaster: f.Master, Version: f.Version,
-		Tags: map[string]string{}, Slots: f.Slots, SlotsUsed: f.SlotsUsed, Tasks: []Task{}}
+		Tags: map[string]string{}, Slots: f.Slots, SlotsUsed: f.SlotsUsed, Tasks: []Task{}, restarting: f.Restarting}
 	for k, v := range f.Tags {
 		n.Tags[k] = v
 	}
@@ -120,6 +120,7 @@ func nodeOf(f *NodeFact, jobs map[string]*entry) Node {
 	case f.Draining:
 		n.State = "draining"
 	}
+	n.Usage = f.Usage
 	if s := f.Stats; s != nil {
 		load := round(s.SystemLoad, 2)
 		used := coarse(s.PhysicalTotal - s.PhysicalFree)

@@ -18,6 +18,7 @@ test('an open page recovers after the master was killed, shows the node that is 
   const { page } = await open()
   await visit(page, '/nodes')
   await page.getByRole('heading', { name: '3 nodes online' }).waitFor()
+  await expect.poll(() => page.getByText(/^share \d+\.\d$/).count()).toBe(3)
   const master = page.locator('tr', { hasText: 'Master' }).locator('.name')
   const { addr: serving = '', home = '' } = cluster.nodes[0] ?? {}
   // An election may have made the node master that serves the console to all tests.

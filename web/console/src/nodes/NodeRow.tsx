@@ -44,11 +44,31 @@ export function NodeRow(props: Props) {
       <td className="sl">
         <Slots {...props} />
       </td>
+      <Usage usage={node.usage} />
       <td className="mt">{node.cpu_ratio != null && <Share of={node.cpu_ratio} from={0.7} text={format.percent(node.cpu_ratio)} />}</td>
       <td className="mt">{used != null && memory ? <Share of={used / memory} from={0.9} text={format.bytes(used)} /> : null}</td>
       <td className="mt wide2">{free != null && disk ? <Share of={1 - free / disk} from={0.85} text={format.percent(1 - free / disk)} /> : null}</td>
       <td className="right wide2">{node.started_ms != null && <Age since={node.started_ms} />}</td>
     </tr>
+  )
+}
+
+/** The cells for a node's subtasks against its share, and for the memory that its jobs have reserved. */
+function Usage({ usage }: { usage: Node['usage'] }) {
+  const t = useText()
+  const format = useFormat()
+  if (!usage) return <td className="usage" colSpan={2} />
+  return (
+    <>
+      <td className="usage num" data-name={t('subtasks')}>
+        {format.number(usage.subtasks)}
+        <span className="sub">{t('share', { share: usage.share.toFixed(1) })}</span>
+      </td>
+      <td className="usage num" data-name={t('reserved')}>
+        {format.bytes(usage.reserved_bytes)}
+        {usage.memory_bytes > 0 && <span className="sub">{t('of', { size: format.bytes(usage.memory_bytes) })}</span>}
+      </td>
+    </>
   )
 }
 
@@ -117,7 +137,7 @@ function OfflineRow({ node, name }: { node: Node; name: string }) {
         </Status>
         {node.offline_since_ms != null && <span className="sub">{t('since', { time: format.time(node.offline_since_ms) })}</span>}
       </td>
-      <td colSpan={3} className="why">
+      <td colSpan={5} className="why">
         <p className="row">
           <span>{waiting ? t.rich('waitsForNode', { command, job: <Link to={`/jobs/${waiting.job_id}`}>{waiting.job_name}</Link> }) : t.rich('runDoctor', { command })}</span>
           {may && (

@@ -23,6 +23,8 @@ export function SlotMap({ nodes }: { nodes: Node[] }) {
             <tr>
               <th>{t('node')}</th>
               <th>{t('slots')}</th>
+              <th>{t('subtasks')}</th>
+              <th>{t('reserved')}</th>
               <th>{t('cpu')}</th>
               <th>{t('memory')}</th>
               <th className="wide2">{t('disk')}</th>

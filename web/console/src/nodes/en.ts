@@ -14,6 +14,9 @@ export default {
   // Slot map
   node: 'Node',
   slots: 'Slots',
+  subtasks: 'Subtasks',
+  share: 'share {{share}}',
+  reserved: 'Reserved',
   cpu: 'CPU',
   memory: 'Memory',
   disk: 'Disk',

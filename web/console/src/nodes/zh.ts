@@ -12,6 +12,9 @@ export default {
 
   node: '节点',
   slots: 'Slot',
+  subtasks: '子任务',
+  share: '份额 {{share}}',
+  reserved: '预留内存',
   cpu: 'CPU',
   memory: '内存',
   disk: '磁盘',
