@@ -157,6 +157,6 @@ var docs = map[string]Doc{
 		Answer: "Prometheus text format, or OpenMetrics if the client asks for it."},
 	"/openmetrics": {Summary: "The same in OpenMetrics format.", Answer: "OpenMetrics text format."},
 	"/-/ready": {Summary: "Says whether this node accepts jobs, for load balancers.", Answer: "`ready`",
-		Status: []Status{{503, "It does not; the text says why."}}},
+		Status: []Status{{503, "It does not; the text says why. With `?drained=ok`, a drain alone is no reason."}}},
 	"/-/live": {Summary: "Says that the process responds.", Answer: "`live`"},
 }

@@ -101,4 +101,15 @@ type NodeStatus struct {
 	Waits     string            `json:"waits,omitempty"`    // why it takes no jobs at the moment
 
 	CheckpointFolder string `json:"checkpoint_folder,omitempty"` // identifies its directory of checkpoints; the same on nodes that share it
+
+	Restarting bool       `json:"restarting,omitempty"` // it has announced its return, and is still expected
+	Usage      *NodeUsage `json:"usage,omitempty"`      // nil if the master does not tell
+}
+
+// NodeUsage is what the master has placed on a worker.
+type NodeUsage struct {
+	Subtasks      int     `json:"subtasks"`
+	Share         float64 `json:"share"`          // the subtasks that it would have in a perfect balance
+	ReservedBytes int64   `json:"reserved_bytes"` // of memory, by its jobs
+	MemoryBytes   int64   `json:"memory_bytes"`   // that jobs may reserve; 0: no limit
 }

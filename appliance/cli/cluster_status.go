@@ -75,9 +75,19 @@ func stateLine(s api.ClusterStatus) string {
 	return strings.Join(known, "; ")
 }
 
-func printNodes(t *terminal, s api.ClusterStatus) {
+// nodeColumn is an additional column in the table of nodes.
+type nodeColumn struct {
+	title string
+	text  func(api.NodeUsage) string
+}
+
+func printNodes(t *terminal, s api.ClusterStatus, more ...nodeColumn) {
 	w := tabwriter.NewWriter(t.out, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(w, "ADDRESS\tROLE\tSTATE\tVOTE\tTASKS\tSLOTS\tVERSION\tTAGS\tID")
+	fmt.Fprint(w, "ADDRESS\tROLE\tSTATE\tVOTE\tTASKS\tSLOTS\tVERSION\tTAGS\tID")
+	for _, column := range more {
+		fmt.Fprint(w, "\t", column.title)
+	}
+	fmt.Fprintln(w)
 	builds := s.Builds()
 	for _, n := range s.Nodes {
 		state := "online"
@@ -103,7 +113,15 @@ func printNodes(t *terminal, s api.ClusterStatus) {
 		for _, k := range slices.Sorted(maps.Keys(n.Tags)) {
 			tags = append(tags, k+"="+n.Tags[k])
 		}
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n", n.Addr, n.Role, state, vote, tasks, slots, builds[n.Addr], strings.Join(tags, ","), n.ID)
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s", n.Addr, n.Role, state, vote, tasks, slots, builds[n.Addr], strings.Join(tags, ","), n.ID)
+		for _, column := range more {
+			text := "-"
+			if n.Reachable && n.Usage != nil {
+				text = column.text(*n.Usage)
+			}
+			fmt.Fprint(w, "\t", text)
+		}
+		fmt.Fprintln(w)
 	}
 	_ = w.Flush() // a closed pipe is not an error here, as for every other line printed
 }

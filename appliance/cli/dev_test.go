@@ -188,7 +188,7 @@ func TestClusterCommands(t *testing.T) {
 			c.json(&done, "node", "drain", n.Addr, "--off")
 		}
 	}
-	c.run("node", "list").check(t, 0, []string{"team=red", "VOTE", node(3)}, nil)
+	c.run("node", "list").check(t, 0, []string{"team=red", "VOTE", "SUBTASKS  SHARE  RESERVED", " MiB", node(3)}, nil)
 	c.run("node", "tags", node(1), "team").check(t, 2, nil, []string{`tag "team": expected key=value`})
 	c.run("node", "tags").check(t, 2, nil, []string{"--help"})
 	c.run("node", "drain", "nobody").check(t, 1, nil, []string{`no node "nobody"`})

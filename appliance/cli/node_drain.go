@@ -13,6 +13,7 @@ import (
 func nodeDrainCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {
 	var off bool
 	c := &cobra.Command{Use: "drain NODE", Short: "Move the tasks of a node to other nodes and give it no new ones", Args: exactlyOne("a node's id or address"),
+		Long: "Drain moves the tasks of a node to other nodes. The node accepts no new ones, even after a restart, until --off.",
 		RunE: func(c *cobra.Command, args []string) error {
 			if err := changeNode(c.Context(), t, *p, "node.drain", api.NodeRequest{Node: args[0], On: !off}); err != nil {
 				return err

@@ -1,6 +1,8 @@
 package cli
 
 import (
+	"fmt"
+
 	"github.com/spf13/cobra"
 
 	"seikan/appliance/api"
@@ -15,7 +17,20 @@ func nodeListCommand(t *terminal, p *clusterTarget, output *string) *cobra.Comma
 		if *output == "json" {
 			return printJSON(t, s.Nodes)
 		}
-		printNodes(t, s)
+		printNodes(t, s, usageColumns...)
 		return nil
 	}}
+}
+
+var usageColumns = []nodeColumn{
+	{"SUBTASKS", func(u api.NodeUsage) string { return fmt.Sprint(u.Subtasks) }},
+	{"SHARE", func(u api.NodeUsage) string { return fmt.Sprintf("%.1f", u.Share) }},
+	{"RESERVED", reservedMemory},
+}
+
+func reservedMemory(u api.NodeUsage) string {
+	if u.MemoryBytes == 0 {
+		return fmt.Sprintf("%d MiB", u.ReservedBytes>>20)
+	}
+	return fmt.Sprintf("%d/%d MiB", u.ReservedBytes>>20, u.MemoryBytes>>20)
 }

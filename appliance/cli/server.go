@@ -7,11 +7,13 @@ import (
 	"log/slog"
 	"math"
 	"os"
+	"os/signal"
 	"runtime"
 	"runtime/debug"
 	"slices"
 	"strings"
 	"sync"
+	"syscall"
 	"time"
 
 	"github.com/KimMachineGun/automemlimit/memlimit"
@@ -46,7 +48,8 @@ func serverCommand(t *terminal) *cobra.Command {
 			"seatunnel.yaml, hazelcast*.yaml and jvm_options in SEATUNNEL_HOME/config, like SeaTunnel. seikan config check shows the\n" +
 			"effective configuration.\n\n" +
 			"SIGTERM and Ctrl-C drain the node: its tasks move to other nodes, and leadership is transferred. A second signal ends it\n" +
-			"immediately.\n\n" +
+			"immediately. SIGUSR1 announces that a stop within the next minute is a restart: the node's streaming pipelines then wait\n" +
+			"up to ten seconds for it.\n\n" +
 			"SIGHUP reloads the configuration. Log level and limits, tags, members, the REST API's groups and paths and certificates\n" +
 			"change while the node runs; the log lists what needs a restart. A configuration with errors changes nothing.",
 		Example: "  seikan server\n  seikan server -r worker -d",
@@ -145,6 +148,9 @@ func serve(ctx context.Context, t *terminal, r serverRequest, cfg *config.Config
 	}
 	t.announce(cfg.Logs, fmt.Sprintf("start %s node", cfg.Role))
 	v := &service{t: t, request: r, drain: cfg.Drain, log: log, systemd: unit.NewNotifier(), launcher: launcher()}
+	v.announcements = make(chan os.Signal, 1)
+	signal.Notify(v.announcements, syscall.SIGUSR1)
+	defer signal.Stop(v.announcements)
 	opened := v.extendStart(ctx)
 	blobs, backups, err := openBlobs(ctx, cfg)
 	if err != nil {

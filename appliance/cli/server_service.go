@@ -28,6 +28,19 @@ type service struct {
 	stuck   bool // the node made no progress at the last check
 
 	launcher *os.File // from launcher()
+
+	announcements chan os.Signal // receives SIGUSR1
+	announced     time.Time      // when the last one was received
+}
+
+// announcementHolds is how long after SIGUSR1 a stop counts as a restart.
+const announcementHolds = time.Minute
+
+// restarts reports whether the node that is stopping will be started again at once. The units have RestartKillSignal=SIGINT,
+// because that also stops the running node of an earlier release.
+func (v *service) restarts() bool {
+	bySystemd := unit.Notified() && syscall.Signal(v.t.signal.Load()) == syscall.SIGINT
+	return bySystemd || len(v.announcements) > 0 || time.Since(v.announced) < announcementHolds
 }
 
 // openingWithin is how long the node may take to open its state, which is read completely. During that
@@ -84,6 +97,9 @@ func (v *service) supervise(ctx context.Context, s *node.Server) {
 			if ready { // before that, it would tell systemd that the unit has started
 				v.notified(v.systemd.Ready())
 			}
+		case <-v.announcements:
+			v.announced = time.Now()
+			v.log.Info("the next stop counts as a restart", "within", announcementHolds)
 		case <-feed:
 			if v.progresses(watchdog, interval/4) {
 				v.notified(v.systemd.Feed())
@@ -164,7 +180,11 @@ func listed(settings []string) string {
 // stop drains and stops the node. Its tasks have drain-seconds to stop, and systemd is asked to wait.
 func (v *service) stop(ctx context.Context, s *node.Server) {
 	v.notified(v.systemd.Stopping())
-	v.notified(v.systemd.Status("draining: its tasks are moving to other nodes"))
+	stop, status := s.Stop, "draining: its tasks are moving to other nodes"
+	if v.restarts() {
+		stop, status = s.StopForRestart, "restarting: its tasks are stopping at a checkpoint"
+	}
+	v.notified(v.systemd.Status(status))
 	v.log.Info("stopping: draining the node")
 	waiting, stopWaiting := context.WithTimeout(ctx, v.drain+closingWithin)
 	defer stopWaiting()
@@ -175,7 +195,7 @@ func (v *service) stop(ctx context.Context, s *node.Server) {
 	}()
 	draining, cancel := context.WithTimeout(ctx, v.drain)
 	defer cancel()
-	s.Stop(draining)
+	stop(draining)
 	v.log.Info("node stopped")
 }
 

@@ -114,6 +114,19 @@ func TestNodeReportsItsStateToSystemd(t *testing.T) {
 	p.signal(syscall.SIGTERM)
 	p.wait()
 	wait.Arrived(t, "the notice that the node stops", func() bool { return strings.Contains(manager.all(), "STOPPING=1") })
+	wait.Arrived(t, "the status of a stop", func() bool { return strings.Contains(manager.all(), "STATUS=draining") })
+
+	engine("")
+	next := testbed.Command(t, b.state, c.Args[1:]...)
+	next.Env = c.Env
+	p = b.begin(next)
+	t.Cleanup(func() { _ = next.Process.Kill() })
+	logs("node ready")
+	p.signal(syscall.SIGINT) // RestartKillSignal of the units
+	p.wait()
+	if out := p.out.String(); !strings.Contains(out, "restarting: streaming pipelines wait") {
+		t.Errorf("the restart is not announced:\n%s", out)
+	}
 }
 
 // TestAFailedStartTellsSystemdWhy: systemctl status shows the last STATUS of a node that is being started again.

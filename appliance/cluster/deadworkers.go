@@ -5,12 +5,10 @@ import (
 	"errors"
 	"log/slog"
 	"net"
-	"slices"
 	"syscall"
 	"time"
 
 	"seikan/appliance/api"
-	"seikan/appliance/cluster/member"
 	"seikan/engine/foundation/clock"
 )
 
@@ -37,7 +35,7 @@ func (q *Quorum) ProveDeaths(ctx context.Context) {
 			_, addr, err := q.Peers.Find(seat.Node)
 			if err == nil && Refuses(ctx, addr) && q.refusesElsewhere(ctx, seat.Node, addr) {
 				level := slog.LevelInfo // the node left gracefully
-				if slices.ContainsFunc(q.Gossip.Members(), func(m member.Member) bool { return m.NodeID == seat.Node }) {
+				if list := q.Gossip.List(); list != nil && list.Expects(seat.Node) {
 					level = slog.LevelWarn
 				}
 				q.Log.Log(ctx, level, "a node's process has ended: two nodes see its port refuse connections", "node", seat.Node, "addr", addr)

@@ -26,7 +26,7 @@ var engineSection = section("engine", "SeaTunnel's own keys.", slices.Concat([]o
 	section("slot-service", "Slots of a worker.", slices.Concat([]option.Option{
 		toggle("dynamic-slot", true, "Create slots on demand, limited by memory instead of number."),
 		whole("slot-num", 2, 1, 1_000_000, "Number of slots of a worker if `dynamic-slot` is false."),
-	}, anyLater("the worker with the most free slots is used first.", "slot-allocate-strategy"))...),
+	}, anyLater("each worker gets a share of the subtasks that follows its processors, or its static slots.", "slot-allocate-strategy"))...),
 	section("checkpoint", "Defaults for jobs, and the checkpoint storage.", slices.Concat([]option.Option{
 		whole("interval", 300000, 10, 0, "Milliseconds between checkpoints of STREAMING jobs that don't set `checkpoint.interval`."),
 		whole("timeout", 30000, 10, 0, "Milliseconds within which all tasks must complete a checkpoint."),
@@ -63,6 +63,7 @@ var seikanSection = section("seikan", "Seikan's own keys, which SeaTunnel ignore
 	whole("lease-ms", 8000, 1000, 600000, "Milliseconds for which a worker may run tasks without contact with the master. Hazelcast's heartbeat keys have no effect on it."),
 	whole("voter-replace-seconds", 60, 1, 86400, "Seconds after which another node takes over the vote of an offline one."),
 	whole("drain-seconds", 30, 1, 3600, "Seconds that a stopping node waits for its tasks to stop and move to other nodes. systemd waits accordingly."),
+	toggle("rebalance", true, "Move streaming pipelines, one at a time and from a checkpoint, to nodes that run less than their share. The master's value counts."),
 	toggle("witness", false, "This node only votes, so that a cluster of two nodes survives the loss of one: it has the role master, runs no jobs, and hands leadership to another node as soon as one can take it. `seikan setup --witness` sets it."),
 	toggle("early-death-proof", true, "Declare a worker dead before its lease ends if its connection was closed and its port refuses connections from the master and one other node."),
 	whole("retained-checkpoints", 0, 0, 100000, "Number of completed checkpoints to keep for each pipeline. 0 means `checkpoint.storage.max-retained`."),

@@ -76,6 +76,7 @@ func (l *loader) seikan(s *option.Values) {
 	}
 	c.MaxTokenDays = int(s.Int("max-token-days"))
 	l.audit(s.Object("audit"))
+	c.Rebalance = s.Bool("rebalance")
 	c.EarlyDeathProof = s.Bool("early-death-proof")
 	c.MinFreeBytes = l.size(s, "min-free-bytes")
 	c.ClusterKeyFile = l.beside(s.String("cluster-key-file"))

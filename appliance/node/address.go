@@ -2,6 +2,8 @@ package node
 
 import (
 	"cmp"
+	"runtime"
+
 	"seikan/engine/foundation/release"
 	"seikan/engine/runtime/rpc"
 )
@@ -26,7 +28,9 @@ func (s *Server) info() rpc.NodeInfo {
 		Tags:             s.placement.tags.get(),
 		Slots:            slots,
 		MemoryBytes:      memoryLimit(s.Config),
-		Draining:         s.placement.draining.Load(),
+		Processors:       runtime.GOMAXPROCS(0),
+		Draining:         s.placement.draining(),
+		Restarting:       s.placement.restarting(),
 		Files:            s.files,
 		StateBlobs:       true,
 		ReplacesAtCommit: true,

@@ -40,7 +40,7 @@ func (c *clusterAPI) about(ctx context.Context) api.About {
 	ready := c.Ready(ctx) // first, so that the identity below is complete if the node is ready
 	id := c.formation.Identity()
 	a := api.About{ClusterName: id.ClusterName, ClusterID: id.ClusterID, Node: id.NodeID, Addr: id.Addr, Role: id.Role, Version: id.Version,
-		Release: release.Current, Master: c.MasterAddr(), Ready: ready, Draining: c.placement.draining.Load(), HTTP: c.HTTPAddr}
+		Release: release.Current, Master: c.MasterAddr(), Ready: ready, Draining: c.placement.draining(), HTTP: c.HTTPAddr}
 	if members, err := c.Raft.Members(); err == nil {
 		for _, m := range members {
 			a.Members = append(a.Members, m.Addr)
@@ -111,6 +111,8 @@ func (c *clusterAPI) Status(ctx context.Context) (api.ClusterStatus, error) {
 			n.Heard = v.Heard
 			n.Tasks = v.Tasks
 			n.SlotsUsed = v.Slots
+			n.Usage = usageOf(v)
+			n.Restarting = v.Restarting()
 			n.Waits = v.Info.Waits
 			n.CheckpointFolder = v.Info.CheckpointFolder
 			n.Commit = v.Info.Commit
@@ -133,32 +135,12 @@ func (c *clusterAPI) Status(ctx context.Context) (api.ClusterStatus, error) {
 	return out, nil
 }
 
-func (p *placement) drainNode(ctx context.Context, q api.NodeRequest) (api.Empty, error) {
-	err := p.peers.Forward(ctx, "draining", q)
-	if err == nil && q.On {
-		p.audit(ctx, state.NodeDrained, q.Node)
-	} else if err == nil {
-		p.audit(ctx, state.NodeResumed, q.Node)
+// usageOf returns nil if the master is of 0.3.0, which passes on none of these numbers.
+func usageOf(v master.NodeView) *api.NodeUsage {
+	if v.Info.Processors == 0 && v.Subtasks == 0 && v.Share == 0 {
+		return nil
 	}
-	return api.Empty{}, err
-}
-
-func (p *placement) setDraining(ctx context.Context, q api.NodeRequest) (api.Empty, error) {
-	p.draining.Store(q.On)
-	if q.On {
-		p.Background.Go(func() {
-			ctx, cancel := context.WithTimeout(context.Background(), cmp.Or(p.Config.Drain, drainWithin))
-			defer cancel()
-			p.drain(ctx)
-		})
-	} else {
-		p.worker.Resume()
-	}
-	p.Log.Info("drain setting changed by an administrator", "draining", q.On)
-	if q.On { // draining reports to the master itself
-		return api.Empty{}, nil
-	}
-	return api.Empty{}, p.waitReported(ctx)
+	return &api.NodeUsage{Subtasks: v.Subtasks, Share: v.Share, ReservedBytes: v.ReservedBytes, MemoryBytes: v.Info.MemoryBytes}
 }
 
 func (p *placement) tagNode(ctx context.Context, q api.NodeRequest) (api.Empty, error) {

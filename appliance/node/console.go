@@ -58,7 +58,8 @@ func (b consoleBackend) Nodes(ctx context.Context) (consoleapi.NodeFacts, error)
 	for i, n := range status.Nodes {
 		f := &out.Nodes[i]
 		*f = consoleapi.NodeFact{ID: n.ID, Addr: n.Addr, Role: n.Role, Version: n.Version, Voter: n.Voter, Master: n.Master, Reachable: n.Reachable,
-			Draining: n.Draining, Tags: n.Tags, Slots: n.Slots, SlotsUsed: n.SlotsUsed, Tasks: n.Tasks}
+			Draining: n.Draining, Tags: n.Tags, Slots: n.Slots, SlotsUsed: n.SlotsUsed, Tasks: n.Tasks,
+			Usage: (*consoleapi.NodeUsage)(n.Usage), Restarting: n.Restarting}
 		if !n.Reachable {
 			continue
 		}

@@ -72,7 +72,7 @@ func assemble(c *core) *Server {
 	s.http.tokenLimit.admit = gate.admit
 	s.hosts = &hosts{s: s}
 	s.jobAPI.hosts = s.hosts
-	s.placement = &placement{core: c, peers: s.peers, quorum: s.quorum}
+	s.placement = &placement{core: c, peers: s.peers, quorum: s.quorum, gate: gate}
 	s.clusterAPI = &clusterAPI{
 		core:      c,
 		reach:     s.http.reach,

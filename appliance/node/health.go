@@ -16,7 +16,7 @@ import (
 // Health describes the state of a node for people.
 type Health struct {
 	// Ready is true if the node has joined a cluster that has a master and a schema, and its HTTP port
-	// responds.
+	// responds. A drained node is ready, so that its unit starts and the drain can be ended.
 	Ready bool
 	// Doing says in one line what the node is doing or waiting for.
 	Doing string
@@ -27,7 +27,7 @@ func (s *Server) Health(ctx context.Context) Health {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
 	switch {
-	case s.placement.draining.Load():
+	case s.placement.stopping.Load():
 		return Health{Doing: "draining: its tasks move to other nodes"}
 	case s.Disk.ClusterID() == "":
 		return Health{Doing: s.joining()}
@@ -76,6 +76,8 @@ func (s *Server) serves(leader, addr string) string {
 		}
 	}
 	switch waits := s.waits(); {
+	case s.placement.drained.Load():
+		return fmt.Sprintf("draining, %d tasks run here; %s", tasks, s.placement.undrainAdvice())
 	case waits != "" && s.Config.Role != config.Master:
 		return fmt.Sprintf("takes no jobs: %s; %d tasks run here", waits, tasks)
 	case leader == s.Raft.ID():
@@ -126,7 +128,7 @@ func (s *httpServer) answers(ctx context.Context) error {
 		// The node connects to itself, so the name in the certificate does not matter.
 		transport.TLSClientConfig = &tls.Config{InsecureSkipVerify: true, GetClientCertificate: s.network.Certificate.ToServer} //nolint:gosec // see above
 	}
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, scheme+"://"+net.JoinHostPort(host, port)+"/-/ready", nil)
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, scheme+"://"+net.JoinHostPort(host, port)+"/-/ready?drained=ok", nil)
 	if err != nil {
 		return err
 	}

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"context"
 	"maps"
 	"sync"
 	"sync/atomic"
@@ -14,9 +15,23 @@ type placement struct {
 	*core
 	peers  *cluster.Peers
 	quorum *cluster.Quorum
+	gate   *upgradeGate
 
-	tags     syncedTags
-	draining atomic.Bool
+	tags      syncedTags
+	rebalance atomic.Bool // seatunnel.seikan.rebalance
+
+	changingDrain sync.Mutex  // keeps drained equal to drainedFile
+	drained       atomic.Bool // by an administrator
+	stopping      atomic.Bool
+	returning     atomic.Bool // see announceReturn
+}
+
+// mayRebalance implements master.Cluster.MayRebalance.
+func (p *placement) mayRebalance(ctx context.Context) (bool, error) {
+	if !p.rebalance.Load() {
+		return false, nil
+	}
+	return p.gate.placesPipelines(ctx)
 }
 
 // syncedTags are the node's tags, which can be replaced over REST.

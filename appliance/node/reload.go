@@ -15,7 +15,7 @@ import (
 // live lists the settings that a reload can change. An entry that ends in a dot covers all settings below it.
 var live = []string{
 	"seatunnel.seikan.logs.level", "seatunnel.seikan.logs.max-bytes", "seatunnel.seikan.logs.max-total-bytes", "seatunnel.seikan.logs.max-age-days", "seatunnel.seikan.logs.max-files",
-	"seatunnel.seikan.max-token-days",
+	"seatunnel.seikan.max-token-days", "seatunnel.seikan.rebalance",
 	"seatunnel.seikan.max-body-bytes", "seatunnel.seikan.state.", "seatunnel.engine.http.context-path", "hazelcast.network.rest-api.",
 	"hazelcast.member-attributes.", membersKey, certificateKey + "cert", certificateKey + "key", authoritiesKey,
 	"seatunnel.seikan.http.cert", "seatunnel.seikan.http.key", "seatunnel.seikan.http.metrics-from",
@@ -95,6 +95,7 @@ func (s *Server) Reload(ctx context.Context, cfg *config.Config) (Reloaded, erro
 		}
 	}
 	s.figures.size.limits.Store(&cfg.State)
+	s.placement.rebalance.Store(cfg.Rebalance)
 	s.http.handle(cfg)
 	slices.Sort(out.Applied)
 	slices.Sort(out.Restart)

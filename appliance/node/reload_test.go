@@ -113,12 +113,13 @@ func TestReloadTakesOverWhatItCanAndListsTheRest(t *testing.T) {
 		t.Fatal("it is configured already")
 	}
 	changed := files{members: "127.0.0.1, 192.0.2.7", http: ", context-path: /x", engine: "    backup-count: 2\n",
-		seikan: "    logs: {level: debug}\n", hazelcast: "  member-attributes: {zone: {type: string, value: east}}\n"}
+		seikan: "    logs: {level: debug}\n    rebalance: false\n", hazelcast: "  member-attributes: {zone: {type: string, value: east}}\n"}
 	done, err := s.Reload(t.Context(), s.load(changed))
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := []string{membersKey, "hazelcast.member-attributes.zone.type", "hazelcast.member-attributes.zone.value", "seatunnel.engine.http.context-path", "seatunnel.seikan.logs.level"}
+	want := []string{membersKey, "hazelcast.member-attributes.zone.type", "hazelcast.member-attributes.zone.value", "seatunnel.engine.http.context-path", "seatunnel.seikan.logs.level",
+		"seatunnel.seikan.rebalance"}
 	slices.Sort(want)
 	if !slices.Equal(done.Applied, want) {
 		t.Errorf("applied %q", done.Applied)
@@ -131,6 +132,9 @@ func TestReloadTakesOverWhatItCanAndListsTheRest(t *testing.T) {
 	}
 	if !s.Log.Enabled(t.Context(), slog.LevelDebug) {
 		t.Error("the log level is not in force")
+	}
+	if may, err := s.Master.MayRebalance(t.Context()); may || err != nil {
+		t.Errorf("rebalancing is not turned off: %v", err)
 	}
 	if s.placement.tags.get()["zone"] != "east" {
 		t.Errorf("tags: %v", s.placement.tags.get())

@@ -45,10 +45,12 @@ func (b restBackend) About() rest.About {
 // Ready implements rest.Backend.
 func (b restBackend) Ready(ctx context.Context) error {
 	switch {
-	case b.s.placement.draining.Load():
-		return errors.New("the node is being drained")
+	case b.s.placement.stopping.Load():
+		return errors.New("the node is being drained and stops")
 	case !b.s.Ready(ctx):
 		return api.ErrNotReady
+	case b.s.placement.drained.Load():
+		return rest.ErrDrained
 	}
 	return nil
 }

@@ -111,6 +111,7 @@ func Start(ctx context.Context, o StartOptions) (s *Server, err error) {
 	}
 	explainOnce(o.Config, o.Log)
 	s.placement.tags.set(o.Config.Tags)
+	s.placement.rebalance.Store(o.Config.Rebalance)
 	s.network.Listed.Set(o.Config.Network.Members)
 	s.settings = settingsOf(o.Config)
 	started := s
@@ -158,6 +159,9 @@ func Start(ctx context.Context, o StartOptions) (s *Server, err error) {
 		return nil, fmt.Errorf("%s says that this node is in cluster %s, whose state is not in %s: put that directory back, or delete %s, so that the node joins the cluster again",
 			s.Disk.Path, s.Disk.ClusterID(), filepath.Join(o.Config.StateDir, "raft"), o.Config.StateDir)
 	}
+	if err := s.placement.recallDrain(); err != nil {
+		return nil, err
+	}
 	s.peers.ConnectBy(s.network.Port.Dialer(mux.RPC))
 	forwarding := state.New(s.Raft.Forwarding(), time.Now, state.RandomID).TellDropped(s.record.sampler.Dropped)
 	s.jobs = forwarding.FailFast()
@@ -167,6 +171,7 @@ func Start(ctx context.Context, o StartOptions) (s *Server, err error) {
 	s.Master = &master.Cluster{Jobs: state.New(s.Raft.LeaderStore(), time.Now, state.RandomID).TellDropped(s.record.sampler.Dropped), Blobs: s.Blobs, Plan: s.jobAPI.plan, Missing: s.keys.Lacks, Outlasts: s.jobAPI.outlasts,
 		Node: s.Raft.ID(), Lease: s.Config.Lease, Wait: s.Config.JobScheduleStrategy == "WAIT", LogStatsEvery: s.Config.PrintExecutionInfoEvery, Log: s.Log}
 	s.Master.Hosts = s.hosts
+	s.Master.MayRebalance = s.placement.mayRebalance
 	s.worker = worker.New(worker.Config{
 		Info:          s.info,
 		Volume:        volumeOf,
@@ -251,8 +256,15 @@ func (s *Server) Stop(ctx context.Context) {
 	last, cancel := context.WithTimeout(ctx, 2*time.Second)
 	s.http.accounts.RecordFailures(last)
 	cancel()
+	s.placement.stopping.Store(true)
 	s.placement.drain(ctx)
 	s.close()
+}
+
+// StopForRestart is Stop for a node that is started again at once. If possible, its streaming pipelines wait for it.
+func (s *Server) StopForRestart(ctx context.Context) {
+	s.placement.announceReturn(ctx)
+	s.Stop(ctx)
 }
 
 func (s *Server) close() {
@@ -268,7 +280,11 @@ func (s *Server) close() {
 	s.jobAPI.warm.Close()
 	if list := s.gossip.List(); list != nil {
 		leaving, cancel := context.WithTimeout(context.Background(), 2*time.Second)
-		err = errors.Join(err, list.Leave(leaving))
+		leave := list.Leave
+		if s.placement.restarting() {
+			leave = list.LeaveForRestart
+		}
+		err = errors.Join(err, leave(leaving))
 		cancel()
 	}
 	if s.Raft != nil {

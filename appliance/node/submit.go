@@ -35,7 +35,6 @@ import (
 	"seikan/engine/runtime/master"
 	"seikan/engine/runtime/rpc"
 	"seikan/engine/runtime/task"
-	"seikan/engine/runtime/worker"
 )
 
 // rpcServer implements rpc.Handler, the calls between nodes.
@@ -334,35 +333,6 @@ func (a *jobAPI) build(ctx context.Context, row state.Job, file *job.File, commo
 }
 
 func (s *Server) jobLog(jobID string) *slog.Logger { return s.Log.With("job", jobID) }
-
-// drain waits until the master, which may be this node, has moved the tasks of this node elsewhere with a
-// checkpoint, and then transfers leadership.
-func (p *placement) drain(ctx context.Context) {
-	p.draining.Store(true)
-	patience := drainPatience
-	if end, ok := ctx.Deadline(); ok { // leave time to stop what has not ended by then
-		patience = time.Until(end) * 2 / 3
-	}
-	switch err := p.worker.Drain(ctx, patience); {
-	case errors.Is(err, worker.ErrResumed):
-		return
-	case err != nil:
-		p.Log.Warn("could not tell the master that the tasks of this node have stopped", "error", err)
-	}
-	if members, err := p.Raft.Members(); p.Raft.IsLeader() && (err != nil || len(members) > 1) {
-		if _, err := p.quorum.HandOver(ctx, api.NodeRequest{}); err != nil {
-			p.Log.Info("leadership was not transferred", "error", err)
-		}
-	}
-}
-
-const (
-	// drainPatience is how long the tasks of a draining node may take to end with a checkpoint, unless
-	// drain-seconds is set: somewhat longer than the master waits for a checkpoint.
-	drainPatience = 20 * time.Second
-	// drainWithin is the limit for the whole drain, unless drain-seconds is set.
-	drainWithin = 30 * time.Second
-)
 
 // nodeNumber returns the part of job IDs that identifies the node that assigned them.
 func nodeNumber(id string) uint16 {

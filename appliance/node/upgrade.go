@@ -86,6 +86,12 @@ func (g *upgradeGate) oldest(ctx context.Context) (memberRelease, error) {
 	return oldest, nil
 }
 
+// placesPipelines reports whether all members know rebalancing and announced restarts.
+func (g *upgradeGate) placesPipelines(ctx context.Context) (bool, error) {
+	oldest, err := g.oldest(ctx)
+	return err == nil && !release.Before(oldest.release, "0.4.0"), err
+}
+
 // ask gets the release from a member itself. A node that has just joined is not in gossip yet.
 func (g *upgradeGate) ask(ctx context.Context, m *memberRelease) {
 	ctx, cancel := context.WithTimeout(ctx, askReleaseWithin)

@@ -111,6 +111,8 @@ restart=$(cat /etc/default/seikan /etc/sysconfig/seikan 2>/dev/null |
 if [ -d /run/systemd/system ] && [ "${restart:-true}" = true ]; then
   for unit in $(systemctl list-units --state=active,activating --plain --no-legend 'seikan.service' 'seikan-master.service' 'seikan-worker.service' 'seikan@*.service' | cut -d' ' -f1); do
     before=$(systemctl show -p InvocationID --value "$unit") || true
+    # Announces the restart, which systemd before 244 does not reveal. Nodes up to 0.3.0 ignore the signal.
+    systemctl kill --kill-who=main -s USR1 "$unit" 2>/dev/null || true
     if ! systemctl restart --no-block "$unit" || ! wait_for "$unit" "$before"; then
       echo "seikan: $unit is not ready yet: $(systemctl show -p StatusText --value "$unit"); see journalctl -u $unit" >&2
     fi

@@ -169,6 +169,7 @@ func (l *life) strict() {
 	l.sh("install -d -o seikan /srv/named /srv/unnamed && sed 's|^#ReadWritePaths=.*|ReadWritePaths=/srv/named|' " +
 		"/root/hardening.conf.example >/etc/systemd/system/seikan.service.d/hardening.conf && systemctl daemon-reload")
 	l.restart("seikan")
+	l.logged("-u seikan", announced)
 	for name := range strings.FieldsSeq("named unnamed") {
 		l.sh("sed -e 's|Console.*{|LocalFile { path = \"/srv/" + name + "\", tmp_path = \"/srv/" + name + "/tmp\", file_format_type = csv|' $SEATUNNEL_HOME/examples/fake.conf >/root/" + name + ".conf")
 	}

@@ -119,6 +119,9 @@ func (m machine) logged(filter string, words ...string) {
 	}
 }
 
+// announced is what a node logs when it has announced its return.
+const announced = "restarting: streaming pipelines wait for this node"
+
 // restart restarts a unit, and waits until its node serves.
 func (m machine) restart(unit string) {
 	m.t.Helper()

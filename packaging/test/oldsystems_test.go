@@ -26,7 +26,7 @@ var since = map[string]int{
 	"After": 0, "Conflicts": 0, "Description": 0, "Documentation": 0, "StartLimitIntervalSec": 230, "WantedBy": 0, "Wants": 0,
 	"Environment": 0, "EnvironmentFile": 0, "ExecReload": 0, "ExecStart": 0, "Group": 0, "LimitNOFILE": 0, "Nice": 0, "NotifyAccess": 0,
 	"Restart": 0, "RestartPreventExitStatus": 0, "RestartSec": 0, "TimeoutStartSec": 0, "TimeoutStopSec": 0, "Type": 0, "UMask": 0, "User": 0,
-	"WatchdogSec": 0, "KillMode": 209, "TasksMax": 227, "TimeoutAbortSec": 243, "OOMPolicy": 243,
+	"WatchdogSec": 0, "KillMode": 209, "TasksMax": 227, "TimeoutAbortSec": 243, "OOMPolicy": 243, "RestartKillSignal": 244,
 	"StateDirectory": 235, "StateDirectoryMode": 235, "LogsDirectory": 235, "LogsDirectoryMode": 235, "BindPaths": 233,
 	"AmbientCapabilities": 229, "CapabilityBoundingSet": 0, "DevicePolicy": 0, "IPAddressAllow": 235, "IPAddressDeny": 235, "KeyringMode": 235,
 	"LockPersonality": 235, "MemoryDenyWriteExecute": 231, "NoNewPrivileges": 0, "PrivateDevices": 209, "PrivateMounts": 239, "PrivateTmp": 0,
@@ -39,8 +39,8 @@ var since = map[string]int{
 
 // spared are the newer settings that a node does without: an older systemd names them in the journal
 // and ignores them. TimeoutAbortSec shortens the wait for a hung node's stacks, OOMPolicy says what a
-// killed child means, and a node has none; the others close what it does not use.
-var spared = []string{"OOMPolicy", "ProtectClock", "ProtectHostname", "ProtectKernelLogs", "ProtectProc", "RestrictSUIDSGID", "TimeoutAbortSec"}
+// killed child means, and a node has none; RestartKillSignal announces a restart; the others close what it does not use.
+var spared = []string{"OOMPolicy", "ProtectClock", "ProtectHostname", "ProtectKernelLogs", "ProtectProc", "RestartKillSignal", "RestrictSUIDSGID", "TimeoutAbortSec"}
 
 // TestUnitsNeedNoNewerSystemd: what a node depends on is as old as the oldest systemd, and the manual
 // lists what is left out there.

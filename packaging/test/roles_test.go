@@ -52,7 +52,19 @@ func TestMasterAndWorkerShareAHost(t *testing.T) {
 	l.runs()
 	m.sh("systemctl restart seikan-worker") // a stop drains
 	m.logged("-u seikan-worker", "stopping: draining the node")
+	m.logged("-u seikan-worker", announced)
 	l.exact()
+
+	// A stop announces no return, and a drained node becomes active again.
+	m.sh("systemctl stop seikan-worker && timeout 60 systemctl start seikan-worker")
+	drain := `seikan node drain "$(seikan node list | awk '$2 == "worker" { print $1 }')"`
+	m.wait(drain, "is draining")
+	m.sh("timeout 60 systemctl restart seikan-worker")
+	has(t, m.sh("systemctl show seikan-worker -p StatusText -p ActiveState"), "StatusText=draining", "ActiveState=active")
+	m.wait(drain+" --off", "accepts tasks again")
+	if n := strings.Count(m.sh("journalctl -u seikan-worker"), announced); n != 1 {
+		t.Errorf("the worker has announced its return %d times, want once", n)
+	}
 
 	// Each has a state and logs of its own, and they see the same checkpoints.
 	m.sh("cd /var/lib/seikan && test -d raft && test -d worker/raft")

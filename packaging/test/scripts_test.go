@@ -138,7 +138,7 @@ func TestUpgradeReadsTheUnitsEnvironmentAsSystemdDoes(t *testing.T) {
 			t.Errorf("%q: %v\n%s", text, err, out)
 			continue
 		}
-		if got := strings.Contains(read(t, filepath.Join(h.dir, "told")), "restart --no-block seikan.service"); got != restarts {
+		if got := strings.Contains(read(t, filepath.Join(h.dir, "told")), "-s USR1 seikan.service\nrestart --no-block seikan.service"); got != restarts {
 			t.Errorf("%q: restarted: %v, want %v", text, got, restarts)
 		}
 		if _, err := os.Stat(filepath.Join(h.dir, "ran")); err == nil {

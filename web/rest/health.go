@@ -1,6 +1,7 @@
 package rest
 
 import (
+	"errors"
 	"net/http"
 	"strconv"
 
@@ -10,9 +11,14 @@ import (
 // Live reports that the process responds.
 func (a *API) Live(c *Call) error { return c.String(http.StatusOK, "live\n") }
 
+// ErrDrained is the error of Backend.Ready for a node that would be ready if an administrator had not drained it.
+var ErrDrained = errors.New("the node is being drained")
+
 // Readiness reports whether the node accepts jobs: status 503 with the reason if it does not.
 func (a *API) Readiness(c *Call) error {
-	if err := a.b.Ready(c.ctx()); err != nil {
+	err := a.b.Ready(c.ctx())
+	tolerated := errors.Is(err, ErrDrained) && c.QueryParam("drained") == "ok"
+	if err != nil && !tolerated {
 		return c.String(http.StatusServiceUnavailable, "not ready: "+err.Error()+"\n")
 	}
 	return c.String(http.StatusOK, "ready\n")

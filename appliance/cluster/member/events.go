@@ -133,6 +133,14 @@ func (b *eventBus) leaving(g leaveMessage) {
 	}
 }
 
+// Expects reports whether a node is listed as online and has not said that it leaves.
+func (l *List) Expects(nodeID string) bool {
+	l.board.mu.Lock()
+	defer l.board.mu.Unlock()
+	m, listed := l.board.here[nodeID]
+	return listed && l.board.byes[nodeID] != m.Incarnation
+}
+
 // join adds a subscriber, which first receives a Joined event for each online node.
 func (b *eventBus) join() *subscriber {
 	b.mu.Lock()

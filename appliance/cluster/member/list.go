@@ -239,6 +239,15 @@ func (l *List) Leave(ctx context.Context) error {
 	})
 }
 
+// LeaveForRestart is Leave without the rounds of gossip, which take a second or two. The others keep the node in their lists,
+// and report that it has left if no new process takes its place.
+func (l *List) LeaveForRestart(ctx context.Context) error {
+	return l.stop(func() error {
+		l.sayGoodbye(ctx)
+		return nil
+	})
+}
+
 // Close stops without telling the others, to which the node appears to fail.
 func (l *List) Close() error { return l.stop(func() error { return nil }) }
 

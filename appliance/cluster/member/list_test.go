@@ -396,3 +396,18 @@ func TestSlowReaderKeepsTheNewestOfEachNode(t *testing.T) {
 		}
 	}
 }
+
+func TestANodeThatDoesNotReturnFromItsRestartHasLeft(t *testing.T) {
+	t.Parallel()
+	a, b := begin(t, setup{id: "a"}), begin(t, setup{id: "b"})
+	events := a.Events(t.Context())
+	if err := b.meet(t, a); err != nil {
+		t.Fatal(err)
+	}
+	await(t, events, is(Joined, "b"))
+	if err := b.LeaveForRestart(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	_ = b.port.Close()
+	await(t, events, is(Left, "b"))
+}

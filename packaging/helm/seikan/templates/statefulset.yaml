@@ -54,7 +54,8 @@ spec:
             timeoutSeconds: 5
             failureThreshold: 6
           readinessProbe:
-            httpGet: {path: /-/ready, port: 8080}
+            # A drain survives a restart, and must not block a rolling update.
+            httpGet: {path: "/-/ready?drained=ok", port: 8080}
             periodSeconds: 5
             timeoutSeconds: 5
           resources: {{ toJson .Values.resources }}
