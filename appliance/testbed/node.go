@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"seikan/appliance/testbed/netns"
+	"seikan/appliance/testbed/wait"
 )
 
 // Node is one node of a Cluster.
@@ -138,6 +139,17 @@ func (n *Node) Stop() {
 	n.cluster.t.Helper()
 	n.Signal(syscall.SIGTERM)
 	n.WaitExit()
+}
+
+// Restart announces the node's return, stops it, and starts it again. It does not wait until the node is ready.
+func (n *Node) Restart() {
+	n.cluster.t.Helper()
+	const noted = "the next stop counts as a restart"
+	before := n.Logged(noted)
+	n.Signal(syscall.SIGUSR1)
+	wait.For(n.cluster.t, "the node has the announcement", func() bool { return n.Logged(noted) > before })
+	n.Stop()
+	n.Start()
 }
 
 // reap ends the process, if there is one, and forgets it.
