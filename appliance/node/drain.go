@@ -14,6 +14,7 @@ import (
 	"seikan/db/durable"
 	"seikan/db/state"
 	"seikan/engine/foundation/clock"
+	"seikan/engine/foundation/release"
 	"seikan/engine/runtime/worker"
 )
 
@@ -144,7 +145,7 @@ func (p *placement) announceReturn(ctx context.Context) {
 	}
 	asking, cancel := context.WithTimeout(ctx, askReleaseWithin)
 	defer cancel()
-	if upgraded, err := p.gate.placesPipelines(asking); !upgraded {
+	if upgraded, err := p.gate.has(asking, release.AnnouncedRestarts); !upgraded {
 		p.Log.Info("the restart is not announced: not all nodes are known to be upgraded", "error", err)
 		return
 	}

@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 
 	"seikan/appliance/cluster"
+	"seikan/engine/foundation/release"
 )
 
 // placement is what the master needs to know about this node to place tasks: its tags, and whether it is
@@ -31,7 +32,7 @@ func (p *placement) mayRebalance(ctx context.Context) (bool, error) {
 	if !p.rebalance.Load() {
 		return false, nil
 	}
-	return p.gate.placesPipelines(ctx)
+	return p.gate.has(ctx, release.Rebalancing)
 }
 
 // syncedTags are the node's tags, which can be replaced over REST.

@@ -86,10 +86,10 @@ func (g *upgradeGate) oldest(ctx context.Context) (memberRelease, error) {
 	return oldest, nil
 }
 
-// placesPipelines reports whether all members know rebalancing and announced restarts.
-func (g *upgradeGate) placesPipelines(ctx context.Context) (bool, error) {
+// has reports whether all members have a feature.
+func (g *upgradeGate) has(ctx context.Context, f release.Feature) (bool, error) {
 	oldest, err := g.oldest(ctx)
-	return err == nil && !release.Before(oldest.release, "0.4.0"), err
+	return err == nil && f.In(oldest.release), err
 }
 
 // ask gets the release from a member itself. A node that has just joined is not in gossip yet.
