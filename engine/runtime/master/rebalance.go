@@ -146,7 +146,20 @@ func (d *decider) betterPlacement(j JobSnapshot, p PipelineSummary) Placement {
 	if reason != "" || d.imbalance() > before-roundingError {
 		return nil
 	}
+	if !d.seeSameCheckpoints(j.Pipelines[p.ID].Placement, to) {
+		return nil
+	}
 	return to
+}
+
+// seeSameCheckpoints reports whether all nodes of a move have one checkpoint storage. Large state is only there, and not in the rows.
+func (d *decider) seeSameCheckpoints(from, to Placement) bool {
+	folders := map[string]bool{}
+	for name := range from {
+		folders[d.Nodes[from[name].Node].Info.CheckpointFolder] = true
+		folders[d.Nodes[to[name].Node].Info.CheckpointFolder] = true
+	}
+	return len(folders) == 1
 }
 
 // imbalance is the measure of share.go for the streaming subtasks.

@@ -74,7 +74,10 @@ func TestPipelinesThatMustStayAreNotMoved(t *testing.T) {
 		"no key":          func(_ *table, j *JobSnapshot) { j.Missing = "the cluster key" },
 		"not movable":     func(f *table, j *JobSnapshot) { f.says(j.Job.ID, "head", rpc.Running) },
 		"no memory there": func(f *table, _ *JobSnapshot) { f.node("b", memory(99)) },
-		"turned off":      func(f *table, _ *JobSnapshot) { f.Balance = nil },
+		"other checkpoints": func(f *table, _ *JobSnapshot) {
+			f.node("b", func(n *NodeSnapshot) { n.Info.CheckpointFolder = "its own" })
+		},
+		"turned off": func(f *table, _ *JobSnapshot) { f.Balance = nil },
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := joined().after(time.Minute)
