@@ -90,7 +90,7 @@ export default {
   node_stopped: '{{node}} was stopped',
   task_failed: '{{job}} was interrupted: {{message}}',
   task_interrupted: '{{job}} was interrupted because {{node}} stopped responding',
-  task_moved: 'Tasks of {{job}} moved to other nodes',
+  task_moved: 'Tasks of {{job}} were reassigned',
   master_changed: '{{node}} became the master',
   tags_changed: 'The tags of {{node}} were changed',
   tags_changed_by: '{{actor}} changed the tags of {{node}}',

@@ -88,7 +88,7 @@ export default {
   node_stopped: '{{node}} 已停止',
   task_failed: '{{job}} 运行中断：{{message}}',
   task_interrupted: '{{node}} 失联，{{job}} 运行中断',
-  task_moved: '{{job}} 的任务已迁移到其他节点',
+  task_moved: '{{job}} 的任务已重新分配',
   master_changed: '{{node}} 成为主节点',
   tags_changed: '{{node}} 的标签已修改',
   tags_changed_by: '{{actor}} 修改了 {{node}} 的标签',
