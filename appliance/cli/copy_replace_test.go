@@ -89,6 +89,8 @@ func TestP15ThePrintedJobOfAFileReplacesOnlyThatFile(t *testing.T) {
 	if text, err := os.ReadFile(b.dir + "/out/y.csv"); string(text) != "id\n1\n" {
 		t.Errorf("y.csv has %q: %v", text, err)
 	}
+	split := strings.Replace(printed, "env {", "env {\ncheckpoint.interval = 500", 1)
+	b.run("check", b.file("split.conf", split)).check(t, exitConfig, nil, []string{"without checkpoint.interval"})
 }
 
 func TestP15APartitionedCopyDeletesWhatItHasListed(t *testing.T) {

@@ -16,7 +16,7 @@ var (
 		`|\b(now(64)?|today|yesterday|age|cur(date|time)|get(utc)?date|sys(utc)?datetime(offset)?|(clock|statement|transaction)_timestamp)\s*\(` +
 		`|\b(unix_timestamp|unixepoch|julianday|date|datetime)\s*\(\s*\)` +
 		`|\b(timeofday|nowInBlock|utctimestamp|current(date|time|timestamp))\s*\(|\bstrftime\s*\(\s*'[^']*'\s*\)` +
-		`|'[\s\d:.,[(]*(now|today|yesterday|tomorrow)\b|\$\$now\b|(^|["{])now($|["}])|\bnow([-+]\d+|/)[ymwdhs]\b`)
+		`|('|\$\w*\$)[-\s\d:.,[({"]*(now|today|yesterday|tomorrow)\b|(^|["{])now($|["}])|\bnow([-+]\d+|/)[ymwdhs]\b`)
 
 	// quotedOrComment matches the quoted texts of SQL, and what is a comment in all its dialects.
 	quotedOrComment = lazyregexp.New(`'[^']*'|"[^"]*"|\x60[^\x60]*\x60|--[ \t][^\r\n]*|/\*(?s:.*?)\*/`)

@@ -13,6 +13,8 @@ func TestQueriesThatReadTheClock(t *testing.T) {
 		`{"$expr":{"$gt":["$at","$$NOW"]}}`:     true,
 		"where d >= 'today 00:00'::timestamp":   true,
 		"where d >= '04:00 yesterday'":          true,
+		"where d = any('{2026-01-01,today}')":   true,
+		"where d = $$today$$::date":             true,
 		"where d >= timeofday()::date":          true,
 		"where a = '-- ' and d = now()":         true,
 		`where a = '\'-- ' and d = now()`:       true,

@@ -91,13 +91,15 @@ INSERT INTO t (id, a, b) VALUES (1, 'Ann', 'Bob'), (2, 'É', NULL), (3, 'é', NU
 func TestUniqueColumnsIgnoreCaseInMySQLAsInMariaDB(t *testing.T) {
 	t.Parallel()
 	source := newDatabase(t, "mariadb", `CREATE TABLE t (id int PRIMARY KEY, email varchar(20) COLLATE utf8mb4_uca1400_ai_ci UNIQUE,
-  rare varchar(20) COLLATE utf8mb4_uca1400_turkish_as_ci UNIQUE); INSERT INTO t VALUES (1, 'Ann', 'a')`)
+  rare varchar(20) COLLATE utf8mb4_uca1400_turkish_as_ci UNIQUE, siam varchar(20) COLLATE utf8mb4_thai_520_w2 UNIQUE,
+  plain varchar(20) COLLATE utf8mb4_uca1400_ai_cs UNIQUE); INSERT INTO t VALUES (1, 'Ann', 'a', 'a', 'a')`)
 	target := newDatabase(t, "mysql", "")
 	job := jobFile(t, `env { }
 source { Jdbc { url = "jdbc:`+source.url+`", table_path = t } }
 sink { Jdbc { url = "jdbc:`+target.url+`", generate_sink_sql = true, create_constraints = true, table = t } }`)
-	contains(t, seikan(t, t.TempDir(), 0, "run", job), "the source ignores case in this unique column", "rare")
-	target.expect("INSERT IGNORE INTO t VALUES (2, 'ANN', 'b'); SELECT sum(id) FROM t WHERE email = 'ann'", "1")
+	contains(t, seikan(t, t.TempDir(), 0, "run", job), "the source ignores case in this unique column", "rare", "siam",
+		"the source ignores accents in this unique column")
+	target.expect("INSERT IGNORE INTO t VALUES (2, 'ANN', 'b', 'b', 'b'); SELECT sum(id) FROM t WHERE email = 'ann'", "1")
 	seikan(t, t.TempDir(), 0, "verify", job, "--schema")
 
 	target.run("ALTER TABLE t MODIFY email varchar(20) COLLATE utf8mb4_0900_bin") // as 0.3.0 created it

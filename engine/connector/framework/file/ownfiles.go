@@ -15,6 +15,7 @@ import (
 	"seikan/engine/format/compress"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/jobfile/option"
+	"seikan/engine/plugin"
 )
 
 // ReplaceFilesKey is the option of a sink that limits which files its save modes delete.
@@ -67,6 +68,16 @@ func (s *sink) checkOverwriting() error {
 		return nil
 	}
 	return s.opts.Problem(ReplaceFilesKey, "", "NAME needs one table, single_file_mode and a fixed name, without direct uploads or a save mode that deletes")
+}
+
+// checkOneTransaction fails if NAME is set in a job that would write several files, of which a second run replaces only the first.
+func (s *sink) checkOneTransaction(job plugin.Job) error {
+	hasInterval := job.Env != nil && job.Env.Lookup("checkpoint.interval") != nil
+	splitsOutput := job.Streaming || hasInterval || job.Parallelism > 1
+	if !s.overwrites || !splitsOutput {
+		return nil
+	}
+	return s.opts.Problem(ReplaceFilesKey, "", "NAME needs a batch job with one writer and without checkpoint.interval")
 }
 
 // mayOverwrite reports whether NAME covers a file. After the first transaction, the existing file may be the job's own.

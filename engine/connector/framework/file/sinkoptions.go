@@ -89,6 +89,9 @@ func SinkFactory(c Connector) *plugin.SinkFactory {
 				return nil, err
 			}
 			s.native, s.upgraded = job.NativeTypes, job.Has(release.FileForms)
+			if err := s.checkOneTransaction(job); err != nil {
+				return nil, err
+			}
 			s.protect(job)
 			return s, s.openSystem(ctx, job, &spec)
 		},

@@ -49,6 +49,11 @@ func (s *Table) poorerTypes(layout *dialect.Layout, defined *Definitions) (out [
 			add("the source ignores case in this unique column and the target does not, "+effect,
 				"create the table with a column that ignores case, such as citext in PostgreSQL or TEXT COLLATE NOCASE in SQLite,")
 		}
+		losesAccents := strings.HasSuffix(c.Collation, "_ai_cs") && strings.HasSuffix(layout.Columns[i].Collation, "_bin")
+		if s.Input.IsUnique(c.Name) && losesAccents {
+			add("the source ignores accents in this unique column and the target does not, so it accepts duplicates and lookups find fewer rows",
+				"create the table with a collation that suits the column")
+		}
 	}
 	return out
 }
@@ -144,14 +149,19 @@ func ignoresCase(c record.Column) bool {
 	if c.Verbatim && c.Collation == "" { // except in MySQL, the target gets the same type and collation, or reports that it lacks them
 		return false
 	}
-	byCollation := strings.HasSuffix(c.Collation, "_ci") || strings.EqualFold(c.Native.Collation, "NOCASE")
+	byCollation := isCaseless(c.Collation) || strings.EqualFold(c.Native.Collation, "NOCASE")
 	return byCollation && textType.MatchString(c.Source) || c.Source == "citext"
+}
+
+// isCaseless reports whether a collation of MySQL or MariaDB ignores case. One with two levels of weights has none for case.
+func isCaseless(collation string) bool {
+	return strings.HasSuffix(collation, "_ci") || strings.HasSuffix(collation, "_w2")
 }
 
 // respectsCase reports whether a created column is known to tell upper case from lower case.
 func (s *Table) respectsCase(c dialect.LayoutColumn) bool {
 	if c.Collation != "" {
-		return !strings.HasSuffix(c.Collation, "_ci")
+		return !isCaseless(c.Collation)
 	}
 	d, ok := s.Dialect.(dialect.Definer)
 	return ok && d.Flavor() != sqltext.MySQL
