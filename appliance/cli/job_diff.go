@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"seikan/engine/jobfile/conf"
+	"seikan/engine/manage/savedjob"
 	"seikan/engine/manage/submit"
 )
 
@@ -28,7 +29,7 @@ func diffCommand(t *terminal, output *string, with jobOpener) *cobra.Command {
 			var before string
 			err = with(c.Context(), func(b jobStore) error {
 				j, err := findByIDOrName(c.Context(), b, args[0])
-				before = j.Text
+				before = savedjob.WithoutTemplates(j.Text)
 				return err
 			})
 			if err != nil {
