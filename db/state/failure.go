@@ -25,6 +25,7 @@ type FailureHistory struct {
 	Failures, Offline, Moved int64
 	Panics                   int64 // among Failures
 	Last                     FailureReason
+	Rebalanced               bool // Failure.Rebalanced of the last one
 }
 
 // Failure has the details of an error for programs. Fields that are unknown are left out. It is stored as JSON in Event.Detail of
@@ -51,7 +52,7 @@ type Failure struct {
 	Summary string `json:"summary,omitempty"`
 	Option  string `json:"option,omitempty"`  // of the job file, if the error is about one
 	Crashed string `json:"crashed,omitempty"` // the process of Node that the job has crashed
-	// Rebalanced indicates that the attempt was ended to balance the nodes.
+	// Rebalanced indicates that the attempt was ended to balance the nodes, or has failed right after such a move.
 	Rebalanced bool `json:"rebalanced,omitempty"`
 }
 
@@ -86,15 +87,18 @@ func (j *Jobs) failureEvent(p Pipeline, f FailureReason) db.Statement {
 
 // FailureHistory counts the attempts that ended early since a time.
 func (j *Jobs) FailureHistory(ctx context.Context, jobID string, pipeline int64, since time.Time) (FailureHistory, error) {
-	rows, err := j.query(ctx, `SELECT kind, count(*), sum(instr(detail, '"stack":') > 0) FROM event WHERE job_id = ? AND at_ms >= ? AND kind IN (?, ?, ?) AND detail LIKE ?
+	rows, err := j.query(ctx, `SELECT kind, count(*), sum(instr(detail, '"stack":') > 0),
+		max(id) = max(iif(instr(detail, '"rebalanced":true'), id, 0)) FROM event WHERE job_id = ? AND at_ms >= ? AND kind IN (?, ?, ?) AND detail LIKE ?
 		AND run_no = (SELECT run_no FROM job WHERE id = ?) GROUP BY kind ORDER BY max(id)`,
 		jobID, since.UnixMilli(), string(ReasonFailure), string(ReasonOffline), string(ReasonMoved), failureDetail(pipeline)+"%", jobID)
 	var out FailureHistory
 	for _, r := range rows {
 		out.Last = FailureReason(r.text())
-		switch n := r.number(); out.Last {
+		n, panics := r.number(), r.number()
+		out.Rebalanced = r.number() != 0
+		switch out.Last {
 		case ReasonFailure:
-			out.Failures, out.Panics = n, r.number()
+			out.Failures, out.Panics = n, panics
 		case ReasonOffline:
 			out.Offline = n
 		case ReasonMoved:

@@ -96,3 +96,21 @@ func TestCrashesCountOnceAndForAWindow(t *testing.T) {
 		t.Errorf("%+v, not %+v", got, want)
 	}
 }
+
+func TestMovesForBalanceAreToldFromOthers(t *testing.T) {
+	t.Parallel()
+	ctx, j := t.Context(), newJobs(t)
+	running(t, j, "1")
+	for _, rebalanced := range []bool{false, true, false} {
+		p := must[Pipeline](t)(j.StartAttempt(ctx, "1", 2))
+		p.Status = PipelineCanceled
+		p.Failure = &Failure{Rebalanced: rebalanced, RootCause: `"rebalanced":true`}
+		must[Pipeline](t)(j.SavePipeline(ctx, p, ReasonMoved))
+		if got := must[FailureHistory](t)(j.FailureHistory(ctx, "1", 2, time.Time{})); got.Rebalanced != rebalanced {
+			t.Errorf("after attempt %d: %+v", p.Attempt, got)
+		}
+	}
+	if got := must[[]Pipeline](t)(j.Rebalanced(ctx, time.Time{})); !slices.Equal(got, []Pipeline{{JobID: "1", ID: 2}}) {
+		t.Errorf("rebalanced: %+v", got)
+	}
+}

@@ -23,7 +23,9 @@ func (d *decider) nextStatus(j JobSnapshot, p PipelineSummary, attempt PipelineS
 	}
 	if report, failed := d.failedTask(reports, attempt); failed {
 		row.Failure = failureOf(report, attempt)
-		if d.revertMove(attempt, row.Failure.Node) {
+		if d.isOnProbation(attempt) {
+			row.Failure.Rebalanced = true
+			d.emit(AbandonMove{attempt.Row, "it failed on node " + row.Failure.Node + " and returns to where it ran"})
 			return endAttempt(row, state.PipelineFailed, state.ReasonMoved, report.Error)
 		}
 		row.Permanent = report.Permanent
@@ -213,7 +215,7 @@ func (d *decider) mustLeave(attempt PipelineSnapshot, reports []rpc.TaskReport) 
 	}
 	for i, name := range attempt.tasks() {
 		unreported := reports[i].State == ""
-		if attempt.Placement[name] == at && unreported && n.hasApplied(attempt) {
+		if attempt.Placement[name].Node == at.Node && unreported && n.hasApplied(attempt) {
 			return at.Addr, taskTitle(name) + " was not started there"
 		}
 	}

@@ -14,13 +14,13 @@ import (
 
 // balanceTimes set the pace of rebalancing.
 type balanceTimes struct {
-	stable    time.Duration // how long the workers must be unchanged; also the first pause after an abandoned move
-	cooldown  time.Duration // between two moves of one pipeline
-	settle    time.Duration // how long a moved pipeline runs before the next move
-	probation time.Duration // how long a move may take, and how long after its start a failure is blamed on it
+	stable   time.Duration // how long the workers must be unchanged; also the first pause after an abandoned move
+	cooldown time.Duration // between two moves of one pipeline
+	settle   time.Duration // how long a moved pipeline runs before the next move
+	limit    time.Duration // how long a move may take
 }
 
-var usualBalanceTimes = balanceTimes{stable: 30 * time.Second, cooldown: 10 * time.Minute, settle: 2 * time.Second, probation: 2 * time.Minute}
+var usualBalanceTimes = balanceTimes{stable: 30 * time.Second, cooldown: 10 * time.Minute, settle: 2 * time.Second, limit: 2 * time.Minute}
 
 // maxBalanceDoublings limits the pause after abandoned moves to about an hour.
 const maxBalanceDoublings = 7
@@ -46,9 +46,8 @@ type weightedWorker struct {
 type move struct {
 	at        time.Duration // also the number of the request
 	attempt   int64         // that was asked to end
-	from, to  Placement
+	to        Placement
 	abandoned bool
-	returns   bool // the next attempt has failed
 }
 
 func newBalance(times balanceTimes) *Balance {
@@ -80,11 +79,10 @@ func (b *Balance) note(actions []Action, now time.Duration) {
 		switch a := a.(type) {
 		case Rebalance:
 			b.latest = keyOf(a.Pipeline)
-			b.moves[b.latest] = move{at: now, attempt: a.Pipeline.Attempt, from: a.From, to: a.To}
+			b.moves[b.latest] = move{at: now, attempt: a.Pipeline.Attempt, to: a.To}
 		case AbandonMove:
 			m := b.moves[keyOf(a.Pipeline)]
 			m.abandoned = true
-			m.returns = a.Pipeline.Attempt > m.attempt
 			b.moves[keyOf(a.Pipeline)] = m
 			b.notBefore = now + b.times.stable<<min(b.abandoned, maxBalanceDoublings)
 			b.abandoned++
@@ -117,11 +115,8 @@ func (b *Balance) request(p state.Pipeline) int64 {
 
 // destination returns where a move takes a pipeline after this attempt, or nil.
 func (b *Balance) destination(p state.Pipeline) Placement {
-	switch m := b.moveOf(p); {
-	case p.Attempt == m.attempt && !m.abandoned:
+	if m := b.moveOf(p); p.Attempt == m.attempt && !m.abandoned {
 		return m.to
-	case p.Attempt == m.attempt+1 && m.returns:
-		return m.from
 	}
 	return nil
 }

@@ -63,7 +63,7 @@ type knownMutant struct {
 
 var mutants = []knownMutant{
 	{mutantNoLeaseWait, "the master places tasks again after a quarter of the lease", 40},
-	{mutantNotGone, "a failed attempt is followed at once, whatever still runs", 30},
+	{mutantNotGone, "a failed attempt is followed at once, whatever still runs", 74},
 	{mutantOrderUnacknowledged, "an order on its way is not waited for", 858},
 	{mutantEarlyCommit, "commits are sent before the row", 10},
 	{mutantDropOnAbort, "an abort drops what is prepared", 5},
@@ -73,7 +73,7 @@ var mutants = []knownMutant{
 	{mutantDeposedWrites, "the store takes writes of a deposed master", 133},
 	{mutantBlindRetry, "a write of unknown outcome is sent again without its guards", 89},
 	{mutantLateRecord, "a checkpoint is recorded behind a later one", 646},
-	{mutantLateRename, "a rename by an old attempt has an effect of its own", 19},
+	{mutantLateRename, "a rename by an old attempt has an effect of its own", 128},
 	{mutantLateRecover, "an old attempt clears up the work of a newer one", 294},
 	{mutantForgotten, "a manifest leaves out commits of earlier checkpoints", 62},
 	{mutantSaveModeTwice, "a save mode runs again though its row is there", 67},

@@ -60,7 +60,7 @@ func (d *decider) beginAttempt(j JobSnapshot, p PipelineSummary, tasks []string)
 	d.emit(Begin{
 		JobID:     j.Job.ID,
 		Pipeline:  p.ID,
-		Placement: placement,
+		Placement: withOrigins(placement, j.Pipelines[p.ID]),
 		After:     j.Pipelines[p.ID].Row.Attempt,
 		Within:    startWithin,
 	})
@@ -71,6 +71,9 @@ func (d *decider) preferredPlacement(j JobSnapshot, pipeline int) Placement {
 	attempt := j.Pipelines[pipeline]
 	if attempt.Failures.Last != state.ReasonMoved {
 		return nil
+	}
+	if attempt.Failures.Rebalanced && attempt.Row.Status == state.PipelineFailed {
+		return attempt.Placement.origins()
 	}
 	if d.nodeHasReturned(j, attempt) {
 		return attempt.Placement
@@ -105,7 +108,7 @@ func (d *decider) restart(j JobSnapshot, p PipelineSummary, attempt PipelineSnap
 		d.keepCapacity(j, p, tasks, nil)
 		return
 	}
-	if d.awaitsRestart(j, attempt) { // without a Hold, which would ask for attention; the attempt's event names the node
+	if d.awaitsRestart(j, p, attempt) { // without a Hold, which would ask for attention; the attempt's event names the node
 		d.reserve(j, p.ID, attempt.Placement)
 		return
 	}

@@ -2,7 +2,6 @@ package master
 
 import (
 	"cmp"
-	"fmt"
 	"math"
 	"slices"
 	"strings"
@@ -41,7 +40,7 @@ func (d *decider) followMove() (inProgress bool) {
 	}
 	attempt := d.Jobs[i].Pipelines[b.latest.pipeline]
 	runs := attempt.Row.Status == state.PipelineRunning
-	overdue := d.Now-m.at > b.times.probation
+	overdue := d.Now-m.at > b.times.limit
 	if attempt.Row.Attempt != m.attempt || !runs {
 		settled := runs && d.Now-attempt.Since >= b.times.settle
 		return !settled && !overdue
@@ -188,17 +187,33 @@ func (d *decider) endByMove(attempt PipelineSnapshot, coordinator rpc.TaskReport
 	return endAttempt(row, state.PipelineCanceled, state.ReasonMoved, message)
 }
 
-// revertMove reports whether an attempt has failed right after a move, and abandons the move if so. The new node may lack a route,
-// a driver or a secret, and that must not cost a healthy job its retries.
-func (d *decider) revertMove(attempt PipelineSnapshot, node string) bool {
-	m := d.Balance.moveOf(attempt.Row)
-	followsMove := m.from != nil && attempt.Row.Attempt == m.attempt+1 && !isSettling(attempt)
-	if !followsMove || d.Now-m.at > d.Balance.times.probation {
-		return false
+// isOnProbation reports whether a failure of an attempt is blamed on the move that began it. The new node may lack a route, a driver
+// or a secret, and that must not end a healthy job. The rows decide, so this outlasts a change of master.
+func (d *decider) isOnProbation(attempt PipelineSnapshot) bool {
+	return attempt.Placement[string(rpc.Coordinator)].Origin != "" && d.Now-attempt.Since <= probation
+}
+
+// probation is how long after a move a failure is blamed on it.
+const probation = 2 * time.Minute
+
+// withOrigins returns the placement of the attempt after previous, with its origins if it completes a move.
+func withOrigins(next Placement, previous PipelineSnapshot) Placement {
+	if !previous.Failures.Rebalanced || previous.Row.Status != state.PipelineCanceled {
+		return next
 	}
-	if m.abandoned {
-		return m.returns
+	out := Placement{}
+	for name, at := range next {
+		at.Origin = previous.Placement[name].Node
+		out[name] = at
 	}
-	d.emit(AbandonMove{attempt.Row, fmt.Sprintf("it failed on node %s and returns to %s", node, strings.Join(m.from.addrs(), ", "))})
-	return true
+	return out
+}
+
+// origins returns the nodes from which a move has taken the tasks.
+func (p Placement) origins() Placement {
+	out := Placement{}
+	for name, at := range p {
+		out[name] = TaskLocation{Node: at.Origin}
+	}
+	return out
 }

@@ -103,9 +103,10 @@ func TestAFailedCheckpointAbandonsTheMoveWithBackoff(t *testing.T) {
 func TestAPipelineThatFailsOnItsNewNodeReturns(t *testing.T) {
 	t.Parallel()
 	denied := func(r *rpc.TaskReport) { r.Error, r.Permanent = "no pg_hba.conf entry", true }
-	f := joined().after(time.Minute).step().answers("0", "").step().step()
-	f.says("0", "chain-0", rpc.Failed, denied).
-		want(t, "0/1 stays: it failed on node b:5801 and returns to a:5801\n0/1 is FAILED: no pg_hba.conf entry MOVED")
+	f := joined().after(time.Minute).step().answers("0", "").step()
+	f.Balance = nil // as for a new master
+	f.step().says("0", "chain-0", rpc.Failed, denied).
+		want(t, "0/1 stays: it failed on node b:5801 and returns to where it ran\n0/1 is FAILED: no pg_hba.conf entry MOVED")
 	f.step().want(t, "0/1 begins on a:5801")
 	f.step().says("0", "chain-0", rpc.Failed, denied).want(t, "0/1 is FAILED: no pg_hba.conf entry FAILURE")
 }
@@ -125,6 +126,10 @@ func TestStreamingPipelinesWaitForANodeThatAnnouncesItsReturn(t *testing.T) {
 	stopped(true).node("b", returned).want(t, "0/1 begins on b:5801")
 	stopped(true).after(11*time.Second).want(t, moves)
 	stopped(false).want(t, moves)
+
+	files := stopped(true).node("b", returned, func(n *NodeSnapshot) { n.Info.Volumes = true })
+	files.Jobs[0].Summary.Pipelines[0] = PipelineSummary{ID: 1, Parallelism: 1, NodeBound: "LocalFile", Paths: []string{"/data"}}
+	files.want(t, "")
 
 	batch := stopped(true)
 	batch.Jobs[0].Job.Mode = "BATCH"

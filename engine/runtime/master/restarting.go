@@ -13,15 +13,17 @@ import (
 const restartWithin = 10 * time.Second
 
 // awaitsRestart reports whether a node of an ended attempt is expected to accept tasks again soon.
-func (d *decider) awaitsRestart(j JobSnapshot, attempt PipelineSnapshot) bool {
+func (d *decider) awaitsRestart(j JobSnapshot, p PipelineSummary, attempt PipelineSnapshot) bool {
 	mayWait := j.isStreaming() && j.Job.Desired == state.WantRun && attempt.Failures.Last == state.ReasonMoved
 	if !mayWait || d.Now-attempt.Since > restartWithin {
 		return false
 	}
 	for _, at := range attempt.Placement {
-		info := d.Nodes[at.Node].Info
-		isStarting := info.Incarnation != at.Incarnation && info.Waits != ""
-		if info.Restarting || isStarting {
+		n := d.Nodes[at.Node]
+		_, volumesPending := n.unreportedVolume(j.Summary.paths())
+		unready := n.Info.Waits != "" || (p.NodeBound != "" && volumesPending)
+		isStarting := n.Info.Incarnation != at.Incarnation && unready
+		if n.Info.Restarting || isStarting {
 			return true
 		}
 	}

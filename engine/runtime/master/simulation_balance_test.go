@@ -13,7 +13,7 @@ import (
 // The simulation with streaming jobs: a fourth node joins, nodes announce restarts, and pipelines are rebalanced under all faults.
 // The sources end when rebalancing has, and then the sinks are judged as usual.
 
-var simBalanceTimes = balanceTimes{stable: time.Second, cooldown: 6 * time.Second, settle: 200 * time.Millisecond, probation: 4 * time.Second}
+var simBalanceTimes = balanceTimes{stable: time.Second, cooldown: 6 * time.Second, settle: 200 * time.Millisecond, limit: 4 * time.Second}
 
 type simStreams struct {
 	ended            bool
@@ -192,6 +192,6 @@ func TestSimulationFindsEachMutantOfRebalancing(t *testing.T) {
 		{mutantHoldIgnored, "readers continue behind the barrier of an offered move", 0},
 		{mutantNeverReleased, "readers keep waiting after an abandoned move", 1},
 		{mutantRestless, "a move does not improve the balance", 0},
-		{mutantMovesForgotten, "a new master does not know the recent moves", 23},
+		{mutantMovesForgotten, "a new master does not know the recent moves", 39},
 	})
 }

@@ -336,7 +336,8 @@ func (w *world) savePipeline(s state.Pipeline, fall state.FailureReason) error {
 		return state.ErrConflict
 	}
 	w.note("%s/%d attempt %d: %s -> %s %s %s", s.JobID, s.ID, s.Attempt, p.row.Status, s.Status, s.Error, fall)
-	if s.Failure != nil && s.Failure.Rebalanced {
+	p.falls.Rebalanced = s.Failure != nil && s.Failure.Rebalanced
+	if p.falls.Rebalanced && s.Status == state.PipelineCanceled {
 		w.rebalanced(s)
 	}
 	p.ran = p.row.Status == state.PipelineRunning

@@ -104,6 +104,8 @@ type TaskLocation struct {
 	Files       string `json:"files,omitempty"` // see rpc.NodeInfo
 	// Volumes are the volumes that hold the job's paths on this node. See NodeSnapshot.volumes.
 	Volumes string `json:"volumes,omitempty"`
+	// Origin is the ID of the task's previous node, in the attempt that follows a Rebalance.
+	Origin string `json:"origin,omitempty"`
 }
 
 // name is how messages name the node: by its address, as users do.
