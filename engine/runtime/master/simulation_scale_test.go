@@ -21,6 +21,9 @@ func TestManyNodesRunManyJobs(t *testing.T) {
 		t.Skip("not in short runs")
 	}
 	nodes, jobs := seeds.Count(100, 1000), seeds.Count(200, 10_000)
+	if !seeds.ReleaseCheck() {
+		nodes, jobs = 30, 60
+	}
 	w := &world{random: rand.New(rand.NewPCG(1, 11)), store: newStoreModel(), blobs: map[blobName]*checkpoint.Manifest{}, sinks: map[sinkKey]*sinkModel{},
 		calm: true, slow: 40, lease: 8 * time.Second, live: liveModel{running: map[sinkKey][]*simTask{}, started: map[rpc.TaskKey]bool{}}}
 	w.raft.leader = -1
