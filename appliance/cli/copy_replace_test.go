@@ -90,7 +90,7 @@ func TestP15ThePrintedJobOfAFileReplacesOnlyThatFile(t *testing.T) {
 		t.Errorf("y.csv has %q: %v", text, err)
 	}
 	split := strings.Replace(printed, "env {", "env {\ncheckpoint.interval = 500", 1)
-	b.run("check", b.file("split.conf", split)).check(t, exitConfig, nil, []string{"without checkpoint.interval"})
+	b.run("check", b.file("split.conf", split)).check(t, 3, nil, []string{"without checkpoint.interval"})
 }
 
 func TestP15APartitionedCopyDeletesWhatItHasListed(t *testing.T) {
