@@ -40,7 +40,7 @@ func (c Copy) planLoad(tables []table, sink *conf.Node) *Load {
 	return &Load{source: source, masked: c.Choices.hasMasks()}
 }
 
-// appends reports whether a sink is told neither to update nor to delete rows.
+// appends reports whether the options of a sink make it append-only.
 func (c Copy) appends(sink *conf.Node) bool {
 	mode := textOf(sink, saveModeKey)
 	keepsRows := mode == "" || strings.EqualFold(mode, savemode.AppendData)
