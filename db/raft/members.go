@@ -18,7 +18,12 @@ type Member struct {
 	ID    string `json:"id"`
 	Addr  string `json:"addr"`
 	Voter bool   `json:"voter"`
+	// NoReplica indicates that the node holds no copy of the state.
+	NoReplica bool `json:"no_replica,omitempty"`
 }
+
+// HasReplica reports whether this node holds a copy of the state. The answer can change while the node runs.
+func (n *Node) HasReplica() bool { return true }
 
 // Peer is a member and its current state.
 type Peer struct {

@@ -18,6 +18,10 @@ const (
 	Rebalancing Feature = "0.4.0"
 	// AnnouncedRestarts lets streaming pipelines wait for a node that has announced its return.
 	AnnouncedRestarts Feature = "0.4.0"
+	// SkippedCheckpoints stores nothing for an unchanged checkpoint, and stores table definitions once.
+	SkippedCheckpoints Feature = "0.4.0"
+	// BoundedReplicas keeps the state and the history on a bounded number of nodes.
+	BoundedReplicas Feature = "0.4.0"
 )
 
 // The features of 0.3.0. A run that was planned without them outlasts upgrades, and must keep its defaults and encodings.
