@@ -28,22 +28,32 @@ type Peers struct {
 	dialer *mux.Dialer
 	mu     sync.Mutex
 	conns  map[string]*grpc.ClientConn
+	leases map[string]*grpc.ClientConn // see DialLease
 }
 
 // NewPeers returns a Peers without connections.
-func NewPeers(e *Env) *Peers { return &Peers{Env: e, conns: map[string]*grpc.ClientConn{}} }
+func NewPeers(e *Env) *Peers {
+	return &Peers{Env: e, conns: map[string]*grpc.ClientConn{}, leases: map[string]*grpc.ClientConn{}}
+}
 
 // ConnectBy sets the dialer for new connections.
 func (p *Peers) ConnectBy(d *mux.Dialer) { p.dialer = d }
 
 // Dial returns the connection to a node. It connects when it is first used.
-func (p *Peers) Dial(addr string) (grpc.ClientConnInterface, error) {
+func (p *Peers) Dial(addr string) (grpc.ClientConnInterface, error) { return p.dial(p.conns, addr) }
+
+// DialLease returns a second connection to a master, so that the renewal of a lease waits behind no other message.
+func (p *Peers) DialLease(addr string) (grpc.ClientConnInterface, error) {
+	return p.dial(p.leases, addr)
+}
+
+func (p *Peers) dial(conns map[string]*grpc.ClientConn, addr string) (grpc.ClientConnInterface, error) {
 	if addr == "" {
 		return nil, errors.New("the address of the node is not known")
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if c := p.conns[addr]; c != nil {
+	if c := conns[addr]; c != nil {
 		return c, nil
 	}
 	c, err := grpc.NewClient("passthrough:///"+addr,
@@ -54,7 +64,7 @@ func (p *Peers) Dial(addr string) (grpc.ClientConnInterface, error) {
 	if err != nil {
 		return nil, fmt.Errorf("connect to node %s: %w", addr, err)
 	}
-	p.conns[addr] = c
+	conns[addr] = c
 	return c, nil
 }
 
@@ -90,10 +100,9 @@ func (p *Peers) AskMaster(ctx context.Context, method string, question, answer a
 func (p *Peers) Close() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for c := range maps.Values(p.conns) {
+	for _, c := range slices.AppendSeq(slices.Collect(maps.Values(p.conns)), maps.Values(p.leases)) {
 		_ = c.Close() // nothing is buffered
 	}
-	p.conns = nil
 }
 
 // Find returns the ID and address of the node with the given ID or address.

@@ -42,3 +42,9 @@ func (s *Server) info() rpc.NodeInfo {
 
 // waits returns why this node takes no jobs, or "".
 func (s *Server) waits() string { return cmp.Or(s.folder.current().waits, s.keys.Waits()) }
+
+// isAlone reports whether this node is the only member of its cluster.
+func (s *Server) isAlone() bool {
+	members, err := s.Raft.Members()
+	return err == nil && len(members) == 1 && members[0].ID == s.Raft.ID()
+}

@@ -171,6 +171,8 @@ func Start(ctx context.Context, o StartOptions) (s *Server, err error) {
 	s.Master = &master.Cluster{Jobs: state.New(s.Raft.LeaderStore(), time.Now, state.RandomID).TellDropped(s.record.sampler.Dropped), Blobs: s.Blobs, Plan: s.jobAPI.plan, Missing: s.keys.Lacks, Outlasts: s.jobAPI.outlasts,
 		Node: s.Raft.ID(), Lease: s.Config.Lease, Wait: s.Config.JobScheduleStrategy == "WAIT", LogStatsEvery: s.Config.PrintExecutionInfoEvery, Log: s.Log}
 	s.Master.Hosts = s.hosts
+	s.Master.Leadership = s.Raft.Leadership
+	s.Master.Alone = s.isAlone
 	s.Master.MayRebalance = s.placement.mayRebalance
 	s.worker = worker.New(worker.Config{
 		Info:          s.info,
@@ -181,6 +183,8 @@ func Start(ctx context.Context, o StartOptions) (s *Server, err error) {
 		Plan:          s.jobAPI.planStarted,
 		Verify:        s.verifyRows,
 		Dial:          s.peers.Dial,
+		DialLease:     s.peers.DialLease,
+		Alone:         s.isAlone,
 		Master:        s.MasterAddr,
 		MasterChanges: s.Raft.LeaderChanges,
 		Explain:       unit.Explain,

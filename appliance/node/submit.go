@@ -56,6 +56,11 @@ func (c rpcServer) Session(stream rpc.Stream[rpc.DesiredTasks, rpc.Report]) erro
 	return c.s.Master.Session(stream)
 }
 
+// Renew implements rpc.Handler.
+func (c rpcServer) Renew(ctx context.Context, r *rpc.Renewal) (*rpc.Grant, error) {
+	return c.s.Master.Renew(ctx, r)
+}
+
 func (c rpcServer) Link(stream rpc.Stream[rpc.CoordinatorMessage, rpc.SubtaskMessage]) error {
 	return c.s.worker.Link(stream)
 }

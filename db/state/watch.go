@@ -27,7 +27,9 @@ type Watch struct {
 type LiveJob struct {
 	Job       Job
 	Pipelines []Pipeline
-	version   string // of all its rows
+	// Requests grows with each request for a table or for a cutover.
+	Requests int64
+	version  string // of all its rows
 }
 
 // Watch starts to track the jobs.

@@ -80,9 +80,11 @@ func (l *leadership) recordWaiting(ctx context.Context, reasons map[string]strin
 	return nil
 }
 
-// jobOf returns the ID of the job that an action changes or holds. It is "" for a Plan.
+// jobOf returns the ID of the job that an action plans, changes or holds.
 func jobOf(a Action) string {
 	switch a := a.(type) {
+	case Plan:
+		return a.JobID
 	case Move:
 		return a.JobID
 	case Begin:

@@ -16,6 +16,9 @@ const otherTables = "started again: the source has other tables now"
 // nextStatus returns the pipeline's row as its tasks' reports change it, with the reason if the attempt has failed.
 // The order of the checks matters: an end that a task reports takes precedence over the failures that follow from it.
 func (d *decider) nextStatus(j JobSnapshot, p PipelineSummary, attempt PipelineSnapshot, tasks []string) Save {
+	if attempt.Loss != nil {
+		return *attempt.Loss
+	}
 	row := attempt.Row
 	reports := d.reports(j, p.ID, attempt)
 	if end, ended := d.reportedEnd(attempt, reports); ended {

@@ -152,9 +152,8 @@ func (b *balancer) watch(ctx context.Context) error {
 	return nil
 }
 
-// of returns the Balance of a snapshot.
-func (b *balancer) of(ctx context.Context, s Snapshot) (*Balance, error) {
-	b.balance.observe(s)
+// current returns Snapshot.Balance.
+func (b *balancer) current(ctx context.Context) (*Balance, error) {
 	if !b.allowed.Load() {
 		return nil, nil
 	}
@@ -166,7 +165,7 @@ func (b *balancer) of(ctx context.Context, s Snapshot) (*Balance, error) {
 		return nil, err
 	}
 	for _, p := range moved {
-		b.balance.moves[keyOf(p)] = move{at: s.Now} // the clock of an earlier master must not shorten the cooldown
+		b.balance.moves[keyOf(p)] = move{at: b.now()} // the clock of an earlier master must not shorten the cooldown
 	}
 	b.loaded = true
 	return b.balance, nil

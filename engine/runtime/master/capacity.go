@@ -183,7 +183,7 @@ func (d *decider) countUsedCapacity() {
 	d.reserveForStragglers(counted)
 }
 
-// listCapacities starts each node with the capacity that the omitted jobs take.
+// listCapacities starts each node with the capacity that the resting jobs take.
 func (d *decider) listCapacities() {
 	d.capacities = make([]nodeCapacity, 0, len(d.Nodes))
 	d.nodeIndex = make(map[string]int, len(d.Nodes))
@@ -195,12 +195,8 @@ func (d *decider) listCapacities() {
 			node:   &n,
 			lost:   d.isLost(id, n.Info.Incarnation),
 			silent: n.Disconnected || d.isSilent(n),
+			usage:  d.resting[id],
 		})
-	}
-	for _, reserved := range d.reserved {
-		if i, known := d.nodeIndex[reserved.id]; known {
-			d.capacities[i].usage = reserved.usage
-		}
 	}
 	d.weighNodes()
 }
@@ -237,8 +233,7 @@ func (d *decider) reserveForStragglers(counted map[pipelineKey]int64) {
 	for i := range d.capacities {
 		c := &d.capacities[i]
 		for key, report := range c.node.Tasks {
-			omitted := d.omitted != nil && d.omitted(key.JobID)
-			if omitted || report.State.Ended() {
+			if c.lost || report.State.Ended() {
 				continue
 			}
 			if counted[pipelineKey{key.JobID, key.Pipeline}] != key.Attempt {
@@ -248,7 +243,7 @@ func (d *decider) reserveForStragglers(counted map[pipelineKey]int64) {
 	}
 }
 
-// isSilent reports whether a node has not reported for half a lease, and so may be lost.
+// isSilent reports whether a node has not renewed its lease for half a lease, and so may be lost.
 func (d *decider) isSilent(n NodeSnapshot) bool { return d.Now-n.Heard > d.Lease/2 }
 
 // reserve takes the slots and the memory of a placement.

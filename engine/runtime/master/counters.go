@@ -145,6 +145,7 @@ type finishedAttempt struct {
 // countLater queues a finished attempt for countFinals.
 func (c *jobCounters) countLater(f finishedAttempt) {
 	c.mu.Lock()
+	c.of(f.job, f.pipeline)
 	c.uncounted = append(c.uncounted, f)
 	c.mu.Unlock()
 	signal(c.finishes)
@@ -180,6 +181,9 @@ func (c *jobCounters) countFinal(ctx context.Context, f finishedAttempt) {
 	counters, err := checkpoint.Counters(ctx, c.jobs, c.cluster.Blobs, f.job, f.pipeline)
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	if c.byJob[f.job] == nil { // the job has ended
+		return
+	}
 	pc := c.of(f.job, f.pipeline)
 	if pc.attempt > f.attempt {
 		return

@@ -5,14 +5,14 @@
 //
 // Start reading at leadership.step in leader.go. Each step
 //
-//  1. takes a [Snapshot] of the stored rows and of the workers' reports (statecache.go),
+//  1. takes a [Snapshot] of the rows and reports of the jobs that need a decision (agenda.go, statecache.go),
 //  2. decides the next actions for each job ([Decide] in decide.go, a pure function),
 //  3. publishes the tasks that each worker should run ([DesiredTasks] in desired.go, also pure), and
 //  4. writes the actions to the state store (actions.go).
 //
 // The master sends no commands. It changes a row, the next step derives the desired tasks from the rows, and the
-// workers make their tasks match. A new master therefore needs no handover. Between full steps, the loop leaves out
-// the jobs that are simply running (steady.go).
+// workers make their tasks match. A new master therefore needs no handover. Leases are renewed beside the loop
+// (lease.go).
 //
 // # The way of one job
 //
@@ -47,8 +47,8 @@
 //     state.ErrConflict if that is not the newest one.
 //   - Workers reject the old master. They ignore desired tasks with an older epoch than they have seen
 //     (engine/runtime/worker/reconcile.go).
-//   - Leases cover workers that are cut off. A worker stops its tasks when its lease expires
-//     (engine/runtime/worker/lease.go). A master renews a lease only after checking that its epoch is still the latest
+//   - Leases cover workers that are cut off. A worker pauses its tasks when its lease expires
+//     (engine/runtime/worker/lease.go). A master renews a lease only after a quorum has confirmed that it leads
 //     (lease.go), and takes a silent node for lost only after a full lease, unless the node is proven dead (isLost in
 //     pipeline.go).
 //

@@ -33,6 +33,12 @@ type Cluster struct {
 	// MayRebalance reports whether running pipelines may be moved to balance the nodes. If it is nil, none is.
 	MayRebalance func(context.Context) (bool, error)
 
+	// Leadership returns a check that a quorum still follows this node in its present term as Raft leader. After that term, the
+	// check fails with db.ErrNotLeader.
+	Leadership func() (confirm func(context.Context) error)
+	// Alone reports whether this is the cluster's only node, which needs no lease. It may be nil.
+	Alone func() bool
+
 	// Hosts reaches the nodes that have the local data of jobs. If it is nil, all jobs are planned on the master.
 	Hosts Hosts
 
@@ -55,9 +61,9 @@ type leadership struct {
 	counters     *jobCounters      // as reported by tasks
 	balancer     *balancer         // remembers the moves of pipelines
 	cache        *stateCache       // decoded rows
+	agenda       *agenda           // the jobs that need a decision
 	inDoubt      inDoubt           // placements whose write got no answer
 	lastSnapshot Snapshot          // of the newest step
-	allJobs      []JobSnapshot     // of the newest full step
 	waiting      map[string]string // why each waiting job waits
 	waitingLog   waitingLog        // used by the control loop only
 	progressed   atomic.Int64      // nanoseconds since began, when the control loop last made progress
@@ -70,6 +76,7 @@ var ErrNotMaster = errors.New("this node is not the master")
 // Run takes the next epoch and runs the control loop until ctx ends. The caller ends ctx when the node is no
 // longer the Raft leader; before that, a deposed master notices by its refused writes.
 func (c *Cluster) Run(ctx context.Context) error {
+	confirm := c.Leadership()
 	failpoint.Point("epoch.before")
 	epoch, err := c.Jobs.TakeEpoch(ctx, c.Node)
 	failpoint.Point("epoch.after")
@@ -89,7 +96,8 @@ func (c *Cluster) Run(ctx context.Context) error {
 	}()
 	group, inner := errgroup.WithContext(ctx)
 	group.Go(func() error { return l.loop(inner) })
-	group.Go(func() error { return l.workers.renewLeases(inner) })
+	group.Go(func() error { return l.grantLeases(inner, confirm) })
+	group.Go(func() error { return l.keepTime(inner) })
 	group.Go(func() error { return l.sweep(inner) })
 	group.Go(func() error { return l.counters.countFinals(inner) })
 	group.Go(func() error { return l.logStats(inner) })
@@ -98,28 +106,19 @@ func (c *Cluster) Run(ctx context.Context) error {
 	return group.Wait()
 }
 
-// The time between two full steps, unless the loop is woken.
+// The time between two steps, unless the loop is woken.
 const (
-	pollInterval     = 250 * time.Millisecond // with few jobs
-	busyPollInterval = 2 * time.Second        // the limit with many jobs
+	pollInterval     = 250 * time.Millisecond // while few jobs start, wait or stop
+	busyPollInterval = 2 * time.Second        // the limit while many do
 	idlePollInterval = time.Second            // without jobs; submitting one wakes the master
 )
 
 // loop repeats step, at once while there is something to do, until ctx ends or another node is the master.
 func (l *leadership) loop(ctx context.Context) error {
 	failing := outage.Log{To: l.cluster.Log, Tolerate: 1, What: "reconcile failed; retrying"}
-	var nextFull time.Time
 	for {
 		l.markProgress()
-		if l.nodesChanged.Swap(false) || time.Until(nextFull) <= 0 {
-			l.cache.steady = nil // forces a full step
-		}
-		steadyBefore := l.cache.steady
 		acted, err := l.step(ctx)
-		wasFull := l.cache.steady != steadyBefore
-		if err != nil || wasFull {
-			nextFull = time.Now().Add(fullStepEvery(len(l.allJobs), err))
-		}
 		if !errors.Is(err, state.ErrDeposed) {
 			failing.Note(ctx, err)
 		}
@@ -136,38 +135,44 @@ func (l *leadership) loop(ctx context.Context) error {
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-l.wake:
-		case <-time.After(time.Until(nextFull)):
+		case <-time.After(stepEvery(len(l.cache.known), len(l.agenda.due), err)):
 		}
 	}
 }
 
-// fullStepEvery keeps the loop's share of a core about the same as jobs are added.
-func fullStepEvery(jobs int, lastStep error) time.Duration {
+// stepEvery keeps the loop's share of a core about the same as more of the jobs are due.
+func stepEvery(jobs, due int, lastStep error) time.Duration {
 	if jobs == 0 && lastStep == nil {
 		return idlePollInterval
 	}
-	return min(max(pollInterval, time.Duration(jobs)*time.Millisecond), busyPollInterval)
+	return min(max(pollInterval, time.Duration(due)*time.Millisecond), busyPollInterval)
 }
 
-// step takes a snapshot, decides, publishes the desired tasks, and carries out the actions.
+// step reads the rows that have changed, decides for the jobs that are due, and carries out the actions.
 func (l *leadership) step(ctx context.Context) (acted bool, err error) {
-	s, err := l.snapshot(ctx)
-	if err != nil {
+	if err := l.readChanges(ctx); err != nil {
 		return false, err
 	}
 	l.markProgress()
-	if s.Balance, err = l.balancer.of(ctx, s); err != nil {
+	balance, err := l.balancer.current(ctx)
+	if err != nil {
 		return false, err
 	}
+	return l.act(ctx, l.decide(balance))
+}
+
+// decide takes a snapshot, publishes the desired tasks and returns the actions. It waits for neither the disk nor the network.
+func (l *leadership) decide(balance *Balance) []Action {
+	alone := l.cluster.Alone != nil && l.cluster.Alone()
+	l.workers.deciding.Lock()
+	defer l.workers.deciding.Unlock()
+	s := l.snapshot(balance, alone)
 	actions := Decide(s)
 	l.balancer.balance.note(actions, s.Now)
-	if l.cache.steady == nil {
-		l.cache.steady, s = splitSteady(s, actions, l.cache.known)
-	}
-	l.workers.unsteady.Store(len(s.Jobs) > 0)
-	desired := l.cache.steady.desiredWith(s)
-	l.workers.publish(desired, Paths(s))
-	return l.act(ctx, actions)
+	l.noteLosses(actions)
+	l.workers.publish(l.agenda.due, DesiredTasks(s), Paths(s))
+	l.agenda.close(s, actions)
+	return actions
 }
 
 func (l *leadership) markProgress() { l.progressed.Store(int64(l.now())) }
@@ -211,15 +216,16 @@ func (c *Cluster) Waiting() (map[string]string, error) {
 
 // term is what all parts of a leadership share.
 type term struct {
-	cluster      *Cluster
-	jobs         *state.Jobs // writes are fenced by epoch
-	epoch        int64
-	began        time.Time
-	wake         chan struct{}
-	nodesChanged atomic.Bool   // a node or one of its tasks has changed since the last step
-	ended        chan struct{} // closed when the leadership has ended
-	departures   departures
-	mu           sync.Mutex // guards the state of all parts
+	cluster    *Cluster
+	jobs       *state.Jobs // writes are fenced by epoch
+	epoch      int64
+	began      time.Time
+	clock      attentiveClock
+	leases     *leases
+	wake       chan struct{}
+	ended      chan struct{} // closed when the leadership has ended
+	departures departures
+	mu         sync.Mutex // guards the state of all parts
 }
 
 func newLeadership(c *Cluster, jobs *state.Jobs, epoch int64) *leadership {
@@ -228,6 +234,7 @@ func newLeadership(c *Cluster, jobs *state.Jobs, epoch int64) *leadership {
 		jobs:       jobs,
 		epoch:      epoch,
 		began:      time.Now(),
+		leases:     newLeases(),
 		wake:       make(chan struct{}, 1),
 		ended:      make(chan struct{}),
 		departures: departures{absent: map[string]time.Duration{}},
@@ -240,20 +247,12 @@ func newLeadership(c *Cluster, jobs *state.Jobs, epoch int64) *leadership {
 		counters:   counters,
 		balancer:   newBalancer(t),
 		cache:      newStateCache(jobs),
+		agenda:     newAgenda(),
 		inDoubt:    inDoubt{},
 		waiting:    map[string]string{},
 		waitingLog: waitingLog{},
 		jobEnded:   make(chan struct{}, 1),
 	}
-}
-
-// now is the time since the leadership began.
-func (t *term) now() time.Duration { return time.Since(t.began) }
-
-// wakeForNode makes the control loop take a full step soon.
-func (t *term) wakeForNode() {
-	t.nodesChanged.Store(true)
-	t.wakeUp()
 }
 
 // wakeUp makes the control loop run soon.

@@ -4,69 +4,111 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"sync"
 	"time"
 
+	"seikan/db"
 	"seikan/db/state"
+	"seikan/engine/foundation/clock"
 	"seikan/engine/foundation/outage"
+	"seikan/engine/runtime/rpc"
 )
 
-// renewEvery is how often leases are renewed, unless they are short.
-const renewEvery = time.Second
-
-// renewLeases runs beside the control loop, whose steps may take long. Only reports received before the epoch
-// was read are confirmed: the unchanged epoch proves that no other master had started waiting for leases to
-// expire by then. (Invariant 7)
-func (w *workers) renewLeases(ctx context.Context) error {
-	tick := time.NewTicker(min(renewEvery, w.cluster.Lease/8))
-	defer tick.Stop()
-	failing := outage.Log{To: w.cluster.Log, Tolerate: 1, What: "cannot renew leases: the state store does not respond"}
-	for {
-		heard := w.latestReports()
-		epoch, err := w.jobs.Epoch(ctx)
-		if !errors.Is(err, state.ErrDeposed) {
-			failing.Note(ctx, err)
-		}
-		switch {
-		case ctx.Err() != nil:
-			return ctx.Err()
-		case err != nil: // the epoch is unknown, so no lease is renewed
-		case epoch != w.epoch:
-			return fmt.Errorf("%w: the epoch is %d, this master has %d", state.ErrDeposed, epoch, w.epoch)
-		default:
-			w.confirmReports(heard)
-		}
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-w.admitted:
-		case <-tick.C:
-		}
+// Renew implements rpc.Handler. It grants a lease once a quorum has confirmed this leadership after the renewal arrived: no other
+// master had started to wait for leases to expire by then. (Invariant 7)
+func (c *Cluster) Renew(ctx context.Context, r *rpc.Renewal) (*rpc.Grant, error) {
+	l := c.current()
+	if l == nil {
+		return nil, notMasterStatus()
+	}
+	select {
+	case <-l.leases.renew(NodeInstance{r.Node, r.Incarnation}, l.now()):
+		return &rpc.Grant{Epoch: l.epoch, Lease: c.Lease.Milliseconds()}, nil
+	case <-l.ended:
+		return nil, notMasterStatus()
+	case <-ctx.Done():
+		return nil, ctx.Err()
 	}
 }
 
-// reportID identifies a report of a node.
-type reportID struct{ session, seq uint64 }
-
-// latestReports returns the newest report of each node.
-func (w *workers) latestReports() map[string]reportID {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	latest := make(map[string]reportID, len(w.nodes))
-	for id, n := range w.nodes {
-		latest[id] = reportID{n.session, n.seq}
-	}
-	return latest
+// leases are the renewals that have arrived. They have their own lock, so that a renewal waits for nothing that grows with the jobs.
+type leases struct {
+	mu      sync.Mutex
+	renewed map[NodeInstance]time.Duration
+	round   chan struct{} // closed by the next confirmation that has yet to begin
+	wanted  chan struct{} // signals that a renewal waits for round
 }
 
-// confirmReports makes each session answer the given report, which renews its worker's lease.
-func (w *workers) confirmReports(reports map[string]reportID) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	for id, n := range w.nodes {
-		report := reports[id]
-		if report.session == n.session && report.seq > n.confirmed && n.push != nil {
-			n.confirmed = report.seq
-			signal(n.push)
+func newLeases() *leases {
+	return &leases{renewed: map[NodeInstance]time.Duration{}, round: make(chan struct{}), wanted: make(chan struct{}, 1)}
+}
+
+// renew notes the arrival of a renewal, and returns a channel that is closed when the renewal may be granted.
+func (l *leases) renew(instance NodeInstance, now time.Duration) <-chan struct{} {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.renewed[instance] = max(l.renewed[instance], now)
+	signal(l.wanted)
+	return l.round
+}
+
+// all returns when each process last renewed its lease.
+func (l *leases) all() map[NodeInstance]time.Duration {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return maps.Clone(l.renewed)
+}
+
+// forget drops a process that has ended.
+func (l *leases) forget(instance NodeInstance) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	delete(l.renewed, instance)
+}
+
+// beginRound returns the channel of the renewals so far. Later ones wait for the next round.
+func (l *leases) beginRound() chan struct{} {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	round := l.round
+	l.round = make(chan struct{})
+	return round
+}
+
+// roundEvery is the shortest time between two confirmations, however many workers there are.
+const roundEvery = 100 * time.Millisecond
+
+// grantLeases confirms the leadership for the renewals that wait, until ctx ends or another node leads.
+func (t *term) grantLeases(ctx context.Context, confirm func(context.Context) error) error {
+	failing := outage.Log{To: t.cluster.Log, Tolerate: 10, What: "cannot renew leases: no majority of the voters responds"}
+	var round chan struct{} // that waits for a confirmation
+	for more := true; more; more = clock.Sleep(ctx, min(roundEvery, t.cluster.Lease/32)) == nil {
+		if round == nil {
+			select {
+			case <-ctx.Done():
+				return ctx.Err()
+			case <-t.leases.wanted:
+			}
+			round = t.leases.beginRound()
+		}
+		limited, cancel := context.WithTimeout(ctx, t.cluster.Lease/8)
+		err := confirm(limited)
+		cancel()
+		if errors.Is(err, db.ErrNotLeader) {
+			return fmt.Errorf("%w: %w", state.ErrDeposed, err)
+		}
+		failing.Note(ctx, err)
+		if err == nil {
+			close(round)
+			round = nil
 		}
 	}
+	return ctx.Err()
+}
+
+// heard returns from when a worker's lease counts, given the arrival of its newest renewal and of its newest report. Its tasks
+// pause without answers to reports, so renewals alone do not keep the worker from being lost.
+func heard(renewed, reported, lease time.Duration) time.Duration {
+	return min(renewed, reported+rpc.AnswerWithin(lease))
 }

@@ -39,7 +39,8 @@ type loads struct {
 	now      func() time.Time
 	mu       sync.Mutex
 	jobs     map[string]*jobLoad
-	vertices int // in the samples of all jobs
+	nodes    map[string]*time.Time // when each last reported, by address
+	vertices int                   // in the samples of all jobs
 }
 
 type jobLoad struct {
@@ -55,6 +56,8 @@ type taskLoad struct {
 	lastSample time.Time    // to which it contributed last
 	rows       []rowRate    // by vertex
 	progress   *rpc.Progress
+	// idleUntil is when the node of an idle subtask last reported, and so confirmed its load. It is nil while the subtask works.
+	idleUntil *time.Time
 }
 
 // rowRate has the last two reports with new rows of a vertex. Slow sinks take longer for a batch than the time between
@@ -82,7 +85,47 @@ func (r *rowRate) perSecond(first, now rpc.Load) float64 {
 	return float64(rows) / float64(max(micros, 1)) * 1e6
 }
 
-func newLoads(now func() time.Time) *loads { return &loads{now: now, jobs: map[string]*jobLoad{}} }
+func newLoads(now func() time.Time) *loads {
+	return &loads{now: now, jobs: map[string]*jobLoad{}, nodes: map[string]*time.Time{}}
+}
+
+// heardFrom notes a report of a node. It must precede the reports of idle subtasks.
+func (l *loads) heardFrom(node string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.nodes[node] == nil {
+		l.nodes[node] = new(time.Time)
+	}
+	*l.nodes[node] = l.now()
+}
+
+// job returns the loads of a job, which it creates if necessary; l.mu is held.
+func (l *loads) job(id string) *jobLoad {
+	if l.jobs[id] == nil {
+		l.jobs[id] = &jobLoad{tasks: map[rpc.TaskKey]*taskLoad{}, pending: map[int]rpc.Progress{}}
+	}
+	return l.jobs[id]
+}
+
+// confirmed returns until when the subtask's newest load is known to have held.
+func (t *taskLoad) confirmed() time.Time {
+	if t.idleUntil != nil && t.idleUntil.After(t.heard) {
+		return *t.idleUntil
+	}
+	return t.heard
+}
+
+// skipIdleTime adds the report that an idle subtask has left out a second before now, with the rows of last.
+func (t *taskLoad) skipIdleTime(last, now []rpc.Load) {
+	omitted := slices.Clone(now)
+	for i := range min(len(last), len(now)) {
+		omitted[i].Elapsed -= time.Second.Microseconds()
+		omitted[i].RowsIn = last[i].RowsIn
+		omitted[i].RowsOut = last[i].RowsOut
+	}
+	t.reports = [][]rpc.Load{omitted}
+	t.rows = nil
+}
 
 // report takes a subtask's report; without Load it says only that the subtask runs.
 func (l *loads) report(node string, r rpc.TaskReport) {
@@ -99,10 +142,7 @@ func (l *loads) report(node string, r rpc.TaskReport) {
 		}
 		return
 	}
-	if j == nil {
-		j = &jobLoad{tasks: map[rpc.TaskKey]*taskLoad{}, pending: map[int]rpc.Progress{}}
-		l.jobs[r.JobID] = j
-	}
+	j = l.job(r.JobID)
 	t := j.tasks[r.TaskKey]
 	if t == nil {
 		if j.outdated(r.TaskKey) {
@@ -117,6 +157,14 @@ func (l *loads) report(node string, r rpc.TaskReport) {
 	}
 	t.heard = l.now()
 	t.progress = r.Progress
+	switch {
+	case r.Idle:
+		t.skipIdleTime(r.Load, r.Load)
+		t.idleUntil = l.nodes[node]
+	case t.idleUntil != nil:
+		t.skipIdleTime(t.reports[len(t.reports)-1], r.Load)
+		t.idleUntil = nil
+	}
 	if before := t.add(r.Load); before != nil {
 		l.addToSample(j, t, before, r.Load)
 	}
@@ -230,26 +278,10 @@ func (l *loads) dropOldSamples(j *jobLoad) {
 // isSink reports whether a load is that of a sink: only sinks have a queue before them.
 func isSink(l rpc.Load) bool { return l.QueueLimit > 0 }
 
-// keep forgets the jobs that are not running.
-func (l *loads) keep(running func(jobID string) bool) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	for id := range l.jobs {
-		if !running(id) {
-			l.drop(id)
-		}
-	}
-}
-
 // forget forgets a job.
 func (l *loads) forget(jobID string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.drop(jobID)
-}
-
-// drop forgets a job. The caller holds l.mu.
-func (l *loads) drop(jobID string) {
 	if j := l.jobs[jobID]; j != nil {
 		for _, s := range j.samples {
 			l.vertices -= len(s.Vertices)
@@ -265,11 +297,33 @@ func (l *loads) samples(jobID string) []Sample {
 	if j == nil {
 		return nil
 	}
-	out := slices.Clone(j.samples)
-	for i := range out {
-		out[i].Vertices = slices.Clone(out[i].Vertices)
+	var out []Sample
+	for _, s := range j.samples {
+		s.Vertices = slices.Clone(s.Vertices)
+		out = append(withIdleSamples(out, s.Begin.Add(-SampleEvery)), s)
 	}
-	return out
+	for _, t := range j.tasks {
+		out = withIdleSamples(out, t.confirmed().Truncate(SampleEvery))
+	}
+	return out[max(0, len(out)-keptSamples):]
+}
+
+// withIdleSamples continues samples with empty ones, up to the one that begins at last.
+func withIdleSamples(samples []Sample, last time.Time) []Sample {
+	if len(samples) == 0 {
+		return nil
+	}
+	previous := samples[len(samples)-1]
+	for missing := min(last.Sub(previous.Begin)/SampleEvery, keptSamples); missing > 0; missing-- {
+		idle := Sample{Begin: last.Add(-(missing - 1) * SampleEvery)}
+		for _, v := range previous.Vertices {
+			elapsed := int64(v.Subtasks) * SampleEvery.Microseconds()
+			load := rpc.Load{Vertex: v.Vertex, Elapsed: elapsed, QueueLimit: v.QueueLimit, Lag: v.Lag}
+			idle.Vertices = append(idle.Vertices, VertexSample{Load: load, Subtasks: v.Subtasks})
+		}
+		samples = append(samples, idle)
+	}
+	return samples
 }
 
 func (l *loads) live(jobID string) *Live {
@@ -292,7 +346,7 @@ func (l *loads) live(jobID string) *Live {
 // live returns the means since the oldest report, nothing while they are unknown.
 func (t *taskLoad) live(at time.Time) []LiveVertex {
 	out := []LiveVertex{}
-	if len(t.reports) < 2 || at.Sub(t.heard) > silentTooLong {
+	if len(t.reports) < 2 || at.Sub(t.confirmed()) > silentTooLong {
 		return out
 	}
 	first, last := t.reports[0], t.reports[len(t.reports)-1]

@@ -121,7 +121,7 @@ func TestSamplesAddUpSubtasks(t *testing.T) {
 	if !last.Begin.Equal(time.Unix(1995, 0)) || last.Vertices[1] != want || last.Vertices[0].Lag != -1 {
 		t.Errorf("%+v", last)
 	}
-	l.keep(func(string) bool { return false })
+	l.forget("1")
 	if l.vertices != 0 || l.samples("1") != nil {
 		t.Errorf("%d vertices are kept after the job's end", l.vertices)
 	}
@@ -157,4 +157,26 @@ func TestRateOfSlowSinkIsSteady(t *testing.T) {
 	if got := report(207, true); got != 0 {
 		t.Errorf("%v rows/s while idle", got)
 	}
+}
+
+func TestIdleSubtaskKeepsItsLoadWhileItsNodeReports(t *testing.T) {
+	t.Parallel()
+	l := newLoadTest(t)
+	report := func(second, rows int64, idle bool) {
+		l.heardFrom("n")
+		load := []rpc.Load{{Vertex: 1, Elapsed: second * 1e6, RowsOut: rows}, {Vertex: 2, Elapsed: second * 1e6, RowsOut: rows, QueueLimit: 4, Lag: 70}}
+		l.report("n", rpc.TaskReport{TaskKey: key(0, 1), State: rpc.Running, Load: load, Idle: idle, Progress: &rpc.Progress{Writes: &rpc.Writes{}}})
+	}
+	l.report("n", rpc.TaskReport{TaskKey: rpc.TaskKey{JobID: "1", Pipeline: 1, Role: rpc.Coordinator}, Progress: &rpc.Progress{}})
+	report(1000, 50, true) // the first report to a new master
+	l.wantRate(0, 0)
+	l.at = l.at.Add(time.Minute)
+	l.wantNoRate()
+	l.heardFrom("n")
+	l.wantRate(0, 0)
+	if samples, quiet := len(l.samples("1")), l.live("1").Progress.Writes.Quiet; samples != 13 || quiet != 60_000 {
+		t.Errorf("%d samples, and the source has been quiet for %d ms", samples, quiet)
+	}
+	report(1061, 80, false)
+	l.wantRate(30, 30)
 }

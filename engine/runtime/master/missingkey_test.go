@@ -71,11 +71,10 @@ func TestPlanTimeoutStartsOnceNothingIsMissing(t *testing.T) {
 	}
 	for _, s := range steps {
 		lacking = s.lacking
-		f, err := r.snapshot(t.Context())
-		if err != nil {
+		if err := r.readChanges(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		(&table{f}).want(t, s.want)
-		r.began = r.began.Add(-s.then)
+		(&table{r.snapshot(nil, false)}).want(t, s.want)
+		r.clock.counted += s.then
 	}
 }

@@ -53,6 +53,13 @@ const (
 	mutantNeverReleased
 	mutantRestless
 	mutantMovesForgotten
+	mutantRenewalResumes
+	mutantStaleConfirmation
+	mutantLossForgotten
+	mutantPausedWhileWriting
+	mutantLeaseAfterJobs
+	mutantUnanswered
+	mutantReportUnnoticed
 )
 
 type knownMutant struct {
@@ -63,6 +70,12 @@ type knownMutant struct {
 
 var mutants = []knownMutant{
 	{mutantNoLeaseWait, "the master places tasks again after a quarter of the lease", 40},
+	{mutantRenewalResumes, "a renewal alone resumes paused tasks", 0},
+	{mutantStaleConfirmation, "an answer from before the renewal resumes paused tasks", 0},
+	{mutantLossForgotten, "an attempt is confirmed while the write of its loss is in doubt", 0},
+	{mutantPausedWhileWriting, "a task pauses while a sink without a fence retries", 0},
+	{mutantLeaseAfterJobs, "a new master reads the jobs before it renews leases", 0},
+	{mutantReportUnnoticed, "a job rests although its task has changed", 0},
 	{mutantNotGone, "a failed attempt is followed at once, whatever still runs", 74},
 	{mutantOrderUnacknowledged, "an order on its way is not waited for", 858},
 	{mutantEarlyCommit, "commits are sent before the row", 10},

@@ -105,7 +105,7 @@ func (c *Cluster) Disconnected() ([]NodeInstance, error) {
 			out = append(out, NodeInstance{id, n.snapshot.Info.Incarnation})
 		}
 	}
-	for instance := range l.workers.desired.tasks {
+	for instance := range l.workers.desired.byNode {
 		if l.workers.nodes[instance.Node] == nil {
 			out = append(out, instance)
 		}
@@ -135,5 +135,5 @@ func (c *Cluster) MarkDead(instance NodeInstance) {
 		n.snapshot.Dead = true
 	}
 	l.mu.Unlock()
-	l.wakeForNode()
+	l.wakeUp()
 }

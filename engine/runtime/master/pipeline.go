@@ -121,7 +121,7 @@ func (d *decider) isLost(node, incarnation string) bool {
 	n, known := d.Nodes[node]
 	switch {
 	case !known:
-		return d.Now > d.Lease
+		return d.Now-heard(d.Renewed[NodeInstance{node, incarnation}], 0, d.Lease) > d.Lease
 	case n.Info.Incarnation != incarnation, n.Dead:
 		return true
 	}
@@ -130,7 +130,7 @@ func (d *decider) isLost(node, incarnation string) bool {
 
 // allStopped reports whether no task of the pipeline's attempt can still be running, or all that can are abandoned.
 func (d *decider) allStopped(j JobSnapshot, pipeline int, attempt PipelineSnapshot) bool {
-	if d.Now-attempt.Since > max(abandonAfter, 2*d.Lease) { // a silent node has lost its lease by then
+	if d.Now-attempt.Since > max(abandonAfter, 2*d.Lease) { // a node that has not heard of the end has paused by then, see rpc.AnswerWithin
 		return true
 	}
 	for name, at := range attempt.Placement {
@@ -159,5 +159,5 @@ func (d *decider) hasStopped(key rpc.TaskKey, at TaskLocation, attempt PipelineS
 
 // hasApplied reports whether the node's newest report reflects the present status of an attempt.
 func (n *NodeSnapshot) hasApplied(attempt PipelineSnapshot) bool {
-	return n.Heard >= attempt.Since && n.ObservedGeneration >= attempt.SinceGeneration
+	return n.ObservedGeneration >= attempt.SinceGeneration
 }

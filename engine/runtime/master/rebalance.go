@@ -14,12 +14,11 @@ import (
 // rebalance moves one streaming pipeline, if that brings the nodes closer to their shares of the streaming subtasks. Batch jobs
 // come and go, so they cause no move. Invariant 13: each move lowers the imbalance, so rebalancing ends.
 func (d *decider) rebalance() {
-	seesAllJobs := d.omitted == nil
-	if d.Balance == nil || !seesAllJobs {
+	if d.Balance == nil || d.followMove() || d.Now < d.Balance.notBefore {
 		return
 	}
-	if d.followMove() || d.Now < d.Balance.notBefore {
-		return
+	if slices.ContainsFunc(d.overfull(), func(c *nodeCapacity) bool { return d.resting[c.id].streaming > 0 }) {
+		return // the best candidate may be resting; see agenda.reviewBalance
 	}
 	for _, c := range d.moveCandidates() {
 		if to := d.betterPlacement(*c.job, c.pipeline); to != nil {
@@ -68,14 +67,31 @@ type moveCandidate struct {
 	lastMove time.Duration // 0: never
 }
 
-// moveCandidates returns the movable pipelines of the nodes that have more than their share, those of the fullest node first.
-func (d *decider) moveCandidates() (all []moveCandidate) {
+// cheapestSubtask returns the least that another streaming subtask would add to the imbalance.
+func (d *decider) cheapestSubtask() float64 {
 	cheapest := math.Inf(1)
 	for i := range d.capacities {
 		if c := &d.capacities[i]; c.acceptsTasks() {
 			cheapest = min(cheapest, c.costOfNext(c.streaming))
 		}
 	}
+	return cheapest
+}
+
+// overfull returns the nodes that would lower the imbalance by giving up a streaming subtask.
+func (d *decider) overfull() (nodes []*nodeCapacity) {
+	cheapest := d.cheapestSubtask()
+	for i := range d.capacities {
+		if c := &d.capacities[i]; c.costOfNext(c.streaming-1) > cheapest {
+			nodes = append(nodes, c)
+		}
+	}
+	return nodes
+}
+
+// moveCandidates returns the movable pipelines of the nodes that have more than their share, those of the fullest node first.
+func (d *decider) moveCandidates() (all []moveCandidate) {
+	cheapest := d.cheapestSubtask()
 	for i := range d.Jobs {
 		j := &d.Jobs[i]
 		if !mayMove(*j) {

@@ -46,7 +46,7 @@ func newStreamingWorld(seed uint64, m mutant) *world {
 	return w
 }
 
-// addBalance does what balancer.of does.
+// addBalance does what balancer.current does.
 func (r *simLeadership) addBalance(f *Snapshot) {
 	w := r.n.w
 	if !w.streams.endless() {
@@ -130,14 +130,14 @@ func (w *world) awaitBalance() {
 }
 
 func (w *world) allStreamsRun() bool {
-	if w.raft.leader < 0 || slices.ContainsFunc(w.nodes, func(n *simNode) bool { return n.draining || !n.alive }) {
+	if w.raft.leader < 0 || slices.ContainsFunc(w.nodes, func(n *simNode) bool { return n.draining || !n.alive || n.worker.session.hangs() }) {
 		return false
 	}
 	r := w.nodes[w.raft.leader].leadership
 	if r == nil || r.balance == nil || r.now() < r.balance.notBefore {
 		return false
 	}
-	return len(w.hung) > 0 || !slices.ContainsFunc(r.rows(), func(j JobSnapshot) bool { return !isSteady(j) })
+	return len(w.hung) > 0 || len(r.agenda.resting) == len(r.rows())
 }
 
 // judgeBalance checks that equal nodes differ by at most one subtask, if all pipelines can move.
@@ -189,6 +189,7 @@ func TestRebalancingEndsAndKeepsTheInvariants(t *testing.T) {
 func TestSimulationFindsEachMutantOfRebalancing(t *testing.T) {
 	t.Parallel()
 	findMutants(t, newStreamingWorld, []knownMutant{
+		{mutantUnanswered, "renewals keep tasks running while no report is answered", 4},
 		{mutantHoldIgnored, "readers continue behind the barrier of an offered move", 0},
 		{mutantNeverReleased, "readers keep waiting after an abandoned move", 1},
 		{mutantRestless, "a move does not improve the balance", 0},

@@ -7,6 +7,7 @@ import (
 
 	"seikan/db/state"
 	"seikan/engine/runtime/rpc"
+	"seikan/engine/runtime/worker"
 )
 
 // What must hold after every step and at the end.
@@ -14,6 +15,7 @@ import (
 type liveModel struct {
 	running map[sinkKey][]*simTask // not ended, of processes that have not crashed
 	started map[rpc.TaskKey]bool   // ever
+	lost    map[verdict]bool
 }
 
 func byKey(a, b rpc.TaskKey) int {
@@ -30,13 +32,15 @@ func byKey(a, b rpc.TaskKey) int {
 	return a.Subtask - b.Subtask
 }
 
-// wakes is how long after a pause a process may take to notice that its lease has expired.
-const wakes = 50 * time.Millisecond
+func newLiveModel() liveModel {
+	return liveModel{running: map[sinkKey][]*simTask{}, started: map[rpc.TaskKey]bool{}, lost: map[verdict]bool{}}
+}
 
-// excused says that a task is about to stop: it was told to, is frozen, or its lease has just expired.
+// excused says that a task is about to stop or pause: it was asked to, or its worker has yet to notice that the lease has expired.
 func (w *world) excused(t *simTask) bool {
-	n := t.w.n
-	return t.told || n.paused() || n.resumed > 0 && w.now-n.resumed < wakes || t.w.rules.Lapsed(t.w.wall()) && w.mutant != mutantLeaseIgnored
+	rules := t.w.rules
+	unnoticed := rules.Check(t.w.wall()) != worker.Confirmed && t.w.enforced == worker.Confirmed
+	return t.told || (unnoticed && w.mutant != mutantLeaseIgnored)
 }
 
 // begun checks what a task's start must not do.
@@ -50,7 +54,7 @@ func (w *world) begun(t *simTask) {
 		switch {
 		case o.spec.Attempt > t.spec.Attempt:
 			w.fail("P3: attempt %d of %v starts on %s while %d runs on %s", t.spec.Attempt, key, t.w.n.id, o.spec.Attempt, o.w.n.id)
-		case o.spec.Attempt < t.spec.Attempt && !w.excused(o):
+		case o.spec.Attempt < t.spec.Attempt && !o.paused && !w.excused(o):
 			w.fail("P3: attempt %d of %v starts on %s while %s of attempt %d runs on %s", t.spec.Attempt, key, t.w.n.id, o.spec.Role, o.spec.Attempt, o.w.n.id)
 		}
 	}

@@ -97,7 +97,9 @@ func (h *simCoordinator) commit(commits []checkpoint.Commit, done, failed func()
 	if w.chance(12) {
 		wait = w.between(500*time.Millisecond, 3*simLease)
 	}
+	t.writes++
 	w.after(wait, func() {
+		t.writes--
 		h.sink.commit(string(commits[0].State.Data), t.spec.Attempt, t.w.n)
 		w.on(t.w.n, time.Millisecond, t.alive(func() { h.commit(commits[1:], done, failed) }))
 	})

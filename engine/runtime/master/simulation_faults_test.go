@@ -45,7 +45,6 @@ func (n *simNode) crash() {
 func (n *simNode) pause(d time.Duration) {
 	n.w.note("%s pauses for %v", n.id, d)
 	n.pausedUntil = n.w.now + d
-	n.resumed = n.pausedUntil
 }
 
 // transfer changes the leader without any other fault.
@@ -127,6 +126,8 @@ func (w *world) trouble() {
 		n.pause(w.between(simLease/10, 3*simLease))
 	case k < 11:
 		w.partition(n)
+	case w.seed%32 == 4:
+		n.hangSession()
 	}
 	w.after(w.between(300*time.Millisecond, 4*time.Second), w.trouble)
 }

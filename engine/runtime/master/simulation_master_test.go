@@ -26,7 +26,11 @@ type simLeadership struct {
 	unsure   inDoubt
 	since    map[sinkKey]observedStatus
 	jobs     map[string]seenJob
-	orders   map[NodeInstance][]rpc.TaskSpec
+	orders   *assignments // nil before the first decision
+	agenda   *agenda
+	rowsSeen map[string]state.Job
+	renewed  map[NodeInstance]time.Duration
+	losses   map[sinkKey]*Save
 	paths    []string
 	balance  *Balance
 	decided  map[string]bool // nodes known at the last decision
@@ -38,11 +42,6 @@ type seenJob struct {
 	at     time.Duration
 }
 
-type heardOf struct {
-	session *simSession
-	seq     uint64
-}
-
 type simPeer struct {
 	fact      NodeSnapshot
 	session   *simSession
@@ -50,8 +49,7 @@ type simPeer struct {
 	hello     *simSession       // does not know this master yet
 	first     map[string]uint64 // session in which each incarnation was first seen
 	proven    uint64            // newest first session whose incarnation knows this master
-	seq       uint64            // newest report
-	confirmed uint64            // newest report before leadership was last confirmed
+	confirmed uint64            // newest report that may be answered
 }
 
 func (n *simNode) beginLeadership() {
@@ -60,6 +58,9 @@ func (n *simNode) beginLeadership() {
 		return
 	}
 	r := &simLeadership{n: n, peers: map[string]*simPeer{}, plans: map[string]*planning{}, unsure: inDoubt{}, since: map[sinkKey]observedStatus{}, jobs: map[string]seenJob{}}
+	r.agenda = newAgenda()
+	r.renewed = map[NodeInstance]time.Duration{}
+	r.losses = map[sinkKey]*Save{}
 	before := w.store.epoch
 	w.write(n, 0, func() error {
 		if w.raft.leader != n.index || w.store.epoch != before {
@@ -78,8 +79,11 @@ func (n *simNode) beginLeadership() {
 		w.note("%s leads in epoch %d", n.id, r.epoch)
 		r.began = n.clock()
 		n.leadership = r
-		r.look()
-		r.prove()
+		r.busy = true
+		w.on(n, time.Duration(len(w.store.list))*w.readPerJob, func() {
+			r.busy = false
+			r.look()
+		})
 	})
 }
 
@@ -142,9 +146,19 @@ func (r *simLeadership) step() {
 		f := r.facts(jobs)
 		r.addBalance(&f)
 		r.number++
-		before, asked := r.orders, r.paths
-		r.orders = DesiredTasks(f)
-		r.paths = Paths(f)
+		due, actions := r.decideDue(f)
+		if w.mutant == mutantAbruptMove {
+			actions = append(r.abrupt(f), actions...)
+		}
+		actions = r.noteMoves(f, actions)
+		r.noteLosses(f, actions)
+		first, asked := r.orders == nil, r.paths
+		if first {
+			r.orders = new(newAssignments())
+		}
+		changed := r.orders.replace(r.agenda.due, DesiredTasks(due))
+		r.paths = Paths(due)
+		r.agenda.close(due, actions)
 		r.decided = map[string]bool{}
 		for _, id := range sortedKeys(r.peers) {
 			p := r.peers[id]
@@ -157,53 +171,11 @@ func (r *simLeadership) step() {
 				continue
 			}
 			instance := NodeInstance{id, p.fact.Info.Incarnation}
-			if before == nil || !slices.Equal(before[instance], r.orders[instance]) || !slices.Equal(asked, r.paths) {
+			if first || changed[instance] || !slices.Equal(asked, r.paths) {
 				r.order(p.session, p.confirmed)
 			}
 		}
-		actions := Decide(f)
-		if len(actions) > 0 && withoutSteadyDiffers(f, actions) {
-			w.fail("without its steady jobs, this has other actions than %v: %+v", actions, f)
-		}
-		if w.mutant == mutantAbruptMove {
-			actions = append(r.abrupt(f), actions...)
-		}
-		r.act(r.noteMoves(f, actions))
-	})
-}
-
-// renewLeases does what workers.renewLeases does.
-func (r *simLeadership) prove() {
-	if !r.ended() {
-		r.confirm()
-		r.n.w.on(r.n, r.n.real(simLook), r.prove)
-	}
-}
-
-func (r *simLeadership) confirm() {
-	heard := map[string]heardOf{}
-	for id, p := range r.peers {
-		heard[id] = heardOf{p.session, p.seq}
-	}
-	w, master := r.n.w, false
-	w.read(r.n, r.epoch, func() { master = w.store.epoch == r.epoch || w.mutant == mutantDeposedWrites }, func(err error) {
-		if err != nil || r.ended() {
-			return
-		}
-		if !master {
-			r.over = true
-			r.ended()
-			return
-		}
-		for _, id := range sortedKeys(r.peers) {
-			p := r.peers[id]
-			if h := heard[id]; p.session != nil && h.session == p.session && h.seq > p.confirmed {
-				p.confirmed = h.seq
-				if r.orders != nil {
-					r.order(p.session, p.confirmed)
-				}
-			}
-		}
+		r.act(actions)
 	})
 }
 
@@ -215,6 +187,7 @@ func (r *simLeadership) rows() []JobSnapshot {
 			continue
 		}
 		f := JobSnapshot{Job: j.row, Pipelines: map[int]PipelineSnapshot{}}
+		f.Job.Version = int64(j.version)
 		if j.row.Shape != "" {
 			f.Summary = j.spec.shape
 		}
@@ -230,14 +203,16 @@ func (r *simLeadership) rows() []JobSnapshot {
 
 func (r *simLeadership) facts(jobs []JobSnapshot) Snapshot {
 	w := r.n.w
-	f := Snapshot{Now: r.now(), Lease: w.lease, Wait: true, Nodes: map[string]NodeSnapshot{}, Jobs: jobs}
+	f := Snapshot{Now: r.now(), Lease: w.lease, Wait: true, Nodes: map[string]NodeSnapshot{}, Jobs: jobs, Renewed: r.renewed}
 	if w.mutant == mutantNoLeaseWait {
 		f.Lease = w.lease / 4
 	}
 	for id, p := range r.peers {
 		if p.session != nil {
 			p.fact.Disconnected = p.session.broken || p.session.worker.gone
-			f.Nodes[id] = p.fact
+			n := p.fact
+			n.Heard = heard(r.renewed[NodeInstance{id, n.Info.Incarnation}], n.Heard, w.lease)
+			f.Nodes[id] = n
 		}
 	}
 	if w.mutant == mutantAnyVolume {
@@ -262,6 +237,9 @@ func (r *simLeadership) facts(jobs []JobSnapshot) Snapshot {
 				r.since[key] = s
 			}
 			p.Since, p.SinceGeneration = s.at, s.generation
+			if loss := r.losses[key]; loss != nil && loss.Pipeline.Attempt == p.Row.Attempt {
+				p.Loss = loss
+			}
 			if to, yes := replaceNodes(p.Placement, f.Nodes, f.Now-f.Lease); yes && w.mutant != mutantLostHome {
 				p.Placement = to
 			}

@@ -25,8 +25,9 @@ func TestManyNodesRunManyJobs(t *testing.T) {
 		nodes, jobs = 30, 60
 	}
 	w := &world{random: rand.New(rand.NewPCG(1, 11)), store: newStoreModel(), blobs: map[blobName]*checkpoint.Manifest{}, sinks: map[sinkKey]*sinkModel{},
-		calm: true, slow: 40, lease: 8 * time.Second, live: liveModel{running: map[sinkKey][]*simTask{}, started: map[rpc.TaskKey]bool{}}}
+		calm: true, slow: 40, lease: 8 * time.Second, live: newLiveModel()}
 	w.raft.leader = -1
+	w.readPerJob = 2 * w.lease / time.Duration(jobs)
 	for i := range nodes {
 		w.nodes = append(w.nodes, &simNode{w: w, index: i, addr: fmt.Sprintf("n%03d", i), id: fmt.Sprintf("n%03d", i), rate: 0.95 + 0.1*w.random.Float64()})
 	}

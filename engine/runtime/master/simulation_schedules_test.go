@@ -10,7 +10,6 @@ import (
 	"seikan/db/state"
 	"seikan/engine/manage/schedule"
 	"seikan/engine/runtime/checkpoint"
-	"seikan/engine/runtime/rpc"
 )
 
 // simSchedule is a scheduled job, as the store has it, that starts every minute. A second of the simulation is a minute of the
@@ -73,7 +72,7 @@ func (r *simLeadership) keepSchedule() {
 // newScheduleWorld has masters that fail and one scheduled job.
 func newScheduleWorld(seed uint64, m mutant) *world {
 	w := &world{random: rand.New(rand.NewPCG(seed, 12)), seed: seed, mutant: m, store: newStoreModel(), blobs: map[blobName]*checkpoint.Manifest{}, sinks: map[sinkKey]*sinkModel{},
-		hung: map[string]bool{}, faulty: true, slow: 1, lease: simLease, live: liveModel{running: map[sinkKey][]*simTask{}, started: map[rpc.TaskKey]bool{}},
+		hung: map[string]bool{}, faulty: true, slow: 1, lease: simLease, live: newLiveModel(),
 		schedule: &simSchedule{row: state.SavedJob{Times: "* * * * *", Zone: "UTC", Done: simMidnight}, starts: map[int64]int{}, busy: map[*simLeadership]bool{}}}
 	w.raft.leader = -1
 	for i := range simVoters {

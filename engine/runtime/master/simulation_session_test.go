@@ -1,6 +1,7 @@
 package master
 
 import (
+	"maps"
 	"slices"
 
 	"seikan/engine/runtime/rpc"
@@ -52,35 +53,56 @@ func (n *simNode) hear(s *simSession, report *rpc.Report) {
 		p.number = s.number
 		p.confirmed = 0
 		entered = true
+		r.renewed[NodeInstance{id, incarnation}] = r.now()
 	}
-	fact, changed := p.fact.next(report, r.now(), r.number)
-	p.fact = fact
-	p.seq = report.Seq
-	if n.w.mutant == mutantUnconfirmed && r.orders != nil {
-		r.order(s, p.seq)
+	tasks, changed := p.fact.apply(report, r.now(), r.number)
+	for _, key := range tasks {
+		if n.w.mutant != mutantReportUnnoticed {
+			r.agenda.touch(key.JobID)
+		}
 	}
-	if entered {
-		r.confirm()
-	}
-	if changed || entered {
+	r.acknowledge(p, s, report.Seq)
+	if changed || entered || len(tasks) > 0 {
 		r.poke()
 	}
 }
 
-// generation sends a worker all that it shall run.
+// acknowledge does what workers.acknowledge does.
+func (r *simLeadership) acknowledge(p *simPeer, s *simSession, seq uint64) {
+	answer := func() {
+		if p.session != s {
+			return
+		}
+		p.confirmed = max(p.confirmed, seq)
+		if r.orders != nil {
+			r.order(s, p.confirmed)
+		}
+	}
+	if s.changes() {
+		answer()
+		return
+	}
+	r.renew(NodeInstance{s.id, s.incarnation}, answer)
+}
+
+func (s *simSession) changes() bool { return !s.master.isOld() && !s.worker.n.isOld() }
+
+// order sends a worker all that it shall run.
 func (r *simLeadership) order(s *simSession, confirmed uint64) {
 	w, id := r.n.w, s.id
-	o := &rpc.DesiredTasks{Epoch: r.epoch, Generation: r.number, Seq: confirmed, Lease: w.lease.Milliseconds(), Tasks: r.orders[NodeInstance{id, s.incarnation}], Paths: r.paths}
+	o := &rpc.DesiredTasks{Epoch: r.epoch, Generation: r.number, Seq: confirmed, Lease: w.lease.Milliseconds(), Paths: r.paths, Changes: s.changes()}
+	o.Tasks = slices.Collect(maps.Values(r.orders.byNode[NodeInstance{id, s.incarnation}]))
 	if w.mutant == mutantUnknownNode && !r.decided[id] {
 		o.Tasks = nil
 	}
 	if w.mutant == mutantAnyIncarnation {
-		for instance, tasks := range r.orders {
+		for instance, tasks := range r.orders.byNode {
 			if instance.Node == id && instance.Incarnation != s.incarnation {
-				o.Tasks = append(slices.Clip(o.Tasks), tasks...)
+				o.Tasks = slices.AppendSeq(o.Tasks, maps.Values(tasks))
 			}
 		}
 	}
+	slices.SortFunc(o.Tasks, func(a, b rpc.TaskSpec) int { return byKey(a.TaskKey, b.TaskKey) })
 	at := max(s.toWorker, w.now+w.delay())
 	s.toWorker = at
 	deliver := func() {

@@ -120,6 +120,9 @@ func (c *simSubtask) finishSplit() {
 
 func (c *simSubtask) move() {
 	w := c.t.w.n.w
+	if w.chance(20) {
+		c.t.retryWrite(w.random.IntN(40))
+	}
 	to := min(c.at+1+w.random.IntN(2), simRows)
 	if c.sink.kind == stagedSink {
 		for r := c.at; r < to; r++ {
@@ -155,7 +158,9 @@ func (c *simSubtask) flushLedger(done func()) {
 	if w.chance(30) {
 		wait = w.between(100*time.Millisecond, 2*simLease)
 	}
+	t.writes++
 	w.after(wait, func() {
+		t.writes--
 		ok := c.sink.transact(split, t.spec.Attempt, from, to)
 		w.on(t.w.n, time.Millisecond, t.alive(func() {
 			if !ok {

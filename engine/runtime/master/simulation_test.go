@@ -34,8 +34,12 @@ func TestInvariantsHoldUnderFaults(t *testing.T) {
 		sum.restarts += w.stats.restarts
 		sum.moves += w.stats.moves
 		sum.leaderships += w.stats.leaderships
+		sum.resumes += w.stats.resumes
 		sum.stops += w.stats.stops
 		sum.checkpointWrites += w.stats.checkpointWrites
+	}
+	if sum.resumes == 0 && !seeds.Replaying() {
+		t.Error("no paused task was resumed")
 	}
 	t.Logf("%d seeds: %+v", len(all), sum)
 }

@@ -13,14 +13,16 @@ import (
 
 // simWorker applies desired tasks by the rules of the real worker.
 type simWorker struct {
-	n       *simNode
-	gone    bool // its process has crashed
-	tasks   map[rpc.TaskKey]*simTask
-	rules   worker.Rules
-	session *simSession
-	volumes simVolumes
-	waking  bool
-	watched bool
+	n        *simNode
+	gone     bool // its process has crashed
+	tasks    map[rpc.TaskKey]*simTask
+	rules    worker.Rules
+	enforced worker.Standing
+	assigned rpc.Assignments
+	session  *simSession
+	volumes  simVolumes
+	waking   bool
+	watched  bool
 }
 
 // simSession is a stream between a worker and a master.
@@ -40,7 +42,7 @@ type simSession struct {
 }
 
 func newSimWorker(n *simNode) *simWorker {
-	sw := &simWorker{n: n, tasks: map[rpc.TaskKey]*simTask{}}
+	sw := &simWorker{n: n, tasks: map[rpc.TaskKey]*simTask{}, assigned: rpc.Assignments{}}
 	n.w.on(n, n.w.between(0, n.w.lease/4), sw.tick)
 	return sw
 }
@@ -49,6 +51,8 @@ func newSimWorker(n *simNode) *simWorker {
 func (sw *simWorker) wall() time.Time { return time.Unix(1, 0).Add(sw.n.clock()) }
 
 func (sw *simWorker) tick() {
+	sw.enforce()
+	sw.renew()
 	sw.report()
 	sw.n.w.on(sw.n, sw.n.real(sw.n.w.lease/4), sw.tick)
 }
@@ -71,6 +75,7 @@ func (sw *simWorker) connect() {
 	if n.leader < 0 {
 		return
 	}
+	sw.renew()
 	sw.open(0)
 }
 
@@ -105,7 +110,7 @@ func (sw *simWorker) report() {
 		r.Tasks = append(r.Tasks, rpc.TaskReport{TaskKey: t.spec.TaskKey, Slots: t.spec.Slots, State: t.state, Error: t.err, Link: t.link, Kind: t.kind,
 			Movable: t.head != nil && t.state == rpc.Running, Rebalance: t.rebalance, Abandoned: t.abandoned})
 	}
-	at := max(s.toMaster, w.now+w.delay())
+	at := max(s.toMaster, w.now+w.delay()) + time.Duration(len(r.Tasks))*simTaskCost
 	s.toMaster = at
 	w.after(at-w.now, func() {
 		if s.broken {
@@ -142,14 +147,15 @@ func (sw *simWorker) take(s *simSession, o *rpc.DesiredTasks) {
 	if order.Generation < sw.rules.ObservedGeneration() && order.Epoch == sw.rules.Epoch() && w.mutant == mutantLateOrder {
 		order.Generation = sw.rules.ObservedGeneration()
 	}
-	if w.mutant == mutantLeaseFromReceipt && !sent.IsZero() {
+	if w.mutant == mutantStaleConfirmation && !sent.IsZero() {
 		sent = sw.wall()
 	}
 	if order.Epoch > sw.rules.Epoch() {
 		sw.wake() // the master waits to be confirmed
 	}
-	obey, lapsed, start := sw.rules.Accept(&order, sent, sw.wall())
-	if lapsed && w.mutant != mutantLeaseIgnored {
+	sw.enforce()
+	obey, endPaused := sw.rules.Accept(&order, sent, sw.wall())
+	if endPaused && w.mutant != mutantLeaseIgnored {
 		sw.stopAll("the lease expired")
 	}
 	if !obey {
@@ -157,7 +163,12 @@ func (sw *simWorker) take(s *simSession, o *rpc.DesiredTasks) {
 	}
 	sw.ask(order.Paths)
 	sw.watch()
-	starts, stops, forgets := worker.Reconcile(sw.tasks, order.Tasks)
+	sw.assigned.Apply(&order)
+	starts, stops, forgets := worker.Reconcile(sw.tasks, sw.assigned)
+	for _, key := range stops {
+		sw.tasks[key].stop("no longer assigned to this node")
+	}
+	start := sw.resume()
 	if w.mutant == mutantStartedTwice {
 		for _, spec := range order.Tasks {
 			if t := sw.tasks[spec.TaskKey]; t != nil && t.state == rpc.Stopped {
@@ -172,7 +183,7 @@ func (sw *simWorker) take(s *simSession, o *rpc.DesiredTasks) {
 	}
 	for _, spec := range order.Tasks {
 		switch t := sw.tasks[spec.TaskKey]; {
-		case t == nil || t.head == nil:
+		case t == nil || t.head == nil || t.paused:
 		case spec.Savepoint:
 			t.head.ask(checkpoint.SavepointAsked{})
 		case spec.Move:
@@ -181,9 +192,6 @@ func (sw *simWorker) take(s *simSession, o *rpc.DesiredTasks) {
 			t.rebalance, t.abandoned = spec.Rebalance, ""
 			t.head.ask(checkpoint.MoveOffered{Within: time.Second})
 		}
-	}
-	for _, key := range stops {
-		sw.tasks[key].stop("no longer assigned to this node")
 	}
 	for _, key := range forgets {
 		delete(sw.tasks, key)
@@ -212,33 +220,6 @@ func (sw *simWorker) patience(life int) {
 	})
 }
 
-// watch is the ticker of Worker.watchLease, looked at only when something can have changed.
-func (sw *simWorker) watch() {
-	if sw.watched || sw.rules.Expires().IsZero() {
-		return
-	}
-	sw.watched = true
-	w := sw.n.w
-	left := max(0, sw.n.real(sw.rules.Expires().Sub(sw.wall())))
-	w.on(sw.n, left, func() {
-		jitter := w.between(0, 20*time.Millisecond)
-		if w.chance(8) {
-			jitter *= 30
-		}
-		w.on(sw.n, jitter, func() {
-			sw.watched = false
-			if sw.rules.Lapsed(sw.wall()) {
-				if w.mutant == mutantLeaseIgnored {
-					return
-				}
-				sw.stopAll("the lease expired")
-				return
-			}
-			sw.watch()
-		})
-	})
-}
-
 func (sw *simWorker) stopAll(reason string) {
 	for _, key := range slices.SortedFunc(keysOf(sw.tasks), byKey) {
 		sw.tasks[key].stop(reason)
@@ -259,6 +240,10 @@ type simTask struct {
 	head   *simCoordinator
 	chain  *simSubtask
 
+	paused bool
+	held   []func() // what it does when it is resumed
+	writes int      // to the sink, that have not returned
+
 	rebalance int64 // see rpc.TaskReport
 	abandoned string
 }
@@ -274,6 +259,13 @@ func (t *simTask) working() bool { return !t.told && !t.state.Ended() && !t.w.go
 func (t *simTask) alive(f func()) func() {
 	return func() {
 		if t.working() {
+			t.w.enforce() // as the gate does
+		}
+		switch {
+		case !t.working():
+		case t.paused:
+			t.held = append(t.held, f)
+		default:
 			t.w.n.w.effective(t)
 			f()
 		}
@@ -281,11 +273,7 @@ func (t *simTask) alive(f func()) func() {
 }
 
 func (t *simTask) alive1(f func(error)) func(error) {
-	return func(err error) {
-		if t.working() {
-			f(err)
-		}
-	}
+	return func(err error) { t.alive(func() { f(err) })() }
 }
 
 // then continues after a step that must succeed.
@@ -392,7 +380,7 @@ func (t *simTask) prepare() {
 		}
 		// The statement is sent with the lease valid and a deadline inside it.
 		wait := min(w.between(time.Millisecond, 300*time.Millisecond), t.w.n.real(t.w.rules.Expires().Sub(t.w.wall())))
-		if t.w.rules.Lapsed(t.w.wall()) {
+		if t.w.rules.Check(t.w.wall()) != worker.Confirmed {
 			t.fail("the lease expired")
 			return
 		}

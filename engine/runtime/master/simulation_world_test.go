@@ -10,7 +10,6 @@ import (
 
 	"seikan/db/state"
 	"seikan/engine/runtime/checkpoint"
-	"seikan/engine/runtime/rpc"
 )
 
 // The simulation of a cluster: masters use Decide and DesiredTasks, workers worker.Rules, coordinators
@@ -23,8 +22,9 @@ const (
 	simCalm     = 14 * time.Second
 	simEnd      = startWithin + 260*time.Second
 	simSubtasks = 2
-	simRows     = 8 // of each split
-	simVoters   = 3 // the other nodes only work
+	simRows     = 8                     // of each split
+	simTaskCost = 50 * time.Microsecond // of a task in a report
+	simVoters   = 3                     // the other nodes only work
 )
 
 // mutant is a bug put in on purpose; the simulation must find each.
@@ -34,34 +34,35 @@ type mutant int
 type violation string
 
 type world struct {
-	random   *rand.Rand
-	seed     uint64
-	mutant   mutant
-	now      time.Duration
-	queue    eventQueue
-	count    uint64
-	nodes    []*simNode
-	raft     raftModel
-	store    *storeModel
-	blobs    map[blobName]*checkpoint.Manifest
-	sinks    map[sinkKey]*sinkModel
-	live     liveModel
-	faulty   bool            // faults may happen
-	calm     bool            // only changes of the master and drained nodes: nothing may stop without a checkpoint (P4)
-	waiting  int             // jobs to be submitted still
-	hung     map[string]bool // jobs of which something hangs
-	sum      uint64
-	trace    func(format string, args ...any)
-	blocked  [simVoters][simVoters]bool
-	sluggish time.Duration // until then the store is slow
-	slow     time.Duration // what a subtask does takes so many times as long
-	lease    time.Duration
-	stats    simStats
-	schedule *simSchedule // nil: none
-	streams  *simStreams  // nil: all jobs are batch jobs
+	random     *rand.Rand
+	seed       uint64
+	mutant     mutant
+	now        time.Duration
+	queue      eventQueue
+	count      uint64
+	nodes      []*simNode
+	raft       raftModel
+	store      *storeModel
+	blobs      map[blobName]*checkpoint.Manifest
+	sinks      map[sinkKey]*sinkModel
+	live       liveModel
+	faulty     bool            // faults may happen
+	calm       bool            // only changes of the master and drained nodes: nothing may stop without a checkpoint (P4)
+	waiting    int             // jobs to be submitted still
+	hung       map[string]bool // jobs of which something hangs
+	sum        uint64
+	trace      func(format string, args ...any)
+	blocked    [simVoters][simVoters]bool
+	sluggish   time.Duration // until then the store is slow
+	slow       time.Duration // what a subtask does takes so many times as long
+	lease      time.Duration
+	readPerJob time.Duration // how long a new master takes for the rows of a job
+	stats      simStats
+	schedule   *simSchedule // nil: none
+	streams    *simStreams  // nil: all jobs are batch jobs
 }
 
-type simStats struct{ events, writes, checkpointWrites, checkpoints, restarts, moves, leaderships, stops int }
+type simStats struct{ events, writes, checkpointWrites, checkpoints, restarts, moves, leaderships, stops, resumes int }
 
 func (w *world) fail(format string, args ...any) {
 	panic(violation(fmt.Sprintf("%v: ", w.now) + fmt.Sprintf(format, args...)))
@@ -183,8 +184,7 @@ type simNode struct {
 	life        int    // grows with each start
 	alive       bool
 	pausedUntil time.Duration
-	resumed     time.Duration // end of the last pause
-	rate        float64       // of its clock
+	rate        float64 // of its clock
 	slots       int
 	processors  int
 	draining    bool
@@ -313,10 +313,13 @@ func (w *world) elect(i int) {
 // newWorld prepares a run.
 func newWorld(seed uint64, m mutant) *world {
 	w := &world{random: rand.New(rand.NewPCG(seed, 11)), seed: seed, mutant: m, store: newStoreModel(), blobs: map[blobName]*checkpoint.Manifest{}, sinks: map[sinkKey]*sinkModel{}, hung: map[string]bool{}, faulty: true,
-		live: liveModel{running: map[sinkKey][]*simTask{}, started: map[rpc.TaskKey]bool{}}}
+		live: newLiveModel()}
 	w.raft.leader = -1
 	w.slow, w.lease = 1, simLease
 	w.calm = seed%8 == 7
+	if seed%32 == 15 || seed%32 == 16 { // each job stands for thousands
+		w.readPerJob = simLease / 2
+	}
 	for i := range simVoters {
 		n := &simNode{w: w, index: i, addr: string(rune('a' + i)), id: string(rune('a' + i)), rate: 0.95 + 0.1*w.random.Float64()}
 		if seed%3 == 0 {

@@ -22,18 +22,19 @@ type Snapshot struct {
 	Lease time.Duration
 	Wait  bool // job-schedule-strategy WAIT: a job without capacity stays PENDING; else it fails
 	Nodes map[string]NodeSnapshot
-	Jobs  []JobSnapshot // not ended, oldest submit first
+	Jobs  []JobSnapshot // that need a decision, oldest submit first
+	// Renewed is when each process last renewed its lease, including those that have yet to report.
+	Renewed map[NodeInstance]time.Duration
 	// Balance is what the master remembers of rebalancing. It is nil while no pipeline may be moved.
 	Balance *Balance
 
-	omitted  func(jobID string) bool // whether a job is left out of Jobs, see steadyJobs; nil if none is
-	reserved []nodeCapacity          // the capacity that the omitted jobs take
+	resting map[string]usage // what the jobs that are not in Jobs take, by node ID; see agenda
 }
 
 // NodeSnapshot is the latest report of a worker.
 type NodeSnapshot struct {
 	Info         rpc.NodeInfo
-	Heard        time.Duration // when its newest report arrived
+	Heard        time.Duration // from when its lease counts
 	Dead         bool          // its process has certainly ended
 	Disconnected bool          // its session has ended: it may be lost, or reconnect
 	// Draining is when the node started to drain. It is valid if Info.Draining is set.
@@ -54,6 +55,7 @@ type JobSnapshot struct {
 	Missing      string                   // what the job waits for before more of it is started
 	HomeLeft     bool                     // the node with its local data has left the cluster, see departures
 	Planning     bool                     // the planner is working on the job
+	Requests     int64                    // see state.LiveJob
 	Dirty        int64                    // rejected rows of all pipelines as last reported, for jobs that limit them
 	Since        time.Duration            // when this master first saw the job's status
 	Pipelines    map[int]PipelineSnapshot // those that have started, by ID; see saveModePipeline
@@ -78,6 +80,9 @@ type PipelineSnapshot struct {
 	Outlasts bool
 	// Outage is why the pipeline waits, from a failure until it runs again, if its job outlasts outages.
 	Outage string
+	// Loss is how this master has ended the attempt because of a lost node. The verdict stands even if its write is in doubt and the
+	// node returns, so the attempt is never confirmed again. (Invariant 7)
+	Loss *Save
 }
 
 // endedEarly reports whether an attempt with this status has ended before its pipeline finished.

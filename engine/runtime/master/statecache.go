@@ -1,6 +1,7 @@
 package master
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -11,12 +12,16 @@ import (
 	"seikan/engine/runtime/task"
 )
 
-// stateCache keeps decoded rows from one step to the next. Only the control loop uses it.
+// stateCache keeps decoded rows from one step to the next. Only the control loop changes it.
 type stateCache struct {
-	rows   *state.Watch
-	known  map[string]*knownJob
-	steady *steadyJobs // nil: the next step is a full one
+	feed      *state.Feed
+	nextAudit time.Duration
+	undecoded state.JobChanges
+	known     map[string]*knownJob // written with term.mu held
 }
+
+// auditEvery is how often the rows of all jobs are compared with the cache, if anything has been written.
+const auditEvery = time.Minute
 
 // knownJob is a job's decoded rows, and when each status was first seen.
 type knownJob struct {
@@ -40,66 +45,96 @@ type observedStatus struct {
 }
 
 func newStateCache(jobs *state.Jobs) *stateCache {
-	return &stateCache{rows: jobs.Watch(), known: map[string]*knownJob{}}
+	return &stateCache{feed: jobs.Feed(), undecoded: state.JobChanges{}, known: map[string]*knownJob{}}
 }
 
-// snapshot collects rows and reports for one step.
-func (l *leadership) snapshot(ctx context.Context) (Snapshot, error) {
-	s := Snapshot{Lease: l.cluster.Lease, Wait: l.cluster.Wait, Nodes: map[string]NodeSnapshot{}}
-	rows, err := l.cache.read(ctx)
+// readChanges decodes the rows that have changed, and makes their jobs due.
+func (l *leadership) readChanges(ctx context.Context) error {
+	c := l.cache
+	changes, err := c.read(ctx, l.agenda.due, l.now())
 	if err != nil {
-		return s, err
+		return err
 	}
-	s.Now = l.now()
-	if err := l.decodeChanged(ctx, rows, s.Now); err != nil {
-		return s, err
+	maps.Copy(c.undecoded, changes)
+	for id, row := range c.undecoded {
+		l.agenda.touch(id)
+		if err := l.update(ctx, id, row); err != nil {
+			return err
+		}
+		delete(c.undecoded, id)
 	}
+	return nil
+}
 
+func (c *stateCache) read(ctx context.Context, due map[string]bool, now time.Duration) (state.JobChanges, error) {
+	if now < c.nextAudit {
+		return c.feed.Next(ctx, slices.Collect(maps.Keys(due)))
+	}
+	c.nextAudit = now + auditEvery
+	return c.feed.Audit(ctx)
+}
+
+// update replaces a job in the cache. row is nil if the job has ended.
+func (l *leadership) update(ctx context.Context, id string, row *state.LiveJob) error {
+	if row == nil {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		delete(l.cache.known, id)
+		l.forgetJob(id)
+		return nil
+	}
+	k := l.cache.known[id]
+	if k == nil {
+		k = &knownJob{seen: map[int64]observedStatus{}}
+	}
+	return l.decode(ctx, k, row, l.now())
+}
+
+// snapshot collects the nodes, and the rows and reports of the jobs that are due.
+func (l *leadership) snapshot(balance *Balance, alone bool) Snapshot {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for id, n := range l.workers.nodes {
-		if n.snapshot.Tasks == nil { // its first report is still being processed
-			continue
+	s := Snapshot{Now: l.now(), Lease: l.cluster.Lease, Wait: l.cluster.Wait, Balance: balance}
+	l.workers.addNodes(&s, alone)
+	l.balancer.balance.observe(s)
+	for id := range l.workers.touched {
+		l.agenda.touch(id)
+	}
+	l.workers.touched = map[string]bool{}
+	l.agenda.open(&s)
+
+	var due []*knownJob
+	for id := range l.agenda.due {
+		l.workers.addReports(&s, id)
+		if k := l.cache.known[id]; k != nil {
+			due = append(due, k)
+		} else {
+			l.forgetJob(id) // its tasks have reported after its end
 		}
-		reported := n.snapshot
-		reported.Disconnected = n.disconnected
-		s.Nodes[id] = reported
 	}
-	s.Jobs = make([]JobSnapshot, 0, len(rows))
-	for _, row := range rows {
-		s.Jobs = append(s.Jobs, l.jobSnapshot(l.cache.known[row.Job.ID], s.Nodes, s.Now))
-	}
-	if steady := l.cache.steady; steady != nil {
-		s.omitted = steady.has
-		s.reserved = steady.reserved
-	} else {
-		l.forgetEndedJobs()
-		l.allJobs = s.Jobs
+	slices.SortFunc(due, func(a, b *knownJob) int {
+		return cmp.Or(a.row.Job.Submitted.Compare(b.row.Job.Submitted), cmp.Compare(a.row.Job.ID, b.row.Job.ID))
+	})
+	s.Jobs = make([]JobSnapshot, len(due))
+	for i, k := range due {
+		s.Jobs[i] = l.jobSnapshot(k, s.Nodes, s.Now)
 	}
 	l.lastSnapshot = s
-	return s, nil
+	return s
 }
 
-// decodeChanged brings the cache up to date with the rows of a step. A full step also drops the jobs that have ended.
-func (l *leadership) decodeChanged(ctx context.Context, rows []*state.LiveJob, now time.Duration) error {
-	known := l.cache.known
-	if l.cache.steady == nil {
-		known = make(map[string]*knownJob, len(rows))
-	}
-	for _, row := range rows {
-		k := l.cache.known[row.Job.ID]
-		if k == nil {
-			k = &knownJob{seen: map[int64]observedStatus{}}
+// noteLosses sets PipelineSnapshot.Loss in the cache, and thereby in the step's snapshot, which shares its maps.
+func (l *leadership) noteLosses(actions []Action) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, a := range actions {
+		if end, isSave := a.(Save); isSave && end.Failure == state.ReasonOffline {
+			pipelines := l.cache.known[end.Pipeline.JobID].snapshot.Pipelines
+			attempt := pipelines[int(end.Pipeline.ID)]
+			attempt.Loss = &end
+			pipelines[int(end.Pipeline.ID)] = attempt
 		}
-		if k.row != row { // state.Watch returns the same pointer while a job's rows are unchanged
-			if err := l.decode(ctx, k, row, now); err != nil {
-				return err
-			}
-		}
-		known[row.Job.ID] = k
 	}
-	l.cache.known = known
-	return nil
 }
 
 // jobSnapshot adds to a job's decoded rows what only this master knows. The caller holds l.mu.
@@ -153,18 +188,13 @@ func (l *leadership) followHome(j *JobSnapshot, now time.Duration) {
 	j.HomeLeft = l.departures.hasLeft(j.home(), now)
 }
 
-// forgetEndedJobs drops what the master keeps about the jobs that a full step has not found. The caller holds l.mu.
-func (l *leadership) forgetEndedJobs() {
-	known := l.cache.known
-	maps.DeleteFunc(l.inDoubt, func(id string, _ map[int]placementInDoubt) bool { return known[id] == nil })
-	maps.DeleteFunc(l.balancer.balance.moves, func(key pipelineKey, _ move) bool { return known[key.job] == nil })
-	for id := range l.planner.plans {
-		if known[id] == nil {
-			l.planner.drop(id)
-		}
-	}
-	maps.DeleteFunc(l.counters.byJob, func(id string, _ map[int]*pipelineCounters) bool { return known[id] == nil })
-	l.workers.loads.keep(func(id string) bool { return known[id] != nil })
+// forgetJob drops what the master keeps about a job that has ended. The caller holds l.mu.
+func (l *leadership) forgetJob(id string) {
+	delete(l.inDoubt, id)
+	maps.DeleteFunc(l.balancer.balance.moves, func(key pipelineKey, _ move) bool { return key.job == id })
+	l.planner.drop(id)
+	delete(l.counters.byJob, id)
+	l.workers.loads.forget(id)
 }
 
 // decode updates a job from rows that have changed.
@@ -184,7 +214,7 @@ func (l *leadership) decode(ctx context.Context, k *knownJob, row *state.LiveJob
 		k.since = now
 	}
 
-	j := JobSnapshot{Job: row.Job, Since: k.since, Pipelines: make(map[int]PipelineSnapshot, len(row.Pipelines))}
+	j := JobSnapshot{Job: row.Job, Requests: row.Requests, Since: k.since, Pipelines: make(map[int]PipelineSnapshot, len(row.Pipelines))}
 	if row.Job.Shape != "" {
 		summary, err := ReadPlanSummary(row.Job.Shape)
 		j.Summary = summary
@@ -215,8 +245,17 @@ func (l *leadership) decode(ctx context.Context, k *knownJob, row *state.LiveJob
 		l.cluster.Log.Error("job was written by a newer version; its tasks keep running, but this master does not manage it",
 			"job", id, "reason", j.NewerVersion)
 	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for pipeline, attempt := range j.Pipelines {
+		if before := k.snapshot.Pipelines[pipeline]; before.Row.Attempt == attempt.Row.Attempt {
+			attempt.Loss = before.Loss
+			j.Pipelines[pipeline] = attempt
+		}
+	}
 	k.row = row
 	k.snapshot = j
+	l.cache.known[id] = k
 	return nil
 }
 
@@ -228,7 +267,7 @@ func (l *leadership) observeStatus(
 	if ok && previous.status == p.Status && previous.attempt == p.Attempt {
 		return previous, nil
 	}
-	seen := observedStatus{status: p.Status, attempt: p.Attempt, at: now, generation: l.workers.desired.generation + 1}
+	seen := observedStatus{status: p.Status, attempt: p.Attempt, at: now, generation: l.workers.generation + 1}
 	starting := !p.Status.Ended() && p.Status != state.PipelineRunning
 	sameRun := k.row != nil && k.row.Job.RunNo == p.RunNo
 	if starting && sameRun { // an outage lasts until the pipeline runs again

@@ -33,7 +33,8 @@ func (l *leadership) stats() []any {
 	pipelines := 0
 	tasks := 0
 	waiting := len(l.waiting)
-	for _, j := range l.allJobs {
+	for _, k := range l.cache.known {
+		j := &k.snapshot
 		jobs[j.Job.Status]++
 		for id, p := range j.Pipelines {
 			if id != saveModePipeline && !p.Row.Status.Ended() {
@@ -41,8 +42,8 @@ func (l *leadership) stats() []any {
 			}
 		}
 	}
-	for _, n := range l.lastSnapshot.Nodes {
-		for _, t := range n.Tasks {
+	for _, n := range l.workers.nodes {
+		for _, t := range n.snapshot.Tasks {
 			if !t.State.Ended() {
 				tasks++
 			}

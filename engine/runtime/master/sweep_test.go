@@ -52,7 +52,9 @@ func leading(t *testing.T) (c *Cluster, log *logbook) {
 		t.Fatal(err)
 	}
 	log = &logbook{}
-	return &Cluster{Jobs: state.New(store, time.Now, state.RandomID), Blobs: b, Node: "n", Lease: time.Second, Log: slog.New(slog.NewTextHandler(log, nil))}, log
+	c = &Cluster{Jobs: state.New(store, time.Now, state.RandomID), Blobs: b, Node: "n", Lease: time.Second, Log: slog.New(slog.NewTextHandler(log, nil))}
+	c.Leadership = func() func(context.Context) error { return context.Context.Err }
+	return c, log
 }
 
 func (c *Cluster) leads(t *testing.T) {

@@ -21,15 +21,11 @@ type JobProgress struct {
 func (l *loads) reportPending(r rpc.TaskReport) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	j := l.jobs[r.JobID]
-	if j == nil {
-		return
-	}
 	switch {
 	case r.Progress != nil:
-		j.pending[r.Pipeline] = *r.Progress
+		l.job(r.JobID).pending[r.Pipeline] = *r.Progress
 	case r.Kind == record.CompletedPoint:
-		j.pending[r.Pipeline] = rpc.Progress{}
+		l.job(r.JobID).pending[r.Pipeline] = rpc.Progress{}
 	}
 }
 
@@ -45,7 +41,7 @@ func (j *jobLoad) progress(now time.Time) *JobProgress {
 		if _, known := j.pending[key.Pipeline]; !known || t.progress == nil {
 			return nil
 		}
-		out.Add(*t.progress)
+		out.Add(t.currentProgress())
 		newest := t.reports[len(t.reports)-1]
 		sources[newest[0].Vertex] = true // the source is a subtask's first vertex
 	}
@@ -56,10 +52,23 @@ func (j *jobLoad) progress(now time.Time) *JobProgress {
 	return out
 }
 
+// currentProgress returns a subtask's progress. Its source has stayed quiet for as long as the subtask has been idle.
+func (t *taskLoad) currentProgress() rpc.Progress {
+	p := *t.progress
+	if p.Writes != nil {
+		p.Writes = new(*p.Writes)
+		p.Writes.Quiet += t.confirmed().Sub(t.heard).Milliseconds()
+	}
+	return p
+}
+
 // rateOfLastMinute returns the rows per second that some vertices have sent on, or 0 before rpc.SteadyAfter.
 func (j *jobLoad) rateOfLastMinute(vertices map[int]bool, now time.Time) (rowsPerS float64) {
 	const samplesPerMinute = int(time.Minute / SampleEvery)
 	recent := j.samples[max(0, len(j.samples)-samplesPerMinute):]
+	for len(recent) > 0 && now.Sub(recent[0].Begin) > time.Minute+SampleEvery { // idle times have no samples
+		recent = recent[1:]
+	}
 	if len(recent) == 0 {
 		return 0
 	}

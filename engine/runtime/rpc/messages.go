@@ -3,7 +3,7 @@
 // nodes of other versions ignore fields they do not know.
 //
 // Start reading at [Report] and [DesiredTasks], the two messages of a session. [SubtaskMessage] and
-// [CoordinatorMessage] are those of a link, and service.go has the gRPC service.
+// [CoordinatorMessage] are those of a link, [Renewal] and [Grant] those of a lease, and service.go has the gRPC service.
 //
 // Two releases run side by side during an upgrade, so the JSON name and the meaning of a field must never change, and a
 // missing field must mean what older nodes do. Batches of rows never travel between nodes.
@@ -73,6 +73,11 @@ type TaskSpec struct {
 	StateBlobs bool `json:"pieces,omitempty"`
 	// Completes is plugin.Task.Completes: every node has NodeInfo.Completes.
 	Completes bool `json:"completes,omitempty"`
+	// Lost indicates that the task must stop, because the master has declared a node of its attempt lost. The task stays assigned
+	// until that is recorded: a worker that had forgotten the task could be asked by the next master to start it again.
+	Lost bool `json:"lost,omitempty"`
+	// Requests changes when the job has a new request for a table or for a cutover, which the task then reads.
+	Requests int64 `json:"requests,omitempty"`
 }
 
 // TaskState is the state of a task on its worker.
@@ -114,6 +119,8 @@ type TaskReport struct {
 	Dirty    int64            `json:"dirty,omitempty"`
 	Load     []Load           `json:"load,omitempty"`     // of a subtask
 	Progress *Progress        `json:"progress,omitempty"` // in the same reports as Load
+	// Idle indicates that a subtask has had no rows for some seconds. Its Load stands until it is reported again.
+	Idle bool `json:"idle,omitempty"`
 	// SinceGeneration is the first generation of desired tasks made after the master knew of the task's end.
 	SinceGeneration uint64    `json:"-"`
 	Assigned        time.Time `json:"-"` // when its worker received it
@@ -163,7 +170,7 @@ type NodeInfo struct {
 
 // Report is what a worker sends on every change, and at least every second.
 type Report struct {
-	Node  NodeInfo `json:"node"`
+	Node  NodeInfo `json:"node,omitzero"`
 	Seq   uint64   `json:"seq"`   // increases; DesiredTasks name the newest one seen
 	Epoch int64    `json:"epoch"` // highest epoch seen
 	// ObservedGeneration is the newest Generation applied in Epoch, which Tasks reflect.
@@ -171,11 +178,14 @@ type Report struct {
 	Tasks              []TaskReport `json:"tasks"`
 	// Volumes are the volumes of DesiredTasks.Paths.
 	Volumes map[string]string `json:"volumes,omitempty"`
+	// Changes indicates that the worker takes partial answers, and sends a Renewal for its lease. For a worker of 0.3.0, each
+	// report is a renewal.
+	Changes bool `json:"changes,omitempty"`
+	// Partial indicates that Node and Tasks have only what has changed in this session, see TaskReport.Since.
+	Partial bool `json:"partial,omitempty"`
+	// Gone are the tasks that the worker has forgotten since its last report.
+	Gone []TaskKey `json:"gone,omitempty"`
 }
-
-// Linger is how long changes are collected after a Report or DesiredTasks with this many tasks. Each message lists all
-// tasks, so the time grows with their number. It is 0 for a few.
-func Linger(tasks int) time.Duration { return time.Duration(tasks/20) * 30 * time.Millisecond }
 
 // NetworkVolume is the prefix of volumes on another machine.
 const NetworkVolume = "net "
@@ -184,15 +194,19 @@ const NetworkVolume = "net "
 type DesiredTasks struct {
 	Epoch      int64  `json:"epoch"`
 	Generation uint64 `json:"number,omitempty"` // increases within an epoch; a lower one than applied arrived late
-	// Seq is the newest report received before leadership was last confirmed. The lease counts from when it was
-	// sent.
+	// Seq is the report that this message answers, or 0. Without Changes, a Lease counts from when that report was sent.
 	Seq   uint64     `json:"seq"`
-	Lease int64      `json:"lease_ms"`
+	Lease int64      `json:"lease_ms,omitempty"`
 	Tasks []TaskSpec `json:"tasks"`
 	Deny  string     `json:"deny,omitempty"` // why this worker gets no tasks
 	// Paths are the paths whose volumes the worker should name. Nodes that give the same name have the same
 	// files there; "" matches no other node. A name lasts as long as the mount.
 	Paths []string `json:"paths,omitempty"`
+	// Changes accepts Report.Changes. A master of 0.3.0 does not set it.
+	Changes bool `json:"changes,omitempty"`
+	// Partial indicates that Tasks and Gone are the changes since the last message of this session, see Assignments.
+	Partial bool      `json:"partial,omitempty"`
+	Gone    []TaskKey `json:"gone,omitempty"`
 }
 
 // SubtaskMessageKind is the kind of a SubtaskMessage.

@@ -6,7 +6,9 @@ import (
 	"fmt"
 
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/encoding"
+	"google.golang.org/grpc/status"
 )
 
 const codecName = "seikan-json"
@@ -58,6 +60,8 @@ func (s Stream[Send, Recv]) Context() context.Context { return s.stream.Context(
 type Handler interface {
 	// Session serves a worker; only the master does.
 	Session(s Stream[DesiredTasks, Report]) error
+	// Renew renews a worker's lease; only the master does.
+	Renew(ctx context.Context, r *Renewal) (*Grant, error)
 	// Link serves a subtask on the node of its coordinator.
 	Link(s Stream[CoordinatorMessage, SubtaskMessage]) error
 	// Ask answers a Question.
@@ -69,7 +73,7 @@ const serviceName = "seikan.Node"
 var serviceDesc = grpc.ServiceDesc{
 	ServiceName: serviceName,
 	HandlerType: (*Handler)(nil),
-	Methods:     []grpc.MethodDesc{{MethodName: "Ask", Handler: serveAsk}},
+	Methods:     []grpc.MethodDesc{{MethodName: "Ask", Handler: serveAsk}, {MethodName: "Renew", Handler: serveRenew}},
 	Streams: []grpc.StreamDesc{
 		sessionStream: {StreamName: "Session", ServerStreams: true, ClientStreams: true, Handler: serveSession},
 		linkStream:    {StreamName: "Link", ServerStreams: true, ClientStreams: true, Handler: serveLink},
@@ -90,6 +94,14 @@ func serveAsk(h any, ctx context.Context, decode func(any) error, _ grpc.UnarySe
 	return h.(Handler).Ask(ctx, q)
 }
 
+func serveRenew(h any, ctx context.Context, decode func(any) error, _ grpc.UnaryServerInterceptor) (any, error) {
+	r := new(Renewal)
+	if err := decode(r); err != nil {
+		return nil, err
+	}
+	return h.(Handler).Renew(ctx, r)
+}
+
 func serveSession(h any, s grpc.ServerStream) error {
 	return h.(Handler).Session(Stream[DesiredTasks, Report]{s})
 }
@@ -105,6 +117,15 @@ func Register(s *grpc.Server, h Handler) { s.RegisterService(&serviceDesc, h) }
 func OpenSession(ctx context.Context, conn grpc.ClientConnInterface) (Stream[Report, DesiredTasks], error) {
 	s, err := conn.NewStream(ctx, &serviceDesc.Streams[sessionStream], "/"+serviceName+"/Session", Call)
 	return Stream[Report, DesiredTasks]{s}, err
+}
+
+// Renew asks the master for a lease. The grant is zero if the master runs 0.3.0, which grants leases in the session.
+func Renew(ctx context.Context, conn grpc.ClientConnInterface, r Renewal) (grant Grant, err error) {
+	err = conn.Invoke(ctx, "/"+serviceName+"/Renew", &r, &grant, Call)
+	if status.Code(err) == codes.Unimplemented {
+		return Grant{}, nil
+	}
+	return grant, err
 }
 
 // OpenLink opens a subtask's link to the node of its coordinator.

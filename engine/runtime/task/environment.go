@@ -25,6 +25,9 @@ type Environment struct {
 	Retained int               // completed checkpoints kept for each pipeline
 	// Verify compares all rows of a job, for a cutover with state.CutoverOptions.Verify.
 	Verify Verifier
+	// FollowRequests calls read whenever the job may have a new request, and again if read fails, until ctx ends. If it is nil,
+	// the state store is polled.
+	FollowRequests func(ctx context.Context, read func(context.Context) error)
 }
 
 // Verifier compares the rows of a job's targets with those of its sources.

@@ -8,8 +8,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"seikan/db"
 	"seikan/db/state"
+	"seikan/engine/foundation/clock"
 	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/foundation/secret"
@@ -18,8 +18,15 @@ import (
 	"seikan/engine/record"
 )
 
-// pollRequests is how often a task looks for new requests. On a cluster it reads the replica of its own node.
-const pollRequests = 250 * time.Millisecond
+// PollRequests is how often a task looks for new requests if nobody announces them.
+const PollRequests = 250 * time.Millisecond
+
+// pollRequests is the default of Environment.FollowRequests.
+func pollRequests(ctx context.Context, read func(context.Context) error) {
+	for clock.Sleep(ctx, PollRequests) == nil {
+		_ = read(ctx) // read again soon
+	}
+}
 
 // WatchRequests returns plugin.Task.Requests for a task of the pipeline that t identifies, and keeps it up to date
 // until ctx ends. It returns nil if the source does not have the trait Resyncs.
@@ -44,18 +51,11 @@ func (e Environment) WatchRequests(ctx context.Context, p *plan.Plan, t plugin.T
 	if err := read(ctx); err != nil && !errors.Is(err, state.ErrUpgrading) {
 		return nil, fmt.Errorf("read the requests for the tables: %w", err)
 	}
-	go func() {
-		tick := time.NewTicker(pollRequests)
-		defer tick.Stop()
-		for {
-			select {
-			case <-ctx.Done():
-				return
-			case <-tick.C:
-				_ = read(db.Stale(ctx)) // read again soon
-			}
-		}
-	}()
+	follow := e.FollowRequests
+	if follow == nil {
+		follow = pollRequests
+	}
+	go follow(ctx, read)
 	return func() []plugin.TableRequest { return *known.Load() }, nil
 }
 

@@ -3,19 +3,13 @@ package worker
 import (
 	"context"
 	"errors"
-	"time"
 
-	"seikan/db"
-	"seikan/engine/foundation/clock"
 	"seikan/engine/record"
 	"seikan/engine/runtime/task"
 )
 
 // errBeginsCutover ends an attempt, because a cutover is an attempt of its own.
 var errBeginsCutover = errors.New("started again for the cutover")
-
-// pollCutover is how often a coordinator looks for the request in the replica of its own node.
-const pollCutover = 500 * time.Millisecond
 
 // startsAgain reports whether a task has ended its attempt on purpose, so that the error is no failure of the pipeline.
 func startsAgain(err error) bool {
@@ -49,16 +43,15 @@ func (r *runningTask) runUntilCutover(
 	watching, stop := context.WithCancel(ctx)
 	defer stop()
 	requested := make(chan struct{})
-	go func() {
-		for clock.Sleep(watching, pollCutover) == nil {
-			c, _ := r.w.cfg.Jobs.Cutover(db.Stale(watching), r.spec.JobID) // read again soon
-			if c.Number > r.cutover.Number && c.Pending() {
-				close(requested)
-				coordinator.Move()
-				return
-			}
+	go r.followRequests(watching, func(ctx context.Context) error {
+		c, err := r.w.cfg.Jobs.Cutover(ctx, r.spec.JobID)
+		if c.Number > r.cutover.Number && c.Pending() {
+			close(requested)
+			coordinator.Move()
+			stop()
 		}
-	}()
+		return err
+	})
 	kind, err := coordinator.Run(ctx)
 	select {
 	case <-requested:

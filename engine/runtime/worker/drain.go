@@ -7,8 +7,6 @@ import (
 	"maps"
 	"slices"
 	"time"
-
-	"seikan/engine/runtime/rpc"
 )
 
 // Drain accepts no more tasks and tells the master, which moves the running ones from a checkpoint. Tasks that
@@ -60,10 +58,7 @@ func (w *Worker) awaitHeard(ctx context.Context, heard <-chan struct{}) error {
 		case <-ctx.Done():
 			return context.Cause(ctx)
 		case <-tick.C:
-			w.mu.Lock()
-			lapsed := w.rules.Lapsed(w.now())
-			w.mu.Unlock()
-			if lapsed { // a later master will conclude the same
+			if w.lease.check() != Confirmed { // a later master will conclude the same
 				return errors.New("no master: the lease expired")
 			}
 		}
@@ -84,21 +79,16 @@ func (w *Worker) Resume() {
 	}
 }
 
-// noteIdle remembers the first report of a session in which nothing runs.
-func (w *Worker) noteIdle(r *rpc.Report, sent *sendTimes) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if !w.draining || w.idle.session == sent {
-		return
-	}
-	if slices.ContainsFunc(r.Tasks, func(t rpc.TaskReport) bool { return !t.State.Ended() }) {
+// noteIdle remembers the first report of a session in which nothing runs; w.mu is held.
+func (w *Worker) noteIdle(s *session) {
+	if !w.draining || w.idle.session == s {
 		return
 	}
 	select {
 	case <-w.idle.heard: // an earlier session has told the master
 	default:
-		w.idle.session = sent
-		w.idle.seq = r.Seq
+		w.idle.session = s
+		w.idle.seq = s.seq
 	}
 }
 
@@ -117,4 +107,14 @@ func (w *Worker) awaitTasks(ctx context.Context, within time.Duration) error {
 		}
 	}
 	return nil
+}
+
+// busy reports whether any task is still running; w.mu is held.
+func (w *Worker) busy() bool {
+	for _, r := range w.tasks {
+		if !r.Ended() {
+			return true
+		}
+	}
+	return false
 }

@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"seikan/engine/foundation/pause"
 	"seikan/engine/runtime/rpc"
 )
 
@@ -18,7 +19,9 @@ func draining(t *testing.T) (w *Worker, r *runningTask) {
 	w.now = time.Now
 	ctx, cancel := context.WithCancelCause(t.Context())
 	r = &runningTask{w: w, log: w.cfg.Log, cancel: cancel, state: rpc.Running, ended: make(chan struct{})}
+	r.gate = pause.NewGate(func() { w.lease.check() })
 	w.tasks[rpc.TaskKey{JobID: "1"}] = r
+	w.lease.tasks[r] = true
 	go func() {
 		<-ctx.Done()
 		r.mu.Lock()
@@ -29,24 +32,21 @@ func draining(t *testing.T) (w *Worker, r *runningTask) {
 	return w, r
 }
 
-func (r *runningTask) isTold() bool {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return r.stopRequested
-}
+func (r *runningTask) isTold() bool { return r.stopRequested.Load() }
 
 // TestDrainStopsTasksAfterItsTimeout: the master is given time to move them, says so
 // in each report, and what is left is stopped.
 func TestDrainStopsTasksAfterItsTimeout(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w, r := draining(t)
+		confirm(w, newSession(), time.Hour)
 		ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
 		defer cancel()
 		done := make(chan error, 1)
 		go func() { done <- w.Drain(ctx, time.Minute) }()
 		time.Sleep(59 * time.Second)
-		if r.isTold() || !w.report().Node.Draining {
-			t.Fatalf("told to stop: %v; reports that it is drained: %v", r.isTold(), w.report().Node.Draining)
+		if r.isTold() || !w.nextReport(newSession(), false).Node.Draining {
+			t.Fatalf("told to stop: %v; reports that it is drained: %v", r.isTold(), w.nextReport(newSession(), false).Node.Draining)
 		}
 		time.Sleep(2 * time.Second)
 		if !r.isTold() {
@@ -61,10 +61,8 @@ func TestDrainStopsTasksAfterItsTimeout(t *testing.T) {
 
 // hear is a session's report that all tasks are over, and the master's answer.
 func hear(w *Worker) {
-	sent := &sendTimes{at: map[uint64]time.Time{}}
-	report := w.report()
-	report.Seq = sent.next(w.now())
-	w.noteIdle(report, sent)
+	sent := newSession()
+	report := w.nextReport(sent, false)
 	w.apply(&rpc.DesiredTasks{Epoch: 1, Seq: report.Seq}, sent)
 }
 
@@ -110,7 +108,7 @@ func TestResumedNodeStopsNoTask(t *testing.T) {
 			t.Error(err)
 		}
 		time.Sleep(time.Hour)
-		if r.isTold() || w.report().Node.Draining {
+		if r.isTold() || w.nextReport(newSession(), false).Node.Draining {
 			t.Errorf("told to stop: %v", r.isTold())
 		}
 		r.cancel(errStopped)
@@ -121,8 +119,8 @@ func TestResumedNodeStopsNoTask(t *testing.T) {
 func TestDrainWithoutAMasterEndsWithTheLease(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w, r := draining(t)
-		sent := &sendTimes{at: map[uint64]time.Time{}}
-		w.apply(&rpc.DesiredTasks{Epoch: 1, Seq: sent.next(w.now()), Lease: 8000, Tasks: []rpc.TaskSpec{{TaskKey: rpc.TaskKey{JobID: "1"}}}}, sent)
+		sent := newSession()
+		confirm(w, sent, 8*time.Second)
 		ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
 		defer cancel()
 		began := time.Now()

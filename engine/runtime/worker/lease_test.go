@@ -22,9 +22,9 @@ func TestTasksStopBeforeTheLeaseExpires(t *testing.T) {
 			ctx, cancel := context.WithCancel(t.Context())
 			defer cancel()
 			go w.watchLease(ctx)
-			sent := &sendTimes{at: map[uint64]time.Time{}}
+			sent := newSession()
 			renew := func() {
-				w.apply(&rpc.DesiredTasks{Epoch: 1, Seq: sent.next(w.now()), Lease: lease.Milliseconds(), Tasks: []rpc.TaskSpec{{TaskKey: rpc.TaskKey{JobID: "1"}}}}, sent)
+				confirm(w, sent, lease)
 			}
 			time.Sleep(time.Second + 10*time.Millisecond) // the watch has looked in vain
 			renew()
@@ -52,8 +52,8 @@ func TestLeaseExpiresWhileTheSystemSleeps(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		defer cancel()
 		go w.watchLease(ctx)
-		sent := &sendTimes{at: map[uint64]time.Time{}}
-		w.apply(&rpc.DesiredTasks{Epoch: 1, Seq: sent.next(w.now()), Lease: 8000, Tasks: []rpc.TaskSpec{{TaskKey: rpc.TaskKey{JobID: "1"}}}}, sent)
+		sent := newSession()
+		confirm(w, sent, 8*time.Second)
 		time.Sleep(time.Second)
 		if r.isTold() {
 			t.Error("the task is stopped early")
@@ -74,6 +74,7 @@ func TestFirstTaskOfAnIdleWorkerIsWatched(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			w, _ := draining(t)
 			clear(w.tasks)
+			clear(w.lease.tasks)
 			ctx, cancel := context.WithCancel(t.Context())
 			defer cancel()
 			w.cfg.Jobs = state.New(stalled{}, time.Now, state.RandomID)
@@ -82,8 +83,8 @@ func TestFirstTaskOfAnIdleWorkerIsWatched(t *testing.T) {
 			w.now = func() time.Time { return time.Now().Add(time.Duration(slept.Load())) }
 			go w.watchLease(ctx)
 			time.Sleep(10 * time.Millisecond)
-			sent := &sendTimes{at: map[uint64]time.Time{}}
-			w.apply(&rpc.DesiredTasks{Epoch: 1, Seq: sent.next(w.now()), Lease: lease.Milliseconds(), Tasks: []rpc.TaskSpec{{TaskKey: rpc.TaskKey{JobID: "1"}}}}, sent)
+			sent := newSession()
+			confirm(w, sent, lease)
 			synctest.Wait()
 			r := w.tasks[rpc.TaskKey{JobID: "1"}]
 			if r == nil || r.Ended() {
@@ -106,6 +107,7 @@ func TestIdleWorkerChecksItsLeaseEverySecond(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w, _ := draining(t)
 		clear(w.tasks)
+		clear(w.lease.tasks)
 		looks := 0
 		w.now = func() time.Time {
 			looks++
@@ -131,4 +133,11 @@ type stalled struct{ db.Store }
 func (stalled) Query(ctx context.Context, _ db.Statement) (*db.Rows, error) {
 	<-ctx.Done()
 	return nil, ctx.Err()
+}
+
+// confirm renews the lease, and assigns the task of job 1.
+func confirm(w *Worker, s *session, lease time.Duration) {
+	w.lease.renew(rpc.Grant{Epoch: 1, Lease: lease.Milliseconds()}, w.now())
+	tasks := []rpc.TaskSpec{{TaskKey: rpc.TaskKey{JobID: "1"}}}
+	w.apply(&rpc.DesiredTasks{Epoch: 1, Seq: s.next(w.now()), Changes: true, Tasks: tasks}, s)
 }

@@ -104,7 +104,7 @@ func (r *runningTask) runSubtask(ctx context.Context, shared *sharedPlan) error 
 	// The workers of release 0.2.0 did not say this, so their jobs have kept the deleted rows of tables without a primary key.
 	identity.Overwrites = pipeline.Overwrites() && shared.plan.Has(release.KeylessCapture) && !shared.plan.OldDefaults
 	identity.OutOfSync = r.w.environment().OutOfSync(shared.plan, identity)
-	if identity.Requests, err = r.w.environment().WatchRequests(ctx, shared.plan, identity); err != nil {
+	if identity.Requests, err = r.environment().WatchRequests(ctx, shared.plan, identity); err != nil {
 		return err
 	}
 	counters := task.NewCounters(nil)

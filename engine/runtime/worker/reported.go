@@ -4,21 +4,18 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"time"
-
-	"seikan/engine/runtime/rpc"
 )
 
 // reportWaiter waits until the master has received a report with the node's present state.
 type reportWaiter struct {
-	session *sendTimes    // the session that sends the report; nil until there is one
+	session *session      // the session that sends the report; nil until there is one
 	seq     uint64        // the report's number in that session
 	heard   chan struct{} // closed when the master has answered it
 }
 
 // answeredBy reports whether the answer to report seq of a session ends the wait.
-func (r *reportWaiter) answeredBy(session *sendTimes, seq uint64) bool {
-	return r.session == session && seq >= r.seq
+func (r *reportWaiter) answeredBy(s *session, seq uint64) bool {
+	return r.session == s && seq >= r.seq
 }
 
 // WaitReported reports at once and returns when the master has received what Config.Info returns now.
@@ -42,50 +39,27 @@ func (w *Worker) WaitReported(ctx context.Context) error {
 // Report makes the worker report to the master soon.
 func (w *Worker) Report() { w.reportSoon() }
 
-// nextReport makes the next report of a session.
-func (w *Worker) nextReport(sent *sendTimes) *rpc.Report {
-	w.mu.Lock()
-	waiters := slices.Clone(w.reportWaiters) // a later waiter may have changed what this report does not contain
-	w.mu.Unlock()
-	r := w.report()
-	r.Seq = sent.next(w.now())
-	w.noteIdle(r, sent)
-	if now := w.now(); now.Sub(sent.lastLoad) >= loadEvery(len(r.Tasks)) {
-		sent.lastLoad = now
-		w.addLoad(r)
-	}
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	for _, waiter := range waiters {
-		if waiter.session != sent {
-			waiter.session = sent
-			waiter.seq = r.Seq
+// awaitAnswer makes the waiters wait for the newest report of a session, unless an earlier one serves them; w.mu is held.
+func (w *Worker) awaitAnswer(s *session, allEnded bool) {
+	for _, waiter := range w.reportWaiters {
+		if waiter.session != s {
+			waiter.session = s
+			waiter.seq = s.seq
 		}
 	}
-	return r
-}
-
-// loadEvery is how often a session reports the load of tasks: about every second, and less often if they are many.
-func loadEvery(tasks int) time.Duration {
-	return min(renewEvery*time.Duration(1+tasks/200), 5*time.Second) - renewEvery/10
-}
-
-// addLoad adds the load of the subtasks to a report.
-func (w *Worker) addLoad(r *rpc.Report) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	for i, t := range r.Tasks {
-		if s := w.tasks[t.TaskKey]; s != nil && t.State == rpc.Running {
-			r.Tasks[i].Load = s.load()
-			r.Tasks[i].Progress = s.progress()
-		}
+	if allEnded {
+		w.noteIdle(s)
 	}
 }
 
 // reportAnswered ends the waits for report seq of a session, which the master has answered; w.mu is held.
-func (w *Worker) reportAnswered(sent *sendTimes, seq uint64) {
+func (w *Worker) reportAnswered(s *session, seq uint64) {
+	if w.draining && w.idle.answeredBy(s, seq) {
+		w.idle.session = nil
+		close(w.idle.heard)
+	}
 	w.reportWaiters = slices.DeleteFunc(w.reportWaiters, func(waiter *reportWaiter) bool {
-		heard := waiter.answeredBy(sent, seq)
+		heard := waiter.answeredBy(s, seq)
 		if heard {
 			close(waiter.heard)
 		}

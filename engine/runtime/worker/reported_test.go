@@ -15,15 +15,15 @@ func TestWaitReportedNeedsALaterReport(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := New(Config{Info: func() rpc.NodeInfo { return rpc.NodeInfo{} }, Log: slog.New(slog.DiscardHandler)})
 		w.now = time.Now
-		broken := &sendTimes{at: map[uint64]time.Time{}}
-		session := &sendTimes{at: map[uint64]time.Time{}}
-		before := w.nextReport(broken)
+		broken := newSession()
+		session := newSession()
+		before := w.nextReport(broken, false)
 		done := make(chan error, 1)
 		go func() { done <- w.WaitReported(t.Context()) }()
 		synctest.Wait()
 		w.apply(&rpc.DesiredTasks{Epoch: 1, Seq: before.Seq}, broken)
-		w.nextReport(broken) // is lost with its session
-		since := w.nextReport(session)
+		w.nextReport(broken, false) // is lost with its session
+		since := w.nextReport(session, false)
 		w.apply(&rpc.DesiredTasks{Epoch: 1}, session) // of a master that has confirmed nothing yet
 		synctest.Wait()
 		select {

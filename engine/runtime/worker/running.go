@@ -6,9 +6,11 @@ import (
 	"fmt"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/pause"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/foundation/secret"
 	"seikan/engine/plugin"
@@ -20,21 +22,28 @@ import (
 
 // runningTask is one task on this node.
 type runningTask struct {
-	w        *Worker
-	spec     rpc.TaskSpec
-	assigned time.Time
-	log      *slog.Logger
-	cancel   context.CancelCauseFunc
-	ended    chan struct{}
-	cutover  state.Cutover // the newest one when a coordinator or a subtask began
+	w         *Worker
+	spec      rpc.TaskSpec
+	assigned  time.Time
+	log       *slog.Logger
+	cancel    context.CancelCauseFunc
+	ended     chan struct{}
+	cutover   state.Cutover // the newest one when a coordinator or a subtask began
+	requests  announcements
+	streaming atomic.Bool
+	idleness  idleness // guarded by Worker.mu
 
-	mu            sync.Mutex
-	state         rpc.TaskState
-	err           error
-	failure       *state.Failure     // details of err
-	waitingFor    string             // what keeps the task from running
-	kind          record.BarrierKind // of a finished coordinator's last checkpoint
-	stopRequested bool
+	// The lease uses these without taking mu, since a task checks the lease while it holds its own locks.
+	gate          *pause.Gate
+	pausable      atomic.Bool // it is a coordinator or a subtask, and has reached RUNNING
+	stopRequested atomic.Bool
+
+	mu         sync.Mutex
+	state      rpc.TaskState
+	err        error
+	failure    *state.Failure     // details of err
+	waitingFor string             // what keeps the task from running
+	kind       record.BarrierKind // of a finished coordinator's last checkpoint
 
 	// Of a coordinator, and restoredCounters also of a settle task.
 	coordinator      *task.PipelineCoordinator
@@ -66,9 +75,12 @@ func (w *Worker) start(spec rpc.TaskSpec) *runningTask {
 		ended:       make(chan struct{}),
 		state:       rpc.Starting,
 		prepareDone: make(chan struct{}),
+		requests:    announcements{number: spec.Requests},
+		gate:        pause.NewGate(func() { w.lease.check() }),
 	}
+	w.lease.cover(r)
 	shared := w.acquirePlan(spec)
-	go r.runToEnd(ctx, shared)
+	go r.runToEnd(pause.With(ctx, r.gate), shared)
 	return r
 }
 
@@ -83,6 +95,7 @@ func (r *runningTask) runToEnd(ctx context.Context, shared *sharedPlan) {
 	leave()
 	wasRunning := r.setOutcome(kind, err)
 	close(r.ended)
+	r.w.lease.release(r)
 	r.w.reportSoon()
 	last := r.report()
 	last.Load = r.load()
@@ -98,7 +111,7 @@ func (r *runningTask) setOutcome(kind record.BarrierKind, err error) (wasRunning
 	defer r.mu.Unlock()
 	wasRunning = r.state == rpc.Running
 	switch {
-	case r.stopRequested:
+	case r.stopRequested.Load():
 		r.state = rpc.Stopped
 	case err != nil:
 		r.state = rpc.Failed
@@ -142,6 +155,7 @@ func (r *runningTask) runPipeline(ctx context.Context, shared *sharedPlan) (kind
 	if shared, err = r.readCutover(ctx, shared); err != nil {
 		return "", err
 	}
+	r.streaming.Store(shared.plan.Env.Streaming)
 	if r.spec.Role == rpc.Coordinator {
 		kind, err = r.runCoordinator(ctx, shared)
 	} else {
@@ -156,20 +170,21 @@ func (r *runningTask) setState(s rpc.TaskState) {
 	r.mu.Unlock()
 	r.w.reportSoon()
 	if s == rpc.Running {
+		r.pausable.Store(r.spec.Role == rpc.Coordinator || r.spec.Role == rpc.Subtask)
 		r.w.cfg.Event(r.spec, true)
 	}
 }
 
 // stop asks the task to stop, unless it has ended or was asked before. It does not wait.
 func (r *runningTask) stop(reason string) {
-	r.mu.Lock()
-	if r.stopRequested || r.state.Ended() {
-		r.mu.Unlock()
+	select {
+	case <-r.ended:
+		return
+	default:
+	}
+	if r.stopRequested.Swap(true) {
 		return
 	}
-	r.stopRequested = true
-	r.mu.Unlock()
-
 	r.log.Info("stopping task", "task", r.spec.Title(), "reason", reason)
 	r.cancel(errStopped)
 	time.AfterFunc(slowStop, func() {
@@ -178,6 +193,31 @@ func (r *runningTask) stop(reason string) {
 				"task", r.spec.Title(), "activity", r.report().Activity)
 		}
 	})
+}
+
+// pause holds the task between the calls of its connectors, or stops it if it is in the middle of something.
+func (r *runningTask) pause() {
+	busyWith := r.gate.Pause()
+	switch {
+	case busyWith != "":
+		r.stop("the lease expired during " + busyWith)
+	case !r.pausable.Load():
+		r.stop("the lease expired")
+	}
+}
+
+// follow carries out what the task's present assignment asks for.
+func (r *runningTask) follow(spec rpc.TaskSpec) {
+	r.requests.set(spec.Requests)
+	switch {
+	case spec.Savepoint:
+		r.askCoordinator((*task.PipelineCoordinator).Savepoint)
+	case spec.Move:
+		r.askCoordinator((*task.PipelineCoordinator).Move)
+	case spec.Rebalance != 0:
+		number := spec.Rebalance
+		r.askCoordinator(func(c *task.PipelineCoordinator) { c.Rebalance(number) })
+	}
 }
 
 // askCoordinator passes a request to the coordinator, now or once it runs. Repeated requests have no effect.
@@ -192,10 +232,12 @@ func (r *runningTask) askCoordinator(request func(*task.PipelineCoordinator)) {
 }
 
 // Ended reports whether the task is over.
-func (r *runningTask) Ended() bool {
+func (r *runningTask) Ended() bool { return r.currentState().Ended() }
+
+func (r *runningTask) currentState() rpc.TaskState {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.state.Ended()
+	return r.state
 }
 
 func (r *runningTask) setWaitingFor(what string) {
@@ -318,9 +360,7 @@ func (r *runningTask) endUnstarted(ctx context.Context, shared *sharedPlan, fina
 // leaseCheck returns a function that fails once the node has lost its lease.
 func (w *Worker) leaseCheck(ctx context.Context) func() error {
 	return func() error {
-		w.mu.Lock()
-		defer w.mu.Unlock()
-		if w.rules.Lapsed(w.now()) {
+		if w.lease.check() != Confirmed {
 			return errors.New("the lease expired")
 		}
 		return ctx.Err()
@@ -382,7 +422,7 @@ func (r *runningTask) runCoordinator(ctx context.Context, shared *sharedPlan) (k
 			return "", err
 		}
 	}
-	env := r.w.environment()
+	env := r.environment()
 	if err := env.ApplyChange(ctx, cfg); err != nil {
 		return "", err
 	}

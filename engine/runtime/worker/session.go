@@ -4,117 +4,126 @@ import (
 	"context"
 	"errors"
 	"maps"
-	"sync"
 	"time"
 
 	"seikan/engine/foundation/clock"
 	"seikan/engine/runtime/rpc"
 )
 
-// session reports to the current master and applies its answers until the stream breaks.
-func (w *Worker) session(ctx context.Context) error {
+// masterRetry is the pause before the master is called again after a failure.
+const masterRetry = 100 * time.Millisecond
+
+// followMaster calls talk with the address of the current master, again and again until ctx ends.
+func (w *Worker) followMaster(ctx context.Context, what string, talk func(ctx context.Context, addr string) error) {
+	for more := true; more; more = clock.Sleep(ctx, masterRetry) == nil {
+		if err := w.withMaster(ctx, talk); err != nil && ctx.Err() == nil {
+			w.cfg.Log.Debug(what, "error", err)
+		}
+	}
+}
+
+// withMaster calls talk, and cancels it when another node becomes master. The old master's host may not respond at all, and
+// connecting to it would outlast the lease.
+func (w *Worker) withMaster(ctx context.Context, talk func(ctx context.Context, addr string) error) error {
 	addr := w.cfg.Master()
 	if addr == "" {
 		return errors.New("no master is known")
 	}
-	conn, err := w.cfg.Dial(addr)
-	if err != nil {
-		return err
-	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	go w.cancelOnNewMaster(ctx, cancel, addr)
-	stream, err := rpc.OpenSession(ctx, conn)
-	if err != nil {
-		return err
-	}
-	sent := &sendTimes{at: map[uint64]time.Time{}}
-	failed := make(chan error, 1)
 	go func() {
+		changes, unsubscribe := w.cfg.MasterChanges()
+		defer unsubscribe()
 		for {
-			desired, err := stream.Recv()
-			if err != nil {
-				failed <- err
-				return
-			}
-			w.apply(desired, sent)
-		}
-	}()
-	tick := time.NewTicker(firstRenewal)
-	defer tick.Stop()
-	for first := true; ; first = false {
-		every := w.reportInterval() // the first answer tells how long a lease is
-		if err := stream.Send(w.nextReport(sent)); err != nil {
-			return err
-		}
-		tick.Reset(every)
-		if !first { // a new master renews the lease only after a second report
-			_ = clock.Sleep(ctx, min(w.linger(), every)) // ctx is checked below
-		}
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case err := <-failed:
-			return err
-		case <-w.wake:
-		case <-tick.C:
-		}
-	}
-}
-
-// reportInterval is how often to report: every second, or four times per lease if leases are short.
-func (w *Worker) reportInterval() time.Duration {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	lease := w.rules.Lease()
-	if lease <= 0 {
-		return firstRenewal
-	}
-	return min(renewEvery, lease/4)
-}
-
-// cancelOnNewMaster ends a session when another node becomes master. The old master's host may not respond at all, and
-// connecting to it would outlast the lease.
-func (w *Worker) cancelOnNewMaster(ctx context.Context, cancel context.CancelFunc, addr string) {
-	changes, unsubscribe := w.cfg.MasterChanges()
-	defer unsubscribe()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-changes:
 			if current := w.cfg.Master(); current != "" && current != addr {
 				cancel()
 				return
 			}
+			select {
+			case <-ctx.Done():
+				return
+			case <-changes:
+			}
 		}
-	}
+	}()
+	return talk(ctx, addr)
 }
 
-// sendTimes remembers when each report of a session was sent, because leases count from then. Its address also
-// identifies the session.
-type sendTimes struct {
-	mu  sync.Mutex
-	seq uint64
-	at  map[uint64]time.Time
-	// lastLoad is when a report had the load of the tasks. Only the session's sender uses it.
-	lastLoad time.Time
+// session is what a worker and a master have told each other on one stream. Worker.mu guards it.
+type session struct {
+	seq      uint64
+	sentAt   map[uint64]time.Time // of the reports that the master may still answer
+	changes  bool                 // the master has set rpc.DesiredTasks.Changes
+	node     rpc.NodeInfo         // as last sent
+	reported map[rpc.TaskKey]*sentTask
+	assigned rpc.Assignments
+}
+
+func newSession() *session {
+	return &session{sentAt: map[uint64]time.Time{}, reported: map[rpc.TaskKey]*sentTask{}, assigned: rpc.Assignments{}}
 }
 
 // next numbers a report that is sent now.
-func (s *sendTimes) next(now time.Time) uint64 {
-	s.mu.Lock()
-	defer s.mu.Unlock()
+func (s *session) next(now time.Time) uint64 {
 	s.seq++
-	s.at[s.seq] = now
+	s.sentAt[s.seq] = now
 	return s.seq
 }
 
 // take returns when a report was sent, zero if that is not known any more.
-func (s *sendTimes) take(seq uint64) time.Time {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	t := s.at[seq]
-	maps.DeleteFunc(s.at, func(n uint64, _ time.Time) bool { return n < seq })
-	return t
+func (s *session) take(seq uint64) time.Time {
+	maps.DeleteFunc(s.sentAt, func(n uint64, _ time.Time) bool { return n < seq })
+	return s.sentAt[seq]
+}
+
+// runSession reports to the master at addr and applies its answers until the stream breaks.
+func (w *Worker) runSession(ctx context.Context, addr string) error {
+	conn, err := w.cfg.Dial(addr)
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	stream, err := rpc.OpenSession(ctx, conn)
+	if err != nil {
+		return err
+	}
+	s := newSession()
+	if err := stream.Send(w.nextReport(s, true)); err != nil {
+		return err
+	}
+	for first := true; ; first = false {
+		desired, err := stream.Recv()
+		if err != nil {
+			return errors.Join(err, context.Cause(ctx))
+		}
+		w.apply(desired, s)
+		if first { // it has told whether the master takes partial reports
+			go func() { cancel(w.sendReports(ctx, stream, s)) }()
+		}
+	}
+}
+
+// sendReports reports each change of a task's state at once, and samples all tasks periodically.
+func (w *Worker) sendReports(ctx context.Context, stream rpc.Stream[rpc.Report, rpc.DesiredTasks], s *session) error {
+	timer := time.NewTimer(w.lease.interval())
+	defer timer.Stop()
+	for sample := false; ; {
+		report := w.nextReport(s, sample)
+		if err := stream.Send(report); err != nil {
+			return err
+		}
+		if !report.Partial { // a master of 0.3.0 decodes all tasks each time, while leases wait
+			_ = clock.Sleep(ctx, min(time.Duration(len(report.Tasks))*time.Millisecond, w.lease.interval())) // ctx is checked below
+		}
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-w.wake:
+			sample = false
+		case <-timer.C:
+			sample = true
+			timer.Reset(w.lease.interval())
+		}
+	}
 }

@@ -34,6 +34,7 @@ func TestWorkerLeavesASilentMasterForANewOne(t *testing.T) {
 		dialed, changes := make(chan string, 10), make(chan struct{}, 1)
 		w := New(Config{Info: func() rpc.NodeInfo { return rpc.NodeInfo{} }, Log: slog.New(slog.DiscardHandler), Master: func() string { return master.Load().(string) },
 			MasterChanges: func() (<-chan struct{}, func()) { return changes, func() {} },
+			DialLease:     func(string) (grpc.ClientConnInterface, error) { return silent{}, nil },
 			Dial: func(addr string) (grpc.ClientConnInterface, error) {
 				dialed <- addr
 				return silent{}, nil
@@ -45,7 +46,9 @@ func TestWorkerLeavesASilentMasterForANewOne(t *testing.T) {
 			t.Fatalf("dialed %s first", addr)
 		}
 		master.Store("new")
-		changes <- struct{}{}
+		synctest.Wait()
+		changes <- struct{}{} // for the lease
+		changes <- struct{}{} // and for the session
 		select {
 		case addr := <-dialed:
 			if addr != "new" {

@@ -13,7 +13,7 @@ import (
 // looker is a worker whose paths are on volumes that change, and hang while held.
 type looker struct {
 	*Worker
-	sent  *sendTimes
+	sent  *session
 	clock time.Time
 	names map[string]string
 	held  chan struct{}
@@ -21,7 +21,7 @@ type looker struct {
 }
 
 func look() *looker {
-	l := &looker{sent: &sendTimes{at: map[uint64]time.Time{}}, clock: time.Now(), names: map[string]string{}}
+	l := &looker{sent: newSession(), clock: time.Now(), names: map[string]string{}}
 	l.Worker = New(Config{Info: func() rpc.NodeInfo { return rpc.NodeInfo{} }, Log: slog.New(slog.DiscardHandler), Volume: func(path string) string {
 		if held := l.held; held != nil {
 			<-held
@@ -42,7 +42,7 @@ func (l *looker) asks(paths ...string) {
 
 func (l *looker) wants(t *testing.T, want map[string]string) {
 	t.Helper()
-	if got := l.report().Volumes; !maps.Equal(got, want) {
+	if got := l.nextReport(newSession(), false).Volumes; !maps.Equal(got, want) {
 		t.Errorf("reports %v, want %v", got, want)
 	}
 	synctest.Wait() // it may look again

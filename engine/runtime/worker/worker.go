@@ -35,6 +35,10 @@ type Config struct {
 	Verify task.Verifier
 	// Dial connects to a node's RPC port.
 	Dial func(addr string) (grpc.ClientConnInterface, error)
+	// DialLease is Dial for a connection that carries only the renewals of the lease.
+	DialLease func(addr string) (grpc.ClientConnInterface, error)
+	// Alone is Rules.Alone.
+	Alone func() bool
 	// Master returns the master's RPC address, "" if there is none.
 	Master func() string
 	// MasterChanges returns a channel that holds a value whenever Master may have changed since the last
@@ -67,13 +71,12 @@ type Worker struct {
 	wake       chan struct{} // makes the session send a report
 	checkLease chan struct{} // wakes watchLease
 	lastCheck  atomic.Int64  // nanoseconds since began, when the lease was last checked
-	renewed    atomic.Int64  // how often the lease was renewed
+	lease      *lease
 
 	mu            sync.Mutex
 	tasks         map[rpc.TaskKey]*runningTask // including ended ones that the master still names
 	tasksStarted  chan struct{}                // closed and replaced when tasks have been started
 	plans         map[planKey]*sharedPlan
-	rules         Rules
 	volumes       volumes
 	reportWaiters []*reportWaiter
 	draining      bool
@@ -108,27 +111,33 @@ func New(cfg Config) *Worker {
 		tasksStarted: make(chan struct{}),
 		began:        time.Now(),
 	}
+	w.lease = &lease{now: func() time.Time { return w.now() }, log: cfg.Log, rules: Rules{Alone: cfg.Alone}, tasks: map[*runningTask]bool{}}
 	if cfg.Jobs != nil {
-		// The checkpoints of a node with many tasks share their writes.
-		w.cfg.Jobs = cfg.Jobs.Batched(func() time.Duration { return min(w.linger()/4, 100*time.Millisecond) })
+		w.cfg.Jobs = cfg.Jobs.Batched(w.batchWindow)
 	}
 	return w
 }
 
-// linger returns how long changes are collected before they are reported. See rpc.Linger.
-func (w *Worker) linger() time.Duration {
+// batchWindow returns how long a checkpoint waits for others to share its write. It is 0 on a node with few tasks.
+func (w *Worker) batchWindow() time.Duration {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return rpc.Linger(len(w.tasks))
+	return min(time.Duration(len(w.tasks)/20)*8*time.Millisecond, 100*time.Millisecond)
 }
 
-// SinceLastStep returns how long ago the lease and the tasks were last checked.
+// SinceLastStep returns how long ago the lease and the tasks were last checked. It blocks while the tasks are locked.
 func (w *Worker) SinceLastStep() time.Duration {
+	w.mu.Lock()
+	defer w.mu.Unlock()
 	return time.Since(w.began) - time.Duration(w.lastCheck.Load())
 }
 
 // Renewed returns how often the lease was renewed.
-func (w *Worker) Renewed() int64 { return w.renewed.Load() }
+func (w *Worker) Renewed() int64 {
+	w.lease.mu.Lock()
+	defer w.lease.mu.Unlock()
+	return w.lease.renewals
+}
 
 // reportSoon makes the session send a report soon.
 func (w *Worker) reportSoon() {
@@ -138,55 +147,28 @@ func (w *Worker) reportSoon() {
 	}
 }
 
-// Run keeps a session with the current master until ctx ends, then stops all tasks.
+// Run keeps a lease and a session with the current master until ctx ends, then stops all tasks.
 func (w *Worker) Run(ctx context.Context) error {
 	watching, stop := context.WithCancel(ctx)
 	var wg sync.WaitGroup
 	wg.Go(func() { w.watchLease(watching) })
 	go w.clearStaged(watching) // not waited for: a plugin may hang in it, and tasks must be stopped in time
-	for ctx.Err() == nil {
-		if err := w.session(ctx); err != nil && ctx.Err() == nil {
-			w.cfg.Log.Debug("no session with a master", "error", err)
-		}
-		select {
-		case <-ctx.Done():
-		case <-time.After(sessionRetry):
-		}
-	}
+	wg.Go(func() { w.followMaster(ctx, "no lease from a master", w.renewLease) })
+	w.followMaster(ctx, "no session with a master", w.runSession)
 	stop()
 	wg.Wait()
 	w.stopAll("the node is stopping")
 	return w.awaitTasks(context.WithoutCancel(ctx), 30*time.Second)
 }
 
-const (
-	sessionRetry = 100 * time.Millisecond
-	renewEvery   = time.Second
-	firstRenewal = 50 * time.Millisecond
-)
-
 // apply carries out an answer of the master as far as the rules allow.
-func (w *Worker) apply(desired *rpc.DesiredTasks, sent *sendTimes) {
-	sentAt := sent.take(desired.Seq)
+func (w *Worker) apply(desired *rpc.DesiredTasks, s *session) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if desired.Epoch > w.rules.Epoch() {
-		w.reportSoon() // a new master counts on a worker only once it has shown the new epoch
-	}
-	oldExpiry := w.rules.Expires()
-	accepted, lapsed, mayStart := w.rules.Accept(desired, sentAt, w.now())
-	if w.rules.Expires().After(oldExpiry) {
-		w.renewed.Add(1)
-	}
-	w.reportAnswered(sent, desired.Seq)
-	if w.draining && w.idle.answeredBy(sent, desired.Seq) {
-		w.idle.session = nil
-		close(w.idle.heard)
-	}
-	if lapsed {
-		w.stopTasks("the lease expired")
-	}
-	if !accepted {
+	s.changes = desired.Changes
+	s.assigned.Apply(desired)
+	w.reportAnswered(s, desired.Seq)
+	if !w.lease.accept(desired, s.take(desired.Seq)) {
 		return
 	}
 	if desired.Deny != "" {
@@ -194,44 +176,48 @@ func (w *Worker) apply(desired *rpc.DesiredTasks, sent *sendTimes) {
 		return
 	}
 	w.askVolumes(desired.Paths)
-	w.reconcile(desired.Tasks, mayStart)
+	w.reconcile(s)
+	if desired.Partial && len(desired.Tasks)+len(desired.Gone) > 0 {
+		w.reportSoon() // the master waits until the change is applied
+	}
 }
 
-// reconcile starts missing tasks, if allowed, and stops those that are not desired; w.mu is held.
-func (w *Worker) reconcile(specs []rpc.TaskSpec, mayStart bool) {
-	start, stop, forget := Reconcile(w.tasks, specs)
-	if mayStart && !w.draining && len(start) > 0 {
-		for _, s := range start {
-			w.tasks[s.TaskKey] = w.start(s)
-		}
-		select { // watchLease sleeps long while there are no tasks
-		case w.checkLease <- struct{}{}:
-		default:
-		}
-		close(w.tasksStarted)
-		w.tasksStarted = make(chan struct{})
-	}
-	for _, s := range specs {
-		switch r := w.tasks[s.TaskKey]; {
-		case r == nil:
-		case s.Savepoint:
-			r.askCoordinator((*task.PipelineCoordinator).Savepoint)
-		case s.Move:
-			r.askCoordinator((*task.PipelineCoordinator).Move)
-		case s.Rebalance != 0:
-			r.askCoordinator(func(c *task.PipelineCoordinator) { c.Rebalance(s.Rebalance) })
-		}
-	}
+// reconcile stops the tasks that are not assigned and, if the lease allows it, resumes and starts the others; w.mu is held.
+func (w *Worker) reconcile(s *session) {
+	start, stop, forget := Reconcile(w.tasks, s.assigned)
 	for _, key := range stop {
 		w.tasks[key].stop("no longer assigned to this node")
+	}
+	if mayRun := w.lease.resume(); mayRun && !w.draining && len(start) > 0 {
+		w.startAll(start)
+	}
+	for key, spec := range s.assigned {
+		if !s.changes {
+			spec.Requests = unannounced
+		}
+		if r := w.tasks[key]; r != nil {
+			r.follow(spec)
+		}
 	}
 	for _, key := range forget {
 		delete(w.tasks, key)
 		w.forgetPlan(key)
+		w.reportSoon()
 	}
-	if len(start)+len(stop)+len(forget) > 0 {
-		w.reportSoon() // the master waits until it is applied
+}
+
+// startAll starts tasks; w.mu is held.
+func (w *Worker) startAll(specs []rpc.TaskSpec) {
+	for _, spec := range specs {
+		w.tasks[spec.TaskKey] = w.start(spec)
 	}
+	select { // watchLease sleeps long while there are no tasks
+	case w.checkLease <- struct{}{}:
+	default:
+	}
+	close(w.tasksStarted)
+	w.tasksStarted = make(chan struct{})
+	w.reportSoon()
 }
 
 // stopAll stops every task. Stopped tasks are remembered, so that they are not started again while the master
@@ -239,35 +225,18 @@ func (w *Worker) reconcile(specs []rpc.TaskSpec, mayStart bool) {
 func (w *Worker) stopAll(reason string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.stopTasks(reason)
-}
-
-// stopTasks is stopAll for a caller that holds w.mu.
-func (w *Worker) stopTasks(reason string) {
 	for _, r := range w.tasks {
 		r.stop(reason)
 	}
 }
 
-// report returns the present state of the node and its tasks, without their load.
-func (w *Worker) report() *rpc.Report {
+// Tasks returns the reports of the tasks on this node, with their load.
+func (w *Worker) Tasks() []rpc.TaskReport {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	r := &rpc.Report{Node: w.cfg.Info(), Epoch: w.rules.Epoch(), ObservedGeneration: w.rules.ObservedGeneration()}
-	r.Node.Draining = r.Node.Draining || w.draining
-	w.refreshVolumes()
-	r.Node.Volumes = true
-	r.Volumes = maps.Clone(w.volumes.names)
-	for _, t := range w.tasks {
-		r.Tasks = append(r.Tasks, t.report())
+	reports := make([]rpc.TaskReport, 0, len(w.tasks))
+	for _, key := range slices.SortedFunc(maps.Keys(w.tasks), compareKeys) {
+		reports = append(reports, w.tasks[key].sample(true))
 	}
-	slices.SortFunc(r.Tasks, func(a, b rpc.TaskReport) int { return compareKeys(a.TaskKey, b.TaskKey) })
-	return r
-}
-
-// Tasks returns the reports of the tasks on this node.
-func (w *Worker) Tasks() []rpc.TaskReport {
-	r := w.report()
-	w.addLoad(r)
-	return r.Tasks
+	return reports
 }
