@@ -44,7 +44,7 @@ func (c *termCheck) confirm(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	servers := c.raft.GetConfiguration().Configuration().Clone().Servers
+	servers := slices.Clone(c.raft.GetConfiguration().Configuration().Servers)
 	voters := slices.DeleteFunc(servers, func(s hraft.Server) bool { return s.Suffrage != hraft.Voter })
 	answers := make(chan error, len(voters))
 	for _, voter := range voters {

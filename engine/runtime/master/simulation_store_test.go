@@ -98,7 +98,8 @@ func (w *world) write(n *simNode, epoch int64, apply func() error, done func(err
 		unknownEvery = 2
 	}
 	unknown, late := w.chance(unknownEvery), w.random.IntN(3)
-	if w.now < w.sluggish {
+	slowForWorkers := w.seed%64 == 45 && epoch == 0 && w.chance(2) // others need answers that overtake each other
+	if w.now < w.sluggish || slowForWorkers {
 		there += w.between(0, 2*simLease)
 	}
 	guarded := func() error {
@@ -150,7 +151,8 @@ func (w *world) reachesStore(n *simNode, epoch int64) bool {
 // read looks at the rows at one moment.
 func (w *world) read(n *simNode, epoch int64, look func(), done func(error)) {
 	back := w.between(time.Millisecond, 12*time.Millisecond)
-	if w.now < w.sluggish {
+	slowForMaster := w.seed%64 == 44 && w.chance(2) // a write in doubt takes effect behind the read
+	if w.now < w.sluggish || slowForMaster {
 		back += w.between(0, simLease/2)
 	}
 	w.after(w.between(time.Millisecond, 12*time.Millisecond), func() {
