@@ -93,6 +93,7 @@ type (
 		Flusher
 		Interrupter
 		PacedFlusher
+		PausableWriter
 		Resumer
 		SchemaChanger
 		TableActionWriter

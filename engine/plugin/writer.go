@@ -55,6 +55,17 @@ type BufferedWriter interface {
 	Buffered(table int) int64
 }
 
+// PausableWriter is a Writer that lets its task pause between two checkpoints when the node's lease expires. Any other writer counts
+// as working from its first row, schema change or action until Prepare returns.
+//
+// No writer may work in the background outside that time, or change its target when it prepares a second checkpoint in a row.
+type PausableWriter interface {
+	// Quiescent reports whether the target stays as it is until the writer's next call: there is no request in flight, no retry, no
+	// timer and no open transaction. Rows may be buffered, or staged where only this attempt writes. Close may then be called while
+	// the next attempt runs. Quiescent is called after each batch.
+	Quiescent() bool
+}
+
 // Flusher is a Writer that collects rows before it writes them to the target.
 type Flusher interface {
 	// Flush writes the collected rows. It is called when an unbounded source has no more rows for the moment, so that

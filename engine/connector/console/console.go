@@ -144,6 +144,11 @@ func (w *writer) Prepare(context.Context, record.Barrier) ([]plugin.Prepared, er
 	return make([]plugin.Prepared, 1), nil
 }
 
+var _ plugin.PausableWriter = (*writer)(nil)
+
+// Quiescent implements plugin.PausableWriter: nothing is printed between calls.
+func (w *writer) Quiescent() bool { return true }
+
 // Close has nothing to free.
 func (w *writer) Close() error { return nil }
 

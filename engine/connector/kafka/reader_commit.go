@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 
+	"seikan/engine/foundation/pause"
 	"seikan/engine/plugin"
 )
 
@@ -15,7 +16,7 @@ import (
 const commitTimeout = 5 * time.Second
 
 // CheckpointComplete implements plugin.CheckpointListener: the offsets of the consumer groups show other programs how far the job is.
-func (r *reader) CheckpointComplete(_ context.Context, _ int64, splits []plugin.Split) error {
+func (r *reader) CheckpointComplete(ctx context.Context, _ int64, splits []plugin.Split) error {
 	if !r.s.commits {
 		return nil
 	}
@@ -35,10 +36,16 @@ func (r *reader) CheckpointComplete(_ context.Context, _ int64, splits []plugin.
 		}
 		groups[t.start.group] = offsets
 	}
+	const work = "a commit of consumer offsets"
+	gate := pause.From(ctx)
+	if err := gate.Begin(ctx, work); err != nil {
+		return err
+	}
 	before, done := r.committing, make(chan struct{})
 	r.committing = done
 	go func() { // so that messages are read in the meantime
 		defer close(done)
+		defer gate.End(work)
 		// The limit includes the wait for older commits, which would otherwise pile up while the coordinator is unavailable.
 		ctx, cancel := context.WithTimeout(context.Background(), commitTimeout)
 		defer cancel()

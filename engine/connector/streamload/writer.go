@@ -134,6 +134,12 @@ func (w *writer) Flush(ctx context.Context) error {
 
 func (w *writer) Postponed() bool { return slices.Contains(w.stages, nil) && w.Writer.Postponed() }
 
+// Quiescent implements plugin.PausableWriter. A staged load is an open transaction until a checkpoint has it.
+func (w *writer) Quiescent() bool {
+	isOpen := func(s *stage) bool { return s != nil && len(s.prepared) > 0 }
+	return w.Writer.Quiescent() && !slices.ContainsFunc(w.stages, isOpen)
+}
+
 func (w *writer) Prepare(ctx context.Context, barrier record.Barrier) ([]plugin.Prepared, error) {
 	all, err := w.Writer.Prepare(ctx, barrier)
 	if err != nil {

@@ -331,6 +331,11 @@ func (w *writer) Prepare(ctx context.Context, barrier record.Barrier) ([]plugin.
 
 func (w *writer) Buffered(table int) int64 { return w.buffered[table] }
 
+var _ plugin.PausableWriter = (*writer)(nil)
+
+// Quiescent implements plugin.PausableWriter.
+func (w *writer) Quiescent() bool { return w.inFlight == nil }
+
 var _ plugin.HoldingWriter = (*writer)(nil)
 
 // HeldBytes reads only fields of the request in flight that its goroutine does not change.

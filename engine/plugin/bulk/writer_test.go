@@ -61,3 +61,27 @@ func TestChangesSurviveFailures(t *testing.T) {
 		}
 	})
 }
+
+func TestAWriterIsQuiescentWithoutARequestInFlight(t *testing.T) {
+	sink := &Sink{MaxRows: 2, Encode: func(*record.Batch) (Encoder, error) {
+		return func(dst []byte, _ int, _ bool) (Change, error) { return Change{Data: append(dst, 'x')}, nil }, nil
+	}}
+	sink.Open = SendFunc(func(context.Context, []Change) error { return nil }).Open
+	opened, err := plugin.OpenWriter(t.Context(), sink, plugin.Task{}, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer opened.Close()
+	w := opened.(*writer)
+	b := plugintest.Batch(plugintest.Schema(), "s", 0, 1)
+	defer b.Release()
+	if err := w.Write(t.Context(), 0, b); err != nil || !w.Quiescent() {
+		t.Errorf("not quiescent with a buffered row: %v", err)
+	}
+	if err := w.Write(t.Context(), 0, b); err != nil || w.Quiescent() {
+		t.Errorf("quiescent during a request: %v", err)
+	}
+	if err := w.Flush(t.Context()); err != nil || !w.Quiescent() {
+		t.Errorf("not quiescent after a flush: %v", err)
+	}
+}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"seikan/engine/foundation/failpoint"
+	"seikan/engine/foundation/pause"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/foundation/seal"
 	"seikan/engine/record"
@@ -131,22 +132,13 @@ func (c *Coordinator) Run(ctx context.Context) (record.BarrierKind, error) {
 	base := time.Now()
 	clock := func() time.Duration { return time.Since(base) }
 	protocol := NewProtocol(c.Config, clock())
-	every := tickEvery(c.Config)
-	origin := cmp.Or(c.TickOrigin, base)
-	untilTick := func() time.Duration { return every - time.Since(origin)%every }
-	tick := time.NewTimer(untilTick())
-	defer tick.Stop()
+	ticks := ticker{origin: cmp.Or(c.TickOrigin, base), every: tickEvery(c.Config)}
 	for {
-		select {
-		case <-ctx.Done():
-			return "", ctx.Err()
-		case <-c.wake:
-		case <-tick.C:
-			tick.Reset(untilTick())
-			c.Tell(Tick{})
-			continue
+		passed, err := ticks.await(ctx, c.wake, protocol.quiet(clock()))
+		if err != nil {
+			return "", err
 		}
-		for _, e := range c.takeEvents() {
+		for _, e := range append(passed, c.takeEvents()...) {
 			for _, d := range protocol.Step(clock(), e) {
 				switch d := d.(type) {
 				case Finish:
@@ -260,6 +252,14 @@ func (c *Coordinator) abort(ctx context.Context, d Abort) {
 
 // putManifest completes a manifest and writes it to the storage, after the state blobs of its enumeration.
 func (c *Coordinator) putManifest(ctx context.Context, d Store) (Ref, error) {
+	if len(d.Manifest.Commits) > 0 { // it must not appear after the next attempt has cleared that work, see DiscardUnrecorded
+		const work = "storing a checkpoint"
+		gate := pause.From(ctx)
+		if err := gate.Begin(ctx, work); err != nil {
+			return Ref{}, err
+		}
+		defer gate.End(work)
+	}
 	if d.Within > 0 {
 		var cancel func()
 		ctx, cancel = withResponseTimeout(ctx, d.Within)

@@ -13,6 +13,8 @@ type Event interface{ event() }
 type (
 	// Tick indicates that time has passed.
 	Tick struct{}
+	// Suspended indicates that the task was paused, or its process stalled, For at most this long.
+	Suspended struct{ For time.Duration }
 	// Allocated indicates that the store has returned the next checkpoint number, whose row is PENDING. Try is copied
 	// from the Allocate that it answers.
 	Allocated struct{ Checkpoint, Try int64 }
@@ -66,6 +68,7 @@ type (
 )
 
 func (Tick) event()           {}
+func (Suspended) event()      {}
 func (Allocated) event()      {}
 func (Ack) event()            {}
 func (Enumerated) event()     {}

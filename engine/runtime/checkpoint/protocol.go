@@ -53,6 +53,7 @@ type pending struct {
 	kind     record.BarrierKind
 	last     bool // readers stop after it
 	optional bool // it is taken for an offered move, so its failure does not count
+	excused  bool // the task was suspended meanwhile, so its failure does not count
 	step     step
 	since    time.Duration
 	timeouts int // how often a last checkpoint has timed out
@@ -138,6 +139,8 @@ func (p *Protocol) handle(now time.Duration, e Event) []Decision {
 	case Committed:
 		return p.acknowledge(e.Checkpoint)
 
+	case Suspended:
+		p.excuse(now, e)
 	case Tick:
 		return append(p.checkOffer(now), p.checkTimeout(now)...)
 	case Failed:
@@ -368,7 +371,7 @@ func (p *Protocol) checkTimeout(now time.Duration) []Decision {
 func (p *Protocol) abort(now time.Duration, reason string) []Decision {
 	cp := p.pending
 	p.pending = nil
-	if !cp.optional {
+	if !cp.optional && !cp.excused {
 		p.failures++
 	}
 	p.nextPeriodic = now + p.cfg.Interval

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 
+	"seikan/engine/foundation/pause"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/runtime/checkpoint"
 )
@@ -30,6 +31,14 @@ func byTarget(commits []checkpoint.Commit) map[target][]checkpoint.Commit {
 // Commit makes prepared work visible in the sinks. It sets no time limit. The caller repeats it after any error that is
 // not permanent; see the package comment. (checkpoint.Tasks)
 func (pc *PipelineCoordinator) Commit(ctx context.Context, commits []checkpoint.Commit) error {
+	if len(commits) == 0 {
+		return nil
+	}
+	gate := pause.From(ctx)
+	if err := gate.Begin(ctx, busyCommitting); err != nil {
+		return err
+	}
+	defer gate.End(busyCommitting)
 	err := CatchPanic(pc.cfg.Log, func() error { return pc.commit(ctx, commits) })
 	if errors.Is(err, errBug) { // else it would be retried forever
 		return retry.Permanent(err)

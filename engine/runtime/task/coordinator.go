@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"seikan/engine/foundation/failpoint"
+	"seikan/engine/foundation/pause"
 	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
@@ -83,7 +84,8 @@ type PipelineCoordinator struct {
 	committers  map[target]plugin.Committer
 	completed   chan int64 // newest completed checkpoint
 
-	resumesExactly bool // the source's traits may take long to compute
+	traits         plugin.SourceTraits // which may take as long to compute as there are tables
+	resumesExactly bool
 
 	account    *account
 	reported   report.Set // differences that the enumerator, the committers and the completers have found
@@ -174,7 +176,9 @@ func (pc *PipelineCoordinator) Prepare(ctx context.Context) error {
 	pc.enumeration.exposure = p.Exposure(0)
 	pc.enumeration.caughtUp = pc.cfg.cutover.isReleasing()
 	pc.enumeration.withheld = pc.savesSplits()
-	pc.resumesExactly = resumesExactly(p.Source.Source.Traits(), pc.cfg.Plan.Env)
+	pc.traits = p.Source.Source.Traits()
+	pc.enumeration.watches = pc.traits.Unbounded && pc.enumeration.handover.listener == nil
+	pc.resumesExactly = resumesExactly(pc.traits, pc.cfg.Plan.Env)
 	pc.enumeration.handover.saved = pc.enumeration.handover.listener != nil
 	pc.coordinator = &checkpoint.Coordinator{
 		Config: checkpoint.Config{Subtasks: p.Parallelism, Interval: pc.cfg.Interval, Timeout: pc.cfg.Timeout,
@@ -279,6 +283,11 @@ func (pc *PipelineCoordinator) Run(ctx context.Context) (kind record.BarrierKind
 		return kind, err
 	}
 	pc.drained.Store(true)
+	gate := pause.From(ctx)
+	if err := gate.Begin(ctx, busyCompleting); err != nil {
+		return kind, err
+	}
+	defer gate.End(busyCompleting)
 	if pc.cfg.cutover != nil {
 		return kind, pc.endCutover(ctx)
 	}

@@ -63,8 +63,10 @@ type field struct {
 	value *atomic.Int64
 }
 
-func (t *Counter) fields() []field {
-	return []field{
+const counterFields = 12
+
+func (t *Counter) fields() [counterFields]field {
+	return [...]field{
 		{"SourceReceivedCount", &t.Read},
 		{"SourceReceivedBytes", &t.ReadBytes},
 		{"SinkWriteCount", &t.Written},

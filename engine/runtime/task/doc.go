@@ -46,6 +46,11 @@
 // checkpoint.tolerable-failures times in a row. After a restart, the ledger tells whether a commit without an answer
 // took effect (resume.go).
 //
+// # When the lease expires
+//
+// The worker closes the pause.Gate in the task's context. Each call of a plugin waits at that gate, and pausing.go lists the work during
+// which a task cannot pause.
+//
 // # What this package must never do
 //
 // It must not commit work that no recorded checkpoint holds, read a row before earlier attempts are settled, or drop

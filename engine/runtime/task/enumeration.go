@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"seikan/engine/foundation/pause"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -18,6 +19,7 @@ type Enumeration struct {
 	source      plugin.Enumerator
 	exposure    *plan.Exposure // of source
 	parallelism int
+	watches     bool // source only looks for new splits of a stream, which has no effect
 	mu          sync.Mutex
 	state       *plugin.State // of source, after the last Discover
 	done        bool          // source has no more splits
@@ -141,12 +143,9 @@ func (e *Enumeration) discover(ctx context.Context) (more bool, again time.Durat
 	if err := e.awaitRoom(ctx); err != nil {
 		return false, 0, err
 	}
-	if err := e.report(ctx); err != nil {
-		return false, 0, err
-	}
-	d, err := e.source.Discover(ctx)
+	d, err := e.askSource(ctx)
 	if err != nil {
-		return false, 0, fmt.Errorf("find splits: %w", e.exposure.Error(err))
+		return false, 0, err
 	}
 	if err := e.found(d); err != nil {
 		return false, 0, err
@@ -156,6 +155,27 @@ func (e *Enumeration) discover(ctx context.Context) (more bool, again time.Durat
 		again = time.Second
 	}
 	return !d.Done && d.Again <= 0 && len(d.Splits) > 0, again, nil
+}
+
+// askSource tells the source which splits have been read, and asks it for more. It waits while the task is paused.
+func (e *Enumeration) askSource(ctx context.Context) (d plugin.Discovery, err error) {
+	gate := pause.From(ctx)
+	if err := gate.Wait(ctx); err != nil {
+		return d, err
+	}
+	if !e.watches {
+		if err := gate.Begin(ctx, busyEnumerating); err != nil {
+			return d, err
+		}
+		defer gate.End(busyEnumerating)
+	}
+	if err := e.report(ctx); err != nil {
+		return d, err
+	}
+	if d, err = e.source.Discover(ctx); err != nil {
+		return d, fmt.Errorf("find splits: %w", e.exposure.Error(err))
+	}
+	return d, nil
 }
 
 // awaitRoom waits until readers have taken enough of the waiting splits.

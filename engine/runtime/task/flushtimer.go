@@ -57,6 +57,9 @@ func (s *flushTimer) rearm() {
 
 // flush lets the writers write what they have collected.
 func (r *sinkRunner) flush(ctx context.Context, timer *flushTimer) error {
+	if err := r.gate.enter(ctx, record.Event{}); err != nil {
+		return err
+	}
 	r.activity.Store("writing")
 	defer r.meter.enter(r.meter.enter(writing))
 	for _, g := range r.groups {

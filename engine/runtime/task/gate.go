@@ -25,7 +25,7 @@ func (c *Subtask) admit(ctx context.Context, b *record.Batch) error {
 		if !gated || !reaches(b, row) {
 			break
 		}
-		if err := c.pause(ctx, gatePoll); err != nil || c.stopped {
+		if err := c.sleep(ctx, gatePoll); err != nil || c.stopped {
 			return err
 		}
 	}

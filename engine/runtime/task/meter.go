@@ -171,7 +171,7 @@ func (c *Subtask) sinkLoad(rs []*sinkRunner) rpc.Load {
 		l.BytesIn += r.meter.rows.bytesIn.Load()
 		lag, waited := r.queue.backlog.read(now)
 		l.Lag = max(l.Lag, lag.Milliseconds())
-		collecting := !c.unbounded && r.activity.Load() == "idle" // the writer waits for more rows of a slow source
+		collecting := !c.traits.Unbounded && r.activity.Load() == "idle" // the writer waits for more rows of a slow source
 		if waited >= c.stallLimit() && !collecting {
 			l.Stalled = max(l.Stalled, waited.Milliseconds())
 		}

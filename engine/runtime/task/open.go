@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync/atomic"
 
+	"seikan/engine/foundation/pause"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
@@ -47,8 +48,12 @@ func (c *Subtask) open(ctx context.Context) (err error) {
 // openReader opens the reader, whose task says what the writers can follow.
 func (c *Subtask) openReader(ctx context.Context) (err error) {
 	p := c.cfg.Pipeline
-	traits := p.Source.Source.Traits()
-	c.concurrent, c.unbounded = traits.Concurrent, traits.Unbounded
+	c.traits = p.Source.Source.Traits()
+	if !c.traits.Stored { // for as long as it is open, such a reader may take messages that the next attempt needs
+		if err := pause.From(ctx).Begin(ctx, busyConsuming); err != nil {
+			return err
+		}
+	}
 	task := p.Exposure(0).Task(c.task(p.Source.Action, 0, c.reading, &c.passed))
 	reject := task.Dirty
 	task.Dirty = func(ctx context.Context, row plugin.DirtyRow) error {
@@ -93,6 +98,7 @@ func (c *Subtask) openRunner(ctx context.Context, s *plan.SinkNode, index, repli
 		queue:    newQueue(budget),
 		meter:    newWriteMeter(c.cfg.Task.Now),
 		counters: c.cfg.Counters.part(),
+		gate:     writerGate{gate: pause.From(ctx)},
 	}
 	r.activity.Store("idle")
 	task := c.cfg.Pipeline.Exposure(c.sinkVertex(index)).Task(c.task(s.Action, replica, r.counters, &r.passed))

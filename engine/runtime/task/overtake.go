@@ -7,6 +7,7 @@ import (
 	"maps"
 	"sync"
 
+	"seikan/engine/foundation/pause"
 	"seikan/engine/foundation/report"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -137,6 +138,11 @@ func (c *Subtask) apply(ctx context.Context, t *transform, in *record.Batch, yie
 	go func() {
 		defer close(over)
 		err = CatchPanic(c.cfg.Task.Log, func() error {
+			gate := pause.From(ctx)
+			if err := gate.Begin(applying, busyTransforming); err != nil {
+				return err
+			}
+			defer gate.End(busyTransforming)
 			return t.apply(applying, in, func(b *record.Batch) error {
 				out = append(out, b)
 				return nil

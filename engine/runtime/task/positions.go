@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"seikan/engine/foundation/pause"
 	"seikan/engine/plugin"
 )
 
@@ -51,6 +52,11 @@ func (c *Subtask) notifyReader(ctx context.Context, id int64) error {
 	if c.positions == nil {
 		return nil
 	}
+	gate := pause.From(ctx)
+	if err := gate.Begin(ctx, busyAcknowledging); err != nil {
+		return err
+	}
+	defer gate.End(busyAcknowledging)
 	if err := c.reader.(plugin.CheckpointListener).CheckpointComplete(ctx, id, c.positions.complete(id)); err != nil {
 		return fmt.Errorf("%s: checkpoint %d is complete: %w", c.cfg.Pipeline.Source.Action, id, err)
 	}
@@ -75,6 +81,9 @@ func (pc *PipelineCoordinator) acknowledgeEnd(ctx context.Context) {
 
 // notifyOfLast tells the reader of the checkpoint after which the pipeline has been stopped.
 func (c *Subtask) notifyOfLast(ctx context.Context) {
+	if pause.From(ctx).Closed() {
+		return
+	}
 	select {
 	case id := <-c.complete:
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 5*time.Second)

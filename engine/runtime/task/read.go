@@ -9,6 +9,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"seikan/engine/foundation/clock"
+	"seikan/engine/foundation/pause"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -63,8 +64,11 @@ func (c *Subtask) work(ctx, polling context.Context) (noWork bool, err error) {
 	if c.stopped {
 		return true, nil
 	}
+	if err := pause.From(ctx).Wait(ctx); err != nil {
+		return false, err
+	}
 	c.meter.enter(workOf(0))
-	for len(c.order) == 0 || c.concurrent {
+	for len(c.order) == 0 || c.traits.Concurrent {
 		c.activity.Store("taking a split")
 		s, ok, err := c.cfg.Splits.Next(ctx, c.cfg.Task.Subtask, c.passed.Load())
 		if err != nil {
@@ -169,7 +173,7 @@ func (c *Subtask) startSplit(ctx context.Context, s plugin.Split) error {
 	}
 	c.splits[s.ID] = &s
 	c.order = append(c.order, s.ID)
-	if err := c.reader.Add(ctx, s); err != nil {
+	if err := pause.From(ctx).Do(ctx, busyStartingSplit, func() error { return c.reader.Add(ctx, s) }); err != nil {
 		return fmt.Errorf("%s: split %s: %w", c.cfg.Pipeline.Source.Action, s.ID, err)
 	}
 	return nil
@@ -247,15 +251,15 @@ func (c *Subtask) awaitLimit(ctx context.Context, limiter *rate.Limiter, n int) 
 	}
 	for ; n > 0; n -= limiter.Burst() {
 		wait := limiter.ReserveN(time.Now(), min(n, limiter.Burst())).Delay()
-		if err := c.pause(ctx, wait); err != nil || c.stopped {
+		if err := c.sleep(ctx, wait); err != nil || c.stopped {
 			return err
 		}
 	}
 	return nil
 }
 
-// pause waits and answers barriers, until one of them is final.
-func (c *Subtask) pause(ctx context.Context, wait time.Duration) error {
+// sleep waits and answers barriers, until one of them is final.
+func (c *Subtask) sleep(ctx context.Context, wait time.Duration) error {
 	if wait <= 0 {
 		return nil
 	}

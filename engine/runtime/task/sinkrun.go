@@ -25,6 +25,7 @@ type sinkRunner struct {
 	replica   int
 	queue     *queue
 	meter     *writeMeter
+	gate      writerGate
 	groups    []*groupWriter
 	tables    map[string]*sinkTable
 	unwritten []*sinkTable // tables with rows in a writer, oldest first
@@ -46,7 +47,7 @@ func (r *sinkRunner) Activity() string { return r.node.Action + " " + r.activity
 func (r *sinkRunner) run(ctx context.Context) error {
 	defer r.queue.drain()
 	defer r.joinBudget()()
-	flushing := flushTimer{timer: time.NewTimer(0), enabled: r.subtask.cfg.Pipeline.Source.Source.Traits().Unbounded}
+	flushing := flushTimer{timer: time.NewTimer(0), enabled: r.subtask.traits.Unbounded}
 	defer flushing.timer.Stop()
 	for {
 		var recount <-chan time.Time
@@ -70,6 +71,7 @@ func (r *sinkRunner) run(ctx context.Context) error {
 				return err
 			}
 		}
+		r.gate.leave(r.groups)
 		r.countAccepted(false)
 		r.activity.Store("idle")
 	}
@@ -77,6 +79,9 @@ func (r *sinkRunner) run(ctx context.Context) error {
 
 func (r *sinkRunner) take(ctx context.Context, i item) error {
 	defer r.queue.done(i) // always, because the job's budget outlives the attempt
+	if err := r.gate.enter(ctx, i.Event); err != nil {
+		return err
+	}
 	defer r.meter.enter(r.meter.enter(writing))
 	return r.handle(ctx, i)
 }

@@ -10,6 +10,7 @@ import (
 	"golang.org/x/sync/errgroup"
 	"golang.org/x/time/rate"
 
+	"seikan/engine/foundation/pause"
 	"seikan/engine/foundation/report"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
@@ -56,7 +57,7 @@ type Subtask struct {
 	cfg        SubtaskConfig
 	reader     plugin.Reader
 	rejectRead func(context.Context, plugin.DirtyRow) error // the reader's Task.Dirty
-	concurrent bool                                         // the source's trait, which may take as long to compute as there are tables
+	traits     plugin.SourceTraits                          // which may take as long to compute as there are tables
 	transforms []*transform
 	runners    [][]*sinkRunner // by sink, by replica
 	dirty      *deadLetters
@@ -66,7 +67,6 @@ type Subtask struct {
 	lag        sourceLag
 	writes     sourceWrites
 	openSplits sync.Map // openSplit by ID
-	unbounded  bool     // the source's trait
 	scans      bool     // it may read only one of many tables, so the transform of each is opened for its first batch
 
 	barriers   chan record.Barrier // newest barrier requested
@@ -157,7 +157,7 @@ func (c *Subtask) Activity() string {
 
 // Run works until ctx ends, which is how a finished pipeline stops its subtasks, or until an error.
 func (c *Subtask) Run(ctx context.Context) (err error) {
-	if err := c.open(ctx); err != nil {
+	if err := pause.From(ctx).Do(ctx, busyOpening, func() error { return c.open(ctx) }); err != nil {
 		return err
 	}
 	c.meter = newReadMeter(c.cfg.Task.Now, c.cfg.Pipeline)

@@ -64,13 +64,15 @@ func (pc *PipelineCoordinator) TableProgress() *rpc.Progress {
 	}
 	source := pc.cfg.Pipeline.Source
 	out := &rpc.Progress{}
-	traits := source.Source.Traits()
+	traits := pc.traits
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	for key, t := range e.tables {
+		if pending := t.open > 0 || (key == e.dividing && !e.done); !pending {
+			continue
+		}
 		name, copied := copiedTable(source, traits, key)
-		pending := t.open > 0 || key == e.dividing && !e.done
-		if !copied || !pending {
+		if !copied {
 			continue
 		}
 		p := rpc.TableProgress{Pending: true, Estimate: t.rows, Copied: t.read}
@@ -105,10 +107,9 @@ func (c *Subtask) TableProgress() *rpc.Progress {
 	now := c.meter.now()
 	out := &rpc.Progress{Unread: max(0, c.lag.read(now).Milliseconds()), Writes: c.writes.read(now)}
 	source := c.cfg.Pipeline.Source
-	traits := source.Source.Traits()
 	for _, value := range c.openSplits.Range {
 		s := value.(openSplit)
-		if name, ok := copiedTable(source, traits, s.table); ok {
+		if name, ok := copiedTable(source, c.traits, s.table); ok {
 			out.AddTable(name, rpc.TableProgress{Copied: s.rows})
 		}
 	}

@@ -24,6 +24,7 @@ type groupWriter struct {
 	buffered plugin.BufferedWriter
 	changer  plugin.SchemaChanger
 	holding  plugin.HoldingWriter
+	pausable plugin.PausableWriter
 
 	heldBytes int64 // as last measured
 }
@@ -107,6 +108,7 @@ func (r *sinkRunner) openGroup(ctx context.Context, task plugin.Task, group plan
 	g.ledger, _ = w.(plugin.Resumer)
 	g.buffered, _ = w.(plugin.BufferedWriter)
 	g.holding, _ = w.(plugin.HoldingWriter)
+	g.pausable, _ = w.(plugin.PausableWriter)
 	g.changer, _ = w.(plugin.SchemaChanger)
 	return g, nil
 }

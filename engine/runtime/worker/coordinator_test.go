@@ -54,10 +54,11 @@ func TestSubtaskWaitsForItsCoordinator(t *testing.T) {
 func TestUnreachableCoordinatorIsReported(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tries := 0
-		w := New(Config{Log: slog.New(slog.DiscardHandler), Dial: func(addr string) (grpc.ClientConnInterface, error) {
-			tries++
-			return nil, errors.New("this node is of an older version")
-		}})
+		w := New(Config{Info: func() rpc.NodeInfo { return rpc.NodeInfo{} },
+			Log: slog.New(slog.DiscardHandler), Dial: func(addr string) (grpc.ClientConnInterface, error) {
+				tries++
+				return nil, errors.New("this node is of an older version")
+			}})
 		r := &runningTask{w: w, spec: rpc.TaskSpec{CoordinatorAddr: "h1:5801"}, state: rpc.Starting}
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()

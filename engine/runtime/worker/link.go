@@ -175,12 +175,20 @@ func (r *runningTask) connect(ctx context.Context) (coordinator *remoteCoordinat
 // firstLinkPause is the first pause before connecting again; later pauses grow.
 const firstLinkPause = 20 * time.Millisecond
 
-func (r *runningTask) openLink(ctx context.Context) (*remoteCoordinator, *rpc.Welcome, error) {
-	conn, err := r.w.cfg.Dial(r.spec.CoordinatorAddr)
-	if err != nil {
-		return nil, nil, err
+// linkTo opens a stream to the node at addr, which may be this one.
+func (w *Worker) linkTo(ctx context.Context, addr string) (stream rpc.Stream[rpc.SubtaskMessage, rpc.CoordinatorMessage], err error) {
+	if addr == w.cfg.Info().Addr {
+		return rpc.LocalLink(ctx, w.Link), nil
 	}
-	stream, err := rpc.OpenLink(ctx, conn)
+	conn, err := w.cfg.Dial(addr)
+	if err != nil {
+		return stream, err
+	}
+	return rpc.OpenLink(ctx, conn)
+}
+
+func (r *runningTask) openLink(ctx context.Context) (*remoteCoordinator, *rpc.Welcome, error) {
+	stream, err := r.w.linkTo(ctx, r.spec.CoordinatorAddr)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"seikan/engine/foundation/clock"
+	"seikan/engine/foundation/pause"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -102,7 +103,7 @@ func (r *reader) follow(ctx context.Context, split plugin.Split, sec *section) (
 			return nil, err
 		}
 	}
-	ctx, cancel := context.WithCancel(context.Background())
+	ctx, cancel := context.WithCancel(pause.With(context.Background(), pause.From(ctx)))
 	f.cancel = cancel
 	f.ended.Go(func() {
 		defer close(f.out)

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"seikan/engine/foundation/pause"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -28,10 +29,7 @@ type session struct {
 
 // runSession opens the log and reads it. It returns nil at the end of the section.
 func (f *follower) runSession(ctx context.Context) (err error) {
-	if err := f.openCascades(ctx); err != nil {
-		return err
-	}
-	log, err := f.reader.source.db.Open(ctx, f.at.Offset, f.at.withOptions(f.section.Tables))
+	log, err := f.openLog(ctx)
 	if err != nil {
 		return err
 	}
@@ -57,6 +55,20 @@ func (f *follower) runSession(ctx context.Context) (err error) {
 		clearing:         slices.ContainsFunc(f.at.Incidents, func(in incident) bool { return in.Cleared }),
 	}
 	return s.run(ctx)
+}
+
+// openLog connects to the log. That ends any other session of the job, so a paused task waits: the next attempt may be reading.
+func (f *follower) openLog(ctx context.Context) (Log, error) {
+	const work = "connecting to the database's log"
+	gate := pause.From(ctx)
+	if err := gate.Begin(ctx, work); err != nil {
+		return nil, err
+	}
+	defer gate.End(work)
+	if err := f.openCascades(ctx); err != nil {
+		return nil, err
+	}
+	return f.reader.source.db.Open(ctx, f.at.Offset, f.at.withOptions(f.section.Tables))
 }
 
 // attach makes log the connection that receives confirmations, and repeats the last one.
@@ -211,6 +223,9 @@ func (s *session) begin(t Transaction) *endReason {
 func (s *session) betweenTransactions(ctx context.Context, end *endReason) (*endReason, error) {
 	f := s.follower
 	if time.Since(s.lastRequestCheck) > pollTimeout/2 {
+		if err := pause.From(ctx).Wait(ctx); err != nil {
+			return nil, err
+		}
 		s.lastRequestCheck = time.Now()
 		if err := f.noteRequests(ctx); err != nil {
 			return nil, err

@@ -36,6 +36,7 @@ func (j joined) Writer(ctx context.Context, task plugin.Task, states [][]plugin.
 			w.label = "table " + s.schema.Table()
 		}
 		m.tables = append(m.tables, w)
+		m.direct = m.direct || s.direct
 	}
 	if err := m.tables[0].findHome(ctx); err != nil {
 		return nil, m.tables[0].wrap(err)
@@ -48,6 +49,7 @@ type joinedWriter struct {
 	tables     []*writer
 	budget     *budget
 	background context.Context // for Close
+	direct     bool            // a table has publish_mode = direct
 }
 
 func (m *joinedWriter) Write(ctx context.Context, table int, b *record.Batch) error {
@@ -60,6 +62,11 @@ func (m *joinedWriter) Write(ctx context.Context, table int, b *record.Batch) er
 	}
 	return w.wrap(m.budget.trim(w))
 }
+
+var _ plugin.PausableWriter = (*joinedWriter)(nil)
+
+// Quiescent implements plugin.PausableWriter. Files are finished in the background, which publishes only direct ones.
+func (m *joinedWriter) Quiescent() bool { return !m.direct }
 
 var _ plugin.HoldingWriter = (*joinedWriter)(nil)
 

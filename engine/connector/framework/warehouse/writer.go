@@ -331,6 +331,11 @@ func (w *Writer) Prepare(ctx context.Context, _ record.Barrier) ([]plugin.Prepar
 // Buffered implements plugin.BufferedWriter.
 func (w *Writer) Buffered(table int) int64 { return w.inputs[table].buffered.Load() }
 
+var _ plugin.PausableWriter = (*Writer)(nil)
+
+// Quiescent implements plugin.PausableWriter.
+func (w *Writer) Quiescent() bool { return w.inFlight == nil }
+
 var _ plugin.HoldingWriter = (*Writer)(nil)
 
 // HeldBytes implements plugin.HoldingWriter.

@@ -251,6 +251,11 @@ func (w *writer) Buffered(table int) int64 {
 	return int64(t.rows) + t.uncommitted
 }
 
+var _ plugin.PausableWriter = (*writer)(nil)
+
+// Quiescent implements plugin.PausableWriter.
+func (w *writer) Quiescent() bool { return w.long == nil }
+
 var _ plugin.HoldingWriter = (*writer)(nil)
 
 // HeldBytes implements plugin.HoldingWriter.
