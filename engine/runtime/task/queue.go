@@ -24,7 +24,7 @@ type queue struct {
 type item struct {
 	record.Event
 	bytes int64
-	call  func(ctx context.Context) error // called between two batches
+	call  func(ctx context.Context) error // called between two batches; it must enter the writerGate to have an effect
 }
 
 // queueLength limits the number of events; the budget limits their bytes.

@@ -75,6 +75,9 @@ func (r *sinkRunner) resume(ctx context.Context, s plugin.Split) (at record.Posi
 // askLedgers returns the smallest position of a split in the targets. Rows beyond the split's checkpoint are counted as
 // written: an earlier attempt wrote them, and its counts are lost. No earlier barrier counts these rows.
 func (r *sinkRunner) askLedgers(ctx context.Context, s plugin.Split) (at record.Position, found bool, err error) {
+	if err := r.gate.enter(ctx, record.Event{}); err != nil {
+		return at, false, err
+	}
 	groups, table := r.groups, plugin.AllTables
 	transformed := !r.subtask.cfg.Pipeline.KeepsRows() // a transform may send rows to any table
 	if t := r.tables[s.Table]; t != nil && s.Table != "" && !transformed {

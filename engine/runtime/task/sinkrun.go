@@ -79,8 +79,10 @@ func (r *sinkRunner) run(ctx context.Context) error {
 
 func (r *sinkRunner) take(ctx context.Context, i item) error {
 	defer r.queue.done(i) // always, because the job's budget outlives the attempt
-	if err := r.gate.enter(ctx, i.Event); err != nil {
-		return err
+	if i.call == nil {
+		if err := r.gate.enter(ctx, i.Event); err != nil {
+			return err
+		}
 	}
 	defer r.meter.enter(r.meter.enter(writing))
 	return r.handle(ctx, i)
