@@ -53,10 +53,11 @@ type pending struct {
 	kind     record.BarrierKind
 	last     bool // readers stop after it
 	optional bool // it is taken for an offered move, so its failure does not count
-	excused  bool // the task was suspended meanwhile, so its failure does not count
 	step     step
 	since    time.Duration
 	timeouts int // how often a last checkpoint has timed out
+
+	excused bool // the task was suspended meanwhile, so its failure does not count
 
 	// What the subtasks have acknowledged so far.
 	acked      map[int]bool // by subtask
