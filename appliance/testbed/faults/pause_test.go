@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"seikan/appliance/testbed"
 	"seikan/appliance/testbed/seeds"
 )
 
@@ -53,4 +54,36 @@ func TestResumedNodeDoesNotDuplicateRows(t *testing.T) {
 			})
 		})
 	}
+}
+
+// TestIdleTaskOutlastsAPauseOfAllMasters pauses the only master until the worker's lease has expired. (P4)
+func TestIdleTaskOutlastsAPauseOfAllMasters(t *testing.T) {
+	t.Parallel()
+	o := shared()
+	o.Masters = 1
+	o.Lease = 4 * shortLease
+	c := testbed.StartCluster(t, 2, o)
+	master, worker := c.Nodes[0], c.Nodes[1]
+	id := c.Submit(master, `env { job.mode = STREAMING, checkpoint.interval = 200 }
+source { FakeSource { row.num = 1, schema { fields { id = int } } } }
+sink { Console {} }`)
+	c.WaitTasks(id, 2)
+	master.Pause()
+	worker.WaitLogged("pausing the tasks on this node")
+	master.Continue()
+	worker.WaitLogged("the tasks that the master has confirmed continue")
+	if worker.Logged("stopping task") > 0 {
+		t.Error("the worker has stopped a task")
+	}
+	firstAttempt(t, id, c.Nodes)
+}
+
+// TestOnlyNodeKeepsItsTasksThroughAPause pauses a cluster of one node while it writes. (P4)
+func TestOnlyNodeKeepsItsTasksThroughAPause(t *testing.T) {
+	under(t, 1, shared(), ledger(sqliteTarget()), func(s *scene) {
+		s.home.Pause()
+		s.hold(3 * shortLease)
+		s.home.Continue()
+		s.undisturbed()
+	})
 }

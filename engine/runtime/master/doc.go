@@ -46,7 +46,7 @@
 //   - An attempt is placed once. [Begin] names the attempt that it follows, and state.Jobs.PlaceAttempt returns
 //     state.ErrConflict if that is not the newest one.
 //   - Workers reject the old master. They ignore desired tasks with an older epoch than they have seen
-//     (engine/runtime/worker/reconcile.go).
+//     (engine/runtime/worker/rules.go).
 //   - Leases cover workers that are cut off. A worker pauses its tasks when its lease expires
 //     (engine/runtime/worker/lease.go). A master renews a lease only after a quorum has confirmed that it leads
 //     (lease.go), and takes a silent node for lost only after a full lease, unless the node is proven dead (isLost in

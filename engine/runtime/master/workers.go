@@ -192,7 +192,7 @@ func (n *NodeSnapshot) apply(report *rpc.Report, now time.Duration, generation u
 	for _, t := range report.Tasks {
 		old := n.Tasks[t.TaskKey]
 		if report.Partial {
-			t = t.After(old)
+			t.Counters = rpc.MergeCounters(old.Counters, t.Counters)
 		}
 		t.SinceGeneration = old.SinceGeneration
 		if t.State.Ended() && !old.State.Ended() {

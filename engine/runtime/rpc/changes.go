@@ -61,14 +61,13 @@ func (t TaskReport) status() TaskReport {
 	return t
 }
 
-// After is the inverse of Since. It does not modify previous.
-func (t TaskReport) After(previous TaskReport) TaskReport {
-	moved := t.Counters
-	t.Counters = previous.Counters
-	if len(moved) > 0 {
-		t.Counters = make(map[string]int64, max(len(moved), len(previous.Counters)))
-		maps.Copy(t.Counters, previous.Counters)
-		maps.Copy(t.Counters, moved)
+// MergeCounters returns the counters of a task after some have moved. It modifies neither map, and may return previous.
+func MergeCounters(previous, moved map[string]int64) map[string]int64 {
+	if len(moved) == 0 {
+		return previous
 	}
-	return t
+	merged := make(map[string]int64, max(len(moved), len(previous)))
+	maps.Copy(merged, previous)
+	maps.Copy(merged, moved)
+	return merged
 }

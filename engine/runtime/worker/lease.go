@@ -19,6 +19,7 @@ type lease struct {
 	mu       sync.Mutex
 	rules    Rules
 	enforced Standing
+	pausing  bool                  // the gates are closed, and tasks may still finish their calls
 	tasks    map[*runningTask]bool // that have not ended
 	renewals int64
 }
@@ -33,19 +34,23 @@ func (l *lease) check() Standing {
 // enforce is check for a caller that holds l.mu. It never resumes a task.
 func (l *lease) enforce(now time.Time) Standing {
 	standing := l.rules.Check(now)
-	if standing >= l.enforced {
-		return standing
-	}
-	if l.enforced == Confirmed {
+	if standing != Confirmed && l.enforced == Confirmed {
 		l.log.Warn("lease expired without contact with a master; pausing the tasks on this node", "tasks", len(l.tasks))
+		l.pausing = true
 		for r := range l.tasks {
-			r.pause()
+			r.beginPause()
 		}
 	}
-	if standing == Revoked {
+	if l.pausing && !now.Before(l.rules.pauseDeadline()) {
+		l.pausing = false
+		for r := range l.tasks {
+			r.stopUnlessPaused()
+		}
+	}
+	if standing == Revoked && l.enforced != Revoked {
 		l.stopAll("the lease expired more than a minute ago")
 	}
-	l.enforced = standing
+	l.enforced = min(l.enforced, standing)
 	return standing
 }
 
@@ -73,6 +78,7 @@ func (l *lease) resume() (mayRun bool) {
 		}
 	}
 	l.enforced = Confirmed
+	l.pausing = false
 	return true
 }
 
@@ -82,7 +88,7 @@ func (l *lease) cover(r *runningTask) {
 	defer l.mu.Unlock()
 	l.tasks[r] = true
 	if l.enforce(l.now()) != Confirmed {
-		r.pause()
+		r.beginPause()
 	}
 }
 
@@ -156,6 +162,9 @@ func (l *lease) untilNextCheck() time.Duration {
 	l.enforce(now)
 	if left := l.rules.Expires().Sub(now); left > 0 { // a renewal can only make this later
 		wait = min(wait, left)
+	}
+	if l.pausing {
+		wait = min(wait, l.rules.pauseDeadline().Sub(now))
 	}
 	return wait
 }

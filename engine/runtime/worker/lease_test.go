@@ -13,12 +13,12 @@ import (
 	"seikan/engine/runtime/rpc"
 )
 
-// TestTasksStopBeforeTheLeaseExpires: at seven eighths of it, whatever renewals came before,
+// TestTasksStopBeforeTheLeaseExpires: those that cannot pause, at seven eighths of it, whatever renewals came before,
 // and also of a lease that is shorter than the pauses between two looks. (Invariant 7)
 func TestTasksStopBeforeTheLeaseExpires(t *testing.T) {
 	for _, lease := range []time.Duration{200 * time.Millisecond, time.Second, 8 * time.Second} {
 		synctest.Test(t, func(t *testing.T) {
-			w, r := draining(t)
+			w, r := writing(t)
 			ctx, cancel := context.WithCancel(t.Context())
 			defer cancel()
 			go w.watchLease(ctx)
@@ -140,4 +140,52 @@ func confirm(w *Worker, s *session, lease time.Duration) {
 	w.lease.renew(rpc.Grant{Epoch: 1, Lease: lease.Milliseconds()}, w.now())
 	tasks := []rpc.TaskSpec{{TaskKey: rpc.TaskKey{JobID: "1"}}}
 	w.apply(&rpc.DesiredTasks{Epoch: 1, Seq: s.next(w.now()), Changes: true, Tasks: tasks}, s)
+}
+
+// writing is a worker whose task could pause, but is in the middle of a write.
+func writing(t *testing.T) (*Worker, *runningTask) {
+	w, r := draining(t)
+	r.pausable.Store(true)
+	if err := r.gate.Begin(t.Context(), "a write"); err != nil {
+		t.Fatal(err)
+	}
+	return w, r
+}
+
+// Invariant 7.
+func TestPausedTaskContinuesOnlyIfItIsConfirmed(t *testing.T) {
+	tasks := []rpc.TaskSpec{{TaskKey: rpc.TaskKey{JobID: "1"}}}
+	for name, c := range map[string]struct {
+		pause     time.Duration
+		answer    rpc.DesiredTasks
+		continues bool
+	}{
+		"confirmed":       {30 * time.Second, rpc.DesiredTasks{Changes: true, Tasks: tasks}, true},
+		"after a minute":  {time.Minute, rpc.DesiredTasks{Changes: true, Tasks: tasks}, false},
+		"reassigned":      {time.Second, rpc.DesiredTasks{Changes: true}, false},
+		"declared lost":   {time.Second, rpc.DesiredTasks{Changes: true, Tasks: []rpc.TaskSpec{{TaskKey: tasks[0].TaskKey, Lost: true}}}, false},
+		"master of 0.3.0": {time.Second, rpc.DesiredTasks{Lease: 8000, Tasks: tasks}, false},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			w, r := writing(t)
+			now := time.Now()
+			w.now = func() time.Time { return now }
+			s := newSession()
+			confirm(w, s, 8*time.Second)
+			now = now.Add(6900 * time.Millisecond)
+			w.lease.check()
+			r.gate.End("a write")
+			now = now.Add(c.pause)
+			w.lease.renew(grant(1), now)
+			if !r.gate.Closed() {
+				t.Errorf("%s: the renewal has resumed the task", name)
+			}
+			c.answer.Epoch = 1
+			c.answer.Seq = s.next(now)
+			w.apply(&c.answer, s)
+			if r.gate.Closed() == c.continues || r.isTold() == c.continues {
+				t.Errorf("%s: paused %v, stopped %v", name, r.gate.Closed(), r.isTold())
+			}
+		})
+	}
 }

@@ -47,9 +47,14 @@ func (r *Rules) ObservedGeneration() uint64 { return r.generation }
 // Lease is the length of the lease, 0 before the first one.
 func (r *Rules) Lease() time.Duration { return r.length }
 
-// leaseEnd leaves an eighth of the lease for tasks to stop. Invariant 7: the worker counts from sending a renewal, and the master
-// from receiving it.
-func (r *Rules) leaseEnd() time.Time { return r.renewed.Add(r.length - r.length/8) }
+// leaseEnd leaves an eighth of the lease for tasks to stop, and before that some time for their calls to return. Invariant 7: the
+// worker counts from sending a renewal, and the master from receiving it.
+func (r *Rules) leaseEnd() time.Time { return r.renewed.Add(r.length - r.length/8 - r.timeToPause()) }
+
+func (r *Rules) timeToPause() time.Duration { return r.length / 32 }
+
+// pauseDeadline is when the tasks that have not paused must be stopped, while the standing is Paused.
+func (r *Rules) pauseDeadline() time.Time { return r.pausedAt.Add(r.timeToPause()) }
 
 // Expires is when tasks must pause, unless the master answers before.
 func (r *Rules) Expires() time.Time {

@@ -30,17 +30,17 @@ func (r *Rules) want(t *testing.T, second float64, want Standing) {
 	}
 }
 
-// Invariant 7: with 8 s, the last second is for stopping.
+// Invariant 7: with 8 s, the last second is for stopping, and a quarter of a second before it for pausing.
 func TestLeaseCountsFromSendingTheRenewal(t *testing.T) {
 	t.Parallel()
 	r := confirmedAtZero()
 	r.Renew(grant(5), at(1), at(4))
 	r.Renew(grant(5), at(-3), at(5)) // takes nothing away
 	r.Renew(grant(4), at(5), at(5))  // of a deposed master
-	r.want(t, 7.9, Confirmed)
-	r.want(t, 8, Paused)
-	r.want(t, 67.9, Paused)
-	r.want(t, 68, Revoked)
+	r.want(t, 7.7, Confirmed)
+	r.want(t, 7.75, Paused)
+	r.want(t, 67.7, Paused)
+	r.want(t, 67.75, Revoked)
 }
 
 func TestOnlyAnAnswerUnderTheNewLeaseResumesTasks(t *testing.T) {
@@ -95,7 +95,7 @@ func TestOldMasterRenewsInTheSessionAndConfirmsNothing(t *testing.T) {
 	if obey, endPaused := r.Accept(old, at(5), at(6)); !obey || endPaused {
 		t.Errorf("obey %v, end the paused tasks %v", obey, endPaused)
 	}
-	r.want(t, 11.9, Confirmed)
+	r.want(t, 11.7, Confirmed)
 	if obey, endPaused := r.Accept(old, at(20), at(20)); !obey || !endPaused {
 		t.Errorf("after the expiry: obey %v, end the paused tasks %v", obey, endPaused)
 	}
@@ -122,7 +122,7 @@ func TestOutdatedDesiredTasksAreRefused(t *testing.T) {
 		if obey != c.obey {
 			t.Errorf("%s: obey %v", c.what, obey)
 		}
-		if !obey && (r.Epoch() != 5 || r.ObservedGeneration() != 10 || !r.Expires().Equal(at(7))) {
+		if !obey && (r.Epoch() != 5 || r.ObservedGeneration() != 10 || !r.Expires().Equal(at(6.75))) {
 			t.Errorf("%s: left its mark: %+v", c.what, r)
 		}
 	}

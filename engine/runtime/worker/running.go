@@ -55,6 +55,8 @@ type runningTask struct {
 	// Of a subtask.
 	subtask  *task.Subtask
 	counters *task.Counters
+	seen     task.CountersSeen
+	counted  map[string]int64 // as of seen; reports share it, so it is replaced and never modified
 }
 
 var errStopped = errors.New("the task was stopped")
@@ -195,14 +197,18 @@ func (r *runningTask) stop(reason string) {
 	})
 }
 
-// pause holds the task between the calls of its connectors, or stops it if it is in the middle of something.
-func (r *runningTask) pause() {
-	busyWith := r.gate.Pause()
-	switch {
-	case busyWith != "":
-		r.stop("the lease expired during " + busyWith)
-	case !r.pausable.Load():
+// beginPause keeps the task from further calls of its connectors. A task that starts, prepares or settles is stopped.
+func (r *runningTask) beginPause() {
+	r.gate.Pause()
+	if !r.pausable.Load() {
 		r.stop("the lease expired")
+	}
+}
+
+// stopUnlessPaused stops the task if it is still in the middle of something after beginPause.
+func (r *runningTask) stopUnlessPaused() {
+	if busyWith := r.gate.Pause(); busyWith != "" {
+		r.stop("the lease expired during " + busyWith)
 	}
 }
 
@@ -275,7 +281,8 @@ func (r *runningTask) report() rpc.TaskReport {
 	}
 	if r.subtask != nil {
 		out.Activity = r.subtask.Activity()
-		out.Counters = r.counters.Map()
+		r.counted = rpc.MergeCounters(r.counted, r.counters.Changed(&r.seen))
+		out.Counters = r.counted
 	}
 	return out
 }
