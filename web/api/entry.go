@@ -26,6 +26,7 @@ type entry struct {
 	// delivery is the weakest guarantee of the job's sinks; "": unknown.
 	delivery string
 	replaces bool // see master.PlanSummary
+	outline  bool // row is one of state.Jobs.EndedOutlines, see withOutcome
 }
 
 // pipelineShape is a pipeline of a plan.
@@ -37,16 +38,29 @@ func (e *entry) numbered(run int, user string) *entry {
 	return &out
 }
 
-func newEntry(row state.Job) *entry {
-	e := &entry{row: row}
-	e.job = Job{JobID: row.ID, JobName: row.Name, JobMode: row.Mode, Status: string(row.Status), State: stateOf(row.Status),
-		SourcePlugins: []string{}, SinkPlugins: []string{}, SubmittedMS: row.Submitted.UnixMilli(), StartedMS: ms(row.Started), FinishedMS: ms(row.Finished),
-		Error: firstLine(row.Error)}
+func newEntry(row state.Job) *entry { return entryOfShape(row.Shape).forRow(row) }
+
+// forRow returns the entry of a job that has the same plan as e. Both share what was decoded of the plan.
+func (e *entry) forRow(row state.Job) *entry {
+	out := *e
+	out.outline = false
+	out.row = row
+	out.row.Shape = e.row.Shape
+	out.job = Job{JobID: row.ID, JobName: row.Name, JobMode: row.Mode, Status: string(row.Status), State: stateOf(row.Status),
+		SourcePlugins: e.job.SourcePlugins, SinkPlugins: e.job.SinkPlugins, JobSystems: e.job.JobSystems,
+		SubmittedMS: row.Submitted.UnixMilli(), StartedMS: ms(row.Started), FinishedMS: ms(row.Finished), Error: firstLine(row.Error)}
 	var counters map[string]int64
-	if json.Unmarshal([]byte(row.Metrics), &counters) == nil {
-		e.job.count(counters)
+	if row.Metrics != "" && json.Unmarshal([]byte(row.Metrics), &counters) == nil {
+		out.job.count(counters)
 	}
-	if shape, err := master.ReadPlanSummary(row.Shape); err == nil && json.Unmarshal(shape.Dag, &e.dag) == nil {
+	out.text = searchText(row.Name, row.ID, e.tables)
+	return &out
+}
+
+// entryOfShape returns an entry with only what follows from a state.Job.Shape.
+func entryOfShape(text string) *entry {
+	e := &entry{row: state.Job{Shape: text}, job: Job{SourcePlugins: []string{}, SinkPlugins: []string{}}}
+	if shape, err := master.ReadPlanSummary(text); err == nil && json.Unmarshal(shape.Dag, &e.dag) == nil {
 		e.delivery = shape.Delivery
 		e.replaces = shape.Replaces
 		e.flows = shape.Flows
@@ -72,7 +86,6 @@ func newEntry(row state.Job) *entry {
 			}
 		}
 	}
-	e.text = searchText(row.Name, row.ID, e.tables)
 	return e
 }
 

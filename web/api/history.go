@@ -4,7 +4,9 @@ import (
 	"context"
 	"database/sql"
 	"fmt"
+	"maps"
 	"net/http"
+	"slices"
 	"strings"
 
 	"seikan/db/state"
@@ -63,6 +65,7 @@ func (a *API) runs(c *Call) error {
 	}
 	out := Runs{Runs: []Run{}}
 	var configs []string
+	inState := map[int]*Job{} // by index in out.Runs
 	const ofJob = "FROM job_runs r WHERE job_key = (SELECT job_key FROM job_runs WHERE job_id = ? LIMIT 1)"
 	err = a.query(c.ctx(), func(r *sql.Rows) error {
 		var run Run
@@ -77,14 +80,7 @@ func (a *API) runs(c *Call) error {
 		run.State = stateOf(state.Status(run.Status))
 		if now := byID[run.JobID]; latest && now != nil && !now.older {
 			j := now.now(live)
-			run.Status = j.Status
-			run.State = j.State
-			run.SourceRows = j.SourceRows
-			earlierRows := run.SinkRows - run.RunSinkRows
-			run.RunSinkRows = max(0, j.SinkRows-earlierRows)
-			run.SinkRows = j.SinkRows
-			run.FinishedMS = j.FinishedMS
-			run.Error = j.Error
+			inState[len(out.Runs)] = &j
 		}
 		out.Runs = append(out.Runs, run)
 		configs = append(configs, config.String)
@@ -93,6 +89,12 @@ func (a *API) runs(c *Call) error {
 		submitted_by, error_summary, config_sha256, is_latest, `+originColumns+" "+ofJob+" AND run_no < ? ORDER BY run_no DESC LIMIT ?", e.job.JobID, before, p.limit+1)
 	if err != nil {
 		return err
+	}
+	if err := a.addOutcomes(c.ctx(), slices.Collect(maps.Values(inState))...); err != nil {
+		return err
+	}
+	for i, j := range inState {
+		out.Runs[i].update(j)
 	}
 	for i := range out.Runs[:max(len(out.Runs)-1, 0)] {
 		out.Runs[i].ConfigChanged = configs[i] != configs[i+1]
@@ -106,4 +108,16 @@ func (a *API) runs(c *Call) error {
 		return err
 	}
 	return c.answer(out)
+}
+
+// update takes the values of the state, which is ahead of the history.
+func (r *Run) update(j *Job) {
+	r.Status = j.Status
+	r.State = j.State
+	r.SourceRows = j.SourceRows
+	earlierRows := r.SinkRows - r.RunSinkRows
+	r.RunSinkRows = max(0, j.SinkRows-earlierRows)
+	r.SinkRows = j.SinkRows
+	r.FinishedMS = j.FinishedMS
+	r.Error = j.Error
 }

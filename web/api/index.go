@@ -6,6 +6,7 @@ import (
 	"database/sql"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -13,10 +14,11 @@ import (
 
 	"seikan/db"
 	"seikan/db/state"
+	"seikan/engine/foundation/secret"
 )
 
 // index holds all jobs in memory, without their files: those of the replicated state, and older ones of the history. It reads
-// only what has changed.
+// only what has changed, and of ended jobs only the outlines by which lists count, filter and sort.
 type index struct {
 	mu    sync.Mutex
 	seq   int64 // of the newest write that was read
@@ -24,7 +26,7 @@ type index struct {
 	live  map[string]liveEntry // jobs that have not ended
 	ended map[string]*entry    // jobs of the state that have ended
 	last  time.Time            // when the newest of them ended
-	whole time.Time            // when all of them were read
+	whole time.Time            // when their IDs were compared with the state
 	older map[string]*entry    // jobs of the history alone
 
 	byID    map[string]*entry
@@ -40,7 +42,7 @@ type liveEntry struct {
 const (
 	// skew is how much the clocks of two masters may differ: jobs may end with times before those that were read.
 	skew = 10 * time.Second
-	// wholeEvery is how often all ended jobs may be read. That finds those that were deleted.
+	// wholeEvery is how often the IDs of all ended jobs may be read. That finds those that were deleted.
 	wholeEvery = 10 * time.Second
 	// numberedAfter is how long after a submit the history knows the number of the run at the latest.
 	numberedAfter = time.Minute
@@ -103,7 +105,7 @@ func (i *index) setLive(jobs []*state.LiveJob) (changed bool) {
 	return changed
 }
 
-// readEnded reads the jobs that have ended since the last call, or all of them if some were deleted.
+// readEnded reads the jobs that have ended since the last call, and forgets those that were deleted.
 func (a *API) readEnded(ctx context.Context) (changed bool, err error) {
 	i := &a.index
 	counts, err := a.b.Jobs().Count(ctx)
@@ -119,50 +121,71 @@ func (a *API) readEnded(ctx context.Context) (changed bool, err error) {
 			stored += n
 		}
 	}
-	if now := a.now(); i.older == nil || len(i.ended) != stored && now.Sub(i.whole) >= wholeEvery {
-		i.whole, i.ended = now, map[string]*entry{}
-		if _, err := a.endedSince(ctx, time.Time{}); err != nil {
+	differs := len(i.ended) != stored && a.now().Sub(i.whole) >= wholeEvery
+	if i.older != nil && !differs {
+		return changed, nil
+	}
+	i.whole = a.now()
+	if differs {
+		ids, err := a.b.Jobs().EndedIDs(ctx, time.Time{})
+		if err != nil {
 			return false, err
 		}
-		changed = true
-		if err := a.readOlder(ctx); err != nil {
-			a.log.Debug("the console does not show older jobs", "error", err)
+		if _, err := a.readOutlines(ctx, keepOnly(i.ended, ids)); err != nil {
+			return false, err
 		}
 	}
-	return changed, nil
+	if err := a.readOlder(ctx); err != nil {
+		a.log.Debug("the console does not show older jobs", "error", err)
+	}
+	return true, nil
+}
+
+// keepOnly deletes the entries with other IDs, and returns the IDs that have no entry.
+func keepOnly(entries map[string]*entry, ids []string) (unknown []string) {
+	kept := make(map[string]bool, len(ids))
+	for _, id := range ids {
+		kept[id] = true
+		if entries[id] == nil {
+			unknown = append(unknown, id)
+		}
+	}
+	maps.DeleteFunc(entries, func(id string, _ *entry) bool { return !kept[id] })
+	return unknown
+}
+
+// readOutlines adds or updates the given ended jobs. It decodes each distinct plan once.
+func (a *API) readOutlines(ctx context.Context, ids []string) (changed bool, err error) {
+	i := &a.index
+	byShape := map[string]*entry{}
+	err = a.b.Jobs().EndedOutlines(ctx, ids, func(row state.Job) {
+		if old := i.ended[row.ID]; old != nil && old.row.Version == row.Version {
+			return
+		}
+		if byShape[row.Shape] == nil {
+			byShape[row.Shape] = entryOfShape(row.Shape)
+		}
+		row.Name = secret.Mask(row.Name) // the master may have yet to scrub the name, which is not read again
+		e := byShape[row.Shape].forRow(row)
+		e.outline = true
+		i.ended[row.ID] = e
+		delete(i.older, row.ID) // the ID was used again
+		changed = true
+		if row.Finished.After(i.last) {
+			i.last = row.Finished
+		}
+	})
+	return changed, err
 }
 
 func (a *API) endedSince(ctx context.Context, since time.Time) (changed bool, err error) {
-	const pageSize = 500
 	i := &a.index
-	after := state.Job{}
-	if since.After(time.UnixMilli(0)) {
-		after.Finished = since
+	ids, err := a.b.Jobs().EndedIDs(ctx, since)
+	if err != nil {
+		return false, err
 	}
-	for {
-		page, err := a.b.Jobs().EndedAfter(ctx, state.Filter{}, after, pageSize)
-		if err != nil {
-			return changed, err
-		}
-		for _, row := range page {
-			if old := i.ended[row.ID]; old == nil || old.row.Version != row.Version {
-				e := newEntry(row)
-				if e.job.Error, err = a.b.Jobs().Cause(ctx, row.ID, row.RunNo, row.Error); err != nil {
-					return changed, err
-				}
-				if e.job.CutOver, err = a.b.Jobs().IsCutOver(ctx, row); err != nil {
-					return changed, err
-				}
-				i.ended[row.ID], changed = e, true
-			}
-			if row.Finished.After(i.last) {
-				i.last = row.Finished
-			}
-		}
-		if len(page) < pageSize {
-			break
-		}
-		after = page[len(page)-1]
+	if changed, err = a.readOutlines(ctx, ids); err != nil {
+		return changed, err
 	}
 	for id := range i.live { // started again
 		if i.ended[id] != nil {
@@ -194,10 +217,36 @@ func (i *index) join() {
 	})
 }
 
-// readOlder reads the jobs that only the history knows.
+// olderIDs lists those of the history's newest jobs that the state does not have.
+func (a *API) olderIDs(ctx context.Context) (ids []string, _ error) {
+	err := a.query(ctx, func(r *sql.Rows) error {
+		var list []byte
+		if err := r.Scan(&list); err != nil {
+			return err
+		}
+		return json.Unmarshal(list, &ids)
+	}, `SELECT json_group_array(job_id)
+		FROM (SELECT job_id FROM job_runs WHERE is_latest = 1 AND finished_ms IS NOT NULL ORDER BY submitted_ms DESC LIMIT ?)`, mostOlder)
+	return slices.DeleteFunc(ids, func(id string) bool {
+		_, runs := a.index.live[id]
+		return runs || a.index.ended[id] != nil
+	}), err
+}
+
+// readOlder updates the jobs that only the history knows. It reads each of them once.
 func (a *API) readOlder(ctx context.Context) error {
 	i := &a.index
-	i.older = map[string]*entry{}
+	if i.older == nil {
+		i.older = map[string]*entry{}
+	}
+	ids, err := a.olderIDs(ctx)
+	if err != nil {
+		return err
+	}
+	unknown, err := json.Marshal(keepOnly(i.older, ids))
+	if err != nil {
+		return fmt.Errorf("read older jobs: %w", err)
+	}
 	return a.query(ctx, func(r *sql.Rows) error {
 		e := &entry{older: true}
 		j := &e.job
@@ -205,9 +254,6 @@ func (a *API) readOlder(ctx context.Context) error {
 		if err := r.Scan(&j.JobID, &j.JobName, &j.JobMode, &j.Status, &sources, &sinks, &j.SubmittedBy, &j.RunNo, &j.SubmittedMS, &j.StartedMS, &j.FinishedMS,
 			&j.SourceRows, &j.SinkRows, &j.RejectedRows, &j.Error, &e.row.RestoredFrom); err != nil {
 			return err
-		}
-		if _, runs := i.live[j.JobID]; runs || i.ended[j.JobID] != nil {
-			return nil
 		}
 		list := func(text string) []string {
 			return slices.DeleteFunc(strings.Split(text, ","), func(w string) bool { return w == "" })
@@ -223,7 +269,7 @@ func (a *API) readOlder(ctx context.Context) error {
 		return nil
 	}, `SELECT job_id, job_name, job_mode, status, source_plugins, sink_plugins, submitted_by, run_no, submitted_ms, started_ms, finished_ms,
 		source_rows, sink_rows, rejected_rows, error_summary, restored_checkpoint_id
-		FROM job_runs WHERE is_latest = 1 AND finished_ms IS NOT NULL ORDER BY submitted_ms DESC LIMIT ?`, mostOlder)
+		FROM job_runs WHERE is_latest = 1 AND finished_ms IS NOT NULL AND job_id IN (SELECT value FROM json_each(?))`, string(unknown))
 }
 
 // number adds what only the history knows of the state's jobs: the numbers of their runs, and who submitted them. The history

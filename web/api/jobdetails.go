@@ -18,6 +18,9 @@ func (a *API) find(c *Call) (*entry, error) {
 		return nil, err
 	}
 	if e := byID[c.Param("job")]; e != nil {
+		if e, err = a.withOutcome(c.ctx(), e); err != nil {
+			return nil, err
+		}
 		return a.withGraph(c.ctx(), e)
 	}
 	return nil, &Problem{Status: http.StatusNotFound, Code: "unknown_job", Detail: "There is no job " + clip(c.Param("job")) + "."}

@@ -51,10 +51,18 @@ func (a *API) jobs(c *Call) error {
 	if p.after != nil {
 		now = p.after.Clock
 	}
+	if strings.TrimPrefix(sort, "-") == "rows" {
+		if err := a.addOutcomesWhere(c.ctx(), all, f.matches); err != nil {
+			return err
+		}
+	}
 	out := listJobs(all, f, cmp.Or(sort, "status"), p, now)
 	runs := make([]*Job, len(out.Jobs))
 	for i := range out.Jobs {
 		runs[i] = &out.Jobs[i]
+	}
+	if err := a.addOutcomes(c.ctx(), runs...); err != nil {
+		return err
 	}
 	if err := a.countRetriesOf(c.ctx(), runs...); err != nil {
 		return err
@@ -89,7 +97,7 @@ type listed struct {
 	at     rowCursor
 }
 
-// allJobs returns all jobs with their live values.
+// allJobs returns all jobs with their live values. Those that have ended need addOutcomes before they are shown.
 func (a *API) allJobs(ctx context.Context) ([]listed, error) {
 	entries, _, err := a.entries(ctx)
 	if err != nil {

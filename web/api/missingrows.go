@@ -30,6 +30,9 @@ func (a *API) readMissing(ctx context.Context) (map[string]int64, error) {
 	seen := map[string]bool{} // names of jobs with a newer run
 	for _, e := range entries {
 		if reported[e.job.JobID] && !seen[e.job.JobName] && e.job.State == JobFinished {
+			if e, err = a.withOutcome(ctx, e); err != nil {
+				return nil, err
+			}
 			if out[e.job.JobID], err = a.missingRowsOf(ctx, e); err != nil {
 				return nil, err
 			}

@@ -53,6 +53,9 @@ func (a *API) overview(c *Call) error {
 	if err != nil {
 		return err
 	}
+	if err := a.addCauses(c.ctx(), jobs); err != nil {
+		return err
+	}
 	issues := issuesOf(issueFacts{key: facts.Key, audit: audit, cleanups: cleanups, schemas: schemas, rejected: kept,
 		now: out.AtMS, jobs: jobs, nodes: nodes, spare: spare(facts), failing: failing, state: stateUse(nodes)})
 	nameTargets(issues, jobs)
@@ -73,6 +76,16 @@ func (a *API) overview(c *Call) error {
 		out.Events = []Event{}
 	}
 	return c.answer(out)
+}
+
+// addCauses adds the outcomes of the jobs whose newest run has failed, because issues quote their errors.
+func (a *API) addCauses(ctx context.Context, jobs []listed) error {
+	seen := map[string]bool{} // names of jobs with a newer run
+	return a.addOutcomesWhere(ctx, jobs, func(j *listed) bool {
+		newest := !seen[j.JobName]
+		seen[j.JobName] = true
+		return newest && j.State == JobFailed
+	})
 }
 
 // nameTargets adds the targets of their jobs to the issues of rejected rows.

@@ -222,6 +222,15 @@ func (a *API) jobSummaries(c *Call) error {
 	}
 	out := listSummaries(summarize(facts), f, show, p)
 	out.AllRuns = len(facts.runs)
+	var shown []*Job
+	for _, s := range out.Jobs {
+		if s.Last != nil {
+			shown = append(shown, s.Last)
+		}
+	}
+	if err := a.addOutcomes(c.ctx(), shown...); err != nil {
+		return err
+	}
 	return c.answer(out)
 }
 
