@@ -9,6 +9,7 @@ import (
 
 	"seikan/appliance/api"
 	"seikan/appliance/cluster"
+	"seikan/db"
 	"seikan/db/backup"
 	"seikan/db/state"
 	"seikan/engine/foundation/clock"
@@ -42,10 +43,17 @@ func (s *stateBackups) backUp(ctx context.Context) {
 		}
 	}
 	u := &backup.Uploader{Store: s.Backups, Folder: s.Config.MapStore.ClusterName, Cluster: s.Config.ClusterName, ClusterID: s.Disk.ClusterID(),
-		ActiveKey: s.Guard.Key, Source: s.Raft.Backup, Version: s.Master.Jobs.Changes, Restored: s.restored, Dir: s.Config.StateDir, Log: s.Log}
+		ActiveKey: s.Guard.Key, Source: s.Raft.Backup, Version: s.Master.Jobs.Changes, Migrated: s.migrated, Restored: s.restored,
+		Dir: s.Config.StateDir, Log: s.Log}
 	s.uploader.Store(u)
 	defer s.uploader.Store(nil)
 	besides(ctx, s.Log, "backing up the state", func(ctx context.Context) { _ = u.Run(ctx) }) // ends with ctx
+}
+
+// migrated is backup.Uploader.Migrated.
+func (s *stateBackups) migrated(ctx context.Context) (int, error) {
+	schema, err := db.SchemaOf(db.Weak(ctx), s.Raft.LeaderStore())
+	return schema.Version, err
 }
 
 // restored reports whether this cluster was restored from a backup.

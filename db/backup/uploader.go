@@ -45,6 +45,8 @@ type Uploader struct {
 	Source func(w io.Writer) error
 	// Version returns a number that increases with each change of the state, on any node.
 	Version func(ctx context.Context) (int64, error)
+	// Migrated returns the number of the last migration of the state, which Version does not count. It may be nil.
+	Migrated func(ctx context.Context) (int, error)
 	// Restored reports whether the cluster was restored from a backup when it was formed; nil: it was
 	// not.
 	Restored func(ctx context.Context) (bool, error)
@@ -59,6 +61,7 @@ type Uploader struct {
 	watchdog   *time.Timer     // cancels the current backup
 	last       Info            // newest complete backup of this node
 	done       int64           // Version of last
+	migrated   int             // Migrated of last
 	base       Info            // base of the next deltas
 	image      image           // of base
 	deltas     int             // on base
@@ -186,6 +189,13 @@ func (u *Uploader) backUp(ctx context.Context, always bool) (made bool, err erro
 	if err != nil {
 		return false, err
 	}
+	migrated := 0
+	if u.Migrated != nil {
+		if migrated, err = u.Migrated(ctx); err != nil {
+			return false, err
+		}
+	}
+	always = always || migrated != u.migrated
 	unchanged := func(all []Info) bool {
 		return !always && version == u.done && len(all) > 0 && all[0].Name == u.last.Name && holds(all, u.last) && (u.last.Full() || holds(all, u.base))
 	}
@@ -226,6 +236,7 @@ func (u *Uploader) backUp(ctx context.Context, always bool) (made bool, err erro
 	if err := u.put(ctx, next, version, s, im); err != nil {
 		return false, err
 	}
+	u.migrated = migrated
 	u.mu.Lock()
 	u.status.CopyTime, u.status.UploadTime = copied.Sub(began), u.now().Sub(copied)
 	u.mu.Unlock()

@@ -170,6 +170,33 @@ func TestNewClusterDoesNotReplaceOldBackups(t *testing.T) {
 	}
 }
 
+func TestStateIsCopiedOnlyAfterAChangeOrMigration(t *testing.T) {
+	t.Parallel()
+	w := newWorld(1)
+	u := w.uploader(t, newStore(t), nil)
+	source, copies, migrated := u.Source, 0, 3
+	u.Source = func(out io.Writer) error {
+		copies++
+		return source(out)
+	}
+	u.Migrated = func(context.Context) (int, error) { return migrated, nil }
+	for n, change := range []func(){func() {}, w.change, func() { migrated++ }} {
+		before := copies
+		change()
+		if _, made := step(t, u); !made || copies == before {
+			t.Fatalf("change %d was not backed up", n)
+		}
+		before = copies
+		for range 2 * maxDeltas {
+			w.now = w.now.Add(time.Hour)
+			step(t, u)
+		}
+		if copies != before || u.Lag() != 0 {
+			t.Errorf("idle after change %d: %d copies, lag %v", n, copies-before, u.Lag())
+		}
+	}
+}
+
 func TestLag(t *testing.T) {
 	t.Parallel()
 	w, s := newWorld(1), newStore(t)
