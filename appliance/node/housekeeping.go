@@ -12,7 +12,8 @@ import (
 	"seikan/storage/open"
 )
 
-// settle completes a restore that a crash interrupted. Jobs must not resume before that.
+// settle completes a restore that a crash interrupted. Jobs must not resume before that. Otherwise it reads no job, because
+// no lease is renewed until it returns.
 func (l *leader) settle(ctx context.Context) error {
 	if err := l.bootstrap.AfterRecover(ctx); err != nil {
 		return err
@@ -20,10 +21,7 @@ func (l *leader) settle(ctx context.Context) error {
 	if err := checkpoint.FinishRecovery(ctx, l.Master.Jobs, l.Blobs, l.Log); err != nil {
 		return fmt.Errorf("settle the restored state: %w", err)
 	}
-	if err := l.keys.Refresh(ctx); err != nil { // backups must not begin with an older key
-		return err
-	}
-	return l.keys.FindSealed(ctx)
+	return l.keys.Refresh(ctx) // backups must not begin with an older key
 }
 
 // letGo is how long storage operations may take to stop once this node is no longer master.

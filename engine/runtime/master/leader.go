@@ -27,6 +27,8 @@ type Cluster struct {
 	Plan func(ctx context.Context, job state.Job, log *slog.Logger) (*plan.Plan, error)
 	// Missing names what a job needs and this node lacks, such as the cluster key, or returns "". It may be nil.
 	Missing func(jobID string) string
+	// FindMissing prepares the answers of Missing, after the epoch is taken and before the first decision. It may be nil.
+	FindMissing func(context.Context) error
 	// Outlasts reports whether a job outlasts outages: it is retried until an error is permanent, instead of
 	// job.retry.times times. It may be nil.
 	Outlasts func(ctx context.Context, jobID string) (bool, error)
@@ -115,6 +117,11 @@ const (
 
 // loop repeats step, at once while there is something to do, until ctx ends or another node is the master.
 func (l *leadership) loop(ctx context.Context) error {
+	if find := l.cluster.FindMissing; find != nil {
+		if err := find(ctx); err != nil {
+			return fmt.Errorf("find the jobs that this node cannot run: %w", err)
+		}
+	}
 	failing := outage.Log{To: l.cluster.Log, Tolerate: 1, What: "reconcile failed; retrying"}
 	for {
 		l.markProgress()

@@ -1,6 +1,8 @@
 package master
 
 import (
+	"context"
+	"errors"
 	"testing"
 	"time"
 
@@ -76,5 +78,20 @@ func TestPlanTimeoutStartsOnceNothingIsMissing(t *testing.T) {
 		}
 		(&table{r.snapshot(nil, false)}).want(t, s.want)
 		r.clock.counted += s.then
+	}
+}
+
+func TestMasterTakesItsEpochBeforeItLooksForMissingKeys(t *testing.T) {
+	t.Parallel()
+	c, _ := leading(t)
+	unreadable := errors.New("unreadable")
+	c.FindMissing = func(ctx context.Context) error {
+		if epoch, err := c.Jobs.Epoch(ctx); epoch != 1 {
+			t.Errorf("epoch %d, error %v", epoch, err)
+		}
+		return unreadable
+	}
+	if err := c.Run(t.Context()); !errors.Is(err, unreadable) {
+		t.Errorf("the master has ended with %v", err)
 	}
 }
