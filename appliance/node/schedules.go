@@ -158,7 +158,7 @@ func (a *jobAPI) reportSchedules(ctx context.Context, jobs *state.Jobs) {
 	sending := map[string]chan error{}
 	failed := map[string]time.Time{}
 	for ; ctx.Err() == nil; _ = clock.Sleep(ctx, reportEvery) {
-		all, err := jobs.SavedJobHeads(ctx)
+		all, err := jobs.SavedJobsWithAlert(ctx)
 		if err != nil {
 			continue // the next look may succeed; during an upgrade there are none
 		}
@@ -174,7 +174,7 @@ func (a *jobAPI) reportSchedules(ctx context.Context, jobs *state.Jobs) {
 				default:
 				}
 			}
-			if s.Alert == "" || sending[s.Name] != nil || time.Since(failed[s.Name]) < time.Minute {
+			if sending[s.Name] != nil || time.Since(failed[s.Name]) < time.Minute {
 				continue
 			}
 			done := make(chan error, 1)

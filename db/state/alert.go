@@ -65,6 +65,9 @@ func (j *Jobs) AlertCursor(ctx context.Context) (c AlertCursor, err error) {
 	return c, err
 }
 
+// Behind reports whether more events may follow those that the cursor covers.
+func (c AlertCursor) Behind() bool { return c.until-c.from >= eventsAtOnce }
+
 // AlertMessage is a message that waits for its delivery to a channel.
 type AlertMessage struct {
 	ID, Channel, Body string

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"seikan/db"
 )
@@ -107,11 +108,11 @@ func (j *Jobs) DiscardCheckpoints(ctx context.Context, jobID string, ended ...St
 
 // EndedWithCheckpoints lists jobs that FINISHED or were CANCELED and still have checkpoints other
 // than savepoints, which should have been deleted. It returns up to limit job IDs greater than
-// after, in order.
-func (j *Jobs) EndedWithCheckpoints(ctx context.Context, after string, limit int) ([]string, error) {
-	rows, err := j.query(ctx, `SELECT DISTINCT c.job_id FROM checkpoint c JOIN job ON job.id = c.job_id
-		WHERE c.job_id > ? AND job.status IN (?, ?) AND c.kind <> ? ORDER BY c.job_id LIMIT ?`,
-		after, string(Finished), string(Canceled), string(Savepoint), int64(limit))
+// after, in order. It looks only at the jobs that have ended since a time, or at all for the zero time.
+func (j *Jobs) EndedWithCheckpoints(ctx context.Context, since time.Time, after string, limit int) ([]string, error) {
+	rows, err := j.query(ctx, `SELECT id FROM job WHERE status IN (?, ?) AND finish_ms >= ? AND +id > ?
+		AND EXISTS (SELECT 1 FROM checkpoint c WHERE c.job_id = job.id AND c.kind <> ?) ORDER BY +id LIMIT ?`,
+		string(Finished), string(Canceled), since.UnixMilli(), after, string(Savepoint), int64(limit))
 	var out []string
 	for _, r := range rows {
 		out = append(out, r.text())

@@ -230,12 +230,14 @@ func (j *Jobs) keepGroup(ctx context.Context, s Submit) []db.Statement {
 		return nil
 	}
 	now := j.now()
+	// Only the first submit of an hour walks the old rows. For the others, the range is empty.
+	const old = "since_ms < iif((SELECT max(since_ms) FROM run_group) / 3600000 <> ? / 3600000, ?, 0)"
 	out := []db.Statement{
+		db.S("DELETE FROM run_group WHERE "+old+" AND job_id NOT IN (SELECT id FROM job) AND job_id NOT IN (SELECT job_id FROM kept_rejected)",
+			ms(now), ms(now.Add(-keepRunGroup))),
+		db.S("UPDATE run_group SET since_ms = ? WHERE "+old+" AND (SELECT finish_ms IS NULL FROM job WHERE id = job_id)",
+			ms(now), ms(now), ms(now.Add(-renewRunGroup))),
 		j.setRunGroup(s.ID, s.Group.Job, s.Group.Name),
-		db.S("UPDATE run_group SET since_ms = ? WHERE job_id IN (SELECT id FROM job WHERE finish_ms IS NULL) AND since_ms < ?",
-			ms(now), ms(now.Add(-renewRunGroup))),
-		db.S("DELETE FROM run_group WHERE since_ms < ? AND job_id NOT IN (SELECT id FROM job) AND job_id NOT IN (SELECT job_id FROM kept_rejected)",
-			ms(now.Add(-keepRunGroup))),
 	}
 	if !s.Group.Claims {
 		return out

@@ -72,17 +72,24 @@ func (j *Jobs) SaveKeptRejected(ctx context.Context, counts map[string]int64, na
 	})
 }
 
-// RejectionsChange returns a number that changes whenever a report with rejected rows is stored, and when a run fails or is
-// canceled, because its report lacks the rows since its last checkpoint.
-func (j *Jobs) RejectionsChange(ctx context.Context) (int64, error) {
-	const lastEnd = " + coalesce((SELECT max(finish_ms) FROM job WHERE status = ? AND finish_ms IS NOT NULL), 0)"
-	const lastReport = "coalesce((SELECT change FROM run_report WHERE instr(codes, ?) ORDER BY change DESC LIMIT 1), 0)"
-	changes, err := list(ctx, j, (*row).number, "SELECT "+lastReport+lastEnd+lastEnd,
-		string(report.RowsRejected), string(Failed), string(Canceled))
-	if len(changes) == 0 {
-		return 0, err
+// RejectionsMark is how far RejectionsSince has looked. The zero value precedes everything.
+type RejectionsMark struct{ report, ends int64 }
+
+// RejectionsSince reports whether a report with rejected rows was stored since a mark, or a run has failed or was canceled,
+// because its report lacks the rows since its last checkpoint. It reads only the newer reports.
+func (j *Jobs) RejectionsSince(ctx context.Context, mark RejectionsMark) (changed bool, next RejectionsMark, _ error) {
+	const lastEnd = "coalesce((SELECT max(finish_ms) FROM job WHERE status = ? AND finish_ms IS NOT NULL), 0)"
+	rows, err := j.query(ctx, "SELECT coalesce((SELECT max(change) FROM run_report), 0), "+lastEnd+" + "+lastEnd+
+		", EXISTS (SELECT 1 FROM run_report WHERE change > ? AND instr(codes, ?))",
+		string(Failed), string(Canceled), mark.report, string(report.RowsRejected))
+	if errors.Is(err, ErrUpgrading) {
+		return false, mark, nil
 	}
-	return changes[0], err
+	if err != nil {
+		return false, mark, err
+	}
+	next = RejectionsMark{report: rows[0].number(), ends: rows[0].number()}
+	return rows[0].number() == 1 || next.ends != mark.ends, next, nil
 }
 
 // RetriedRows returns, by job ID and table, how many of the rejected rows were written by retries.

@@ -191,10 +191,14 @@ func TestEarlyRetryCountsOnlyInTheAttemptThatHasRejectedTheRow(t *testing.T) {
 func TestRejectedRowsAreCountedAgainAfterAFailure(t *testing.T) {
 	t.Parallel()
 	j, ctx := withTables(t), t.Context()
-	before := must[int64](t)(j.RejectionsChange(ctx))
+	_, mark, err := j.RejectionsSince(ctx, RejectionsMark{})
+	ok(t, err)
+	if changed, _, err := j.RejectionsSince(ctx, mark); changed || err != nil {
+		t.Errorf("without a write: changed %v, error %v", changed, err)
+	}
 	must[Job](t)(j.SetStatus(ctx, "1", []Status{Running}, Failing))
 	must[Job](t)(j.FinishJob(ctx, "1", Failed, "broken", ""))
-	if after := must[int64](t)(j.RejectionsChange(ctx)); after == before {
-		t.Errorf("the change is still %d", after)
+	if changed, _, err := j.RejectionsSince(ctx, mark); !changed || err != nil {
+		t.Errorf("after a failure: changed %v, error %v", changed, err)
 	}
 }

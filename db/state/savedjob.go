@@ -133,6 +133,27 @@ func (j *Jobs) SavedJobHeads(ctx context.Context) ([]SavedJob, error) {
 	return all, err
 }
 
+// SavedJobsWithVerify returns the SavedJobHeads that have scheduled comparisons.
+func (j *Jobs) SavedJobsWithVerify(ctx context.Context) ([]SavedJob, error) {
+	all, blank, err := j.savedJobs(ctx, savedHeadColumns, "WHERE verify <> '' ORDER BY name")
+	if blank.legacy { // the column does not exist yet
+		return nil, nil
+	}
+	return all, err
+}
+
+// SavedJobsWithAlert returns the SavedJobHeads that have an Alert.
+func (j *Jobs) SavedJobsWithAlert(ctx context.Context) ([]SavedJob, error) {
+	all, _, err := j.savedJobs(ctx, savedHeadColumns, "WHERE alert <> '' ORDER BY name")
+	return all, err
+}
+
+// SavedJobsOfRun returns the SavedJobHeads that have a name, or whose newest start has an ID.
+func (j *Jobs) SavedJobsOfRun(ctx context.Context, name, jobID string) ([]SavedJob, error) {
+	all, _, err := j.savedJobs(ctx, savedHeadColumns, "WHERE name = ? OR job_id = ? ORDER BY name", name, jobID)
+	return all, err
+}
+
 // SavedJob returns a saved job, or ErrNotFound and one that has only its name.
 func (j *Jobs) SavedJob(ctx context.Context, name string) (SavedJob, error) {
 	all, blank, err := j.savedJobs(ctx, savedColumns, "WHERE name = ?", name)
@@ -404,6 +425,14 @@ var jobHeadColumns = strings.NewReplacer("metrics_json", "''", "shape", "''").Re
 func (j *Jobs) JobHeads(ctx context.Context) ([]Job, error) {
 	live, args := Live().where()
 	return list(ctx, j, scanJob, "SELECT "+jobHeadColumns+" FROM job WHERE "+live+" OR id IN (SELECT job_id FROM schedule)", args...)
+}
+
+// RunsOfSaved returns the JobHeads that belong to any saved job.
+func (j *Jobs) RunsOfSaved(ctx context.Context) ([]Job, error) {
+	live, args := Live().where()
+	// The plus keeps SQLite from walking the ended runs of each name.
+	return list(ctx, j, scanJob, "SELECT "+jobHeadColumns+" FROM job WHERE ("+live+` AND +name IN (SELECT name FROM schedule))
+		OR id IN (SELECT job_id FROM schedule)`, args...)
 }
 
 // RunsOf returns the JobHeads that belong to a saved job.

@@ -26,7 +26,7 @@ func (j *Jobs) StartedSince(ctx context.Context, mark StartMark) (jobs []Job, ne
 	next.nextEvent = rows[0].number()
 	where, args := Live().where()
 	if mark != (StartMark{}) {
-		where += " AND id IN (" + startsFrom + ")"
+		where = "+" + where + " AND id IN (" + startsFrom + ")" // the plus keeps SQLite from walking all running jobs
 		args = append(args, mark.nextEvent)
 	}
 	rows, err = j.query(ctx, "SELECT "+jobColumns+", text FROM job WHERE "+where+" ORDER BY submit_ms, id", args...)

@@ -94,6 +94,7 @@ func (m *Monitor) addRuns(ctx context.Context, f *Facts, names savedNames) error
 	if err != nil {
 		return err
 	}
+	m.runs = len(runs)
 	tables, err := m.Jobs.CountTables(ctx)
 	if err != nil {
 		return err

@@ -31,7 +31,9 @@ type Monitor struct {
 	removed      map[string]time.Time // when saved jobs were removed, by name
 	removedUntil int64                // the last event that removed covers
 	lostSince    map[string]time.Time
-	delivering   sync.Map // names of the channels that have a goroutine
+	runs         int       // that the last evaluation has read
+	due          time.Time // of the next evaluation
+	delivering   sync.Map  // names of the channels that have a goroutine
 }
 
 // Run works until ctx ends.
@@ -40,7 +42,10 @@ func (m *Monitor) Run(ctx context.Context) {
 	defer deliveries.Wait()
 	failures := outage.Log{To: m.Log, Tolerate: 3, What: "alert rules cannot be applied; retrying"}
 	for clock.Sleep(ctx, time.Second) == nil {
-		failed := m.evaluate(ctx)
+		var failed error
+		if time.Until(m.due) <= 0 {
+			failed = m.evaluate(ctx)
+		}
 		channels, err := m.Jobs.AlertChannels(db.Stale(ctx))
 		failures.Note(ctx, errors.Join(failed, err))
 		for _, c := range channels {
@@ -99,7 +104,19 @@ func (m *Monitor) evaluate(ctx context.Context) error {
 		}
 		failpoint.Point("alert.record.before")
 	}
-	return m.Jobs.RecordAlerts(ctx, cursor, alerts, messages)
+	if err := m.Jobs.RecordAlerts(ctx, cursor, alerts, messages); err != nil {
+		return err
+	}
+	if !cursor.Behind() {
+		m.due = time.Now().Add(evaluationPause(m.runs))
+	}
+	return nil
+}
+
+// evaluationPause keeps the monitor's share of a core about the same as jobs are added: lag and stalls change without a write,
+// so each evaluation looks at every run.
+func evaluationPause(runs int) time.Duration {
+	return min(time.Duration(runs)*time.Millisecond, 30*time.Second)
 }
 
 const (

@@ -82,8 +82,12 @@ func (v *Service) addStarted(ctx context.Context, run *state.Submit, others []cl
 	}
 	run.Seen = mark
 	asNode := state.WithCaller(ctx, state.Caller{Admin: true}) // a job of another group needs protection, too
+	replaced := make(map[string]bool, len(started))
 	for _, row := range started {
-		others = slices.DeleteFunc(others, func(c claim) bool { return c.jobID == row.ID })
+		replaced[row.ID] = true
+	}
+	others = slices.DeleteFunc(others, func(c claim) bool { return replaced[c.jobID] })
+	for _, row := range started {
 		if row.ID == run.ID || row.Desired == state.WantCancel { // a canceled job has nothing to lose
 			continue
 		}

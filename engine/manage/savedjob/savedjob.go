@@ -18,6 +18,7 @@ import (
 	"errors"
 	"log/slog"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"seikan/db/state"
@@ -55,6 +56,8 @@ type Service struct {
 	Alone    func() bool       // reports whether the cluster has only this node
 	Now      func() time.Time
 	Log      *slog.Logger
+
+	lastPass atomic.Pointer[passInput]
 }
 
 // Job is a saved job without its file.
@@ -116,7 +119,7 @@ func forEachSavedJob(ctx context.Context, jobs *state.Jobs, now time.Time, do fu
 	if len(all) == 0 {
 		return err
 	}
-	heads, err := jobs.JobHeads(ctx)
+	heads, err := jobs.RunsOfSaved(ctx)
 	if err != nil {
 		return err
 	}

@@ -156,10 +156,45 @@ func (v *Service) advance(ctx context.Context, name string) (Job, error) {
 	return viewOf(s, f), err
 }
 
+// passInput is all saved jobs with their facts, as of a state.Jobs.Changes. It is immutable.
+type passInput struct {
+	changes int64
+	saved   []state.SavedJob
+	facts   []schedule.Facts
+}
+
+// readPassInput reads no job while nothing is written.
+func (v *Service) readPassInput(ctx context.Context) (*passInput, error) {
+	changes, err := v.Jobs.Changes(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if last := v.lastPass.Load(); last != nil && last.changes == changes {
+		return last, nil
+	}
+	in := &passInput{changes: changes}
+	err = forEachSavedJob(ctx, v.Jobs, time.Time{}, func(s state.SavedJob, f schedule.Facts) {
+		in.saved = append(in.saved, s)
+		in.facts = append(in.facts, f)
+	})
+	if err != nil {
+		return nil, err
+	}
+	v.lastPass.Store(in)
+	return in, nil
+}
+
 // Pass takes the next step for each job that has one. The master calls it regularly.
 func (v *Service) Pass(ctx context.Context) error {
+	now := v.Now()
+	in, err := v.readPassInput(db.Stale(ctx))
+	if err != nil {
+		return err
+	}
 	var failures []error
-	err := forEachSavedJob(db.Stale(ctx), v.Jobs, v.Now(), func(s state.SavedJob, f schedule.Facts) {
+	for i, s := range in.saved {
+		f := in.facts[i]
+		f.Now = now
 		f.Effect, _ = v.effect(db.Stale(ctx), s, f.Last) // after an error, step reads it again or a later pass does
 		action, next, err := schedule.Decide(s, f)
 		if action != schedule.Wait || next != s {
@@ -168,8 +203,8 @@ func (v *Service) Pass(ctx context.Context) error {
 		if err != nil && !errors.Is(err, state.ErrNotFound) {
 			failures = append(failures, fmt.Errorf("job %s: %w", s.Name, err))
 		}
-	})
-	return errors.Join(append(failures, err)...)
+	}
+	return errors.Join(failures...)
 }
 
 // step carries out schedule.Decide. If another node does the same, one of the two writes is refused.

@@ -27,7 +27,7 @@ func verificationDue(s state.SavedJob, f schedule.Facts, tables state.TableCount
 // Verify compares the last run of each job whose comparison is due, one after the other. The master calls it regularly.
 // A comparison that is interrupted stays due.
 func (v *Service) Verify(ctx context.Context) error {
-	all, err := v.Jobs.SavedJobHeads(db.Stale(ctx))
+	all, err := v.Jobs.SavedJobsWithVerify(db.Stale(ctx))
 	if errors.Is(err, state.ErrUpgrading) {
 		return nil
 	}

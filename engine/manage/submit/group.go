@@ -33,14 +33,11 @@ func (j *Job) Group(ctx context.Context, jobs *state.Jobs) (state.RunGroup, erro
 		return state.RunGroup{}, err
 	}
 	out := state.RunGroup{Name: group, Job: name, Claims: name != "" && job.Group == ""}
-	all, err := jobs.SavedJobHeads(ctx)
+	all, err := jobs.SavedJobsOfRun(ctx, name, j.ID)
 	if err != nil && !errors.Is(err, state.ErrUpgrading) {
 		return out, err
 	}
 	for _, saved := range all {
-		if saved.Name != name && saved.JobID != j.ID {
-			continue
-		}
 		if saved.Group != group { // whoever can start the saved job could continue this run
 			return out, Conflict("this run would belong to group %s, but the saved job %s does not; give both the same group", group, saved.Name)
 		}

@@ -14,9 +14,9 @@ import (
 
 // census keeps the counts of the state store equal to the storage, so that issues and alerts need no access to the storage.
 type census struct {
-	mu      sync.Mutex // held while counting, so that an older count never replaces a newer one
-	change  int64      // state.Jobs.RejectionsChange at the last count
-	settled bool       // the last two counts had the same change
+	mu      sync.Mutex           // held while counting, so that an older count never replaces a newer one
+	mark    state.RejectionsMark // what the counts cover
+	settled bool                 // nothing was reported between the last two counts
 
 	timeMu sync.Mutex
 	began  time.Time // of the last count that succeeded
@@ -32,21 +32,21 @@ func (s *Service) CountedAt() time.Time {
 // CountIfDue updates state.Jobs.KeptRejected if a run has reported rejected rows or was interrupted, and every ExpireEvery. The
 // master calls it regularly. Each report causes two counts, because a task may store its rows just after it.
 func (s *Service) CountIfDue(ctx context.Context) error {
-	change, err := s.Jobs.RejectionsChange(db.Stale(ctx))
+	s.census.mu.Lock()
+	defer s.census.mu.Unlock()
+	changed, mark, err := s.Jobs.RejectionsSince(db.Stale(ctx), s.census.mark)
 	if err != nil {
 		return err
 	}
-	s.census.mu.Lock()
-	defer s.census.mu.Unlock()
-	unchanged := change == s.census.change
-	if unchanged && s.census.settled && time.Since(s.CountedAt()) < ExpireEvery {
+	if !changed && s.census.settled && time.Since(s.CountedAt()) < ExpireEvery {
+		s.census.mark = mark
 		return nil
 	}
 	if err := s.count(ctx); err != nil {
 		return err
 	}
-	s.census.change = change
-	s.census.settled = unchanged
+	s.census.mark = mark
+	s.census.settled = !changed
 	return nil
 }
 
