@@ -174,7 +174,8 @@ func TestStateIsCopiedOnlyAfterAChangeOrMigration(t *testing.T) {
 	t.Parallel()
 	w := newWorld(1)
 	u := w.uploader(t, newStore(t), nil)
-	source, copies, migrated := u.Source, 0, 3
+	source := u.Source
+	copies, migrated := 0, 3
 	u.Source = func(out io.Writer) error {
 		copies++
 		return source(out)

@@ -66,7 +66,8 @@ func TestTheLifeOfAJobWalksNoOtherJobs(t *testing.T) {
 
 func TestGroupsOfRunsAreRenewedAndExpireOnceAnHour(t *testing.T) {
 	t.Parallel()
-	ctx, now, store := t.Context(), start, newStore(t)
+	ctx, store := t.Context(), newStore(t)
+	now := start
 	j := New(store, func() time.Time { return now }, counting("op-"))
 	submitAndWant := func(id string, old ...string) {
 		t.Helper()
