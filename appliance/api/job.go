@@ -37,4 +37,5 @@ type JobProgress struct {
 	Pipelines []master.PipelineProgress `json:"pipelines,omitempty"`
 	Waiting   string                    `json:"waiting,omitempty"` // why it does not run yet
 	Rate      *master.JobRate           `json:"rate,omitempty"`
+	Current   master.CurrentCheckpoints `json:"current_checkpoints,omitzero"`
 }

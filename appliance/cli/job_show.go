@@ -78,6 +78,7 @@ type checkpointView struct {
 	Completed *time.Time             `json:"completed"`
 	Bytes     int64                  `json:"bytes"`
 	Error     string                 `json:"error,omitempty"`
+	Current   bool                   `json:"current,omitempty"` // nothing has changed since, so later checkpoints are skipped
 }
 
 type runView struct {
@@ -145,12 +146,14 @@ func fullView(ctx context.Context, l jobStore, id string) (jobView, error) {
 	if err != nil {
 		return v, err
 	}
+	var current map[int64]int64
 	if c, ok := l.(clusterJobs); ok && !j.Status.Ended() {
 		p, err := c.Progress(ctx, id)
 		if err != nil {
 			return v, err
 		}
 		v.Waiting = p.Waiting
+		current = p.Current.ByJob[id]
 		if p.Rate != nil && p.Rate.LagMS >= 0 {
 			v.LagMS, v.StalledMS = &p.Rate.LagMS, p.Rate.StalledMS
 		}
@@ -166,7 +169,8 @@ func fullView(ctx context.Context, l jobStore, id string) (jobView, error) {
 		return v, err
 	}
 	for _, c := range checkpoints {
-		v.Checkpoints = append(v.Checkpoints, checkpointView{c.ID, c.PipelineID, c.Kind, c.Status, c.Triggered, known(c.Completed), c.Manifest.Size, c.Error})
+		v.Checkpoints = append(v.Checkpoints, checkpointView{c.ID, c.PipelineID, c.Kind, c.Status, c.Triggered, known(c.Completed),
+			c.Manifest.Size, c.Error, current[c.PipelineID] == c.ID})
 	}
 	runs, err := l.Runs(ctx, id)
 	if err != nil {
@@ -247,7 +251,12 @@ func (v *jobView) print(t *terminal) {
 	}
 	v.printTables(t)
 	for _, c := range v.Checkpoints {
-		fmt.Fprintln(t.out, strings.TrimRight(fmt.Sprintf("  %s %d of pipeline %d: %s %s, %d bytes %s", c.Kind, c.ID, c.Pipeline, c.Status, orDash(c.Completed), c.Bytes, c.Error), " "))
+		note := c.Error
+		if c.Current {
+			note = "(current: the pipeline is idle)"
+		}
+		line := fmt.Sprintf("  %s %d of pipeline %d: %s %s, %d bytes %s", c.Kind, c.ID, c.Pipeline, c.Status, orDash(c.Completed), c.Bytes, note)
+		fmt.Fprintln(t.out, strings.TrimRight(line, " "))
 	}
 	for _, r := range v.Runs {
 		fmt.Fprintf(t.out, "  run %d: %s, %s to %s\n", r.Run, r.Status, at(r.Submitted), orDash(r.Finished))

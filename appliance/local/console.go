@@ -225,6 +225,7 @@ func (c *Console) Nodes(context.Context) (consoleapi.NodeFacts, error) {
 func (c *Console) Running(_ context.Context, ids []string) (consoleapi.Running, error) {
 	out := consoleapi.Running{Rates: map[string]master.JobRate{}, Counters: c.counters(ids)}
 	if r := c.current(); r != nil {
+		out.Current = r.CurrentCheckpoints()
 		if rate, known := r.Rate(); known {
 			out.Rates[r.JobID()] = rate
 		}

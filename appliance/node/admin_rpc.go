@@ -243,6 +243,7 @@ func (a *jobAPI) Progress(ctx context.Context, q api.JobRequest) (api.JobProgres
 		p.Pipelines = live.Pipelines
 		p.Waiting = live.Waiting
 		p.Rate = live.Rate
+		p.Current = live.Current
 		if p.Waiting != "" {
 			p.Job = a.asSeen(ctx, []state.Job{j})[0]
 		}
@@ -251,7 +252,7 @@ func (a *jobAPI) Progress(ctx context.Context, q api.JobRequest) (api.JobProgres
 }
 
 func (a *jobAPI) progressHere(_ context.Context, q api.JobRequest) (api.JobProgress, error) {
-	var p api.JobProgress
+	p := api.JobProgress{Current: a.Master.CurrentCheckpoints(q.ID)}
 	rates, err := a.Master.Rates()
 	if rate, known := rates[q.ID]; known && err == nil {
 		p.Rate = &rate

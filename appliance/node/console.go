@@ -91,6 +91,7 @@ func (b consoleBackend) Live(ctx context.Context, jobID string) (*master.Live, e
 // runningHere answers console.running on the master.
 func (s *Server) runningHere(_ context.Context, ids []string) (consoleapi.Running, error) {
 	out := consoleapi.Running{Counters: map[string]map[string]int64{}}
+	out.Current = s.Master.CurrentCheckpoints("")
 	var err error
 	if out.Rates, err = s.Master.Rates(); err != nil {
 		return out, err

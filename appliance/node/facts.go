@@ -70,11 +70,15 @@ func (b restBackend) Facts(ctx context.Context) rest.Facts {
 		b.s.Log.Debug("metrics lack checkpoints", "error", err)
 	}
 	now := time.Now()
+	current := b.s.Master.CurrentCheckpoints("")
 	for _, p := range all[:min(len(all), factsOf)] {
 		c := rest.CheckpointFacts{JobID: p.JobID, Pipeline: p.PipelineID, Bytes: p.Bytes, Failed: p.Failed}
 		if !p.Completed.IsZero() {
 			c.Age = max(0, now.Sub(p.Completed))
 			c.Took = p.Completed.Sub(p.Began)
+		}
+		if current.Incomplete || current.ByJob[p.JobID][p.PipelineID] != 0 { // a change of master must not raise an alert
+			c.Age = 0
 		}
 		out.Checkpoints = append(out.Checkpoints, c)
 	}

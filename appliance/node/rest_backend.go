@@ -98,6 +98,13 @@ func (b restBackend) Samples(ctx context.Context, jobID string) ([]master.Sample
 	return out, b.s.peers.AskMaster(ctx, "samples", api.JobRequest{ID: jobID}, &out)
 }
 
+// CurrentCheckpoints implements rest.Backend.
+func (b restBackend) CurrentCheckpoints(ctx context.Context, jobID string) (master.CurrentCheckpoints, error) {
+	var live api.JobProgress
+	err := b.s.peers.AskMaster(ctx, "progress", api.JobRequest{ID: jobID}, &live)
+	return live.Current, err
+}
+
 // FailedCheckpoints implements rest.Backend.
 func (b restBackend) FailedCheckpoints(ctx context.Context, jobID string) (map[int64]int64, error) {
 	out := map[int64]int64{}

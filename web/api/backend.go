@@ -55,6 +55,7 @@ type Running struct {
 	Rates    map[string]master.JobRate   `json:"rates"`
 	Counters map[string]map[string]int64 `json:"counters"` // with the names of task.Counters.Map
 	Waiting  map[string]string           `json:"waiting"`  // what jobs wait for
+	Current  master.CurrentCheckpoints   `json:"current_checkpoints,omitzero"`
 
 	tables map[string]state.TableCounts // the API adds them from the state
 }

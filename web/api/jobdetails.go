@@ -7,6 +7,7 @@ import (
 	"net/http"
 
 	"seikan/db"
+	"seikan/db/state"
 	"seikan/engine/plan"
 	"seikan/engine/runtime/master"
 )
@@ -76,7 +77,8 @@ func (a *API) job(c *Call) error {
 	if err != nil {
 		return err
 	}
-	out := JobDetails{Job: e.now(a.running(c.ctx())), RestoredFrom: e.row.RestoredFrom, Runs: e.job.RunNo, Delivery: e.delivery,
+	live := a.running(c.ctx())
+	out := JobDetails{Job: e.now(live), RestoredFrom: e.row.RestoredFrom, Runs: e.job.RunNo, Delivery: e.delivery,
 		CheckpointsEvery: a.intervalOf(e).Milliseconds()}
 	if binding := master.BindingOf(e.row); binding != nil {
 		out.Node, out.NodeReason = binding.At.Addr, binding.Why
@@ -146,6 +148,10 @@ func (a *API) job(c *Call) error {
 		out.Exceptions = 1
 	}
 	if at.Valid {
+		mayBeIdle := live.Current.Incomplete || len(live.Current.ByJob[e.row.ID]) > 0
+		if mayBeIdle && e.row.Status == state.Running {
+			at.Int64 = a.now().UnixMilli()
+		}
 		out.CheckpointMS = &at.Int64
 	}
 	return c.answer(out)

@@ -36,6 +36,8 @@ type Backend interface {
 	Counts(ctx context.Context) (map[state.Status]int, error)
 	// Samples returns what the vertices of a running job did in the last minutes, oldest first; nil if the master does not know.
 	Samples(ctx context.Context, jobID string) ([]master.Sample, error)
+	// CurrentCheckpoints returns the checkpoints of a running job that are current because nothing has changed since.
+	CurrentCheckpoints(ctx context.Context, jobID string) (master.CurrentCheckpoints, error)
 	// FailedCheckpoints returns how many checkpoints of each of a job's pipelines have failed, as far as this node's history knows.
 	FailedCheckpoints(ctx context.Context, jobID string) (map[int64]int64, error)
 	// Members lists the nodes of the cluster.

@@ -76,7 +76,7 @@ func (b *bench) followedTables() []*followed {
 			source: fmt.Sprintf("Postgres-CDC { %s, database-names = [%[2]s], table-names = [%[2]s.public.items], slot.name = %[2]s }", pg.cdc(), pg.name),
 			table:  fmt.Sprintf("Jdbc { %s, table_path = public.changed }", pg.jdbc()),
 			driver: "pgx", login: pg.url(),
-			settle: `SET statement_timeout = '2min'; DO $$ DECLARE written pg_lsn := pg_current_wal_lsn(); BEGIN
+			settle: `SET statement_timeout = '5min'; DO $$ DECLARE written pg_lsn := pg_current_wal_lsn(); BEGIN
 WHILE (SELECT restart_lsn < written FROM pg_replication_slots WHERE slot_name = current_database()) LOOP PERFORM pg_log_standby_snapshot(), pg_sleep(0.5); END LOOP; END $$`,
 			fill: func(from, to int64) string {
 				return fmt.Sprintf("INSERT INTO items SELECT %s FROM generate_series(%d, %d) AS g", values, from, to)

@@ -19,8 +19,9 @@ type job struct {
 	Submitted                     time.Time
 	Read, Written                 int
 	Checkpoints                   []struct {
-		ID     int
-		Status string
+		ID      int
+		Status  string
+		Current bool
 	}
 	Tables []struct{ Table, State string }
 }
@@ -42,6 +43,9 @@ func (j job) checkpoint() (newest int) {
 	}
 	return newest
 }
+
+// idle reports whether the job skips its checkpoints.
+func (j job) idle() bool { return len(j.Checkpoints) > 0 && j.Checkpoints[0].Current }
 
 // hasTable returns the condition that the table whose name ends in suffix is in a state.
 func hasTable(suffix, state string) func(job) bool {
@@ -88,11 +92,11 @@ func (s *site) waitForJob(id, what string, condition func(job) bool) (j job) {
 	return j
 }
 
-// waitForCheckpoint returns when a checkpoint that began after the call is complete.
+// waitForCheckpoint returns when a checkpoint that began after the call is complete, or when the job is idle.
 func (s *site) waitForCheckpoint(id string) {
 	s.t.Helper()
 	before := s.waitForJob(id, "runs", func(j job) bool { return j.Status == "RUNNING" }).checkpoint()
-	s.waitForJob(id, "has a new checkpoint", func(j job) bool { return j.checkpoint() > before+1 }) // one may be in progress
+	s.waitForJob(id, "has a new checkpoint", func(j job) bool { return j.checkpoint() > before+1 || j.idle() }) // one may be in progress
 }
 
 // runFile runs a job to its end, on the node or locally, depending on the site's state.

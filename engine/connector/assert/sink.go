@@ -136,6 +136,9 @@ func (w *writer) Prepare(_ context.Context, barrier record.Barrier) ([]plugin.Pr
 		return nil, fmt.Errorf("saving the row count of table %s: %w", w.schema.Table(), err)
 	}
 	state := plugin.State{Version: 1, Data: data}
+	if barrier.Kind == record.Checkpoint { // the committer has nothing to check, and a job with commits is never idle
+		return []plugin.Prepared{{Writer: state}}, nil
+	}
 	return []plugin.Prepared{{Commits: []plugin.State{state}, Writer: state}}, nil
 }
 

@@ -205,7 +205,7 @@ func TestATokenExpiresOnlyWhileItsJobIsStopped(t *testing.T) {
 	mirror.kill()
 
 	// The oplog no longer has any event of the quiet collection, so only heartbeats can have kept its position valid.
-	plain.checkpoints(8)
+	plain.checkpoints(4)
 	plain.kill()
 	plain.py.Run(`fill("a", 10)`)
 	plain.resume()

@@ -47,6 +47,7 @@ func (all servers) site(t *testing.T, name string) *site {
 	s := &site{Shell: contract.NewShell(t), t: t, py: pymongo.Open(t, m, name), env: m, from: m["MONGODB_URL"] + "/" + name + "?authSource=admin",
 		to:   fmt.Sprintf("postgresql://%s:%s@%s/%s", p["POSTGRES_USER"], p["POSTGRES_PASSWORD"], p["POSTGRES_ADDR"], name),
 		sink: fmt.Sprintf(`Jdbc { url = "jdbc:postgresql://%s/%s", user = %s, password = %q, generate_sink_sql = true, table = "public.${table_name}" }`, p["POSTGRES_ADDR"], name, p["POSTGRES_USER"], p["POSTGRES_PASSWORD"])}
+	s.Env = append(s.Env, "SEIKAN_POSITION_INTERVAL=0s")
 	_, err := contract.Client("psql", p["POSTGRES_URL"], "-c", "CREATE DATABASE "+name)
 	s.Must(err)
 	s.py.Run(fmt.Sprintf("target = %q\n%s", s.to, workload))
@@ -111,6 +112,7 @@ func (s *site) checkpoints(n int) {
 	s.t.Helper()
 	first := 0
 	s.Must(wait.Poll(func() error {
+		s.py.Run("client.noise.a.insert_one({})") // an idle job stores a checkpoint only if its position moves
 		out := s.ask("jobs", "show", regexp.MustCompile(`\d{15,}`).FindString(s.Output()))
 		newest, _ := strconv.Atoi(strings.TrimPrefix(regexp.MustCompile(`checkpoint \d+`).FindString(out), "checkpoint "))
 		first = cmp.Or(first, newest)

@@ -42,6 +42,7 @@ func (r *receiver) handleCopyData(message []byte) error {
 		end := lsn(in.uint64())
 		in.uint64()
 		if in.byte() == 1 {
+			r.s.askedAt.Store(uint64(end))
 			r.s.requestStatusUpdate()
 		}
 		if r.inTransaction || in.short {

@@ -38,6 +38,7 @@ type stream struct {
 	next    int    // index of the next event in current
 
 	confirmed atomic.Uint64
+	askedAt   atomic.Uint64 // how far the server had sent its log when it asked for a status update; 0 once that is answered
 	statusDue chan struct{} // the server has asked for a status update, or there is an offset to confirm
 
 	layouts []*layout // of the rows of each table, as of the event that Next has returned
@@ -158,14 +159,26 @@ func (s *stream) sendStatusUpdates() {
 			replyRequested = 1
 		}
 		at := s.confirmed.Load()
-		text := []byte{'d', 0, 0, 0, 38, 'r'}                                              // CopyData with a standby status update
-		for _, n := range []uint64{at, at, at, uint64(time.Since(epoch).Microseconds())} { // written, flushed, applied
-			text = binary.BigEndian.AppendUint64(text, n)
+		text := statusUpdate(at, at, replyRequested)
+		if received := s.askedAt.Swap(0); received > at {
+			// A server that shuts down waits until the end of its log is flushed, which takes an idle job a minute. Without a
+			// flush position it is content with the written one, and leaves the slot where it is.
+			text = append(text, statusUpdate(received, 0, 0)...)
 		}
-		if _, err := s.conn.Conn().Write(append(text, replyRequested)); err != nil {
+		if _, err := s.conn.Conn().Write(text); err != nil {
 			return // receive fails, too
 		}
 	}
+}
+
+// statusUpdate returns a CopyData message with a standby status update. Only flushed moves the slot.
+func statusUpdate(written, flushed uint64, replyRequested byte) []byte {
+	text := []byte{'d', 0, 0, 0, 38, 'r'}
+	applied := flushed
+	for _, n := range []uint64{written, flushed, applied, uint64(time.Since(epoch).Microseconds())} {
+		text = binary.BigEndian.AppendUint64(text, n)
+	}
+	return append(text, replyRequested)
 }
 
 // receive passes on the changes in chunks.

@@ -193,8 +193,12 @@ func (m *Monitor) addKeptRows(ctx context.Context, f *Facts) error {
 	return err
 }
 
-// addRecoveries finds out which streaming jobs have completed a checkpoint since their newest alert fired.
+// addRecoveries finds out which streaming jobs have completed a checkpoint since their newest alert fired. A skipped one counts.
 func (m *Monitor) addRecoveries(ctx context.Context, f *Facts, firing []state.Alert) error {
+	if len(firing) == 0 {
+		return nil
+	}
+	current := m.Master.CurrentCheckpoints("")
 	for _, a := range slices.Backward(firing) { // the newest alert of a job comes last, and decides
 		if a.Kind == NodeLost {
 			continue
@@ -207,7 +211,7 @@ func (m *Monitor) addRecoveries(ctx context.Context, f *Facts, firing []state.Al
 		if err != nil {
 			return err
 		}
-		j.Recovered = recovered
+		j.Recovered = recovered || len(current.ByJob[j.Run.ID]) > 0
 	}
 	return nil
 }

@@ -81,7 +81,7 @@ func (w *writer) watchChanges(table int, b *record.Batch) {
 // reportMisses reports the tables whose changes may have missed their records.
 func (w *writer) reportMisses(ctx context.Context, final bool) {
 	for table, watch := range w.watches {
-		if !watch.changed || !final && time.Since(watch.asked) < askMissesEvery {
+		if asks := watch.due() || (final && watch.changed); !asks {
 			continue
 		}
 		w.watches[table] = changeWatch{asked: time.Now()}
@@ -90,4 +90,16 @@ func (w *writer) reportMisses(ctx context.Context, final bool) {
 			w.task.Report(*d)
 		}
 	}
+}
+
+func (c changeWatch) due() bool { return c.changed && time.Since(c.asked) >= askMissesEvery }
+
+// PrepareDue asks an idle pipeline for a checkpoint, at which the last changes are checked for misses.
+func (w *writer) PrepareDue() bool {
+	for _, watch := range w.watches {
+		if watch.due() {
+			return true
+		}
+	}
+	return false
 }

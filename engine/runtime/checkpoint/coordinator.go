@@ -75,6 +75,10 @@ type Coordinator struct {
 	Annotate func(*Manifest)
 	// Stays is called with the reason of a Stay. It may be nil if no move is offered.
 	Stays func(reason string)
+	// Skipped is called with the number of a Skip. It may be nil without Config.SkipUnchanged.
+	Skipped func(stored int64)
+	// ShareDefinitions stores table definitions once, in manifests of version 4.
+	ShareDefinitions bool
 	// StateBlobLimit is the size in bytes above which the enumerator's state is stored as a StateBlob, or 0 for never.
 	StateBlobLimit int
 	Sealer         *seal.Sealer // see StateBlobs
@@ -92,7 +96,12 @@ type Coordinator struct {
 
 	lastReason string       // why the previous checkpoint failed; only Run uses it
 	settled    atomic.Int64 // the newest checkpoint that was recorded without commits
+	current    atomic.Int64 // see Current
+	shared     sharedBlobs
 }
+
+// Current is Protocol.Current while Run is running, and 0 otherwise.
+func (c *Coordinator) Current() int64 { return c.current.Load() }
 
 func (c *Coordinator) init() {
 	c.initOnce.Do(func() {
@@ -129,6 +138,7 @@ func (c *Coordinator) Run(ctx context.Context) (record.BarrierKind, error) {
 	var work sync.WaitGroup
 	defer work.Wait()
 	defer cancel()
+	defer c.current.Store(0)
 	base := time.Now()
 	clock := func() time.Duration { return time.Since(base) }
 	protocol := NewProtocol(c.Config, clock())
@@ -150,6 +160,7 @@ func (c *Coordinator) Run(ctx context.Context) (record.BarrierKind, error) {
 				}
 			}
 		}
+		c.current.Store(protocol.Current(clock()))
 	}
 }
 
@@ -171,6 +182,8 @@ func (c *Coordinator) carryOut(ctx context.Context, d Decision, work *sync.WaitG
 	case Complete:
 		c.lastReason = ""
 		c.Tasks.Complete(d.Checkpoint)
+	case Skip:
+		c.Skipped(d.Checkpoint)
 	case CommitAll:
 		if idle := c.queueCommits(&d); idle {
 			work.Go(func() { c.commit(ctx) })
@@ -241,6 +254,7 @@ func (c *Coordinator) record(ctx context.Context, d Record) {
 	if ref.Settled {
 		c.settled.Store(d.Checkpoint)
 	}
+	c.shared.recorded(d.Checkpoint)
 	c.Tell(Recorded(d))
 }
 
@@ -287,6 +301,13 @@ func (c *Coordinator) putManifest(ctx context.Context, d Store) (Ref, error) {
 		Limit:    c.StateBlobLimit,
 		Sealer:   c.Sealer,
 	}
+	shares := false
+	if c.ShareDefinitions {
+		var err error
+		if shares, err = c.shared.share(ctx, stateBlobs, m); err != nil {
+			return Ref{}, err
+		}
+	}
 	if err := stateBlobs.saveEnumeration(ctx, m.Checkpoint, &m.Enumeration); err != nil {
 		return Ref{}, err
 	}
@@ -302,7 +323,7 @@ func (c *Coordinator) putManifest(ctx context.Context, d Store) (Ref, error) {
 		return Ref{}, fmt.Errorf("store the manifest of checkpoint %d: %w", m.Checkpoint, withCause(ctx, err))
 	}
 	ref := Ref{Name: name, Size: int64(len(data)), SHA256: checksum(data), Settled: len(m.Commits) == 0}
-	if len(data) <= InlineLimit {
+	if len(data) <= InlineLimit && !shares { // with shared blobs, a restore needs the storage anyway
 		ref.Inline = data
 	}
 	return ref, nil

@@ -12,6 +12,9 @@
 //  4. Record. The row becomes COMPLETED. This is the commit point.
 //  5. Commit. The sinks publish the prepared work (Coordinator.commit), and a later write to the rows acknowledges that.
 //
+// An idle pipeline sends a [Probe] first, and skips all five steps if nothing has changed (idle.go). Manifests share their table
+// definitions (shared.go).
+//
 // # When a checkpoint fails or times out
 //
 // A failure before the commit point, or the end of checkpoint.timeout, aborts the checkpoint (Protocol.abort,

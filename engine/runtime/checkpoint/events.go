@@ -32,6 +32,8 @@ type (
 		// Failed says why the checkpoint cannot be completed: some state could not be stored. Prepared work is
 		// reported again with the next checkpoint.
 		Failed string `json:"failed,omitempty"`
+		// Change is set in the answer to a Probe, which has no state and no counts.
+		Change Change `json:"change,omitempty"`
 	}
 	// Enumerated carries what was left to read at the barrier.
 	Enumerated struct {
@@ -115,6 +117,8 @@ type (
 	}
 	// Complete tells the tasks that the checkpoint is complete.
 	Complete struct{ Checkpoint int64 }
+	// Skip tells the tasks that a periodic checkpoint is left out, because this stored and committed one is still current.
+	Skip struct{ Checkpoint int64 }
 	// Abort marks the checkpoint as aborted. Nothing prepared is undone.
 	Abort struct {
 		Checkpoint int64
@@ -142,6 +146,7 @@ func (Store) decision()     {}
 func (Record) decision()    {}
 func (CommitAll) decision() {}
 func (Complete) decision()  {}
+func (Skip) decision()      {}
 func (Abort) decision()     {}
 func (Warn) decision()      {}
 func (Stay) decision()      {}

@@ -30,5 +30,6 @@ func (c *Coordinator) SaveSplits(ctx context.Context, e Enumeration) error {
 	if err := c.Rows.Complete(ctx, id, ref); err != nil {
 		return fmt.Errorf("record checkpoint %d with the splits: %w", id, err)
 	}
+	c.shared.recorded(id)
 	return nil
 }

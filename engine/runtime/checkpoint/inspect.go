@@ -68,7 +68,7 @@ func objectFromMatch(match []string) Object {
 }
 
 var stateBlobPattern = lazyregexp.New(`^seikan/([^/]+)/(\d{1,9})/(\d{12,18})-(\d{1,18})` +
-	`\.(enumerator|splits|writer|commit)((?:-\d{1,9})*)\.state$`)
+	`\.(enumerator|splits|writer|commit|shared)((?:-\d{1,9})*)\.state$`)
 
 // ParseStateBlob parses the name of a state blob; false for other objects.
 func ParseStateBlob(name string) (Object, bool) {
@@ -177,7 +177,8 @@ func inspect(ctx context.Context, blobs storage.Store, name string) (*Manifest, 
 	for _, blob := range m.StateBlobs() {
 		i.StateBlobs++
 		i.StateBlobBytes += blob.Size
-		if blob.Items == 0 { // not a list of splits
+		ofSplit := m.Enumeration.SplitData != nil && blob == &m.Enumeration.SplitData.Blob
+		if blob.Items == 0 && !ofSplit && blob != m.DefinitionBlob {
 			i.StateBytes += blob.Size
 		}
 	}

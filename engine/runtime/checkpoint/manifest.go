@@ -7,15 +7,17 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
 
 // Manifests from OldestManifest to ManifestVersion can be read. Each is written in the oldest version that can
-// express it, so that older nodes can read as many as possible: version 2 is needed for state blobs, and 3 for sealed state.
+// express it, so that older nodes can read as many as possible: version 2 is needed for state blobs, 3 for sealed state, and 4
+// for shared state blobs.
 const (
-	ManifestVersion = 3
+	ManifestVersion = 4
 	OldestManifest  = 1
 )
 
@@ -45,6 +47,8 @@ type Manifest struct {
 	NativeTypes bool `json:"native_types,omitempty"`
 	// Definition is the encoded change.Version of the pipeline that wrote the checkpoint. Releases before 0.3.0 ignore it.
 	Definition []byte `json:"definition,omitempty"`
+	// DefinitionBlob holds Definition, if not nil. Newest and NewestManifests read it.
+	DefinitionBlob *StateBlob `json:"definition_piece,omitempty"`
 	// FileDigest identifies the job's stored text. It may be empty.
 	FileDigest string `json:"file_digest,omitempty"`
 	// Sealed indicates that the states of plugins, and the bounds and positions of splits, are encrypted. StateBlobs opens them.
@@ -61,6 +65,8 @@ type Enumeration struct {
 	Splits []plugin.Split `json:"splits,omitempty"`
 	// SplitLists are further splits.
 	SplitLists []StateBlob `json:"split_lists,omitempty"`
+	// SplitData holds the Data of one of the splits, if not nil.
+	SplitData *SplitData `json:"split_data,omitempty"`
 }
 
 // Len is the number of splits, in the manifest and in lists beside it.
@@ -103,7 +109,11 @@ func (m *Manifest) StateBlobs() (out []*StateBlob) {
 			out = append(out, p)
 		}
 	}
+	add(m.DefinitionBlob)
 	add(m.Enumeration.Blob)
+	if shared := m.Enumeration.SplitData; shared != nil {
+		add(&shared.Blob)
+	}
 	for i := range m.Enumeration.SplitLists {
 		add(&m.Enumeration.SplitLists[i])
 	}
@@ -119,6 +129,9 @@ func (m *Manifest) StateBlobs() (out []*StateBlob) {
 // version is the oldest version that can express the manifest. Nodes that only read version 1 would ignore
 // state blobs.
 func (m *Manifest) version() int {
+	if slices.ContainsFunc(m.StateBlobs(), (*StateBlob).isShared) {
+		return 4
+	}
 	if m.Sealed {
 		return 3
 	}

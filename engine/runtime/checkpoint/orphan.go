@@ -56,9 +56,7 @@ func (s *stateBlobSweep) run(ctx context.Context, prefix, jobID string, dropped 
 	}
 	candidates := map[int][]Object{} // for deletion, by pipeline
 	for _, blob := range all.stateBlobs {
-		isDropped := slices.ContainsFunc(dropped, func(d Object) bool {
-			return d.Key() == blob.Key() && d.Attempt == blob.Attempt
-		})
+		isDropped := slices.ContainsFunc(dropped, blob.belongsTo)
 		v, why := judgeStateBlob(blob, job, isDropped)
 		if v == removeUnlessNamed {
 			candidates[blob.Pipeline] = append(candidates[blob.Pipeline], blob)
@@ -83,6 +81,15 @@ func (s *stateBlobSweep) run(ctx context.Context, prefix, jobID string, dropped 
 		}
 	}
 	return nil
+}
+
+// belongsTo reports whether a state blob was written for a checkpoint, or may be shared by it. A shared blob outlasts the row of
+// its own checkpoint.
+func (s Object) belongsTo(checkpoint Object) bool {
+	if s.JobID != checkpoint.JobID || s.Pipeline != checkpoint.Pipeline || s.Attempt != checkpoint.Attempt {
+		return false
+	}
+	return s.Checkpoint == checkpoint.Checkpoint || (s.part == partShared && s.Checkpoint < checkpoint.Checkpoint)
 }
 
 // judgeStateBlob decides about one state blob. The listing must be older than the job state.

@@ -19,6 +19,10 @@ type Config struct {
 	Tolerable int
 	// Counters are the totals of earlier attempts.
 	Counters map[string]int64
+	// SkipUnchanged allows periodic checkpoints to be skipped. All subtasks must be able to answer a Probe.
+	SkipUnchanged bool
+	// PositionInterval is how long after a stored checkpoint a position that has moved without rows is no reason to store another.
+	PositionInterval time.Duration
 }
 
 // Protocol decides when a checkpoint is started, completed or aborted. It is pure: events go in, decisions come
@@ -44,6 +48,13 @@ type Protocol struct {
 	committed   int64              // all commits up to this checkpoint are acknowledged
 	final       record.BarrierKind // the kind of the attempt's last checkpoint, once that is recorded
 	ended       bool               // Finish or Fail was decided
+
+	// See idle.go.
+	idle       bool             // the newest checkpoint is recorded, has no new rows and no commits, and no change is known
+	probe      *probe           // nil unless one is under way
+	skipping   bool             // the newest checkpoint was skipped, or directly follows one that was
+	recordedAt time.Duration    // when the newest completed checkpoint was recorded
+	counters   map[string]int64 // of that checkpoint
 }
 
 // pending is the checkpoint that is being taken.
@@ -53,6 +64,7 @@ type pending struct {
 	kind     record.BarrierKind
 	last     bool // readers stop after it
 	optional bool // it is taken for an offered move, so its failure does not count
+	settled  bool // its manifest lists no commits, so recording it acknowledges all earlier ones
 	step     step
 	since    time.Duration
 	timeouts int // how often a last checkpoint has timed out
@@ -125,6 +137,9 @@ func (p *Protocol) handle(now time.Duration, e Event) []Decision {
 	case Allocated:
 		return p.allocated(now, e)
 	case Ack:
+		if e.Change != 0 {
+			return p.probed(now, e)
+		}
 		return p.ack(now, e)
 	case Enumerated:
 		return p.enumerated(now, e)
@@ -192,6 +207,13 @@ func (p *Protocol) trigger(now time.Duration) []Decision {
 	if !due {
 		return nil
 	}
+	if p.awaitsProbe(now) {
+		return p.sendProbe(now)
+	}
+	wasIdle := p.idle || p.probe != nil
+	p.skipping = p.skipping && wasIdle
+	p.idle = false
+	p.probe = nil
 	counters := map[string]int64{}
 	maps.Copy(counters, p.cfg.Counters)
 	p.tries++
@@ -212,10 +234,15 @@ func (p *Protocol) trigger(now time.Duration) []Decision {
 	return []Decision{Allocate{Kind: kind, Acknowledged: p.committed, Try: p.tries}}
 }
 
+// requested reports whether there is another reason for a checkpoint than the interval.
+func (p *Protocol) requested() bool {
+	sourceWaits := p.recorded < p.wanted
+	return p.savepoint || p.drained || p.moving || p.offer != nil || sourceWaits
+}
+
 // dueKind returns the kind of checkpoint that is due, if one is.
 func (p *Protocol) dueKind(now time.Duration) (kind record.BarrierKind, due bool) {
-	sourceWaits := p.recorded < p.wanted
-	requested := p.savepoint || p.drained || p.moving || p.offer != nil || sourceWaits
+	requested := p.requested()
 	switch {
 	case requested && now < p.notBefore:
 		return "", false
@@ -295,6 +322,7 @@ func (p *Protocol) enumerated(now time.Duration, e Enumerated) []Decision {
 		Commits:     slices.Concat(p.uncommitted, cp.commits),
 		Counters:    cp.counters,
 	}
+	cp.settled = len(m.Commits) == 0
 	return []Decision{Store{Manifest: m, Within: p.timeLeft(now, cp)}}
 }
 
@@ -304,6 +332,9 @@ func (p *Protocol) complete(now time.Duration, cp *pending) []Decision {
 	p.failures = 0
 	p.notBefore = 0
 	p.recorded = cp.id
+	p.recordedAt = now
+	p.idle = p.cfg.SkipUnchanged && cp.settled && maps.Equal(cp.counters, p.counters)
+	p.counters = cp.counters
 	p.uncommitted = append(p.uncommitted, cp.commits...)
 	p.nextPeriodic = now + p.cfg.Interval
 	if cp.last {
@@ -372,6 +403,7 @@ func (p *Protocol) checkTimeout(now time.Duration) []Decision {
 func (p *Protocol) abort(now time.Duration, reason string) []Decision {
 	cp := p.pending
 	p.pending = nil
+	p.skipping = false
 	if !cp.optional && !cp.excused {
 		p.failures++
 	}

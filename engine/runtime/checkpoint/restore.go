@@ -121,13 +121,16 @@ func Readable(ctx context.Context, jobs *state.Jobs, blobs storage.Store, jobID 
 	return nil
 }
 
-// loadVerified is loadManifest that also verifies the manifest's state blobs.
+// loadVerified is loadManifest that also verifies the manifest's state blobs, and reads its Definition.
 func loadVerified(ctx context.Context, jobs *state.Jobs, blobs storage.Store, key state.Key) (*Manifest, error) {
 	m, err := loadManifest(ctx, jobs, blobs, key)
 	if err != nil {
 		return nil, err
 	}
-	return m, verifyStateBlobs(ctx, blobs, m)
+	if err := verifyStateBlobs(ctx, blobs, m); err != nil {
+		return nil, err
+	}
+	return m, loadDefinition(ctx, blobs, m)
 }
 
 // loadManifest reads a manifest from its row or the storage and checks it against the row.

@@ -42,6 +42,8 @@ type world struct {
 	nextID    int64
 	attempt   int64
 	log       []string
+	silent    bool // see isSilent
+	mutant    mutant
 }
 
 // sim is one attempt.
@@ -58,6 +60,7 @@ type sim struct {
 	kept     [][]Commit // by each subtask, until recorded
 	unsaved  [][]Commit // by each subtask, not taken by the storage yet
 	owed     *CommitAll // newest that is not done
+	readers  [simSubtasks]simReader
 	drained  bool
 	done     bool
 	next     *sim // the attempt on other nodes
@@ -108,9 +111,11 @@ func (w *world) start() *sim {
 		}
 	}
 	maps.DeleteFunc(w.staged, func(name string, _ []string) bool { return !keep[name] && !w.committed[name] })
-	s.protocol = NewProtocol(Config{Subtasks: simSubtasks, Interval: 100 * time.Millisecond, Timeout: 300 * time.Millisecond, Tolerable: 1 << 30}, 0)
+	s.protocol = NewProtocol(Config{Subtasks: simSubtasks, Interval: 100 * time.Millisecond, Timeout: 300 * time.Millisecond, Tolerable: 1 << 30,
+		SkipUnchanged: true, PositionInterval: simPositionInterval}, 0)
 	s.note("start from checkpoint %d at %v", newest, s.at)
 	for i := range simSubtasks {
+		s.readers[i].positions = map[int64]int{}
 		s.later(func() { s.work(i) })
 	}
 	s.later(s.tick)
@@ -153,6 +158,9 @@ func (s *sim) tell(e Event) {
 	if s.done {
 		return
 	}
+	if cp := s.protocol.pending; cp != nil && s.mutant == skipsUnacknowledged {
+		cp.settled = true
+	}
 	for _, d := range s.protocol.Step(s.now, e) {
 		s.obey(d)
 	}
@@ -162,6 +170,10 @@ func (s *sim) tell(e Event) {
 func (s *sim) work(i int) {
 	if b := s.barriers[i]; b != nil && b.Checkpoint > s.passed[i] {
 		s.pass(i, *b)
+	} else if s.readers[i].probe != nil {
+		s.answerProbe(i)
+	} else if s.isSilent(i) {
+		s.readers[i].position += i % 2
 	} else if !s.stopped[i] && s.at[i] < simRows {
 		s.open[i] = append(s.open[i], fmt.Sprintf("%d/%d", i, s.at[i]))
 		s.at[i]++
@@ -176,9 +188,12 @@ func (s *sim) work(i int) {
 func (s *sim) pass(i int, b record.Barrier) {
 	s.passed[i] = b.Checkpoint
 	s.stopped[i] = s.stopped[i] || b.Kind.Final()
-	ack := Ack{Checkpoint: b.Checkpoint, Subtask: i}
+	ack := Ack{Checkpoint: b.Checkpoint, Subtask: i, Counters: map[string]int64{"rows": int64(s.at[i])}}
+	r := &s.readers[i]
+	r.markedRow = s.at[i]
+	r.positions[b.Checkpoint] = r.position
 	if s.at[i] < simRows {
-		ack.Splits = []plugin.Split{{ID: strconv.Itoa(i), At: record.Position{Rows: int64(s.at[i])}}}
+		ack.Splits = []plugin.Split{{ID: strconv.Itoa(i), At: record.Position{Rows: int64(s.at[i]), Token: fmt.Append(nil, r.position)}}}
 	}
 	if len(s.open[i]) > 0 {
 		name := fmt.Sprintf("a%d-c%d-s%d", s.attempt, b.Checkpoint, i)
@@ -214,7 +229,9 @@ func (s *sim) obey(d Decision) {
 	case Send:
 		for i := range simSubtasks {
 			deliver := func() {
-				if b := s.barriers[i]; b == nil || b.Checkpoint < d.Barrier.Checkpoint {
+				if d.Barrier.Kind == Probe {
+					s.readers[i].probe = &d.Barrier
+				} else if b := s.barriers[i]; b == nil || b.Checkpoint < d.Barrier.Checkpoint {
 					s.barriers[i] = &d.Barrier
 				}
 			}
@@ -241,13 +258,19 @@ func (s *sim) obey(d Decision) {
 				return
 			}
 			s.rows[d.Checkpoint] = "COMPLETED"
-			if m := s.blobs.load(d.Checkpoint); m.Kind != s.kinds[d.Checkpoint] {
+			m := s.blobs.load(d.Checkpoint)
+			if len(m.Commits) == 0 { // Ref.Settled
+				s.acked = d.Checkpoint
+			}
+			if m.Kind != s.kinds[d.Checkpoint] {
 				panic(fmt.Sprintf("checkpoint %d is a %s, its row says %s", d.Checkpoint, m.Kind, s.kinds[d.Checkpoint]))
 			}
 			s.tell(Recorded(d))
 			s.whole("when it is recorded")
 			s.later(func() { s.prune(d.Checkpoint) })
 		})
+	case Skip:
+		s.skip(d)
 	case Abort:
 		if s.rows[d.Checkpoint] == "PENDING" {
 			s.rows[d.Checkpoint] = "ABORTED"
@@ -328,9 +351,11 @@ func (s *sim) step() {
 }
 
 // simulate runs one seed; the result is empty when every row is visible once.
-func simulate(seed uint64) (problem string, log []string) {
+func simulate(seed uint64, m mutant) (problem string, log []string) {
 	w := &world{random: rand.New(rand.NewPCG(seed, 7)), blobs: newSimBlobs(seed), rows: map[int64]string{}, attempts: map[int64]int64{}, kinds: map[int64]record.BarrierKind{},
 		visible: map[string]int{}, committed: map[string]bool{}, staged: map[string][]string{}, forgotten: map[int64]bool{}}
+	w.silent = seed%3 == 0
+	w.mutant = m
 	defer func() {
 		if r := recover(); r != nil {
 			problem, log = fmt.Sprint(r), w.log
@@ -380,7 +405,7 @@ func TestEveryRowIsVisibleOnceUnderFaults(t *testing.T) {
 		usual = 100
 	}
 	for _, seed := range seeds.List(t, usual, 60_000) {
-		problem, log := simulate(seed)
+		problem, log := simulate(seed, "")
 		if seeds.Replaying() {
 			t.Log(strings.Join(log, "\n"))
 		}

@@ -21,7 +21,7 @@ import (
 
 // StateBlob refers to state that is too large for its manifest. It is its own object, written before the
 // manifest and never overwritten. Manifests of later checkpoints refer to it as well while it belongs to
-// uncommitted work.
+// uncommitted work, or holds table definitions that have not changed (shared.go).
 type StateBlob struct {
 	Name   string `json:"name"`
 	Size   int64  `json:"size"`            // bytes
@@ -54,6 +54,7 @@ const (
 	partSplits     part = "splits"
 	partWriter     part = "writer"
 	partCommit     part = "commit"
+	partShared     part = "shared"
 )
 
 func stateBlobName(o Object, what part, suffix string) string {
@@ -75,6 +76,9 @@ func (p StateBlobs) CommitOf(ctx context.Context, checkpoint int64, c *Commit, s
 // SplitsOf saves a long list of splits as a state blob. It returns nil if the list is short or state blobs are
 // not allowed.
 func (p StateBlobs) SplitsOf(ctx context.Context, checkpoint int64, subtask int, splits []plugin.Split) (*StateBlob, error) {
+	if len(splits) == 1 && len(splits[0].Data) > p.Limit/2 { // the coordinator has sent this Data, and may store it only once
+		return nil, nil
+	}
 	return p.saveSplits(ctx, checkpoint, fmt.Sprintf("-%d", subtask), splits)
 }
 
@@ -356,7 +360,11 @@ func (p StateBlobs) LoadEnumeration(ctx context.Context, e Enumeration) (Enumera
 	if err != nil {
 		return e, fmt.Errorf("read the position of a split: %w", err)
 	}
+	if err := p.loadSplitData(ctx, splits, e.SplitData); err != nil {
+		return e, err
+	}
 	e.Splits = splits
+	e.SplitData = nil
 	e.SplitLists = nil
 	return e, nil
 }

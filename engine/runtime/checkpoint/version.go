@@ -51,6 +51,9 @@ func NewestManifests(ctx context.Context, jobs *state.Jobs, blobs storage.Store,
 			continue
 		}
 		m, err := loadManifest(ctx, jobs, blobs, c.Key)
+		if err == nil {
+			err = loadDefinition(ctx, blobs, m)
+		}
 		switch {
 		case errors.Is(err, ErrDamaged), errors.Is(err, storage.ErrNotExist), errors.Is(err, state.ErrNotFound):
 			continue // the restore reports it, and takes an older one

@@ -114,6 +114,9 @@ type TaskReport struct {
 	// Rebalance is the last TaskSpec.Rebalance that a coordinator has received, and Abandoned is why it has given up that move.
 	Rebalance int64  `json:"rebalance,omitempty"`
 	Abandoned string `json:"abandoned,omitempty"`
+	// CurrentCheckpoint is the stored checkpoint that an idle coordinator has found unchanged. It is 0 if the pipeline is not idle,
+	// or if its newest barrier has failed or is overdue.
+	CurrentCheckpoint int64 `json:"current_checkpoint,omitempty"`
 	// Counters are those of the present attempt for a subtask, and those of earlier attempts for a coordinator.
 	Counters map[string]int64 `json:"counters,omitempty"`
 	Dirty    int64            `json:"dirty,omitempty"`

@@ -91,7 +91,8 @@ type account struct {
 	planned  report.Set // known before any row is read; each attempt finds them again, so manifests leave them out
 	found    report.Set // by the tasks of this attempt and earlier ones
 	answers  map[int]checkpoint.Ack
-	resynced map[string]bool // source tables that are being copied again
+	resynced map[string]bool     // source tables that are being copied again
+	saved    []report.Difference // in the newest manifest
 }
 
 func newAccount(restored *checkpoint.Manifest, planned []report.Difference) *account {
@@ -105,7 +106,9 @@ func newAccount(restored *checkpoint.Manifest, planned []report.Difference) *acc
 func (a *account) add(ack checkpoint.Ack) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.answers[ack.Subtask] = checkpoint.Ack{Counters: ack.Counters, Account: checkpoint.Account{Counts: ack.Account.Counts}}
+	if ack.Change == 0 { // the answer to a probe has no counts
+		a.answers[ack.Subtask] = checkpoint.Ack{Counters: ack.Counters, Account: checkpoint.Account{Counts: ack.Account.Counts}}
+	}
 	a.addDifferences(ack.Account.Differences)
 }
 
@@ -135,6 +138,9 @@ func (a *account) totals() (counters, counts map[string]int64) {
 func (a *account) saveIn(m *checkpoint.Manifest) {
 	_, counts := a.totals()
 	m.Account = checkpoint.Account{Differences: a.found.List(), Counts: counts}
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.saved = m.Account.Differences
 }
 
 // forgetResynced forgets the changed values of each table whose resync has begun, because the resync overwrites them

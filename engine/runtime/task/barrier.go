@@ -2,6 +2,7 @@ package task
 
 import (
 	"context"
+	"maps"
 	"slices"
 
 	"seikan/engine/foundation/secret"
@@ -55,6 +56,9 @@ func (c *Subtask) passBarrier(ctx context.Context, b record.Barrier) error {
 
 // forwardBarrier saves the reader's positions and sends the barrier to every writer, unless that was done already.
 func (c *Subtask) forwardBarrier(ctx context.Context, b record.Barrier) error {
+	if b.Kind == checkpoint.Probe {
+		return c.answerProbe(ctx, b.Checkpoint)
+	}
 	if b.Checkpoint <= c.passed.Load() {
 		return nil
 	}
@@ -71,6 +75,7 @@ func (c *Subtask) forwardBarrier(ctx context.Context, b record.Barrier) error {
 		a.ack.Splits = append(a.ack.Splits, s)
 	}
 	c.positions.save(b.Checkpoint, a.ack.Splits)
+	c.marked = readerMark{splits: a.ack.Splits, counters: maps.Clone(a.ack.Counters)}
 	list, err := c.cfg.StateBlobs.SplitsOf(ctx, b.Checkpoint, c.cfg.Task.Subtask, a.ack.Splits)
 	switch {
 	case err != nil:

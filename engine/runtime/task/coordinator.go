@@ -180,9 +180,11 @@ func (pc *PipelineCoordinator) Prepare(ctx context.Context) error {
 	pc.enumeration.watches = pc.traits.Unbounded && pc.enumeration.handover.listener == nil
 	pc.resumesExactly = resumesExactly(pc.traits, pc.cfg.Plan.Env)
 	pc.enumeration.handover.saved = pc.enumeration.handover.listener != nil
+	skips := pc.cfg.Plan.Has(release.SkippedCheckpoints)
 	pc.coordinator = &checkpoint.Coordinator{
 		Config: checkpoint.Config{Subtasks: p.Parallelism, Interval: pc.cfg.Interval, Timeout: pc.cfg.Timeout,
-			Tolerable: pc.cfg.Plan.Env.TolerableFailures, Counters: m.Counters},
+			Tolerable: pc.cfg.Plan.Env.TolerableFailures, Counters: m.Counters,
+			SkipUnchanged: skips, PositionInterval: checkpoint.PositionInterval},
 		Origin: checkpoint.Manifest{JobID: pc.cfg.Task.JobID, RunID: pc.cfg.Task.RunID, Pipeline: p.ID,
 			Attempt: pc.cfg.Task.Attempt, Owner: pc.cfg.Owner, Dialect: m.Dialect, NativeTypes: pc.cfg.Plan.Env.NativeTypes,
 			Definition: pc.cfg.revision.definition, FileDigest: pc.cfg.revision.fileDigest},
@@ -197,6 +199,9 @@ func (pc *PipelineCoordinator) Prepare(ctx context.Context) error {
 		StateBlobLimit: pc.cfg.StateBlobLimit,
 		Sealer:         pc.cfg.Plan.Sealer,
 		TickOrigin:     pc.cfg.TickOrigin,
+		Skipped:        pc.skipped,
+
+		ShareDefinitions: skips && pc.cfg.Interval > 0,
 	}
 	return nil
 }
@@ -259,6 +264,9 @@ func (pc *PipelineCoordinator) Ack(a checkpoint.Ack) {
 	if err != nil {
 		pc.coordinator.Tell(checkpoint.Broken{Err: err})
 		return
+	}
+	if a.Change != 0 && (pc.enumeration.hasChanged() || pc.account.hasChanged()) {
+		a.Change = checkpoint.Changed
 	}
 	pc.coordinator.Tell(a)
 }

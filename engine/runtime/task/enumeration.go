@@ -35,6 +35,7 @@ type Enumeration struct {
 
 	handover handover // for a source that continues where its splits end
 	reports  tableReports
+	marked   *enumerationMark // of the newest Snapshot; nil if that was out of date already
 
 	total, finished Progress
 	tables          map[string]*tableSplits
@@ -323,12 +324,14 @@ func (e *Enumeration) Snapshot(barrier int64) checkpoint.Enumeration {
 	defer e.mu.Unlock()
 	e.saved = max(e.saved, barrier)
 	e.reports.snapshot(barrier)
+	e.marked = e.mark()
 	out := checkpoint.Enumeration{State: e.state, Done: e.done}
 	out.Splits = append(out.Splits, e.waiting...)
 	for id, a := range e.assigned {
 		switch {
 		case a.passed >= barrier:
 			out.Splits = append(out.Splits, a.split)
+			e.marked = nil
 		case a.finished:
 			delete(e.assigned, id)
 		}

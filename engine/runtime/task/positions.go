@@ -3,13 +3,14 @@ package task
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"seikan/engine/foundation/pause"
 	"seikan/engine/plugin"
 )
 
-// savedPositions are the positions of splits in checkpoints that are not complete yet, for a plugin.CheckpointListener.
+// savedPositions are the positions of splits in the newest completed checkpoint and in later ones, for a plugin.CheckpointListener.
 type savedPositions struct {
 	at    map[int64][]plugin.Split // by checkpoint
 	ended []plugin.Split           // read to their end since the newest barrier
@@ -30,7 +31,8 @@ func (p *savedPositions) save(checkpoint int64, open []plugin.Split) {
 	}
 }
 
-// complete returns the positions in a checkpoint, with the splits that have ended before it since the last call.
+// complete returns the positions in a checkpoint, with the splits that have ended before it since the last call. It may be
+// called again for the same checkpoint.
 func (p *savedPositions) complete(checkpoint int64) []plugin.Split {
 	var out []plugin.Split
 	for id, splits := range p.at {
@@ -44,6 +46,7 @@ func (p *savedPositions) complete(checkpoint int64) []plugin.Split {
 		}
 		delete(p.at, id)
 	}
+	p.at[checkpoint] = slices.DeleteFunc(slices.Clone(out), func(s plugin.Split) bool { return s.At.Done })
 	return out
 }
 

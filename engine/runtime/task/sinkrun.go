@@ -38,6 +38,7 @@ type sinkRunner struct {
 	adjusting plugin.Task         // for the adjusters, whose rejected rows no writer has taken
 
 	differences report.Set // that the writers have found since the last barrier
+	unprepared  bool       // the writers have got more than positions since the last barrier
 }
 
 // Activity describes what the sink is doing.
@@ -89,6 +90,7 @@ func (r *sinkRunner) take(ctx context.Context, i item) error {
 }
 
 func (r *sinkRunner) handle(ctx context.Context, i item) error {
+	r.unprepared = r.unprepared || i.changesTarget()
 	switch {
 	case i.call != nil:
 		return i.call(ctx)
@@ -197,6 +199,7 @@ func (r *sinkRunner) prepare(ctx context.Context, b record.Barrier) error {
 		return err
 	}
 	r.passed.Store(b.Checkpoint)
+	r.unprepared = false
 	r.countAccepted(true)
 	if r.node != r.subtask.cfg.Dirty {
 		ack.counters = r.counters.Map()

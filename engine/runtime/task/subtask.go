@@ -86,6 +86,7 @@ type Subtask struct {
 	transformCounts map[string]int64 // see checkpoint.Account
 
 	positions *savedPositions // nil if the reader does not want to know
+	marked    readerMark      // at the newest barrier
 
 	mu          sync.Mutex
 	acks        map[int64]*partialAck

@@ -278,6 +278,7 @@ func (r *runningTask) report() rpc.TaskReport {
 	if r.coordinator != nil {
 		out.Movable = r.state == rpc.Running && r.coordinator.Movable()
 		out.Rebalance, out.Abandoned = r.coordinator.LastRebalance()
+		out.CurrentCheckpoint = r.coordinator.CurrentCheckpoint()
 	}
 	if r.subtask != nil {
 		out.Activity = r.subtask.Activity()

@@ -373,6 +373,11 @@ func (b *Backend) Samples(_ context.Context, id string) ([]master.Sample, error)
 	return b.Loads[id], nil
 }
 
+// CurrentCheckpoints knows of none.
+func (b *Backend) CurrentCheckpoints(context.Context, string) (master.CurrentCheckpoints, error) {
+	return master.CurrentCheckpoints{}, nil
+}
+
 // FailedCheckpoints knows of none.
 func (b *Backend) FailedCheckpoints(context.Context, string) (map[int64]int64, error) {
 	return nil, nil

@@ -33,7 +33,7 @@ export function Checkpoints({ job }: { job: JobDetails }) {
   }
   return (
     <>
-      <CheckpointFacts all={all} {...first} />
+      <CheckpointFacts all={all} currentAt={job.checkpoint_ms} {...first} />
       <History all={all} />
       <CheckpointTable rows={all.slice(0, rows)} last={restore} />
       {dialog}
@@ -58,6 +58,8 @@ export function Checkpoints({ job }: { job: JobDetails }) {
 
 interface FactsProps {
   all: readonly Checkpoint[]
+  /** An idle job stores no checkpoints, but its last one stays current. */
+  currentAt: number | null
   interval_ms: number
   stored_in: string
   completed: number
@@ -65,7 +67,7 @@ interface FactsProps {
   kept: number
 }
 
-function CheckpointFacts({ all, interval_ms: every, stored_in: place, completed, failed, kept }: FactsProps) {
+function CheckpointFacts({ all, currentAt, interval_ms: every, stored_in: place, completed, failed, kept }: FactsProps) {
   const t = useText()
   const format = useFormat()
   const done = all.filter(c => c.status === 'completed')
@@ -76,7 +78,7 @@ function CheckpointFacts({ all, interval_ms: every, stored_in: place, completed,
   return (
     <dl className="facts plain">
       <Fact name={t('lastCheckpoint')} note={last && (every > 0 ? t('idEvery', { id: String(last.checkpoint_id), time: format.duration(every) }) : t('idIs', { id: String(last.checkpoint_id) }))}>
-        {last ? t.rich('ago', { time: <Age since={last.triggered_ms + last.duration_ms} /> }) : t('noneYet')}
+        {last ? t.rich('ago', { time: <Age since={Math.max(last.triggered_ms + last.duration_ms, currentAt ?? 0)} /> }) : t('noneYet')}
       </Fact>
       <Fact name={t('duration')} off={!!slower} note={slower && t('upFrom', { duration: format.duration(slower.duration_ms), time: format.time(slower.triggered_ms) })}>
         {last ? format.duration(last.duration_ms) : '–'}
