@@ -103,7 +103,8 @@ var docs = map[string]Doc{
 	"jobs/checkpoints": {Summary: "Shows the checkpoints of a job, or their history alone.", Arg: "[/history]/ID",
 		Query: []Param{{"pipelineId", "History: only this pipeline."}, {"status", "History: only `COMPLETED` or `FAILED`."}, {"limit", "History: how many, newest first. Default: 20."}},
 		Answer: "`pipelines`, each with `counts`, the latest checkpoints, `inProgress` and `history`. The history has the checkpoints that are still recorded: " +
-			"completed ones that can be restored, and the newest 20 that failed.",
+			"completed ones that can be restored, and the newest 20 that failed. " +
+			"While a pipeline is idle, `latestCompleted` has the present time, and the counts stay the same.",
 		Status: []Status{{400, "The ID or a parameter is invalid."}}},
 	"resource/workers": {Summary: "Lists the nodes that run tasks, with their slots, jobs and load.",
 		Answer: "`available` (`false` while the cluster has no master), `collectedAt` and `workers`."},

@@ -147,6 +147,9 @@ func fullView(ctx context.Context, l jobStore, id string) (jobView, error) {
 		return v, err
 	}
 	var current map[int64]int64
+	if here, ok := l.(localJobs); ok && !j.Status.Ended() {
+		current = here.l.CurrentCheckpoints(id)
+	}
 	if c, ok := l.(clusterJobs); ok && !j.Status.Ended() {
 		p, err := c.Progress(ctx, id)
 		if err != nil {

@@ -340,7 +340,7 @@ func runOn(ctx context.Context, t *terminal, l *local.State, file *job.File, r r
 		warnOfRepeats(ctx, t, l, run.JobID(), p)
 	}
 	stop := r.showProgress(t, run, progressEvery, log)
-	defer l.Publish(run.JobID(), run.Counters)()
+	defer l.Publish(run)()
 	stopTables := func() {}
 	if r.byTable && !r.quiet {
 		stopTables = showTables(t.err, len(p.Pipelines[0].Source.Tables), run.Tables)

@@ -224,8 +224,11 @@ func (c *Console) Nodes(context.Context) (consoleapi.NodeFacts, error) {
 // Running implements consoleapi.Backend.
 func (c *Console) Running(_ context.Context, ids []string) (consoleapi.Running, error) {
 	out := consoleapi.Running{Rates: map[string]master.JobRate{}, Counters: c.counters(ids)}
+	out.Current.ByJob = map[string]map[int64]int64{}
+	for _, id := range ids {
+		out.Current.ByJob[id] = c.l.CurrentCheckpoints(id)
+	}
 	if r := c.current(); r != nil {
-		out.Current = r.CurrentCheckpoints()
 		if rate, known := r.Rate(); known {
 			out.Rates[r.JobID()] = rate
 		}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"seikan/db/state"
+	"seikan/engine/runtime/master"
 )
 
 // countersEvery is how often a running job's counters are written for other processes.
@@ -20,12 +21,17 @@ func (l *State) countersFile(jobID string) string {
 	return filepath.Join(l.dir, "run", jobID+".counters")
 }
 
+func (l *State) currentFile(jobID string) string {
+	return filepath.Join(l.dir, "run", jobID+".current")
+}
+
 // countersPerTick keeps the cost of publishing constant: a job with thousands of tables publishes less often.
 const countersPerTick = 10000
 
-// Publish writes a running job's counters to a file, usually once a second, so that other processes can
-// show them. The returned function ends that and removes the file.
-func (l *State) Publish(jobID string, counters func() map[string]int64) func() {
+// Publish writes a running job's counters and current checkpoints to files, usually once a second, so that other processes can
+// show them. The returned function ends that and removes the files.
+func (l *State) Publish(run *master.LocalRun) func() {
+	jobID := run.JobID()
 	done := make(chan struct{})
 	var wg sync.WaitGroup
 	wg.Go(func() {
@@ -37,8 +43,9 @@ func (l *State) Publish(jobID string, counters func() map[string]int64) func() {
 				return
 			case <-tick.C:
 			}
-			now := counters()
-			if err := l.writeCounters(jobID, now); err != nil {
+			now := run.Counters()
+			current := run.CurrentCheckpoints().ByJob[jobID]
+			if err := errors.Join(replaceJSON(l.countersFile(jobID), now), replaceJSON(l.currentFile(jobID), current)); err != nil {
 				l.log.Warn("the job's counters cannot be shown to other processes", "error", err)
 				return
 			}
@@ -48,16 +55,15 @@ func (l *State) Publish(jobID string, counters func() map[string]int64) func() {
 	return func() {
 		close(done)
 		wg.Wait()
-		_ = os.Remove(l.countersFile(jobID)) // the final counters are in the job's row
+		_ = l.dropPublished(jobID) // the final counters are in the job's row
 	}
 }
 
-func (l *State) writeCounters(jobID string, counters map[string]int64) error {
-	text, err := json.Marshal(counters)
+func replaceJSON(path string, value any) error {
+	text, err := json.Marshal(value)
 	if err != nil {
-		return fmt.Errorf("encode the counters of job %s: %w", jobID, err)
+		return fmt.Errorf("encode %s: %w", path, err)
 	}
-	path := l.countersFile(jobID)
 	if err := os.WriteFile(path+".new", text, 0o600); err != nil {
 		return err
 	}
@@ -90,11 +96,21 @@ func (l *State) Counters(j state.Job) (map[string]int64, error) {
 	return out, nil
 }
 
-// dropPublished removes the counters of a process that has ended.
-func (l *State) dropPublished(jobID string) error {
-	err := os.Remove(l.countersFile(jobID))
-	if errors.Is(err, fs.ErrNotExist) {
+// CurrentCheckpoints returns the published entry of master.CurrentCheckpoints.ByJob for a job, or nil.
+func (l *State) CurrentCheckpoints(jobID string) (byPipeline map[int64]int64) {
+	text, err := os.ReadFile(l.currentFile(jobID))
+	if err != nil || json.Unmarshal(text, &byPipeline) != nil {
 		return nil
 	}
-	return err
+	return byPipeline
+}
+
+// dropPublished removes what a process that has ended has published.
+func (l *State) dropPublished(jobID string) error {
+	for _, path := range []string{l.countersFile(jobID), l.currentFile(jobID)} {
+		if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+	}
+	return nil
 }

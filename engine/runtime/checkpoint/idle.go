@@ -29,8 +29,8 @@ var PositionInterval = time.Minute
 // minOverdue is the least time after which a barrier is overdue. A barrier may wait a second for a reader's Poll.
 const minOverdue = 5 * time.Second
 
-// probe is a Probe that is under way.
-type probe struct {
+// pendingProbe is a Probe that is under way.
+type pendingProbe struct {
 	since    time.Duration
 	answered map[int]bool // by subtask
 }
@@ -59,7 +59,7 @@ func (p *Protocol) sendProbe(now time.Duration) []Decision {
 	if p.probe != nil {
 		return nil
 	}
-	p.probe = &probe{since: now, answered: map[int]bool{}}
+	p.probe = &pendingProbe{since: now, answered: map[int]bool{}}
 	return []Decision{Send{record.Barrier{Checkpoint: p.recorded, Kind: Probe}}}
 }
 

@@ -51,7 +51,7 @@ type Protocol struct {
 
 	// See idle.go.
 	idle       bool             // the newest checkpoint is recorded, has no new rows and no commits, and no change is known
-	probe      *probe           // nil unless one is under way
+	probe      *pendingProbe    // nil unless one is under way
 	skipping   bool             // the newest checkpoint was skipped, or directly follows one that was
 	recordedAt time.Duration    // when the newest completed checkpoint was recorded
 	counters   map[string]int64 // of that checkpoint
