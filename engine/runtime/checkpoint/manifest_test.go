@@ -111,7 +111,7 @@ func TestUnsupportedManifestVersionsAreRefused(t *testing.T) {
 			"readable": Readable(t.Context(), p.jobs, p.blobs, "1", id),
 			"verify":   second(Verify(t.Context(), p.jobs, p.blobs, state.Key{JobID: "1", PipelineID: 1, ID: id})),
 		} {
-			if !errors.Is(err, ErrVersion) || !strings.Contains(err.Error(), todo) || !strings.Contains(err.Error(), fmt.Sprintf("format %d, and formats 1 to 3 are supported", version)) {
+			if !errors.Is(err, ErrVersion) || !strings.Contains(err.Error(), todo) || !strings.Contains(err.Error(), fmt.Sprintf("format %d, and formats 1 to 4 are supported", version)) {
 				t.Errorf("version %d, %s: %v", version, what, err)
 			}
 			if !strings.Contains(err.Error(), fmt.Sprint("checkpoint ", id)) && !strings.Contains(err.Error(), ref.Name) {

@@ -54,7 +54,7 @@ type Protocol struct {
 	probe      *pendingProbe    // nil unless one is under way
 	skipping   bool             // the newest checkpoint was skipped, or directly follows one that was
 	recordedAt time.Duration    // when the newest completed checkpoint was recorded
-	counters   map[string]int64 // of that checkpoint
+	counters   map[string]int64 // of that checkpoint; nil before the attempt's first one
 }
 
 // pending is the checkpoint that is being taken.
@@ -333,7 +333,8 @@ func (p *Protocol) complete(now time.Duration, cp *pending) []Decision {
 	p.notBefore = 0
 	p.recorded = cp.id
 	p.recordedAt = now
-	p.idle = p.cfg.SkipUnchanged && cp.settled && maps.Equal(cp.counters, p.counters)
+	sameRows := p.counters != nil && maps.Equal(cp.counters, p.counters)
+	p.idle = p.cfg.SkipUnchanged && cp.settled && sameRows
 	p.counters = cp.counters
 	p.uncommitted = append(p.uncommitted, cp.commits...)
 	p.nextPeriodic = now + p.cfg.Interval

@@ -110,6 +110,7 @@ func TestSimulationFindsWrongSkips(t *testing.T) {
 func TestAnUnansweredProbeIsFollowedByACheckpoint(t *testing.T) {
 	t.Parallel()
 	p := NewProtocol(Config{Subtasks: 1, Interval: time.Second, Timeout: time.Minute, Tolerable: 1, SkipUnchanged: true}, 0)
+	p.counters = map[string]int64{} // as after an earlier checkpoint
 	for _, e := range []Event{Tick{}, Allocated{1, 1}, Ack{Checkpoint: 1}, Enumerated{Checkpoint: 1}, Stored{1}, Recorded{1}, Committed{1}} {
 		p.Step(time.Second, e)
 	}

@@ -19,9 +19,9 @@ func TestSlowDeletionDelaysNoCheckpoint(t *testing.T) {
 		if at < 50 {
 			return record.Event{}, nil
 		}
-		p.rows.mu.Lock() // the second half comes when three checkpoints are complete
+		p.rows.mu.Lock() // each further batch comes after another checkpoint
 		defer p.rows.mu.Unlock()
-		if len(p.rows.complete) < 3 {
+		if int64(len(p.rows.complete)) <= (at-50)/rowsPerBatch {
 			return record.Event{}, errSilence
 		}
 		return record.Event{}, nil

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"testing"
 
+	"seikan/engine/foundation/clock"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
@@ -342,16 +343,18 @@ func TestCancelEndsEveryPhase(t *testing.T) {
 				}
 			case "idle":
 				source.traits.Unbounded, p.interval = true, millisecond
-				p.rows.recorded = func(id int64) error {
-					if id == 20 {
-						cancel()
+			}
+			attempt := p.next()
+			if phase == "idle" {
+				go func() {
+					for attempt.CurrentCheckpoint() == 0 && clock.Sleep(ctx, millisecond) == nil {
 					}
-					return nil
-				}
+					cancel()
+				}()
 			}
 			patient, stop := context.WithTimeout(ctx, patience)
 			defer stop()
-			_, err := p.next().Run(patient)
+			_, err := attempt.Run(patient)
 			if !errors.Is(err, context.Canceled) {
 				t.Errorf("ended with %v, expected that it was canceled", err)
 			}

@@ -18,6 +18,7 @@ import (
 type quietLog struct {
 	*fakeSource
 	rows, position, state atomic.Int64
+	alters                atomic.Bool // a schema change comes next
 	confirmed             atomic.Pointer[record.Position]
 }
 
@@ -42,6 +43,9 @@ func (l *quietLog) Enumerator(ctx context.Context, task plugin.Task, state *plug
 }
 
 func (l *quietLog) await(ctx context.Context, split string, at int64) (record.Event, error) {
+	if l.alters.Swap(false) {
+		return record.Event{Change: &record.SchemaChange{Before: l.schema, After: l.schema}}, nil
+	}
 	if at < l.rows.Load() {
 		return record.Event{}, nil
 	}
@@ -78,7 +82,9 @@ func startQuietJob(t *testing.T, oldestRelease string) *quietJob {
 	source := &quietLog{fakeSource: &fakeSource{schema: table("t"), rounds: splits(1, 1000), traits: plugin.SourceTraits{Unbounded: true}}}
 	source.poll = source.await
 	source.rows.Store(10)
-	p := newPipeline(t, source.fakeSource, 2, newSink(plugin.TwoPhaseCommit))
+	sink := newSink(plugin.TwoPhaseCommit)
+	sink.follows = true
+	p := newPipeline(t, source.fakeSource, 2, sink)
 	p.plan.Pipelines[0].Source.Source = source
 	p.plan.OldestRelease = oldestRelease
 	p.interval = time.Second
@@ -139,6 +145,8 @@ func TestAnIdlePipelineStoresOnlyChanges(t *testing.T) {
 		expect("a new position after a minute", 20*time.Second, 1, "20/1")
 		j.source.state.Store(1)
 		expect("a new state of the enumerator", 10*time.Second, 1, "20/1")
+		j.source.alters.Store(true)
+		expect("a schema change", 10*time.Second, 1, "20/1")
 		j.reported.Add(report.Difference{Code: report.InputSkipped, Table: "t"})
 		expect("a new difference", 10*time.Second, 1, "20/1")
 		j.Savepoint()
