@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"io"
+	"os"
 	"reflect"
 	"strings"
 	"testing"
@@ -130,5 +131,23 @@ func TestSharedBlobsAreAdoptedAndDeleted(t *testing.T) {
 	j.retention().DropAll(ctx, "1", state.Canceled)
 	if left := j.objects(); len(left) > 0 {
 		t.Errorf("the job has left %v", left)
+	}
+}
+
+// TestADefinitionInsideItsManifestIsRead uses a manifest that release 0.3.0 has written.
+func TestADefinitionInsideItsManifestIsRead(t *testing.T) {
+	t.Parallel()
+	ctx := t.Context()
+	j := newSharingJob(t)
+	data := must[[]byte](t)(os.ReadFile("testdata/eca912ca.manifest"))
+	id := must[int64](t)(j.c.Rows.Begin(ctx, record.Checkpoint, 0))
+	if err := j.c.Rows.Complete(ctx, id, Ref{Name: "released", SHA256: sumOf(data), Inline: data}); err != nil {
+		t.Fatal(err)
+	}
+	if v, found, err := StoredVersion(ctx, j.jobs, j.blobs, "1"); err != nil || !found || len(v.Tables) != 1 {
+		t.Errorf("%+v, %v", v, err)
+	}
+	if again := must[[]byte](t)(must[*Manifest](t)(Decode(data)).Encode()); !bytes.Equal(again, data) {
+		t.Errorf("it is written as %s", again)
 	}
 }
