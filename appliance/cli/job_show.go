@@ -258,7 +258,8 @@ func (v *jobView) print(t *terminal) {
 		if c.Current {
 			note = "(current: the pipeline is idle)"
 		}
-		line := fmt.Sprintf("  %s %d of pipeline %d: %s %s, %d bytes %s", c.Kind, c.ID, c.Pipeline, c.Status, orDash(c.Completed), c.Bytes, note)
+		line := fmt.Sprintf("  %s %d of pipeline %d: %s %s, %d bytes %s",
+			c.Kind, c.ID, c.Pipeline, c.Status, orDash(c.Completed), c.Bytes, note)
 		fmt.Fprintln(t.out, strings.TrimRight(line, " "))
 	}
 	for _, r := range v.Runs {

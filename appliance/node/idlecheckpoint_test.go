@@ -18,9 +18,9 @@ func TestTheCheckpointOfAnIdleJobIsCurrent(t *testing.T) {
 	c := newConsoleTest(t)
 	s := c.nodes[0]
 	id := c.submit(`env { job.mode = STREAMING, checkpoint.interval = 100 }
-		source { FakeSource { row.num = 1, schema { fields { id = bigint } } } }
-		sink { Assert { rules { row_rules = [{ rule_type = MIN_ROW, rule_value = 0 }] } }
-			LocalFile { path = "`+t.TempDir()+`", file_format_type = text } }`, state.Running)
+		source { FakeSource { plugin_output = a, row.num = 1, schema { fields { id = bigint } } } }
+		sink { Assert { plugin_input = a, rules { row_rules = [{ rule_type = MIN_ROW, rule_value = 0 }] } }
+			LocalFile { plugin_input = a, path = "`+t.TempDir()+`", file_format_type = text } }`, state.Running)
 	var stored state.Checkpoint
 	wait.For(t, "the newest checkpoint is current", func() bool {
 		p, err := s.jobAPI.Progress(ctx, api.JobRequest{ID: id})

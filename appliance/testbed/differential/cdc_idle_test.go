@@ -23,9 +23,11 @@ func TestAnIdleJobAdvancesItsSlotOnlyToStoredPositions(t *testing.T) {
 		s.Must(err)
 		return strings.TrimSpace(out)
 	}
-	query(`DO $$ BEGIN FOR i IN 1..20 LOOP EXECUTE format('CREATE TABLE t%s (id int PRIMARY KEY, a text, b text, c text)', i); END LOOP; END $$;
+	query(`DO $$ BEGIN FOR i IN 1..20 LOOP
+		EXECUTE format('CREATE TABLE t%s (id int PRIMARY KEY, a text, b text, c text)', i); END LOOP; END $$;
 		CREATE TABLE other (id int)`)
-	source := fmt.Sprintf(`Postgres-CDC { base-url = %q, username = %q, password = %q, table-pattern = ".*public.t[0-9]+", slot.name = idle }`,
+	source := fmt.Sprintf(`Postgres-CDC { base-url = %q, username = %q, password = %q,
+		table-pattern = ".*public.t[0-9]+", slot.name = idle }`,
 		own.Env["POSTGRES_JDBC_URL"], own.Env["POSTGRES_USER"], own.Env["POSTGRES_PASSWORD"])
 	job := s.Job("job.mode = STREAMING, checkpoint.interval = 100", source, "Console {}")
 

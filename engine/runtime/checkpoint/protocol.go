@@ -64,7 +64,6 @@ type pending struct {
 	kind     record.BarrierKind
 	last     bool // readers stop after it
 	optional bool // it is taken for an offered move, so its failure does not count
-	settled  bool // its manifest lists no commits, so recording it acknowledges all earlier ones
 	step     step
 	since    time.Duration
 	timeouts int // how often a last checkpoint has timed out
@@ -78,6 +77,8 @@ type pending struct {
 	writers    []WriterState
 	commits    []Commit
 	counters   map[string]int64
+
+	settled bool // its manifest lists no commits, so recording it acknowledges all earlier ones
 }
 
 // maxRetryPause is the longest delay before a requested checkpoint is retried. Such a checkpoint does not wait for the

@@ -24,7 +24,8 @@ type sharingJob struct {
 func newSharingJob(t *testing.T) sharingJob {
 	p := newSweepFixture(t)
 	origin := Manifest{JobID: "1", RunID: p.job("1").RunID, Pipeline: 1, Attempt: 1, Definition: bytes.Repeat([]byte("d"), InlineLimit)}
-	c := &Coordinator{Origin: origin, Rows: NewRows(p.jobs, "1", 1, 1), Blobs: p.blobs, ShareDefinitions: true, Sealer: sealerOf("key", true)}
+	c := &Coordinator{Origin: origin, Rows: NewRows(p.jobs, "1", 1, 1), Blobs: p.blobs, ShareDefinitions: true}
+	c.Sealer = sealerOf("key", true)
 	return sharingJob{p, c}
 }
 

@@ -111,8 +111,8 @@ func (w *world) start() *sim {
 		}
 	}
 	maps.DeleteFunc(w.staged, func(name string, _ []string) bool { return !keep[name] && !w.committed[name] })
-	s.protocol = NewProtocol(Config{Subtasks: simSubtasks, Interval: 100 * time.Millisecond, Timeout: 300 * time.Millisecond, Tolerable: 1 << 30,
-		SkipUnchanged: true, PositionInterval: simPositionInterval}, 0)
+	s.protocol = NewProtocol(Config{Subtasks: simSubtasks, Interval: 100 * time.Millisecond, Timeout: 300 * time.Millisecond,
+		Tolerable: 1 << 30, SkipUnchanged: true, PositionInterval: simPositionInterval}, 0)
 	s.note("start from checkpoint %d at %v", newest, s.at)
 	for i := range simSubtasks {
 		s.readers[i].positions = map[int64]int{}
