@@ -125,7 +125,8 @@ func TestAnUnansweredProbeIsFollowedByACheckpoint(t *testing.T) {
 		{2, Ack{Checkpoint: 1, Change: Unchanged}, []Decision{Skip{1}}, 1},
 		{3, Tick{}, []Decision{probe}, 1},
 		{9, Tick{}, nil, 0},
-		{63, Tick{}, []Decision{Allocate{Kind: record.Checkpoint, Acknowledged: 1, Try: 2}}, 0},
+		{63, Suspended{For: time.Second}, nil, 0},
+		{64, Tick{}, []Decision{Allocate{Kind: record.Checkpoint, Acknowledged: 1, Try: 2}}, 0},
 		{64, Ack{Checkpoint: 1, Change: Unchanged}, nil, 0},
 	} {
 		now := step.second * time.Second

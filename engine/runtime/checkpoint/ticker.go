@@ -68,6 +68,9 @@ func (p *Protocol) quiet(now time.Duration) time.Duration {
 // excuse gives the pending checkpoint back the time of a suspension. Its requests may have timed out meanwhile, so its failure does not
 // count.
 func (p *Protocol) excuse(now time.Duration, e Suspended) {
+	if p.probe != nil {
+		p.probe.since = min(p.probe.since+e.For, now)
+	}
 	if cp := p.pending; cp != nil {
 		cp.since = min(cp.since+e.For, now)
 		cp.excused = true
