@@ -16,13 +16,16 @@ import (
 // copies of the database, one of them for a caller that stores the result on the same disk. Without
 // this space it returns ErrDiskLow, since a full disk would stop the node.
 func (n *Node) Backup(w io.Writer) error {
+	if !n.HasReplica() {
+		return fmt.Errorf("back up the state store: %w", n.explain(ErrNotLeader))
+	}
 	if err := n.disk.checkSpaceForCopies(); err != nil {
 		return fmt.Errorf("back up the state store: %w", err)
 	}
 	// Not the BINARY format: it copies the main file after a snapshot, and silently omits the
 	// newest writes when raft refuses to take one.
 	request := &proto.BackupRequest{Format: proto.BackupRequest_BACKUP_REQUEST_FORMAT_DELETE}
-	if err := n.st.Backup(request, w); err != nil {
+	if err := n.st().Backup(request, w); err != nil {
 		return fmt.Errorf("back up the state store: %w", kindOf(err))
 	}
 	return nil
@@ -55,7 +58,7 @@ type Stats struct {
 
 // Stats collects the numbers. It walks the state directory, so don't call it every second.
 func (n *Node) Stats() (Stats, error) {
-	all, err := n.st.Stats()
+	all, err := n.st().Stats()
 	if err != nil {
 		return Stats{}, fmt.Errorf("read the statistics of the state store: %w", kindOf(err))
 	}

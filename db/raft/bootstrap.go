@@ -39,7 +39,7 @@ func (n *Node) formCluster(ctx context.Context, path string, settle func(context
 			return err
 		}
 	}
-	for !n.st.IsLeader() || !n.st.Ready() {
+	for !n.st().IsLeader() || !n.st().Ready() {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
@@ -55,6 +55,9 @@ func (n *Node) formCluster(ctx context.Context, path string, settle func(context
 	}
 	own := &view{exec: n.executor, migrating: true}
 	if _, _, err := n.raise(ctx, own); err != nil {
+		return err
+	}
+	if err := n.ForgetMembers(ctx); err != nil {
 		return err
 	}
 	return settle(ctx, own)

@@ -16,6 +16,7 @@ type clusterLink struct {
 	*replica
 	*diskSpeed
 	svc          *cluster.Service // answers the others
+	infoMu       sync.Mutex       // held by publishInfo
 	client       *cluster.Client
 	clusterGate  atomic.Pointer[gate]
 	readableFrom atomic.Int64 // the oldest schema whose programs support the store, as of the last time that this node led
@@ -45,6 +46,33 @@ func (l *clusterLink) Nodes(ctx context.Context, timeout time.Duration) ([]Peer,
 	if err != nil {
 		return nil, err
 	}
+	return l.askMembers(ctx, members, timeout), nil
+}
+
+// Replicas is Nodes for the members that hold a replica. Its cost does not grow with the cluster.
+func (l *clusterLink) Replicas(ctx context.Context, timeout time.Duration) ([]Peer, error) {
+	members, err := l.replicas()
+	if err != nil {
+		return nil, err
+	}
+	return l.askMembers(ctx, members, timeout), nil
+}
+
+// oldestSchema returns the oldest schema whose programs may be members.
+func (l *clusterLink) oldestSchema() int {
+	return max(int(l.readableFrom.Load()), l.roster.Load().Schema.ReadableFrom)
+}
+
+// checkSchema returns an error if the program of a node is too old for the state.
+func (l *clusterLink) checkSchema(m Member, schema int) error {
+	if oldest := l.oldestSchema(); schema < oldest {
+		return fmt.Errorf("node %s at %s is too old for this cluster: it supports state schema %d, and %d or later is required. "+
+			"Install the cluster's version on it", m.ID, m.Addr, schema, oldest)
+	}
+	return nil
+}
+
+func (l *clusterLink) askMembers(ctx context.Context, members []Member, timeout time.Duration) []Peer {
 	leader, _ := l.Leader()
 	peers := make([]Peer, len(members))
 	var wg sync.WaitGroup
@@ -52,7 +80,8 @@ func (l *clusterLink) Nodes(ctx context.Context, timeout time.Duration) ([]Peer,
 		peers[i] = Peer{Member: m, Leader: m.ID == leader}
 		if m.ID == l.id {
 			peers[i].Reachable = true
-			peers[i].CommitIndex, _ = l.st.CommitIndex()
+			peers[i].Filling = !m.NoReplica && !l.HasReplica()
+			peers[i].CommitIndex, _ = l.st().CommitIndex()
 			peers[i].Schema = len(l.cfg.Migrations)
 			peers[i].DiskSync = time.Duration(l.sync.Load())
 			continue
@@ -63,13 +92,14 @@ func (l *clusterLink) Nodes(ctx context.Context, timeout time.Duration) ([]Peer,
 			peers[i].CommitIndex = a.index
 			peers[i].Schema = a.schema
 			peers[i].DiskSync = a.sync
+			peers[i].Filling = !m.NoReplica && a.copy != copyHeld
 		})
 	}
 	wg.Wait()
 	for i := range peers {
-		peers[i].Compatible = peers[i].Schema >= int(l.readableFrom.Load())
+		peers[i].Compatible = peers[i].Schema >= l.oldestSchema()
 	}
-	return peers, nil
+	return peers
 }
 
 // nodeAt asks the node at addr for its info. It fails if the node has a different ID than the given
@@ -105,7 +135,17 @@ func (l *clusterLink) infoText() string {
 	if l.cfg.NonVoter {
 		text += ",voteless"
 	}
+	if state := l.copyState(); state != copyHeld {
+		text += fmt.Sprintf(",copy=%d", state)
+	}
 	return text
+}
+
+// publishInfo makes this node report its current infoText.
+func (l *clusterLink) publishInfo() {
+	l.infoMu.Lock()
+	defer l.infoMu.Unlock()
+	l.svc.SetAPIAddr(l.infoText())
 }
 
 func (l *clusterLink) programs(ctx context.Context) ([]program, error) {

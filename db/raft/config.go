@@ -1,5 +1,6 @@
 // Package raft is the state store of a cluster: rqlite v8 as a library, one SQLite database that
-// the Raft log replicates to every node. No type of rqlite is visible outside this package.
+// the Raft log replicates to a bounded number of nodes. The other members forward their calls
+// (roster.go, watch.go, local_copy.go). No type of rqlite is visible outside this package.
 package raft
 
 import (
@@ -34,6 +35,8 @@ type Config struct {
 	// KnownAddresses returns the host:port of every node in the member list. It is needed when all
 	// nodes have new addresses. Nil means that there is no list.
 	KnownAddresses func(context.Context) []string
+	// ClusterID returns the ID of this node's cluster, or "" before it has joined one. Nil means always "".
+	ClusterID func() string
 	// NonVoter nodes never vote or lead. Workers are non-voters.
 	NonVoter bool
 	// RefuseWrites, if not empty, refuses forwarded writes from the start and gives the reason, like
@@ -125,6 +128,9 @@ func (c *Config) fill() error {
 	}
 	if c.OldestSchema == 0 {
 		c.OldestSchema = min(migrations.OldestSupported, len(c.Migrations))
+	}
+	if c.ClusterID == nil {
+		c.ClusterID = func() string { return "" }
 	}
 	if c.Step == nil {
 		c.Step = func(JoinStep) {}

@@ -94,7 +94,7 @@ func (d *diskGuard) watch() {
 		}
 		timer.Reset(diskCheckInterval(d.free.Load(), d.cfg.MinFreeBytes))
 		if !was && d.low.Load() && d.IsLeader() && d.otherVoters() > 0 {
-			_ = d.st.Stepdown(false, "") // another voter may have free space
+			_ = d.st().Stepdown(false, "") // another voter may have free space
 		}
 		if d.low.Load() || time.Since(listed) < membersEvery {
 			continue
@@ -114,7 +114,7 @@ func (d *diskGuard) watch() {
 // checkSpaceForCopies returns ErrDiskLow if two copies of the database would leave too little free
 // space.
 func (d *diskGuard) checkSpaceForCopies() error {
-	size, err := sizeOf(d.st.Path(), "db.sqlite", "db.sqlite-wal")
+	size, err := sizeOf(d.st().Path(), "db.sqlite", "db.sqlite-wal")
 	if err != nil {
 		return err
 	}

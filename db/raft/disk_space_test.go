@@ -46,7 +46,7 @@ func TestBackupDoesNotFillTheDisk(t *testing.T) {
 	if err := n.Backup(io.Discard); err != nil {
 		t.Fatal(err)
 	}
-	size, err := sizeOf(n.st.Path(), "db.sqlite", "db.sqlite-wal")
+	size, err := sizeOf(n.st().Path(), "db.sqlite", "db.sqlite-wal")
 	if err != nil || size == 0 {
 		t.Fatal(size, err)
 	}

@@ -24,7 +24,7 @@ func (d *disk) of(c *Config) {
 	c.measureSync = func(string) (time.Duration, error) { return time.Duration(d.sync.Load()), nil }
 }
 
-func (n *testNode) election() time.Duration { return n.inner.ReloadableConfig().ElectionTimeout }
+func (n *testNode) election() time.Duration { return n.inner().ReloadableConfig().ElectionTimeout }
 
 func TestElectionTimeoutFollowsDiskSpeedAtStart(t *testing.T) {
 	t.Parallel()

@@ -38,7 +38,7 @@ func (e *executor) execute(er *proto.ExecuteRequest, migrating bool) ([]*proto.E
 	if !migrating && !e.schema.schemaReady() {
 		return nil, fmt.Errorf("%w: its schema is being migrated", ErrNotReady)
 	}
-	answers, _, err := e.st.Execute(er)
+	answers, _, err := e.st().Execute(er)
 	if err != nil && diskFault(err.Error()) {
 		e.disk.fatal(err)
 	}
@@ -88,10 +88,16 @@ func (e *executor) query(qr *proto.QueryRequest) ([]*proto.QueryRows, error) {
 // is written. Then the query goes through the log instead.
 func (e *executor) queryOnce(qr *proto.QueryRequest) ([]*proto.QueryRows, error) {
 	qr.LinearizableTimeout = int64(200 * time.Millisecond)
-	rows, _, err := e.st.Query(qr)
+	if !e.HasReplica() {
+		return nil, &NotLeaderError{}
+	}
+	rows, _, err := e.st().Query(qr)
+	if !e.HasReplica() { // the store was replaced meanwhile
+		return nil, &NotLeaderError{}
+	}
 	if errors.Is(err, store.ErrWaitForFSMTimeout) {
 		qr.Level = proto.QueryRequest_QUERY_REQUEST_LEVEL_STRONG
-		rows, _, err = e.st.Query(qr)
+		rows, _, err = e.st().Query(qr)
 	}
 	return rows, err
 }

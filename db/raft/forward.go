@@ -23,11 +23,16 @@ func replacedLeaderGrace() <-chan time.Time { return time.After(300 * time.Milli
 const mostForwarded = 16
 
 // awaitTurn waits until turns has room for a call to the leader, and returns the leader's address. The caller must receive from
-// turns when the call is over. After an error, nothing was sent.
-func (e *executor) awaitTurn(ctx context.Context, turns chan<- struct{}) (addr string, err error) {
+// turns when the call is over. After an error, nothing was sent. With anyReplica, another replica stands in for a missing leader.
+func (e *executor) awaitTurn(ctx context.Context, turns chan<- struct{}, anyReplica bool) (addr string, err error) {
 	changes, cancel := e.LeaderChanges()
 	defer cancel()
-	if _, addr = e.Leader(); addr == "" {
+	_, leader := e.Leader()
+	addr = leader
+	if addr == "" && anyReplica {
+		addr = e.heard.anyReplica()
+	}
+	if addr == "" {
 		return "", &NotLeaderError{}
 	}
 	for {
@@ -40,7 +45,7 @@ func (e *executor) awaitTurn(ctx context.Context, turns chan<- struct{}) (addr s
 			return "", ErrClosed
 		case <-changes:
 		}
-		if id, now := e.Leader(); now != addr {
+		if id, now := e.Leader(); now != leader {
 			return "", &NotLeaderError{ID: id, Addr: now}
 		}
 	}

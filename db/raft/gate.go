@@ -20,6 +20,7 @@ type gate struct {
 
 	resolve     func(address string) endpoint // which node raft means by an address, and where it is; nil: the address as given
 	unreachable func(endpoint)                // called with an endpoint at which that node no longer is
+	admits      func(net.Conn) bool           // whether an incoming connection is accepted; nil: all are
 
 	mu             sync.Mutex
 	blocked        bool // no connections in or out
@@ -59,8 +60,9 @@ func pump(layer Layer, present func() *gate) {
 }
 
 func (g *gate) take(conn net.Conn) {
+	rejected := g.admits != nil && !g.admits(conn)
 	g.mu.Lock()
-	if g.blocked || g.closed || g.incomingClosed {
+	if rejected || g.blocked || g.closed || g.incomingClosed {
 		g.mu.Unlock()
 		_ = conn.Close()
 		return

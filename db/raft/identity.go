@@ -24,6 +24,8 @@ const (
 	membersFile = "members.json"
 	storeDir    = "store"
 	damagedDir  = "store.damaged"
+	// noReplicaFile has the roster of a member without a replica. While it exists, the store counts for nothing.
+	noReplicaFile = "no-replica.json"
 )
 
 // lock keeps a second process out. Without it, bbolt would wait forever.

@@ -15,21 +15,24 @@ import (
 type manager struct{ n *Node }
 
 // LeaderAddr implements cluster.Manager.
-func (m *manager) LeaderAddr() (string, error) { return m.n.st.LeaderAddr() }
+func (m *manager) LeaderAddr() (string, error) {
+	_, addr := m.n.Leader()
+	return addr, nil
+}
 
 // CommitIndex implements cluster.Manager.
-func (m *manager) CommitIndex() (uint64, error) { return m.n.st.CommitIndex() }
+func (m *manager) CommitIndex() (uint64, error) { return m.n.st().CommitIndex() }
 
 // Remove implements cluster.Manager.
 func (m *manager) Remove(rn *proto.RemoveNodeRequest) error {
-	return m.n.removeMember(rn)
+	return m.n.registry.remove(m.n.ctx, rn.Id)
 }
 
 // Notify implements cluster.Manager.
 func (m *manager) Notify(*proto.NotifyRequest) error { return errNotOffered }
 
 // Stepdown implements cluster.Manager.
-func (m *manager) Stepdown(wait bool, id string) error { return m.n.st.Stepdown(wait, id) }
+func (m *manager) Stepdown(wait bool, id string) error { return m.n.st().Stepdown(wait, id) }
 
 // Join implements cluster.Manager: it adds a node to the cluster, or changes its address or vote.
 // It replaces rqlite's own, which fails for a new ID at a known address, and adds a voter that
@@ -38,6 +41,9 @@ func (m *manager) Join(jr *proto.JoinRequest) error {
 	n := m.n
 	if id, reportsMove := strings.CutPrefix(jr.Id, movedPrefix); reportsMove {
 		return n.addresses.acceptMovedVoter(id, jr.Address)
+	}
+	if why := n.Loss(); why != "" {
+		return errors.New(why)
 	}
 	if !n.IsLeader() {
 		return store.ErrNotLeader // by its text, rqlite's service adds who leads
@@ -58,7 +64,7 @@ func (m *manager) Join(jr *proto.JoinRequest) error {
 	switch {
 	case id != n.id || known:
 	case jr.Voter && jr.Address == n.cfg.Advertise: // another member had that address when this node became leader
-		return n.setMember(Member{ID: id, Addr: jr.Address, Voter: true}, members)
+		return n.registry.admit(n.ctx, Member{ID: id, Addr: jr.Address, Voter: true}, len(n.cfg.Migrations))
 	default:
 		return errors.New("this node is the leader; transfer leadership first")
 	}
@@ -74,8 +80,9 @@ func (m *manager) Join(jr *proto.JoinRequest) error {
 			replaced = append(replaced, old)
 		}
 	}
-	if !known && (!clearing || moved) || len(replaced) > 0 {
-		if err := m.checkJoin(jr, members); err != nil {
+	var joining nodeInfo
+	if (!known && (!clearing || moved)) || len(replaced) > 0 {
+		if joining, err = m.checkJoin(jr, members); err != nil {
 			return err
 		}
 	}
@@ -89,15 +96,14 @@ func (m *manager) Join(jr *proto.JoinRequest) error {
 		return nil
 	}
 	n.cfg.Step(BeforeAdd)
-	err = n.setMember(Member{ID: id, Addr: jr.Address, Voter: jr.Voter}, members)
+	err = n.registry.admit(n.ctx, Member{ID: id, Addr: jr.Address, Voter: jr.Voter}, joining.schema)
 	n.cfg.Step(AfterAdd)
 	n.addresses.moved.forget(id)
-	n.writeNoop()
 	return err
 }
 
-// checkJoin returns an error if a node must not join as requested.
-func (m *manager) checkJoin(jr *proto.JoinRequest, members []Member) error {
+// checkJoin returns what a node reports, or an error if it must not join as requested.
+func (m *manager) checkJoin(jr *proto.JoinRequest, members []Member) (nodeInfo, error) {
 	const timeout = 3 * time.Second
 	n := m.n
 	a, err := n.nodeAt(n.ctx, jr.Address, jr.Id, timeout)
@@ -105,22 +111,23 @@ func (m *manager) checkJoin(jr *proto.JoinRequest, members []Member) error {
 		err = fmt.Errorf("the leader (%s) cannot reach node %s at its advertised address: %w; "+
 			"if another node uses that address, give each node its own (public-address in hazelcast.yaml)", n.cfg.Advertise, jr.Id, err)
 		n.cfg.Log.Warn("join request rejected", "error", err)
-		return err
+		return a, err
 	}
 	if slices.ContainsFunc(members, func(m Member) bool { return m.ID == jr.Id && m.Addr != jr.Address }) {
 		if err := duplicateID(jr.Id, a.process, n.addresses.probeMembers(n.ctx, members)); err != nil {
 			n.cfg.Log.Error("join request rejected", "addr", jr.Address, "error", err)
-			return err
+			return a, err
 		}
 	}
-	switch {
-	case a.schema < int(n.readableFrom.Load()):
-		err = fmt.Errorf("node %s at %s is too old for this cluster: it supports state schema %d, and %d or later is required. Install the cluster's version on it",
-			jr.Id, jr.Address, a.schema, n.readableFrom.Load())
+	if err := n.checkSchema(Member{ID: jr.Id, Addr: jr.Address}, a.schema); err != nil {
 		n.cfg.Log.Warn("join request rejected", "error", err)
-		return err
-	case jr.Voter && a.nonVoter:
-		return fmt.Errorf("node %s at %s is a worker (-r worker) and cannot vote; restart it with another role first", jr.Id, jr.Address)
+		return a, err
 	}
-	return nil
+	if jr.Voter && a.copy != copyHeld {
+		return a, fmt.Errorf("node %s at %s cannot vote before it holds a replica of the state", jr.Id, jr.Address)
+	}
+	if jr.Voter && a.nonVoter {
+		return a, fmt.Errorf("node %s at %s is a worker (-r worker) and cannot vote; restart it with another role first", jr.Id, jr.Address)
+	}
+	return a, nil
 }

@@ -22,9 +22,6 @@ type Member struct {
 	NoReplica bool `json:"no_replica,omitempty"`
 }
 
-// HasReplica reports whether this node holds a copy of the state. The answer can change while the node runs.
-func (n *Node) HasReplica() bool { return true }
-
 // Peer is a member and its current state.
 type Peer struct {
 	Member
@@ -39,6 +36,8 @@ type Peer struct {
 	DiskSync time.Duration
 	// Compatible: its program supports the current schema of the store.
 	Compatible bool
+	// Filling: it has been given a replica, which has not caught up yet.
+	Filling bool
 }
 
 // membership forms a cluster or joins one, and changes its members.
@@ -46,6 +45,9 @@ type membership struct {
 	*clusterLink
 	raftGate atomic.Pointer[gate]
 	capture  *capture
+	registry *registry
+	// findLeader asks a member for the leader, whose roster tells this node if it holds no replica.
+	findLeader func(ctx context.Context, addr string)
 }
 
 // Bootstrap forms a new cluster of this empty node.
@@ -58,7 +60,7 @@ func (ms *membership) Bootstrap() error {
 
 func (ms *membership) bootstrap() error {
 	ms.raftGate.Load().unblock()
-	if err := ms.st.Bootstrap(store.NewServer(ms.id, ms.cfg.Advertise, true)); err != nil {
+	if err := ms.st().Bootstrap(store.NewServer(ms.id, ms.cfg.Advertise, true)); err != nil {
 		return err
 	}
 	ms.electSelf([]Member{{ID: ms.id, Addr: ms.cfg.Advertise, Voter: true}})
@@ -95,7 +97,7 @@ func (ms *membership) Join(ctx context.Context, addrs []string, voter bool) erro
 				ms.raftGate.Load().block()
 			}
 			if err == nil {
-				err = ms.awaitMembers(ctx)
+				err = ms.awaitMembers(ctx, addr)
 			}
 			return err
 		})
@@ -110,8 +112,9 @@ func (ms *membership) Join(ctx context.Context, addrs []string, voter bool) erro
 	return fmt.Errorf("join the cluster as %s (%s): %w", ms.id, ms.cfg.Advertise, errors.Join(errs...))
 }
 
-// awaitMembers waits until this node has received the member list from the leader.
-func (ms *membership) awaitMembers(ctx context.Context) error {
+// awaitMembers waits until this node has received the member list from the leader. via is the address of a member.
+func (ms *membership) awaitMembers(ctx context.Context, via string) error {
+	ms.findLeader(ctx, via)
 	timeout := time.After(ms.cfg.CallTimeout)
 	tick := time.NewTicker(5 * time.Millisecond)
 	defer tick.Stop()
@@ -142,6 +145,9 @@ func (ms *membership) SetVoter(ctx context.Context, id string, voter bool) error
 	if i < 0 {
 		return fmt.Errorf("change the vote of %s: no member has this ID", id)
 	}
+	if voter && members[i].NoReplica {
+		return fmt.Errorf("change the vote of %s: it holds no replica of the state", id)
+	}
 	_, leader := ms.Leader()
 	if leader == "" {
 		return &NotLeaderError{}
@@ -168,7 +174,7 @@ func (ms *membership) Remove(ctx context.Context, id string) error {
 	rn := &proto.RemoveNodeRequest{Id: id}
 	err = ms.call(ctx, func() error {
 		if ms.IsLeader() {
-			return ms.removeMember(rn)
+			return ms.registry.remove(ms.ctx, id)
 		}
 		return ms.client.RemoveNode(rn, leader, nil, ms.cfg.CallTimeout)
 	})
@@ -192,7 +198,7 @@ func onlyVoter(members []Member, id string) (addr string) {
 }
 
 func membersOf(st *store.Store) []Member {
-	members, _ := (&replica{st: st}).Members()
+	members, _ := configurationOf(st) // none if they cannot be read
 	return members
 }
 
@@ -229,10 +235,9 @@ func (ms *membership) publishAddress() {
 		if m.ID == ms.id && m.Addr != ms.cfg.Advertise {
 			ms.cfg.Log.Info("the address of this node has changed", "was", m.Addr, "is", ms.cfg.Advertise)
 			m.Addr = ms.cfg.Advertise
-			if err := ms.setMember(m, members); err != nil {
+			if err := ms.registry.admit(ms.ctx, m, len(ms.cfg.Migrations)); err != nil {
 				ms.cfg.Log.Warn("could not publish the new address of this node", "error", err)
 			}
-			ms.writeNoop()
 		}
 	}
 }

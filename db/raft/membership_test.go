@@ -130,7 +130,7 @@ func TestReadsWorkAfterMembershipChange(t *testing.T) {
 	t.Parallel()
 	first := single(t)
 	number(t, first.LeaderStore(), "SELECT count(*) FROM op") // makes this term's reads linearizable
-	if err := first.st.Join(&proto.JoinRequest{Id: "nobody", Address: "127.0.0.1:1", Voter: false}); err != nil {
+	if err := first.st().Join(&proto.JoinRequest{Id: "nobody", Address: "127.0.0.1:1", Voter: false}); err != nil {
 		t.Fatal(err)
 	}
 	if got := number(t, first.LeaderStore(), "SELECT count(*) FROM op"); got != 0 {

@@ -176,7 +176,7 @@ func (v *voterAddresses) acceptMovedVoter(id, addr string) error {
 
 // endpointOf returns which node raft means by an address, and its current address.
 func (v *voterAddresses) endpointOf(address string) endpoint {
-	members, _ := v.Members() // none while the node is closing
+	members, _ := v.replicas() // none while the node is closing
 	for _, m := range members {
 		if m.Addr == address {
 			if p := v.moved.get(m.ID); p.addr != "" {

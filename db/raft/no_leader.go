@@ -24,6 +24,7 @@ const surveyValid = 15 * time.Second
 type outage struct {
 	*clusterLink
 	lastSeen atomic.Pointer[survey] // the members, when there was no leader
+	loss     atomic.Value           // string: see ReportLoss
 	reported string                 // the reason that was logged last; only the rejoiner uses it
 }
 
@@ -40,8 +41,22 @@ func (n *Node) NoLeader() error {
 	return &db.NoLeaderError{Reason: n.WhyNoLeader(), Err: &NotLeaderError{}}
 }
 
-// reason is noLeaderReason of the last survey, "" if that is too old.
+// ReportLoss gives the reason why the cluster will not elect a leader again. Users and joining nodes are told; "" withdraws it.
+func (n *Node) ReportLoss(why string) { n.rejoiner.outage.loss.Store(why) }
+
+// Loss returns the reason given to ReportLoss.
+func (n *Node) Loss() string { return n.rejoiner.outage.lost() }
+
+func (o *outage) lost() string {
+	why, _ := o.loss.Load().(string)
+	return why
+}
+
+// reason is a reported loss, or noLeaderReason of the last survey; "" if that is too old.
 func (o *outage) reason() string {
+	if why := o.lost(); why != "" {
+		return why
+	}
 	last := o.lastSeen.Load()
 	if last == nil || time.Since(last.at) > surveyValid {
 		return ""
@@ -119,9 +134,9 @@ func (o *outage) adaptElectionTimeout() {
 		o.cfg.Log.Warn("could not adapt the election timeout to the speed of the disks", "error", err)
 		return
 	}
-	o.svc.SetAPIAddr(o.infoText()) // the other nodes use it for their timeouts
+	o.publishInfo() // the other nodes use it for their timeouts
 	slowest := time.Duration(o.sync.Load())
-	peers, _ := o.Nodes(o.ctx, time.Second) // none while the node is closing
+	peers, _ := o.Replicas(o.ctx, time.Second) // none while the node is closing
 	o.lastSeen.Store(&survey{peers, time.Now()})
 	o.report(peers)
 	for _, p := range peers {
@@ -129,13 +144,13 @@ func (o *outage) adaptElectionTimeout() {
 			slowest = max(slowest, p.DiskSync)
 		}
 	}
-	conf := o.inner.ReloadableConfig()
+	conf := o.inner().ReloadableConfig()
 	was := conf.ElectionTimeout
 	conf.ElectionTimeout = o.electionTimeout(slowest)
 	if conf.ElectionTimeout == was {
 		return
 	}
-	if err := o.inner.ReloadConfig(conf); err != nil {
+	if err := o.inner().ReloadConfig(conf); err != nil {
 		o.cfg.Log.Warn("could not adapt the election timeout to the speed of the disks", "error", err)
 		return
 	}

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"runtime/debug"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/rqlite/rqlite/v8/cluster"
@@ -24,6 +25,13 @@ type Node struct {
 	*migrator    // contains executor
 	*subscribers // of LeaderChanges
 
+	registry    *registry
+	watchClient *cluster.Client        // long polls have their own connections
+	hint        atomic.Pointer[string] // where a node that is not watched has seen the leader
+	rewatch     chan struct{}          // wakes watchVoters
+	changes     chan bool              // wakes follow
+	swapping    sync.Mutex             // held while the node gains or loses its replica
+
 	lock      *os.File
 	cancel    context.CancelFunc // ends ctx
 	closeOnce sync.Once
@@ -34,17 +42,19 @@ type Node struct {
 // newNode connects the parts of a node. Nothing is opened yet.
 func newNode(cfg Config) *Node {
 	r := &replica{cfg: cfg, process: newID(), opened: time.Now()}
+	r.heard.from = map[string]sighting{}
 	link := &clusterLink{replica: r, diskSpeed: &diskSpeed{replica: r}}
 	subs := &subscribers{subs: make(map[chan struct{}]struct{})}
 	noLeader := &outage{clusterLink: link}
-	n := &Node{replica: r, clusterLink: link, subscribers: subs}
+	n := &Node{replica: r, clusterLink: link, subscribers: subs, rewatch: make(chan struct{}, 1), changes: make(chan bool, 64)}
+	n.registry = &registry{watchers: &subscribers{subs: make(map[chan struct{}]struct{})}}
 	n.rejoiner = &rejoiner{
-		membership:  &membership{clusterLink: link},
+		membership:  &membership{clusterLink: link, registry: n.registry, findLeader: n.askForLeader},
 		subscribers: subs,
 		addresses:   &voterAddresses{clusterLink: link},
 		outage:      noLeader,
 	}
-	n.migrator = &migrator{executor: &executor{
+	n.migrator = &migrator{registry: n.registry, executor: &executor{
 		clusterLink:  link,
 		subscribers:  subs,
 		writeRefusal: &writeRefusal{subscribers: subs},
@@ -54,6 +64,7 @@ func newNode(cfg Config) *Node {
 		queries:      make(chan struct{}, mostForwarded),
 		writes:       make(chan struct{}, mostForwarded),
 	}}
+	n.registry.exec = n.executor
 	n.ctx, n.cancel = context.WithCancel(context.Background())
 	return n
 }
@@ -110,6 +121,9 @@ func (n *Node) start() (err error) {
 	if err != nil {
 		return err
 	}
+	if err = n.recallRoster(remembered); err != nil {
+		return err
+	}
 	if err = n.openOrDiscard(remembered); err != nil {
 		return err
 	}
@@ -117,20 +131,21 @@ func (n *Node) start() (err error) {
 	n.clusterGate.Store(g)
 	n.capture.during(func() { n.svc = cluster.New(g, &remote{n}, &manager{n}, nil) })
 	n.svc.SetVersion(n.id) // other nodes ask for it to determine which node is at this address
-	n.svc.SetAPIAddr(n.infoText())
+	n.publishInfo()
 	if err = n.svc.Open(); err != nil {
-		return errors.Join(err, n.st.Close(true))
+		return errors.Join(err, n.st().Close(true))
 	}
 	n.client = cluster.NewClient(g, n.cfg.CallTimeout)
+	n.watchClient = cluster.NewClient(g, watchHold)
 
-	changes := make(chan bool, 64)
-	n.st.RegisterLeaderChange(changes)
 	go pump(n.cfg.Raft, n.raftGate.Load)
 	go pump(n.cfg.Cluster, n.clusterGate.Load)
-	n.wg.Go(func() { n.follow(changes) })
+	n.wg.Go(n.follow)
 	n.wg.Go(n.disk.watch)
 	n.wg.Go(n.upgrade)
 	n.wg.Go(n.watchMembership)
+	n.wg.Go(n.watchVoters)
+	n.wg.Go(n.searchLeader)
 
 	members, err := n.Members()
 	switch {
@@ -157,8 +172,8 @@ func (n *Node) start() (err error) {
 // openOrDiscard opens the store. If it is damaged, it discards it or fails.
 func (n *Node) openOrDiscard(remembered []Member) error {
 	err := n.openStore()
-	if err == nil && storeMissing(n.id, membersOf(n.st), remembered) {
-		err = errors.Join(&damage{err: errors.New("the store is missing, although this node is a member of a cluster")}, n.st.Close(true))
+	if err == nil && n.HasReplica() && storeMissing(n.id, membersOf(n.st()), remembered) {
+		err = errors.Join(&damage{err: errors.New("the store is missing, although this node is a member of a cluster")}, n.st().Close(true))
 	}
 	var d *damage
 	if err == nil || !errors.As(err, &d) {
@@ -186,6 +201,7 @@ func (n *Node) openStore() error {
 		return fmt.Errorf("delete an old snapshot: %w", err)
 	}
 	g := newGate(n.cfg.Raft, n.cfg.Advertise, true, false)
+	g.admits = n.admitsRaft
 	g.resolve = n.addresses.endpointOf
 	g.unreachable = func(p endpoint) { n.addresses.moved.swap(p.id, p, endpoint{}) } // it reports its address again when it is back
 	n.raftGate.Store(g)
@@ -204,11 +220,7 @@ func (n *Node) openStore() error {
 	n.capture.during(func() { err = openGuarded(st) })
 	if err == nil {
 		if err = quickCheck(st); err == nil {
-			n.st = st
-			if n.inner, err = raftOf(st); err == nil {
-				err = setCommitTimeout(n.inner, n.cfg.commitInterval())
-			}
-			return err
+			return n.useStore(st)
 		}
 		d := &damage{err: err, members: membersOf(st)}
 		return errors.Join(d, st.Close(true))
@@ -218,6 +230,17 @@ func (n *Node) openStore() error {
 		return err
 	}
 	return &damage{err: err}
+}
+
+// useStore makes an open store that of this node.
+func (n *Node) useStore(st *store.Store) error {
+	inner, err := raftOf(st)
+	if err != nil {
+		return err
+	}
+	st.RegisterLeaderChange(n.changes)
+	n.current.Store(&openedStore{st, inner})
+	return setCommitTimeout(inner, n.cfg.commitInterval())
 }
 
 // openGuarded turns the panics of bbolt on a damaged file into errors.
@@ -237,16 +260,18 @@ func openGuarded(st *store.Store) (err error) {
 func (n *Node) Close() error {
 	n.closeOnce.Do(func() {
 		if n.IsLeader() && n.otherVoters() > 0 {
-			if err := n.st.Stepdown(true, ""); err != nil {
+			if err := n.st().Stepdown(true, ""); err != nil {
 				n.cfg.Log.Info("could not transfer leadership before closing; the other voters will elect a leader", "error", err)
 			}
 		}
 		n.cancel()
+		n.swapping.Lock()
 		n.rememberFirstMembers()
 		err := n.svc.Close()
 		n.raftGate.Load().closeIncoming()
-		err = errors.Join(err, n.clusterGate.Load().Close(), n.st.Close(true), n.raftGate.Load().Close())
+		err = errors.Join(err, n.clusterGate.Load().Close(), n.st().Close(true), n.raftGate.Load().Close())
 		err = errors.Join(err, n.cfg.Raft.Close(), n.cfg.Cluster.Close())
+		n.swapping.Unlock()
 		n.wg.Wait()
 		n.release()
 		if err != nil {

@@ -13,6 +13,7 @@ type nodeInfo struct {
 	schema   int    // the newest schema that its program knows
 	nonVoter bool   // its role never votes
 	process  string // random ID of its process
+	copy     copyState
 
 	sync time.Duration // time of an fsync on its disk; 0: not reported
 }
@@ -32,6 +33,10 @@ func (a *nodeInfo) parse(url string) {
 		case "sync":
 			if v, err := time.ParseDuration(value); err == nil {
 				a.sync = v
+			}
+		case "copy":
+			if v, err := strconv.ParseInt(value, 10, 32); err == nil {
+				a.copy = copyState(v)
 			}
 		case "voteless":
 			a.nonVoter = true

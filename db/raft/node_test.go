@@ -116,7 +116,7 @@ func (n *testNode) kill() {
 	n.closeOnce.Do(func() {
 		n.cancel()
 		_ = n.svc.Close()
-		_ = n.st.Close(true)
+		_ = n.st().Close(true)
 		_ = n.Node.cfg.Raft.Close()
 		_ = n.Node.cfg.Cluster.Close()
 		n.wg.Wait()

@@ -72,7 +72,7 @@ func (j *rejoiner) tryRejoin(members []Member, voter bool) error {
 	if len(others) == 0 {
 		return errors.New("no other node responds, neither at the addresses that the cluster knows nor at those of the member list")
 	}
-	err := j.Join(j.ctx, others, voter)
+	err := j.Join(j.ctx, others, voter && j.HasReplica())
 	if err == nil {
 		return nil
 	}
@@ -119,8 +119,8 @@ func (j *rejoiner) watchMembership() {
 		case <-time.After(interval):
 		}
 		interval = checkInterval
-		members, err := j.Members()
-		if id, _ := j.Leader(); err != nil || id != "" || len(members) == 0 || j.rejoining.Load() {
+		members, err := j.replicas()
+		if id, _ := j.Leader(); err != nil || id != "" || len(members) == 0 || j.rejoining.Load() || j.observer.Load() {
 			since = time.Time{}
 			if id != "" {
 				j.outage.reported = ""
@@ -131,11 +131,14 @@ func (j *rejoiner) watchMembership() {
 		if since.IsZero() {
 			since = time.Now()
 		}
-		if election := j.inner.ReloadableConfig().ElectionTimeout; time.Since(since) < max(3*time.Second, j.cfg.maxElectionTime(election)) {
+		if election := j.inner().ReloadableConfig().ElectionTimeout; time.Since(since) < max(3*time.Second, j.cfg.maxElectionTime(election)) {
 			continue
 		}
 		since = time.Time{}
 		j.outage.adaptElectionTimeout()
+		if seen := j.heard.leader(); seen.LeaderID != "" { // it may be none of the replicas that this node knows
+			members = append([]Member{{ID: seen.LeaderID, Addr: seen.LeaderAddr}}, members...)
+		}
 		for _, m := range members {
 			if m.ID == j.id || j.ctx.Err() != nil {
 				continue

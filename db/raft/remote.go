@@ -35,6 +35,10 @@ func (r *remote) Execute(er *proto.ExecuteRequest) ([]*proto.ExecuteQueryRespons
 
 // Query implements cluster.Database.
 func (r *remote) Query(qr *proto.QueryRequest) ([]*proto.QueryRows, uint64, error) {
+	if all := qr.GetRequest().GetStatements(); len(all) == 1 && all[0].Sql == watchSQL && len(all[0].Parameters) == 1 {
+		rows, err := r.n.answerWatch(all[0].Parameters[0].GetS())
+		return rows, 0, err
+	}
 	rows, err := r.n.query(qr)
 	return rows, 0, err
 }

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	hraft "github.com/hashicorp/raft"
@@ -21,9 +22,34 @@ type replica struct {
 	id      string
 	process string // random, new for each Open
 	opened  time.Time
-	st      *store.Store
-	inner   *hraft.Raft     // the raft of st
 	ctx     context.Context // ends when the node closes
+
+	current  atomic.Pointer[openedStore] // replaced when the node loses its replica
+	copy     atomic.Int32                // a copyState
+	roster   atomic.Pointer[roster]      // the newest one that this node knows
+	heard    sightings
+	lastLed  atomic.Pointer[time.Time] // when this node last had a leader, to within a second
+	observer atomic.Bool               // see Node.Observe
+}
+
+// openedStore is rqlite's store and the raft inside it.
+type openedStore struct {
+	st    *store.Store
+	inner *hraft.Raft
+}
+
+func (r *replica) st() *store.Store { return r.current.Load().st }
+
+func (r *replica) inner() *hraft.Raft { return r.current.Load().inner }
+
+// advance replaces the roster, unless the present one is newer.
+func (r *replica) advance(next *roster) {
+	for {
+		now := r.roster.Load()
+		if now.Index > next.Index || r.roster.CompareAndSwap(now, next) {
+			return
+		}
+	}
 }
 
 // ID is the node's ID. It is stored in its directory and changes only when damaged state is
@@ -35,17 +61,42 @@ func (r *replica) Addr() string { return r.cfg.Advertise }
 
 // Leader returns the leader that this node knows, "" if none.
 func (r *replica) Leader() (id, addr string) {
-	addr, id = r.st.LeaderWithID()
-	return id, addr
+	addr, id = r.st().LeaderWithID()
+	if r.HasReplica() { // checked afterwards, since the store may be replaced meanwhile
+		return id, addr
+	}
+	if self, _ := r.roster.Load().find(r.id); self.Addr != r.cfg.Advertise && !r.observer.Load() {
+		return "", "" // it was removed or has moved, and must join again
+	}
+	seen := r.heard.leader()
+	return seen.LeaderID, seen.LeaderAddr
 }
 
 // IsLeader reports whether this node considers itself the leader. Only a Done write or a
 // linearizable query proves it.
-func (r *replica) IsLeader() bool { return r.st.IsLeader() }
+func (r *replica) IsLeader() bool { return r.st().IsLeader() }
 
-// Members returns the members that this node knows, by ID, or none before it joins a cluster.
+// Members returns all members that this node knows, by ID, or none before it joins a cluster. It asks no other node.
 func (r *replica) Members() ([]Member, error) {
-	servers, err := r.st.Nodes()
+	replicas, err := r.replicas()
+	if len(replicas) == 0 {
+		return nil, err
+	}
+	return r.roster.Load().with(replicas), nil
+}
+
+// replicas returns the members that hold a replica. The caller must not modify them.
+func (r *replica) replicas() ([]Member, error) {
+	members, err := configurationOf(r.st())
+	if r.HasReplica() { // checked afterwards, since the store may be replaced meanwhile
+		return members, err
+	}
+	return r.roster.Load().Replicas, nil
+}
+
+// configurationOf returns the members in Raft's latest configuration, by ID.
+func configurationOf(st *store.Store) ([]Member, error) {
+	servers, err := st.Nodes()
 	if err != nil {
 		return nil, fmt.Errorf("list the members of the cluster: %w", kindOf(err))
 	}
@@ -58,7 +109,7 @@ func (r *replica) Members() ([]Member, error) {
 
 // otherVoters counts the other voters.
 func (r *replica) otherVoters() (count int) {
-	members, _ := r.Members()
+	members, _ := r.replicas()
 	for _, m := range members {
 		if m.Voter && m.ID != r.id {
 			count++
@@ -78,7 +129,10 @@ func (r *replica) leaderless() time.Duration {
 	if id, _ := r.Leader(); id != "" {
 		return 0
 	}
-	last := r.inner.LastContact()
+	last := r.inner().LastContact()
+	if led := r.lastLed.Load(); led != nil && !r.HasReplica() {
+		last = *led
+	}
 	if last.Before(r.opened) {
 		last = r.opened
 	}
@@ -104,19 +158,19 @@ func (r *replica) explain(err error) error {
 func (r *replica) setMember(m Member, now []Member) error {
 	id, addr := hraft.ServerID(m.ID), hraft.ServerAddress(m.Addr)
 	if m.Voter {
-		return r.inner.AddVoter(id, addr, 0, r.cfg.CallTimeout).Error()
+		return r.inner().AddVoter(id, addr, 0, r.cfg.CallTimeout).Error()
 	}
 	if slices.ContainsFunc(now, func(old Member) bool { return old.ID == m.ID && old.Voter }) {
-		if err := r.inner.DemoteVoter(id, 0, r.cfg.CallTimeout).Error(); err != nil {
+		if err := r.inner().DemoteVoter(id, 0, r.cfg.CallTimeout).Error(); err != nil {
 			return err
 		}
 	}
-	return r.inner.AddNonvoter(id, addr, 0, r.cfg.CallTimeout).Error()
+	return r.inner().AddNonvoter(id, addr, 0, r.cfg.CallTimeout).Error()
 }
 
-// removeMember removes a node from the cluster that this node leads.
-func (r *replica) removeMember(rn *proto.RemoveNodeRequest) error {
-	err := r.st.Remove(rn)
+// removeReplica removes a node from the configuration of the Raft group that this node leads.
+func (r *replica) removeReplica(id string) error {
+	err := r.st().Remove(&proto.RemoveNodeRequest{Id: id})
 	r.writeNoop()
 	return err
 }
@@ -124,7 +178,7 @@ func (r *replica) removeMember(rn *proto.RemoveNodeRequest) error {
 // writeNoop writes an empty command after a membership change, so that no linearizable query has to
 // wait for one.
 func (r *replica) writeNoop() {
-	if f, err := r.st.Noop("members"); err == nil {
+	if f, err := r.st().Noop("members"); err == nil {
 		_ = f.Error() // without it, queries are only slower
 	}
 }
@@ -133,13 +187,16 @@ func (r *replica) writeNoop() {
 // database; on other nodes, the main loop answered. It may block forever, which is how a stuck node
 // is detected.
 func (r *replica) Ping() {
+	if !r.HasReplica() {
+		return
+	}
 	if r.IsLeader() {
-		if f, err := r.st.Noop("pulse"); err == nil {
+		if f, err := r.st().Noop("pulse"); err == nil {
 			_ = f.Error() // losing leadership meanwhile is a response, too
 			return
 		}
 	}
-	_ = r.st.VerifyLeader() // "not the leader" is a response, too
+	_ = r.st().VerifyLeader() // "not the leader" is a response, too
 }
 
 // DirSize is the size of the node's directory in bytes. It changes while a snapshot is installed or
@@ -159,7 +216,7 @@ func (r *replica) DirSize() (sum int64) {
 
 // Snapshot takes a snapshot now, which truncates the log.
 func (r *replica) Snapshot() error {
-	if err := r.st.Snapshot(0); err != nil && !errors.Is(err, store.ErrNothingNewToSnapshot) {
+	if err := r.st().Snapshot(0); err != nil && !errors.Is(err, store.ErrNothingNewToSnapshot) {
 		return fmt.Errorf("snapshot the state store: %w", kindOf(err))
 	}
 	return nil
@@ -173,7 +230,7 @@ func (r *replica) load(path string) error {
 		return err
 	}
 	defer f.Close()
-	if _, err := r.st.ReadFrom(f); err != nil {
+	if _, err := r.st().ReadFrom(f); err != nil {
 		return kindOf(err)
 	}
 	return nil

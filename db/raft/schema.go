@@ -35,7 +35,8 @@ type schemaState struct {
 // migrator migrates the schema, and reports when the store is ready for use.
 type migrator struct {
 	*executor
-	readyAt atomic.Pointer[readiness]
+	registry *registry
+	readyAt  atomic.Pointer[readiness]
 }
 
 // migrate runs while this node leads, until the schema is up to date.
@@ -43,9 +44,9 @@ func (m *migrator) migrate(ctx context.Context) {
 	logged := ""
 	for ctx.Err() == nil {
 		pause := 20 * time.Millisecond
-		if m.st.Ready() && !m.schema.unsettled.Load() {
-			term := m.inner.CurrentTerm()
-			schema, blocker, err := m.raise(ctx, &view{exec: m.executor, migrating: true})
+		if m.st().Ready() && !m.schema.unsettled.Load() {
+			term := m.inner().CurrentTerm()
+			schema, blocker, err := m.raiseAsLeader(ctx)
 			switch {
 			case err == nil && schema.Version >= m.cfg.OldestSchema:
 				m.readableFrom.Store(int64(schema.ReadableFrom))
@@ -64,13 +65,13 @@ func (m *migrator) migrate(ctx context.Context) {
 				}
 				pause = schemaRetryInterval
 				if m.otherVoters() > 0 {
-					_ = m.st.Stepdown(false, "") // retried by the next tick
+					_ = m.st().Stepdown(false, "") // retried by the next tick
 				}
 			case err != nil && ctx.Err() == nil && !errors.Is(err, ErrNotLeader):
 				m.cfg.Log.Warn("schema migration failed; retrying", "error", err)
 			case blocker != "": // an older program can lead with this schema, this one cannot
 				pause = schemaRetryInterval
-				_ = m.st.Stepdown(false, "")
+				_ = m.st().Stepdown(false, "")
 			}
 			if blocker != "" && blocker != logged {
 				m.cfg.Log.Info("schema migration waits until all nodes support it", "version", schema.Version, "target", len(m.cfg.Migrations), "reason", blocker)
@@ -81,9 +82,21 @@ func (m *migrator) migrate(ctx context.Context) {
 	}
 }
 
+// raiseAsLeader is raise with the current members. The roster tells the nodes without a replica about the result.
+func (m *migrator) raiseAsLeader(ctx context.Context) (now db.Schema, blocker string, err error) {
+	if err := m.registry.refresh(ctx); err != nil {
+		return now, "", err
+	}
+	now, blocker, err = m.raise(ctx, m.registry.store())
+	if now.Version != m.roster.Load().Schema.Version {
+		m.registry.published.Store(0)
+	}
+	return now, blocker, err
+}
+
 // schemaReady reports whether the schema was found to be supported since this node became the
 // leader: an earlier leader may have migrated it.
-func (s *schemaState) schemaReady() bool { return s.readyIn.Load() == s.inner.CurrentTerm() }
+func (s *schemaState) schemaReady() bool { return s.readyIn.Load() == s.inner().CurrentTerm() }
 
 // upgrade waits until this node is in a cluster with a schema that this program supports, and
 // migrates the schema if an older leader does not.
@@ -198,7 +211,10 @@ func (m *migrator) Ready(ctx context.Context) (bool, error) {
 	if m.ctx.Err() != nil {
 		return false, ErrClosed
 	}
-	if !m.st.Ready() {
+	if !m.HasReplica() {
+		return m.readyByRoster()
+	}
+	if !m.st().Ready() {
 		return false, nil
 	}
 	if m.IsLeader() {
@@ -208,7 +224,7 @@ func (m *migrator) Ready(ctx context.Context) (bool, error) {
 		return m.schema.schemaReady(), nil
 	}
 	leader, _ := m.Leader()
-	now := readiness{leader, m.inner.CurrentTerm(), time.Now()}
+	now := readiness{leader, m.inner().CurrentTerm(), time.Now()}
 	if last := m.readyAt.Load(); last != nil && leader != "" && last.leader == leader && last.term == now.term && now.at.Sub(last.at) < readyFor {
 		return true, nil
 	}
@@ -225,6 +241,16 @@ func (m *migrator) Ready(ctx context.Context) (bool, error) {
 		m.readyAt.Store(&now)
 	}
 	return ready, nil
+}
+
+// readyByRoster is Ready for a node without a replica. It asks no other node.
+func (m *migrator) readyByRoster() (bool, error) {
+	r := m.roster.Load()
+	if err := r.Schema.Check(len(m.cfg.Migrations)); err != nil {
+		return false, err
+	}
+	leader, _ := m.Leader()
+	return leader != "" && r.Term >= m.heard.leader().Term && r.Schema.Version >= m.cfg.OldestSchema, nil
 }
 
 // WaitReady waits until Ready.

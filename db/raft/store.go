@@ -85,7 +85,7 @@ func (v *view) write(ctx context.Context, statements []db.Statement) (db.Result,
 func (v *view) execute(ctx context.Context, er *proto.ExecuteRequest) ([]*proto.ExecuteQueryResponse, error) {
 	e := v.exec
 	if v.forward && !e.IsLeader() {
-		addr, err := e.awaitTurn(ctx, e.writes)
+		addr, err := e.awaitTurn(ctx, e.writes, false)
 		if err != nil {
 			return nil, err
 		}
@@ -107,8 +107,8 @@ func (v *view) execute(ctx context.Context, er *proto.ExecuteRequest) ([]*proto.
 	return e.execute(er, v.migrating)
 }
 
-// Query implements db.Store. With db.Stale it reads this node's copy; with db.StaleIfLeaderless it
-// does so after there has been no leader for as long as other callers wait for one.
+// Query implements db.Store. With db.Stale it reads this node's copy, or another node's if it has none;
+// with db.StaleIfLeaderless it does so after there has been no leader for as long as other callers wait for one.
 func (v *view) Query(ctx context.Context, s db.Statement) (*db.Rows, error) {
 	if err := db.CheckQuery(s); err != nil {
 		return nil, err
@@ -169,10 +169,11 @@ func (v *view) ask(ctx context.Context, s db.Statement) ([]*proto.QueryRows, err
 		level = levelLeader
 	}
 	if db.IsStale(ctx) {
-		return e.query(queryRequest(s, levelHere, timeout))
+		level = levelHere
 	}
-	if v.forward && !e.IsLeader() {
-		addr, err := e.awaitTurn(ctx, e.queries)
+	local := e.IsLeader() || (level == levelHere && e.HasReplica())
+	if v.forward && !local {
+		addr, err := e.awaitTurn(ctx, e.queries, level == levelHere)
 		if err != nil {
 			return nil, err
 		}
@@ -231,7 +232,7 @@ func (v *view) retry(ctx context.Context, do func(context.Context) error) error 
 
 // leaderDeadline returns until when a request that has just failed waits for a leader.
 func (v *view) leaderDeadline(ctx context.Context) time.Time {
-	election := v.exec.inner.ReloadableConfig().ElectionTimeout
+	election := v.exec.inner().ReloadableConfig().ElectionTimeout
 	deadline := time.Now().Add(max(v.leaderTimeout, v.exec.cfg.maxElectionTime(election)))
 	if db.StaleFallback(ctx) != nil {
 		return deadline.Add(-v.exec.leaderless())

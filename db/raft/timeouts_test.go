@@ -67,7 +67,7 @@ func TestElectionTimeoutAllowsForSlowDisks(t *testing.T) {
 func TestIdleLeaderSendsLess(t *testing.T) {
 	t.Parallel()
 	n := single(t)
-	if err := setCommitTimeout(n.inner, time.Second); err != nil {
+	if err := setCommitTimeout(n.inner(), time.Second); err != nil {
 		t.Error(err)
 	}
 	write(t, n.LeaderStore(), op("a"))
