@@ -32,6 +32,8 @@ type broken struct {
 
 func (b *broken) Members(ctx context.Context) ([]rest.Member, error) { return b.members(ctx) }
 
+func (b *broken) KnownMembers(ctx context.Context) ([]rest.Member, error) { return b.members(ctx) }
+
 func (b *broken) OpenLog(context.Context, string) (io.ReadCloser, error) {
 	return io.NopCloser(b.file), nil
 }

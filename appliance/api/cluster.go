@@ -90,6 +90,7 @@ type NodeStatus struct {
 	Version   string            `json:"version,omitempty"`
 	Commit    string            `json:"commit,omitempty"` // that its program was built from
 	Voter     bool              `json:"voter"`
+	NoReplica bool              `json:"no_replica,omitempty"` // it holds no copy of the state
 	Master    bool              `json:"master"`
 	Reachable bool              `json:"reachable"`
 	Draining  bool              `json:"draining,omitempty"`

@@ -45,6 +45,9 @@ func showStatus(ctx context.Context, t *terminal, p clusterTarget, output string
 	}
 	fmt.Fprintf(t.out, "cluster %s (%s)\n", s.Name, s.ID)
 	printNodes(t, s)
+	if text := replicasLine(s); text != "" {
+		fmt.Fprintln(t.out, text)
+	}
 	if text := stateLine(s); text != "" {
 		fmt.Fprintln(t.out, text)
 	}
@@ -60,6 +63,20 @@ func notFormed(s api.ClusterStatus) error {
 		return errors.New("no cluster yet; the log of the node says what it is waiting for")
 	}
 	return fmt.Errorf("no cluster yet: %s", strings.Join(s.Warnings, "; "))
+}
+
+// replicasLine names the nodes that hold a replica of the state, or is "" if all do.
+func replicasLine(s api.ClusterStatus) string {
+	var holders []string
+	for _, n := range s.Nodes {
+		if !n.NoReplica {
+			holders = append(holders, n.Addr)
+		}
+	}
+	if len(holders) == len(s.Nodes) {
+		return ""
+	}
+	return "replicas of the state: " + strings.Join(holders, ", ")
 }
 
 // stateLine says how large the state database is and how old its newest backup. A node that has just

@@ -169,6 +169,10 @@ func serve(ctx context.Context, t *terminal, r serverRequest, cfg *config.Config
 		SQLWorker:     SQLWorker,
 		RecordCrashes: true,
 		Fatal: func(err error) {
+			if errors.Is(err, cluster.ErrRestart) {
+				log.Warn("restarting to join the cluster that is restored from the backup", "why", err)
+				err = errors.Join(err, restart())
+			}
 			log.Error("fatal error; the node stops", "error", err)
 			startFailed(err)
 			fmt.Fprintln(t.err, "error:", err)

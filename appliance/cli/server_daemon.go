@@ -121,7 +121,7 @@ func lastError(path string, from int64) string {
 // launcher returns the pipe to the process that waits in detach, or nil. The node writes a line when it has
 // started, when it waits for something else, and when it is ready. Errors are ignored: the process may have ended.
 func launcher() *os.File {
-	if os.Getenv(daemonMark) == "" {
+	if mark := os.Getenv(daemonMark); mark == "" || mark == daemonRestarted {
 		return nil
 	}
 	syscall.CloseOnExec(3)

@@ -57,14 +57,14 @@ func Refuses(ctx context.Context, addr string) bool {
 	return errors.Is(err, syscall.ECONNREFUSED)
 }
 
-// refusesElsewhere asks other nodes the same, until one responds.
+// refusesElsewhere asks the other replicas the same, until one responds. Other members may have been offline for long.
 func (q *Quorum) refusesElsewhere(ctx context.Context, id, addr string) bool {
 	members, err := q.Raft.Members()
 	if err != nil {
 		return false
 	}
 	for _, m := range members {
-		if m.ID == id || m.ID == q.Raft.ID() {
+		if m.NoReplica || m.ID == id || m.ID == q.Raft.ID() {
 			continue
 		}
 		within, cancel := context.WithTimeout(ctx, 2*probeWithin)

@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"seikan/appliance/config"
 	"seikan/appliance/mux"
@@ -43,4 +44,13 @@ func (e *Env) Ready(ctx context.Context) bool {
 func (e *Env) MasterAddr() string {
 	_, addr := e.Raft.Leader()
 	return addr
+}
+
+// PollInterval returns how often a loop reads the state that does so at the given interval on a node with a replica. On other
+// nodes, each read is a request to the master.
+func (e *Env) PollInterval(withReplica time.Duration) time.Duration {
+	if e.Raft.HasReplica() {
+		return withReplica
+	}
+	return max(withReplica, 30*time.Second)
 }

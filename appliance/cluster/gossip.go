@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"slices"
 	"sync"
 
 	"seikan/appliance/cluster/member"
@@ -21,6 +22,10 @@ type Gossip struct {
 // responded at startup. After a network partition the two halves do not find each other by themselves.
 func (g *Gossip) unmet(here []member.Member, others []member.Answer) []string {
 	members, _ := g.Raft.Members() // none while the store closes
+	if !g.Raft.HasReplica() {      // the replicas look for the others
+		members = slices.DeleteFunc(members, func(m raft.Member) bool { return m.NoReplica })
+		others = nil
+	}
 	return unmet(g.Raft.ID(), here, members, others)
 }
 

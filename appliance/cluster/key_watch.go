@@ -37,14 +37,21 @@ type keyMatch struct {
 
 // Watch follows the key file and the rotation until ctx ends, and logs when the keys do not match the state.
 func (k *Keyring) Watch(ctx context.Context) {
+	var compared time.Time
+	var changes int // of the keys at that time
 	for pause := time.Duration(0); clock.Sleep(ctx, pause) == nil; {
 		pause = watchKeysEvery
 		if k.Disk.ClusterID() != "" {
 			k.reload()
 		}
+		if changes == k.keys().changes && time.Since(compared) < k.PollInterval(watchKeysEvery) {
+			continue
+		}
 		if err := k.compare(ctx); err != nil {
 			pause = KeyEvery / 4 // a mismatch is reported soon after the start
+			continue
 		}
+		compared, changes = time.Now(), k.keys().changes
 	}
 }
 
@@ -58,6 +65,9 @@ func (k *Keyring) compare(ctx context.Context) error {
 		return err
 	}
 	k.checkActive(ctx)
+	if !k.Raft.HasReplica() { // the replicas report a mismatch, which takes reading all jobs
+		return nil
+	}
 	_, err := k.Unreadable(db.Stale(ctx))
 	return errors.Join(err, k.releaseJobs(ctx))
 }

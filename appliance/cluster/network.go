@@ -119,7 +119,9 @@ func (f *Formation) Identity() mux.Identity {
 	forms := f.forms() // read first: once forms returns "", the cluster ID below is set
 	id := mux.Identity{ClusterName: f.Config.ClusterName, ClusterID: f.Disk.ClusterID(), Forms: forms, Role: string(f.Config.Role), Version: f.Version, Replaces: f.Disk.Replaced()}
 	id.Release = release.Current
+	id.Backups = f.Backups != nil || forms == member.ByRestore
 	if f.Raft != nil {
+		id.NoReplica = !f.Raft.HasReplica()
 		id.NodeID = f.Raft.ID()
 	}
 	if f.Network.Port != nil {

@@ -28,6 +28,10 @@ func Recover(cfg *config.Config) (addr string, err error) {
 		return "", fmt.Errorf("there is no state of a node in %s: %w", cfg.StateDir, err)
 	}
 	defer held.Close()
+	if raft.LacksReplica(dir) {
+		return "", errors.New("this node holds no replica of the state: run the command on a node that `seikan cluster status` lists " +
+			"with one, or start those nodes with empty disks to restore the backup")
+	}
 	text, err := os.ReadFile(filepath.Join(dir, "node-id"))
 	if errors.Is(err, fs.ErrNotExist) {
 		return "", fmt.Errorf("there is no state of a node in %s", cfg.StateDir)
@@ -102,6 +106,9 @@ func (b *Bootstrap) AfterRecover(ctx context.Context) error {
 	}
 	b.Log.Error("THIS CLUSTER WAS RECOVERED FROM ONE DISK, by `seikan cluster recover`: state that only the lost nodes held is gone, and none of them may come back with its old disk",
 		"was", lost, "is", b.Disk.ClusterID())
+	if err := b.Raft.ForgetMembers(ctx); err != nil {
+		return err
+	}
 	if err := checkpoint.Recover(ctx, b.Master.Jobs, b.Blobs, b.Disk.ClusterID(), "recovery of cluster "+lost, b.Log); err != nil {
 		return err
 	}

@@ -30,6 +30,7 @@ func (n *Network) OpenStore(fatal func(error)) error {
 	var err error
 	n.Raft, err = raft.Open(raft.Config{Dir: filepath.Join(n.Config.StateDir, "raft"), Advertise: n.Advertised(), KnownAddresses: n.listedAt, Raft: n.Port.Layer(mux.Raft),
 		Cluster: n.Port.Layer(mux.Store), Log: n.Log, MinFreeBytes: uint64(api.StateReserve(max(n.Config.MinFreeBytes, 0))), Fatal: fatal,
-		WorkerLease: n.Config.Lease, NonVoter: voteless(n.Config.Role), Step: joinStep, RefuseWrites: whyHeld(n.Disk.PlannedVoters())})
+		WorkerLease: n.Config.Lease, NonVoter: voteless(n.Config.Role), Step: joinStep, RefuseWrites: whyHeld(n.Disk.PlannedVoters()),
+		ClusterID: n.Disk.ClusterID})
 	return err
 }

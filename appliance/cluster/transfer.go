@@ -97,7 +97,7 @@ func nextVoter(self, wanted string, all []transferCandidate) string {
 // HandOver transfers leadership to the given node, or to the most suitable one. It does nothing if the given
 // node is this one.
 func (q *Quorum) HandOver(ctx context.Context, to api.NodeRequest) (api.Empty, error) {
-	peers, err := q.Raft.Nodes(ctx, time.Second)
+	peers, err := q.survey(ctx)
 	if err != nil {
 		return api.Empty{}, fmt.Errorf("list the nodes: %w", err)
 	}
@@ -110,8 +110,8 @@ func (q *Quorum) HandOver(ctx context.Context, to api.NodeRequest) (api.Empty, e
 	defer cancel()
 	var group errgroup.Group
 	for i, p := range peers {
-		all[i] = transferCandidate{id: p.ID, addr: p.Addr, voter: p.Voter, reachable: p.Reachable, mayVote: p.Compatible && roles[p.ID].Votes(), index: p.CommitIndex}
-		if !p.Reachable || p.ID == q.Raft.ID() {
+		all[i] = transferCandidate{id: p.ID, addr: p.Addr, voter: p.Voter, reachable: p.Reachable, mayVote: p.Compatible && !p.Filling && roles[p.ID].Votes(), index: p.CommitIndex}
+		if !p.Reachable || p.NoReplica || p.ID == q.Raft.ID() {
 			continue
 		}
 		group.Go(func() error {

@@ -11,9 +11,10 @@ import (
 	"seikan/appliance/config"
 	"seikan/db/raft"
 	"seikan/engine/foundation/clock"
+	"seikan/engine/foundation/release"
 )
 
-// Quorum maintains, on the leader, the set of voters. It also detects dead workers and transfers leadership.
+// Quorum maintains, on the leader, the voters and the replicas. It also detects dead workers and transfers leadership.
 type Quorum struct {
 	*Env
 	Gossip *Gossip
@@ -32,18 +33,25 @@ const (
 // to a majority until it has caught up.
 const closeBehind = 500
 
-// KeepVoters adjusts the number of voters to backup-count, one change at a time.
-func (q *Quorum) KeepVoters(ctx context.Context) {
+// KeepVoters adjusts the voters and the replicas to backup-count, one change at a time. has reports whether all members have
+// a feature.
+func (q *Quorum) KeepVoters(ctx context.Context, has func(context.Context, release.Feature) (bool, error)) {
 	absences, advice := unreachableSince{}, adviceState{}
 	for wait := votersSoon / 2; clock.Sleep(ctx, wait) == nil; {
 		wait = votersSoon
-		peers, err := q.Raft.Nodes(ctx, time.Second)
+		peers, err := q.survey(ctx)
 		if err != nil || q.passing.Load() {
 			continue
 		}
 		leader, _ := q.Raft.Leader()
 		nodes := Candidates(peers, q.Gossip.Members(), leader, absences.of(peers, time.Now()))
 		step, ok := member.NextStep(nodes, q.Config.BackupCount, q.Config.VoterReplace)
+		if !ok {
+			step, ok = member.NextReplicaStep(nodes, raft.MinReplicas, q.Config.VoterReplace)
+		}
+		if step.Kind == member.DropReplica {
+			ok, _ = has(ctx, release.BoundedReplicas) // after an error, the next round asks again
+		}
 		if !ok {
 			if calm(nodes) && q.Disk.PlannedVoters() == 0 { // otherwise nodes are still joining
 				wait = votersSeldom
@@ -53,7 +61,11 @@ func (q *Quorum) KeepVoters(ctx context.Context) {
 			}
 			continue
 		}
-		q.Log.Info("changing the voters", "step", step.Kind, "node", step.ID, "why", step.Reason)
+		what := "changing the voters"
+		if step.Kind == member.AddReplica || step.Kind == member.DropReplica {
+			what = "changing the replicas"
+		}
+		q.Log.Info(what, "step", step.Kind, "node", step.ID, "why", step.Reason)
 		switch step.Kind {
 		case member.Promote:
 			err = q.Raft.SetVoter(ctx, step.ID, true)
@@ -61,13 +73,33 @@ func (q *Quorum) KeepVoters(ctx context.Context) {
 			err = q.Raft.SetVoter(ctx, step.ID, false)
 		case member.Remove:
 			err = q.Raft.Remove(ctx, step.ID)
+		case member.AddReplica:
+			err = q.Raft.AddReplica(ctx, step.ID)
+		case member.DropReplica:
+			err = q.Raft.DropReplica(ctx, step.ID)
 		}
 		if err == nil {
 			wait = votersSoon / 10 // more changes may follow
 		} else if ctx.Err() == nil {
-			q.Log.Warn("changing the voters failed; retrying", "step", step.Kind, "node", step.ID, "error", err)
+			q.Log.Warn(what+" failed; retrying", "step", step.Kind, "node", step.ID, "error", err)
 		}
 	}
+}
+
+// survey returns the state of all members. It asks only the replicas; gossip tells which of the others are online.
+func (q *Quorum) survey(ctx context.Context) ([]raft.Peer, error) {
+	peers, err := q.Raft.Replicas(ctx, time.Second)
+	if err != nil {
+		return nil, err
+	}
+	members, err := q.Raft.Members()
+	list := q.Gossip.List()
+	for _, m := range members {
+		if m.NoReplica {
+			peers = append(peers, raft.Peer{Member: m, Reachable: list != nil && list.Expects(m.ID)})
+		}
+	}
+	return peers, err
 }
 
 // adviceState is the advice that was found last, and the one that was logged last.
@@ -106,7 +138,7 @@ func (a unreachableSince) of(peers []raft.Peer, now time.Time) map[string]time.D
 	return out
 }
 
-// Candidates returns the members as input for the choice of voters. A non-voter counts as alive only if it
+// Candidates returns the members as input for the choice of voters. A spare counts as alive only if it
 // could vote immediately: its log is nearly up to date and its version supports the schema of the store. A node
 // that gossip does not know has an unknown role, so it is not promoted, but a voter stays one.
 func Candidates(peers []raft.Peer, here []member.Member, leader string, absent map[string]time.Duration) []member.Node {
@@ -127,8 +159,11 @@ func Candidates(peers []raft.Peer, here []member.Member, leader string, absent m
 		if !met {
 			n.Role = member.Hybrid
 		}
-		if !p.Voter {
-			n.Alive = p.Reachable && met && p.Compatible && p.CommitIndex+closeBehind >= head
+		n.NoReplica = p.NoReplica
+		if p.NoReplica {
+			n.Alive = p.Reachable && met
+		} else if !p.Voter {
+			n.Alive = p.Reachable && met && !p.Filling && p.Compatible && p.CommitIndex+closeBehind >= head
 		}
 		nodes = append(nodes, n)
 	}
@@ -137,7 +172,7 @@ func Candidates(peers []raft.Peer, here []member.Member, leader string, absent m
 
 func calm(nodes []member.Node) bool {
 	for _, n := range nodes {
-		if !n.Alive {
+		if !n.Alive && !n.NoReplica {
 			return false
 		}
 	}

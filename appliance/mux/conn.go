@@ -8,7 +8,11 @@ import (
 type conn struct {
 	net.Conn
 	seen []byte
+	node string
 }
+
+// NodeID returns the id of the node that has connected; "" if the peer is no node, or is starting.
+func (c *conn) NodeID() string { return c.node }
 
 // detect reads until the first bytes identify the protocol.
 func (c *conn) detect() (protocol, error) {

@@ -50,6 +50,10 @@ type Identity struct {
 	Release string `json:"release,omitempty"`
 	// Replaces are the IDs of earlier clusters whose state this one continues after `seikan cluster recover`.
 	Replaces []string `json:"replaces,omitempty"`
+	// NoReplica means that the node is a member without a copy of the state.
+	NoReplica bool `json:"no_replica,omitempty"`
+	// Backups means that the node would restore a backup if it formed a cluster, provided that there is one.
+	Backups bool `json:"backups,omitempty"`
 }
 
 // Expired reports whether the node is too old to share a cluster with this one. Such nodes only exchange identities.
@@ -165,6 +169,7 @@ func (p *Mux) accept(c *conn, kind Kind) (refusal string, err error) {
 	if h.V < 1 || len(h.Nonce) != nonceLength {
 		return "", fmt.Errorf("handshake: unexpected version %d or nonce of %d bytes", h.V, len(h.Nonce))
 	}
+	c.node = h.ID.NodeID
 	keys := p.guard.Keys()
 	challengeFrame, err := send(c, nil, challenge{V: version, Nonce: nonce(), Keyed: keys != nil})
 	if err != nil {

@@ -98,7 +98,7 @@ func (c *clusterAPI) Status(ctx context.Context) (api.ClusterStatus, error) {
 		out.Warnings = append(out.Warnings, w)
 	}
 	for _, p := range peers {
-		n := api.NodeStatus{ID: p.ID, Addr: p.Addr, Voter: p.Voter, Master: p.ID == leader, Reachable: p.Reachable}
+		n := api.NodeStatus{ID: p.ID, Addr: p.Addr, Voter: p.Voter, NoReplica: p.NoReplica, Master: p.ID == leader, Reachable: p.Reachable}
 		if m, ok := here[p.ID]; ok {
 			n.Role, n.Version = string(m.Role), m.Version
 		}

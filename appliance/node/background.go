@@ -37,7 +37,8 @@ func (l *leader) keepHistory(ctx context.Context, wg *sync.WaitGroup) {
 // watchItself starts the monitoring that every node does, master or not: memory, size of the state, and log
 // files.
 func (s *Server) watchItself(ctx context.Context) {
-	s.Background.Go(func() { s.figures.size.watch(ctx, s.jobs) })
+	s.Background.Go(func() { s.figures.size.watch(ctx, s.jobs, s.PollInterval) })
+	s.Background.Go(func() { s.watchEpoch(ctx) })
 	s.Background.Go(func() { s.watchDisk(ctx) })
 	s.Background.Go(func() { s.watchGroups(ctx) })
 	s.Background.Go(func() { s.profileOnSignal(ctx) })

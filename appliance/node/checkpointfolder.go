@@ -127,7 +127,14 @@ func (c *checkpointFolder) look(ctx context.Context) (folderState, error) {
 	if !c.Ready(ctx) {
 		return folderState{}, errors.New("the node is not ready")
 	}
-	if time.Since(c.asked) >= othersEvery || time.Since(c.started) < othersStart {
+	every := othersEvery
+	if time.Since(c.started) < othersStart {
+		every = 0
+	}
+	if c.current().identity != "" && len(c.others) > 0 { // the answer grows with the cluster
+		every = c.PollInterval(every)
+	}
+	if time.Since(c.asked) >= every {
 		others := map[string]string{}
 		if err := c.peers.AskMaster(ctx, "folders", nil, &others); err != nil {
 			c.Log.Debug("the master did not report which checkpoint directories the nodes have", "error", err) // it may have an older version

@@ -13,6 +13,7 @@ import (
 	"seikan/appliance/config"
 	"seikan/db"
 	"seikan/db/state"
+	"seikan/engine/foundation/clock"
 	"seikan/web/rest"
 )
 
@@ -20,6 +21,7 @@ import (
 type nodeMetrics struct {
 	size    stateSize
 	pool    jobPool
+	epoch   atomic.Int64          // see watchEpoch
 	clients atomic.Int64          // open HTTP connections
 	unknown atomic.Pointer[int64] // objects of unknown jobs that the last sweep of the checkpoint storage kept; nil: no sweep yet
 }
@@ -34,6 +36,27 @@ func (f *nodeMetrics) connection(_ net.Conn, s http.ConnState) {
 	}
 }
 
+// watchEpoch keeps the master's epoch at hand, so that the metrics of a node without a replica need no other node.
+func (c *core) watchEpoch(ctx context.Context) {
+	for pause := time.Second; clock.Sleep(ctx, pause) == nil; pause = c.PollInterval(stateEvery) {
+		if epoch, err := c.jobs.Epoch(db.Stale(ctx)); err == nil { // otherwise the last one remains
+			c.figures.epoch.Store(epoch)
+		}
+	}
+}
+
+// KnownMembers implements rest.Backend.
+func (b restBackend) KnownMembers(context.Context) ([]rest.Member, error) {
+	members, err := b.s.Raft.Members()
+	leader, _ := b.s.Raft.Leader()
+	out := make([]rest.Member, len(members))
+	for i, m := range members {
+		host, port := hostPort(m.Addr)
+		out[i] = rest.Member{Host: host, Port: port, Master: m.ID == leader}
+	}
+	return out, err
+}
+
 // factsOf limits the number of pipelines in metrics, to keep them small.
 const factsOf = 2000
 
@@ -44,6 +67,10 @@ func (b restBackend) Facts(ctx context.Context) rest.Facts {
 	out := rest.Facts{StateBytes: f.size.bytes.Load(), StateWarn: limits.Warn, StateMax: limits.Max, Renewals: b.s.worker.Renewed(), Master: b.s.Raft.IsLeader()}
 	room := b.s.diskRoom()
 	out.DiskFree, out.DiskMin = room.Free, room.Min
+	if !b.s.Raft.HasReplica() {
+		out.Epoch = f.epoch.Load()
+		return out
+	}
 	ctx = db.Stale(ctx)
 	if epoch, err := b.s.jobs.Epoch(ctx); err == nil {
 		out.Epoch = epoch

@@ -32,7 +32,7 @@ func (s *Server) recallGroups() error {
 
 // watchGroups keeps the note up to date until ctx ends.
 func (s *Server) watchGroups(ctx context.Context) {
-	for clock.Sleep(ctx, noteGroupsEvery) == nil {
+	for pause := noteGroupsEvery; clock.Sleep(ctx, pause) == nil; pause = s.PollInterval(noteGroupsEvery) {
 		if err := s.noteGroups(ctx); err != nil {
 			s.Log.Debug("cannot note whether the cluster has groups", "error", err)
 		}
@@ -70,6 +70,13 @@ func (s *Server) isRestricted(ctx context.Context) (bool, error) {
 // usesGroups reports whether a node without the cluster key must be kept out: it would be given the key, and with it the rights of
 // an admin.
 func (s *Server) usesGroups() bool {
+	if !s.Raft.HasReplica() {
+		// The query may need a connection, whose handshake calls this function again if one side lacks the key.
+		if s.asksGroups.Swap(true) {
+			return s.hadGroups.Load()
+		}
+		defer s.asksGroups.Store(false)
+	}
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
 	used, _ := s.isRestricted(state.WithCaller(ctx, state.Caller{})) // a cluster that is forming has no state yet, and hands out its key

@@ -41,6 +41,8 @@ func (s *Server) Health(ctx context.Context) Health {
 		return Health{Doing: "waiting for a master: " + s.absent(ctx)}
 	case !ready && leader == s.Raft.ID():
 		return Health{Doing: "bringing the state up to date as master"}
+	case !ready && !s.Raft.HasReplica():
+		return Health{Doing: "waiting for the master at " + addr}
 	case !ready:
 		return Health{Doing: "restoring the state from the master at " + addr}
 	}
@@ -88,12 +90,15 @@ func (s *Server) serves(leader, addr string) string {
 	return fmt.Sprintf("ready, %d tasks run here; the master is %s%s", tasks, addr, of)
 }
 
-// absent names the nodes that do not respond.
+// absent names the replicas that do not respond.
 func (s *Server) absent(ctx context.Context) string {
 	if why := s.network.Rejected(); why != "" {
 		return "other nodes reject its certificate, which is " + why
 	}
-	peers, err := s.Raft.Nodes(ctx, time.Second)
+	if why := s.Raft.Loss(); why != "" {
+		return why
+	}
+	peers, err := s.Raft.Replicas(ctx, time.Second)
 	if err != nil {
 		return err.Error()
 	}

@@ -83,7 +83,7 @@ type StartOptions struct {
 	SQLWorker []string
 	// RecordCrashes lets the node find the job that has crashed it. The node must be the only one in its process.
 	RecordCrashes bool
-	// Fatal ends the process after an error from which the node cannot recover.
+	// Fatal ends the process after an error from which the node cannot recover. After cluster.ErrRestart, it starts another one.
 	Fatal func(error)
 }
 
@@ -215,6 +215,7 @@ func Start(ctx context.Context, o StartOptions) (s *Server, err error) {
 		s.Background.Go(func() { s.formation.AwaitVoters(running, planned, release) })
 	}
 	s.Background.Go(func() { s.formation.Run(running) })
+	s.Background.Go(func() { s.formation.WatchReplicas(running) })
 	s.Background.Go(func() { s.keys.Await(running) })
 	s.Background.Go(func() { s.keys.Watch(running) })
 	s.Background.Go(func() { besides(running, s.Log, "watching the checkpoint directory", s.folder.watch) })

@@ -56,12 +56,12 @@ func (s *stateSize) take(bytes int64) {
 // stateEvery is how often the size is checked. That is cheap: it reads three numbers from the file header.
 const stateEvery = 5 * time.Second
 
-func (s *stateSize) watch(ctx context.Context, jobs *state.Jobs) {
+func (s *stateSize) watch(ctx context.Context, jobs *state.Jobs, interval func(time.Duration) time.Duration) {
 	for {
 		if bytes, err := jobs.Bytes(db.Stale(ctx)); err == nil { // otherwise the store is not open yet, or the node has not joined a cluster
 			s.take(bytes)
 		}
-		if clock.Sleep(ctx, stateEvery) != nil {
+		if clock.Sleep(ctx, interval(stateEvery)) != nil {
 			return
 		}
 	}

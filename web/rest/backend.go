@@ -42,6 +42,8 @@ type Backend interface {
 	FailedCheckpoints(ctx context.Context, jobID string) (map[int64]int64, error)
 	// Members lists the nodes of the cluster.
 	Members(ctx context.Context) ([]Member, error)
+	// KnownMembers is Members with only Host, Port and Master. It asks no other node.
+	KnownMembers(ctx context.Context) ([]Member, error)
 	// UpdateTags replaces the tags of this node.
 	UpdateTags(ctx context.Context, tags map[string]string) error
 	// ListLogs lists the log files of all nodes that respond.

@@ -133,7 +133,7 @@ func (k *clusterCollector) Collect(out chan<- prometheus.Metric) {
 	e.gauge("hazelcast_partition_activePartition", "Always 0: the state is replicated, not partitioned", 0, "address", address)
 	e.pool(address, k.a.b.Pool(ctx))
 
-	members, err := k.a.b.Members(ctx)
+	members, err := k.a.b.KnownMembers(ctx)
 	if err != nil {
 		e.broken("node_count", err)
 		return

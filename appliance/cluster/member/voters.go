@@ -12,9 +12,11 @@ type Node struct {
 	ID    string
 	Role  Role
 	Voter bool
+	// NoReplica is set if the node holds no copy of the state.
+	NoReplica bool
 	// Leader is set for the leader, which keeps its vote.
 	Leader bool
-	// Alive is set if the node responds and, unless it is a voter, its log is close to the leader's.
+	// Alive is set if the node responds and, if it is a non-voter with a replica, its log is close to the leader's.
 	Alive bool
 	// Absent is how long the node has not been alive.
 	Absent time.Duration
@@ -46,9 +48,12 @@ const (
 	Promote StepKind = "promote" // give it a vote
 	Demote  StepKind = "demote"  // take its vote away; it stays in the cluster
 	Remove  StepKind = "remove"  // remove it from the cluster; it joins again when it comes back
+
+	AddReplica  StepKind = "add replica"  // copy the state to it
+	DropReplica StepKind = "drop replica" // delete its copy; it stays in the cluster
 )
 
-// Step is the next change to the voters.
+// Step is the next change to the voters or the replicas.
 type Step struct {
 	Kind   StepKind
 	ID     string
@@ -109,7 +114,7 @@ func Voters(nodes []Node, backupCount int, replaceAfter time.Duration) []string 
 	// preference ranks nodes; 0 means that the node cannot vote now.
 	preference := func(n Node) int {
 		switch {
-		case !n.Role.Votes():
+		case !n.Role.Votes(), n.NoReplica:
 			return 0
 		case n.Voter && n.Leader:
 			return 1

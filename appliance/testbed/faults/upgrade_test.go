@@ -40,9 +40,13 @@ func (s *scene) becomes(n *testbed.Node, program int) {
 // upgrading is under for a cluster with old programs, which have no gates. The job is so slow that it would take five minutes,
 // and is restored with a higher read limit after the upgrade.
 func upgrading(t *testing.T, commit string, to Target, upgrade func(*scene)) {
+	upgradingNodes(t, 3, commit, to, upgrade)
+}
+
+func upgradingNodes(t *testing.T, n int, commit string, to Target, upgrade func(*scene)) {
 	l := ledger(to)
 	l.Rate, l.SkipCounters = 50, true
-	under(t, 3, upgradeFrom(t, commit, oldProgram), l, func(s *scene) {
+	under(t, n, upgradeFrom(t, commit, oldProgram), l, func(s *scene) {
 		upgrade(s)
 		if err := s.home.Savepoint(s.id); err != nil {
 			s.t.Fatal(err)

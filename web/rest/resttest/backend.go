@@ -383,6 +383,9 @@ func (b *Backend) FailedCheckpoints(context.Context, string) (map[int64]int64, e
 	return nil, nil
 }
 
+// KnownMembers returns Nodes.
+func (b *Backend) KnownMembers(context.Context) ([]rest.Member, error) { return b.Nodes, nil }
+
 // Members returns Nodes.
 func (b *Backend) Members(context.Context) ([]rest.Member, error) { return b.Nodes, nil }
 

@@ -1,0 +1,23 @@
+package cli
+
+import (
+	"os"
+	"syscall"
+)
+
+// daemonRestarted is the value of daemonMark in a process for which no launcher waits.
+const daemonRestarted = "restarted"
+
+// restart runs this command again under the same process ID, so that it needs no supervisor. It returns only if that fails.
+func restart() error {
+	program, err := os.Executable()
+	if err != nil {
+		return err
+	}
+	if os.Getenv(daemonMark) != "" {
+		if err := os.Setenv(daemonMark, daemonRestarted); err != nil {
+			return err
+		}
+	}
+	return syscall.Exec(program, os.Args, os.Environ())
+}
