@@ -23,7 +23,7 @@ func (n *Node) Leadership() (confirm func(context.Context) error) {
 	if !n.IsLeader() {
 		return func(context.Context) error { return db.ErrNotLeader }
 	}
-	c := &termCheck{raft: n.inner, term: n.inner.CurrentTerm(), self: hraft.ServerID(n.ID()), addr: hraft.ServerAddress(n.Addr())}
+	c := &termCheck{raft: n.inner(), term: n.inner().CurrentTerm(), self: hraft.ServerID(n.ID()), addr: hraft.ServerAddress(n.Addr())}
 	return c.confirm
 }
 
