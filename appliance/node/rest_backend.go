@@ -39,7 +39,8 @@ func hostPort(addr string) (string, int) {
 // About implements rest.Backend.
 func (b restBackend) About() rest.About {
 	host, port := hostPort(b.s.network.Advertised())
-	return rest.About{ClusterName: b.s.Config.ClusterName, Version: b.s.Version, Commit: b.s.commit, Host: host, Port: port, Telemetry: b.s.Config.Telemetry.Metrics}
+	return rest.About{ClusterName: b.s.Config.ClusterName, Version: b.s.Version, Commit: b.s.commit, Host: host, Port: port,
+		Telemetry: b.s.Config.Telemetry.Metrics, NoReplica: !b.s.Raft.HasReplica()}
 }
 
 // Ready implements rest.Backend.

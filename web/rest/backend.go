@@ -70,6 +70,7 @@ type About struct {
 	Host        string // of the node's own port
 	Port        int
 	Telemetry   bool // telemetry.metric.enabled
+	NoReplica   bool // the node holds no copy of the state
 }
 
 // Format is the language of a job.

@@ -33,6 +33,9 @@ func (k *jobCollector) Collect(out chan<- prometheus.Metric) {
 		ready = 0
 	}
 	e.gauge("seikan_ready", "1 if this node accepts jobs", ready)
+	if k.a.b.About().NoReplica { // the replicas report the same counters
+		return
+	}
 	jobs, err := k.a.list(ctx, state.Live())
 	if err != nil {
 		e.broken("seikan_job_read_rows_total", err)

@@ -169,7 +169,7 @@ func TestFaultsBeyondTheReplicas(t *testing.T) {
 		if formed := s.Logged("formed a new cluster"); formed != 1 {
 			t.Errorf("%d clusters were formed", formed)
 		}
-		loseDisks([]*testbed.Node{survivor})
+		loseDisks([]*testbed.Node{survivor}) // the remedy
 		s.WaitHealthy()
 	})
 }
