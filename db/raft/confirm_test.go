@@ -15,7 +15,7 @@ func TestLeadershipIsConfirmedByAMajorityInItsTerm(t *testing.T) {
 	nodes := three(t)
 	old := leaderOf(t, nodes)
 	confirmOld := old.Leadership()
-	stalled := &termCheck{term: old.inner.CurrentTerm(), self: hraft.ServerID(old.ID()), addr: hraft.ServerAddress(old.Addr())}
+	stalled := &termCheck{term: old.inner().CurrentTerm(), self: hraft.ServerID(old.ID()), addr: hraft.ServerAddress(old.Addr())}
 	var others []*testNode
 	for _, n := range nodes {
 		if n != old {
@@ -24,7 +24,7 @@ func TestLeadershipIsConfirmedByAMajorityInItsTerm(t *testing.T) {
 	}
 	old.transferTo(t, others[0])
 	wait.For(t, "the old term is over", func() bool { return errors.Is(confirmOld(soon(t)), db.ErrNotLeader) })
-	transport, err := transportOf(old.inner)
+	transport, err := transportOf(old.inner())
 	if err != nil {
 		t.Fatal(err)
 	}
