@@ -78,6 +78,9 @@ func (c *Config) addConsole(e *echo.Echo, a *api.API) {
 					ctx.Response().Header().Set("WWW-Authenticate", askForToken)
 				}
 			}
+			if err == nil && c.Forward.Needed() && r.forwarded() {
+				return api.Fail(ctx, c.forwardConsole(call, r.Do == &api.GetStream))
+			}
 			if err == nil {
 				ctx.SetRequest(withUser(ctx.Request(), call.User))
 				err = a.CheckGroup(call, r.Subject())

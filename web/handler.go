@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"net/http"
 	"runtime/debug"
+	"slices"
 	"strings"
 	"time"
 
@@ -14,6 +15,7 @@ import (
 
 	"seikan/web/api"
 	"seikan/web/auth"
+	"seikan/web/forward"
 	"seikan/web/rest"
 )
 
@@ -27,6 +29,8 @@ type Config struct {
 	Login func(*http.Request) (*auth.Login, error)
 	// RequireLogin makes SeaTunnel's calls require a login, too, from every host.
 	RequireLogin bool
+	// Forward reaches the nodes with a replica; nil: this node answers all calls itself.
+	Forward *forward.Client
 	// Within is the time limit of a request, except for Slow routes; 0: two minutes.
 	Within time.Duration
 	Log    *slog.Logger // nil: slog.Default()
@@ -139,6 +143,9 @@ func (c *Config) serve(r *Route, api *rest.API, call *rest.Call) error {
 		if err != nil && !errors.Is(err, http.ErrNotSupported) {
 			return err
 		}
+	}
+	if c.Forward.Needed() && slices.Contains(forwardedNames, r.Name) {
+		return c.forwardREST(call)
 	}
 	return api.Unready(r.Do(api, call))
 }

@@ -38,6 +38,9 @@ func (c *Config) serveRqlite(ctx echo.Context, r *rqlite.Route, s *rqlite.Server
 	if err != nil {
 		return api.Explain(err)
 	}
+	if r.Path == "/db/backup" && c.Forward.Needed() { // the gateway forwards queries itself
+		return ForwardingProblem(c.relay(ctx.Response(), ctx.Request(), user))
+	}
 	by := query.Asker{User: user.Name, Client: "rqlite", IP: auth.ActorOf(ctx.Request(), user).Address}
 	return r.Do(s, &rqlite.Call{W: ctx.Response(), Request: ctx.Request(), By: by})
 }

@@ -14,7 +14,8 @@ import (
 const restIntroduction = `
 # REST API
 
-Every node answers every call, whichever node is master. There are two versions of SeaTunnel's API:
+Every node answers every call, whichever node is master. A node without a replica forwards the calls that read jobs; its health,
+metrics and logs are its own. There are two versions of SeaTunnel's API:
 
 | | V1 | V2 |
 |---|---|---|

@@ -1,10 +1,12 @@
 package cli
 
 import (
+	"bytes"
 	"context"
 	"crypto/x509"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"log/slog"
 	"net"
@@ -54,7 +56,8 @@ func (p *sqlPlace) open(ctx context.Context, t *terminal) (sqlshell.Source, erro
 	if !p.local {
 		node, limits, err := nodeHistory(ctx, t)
 		if node.file != "" && err == nil {
-			return openHistory("the node on this machine ("+filepath.Dir(node.file)+")", node.file, limits, node.audit(ctx, t))
+			cfg := query.Config{File: node.file, Limits: limits, Ended: node.audit(ctx, t), Remote: node.remote(t)}
+			return openHistory("the node on this machine ("+filepath.Dir(node.file)+")", cfg)
 		}
 		closed = err
 	}
@@ -65,6 +68,26 @@ func (p *sqlPlace) open(ctx context.Context, t *terminal) (sqlshell.Source, erro
 type historyOf struct {
 	file string // "": there is no node
 	addr string // of the node
+}
+
+func (h historyOf) elsewhereFile() string {
+	return filepath.Join(filepath.Dir(h.file), views.ElsewhereFile)
+}
+
+// remote returns a query.Config.Remote that asks the node while other nodes keep the history.
+func (h historyOf) remote(t *terminal) func(context.Context, []byte) (io.ReadCloser, error) {
+	return func(ctx context.Context, request []byte) (io.ReadCloser, error) {
+		if _, err := os.Stat(h.elsewhereFile()); err != nil {
+			return nil, query.ErrLocal
+		}
+		node, _, err := t.dial(ctx, clusterTarget{node: h.addr}, slog.New(slog.DiscardHandler))
+		if err != nil {
+			return nil, fmt.Errorf("other nodes keep it; start the node on this machine, or ask another one with --at: %w", err)
+		}
+		var result []byte
+		err = node.Ask(ctx, api.MethodQuery, request, &result)
+		return io.NopCloser(bytes.NewReader(result)), err
+	}
 }
 
 // audit returns a function that has the node record a query. A node that does not run records none.
@@ -96,6 +119,9 @@ func nodeHistory(ctx context.Context, t *terminal) (found historyOf, limits quer
 		}
 		found = historyOf{filepath.Join(cfg.StateDir, views.File), net.JoinHostPort("127.0.0.1", strconv.Itoa(cfg.Network.Port))}
 		f, err := os.Open(found.file)
+		if errors.Is(err, fs.ErrNotExist) {
+			f, err = os.Open(found.elsewhereFile())
+		}
 		if err == nil {
 			c := cfg.SQL
 			return found, query.Limits{Time: c.Time, Rows: c.Rows, Bytes: c.Bytes, Memory: c.Memory}, f.Close()
@@ -126,7 +152,8 @@ func ownHistory(ctx context.Context, t *terminal, closed error) (sqlshell.Source
 		}
 		return errors.Join(l.UpdateHistory(ctx, Version), l.Close())
 	}
-	f, err := openHistory("the jobs that you ran here without a cluster", local.HistoryFile(dir), query.DefaultLimits, nil)
+	cfg := query.Config{File: local.HistoryFile(dir), Limits: query.DefaultLimits}
+	f, err := openHistory("the jobs that you ran here without a cluster", cfg)
 	if err != nil {
 		return nil, err
 	}
@@ -134,8 +161,9 @@ func ownHistory(ctx context.Context, t *terminal, closed error) (sqlshell.Source
 	return f, nil
 }
 
-func openHistory(name, file string, limits query.Limits, ended func(query.Record)) (*sqlshell.File, error) {
-	g, err := query.New(query.Config{File: file, Limits: limits, Worker: SQLWorker, Ended: ended})
+func openHistory(name string, cfg query.Config) (*sqlshell.File, error) {
+	cfg.Worker = SQLWorker
+	g, err := query.New(cfg)
 	if err != nil {
 		return nil, err
 	}

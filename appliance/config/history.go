@@ -42,7 +42,7 @@ func historySections() []option.Option {
 			whole("max-jobs", 100_000, 1, 10_000_000, "Maximum number of ended jobs, and of ended runs; the oldest are deleted first."),
 			whole("max-events", 1_000_000, 1000, 100_000_000, "Maximum number of events."),
 			whole("restorable-days", 30, 0, 36500, "Days for which a failed job keeps its checkpoints, so that it can be restored."),
-			whole("keep-days", 400, 1, 36500, "Days for which the history database of each node keeps ended runs, events and checkpoints for the console."),
+			whole("keep-days", 400, 1, 36500, "Days for which the history database keeps ended runs, events and checkpoints for the console."),
 			whole("metrics-days", 30, 1, 36500, "Days for which per-minute metrics are kept."),
 			toggle("archive", true, "Write ended runs and events to Parquet files in `seikan/history/` of the checkpoint storage before they are deleted from the state."),
 			whole("archive-days", 365, 0, 36500, "Days after which these files are deleted. 0 means never.")),

@@ -58,21 +58,21 @@ func BenchmarkKeepHistory(b *testing.B) {
 		}
 		return out
 	}
-	others := []*Sampler{{Node: "1"}, {Node: "2"}}
+	others := []*Sampler{{Node: "0"}, {Node: "1"}, {Node: "2"}}
 	var waiting []views.Batch
-	k := &Keeper{Copy: c.Copy, Sampler: &Sampler{Node: "0"}, Journal: &Journal{Life: "x"}, Log: c.Log, Now: c.Now, Kept: 400 * 24 * time.Hour, MetricsKept: 30 * 24 * time.Hour,
-		Tasks: func() []rpc.TaskReport { return tasks(0) }, Usage: func() views.Usage { return views.Usage{} }, Self: func() views.Node { return views.Node{ID: "0"} },
+	k := &Keeper{Copy: c.Copy, Log: c.Log, Now: c.Now, Kept: 400 * 24 * time.Hour, MetricsKept: 30 * 24 * time.Hour,
+		Self:  func() views.Node { return views.Node{ID: "0"} },
 		Nodes: func() []views.Node { return nil }, Collect: func(context.Context) ([]views.Batch, error) {
 			out := waiting
 			waiting = nil
 			return out, nil
 		},
-		Counters: func(_ context.Context, ids []string) (map[string]map[string]int64, error) {
+		Totals: func(context.Context, TotalsRequest) (Totals, error) {
 			out := map[string]map[string]int64{}
-			for _, id := range ids {
+			for _, id := range c.LiveIDs() {
 				out[id] = map[string]int64{"SourceReceivedCount#a": rows, "SourceReceivedBytes#a": rows, "SinkWriteCount#a": rows, "SinkWriteBytes#a": rows}
 			}
-			return out, nil
+			return Totals{Counters: out}, nil
 		}}
 	if err := k.Pass(b.Context()); err != nil {
 		b.Fatal(err)
@@ -98,7 +98,7 @@ func BenchmarkKeepHistory(b *testing.B) {
 			if s%5 == 4 {
 				for i, o := range others {
 					var batch views.Batch
-					o.Sample(tasks(i+1), views.Usage{}, now.Truncate(step), now, s == 59, &batch)
+					o.Sample(tasks(i), views.Usage{}, now.Truncate(step), now, s == 59, &batch)
 					waiting = append(waiting, batch)
 				}
 			}

@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
+	"slices"
 	"time"
 
 	"seikan/db"
@@ -25,18 +27,16 @@ type Copy struct {
 	// missed is called when events have left the state before they were copied. It is nil if no other node can have them.
 	missed func(context.Context) error
 
-	started     bool
-	lists       copiedLists
-	seq         int64 // of the newest write that was copied
-	event       int64 // the newest event that was copied
-	report      int64 // the write until which reports were copied
-	rest        *rest // what this node has missed of the state; nil: nothing
-	numbering   state.EventNumbering
-	watch       *state.Watch
-	live        map[string]*state.LiveJob
-	checkpoints map[state.Key]int64 // per pipeline (ID 0): the first checkpoint that may still change
-	known       map[views.StartKey]bool
-	told        time.Time // when the age of the copy was last stored
+	started   bool
+	lists     copiedLists
+	seq       int64 // of the newest write that was copied
+	event     int64 // the newest event that was copied
+	report    int64 // the write until which reports were copied
+	rest      *rest // what this node has missed of the state; nil: nothing
+	numbering state.EventNumbering
+	live      liveJobs
+	known     map[views.StartKey]bool
+	told      time.Time // when the age of the copy was last stored
 }
 
 const (
@@ -74,20 +74,21 @@ func (c *Copy) pass(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("copy the history: %w", err)
 	}
-	if seq == c.seq {
+	if seq == c.seq && c.live.sweptAt(seq) {
 		if now.Sub(c.told) < tellEvery {
 			return nil
 		}
 		c.told = now
 		return c.To.Put(ctx, views.Batch{AsOf: now})
 	}
-	err = c.changes(ctx, now)
+	err = c.changes(ctx, seq, now)
 	if errors.Is(err, errStartOver) {
 		c.started = false
 		return c.pass(ctx)
 	}
 	if err != nil {
-		return err
+		c.started = false // what was read may be lost: begin again
+		return fmt.Errorf("copy the history: %w", err)
 	}
 	c.seq, c.told = seq, now
 	return nil
@@ -167,129 +168,16 @@ func (c *Copy) withCheckpoints(ctx context.Context, ids []string, b *views.Batch
 	return nil
 }
 
-// changes copies new events, and the jobs that they or the list of running jobs say have changed.
-func (c *Copy) changes(ctx context.Context, now time.Time) error {
-	jobs, err := c.watch.Read(ctx)
-	if err != nil {
-		return fmt.Errorf("copy the history: %w", err)
-	}
-	changed := map[string]bool{}
-	live := make(map[string]*state.LiveJob, len(jobs))
-	for _, j := range jobs {
-		live[j.Job.ID] = j
-		if c.live[j.Job.ID] != j {
-			changed[j.Job.ID] = true
-		}
-	}
-	for id := range c.live {
-		if live[id] == nil { // it has ended since: its last checkpoint may be new
-			changed[id] = true
-		}
-	}
-	for {
-		events, err := c.nextEvents(ctx)
-		if err != nil {
-			return fmt.Errorf("copy the history: %w", err)
-		}
-		var b views.Batch
-		for _, e := range events {
-			if e.JobID != "" {
-				changed[e.JobID] = true
-			}
-		}
-		ids := make([]string, 0, len(changed))
-		for id := range changed {
-			ids = append(ids, id)
-		}
-		for len(ids) > atOnce { // only after many were submitted at once
-			if err := c.records(ctx, ids[:atOnce], &b); err != nil {
-				return err
-			}
-			ids = ids[atOnce:]
-		}
-		if err := c.records(ctx, ids, &b); err != nil {
-			return err
-		}
-		if err := c.newCheckpoints(ctx, live, changed, &b); err != nil {
-			return err
-		}
-		last := c.event
-		for _, e := range events {
-			addEvent(&b, e, c.numbering.Of(e))
-			last = e.ID
-		}
-		if c.rest == nil {
-			b.Marks = c.eventMarks(last)
-		}
-		if len(events) < atOnce {
-			b.AsOf = now
-		}
-		if err := c.To.Put(ctx, b); err != nil {
-			c.started = false // what was read may be lost: begin again
-			return err
-		}
-		c.event = last
-		if len(events) < atOnce {
-			c.live = live
-			return nil
-		}
-		clear(changed)
-	}
-}
-
-// newCheckpoints adds the checkpoints of pipelines that run or have changed.
-func (c *Copy) newCheckpoints(ctx context.Context, live map[string]*state.LiveJob, changed map[string]bool, b *views.Batch) error {
-	var from []state.Key
-	for _, j := range live {
-		for _, p := range j.Pipelines {
-			if p.ID > 0 {
-				from = append(from, state.Key{JobID: j.Job.ID, PipelineID: p.ID})
-			}
-		}
-	}
-	for _, p := range b.Pipelines {
-		if live[p.JobID] == nil && changed[p.JobID] {
-			from = append(from, state.Key{JobID: p.JobID, PipelineID: p.Pipeline})
-		}
-	}
-	if len(from) == 0 {
-		return nil
-	}
-	asked := make([]state.Key, len(from))
-	for i, k := range from {
-		asked[i] = state.Key{JobID: k.JobID, PipelineID: k.PipelineID, ID: c.checkpoints[k]}
-	}
-	rows, err := c.Jobs.CheckpointsFrom(ctx, asked)
-	if err != nil {
-		return fmt.Errorf("copy the history: %w", err)
-	}
-	next := make(map[state.Key]int64, len(from))
-	for _, k := range from {
-		if live[k.JobID] != nil {
-			next[k] = c.checkpoints[k]
-		}
-	}
-	pending := map[state.Key]bool{}
-	for _, r := range rows { // in the order of their numbers
-		b.Checkpoints = append(b.Checkpoints, checkpointOf(r))
-		k := state.Key{JobID: r.JobID, PipelineID: r.PipelineID}
-		if r.Status == state.CheckpointPending {
-			pending[k] = true
-		}
-		if _, runs := next[k]; runs && !pending[k] {
-			next[k] = r.ID + 1
-		}
-	}
-	c.checkpoints = next
-	return nil
-}
-
 // records adds jobs with their runs and pipelines.
 func (c *Copy) records(ctx context.Context, ids []string, b *views.Batch) error {
 	all, err := c.Jobs.Records(ctx, ids)
 	if err != nil {
 		return fmt.Errorf("copy the history: %w", err)
 	}
+	return c.addRecords(ctx, ids, all, b)
+}
+
+func (c *Copy) addRecords(ctx context.Context, ids []string, all map[string]*state.Record, b *views.Batch) error {
 	master, err := c.Jobs.MasterNode(ctx)
 	if err != nil {
 		return fmt.Errorf("copy the history: %w", err)
@@ -353,11 +241,19 @@ func (c *Copy) addRun(ctx context.Context, b *views.Batch, run views.Run) error 
 
 // Tables returns the tables of the vertices of a job that runs.
 func (c *Copy) Tables(jobID string) map[int64][]string {
-	j := c.live[jobID]
-	if j == nil || j.Job.Shape == "" {
+	j := c.live.byID[jobID]
+	if j == nil {
 		return nil
 	}
-	s, err := master.ReadPlanSummary(j.Job.Shape)
+	return TablesOf(j.row)
+}
+
+// TablesOf returns the tables of the vertices of a job, nil if it has no plan.
+func TablesOf(j state.Job) map[int64][]string {
+	if j.Shape == "" {
+		return nil
+	}
+	s, err := master.ReadPlanSummary(j.Shape)
 	if err != nil {
 		return nil
 	}
@@ -369,3 +265,6 @@ func (c *Copy) Tables(jobID string) map[int64][]string {
 	}
 	return out
 }
+
+// LiveIDs returns the IDs of the jobs that have not ended.
+func (c *Copy) LiveIDs() []string { return slices.Collect(maps.Keys(c.live.byID)) }

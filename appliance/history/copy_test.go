@@ -167,7 +167,6 @@ func TestACheckpointThatCompletesDuringACopyIsComplete(t *testing.T) {
 	c.pass()
 	store := &late{Store: c.past.store, word: "FROM event WHERE id >"}
 	c.Jobs = c.past.rows(store)
-	c.watch = c.Jobs.Watch()
 	ctx, j := t.Context(), c.past.rows(c.past.store)
 	set := func(s state.Status) {
 		if _, err := j.SetStatus(ctx, "7", nil, s); err != nil {

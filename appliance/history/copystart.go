@@ -19,10 +19,8 @@ const (
 
 // start continues where an earlier process ended. If this node has missed something, it copies all jobs.
 func (c *Copy) start(ctx context.Context) (err error) {
-	c.watch = c.Jobs.Watch()
 	c.seq = -1
-	c.live = map[string]*state.LiveJob{}
-	c.checkpoints = map[state.Key]int64{}
+	c.live = newLiveJobs()
 	c.known = map[views.StartKey]bool{}
 	if c.numbering, err = c.Jobs.EventNumbering(ctx); err != nil {
 		return fmt.Errorf("copy the history: %w", err)

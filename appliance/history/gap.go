@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
+	"sync"
 	"time"
 
 	"seikan/db/views"
@@ -21,7 +22,8 @@ type Gap struct {
 	// Fetch gets the history of a time from a node, as a file.
 	Fetch func(ctx context.Context, node string, since, until time.Time) (path string, err error)
 
-	parts chan part
+	parts    chan part
+	adopting sync.Mutex
 }
 
 // Coverage says which history a node has.
@@ -49,7 +51,7 @@ func findGap(ctx context.Context, to *views.Writer, now time.Time) (time.Time, e
 	switch {
 	case last == 0:
 		since = 1
-	case now.Sub(away) > journalKept-collectEvery && (since == 0 || since > last):
+	case now.Sub(away) > journalKept-step && (since == 0 || since > last):
 		since = away.Add(-journalKept).UnixMilli()
 	}
 	if since == 0 {
@@ -102,7 +104,7 @@ func (g *Gap) fill(ctx context.Context, since, oldest time.Time) bool {
 					begin = limit
 				}
 			}
-			err := g.fillFrom(ctx, from, begin)
+			err := g.fillFrom(ctx, from, begin, g.Now())
 			if err == nil {
 				return true
 			}
@@ -118,8 +120,7 @@ func (g *Gap) fill(ctx context.Context, since, oldest time.Time) bool {
 	}
 }
 
-func (g *Gap) fillFrom(ctx context.Context, node string, since time.Time) error {
-	now := g.Now()
+func (g *Gap) fillFrom(ctx context.Context, node string, since, now time.Time) error {
 	parts := 0
 	for until := now; until.After(since); {
 		length := 24 * time.Hour

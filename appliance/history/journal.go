@@ -7,12 +7,13 @@ import (
 	"seikan/db/views"
 )
 
-// Journal has what this node has recorded in the last minutes, for the other nodes to copy.
+// Journal has what this node has recorded in the last minutes, for the nodes that keep the history.
 type Journal struct {
 	Life string // new with each start of the process
 
 	mu      sync.Mutex
 	first   int64 // number of entries[0]
+	rows    int   // in all entries
 	entries []journalEntry
 }
 
@@ -26,10 +27,12 @@ const (
 	journalKept = 15 * time.Minute
 	// journalRows is about how many rows an answer has.
 	journalRows = 5000
+	// undeliveredRows is the size up to which the journal keeps older entries for a holder that lacks them.
+	undeliveredRows = 50_000
 )
 
-// JournalRequest asks for the entries after one that the asking node has; 0 for all.
-type JournalRequest struct {
+// Cursor is a position in a Journal or a Feed. The zero Cursor is the beginning.
+type Cursor struct {
 	Life  string `json:"life"`
 	After int64  `json:"after"`
 }
@@ -49,18 +52,34 @@ func (j *Journal) add(b views.Batch, now time.Time) {
 		j.first = 1
 	}
 	j.entries = append(j.entries, journalEntry{now, b})
-	old := 0
-	for old < len(j.entries) && now.Sub(j.entries[old].at) > journalKept {
-		old++
-	}
-	if old > 0 {
-		j.entries = append([]journalEntry(nil), j.entries[old:]...)
-		j.first = j.first + int64(old)
+	j.rows += sampledRows(b)
+}
+
+// trim drops old entries. Those after delivered, which a holder lacks, stay as long as the journal is small.
+func (j *Journal) trim(delivered int64, now time.Time) {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	for len(j.entries) > 0 && now.Sub(j.entries[0].at) > journalKept {
+		if j.first > delivered && j.rows <= undeliveredRows {
+			return
+		}
+		j.rows -= sampledRows(j.entries[0].batch)
+		j.entries[0] = journalEntry{}
+		j.entries = j.entries[1:]
+		j.first++
 	}
 }
 
-// Since answers another node.
-func (j *Journal) Since(q JournalRequest) JournalPage {
+func sampledRows(b views.Batch) int {
+	rows := 1 + len(b.Tasks) + len(b.Checkpoints)
+	for _, m := range b.Measures {
+		rows += 1 + len(m.Jobs)
+	}
+	return rows
+}
+
+// Since returns the entries after a cursor.
+func (j *Journal) Since(q Cursor) JournalPage {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	after := q.After
@@ -76,10 +95,7 @@ func (j *Journal) Since(q JournalRequest) JournalPage {
 		}
 		b := j.entries[i].batch
 		out.Batches, out.Last = append(out.Batches, b), j.first+i
-		rows += len(b.Tasks) + 1
-		for _, m := range b.Measures {
-			rows += len(m.Jobs)
-		}
+		rows += sampledRows(b)
 	}
 	return out
 }

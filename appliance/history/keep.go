@@ -4,40 +4,28 @@ import (
 	"context"
 	"errors"
 	"log/slog"
-	"maps"
-	"reflect"
 	"sync/atomic"
 	"time"
 
 	"seikan/db/views"
 	"seikan/engine/foundation/clock"
 	"seikan/engine/foundation/outage"
-	"seikan/engine/runtime/master"
-	"seikan/engine/runtime/rpc"
 )
 
-// Keeper keeps the history database of a node: it copies the replicated state, records what the node's tasks do, exchanges
-// these records with the other nodes, and deletes what has expired. Everything happens in one goroutine, so nothing of it can
-// delay a job.
+// Keeper keeps the history database of a node: it copies the replicated state, stores what the nodes have sampled, and deletes
+// what has expired. Everything is written by one goroutine, so nothing of it can delay a job.
 type Keeper struct {
-	Copy    *Copy
-	Sampler *Sampler
-	Journal *Journal // nil: there are no other nodes
-	Log     *slog.Logger
-	Now     func() time.Time
-	// Tasks returns the reports of the node's tasks, Usage what the node uses.
-	Tasks func() []rpc.TaskReport
-	Usage func() views.Usage
+	Copy *Copy
+	Log  *slog.Logger
+	Now  func() time.Time
 	// Room returns an error while too little disk space is free: the state and the jobs need it more. nil: there is always enough.
 	Room func() error
 	// Self describes this node, and Nodes are the members of the cluster as it sees them.
 	Self  func() views.Node
 	Nodes func() []views.Node
-	// Counters returns the counters of jobs that run, as far as they are known.
-	Counters func(ctx context.Context, ids []string) (map[string]map[string]int64, error)
-	// Progress returns the progress of their tables; it may be nil.
-	Progress func(ctx context.Context) (map[string]*master.JobProgress, error)
-	// Collect returns what other nodes have recorded since the last call; nil: there is no cluster.
+	// Totals is Feed.Since of the master.
+	Totals func(context.Context, TotalsRequest) (Totals, error)
+	// Collect returns the new samples of nodes that do not call Receive. It is called once in each step, and may be nil.
 	Collect func(ctx context.Context) ([]views.Batch, error)
 	Gap     *Gap // nil: there is no cluster
 
@@ -45,34 +33,18 @@ type Keeper struct {
 	Kept, MetricsKept time.Duration
 
 	missing  atomic.Int64 // see MissingSince
+	examined atomic.Bool  // missing is known
 	complete bool         // this is stored
 
 	expired    time.Time // when old rows were deleted last
 	tidied     time.Time // and those that no run needs
-	sampled    time.Time // begin of the present step
-	told       bool      // others what Self returns
 	introduced bool      // the nodes are in the database
-	collected  time.Time
+	collected  time.Time // begin of the step
 	counted    time.Time
-	totals     map[views.StartKey]map[string]int64 // as of counted
-	tables     [][]any                             // rows of views.TableProgress, likewise
+	totals     storedTotals
+	inbox      inbox
 	waiting    []pendingReports
 }
-
-// pendingReports is what other nodes have reported of jobs that this node does not know yet.
-type pendingReports struct {
-	views.Batch
-	since time.Time
-}
-
-const (
-	// collectEvery is how often the records of other nodes are collected.
-	collectEvery = 5 * time.Second
-	// countEvery is how often the totals of running jobs are.
-	countEvery = 10 * time.Second
-	// waitForJob is how long reports wait for their jobs: a node that has just started may be far behind.
-	waitForJob = 2 * time.Minute
-)
 
 // Run keeps the history until ctx ends, or until the file is damaged, which the error then says.
 func (k *Keeper) Run(ctx context.Context) error {
@@ -134,7 +106,10 @@ func (k *Keeper) fillGap(ctx context.Context) <-chan struct{} {
 		close(over)
 		return over
 	}
-	k.Gap.parts = make(chan part)
+	if k.Gap.parts == nil {
+		k.Gap.parts = make(chan part)
+	}
+	defer k.examined.Store(true)
 	since, err := findGap(ctx, k.Copy.To, k.Now())
 	if err != nil || since.IsZero() {
 		close(over)
@@ -150,6 +125,12 @@ func (k *Keeper) fillGap(ctx context.Context) <-chan struct{} {
 	return over
 }
 
+// Started reports whether Run has looked for a gap, so that MissingSince is valid.
+func (k *Keeper) Started() bool { return k.examined.Load() }
+
+// Complete reports whether this node is known to lack nothing.
+func (k *Keeper) Complete() bool { return k.Started() && k.MissingSince().IsZero() }
+
 // MissingSince returns since when this node lacks history, zero if it has everything.
 func (k *Keeper) MissingSince() time.Time {
 	if since := k.missing.Load(); since > 0 {
@@ -157,6 +138,22 @@ func (k *Keeper) MissingSince() time.Time {
 	}
 	return time.Time{}
 }
+
+// Adopt merges the history that another node has from a time on, so that the node can delete it. It may be called while Run runs,
+// and ctx must end with Run.
+func (k *Keeper) Adopt(ctx context.Context, node string, since, until time.Time) error {
+	if !k.Complete() || !k.Gap.adopting.TryLock() {
+		return ErrBusy
+	}
+	defer k.Gap.adopting.Unlock()
+	if oldest := k.Now().Add(-k.Kept); since.Before(oldest) {
+		since = oldest
+	}
+	return k.Gap.fillFrom(ctx, node, since, until)
+}
+
+// ErrBusy is the error of Adopt while the history of another node is being copied.
+var ErrBusy = errors.New("the node is copying the history of another node")
 
 // merge adds a part that has arrived from another node, and notes when nothing is missing any more.
 func (k *Keeper) merge(ctx context.Context) error {
@@ -191,7 +188,7 @@ func (k *Keeper) Pass(ctx context.Context) error {
 		k.introduced = true
 	}
 	_, err := k.Copy.To.Upkeep(ctx, k.Now())
-	return errors.Join(k.Copy.Pass(ctx), k.sample(ctx), k.collect(ctx), k.expire(ctx), err)
+	return errors.Join(k.Copy.Pass(ctx), k.collect(ctx), k.count(ctx), k.expire(ctx), err)
 }
 
 const (
@@ -215,101 +212,4 @@ func (k *Keeper) expire(ctx context.Context) error {
 	}
 	k.tidied = now
 	return k.Copy.To.Tidy(ctx)
-}
-
-// sample records a step that has passed.
-func (k *Keeper) sample(ctx context.Context) error {
-	now := k.Now()
-	begin := now.Truncate(step)
-	if begin.Equal(k.sampled) {
-		return nil
-	}
-	past := k.sampled
-	k.sampled = begin
-	if past.IsZero() {
-		return nil // the step had begun before this process
-	}
-	var b views.Batch
-	full := !begin.Truncate(minute).Equal(past.Truncate(minute))
-	k.Sampler.Sample(k.Tasks(), k.Usage(), past, now, full, &b)
-	if full || !k.told {
-		b.Nodes, k.told = []views.Node{k.Self()}, true
-	}
-	if k.Journal != nil {
-		k.Journal.add(b, now)
-	}
-	members := k.Nodes()
-	b.Nodes = append(b.Nodes, members...)
-	for _, n := range members {
-		b.Members = append(b.Members, n.ID)
-	}
-	return k.Copy.To.Put(ctx, b)
-}
-
-func (k *Keeper) collect(ctx context.Context) error {
-	now := k.Now()
-	if now.Sub(k.collected) < collectEvery {
-		return nil
-	}
-	k.collected = now
-	var all []views.Batch
-	var err error
-	if k.Collect != nil {
-		all, err = k.Collect(ctx)
-	}
-	if now.Sub(k.counted) >= countEvery {
-		k.counted = now
-		all = append(all, k.count(ctx))
-	}
-	put := func(b views.Batch, since time.Time) {
-		err = errors.Join(err, k.Copy.To.Put(ctx, b))
-		if left := k.Copy.To.Left(); !left.Empty() && now.Sub(since) < waitForJob {
-			k.waiting = append(k.waiting, pendingReports{left, since})
-		}
-	}
-	again := k.waiting
-	k.waiting = nil
-	for _, b := range again {
-		put(b.Batch, b.since)
-	}
-	for _, b := range all {
-		put(b, now)
-	}
-	if err != nil {
-		k.totals = nil
-	}
-	return err
-}
-
-// count returns the totals of the jobs that run.
-func (k *Keeper) count(ctx context.Context) (b views.Batch) {
-	var ids []string
-	for id, j := range k.Copy.live {
-		if !j.Job.Started.IsZero() {
-			ids = append(ids, id)
-		}
-	}
-	if len(ids) == 0 {
-		return b
-	}
-	counters, err := k.Counters(ctx, ids)
-	if err != nil { // there is no master now
-		k.Log.Debug("the history lacks the rows of running jobs", "error", err)
-		return b
-	}
-	if rows, err := k.tableProgress(ctx, counters); err == nil && (k.totals == nil || !reflect.DeepEqual(rows, k.tables)) {
-		k.tables = rows
-		b.Lists = map[views.List][][]any{views.TableProgress: rows}
-	}
-	before := k.totals
-	k.totals = make(map[views.StartKey]map[string]int64, len(counters))
-	for id, c := range counters {
-		j := k.Copy.live[id].Job
-		run := views.StartKey{JobID: id, StartNo: j.RunNo}
-		k.totals[run] = c
-		if !maps.Equal(c, before[run]) {
-			b.Totals = append(b.Totals, views.Totals{StartKey: run, Tables: countersOf(c, master.BaselineCounters(j))})
-		}
-	}
-	return b
 }

@@ -7,7 +7,6 @@ import (
 
 	"seikan/db/state"
 	"seikan/db/views"
-	"seikan/engine/runtime/rpc"
 )
 
 // A node that has just started gets the reports of the others before it knows their jobs.
@@ -19,8 +18,8 @@ func TestReportsWaitForTheirJobs(t *testing.T) {
 	reported := []views.Batch{{Tasks: []views.Task{{JobID: "9", Pipeline: 1, Attempt: 1, Role: "chain", Node: "n2", Status: "FINISHED", StartMS: now.UnixMilli()}},
 		Checkpoints: []views.Checkpoint{{JobID: "9", Pipeline: 1, ID: 1, Status: "COMPLETED", TriggerMS: now.UnixMilli()}},
 		Measures:    []views.Measures{{Node: "n2", AtMS: now.UnixMilli(), Minute: true, Jobs: []views.Sample{{JobID: "9", Pipeline: 1, Vertex: 1, RowsOut: &rows}}}}}}
-	k := &Keeper{Copy: c.Copy, Sampler: &Sampler{Node: "n1"}, Log: c.Log, Now: func() time.Time { return now }, Kept: time.Hour, MetricsKept: time.Hour,
-		Tasks: func() []rpc.TaskReport { return nil }, Usage: func() views.Usage { return views.Usage{} }, Self: func() views.Node { return views.Node{ID: "n1"} },
+	k := &Keeper{Copy: c.Copy, Log: c.Log, Now: func() time.Time { return now }, Kept: time.Hour, MetricsKept: time.Hour,
+		Self:  func() views.Node { return views.Node{ID: "n1"} },
 		Nodes: func() []views.Node { return nil }, Collect: func(context.Context) ([]views.Batch, error) {
 			out := reported
 			reported = nil
@@ -35,7 +34,7 @@ func TestReportsWaitForTheirJobs(t *testing.T) {
 		if want == "0 0 0" {
 			c.past.ended("9", state.Finished)
 		}
-		now = now.Add(collectEvery)
+		now = now.Add(step)
 	}
 	if len(k.waiting) > 0 {
 		t.Error("reports still wait")

@@ -15,20 +15,46 @@ import (
 	"seikan/engine/manage/savedjob"
 )
 
-// listsEvery is how often the lists are read without a new event: skipped starts and deliveries record none.
-const listsEvery = 10 * time.Second
+const (
+	// listsEvery is how often the lists are read after writes without an event: skipped starts and deliveries record none.
+	listsEvery = 10 * time.Second
+	// idleListsEvery is how often they are read without any write, because next starts depend on the time.
+	idleListsEvery = 5 * time.Minute
+	// listedPerSecond limits the rows that are read for the lists, on average.
+	listedPerSecond = 1000
+)
 
 // copiedLists is what the history has of saved jobs, connections and alerts.
 type copiedLists struct {
 	rows  map[views.List][][]any
 	event int64 // the newest one when they were read
+	seq   int64 // the newest write then
 	read  time.Time
+}
+
+// listsPause returns the time between two reads of the lists.
+func (c *Copy) listsPause() time.Duration {
+	rows := 0
+	for _, list := range c.lists.rows {
+		rows += len(list)
+	}
+	if len(c.lists.rows[views.Connections]) > 0 { // they name the running jobs that use them
+		rows += len(c.live.byID)
+	}
+	pause := time.Duration(rows/listedPerSecond) * time.Second
+	switch {
+	case c.lists.event != c.event:
+		return pause
+	case c.lists.seq != c.seq:
+		return max(pause, listsEvery)
+	}
+	return idleListsEvery
 }
 
 // copyLists copies those lists that have changed.
 func (c *Copy) copyLists(ctx context.Context) error {
 	now := c.Now()
-	if c.lists.event == c.event && now.Sub(c.lists.read) < listsEvery {
+	if pause := c.listsPause(); pause > 0 && now.Sub(c.lists.read) < pause {
 		return nil
 	}
 	rows, err := readLists(ctx, c.Jobs, now)
@@ -42,7 +68,7 @@ func (c *Copy) copyLists(ctx context.Context) error {
 			return err
 		}
 	}
-	c.lists = copiedLists{rows, c.event, now}
+	c.lists = copiedLists{rows, c.event, c.seq, now}
 	return nil
 }
 

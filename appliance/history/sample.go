@@ -28,6 +28,8 @@ type Sampler struct {
 
 	before  map[rpc.TaskKey]rpc.TaskReport
 	started map[rpc.TaskKey]time.Time
+	stored  map[rpc.TaskKey]time.Time          // when the row of a task was added last
+	tables  map[rpc.TaskKey]map[int64][]string // what Tables has returned
 	minute  map[counterKey]*amount
 	rows    [2]int64 // read and written in this minute
 
@@ -100,6 +102,8 @@ func (s *Sampler) Sample(running []rpc.TaskReport, use views.Usage, at, now time
 	if s.before == nil {
 		s.before = map[rpc.TaskKey]rpc.TaskReport{}
 		s.started = map[rpc.TaskKey]time.Time{}
+		s.stored = map[rpc.TaskKey]time.Time{}
+		s.tables = map[rpc.TaskKey]map[int64][]string{}
 		s.minute = map[counterKey]*amount{}
 	}
 	maps.Copy(s.started, begun)
@@ -118,16 +122,18 @@ func (s *Sampler) Sample(running []rpc.TaskReport, use views.Usage, at, now time
 			continue
 		}
 		alive[r.TaskKey] = true
-		_, known := s.before[r.TaskKey]
+		last := s.before[r.TaskKey]
 		s.add(sums, r)
-		if !known || full {
-			b.Tasks = append(b.Tasks, s.taskOf(r, now, time.Time{}))
+		if r.State != last.State || len(r.Load) != len(last.Load) {
+			delete(s.stored, r.TaskKey)
 		}
 		s.before[r.TaskKey] = r
 		use.SlotsUsed += int64(r.Slots)
 	}
 	maps.DeleteFunc(s.before, func(k rpc.TaskKey, _ rpc.TaskReport) bool { return !alive[k] })
 	maps.DeleteFunc(s.started, func(k rpc.TaskKey, _ time.Time) bool { return !alive[k] })
+	maps.DeleteFunc(s.stored, func(k rpc.TaskKey, _ time.Time) bool { return !alive[k] })
+	maps.DeleteFunc(s.tables, func(k rpc.TaskKey, _ map[int64][]string) bool { return !alive[k] })
 	use.RowsIn, use.RowsOut = traffic(sums)
 	b.Measures = append(b.Measures, views.Measures{Node: s.Node, AtMS: at.UnixMilli(), Jobs: samplesOf(sums), Usage: use})
 	for p, a := range sums {
@@ -137,12 +143,29 @@ func (s *Sampler) Sample(running []rpc.TaskReport, use views.Usage, at, now time
 		s.minute[p].merge(a)
 	}
 	s.rows[0], s.rows[1] = s.rows[0]+use.RowsIn, s.rows[1]+use.RowsOut
+	s.addTasks(now, full, b)
 	if !full {
 		return
 	}
 	use.RowsIn, use.RowsOut = s.rows[0], s.rows[1]
 	b.Measures = append(b.Measures, views.Measures{Node: s.Node, AtMS: at.Truncate(minute).UnixMilli(), Minute: true, Jobs: samplesOf(s.minute), Usage: use})
 	s.minute, s.rows = map[counterKey]*amount{}, [2]int64{}
+}
+
+// addTasks adds the running tasks whose state is new and, after a full minute, those that have worked in it.
+func (s *Sampler) addTasks(now time.Time, full bool, b *views.Batch) {
+	var worked map[pipelineKey]bool
+	if full {
+		worked = activePipelines(s.minute)
+	}
+	for key, r := range s.before {
+		stored, known := s.stored[key]
+		outdated := worked[pipelineKey{key.JobID, int64(key.Pipeline)}] || now.Sub(stored) >= idleTasksEvery
+		if !known || outdated {
+			b.Tasks = append(b.Tasks, s.taskOf(r, now, time.Time{}))
+			s.stored[key] = now
+		}
+	}
 }
 
 // traffic is how many rows sources have read and sinks have written: only they count bytes.
@@ -175,7 +198,10 @@ func (s *Sampler) add(sums map[counterKey]*amount, r rpc.TaskReport) {
 	for _, l := range last.Load {
 		earlier[l.Vertex] = l
 	}
-	byTable := s.byTable(r, task.Since(r.Counters, last.Counters))
+	var byTable map[int]map[string]*counted
+	if !maps.Equal(r.Counters, last.Counters) {
+		byTable = s.byTable(r, task.Since(r.Counters, last.Counters))
+	}
 	for _, l := range r.Load {
 		e := earlier[l.Vertex]
 		p := counterKey{r.JobID, int64(r.Pipeline), int64(l.Vertex), ""}
@@ -226,9 +252,10 @@ func (s *Sampler) byTable(r rpc.TaskReport, gained map[string]int64) map[int]map
 			sinks = append(sinks, l.Vertex)
 		}
 	}
-	var tables map[int64][]string
-	if len(sinks) > 1 && s.Tables != nil {
+	tables := s.tables[r.TaskKey]
+	if tables == nil && len(sinks) > 1 && len(gained) > 0 && s.Tables != nil {
 		tables = s.Tables(r.JobID)
+		s.tables[r.TaskKey] = tables
 	}
 	vertexOf := func(table string) int {
 		var of []int
@@ -282,8 +309,10 @@ func (a *amount) merge(o *amount) {
 	a.lags = append(a.lags, o.lags...)
 }
 
+// samplesOf returns the samples of the pipelines that were not idle.
 func samplesOf(sums map[counterKey]*amount) []views.Sample {
-	out := make([]views.Sample, 0, len(sums))
+	var out []views.Sample
+	active := activePipelines(sums)
 	known := func(n int64, has bool) *int64 {
 		if !has {
 			return nil
@@ -291,6 +320,9 @@ func samplesOf(sums map[counterKey]*amount) []views.Sample {
 		return &n
 	}
 	for p, a := range sums {
+		if !active[pipelineKey{p.job, p.pipeline}] {
+			continue
+		}
 		s := views.Sample{JobID: p.job, Pipeline: p.pipeline, Vertex: p.vertex, Table: p.table, RowsIn: known(a.in, a.hasIn), RowsOut: known(a.out, a.hasOut),
 			BytesIn: known(a.bytesIn, a.hasIn), BytesOut: known(a.bytes, a.hasBytes), Busy: share(a.busy, a.elapsed), Backpressured: share(a.blocked, a.elapsed)}
 		if a.queues > 0 {

@@ -69,18 +69,19 @@ func TestTheJournalGivesEachEntryOnce(t *testing.T) {
 	for i := range int64(3) {
 		j.add(views.Batch{Tasks: []views.Task{{Attempt: i}}}, now.Add(time.Duration(i)*time.Minute))
 	}
-	all := j.Since(JournalRequest{})
+	all := j.Since(Cursor{})
 	if len(all.Batches) != 3 || all.Last != 3 {
 		t.Errorf("a new node gets %+v", all)
 	}
-	if again := j.Since(JournalRequest{Life: "a", After: all.Last}); len(again.Batches) != 0 || again.Last != 3 {
+	if again := j.Since(Cursor{Life: "a", After: all.Last}); len(again.Batches) != 0 || again.Last != 3 {
 		t.Errorf("then it gets %+v", again)
 	}
 	j.add(views.Batch{}, now.Add(journalKept+90*time.Second)) // the first two are too old by then
-	if next := j.Since(JournalRequest{Life: "a", After: 1}); len(next.Batches) != 2 || next.Last != 4 {
+	j.trim(3, now.Add(journalKept+90*time.Second))
+	if next := j.Since(Cursor{Life: "a", After: 1}); len(next.Batches) != 2 || next.Last != 4 {
 		t.Errorf("after a while it gets %+v", next)
 	}
-	if other := j.Since(JournalRequest{Life: "before a restart", After: 1000}); len(other.Batches) != 2 {
+	if other := j.Since(Cursor{Life: "before a restart", After: 1000}); len(other.Batches) != 2 {
 		t.Errorf("after a restart it gets %+v", other)
 	}
 }
@@ -89,7 +90,7 @@ func TestAFullDiskPausesTheHistory(t *testing.T) {
 	t.Parallel()
 	c := newCopied(t, 1)
 	full := errors.New("the disk is full")
-	k := &Keeper{Copy: c.Copy, Sampler: &Sampler{}, Log: c.Log, Now: c.Now, Kept: time.Hour, MetricsKept: time.Hour, Room: func() error { return full },
+	k := &Keeper{Copy: c.Copy, Log: c.Log, Now: c.Now, Kept: time.Hour, MetricsKept: time.Hour, Room: func() error { return full },
 		Nodes: func() []views.Node { return nil }, Self: func() views.Node { return views.Node{} }}
 	if err := k.Pass(t.Context()); !errors.Is(err, full) {
 		t.Errorf("it says %v", err)

@@ -123,9 +123,13 @@ func (c *Console) record(ctx context.Context) {
 		c.l.log.Warn("the web console has no charts and no events", "error", err)
 		return
 	}
+	sampler := &history.Sampler{Node: self}
 	keeper := c.keeper(to)
-	c.l.Master.Jobs = c.l.Master.Jobs.TellDropped(keeper.Sampler.Dropped)
-	c.l.Master.Ended = func(t rpc.TaskReport) { keeper.Sampler.Ended(t, time.Now()) }
+	sampler.Tables = keeper.Copy.Tables
+	recorder := &history.Recorder{Sampler: sampler, Tasks: c.tasks, Usage: c.usage, Self: c.node}
+	keeper.Collect = func(context.Context) ([]views.Batch, error) { return recorder.Step(time.Now()), nil }
+	c.l.Master.Jobs = c.l.Master.Jobs.TellDropped(sampler.Dropped)
+	c.l.Master.Ended = func(t rpc.TaskReport) { sampler.Ended(t, time.Now()) }
 	c.serving.Go(func() {
 		if err := errors.Join(keeper.Run(ctx), to.Close()); err != nil {
 			c.l.log.Warn("the web console has no charts and no events any more", "error", err)
@@ -135,14 +139,15 @@ func (c *Console) record(ctx context.Context) {
 
 func (c *Console) keeper(to *views.Writer) *history.Keeper {
 	copied := &history.Copy{Jobs: c.l.Jobs, To: to, Log: c.l.log, Now: time.Now}
-	return &history.Keeper{Copy: copied, Sampler: &history.Sampler{Node: self, Tables: copied.Tables}, Log: c.l.log, Now: time.Now,
-		Kept: localHistory.Expire, MetricsKept: metricsKept, Tasks: c.tasks, Usage: c.usage, Self: c.node,
+	feed := &history.Feed{Read: func(context.Context) (history.Totals, error) {
+		return history.Totals{Counters: c.counters(copied.LiveIDs())}, nil
+	}}
+	return &history.Keeper{Copy: copied, Log: c.l.log, Now: time.Now,
+		Kept: localHistory.Expire, MetricsKept: metricsKept, Self: c.node,
 		Nodes: func() []views.Node {
 			return []views.Node{{ID: self, Addr: self, State: "online", Master: true, SeenMS: time.Now().UnixMilli()}}
 		},
-		Counters: func(_ context.Context, ids []string) (map[string]map[string]int64, error) {
-			return c.counters(ids), nil
-		}}
+		Totals: feed.Since}
 }
 
 func (c *Console) node() views.Node {

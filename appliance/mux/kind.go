@@ -13,6 +13,7 @@ const (
 	Gossip   Kind = 3 // memberlist's streams
 	RPC      Kind = 4 // gRPC between nodes
 	identify Kind = 5 // asks for the identity; the handshake is the whole stream
+	Forward  Kind = 6 // HTTP calls that a node without a replica has admitted
 	HTTP     Kind = 0x10
 )
 
@@ -29,13 +30,15 @@ func (k Kind) String() string {
 		return "rpc"
 	case identify:
 		return "identity"
+	case Forward:
+		return "forward"
 	case HTTP:
 		return "http"
 	}
 	return fmt.Sprintf("kind %d", byte(k))
 }
 
-func (k Kind) ours() bool { return k >= Raft && k <= identify }
+func (k Kind) ours() bool { return k >= Raft && k <= Forward }
 
 // protocol is what the first bytes of a connection identify.
 type protocol byte

@@ -18,7 +18,7 @@ func TestProtocolIsDetectedByFirstBytes(t *testing.T) {
 	for first, want := range map[string]protocol{
 		"": unclear, "G": unclear, "GE": unclear, "GET": web, "PRI * HTTP/2.0": web, "POST /": web, "OPTIONS": web,
 		"C": unclear, "CP": unclear, "CP2": javaClient, "CON": web, "HZC": javaMember, "HEA": web, "HZX": web,
-		"\x01": ours, "\x03abc": ours, "\x05": ours, "\x00": unknown, "\x06": unknown, "\x16\x03\x01": tlsHello,
+		"\x01": ours, "\x03abc": ours, "\x05": ours, "\x00": unknown, "\x06": ours, "\x07": unknown, "\x16\x03\x01": tlsHello,
 		"get": unknown, "G E": unknown, "2": unclear, "222": unknown, "A2": unclear, "SSH-2.0": web, "\xff": unknown,
 	} {
 		if got := protocolOf([]byte(first)); got != want {
@@ -45,7 +45,7 @@ func FuzzFirstBytesAreToldSoon(f *testing.F) {
 func TestStreamsReachTheListenerOfTheirKind(t *testing.T) {
 	t.Parallel()
 	a, b := open(t, key("k")), open(t, key("k"))
-	for _, kind := range []Kind{Raft, Store, Gossip, RPC} {
+	for _, kind := range []Kind{Raft, Store, Gossip, RPC, Forward} {
 		echo(t, a.Mux, kind)
 		if err := tryEcho(b.Mux, a.Addr().String(), kind, "hello"); err != nil {
 			t.Errorf("%s: %v", kind, err)

@@ -97,7 +97,7 @@ func (s *Server) offerSetup(ctx context.Context, show func(url string)) {
 
 // forAdmins reports whether a method of the admin API requires the cluster key, whichever host calls it.
 func forAdmins(method string) bool {
-	if strings.HasPrefix(method, "key.") {
+	if strings.HasPrefix(method, "key.") || strings.HasPrefix(method, "holder.") {
 		return true
 	}
 	return strings.HasPrefix(method, "user.") || strings.HasPrefix(method, "channel.") || slices.Contains([]string{"connection.save", "connection.remove", "connection.probe", "connection.group"}, method)

@@ -24,6 +24,7 @@ import (
 	"seikan/web"
 	consoleapi "seikan/web/api"
 	"seikan/web/auth"
+	"seikan/web/forward"
 	"seikan/web/rest"
 )
 
@@ -42,6 +43,7 @@ type httpServer struct {
 	accounts     *auth.Accounts
 	tokenLimit   tokenLimit
 	https        https
+	forward      *forward.Client
 }
 
 // handleAdmin serves the admin API, which the command line uses.
@@ -205,9 +207,10 @@ func (s *httpServer) closeHTTP() (err error) {
 
 // restHandlers serve REST. A reload of the configuration replaces them.
 type restHandlers struct {
-	port    int // of REST V2
-	v1, v2  atomic.Pointer[handler]
-	console atomic.Pointer[consoleapi.API]
+	port      int // of REST V2
+	v1, v2    atomic.Pointer[handler]
+	forwarded atomic.Pointer[handler]
+	console   atomic.Pointer[consoleapi.API]
 }
 
 type handler struct{ http.Handler }
@@ -220,10 +223,12 @@ func (s *httpServer) handle(c *config.Config) {
 	seatunnel := rest.New(s.backend, rest.Config{Log: s.Log, HTTPPort: s.restHandlers.port, ContextPath: c.HTTP.ContextPath, MaxBody: c.HTTP.MaxBodyBytes, Bodies: s.bodies,
 		Service: rest.HTTPService{Enabled: c.HTTP.Enabled, HTTPS: secure, ClientCerts: certificate, Login: c.HTTP.RequireLogin, Port: c.HTTP.Port, Dynamic: c.HTTP.DynamicPort, Range: c.HTTP.PortRange}})
 	cfg := web.Config{ContextPath: c.HTTP.ContextPath, V1: web.V1{Enabled: c.RESTV1.Enabled, Groups: c.RESTV1.Groups}, Log: s.Log,
-		Guard: s.callers(), Login: s.login, RequireLogin: s.Config.HTTP.RequireLogin}
+		Guard: s.callers(), Forward: s.forward, Login: s.login, RequireLogin: s.Config.HTTP.RequireLogin}
 	cfg.Guard.Scrapers = c.HTTP.MetricsFrom
-	console := consoleapi.New(s.console, consoleapi.Config{Log: s.Log, Accounts: s.accounts, Site: s.site})
+	console := consoleapi.New(s.console, consoleapi.Config{Log: s.Log, Accounts: s.accounts, Site: s.site,
+		Forwards: s.forward.Needed, CheckEdition: s.checkEdition})
 	s.restHandlers.console.Store(console)
+	s.restHandlers.forwarded.Store(&handler{web.ForwardedHandler(s.Log, seatunnel, console)})
 	s.restHandlers.v1.Store(&handler{web.V1Handler(cfg, seatunnel)})
 	cfg.HTTPS, cfg.Guard.Certificate = secure, certificate
 	s.restHandlers.v2.Store(&handler{web.Handler(cfg, seatunnel, console)})

@@ -60,7 +60,7 @@ func (s *Server) handlers() map[string]adminHandler {
 		"progress": to(s.jobAPI.progressHere),
 		"stalled":  to(func(context.Context, api.Empty) (map[string]string, error) { return s.Master.Stalled() }),
 		"counters": to(s.jobAPI.countersHere),
-		// Every node asks for these two, for its history.
+		// Nodes of release 0.3.0 and earlier ask for these two, for their history.
 		"counters.all":    shared(func() (map[string]map[string]int64, error) { return s.Master.AllCounters() }),
 		"tables.progress": shared(func() (map[string]*master.JobProgress, error) { return s.Master.TableProgress() }),
 
@@ -82,12 +82,16 @@ func (s *Server) handlers() map[string]adminHandler {
 
 		"console.running": to(s.runningHere),
 		"console.live":    to(s.liveHere),
-		"history.since": to(func(_ context.Context, q history.JournalRequest) (history.JournalPage, error) {
+		"history.since": to(func(_ context.Context, q history.Cursor) (history.JournalPage, error) {
 			return s.record.journal.Since(q), nil
 		}),
 		"history.holding": to(func(ctx context.Context, _ api.Empty) (history.Coverage, error) { return s.record.holding(ctx) }),
 		"history.part":    to(s.record.makePart),
 		"history.piece":   to(s.record.piece),
+		"holder.samples":  to(s.record.receive),
+		"holder.totals":   to(s.record.feed.Since),
+		"holder.adopt":    done(s.record.adopt),
+		api.MethodQuery:   to(s.queryForCommand),
 		"console.logs":    to(s.logAPI.entriesHere),
 		"console.config":  to(s.configHere),
 

@@ -26,7 +26,12 @@ func (b consoleBackend) Settings() consoleapi.Settings {
 }
 
 // History implements consoleapi.Backend.
-func (b consoleBackend) History() *sql.DB { return b.s.history }
+func (b consoleBackend) History() *sql.DB {
+	if b.s.http.forward.Needed() {
+		return nil
+	}
+	return b.s.history
+}
 
 // Control implements consoleapi.Backend.
 func (b consoleBackend) Control() consoleapi.Control { return consoleControl(b) }

@@ -19,6 +19,7 @@ import (
 	"seikan/engine/runtime/rejected"
 	"seikan/engine/runtime/worker"
 	consoleapi "seikan/web/api"
+	"seikan/web/forward"
 	"seikan/web/rest"
 )
 
@@ -85,7 +86,9 @@ func assemble(c *core) *Server {
 		https:     &s.http.https,
 	}
 	s.logAPI = &logAPI{core: c, network: s.network, peers: s.peers}
-	s.record = newRecord(c, s.gossip, s.peers, s.info)
+	holders := &holders{core: c, gossip: s.gossip, network: s.network}
+	s.http.forward = forward.NewClient(holders)
+	s.record = newRecord(c, holders, s.peers, s.info)
 	s.leader = &leader{
 		core:      c,
 		formation: s.formation,

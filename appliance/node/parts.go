@@ -47,21 +47,28 @@ type partRequest struct {
 // holding answers which history this node has.
 func (r *record) holding(ctx context.Context) (history.Coverage, error) {
 	k := r.keeper.Load()
-	if k == nil {
-		return history.Coverage{}, errors.New("this node keeps no history now")
+	if k == nil || !k.Started() {
+		return history.Coverage{}, errNoHistory
 	}
-	db, err := views.Open(filepath.Join(r.Config.StateDir, views.File))
+	missing := k.MissingSince()
+	oldest, err := r.oldest(ctx)
+	return history.Coverage{Missing: missing, Oldest: oldest}, err
+}
+
+// oldest returns when the history of this node begins.
+func (r *record) oldest(ctx context.Context) (time.Time, error) {
+	db, err := views.Open(r.file())
 	if err != nil {
-		return history.Coverage{}, err
+		return time.Time{}, err
 	}
 	defer func() { _ = db.Close() }()
-	now := time.Now().UnixMilli()
+	const query = `SELECT min(COALESCE((SELECT min(event_ms) FROM events), ?1), COALESCE((SELECT min(submitted_ms) FROM job_runs), ?1),
+		COALESCE((SELECT min(at) FROM moment), ?1))`
 	var oldest int64
-	err = db.QueryRowContext(ctx, "SELECT min(COALESCE((SELECT min(event_ms) FROM events), ?1), COALESCE((SELECT min(submitted_ms) FROM job_runs), ?1))", now).Scan(&oldest)
-	if err != nil {
-		return history.Coverage{}, fmt.Errorf("read the history: %w", err)
+	if err := db.QueryRowContext(ctx, query, time.Now().UnixMilli()).Scan(&oldest); err != nil {
+		return time.Time{}, fmt.Errorf("read the history: %w", err)
 	}
-	return history.Coverage{Missing: k.MissingSince(), Oldest: time.UnixMilli(oldest)}, nil
+	return time.UnixMilli(oldest), nil
 }
 
 // makePart copies a part of the history to a file, and returns its name.
@@ -73,7 +80,7 @@ func (r *record) makePart(ctx context.Context, q partRequest) (string, error) {
 	}
 	name := cluster.RandomID(8)
 	path := filepath.Join(r.Config.StateDir, "history-part-"+name+".db")
-	err := views.Extract(ctx, filepath.Join(r.Config.StateDir, views.File), path, r.Version, time.UnixMilli(q.Since), time.UnixMilli(q.Until))
+	err := views.Extract(ctx, r.file(), path, r.Version, time.UnixMilli(q.Since), time.UnixMilli(q.Until))
 	if err != nil {
 		return "", errors.Join(err, os.Remove(path))
 	}
@@ -120,10 +127,10 @@ func (r *record) piece(_ context.Context, q pieceRequest) ([]byte, error) {
 	return out, err
 }
 
-// others asks the other nodes which history they have.
+// others asks the other holders which history they have.
 func (r *record) others(ctx context.Context) (map[string]history.Coverage, bool) {
-	members, err := r.Raft.Members()
-	if err != nil || len(members) == 0 {
+	members := r.holders.all()
+	if len(members) == 0 {
 		return nil, false
 	}
 	out, all := map[string]history.Coverage{}, true

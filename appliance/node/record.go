@@ -8,43 +8,56 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
-	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 
 	"golang.org/x/sys/unix"
 
-	"seikan/appliance/api"
 	"seikan/appliance/cluster"
 	"seikan/appliance/history"
 	"seikan/db/views"
 	"seikan/engine/foundation/clock"
 	"seikan/engine/foundation/outage"
-	"seikan/engine/runtime/master"
 	"seikan/engine/runtime/rpc"
 	"seikan/web/rest"
 )
 
-// record keeps this node's history database, which the console and analysts query.
+// record samples this node and, while the node has a replica, keeps the history database, which the console and analysts query.
 type record struct {
 	*core
+	holders *holders
 	gossip  *cluster.Gossip
 	peers   *cluster.Peers
 	journal *history.Journal
 	sampler *history.Sampler
 	meter   *rest.Meter
 	info    func() rpc.NodeInfo
-	memory  int64                          // of the machine
-	keeper  atomic.Pointer[history.Keeper] // nil: this node keeps no history
+	memory  atomic.Int64                  // of the machine
+	keeper  atomic.Pointer[runningKeeper] // nil: this node keeps no history
 	parts   parts
-	read    map[string]history.JournalRequest // of each other node, by ID
+	read    map[string]history.Cursor // in the journal of each node of an earlier release, by ID
+	// feed has the totals while this node is master, and oldFeed those of a master of an earlier release.
+	feed, oldFeed history.Feed
 }
 
-func newRecord(c *core, gossip *cluster.Gossip, peers *cluster.Peers, info func() rpc.NodeInfo) *record {
-	return &record{core: c, info: info, gossip: gossip, peers: peers, journal: &history.Journal{Life: c.Incarnation}, sampler: &history.Sampler{},
-		meter: rest.NewMeter(), read: map[string]history.JournalRequest{}}
+// runningKeeper is a keeper while it runs.
+type runningKeeper struct {
+	*history.Keeper
+	life    string
+	running context.Context
 }
+
+var errNoHistory = errors.New("this node keeps no history now")
+
+func newRecord(c *core, h *holders, peers *cluster.Peers, info func() rpc.NodeInfo) *record {
+	r := &record{core: c, info: info, holders: h, gossip: h.gossip, peers: peers, journal: &history.Journal{Life: c.Incarnation},
+		sampler: &history.Sampler{}, meter: rest.NewMeter()}
+	r.feed = history.Feed{Read: r.totalsHere, Reuse: 2 * time.Second}
+	r.oldFeed = history.Feed{Read: r.oldTotals}
+	return r
+}
+
+func (r *record) file() string { return filepath.Join(r.Config.StateDir, views.File) }
 
 // event takes the starts of tasks, and passes everything on to another worker.Config.Event, which may be nil.
 func (r *record) event(next func(rpc.TaskSpec, bool)) func(rpc.TaskSpec, bool) {
@@ -61,40 +74,84 @@ func (r *record) event(next func(rpc.TaskSpec, bool)) func(rpc.TaskSpec, bool) {
 // ended takes the last report of a task. It is a worker.Config.Ended.
 func (r *record) ended(t rpc.TaskReport) { r.sampler.Ended(t, time.Now()) }
 
-// run keeps the history until ctx ends. Jobs run without it, too.
+// run samples this node, and keeps or hands over the history, until ctx ends. Jobs run without it, too.
 func (r *record) run(ctx context.Context) {
 	for r.Disk.ClusterID() == "" && clock.Sleep(ctx, 100*time.Millisecond) == nil { // there is no state to copy yet
 	}
-	file := filepath.Join(r.Config.StateDir, views.File)
+	r.Background.Go(func() { r.sample(ctx) })
+	for ctx.Err() == nil {
+		holds := r.Raft.HasReplica()
+		r.markElsewhere(!holds)
+		role, cancel := while(ctx, func() bool { return r.Raft.HasReplica() == holds })
+		if holds {
+			r.keep(role)
+		} else {
+			r.handOver(role)
+		}
+		<-role.Done()
+		cancel()
+	}
+}
+
+// keep keeps the history until ctx ends.
+func (r *record) keep(ctx context.Context) {
 	failures := outage.Log{To: r.Log, What: "this node keeps no history of jobs; retrying soon"}
 	for more := true; more; more = clock.Sleep(ctx, 10*time.Second) == nil {
 		removeParts(r.Config.StateDir)
-		to, err := views.Create(file, r.Version, r.Log)
+		to, err := views.Create(r.file(), r.Version, r.Log)
 		failures.Note(ctx, err)
 		if err != nil {
 			continue
 		}
-		copied := &history.Copy{Jobs: r.jobs, To: to, Log: r.Log, Now: time.Now}
-		r.sampler.Node, r.sampler.Tables = r.Raft.ID(), copied.Tables
-		keeper := &history.Keeper{Gap: &history.Gap{Log: r.Log, Now: time.Now, Others: r.others, Fetch: r.fetch}, Copy: copied, Sampler: r.sampler, Journal: r.journal, Log: r.Log, Now: time.Now, Kept: r.Config.History.Kept, MetricsKept: r.Config.History.MetricsKept,
-			Tasks: r.worker.Tasks, Usage: r.usage, Room: r.room, Self: r.self, Nodes: r.nodes, Counters: r.totals, Progress: r.progress, Collect: r.collect}
-		r.keeper.Store(keeper)
-		damaged := keeper.Run(ctx)
-		r.keeper.Store(nil)
+		damaged := r.runKeeper(ctx, to)
 		if err := to.Close(); err != nil {
 			r.Log.Debug("the history database was not closed", "error", err)
 		}
 		if damaged == nil {
 			return
 		}
-		failures.Note(ctx, views.PutAside(file, r.Log, damaged))
+		failures.Note(ctx, views.PutAside(r.file(), r.Log, damaged))
 	}
+}
+
+func (r *record) runKeeper(ctx context.Context, to *views.Writer) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	keeper := &history.Keeper{
+		Copy:        &history.Copy{Jobs: r.jobs, To: to, Log: r.Log, Now: time.Now},
+		Gap:         &history.Gap{Log: r.Log, Now: time.Now, Others: r.others, Fetch: r.fetch},
+		Log:         r.Log,
+		Now:         time.Now,
+		Kept:        r.Config.History.Kept,
+		MetricsKept: r.Config.History.MetricsKept,
+		Room:        r.room,
+		Self:        r.self,
+		Nodes:       r.nodes,
+		Totals:      r.totals,
+		Collect:     r.collect,
+	}
+	r.read = map[string]history.Cursor{}
+	r.keeper.Store(&runningKeeper{keeper, cluster.RandomID(8), ctx})
+	defer r.keeper.Store(nil)
+	return keeper.Run(ctx)
+}
+
+// withKeeper calls do with a context that ends with the keeper, and returns the keeper's life.
+func (r *record) withKeeper(ctx context.Context, do func(context.Context, *history.Keeper) error) (string, error) {
+	k := r.keeper.Load()
+	if k == nil {
+		return "", errNoHistory
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer context.AfterFunc(k.running, cancel)()
+	return k.life, do(ctx, k.Keeper)
 }
 
 // usage is what this node uses now.
 func (r *record) usage() views.Usage {
 	v := r.meter.Read()
-	r.memory = int64(v.PhysicalTotal)
+	r.memory.Store(int64(v.PhysicalTotal))
 	u := views.Usage{CPU: int64(v.SystemLoad * 1000), MemUsed: int64(v.PhysicalTotal - v.PhysicalFree), Heap: int64(v.HeapUsed), Goroutines: int64(v.Goroutines)}
 	if files, err := os.ReadDir("/proc/self/fd"); err == nil {
 		u.OpenFiles = int64(len(files))
@@ -130,7 +187,7 @@ func (r *record) roomFor(size int64) error {
 func (r *record) self() views.Node {
 	info := r.info()
 	n := views.Node{ID: info.ID, Addr: info.Addr, Role: info.Role, Version: info.Version, OS: runtime.GOOS, Arch: runtime.GOARCH, Cores: int64(runtime.NumCPU()),
-		Memory: r.memory, Slots: int64(info.Slots), Tags: "{}", SeenMS: time.Now().UnixMilli()}
+		Memory: r.memory.Load(), Slots: int64(info.Slots), Tags: "{}", SeenMS: time.Now().UnixMilli()}
 	if tags, err := json.Marshal(info.Tags); err == nil && len(info.Tags) > 0 {
 		n.Tags = string(tags)
 	}
@@ -145,10 +202,11 @@ func (r *record) nodes() []views.Node {
 	}
 	leader, _ := r.Raft.Leader()
 	now := time.Now().UnixMilli()
+	gossiped := r.gossip.Members()
 	var out []views.Node
 	for _, m := range members {
 		n := views.Node{ID: m.ID, Addr: m.Addr, State: "offline", Master: m.ID == leader}
-		for _, g := range r.gossip.Members() {
+		for _, g := range gossiped {
 			if g.NodeID == m.ID {
 				n.State = "online"
 				n.HTTPAddr = g.HTTPAddr
@@ -163,63 +221,4 @@ func (r *record) nodes() []views.Node {
 		out = append(out, n)
 	}
 	return out
-}
-
-// collect asks all other nodes at the same time for what they have recorded.
-func (r *record) collect(ctx context.Context) ([]views.Batch, error) {
-	members, err := r.Raft.Members()
-	if err != nil {
-		return nil, err
-	}
-	var wg sync.WaitGroup
-	found := make([][]views.Batch, len(members))
-	failed := make([]error, len(members))
-	next := make([]history.JournalRequest, len(members))
-	for i, m := range members {
-		next[i] = r.read[m.ID]
-		if m.ID == r.Raft.ID() {
-			continue
-		}
-		wg.Go(func() {
-			ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
-			defer cancel()
-			for more := true; more; {
-				var page history.JournalPage
-				if failed[i] = r.peers.Ask(ctx, m.Addr, "history.since", next[i], &page); failed[i] != nil {
-					return
-				}
-				found[i] = append(found[i], page.Batches...)
-				next[i] = history.JournalRequest{Life: page.Life, After: page.Last}
-				more = page.More
-			}
-		})
-	}
-	wg.Wait()
-	for i, m := range members {
-		r.read[m.ID] = next[i]
-	}
-	if err := errors.Join(failed...); err != nil { // nodes that are offline or older are no problem of this one
-		r.Log.Debug("some nodes did not report their history", "error", err)
-	}
-	return slices.Concat(found...), nil
-}
-
-// totals returns the counters of running jobs from the answer that the master shares among all nodes.
-func (r *record) totals(ctx context.Context, ids []string) (map[string]map[string]int64, error) {
-	var all map[string]map[string]int64
-	if err := r.peers.AskMaster(ctx, "counters.all", api.Empty{}, &all); err != nil {
-		return nil, err
-	}
-	out := make(map[string]map[string]int64, len(ids))
-	for _, id := range ids {
-		if counters := all[id]; counters != nil {
-			out[id] = counters
-		}
-	}
-	return out, nil
-}
-
-func (r *record) progress(ctx context.Context) (out map[string]*master.JobProgress, err error) {
-	err = r.peers.AskMaster(ctx, "tables.progress", api.Empty{}, &out)
-	return out, err
 }

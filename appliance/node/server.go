@@ -208,6 +208,7 @@ func Start(ctx context.Context, o StartOptions) (s *Server, err error) {
 	if err := s.servePostgres(running); err != nil {
 		return nil, err
 	}
+	s.serveForwarded(running)
 	s.watchItself(running)
 	s.recordQueries(running)
 	if planned := s.Disk.PlannedVoters(); planned > 0 {

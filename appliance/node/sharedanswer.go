@@ -7,8 +7,9 @@ import (
 	"time"
 )
 
-// sharedAnswer is an answer of the master about all jobs, for which every node asks. Computed for each of them, its cost would
-// grow with nodes × jobs. It is reused for a time in proportion to its cost, so small clusters always get a new one.
+// sharedAnswer is an answer of the master about all jobs, for which every node of release 0.3.0 or earlier asks. Computed for each
+// of them, its cost would grow with nodes × jobs.
+// It is reused for a time in proportion to its cost, so small clusters always get a new one.
 type sharedAnswer struct {
 	compute func() (any, error)
 	now     func() time.Time

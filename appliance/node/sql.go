@@ -17,7 +17,7 @@ func (s *Server) openSQL(worker []string) (err error) {
 	s.queries = &history.QueryLog{Log: s.Log}
 	s.sql, err = query.New(query.Config{File: filepath.Join(s.Config.StateDir, views.File), Worker: worker,
 		Limits: query.Limits{Time: c.Time, Rows: c.Rows, Bytes: c.Bytes, Memory: queryMemory(c.Memory, debug.SetMemoryLimit(-1), c.AtOnce)}, AtOnce: c.AtOnce, PerUser: c.PerUser, Ended: s.queries.Ended,
-		Room: func(size int64) error { return s.record.roomFor(size) }})
+		Remote: s.queryHolder, Room: func(size int64) error { return s.record.roomFor(size) }})
 	return err
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"database/sql"
+	"io"
 	"sync/atomic"
 	"time"
 )
@@ -20,6 +21,9 @@ type Config struct {
 	Worker []string
 	// Room returns an error if the disk has too little space for a copy of the history with this size; nil: there is always enough.
 	Room func(size int64) error
+	// Remote passes a request to the Answer method of another gateway and returns what that writes. If Remote is nil or returns
+	// ErrLocal, the query reads File.
+	Remote func(ctx context.Context, request []byte) (io.ReadCloser, error)
 	// Ended is called after every query, also after those that were rejected.
 	Ended func(Record)
 }

@@ -26,6 +26,7 @@ type process struct {
 	ended  chan struct{} // closed when it has ended
 	err    error         // why, once it has ended
 	expiry *time.Timer   // while it is idle
+	remote bool          // it is another gateway, which answers one query
 	late   atomic.Bool   // it was killed because the query took too long
 }
 

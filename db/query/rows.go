@@ -25,6 +25,7 @@ type Rows struct {
 	err     error
 	closed  bool
 	record  Record
+	relayed bool // another gateway has sent the query, and records it
 }
 
 func (r *Rows) begin(ctx context.Context) error {
@@ -38,7 +39,7 @@ func (r *Rows) begin(ctx context.Context) error {
 	}
 	r.entered = true
 	r.ctx, r.cancel = context.WithCancel(ctx)
-	if r.worker, err = r.g.workers.get(); err != nil {
+	if r.worker, err = r.findWorker(request); err != nil {
 		return err
 	}
 	w := r.worker
@@ -145,14 +146,16 @@ func (r *Rows) finish(err error) {
 	} else {
 		r.release(r.ended)
 	}
-	r.g.ended(r.record)
+	if !r.relayed {
+		r.g.ended(r.record)
+	}
 }
 
 // release gives the worker back, if it can run another query, and the turn in the queue.
 func (r *Rows) release(usable bool) {
 	if r.worker != nil {
 		r.free()
-		if usable {
+		if usable && !r.worker.remote {
 			r.g.workers.put(r.worker)
 		} else {
 			r.worker.kill()

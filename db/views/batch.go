@@ -8,21 +8,22 @@ import (
 
 // Batch is what one transaction adds to the history. Rows that exist are updated. Unknown times are 0.
 type Batch struct {
-	AsOf        time.Time        `json:"-"` // the views show everything until then
-	Marks       map[string]int64 `json:"-"`
-	Runs        []Run            `json:"runs,omitempty"`
-	Lists       map[List][][]any `json:"-"` // replace all rows
-	Files       []JobFile        `json:"-"`
-	Totals      []Totals         `json:"-"`
-	Reports     []Report         `json:"-"`
-	Pipelines   []Pipeline       `json:"pipelines,omitempty"`
-	Checkpoints []Checkpoint     `json:"checkpoints,omitempty"`
-	Exceptions  []Exception      `json:"exceptions,omitempty"`
-	Events      []Event          `json:"events,omitempty"`
-	Nodes       []Node           `json:"nodes,omitempty"`
-	Members     []string         `json:"-"` // IDs of the nodes that belong to the cluster; nil: unchanged
-	Tasks       []Task           `json:"tasks,omitempty"`
-	Measures    []Measures       `json:"measures,omitempty"`
+	AsOf        time.Time          `json:"-"` // the views show everything until then
+	Marks       map[string]int64   `json:"-"`
+	Runs        []Run              `json:"runs,omitempty"`
+	Lists       map[List][][]any   `json:"-"` // replace all rows
+	Files       []JobFile          `json:"-"`
+	Totals      []Totals           `json:"-"`
+	Progress    map[string][][]any `json:"-"` // replaces the rows of TableProgress of each job, by its ID
+	Reports     []Report           `json:"-"`
+	Pipelines   []Pipeline         `json:"pipelines,omitempty"`
+	Checkpoints []Checkpoint       `json:"checkpoints,omitempty"`
+	Exceptions  []Exception        `json:"exceptions,omitempty"`
+	Events      []Event            `json:"events,omitempty"`
+	Nodes       []Node             `json:"nodes,omitempty"`
+	Members     []string           `json:"-"` // IDs of the nodes that belong to the cluster; nil: unchanged
+	Tasks       []Task             `json:"tasks,omitempty"`
+	Measures    []Measures         `json:"measures,omitempty"`
 }
 
 // StartKey names a start of a job. StartNo counts those of a job ID.
@@ -140,6 +141,9 @@ func (w *Writer) Put(ctx context.Context, b Batch) error {
 		if err := w.putLists(ctx, b.Lists); err != nil {
 			return err
 		}
+		if err := w.putProgress(ctx, b.Progress); err != nil {
+			return err
+		}
 		if err := w.putMeasured(ctx, b); err != nil {
 			return err
 		}
@@ -173,6 +177,14 @@ func (w *Writer) Left() Batch {
 
 // Empty reports whether a batch has no tasks, checkpoints and metrics.
 func (b Batch) Empty() bool { return len(b.Tasks)+len(b.Checkpoints)+len(b.Measures) == 0 }
+
+// AddSampled appends what a node records of itself: its description, tasks, checkpoints and metrics.
+func (b *Batch) AddSampled(other Batch) {
+	b.Nodes = append(b.Nodes, other.Nodes...)
+	b.Tasks = append(b.Tasks, other.Tasks...)
+	b.Checkpoints = append(b.Checkpoints, other.Checkpoints...)
+	b.Measures = append(b.Measures, other.Measures...)
+}
 
 func (w *Writer) putCheckpoint(ctx context.Context, c Checkpoint) error {
 	run, err := w.runAt(ctx, c.JobID, c.TriggerMS)

@@ -18,9 +18,13 @@ func TestRoutineCheckpointsAreThinnedOut(t *testing.T) {
 	w, path := newWriter(t)
 	joined, _ := newWriter(t)
 	err := w.Put(t.Context(), b)
-	for _, w := range []*Writer{w, joined} {
-		if w == joined {
-			err = w.Merge(t.Context(), path)
+	outdated, outdatedPath := newWriter(t) // of a node that has been offline since
+	if err := outdated.Put(t.Context(), b); err != nil {
+		t.Fatal(err)
+	}
+	for i, w := range []*Writer{w, joined, w} {
+		if from := []string{"", path, outdatedPath}[i]; from != "" {
+			err = w.Merge(t.Context(), from)
 		}
 		for more := true; more && err == nil; {
 			more, err = w.Upkeep(t.Context(), now)

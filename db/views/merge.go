@@ -76,6 +76,13 @@ func (w *Writer) merge(ctx context.Context, path string, since, until int64) (er
 	})
 }
 
+// thinnedHere is true for a checkpoint t of the run o.new that the daily statistics of this file count already.
+const thinnedHere = `t.kind = 'CHECKPOINT' AND t.status = 'COMPLETED'
+	AND t.trigger_ms <= COALESCE((SELECT value FROM main.mark WHERE name = '` + markThinned + `'), 0)
+	AND EXISTS (SELECT 1 FROM main.checkpoint n WHERE n.run = o.new AND n.pipeline = t.pipeline AND n.id >= t.id + 20)
+	AND EXISTS (SELECT 1 FROM main.checkpoint_day d WHERE d.run = o.new AND d.pipeline = t.pipeline
+		AND d.date_utc = date(t.trigger_ms / 1000, 'unixepoch'))`
+
 // mergeSteps are the statements that merge src. Numbers of rows differ between files, so they are replaced: those of runs by
 // temp.of_run, and so on.
 func (w *Writer) mergeSteps(ctx context.Context, since, until int64) ([]string, error) {
@@ -134,13 +141,16 @@ func (w *Writer) mergeSteps(ctx context.Context, since, until int64) ([]string, 
 		(SELECT m.n FROM src.graph g JOIN main.graph m ON m.sha256 = g.sha256 WHERE g.n = s.graph)
 		FROM of_run o JOIN src.run s ON s.n = o.old WHERE true ON CONFLICT (run_id) DO UPDATE SET %s, config = COALESCE(config, excluded.config), graph = COALESCE(graph, excluded.graph)
 		WHERE run.finish_ms IS NULL AND excluded.finish_ms IS NOT NULL`, c, strings.ReplaceAll(c, ", ", ", s."), strings.Join(set, ", ")),
-		"UPDATE main.run SET run_no = s.run_no FROM src.run s WHERE s.run_id = run.run_id AND run.run_no <> s.run_no",
+		"UPDATE main.run SET run_no = s.run_no FROM src.run s WHERE s.run_id = run.run_id AND run.run_no < s.run_no",
 		"UPDATE of_run SET new = (SELECT n FROM main.run r WHERE r.run_id = of_run.run_id)")
 	for _, t := range ofRun {
 		c := list(t, "run")
 		when := ""
 		if at := map[string]string{"checkpoint": "trigger_ms", "exception": "at_ms"}[t]; at != "" {
 			when = " WHERE " + within("t."+at)
+		}
+		if t == "checkpoint" {
+			when += " AND NOT (" + thinnedHere + ")"
 		}
 		out = append(out, fmt.Sprintf("INSERT OR IGNORE INTO main.%s(run, %s) SELECT o.new, t.%s FROM of_run o CROSS JOIN src.%[1]s t ON t.run = o.old%[4]s", t, c, strings.ReplaceAll(c, ", ", ", t."), when))
 	}

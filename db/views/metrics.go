@@ -192,9 +192,10 @@ func (w *Writer) putTask(ctx context.Context, t Task) error {
 		run, t.Pipeline, t.Attempt, t.Role, t.Subtask, t.Node, t.Slots, t.Status, t.ScheduleMS, t.StartMS, t.FinishMS, t.Error); err != nil {
 		return err
 	}
-	for _, v := range t.Vertices {
+	for _, v := range t.Vertices { // a report that arrives again does not replace a later one
 		if err := w.exec(ctx, `INSERT OR REPLACE INTO task_load(run, pipeline, attempt, subtask, vertex, rows_in, rows_out, bytes_in, bytes_out, busy_ms, backpressured_ms, elapsed_ms)
-			VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`,
+			SELECT ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ? WHERE NOT EXISTS (SELECT 1 FROM task_load
+				WHERE run = ?1 AND pipeline = ?2 AND attempt = ?3 AND subtask = ?4 AND vertex = ?5 AND elapsed_ms > ?12)`,
 			run, t.Pipeline, t.Attempt, t.Subtask, v.Vertex, v.RowsIn, v.RowsOut, v.BytesIn, v.BytesOut, v.BusyMS, v.BackpressuredMS, v.ElapsedMS); err != nil {
 			return err
 		}

@@ -24,6 +24,9 @@ import (
 // File is the name of the file in the state directory.
 const File = "history.db"
 
+// ElsewhereFile exists in the state directory of a node that does not keep the history. Its File, if there still is one, is outdated.
+const ElsewhereFile = "history.elsewhere"
+
 // Version is the version of the views. Version 1 only gains views and columns.
 const Version = 1
 

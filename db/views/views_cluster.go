@@ -41,7 +41,7 @@ func nodeMetrics(name, table, doc, step string) view {
 }
 
 var clusterViews = []view{
-	metrics("metrics_1m", "sample_1m", "What each vertex did in each minute, by node and table. The ratios are those of the vertex, whatever the table.", "minute"),
+	metrics("metrics_1m", "sample_1m", "What each vertex did in each minute, by node and table, unless its pipeline was idle. The ratios are those of the vertex, whatever the table.", "minute"),
 	metrics("metrics_5s", "sample_5s", "The same as metrics_1m in steps of 5 seconds, for the last hour.", "5 seconds"),
 
 	{"events", "What happened in the cluster, and who did what.", [][]column{

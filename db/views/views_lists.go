@@ -28,10 +28,30 @@ func (w *Writer) putLists(ctx context.Context, lists map[List][][]any) error {
 		if err := w.exec(ctx, "DELETE FROM "+string(table)); err != nil {
 			return err
 		}
-		for _, row := range rows {
-			if err := w.exec(ctx, "INSERT INTO "+string(table)+" VALUES (?"+strings.Repeat(", ?", len(row)-1)+")", slices.Clone(row)...); err != nil {
-				return fmt.Errorf("%s: %w", table, err)
-			}
+		if err := w.addRows(ctx, table, rows); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (w *Writer) putProgress(ctx context.Context, byJob map[string][][]any) error {
+	for job, rows := range byJob {
+		if err := w.exec(ctx, "DELETE FROM table_progress WHERE job_id = ?", job); err != nil {
+			return err
+		}
+		if err := w.addRows(ctx, TableProgress, rows); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (w *Writer) addRows(ctx context.Context, table List, rows [][]any) error {
+	for _, row := range rows {
+		insert := "INSERT INTO " + string(table) + " VALUES (?" + strings.Repeat(", ?", len(row)-1) + ")"
+		if err := w.exec(ctx, insert, slices.Clone(row)...); err != nil {
+			return fmt.Errorf("%s: %w", table, err)
 		}
 	}
 	return nil

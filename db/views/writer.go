@@ -79,6 +79,9 @@ func PutAside(path string, log *slog.Logger, why error) error {
 	return nil
 }
 
+// Remove deletes a file that no Writer has open.
+func Remove(path string) error { return errors.Join(dropLog(path), os.Remove(path)) }
+
 // dropLog deletes what SQLite keeps beside the file.
 func dropLog(path string) (err error) {
 	for _, end := range []string{"-wal", "-shm"} {

@@ -101,6 +101,11 @@ type BackupFact struct {
 
 // Config configures the API.
 type Config struct {
+	// Forwards reports whether other nodes keep the history and the list of jobs for this one; nil: never.
+	Forwards func() bool
+	// CheckEdition then calls API.CheckEdition on one of them.
+	CheckEdition func(context.Context, Edition) error
+
 	Clock func() time.Time // nil: time.Now
 	Log   *slog.Logger     // nil: slog.Default()
 	// Site describes the cluster and how to open the console; the API adds what depends on the request. nil: nothing is known.
@@ -130,6 +135,8 @@ type API struct {
 	// consoles has the last ConsoleURLs of each node by its ID, because a busy node may miss a request for them.
 	consoles sync.Map
 }
+
+func (a *API) forwards() bool { return a.cfg.Forwards != nil && a.cfg.Forwards() }
 
 // New returns the API of a node.
 func New(b Backend, cfg Config) *API {

@@ -198,6 +198,10 @@ func (a *API) jobMetrics(c *Call) error {
 		ended = time.UnixMilli(*e.job.FinishedMS)
 	}
 	s := &series{chartOf(length, a.now(), ended), map[string][]*float64{}}
+	runs, tasks, err := a.runningPeriods(c.ctx(), s.chart, e.job.JobID)
+	if err != nil {
+		return err
+	}
 	kinds := map[int]string{}
 	for _, v := range e.dag.Vertices {
 		kinds[v.ID] = v.Type
@@ -207,15 +211,23 @@ func (a *API) jobMetrics(c *Call) error {
 		busy, blocked, queued sql.NullFloat64
 	}
 	vertices, busy := map[int][]moment{}, map[int]float64{}
+	for id := range kinds {
+		vertices[id] = nil // an idle vertex has lines, too
+	}
 	lags := map[int64]float64{}
 	seconds := float64(s.step) / 1000
 	err = a.query(c.ctx(), func(r *sql.Rows) error {
 		var m moment
 		var vertex int
 		var rows, bytes, lag sql.NullFloat64
-		if err := r.Scan(&m.at, &vertex, &rows, &bytes, &m.busy, &m.blocked, &m.queued, &lag); err != nil {
+		var samples int64
+		if err := r.Scan(&m.at, &vertex, &rows, &bytes, &m.busy, &m.blocked, &m.queued, &lag, &samples); err != nil {
 			return err
 		}
+		active := s.activeShare(m.at, samples, runs)
+		m.busy.Float64 *= active
+		m.blocked.Float64 *= active
+		m.queued.Float64 *= active
 		if side := kinds[vertex]; side == "source" || side == "sink" {
 			s.add(side+"_rows_per_s", m.at, rows.Float64/seconds)
 			s.add(side+"_bytes_per_s", m.at, bytes.Float64/seconds)
@@ -226,7 +238,8 @@ func (a *API) jobMetrics(c *Call) error {
 		vertices[vertex] = append(vertices[vertex], m)
 		busy[vertex] = busy[vertex] + m.busy.Float64
 		return nil
-	}, fmt.Sprintf(`SELECT bucket_ms / %d * %[1]d AS at, vertex_id, sum(rows_out), sum(bytes_out), avg(busy_ratio), avg(backpressured_ratio), avg(queue_fill_ratio), max(lag_ms_p50)
+	}, fmt.Sprintf(`SELECT bucket_ms / %d * %[1]d AS at, vertex_id, sum(rows_out), sum(bytes_out), avg(busy_ratio), avg(backpressured_ratio), avg(queue_fill_ratio), max(lag_ms_p50),
+		count(DISTINCT bucket_ms)
 		FROM metrics_%s WHERE job_id = ? AND bucket_ms >= ? AND bucket_ms < ? GROUP BY at, vertex_id`, s.step, s.table), e.job.JobID, s.from, s.to)
 	if err != nil {
 		return err
@@ -234,12 +247,18 @@ func (a *API) jobMetrics(c *Call) error {
 	for at, lag := range lags {
 		s.set("lag_ms", at, lag)
 	}
+	s.fillIdle(tasks, "lag_ms") // without a task, the lag is unknown
+	s.fillIdle(runs, "source_rows_per_s", "source_bytes_per_s", "sink_rows_per_s", "sink_bytes_per_s")
 	ids := make([]int, 0, len(vertices))
 	for id := range vertices {
 		ids = append(ids, id)
 	}
 	slices.SortFunc(ids, func(a, b int) int { return cmp.Or(cmp.Compare(busy[b], busy[a]), a-b) })
 	for _, id := range ids[:min(len(ids), busiestVertices)] {
+		s.fillIdle(runs, fmt.Sprintf("busy_ratio.%d", id), fmt.Sprintf("backpressured_ratio.%d", id))
+		if kinds[id] == "sink" {
+			s.fillIdle(runs, fmt.Sprintf("queue_fill_ratio.%d", id))
+		}
 		for _, m := range vertices[id] {
 			s.set(fmt.Sprintf("busy_ratio.%d", id), m.at, m.busy.Float64)
 			s.set(fmt.Sprintf("backpressured_ratio.%d", id), m.at, m.blocked.Float64)

@@ -58,7 +58,10 @@ func (a *API) readRecent(ctx context.Context, ids []string, to int64) error {
 		return fmt.Errorf("read the recent throughput: %w", err)
 	}
 	for _, id := range ids {
-		a.recent.byJob[id] = nil // unless it has written something
+		a.recent.byJob[id] = nil
+		if e := byID[id]; e != nil && e.job.StartedMS != nil && *e.job.StartedMS < to { // idle minutes have no rows
+			a.recent.byJob[id] = make([]float64, recentMinutes)
+		}
 	}
 	minute := time.Minute.Milliseconds()
 	from := to - recentMinutes*minute

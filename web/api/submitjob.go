@@ -60,7 +60,22 @@ func (a *API) unchanged(c *Call, in NewJob) error {
 	if in.BasedOn == "" || in.LatestRun == 0 {
 		return nil
 	}
-	all, byID, err := a.entries(c.ctx())
+	check := a.CheckEdition
+	if a.forwards() {
+		check = a.cfg.CheckEdition
+	}
+	return check(c.ctx(), Edition{BasedOn: in.BasedOn, LatestRun: in.LatestRun})
+}
+
+// Edition names the job whose file a user has edited, and its newest run at that time.
+type Edition struct {
+	BasedOn   string `json:"based_on"`
+	LatestRun int    `json:"latest_run"`
+}
+
+// CheckEdition returns a Problem if the job has a newer run. It needs the history.
+func (a *API) CheckEdition(ctx context.Context, in Edition) error {
+	all, byID, err := a.entries(ctx)
 	if err != nil {
 		return err
 	}

@@ -55,7 +55,7 @@ func reworderFor(a *API, r *http.Request) reworder {
 
 // flowsOf returns the flows of a job, or nil if they are unknown.
 func (a *API) flowsOf(ctx context.Context, jobID string) []plan.Flow {
-	if a == nil || jobID == "" {
+	if a == nil || jobID == "" || a.forwards() {
 		return nil
 	}
 	_, byID, err := a.entries(ctx)

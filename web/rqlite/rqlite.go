@@ -45,7 +45,7 @@ var Routes = []Route{
 	{write, "/db/execute", "The same. Some clients send queries here that do not begin with `SELECT`.", (*Server).query},
 	{read, "/db/backup", "Downloads the history as an SQLite file: `.backup FILE` in rqlite's shell.", (*Server).backup},
 	{read, "/status", "Describes this node.", (*Server).status},
-	{read, "/nodes", "Lists this node alone, as the leader: each node answers all queries itself, and clients keep to the address that they know.", (*Server).nodes},
+	{read, "/nodes", "Lists this node alone, as the leader: each node answers all queries, and clients keep to the address that they know.", (*Server).nodes},
 	{read, "/readyz", "Says whether this node has a history to query.", (*Server).ready},
 }
 

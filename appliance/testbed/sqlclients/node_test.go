@@ -54,15 +54,15 @@ func start(t testing.TB) *node {
 	}
 	t.Cleanup(func() { _ = n.history.Close() }) // it is only read
 	c.StartAll()
-	n.signIn(t)
+	n.signInAs(t, "analyst")
 	return n
 }
 
-// signIn adds an analyst and creates an API token.
-func (n *node) signIn(t testing.TB) {
+// signInAs adds a user with a role and creates an API token.
+func (n *node) signInAs(t testing.TB, role string) {
 	t.Helper()
 	const password = "correct horse battery"
-	add := n.Home.Command("seikan", "user", "add", "ana", "--role", "analyst", "--at", n.Addr)
+	add := n.Home.Command("seikan", "user", "add", "ana", "--role", role, "--at", n.Addr)
 	add.Stdin = strings.NewReader(password + "\n")
 	if out, err := add.CombinedOutput(); err != nil {
 		t.Fatalf("add a user: %v\n%s", err, out)
@@ -73,7 +73,8 @@ func (n *node) signIn(t testing.TB) {
 	}
 	browser := &http.Client{Jar: jar}
 	var token struct{ Secret string }
-	for _, call := range [][2]string{{"/session", `{"name":"ana","password":"` + password + `"}`}, {"/tokens", `{"name":"tests","role":"analyst","days":1}`}} {
+	session := `{"name":"ana","password":"` + password + `"}`
+	for _, call := range [][2]string{{"/session", session}, {"/tokens", `{"name":"tests","role":"` + role + `","days":1}`}} {
 		answer, err := browser.Post(n.url+"/api/v1"+call[0], "application/json", strings.NewReader(call[1]))
 		if err != nil {
 			t.Fatal(err)
