@@ -74,13 +74,21 @@ func (h historyOf) elsewhereFile() string {
 	return filepath.Join(filepath.Dir(h.file), views.ElsewhereFile)
 }
 
+// nodeAddr prefers the address that the node has noted, because its port depends on its role and on other nodes of this host.
+func (h historyOf) nodeAddr() string {
+	if noted, err := os.ReadFile(h.elsewhereFile()); err == nil && len(noted) > 0 {
+		return string(noted)
+	}
+	return h.addr
+}
+
 // remote returns a query.Config.Remote that asks the node while other nodes keep the history.
 func (h historyOf) remote(t *terminal) func(context.Context, []byte) (io.ReadCloser, error) {
 	return func(ctx context.Context, request []byte) (io.ReadCloser, error) {
 		if _, err := os.Stat(h.elsewhereFile()); err != nil {
 			return nil, query.ErrLocal
 		}
-		node, _, err := t.dial(ctx, clusterTarget{node: h.addr}, slog.New(slog.DiscardHandler))
+		node, _, err := t.dial(ctx, clusterTarget{node: h.nodeAddr()}, slog.New(slog.DiscardHandler))
 		if err != nil {
 			return nil, fmt.Errorf("other nodes keep it; start the node on this machine, or ask another one with --at: %w", err)
 		}
@@ -95,7 +103,7 @@ func (h historyOf) audit(ctx context.Context, t *terminal) func(query.Record) {
 	return func(r query.Record) {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 2*time.Second)
 		defer cancel()
-		node, _, err := t.dial(ctx, clusterTarget{node: h.addr}, slog.New(slog.DiscardHandler))
+		node, _, err := t.dial(ctx, clusterTarget{node: h.nodeAddr()}, slog.New(slog.DiscardHandler))
 		if err == nil {
 			err = node.Ask(ctx, api.MethodQueried, api.QueriedOf(r), nil)
 		}

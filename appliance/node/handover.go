@@ -21,12 +21,12 @@ type adoptRequest struct {
 	Addr string `json:"addr"`
 }
 
-// markElsewhere tells seikan sql whether it must ask the node instead of reading the file.
+// markElsewhere tells seikan sql whether it must ask the node instead of reading the file, and at which address.
 func (r *record) markElsewhere(elsewhere bool) {
 	path := filepath.Join(r.Config.StateDir, views.ElsewhereFile)
 	var err error
 	if elsewhere {
-		err = os.WriteFile(path, nil, 0o600)
+		err = os.WriteFile(path, []byte(r.holders.network.Advertised()), 0o600)
 	} else {
 		err = os.Remove(path)
 	}
