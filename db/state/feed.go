@@ -1,6 +1,7 @@
 package state
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -10,14 +11,28 @@ import (
 	"seikan/db"
 )
 
-// Feed tells the master which of the jobs that have not ended have changed. It is not safe for concurrent use. Its store must be
-// the leader's own, so that rows are never older than the write number read before them.
+// Feed tells which of the jobs that have not ended have changed. It is not safe for concurrent use. Its queries must go
+// to a single node, so that rows are never older than the write number read before them.
 type Feed struct {
 	jobs     *Jobs
 	seq      int64             // of the newest write that was read; -1 before the first
 	listed   int64             // seq when all jobs were last listed
 	event    int64             // the newest one that was read
 	versions map[string]string // of the jobs that were returned and have not ended
+}
+
+// LiveJob is a job that has not ended, without its text, and the started pipelines of its current
+// run, ordered by ID. It is immutable: a change creates another one.
+type LiveJob struct {
+	Job       Job
+	Pipelines []Pipeline
+	// Requests grows with each request for a table or for a cutover.
+	Requests int64
+}
+
+// CompareSubmits orders jobs by the time of their submit.
+func CompareSubmits(a, b *LiveJob) int {
+	return cmp.Or(a.Job.Submitted.Compare(b.Job.Submitted), cmp.Compare(a.Job.ID, b.Job.ID))
 }
 
 // JobChanges are the rows of the jobs that have changed, by ID. They are nil for a job that has ended.
@@ -61,6 +76,9 @@ func (f *Feed) Audit(ctx context.Context) (JobChanges, error) {
 	}
 	return changes, err
 }
+
+// inOneQuery is the number of jobs that are read by one query.
+const inOneQuery = 500
 
 // jobRequests is LiveJob.Requests.
 const jobRequests = "job.last_table_request + COALESCE((SELECT number FROM cutover WHERE job_id = job.id), 0)"
@@ -127,4 +145,14 @@ func (j *Jobs) readLive(ctx context.Context, ids []string, to map[string]*LiveJo
 		}
 	}
 	return nil
+}
+
+// Changes is the number of the newest write, which increases with every change through Jobs. Backups
+// use it to detect changes, too.
+func (j *Jobs) Changes(ctx context.Context) (int64, error) {
+	rows, err := j.query(ctx, "SELECT COALESCE(max(seq), 0) FROM op")
+	if err != nil {
+		return 0, err
+	}
+	return rows[0].number(), nil
 }

@@ -94,7 +94,7 @@ func TestGuardedChangeTakesOneRoundTrip(t *testing.T) {
 		_, err := j.CreateJob(ctx, submit("1"), "op")
 		return err
 	}) // the job as it is then
-	took("look", 1, func() error {
+	took("look", 0, func() error {
 		_, err := w.Read(ctx)
 		return err
 	})

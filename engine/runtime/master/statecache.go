@@ -1,7 +1,6 @@
 package master
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -112,9 +111,7 @@ func (l *leadership) snapshot(balance *Balance, alone bool) Snapshot {
 			l.forgetJob(id) // its tasks have reported after its end
 		}
 	}
-	slices.SortFunc(due, func(a, b *knownJob) int {
-		return cmp.Or(a.row.Job.Submitted.Compare(b.row.Job.Submitted), cmp.Compare(a.row.Job.ID, b.row.Job.ID))
-	})
+	slices.SortFunc(due, func(a, b *knownJob) int { return state.CompareSubmits(a.row, b.row) })
 	s.Jobs = make([]JobSnapshot, len(due))
 	for i, k := range due {
 		s.Jobs[i] = l.jobSnapshot(k, s.Nodes, s.Now)
