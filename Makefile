@@ -116,7 +116,7 @@ soak: ## all stages with the variations, new seeds and large counts, then make f
 bench: build ## the figures beside the peers, into build/bench (BENCHFLAGS=-help), then a cluster's (root)
 	go run -tags $(TAGS) ./appliance/testbed/bench $(BENCHFLAGS)
 	go test -tags $(TAGS),faults -run '^$$' -bench . -benchtime 3x -timeout 60m ./appliance/testbed/faults
-	SEIKAN_BIN=$(CURDIR)/bin/seikan go test -tags $(TAGS) -run '^$$' -bench Growth -benchtime 1x -timeout 30m ./appliance/testbed/growth
+	SEIKAN_BIN=$(CURDIR)/bin/seikan go test -tags $(TAGS),processes -run '^$$' -bench . -benchtime 1x -v -timeout 90m ./appliance/testbed/growth
 	go test -tags $(TAGS),cdc -run '^$$' -bench Balance -benchtime 1x -timeout 30m ./appliance/testbed/endtoend
 	go test -tags $(TAGS),cdc -run '^$$' -bench SaveAChange -benchtime 3x ./appliance/testbed/resync
 	go test -tags $(TAGS) -run '^$$' -bench RestartWithLongHistory -benchtime 3x ./appliance/node
