@@ -7,7 +7,6 @@ import (
 	"reflect"
 	"slices"
 	"sync"
-	"unsafe"
 
 	hraft "github.com/hashicorp/raft"
 
@@ -92,9 +91,9 @@ func (c *termCheck) ask(transport hraft.Transport, voter hraft.Server) error {
 
 // transportOf returns the transport of a raft, which neither raft nor rqlite exports.
 func transportOf(r *hraft.Raft) (hraft.Transport, error) {
-	field := reflect.ValueOf(r).Elem().FieldByName("trans")
-	if !field.IsValid() || field.Type() != reflect.TypeFor[hraft.Transport]() {
+	transport := fieldOf[hraft.Transport](reflect.ValueOf(r).Elem(), "trans")
+	if transport == nil {
 		return nil, errors.New("unsupported version of hashicorp/raft: it has no trans field")
 	}
-	return *(*hraft.Transport)(unsafe.Pointer(field.UnsafeAddr())), nil
+	return *transport, nil
 }

@@ -74,6 +74,7 @@ func (n *Node) follow() {
 // startLeading starts the tasks of a new leader.
 func (n *Node) startLeading() (end func()) {
 	ctx, cancel := context.WithCancel(n.ctx)
+	keepReaders(n.st())
 	n.wg.Go(n.publishAddress)
 	n.wg.Go(func() { n.migrate(ctx) })
 	n.wg.Go(func() { n.registry.keepPublished(ctx) })

@@ -86,3 +86,10 @@ func TestFullerDisksAreCheckedMoreOften(t *testing.T) {
 		}
 	}
 }
+
+func TestReadPoolOfRqliteIsFound(t *testing.T) {
+	t.Parallel()
+	if !keepReaders(single(t).st()) {
+		t.Error("this version of rqlite has other fields")
+	}
+}
