@@ -58,6 +58,8 @@ func (c *consoleTest) effect(id, query string) (codes string, lines []consoleapi
 	if err := json.Unmarshal([]byte(c.call(jobEffect, "/jobs/"+id+"/effect?action="+query, "", 200)), &out); err != nil {
 		c.t.Fatal(err)
 	}
+	// The tables are named only once the history has a sample of the job, which depends on the time.
+	out.Lines = slices.DeleteFunc(out.Lines, func(l consoleapi.EffectLine) bool { return l.Code == consoleapi.EffectTables })
 	for _, l := range out.Lines {
 		codes += l.Code + " "
 	}

@@ -191,18 +191,14 @@ func TestStaleConnectionsDoNotMakeWritesUnknown(t *testing.T) {
 	wg.Wait()
 	nodes[0].kill()
 	nodes[0] = nodes[0].again(t)
-	var leader *testNode // found without nodes[1]
-	wait.For(t, "there is a leader", func() bool {
-		for _, n := range nodes {
-			if n.IsLeader() && n.schema.schemaReady() {
-				leader = n
+	wait.For(t, "the old leader takes over", func() bool { // nodes[1] forwards nothing meanwhile
+		for _, n := range nodes[1:] {
+			if n.IsLeader() {
+				_ = n.Stepdown(nodes[0].ID()) // a transfer that times out may still succeed, or elect the third node
 			}
 		}
-		return leader != nil
+		return nodes[0].IsLeader() && nodes[0].schema.schemaReady()
 	})
-	if leader != nodes[0] {
-		wait.For(t, "the old leader takes over", func() bool { return leader.Stepdown(nodes[0].ID()) == nil })
-	}
 	wait.For(t, "the old leader leads again", func() bool {
 		id, _ := nodes[1].Leader()
 		return id == nodes[0].ID() && nodes[0].IsLeader()

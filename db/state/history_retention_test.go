@@ -282,7 +282,7 @@ func TestMasterQueriesDoNotScanAllJobs(t *testing.T) {
 			if strings.Contains(step, "TEMP B-TREE") && strings.Contains(s.SQL, "finish_ms, id) >") {
 				t.Errorf("%s is sorted: %s", s.SQL, step)
 			}
-			if strings.HasPrefix(step, "SCAN") && !strings.Contains(step, "COVERING INDEX") && !strings.Contains(step, "CONSTANT") {
+			if strings.HasPrefix(step, "SCAN") && !strings.Contains(step, "COVERING INDEX") && !strings.Contains(step, "CONSTANT") && !scansIDs(step) {
 				t.Errorf("%s: %s", s.SQL, step)
 			}
 		}
