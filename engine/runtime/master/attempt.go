@@ -86,7 +86,7 @@ func (d *decider) reportedEnd(attempt PipelineSnapshot, reports []rpc.TaskReport
 // endByNode returns the end of an attempt one of whose nodes is lost, has stopped a task, or must be left.
 func (d *decider) endByNode(attempt PipelineSnapshot, reports []rpc.TaskReport) (end Save, ended bool) {
 	row := attempt.Row
-	stoppedTask := ""
+	var stoppedTask, stopReason string
 	for i, name := range attempt.tasks() {
 		at := attempt.Placement[name]
 		if d.isLost(at.Node, at.Incarnation) {
@@ -96,12 +96,16 @@ func (d *decider) endByNode(attempt PipelineSnapshot, reports []rpc.TaskReport) 
 		}
 		if reports[i].State == rpc.Stopped {
 			stoppedTask = name
+			stopReason = reports[i].StopReason
 		}
 	}
 	if stoppedTask != "" {
 		addr := attempt.Placement[stoppedTask].Addr
 		row.Failure = &state.Failure{Node: addr}
 		message := fmt.Sprintf("%s on node %s was stopped", taskTitle(stoppedTask), addr)
+		if stopReason != "" {
+			message += ": " + stopReason
+		}
 		return endAttempt(row, state.PipelineFailed, state.ReasonMoved, message), true
 	}
 	if addr, reason := d.mustLeave(attempt, reports); reason != "" {

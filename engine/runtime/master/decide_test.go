@@ -105,6 +105,8 @@ func TestOnlyTheJobsOwnFailuresUseUpRetries(t *testing.T) {
 	two(nil, nil).says("1", "chain-1", rpc.Failed, broke).want(t, "1/1 is FAILED: the target is away FAILURE")
 	two(nil, []func(*NodeSnapshot){silent(lease + 1)}).want(t, "1/1 is FAILED: node b:5801 was lost while it ran subtask 1 OFFLINE")
 	two(nil, nil).says("1", "chain-1", rpc.Stopped).want(t, "1/1 is FAILED: subtask 1 on node b:5801 was stopped MOVED")
+	two(nil, nil).says("1", "chain-1", rpc.Stopped, func(r *rpc.TaskReport) { r.StopReason = "the lease expired" }).
+		want(t, "1/1 is FAILED: subtask 1 on node b:5801 was stopped: the lease expired MOVED")
 	two(nil, []func(*NodeSnapshot){silent(lease * 3 / 4)}).says("1", "chain-0", rpc.Failed, broke).want(t, "1/1 is FAILED: the target is away OFFLINE")
 	two([]func(*NodeSnapshot){drained(time.Second)}, nil).says("1", "chain-0", rpc.Failed, broke).want(t, "1/1 is FAILED: the target is away MOVED")
 	// A subtask that lost its coordinator may only have lost the coordinator's node.

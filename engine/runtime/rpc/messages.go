@@ -127,6 +127,9 @@ type TaskReport struct {
 	// SinceGeneration is the first generation of desired tasks made after the master knew of the task's end.
 	SinceGeneration uint64    `json:"-"`
 	Assigned        time.Time `json:"-"` // when its worker received it
+	RunNo           int64     `json:"-"` // of its TaskSpec
+	// StopReason is why the worker has stopped the task. Nodes of 0.3.0 report none.
+	StopReason string `json:"stop_reason,omitempty"`
 }
 
 // NodeInfo is what a worker reports of its node.

@@ -21,6 +21,16 @@ const (
 	busyCompleting    = "completing its targets"
 )
 
+// awaitGate lets the reader's goroutine wait while the task is paused, which counts as idle time.
+func (c *Subtask) awaitGate(ctx context.Context) error {
+	gate := pause.From(ctx)
+	if !gate.Closed() {
+		return nil
+	}
+	defer c.meter.enter(c.meter.enter(idle))
+	return gate.Wait(ctx)
+}
+
 // writerGate keeps a subtask from pausing while the writers of one sinkRunner may have an effect. Only the runner's goroutine uses it.
 type writerGate struct {
 	gate     *pause.Gate

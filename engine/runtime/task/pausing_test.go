@@ -232,3 +232,19 @@ func TestAPausedReaderDoesNotReconnectToTheLog(t *testing.T) {
 		}
 	})
 }
+
+func TestAPausedSourceIsIdle(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		gate := pause.NewGate(func() {})
+		gate.Pause()
+		ctx, cancel := context.WithTimeout(pause.With(t.Context(), gate), time.Minute)
+		defer cancel()
+		c := &Subtask{meter: newReadMeter(time.Now, branching())}
+		c.meter.enter(workOf(0))
+		_, err := c.work(ctx, ctx)
+		if spent, elapsed := c.meter.read(); err == nil || spent[idle] != elapsed {
+			t.Errorf("idle for %v of %v: %v", spent[idle], elapsed, err)
+		}
+	})
+}

@@ -55,6 +55,9 @@ func (c *Subtask) notifyReader(ctx context.Context, id int64) error {
 	if c.positions == nil {
 		return nil
 	}
+	if err := c.awaitGate(ctx); err != nil {
+		return err
+	}
 	gate := pause.From(ctx)
 	if err := gate.Begin(ctx, busyAcknowledging); err != nil {
 		return err

@@ -64,7 +64,7 @@ func (c *Subtask) work(ctx, polling context.Context) (noWork bool, err error) {
 	if c.stopped {
 		return true, nil
 	}
-	if err := pause.From(ctx).Wait(ctx); err != nil {
+	if err := c.awaitGate(ctx); err != nil {
 		return false, err
 	}
 	c.meter.enter(workOf(0))
@@ -173,6 +173,9 @@ func (c *Subtask) startSplit(ctx context.Context, s plugin.Split) error {
 	}
 	c.splits[s.ID] = &s
 	c.order = append(c.order, s.ID)
+	if err := c.awaitGate(ctx); err != nil {
+		return err
+	}
 	if err := pause.From(ctx).Do(ctx, busyStartingSplit, func() error { return c.reader.Add(ctx, s) }); err != nil {
 		return fmt.Errorf("%s: split %s: %w", c.cfg.Pipeline.Source.Action, s.ID, err)
 	}

@@ -27,7 +27,7 @@ func TestReportsHaveOnlyWhatHasChanged(t *testing.T) {
 	}
 	r.stop("the test asks")
 	<-r.ended
-	if got := w.nextReport(s, false).Tasks[0]; got.State != rpc.Stopped || len(got.Counters) != 0 {
+	if got := w.nextReport(s, false).Tasks[0]; got.State != rpc.Stopped || got.StopReason != "the test asks" || len(got.Counters) != 0 {
 		t.Errorf("the stopped task is %+v", got)
 	}
 	w.apply(answer(1, 1), s)

@@ -32,7 +32,7 @@ func draining(t *testing.T) (w *Worker, r *runningTask) {
 	return w, r
 }
 
-func (r *runningTask) isTold() bool { return r.stopRequested.Load() }
+func (r *runningTask) isTold() bool { return r.stopReason.Load() != nil }
 
 // TestDrainStopsTasksAfterItsTimeout: the master is given time to move them, says so
 // in each report, and what is left is stopped.

@@ -72,7 +72,7 @@ func (l *lease) resume() (mayRun bool) {
 	if l.enforced == Paused {
 		l.log.Info("lease renewed; the tasks that the master has confirmed continue")
 		for r := range l.tasks {
-			if !r.stopRequested.Load() {
+			if r.stopReason.Load() == nil {
 				r.gate.Resume()
 			}
 		}

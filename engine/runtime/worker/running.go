@@ -34,9 +34,9 @@ type runningTask struct {
 	idleness  idleness // guarded by Worker.mu
 
 	// The lease uses these without taking mu, since a task checks the lease while it holds its own locks.
-	gate          *pause.Gate
-	pausable      atomic.Bool // it is a coordinator or a subtask, and has reached RUNNING
-	stopRequested atomic.Bool
+	gate       *pause.Gate
+	pausable   atomic.Bool            // it is a coordinator or a subtask, and has reached RUNNING
+	stopReason atomic.Pointer[string] // nil until the task is asked to stop
 
 	mu         sync.Mutex
 	state      rpc.TaskState
@@ -113,7 +113,7 @@ func (r *runningTask) setOutcome(kind record.BarrierKind, err error) (wasRunning
 	defer r.mu.Unlock()
 	wasRunning = r.state == rpc.Running
 	switch {
-	case r.stopRequested.Load():
+	case r.stopReason.Load() != nil:
 		r.state = rpc.Stopped
 	case err != nil:
 		r.state = rpc.Failed
@@ -184,7 +184,7 @@ func (r *runningTask) stop(reason string) {
 		return
 	default:
 	}
-	if r.stopRequested.Swap(true) {
+	if !r.stopReason.CompareAndSwap(nil, &reason) {
 		return
 	}
 	r.log.Info("stopping task", "task", r.spec.Title(), "reason", reason)
@@ -259,6 +259,7 @@ func (r *runningTask) report() rpc.TaskReport {
 		TaskKey:  r.spec.TaskKey,
 		Slots:    r.spec.Slots,
 		Assigned: r.assigned,
+		RunNo:    r.spec.RunNo,
 		State:    r.state,
 		Kind:     r.kind,
 		Activity: r.waitingFor,
@@ -271,6 +272,9 @@ func (r *runningTask) report() rpc.TaskReport {
 		out.TableStopped = startsAgain(r.err)
 		out.Failure = r.failure
 		out.Replan = out.TableStopped || errors.Is(r.err, errOtherTables)
+	}
+	if reason := r.stopReason.Load(); reason != nil && r.state == rpc.Stopped {
+		out.StopReason = *reason
 	}
 	if r.kind == record.Checkpoint && r.coordinator != nil {
 		out.Replan = r.coordinator.Splits().Outdated()
