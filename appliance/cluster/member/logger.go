@@ -31,6 +31,8 @@ func (w logWriter) Write(line []byte) (int, error) {
 	case strings.HasPrefix(text, "Refuting a dead message"), strings.HasPrefix(text, "Refuting a suspect message"), strings.HasPrefix(text, "Refuting an alive message"): // this node has been restarted
 		level = slog.LevelInfo
 		text, _, _ = strings.Cut(text, " meta:") // drop up to a KiB of numbers
+	case strings.HasPrefix(text, "failed to receive and remove the stream label header") && strings.Contains(text, "reset by peer"):
+		level = slog.LevelDebug // the peer has given up its probe
 	case strings.HasSuffix(text, net.ErrClosed.Error()): // the node is stopping
 		level = slog.LevelDebug
 	}

@@ -16,6 +16,7 @@ func TestANodeThatStopsOrIsStartedAgainWarnsOfNothing(t *testing.T) {
 		"[WARN] memberlist: Refuting an alive message for 'n2' (127.0.0.1:5801) meta:([123 34] VS [123 34]), vsn:([1] VS [1])":  "INFO",
 		"[ERR] memberlist: Push/Pull with n2 failed: i/o timeout":                                                               "WARN",
 		"[ERR] memberlist: Failed to send UDP ping: write udp 127.0.0.1:5811->127.0.0.1:5801: use of closed network connection": "DEBUG",
+		"[ERR] memberlist: failed to receive and remove the stream label header: read: connection reset by peer from=n2:5801":   "DEBUG",
 		"[INFO] memberlist: Suspect n2 has failed, no acks received":                                                            "DEBUG",
 	} {
 		var out bytes.Buffer
