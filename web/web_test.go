@@ -422,3 +422,17 @@ func TestPanicsAndLateErrors(t *testing.T) {
 		t.Errorf("a log that broke off looks whole: %q", text)
 	}
 }
+
+func TestMetricsReadOnlyTheLocalReplica(t *testing.T) {
+	t.Parallel()
+	b := resttest.New(t)
+	b.Alone.Store(true)
+	b.Nodes[0].Master = false
+	var log strings.Builder
+	logger := slog.New(slog.NewTextHandler(&log, &slog.HandlerOptions{Level: slog.LevelWarn}))
+	cfg := web.Config{Guard: &auth.Guard{AllowRemote: true}, Log: logger}
+	h := web.Handler(cfg, rest.New(b, rest.Config{Log: logger}), api.New(nil, api.Config{}))
+	if got := ask(h, "GET", "/metrics", ""); !strings.Contains(got, "seikan_ready") || log.Len() > 0 {
+		t.Errorf("metrics are %.100s, log %s", got, &log)
+	}
+}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"seikan/db"
 	"seikan/db/state"
 )
 
@@ -36,7 +37,7 @@ func (k *jobCollector) Collect(out chan<- prometheus.Metric) {
 	if k.a.b.About().NoReplica { // the replicas report the same counters
 		return
 	}
-	jobs, err := k.a.list(ctx, state.Live())
+	jobs, err := k.a.list(db.Stale(ctx), state.Live()) // a scrape must not wait for a master
 	if err != nil {
 		e.broken("seikan_job_read_rows_total", err)
 		return
