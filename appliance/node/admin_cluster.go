@@ -85,10 +85,11 @@ func (c *clusterAPI) Status(ctx context.Context) (api.ClusterStatus, error) {
 			low[v.Info.ID] = v.Info.LowDisk
 		}
 	}
-	if c.Backups != nil && hasMaster {
+	mayHaveBackups := c.Backups != nil || c.Config.Role == config.Worker // a worker opens no map-store
+	if mayHaveBackups && hasMaster {
 		if err := c.peers.AskMaster(ctx, "backups", api.Empty{}, &out.Backups); err != nil {
 			out.Warnings = append(out.Warnings, "cannot get the age of the newest backup from the master: "+err.Error())
-		} else if w := out.Backups.Warning(); w != "" {
+		} else if w := out.Backups.Warning(); w != "" && (out.Backups != nil || c.Backups != nil) {
 			out.Warnings = append(out.Warnings, w)
 		}
 	}
