@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"seikan/db/views"
-	"seikan/engine/foundation/clock"
 	"seikan/engine/foundation/outage"
 )
 
@@ -71,7 +70,7 @@ func (k *Keeper) keep(ctx context.Context) error {
 	defer stop()
 	failures := outage.Log{To: k.Log, What: "the history of jobs is not up to date; jobs are not affected", Tolerate: 5}
 	filling := k.fillGap(ctx)
-	for more := true; more; more = clock.Sleep(ctx, copyEvery) == nil {
+	for more := true; more; more = k.inbox.sleep(ctx) {
 		err := k.Pass(ctx)
 		switch {
 		case missed && !views.Damaged(err):

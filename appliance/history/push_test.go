@@ -2,6 +2,7 @@ package history
 
 import (
 	"context"
+	"errors"
 	"path/filepath"
 	"testing"
 	"time"
@@ -112,4 +113,28 @@ func TestAHolderAdoptsWhatOnlyAnotherNodeHas(t *testing.T) {
 	holder.expect("SELECT job_id FROM job_runs ORDER BY 1", "0", "older")
 	stop()
 	succeed(t, <-ended)
+}
+
+func TestAMinuteAddsUpTheProcessesOfANodeByRun(t *testing.T) {
+	t.Parallel()
+	c := newCopied(t, 1)
+	c.pass()
+	now := c.past.now.Truncate(minute).Add(minute)
+	restored := views.Run{StartKey: views.StartKey{JobID: "0", StartNo: 2}, JobKey: "0", SubmitMS: now.UnixMilli() + 1}
+	succeed(t, c.To.Put(t.Context(), views.Batch{Runs: []views.Run{restored}}))
+	sendTwice := func(_ context.Context, _ string, batches []views.Batch) (string, error) {
+		return "", errors.Join(c.To.Put(t.Context(), batches[0]), c.To.Put(t.Context(), batches[0]))
+	}
+	for _, run := range []int64{1, 2, 2} {
+		tasks := subtask(step, rpc.Load{RowsOut: 10})
+		tasks[0].RunNo = run
+		tasks[0].Counters = map[string]int64{"SinkWriteCount#a": 10}
+		r := &Recorder{Sampler: &Sampler{Node: "n9"}, Tasks: func() []rpc.TaskReport { return tasks }}
+		r.Usage = func() views.Usage { return views.Usage{} }
+		r.Step(now)
+		r.Flush(t.Context(), &Pusher{Journal: &Journal{}, Log: c.Log, Holders: func() []string { return []string{"a"} }, Send: sendTwice}, now)
+		now = now.Add(step)
+	}
+	c.expect("SELECT sum(rows_out) FROM metrics_1m GROUP BY run_id ORDER BY run_id", "10", "20")
+	c.expect("SELECT rows_out FROM node_metrics_1m", "30")
 }

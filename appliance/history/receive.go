@@ -3,6 +3,7 @@ package history
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync"
 	"time"
 
@@ -13,6 +14,27 @@ import (
 type inbox struct {
 	mu      sync.Mutex
 	waiting map[chan error][]views.Batch // by the channel for the result
+	wake    context.CancelFunc           // ends the latest sleep
+	urgent  bool                         // a node may be waiting to stop
+}
+
+// sleep waits until the next pass is due, and reports whether ctx is still alive.
+func (in *inbox) sleep(ctx context.Context) bool {
+	sleeping, wake := context.WithTimeout(ctx, copyEvery)
+	defer wake()
+	in.mu.Lock()
+	in.wake = wake
+	if in.urgent {
+		wake()
+	}
+	in.urgent = false
+	in.mu.Unlock()
+	<-sleeping.Done()
+	return ctx.Err() == nil
+}
+
+func hasPartialMinute(b views.Batch) bool {
+	return slices.ContainsFunc(b.Measures, func(m views.Measures) bool { return m.Partial })
 }
 
 // pendingReports is what nodes have reported of jobs that this node does not know yet.
@@ -34,6 +56,10 @@ func (k *Keeper) Receive(ctx context.Context, batches []views.Batch) error {
 		in.waiting = map[chan error][]views.Batch{}
 	}
 	in.waiting[stored] = batches
+	in.urgent = in.urgent || slices.ContainsFunc(batches, hasPartialMinute)
+	if in.urgent && in.wake != nil {
+		in.wake()
+	}
 	in.mu.Unlock()
 	select {
 	case err := <-stored:
@@ -51,6 +77,7 @@ func (in *inbox) take() map[chan error][]views.Batch {
 	defer in.mu.Unlock()
 	all := in.waiting
 	in.waiting = nil
+	in.urgent = false
 	return all
 }
 

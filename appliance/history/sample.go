@@ -32,6 +32,8 @@ type Sampler struct {
 	tables  map[rpc.TaskKey]map[int64][]string // what Tables has returned
 	minute  map[counterKey]*amount
 	rows    [2]int64 // read and written in this minute
+	// wholeMinute is false in the first and the last minute of the process.
+	wholeMinute bool
 
 	mu    sync.Mutex
 	begun map[rpc.TaskKey]time.Time // since the last sample
@@ -47,6 +49,7 @@ type endedTask struct {
 // counterKey is where rows are counted.
 type counterKey struct {
 	job              string
+	run              int64
 	pipeline, vertex int64
 	table            string
 }
@@ -148,7 +151,9 @@ func (s *Sampler) Sample(running []rpc.TaskReport, use views.Usage, at, now time
 		return
 	}
 	use.RowsIn, use.RowsOut = s.rows[0], s.rows[1]
-	b.Measures = append(b.Measures, views.Measures{Node: s.Node, AtMS: at.Truncate(minute).UnixMilli(), Minute: true, Jobs: samplesOf(s.minute), Usage: use})
+	b.Measures = append(b.Measures, views.Measures{Node: s.Node, AtMS: at.Truncate(minute).UnixMilli(), Minute: true,
+		Partial: !s.wholeMinute, Jobs: samplesOf(s.minute), Usage: use})
+	s.wholeMinute = true
 	s.minute, s.rows = map[counterKey]*amount{}, [2]int64{}
 }
 
@@ -204,7 +209,7 @@ func (s *Sampler) add(sums map[counterKey]*amount, r rpc.TaskReport) {
 	}
 	for _, l := range r.Load {
 		e := earlier[l.Vertex]
-		p := counterKey{r.JobID, int64(r.Pipeline), int64(l.Vertex), ""}
+		p := counterKey{r.JobID, r.RunNo, int64(r.Pipeline), int64(l.Vertex), ""}
 		load := amount{busy: l.Busy - e.Busy, blocked: l.Backpressured - e.Backpressured, elapsed: l.Elapsed - e.Elapsed,
 			rows: max(l.RowsIn-e.RowsIn, l.RowsOut-e.RowsOut)}
 		if l.QueueLimit > 0 {
@@ -323,7 +328,8 @@ func samplesOf(sums map[counterKey]*amount) []views.Sample {
 		if !active[pipelineKey{p.job, p.pipeline}] {
 			continue
 		}
-		s := views.Sample{JobID: p.job, Pipeline: p.pipeline, Vertex: p.vertex, Table: p.table, RowsIn: known(a.in, a.hasIn), RowsOut: known(a.out, a.hasOut),
+		s := views.Sample{JobID: p.job, StartNo: p.run, Pipeline: p.pipeline, Vertex: p.vertex, Table: p.table,
+			RowsIn: known(a.in, a.hasIn), RowsOut: known(a.out, a.hasOut),
 			BytesIn: known(a.bytesIn, a.hasIn), BytesOut: known(a.bytes, a.hasBytes), Busy: share(a.busy, a.elapsed), Backpressured: share(a.blocked, a.elapsed)}
 		if a.queues > 0 {
 			s.Queue = known(a.queue/a.queues, true)

@@ -36,6 +36,8 @@ type record struct {
 	keeper  atomic.Pointer[runningKeeper] // nil: this node keeps no history
 	parts   parts
 	read    map[string]history.Cursor // in the journal of each node of an earlier release, by ID
+	// endSampling ends sample and waits for it. It is nil until sample runs.
+	endSampling atomic.Pointer[func()]
 	// feed has the totals while this node is master, and oldFeed those of a master of an earlier release.
 	feed, oldFeed history.Feed
 }
@@ -76,9 +78,10 @@ func (r *record) ended(t rpc.TaskReport) { r.sampler.Ended(t, time.Now()) }
 
 // run samples this node, and keeps or hands over the history, until ctx ends. Jobs run without it, too.
 func (r *record) run(ctx context.Context) {
+	restarted := r.Disk.ClusterID() != ""
 	for r.Disk.ClusterID() == "" && clock.Sleep(ctx, 100*time.Millisecond) == nil { // there is no state to copy yet
 	}
-	r.Background.Go(func() { r.sample(ctx) })
+	r.Background.Go(func() { r.sample(ctx, restarted) })
 	for ctx.Err() == nil {
 		holds := r.Raft.HasReplica()
 		r.markElsewhere(!holds)

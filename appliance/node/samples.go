@@ -16,12 +16,29 @@ import (
 	"seikan/engine/foundation/release"
 )
 
-// sample pushes what this node does to the holders, until ctx ends.
-func (r *record) sample(ctx context.Context) {
+// sample pushes what this node does to the holders, until ctx ends or flush is called.
+func (r *record) sample(ctx context.Context, restarted bool) {
 	r.sampler.Node = r.Raft.ID()
 	r.sampler.Tables = func(jobID string) map[int64][]string { return r.tablesOf(ctx, jobID) }
-	recorder := &history.Recorder{Sampler: r.sampler, Tasks: r.worker.Tasks, Usage: r.usage, Self: r.self}
-	recorder.Run(ctx, &history.Pusher{Journal: r.journal, Log: r.Log, Holders: r.receivers, Send: r.send})
+	recorder := &history.Recorder{Sampler: r.sampler, Tasks: r.worker.Tasks, Usage: r.usage, Self: r.self, Restarted: restarted}
+	pusher := &history.Pusher{Journal: r.journal, Log: r.Log, Holders: r.receivers, Send: r.send}
+	sampling, stop := context.WithCancel(ctx)
+	defer stop()
+	ended := make(chan struct{})
+	defer close(ended)
+	r.endSampling.Store(new(func() {
+		stop()
+		<-ended
+	}))
+	recorder.Run(sampling, pusher)
+	recorder.Flush(ctx, pusher, time.Now())
+}
+
+// flush sends the last samples of a stopping node. Its own keeper must still run.
+func (r *record) flush() {
+	if end := r.endSampling.Load(); end != nil {
+		(*end)()
+	}
 }
 
 func (r *record) tablesOf(ctx context.Context, jobID string) map[int64][]string {

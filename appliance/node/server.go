@@ -265,6 +265,7 @@ func (s *Server) Stop(ctx context.Context) {
 	cancel()
 	s.placement.stopping.Store(true)
 	s.placement.drain(ctx)
+	s.record.flush()
 	s.close()
 }
 

@@ -142,6 +142,11 @@ func (w *Writer) mergeSteps(ctx context.Context, since, until int64) ([]string, 
 		FROM of_run o JOIN src.run s ON s.n = o.old WHERE true ON CONFLICT (run_id) DO UPDATE SET %s, config = COALESCE(config, excluded.config), graph = COALESCE(graph, excluded.graph)
 		WHERE run.finish_ms IS NULL AND excluded.finish_ms IS NOT NULL`, c, strings.ReplaceAll(c, ", ", ", s."), strings.Join(set, ", ")),
 		"UPDATE main.run SET run_no = s.run_no FROM src.run s WHERE s.run_id = run.run_id AND run.run_no < s.run_no",
+		// The state forgets these when a run ends or is restored, so only nodes that saw the run have them.
+		`UPDATE main.run SET restarts = max(run.restarts, s.restarts), master = COALESCE(nullif(run.master, ''), s.master),
+			version = COALESCE(nullif(run.version, ''), s.version),
+			graph = COALESCE(run.graph, (SELECT m.n FROM src.graph g JOIN main.graph m ON m.sha256 = g.sha256 WHERE g.n = s.graph))
+			FROM of_run o JOIN src.run s ON s.n = o.old WHERE run.run_id = o.run_id`,
 		"UPDATE of_run SET new = (SELECT n FROM main.run r WHERE r.run_id = of_run.run_id)")
 	for _, t := range ofRun {
 		c := list(t, "run")

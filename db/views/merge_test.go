@@ -166,3 +166,19 @@ func TestARunGetsTheVersionAndIDsOfNodesThatAreKnownLater(t *testing.T) {
 		t.Errorf("the run has %s", got)
 	}
 }
+
+func TestAMergeCompletesARunThatWasCopiedAfterItsRestore(t *testing.T) {
+	t.Parallel()
+	other, path := newWriter(t)
+	joined, _ := newWriter(t)
+	seen := someHistory(time.Now().UnixMilli(), 0)
+	late := Batch{Runs: []Run{seen.Runs[0]}}
+	late.Runs[0].Graph = nil
+	seen.Runs[0].Restarts = 2
+	if err := errors.Join(other.Put(t.Context(), seen), joined.Put(t.Context(), late), joined.Merge(t.Context(), path)); err != nil {
+		t.Fatal(err)
+	}
+	if got := joined.text(t, "SELECT restart_count || ' ' || count(*) FROM job_runs JOIN vertices USING (run_id) WHERE run_id = '1-1'"); got != "2 1" {
+		t.Errorf("restarts and vertices: %s", got)
+	}
+}

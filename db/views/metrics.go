@@ -14,6 +14,8 @@ type Measures struct {
 	AtMS   int64    `json:"at"`   // begin of the step
 	Minute bool     `json:"minute,omitempty"`
 	Jobs   []Sample `json:"jobs,omitempty"`
+	// Partial indicates a minute in which the process started or stopped. Another process of the node may have measured the rest.
+	Partial bool `json:"partial,omitempty"`
 	Usage
 }
 
@@ -33,6 +35,7 @@ type Usage struct {
 // Sample is what a vertex of a job did on the node. Ratios are thousandths. Nil: unknown.
 type Sample struct {
 	JobID         string `json:"job"`
+	StartNo       int64  `json:"start_no,omitempty"` // 0: the run at the begin of the step
 	Pipeline      int64  `json:"p"`
 	Vertex        int64  `json:"v"`
 	Table         string `json:"t,omitempty"`
@@ -224,16 +227,22 @@ func (w *Writer) putMeasures(ctx context.Context, m Measures) error {
 		m.AtMS, node, m.CPU, m.MemUsed, m.Heap, m.Goroutines, m.OpenFiles, m.DiskFree, m.SlotsUsed, m.RowsIn, m.RowsOut); err != nil {
 		return err
 	}
-	runs := map[string]int64{}
+	if m.Partial {
+		if err := w.exec(ctx, addUpNodeSteps, m.AtMS, node); err != nil {
+			return err
+		}
+	}
+	runs := map[StartKey]int64{}
 	left := m
 	left.Jobs = nil
 	for _, s := range m.Jobs {
-		run, known := runs[s.JobID]
+		key := StartKey{s.JobID, s.StartNo}
+		run, known := runs[key]
 		if !known {
-			if run, err = w.runAt(ctx, s.JobID, m.AtMS); err != nil {
+			if run, err = w.sampledRun(ctx, key, m.AtMS); err != nil {
 				return err
 			}
-			runs[s.JobID] = run
+			runs[key] = run
 		}
 		if run == 0 {
 			left.Jobs = append(left.Jobs, s)
@@ -253,11 +262,35 @@ func (w *Writer) putMeasures(ctx context.Context, m Measures) error {
 			m.AtMS, series, s.RowsIn, s.RowsOut, s.BytesIn, s.BytesOut, s.Busy, s.Backpressured, s.Queue, s.LagP50, s.LagP95, s.PerRow); err != nil {
 			return err
 		}
+		if m.Partial {
+			if err := w.exec(ctx, addUpSteps, m.AtMS, series); err != nil {
+				return err
+			}
+		}
 	}
 	if left.Jobs != nil {
 		w.later.Measures = append(w.later.Measures, left)
 	}
 	return nil
+}
+
+// These statements take the counts of a partial minute from its steps, which cover all processes of the node, unless steps are missing.
+const (
+	addUpSteps = `UPDATE sample_1m AS m SET rows_in = s.ri, rows_out = s.ro, bytes_in = s.bi, bytes_out = s.bo
+		FROM (SELECT sum(rows_in) ri, sum(rows_out) ro, sum(bytes_in) bi, sum(bytes_out) bo
+			FROM sample_5s WHERE series = ?2 AND at >= ?1 AND at < ?1 + 60000) s
+		WHERE m.at = ?1 AND m.series = ?2 AND s.ro >= m.rows_out`
+	addUpNodeSteps = `UPDATE node_metric_1m AS m SET rows_in = s.ri, rows_out = s.ro
+		FROM (SELECT sum(rows_in) ri, sum(rows_out) ro FROM node_metric_5s WHERE node = ?2 AND at >= ?1 AND at < ?1 + 60000) s
+		WHERE m.at = ?1 AND m.node = ?2 AND s.ri >= m.rows_in AND s.ro >= m.rows_out`
+)
+
+// sampledRun returns the run of a sample, 0 if it is not known yet.
+func (w *Writer) sampledRun(ctx context.Context, key StartKey, at int64) (int64, error) {
+	if key.StartNo == 0 {
+		return w.runAt(ctx, key.JobID, at)
+	}
+	return w.number(ctx, "SELECT n FROM run WHERE run_id = ?", key.RunID())
 }
 
 // putSpan extends the time in which rows of a table passed a source or a sink by a step of 5 seconds.
