@@ -200,7 +200,7 @@ const (
 	reportGrace       = 2 * time.Second
 )
 
-// storeReports stores the report until ctx ends: at the start, after a checkpoint with other differences, and at
+// storeReports stores the report until ctx ends: at the start, after the first checkpoint and after one with other differences, and at
 // intervals.
 func (pc *PipelineCoordinator) storeReports(ctx context.Context) {
 	if pc.cfg.StoreReport == nil {
@@ -215,18 +215,18 @@ func (pc *PipelineCoordinator) storeReports(ctx context.Context) {
 	failing := outage.Log{To: pc.cfg.Log, Tolerate: 1, What: "cannot store the report of the run; retrying"}
 	ticker := time.NewTicker(storeReportEvery)
 	defer ticker.Stop()
-	for ctx.Err() == nil {
+	for first := true; ctx.Err() == nil; first = false {
 		pc.reviewLeftovers(ctx)
 		r := pc.report()
 		err := pc.storeReport(ctx, r)
 		failing.Note(ctx, err)
-		pc.awaitNewReport(ctx, ticker.C, r.Differences, err != nil)
+		pc.awaitNewReport(ctx, ticker.C, r.Differences, first || err != nil)
 	}
 }
 
-// awaitNewReport returns at a tick, or after a checkpoint with other differences than the stored ones. After a failure,
-// any checkpoint will do.
-func (pc *PipelineCoordinator) awaitNewReport(ctx context.Context, tick <-chan time.Time, stored []report.Difference, failed bool) {
+// awaitNewReport returns at a tick, or after a checkpoint with other differences than the stored ones. If the stored
+// report is provisional, any checkpoint will do.
+func (pc *PipelineCoordinator) awaitNewReport(ctx context.Context, tick <-chan time.Time, stored []report.Difference, provisional bool) {
 	for {
 		select {
 		case <-ctx.Done():
@@ -236,7 +236,7 @@ func (pc *PipelineCoordinator) awaitNewReport(ctx context.Context, tick <-chan t
 		case <-pc.checkpointed:
 			pc.reviewLeftovers(ctx)
 			counters, _ := pc.account.totals()
-			if failed || !slices.EqualFunc(stored, pc.reportedDifferences(counters), report.Difference.Repeats) {
+			if provisional || !slices.EqualFunc(stored, pc.reportedDifferences(counters), report.Difference.Repeats) {
 				return
 			}
 		}
