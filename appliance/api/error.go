@@ -12,6 +12,7 @@ import (
 
 	"seikan/db"
 	"seikan/db/state"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/secret"
 	"seikan/engine/manage/submit"
 	"seikan/engine/runtime/master"
@@ -47,8 +48,9 @@ const MaxMessage = 64 << 20
 
 // ErrorBody is the body of a response that is an error.
 type ErrorBody struct {
-	Code  string `json:"code"`
-	Error string `json:"error"`
+	Code       string        `json:"code"`
+	Error      string        `json:"error"`
+	ErrorParts advice.Packed `json:"error_parts,omitempty"`
 }
 
 // knownErrors are the errors that clients can distinguish, with their codes and HTTP status.
@@ -81,25 +83,25 @@ var knownErrors = []struct {
 // EncodeError returns the body and the HTTP status for an error.
 func EncodeError(err error) (ErrorBody, int) {
 	if noLeader, ok := errors.AsType[*db.NoLeaderError](err); ok { // what was asked for does not matter
-		return ErrorBody{"no_leader", noLeader.Reason}, http.StatusServiceUnavailable
+		return ErrorBody{Code: "no_leader", Error: noLeader.Reason}, http.StatusServiceUnavailable
 	}
 	message := secret.Conceal(err.Error())
+	parts := advice.Pack(err)
 	for _, known := range knownErrors {
 		if errors.Is(err, known.err) {
-			return ErrorBody{known.code, message}, known.status
+			return ErrorBody{known.code, message, parts}, known.status
 		}
 	}
 	if s, ok := status.FromError(errors.Unwrap(err)); ok && (s.Code() == codes.Unavailable || s.Code() == codes.DeadlineExceeded) {
-		return ErrorBody{"no_master", message}, http.StatusServiceUnavailable
+		return ErrorBody{"no_master", message, parts}, http.StatusServiceUnavailable
 	}
-	return ErrorBody{"failed", message}, http.StatusInternalServerError
+	return ErrorBody{"failed", message, parts}, http.StatusInternalServerError
 }
 
 // decodeError returns the error in a response.
 func decodeError(status int, text []byte) error {
 	var body struct {
-		Code    string `json:"code"`
-		Error   string `json:"error"`
+		ErrorBody
 		Message string `json:"message"` // from auth.Guard, which rejects requests before the node sees them
 	}
 	if json.Unmarshal(text, &body) != nil || body.Error == "" && body.Message == "" {
@@ -114,10 +116,11 @@ func decodeError(status int, text []byte) error {
 	if body.Error == "" {
 		return errors.New(body.Message)
 	}
-	err := errors.New(body.Error)
+	message := body.ErrorParts.In(body.Error)
+	var err error = message
 	for _, known := range knownErrors {
 		if known.code == body.Code {
-			err = reworded{known.err, body.Error}
+			err = received{reworded{known.err, body.Error}, message}
 		}
 	}
 	if status == http.StatusServiceUnavailable {
@@ -134,6 +137,15 @@ type reworded struct {
 
 func (r reworded) Error() string { return r.text }
 func (r reworded) Unwrap() error { return r.known }
+
+// received is a known error with the parts of its message.
+type received struct {
+	reworded
+	message *advice.Message
+}
+
+// Parts implements advice.Structured.
+func (r received) Parts() *advice.Message { return r.message }
 
 // retryable is an error after which another node, or the same one later, may succeed.
 type retryable struct{ error }

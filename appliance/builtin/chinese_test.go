@@ -13,6 +13,7 @@ import (
 	"testing"
 	"unicode"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
@@ -38,6 +39,7 @@ func TestChineseTexts(t *testing.T) {
 	for _, texts := range said {
 		all = append(all, texts...)
 	}
+	all = append(all, advice.Defined()...)
 	source := suffixarray.New([]byte("\n" + strings.Join(all, "\n")))
 	name := regexp.MustCompile(`([^$]|^)\{[a-z]+\}`)
 	for _, english := range chinese.English() {

@@ -128,7 +128,7 @@ func begun(ctx context.Context, t *terminal, c *api.Client, j state.Job) (state.
 		}
 	}
 	if j.Status == state.Failed {
-		return j, fmt.Errorf("job %s failed: %s", j.ID, j.Error)
+		return j, fmt.Errorf("job %s failed: %w", j.ID, errorOf(ctx, c.Events, j))
 	}
 	printWarnings(ctx, t, c, j)
 	return j, nil

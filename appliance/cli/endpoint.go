@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/manage/jobgen"
 )
@@ -53,6 +54,7 @@ func (c *corrections) addFlags(f *pflag.FlagSet, settings, query string) {
 // parse returns the copy between two places, with the corrections. target is "" for a command that only reads. From here on, messages
 // name flags instead of the options of job files.
 func (c *corrections) parse(t *terminal, source, target string) (out jobgen.Copy, err error) {
+	t.front = advice.Copy
 	t.advice = jobgen.AsFlags
 	if out.From, err = t.parseEndpoint(source); err != nil {
 		return out, err
@@ -87,6 +89,7 @@ func (c *corrections) parse(t *terminal, source, target string) (out jobgen.Copy
 func fetch(ctx context.Context, t *terminal, p *jobgen.Endpoint) (remove func(), err error) {
 	if remove, err = p.Fetch(ctx, t.in); err == nil && p.IsTemporary() {
 		names := strings.NewReplacer(p.Path, p.Origin())
+		t.paths = names
 		t.advice = func(text string) string { return jobgen.AsFlags(names.Replace(text)) }
 	}
 	return remove, err

@@ -12,6 +12,7 @@ import (
 
 	"seikan/db/state"
 	"seikan/engine/foundation/report"
+	"seikan/engine/manage/wording"
 	"seikan/engine/runtime/task"
 )
 
@@ -112,7 +113,8 @@ func (r runRequest) printReport(ctx context.Context, t *terminal, l jobStore, j 
 	if stored == nil || j.Status != state.Finished && isBlank(*stored) {
 		return
 	}
-	text := reportText{title: "Report", limit: closingLines, whole: "seikan job report " + j.ID, advice: t.advice}
+	reader := wording.Reader{Front: t.front, Job: j.ID, JobName: j.Name, Fallback: t.advice}
+	text := reportText{title: "Report", limit: closingLines, whole: "seikan job report " + j.ID, reader: reader}
 	if j.Status != state.Finished {
 		text.title = "Report so far"
 	}

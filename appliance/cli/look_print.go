@@ -43,7 +43,7 @@ func (v *lookResult) print(t *terminal) {
 		printColumns(t.out, table)
 		printRows(t.out, table)
 		if table.Rejected > 0 {
-			fmt.Fprintf(t.out, "\n%s cannot be read: %v\n", counted(table.Rejected, "row"), t.advice(table.Problem.Error()))
+			fmt.Fprintf(t.out, "\n%s cannot be read: %v\n", counted(table.Rejected, "row"), t.reader().Render(table.Problem))
 		}
 	}
 	for i, note := range v.notes {

@@ -7,16 +7,18 @@ import (
 	"strings"
 	"text/tabwriter"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
+	"seikan/engine/manage/wording"
 )
 
 // reportText is a way to write a report for people.
 type reportText struct {
 	title     string
-	limit     int                 // of the entries of each list
-	allTables bool                // also list the tables without differences
-	whole     string              // the command that prints what the limit leaves out
-	advice    func(string) string // rewrites causes and remedies; may be nil
+	limit     int    // of the entries of each list
+	allTables bool   // also list the tables without differences
+	whole     string // the command that prints what the limit leaves out
+	reader    wording.Reader
 
 	unnamed string // stands for a table without a name; of sets it
 }
@@ -192,9 +194,6 @@ func (f reportText) writeTables(b *strings.Builder, tables []report.Table) {
 // writeDifferences writes differences with the same code and remedy. Those with the same cause share their lines.
 func (f reportText) writeDifferences(b *strings.Builder, differences []report.Difference) {
 	line := func(label, text string) {
-		if f.advice != nil {
-			text = f.advice(text)
-		}
 		if text != "" {
 			fmt.Fprintf(b, "  %s%s\n", label, withoutControls(strings.ReplaceAll(text, "\n", " ")))
 		}
@@ -202,12 +201,12 @@ func (f reportText) writeDifferences(b *strings.Builder, differences []report.Di
 	fmt.Fprintf(b, "\n%s\n", printable(string(differences[0].Code)))
 	causes := groupBy(differences, func(d report.Difference) string { return d.Cause })
 	for _, same := range causes[:min(len(causes), f.limit)] {
-		line("", same[0].Cause)
-		line("  in: ", f.places(same))
-		line("  example: ", same[0].Example)
+		line("", f.reader.Render(same[0].CauseParts.In(same[0].Cause)))
+		line("  in: ", f.reader.Render(advice.Text(f.places(same))))
+		line("  example: ", f.reader.Render(advice.Text(same[0].Example)))
 	}
 	f.writeRest(b, "  ", len(causes))
-	line("remedy: ", differences[0].Remedy)
+	line("remedy: ", f.reader.Render(differences[0].RemedyParts.In(differences[0].Remedy)))
 }
 
 // places lists the tables and columns of differences with their counts.

@@ -15,6 +15,7 @@ import (
 	"github.com/mattn/go-isatty"
 
 	"seikan/appliance/unit"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/secret"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/manage/wording"
@@ -30,6 +31,9 @@ type terminal struct {
 	above    io.Writer    // the writer of the progress bars, nil without bars
 	log      *slog.Logger // also logs the errors that are shown; may be nil
 	signal   atomic.Int32 // the signal that ended the command; 0: none
+	// front and paths are those of wording.Reader, and are set before any job runs.
+	front advice.Front
+	paths *strings.Replacer
 	// advice rewrites the error output of a command without a job file. It may be nil, and is set before any job runs.
 	advice func(text string) string
 	// names replaces the names of vertices in the error output. It is nil unless the command is copy or run.
@@ -64,10 +68,7 @@ func (s *stream) Write(p []byte) (int, error) {
 		return s.write(p)
 	}
 	text := secret.Conceal(string(p))
-	if s.t.advice != nil {
-		text = s.t.advice(text)
-	}
-	if _, err := s.write([]byte(s.t.named(text))); err != nil {
+	if _, err := s.write([]byte(s.t.rewritten(text))); err != nil {
 		return 0, err
 	}
 	return len(p), nil
@@ -134,17 +135,22 @@ func (t *terminal) show(err error, text func(file string) []byte) {
 		}
 		t.log.Log(context.Background(), level, err.Error())
 	}
-	if is && t.advice != nil { // the user has never seen the job file
+	if is && t.front == advice.Copy { // the user has never seen the job file
 		for _, p := range ps {
-			parts := slices.DeleteFunc([]string{p.Message, p.Label, p.Help}, func(text string) bool { return text == "" || text == "here" || text == "missing in this block" })
+			parts := []error{conf.Diagnostic{Message: p.Message, MessageParts: p.MessageParts, Cause: p.Cause}}
+			for _, more := range []error{p.LabelParts.In(p.Label), p.HelpParts.In(p.Help)} {
+				if !slices.Contains([]string{"", "here", "missing in this block"}, more.Error()) {
+					parts = append(parts, advice.New("  %s", more))
+				}
+			}
 			if p.Option != "" && p.Option != "path" && p.Option != "url" && p.Option != "query" && !p.Warning {
-				parts = append(parts, "to change it, set "+p.Option)
+				parts = append(parts, advice.New("  to change it, set %s", p.Option))
 			}
 			severity := "error:"
 			if p.Warning {
 				severity = "warning:"
 			}
-			fmt.Fprintln(t.err, severity, strings.Join(parts, "\n  "))
+			t.say(severity, errors.Join(parts...))
 		}
 		return
 	}
@@ -153,5 +159,5 @@ func (t *terminal) show(err error, text func(file string) []byte) {
 			return
 		}
 	}
-	fmt.Fprintln(t.err, "error:", unit.Explain(err))
+	t.say("error:", unit.Explain(err))
 }

@@ -137,6 +137,7 @@ func reported(e state.Event) map[string]any {
 	if e.Kind != "STATUS" && json.Unmarshal([]byte(e.Detail), &out) != nil || out == nil {
 		out = map[string]any{}
 	}
+	delete(out, "parts") // see state.Event.Parts
 	out["createdTime"], out["jobId"] = e.At.UnixMilli(), e.JobID
 	switch e.Kind {
 	case "STATUS":

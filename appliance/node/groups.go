@@ -12,6 +12,7 @@ import (
 	"seikan/appliance/api"
 	"seikan/db"
 	"seikan/db/state"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/conceal"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/runtime/rejected"
@@ -154,6 +155,8 @@ func withholdField(field reflect.Value, name, jobID string, hidden func(string) 
 	case !field.CanSet():
 	case field.Kind() != reflect.String:
 		withholdIn(field, jobID, hidden)
+	case field.Type() == reflect.TypeFor[advice.Packed]() && hidden(jobID):
+		field.SetString("")
 	case slices.Contains(exampleFields, name) && hidden(jobID):
 		field.SetString("")
 	case slices.Contains(errorFields, name) && hidden(jobID):
@@ -169,6 +172,7 @@ func withholdInDetail(detail string) string {
 	if json.Unmarshal([]byte(detail), &members) != nil {
 		return conceal.Text(detail, nil)
 	}
+	delete(members, "parts")
 	for key, value := range members {
 		var text string
 		if json.Unmarshal(value, &text) == nil {

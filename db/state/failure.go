@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"seikan/db"
+	"seikan/engine/foundation/advice"
 )
 
 // FailureReason is why an attempt of a pipeline ended early. It is the kind of an event.
@@ -54,6 +55,8 @@ type Failure struct {
 	Crashed string `json:"crashed,omitempty"` // the process of Node that the job has crashed
 	// Rebalanced indicates that the attempt was ended to balance the nodes, or has failed right after such a move.
 	Rebalanced bool `json:"rebalanced,omitempty"`
+	// Parts belongs to the whole error, which is in Event.Message, Pipeline.Error and Job.Error.
+	Parts advice.Packed `json:"parts,omitempty"`
 }
 
 // How the errors of some runs begin.
@@ -158,6 +161,26 @@ func scanFailure(r *row) Failure {
 		return Failure{}
 	}
 	return f
+}
+
+// MessageOf returns the error with which a run has ended, with the parts that were recorded.
+func (j *Jobs) MessageOf(ctx context.Context, jobID string, runNo int64, message string) (*advice.Message, error) {
+	f, err := j.FailureOf(ctx, jobID, runNo, message)
+	return f.Parts.In(message), err
+}
+
+// Explains reports whether the event has the details of a run's error, as for FailureOf.
+func (e Event) Explains(runNo int64, message string) bool {
+	return e.RunNo == runNo && e.Kind == string(ReasonFailure) && strings.Contains(message, e.Message)
+}
+
+// Parts returns the parts of the event's message, which any kind of event may have as "parts" in its detail.
+func (e Event) Parts() advice.Packed {
+	var f struct{ Parts advice.Packed }
+	if json.Unmarshal([]byte(e.Detail), &f) != nil {
+		return ""
+	}
+	return f.Parts
 }
 
 // Cause returns one line that says why a run ended with an error: the root cause if it is recorded, otherwise the start of the error.

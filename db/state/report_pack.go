@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/secret"
 )
@@ -34,6 +35,12 @@ func storableReport(r report.Report) report.Report {
 		statement := d.Statement
 		cleanNames(&d.Table, &d.Column)
 		clean(&d.Cause, &d.Remedy, &d.Example, &statement)
+		if d.CauseParts != "" {
+			d.CauseParts = advice.Pack(d.CauseParts.In(d.Cause))
+		}
+		if d.RemedyParts != "" {
+			d.RemedyParts = advice.Pack(d.RemedyParts.In(d.Remedy))
+		}
 		if statement != d.Statement { // nobody should run a statement that was cut or masked
 			d.Statement = ""
 		}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
 )
@@ -76,7 +77,7 @@ func (b *builder) checkReplacedInputs(plan *Plan) {
 					b.problems.Add(conf.Diagnostic{Code: "CFG-071", Pos: t.Options.Pos(),
 						Message: fmt.Sprintf("%s would replace %s, and %s reads %s", s.Action, d.Name, found.action, found.data.Name),
 						Label:   "its save mode deletes the old data",
-						Help:    "write to another location and swap the two after the job, or set data_save_mode = APPEND_DATA"})
+						Help:    swapOrAppend})
 				}
 			}
 		}
@@ -95,7 +96,7 @@ func (b *builder) checkReplacedDeliveries(plan *Plan) {
 					b.problems.Add(conf.Diagnostic{Code: "CFG-072", Pos: t.Options.Pos(),
 						Message: fmt.Sprintf("%s would replace everything with the new data, because %s reads only what is new", s.Action, p.Source.Action),
 						Label:   "its save mode deletes the data of earlier runs",
-						Help:    "set data_save_mode = APPEND_DATA to keep the data, or remove discovery_mode or incremental_column to deliver everything again"})
+						Help:    appendOrDeliverAll})
 				}
 			}
 		}
@@ -159,3 +160,10 @@ func preparedSinks(plan *Plan, p *Pipeline) []*SinkNode {
 	}
 	return append(slices.Clip(p.Sinks), plan.Dirty)
 }
+
+var (
+	appendData         = advice.Set("data_save_mode", "APPEND_DATA")
+	swapOrAppend       = advice.Define("write to another location and swap the two after the job, or %s", appendData)
+	appendOrDeliverAll = advice.Define("%s to keep the data, or remove discovery_mode or incremental_column to deliver everything again",
+		appendData)
+)

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/foundation/schemachange"
@@ -276,7 +277,7 @@ func (d *TableDrift) differences(partial bool) []report.Difference {
 		return []report.Difference{drift.Difference(table, d.Change, d.Ignored)}
 	case d.Change.LeavesGaps:
 		gaps.Cause = "the rows of earlier runs lack the values of new columns, because copying them again would duplicate them"
-		gaps.Remedy = "empty the target, and start over with seikan job forget"
+		gaps.Remedy = emptyAndForget
 	case partial && d.LacksValues():
 		gaps.Cause = "rows that were written before a schema change lack the values of new columns"
 		gaps.Remedy = "run the job again"
@@ -305,3 +306,5 @@ func (b *builder) warnOfUnusedSchemaPolicy(plan *Plan) {
 	b.problems.Add(conf.Diagnostic{Pos: b.env.Raw.Lookup(schemachange.Key).Value.Pos, Warning: true,
 		Message: "schema-changes has no effect, because the job is neither a batch job nor change data capture"})
 }
+
+var emptyAndForget = advice.Define("empty the target, and %s", advice.Do(advice.Forget, "start over with seikan job forget"))

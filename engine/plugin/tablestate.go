@@ -4,6 +4,7 @@ import (
 	"context"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/schemachange"
 	"seikan/engine/record"
 )
@@ -26,6 +27,8 @@ type TableStatus struct {
 	Table  string     `json:"table"`
 	State  TableState `json:"state"`
 	Reason string     `json:"reason,omitempty"` // why it is out of sync, has failed, or is copied again
+	// ReasonParts belongs to Reason.
+	ReasonParts advice.Packed `json:"reason_parts,omitempty" jsonschema:"-"`
 	// Prunes names the target tables from which a resync can delete the rows that the source does not have. See
 	// Task.Prunes.
 	Prunes []string `json:"prunes,omitempty"`
@@ -40,10 +43,22 @@ type TableStatus struct {
 }
 
 // StartAnew is the advice in the text of a TableError that a resync would only repeat.
-const StartAnew = "delete the rows of the table from the target, and submit the job again or add --restart to seikan copy"
+var StartAnew = advice.Define("delete the rows of the table from the target, and %s",
+	advice.Do(advice.StartOver, "submit the job again or add --restart to seikan copy"))
 
-// NeedsNewStart reports whether the failure of a table, which is stored as text, has the advice StartAnew.
-func NeedsNewStart(failure string) bool { return strings.Contains(failure, StartAnew) }
+// StoredFailure returns the message for the failure of a table. Release 0.3.0 has stored only the text in checkpoints, so without
+// parts, the text is searched for the one remedy that decides anything.
+func StoredFailure(text string, parts advice.Packed) *advice.Message {
+	const released = "delete the rows of the table from the target, and submit the job again or add --restart to seikan copy"
+	m := parts.In(text)
+	before, after, found := strings.Cut(text, released)
+	if !found || m.Advises(advice.StartOver) {
+		return m
+	}
+	converted := advice.New("%s%s%s", before, advice.Text(StartAnew), after)
+	converted.Rows = m.IsAboutRows()
+	return converted
+}
 
 // TableReport is the state of all tables of a source.
 type TableReport struct {

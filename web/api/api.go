@@ -15,6 +15,7 @@ import (
 
 	"github.com/labstack/echo/v4"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/secret"
 	"seikan/engine/manage/savedjob"
 	"seikan/web/auth"
@@ -25,8 +26,9 @@ type Problem struct {
 	Title  string `json:"title"`  // of the status code
 	Status int    `json:"status"` // the status code
 	// Code identifies the problem for programs, such as "wrong_password" or "requires_role".
-	Code   string `json:"code"`
-	Detail string `json:"detail"` // what is wrong and what to do
+	Code        string        `json:"code"`
+	Detail      string        `json:"detail"` // what is wrong and what to do
+	DetailParts advice.Packed `json:"-"`
 	// AttemptsLeft is how many more passwords may be tried before a pause (code wrong_password).
 	AttemptsLeft *int `json:"attempts_left,omitempty"`
 	// RetryAfterMS is when to try again (codes too_many_attempts and not_ready).

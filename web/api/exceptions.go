@@ -5,6 +5,8 @@ import (
 	"database/sql"
 	"slices"
 	"strings"
+
+	"seikan/db"
 )
 
 // exceptions lists the errors of a job, each once however often it occurred.
@@ -66,6 +68,15 @@ func (a *API) exceptions(c *Call) error {
 	if e.row.Error != "" && len(all) == 0 { // the history is a moment behind
 		at := e.row.Finished.UnixMilli()
 		out.Exceptions = append(out.Exceptions, Exception{RootCause: e.job.Error, Message: file.ownLines(e.row.Error), Count: 1, FirstMS: at, LastMS: at})
+	}
+	if e.row.Error != "" {
+		failure, _ := a.b.Jobs().FailureOf(db.Stale(c.ctx()), e.row.ID, e.row.RunNo, e.row.Error) // without parts, the texts are shown
+		for i := range out.Exceptions {
+			if x := &out.Exceptions[i]; x.RootCause == failure.RootCause {
+				x.RootCauseParts = failure.Parts
+				x.MessageParts = failure.Parts
+			}
+		}
 	}
 	slices.SortFunc(out.Exceptions, func(a, b Exception) int {
 		return cmp.Or(cmp.Compare(b.LastMS, a.LastMS), strings.Compare(a.Fingerprint, b.Fingerprint))

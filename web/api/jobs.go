@@ -1,6 +1,7 @@
 package api
 
 import (
+	"seikan/engine/foundation/advice"
 	"seikan/engine/manage/savedjob"
 	"seikan/engine/plugin"
 )
@@ -240,23 +241,25 @@ type Checkpoints struct {
 
 // Exception is an error of a job with all its occurrences, the root cause first.
 type Exception struct {
-	Fingerprint string   `json:"fingerprint"`
-	Code        string   `json:"error_code,omitempty"`
-	RootCause   string   `json:"root_cause"`
-	Message     string   `json:"message"` // the whole error
-	Count       int      `json:"count"`
-	FirstMS     int64    `json:"first_ms"`
-	LastMS      int64    `json:"last_ms"`
-	Resolved    bool     `json:"resolved"` // the job went on after it
-	PipelineID  int      `json:"pipeline_id,omitempty"`
-	VertexID    int      `json:"vertex_id,omitempty"`
-	Vertex      string   `json:"vertex,omitempty"` // its plugin
-	Subtask     *int     `json:"subtask_index,omitempty"`
-	Node        string   `json:"node,omitempty"`
-	Stack       string   `json:"stack,omitempty"`
-	Line        int      `json:"line,omitempty"`         // of the job file; 0: unknown
-	Excerpt     []string `json:"excerpt,omitempty"`      // lines of the job file, secrets hidden
-	ExcerptFrom int      `json:"excerpt_from,omitempty"` // number of the excerpt's first line
+	Fingerprint    string        `json:"fingerprint"`
+	Code           string        `json:"error_code,omitempty"`
+	RootCause      string        `json:"root_cause"`
+	Message        string        `json:"message"` // the whole error
+	RootCauseParts advice.Packed `json:"-"`
+	MessageParts   advice.Packed `json:"-"`
+	Count          int           `json:"count"`
+	FirstMS        int64         `json:"first_ms"`
+	LastMS         int64         `json:"last_ms"`
+	Resolved       bool          `json:"resolved"` // the job went on after it
+	PipelineID     int           `json:"pipeline_id,omitempty"`
+	VertexID       int           `json:"vertex_id,omitempty"`
+	Vertex         string        `json:"vertex,omitempty"` // its plugin
+	Subtask        *int          `json:"subtask_index,omitempty"`
+	Node           string        `json:"node,omitempty"`
+	Stack          string        `json:"stack,omitempty"`
+	Line           int           `json:"line,omitempty"`         // of the job file; 0: unknown
+	Excerpt        []string      `json:"excerpt,omitempty"`      // lines of the job file, secrets hidden
+	ExcerptFrom    int           `json:"excerpt_from,omitempty"` // number of the excerpt's first line
 }
 
 // Exceptions are the errors of a job, unresolved ones first.

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/manage/verify"
 	"seikan/engine/plugin"
@@ -50,7 +51,7 @@ func TestDifferenceIsAcceptedUntilItChanges(t *testing.T) {
 func TestRemediesInTheConsoleNameNoCommand(t *testing.T) {
 	t.Parallel()
 	for _, remedy := range []string{drift.Remedy, plugin.StartAnew, "copy the table again with seikan job resync, without --keep-rows"} {
-		text := consoleSentence(remedy, func(english string) string { return english })
+		text := consoleSentence(advice.Text(remedy), func(english string) string { return english })
 		if strings.Contains(text, "seikan") || strings.Contains(text, "--") {
 			t.Error(text)
 		}

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/conceal"
 	"seikan/engine/manage/wording"
 	"seikan/engine/plan"
@@ -65,7 +66,34 @@ func (a *API) flowsOf(ctx context.Context, jobID string) []plan.Flow {
 	return byID[jobID].flows
 }
 
-// text words one message about a job; jobID may be empty.
+// render words a message about a job; jobID may be empty.
+func (w reworder) render(m *advice.Message, jobID string) string {
+	if w.language == "" {
+		return m.Error()
+	}
+	reader := wording.Reader{Front: advice.Console, Fallback: func(text string) string { return w.text(text, jobID) }}
+	if m.Find(func(part *advice.Message) bool { return part.Kind == advice.KindVertex }) != nil {
+		reader.Names = &wording.Names{Flows: w.flowsOf(jobID)}
+	}
+	if strings.HasPrefix(w.language, "zh") {
+		reader.Translate = chinese.Format
+		reader.TranslateText = chinese.Text
+	}
+	return reader.Render(m)
+}
+
+// partsOf returns the parts that a struct has beside one of its fields.
+func partsOf(v reflect.Value, field string) advice.Packed {
+	parts, ok := v.Type().FieldByName(field + "Parts")
+	if !ok || parts.Type != packedType || len(parts.Index) > 1 {
+		return ""
+	}
+	return advice.Packed(v.Field(parts.Index[0]).String())
+}
+
+var packedType = reflect.TypeFor[advice.Packed]()
+
+// text words a message that has no typed parts.
 func (w reworder) text(message, jobID string) string {
 	isCode := !strings.ContainsAny(message, " [")
 	if w.language == "" || isCode {
@@ -139,6 +167,14 @@ func (w reworder) fields(v reflect.Value, jobID string) {
 		isEmbeddedStruct := field.Anonymous && field.Type.Kind() == reflect.Struct
 		if field.IsExported() || isEmbeddedStruct {
 			name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
+			if field.Type == packedType { // it follows its text, which has been rendered
+				v.Field(i).SetString("")
+				continue
+			}
+			if messageFields[name] && partsOf(v, field.Name) != "" && !w.withholds && !hidden {
+				v.Field(i).SetString(w.render(partsOf(v, field.Name).In(v.Field(i).String()), jobID))
+				continue
+			}
 			if w.withholds || hidden {
 				withholdValues(v.Field(i), name)
 			}

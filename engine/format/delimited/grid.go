@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record/textvalue"
 )
 
@@ -120,7 +121,7 @@ func (g *Grid) rejected() []int {
 
 func (f failure) at(place string) error {
 	if f.column != "" {
-		return fmt.Errorf("%s, column %q: %w", place, f.column, f.err)
+		return advice.Errorf("%s, column %q: %w", advice.Place(place), advice.Column(f.column), f.err)
 	}
 	return fmt.Errorf("%s: %w", place, f.err)
 }

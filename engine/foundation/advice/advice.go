@@ -1,12 +1,11 @@
-// Package advice keeps what an error tells the user to do apart from what went wrong, so that a caller who has better
-// advice can leave it out.
+// Package advice keeps a message as data until it is displayed: a format, typed arguments, and a remedy that is an action.
 //
-// Start with Error. The package never guesses from punctuation where advice begins.
+// [Errorf] makes a message, [Add] gives it a remedy, [Pack] stores it, and an [Audience] renders it.
+// The package never guesses from punctuation where advice begins.
 package advice
 
 import (
 	"errors"
-	"fmt"
 	"strings"
 )
 
@@ -14,30 +13,35 @@ import (
 type Error struct {
 	Err       error
 	Separator string
-	Advice    string
+	Advice    *Message
 	// ColumnType indicates that the advice is to declare the column with another type.
 	ColumnType bool
 }
 
 // Error returns the problem and the advice.
-func (e *Error) Error() string { return e.Err.Error() + e.Separator + e.Advice }
+func (e *Error) Error() string { return e.Err.Error() + e.Separator + e.Advice.Error() }
+
+// Parts implements Structured.
+func (e *Error) Parts() *Message {
+	return &Message{Text: "%s" + e.Separator + "%s", Args: []*Message{Of(e.Err), e.Advice}}
+}
 
 // Unwrap returns the problem without the advice.
 func (e *Error) Unwrap() error { return e.Err }
 
 // Add returns err with advice after a semicolon.
 func Add(err error, format string, args ...any) error {
-	return &Error{Err: err, Separator: "; ", Advice: fmt.Sprintf(format, args...)}
+	return &Error{Err: err, Separator: "; ", Advice: New(format, args...)}
 }
 
 // AddColumnType is Add for the advice to declare the column with another type.
-func AddColumnType(err error, advice string) error {
-	return &Error{Err: err, Separator: "; ", Advice: advice, ColumnType: true}
+func AddColumnType(err error, format string, args ...any) error {
+	return &Error{Err: err, Separator: "; ", Advice: New(format, args...), ColumnType: true}
 }
 
-// Expected returns err with a description of valid input after a colon.
+// Expected returns err with a description of valid input after a colon. valid must not quote a row.
 func Expected(err error, valid string) error {
-	return &Error{Err: err, Separator: ": ", Advice: "expected " + valid}
+	return &Error{Err: err, Separator: ": ", Advice: New("expected %s", New(strings.ReplaceAll(valid, "%", "%%")))}
 }
 
 // Without returns the text of err up to its first advice.

@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+
+	"seikan/engine/foundation/advice"
 )
 
 // Difference is one way in which a target is known to differ from its source.
@@ -24,6 +26,25 @@ type Difference struct {
 	Example string `json:"example,omitempty"`
 	// Statement is SQL for the target that removes the difference. Like Example, it may have a value.
 	Statement string `json:"statement,omitempty"`
+	// CauseParts and RemedyParts are set by Because and Advise. Constant sentences need none.
+	CauseParts  advice.Packed `json:"cause_parts,omitempty" jsonschema:"-"`
+	RemedyParts advice.Packed `json:"remedy_parts,omitempty" jsonschema:"-"`
+}
+
+// Because returns the difference with a cause that has arguments, as for advice.New.
+func (d Difference) Because(format string, args ...any) Difference {
+	m := advice.New(format, args...)
+	d.Cause = m.Error()
+	d.CauseParts = advice.Pack(m)
+	return d
+}
+
+// Advise returns the difference with a remedy that has arguments, as for advice.New.
+func (d Difference) Advise(format string, args ...any) Difference {
+	m := advice.New(format, args...)
+	d.Remedy = m.Error()
+	d.RemedyParts = advice.Pack(m)
+	return d
 }
 
 // String returns the difference on one line, without its example.

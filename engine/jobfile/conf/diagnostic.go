@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/secret"
 )
 
@@ -20,6 +21,8 @@ type Diagnostic struct {
 
 	Plugin string // whose options it is about, as kind/name: sink/Jdbc; may be ""
 	Option string // the one it is about, with those around it: schema.fields; may be ""
+
+	MessageParts, LabelParts, HelpParts advice.Packed `json:"-"` // not sent, because callers conceal more in the texts
 }
 
 // Unwrap returns the cause.
@@ -39,6 +42,21 @@ func (p Diagnostic) Error() string {
 		b.WriteString(" (" + p.Label + ")")
 	}
 	return b.String()
+}
+
+// Parts implements advice.Structured.
+func (p Diagnostic) Parts() *advice.Message {
+	m := p.MessageParts.In(p.Message)
+	if p.MessageParts == "" {
+		m = advice.Pack(p.Cause).In(p.Message)
+	}
+	if p.Pos.File != "" || p.Pos.Line > 0 {
+		m = advice.New("%s: %s", advice.Plain(fmt.Sprintf("%s:%d:%d", p.Pos.File, p.Pos.Line, p.Pos.Col)), m)
+	}
+	if p.Label != "" {
+		m = advice.New("%s (%s)", m, p.LabelParts.In(p.Label))
+	}
+	return m
 }
 
 // Diagnostics are all problems in a file, as one error.
@@ -104,7 +122,7 @@ func (ps *Diagnostics) AddErr(pos Pos, err error) {
 	case errors.As(err, &one):
 		ps.Add(one)
 	default:
-		ps.Add(Diagnostic{Pos: pos, Message: err.Error()})
+		ps.Add(Diagnostic{Pos: pos, Message: err.Error(), MessageParts: advice.Pack(err)})
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
 )
 
@@ -80,8 +81,9 @@ func (v *Values) ValuePos(key string) conf.Pos {
 
 // Problem returns an error at the value of key.
 func (v *Values) Problem(key, label, format string, args ...any) conf.Diagnostic {
+	m := advice.New("option %q of %s: %s", advice.Option(key), advice.Plain(v.owner), advice.New(format, args...))
 	return conf.Diagnostic{Code: "CFG-040", Pos: v.ValuePos(key), Label: label, Plugin: v.plugin, Option: v.path + key,
-		Message: fmt.Sprintf("option %q of %s: ", key, v.owner) + fmt.Sprintf(format, args...)}
+		Message: m.Error(), MessageParts: advice.Pack(m)}
 }
 
 func (v *Values) get(key string, types ...Type) (*given, any) {

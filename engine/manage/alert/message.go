@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/manage/wording"
 )
 
@@ -46,7 +47,8 @@ func (s *Service) messageOf(c Change) Message {
 			title = "Resolved: " + fmt.Sprintf(kind.resolved, subject)
 		}
 	}
-	cause := "Cause: " + clip(wording.Plain(c.Cause, nil), maxCause)
+	reader := wording.Reader{Front: advice.Console, Fallback: func(text string) string { return wording.Plain(text, nil) }}
+	cause := "Cause: " + clip(reader.Render(advice.Text(c.Cause)), maxCause)
 	since := "Since: " + time.UnixMilli(c.FiredMS).UTC().Format("2006-01-02 15:04:05 MST")
 	m := s.message(c.ID+"-"+status, status, title, page, cause, since, lastLine)
 	m.Alert = c.Alert

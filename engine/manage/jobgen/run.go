@@ -123,15 +123,15 @@ func (c Copy) rejection(t table, cause error) error {
 		cause = errMaskedRow
 	}
 	if t.declared.UnprovenInFiles && !t.Rejects {
-		return fmt.Errorf("%s\n  nothing was written. The types are those of the folder's files: to widen them, %s; %s",
-			advice.WithoutColumnType(cause), newFolderAdvice, SkipAdvice)
+		return advice.Errorf("%s\n  nothing was written. The types are those of the folder's files: to widen them, %s; %s",
+			advice.Of(cause).Excerpt(advice.WithoutColumnType(cause)), newFolderAdvice, SkipAdvice)
 	}
 	typesOfTarget := !t.Rejects && t.stored.Columns != nil && !c.Evolve
 	if !typesOfTarget {
 		return fmt.Errorf("%w\n  nothing was written; %s", cause, SkipAdvice)
 	}
-	return fmt.Errorf("%s\n  nothing was written. The types are those of the table: use --evolve to widen them, or --type COLUMN=TYPE to convert anyway; %s",
-		advice.WithoutColumnType(cause), SkipAdvice)
+	return advice.Errorf("%s\n  nothing was written. The types are those of the table: use --evolve to widen them, or --type COLUMN=TYPE to convert anyway; %s",
+		advice.Of(cause).Excerpt(advice.WithoutColumnType(cause)), SkipAdvice)
 }
 
 // SkipAdvice says how a copy gets past rows that cannot be read.

@@ -1,8 +1,7 @@
-// Package wording words the engine's messages for people who use the console or receive alerts. It works on finished texts, so that
-// it also applies to the stored errors of earlier runs and releases.
+// Package wording words the engine's messages in the terms of each front end.
 //
-// Start with [Plain]; [Names] is for seikan copy and seikan run. Nothing may decide anything by their results, and log files and the
-// REST API never use them.
+// Start with [Reader]. [Plain] and [Names.Apply] rewrite texts that have no typed parts. Nothing may decide anything by their results,
+// and log files and the REST API never use them.
 package wording
 
 import (

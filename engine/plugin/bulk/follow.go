@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"sync"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
@@ -27,7 +28,7 @@ func (w *writer) ChangeSchema(ctx context.Context, table int, change *record.Sch
 		return nil
 	case changesKey && !(followsKey && change.Disposable):
 		const text = "%s: the primary key of %s has changed, and the target cannot follow; %s"
-		return retry.Permanent(fmt.Errorf(text, s.Name, change.After.Table(), plugin.StartAnew))
+		return retry.Permanent(advice.Errorf(text, advice.Plain(s.Name), advice.Table(change.After.Table()), advice.Text(plugin.StartAnew)))
 	case remakes:
 		return w.remake(ctx, table, change, movesKey)
 	case k == nil || !k.KeepsOldFields():
@@ -50,7 +51,7 @@ func (w *writer) reportOldFields(s *Sink, change *record.SchemaChange) {
 			Table:   change.After.Table(),
 			Column:  c.OldName,
 			Cause:   "a column was dropped or renamed, and rows that are already in the target keep their old fields",
-			Remedy:  "if the target holds only this table, set exclusive = true in the sink, and submit the job again",
+			Remedy:  setExclusive,
 			Example: s.Name,
 		})
 	}
@@ -99,3 +100,6 @@ func (w *writer) remake(ctx context.Context, table int, change *record.SchemaCha
 		return nil
 	})
 }
+
+var setExclusive = advice.Define("if the target holds only this table, %s, and submit the job again",
+	advice.Set("exclusive", "true").InSink())

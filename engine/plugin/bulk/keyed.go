@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -76,7 +77,7 @@ func (k *Keyed) Init(job plugin.Job, opts *option.Values, facts Facts) error {
 		return opts.Problem(key, "remove write_mode", "an exclusive sink replaces whole documents, and cannot merge")
 	case job.Previous != nil: // once for each block
 	case opts.Bool(key) && !k.exclusive:
-		opts.Warn(opts.Problem(key, "submit the job again, or add --restart to seikan copy",
+		opts.Warn(opts.Problem(key, submitAgain,
 			"the job began with an earlier release, so the target keeps the rows and fields that the source lacks"))
 	case job.Mirror && job.Captured && !opts.Given(key) && facts.Store != nil && job.Log != nil:
 		job.Log.Warn("the mirror keeps the rows and fields of the target that the source lacks", "target", k.Name,
@@ -146,3 +147,5 @@ func (k *Keyed) RepairSink() (plugin.Sink, error) {
 
 // RetrySink implements plugin.RepairableSink.
 func (k *Keyed) RetrySink() plugin.Sink { return &k.Sink }
+
+var submitAgain = advice.Define("%s", advice.Do(advice.StartOver, "submit the job again, or add --restart to seikan copy"))

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/schemachange"
 	"seikan/engine/jobfile/change"
@@ -90,7 +91,7 @@ func (d *Drift) steps() (out []schemachange.Step) {
 }
 
 // Remedy is the advice for a change that has not reached the targets.
-const Remedy = "review the change with seikan job schema, and approve it"
+var Remedy = advice.Define("%s, and approve it", advice.Do(advice.ReviewSchema, "review the change with seikan job schema"))
 
 // Difference returns what the report says of a table whose targets keep their columns.
 func Difference(table string, c *schemachange.Change, ignored bool) report.Difference {

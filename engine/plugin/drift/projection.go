@@ -2,13 +2,13 @@ package drift
 
 import (
 	"errors"
-	"fmt"
 	"slices"
 
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 	"seikan/engine/record/schemadiff"
@@ -112,7 +112,7 @@ func (p *Projection) Apply(data arrow.RecordBatch) (arrow.RecordBatch, error) {
 
 // convert returns values with the type of a column.
 func convert(values arrow.Array, to record.Column) (arrow.Array, error) {
-	misfit := fmt.Errorf("column %s: %w, %s; %s", to.Name, ErrMisfit, typeOf(to), Remedy)
+	misfit := advice.Errorf("column %s: %w, %s; %s", advice.Column(to.Name), ErrMisfit, advice.Plain(typeOf(to)), advice.Text(Remedy))
 	from, err := fit.TypeOf(values.DataType())
 	if err != nil || !convertible(from, to.Type) {
 		return nil, misfit

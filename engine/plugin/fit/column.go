@@ -1,7 +1,6 @@
 package fit
 
 import (
-	"fmt"
 	"slices"
 	"sort"
 	"strings"
@@ -10,6 +9,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
 )
@@ -114,6 +114,11 @@ type ValueError struct {
 // Error returns the name of the column and the problem.
 func (e *ValueError) Error() string { return "column " + e.Column + ": " + e.Err.Error() }
 
+// Parts implements advice.Structured.
+func (e *ValueError) Parts() *advice.Message {
+	return advice.New("column %s: %w", advice.Column(e.Column), e.Err)
+}
+
 // Convert returns values as c.Type, without a copy if possible. It calls reject, possibly twice, for each row that does not
 // fit and whose result is undefined. emptied has the row of each null that becomes empty. The caller releases the result.
 func (c *Column) Convert(
@@ -121,7 +126,8 @@ func (c *Column) Convert(
 ) (out arrow.Array, emptied []int) {
 	out = c.convert(values, Plain(from), func(row int) { emptied = append(emptied, row) }, func(row int) {
 		value := strings.ToValidUTF8(string(textvalue.AppendJSON(nil, from, values, row)), "\uFFFD")
-		reject(row, &ValueError{Column: c.Name, Err: fmt.Errorf("%.100s does not fit the type %s", value, c.Declared)})
+		err := advice.Errorf("%.100s does not fit the type %s", advice.Value(value), advice.Plain(c.Declared))
+		reject(row, &ValueError{Column: c.Name, Err: err})
 	})
 	return out, emptied
 }

@@ -2,7 +2,6 @@ package fit
 
 import (
 	"cmp"
-	"fmt"
 	"math"
 	"slices"
 	"strconv"
@@ -118,7 +117,7 @@ func (c Column) Advise(err error, values arrow.Array, from record.Type, row int)
 	}
 	anyDigits := c.changed(func(part *Column) { part.Step = 0 })
 	if passes(anyDigits) {
-		return advice.Add(err, "to cut off the digits after the second that the type lacks, set rounding = ALLOW in the sink")
+		return advice.Add(err, "to cut off the digits after the second that the type lacks, %s", AllowRounding)
 	}
 	if !passes(anyDigits.changed(func(part *Column) { part.Min, part.Max = 0, 0 })) {
 		if from.Kind == record.String && c.Type.Kind != record.String {
@@ -127,10 +126,10 @@ func (c Column) Advise(err error, values arrow.Array, from record.Type, row int)
 		return err
 	}
 	if l := c.LimitsFor(from); l.Max != "" {
-		err = fmt.Errorf("%w, whose range is %s to %s", err, l.Min, l.Max)
+		err = advice.Errorf("%w, whose range is %s to %s", err, advice.Plain(l.Min), advice.Plain(l.Max))
 	}
-	err = advice.Add(err, "to write the nearest value or null, set out_of_range = CLAMP or NULL in the sink")
-	return advice.AddColumnType(err, "to keep the value, give the column a wider type")
+	err = advice.Add(err, "to write the nearest value or null, %s", ClampOrNull)
+	return advice.AddColumnType(err, "to keep the value, %s", WiderType)
 }
 
 // changed returns c with a change made to it and to all of its parts.

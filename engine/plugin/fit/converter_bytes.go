@@ -1,7 +1,6 @@
 package fit
 
 import (
-	"errors"
 	"unicode/utf8"
 
 	"github.com/apache/arrow-go/v18/arrow"
@@ -51,7 +50,8 @@ func toBytes(from arrow.DataType, t record.Type) (Converter, error) {
 	}, nil
 }
 
-var errNotText = advice.AddColumnType(errors.New("the value is not text in UTF-8"), "declare the column as bytes in schema")
+var errNotText = advice.AddColumnType(advice.Errorf("the value is not text in UTF-8"),
+	"%s", advice.ChangeType("bytes").As("declare the column as bytes in schema"))
 
 // checkText rejects texts that are not in UTF-8.
 func checkText(values arrow.Array, reject Reject) (arrow.Array, error) {

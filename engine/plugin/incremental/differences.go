@@ -4,13 +4,20 @@ import (
 	"slices"
 	"strconv"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/change"
 )
 
 // startOver is the remedy that works for every job.
-const startOver = "empty the targets of the job and run seikan jobs forget NAME " +
-	"(seikan job forget NAME on a cluster), so that the next run copies everything"
+var startOver = advice.Define("empty the targets of the job and %s, so that the next run copies everything",
+	advice.Do(advice.Forget, "run seikan jobs forget NAME (seikan job forget NAME on a cluster)"))
+
+var useVariable = advice.Define("if the name of the target changes on purpose, write the changing part as a variable, such as ${day}, "+
+	"and run the job once with its last value; otherwise %s", advice.Text(startOver))
+
+var deleteInstead = advice.Define("if a consumer drops the target on purpose, let it delete the rows instead; otherwise %s",
+	advice.Text(startOver))
 
 const (
 	emptyTargets    = "empty the targets of the table; the next run then copies it again"
@@ -34,8 +41,7 @@ func (d decision) differences() []report.Difference {
 		if r.Doubted {
 			add(report.OutOfSync, "", "the job has changed, but it began before release 0.3.0 and continues with new data only, "+
 				"so the target may lack earlier rows or have those of an earlier version",
-				"if the name of the target changes on purpose, write the changing part as a variable, such as ${day}, and run the job "+
-					"once with its last value; otherwise "+startOver, r)
+				useVariable, r)
 		} else if r.Behind && d.outOfSync {
 			add(report.OutOfSync, "", "the job has changed or a target was dropped, but the table was not copied again, because "+
 				"that could duplicate rows; the target lacks rows or has rows of an earlier version", remedy, r)
@@ -128,7 +134,7 @@ func (l *List) Recreated() (out []report.Difference) {
 			if r.Recreated && !r.Unused && !r.Doubted {
 				out = append(out, d.difference(report.OutOfSync, "", "the target was created again, but the job began before "+
 					"release 0.3.0 and continues with new data only, so the target lacks earlier rows",
-					"if a consumer drops the target on purpose, let it delete the rows instead; otherwise "+startOver, r))
+					deleteInstead, r))
 			}
 		}
 	}

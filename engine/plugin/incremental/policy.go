@@ -1,11 +1,11 @@
 package incremental
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"unicode"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/change"
 )
@@ -42,8 +42,8 @@ func (d *decider) decideTable(table change.Table, old track) (decision, error) {
 		return d.copyAgain(table, old, edit), nil
 	}
 	if changesCursor(table, old) {
-		return decision{}, retry.Permanent(fmt.Errorf("table %s has another cursor column than in earlier runs, and reading it again "+
-			"would duplicate rows in a target that only appends. Go back to the earlier column, or %s", table.Name, startOver))
+		return decision{}, retry.Permanent(advice.Errorf("table %s has another cursor column than in earlier runs, and reading it again "+
+			"would duplicate rows in a target that only appends. Go back to the earlier column, or %s", advice.Table(table.Name), advice.Text(startOver)))
 	}
 	out := keep(table, old, kind != change.Unchanged)
 	out.emptying = !old.Adopted && !slices.Contains(contents, Unknown)

@@ -1,6 +1,9 @@
 package savemode
 
-import "seikan/engine/plugin"
+import (
+	"seikan/engine/foundation/advice"
+	"seikan/engine/plugin"
+)
 
 // ReplaceFacts decide whether a run that replaces the data of a target can load beside it.
 type ReplaceFacts struct {
@@ -37,7 +40,7 @@ var CustomSQLObstacle = plugin.Obstacle{Reason: "custom_sql runs on the new tabl
 // RecreateObstacle is that of a sink whose first commit replaces the rows, but not the definition.
 var RecreateObstacle = plugin.Obstacle{
 	Reason: "schema_save_mode = " + Recreate + " drops the table",
-	Remedy: "set data_save_mode = " + DropData + " instead",
+	Remedy: advice.Define("%s instead", advice.Do(advice.Replace, "set data_save_mode = DROP_DATA")),
 }
 
 // SwitchTerms are the terms of plugin.KeepsOld for a sink with a StagingTarget.

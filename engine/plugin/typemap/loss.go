@@ -5,12 +5,17 @@ import (
 	"slices"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 )
 
-const convertToText = "if text is what you want, cast the column to string in a transform, or use copy --type COLUMN=string"
+var convertToText = advice.Define("if text is what you want, %s",
+	advice.ChangeType("string").As("cast the column to string in a transform, or use copy --type COLUMN=string"))
+
+var convertToLocal = advice.Define("if local times are what you want, %s",
+	advice.ChangeType("timestamp").As("make the column a timestamp with the Convert transform, or use copy --type COLUMN=timestamp"))
 
 // Loss returns what the values of an input column lose in a column of a declared type, whether the sink has created or
 // found that column. It returns false if they keep their meaning, or if the job has chosen the type. Values that do not
@@ -31,18 +36,17 @@ func (t *Table) Loss(in record.Column, declared string) (report.Difference, bool
 	d := report.Difference{Code: report.TypePoorer, Column: in.Name}
 	switch made := stored.Holds[0]; {
 	case class == Instants && made == LocalTimes:
-		d.Cause = fmt.Sprintf("instants are stored as %s, which has no time zone", stored.Names[0])
+		d = d.Because("instants are stored as %s, which has no time zone", stored.Names[0])
 		// A CAST in Sql would keep the zone.
-		d.Remedy = "if local times are what you want, make the column a timestamp with the Convert transform, " +
-			"or use copy --type COLUMN=timestamp"
+		d.Remedy = convertToLocal
 	case made == Texts:
-		d.Cause = fmt.Sprintf("%s are stored as %s, which accepts any text and compares as text", class, stored.Names[0])
+		d = d.Because("%s are stored as %s, which accepts any text and compares as text", advice.Text(fmt.Sprint(class)), stored.Names[0])
 		d.Remedy = convertToText
 	default:
 		return report.Difference{}, false
 	}
 	if better, exists := t.typeFor(in, class); exists {
-		d.Remedy = fmt.Sprintf("give the column the type %s, as env.types = native does in a new target; %s", better, d.Remedy)
+		d = d.Advise("give the column the type %s, as env.types = native does in a new target; %s", better, advice.Text(d.Remedy))
 	}
 	return d, true
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow/array"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 )
 
@@ -157,7 +158,7 @@ func jsonRowAppender(t record.Type, o Options) Append {
 			if v == nil {
 				row.FieldBuilder(i).AppendNull()
 			} else if ferr := fields[i](row.FieldBuilder(i), v); ferr != nil {
-				err = errors.Join(err, fmt.Errorf("field %q: %w", t.Fields[i].Name, ferr))
+				err = errors.Join(err, advice.Errorf("field %q: %w", advice.Field(t.Fields[i].Name), ferr))
 			}
 		}
 		return err

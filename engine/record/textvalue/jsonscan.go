@@ -59,7 +59,7 @@ func Unexpected(data []byte, i int, expected string) error {
 		return ErrJSONEnd
 	}
 	r, _ := utf8.DecodeRune(data[i:])
-	return advice.Add(fmt.Errorf("JSON has %q", r), "expected %s", expected)
+	return advice.Add(advice.Errorf("JSON has %q", advice.Value(r)), "expected %s", advice.Plain(expected))
 }
 
 func scanWord(data []byte, i int, word string) (int, error) {

@@ -2,8 +2,6 @@ package textvalue
 
 import (
 	"bytes"
-	"errors"
-	"fmt"
 	"slices"
 
 	"seikan/engine/foundation/advice"
@@ -117,18 +115,19 @@ func HasNanos(text []byte) bool {
 }
 
 // ErrChanged is the cause of the error for a value that the Strictness does not allow.
-var ErrChanged = errors.New("would be changed")
+var ErrChanged = advice.Errorf("would be changed")
 
 // Changed returns the error for a value that the Strictness does not allow.
 func Changed(text []byte, t record.Type) error {
-	err := fmt.Errorf("%.60q %w by type %s", text, ErrChanged, t.Text())
-	return advice.AddColumnType(err, "declare the column as string to keep it")
+	err := advice.Errorf("%.60q %w by type %s", advice.Value(string(text)), ErrChanged, advice.Plain(t.Text()))
+	return advice.AddColumnType(err, "%s to keep it", advice.ChangeType("string"))
 }
 
 // UnknownField returns the error for a field that a strict source would lose, because the schema lacks it or the row repeats it.
 func UnknownField(name string, repeated bool) error {
+	lenient := advice.Set("strictness", "LENIENT")
 	if repeated {
-		return advice.Add(fmt.Errorf("field %.60q appears twice", name), "to keep only its last value, set strictness = LENIENT")
+		return advice.Add(advice.Errorf("field %.60q appears twice", advice.Value(name)), "to keep only its last value, %s", lenient)
 	}
-	return advice.Add(fmt.Errorf("field %.60q is not in the schema", name), "to ignore such fields, set strictness = LENIENT")
+	return advice.Add(advice.Errorf("field %.60q is not in the schema", advice.Value(name)), "to ignore such fields, %s", lenient)
 }

@@ -167,12 +167,12 @@ func Wrong(text []byte, t record.Type, expected string) error {
 	if len(shown) < len(text) {
 		quoted += "…"
 	}
-	invalid := fmt.Errorf("%s is not a valid %s", quoted, t)
+	invalid := advice.Errorf("%s is not a valid %s", advice.Value(quoted), advice.Plain(t))
 	if t.Kind == record.Timestamp {
 		zoned := t
 		zoned.Kind = record.TimestampTZ
 		if _, ok := ParseTimestamp(text, zoned); ok {
-			return advice.AddColumnType(advice.Expected(invalid, "no time zone"), "declare the column as timestamp_tz to read it")
+			return advice.AddColumnType(advice.Expected(invalid, "no time zone"), "%s to read it", advice.ChangeType("timestamp_tz"))
 		}
 	}
 	return advice.Expected(invalid, expected)

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/foundation/secret"
 	"seikan/engine/plan"
@@ -39,6 +40,9 @@ type planError struct {
 }
 
 func (e planError) Error() string { return e.text }
+
+// Parts implements advice.Structured.
+func (e planError) Parts() *advice.Message { return e.details.Parts.In(e.text) }
 
 // err returns why the job cannot be planned, or nil.
 func (p Planned) err() error {

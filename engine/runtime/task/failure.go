@@ -96,6 +96,7 @@ func Describe(err error) *state.Failure {
 	if errors.As(err, &bug) {
 		out.Stack = CutStack(bug.stack)
 	}
+	out.Parts = advice.Pack(err)
 	out.Summary = secret.Conceal(summarize(err, out.Code))
 	return out
 }
@@ -171,6 +172,9 @@ func rootCause(err error) string {
 func isSentinel(err error) bool {
 	if advised, ok := err.(*advice.Error); ok {
 		return isSentinel(advised.Err)
+	}
+	if m, ok := err.(*advice.Message); ok {
+		return m.Unwrap() == nil || isSentinel(m.Unwrap())
 	}
 	fromErrorsNew := errors.Unwrap(err) == nil && fmt.Sprintf("%T", err) == "*errors.errorString"
 	return fromErrorsNew || errors.Is(err, context.DeadlineExceeded)

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
@@ -39,6 +40,7 @@ func TestDescribeBeginsWithTheRootCause(t *testing.T) {
 		{fmt.Errorf("plan: %w", conf.Diagnostics{{Warning: true, Message: "odd"}, {Code: "CFG-020", Pos: conf.Pos{File: "job.json", Line: 7, Col: 2}, Message: "url is missing"}}),
 			state.Failure{RootCause: "url is missing", Code: "CFG-020", Line: 7, Permanent: true, Summary: "a source, transform or sink cannot work as configured"}},
 	} {
+		c.want.Parts = advice.Pack(c.err)
 		if got := Describe(c.err); !reflect.DeepEqual(*got, c.want) {
 			t.Errorf("%q: %+v\nwant %+v", c.err, *got, c.want)
 		}

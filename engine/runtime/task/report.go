@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/outage"
 	"seikan/engine/foundation/report"
 	"seikan/engine/plan"
@@ -117,7 +118,7 @@ func tableRemedy(t plugin.TableStatus) string {
 		return "start the job anew into an empty target; the table cannot be resynced: " + t.NoResync
 	case t.State == plugin.TableFailed && t.Change != nil:
 		return drift.Remedy
-	case t.State == plugin.TableFailed && plugin.NeedsNewStart(t.Reason):
+	case t.State == plugin.TableFailed && plugin.StoredFailure(t.Reason, t.ReasonParts).Advises(advice.StartOver):
 		return plugin.StartAnew
 	case t.Leftover != "" && len(t.Prunes) == 0:
 		remedy = "start the job anew into an empty target, or with env.mirror and exclusive = true if the sink has that option; " +

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -128,28 +129,28 @@ func (e *enumerator) applyIncident(last, next *section, in incident, fixed bool)
 // logTransition tells the user what an incident has done to the state of its table.
 func (e *enumerator) logTransition(in incident, before, after tableState) {
 	name := in.Table
-	advice := "seikan job resync copies it again"
+	help := "seikan job resync copies it again"
 	if after.Leftover != "" && len(prunes(e.task, name)) == 0 {
-		advice += ", but cannot delete rows from this target"
+		help += ", but cannot delete rows from this target"
 	} else if after.Differs == keptRows {
-		advice += ", without --keep-rows"
+		help += ", without --keep-rows"
 	}
 	if why := e.source.noResync(e.task, name); why != "" {
-		advice = why
+		help = why
 	}
 	if in.Misfit {
-		advice = misfitAdvice
+		help = misfitAdvice
 	}
 	switch {
 	case after.Failure != "" && before.Failure == "":
-		advice = "fix the cause; then " + advice
-		if plugin.NeedsNewStart(after.Failure) {
-			advice = plugin.StartAnew
+		help = "fix the cause; then " + help
+		if plugin.StoredFailure(after.Failure, "").Advises(advice.StartOver) {
+			help = plugin.StartAnew
 		}
 		e.log.Error("the table has failed and gets no more changes; the other tables continue",
-			"table", name, "error", after.Failure, "help", advice)
+			"table", name, "error", after.Failure, "help", help)
 	case after.Differs != "" && after.Differs != before.Differs:
-		e.warnOutOfSync(name, after.Differs, advice)
+		e.warnOutOfSync(name, after.Differs, help)
 	case in.Cleared && after.Failure == "":
 		e.log.Info("all rows of the table are deleted, as in the source", "table", name, "cause", in.What)
 	}
@@ -158,8 +159,8 @@ func (e *enumerator) logTransition(in incident, before, after tableState) {
 	}
 }
 
-func (e *enumerator) warnOutOfSync(table, cause, advice string) {
-	e.log.Warn("the table is out of sync: it still gets changes, but its target may differ", "table", table, "cause", cause, "help", advice)
+func (e *enumerator) warnOutOfSync(table, cause, help string) {
+	e.log.Warn("the table is out of sync: it still gets changes, but its target may differ", "table", table, "cause", cause, "help", help)
 }
 
 // changedFrom returns the definition that a table has before the change with which the section begins, or nil.

@@ -102,7 +102,7 @@ func (s *sink) requireOnlyOwn(ctx context.Context) error {
 	problem := fmt.Errorf("%s has other %s files, which would be read together with the new ones:\n    %s",
 		s.shown(s.dir), s.format.Name(), strings.Join(names, "\n    "))
 	return retry.Permanent(&advice.Error{Err: plugin.RefusedDeletion{Reason: problem, Confirmable: true}, Separator: "\n  ",
-		Advice: "move them away, or set replace_files = FORMAT to delete them"})
+		Advice: advice.New("move them away, or %s to delete them", advice.Set("replace_files", "FORMAT"))})
 }
 
 // shown returns a directory for messages, with its bucket if it is in one.

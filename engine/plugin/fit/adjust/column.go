@@ -83,30 +83,29 @@ func (c *column) prepare(in record.Column) {
 }
 
 // decide returns what becomes of a value that does not fit. If its row is rejected, way says what the user can do.
-func (c *column) decide(v verdict) (a action, way string) {
-	const changeType = "give the column a wider type"
+func (c *column) decide(v verdict) (a action, way *advice.Message) {
 	p := c.policy
 	switch {
 	case v == inexact && p.Rounding == LeaveDigits:
-		return keep, ""
+		return keep, nil
 	case c.inKey:
-		return refuse, "a value in a key is never changed, because its row could replace another: " + changeType
+		return refuse, advice.New("a value in a key is never changed, because its row could replace another: %s", fit.WiderType)
 	case v == inexact && p.Rounding == RejectDigits:
-		return refuse, changeType + ", or set rounding = ALLOW in the sink"
+		return refuse, advice.New("%s, or %s", fit.WiderType, fit.AllowRounding)
 	case v == inexact:
-		return round, ""
+		return round, nil
 	case p.Range == Reject:
-		return refuse, "set out_of_range = CLAMP or NULL in the sink"
+		return refuse, fit.ClampOrNull
 	case p.Range == Clamp && v == unordered:
-		return refuse, "NaN cannot be clamped: set out_of_range = NULL in the sink"
+		return refuse, advice.New("NaN cannot be clamped: %s", advice.Set("out_of_range", "NULL").InSink())
 	case p.Range == Clamp:
-		return clamp, ""
+		return clamp, nil
 	case c.notNull && v == unordered:
-		return refuse, "the column is NOT NULL, and NaN cannot be clamped: correct the value in the source"
+		return refuse, advice.New("the column is NOT NULL, and NaN cannot be clamped: correct the value in the source")
 	case c.notNull:
-		return refuse, "the column is NOT NULL: set out_of_range = CLAMP in the sink"
+		return refuse, advice.New("the column is NOT NULL: %s", advice.Set("out_of_range", "CLAMP").InSink())
 	}
-	return nullify, ""
+	return nullify, nil
 }
 
 // apply returns the adjusted column of a batch, or nil if no value changes. It adds the rejected rows to result.
@@ -152,13 +151,15 @@ func (c *column) settle(b *record.Batch, row, at int, v verdict, result *Result)
 	return a
 }
 
-func (c *column) problem(at int, v verdict, way string) error {
-	target := cmp.Or(c.limits.Declared, "the target")
+func (c *column) problem(at int, v verdict, way *advice.Message) error {
+	name := advice.Column(c.name)
+	value := advice.Value(c.text(at))
+	target := advice.Plain(cmp.Or(c.limits.Declared, "the target"))
 	if v == inexact {
-		return advice.Add(fmt.Errorf("column %s: %s has more digits than %s keeps", c.name, c.text(at), target), "%s", way)
+		return advice.Add(advice.Errorf("column %s: %s has more digits than %s keeps", name, value, target), "%s", way)
 	}
-	err := advice.Add(fmt.Errorf("column %s: %s is beyond the range of %s", c.name, c.text(at), target), "%s", way)
-	return advice.AddColumnType(err, "to keep it as text in a new target, use copy --type COLUMN=string")
+	err := advice.Add(advice.Errorf("column %s: %s is beyond the range of %s", name, value, target), "%s", way)
+	return advice.AddColumnType(err, "%s", fit.TextInNewTarget)
 }
 
 // text returns a value of the current batch as it was given.
@@ -169,22 +170,25 @@ func (c *column) text(at int) string {
 	return fmt.Sprintf("%.60s", c.print(nil, c.values, at))
 }
 
+var widenOrReject = advice.Define("%s, or %s to reject such rows", fit.WiderType, advice.Set("out_of_range", "REJECT").InSink())
+
 // reports has the difference for each action that changes a value.
 var reports = [...]report.Difference{
 	round: {
-		Code:   report.ValuesRounded,
-		Cause:  "the target's type keeps fewer digits, and rounding is ALLOW",
-		Remedy: "give the column a type with more digits, or set rounding = REJECT in the sink to reject such rows",
+		Code:  report.ValuesRounded,
+		Cause: "the target's type keeps fewer digits, and rounding is ALLOW",
+		Remedy: advice.Define("give the column a type with more digits, or %s to reject such rows",
+			advice.Set("rounding", "REJECT").InSink()),
 	},
 	clamp: {
 		Code:   report.ValuesChanged,
 		Cause:  "values beyond the range of the target's type became its least or greatest value, because out_of_range is CLAMP",
-		Remedy: "give the column a wider type, or set out_of_range = REJECT in the sink to reject such rows",
+		Remedy: widenOrReject,
 	},
 	nullify: {
 		Code:   report.ValuesNulled,
 		Cause:  "values beyond the range of the target's type became null, because out_of_range is NULL",
-		Remedy: "give the column a wider type, or set out_of_range = REJECT in the sink to reject such rows",
+		Remedy: widenOrReject,
 	},
 }
 

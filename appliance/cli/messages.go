@@ -1,0 +1,65 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"seikan/db/state"
+	"seikan/engine/foundation/advice"
+	"seikan/engine/manage/wording"
+)
+
+// reader returns who reads the messages of the command.
+func (t *terminal) reader() wording.Reader {
+	return wording.Reader{Front: t.front, Names: t.names.Load(), Paths: t.paths, Fallback: t.rewritten}
+}
+
+// readerOf returns who reads the messages about a job of a store.
+func (t *terminal) readerOf(store jobStore, j state.Job) wording.Reader {
+	r := t.reader()
+	r.Job = j.ID
+	r.JobName = j.Name
+	if r.Front == advice.JobFile {
+		r.Front = advice.Cluster
+		if _, isLocal := store.(localJobs); isLocal {
+			r.Front = advice.Local
+		}
+	}
+	return r
+}
+
+// rewritten words a text that has no typed parts.
+func (t *terminal) rewritten(text string) string {
+	if t.advice != nil {
+		text = t.advice(text)
+	}
+	return t.named(text)
+}
+
+// say prints a message to the error output, after a label such as "error:".
+func (t *terminal) say(label string, message error) {
+	_, _ = t.err.write(fmt.Appendln(nil, label, t.reader().Render(message))) // there is nowhere else to report to
+}
+
+// eventsOfJob is jobStore.Events.
+type eventsOfJob func(ctx context.Context, id string, after int64, limit int) ([]state.Event, error)
+
+// errorOf returns the error of a job with the parts that its events have. If they cannot be read, the text has to do.
+func errorOf(ctx context.Context, events eventsOfJob, j state.Job) error {
+	const pageSize = 1000
+	var parts advice.Packed
+	for after := int64(0); ; {
+		page, err := events(ctx, j.ID, after, pageSize)
+		for _, e := range slices.Backward(page) {
+			if e.Explains(j.RunNo, j.Error) {
+				parts = e.Parts()
+				break
+			}
+		}
+		if err != nil || len(page) < pageSize {
+			return parts.In(j.Error)
+		}
+		after = page[len(page)-1].ID
+	}
+}

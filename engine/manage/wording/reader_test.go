@@ -1,0 +1,28 @@
+package wording
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+
+	"seikan/engine/foundation/advice"
+)
+
+func TestEachFrontEndHasItsOwnTerms(t *testing.T) {
+	wrong := advice.Errorf("column %q: %q is wrong", advice.Column("a b"), advice.Value("use --replace"))
+	stale := advice.Errorf("%s is stale; %s", advice.Table("db.t"), advice.Do(advice.Resync, "resync it"))
+	err := fmt.Errorf("read: %w", errors.Join(advice.Add(wrong, "%s", advice.ChangeType("string")), stale))
+	for front, remedies := range map[advice.Front][]any{
+		advice.JobFile: {"declare the column as string", "resync it"},
+		advice.Copy:    {"use --type 'a b=string'", "copy the table again with seikan jobs resync 7 db.t"},
+		advice.Cluster: {"declare the column as string", "copy the table again with seikan job resync 7 db.t"},
+		advice.Console: {"change the column's type to string", "copy the table again"},
+	} {
+		r := Reader{Front: front, Job: "7", Tables: map[string]string{"db.t": "t"}, Fallback: strings.NewReplacer("use", "?").Replace}
+		want := fmt.Sprintf("read: column \"a b\": \"use --replace\" is wrong; %s\nt is stale; %s", remedies...)
+		if got := r.Render(advice.Pack(err).In(err.Error())); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

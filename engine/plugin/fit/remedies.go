@@ -1,0 +1,13 @@
+package fit
+
+import "seikan/engine/foundation/advice"
+
+// Phrases for the remedies of values that do not fit their columns.
+var (
+	WiderType       = advice.Do(advice.Widen, "give the column a wider type")
+	AllowRounding   = advice.Set("rounding", "ALLOW").InSink()
+	TextInNewTarget = advice.New("to keep it as text in a new target, %s",
+		advice.ChangeType("string").InSink().As("use copy --type COLUMN=string"))
+	ClampOrNull = advice.Set("out_of_range", "CLAMP").InSink().As("set out_of_range = CLAMP or NULL in the sink").
+			For(advice.Copy, "use --set out_of_range=CLAMP or NULL for the target")
+)
