@@ -274,7 +274,7 @@ func (w *jobWaiter) follow(ctx context.Context) (master.Outcome, error) {
 				w.planned()
 			}
 			if p.Job.Status.Ended() {
-				return outcomeOf(p), nil
+				return w.outcomeOf(ctx, p), nil
 			}
 			if p.Waiting != waits && p.Waiting != "" && p.Job.Status != state.Pending {
 				w.log.Info(fmt.Sprintf("Job (%s) waits: %s", w.id, p.Waiting))
@@ -293,14 +293,14 @@ func (w *jobWaiter) follow(ctx context.Context) (master.Outcome, error) {
 	}
 }
 
-func outcomeOf(p api.JobProgress) master.Outcome {
+func (w *jobWaiter) outcomeOf(ctx context.Context, p api.JobProgress) master.Outcome {
 	out := master.Outcome{Job: p.Job, Counters: p.Counters, Dirty: task.Sum(p.Counters, "DirtyCount")}
 	var final map[string]int64
 	if p.Job.Metrics != "" && json.Unmarshal([]byte(p.Job.Metrics), &final) == nil {
 		out.Counters, out.Dirty = final, task.Sum(final, "DirtyCount")
 	}
 	if p.Job.Status == state.Failed {
-		out.Err = errors.New(p.Job.Error)
+		out.Err = errorOf(ctx, w.c.Events, p.Job)
 	}
 	return out
 }

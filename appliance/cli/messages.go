@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -10,21 +11,26 @@ import (
 	"seikan/engine/manage/wording"
 )
 
-// reader returns who reads the messages of the command.
-func (t *terminal) reader() wording.Reader {
-	return wording.Reader{Front: t.front, Names: t.names.Load(), Paths: t.paths, Fallback: t.rewritten}
+// shownJob is the job for which remedies name commands.
+type shownJob struct {
+	id, name  string
+	onCluster bool
 }
 
-// readerOf returns who reads the messages about a job of a store.
-func (t *terminal) readerOf(store jobStore, j state.Job) wording.Reader {
-	r := t.reader()
-	r.Job = j.ID
-	r.JobName = j.Name
-	if r.Front == advice.JobFile {
+// reader returns who reads the errors of the command.
+func (t *terminal) reader() wording.Reader { return t.readerOf(t.job.Load()) }
+
+// readerOf returns who reads the messages about a job, which may be nil.
+func (t *terminal) readerOf(j *shownJob) wording.Reader {
+	r := wording.Reader{Front: t.front, Names: t.names.Load(), Paths: t.paths, Fallback: t.rewritten}
+	if j == nil {
+		return r
+	}
+	r.Job = j.id
+	r.JobName = j.name
+	r.Front = cmp.Or(t.front, advice.Local)
+	if j.onCluster {
 		r.Front = advice.Cluster
-		if _, isLocal := store.(localJobs); isLocal {
-			r.Front = advice.Local
-		}
 	}
 	return r
 }

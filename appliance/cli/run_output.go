@@ -119,7 +119,8 @@ func (o *textOutput) report(ctx context.Context, t *terminal, r runRequest, l jo
 			stored.Tables[i].Sink = t.named(table.Sink) // before the columns are aligned
 		}
 		local := strings.NewReplacer("seikan job rejected lists", "seikan jobs rejected "+j.ID+" lists")
-		text := reportText{limit: closingLines, whole: "seikan jobs report " + j.ID, reader: t.readerOf(l, j)}
+		text := reportText{limit: closingLines, whole: "seikan jobs report " + j.ID}
+		text.reader = t.readerOf(&shownJob{j.ID, j.Name, r.cluster})
 		text.reader.Fallback = func(text string) string { return local.Replace(t.rewritten(text)) }
 		body := t.named(text.brief(*stored))
 		if len(created) == 0 {

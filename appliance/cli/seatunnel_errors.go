@@ -82,6 +82,7 @@ func jobFailed(t *terminal, log *slog.Logger, r runRequest, id string, err error
 		log.Error(block(fatal, fatalReason, err.Error()+"\n\n"+resume))
 		return
 	}
+	t.job.Store(&shownJob{id: id, onCluster: r.cluster})
 	t.show(fmt.Errorf("job %s failed: %w\n  %s", id, err, resume), nil)
 }
 

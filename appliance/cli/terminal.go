@@ -38,6 +38,8 @@ type terminal struct {
 	advice func(text string) string
 	// names replaces the names of vertices in the error output. It is nil unless the command is copy or run.
 	names atomic.Pointer[wording.Names]
+	// job is the one that errors are about, or nil.
+	job atomic.Pointer[shownJob]
 	// onInterrupt is what Ctrl-C does; nil: it ends the command.
 	onInterrupt atomic.Pointer[func()]
 }

@@ -163,12 +163,6 @@ func scanFailure(r *row) Failure {
 	return f
 }
 
-// MessageOf returns the error with which a run has ended, with the parts that were recorded.
-func (j *Jobs) MessageOf(ctx context.Context, jobID string, runNo int64, message string) (*advice.Message, error) {
-	f, err := j.FailureOf(ctx, jobID, runNo, message)
-	return f.Parts.In(message), err
-}
-
 // Explains reports whether the event has the details of a run's error, as for FailureOf.
 func (e Event) Explains(runNo int64, message string) bool {
 	return e.RunNo == runNo && e.Kind == string(ReasonFailure) && strings.Contains(message, e.Message)

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"seikan/db"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/secret"
 )
 
@@ -34,13 +35,14 @@ func (s TableState) NeedsResync() bool { return s == TableOutOfSync || s == Tabl
 
 // Table is a table of a pipeline's source. See plugin.TableStatus.
 type Table struct {
-	Pipeline int64      `json:"pipeline"`
-	Name     string     `json:"table"`
-	State    TableState `json:"state"`
-	Since    time.Time  `json:"since"` // when it got its state
-	Reason   string     `json:"reason,omitempty"`
-	Prunes   []string   `json:"prunes,omitempty"`    // target tables from which a resync can delete the rows that the source does not have
-	NoResync string     `json:"no_resync,omitempty"` // why it cannot be resynced
+	Pipeline    int64         `json:"pipeline"`
+	Name        string        `json:"table"`
+	State       TableState    `json:"state"`
+	Since       time.Time     `json:"since"` // when it got its state
+	Reason      string        `json:"reason,omitempty"`
+	ReasonParts advice.Packed `json:"reason_parts,omitempty" jsonschema:"-"` // stored in its event; see ExplainTables
+	Prunes      []string      `json:"prunes,omitempty"`                      // target tables from which a resync can delete the rows that the source does not have
+	NoResync    string        `json:"no_resync,omitempty"`                   // why it cannot be resynced
 	// ResyncRequested indicates that State does not reflect a requested resync yet.
 	ResyncRequested bool `json:"resync_requested,omitempty"`
 
@@ -57,9 +59,26 @@ const (
 
 // TableDetail is the detail of an event of a table.
 type TableDetail struct {
-	Pipeline int64  `json:"pipeline"`
-	Table    string `json:"table"`
-	Reason   string `json:"reason,omitempty"`
+	Pipeline int64         `json:"pipeline"`
+	Table    string        `json:"table"`
+	Reason   string        `json:"reason,omitempty"`
+	Parts    advice.Packed `json:"parts,omitempty"` // of Reason
+}
+
+// ExplainTables sets ReasonParts of the tables whose reasons have an event.
+func (j *Jobs) ExplainTables(ctx context.Context, jobID string, tables []Table) error {
+	rows, err := j.query(ctx, "SELECT detail FROM event WHERE job_id = ? AND kind IN (?, ?) ORDER BY id",
+		jobID, TableOutOfSyncKind, TableFailedKind)
+	byReason := map[string]advice.Packed{}
+	for _, r := range rows {
+		var d TableDetail
+		r.decode(&d)
+		byReason[d.Reason] = d.Parts
+	}
+	for i, t := range tables {
+		tables[i].ReasonParts = byReason[t.Reason]
+	}
+	return err
 }
 
 // reportedTables returns the tables as the sources have reported them.
@@ -147,6 +166,7 @@ func (j *Jobs) SaveTables(ctx context.Context, jobID string, pipeline, attempt i
 		for _, t := range tables {
 			t.Pipeline = pipeline
 			t.Reason = storable(t.Reason)
+			t.ReasonParts = advice.Pack(t.ReasonParts.In(t.Reason))
 			t.NoResync = secret.Mask(t.NoResync)
 			out = append(out, j.tableChange(jobID, old[t.Name], t)...)
 			delete(old, t.Name)
@@ -190,7 +210,7 @@ func (j *Jobs) tableChange(jobID string, old, t Table) []db.Statement {
 	if t.Reason != "" {
 		message += ": " + t.Reason
 	}
-	return append(out, j.event(jobID, kind, message, detailOf(TableDetail{t.Pipeline, t.Name, t.Reason})))
+	return append(out, j.event(jobID, kind, message, detailOf(TableDetail{t.Pipeline, t.Name, t.Reason, t.ReasonParts})))
 }
 
 // tableTransition reports whether a table is being resynced after a change from old to t, and the kind of the change's event, if it has one.

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
@@ -93,7 +94,7 @@ func (b *builder) checkKeyedTargets(s *SinkNode, paths []changePath) (needs []ol
 	return needs
 }
 
-const setMirror = "set mirror = true in env to delete them"
+var setMirror = advice.Define("%s to delete them", advice.Set("mirror", "true").As("set mirror = true in env"))
 
 // reportMissedChanges adds a problem to the plan, for its place in the job file, and to the report of each run.
 func (b *builder) reportMissedChanges(in changePath, p conf.Diagnostic) {

@@ -3,6 +3,7 @@ package plugin
 import (
 	"fmt"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 )
 
@@ -22,11 +23,14 @@ type Mask struct {
 }
 
 // Reason returns the text of an error for a plugin that stores it instead of returning it, without values that a Masker hides.
-func (t Task) Reason(err error) string {
+func (t Task) Reason(err error) string { return t.Message(err).Error() }
+
+// Message is Reason with the parts of the error, for advice.Pack.
+func (t Task) Message(err error) *advice.Message {
 	if t.Conceal != nil {
 		err = t.Conceal(err)
 	}
-	return err.Error()
+	return advice.Of(err)
 }
 
 // Cell is the text of one column of a rejected row.

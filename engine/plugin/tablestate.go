@@ -80,7 +80,8 @@ type TableRequest struct {
 	// Prune asks to delete the rows that the source does not have, where Task.Prunes allows it.
 	Prune bool `json:"prune,omitempty"`
 	// Failure is the error for which the table is stopped; "" asks for a resync.
-	Failure string `json:"failure,omitempty"`
+	Failure      string        `json:"failure,omitempty"`
+	FailureParts advice.Packed `json:"failure_parts,omitempty"`
 	// Change is set if the request follows from a changed job file. It then asks for a resync only with Copy.
 	Change *TableChange `json:"change,omitempty"`
 	// Decision, unless empty, is about the SchemaChange with that ID, and asks for nothing else.

@@ -6,6 +6,8 @@ import (
 	"time"
 	"unicode/utf16"
 	"unicode/utf8"
+
+	"seikan/engine/foundation/advice"
 )
 
 // Style is how a number is shown.
@@ -123,7 +125,7 @@ func escaped(s string) bool {
 // CheckText returns why a text does not fit into a cell.
 func CheckText(s string) error {
 	if !utf8.ValidString(s) {
-		return fmt.Errorf("%.20q is not UTF-8", s)
+		return advice.Errorf("%.20q is not UTF-8", advice.Value(s))
 	}
 	if len(s) <= MaxText {
 		return nil

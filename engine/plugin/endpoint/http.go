@@ -17,6 +17,7 @@ import (
 	"strings"
 	"time"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/foundation/secret"
 )
@@ -169,7 +170,8 @@ func (r Request) refusal(u *url.URL, response *http.Response) error {
 	}
 	status := response.StatusCode
 	pause := retryAfter(response.Header, time.Now())
-	err = statusError{fmt.Errorf("%s: %s %.500s", u.Host, response.Status, r.mask(u, body)), status}
+	answer := advice.Server(r.mask(u, body))
+	err = statusError{advice.Errorf("%s: %s %.500s", advice.Plain(u.Host), advice.Plain(response.Status), answer), status}
 	throttled := status == http.StatusTooManyRequests || status == http.StatusForbidden && pause > 0
 	if throttled || status >= 500 || status == http.StatusRequestTimeout {
 		return retry.After(err, pause)

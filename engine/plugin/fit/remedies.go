@@ -1,9 +1,12 @@
 package fit
 
-import "seikan/engine/foundation/advice"
+import (
+	"seikan/engine/foundation/advice"
+)
 
 // Phrases for the remedies of values that do not fit their columns.
 var (
+	InTransform     = advice.New("in a transform").For(advice.Copy, "in --query")
 	WiderType       = advice.Do(advice.Widen, "give the column a wider type")
 	AllowRounding   = advice.Set("rounding", "ALLOW").InSink()
 	TextInNewTarget = advice.New("to keep it as text in a new target, %s",

@@ -7,6 +7,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/record"
 )
@@ -63,7 +64,7 @@ func emptiedNulls(input *record.Schema, column, values int) report.Difference {
 		Column: input.Columns[column].Name,
 		Count:  int64(values),
 		Cause:  "the target's type cannot be null, so null is stored as an empty value",
-		Remedy: "create the table with a type that can be null, such as a string for JSON text, or replace the nulls in a transform",
+		Remedy: allowNulls,
 	}
 }
 
@@ -98,3 +99,6 @@ func (t *Table) rowsToKeep(in *record.Batch, rejected map[int]error) []bool {
 	}
 	return keep
 }
+
+var allowNulls = advice.Define("create the table with a type that can be null, such as a string for JSON text, or replace the nulls %s",
+	InTransform)

@@ -10,6 +10,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/record"
 )
@@ -44,15 +45,22 @@ func (s Shift) Moves() bool {
 }
 
 // ExactSource says how a source delivers instants as such, for remedies.
-const ExactSource = "declare the column as timestamp_tz in the schema of a ClickHouse source, or remove the time zone from a MySQL source"
+var ExactSource = advice.Define("%s, or remove the time zone from a MySQL source",
+	asInstants.As("declare the column as timestamp_tz in the schema of a ClickHouse source"))
+
+var (
+	asInstants = advice.ChangeType("timestamp_tz")
+	declareKey = advice.Define("%s, then empty the table and copy it again", advice.Text(ExactSource))
+	convertKey = advice.Define("%s, then empty the table and copy it again",
+		asInstants.As("make the column a timestamp_tz with the Convert transform or copy --type COLUMN=timestamp_tz"))
+)
 
 // KeyRemedy says how a table whose rows depend on the local times gets exact instants.
 func (s Shift) KeyRemedy() string {
 	if s.From == record.PlainUTC {
-		return "make the column a timestamp_tz with the Convert transform or copy --type COLUMN=timestamp_tz, " +
-			"then empty the table and copy it again"
+		return convertKey
 	}
-	return ExactSource + ", then empty the table and copy it again"
+	return declareKey
 }
 
 // Report reports what stays wrong in the column, if anything does. table is the name of the input table.
@@ -137,8 +145,9 @@ func (c Column) LocalFormOf(in record.Column) (Shift, bool) {
 	return s, found && s.Moves()
 }
 
-const keepLocalForm = "set instants = local in a ClickHouse source, or strictness = LENIENT for Parquet; " +
-	"if the table has no such rows, declare the column as timestamp_tz in schema"
+var keepLocalForm = advice.Define("%s in a ClickHouse source, or %s for Parquet; if the table has no such rows, %s",
+	advice.Set("instants", "local"), advice.Set("strictness", "LENIENT").As("strictness = LENIENT"),
+	asInstants.As("declare the column as timestamp_tz in schema"))
 
 // CheckLocalForm fails if c, which identifies rows, may have the local times of an input that now has instants.
 func (c Column) CheckLocalForm(in record.Column) error {
@@ -146,8 +155,8 @@ func (c Column) CheckLocalForm(in record.Column) error {
 	if !differs {
 		return nil
 	}
-	return fmt.Errorf("key column %q was not created for instants, which would duplicate the rows that have local times of %s; %s",
-		c.Name, s.From, keepLocalForm)
+	return advice.Errorf("key column %q was not created for instants, which would duplicate the rows that have local times of %s; %s",
+		advice.Column(c.Name), advice.Plain(s.From), advice.Text(keepLocalForm))
 }
 
 // ReportLocalForm reports a column without a time zone that gets other values than it did without native types.

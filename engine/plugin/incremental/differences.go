@@ -9,9 +9,10 @@ import (
 	"seikan/engine/jobfile/change"
 )
 
+var forgetJob = advice.Do(advice.Forget, "run seikan jobs forget NAME (seikan job forget NAME on a cluster)")
+
 // startOver is the remedy that works for every job.
-var startOver = advice.Define("empty the targets of the job and %s, so that the next run copies everything",
-	advice.Do(advice.Forget, "run seikan jobs forget NAME (seikan job forget NAME on a cluster)"))
+var startOver = advice.Define("empty the targets of the job and %s, so that the next run copies everything", forgetJob)
 
 var useVariable = advice.Define("if the name of the target changes on purpose, write the changing part as a variable, such as ${day}, "+
 	"and run the job once with its last value; otherwise %s", advice.Text(startOver))

@@ -43,7 +43,8 @@ func (d *decider) decideTable(table change.Table, old track) (decision, error) {
 	}
 	if changesCursor(table, old) {
 		return decision{}, retry.Permanent(advice.Errorf("table %s has another cursor column than in earlier runs, and reading it again "+
-			"would duplicate rows in a target that only appends. Go back to the earlier column, or %s", advice.Table(table.Name), advice.Text(startOver)))
+			"would duplicate rows in a target that only appends. Go back to the earlier column, or %s",
+			advice.Table(table.Name), advice.Text(startOver)))
 	}
 	out := keep(table, old, kind != change.Unchanged)
 	out.emptying = !old.Adopted && !slices.Contains(contents, Unknown)

@@ -8,6 +8,7 @@ import (
 	"maps"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/seal"
 )
 
@@ -76,8 +77,7 @@ func (l *List) openVersion(ctx context.Context, version string) (string, error) 
 	}
 	plain, err := l.Sealer.Open(ctx, sealed)
 	if errors.Is(err, seal.ErrOtherKey) {
-		return "", fmt.Errorf("%w; restore the backup that has this key, or empty the targets and run "+
-			"seikan jobs forget NAME (seikan job forget NAME on a cluster)", err)
+		return "", advice.Add(err, "restore the backup that has this key, or empty the targets and %s", forgetJob)
 	}
 	return string(plain), err
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/failpoint"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/foundation/release"
@@ -155,8 +156,8 @@ func (w Switcher) checkDrop(ctx context.Context) error {
 }
 
 func cannotRecreate(undroppable error, obstacle plugin.Obstacle) error {
-	return retry.Permanent(fmt.Errorf("schema_save_mode = %s can neither drop the target, because %w, nor switch it, because %s; "+
-		"set data_save_mode = %s instead", Recreate, undroppable, obstacle.Reason, DropData))
+	return retry.Permanent(advice.Errorf("schema_save_mode = %s can neither drop the target, because %w, nor switch it, because %s; "+
+		"%s", Recreate, undroppable, advice.Text(obstacle.Reason), advice.Text(RecreateObstacle.Remedy)))
 }
 
 func (w Switcher) obstacle(ctx context.Context) (plugin.Obstacle, error) {

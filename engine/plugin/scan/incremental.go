@@ -3,6 +3,7 @@ package scan
 import (
 	"context"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/plugin"
 )
@@ -31,11 +32,10 @@ func (e incremental) reportChangedRequest(known func(key string) (string, bool))
 		return
 	}
 	e.task.Report(report.Difference{
-		Code:  report.RowsExtra,
-		Table: e.table(),
-		Cause: "the request has changed, so it starts from the initial value, and a target that only appends may have rows twice",
-		Remedy: "empty the targets of the job and run seikan jobs forget NAME (seikan job forget NAME on a cluster), " +
-			"so that the next run copies everything",
+		Code:   report.RowsExtra,
+		Table:  e.table(),
+		Cause:  "the request has changed, so it starts from the initial value, and a target that only appends may have rows twice",
+		Remedy: emptyAndForget,
 	})
 }
 
@@ -83,3 +83,6 @@ func (e incremental) claim(ctx context.Context, token []byte) error {
 	_, err = e.task.History.Claim(ctx, wanted)
 	return err
 }
+
+var emptyAndForget = advice.Define("empty the targets of the job and %s, so that the next run copies everything",
+	advice.Do(advice.Forget, "run seikan jobs forget NAME (seikan job forget NAME on a cluster)"))

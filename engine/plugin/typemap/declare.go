@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
@@ -33,8 +34,8 @@ func (t *Table) Rule(c record.Column, native bool) (Rule, bool) {
 func (t *Table) Declare(c record.Column, native bool) (string, error) {
 	r, found := t.Rule(c, native)
 	if !found {
-		return "", fmt.Errorf("column %s: %s has no type for %s; exclude the column or convert it to text in a transform",
-			c.Name, t.System, c.Type)
+		return "", advice.Errorf("column %s: %s has no type for %s; exclude the column or convert it to text %s",
+			advice.Column(c.Name), advice.Plain(t.System), advice.Plain(c.Type), fit.InTransform)
 	}
 	if r.Spell != nil {
 		return r.Spell(c), nil

@@ -14,6 +14,8 @@ import (
 var convertToText = advice.Define("if text is what you want, %s",
 	advice.ChangeType("string").As("cast the column to string in a transform, or use copy --type COLUMN=string"))
 
+var readExactly = advice.Define("%s in the ClickHouse source of every run, and write to a new target", advice.Set("instants", "exact"))
+
 var convertToLocal = advice.Define("if local times are what you want, %s",
 	advice.ChangeType("timestamp").As("make the column a timestamp with the Convert transform, or use copy --type COLUMN=timestamp"))
 
@@ -59,7 +61,7 @@ func NestedZoneLoss(in record.Column) (report.Difference, bool) {
 	}
 	return report.Difference{Code: report.TypePoorer, Column: in.Name,
 		Cause:  fmt.Sprintf("the instants within %s are stored as local times without a time zone", class),
-		Remedy: "set instants = exact in the ClickHouse source of every run, and write to a new target"}, true
+		Remedy: readExactly}, true
 }
 
 // takesLocalTimes reports whether a stored type takes the local times in a nested value as they are.

@@ -167,7 +167,7 @@ func (e Environment) storeTables(t plugin.Task) func(context.Context, plugin.Tab
 				found.Changes = append(found.Changes, storedChange(s.Table, s.Change, s.Ignored))
 			}
 			tables[i] = state.Table{Name: s.Table, State: state.TableState(s.State),
-				Reason: truncateText(s.Reason, longestReason), Prunes: s.Prunes, NoResync: s.NoResync}
+				Reason: truncateText(s.Reason, longestReason), ReasonParts: s.ReasonParts, Prunes: s.Prunes, NoResync: s.NoResync}
 		}
 		if err := e.Jobs.SaveTables(ctx, t.JobID, int64(t.Pipeline), t.Attempt, tables, r.Handled); err != nil {
 			return err
