@@ -111,5 +111,8 @@ func (e *Error) Error() string {
 	return s
 }
 
+// IsAboutSetup reports whether a permission or a setting must change, so that the text is not about rows.
+func (e *Error) IsAboutSetup() bool { return e.Denied || e.Hint != "" }
+
 // Unwrap returns Err.
 func (e *Error) Unwrap() error { return e.Err }

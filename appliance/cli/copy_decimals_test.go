@@ -13,7 +13,7 @@ import (
 const (
 	evenPrices   = "id,price\n1,99.90\n2,240.00\n3,8.25\n"
 	unevenPrices = "id,price\n1,99.90\n2,240.00\n3,5.5\n"
-	decimalNote  = "read as decimals. To keep the text, use --type COLUMN=string"
+	decimalNote  = "read as decimals. To keep the text, use --type price=string"
 )
 
 // wantSQLite runs statements in shop.db, and compares the value that the last one returns.

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/conceal"
 	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/report"
@@ -218,9 +219,8 @@ func (b *builder) planSources(nodes []*node) {
 			continue
 		}
 		if src.Traits().Unbounded && !b.env.Streaming {
-			b.problems.Add(conf.Diagnostic{Code: "CFG-060", Pos: n.at,
-				Message: fmt.Sprintf("'%s' source don't support off-line job.", n.name),
-				Label:   "unbounded", Help: "set job.mode = STREAMING in env"})
+			b.problems.Add(conf.Diagnostic{Code: "CFG-060", Pos: n.at, Label: "unbounded", Help: setStreaming}.
+				Saying("'%s' source don't support off-line job.", n.name))
 			continue
 		}
 		b.checkMaxRows(n, src)
@@ -345,3 +345,5 @@ func (b *builder) planPipeline(id int, source *node, order, sinks []*node) *Pipe
 	p.noteExposures()
 	return p
 }
+
+var setStreaming = advice.Define("%s", advice.Set("job.mode", "STREAMING").As("set job.mode = STREAMING in env"))

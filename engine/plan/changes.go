@@ -1,7 +1,6 @@
 package plan
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -87,8 +86,8 @@ func (b *builder) checkKeyedTargets(s *SinkNode, paths []changePath) (needs []ol
 			needs = append(needs, oldValues{in, keyed.Key(), s.Action, t.Options.Pos(), false})
 		}
 		if in.leaves != nil && !b.env.Mirror {
-			b.reportMissedChanges(in, conf.Diagnostic{Code: "CFG-074", Pos: in.leaves.Options.Pos(), Warning: true, Help: setMirror,
-				Message: fmt.Sprintf("rows that no longer pass the filter of %s after an update stay in the target", in.leaves.Action)})
+			b.reportMissedChanges(in, conf.Diagnostic{Code: "CFG-074", Pos: in.leaves.Options.Pos(), Warning: true, Help: setMirror}.
+				Saying("rows that no longer pass the filter of %s after an update stay in the target", advice.Vertex(in.leaves.Action)))
 		}
 	}
 	return needs
@@ -99,7 +98,8 @@ var setMirror = advice.Define("%s to delete them", advice.Set("mirror", "true").
 // reportMissedChanges adds a problem to the plan, for its place in the job file, and to the report of each run.
 func (b *builder) reportMissedChanges(in changePath, p conf.Diagnostic) {
 	b.problems.Add(p)
-	b.common.Differences.Add(report.Difference{Code: report.ChangesMissed, Table: in.table.Table(), Cause: p.Message, Remedy: p.Help})
+	b.common.Differences.Add(report.Difference{Code: report.ChangesMissed, Table: in.table.Table(), Cause: p.Message, Remedy: p.Help,
+		CauseParts: p.MessageParts, RemedyParts: p.HelpParts})
 }
 
 // arriving returns the paths that leave some vertices.
@@ -123,8 +123,10 @@ func (b *builder) checkOldValues(p *Pipeline, source plugin.ChangeSource, needs 
 	paths := p.Paths()
 	for _, n := range needs {
 		old, lacks := incomplete[n.source.Table()]
+		help := advice.Text(old.Help)
 		if n.withoutOld != "" {
-			old = plugin.OldRows{Columns: keyOf(n.source), Help: fmt.Sprintf("let UPDATE_BEFORE pass %s", n.withoutOld)}
+			old = plugin.OldRows{Columns: keyOf(n.source)}
+			help = advice.New("let UPDATE_BEFORE pass %s", advice.Vertex(n.withoutOld))
 			lacks = true
 		}
 		names := n.notDerivedFrom(n.columns, old.Columns)
@@ -140,11 +142,11 @@ func (b *builder) checkOldValues(p *Pipeline, source plugin.ChangeSource, needs 
 			continue
 		}
 		if byKey {
-			old.Help = setMirror
+			help = advice.Text(setMirror)
 		}
 		const lacking = "%s needs the old value of %s, which the changes of table %s lack, so outdated rows would stay in the target"
-		b.reportMissedChanges(n.changePath, conf.Diagnostic{Code: "CFG-073", Pos: n.at, Warning: !b.env.Mirror, Help: old.Help,
-			Message: fmt.Sprintf(lacking, n.action, strings.Join(names, ", "), n.source.Table())})
+		b.reportMissedChanges(n.changePath, conf.Diagnostic{Code: "CFG-073", Pos: n.at, Warning: !b.env.Mirror}.Advise("%s", help).
+			Saying(lacking, advice.Vertex(n.action), strings.Join(names, ", "), advice.Table(n.source.Table())))
 	}
 	return nil
 }

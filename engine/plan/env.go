@@ -112,7 +112,7 @@ func ParseEnv(v *conf.Node) (Env, conf.Diagnostics) {
 	o, problems := EnvSpec.Parse(v)
 	kept := problems[:0]
 	for _, p := range problems {
-		unknownKey := p.Code == "CFG-012" && p.Label == "it is ignored" // a misspelled key has another label
+		unknownKey := p.Code == "CFG-012" && p.Label == option.Ignored // a misspelled key has another label
 		if !unknownKey {
 			kept = append(kept, p)
 		}

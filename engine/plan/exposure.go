@@ -1,12 +1,14 @@
 package plan
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/conceal"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
@@ -95,18 +97,18 @@ func (e *Exposure) Row(row plugin.DirtyRow) plugin.DirtyRow {
 		return row
 	}
 	t := e.tables[row.Table]
-	place := fmt.Sprintf("table %s, ", row.Table)
-	if row.Table == "" {
-		place = ""
+	invalid := advice.New("the row is invalid; " + detailsWithheld)
+	if column := t.namedIn(row.Err); column != "" {
+		invalid = advice.New("column %s: %s", advice.Column(column), invalid)
 	}
-	if column := t.namedIn(row.Err.Error()); column != "" {
-		place += "column " + column + ": "
+	if row.Table != "" {
+		invalid = advice.New("table %s, %s", advice.Table(row.Table), invalid)
 	}
 	if row.Locate == nil {
 		position := fmt.Sprintf("split %s, position %d", row.Split, row.At.Rows) // in place of the one in the error
 		row.Locate = func(context.Context) string { return position }
 	}
-	row.Err = retry.Permanent(withheld(row.Err, place+"the row is invalid; "+detailsWithheld))
+	row.Err = retry.Permanent(withheld(row.Err, invalid))
 	row.Raw = []byte(conceal.Withheld)
 	row.Values = nil
 	if row.Cells != nil {
@@ -122,20 +124,21 @@ func (e *Exposure) Row(row plugin.DirtyRow) plugin.DirtyRow {
 }
 
 // namedIn returns the column that a message is about, or "". Only the name of a known column can pass, whatever the message has.
-func (t exposedTable) namedIn(message string) string {
-	for _, name := range slices.Concat(t.private, t.public) {
-		for _, form := range []string{"column %s:", "column %s,", "column %q", "field %s:", "field %q"} {
-			if strings.Contains(message, fmt.Sprintf(form, name)) {
-				return name
-			}
-		}
+func (t exposedTable) namedIn(err error) string {
+	known := slices.Concat(t.private, t.public)
+	found := advice.Of(err).Find(func(part *advice.Message) bool {
+		isColumn := part.Kind == advice.KindColumn || part.Kind == advice.KindField
+		return isColumn && slices.Contains(known, cmp.Or(part.Name, part.Text))
+	})
+	if found == nil {
+		return ""
 	}
-	return ""
+	return cmp.Or(found.Name, found.Text)
 }
 
 // withheld returns err with another text, also for plugin.MismatchOf.
-func withheld(err error, text string) error {
-	out := withheldError{conceal.Replace(err, text)}
+func withheld(err error, text *advice.Message) error {
+	out := withheldError{conceal.Replace(err, text.Error()), text}
 	if plugin.MismatchOf(err) != nil {
 		return plugin.Mismatch(out)
 	}
@@ -143,7 +146,13 @@ func withheld(err error, text string) error {
 }
 
 // withheldError marks an error whose text is the engine's own.
-type withheldError struct{ error }
+type withheldError struct {
+	error
+	text *advice.Message
+}
+
+// Parts implements advice.Structured.
+func (e withheldError) Parts() *advice.Message { return e.text }
 
 func (e withheldError) Unwrap() error { return e.error }
 
@@ -152,7 +161,7 @@ func (e *Exposure) Withhold(err error) error {
 	if e == nil || err == nil {
 		return err
 	}
-	return withheld(err, "a row cannot be processed; "+detailsWithheld)
+	return withheld(err, advice.New("a row cannot be processed; "+detailsWithheld))
 }
 
 // Error returns an error of the plugin without the values that it may have. Most errors are about servers and settings, and must

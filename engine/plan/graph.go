@@ -1,11 +1,11 @@
 package plan
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -53,9 +53,8 @@ func readNode(kind string, index int, block *conf.Node, problems *conf.Diagnosti
 	if f := block.Get("plugin_name"); f != nil {
 		n.at = f.KeyPos
 	} else if n.name == "" {
-		problems.Add(conf.Diagnostic{Code: "CFG-080", Pos: block.Pos,
-			Message: "a " + kind + " block without plugin_name",
-			Label:   "expected Name { … }"})
+		problems.Add(conf.Diagnostic{Code: "CFG-080", Pos: block.Pos, Label: "expected Name { … }"}.
+			Saying("a %s block without plugin_name", advice.Text(kind)))
 	}
 	return n
 }
@@ -74,30 +73,31 @@ func (n *node) resolveName(problems *conf.Diagnostics) bool {
 		return false
 	}
 	if missing, ok := catalog.Missing(n.kind, n.name); ok {
-		problems.Add(conf.Diagnostic{Code: "CFG-081", Pos: n.at,
-			Message: fmt.Sprintf("the %s %s is not supported", n.kind, missing.Name),
-			Label:   "SeaTunnel has it, Seikan does not", Help: missing.Instead})
+		problems.Add(conf.Diagnostic{Code: "CFG-081", Pos: n.at, Label: "SeaTunnel has it, Seikan does not", Help: missing.Instead}.
+			Saying("the %s %s is not supported", advice.Text(n.kind), missing.Name))
 		return false
 	}
-	problems.Add(conf.Diagnostic{Code: "CFG-081", Pos: n.at,
-		Message: fmt.Sprintf("there is no %s called %q", n.kind, n.name),
-		Label:   n.suggestion(), Help: "seikan connectors lists what this build has"})
+	problems.Add(conf.Diagnostic{Code: "CFG-081", Pos: n.at, Help: listConnectors}.
+		Saying("there is no %s called %q", advice.Text(n.kind), n.name).Labeled("%s", n.suggestion()))
 	return false
 }
 
-// suggestion says what a block with an unknown plugin name may have meant, or returns "".
-func (n *node) suggestion() (label string) {
+var listConnectors = advice.Define("%s", advice.New("seikan connectors lists what this build has").For(advice.Console, ""))
+
+// suggestion says what a block with an unknown plugin name may have meant. The message may be empty.
+func (n *node) suggestion() *advice.Message {
+	label := advice.Text("")
 	var names []string
 	for _, s := range plugin.Specs(n.kind) {
 		names = append(names, s.Name)
 	}
 	if near := option.Nearest(n.name, names); near != "" {
-		return fmt.Sprintf("did you mean %q?", near)
+		return advice.New("did you mean %q?", near)
 	}
 	for _, other := range []string{"source", "transform", "sink"} {
 		for _, s := range plugin.Specs(other) {
 			if other != n.kind && strings.EqualFold(s.Name, n.name) {
-				label = "this build has it as a " + other + " only"
+				label = advice.New("this build has it as a %s only", advice.Text(other))
 			}
 		}
 	}
@@ -122,9 +122,8 @@ func wire(sources, transforms, sinks []*node, problems *conf.Diagnostics) []*nod
 	}
 	for _, n := range slices.Concat(sources, transforms) {
 		if n.output != "" && producers[n.output] == n && len(n.children) == 0 {
-			problems.Add(conf.Diagnostic{Code: "CFG-086", Pos: n.outPos,
-				Message: fmt.Sprintf("this table(%s) belonging to %s is not used.", n.output, n.title()),
-				Label:   "no transform or sink reads it"})
+			problems.Add(conf.Diagnostic{Code: "CFG-086", Pos: n.outPos, Label: "no transform or sink reads it"}.
+				Saying("this table(%s) belonging to %s is not used.", n.output, n.title()))
 		}
 	}
 	return sortTransforms(transforms, problems)
@@ -136,13 +135,14 @@ func producersOf(nodes []*node, problems *conf.Diagnostics) map[string]*node {
 	for _, n := range nodes {
 		if n.output == "" {
 			problems.Add(conf.Diagnostic{Code: "CFG-082", Pos: n.at,
-				Message: fmt.Sprintf("The %s is not configured with 'plugin_output' (result_table_name) option", n.title()),
-				Label:   "a job with more than one source, transform or sink names every edge"})
+				Label: "a job with more than one source, transform or sink names every edge"}.
+				Saying("The %s is not configured with 'plugin_output' (result_table_name) option", n.title()))
 			continue
 		}
 		if other := producers[n.output]; other != nil {
-			problems.Add(conf.Diagnostic{Code: "CFG-083", Pos: n.outPos,
-				Message: fmt.Sprintf("The value of the 'plugin_output' (result_table_name) option of the (%s and %s) plugins is both '%s', and they must be different.", other.name, n.name, n.output)})
+			problems.Add(conf.Diagnostic{Code: "CFG-083", Pos: n.outPos}.
+				Saying("The value of the 'plugin_output' (result_table_name) option of the (%s and %s) plugins is both "+
+					"'%s', and they must be different.", other.name, n.name, n.output))
 			continue
 		}
 		producers[n.output] = n
@@ -153,16 +153,17 @@ func producersOf(nodes []*node, problems *conf.Diagnostics) map[string]*node {
 // connectInputs connects a node to the producers that its plugin_input names.
 func connectInputs(n *node, producers map[string]*node, problems *conf.Diagnostics) {
 	if len(n.inputs) == 0 {
-		problems.Add(conf.Diagnostic{Code: "CFG-084", Pos: n.at,
-			Message: fmt.Sprintf("The %s is not configured with 'plugin_input' (source_table_name) option", n.title())})
+		problems.Add(conf.Diagnostic{Code: "CFG-084", Pos: n.at}.
+			Saying("The %s is not configured with 'plugin_input' (source_table_name) option", n.title()))
 	}
 	for _, in := range n.inputs {
 		from := producers[in]
 		if from == nil {
-			p := conf.Diagnostic{Code: "CFG-085", Pos: n.inPos,
-				Message: fmt.Sprintf("The 'plugin_input' (source_table_name) option configured in [%s] is incorrect, and the source/transform[%s] is not found.", n.name, in)}
+			p := conf.Diagnostic{Code: "CFG-085", Pos: n.inPos}.
+				Saying("The 'plugin_input' (source_table_name) option configured in [%s] is incorrect, and the "+
+					"source/transform[%s] is not found.", n.name, in)
 			if near := option.Nearest(in, slices.Sorted(maps.Keys(producers))); near != "" {
-				p.Label = fmt.Sprintf("did you mean %q?", near)
+				p = p.Labeled("did you mean %q?", near)
 			}
 			problems.Add(p)
 			continue
@@ -197,9 +198,8 @@ func sortTransforms(transforms []*node, problems *conf.Diagnostics) []*node {
 		if len(order) == before {
 			for _, t := range transforms {
 				if !done[t] {
-					problems.Add(conf.Diagnostic{Code: "CFG-087", Pos: t.inPos,
-						Message: fmt.Sprintf("the transform(%s) indirectly reads its own output", t.name),
-						Label:   "a cycle"})
+					problems.Add(conf.Diagnostic{Code: "CFG-087", Pos: t.inPos, Label: "a cycle"}.
+						Saying("the transform(%s) indirectly reads its own output", t.name))
 				}
 			}
 			return order

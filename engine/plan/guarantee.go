@@ -2,9 +2,9 @@ package plan
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
 )
@@ -92,9 +92,11 @@ func (b *builder) checkGuarantees(plan *Plan) {
 			if s.exactlyOnceGiven() {
 				at = s.Tables[0].Options.KeyPos(s.Factory.ExactlyOnceOption)
 			}
-			b.problems.Add(conf.Diagnostic{Code: "CFG-070", Pos: at, Warning: b.env.BestEffort,
-				Message: fmt.Sprintf("%s → %s cannot be exactly-once: %s", p.Source.Action, s.Action, delivery.Reason),
-				Help:    "turn the sink's exactly-once option off, or accept repeated rows with env { guarantee = best-effort }"})
+			b.problems.Add(conf.Diagnostic{Code: "CFG-070", Pos: at,
+				Warning: b.env.BestEffort,
+				Help:    "turn the sink's exactly-once option off, or accept repeated rows with env { guarantee = best-effort }"}.
+				Saying("%s → %s cannot be exactly-once: %s",
+					advice.Vertex(p.Source.Action), advice.Vertex(s.Action), advice.Text(delivery.Reason)))
 		}
 	}
 }

@@ -1,9 +1,9 @@
 package plan
 
 import (
-	"fmt"
 	"slices"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/schemachange"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
@@ -175,7 +175,8 @@ func (b *builder) warnOfFixedColumns(plan *Plan) {
 			at = p.Transforms[i].Options.Pos()
 		}
 		b.problems.Add(conf.Diagnostic{Pos: at, Warning: true,
-			Message: fmt.Sprintf("schema changes cannot pass %s, which merges tables", p.Merges()),
-			Help:    "the job stops at the first change of columns; to follow them, merge the tables with the option table of a Jdbc sink"})
+			Help: "the job stops at the first change of columns; to follow them, merge the tables with the option " +
+				"table of a Jdbc sink"}.
+			Saying("schema changes cannot pass %s, which merges tables", advice.Vertex(p.Merges())))
 	}
 }

@@ -2,11 +2,11 @@ package plan
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 	"sync"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -221,15 +221,14 @@ func (b *builder) checkMaskedSink(p *Pipeline, s *SinkNode) {
 			}
 			if c.mask != nil && !c.mask.Distinct && slices.Contains(key, t.Schema.Index(c.column)) {
 				const ambiguous = "the key of %s has column %s, whose mask gives different rows the same value"
-				b.problems.Add(conf.Diagnostic{Code: "CFG-040", Pos: t.Options.Pos(), Help: "mask the column with hash",
-					Message: fmt.Sprintf(ambiguous, s.Action, c.column)})
+				b.problems.Add(conf.Diagnostic{Code: "CFG-040", Pos: t.Options.Pos(), Help: "mask the column with hash"}.
+					Saying(ambiguous, advice.Vertex(s.Action), c.column))
 			}
 		}
 		if len(unmasked) > 0 {
 			b.problems.Add(conf.Diagnostic{Pos: t.Options.Pos(), Warning: true,
-				Message: fmt.Sprintf("%s gets unmasked values in %s of table %s",
-					s.Action, strings.Join(unmasked, ", "), t.Table),
-				Help: "to hide them, let the sink read the output of Mask, and mask each copy of a column"})
+				Help: "to hide them, let the sink read the output of Mask, and mask each copy of a column"}.
+				Saying("%s gets unmasked values in %s of table %s", advice.Vertex(s.Action), strings.Join(unmasked, ", "), t.Table))
 		}
 	}
 }

@@ -2,7 +2,6 @@ package plan
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"sync"
 
@@ -74,10 +73,9 @@ func (b *builder) checkReplacedInputs(plan *Plan) {
 					if !ok {
 						continue
 					}
-					b.problems.Add(conf.Diagnostic{Code: "CFG-071", Pos: t.Options.Pos(),
-						Message: fmt.Sprintf("%s would replace %s, and %s reads %s", s.Action, d.Name, found.action, found.data.Name),
-						Label:   "its save mode deletes the old data",
-						Help:    swapOrAppend})
+					b.problems.Add(conf.Diagnostic{Code: "CFG-071", Pos: t.Options.Pos(), Label: "its save mode deletes the old data",
+						Help: swapOrAppend}.
+						Saying("%s would replace %s, and %s reads %s", advice.Vertex(s.Action), d.Name, advice.Vertex(found.action), found.data.Name))
 				}
 			}
 		}
@@ -94,9 +92,9 @@ func (b *builder) checkReplacedDeliveries(plan *Plan) {
 			for _, t := range s.Tables {
 				if len(t.replaces(b.ctx)) > 0 {
 					b.problems.Add(conf.Diagnostic{Code: "CFG-072", Pos: t.Options.Pos(),
-						Message: fmt.Sprintf("%s would replace everything with the new data, because %s reads only what is new", s.Action, p.Source.Action),
-						Label:   "its save mode deletes the data of earlier runs",
-						Help:    appendOrDeliverAll})
+						Label: "its save mode deletes the data of earlier runs", Help: appendOrDeliverAll}.
+						Saying("%s would replace everything with the new data, because %s reads only what is new",
+							advice.Vertex(s.Action), advice.Vertex(p.Source.Action)))
 				}
 			}
 		}

@@ -26,14 +26,13 @@ func (b *builder) checkUnions(sinks []*node) {
 				break // already reported
 			}
 			if len(tables) > 1 {
-				b.problems.Add(conf.Diagnostic{Code: "CFG-063", Pos: n.at,
-					Message: n.title() + ": Sink don't support simultaneous writing of data from multi-table source and other sources."})
+				b.problems.Add(conf.Diagnostic{Code: "CFG-063", Pos: n.at}.
+					Saying("%s: Sink don't support simultaneous writing of data from multi-table source and other sources.", n.title()))
 				break
 			}
 			if first != nil && !first.SameRow(tables[0]) {
-				b.problems.Add(conf.Diagnostic{Code: "CFG-062", Pos: n.at,
-					Message: n.title() + ": Transform/Sink don't support processing data with two different structures.",
-					Label:   "its inputs differ"})
+				b.problems.Add(conf.Diagnostic{Code: "CFG-062", Pos: n.at, Label: "its inputs differ"}.
+					Saying("%s: Transform/Sink don't support processing data with two different structures.", n.title()))
 				break
 			}
 			first = tables[0]

@@ -1,10 +1,10 @@
 package plan
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -53,22 +53,23 @@ func chooseTables(o *option.Values, tables []*record.Schema, origin plugin.Sourc
 		i, found := positions[path]
 		if !found {
 			entry.ReadAll()
-			label := "the tables are " + strings.Join(names, ", ")
+			label := advice.New("the tables are %s", strings.Join(names, ", "))
 			if near := option.Nearest(path, names); near != "" {
-				label = fmt.Sprintf("did you mean %q?", near)
+				label = advice.New("did you mean %q?", near)
 			}
 			out.warn(entry, plugin.TablePath, label, "no table %q reaches this transform", path)
 			continue
 		}
 		if strict && out.options[i] != nil && out.options[i] != o {
-			out.warn(entry, plugin.TablePath, "list all of its columns in one entry", "table %q is listed twice", path)
+			out.warn(entry, plugin.TablePath, advice.Text("list all of its columns in one entry"), "table %q is listed twice", path)
 		}
 		out.options[i] = entry
 	}
 	if !slices.Contains(out.options, o) {
 		o.ReadAll()
 		if matched && len(o.Objects(plugin.TableTransform)) > 0 && !o.Partial() {
-			out.warn(o, plugin.TableTransform, "each table has options of its own", "the other options of %s apply to no table", o.Owner())
+			out.warn(o, plugin.TableTransform, advice.Text("each table has options of its own"),
+				"the other options of %s apply to no table", o.Owner())
 		}
 	}
 	return out, nil
@@ -104,13 +105,14 @@ func (c *tableChoice) applyPattern(o *option.Values, names []string, qualified [
 		return false, o.Problem(plugin.TableMatchRegex, "", "%s", err)
 	}
 	if !matched {
-		c.warn(o, plugin.TableMatchRegex, "the tables are "+strings.Join(names, ", "), "the pattern matches no table, so all of them pass unchanged")
+		c.warn(o, plugin.TableMatchRegex, advice.New("the tables are %s", strings.Join(names, ", ")),
+			"the pattern matches no table, so all of them pass unchanged")
 	}
 	return matched, nil
 }
 
-func (c *tableChoice) warn(o *option.Values, key, label, format string, args ...any) {
-	p := o.Problem(key, label, format, args...)
+func (c *tableChoice) warn(o *option.Values, key string, label *advice.Message, format string, args ...any) {
+	p := o.Problem(key, "", format, args...).Labeled("%s", label)
 	p.Code, p.Warning = "CFG-013", !c.strict
 	c.warnings.Add(p)
 }

@@ -1,7 +1,6 @@
 package plan
 
 import (
-	"fmt"
 	"slices"
 
 	"seikan/engine/jobfile/conf"
@@ -45,8 +44,8 @@ func unknownTargets(spec *option.Spec, block *conf.Node, tables []*record.Schema
 	positions := positionsOf(tables)
 	for _, entry := range targets.Fields {
 		if _, found := positions[entry.Key]; !found {
-			message := fmt.Sprintf("no table %q reaches this sink", entry.Key)
-			warnings.Add(conf.Diagnostic{Code: "CFG-013", Pos: entry.KeyPos, Warning: true, Message: message})
+			warnings.Add(conf.Diagnostic{Code: "CFG-013", Pos: entry.KeyPos,
+				Warning: true}.Saying("no table %q reaches this sink", entry.Key))
 		}
 	}
 	return warnings

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -127,9 +128,8 @@ func (b *builder) inputs(n *node) []*record.Schema {
 				positions[name] = len(out)
 				out = append(out, t)
 			case !out[i].SameRow(t):
-				b.problems.Add(conf.Diagnostic{Code: "CFG-062", Pos: n.at,
-					Message: n.title() + ": Transform/Sink don't support processing data with two different structures.",
-					Label:   "its inputs differ"})
+				b.problems.Add(conf.Diagnostic{Code: "CFG-062", Pos: n.at, Label: "its inputs differ"}.
+					Saying("%s: Transform/Sink don't support processing data with two different structures.", n.title()))
 				return nil
 			default:
 				b.reportLostZones(out[i], t)
@@ -193,7 +193,8 @@ func forTable(s *record.Schema, tables int, err error) error {
 	if tables == 1 || !errors.As(err, &p) || p.Help != "" {
 		return err
 	}
-	p.Help = fmt.Sprintf("this applies to table %s; table_match_regex and table_transform choose the options for each table", s.Table())
+	p = p.Advise("this applies to table %s; table_match_regex and table_transform choose the options for each table",
+		advice.Table(s.Table()))
 	return p
 }
 
@@ -224,10 +225,9 @@ func (b *builder) transformTable(tn *TransformNode, in *record.Schema, o *option
 func (b *builder) mergeable(n *node, tn *TransformNode) bool {
 	all := tn.Output()
 	if len(all) == 0 {
-		b.problems.Add(conf.Diagnostic{Code: "CFG-065", Pos: n.at,
-			Message: n.title() + " drops every table of its input",
-			Label:   "nothing is left to write",
-			Help:    "the tables are " + strings.Join(tablesOf(tn), ", ")})
+		b.problems.Add(conf.Diagnostic{Code: "CFG-065", Pos: n.at, Label: "nothing is left to write"}.
+			Saying("%s drops every table of its input", n.title()).
+			Advise("the tables are %s", strings.Join(tablesOf(tn), ", ")))
 		return false
 	}
 	positions := positionsOf(all)
@@ -235,8 +235,8 @@ func (b *builder) mergeable(n *node, tn *TransformNode) bool {
 		for _, s := range t.Outputs {
 			if o := all[positions[s.Table()]]; !s.SameRow(o) {
 				b.problems.Add(conf.Diagnostic{Code: "CFG-062", Pos: n.at,
-					Message: fmt.Sprintf("%s: several tables become %s, and their columns differ", n.title(), s.Table()),
-					Label:   difference(o, s), Help: "give the tables the same columns first, or different names"})
+					Label: difference(o, s), Help: "give the tables the same columns first, or different names"}.
+					Saying("%s: several tables become %s, and their columns differ", n.title(), advice.Table(s.Table())))
 				return false
 			}
 		}

@@ -3,8 +3,8 @@ package plan
 import (
 	"context"
 	"slices"
-	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
@@ -31,7 +31,8 @@ func (b *builder) withdrawMetRules(plan *Plan, sources []*node) {
 	b.common.Differences.Delete(func(d report.Difference) bool { return met[d] })
 	for d, isMet := range met {
 		*b.problems = slices.DeleteFunc(*b.problems, func(p conf.Diagnostic) bool {
-			return isMet && p.Warning && strings.HasSuffix(p.Message, d.Cause)
+			isCause := func(part *advice.Message) bool { return part.Error() == d.Cause }
+			return isMet && p.Warning && p.Parts().Find(isCause) != nil
 		})
 	}
 }

@@ -51,7 +51,7 @@ func (j Job) Resolve(ctx context.Context, spec *option.Spec, block *conf.Node) (
 	}
 	of, values, err := j.FindConnection(ctx, name)
 	if err != nil {
-		problem.Message = err.Error()
+		problem = problem.Saying("%s", err)
 		if !retry.IsPermanent(err) {
 			problem.Cause = retry.Transient(err)
 		}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/record"
@@ -59,13 +60,13 @@ type Recognized struct {
 	// Partial indicates that Probe.Size was too small, and that a reader would not notice if the rest of the file had
 	// other columns.
 	Partial   bool
-	Encoding  string   // character set of text files
-	Delimiter string   // between the fields, or ""
-	Header    int      // number of the row with the names of the columns, or 0
-	Sheet     string   // of a workbook, which is read
-	Sheets    []string // all of its sheets that are not hidden, in order
-	Hidden    []string // its hidden sheets
-	Notes     []string // what is in doubt, in whole sentences
+	Encoding  string            // character set of text files
+	Delimiter string            // between the fields, or ""
+	Header    int               // number of the row with the names of the columns, or 0
+	Sheet     string            // of a workbook, which is read
+	Sheets    []string          // all of its sheets that are not hidden, in order
+	Hidden    []string          // its hidden sheets
+	Notes     []*advice.Message // what is in doubt, in whole sentences
 	// Rivals are other values that guessed options may have. A copy prefers one with which its target was written.
 	Rivals []Rival
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 )
 
@@ -40,13 +41,15 @@ func (l RowLimit) Exceeded(size int64) error {
 	return l.Explain(fmt.Sprintf("the row has %d bytes", size))
 }
 
-// Explain is Exceeded for a reader that does not know the exact size of a row. found says what it knows.
+// Explain is Exceeded for a reader that does not know the exact size of a row. found says what it knows, without values.
 func (l RowLimit) Explain(found string) error {
 	if l.given {
-		return retry.Permanent(fmt.Errorf("%s, and env.%s allows %d; leave out the large values, or raise the limit", found, RowLimitKey, l.Bytes))
+		return retry.Permanent(advice.Errorf("%s, and env.%s allows %d; leave out the large values, or raise the limit",
+			advice.Plain(found), advice.Plain(RowLimitKey), advice.Plain(l.Bytes)))
 	}
-	return retry.Permanent(fmt.Errorf("%s, and the memory of this node allows %d; leave out the large values, "+
-		"give the node more memory, or override the limit with env.%s", found, l.Bytes, RowLimitKey))
+	return retry.Permanent(advice.Errorf("%s, and the memory of this node allows %d; leave out the large values, "+
+		"give the node more memory, or override the limit with env.%s",
+		advice.Plain(found), advice.Plain(l.Bytes), advice.Plain(RowLimitKey)))
 }
 
 // ShownValueBytes is the size of the largest value that the report of a row above the RowLimit contains. It is more than the

@@ -25,6 +25,30 @@ type Diagnostic struct {
 	MessageParts, LabelParts, HelpParts advice.Packed `json:"-"` // not sent, because callers conceal more in the texts
 }
 
+// Saying returns the problem with a Message that has arguments, as for advice.New.
+func (p Diagnostic) Saying(format string, args ...any) Diagnostic {
+	m := advice.New(format, args...)
+	p.Message = m.Error()
+	p.MessageParts = advice.Pack(m)
+	return p
+}
+
+// Labeled returns the problem with a Label that has arguments, as for advice.New.
+func (p Diagnostic) Labeled(format string, args ...any) Diagnostic {
+	m := advice.New(format, args...)
+	p.Label = m.Error()
+	p.LabelParts = advice.Pack(m)
+	return p
+}
+
+// Advise returns the problem with a Help that has arguments, as for advice.New.
+func (p Diagnostic) Advise(format string, args ...any) Diagnostic {
+	m := advice.New(format, args...)
+	p.Help = m.Error()
+	p.HelpParts = advice.Pack(m)
+	return p
+}
+
 // Unwrap returns the cause.
 func (p Diagnostic) Unwrap() error { return p.Cause }
 

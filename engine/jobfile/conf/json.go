@@ -3,8 +3,9 @@ package conf
 import (
 	"bytes"
 	"encoding/json"
-	"fmt"
 	"strings"
+
+	"seikan/engine/foundation/advice"
 )
 
 // ParseJSON reads JSON into the same tree as Parse, with order and positions kept. It resolves no substitutions. If
@@ -64,7 +65,8 @@ func (p *parser) jsonEnd() {
 // jsonFail reports an error at the current position and ends the parse: what follows a syntax error in JSON is
 // guesswork.
 func (p *parser) jsonFail(label string) {
-	problem := Diagnostic{Code: codeSyntax, Pos: p.here(), Message: "unexpected " + p.token(), Label: label}
+	problem := Diagnostic{Code: codeSyntax, Pos: p.here(), Label: label}.
+		Saying("unexpected %s", advice.Text(p.token()))
 	switch r := p.peek(); {
 	case r == '#' || p.has("//") || p.has("/*"):
 		problem.Help = "JSON has no comments; a file whose name does not end in .json may have them"
@@ -128,7 +130,8 @@ func (p *parser) jsonObject() *rawNode {
 			return nil
 		}
 		if old := n.object.index[key]; old != nil {
-			p.run.warn(Diagnostic{Code: codeDuplicate, Pos: pos, Message: fmt.Sprintf("key %q appears twice in this object; the last one applies", key)})
+			p.run.warn(Diagnostic{Code: codeDuplicate, Pos: pos}.
+				Saying("key %q appears twice in this object; the last one applies", key))
 			old.stack = nil
 		}
 		n.object.put(key, pos, v)

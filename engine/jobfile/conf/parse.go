@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"seikan/engine/foundation/advice"
 )
 
 // Options controls how Parse reads.
@@ -115,8 +117,8 @@ func (p *parser) root(b *body) *rawNode {
 	}
 	p.space()
 	if p.peek() != eof {
-		p.fail(Diagnostic{Code: codeSyntax, Pos: p.here(), Message: fmt.Sprintf("unexpected %s after the end of the configuration", p.token()),
-			Help: "check that every closing brace has its opening one"})
+		p.fail(Diagnostic{Code: codeSyntax, Pos: p.here(), Help: "check that every closing brace has its opening one"}.
+			Saying("unexpected %s after the end of the configuration", advice.Text(p.token())))
 	}
 	return n
 }
@@ -151,8 +153,8 @@ func (p *parser) entries(b *body, opened Pos, braces bool) {
 			}
 			return
 		case r == '}' || r == ']':
-			p.fail(Diagnostic{Code: codeSyntax, Pos: p.here(), Message: fmt.Sprintf("unexpected %s", p.token()),
-				Label: "there is no matching opening bracket"})
+			p.fail(Diagnostic{Code: codeSyntax, Pos: p.here(), Label: "there is no matching opening bracket"}.
+				Saying("unexpected %s", advice.Text(p.token())))
 			p.next()
 			continue
 		case r == ',':
@@ -177,7 +179,8 @@ func (p *parser) separator() {
 	if r := p.peek(); newline || r == eof || r == '}' || r == ']' {
 		return
 	}
-	p.fail(Diagnostic{Code: codeSyntax, Pos: p.here(), Message: fmt.Sprintf("unexpected %s", p.token()), Label: "expected a comma or a new line"})
+	p.fail(Diagnostic{Code: codeSyntax, Pos: p.here(), Label: "expected a comma or a new line"}.
+		Saying("unexpected %s", advice.Text(p.token())))
 	p.recover()
 }
 
@@ -245,7 +248,8 @@ func (p *parser) entry(b *body) bool {
 	p.space()
 	more := p.take("+=")
 	if !more && !p.take("=") && !p.take(":") && p.peek() != '{' {
-		problem := Diagnostic{Code: codeSyntax, Pos: keyPos, Message: fmt.Sprintf("no value follows %q", name), Label: "expected =, : or {"}
+		problem := Diagnostic{Code: codeSyntax, Pos: keyPos, Label: "expected =, : or {"}.
+			Saying("no value follows %q", name)
 		if strings.ContainsAny(name, "<>()") {
 			problem.Help = `a value with a comma in it, such as "map<string, int>", must be quoted`
 		}
@@ -255,14 +259,16 @@ func (p *parser) entry(b *body) bool {
 		p.reset(afterKey)
 		p.blanks()
 		if p.peek() != '\n' && p.peek() != eof && !strings.ContainsRune(",}]", p.peek()) {
-			problem = Diagnostic{Code: codeSyntax, Pos: p.here(), Message: fmt.Sprintf("unexpected %s after %q", p.token(), name), Label: "expected =, : or {"}
+			problem = Diagnostic{Code: codeSyntax, Pos: p.here(), Label: "expected =, : or {"}.
+				Saying("unexpected %s after %q", advice.Text(p.token()), name)
 		}
 		p.fail(problem)
 		return false
 	}
 	afterSign := p.mark()
 	newline := p.space()
-	missing := Diagnostic{Code: codeSyntax, Pos: keyPos, Message: fmt.Sprintf("%q has no value", name), Help: `write "" for an empty string`}
+	missing := Diagnostic{Code: codeSyntax, Pos: keyPos, Help: `write "" for an empty string`}.
+		Saying("%q has no value", name)
 	if r := p.peek(); r == eof || strings.ContainsRune(",}]", r) {
 		p.fail(missing)
 		return true
@@ -304,7 +310,8 @@ func (p *parser) store(b *body, path []element, keyPos Pos, n *rawNode, section 
 	}
 	n.section = n.section || section
 	if old := b.object.index[path[0].name]; old != nil && n.kind == scalarNode && p.overwrites(old, n) {
-		p.run.warn(Diagnostic{Code: codeDuplicate, Pos: keyPos, Message: fmt.Sprintf("%q already has a value in line %d; this one applies", path[0].name, old.keyPos.Line)})
+		p.run.warn(Diagnostic{Code: codeDuplicate, Pos: keyPos}.
+			Saying("%q already has a value in line %d; this one applies", path[0].name, old.keyPos.Line))
 	}
 	b.object.put(path[0].name, keyPos, n)
 }
@@ -341,7 +348,8 @@ func (p *parser) key() ([]element, bool) {
 			pos = p.since(start)
 			p.reset(here)
 		} else {
-			p.fail(Diagnostic{Code: codeSyntax, Pos: pos, Message: fmt.Sprintf("unexpected %s", p.token()), Label: "expected a key"})
+			p.fail(Diagnostic{Code: codeSyntax, Pos: pos, Label: "expected a key"}.
+				Saying("unexpected %s", advice.Text(p.token())))
 			return false
 		}
 		path = append(path, element{name, pos})

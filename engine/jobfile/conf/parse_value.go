@@ -1,9 +1,10 @@
 package conf
 
 import (
-	"fmt"
 	"slices"
 	"strings"
+
+	"seikan/engine/foundation/advice"
 )
 
 // value reads a value: one part, or several parts on one line that are joined. section says that an object is the
@@ -33,7 +34,8 @@ func (p *parser) value(section, fresh bool) *rawNode {
 		end = p.mark()
 	}
 	if len(parts) == 0 {
-		p.fail(Diagnostic{Code: codeSyntax, Pos: p.here(), Message: fmt.Sprintf("unexpected %s", p.token()), Label: "expected a value"})
+		p.fail(Diagnostic{Code: codeSyntax, Pos: p.here(), Label: "expected a value"}.
+			Saying("unexpected %s", advice.Text(p.token())))
 		return nil
 	}
 	here := p.mark()
@@ -70,8 +72,9 @@ func (p *parser) part(section, after bool) *rawNode {
 	case p.has("${"):
 		return p.substitution()
 	case strings.ContainsRune(reserved, r):
-		problem := Diagnostic{Code: codeSyntax, Pos: p.here(), Message: fmt.Sprintf("unexpected %s in a value", p.token()),
-			Label: "must be quoted", Help: `put the whole value in double quotes, as in "a:b"`}
+		problem := Diagnostic{Code: codeSyntax, Pos: p.here(), Label: "must be quoted",
+			Help: `put the whole value in double quotes, as in "a:b"`}.
+			Saying("unexpected %s in a value", advice.Text(p.token()))
 		if r == '=' && after {
 			problem.Help = "a new line or a comma must separate two entries; or put the whole value in double quotes"
 		}

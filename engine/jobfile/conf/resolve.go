@@ -342,8 +342,8 @@ func (r *resolver) blame(n *rawNode, ring []*rawNode) {
 	if known {
 		return
 	}
-	r.fail(Diagnostic{Code: codeSubstitution, Pos: n.pos, Message: "substitutions depend on each other: " + strings.Join(append(names, names[0]), " → "),
-		Label: "ends where it began", Help: "give one of these keys its own value"})
+	r.fail(Diagnostic{Code: codeSubstitution, Pos: n.pos, Label: "ends where it began", Help: "give one of these keys its own value"}.
+		Saying("substitutions depend on each other: %s", strings.Join(append(names, names[0]), " → ")))
 }
 
 // concat joins the parts of a value.
@@ -427,8 +427,9 @@ func (r *resolver) section(v *Node) *Node {
 // plugin makes an element of a plugin section: v with plugin_name as its first entry.
 func (r *resolver) plugin(name string, keyPos Pos, v *Node) *Node {
 	if v.Kind != Object {
-		r.fail(Diagnostic{Code: codeSection, Pos: keyPos, Message: fmt.Sprintf("%q is not a plugin", name), Label: "expected a block { … } after a plugin's name",
-			Help: "source, transform and sink hold plugins only; their options belong inside the plugin's block"})
+		r.fail(Diagnostic{Code: codeSection, Pos: keyPos, Label: "expected a block { … } after a plugin's name",
+			Help: "source, transform and sink hold plugins only; their options belong inside the plugin's block"}.
+			Saying("%q is not a plugin", name))
 		return v
 	}
 	if v.Get(pluginName) == nil {

@@ -324,8 +324,9 @@ func (s *scanner) escape(b *strings.Builder) {
 			s.next() // the caller reports the missing quote
 			return
 		}
-		s.fail(Diagnostic{Code: codeSyntax, Pos: s.since(start), Message: fmt.Sprintf(`unknown escape \%c`, r),
-			Label: `a backslash itself is written \\`, Help: `or put the text in """ … """, where a backslash is literal`})
+		s.fail(Diagnostic{Code: codeSyntax, Pos: s.since(start), Label: `a backslash itself is written \\`,
+			Help: `or put the text in """ … """, where a backslash is literal`}.
+			Saying(`unknown escape \%c`, r))
 		b.WriteByte('\\')
 		b.WriteRune(r)
 	}

@@ -4,11 +4,11 @@ package confedit
 
 import (
 	"errors"
-	"fmt"
 	"slices"
 	"sort"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
 )
 
@@ -54,7 +54,7 @@ func Open(text string) (*Document, error) {
 	s := scanner{text: text, unclear: -1}
 	d.root = s.file()
 	if s.unclear >= 0 {
-		return nil, fmt.Errorf("line %d builds a value from several parts", d.lineAt(s.unclear))
+		return nil, advice.Errorf("line %d builds a value from several parts", d.lineAt(s.unclear))
 	}
 	return d, d.bind(d.root, d.Root)
 }
@@ -62,7 +62,7 @@ func Open(text string) (*Document, error) {
 func parse(text string) (*conf.Node, error) {
 	root, err := conf.Parse("job.conf", []byte(text), conf.Options{PluginSections: true})
 	if problems, ok := errors.AsType[conf.Diagnostics](err); ok && len(problems) > 0 {
-		return nil, fmt.Errorf("line %d has a syntax error or includes another file", problems[0].Pos.Line)
+		return nil, advice.Errorf("line %d has a syntax error or includes another file", problems[0].Pos.Line)
 	}
 	if err != nil || root.Kind != conf.Object {
 		return nil, errors.New("the text is not a job file")
@@ -101,7 +101,7 @@ func (d *Document) bind(s *span, node *conf.Node) error {
 }
 
 func (d *Document) repeated(s *span) error {
-	return fmt.Errorf("line %d repeats a key, or sets it only if a variable has a value", d.lineAt(s.start))
+	return advice.Errorf("line %d repeats a key, or sets it only if a variable has a value", d.lineAt(s.start))
 }
 
 // fields returns those of the span's node that are written between its brackets.

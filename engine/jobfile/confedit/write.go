@@ -3,10 +3,10 @@ package confedit
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
 )
 
@@ -107,7 +107,7 @@ func (w *writer) value(s *span, f *conf.Field) {
 		w.container(s)
 	case Equal(f.Value, s.node):
 	case s.bracket == 0 && strings.Contains(written, "${") && !strings.Contains(s.node.Text, "${"):
-		w.err = fmt.Errorf("line %d takes its value from another key", w.lineAt(s.start))
+		w.err = advice.Errorf("line %d takes its value from another key", w.lineAt(s.start))
 	case s.bracket == '{':
 		w.replace(s.start, s.end, w.render(f, indent))
 	default:

@@ -215,8 +215,9 @@ func (f *File) sections(problems *conf.Diagnostics) {
 	f.Sink = f.plugins("sink", top, problems)
 	for _, e := range f.Root.Fields {
 		if slices.Contains([]string{"sources", "transforms", "sinks"}, e.Key) {
-			f.Warnings.Add(conf.Diagnostic{Code: codeSection, Pos: e.KeyPos, Warning: true, Message: fmt.Sprintf("section %q is not read", e.Key),
-				Label: fmt.Sprintf("did you mean %q?", strings.TrimSuffix(e.Key, "s"))})
+			f.Warnings.Add(conf.Diagnostic{Code: codeSection, Pos: e.KeyPos, Warning: true}.
+				Saying("section %q is not read", e.Key).
+				Labeled("did you mean %q?", strings.TrimSuffix(e.Key, "s")))
 		}
 	}
 }
@@ -228,16 +229,17 @@ func (f *File) plugins(section string, top conf.Pos, problems *conf.Diagnostics)
 	case section == "transform" && (e == nil || e.Value.Kind == conf.Null):
 		return nil
 	case e == nil:
-		problems.Add(conf.Diagnostic{Code: codeSection, Pos: top, Message: fmt.Sprintf("Miss <%s> config! Please check the config file.", title),
-			Help: fmt.Sprintf("add %s { … } with at least one plugin", section)})
+		problems.Add(conf.Diagnostic{Code: codeSection, Pos: top}.
+			Saying("Miss <%s> config! Please check the config file.", title).
+			Advise("add %s { … } with at least one plugin", section))
 		return nil
 	case e.Value.Kind != conf.List:
 		problems.Add(conf.Diagnostic{Code: codeSection, Pos: e.Value.Pos, Message: section + " does not hold plugins",
 			Label: "expected a list of objects with plugin_name"})
 		return nil
 	case len(e.Value.Items) == 0 && section != "transform":
-		problems.Add(conf.Diagnostic{Code: codeSection, Pos: e.KeyPos, Message: fmt.Sprintf("Miss <%s> config! Please check the config file.", title),
-			Label: "this section is empty"})
+		problems.Add(conf.Diagnostic{Code: codeSection, Pos: e.KeyPos, Label: "this section is empty"}.
+			Saying("Miss <%s> config! Please check the config file.", title))
 	}
 	for _, plugin := range e.Value.Items {
 		checkPlugin(section, plugin, problems)
@@ -255,8 +257,8 @@ func checkPlugin(section string, plugin *conf.Node, problems *conf.Diagnostics) 
 	name := plugin.Get(pluginName)
 	switch {
 	case name == nil:
-		problems.Add(conf.Diagnostic{Code: codeSection, Pos: plugin.Pos, Message: fmt.Sprintf("a plugin of %s has no plugin_name", section),
-			Help: `write "plugin_name": "…" in it`})
+		problems.Add(conf.Diagnostic{Code: codeSection, Pos: plugin.Pos, Help: `write "plugin_name": "…" in it`}.
+			Saying("a plugin of %s has no plugin_name", section))
 	case name.Value.Kind != conf.String || strings.TrimSpace(name.Value.Text) == "":
 		problems.Add(conf.Diagnostic{Code: codeSection, Pos: name.Value.Pos, Message: "plugin_name is not the name of a plugin", Label: "expected text"})
 	}

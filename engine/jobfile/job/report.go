@@ -35,7 +35,8 @@ func (w *filler) reportUnset(name string, v *conf.Node, at valueContext, o *opti
 	if w.unset[name] {
 		return
 	}
-	p := conf.Diagnostic{Code: codeUnset, Pos: w.locate(v, "${"+name), Message: fmt.Sprintf("variable %q has no value", name)}
+	p := conf.Diagnostic{Code: codeUnset, Pos: w.locate(v, "${"+name)}.
+		Saying("variable %q has no value", name)
 	if slices.Contains(o.Placeholders, option.AnyPlaceholder) {
 		p.Warning, p.Label = true, "this stays as text"
 	}
@@ -44,11 +45,11 @@ func (w *filler) reportUnset(name string, v *conf.Node, at valueContext, o *opti
 	case w.setByFile(name):
 		p.Help = fmt.Sprintf("the file sets %s itself: ${%s} refers to it only outside quotes", name, name)
 	case w.opts.Getenv == nil:
-		p.Help = "put the value in its place, or add a default: ${" + name + ":…}. Only the command line has variables (-i)"
+		p = p.Advise("put the value in its place, or add a default: ${%s:…}. Only the command line has variables (-i)", name)
 	case near != "":
 		p.Help = fmt.Sprintf("-i %s is given and not used: did you mean -i %s=…?", near, name)
 	default:
-		p.Help = fmt.Sprintf("pass -i %s=…, or write a default in the job file: ${%s:…}", name, name)
+		p = p.Advise("pass -i %s=…, or write a default in the job file: ${%s:…}", name, name)
 	}
 	if !p.Warning {
 		w.file.Unset = append(w.file.Unset, name)
@@ -121,7 +122,7 @@ func (w *filler) unused() {
 		case w.setByFile(name):
 			p.Message = fmt.Sprintf("-i %s is not used: the job file sets %s itself", name, name)
 		case near != "":
-			p.Label = fmt.Sprintf("did you mean %s?", near)
+			p = p.Labeled("did you mean %s?", near)
 		case len(w.names) > 0:
 			p.Label = "it has " + strings.Join(slices.Compact(slices.Sorted(slices.Values(w.names))), ", ")
 		}

@@ -112,6 +112,6 @@ func (w *filler) checkSecretReference(r reference, v *conf.Node, at valueContext
 		return
 	}
 	w.report(conf.Diagnostic{Code: codeUnset, Pos: w.locate(v, "${secret"), Warning: true, Label: "the text after the colon is used",
-		Message: fmt.Sprintf("option %q cannot refer to a secret in a job file", at.key),
-		Help:    "ask an admin for a connection that refers to the secret"})
+		Help: "ask an admin for a connection that refers to the secret"}.
+		Saying("option %q cannot refer to a secret in a job file", at.key))
 }

@@ -72,7 +72,8 @@ type sqlTable struct {
 }
 
 func (j *sqlJob) fail(pos conf.Pos, label, format string, args ...any) {
-	j.problems.Add(conf.Diagnostic{Code: codeSQL, Pos: pos, Label: label, Message: fmt.Sprintf(format, args...)})
+	j.problems.Add(conf.Diagnostic{Code: codeSQL, Pos: pos, Label: label}.
+		Saying(format, args...))
 }
 
 func (j *sqlJob) unsupported(statement []sqlToken, at sqlToken, label string) {
@@ -349,7 +350,7 @@ func (j *sqlJob) insert(s []sqlToken) {
 		return
 	}
 	if !known || table.sink == nil {
-		j.fail(name.pos, j.suggest(name.text, true), "The sink table[%s] is not found", name.text)
+		j.problems.Add(j.suggest(name, true).Saying("The sink table[%s] is not found", name.text))
 		return
 	}
 	table.used = true
@@ -370,8 +371,9 @@ func (j *sqlJob) insert(s []sqlToken) {
 	j.sink = append(j.sink, sink)
 }
 
-// suggest proposes a table for an unknown name. sink says whether to suggest sinks.
-func (j *sqlJob) suggest(name string, sink bool) string {
+// suggest returns a problem at the name of an unknown table, with a similar name as its label.
+func (j *sqlJob) suggest(name sqlToken, sink bool) conf.Diagnostic {
+	p := conf.Diagnostic{Code: codeSQL, Pos: name.pos}
 	var names []string
 	for known, t := range j.tables {
 		if (t.sink != nil) == sink {
@@ -379,10 +381,10 @@ func (j *sqlJob) suggest(name string, sink bool) string {
 		}
 	}
 	slices.Sort(names)
-	if near := option.Nearest(name, names); near != "" {
-		return fmt.Sprintf("did you mean %s?", near)
+	if near := option.Nearest(name.text, names); near != "" {
+		return p.Labeled("did you mean %s?", near)
 	}
-	return ""
+	return p
 }
 
 // checkTables runs the checks that need all statements.
@@ -396,12 +398,13 @@ func (j *sqlJob) checkTables() {
 	}
 	for _, name := range j.reads {
 		if t, ok := j.tables[name.text]; !ok || t.sink != nil {
-			j.fail(name.pos, j.suggest(name.text, false), "The source table[%s] is not found", name.text)
+			j.problems.Add(j.suggest(name, false).Saying("The source table[%s] is not found", name.text))
 		}
 	}
 	for _, t := range j.sinks {
 		if !t.used {
-			j.file.Warnings.Add(conf.Diagnostic{Code: codeSQL, Pos: t.name.pos, Warning: true, Message: fmt.Sprintf("nothing is inserted into sink table %s", t.name.text)})
+			j.file.Warnings.Add(conf.Diagnostic{Code: codeSQL, Pos: t.name.pos, Warning: true}.
+				Saying("nothing is inserted into sink table %s", t.name.text))
 		}
 	}
 }

@@ -144,7 +144,9 @@ func (s *sqlScanner) quoted(quote rune) sqlToken {
 	var b strings.Builder
 	for {
 		if !s.more() {
-			s.fail(conf.Pos{File: s.file, Line: t.pos.Line, Col: t.pos.Col, EndCol: t.pos.Col + 1}, "expected another "+string(quote)+" further down", "", "this quote is never closed")
+			opened := conf.Pos{File: s.file, Line: t.pos.Line, Col: t.pos.Col, EndCol: t.pos.Col + 1}
+			s.problems.Add(conf.Diagnostic{Code: codeSQL, Pos: opened, Message: "this quote is never closed"}.
+				Labeled("expected another %s further down", string(quote)))
 			break
 		}
 		at := s.here(1)

@@ -1,7 +1,6 @@
 package job
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -36,7 +35,8 @@ func ParseVariables(args []string) (map[string]string, conf.Diagnostics) {
 	out := map[string]string{}
 	var problems conf.Diagnostics
 	warn := func(label, format string, a ...any) {
-		problems.Add(conf.Diagnostic{Code: codeVariable, Warning: true, Message: fmt.Sprintf(format, a...), Label: label})
+		problems.Add(conf.Diagnostic{Code: codeVariable, Warning: true, Label: label}.
+			Saying(format, a...))
 	}
 	for _, arg := range args {
 		for _, v := range parseArgument(arg) {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
 )
 
@@ -57,7 +58,8 @@ func (p *parser) refuseShared(block *conf.Node, options []Option) {
 				f = f.Value.Fields[i]
 				name += "." + f.Key
 			}
-			p.add(f.KeyPos, o.Key, CodeConnection, "remove it, or set it in the connection", "", "option %q cannot be set together with connection %q", name, p.connection)
+			p.add(f.KeyPos, o.Key, CodeConnection, advice.Text("remove it, or set it in the connection"), none,
+				"option %q cannot be set together with connection %q", name, p.connection)
 		}
 	}
 }
@@ -83,7 +85,7 @@ func (s *Spec) Connect(block *conf.Node, of *Spec, values *conf.Node) (*conf.Nod
 	p := &parser{spec: s, connection: s.ConnectionName(block)}
 	at := block.Get(ConnectionKey).Value.Pos
 	if want := cmp.Or(s.ConnectionOf, s.Name); of.Name != want {
-		p.add(at, ConnectionKey, CodeConnection, "", "", "connection %q is for %s, not for %s", p.connection, of.Name, want)
+		p.add(at, ConnectionKey, CodeConnection, none, none, "connection %q is for %s, not for %s", p.connection, of.Name, want)
 		return nil, p.problems
 	}
 	out := block.Clone()
@@ -99,7 +101,8 @@ func (s *Spec) Connect(block *conf.Node, of *Spec, values *conf.Node) (*conf.Nod
 	for _, f := range values.Fields {
 		o := s.counterpart(of, f.Key)
 		if o == nil {
-			p.add(at, ConnectionKey, CodeConnection, "", "", "connection %q sets %q, which %s does not support", p.connection, f.Key, s.Name)
+			p.add(at, ConnectionKey, CodeConnection, none, none, "connection %q sets %q, which %s does not support",
+				p.connection, f.Key, s.Name)
 			continue
 		}
 		for _, target := range targets {

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
 )
 
@@ -70,6 +71,12 @@ func (s *Spec) onlyPerTable(v *conf.Node) bool {
 	return found
 }
 
+// Ignored is the label of an unknown option that resembles no known one, and of one whose other name is given too.
+const Ignored = "it is ignored"
+
+// none is the label or help of a problem that has none.
+var none = &advice.Message{}
+
 type parser struct {
 	spec       *Spec
 	connection string // the named connection that has yet to supply its options; "" if there is none
@@ -78,13 +85,13 @@ type parser struct {
 }
 
 // add reports a problem with the option key of the current block, or with the block if key is "".
-func (p *parser) add(pos conf.Pos, key, code, label, help, format string, args ...any) {
-	p.problems.Add(conf.Diagnostic{Code: code, Pos: pos, Label: label, Help: help, Message: fmt.Sprintf(format, args...),
-		Plugin: p.spec.id(), Option: strings.TrimSuffix(p.path+key, ".")})
+func (p *parser) add(pos conf.Pos, key, code string, label, help *advice.Message, format string, args ...any) {
+	p.problems.Add(conf.Diagnostic{Code: code, Pos: pos, Plugin: p.spec.id(), Option: strings.TrimSuffix(p.path+key, ".")}.
+		Saying(format, args...).Labeled("%s", label).Advise("%s", help))
 }
 
-func (p *parser) warn(pos conf.Pos, key, code, label, format string, args ...any) {
-	p.add(pos, key, code, label, "", format, args...)
+func (p *parser) warn(pos conf.Pos, key, code string, label *advice.Message, format string, args ...any) {
+	p.add(pos, key, code, label, none, format, args...)
 	p.problems[len(p.problems)-1].Warning = true
 }
 
@@ -102,11 +109,13 @@ func (p *parser) object(v *conf.Node, options []Option, rules []Rule, owner stri
 			switch {
 			case other == nil:
 			case f != nil && o.AnyName && !o.KeyWins:
-				p.add(other.KeyPos, o.Key, "CFG-022", fmt.Sprintf("move it into %q", f.Key), "", "%s: %q and %q are two names of one option, allowed only one of them.", owner, f.Key, name)
+				p.add(other.KeyPos, o.Key, "CFG-022",
+					advice.New("move it into %q", f.Key), none, "%s: %q and %q are two names of one option, allowed only one of them.",
+					owner, f.Key, name)
 			case f == nil:
 				f = other
 				if !o.AnyName {
-					p.warn(f.KeyPos, o.Key, "CFG-010", "use "+strconv.Quote(o.Key), "option %q is the old name of %q", name, o.Key)
+					p.warn(f.KeyPos, o.Key, "CFG-010", advice.New("use %q", o.Key), "option %q is the old name of %q", name, o.Key)
 				}
 			}
 		}
@@ -152,12 +161,12 @@ func (p *parser) unknown(v *conf.Node, options []Option, used map[*conf.Field]bo
 			continue
 		}
 		if o := find(options, f.Key); o != nil { // both names are given
-			p.warn(f.KeyPos, o.Key, "CFG-010", "it is ignored", "option %q is the old name of %q, which is given too", f.Key, o.Key)
+			p.warn(f.KeyPos, o.Key, "CFG-010", advice.Text(Ignored), "option %q is the old name of %q, which is given too", f.Key, o.Key)
 			continue
 		}
-		label := "it is ignored"
+		label := advice.Text(Ignored)
 		if near := Nearest(f.Key, keysOf(options)); near != "" {
-			label = fmt.Sprintf("did you mean %q?", near)
+			label = advice.New("did you mean %q?", near)
 		}
 		p.warn(f.KeyPos, "", "CFG-012", label, "unknown option %q for %s", f.Key, owner)
 	}
@@ -192,29 +201,36 @@ func (p *parser) rule(v *Values, r Rule, owner string, pos conf.Pos) {
 			lack = append(lack, k)
 		}
 	}
-	help := "seikan connectors " + p.spec.Name
+	help := advice.New("seikan connectors %s", p.spec.Name).For(advice.Console, "")
 	const lead = "There are unconfigured options, the options"
 	switch r.kind {
 	case required:
 		if len(lack) > 0 {
-			p.add(pos, lack[0], "CFG-020", "missing in this block", help, "%s: %s(%s) are required.", owner, lead, quoteJoin(lack))
+			p.add(pos, lack[0], "CFG-020", advice.Text("missing in this block"), help, "%s: %s(%s) are required.",
+				owner, lead, quoteJoin(lack))
 		}
 	case oneOf:
 		if len(have) == 0 {
-			p.add(pos, r.keys[0], "CFG-021", "missing in this block", help, "%s: %s(%s) are mutually exclusive, exactly one of them must be given.", owner, lead, quoteJoin(r.keys))
+			p.add(pos, r.keys[0], "CFG-021", advice.Text("missing in this block"), help,
+				"%s: %s(%s) are mutually exclusive, exactly one of them must be given.", owner, lead, quoteJoin(r.keys))
 		}
 		fallthrough
 	case atMostOne:
 		if len(have) > 1 {
-			p.add(v.KeyPos(have[1]), have[1], "CFG-022", fmt.Sprintf("excludes %q", have[0]), help, "%s: the options(%s) are mutually exclusive, allowed only one of them.", owner, quoteJoin(have))
+			p.add(v.KeyPos(have[1]), have[1], "CFG-022",
+				advice.New("excludes %q", have[0]), help, "%s: the options(%s) are mutually exclusive, allowed only one of them.",
+				owner, quoteJoin(have))
 		}
 	case atLeastOne:
 		if len(have) == 0 {
-			p.add(pos, r.keys[0], "CFG-021", "missing in this block", help, "%s: at least one of the options(%s) is required.", owner, quoteJoin(r.keys))
+			p.add(pos, r.keys[0], "CFG-021", advice.Text("missing in this block"), help,
+				"%s: at least one of the options(%s) is required.", owner, quoteJoin(r.keys))
 		}
 	case together:
 		if len(have) > 0 && len(lack) > 0 {
-			p.add(v.KeyPos(have[0]), lack[0], "CFG-023", "needs "+quoteJoin(lack)+" too", help, "%s: the options(%s) are bundled, must be present or absent together.", owner, quoteJoin(r.keys))
+			p.add(v.KeyPos(have[0]), lack[0], "CFG-023",
+				advice.New("needs %s too", quoteJoin(lack)), help, "%s: the options(%s) are bundled, must be present or absent together.",
+				owner, quoteJoin(r.keys))
 		}
 	case requiredIf:
 		if slices.ContainsFunc(r.equals, func(e string) bool { return strings.EqualFold(e, v.text(r.when)) }) && len(lack) > 0 {
@@ -222,13 +238,15 @@ func (p *parser) rule(v *Values, r Rule, owner string, pos conf.Pos) {
 			if v.Given(r.when) {
 				at = v.KeyPos(r.when)
 			}
-			p.add(at, lack[0], "CFG-024", "then "+quoteJoin(lack)+" must be given", help, "%s: %s(%s) are required because ['%s' == %s] is true.", owner, lead, quoteJoin(lack), r.when, v.text(r.when))
+			p.add(at, lack[0], "CFG-024", advice.New("then %s must be given", quoteJoin(lack)), help,
+				"%s: %s(%s) are required because ['%s' == %s] is true.", owner, lead, quoteJoin(lack), r.when, v.text(r.when))
 		}
 	}
 }
 
-func (p *parser) wrong(o *Option, v *conf.Node, owner, expected string) {
-	p.add(v.Pos, o.Key, "CFG-030", "", o.Description(), "option %q of %s must be %s, not %s", o.Key, owner, expected, show(v))
+func (p *parser) wrong(o *Option, v *conf.Node, owner, expected string, args ...any) {
+	p.add(v.Pos, o.Key, "CFG-030", none, advice.Text(o.Description()), "option %q of %s must be %s, not %s",
+		o.Key, owner, advice.New(expected, args...), advice.Text(show(v)))
 }
 
 func show(v *conf.Node) string {
@@ -277,7 +295,7 @@ func (p *parser) value(g *given, o *Option, v *conf.Node, owner string) {
 				return
 			}
 		}
-		p.wrong(o, v, owner, "one of "+strings.Join(o.Choices, ", "))
+		p.wrong(o, v, owner, "one of %s", strings.Join(o.Choices, ", "))
 	case List:
 		p.list(g, o, v, owner)
 	case Map, Object:
@@ -305,7 +323,7 @@ func (p *parser) integer(g *given, o *Option, v *conf.Node, owner string) {
 			return
 		}
 		if math.Abs(f) >= math.Ldexp(1, bits-1) {
-			p.wrong(o, v, owner, fmt.Sprintf("between %d and %d", int64(math.MinInt64)>>(64-bits), int64(math.MaxInt64)>>(64-bits)))
+			p.wrong(o, v, owner, "between %d and %d", int64(math.MinInt64)>>(64-bits), int64(math.MaxInt64)>>(64-bits))
 			return
 		}
 		n = int64(f)
@@ -319,11 +337,11 @@ func (p *parser) bounds(o *Option, v *conf.Node, owner string, f float64) {
 		return
 	}
 	if f < o.Min || o.Max > o.Min && f > o.Max {
-		expected := "at least " + plain(o.Min)
+		expected := advice.New("at least %s", plain(o.Min))
 		if o.Max > o.Min {
-			expected = "between " + plain(o.Min) + " and " + plain(o.Max)
+			expected = advice.New("between %s and %s", plain(o.Min), plain(o.Max))
 		}
-		p.wrong(o, v, owner, expected)
+		p.wrong(o, v, owner, "%s", expected)
 	}
 }
 
@@ -354,7 +372,8 @@ func (p *parser) list(g *given, o *Option, v *conf.Node, owner string) {
 				g.list = append(g.list, strings.TrimSpace(part))
 			}
 			if len(g.list) > 1 {
-				p.warn(v.Pos, o.Key, "CFG-011", "write [a, b]", "option %q of %s is a string; it is split at its commas", o.Key, owner)
+				p.warn(v.Pos, o.Key, "CFG-011", advice.Text("write [a, b]"), "option %q of %s is a string; it is split at its commas",
+					o.Key, owner)
 			}
 			return
 		}

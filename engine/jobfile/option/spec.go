@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/change"
 )
 
@@ -194,21 +195,24 @@ func (s Spec) With(options []Option, rules ...Rule) *Spec {
 }
 
 // Text describes the rule in a sentence.
-func (r Rule) Text() string {
+func (r Rule) Text() string { return r.Message().Error() }
+
+// Message is Text with its parts.
+func (r Rule) Message() *advice.Message {
 	list := quoteJoin(r.keys)
 	switch r.kind {
 	case required:
-		return list + " must be given"
+		return advice.New("%s must be given", list)
 	case oneOf:
-		return "exactly one of " + list + " must be given"
+		return advice.New("exactly one of %s must be given", list)
 	case atLeastOne:
-		return "at least one of " + list + " must be given"
+		return advice.New("at least one of %s must be given", list)
 	case atMostOne:
-		return "at most one of " + list + " may be given"
+		return advice.New("at most one of %s may be given", list)
 	case together:
-		return list + " must be given together or not at all"
+		return advice.New("%s must be given together or not at all", list)
 	default:
-		return list + " must be given when " + quoteJoin([]string{r.when}) + " is " + quoteJoin(r.equals)
+		return advice.New("%s must be given when %s is %s", list, quoteJoin([]string{r.when}), quoteJoin(r.equals))
 	}
 }
 

@@ -1,7 +1,6 @@
 package option
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -22,8 +21,8 @@ func (v *Values) FindUnsupported(options []Unsupported) (problems conf.Diagnosti
 		if f == nil || u.allows(f.Value) {
 			continue
 		}
-		problems.Add(conf.Diagnostic{Code: "CFG-014", Pos: f.KeyPos, Plugin: v.plugin, Option: v.path + u.Key, Label: u.Instead,
-			Message: fmt.Sprintf("%s does not support %s, which changes the result", v.owner, u.Key)})
+		problems.Add(conf.Diagnostic{Code: "CFG-014", Pos: f.KeyPos, Plugin: v.plugin, Option: v.path + u.Key, Label: u.Instead}.
+			Saying("%s does not support %s, which changes the result", v.owner, u.Key))
 	}
 	for _, o := range v.options {
 		if g := v.given[o.Key]; g != nil {

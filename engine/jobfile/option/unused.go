@@ -2,10 +2,10 @@ package option
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
 )
 
@@ -43,11 +43,13 @@ func (v *Values) Unused() conf.Diagnostics {
 		if g == nil || g.isDefault(o) {
 			continue
 		}
-		reason := cmp.Or(g.ignored, o.NoEffect, v.lacks(o.OnlyWith))
+		reason := advice.Text(trimDot(cmp.Or(g.ignored, o.NoEffect)))
 		switch {
-		case reason != "":
+		case reason.Text != "":
+		case v.lacks(o.OnlyWith):
+			reason = advice.New("it needs %s", o.OnlyWith)
 		case !g.read.Load():
-			reason = unread
+			reason = advice.Text(unread)
 		default:
 			for _, nested := range append(slices.Clone(g.objects), g.object) {
 				if nested != nil {
@@ -56,19 +58,16 @@ func (v *Values) Unused() conf.Diagnostics {
 			}
 			continue
 		}
-		out.Add(conf.Diagnostic{Code: "CFG-013", Pos: g.field.KeyPos, Warning: true, Label: trimDot(reason), Plugin: v.plugin, Option: v.path + o.Key,
-			Message: fmt.Sprintf("option %q of %s has no effect", o.Key, v.owner)})
+		out.Add(conf.Diagnostic{Code: "CFG-013", Pos: g.field.KeyPos, Warning: true, Plugin: v.plugin, Option: v.path + o.Key}.
+			Saying("option %q of %s has no effect", o.Key, v.owner).Labeled("%s", reason))
 	}
 	return out
 }
 
-// lacks returns what an option needs, if setting is not that of the block.
-func (v *Values) lacks(setting string) string {
+// lacks reports whether the setting that an option needs is not that of the block.
+func (v *Values) lacks(setting string) bool {
 	key, value, ok := strings.Cut(setting, " = ")
-	if !ok || strings.EqualFold(v.text(key), value) {
-		return ""
-	}
-	return "it needs " + setting
+	return ok && !strings.EqualFold(v.text(key), value)
 }
 
 // isDefault reports whether the value is the option's default.

@@ -57,6 +57,8 @@ var ExclusiveOption = option.Option{Key: "exclusive", Group: option.Writing, Typ
 	Doc: "Whether the target holds only this table, so that `mirror` and a resync " +
 		"delete the rows and fields that the source lacks."}
 
+var exclusiveIfAlone = advice.Define("if the target holds only this table, %s", advice.Set("exclusive", "true").InSink())
+
 // Exclusive reports whether ExclusiveOption applies. It does not to a job that continues from an earlier release, because
 // seikan copy would add the option when it resumes one.
 func Exclusive(job plugin.Job, opts *option.Values) bool {
@@ -81,7 +83,7 @@ func (k *Keyed) Init(job plugin.Job, opts *option.Values, facts Facts) error {
 			"the job began with an earlier release, so the target keeps the rows and fields that the source lacks"))
 	case job.Mirror && job.Captured && !opts.Given(key) && facts.Store != nil && job.Log != nil:
 		job.Log.Warn("the mirror keeps the rows and fields of the target that the source lacks", "target", k.Name,
-			"help", "if the target holds only this table, set exclusive = true in the sink")
+			"help", exclusiveIfAlone)
 	}
 	return nil
 }

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -193,7 +194,8 @@ func (p *pass) unwritten(ctx context.Context, deletes []Change) (rest []Change, 
 		return nil, err
 	}
 	if !found[len(deletes)] {
-		return nil, retry.Permanent(errors.New("the keys of the copied rows have been deleted; resync the table"))
+		return nil, retry.Permanent(advice.Errorf("the keys of the copied rows have been deleted; %s",
+			advice.Do(advice.Resync, "resync the table")))
 	}
 	for i := range deletes {
 		if !found[i] {

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
@@ -97,7 +98,7 @@ func (t Template) BindKey(b *record.Batch, format KeyFormat) (func(row int) ([]b
 			}
 			nth := i / 2 // among the columns of the template
 			if b.Data.Column(columns[nth]).IsNull(row) {
-				return nil, nil, fmt.Errorf("column %q must not be null", part)
+				return nil, nil, advice.Errorf("column %q must not be null", advice.Column(part))
 			}
 			start := len(text)
 			text = printers[nth](text, row)

@@ -3,13 +3,14 @@ package bulk
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 	"seikan/engine/record/fold"
+	"seikan/engine/record/textvalue"
 )
 
 // maxBytes is the size at which a request is sent, whatever its number of rows.
@@ -91,16 +92,16 @@ func (w *writer) Write(ctx context.Context, table int, b *record.Batch) error {
 	s := w.tables[table]
 	if s.Begin != nil && !w.begun[table] {
 		if err := s.Begin(ctx, w.task); err != nil {
-			return fmt.Errorf("%s: %w", s.Name, err)
+			return advice.Errorf("%s: %w", advice.Plain(s.Name), err)
 		}
 		w.begun[table] = true
 	}
 	encode, err := s.encoder(ctx, w.task, b)
 	if retry.IsPermanent(err) {
-		return s.tableError(b, retry.Permanent(fmt.Errorf("%s: %w", s.Name, err)))
+		return s.tableError(b, retry.Permanent(advice.Errorf("%s: %w", advice.Plain(s.Name), err)))
 	}
 	if err != nil {
-		return fmt.Errorf("%s: %w", s.Name, err)
+		return advice.Errorf("%s: %w", advice.Plain(s.Name), err)
 	}
 	resync, err := w.passOf(ctx, table, b)
 	if err != nil {
@@ -262,7 +263,7 @@ func (w *writer) await(ctx context.Context) (err error) {
 		w.inFlight = nil
 	}
 	if err != nil {
-		return fmt.Errorf("write to %s: %w", w.tables[w.sending.changes[0].table].Name, err)
+		return advice.Errorf("write to %s: %w", advice.Plain(w.tables[w.sending.changes[0].table].Name), err)
 	}
 	for i := range w.sending.changes {
 		w.buffered[w.sending.changes[i].table]--
@@ -287,7 +288,7 @@ func (w *writer) reject(ctx context.Context, c Change) error {
 	s := w.tables[c.table]
 	row := plugin.DirtyRow{
 		Raw:   b.RowText(c.row),
-		Err:   retry.Permanent(fmt.Errorf("%s: %w", s.Name, c.Err)),
+		Err:   retry.Permanent(s.rowError(c)),
 		Table: b.Schema.Table(),
 		Split: b.Split,
 		At:    record.Position{Rows: b.Ordinal(c.row)},
@@ -296,6 +297,29 @@ func (w *writer) reject(ctx context.Context, c Change) error {
 		row.Values = b.EncodeRow(c.row)
 	}
 	return s.tableError(b, w.task.Dirty(ctx, row))
+}
+
+// rowError returns the error of a change with its target, and with the key of its row if the table has one.
+func (s *Sink) rowError(c Change) error {
+	table := c.batch.Schema
+	var key *advice.Message
+	for at, column := range table.Columns {
+		inPrimary := table.PrimaryKey != nil && slices.Contains(table.PrimaryKey.Columns, column.Name)
+		if !inPrimary && !slices.Contains(s.KeyColumns, at) {
+			continue
+		}
+		value := textvalue.AppendJSON(nil, column.Type, c.batch.Data.Column(at), c.row)
+		// The name is no advice.Column, because the error and its remedy concern another column.
+		part := advice.New("%s = %.60s", advice.Plain(column.Name), advice.Value(value))
+		if key != nil {
+			part = advice.New("%s, %s", key, part)
+		}
+		key = part
+	}
+	if key == nil {
+		return advice.Errorf("%s: %w", advice.Plain(s.Name), c.Err)
+	}
+	return advice.Errorf("%s: %w (key %s)", advice.Plain(s.Name), c.Err, key)
 }
 
 // tableError lets a mirror continue without the table of a batch, if a resync can bring that table back.

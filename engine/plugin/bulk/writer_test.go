@@ -11,6 +11,7 @@ import (
 	"testing"
 	"testing/synctest"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
 	"seikan/engine/record"
@@ -83,5 +84,19 @@ func TestAWriterIsQuiescentWithoutARequestInFlight(t *testing.T) {
 	}
 	if err := w.Flush(t.Context()); err != nil || !w.Quiescent() {
 		t.Errorf("not quiescent after a flush: %v", err)
+	}
+}
+
+func TestErrorOfARowNamesItsKey(t *testing.T) {
+	b := plugintest.Batch(plugintest.Schema(), "s", 4711, 4712)
+	defer b.Release()
+	sink := &Sink{Name: "orders", KeyColumns: []int{0}}
+	m := advice.Of(sink.rowError(Change{batch: b, Err: advice.Errorf("too long")}))
+	start := "orders: too long (key " + b.Schema.Columns[0].Name + " = "
+	if got := m.Error(); got != start+b.Data.Column(0).ValueStr(0)+")" {
+		t.Errorf("an operator reads %q", got)
+	}
+	if got := m.WithoutRows().Error(); got != start+"[withheld])" {
+		t.Errorf("a viewer reads %q", got)
 	}
 }

@@ -101,6 +101,14 @@ type statusError struct {
 	status int
 }
 
+// Parts implements advice.Structured.
+func (e statusError) Parts() *advice.Message { return advice.Of(e.error) }
+
+// IsAboutSetup reports whether the server has refused the login or a privilege.
+func (e statusError) IsAboutSetup() bool {
+	return e.status == http.StatusUnauthorized || e.status == http.StatusForbidden || e.status == http.StatusProxyAuthRequired
+}
+
 // Status returns the HTTP status that caused an error of Send, or 0.
 func Status(err error) int {
 	e, _ := errors.AsType[statusError](err)

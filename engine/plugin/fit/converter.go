@@ -8,6 +8,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 )
 
@@ -29,7 +30,7 @@ func NewConverter(from arrow.DataType, t record.Type) (Converter, error) {
 		if natural, err := TypeOf(from); err == nil {
 			held = natural.String()
 		}
-		return nil, fmt.Errorf("the values are %s, which cannot be read as %s", held, t)
+		return nil, advice.Errorf("the values are %s, which cannot be read as %s", advice.Plain(held), advice.Plain(t))
 	}
 	return c, err
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 	"seikan/engine/record/header"
 )
@@ -86,7 +87,7 @@ func entryTypes(from arrow.DataType) (key, value arrow.DataType, err error) {
 	return nil, nil, errNoConversion
 }
 
-var errNullKey = errors.New("a map has a null key")
+var errNullKey = advice.Errorf("a map has a null key")
 
 func toMap(from, want arrow.DataType, key, value record.Type) (Converter, error) {
 	k, v, err := entryTypes(from)

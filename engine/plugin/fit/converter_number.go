@@ -1,7 +1,6 @@
 package fit
 
 import (
-	"fmt"
 	"math"
 	"math/big"
 
@@ -9,12 +8,15 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/decimal128"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 )
 
 // notAValue returns the function that rejects a number of values which t cannot hold.
 func notAValue(values arrow.Array, t record.Type, reject Reject) func(row int) {
-	return func(row int) { reject(row, fmt.Errorf("%s is not a value of %s", values.ValueStr(row), t)) }
+	return func(row int) {
+		reject(row, advice.Errorf("%s is not a value of %s", advice.Value(values.ValueStr(row)), advice.Plain(t)))
+	}
 }
 
 // toInteger converts whole numbers. Writers such as pandas turn integers into floats when some are null.

@@ -1,11 +1,11 @@
 package fit
 
 import (
-	"fmt"
 	"math/bits"
 
 	"github.com/apache/arrow-go/v18/arrow"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 )
 
@@ -43,7 +43,9 @@ func toTemporal(from arrow.DataType, t record.Type) (Converter, error) {
 
 // outOfRange returns the function that rejects a date or time of values which t cannot hold.
 func outOfRange(values arrow.Array, t record.Type, reject Reject) func(row int) {
-	return func(row int) { reject(row, fmt.Errorf("%s is out of range for %s", values.ValueStr(row), t)) }
+	return func(row int) {
+		reject(row, advice.Errorf("%s is out of range for %s", advice.Value(values.ValueStr(row)), advice.Plain(t)))
+	}
 }
 
 // toDate converts to DATE from a unit in nanoseconds.

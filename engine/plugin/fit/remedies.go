@@ -7,6 +7,8 @@ import (
 // Phrases for the remedies of values that do not fit their columns.
 var (
 	InTransform     = advice.New("in a transform").For(advice.Copy, "in --query")
+	InSQL           = advice.New("in a Sql transform").For(advice.Copy, "in --query")
+	WithReadColumns = advice.New("with read_columns").For(advice.Copy, "with --set read_columns=COLUMN,…")
 	WiderType       = advice.Do(advice.Widen, "give the column a wider type")
 	AllowRounding   = advice.Set("rounding", "ALLOW").InSink()
 	TextInNewTarget = advice.New("to keep it as text in a new target, %s",
@@ -14,3 +16,8 @@ var (
 	ClampOrNull = advice.Set("out_of_range", "CLAMP").InSink().As("set out_of_range = CLAMP or NULL in the sink").
 			For(advice.Copy, "use --set out_of_range=CLAMP or NULL for the target")
 )
+
+// SetFirst is advice.Set without a value, for the beginning of a sentence.
+func SetFirst(key string) *advice.Message {
+	return advice.Set(key, "").As("Set %s", advice.Option(key)).For(advice.Copy, "Use --set %s=VALUE", advice.Option(key))
+}

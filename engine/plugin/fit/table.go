@@ -1,7 +1,6 @@
 package fit
 
 import (
-	"errors"
 	"slices"
 
 	"github.com/apache/arrow-go/v18/arrow"
@@ -93,7 +92,7 @@ func (t *Table) rowsToKeep(in *record.Batch, rejected map[int]error) []bool {
 			continue
 		}
 		if kind != record.Insert && t.Key == nil {
-			rejected[row] = errors.New("updates and deletes need a key; " + t.KeyHint)
+			rejected[row] = advice.Errorf("updates and deletes need a key; %s", advice.Text(t.KeyHint))
 		}
 		keep[row] = rejected[row] == nil
 	}

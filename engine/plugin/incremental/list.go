@@ -24,6 +24,7 @@ import (
 	"time"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/foundation/seal"
 	"seikan/engine/jobfile/change"
@@ -66,7 +67,8 @@ func (l *List) open(ctx context.Context) error {
 		return err
 	}
 	if name == "" && file == "" {
-		return retry.Permanent(errors.New("the earlier runs of a job without a name cannot be found: set job.name in env"))
+		return retry.Permanent(advice.Errorf("the earlier runs of a job without a name cannot be found: %s",
+			advice.Set("job.name", "").As("set job.name in env")))
 	}
 	l.folder = folderOf(name, file)
 	return nil

@@ -5,11 +5,13 @@ import (
 	"fmt"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/record/infer"
 )
 
 // Sink is what a sink declares about one table.
@@ -129,23 +131,24 @@ func (s Sink) rejectsRepeats(ctx context.Context, key []string) bool {
 
 func (s Sink) difference(v Verdict, table string, key []string) report.Difference {
 	columns := strings.Join(key, ", ")
-	setting := fmt.Sprintf(s.Setting, columns)
-	d := report.Difference{Code: report.KeyNotUsed, Table: table, Remedy: "set " + setting + ", and copy all rows into a new target"}
+	setKey := advice.Do(advice.ChooseKey, "set %s", fmt.Sprintf(s.Setting, columns)).
+		For(advice.Copy, "use --key %s", infer.ShellWord(strings.Join(key, ",")))
+	remedy := advice.New("%s, and copy all rows into a new target", setKey)
+	var cause *advice.Message
 	switch v {
 	case NotAsked:
-		d.Cause = "the target already has rows, and the job does not replace them by the key (%s)"
+		cause = advice.New("the target already has rows, and the job does not replace them by the key (%s)", columns)
 	case NotDistinct:
-		d.Cause = "several tables have the same target, so their key (%s) does not identify a row and is not used"
-		d.Remedy = "give each table a new target of its own; if no two tables have the same key, " + d.Remedy
+		cause = advice.New("several tables have the same target, so their key (%s) does not identify a row and is not used", columns)
+		remedy = advice.New("give each table a new target of its own; if no two tables have the same key, %s", remedy)
 	case BeganWithout:
-		d.Cause = "the job began with an earlier release, so it does not use the key (%s)"
-	case TargetLacks:
-		d.Cause = "the target does not have the key (%s), so the job does not use it"
+		cause = advice.New("the job began with an earlier release, so it does not use the key (%s)", columns)
+	default:
+		cause = advice.New("the target does not have the key (%s), so the job does not use it", columns)
 	}
-	d.Cause = fmt.Sprintf(d.Cause, columns)
 	if s.Routes {
-		d.Cause += ", and the changes of a row may be spread over partitions"
-		d.Remedy = "set " + setting + " once consumers have caught up"
+		cause = advice.New("%s, and the changes of a row may be spread over partitions", cause)
+		remedy = advice.New("%s once consumers have caught up", setKey)
 	}
-	return d
+	return report.Difference{Code: report.KeyNotUsed, Table: table}.Because("%s", cause).Advise("%s", remedy)
 }

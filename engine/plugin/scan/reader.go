@@ -3,8 +3,6 @@ package scan
 import (
 	"bytes"
 	"context"
-	"errors"
-	"fmt"
 	"slices"
 	"time"
 
@@ -12,6 +10,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/clock"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
@@ -21,7 +20,7 @@ import (
 // Item is the text of one row, or of several if its format allows that.
 type Item struct {
 	Text  []byte
-	Where string // for errors: "key user:1"
+	Where string // for errors: "key user:1"; it counts as a value of the row
 	Err   error  // rejects the item
 	Meta  []byte // see Source.MetaColumn; nil is null
 }
@@ -156,7 +155,7 @@ func (r *splitReader) await(ctx context.Context) (arrived bool, err error) {
 	select {
 	case r.rest, arrived = <-r.pages:
 		if !arrived && r.err != nil {
-			return false, fmt.Errorf("read: %w", r.err)
+			return false, advice.Errorf("read: %w", r.err)
 		}
 		if !arrived {
 			return false, plugin.ErrEnd
@@ -178,7 +177,7 @@ func (r *splitReader) decode(ctx context.Context, items []Item) (*record.Batch, 
 			continue
 		}
 		if !acceptsEmpty && len(bytes.TrimSpace(item.Text)) == 0 {
-			item.Err = errors.New("the value is empty")
+			item.Err = advice.Errorf("the value is empty")
 			continue
 		}
 		messages = append(messages, plugin.Message{Value: item.Text})
@@ -204,7 +203,7 @@ func (r *splitReader) decode(ctx context.Context, items []Item) (*record.Batch, 
 			continue
 		}
 		r.split.At.Rows++
-		if err := r.reject(ctx, item.Text, fmt.Errorf("%s: %w", item.Where, item.Err)); err != nil {
+		if err := r.reject(ctx, item.Text, advice.Errorf("%s: %w", advice.Value(item.Where), item.Err)); err != nil {
 			b.Release()
 			return nil, err
 		}

@@ -4,8 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"errors"
-	"fmt"
 	"io"
 	"log/slog"
 	"slices"
@@ -16,6 +14,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -67,7 +66,7 @@ func (t text) Decode(_ context.Context, messages []plugin.Message) (out plugin.D
 		if utf8.Valid(m.Value) {
 			rows.Field(0).(*array.StringBuilder).BinaryBuilder.Append(m.Value)
 		} else {
-			out.Rejected = append(out.Rejected, plugin.RejectedMessage{Index: i, Err: errors.New("the value is not valid UTF-8")})
+			out.Rejected = append(out.Rejected, plugin.RejectedMessage{Index: i, Err: advice.Errorf("the value is not valid UTF-8")})
 		}
 	}
 	out.Data = rows.NewRecordBatch()
@@ -125,5 +124,5 @@ func CheckFields(text []byte, table *record.Schema) error {
 	if stopped != nil || names == nil { // the decoder reports invalid JSON
 		return nil
 	}
-	return fmt.Errorf("the object has none of the schema's columns, only %s", infer.List(names))
+	return advice.Errorf("the object has none of the schema's columns, only %s", advice.Value(infer.List(names)))
 }

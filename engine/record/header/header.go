@@ -3,7 +3,6 @@
 package header
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -172,7 +171,8 @@ func filled(row []string) int {
 }
 
 // DoubtText is the warning about Match.Doubt.
-const DoubtText = "the first row has the name of a column, but is read as data. If it is a header, set skip_header_row_number and name the columns of the schema like those of the file"
+var DoubtText = advice.Define("the first row has the name of a column, but is read as data. "+
+	"If it is a header, %s and name the columns of the schema like those of the file", advice.Set("skip_header_row_number", ""))
 
 // Same reports whether a field of a header is the name of a column. Case, surrounding spaces and single quotes do not
 // matter.
@@ -197,6 +197,6 @@ func index(header []string, found []int, name string, position int) (int, error)
 	case slices.Contains(found, position):
 		return position, nil
 	}
-	repeated := fmt.Errorf("the header has %q more than once: %s", name, strings.Join(header, ", "))
+	repeated := advice.Errorf("the header has %q more than once: %s", advice.Column(name), advice.Value(strings.Join(header, ", ")))
 	return -1, advice.Add(repeated, "rename one of them, or read the columns by position")
 }

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"seikan/engine/foundation/advice"
 )
 
 // maxNames is the number of unknown names to remember.
@@ -89,7 +91,8 @@ func (n *Names) Missing(elsewhere func(column int) bool) ([]string, error) {
 		}
 	}
 	if len(missing) > 1 && len(missing) == len(n.Columns) && len(n.other) > 0 {
-		return nil, fmt.Errorf("none of the %d rows has a column of the schema, which has %s; their names are %s", n.Rows, strings.Join(missing, ", "), strings.Join(n.Other(), ", "))
+		return nil, advice.Errorf("none of the %d rows has a column of the schema, which has %s; their names are %s",
+			advice.Plain(n.Rows), advice.Plain(strings.Join(missing, ", ")), advice.Value(strings.Join(n.Other(), ", ")))
 	}
 	return missing, nil
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
 )
@@ -167,9 +168,9 @@ type Type struct {
 	// Irregular indicates that the values are not all spelled like those of the type, see textvalue.Literal.
 	Irregular bool
 
-	Doubt  string      // why the column is text although it looks like something else, or ""
-	Remedy string      // the option that resolves the doubt, if the values are ambiguous
-	Likely record.Kind // the type that the column may be meant to have, if there is a doubt
+	Doubt  *advice.Message // why the column is text although it looks like something else, or nil
+	Remedy *advice.Message // the option that resolves the doubt, if the values are ambiguous
+	Likely record.Kind     // the type that the column may be meant to have, if there is a doubt
 
 	// decimal holds the values of a column that is text only because its numbers differ in their trailing zeros. Otherwise, it is nil.
 	decimal *record.Type
@@ -189,15 +190,15 @@ func (c *Column) Type(hint Hint) Type {
 	case common != 0:
 		out = c.times.typeOf(common, c.first)
 	case c.coded:
-		out.Doubt = "a number would change values such as " + c.odd
+		out.Doubt = advice.New("a number would change values such as %s", advice.Value(c.odd))
 		out.Likely = record.BigInt
 		if c.numbers[0].places > 0 || strings.ContainsAny(c.odd, ".eE") {
 			out.Likely = record.Double
 		}
 	case 3*c.typed > 2*c.values && c.odd != "":
-		out.Doubt = "values such as " + c.odd + " are unlike the others"
+		out.Doubt = advice.New("values such as %s are unlike the others", advice.Value(c.odd))
 	case c.forms[textvalue.Typed]:
-		out.Doubt = "its values have different types"
+		out.Doubt = advice.New("its values have different types")
 	}
 	out.Marker = c.marker
 	out.Irregular = out.Irregular || out.Kind == record.String && c.forms[textvalue.Typed]

@@ -80,7 +80,7 @@ func TestTypeOfColumn(t *testing.T) {
 		if got.Marker != "" && got.Kind != record.String {
 			text += " null=" + got.Marker
 		}
-		if got.Doubt != "" {
+		if got.Doubt != nil {
 			text += " ?"
 		}
 		if text != c.want {

@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strconv"
 	"strings"
 	"unicode"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
@@ -63,8 +63,8 @@ const (
 // Declaration says how to read a table.
 type Declaration struct {
 	Columns []record.Column
-	Formats []*conf.Node // the entries of textvalue.ColumnFormatsOption
-	Notes   []string     // in whole sentences
+	Formats []*conf.Node      // the entries of textvalue.ColumnFormatsOption
+	Notes   []*advice.Message // in whole sentences
 	// Undecided indicates that more values might give a type to a column that is text.
 	Undecided bool
 	// Unproven indicates that some values may not fit a type that the target has decided.
@@ -95,14 +95,14 @@ type declarer struct {
 	existing   map[string]*record.Column // by name, and by name in lower case
 	flatNames  map[*value]string         // nil unless the target is Flat
 	used       map[string]bool           // keys of Types
-	shared     []string                  // notes that are about several columns, with %s for them
-	about      map[string][]string       // their columns
+	shared     []sharedNote
 	err        error
 }
 
 // Declare chooses the types and formats of the columns.
 func (t *Table) Declare(target Target) (Declaration, error) {
-	d := &declarer{Target: target, hint: t.Hint, semicolons: t.Hint == DecimalComma, existing: map[string]*record.Column{}, used: map[string]bool{}, about: map[string][]string{}}
+	d := &declarer{Target: target, hint: t.Hint, semicolons: t.Hint == DecimalComma, existing: map[string]*record.Column{},
+		used: map[string]bool{}}
 	for i, c := range target.Existing {
 		d.existing[strings.ToLower(c.Name)] = cmp.Or(d.existing[strings.ToLower(c.Name)], &target.Existing[i])
 		d.existing[c.Name] = &target.Existing[i]
@@ -133,11 +133,7 @@ func (t *Table) Declare(target Target) (Declaration, error) {
 		}
 	}
 	for _, note := range d.shared {
-		where := "column " + d.about[note][0]
-		if len(d.about[note]) > 1 {
-			where = "columns " + List(d.about[note])
-		}
-		d.Notes = append(d.Notes, fmt.Sprintf(note, where))
+		d.Notes = append(d.Notes, note.message())
 	}
 	return d.Declaration, d.err
 }
@@ -151,7 +147,8 @@ func (d *declarer) hasJSON(v *value, t record.Type) bool {
 
 // NoColumn returns the error for a type that the user has given to a column that is not among names.
 func NoColumn(name string, names []string) error {
-	return fmt.Errorf("--type names column %q, which the data does not have; it has %s", name, List(names))
+	chosen := advice.New("--type names column").For(advice.Console, "a type is set for column")
+	return advice.Errorf("%s %q, which the data does not have; it has %s", chosen, advice.Column(name), List(names))
 }
 
 // List joins the first few of some names.
@@ -202,7 +199,10 @@ func (d *declarer) declare(v *value, path, flat string, inFiles record.Type) rec
 		return d.read(path, guess, stringType, textvalue.Exact)
 	case old != nil && (old.Type.Kind < record.Bytes || old.Type.Kind.Temporal()) && old.Type.Kind != record.Null:
 		if guess.Kind == record.TimestampTZ && old.Type.Kind == record.Timestamp && v.times.offsets {
-			d.share(path, "The table has no time zone in %s, so times with an offset are converted to that of the connection, by default UTC.")
+			d.share(path, func(columns *advice.Message) *advice.Message {
+				return advice.New("The table has no time zone in %s, so times with an offset are converted to that of "+
+					"the connection, by default UTC.", columns)
+			})
 		}
 		return d.read(path, guess, d.adopt(v, guess, old.Type), textvalue.Exact)
 	case d.Verbatim == VerbatimAll && (guess.Kind == record.String || guess.Pattern+guess.Decimal+guess.Marker == "") && !v.given.converts():
@@ -210,16 +210,21 @@ func (d *declarer) declare(v *value, path, flat string, inFiles record.Type) rec
 	case d.Verbatim == VerbatimStrings && v.forms == [3]bool{textvalue.Text: true} && !v.given.converts():
 		guess = Type{Type: stringType}
 	case guess.decimal != nil && d.Decimal != nil && d.Decimal(flat) && !d.isKey(flat):
-		d.share(path, "Numbers differ in their trailing zeros in %s, and are read as decimals. To keep the text, use --type COLUMN=string.")
+		d.share(path, func(columns *advice.Message) *advice.Message {
+			return advice.New("Numbers differ in their trailing zeros in %s, and are read as decimals. To keep the text, %s.",
+				columns, keepText)
+		})
 		d.Respelled = true
 		return d.read(path, guess, d.fitted(v, flat, *guess.decimal), textvalue.Exact)
 	case d.Holds != nil && !d.Holds(guess.Type):
 		guess.Likely = guess.Kind
-		guess.Doubt = "the target would change values of type " + guess.Text()
+		guess.Doubt = advice.New("the target would change values of type %s", advice.Plain(guess.Text()))
 		guess.Type = stringType
 	case guess.Kind == record.TimestampTZ && v.times.offsets:
-		d.share(path, "Times with an offset are converted to UTC in %s. To keep the offsets, use --type COLUMN=string.")
-	case v.values == 0, guess.Remedy != "":
+		d.share(path, func(columns *advice.Message) *advice.Message {
+			return advice.New("Times with an offset are converted to UTC in %s. To keep the offsets, %s.", columns, keepText)
+		})
+	case v.values == 0, guess.Remedy != nil:
 		d.Undecided = true
 	}
 	d.noteDoubt(path, guess)
@@ -257,7 +262,7 @@ func (d *declarer) declareNested(v *value, path, flat string, old *record.Column
 	case v.isList():
 		return record.ArrayOf(d.declare(v.element, path, flat, *cmp.Or(inFiles.Elem, &record.Type{})))
 	default:
-		d.noteDoubt(path, Type{Doubt: cmp.Or(v.opaque, "its JSON values have no common structure")})
+		d.noteDoubt(path, Type{Doubt: advice.New("%s", advice.Plain(cmp.Or(v.opaque, "its JSON values have no common structure")))})
 	}
 	return d.read(path, Type{}, stringType, textvalue.Exact)
 }
@@ -278,7 +283,7 @@ func (d *declarer) isPlainList(v *value) bool {
 func (d *declarer) adopt(v *value, guess Type, stored record.Type) record.Type {
 	needed := v.narrowest(guess.Type)
 	switch wider := record.Wider(stored, needed); {
-	case v.values == 0, guess.Remedy != "", stored.Kind == record.String:
+	case v.values == 0, guess.Remedy != nil, stored.Kind == record.String:
 		return stored
 	case d.Evolves && guess.Nanos() && d.Holds != nil && !d.Holds(guess.Type):
 		return stringType
@@ -304,23 +309,31 @@ func (d *declarer) read(path string, guess Type, t record.Type, limit textvalue.
 	switch {
 	case t.Kind == record.String:
 		guess.Marker, limit = "", max(limit, textvalue.Exact)
-	case guess.Remedy != "":
+	case guess.Remedy != nil:
 		if d.InFiles == nil {
-			guess.Remedy += ", or use --type COLUMN=string with --evolve"
+			asText := advice.New("%s with --evolve",
+				keepText).For(advice.Console, "change the column's type to string, also in the target")
+			guess.Remedy = advice.New("%s, or %s", guess.Remedy, asText)
 		}
-		d.err = cmp.Or(d.err, fmt.Errorf("column %s cannot be read as %s, because %s; %s", path, t.Text(), guess.Doubt, guess.Remedy))
+		d.err = cmp.Or(d.err, advice.Errorf("column %s cannot be read as %s, because %s; %s",
+			advice.Column(path), advice.Plain(t.Text()), guess.Doubt, guess.Remedy))
 	case guess.Pattern != "" && t.Kind == guess.Kind:
 		set(patternKey(t.Kind), guess.Pattern)
 	case guess.Decimal != "" && t.Kind.Numeric():
 		set(textvalue.DecimalSeparatorOption.Key, guess.Decimal)
 		set(textvalue.ThousandsSeparatorOption.Key, guess.Group)
 		if guess.Decimal != "," || !d.semicolons || t.Kind.Integer() {
-			d.share(path, "Numbers are read like 1"+guess.Group+"234"+guess.Decimal+"5 in %s. To keep the text, use --type COLUMN=string.")
+			d.share(path, func(columns *advice.Message) *advice.Message {
+				return advice.New("Numbers are read like %s in %s. To keep the text, %s.",
+					advice.Plain("1"+guess.Group+"234"+guess.Decimal+"5"), columns, keepText)
+			})
 		}
 	}
 	if guess.Marker != "" {
 		set(textvalue.ColumnNullKey, guess.Marker)
-		d.share(path, strconv.Quote(guess.Marker)+" is read as null in %s. To keep it, use --type COLUMN=string.")
+		d.share(path, func(columns *advice.Message) *advice.Message {
+			return advice.New("%q is read as null in %s. To keep it, %s.", advice.Value(guess.Marker), columns, keepText)
+		})
 	}
 	if limit < d.Strictness {
 		set(textvalue.StrictnessOption.Key, limit.String())
@@ -331,27 +344,58 @@ func (d *declarer) read(path string, guess Type, t record.Type, limit textvalue.
 	return t
 }
 
-func (d *declarer) share(column, note string) {
-	d.about[note] = append(d.about[note], column)
-	if len(d.about[note]) == 1 {
-		d.shared = append(d.shared, note)
+// share notes something about a column that may apply to several. note gets their list.
+func (d *declarer) share(column string, note func(columns *advice.Message) *advice.Message) {
+	id := note(advice.Text("")).Error()
+	at := slices.IndexFunc(d.shared, func(s sharedNote) bool { return s.id == id })
+	if at < 0 {
+		at = len(d.shared)
+		d.shared = append(d.shared, sharedNote{id: id, note: note})
 	}
+	d.shared[at].columns = append(d.shared[at].columns, column)
 }
+
+// sharedNote is a note about one or more columns.
+type sharedNote struct {
+	id      string
+	note    func(columns *advice.Message) *advice.Message
+	columns []string
+}
+
+func (s sharedNote) message() *advice.Message {
+	if len(s.columns) == 1 {
+		return s.note(advice.New("column %s", advice.Column(s.columns[0])))
+	}
+	return s.note(advice.New("columns %s", advice.Plain(List(s.columns))))
+}
+
+// useType advises a type for a column. Only commands and the console infer types, so the default words are a flag.
+func useType(column, typeName string) *advice.Message {
+	return advice.ChangeType(typeName).As("use --type %s", advice.Plain(ShellWord(column+"="+typeName))).
+		For(advice.Console, "choose the column's type")
+}
+
+var keepText = useType("COLUMN", "string")
 
 // noteDoubt says why a column is text, if it does not look like text.
 func (d *declarer) noteDoubt(path string, t Type) {
 	const most = 10
-	switch note := fmt.Sprintf("Column %s is read as text, because %s.", path, t.Doubt); {
-	case t.Doubt == "":
-	case len(d.Notes) >= most:
-		d.share(path, "For similar reasons, text is also used for %s. To convert one, use --type COLUMN=TYPE.")
-	case t.Remedy != "":
-		d.Notes = append(d.Notes, note+" To convert it, "+t.Remedy+".")
-	case t.Likely != record.Null:
-		d.Notes = append(d.Notes, note+" To convert it anyway, use --type "+ShellWord(path+"="+record.Of(t.Likely).Text())+".")
-	default:
-		d.Notes = append(d.Notes, note)
+	if t.Doubt == nil {
+		return
 	}
+	note := advice.New("Column %s is read as text, because %s.", advice.Column(path), t.Doubt)
+	switch {
+	case len(d.Notes) >= most:
+		d.share(path, func(columns *advice.Message) *advice.Message {
+			return advice.New("For similar reasons, text is also used for %s. To convert one, %s.", columns, useType("COLUMN", "TYPE"))
+		})
+		return
+	case t.Remedy != nil:
+		note = advice.New("%s %s", note, advice.New("To convert it, %s.", t.Remedy))
+	case t.Likely != record.Null:
+		note = advice.New("%s %s", note, advice.New("To convert it anyway, %s.", useType(path, record.Of(t.Likely).Text())))
+	}
+	d.Notes = append(d.Notes, note)
 }
 
 // ShellWord quotes the argument of a flag for a POSIX shell, if it needs that or could be confused with the sentence around it.

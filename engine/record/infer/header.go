@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record/header"
 	"seikan/engine/record/textvalue"
 )
@@ -65,23 +66,29 @@ func FindHeader(rows [][]string, given Given) Header {
 	return h
 }
 
+var (
+	firstRowIsData   = advice.Set("csv_use_header_line", "false").For(advice.Console, "choose Data under First row")
+	firstRowIsHeader = advice.Set("csv_use_header_line", "true").For(advice.Console, "choose Header under First row")
+)
+
 // Notes says what is left out above the data of a file, if the columns have no names, and if their names may be data.
-func (h Header) Notes(file string, rows [][]string, given Given) (notes []string) {
+func (h Header) Notes(file string, rows [][]string, given Given) (notes []*advice.Message) {
 	above := h.First
 	if h.At >= 0 {
 		above = h.At
 	}
 	if i := slices.IndexFunc(rows[:min(above, len(rows))], func(row []string) bool { return filled(row) > 0 }); i >= 0 && given.Skip < 0 {
-		notes = append(notes, fmt.Sprintf("%s begins with a title, %.40q, which is skipped. If the data starts in another row, set skip_header_row_number.",
-			file, strings.TrimSpace(strings.Join(rows[i], " "))))
+		notes = append(notes, advice.New("%s begins with a title, %.40q, which is skipped. If the data starts in another row, %s.",
+			advice.Place(file), advice.Value(strings.TrimSpace(strings.Join(rows[i], " "))), advice.Set("skip_header_row_number", "")))
 	}
 	if h.At < 0 && len(h.Names) > 0 && given.Mode == header.Auto && given.Skip < 0 {
-		notes = append(notes, fmt.Sprintf("%s has no header. If its first row has the names of the columns, set csv_use_header_line = true.", file))
+		notes = append(notes, advice.New("%s has no header. If its first row has the names of the columns, %s.",
+			advice.Place(file), firstRowIsHeader))
 	}
 	if h.At >= 0 && given.Mode == header.Auto && given.Skip < 0 && !differsFromData(rows[h.At], rows[min(h.First, len(rows)):]) {
-		row := fmt.Sprintf("%.60s", strings.Join(rows[h.At], ", "))
-		notes = append(notes, fmt.Sprintf("%s begins with %q, which is taken as the header but may be data. "+
-			"If the file has no header, %s.", file, row, "set csv_use_header_line = false"))
+		row := advice.Value(fmt.Sprintf("%.60s", strings.Join(rows[h.At], ", ")))
+		doubt := advice.New("%s begins with %q, which is taken as the header but may be data.", advice.Place(file), row)
+		notes = append(notes, advice.New("%s %s", doubt, advice.New("If the file has no header, %s.", firstRowIsData)))
 	}
 	return notes
 }

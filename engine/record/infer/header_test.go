@@ -1,6 +1,7 @@
 package infer
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 )
@@ -54,7 +55,7 @@ func TestAHeaderWithoutEvidenceIsNoted(t *testing.T) {
 			rows = append(rows, strings.Split(row, ","))
 		}
 		given := Given{Skip: -1}
-		notes := strings.Join(FindHeader(rows, given).Notes("f", rows, given), " ")
+		notes := strings.Trim(fmt.Sprint(FindHeader(rows, given).Notes("f", rows, given)), "[]")
 		if strings.Contains(notes, "csv_use_header_line = false") != noted {
 			t.Errorf("%s: %q", text, notes)
 		}

@@ -5,6 +5,7 @@ import (
 	"math/bits"
 	"strconv"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
 )
@@ -129,16 +130,20 @@ func (c *Column) isNumeric() bool { return c.values > 0 && ^c.excluded&numeric !
 func (c *Column) numberType(hint Hint) Type {
 	i, common := c.notation(), ^c.excluded
 	s := &c.numbers[i]
-	ambiguous := func(doubt, remedy string) Type { return Type{Type: stringType, Doubt: doubt, Remedy: remedy} }
+	ambiguous := func(doubt, remedy *advice.Message) Type { return Type{Type: stringType, Doubt: doubt, Remedy: remedy} }
 	switch {
 	case i == 0 && s.places > 0 && common&decimalComma != 0 && (hint == DecimalComma || hint == NoHint && s.wholes):
-		return ambiguous("the point in "+s.separated+" may separate thousands or the fraction", `set thousands_separator = "." or set decimal_separator = "."`)
+		return ambiguous(advice.New("the point in %s may separate thousands or the fraction", advice.Value(s.separated)),
+			advice.New("%s or %s", setText("thousands_separator", "."), setText("decimal_separator", ".")))
 	case i == 1 && common&commaGroups != 0:
-		return ambiguous("the comma in "+s.separated+" may separate thousands or the fraction", `set thousands_separator = "," or set decimal_separator = ","`)
+		return ambiguous(advice.New("the comma in %s may separate thousands or the fraction", advice.Value(s.separated)),
+			advice.New("%s or %s", setText("thousands_separator", ","), setText("decimal_separator", ",")))
 	case i == 1 && hint == DecimalPoint && s.places > 0 && (s.places != 2 || s.varies || s.wholes):
-		return ambiguous(s.separated+" may be a list or have a decimal comma", `set decimal_separator = ","`)
+		return ambiguous(advice.New("%s may be a list or have a decimal comma", advice.Value(s.separated)),
+			setText("decimal_separator", ","))
 	case notations[i][1] == " " && s.places == 0:
-		return ambiguous(s.separated+" may be a phone number", `set thousands_separator = " "`)
+		return ambiguous(advice.New("%s may be a phone number", advice.Value(s.separated)),
+			setText("thousands_separator", " "))
 	}
 	out := s.typeOf(c.forms[textvalue.Typed])
 	if i > 0 {
@@ -158,7 +163,8 @@ func (s *numberStyle) typeOf(typed bool) Type {
 	case s.places == 0 && !s.exponent && !s.beyondBigInt:
 		return Type{Type: record.Of(record.BigInt)}
 	case padded && (s.varies || s.exponent):
-		text := Type{Type: stringType, Doubt: "a number would lose the last zero of " + s.padded, Likely: record.Double}
+		text := Type{Type: stringType, Doubt: advice.New("a number would lose the last zero of %s", advice.Value(s.padded)),
+			Likely: record.Double}
 		if fits {
 			text.decimal = &decimal.Type
 		}
@@ -166,7 +172,7 @@ func (s *numberStyle) typeOf(typed bool) Type {
 	case fits && (s.places == 0 || padded || s.beyondDouble != "" || !typed && !s.varies && s.places > 1 && s.places <= 6):
 		return decimal
 	case s.beyondDouble != "" || padded || s.places == 0 && !s.exponent:
-		return Type{Type: stringType, Doubt: "no numeric type holds all of its digits", Likely: record.Double}
+		return Type{Type: stringType, Doubt: advice.New("no numeric type holds all of its digits"), Likely: record.Double}
 	}
 	return Type{Type: record.Of(record.Double)}
 }
@@ -181,3 +187,5 @@ func (c *Column) narrowest(t record.Type) record.Type {
 	}
 	return t
 }
+
+func setText(key, text string) *advice.Message { return advice.Set(key, strconv.Quote(text)) }

@@ -2,10 +2,10 @@ package infer
 
 import (
 	"bytes"
-	"fmt"
 	"math/bits"
 	"slices"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 	"seikan/engine/record/javacompat/datepattern"
 	"seikan/engine/record/textvalue"
@@ -106,7 +106,7 @@ func (s *timeStyle) typeOf(common kinds, example string) Type {
 		t := record.Of(map[kinds]record.Kind{date: record.Date, clock: record.Time, moment: record.Timestamp, instant: record.TimestampTZ}[common&-common])
 		switch {
 		case s.nanos && s.remote:
-			return Type{Type: stringType, Doubt: "no timestamp holds both its years and its nanoseconds", Likely: t.Kind}
+			return Type{Type: stringType, Doubt: advice.New("no timestamp holds both its years and its nanoseconds"), Likely: t.Kind}
 		case s.nanos:
 			t.Scale = 9
 		}
@@ -115,8 +115,9 @@ func (s *timeStyle) typeOf(common kinds, example string) Type {
 	p := &patterns[bits.TrailingZeros32(uint32(common/firstPattern))]
 	for i, other := range patterns {
 		if common&(firstPattern<<i) != 0 && other.monthFirst != p.monthFirst {
-			return Type{Type: stringType, Doubt: "values such as " + example + " may begin with the day or the month",
-				Remedy: fmt.Sprintf("set %[1]s = %[2]q or set %[1]s = %[3]q", patternKey(p.kind), p.text, other.text)}
+			return Type{Type: stringType, Doubt: advice.New("values such as %s may begin with the day or the month",
+				advice.Value(example)),
+				Remedy: advice.New("%s or %s", setText(patternKey(p.kind), p.text), setText(patternKey(p.kind), other.text))}
 		}
 	}
 	return Type{Type: record.Of(p.kind), Pattern: p.text}

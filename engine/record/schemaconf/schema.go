@@ -51,7 +51,8 @@ type schemaParser struct {
 }
 
 func (p *schemaParser) fail(pos conf.Pos, label, format string, args ...any) {
-	p.problems.Add(conf.Diagnostic{Code: codeSchema, Pos: pos, Label: label, Message: fmt.Sprintf(format, args...)})
+	p.problems.Add(conf.Diagnostic{Code: codeSchema, Pos: pos, Label: label}.
+		Saying(format, args...))
 }
 
 func (p *schemaParser) table(v *conf.Node) {
@@ -225,9 +226,8 @@ func (p *schemaParser) columnType(name string, v *conf.Node) (record.Type, bool)
 	}
 	t, err := record.ParseType(v.Text)
 	if err != nil {
-		label, help := typeHint(err)
-		p.problems.Add(conf.Diagnostic{Code: codeSchema, Pos: v.Pos, Label: label, Help: help,
-			Message: fmt.Sprintf("ErrorCode:[COMMON-07], ErrorDescription:['SeaTunnel' unsupported data type '%s' of '%s']", v.Text, name)})
+		p.problems.Add(typeHint(v.Pos, err).
+			Saying("ErrorCode:[COMMON-07], ErrorDescription:['SeaTunnel' unsupported data type '%s' of '%s']", v.Text, name))
 		return record.Type{}, false
 	}
 	return t, true
@@ -242,13 +242,14 @@ var otherNames = map[string]string{
 }
 
 // typeHint suggests a correction for an error of record.ParseType.
-func typeHint(err error) (label, help string) {
+func typeHint(pos conf.Pos, err error) conf.Diagnostic {
+	p := conf.Diagnostic{Code: codeSchema, Pos: pos}
 	invalid, ok := errors.AsType[*record.TypeError](err)
 	if !ok {
-		return err.Error(), ""
+		return p.Labeled("%s", err)
 	}
 	if !invalid.Unknown {
-		return invalid.Problem, ""
+		return p.Labeled("%s", invalid.Problem)
 	}
 	words := record.TypeWords()
 	near := otherNames[invalid.Name]
@@ -256,9 +257,9 @@ func typeHint(err error) (label, help string) {
 		near = option.Nearest(invalid.Name, words)
 	}
 	if near != "" {
-		label = fmt.Sprintf("did you mean %s?", near)
+		p = p.Labeled("did you mean %s?", near)
 	}
-	return label, "types are " + strings.Join(words, ", ")
+	return p.Advise("types are %s", strings.Join(words, ", "))
 }
 
 // keys reads primaryKey and constraintKeys.
@@ -300,11 +301,11 @@ func (p *schemaParser) checkColumnExists(name string, pos conf.Pos, columnsValid
 	if !columnsValid || p.out.Index(name) >= 0 {
 		return
 	}
-	label := ""
+	problem := conf.Diagnostic{Code: codeSchema, Pos: pos}.Saying("the schema has no column %q", name)
 	if near := option.Nearest(name, p.out.Names()); near != "" {
-		label = fmt.Sprintf("did you mean %q?", near)
+		problem = problem.Labeled("did you mean %q?", near)
 	}
-	p.fail(pos, label, "the schema has no column %q", name)
+	p.problems.Add(problem)
 }
 
 func (p *schemaParser) constraint(v *conf.Node, columnsValid bool) {

@@ -3,7 +3,6 @@ package textvalue
 import (
 	"bytes"
 	"errors"
-	"fmt"
 	"math"
 
 	"github.com/apache/arrow-go/v18/arrow/array"
@@ -29,7 +28,7 @@ func JSONAppender(t record.Type, o Options) Append {
 		}
 		if err != nil {
 			b.AppendEmptyValue()
-			return fmt.Errorf("%w (character %d)", err, end+1)
+			return advice.Errorf("%w (character %d)", err, end+1)
 		}
 		return add(b, text[start:end])
 	}

@@ -3,8 +3,6 @@ package textvalue
 import (
 	"bytes"
 	"encoding/binary"
-	"errors"
-	"fmt"
 	"math/bits"
 	"unicode/utf16"
 	"unicode/utf8"
@@ -13,7 +11,7 @@ import (
 )
 
 // ErrJSONEnd reports that the text ends inside a value.
-var ErrJSONEnd = errors.New("the text ends inside a JSON value")
+var ErrJSONEnd = advice.Errorf("the text ends inside a JSON value")
 
 // SkipSpace returns the index of the first byte at or after data[i] that is not JSON white space.
 func SkipSpace(data []byte, i int) int {
@@ -36,7 +34,7 @@ func scanValue(data []byte, i, depth int) (int, error) {
 		return ScanString(data, i)
 	case '{', '[':
 		if depth >= MaxDepth {
-			return i, fmt.Errorf("JSON is nested deeper than %d levels", MaxDepth)
+			return i, advice.Errorf("JSON is nested deeper than %d levels", MaxDepth)
 		}
 		return scanNested(data, i, depth+1)
 	case 't':
@@ -151,7 +149,7 @@ func ScanText(data []byte, i int) (end int, escaped bool, err error) {
 				return len(data), escaped, ErrJSONEnd
 			}
 			if _, ok := hex4(data[i+1:]); !ok {
-				return i, escaped, errors.New("JSON has a \\u without four hexadecimal digits")
+				return i, escaped, advice.Errorf("JSON has a \\u without four hexadecimal digits")
 			}
 			i += 4
 		default:
@@ -196,7 +194,7 @@ func scanNumber(data []byte, i int) (int, error) {
 		return i, Unexpected(data, i, "a digit")
 	}
 	if data[start] == '0' && i > start+1 {
-		return start, errors.New("JSON has a number with a leading zero")
+		return start, advice.Errorf("JSON has a number with a leading zero")
 	}
 	if i < len(data) && data[i] == '.' {
 		start = i + 1
@@ -277,7 +275,7 @@ func UnescapeJSON(dst, s []byte) ([]byte, error) {
 				}
 				pair := utf16.DecodeRune(r, low)
 				if pair == utf8.RuneError {
-					return dst, fmt.Errorf("JSON has half of a surrogate pair: \\u%04x", r)
+					return dst, advice.Errorf("JSON has half of a surrogate pair: \\u%04x", advice.Value(r))
 				}
 				r, s = pair, s[6:]
 			}

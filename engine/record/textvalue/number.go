@@ -7,6 +7,7 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow/decimal128"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 )
 
@@ -55,10 +56,13 @@ func IntBounds(k record.Kind) (low, high int64) {
 	return -1 << (size - 1), 1<<(size-1) - 1
 }
 
-// intExpected describes an integer of kind k, for messages.
-func intExpected(k record.Kind) string {
-	low, high := IntBounds(k)
-	return "a whole number from " + strconv.FormatInt(low, 10) + " to " + strconv.FormatInt(high, 10)
+// numberExpected describes an integer or a decimal, for messages.
+func numberExpected(t record.Type) *advice.Message {
+	if t.Kind == record.Decimal {
+		return advice.New("a number with at most %d digits before and %d after the decimal point", t.Precision-t.Scale, t.Scale)
+	}
+	low, high := IntBounds(t.Kind)
+	return advice.New("a whole number from %d to %d", advice.Plain(low), advice.Plain(high))
 }
 
 var pow10 = [19]int64{1, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9, 1e10, 1e11, 1e12, 1e13, 1e14, 1e15, 1e16, 1e17, 1e18}

@@ -32,13 +32,10 @@ func Expected(t record.Type) string {
 		return "text in UTF-8"
 	case record.Boolean:
 		return "true or false"
-	case record.TinyInt, record.SmallInt, record.Int, record.BigInt:
-		return intExpected(t.Kind)
+	case record.TinyInt, record.SmallInt, record.Int, record.BigInt, record.Decimal:
+		return numberExpected(t).Error()
 	case record.Float, record.Double:
 		return "a number such as -1.5 or 2.5E10"
-	case record.Decimal:
-		return "a number with at most " + strconv.Itoa(t.Precision-t.Scale) + " digits before and " +
-			strconv.Itoa(t.Scale) + " after the decimal point"
 	case record.Date:
 		return expectedDate
 	case record.Time:
@@ -151,7 +148,7 @@ func intAppender[T int8 | int16 | int32 | int64, B interface {
 	Append(T)
 	AppendEmptyValue()
 }](t record.Type) Append {
-	expected := intExpected(t.Kind)
+	expected := Expected(t)
 	return func(b array.Builder, s []byte) error {
 		v, ok := ParseInt(s)
 		return put(b.(B), T(v), ok && int64(T(v)) == v, s, t, expected)

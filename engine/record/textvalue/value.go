@@ -175,6 +175,9 @@ func Wrong(text []byte, t record.Type, expected string) error {
 			return advice.AddColumnType(advice.Expected(invalid, "no time zone"), "%s to read it", advice.ChangeType("timestamp_tz"))
 		}
 	}
+	if hasBounds := t.Kind.Integer() || t.Kind == record.Decimal; hasBounds && expected == Expected(t) {
+		return &advice.Error{Err: invalid, Separator: ": ", Advice: advice.New("expected %s", numberExpected(t))}
+	}
 	return advice.Expected(invalid, expected)
 }
 
