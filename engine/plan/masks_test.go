@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/change"
 	"seikan/engine/jobfile/job"
 	"seikan/engine/plan"
@@ -116,6 +117,11 @@ func TestOnlyPluginsBeforeAMaskAreExposed(t *testing.T) {
 		if string(row.Raw) != c.want || quotes != unchanged || (row.Values != nil) != unchanged {
 			t.Errorf("vertex %d, table %s: got %s and %v, want %s", c.vertex, c.table, row.Raw, row.Err, c.want)
 		}
+	}
+	misleading := advice.Errorf("column %q: %s", advice.Column("id"), advice.Value("column email: a@b"))
+	row := pipeline.Exposure(0).Row(plugin.DirtyRow{Table: people, Err: misleading})
+	if got := advice.Of(row.Err).Error(); !strings.Contains(got, "column id: the row is invalid") || strings.Contains(got, "a@b") {
+		t.Errorf("a value that names a column: %s", got)
 	}
 }
 

@@ -1,13 +1,12 @@
 package avro
 
 import (
-	"errors"
-	"fmt"
 	"slices"
 
 	arrays "github.com/apache/arrow-go/v18/arrow/array"
 
 	"seikan/engine/format/typed"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 )
 
@@ -82,11 +81,12 @@ func (c *changes) Reader(fields []int, into []arrays.Builder) (typed.Reader, err
 			}
 		}
 		if op == "t" {
-			return unknown[:rows], errors.New("TRUNCATE: the rows in the target stay")
+			return unknown[:rows], advice.Errorf("TRUNCATE: the rows in the target stay")
 		}
 		kinds, ok := kindsOf(op, has[0], has[1])
 		if !ok {
-			return unknown[:rows], fmt.Errorf("a change event with op = %q has before: %t, after: %t", op, has[0], has[1])
+			return unknown[:rows], advice.Errorf("a change event with op = %q has before: %t, after: %t",
+				advice.Plain(op), advice.Plain(has[0]), advice.Plain(has[1]))
 		}
 		return kinds, nil
 	}, nil

@@ -8,6 +8,8 @@ import (
 	"fmt"
 	"io"
 	"slices"
+
+	"seikan/engine/foundation/advice"
 )
 
 // The parts of an object container file, as the Avro specification names them.
@@ -96,7 +98,7 @@ func (c *cursor) header() (*header, error) {
 		return nil, err
 	}
 	if string(start) != magic {
-		return nil, fmt.Errorf("it is not an Avro container file: it begins with %q", start)
+		return nil, advice.Errorf("it is not an Avro container file: it begins with %q", advice.Value(start))
 	}
 	h := &header{codec: nullCodec}
 	for {

@@ -6,6 +6,8 @@ import (
 
 	"github.com/twmb/avro"
 
+	"seikan/engine/foundation/advice"
+	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 )
 
@@ -84,7 +86,7 @@ func (s style) typeOf(name string, t record.Type) (avro.SchemaNode, error) {
 		return avro.SchemaNode{Type: "array", Items: &items}, err
 	case record.Map:
 		if t.Key.Kind != record.String {
-			return avro.SchemaNode{}, fmt.Errorf("the keys of an Avro map must be strings, not %s; convert them in a Sql transform", t.Key)
+			return avro.SchemaNode{}, advice.Errorf("the keys of an Avro map must be strings, not %s; convert them %s", t.Key, fit.InSQL)
 		}
 		values, err := s.typeOf(name, *t.Elem)
 		if s.elements {

@@ -11,6 +11,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
 	"seikan/engine/format/columnar"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/plugin"
 )
 
@@ -71,7 +72,7 @@ func (r *rangeReader) more(ctx context.Context) (bool, error) {
 		}
 		r.blockAt = r.cursor.at
 		if err := r.load(); err != nil {
-			return false, fmt.Errorf("block at byte %d: %w", r.blockAt, err)
+			return false, advice.Errorf("block at byte %d: %w", advice.Plain(r.blockAt), err)
 		}
 	}
 	return true, nil
@@ -107,7 +108,7 @@ func (r *rangeReader) take(row read) error {
 	r.left--
 	err := row(&r.block)
 	if err == nil && r.left == 0 && len(r.block.rest) > 0 {
-		err = fmt.Errorf("%d bytes follow the last row", len(r.block.rest))
+		err = advice.Errorf("%d bytes follow the last row", len(r.block.rest))
 	}
 	if err != nil {
 		return fmt.Errorf("block at byte %d: the file is damaged: %w", r.blockAt, err)

@@ -4,13 +4,13 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/binary"
-	"fmt"
 	"io"
 
 	arrays "github.com/apache/arrow-go/v18/arrow/array"
 
 	"seikan/engine/format/delimited"
 	"seikan/engine/format/typed"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
@@ -41,7 +41,7 @@ func (w *fileWriting) Check(b *record.Batch) (rejected map[int]error, losses []r
 		}
 		if n := delimited.CountValues(times, func(row int) bool { return times.Value(row)%1000 != 0 }); n > 0 {
 			losses = append(losses, report.Difference{Code: report.ValuesRounded, Column: c.Name, Count: n,
-				Cause: "fractional seconds are truncated", Remedy: "set file_format_type = json or parquet"})
+				Cause: "fractional seconds are truncated", Remedy: keepFractions})
 		}
 	}
 	return w.malformed(b), losses
@@ -74,7 +74,8 @@ func (e *fileEncoder) Write(b *record.Batch) error {
 			return retry.Permanent(err)
 		}
 		if len(row.Value) > maxRow {
-			return retry.Permanent(fmt.Errorf("a row has %d bytes, and avro files allow %d; leave out the large values", len(row.Value), maxRow))
+			return retry.Permanent(advice.Errorf("a row has %d bytes, and avro files allow %d; leave out the large values",
+				len(row.Value), maxRow))
 		}
 		e.block = append(e.block, row.Value...)
 		e.count++
@@ -129,3 +130,5 @@ func (e *fileEncoder) Flush() error {
 
 // Close implements plugin.FileEncoder.
 func (e *fileEncoder) Close() error { return e.Flush() }
+
+var keepFractions = advice.Define("%s or parquet", advice.Set("file_format_type", "json"))

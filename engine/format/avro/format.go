@@ -8,9 +8,11 @@ import (
 	"seikan/engine/format/columnar"
 	"seikan/engine/format/compress"
 	"seikan/engine/format/delimited"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 )
 
@@ -87,8 +89,8 @@ var validName = lazyregexp.New(`^[\pL_][\pL\p{Nd}_]*$`)
 // without a report.
 func checkColumn(name string, t record.Type, nested bool) error {
 	if !validName.MatchString(name) {
-		return fmt.Errorf("avro files do not allow the name %q: a name has only letters, digits and _, and no digit comes first; "+
-			"rename it in a Sql transform", name)
+		return advice.Errorf("avro files do not allow the name %q: a name has only letters, digits and _, and no digit "+
+			"comes first; rename it %s", name, fit.InSQL)
 	}
 	for t.Elem != nil {
 		t, nested = *t.Elem, true

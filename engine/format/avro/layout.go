@@ -6,6 +6,7 @@ import (
 	arrays "github.com/apache/arrow-go/v18/arrow/array"
 
 	"seikan/engine/format/typed"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 )
 
@@ -39,10 +40,10 @@ func (l *layout) Reader(fields []int, into []arrays.Builder) (typed.Reader, erro
 		m.reset(data)
 		err := row(&m)
 		if err == nil && len(m.rest) > 0 {
-			err = fmt.Errorf("%d of %d bytes are left over, so the schema is not that of the message", len(m.rest), len(data))
+			err = advice.Errorf("%d of %d bytes are left over, so the schema is not that of the message", len(m.rest), len(data))
 		}
 		if err != nil && l.bare && len(data) > 5 && data[0] == 0 {
-			err = fmt.Errorf("%w. If the messages were written with a schema registry, set schema_registry_url", err)
+			err = advice.Errorf("%w. If the messages were written with a schema registry, %s", err, advice.Set("schema_registry_url", ""))
 		}
 		return typed.Inserted, err
 	}, nil
@@ -70,7 +71,7 @@ func rowReader(n *node, fields []int, into []arrays.Builder) read {
 					into[at].AppendNull()
 				}
 			}
-			return fmt.Errorf("%w, at byte %d of the message", inField(n.fields[i].name, err), m.at())
+			return advice.Errorf("%w, at byte %d of the message", inField(n.fields[i].name, err), advice.Plain(m.at()))
 		}
 		return nil
 	}

@@ -8,6 +8,7 @@ import (
 
 	"seikan/engine/format/registry"
 	"seikan/engine/format/typed"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -54,7 +55,8 @@ func schemaOf(opts *option.Values, columns *record.Schema) (*node, error) {
 		return n, nil
 	}
 	if columns == nil || len(columns.Columns) == 0 {
-		return nil, errors.New("plain Avro messages do not name their columns: set schema, avro_schema or schema_registry_url")
+		return nil, advice.Errorf("plain Avro messages do not name their columns: %s, avro_schema or schema_registry_url",
+			advice.Set("schema", ""))
 	}
 	s, err := style{nulls: opts.Bool(nullValues)}.describe(columns.Columns)
 	if err != nil {

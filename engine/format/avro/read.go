@@ -2,11 +2,12 @@ package avro
 
 import (
 	"errors"
-	"fmt"
 
 	"github.com/apache/arrow-go/v18/arrow"
 	arrays "github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/decimal128"
+
+	"seikan/engine/foundation/advice"
 )
 
 // read appends the next value of a message to a builder. It appends one value even if it returns an error, so that builders stay in step.
@@ -105,7 +106,7 @@ func small[T ~int32](b interface{ Append(T) }) read {
 	return func(m *message) error {
 		v, err := m.long()
 		if err == nil && int64(int32(v)) != v {
-			err = fmt.Errorf("%d is out of range for an int", v)
+			err = advice.Errorf("%d is out of range for an int", advice.Value(v))
 		}
 		b.Append(T(v))
 		return err
@@ -130,7 +131,7 @@ func (n *node) decimal(b *arrays.Decimal128Builder) read {
 		d, ok := decimalOf(v)
 		ok = ok && d.FitsInPrecision(int32(min(n.precision, maxDigits)))
 		if !ok {
-			err = fmt.Errorf("a decimal of %d bytes has more than %d digits", len(v), min(n.precision, maxDigits))
+			err = advice.Errorf("a decimal of %d bytes has more than %d digits", len(v), advice.Plain(min(n.precision, maxDigits)))
 		}
 		b.Append(d)
 		return err
@@ -230,7 +231,12 @@ type fieldError struct {
 }
 
 func (e fieldError) Unwrap() error { return e.error }
-func (e fieldError) Error() string { return fmt.Sprintf("field %q: %v", e.path, e.error) }
+func (e fieldError) Error() string { return e.Parts().Error() }
+
+// Parts implements advice.Structured.
+func (e fieldError) Parts() *advice.Message {
+	return advice.New("field %q: %w", advice.Field(e.path), e.error)
+}
 
 func inField(name string, err error) error {
 	var inner fieldError

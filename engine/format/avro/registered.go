@@ -10,6 +10,7 @@ import (
 
 	"seikan/engine/format/registry"
 	"seikan/engine/format/typed"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -35,7 +36,7 @@ func (s single) Layout(message []byte) (typed.Layout, []byte, error) { return s.
 
 func parse(s *registry.Schema) (*node, error) {
 	if s.Type != sr.TypeAvro {
-		return nil, errors.New("the schema type is " + s.Type.String() + ", not Avro; set format accordingly")
+		return nil, advice.Errorf("the schema type is %s, not Avro; %s accordingly", advice.Plain(s.Type), advice.Set("format", ""))
 	}
 	texts := make([]string, len(s.References))
 	for i, r := range s.References {

@@ -4,12 +4,12 @@ import (
 	"encoding/base64"
 	"encoding/binary"
 	"encoding/hex"
-	"fmt"
 	"math"
 	"math/big"
 	"strconv"
 	"unicode/utf8"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record/textvalue"
 )
 
@@ -47,7 +47,7 @@ func (n *node) appendText(dst []byte, m *message) ([]byte, error) {
 // appendDecimal appends the digits of a two's complement number of any precision, the highest byte first.
 func appendDecimal(dst, v []byte, scale int) ([]byte, error) {
 	if len(v) > maxPrecision {
-		return dst, fmt.Errorf("a decimal has %d bytes", len(v))
+		return dst, advice.Errorf("a decimal has %d bytes", len(v))
 	}
 	unscaled := new(big.Int).SetBytes(v)
 	if len(v) > 0 && int8(v[0]) < 0 {

@@ -2,9 +2,9 @@ package avro
 
 import (
 	"encoding/binary"
-	"errors"
-	"fmt"
 	"math"
+
+	"seikan/engine/foundation/advice"
 )
 
 // message reads the bytes of a message.
@@ -25,7 +25,7 @@ func (m *message) reset(data []byte) { *m = message{rest: data, size: len(data),
 // at is the number of bytes read.
 func (m *message) at() int { return m.size - len(m.rest) }
 
-var errShort = errors.New("the message is truncated")
+var errShort = advice.Errorf("the message is truncated")
 
 // long reads an int or a long.
 func (m *message) long() (int64, error) {
@@ -42,7 +42,7 @@ func (m *message) long() (int64, error) {
 	if n == 0 {
 		return 0, errShort
 	}
-	return 0, errors.New("a number is longer than 64 bits")
+	return 0, advice.Errorf("a number is longer than 64 bits")
 }
 
 func (m *message) take(n int) ([]byte, error) {
@@ -61,9 +61,9 @@ func (m *message) bytes() ([]byte, error) {
 	case err != nil:
 		return nil, err
 	case n < 0:
-		return nil, fmt.Errorf("a string has the length %d", n)
+		return nil, advice.Errorf("a string has the length %d", advice.Value(n))
 	case n > int64(len(m.rest)):
-		return nil, fmt.Errorf("a string of %d bytes is longer than the rest of the message, %d", n, len(m.rest))
+		return nil, advice.Errorf("a string of %d bytes is longer than the rest of the message, %d", advice.Value(n), len(m.rest))
 	}
 	return m.take(int(n))
 }
@@ -71,7 +71,7 @@ func (m *message) bytes() ([]byte, error) {
 func (m *message) boolean() (bool, error) {
 	v, err := m.take(1)
 	if err == nil && v[0] > 1 {
-		err = fmt.Errorf("a boolean is %d, not 0 or 1", v[0])
+		err = advice.Errorf("a boolean is %d, not 0 or 1", advice.Value(v[0]))
 	}
 	return err == nil && v[0] == 1, err
 }
@@ -96,7 +96,7 @@ func (m *message) double() (float64, error) {
 func (m *message) choice(what string, of int) (int, error) {
 	v, err := m.long()
 	if err == nil && (v < 0 || v >= int64(of)) {
-		err = fmt.Errorf("%s %d is not one of %d", what, v, of)
+		err = advice.Errorf("%s %d is not one of %d", advice.Plain(what), advice.Value(v), advice.Plain(of))
 	}
 	return int(v), err
 }
@@ -112,10 +112,10 @@ func (m *message) block(least int) (int, error) {
 	case err != nil:
 		return 0, err
 	case n < 0, least > 0 && n > int64(len(m.rest)/least):
-		return 0, fmt.Errorf("%d elements do not fit into the rest of the message, %d bytes", uint64(n), len(m.rest))
+		return 0, advice.Errorf("%d elements do not fit into the rest of the message, %d bytes", advice.Value(uint64(n)), len(m.rest))
 	case least == 0:
 		if n > int64(m.empty) {
-			return 0, fmt.Errorf("more than %d elements have no content", maxEmpty)
+			return 0, advice.Errorf("more than %d elements have no content", maxEmpty)
 		}
 		m.empty -= int(n)
 	}
@@ -197,7 +197,7 @@ func (n *node) skip(m *message) error {
 	return err
 }
 
-var errDeep = fmt.Errorf("values are nested more than %d levels deep", maxDepth)
+var errDeep = advice.Errorf("values are nested more than %d levels deep", maxDepth)
 
 // elements calls each for the elements of an array or map.
 func (n *node) elements(m *message, each func(i int) error) error {

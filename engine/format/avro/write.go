@@ -11,12 +11,14 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 	arrays "github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/decimal128"
+
+	"seikan/engine/foundation/advice"
 )
 
 // write appends value i of an array, which has the type that columns have for the node. The value is not null.
 type write func(dst []byte, a arrow.Array, i int) ([]byte, error)
 
-var errNull = errors.New("the value is null, but its type in the Avro schema does not allow null")
+var errNull = advice.Errorf("the value is null, but its type in the Avro schema does not allow null")
 
 // writer returns how to write values of n that may be null. outer are the types around it.
 func (n *node) writer(outer ...*node) (write, error) {
@@ -126,7 +128,8 @@ func (n *node) contentWriter() (write, error) {
 			text := a.(*arrays.String).Value(i)
 			at, ok := index[text]
 			if !ok {
-				return dst, fmt.Errorf("%q is not a symbol of %s: %s", text, n.name, strings.Join(n.symbols, ", "))
+				return dst, advice.Errorf("%q is not a symbol of %s: %s",
+					advice.Value(text), advice.Plain(n.name), advice.Plain(strings.Join(n.symbols, ", ")))
 			}
 			return binary.AppendVarint(dst, at), nil
 		}, nil
@@ -147,7 +150,7 @@ func (n *node) contentWriter() (write, error) {
 		if n.kind != fixedKind {
 			dst = binary.AppendVarint(dst, int64(len(v)))
 		} else if len(v) != n.size {
-			return dst, fmt.Errorf("the value has %d bytes; %s has %d", len(v), n.name, n.size)
+			return dst, advice.Errorf("the value has %d bytes; %s has %d", len(v), advice.Plain(n.name), advice.Plain(n.size))
 		}
 		return append(dst, v...), nil
 	}, nil
@@ -161,7 +164,8 @@ func (n *node) decimalWriter() write {
 		if n.kind == bytesKind {
 			dst = binary.AppendVarint(dst, int64(size))
 		} else if size > n.size {
-			return dst, fmt.Errorf("%s needs %d bytes; %s has %d", v.ToString(int32(n.scale)), size, n.name, n.size)
+			return dst, advice.Errorf("%s needs %d bytes; %s has %d",
+				advice.Value(v.ToString(int32(n.scale))), advice.Value(size), advice.Plain(n.name), advice.Plain(n.size))
 		} else {
 			size = n.size
 		}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -72,7 +73,7 @@ func (p *connectParser) parse(m *plugin.Message, out *changes) error {
 	var keySchema *connectType
 	if k := textOf(m.Key); len(k) > 0 && k[0] == '{' {
 		if key, keySchema, err = p.keys.open(k); err != nil {
-			return fmt.Errorf("key of the message: %w", err)
+			return advice.Errorf("key of the message: %w", err)
 		}
 	}
 	if !p.known || schema != p.valueSchema || keySchema != p.keySchema {
@@ -88,7 +89,7 @@ func (p *connectParser) parse(m *plugin.Message, out *changes) error {
 		}
 	}
 	if end, err := textvalue.ScanJSON(payload, 0); err != nil || textvalue.SkipSpace(payload, end) < len(payload) {
-		return fmt.Errorf("payload: %w", textvalue.Unexpected(payload, end, "one JSON value"))
+		return advice.Errorf("payload: %w", textvalue.Unexpected(payload, end, "one JSON value"))
 	}
 	if p.rows, err = rows(p.rows, payload); err != nil {
 		return err

@@ -3,10 +3,10 @@ package changelog
 import (
 	"bytes"
 	"encoding/json"
-	"fmt"
 	"slices"
 	"strconv"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
 )
@@ -159,7 +159,8 @@ func (t *connectType) columnType() (record.Type, error) {
 	if k, ok := primitives[t.Type]; ok {
 		return record.Of(k), nil
 	}
-	return record.Type{}, fmt.Errorf("field %q has the type %q, which is not a Kafka Connect type", t.Field, t.Type)
+	return record.Type{}, advice.Errorf("field %q has the type %q, which is not a Kafka Connect type",
+		advice.Value(t.Field), advice.Value(t.Type))
 }
 
 var primitives = map[string]record.Kind{
@@ -214,9 +215,9 @@ func (c *connectMessages) open(message []byte) (payload []byte, schema *connectT
 	})
 	switch {
 	case err != nil:
-		return nil, nil, fmt.Errorf("%w (character %d of the message)", err, end+1)
+		return nil, nil, advice.Errorf("%w (character %d of the message)", err, end+1)
 	case textvalue.SkipSpace(message, end) < len(message):
-		return nil, nil, fmt.Errorf("JSON has %.20q after its end", message[end:])
+		return nil, nil, advice.Errorf("JSON has %.20q after its end", advice.Value(message[end:]))
 	case others || payload == nil:
 		return message, nil, nil
 	case described == nil || described[0] != '{':
@@ -224,7 +225,7 @@ func (c *connectMessages) open(message []byte) (payload []byte, schema *connectT
 	}
 	schema = &connectType{}
 	if err := json.Unmarshal(described, schema); err != nil {
-		return nil, nil, fmt.Errorf("the schema in the message: %w", err)
+		return nil, nil, advice.Errorf("the schema in the message: %w", err)
 	}
 	at := cap(message) - cap(payload) // where payload starts in message
 	if at < maxSchemaBytes && cap(described) > cap(payload) {

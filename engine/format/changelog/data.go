@@ -2,10 +2,9 @@ package changelog
 
 import (
 	"bytes"
-	"errors"
-	"fmt"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
@@ -78,14 +77,14 @@ func (p *dataParser) parse(m *plugin.Message, out *changes) error {
 	switch kind {
 	case "insert", "bootstrap-insert", "init", "delete", "update":
 		if len(p.data) == 0 {
-			return fmt.Errorf("data is missing in a message with type = %q", kind)
+			return advice.Errorf("data is missing in a message with type = %q", advice.Value(kind))
 		}
 	case "truncate":
 		return errTruncate
 	case "":
-		return errors.New("type is missing; expected INSERT, UPDATE or DELETE")
+		return advice.Errorf("type is missing; expected INSERT, UPDATE or DELETE")
 	default:
-		return fmt.Errorf("type is %.40q; expected INSERT, UPDATE or DELETE", kind)
+		return advice.Errorf("type is %.40q; expected INSERT, UPDATE or DELETE", advice.Value(kind))
 	}
 	for i, row := range p.data {
 		switch {
@@ -121,11 +120,11 @@ func members(message []byte, f func(name, value []byte) error) error {
 	message = textOf(message)
 	end, err := textvalue.JSONMembers(message, textvalue.SkipSpace(message, 0), f)
 	if err != nil {
-		return fmt.Errorf("%w (character %d of the message)", err, end+1)
+		return advice.Errorf("%w (character %d of the message)", err, end+1)
 	}
 	end = textvalue.SkipSpace(message, end)
 	if end < len(message) {
-		return fmt.Errorf("JSON has %.20q after its end", message[end:])
+		return advice.Errorf("JSON has %.20q after its end", advice.Value(message[end:]))
 	}
 	return nil
 }

@@ -1,8 +1,7 @@
 package changelog
 
 import (
-	"fmt"
-
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record/textvalue"
 )
 
@@ -63,11 +62,11 @@ func (e *debeziumEvent) read(payload []byte) error {
 		return nil
 	})
 	if err != nil {
-		return fmt.Errorf("%w (character %d of the payload)", err, end+1)
+		return advice.Errorf("%w (character %d of the payload)", err, end+1)
 	}
 	end = textvalue.SkipSpace(payload, end)
 	if end < len(payload) {
-		return fmt.Errorf("JSON has %.20q after its end", payload[end:])
+		return advice.Errorf("JSON has %.20q after its end", advice.Value(payload[end:]))
 	}
 	heartbeat := time && members == 1
 	hasSource := len(e.source) > 0 && e.source[0] == '{'
@@ -93,7 +92,7 @@ func (e *debeziumEvent) readSource() error {
 		return nil
 	})
 	if err != nil {
-		return fmt.Errorf("source: %w", err)
+		return advice.Errorf("source: %w", err)
 	}
 	return nil
 }

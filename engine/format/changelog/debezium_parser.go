@@ -1,10 +1,9 @@
 package changelog
 
 import (
-	"errors"
-	"fmt"
 	"slices"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
@@ -62,7 +61,7 @@ func (p *debeziumParser) parse(m *plugin.Message, out *changes) error {
 	switch op {
 	case "c", "r":
 		if isNull(e.after) {
-			return fmt.Errorf("after is missing in a message with op = %q", op)
+			return advice.Errorf("after is missing in a message with op = %q", advice.Value(op))
 		}
 		return out.add(record.Insert, e.after, &p.form)
 	case "u":
@@ -83,14 +82,17 @@ func (p *debeziumParser) parse(m *plugin.Message, out *changes) error {
 	case "t":
 		return errTruncate
 	}
-	return fmt.Errorf("op is %.20q; expected one of c, r, u, d", op)
+	return advice.Errorf("op is %.20q; expected one of c, r, u, d", advice.Value(op))
 }
 
 var (
-	errTruncate = errors.New("the table was truncated at the source, which is not passed on: delete the rows in the target if necessary, " +
+	errTruncate = advice.Errorf("the table was truncated at the source, which is not passed on: delete the rows in the " +
+		"target if necessary, " +
 		"and let the messages be skipped")
-	errNoBefore = errors.New("a delete without a before image, in a message without a key; for PostgreSQL, set REPLICA IDENTITY FULL for the table")
-	errNoAfter  = errors.New("an update without an after image; for MongoDB, set capture.mode = change_streams_update_full in the Debezium connector")
+	errNoBefore = advice.Errorf("a delete without a before image, in a message without a key; for PostgreSQL, set " +
+		"REPLICA IDENTITY FULL for the table")
+	errNoAfter = advice.Errorf("an update without an after image; for MongoDB, set capture.mode = " +
+		"change_streams_update_full in the Debezium connector")
 )
 
 func isNull(value []byte) bool { return len(value) == 0 || value[0] == 'n' }
@@ -168,7 +170,7 @@ func (p *debeziumParser) deleteKey(key []byte, out *changes) error {
 	}
 	payload, schema, err := p.keys.open(key)
 	if err != nil {
-		return fmt.Errorf("key of the message: %w", err)
+		return advice.Errorf("key of the message: %w", err)
 	}
 	if isNull(payload) || payload[0] != '{' {
 		return errNoBefore
@@ -180,7 +182,7 @@ func (p *debeziumParser) deleteKey(key []byte, out *changes) error {
 		}
 		return nil
 	}); err != nil {
-		return fmt.Errorf("key of the message: %w", err)
+		return advice.Errorf("key of the message: %w", err)
 	}
 	if id != nil && out.values.has("_id") && !out.values.has("id") { // MongoDB
 		if id, err = document(id); err != nil {

@@ -2,12 +2,12 @@ package changelog
 
 import (
 	"bytes"
-	"fmt"
 	"math/big"
 	"strings"
 
 	"github.com/apache/arrow-go/v18/arrow/decimal128"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
 )
@@ -89,7 +89,8 @@ func appendDecimalText(dst, raw []byte, t record.Type) ([]byte, error) {
 	digits := len(bytes.Trim(s, "0123456789")) == 0
 	switch {
 	case digits && len(s) > 0 && len(s)%4 == 0:
-		return dst, fmt.Errorf("%q may be a number or the Base64 of one; set %s to the decimal.handling.mode of the Debezium connector", s, decimalMode.Key)
+		return dst, advice.Errorf("%q may be a number or the Base64 of one; %s to the decimal.handling.mode of the Debezium connector",
+			advice.Value(s), advice.Set(decimalMode.Key, ""))
 	case digits, bytes.ContainsAny(s, ".") || s[0] == '-':
 		return append(dst, raw...), nil
 	}

@@ -2,8 +2,8 @@ package changelog
 
 import (
 	"bytes"
-	"fmt"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
 )
@@ -11,10 +11,10 @@ import (
 // documents replaces rows that are the text of a JSON object, as the connector for MongoDB writes them.
 func (e *debeziumEvent) documents() (err error) {
 	if e.before, err = document(e.before); err != nil {
-		return fmt.Errorf("before: %w", err)
+		return advice.Errorf("before: %w", err)
 	}
 	if e.after, err = document(e.after); err != nil {
-		return fmt.Errorf("after: %w", err)
+		return advice.Errorf("after: %w", err)
 	}
 	return nil
 }
@@ -30,7 +30,7 @@ func document(value []byte) ([]byte, error) {
 	}
 	raw = bytes.TrimSpace(raw)
 	if end, err := textvalue.ScanJSON(raw, 0); err != nil || end < len(raw) {
-		return nil, fmt.Errorf("%.40q is not a JSON value", raw)
+		return nil, advice.Errorf("%.40q is not a JSON value", advice.Value(raw))
 	}
 	return raw, nil
 }

@@ -3,9 +3,8 @@ package changelog
 import (
 	"bytes"
 	"encoding/base64"
-	"errors"
-	"fmt"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
 )
@@ -151,7 +150,7 @@ func appendBase64(dst, b []byte) []byte {
 	return append(base64.StdEncoding.AppendEncode(append(dst, '"'), b), '"')
 }
 
-var errBase64 = errors.New("expected Base64")
+var errBase64 = advice.Errorf("expected Base64")
 
 // decodeBase64 decodes Base64 with either alphabet, with or without padding.
 func decodeBase64(s []byte) ([]byte, error) {
@@ -162,7 +161,7 @@ func decodeBase64(s []byte) ([]byte, error) {
 	}
 	b, err := encoding.AppendDecode(nil, s)
 	if err != nil {
-		return nil, fmt.Errorf("%.40q: %w", s, errBase64)
+		return nil, advice.Errorf("%.40q: %w", advice.Value(s), errBase64)
 	}
 	return b, nil
 }

@@ -1,9 +1,9 @@
 package changelog
 
 import (
-	"errors"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 	"seikan/engine/record/header"
 	"seikan/engine/record/textvalue"
@@ -34,7 +34,7 @@ func (v *values) mysql(types []byte) rowForm {
 	})
 }
 
-var errLatin1 = errors.New("expected one character from U+0000 to U+00FF for each byte of the binary value")
+var errLatin1 = advice.Errorf("expected one character from U+0000 to U+00FF for each byte of the binary value")
 
 // appendLatin1 appends the Base64 of the bytes that are the characters of a JSON string.
 func appendLatin1(dst, s []byte) ([]byte, error) {

@@ -3,8 +3,8 @@ package changelog
 import (
 	"bytes"
 	"context"
-	"fmt"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -89,9 +89,9 @@ func (p *oggParser) parse(m *plugin.Message, out *changes) error {
 	case kind == "U" && !isNull(after):
 		return p.update(before, after, keys, out)
 	case kind == "I", kind == "D", kind == "U":
-		return fmt.Errorf("the row is missing in a message with op_type = %q", kind)
+		return advice.Errorf("the row is missing in a message with op_type = %q", advice.Value(kind))
 	default:
-		return fmt.Errorf("op_type is %.20q; expected one of I, U, D", kind)
+		return advice.Errorf("op_type is %.20q; expected one of I, U, D", advice.Value(kind))
 	}
 }
 
@@ -114,7 +114,8 @@ func (p *oggParser) update(before, after, keys []byte, out *changes) error {
 	}
 	for i, ok := range found {
 		if !ok {
-			return fmt.Errorf("column %q is missing in an update; make GoldenGate send all columns (LOGALLSUPCOLS, NOCOMPRESSUPDATES)", v.columns[i].Name)
+			return advice.Errorf("column %q is missing in an update; make GoldenGate send all columns (LOGALLSUPCOLS, NOCOMPRESSUPDATES)",
+				advice.Column(v.columns[i].Name))
 		}
 	}
 	if isNull(before) {

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -78,12 +79,13 @@ func (s *tableSelection) match(name tableName) (qualified string, selected bool,
 		is         []byte
 	}{{"database", s.only.Database, name.database}, {"schema", s.only.Schema, name.schema}, {"table", s.only.Table, name.table}} {
 		if needed := part.only != "" || part.kind == "table" && s.pattern != nil; selected && needed && part.is == nil {
-			return "", false, fmt.Errorf("the message does not name its %s, which %s needs", part.kind, tableFilter.Key)
+			return "", false, advice.Errorf("the message does not name its %s, which %s needs",
+				advice.Plain(part.kind), advice.Option(tableFilter.Key))
 		}
 		var text []byte
 		if !isNull(part.is) {
 			if text, err = textvalue.UnescapeJSON(nil, []byte(unquote(part.is))); err != nil {
-				return "", false, fmt.Errorf("name of the %s: %w", part.kind, err)
+				return "", false, advice.Errorf("name of the %s: %w", advice.Plain(part.kind), err)
 			}
 		}
 		if len(text) > 0 {

@@ -2,8 +2,8 @@ package changelog
 
 import (
 	"bytes"
-	"fmt"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
 )
@@ -51,12 +51,12 @@ func (f form) appendTime(dst []byte, n int64, t record.Type) ([]byte, error) {
 	switch f.kind {
 	case days:
 		if n < firstDay/day || n > lastDay/day {
-			return dst, fmt.Errorf("%d days since 1970 are outside the years 1 to 9999", n)
+			return dst, advice.Errorf("%d days since 1970 are outside the years 1 to 9999", advice.Value(n))
 		}
 		return appendInstant(dst, textvalue.Instant{Seconds: n * day}, record.Date, t.Kind), nil
 	case clock:
 		if n < 0 || n/f.perSecond >= day {
-			return dst, fmt.Errorf("%d is not a time of day: it has %d seconds", n, n/f.perSecond)
+			return dst, advice.Errorf("%d is not a time of day: it has %d seconds", advice.Value(n), advice.Value(n/f.perSecond))
 		}
 		return append(textvalue.AppendTime(append(dst, '"'), n*(nanos/f.perSecond), textvalue.TimeISO), '"'), nil
 	case epoch:
@@ -67,7 +67,7 @@ func (f form) appendTime(dst []byte, n int64, t record.Type) ([]byte, error) {
 			rest += f.perSecond
 		}
 		if at.Seconds < firstDay || at.Seconds >= lastDay+day {
-			return dst, fmt.Errorf("%d seconds since 1970 are outside the years 1 to 9999", at.Seconds)
+			return dst, advice.Errorf("%d seconds since 1970 are outside the years 1 to 9999", advice.Value(at.Seconds))
 		}
 		at.Nanos = int32(rest * (nanos / f.perSecond))
 		return appendInstant(dst, at, record.Timestamp, t.Kind), nil

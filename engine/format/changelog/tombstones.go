@@ -3,12 +3,11 @@ package changelog
 import (
 	"bytes"
 	"context"
-	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
 	"seikan/engine/format/json"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -90,7 +89,7 @@ func (d *tombstoneWarner) Decode(ctx context.Context, messages []plugin.Message)
 	if err != nil || len(messages) == 0 {
 		return out, err
 	}
-	skipped := report.Difference{Code: report.ChangesMissed, Remedy: "set on_tombstone = delete, or skip if they are no deletes",
+	skipped := report.Difference{Code: report.ChangesMissed, Remedy: setOnTombstone,
 		Cause: "messages without a value (tombstones) are skipped, so deleted rows may stay in the target"}
 	for i := range messages {
 		m := &messages[i]
@@ -166,7 +165,7 @@ func (d *tombstoneDeleter) Decode(ctx context.Context, messages []plugin.Message
 // check makes sure that m is a tombstone whose key identifies a row.
 func (d *tombstoneDeleter) check(m *plugin.Message) error {
 	if !isTombstone(m.Value) {
-		return errors.New("the value is empty; only a null value is a tombstone")
+		return advice.Errorf("the value is empty; only a null value is a tombstone")
 	}
 	missing := slices.Clone(d.primaryKey)
 	key, _, err := d.keys.open(m.Key)
@@ -177,7 +176,10 @@ func (d *tombstoneDeleter) check(m *plugin.Message) error {
 		})
 	}
 	if err != nil || len(missing) > 0 {
-		return fmt.Errorf("the key of a tombstone is %.60q; expected a JSON object with %s", m.Key, strings.Join(d.primaryKey, ", "))
+		return advice.Errorf("the key of a tombstone is %.60q; expected a JSON object with %s",
+			advice.Value(m.Key), advice.Plain(strings.Join(d.primaryKey, ", ")))
 	}
 	return nil
 }
+
+var setOnTombstone = advice.Define("%s, or skip if they are no deletes", advice.Set("on_tombstone", "delete"))

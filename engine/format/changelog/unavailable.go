@@ -2,8 +2,8 @@ package changelog
 
 import (
 	"bytes"
-	"fmt"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record/textvalue"
 )
 
@@ -35,8 +35,8 @@ func restore(before, after []byte, v *values) (old, row []byte, err error) {
 			return value, nil
 		}
 		if known[name] == nil && v.has(name) {
-			return nil, fmt.Errorf("column %q: the message does not have the value, because the update did not change it; "+
-				"for PostgreSQL, set REPLICA IDENTITY FULL for the table", name)
+			return nil, advice.Errorf("column %q: the message does not have the value, because the update did not change it; "+
+				"for PostgreSQL, set REPLICA IDENTITY FULL for the table", advice.Column(name))
 		}
 		return known[name], nil
 	})

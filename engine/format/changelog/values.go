@@ -2,9 +2,9 @@ package changelog
 
 import (
 	"bytes"
-	"fmt"
 	"slices"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 	"seikan/engine/record/header"
 	"seikan/engine/record/textvalue"
@@ -78,7 +78,7 @@ var variableScale = []byte(`{"scale":`)
 // append appends a row, which is a JSON object.
 func (v *values) append(dst, row []byte, form *rowForm) ([]byte, error) {
 	if len(row) == 0 || row[0] != '{' {
-		return dst, fmt.Errorf("%.40q is not a row: expected a JSON object", row)
+		return dst, advice.Errorf("%.40q is not a row: expected a JSON object", advice.Value(row))
 	}
 	if !form.any && !bytes.Contains(row, variableScale) && !bytes.Contains(row, zeroDate) {
 		return append(dst, row...), nil
@@ -99,7 +99,7 @@ func (v *values) append(dst, row []byte, form *rowForm) ([]byte, error) {
 			if form.differs[column] || row[at] == '{' || row[at] == '"' && bytes.HasPrefix(row[at+1:], zeroDate) {
 				dst = append(dst, row[copied:at]...)
 				if dst, err = form.columns[column].append(dst, row[at:end], v.columns[column].Type); err != nil {
-					return dst, fmt.Errorf("column %q: %w", v.columns[column].Name, err)
+					return dst, advice.Errorf("column %q: %w", advice.Column(v.columns[column].Name), err)
 				}
 				copied = end
 			}

@@ -2,13 +2,13 @@ package columnar
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -40,13 +40,15 @@ func (b *batcher) batch(ctx context.Context, at, n int64, arrays []arrow.Array) 
 			from, arrays = arrays[0], arrays[1:]
 		}
 		if int64(from.Len()) != n {
-			return nil, fmt.Errorf("column %q: the file is damaged: it has %d values for %d rows", name, from.Len(), n)
+			return nil, advice.Errorf("column %q: the file is damaged: it has %d values for %d rows",
+				advice.Column(name), advice.Plain(from.Len()), advice.Plain(n))
 		}
 		to, err := c.Convert(from, func(row int, err error) {
-			rejected[row] = fmt.Errorf("%s, row %d of the split, column %q: %w", b.file, at+int64(row)+1, name, err)
+			rejected[row] = advice.Errorf("%s, row %d of the split, column %q: %w",
+				advice.Place(b.file), advice.Plain(at+int64(row)+1), advice.Column(name), err)
 		})
 		if err != nil {
-			return nil, fmt.Errorf("column %q: %w", name, err)
+			return nil, advice.Errorf("column %q: %w", advice.Column(name), err)
 		}
 		converted = append(converted, to)
 	}

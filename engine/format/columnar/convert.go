@@ -1,10 +1,9 @@
 package columnar
 
 import (
-	"fmt"
-
 	"github.com/apache/arrow-go/v18/arrow"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 )
@@ -12,7 +11,8 @@ import (
 // To returns the converter from a file's type to t. It fails if the type is too deep to read or no value could be converted.
 func To(from arrow.DataType, t record.Type) (fit.Converter, error) {
 	if mapDepth(from) > maxMaps {
-		return nil, fmt.Errorf("the file holds maps nested deeper than %d levels, which cannot be read; exclude the column with read_columns", maxMaps)
+		return nil, advice.Errorf("the file holds maps nested deeper than %d levels, which cannot be read; exclude the column %s",
+			maxMaps, fit.WithReadColumns)
 	}
 	return fit.NewConverter(from, t)
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
@@ -27,7 +28,7 @@ func Match(f File, schema *record.Schema) ([]Column, error) {
 			continue
 		}
 		if columns[i].Convert, err = To(f.ReadType(at, c.Type), c.Type); err != nil {
-			return nil, fmt.Errorf("column %q: %w", c.Name, err)
+			return nil, advice.Errorf("column %q: %w", advice.Column(c.Name), err)
 		}
 	}
 	return columns, nil
@@ -49,12 +50,12 @@ func constants(f plugin.File, columns []Column, schema *record.Schema) error {
 		text := b.NewStringArray()
 		convert, err := To(text.DataType(), c.Type)
 		if err != nil {
-			return fmt.Errorf("column %q, from the path: %w", name, err)
+			return advice.Errorf("column %q, from the path: %w", advice.Column(name), err)
 		}
 		var wrong error
 		one, err := convert(text, func(_ int, err error) { wrong = err })
 		if err = errors.Join(wrong, err); err != nil {
-			return fmt.Errorf("column %q, from the path: %w", name, err)
+			return advice.Errorf("column %q, from the path: %w", advice.Column(name), err)
 		}
 		columns[i].Convert = repeat(one)
 	}

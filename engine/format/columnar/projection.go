@@ -1,12 +1,12 @@
 package columnar
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/apache/arrow-go/v18/arrow"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 	"seikan/engine/record/header"
@@ -54,10 +54,10 @@ func (p Projection) apply(schema *record.Schema) (*record.Schema, error) {
 	for i, name := range p.Columns {
 		at, err := fit.FindField(fields, name)
 		if err == nil && at < 0 {
-			err = fmt.Errorf("the schema has no column %q, only %s", name, header.List(schema.Names()))
+			err = advice.Errorf("the schema has no column %q, only %s", advice.Column(name), advice.Plain(header.List(schema.Names())))
 		}
 		if err != nil {
-			return nil, fmt.Errorf("read_columns: %w", err)
+			return nil, advice.Errorf("read_columns: %w", err)
 		}
 		columns[i] = schema.Columns[at]
 	}

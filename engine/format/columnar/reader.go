@@ -8,6 +8,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 
 	"seikan/engine/format/codec/dictionary"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -179,7 +180,8 @@ func (r *reader) checkPages(block int) error {
 		// A page of ordinary values is not copied as a whole, so it may take most of the memory that the copies of a row would.
 		if p.Bytes/max(p.Values, 1) > limit.Ceiling || p.Memory > 3*limit.Ceiling {
 			found := fmt.Sprintf("a page of column %q has %d bytes in %d values", p.Column, p.Bytes, p.Values)
-			return refused{fmt.Errorf("%s, block %d, from row %d: %w", r.out.file, block, r.at-r.skip+1, limit.Explain(found))}
+			return refused{advice.Errorf("%s, block %d, from row %d: %w",
+				advice.Place(r.out.file), advice.Plain(block), advice.Plain(r.at-r.skip+1), limit.Explain(found))}
 		}
 	}
 	return nil

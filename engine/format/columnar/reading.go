@@ -2,12 +2,11 @@ package columnar
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
 	"seikan/engine/format/compress"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -47,8 +46,8 @@ func (r *Reading) open(ctx context.Context, f plugin.File) (*input, error) {
 	if err != nil {
 		head := make([]byte, min(512, max(f.Size(), 0)))
 		n, _ := source.ReadAt(head, 0)
-		if what := compress.Describe(head[:n]); what != "" && !strings.HasSuffix(what, "file_format_type = "+r.Format) {
-			err = errors.New(what)
+		if what := compress.Describe(head[:n]); what != nil && what.Remedy().Target() != r.Format {
+			err = what
 		}
 		source.Close()
 		return nil, source.Fail(err)
@@ -115,7 +114,8 @@ func checkTypes(in *input, columns []Column, schema *record.Schema) error {
 		}
 		want := schema.Columns[i]
 		if own, err := in.Type(c.Index); err == nil && !holdsAll(want.Type, own) {
-			return fmt.Errorf("column %q is %s here, but %s in other files; declare the column as string, or with another type that holds both", want.Name, own.Text(), want.Type.Text())
+			return advice.Errorf("column %q is %s here, but %s in other files; %s, or with another type that holds both",
+				advice.Column(want.Name), advice.Plain(own.Text()), advice.Plain(want.Type.Text()), advice.ChangeType("string"))
 		}
 	}
 	return nil

@@ -7,6 +7,7 @@ import (
 	"io"
 	"sync/atomic"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 )
@@ -50,7 +51,7 @@ func (s *Source) Close() error { return s.file.Close() }
 
 // Fail adds the name of the file to an error. The error is permanent unless it was caused by the storage.
 func (s *Source) Fail(err error) error {
-	err = fmt.Errorf("%s: %w", s.Name, err)
+	err = advice.Errorf("%s: %w", advice.Place(s.Name), err)
 	if s.failed.Load() {
 		return err
 	}

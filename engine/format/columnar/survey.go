@@ -8,6 +8,7 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/fit"
@@ -161,7 +162,7 @@ func (s *survey) addType(f File, i, at int) error {
 	if s.includes(field.Name) {
 		var err error
 		if t, err = f.Type(i); err != nil {
-			return fmt.Errorf("column %q: %w; exclude it with read_columns", field.Name, err)
+			return advice.Errorf("column %q: %w; exclude it %s", advice.Column(field.Name), err, fit.WithReadColumns)
 		}
 	}
 	own := record.Column{Name: field.Name, Type: t, Origin: record.Origin{Source: field.Type.String()}}
@@ -182,8 +183,10 @@ func (s *survey) addType(f File, i, at int) error {
 	have := &s.columns[at].Type
 	both, ok := merge(*have, t)
 	if !ok {
-		return fmt.Errorf("column %q is %s, but %s in %s; declare the columns in schema, with one type for this one, such as %s = %s, or exclude it with read_columns",
-			field.Name, t, *have, s.from[at], field.Name, common(t, *have))
+		return advice.Errorf("column %q is %s, but %s in %s; declare the columns in schema, with one type for this one, "+
+			"such as %s = %s, or exclude it %s",
+			advice.Column(field.Name), advice.Plain(t), advice.Plain(*have), advice.Place(s.from[at]), advice.Plain(field.Name),
+			advice.Plain(common(t, *have)), fit.WithReadColumns)
 	}
 	*have = both
 	return nil

@@ -8,8 +8,10 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 
 	"seikan/engine/format/compress"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 )
 
@@ -51,8 +53,8 @@ func (e encoder) Write(b *record.Batch) error {
 func CheckTypes(format string, schema *record.Schema) error {
 	for _, c := range schema.Columns {
 		if c.Type.Kind == record.Null {
-			return fmt.Errorf("column %q has no type, since it is always null, and %s columns need one; give it one in a Sql transform, such as CAST(null AS STRING) AS %s",
-				c.Name, format, c.Name)
+			return advice.Errorf("column %q has no type, since it is always null, and %s columns need one; give it one "+
+				"%s, such as CAST(null AS STRING) AS %s", c.Name, format, fit.InSQL, c.Name)
 		}
 	}
 	return nil

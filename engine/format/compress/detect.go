@@ -8,6 +8,7 @@ import (
 	"io"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 )
@@ -23,15 +24,18 @@ var signatures = []struct {
 	{"\x04\x22\x4d\x18", "lz4", ""},
 	{"\xff\x06\x00\x00sNaPpY", "snappy", ""},
 	{lzopMagic, "lzo", ""},
-	{"PK\x03\x04", "", "it is a zip archive or an Office document; set archive_as_directory = true and archive_compress_codec = zip, or file_format_type = excel"},
-	{"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1", "", "it is an old Office document; set file_format_type = excel if it is a workbook"},
+	{"PK\x03\x04", "", advice.Define("it is a zip archive or an Office document; %s and %s, or %s",
+		advice.Set("archive_as_directory", "true"), advice.Set("archive_compress_codec", "zip").As("archive_compress_codec = zip"),
+		advice.Set("file_format_type", "excel").As("file_format_type = excel"))},
+	{"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1", "", advice.Define("it is an old Office document; %s if it is a workbook",
+		advice.Set("file_format_type", "excel"))},
 	{"\xfd7zXZ\x00", "", "it is compressed with xz; unpack it first"},
 	{"7z\xbc\xaf\x27\x1c", "", "it is a 7z archive; unpack it first"},
 	{"Rar!\x1a\x07", "", "it is a rar archive; unpack it first"},
 	{"%PDF-", "", "it is a PDF document"},
-	{"PAR1", "", "it is a parquet file; set file_format_type = parquet"},
-	{"ORC\x08", "", "it is an orc file; set file_format_type = orc"},
-	{"Obj\x01", "", "it is an avro file; set file_format_type = avro"},
+	{"PAR1", "", advice.Define("it is a parquet file; %s", advice.Set("file_format_type", "parquet"))},
+	{"ORC\x08", "", advice.Define("it is an orc file; %s", advice.Set("file_format_type", "orc"))},
+	{"Obj\x01", "", advice.Define("it is an avro file; %s", advice.Set("file_format_type", "avro"))},
 	{"SQLite format 3\x00", "", "it is an SQLite database; read it with the Jdbc source"},
 }
 
@@ -45,14 +49,15 @@ func recognize(head []byte) (Codec, error) {
 		return codec, nil
 	}
 	if len(head) > 262 && string(head[257:262]) == "ustar" {
-		return Codec{}, retry.Permanent(errors.New("it is a tar archive; set archive_as_directory = true and archive_compress_codec = tar"))
+		return Codec{}, retry.Permanent(advice.Errorf("it is a tar archive; %s and %s",
+			advice.Set("archive_as_directory", "true"), advice.Set("archive_compress_codec", "tar").As("archive_compress_codec = tar")))
 	}
 	for _, s := range signatures {
 		if !strings.HasPrefix(string(head[:min(len(head), len(s.start))]), s.start) {
 			continue
 		}
 		if s.codec == "" {
-			return Codec{}, retry.Permanent(errors.New(s.advice))
+			return Codec{}, retry.Permanent(advice.Text(s.advice))
 		}
 		codec, _ := Find(s.codec)
 		return codec, nil
@@ -73,16 +78,16 @@ func CodecOf(name string, head []byte) Codec {
 	return codecs[0]
 }
 
-// Describe says what a file is that starts with head, or returns "" if that is unknown.
-func Describe(head []byte) string {
+// Describe says what a file is that starts with head, or returns nil if that is unknown.
+func Describe(head []byte) *advice.Message {
 	codec, err := recognize(head)
 	switch {
 	case err != nil:
-		return err.Error()
+		return advice.Of(err)
 	case codec.None():
-		return ""
+		return nil
 	}
-	return "it is compressed with " + codec.Name + "; unpack it first"
+	return advice.New("it is compressed with %s; unpack it first", advice.Plain(codec.Name))
 }
 
 // FormatOf returns the file_format_type of a file that starts with head and is not text, or "" for all others.

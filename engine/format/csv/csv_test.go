@@ -10,6 +10,7 @@ import (
 
 	"seikan/engine/format/delimited"
 	"seikan/engine/format/formattest"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -327,5 +328,21 @@ func TestCanceledRead(t *testing.T) {
 	cancel()
 	if _, err := split.Next(ctx); !errors.Is(err, context.Canceled) {
 		t.Errorf("got %v", err)
+	}
+}
+
+func TestErrorsOfRowsHaveTypedValuesAndRemedies(t *testing.T) {
+	t.Parallel()
+	r := formattest.Reading(t, Format{}, "", mixd)
+	for line, option := range map[string]string{"x4711,a,1": "", "4711": "", "'4711',a,1": "quote_char", `1,a,"4711,5"`: "decimal_separator"} {
+		f := formattest.File("f", []byte("1,a,1\n2,b,2\n"+line+"\n"))
+		m := advice.Of(formattest.Read(t.Context(), plugin.Task{}, r, f, whole, record.Position{}, func(*record.Batch) {}))
+		public := m.WithoutRows().Error()
+		if !strings.Contains(m.Error(), "4711") || strings.Contains(public, "4711") || !strings.Contains(public, "line 3") {
+			t.Errorf("%s: an operator reads %q, and a viewer %q", line, m, public)
+		}
+		if got := m.Remedy().Option; got != option {
+			t.Errorf("%s: the remedy sets %q, want %q", line, got, option)
+		}
 	}
 }

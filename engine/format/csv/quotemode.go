@@ -2,12 +2,12 @@ package csv
 
 import (
 	"bytes"
-	"fmt"
 
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 
 	"seikan/engine/format/delimited"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
@@ -62,7 +62,8 @@ func (q *quoting) unwritable(b *record.Batch, o textvalue.Options) map[int]error
 			if bad == nil {
 				bad = map[int]error{}
 			}
-			bad[row] = fmt.Errorf("column %q: %.60q has a delimiter or line break, which needs quotes; remove %s = %s", c.Name, buf, quoteMode.Key, quoteNone)
+			bad[row] = advice.Errorf("column %q: %.60q has a delimiter or line break, which needs quotes; remove %s = %s",
+				advice.Column(c.Name), advice.Value(buf), advice.Option(quoteMode.Key), advice.Plain(quoteNone))
 		}
 	}
 	return bad

@@ -5,9 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"seikan/engine/foundation/advice"
+	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 	"seikan/engine/record/infer"
 	"seikan/engine/record/textvalue"
@@ -18,70 +20,84 @@ func (r *reader) wrongWidth(row []byte) error {
 	n := len(r.layout.Scanner.(Splitter).Split(row))
 	hint := r.escapeHint(row)
 	if len(bytes.Trim(row, "-+=| ")) == 0 {
-		hint = "the file is a table formatted for display, with lines between the rows. Export it as csv"
+		hint = advice.New("the file is a table formatted for display, with lines between the rows. Export it as csv")
 	}
 	if bytes.HasSuffix(row, []byte(`\`)) {
-		hint = `if the \ at its end stands for a line break in a string, export the data as csv`
+		hint = advice.New(`if the \ at its end stands for a line break in a string, export the data as csv`)
 	}
 	if n > r.layout.Width && bytes.Count(row, []byte{'\''}) > 1 {
-		hint = "if single quotes enclose values, " + r.layout.remedy('\'')
+		hint = advice.New("if single quotes enclose values, %s", r.layout.remedy('\''))
 	}
 	fields := fmt.Sprintf("%d fields", n)
 	if n == 1 {
 		fields = "1 field"
 	}
-	if hint == "" {
+	if hint == nil {
 		hint = r.shortRowHint(row, n)
 	}
 	if r.layout.Header != nil {
-		return withHint(fmt.Errorf("%s, expected %d as in the header", fields, r.layout.Width), hint)
+		return withHint(advice.Errorf("%s, expected %d as in the header", advice.Plain(fields), r.layout.Width), hint)
 	}
 	columns := strings.Join(r.source.Cells[:r.layout.Width], ", ")
-	return withHint(fmt.Errorf("%s, expected %d: %s", fields, r.layout.Width, columns), hint)
+	return withHint(advice.Errorf("%s, expected %d: %s", advice.Plain(fields), r.layout.Width, advice.Plain(columns)), hint)
 }
 
 // shortRowHint shows a row that has a single field, and names ShortRows for a csv row with too few fields. Without a header, a
 // single field more likely means that the delimiter is wrong.
-func (r *reader) shortRowHint(row []byte, fields int) string {
-	var hints []string
+func (r *reader) shortRowHint(row []byte, fields int) *advice.Message {
+	var line *advice.Message
 	if fields == 1 {
-		hints = append(hints, fmt.Sprintf("the line is %.40q", row))
+		line = advice.New("the line is %.40q", advice.Value(row))
 	}
 	lines, ok := r.layout.Scanner.(*Lines)
 	isCSV := ok && lines.Quote != 0
-	if isCSV && fields < r.layout.Width && (fields > 1 || r.layout.Header != nil) {
-		hints = append(hints, "if rows omit their empty last fields, set "+ShortRows.Key+" = true")
+	mayBeShort := isCSV && fields < r.layout.Width && (fields > 1 || r.layout.Header != nil)
+	if !mayBeShort {
+		return line
 	}
-	return strings.Join(hints, "; ")
+	hint := advice.New("if rows omit their empty last fields, %s", allowShortRows)
+	if line == nil {
+		return hint
+	}
+	return advice.New("%s; %s", line, hint)
 }
 
-// withHint adds a hint to an error as advice, unless it is empty.
-func withHint(err error, hint string) error {
-	if hint == "" {
+var allowShortRows = advice.Set(ShortRows.Key, "true")
+
+func setText(key, text string) *advice.Message { return advice.Set(key, strconv.Quote(text)) }
+
+// alsoText is setText for a further option in the same sentence.
+func alsoText(key, text string) *advice.Message {
+	return setText(key, text).As("%s = %q", advice.Option(key), advice.Plain(text)).
+		For(advice.Copy, "--set %s", advice.Plain(infer.ShellWord(key+"="+text)))
+}
+
+// withHint adds a hint to an error as advice, unless it is nil.
+func withHint(err error, hint *advice.Message) error {
+	if hint == nil {
 		return err
 	}
 	return advice.Add(err, "%s", hint)
 }
 
 // remedy says how to read values without the quotes around them.
-func (l *Layout) remedy(quote byte) string {
-	csv := "set file_format_type = csv"
+func (l *Layout) remedy(quote byte) *advice.Message {
 	if lines, ok := l.Scanner.(*Lines); ok && lines.Quote != 0 {
-		csv = "set"
-	} else if quote == '"' {
-		return csv
-	} else {
-		csv += " and"
+		return setText("quote_char", string(quote))
 	}
-	return fmt.Sprintf("%s quote_char = %q", csv, string(quote))
+	csv := advice.Set("file_format_type", "csv")
+	if quote == '"' {
+		return csv
+	}
+	return advice.New("%s and %s", csv, alsoText("quote_char", string(quote)))
 }
 
 // escapeHint returns what to do if a row may have \" in quoted fields.
-func (r *reader) escapeHint(row []byte) string {
+func (r *reader) escapeHint(row []byte) *advice.Message {
 	if l, ok := r.layout.Scanner.(*Lines); ok && l.Quote == '"' && l.Escape == 0 && bytes.Contains(row, []byte(`\"`)) {
-		return `if \" is a quote inside a field, set escape_char = "\\"`
+		return advice.New(`if \" is a quote inside a field, %s`, advice.Set("escape_char", `"\\"`))
 	}
-	return ""
+	return nil
 }
 
 // advise adds to the error of a rejected value what the user can do.
@@ -107,17 +123,19 @@ func (r *reader) advise(f failure, row int, data []byte) error {
 	case kind == record.String, errors.Is(f.err, textvalue.ErrChanged):
 		return f.err
 	case len(text) > 1 && (text[0] == '"' || text[0] == '\'') && text[len(text)-1] == text[0] && cell.N&Quoted == 0:
-		return fmt.Errorf("%w. If quotes enclose the values, %s", f.err, r.layout.remedy(text[0]))
+		return advice.Errorf("%w. If quotes enclose the values, %s", f.err, r.layout.remedy(text[0]))
 	case slices.Contains(infer.NullWords, strings.ToLower(text)):
-		return fmt.Errorf("%w. If it stands for null, set null_format = %q", f.err, text)
+		return advice.Errorf("%w. If it stands for null, %s", f.err, advice.Set("null_format", advice.Value(strconv.Quote(text))))
 	case kind.Numeric() && strings.ContainsAny(text, "0123456789") && strings.ContainsAny(text, "$€£%"):
-		return fmt.Errorf("%w. To read units, declare the column as string and convert it with REPLACE and CAST in a Sql transform", f.err)
-	case kind.Numeric() && separators(text) != "":
-		return fmt.Errorf("%w. If all numbers are written like this, set %s", f.err, separators(text))
+		return advice.Errorf("%w. To read units, %s and convert it with REPLACE and CAST %s",
+			f.err, advice.ChangeType("string"), fit.InSQL)
+	case kind.Numeric() && separators(text) != nil:
+		return advice.Errorf("%w. If all numbers are written like this, %s", f.err, separators(text))
 	case kind == record.Boolean:
-		return fmt.Errorf("%w. For other texts, set true_values to those that mean true, such as [%q]", f.err, text)
+		return advice.Errorf("%w. For other texts, %s to those that mean true, such as [%q]",
+			f.err, advice.Set("true_values", ""), advice.Value(text))
 	case kind == record.Timestamp && len(joinZone([]byte(text))) < len(text):
-		return fmt.Errorf("%w. To read the time zone, declare the column as timestamp_tz", f.err)
+		return advice.Errorf("%w. To read the time zone, %s", f.err, advice.ChangeType("timestamp_tz"))
 	case kind.Temporal() && !advice.HasColumnType(f.err):
 		key, pattern := "datetime_format", "dd.MM.yyyy HH:mm"
 		if kind == record.Date {
@@ -125,18 +143,20 @@ func (r *reader) advise(f failure, row int, data []byte) error {
 		} else if kind == record.Time {
 			key, pattern = "time_format", "h:mm a"
 		}
-		return fmt.Errorf("%w. If all values look like this, set %s to their pattern, such as %s", f.err, key, pattern)
+		return advice.Errorf("%w. If all values look like this, %s to their pattern, such as %s",
+			f.err, advice.Set(key, ""), advice.Plain(pattern))
 	}
 	return f.err
 }
 
-// separators returns the options that read a number with separators, or "" if text is none.
-func separators(text string) string {
+// separators returns the options that read a number with separators, or nil if text is none.
+func separators(text string) *advice.Message {
 	text = strings.Trim(text, "+-")
 	if strings.Trim(text, "0123456789.,'’ \u00a0\u202f") != "" || text == "" || text[0] < '0' || text[0] > '9' {
-		return ""
+		return nil
 	}
-	const comma, thousands = `decimal_separator = ","`, "thousands_separator = %q"
+	const thousands = "thousands_separator"
+	comma := setText("decimal_separator", ",")
 	first := strings.IndexByte(text, ',')
 	last := strings.LastIndexByte(text, ',')
 	point := strings.LastIndexByte(text, '.')
@@ -146,21 +166,21 @@ func separators(text string) string {
 	}
 	switch {
 	case group != "" && first > point:
-		return comma + " and " + fmt.Sprintf(thousands, string([]rune(group)[:1]))
+		return advice.New("%s and %s", comma, alsoText(thousands, string([]rune(group)[:1])))
 	case group != "":
-		return fmt.Sprintf(thousands, string([]rune(group)[:1]))
+		return setText(thousands, string([]rune(group)[:1]))
 	case first < 0 && strings.Count(text, ".") > 1:
-		return fmt.Sprintf(thousands, ".")
+		return setText(thousands, ".")
 	case first < 0:
-		return ""
+		return nil
 	case point > last:
-		return fmt.Sprintf(thousands, ",")
+		return setText(thousands, ",")
 	case point >= 0:
-		return comma + " and " + fmt.Sprintf(thousands, ".")
+		return advice.New("%s and %s", comma, alsoText(thousands, "."))
 	case first < last:
-		return fmt.Sprintf(thousands, ",")
+		return setText(thousands, ",")
 	case len(text)-last-1 == 3:
-		return comma + ", or " + fmt.Sprintf(thousands, ",") + " if the comma separates thousands"
+		return advice.New("%s, or %s if the comma separates thousands", comma, alsoText(thousands, ","))
 	}
 	return comma
 }

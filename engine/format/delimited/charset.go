@@ -1,7 +1,6 @@
 package delimited
 
 import (
-	"errors"
 	"fmt"
 	"io"
 	"strings"
@@ -106,7 +105,8 @@ func (w charsetWriter) Write(p []byte) (int, error) {
 
 // errNotInCharset returns the error for text with characters that are not in a character set.
 func errNotInCharset(name string, text []byte) error {
-	return retry.Permanent(fmt.Errorf("%s lacks a character of %.40q; name another encoding in the option %q", name, text, Encoding.Key))
+	return retry.Permanent(advice.Errorf("%s lacks a character of %.40q; name another encoding %s",
+		advice.Plain(name), advice.Value(text), InEncoding))
 }
 
 func (w charsetWriter) Close() error { return w.w.Close() }
@@ -122,9 +122,12 @@ func (a asciiWriter) Write(p []byte) (int, error) {
 	return a.w.Write(p)
 }
 
-var errDamaged = errors.New("bytes that are invalid in the character set")
+var errDamaged = advice.Errorf("bytes that are invalid in the character set")
 
 // damaged returns the error for a row that could not be decoded.
 func (c *Charset) damaged() error {
-	return advice.Add(fmt.Errorf("%w (%s)", errDamaged, c.name), "name the file's encoding in the option %q", Encoding.Key)
+	return advice.Add(advice.Errorf("%w (%s)", errDamaged, advice.Plain(c.name)), "name the file's encoding %s", InEncoding)
 }
+
+// InEncoding ends the advice to name an encoding.
+var InEncoding = advice.Set("encoding", "").As(`in the option "encoding"`).For(advice.Copy, "with --set encoding=VALUE")

@@ -2,7 +2,6 @@ package delimited
 
 import (
 	"bytes"
-	"fmt"
 	"slices"
 	"unicode/utf8"
 
@@ -57,7 +56,7 @@ func (c *texts) add(b *block, col int) {
 		} else if json && cell.N&Quoted == 0 {
 			values, _ = textvalue.JSONScalar(values, s, c.typ)
 			if c.opts.Strictness == textvalue.Literal {
-				b.Fail(i, c.name, fmt.Errorf("%.60s is not a JSON string", s))
+				b.Fail(i, c.name, advice.Errorf("%.60s is not a JSON string", advice.Value(s)))
 			}
 		} else {
 			values = append(values, s...)
@@ -151,8 +150,8 @@ func notUTF8(s []byte) error {
 	for i := 0; i < len(s); {
 		r, n := utf8.DecodeRune(s[i:])
 		if r == utf8.RuneError && n == 1 {
-			err := fmt.Errorf("byte %d of the value, 0x%02x, is not UTF-8", i+1, s[i])
-			return advice.Add(err, "name the file's encoding in the option %q, such as windows-1252", Encoding.Key)
+			err := advice.Errorf("byte %d of the value, 0x%02x, is not UTF-8", i+1, advice.Value(s[i]))
+			return advice.Add(err, "name the file's encoding %s, such as windows-1252", InEncoding)
 		}
 		i += n
 	}

@@ -1,12 +1,11 @@
 package delimited
 
 import (
-	"fmt"
-
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
@@ -32,7 +31,7 @@ func newConstant(c record.Column, f plugin.File) (*constant, error) {
 	err := out.append()
 	out.builder.NewArray().Release()
 	if err != nil {
-		return nil, fmt.Errorf("column %q, from the path: %w", c.Name, err)
+		return nil, advice.Errorf("column %q, from the path: %w", advice.Column(c.Name), err)
 	}
 	return out, nil
 }

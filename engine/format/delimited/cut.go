@@ -5,9 +5,9 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"io"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/plugin"
 )
 
@@ -34,7 +34,7 @@ func (s *Source) Cut(ctx context.Context, f plugin.File, target int64) ([]plugin
 		return whole, nil
 	}
 	if err != nil {
-		return nil, fmt.Errorf("opening %s: %w", f.Name(), err)
+		return nil, advice.Errorf("opening %s: %w", advice.Place(f.Name()), err)
 	}
 	defer ra.Close()
 	pieces, maxRow := size/target, int64(cmp.Or(s.maxRow, MaxRow))
@@ -54,7 +54,7 @@ func (s *Source) Cut(ctx context.Context, f plugin.File, target int64) ([]plugin
 		return whole, nil
 	}
 	if err != nil {
-		return nil, fmt.Errorf("finding row boundaries in %s: %w", f.Name(), err)
+		return nil, advice.Errorf("finding row boundaries in %s: %w", advice.Place(f.Name()), err)
 	}
 	out := make([]plugin.Range, 0, len(c.cuts)+1)
 	from := int64(0)

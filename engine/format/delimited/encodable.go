@@ -1,11 +1,11 @@
 package delimited
 
 import (
-	"fmt"
 	"maps"
 
 	"github.com/apache/arrow-go/v18/arrow/array"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/record"
 )
@@ -55,7 +55,8 @@ func (c *Charset) Check(b *record.Batch) map[int]error {
 				if bad == nil {
 					bad = map[int]error{}
 				}
-				bad[row] = fmt.Errorf("column %q: %s has no %q, in %.60q; choose another encoding, such as UTF-8, in the option %q", column.Name, c.name, character, text, Encoding.Key)
+				bad[row] = advice.Errorf("column %q: %s has no %q, in %.60q; choose another encoding, such as UTF-8, %s",
+					advice.Column(column.Name), advice.Plain(c.name), advice.Value(character), advice.Value(text), InEncoding)
 			}
 		}
 	}

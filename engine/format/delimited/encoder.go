@@ -2,7 +2,6 @@ package delimited
 
 import (
 	"bytes"
-	"fmt"
 	"io"
 	"slices"
 	"strings"
@@ -11,6 +10,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 
 	"seikan/engine/format/codec/blocks"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 )
 
@@ -170,7 +170,7 @@ func (e *Encoder) write(p []byte) error {
 	}
 	e.marked = true
 	if _, err := e.w.Write(p); err != nil {
-		return fmt.Errorf("writing rows: %w", err)
+		return advice.Errorf("writing rows: %w", err)
 	}
 	return nil
 }

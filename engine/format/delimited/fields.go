@@ -3,7 +3,6 @@ package delimited
 import (
 	"bytes"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -13,6 +12,7 @@ import (
 	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 	"seikan/engine/record/header"
 	"seikan/engine/record/textvalue"
@@ -114,20 +114,20 @@ func (c *Fields) look(ctx context.Context, h Head, l *Layout) error {
 		escaped := *lines
 		escaped.Escape = '\\'
 		l.Scanner, l.Rules = &escaped, c.Escaped
-		l.Note("escape", `\" is read as a quote inside a field; set escape_char = "\\"`, "file", h.File.Name())
+		l.Note("escape", escapedQuotes, "file", h.File.Name())
 	}
 	if !m.named() && h.foreign(c.Columns) {
-		err := errors.New("the file is not in UTF-8, so the names of its columns cannot be read")
-		return advice.Add(err, "set %s, such as windows-1252", Encoding.Key)
+		err := advice.Errorf("the file is not in UTF-8, so the names of its columns cannot be read")
+		return advice.Add(err, "%s, such as windows-1252", advice.Set(Encoding.Key, ""))
 	}
 	c.notice(h, l)
 	if m.rowNames {
 		l.Differ(report.Difference{Code: report.ColumnOmitted, Example: h.File.Name(),
 			Cause:  "rows have one field more than the header; the first one is left out, as if it were the name of the row",
-			Remedy: "name all fields in the schema, and set " + UseHeader.Key + " = false and skip_header_row_number = 1"})
+			Remedy: readByPosition})
 	}
 	if m.Header != nil && m.Skip > 0 && c.Mode == header.Auto {
-		l.Note("header", "the file begins with a header, which is not read as data; set skip_header_row_number to the number of lines before the data",
+		l.Note("header", skippedHeader,
 			"file", h.File.Name(), "header", strings.Join(m.Header, ", "))
 	}
 	if m.Doubt != nil {
@@ -171,9 +171,9 @@ func (c *Fields) match(h Head, l *Layout) (delimiterTrial, error) {
 			lines := *expected.(*Lines)
 			lines.Delim = append(bytes.Clone(lines.Delim), ' ')
 			m, err = c.find(h, rows, &lines)
-			l.Note("blanks", "a space follows every delimiter, so it is not part of the values; set field_delimiter to both", "file", h.File.Name())
+			l.Note("blanks", spacedDelimiter, "file", h.File.Name())
 		} else {
-			l.Note("blanks", "most strings have a leading space, which is kept; remove it with TRIM in a Sql transform", "file", h.File.Name())
+			l.Note("blanks", leadingSpaces, "file", h.File.Name())
 		}
 	}
 	if err == nil && !m.named() && len(c.Columns) > 1 && c.Mode != header.ByPosition {
@@ -277,17 +277,17 @@ func (c *Fields) otherDelimiter(h Head, separator bool, m *delimiterTrial, l *La
 	}
 	if len(named) != 1 {
 		if also != "" && c.Delimiter == "" {
-			l.Note("also", "two delimiters give the right number of fields; the default one is used. Set field_delimiter to the right one",
+			l.Note("also", twoDelimiters,
 				"file", h.File.Name(), "other delimiter", also)
 		}
 		return nil
 	}
 	a := named[0]
 	if c.Delimiter != "" {
-		err := fmt.Errorf("the fields are separated by %q, not by %q", a.Delimiter, c.Delimiter)
-		return advice.Add(err, "set field_delimiter = %q", a.Delimiter)
+		err := advice.Errorf("the fields are separated by %q, not by %q", advice.Plain(a.Delimiter), advice.Plain(c.Delimiter))
+		return advice.Add(err, "%s", setText("field_delimiter", string(a.Delimiter)))
 	}
-	l.Note("delimiter", "the fields are not separated by the default delimiter, but by another one; set field_delimiter to it",
+	l.Note("delimiter", otherDelimiter,
 		"file", h.File.Name(), "field_delimiter", a.Delimiter)
 	*m = matches[a.Delimiter]
 	return nil
@@ -304,7 +304,7 @@ func (c *Fields) complete(ctx context.Context, f plugin.File, m *delimiterTrial,
 			l.Width = m.width
 			l.Differ(report.Difference{Code: report.ColumnOmitted, Example: fmt.Sprintf("%s has %d fields", f.Name(), m.width),
 				Cause:  "the lines have more fields than the schema has columns; only the first ones are read",
-				Remedy: "name all fields in the schema, and choose among them with read_columns"})
+				Remedy: nameAllFields})
 		}
 		l.Whole = m.width == 0 // a short first piece might not show that the rows differ
 	}
@@ -351,9 +351,10 @@ func Unread(header []string, fields []int) (names []string) {
 
 // NoColumn returns the error for columns of the schema that the header of a file does not have.
 func NoColumn(missing, header, columns []string) error {
-	err := fmt.Errorf("the header has no column %s. It has %s", strings.Join(missing, ", "), strings.Join(header, ", "))
-	return advice.Add(err, "the schema has %s. Name the columns in the schema like those in the file, or set %s = false to read them by position",
-		strings.Join(columns, ", "), UseHeader.Key)
+	err := advice.Errorf("the header has no column %s. It has %s",
+		advice.Plain(strings.Join(missing, ", ")), advice.Value(strings.Join(header, ", ")))
+	return advice.Add(err, "the schema has %s. Name the columns in the schema like those in the file, or %s to read them by position",
+		advice.Plain(strings.Join(columns, ", ")), advice.Set(UseHeader.Key, "false"))
 }
 
 // names returns the columns that a file has, for header.Folder. Without a header, these are as many as there are
@@ -377,3 +378,20 @@ func (c *Fields) names(s *Source) func(context.Context, plugin.File) ([]string, 
 		return c.Columns[:min(m.width, len(c.Columns))], nil
 	}
 }
+
+// Remedies and warnings.
+var (
+	escapedQuotes  = advice.Define(`\" is read as a quote inside a field; %s`, advice.Set("escape_char", `"\\"`))
+	readByPosition = advice.Define("name all fields in the schema, and %s and %s",
+		advice.Set("csv_use_header_line", "false"), advice.Set("skip_header_row_number", "1").As("skip_header_row_number = 1"))
+	skippedHeader = advice.Define("the file begins with a header, which is not read as data; %s to the number of lines before the data",
+		advice.Set("skip_header_row_number", ""))
+	spacedDelimiter = advice.Define("a space follows every delimiter, so it is not part of the values; %s to both",
+		advice.Set("field_delimiter", ""))
+	leadingSpaces = advice.Define("most strings have a leading space, which is kept; remove it with TRIM %s", fit.InSQL)
+	twoDelimiters = advice.Define("two delimiters give the right number of fields; the default one is used. %s to the right one",
+		fit.SetFirst("field_delimiter"))
+	otherDelimiter = advice.Define("the fields are not separated by the default delimiter, but by another one; %s to it",
+		advice.Set("field_delimiter", ""))
+	nameAllFields = advice.Define("name all fields in the schema, and choose among them %s", fit.WithReadColumns)
+)

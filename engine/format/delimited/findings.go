@@ -3,14 +3,16 @@ package delimited
 import (
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/plugin"
 )
 
 // Note is a warning about a file whose values arrive as they are. Only the first one of each kind is logged.
 type Note struct {
-	Kind, Text string
-	Attrs      []any
+	Kind  string
+	Text  *advice.Message
+	Attrs []any
 }
 
 // Findings are what a reader has noticed about a file.
@@ -20,7 +22,10 @@ type Findings struct {
 }
 
 // Note adds a warning.
-func (f *Findings) Note(kind, text string, attrs ...any) {
+func (f *Findings) Note(kind, text string, attrs ...any) { f.Advise(kind, advice.Text(text), attrs...) }
+
+// Advise adds a warning that has parts.
+func (f *Findings) Advise(kind string, text *advice.Message, attrs ...any) {
 	f.Notes = append(f.Notes, Note{kind, text, attrs})
 }
 
@@ -45,7 +50,7 @@ func (f *Findings) Missing(cause, file string, columns, others []string) {
 // Flush logs the notes, reports the differences, and forgets both.
 func (f *Findings) Flush(task plugin.Task, table string, warned *plugin.WarnOnce) {
 	for _, n := range f.Notes {
-		warned.Warn(task.Log, n.Kind, n.Text, n.Attrs...)
+		warned.Advise(task.Log, n.Kind, n.Text, n.Attrs...)
 	}
 	task.ReportFor(table, f.Differences...)
 	*f = Findings{}

@@ -3,6 +3,7 @@ package delimited
 import (
 	"io"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -91,7 +92,7 @@ func NewWriting(format plugin.Format, opts *option.Values, schema *record.Schema
 	w := &Writing{Suffix: format.Suffix(), Charset: charset, RowDelimiter: control(opts.String(RowDelimiter.Key))}
 	w.Losses = append(cutFractions(opts), rawBytes)
 	if values.Nested == textvalue.Levels {
-		w.Losses = append(w.Losses, emptyParts("set "+NestedFormat.Key+" = JSON"))
+		w.Losses = append(w.Losses, emptyParts(nestAsJSON))
 	}
 	return w, values, Supported(schema, values)
 }
@@ -103,3 +104,5 @@ func (w *Writing) Extension() string { return w.Suffix }
 func (w *Writing) Create(out io.Writer) (plugin.FileEncoder, error) {
 	return NewEncoder(out, w.Charset, w.RowDelimiter, w.Header, w.Bind), nil
 }
+
+var nestAsJSON = advice.Define("%s", advice.Set(NestedFormat.Key, "JSON"))

@@ -123,7 +123,7 @@ func (f failure) at(place string) error {
 	if f.column != "" {
 		return advice.Errorf("%s, column %q: %w", advice.Place(place), advice.Column(f.column), f.err)
 	}
-	return fmt.Errorf("%s: %w", place, f.err)
+	return advice.Errorf("%s: %w", advice.Place(place), f.err)
 }
 
 // Scanner finds rows in text.

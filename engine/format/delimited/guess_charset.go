@@ -8,11 +8,12 @@ import (
 	"unicode/utf8"
 
 	"seikan/engine/format/charset"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/plugin"
 )
 
 // ErrNotUTF8 is the error of ReadHead for a file whose character set must be guessed.
-var ErrNotUTF8 = errors.New("the text is not in UTF-8; set encoding")
+var ErrNotUTF8 = advice.Errorf("the text is not in UTF-8; %s", advice.Set("encoding", ""))
 
 // maxSampled is the number of bytes that SampleText reads from the first byte outside ASCII on.
 const maxSampled = 4 << 20

@@ -5,9 +5,9 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"io"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/plugin"
 )
 
@@ -53,11 +53,11 @@ func openInput(ctx context.Context, f plugin.File, c *Charset, to int64, room in
 	}
 	r, err := f.Open(ctx)
 	if err != nil {
-		return nil, fmt.Errorf("opening %s: %w", f.Name(), err)
+		return nil, advice.Errorf("opening %s: %w", advice.Place(f.Name()), err)
 	}
 	in.close = r
 	if in.src, in.charset, err = c.detect(r); err != nil {
-		return nil, errors.Join(fmt.Errorf("reading %s: %w", f.Name(), err), r.Close())
+		return nil, errors.Join(advice.Errorf("reading %s: %w", advice.Place(f.Name()), err), r.Close())
 	}
 	if to >= 0 {
 		in.src = io.LimitReader(in.src, to)

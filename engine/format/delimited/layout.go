@@ -4,8 +4,8 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"fmt"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 )
@@ -57,7 +57,7 @@ func (s *Source) layout(ctx context.Context, f plugin.File, in *input) (*Layout,
 	in.findLineEnds()
 	head := Head{File: f}
 	if err := s.checkEnd(in.data()); err != nil {
-		return nil, retry.Permanent(fmt.Errorf("%s: %w", f.Name(), err))
+		return nil, retry.Permanent(advice.Errorf("%s: %w", advice.Place(f.Name()), err))
 	}
 	skipped, err := s.skipHeader(ctx, in)
 	if err != nil {
@@ -65,7 +65,7 @@ func (s *Source) layout(ctx context.Context, f plugin.File, in *input) (*Layout,
 	}
 	if len(in.data()) < headSize && !in.eof {
 		if err := in.fill(); err != nil {
-			return nil, fmt.Errorf("reading %s: %w", f.Name(), err)
+			return nil, advice.Errorf("reading %s: %w", advice.Place(f.Name()), err)
 		}
 	}
 
@@ -84,10 +84,10 @@ func (s *Source) layout(ctx context.Context, f plugin.File, in *input) (*Layout,
 			break
 		}
 		if err != ErrShortHead {
-			return nil, retry.Permanent(plugin.Mismatch(fmt.Errorf("%s: %w", f.Name(), err)))
+			return nil, retry.Permanent(plugin.Mismatch(advice.Errorf("%s: %w", advice.Place(f.Name()), err)))
 		}
 		if err := in.fill(); err != nil {
-			return nil, fmt.Errorf("reading %s: %w", f.Name(), err)
+			return nil, advice.Errorf("reading %s: %w", advice.Place(f.Name()), err)
 		}
 	}
 	in.consumeRows(l.Skip)

@@ -1,12 +1,12 @@
 package delimited
 
 import (
-	"fmt"
 	"unicode/utf8"
 
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/record"
@@ -49,13 +49,15 @@ func cutFractions(opts *option.Values) (losses Losses) {
 		if opts.Given(key) {
 			return
 		}
-		remedy := fmt.Sprintf("set %s = %q", key, exact)
+		truncated := report.Difference{Code: report.ValuesRounded, Cause: "fractional seconds are truncated"}.
+			Advise("%s", setText(key, exact))
 		losses = append(losses, func(t record.Type, values arrow.Array) report.Difference {
 			if t.Kind != kind {
 				return report.Difference{}
 			}
-			return report.Difference{Code: report.ValuesRounded, Count: countFractions(t, values),
-				Cause: "fractional seconds are truncated", Remedy: remedy}
+			d := truncated
+			d.Count = countFractions(t, values)
+			return d
 		})
 	}
 	add(record.Timestamp, textvalue.DateTimeFormatOption.Key, textvalue.ExactDateTime)
@@ -85,7 +87,7 @@ func rawBytes(t record.Type, values arrow.Array) report.Difference {
 	return report.Difference{Code: report.ValuesChanged,
 		Count:  CountValues(values, func(row int) bool { return !utf8.Valid(binary.Value(row)) }),
 		Cause:  "csv and text files have no type for bytes, and programs that read them as text replace or refuse these values",
-		Remedy: "set file_format_type = json or parquet"}
+		Remedy: writeTypedFiles}
 }
 
 // emptyParts finds nested values that textvalue.Levels writes like others.
@@ -128,3 +130,5 @@ func hasEmptyPart(values arrow.Array, row int) bool {
 	}
 	return false
 }
+
+var writeTypedFiles = advice.Define("%s or parquet", advice.Set("file_format_type", "json"))

@@ -2,12 +2,12 @@ package delimited
 
 import (
 	"encoding/json"
-	"fmt"
 
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/google/uuid"
 
 	"seikan/engine/foundation/advice"
+	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 )
 
@@ -35,8 +35,9 @@ func RejectMalformed(schema *record.Schema) func(b *record.Batch) map[int]error 
 			texts := b.Data.Column(i).(*array.String)
 			for row := range texts.Len() {
 				if texts.IsValid(row) && !expected.valid(texts.Value(row)) {
-					err := fmt.Errorf("column %q: %.60q is not %s", c.Name, texts.Value(row), expected.name)
-					rejected[row] = advice.Add(err, "to write any text, cast the column to string in a transform")
+					err := advice.Errorf("column %q: %.60q is not %s",
+						advice.Column(c.Name), advice.Value(texts.Value(row)), advice.Plain(expected.name))
+					rejected[row] = advice.Add(err, "to write any text, cast the column to string %s", fit.InTransform)
 				}
 			}
 		}

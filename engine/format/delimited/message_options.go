@@ -2,10 +2,11 @@ package delimited
 
 import (
 	"cmp"
-	"fmt"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/option"
+	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
 )
@@ -58,7 +59,7 @@ func NewMessageWriting(opts *option.Values, schema *record.Schema) (*MessageWrit
 	if err != nil {
 		return nil, values, err
 	}
-	losses := append(cutFractions(opts), emptyParts("set format = json"))
+	losses := append(cutFractions(opts), emptyParts(writeJSONMessages))
 	return &MessageWriting{Charset: charset, Lossy: losses}, values, Supported(schema, values)
 }
 
@@ -73,11 +74,15 @@ func (w Width) Check(g *Grid, row int) error {
 	n := len(w.Columns)
 	switch {
 	case g.Cells[n*g.Max+row].N&length > 0:
-		return fmt.Errorf("more than %d fields: %s. If a string has the delimiter %q, write it in quotes and use the format csv, or choose another %s",
-			n, strings.Join(w.Columns, ", "), w.Delimiter, MessageDelimiter.Key)
+		return advice.Errorf("more than %d fields: %s. If a string has the delimiter %q, write it in quotes and use the "+
+			"format csv, or choose another %s",
+			advice.Plain(n), advice.Plain(strings.Join(w.Columns, ", ")), advice.Plain(w.Delimiter),
+			advice.Option(MessageDelimiter.Key))
 	case n > 1 && g.Cells[g.Max+row] == Cell{}:
-		return fmt.Errorf("the delimiter %q does not occur, expected %d fields: %s. Set %s to the actual delimiter",
-			w.Delimiter, n, strings.Join(w.Columns, ", "), MessageDelimiter.Key)
+		return advice.Errorf("the delimiter %q does not occur, expected %d fields: %s. %s to the actual delimiter",
+			advice.Plain(w.Delimiter), advice.Plain(n), advice.Plain(strings.Join(w.Columns, ", ")), fit.SetFirst(MessageDelimiter.Key))
 	}
 	return nil
 }
+
+var writeJSONMessages = advice.Define("%s", advice.Set("format", "json"))

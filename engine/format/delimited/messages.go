@@ -3,12 +3,12 @@ package delimited
 import (
 	"bytes"
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 
 	"golang.org/x/text/transform"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -125,7 +125,7 @@ func (d *MessageDecoder) add(i int, message []byte) {
 		message = d.find(message)
 	}
 	if len(message) > MaxRow {
-		d.reject(i, -1, fmt.Errorf("the message is longer than %d MiB", MaxRow>>20))
+		d.reject(i, -1, advice.Errorf("the message is longer than %d MiB", MaxRow>>20))
 		return
 	}
 	if d.grid.Rows == d.grid.Max || len(d.text)-d.from > textSize {
@@ -166,7 +166,7 @@ func (d *MessageDecoder) convert(to int) {
 	for _, row := range d.builder.add(d.text[d.from:to]) {
 		f := d.grid.failed[row]
 		if f.column != "" {
-			f.err = fmt.Errorf("column %q: %w", f.column, f.err)
+			f.err = advice.Errorf("column %q: %w", advice.Column(f.column), f.err)
 		}
 		if i := int(d.of[d.rows+row]); d.failed[i].err == nil {
 			d.reject(i, d.rows+row, f.err)
@@ -190,7 +190,7 @@ func (d *MessageDecoder) reason(i int) error {
 	if f.row < 0 || !found || f.row == first && (first+1 == len(d.of) || int(d.of[first+1]) != i) {
 		return f.err
 	}
-	return fmt.Errorf("row %d: %w", f.row-first+1, f.err)
+	return advice.Errorf("row %d: %w", f.row-first+1, f.err)
 }
 
 // decoded returns the rows of the added messages.

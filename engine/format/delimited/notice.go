@@ -2,13 +2,14 @@ package delimited
 
 import (
 	"bytes"
-	"fmt"
 	"slices"
 	"strings"
 	"unicode/utf8"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/foundation/report"
+	"seikan/engine/plugin/fit"
 )
 
 // foreign reports whether a header is in another character set than UTF-8, which matters for columns with letters
@@ -42,7 +43,7 @@ func (c *Fields) notice(h Head, l *Layout) {
 	if len(rows) > 0 && looksLikeData(l.Header, s.Split(rows[0])) {
 		l.Differ(report.Difference{Code: report.InputSkipped, Example: h.File.Name(),
 			Cause:  "the first row is taken for the header, but has an address like the row below it",
-			Remedy: "if the file has no header, set " + UseHeader.Key + " = false"})
+			Remedy: ifNoHeader})
 	}
 	for _, row := range rows {
 		fields := s.Split(row)
@@ -72,16 +73,18 @@ func (c *Fields) notice(h Head, l *Layout) {
 	if commas && groups && !c.ownNumbers && !c.strict {
 		l.Differ(report.Difference{Code: report.ValuesChanged, Example: h.File.Name(),
 			Cause:  "some numbers have decimal commas, but 1.234 is read as 1.234, not as 1234",
-			Remedy: `if points separate thousands, set decimal_separator = "," and thousands_separator = "."`})
+			Remedy: ifPointGroups})
 	}
 	if null && c.anyNull && !c.strict {
-		note("NULL", "the text NULL is read as text; if it stands for null, set null_format = NULL")
+		note("NULL", nullAsText)
 	}
 	if all || quotes > 1 && quotes == len(rows) {
-		note("quotes", fmt.Sprintf("the quotes (%c) around values are read as part of them; to remove them, %s", quote, l.remedy(quote)))
+		kept := advice.New("the quotes (%c) around values are read as part of them; to remove them, %s",
+			advice.Plain(quote), l.remedy(quote))
+		l.Advise("quotes", kept, "file", h.File.Name())
 	}
 	if formula {
-		note("formula", `values such as ="00123" are read as they are; remove =" and " with REPLACE in a Sql transform`)
+		note("formula", formulasAsText)
 	}
 }
 
@@ -103,3 +106,12 @@ func isTotal(row []byte, s Splitter) bool {
 	first, _, _ := strings.Cut(strings.ToLower(strings.TrimSpace(s.Split(row)[0])), ":")
 	return slices.Contains(totals, first)
 }
+
+// Remedies and warnings.
+var (
+	ifNoHeader    = advice.Define("if the file has no header, %s", advice.Set("csv_use_header_line", "false"))
+	ifPointGroups = advice.Define("if points separate thousands, %s and %s",
+		advice.Set("decimal_separator", `","`), advice.Set("thousands_separator", `"."`).As(`thousands_separator = "."`))
+	nullAsText     = advice.Define("the text NULL is read as text; if it stands for null, %s", advice.Set("null_format", "NULL"))
+	formulasAsText = advice.Define(`values such as ="00123" are read as they are; remove =" and " with REPLACE %s`, fit.InSQL)
+)

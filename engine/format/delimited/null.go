@@ -1,6 +1,7 @@
 package delimited
 
 import (
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/option"
 )
@@ -25,7 +26,7 @@ func (r *reader) reportNulls() {
 	}
 	r.task.ReportFor(r.split.Table, report.Difference{Code: report.ValuesNulled, Count: r.nulls, Example: r.file.Name(),
 		Cause:  `values \N are read as null`,
-		Remedy: `if they stand for null, set null_format = "\\N"; if they are text, set null_format = ""`})
+		Remedy: setNullFormat})
 	r.nulls = 0
 	if r.escapes {
 		r.source.warned.Warn(r.task.Log, "escapes", escapesText, "file", r.file.Name())
@@ -54,3 +55,6 @@ func (g *Grid) clear(data, null []byte, columns []int) (found int64) {
 	}
 	return found
 }
+
+var setNullFormat = advice.Define("if they stand for null, %s; if they are text, %s",
+	advice.Set("null_format", `"\\N"`), advice.Set("null_format", `""`))

@@ -4,11 +4,11 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 	"unicode/utf8"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
@@ -36,7 +36,7 @@ func ReadHead(ctx context.Context, f plugin.File, opts *option.Values, enough fu
 		}
 		if h.Last || in.full() || enough(h) {
 			if !opts.Given(Encoding.Key) && !utf8.Valid(wholeRunes(h.Text, h.Last)) {
-				err = fmt.Errorf("%s: %w", f.Name(), ErrNotUTF8)
+				err = advice.Errorf("%s: %w", advice.Place(f.Name()), ErrNotUTF8)
 			}
 			return h, in.charset, err
 		}
@@ -85,7 +85,7 @@ func (h *Head) recognize(given Lines, delim string, wanted infer.Given) (*plugin
 	f := h.File
 	rows, err := h.fields(given, delim, examinedRows+max(wanted.Skip, 0))
 	if err != nil {
-		return nil, retry.Permanent(fmt.Errorf("%s: %w", f.Name(), err))
+		return nil, retry.Permanent(advice.Errorf("%s: %w", advice.Place(f.Name()), err))
 	}
 	if len(rows) > 0 && separatorLine([][]byte{[]byte(strings.Join(rows[0], delim))}) {
 		rows[0] = nil
@@ -118,14 +118,15 @@ func (h *Head) recognize(given Lines, delim string, wanted infer.Given) (*plugin
 }
 
 // shortRowsNotes names the option for short rows if it would give columns to a file that has none without it.
-func (h *Head) shortRowsNotes(given Lines) []string {
+func (h *Head) shortRowsNotes(given Lines) []*advice.Message {
 	given.Short = true
 	delim := cmp.Or(h.delimiters(given, examinedRows)...)
 	if delim == "" {
 		return nil
 	}
-	return []string{fmt.Sprintf("%s is read as one column, because its rows differ in their number of %q. "+
-		"If rows omit their empty last fields, set %s = true.", h.File.Name(), delim, ShortRows.Key)}
+	return []*advice.Message{advice.New("%s is read as one column, because its rows differ in their number of %q. "+
+		"If rows omit their empty last fields, %s.",
+		advice.Place(h.File.Name()), advice.Plain(delim), allowShortRows.For(advice.Console, "allow short rows"))}
 }
 
 // GivenHeader returns what the options of a source say about the header.
@@ -142,7 +143,7 @@ func (h *Head) fields(given Lines, delim string, most int) ([][]string, error) {
 	_, rows := h.split(given, cmp.Or(delim, "\x00"), most)
 	switch {
 	case len(rows) == 0 && !h.Last:
-		return nil, fmt.Errorf("the first row is longer than %d MiB", MaxRow>>20)
+		return nil, advice.Errorf("the first row is longer than %d MiB", MaxRow>>20)
 	case slices.ContainsFunc(rows, func(row []string) bool { return len(row) > infer.MaxColumns }):
 		return nil, infer.ErrTooWide
 	}

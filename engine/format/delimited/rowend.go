@@ -2,7 +2,6 @@ package delimited
 
 import (
 	"bytes"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -44,10 +43,12 @@ func (s *Source) checkEnd(text []byte) error {
 	core := strings.TrimRight(string(s.End), "\r\n")
 	for _, end := range []string{core + "\r\n", core + "\n", core + "\r"} {
 		if bytes.Contains(text, []byte(end)) {
-			return advice.Add(fmt.Errorf("the rows end in %q, not in %q", end, s.End), "set %s = %q", RowEnd.Key, end)
+			return advice.Add(advice.Errorf("the rows end in %q, not in %q", advice.Plain(end), advice.Plain(s.End)), "%s",
+				setText(RowEnd.Key, string(end)))
 		}
 	}
-	return advice.Add(fmt.Errorf("no row ends in %q", s.End), "if each line is a row, remove %s", RowEnd.Key)
+	return advice.Add(advice.Errorf("no row ends in %q", advice.Plain(s.End)), "if each line is a row, remove %s",
+		advice.Option(RowEnd.Key))
 }
 
 // noticeEnds warns about line ends that seem to belong to the end of the rows.

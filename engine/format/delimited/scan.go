@@ -2,7 +2,6 @@ package delimited
 
 import (
 	"bytes"
-	"errors"
 	"math/bits"
 
 	"seikan/engine/foundation/advice"
@@ -39,20 +38,22 @@ var errOpenQuote = openQuote("double quote", '"')
 
 // openQuote is errOpenQuote for any quote character.
 func openQuote(name string, quote byte) error {
-	return advice.Add(errors.New("a quoted field is not closed"),
-		"expected a %s (%c) at its end, and %c%c for a quote inside the field", name, quote, quote, quote)
+	mark := advice.Plain(quote)
+	return advice.Add(advice.Errorf("a quoted field is not closed"),
+		"expected a %s (%c) at its end, and %c%c for a quote inside the field", advice.Plain(name), mark, mark, mark)
 }
 
 // errFields is the error for a row with another number of fields than the others.
-var errFields = errors.New("wrong number of fields")
+var errFields = advice.Errorf("wrong number of fields")
 
 // errAfterQuote is the error for a row with text between a closing quote and the next delimiter.
 var errAfterQuote = afterQuote('"')
 
 // afterQuote is errAfterQuote for any quote character.
 func afterQuote(quote byte) error {
-	return advice.Add(errors.New("text after the closing quote of a field"),
-		"expected a delimiter or the line's end, and %c%c for a quote inside the field", quote, quote)
+	mark := advice.Plain(quote)
+	return advice.Add(advice.Errorf("text after the closing quote of a field"),
+		"expected a delimiter or the line's end, and %c%c for a quote inside the field", mark, mark)
 }
 
 // Scan implements Scanner.

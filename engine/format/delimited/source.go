@@ -11,6 +11,7 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/conceal"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
@@ -74,7 +75,7 @@ func (s *Source) Open(ctx context.Context, task plugin.Task, split plugin.Split,
 	r.layout.Flush(task, split.Table, &s.warned)
 	var err error
 	if r.builder, err = s.builder(schema, r.layout, f); err != nil {
-		return nil, errors.Join(retry.Permanent(fmt.Errorf("%s: %w", f.Name(), err)), r.Close())
+		return nil, errors.Join(retry.Permanent(advice.Errorf("%s: %w", advice.Place(f.Name()), err)), r.Close())
 	}
 	r.builder.charset = r.in.charset
 	if err := r.skip(ctx, skip); err != nil {
@@ -106,7 +107,8 @@ func (r *reader) open(ctx context.Context, from, to int64) error {
 	}
 	r.start = from
 	if err := head.moveTo(ctx, r.file, from, to); err != nil {
-		return errors.Join(fmt.Errorf("%s: seeking to byte %d: %w", r.file.Name(), from, err), head.close.Close())
+		return errors.Join(advice.Errorf("%s: seeking to byte %d: %w", advice.Place(r.file.Name()), advice.Plain(from), err),
+			head.close.Close())
 	}
 	r.in = head
 	return nil
@@ -152,7 +154,7 @@ func (r *reader) scan(ctx context.Context) (int, bool, error) {
 			}
 			if stop := r.grid.stop; stop != nil {
 				place, err := r.place(ctx, stop.at)
-				return 0, false, cmp.Or(err, retry.Permanent(fmt.Errorf("%s: %w", place, stop.err)))
+				return 0, false, cmp.Or(err, retry.Permanent(advice.Errorf("%s: %w", advice.Place(place), stop.err)))
 			}
 		}
 		if r.in.eof {
@@ -173,14 +175,14 @@ func (r *reader) scan(ctx context.Context) (int, bool, error) {
 			if s.End != nil {
 				missing = fmt.Sprintf("the row_delimiter %q", s.End)
 			}
-			return 0, false, retry.Permanent(fmt.Errorf("%s, byte %d: the row is longer than %d MiB; %s is missing, or a closing quote",
-				place, r.in.offset, MaxRow>>20, missing))
+			return 0, false, retry.Permanent(advice.Errorf("%s, byte %d: the row is longer than %d MiB; %s is missing, or a closing quote",
+				advice.Place(place), advice.Plain(r.in.offset), MaxRow>>20, advice.Plain(missing)))
 		}
 		if err := r.makeRoom(ctx); err != nil {
 			return 0, false, err
 		}
 		if err := r.in.fill(); err != nil {
-			return 0, false, fmt.Errorf("reading %s at byte %d: %w", r.file.Name(), r.in.offset, err)
+			return 0, false, advice.Errorf("reading %s at byte %d: %w", advice.Place(r.file.Name()), advice.Plain(r.in.offset), err)
 		}
 	}
 }
@@ -253,14 +255,14 @@ func (r *reader) Next(ctx context.Context) (*record.Batch, error) {
 // end checks all rows of the file, or of its first piece.
 func (r *reader) end() error {
 	if s, ok := r.layout.Scanner.(Splitter); ok && r.source.Fields != nil && r.layout.Width > 1 && len(r.last) > 0 && isTotal(r.last, s) {
-		r.source.warned.Warn(r.task.Log, "total", "the last row seems to contain totals, but is read as data. Remove it with a Sql transform",
+		r.source.warned.Warn(r.task.Log, "total", totalsAsData,
 			"file", r.file.Name(), "row", conceal.Value(r.last))
 	}
 	if r.layout.End == nil || r.start > 0 {
 		return nil
 	}
 	if err := r.layout.End(r.file); err != nil {
-		return retry.Permanent(fmt.Errorf("%s: %w", r.file.Name(), err))
+		return retry.Permanent(advice.Errorf("%s: %w", advice.Place(r.file.Name()), err))
 	}
 	r.layout.Flush(r.task, r.split.Table, &r.source.warned)
 	return nil
@@ -331,7 +333,7 @@ func (r *reader) place(ctx context.Context, n int) (string, error) {
 	if !r.counted && r.start > 0 {
 		above, err := r.in.linesBefore(ctx, r.file, r.start)
 		if ctx.Err() != nil {
-			return "", fmt.Errorf("counting the lines of %s: %w", r.file.Name(), ctx.Err())
+			return "", advice.Errorf("counting the lines of %s: %w", advice.Place(r.file.Name()), ctx.Err())
 		}
 		if err != nil { // for example, an entry of a tar can be read only once
 			return fmt.Sprintf("%s, byte %d", r.file.Name(), r.in.offset+int64(n)), nil
@@ -382,3 +384,6 @@ func (r *reader) Close() error {
 	}
 	return r.in.close.Close()
 }
+
+var totalsAsData = advice.Define("the last row seems to contain totals, but is read as data. Remove it %s",
+	advice.New("with a Sql transform").For(advice.Copy, "with --query"))

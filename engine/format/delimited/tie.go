@@ -2,12 +2,11 @@ package delimited
 
 import (
 	"bytes"
-	"fmt"
 	"path"
 	"slices"
-	"strconv"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/plugin"
 )
 
@@ -18,13 +17,18 @@ type TieError struct {
 }
 
 // Error names the delimiters, and the option that chooses each.
-func (e *TieError) Error() string {
-	var delimiters, remedies []string
-	for _, c := range e.Choices {
-		delimiters = append(delimiters, strconv.Quote(c.Value))
-		remedies = append(remedies, fmt.Sprintf("set %s = %q", c.Key, c.Value))
+func (e *TieError) Error() string { return e.Parts().Error() }
+
+// Parts implements advice.Structured.
+func (e *TieError) Parts() *advice.Message {
+	first := e.Choices[0]
+	delimiters := advice.New("%q", advice.Plain(first.Value))
+	remedies := setText(first.Key, first.Value)
+	for _, c := range e.Choices[1:] {
+		delimiters = advice.New("%s or by %q", delimiters, advice.Plain(c.Value))
+		remedies = advice.New("%s, or %s", remedies, setText(c.Key, c.Value))
 	}
-	return fmt.Sprintf("the fields of %s may be separated by %s; %s", e.File, strings.Join(delimiters, " or by "), strings.Join(remedies, ", or "))
+	return advice.New("the fields of %s may be separated by %s; %s", advice.Place(e.File), delimiters, remedies)
 }
 
 // candidate is a delimiter that gives most rows the same number of fields.

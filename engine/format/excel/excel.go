@@ -12,6 +12,7 @@ import (
 
 	"seikan/engine/format/delimited"
 	"seikan/engine/format/rowwise"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/foundation/workbook"
 	"seikan/engine/jobfile/option"
@@ -119,7 +120,7 @@ func (r *reading) Open(ctx context.Context, task plugin.Task, split plugin.Split
 	l.Flush(task, split.Table, &r.warned)
 	s, err := newScanner(book, r, l, schema)
 	if err != nil {
-		return nil, fmt.Errorf("opening the workbook %s: %w", f.Name(), errors.Join(err, book.Close()))
+		return nil, advice.Errorf("opening the workbook %s: %w", advice.Place(f.Name()), errors.Join(err, book.Close()))
 	}
 	return rowwise.New(task, split, f.Name(), schema, s), nil
 }

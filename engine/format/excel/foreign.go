@@ -5,6 +5,8 @@ import (
 	"errors"
 	"strings"
 	"unicode/utf8"
+
+	"seikan/engine/foundation/advice"
 )
 
 // ascii returns the start of a text, without the zeros of UTF-16: all keywords are ASCII.
@@ -42,11 +44,16 @@ func foreign(start []byte) error {
 	line, _, _ := strings.Cut(string(text), "\n")
 	switch {
 	case strings.Contains(line, "\t"):
-		return errors.New(`it is a text file with tabs, not an .xlsx or .xls workbook; read it with file_format_type = text and field_delimiter = "\t"`)
+		return advice.Errorf("it is a text file with tabs, not an .xlsx or .xls workbook; %s and %s",
+			advice.Set("file_format_type", "text").As("read it with file_format_type = text"),
+			advice.Set("field_delimiter", `"\t"`).As(`field_delimiter = "\t"`))
 	case strings.Contains(line, ";"):
-		return errors.New(`it is a text file, not an .xlsx or .xls workbook; read it with file_format_type = csv and field_delimiter = ";"`)
+		return advice.Errorf("it is a text file, not an .xlsx or .xls workbook; %s and %s",
+			advice.Set("file_format_type", "csv").As("read it with file_format_type = csv"),
+			advice.Set("field_delimiter", `";"`).As(`field_delimiter = ";"`))
 	}
-	return errors.New("it is a text file, not an .xlsx or .xls workbook; read it with file_format_type = csv")
+	return advice.Errorf("it is a text file, not an .xlsx or .xls workbook; %s",
+		advice.Set("file_format_type", "csv").As("read it with file_format_type = csv"))
 }
 
 // binary reports whether bytes are no text in any character set.

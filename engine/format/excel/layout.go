@@ -3,16 +3,17 @@ package excel
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"slices"
 	"strings"
 
 	"seikan/engine/format/delimited"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/conceal"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/fit"
 	"seikan/engine/record/header"
 )
 
@@ -30,14 +31,14 @@ type layout struct {
 func (r *reading) open(ctx context.Context, f plugin.File) (*book, *layout, error) {
 	b, err := openBook(ctx, f)
 	if err != nil {
-		return nil, nil, fmt.Errorf("opening the workbook %s: %w", f.Name(), err)
+		return nil, nil, advice.Errorf("opening the workbook %s: %w", advice.Place(f.Name()), err)
 	}
 	l, missing, err := r.look(b)
 	if err == nil {
 		err = r.complete(ctx, f, l, missing)
 	}
 	if err != nil {
-		return nil, nil, fmt.Errorf("opening the workbook %s: %w", f.Name(), errors.Join(err, b.Close()))
+		return nil, nil, advice.Errorf("opening the workbook %s: %w", advice.Place(f.Name()), errors.Join(err, b.Close()))
 	}
 	return b, l, nil
 }
@@ -53,8 +54,7 @@ func (r *reading) look(b *book) (l *layout, missing []string, err error) {
 		return l, missing, err
 	}
 	if named := r.named(b, first); len(named) == 1 {
-		named[0].Note("sheet", "the first sheet does not have the columns of the schema; another one is read. Set sheet_name "+
-			"to its name", "sheet", named[0].sheet.name)
+		named[0].Note("sheet", otherSheet, "sheet", named[0].sheet.name)
 		return named[0], nil, nil
 	}
 	return l, missing, nil
@@ -96,7 +96,7 @@ func (r *reading) noteOthers(f plugin.File, b *book, l *layout) {
 	}
 	if len(names) > 0 {
 		l.Differ(report.Difference{Code: report.InputSkipped, Cause: "other sheets of a workbook have values and are not read",
-			Remedy:  `set sheet_name to one sheet, or to "*" for a table from each`,
+			Remedy:  chooseSheet,
 			Example: f.Name() + " also has " + strings.Join(names, ", ")})
 	}
 }
@@ -119,7 +119,7 @@ func (r *reading) lookAt(b *book, from *sheet) (l *layout, missing []string, err
 	if m.Skip > 0 {
 		l.first = numbers[m.Skip-1] + 1
 		if r.mode == header.Auto {
-			l.Note("header", "the sheet begins with a header, which is not read as data; set skip_header_row_number to the number of rows before the data",
+			l.Note("header", skippedHeader,
 				"row", l.first-1, "header", strings.Join(m.Header, ", "))
 		}
 	}
@@ -160,7 +160,7 @@ func (r *reading) sample(b *book, from *sheet) (first header.Sample, numbers []i
 		if err := rows.next(&s.row); err == io.EOF {
 			break
 		} else if err != nil {
-			return first, nil, fmt.Errorf("%s: %w", s.Location(), err)
+			return first, nil, advice.Errorf("%s: %w", advice.Place(s.Location()), err)
 		}
 		if !s.row.filled {
 			continue
@@ -234,3 +234,12 @@ func (r *reading) header(ctx context.Context, f plugin.File) ([]string, error) {
 	}
 	return r.names[:len(r.names)-len(missing)], nil
 }
+
+// Remedies and warnings.
+var (
+	otherSheet = advice.Define("the first sheet does not have the columns of the schema; another one is read. %s to its name",
+		fit.SetFirst("sheet_name"))
+	chooseSheet   = advice.Define(`%s to one sheet, or to "*" for a table from each`, advice.Set("sheet_name", ""))
+	skippedHeader = advice.Define("the sheet begins with a header, which is not read as data; %s to the number of rows before the data",
+		advice.Set("skip_header_row_number", ""))
+)

@@ -3,12 +3,12 @@ package excel
 import (
 	"bytes"
 	"encoding/json"
-	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/apache/arrow-go/v18/arrow/array"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
 )
@@ -42,7 +42,8 @@ func (r *reading) rowAppender(t record.Type, object textvalue.Append, values tex
 		parts := bytes.Split(text, delimiter)
 		if len(parts) != len(fields) {
 			b.AppendNull()
-			return fmt.Errorf("%q has %d fields where %s has %d; is field_delimiter right?", text, len(parts), t, len(fields))
+			return advice.Errorf("%q has %d fields where %s has %d; is field_delimiter right?",
+				advice.Value(text), len(parts), advice.Plain(t), len(fields))
 		}
 		row := b.(*array.StructBuilder)
 		row.Append(true)
@@ -51,7 +52,7 @@ func (r *reading) rowAppender(t record.Type, object textvalue.Append, values tex
 			if textvalue.Blank(part) {
 				row.FieldBuilder(i).AppendNull()
 			} else if err := fields[i](row.FieldBuilder(i), part); err != nil && wrong == nil {
-				wrong = fmt.Errorf("field %q: %w", t.Fields[i].Name, err)
+				wrong = advice.Errorf("field %q: %w", advice.Field(t.Fields[i].Name), err)
 			}
 		}
 		return wrong
@@ -72,7 +73,8 @@ func rowPrinter(t record.Type, col *array.Struct, delimiter string) func(dst []b
 			from := len(dst)
 			dst = print(dst, col.Field(i), row)
 			if strings.Contains(string(dst[from:]), delimiter) {
-				return dst, fmt.Errorf("field %q has the field_delimiter %q in its value %q; choose another one", t.Fields[i].Name, delimiter, dst[from:])
+				return dst, advice.Errorf("field %q has the field_delimiter %q in its value %q; choose another one",
+					advice.Field(t.Fields[i].Name), advice.Plain(delimiter), advice.Value(dst[from:]))
 			}
 		}
 		return dst, nil

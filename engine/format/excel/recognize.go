@@ -5,12 +5,12 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"slices"
 
 	"seikan/engine/format/delimited"
 	"seikan/engine/format/numfmt"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -22,11 +22,11 @@ import (
 func (Format) Recognize(ctx context.Context, f plugin.File, p plugin.Probe) (*plugin.Recognized, error) {
 	b, err := openBook(ctx, f)
 	if err != nil {
-		return nil, fmt.Errorf("opening the workbook %s: %w", f.Name(), err)
+		return nil, advice.Errorf("opening the workbook %s: %w", advice.Place(f.Name()), err)
 	}
 	r, err := recognize(b, p)
 	if err = errors.Join(err, b.Close()); err != nil {
-		return nil, fmt.Errorf("workbook %s: %w", f.Name(), err)
+		return nil, advice.Errorf("workbook %s: %w", advice.Place(f.Name()), err)
 	}
 	return r, nil
 }
@@ -105,7 +105,7 @@ func (b *book) observe(from *sheet, data int64, p plugin.Probe, out *plugin.Reco
 		if err := rows.next(&s.row); err == io.EOF {
 			break
 		} else if err != nil {
-			return fmt.Errorf("%s: %w", s.Location(), err)
+			return advice.Errorf("%s: %w", advice.Place(s.Location()), err)
 		}
 		for i := len(s.row.cells) - 1; i >= 0 && s.row.number >= data; i-- {
 			c := &s.row.cells[i]

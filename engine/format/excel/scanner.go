@@ -7,6 +7,7 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow/array"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
@@ -54,7 +55,8 @@ func (s *scanner) Next() error {
 		}
 		err := s.rows.next(&s.row)
 		if err == io.EOF && s.row.number < s.reading.skip {
-			return retry.Permanent(fmt.Errorf("skip_header_row_number is %d, but the sheet has only %d rows", s.reading.skip, s.row.number))
+			return retry.Permanent(advice.Errorf("skip_header_row_number is %d, but the sheet has only %d rows",
+				advice.Plain(s.reading.skip), advice.Plain(s.row.number)))
 		}
 		if err != nil || s.row.filled && s.row.number >= s.first {
 			return err
@@ -67,7 +69,7 @@ func (s *scanner) Append(columns []array.Builder) error {
 	var wrong error
 	for i := range s.row.cells {
 		if err := s.append(columns[i], &s.row.cells[i], i); err != nil && wrong == nil {
-			wrong = fmt.Errorf("column %q: %w", s.reading.schema.Columns[i].Name, err)
+			wrong = advice.Errorf("column %q: %w", advice.Column(s.reading.schema.Columns[i].Name), err)
 		}
 	}
 	return wrong

@@ -1,12 +1,11 @@
 package excel
 
 import (
-	"errors"
-	"fmt"
 	"math"
 	"strconv"
 
 	"seikan/engine/format/numfmt"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/workbook"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
@@ -44,7 +43,7 @@ func (s *scanner) value(c *cell, t record.Type) ([]byte, error) {
 func (s *scanner) stored(c *cell) ([]byte, error) {
 	switch {
 	case c.formula && (!c.present || len(c.text) == 0 && c.kind != "str"):
-		return nil, errors.New("the formula's result is not stored in the file; open it in a spreadsheet program and save it")
+		return nil, advice.Errorf("the formula's result is not stored in the file; open it in a spreadsheet program and save it")
 	case !c.present:
 		return nil, nil
 	}
@@ -56,14 +55,14 @@ func (s *scanner) stored(c *cell) ([]byte, error) {
 			return nil, s.book.texts.err
 		}
 		if err != nil || !ok {
-			return nil, fmt.Errorf("the workbook is damaged: no shared string %q", c.text)
+			return nil, advice.Errorf("the workbook is damaged: no shared string %q", advice.Value(c.text))
 		}
 		return notNil(text), nil
 	case "e":
 		if string(c.text) == "#N/A" { // not available: what formulas return on purpose for null
 			return nil, nil
 		}
-		return nil, fmt.Errorf("the cell shows the error %s", c.text)
+		return nil, advice.Errorf("the cell shows the error %s", advice.Value(c.text))
 	case "", "n":
 		if len(c.text) == 0 {
 			return nil, nil
@@ -122,7 +121,7 @@ func (s *scanner) shown(c *cell) ([]byte, error) {
 	}
 	var ok bool
 	if s.buf, ok = s.book.format(c.style).Append(s.buf[:0], f, s.book.since1904); !ok {
-		return nil, fmt.Errorf("the cell shows ####, because %s is not a date", c.text)
+		return nil, advice.Errorf("the cell shows ####, because %s is not a date", advice.Value(c.text))
 	}
 	return s.buf, nil
 }
@@ -159,7 +158,7 @@ func (s *scanner) zeroPadded(c *cell, f float64) bool {
 func number(text []byte) (float64, error) {
 	f, ok := textvalue.ParseDouble(text)
 	if !ok || math.IsNaN(f) || math.IsInf(f, 0) {
-		return 0, fmt.Errorf("the workbook is damaged: %q is not a number", text)
+		return 0, advice.Errorf("the workbook is damaged: %q is not a number", advice.Value(text))
 	}
 	return f, nil
 }

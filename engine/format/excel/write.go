@@ -1,7 +1,6 @@
 package excel
 
 import (
-	"fmt"
 	"io"
 	"math"
 	"strconv"
@@ -9,6 +8,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/foundation/workbook"
 	"seikan/engine/record"
@@ -37,7 +37,7 @@ func newEncoder(w *writing, out io.Writer) (*encoder, error) {
 	e := &encoder{book: book, delimiter: w.delimiter}
 	for _, c := range w.schema.Columns {
 		if e.buf, err = workbook.AppendText(e.buf, c.Name); err != nil {
-			return nil, retry.Permanent(fmt.Errorf("the name of column %q: %w", c.Name, err))
+			return nil, retry.Permanent(advice.Errorf("the name of column %q: %w", advice.Column(c.Name), err))
 		}
 	}
 	return e, e.end()
@@ -56,7 +56,8 @@ func widths(schema *record.Schema) []float64 {
 // end writes the row.
 func (e *encoder) end() error {
 	if e.book.Rows() == workbook.MaxRows {
-		return retry.Permanent(fmt.Errorf("a sheet has at most %d rows, the first being the names of the columns; set batch_size to %d or less", workbook.MaxRows, workbook.MaxRows-1))
+		return retry.Permanent(advice.Errorf("a sheet has at most %d rows, the first being the names of the columns; %s to %d or less",
+			workbook.MaxRows, advice.Set("batch_size", ""), workbook.MaxRows-1))
 	}
 	err := e.book.Row(e.buf)
 	e.buf = e.buf[:0]
@@ -77,7 +78,8 @@ func (e *encoder) Write(b *record.Batch) error {
 			}
 			var err error
 			if e.buf, err = cell(e.buf, row); err != nil {
-				return retry.Permanent(fmt.Errorf("writing row %d of the sheet, column %q: %w", e.book.Rows()+1, b.Schema.Columns[i].Name, err))
+				return retry.Permanent(advice.Errorf("writing row %d of the sheet, column %q: %w",
+					advice.Plain(e.book.Rows()+1), advice.Column(b.Schema.Columns[i].Name), err))
 			}
 		}
 		if err := e.end(); err != nil {

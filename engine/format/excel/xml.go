@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"seikan/engine/format/delimited"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 )
 
@@ -226,7 +227,7 @@ func (p *parser) start() error {
 	}
 	p.name = local(tag[:i])
 	if len(p.name) == 0 {
-		return damaged(fmt.Errorf("<%.20s> has no name", tag))
+		return damaged(advice.Errorf("<%.20s> has no name", advice.Value(tag)))
 	}
 	if len(p.ends) == maxNesting {
 		return damaged(fmt.Errorf("elements are nested deeper than %d", maxNesting))
@@ -253,7 +254,7 @@ func (p *parser) attributes(rest []byte) error {
 				continue
 			}
 		}
-		return damaged(fmt.Errorf("an attribute of <%s> has no quoted value: %.20q", p.name, rest))
+		return damaged(advice.Errorf("an attribute of <%s> has no quoted value: %.20q", advice.Plain(p.name), advice.Value(rest)))
 	}
 }
 
@@ -316,7 +317,7 @@ func (p *parser) appendChars(dst []byte) ([]byte, error) {
 		name, after, ok := bytes.Cut(rest, []byte{';'})
 		r := character(name)
 		if !ok || r < 0 {
-			return dst, damaged(fmt.Errorf("&%.10s is not a character", rest))
+			return dst, damaged(advice.Errorf("&%.10s is not a character", advice.Value(rest)))
 		}
 		dst, rest = utf8.AppendRune(dst, r), after
 	}

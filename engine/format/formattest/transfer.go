@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -83,6 +84,12 @@ func ReadRows(t testing.TB, r plugin.FileReading, f plugin.File, pieces ...plugi
 	t.Helper()
 	task := plugin.Task{Dirty: func(_ context.Context, row plugin.DirtyRow) error {
 		rejected = append(rejected, row.Err.Error())
+		isUntyped := func(part *advice.Message) bool {
+			return part.Kind == advice.KindText || part.Kind == advice.KindUntyped
+		}
+		if part := advice.Of(row.Err).Find(isUntyped); part != nil {
+			t.Errorf("viewers cannot read %q, because %q is untyped", row.Err, part)
+		}
 		return nil
 	}}
 	for _, p := range pieces {

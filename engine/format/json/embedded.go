@@ -8,9 +8,11 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 
 	"seikan/engine/format/delimited"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
 )
@@ -47,7 +49,7 @@ func (e *embedding) Check(b *record.Batch) (map[int]error, []report.Difference) 
 		if nulls > 0 {
 			losses = append(losses, report.Difference{Code: report.ValuesNulled, Column: b.Schema.Columns[i].Name, Count: nulls,
 				Cause:  "a JSON file cannot tell the JSON value null from a null in the column",
-				Remedy: "write parquet files, or cast the column to string in a transform"})
+				Remedy: writeParquetOrText})
 		}
 	}
 	return rejected, losses
@@ -85,3 +87,5 @@ func isAmbiguous(value []byte) bool {
 func EmbeddedMark(column string) []byte {
 	return append(textvalue.AppendJSONString(nil, column), ':', embeddedMark, '"')
 }
+
+var writeParquetOrText = advice.Define("write parquet files, or cast the column to string %s", fit.InTransform)

@@ -4,9 +4,9 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"fmt"
 
 	"seikan/engine/format/delimited"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 	"seikan/engine/record/header"
@@ -121,7 +121,7 @@ func firstColumns(rows *record.Schema, h delimited.Head, skip int, spread bool) 
 func noteMissing(f plugin.File, names *header.Names, l *delimited.Layout) error {
 	missing, err := names.Missing(func(column int) bool { return l.Fields[column] < 0 })
 	if err != nil {
-		return fmt.Errorf("%w. If the rows are deeper in the file, extract them first, for example with jq", err)
+		return advice.Errorf("%w. If the rows are deeper in the file, extract them first, for example with jq", err)
 	}
 	if len(missing) > 0 {
 		l.Missing(header.MissingText, f.Name(), missing, names.Other())

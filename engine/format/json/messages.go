@@ -3,10 +3,10 @@ package json
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 
 	"seikan/engine/format/delimited"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -111,23 +111,24 @@ func (m *message) row(data []byte, i int, g *delimited.Grid) (int, error) {
 	if err != nil || len(fields) == 0 { // {} is a row of nulls from a producer that omits them
 		return behind, err
 	}
-	return behind, fmt.Errorf("the message has none of the schema's columns, only %.40q; %s", fields, formatAdvice(fields))
+	return behind, advice.Errorf("the message has none of the schema's columns, only %.40q; %s",
+		advice.Value(fields), formatAdvice(fields))
 }
 
 // formatAdvice names the format whose envelope has the fields.
-func formatAdvice(fields []string) string {
+func formatAdvice(fields []string) *advice.Message {
 	has := func(name string) bool { return slices.Contains(fields, name) }
 	switch {
 	case has("payload"):
-		return "for Kafka Connect, set format = compatible_kafka_connect_json or debezium_json"
+		return advice.New("for Kafka Connect, %s or debezium_json", advice.Set("format", "compatible_kafka_connect_json"))
 	case has("op_type"):
-		return "for GoldenGate, set format = ogg_json"
+		return advice.New("for GoldenGate, %s", advice.Set("format", "ogg_json"))
 	case has("after"):
-		return "for Debezium, set format = debezium_json"
+		return advice.New("for Debezium, %s", advice.Set("format", "debezium_json"))
 	case has("data") && has("database"):
-		return "for Canal or Maxwell, set format = canal_json or maxwell_json"
+		return advice.New("for Canal or Maxwell, %s or maxwell_json", advice.Set("format", "canal_json"))
 	}
-	return "check schema and format"
+	return advice.New("check schema and format")
 }
 
 // ScanMessage implements delimited.MessageScanner.
@@ -194,7 +195,7 @@ func (m *message) array(data []byte, i int, g *delimited.Grid) (int, error) {
 func ended(data []byte, i int) (int, error) {
 	i = textvalue.SkipSpace(data, i)
 	if i < len(data) {
-		return i, fmt.Errorf("JSON has %.20q after its end", data[i:])
+		return i, advice.Errorf("JSON has %.20q after its end", advice.Value(data[i:]))
 	}
 	return i, nil
 }

@@ -18,7 +18,7 @@ type objects struct {
 }
 
 // errOpenArray is the error for a file that was cut off.
-var errOpenArray = advice.Add(errors.New("the file ends inside an array"), "expected ]")
+var errOpenArray = advice.Add(advice.Errorf("the file ends inside an array"), "expected ]")
 
 // Scan implements delimited.Scanner. What follows an array is only consumed together, because a scanner may start
 // anywhere after a row.

@@ -4,11 +4,11 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
 	"seikan/engine/format/delimited"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
@@ -34,7 +34,7 @@ func (Format) Recognize(ctx context.Context, f plugin.File, p plugin.Probe) (*pl
 		r.Options = []*conf.Field{conf.Entry(rowField.Key, field)}
 		r.Notes = outerNotes(h, i, field)
 		if i, err = enter(h.Text, i, field); err != nil {
-			return nil, retry.Permanent(fmt.Errorf("%s: %w", f.Name(), err))
+			return nil, retry.Permanent(advice.Errorf("%s: %w", advice.Place(f.Name()), err))
 		}
 	}
 	names, rows, err := firstRows(h.Text, i)
@@ -47,9 +47,9 @@ func (Format) Recognize(ctx context.Context, f plugin.File, p plugin.Probe) (*pl
 	case len(names) == 0:
 		return nil, nil
 	case errors.Is(err, textvalue.ErrJSONEnd) && !h.Last:
-		err = fmt.Errorf("it is longer than %d MiB", delimited.MaxRow>>20)
+		err = advice.Errorf("it is longer than %d MiB", delimited.MaxRow>>20)
 	}
-	return nil, retry.Permanent(fmt.Errorf("%s, first row: %w", f.Name(), err))
+	return nil, retry.Permanent(advice.Errorf("%s, first row: %w", advice.Place(f.Name()), err))
 }
 
 // hasRow reports whether the start of a file shows how its rows are arranged.
@@ -117,7 +117,7 @@ func isID(name string) bool {
 }
 
 // outerNotes names the fields beside the rows in the object at h.Text[i].
-func outerNotes(h delimited.Head, i int, field string) []string {
+func outerNotes(h delimited.Head, i int, field string) []*advice.Message {
 	others, _, _ := firstRows(h.Text, i)
 	others = slices.DeleteFunc(others, func(name string) bool { return name == field })
 	if !h.Last {
@@ -126,6 +126,7 @@ func outerNotes(h delimited.Head, i int, field string) []string {
 	if len(others) == 0 {
 		return nil
 	}
-	return []string{fmt.Sprintf(`The rows are those in the field %s. The other fields are skipped: %s. To read the whole object as one row, set %s = "".`,
-		field, infer.List(others), rowField.Key)}
+	return []*advice.Message{advice.New("The rows are those in the field %s. The other fields are skipped: %s. To read "+
+		"the whole object as one row, %s.",
+		field, infer.List(others), advice.Set(rowField.Key, `""`))}
 }

@@ -3,7 +3,6 @@ package json
 import (
 	"bytes"
 	"errors"
-	"fmt"
 	"strings"
 
 	"seikan/engine/format/delimited"
@@ -96,7 +95,7 @@ func (l *lines) line(data []byte, from, end int, g *delimited.Grid) error {
 	}
 	behind = textvalue.SkipSpace(data[:end], behind)
 	if behind < end {
-		return advice.Add(fmt.Errorf("JSON has %.20q after its end", data[behind:end]), oneRowPerLine)
+		return advice.Add(advice.Errorf("JSON has %.20q after its end", advice.Value(data[behind:end])), oneRowPerLine)
 	}
 	l.names.Rows++
 	count(g, from, end)
@@ -116,11 +115,12 @@ func (s *rowScanner) row(data []byte, i int, g *delimited.Grid) (int, error) {
 			err = s.observed.AddJSON(data[i:behind])
 		}
 	case s.strict():
-		return i, advice.Expected(fmt.Errorf("%.20q is not a row", data[i:]), "a JSON object")
+		return i, advice.Expected(advice.Errorf("%.20q is not a row", advice.Value(data[i:])), "a JSON object")
 	case data[i] == '[':
 		behind, err = s.values(data, i, g)
 	default:
-		return i, advice.Expected(fmt.Errorf("%.20q is not a row", data[i:]), "a JSON object, or an array of the values in order")
+		return i, advice.Expected(advice.Errorf("%.20q is not a row", advice.Value(data[i:])),
+			"a JSON object, or an array of the values in order")
 	}
 	if err != nil {
 		return behind, located(err, behind-i)
@@ -139,7 +139,7 @@ func located(err error, at int) error {
 	if errors.Is(err, textvalue.ErrJSONEnd) {
 		return err
 	}
-	return fmt.Errorf("%w (character %d of the row)", err, at+1)
+	return advice.Errorf("%w (character %d of the row)", err, at+1)
 }
 
 // members finds the values of an object. If a name is repeated, its last value counts; if a column has several names that differ in
@@ -242,7 +242,8 @@ func (s *rowScanner) values(data []byte, i int, g *delimited.Grid) (int, error) 
 		case ',':
 		case ']':
 			if s.fixed && column+1 != len(s.keys) {
-				return behind, fmt.Errorf("an array with %d values, expected %d: %s", column+1, len(s.keys), strings.Join(s.names.Columns, ", "))
+				return behind, advice.Errorf("an array with %d values, expected %d: %s",
+					column+1, len(s.keys), advice.Plain(strings.Join(s.names.Columns, ", ")))
 			}
 			return behind + 1, nil
 		default:

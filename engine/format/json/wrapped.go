@@ -1,8 +1,7 @@
 package json
 
 import (
-	"fmt"
-
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record/header"
 	"seikan/engine/record/textvalue"
 )
@@ -105,5 +104,5 @@ func enter(text []byte, i int, field string) (int, error) {
 	case err != nil:
 		return i, err
 	}
-	return i, fmt.Errorf("an object without the array %q, which should have its rows", field)
+	return i, advice.Errorf("an object without the array %q, which should have its rows", advice.Plain(field))
 }

@@ -2,13 +2,13 @@ package parquet
 
 import (
 	"bufio"
-	"fmt"
 	"io"
 
 	"github.com/apache/arrow-go/v18/parquet/compress"
 	"github.com/apache/arrow-go/v18/parquet/metadata"
 
 	"seikan/engine/format/columnar"
+	"seikan/engine/foundation/advice"
 )
 
 var _ columnar.Paged = (*file)(nil)
@@ -30,7 +30,7 @@ func (f *file) LargePages(group int, columns []columnar.Column, above int64) (pa
 			name := f.fields[c.Index].Name
 			large, err := f.largePagesOf(chunk, name, above)
 			if err != nil {
-				return nil, fmt.Errorf("column %q, row group %d: %w", name, group, err)
+				return nil, advice.Errorf("column %q, row group %d: %w", advice.Column(name), advice.Plain(group), err)
 			}
 			pages = append(pages, large...)
 		}

@@ -16,7 +16,9 @@ import (
 
 	"seikan/engine/format/codec/dictionary"
 	"seikan/engine/format/columnar"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/fit"
 )
 
 // columnReader reads the values of one column of a row group.
@@ -44,7 +46,7 @@ func (f *file) OpenBlock(ctx context.Context, block int, columns []columnar.Colu
 		r, err := f.openColumn(ctx, c, block)
 		if err != nil {
 			g.Close()
-			return nil, fmt.Errorf("column %q, row group %d: %w", name, block, err)
+			return nil, advice.Errorf("column %q, row group %d: %w", advice.Column(name), advice.Plain(block), err)
 		}
 		g.columns, g.names = append(g.columns, r), append(g.names, name)
 	}
@@ -82,7 +84,7 @@ func (f *file) openColumn(ctx context.Context, c columnar.Column, group int) (co
 	collectLeaves(field, leaves)
 	for leaf := range leaves {
 		if f.encrypted(group, leaf) {
-			return nil, errors.New("the column is encrypted, and encrypted columns cannot be read; exclude it with read_columns")
+			return nil, advice.Errorf("the column is encrypted, and encrypted columns cannot be read; exclude it %s", fit.WithReadColumns)
 		}
 	}
 	reader, err := f.rewrite(group, leaves)
@@ -145,7 +147,7 @@ func collectLeaves(f *pqarrow.SchemaField, leaves map[int]bool) {
 func (g *rowGroup) Skip(_ context.Context, n int64) error {
 	for i, c := range g.columns {
 		if err := c.skip(n); err != nil {
-			return fmt.Errorf("column %q: %w", g.names[i], err)
+			return advice.Errorf("column %q: %w", advice.Column(g.names[i]), err)
 		}
 	}
 	return nil
@@ -163,7 +165,7 @@ func (g *rowGroup) Next(_ context.Context, n int64) ([]arrow.Array, error) {
 			for _, a := range arrays {
 				a.Release()
 			}
-			return nil, fmt.Errorf("column %q, row group %d: %w", g.names[i], g.number, err)
+			return nil, advice.Errorf("column %q, row group %d: %w", advice.Column(g.names[i]), advice.Plain(g.number), err)
 		}
 		arrays = append(arrays, a)
 	}

@@ -4,7 +4,9 @@ import (
 	"fmt"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
+	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 )
 
@@ -28,7 +30,8 @@ func message(out *strings.Builder, indent, name string, fields []record.Field) e
 	fmt.Fprintf(out, "%smessage %s {\n", indent, name)
 	for i, f := range fields {
 		if !fieldName.MatchString(f.Name) {
-			return fmt.Errorf("column %q: names in Protobuf have only the letters a to z, digits and _; rename it in a Sql transform", f.Name)
+			return advice.Errorf("column %q: names in Protobuf have only the letters a to z, digits and _; rename it %s",
+				f.Name, fit.InSQL)
 		}
 		t := f.Type
 		label := "optional "

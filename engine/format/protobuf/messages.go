@@ -4,12 +4,12 @@ package protobuf
 
 import (
 	"context"
-	"errors"
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"seikan/engine/format/registry"
 	"seikan/engine/format/typed"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -52,7 +52,7 @@ func (Messages) WriteOptions() []option.Option { return append(options(), regist
 func messageOf(ctx context.Context, opts *option.Values) (protoreflect.MessageDescriptor, error) {
 	text := opts.String(schemaText)
 	if text == "" {
-		return nil, errors.New("format protobuf needs a schema: set " + schemaText + " or schema_registry_url")
+		return nil, advice.Errorf("format protobuf needs a schema: %s or schema_registry_url", advice.Set(schemaText, ""))
 	}
 	file, err := compile(ctx, text, nil)
 	if err != nil {

@@ -3,7 +3,6 @@ package protobuf
 import (
 	"bytes"
 	"encoding/json"
-	"fmt"
 	"math"
 	"strconv"
 
@@ -15,6 +14,7 @@ import (
 	"google.golang.org/protobuf/types/dynamicpb"
 
 	"seikan/engine/format/typed"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 )
 
@@ -36,12 +36,12 @@ func (l *layout) Reader(fields []int, into []array.Builder) (typed.Reader, error
 	return func(data []byte) ([]record.RowKind, error) {
 		proto.Reset(m)
 		if err := (proto.UnmarshalOptions{AllowPartial: true, DiscardUnknown: true}).Unmarshal(data, m); err != nil {
-			return nil, fmt.Errorf("the message is not a valid %s: %w", l.message.FullName(), err)
+			return nil, advice.Errorf("the message is not a valid %s: %w", advice.Plain(l.message.FullName()), err)
 		}
 		var failed error
 		for i, read := range reads {
 			if err := read(m); err != nil && failed == nil {
-				failed = fmt.Errorf("field %q: %w", l.message.Fields().Get(fields[i]).Name(), err)
+				failed = advice.Errorf("field %q: %w", advice.Field(string(l.message.Fields().Get(fields[i]).Name())), err)
 			}
 		}
 		return typed.Inserted, failed
@@ -200,7 +200,7 @@ func timestampReader(m protoreflect.MessageDescriptor, b *array.TimestampBuilder
 		n := v.Message().Get(nanos).Int()
 		if s > math.MaxInt64/1_000_001 || s < math.MinInt64/1_000_001 {
 			b.AppendNull()
-			return fmt.Errorf("%d seconds since 1970 are out of range", s)
+			return advice.Errorf("%d seconds since 1970 are out of range", advice.Value(s))
 		}
 		b.Append(arrow.Timestamp(s*1_000_000 + n/1000))
 		return nil

@@ -13,6 +13,7 @@ import (
 
 	"seikan/engine/format/registry"
 	"seikan/engine/format/typed"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -33,7 +34,7 @@ type family struct {
 
 func parse(s *registry.Schema) (protoreflect.FileDescriptor, error) {
 	if s.Type != sr.TypeProtobuf {
-		return nil, errors.New("the schema type is " + s.Type.String() + ", not Protobuf; set format accordingly")
+		return nil, advice.Errorf("the schema type is %s, not Protobuf; %s accordingly", advice.Plain(s.Type), advice.Set("format", ""))
 	}
 	others := make(map[string]string, len(s.References))
 	for _, r := range s.References {

@@ -1,8 +1,6 @@
 package protobuf
 
 import (
-	"errors"
-	"fmt"
 	"math"
 	"strconv"
 	"strings"
@@ -14,12 +12,14 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/types/dynamicpb"
+
+	"seikan/engine/foundation/advice"
 )
 
 // write appends value i of an array, which has the type that columns have for the field. The value is not null.
 type write func(dst []byte, a arrow.Array, i int) ([]byte, error)
 
-var errNull = errors.New("an element is null, which Protobuf cannot represent")
+var errNull = advice.Errorf("an element is null, which Protobuf cannot represent")
 
 // fieldWriter returns how to write a field with its number. A null leaves the field unset.
 func fieldWriter(f protoreflect.FieldDescriptor, outer []protoreflect.FullName) write {
@@ -157,7 +157,7 @@ func rowWriter(f protoreflect.FieldDescriptor, outer []protoreflect.FullName) wr
 		body := func(dst []byte) (_ []byte, err error) {
 			for at, write := range fields {
 				if dst, err = write(dst, a.(*array.Struct).Field(at), i); err != nil {
-					return dst, fmt.Errorf("field %q: %w", f.Message().Fields().Get(at).Name(), err)
+					return dst, advice.Errorf("field %q: %w", advice.Field(string(f.Message().Fields().Get(at).Name())), err)
 				}
 			}
 			return dst, nil
@@ -186,7 +186,7 @@ func jsonWriter(m protoreflect.MessageDescriptor) write {
 	return func(dst []byte, a arrow.Array, i int) ([]byte, error) {
 		value := dynamicpb.NewMessage(m)
 		if err := protojson.Unmarshal([]byte(a.(*array.String).Value(i)), value); err != nil {
-			return dst, fmt.Errorf("the value is not a valid %s in JSON: %w", m.FullName(), err)
+			return dst, advice.Errorf("the value is not a valid %s in JSON: %w", advice.Plain(m.FullName()), err)
 		}
 		return prefixed(dst, func(dst []byte) ([]byte, error) {
 			return proto.MarshalOptions{Deterministic: true}.MarshalAppend(dst, value)
@@ -221,7 +221,7 @@ func scalarWriter(f protoreflect.FieldDescriptor) write {
 			n := a.Value(i)
 			v = int64(n.LowBits())
 			if n.HighBits() != 0 {
-				return dst, fmt.Errorf("%s is not a value of %s", n.ToString(0), kind)
+				return dst, advice.Errorf("%s is not a value of %s", advice.Value(n.ToString(0)), advice.Plain(kind))
 			}
 		}
 		switch kind {
@@ -229,7 +229,7 @@ func scalarWriter(f protoreflect.FieldDescriptor) write {
 			return protowire.AppendVarint(dst, protowire.EncodeZigZag(v)), nil
 		case protoreflect.Fixed32Kind, protoreflect.Uint32Kind:
 			if v < 0 || v > math.MaxUint32 {
-				return dst, fmt.Errorf("%d is not a value of %s", v, kind)
+				return dst, advice.Errorf("%d is not a value of %s", advice.Value(v), advice.Plain(kind))
 			}
 		}
 		switch wireTypes[kind] {
@@ -258,5 +258,6 @@ func symbol(e protoreflect.EnumDescriptor, text string) (int64, error) {
 	if n, err := strconv.ParseInt(text, 10, 32); err == nil {
 		return n, nil
 	}
-	return 0, fmt.Errorf("%q is not a value of %s: %s", text, e.FullName(), strings.Join(names, ", "))
+	return 0, advice.Errorf("%q is not a value of %s: %s",
+		advice.Value(text), advice.Plain(e.FullName()), advice.Value(strings.Join(names, ", ")))
 }

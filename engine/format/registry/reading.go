@@ -6,8 +6,10 @@ import (
 	"fmt"
 
 	"seikan/engine/format/typed"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 )
 
@@ -37,7 +39,7 @@ func (r *Registry) Reading(ctx context.Context, job plugin.Job, declared *record
 	case columns && errors.Is(err, ErrUnknown):
 		return out, nil // the schemas may have other names
 	case errors.Is(err, ErrUnknown):
-		return nil, retry.Permanent(fmt.Errorf("%w. Set schema or %s", err, subject))
+		return nil, retry.Permanent(advice.Errorf("%w. %s or %s", err, fit.SetFirst("schema"), subject))
 	}
 	if err != nil {
 		return nil, err
@@ -48,7 +50,7 @@ func (r *Registry) Reading(ctx context.Context, job plugin.Job, declared *record
 	}
 	found, err := typed.Columns(out.latest)
 	if err != nil {
-		return nil, retry.Permanent(fmt.Errorf("schema %q: %w. Set schema to read only other columns", name, err))
+		return nil, retry.Permanent(advice.Errorf("schema %q: %w. %s to read only other columns", name, err, fit.SetFirst("schema")))
 	}
 	if out.table == nil {
 		out.table = &record.Schema{Path: record.TablePath{Table: topic}}

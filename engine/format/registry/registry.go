@@ -10,6 +10,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/sr"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 )
@@ -109,7 +110,7 @@ func (r *Registry) Subject(topic string, part plugin.MessagePart) (string, error
 	case r.subject != "" && part != plugin.KeyPart:
 		return r.subject, nil
 	case topic == "":
-		return "", fmt.Errorf("the name of the schema in the registry is not known without a fixed topic; set %s", subject)
+		return "", advice.Errorf("the name of the schema in the registry is not known without a fixed topic; %s", advice.Set(subject, ""))
 	}
 	return topic + "-" + string(part), nil
 }
@@ -166,13 +167,16 @@ func (r *Registry) explain(err error) error {
 	case !errors.As(err, &answer):
 		return fmt.Errorf("the schema registry at %s does not answer: %w", r.url, err)
 	case answer.StatusCode == http.StatusUnauthorized:
-		return retry.Permanent(fmt.Errorf("the schema registry at %s refuses the login; check %s and %s", r.url, user, password))
+		return retry.Permanent(advice.AboutSetup(fmt.Errorf("the schema registry at %s refuses the login; check %s and %s",
+			r.url, user, password)))
 	case answer.StatusCode == http.StatusForbidden:
-		return retry.Permanent(fmt.Errorf("the user is not authorized to do this at the schema registry at %s: %w", r.url, err))
+		return retry.Permanent(advice.AboutSetup(fmt.Errorf("the user is not authorized to do this at the schema registry at %s: %w",
+			r.url, err)))
 	case answer.StatusCode == http.StatusNotFound && answer.ErrorCode >= 40400:
 		return ErrUnknown
 	case answer.StatusCode == http.StatusNotFound:
-		return retry.Permanent(fmt.Errorf("there is no schema registry at %s: %w. The address may need a path, such as /apis/ccompat/v7", r.url, err))
+		return retry.Permanent(advice.AboutSetup(fmt.Errorf("there is no schema registry at %s: %w. The address may "+
+			"need a path, such as /apis/ccompat/v7", r.url, err)))
 	case answer.StatusCode < 500 && answer.StatusCode != http.StatusTooManyRequests && answer.StatusCode != http.StatusRequestTimeout:
 		return retry.Permanent(fmt.Errorf("the schema registry at %s: %w", r.url, err))
 	}

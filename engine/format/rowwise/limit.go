@@ -2,15 +2,14 @@ package rowwise
 
 import (
 	"bufio"
-	"errors"
-	"fmt"
 	"io"
 
 	"seikan/engine/format/delimited"
+	"seikan/engine/foundation/advice"
 )
 
 // ErrTooLong means that a part of a file exceeds the maximum length of a row.
-var ErrTooLong = errors.New("too long")
+var ErrTooLong = advice.Errorf("too long")
 
 // Limit is a reader that fails after delimited.MaxRow bytes without a call of Reset. It keeps parsers from using up
 // the memory.
@@ -49,7 +48,7 @@ func (l *Limit) ReadByte() (byte, error) {
 
 func (l *Limit) check() error {
 	if l.read > delimited.MaxRow {
-		return fmt.Errorf("%w: a string, a tag or a comment is longer than %d MiB", ErrTooLong, delimited.MaxRow>>20)
+		return advice.Errorf("%w: a string, a tag or a comment is longer than %d MiB", ErrTooLong, delimited.MaxRow>>20)
 	}
 	return nil
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -78,7 +79,7 @@ func (r *reader) Next(ctx context.Context) (*record.Batch, error) {
 			r.ended = true
 			break
 		} else if err != nil {
-			return nil, fmt.Errorf("reading %s, %s: %w", r.file, r.rows.Location(), err)
+			return nil, advice.Errorf("reading %s, %s: %w", advice.Place(r.file), advice.Place(r.rows.Location()), err)
 		}
 		if r.skip > 0 {
 			r.skip--
@@ -101,7 +102,7 @@ func (r *reader) Next(ctx context.Context) (*record.Batch, error) {
 
 // reject passes row n of the batch to the task as rejected.
 func (r *reader) reject(ctx context.Context, n int64, err error) error {
-	err = retry.Permanent(fmt.Errorf("%s, %s: %w", r.file, r.rows.Location(), err))
+	err = retry.Permanent(advice.Errorf("%s, %s: %w", advice.Place(r.file), advice.Place(r.rows.Location()), err))
 	if r.task.Dirty == nil {
 		return err
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 
 	"seikan/engine/format/delimited"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
@@ -102,7 +103,7 @@ func emptyStrings(_ record.Type, values arrow.Array) report.Difference {
 		return report.Difference{}
 	}
 	d := report.Difference{Code: report.ValuesNulled, Cause: "text files cannot tell an empty string from null",
-		Remedy: "set file_format_type = csv, json or parquet"}
+		Remedy: writeOtherFormat}
 	offsets := texts.ValueOffsets()
 	for row, end := range offsets[1:] {
 		if end == offsets[row] && texts.IsValid(row) {
@@ -123,7 +124,9 @@ func (Format) Recognize(ctx context.Context, f plugin.File, p plugin.Probe) (*pl
 		return nil, err
 	}
 	if r.Delimiter == "" {
-		return &plugin.Recognized{Encoding: r.Encoding, Notes: []string{f.Name() + " is read as text, with one line in each row. If it has columns, set field_delimiter or set file_format_type."}}, nil
+		note := advice.New("%s is read as text, with one line in each row. If it has columns, %s or %s.",
+			advice.Place(f.Name()), advice.Set("field_delimiter", ""), advice.Set("file_format_type", ""))
+		return &plugin.Recognized{Encoding: r.Encoding, Notes: []*advice.Message{note}}, nil
 	}
 	if p.Options.Given(delimited.FieldDelimiter.Key) { // a regular expression, which leaves nothing to choose
 		r.Rivals = nil
@@ -135,3 +138,5 @@ func (Format) Recognize(ctx context.Context, f plugin.File, p plugin.Probe) (*pl
 	}
 	return r, nil
 }
+
+var writeOtherFormat = advice.Define("%s, json or parquet", advice.Set("file_format_type", "csv"))

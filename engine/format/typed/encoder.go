@@ -2,13 +2,12 @@ package typed
 
 import (
 	"context"
-	"errors"
-	"fmt"
 
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 
 	"seikan/engine/format/columnar"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
@@ -37,8 +36,12 @@ type Writing struct {
 type Missing string
 
 // Error implements error.
-func (m Missing) Error() string {
-	return fmt.Sprintf("the schema of the messages has no field for column %q; add the field, or exclude the column in a Sql transform", string(m))
+func (m Missing) Error() string { return m.Parts().Error() }
+
+// Parts implements advice.Structured.
+func (m Missing) Parts() *advice.Message {
+	return advice.New("the schema of the messages has no field for column %q; add the field, or exclude the column %s",
+		advice.Column(string(m)), fit.InSQL)
 }
 
 // NewWriting matches the columns of a table with the fields of a schema, by name.
@@ -64,13 +67,13 @@ func NewWriting(fields []Output, table *record.Schema) (*Writing, error) {
 		if w.columns[i] >= 0 {
 			from = table.Columns[w.columns[i]].Type.Arrow()
 		} else if f.Required && err == nil {
-			err = errors.New("the table has no such column, and the field must not be null")
+			err = advice.Errorf("the table has no such column, and the field must not be null")
 		}
 		if err == nil {
 			w.convert[i], err = columnar.To(from, t)
 		}
 		if err != nil {
-			return nil, fmt.Errorf("field %q of the messages' schema: %w", f.Name, err)
+			return nil, advice.Errorf("field %q of the messages' schema: %w", advice.Field(f.Name), err)
 		}
 	}
 	return w, nil
@@ -94,7 +97,7 @@ func (w *Writing) Encode(ctx context.Context, b *record.Batch, messages []plugin
 			rejected = map[int]error{}
 		}
 		if rejected[row] == nil {
-			rejected[row] = fmt.Errorf("field %q: %w", field.Name, err)
+			rejected[row] = advice.Errorf("field %q: %w", advice.Field(field.Name), err)
 		}
 	}
 	values, err := w.values(b, reject)
@@ -135,7 +138,7 @@ func (w *Writing) values(b *record.Batch, reject func(int, Output, error)) ([]ar
 		}
 		v, err := w.convert[i](from, func(row int, err error) { reject(row, f, err) })
 		if err != nil {
-			return out, fmt.Errorf("field %q: %w", f.Name, err)
+			return out, advice.Errorf("field %q: %w", advice.Field(f.Name), err)
 		}
 		out = append(out, v)
 	}

@@ -3,7 +3,6 @@
 package typed
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -12,6 +11,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
 	"seikan/engine/format/columnar"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
@@ -50,7 +50,7 @@ func Columns(fields []Field) ([]record.Column, error) {
 	for i, f := range fields {
 		t, err := fit.TypeOf(f.Type)
 		if err != nil {
-			return nil, fmt.Errorf("field %q: %w", f.Name, err)
+			return nil, advice.Errorf("field %q: %w", advice.Field(f.Name), err)
 		}
 		out[i] = record.Column{Name: f.Name, Type: t, Comment: f.Comment, NotNull: f.NotNull}
 		out[i].Content = f.Content
@@ -125,7 +125,7 @@ func newPart(l Layout, table *record.Schema, latest []Field) *part {
 			continue
 		}
 		if p.columns[i].Convert, err = columnar.To(fields[at].Type, c.Type); err != nil {
-			p.err = fmt.Errorf("column %q: %w", c.Name, err)
+			p.err = advice.Errorf("column %q: %w", advice.Column(c.Name), err)
 			return p
 		}
 		p.columns[i].Index = slices.Index(used, at)
@@ -140,7 +140,8 @@ func newPart(l Layout, table *record.Schema, latest []Field) *part {
 		for i, f := range fields {
 			names[i] = f.Name
 		}
-		p.err = fmt.Errorf("the message has none of the columns %s, only %s", strings.Join(table.Names(), ", "), strings.Join(names, ", "))
+		p.err = advice.Errorf("the message has none of the columns %s, only %s",
+			advice.Plain(strings.Join(table.Names(), ", ")), advice.Value(strings.Join(names, ", ")))
 		return p
 	}
 	p.read, p.err = l.Reader(used, p.builders)
@@ -172,7 +173,10 @@ func (p *part) convert(reject func(message int32, err error)) ([]arrow.Array, er
 		if c.Index >= 0 {
 			from = read[c.Index]
 		}
-		a, err := c.Convert(from, func(at int, err error) { reject(p.rows[at].message, fmt.Errorf("column %q: %w", p.names[i], err)) })
+		a, err := c.Convert(from, func(at int,
+			err error) {
+			reject(p.rows[at].message, advice.Errorf("column %q: %w", advice.Column(p.names[i]), err))
+		})
 		if err != nil {
 			release(out)
 			return nil, err
@@ -193,7 +197,7 @@ func constant(t record.Type, text []byte) fit.Converter {
 		value := textvalue.Appender(t, textvalue.Options{})
 		for i := range from.Len() {
 			if err := value(b, text); err != nil {
-				reject(i, fmt.Errorf("its default: %w", err))
+				reject(i, advice.Errorf("its default: %w", err))
 			}
 		}
 		return b.NewArray(), nil

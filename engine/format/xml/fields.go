@@ -2,7 +2,6 @@ package xml
 
 import (
 	"encoding/xml"
-	"fmt"
 
 	"seikan/engine/foundation/advice"
 	"seikan/engine/record/textvalue"
@@ -15,7 +14,7 @@ func (r *row) enter(s *scanner, t xml.StartElement) {
 		r.child(s, t.Name.Local)
 		s.fieldAttributes(r, t.Name.Local, t.Attr)
 	case r.in >= 0 && r.inDepth == r.depth+1:
-		nested := fmt.Errorf("field %q holds another element, %s", s.names.Columns[r.in], t.Name.Local)
+		nested := advice.Errorf("field %q holds another element, %s", advice.Field(s.names.Columns[r.in]), advice.Value(t.Name.Local))
 		r.fail(advice.Add(nested, "expected only text. Leave the column out of the schema, or name inner rows in xml_row_tag"))
 	default:
 		r.descendant(s, t)
@@ -35,7 +34,7 @@ func (r *row) child(s *scanner, local string) {
 	case c.attribute, c.borrowed:
 		*c = cell{text: c.text[:0]}
 	case c.given:
-		r.fail(fmt.Errorf("element %s appears twice in the row", local))
+		r.fail(advice.Errorf("element %s appears twice in the row", advice.Value(local)))
 	}
 	r.in, r.inDepth = column, len(s.path)
 	c.given = true

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/apache/arrow-go/v18/arrow/array"
@@ -139,9 +140,9 @@ func (s *scanner) Next() error {
 		if err == io.EOF {
 			switch {
 			case len(s.path) > 0:
-				return retry.Permanent(fmt.Errorf("the file ends inside element %s", s.path[len(s.path)-1]))
+				return retry.Permanent(advice.Errorf("the file ends inside element %s", advice.Value(s.path[len(s.path)-1])))
 			case s.found == 0 && s.decoder.InputOffset() > 0 && !s.began():
-				return retry.Permanent(errors.New("the file is not xml: it has no element"))
+				return retry.Permanent(advice.Errorf("the file is not xml: it has no element"))
 			}
 			if err := s.check(); err != nil {
 				return retry.Permanent(err)
@@ -186,7 +187,7 @@ func (s *scanner) check() error {
 	}
 	if s.found == 0 {
 		found.Differ(report.Difference{Code: report.InputSkipped, Cause: noRowTag,
-			Remedy:  "set xml_row_tag to the name of the elements that are rows",
+			Remedy:  setRowTag,
 			Example: s.file.Name() + " has the elements " + strings.Join(s.tags, ", ")})
 		return nil
 	}
@@ -199,8 +200,8 @@ func (s *scanner) check() error {
 		return advice.Add(err, "check xml_use_attr_format, which says whether fields are attributes")
 	}
 	if attributes := s.places[1]; s.places[0] != attributes && attributes != s.reading.attributes {
-		found.Note("place", fmt.Sprintf("the fields are attributes instead of elements, or vice versa; set "+
-			"xml_use_attr_format = %v", attributes), "file", s.file.Name())
+		found.Advise("place", advice.New("the fields are attributes instead of elements, or vice versa; %s",
+			advice.Set(readAttributes.Key, strconv.FormatBool(attributes))), "file", s.file.Name())
 	}
 	others := slices.DeleteFunc(slices.Clone(s.names.Other()), func(name string) bool { return s.opened[name] })
 	if s.reading.values.Strictness != textvalue.Lenient {
@@ -229,7 +230,7 @@ func name(n xml.Name) string {
 func (s *scanner) start(t xml.StartElement) error {
 	full := name(t.Name)
 	if len(s.path) >= maxDepth {
-		return fmt.Errorf("elements are nested deeper than %d", maxDepth)
+		return advice.Errorf("elements are nested deeper than %d", maxDepth)
 	}
 	s.attrs = append(s.attrs[:len(s.path)], t.Attr)
 	s.path = append(s.path, full)
@@ -295,7 +296,7 @@ func (s *scanner) begin() {
 		}
 		c := &r.cells[column]
 		if c.given {
-			r.fail(fmt.Errorf("attribute %s appears twice in the row", a.Name.Local))
+			r.fail(advice.Errorf("attribute %s appears twice in the row", advice.Value(a.Name.Local)))
 		}
 		c.given = true
 		c.attribute = true
@@ -314,7 +315,7 @@ func (s *scanner) end(t xml.EndElement) (bool, error) {
 		if n > 0 {
 			expected = "expected </" + s.path[n-1] + ">"
 		}
-		return false, fmt.Errorf("element %s is closed, but %s", full, expected)
+		return false, advice.Errorf("element %s is closed, but %s", advice.Value(full), advice.Value(expected))
 	}
 	s.path = s.path[:n-1]
 	k := len(s.open)
@@ -352,7 +353,7 @@ func (s *scanner) characters(text []byte) {
 	}
 	r.bytes += len(text)
 	if r.bytes > delimited.MaxRow {
-		r.fail(fmt.Errorf("the row is longer than %d MiB", delimited.MaxRow>>20))
+		r.fail(advice.Errorf("the row is longer than %d MiB", delimited.MaxRow>>20))
 		return
 	}
 	c := &r.cells[column]
@@ -378,10 +379,11 @@ func (s *scanner) Append(columns []array.Builder) error {
 		}
 		err := s.appends[i](columns[i], text)
 		if err == nil && bytes.ContainsRune(text, '\uFFFD') && s.recodes {
-			err = advice.Add(errors.New("bytes that are invalid in the character set"), `name the file's encoding in the option "encoding"`)
+			err = advice.Add(advice.Errorf("bytes that are invalid in the character set"), "name the file's encoding %s",
+				delimited.InEncoding)
 		}
 		if err != nil && wrong == nil {
-			wrong = fmt.Errorf("field %q: %w", s.reading.schema.Columns[i].Name, err)
+			wrong = advice.Errorf("field %q: %w", advice.Field(s.reading.schema.Columns[i].Name), err)
 		}
 	}
 	return wrong
@@ -418,3 +420,5 @@ func (s *scanner) Location() string {
 
 // Close implements rowwise.Rows.
 func (s *scanner) Close() error { return s.in.Close() }
+
+var setRowTag = advice.Define("%s to the name of the elements that are rows", advice.Set("xml_row_tag", ""))

@@ -5,12 +5,12 @@ import (
 	"context"
 	"encoding/xml"
 	"errors"
-	"fmt"
 	"io"
 	"slices"
 	"strings"
 
 	"seikan/engine/format/delimited"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
@@ -65,7 +65,7 @@ func (Format) Recognize(ctx context.Context, f plugin.File, p plugin.Probe) (*pl
 		root, err = s.structure(ctx, p.Size)
 	}
 	if err = errors.Join(err, in.Close()); err != nil {
-		return nil, fmt.Errorf("%s: %w", f.Name(), err)
+		return nil, advice.Errorf("%s: %w", advice.Place(f.Name()), err)
 	}
 	if root == nil {
 		return nil, nil
@@ -78,7 +78,8 @@ func (Format) Recognize(ctx context.Context, f plugin.File, p plugin.Probe) (*pl
 	path := strings.Split(tag, "/")
 	rows := root.find(path)
 	if rows == nil {
-		return nil, retry.Permanent(fmt.Errorf("%s: no rows were found; set xml_row_tag to the name of elements with attributes or child elements", f.Name()))
+		return nil, retry.Permanent(advice.Errorf("%s: no rows were found; %s to the name of elements with attributes or child elements",
+			advice.Place(f.Name()), advice.Set("xml_row_tag", "")))
 	}
 	out := describe(root, rows, len(path)-1)
 	out.Options = slices.Insert(out.Options, 0, conf.Entry(readRowTag.Key, tag))
@@ -126,7 +127,7 @@ func (s *scanner) structure(ctx context.Context, size int64) (*element, error) {
 		case xml.StartElement:
 			parent := path[len(path)-1]
 			if len(path) > maxDepth {
-				return nil, retry.Permanent(fmt.Errorf("elements are nested deeper than %d", maxDepth))
+				return nil, retry.Permanent(advice.Errorf("elements are nested deeper than %d", maxDepth))
 			}
 			if parent == top && top.count > 0 {
 				return nil, nil
@@ -248,9 +249,9 @@ func describe(root *element, rows []*element, outer int) *plugin.Recognized {
 	}
 	out.Nested = slices.Clone(out.Columns[flat:])
 	if others, _ := root.unread(read); len(left)+len(others) > 0 {
-		out.Notes = []string{fmt.Sprintf("The rows are the elements %s. What is outside them or repeats in them is left out: "+
-			"%s. To read other rows, set %s to their name.",
-			rows[0].name, infer.List(append(left, others...)), readRowTag.Key)}
+		out.Notes = []*advice.Message{advice.New("The rows are the elements %s. What is outside them or repeats in them is left out: "+
+			"%s. To read other rows, %s.",
+			rows[0].name, infer.List(append(left, others...)), chooseRows)}
 	}
 	out.Options = []*conf.Field{conf.Entry(readAttributes.Key, attributesOnly)}
 	return out
@@ -295,3 +296,5 @@ func (e *element) unread(read map[*element]bool) (names []string, partly bool) {
 	}
 	return names, partly
 }
+
+var chooseRows = advice.New("%s to their name", advice.Set(readRowTag.Key, "")).For(advice.Console, "choose them under Rows")

@@ -3,8 +3,10 @@ package xml
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/plugin"
 )
@@ -130,7 +132,8 @@ func addRivals(out *plugin.Recognized, root *element, chosen string) {
 		out.Rivals = append(out.Rivals, plugin.Rival{Key: readRowTag.Key, Value: tag, Columns: columns, Former: e == former && !e.isParameter()})
 	}
 	if len(listed) > 0 {
-		out.Notes = append(out.Notes, fmt.Sprintf("Other elements that can be rows, with their numbers: %s. To read one, set %s = %q.",
-			strings.Join(listed, ", "), readRowTag.Key, tags[1]))
+		others := advice.New("Other elements that can be rows, with their numbers: %s.", strings.Join(listed, ", "))
+		choose := advice.Set(readRowTag.Key, strconv.Quote(tags[1])).For(advice.Console, "choose %s", tags[1])
+		out.Notes = append(out.Notes, advice.New("%s %s", others, advice.New("To read one, %s.", choose)))
 	}
 }

@@ -1,11 +1,11 @@
 package xml
 
 import (
-	"fmt"
 	"io"
 	"unicode"
 	"unicode/utf8"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
@@ -47,7 +47,8 @@ func (e *encoder) Write(b *record.Batch) error {
 			}
 			var err error
 			if e.buf, err = escape(e.buf, e.text); err != nil {
-				return retry.Permanent(fmt.Errorf("writing xml, row %d of the file, column %q: %w", e.rows, c.Name, err))
+				return retry.Permanent(advice.Errorf("writing xml, row %d of the file, column %q: %w",
+					advice.Plain(e.rows), advice.Column(c.Name), err))
 			}
 			if e.attributes {
 				e.buf = append(e.buf, '"')
@@ -83,7 +84,7 @@ func (e *encoder) Close() error {
 
 func (e *encoder) flush() error {
 	if _, err := e.out.Write(e.buf); err != nil {
-		return fmt.Errorf("writing rows: %w", err)
+		return advice.Errorf("writing rows: %w", err)
 	}
 	e.buf = e.buf[:0]
 	return nil
@@ -97,7 +98,7 @@ func escape(dst, text []byte) ([]byte, error) {
 		if c >= utf8.RuneSelf {
 			r, n := utf8.DecodeRune(text[i:])
 			if r == utf8.RuneError && n == 1 || !isChar(r) {
-				return dst, fmt.Errorf("%.20q has a character that XML 1.0 cannot hold", text[i:])
+				return dst, advice.Errorf("%.20q has a character that XML 1.0 cannot hold", advice.Value(text[i:]))
 			}
 			i += n
 			continue
@@ -120,7 +121,7 @@ func escape(dst, text []byte) ([]byte, error) {
 			as = "&#13;"
 		default:
 			if c < ' ' {
-				return dst, fmt.Errorf("%.20q has a control character, which XML 1.0 cannot hold", text[i:])
+				return dst, advice.Errorf("%.20q has a control character, which XML 1.0 cannot hold", advice.Value(text[i:]))
 			}
 			i++
 			continue

@@ -9,10 +9,12 @@ import (
 
 	"seikan/engine/format/delimited"
 	"seikan/engine/format/rowwise"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
 )
@@ -137,7 +139,8 @@ func (Format) Writing(opts *option.Values, schema *record.Schema) (plugin.FileWr
 	}
 	for _, c := range schema.Columns {
 		if !isName(c.Name) {
-			return nil, retry.Permanent(fmt.Errorf("%s: column %q cannot be the name of an xml element or attribute; rename it in a transform", opts.Owner(), c.Name))
+			return nil, retry.Permanent(advice.Errorf("%s: column %q cannot be the name of an xml element or attribute; rename it %s",
+				opts.Owner(), c.Name, fit.InTransform))
 		}
 	}
 	return w, nil

@@ -79,9 +79,9 @@ func Find(input *record.Schema, opts *option.Values, key, name string) (int, err
 	if i := input.Index(name); i >= 0 {
 		return i, nil
 	}
-	label := "a column of the input"
+	problem := opts.Problem(key, "a column of the input", "can't find input field(s) [%s] in table %s", name, input.Table())
 	if near := option.Nearest(name, input.Names()); near != "" {
-		label = "did you mean \"" + near + "\"?"
+		problem = problem.Labeled("did you mean %q?", near)
 	}
-	return 0, opts.Problem(key, label, "can't find input field(s) [%s] in table %s", name, input.Table())
+	return 0, problem
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -39,22 +40,22 @@ func (r *Rows) Reject(ctx context.Context, task plugin.Task, i int, raw []byte, 
 	at := r.in.Ordinal(i) - 1
 	dirty := plugin.DirtyRow{Raw: bytes.Clone(raw), Err: err, Table: r.in.Schema.Table(), Split: r.in.Split, At: record.Position{Rows: at}}
 	if err := task.Dirty(ctx, dirty); err != nil {
-		return fmt.Errorf("%w%s", err, excerpt(raw))
+		return withExcerpt(err, raw)
 	}
 	r.Drop(i)
 	return nil
 }
 
-// excerpt returns the start of a row or value for the end of an error message.
-func excerpt(text []byte) string {
+// withExcerpt appends the start of a row or value to an error.
+func withExcerpt(err error, text []byte) error {
 	const limit = 200 // bytes
 	switch {
 	case len(text) == 0:
-		return ""
+		return err
 	case len(text) <= limit:
-		return ": " + string(text)
+		return advice.Errorf("%w: %s", err, advice.Value(text))
 	}
-	return ": " + strings.ToValidUTF8(string(text[:limit]), "") + "…"
+	return advice.Errorf("%w: %s…", err, advice.Value(strings.ToValidUTF8(string(text[:limit]), "")))
 }
 
 // Finish returns out without the removed rows. It releases out if it returns another batch.

@@ -7,10 +7,10 @@ package convert
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/apache/arrow-go/v18/arrow"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/change"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -115,7 +115,8 @@ func (t *transform) Apply(ctx context.Context, task plugin.Task, in *record.Batc
 			continue
 		}
 		value := c.print(nil, in.Data.Column(c.index), row)
-		err := fmt.Errorf("table %s, column %s: %.100q does not fit the type %s", in.Schema.Table(), c.to.Name, value, c.target)
+		err := advice.Errorf("table %s, column %s: %.100q does not fit the type %s",
+			advice.Table(in.Schema.Table()), advice.Column(c.to.Name), advice.Value(value), advice.Plain(c.target))
 		if err := rows.Reject(ctx, task, row, in.RowText(row), err); err != nil {
 			out.Release()
 			return nil, err

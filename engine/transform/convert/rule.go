@@ -2,11 +2,11 @@ package convert
 
 import (
 	"context"
-	"fmt"
 	"regexp"
 	"slices"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -124,8 +124,8 @@ func conversions(opts *option.Values) plugin.Conversions {
 
 // problem returns an error about the rule. It names no option, because the rule may come from a flag.
 func (r *rule) problem(label, format string, args ...any) conf.Diagnostic {
-	message := fmt.Sprintf("cannot convert %q: %s", r.name, fmt.Sprintf(format, args...))
-	return conf.Diagnostic{Code: "CFG-040", Pos: r.at, Label: label, Message: message}
+	return conf.Diagnostic{Code: "CFG-040", Pos: r.at, Label: label}.Saying("cannot convert %q: %s",
+		r.name, advice.New(format, args...))
 }
 
 // checkInputs reports the rules that match no column.
@@ -167,7 +167,7 @@ func unmatched(tables []*record.Schema, opts *option.Values) (problems conf.Diag
 	rules, err := parseRules(opts)
 	for _, r := range rules {
 		if !slices.ContainsFunc(tables, r.matchesSome) {
-			problems.Add(r.problem(suggestion(r.name, tables), "no column has this name"))
+			problems.Add(r.problem("", "no column has this name").Labeled("%s", suggestion(r.name, tables)))
 		}
 	}
 	return problems, err
@@ -177,7 +177,7 @@ func (r *rule) matchesSome(table *record.Schema) bool {
 	return slices.ContainsFunc(table.Columns, func(c record.Column) bool { return r.matches(table.Path, c.Name) })
 }
 
-func suggestion(name string, inputs []*record.Schema) string {
+func suggestion(name string, inputs []*record.Schema) *advice.Message {
 	var known []string
 	for _, table := range inputs {
 		for _, c := range table.Columns {
@@ -185,9 +185,9 @@ func suggestion(name string, inputs []*record.Schema) string {
 		}
 	}
 	if near := option.Nearest(name, known); near != "" {
-		return fmt.Sprintf("did you mean %q?", near)
+		return advice.New("did you mean %q?", near)
 	}
-	return "expected COLUMN or TABLE.COLUMN"
+	return advice.Text("expected COLUMN or TABLE.COLUMN")
 }
 
 // mayHaveBegun reports whether a streaming job has a checkpoint, or is planned without access to its checkpoints.

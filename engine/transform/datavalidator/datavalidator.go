@@ -3,10 +3,9 @@ package datavalidator
 
 import (
 	"context"
-	"errors"
 	"slices"
-	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -69,11 +68,11 @@ func (t *transform) Apply(ctx context.Context, task plugin.Task, in *record.Batc
 			rows.Drop(row)
 			continue
 		}
-		reasons := make([]string, len(broken))
-		for i, r := range broken {
-			reasons[i] = r.String()
+		reasons := broken[0].message()
+		for _, r := range broken[1:] {
+			reasons = advice.New("%s; %s", reasons, r.message())
 		}
-		if err := rows.Reject(ctx, task, row, appendRow(nil, in, row), errors.New(strings.Join(reasons, "; "))); err != nil {
+		if err := rows.Reject(ctx, task, row, appendRow(nil, in, row), reasons); err != nil {
 			in.Release()
 			return nil, err
 		}

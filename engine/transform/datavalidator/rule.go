@@ -7,6 +7,7 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/record"
@@ -25,7 +26,11 @@ type rule struct {
 }
 
 // String says what is wrong with a value that breaks the rule.
-func (r *rule) String() string { return fmt.Sprintf("column %q: %s", r.column, r.text) }
+func (r *rule) String() string { return r.message().Error() }
+
+func (r *rule) message() *advice.Message {
+	return advice.New("column %q: %s", advice.Column(r.column), advice.Plain(r.text))
+}
 
 // broken returns the rows that break the rule.
 func (r *rule) broken(b *record.Batch) iter.Seq[int] {

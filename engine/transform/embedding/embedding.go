@@ -3,12 +3,12 @@ package embedding
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -104,7 +104,8 @@ func (t *transform) Apply(ctx context.Context, task plugin.Task, in *record.Batc
 	rows := column.NewRows(in)
 	reject := func(i int, err error) error {
 		if w := all[i]; !rows.Dropped(w.row) {
-			return rows.Reject(ctx, task, w.row, []byte(w.text), fmt.Errorf("embedding column %q: %w", t.input.Columns[t.places[w.field]].Name, err))
+			return rows.Reject(ctx, task, w.row, []byte(w.text),
+				advice.Errorf("embedding column %q: %w", advice.Column(t.input.Columns[t.places[w.field]].Name), err))
 		}
 		return nil
 	}

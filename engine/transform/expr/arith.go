@@ -6,6 +6,7 @@ import (
 	"math/bits"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 	"seikan/engine/transform/expr/syntax"
 )
@@ -41,7 +42,7 @@ func (c *compiler) unary(x *syntax.Unary) (*node, error) {
 		default:
 			v := r.int(0)
 			if v != 0 && wrap(-v, t.Kind) == v {
-				return fmt.Errorf("-(%d) is out of range for %s", v, t)
+				return advice.Errorf("-(%d) is out of range for %s", advice.Value(v), advice.Plain(t))
 			}
 			r.setInt(-v)
 		}
@@ -205,7 +206,8 @@ func (c *compiler) intArith(e syntax.Expr, op byte, t record.Type, l, r *node) *
 		}
 		for i, v := range out.i {
 			if !out.isNull(i) && overflows(op, a.i[i&a.mask], b.i[i&b.mask], v, int32s) {
-				f.fail(i, fmt.Errorf("%d %c %d is out of range for %s", a.i[i&a.mask], op, b.i[i&b.mask], t))
+				f.fail(i, advice.Errorf("%d %c %d is out of range for %s",
+					advice.Value(a.i[i&a.mask]), advice.Plain(op), advice.Value(b.i[i&b.mask]), advice.Plain(t)))
 				out.setNull(i, f.n)
 			}
 		}

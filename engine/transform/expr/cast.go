@@ -2,11 +2,11 @@ package expr
 
 import (
 	"errors"
-	"fmt"
 	"math"
 	"strconv"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 	"seikan/engine/transform/expr/syntax"
 )
@@ -24,7 +24,7 @@ var castKinds = map[string]record.Kind{
 // castType resolves the type T of CAST(x AS T).
 func (c *compiler) castType(t syntax.TypeName) (record.Type, error) {
 	fail := func(format string, args ...any) (record.Type, error) {
-		return record.Type{}, &syntax.Error{At: t.At(), Message: fmt.Sprintf(format, args...)}
+		return record.Type{}, syntax.NewError(t.At(), format, args...)
 	}
 	kind, ok := castKinds[strings.ToUpper(t.Name)]
 	if !ok {
@@ -127,7 +127,7 @@ func (c *compiler) castNumber(x syntax.Expr, n *node, t record.Type) *node {
 	return c.rows(x, t, []*node{n.full()}, func(r *row) error {
 		v, err := integerAt(r.a[0], r.i)
 		if err == nil && wrap(v, t.Kind) != v {
-			err = fmt.Errorf("%d is out of range for %s", v, t)
+			err = advice.Errorf("%d is out of range for %s", advice.Value(v), advice.Plain(t))
 		}
 		r.setInt(v)
 		return err
@@ -155,7 +155,7 @@ func (c *compiler) parseNumber(x syntax.Expr, n *node, t record.Type) *node {
 			return notWhole(r.str(0), t)
 		}
 		if wrap(v, t.Kind) != v {
-			return fmt.Errorf("%d is out of range for %s", v, t)
+			return advice.Errorf("%d is out of range for %s", advice.Value(v), advice.Plain(t))
 		}
 		r.setInt(v)
 		return nil
@@ -164,9 +164,9 @@ func (c *compiler) parseNumber(x syntax.Expr, n *node, t record.Type) *node {
 
 func notWhole(s string, t record.Type) error {
 	if _, err := strconv.ParseFloat(s, 64); err == nil {
-		return fmt.Errorf("%s is not a whole number in the range of %s", quoted(s), t)
+		return advice.Errorf("%s is not a whole number in the range of %s", advice.Value(quoted(s)), advice.Plain(t))
 	}
-	return fmt.Errorf("%s is not a number; CAST AS %s needs one", quoted(s), t)
+	return advice.Errorf("%s is not a number; CAST AS %s needs one", advice.Value(quoted(s)), advice.Plain(t))
 }
 
 // parseDouble parses text like Java's Double.parseDouble.
@@ -186,7 +186,7 @@ func parseDouble(s string, kind record.Kind) (float64, error) {
 	x, err := strconv.ParseFloat(t, bits)
 	named := body == "NaN" || body == "Infinity"
 	if err != nil && !errors.Is(err, strconv.ErrRange) || !named && (math.IsNaN(x) || body == "" || body[0]|0x20 == 'i') {
-		return 0, fmt.Errorf("%s is not a number; CAST AS %s needs one", quoted(s), kind)
+		return 0, advice.Errorf("%s is not a number; CAST AS %s needs one", advice.Value(quoted(s)), advice.Plain(kind))
 	}
 	return x, nil
 }
@@ -212,5 +212,5 @@ func parseBoolean(s string) (bool, error) {
 	case "false", "f", "no", "0":
 		return false, nil
 	}
-	return false, fmt.Errorf("%s is neither true nor false", quoted(s))
+	return false, advice.Errorf("%s is neither true nor false", advice.Value(quoted(s)))
 }

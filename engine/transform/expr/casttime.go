@@ -1,10 +1,10 @@
 package expr
 
 import (
-	"fmt"
 	"strings"
 	"time"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 	"seikan/engine/transform/expr/syntax"
 )
@@ -44,7 +44,7 @@ func (c *compiler) castTemporal(x syntax.Expr, n *node, t record.Type) (*node, e
 			runRows(f, out, args, true, func(r *row) error {
 				ms := r.int(0)
 				if ms > epochLimit || ms < -epochLimit {
-					return fmt.Errorf("%d milliseconds since 1970 are out of range", ms)
+					return advice.Errorf("%d milliseconds since 1970 are out of range", advice.Value(ms))
 				}
 				return out.setTime(r.i, wall(time.UnixMilli(ms), f.env.Zone))
 			})
@@ -82,7 +82,7 @@ func packedDate(v int64) (time.Time, error) {
 	d := int(v % 100)
 	t := time.Date(y, m, d, 0, 0, 0, 0, time.UTC)
 	if v < 0 || t.Month() != m || t.Day() != d {
-		return t, fmt.Errorf("%d is not a date written yyyyMMdd", v)
+		return t, advice.Errorf("%d is not a date written yyyyMMdd", advice.Value(v))
 	}
 	return t, nil
 }
@@ -92,7 +92,7 @@ func packedTime(v int64) (time.Time, error) {
 	m := v / 100 % 100
 	s := v % 100
 	if v < 0 || h > 23 || m > 59 || s > 59 {
-		return time.Time{}, fmt.Errorf("%d is not a time written HHmmss", v)
+		return time.Time{}, advice.Errorf("%d is not a time written HHmmss", advice.Value(v))
 	}
 	return time.Unix(h*3600+m*60+s, 0).UTC(), nil
 }

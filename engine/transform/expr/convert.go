@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 	"seikan/engine/transform/expr/syntax"
 )
@@ -101,7 +102,7 @@ func runVecs(f *frame, out *vec, vecs []*vec, strict bool, set func(r *row) erro
 		start := len(out.data)
 		err := set(r)
 		if err == nil && text && len(out.data) > maxColumn {
-			err = fmt.Errorf("the column's values take more than %d bytes in one batch", maxColumn)
+			err = advice.Errorf("the column's values take more than %d bytes in one batch", maxColumn)
 		}
 		if err != nil {
 			f.fail(i, err)
@@ -156,7 +157,7 @@ func (c *compiler) toNumber(e syntax.Expr, n *node, t record.Type) *node {
 	return c.rows(e, t, []*node{n}, func(r *row) error {
 		v, err := integerAt(r.a[0], r.i)
 		if err == nil && wrap(v, t.Kind) != v {
-			err = fmt.Errorf("%d is out of range for %s", v, t)
+			err = advice.Errorf("%d is out of range for %s", advice.Value(v), advice.Plain(t))
 		}
 		r.setInt(v)
 		return err
@@ -250,14 +251,14 @@ func integerAt(v *vec, i int) (int64, error) {
 	case famFloat:
 		x := math.Round(v.f[k])
 		if !(x >= -1<<63 && x < 1<<63) {
-			return 0, fmt.Errorf("%g is out of range for BIGINT", v.f[k])
+			return 0, advice.Errorf("%g is out of range for BIGINT", advice.Value(v.f[k]))
 		}
 		return int64(x), nil
 	}
 	whole, err := rescale(v.d[k], v.typ.Scale, 0, halfUp)
 	out, ok := small(whole)
 	if !ok && err == nil {
-		err = fmt.Errorf("%s is out of range for BIGINT", whole.BigInt())
+		err = advice.Errorf("%s is out of range for BIGINT", advice.Value(whole.BigInt()))
 	}
 	return out, err
 }
@@ -276,7 +277,7 @@ func wrap(v int64, k record.Kind) int64 {
 }
 
 func misfit(v num, scale int, t record.Type) error {
-	return fmt.Errorf("%s does not fit into %s", appendDecimal(nil, v, scale), typeName(t))
+	return advice.Errorf("%s does not fit into %s", advice.Value(appendDecimal(nil, v, scale)), advice.Plain(typeName(t)))
 }
 
 func (c *compiler) toTemporal(e syntax.Expr, n *node, t record.Type) *node {

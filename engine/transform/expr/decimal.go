@@ -2,14 +2,14 @@ package expr
 
 import (
 	"cmp"
-	"errors"
-	"fmt"
 	"math"
 	"math/big"
 	"math/bits"
 	"strings"
 
 	"github.com/apache/arrow-go/v18/arrow/decimal128"
+
+	"seikan/engine/foundation/advice"
 )
 
 // maxPrecision is the maximum number of digits of a DECIMAL.
@@ -29,8 +29,8 @@ const (
 )
 
 var (
-	errDivideByZero = errors.New("division by zero")
-	errTooLarge     = fmt.Errorf("the number has more than %d digits", maxPrecision)
+	errDivideByZero = advice.Errorf("division by zero")
+	errTooLarge     = advice.Errorf("the number has more than %d digits", maxPrecision)
 
 	tenTo    [19]int64
 	tenFloat [23]float64

@@ -1,12 +1,12 @@
 package expr
 
 import (
-	"errors"
-	"fmt"
 	"math"
 	"math/big"
 	"strconv"
 	"strings"
+
+	"seikan/engine/foundation/advice"
 )
 
 // toFloat returns the double nearest to n.
@@ -18,7 +18,7 @@ func toFloat(n num, scale int) float64 {
 	return x
 }
 
-var errNotFinite = errors.New("NaN and Infinity have no DECIMAL value")
+var errNotFinite = advice.Errorf("NaN and Infinity have no DECIMAL value")
 
 // decimalOfFloat returns the decimal that Java prints for x: the shortest one that parses as x.
 func decimalOfFloat(x float64) (num, int, error) {
@@ -73,7 +73,7 @@ func decimalOfText(text string) (num, int, error) {
 		return fromInt(v), scale, nil
 	}
 	bad := func() (num, int, error) {
-		return num{}, 0, fmt.Errorf("%s is not a number", quoted(text))
+		return num{}, 0, advice.Errorf("%s is not a number", advice.Value(quoted(text)))
 	}
 	mantissa, exponent := text, 0
 	if e := strings.IndexAny(text, "eE"); e >= 0 {

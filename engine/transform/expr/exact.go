@@ -1,11 +1,11 @@
 package expr
 
 import (
-	"fmt"
 	"math/bits"
 
 	"github.com/apache/arrow-go/v18/arrow/decimal128"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 	"seikan/engine/transform/expr/syntax"
 )
@@ -153,7 +153,8 @@ func calculation(err error, op byte, p num, sl int, q num, sr int, t record.Type
 	if err == errDivideByZero {
 		return err
 	}
-	return fmt.Errorf("%s %c %s does not fit into %s; CAST an operand to a smaller DECIMAL", appendDecimal(nil, p, sl), op, appendDecimal(nil, q, sr), typeName(t))
+	return advice.Errorf("%s %c %s does not fit into %s; CAST an operand to a smaller DECIMAL",
+		advice.Value(appendDecimal(nil, p, sl)), advice.Plain(op), advice.Value(appendDecimal(nil, q, sr)), advice.Plain(typeName(t)))
 }
 
 // exacts reads integers and decimals as decimals.

@@ -9,7 +9,6 @@ package expr
 import (
 	"context"
 	"errors"
-	"fmt"
 	"maps"
 	"math/rand/v2"
 	"slices"
@@ -153,7 +152,7 @@ func ParseCondition(text string, schema *record.Schema, mode Mode) (*Condition, 
 	c, err := CompileCondition(e, schema, mode)
 	var mistake *syntax.Error
 	if errors.As(err, &mistake) {
-		err = syntax.ErrorAt(text, mistake.At, "%s", mistake.Message)
+		err = syntax.ErrorAt(text, mistake.At, "%s", mistake.Problem)
 	}
 	return c, err
 }
@@ -185,5 +184,5 @@ func (c *Condition) Keep(ctx context.Context, b *record.Batch, keep []bool) ([]b
 
 // at returns an error at the position of e.
 func at(e syntax.Expr, format string, args ...any) error {
-	return &syntax.Error{At: e.At(), Message: fmt.Sprintf(format, args...)}
+	return syntax.NewError(e.At(), format, args...)
 }

@@ -8,8 +8,6 @@ import (
 	"encoding/base64"
 	"encoding/binary"
 	"encoding/hex"
-	"errors"
-	"fmt"
 	"math/bits"
 	"strings"
 	"unicode/utf8"
@@ -18,6 +16,7 @@ import (
 	"golang.org/x/text/encoding/htmlindex"
 	"golang.org/x/text/encoding/ianaindex"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 )
 
@@ -52,7 +51,7 @@ var encodingFunctions = []builtin{
 			s := r.text(0)
 			if charset != nil {
 				if s, err = charset.NewEncoder().Bytes(s); err != nil {
-					return fmt.Errorf("TO_BASE64: %s has characters that the character set lacks", quoted(r.str(0)))
+					return advice.Errorf("TO_BASE64: %s has characters that the character set lacks", advice.Value(quoted(r.str(0))))
 				}
 			}
 			r.out.data = base64.StdEncoding.AppendEncode(r.out.data, s)
@@ -77,7 +76,7 @@ var encodingFunctions = []builtin{
 				}
 			}
 			if err != nil || !utf8.Valid(out) || charset != nil && bytes.ContainsRune(out, utf8.RuneError) {
-				return errors.New("FROM_BASE64: the decoded bytes are not valid text in this character set")
+				return advice.Errorf("FROM_BASE64: the decoded bytes are not valid text in this character set")
 			}
 			return nil
 		})
@@ -111,7 +110,7 @@ func (k *call) charset(i int) (encoding.Encoding, error) {
 func appendBase64(dst, text []byte) ([]byte, error) {
 	out, err := base64.RawStdEncoding.AppendDecode(dst, bytes.TrimRight(text, "=\r\n "))
 	if err != nil {
-		return dst, fmt.Errorf("%s is not in Base64", quoted(string(text)))
+		return dst, advice.Errorf("%s is not in Base64", advice.Value(quoted(string(text))))
 	}
 	return out, nil
 }

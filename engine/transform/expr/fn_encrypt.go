@@ -8,11 +8,10 @@ import (
 	"crypto/rand"
 	"crypto/sha256"
 	"encoding/base64"
-	"errors"
-	"fmt"
 	"strings"
 	"unicode/utf8"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 )
 
@@ -49,7 +48,7 @@ var encryptionFunctions = []builtin{
 			}
 			sealed, err := appendBase64(nil, r.text(0))
 			if err != nil {
-				return fmt.Errorf("AES_DECRYPT: %w", err)
+				return advice.Errorf("AES_DECRYPT: %w", err)
 			}
 			var iv []byte
 			if len(r.a) == 3 {
@@ -94,7 +93,7 @@ var encryptionFunctions = []builtin{
 			}
 			sealed, err := appendBase64(nil, r.text(1))
 			if err != nil {
-				return fmt.Errorf("DES_DECRYPT: %w", err)
+				return advice.Errorf("DES_DECRYPT: %w", err)
 			}
 			if mode == "ECB" {
 				return r.decrypt(ecb{block}, sealed)
@@ -106,13 +105,13 @@ var encryptionFunctions = []builtin{
 
 var (
 	desVector       = []byte("12345678") // SeaTunnel's initialization vector
-	errVector       = errors.New("iv, the initialization vector, must have 16 bytes")
-	errNotEncrypted = errors.New("the text was not encrypted with this key, or was encrypted in a different mode")
+	errVector       = advice.Errorf("iv, the initialization vector, must have 16 bytes")
+	errNotEncrypted = advice.Errorf("the text was not encrypted with this key, or was encrypted in a different mode")
 )
 
 func desKey(password []byte) (cipher.Block, error) {
 	if len(password) < des.BlockSize {
-		return nil, errors.New("DES needs a password of at least 8 bytes")
+		return nil, advice.Errorf("DES needs a password of at least 8 bytes")
 	}
 	return des.NewCipher(password[:des.BlockSize])
 }
@@ -125,10 +124,10 @@ func aesKey(key []byte) (cipher.Block, error) {
 	}
 	raw, err := appendBase64(nil, text)
 	if err != nil {
-		return nil, errors.New("the key is not in Base64")
+		return nil, advice.Errorf("the key is not in Base64")
 	}
 	if n := len(raw); n != 16 && n != 24 && n != 32 {
-		return nil, fmt.Errorf("the key has %d bytes; expected 16, 24 or 32", n)
+		return nil, advice.Errorf("the key has %d bytes; expected 16, 24 or 32", advice.Value(n))
 	}
 	return aes.NewCipher(raw)
 }

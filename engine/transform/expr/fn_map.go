@@ -1,13 +1,11 @@
 package expr
 
 import (
-	"errors"
-	"fmt"
-
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 )
 
@@ -50,11 +48,11 @@ func mapOf(k *call) (*node, error) {
 func (v *vec) distinct(from, n int) error {
 	for i := from; i < from+n; i++ {
 		if v.isNull(i) {
-			return errors.New("MAP: a key is null")
+			return advice.Errorf("MAP: a key is null")
 		}
 		for j := from; j < i; j++ {
 			if v.order(i, j) == 0 {
-				return fmt.Errorf("MAP: the key %s appears twice", quoted(string(appendText(nil, v, i))))
+				return advice.Errorf("MAP: the key %s appears twice", advice.Value(quoted(string(appendText(nil, v, i)))))
 			}
 		}
 	}

@@ -2,10 +2,9 @@ package expr
 
 import (
 	"cmp"
-	"errors"
-	"fmt"
 	"math"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 )
 
@@ -26,7 +25,7 @@ var mathFunctions = []builtin{
 					v = wrap(-v, t.Kind)
 				}
 				if v < 0 {
-					return fmt.Errorf("ABS(%d) is out of range for %s", v, t)
+					return advice.Errorf("ABS(%d) is out of range for %s", advice.Value(v), advice.Plain(t))
 				}
 				r.setInt(v)
 			}
@@ -53,7 +52,7 @@ var mathFunctions = []builtin{
 		if t := math.Tan(x[0]); t != 0 {
 			return 1 / t, nil
 		}
-		return 0, fmt.Errorf("COT(%g): %w", x[0], errDivideByZero)
+		return 0, advice.Errorf("COT(%g): %w", advice.Value(x[0]), errDivideByZero)
 	})},
 	{name: "LN", params: "x:double", doc: "Natural logarithm.", make: doubles(func(x []float64) (float64, error) {
 		if err := positive("LN", x[0]); err != nil {
@@ -74,7 +73,7 @@ var mathFunctions = []builtin{
 			}
 		}
 		if x[0] == 1 || math.IsNaN(x[0]) || math.IsInf(x[0], 1) {
-			return 0, fmt.Errorf("LOG: there are no logarithms to base %s", appendFloat(nil, x[0], 64))
+			return 0, advice.Errorf("LOG: there are no logarithms to base %s", advice.Value(appendFloat(nil, x[0], 64)))
 		}
 		return logarithm(ln(x[0]), x[1]), nil
 	})},
@@ -118,11 +117,11 @@ var mathFunctions = []builtin{
 	}},
 }
 
-var errNaN = errors.New("NaN has no sign")
+var errNaN = advice.Errorf("NaN has no sign")
 
 func positive(name string, x float64) error {
 	if x <= 0 {
-		return fmt.Errorf("%s(%g): the argument must be greater than 0", name, x)
+		return advice.Errorf("%s(%g): the argument must be greater than 0", advice.Plain(name), advice.Value(x))
 	}
 	return nil
 }

@@ -1,10 +1,10 @@
 package expr
 
 import (
-	"fmt"
 	"math"
 	"strconv"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 )
 
@@ -52,7 +52,8 @@ func wholeBy(fn func(float64) float64, mode rounding) func(k *call) (*node, erro
 			if familyOf(x.typ.Kind) == famFloat {
 				f := fn(r.float(0))
 				if !(f >= -1<<63 && f < 1<<63) {
-					return fmt.Errorf("%s(%s) is out of range for BIGINT", k.name, appendFloat(nil, r.float(0), 64))
+					return advice.Errorf("%s(%s) is out of range for BIGINT",
+						advice.Plain(k.name), advice.Value(appendFloat(nil, r.float(0), 64)))
 				}
 				r.setInt(int64(f))
 				return nil

@@ -2,7 +2,6 @@ package expr
 
 import (
 	"encoding/hex"
-	"fmt"
 	"slices"
 	"strconv"
 	"unicode/utf16"
@@ -11,6 +10,7 @@ import (
 	"golang.org/x/text/cases"
 	"golang.org/x/text/language"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 	"seikan/engine/transform/expr/syntax"
 )
@@ -38,7 +38,7 @@ var stringFunctions = []builtin{
 		return k.rows(record.String, func(r *row) error {
 			n := r.int(0)
 			if n < 0 || n > utf8.MaxRune || !utf8.ValidRune(rune(n)) {
-				return fmt.Errorf("%s: there is no character with the number %d", k.name, n)
+				return advice.Errorf("%s: there is no character with the number %d", advice.Plain(k.name), advice.Value(n))
 			}
 			r.out.data = utf8.AppendRune(r.out.data, rune(n))
 			return nil
@@ -67,12 +67,13 @@ var stringFunctions = []builtin{
 		return k.rows(record.String, func(r *row) error {
 			s := r.str(0)
 			if len(s)%4 != 0 {
-				return fmt.Errorf("HEXTORAW needs four hexadecimal digits for each character; %s has %d digits", quoted(s), len(s))
+				return advice.Errorf("HEXTORAW needs four hexadecimal digits for each character; %s has %d digits",
+					advice.Value(quoted(s)), len(s))
 			}
 			for ; s != ""; s = s[4:] {
 				c, err := strconv.ParseUint(s[:4], 16, 16)
 				if err != nil {
-					return fmt.Errorf("HEXTORAW: %s are not hexadecimal digits", quoted(s[:4]))
+					return advice.Errorf("HEXTORAW: %s are not hexadecimal digits", advice.Value(quoted(s[:4])))
 				}
 				char := rune(c)
 				if utf16.IsSurrogate(char) && len(s) >= 8 { // half of a character above FFFF
@@ -81,7 +82,7 @@ var stringFunctions = []builtin{
 					s = s[4:]
 				}
 				if utf16.IsSurrogate(char) || char == utf8.RuneError && c != utf8.RuneError {
-					return fmt.Errorf("HEXTORAW: %04x is an unpaired surrogate", c)
+					return advice.Errorf("HEXTORAW: %04x is an unpaired surrogate", advice.Value(c))
 				}
 				r.out.data = utf8.AppendRune(r.out.data, char)
 			}
@@ -191,7 +192,7 @@ func (c *compiler) concat(e syntax.Expr, args []*node, strict bool) *node {
 					}
 				}
 				if len(out.data) > maxColumn {
-					f.fail(i, fmt.Errorf("the column's values take more than %d bytes in one batch", maxColumn))
+					f.fail(i, advice.Errorf("the column's values take more than %d bytes in one batch", maxColumn))
 					out.data = out.data[:out.off[i]]
 				}
 			}

@@ -2,10 +2,10 @@ package expr
 
 import (
 	"bytes"
-	"fmt"
 	"slices"
 	"unicode/utf8"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 )
 
@@ -22,7 +22,8 @@ func padding(left bool) func(k *call) (*node, error) {
 				return nil
 			}
 			if want > maxValue/utf8.UTFMax {
-				return fmt.Errorf("%s: a string of %d characters may be longer than %d bytes", k.name, want, maxValue)
+				return advice.Errorf("%s: a string of %d characters may be longer than %d bytes",
+					advice.Plain(k.name), advice.Value(want), maxValue)
 			}
 			if !left {
 				r.append(s...)
@@ -87,7 +88,7 @@ func repeat(r *row, s []byte, n int64) error {
 		return nil
 	}
 	if n > maxValue/int64(len(s)) {
-		return fmt.Errorf("%d copies of %d bytes are more than %d bytes", n, len(s), maxValue)
+		return advice.Errorf("%d copies of %d bytes are more than %d bytes", advice.Value(n), len(s), maxValue)
 	}
 	r.out.data = appendCopies(r.out.data, s, int(n))
 	return nil
@@ -112,7 +113,7 @@ func replaceText(r *row) error {
 		with = r.text(2)
 	}
 	if len(with) > len(find) && bytes.Count(s, find)*(len(with)-len(find))+len(s) > maxValue {
-		return fmt.Errorf("REPLACE: the result is longer than %d bytes", maxValue)
+		return advice.Errorf("REPLACE: the result is longer than %d bytes", maxValue)
 	}
 	for {
 		i := bytes.Index(s, find)

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 	"seikan/engine/record/javacompat/datepattern"
 )
@@ -72,7 +73,7 @@ func dateAdd(k *call) (*node, error) {
 		v, n := r.a[0].time(r.i), r.int(1)
 		const maxUnits = 400_000_000_000_000 // out of range for every unit
 		if n > maxUnits || n < -maxUnits {
-			return fmt.Errorf("%s: %d %s are out of range", k.name, n, unit)
+			return advice.Errorf("%s: %d %s are out of range", advice.Plain(k.name), advice.Value(n), advice.Value(unit))
 		}
 		if isClock {
 			per := int64(time.Second / step)
@@ -86,7 +87,7 @@ func dateAdd(k *call) (*node, error) {
 			return r.out.setTime(r.i, time.Unix(v.Unix()+floorDiv(n, per), int64(v.Nanosecond())+floorMod(n, per)*int64(step)).UTC())
 		}
 		if n > 200_000*366 || n < -200_000*366 {
-			return fmt.Errorf("%s: %d %s are out of range", k.name, n, unit)
+			return advice.Errorf("%s: %d %s are out of range", advice.Plain(k.name), advice.Value(n), advice.Value(unit))
 		}
 		switch unit {
 		case "YEAR":
@@ -220,7 +221,7 @@ func readerOf(p *datepattern.Pattern) (record.Kind, func(text string) (time.Time
 		case kind != record.Time && !got.HasDate || kind != record.Date && !got.HasTime:
 			return time.Time{}, fmt.Errorf("the date pattern %q does not specify a complete %s", p, kind)
 		case got.Moved:
-			return time.Time{}, fmt.Errorf("text %q: the month has no such day", text)
+			return time.Time{}, advice.Errorf("text %q: the month has no such day", advice.Value(text))
 		}
 		_, offset := got.Time.Zone()
 		return got.Time.Add(time.Duration(offset) * time.Second).UTC(), nil

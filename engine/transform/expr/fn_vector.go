@@ -2,8 +2,6 @@ package expr
 
 import (
 	"encoding/binary"
-	"errors"
-	"fmt"
 	"math"
 	"math/rand/v2"
 	"strings"
@@ -12,6 +10,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/float16"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 )
 
@@ -68,7 +67,7 @@ func measure(fn func(x, y []float64) float64) func(k *call) (*node, error) {
 		return k.vectors(record.Double, func(r *row, v [][]float64) error {
 			x, y := v[0], v[len(v)-1]
 			if len(x) != len(y) {
-				return fmt.Errorf("%s: the vectors have %d and %d dimensions", k.name, len(x), len(y))
+				return advice.Errorf("%s: the vectors have %d and %d dimensions", advice.Plain(k.name), len(x), len(y))
 			}
 			r.setFloat(fn(x, y))
 			return nil
@@ -156,7 +155,7 @@ func (v *vectorReader) at(i int) ([]float64, error) {
 		from, to := a.ValueOffsets(i)
 		for j := int(from); j < int(to); j++ {
 			if v.items.isNull(j) {
-				return nil, errors.New("an element of the vector is null")
+				return nil, advice.Errorf("an element of the vector is null")
 			}
 			switch familyOf(v.items.typ.Kind) {
 			case famInt:
@@ -202,7 +201,7 @@ func vectorReduce(k *call) (*node, error) {
 	var last atomic.Pointer[projection] // nearly all vectors of a column have the same dimensions
 	return k.newVectors(func(dst, v []float64) ([]float64, error) {
 		if len(v) < n {
-			return dst, fmt.Errorf("VECTOR_REDUCE: the vector has only %d dimensions, not %d", len(v), n)
+			return dst, advice.Errorf("VECTOR_REDUCE: the vector has only %d dimensions, not %d", len(v), advice.Value(n))
 		}
 		if method == "TRUNCATE" {
 			return append(dst, v[:n]...), nil
@@ -210,7 +209,7 @@ func vectorReduce(k *call) (*node, error) {
 		p := last.Load()
 		if p == nil || p.from != len(v) {
 			if n*len(v) > maxProjection {
-				return dst, fmt.Errorf("VECTOR_REDUCE: from %d to %d dimensions is too much", len(v), n)
+				return dst, advice.Errorf("VECTOR_REDUCE: from %d to %d dimensions is too much", len(v), advice.Value(n))
 			}
 			p = newProjection(len(v), n, method == "SPARSE_RANDOM_PROJECTION")
 			last.Store(p)

@@ -1,10 +1,10 @@
 package expr
 
 import (
-	"fmt"
 	"strings"
 	"time"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 	"seikan/engine/record/javacompat/datepattern"
 )
@@ -70,7 +70,8 @@ func instant(t time.Time, zone *time.Location) (time.Time, error) {
 	h, mi, s := t.Clock()
 	at := time.Date(y, m, d, h, mi, s, t.Nanosecond(), zone)
 	if !wall(at, zone).Equal(t) {
-		return at, fmt.Errorf("time zone %s skips %s: the clocks are set forward", zone, t.Format(time.DateTime))
+		return at, advice.Errorf("time zone %s skips %s: the clocks are set forward",
+			advice.Value(zone), advice.Value(t.Format(time.DateTime)))
 	}
 	if change, _ := at.ZoneBounds(); !change.IsZero() {
 		_, before := change.Add(-1).Zone()
@@ -104,7 +105,7 @@ func fromUnix(k *call) (*node, error) {
 		}
 		sec := r.int(0)
 		if sec > epochLimit || sec < -epochLimit {
-			return fmt.Errorf("%d seconds since 1970 are out of range", sec)
+			return advice.Errorf("%d seconds since 1970 are out of range", advice.Value(sec))
 		}
 		r.out.data = p.Append(r.out.data, time.Unix(sec, 0).In(in))
 		return nil

@@ -1,14 +1,13 @@
 package expr
 
 import (
-	"errors"
-	"fmt"
 	"math"
 	"slices"
 	"strconv"
 	"strings"
 	"sync"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/record"
 	"seikan/engine/transform/expr/syntax"
@@ -324,7 +323,7 @@ func (c *compiler) count(e syntax.Expr, n *node) *node {
 	return c.rows(e, record.Of(record.BigInt), []*node{c.toDouble(e, n)}, func(r *row) error {
 		switch x := math.Round(r.float(0)); {
 		case math.IsNaN(x):
-			return errors.New("NaN is not a whole number")
+			return advice.Errorf("NaN is not a whole number")
 		case x >= 1<<63:
 			r.setInt(math.MaxInt64)
 		case x < -1<<63:
@@ -397,5 +396,5 @@ func writtenInt(e syntax.Expr) (int, bool) {
 }
 
 func (k *call) fail(i int, format string, args ...any) error {
-	return at(k.exprs[i], "argument %d of %s: %s", i+1, k.name, fmt.Sprintf(format, args...))
+	return at(k.exprs[i], "argument %d of %s: %s", i+1, k.name, advice.New(format, args...))
 }

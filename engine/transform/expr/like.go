@@ -3,10 +3,10 @@ package expr
 import (
 	"bytes"
 	"errors"
-	"fmt"
 	"slices"
 	"unicode/utf8"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 	"seikan/engine/transform/expr/syntax"
 )
@@ -98,7 +98,7 @@ func compileLike(p string, escape rune) (likePattern, error) {
 		}
 	}
 	if escaped {
-		return nil, fmt.Errorf("%w; pattern %s", errEscape, quoted(p))
+		return nil, advice.Errorf("%w; pattern %s", errEscape, advice.Value(quoted(p)))
 	}
 	return out, nil
 }

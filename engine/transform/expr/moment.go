@@ -1,10 +1,10 @@
 package expr
 
 import (
-	"fmt"
 	"math"
 	"time"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 	"seikan/engine/transform/expr/syntax"
 )
@@ -36,13 +36,13 @@ func (v *vec) setTime(i int, t time.Time) error {
 		return nil
 	case v.typ.Nanos():
 		if y := t.Year(); y < 1678 || y > 2261 {
-			return fmt.Errorf("the year %d is outside 1678 to 2261, the range of %s", y, v.typ)
+			return advice.Errorf("the year %d is outside 1678 to 2261, the range of %s", advice.Value(y), advice.Plain(v.typ))
 		}
 		v.i[i] = t.UnixNano()
 		return nil
 	}
 	if y := t.Year(); y < -9999 || y > 99999 {
-		return fmt.Errorf("the year %d is out of range", y)
+		return advice.Errorf("the year %d is out of range", advice.Value(y))
 	}
 	v.i[i] = t.UnixMicro()
 	return nil
@@ -106,8 +106,9 @@ func parseMoment(kind record.Kind, text string) (time.Time, error) {
 			return t, nil
 		}
 	}
-	return time.Time{}, fmt.Errorf("%s is not a %s; expected it as in %s", quoted(text), kind, map[record.Kind]string{
-		record.Date: "2024-05-31", record.Time: "23:59:59", record.Timestamp: "2024-05-31 23:59:59"}[kind])
+	return time.Time{}, advice.Errorf("%s is not a %s; expected it as in %s",
+		advice.Value(quoted(text)), advice.Plain(kind), advice.Plain(map[record.Kind]string{
+			record.Date: "2024-05-31", record.Time: "23:59:59", record.Timestamp: "2024-05-31 23:59:59"}[kind]))
 }
 
 func (c *compiler) moment(x *syntax.Moment) (*node, error) {

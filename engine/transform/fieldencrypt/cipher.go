@@ -10,11 +10,13 @@ import (
 	"fmt"
 	"strings"
 	"unicode/utf8"
+
+	"seikan/engine/foundation/advice"
 )
 
 // errNotEncrypted says why a text cannot be decrypted. It does not say more, so that nobody can learn the text from the
 // differences between errors.
-var errNotEncrypted = errors.New("the text was not encrypted with this key and algorithm, or it was changed")
+var errNotEncrypted = advice.Errorf("the text was not encrypted with this key and algorithm, or it was changed")
 
 // parseKey reads an AES key in Base64, with or without base64: in front of it.
 func parseKey(text string) ([]byte, error) {

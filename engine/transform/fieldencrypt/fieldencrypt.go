@@ -3,12 +3,12 @@ package fieldencrypt
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/change"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -139,7 +139,7 @@ func (t *transform) Apply(ctx context.Context, task plugin.Task, in *record.Batc
 				continue
 			}
 			b.AppendNull()
-			err = fmt.Errorf("decrypting column %q: %w", in.Schema.Columns[field].Name, err)
+			err = advice.Errorf("decrypting column %q: %w", advice.Column(in.Schema.Columns[field].Name), err)
 			if err := rows.Reject(ctx, task, row, text, err); err != nil {
 				return err
 			}

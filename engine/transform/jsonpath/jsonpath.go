@@ -3,10 +3,10 @@ package jsonpath
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/apache/arrow-go/v18/arrow/array"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -142,7 +142,7 @@ func (t *transform) Apply(ctx context.Context, task plugin.Task, in *record.Batc
 			if err == nil {
 				continue
 			}
-			err = fmt.Errorf("path %q in column %q: %w", p.path, p.doc.name, err)
+			err = advice.Errorf("path %q in column %q: %w", advice.Plain(p.path), advice.Column(p.doc.name), err)
 			if err := rows.Reject(ctx, task, row, p.doc.text, err); err != nil {
 				return err
 			}

@@ -3,9 +3,9 @@ package llm
 import (
 	"bytes"
 	"encoding/json"
-	"fmt"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
@@ -21,7 +21,7 @@ func elements(text string, n int) ([][]byte, error) {
 	if ends := thoughts.FindAllIndex(answer, -1); len(ends) > 0 {
 		answer = answer[ends[len(ends)-1][1]:]
 	} else if strings.HasPrefix(strings.TrimSpace(text), "<think>") {
-		return nil, fmt.Errorf("the model's answer ends within its reasoning: %s", excerpt(text))
+		return nil, advice.Errorf("the model's answer ends within its reasoning: %s", advice.Value(excerpt(text)))
 	}
 	var found [][]byte
 	arrays := 0
@@ -39,9 +39,9 @@ func elements(text string, n int) ([][]byte, error) {
 	}
 	switch {
 	case arrays == 0:
-		return nil, fmt.Errorf("the model's answer contains no JSON array: %s", excerpt(string(answer)))
+		return nil, advice.Errorf("the model's answer contains no JSON array: %s", advice.Value(excerpt(string(answer))))
 	case len(found) != n:
-		return nil, fmt.Errorf("the model gave %d answers for %d rows", len(found), n)
+		return nil, advice.Errorf("the model gave %d answers for %d rows", len(found), advice.Value(n))
 	}
 	return found, nil
 }

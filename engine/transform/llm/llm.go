@@ -3,13 +3,13 @@ package llm
 
 import (
 	"context"
-	"fmt"
 	"strings"
 
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -100,7 +100,7 @@ func (t *transform) Apply(ctx context.Context, task plugin.Task, in *record.Batc
 	}
 	rows := column.NewRows(in)
 	reject := func(i int, err error) error {
-		return rows.Reject(ctx, task, i, t.rows(in, i, i+1), fmt.Errorf("computing column %q: %w", t.output.Name, err))
+		return rows.Reject(ctx, task, i, t.rows(in, i, i+1), advice.Errorf("computing column %q: %w", advice.Column(t.output.Name), err))
 	}
 	answers := make([][]byte, in.Rows()) // as JSON; nil for rejected rows
 	ask := func(ctx context.Context, from, to int) error { return t.ask(ctx, in, from, to, answers) }

@@ -7,12 +7,11 @@ package mask
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"slices"
 
 	"github.com/apache/arrow-go/v18/arrow"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/change"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -99,7 +98,8 @@ func parseColumn(job plugin.Job, input *record.Schema, opts *option.Values, entr
 		return nil, column.At(entry.KeyPos, err)
 	}
 	problem := func(label, format string, args ...any) error {
-		message := fmt.Sprintf("cannot mask column %s of table %s: %s", entry.Key, input.Table(), fmt.Sprintf(format, args...))
+		message := advice.New("cannot mask column %s of table %s: %s",
+			advice.Column(entry.Key), advice.Table(input.Table()), advice.New(format, args...))
 		return column.At(entry.Pos, opts.Problem("columns", label, "%s", message))
 	}
 	if entry.Null {
@@ -166,7 +166,7 @@ func (t *transform) loadKey(ctx context.Context) (err error) {
 		return nil
 	}
 	if t.findKey == nil {
-		return errors.New("the hash key of the installation is not available here; set hash_key")
+		return advice.Errorf("the hash key of the installation is not available here; %s", advice.Set("hash_key", ""))
 	}
 	t.key, err = t.findKey(ctx)
 	return err

@@ -4,7 +4,6 @@ import (
 	"crypto/hmac"
 	"crypto/sha256"
 	"encoding/hex"
-	"fmt"
 	"strconv"
 	"strings"
 	"unicode/utf8"
@@ -13,6 +12,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 )
 
@@ -44,11 +44,11 @@ func ParseRule(text string) (Rule, error) {
 	case name == "hash" && !hasNumber:
 		return Rule{kind: hashed}, nil
 	case name != "keep_last":
-		return Rule{}, fmt.Errorf("unknown mask %q", text)
+		return Rule{}, advice.Errorf("unknown mask %q", text)
 	}
 	kept, err := strconv.Atoi(number)
 	if err != nil || kept < 1 || kept > maxKept {
-		return Rule{}, fmt.Errorf("keep_last needs a number of characters from 1 to %d, as in keep_last:4", maxKept)
+		return Rule{}, advice.Errorf("keep_last needs a number of characters from 1 to %d, as in keep_last:4", maxKept)
 	}
 	return Rule{kind: keepsLast, kept: kept}, nil
 }

@@ -3,13 +3,13 @@ package metadata
 
 import (
 	"context"
-	"fmt"
 	"strings"
 
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -58,11 +58,11 @@ func open(_ context.Context, _ plugin.Job, input *record.Schema, opts *option.Va
 		case record.EventTime, record.Delay:
 			c.Type = record.Of(record.BigInt)
 		default:
-			label := "one of " + strings.Join(keys, ", ")
+			label := advice.New("one of %s", strings.Join(keys, ", "))
 			if near := option.Nearest(p.Key, keys); near != "" {
-				label = fmt.Sprintf("did you mean %q?", near)
+				label = advice.New("did you mean %q?", near)
 			}
-			return nil, opts.Problem("metadata_fields", label, "there is no property %q", p.Key)
+			return nil, opts.Problem("metadata_fields", "", "there is no property %q", p.Key).Labeled("%s", label)
 		}
 		if taken[p.Value] {
 			return nil, opts.Problem("metadata_fields", "choose another name", "table %s already has a column %q", input.Table(), p.Value)

@@ -14,6 +14,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/clock"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/conf"
@@ -63,7 +64,7 @@ func (c *Client) post(ctx context.Context, body []byte, several bool) ([]byte, e
 			return nil, ctx.Err()
 		}
 		f, _ := errors.AsType[failure](err)
-		f.error = fmt.Errorf("asking %s at %s: %w", c, c.url, err)
+		f.error = advice.Errorf("asking %s at %s: %w", advice.Plain(c), advice.Plain(c.url), err)
 		if err := f.verdict(several); err != nil {
 			return nil, err
 		}
@@ -71,12 +72,13 @@ func (c *Client) post(ctx context.Context, body []byte, several bool) ([]byte, e
 			try = 0 // others get through: it is this one's turn sometime
 		}
 		if try >= c.retries {
-			return nil, fmt.Errorf("%w (tried %d times)", f.error, try+1)
+			return nil, advice.Errorf("%w (tried %d times)", f.error, try+1)
 		}
 		pause := f.pauseAfter(try)
 		switch {
 		case pause > maxLimited:
-			return nil, retry.Permanent(fmt.Errorf("%w; it accepts requests again in %s, and the longest wait is %s", f.error, pause.Round(time.Second), maxLimited))
+			return nil, retry.Permanent(advice.Errorf("%w; it accepts requests again in %s, and the longest wait is %s",
+				f.error, advice.Plain(pause.Round(time.Second)), advice.Plain(maxLimited)))
 		case f.kind == limited:
 			c.pace.hold(c.log, pause, err)
 		default:

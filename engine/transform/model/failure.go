@@ -4,11 +4,11 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"net"
 	"net/http"
 	"time"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
@@ -99,16 +99,20 @@ func (c *Client) responseError(resp *http.Response, body []byte) error {
 	if f.kind == limited {
 		f.after = pauseOf(resp.Header, body, time.Now())
 	}
-	f.error = fmt.Errorf("the service answered %d %s: %s", status, http.StatusText(status), c.excerpt(body))
+	f.error = advice.Errorf("the service answered %d %s: %s",
+		status, advice.Plain(http.StatusText(status)), advice.Server(c.excerpt(body)))
 	if f.kind == hopeless {
-		f.error = fmt.Errorf("%w%s", f.error, c.advice(status))
+		f.error = advice.Errorf("%w%s", f.error, advice.Plain(c.advice(status)))
+	}
+	if status == http.StatusUnauthorized {
+		f.error = advice.AboutSetup(f.error)
 	}
 	return f
 }
 
 // transportError is the failure of a request without a response.
 func (c *Client) transportError(err error) error {
-	f := failure{error: errors.New(c.hide(err.Error()))}
+	f := failure{error: advice.AboutSetup(errors.New(c.hide(err.Error())))}
 	if timeout, ok := errors.AsType[net.Error](err); ok && timeout.Timeout() {
 		f.kind = slow
 	}
@@ -133,5 +137,5 @@ func InTable(s *record.Schema, err error) error {
 	if s.Table() == "" {
 		return err
 	}
-	return fmt.Errorf("table %s: %w", s.Table(), err)
+	return advice.Errorf("table %s: %w", advice.Table(s.Table()), err)
 }

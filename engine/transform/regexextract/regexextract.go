@@ -3,11 +3,11 @@ package regexextract
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -115,7 +115,7 @@ func (t *transform) Apply(ctx context.Context, task plugin.Task, in *record.Batc
 			text = t.text(col, row)
 			found, err := t.re.Find(text, 0, 1)
 			if err != nil {
-				err = fmt.Errorf("extracting from column %q: %w", in.Schema.Columns[t.field].Name, err)
+				err = advice.Errorf("extracting from column %q: %w", advice.Column(in.Schema.Columns[t.field].Name), err)
 				if err = rows.Reject(ctx, task, row, []byte(text), err); err != nil {
 					return err
 				}

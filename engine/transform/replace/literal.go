@@ -1,9 +1,10 @@
 package replace
 
 import (
-	"fmt"
 	"strings"
 	"unicode/utf8"
+
+	"seikan/engine/foundation/advice"
 )
 
 // appendReplaced appends text with every occurrence of pattern replaced. As in Java, an empty pattern matches before
@@ -17,7 +18,7 @@ func appendReplaced(dst []byte, text, pattern, with string) ([]byte, error) {
 		}
 		dst = append(append(dst, text[:at]...), with...)
 		if len(dst)-start > maxValue {
-			return dst, fmt.Errorf("the text grows beyond %d bytes", maxValue)
+			return dst, advice.Errorf("the text grows beyond %d bytes", maxValue)
 		}
 		text = text[at+len(pattern):]
 		if pattern == "" {

@@ -4,12 +4,12 @@ package replace
 import (
 	"bytes"
 	"context"
-	"fmt"
 
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -133,13 +133,15 @@ func (t *transform) Apply(ctx context.Context, task plugin.Task, in *record.Batc
 		}
 		if err != nil {
 			name := t.schema.Columns[t.field].Name
-			if err = rows.Reject(ctx, task, i, []byte(text), fmt.Errorf("replacing in column %q: %w", name, err)); err != nil {
+			if err = rows.Reject(ctx, task, i, []byte(text),
+				advice.Errorf("replacing in column %q: %w", advice.Column(name), err)); err != nil {
 				return nil, err
 			}
 		}
 		size += len(out)
 		if size > maxBatch {
-			return nil, fmt.Errorf("replacing in column %q of table %s: the texts of one batch grow beyond %d bytes", t.schema.Columns[t.field].Name, t.schema.Table(), maxBatch)
+			return nil, advice.Errorf("replacing in column %q of table %s: the texts of one batch grow beyond %d bytes",
+				advice.Column(t.schema.Columns[t.field].Name), advice.Table(t.schema.Table()), maxBatch)
 		}
 	}
 	return rows.Finish(t.layout.Apply(in, []arrow.Array{b.NewArray()}))

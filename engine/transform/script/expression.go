@@ -10,6 +10,7 @@ import (
 	"github.com/expr-lang/expr/types"
 	"github.com/expr-lang/expr/vm"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
 )
@@ -29,7 +30,7 @@ type expression struct {
 func (e *expression) run(machine *vm.VM, env map[string]any) (any, error) {
 	out, err := machine.Run(e.program, env)
 	if err != nil {
-		return nil, fmt.Errorf("script %q: %w", e.text, err)
+		return nil, advice.Errorf("script %q: %w", advice.Plain(e.text), err)
 	}
 	return out, nil
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/expr-lang/expr/vm"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -157,7 +158,7 @@ func (t *transform) compute(row int, rows *column.Rows, builders []array.Builder
 			err = c.append(builders[i], result)
 		}
 		if err != nil {
-			failed = fmt.Errorf("computing column %q: %w", c.name, err)
+			failed = advice.Errorf("computing column %q: %w", advice.Column(c.name), err)
 		}
 	}
 	return failed

@@ -3,11 +3,11 @@ package split
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -96,7 +96,7 @@ func (t *transform) Apply(ctx context.Context, task plugin.Task, in *record.Batc
 			text := t.text(col, row)
 			var err error
 			if parts, err = t.cut(parts, text, t.parts); err != nil {
-				err = fmt.Errorf("splitting column %q: %w", in.Schema.Columns[t.field].Name, err)
+				err = advice.Errorf("splitting column %q: %w", advice.Column(in.Schema.Columns[t.field].Name), err)
 				if err = rows.Reject(ctx, task, row, []byte(text), err); err != nil {
 					return err
 				}

@@ -5,12 +5,12 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"slices"
 
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -88,9 +88,9 @@ func (t *transform) Apply(ctx context.Context, task plugin.Task, in *record.Batc
 		var bad expr.RowErrors
 		switch {
 		case errors.As(err, &bad):
-			rows.add(bad, fmt.Sprintf("column %q", o.name))
+			rows.add(bad, advice.New("column %q", advice.Column(o.name)))
 		case err != nil:
-			return nil, fmt.Errorf("transform Sql, column %q: %w", o.name, err)
+			return nil, advice.Errorf("transform Sql, column %q: %w", advice.Column(o.name), err)
 		}
 	}
 	out := b.With(t.schema, array.NewRecordBatch(t.schema.Arrow(), columns, int64(b.Rows())))
@@ -116,12 +116,12 @@ func (t *transform) filter(ctx context.Context, in *record.Batch, rows *badRows)
 	switch {
 	case errors.As(err, &bad):
 		for _, r := range bad {
-			if err := rows.dirty(ctx, r.Row, fmt.Errorf("WHERE: %w", r.Err)); err != nil {
+			if err := rows.dirty(ctx, r.Row, advice.Errorf("WHERE: %w", r.Err)); err != nil {
 				return nil, err
 			}
 		}
 	case err != nil:
-		return nil, fmt.Errorf("transform Sql, WHERE: %w", err)
+		return nil, advice.Errorf("transform Sql, WHERE: %w", err)
 	}
 	rows.keep = keep
 	return record.Pick(in, t.filtered, t.kept, keep)
@@ -135,9 +135,9 @@ type badRows struct {
 	found []expr.RowError
 }
 
-func (r *badRows) add(rows expr.RowErrors, where string) {
+func (r *badRows) add(rows expr.RowErrors, where *advice.Message) {
 	for _, e := range rows {
-		r.found = append(r.found, expr.RowError{Row: e.Row, Err: fmt.Errorf("%s: %w", where, e.Err)})
+		r.found = append(r.found, expr.RowError{Row: e.Row, Err: advice.Errorf("%s: %w", where, e.Err)})
 	}
 }
 

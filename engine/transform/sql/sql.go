@@ -102,7 +102,7 @@ func problem(opts *option.Values, query string, err error) conf.Diagnostic {
 		return opts.Problem("query", "", "%s", err)
 	}
 	if se.Text == "" { // an error of the compiler, which does not have the text
-		se = syntax.ErrorAt(query, se.At, "%s", se.Message)
+		se = syntax.ErrorAt(query, se.At, "%s", se.Problem)
 		err = se
 	}
 	p := opts.Problem("query", "here", "%s", err)

@@ -10,6 +10,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 	"seikan/engine/transform/expr"
@@ -61,7 +62,7 @@ func compileSteps(sel *syntax.Select, input *record.Schema, mode expr.Mode, colu
 			if p.Type().Kind == record.String {
 				help = fmt.Sprintf("; SPLIT(%s, ',') makes an array of a string", v.X)
 			}
-			return nil, &syntax.Error{At: v.X.At(), Message: fmt.Sprintf("EXPLODE takes an ARRAY; %s is %s%s", v.X, p.Type(), help)}
+			return nil, syntax.NewError(v.X.At(), "EXPLODE takes an ARRAY; %s is %s%s", v.X, p.Type(), help)
 		}
 		all, at := slices.Clone(input.Columns), input.Index(v.Name)
 		if at < 0 {
@@ -189,7 +190,7 @@ func (m *multiplied) expand(ctx context.Context, task plugin.Task, in *record.Ba
 	next := func() error {
 		b, err := part.batch()
 		if err != nil {
-			return fmt.Errorf("transform Sql, LATERAL VIEW %s: %w", v.name, err)
+			return advice.Errorf("transform Sql, LATERAL VIEW %s: %w", advice.Plain(v.name), err)
 		}
 		defer b.Release()
 		part.rows = part.rows[:0]
@@ -262,13 +263,13 @@ func (v *view) lists(ctx context.Context, task plugin.Task, in *record.Batch) (l
 		rows := &badRows{task: task, in: in}
 		for _, e := range failed {
 			bad[e.Row] = true
-			if err := rows.dirty(ctx, e.Row, fmt.Errorf("LATERAL VIEW %s: %w", v.name, e.Err)); err != nil {
+			if err := rows.dirty(ctx, e.Row, advice.Errorf("LATERAL VIEW %s: %w", advice.Plain(v.name), e.Err)); err != nil {
 				values.Release()
 				return nil, nil, err
 			}
 		}
 	case err != nil:
-		return nil, nil, fmt.Errorf("transform Sql, LATERAL VIEW %s: %w", v.name, err)
+		return nil, nil, advice.Errorf("transform Sql, LATERAL VIEW %s: %w", advice.Plain(v.name), err)
 	}
 	lists, ok := values.(*array.List)
 	if !ok {

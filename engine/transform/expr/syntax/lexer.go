@@ -3,10 +3,11 @@
 package syntax
 
 import (
-	"fmt"
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"seikan/engine/foundation/advice"
 )
 
 // MaxText limits the length of a statement in bytes, and MaxDepth the nesting of parentheses, calls and CASEs.
@@ -22,6 +23,7 @@ type Error struct {
 	At        int    // byte offset of the error
 	Line, Col int    // the same position, counted from 1, with columns in characters
 	Message   string
+	Problem   *advice.Message // Message with its parts
 }
 
 // ErrorAt returns an error at byte offset at of text.
@@ -30,15 +32,27 @@ func ErrorAt(text string, at int, format string, args ...any) *Error {
 	before := text[:at]
 	line := strings.Count(before, "\n") + 1
 	col := utf8.RuneCountInString(before[strings.LastIndexByte(before, '\n')+1:]) + 1
-	return &Error{Text: text, At: at, Line: line, Col: col, Message: fmt.Sprintf(format, args...)}
+	e := NewError(at, format, args...)
+	e.Text = text
+	e.Line, e.Col = line, col
+	return e
+}
+
+// NewError returns an error at a byte offset of a statement whose text is unknown.
+func NewError(at int, format string, args ...any) *Error {
+	problem := advice.New(format, args...)
+	return &Error{At: at, Message: problem.Error(), Problem: problem}
 }
 
 // Error returns the message with the line, the column and the text at that position.
-func (e *Error) Error() string {
+func (e *Error) Error() string { return e.Parts().Error() }
+
+// Parts implements advice.Structured.
+func (e *Error) Parts() *advice.Message {
 	if e.Text == "" && e.Line == 0 {
-		return e.Message
+		return e.Problem
 	}
-	return fmt.Sprintf("line %d, column %d: %s%s", e.Line, e.Col, e.Message, e.near())
+	return advice.New("line %d, column %d: %s%s", e.Line, e.Col, e.Problem, e.near())
 }
 
 func (e *Error) near() string {

@@ -1,8 +1,9 @@
 package syntax
 
 import (
-	"fmt"
 	"strings"
+
+	"seikan/engine/foundation/advice"
 )
 
 // ValidateError reports a statement that is valid SQL but not supported by SeaTunnel's transform.
@@ -12,8 +13,11 @@ type ValidateError struct {
 }
 
 // Error returns SeaTunnel's message for such a statement.
-func (e *ValidateError) Error() string {
-	return fmt.Sprintf("SQL validate failed: %s, cause: %s", e.Text, e.Cause)
+func (e *ValidateError) Error() string { return e.Parts().Error() }
+
+// Parts implements advice.Structured.
+func (e *ValidateError) Parts() *advice.Message {
+	return onlyCause(advice.New("SQL validate failed: %s, cause: %s", e.Text, e.Cause), e.Cause)
 }
 
 // Unwrap returns the cause.
@@ -26,12 +30,20 @@ type ParseError struct {
 }
 
 // Error returns SeaTunnel's message for such a text.
-func (e *ParseError) Error() string {
-	return fmt.Sprintf("SQL parse failed: %s, cause: %s", e.Text, e.Cause)
+func (e *ParseError) Error() string { return e.Parts().Error() }
+
+// Parts implements advice.Structured.
+func (e *ParseError) Parts() *advice.Message {
+	return onlyCause(advice.New("SQL parse failed: %s, cause: %s", e.Text, e.Cause), e.Cause)
 }
 
 // Unwrap returns the cause.
 func (e *ParseError) Unwrap() error { return e.Cause }
+
+// onlyCause leaves SeaTunnel's words to job files, because the cause says all.
+func onlyCause(whole *advice.Message, cause error) *advice.Message {
+	return whole.For(advice.Copy, "%s", cause).For(advice.Console, "%s", cause)
+}
 
 // View is LATERAL VIEW [OUTER] EXPLODE(x) AS name, which makes a row of each element of x.
 type View struct {
@@ -66,7 +78,7 @@ func (p *parser) selectStatement() (*Select, error) {
 	case first.kind == tokenEnd:
 		return nil, p.fail(first, "the query is empty; expected SELECT … FROM table [WHERE …]")
 	case first.kind == tokenWord && first.upper == "WITH":
-		return nil, p.refuse(first, "Unsupported SQL syntax: WITH")
+		return nil, p.refuse(first, "Unsupported SQL syntax: %s", "WITH")
 	case first.kind == tokenWord && first.upper != "SELECT":
 		return nil, p.refuse(first, "only SELECT statements are supported")
 	case first.kind != tokenWord:
@@ -89,7 +101,7 @@ func (p *parser) selectStatement() (*Select, error) {
 		}
 	}
 	if p.isWord("INTO") {
-		return nil, p.refuse(p.peek(), "Unsupported SQL syntax: SELECT INTO")
+		return nil, p.refuse(p.peek(), "Unsupported SQL syntax: %s", "SELECT INTO")
 	}
 	if err := p.expect("FROM", "after the select list"); err != nil {
 		return nil, err
@@ -188,7 +200,7 @@ func (p *parser) clauses(s *Select) error {
 	if t.kind == tokenWord {
 		for _, j := range joins {
 			if t.upper == j {
-				return p.refuse(t, "Unsupported SQL syntax: JOIN")
+				return p.refuse(t, "Unsupported SQL syntax: %s", "JOIN")
 			}
 		}
 	}
@@ -196,7 +208,7 @@ func (p *parser) clauses(s *Select) error {
 		return p.refuse(t, "a table alias is not supported")
 	}
 	if p.isSymbol(",") {
-		return p.refuse(p.peek(), "Unsupported SQL syntax: several tables in FROM")
+		return p.refuse(p.peek(), "Unsupported SQL syntax: %s", "several tables in FROM")
 	}
 	var err error
 	if p.word("WHERE") {
