@@ -301,14 +301,19 @@ func (w *writer) reject(ctx context.Context, c Change) error {
 
 // rowError returns the error of a change with its target, and with the key of its row if the table has one.
 func (s *Sink) rowError(c Change) error {
-	table := c.batch.Schema
+	return WithKey(advice.Errorf("%s: %w", advice.Plain(s.Name), c.Err), c.batch, c.row, s.KeyColumns...)
+}
+
+// WithKey appends to the error of a row the values of its primary key and of keyColumns. Without any, it returns err.
+func WithKey(err error, b *record.Batch, row int, keyColumns ...int) error {
+	table := b.Schema
 	var key *advice.Message
 	for at, column := range table.Columns {
 		inPrimary := table.PrimaryKey != nil && slices.Contains(table.PrimaryKey.Columns, column.Name)
-		if !inPrimary && !slices.Contains(s.KeyColumns, at) {
+		if !inPrimary && !slices.Contains(keyColumns, at) {
 			continue
 		}
-		value := textvalue.AppendJSON(nil, column.Type, c.batch.Data.Column(at), c.row)
+		value := textvalue.AppendJSON(nil, column.Type, b.Data.Column(at), row)
 		// The name is no advice.Column, because the error and its remedy concern another column.
 		part := advice.New("%s = %.60s", advice.Plain(column.Name), advice.Value(value))
 		if key != nil {
@@ -317,9 +322,9 @@ func (s *Sink) rowError(c Change) error {
 		key = part
 	}
 	if key == nil {
-		return advice.Errorf("%s: %w", advice.Plain(s.Name), c.Err)
+		return err
 	}
-	return advice.Errorf("%s: %w (key %s)", advice.Plain(s.Name), c.Err, key)
+	return advice.Errorf("%w (key %s)", err, key)
 }
 
 // tableError lets a mirror continue without the table of a batch, if a resync can bring that table back.

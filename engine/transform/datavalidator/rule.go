@@ -26,8 +26,6 @@ type rule struct {
 }
 
 // String says what is wrong with a value that breaks the rule.
-func (r *rule) String() string { return r.message().Error() }
-
 func (r *rule) message() *advice.Message {
 	return advice.New("column %q: %s", advice.Column(r.column), advice.Plain(r.text))
 }
