@@ -12,6 +12,7 @@ import (
 	"seikan/engine/connector/framework/cdc"
 	"seikan/engine/connector/mongodb"
 	"seikan/engine/connector/mongodb/document"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -40,7 +41,8 @@ func (db *database) identify(ctx context.Context, c mongodb.Client) error {
 	err := c.Database("admin").RunCommand(ctx, bson.M{"hello": 1}).Decode(&hello)
 	db.expanded = hello.Wire >= version6
 	if err == nil && hello.Set+hello.Router == "" {
-		err = fmt.Errorf("%s is not a member of a replica set, so it has no change streams; start it with --replSet, and run rs.initiate()", db.server.Hosts)
+		err = advice.AboutSetup(fmt.Errorf("%s is not a member of a replica set, so it has no change streams; "+
+			"start it with --replSet, and run rs.initiate()", db.server.Hosts))
 	}
 	return err
 }

@@ -1,15 +1,15 @@
 package mongodbcdc
 
 import (
-	"errors"
 	"fmt"
-	"github.com/apache/arrow-go/v18/arrow"
 	"time"
 
+	"github.com/apache/arrow-go/v18/arrow"
 	"go.mongodb.org/mongo-driver/v2/bson"
 
 	"seikan/engine/connector/framework/cdc"
 	"seikan/engine/connector/mongodb/document"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
 )
@@ -171,7 +171,7 @@ var (
 func (d decoder) Add(row [][]byte) error {
 	err := d.Decoder.Add(row[0])
 	if len(row) > 1 && !d.hasID {
-		return errors.New("a delete has only the field _id, which the schema lacks; add it, and make it the key of the target")
+		return advice.Errorf("a delete has only the field _id, which the schema lacks; add it, and make it the key of the target")
 	}
 	return err
 }

@@ -8,6 +8,7 @@ import (
 	"go.mongodb.org/mongo-driver/v2/bson"
 
 	"seikan/engine/connector/framework/cdc"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 )
 
@@ -37,7 +38,8 @@ func parsePosition(at cdc.Offset) (p position, err error) {
 			return p, nil
 		}
 	}
-	return position{}, retry.Permanent(fmt.Errorf("the resume token %.40q does not have the format of MongoDB 4.2 and later", p.token))
+	return position{}, retry.Permanent(advice.Errorf("the resume token %.40q does not have the format of MongoDB 4.2 and later",
+		advice.Value(p.token)))
 }
 
 func positionOf(token bson.Raw) (position, error) {

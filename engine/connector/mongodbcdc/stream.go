@@ -14,6 +14,7 @@ import (
 	"seikan/engine/connector/framework/cdc"
 	"seikan/engine/connector/mongodb"
 	"seikan/engine/connector/mongodb/document"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -53,7 +54,7 @@ func (db *database) watch(ctx context.Context, c mongodb.Client, o *options.Chan
 	// With its description, the update of a large document would exceed the limit of an event.
 	stream, err := open(ctx, []bson.M{{"$match": bson.M{"$or": wanted}}, {"$project": bson.M{"updateDescription": 0}}}, o)
 	if mongodb.HasCode(err, unauthorized) {
-		err = retry.Permanent(fmt.Errorf("the user may not open the change stream; grant the role %s", scope))
+		err = retry.Permanent(advice.AboutSetup(fmt.Errorf("the user may not open the change stream; grant the role %s", scope)))
 	}
 	return stream, err
 }
@@ -68,7 +69,8 @@ func (db *database) probe(ctx context.Context, from position) error {
 			err = stream.Err()
 		}
 		if mongodb.HasCode(err, historyLost) {
-			return retry.Permanent(errors.New("the oplog no longer has the changes since startup.timestamp; use startup.mode = initial"))
+			return retry.Permanent(advice.AboutSetup(errors.New("the oplog no longer has the changes since startup.timestamp; " +
+				"use startup.mode = initial")))
 		}
 		return err
 	})
@@ -121,7 +123,7 @@ func (l *log) run(ctx context.Context, c mongodb.Client, t *translator) error {
 		case mongodb.HasCode(err, tooLarge):
 			gap = "a change event exceeds 16 MiB, so the server cannot send the changes since %s"
 		default:
-			return fmt.Errorf("read the change stream: %w", err)
+			return advice.Errorf("read the change stream: %w", err)
 		}
 		now, err := l.db.now(ctx)
 		if err != nil {

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"seikan/engine/connector/framework/cdc"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
@@ -66,10 +67,13 @@ func (l *log) withoutRows(ctx context.Context, st *statement) error {
 		switch t := l.named[name]; {
 		case t == nil:
 		case st.action == changesRows:
-			l.broken(t, fmt.Errorf("the log has only a statement (%s) for changed rows of table %s, %s", st.verb, t.schema.Table(), cause))
+			l.broken(t, advice.AboutSetup(fmt.Errorf("the log has only a statement (%s) for changed rows of table %s, %s",
+				st.verb, t.schema.Table(), cause)))
 		default:
 			known = true
-			l.broken(t, fmt.Errorf("the log has a statement (%s) on table %s that the job does not understand, at %s", st.verb, t.schema.Table(), l.at.place()))
+			l.broken(t,
+				advice.AboutSetup(fmt.Errorf("the log has a statement (%s) on table %s that the job does not understand, at %s",
+					st.verb, t.schema.Table(), l.at.place())))
 		}
 		if st.action != changesRows || st.databases == nil && !captured(name.Database) {
 			continue
@@ -87,8 +91,9 @@ func (l *log) withoutRows(ctx context.Context, st *statement) error {
 	if known {
 		return nil
 	}
-	return retry.Permanent(fmt.Errorf("the log has a statement (%s, at %s) that may have changed any table, as through a function, a view or a trigger. That is usually %s, and %s",
-		st.verb, l.at.place(), cause, restartAdvice))
+	return retry.Permanent(advice.AboutSetup(fmt.Errorf("the log has a statement (%s, at %s) that may have changed any table, "+
+		"as through a function, a view or a trigger. That is usually %s, and %s",
+		st.verb, l.at.place(), cause, restartAdvice)))
 }
 
 func (l *log) dropped(t *table, st *statement) {
@@ -181,7 +186,9 @@ func (l *log) replaced(ctx context.Context, t *table, st *statement, effect cdc.
 	case err != nil:
 		return err
 	case d == nil:
-		l.broken(t, fmt.Errorf("neither the log nor the catalog says how table %s was defined after %.200q, because it has been changed again since", t.schema.Table(), st.text))
+		l.broken(t,
+			advice.Errorf("neither the log nor the catalog says how table %s was defined after %.200q, "+
+				"because it has been changed again since", advice.Table(t.schema.Table()), advice.Server(st.text)))
 	default:
 		l.define(t, d, st.text, effect, false)
 	}

@@ -8,12 +8,12 @@ import (
 	"strconv"
 	"time"
 
-	jdbcmysql "seikan/engine/connector/jdbc/mysql"
-
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
+	jdbcmysql "seikan/engine/connector/jdbc/mysql"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 )
 
@@ -69,7 +69,7 @@ func (d *decoder) Add(row [][]byte) (wrong error) {
 			err = d.cells[i](v)
 		}
 		if err != nil && wrong == nil {
-			wrong = fmt.Errorf("column %s: %w", d.schema.Columns[i].Name, err)
+			wrong = advice.Errorf("column %s: %w", advice.Column(d.schema.Columns[i].Name), err)
 		}
 	}
 	return wrong

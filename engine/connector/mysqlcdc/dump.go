@@ -13,10 +13,11 @@ import (
 	"strings"
 	"time"
 
-	jdbcmysql "seikan/engine/connector/jdbc/mysql"
-
 	"github.com/go-mysql-org/go-mysql/client"
 	"github.com/go-mysql-org/go-mysql/mysql"
+
+	jdbcmysql "seikan/engine/connector/jdbc/mysql"
+	"seikan/engine/foundation/advice"
 )
 
 const (
@@ -153,7 +154,7 @@ func (d *dump) await(wait time.Duration) (bool, error) {
 	}
 	d.idle += max(wait, 0)
 	if d.idle > readTimeout {
-		return false, fmt.Errorf("the server has sent no heartbeat for %v: %w", readTimeout, err)
+		return false, advice.AboutSetup(fmt.Errorf("the server has sent no heartbeat for %v: %w", readTimeout, err))
 	}
 	return false, nil
 }
@@ -178,7 +179,7 @@ func (d *dump) next() error {
 		}
 		return &mysql.MyError{Code: binary.LittleEndian.Uint16(text), State: string(text[3:8]), Message: string(text[8:])}
 	case status != 0:
-		return errors.New("the server ended the log")
+		return advice.AboutSetup(errors.New("the server ended the log"))
 	}
 	return nil
 }

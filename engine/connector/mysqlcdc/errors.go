@@ -9,6 +9,7 @@ import (
 	"github.com/go-mysql-org/go-mysql/mysql"
 	driver "github.com/go-sql-driver/mysql"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 )
 
@@ -58,14 +59,15 @@ func (db *database) explain(err error) error {
 	case e.Code == errReading:
 		for _, c := range causes {
 			if strings.Contains(strings.ToLower(e.Message), c.text) {
-				return retry.Permanent(fmt.Errorf("%s (the server says: %s)", c.cause, e.Message))
+				return retry.Permanent(advice.AboutSetup(fmt.Errorf("%s (the server says: %s)", c.cause, e.Message)))
 			}
 		}
-		return retry.Permanent(fmt.Errorf("the server cannot send its binary log: %s", e.Message))
+		return retry.Permanent(advice.AboutSetup(fmt.Errorf("the server cannot send its binary log: %s", e.Message)))
 	case e.Code == errReplicaID && len(db.ids) == 1:
-		return retry.Permanent(fmt.Errorf("another job or replica reads the binary log with the ID %d; choose another one in server-id", db.ids[0]))
+		return retry.Permanent(advice.AboutSetup(fmt.Errorf("another job or replica reads the binary log with the ID %d; "+
+			"choose another one in server-id", db.ids[0])))
 	case e.Code == errReplicaID:
-		return errors.New("another replica uses the job's server ID; switching to a different ID")
+		return advice.AboutSetup(errors.New("another replica uses the job's server ID; switching to a different ID"))
 	}
 	return db.conn.Failed(&driver.MySQLError{Number: e.Code, Message: e.Message}, "")
 }

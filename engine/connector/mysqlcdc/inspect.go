@@ -9,6 +9,8 @@ import (
 	"strings"
 
 	"seikan/engine/connector/framework/cdc"
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
@@ -220,13 +222,16 @@ func actionsOf(k cdc.ForeignKey) string {
 	return strings.Join(clauses, " ")
 }
 
+var repeatCascades = advice.Define("give the target the same foreign key, or let the application change these rows itself; "+
+	"%s finds the difference, and %s removes it",
+	dialect.Verify, advice.New("the cutover of seikan copy --follow").For(advice.Console, "Repair"))
+
 func unloggedCascades(table, cause string) report.Difference {
 	return report.Difference{
-		Code:  report.ChangesMissed,
-		Table: table,
-		Cause: cause,
-		Remedy: "give the target the same foreign key, or let the application change these rows itself; " +
-			"seikan verify finds the difference, and the cutover of seikan copy --follow removes it",
+		Code:   report.ChangesMissed,
+		Table:  table,
+		Cause:  cause,
+		Remedy: repeatCascades,
 	}
 }
 

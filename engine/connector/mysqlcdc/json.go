@@ -2,11 +2,12 @@ package mysqlcdc
 
 import (
 	"encoding/base64"
-	"errors"
 	"fmt"
 	"math"
 	"strconv"
 	"strings"
+
+	"seikan/engine/foundation/advice"
 )
 
 // The types of values in MySQL's binary JSON.
@@ -28,7 +29,7 @@ const (
 	jsonDepth       = 100 // of the server
 )
 
-var errJSON = errors.New("a JSON value of the binary log cannot be read")
+var errJSON = advice.Errorf("a JSON value of the binary log cannot be read")
 
 // appendJSON writes binary JSON as the server writes it in a SELECT.
 func appendJSON(dst, raw []byte) ([]byte, error) {

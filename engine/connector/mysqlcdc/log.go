@@ -10,6 +10,7 @@ import (
 	"github.com/google/uuid"
 
 	"seikan/engine/connector/framework/cdc"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
 )
@@ -174,13 +175,15 @@ func (l *log) read(ctx context.Context, e *event) (err error) {
 		l.compound = true
 		return l.describe(ctx, e)
 	case incidentEvent:
-		return retry.Permanent(fmt.Errorf("the server reports that its binary log lacks changes (an INCIDENT event after %s); %s", l.at.place(), restartAdvice))
+		return retry.Permanent(advice.AboutSetup(fmt.Errorf("the server reports that its binary log lacks changes (an INCIDENT "+
+			"event after %s); %s", l.at.place(), restartAdvice)))
 	default:
 		if how, ok := rowEvents[e.kind]; ok {
 			return l.change(e, how)
 		}
 		if !harmlessEvents[e.kind] && !e.ignorable {
-			return retry.Permanent(fmt.Errorf("the binary log has an event of the unknown type %d after %s, which may have changed any table; %s", e.kind, l.at.place(), restartAdvice))
+			return retry.Permanent(advice.AboutSetup(fmt.Errorf("the binary log has an event of the unknown type %d after %s, "+
+				"which may have changed any table; %s", e.kind, l.at.place(), restartAdvice)))
 		}
 	}
 	return err

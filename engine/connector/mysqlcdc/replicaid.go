@@ -14,6 +14,7 @@ import (
 	"github.com/go-mysql-org/go-mysql/client"
 	"github.com/go-mysql-org/go-mysql/mysql"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -89,7 +90,8 @@ func (db *database) chooseID(conn *client.Conn, ids []uint32) (uint32, error) {
 			}
 		}
 	}
-	return 0, fmt.Errorf("every ID from %d to %d is in use by a job; set a wider range in server-id", db.ids[0], db.ids[len(db.ids)-1])
+	return 0, advice.AboutSetup(fmt.Errorf("every ID from %d to %d is in use by a job; set a wider range in server-id",
+		db.ids[0], db.ids[len(db.ids)-1]))
 }
 
 // requireID takes the locks of the job's only ID.
@@ -111,9 +113,9 @@ func (db *database) requireID(conn *client.Conn, id uint32) error {
 	case err != nil:
 		return db.explain(err)
 	case holder == 0 || holder == earlier:
-		return fmt.Errorf("an earlier connection still has server ID %d", id)
+		return advice.AboutSetup(fmt.Errorf("an earlier connection still has server ID %d", id))
 	}
-	return retry.Permanent(fmt.Errorf("server ID %d is in use by %s; set another server-id", id, holderText(holder)))
+	return retry.Permanent(advice.AboutSetup(fmt.Errorf("server ID %d is in use by %s; set another server-id", id, holderText(holder))))
 }
 
 func holderText(connection int64) string {

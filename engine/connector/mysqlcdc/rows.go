@@ -8,6 +8,7 @@ import (
 	"io"
 
 	"seikan/engine/connector/framework/cdc"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
@@ -67,7 +68,8 @@ func (l *log) change(e *event, how rowEvent) error {
 	}
 	n := c.length()
 	if !mapped && n > 0 { // an event without columns only ends a statement
-		return retry.Permanent(fmt.Errorf("the log has rows without the name of their table after %s; name the start of a transaction as the position, see SHOW BINLOG EVENTS", l.at.place()))
+		return retry.Permanent(advice.AboutSetup(fmt.Errorf("the log has rows without the name of their table after %s; "+
+			"name the start of a transaction as the position, see SHOW BINLOG EVENTS", l.at.place())))
 	}
 	if a, watched := l.mappedAncestors[id]; watched && !unchecked {
 		l.checkAncestor(a, e, how, c)
@@ -82,13 +84,16 @@ func (l *log) change(e *event, how rowEvent) error {
 	var err error
 	switch {
 	case c.bad:
-		err = fmt.Errorf("table %s: %w", t.schema.Table(), errShort)
+		err = advice.Errorf("table %s: %w", advice.Table(t.schema.Table()), errShort)
 	case e.kind == partialUpdateEvent:
-		err = fmt.Errorf("the log has only parts of changed JSON values in table %s; run SET GLOBAL binlog_row_value_options = '' on the server", t.schema.Table())
+		err = advice.AboutSetup(fmt.Errorf("the log has only parts of changed JSON values in table %s; "+
+			"run SET GLOBAL binlog_row_value_options = '' on the server", t.schema.Table()))
 	case n != len(t.wire):
-		err = fmt.Errorf("a change of table %s has %d columns; its description in the log has %d", t.schema.Table(), n, len(t.wire))
+		err = advice.AboutSetup(fmt.Errorf("a change of table %s has %d columns; its description in the log has %d",
+			t.schema.Table(), n, len(t.wire)))
 	case !full:
-		err = fmt.Errorf("the log has only some columns of a change in table %s; run SET GLOBAL binlog_row_image = 'FULL' on the server", t.schema.Table())
+		err = advice.AboutSetup(fmt.Errorf("the log has only some columns of a change in table %s; "+
+			"run SET GLOBAL binlog_row_image = 'FULL' on the server", t.schema.Table()))
 	case e.cut:
 		err = l.tooLarge(t, int64(e.size))
 	case how.compressed && l.db.rowLimit.Refuses(inflatedSize(c.b)):
@@ -111,7 +116,8 @@ func (l *log) change(e *event, how rowEvent) error {
 
 // tooLarge returns the error for an event above the job's limit. The server gives a large row an event of its own.
 func (l *log) tooLarge(t *table, size int64) error {
-	return fmt.Errorf("table %s: a change after %s: %w", t.schema.Table(), l.at.place(), l.db.rowLimit.Exceeded(size))
+	return advice.Errorf("table %s: a change after %s: %w",
+		advice.Table(t.schema.Table()), advice.Place(l.at.place()), l.db.rowLimit.Exceeded(size))
 }
 
 // noForeignKeyChecks is a flag of a row event.
@@ -176,7 +182,7 @@ func (r *rows) row(into [][]byte) error {
 		if nulls[i/8]&(1<<(i%8)) == 0 {
 			var err error
 			if v, err = f.value(&r.c); err != nil {
-				return fmt.Errorf("table %s, column %d: %w", r.t.schema.Table(), i+1, err)
+				return advice.Errorf("table %s, column %d: %w", advice.Table(r.t.schema.Table()), i+1, err)
 			}
 		}
 		if at := r.t.place[i]; at >= 0 {

@@ -4,13 +4,12 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
 	jdbcmysql "seikan/engine/connector/jdbc/mysql"
-
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/record"
 )
@@ -35,7 +34,7 @@ func (l *log) describe(ctx context.Context, e *event) error {
 	}
 	if err != nil {
 		l.maps[id] = nil
-		l.broken(t, fmt.Errorf("table %s: %w", t.schema.Table(), err))
+		l.broken(t, advice.Errorf("table %s: %w", advice.Table(t.schema.Table()), err))
 		return nil
 	}
 	if !m.fits(t.schema) {
@@ -54,7 +53,7 @@ var hashColumn = lazyregexp.New(`^DB_ROW_HASH_\d+$`)
 func (db *database) readable(s *record.Schema, m *tableMap) error {
 	known := factsOf(s)
 	if known.Versioned {
-		return errors.New("it is system-versioned, so the log mixes historical and current rows")
+		return advice.Errorf("it is system-versioned, so the log mixes historical and current rows")
 	}
 	hashes := len(slices.DeleteFunc(known.Indexes, func(x index) bool { return !x.Hash }))
 	for n := len(m.columns) - 1; db.mariadb && n >= 0 && m.columns[n].kind == typeLongLong; n-- {
@@ -64,8 +63,10 @@ func (db *database) readable(s *record.Schema, m *tableMap) error {
 		m.hidden++
 	}
 	if m.names == nil && !m.fits(s) {
-		return fmt.Errorf("its columns were changed, and the log does not say how: it has %d columns without names, and the job knows %s; "+
-			"run SET GLOBAL binlog_row_metadata = 'FULL' on the server if it has this setting", len(m.columns), strings.Join(s.Names(), ", "))
+		return advice.AboutSetup(fmt.Errorf("its columns were changed, and the log does not say how: "+
+			"it has %d columns without names, and the job knows %s; "+
+			"run SET GLOBAL binlog_row_metadata = 'FULL' on the server if it has this setting",
+			len(m.columns), strings.Join(s.Names(), ", ")))
 	}
 	for i, f := range m.visible() {
 		at := m.place(s, i)
@@ -74,9 +75,11 @@ func (db *database) readable(s *record.Schema, m *tableMap) error {
 		}
 		switch c := s.Columns[at]; {
 		case typeOf(c).characters() && c.Collation == "" && db.collations[f.collation] == "":
-			return fmt.Errorf("the character set of column %s at this time is not known; run SET GLOBAL binlog_row_metadata = 'FULL' on the server if it has this setting", c.Name)
+			return advice.AboutSetup(fmt.Errorf("the character set of column %s at this time is not known; "+
+				"run SET GLOBAL binlog_row_metadata = 'FULL' on the server if it has this setting", c.Name))
 		case typeOf(c).arg(0) > 0 && (f.kind == typeTime || f.kind == typeDateTime || f.kind == typeTimestamp):
-			return fmt.Errorf("column %s has fractional seconds in the format of MariaDB 5.3; ALTER TABLE %s FORCE converts it", c.Name, sqlName(s.Path))
+			return advice.AboutSetup(fmt.Errorf("column %s has fractional seconds in the format of MariaDB 5.3; "+
+				"ALTER TABLE %s FORCE converts it", c.Name, sqlName(s.Path)))
 		}
 	}
 	return nil

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"seikan/engine/connector/framework/cdc"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/clock"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
@@ -72,7 +73,7 @@ func (db *database) end(ctx context.Context, conn *sql.Conn) (o offset, err erro
 		return o, db.conn.Failed(err, ask)
 	}
 	if len(rows) == 0 {
-		return o, retry.Permanent(errors.New("the server has no binary log"))
+		return o, retry.Permanent(advice.Errorf("the server has no binary log"))
 	}
 	o.file = rows[0][0]
 	if o.gtids == "" || db.hasSnapshotPositions {
@@ -260,11 +261,13 @@ func (db *database) find(ctx context.Context, at offset) (byFile bool, err error
 	err = db.conn.Do(ctx, func(ctx context.Context, conn *sql.Conn) error {
 		if at.gtids == "" {
 			if !byFile && at.server == db.server() {
-				return retry.Permanent(fmt.Errorf("the server has deleted the file %s of its binary log, from which the job has to continue; "+
-					"submit the job again to copy the tables again, and keep the log for longer (binlog_expire_logs_seconds)", at.file))
+				return retry.Permanent(advice.AboutSetup(fmt.Errorf("the server has deleted the file %s of its binary log, "+
+					"from which the job has to continue; "+
+					"submit the job again to copy the tables again, and keep the log for longer (binlog_expire_logs_seconds)", at.file)))
 			} else if !byFile {
-				return retry.Permanent(fmt.Errorf("this is a different server (%s) from the one that the job has read (%s), and without GTIDs its log has other positions; submit the job again to copy the tables again",
-					db.server(), at.server))
+				return retry.Permanent(advice.AboutSetup(fmt.Errorf("this is a different server (%s) from the one that the job has "+
+					"read (%s), and without GTIDs its log has other positions; submit the job again to copy the tables again",
+					db.server(), at.server)))
 			}
 			return nil
 		}
@@ -275,8 +278,9 @@ func (db *database) find(ctx context.Context, at offset) (byFile bool, err error
 		have := parseGTIDs(now, db.mariadb)
 		want := resumePoint(at.gtids, db.mariadb)
 		if want != nil && (have == nil || !have.Contain(want)) {
-			return retry.Permanent(fmt.Errorf("the server does not have all transactions that the job has read (up to %s; the server has %s): it was reset, or it is a replica that lacks some; "+
-				"submit the job again to copy the tables again", at.gtids, now))
+			return retry.Permanent(advice.AboutSetup(fmt.Errorf("the server does not have all transactions that the job has read "+
+				"(up to %s; the server has %s): it was reset, or it is a replica that lacks some; "+
+				"submit the job again to copy the tables again", at.gtids, now)))
 		}
 		return nil
 	})

@@ -2,10 +2,10 @@ package mysqlcdc
 
 import (
 	"encoding/binary"
-	"errors"
 	"fmt"
 	"slices"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 )
 
@@ -71,7 +71,7 @@ type tableMap struct {
 	hidden  int      // number of columns at the end that only the server knows
 }
 
-var errShort = errors.New("an event of the binary log is shorter than expected")
+var errShort = advice.Errorf("an event of the binary log is shorter than expected")
 
 // cursor reads an event. After an error, it returns zeros.
 type cursor struct {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"seikan/engine/connector/framework/cdc"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 )
 
@@ -20,7 +21,8 @@ func (db *database) firstSince(ctx context.Context, since time.Time) (cdc.Offset
 		return "", err
 	}
 	if len(future) > 0 {
-		return "", retry.Permanent(fmt.Errorf("startup.timestamp (%s) is in the future by the server's clock; use startup.mode = latest for the next change", since))
+		return "", retry.Permanent(advice.AboutSetup(fmt.Errorf("startup.timestamp (%s) is in the future by the server's clock; "+
+			"use startup.mode = latest for the next change", since)))
 	}
 	end, err := db.End(ctx)
 	if err != nil {
@@ -57,8 +59,9 @@ func (db *database) fileAt(ctx context.Context, at time.Time) (string, error) {
 			return file, err
 		}
 	}
-	return "", retry.Permanent(fmt.Errorf("the binary log begins at %s, so it may lack changes since startup.timestamp (%s, in milliseconds since 1970); "+
-		"use startup.mode = initial to copy the tables, or earliest for the changes that the log still has", created.UTC(), at))
+	return "", retry.Permanent(advice.AboutSetup(fmt.Errorf("the binary log begins at %s, "+
+		"so it may lack changes since startup.timestamp (%s, in milliseconds since 1970); "+
+		"use startup.mode = initial to copy the tables, or earliest for the changes that the log still has", created.UTC(), at)))
 }
 
 // readFrom visits the events from the start of a file, until visit returns false.

@@ -2,10 +2,10 @@ package postgrescdc
 
 import (
 	"bytes"
-	"fmt"
 	"slices"
 
 	"seikan/engine/connector/framework/cdc"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 	"seikan/engine/record/schemadiff"
@@ -76,7 +76,8 @@ func (s *stream) complete(c *chunk) error {
 			n++
 		}
 		if err := s.catalog.current(s.ctx, c, l, rest[:n]); err != nil {
-			return &plugin.TableError{Table: l.definition.schema.Table(), Err: fmt.Errorf("read the values of table %s that the log does not have: %w", l.table, err)}
+			return &plugin.TableError{Table: l.definition.schema.Table(),
+				Err: advice.Errorf("read the values of table %s that the log does not have: %w", advice.Plain(l.table), err)}
 		}
 		rest = rest[n:]
 	}

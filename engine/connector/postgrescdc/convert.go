@@ -12,6 +12,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"seikan/engine/connector/framework/cdc"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 )
 
@@ -45,7 +46,8 @@ func (s *stream) convert(values []unconverted) (failed map[int]error, err error)
 			return convertQueries(values[0].value, func(queries []unconverted) error { return s.catalog.convert(s.ctx, queries, false) })
 		case len(values) == 1:
 			*values[0].value = nil
-			failed[values[0].event] = fmt.Errorf("a value in the log does not fit its type, which has changed since: %s", rejected.Message)
+			failed[values[0].event] = advice.Errorf("a value in the log does not fit its type, which has changed since: %s",
+				advice.Server(rejected.Message))
 			return nil
 		}
 		return errors.Join(some(values[:len(values)/2]), some(values[len(values)/2:]))
@@ -150,7 +152,8 @@ func (c *chunk) announce(failed map[int]error, name func(table int) string) {
 			continue
 		}
 		table := c.events[i].Table
-		c.events = slices.Insert(c.events, i, cdc.Event{Kind: cdc.Broken, Table: table, Err: fmt.Errorf("table %s: %w", name(table), failed[i])})
+		c.events = slices.Insert(c.events, i, cdc.Event{Kind: cdc.Broken, Table: table, Err: advice.Errorf("table %s: %w",
+			advice.Plain(name(table)), failed[i])})
 		for j := range c.described {
 			if c.described[j].event > i {
 				c.described[j].event++
@@ -165,7 +168,7 @@ func (s *stream) failed(cause *pgconn.PgError, from lsn) error {
 		return s.db.conn.Failed(cause, s.db.startReplicationStatement(from, s.text))
 	}
 	s.db.text.Store(true)
-	return retry.Transient(fmt.Errorf("%s; from here on the log is read as text, which is slower", cause.Message))
+	return retry.Transient(advice.Errorf("%s; from here on the log is read as text, which is slower", advice.Value(cause.Message)))
 }
 
 // arrayText returns the text of an array whose elements are texts in binary format, too. The server would reject the label of an enum

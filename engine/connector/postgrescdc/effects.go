@@ -1,11 +1,11 @@
 package postgrescdc
 
 import (
-	"fmt"
 	"reflect"
 	"slices"
 
 	"seikan/engine/connector/framework/cdc"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 	"seikan/engine/record/schemadiff"
 )
@@ -223,7 +223,7 @@ func (d definition) attribute(s relationColumn, number int, typ *dataType, e *en
 		}
 	}
 	if a.typ == nil {
-		return a, fmt.Errorf("the log has values of column %s whose type has been dropped", s.name)
+		return a, advice.Errorf("the log has values of column %s whose type has been dropped", advice.Column(s.name))
 	}
 	return a, nil
 }

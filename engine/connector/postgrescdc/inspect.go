@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"seikan/engine/connector/framework/cdc"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
@@ -34,6 +35,9 @@ func (i *inspection) all(ctx context.Context, tables []*record.Schema, entries [
 	return i.tables(ctx, tables, entries)
 }
 
+var ownSlot = advice.Define("%s", advice.New("each job needs its own slot.name").
+	For(advice.Console, "give the job another name, so that it gets a slot of its own"))
+
 // slot checks that the job takes no slot from another one. A file that is only checked may be that of the slot's owner.
 func (i *inspection) slot(ctx context.Context, conn *sql.Conn) error {
 	db := i.db
@@ -44,7 +48,8 @@ func (i *inspection) slot(ctx context.Context, conn *sql.Conn) error {
 	if why, help := db.refusal(s); why != "" {
 		i.Reject("slot.name", help, "%s", why)
 	} else if db.identity != "" && db.continues(s) && !db.resumes && !db.keepsSlotContent && s.owner.job != db.job {
-		i.Warn("slot.name", "each job needs its own slot.name", "the job continues with slot %s, which exists; a job that used it before can no longer be restored", db.slot)
+		i.Warn("slot.name",
+			ownSlot, "the job continues with slot %s, which exists; a job that used it before can no longer be restored", db.slot)
 	}
 	return nil
 }
@@ -52,7 +57,7 @@ func (i *inspection) slot(ctx context.Context, conn *sql.Conn) error {
 // tables checks the tables, and returns all that was found.
 func (i *inspection) tables(ctx context.Context, tables []*record.Schema, entries []*entry) error {
 	if at := slices.Index(entries, nil); at >= 0 {
-		return retry.Permanent(fmt.Errorf("table %s no longer exists", tables[at].Table()))
+		return retry.Permanent(advice.Errorf("table %s no longer exists", advice.Table(tables[at].Table())))
 	}
 	i.oids = map[uint32]bool{}
 	for _, e := range entries {
@@ -120,7 +125,7 @@ func (i *inspection) server(ctx context.Context, conn *sql.Conn) error {
 		i.Reject("slot.name", "drop one that is not needed: "+listSlots+"; or ALTER SYSTEM SET max_replication_slots, and restart the server",
 			"all replication slots of the server are in use")
 	}
-	if keeps == "-1" {
+	if keeps == "-1" && !i.db.resumes { // the first start has warned
 		i.Warn("slot.name", limitLog+"; SELECT pg_reload_conf()",
 			"while the job is stopped, the server keeps its log for the slot, until its disk is full; max_slot_wal_keep_size limits that")
 	}
@@ -251,9 +256,8 @@ func (i *inspection) differences(t *record.Schema, e *entry) {
 			Code:   report.ColumnOmitted,
 			Table:  t.Table(),
 			Column: a.Name,
-			Cause:  fmt.Sprintf(cause, a.Name, quoted(t.Path.Schema, t.Path.Table)),
 			Remedy: "create the target with the same generated column, or make it a plain one with ALTER COLUMN … DROP EXPRESSION",
-		}})
+		}.Because(cause, advice.Column(a.Name), advice.Plain(quoted(t.Path.Schema, t.Path.Table)))})
 	}
 }
 

@@ -1,11 +1,11 @@
 package postgrescdc
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
 	"seikan/engine/connector/jdbc/postgres/pgbinary"
+	"seikan/engine/foundation/advice"
 )
 
 // layout says how the rows of a table come in the log.
@@ -36,7 +36,7 @@ func layoutOf(d definition, rel *relation, asText bool) (*layout, error) {
 		f := d.Columns[i]
 		at := slices.IndexFunc(rel.columns, func(s relationColumn) bool { return s.name == c.Name && s.oid == f.Type })
 		if at < 0 {
-			return nil, fmt.Errorf("the log does not have column %s", c.Name)
+			return nil, advice.Errorf("the log does not have column %s", advice.Column(c.Name))
 		}
 		l.from = append(l.from, at)
 		l.columns = append(l.columns, column{oid: f.Base, sent: f.Base})

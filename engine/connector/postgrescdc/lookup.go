@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 )
 
@@ -117,7 +118,8 @@ func (s *session) lookUp(ctx context.Context, c *chunk, l *layout, names present
 	conditions := []string{fmt.Sprintf("%s::regclass::oid = %d", literal(names.table), l.definition.OID)}
 	for i, k := range l.key {
 		if names.columns[k] == "NULL" {
-			return retry.Permanent(fmt.Errorf("its key column %s has been dropped since", l.definition.schema.Columns[k].Name))
+			return retry.Permanent(advice.Errorf("its key column %s has been dropped since",
+				advice.Column(l.definition.schema.Columns[k].Name)))
 		}
 		conditions = append(conditions, fmt.Sprintf("%s = k.column%d", names.columns[k], i+2))
 	}

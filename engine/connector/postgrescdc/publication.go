@@ -9,6 +9,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
 )
@@ -74,17 +75,20 @@ func (db *database) publish(ctx context.Context, conn *sql.Conn, tables []*recor
 	}
 	for i, t := range lacking {
 		if h := hazardOf(identities[i]); h != nil {
-			return false, retry.Permanent(fmt.Errorf(wouldBlock+"; %s", quoted(t.Path.Schema, t.Path.Table), h.reason, h.help))
+			return false, retry.Permanent(advice.AboutSetup(fmt.Errorf(wouldBlock+"; %s",
+				quoted(t.Path.Schema, t.Path.Table), h.reason, h.help)))
 		}
 	}
 	statement := db.publication.statement(exists, lacking)
 	if !db.publication.own {
-		return false, retry.Permanent(fmt.Errorf("publication %s lacks tables of the job, and publication.autocreate.mode is disabled; %s", db.publication.name, statement))
+		return false, retry.Permanent(advice.AboutSetup(fmt.Errorf("publication %s lacks tables of the job, "+
+			"and publication.autocreate.mode is disabled; %s", db.publication.name, statement)))
 	}
 	_, err = conn.ExecContext(ctx, statement)
 	var denied *pgconn.PgError
 	if errors.As(err, &denied) && denied.Code == "42501" {
-		return false, retry.Permanent(fmt.Errorf("the user may not publish tables; an administrator can do so: %s", statement))
+		return false, retry.Permanent(advice.AboutSetup(fmt.Errorf("the user may not publish tables; an administrator can do so: "+
+			"%s", statement)))
 	}
 	return exists, db.conn.Failed(err, statement)
 }

@@ -7,6 +7,7 @@ import (
 
 	"seikan/engine/connector/framework/cdc"
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 )
 
@@ -153,7 +154,7 @@ func (r *receiver) truncate(in *input) error {
 func (r *receiver) broken(k *knownRelation, err error) {
 	if t := &r.tables[k.table]; t.failed != r.position.Commit {
 		t.failed = r.position.Commit
-		r.add(cdc.Event{Kind: cdc.Broken, Table: k.table, Err: fmt.Errorf("table %s: %w", quoted(k.schema, k.name), err)})
+		r.add(cdc.Event{Kind: cdc.Broken, Table: k.table, Err: advice.Errorf("table %s: %w", advice.Plain(quoted(k.schema, k.name)), err)})
 	}
 }
 
@@ -177,12 +178,15 @@ func (r *receiver) row(kind byte, in *input) error {
 	switch {
 	case err != nil:
 	case r.skipped != nil:
-		err = fmt.Errorf("a change in the transaction that commits at %s: %w", r.position.Commit, r.s.db.rowLimit.Exceeded(r.skipped.Bytes))
+		err = advice.Errorf("a change in the transaction that commits at %s: %w",
+			advice.Place(r.position.Commit), r.s.db.rowLimit.Exceeded(r.skipped.Bytes))
 	case kind != insertMessage && k.layout.unidentified != "":
-		err = fmt.Errorf("the log does not say which rows were changed, because column %s is not in the replica identity; ALTER TABLE %s REPLICA IDENTITY FULL",
-			k.layout.unidentified, k.layout.table)
+		err = advice.AboutSetup(fmt.Errorf("the log does not say which rows were changed, "+
+			"because column %s is not in the replica identity; ALTER TABLE %s REPLICA IDENTITY FULL",
+			k.layout.unidentified, k.layout.table))
 	case kind != insertMessage && r.s.db.followsKeyless && len(k.layout.key) == 0 && !k.full && !r.tables[k.table].Unidentified:
-		err = fmt.Errorf("the log has only some columns of the old rows; ALTER TABLE %s REPLICA IDENTITY FULL", k.layout.table)
+		err = advice.AboutSetup(fmt.Errorf("the log has only some columns of the old rows; ALTER TABLE %s REPLICA IDENTITY FULL",
+			k.layout.table))
 	default:
 		err = r.decode(kind, k, in)
 	}

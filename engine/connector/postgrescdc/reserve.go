@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"seikan/engine/connector/framework/cdc"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/clock"
 	"seikan/engine/foundation/retry"
 )
@@ -20,7 +21,7 @@ func (db *database) reserveSlot(ctx context.Context, conn *sql.Conn) (at cdc.Off
 		return "", err
 	}
 	if why, help := db.refusal(s); why != "" {
-		return "", retry.Permanent(errors.New(why + "; " + help))
+		return "", retry.Permanent(advice.AboutSetup(errors.New(why + "; " + help)))
 	}
 	if db.continues(s) {
 		if db.keepsSlotContent { // it stays what it was: a slot that somebody else manages

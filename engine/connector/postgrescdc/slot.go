@@ -12,6 +12,7 @@ import (
 
 	"seikan/engine/connector/framework/cdc"
 	"seikan/engine/connector/jdbc/postgres"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 )
 
@@ -47,7 +48,7 @@ func (db *database) replicate(ctx context.Context, catalog *session, from lsn, t
 		if err := db.terminateOwnSession(ctx, catalog); err != nil {
 			return false, err
 		}
-		return true, fmt.Errorf("the slot is still in use: %w", busy)
+		return true, advice.AboutSetup(fmt.Errorf("the slot is still in use: %w", busy))
 	})
 	if err != nil {
 		return nil, err
@@ -98,13 +99,17 @@ FROM (VALUES (1)) one LEFT JOIN pg_replication_slots s ON s.slot_name = $1 AND s
 	}
 	switch {
 	case walStatus == "":
-		return retry.Permanent(fmt.Errorf("the slot no longer exists, so changes after %s are lost. The slot was dropped, or lost in a failover; %s", from, again))
+		return retry.Permanent(advice.AboutSetup(fmt.Errorf("the slot no longer exists, so changes after %s are lost. "+
+			"The slot was dropped, or lost in a failover; %s", from, again)))
 	case walStatus == "lost":
-		return retry.Permanent(fmt.Errorf("the server has deleted the log after %s, because the slot kept more of it than max_slot_wal_keep_size allows; %s", confirmed, again))
+		return retry.Permanent(advice.AboutSetup(fmt.Errorf("the server has deleted the log after %s, "+
+			"because the slot kept more of it than max_slot_wal_keep_size allows; %s", confirmed, again)))
 	case confirmed > from:
-		return retry.Permanent(fmt.Errorf("the slot begins at %s, but the job needs the log from %s on. Another job may have used it: each needs its own slot.name; %s", confirmed, from, again))
+		return retry.Permanent(advice.AboutSetup(fmt.Errorf("the slot begins at %s, but the job needs the log from %s on. "+
+			"Another job may have used it: each needs its own slot.name; %s", confirmed, from, again)))
 	case from > end:
-		return retry.Permanent(fmt.Errorf("the server's log ends at %s, but the job has read it up to %s: after a failover, the new server lacks the last changes; %s", end, from, again))
+		return retry.Permanent(advice.AboutSetup(fmt.Errorf("the server's log ends at %s, but the job has read it up to %s: "+
+			"after a failover, the new server lacks the last changes; %s", end, from, again)))
 	}
 	return nil
 }
@@ -117,7 +122,8 @@ FROM pg_replication_slots s JOIN pg_stat_activity a ON a.pid = s.active_pid WHER
 		return err
 	}
 	if user[1] != db.applicationName() {
-		return retry.Permanent(fmt.Errorf("it is in use by %s (user %s, from %s, pid %s); each job needs its own slot.name", user[1], user[3], user[2], user[0]))
+		return retry.Permanent(advice.AboutSetup(fmt.Errorf("it is in use by %s (user %s, from %s, pid %s); "+
+			"each job needs its own slot.name", user[1], user[3], user[2], user[0])))
 	}
 	_, err = catalog.row(ctx, "SELECT pg_terminate_backend($1)", user[0])
 	return err

@@ -15,6 +15,7 @@ import (
 	"seikan/engine/connector/framework/cdc"
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/postgres"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 )
 
@@ -206,7 +207,7 @@ func (s *stream) receive(from lsn) error {
 		}
 		message, err := in.Receive()
 		if err != nil {
-			return fmt.Errorf("read the PostgreSQL log: %w", err)
+			return advice.Errorf("read the PostgreSQL log: %w", err)
 		}
 		switch m := message.(type) {
 		case *pgproto3.CopyData:
@@ -217,7 +218,7 @@ func (s *stream) receive(from lsn) error {
 		case *pgproto3.ErrorResponse:
 			return s.failed(pgconn.ErrorResponseToPgError(m), from)
 		case *pgproto3.CopyDone:
-			return errors.New("the server ended replication because it is shutting down")
+			return advice.AboutSetup(errors.New("the server ended replication because it is shutting down"))
 		case *pgproto3.NoticeResponse, *pgproto3.ParameterStatus:
 		default:
 			return fmt.Errorf("the server has sent an unexpected %T instead of its log", m)

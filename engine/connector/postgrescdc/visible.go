@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"seikan/engine/connector/jdbc/postgres"
-
 	"seikan/engine/connector/framework/cdc"
+	"seikan/engine/connector/jdbc/postgres"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/clock"
 	"seikan/engine/foundation/retry"
 )
@@ -36,8 +36,9 @@ func (s *session) awaitVisible(ctx context.Context, updates []incompleteUpdate) 
 		}
 		if standbys := row[1]; !slow && time.Since(began) > slowCommit {
 			if strings.Contains(standbys, "*") || strings.Contains(standbys, s.db.applicationName()) { // the job and the commit may wait for each other
-				return fmt.Errorf("transaction %d is committed but not yet visible, and may be waiting for this job, which synchronous_standby_names = '%s' "+
-					"accepts as a standby; list only the real standbys there", updates[i].xid, standbys)
+				return advice.AboutSetup(fmt.Errorf("transaction %d is committed but not yet visible, "+
+					"and may be waiting for this job, which synchronous_standby_names = '%s' "+
+					"accepts as a standby; list only the real standbys there", updates[i].xid, standbys))
 			}
 			slow = true
 			if s.db.log != nil {
@@ -56,5 +57,6 @@ func (s *session) checkAllRowsVisible(ctx context.Context, table string) error {
 	if err != nil || row[0] != "t" {
 		return err
 	}
-	return retry.Permanent(fmt.Errorf("row-level security may hide a changed row from user %s; run ALTER ROLE %s BYPASSRLS, and restore the job", row[1], quoted(row[1])))
+	return retry.Permanent(advice.AboutSetup(fmt.Errorf("row-level security may hide a changed row from user %s; "+
+		"run ALTER ROLE %s BYPASSRLS, and restore the job", row[1], quoted(row[1]))))
 }

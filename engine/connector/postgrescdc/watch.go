@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"seikan/engine/connector/framework/cdc"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/clock"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
@@ -223,7 +224,7 @@ func (r *receiver) catchUp(table int) error {
 		gaps = append(gaps, gap{text: fmt.Sprintf("the log lacks the changes of table %s", quoted(t.schema.Path.Schema, t.schema.Path.Table)), help: err.Error()})
 	}
 	if len(gaps) > 0 && (db.mirror || e.Publication.Member == "" && !t.isTable(e.OID)) {
-		r.add(cdc.Event{Kind: cdc.Broken, Table: table, Err: errors.New(gaps[0].String())})
+		r.add(cdc.Event{Kind: cdc.Broken, Table: table, Err: advice.AboutSetup(errors.New(gaps[0].String()))})
 		return nil
 	}
 	if len(gaps) > 0 && db.mayRemind(t.schema) {

@@ -2,8 +2,8 @@ package cdc
 
 import (
 	"context"
-	"errors"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -63,7 +63,7 @@ func (p *Page) Release() {
 }
 
 // ErrGone is in the error of Capture.Current if the table does not exist.
-var ErrGone = errors.New("no longer exists")
+var ErrGone = advice.Errorf("no longer exists")
 
 // ChangedError indicates that a table no longer has the columns with which Capture.Page was called.
 type ChangedError struct {

@@ -5,13 +5,15 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"time"
 
+	"seikan/engine/connector/framework/rowname"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/drift"
 	"seikan/engine/record"
+	"seikan/engine/record/schemadiff"
 )
 
 // window holds the rows of all tables between two positions.
@@ -67,7 +69,7 @@ func newCollector(f *follower, log Log) (*collector, error) {
 		d, err := log.Decoder(i)
 		if err != nil {
 			c.release()
-			return nil, tableError(t.Table(), retry.Permanent(fmt.Errorf("table %s: %w", t.Table(), err)))
+			return nil, tableError(t.Table(), retry.Permanent(advice.Errorf("table %s: %w", advice.Table(t.Table()), err)))
 		}
 		r := &tableRows{schema: f.reader.source.withMeanings(t), decoder: d, output: f.outputs[i]}
 		r.misfits, _ = d.(MisfitDecoder)
@@ -265,10 +267,14 @@ func (c *collector) add(r *tableRows, kind record.RowKind, row [][]byte) {
 	if err := r.decoder.Add(row); err != nil {
 		r.rejected = append(r.rejected, len(r.kinds)-1)
 		text, cells := r.describe(row)
+		if len(cells) == len(r.schema.Columns) {
+			named := rowname.Row{Schema: r.schema, Key: schemadiff.Key(r.schema), Text: func(i int) string { return cells[i].Text }}
+			err = named.Name(err)
+		}
 		c.rejected = append(c.rejected, plugin.DirtyRow{
 			Raw:   text,
 			Cells: cells,
-			Err:   retry.Permanent(fmt.Errorf("table %s, %w", r.schema.Table(), err)),
+			Err:   retry.Permanent(advice.Errorf("table %s, %w", advice.Table(r.schema.Table()), err)),
 			Table: r.schema.Table(),
 			Split: c.follower.split.ID,
 			At:    record.Position{Rows: c.follower.rows},
@@ -295,7 +301,7 @@ func (c *collector) flush(ctx context.Context, end *endReason) error {
 	for _, r := range c.changed {
 		b, err := r.batch()
 		if errors.Is(err, drift.ErrMisfit) {
-			c.follower.stopHeld(r.schema.Table(), err.Error())
+			c.follower.stopHeld(r.schema.Table(), err)
 			continue
 		}
 		if err != nil {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/drift"
 	"seikan/engine/record"
@@ -58,9 +59,9 @@ func project(from, to *record.Schema) (*drift.Projection, error) {
 	}
 	for k, i := range p.Columns {
 		if c := to.Columns[k]; i >= 0 && !from.Columns[i].Type.Equal(c.Type) {
-			return nil, fmt.Errorf("column %s of table %s has the type %s in the log, and the target keeps %s: "+
+			return nil, advice.AboutSetup(fmt.Errorf("column %s of table %s has the type %s in the log, and the target keeps %s: "+
 				"restore the job with schema-changes.policy = evolve, or change the column back",
-				c.Name, from.Table(), from.Columns[i].Type, c.Type)
+				c.Name, from.Table(), from.Columns[i].Type, c.Type))
 		}
 	}
 	return p, nil

@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"time"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -85,7 +86,7 @@ func (e *enumerator) start(ctx context.Context) (err error) {
 	preview := e.task.First != 0
 	if !preview { // a preview reads only the tables
 		if e.From.Offset, err = e.source.db.Prepare(ctx, e.Tables); err != nil {
-			return fmt.Errorf("prepare the database's log: %w", err)
+			return advice.Errorf("prepare the database's log: %w", err)
 		}
 	}
 	first := &section{From: e.From, Tables: e.Tables, Unread: true}

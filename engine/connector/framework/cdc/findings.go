@@ -1,6 +1,7 @@
 package cdc
 
 import (
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
@@ -20,19 +21,22 @@ type Findings struct {
 
 // Reject adds an error, which keeps the job from running.
 func (f *Findings) Reject(option, help, format string, args ...any) {
-	p := f.Options.Problem(option, "", format, args...)
-	p.Help = help
-	f.Errors.Add(p)
+	f.reject(option, advice.Text(help), format, args...)
+}
+
+func (f *Findings) reject(option string, help *advice.Message, format string, args ...any) {
+	f.Errors.Add(f.Options.Problem(option, "", format, args...).Advise("%s", help))
 }
 
 // Warn adds a warning, unless f.Quiet is set.
 func (f *Findings) Warn(option, help, format string, args ...any) {
-	if f.Quiet {
-		return
+	f.warn(option, advice.Text(help), format, args...)
+}
+
+func (f *Findings) warn(option string, help *advice.Message, format string, args ...any) {
+	if !f.Quiet {
+		f.Options.Warn(f.Options.Problem(option, "", format, args...).Advise("%s", help))
 	}
-	p := f.Options.Problem(option, "", format, args...)
-	p.Help = help
-	f.Options.Warn(p)
 }
 
 // FindingsOf returns the findings for the plan of a job. Those of a job that has started only add differences to its
@@ -66,5 +70,5 @@ func (f *Findings) Differ(option string, d report.Difference) {
 		return
 	}
 	f.Job.Differences.Add(d)
-	f.Warn(option, d.Remedy, "%s", d.Cause)
+	f.warn(option, d.RemedyParts.In(d.Remedy), "%s", d.CauseParts.In(d.Cause))
 }

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/schemachange"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/drift"
@@ -311,8 +312,8 @@ func (f *follower) approves() bool {
 
 // stopHeld stops a held table whose rows cannot have the old columns. The other tables continue, even without a mirror, and
 // the approval copies the table again.
-func (f *follower) stopHeld(table, why string) {
-	stop := incident{Table: table, Failed: true, What: why}
+func (f *follower) stopHeld(table string, why error) {
+	stop := incident{Table: table, Failed: true, What: why.Error(), Parts: advice.Pack(why)}
 	stop.Change.Leftover = "the table got no deletes while a schema change had stopped it" // outlasts the approval, unlike why
 	f.noteIncident(stop)
 	f.endDue = true

@@ -3,11 +3,11 @@ package cdc
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"maps"
 	"reflect"
 	"slices"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -59,7 +59,7 @@ func (f *follower) noteRequests(ctx context.Context) error {
 	}
 	for _, r := range requests {
 		f.endDue = true
-		in := incident{Request: r.Number, Prune: r.Prune, Failed: r.Failure != "", What: r.Failure,
+		in := incident{Request: r.Number, Prune: r.Prune, Failed: r.Failure != "", What: r.Failure, Parts: r.FailureParts,
 			Decision: r.Decision, SchemaChange: r.SchemaChange}
 		if r.Change != nil {
 			in.Edited = true
@@ -98,7 +98,8 @@ func (f *follower) fail(table string, err error) error {
 	if !f.reader.source.mirror {
 		return retry.Permanent(err)
 	}
-	f.noteIncident(incident{Table: table, Failed: true, What: f.reader.task.Reason(err)})
+	what, parts := reasonOf(f.reader.task, err)
+	f.noteIncident(incident{Table: table, Failed: true, What: what, Parts: parts})
 	return nil
 }
 
@@ -110,7 +111,7 @@ func (f *follower) onBroken(e *Event) error {
 	name := f.section.Tables[e.Table].Table()
 	err := e.Err
 	if !f.reader.source.mirror {
-		err = fmt.Errorf("%w; then submit the job again to copy table %s again", err, name)
+		err = advice.Errorf("%w; then submit the job again to copy table %s again", err, advice.Table(name))
 	}
 	return f.fail(name, err)
 }

@@ -3,6 +3,7 @@ package cdc
 import (
 	"slices"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/release"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -43,18 +44,21 @@ func (f *Findings) Keyless(option, name string, t *record.Schema) {
 	if FollowsKeyless(f.Job, f.Options) {
 		return
 	}
-	help := "ALTER TABLE " + name + " ADD PRIMARY KEY (…); or name columns that identify a row as primaryKeys in table-names-config"
+	nameKey := advice.New("name columns that identify a row as primaryKeys in table-names-config").
+		For(advice.Console, "choose a key for the table in the Tables step")
+	help := advice.New("ALTER TABLE %s ADD PRIMARY KEY (…); or %s", advice.Plain(name), nameKey)
 	if AcceptsKeyless(f.Options) && len(t.NotNullKeys()) > 0 {
 		return // the plan offers the index to the sinks; if one does not use it, an update puts the table out of sync
 	}
 	if AcceptsKeyless(f.Options) {
-		f.Warn(option, help, "table %s has no primary key, so it is append-only: an update or a delete puts it out of sync", t.Table())
+		f.warn(option, help, "table %s has no primary key, so it is append-only: an update or a delete puts it out of sync", t.Table())
 		return
 	}
 	if !f.Options.Given(keylessTables) && !f.Job.OldDefaults {
-		help += "; or set " + keylessTables + " = follow to match rows by all columns"
+		help = advice.New("%s; or %s to match rows by all columns", help, advice.Set(keylessTables, "follow"))
 	}
-	f.Reject(option, help+"; or set "+keylessTables+" = append to copy only inserts", "table %s has no primary key, so changes cannot be matched to rows", t.Table())
+	help = advice.New("%s; or %s to copy only inserts", help, advice.Set(keylessTables, "append"))
+	f.reject(option, help, "table %s has no primary key, so changes cannot be matched to rows", t.Table())
 }
 
 // appendOnly reports whether the target cannot find the rows of a table. Records of Debezium say what has changed.

@@ -1,9 +1,9 @@
 package cdc
 
 import (
-	"fmt"
 	"slices"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -18,7 +18,7 @@ func (f *follower) checkMaskedNames(e *Event) error {
 	}
 	const text = "a column of table %s has taken the name of another one, so a mask may no longer apply to its values; " +
 		"correct the masks, %s"
-	return f.fail(t.Table(), fmt.Errorf(text, t.Table(), plugin.StartAnew))
+	return f.fail(t.Table(), advice.Errorf(text, advice.Table(t.Table()), advice.Text(plugin.StartAnew)))
 }
 
 // reusesName reports whether a Columns event gives a column a name that another one has in t, or in kept, which may be nil.
@@ -45,7 +45,7 @@ func (f *follower) checkOmittedNames(e *Event) error {
 		name, renamed := e.Renamed[old]
 		if renamed && e.Schema.Index(old) >= 0 && !slices.Contains(omitted, name) && !f.repeated() && !f.muted[e.Table] {
 			const text = "the excluded column %s of table %s was renamed to %s; exclude that name, too, and restore the job"
-			return f.fail(table, fmt.Errorf(text, old, table, name))
+			return f.fail(table, advice.Errorf(text, advice.Plain(old), advice.Table(table), advice.Plain(name)))
 		}
 	}
 	return nil

@@ -1,6 +1,9 @@
 package cdc
 
-import "seikan/engine/plugin"
+import (
+	"seikan/engine/foundation/advice"
+	"seikan/engine/plugin"
+)
 
 // A database without a catalog of columns may have a value that does not fit the column that the job has for it. The row is delivered, but
 // that column is null, so the table is out of sync. The value can turn up in the first copy, in the log, or in a page (Page.Misfit).
@@ -19,7 +22,8 @@ type MisfitCapture interface {
 }
 
 // misfitAdvice replaces the usual advice, because a resync alone would find the same values.
-const misfitAdvice = "correct these values in the source and run seikan job resync, or submit the job again with a schema whose types hold them"
+var misfitAdvice = advice.New("correct these values in the source and %s, or submit the job again with a schema whose types hold them",
+	advice.Do(advice.Resync, "run seikan job resync"))
 
 // noteMisfit puts a table out of sync, unless reason is "" or it is out of sync already.
 func (f *follower) noteMisfit(table, reason string) {
@@ -38,6 +42,6 @@ func (e *enumerator) noteMisfit(split plugin.Split) {
 	state.Differs = c.Misfit(split)
 	if state.Differs != "" {
 		e.States.set(split.Table, state)
-		e.warnOutOfSync(split.Table, state.Differs, misfitAdvice)
+		e.warnOutOfSync(split.Table, state, misfitAdvice)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
@@ -97,7 +98,9 @@ func (e *enumerator) applyColumnChange(next *section, reason *endReason) (ready 
 		next.Tables = withTable(next.Tables, reason.Schema)
 		return true, nil
 	case e.source.changes == Freeze:
-		return false, retry.Permanent(fmt.Errorf("the columns of table %s have changed (%s), and schema-changes.policy is freeze: restore the job with evolve, to change the target as well, or with discard, to keep it as it is", name, reason.described()))
+		return false, retry.Permanent(advice.Errorf("the columns of table %s have changed (%s), "+
+			"and schema-changes.policy is freeze: restore the job with evolve, to change the target as well, or with discard, "+
+			"to keep it as it is", advice.Table(name), advice.Plain(reason.described())))
 	case e.source.changes == Pause:
 		e.log.Warn("the columns of a table have changed, and the job waits: stop it with a savepoint, and restore it with schema-changes.policy = evolve or discard", "table", name, "change", reason.described())
 		return false, nil
@@ -152,7 +155,7 @@ func (e *enumerator) regroup(ctx context.Context, next *section) error {
 	next.From.Omitted = nil
 	if len(added) > 0 {
 		if _, err := e.source.db.Prepare(ctx, next.Tables); err != nil {
-			return fmt.Errorf("add tables to the database's log: %w", err)
+			return advice.Errorf("add tables to the database's log: %w", err)
 		}
 	}
 	if err := e.reconcile(ctx, next, added, true); err != nil {

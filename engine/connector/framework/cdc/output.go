@@ -1,9 +1,9 @@
 package cdc
 
 import (
-	"fmt"
 	"slices"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin/drift"
@@ -74,8 +74,9 @@ func (r *reader) output(sec *section, table int) (out output, err error) {
 	change.Before, change.Changes = r.source.visibleChanges(change.Before, t, change.Changes)
 	switch {
 	case fixed && evolves && len(change.Changes) > 0:
-		return out, fmt.Errorf("the columns of table %s have changed (%s), and a transform or the sink cannot pass this on: change the target yourself, and restore the job with schema-changes.policy = discard",
-			name, sec.Changed.described())
+		return out, advice.Errorf("the columns of table %s have changed (%s), and a transform or the sink cannot pass this on: "+
+			"change the target yourself, and restore the job with schema-changes.policy = discard",
+			advice.Table(name), advice.Plain(sec.Changed.described()))
 	case fixed:
 		to = known
 	case kept != nil && !evolves:
@@ -191,7 +192,7 @@ func (f *follower) openTable(table int) (change *record.SchemaChange, err error)
 			return nil, f.fail(name, err)
 		}
 	case d.Blocked() != "":
-		f.stopHeld(name, d.Blocked()+"; "+drift.Remedy)
+		f.stopHeld(name, advice.Errorf("%s; %s", advice.Text(d.Blocked()), advice.Text(drift.Remedy)))
 		return nil, nil
 	default:
 		f.outputs[table] = f.reader.heldOutput(sec, sec.Tables[table], d)

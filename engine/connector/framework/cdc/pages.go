@@ -83,7 +83,7 @@ func (f *follower) copyPage(ctx context.Context, out *collector) (end *endReason
 	case errors.As(err, &changed):
 		return f.awaitChange(table, changed.Now), nil
 	case retry.IsPermanent(err):
-		f.noteIncident(incident{Table: t.Table(), Differs: true, What: "it cannot be copied: " + f.reader.task.Reason(err)})
+		f.noteIncident(notCopied(f.reader.task, t.Table(), err))
 		return &endReason{}, nil
 	case err != nil:
 		return nil, err
@@ -147,7 +147,7 @@ func (f *follower) sendPage(ctx context.Context, out *collector, table int, p *P
 		rows := record.NewBatch(f.outputs[table].schema, b.Data)
 		if projection != nil {
 			if rows, err = projection.Batch(rows); err != nil { // only the rows of a held table are converted
-				f.stopHeld(t.Table(), err.Error())
+				f.stopHeld(t.Table(), err)
 				break
 			}
 		}

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/clock"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
@@ -191,7 +192,7 @@ func (p *Pattern) checkNotLeftOut(table string) error {
 	if p == nil || p.leftOut[table] == nil {
 		return nil
 	}
-	return retry.Permanent(fmt.Errorf("table %s can no longer be followed: %w", table, p.leftOut[table]))
+	return retry.Permanent(advice.Errorf("table %s can no longer be followed: %w", advice.Table(table), p.leftOut[table]))
 }
 
 // changes returns the tables that match now and are not among known, and those among known that are gone.

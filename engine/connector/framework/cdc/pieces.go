@@ -3,10 +3,10 @@ package cdc
 import (
 	"bytes"
 	"encoding/binary"
-	"fmt"
 	"slices"
 	"strconv"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 )
 
@@ -137,7 +137,8 @@ func newSnapshotFilter(db Database, t *record.Schema, p *pieces) (*snapshotFilte
 	for _, name := range p.Order {
 		i := t.Index(name)
 		if i < 0 {
-			return nil, fmt.Errorf("table %s no longer has column %s, by which the snapshot was split", t.Table(), name)
+			return nil, advice.Errorf("table %s no longer has column %s, by which the snapshot was split",
+				advice.Table(t.Table()), advice.Column(name))
 		}
 		f.columns = append(f.columns, i)
 		f.types = append(f.types, t.Columns[i].Type)

@@ -221,8 +221,7 @@ func (e *enumerator) beginReloads(ctx context.Context, next *section) (tables []
 		now, err := e.source.capture.Current(ctx, name)
 		switch {
 		case retry.IsPermanent(err):
-			why := "it cannot be copied: " + e.task.Reason(err)
-			e.applyIncident(next, next, incident{Table: name, Differs: true, What: why}, false)
+			e.applyIncident(next, next, notCopied(e.task, name, err), false)
 		case err != nil:
 			return nil, err
 		case !readsAlike(e.source.planned[name], now):

@@ -28,12 +28,14 @@ func (e *enumerator) TableReport() plugin.TableReport {
 		switch kept := e.Kept[name]; {
 		case s.Failure != "":
 			status.State, status.Reason = plugin.TableFailed, s.Failure
+			status.ReasonParts = s.Parts
 		case current[name] == nil:
 			status.State = plugin.TableWaiting
 		case s.Pass != 0 || s.Reload != "" || reading[name] || slices.Contains(e.Pruning, name):
 			status.State, status.Reason = plugin.TableCopying, cmp.Or(s.Cause, s.Reload)
 		case s.Differs != "":
 			status.State, status.Reason = plugin.TableOutOfSync, s.Differs
+			status.ReasonParts = s.Parts
 		case s.Deferred != "" && !e.Stopped && !e.caughtUp:
 			status.State, status.Reason = plugin.TableWaiting, "it is copied at the cutover, because "+s.Deferred
 		case kept != nil && e.source.changes != Evolve && !e.source.chosePolicy:

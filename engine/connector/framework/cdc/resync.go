@@ -3,7 +3,6 @@ package cdc
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 
@@ -129,28 +128,28 @@ func (e *enumerator) applyIncident(last, next *section, in incident, fixed bool)
 // logTransition tells the user what an incident has done to the state of its table.
 func (e *enumerator) logTransition(in incident, before, after tableState) {
 	name := in.Table
-	help := "seikan job resync copies it again"
+	help := advice.Do(advice.Resync, "seikan job resync copies it again")
 	if after.Leftover != "" && len(prunes(e.task, name)) == 0 {
-		help += ", but cannot delete rows from this target"
+		help = advice.New("%s, but cannot delete rows from this target", help)
 	} else if after.Differs == keptRows {
-		help += ", without --keep-rows"
+		help = advice.New("%s, without --keep-rows", help).For(advice.Console, "%s", help)
 	}
 	if why := e.source.noResync(e.task, name); why != "" {
-		help = why
+		help = advice.New("%s", advice.Plain(why))
 	}
 	if in.Misfit {
 		help = misfitAdvice
 	}
 	switch {
 	case after.Failure != "" && before.Failure == "":
-		help = "fix the cause; then " + help
-		if plugin.StoredFailure(after.Failure, "").Advises(advice.StartOver) {
-			help = plugin.StartAnew
+		help = advice.New("fix the cause; then %s", help)
+		if plugin.StoredFailure(after.Failure, after.Parts).Advises(advice.StartOver) {
+			help = advice.Text(plugin.StartAnew)
 		}
 		e.log.Error("the table has failed and gets no more changes; the other tables continue",
-			"table", name, "error", after.Failure, "help", help)
+			"table", name, "error", after.loggedProblem(), "help", help)
 	case after.Differs != "" && after.Differs != before.Differs:
-		e.warnOutOfSync(name, after.Differs, help)
+		e.warnOutOfSync(name, after, help)
 	case in.Cleared && after.Failure == "":
 		e.log.Info("all rows of the table are deleted, as in the source", "table", name, "cause", in.What)
 	}
@@ -159,8 +158,9 @@ func (e *enumerator) logTransition(in incident, before, after tableState) {
 	}
 }
 
-func (e *enumerator) warnOutOfSync(table, cause, help string) {
-	e.log.Warn("the table is out of sync: it still gets changes, but its target may differ", "table", table, "cause", cause, "help", help)
+func (e *enumerator) warnOutOfSync(table string, s tableState, help *advice.Message) {
+	e.log.Warn("the table is out of sync: it still gets changes, but its target may differ",
+		"table", table, "cause", s.loggedProblem(), "help", help)
 }
 
 // changedFrom returns the definition that a table has before the change with which the section begins, or nil.
@@ -189,13 +189,13 @@ func (e *enumerator) revive(ctx context.Context, next *section, table string) (r
 		_, err = e.source.db.Prepare(ctx, append(slices.Clip(next.Tables), now))
 	}
 	if retry.IsPermanent(err) {
-		state.Failure = err.Error()
+		state.Failure, state.Parts = err.Error(), advice.Pack(err)
 		next.States.set(table, state)
 		e.log.Error("the table cannot be resynced", "table", table, "error", err)
 		return false, nil
 	}
 	if err != nil {
-		return false, fmt.Errorf("resync table %s: %w", table, err)
+		return false, advice.Errorf("resync table %s: %w", advice.Table(table), err)
 	}
 	if state.Target != nil {
 		now = e.source.keepLikelyExcluded(state.Target, now, e.task.Report)

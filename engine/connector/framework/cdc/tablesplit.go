@@ -4,8 +4,8 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -152,7 +152,8 @@ func (r *reader) giveUpIfColumnIsGone(ctx context.Context, cause error) error {
 // only the log knows whether the column was dropped or renamed.
 func (r *reader) giveUp(column string) error {
 	if rules := r.rules(r.split.Table); !rules.evolves || !rules.overwrites || r.task.First > 0 {
-		return retry.Permanent(fmt.Errorf("column %s of table %s was dropped or renamed while the table was copied: submit the job again", column, r.split.Table))
+		return retry.Permanent(advice.Errorf("column %s of table %s was dropped or renamed while the table was copied: "+
+			"submit the job again", advice.Column(column), advice.Table(r.split.Table)))
 	}
 	r.warn("a column was dropped or renamed while its table was copied; the table will be copied again", "table", r.split.Table)
 	r.endSplit(r.split, []byte(givenUp))

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/schemachange"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -15,6 +16,8 @@ import (
 type tableState struct {
 	Differs string `json:"differs,omitempty"` // why the table is out of sync, even after its pass
 	Failure string `json:"failure,omitempty"` // why its rows are not delivered
+	// Parts belongs to Failure, or else to Differs.
+	Parts advice.Packed `json:"parts,omitempty"`
 	// Leftover is why the target may have rows that the source lacks. It outlasts every pass that does not prune.
 	Leftover string `json:"leftover,omitempty"`
 	// Foreign indicates that the target has rows which the job has not written, so that only a request deletes rows.
@@ -33,6 +36,18 @@ type tableState struct {
 	Unaligned bool   `json:"unaligned,omitempty"` // the place of one of its snapshots in the log was not known
 }
 
+// problem returns why the table has failed or is out of sync, or "".
+func (s tableState) problem() string { return cmp.Or(s.Failure, s.Differs) }
+
+// loggedProblem returns the problem for a log. Only its parts say whether it is about rows.
+func (s tableState) loggedProblem() error { return advice.AboutSetup(s.Parts.In(s.problem())) }
+
+// reasonOf returns the text and the parts of an error for the state of a table.
+func reasonOf(task plugin.Task, err error) (string, advice.Packed) {
+	m := task.Message(advice.WhileHandlingRows(err))
+	return m.Error(), advice.Pack(m)
+}
+
 // replacesRows reports whether none of the rows that the target has now will remain.
 func (s tableState) replacesRows() bool {
 	return s.Prune || s.Reload != "" || s.Deferred != "" && !s.Foreign
@@ -48,8 +63,9 @@ func (s tableState) pruningPass() int {
 
 // incident is something that may change the state of a table: an event of the log, or a request.
 type incident struct {
-	Table string `json:"table"`
-	What  string `json:"what,omitempty"` // a statement, or an error
+	Table string        `json:"table"`
+	What  string        `json:"what,omitempty"`  // a statement, or an error
+	Parts advice.Packed `json:"parts,omitempty"` // of What
 
 	Effect  Effect `json:"effect,omitempty"`
 	Cleared bool   `json:"cleared,omitempty"` // all rows are gone, and the section ends right there
@@ -67,6 +83,12 @@ type incident struct {
 	// A request with a Decision is about the SchemaChange with that ID, and asks for no resync.
 	Decision     schemachange.Decision `json:"decision,omitempty"`
 	SchemaChange string                `json:"schema_change,omitempty"`
+}
+
+// notCopied returns the incident of a table whose copy has failed for good.
+func notCopied(task plugin.Task, table string, err error) incident {
+	m := advice.New("it cannot be copied: %s", task.Message(advice.WhileHandlingRows(err)))
+	return incident{Table: table, Differs: true, What: m.Error(), Parts: advice.Pack(m)}
 }
 
 // resyncs reports whether the incident is a request to copy the table.
@@ -109,13 +131,21 @@ func (s tableState) after(in incident, r rules, pass int) tableState {
 	switch {
 	case in.Cleared && next.Failure == "":
 	case in.hidesDeletes(r):
-		next.Leftover = cmp.Or(s.Leftover, in.What)
+		next.Leftover = cmp.Or(s.Leftover, in.Parts.In(in.What).WithoutRows().Error()) // everybody may read it
 	default:
 		next.Leftover = s.Leftover
 	}
 	if in.keepsRows(r) && (next.Leftover != "" || r.mirror || s.Deferred != "") {
 		next.Differs = keptRows
 		next.Leftover = cmp.Or(next.Leftover, keptRows)
+	}
+	switch next.problem() {
+	case s.problem():
+		next.Parts = s.Parts
+	case in.What:
+		next.Parts = in.Parts
+	default:
+		next.Parts = ""
 	}
 	return next
 }
@@ -136,9 +166,9 @@ func (in incident) hidesDeletes(r rules) bool {
 // finished returns the state of a table whose pass has copied all rows.
 func (s tableState) finished() tableState {
 	if s.Prune {
-		return tableState{Differs: s.Differs}
+		return tableState{Differs: s.Differs, Parts: s.Parts}
 	}
-	return tableState{Differs: s.Differs, Leftover: s.Leftover, Foreign: s.Foreign}
+	return tableState{Differs: s.Differs, Parts: s.Parts, Leftover: s.Leftover, Foreign: s.Foreign}
 }
 
 // transition is after without regard to Leftover.

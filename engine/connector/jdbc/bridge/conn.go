@@ -53,6 +53,9 @@ func (e *Error) Error() string {
 	return e.Message + " (SQLSTATE " + e.State + ")"
 }
 
+// SQLState returns State, by which package advice knows errors about connections and privileges.
+func (e *Error) SQLState() string { return e.State }
+
 // Is recognizes syscall.ECONNREFUSED.
 func (e *Error) Is(target error) bool {
 	return target == syscall.ECONNREFUSED && strings.Contains(e.Message, "Connection refused")

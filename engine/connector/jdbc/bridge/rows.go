@@ -9,6 +9,7 @@ import (
 	"strconv"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
 )
 
@@ -123,7 +124,7 @@ func (r *Rows) Next(into []driver.Value) error {
 	for i, v := range r.Row {
 		into[i] = v.Plain()
 		if v.Tag == Invalid {
-			return fmt.Errorf("%w: %s", dialect.ErrUnreadable, v.Data)
+			return advice.Errorf("%w: %s", dialect.ErrUnreadable, advice.Server(v.Data))
 		}
 	}
 	return nil

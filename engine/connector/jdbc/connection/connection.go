@@ -4,7 +4,6 @@ import (
 	"context"
 	"database/sql"
 	"errors"
-	"fmt"
 	"log/slog"
 	"slices"
 	"strings"
@@ -17,6 +16,7 @@ import (
 	"seikan/engine/connector/jdbc/mysql"
 	"seikan/engine/connector/jdbc/postgres"
 	"seikan/engine/connector/jdbc/sqlite"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
@@ -232,10 +232,10 @@ func Open(ctx context.Context, d dialect.Dialect, c Config) (*Lease, *sql.Conn, 
 		if conn != nil {
 			err = errors.Join(err, Release(conn, false))
 		}
-		if why := d.Unreachable(c.Endpoint); why != "" {
-			err = fmt.Errorf("%s: %w", why, err)
+		if why := d.Unreachable(c.Endpoint); why != nil {
+			err = advice.Errorf("%s: %w", why, advice.Server(err))
 		}
-		return nil, nil, dialect.Annotate(d, errors.Join(err, db.Close()), "", "connecting to %s", c.Shown())
+		return nil, nil, dialect.NotConnected(d, errors.Join(err, db.Close()), c.Shown())
 	}
 	return db, conn, nil
 }

@@ -37,7 +37,7 @@ func probe(ctx context.Context, job plugin.Job, opts *option.Values, search stri
 		return found, Blame(opts, "url", err)
 	}
 	if write && c.FileIsMissing(d) { // the job will create it
-		if why := d.Unreachable(c.Endpoint); why != "" {
+		if why := d.Unreachable(c.Endpoint); why != nil {
 			return found, opts.Problem("url", "", "%s", why)
 		}
 		found.System = d.Name() + " (new file)"

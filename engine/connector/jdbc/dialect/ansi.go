@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/record"
 )
@@ -26,7 +27,7 @@ func (ANSI) File(Endpoint) string { return "" }
 func (ANSI) Rest(context.Context, *sql.DB) error { return nil }
 
 // Unreachable knows no reason without trying.
-func (ANSI) Unreachable(Endpoint) string { return "" }
+func (ANSI) Unreachable(Endpoint) *advice.Message { return nil }
 
 // NodeBound is empty: every node reaches the server.
 func (ANSI) NodeBound(Endpoint) string { return "" }
@@ -103,7 +104,7 @@ func (ANSI) Estimate(context.Context, *sql.Conn, record.TablePath) (int64, bool,
 func (ANSI) Duplicate(error) bool { return false }
 
 // Hint has no advice.
-func (ANSI) Hint(error, string) string { return "" }
+func (ANSI) Hint(error, string) *advice.Message { return nil }
 
 // Table omits the database, because a connection has only one.
 func (d ANSI) Table(path record.TablePath) string {

@@ -4,8 +4,8 @@ import (
 	"context"
 	"database/sql"
 	"database/sql/driver"
-	"errors"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 )
 
@@ -61,4 +61,4 @@ func IsBridged(d Dialect) bool {
 }
 
 // ErrUnreadable means that a query has returned a value that its JDBC driver cannot convert, such as an invalid date.
-var ErrUnreadable = errors.New("the driver cannot read a value")
+var ErrUnreadable = advice.Errorf("the driver cannot read a value")

@@ -8,6 +8,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin/typemap"
 	"seikan/engine/record"
@@ -41,8 +42,8 @@ type Driver interface {
 	File(c Endpoint) string
 	// Rest prepares an unused pool for reuse. It fails if an open connection would affect others.
 	Rest(ctx context.Context, db *sql.DB) error
-	// Unreachable returns why a connection cannot succeed, or "" if that is not known without trying.
-	Unreachable(c Endpoint) string
+	// Unreachable returns why a connection cannot succeed, or nil if that is not known without trying.
+	Unreachable(c Endpoint) *advice.Message
 	// NodeBound returns why only one node can access the data, or "" for servers.
 	NodeBound(c Endpoint) string
 	// Running returns the context for a statement inside a transaction.
@@ -139,8 +140,8 @@ type Errors interface {
 	Classify(err error) Failure
 	// Duplicate reports whether a row was refused because another one has the same value in a unique column.
 	Duplicate(err error) bool
-	// Hint returns what to do about an error, or "". statement is the one that failed, if any.
-	Hint(err error, statement string) string
+	// Hint returns what to do about an error, or nil. statement is the one that failed, if any.
+	Hint(err error, statement string) *advice.Message
 }
 
 // Cell returns the value of a column in one row.

@@ -4,12 +4,12 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
-	"fmt"
 	"io"
 	"net"
 	"strings"
 	"syscall"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 )
 
@@ -18,25 +18,41 @@ func WrongCertificate(err error) bool {
 	return errors.As(err, new(*tls.CertificateVerificationError)) || errors.As(err, new(x509.UnknownAuthorityError)) || errors.As(err, new(x509.HostnameError))
 }
 
-// CertificateHint returns what to do about the certificate of a server, or "".
-func CertificateHint(err error) string {
+// Phrases for the hints about connections, whose form in the console has labels instead of option keys.
+var (
+	InURL         = advice.New("in the url option").For(advice.Console, "in the URL")
+	CheckLogin    = advice.New("check the options user and password").For(advice.Console, "check the user and the password")
+	CheckDatabase = advice.New("the url option names the database; a new target needs CREATE DATABASE first").
+			For(advice.Console, "check the name of the database")
+)
+
+// Verify names the comparison of rows in a remedy.
+var Verify = advice.New("seikan verify").For(advice.Console, "Compare rows")
+
+// CertificateHint returns what to do about the certificate of a server, or nil.
+func CertificateHint(err error) *advice.Message {
 	switch {
 	case errors.As(err, new(x509.HostnameError)):
-		return "name the server in the url option as in its certificate, or set sslMode=verify-ca there to accept any name"
+		return advice.New("name the server %s as in its certificate, or set sslMode=verify-ca there to accept any name", InURL)
 	case errors.As(err, new(x509.UnknownAuthorityError)):
-		return "set the CA certificate file (PEM) as sslrootcert in the url option"
+		return advice.New("set the CA certificate file (PEM) as sslrootcert %s", InURL)
 	}
-	return ""
+	return nil
 }
 
-// LostHint returns what an error of a driver means if the connection is gone, or "". lost is the driver's own error for that.
-func LostHint(err, lost error) string {
+// NeedsGrant returns the hint for a missing privilege on an object of a kind such as TABLE.
+func NeedsGrant(privilege, kind, object string) *advice.Message {
+	return advice.New("the job's user needs GRANT %s ON %s %s", advice.Plain(privilege), advice.Plain(kind), advice.Server(object))
+}
+
+// LostHint returns what an error of a driver means if the connection is gone, or nil. lost is the driver's own error for that.
+func LostHint(err, lost error) *advice.Message {
 	for _, e := range []error{lost, io.EOF, io.ErrUnexpectedEOF, net.ErrClosed, syscall.ECONNRESET, syscall.EPIPE} {
 		if errors.Is(err, e) {
-			return "the connection to the server is lost"
+			return advice.New("the connection to the server is lost")
 		}
 	}
-	return ""
+	return nil
 }
 
 // Failure is the kind of a database error.
@@ -51,10 +67,26 @@ const (
 	Raced                      // the transaction lost against another one, such as in a deadlock, and can be repeated at once
 )
 
+// Topic says what the text of a database error may reveal.
+type Topic uint8
+
+// The topics of errors.
+const (
+	AnyTopic   Topic = iota // left to advice.WhileHandlingRows, which knows SQLSTATE and the errors of networks
+	SetupTopic              // connections, privileges, locks or missing objects; the text quotes no row
+	RowTopic                // the text may quote a row, whatever its code
+)
+
+// TopicFinder is a dialect that knows more about the topic of an error than its SQLSTATE says.
+type TopicFinder interface {
+	// Topic returns the topic of a driver's error.
+	Topic(err error) Topic
+}
+
 // maxShown is the maximum length of the SQL text in a message.
 const maxShown = 2000
 
-// Failed wraps a database error with the statement that caused it.
+// Failed wraps a database error with the statement that caused it. The statement must not have values of rows.
 func Failed(d Dialect, err error, statement string) error {
 	if err == nil {
 		return nil
@@ -62,8 +94,14 @@ func Failed(d Dialect, err error, statement string) error {
 	if len(statement) > maxShown {
 		statement = statement[:maxShown] + "…"
 	}
-	return Annotate(d, &StatementError{statement, err}, statement, "%s statement failed: %s", d.Name(),
-		strings.ReplaceAll(statement, "\n", " ")) // summaries show one line, and the cause follows the statement
+	line := strings.ReplaceAll(statement, "\n", " ") // summaries show one line, and the cause follows the statement
+	failed := advice.New("%s statement failed", advice.Plain(d.Name()))
+	return Annotate(d, &StatementError{statement, err}, statement, "%s: %s", failed, advice.Server(line))
+}
+
+// NotConnected wraps the error of an attempt to connect to an address.
+func NotConnected(d Dialect, err error, address string) error {
+	return advice.AboutSetup(Annotate(d, err, "", "connecting to %s", advice.Plain(address)))
 }
 
 // StatementError is the error of a driver within the result of Failed.
@@ -78,19 +116,37 @@ func (e *StatementError) Error() string { return e.Err.Error() }
 // Unwrap returns Err.
 func (e *StatementError) Unwrap() error { return e.Err }
 
-// Annotate wraps an error with what was tried, and with what to do about it.
+// Annotate wraps an error with what was tried, and with what to do about it. format and args are those of advice.New.
 func Annotate(d Dialect, err error, statement, format string, args ...any) error {
 	if err == nil {
 		return nil
 	}
-	wrapped := fmt.Errorf(format+": %w", append(args, err)...)
-	if hint := d.Hint(err, statement); hint != "" {
-		wrapped = fmt.Errorf("%w; %s", wrapped, hint)
+	wrapped := advice.Errorf("%s: %w", advice.New(format, args...), typed(d, err))
+	if hint := d.Hint(err, statement); hint != nil {
+		wrapped = advice.Errorf("%w; %s", wrapped, hint)
 	}
 	if kind := d.Classify(err); kind == Permanent || kind == RejectedRow {
 		return retry.Permanent(wrapped)
 	}
 	return wrapped
+}
+
+// typed returns an error as the text of a server, unless it has parts of its own, and marks its topic.
+func typed(d Dialect, err error) error {
+	if _, hasParts := errors.AsType[advice.Structured](err); !hasParts {
+		err = advice.Server(err)
+	}
+	topic := AnyTopic
+	if finder, ok := d.(TopicFinder); ok {
+		topic = finder.Topic(err)
+	}
+	switch {
+	case topic == RowTopic, d.Classify(err) == RejectedRow:
+		return advice.AboutRows(err)
+	case topic == SetupTopic:
+		return advice.AboutSetup(err)
+	}
+	return err
 }
 
 // SetupError is an error of a connection that trying again cannot help.
@@ -101,3 +157,6 @@ func (e SetupError) Error() string { return e.Err.Error() }
 
 // Unwrap returns Err.
 func (e SetupError) Unwrap() error { return e.Err }
+
+// IsAboutSetup implements advice.SetupError.
+func (SetupError) IsAboutSetup() bool { return true }

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/sqltext"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
 )
@@ -166,13 +167,16 @@ func (m Moves) findOrphan(ctx context.Context, conn *sql.Conn, k ForeignKey, chi
 	if err != nil || values == nil {
 		return err
 	}
-	row := fmt.Sprintf("row of table %s with (%s) = (%s)", k.ChildPath, strings.Join(k.Columns, ", "), strings.Join(values, ", "))
+	row := advice.New("row of table %s with (%s) = (%s)",
+		advice.Plain(k.ChildPath), advice.Plain(strings.Join(k.Columns, ", ")), advice.Value(strings.Join(values, ", ")))
 	key := strings.TrimSpace("foreign key " + k.Name)
 	if isNew {
-		return retry.Permanent(fmt.Errorf("a new %s violates the %s: table %s lacks that key; copy that table too, or correct the source", row, key, k.ParentPath))
+		return retry.Permanent(advice.Errorf("a new %s violates the %s: table %s lacks that key; copy that table too, "+
+			"or correct the source", row, advice.Plain(key), advice.Plain(k.ParentPath)))
 	}
-	return retry.Permanent(fmt.Errorf("a %s refers by the %s to a row that the new data of table %s lacks, and the job changes no other table; "+
-		"replace both tables in one sink, or delete such rows first", row, key, k.ParentPath))
+	return retry.Permanent(advice.Errorf("a %s refers by the %s to a row that the new data of table %s lacks, "+
+		"and the job changes no other table; "+
+		"replace both tables in one sink, or delete such rows first", row, advice.Plain(key), advice.Plain(k.ParentPath)))
 }
 
 // Cascade applies ON DELETE CASCADE and SET NULL to the staged rows whose parents are missing. The database could not do so when these

@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 )
 
@@ -28,7 +29,8 @@ type Misfit struct {
 	Length *int64 `json:",omitempty"`
 	// Problem names the values that the usual type rejects, and Remedy says how to copy them if Type is not applied.
 	// A dialect without a log needs both only if Type is nil.
-	Problem, Remedy string `json:"-"`
+	Problem string          `json:"-"`
+	Remedy  *advice.Message `json:"-"`
 	// Latent indicates that only the default of the column is such a value.
 	Latent bool `json:"-"`
 }

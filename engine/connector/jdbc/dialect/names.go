@@ -37,3 +37,9 @@ type ColumnLocator interface {
 	// Locate returns the name of the column or the number of the statement's parameter, counted from 1, as far as err tells.
 	Locate(err error) (column string, parameter int)
 }
+
+// ColumnBlamer is a dialect whose errors about a row may name columns, or a constraint that is named after them.
+type ColumnBlamer interface {
+	// Blames reports whether the error of a rejected row is about a column.
+	Blames(err error, column string) bool
+}

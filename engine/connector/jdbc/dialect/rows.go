@@ -10,6 +10,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
 )
@@ -45,7 +46,7 @@ func ReadValues(ctx context.Context, conn *sql.Conn, d Dialect, statement string
 	for i, c := range schema.Columns {
 		cell, err := reader(c.Type, into.Field(i))
 		if err != nil {
-			return nil, retry.Permanent(fmt.Errorf("column %s: %w", c.Name, err))
+			return nil, retry.Permanent(advice.Errorf("column %s: %w", advice.Column(c.Name), err))
 		}
 		r.Cells = append(r.Cells, cell)
 	}
@@ -80,7 +81,7 @@ func (r *ValueReader) Add() (bytes int, wrong error) {
 	for i, cell := range r.Cells {
 		v := r.Row[i]
 		if err := cell(v); err != nil && wrong == nil {
-			wrong = fmt.Errorf("column %s: %w", r.Schema.Columns[i].Name, err)
+			wrong = advice.Errorf("column %s: %w", advice.Column(r.Schema.Columns[i].Name), err)
 		}
 		switch x := v.(type) {
 		case string:

@@ -18,6 +18,3 @@ type WideReader interface {
 
 // IsPlainText reports whether a column is a STRING that may hold any text.
 func IsPlainText(c record.Column) bool { return c.Type.Kind == record.String && c.Content == "" }
-
-// KeepAsText is the advice for a value that a WideReader can deliver as text. seikan copy fills in the column.
-const KeepAsText = "to keep it as text in a new target, use copy --type COLUMN=string"

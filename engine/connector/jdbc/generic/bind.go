@@ -16,6 +16,7 @@ import (
 
 	"seikan/engine/connector/jdbc/bridge"
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/foundation/report"
 	"seikan/engine/plugin/fit"
@@ -63,17 +64,17 @@ func (d *database) bind(t record.Type) binder {
 
 func (d *database) floatValue(tag bridge.Tag, f float64) (driver.Value, error) {
 	if !d.nonFinite && (math.IsNaN(f) || math.IsInf(f, 0)) {
-		return nil, fmt.Errorf("%s cannot store %v", d.name, f)
+		return nil, advice.Errorf("%s cannot store %v", advice.Plain(d.name), advice.Value(f))
 	}
 	return bridge.Value{Tag: tag, Number: int64(math.Float64bits(f))}, nil
 }
 
 func (d *database) timeValue(tag bridge.Tag, at time.Time) (driver.Value, error) {
 	if !validYear(at.Unix()) || tag == bridge.Time && at.Unix() >= secondsPerDay {
-		return nil, errors.New("the date or time is out of range")
+		return nil, advice.Errorf("the date or time is out of range")
 	}
 	if year, month, day := at.Date(); !d.javaTime && year == 1582 && month == time.October && 4 < day && day < 15 {
-		return nil, fmt.Errorf("%s is invalid in the driver's calendar", at.Format(time.DateOnly))
+		return nil, advice.Errorf("%s is invalid in the driver's calendar", advice.Value(at.Format(time.DateOnly)))
 	}
 	return bridge.Value{Tag: tag, Number: at.Unix(), Nanos: int32(at.Nanosecond())}, nil
 }
@@ -85,7 +86,7 @@ func printed(t record.Type, tag bridge.Tag) binder {
 		return func(row int) (driver.Value, error) {
 			text := format(nil, values, row)
 			if tag == bridge.Decimal && t.Kind != record.Decimal && !decimalText.Match(text) {
-				return nil, fmt.Errorf("%.60q is not a decimal number", text)
+				return nil, advice.Errorf("%.60q is not a decimal number", advice.Value(text))
 			}
 			return bridge.Value{Tag: tag, Data: text}, nil
 		}
@@ -154,12 +155,16 @@ func (d *database) converted(from record.Type, to *record.Column) binder {
 		cell := d.bind(column.Type)(values)
 		return func(row int) (driver.Value, error) {
 			if err := invalid[row]; err != nil || values.IsNull(row) {
-				return nil, cmp.Or(err, fmt.Errorf("the value does not fit the type %s", to.Source))
+				return nil, cmp.Or(err, advice.Errorf("the value does not fit the type %s", advice.Plain(to.Source)))
 			}
 			return cell(row)
 		}
 	}
 }
+
+var replaceEmpty = advice.Define("replace empty values %s", fit.InTransform)
+
+var replaceSpaces = advice.Define("replace the trailing spaces %s", fit.InTransform)
 
 func checked(bind binder, check func(driver.Value) (driver.Value, error)) binder {
 	return func(values arrow.Array) dialect.Cell {
@@ -179,7 +184,7 @@ var (
 	emptyIsNull = report.Difference{
 		Code:   report.ValuesNulled,
 		Cause:  "Oracle stores an empty value as null",
-		Remedy: "replace empty values in a transform",
+		Remedy: replaceEmpty,
 	}
 	outsideCodePage = report.Difference{
 		Code:   report.ValuesChanged,
@@ -189,7 +194,7 @@ var (
 	paddedKeys = report.Difference{
 		Code:   report.KeysMayMerge,
 		Cause:  "the database may ignore trailing spaces in this key, so rows with different keys may replace each other",
-		Remedy: "replace the trailing spaces in a transform",
+		Remedy: replaceSpaces,
 	}
 	coarseTimes = report.Difference{
 		Code:   report.ValuesRounded,
@@ -206,11 +211,11 @@ func (d *database) checkText(
 	characters := utf8.RuneCountInString(text)
 	switch ascii := characters == len(text); {
 	case !utf8.ValidString(text):
-		return nil, errors.New("the text is not valid UTF-8")
+		return nil, advice.Errorf("the text is not valid UTF-8")
 	case int64(characters) > *to.Length:
-		return nil, fmt.Errorf("%d characters do not fit the type %s; widen the column", characters, to.Source)
+		return nil, advice.Errorf("%d characters do not fit the type %s; widen the column", characters, advice.Plain(to.Source))
 	case d.product == postgres && strings.Contains(text, "\x00"):
-		return nil, errors.New("PostgreSQL cannot store the character U+0000")
+		return nil, advice.Errorf("PostgreSQL cannot store the character U+0000")
 	case d.product == oracle && text == "":
 		note(emptyIsNull)
 	case d.product == oracle && key && name == "char" && ascii: // a parameter is compared without padding

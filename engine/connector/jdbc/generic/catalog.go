@@ -11,6 +11,7 @@ import (
 
 	"seikan/engine/connector/jdbc/bridge"
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/record"
 )
@@ -77,7 +78,7 @@ func (d *database) Describe(ctx context.Context, conn *sql.Conn, path record.Tab
 		info, err = d.describe(ctx, c, path)
 		return err
 	})
-	return info, dialect.Annotate(d, err, "", "describing table %s", path)
+	return info, dialect.Annotate(d, err, "", "describing table %s", advice.Plain(path))
 }
 
 func (d *database) describe(ctx context.Context, conn *bridge.Conn, path record.TablePath) (*dialect.TableInfo, error) {

@@ -13,6 +13,7 @@ import (
 
 	"seikan/engine/connector/jdbc/bridge"
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
@@ -71,6 +72,9 @@ func (d *database) Traits() dialect.Traits {
 	return t
 }
 
+var untestedSQL = advice.Define("the SQL for this database has not been tested against a real server; %s",
+	advice.Do(advice.Verify, "check the result with seikan verify"))
+
 func (d *database) Open(c dialect.Endpoint) (*sql.DB, error) {
 	o := d.options
 	config := bridge.Config{Job: o.Job, URL: c.URL, Class: cmp.Or(o.Class, d.class), Jar: d.jar, Properties: map[string]string{}, JavaTime: d.javaTime, TypedNulls: d.product == sqlServer,
@@ -95,7 +99,7 @@ func (d *database) Open(c dialect.Endpoint) (*sql.DB, error) {
 		return nil, retry.Permanent(err)
 	}
 	if !d.tested && c.Log != nil {
-		c.Log.Warn("the SQL for this database has not been tested against a real server; check the result with seikan verify", "database", d.name)
+		c.Log.Warn(untestedSQL, "database", d.name)
 	}
 	return sql.OpenDB(config), nil
 }

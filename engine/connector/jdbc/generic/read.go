@@ -14,6 +14,7 @@ import (
 
 	"seikan/engine/connector/jdbc/bridge"
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
@@ -75,11 +76,13 @@ func (r *reader) Add() (bytes int, wrong error) {
 func misfit(c record.Column, v *bridge.Value) error {
 	switch {
 	case v.Tag == bridge.Invalid:
-		return fmt.Errorf("column %s: %.200s; convert the column in a query", c.Name, v.Data)
+		return advice.Errorf("column %s: %.200s; convert the column in a query", advice.Column(c.Name), advice.Server(v.Data))
 	case c.Type.Kind == record.Boolean:
-		return fmt.Errorf("column %s: %d is not a BOOLEAN; set decimal_type_narrowing = false", c.Name, v.Number)
+		return advice.Errorf("column %s: %d is not a BOOLEAN; %s",
+			advice.Column(c.Name), advice.Value(v.Number), advice.Set("decimal_type_narrowing", "false"))
 	}
-	return fmt.Errorf("column %s: %.100s does not fit the type %s; round it or convert it to text in a query", c.Name, fmt.Sprint(v.Plain()), c.Type)
+	return advice.Errorf("column %s: %.100s does not fit the type %s; round it or convert it to text in a query",
+		advice.Column(c.Name), advice.Value(fmt.Sprint(v.Plain())), advice.Plain(c.Type))
 }
 
 const secondsPerDay = 24 * 60 * 60

@@ -5,7 +5,6 @@ import (
 	"database/sql"
 	"database/sql/driver"
 	"errors"
-	"fmt"
 	"io"
 	"strings"
 
@@ -13,6 +12,7 @@ import (
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/jdbcurl"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 )
 
@@ -22,7 +22,7 @@ func Appenders(target *jdbcurl.Target, schema *record.Schema, into *array.Record
 	for i, column := range schema.Columns {
 		var err error
 		if out[i], err = (family{target: target}).reader(schema, column, into.Field(i)); err != nil {
-			return nil, fmt.Errorf("column %s: %w", column.Name, err)
+			return nil, advice.Errorf("column %s: %w", advice.Column(column.Name), err)
 		}
 	}
 	return out, nil

@@ -7,6 +7,8 @@ import (
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/jdbcurl"
+	"seikan/engine/foundation/advice"
+	"seikan/engine/plugin/fit"
 	"seikan/engine/plugin/typemap"
 	"seikan/engine/record"
 )
@@ -73,8 +75,8 @@ func (d family) Declare(c record.Column, native bool) (string, error) {
 		return kept, nil
 	}
 	if t := c.Type; t.Kind == record.Decimal && t.Scale > maxScale {
-		return "", fmt.Errorf("column %s: MySQL keeps at most %d digits after the decimal point, %s has %d; "+
-			"round it in a transform", c.Name, maxScale, t, t.Scale)
+		return "", advice.Errorf("column %s: MySQL keeps at most %d digits after the decimal point, %s has %d; "+
+			"round it %s", advice.Column(c.Name), maxScale, advice.Plain(t), t.Scale, fit.InTransform)
 	}
 	return types.Declare(c, native)
 }

@@ -2,11 +2,11 @@ package mysql
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 )
 
@@ -33,9 +33,12 @@ func (t *mysqlTable) Left(ctx context.Context, rows []dialect.Piece) (any bool, 
 		if any {
 			return nil
 		}
-		return dialect.Failed(t.d, t.conn.QueryRowContext(ctx, find).Scan(&any), find)
+		return dialect.Failed(t.d, t.conn.QueryRowContext(ctx, find).Scan(&any), t.withoutValues(find))
 	})
 }
+
+// keysFollow precedes the keys in a condition of byKey.
+const keysFollow = ") IN ("
 
 // byKey calls do with the condition for the keys of some rows at a time.
 func (t *mysqlTable) byKey(rows []dialect.Piece, refuse func(b *record.Batch, row int, err error), do func(condition string) error) error {
@@ -44,7 +47,7 @@ func (t *mysqlTable) byKey(rows []dialect.Piece, refuse func(b *record.Batch, ro
 	for i, k := range t.s.Keys {
 		literals[i] = t.literals[slices.Index(t.columns, k)]
 	}
-	head := " WHERE (" + strings.Join(names, ",") + ") IN ("
+	head := " WHERE (" + strings.Join(names, ",") + keysFollow
 	buf, count := []byte(head), 0
 	send := func() error {
 		if count == 0 {
@@ -65,7 +68,7 @@ func (t *mysqlTable) byKey(rows []dialect.Piece, refuse func(b *record.Batch, ro
 				separator = ','
 				if buf, err = literal(buf, p.Batch.Data.Column(t.s.Keys[i]), row); err != nil {
 					buf = buf[:start]
-					refuse(p.Batch, row, fmt.Errorf("column %s: %w", t.s.Columns[t.s.Keys[i]], err))
+					refuse(p.Batch, row, advice.Errorf("column %s: %w", advice.Column(t.s.Columns[t.s.Keys[i]]), err))
 					break
 				}
 			}

@@ -3,9 +3,9 @@ package mysql
 import (
 	"context"
 	"database/sql"
-	"fmt"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
 )
@@ -33,8 +33,10 @@ func (d server) CheckRepeatable(ctx context.Context, conn *sql.Conn, target *dia
 	if err := conn.QueryRowContext(ctx, ask, d.named(target.Path)...).Scan(&engine); err != nil || engine == "" {
 		return dialect.Failed(d, err, ask)
 	}
-	return retry.Permanent(fmt.Errorf("%s\n  the engine %s cannot take back the other rows of the statement, so the job cannot continue; "+
-		"correct the row, or run ALTER TABLE %s ENGINE = InnoDB", refusal.Error(), engine, d.Table(target.Path)))
+	return retry.Permanent(advice.Errorf("%s\n  the engine %s cannot take back the other rows of the statement, "+
+		"so the job cannot continue; "+
+		"correct the row, or run ALTER TABLE %s ENGINE = InnoDB",
+		advice.Server(refusal.Error()), advice.Plain(engine), advice.Plain(d.Table(target.Path))))
 }
 
 // checkRepeatable must precede the repetition of rows after a refusal.

@@ -4,14 +4,15 @@ import (
 	"cmp"
 	"context"
 	"database/sql"
+	"database/sql/driver"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/go-sql-driver/mysql"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
 )
 
@@ -24,6 +25,9 @@ var (
 		1290, 1317, 1412, 1792, 1836, 1927, 1969, 3024, 3032, 3100, 4031}
 	mysqlRejected = []uint16{1022, 1048, 1062, 1118, 1138, 1153, 1169, 1216, 1217, 1242, 1264, 1265, 1292, 1366, 1367, 1406, 1411, 1416, 1441, 1451, 1452, 1525, 1526, 1557, 1586, 1644, 1645,
 		1690, 1748, 1761, 1762, 3140, 3141, 3143, 3144, 3156, 3157, 3819, 3903, 3905, 4025, 4035, 4038}
+	// Logins, privileges, limits, locks and missing objects.
+	mysqlSetup = []uint16{1021, 1040, 1044, 1045, 1049, 1053, 1054, 1114, 1129, 1130, 1142, 1143, 1146, 1203, 1205, 1226, 1227, 1290,
+		1370, 1665, 1698, 1792, 1836, 1927, 3572, 4031}
 )
 
 func (d family) Classify(err error) dialect.Failure {
@@ -55,6 +59,36 @@ func (d family) Classify(err error) dialect.Failure {
 func (family) Duplicate(err error) bool {
 	var e *mysql.MySQLError
 	return errors.As(err, &e) && (e.Number == 1062 || strings.Contains(e.Message, otherKey))
+}
+
+// Topic implements dialect.TopicFinder.
+func (family) Topic(err error) dialect.Topic {
+	e, fromServer := errors.AsType[*mysql.MySQLError](err)
+	isLost := dialect.LostHint(err, mysql.ErrInvalidConn) != nil || errors.Is(err, driver.ErrBadConn)
+	if (fromServer && slices.Contains(mysqlSetup, e.Number)) || (!fromServer && isLost) {
+		return dialect.SetupTopic
+	}
+	return dialect.AnyTopic
+}
+
+// blamedNames finds the columns in an error about a row. A unique key, and a check in MariaDB, is by default named after its column.
+var blamedNames = lazyregexp.New(
+	`^Column (.+) cannot be null|.* for column (.+) at row|.* for key (.+)$|FOREIGN KEY \((.+?)\) REFERENCES|^CONSTRAINT (.+) failed for`)
+
+// Blames implements dialect.ColumnBlamer.
+func (family) Blames(err error, column string) bool {
+	e, ok := errors.AsType[*mysql.MySQLError](err)
+	if !ok {
+		return false
+	}
+	m := blamedNames.FindStringSubmatch(e.Message)
+	if m == nil {
+		return false
+	}
+	return slices.ContainsFunc(strings.Split(cmp.Or(m[1:]...), ", "), func(name string) bool {
+		unqualified := name[strings.LastIndexByte(name, '.')+1:]
+		return strings.EqualFold(strings.Trim(unqualified, "'`"), column)
+	})
 }
 
 // OutOfRange implements dialect.RangeChecker. The server calls a date beyond its range incorrect.
@@ -90,37 +124,40 @@ func (d family) MayCreate(ctx context.Context, conn *sql.Conn, table string) err
 // mysqlDenied finds what a user may not do: SELECT command denied to user 'u'@'h' for table 't'.
 var mysqlDenied = lazyregexp.New(`^([A-Z, ]+) command denied to user '.*'@'.*' for table (.*)$`)
 
-func (family) Hint(err error, _ string) string {
+func (family) Hint(err error, _ string) *advice.Message {
 	var e *mysql.MySQLError
 	switch {
 	case errors.Is(err, mysql.ErrNoTLS):
-		return "the server does not encrypt connections; remove sslMode from the url option to connect without TLS"
+		return advice.New("the server does not encrypt connections; %s",
+			advice.New("remove sslMode from the url option to connect without TLS").For(advice.Console, "turn TLS off to connect anyway"))
 	case errors.Is(err, mysql.ErrPktTooLarge):
-		return "the row is larger than max_allowed_packet of the server"
+		return advice.New("the row is larger than max_allowed_packet of the server")
 	case !errors.As(err, &e):
 		return cmp.Or(dialect.CertificateHint(err), dialect.LostHint(err, mysql.ErrInvalidConn))
 	}
 	switch e.Number {
 	case 1045:
-		return "check the options user and password"
+		return dialect.CheckLogin
 	case 1044:
-		return "the job's user has no privilege in this database; check the url option"
+		return advice.New("the job's user has no privilege in this database; %s",
+			advice.New("check the url option").For(advice.Console, "check the name of the database"))
 	case 1049:
-		return "the url option names the database; a new target needs CREATE DATABASE first"
+		return dialect.CheckDatabase
 	case 1142, 1143:
 		if m := mysqlDenied.FindStringSubmatch(e.Message); m != nil {
-			return fmt.Sprintf("the job's user needs GRANT %s ON TABLE %s", m[1], m[2])
+			return dialect.NeedsGrant(m[1], "TABLE", m[2])
 		}
 	case 1227:
-		return "the job's user needs that privilege"
+		return advice.New("the job's user needs that privilege")
 	case 1205, 3572:
-		return "another session holds the lock; SHOW PROCESSLIST and information_schema.INNODB_TRX show which"
+		return advice.New("another session holds the lock; SHOW PROCESSLIST and information_schema.INNODB_TRX show which")
 	case 1040, 1203:
-		return "the server allows no more connections; lower the job's parallelism or raise max_connections and max_user_connections"
+		return advice.New("the server allows no more connections; lower the job's parallelism or raise max_connections and " +
+			"max_user_connections")
 	case 1290, 1792, 1836:
-		return "the server is read-only; name the primary server in the url option"
+		return advice.New("the server is read-only; name the primary server %s", dialect.InURL)
 	case 1665:
-		return "set binlog_format = ROW or MIXED on the server"
+		return advice.New("set binlog_format = ROW or MIXED on the server")
 	}
-	return ""
+	return nil
 }

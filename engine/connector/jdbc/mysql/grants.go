@@ -10,6 +10,7 @@ import (
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/jdbcurl"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
@@ -53,8 +54,9 @@ func (d family) clearAlone(ctx context.Context, conn *sql.Conn, r dialect.Replac
 	}
 	after, err := d.modifications(ctx, conn)
 	if err == nil && after > before+1 {
-		err = retry.Permanent(fmt.Errorf("table %s has a DELETE trigger that changes other rows, and the user cannot see it; grant TRIGGER and UPDATE on the database, "+
-			"so that only rows that are gone are deleted", r.Table))
+		err = retry.Permanent(advice.AboutSetup(fmt.Errorf("table %s has a DELETE trigger that changes other rows, "+
+			"and the user cannot see it; grant TRIGGER and UPDATE on the database, "+
+			"so that only rows that are gone are deleted", r.Table)))
 	}
 	return err
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/go-sql-driver/mysql"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/record"
 )
@@ -165,7 +166,7 @@ func (t *mysqlTable) print(columns []arrow.Array, row int) error {
 		}
 		var err error
 		if t.buf, err = literal(t.buf, columns[i], row); err != nil {
-			return fmt.Errorf("column %s: %w", t.names[i], err)
+			return advice.Errorf("column %s: %w", advice.Column(t.names[i]), err)
 		}
 	}
 	t.buf = append(t.buf, "),"...)
@@ -268,8 +269,19 @@ func (t *mysqlTable) exec(ctx context.Context, statement string) error {
 		_, err := c.(driver.ExecerContext).ExecContext(ctx, statement, nil)
 		return err
 	})
-	if err != nil && strings.HasPrefix(statement, t.head) { // without the values
-		statement = t.head + "…"
+	if err != nil {
+		return dialect.Failed(t.d, err, t.withoutValues(statement))
 	}
-	return dialect.Failed(t.d, err, statement)
+	return nil
+}
+
+// withoutValues returns a statement up to its rows or keys.
+func (t *mysqlTable) withoutValues(statement string) string {
+	if strings.HasPrefix(statement, t.head) {
+		return t.head + "…"
+	}
+	if head, _, found := strings.Cut(statement, keysFollow); found {
+		return head + keysFollow + "…"
+	}
+	return statement
 }

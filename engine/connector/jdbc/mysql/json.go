@@ -5,7 +5,6 @@ import (
 	"context"
 	"database/sql"
 	"encoding/json"
-	"fmt"
 	"math"
 	"slices"
 	"strconv"
@@ -15,6 +14,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
@@ -24,7 +24,7 @@ import (
 const maxJSONDepth = 100
 
 // keepAsText is the advice for a document that the type JSON cannot hold.
-const keepAsText = "alter the column to longtext, or declare the column as string before the table is created"
+var keepAsText = advice.New("alter the column to longtext, or %s before the table is created", advice.ChangeType("string"))
 
 // jsonLiteral returns the function that writes input column i to a column of MySQL's type JSON, or nil if it goes to another type.
 // MariaDB's JSON is a text.
@@ -94,7 +94,7 @@ func (d server) ExactAssignments(ctx context.Context, conn *sql.Conn, s *dialect
 		}
 		text, invalid := d.jsonLiteral(s, i, backslashes)(nil, values, row)
 		if invalid != nil {
-			return nil, fmt.Errorf("column %s: %w", s.Columns[i], invalid), nil
+			return nil, advice.Errorf("column %s: %w", advice.Column(s.Columns[i]), invalid), nil
 		}
 		terms = append(terms, d.Quote(s.Columns[i])+" = "+string(text))
 	}
@@ -173,7 +173,7 @@ func appendJSONExpression(dst, document []byte, verbatim, backslashes bool) (_ [
 		case first == '[' || first == '{':
 			depth++
 			if depth > maxJSONDepth {
-				return dst, fmt.Errorf("the document has more than %d levels; %s", maxJSONDepth, keepAsText)
+				return dst, advice.Errorf("the document has more than %d levels; %s", maxJSONDepth, keepAsText)
 			}
 		case first == ']' || first == '}':
 			depth--
@@ -210,7 +210,7 @@ func appendJSONNumber(dst, number []byte, verbatim bool) ([]byte, error) {
 	case shortest || len(digits) <= 17 && printsAs(len(digits)-1):
 		return strconv.AppendFloat(dst, f, 'e', -1, 64), nil
 	}
-	return dst, fmt.Errorf("MySQL's JSON type would round the number %.80s; %s", text, keepAsText)
+	return dst, advice.Errorf("MySQL's JSON type would round the number %.80s; %s", advice.Value(text), keepAsText)
 }
 
 // significantDigits returns the digits of a number before its exponent, without zeros at either end.

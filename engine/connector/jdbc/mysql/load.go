@@ -17,6 +17,7 @@ import (
 	"github.com/go-sql-driver/mysql"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 )
 
@@ -164,7 +165,7 @@ func (l *mysqlLoad) refusal(ctx context.Context, t *mysqlTable, err error) error
 	var level, code string
 	message := "no reason is given"
 	_ = t.conn.QueryRowContext(ctx, "SHOW WARNINGS LIMIT 1").Scan(&level, &code, &message) // there may be none
-	return errors.New("the server has changed or skipped a row: " + message)
+	return advice.Errorf("the server has changed or skipped a row: %s", advice.Value(message))
 }
 
 // mysqlData is the data of a LOAD DATA, which it makes as the driver takes it.

@@ -10,6 +10,7 @@ import (
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/jdbcurl"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 )
 
@@ -63,14 +64,16 @@ func (d server) suspect(t *record.Schema, c record.Column) (m dialect.Misfit, co
 	case kind == record.Boolean && strings.HasPrefix(c.Source, "tinyint") && !coerces:
 		m.Type = new(record.Of(record.TinyInt))
 		m.Problem = "numbers other than 0 and 1 in a tinyint(1)"
-		m.Remedy = "to read all tinyint(1) columns as numbers, set int_type_narrowing = false"
+		m.Remedy = advice.New("to read all tinyint(1) columns as numbers, %s", advice.Set("int_type_narrowing", "false"))
 		return m, value + " NOT IN (0, 1)"
 	case kind == record.Time:
 		if !t.IsUnique(c.Name) { // a key must keep the text that an earlier copy has written
 			m.Type = new(record.Of(record.String))
 		}
 		m.Problem = "times outside 0 to 24 hours"
-		m.Remedy = "to keep them as text, use --type " + t.Path.Table + "." + c.Name + "=string"
+		column := advice.Column(t.Path.Table + "." + c.Name)
+		m.Remedy = advice.New("to keep them as text, use --type %s=string", column).
+			For(advice.Console, "to keep them as text, change the type of column %s to string", column)
 		return m, fmt.Sprintf("%[1]s < TIME '00:00:00' OR HOUR(%[1]s) > 23", value)
 	case !kind.Temporal(), d.target.ZeroDates == jdbcurl.ZeroIsNull, d.target.ZeroDates == jdbcurl.ZeroIsFirst:
 		return m, ""
@@ -80,10 +83,11 @@ func (d server) suspect(t *record.Schema, c record.Column) (m dialect.Misfit, co
 		return m, ""
 	}
 	m.Problem = "invalid dates such as 0000-00-00"
-	m.Remedy = "to read them as null, add zeroDateTimeBehavior=CONVERT_TO_NULL to the parameters of the source's URL"
+	m.Remedy = advice.New("to read them as null, add zeroDateTimeBehavior=CONVERT_TO_NULL to the parameters of the source's URL")
 	if t.PrimaryKey != nil && slices.Contains(t.PrimaryKey.Columns, c.Name) {
 		m.Problem += " in a primary key"
-		m.Remedy = "a key cannot be null, so correct them, or read all invalid dates as 0001-01-01 with zeroDateTimeBehavior=ROUND"
+		m.Remedy = advice.New("a key cannot be null, so correct them, or read all invalid dates as 0001-01-01 with " +
+			"zeroDateTimeBehavior=ROUND")
 	}
 	preset, _ := c.Default.(string) // "" for other defaults
 	m.Latent = c.NotNull && strings.HasPrefix(preset, "0000-00-00")

@@ -19,6 +19,7 @@ import (
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
+	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
 )
@@ -34,7 +35,7 @@ func (d family) ReadRows(ctx context.Context, conn *sql.Conn, statement string, 
 	for i, c := range schema.Columns {
 		cell, err := d.reader(schema, c, into.Field(i))
 		if err != nil {
-			return nil, retry.Permanent(fmt.Errorf("column %s: %w", c.Name, err))
+			return nil, retry.Permanent(advice.Errorf("column %s: %w", advice.Column(c.Name), err))
 		}
 		r.Cells = append(r.Cells, cell)
 	}
@@ -108,7 +109,8 @@ func (d family) reader(table *record.Schema, c record.Column, builder array.Buil
 		return func(v driver.Value) error {
 			if n, ok := v.(int64); ok && n != 0 && n != 1 && !d.coerce(table, c, numberAsTrue) {
 				b.AppendNull()
-				return fmt.Errorf("%d is not a BOOLEAN; set int_type_narrowing = false in the source to read tinyint(1) as a number", n)
+				return advice.Errorf("%d is not a BOOLEAN; %s in the source to read tinyint(1) as a number",
+					advice.Value(n), advice.Set("int_type_narrowing", "false"))
 			}
 			return add(v)
 		}, nil
@@ -273,7 +275,8 @@ func (d family) moments(table *record.Schema, c record.Column, b array.Builder, 
 			return nil
 		}
 		if c.Type.Kind == record.Time {
-			return advice.AddColumnType(other(v), dialect.KeepAsText+", and with --follow also --restart")
+			return advice.AddColumnType(other(v), "%s%s", fit.TextInNewTarget,
+				advice.New(", and with --follow also --restart").For(advice.Console, ""))
 		}
 		if len(text) < 10 || text[4] != '-' {
 			return other(v)
@@ -297,7 +300,8 @@ func (d family) moments(table *record.Schema, c record.Column, b array.Builder, 
 			return nil
 		}
 		b.AppendNull()
-		return fmt.Errorf("%s is an invalid date; set zeroDateTimeBehavior=CONVERT_TO_NULL in url to read it as null", text)
+		return advice.Errorf("%s is an invalid date; set zeroDateTimeBehavior=CONVERT_TO_NULL in url to read it as null",
+			advice.Value(text))
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/sqltext"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
 )
@@ -111,7 +112,8 @@ func (d family) swapIn(ctx context.Context, conn *sql.Conn, r dialect.Replacemen
 	case owner == r.Job: // another sink of the job has replaced the old rows since these were staged
 		return false, d.exchange(ctx, conn, r, more, nil, d.Move)
 	case r.Recreate && references:
-		return false, retry.Permanent(fmt.Errorf("table %s cannot be recreated, because foreign keys of other tables refer to it; use data_save_mode = DROP_DATA alone", r.Table))
+		return false, retry.Permanent(advice.AboutSetup(fmt.Errorf("table %s cannot be recreated, "+
+			"because foreign keys of other tables refer to it; use data_save_mode = DROP_DATA alone", r.Table)))
 	case !r.Recreate && (triggers || references):
 		return false, d.exchange(ctx, conn, r, more, nil, d.rowsOf)
 	case !r.Recreate && hidden:

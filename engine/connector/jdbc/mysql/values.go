@@ -2,7 +2,6 @@ package mysql
 
 import (
 	"database/sql/driver"
-	"errors"
 	"fmt"
 	"math"
 	"time"
@@ -11,11 +10,13 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
+	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
 )
 
-var errNoNumber = errors.New("MySQL has no NaN and no Infinity; replace them in a transform")
+var errNoNumber = advice.Errorf("MySQL has no NaN and no Infinity; replace them %s", fit.InTransform)
 
 // printer returns the function that prints values for the server.
 func (d family) printer(t record.Type) textvalue.Print {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 )
@@ -25,7 +26,8 @@ func (c *mysqlConn) setZone(ctx context.Context, zone *time.Location) error {
 		return err
 	}
 	if fit.OffsetVaries(zone) {
-		c.zoneErr = fmt.Errorf("serverTimezone is %s, which the server does not know; load the time zones into it with mysql_tzinfo_to_sql", zone)
+		c.zoneErr = advice.AboutSetup(fmt.Errorf("serverTimezone is %s, which the server does not know; "+
+			"load the time zones into it with mysql_tzinfo_to_sql", zone))
 	}
 	now := time.Now().In(zone)
 	_, offset := now.Zone()

@@ -8,6 +8,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
 )
 
@@ -28,7 +29,7 @@ func arrayAsJSON(typ string) printer {
 	return func(dst []byte, col arrow.Array, row int) ([]byte, error) {
 		text := col.(*array.String).Value(row)
 		if !strings.HasPrefix(text, "{") {
-			return dst, fmt.Errorf("the array would lose its bounds in JSON; declare the column as %s", typ)
+			return dst, advice.Errorf("the array would lose its bounds in JSON; declare the column as %s", advice.Plain(typ))
 		}
 		for _, token := range arrayToken.FindAllString(text, -1) {
 			switch {

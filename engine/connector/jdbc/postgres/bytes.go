@@ -2,7 +2,6 @@ package postgres
 
 import (
 	"bytes"
-	"fmt"
 	"math/big"
 	"strings"
 	"unicode/utf8"
@@ -10,6 +9,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/record"
 )
@@ -33,8 +33,8 @@ func bytesAsText(from, to record.Column) printer {
 			return new(big.Int).SetBytes(v).Append(dst, 10), nil
 		}
 		if isBitField || !utf8.Valid(v) || bytes.IndexByte(v, 0) >= 0 {
-			return dst, fmt.Errorf("the bytes are not the text of a value of type %s; "+
-				"alter the target column to bytea, or convert the value in the source's query", to.Source)
+			return dst, advice.Errorf("the bytes are not the text of a value of type %s; "+
+				"alter the target column to bytea, or convert the value in the source's query", advice.Plain(to.Source))
 		}
 		return append(dst, v...), nil
 	}

@@ -2,11 +2,11 @@ package postgres
 
 import (
 	"bytes"
-	"fmt"
 
 	"github.com/apache/arrow-go/v18/arrow"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 )
 
@@ -53,10 +53,11 @@ func (t *pgText) Row(dst []byte, row int) (_ []byte, err error) {
 			continue
 		}
 		if t.value, err = print(t.value[:0], t.columns[i], row); err != nil {
-			return dst[:start], fmt.Errorf("column %s: %w", t.names[i], err)
+			return dst[:start], advice.Errorf("column %s: %w", advice.Column(t.names[i]), err)
 		}
 		if at := bytes.IndexByte(t.value, 0); at >= 0 {
-			return dst[:start], fmt.Errorf("column %s: character %d is NUL, which PostgreSQL cannot store in a string", t.names[i], at+1)
+			return dst[:start], advice.Errorf("column %s: character %d is NUL, which PostgreSQL cannot store in a string",
+				advice.Column(t.names[i]), at+1)
 		}
 		plain := 0
 		for at, c := range t.value {

@@ -18,6 +18,7 @@ import (
 	"github.com/jackc/pgx/v5/pgproto3"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/cleanup"
 	"seikan/engine/plugin/endpoint"
 )
@@ -271,7 +272,7 @@ func (r *pgRows) Next(dest []driver.Value) error {
 	for i, v := range r.reader.Values() {
 		var err error
 		if dest[i], err = pgValue(r.fields[i].DataTypeOID, v); err != nil {
-			return fmt.Errorf("column %s: %w", r.fields[i].Name, err)
+			return advice.Errorf("column %s: %w", advice.Column(r.fields[i].Name), err)
 		}
 	}
 	return nil

@@ -5,13 +5,14 @@ import (
 	"context"
 	"database/sql"
 	"errors"
-	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/postgres/pgbinary"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
 )
 
@@ -58,6 +59,39 @@ func isInvalidValue(e *pgconn.PgError) bool {
 
 func (family) Duplicate(err error) bool { return pgCode(err) == "23505" }
 
+// Topic implements dialect.TopicFinder.
+func (family) Topic(err error) dialect.Topic {
+	e, fromServer := errors.AsType[*pgconn.PgError](err)
+	switch {
+	case !fromServer && dialect.LostHint(err, errLost) != nil:
+		return dialect.SetupTopic
+	case !fromServer:
+		return dialect.AnyTopic
+	case e.Routine == "exec_stmt_raise": // a trigger chooses its code and its text
+		return dialect.RowTopic
+	case e.Code == "25006", e.Code == "55P03", e.Code == "42703": // read-only, locked, no such column
+		return dialect.SetupTopic
+	}
+	return dialect.AnyTopic
+}
+
+// violatedKey finds the columns in the detail of an error about a unique or foreign key.
+var violatedKey = lazyregexp.New(`^Key \((.*?)\)=\(`)
+
+// Blames implements dialect.ColumnBlamer.
+func (d family) Blames(err error, column string) bool {
+	e, ok := errors.AsType[*pgconn.PgError](err)
+	if !ok {
+		return false
+	}
+	if m := violatedKey.FindStringSubmatch(e.Detail); m != nil {
+		names := strings.Split(m[1], ", ")
+		return slices.Contains(names, column) || slices.Contains(names, d.Quote(column))
+	}
+	table, isCheck := strings.CutSuffix(e.ConstraintName, "_"+column+"_check")
+	return e.ColumnName == column || (isCheck && strings.HasPrefix(e.TableName, table)) // a staging table has a suffix
+}
+
 // OutOfRange implements dialect.RangeChecker.
 func (family) OutOfRange(err error) bool {
 	return pgCode(err) == "22003" || pgCode(err) == "22008" || errors.Is(err, pgbinary.ErrOutOfRange)
@@ -87,48 +121,49 @@ var pgDenied = lazyregexp.New(`permission denied for (table|view|relation|schema
 const convertBytes = "a source database with the encoding SQL_ASCII can hold any bytes; copy it into another such database, " +
 	"or convert the column in the source's query, as in convert_from(convert(convert_to(name, 'SQL_ASCII'), 'LATIN1', 'UTF8'), 'UTF8')"
 
-func (family) Hint(err error, statement string) string {
+func (family) Hint(err error, statement string) *advice.Message {
 	var e *pgconn.PgError
 	if !errors.As(err, &e) {
 		return cmp.Or(dialect.CertificateHint(err), dialect.LostHint(err, errLost))
 	}
 	switch e.Code {
 	case "28P01":
-		return "check the options user and password"
+		return dialect.CheckLogin
 	case "28000":
-		return "check the option user, and pg_hba.conf on the server"
+		return advice.New("check the option user, and pg_hba.conf on the server").
+			For(advice.Console, "check the user, and pg_hba.conf on the server")
 	case "22021":
 		if strings.Contains(e.Message, "invalid byte sequence") && !strings.HasSuffix(e.Message, "0x00") {
-			return convertBytes
+			return advice.New(convertBytes)
 		}
 	case "22P05":
 		if strings.Contains(e.Detail, `\u0000`) {
-			return "jsonb cannot hold this character; alter the column to json, " +
-				"or declare the column as string before the table is created"
+			return advice.New("jsonb cannot hold this character; alter the column to json, or %s before the table is created",
+				advice.ChangeType("string"))
 		}
 	case "3D000":
-		return "the url option names the database; a new target needs CREATE DATABASE first"
+		return dialect.CheckDatabase
 	case "3F000":
-		return "create the schema, or name another one as currentSchema in the url option"
+		return advice.New("create the schema, or name another one as currentSchema %s", dialect.InURL)
 	case "53300":
-		return "the server allows no more connections; lower the job's parallelism or raise max_connections"
+		return advice.New("the server allows no more connections; lower the job's parallelism or raise max_connections")
 	case "55000":
 		if strings.Contains(e.Message, "ON CONFLICT") {
-			return "make the key NOT DEFERRABLE, or set enable_upsert = false"
+			return advice.New("make the key NOT DEFERRABLE, or %s", advice.Set("enable_upsert", "false"))
 		}
 	case "55P03":
-		return "another session holds the lock; pg_stat_activity and pg_locks show which"
+		return advice.New("another session holds the lock; pg_stat_activity and pg_locks show which")
 	case "42501":
 		m := pgDenied.FindStringSubmatch(e.Message)
 		if m == nil {
 			if strings.HasPrefix(e.Message, "must be owner") {
-				return "the job's user must own the table, or be a member of the role that does"
+				return advice.New("the job's user must own the table, or be a member of the role that does")
 			}
-			return ""
+			return nil
 		}
-		return fmt.Sprintf("the job's user needs GRANT %s ON %s %s", pgPrivilege(m[1], statement), strings.ToUpper(strings.Replace(m[1], "view", "table", 1)), m[2])
+		return dialect.NeedsGrant(pgPrivilege(m[1], statement), strings.ToUpper(strings.Replace(m[1], "view", "table", 1)), m[2])
 	}
-	return ""
+	return nil
 }
 
 // pgPrivilege returns the privilege that a statement needs on an object.

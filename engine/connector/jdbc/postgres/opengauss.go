@@ -2,6 +2,8 @@ package postgres
 
 import (
 	"strings"
+
+	"seikan/engine/foundation/advice"
 )
 
 // opengaussDialect is for openGauss and databases that are based on it.
@@ -19,9 +21,10 @@ func (d opengaussDialect) Upsert(_, others []string) string {
 }
 
 // Hint says how to allow the login of PostgreSQL.
-func (d opengaussDialect) Hint(err error, statement string) string {
+func (d opengaussDialect) Hint(err error, statement string) *advice.Message {
 	if text := err.Error(); strings.Contains(text, "SASL") || strings.Contains(text, "SCRAM") || strings.Contains(text, "Invalid username/password") {
-		return "openGauss uses its own authentication method; set password_encryption_type = 1 on the server, set the user's password again, and allow md5 for the user in pg_hba.conf"
+		return advice.New("openGauss uses its own authentication method; set password_encryption_type = 1 on the server, " +
+			"set the user's password again, and allow md5 for the user in pg_hba.conf")
 	}
 	return d.variant.Hint(err, statement)
 }

@@ -4,13 +4,13 @@ import (
 	"context"
 	"database/sql"
 	"database/sql/driver"
-	"fmt"
 	"strconv"
 
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
 )
@@ -60,7 +60,7 @@ func (r *pgTextReader) Add() (bytes int, wrong error) {
 			v = strconv.AppendBool(nil, string(v) == "t")
 		}
 		if err := r.parse[i](r.into.Field(i), v); err != nil && wrong == nil {
-			wrong = fmt.Errorf("column %s: %w", c.Name, err)
+			wrong = advice.Errorf("column %s: %w", advice.Column(c.Name), err)
 		}
 	}
 	return bytes, wrong

@@ -28,7 +28,7 @@ func Session(ctx context.Context, c dialect.Endpoint, parameters map[string]stri
 	d := family{target: c.Target}
 	conn, err := pgConnector{config: config, settings: d.settings(c)}.Connect(ctx)
 	if err != nil {
-		return nil, dialect.Annotate(d, err, "", "connecting to %s", c.Shown())
+		return nil, dialect.NotConnected(d, err, c.Shown())
 	}
 	return conn.(*pgConn).PgConn, nil
 }

@@ -12,6 +12,7 @@ import (
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/postgres/pgbinary"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
@@ -158,7 +159,8 @@ func conversion(s *dialect.Target, i int) printer {
 		return func(dst []byte, col arrow.Array, row int) ([]byte, error) {
 			v := col.(*array.String).Value(row)
 			if !strings.HasSuffix(v, "+00") {
-				return dst, fmt.Errorf("%s would lose its offset in a %s; declare the column as timetz", v, to.Source)
+				return dst, advice.Errorf("%s would lose its offset in a %s; declare the column as timetz",
+					advice.Value(v), advice.Plain(to.Source))
 			}
 			return append(dst, v...), nil
 		}

@@ -3,10 +3,10 @@ package schema
 import (
 	"context"
 	"database/sql"
-	"fmt"
 	"slices"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
 )
@@ -149,7 +149,7 @@ func (s *Table) rebuilding(ctx context.Context, conn *sql.Conn, in record.Column
 	}
 	statements, err := d.Widen(ctx, conn, info, stored.Name, typ)
 	if err != nil {
-		return nil, retry.Permanent(fmt.Errorf("column %s: %w", stored.Name, err))
+		return nil, retry.Permanent(advice.Errorf("column %s: %w", advice.Column(stored.Name), err))
 	}
 	if loss, lost := s.loss(in, typ); lost {
 		s.reportAll(s.Report, loss)

@@ -10,6 +10,7 @@ import (
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/sqltext"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin/typemap"
@@ -118,7 +119,8 @@ func (s *Table) addition(alter string, in, c record.Column) ([]string, error) {
 	line := alter + " ADD COLUMN " + s.Dialect.Quote(c.Name) + " " + typ + dialect.Collate(typ, c.Collation)
 	if d, ok := s.Dialect.(dialect.Bridged); ok {
 		if filled {
-			return nil, retry.Permanent(fmt.Errorf("adding column %s with a default is not implemented for %s; add it to table %s yourself", c.Name, s.Dialect.Name(), s.Path))
+			return nil, retry.Permanent(advice.AboutSetup(fmt.Errorf("adding column %s with a default is not implemented for %s; "+
+				"add it to table %s yourself", c.Name, s.Dialect.Name(), s.Path)))
 		}
 		line = d.AddColumn(s.Path, c.Name, typ)
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
 	"seikan/engine/record/schemadiff"
@@ -71,7 +72,8 @@ func (s *Table) ChangeKey(ctx context.Context, conn *sql.Conn, change *record.Sc
 	if left, unknown := s.keyStatements(ctx, conn, change); unknown == nil && len(left) == 0 {
 		return nil
 	}
-	return fmt.Errorf("changing the key to (%s): %w; if existing rows conflict, set mirror = true or empty the table, and restore the job", strings.Join(s.Names(s.Keys), ", "), err)
+	return advice.Errorf("changing the key to (%s): %w; if existing rows conflict, set mirror = true or empty the table, "+
+		"and restore the job", advice.Plain(strings.Join(s.Names(s.Keys), ", ")), err)
 }
 
 // DropPrimaryKey drops the primary key of the table if that is on some columns of the input.
@@ -87,7 +89,7 @@ func (s *Table) DropPrimaryKey(ctx context.Context, conn *sql.Conn, columns []st
 			}
 		}
 		const cannot = "the primary key was dropped, and the job cannot drop one in %s: change the table yourself, and resync it"
-		return "", retry.Permanent(fmt.Errorf(cannot, s.Dialect.Name()))
+		return "", retry.Permanent(advice.AboutSetup(fmt.Errorf(cannot, s.Dialect.Name())))
 	}
 	return s.execUnlessDone(ctx, conn, statement)
 }
@@ -142,7 +144,8 @@ func (s *Table) keyStatements(ctx context.Context, conn *sql.Conn, change *recor
 	if s.sameKey(schemadiff.Key(table), key) || len(s.Keys) == 0 {
 		return nil, nil
 	}
-	cannot := retry.Permanent(fmt.Errorf("the primary key is now (%s), and the job cannot change a key in %s: change the table yourself, and restore the job", strings.Join(key, ", "), s.Dialect.Name()))
+	cannot := retry.Permanent(advice.AboutSetup(fmt.Errorf("the primary key is now (%s), and the job cannot change a key in %s: "+
+		"change the table yourself, and restore the job", strings.Join(key, ", "), s.Dialect.Name())))
 	d, ok := s.Dialect.(dialect.KeyChanger)
 	if !ok {
 		return nil, cannot

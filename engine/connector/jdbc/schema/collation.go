@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 )
 
@@ -39,6 +40,9 @@ func (s *Table) collationOf(known dialect.Collations, i int) string {
 	return known.Choose(c, s.inKey(i))
 }
 
+var useBinaryCollation = advice.Define("if %s finds missing rows, make the column a varchar with a binary collation that does not "+
+	"pad, and %s", dialect.Verify, advice.Do(advice.Resync, "resync the table"))
+
 // ReportNearKeys reports the key columns that a new table gives the nearest collation, because the server lacks that of the source.
 func (s *Table) ReportNearKeys(ctx context.Context, conn *sql.Conn, to report.Reporter) error {
 	for _, k := range s.Keys {
@@ -55,7 +59,7 @@ func (s *Table) ReportNearKeys(ctx context.Context, conn *sql.Conn, to report.Re
 				Code:    report.KeysMayMerge,
 				Column:  c.Name,
 				Cause:   "the target lacks the collation of this key, and the nearest one may treat keys with rare characters as equal",
-				Remedy:  "if seikan verify finds missing rows, make the column a varchar with a binary collation that does not pad, and resync the table",
+				Remedy:  useBinaryCollation,
 				Example: c.Collation + " becomes " + chosen,
 			})
 		}

@@ -6,6 +6,7 @@ import (
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/sqltext"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/record"
 )
@@ -189,19 +190,17 @@ func lacking(about string) report.Difference {
 func extra(about string) report.Difference {
 	return report.Difference{
 		Code:   report.SchemaDiffers,
-		Cause:  "only the target has " + about,
 		Remedy: "drop it in the target, unless you want to keep it",
-	}
+	}.Because("only the target has %s", advice.Plain(about))
 }
 
 // unequal returns the difference for a definition that both sides have.
 func unequal(about, source, target string) report.Difference {
 	return report.Difference{
 		Code:    report.SchemaDiffers,
-		Cause:   "source and target differ in " + about,
 		Remedy:  "give the target the definition of the source",
 		Example: "source: " + source + "; target: " + target,
-	}
+	}.Because("source and target differ in %s", advice.Plain(about))
 }
 
 // sameOutline reports whether two definitions may differ only in their spelling.

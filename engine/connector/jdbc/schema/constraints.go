@@ -4,7 +4,6 @@ import (
 	"context"
 	"database/sql"
 	"errors"
-	"fmt"
 	"log/slog"
 	"slices"
 	"strings"
@@ -14,6 +13,7 @@ import (
 
 	"seikan/engine/connector/jdbc/connection"
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/record"
 )
@@ -192,7 +192,7 @@ func (c *Completion) addIndexes(ctx context.Context) error {
 // one may read or rewrite the whole table.
 func (g *design) add(ctx context.Context, conn *sql.Conn, additions []addition) error {
 	if err := g.addAll(ctx, conn, additions); err != nil {
-		return fmt.Errorf("table %s: %w", g.table.Path, err)
+		return advice.Errorf("table %s: %w", advice.Plain(g.table.Path), err)
 	}
 	return nil
 }

@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"context"
 	"database/sql"
-	"fmt"
 	"log/slog"
 	"slices"
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
@@ -30,7 +30,7 @@ func (s *Table) Evolve(ctx context.Context, conn *sql.Conn, info *dialect.TableI
 			err = dialect.ExecAll(ctx, conn, s.Dialect, statements...)
 		}
 		if err != nil {
-			return nil, fmt.Errorf("change column %s: %w", s.Columns[i], err)
+			return nil, advice.Errorf("change column %s: %w", advice.Column(s.Columns[i]), err)
 		}
 		if info, err = s.Dialect.Describe(ctx, conn, s.Path); err != nil || info == nil {
 			return nil, err

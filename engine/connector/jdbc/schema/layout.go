@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
@@ -61,7 +62,7 @@ func (s *Table) layout(known dialect.Collations) (_ *dialect.Layout, lacking []r
 	for i, c := range s.Input.Columns {
 		typ, err := s.columnType(i)
 		if err != nil {
-			return nil, nil, retry.Permanent(fmt.Errorf("table %s: %w", s.Path, err))
+			return nil, nil, retry.Permanent(advice.Errorf("table %s: %w", advice.Plain(s.Path), err))
 		}
 		column := dialect.LayoutColumn{Type: typ, Fixed: c.Sink != ""}
 		if !column.Fixed {
@@ -83,9 +84,8 @@ func (s *Table) layout(known dialect.Collations) (_ *dialect.Layout, lacking []r
 			columns := strings.Join(s.Names(columns), ", ")
 			lacking = append(lacking, report.Difference{
 				Code:   report.ObjectOmitted,
-				Cause:  "key " + k.Name + " is not created, because it is on a prefix of (" + columns + ")",
 				Remedy: "add the key to the target after the copy; to upsert by these columns, name them in primary_keys",
-			})
+			}.Because("key %s is not created, because it is on a prefix of (%s)", advice.Plain(k.Name), advice.Plain(columns)))
 		case s.CreatesIndexes && (k.Kind == record.UniqueKey || k.Kind == record.IndexKey):
 			out.Indexes = append(out.Indexes, index)
 		}

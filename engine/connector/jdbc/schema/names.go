@@ -1,12 +1,13 @@
 package schema
 
 import (
-	"fmt"
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
+	"seikan/engine/plugin/fit"
 )
 
 // ColumnName returns the name that an input column has in the table.
@@ -18,6 +19,8 @@ func (s *Table) ColumnName(input string) string {
 	return name
 }
 
+var shortenName = advice.Define("give the column a shorter name %s", fit.InTransform)
+
 // CheckTruncatedNames reports columns whose names are too long for the database. It fails if two of them become one.
 func (s *Table) CheckTruncatedNames(to report.Reporter) error {
 	for i, c := range s.Input.Columns {
@@ -26,15 +29,17 @@ func (s *Table) CheckTruncatedNames(to report.Reporter) error {
 		}
 		for k, other := range s.Columns {
 			if k != i && s.Dialect.SameName(other, s.Columns[i]) {
-				return retry.Permanent(fmt.Errorf("table %s: the name of column %s is too long for %s, and when truncated collides with %s; rename one in a transform",
-					s.Input.Table(), c.Name, s.Dialect.Name(), s.Input.Columns[k].Name))
+				return retry.Permanent(advice.Errorf("table %s: the name of column %s is too long for %s, "+
+					"and when truncated collides with %s; rename one %s",
+					advice.Table(s.Input.Table()), advice.Column(c.Name), advice.Plain(s.Dialect.Name()),
+					advice.Plain(s.Input.Columns[k].Name), fit.InTransform))
 			}
 		}
 		s.reportAll(to, report.Difference{
 			Code:   report.SchemaDiffers,
 			Column: c.Name,
 			Cause:  "the name of a column is too long for " + s.Dialect.Name() + " and is truncated to " + s.Columns[i],
-			Remedy: "give the column a shorter name in a transform",
+			Remedy: shortenName,
 		})
 	}
 	return nil

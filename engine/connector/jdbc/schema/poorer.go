@@ -108,7 +108,7 @@ func (s *Table) loss(c record.Column, declared string) (report.Difference, bool)
 		d.Remedy = "if the values have fewer digits, create the table with a DECIMAL column" + declareYourself
 	case dialect.IsBridged(s.Dialect) && s.hasOtherLocalForm(c): // without a mark, the column gets the source's local times
 	case c.Type.Kind == record.TimestampTZ && s.InUTC && keepsInstantsInUTC(types, declared):
-		d.Remedy = "set env.types = native to accept local times in UTC; " + d.Remedy
+		d = d.Advise("set env.types = native to accept local times in UTC; %s", d.RemedyParts.In(d.Remedy))
 		return d, !s.NativeTypes
 	}
 	return d, true

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 )
@@ -46,11 +47,10 @@ func AdvanceSequences(ctx context.Context, conn *sql.Conn, tables []*Table, defi
 		if reason != "" {
 			to(report.Difference{
 				Code:      report.ObjectOmitted,
-				Cause:     "cannot advance a sequence past the copied keys, so inserts may fail: " + o.About,
 				Remedy:    "run the statement as a user with the required privilege",
 				Example:   o.SQL + ": " + reason,
 				Statement: o.SQL,
-			})
+			}.Because("cannot advance a sequence past the copied keys, so inserts may fail: %s", advice.Plain(o.About)))
 		}
 	}
 	return err

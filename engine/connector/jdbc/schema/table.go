@@ -10,9 +10,11 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 )
 
@@ -69,7 +71,7 @@ func (s *Table) definition(ctx context.Context, conn *sql.Conn) (*record.Schema,
 		return nil, err
 	}
 	if info == nil {
-		return nil, retry.Permanent(fmt.Errorf("table %s no longer exists", s.Path))
+		return nil, retry.Permanent(advice.AboutSetup(fmt.Errorf("table %s no longer exists", s.Path)))
 	}
 	return info.Schema, nil
 }
@@ -85,12 +87,14 @@ func (s *Table) CheckFits(info *dialect.TableInfo) error {
 		}
 	}
 	if other {
-		return fmt.Errorf("table %s has no column %s; it has %s. Names must have the same case: set field_ide, or rename the column in a transform",
-			s.Path, strings.Join(missing, ", "), strings.Join(info.Schema.Names(), ", "))
+		return advice.Errorf("table %s has no column %s; it has %s. Names must have the same case: %s",
+			advice.Plain(s.Path), advice.Plain(strings.Join(missing, ", ")), advice.Plain(strings.Join(info.Schema.Names(), ", ")),
+			s.matchCase(info))
 	}
 	if len(missing) > 0 {
-		return fmt.Errorf("table %s has no column %s; it has %s. To add it, set evolve_schema = true, or leave it out in a transform",
-			s.Path, strings.Join(missing, ", "), strings.Join(info.Schema.Names(), ", "))
+		return advice.Errorf("table %s has no column %s; it has %s. To add it, %s, or leave it out %s",
+			advice.Plain(s.Path), advice.Plain(strings.Join(missing, ", ")), advice.Plain(strings.Join(info.Schema.Names(), ", ")),
+			advice.Do(advice.Evolve, "set evolve_schema = true"), fit.InTransform)
 	}
 	if !s.Upserts() {
 		return nil
@@ -101,8 +105,10 @@ func (s *Table) CheckFits(info *dialect.TableInfo) error {
 			return nil
 		}
 	}
-	return fmt.Errorf("table %s has no primary key or unique index on (%s), so rows cannot be upserted by it; create one, name another in primary_keys, or set enable_upsert = false",
-		s.Path, strings.Join(s.Names(s.Keys), ", "))
+	return advice.Errorf("table %s has no primary key or unique index on (%s), so rows cannot be upserted by it; create one, %s, or %s",
+		advice.Plain(s.Path), advice.Plain(strings.Join(s.Names(s.Keys), ", ")),
+		advice.Do(advice.ChooseKey, "name another in primary_keys").For(advice.Copy, "name another with --key"),
+		advice.Set("enable_upsert", "false"))
 }
 
 // fold normalizes a list of columns for comparison, ignoring order and case.
@@ -138,4 +144,16 @@ func pathsOf(tables []*Table) []record.TablePath {
 		paths[i] = t.Path
 	}
 	return paths
+}
+
+// matchCase returns the remedy for columns that an existing table has in another case.
+func (s *Table) matchCase(info *dialect.TableInfo) *advice.Message {
+	rename := advice.New("rename the column %s", fit.InTransform)
+	for _, nameCase := range []string{"LOWERCASE", "UPPERCASE"} {
+		with := Table{NameCase: nameCase}
+		if !slices.ContainsFunc(s.Columns, func(name string) bool { return info.Schema.Index(with.Cased(name)) < 0 }) {
+			return advice.New("%s, or %s", advice.Set("field_ide", nameCase), rename)
+		}
+	}
+	return advice.New("field_ide cannot match them all, so %s", rename)
 }

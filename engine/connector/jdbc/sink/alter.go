@@ -10,6 +10,7 @@ import (
 	"seikan/engine/connector/jdbc/connection"
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/schema"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
@@ -26,8 +27,9 @@ func (w *tableWriter) changeSchema(ctx context.Context, change *record.SchemaCha
 		return nil
 	}
 	if w.s.own != nil {
-		return retry.Permanent(fmt.Errorf("the columns of table %s changed (%s), which a custom query cannot follow; use generate_sink_sql, or start the job again with another query",
-			w.s.Input.Table(), change.Statement))
+		return retry.Permanent(advice.AboutSetup(fmt.Errorf("the columns of table %s changed (%s), "+
+			"which a custom query cannot follow; use generate_sink_sql, or start the job again with another query",
+			w.s.Input.Table(), change.Statement)))
 	}
 	if w.task.Revision != "" {
 		var err error
@@ -62,7 +64,7 @@ func (w *tableWriter) changeSchema(ctx context.Context, change *record.SchemaCha
 	}
 	if err != nil {
 		w.failed = true
-		return fmt.Errorf("changing the columns of table %s: %w", w.s.table(), err)
+		return advice.Errorf("changing the columns of table %s: %w", w.s.tableName(), err)
 	}
 	return w.follow(change)
 }
@@ -89,7 +91,7 @@ func (w *tableWriter) evolveAgain(ctx context.Context, change *record.SchemaChan
 	switch {
 	case change.Disposable && w.d.Classify(refused) == dialect.RejectedRow: // the old values are in the way
 		if err := w.checkNoCascade(ctx, []*sink{w.s}); err != nil {
-			return fmt.Errorf("%w; change the table yourself: %w", refused, err)
+			return advice.Errorf("%w; change the table yourself: %w", refused, err)
 		}
 		w.task.Log.Warn("the rows of the target do not fit its new definition, so they are deleted before the table is copied again", "table", w.s.table(), "reason", refused)
 		if _, err := w.deleteRows(ctx, w.s, "DELETE FROM "+w.d.Table(w.s.Path)); err != nil {
@@ -152,7 +154,8 @@ func (s *sink) alter(
 	}
 	rekeys := schemadiff.Has(change.Changes, record.ChangeKey) && (!s.namedKey || task.Revision != "")
 	if rekeys && len(sharers) > 0 {
-		return retry.Permanent(errors.New("the primary key has changed, and other tables have the same target: name its key with primary_keys, and restore the job"))
+		return retry.Permanent(advice.Errorf("the primary key has changed, and other tables have the same target: " +
+			"name its key with primary_keys, and restore the job"))
 	}
 	first, last := columnChanges(change, rekeys, sharers)
 	if err := s.precede(ctx, conn, task.Log, change); err != nil {
@@ -245,7 +248,8 @@ func (s *sink) with(change *record.SchemaChange) (*sink, error) {
 	for _, name := range key {
 		i := change.After.Index(name)
 		if i < 0 {
-			return nil, retry.Permanent(fmt.Errorf("key column %s of table %s was dropped (%s): its rows can no longer be identified", name, s.Input.Table(), change.Statement))
+			return nil, retry.Permanent(advice.AboutSetup(fmt.Errorf("key column %s of table %s was dropped (%s): "+
+				"its rows can no longer be identified", name, s.Input.Table(), change.Statement)))
 		}
 		out.Keys = append(out.Keys, i)
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/fit"
@@ -90,21 +91,24 @@ func (s *sink) alteration(i int, changes func(arrow.Array) func(int) bool, code 
 
 // roundings returns the alterations of the narrow columns whose rounded values are written.
 func (s *sink) roundings(narrow []*narrowColumn) (out []alteration) {
-	reject := ", or set rounding = " + plugin.RoundReject + " to reject such rows"
-	if s.own != nil {
-		reject = ""
+	add := func(c *narrowColumn, code report.Code, cause, remedy string) {
+		a := s.alteration(c.index, failing(c.exact), code, cause, remedy)
+		if s.own == nil {
+			a.Difference = a.Advise("%s, or %s to reject such rows", advice.Text(remedy), advice.Set("rounding", plugin.RoundReject))
+		}
+		out = append(out, a)
 	}
 	for _, c := range narrow {
 		switch {
 		case !c.allowed:
 		case c.numericKey:
-			out = append(out, s.alteration(c.index, failing(c.exact), report.ValuesChanged,
+			add(c, report.ValuesChanged,
 				"strings are converted to numbers in this column, which changes their formatting",
-				"make it a text column to keep them"+reject))
+				"make it a text column to keep them")
 		default:
-			out = append(out, s.alteration(c.index, failing(c.exact), report.ValuesRounded,
+			add(c, report.ValuesRounded,
 				"values are rounded or truncated to fit this column",
-				"give the column a type with more digits to keep the values"+reject))
+				"give the column a type with more digits to keep the values")
 		}
 	}
 	return out
@@ -208,15 +212,21 @@ func (w *tableWriter) reportRows(d report.Difference, matcher func(*record.Batch
 	}
 }
 
+var recreateWithKey = advice.Define("%s, and let the job create the table again",
+	advice.Do(advice.ChooseKey, "name a key in primary_keys"))
+
+var generateWithKey = advice.Define("replace query by generate_sink_sql = true, and %s",
+	advice.Do(advice.ChooseKey, "name a key in primary_keys"))
+
 func (s *sink) appendedChanges() report.Difference {
 	d := report.Difference{
 		Code:   report.ChangesAppended,
 		Table:  s.Input.Table(),
 		Cause:  "the table has no key: every change is appended as a new row",
-		Remedy: "name a key in primary_keys, and let the job create the table again",
+		Remedy: recreateWithKey,
 	}
 	if s.own != nil {
-		d.Remedy = "replace query by generate_sink_sql = true, and name a key in primary_keys"
+		d.Remedy = generateWithKey
 	}
 	return d
 }

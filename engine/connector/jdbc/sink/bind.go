@@ -2,12 +2,11 @@ package sink
 
 import (
 	"context"
-	"errors"
-	"fmt"
 
 	"github.com/apache/arrow-go/v18/arrow"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
 )
@@ -18,7 +17,7 @@ func (w *tableWriter) cells(b *record.Batch, columns []int) ([]dialect.Cell, err
 	for i, c := range columns {
 		bind, err := w.s.Dialect.Binder(b.Schema.Columns[c].Type)
 		if err != nil {
-			return nil, retry.Permanent(fmt.Errorf("column %s: %w", b.Schema.Columns[c].Name, err))
+			return nil, retry.Permanent(advice.Errorf("column %s: %w", advice.Column(b.Schema.Columns[c].Name), err))
 		}
 		if d, ok := w.s.Dialect.(dialect.ColumnBinder); ok {
 			if own := d.BindColumn(&w.s.Target, c); own != nil {
@@ -80,13 +79,13 @@ func (k *binding) fill(p *prepared, n int, rows *[]int) []int {
 	return k.used
 }
 
-var errNullKey = errors.New("the key is null")
+var errNullKey = advice.Errorf("the key is null")
 
 func (k *binding) row(p *prepared, at, row int) error {
 	if k.w.s.NotNull {
 		for _, c := range k.w.s.Keys {
 			if k.b.Data.Column(c).IsNull(row) {
-				return fmt.Errorf("column %s: %w", k.w.s.Columns[c], errNullKey)
+				return advice.Errorf("column %s: %w", advice.Column(k.w.s.Columns[c]), errNullKey)
 			}
 		}
 	}
@@ -98,7 +97,7 @@ func (k *binding) row(p *prepared, at, row int) error {
 		}
 		v, err := cell(row)
 		if err != nil {
-			return fmt.Errorf("column %s: %w", k.w.s.Columns[k.columns[i]], err)
+			return advice.Errorf("column %s: %w", advice.Column(k.w.s.Columns[k.columns[i]]), err)
 		}
 		args[i].Value = v
 	}

@@ -9,6 +9,7 @@ import (
 
 	"seikan/engine/connector/jdbc/connection"
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/savemode"
@@ -86,7 +87,7 @@ func (j *joined) filled(ctx context.Context, task plugin.Task) (*joined, error) 
 	for _, s := range j.tables {
 		filled, err := s.filled(ctx, task)
 		if err != nil {
-			return nil, fmt.Errorf("table %s: %w", s.table(), err)
+			return nil, advice.Errorf("table %s: %w", s.tableName(), err)
 		}
 		out.tables = append(out.tables, filled)
 	}

@@ -9,6 +9,7 @@ import (
 
 	"seikan/engine/connector/jdbc/connection"
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/plugin"
 )
 
@@ -70,7 +71,7 @@ func (c committer) transaction(ctx context.Context, do func(ctx context.Context,
 		err = d.Tidy(ctx, conn)
 	}
 	if err != nil {
-		err = fmt.Errorf("replacing the rows of table %s: %w", c.s.Path, err)
+		err = advice.Errorf("replacing the rows of table %s: %w", c.s.tableName(), err)
 	}
 	return errors.Join(err, connection.Release(conn, err == nil), db.Close())
 }

@@ -10,6 +10,7 @@ import (
 	"seikan/engine/connector/jdbc/connection"
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/schema"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/savemode"
@@ -96,7 +97,9 @@ func (j *joined) checkResumed(ctx context.Context, conn *sql.Conn, task plugin.T
 			return retry.Permanent(fmt.Errorf("ledger table %s has an invalid number of rows for table %s: %w", first.ledger, s.Path, err))
 		}
 		if rows < n {
-			return retry.Permanent(fmt.Errorf("table %s has %d rows, but the job has written %d to it; it was changed before the job was resumed, so run the job from the start", s.Path, rows, n))
+			return retry.Permanent(advice.Errorf("table %s has %d rows, but the job has written %d to it; "+
+				"it was changed before the job was resumed, so run the job from the start",
+				s.tableName(), advice.Plain(rows), advice.Plain(n)))
 		}
 	}
 	return nil

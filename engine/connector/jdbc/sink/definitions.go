@@ -8,6 +8,7 @@ import (
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/schema"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
@@ -174,6 +175,9 @@ func (j *joined) checkApart() error {
 	return nil
 }
 
+var recreateWithConstraints = advice.Define("drop the table and %s%s", advice.Set("create_constraints", "true"),
+	advice.New(", as seikan copy does between two databases").For(advice.Console, ""))
+
 // reportDefaults reports that a created table lacks what an application needs. Only the first such table is logged.
 func (s *sink) reportDefaults(task plugin.Task) {
 	source := s.block.source
@@ -187,7 +191,7 @@ func (s *sink) reportDefaults(task plugin.Task) {
 		Code:   report.ObjectOmitted,
 		Table:  s.Input.Table(),
 		Cause:  "tables are created without the defaults, auto-increment, checks and foreign keys of the source",
-		Remedy: "drop the table and set create_constraints = true, as seikan copy does between two databases",
+		Remedy: recreateWithConstraints,
 	}
 	if source.Bridged() || s.c.Bridged {
 		d.Remedy = "create the table with them before the job"

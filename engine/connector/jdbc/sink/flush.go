@@ -3,11 +3,11 @@ package sink
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"time"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 )
 
@@ -121,7 +121,7 @@ func (w *writer) openTables(ctx context.Context) error {
 	for _, t := range w.waiting {
 		if t.stages() && !t.stager.created && !t.stager.direct {
 			if err := t.openStaging(ctx); err != nil {
-				return t.blame(fmt.Errorf("writing table %s: %w", t.s.table(), err))
+				return t.blame(advice.Errorf("%s: %w", t.s.writing(), err))
 			}
 		}
 	}

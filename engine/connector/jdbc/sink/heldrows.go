@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
@@ -142,7 +143,8 @@ func (w *writer) resumeHolding(ctx context.Context) error {
 	return err
 }
 
-var errHeldChange = retry.Permanent(errors.New("updates and deletes cannot be applied to rows staged for a foreign key; write the referenced table first, in its own job"))
+var errHeldChange = retry.Permanent(advice.Errorf("updates and deletes cannot be applied to rows staged for a foreign key; " +
+	"write the referenced table first, in its own job"))
 
 // moveHeld moves the held rows of all tables.
 func (j *joined) moveHeld(ctx context.Context, conn *sql.Conn, task plugin.Task) error {
@@ -168,8 +170,9 @@ func (j *joined) moveHeld(ctx context.Context, conn *sql.Conn, task plugin.Task)
 		names = append(names, m.From.String())
 	}
 	if err := j.moveTogether(ctx, conn, moves, task.Report); err != nil {
-		return fmt.Errorf("writing the rows staged for a foreign key: %w. They stay in %s for a restore; drop that table if you start over",
-			err, strings.Join(names, ", "))
+		return advice.Errorf("writing the rows staged for a foreign key: %w. They stay in %s for a restore; "+
+			"drop that table if you start over",
+			err, advice.Plain(strings.Join(names, ", ")))
 	}
 	return nil
 }
@@ -202,6 +205,9 @@ func (j *joined) moveTogether(ctx context.Context, conn *sql.Conn, moves dialect
 	return nil
 }
 
+var dropForeignKey = advice.Define("if %s finds that the source still has these rows, drop the foreign key in the target and %s",
+	dialect.Verify, advice.Do(advice.Resync, "resync the table"))
+
 // cascaded describes the held rows to which the action of a foreign key was applied.
 func (s *sink) cascaded(k dialect.ForeignKey, rows int64) report.Difference {
 	d := report.Difference{
@@ -210,7 +216,7 @@ func (s *sink) cascaded(k dialect.ForeignKey, rows int64) report.Difference {
 		Count: rows,
 		Cause: "copied rows refer to rows that the target does not have in table " + k.ParentPath.String() +
 			", so the action of their foreign key is applied: ON DELETE " + k.OnDelete,
-		Remedy: "if seikan verify finds that the source still has these rows, drop the foreign key in the target and resync the table",
+		Remedy: dropForeignKey,
 	}
 	if k.OnDelete != "CASCADE" {
 		d.Code = report.ValuesNulled

@@ -12,6 +12,7 @@ import (
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/sqlite"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin/savemode"
 	"seikan/engine/record"
@@ -53,9 +54,12 @@ func (w *tableWriter) checkMisreadKeys(ctx context.Context) error {
 			return err
 		}
 		if some {
-			return retry.Permanent(fmt.Errorf("all values of key column %s are in early 1970, where earlier versions put the Unix seconds of SQLite, "+
-				"so the rows would be doubled; replace them once with data_save_mode = %s (copy --replace), or set %s = %s in the source to keep the wrong dates",
-				stored.Name, savemode.DropData, dialect.TimeUnitOption.Key, dialect.UnitMilliseconds))
+			return retry.Permanent(advice.Errorf("all values of key column %s are in early 1970, "+
+				"where earlier versions put the Unix seconds of SQLite, "+
+				"so the rows would be doubled; %s, or %s in the source to keep the wrong dates",
+				advice.Column(stored.Name),
+				advice.Do(advice.Replace, "replace them once with data_save_mode = %s (copy --replace)", advice.Plain(savemode.DropData)),
+				advice.Set(dialect.TimeUnitOption.Key, dialect.UnitMilliseconds)))
 		}
 	}
 	w.keysDated = true

@@ -11,6 +11,7 @@ import (
 	"seikan/engine/connector/framework/cdc"
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/schema"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
@@ -170,6 +171,9 @@ func (w *tableWriter) checkUpdated(ctx context.Context, b *record.Batch, row int
 // missingRow is why a table is out of sync after lacksRow.
 const missingRow = "a row that was changed in the source is missing in the target"
 
+var copyMissingRows = advice.Define("%s finds such rows, and %s",
+	dialect.Verify, advice.Do(advice.Resync, "seikan job resync copies them"))
+
 // reportMissingRow marks the table as out of sync before its transaction commits. once indicates that no change is written twice;
 // otherwise a later change may have deleted the row.
 func (w *tableWriter) reportMissingRow(ctx context.Context, once bool) error {
@@ -183,7 +187,7 @@ func (w *tableWriter) reportMissingRow(ctx context.Context, once bool) error {
 			Code:   report.ChangesMissed,
 			Table:  table,
 			Cause:  missingRow + ", unless its changes were written again after a failure",
-			Remedy: "seikan verify finds such rows, and seikan job resync copies them",
+			Remedy: copyMissingRows,
 		})
 	}
 	return nil

@@ -9,6 +9,7 @@ import (
 	"seikan/engine/connector/jdbc/connection"
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/ledger"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -18,8 +19,9 @@ import (
 // change the table. A job file with is_exactly_once = true requires it, and one with false turns it off.
 
 // repeatsWithoutLedger is the warning of a job that could be exactly-once if its user had more privileges.
-const repeatsWithoutLedger = "rows since the last checkpoint are written again after a failure, because the job cannot keep a ledger in the target. " +
-	"Grant the privilege, or set is_exactly_once = false to accept duplicates"
+var repeatsWithoutLedger = advice.Define("rows since the last checkpoint are written again after a failure, "+
+	"because the job cannot keep a ledger in the target. "+
+	"Grant the privilege, or %s to accept duplicates", advice.Set("is_exactly_once", "false"))
 
 // chooseLedger decides by the job file and the source.
 func (s *sink) chooseLedger(job plugin.Job, opts *option.Values) error {

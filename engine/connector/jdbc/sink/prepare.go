@@ -12,6 +12,7 @@ import (
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/ledger"
 	"seikan/engine/connector/jdbc/schema"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/savemode"
@@ -130,7 +131,7 @@ func (p *preparation) prepare(ctx context.Context, sinks []*sink) error {
 			err = p.prepareOnce(ctx, s, info, i > 0)
 		}
 		if err != nil {
-			return fmt.Errorf("prepare %s: %w", strings.TrimSpace("table "+s.Input.Table()), err)
+			return advice.Errorf("prepare table %s: %w", s.tableName(), err)
 		}
 		prepared[s.key()] = true
 		if p.task.Emptied != nil && s.startsEmpty(info) {

@@ -13,6 +13,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -148,7 +149,7 @@ func (w *writer) tryActions(ctx context.Context, actions []action) (failed []act
 func (a action) failure(err error) error {
 	failure := &plugin.TableError{
 		Table: a.table.s.Input.Table(),
-		Err:   fmt.Errorf("deleting the rows of table %s that the source does not have: %w", a.table.s.table(), err),
+		Err:   advice.Errorf("deleting the rows of table %s that the source does not have: %w", a.table.s.tableName(), err),
 	}
 	if a.table.d.Classify(err) == dialect.RejectedRow {
 		return retry.Permanent(failure)
@@ -167,7 +168,8 @@ func (s *session) checkNoCascade(ctx context.Context, emptied []*sink) error {
 		query := "SELECT 1 FROM " + s.d.Table(k.ChildPath) + " WHERE " + strings.Join(dialect.QuoteAll(s.d, k.Columns), " IS NOT NULL AND ") + " IS NOT NULL"
 		err := dialect.Scan(ctx, s.conn, s.d, s.d.First(query, 1), func([]any) { refers = true })
 		if refers {
-			err = retry.Permanent(fmt.Errorf("table %s is not emptied, because ON DELETE %s would also change table %s", k.ParentPath, k.OnDelete, k.ChildPath))
+			err = retry.Permanent(advice.Errorf("table %s is not emptied, because ON DELETE %s would also change table %s",
+				advice.Plain(k.ParentPath), advice.Plain(k.OnDelete), advice.Plain(k.ChildPath)))
 		}
 		if err != nil {
 			return &plugin.TableError{Table: emptied[k.To].Input.Table(), Err: err}
@@ -255,7 +257,7 @@ func (w *tableWriter) createKeyTable(ctx context.Context, s, keys *sink) error {
 		err = dialect.ExecAll(ctx, w.conn, w.d, statements...)
 	}
 	if err != nil {
-		return fmt.Errorf("creating a table for the keys of the copied rows: %w", err)
+		return advice.Errorf("creating a table for the keys of the copied rows: %w", err)
 	}
 	return nil
 }

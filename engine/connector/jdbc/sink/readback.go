@@ -1,12 +1,12 @@
 package sink
 
 import (
-	"errors"
 	"slices"
 	"strings"
 
 	"seikan/engine/connector/jdbc/connection"
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
@@ -53,7 +53,8 @@ func (s *sink) ReadBack(opts *option.Values) (plugin.ReadBackConfig, error) {
 // RepairSink implements plugin.RepairableSink.
 func (s *sink) RepairSink() (plugin.Sink, error) {
 	if !s.Overwrites() {
-		return nil, errors.New("the job does not replace rows by their key; set generate_sink_sql = true and primary_keys")
+		return nil, advice.Errorf("the job does not replace rows by their key; %s and primary_keys",
+			advice.Set("generate_sink_sql", "true"))
 	}
 	return s.RetrySink(), nil
 }

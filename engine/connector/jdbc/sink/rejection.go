@@ -1,19 +1,23 @@
 package sink
 
 import (
+	"cmp"
 	"errors"
-	"fmt"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
 	"github.com/apache/arrow-go/v18/arrow/array"
 
+	"seikan/engine/connector/framework/rowname"
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/conceal"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/foundation/refusal"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 	"seikan/engine/record/schemadiff"
 )
@@ -36,29 +40,39 @@ func (w *tableWriter) reject(b *record.Batch, row int, err error) {
 	d, checksRange := w.d.(dialect.RangeChecker)
 	outOfRange := checksRange && d.OutOfRange(err)
 	refused := &refusal.Error{Fixes: w.s.Fixes}
+	var blamed []string
 	if failed, ok := errors.AsType[*dialect.StatementError](err); ok {
-		refused.Message = failed.Err.Error()
+		answer := w.withoutStaging(failed.Err)
+		refused.Message = answer.Error()
+		blamed = w.blamedColumns(failed.Err)
+		err = dialect.Annotate(w.d, answer, failed.Statement, "%s rejected the row", advice.Plain(w.d.Name()))
+		if column := w.rejectedColumn(b, row, failed); column != "" {
+			err = advice.Errorf("column %s: %w", advice.Column(column), err)
+		}
 	}
-	err = w.rejection(b, row, err)
+	given := w.asGiven(b, row)
+	defer given.Release()
+	err = w.onlyRow(given).Name(err, blamed...)
+	if tooLong.MatchString(refused.Message) && w.lacksWidth(b, row) {
+		err = advice.Errorf("%w; %s", err, evolveToWiden)
+	}
 	if outOfRange {
-		err = fmt.Errorf("%w; set out_of_range in the sink to clamp such values or to write null", err)
-		err = advice.AddColumnType(err, "to keep them, give the column a wider type")
+		err = advice.Errorf("%w; %s to clamp such values or to write null", err, fit.ClampOrNull.As("set out_of_range in the sink"))
+		err = advice.AddColumnType(err, "to keep them, %s", fit.WiderType)
 	}
 	if name := w.beyondDeclared(b, row); name != "" {
-		// The line names the source's table, as --type expects.
-		err = fmt.Errorf("%w\n  table %s, column %s: the text is longer than the source declares", err, w.s.Input.Table(), name)
-		err = advice.AddColumnType(err, dialect.KeepAsText)
+		err = advice.Errorf("%w\n  table %s, column %s: the text is longer than the source declares",
+			err, advice.Table(w.s.Input.Table()), advice.Column(name))
+		err = advice.AddColumnType(err, "%s", fit.TextInNewTarget)
 	}
 	if w.strategies.has(upsertInPlace) && w.d.Duplicate(err) {
-		err = fmt.Errorf("%w; %s", err, notExchanged)
+		err = advice.Errorf("%w; %s", err, advice.New(notExchanged))
 	}
 	if hasNUL(b, row) { // the character is invisible, and the server cannot search for it
 		const remedy = "if its NUL character is the cause, remove that in the source, or allow rejected rows with env.dirty.max-count"
-		err = fmt.Errorf("%s%w; %s", w.keyOf(b, row), err, remedy)
+		err = advice.Errorf("%w; %s", err, advice.New(remedy))
 	}
-	refused.Err = fmt.Errorf("table %s: %w", w.s.table(), err)
-	given := w.asGiven(b, row)
-	defer given.Release()
+	refused.Err = advice.Errorf("%s: %w", w.s.writing(), err)
 	w.rejected = append(w.rejected, plugin.DirtyRow{
 		Raw:    given.RowText(0),
 		Values: given.EncodeRow(0),
@@ -83,18 +97,40 @@ func hasNUL(b *record.Batch, row int) bool {
 	return false
 }
 
-// keyOf names a row by the primary key of the input at the start of an error, or returns "".
-func (w *tableWriter) keyOf(b *record.Batch, row int) string {
-	var parts []string
-	for _, name := range schemadiff.Key(w.s.Input) {
-		if i := b.Schema.Index(name); i >= 0 {
-			parts = append(parts, fmt.Sprintf("%s = %.100q", name, b.Data.Column(i).ValueStr(row)))
-		}
+// onlyRow returns the row of a batch that has no other.
+func (w *tableWriter) onlyRow(b *record.Batch) rowname.Row {
+	return rowname.Row{
+		Schema: b.Schema,
+		Key:    w.s.identifyingColumns(),
+		IsNull: func(i int) bool { return b.Data.Column(i).IsNull(0) },
+		Text: func(i int) string {
+			return cmp.Or(record.SentinelAt(b.Data.Column(i), 0).String(), b.Data.Column(i).ValueStr(0))
+		},
 	}
-	if parts == nil {
-		return ""
+}
+
+// identifyingColumns returns the key of the input, or else that of the sink or of its table.
+func (s *sink) identifyingColumns() []string {
+	if key := schemadiff.Key(s.Input); len(key) > 0 {
+		return key
 	}
-	return "the row with " + strings.Join(parts, ", ") + ": "
+	if len(s.Keys) == 0 && s.Info != nil {
+		return schemadiff.Key(s.Info.Schema)
+	}
+	return s.Names(s.Keys)
+}
+
+// blamedColumns returns the columns that the database's error is about, unless the error is that the row's key exists.
+func (w *tableWriter) blamedColumns(err error) []string {
+	d, ok := w.d.(dialect.ColumnBlamer)
+	if !ok {
+		return nil
+	}
+	blamed := slices.DeleteFunc(slices.Clone(w.s.Columns), func(name string) bool { return !d.Blames(err, name) })
+	if slices.Equal(blamed, w.s.identifyingColumns()) && w.d.Duplicate(err) {
+		return nil
+	}
+	return blamed
 }
 
 // beyondDeclared returns a column whose text exceeds the length that the source declares, as in SQLite, or "". A column
@@ -115,21 +151,16 @@ func (w *tableWriter) beyondDeclared(b *record.Batch, row int) string {
 	return ""
 }
 
-// rejection rewrites the error of a statement that failed because of one row. It names the column instead of the statement.
-func (w *tableWriter) rejection(b *record.Batch, row int, err error) error {
-	var failed *dialect.StatementError
-	if !errors.As(err, &failed) {
+// withoutStaging returns the error of a database with the user's table in place of a staging table.
+func (w *tableWriter) withoutStaging(err error) error {
+	if w.s.StagedFor == "" || !strings.Contains(err.Error(), w.s.Path.Table) {
 		return err
 	}
-	err = dialect.Annotate(w.d, failed.Err, failed.Statement, "%s rejected the row", w.d.Name())
-	if column := w.rejectedColumn(b, row, failed); column != "" {
-		err = fmt.Errorf("column %s: %w", column, err)
-	}
-	if tooLong.MatchString(failed.Err.Error()) && w.lacksWidth(b, row) {
-		return fmt.Errorf("%w; set evolve_schema = true to widen the column", err)
-	}
-	return err
+	qualifier := strings.TrimSuffix(w.s.Path.String(), w.s.Path.Table)
+	return conceal.Replace(err, strings.ReplaceAll(err.Error(), w.s.Path.Table, strings.TrimPrefix(w.s.StagedFor, qualifier)))
 }
+
+var evolveToWiden = advice.New("%s to widen the column", advice.Do(advice.Evolve, "set evolve_schema = true"))
 
 // tooLong matches what databases say about a text that exceeds its column.
 var tooLong = lazyregexp.New(`too long|too large|truncated`)

@@ -11,6 +11,7 @@ import (
 	"seikan/engine/connector/framework/cdc"
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/schema"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
 )
@@ -37,7 +38,7 @@ func (w *writer) joinTable(ctx context.Context, t *tableWriter, formerName strin
 	s := t.target()
 	if former := s.underName(formerName); former != nil {
 		if err := w.takeOver(ctx, former, s); err != nil {
-			return fmt.Errorf("renaming table %s to %s: %w", former.table(), s.table(), err)
+			return advice.Errorf("renaming table %s to %s: %w", advice.Plain(former.table()), s.tableName(), err)
 		}
 	}
 	if info, err := w.d.Describe(ctx, w.conn, s.Path); err != nil || info != nil {

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
@@ -57,9 +58,11 @@ func (s *sink) checkKeyForm(ctx context.Context, conn *sql.Conn, info *dialect.T
 	}
 	for _, key := range slices.Sorted(maps.Keys(others)) {
 		if !has[key] && slices.ContainsFunc(others[key], func(text string) bool { return has[text] }) {
-			return retry.Permanent(fmt.Errorf("table %s has the values of %s in another form, such as 1 for {\"_value\":1} or the reverse, "+
-				"so its rows would be added twice; set mixed-types like the job that filled the table, "+
-				"or replace the rows with seikan copy --replace or data_save_mode = DROP_DATA", s.Path, stored.Name))
+			return retry.Permanent(advice.Errorf("table %s has the values of %s in another form, "+
+				"such as 1 for {\"_value\":1} or the reverse, "+
+				"so its rows would be added twice; %s like the job that filled the table, "+
+				"or %s", s.tableName(), advice.Column(stored.Name), advice.Set("mixed-types", ""),
+				advice.Do(advice.Replace, "replace the rows with seikan copy --replace or data_save_mode = DROP_DATA")))
 		}
 	}
 	return nil

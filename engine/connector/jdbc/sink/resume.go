@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"fmt"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -59,8 +60,9 @@ func (w *writer) writeUnknown(ctx context.Context, table int, b *record.Batch) e
 	case w.bytes <= partsBytes:
 		return nil
 	case w.first.required:
-		return retry.Permanent(fmt.Errorf("the transforms produce more than %d MiB from row %d and those read with it, which is_exactly_once writes in one transaction; select fewer columns, or turn is_exactly_once off",
-			partsBytes>>20, b.From.Rows+1))
+		return retry.Permanent(advice.AboutSetup(fmt.Errorf("the transforms produce more than %d MiB from row %d and those read "+
+			"with it, which is_exactly_once writes in one transaction; select fewer columns, or turn is_exactly_once off",
+			partsBytes>>20, b.From.Rows+1)))
 	}
 	w.task.Log.Warn("transform output exceeds the transaction limit; after a failure at this point, some of it is written again", "row", b.From.Rows+1)
 	return w.flush(ctx)

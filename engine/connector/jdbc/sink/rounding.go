@@ -1,7 +1,6 @@
 package sink
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -9,6 +8,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
@@ -148,22 +148,29 @@ func (w *tableWriter) exactRows(b *record.Batch, v verb, rows []int) []int {
 			continue
 		}
 		print := textvalue.Printer(w.s.Input.Columns[c.index].Type, textvalue.Options{DateTime: textvalue.DateTimeDashShort})
-		format := "column %s: %.60q would be rounded or truncated to fit %s; " +
-			"widen the column, round the value in a transform, or set rounding = %s in the sink"
-		if c.widest {
-			format = "column %s: %.60q would be rounded or truncated to fit %s; to accept that, set rounding = %s in the sink"
-		}
-		if c.numericKey {
-			format = "column %s: the text %.60q would become a number in %s, and could replace the row of another key; " +
-				"change the column to a text type, cast the value in a transform, or set rounding = %s in the sink"
-		}
 		rows = slices.DeleteFunc(slices.Clone(rows), func(row int) bool {
 			if !rounded(row) {
 				return false
 			}
-			w.refuse(b, row, fmt.Errorf(format, w.s.Columns[c.index], print(nil, column, row), c.declared, plugin.RoundAllow))
+			w.refuse(b, row, advice.Errorf("column %s: %w", advice.Column(w.s.Columns[c.index]), c.inexact(print(nil, column, row))))
 			return true
 		})
 	}
 	return rows
+}
+
+// inexact returns the error for a value that fails the column's test.
+func (c *narrowColumn) inexact(value []byte) error {
+	if c.numericKey {
+		return advice.Errorf("the text %.60q would become a number in %s, and could replace the row of another key; "+
+			"change the column to a text type, cast the value %s, or %s",
+			advice.Value(value), advice.Plain(c.declared), fit.InTransform, fit.AllowRounding)
+	}
+	remedy := advice.New("to accept that, %s", fit.AllowRounding)
+	if !c.widest {
+		widen := advice.New("widen the column").For(advice.Copy, "widen the column with --evolve")
+		remedy = advice.New("%s, round the value %s, or %s", widen, fit.InTransform, fit.AllowRounding)
+	}
+	problem := advice.New("%.60q would be rounded or truncated to fit %s", advice.Value(value), advice.Plain(c.declared))
+	return advice.Errorf("%s; %s", problem, remedy)
 }

@@ -4,9 +4,9 @@ import (
 	"context"
 	"database/sql"
 	"errors"
-	"fmt"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin/savemode"
@@ -48,8 +48,8 @@ func (s *sink) applySchemaStep(ctx context.Context, conn *sql.Conn, step savemod
 	switch step {
 	case savemode.FailMissing:
 		//lint:ignore ST1005 SeaTunnel's own words
-		return retry.Permanent(fmt.Errorf("The sink table not exist: %s; create it, or set schema_save_mode = %s",
-			s.Path, savemode.CreateIfMissing))
+		return retry.Permanent(advice.Errorf("The sink table not exist: %s; create it, or %s",
+			advice.Plain(s.Path), advice.Set("schema_save_mode", savemode.CreateIfMissing)))
 	case savemode.CreateTarget:
 		return s.createTarget(ctx, conn)
 	case savemode.RecreateTarget:
@@ -82,8 +82,8 @@ func (s *sink) requireEmpty(ctx context.Context, conn *sql.Conn) error {
 		return err
 	}
 	//lint:ignore ST1005 SeaTunnel's own words
-	return retry.Permanent(fmt.Errorf("The target data source already has data: %s; empty it, or set data_save_mode = %s or %s",
-		s.Path, savemode.AppendData, savemode.DropData))
+	return retry.Permanent(advice.Errorf("The target data source already has data: %s; empty it, or %s or %s",
+		advice.Plain(s.Path), advice.Set("data_save_mode", savemode.AppendData), advice.Do(advice.Replace, savemode.DropData)))
 }
 
 // requireKey fails if the table has rows that new ones could not replace. If an unfinished copy has created the table,
@@ -100,9 +100,12 @@ func (s *sink) requireKey(ctx context.Context, conn *sql.Conn) error {
 	if emptied, err := s.emptyIfIncomplete(ctx, conn); emptied || err != nil {
 		return err
 	}
-	return retry.Permanent(fmt.Errorf("table %s has rows, and no key by which the new ones could replace them; empty it, or replace its rows "+
-		"(seikan copy --replace, or data_save_mode = %s)", s.Path, savemode.DropData))
+	return retry.Permanent(advice.Errorf("table %s has rows, and no key by which the new ones could replace them; empty it, or %s",
+		advice.Plain(s.Path), advice.Do(advice.Replace, "replace its rows (seikan copy --replace, or data_save_mode = DROP_DATA)")))
 }
+
+var oldRowsStay = advice.Define("tables already have rows: those with a key of the source are updated, and the others stay. "+
+	"To delete them, %s", advice.Do(advice.Replace, "use seikan copy --replace, or data_save_mode = DROP_DATA"))
 
 func (s *sink) warnOfExistingRows() {
 	if s.Log == nil {
@@ -112,8 +115,7 @@ func (s *sink) warnOfExistingRows() {
 		s.Log.Warn("tables already have rows: they are updated by key, and mirror deletes those that the source lacks", "first", s.table())
 		return
 	}
-	s.Log.Warn("tables already have rows: those with a key of the source are updated, and the others stay. To delete them, use seikan copy --replace, "+
-		"or data_save_mode = "+savemode.DropData, "first", s.table())
+	s.Log.Warn(oldRowsStay, "first", s.table())
 }
 
 // hasRows reports whether the table has a row. It returns false with an error.

@@ -3,9 +3,9 @@ package sink
 import (
 	"context"
 	"database/sql"
-	"fmt"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 )
@@ -61,7 +61,7 @@ func (w *writer) commitLong(ctx context.Context) error {
 		return nil
 	}
 	if err := w.long.Commit(ctx); err != nil {
-		return fmt.Errorf("committing the rows: %w", err)
+		return advice.Errorf("committing the rows: %w", err)
 	}
 	w.long = nil
 	for _, t := range w.tables {

@@ -10,6 +10,7 @@ import (
 	"seikan/engine/connector/jdbc/connection"
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/schema"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
@@ -282,7 +283,7 @@ func (s *sink) inputName() string {
 func (s *sink) supports(columns []int) error {
 	for _, i := range columns {
 		if _, err := s.Dialect.Declare(s.Input.Columns[i], false); err != nil {
-			return retry.Permanent(fmt.Errorf("table %s: %w", s.inputName(), err))
+			return retry.Permanent(advice.Errorf("table %s: %w", advice.Table(s.inputName()), err))
 		}
 	}
 	if s.own == nil && len(columns) > s.Dialect.Traits().MaxParameters {
@@ -297,6 +298,22 @@ func (s *sink) table() string {
 		return "the query's table"
 	}
 	return s.Name()
+}
+
+// tableName returns the target table as an argument of a message. The remedies that follow concern the input table.
+func (s *sink) tableName() *advice.Message {
+	if s.own != nil {
+		return advice.New("%s", advice.Table(s.inputName()))
+	}
+	return &advice.Message{Kind: advice.KindTable, Text: s.Name(), Name: s.Input.Table()}
+}
+
+// writing returns the context of a failed write.
+func (s *sink) writing() *advice.Message {
+	if s.own != nil {
+		return advice.New("writing with the sink's query")
+	}
+	return advice.New("writing table %s", s.tableName())
 }
 
 // NodeBound implements plugin.NodeBound.

@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/savemode"
@@ -83,8 +84,10 @@ func (w *tableWriter) choose(ctx context.Context) error {
 		g.direct = true
 		return w.writeTo(g.table)
 	case g.direct:
-		return retry.Permanent(fmt.Errorf("another job has replaced the rows of table %s since this job (%s) began to replace them, so this job adds nothing more; "+
-			"run one job at a time, and submit this one again if its data is the right one", g.table.Path, w.task.JobID))
+		return retry.Permanent(advice.Errorf("another job has replaced the rows of table %s since this job (%s) began to replace "+
+			"them, so this job adds nothing more; "+
+			"run one job at a time, and submit this one again if its data is the right one",
+			g.table.tableName(), advice.Plain(w.task.JobID)))
 	case !g.created:
 		if there, err := g.table.createStaging(ctx, w.conn, g.staging); err != nil || !there {
 			return errors.Join(err, w.writeTo(g.table)) // the first row will show that the table is missing

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
@@ -96,13 +97,12 @@ func (r staleRows) keep(ctx context.Context) error {
 			continue
 		}
 		r.w.task.Report(report.Difference{
-			Code:  report.RowsExtra,
-			Table: r.s.Input.Table(),
-			Count: rows,
-			Cause: "rows that the job no longer writes are neither deleted nor masked, because rows of table " +
-				k.ChildPath.String() + " refer to them",
+			Code:   report.RowsExtra,
+			Table:  r.s.Input.Table(),
+			Count:  rows,
 			Remedy: "in the target, delete the referring rows or drop the foreign key, and then delete the rows that the job no longer writes",
-		})
+		}.Because("rows that the job no longer writes are neither deleted nor masked, because rows of table %s refer to them",
+			advice.Plain(k.ChildPath)))
 	}
 	return r.w.exec(ctx, "DROP TABLE "+r.w.d.Table(r.keys.Path))
 }

@@ -3,11 +3,12 @@ package sink
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/refusal"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 )
@@ -302,29 +303,31 @@ func (tx *transaction) explain(err error, tries int) error {
 	t := failedTable(err)
 	subject := tx.subject(t)
 	if tries > 1 {
-		subject = fmt.Sprintf("%s, %d times", subject, tries)
+		subject = advice.New("%s, %d times", subject, tries)
 	}
-	err = fmt.Errorf("writing %s: %w", subject, err)
+	if _, namesTable := errors.AsType[*refusal.Error](err); !namesTable {
+		err = advice.Errorf("%s: %w", subject, err)
+	}
 	if t == nil {
 		return err
 	}
 	if t.forUser != nil {
-		err = fmt.Errorf("run in the target: %s; %w", strings.Join(t.forUser, "; "), err)
+		err = advice.Errorf("run in the target: %s; %w", advice.Plain(strings.Join(t.forUser, "; ")), err)
 	}
 	return t.blame(err)
 }
 
 // subject names the table that has failed or, if that is nil, all that the transaction writes.
-func (tx *transaction) subject(failed *tableWriter) string {
+func (tx *transaction) subject(failed *tableWriter) *advice.Message {
 	switch {
 	case failed != nil:
-		return "table " + failed.s.table()
+		return failed.s.writing()
 	case len(tx.tables) == 0:
-		return "ledger table " + tx.w.first.ledger
+		return advice.New("writing ledger table %s", advice.Plain(tx.w.first.ledger))
 	case len(tx.tables) == 1:
-		return "table " + tx.tables[0].s.table()
+		return tx.tables[0].s.writing()
 	}
-	return fmt.Sprintf("table %s and %d more", tx.tables[0].s.table(), len(tx.tables)-1)
+	return advice.New("%s and %d more", tx.tables[0].s.writing(), len(tx.tables)-1)
 }
 
 // blame marks a permanent error as one that concerns only this table.

@@ -10,6 +10,7 @@ import (
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/schema"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
@@ -79,7 +80,7 @@ func findTriggers(ctx context.Context, conn *sql.Conn, tables []*sink) (*trigger
 		case isUnwanted && s.triggers == suppressAll:
 			const text = "%s of table %s cannot be suppressed, which is possible only in SQLite and for the owner of a " +
 				"PostgreSQL table; drop the trigger until the job has ended, or let it fire"
-			return nil, retry.Permanent(fmt.Errorf(text, t.About(), s.table()))
+			return nil, retry.Permanent(advice.AboutSetup(fmt.Errorf(text, t.About(), s.table())))
 		default:
 			set.firing = append(set.firing, t)
 		}
@@ -158,11 +159,15 @@ func requireVisibleTriggers(ctx context.Context, conn *sql.Conn, tables []*sink)
 			return err
 		}
 		if info != nil {
-			return retry.Permanent(fmt.Errorf("the user cannot see whether table %s has triggers; grant %s", s.table(), grant))
+			return retry.Permanent(advice.AboutSetup(fmt.Errorf("the user cannot see whether table %s has triggers; grant %s",
+				s.table(), grant)))
 		}
 	}
 	return nil
 }
+
+var postponeTriggers = advice.Define("drop them and create them after the copy, or %s",
+	advice.Do(advice.Verify, "check the result with seikan verify"))
 
 // report names the triggers that fire, for each table.
 func (set *triggerSet) report(to report.Reporter) {
@@ -179,9 +184,8 @@ func (set *triggerSet) report(to report.Reporter) {
 		to(report.Difference{
 			Code:   report.ValuesChanged,
 			Table:  set.tables[i].Input.Table(),
-			Cause:  "the table has triggers, which may change the copied rows or other tables: " + list,
-			Remedy: "drop them and create them after the copy, or check the result with seikan verify",
-		})
+			Remedy: postponeTriggers,
+		}.Because("the table has triggers, which may change the copied rows or other tables: %s", advice.Plain(list)))
 	}
 }
 

@@ -2,6 +2,7 @@ package sink
 
 import (
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin/savemode"
 )
@@ -21,7 +22,8 @@ func (s *sink) possible(opts *option.Values) error {
 			key = "schema_save_mode"
 		}
 		return opts.Problem(key, "data_save_mode = "+savemode.CustomProcessing,
-			`%s cannot replace the rows of a table atomically; to delete the old ones when the job starts, set custom_sql = "TRUNCATE TABLE %s"`, s.Dialect.Name(), s.Path)
+			`%s cannot replace the rows of a table atomically; to delete the old ones when the job starts, %s`,
+			advice.Plain(s.Dialect.Name()), advice.Set("custom_sql", `"TRUNCATE TABLE `+s.Path.String()+`"`))
 	}
 	return nil
 }

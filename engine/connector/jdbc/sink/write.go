@@ -2,10 +2,10 @@ package sink
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 )
 
@@ -93,12 +93,12 @@ func (w *tableWriter) continueAfter(ctx context.Context, cause error) error {
 	case aborted && savepoints:
 		return w.exec(ctx, "ROLLBACK TO SAVEPOINT seikan_rows")
 	case aborted:
-		return fmt.Errorf("%w; %s has no savepoints, so no row of the transaction can be skipped", cause, w.d.Name())
+		return advice.Errorf("%w; %s has no savepoints, so no row of the transaction can be skipped", cause, advice.Plain(w.d.Name()))
 	case !savepoints:
 		return nil
 	}
 	if err := w.exec(ctx, "RELEASE SAVEPOINT seikan_rows"); err != nil {
-		return fmt.Errorf("%w; the database has rolled back the whole transaction, so individual rows cannot be skipped", cause)
+		return advice.Errorf("%w; the database has rolled back the whole transaction, so individual rows cannot be skipped", cause)
 	}
 	return w.exec(ctx, "SAVEPOINT seikan_rows")
 }

@@ -3,10 +3,10 @@ package sink
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 
 	"seikan/engine/connector/jdbc/ledger"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -217,7 +217,7 @@ func (w *writer) Prepare(ctx context.Context, barrier record.Barrier) ([]plugin.
 		out[i], err = w.prepareStaged(ctx, t, barrier, last)
 		if err != nil {
 			w.failed = true
-			return nil, fmt.Errorf("table %s: %w", t.s.table(), err)
+			return nil, advice.Errorf("table %s: %w", t.s.tableName(), err)
 		}
 	}
 	return out, nil

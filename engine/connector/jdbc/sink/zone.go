@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"context"
 	"database/sql"
-	"fmt"
 	"slices"
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
 )
@@ -39,7 +39,7 @@ func (s *sink) checkZone(conn *sql.Conn, info *dialect.TableInfo) error {
 		return nil
 	}
 	refuse := func(column string) error {
-		return retry.Permanent(fmt.Errorf("table %s: column %s is a timestamp, and %w", s.table(), column, reason))
+		return retry.Permanent(advice.Errorf("table %s: column %s is a timestamp, and %w", s.tableName(), advice.Column(column), reason))
 	}
 	if info == nil || s.modes.Recreates() {
 		for i, c := range s.Input.Columns {

@@ -3,16 +3,16 @@ package source
 import (
 	"context"
 	"errors"
-	"fmt"
 
 	"seikan/engine/connector/jdbc/connection"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 )
 
 // explainChange adds to an error of a statement that its table has changed since the job started, if that is why it failed.
 func (s *splitReader) explainChange(ctx context.Context, failed error) (err error) {
 	d := s.reader.source.dialect
-	if !retry.IsPermanent(failed) || s.table.hasOwnQuery || s.reader.snapshotSession != nil || d.Hint(failed, "") != "" {
+	if !retry.IsPermanent(failed) || s.table.hasOwnQuery || s.reader.snapshotSession != nil || d.Hint(failed, "") != nil {
 		return failed
 	}
 	ctx, cancel := context.WithTimeout(ctx, s.reader.source.config.Timeout)
@@ -27,11 +27,13 @@ func (s *splitReader) explainChange(ctx context.Context, failed error) (err erro
 	case err != nil:
 		return failed
 	case info == nil:
-		return fmt.Errorf("%w; table %s was dropped or renamed while the job was running: see the option table_path", failed, s.table.path)
+		return advice.Errorf("%w; table %s was dropped or renamed while the job was running: see the option table_path",
+			failed, advice.Plain(s.table.path))
 	}
 	for _, c := range s.table.schema.Columns {
 		if info.Schema.Index(c.Name) < 0 {
-			return fmt.Errorf("%w; column %s of table %s was dropped while the job was running: restore the job to continue without it", failed, c.Name, s.table.path)
+			return advice.Errorf("%w; column %s of table %s was dropped while the job was running: "+
+				"restore the job to continue without it", failed, advice.Column(c.Name), advice.Plain(s.table.path))
 		}
 	}
 	return failed

@@ -4,11 +4,11 @@ import (
 	"context"
 	"database/sql"
 	"errors"
-	"fmt"
 	"time"
 
 	"seikan/engine/connector/jdbc/connection"
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/plugin"
 )
 
@@ -66,7 +66,7 @@ func (s *Source) Enumerator(ctx context.Context, task plugin.Task, state *plugin
 		}
 	}
 	if err := e.findNew(ctx, state != nil); err != nil {
-		return nil, errors.Join(fmt.Errorf("find the new rows: %w", err), e.Close())
+		return nil, errors.Join(advice.Errorf("find the new rows: %w", err), e.Close())
 	}
 	return e, nil
 }
@@ -152,11 +152,14 @@ func (e *enumerator) reconnect(ctx context.Context) error {
 	defer cancel()
 	conn, err := e.db.Resource.Session(ctx, true)
 	if err != nil {
-		return dialect.Annotate(e.source.dialect, err, "", "connecting to %s", e.source.config.Shown())
+		return dialect.NotConnected(e.source.dialect, err, e.source.config.Shown())
 	}
 	e.conn = conn
 	return nil
 }
+
+var oneReader = advice.Define("one reader reads the whole table, because it has no column to split by; %s to split it",
+	advice.Set("partition_column", "COLUMN").As("set partition_column"))
 
 // divide returns the next splits of a table. It sets e.rest if there are more.
 func (e *enumerator) divide(ctx context.Context, t *table) ([]plugin.Split, error) {
@@ -166,10 +169,10 @@ func (e *enumerator) divide(ctx context.Context, t *table) ([]plugin.Split, erro
 	p.estimate = e.small[t]
 	all, rows, first, err := e.next(ctx, &p)
 	if err != nil {
-		return nil, fmt.Errorf("splitting table %s: %w", name, err)
+		return nil, advice.Errorf("splitting table %s: %w", advice.Table(name), err)
 	}
 	if t.column == nil && len(all) == 1 && e.source.splitting.parallelism > 1 && e.task.Log != nil {
-		e.task.Log.Info("one reader reads the whole table, because it has no key; set partition_column to split it", "table", name)
+		e.task.Log.Info(oneReader, "table", name)
 	}
 	e.rest = p.rest
 	e.done[name] = p.rest == nil

@@ -4,13 +4,15 @@ import (
 	"bytes"
 	"database/sql/driver"
 	"encoding/json"
-	"fmt"
 	"slices"
 
+	"seikan/engine/connector/framework/rowname"
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/record/schemadiff"
 )
 
 // filler builds batches from the rows of a query.
@@ -73,7 +75,9 @@ func (f *filler) add(skipped *dialect.SkippedRow) {
 	case skipped != nil:
 		f.rejectSkipped(skipped)
 	case wrong != nil:
-		f.reject(wrong, f.reader.Text)
+		schema := f.owner.table.schema
+		row := rowname.Row{Schema: schema, Key: schemadiff.Key(schema), Text: f.reader.Text}
+		f.reject(row.Name(wrong), f.reader.Text)
 	default:
 		f.watchKeys()
 	}
@@ -87,7 +91,7 @@ func (f *filler) reject(reason error, text func(column int) string) {
 	f.bad = append(f.bad, plugin.DirtyRow{
 		Raw:   cells.Text(),
 		Cells: cells,
-		Err:   retry.Permanent(fmt.Errorf("table %s, %w", table, reason)),
+		Err:   retry.Permanent(advice.Errorf("table %s, %w", advice.Table(table), reason)),
 		Table: table,
 		Split: f.owner.split.ID,
 		At:    record.Position{Rows: f.at.Rows + int64(f.rows)},

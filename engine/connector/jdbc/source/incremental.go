@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/conceal"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
@@ -117,8 +118,11 @@ func (e *enumerator) findNew(ctx context.Context, resumed bool) error {
 			return err
 		}
 		if !resumed {
-			log.Info("only new rows are read", "table", t.schema.Table(), "column", t.column.name,
-				"above", conceal.Value(w.low.text()), "up_to", conceal.Value(w.high.text()))
+			facts := []any{"table", t.schema.Table(), "column", t.column.name}
+			if low := w.low.text(); low != "" {
+				facts = append(facts, "above", conceal.Value(low))
+			}
+			log.Info("only new rows are read", append(facts, "up_to", conceal.Value(w.high.text()))...)
 		}
 		if err := w.overlap(t, e.task.Overwrites); err != nil {
 			return err
@@ -141,7 +145,7 @@ func (w *window) overlap(t *table, overwrites bool) error {
 	}
 	before, err := lowered(w.low.v, t.overlap)
 	if err != nil {
-		return retry.Permanent(fmt.Errorf("incremental_overlap of table %s: %w", t.schema.Table(), err))
+		return retry.Permanent(advice.Errorf("incremental_overlap of table %s: %w", advice.Table(t.schema.Table()), err))
 	}
 	w.low = storedOrNil(before)
 	return nil
@@ -177,6 +181,10 @@ func (e *enumerator) followClaim(claims map[string]string, log *slog.Logger) {
 	}
 }
 
+var unknownDatabase = advice.Define("an earlier version did not record which database its runs read; "+
+	"the job continues above their greatest value. If that was another database, %s",
+	advice.Do(advice.Forget, "start over with seikan jobs forget NAME"))
+
 // claim reserves the rows that are new, and returns the items that no other run has reserved.
 func (e *enumerator) claim(ctx context.Context, known func(string) (string, bool), log *slog.Logger) (map[string]string, error) {
 	fresh, address := map[string]string{}, e.source.address()
@@ -211,8 +219,7 @@ func (e *enumerator) claim(ctx context.Context, known func(string) (string, bool
 		}
 	}
 	if adopted != nil {
-		log.Warn("an earlier version did not record which database its runs read; the job continues above their greatest value. "+
-			"If that was another database, start over with seikan jobs forget NAME", "database", address, "tables", dialect.FirstNames(adopted))
+		log.Warn(unknownDatabase, "database", address, "tables", dialect.FirstNames(adopted))
 	}
 	for _, name := range unknown {
 		d := report.Difference{
@@ -365,5 +372,5 @@ func lowered(v driver.Value, by int64) (driver.Value, error) {
 		_, fraction, _ := strings.Cut(text, ".")
 		return n.Sub(n, big.NewRat(by, 1)).FloatString(len(fraction)), nil
 	}
-	return nil, fmt.Errorf("%q is neither a number nor a time", text)
+	return nil, advice.Errorf("%q is neither a number nor a time", advice.Value(text))
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/plugin"
 )
 
@@ -66,13 +67,13 @@ func (f *filler) omitsOrder(row *dialect.SkippedRow) bool {
 
 // atNextRow adds the place of the row that follows the collected ones to an error.
 func (f *filler) atNextRow(err error) error {
-	return fmt.Errorf("table %s, row %d: %w", f.owner.table.schema.Table(), f.at.Rows+int64(f.rows)+1, err)
+	return advice.Errorf("table %s, row %d: %w", advice.Table(f.owner.table.schema.Table()), advice.Plain(f.at.Rows+int64(f.rows)+1), err)
 }
 
 // rejectSkipped marks the last row as above the limit.
 func (f *filler) rejectSkipped(row *dialect.SkippedRow) {
 	place := fmt.Sprintf("row %d of split %s", f.at.Rows+int64(f.rows), f.owner.split.ID)
-	f.reject(fmt.Errorf("%s: %w", place, f.owner.reader.source.rowLimit.Exceeded(row.Bytes)), func(column int) string {
+	f.reject(advice.Errorf("%s: %w", advice.Place(place), f.owner.reader.source.rowLimit.Exceeded(row.Bytes)), func(column int) string {
 		if size := row.Omitted[column]; size > 0 {
 			return plugin.OmittedValue(size)
 		}

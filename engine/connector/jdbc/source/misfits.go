@@ -4,12 +4,11 @@ import (
 	"cmp"
 	"context"
 	"database/sql"
-	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
@@ -75,7 +74,7 @@ func (s *Source) fitTypes(ctx context.Context, conn *sql.Conn, job plugin.Job) e
 	}
 	misfits, err := d.Misfits(ctx, conn, s.examined(job))
 	if err != nil {
-		return fmt.Errorf("examining the values of the tables: %w", err)
+		return advice.Errorf("examining the values of the tables: %w", err)
 	}
 	s.retype(job, misfits)
 	return refuseMisfits(job, slices.DeleteFunc(misfits, func(m dialect.Misfit) bool { return m.Type != nil }))
@@ -138,7 +137,7 @@ func (c *Capture) RefuseMisfits(ctx context.Context, job plugin.Job, to *Connect
 		return err
 	})
 	if err != nil {
-		return fmt.Errorf("examining the values of the tables: %w", err)
+		return advice.Errorf("examining the values of the tables: %w", err)
 	}
 	return refuseMisfits(job, misfits)
 }
@@ -151,24 +150,25 @@ func refuseMisfits(job plugin.Job, misfits []dialect.Misfit) error {
 	if len(misfits) == 0 || !stopsAtMisfit(job) {
 		return nil
 	}
-	var remedies []string
-	lines := map[string]string{}
+	var kinds []dialect.Misfit // the first with each remedy
+	columns := map[string][]string{}
 	for _, m := range misfits {
-		separator := ", "
-		if lines[m.Remedy] == "" {
-			remedies = append(remedies, m.Remedy)
-			separator = m.Problem + ": "
+		remedy := m.Remedy.Error()
+		if columns[remedy] == nil {
+			kinds = append(kinds, m)
 		}
-		lines[m.Remedy] += separator + m.Table + "." + m.Column
+		columns[remedy] = append(columns[remedy], m.Table+"."+m.Column)
 	}
-	found := make([]string, len(remedies))
-	for i, remedy := range remedies {
-		found[i] = lines[remedy] + "; " + remedy
+	line := func(m dialect.Misfit) *advice.Message {
+		return advice.New("%s: %s; %s", advice.Plain(m.Problem), advice.Plain(strings.Join(columns[m.Remedy.Error()], ", ")), m.Remedy)
 	}
-	list := strings.Join(found, "\n  ")
+	list := line(kinds[0])
+	for _, m := range kinds[1:] {
+		list = advice.New("%s\n  %s", list, line(m))
+	}
 	if !slices.ContainsFunc(misfits, func(m dialect.Misfit) bool { return !m.Latent }) {
-		job.Log.Warn("the defaults of some columns are " + list)
+		job.Log.Warn("the defaults of some columns are " + list.Error())
 		return nil
 	}
-	return retry.Permanent(errors.New("the source has values that cannot be copied as they are:\n  " + list))
+	return retry.Permanent(advice.Errorf("the source has values that cannot be copied as they are:\n  %s", list))
 }

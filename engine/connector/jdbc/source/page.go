@@ -14,6 +14,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 
 	"seikan/engine/connector/framework/cdc"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -35,7 +36,7 @@ func (c *Capture) NamedKey(table string) bool {
 func (c *Capture) Current(ctx context.Context, name string) (*record.Schema, error) {
 	s, err := c.current(ctx, name, nil)
 	if err == nil && s == nil {
-		err = retry.Permanent(fmt.Errorf("table %s %w", name, cdc.ErrGone))
+		err = retry.Permanent(advice.Errorf("table %s %w", advice.Table(name), cdc.ErrGone))
 	}
 	if err != nil {
 		return nil, err
@@ -108,7 +109,7 @@ func (c *Capture) unchanged(ctx context.Context, t *record.Schema) (*Source, err
 		return nil, &cdc.ChangedError{Now: now.logged}
 	}
 	if len(now.key) == 0 {
-		return nil, retry.Permanent(fmt.Errorf("table %s has no key", t.Table()))
+		return nil, retry.Permanent(advice.Errorf("table %s has no key", advice.Table(t.Table())))
 	}
 	return s, nil
 }
@@ -178,7 +179,8 @@ func (s *Source) page(ctx context.Context, t *record.Schema, after []byte) (_ *c
 	}
 	p.Next, err = json.Marshal(positionToken{Key: at.Key})
 	if err == nil && (bytes.Equal(p.Next, after) || slices.ContainsFunc(at.Key, storedValue.isNull)) {
-		err = retry.Permanent(fmt.Errorf("the key of table %s does not identify its rows: it has nulls or many equal values", t.Table()))
+		err = retry.Permanent(advice.Errorf("the key of table %s does not identify its rows: it has nulls or many equal values",
+			advice.Table(t.Table())))
 	}
 	return p, err
 }

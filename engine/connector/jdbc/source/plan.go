@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/record"
@@ -181,7 +182,8 @@ func (p *planner) extent(ctx context.Context) (low, high driver.Value, err error
 			return nil, nil, err
 		}
 		if _, text := minimum.(string); text && !p.dialect.Traits().Typed {
-			return nil, nil, retry.Permanent(fmt.Errorf("partition_column %s holds its numbers as text, which do not compare as numbers; omit the bounds and use where_condition", p.table.column.name))
+			return nil, nil, retry.Permanent(advice.Errorf("partition_column %s holds its numbers as text, "+
+				"which do not compare as numbers; omit the bounds and use where_condition", advice.Column(p.table.column.name)))
 		}
 	}
 	if low == nil {
@@ -274,7 +276,8 @@ func (p *planner) even(low, high driver.Value, parts int) ([]bounds, error) {
 		from, fok := day(low)
 		to, tok := day(high)
 		if !fok || !tok {
-			return nil, fmt.Errorf("partition_column %s: %q or %q is not a date", p.table.column.name, fmt.Sprint(low), fmt.Sprint(high))
+			return nil, advice.Errorf("partition_column %s: %q or %q is not a date",
+				advice.Column(p.table.column.name), advice.Value(fmt.Sprint(low)), advice.Value(fmt.Sprint(high)))
 		}
 		date := func(n int64) driver.Value { return string(textvalue.AppendDate(nil, int32(n), textvalue.DateDash)) }
 		return ranges(integerCuts(from, to, parts, date)), nil
@@ -282,7 +285,8 @@ func (p *planner) even(low, high driver.Value, parts int) ([]bounds, error) {
 	from, fok := number(low)
 	to, tok := number(high)
 	if !fok || !tok {
-		return nil, fmt.Errorf("partition_column %s: %q or %q is not a number", p.table.column.name, fmt.Sprint(low), fmt.Sprint(high))
+		return nil, advice.Errorf("partition_column %s: %q or %q is not a number",
+			advice.Column(p.table.column.name), advice.Value(fmt.Sprint(low)), advice.Value(fmt.Sprint(high)))
 	}
 	return ranges(floatCuts(from, to, parts)), nil
 }

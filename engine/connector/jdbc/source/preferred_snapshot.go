@@ -10,6 +10,7 @@ import (
 
 	"seikan/engine/connector/jdbc/connection"
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/plugin"
 )
@@ -35,6 +36,10 @@ func (s *Source) prefersSnapshot() bool {
 	return !s.snapshot && !oneStatement && !s.hasOwnQuery()
 }
 
+var copyAgain = advice.Define("if the source has changed meanwhile, %s",
+	advice.Do(advice.Replace, "copy it again with --replace, or with data_save_mode = DROP_DATA").
+		For(advice.Copy, "copy it again with --replace").For(advice.Console, "copy it again, replacing the existing rows"))
+
 // reportOnce reports the first reason why a table is read outside the snapshot, or all tables if table is "".
 func (p *preferredSnapshot) reportOnce(task plugin.Task, table, cause, example string) {
 	if _, done := p.warned.LoadOrStore(table, true); done {
@@ -44,7 +49,7 @@ func (p *preferredSnapshot) reportOnce(task plugin.Task, table, cause, example s
 		Code:    report.ReadIncomplete,
 		Table:   table,
 		Cause:   cause,
-		Remedy:  "if the source has changed meanwhile, copy it again with --replace, or with data_save_mode = DROP_DATA",
+		Remedy:  copyAgain,
 		Example: example,
 	})
 }

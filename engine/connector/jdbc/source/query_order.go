@@ -3,10 +3,10 @@ package source
 import (
 	"database/sql/driver"
 	"encoding/json"
-	"errors"
 	"fmt"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 )
@@ -45,7 +45,8 @@ func (t *table) keepsOrder(split plugin.Split) bool {
 	return len(split.At.Token) == 0 || json.Unmarshal(split.At.Token, &p) == nil && p.Last != nil
 }
 
-var errResultChanged = retry.Permanent(errors.New("cannot resume a query with its own ORDER BY: its result has changed before the saved position, " +
+var errResultChanged = retry.Permanent(advice.Errorf("cannot resume a query with its own ORDER BY: " +
+	"its result has changed before the saved position, " +
 	"or repeats a key there. Run the job from the start; without ORDER BY, it resumes by the key"))
 
 // check is called for each row before covers. It fails unless the rows to skip end with the key in p.last.

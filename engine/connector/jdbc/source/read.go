@@ -3,7 +3,6 @@ package source
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"time"
 
@@ -11,6 +10,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/cleanup"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -68,7 +68,7 @@ func (r *reader) open(ctx context.Context, split plugin.Split) (plugin.SplitRead
 		defer close(s.chunks)
 		defer s.filling.drop()
 		if err := s.scan(ctx, statement, args, skip); err != nil && ctx.Err() == nil {
-			s.send(ctx, chunk{err: fmt.Errorf("reading split %s: %w", split.ID, s.explainChange(ctx, err))})
+			s.send(ctx, chunk{err: advice.Errorf("reading split %s: %w", advice.Place(split.ID), s.explainChange(ctx, err))})
 		}
 	}()
 	return s, nil

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
@@ -27,7 +28,8 @@ func (s *Source) CheckAllRowsVisible(ctx context.Context, name string) error {
 		if err != nil || !hidden {
 			return err
 		}
-		return retry.Permanent(fmt.Errorf("row-level security may hide rows of %s from the job's user; use one with BYPASSRLS (ALTER ROLE … BYPASSRLS)", name))
+		return retry.Permanent(advice.AboutSetup(fmt.Errorf("row-level security may hide rows of %s from the job's user; "+
+			"use one with BYPASSRLS (ALTER ROLE … BYPASSRLS)", name)))
 	})
 }
 

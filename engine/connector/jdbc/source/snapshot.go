@@ -10,6 +10,7 @@ import (
 
 	"seikan/engine/connector/jdbc/connection"
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -33,7 +34,8 @@ func canShare(d dialect.Dialect, c connection.Config, opts *option.Values, paral
 	return nil
 }
 
-var errSnapshotGone = retry.Permanent(errors.New("the job was interrupted, and the snapshot that it read (consistent_snapshot) has ended; submit the job again, " +
+var errSnapshotGone = retry.Permanent(advice.Errorf("the job was interrupted, " +
+	"and the snapshot that it read (consistent_snapshot) has ended; submit the job again, " +
 	"or restore it with consistent_snapshot = false to read the rest as it is now"))
 
 // snapshotOf checks that a split can be read, and returns the snapshot to read it from, if any.
@@ -48,7 +50,8 @@ func (r *reader) snapshotOf(split plugin.Split) (*sharedSnapshot, error) {
 	case r.source.snapshot:
 		return b.Shared, nil
 	case b.Pages != nil:
-		return nil, retry.Permanent(fmt.Errorf("table %s has no key, so the rest of it can be read only from the snapshot that has ended (consistent_snapshot); submit the job again", split.Table))
+		return nil, retry.Permanent(advice.Errorf("table %s has no key, so the rest of it can be read only from the snapshot that "+
+			"has ended (consistent_snapshot); submit the job again", advice.Table(split.Table)))
 	case r.source.preferred != nil:
 		return b.Shared, nil
 	}
@@ -118,7 +121,7 @@ func (s *splitReader) connection(ctx context.Context) (conn *sql.Conn, end func(
 	connecting, cancel := context.WithTimeout(ctx, s.reader.source.config.Timeout)
 	defer cancel()
 	if conn, err = s.reader.db.Resource.Session(connecting, s.reader.source.config.OnServer()); err != nil {
-		return nil, nil, dialect.Annotate(s.reader.source.dialect, err, "", "connecting to %s", s.reader.source.config.Shown())
+		return nil, nil, dialect.NotConnected(s.reader.source.dialect, err, s.reader.source.config.Shown())
 	}
 	switch {
 	case s.reader.source.begin != nil:

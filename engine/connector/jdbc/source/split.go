@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -48,7 +49,7 @@ func (s *storedValue) UnmarshalJSON(text []byte) error {
 		return err
 	}
 	if len(parts) != 2 {
-		return fmt.Errorf("stored value %s: expected type and text", text)
+		return advice.Errorf("stored value %s: expected type and text", advice.Value(text))
 	}
 	switch parts[0] {
 	case "i":
@@ -65,7 +66,7 @@ func (s *storedValue) UnmarshalJSON(text []byte) error {
 			s.v = string(raw)
 		}
 	default:
-		err = fmt.Errorf("stored value %s: unknown type %q", text, parts[0])
+		err = advice.Errorf("stored value %s: unknown type %q", advice.Value(text), advice.Plain(parts[0]))
 	}
 	return err
 }

@@ -1,19 +1,20 @@
 package source
 
 import (
-	"errors"
 	"fmt"
 
 	"github.com/cespare/xxhash/v2"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 )
 
 // With resume_without_key, a table without a key is read in the order in which it is stored, and a position has the checksum of the rows
 // before it. A split resumes by reading those rows again.
 
-var errTableChanged = retry.Permanent(errors.New("cannot resume a table without a key: its rows before the saved position have changed. " +
+var errTableChanged = retry.Permanent(advice.Errorf("cannot resume a table without a key: " +
+	"its rows before the saved position have changed. " +
 	"Run the job from the start, and let it replace the rows that it has written"))
 
 // checksum is the sum of the hashes of rows, which does not depend on their order.

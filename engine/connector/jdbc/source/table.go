@@ -15,6 +15,7 @@ import (
 
 	"seikan/engine/connector/jdbc/connection"
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/foundation/spelling"
 	"seikan/engine/jobfile/option"
@@ -183,7 +184,7 @@ func tableOf(ctx context.Context, conn *sql.Conn, d dialect.Dialect, opts *optio
 			t.key, t.unique = nil, false
 		}
 		if _, err := d.DescribeQuery(ctx, conn, "SELECT * FROM "+t.from+" tmp"); err != nil {
-			return nil, connection.Blame(opts, "where_condition", fmt.Errorf("table %s: %w", t.schema.Table(), err))
+			return nil, connection.Blame(opts, "where_condition", advice.Errorf("table %s: %w", advice.Table(t.schema.Table()), err))
 		}
 	}
 	t.from += " tmp"
@@ -225,10 +226,13 @@ func (t *table) fromCatalog(ctx context.Context, conn *sql.Conn, d dialect.Diale
 					"if seikan copy should still create views and other objects"
 				return retry.Permanent(fmt.Errorf(text, t.path))
 			} else if near != "" {
-				return retry.Permanent(missingTable{fmt.Errorf("table %s not found in the %s database; did you mean %s?", t.path, d.Name(), near)})
+				return retry.Permanent(missingTable{advice.Errorf("table %s not found in the %s database; did you mean %s?",
+					advice.Plain(t.path), advice.Plain(d.Name()), advice.Plain(near))})
 			}
 		}
-		return retry.Permanent(missingTable{fmt.Errorf("table %s not found in the %s database; check table_path", t.path, d.Name())})
+		path, system := advice.Plain(t.path), advice.Plain(d.Name())
+		return retry.Permanent(missingTable{advice.New("table %s not found in the %s database; check table_path", path, system).
+			For(advice.Console, "table %s not found in the %s database; check the name of the table", path, system)})
 	}
 	t.info = info
 	t.schema = info.Schema

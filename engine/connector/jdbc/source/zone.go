@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin/fit"
@@ -32,6 +33,8 @@ func (s *Source) markLocalTimes() {
 	}
 }
 
+var overlapAnHour = advice.Define("%s", advice.Set("incremental_overlap", "3600"))
+
 // reportZone says where the zone of a source's sessions is not exact.
 func (s *Source) reportZone(conn *sql.Conn, to report.Reporter) {
 	if s.config.Zone() == nil || !s.config.Target.OwnSQL {
@@ -53,7 +56,7 @@ func (s *Source) reportZone(conn *sql.Conn, to report.Reporter) {
 				Table: t.schema.Table(),
 				Cause: "the server compares incremental_column as a local time, so rows of the hour that repeats " +
 					"when daylight saving time ends can be missed",
-				Remedy: "set incremental_overlap = 3600",
+				Remedy: overlapAnHour,
 			})
 		}
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
@@ -206,7 +207,8 @@ func (c *timedColumn) add(v driver.Value) error {
 		return c.cell(moment)
 	}
 	_ = c.cell(nil) // appends null
-	return fmt.Errorf("%d is out of range as %s; set %s, or convert the column in a query if it has several units", n, c.unit, dialect.TimeUnitOption.Key)
+	return advice.Errorf("%d is out of range as %s; %s, or convert the column in a query if it has several units",
+		advice.Value(n), advice.Plain(c.unit), setUnit)
 }
 
 // timedRows finds the unit of a column when it meets an integer there, so that columns of texts cost no query.
@@ -217,6 +219,10 @@ type timedRows struct {
 	columns []*timedColumn
 	unitOf  func(record.Column) (string, error)
 }
+
+var setUnit = advice.Set(dialect.TimeUnitOption.Key, "")
+
+var convertUnits = advice.Define("if the column has several units, convert it in a query; otherwise %s", setUnit)
 
 // Next implements dialect.RowReader.
 func (r *timedRows) Next() error {
@@ -243,7 +249,7 @@ func (r *timedRows) Next() error {
 				Column: c.Name,
 				Count:  1,
 				Cause:  "some integers in a date or time column look like " + likely + ", but are read as " + c.unit + " like most others",
-				Remedy: "if the column has several units, convert it in a query; otherwise set " + dialect.TimeUnitOption.Key,
+				Remedy: convertUnits,
 			})
 		}
 	}

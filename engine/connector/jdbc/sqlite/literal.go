@@ -4,10 +4,11 @@ import (
 	"bytes"
 	"database/sql/driver"
 	"encoding/hex"
-	"fmt"
 	"math"
 	"strconv"
 	"strings"
+
+	"seikan/engine/foundation/advice"
 )
 
 // A literal is the text of a stored value that also tells its storage class, and is still readable in reports:
@@ -54,7 +55,7 @@ func parseLiteral(text string) (driver.Value, error) {
 		digits, rest, _ := strings.Cut(text[2:], "'")
 		head, err := hex.AppendDecode(make([]byte, 0, len(digits)/2+len(rest)), []byte(digits))
 		if err != nil {
-			return nil, fmt.Errorf("invalid blob %.60q: %w", text, err)
+			return nil, advice.Errorf("invalid blob %.60q: %w", advice.Value(text), advice.Server(err))
 		}
 		return append(head, rest...), nil
 	case !isNumber(text):

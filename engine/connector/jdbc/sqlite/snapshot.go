@@ -3,9 +3,9 @@ package sqlite
 import (
 	"context"
 	"database/sql"
-	"errors"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
 )
@@ -34,7 +34,8 @@ func (d files) OpenSnapshot(ctx context.Context, sessions []*sql.Conn) error {
 				return false, dialect.Failed(d, err, "ROLLBACK")
 			}
 		}
-		return true, errors.New("the database changes too often for several readers to agree on a snapshot; set parallelism = 1")
+		return true, advice.Errorf("the database changes too often for several readers to agree on a snapshot; %s",
+			advice.Set("parallelism", "1"))
 	})
 }
 

@@ -18,6 +18,7 @@ import (
 	sqlite3 "modernc.org/sqlite/lib"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin/location"
@@ -76,20 +77,20 @@ func sqliteFile(c dialect.Endpoint) string {
 	return path
 }
 
-func (files) Unreachable(c dialect.Endpoint) string {
+func (files) Unreachable(c dialect.Endpoint) *advice.Message {
 	file := sqliteFile(c)
 	if info, err := os.Stat(file); err == nil && info.IsDir() {
-		return file + " is a directory; name a file in it"
+		return advice.New("%s is a directory; name a file in it", advice.Plain(file))
 	}
 	if dir := filepath.Dir(file); file != "" {
 		if _, err := os.Stat(dir); errors.Is(err, os.ErrNotExist) {
 			if abs, err := filepath.Abs(dir); err == nil {
 				dir = abs
 			}
-			return "directory " + dir + " not found; create it"
+			return advice.New("directory %s not found; create it", advice.Plain(dir))
 		}
 	}
-	return ""
+	return nil
 }
 
 func (files) NodeBound(c dialect.Endpoint) string {
@@ -138,7 +139,8 @@ func (files) Open(c dialect.Endpoint) (*sql.DB, error) {
 		info, err := os.Stat(file)
 		if !c.Write {
 			if err != nil {
-				return nil, retry.Permanent(fmt.Errorf("opening the SQLite database %s: %w", c.Shown(), location.ExplainRelative(err)))
+				return nil, retry.Permanent(advice.Errorf("opening the SQLite database %s: %w",
+					advice.Plain(c.Shown()), location.ExplainRelative(err)))
 			}
 			pragmas["query_only"] = "1"
 		} else if errors.Is(err, os.ErrNotExist) || err == nil && info.Size() == 0 {
@@ -241,11 +243,13 @@ func (d files) LedgerDDL(table string) string {
 )`
 }
 
-func (d files) Hint(err error, _ string) string {
+func (d files) Hint(err error, _ string) *advice.Message {
 	if d.Classify(err) != dialect.Locked {
-		return ""
+		return nil
 	}
-	return "another connection held the file for all of busy_timeout: a reader blocks writers unless the file has a write-ahead log; set properties { journal_mode = WAL } in the sink"
+	return advice.New("another connection held the file for all of busy_timeout: "+
+		"a reader blocks writers unless the file has a write-ahead log; %s",
+		advice.Set("properties.journal_mode", "WAL").InSink().As("set properties { journal_mode = WAL } in the sink"))
 }
 
 func (files) Duplicate(err error) bool {

@@ -3,7 +3,6 @@ package sqlite
 import (
 	"cmp"
 	"database/sql/driver"
-	"errors"
 	"fmt"
 	"math"
 	"strconv"
@@ -16,6 +15,7 @@ import (
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/foundation/advice"
+	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
 )
@@ -27,7 +27,8 @@ func misfit(v driver.Value, t record.Type) error {
 	case string:
 		return textvalue.Wrong([]byte(x), t, textvalue.Expected(t))
 	case []byte:
-		return fmt.Errorf("a blob of %d bytes is not a valid %s: expected %s", len(x), t, textvalue.Expected(t))
+		return advice.Errorf("a blob of %d bytes is not a valid %s: expected %s",
+			len(x), advice.Plain(t), advice.Plain(textvalue.Expected(t)))
 	}
 	return textvalue.Wrong(fmt.Append(nil, v), t, textvalue.Expected(t))
 }
@@ -122,8 +123,8 @@ func (files) reader(t record.Type, builder array.Builder) (func(driver.Value) er
 		return func(v driver.Value) error {
 			if x, ok := v.(string); ok && t.Kind != record.Date && fractionDigits(x) > digits {
 				b.AppendNull()
-				err := fmt.Errorf("%.40q has more than %d fractional digits", x, digits)
-				return advice.AddColumnType(err, dialect.KeepAsText+", or round it in a query")
+				err := advice.Errorf("%.40q has more than %d fractional digits", advice.Value(x), digits)
+				return advice.AddColumnType(err, "%s, or round it in a query", fit.TextInNewTarget)
 			}
 			if x, ok := v.(string); ok && stamps != nil { // the usual case
 				if n, ok := textvalue.ParseTimestamp(dialect.ViewBytes(x), t); ok {
@@ -167,7 +168,8 @@ func integers(t record.Type, b array.Builder, add func(int64)) func(driver.Value
 				add(x)
 				return nil
 			}
-			return advice.AddColumnType(absent(v, t, b), "to keep it in a new target, use copy --type COLUMN=bigint")
+			return advice.AddColumnType(absent(v, t, b), "to keep it in a new target, %s",
+				advice.ChangeType("bigint").InSink().As("use copy --type COLUMN=bigint"))
 		case float64:
 			if n := int64(x); float64(n) == x && n >= low && n <= high && math.Abs(x) < 1<<63 {
 				add(n)
@@ -281,7 +283,7 @@ func momentText(buf []byte, at textvalue.Instant, t record.Type) []byte {
 	return textvalue.AppendDateTime(buf, at, textvalue.DateTimeDashShort)
 }
 
-var errNaN = errors.New("SQLite stores NaN as null")
+var errNaN = advice.Errorf("SQLite stores NaN as null")
 
 func (files) Binder(t record.Type) (func(arrow.Array) dialect.Cell, error) {
 	switch t.Kind {

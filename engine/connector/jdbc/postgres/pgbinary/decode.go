@@ -12,6 +12,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 )
 
@@ -67,7 +68,7 @@ func NewDecoder(columns []Column, builders []array.Builder) (*Decoder, error) {
 	for i, c := range columns {
 		cell, err := newCell(c, builders[i])
 		if err != nil {
-			return nil, fmt.Errorf("column %s: %w", c.Name, err)
+			return nil, advice.Errorf("column %s: %w", advice.Column(c.Name), err)
 		}
 		if cell.layout == texts {
 			cell.ints = append(cell.ints, 0)
@@ -82,7 +83,7 @@ func (d *Decoder) Row(values [][]byte) error {
 	var first error
 	for i := range d.cells {
 		if err := d.cells[i].add(d.rows, values[i]); err != nil && first == nil {
-			first = fmt.Errorf("column %s: %w", d.columns[i].Name, err)
+			first = advice.Errorf("column %s: %w", advice.Column(d.columns[i].Name), forLog(err, d.columns[i].Logged))
 		}
 	}
 	d.rows++
@@ -100,9 +101,12 @@ func (d *Decoder) Build() (columns []arrow.Array, rows int) {
 }
 
 var (
-	errEndOfDay = errors.New("24:00:00 has no equivalent in TIME; cast the column to text in a query")
-	errOffset   = errors.New("TIME has no offset from UTC; select the column AT TIME ZONE 'UTC', or cast it to text in a query")
-	errTooLate  = errors.New("a timestamp after the year 294246 has no equivalent; cast the column to text in a query")
+	errEndOfDay = error(castError{advice.New("24:00:00 has no equivalent in TIME"),
+		advice.New("cast the column to text in a query")})
+	errOffset = error(castError{advice.New("TIME has no offset from UTC"),
+		advice.New("select the column AT TIME ZONE 'UTC', or cast it to text in a query")})
+	errTooLate = error(castError{advice.New("a timestamp after the year 294246 has no equivalent"),
+		advice.New("cast the column to text in a query")})
 )
 
 // checkTimestamp returns why a TIMESTAMP cannot hold the server's value, or nil.
@@ -297,7 +301,7 @@ func arrayDecoder(elem uint32, t record.Type, list *array.ListBuilder, sentinels
 			}
 			if err := add(e); err != nil { // the list cannot be taken back, so the caller's row is dropped
 				list.ValueBuilder().AppendNull()
-				return listError{fmt.Errorf("element %d: %w", i+1, err)}
+				return listError{advice.Errorf("element %d: %w", i+1, err)}
 			}
 		}
 		return nil
@@ -319,13 +323,15 @@ func arrayValues(v []byte) ([][]byte, error) {
 		return nil, nil
 	}
 	if dimensions > 1 {
-		return nil, fmt.Errorf("an array with %d dimensions; cast multidimensional arrays to text in a query", dimensions)
+		return nil, castError{advice.New("an array with %d dimensions", advice.Plain(dimensions)),
+			advice.New("cast multidimensional arrays to text in a query")}
 	}
 	if len(v) < 20 {
 		return nil, fmt.Errorf("an array of %d bytes", len(v))
 	}
 	if first := int32(binary.BigEndian.Uint32(v[16:])); first != 1 {
-		return nil, fmt.Errorf("an array whose first index is %d; ARRAY has no bounds, so select column[:] or cast it to text in a query", first)
+		return nil, castError{advice.New("an array whose first index is %d", advice.Plain(first)),
+			advice.New("ARRAY has no bounds, so select column[:] or cast it to text in a query")}
 	}
 	n, rest := int(binary.BigEndian.Uint32(v[12:])), v[20:]
 	if n > len(rest)/4 {

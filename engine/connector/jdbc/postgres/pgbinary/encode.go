@@ -3,7 +3,6 @@ package pgbinary
 import (
 	"encoding/binary"
 	"encoding/hex"
-	"errors"
 	"fmt"
 	"math"
 	"strings"
@@ -11,6 +10,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
 )
@@ -22,7 +22,7 @@ const (
 )
 
 // ErrOutOfRange is in the error for a value beyond the range of its Target.
-var ErrOutOfRange = errors.New("out of range")
+var ErrOutOfRange = advice.Errorf("out of range")
 
 // Target is a column of the table that COPY writes to.
 type Target struct {
@@ -80,7 +80,7 @@ func (e *Encoder) Row(dst []byte, row int) ([]byte, error) {
 		}
 		var err error
 		if dst, err = sized(dst, row, s.put); err != nil {
-			return dst[:start], fmt.Errorf("column %s: %w", e.to[i].Name, err)
+			return dst[:start], advice.Errorf("column %s: %w", advice.Column(e.to[i].Name), err)
 		}
 	}
 	return dst, nil
@@ -166,7 +166,7 @@ func wholeEncoder(oid uint32) func(col arrow.Array) put {
 				return binary.BigEndian.AppendUint16(dst, uint16(v)), nil
 			}
 			name := map[uint32]string{int2OID: "smallint", int4OID: "integer", oidOID: "oid"}[oid]
-			return dst, fmt.Errorf("%d is %w for %s", v, ErrOutOfRange, name)
+			return dst, advice.Errorf("%d is %w for %s", advice.Value(v), ErrOutOfRange, advice.Plain(name))
 		}
 	}
 }
@@ -191,7 +191,7 @@ func floatEncoder(t record.Type, oid uint32) func(col arrow.Array) put {
 			if f := float32(v); !math.IsInf(float64(f), 0) || math.IsInf(v, 0) {
 				return binary.BigEndian.AppendUint32(dst, math.Float32bits(f)), nil
 			}
-			return dst, fmt.Errorf("%v is %w for real", v, ErrOutOfRange)
+			return dst, advice.Errorf("%v is %w for real", advice.Value(v), ErrOutOfRange)
 		}
 	}
 }
@@ -237,7 +237,7 @@ func temporalEncoder(t record.Type, oid uint32) func(col arrow.Array) put {
 				case days == math.MinInt32:
 					micros = math.MinInt64
 				case micros/dayMicros != days:
-					return dst, fmt.Errorf("the date is %w for timestamp", ErrOutOfRange)
+					return dst, advice.Errorf("the date is %w for timestamp", ErrOutOfRange)
 				}
 				return binary.BigEndian.AppendUint64(dst, uint64(micros)), nil
 			}
@@ -294,7 +294,7 @@ func textEncoder(t record.Type, oid uint32) func(col arrow.Array) put {
 		return func(dst []byte, row int) ([]byte, error) {
 			v := c.Value(row)
 			if i := strings.IndexByte(v, 0); i >= 0 {
-				return dst, fmt.Errorf("character %d is NUL, which PostgreSQL cannot store in a string", i+1)
+				return dst, advice.Errorf("character %d is NUL, which PostgreSQL cannot store in a string", i+1)
 			}
 			return append(version(dst, oid), v...), nil
 		}
@@ -314,7 +314,7 @@ func parseUUID(dst []byte, text string) ([]byte, error) {
 	plain := strings.ReplaceAll(strings.TrimSuffix(strings.TrimPrefix(strings.TrimSpace(text), "{"), "}"), "-", "")
 	out, err := hex.AppendDecode(dst, []byte(plain))
 	if err != nil || len(plain) != 32 {
-		return dst, fmt.Errorf("%.60q is not a UUID", text)
+		return dst, advice.Errorf("%.60q is not a UUID", advice.Value(text))
 	}
 	return out, nil
 }
@@ -351,7 +351,7 @@ func arrayEncoder(t record.Type, elem uint32) func(col arrow.Array) put {
 				}
 				var err error
 				if dst, err = sized(dst, int(i), item); err != nil {
-					return dst, fmt.Errorf("element %d: %w", i-from+1, err)
+					return dst, advice.Errorf("element %d: %w", i-from+1, err)
 				}
 			}
 			return dst, nil

@@ -9,6 +9,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/decimal128"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 )
 
@@ -130,21 +131,16 @@ func parseShort(v []byte, scale int) (n uint64, minus, ok bool) {
 }
 
 func tooLarge(t record.Type) error {
-	return digitsError(fmt.Sprintf("a number with more than %d digits before the point does not fit into %s", t.Precision-t.Scale, t))
+	return castError{advice.New("a number with more than %d digits before the point does not fit into %s",
+		t.Precision-t.Scale, advice.Plain(t)), castColumn}
 }
 
 func tooPrecise(scale int) error {
-	return digitsError(fmt.Sprintf("a number with more than %d digits after the point", scale))
+	return castError{advice.New("a number with more than %d digits after the point", scale), castColumn}
 }
 
-// digitsError is the error for a finite number that a DECIMAL cannot hold.
-type digitsError string
-
-// Error returns the problem and the remedy that any job has.
-func (e digitsError) Error() string { return string(e) + "; cast the column in a query" }
-
 // errOverflow is the error of parseNumeric for a result of more than 127 bits.
-var errOverflow = errors.New("the number is too large")
+var errOverflow = advice.Errorf("the number is too large")
 
 // parseNumeric returns a value times 10^scale.
 func parseNumeric(v []byte, scale int) (n uint128, minus bool, err error) {

@@ -3,15 +3,17 @@ package pgbinary
 import (
 	"encoding/binary"
 	"errors"
-	"fmt"
 	"math/big"
 
 	"github.com/apache/arrow-go/v18/arrow/decimal128"
 
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
+	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 )
+
+var rejectInexact = advice.Define("%s to reject such rows", advice.Set("rounding", "REJECT").InSink())
 
 // Rounding returns the Column.Rounded that reports to a reporter, which may be nil. A key is never rounded.
 func Rounding(to report.Reporter, table *record.Schema, column int) func() {
@@ -23,34 +25,33 @@ func Rounding(to report.Reporter, table *record.Schema, column int) func() {
 		Code:   report.ValuesRounded,
 		Table:  table.Table(),
 		Column: c.Name,
-		Cause:  fmt.Sprintf("the column is read as %s, which keeps fewer digits, and rounding is ALLOW", c.Type),
-		Remedy: "set rounding = REJECT in the sink to reject such rows",
-	}
+		Remedy: rejectInexact,
+	}.Because("the column is read as %s, which keeps fewer digits, and rounding is ALLOW", advice.Plain(c.Type))
 	return func() { to(d) }
 }
 
 // addInexact takes a numeric for which decimalOf has returned err. It appends the rounded value if that is allowed, and
 // otherwise returns the error with its remedies.
 func (c *cell) addInexact(v []byte, err error) error {
-	if _, finite := errors.AsType[digitsError](err); !finite {
+	if _, finite := errors.AsType[castError](err); !finite {
 		return err
 	}
 	n := roundNumeric(v, c.typ.Scale)
 	switch {
 	case n.CmpAbs(c.limit.BigInt()) > 0:
-		err = tooLarge(c.typ)
+		err = forLog(tooLarge(c.typ), c.logged)
 	case c.rounded != nil:
 		c.decimals = append(c.decimals, decimal128.FromBigInt(n))
 		c.rounded()
 		return nil
 	default:
-		err = advice.Add(err, "to round it unless it is in a key, set rounding = ALLOW in the sink")
+		err = advice.Add(forLog(err, c.logged), "to round it unless it is in a key, %s", fit.AllowRounding)
 	}
 	if c.logged {
 		return err
 	}
-	return advice.AddColumnType(err, "to keep it as text in a new target, use copy --type COLUMN=string, "+
-		"or give --type a decimal with enough digits, such as decimal(38,20)")
+	return advice.AddColumnType(err, "%s, or %s with enough digits, such as decimal(38,20)", fit.TextInNewTarget,
+		advice.New("give --type a decimal").For(advice.Console, "choose a decimal"))
 }
 
 // roundNumeric returns a finite value times 10^scale, rounded half away from zero.

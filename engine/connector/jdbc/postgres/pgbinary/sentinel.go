@@ -1,24 +1,23 @@
 package pgbinary
 
 import (
-	"errors"
-
 	"github.com/apache/arrow-go/v18/arrow/array"
 
 	"seikan/engine/foundation/advice"
+	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 )
 
 // The errors for values that a record.Sentinel can stand for.
 var (
-	errInfinity      = noEquivalent("infinity has no equivalent", "CLAMP or NULL")
-	errMinusInfinity = noEquivalent("-infinity has no equivalent", "CLAMP or NULL")
-	errNaN           = noEquivalent("NaN has no equivalent in DECIMAL", "NULL")
+	errInfinity      = noEquivalent(advice.New("infinity has no equivalent"), fit.ClampOrNull)
+	errMinusInfinity = noEquivalent(advice.New("-infinity has no equivalent"), fit.ClampOrNull)
+	errNaN           = noEquivalent(advice.New("NaN has no equivalent in DECIMAL"), advice.Set("out_of_range", "NULL").InSink())
 )
 
-func noEquivalent(problem, choices string) error {
-	err := advice.Add(errors.New(problem), "set out_of_range = %s in the sink, provided that no transform computes values", choices)
-	return advice.AddColumnType(err, "to keep it as text in a new target, use copy --type COLUMN=string")
+func noEquivalent(problem, remedy *advice.Message) error {
+	err := advice.Add(problem, "%s, provided that no transform computes values", remedy)
+	return advice.AddColumnType(err, "%s", fit.TextInNewTarget)
 }
 
 func infinity(minus bool) error {
