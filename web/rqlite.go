@@ -42,6 +42,7 @@ func (c *Config) serveRqlite(ctx echo.Context, r *rqlite.Route, s *rqlite.Server
 		return ForwardingProblem(c.relay(ctx.Response(), ctx.Request(), user))
 	}
 	by := query.Asker{User: user.Name, Client: "rqlite", IP: auth.ActorOf(ctx.Request(), user).Address}
+	by.WithoutRows = user.Caller().WithoutRows
 	return r.Do(s, &rqlite.Call{W: ctx.Response(), Request: ctx.Request(), By: by})
 }
 

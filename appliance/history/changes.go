@@ -119,7 +119,7 @@ func (c *Copy) changes(ctx context.Context, seq int64, now time.Time) error {
 		if !more {
 			b.AsOf = now
 		}
-		if err := c.To.Put(ctx, b); err != nil {
+		if err := c.putRedacted(ctx, b); err != nil {
 			return err
 		}
 		c.event = last

@@ -138,7 +138,7 @@ func (c *Copy) copyRest(ctx context.Context) error {
 		if done { // from now on, a restart continues here
 			b.Marks = c.eventMarks(c.event)
 		}
-		if err := c.To.Put(ctx, b); err != nil {
+		if err := c.putRedacted(ctx, b); err != nil {
 			return err
 		}
 		c.rest = &next

@@ -75,7 +75,7 @@ func addEvent(b *views.Batch, e state.Event, number int64) {
 		out.Type = strings.ToLower(e.Kind)
 		out.Severity = "warning"
 		out.Message = e.Message
-		out.Attrs = tableAttrs(e.Detail)
+		out.Attrs = withoutParts(e.Detail)
 		if e.Kind == state.TableFailedKind {
 			out.Severity = "error"
 		}
@@ -110,7 +110,7 @@ func addEvent(b *views.Batch, e state.Event, number int64) {
 	default:
 		out.Type, out.Message = strings.ToLower(e.Kind), e.Message
 		if json.Valid([]byte(e.Detail)) {
-			out.Attrs = e.Detail
+			out.Attrs = withoutParts(e.Detail)
 		}
 	}
 	b.Events = append(b.Events, out)
@@ -166,15 +166,4 @@ var varying = lazyregexp.New(`"[^"]*"|'[^']*'|\b[0-9a-fA-F-]*[0-9][0-9a-fA-F-]*\
 func fingerprint(rootCause string) string {
 	sum := sha256.Sum256([]byte(varying.ReplaceAllString(rootCause, "?")))
 	return hex.EncodeToString(sum[:8])
-}
-
-// tableAttrs returns the detail of a table's event without the parts of its reason, from which the views cannot withhold values.
-func tableAttrs(detail string) string {
-	var d state.TableDetail
-	if json.Unmarshal([]byte(detail), &d) != nil || d.Parts == "" {
-		return detail
-	}
-	d.Parts = ""
-	text, _ := json.Marshal(d) // it has only texts and a number
-	return string(text)
 }

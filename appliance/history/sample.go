@@ -361,6 +361,9 @@ func (s *Sampler) taskOf(r rpc.TaskReport, now, ended time.Time) views.Task {
 	}
 	t := views.Task{JobID: r.JobID, Pipeline: int64(r.Pipeline), Attempt: r.Attempt, Role: string(r.Role), Subtask: int64(r.Subtask), Node: s.Node,
 		Slots: int64(r.Slots), Status: string(r.State), ScheduleMS: ms(cmp.Or(r.Assigned, began)), StartMS: ms(began), FinishMS: ms(ended), Error: firstLine(r.Error)}
+	if redacted := r.Failure.WithoutRows(r.Error); redacted != r.Error {
+		t.Redacted = firstLine(redacted)
+	}
 	bytes := s.bytesOf(r)
 	for _, l := range r.Load {
 		v := views.TaskLoad{Vertex: int64(l.Vertex), RowsIn: l.RowsIn, RowsOut: l.RowsOut, BytesIn: new(l.BytesIn), BusyMS: l.Busy / 1000, BackpressuredMS: l.Backpressured / 1000, ElapsedMS: l.Elapsed / 1000}

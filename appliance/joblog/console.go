@@ -16,7 +16,7 @@ func (l *Logs) ForConsole(q consoleapi.LogSearch, from int64) (consoleapi.LogPar
 	if l == nil || strings.Trim(q.Job, "0123456789") != "" { // the ID becomes a part of a file name
 		return out, nil
 	}
-	s := Search{Job: q.Job, From: Position(from), Back: q.Back, Limit: q.Limit, Level: slog.LevelDebug}
+	s := Search{Job: q.Job, From: Position(from), Back: q.Back, Limit: q.Limit, Level: slog.LevelDebug, WithoutRows: q.WithoutRows}
 	if q.AtMS > 0 {
 		s.At = time.UnixMilli(q.AtMS)
 	}

@@ -31,6 +31,8 @@ type Search struct {
 	Limit int
 	Level slog.Level
 	Match func(message string) bool // nil: all
+	// WithoutRows returns and searches the entries as viewers get them.
+	WithoutRows bool
 }
 
 // Part is a part of a log, in the order of time.
@@ -75,6 +77,9 @@ func (l *Logs) Entries(s Search) (Part, error) {
 		read = r.back
 	}
 	out, err := read(r.place())
+	for i, e := range out.Entries {
+		out.Entries[i].Message = s.shown(e.Message)
+	}
 	out.First = out.Begin == files[0].start
 	return out, err
 }
@@ -169,7 +174,16 @@ func (r *search) matches(e *Entry) bool {
 	if level.UnmarshalText([]byte(e.Level)) == nil && level < r.Level {
 		return false
 	}
-	return r.Match == nil || r.Match(e.Message) || e.Source != "" && r.Match(e.Source)
+	return r.Match == nil || r.Match(r.shown(e.Message)) || (e.Source != "" && r.Match(e.Source))
+}
+
+// shown returns the version of an entry's text that the search is for.
+func (s Search) shown(text string) string {
+	full, public := versions(text)
+	if s.WithoutRows {
+		return public
+	}
+	return full
 }
 
 // block is how much is read at once when searching backwards.

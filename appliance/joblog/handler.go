@@ -57,6 +57,11 @@ func (h *Handler) Handle(ctx context.Context, r slog.Record) error {
 		}
 		return true
 	})
+	if h.Layout >= ServerLayout && job != "" {
+		if public := h.redacted(ctx, r); public != "" {
+			attrs = append(attrs, slog.String(redactedKey, public))
+		}
+	}
 	if h.Layout == JSONLayout {
 		return h.Write(r.Level, job, h.jsonLine(r, job, attrs))
 	}
@@ -64,7 +69,7 @@ func (h *Handler) Handle(ctx context.Context, r slog.Record) error {
 }
 
 // lookalike matches the lines of a message that readers would take for the beginning of another entry.
-var lookalike = lazyregexp.New(`([\r\n])(\[|\{"time":|\d{4}-\d\d-\d\d \d\d:)`)
+var lookalike = lazyregexp.New(`([\r\n])(\[|\{"time":|.{1,4}-..?-..? ..?:)`)
 
 // textLine formats a record. In a node's log, no text in it can pass for another entry.
 func (h *Handler) textLine(r slog.Record, attrs []slog.Attr) string {
@@ -72,16 +77,18 @@ func (h *Handler) textLine(r slog.Record, attrs []slog.Attr) string {
 	if h.Layout == ServerLayout && strings.ContainsAny(text, "\r\n") {
 		text = lookalike.ReplaceAllString(text, "$1\t$2")
 	}
+	return fmt.Sprintf("%s %-5s %s%s\n", r.Time.Format(stamp), r.Level, text, attrsText(attrs))
+}
+
+func attrsText(attrs []slog.Attr) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "%s %-5s %s", r.Time.Format(stamp), r.Level, text)
 	for _, a := range attrs {
 		value := a.Value.String()
-		if strings.ContainsFunc(value, needsQuotes) {
+		if a.Key == redactedKey || strings.ContainsFunc(value, needsQuotes) {
 			value = strconv.Quote(value)
 		}
 		fmt.Fprintf(&b, " %s=%s", a.Key, value)
 	}
-	b.WriteByte('\n')
 	return b.String()
 }
 

@@ -95,7 +95,7 @@ func (l *Logs) write(level slog.Level, job, line string) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.also != nil {
-		l.also(level, job, line)
+		l.also(level, job, withoutRedacted(line))
 	}
 	now := l.now()
 	shared := line

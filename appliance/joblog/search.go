@@ -39,6 +39,15 @@ const maxLogPart = 4 << 20
 // Lines returns a job's log entries after a position, across rotated files. more reports whether there is more
 // to read.
 func (l *Logs) Lines(job string, from Position) (lines []string, next Position, more bool, err error) {
+	lines, next, more, err = l.storedLines(job, from)
+	for i, line := range lines {
+		lines[i] = withoutRedacted(line)
+	}
+	return lines, next, more, err
+}
+
+// storedLines is Lines with the attribute redactedKey.
+func (l *Logs) storedLines(job string, from Position) (lines []string, next Position, more bool, err error) {
 	path, prefix := filepath.Join(l.cfg.Dir, "job-"+job+".log"), ""
 	if !l.cfg.PerJob {
 		path, prefix = l.main.path, "["+job+"] "
@@ -142,7 +151,7 @@ func (r *jobLog) Read(b []byte) (int, error) {
 		}
 		var lines []string
 		var err error
-		if lines, r.at, r.more, err = r.logs.Lines(r.job, r.at); err != nil {
+		if lines, r.at, r.more, err = r.logs.storedLines(r.job, r.at); err != nil {
 			return 0, err
 		}
 		if len(lines) > 0 {

@@ -10,6 +10,8 @@ import (
 
 	"seikan/appliance/api"
 	"seikan/db/state"
+	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/conceal"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/secret"
 	"seikan/engine/jobfile/job"
@@ -160,7 +162,7 @@ func (s *Server) compare(ctx context.Context, q api.CompareRequest) (*comparison
 			err = s.jobs.SaveTableChecks(running, q.ID, began, map[string]string{state.AllTables: "the comparison failed: " + secret.Conceal(record.Error)})
 		}
 		if err != nil {
-			s.Log.Warn("the result of a comparison was not recorded", "job", q.ID, "result", message, "error", err)
+			s.Log.Warn("the result of a comparison was not recorded", "job", q.ID, "result", conceal.Value(message), "error", err)
 		}
 		c.result = api.Comparison{Done: true, Error: record.Error, Results: results}
 		close(c.done)
@@ -175,7 +177,7 @@ func (s *Server) compared(
 ) (verify.Record, []verify.Compared) {
 	began := time.Now()
 	failed := func(err error) (verify.Record, []verify.Compared) {
-		return (*verify.Comparison)(nil).Record(began, q.Repair, err), nil
+		return (*verify.Comparison)(nil).Record(began, q.Repair, advice.AboutSetup(err)), nil
 	}
 	common.Log = slog.New(slog.DiscardHandler)
 	p, err := plan.Build(ctx, file, common)

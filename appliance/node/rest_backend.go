@@ -15,6 +15,7 @@ import (
 
 	"seikan/appliance/api"
 	"seikan/appliance/config"
+	"seikan/appliance/joblog"
 	"seikan/db/state"
 	"seikan/engine/manage/submit"
 	"seikan/engine/runtime/master"
@@ -234,5 +235,9 @@ func (b restBackend) OpenLog(ctx context.Context, name string) (io.ReadCloser, e
 	if err := b.s.checkLog(ctx, filepath.Base(name)); err != nil {
 		return nil, err
 	}
-	return b.s.logs.Open(ctx, filepath.Base(name))
+	file, err := b.s.logs.Open(ctx, filepath.Base(name))
+	if err == nil && state.CallerOf(ctx).WithoutRows {
+		file = joblog.WithoutRows(file)
+	}
+	return file, err
 }

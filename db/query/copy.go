@@ -54,6 +54,8 @@ type copying struct {
 	file   *os.File
 	asOf   time.Time
 	size   int64
+
+	withoutRows bool // see Asker
 }
 
 const (
@@ -73,7 +75,7 @@ func (g *Gateway) Copy(ctx context.Context, by Asker) (_ *Copy, err error) {
 		record.Took, record.Err = time.Since(record.Began), err
 		g.ended(record)
 	}()
-	c, err := g.join()
+	c, err := g.join(by.WithoutRows)
 	if err != nil {
 		return nil, err
 	}
@@ -91,11 +93,11 @@ func (g *Gateway) Copy(ctx context.Context, by Asker) (_ *Copy, err error) {
 }
 
 // join returns a copy that has just been begun, or begins one.
-func (g *Gateway) join() (*copying, error) {
+func (g *Gateway) join(withoutRows bool) (*copying, error) {
 	s := &g.copies
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if c := s.newest; c != nil && time.Since(c.began) < sharedFor {
+	if c := s.newest; c != nil && c.withoutRows == withoutRows && time.Since(c.began) < sharedFor {
 		c.users++
 		return c, nil
 	}
@@ -110,13 +112,16 @@ func (g *Gateway) join() (*copying, error) {
 			return nil, errNotReady
 		}
 	}
+	if withoutRows {
+		needs *= 2 // the copy is rewritten
+	}
 	if g.cfg.Room != nil {
 		if err := g.cfg.Room(needs); err != nil {
 			return nil, &Error{Code: NoRoom, Message: "There is too little disk space for a copy of the history: " + err.Error(), Offset: -1}
 		}
 	}
 	ctx, cancel := context.WithCancel(s.open)
-	c := &copying{began: time.Now(), cancel: cancel, users: 1, done: make(chan struct{})}
+	c := &copying{began: time.Now(), cancel: cancel, users: 1, done: make(chan struct{}), withoutRows: withoutRows}
 	s.newest, s.count = c, s.count+1
 	s.making.Go(func() {
 		c.err = c.make(ctx, g.cfg.File)
@@ -197,7 +202,7 @@ func (c *copying) make(ctx context.Context, from string) (err error) {
 	if _, err := c.file.WriteAt([]byte{1, 1}, 18); err != nil {
 		return fmt.Errorf("copy the history: %w", err)
 	}
-	if err := views.Freeze(ctx, c.file.Name()); err != nil {
+	if err := views.Freeze(ctx, c.file.Name(), c.withoutRows); err != nil {
 		return err
 	}
 	info, err := c.file.Stat()

@@ -116,7 +116,7 @@ func (l Limits) within(highest Limits) Limits {
 
 // encode makes the request that a worker gets.
 func (q Query) encode(id uint64, file string) (r request, err error) {
-	r = request{ID: id, File: file, SQL: q.SQL, Dialect: q.Dialect, Limits: q.Limits}
+	r = request{ID: id, File: file, SQL: q.SQL, Dialect: q.Dialect, Limits: q.Limits, WithoutRows: q.By.WithoutRows}
 	for _, a := range q.Args {
 		name := ""
 		if named, ok := a.(sql.NamedArg); ok {

@@ -29,6 +29,8 @@ type guard struct {
 	views  map[string]bool   // which users may read
 	kinds  map[string]string // of columns that the statement reads, by name
 	denied *Error            // why the statement was rejected
+
+	withoutRows bool // see Asker
 }
 
 // newGuard knows the views of this version. After an upgrade, the file may get them only while the guard is in use.
@@ -75,6 +77,9 @@ func (g *guard) check(action sqlite.AuthorizerActionCode, first, second, db, wit
 	case sqlite3.SQLITE_SELECT, sqlite3.SQLITE_RECURSIVE:
 		return sqlite.AuthorizerOK
 	case sqlite3.SQLITE_READ:
+		if g.withoutRows && mayHaveRowData(first) {
+			return sqlite.AuthorizerIgnore // the column is NULL
+		}
 		if g.mayRead(first, second, db, within) {
 			return sqlite.AuthorizerOK
 		}
@@ -103,6 +108,11 @@ func (g *guard) check(action sqlite.AuthorizerActionCode, first, second, db, wit
 		}
 	}
 	return sqlite.AuthorizerDeny
+}
+
+// mayHaveRowData reports whether a table has row data, or the raw pages of the file.
+func mayHaveRowData(table string) bool {
+	return strings.EqualFold(table, views.WithheldTable) || strings.EqualFold(table, "sqlite_dbpage")
 }
 
 // mayRead decides about a table or view. within is the view, CTE or subquery in which it is read. A CTE can have the name

@@ -33,6 +33,8 @@ type Asker struct {
 	User   string
 	Client string // console, api, rqlite, postgres or cli
 	IP     string
+	// WithoutRows indicates an analyst, who gets errors without row data.
+	WithoutRows bool `json:",omitempty"`
 }
 
 // who is the user, or the address of whoever did not sign in.

@@ -29,6 +29,8 @@ type request struct {
 	Limits  Limits
 	Args    []byte   // values, as in a row
 	Names   []string // of the values; "" for those without
+
+	WithoutRows bool // see Asker
 }
 
 // head begins a result.

@@ -151,6 +151,7 @@ func (d *database) answer(r request, a *answer, stop <-chan struct{}) (err error
 
 func (d *database) query(r request, a *answer, watch *watch) error {
 	d.guard.begin()
+	d.guard.withoutRows = r.WithoutRows
 	args, err := readValues(r.Args, len(r.Names))
 	if err != nil {
 		return err

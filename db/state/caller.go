@@ -8,15 +8,19 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"seikan/engine/foundation/advice"
 )
 
 // ErrForbidden: the object belongs to a group of which the caller is not a member. Nothing was changed.
 var ErrForbidden = errors.New("not a member of the group")
 
-// Caller is whoever asks, as far as groups are concerned. The zero Caller belongs to no group.
+// Caller is whoever asks, as far as groups and row data are concerned. The zero Caller belongs to no group.
 type Caller struct {
 	Admin  bool
 	Groups []string
+	// WithoutRows indicates a viewer or an analyst, who may see the row data of no job.
+	WithoutRows bool `json:",omitempty"`
 }
 
 // MemberOf returns the caller that a job of a group is: it may use what belongs to that group or to none.
@@ -25,6 +29,11 @@ func MemberOf(group string) Caller { return Caller{Groups: []string{group}} }
 // May reports whether the caller may use what belongs to a group, which is empty for none. All decisions about groups rest on it.
 func (c Caller) May(group string) bool {
 	return group == "" || c.Admin || slices.Contains(c.Groups, group)
+}
+
+// Equal reports whether two callers have the same rights.
+func (c Caller) Equal(other Caller) bool {
+	return c.Admin == other.Admin && c.WithoutRows == other.WithoutRows && slices.Equal(c.Groups, other.Groups)
 }
 
 type callerKey struct{}
@@ -42,6 +51,14 @@ func CallerOf(ctx context.Context) Caller {
 	return Caller{Admin: true}
 }
 
+// refusal is a sentinel error with a message in place of its own text.
+type refusal struct {
+	sentinel error
+	*advice.Message
+}
+
+func (r refusal) Unwrap() error { return r.sentinel }
+
 // Owned is a connection or a job with its group, which is empty for none.
 type Owned struct {
 	Kind  string // connection or job
@@ -54,7 +71,7 @@ func (c Caller) Check(objects ...Owned) error {
 	for _, o := range objects {
 		if !c.May(o.Group) {
 			const text = "%s %s belongs to group %s; sign in as a member or an admin, or ask an admin to add you to the group"
-			return refused{ErrForbidden, fmt.Sprintf(text, o.Kind, o.Name, o.Group)}
+			return refusal{ErrForbidden, advice.New(text, advice.Text(o.Kind), o.Name, o.Group)}
 		}
 	}
 	return nil
@@ -72,7 +89,7 @@ func (c Caller) GroupOfJob(job Owned, requested *string, connections []Owned) (s
 		group = *requested
 	}
 	if !c.May(group) {
-		return "", refused{ErrForbidden, fmt.Sprintf("only its members and admins can give a job to group %s", group)}
+		return "", refusal{ErrForbidden, advice.New("only its members and admins can give a job to group %s", group)}
 	}
 	for _, used := range connections {
 		if group == "" && requested == nil {
@@ -91,7 +108,7 @@ func CheckUse(job, group string, used Owned) error {
 		return nil
 	}
 	const text = "%s %s belongs to group %s, but job %s does not; give both the same group"
-	return refused{ErrConflict, fmt.Sprintf(text, used.Kind, used.Name, used.Group, job)}
+	return refusal{ErrConflict, advice.New(text, advice.Text(used.Kind), used.Name, used.Group, job)}
 }
 
 const maxGroupName = 255 // bytes

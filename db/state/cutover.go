@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"seikan/db"
+	"seikan/engine/foundation/advice"
 )
 
 // CutoverOptions choose what a cutover checks.
@@ -58,6 +59,18 @@ type CutoverProblem struct {
 	Count  int64           `json:"count,omitempty"` // rows that were written, are rejected, or differ
 	Reason string          `json:"reason"`
 	Remedy string          `json:"remedy"`
+
+	ReasonParts advice.Packed `json:"reason_parts,omitempty" jsonschema:"-"`
+	RemedyParts advice.Packed `json:"remedy_parts,omitempty" jsonschema:"-"`
+}
+
+// Explained returns the problem with a reason and a remedy.
+func (p CutoverProblem) Explained(reason, remedy error) CutoverProblem {
+	p.Reason = reason.Error()
+	p.ReasonParts = advice.Pack(reason)
+	p.Remedy = remedy.Error()
+	p.RemedyParts = advice.Pack(remedy)
+	return p
 }
 
 // Cutover is an attempt to end a change data capture job with targets that equal its source.

@@ -217,10 +217,11 @@ func (j *Jobs) tableChange(jobID string, old, t Table) []db.Statement {
 func tableTransition(old, t Table) (resyncing bool, kind string) {
 	copies := func(s TableState) bool { return s == TableWaiting || s == TableCopying }
 	resyncing = copies(t.State) && (old.resyncing || old.State != "" && !copies(old.State))
+	hasNewParts := t.Reason != old.Reason && t.ReasonParts.In(t.Reason).IsAboutRows() // the Redactor needs their event
 	switch {
 	case resyncing && !old.resyncing:
 		kind = TableResyncKind
-	case copies(t.State), t.State == old.State:
+	case copies(t.State), t.State == old.State && !hasNewParts:
 	case t.State == TableOutOfSync:
 		kind = TableOutOfSyncKind
 	case t.State == TableFailed:

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"seikan/db"
+	"seikan/engine/foundation/advice"
 )
 
 // RequestChange is the part of a TableRequest that follows from a changed job file. See plugin.TableRequest for the fields
@@ -18,6 +19,8 @@ type RequestChange struct {
 	Moved      bool   `json:"moved,omitempty"`
 	Leftover   string `json:"leftover,omitempty"`
 	Foreign    bool   `json:"foreign,omitempty"`
+	// FailureParts belongs to TableRequest.Failure.
+	FailureParts advice.Packed `json:"failure_parts,omitempty"`
 }
 
 // requestsHaveChanges reports whether an upgrade has added the column of RequestChange.
@@ -41,15 +44,19 @@ func (j *Jobs) ReplaceTableRequests(ctx context.Context, jobID string, pipeline,
 		for _, r := range old {
 			out = append(out, db.S("DELETE FROM table_request WHERE job_id = ? AND number = ?", jobID, r.Number))
 		}
-		const setChange = `UPDATE table_request SET change = ?
-			WHERE job_id = ? AND number = (SELECT last_table_request FROM job WHERE id = ?)`
 		for _, r := range added {
 			r.Failure = storable(r.Failure)
 			out = append(out, addRequest(jobID, pipeline, r)...)
-			out = append(out, db.S(setChange, detailOf(r.Change), jobID, jobID))
+			out = append(out, setChange(jobID, r.Change))
 		}
 		return out, nil
 	})
+}
+
+// setChange returns the statement that gives the job's newest request its change.
+func setChange(jobID string, change RequestChange) db.Statement {
+	return db.S("UPDATE table_request SET change = ? WHERE job_id = ? AND number = (SELECT last_table_request FROM job WHERE id = ?)",
+		detailOf(change), jobID, jobID)
 }
 
 // MarkOutOfSync asks a pipeline to list a table as out of sync until a resync that deletes rows. It does nothing if the table

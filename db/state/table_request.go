@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"seikan/db"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/schemachange"
 )
 
@@ -150,7 +151,7 @@ func (j *Jobs) RequestResync(ctx context.Context, jobID, table string, prune boo
 // StopTable asks a pipeline to stop a table because of which an attempt has failed. Several tasks of the attempt may ask. It returns
 // ErrConflict if the attempt has been replaced, or if stopping the table has not helped: an earlier attempt has asked already, or the table
 // is stopped and no resync is pending.
-func (j *Jobs) StopTable(ctx context.Context, jobID string, pipeline, attempt int64, table, failure string) error {
+func (j *Jobs) StopTable(ctx context.Context, jobID string, pipeline, attempt int64, table, failure string, parts advice.Packed) error {
 	return j.do(ctx, "stop table "+table, func() ([]db.Statement, error) {
 		guard, err := j.currentAttempt(ctx, jobID, pipeline, attempt)
 		if err != nil {
@@ -177,6 +178,10 @@ func (j *Jobs) StopTable(ctx context.Context, jobID string, pipeline, attempt in
 			return nil, refused{ErrConflict, "it has failed again after it was stopped"}
 		}
 		guard = append(guard, db.Guard("NOT EXISTS (SELECT 1 FROM table_request WHERE job_id = ? AND pipeline_id = ? AND name = ? AND attempt = ?)", jobID, pipeline, table, attempt)...)
-		return append(guard, addRequest(jobID, pipeline, TableRequest{Table: table, Failure: storable(failure), attempt: attempt})...), nil
+		out := append(guard, addRequest(jobID, pipeline, TableRequest{Table: table, Failure: storable(failure), attempt: attempt})...)
+		if parts != "" && j.requestsHaveChanges(ctx) {
+			out = append(out, setChange(jobID, RequestChange{FailureParts: parts}))
+		}
+		return out, nil
 	})
 }

@@ -109,16 +109,16 @@ func TestATableIsStoppedOnlyOnce(t *testing.T) {
 	t.Parallel()
 	j := withTables(t, Table{Name: "a", State: TableFollowing})
 	ctx := t.Context()
-	ok(t, j.StopTable(ctx, "1", 1, 1, "a", "password=hunter2"))
-	ok(t, j.StopTable(ctx, "1", 1, 1, "a", "another subtask"))
+	ok(t, j.StopTable(ctx, "1", 1, 1, "a", "password=hunter2", ""))
+	ok(t, j.StopTable(ctx, "1", 1, 1, "a", "another subtask", ""))
 	if got := must[[]TableRequest](t)(j.TableRequests(ctx, "1", 1)); len(got) != 1 || got[0].Failure != "password=******" {
 		t.Errorf("requests are %+v", got)
 	}
 	must[Pipeline](t)(j.StartAttempt(ctx, "1", 1))
-	want(t, j.StopTable(ctx, "1", 1, 1, "b", "of a replaced attempt"), ErrConflict)
-	want(t, j.StopTable(ctx, "1", 1, 2, "a", "before the request is handled"), ErrConflict)
+	want(t, j.StopTable(ctx, "1", 1, 1, "b", "of a replaced attempt", ""), ErrConflict)
+	want(t, j.StopTable(ctx, "1", 1, 2, "a", "before the request is handled", ""), ErrConflict)
 	ok(t, j.SaveTables(ctx, "1", 1, 2, []Table{{Name: "a", State: TableFailed}}, 1))
-	want(t, j.StopTable(ctx, "1", 1, 2, "a", "while it is stopped"), ErrConflict)
+	want(t, j.StopTable(ctx, "1", 1, 2, "a", "while it is stopped", ""), ErrConflict)
 	must[Resync](t)(j.RequestResync(ctx, "1", "a", false))
-	ok(t, j.StopTable(ctx, "1", 1, 2, "a", "in the resync"))
+	ok(t, j.StopTable(ctx, "1", 1, 2, "a", "in the resync", ""))
 }

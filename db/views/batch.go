@@ -24,6 +24,8 @@ type Batch struct {
 	Members     []string           `json:"-"` // IDs of the nodes that belong to the cluster; nil: unchanged
 	Tasks       []Task             `json:"tasks,omitempty"`
 	Measures    []Measures         `json:"measures,omitempty"`
+
+	withheld []withheldText // see Redact
 }
 
 // StartKey names a start of a job. StartNo counts those of a job ID.
@@ -93,6 +95,9 @@ func (w *Writer) Put(ctx context.Context, b Batch) error {
 			if err := w.putRun(ctx, r); err != nil {
 				return fmt.Errorf("run %s: %w", r.RunID(), err)
 			}
+		}
+		if err := w.putWithheld(ctx, b.withheld); err != nil {
+			return err
 		}
 		for _, f := range b.Files {
 			if err := w.putFile(ctx, f); err != nil {
@@ -210,7 +215,7 @@ func (w *Writer) putEvent(ctx context.Context, e Event) error {
 		return err
 	}
 	if e.Type == "job_failed" {
-		return w.exec(ctx, "UPDATE event SET message = COALESCE((SELECT nullif("+errorSummary+", '') FROM run r WHERE run_id = ?), message) WHERE n = ?", e.RunID(), e.N)
+		return w.summarizeFailure(ctx, e)
 	}
 	if e.Type != EventSubmitted && e.Type != EventRestored {
 		return nil

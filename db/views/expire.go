@@ -19,7 +19,7 @@ type Limits struct {
 const runsAtOnce = 500
 
 // ofRun are the tables whose rows belong to a run.
-var ofRun = []string{"pipeline", "task", "task_load", "table_stat", "table_span", "checkpoint", "checkpoint_day", "exception"}
+var ofRun = []string{"pipeline", "task", "task_load", "table_stat", "table_span", "checkpoint", "checkpoint_day", "exception", WithheldTable}
 
 // Expire deletes what is older.
 func (w *Writer) Expire(ctx context.Context, l Limits) error {

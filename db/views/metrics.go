@@ -65,6 +65,7 @@ type Task struct {
 	StartMS    int64      `json:"start"`
 	FinishMS   int64      `json:"finish,omitempty"`
 	Error      string     `json:"error,omitempty"`
+	Redacted   string     `json:"redacted,omitempty"` // Error without row data; empty: the same
 	Vertices   []TaskLoad `json:"vertices,omitempty"`
 }
 
@@ -187,6 +188,13 @@ func (w *Writer) putTask(ctx context.Context, t Task) error {
 	if run == 0 {
 		w.later.Tasks = append(w.later.Tasks, t)
 		return nil
+	}
+	if t.Redacted != "" && t.Redacted != t.Error {
+		item := fmt.Sprintf("%s %d %d %d", t.Role, t.Pipeline, t.Attempt, t.Subtask)
+		if err := w.exec(ctx, "INSERT OR REPLACE INTO withheld VALUES (?, ?, ?, ?)", run, item, t.Error, t.Redacted); err != nil {
+			return err
+		}
+		t.Error = t.Redacted
 	}
 	if err := w.exec(ctx, `INSERT INTO task(run, pipeline, attempt, role, subtask, node, slots, status, schedule_ms, start_ms, finish_ms, error)
 		VALUES (?, ?, ?, ?, ?, ?, ?, ?, nullif(?, 0), nullif(?, 0), nullif(?, 0), ?) ON CONFLICT DO UPDATE SET status = excluded.status, node = excluded.node,

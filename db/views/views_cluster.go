@@ -55,8 +55,9 @@ var clusterViews = []view{
 		text("job_id", "e.job_id", "the job ID"),
 		text("run_id", "CASE WHEN e.job_id <> '' AND e.start_no > 0 THEN e.job_id || '-' || e.start_no ELSE '' END", "the run; empty if it concerns none"),
 		text("node_id", "e.node", "the node"),
-		text("message", "CASE e.type WHEN 'history_queried' THEN COALESCE(json_extract(e.attrs_json, '$.sql'), '') ELSE e.message END", "what happened; of history_queried, the SQL"),
-		text("attrs_json", "e.attrs_json", "details"),
+		text("message", "CASE e.type WHEN 'history_queried' THEN COALESCE(json_extract(e.attrs_json, '$.sql'), '') ELSE "+eventMessage+" END",
+			"what happened; of history_queried, the SQL"),
+		text("attrs_json", eventAttrs, "details"),
 		count("event_no", "p.n", "number for polling, the same on all nodes; later events have higher ones. NULL while this node lacks earlier events"),
 	}, "event e LEFT JOIN event p ON p.n = e.n AND p.n <= " + completeUntil},
 

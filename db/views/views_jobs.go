@@ -17,8 +17,12 @@ func cause(column string) string {
 }
 
 // errorSummary is SQL for the root cause of the error of run r, as state.Jobs.Cause returns it.
-var errorSummary = "CASE r.error WHEN '' THEN '' ELSE COALESCE((SELECT " + firstLine("x.root_cause") +
-	" FROM exception x WHERE x.run = r.n AND instr(r.error, x.message) > 0 ORDER BY x.n DESC LIMIT 1), " + firstLine("r.error") + ") END"
+var errorSummary = summaryOf(exceptionCause, runError)
+
+func summaryOf(rootCause, whole string) string {
+	return "CASE r.error WHEN '' THEN '' ELSE COALESCE((SELECT " + firstLine(rootCause) +
+		" FROM exception x WHERE x.run = r.n AND instr(r.error, x.message) > 0 ORDER BY x.n DESC LIMIT 1), " + firstLine(whole) + ") END"
+}
 
 func firstLine(text string) string {
 	return "substr(" + text + ", 1, instr(" + text + " || '\n', '\n') - 1)"
@@ -130,7 +134,8 @@ JOIN run l ON l.n = (SELECT n FROM run WHERE job_key = k.job_key ORDER BY submit
 		count("vertex_count", "(SELECT count(1) FROM graph_vertex v WHERE v.graph = r.graph AND v.pipeline = p.pipeline)", "vertices"),
 		count("task_count", "(SELECT count(1) FROM task t WHERE t.run = p.run AND t.pipeline = p.pipeline AND t.attempt = p.attempt)", "tasks of its last attempt"),
 		count("restore_count", "p.restores", "how often it was restarted"),
-		text("error_summary", "CASE WHEN p.error <> '' AND instr(r.error, p.error) > 0 THEN "+errorSummary+" ELSE p.error END", "its last error"),
+		text("error_summary", "CASE WHEN p.error <> '' AND instr(r.error, p.error) > 0 THEN "+errorSummary+" ELSE "+pipelineError+" END",
+			"its last error"),
 		count("slots", "(SELECT sum(t.slots) FROM task t WHERE t.run = p.run AND t.pipeline = p.pipeline AND t.attempt = p.attempt)", "slots that the tasks of its last attempt took"),
 	}, "pipeline p JOIN run r ON r.n = p.run WHERE p.pipeline > 0"},
 

@@ -54,7 +54,7 @@ var taskViews = []view{
 		millis("busy_ms", "l.busy_ms", "time that it worked"),
 		millis("idle_ms", "max(0, l.elapsed_ms - l.busy_ms - l.backpressured_ms)", "time that it waited for rows"),
 		millis("backpressured_ms", "l.backpressured_ms", "time that it waited for the vertices after it"),
-		text("error_summary", "t.error", "its error"),
+		text("error_summary", taskError, "its error"),
 	}, `task t JOIN run r ON r.n = t.run LEFT JOIN pipeline p ON p.run = t.run AND p.pipeline = t.pipeline LEFT JOIN task_load l
   ON t.role = 'chain' AND l.run = t.run AND l.pipeline = t.pipeline AND l.attempt = t.attempt AND l.subtask = t.subtask`},
 
@@ -119,8 +119,8 @@ var taskViews = []view{
 		text("node_id", "x.node", "the node; empty if unknown"),
 		text("error_code", "x.code", "code, such as CFG-081"),
 		text("error_class", "x.class", "kind of the error: configuration, database, node or panic; empty if it is another one"),
-		text("message", "x.message", "the whole error"),
-		text("root_cause", "x.root_cause", "its cause"),
+		text("message", exceptionMessage, "the whole error"),
+		text("root_cause", exceptionCause, "its cause"),
 		text("fingerprint", "x.fingerprint", "the same for errors that differ only in values"),
 		count("is_root", "x.is_root", "1 if no other error caused it"),
 		text("stack", "x.stack", "stack trace of a panic"),

@@ -6,6 +6,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"strings"
+
+	"seikan/db/views"
 )
 
 // kindOfEvent is SQL for each value of the parameter type.
@@ -50,7 +52,11 @@ func (a *API) events(c *Call) error {
 		if err != nil {
 			return fmt.Errorf("search events: %w", err)
 		}
-		where = append(where, `(instr(lower(message || ' ' || actor || ' ' || client_ip || ' ' || node_id || ' ' || job_id || ' ' || attrs_json), lower(?))
+		texts := "message || ' ' || attrs_json"
+		if c.withholdsValues() { // a match would reveal a value
+			texts = views.RedactedEvent
+		}
+		where = append(where, `(instr(lower(`+texts+` || ' ' || actor || ' ' || client_ip || ' ' || node_id || ' ' || job_id), lower(?))
 			OR job_id IN (SELECT value FROM json_each(?)))`)
 		args = append(args, q, string(named))
 	}

@@ -52,7 +52,6 @@ func (a *API) exceptions(c *Call) error {
 				x.Vertex = v.Plugin()
 			}
 		}
-		x.Message = file.ownLines(x.Message)
 		x.excerpt(file.text)
 		all[x.Fingerprint] = &x
 		return nil
@@ -67,7 +66,7 @@ func (a *API) exceptions(c *Call) error {
 	}
 	if e.row.Error != "" && len(all) == 0 { // the history is a moment behind
 		at := e.row.Finished.UnixMilli()
-		out.Exceptions = append(out.Exceptions, Exception{RootCause: e.job.Error, Message: file.ownLines(e.row.Error), Count: 1, FirstMS: at, LastMS: at})
+		out.Exceptions = append(out.Exceptions, Exception{RootCause: e.job.Error, Message: e.row.Error, Count: 1, FirstMS: at, LastMS: at})
 	}
 	if e.row.Error != "" {
 		failure, _ := a.b.Jobs().FailureOf(db.Stale(c.ctx()), e.row.ID, e.row.RunNo, e.row.Error) // without parts, the texts are shown
@@ -77,6 +76,10 @@ func (a *API) exceptions(c *Call) error {
 				x.MessageParts = failure.Parts
 			}
 		}
+	}
+	withholder := c.withholder()
+	for i, x := range out.Exceptions { // withheld first, because an error with other line numbers would not be recognized
+		out.Exceptions[i].Message = file.ownLines(withholder.text(x.Message, "message", e.job.JobID))
 	}
 	slices.SortFunc(out.Exceptions, func(a, b Exception) int {
 		return cmp.Or(cmp.Compare(b.LastMS, a.LastMS), strings.Compare(a.Fingerprint, b.Fingerprint))

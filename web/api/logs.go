@@ -27,6 +27,8 @@ type LogSearch struct {
 	Limit   int              `json:"limit"`
 	Level   string           `json:"level,omitempty"`   // the lowest one
 	Pattern string           `json:"pattern,omitempty"` // a regular expression that messages match
+	// WithoutRows asks for the entries as viewers get them.
+	WithoutRows bool `json:"without_rows,omitempty"`
 }
 
 // LogPart is a part of a node's log, in the order of time.
@@ -75,7 +77,7 @@ func (a *API) nodeLogs(c *Call) error {
 }
 
 func (a *API) logs(c *Call, job, node string) error {
-	s := LogSearch{Job: job, Limit: linesAtOnce, Back: true}
+	s := LogSearch{Job: job, Limit: linesAtOnce, Back: true, WithoutRows: c.withholdsValues()}
 	level, err := oneOf(c, "level", "DEBUG", "INFO", "WARN", "ERROR")
 	if err != nil {
 		return err
@@ -148,7 +150,7 @@ func (a *API) follow(ctx context.Context, node string, s LogSearch) (Logs, error
 		answer = &cached[Logs]{now: a.now, every: followEvery, read: func(ctx context.Context) (Logs, error) {
 			parts, err := a.b.Logs(ctx, node, s)
 			if err == nil && node != "" && len(parts) == 0 {
-				err = &Problem{Status: http.StatusNotFound, Code: "unknown_node", Detail: "There is no node " + clip(node) + "."}
+				err = Problem{Status: http.StatusNotFound, Code: "unknown_node"}.saying("There is no node %s.", clip(node))
 			}
 			if err != nil {
 				return Logs{}, err

@@ -47,8 +47,7 @@ func (c *Call) ctx() context.Context { return c.Request().Context() }
 // answer sends v with status 200, worded for the console if that is the client.
 func (c *Call) answer(v any) error {
 	w := reworderFor(c.api, c.Request())
-	w.withholds = c.withholdsValues()
-	w.hidden = c.hiddenRuns()
+	v = c.withholder().answer(v, c.Param("job"))
 	return c.JSON(http.StatusOK, w.answer(v, c.Param("job")))
 }
 

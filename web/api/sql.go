@@ -64,6 +64,7 @@ func (a *API) answerSQL(c *Call, in *SQLQuery, otherwise string) error {
 // asker returns who asks, for the limits and the audit log.
 func (c *Call) asker() query.Asker {
 	by := query.Asker{User: c.User.Name, Client: c.User.Client, IP: auth.ActorOf(c.Request(), c.User).Address}
+	by.WithoutRows = c.withholdsValues()
 	if by.Client == "rest" {
 		by.Client = "api"
 	}

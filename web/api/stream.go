@@ -86,8 +86,8 @@ func (a *API) stream(c *Call) error {
 			if c.Again != nil && c.Again() != nil {
 				return nil // the client connects again, and learns why it may not
 			}
-			if now := c.User.Caller(); c.Again != nil && (now.Admin != caller.Admin || !slices.Equal(now.Groups, caller.Groups)) {
-				return nil // the client connects again, with its new groups
+			if now := c.User.Caller(); c.Again != nil && !now.Equal(caller) {
+				return nil // the client connects again, with its new role and groups
 			}
 		}
 	}

@@ -11,6 +11,7 @@ import (
 
 func TestErrorsLoseTheirValuesForViewers(t *testing.T) {
 	const message = `column p: "PRIVATE" is not a valid int`
+	viewer := withholder{redact: func(_, text string) (string, bool) { return text, false }}
 	attrs := map[string]string{"error": message}
 	for _, answer := range []any{
 		Overview{Issues: []Issue{{Detail: message}}, Events: []Event{{Message: message, Attrs: attrs}}},
@@ -18,7 +19,7 @@ func TestErrorsLoseTheirValuesForViewers(t *testing.T) {
 		Exceptions{Exceptions: []Exception{{RootCause: message, Message: message}}},
 	} {
 		for _, language := range []string{"", "en", "zh"} {
-			text, err := json.Marshal(reworder{language: language, withholds: true}.answer(answer, ""))
+			text, err := json.Marshal(reworder{language: language}.answer(viewer.answer(answer, ""), ""))
 			if err != nil || strings.Contains(string(text), "PRIVATE") || !strings.Contains(string(text), "[withheld]") {
 				t.Errorf("%s %v", text, err)
 			}

@@ -16,7 +16,7 @@ func (l *Login) Caller() state.Caller {
 	if l == nil {
 		return state.Caller{}
 	}
-	return state.Caller{Admin: l.Role == Admin, Groups: l.Groups}
+	return state.Caller{Admin: l.Role == Admin, Groups: l.Groups, WithoutRows: !l.Role.Includes(Operator)}
 }
 
 // withGroups adds its user's groups to a login, which may be nil.

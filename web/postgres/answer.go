@@ -163,6 +163,7 @@ func (c *session) query(p *prepared, args []any) (*result, error) {
 	if err != nil {
 		return nil, err
 	}
+	c.seesRows = !who.Caller().WithoutRows
 	for _, other := range c.portals { // each running query has its share of the user's
 		if other.result != nil {
 			other.result.keep()

@@ -272,7 +272,7 @@ func TestQueriesAreRecordedAsTheyWereWritten(t *testing.T) {
 		t.Fatal("no error")
 	}
 	for _, want := range []string{"SELECT count(*)::text FROM job_runs", "SELECT 2", "DELETE FROM job_runs"} {
-		if r := <-e.ran; r.SQL != want || r.By != (query.Asker{User: "ann", Client: "postgres", IP: "127.0.0.1"}) {
+		if r := <-e.ran; r.SQL != want || r.By != (query.Asker{User: "ann", Client: "postgres", IP: "127.0.0.1", WithoutRows: true}) {
 			t.Errorf("%q of %v, want %q", r.SQL, r.By, want)
 		}
 	}

@@ -32,16 +32,17 @@ const (
 
 // session is a connection with a login.
 type session struct {
-	srv   *Server
-	conn  net.Conn
-	in    *source
-	out   *pgproto3.Backend
-	peer  string
-	token string
-	user  string // who has the token
-	about pgsql.Session
-	id    uint32
-	key   []byte // proves that another connection may cancel queries of this one
+	srv      *Server
+	conn     net.Conn
+	in       *source
+	out      *pgproto3.Backend
+	peer     string
+	token    string
+	user     string // who has the token
+	seesRows bool   // the role of the token permits row data
+	about    pgsql.Session
+	id       uint32
+	key      []byte // proves that another connection may cancel queries of this one
 
 	ctx        context.Context // ends with the connection
 	status     byte
@@ -194,5 +195,5 @@ func (c *session) interrupt() {
 
 // asker is who asks, for the gateway.
 func (c *session) asker() query.Asker {
-	return query.Asker{User: c.user, Client: client, IP: c.peer}
+	return query.Asker{User: c.user, Client: client, IP: c.peer, WithoutRows: !c.seesRows}
 }

@@ -87,7 +87,7 @@ func (a *API) finishedPage(c *Call, p jobPage, f state.Filter) error {
 	out := make([]finishedJob, 0, len(jobs))
 	hidden := a.b.Jobs().HiddenRuns(c.ctx())
 	for _, j := range jobs {
-		v, err := a.finished(withheld(j, hidden))
+		v, err := a.finished(a.withheld(c, j, hidden))
 		if err != nil {
 			return err
 		}

@@ -134,7 +134,7 @@ func (a *API) FinishedJobs(c *Call) error {
 	hidden := a.b.Jobs().HiddenRuns(c.ctx())
 	for {
 		for _, j := range jobs {
-			v, err := a.finished(withheld(j, hidden))
+			v, err := a.finished(a.withheld(c, j, hidden))
 			if err == nil {
 				err = out.add(v)
 			}
@@ -250,7 +250,7 @@ func (a *API) JobInfo(c *Call) error {
 	case err != nil:
 		return err
 	case j.Status.Ended():
-		v, err := a.finished(withheld(j, a.b.Jobs().HiddenRuns(c.ctx())))
+		v, err := a.finished(a.withheld(c, j, a.b.Jobs().HiddenRuns(c.ctx())))
 		if err != nil {
 			return err
 		}
@@ -326,8 +326,12 @@ func (a *API) running(j state.Job, v Version, counters map[string]map[string]int
 	return out, nil
 }
 
-// withheld returns a job without the quoted parts of its error if it is hidden. hidden may be nil.
-func withheld(j state.Job, hidden func(jobID string) bool) state.Job {
+// withheld returns a job with as much of its error as the caller may see. hidden may be nil.
+func (a *API) withheld(c *Call, j state.Job, hidden func(jobID string) bool) state.Job {
+	if j.Error != "" && state.CallerOf(c.ctx()).WithoutRows {
+		redactor, _ := a.b.Jobs().Redactor(c.ctx(), j.ID) // after an error, it withholds the whole text
+		j.Error, _ = redactor.Text(j.Error)
+	}
 	if j.Error != "" && hidden != nil && hidden(j.ID) {
 		j.Error = conceal.Text(j.Error, nil)
 	}

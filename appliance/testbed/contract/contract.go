@@ -62,11 +62,11 @@ var checks = map[string]func(*trial) error{
 	"faithful copy": (*trial).faithfulCopy, "keys": (*trial).keys, "failed replace": (*trial).failedReplace,
 	"retry": (*trial).retry, "mirror": (*trial).mirror,
 	"meaning": (*trial).meaning, "limits": (*trial).limits, "change stream": (*trial).changeStream,
-	"source meaning": (*trial).sourceMeaning,
+	"source meaning": (*trial).sourceMeaning, "unreadable row": (*trial).unreadableRow,
 }
 
 // furtherChecks start the program, a client or the server many times. Unless a test names them or its case is Thorough, they are variations.
-var furtherChecks = []string{"hung call", "limits", "many tables", "restart", "retry", "save modes", "source meaning"}
+var furtherChecks = []string{"hung call", "limits", "many tables", "restart", "retry", "save modes", "source meaning", "unreadable row"}
 
 // Usually returns the names of the checks for the gate. In a release check it returns nil, for which Run runs all checks.
 func Usually(names ...string) []string {
@@ -78,7 +78,7 @@ func Usually(names ...string) []string {
 
 // WithPromises returns the names of some checks, and of those that follow the promises and the types of a sink.
 func WithPromises(names ...string) []string {
-	names = seeds.Plus(names, "source meaning")
+	names = seeds.Plus(names, "source meaning", "unreadable row")
 	return append(names, "faithful copy", "keys", "failed replace", "retry", "mirror", "meaning", "limits", "change stream")
 }
 

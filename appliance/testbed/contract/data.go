@@ -126,7 +126,7 @@ func (r *trial) rejectedRow() error {
 	if before := len(r.Output()); err == nil && (r.Run("job", "rejected", "-m", "local", "test") != nil || !strings.Contains(r.Output()[before:], "bad")) {
 		return errors.New("the rejected row is not kept")
 	}
-	return err
+	return cmp.Or(err, r.withholds("bad"))
 }
 
 func (r *trial) saveModes() error {

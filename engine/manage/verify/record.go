@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/secret"
 	"slices"
 	"time"
@@ -12,12 +13,14 @@ import (
 // MaxTime is how long a comparison may take that nobody waits for.
 const MaxTime = time.Hour
 
-// Record is a comparison in the history of a job. It has no values of the rows.
+// Record is a comparison in the history of a job. Only Error may have values of the rows.
 type Record struct {
 	TookMS   int64          `json:"took_ms"`
 	Repaired bool           `json:"repaired"`
 	Error    string         `json:"error,omitempty"`
 	Targets  []TargetRecord `json:"targets,omitempty"`
+
+	parts advice.Packed // of Error
 }
 
 // TargetRecord is the result for a target of the job.
@@ -42,6 +45,7 @@ func (c *Comparison) Record(began time.Time, repaired bool, err error) Record {
 	out := Record{TookMS: time.Since(began).Milliseconds(), Repaired: repaired}
 	if err != nil {
 		out.Error = secret.Conceal(err.Error())
+		out.parts = advice.Pack(advice.WhileHandlingRows(err))
 	}
 	if c == nil {
 		return out
@@ -104,7 +108,10 @@ func (r Record) Event() (message, detail string) {
 	default:
 		message = fmt.Sprintf("%d rows differ between source and target", differ)
 	}
-	text, err := json.Marshal(r)
+	text, err := json.Marshal(struct {
+		Record
+		Parts advice.Packed `json:"parts,omitempty"`
+	}{r, r.parts})
 	if err != nil {
 		return message, ""
 	}

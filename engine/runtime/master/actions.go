@@ -69,7 +69,7 @@ func (l *leadership) recordWaiting(ctx context.Context, reasons map[string]strin
 	l.mu.Unlock()
 	for _, id := range l.waitingLog.due(reasons, l.now()) {
 		reason := reasons[id]
-		l.cluster.Log.Warn("the job waits", "job", id, "reason", reason)
+		l.cluster.Log.Warn("the job waits", "job", id, "reason", l.loggedError(ctx, id, reason))
 		if !IsRetrying(reason) {
 			continue
 		}
@@ -166,9 +166,9 @@ func (l *leadership) savePipeline(ctx context.Context, s Save) error {
 	}
 	switch {
 	case s.Failure == state.ReasonMoved:
-		l.cluster.Log.Info("pipeline moved", "job", p.JobID, "pipeline", p.ID, "attempt", p.Attempt, "why", p.Error)
+		l.cluster.Log.Info("pipeline moved", "job", p.JobID, "pipeline", p.ID, "attempt", p.Attempt, "why", p.Failure.Message(p.Error))
 	case p.Status == state.PipelineFailed:
-		l.cluster.Log.Warn("pipeline failed", "job", p.JobID, "pipeline", p.ID, "attempt", p.Attempt, "error", p.Error)
+		l.cluster.Log.Warn("pipeline failed", "job", p.JobID, "pipeline", p.ID, "attempt", p.Attempt, "error", p.Failure.Message(p.Error))
 	}
 	return nil
 }
@@ -216,7 +216,7 @@ func (l *leadership) endJob(ctx context.Context, e End) error {
 	}
 	attrs := []any{"job", e.JobID, "status", e.Status}
 	if e.Error != "" {
-		attrs = append(attrs, "error", e.Error)
+		attrs = append(attrs, "error", l.loggedError(ctx, e.JobID, e.Error))
 	}
 	l.cluster.Log.Log(ctx, level, "job ended", attrs...)
 	signal(l.jobEnded)

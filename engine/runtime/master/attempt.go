@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 	"seikan/engine/runtime/rpc"
 )
@@ -64,6 +65,7 @@ func (d *decider) reportedEnd(attempt PipelineSnapshot, reports []rpc.TaskReport
 	row := attempt.Row
 	for _, report := range reports {
 		if report.TableStopped {
+			row.Failure = report.Failure
 			return endAttempt(row, state.PipelineCanceled, state.ReasonMoved, report.Error), true
 		}
 		if report.Replan {
@@ -90,9 +92,9 @@ func (d *decider) endByNode(attempt PipelineSnapshot, reports []rpc.TaskReport) 
 	for i, name := range attempt.tasks() {
 		at := attempt.Placement[name]
 		if d.isLost(at.Node, at.Incarnation) {
-			row.Failure = &state.Failure{Node: at.Addr}
-			message := fmt.Sprintf("node %s was lost while it ran %s", at.Addr, taskTitle(name))
-			return endAttempt(row, state.PipelineFailed, state.ReasonOffline, message), true
+			message := advice.New("node %s was lost while it ran %s", at.Addr, taskTitle(name))
+			row.Failure = &state.Failure{Node: at.Addr, Parts: advice.Pack(message)}
+			return endAttempt(row, state.PipelineFailed, state.ReasonOffline, message.Error()), true
 		}
 		if reports[i].State == rpc.Stopped {
 			stoppedTask = name

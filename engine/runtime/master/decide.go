@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/runtime/rpc"
 )
 
@@ -226,7 +227,9 @@ func (d *decider) decideRunning(j JobSnapshot) {
 	}
 	// The master checks the job's limit, because each coordinator sees only its own pipeline.
 	if limit := j.Summary.DirtyMaxCount; limit > 0 && j.Dirty > limit {
-		d.failFor(j, fmt.Sprintf("%d rejected rows in all pipelines exceed env.dirty.max-count = %d", j.Dirty, limit))
+		reason := advice.New("%d rejected rows in all pipelines exceed env.dirty.max-count = %d", j.Dirty, limit).
+			For(advice.Console, "%d rows rejected, more than the job's limit of %d", j.Dirty, limit)
+		d.fail(j, reason.Error(), &state.Failure{Summary: reason.Error(), Parts: advice.Pack(reason)})
 		return
 	}
 	if !d.decideSaveModes(j) {

@@ -3,11 +3,11 @@ package master
 import (
 	"context"
 	"errors"
-	"fmt"
 	"log/slog"
 	"time"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
@@ -47,7 +47,8 @@ func (r *LocalRun) runPipeline(ctx context.Context, p *plan.Pipeline) pipelineEn
 		storeErr = errors.Join(storeErr, historyErr)
 		wait, giveUp := policy.after(history)
 		if retry.IsPermanent(runErr) || giveUp || storeErr != nil {
-			return pipelineEnd{err: fmt.Errorf("pipeline %d: %w", p.ID, errors.Join(runErr, storeErr))}
+			where := advice.New("pipeline %d: ", p.ID).For(advice.Copy, "").For(advice.Local, "")
+			return pipelineEnd{err: advice.Errorf("%s%w", where, errors.Join(runErr, storeErr))}
 		}
 		log.Warn("pipeline failed; retrying", "error", runErr, "retry", history.Failures, "of", policy.times, "delay", wait)
 		select {

@@ -72,7 +72,7 @@ func (c *Cluster) PlanJob(ctx context.Context, jobs *state.Jobs, job state.Job) 
 			return err
 		}
 		for _, w := range built.Warnings {
-			c.Log.Warn(w.Error(), "job", job.ID)
+			advice.Warn(c.Log, w, "job", job.ID)
 		}
 		out.data = built.LocalData()
 		out.Summary = Summarize(built)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/runtime/checkpoint"
@@ -136,6 +137,11 @@ type PartialError struct {
 
 // Error returns the cause, what the job has left, and the remedy for a job file.
 func (e *PartialError) Error() string { return e.Err.Error() + e.remark }
+
+// Parts implements advice.Structured.
+func (e *PartialError) Parts() *advice.Message {
+	return advice.New("%w%s", e.Err, advice.Plain(e.remark))
+}
 
 // Unwrap returns the cause.
 func (e *PartialError) Unwrap() error { return e.Err }

@@ -21,6 +21,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/storage"
 )
@@ -62,6 +63,8 @@ type Row struct {
 	// Cells are the columns of the row, if they are known. Rows with Values get them, and Change, only in a Cause.
 	Cells  []Cell `json:"cells,omitempty"`
 	Change string `json:"change,omitempty"` // INSERT, UPDATE_BEFORE, UPDATE_AFTER or DELETE
+
+	ReasonParts advice.Packed `json:"reason_parts,omitempty" jsonschema:"-"`
 }
 
 func folder(jobID string) string { return root + jobID + "/" }

@@ -22,8 +22,11 @@ import (
 )
 
 // ErrFull says that a job has MaxRows or MaxBytes of kept rows.
-var ErrFull = fmt.Errorf("the job has %d rejected rows or %d MiB of them; retry or discard them with seikan job rejected",
-	MaxRows, MaxBytes>>20)
+var ErrFull = advice.Errorf("the job has %d rejected rows or %d MiB of them; %s", MaxRows, MaxBytes>>20,
+	advice.New("retry or discard them with seikan job rejected").
+		For(advice.Copy, "retry or discard them with seikan jobs rejected").
+		For(advice.Local, "retry or discard them with seikan jobs rejected").
+		For(advice.Console, "retry or discard them on the Problems tab"))
 
 // Writer keeps the rows that a job rejects on one node. It is safe for concurrent use.
 type Writer struct {
@@ -46,7 +49,7 @@ const (
 	storeWithin  = 10 * time.Second
 )
 
-// columnName finds the column in the error messages of databases and formats.
+// columnName finds the column in an error that has no advice.Column, such as the text of a server.
 var columnName = lazyregexp.New(
 	`(?i)\b(?:column|field) (?:["']([^"']+)["']|([^\s:,]+)[:,])|NULL constraint failed: \S+\.(\S+)`)
 
@@ -102,7 +105,11 @@ func rowOf(task plugin.Task, dirty plugin.DirtyRow, order int64) Row {
 	if !utf8.Valid(dirty.Raw) {
 		row.Bytes = slices.Clone(dirty.Raw)
 	}
-	if m := columnName.FindStringSubmatch(row.Reason); m != nil {
+	row.ReasonParts = advice.Pack(dirty.Err)
+	isColumn := func(part *advice.Message) bool { return part.Kind == advice.KindColumn }
+	if column := advice.Of(dirty.Err).Find(isColumn); column != nil {
+		row.Column = cmp.Or(column.Name, column.Text)
+	} else if m := columnName.FindStringSubmatch(row.Reason); m != nil {
 		row.Column = cmp.Or(m[1:]...)
 	}
 	for _, cell := range dirty.Cells {

@@ -2,8 +2,10 @@ package rpc
 
 import (
 	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
 )
 
@@ -16,6 +18,28 @@ type askError struct {
 
 func (f askError) Error() string { return f.text }
 func (f askError) Unwrap() error { return f.err }
+
+const (
+	// partsTrailer has the parts of an error of Ask. Release 0.3.0 neither sends nor reads it.
+	partsTrailer   = "parts-bin"
+	longestTrailer = 3000 // bytes, well within gRPC's limit for headers
+)
+
+// typedError is an error of Ask with its parts.
+type typedError struct {
+	error
+	parts advice.Packed
+}
+
+func (e typedError) Unwrap() error          { return e.error }
+func (e typedError) Parts() *advice.Message { return e.parts.In(e.Error()) }
+
+func withParts(err error, trailer metadata.MD) error {
+	if parts := trailer.Get(partsTrailer); len(parts) > 0 {
+		return typedError{err, advice.Packed(parts[0])}
+	}
+	return err
+}
 
 // dialError matches what gRPC says of a node that it cannot connect to; the group is why.
 var dialError = lazyregexp.New(`^connection error: desc = "transport: [^:]*: (.*)"$`)

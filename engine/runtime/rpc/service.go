@@ -8,7 +8,10 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/encoding"
+	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
+
+	"seikan/engine/foundation/advice"
 )
 
 const codecName = "seikan-json"
@@ -91,7 +94,11 @@ func serveAsk(h any, ctx context.Context, decode func(any) error, _ grpc.UnarySe
 	if err := decode(q); err != nil {
 		return nil, err
 	}
-	return h.(Handler).Ask(ctx, q)
+	reply, err := h.(Handler).Ask(ctx, q)
+	if parts := advice.Pack(err); parts != "" && len(parts) <= longestTrailer {
+		_ = grpc.SetTrailer(ctx, metadata.Pairs(partsTrailer, string(parts))) // the text is sent in any case
+	}
+	return reply, err
 }
 
 func serveRenew(h any, ctx context.Context, decode func(any) error, _ grpc.UnaryServerInterceptor) (any, error) {
@@ -141,8 +148,9 @@ func Ask(ctx context.Context, conn grpc.ClientConnInterface, method string, ques
 		return fmt.Errorf("ask %s: %w", method, err)
 	}
 	var r Reply
-	if err := conn.Invoke(ctx, "/"+serviceName+"/Ask", &Question{Method: method, Body: body}, &r, Call); err != nil {
-		return plainError(err)
+	var trailer metadata.MD
+	if err := conn.Invoke(ctx, "/"+serviceName+"/Ask", &Question{Method: method, Body: body}, &r, Call, grpc.Trailer(&trailer)); err != nil {
+		return withParts(plainError(err), trailer)
 	}
 	if reply == nil {
 		return nil

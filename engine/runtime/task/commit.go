@@ -41,7 +41,7 @@ func (pc *PipelineCoordinator) Commit(ctx context.Context, commits []checkpoint.
 	defer gate.End(busyCommitting)
 	err := CatchPanic(pc.cfg.Log, func() error { return pc.commit(ctx, commits) })
 	if errors.Is(err, errBug) { // else it would be retried forever
-		return retry.Permanent(err)
+		return retry.Permanent(handlingRows(err))
 	}
 	return err
 }
@@ -60,7 +60,7 @@ func (pc *PipelineCoordinator) commit(ctx context.Context, commits []checkpoint.
 			err = c.Commit(ctx, states)
 		}
 		if err != nil {
-			return pc.atSink(fmt.Errorf("%s: %w", action, err), key.sink)
+			return pc.atSink(inVertex(action, handlingRows(err)), key.sink)
 		}
 	}
 	return nil

@@ -2,7 +2,6 @@ package task
 
 import (
 	"context"
-	"fmt"
 	"time"
 
 	"seikan/engine/foundation/failpoint"
@@ -66,7 +65,7 @@ func (pc *PipelineCoordinator) completeSinks(ctx context.Context) error {
 				continue
 			}
 			if err := completer.Complete(ctx, pc.task(s.Action)); err != nil {
-				return pc.atSink(fmt.Errorf("%s: %w", s.Action, err), i)
+				return pc.atSink(inVertex(s.Action, handlingRows(err)), i)
 			}
 		}
 	}

@@ -3,7 +3,6 @@ package task
 import (
 	"context"
 	"errors"
-	"fmt"
 	"log/slog"
 	"slices"
 	"sync"
@@ -153,7 +152,7 @@ func (pc *PipelineCoordinator) Prepare(ctx context.Context) error {
 		return err
 	}
 	if err := pc.beginDeliveries(ctx, restored); err != nil {
-		return pc.located(fmt.Errorf("%s: %w", p.Source.Action, err), 0)
+		return pc.located(inVertex(p.Source.Action, err), 0)
 	}
 	pc.beginFullCopy(ctx)
 	var source plugin.Enumerator
@@ -166,7 +165,7 @@ func (pc *PipelineCoordinator) Prepare(ctx context.Context) error {
 		task.EmptyTargets = p.EmptyTargets
 		task.ExactlyOnce, task.Prunes = p.ExactlyOnce(), p.Prunes
 		if source, err = pc.openEnumerator(ctx, task, restored.State); err != nil {
-			return pc.located(fmt.Errorf("%s: %w", p.Source.Action, err), 0)
+			return pc.located(inVertex(p.Source.Action, err), 0)
 		}
 	}
 	pc.mu.Lock()

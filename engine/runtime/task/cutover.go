@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/foundation/secret"
@@ -79,25 +79,27 @@ func (c *cutover) isReleasing() bool { return c != nil && c.Step == state.Cutove
 type CutoverError struct{ state.Cutover }
 
 // Error lists the problems with their remedies.
-func (e *CutoverError) Error() string {
-	var text strings.Builder
-	text.WriteString("the cutover has stopped; do not switch your application")
+func (e *CutoverError) Error() string { return e.Parts().Error() }
+
+// Parts implements advice.Structured.
+func (e *CutoverError) Parts() *advice.Message {
+	lines := []error{advice.New("the cutover has stopped; do not switch your application")}
 	var last state.CutoverObstacle
 	for _, p := range e.Problems {
 		if p.Code == state.TableUnsynced && last != p.Code {
-			text.WriteString("\n  the job cannot finish until these tables are resynced or excluded:")
+			lines = append(lines, advice.New("  the job cannot finish until these tables are resynced or excluded:"))
 		}
 		last = p.Code
-		text.WriteString("\n  ")
+		reason := p.ReasonParts.In(p.Reason)
 		if p.Table != "" {
-			text.WriteString(p.Table + ": ")
+			reason = advice.New("%s: %s", advice.Table(p.Table), reason)
 		}
-		text.WriteString(p.Reason + "\n    " + p.Remedy)
+		lines = append(lines, advice.New("  %s\n    %s", reason, p.RemedyParts.In(p.Remedy)))
 	}
 	if e.MoreProblems > 0 {
-		fmt.Fprintf(&text, "\n  and %d more", e.MoreProblems)
+		lines = append(lines, advice.New("  and %d more", e.MoreProblems))
 	}
-	return text.String()
+	return advice.Of(errors.Join(lines...))
 }
 
 // cutoverCheck is a part of a step. It returns what stops the cutover.
@@ -152,6 +154,8 @@ func (pc *PipelineCoordinator) cutoverStep(ctx context.Context, step state.Cutov
 				Code:   state.StepFailed,
 				Reason: truncateText(secret.Conceal(err.Error()), longestReason),
 				Remedy: "correct the cause, and cut over again",
+
+				ReasonParts: advice.Pack(handlingRows(err)),
 			}}
 		}
 		if len(problems) == 0 {
@@ -185,36 +189,35 @@ func (pc *PipelineCoordinator) checkTables(ctx context.Context) (problems []stat
 		}
 	}
 	for _, t := range pc.tableStates() {
-		p := state.CutoverProblem{Code: state.TableUnsynced, Table: t.Table, Remedy: resyncRemedy(jobID, t)}
+		var reason *advice.Message
+		remedy := resyncRemedy(jobID, t)
 		switch {
 		case state.TableState(t.State).NeedsResync():
-			p.Reason = truncateText(t.Reason, longestReason)
+			reason = t.ReasonParts.In(truncateText(t.Reason, longestReason))
 		case t.Change != nil && !t.Ignored:
-			p.Reason = "a change of its columns waits for a decision"
-			p.Remedy = drift.Remedy
+			reason = advice.New("a change of its columns waits for a decision")
+			remedy = advice.Text(drift.Remedy)
 		case foundToDiffer[t.Table] != "":
-			p.Reason = foundToDiffer[t.Table]
+			reason = advice.Text(foundToDiffer[t.Table])
 		default:
 			continue
 		}
-		problems = append(problems, p)
+		problems = append(problems, state.CutoverProblem{Code: state.TableUnsynced, Table: t.Table}.Explained(reason, remedy))
 	}
 	kept, err := rejected.CountByJob(ctx, c.env.Blobs)
 	if n := kept[jobID]; n > 0 {
-		problems = append(problems, state.CutoverProblem{
-			Code:   state.RowsKept,
-			Count:  n,
-			Reason: fmt.Sprintf("rejected rows are neither written nor discarded: %d", n),
-			Remedy: fmt.Sprintf("retry or discard the rows with seikan job rejected %s", jobID),
-		})
+		reason := advice.New("rejected rows are neither written nor discarded: %d", int(n))
+		remedy := advice.New("retry or discard the rows with seikan job rejected %s", advice.Plain(jobID)).
+			For(advice.Copy, "retry or discard the rows with seikan jobs rejected %s", advice.Plain(jobID)).
+			For(advice.Local, "retry or discard the rows with seikan jobs rejected %s", advice.Plain(jobID))
+		problems = append(problems, state.CutoverProblem{Code: state.RowsKept, Count: n}.Explained(reason, remedy))
 	}
 	return problems, err
 }
 
 // resyncRemedy is tableRemedy with the whole command.
-func resyncRemedy(jobID string, t plugin.TableStatus) string {
-	const command = "seikan job resync"
-	return strings.Replace(tableRemedy(t), command, command+" "+jobID+" "+t.Table, 1)
+func resyncRemedy(jobID string, t plugin.TableStatus) *advice.Message {
+	return tableRemedy(t, "seikan job resync "+jobID+" "+t.Table)
 }
 
 // checkWrites finds the tables that have changed since the source caught up.

@@ -10,6 +10,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
@@ -117,7 +118,8 @@ func (pc *PipelineCoordinator) checkDoubtedRows(ctx context.Context) ([]state.Cu
 		return written, err
 	}
 	for i, p := range c.problems { // the key would refuse the rows of the resync
-		c.problems[i].Remedy = "drop the foreign keys that only the target has; then " + p.Remedy
+		remedy := advice.New("drop the foreign keys that only the target has; then %s", p.RemedyParts.In(p.Remedy))
+		c.problems[i] = p.Explained(p.ReasonParts.In(p.Reason), remedy)
 	}
 	return c.problems, nil
 }
@@ -140,16 +142,11 @@ func (c *rowCheck) rejectedRows(table string) int64 {
 	return rows
 }
 
-func (c *rowCheck) differs(table string, rows int64, reason string) {
+func (c *rowCheck) differs(table string, rows int64, reason error) {
 	status := c.states[table]
 	status.Table = table
-	c.problems = append(c.problems, state.CutoverProblem{
-		Code:   state.RowsDiffer,
-		Table:  table,
-		Count:  rows,
-		Reason: reason,
-		Remedy: resyncRemedy(c.pc.cfg.Task.JobID, status),
-	})
+	problem := state.CutoverProblem{Code: state.RowsDiffer, Table: table, Count: rows}
+	c.problems = append(c.problems, problem.Explained(reason, resyncRemedy(c.pc.cfg.Task.JobID, status)))
 }
 
 func (c *rowCheck) skip(at plan.Target, why string) {
@@ -197,7 +194,7 @@ func (c *rowCheck) count(ctx context.Context) error {
 func (c *rowCheck) judge(pair *countedPair, got int64) {
 	at := pair.tables[0]
 	if rows := c.toleranceOf(pair.source).excess(max(0, pair.want-got), 0, max(0, got-pair.want)); rows > 0 {
-		reason := fmt.Sprintf("the numbers of rows differ: %d in the source, %d in the target", pair.want, got)
+		reason := advice.Errorf("the numbers of rows differ: %d in the source, %d in the target", pair.want, got)
 		c.differs(pair.source, rows, reason)
 		return
 	}
@@ -319,10 +316,10 @@ func (c *rowCheck) verify(ctx context.Context) error {
 			rows := allowed.excess(t.Missing, t.Changed, t.Extra)
 			switch {
 			case rows > 0:
-				reason := fmt.Sprintf("rows differ: missing %d, changed %d, extra %d", t.Missing, t.Changed, t.Extra)
+				reason := advice.Errorf("rows differ: missing %d, changed %d, extra %d", t.Missing, t.Changed, t.Extra)
 				c.differs(table, rows, reason)
 			case t.More:
-				c.differs(table, 0, "not all rows could be compared")
+				c.differs(table, 0, advice.New("not all rows could be compared"))
 			}
 		}
 	}

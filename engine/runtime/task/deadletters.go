@@ -13,6 +13,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/foundation/secret"
 	"seikan/engine/plan"
@@ -52,18 +53,23 @@ func (b *BadRows) Add(ctx context.Context, row plugin.DirtyRow) error {
 	limit := b.Budget.MaxCount
 	unlimited := limit <= 0 && b.Budget.MaxRatio != 0 // a ratio alone is checked at checkpoints
 	if count > limit && !unlimited {
-		err := errorWithLocation(ctx, row)
+		err := advice.AboutRows(errorWithLocation(ctx, row))
 		if limit > 0 {
-			err = fmt.Errorf("%d rows rejected, more than env.dirty.max-count = %d: %w", count, limit, err)
+			err = advice.Errorf("%s: %w", tooManyRejected(count, limit), err)
 		}
 		return retry.Permanent(rejectedError{err})
 	}
 	if b.Log != nil && count <= maxLoggedRows {
 		ctx, cancel := context.WithTimeout(ctx, searchTime)
 		defer cancel()
-		b.Log.Warn("row rejected", "error", errorWithLocation(ctx, row), "table", row.Table, "split", row.Split, "row", row.At.Rows)
+		b.Log.Warn("row rejected", "error", advice.AboutRows(errorWithLocation(ctx, row)), "table", row.Table, "split", row.Split, "row", row.At.Rows)
 	}
 	return nil
+}
+
+func tooManyRejected(count, limit int64) *advice.Message {
+	return advice.New("%d rows rejected, more than %s = %d", int(count), advice.Option("env.dirty.max-count"), int(limit)).
+		For(advice.Console, "%d rows rejected, more than the job's limit of %d", int(count), int(limit))
 }
 
 // NewBadRows returns the BadRows of a job that keeps them in blobs.
@@ -79,7 +85,7 @@ func (b *BadRows) keep(ctx context.Context, t plugin.Task, row plugin.DirtyRow, 
 	switch err := b.Kept.Add(ctx, t, row, key); {
 	case err == nil:
 	case b.Budget.KeepAll && errors.Is(err, rejected.ErrFull):
-		return retry.Permanent(fmt.Errorf("a rejected row cannot be kept: %w", err))
+		return retry.Permanent(advice.Errorf("a rejected row cannot be kept: %w", err))
 	case b.Budget.KeepAll:
 		return err
 	default:
@@ -152,7 +158,7 @@ func checkRejectedTotals(budget plan.Dirty, counters map[string]int64) error {
 		return nil
 	}
 	if budget.MaxCount > 0 && bad > budget.MaxCount {
-		return retry.Permanent(rejectedError{fmt.Errorf("%d rows rejected, more than env.dirty.max-count = %d", bad, budget.MaxCount)})
+		return retry.Permanent(rejectedError{tooManyRejected(bad, budget.MaxCount)})
 	}
 	if share := float64(bad) / float64(max(read, bad)); budget.MaxRatio > 0 && share > budget.MaxRatio {
 		return retry.Permanent(rejectedError{fmt.Errorf("%d rows rejected and %d read: a share of %.4f, more than env.dirty.max-ratio = %v", bad, read, share, budget.MaxRatio)})

@@ -2,12 +2,12 @@ package task
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -63,7 +63,7 @@ func withDeletes(in, passed *record.Batch, filter plugin.ColumnCopier) (*record.
 			values, err = record.Take(passed.Data.Column(c), computed)
 		}
 		if err != nil {
-			return nil, fmt.Errorf("column %s: %w", column.Name, err)
+			return nil, advice.Errorf("column %s: %w", advice.Column(column.Name), err)
 		}
 		columns = append(columns, values)
 	}

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/pause"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
@@ -174,7 +175,7 @@ func (e *Enumeration) askSource(ctx context.Context) (d plugin.Discovery, err er
 		return d, err
 	}
 	if d, err = e.source.Discover(ctx); err != nil {
-		return d, fmt.Errorf("find splits: %w", e.exposure.Error(err))
+		return d, advice.Errorf("find splits: %w", e.exposure.Error(handlingRows(err)))
 	}
 	return d, nil
 }

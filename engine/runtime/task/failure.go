@@ -28,6 +28,17 @@ type vertexError struct {
 
 func (e *vertexError) Unwrap() error { return e.error }
 
+// inVertex puts the name of a vertex before an error.
+func inVertex(name string, err error) error { return advice.Errorf("%s: %w", advice.Vertex(name), err) }
+
+// handlingRows marks the error of a step that has seen rows, so that viewers get no text that may quote them.
+func handlingRows(err error) error {
+	if err == context.Canceled { // not errors.Is: a wrapper may quote a row
+		return err
+	}
+	return advice.WhileHandlingRows(err)
+}
+
 // located adds to an error that it comes from a vertex of a pipeline: 0 is the source, then come the transforms and the
 // sinks. first is the source's ID in the job's graph.
 func located(err error, first int, p *plan.Pipeline, vertex int) error {

@@ -2,8 +2,8 @@ package task
 
 import (
 	"context"
-	"fmt"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -39,7 +39,7 @@ func (c *Subtask) withoutLargeRows(ctx context.Context, b *record.Batch) (*recor
 			continue
 		}
 		if err := c.rejectLargeRow(ctx, b, i, limit.Exceeded(size)); err != nil {
-			return nil, fmt.Errorf("%s: %w", c.cfg.Pipeline.Source.Action, err)
+			return nil, inVertex(c.cfg.Pipeline.Source.Action, err)
 		}
 	}
 	return record.Filter(b, keep)
@@ -58,7 +58,7 @@ func (c *Subtask) rejectLargeRow(ctx context.Context, b *record.Batch, i int, re
 	row := plugin.DirtyRow{
 		Raw:   cells.Text(),
 		Cells: cells,
-		Err:   fmt.Errorf("table %s: %w", table, reason),
+		Err:   advice.Errorf("table %s: %w", advice.Table(table), reason),
 		Table: table,
 		Split: b.Split,
 		At:    record.Position{Rows: b.Ordinal(i) - 1},

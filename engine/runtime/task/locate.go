@@ -2,8 +2,8 @@ package task
 
 import (
 	"context"
-	"fmt"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/plugin"
 )
 
@@ -37,9 +37,14 @@ func errorWithLocation(ctx context.Context, row plugin.DirtyRow) error {
 	if row.Locate == nil {
 		return row.Err
 	}
-	place := row.Locate(ctx)
-	if place == "" {
-		place = fmt.Sprintf("row %d of split %s", row.At.Rows+1, row.Split)
+	if place := row.Locate(ctx); place != "" {
+		return advice.Errorf("%s: %w", advice.Place(place), row.Err)
 	}
-	return fmt.Errorf("%s: %w", place, row.Err)
+	number := advice.Plain(row.At.Rows + 1)
+	return advice.Errorf("row %d of split %s: %w", number, advice.Place(row.Split), row.Err)
+}
+
+// inSplit puts the ID of a split before an error, for the readers of logs.
+func inSplit(id string, err error) error {
+	return advice.Errorf("%s%w", advice.New("split %s: ", advice.Place(id)).For(advice.Copy, ""), err)
 }

@@ -1,9 +1,9 @@
 package task
 
 import (
-	"fmt"
 	"slices"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/plan"
 	"seikan/engine/record"
@@ -39,8 +39,8 @@ func (c *Subtask) abandonSplits() {
 	if !c.quota.reported {
 		c.quota.reported = true
 		c.differences.Report(c.cfg.Task.Log, report.Difference{Code: report.InputSkipped, Table: c.cfg.Pipeline.Source.Tables[0].Table(),
-			Cause:  fmt.Sprintf("the source has more rows than the limit of %d, and they were not read", c.quota.most),
-			Remedy: "to read all rows, run the job without " + plan.MaxRowsKey + ", or seikan copy without --limit, and replace the target"})
+			Remedy: "to read all rows, run the job without " + plan.MaxRowsKey + ", or seikan copy without --limit, and replace the target"}.
+			Because("the source has more rows than the limit of %d, and they were not read", advice.Plain(c.quota.most)))
 	}
 	c.withinPart = false
 	c.noteTransaction(false)

@@ -2,7 +2,6 @@ package task
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"sync/atomic"
 
@@ -76,7 +75,7 @@ func (c *Subtask) openReader(ctx context.Context) (err error) {
 	task.ReadAhead = max(c.cfg.Budget.fetchAhead/int64(max(p.Parallelism, 1)), 1)
 	c.reader, err = p.Source.Source.Reader(ctx, task)
 	if err != nil {
-		return c.located(fmt.Errorf("%s: %w", p.Source.Action, err), 0)
+		return c.located(inVertex(p.Source.Action, err), 0)
 	}
 	if _, ok := c.reader.(plugin.CheckpointListener); ok && c.cfg.Env.MaxRows == 0 { // positions may be beyond the rows within a limit
 		c.positions = &savedPositions{at: map[int64][]plugin.Split{}}

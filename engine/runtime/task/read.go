@@ -88,7 +88,7 @@ func (c *Subtask) work(ctx, polling context.Context) (noWork bool, err error) {
 	c.beginBatch()
 	e, err := c.reader.Poll(polling)
 	if err != nil {
-		return false, fmt.Errorf("%s: %w", c.cfg.Pipeline.Source.Action, err)
+		return false, inVertex(c.cfg.Pipeline.Source.Action, err)
 	}
 	c.lag.polled(e.Batch, c.meter.now())
 	switch {
@@ -177,7 +177,7 @@ func (c *Subtask) startSplit(ctx context.Context, s plugin.Split) error {
 		return err
 	}
 	if err := pause.From(ctx).Do(ctx, busyStartingSplit, func() error { return c.reader.Add(ctx, s) }); err != nil {
-		return fmt.Errorf("%s: split %s: %w", c.cfg.Pipeline.Source.Action, s.ID, err)
+		return inVertex(c.cfg.Pipeline.Source.Action, inSplit(s.ID, err))
 	}
 	return nil
 }

@@ -3,6 +3,7 @@ package task
 import (
 	"fmt"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 )
 
@@ -120,17 +121,15 @@ func decideByKeys(e evidence) verdict {
 
 func rowsReplaced(e evidence, rows int64) report.Difference {
 	d := report.Difference{
-		Code:  report.RowsReplaced,
-		Count: rows,
-		Cause: "rows have replaced each other, because they have the same key",
-		Remedy: "use a key that is unique among the rows, with primary_keys or seikan copy --key, " +
-			"and write to a new target or drop this one first, because an existing target keeps its key",
+		Code:   report.RowsReplaced,
+		Count:  rows,
+		Cause:  "rows have replaced each other, because they have the same key",
+		Remedy: uniqueKeyRemedy,
 	}
 	switch {
 	case e.shared:
 		d.Cause = "several tables are written to one target, where rows with the same key have replaced each other"
-		d.Remedy = "give each table its own target, as with ${table_name} or ${schema_name} in its name, " +
-			"or add a column to the key that tells the tables apart"
+		d.Remedy = sharedTargetRemedy
 	case e.distinct:
 		d.Cause = "the target has fewer rows than were written, as when it takes different keys for the same key"
 		d.Remedy = "give the key columns of the target the types and collations of the source, or let the job create the target"
@@ -138,14 +137,29 @@ func rowsReplaced(e evidence, rows int64) report.Difference {
 	return d
 }
 
-const runAgain = ", and replace the rows with seikan copy --replace or data_save_mode = DROP_DATA"
+var (
+	uniqueKeyRemedy = advice.Define("%s, and write to a new target or drop this one first, because an existing target keeps its key",
+		advice.Do(advice.ChooseKey, "use a key that is unique among the rows, with primary_keys or seikan copy --key").
+			For(advice.Copy, "use a key that is unique among the rows, with --key").
+			For(advice.Console, "use a key that is unique among the rows"))
+
+	sharedTargetRemedy = advice.Define("give each table its own target, as with ${table_name} or ${schema_name} in its name, or %s",
+		advice.Do(advice.ChooseKey, extendKey).For(advice.Copy, extendKey).For(advice.Console, extendKey))
+
+	runAgain = advice.Do(advice.Replace, "replace the rows with seikan copy --replace or data_save_mode = DROP_DATA").
+			For(advice.Console, "run the job again, replacing the existing rows")
+	missingRemedy = advice.Define("remove the trigger, rule, expiry or merging key from the target, or stop the other writer, and %s", runAgain)
+	extraRemedy   = advice.Define("stop the other writer or trigger, or use a key or exactly-once delivery against repeats, and %s", runAgain)
+)
+
+const extendKey = "add a column to the key that tells the tables apart"
 
 func rowsMissing(rows int64) report.Difference {
 	return report.Difference{
 		Code:   report.RowsMissing,
 		Count:  rows,
 		Cause:  "the target has fewer rows than were written: it has dropped or merged some, or another writer has deleted them",
-		Remedy: "remove the trigger, rule, expiry or merging key from the target, or stop the other writer" + runAgain,
+		Remedy: missingRemedy,
 	}
 }
 
@@ -154,6 +168,6 @@ func rowsExtra(rows int64) report.Difference {
 		Code:   report.RowsExtra,
 		Count:  rows,
 		Cause:  "the target has more rows than were written: a restart has repeated some, or another writer or trigger has added them",
-		Remedy: "stop the other writer or trigger, or use a key or exactly-once delivery against repeats" + runAgain,
+		Remedy: extraRemedy,
 	}
 }

@@ -2,7 +2,6 @@ package task
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"time"
 
@@ -32,7 +31,7 @@ func (pc *PipelineCoordinator) eachReopener(ctx context.Context, call func(reope
 				continue
 			}
 			if err := call(sink, ctx, pc.task(s.Action)); err != nil {
-				return pc.atSink(fmt.Errorf("%s: %w", s.Action, err), i)
+				return pc.atSink(inVertex(s.Action, err), i)
 			}
 		}
 	}

@@ -3,7 +3,6 @@ package task
 import (
 	"context"
 	"errors"
-	"fmt"
 	"time"
 
 	"seikan/engine/foundation/retry"
@@ -54,7 +53,7 @@ func (pc *PipelineCoordinator) switchTargets(ctx context.Context) error {
 				continue
 			}
 			if err := sink.SwitchTarget(ctx, pc.task(s.Action)); err != nil {
-				return pc.atSink(fmt.Errorf("%s: %w", s.Action, err), i)
+				return pc.atSink(inVertex(s.Action, handlingRows(err)), i)
 			}
 		}
 	}

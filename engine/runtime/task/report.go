@@ -79,7 +79,7 @@ func rejectedDifferences(counters map[string]int64) (out []report.Difference) {
 			Table:  table,
 			Count:  n,
 			Cause:  "rows were rejected",
-			Remedy: "seikan job rejected lists the rows with their errors; correct the cause, and retry them or run the job again",
+			Remedy: rejectedRemedy,
 		})
 	}
 	return out
@@ -90,7 +90,7 @@ func outOfSyncDifferences(tables []plugin.TableStatus) (out []report.Difference)
 		if t.Change != nil {
 			out = append(out, drift.Difference(t.Table, t.Change, t.Ignored))
 		}
-		d := report.Difference{Code: report.OutOfSync, Table: t.Table, Remedy: tableRemedy(t)}
+		d := report.Difference{Code: report.OutOfSync, Table: t.Table}.Advise("%s", tableRemedy(t, "seikan job resync"))
 		reason := t.Reason
 		switch {
 		case t.State == plugin.TableOutOfSync:
@@ -110,24 +110,30 @@ func outOfSyncDifferences(tables []plugin.TableStatus) (out []report.Difference)
 	return out
 }
 
-// tableRemedy returns what makes the target of a table equal to the source again.
-func tableRemedy(t plugin.TableStatus) string {
-	remedy := "copy the table again with seikan job resync"
+var rejectedRemedy = advice.Define("%s", advice.New("%s; correct the cause, and retry them or run the job again",
+	advice.Do(advice.ViewRejected, "seikan job rejected lists the rows with their errors")).
+	For(advice.Console, "correct the cause and retry the rows, or run the job again; discarded rows stay in this report"))
+
+// tableRemedy returns what makes the target of a table equal to the source again. command is the one that resyncs it.
+func tableRemedy(t plugin.TableStatus, command string) *advice.Message {
+	resync := advice.Do(advice.Resync, "copy the table again with %s", advice.Plain(command))
+	remedy := resync
 	switch {
 	case t.NoResync != "":
-		return "start the job anew into an empty target; the table cannot be resynced: " + t.NoResync
+		return advice.New("start the job anew into an empty target; the table cannot be resynced: %s", advice.Text(t.NoResync))
 	case t.State == plugin.TableFailed && t.Change != nil:
-		return drift.Remedy
+		return advice.Text(drift.Remedy)
 	case t.State == plugin.TableFailed && plugin.StoredFailure(t.Reason, t.ReasonParts).Advises(advice.StartOver):
-		return plugin.StartAnew
+		return advice.Text(plugin.StartAnew)
 	case t.Leftover != "" && len(t.Prunes) == 0:
-		remedy = "start the job anew into an empty target, or with env.mirror and exclusive = true if the sink has that option; " +
-			"a resync cannot delete rows from this target"
+		remedy = advice.New("start the job anew into an empty target, or with env.mirror and exclusive = true if the sink has that option; " +
+			"a resync cannot delete rows from this target")
 	case t.Leftover != "":
-		remedy += ", without --keep-rows"
+		remedy = advice.New("%s, without --keep-rows", resync).
+			For(advice.Console, "%s, and let the copy delete the rows that the source no longer has", resync)
 	}
 	if t.State == plugin.TableFailed {
-		return "correct the cause, and " + remedy
+		return advice.New("correct the cause, and %s", remedy)
 	}
 	return remedy
 }

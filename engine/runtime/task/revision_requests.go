@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/secret"
@@ -109,6 +110,7 @@ func requestsOf(ctx context.Context, cfg CoordinatorConfig, refusals map[string]
 		if refusal := refusals[t.Name]; refusal != nil && request.Change.Copy {
 			text := "the target cannot follow the changed job; alter it yourself: " + refusal.Error()
 			request.Failure = truncateText(secret.Conceal(text), longestReason)
+			request.Change.FailureParts = advice.Pack(handlingRows(refusal))
 		}
 		if needed {
 			out = append(out, request)

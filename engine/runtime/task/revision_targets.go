@@ -52,7 +52,7 @@ func (e Environment) prepareChangedTargets(ctx context.Context, p *plan.Plan, id
 				continue
 			}
 			if err := e.prepareRoutes(ctx, cfg, s, ofSink, added, allowed); err != nil {
-				return located(fmt.Errorf("%s: %w", s.Action, err), p.FirstVertex(pipeline.ID), pipeline, pipeline.SinkVertex(i))
+				return located(inVertex(s.Action, err), p.FirstVertex(pipeline.ID), pipeline, pipeline.SinkVertex(i))
 			}
 		}
 	}

@@ -61,7 +61,7 @@ func (c *Subtask) readFirst(ctx context.Context, source plugin.Source, task plug
 	defer func() { err = exposure.Error(err) }()
 	enumerator, err := source.Enumerator(ctx, task, nil)
 	if err != nil {
-		return fmt.Errorf("%s: %w", pipeline.Source.Action, err)
+		return inVertex(pipeline.Source.Action, err)
 	}
 	splits := NewEnumeration(enumerator, 1, checkpoint.Enumeration{})
 	defer func() { err = errors.Join(err, splits.Close(), c.close()) }()
@@ -69,7 +69,7 @@ func (c *Subtask) readFirst(ctx context.Context, source plugin.Source, task plug
 		return err
 	}
 	if c.reader, err = source.Reader(ctx, task); err != nil {
-		return fmt.Errorf("%s: %w", pipeline.Source.Action, err)
+		return inVertex(pipeline.Source.Action, err)
 	}
 	return c.sample(ctx, splits, task.First, visit)
 }

@@ -64,7 +64,7 @@ func saveModesOf(
 			err = saveModesOfSink(ctx, jobs, p.Env, pipeline, s, task, allowed, fresh)
 		}
 		if err != nil {
-			return located(fmt.Errorf("%s: %w", s.Action, err), p.FirstVertex(pipeline.ID), pipeline, 1+len(pipeline.Transforms)+i)
+			return located(inVertex(s.Action, err), p.FirstVertex(pipeline.ID), pipeline, 1+len(pipeline.Transforms)+i)
 		}
 	}
 	return nil

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -24,7 +25,8 @@ func (c *Subtask) processSchemaChange(ctx context.Context, change *record.Schema
 		for _, in := range changesFrom(byVertex, t.node.Inputs) {
 			changes, err := t.follow(ctx, in)
 			if err != nil {
-				err = fmt.Errorf("%s cannot follow a schema change of table %s: %w; adapt the transform, and restore the job", t.node.Action, table, err)
+				err = advice.Errorf("%s cannot follow a schema change of table %s: %w; adapt the transform, and restore the job",
+					advice.Vertex(t.node.Action), advice.Table(table), advice.AboutSetup(err))
 				return c.located(&plugin.TableError{Table: table, Err: retry.Permanent(err)}, i+1)
 			}
 			out = append(out, changes...)

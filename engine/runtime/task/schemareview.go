@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/foundation/schemachange"
@@ -158,7 +159,7 @@ func followDrifts(ctx context.Context, p *plan.Pipeline, s *plan.SinkNode, task 
 				return err
 			}
 			if err := followDrift(ctx, p, s, task, &change); err != nil {
-				return fmt.Errorf("alter the target of table %s: %w", d.Source.Table(), err)
+				return advice.Errorf("alter the target of table %s: %w", advice.Table(d.Source.Table()), handlingRows(err))
 			}
 		}
 	}
@@ -173,7 +174,7 @@ func followDrift(ctx context.Context, p *plan.Pipeline, s *plan.SinkNode, task p
 		for _, in := range changesFrom(byVertex, node.Inputs) {
 			changes, err := followOnce(ctx, &transform{node: node, log: task.Log}, in)
 			if err != nil && !change.Relaxes { // otherwise it names a new column, and the sink rejects a null that it cannot store
-				return retry.Permanent(fmt.Errorf("%s: %w", node.Action, err))
+				return retry.Permanent(inVertex(node.Action, err))
 			}
 			out = append(out, changes...)
 		}

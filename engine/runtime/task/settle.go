@@ -52,7 +52,7 @@ func (pc *PipelineCoordinator) openCommitters(ctx context.Context) error {
 			task.Committed = pc.cfg.Manifest.Acknowledged
 			c, err := t.Sink.Committer(ctx, task)
 			if err != nil {
-				return pc.atSink(fmt.Errorf("%s: %w", s.Action, err), i)
+				return pc.atSink(inVertex(s.Action, err), i)
 			}
 			if c != nil {
 				pc.mu.Lock()
@@ -73,7 +73,7 @@ func (pc *PipelineCoordinator) recoverCommits(ctx context.Context) (map[target][
 		action := sinks[key.sink].Action
 		states, err := pc.StateBlobs().LoadCommits(ctx, uncommitted[key])
 		if err != nil {
-			return nil, fmt.Errorf("%s: %w", action, err)
+			return nil, inVertex(action, err)
 		}
 		failpoint.Point("recover.before")
 		err = c.Recover(ctx, states)
@@ -117,7 +117,8 @@ func (pc *PipelineCoordinator) settleEarlierRun(ctx context.Context, runID strin
 			before.RunID = runID
 			before.Committed = pc.cfg.Manifest.Acknowledged
 			if err := pc.recoverOnce(ctx, t.Sink, before, uncommitted[target{i, t.Table}]); err != nil {
-				return pc.atSink(fmt.Errorf("%s: commit the uncommitted work of run %s, which this run was restored from: %w", s.Action, runID, err), i)
+				return pc.atSink(fmt.Errorf("%s: commit the uncommitted work of run %s, which this run was restored from: %w",
+					s.Action, runID, handlingRows(err)), i)
 			}
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/failpoint"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
@@ -181,9 +182,13 @@ func (r *sinkRunner) writeRows(ctx context.Context, t *sinkTable, b *record.Batc
 func (r *sinkRunner) wrap(g *groupWriter, err error) error {
 	err = r.subtask.inSourceTable(r.node.Inputs, err)
 	if len(g.tables) > 1 || g.tables[0].name == "" {
-		return fmt.Errorf("%s: %w", r.node.Action, err)
+		return inVertex(r.node.Action, err)
 	}
-	return fmt.Errorf("%s: table %s: %w", r.node.Action, g.tables[0].name, err)
+	table := advice.New("table %s: ", advice.Table(g.tables[0].name))
+	if advice.Of(err).Find(func(part *advice.Message) bool { return part.Kind == advice.KindTable }) != nil {
+		table = table.For(advice.Copy, "").For(advice.Console, "")
+	}
+	return inVertex(r.node.Action, advice.Errorf("%s%w", table, err))
 }
 
 // prepare lets every writer make its rows durable, and adds the results to the subtask's answer to the barrier.
@@ -255,7 +260,7 @@ func (r *sinkRunner) storeCommits(ctx context.Context, id int64, ack *runnerAck)
 		commit := &commits[i]
 		name := fmt.Sprintf("%d-%d-%d-%d", r.index, cfg.Task.Subtask, r.replica, i)
 		if err := cfg.StateBlobs.CommitOf(ctx, id, commit, name); err != nil {
-			ack.failed = errors.Join(ack.failed, fmt.Errorf("%s: %w", r.node.Action, err))
+			ack.failed = errors.Join(ack.failed, inVertex(r.node.Action, err))
 			r.unstored = append(r.unstored, *commit)
 			continue
 		}
@@ -275,7 +280,8 @@ func (r *sinkRunner) change(ctx context.Context, change *record.SchemaChange) er
 		return nil
 	}
 	if t.group.changer == nil {
-		return retry.Permanent(fmt.Errorf("%s: the schema of table %s changed, and this sink cannot follow it", r.node.Action, change.After.Table()))
+		return retry.Permanent(advice.Errorf("%s: the schema of table %s changed, and this sink cannot follow it",
+			advice.Vertex(r.node.Action), advice.Table(change.After.Table())))
 	}
 	if err := t.group.changer.ChangeSchema(ctx, t.index, change); err != nil {
 		return r.wrap(t.group, &plugin.TableError{Table: t.name, Err: err})
@@ -289,7 +295,8 @@ func (r *sinkRunner) act(ctx context.Context, action record.TableAction) error {
 	t := r.tables[action.Table]
 	actor, ok := t.group.writer.(plugin.TableActionWriter)
 	if !ok { // the job was restored with another sink
-		return retry.Permanent(fmt.Errorf("%s cannot delete the rows of table %s; restore the job with its old sink", r.node.Action, action.Table))
+		return retry.Permanent(advice.Errorf("%s cannot delete the rows of table %s; restore the job with its old sink",
+			advice.Vertex(r.node.Action), advice.Table(action.Table)))
 	}
 	if err := actor.Act(ctx, t.index, action); err != nil {
 		return r.wrap(t.group, err)

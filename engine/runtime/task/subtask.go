@@ -173,12 +173,12 @@ func (c *Subtask) Run(ctx context.Context) (err error) {
 	defer interruptWhenStuck(ctx, c.interrupt)()
 	defer func() {
 		if e := c.close(); e != nil && err == nil {
-			err = e
+			err = handlingRows(e)
 		}
 	}()
 	run := func(part func(context.Context) error, vertex func() int) {
 		group.Go(func() error {
-			return c.located(CatchPanic(c.cfg.Task.Log, func() error { return part(ctx) }), vertex())
+			return c.located(handlingRows(CatchPanic(c.cfg.Task.Log, func() error { return part(ctx) })), vertex())
 		})
 	}
 	for i, rs := range c.runners {

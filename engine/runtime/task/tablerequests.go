@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/clock"
 	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/retry"
@@ -79,7 +80,7 @@ func (e Environment) OutOfSync(p *plan.Plan, t plugin.Task) func(ctx context.Con
 
 // sourceRequest returns a stored request as a source gets it.
 func sourceRequest(r state.TableRequest) plugin.TableRequest {
-	out := plugin.TableRequest{Number: r.Number, Table: r.Table, Prune: r.Prune, Failure: r.Failure,
+	out := plugin.TableRequest{Number: r.Number, Table: r.Table, Prune: r.Prune, Failure: r.Failure, FailureParts: r.Change.FailureParts,
 		Decision: r.Decision, SchemaChange: r.SchemaChange}
 	if c := r.Change; c.Revision != "" || c.Reason != "" {
 		out.Change = &plugin.TableChange{Reason: c.Reason, Copy: c.Copy, Moved: c.Moved, Leftover: c.Leftover, Foreign: c.Foreign}
@@ -91,11 +92,15 @@ func sourceRequest(r state.TableRequest) plugin.TableRequest {
 // failure of the pipeline.
 type TableStoppedError struct {
 	Table, Failure string
+	FailureParts   advice.Packed
 }
 
 // Error implements error.
-func (e *TableStoppedError) Error() string {
-	return fmt.Sprintf("started again without table %s, which has failed: %s", e.Table, e.Failure)
+func (e *TableStoppedError) Error() string { return e.Parts().Error() }
+
+// Parts implements advice.Structured.
+func (e *TableStoppedError) Parts() *advice.Message {
+	return advice.New("started again without table %s, which has failed: %s", advice.Table(e.Table), e.FailureParts.In(e.Failure))
 }
 
 // StopFailedTable takes the error of a task that t identifies. If the job has env.mirror and the error is a permanent
@@ -114,8 +119,8 @@ func (e Environment) StopFailedTable(ctx context.Context, p *plan.Plan, t plugin
 	if !source.Source.Traits().Resyncs || !slices.ContainsFunc(source.Tables, isFailed) {
 		return err
 	}
-	stopped := &TableStoppedError{failed.Table, truncateText(secret.Conceal(err.Error()), longestReason)}
-	switch stop := e.Jobs.StopTable(ctx, t.JobID, int64(t.Pipeline), t.Attempt, stopped.Table, stopped.Failure); {
+	stopped := &TableStoppedError{failed.Table, truncateText(secret.Conceal(err.Error()), longestReason), advice.Pack(err)}
+	switch stop := e.Jobs.StopTable(ctx, t.JobID, int64(t.Pipeline), t.Attempt, stopped.Table, stopped.Failure, stopped.FailureParts); {
 	case stop == nil:
 		t.Log.Warn("table failed; the pipeline starts again without it", "table", stopped.Table, "error", err)
 		return stopped
@@ -123,6 +128,6 @@ func (e Environment) StopFailedTable(ctx context.Context, p *plan.Plan, t plugin
 		t.Log.Warn("table failed and cannot be stopped alone", "table", stopped.Table, "reason", stop)
 		return err
 	default: // not permanent: the next attempt may reach the state store
-		return fmt.Errorf("%s; %w", stopped.Failure, stop)
+		return advice.Errorf("%s; %w", stopped.FailureParts.In(stopped.Failure), stop)
 	}
 }

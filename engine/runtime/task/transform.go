@@ -48,7 +48,7 @@ func (c *Subtask) openTransforms(ctx context.Context) error {
 			}
 			var err error
 			if t.tables[k], err = t.open(ctx, k, table.Input); err != nil {
-				return c.located(fmt.Errorf("%s: %w", node.Action, err), i+1)
+				return c.located(inVertex(node.Action, err), i+1)
 			}
 			if s, ok := t.tables[k].(plugin.SlowTransform); ok {
 				c.cfg.Task.BatchRows = min(c.cfg.Task.MaxRows(), max(1, s.BatchRows()))
@@ -144,7 +144,7 @@ func (t *transform) failed(err error) error {
 	if err == nil {
 		return nil
 	}
-	return fmt.Errorf("%s: %w", t.node.Action, t.withoutValues(err))
+	return inVertex(t.node.Action, t.withoutValues(err))
 }
 
 func (t *transform) close() error {

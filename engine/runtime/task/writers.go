@@ -3,7 +3,6 @@ package task
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"sync/atomic"
 
@@ -73,14 +72,14 @@ func (r *sinkRunner) open(ctx context.Context, task plugin.Task) error {
 		}
 		s, err := cfg.StateBlobs.LoadWriter(ctx, w)
 		if err != nil {
-			return fmt.Errorf("%s: %w", r.node.Action, err)
+			return inVertex(r.node.Action, err)
 		}
 		states[w.Table] = append(states[w.Table], s)
 	}
 	for _, group := range r.node.Groups() {
 		g, err := r.openGroup(ctx, task, group, states)
 		if err != nil {
-			return fmt.Errorf("%s: %w", r.node.Action, err)
+			return inVertex(r.node.Action, err)
 		}
 		r.groups = append(r.groups, g)
 		if slices.ContainsFunc(g.tables, func(t *sinkTable) bool { return streamed[t.name] }) {
