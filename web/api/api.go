@@ -26,9 +26,8 @@ type Problem struct {
 	Title  string `json:"title"`  // of the status code
 	Status int    `json:"status"` // the status code
 	// Code identifies the problem for programs, such as "wrong_password" or "requires_role".
-	Code        string        `json:"code"`
-	Detail      string        `json:"detail"` // what is wrong and what to do
-	DetailParts advice.Packed `json:"-"`
+	Code   string `json:"code"`
+	Detail string `json:"detail"` // what is wrong and what to do
 	// AttemptsLeft is how many more passwords may be tried before a pause (code wrong_password).
 	AttemptsLeft *int `json:"attempts_left,omitempty"`
 	// RetryAfterMS is when to try again (codes too_many_attempts and not_ready).
@@ -40,6 +39,36 @@ type Problem struct {
 	Column int `json:"column,omitempty"`
 	// Plan is the present plan of a change that was requested with another one (code plan_changed).
 	Plan *savedjob.Review `json:"plan,omitempty"`
+	// NewerJobID is the run that somebody else has started (code changed_meanwhile).
+	NewerJobID string `json:"newer_job_id,omitempty"`
+
+	message *advice.Message // from which Detail was made; may be nil
+	suffix  string          // follows Detail in every language
+}
+
+// saying returns the problem with a detail that can be translated by its format.
+func (p Problem) saying(format string, args ...any) *Problem {
+	p.message = advice.New(format, args...)
+	p.Detail = p.message.Error()
+	return &p
+}
+
+// because returns the problem with an error as its detail, written as a sentence.
+func (p Problem) because(err error) *Problem {
+	p.message = advice.Of(err)
+	p.Detail = sentenceOf(err)
+	return &p
+}
+
+// render returns the detail for a client.
+func (p *Problem) render(w reworder) string {
+	switch {
+	case p.message == nil || w.language == "":
+		return w.render(advice.Text(p.Detail), "")
+	case p.message.Error() == p.Detail:
+		return w.render(p.message, "")
+	}
+	return w.sentence(p.message)
 }
 
 // Error returns the detail.
@@ -62,9 +91,10 @@ func Fail(c echo.Context, err error) error {
 	default:
 		p = &Problem{Status: http.StatusInternalServerError, Detail: "This didn't work because of an internal error. The log of this node has the details."}
 	}
-	full := reworderFor(nil, c.Request()).answer(*p, "").(Problem)
+	full := *p
+	full.Plan = reworderFor(nil, c.Request()).answer(p.Plan, "").(*savedjob.Review)
 	full.Title = http.StatusText(full.Status)
-	full.Detail = secret.Conceal(say(c.Request(), full.Detail))
+	full.Detail = secret.Conceal(p.render(preferredWording(c.Request())) + p.suffix)
 	if full.Code == "" {
 		full.Code = strings.ReplaceAll(strings.ToLower(full.Title), " ", "_")
 	}

@@ -5,13 +5,13 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"log/slog"
 	"net/http"
 	"slices"
 	"strings"
 	"time"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/secret"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/job"
@@ -143,7 +143,7 @@ func (a *API) checkJobFile(c *Call) error {
 			out.JobName = secret.Mask(f.Value.Text)
 		}
 	}
-	out.translate(c.say)
+	out.render(c)
 	return c.answer(out)
 }
 
@@ -172,18 +172,55 @@ func problemOf(p conf.Diagnostic) JobProblem {
 		Column:   max(p.Pos.Col, 1),
 		Message:  secret.Conceal(p.Message),
 		Expected: p.Label,
-		Help:     p.Help,
+		Help:     helpOf(p).Error(),
 		Plugin:   p.Plugin,
 		Option:   p.Option,
-	}
-	if strings.HasPrefix(p.Help, "seikan connectors") {
-		out.Help = "" // a command; plugin and code lead to the same list
+
+		MessageParts:  advice.Pack(messageOf(p)),
+		ExpectedParts: p.LabelParts,
+		HelpParts:     p.HelpParts,
 	}
 	out.EndColumn = max(p.Pos.EndCol, out.Column+1)
 	if near, ok := strings.CutPrefix(p.Label, "did you mean "); ok {
 		out.Fix = &Fix{Text: strings.Trim(strings.TrimSuffix(near, "?"), `"`)}
 	}
 	return out
+}
+
+// messageOf returns what is wrong, without the position and the label.
+func messageOf(p conf.Diagnostic) *advice.Message {
+	p.Pos = conf.Pos{}
+	p.Label = ""
+	return p.Parts()
+}
+
+// helpOf returns the help of a diagnostic, which is empty if it only applies to the command line.
+func helpOf(p conf.Diagnostic) *advice.Message {
+	help := p.HelpParts.In(p.Help)
+	if (advice.Audience{Front: advice.Console}).Render(help) == "" {
+		return advice.Text("")
+	}
+	return help
+}
+
+// The formats of the diagnostics whose arguments the editor uses.
+const (
+	wrongValue    = "option %s of %s must be %s, not %s"
+	unsetVariable = "variable %s has no value"
+)
+
+// render replaces the texts with those for a client.
+func (p *JobProblem) render(w reworder) {
+	m := p.MessageParts.In(p.Message)
+	switch {
+	case m.Text == wrongValue && len(m.Args) == 4:
+		p.Brief = w.render(advice.New("must be %s, not %s", m.Args[2], m.Args[3]), "")
+	case m.Text == unsetVariable && len(m.Args) == 1:
+		p.Variable = strings.Trim(m.Args[0].Text, `"`)
+	}
+	p.Message = w.render(m, "")
+	p.Expected = w.render(p.ExpectedParts.In(p.Expected), "")
+	p.Help = w.render(p.HelpParts.In(p.Help), "")
 }
 
 // slotsFree returns how many slots are free; nil if it is unknown, or if a node has as many as memory allows.
@@ -225,7 +262,7 @@ func wrongFile(err error) error {
 	}
 	for _, p := range problems {
 		if !p.Warning {
-			return &Problem{Status: http.StatusUnprocessableEntity, Code: "invalid_job", Detail: fmt.Sprintf("Line %d: %s", p.Pos.Line, p.Message)}
+			return Problem{Status: http.StatusUnprocessableEntity, Code: "invalid_job"}.saying("Line %d: %s", p.Pos.Line, messageOf(p))
 		}
 	}
 	return err

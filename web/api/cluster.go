@@ -63,8 +63,8 @@ type Issue struct {
 	AtMS      int64     `json:"at_ms"`
 	JobID     string    `json:"job_id,omitempty"`
 	JobName   string    `json:"job_name,omitempty"`
-	Node      string    `json:"node,omitempty"`   // its address
-	Detail    string    `json:"detail,omitempty"` // an error or a reason, in English
+	Node      string    `json:"node,omitempty"`                   // its address
+	Detail    string    `json:"detail,omitempty" wording:"brief"` // an error or a reason, in English
 	LagMS     int64     `json:"lag_ms,omitempty"`
 	Count     int       `json:"count,omitempty"` // moved tasks, failed checkpoints
 	StalledMS int64     `json:"stalled_ms,omitempty"`

@@ -25,7 +25,7 @@ func (a *API) readChoices(c *Call) error {
 	})
 	// A connection that is missing, or that the wizard does not offer, leaves the editor as well.
 	if p, ok := errors.AsType[*Problem](err); ok && p.Status < http.StatusInternalServerError && slices.Contains(jobFormats, file.Format) {
-		return c.answer(jobgen.Reopened{Reason: c.say(p.Detail)})
+		return c.answer(jobgen.Reopened{Reason: p.render(preferredWording(c.Request()))})
 	}
 	if err != nil {
 		return err

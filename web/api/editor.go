@@ -1,6 +1,9 @@
 package api
 
-import "seikan/engine/plan"
+import (
+	"seikan/engine/foundation/advice"
+	"seikan/engine/plan"
+)
 
 // JobFile is a job file in the editor.
 type JobFile struct {
@@ -43,8 +46,15 @@ type JobProblem struct {
 	Expected  string `json:"expected,omitempty"` // short, to show next to the place
 	Help      string `json:"help,omitempty"`     // how to fix it
 	Fix       *Fix   `json:"fix,omitempty"`
-	Plugin    string `json:"plugin,omitempty"` // whose options it is about, as in GET /plugins: kind/name, such as sink/Jdbc
-	Option    string `json:"option,omitempty"` // the one it is about, with those around it, such as schema.fields
+	Plugin    string `json:"plugin,omitempty"`   // whose options it is about, as in GET /plugins: kind/name, such as sink/Jdbc
+	Option    string `json:"option,omitempty"`   // the one it is about, with those around it, such as schema.fields
+	Brief     string `json:"brief,omitempty"`    // the message without its option, to show beside the option's field
+	Variable  string `json:"variable,omitempty"` // that has no value
+
+	// The parts only pass between nodes.
+	MessageParts  advice.Packed `json:"message_parts,omitempty" jsonschema:"-"`
+	ExpectedParts advice.Packed `json:"expected_parts,omitempty" jsonschema:"-"`
+	HelpParts     advice.Packed `json:"help_parts,omitempty" jsonschema:"-"`
 }
 
 // Fix is a change that solves a problem: it replaces the text from column to end_column.

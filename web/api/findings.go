@@ -82,8 +82,8 @@ func (f *ReportFinding) describe(c *Call) {
 	if f.Code == report.RowsMissing || f.Code == report.RowsExtra || f.Code == report.RowsReplaced { // other examples are values
 		f.Example = c.say(f.Example)
 	}
-	f.Cause = consoleSentence(f.CauseParts.In(f.Cause), c.say)
-	f.Remedy = consoleSentence(f.RemedyParts.In(f.Remedy), c.say)
+	f.Cause = c.console().finding(f.CauseParts.In(f.Cause), c.Param("job"))
+	f.Remedy = c.console().finding(f.RemedyParts.In(f.Remedy), c.Param("job"))
 	f.CauseParts = ""
 	f.RemedyParts = ""
 }

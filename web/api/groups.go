@@ -37,7 +37,7 @@ func (a *API) CheckGroup(c *Call, subject Subject) error {
 
 // outsideGroup is the Problem of a state.ErrForbidden.
 func outsideGroup(err error) *Problem {
-	return &Problem{Status: http.StatusForbidden, Code: "requires_group", Detail: sentenceOf(err)}
+	return Problem{Status: http.StatusForbidden, Code: "requires_group"}.because(err)
 }
 
 // hiddenRuns returns state.Jobs.HiddenRuns for the caller.

@@ -75,7 +75,8 @@ func (a *API) configOf(ctx context.Context, id string) (f jobFile, err error) {
 		err = a.query(ctx, func(r *sql.Rows) error { return r.Scan(&f.text, &f.format) }, `SELECT config_masked, format FROM job_configs
 			WHERE config_sha256 = (SELECT config_sha256 FROM job_runs WHERE job_id = ? AND is_latest = 1)`, id)
 		if err == nil && f.format == "" {
-			err = &Problem{Status: http.StatusNotFound, Code: "expired", Detail: "The file of job " + id + " has been deleted with its history."}
+			err = Problem{Status: http.StatusNotFound, Code: "expired"}.
+				saying("The file of job %s has been deleted with its history.", id)
 		}
 		f.text = indented(f.text)
 		f.stored = f.text
@@ -173,7 +174,8 @@ func (a *API) nodeConfig(c *Call) error {
 	config, err := a.b.Config(c.ctx(), n.Addr)
 	if err != nil {
 		a.log.Debug("a node did not send its configuration", "node", n.Addr, "error", err)
-		return &Problem{Status: http.StatusServiceUnavailable, Code: "node_silent", Detail: "Node " + n.Addr + " didn't respond. Check that it is running."}
+		return Problem{Status: http.StatusServiceUnavailable, Code: "node_silent"}.
+			saying("Node %s didn't respond. Check that it is running.", n.Addr)
 	}
 	return c.answer(NodeConfig{Files: append([]ConfigFile{}, config.Files...), Settings: append([]Setting{}, config.Settings...)})
 }

@@ -24,7 +24,7 @@ func (a *API) find(c *Call) (*entry, error) {
 		}
 		return a.withGraph(c.ctx(), e)
 	}
-	return nil, &Problem{Status: http.StatusNotFound, Code: "unknown_job", Detail: "There is no job " + clip(c.Param("job")) + "."}
+	return nil, Problem{Status: http.StatusNotFound, Code: "unknown_job"}.saying("There is no job %s.", clip(c.Param("job")))
 }
 
 // withGraph adds the graph to a job that only the history knows.

@@ -62,7 +62,7 @@ type Job struct {
 	// Waiting is what the job waits for.
 	Waiting string `json:"waiting,omitempty"`
 	// Error is the first line of the root cause.
-	Error string `json:"error,omitempty"`
+	Error string `json:"error,omitempty" wording:"brief"`
 }
 
 // JobList is a page of jobs.

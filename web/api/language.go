@@ -1,7 +1,6 @@
 package api
 
 import (
-	"net/http"
 	"strings"
 
 	"seikan/engine/manage/savedjob"
@@ -9,16 +8,14 @@ import (
 )
 
 // say returns a text in the language that the client prefers, if it is Chinese and the text is known.
-func (c *Call) say(text string) string { return say(c.Request(), text) }
-
-func say(r *http.Request, text string) string { return sayIn(r.Header.Get("Accept-Language"), text) }
-
-func sayIn(acceptLanguage, text string) string {
-	if strings.HasPrefix(acceptLanguage, "zh") {
+func (c *Call) say(text string) string {
+	if isChinese(c.Request().Header.Get("Accept-Language")) {
 		return chinese.Text(text)
 	}
 	return text
 }
+
+func isChinese(language string) bool { return strings.HasPrefix(language, "zh") }
 
 // translate replaces the texts for readers.
 func (p *Plugin) translate(say func(string) string) {
@@ -38,16 +35,14 @@ func translateOptions(options []PluginOption, say func(string) string) {
 	}
 }
 
-func (j *JobCheck) translate(say func(string) string) {
+// render replaces the texts for the client of a call.
+func (j *JobCheck) render(c *Call) {
 	for i := range j.Problems {
-		p := &j.Problems[i]
-		p.Message = say(p.Message)
-		p.Expected = say(p.Expected)
-		p.Help = say(p.Help)
+		j.Problems[i].render(preferredWording(c.Request()))
 	}
 	if j.Plan != nil {
 		for i := range j.Plan.Vertices {
-			j.Plan.Vertices[i].Delivery = say(j.Plan.Vertices[i].Delivery)
+			j.Plan.Vertices[i].Delivery = c.say(j.Plan.Vertices[i].Delivery)
 		}
 	}
 }

@@ -52,7 +52,7 @@ func (a *API) uploadFile(c *Call) error {
 	}
 	path, err := control.Services().Uploads.Put(c.ctx(), c.QueryParam("name"), c.Request().Body)
 	if err != nil {
-		return &Problem{Status: http.StatusConflict, Detail: sentenceOf(err)}
+		return Problem{Status: http.StatusConflict}.because(err)
 	}
 	return a.atConnections(c, []string{path}, func(ctx context.Context, places []jobgen.Endpoint) (any, error) {
 		sight, err := jobgen.Inspect(ctx, places[0], jobgen.LargeSample, infer.Target{})
@@ -62,7 +62,7 @@ func (a *API) uploadFile(c *Call) error {
 		if sight.Source == nil {
 			return nil, sight.SeveralTables()
 		}
-		return Upload{path, planColumns(sight.Source.Tables()[0]), sight.Notes}, nil
+		return Upload{path, planColumns(sight.Source.Tables()[0]), c.console().notes(sight.Notes)}, nil
 	})
 }
 
@@ -150,7 +150,7 @@ func (f *placeFinder) connection(name string) (jobgen.Endpoint, error) {
 	f.blocks = append(f.blocks, block)
 	place, err := jobgen.NamedEndpoint(name, spec, values, "")
 	if err != nil {
-		return place, badParameter("%s", sentenceOf(err))
+		return place, Problem{Status: http.StatusBadRequest, Code: "bad_parameter"}.because(err)
 	}
 	return place, nil
 }
@@ -158,5 +158,5 @@ func (f *placeFinder) connection(name string) (jobgen.Endpoint, error) {
 // problem returns the answer for an error at the connections, without their secrets.
 func (f *placeFinder) problem(err error) *Problem {
 	secrets := conf.ObjectOf("source", &conf.Node{Kind: conf.List, Items: f.blocks})
-	return &Problem{Status: http.StatusUnprocessableEntity, Code: "invalid_job", Detail: whyNot(f.ctx, err, secrets)}
+	return Problem{Status: http.StatusUnprocessableEntity, Code: "invalid_job"}.because(whyNot(f.ctx, err, secrets))
 }

@@ -45,7 +45,7 @@ func nodeRefused(err error) error {
 	if err = refused(err); errors.As(err, &p) {
 		return p
 	}
-	return &Problem{Status: http.StatusConflict, Code: "conflict", Detail: sentenceOf(err)}
+	return Problem{Status: http.StatusConflict, Code: "conflict"}.because(err)
 }
 
 // changeNodeTags implements ChangeNodeTags.
@@ -59,7 +59,8 @@ func (a *API) changeNodeTags(c *Call) error {
 		return err
 	}
 	if q.Before != nil && !maps.Equal(q.Before, n.Tags) {
-		return &Problem{Status: http.StatusConflict, Code: changedMeanwhile, Detail: "Somebody has changed the tags of " + n.Addr + " since you opened them. Nothing was changed."}
+		return Problem{Status: http.StatusConflict, Code: changedMeanwhile}.
+			saying("Somebody has changed the tags of %s since you opened them. Nothing was changed.", n.Addr)
 	}
 	if err := control.SetTags(c.ctx(), n.NodeID, q.Tags); err != nil {
 		return nodeRefused(err)

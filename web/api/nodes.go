@@ -99,7 +99,7 @@ func findNode(nodes []Node, name string) (*Node, error) {
 }
 
 func unknownNode(name string) error {
-	return &Problem{Status: http.StatusNotFound, Code: "unknown_node", Detail: "There is no node " + clip(name) + "."}
+	return Problem{Status: http.StatusNotFound, Code: "unknown_node"}.saying("There is no node %s.", clip(name))
 }
 
 // nodeOf describes a node; jobs names those of its tasks.

@@ -57,7 +57,7 @@ func (a *API) tryPreview(ctx context.Context, file *job.File, t Trial) (TrialRes
 			out.add(id, sink.Factory.Spec.Name, b)
 		})
 		if err != nil {
-			return TrialResult{}, &Problem{Status: http.StatusUnprocessableEntity, Code: "no_preview", Detail: err.Error()}
+			return TrialResult{}, Problem{Status: http.StatusUnprocessableEntity, Code: "no_preview"}.saying("%w", err)
 		}
 	}
 	return TrialResult{Preview: &out}, nil

@@ -6,7 +6,6 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"maps"
 	"net/http"
 	"net/url"
@@ -55,10 +54,12 @@ func (a *API) explain(c *Call, err error) error {
 	case errors.As(err, &away):
 		return &Problem{Status: http.StatusServiceUnavailable, Code: "not_ready", Detail: "The cluster has no master at the moment. Try again in a few seconds.", RetryAfterMS: 1000}
 	case errors.Is(err, context.DeadlineExceeded):
-		return &Problem{Status: http.StatusGatewayTimeout, Code: "timeout", Detail: "This is taking longer than " + within.String() + ". Try again, or ask for less."}
+		return Problem{Status: http.StatusGatewayTimeout, Code: "timeout"}.
+			saying("This is taking longer than %s. Try again, or ask for less.", within.String())
 	}
 	a.log.Error("a request of the console failed", "path", c.Request().URL.Path, "error", err)
-	return &Problem{Status: http.StatusInternalServerError, Code: "internal", Detail: "This didn't work because of an internal error. The log of node " + a.b.Addr() + " has the details."}
+	return Problem{Status: http.StatusInternalServerError, Code: "internal"}.
+		saying("This didn't work because of an internal error. The log of node %s has the details.", a.b.Addr())
 }
 
 // within is the time limit of a request.
@@ -86,7 +87,7 @@ func (o *Operation) check(query url.Values) error {
 }
 
 func badParameter(format string, args ...any) error {
-	return &Problem{Status: http.StatusBadRequest, Code: "bad_parameter", Detail: fmt.Sprintf(format, args...)}
+	return Problem{Status: http.StatusBadRequest, Code: "bad_parameter"}.saying(format, args...)
 }
 
 // oneOf returns a parameter that must have one of the given values; "" if it is missing.

@@ -10,8 +10,8 @@ import (
 	"seikan/engine/foundation/secret"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/job"
-	"seikan/engine/manage/jobgen"
 	"seikan/engine/manage/submit"
+	"seikan/engine/manage/wording"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/readiness"
@@ -77,7 +77,6 @@ func unready(why string) *Readiness {
 
 // tryReadiness checks the systems of a job from this node.
 func (a *API) tryReadiness(ctx context.Context, file *job.File, t Trial) (TrialResult, error) {
-	say := func(text string) string { return sayIn(t.Language, text) }
 	ctx, checklist := readiness.WithChecklist(ctx)
 	planned, err := a.build(ctx, file)
 	var problems conf.Diagnostics
@@ -90,38 +89,26 @@ func (a *API) tryReadiness(ctx context.Context, file *job.File, t Trial) (TrialR
 		out.Targets = examineTargets(ctx, planned)
 	}
 	for _, p := range problems {
-		if finding, ok := findingOf(p, out.Checks, say); ok {
+		if finding, ok := findingOf(p, out.Checks, consoleWording(t.Language)); ok {
 			out.Findings = append(out.Findings, finding)
 		}
 	}
 	return TrialResult{Readiness: &out}, nil
 }
 
-var (
-	optionPrefix = lazyregexp.New(`^option "[^"]*" of (?:source|transform|sink) [\w-]+: `)
-	// helpStatement finds complete SQL at the start of a help or after a colon. The words that follow it are in lower case.
-	helpStatement = lazyregexp.New(`(?:^|: )((?:ALTER|CREATE|GRANT|SET GLOBAL) [^…]*?)(?:$|; [a-z]|, and )`)
-)
+// helpStatement finds complete SQL at the start of a help or after a colon. The words that follow it are in lower case.
+var helpStatement = lazyregexp.New(`(?:^|: )((?:ALTER|CREATE|GRANT|SET GLOBAL) [^…]*?)(?:$|; [a-z]|, and )`)
 
-// wizardAdvice names the fields of the wizard in place of their options.
-var wizardAdvice = strings.NewReplacer(
-	"name columns that identify a row as primaryKeys in table-names-config", "choose a key for the table in the Tables step",
-	"each job needs its own slot.name", "give the job another name, so that it gets a slot of its own",
-)
-
-// findingOf rewrites a diagnostic. It returns false if a check says the same, or for a warning that only concerns the file.
-func findingOf(p conf.Diagnostic, checks []readiness.ServerCheck, say func(string) string) (Finding, bool) {
-	message := optionPrefix.ReplaceAllString(secret.Conceal(p.Message), "")
+// findingOf words a diagnostic. It returns false if a check says the same, or for a warning that only concerns the file.
+func findingOf(p conf.Diagnostic, checks []readiness.ServerCheck, w reworder) (Finding, bool) {
+	message := wording.Brief(messageOf(p))
+	concernsFile := p.Warning && strings.HasPrefix(message.Error(), `option "`)
 	solves := func(c readiness.ServerCheck) bool { return c.Statement != "" && strings.Contains(p.Help, c.Statement) }
-	if slices.ContainsFunc(checks, solves) || p.Warning && strings.HasPrefix(message, `option "`) {
+	if slices.ContainsFunc(checks, solves) || concernsFile {
 		return Finding{}, false
 	}
 	section, _, _ := strings.Cut(p.Plugin, "/")
-	out := Finding{Warning: p.Warning, Section: section, Message: say(jobgen.WithoutFlags(message))}
-	if strings.HasPrefix(p.Help, "seikan ") {
-		return out, true
-	}
-	out.Advice = say(wizardAdvice.Replace(jobgen.WithoutFlags(secret.Conceal(p.Help))))
+	out := Finding{Warning: p.Warning, Section: section, Message: w.render(message, ""), Advice: w.render(helpOf(p), "")}
 	if found := helpStatement.FindStringSubmatch(p.Help); found != nil {
 		out.Statement = found[1]
 		out.Advice = strings.Trim(strings.Replace(out.Advice, out.Statement, "", 1), ";, ")

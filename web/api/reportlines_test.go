@@ -50,10 +50,26 @@ func TestDifferenceIsAcceptedUntilItChanges(t *testing.T) {
 
 func TestRemediesInTheConsoleNameNoCommand(t *testing.T) {
 	t.Parallel()
-	for _, remedy := range []string{drift.Remedy, plugin.StartAnew, "copy the table again with seikan job resync, without --keep-rows"} {
-		text := consoleSentence(advice.Text(remedy), func(english string) string { return english })
+	for _, remedy := range []string{drift.Remedy, plugin.StartAnew} {
+		text := consoleWording("").finding(advice.Text(remedy), "")
 		if strings.Contains(text, "seikan") || strings.Contains(text, "--") {
 			t.Error(text)
+		}
+	}
+}
+
+func TestTheButtonFollowsTheActionOfARemedy(t *testing.T) {
+	t.Parallel()
+	for want, remedy := range map[string]*advice.Message{
+		"copy_again":    advice.Do(advice.Resync, "do it"),
+		"review_schema": advice.Text(drift.Remedy),
+		"change_key":    advice.Do(advice.ChooseKey, "do it"),
+		"change_type":   advice.ChangeType("string"),
+		"":              advice.New("drop %s", advice.Table("primary_keys")),
+	} {
+		d := report.Difference{Code: report.RowsExtra, Table: "t", Column: "c", Remedy: remedy.Error(), RemedyParts: advice.Pack(remedy)}
+		if got := actionFor(d); got != want {
+			t.Errorf("%s: got %q, want %q", remedy, got, want)
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/job"
 	"seikan/engine/manage/jobgen"
 	"seikan/engine/manage/submit"
@@ -72,7 +73,7 @@ func (a *API) sampleTable(c *Call) error {
 			return nil, err
 		}
 		if problem != nil {
-			problem.Message = sentenceOf(errors.New(c.say(problem.Message)))
+			problem.Message = c.console().sentence(advice.Text(problem.Message))
 			out.Problem = problem
 			return out, nil
 		}

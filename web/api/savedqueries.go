@@ -3,7 +3,6 @@ package api
 import (
 	"crypto/rand"
 	"errors"
-	"fmt"
 	"net/http"
 	"strings"
 	"unicode"
@@ -50,9 +49,10 @@ func (a *API) saveQuery(c *Call) error {
 	sql := strings.TrimSpace(in.SQL)
 	switch {
 	case name == "" || utf8.RuneCountInString(name) > maxQueryName || strings.ContainsFunc(name, unicode.IsControl):
-		return &Problem{Status: http.StatusBadRequest, Code: "invalid_name", Detail: fmt.Sprintf("The name of the query must have 1 to %d characters.", maxQueryName)}
+		return Problem{Status: http.StatusBadRequest, Code: "invalid_name"}.
+			saying("The name of the query must have 1 to %d characters.", maxQueryName)
 	case sql == "" || len(sql) > maxQuerySQL:
-		return &Problem{Status: http.StatusBadRequest, Code: "invalid_sql", Detail: fmt.Sprintf("The query must have 1 to %d bytes.", maxQuerySQL)}
+		return Problem{Status: http.StatusBadRequest, Code: "invalid_sql"}.saying("The query must have 1 to %d bytes.", maxQuerySQL)
 	}
 	jobs, by := a.b.Jobs(), auth.ActorOf(c.Request(), c.User)
 	var q state.SavedQuery

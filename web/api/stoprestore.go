@@ -91,5 +91,6 @@ func stoppedFor(before, now state.Job) (bool, error) {
 	default:
 		return true, nil
 	}
-	return false, &Problem{Status: http.StatusConflict, Code: notRestored, Detail: "The job was not restored from the checkpoint: while it stopped, " + what + "."}
+	return false, Problem{Status: http.StatusConflict, Code: notRestored}.
+		saying("The job was not restored from the checkpoint: while it stopped, %s.", what)
 }

@@ -3,7 +3,6 @@ package api
 import (
 	"context"
 	"errors"
-	"fmt"
 	"net/http"
 
 	"seikan/db"
@@ -88,15 +87,17 @@ func (a *API) CheckEdition(ctx context.Context, in Edition) error {
 		return nil
 	}
 	if newer == edited {
-		return &Problem{Status: http.StatusConflict, Code: changedMeanwhile,
-			Detail: fmt.Sprintf("%s, job %s, has been restored since you opened its file. Look at what changed, or submit your file as a new job.", newer.job.JobName, newer.job.JobID)}
+		return Problem{Status: http.StatusConflict, Code: changedMeanwhile, NewerJobID: newer.job.JobID}.
+			saying("%s, job %s, has been restored since you opened its file. Look at what changed, or submit your file as a new job.",
+				newer.job.JobName, newer.job.JobID)
 	}
 	who := newer.job.SubmittedBy
 	if who == "" {
 		who = "Somebody"
 	}
-	return &Problem{Status: http.StatusConflict, Code: changedMeanwhile,
-		Detail: fmt.Sprintf("%s has started %s again since you opened it, as job %s. Compare the files, or submit yours as well.", who, newer.job.JobName, newer.job.JobID)}
+	return Problem{Status: http.StatusConflict, Code: changedMeanwhile, NewerJobID: newer.job.JobID}.
+		saying("%s has started %s again since you opened it, as job %s. Compare the files, or submit yours as well.",
+			who, newer.job.JobName, newer.job.JobID)
 }
 
 // newerRun returns the newest run of the job that was edited if it began after the run that the user has seen, else nil. all
@@ -138,7 +139,8 @@ func (a *API) actOnJob(c *Call) error {
 		return refused(err)
 	}
 	if q.Status != "" && q.Status != string(row.Status) {
-		return &Problem{Status: http.StatusConflict, Code: changedMeanwhile, Detail: fmt.Sprintf("The job is now %s, not %s. Nothing was changed.", row.Status, clip(q.Status))}
+		return Problem{Status: http.StatusConflict, Code: changedMeanwhile}.
+			saying("The job is now %s, not %s. Nothing was changed.", row.Status, clip(q.Status))
 	}
 	switch q.Action {
 	case "savepoint", "cancel":
@@ -199,15 +201,15 @@ func refused(err error) error {
 	var stale savedjob.StaleError
 	switch {
 	case errors.As(err, &stale):
-		return &Problem{Status: http.StatusConflict, Code: "plan_changed", Detail: sentenceOf(err), Plan: stale.Plan}
+		return Problem{Status: http.StatusConflict, Code: "plan_changed", Plan: stale.Plan}.because(err)
 	case errors.Is(err, state.ErrNotFound):
-		return &Problem{Status: http.StatusNotFound, Code: "not_found", Detail: sentenceOf(err)}
+		return Problem{Status: http.StatusNotFound, Code: "not_found"}.because(err)
 	case errors.Is(err, state.ErrConflict), errors.Is(err, state.ErrNoCheckpoint), errors.Is(err, state.ErrExists):
-		return &Problem{Status: http.StatusConflict, Code: "conflict", Detail: sentenceOf(err)}
+		return Problem{Status: http.StatusConflict, Code: "conflict"}.because(err)
 	case errors.As(err, &problems):
 		return wrongFile(err)
 	case errors.Is(err, submit.ErrInvalid):
-		return &Problem{Status: http.StatusUnprocessableEntity, Code: "invalid_job", Detail: sentenceOf(err)}
+		return Problem{Status: http.StatusUnprocessableEntity, Code: "invalid_job"}.because(err)
 	}
 	return err
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/job"
 	"seikan/engine/jobfile/option"
@@ -83,7 +84,7 @@ func (a *API) testConnection(c *Call) error {
 	began := time.Now()
 	found, err := connect(ctx, common, options, in.Search)
 	if err != nil {
-		return &Problem{Status: http.StatusUnprocessableEntity, Code: "no_connection", Detail: whyNot(ctx, err, block)}
+		return Problem{Status: http.StatusUnprocessableEntity, Code: "no_connection"}.because(whyNot(ctx, err, block))
 	}
 	return c.answer(Connection{System: found.System, TookMS: time.Since(began).Milliseconds(), Tables: append([]string{}, found.Tables...), More: found.More, Option: found.Option})
 }
@@ -123,9 +124,9 @@ func address(spec *option.Spec, block *conf.Node) string {
 const longestAddress = 300
 
 // whyNot explains why there is no connection, without secrets.
-func whyNot(ctx context.Context, err error, block *conf.Node) string {
+func whyNot(ctx context.Context, err error, block *conf.Node) error {
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
-		return fmt.Sprintf("There was no answer within %s.", tryFor)
+		return advice.Errorf("there was no answer within %s", tryFor)
 	}
-	return sentenceOf(errors.New(connection.Explain(err, block)))
+	return connection.Explain(err, block)
 }

@@ -114,7 +114,7 @@ func (a *API) tryOnItsNode(c *Call, file *job.File, t Trial) (out TrialResult, e
 		}
 	}
 	if refusal, ok := errors.AsType[*Problem](err); ok {
-		refusal.Detail += onNode(at.Node)
+		refusal.suffix = onNode(at.Node)
 	}
 	out.locate(at)
 	return out, err

@@ -2,9 +2,9 @@ package api
 
 import (
 	"context"
-	"errors"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/manage/jobgen"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -49,15 +49,11 @@ func (a *API) sampleUpload(c *Call) error {
 	}
 	c.Response().Header().Set("Cache-Control", "no-store")
 	return a.atConnections(c, []string{reading.Path}, func(ctx context.Context, places []jobgen.Endpoint) (any, error) {
-		sample, err := readUpload(ctx, reading, places[0], c.say)
-		if err != nil {
-			return nil, errors.New(jobgen.ForUpload(err.Error()))
-		}
-		return sample, nil
+		return readUpload(ctx, reading, places[0], c.console())
 	})
 }
 
-func readUpload(ctx context.Context, reading jobgen.FileReading, file jobgen.Endpoint, say func(string) string) (*UploadSample, error) {
+func readUpload(ctx context.Context, reading jobgen.FileReading, file jobgen.Endpoint, w reworder) (*UploadSample, error) {
 	found, err := reading.Inspect(ctx, file)
 	if err != nil {
 		return nil, err
@@ -70,9 +66,7 @@ func readUpload(ctx context.Context, reading jobgen.FileReading, file jobgen.End
 		Delimiter: found.Delimiter,
 		Columns:   planColumns(found.Source.Tables()[0]),
 		FirstRows: [][]*string{},
-	}
-	for _, note := range found.Notes {
-		out.Notes = append(out.Notes, say(jobgen.ForUpload(note)))
+		Notes:     w.notes(found.Notes),
 	}
 	read := func(b *record.Batch) {
 		out.Rows += b.Rows()
@@ -86,9 +80,17 @@ func readUpload(ctx context.Context, reading jobgen.FileReading, file jobgen.End
 	rejected := func(err error) {
 		out.Rejected++
 		if len(out.Reasons) < uploadSampleReasons {
-			reason := strings.TrimPrefix(jobgen.ForUpload(err.Error()), reading.Path+", ")
-			out.Reasons = append(out.Reasons, say(sentenceOf(errors.New(reason))))
+			reason := advice.Of(err).Excerpt(strings.TrimPrefix(err.Error(), reading.Path+", ")) // the user does not know that path
+			out.Reasons = append(out.Reasons, w.sentence(reason))
 		}
 	}
 	return out, found.ReadAll(ctx, read, rejected)
+}
+
+// notes renders what is in doubt about a file.
+func (w reworder) notes(notes []*advice.Message) (out []string) {
+	for _, note := range notes {
+		out = append(out, w.render(note, ""))
+	}
+	return out
 }

@@ -1,15 +1,15 @@
 package api
 
 import (
+	"cmp"
 	"context"
-	"maps"
 	"net/http"
 	"reflect"
 	"strings"
 
+	"seikan/db"
 	"seikan/db/state"
 	"seikan/engine/foundation/advice"
-	"seikan/engine/foundation/conceal"
 	"seikan/engine/manage/wording"
 	"seikan/engine/plan"
 	"seikan/web/api/chinese"
@@ -26,31 +26,67 @@ var messageFields = map[string]bool{
 	"reasons": true, "remedy": true, "root_cause": true, "unrepairable": true, "waiting": true, "warnings": true,
 }
 
-// errorFields are the JSON names of the fields that may hold the error of a run.
-var errorFields = map[string]bool{
-	"detail": true, "error": true, "failure": true, "failure_reason": true, "message": true, "problem": true, "reason": true,
-	"root_cause": true, "stack": true,
-}
-
 // verbatim are the types whose fields of these names stay as they are: the lines of logs, and the notes that users write.
 var verbatim = map[reflect.Type]bool{reflect.TypeFor[LogLine](): true, reflect.TypeFor[state.JobVersion](): true}
+
+// worded are the types whose operations have rendered their messages.
+var worded = map[reflect.Type]bool{
+	reflect.TypeFor[JobProblem]():    true,
+	reflect.TypeFor[Finding]():       true,
+	reflect.TypeFor[ReportFinding](): true,
+	reflect.TypeFor[Upload]():        true,
+	reflect.TypeFor[UploadSample]():  true,
+	reflect.TypeFor[TableSample]():   true,
+}
 
 // reworder words the messages in an answer for the console.
 type reworder struct {
 	language string // empty: the client is not the console
-	// withholds says that the reader may not see the values of rows, which errors quote.
-	withholds bool
-	// hidden says the same of single jobs, whose groups the reader is not in. It may be nil.
-	hidden func(jobID string) bool
-	// flowsOf returns the flows of a job, or nil.
+	// flowsOf returns the flows of a job, or nil. It is called only with a job.
 	flowsOf func(jobID string) []plan.Flow
+	// stored returns the parts that a job has recorded for a text. It may be nil.
+	stored func(jobID, text string) advice.Packed
 }
 
 // reworderFor returns the reworder of a request. Without an API, it knows no jobs.
 func reworderFor(a *API, r *http.Request) reworder {
-	return reworder{
+	w := reworder{
 		language: r.Header.Get(wordingHeader),
 		flowsOf:  func(jobID string) []plan.Flow { return a.flowsOf(r.Context(), jobID) },
+	}
+	if a != nil && !a.forwards() {
+		w.stored = a.partsByText(r.Context())
+	}
+	return w
+}
+
+// preferredWording returns the reworder for problems, which a client that prefers Chinese gets as the console does.
+func preferredWording(r *http.Request) reworder {
+	if accepted := r.Header.Get("Accept-Language"); isChinese(accepted) {
+		return reworder{language: accepted}
+	}
+	return reworder{language: r.Header.Get(wordingHeader)}
+}
+
+// consoleWording returns the reworder for operations that only have the console's words. language may be empty.
+func consoleWording(language string) reworder { return reworder{language: cmp.Or(language, "en")} }
+
+// console returns consoleWording for the call.
+func (c *Call) console() reworder {
+	w := reworderFor(c.api, c.Request())
+	w.language = consoleWording(preferredWording(c.Request()).language).language
+	return w
+}
+
+// partsByText returns reworder.stored, which reads the messages of each job once.
+func (a *API) partsByText(ctx context.Context) func(jobID, text string) advice.Packed {
+	byJob := map[string]func(string) advice.Packed{}
+	return func(jobID, text string) advice.Packed {
+		if byJob[jobID] == nil {
+			known, _ := a.b.Jobs().Messages(db.Stale(ctx), jobID) // without parts, the text is shown
+			byJob[jobID] = known.Parts
+		}
+		return byJob[jobID](text)
 	}
 }
 
@@ -71,13 +107,12 @@ func (w reworder) render(m *advice.Message, jobID string) string {
 	if w.language == "" {
 		return m.Error()
 	}
-	reader := wording.Reader{Front: advice.Console, Fallback: func(text string) string { return w.text(text, jobID) }}
-	if m.Find(func(part *advice.Message) bool { return part.Kind == advice.KindVertex }) != nil {
-		reader.Names = &wording.Names{Flows: w.flowsOf(jobID)}
+	reader := wording.Reader{Front: advice.Console, Names: &wording.Names{}}
+	if jobID != "" && wording.NamesVertex(m) {
+		reader.Names.Flows = w.flowsOf(jobID)
 	}
-	if strings.HasPrefix(w.language, "zh") {
-		reader.Translate = chinese.Format
-		reader.TranslateText = chinese.Text
+	if isChinese(w.language) {
+		reader.Language = chinese.Language{}
 	}
 	return reader.Render(m)
 }
@@ -93,26 +128,25 @@ func partsOf(v reflect.Value, field string) advice.Packed {
 
 var packedType = reflect.TypeFor[advice.Packed]()
 
-// text words a message that has no typed parts.
-func (w reworder) text(message, jobID string) string {
-	isCode := !strings.ContainsAny(message, " [")
+// text words a field with a message. A brief one is shown in lists.
+func (w reworder) text(text string, parts advice.Packed, jobID string, brief bool) string {
+	isCode := !strings.ContainsAny(text, " [")
 	if w.language == "" || isCode {
-		return message
+		return text
 	}
-	var flows []plan.Flow
-	if mayNameVertex := strings.Contains(message, "]-"); mayNameVertex {
-		flows = w.flowsOf(jobID)
+	if parts == "" && jobID != "" && w.stored != nil {
+		parts = w.stored(jobID, text)
 	}
-	message = wording.Plain(message, flows)
-	if strings.HasPrefix(w.language, "zh") {
-		return chinese.Message(message)
+	m := parts.In(text)
+	if brief {
+		m = wording.Brief(m)
 	}
-	return message
+	return w.render(m, jobID)
 }
 
-// answer returns a copy of an answer with its messages reworded. The original may be shared, and is not changed.
+// answer returns a copy of an answer with its messages rendered, and without their parts. The original is not changed.
 func (w reworder) answer(answer any, jobID string) any {
-	if w.language == "" && !w.withholds && w.hidden == nil || answer == nil {
+	if answer == nil {
 		return answer
 	}
 	out := reflect.New(reflect.TypeOf(answer)).Elem()
@@ -126,7 +160,7 @@ func (w reworder) value(v reflect.Value, isMessage bool, jobID string) {
 	switch v.Kind() {
 	case reflect.String:
 		if isMessage {
-			v.SetString(w.text(v.String(), jobID))
+			v.SetString(w.text(v.String(), "", jobID, false))
 		}
 	case reflect.Struct:
 		w.fields(v, jobID)
@@ -161,48 +195,21 @@ func (w reworder) fields(v reflect.Value, jobID string) {
 			jobID = id.String()
 		}
 	}
-	hidden := w.hidden != nil && w.hidden(jobID)
+	if worded[v.Type()] {
+		w.language = ""
+	}
 	for i := range v.NumField() {
 		field := v.Type().Field(i)
 		isEmbeddedStruct := field.Anonymous && field.Type.Kind() == reflect.Struct
-		if field.IsExported() || isEmbeddedStruct {
-			name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
-			if field.Type == packedType { // it follows its text, which has been rendered
-				v.Field(i).SetString("")
-				continue
-			}
-			if messageFields[name] && partsOf(v, field.Name) != "" && !w.withholds && !hidden {
-				v.Field(i).SetString(w.render(partsOf(v, field.Name).In(v.Field(i).String()), jobID))
-				continue
-			}
-			if w.withholds || hidden {
-				withholdValues(v.Field(i), name)
-			}
-			if hidden && name == "cause" { // an alert has its error there
-				withholdValues(v.Field(i), "error")
-			}
-			w.value(v.Field(i), messageFields[name], jobID)
+		name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
+		switch value := v.Field(i); {
+		case !field.IsExported() && !isEmbeddedStruct:
+		case field.Type == packedType: // it follows its text, which has been rendered
+			value.SetString("")
+		case messageFields[name] && value.Kind() == reflect.String:
+			value.SetString(w.text(value.String(), partsOf(v, field.Name), jobID, field.Tag.Get("wording") == "brief"))
+		default:
+			w.value(value, messageFields[name], jobID)
 		}
 	}
-}
-
-// withholdValues removes the quotations from a field with an error, and from the errors among the attributes of an event.
-func withholdValues(field reflect.Value, name string) {
-	if errorFields[name] && field.Kind() == reflect.String {
-		field.SetString(conceal.Text(field.String(), nil))
-	}
-	if name != "attrs" {
-		return
-	}
-	attrs, _ := field.Interface().(map[string]string) // other types have no errors
-	if len(attrs) == 0 {
-		return
-	}
-	attrs = maps.Clone(attrs)
-	for key, text := range attrs {
-		if errorFields[key] {
-			attrs[key] = conceal.Text(text, nil)
-		}
-	}
-	field.Set(reflect.ValueOf(attrs))
 }

@@ -1,9 +1,11 @@
 package api
 
 import (
+	"strings"
 	"testing"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/plan"
 )
 
@@ -31,6 +33,30 @@ func TestOnlyTheConsoleGetsRewordedMessages(t *testing.T) {
 		}
 		if version := w.answer(state.JobVersion{Note: stored}, "").(state.JobVersion); version.Note != stored {
 			t.Errorf("%q: the user's note says %q", language, version.Note)
+		}
+	}
+}
+
+func TestAListShowsAnErrorByItsRecordedParts(t *testing.T) {
+	cause := advice.New("%q is wrong; %s", advice.Value("Sink[0]-Jdbc in the sink"), advice.Do(advice.Resync, "run seikan job resync"))
+	failure := advice.New("pipeline %d: %w", 1, cause)
+	w := reworder{
+		language: "en",
+		flowsOf:  func(string) []plan.Flow { return nil },
+		stored:   func(string, string) advice.Packed { return advice.Pack(failure) },
+	}
+	got := w.answer(Job{JobID: "7", Error: failure.Error()}, "").(Job).Error
+	if want := `"Sink[0]-Jdbc in the sink" is wrong; copy the table again`; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestProblemsHaveWhatTheFormShows(t *testing.T) {
+	t.Parallel()
+	for value, want := range map[string]string{`"5k"`: `"brief":"应为整数，而不是 \"5k\""`, `"${rows}"`: `"variable":"rows"`} {
+		file := JobFile{Format: "hocon", Text: `env {}, source { FakeSource { row.num = ` + value + ` } }, sink { Console {} }`}
+		if got := askIn(t, "zh", &CheckJobFile, file); !strings.Contains(got, want) || strings.Contains(got, "_parts") {
+			t.Errorf("no %s, or parts, in %s", want, got)
 		}
 	}
 }

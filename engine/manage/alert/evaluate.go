@@ -70,6 +70,8 @@ type Change struct {
 	Channels []string // of its rule
 	// Moot says why it has resolved although the problem may remain, or is empty.
 	Moot string
+
+	nextStep string // see verdict
 }
 
 // verdict is what the facts say about a condition. The zero verdict leaves an alert as it is.
@@ -77,6 +79,8 @@ type verdict struct {
 	cause string // the condition holds
 	clear bool   // it does not
 	moot  string
+
+	nextStep string // in place of that of the rule's kind; may be empty
 }
 
 // holds returns the verdict that a condition holds, with its cause.
@@ -186,7 +190,7 @@ func (e *evaluation) apply(v verdict, subject, jobID string, progress int64) {
 			FiredMS:  e.facts.Now.UnixMilli(),
 		}
 		e.open[subject] = a
-		e.changes = append(e.changes, Change{Alert: a, Channels: e.rule.Channels})
+		e.changes = append(e.changes, Change{Alert: a, Channels: e.rule.Channels, nextStep: v.nextStep})
 	case v.clear && firing:
 		delete(e.open, subject)
 		a.ResolvedMS = e.facts.Now.UnixMilli()
@@ -219,7 +223,9 @@ func checkJob(r state.AlertRule, j *JobFacts, open state.Alert, now, success tim
 	case j.Saved.Paused:
 		return moot("the job is paused")
 	case r.Kind == OutOfSync && j.SchemaChanges > 0:
-		return holds("%s%d", schemaChangesWait, j.SchemaChanges)
+		v := holds("%s%d", schemaChangesWait, j.SchemaChanges)
+		v.nextStep = "Review the changes on the job's page, and approve or ignore them."
+		return v
 	case r.Kind == OutOfSync && j.Difference != "":
 		return verdict{cause: j.Difference}
 	case r.Kind == OutOfSync && (j.Run.Mode == "BATCH" || !j.running() && strings.HasPrefix(open.Cause, schemaChangesWait)):

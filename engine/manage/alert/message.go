@@ -1,6 +1,7 @@
 package alert
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -34,10 +35,7 @@ func (s *Service) messageOf(c Change) Message {
 	subject := clip(c.Subject, 200)
 	status := "firing"
 	title := fmt.Sprintf(kind.fired, subject)
-	lastLine := "Next step: " + kind.nextStep
-	if strings.HasPrefix(c.Cause, schemaChangesWait) {
-		lastLine = "Next step: Review the changes on the job's page, and approve or ignore them."
-	}
+	lastLine := "Next step: " + cmp.Or(c.nextStep, kind.nextStep)
 	if c.ResolvedMS != 0 {
 		status = "resolved"
 		lastLine = "Duration: " + roundedDuration(c.ResolvedMS-c.FiredMS).String()
@@ -47,7 +45,7 @@ func (s *Service) messageOf(c Change) Message {
 			title = "Resolved: " + fmt.Sprintf(kind.resolved, subject)
 		}
 	}
-	reader := wording.Reader{Front: advice.Console, Fallback: func(text string) string { return wording.Plain(text, nil) }}
+	reader := wording.Reader{Front: advice.Console, Names: &wording.Names{}}
 	cause := "Cause: " + clip(reader.Render(advice.Text(c.Cause)), maxCause)
 	since := "Since: " + time.UnixMilli(c.FiredMS).UTC().Format("2006-01-02 15:04:05 MST")
 	m := s.message(c.ID+"-"+status, status, title, page, cause, since, lastLine)

@@ -18,6 +18,7 @@ import (
 	"strings"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/job"
@@ -153,6 +154,9 @@ func (s *Service) Find(ctx context.Context, name string) (*option.Spec, *conf.No
 	return s.resolved(ctx, c)
 }
 
+var createInCluster = advice.Define("%s", advice.New("an admin can create it in the console, or with seikan connection set -m cluster").
+	For(advice.Console, "an admin can add it under Connections"))
+
 // stored returns a connection that the caller of ctx may use.
 func (s *Service) stored(ctx context.Context, name string) (state.Connection, error) {
 	c, err := s.Jobs.Connection(ctx, name)
@@ -160,8 +164,7 @@ func (s *Service) stored(ctx context.Context, name string) (state.Connection, er
 	case errors.Is(err, state.ErrNotFound) && s.Admit == nil:
 		return c, retry.Permanent(fmt.Errorf("%w on this machine; create it with seikan connection set", err))
 	case errors.Is(err, state.ErrNotFound):
-		return c, retry.Permanent(fmt.Errorf("%w in the cluster; an admin can create it in the console, or with seikan connection set -m cluster",
-			err))
+		return c, retry.Permanent(advice.Errorf("%w in the cluster; %s", err, advice.Text(createInCluster)))
 	case err != nil:
 		return c, err
 	}

@@ -10,19 +10,21 @@ import (
 	"time"
 
 	"seikan/db/state"
-	"seikan/engine/foundation/lazyregexp"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/manage/submit"
+	"seikan/engine/manage/wording"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/pathguard"
 )
 
 // Result is the test of a connection from one node.
 type Result struct {
-	Node   string `json:"node"`             // its address
-	System string `json:"system,omitempty"` // what answered, with its version
-	TookMS int64  `json:"took_ms"`
-	Error  string `json:"error,omitempty"`
+	Node       string        `json:"node"`             // its address
+	System     string        `json:"system,omitempty"` // what answered, with its version
+	TookMS     int64         `json:"took_ms"`
+	Error      string        `json:"error,omitempty"`
+	ErrorParts advice.Packed `json:"error_parts,omitempty" jsonschema:"-"`
 	// LoginRejected indicates that a database answered, and did not accept the user or the password.
 	LoginRejected bool `json:"login_rejected,omitempty"`
 	// Tables is how many tables, topics or files the test saw. With MoreTables, there are more than that.
@@ -73,7 +75,9 @@ func (s *Service) Probe(ctx context.Context, c state.Connection, guard pathguard
 	case ctx.Err() != nil:
 		out.Error = fmt.Sprintf("no answer within %s", ProbeTimeout)
 	default:
-		out.Error = Explain(err, block)
+		reason := Explain(err, block)
+		out.Error = reason.Error()
+		out.ErrorParts = advice.Pack(reason)
 		out.LoginRejected = rejectsLogin(err)
 	}
 	return out
@@ -85,14 +89,30 @@ func rejectsLogin(err error) bool {
 	return errors.As(err, &sql) && strings.HasPrefix(sql.SQLState(), "28")
 }
 
-// inOption is how errors of options begin, see option.Values.Problem.
-var inOption = lazyregexp.New(`^option "[^"]+" of [^:]+: `)
-
 // Explain returns why a block cannot connect, without its secrets, for someone who has the block in view.
-func Explain(err error, block *conf.Node) string {
-	text := err.Error()
+func Explain(err error, block *conf.Node) *advice.Message {
+	m := advice.Of(err)
 	if at, ok := errors.AsType[conf.Diagnostic](err); ok {
-		text = inOption.ReplaceAllString(at.Message, "")
+		m = wording.Brief(at.Parts().Excerpt(at.Message))
 	}
-	return cmp.Or(submit.HideSecrets(text, block), "the connection failed")
+	if m.Error() == "" {
+		return advice.New("the connection failed")
+	}
+	return withoutSecrets(m, block)
+}
+
+// withoutSecrets hides the secrets of a block in each part of a message. If a secret spans parts, the message loses its types.
+func withoutSecrets(m *advice.Message, block *conf.Node) *advice.Message {
+	text := submit.HideSecrets(m.Error(), block)
+	if text == m.Error() {
+		return m
+	}
+	out := &advice.Message{Kind: m.Kind, Text: m.Text, Rows: m.Rows}
+	for _, arg := range m.Args {
+		out.Args = append(out.Args, withoutSecrets(arg, block))
+	}
+	if out.Error() != text {
+		return advice.Text(text)
+	}
+	return out
 }

@@ -233,9 +233,10 @@ func (v *Service) try(ctx context.Context, p proposal) (o Outcome, continues boo
 	switch {
 	case err != nil:
 	case o.Problem != "" && interrupts:
-		err = submit.Invalid("the new version cannot be planned, so it was not saved and the job keeps running: %s", o.Problem)
+		err = submit.Invalid("the new version cannot be planned, so it was not saved and the job keeps running: %s",
+			o.ProblemParts.In(o.Problem))
 	case o.Faulty && p.newFile():
-		err = submit.Invalid("the new version cannot be planned, so it was not saved: %s", o.Problem)
+		err = submit.Invalid("the new version cannot be planned, so it was not saved: %s", o.ProblemParts.In(o.Problem))
 	case !o.Compared:
 		o.Before = earlier.Before
 	}

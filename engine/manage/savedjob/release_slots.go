@@ -11,6 +11,7 @@ import (
 
 	"seikan/db"
 	"seikan/db/state"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/clock"
 	"seikan/engine/foundation/secret"
 	"seikan/engine/plugin"
@@ -155,7 +156,8 @@ type slotCleanup struct {
 func (r *removal) releaseSlots(ctx context.Context) error {
 	slots, err := r.ownSlots(ctx, r.job, r.runs)
 	if err != nil && !r.KeepSlot {
-		return fmt.Errorf("find the replication slots of job %s: %w; --keep-slot removes the job without them", r.Name, err)
+		return advice.Errorf("find the replication slots of job %s: %w%s", r.Name, err,
+			advice.New("; --keep-slot removes the job without them").For(advice.Console, ""))
 	}
 	known := slotFacts{keep: r.KeepSlot, running: r.running, stopsFirst: r.dryRun && r.job.Continuous}
 	runs := map[string]int64{}

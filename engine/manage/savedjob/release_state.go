@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/plugin/incremental"
 	"seikan/engine/runtime/rejected"
 )
@@ -16,7 +17,10 @@ import (
 func (r *removal) purged(h Holding, reason string) Holding {
 	h.Outcome = Released
 	if !r.Purge {
-		h.Outcome, h.Reason = Kept, reason+"; --purge deletes that"
+		m := advice.New("%s; --purge deletes that", advice.Text(reason)).For(advice.Console, "%s", advice.Text(reason))
+		h.Outcome = Kept
+		h.Reason = m.Error()
+		h.ReasonParts = advice.Pack(m)
 	}
 	return h
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/clock"
 	"seikan/engine/manage/submit"
 )
@@ -55,6 +56,8 @@ type Holding struct {
 	Outcome   Disposal `json:"outcome"`
 	Reason    string   `json:"reason,omitempty"`    // why it is not released, or what follows from its release
 	Statement string   `json:"statement,omitempty"` // releases it by hand
+
+	ReasonParts advice.Packed `json:"-"`
 }
 
 // removal is the work on one RemoveRequest.

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/change"
 )
 
@@ -14,8 +15,9 @@ type Review struct {
 	Compared bool   `json:"compared"`
 	Note     string `json:"note,omitempty"`
 	// NoteCode identifies Note: unplanned, old_unplanned, unknown_writer or start_refused. Problem is the error that Note quotes.
-	NoteCode string `json:"note_code,omitempty"`
-	Problem  string `json:"problem,omitempty"`
+	NoteCode     string        `json:"note_code,omitempty"`
+	Problem      string        `json:"problem,omitempty"`
+	ProblemParts advice.Packed `json:"-"`
 	// Digest changes with the saved job, its state and the schema of its source. See Request.Plan.
 	Digest    string          `json:"digest"`
 	Tables    []ReviewedTable `json:"tables"`
@@ -143,7 +145,9 @@ func (o Outcome) notCompared() *Review {
 	switch {
 	case o.Problem != "":
 		note := fmt.Sprintf("%s. Save the file again before its first run to compare it. It cannot be planned: %s", effect, o.Problem)
-		return notCompared("unplanned", o.Problem, note)
+		review := notCompared("unplanned", o.Problem, note)
+		review.ProblemParts = o.ProblemParts
+		return review
 	case o.OldProblem != "":
 		note := fmt.Sprintf("%s. The version that last ran cannot be planned: %s", effect, o.OldProblem)
 		return notCompared("old_unplanned", o.OldProblem, note)

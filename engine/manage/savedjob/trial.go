@@ -12,6 +12,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/foundation/secret"
 	"seikan/engine/jobfile/change"
@@ -37,7 +38,8 @@ type Trial struct {
 
 // Outcome is the result of a Trial.
 type Outcome struct {
-	Problem string `json:"problem,omitempty"` // why the version cannot be planned
+	Problem      string        `json:"problem,omitempty"` // why the version cannot be planned
+	ProblemParts advice.Packed `json:"problem_parts,omitempty" jsonschema:"-"`
 	// Faulty indicates that the version itself causes Problem, so that neither waiting nor the next day's data will help.
 	Faulty     bool   `json:"faulty,omitempty"`
 	OldProblem string `json:"old_problem,omitempty"` // why the version that last ran cannot be planned, if that was necessary
@@ -98,6 +100,7 @@ func (p Planner) Try(ctx context.Context, t Trial) (Outcome, error) {
 	built, failure := p.Build(within, t.Job)
 	if failure != nil {
 		out.Problem = problemOf(within, failure)
+		out.ProblemParts = advice.Pack(failure)
 		out.Faulty = within.Err() == nil && retry.IsPermanent(failure) && (out.Streaming || p.lastKeepsState(within, t))
 		return out, ctx.Err()
 	}

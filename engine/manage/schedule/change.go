@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/advice"
 )
 
 // Effect is how far a run has carried out a state.PendingChange.
@@ -42,9 +43,11 @@ func settleChange(s *state.SavedJob, f Facts) (returns bool) {
 			"correct the cause and run the job, or save another version", failed, c.Previous, c.Version)
 		return false
 	}
-	c.Problem = fmt.Sprintf("%s, so version %d was resumed; correct the cause and save the job with --apply resume",
-		failed, c.Previous)
+	c.Problem = fmt.Sprintf("%s, so version %d was resumed; %s", failed, c.Previous, saveAgain)
 	s.RunVersion = c.Previous
 	s.Origin.Awaited = true
 	return true
 }
+
+var saveAgain = advice.Define("correct the cause and %s",
+	advice.New("save the job with --apply resume").For(advice.Console, "save the job again"))

@@ -11,9 +11,9 @@ package submit
 
 import (
 	"errors"
-	"fmt"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/foundation/secret"
 )
@@ -85,14 +85,16 @@ func CheckName(name string) error {
 
 // refusal is an error that wraps its kind without repeating its text.
 type refusal struct {
-	kind error
-	text string
+	kind    error
+	message *advice.Message
 }
 
 func refuse(kind error, format string, args ...any) error {
-	return refusal{kind, fmt.Sprintf(format, args...)}
+	return refusal{kind, advice.New(format, args...)}
 }
 
-func (r refusal) Error() string { return r.text }
+func (r refusal) Error() string { return r.message.Error() }
+
+func (r refusal) Parts() *advice.Message { return r.message }
 
 func (r refusal) Unwrap() error { return r.kind }

@@ -11,6 +11,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/secret"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -49,7 +50,8 @@ func (c *Comparison) Repair(ctx context.Context) error {
 			return fmt.Errorf("%s cannot be repaired: %w", t.place, t.unrepairable)
 		}
 		if r := t.table.Result(); r.Extra > 0 && r.SourceRejected.Rows > 0 {
-			return fmt.Errorf("%s cannot be repaired: the rows that only the target has may be rejected rows of the source: %s", t.place, r.SourceRejected.First)
+			return advice.Errorf("%s cannot be repaired: the rows that only the target has may be rejected rows of the source: %s",
+				advice.Plain(t.place), advice.Value(r.SourceRejected.First))
 		}
 	}
 	for range maxRepairs {
@@ -210,7 +212,7 @@ func (t *Table) deletes(input *record.Schema, b *record.Batch, keep []bool) (*re
 			continue
 		}
 		if err := t.copyValues(builder.Field(at), c.Type, i, b, keep); err != nil {
-			return nil, fmt.Errorf("key column %s: %w", c.Name, err)
+			return nil, advice.Errorf("key column %s: %w", advice.Column(c.Name), err)
 		}
 	}
 	out := record.NewBatch(input, builder.NewRecordBatch())
@@ -232,7 +234,7 @@ func (t *Table) copyValues(to array.Builder, typ record.Type, column int, b *rec
 		default:
 			text = print(text[:0], from, i)
 			if err := add(to, text); err != nil {
-				return fmt.Errorf("%s is not a valid %s: %w", text, typ, err)
+				return advice.Errorf("%s is not a valid %s: %w", advice.Value(text), advice.Plain(typ), err)
 			}
 		}
 	}

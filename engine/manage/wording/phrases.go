@@ -82,7 +82,7 @@ var steps = map[advice.Verb]*advice.Message{
 	advice.Replace:      advice.New("replace the existing rows"),
 	advice.Resync:       advice.New("copy the table again"),
 	advice.StartOver:    advice.New("start the job over"),
-	advice.Forget:       advice.New(resetCursors),
+	advice.Forget:       advice.New("choose Reset cursors in the job's menu"),
 	advice.ReviewSchema: advice.New("review the change"),
 	advice.ViewRejected: advice.New("see the rows on the Problems tab"),
 	advice.Verify:       advice.New("check the result with Compare rows"),

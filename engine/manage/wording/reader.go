@@ -17,10 +17,7 @@ type Reader struct {
 	Tables       map[string]string // the user's names of tables
 	Paths        *strings.Replacer // puts the origins of temporary files into places; may be nil
 	Subject      advice.Subject
-	// Translate and TranslateText are those of advice.Audience.
-	Translate, TranslateText func(string) string
-	// Fallback rewrites the sentences that have no typed parts. It cannot change typed arguments and actions, and may be nil.
-	Fallback func(string) string
+	Language     Language // nil: English
 }
 
 // Render returns the text of an error or a message, without secrets.
@@ -28,13 +25,31 @@ func (r Reader) Render(err error) string {
 	if text := secret.Conceal(err.Error()); text != err.Error() {
 		err = advice.Pack(err).In(text)
 	}
-	audience := advice.Audience{
-		Front: r.Front, Subject: r.Subject, Phrase: r.phrase, Name: r.name, Translate: r.Translate, TranslateText: r.TranslateText,
+	audience := advice.Audience{Front: r.Front, Subject: r.Subject, Phrase: r.phrase, Name: r.name}
+	if r.Language != nil {
+		audience.Translate = r.Language.Format
+		audience.TranslateText = r.Language.Untyped
 	}
-	if r.Fallback != nil {
-		return withFallback(audience, err, r.Fallback)
+	return audience.Render(r.prepared(advice.Of(err)))
+}
+
+// prepared returns a copy of a message for an advice.Audience, which itself treats neither untyped parts nor whole sentences.
+func (r Reader) prepared(m *advice.Message) *advice.Message {
+	if text, ok := r.translatedWhole(m); ok {
+		return &advice.Message{Kind: advice.KindPlain, Text: text}
 	}
-	return audience.Render(err)
+	if words := m.Words[r.Front]; words != nil {
+		return r.prepared(words)
+	}
+	out := *m
+	if m.Kind == advice.KindText || m.Kind == advice.KindUntyped || m.Kind == advice.KindPlain {
+		out.Text = r.untyped(m.Text)
+	}
+	out.Args = make([]*advice.Message, len(m.Args))
+	for i, arg := range m.Args {
+		out.Args[i] = r.prepared(arg)
+	}
+	return &out
 }
 
 // About returns the reader of a difference's cause and remedy.

@@ -3,7 +3,6 @@ package wording
 import (
 	"errors"
 	"fmt"
-	"strings"
 	"testing"
 
 	"seikan/engine/foundation/advice"
@@ -19,7 +18,7 @@ func TestEachFrontEndHasItsOwnTerms(t *testing.T) {
 		advice.Cluster: {"declare the column as string", "copy the table again with seikan job resync 7 db.t"},
 		advice.Console: {"change the column's type to string", "copy the table again"},
 	} {
-		r := Reader{Front: front, Job: "7", Tables: map[string]string{"db.t": "t"}, Fallback: strings.NewReplacer("use", "?").Replace}
+		r := Reader{Front: front, Job: "7", Tables: map[string]string{"db.t": "t"}}
 		want := fmt.Sprintf("read: column \"a b\": \"use --replace\" is wrong; %s\nt is stale; %s", remedies...)
 		if got := r.Render(advice.Pack(err).In(err.Error())); got != want {
 			t.Errorf("got %q, want %q", got, want)

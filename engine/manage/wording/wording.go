@@ -1,7 +1,6 @@
 // Package wording words the engine's messages in the terms of each front end.
 //
-// Start with [Reader]. [Plain] and [Names.Apply] rewrite texts that have no typed parts. Nothing may decide anything by their results,
-// and log files and the REST API never use them.
+// Start with [Reader]. Log files and the REST API never use this package.
 package wording
 
 import (
@@ -13,17 +12,6 @@ import (
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/plan"
 )
-
-// Plain returns a message without the names of vertices, and with advice that needs no command line. flows are those of the job that
-// the message is about, or nil.
-func Plain(message string, flows []plan.Flow) string {
-	message = withoutOptionKeys(withoutRepeatedTable(message))
-	message = vertexName.ReplaceAllStringFunc(message, func(name string) string {
-		v, _ := parseVertex(name) // the pattern has matched
-		return v.describe(flows)
-	})
-	return WithoutCommands(message)
-}
 
 // Connected describes a vertex by its named connection, such as "the target warehouse". It returns "" if that is unknown.
 func Connected(name string, flows []plan.Flow) string {

@@ -1,8 +1,12 @@
 package wording
 
 import (
+	"strings"
 	"testing"
 
+	"seikan/engine/foundation/advice"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/option"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/drift"
@@ -26,7 +30,7 @@ func TestVerticesAreNamedByTheirConnection(t *testing.T) {
 		{"Dirty-LocalFile-MultiTableSink: full", nil, "the target for rejected rows: full"},
 		{"Sink[0]-Jdbc-MultiTableSink: locked", []plan.Flow{warehouse, archive}, "target 1 (Jdbc): locked"},
 	} {
-		if got := Plain(c.message, c.flows); got != c.want {
+		if got := (Reader{Names: &Names{Flows: c.flows}}).Render(advice.Text(c.message)); got != c.want {
 			t.Errorf("%s: got %q, want %q", c.message, got, c.want)
 		}
 	}
@@ -36,27 +40,31 @@ func TestVerticesAreNamedByTheirConnection(t *testing.T) {
 }
 
 func TestAdviceNeedsNoCommandLine(t *testing.T) {
+	console := Reader{Front: advice.Console}
 	for message, want := range map[string]string{
-		"To convert it anyway, use --type zip=bigint.":                      "To convert it anyway, change the type of column zip to bigint.",
-		"use --type 'net price=decimal(10, 2)'":                             "change the type of column net price to decimal(10, 2)",
-		"to keep it as text, use copy --type COLUMN=string":                 "to keep it as text, change the column's type to string",
-		"cast the column to string, or use copy --type COLUMN=string":       "cast the column to string",
-		"would duplicate them; use --replace or data_save_mode = DROP_DATA": "would duplicate them; set data_save_mode = DROP_DATA",
-		"start it with --replSet":                                           "start it with --replSet",
-		drift.Remedy:                                                        "review the change, and approve it",
-		plugin.StartAnew:                                                    "delete the rows of the table from the target, and start the job over",
-
-		"empty the target, and start over with seikan job forget":                    "empty the target, and " + resetCursors,
-		`empty the targets and run: seikan job forget "a \"b\""`:                     "empty the targets and " + resetCursors + ".",
-		"run seikan jobs forget NAME (seikan job forget NAME on a cluster), so that": resetCursors + ", so that",
-		"check it with seikan verify and restore the job":                            "check it with Compare rows and restore the job",
-		"if seikan verify finds that":                                                "if Compare rows finds that",
+		"start it with --replSet":            "start it with --replSet",
+		`"a; use --replace" is wrong`:        `"a; use --replace" is wrong`,
+		drift.Remedy:                         "review the change, and approve it",
+		"it has no key; " + plugin.StartAnew: "it has no key; delete the rows of the table from the target, and start the job over",
 	} {
-		if got := Plain(message, nil); got != want {
+		if got := console.Render(advice.Text(message)); got != want {
 			t.Errorf("%s: got %q, want %q", message, got, want)
 		}
 	}
-	if full := rejected.ErrFull.Error(); Plain(full, nil) == full {
+	if full := console.Render(rejected.ErrFull); strings.Contains(full, "seikan ") {
 		t.Errorf("%q keeps its command", full)
+	}
+}
+
+func TestABriefMessageNamesNoOption(t *testing.T) {
+	spec := option.Spec{Kind: "source", Name: "Jdbc", Options: []option.Option{{Key: "table_path", Type: option.String}}}
+	values, problems := spec.Parse(conf.ObjectOf("table_path", "a"))
+	if err := problems.Err(); err != nil {
+		t.Fatal(err)
+	}
+	p := values.Problem("table_path", "a table", "table %s not found", advice.Table("a"))
+	p.Pos = conf.Pos{File: "job.conf", Line: 8, Col: 18}
+	if got := Brief(advice.New("pipeline %d: %w", 1, p)).Error(); got != "table a not found (a table)" {
+		t.Error(got)
 	}
 }

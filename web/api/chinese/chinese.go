@@ -5,7 +5,10 @@
 // begin with #. A name in braces, such as {key}, stands for any text; its value is translated too, if that is possible. A text
 // that is missing stays English. TestChineseTexts in the folder appliance names the missing ones, and those that are no longer
 // used. A name that begins with word, such as {wordtable}, stands for a text without spaces; one that begins with quoted, for
-// a value in double quotes; and one that begins with phrase, for a single part of a [Message].
+// a value in double quotes; and one that begins with phrase, for a single clause.
+//
+// A message with parts is found by its format, in which each name is an argument; see [Language]. Names match text only where the
+// parts are unknown.
 package chinese
 
 import (

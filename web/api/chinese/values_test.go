@@ -11,7 +11,7 @@ func TestErrorsAboutValuesAreTranslated(t *testing.T) {
 			`"1.234" 写入 numeric(10,2) 时会被舍入或截断；如可接受，请在目标端设置 rounding = ALLOW`,
 		"public.a has 18 of 20 written rows": "已写入 20 条，public.a 中有 18 条",
 	} {
-		if got := Message(english); got != want {
+		if got := (Language{}).Untyped(english); got != want {
 			t.Errorf("%s: got %q, want %q", english, got, want)
 		}
 	}

@@ -121,6 +121,6 @@ function titleOf(t: Text, group: string): string {
 /** What is wrong, as short as it can be said beside the field. */
 function say(t: Text, { problem, missing }: Spotted): string {
   if (missing) return missing.length > 1 ? t('enterOne', { names: missing.join(', ') }) : t('enter')
-  return problem.message.replace(/^option "[^"]*" of .*? (?=must be )|^[^"]* 的选项 "[^"]*" /, '').replace(/^./, first => first.toUpperCase())
+  return (problem.brief ?? problem.message).replace(/^./, first => first.toUpperCase())
 }
 

@@ -1,6 +1,6 @@
 import type { Job } from '../api/client'
 import { useFormat } from '../i18n/format'
-import { cause, highLag } from './progress'
+import { highLag } from './progress'
 import { useText } from './text'
 
 /** What there is to say about a job: its lag, what it waits for or why it failed. */
@@ -22,7 +22,7 @@ export function Progress({ job }: { job: Job }) {
     case 'failed':
       return (
         <span className="failed" title={job.error}>
-          {cause(job.error ?? '')}
+          {job.error}
         </span>
       )
     case 'savepoint':

@@ -6,7 +6,6 @@ import type { Issue, Node } from '../api/client'
 import { Status } from '../components/Status'
 import { Time } from '../components/Time'
 import { type Formats, useFormat } from '../i18n/format'
-import { shortError, withoutOption } from '../jobs/progress'
 import { namesOf } from '../nodes/slots'
 import { useText } from './text'
 
@@ -141,7 +140,7 @@ function sentence(issue: Issue, now: number, t: ReturnType<typeof useText>, form
   const time = format.duration(Math.max(0, now - at))
   switch (kind) {
     case 'job_failed':
-      return withoutOption(shortError(detail)) || t('failedUnknown')
+      return detail || t('failedUnknown')
     case 'node_offline':
       return count ? t('moved', { time, count }) : t('offline', { time })
     case 'high_lag':

@@ -12,7 +12,7 @@ export function Confirm({ submission: { question, answer, cancel }, edited }: { 
   if (!question) return null
   if ('edited' in question) return <Resume edited={question.edited} decide={resume => answer({ resume })} cancel={cancel} />
   const deletes = 'deletes' in question
-  const newer = deletes ? undefined : /job (\d+)/.exec(question.changed)?.[1]
+  const newer = deletes ? undefined : question.newer
   return (
     <Dialog
       title={deletes ? t('deletesTitle') : t('changedTitle')}

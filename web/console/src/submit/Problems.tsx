@@ -22,7 +22,7 @@ export function Problems({ problems, variables, failures, show, fix }: Props) {
   const t = useText()
   const failed = failures.flatMap(([title, problem]) => (problem ? [{ title, problem }] : []))
   if (!problems.length && !failed.length) return null
-  const unset = (p: JobProblem) => p.code === 'CFG-055' && variables.some(v => !v.set && p.message.includes(`"${v.name}"`))
+  const unset = (p: JobProblem) => variables.some(v => !v.set && v.name === p.variable)
   const sorted = [...problems.filter(p => !p.warning), ...problems.filter(p => p.warning)]
   return (
     <section className="problems" aria-label={t('problems')}>

@@ -24,7 +24,7 @@ interface Decided {
 }
 
 /** What the user has to decide before the job starts. */
-export type Question = { edited: Edited } | { deletes: readonly string[]; resume: boolean } | { changed: string }
+export type Question = { edited: Edited } | { deletes: readonly string[]; resume: boolean } | { changed: string; newer: string | undefined }
 
 export type Submission = ReturnType<typeof useSubmit>
 
@@ -71,7 +71,7 @@ export function useSubmit(draft: Draft, { planned, planCurrent, makePlan }: Retu
       if (question) setAsked({ question, decided })
     } catch (error) {
       const problem = error instanceof Problem ? error : new Problem(0, { detail: String(error) })
-      if (problem.body.code === 'changed_meanwhile') setAsked({ question: { changed: problem.message }, decided })
+      if (problem.body.code === 'changed_meanwhile') setAsked({ question: { changed: problem.message, newer: problem.body.newer_job_id }, decided })
       else setFailure({ problem, text: draft.text })
     }
     busy.current = false
