@@ -10,6 +10,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/record"
@@ -128,7 +129,7 @@ func (e *expected) parse(item *conf.Node) (string, error) {
 		if v == nil || v.Kind == conf.Null {
 			b.AppendNull()
 		} else if err := textvalue.JSONAppender(t, textvalue.Options{})(b, conf.JSON(v)); err != nil {
-			return "", fmt.Errorf("column %q: %w", e.names[i], err)
+			return "", advice.Errorf("column %q: %w", advice.Column(e.names[i]), err)
 		}
 		columns[i] = b.NewArray()
 	}
@@ -164,7 +165,7 @@ func (e *expected) note(to *receivedRows, b *record.Batch) error {
 	for i, name := range e.names {
 		c := b.Schema.Index(name)
 		if c < 0 {
-			return failed("table %s no longer has the column %q", b.Schema.Table(), name)
+			return failed("table %s no longer has the column %q", advice.Table(b.Schema.Table()), advice.Column(name))
 		}
 		columns[i] = b.Data.Column(c)
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -109,15 +110,16 @@ func (w *writer) Write(_ context.Context, _ int, b *record.Batch) error {
 	}
 	w.rows += int64(b.Rows())
 	if err := w.rules.exceeded(w.rows); err != nil {
-		return failed("table %s has %d rows or more, in subtask %d alone; failed rule: %w", w.schema.Table(), w.rows, w.subtask, err)
+		return failed("table %s has %d rows or more, in subtask %d alone; failed rule: %v",
+			advice.Table(w.schema.Table()), advice.Plain(w.rows), w.subtask, advice.Plain(err))
 	}
 	for _, f := range w.rules.fields {
 		i := b.Schema.Index(f.name)
 		if i < 0 {
-			return failed("table %s no longer has the column %q", w.schema.Table(), f.name)
+			return failed("table %s no longer has the column %q", advice.Table(w.schema.Table()), advice.Column(f.name))
 		}
 		if row := f.check(b.Data.Column(i)); row >= 0 {
-			return failed("row: %s, failed rule: %s", rowText(b, row), f.text)
+			return failed("row: %s, failed rule: %s", advice.Value(rowText(b, row)), advice.Plain(f.text))
 		}
 	}
 	if w.rules.exact != nil {
@@ -171,11 +173,13 @@ func (c committer) Commit(_ context.Context, commits []plugin.State) error {
 	}
 	if e := c.rules.exact; e != nil {
 		if differences := e.differences(all); differences != "" {
-			return failed("table %s does not have the expected rows (-: missing, +: not expected):%s", c.schema.Table(), differences)
+			return failed("table %s does not have the expected rows (-: missing, +: not expected):%s",
+				advice.Table(c.schema.Table()), advice.Value(differences))
 		}
 	}
 	if err := c.rules.count(rows); err != nil {
-		return failed("table %s has %d rows in total; failed rule: %w", c.schema.Table(), rows, err)
+		return failed("table %s has %d rows in total; failed rule: %v",
+			advice.Table(c.schema.Table()), advice.Plain(rows), advice.Plain(err))
 	}
 	return nil
 }
@@ -188,5 +192,5 @@ func (c committer) Close() error { return nil }
 
 // failed returns the error for a broken rule. It is permanent, because a retry would not help.
 func failed(format string, args ...any) error {
-	return retry.Permanent(fmt.Errorf("ErrorCode:[ASSERT-01], ErrorDescription:[Rule validate failed] - "+format, args...))
+	return retry.Permanent(advice.Errorf("ErrorCode:[ASSERT-01], ErrorDescription:[Rule validate failed] - "+format, args...))
 }

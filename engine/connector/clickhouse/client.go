@@ -21,6 +21,7 @@ import (
 	"github.com/google/uuid"
 
 	"seikan/engine/connector/framework/warehouse"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
@@ -119,6 +120,15 @@ type serverError struct {
 
 func (e *serverError) Error() string { return e.text }
 
+// Parts implements advice.Structured.
+func (e *serverError) Parts() *advice.Message { return advice.Server(e.text) }
+
+// IsAboutSetup implements advice.SetupError.
+func (e *serverError) IsAboutSetup() bool { return slices.Contains(setupCodes, e.code) }
+
+// setupCodes are those of a missing table or database, an unknown setting, read-only mode, logins, a full disk and privileges.
+var setupCodes = []int{60, 81, 115, 164, 192, 193, 194, 195, 242, 243, 291, 497, 516}
+
 const (
 	codeSyntax     = 62
 	codeConstraint = 469
@@ -198,14 +208,15 @@ func (c *client) send(request *http.Request) (io.ReadCloser, error) {
 	u := request.URL
 	response, err := c.http.Do(request)
 	if err != nil {
-		return nil, unansweredError{endpoint.Classify(fmt.Errorf("%s: %w", u.Host, errors.Unwrap(err)))}
+		return nil, unansweredError{advice.AboutSetup(endpoint.Classify(fmt.Errorf("%s: %w", u.Host, errors.Unwrap(err))))}
 	}
 	if response.StatusCode == http.StatusOK && response.Header.Get("X-ClickHouse-Query-Id") != "" && response.Header.Get("X-ClickHouse-Exception-Code") == "" {
 		return response.Body, nil
 	}
 	defer response.Body.Close()
 	text, _ := io.ReadAll(io.LimitReader(response.Body, 4<<20)) // the status is enough
-	err = fmt.Errorf("%s: unexpected response %s %.200q; host must be the HTTP interface of ClickHouse", u.Host, response.Status, text)
+	err = advice.Errorf("%s: unexpected response %s %.200q; host must be the HTTP interface of ClickHouse",
+		advice.Plain(u.Host), advice.Plain(response.Status), advice.Server(text))
 	if response.StatusCode < 500 && response.StatusCode != http.StatusTooManyRequests {
 		err = retry.Permanent(err)
 	}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"seikan/engine/connector/framework/warehouse"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/fit"
@@ -27,10 +28,13 @@ func reportMerges(t *warehouse.Sink) {
 			t.Job.Report(report.Difference{Code: report.KeysMayMerge, Table: t.Input.Table(), Column: name,
 				Example: t.Path.String(),
 				Cause:   "the sorting key of a ReplacingMergeTree lacks a key column, so different rows may replace each other",
-				Remedy:  "create the table with all key columns in ORDER BY, or set schema_save_mode = RECREATE_SCHEMA"})
+				Remedy:  sortByKey})
 		}
 	}
 }
+
+var sortByKey = advice.Define("create the table with all key columns in ORDER BY, or %s",
+	advice.Set("schema_save_mode", "RECREATE_SCHEMA"))
 
 // sortsBeyondKey reports whether the sorting key of a table has more than the primary key of its input.
 func sortsBeyondKey(t *warehouse.Sink) bool {
@@ -55,7 +59,7 @@ func (t *sourceTable) reportDifferences(job plugin.Job, hosts int) {
 		if slices.ContainsFunc(timestamps(c), repeatsAnHour) {
 			job.Report(report.Difference{Code: report.TimesShifted, Table: table, Column: c.Name,
 				Cause:  "the column is read as local time, which repeats an hour when daylight saving time ends",
-				Remedy: "set instants = exact, or declare the column as timestamp_tz in schema, to keep instants"})
+				Remedy: keepInstants})
 		}
 	}
 	for _, c := range t.untyped {
@@ -64,6 +68,9 @@ func (t *sourceTable) reportDifferences(job plugin.Job, hosts int) {
 			Remedy: "convert the column in sql, or declare it as string in schema to accept the text"})
 	}
 }
+
+var keepInstants = advice.Define("%s, or %s, to keep instants", advice.Set("instants", "exact"),
+	advice.ChangeType("timestamp_tz").As("declare the column as timestamp_tz in schema"))
 
 // repeatsAnHour reports whether a timestamp is read as the local time of a zone with daylight saving time.
 func repeatsAnHour(c fit.Column) bool {

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"strconv"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/failpoint"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
@@ -102,7 +103,9 @@ func (l *ledger) attempt(ctx context.Context, key string) (int64, error) {
 func (l *ledger) checkFence(ctx context.Context) error {
 	fence, err := l.attempt(ctx, fenceKey)
 	if err == nil && fence != l.task.Attempt {
-		err = retry.Permanent(fmt.Errorf("the ledger %s belongs to attempt %d, not %d: a later attempt has taken over, or the request reached another server", l.path, fence, l.task.Attempt))
+		err = retry.Permanent(advice.Errorf(
+			"the ledger %s belongs to attempt %d, not %d: a later attempt has taken over, or the request reached another server",
+			advice.Plain(l.path), advice.Plain(fence), advice.Plain(l.task.Attempt)))
 	}
 	return err
 }

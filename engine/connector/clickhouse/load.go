@@ -16,6 +16,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
 	"seikan/engine/connector/framework/warehouse"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
@@ -46,7 +47,8 @@ func (l *loader) load(ctx context.Context, load warehouse.Load) error {
 func (l *loader) apply(ctx context.Context, load warehouse.Load) error {
 	stored, columns := storageOf(load.Table), load.Rows[0].Schema
 	if !stored.plain() && !stored.replaces() {
-		return retry.Permanent(fmt.Errorf("upserts and deletes require a MergeTree or ReplacingMergeTree, but the engine is %s", stored.engine))
+		return retry.Permanent(advice.Errorf("upserts and deletes require a MergeTree or ReplacingMergeTree, but the engine is %s",
+			advice.Plain(stored.engine)))
 	}
 	var key []string
 	for _, c := range load.Key {

@@ -13,6 +13,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/ipc"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/scan"
@@ -68,7 +69,8 @@ func (s *source) read(ctx context.Context, split plugin.Split, out *scan.Output)
 	if err == io.EOF && broken == nil && rest == 0 && bytes.HasSuffix(end, endOfStream) {
 		return nil
 	}
-	return cmp.Or(exception(end), fmt.Errorf("the result of table %s is incomplete: %w", split.Table, cmp.Or(broken, err)))
+	return cmp.Or(exception(end), advice.Errorf("the result of table %s is incomplete: %w",
+		advice.Table(split.Table), cmp.Or(broken, err)))
 }
 
 func (t *sourceTable) emit(data arrow.RecordBatch, out *scan.Output) error {
@@ -77,7 +79,7 @@ func (t *sourceTable) emit(data arrow.RecordBatch, out *scan.Output) error {
 	for i := range t.columns {
 		from, err := record.FromArrow(data.Column(i).DataType())
 		if err != nil {
-			return retry.Permanent(fmt.Errorf("column %s: %w", t.columns[i].Name, err))
+			return retry.Permanent(advice.Errorf("column %s: %w", advice.Column(t.columns[i].Name), err))
 		}
 		columns[i], _ = t.columns[i].Convert(data.Column(i), from, func(row int, err error) { rejected[row] = err })
 		defer columns[i].Release()

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"seikan/engine/connector/framework/warehouse"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/conf"
@@ -41,7 +42,7 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 	}
 	path := record.TablePath{Database: opts.String("database"), Table: cmp.Or(opts.String("table"), table.Path.Table)}
 	c := warehouse.Config{Path: path, Types: types,
-		CreatesInstants: true, KeyHint: "set primary_key", UpsertHint: "set primary_key and support_upsert = true"}
+		CreatesInstants: true, KeyHint: keyHint, UpsertHint: "set primary_key and support_upsert = true"}
 	for name := range strings.FieldsFuncSeq(opts.String("primary_key"), func(r rune) bool { return r == ',' }) {
 		name = strings.Trim(name, " `")
 		if table.Index(name) < 0 {
@@ -176,3 +177,5 @@ func (*server) ReadBack(s *warehouse.Sink) (string, *conf.Node) {
 	}
 	return pluginName, block
 }
+
+var keyHint = advice.Define("%s", advice.Do(advice.ChooseKey, "set primary_key"))

@@ -7,7 +7,6 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"maps"
 	"net"
 	"net/http"
@@ -24,6 +23,7 @@ import (
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/bulk"
 	"seikan/engine/plugin/endpoint"
+	"seikan/engine/plugin/fit"
 )
 
 type object = map[string]any
@@ -87,7 +87,8 @@ func (c *client) call(ctx context.Context, method, path string, body, result any
 		return err
 	}
 	if err := json.Unmarshal(response.Body, result); err != nil {
-		return retry.Permanent(fmt.Errorf("%s: not a response of Elasticsearch: %w", response.URL.Host, err))
+		return retry.Permanent(advice.Errorf("%s: not a response of Elasticsearch: %w",
+			advice.Plain(response.URL.Host), advice.Server(err)))
 	}
 	return nil
 }
@@ -165,7 +166,7 @@ func (c *client) scroll(ctx context.Context, policy retry.Policy, index, keep st
 		return c.call(ctx, "POST", indexPath(index)+"/_search?allow_partial_search_results=false&scroll="+url.QueryEscape(keep), search, &page)
 	})
 	if err != nil || page.Hits.Total == nil {
-		return cmp.Or(err, errors.New("the response has no total"))
+		return cmp.Or(err, advice.Errorf("the response has no total"))
 	}
 	defer func() {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second)
@@ -174,7 +175,7 @@ func (c *client) scroll(ctx context.Context, policy retry.Policy, index, keep st
 	}()
 	for left := page.Hits.Total.Value; ; {
 		if page.TimedOut || page.Shards.Successful < page.Shards.Total || left > 0 && len(page.Hits.Hits) == 0 {
-			return fmt.Errorf("the search is incomplete, with %d documents unread %.500s", left, page.Shards.Failures)
+			return advice.Errorf("the search is incomplete, with %d documents unread %.500s", left, advice.Server(page.Shards.Failures))
 		}
 		if err := each(page.Hits.Hits); err != nil {
 			return err
@@ -186,7 +187,7 @@ func (c *client) scroll(ctx context.Context, policy retry.Policy, index, keep st
 		page = searchResult{ScrollID: page.ScrollID}
 		err := c.call(ctx, "POST", "/_search/scroll", object{"scroll": keep, "scroll_id": page.ScrollID}, &page)
 		if endpoint.Status(err) == http.StatusNotFound {
-			return errors.New("the scroll is gone: a node has restarted, or the job paused for longer than scroll_time")
+			return advice.Errorf("the scroll is gone: a node has restarted, or the job paused for longer than scroll_time")
 		}
 		if err != nil {
 			return err
@@ -203,14 +204,14 @@ func (c *client) bulk(ctx context.Context, changes []bulk.Change) error {
 	var result struct{ Items []bulkItem }
 	err := c.call(ctx, "POST", "/_bulk?filter_path=items.*.status,items.*.error", body.Bytes(), &result)
 	if endpoint.Status(err) == http.StatusRequestEntityTooLarge {
-		return fmt.Errorf("%w; lower max_batch_size", err)
+		return advice.Errorf("%w; lower max_batch_size", err)
 	}
 	actions := 0
 	for i := range changes {
 		actions += max(changes[i].Replies, 1)
 	}
 	if err != nil || len(result.Items) != actions {
-		return cmp.Or(err, fmt.Errorf("the response has %d results for %d documents", len(result.Items), actions))
+		return cmp.Or(err, advice.Errorf("the response has %d results for %d documents", len(result.Items), actions))
 	}
 	items := result.Items
 	for i := range changes {
@@ -236,11 +237,13 @@ func (item bulkItem) judge(c *bulk.Change, clears bool) error {
 		if r.Status/100 == 2 || (action == "delete" || clears) && r.Status == http.StatusNotFound {
 			continue
 		}
-		switch err := fmt.Errorf("status %d: %.600s", r.Status, r.Error); {
+		switch err := advice.Errorf("status %d: %.600s", r.Status, advice.Server(r.Error)); {
 		case r.Status == http.StatusTooManyRequests || r.Status == http.StatusConflict || r.Status >= 500:
 			c.Err = err
 		case r.Status == http.StatusBadRequest && !bytes.Contains(r.Error, []byte(`"index_closed_exception"`)):
 			c.Err = retry.Permanent(explain(err, r.Error))
+		case r.Status == http.StatusUnauthorized, r.Status == http.StatusForbidden:
+			return retry.Permanent(advice.AboutSetup(err))
 		default: // no other row would succeed either
 			return retry.Permanent(err)
 		}
@@ -255,12 +258,13 @@ var beyondRange = lazyregexp.New(`(?i)out of range|only finite values|in nanosec
 func explain(err error, response []byte) error {
 	switch {
 	case beyondRange.Match(response):
-		return advice.AddColumnType(err, "give the field a wider type, or set out_of_range = CLAMP or NULL in the sink")
+		return advice.AddColumnType(err, "%s, or %s", advice.Do(advice.Widen, "give the field a wider type"), fit.ClampOrNull)
 	case bytes.Contains(response, []byte("failed to parse date field")):
-		return fmt.Errorf("%w; only DATE and TIMESTAMP columns get the format of a mapped field, so give the column such a type, "+
-			"or convert it with FORMATDATETIME in a Sql transform", err)
+		return advice.Errorf("%w; only DATE and TIMESTAMP columns get the format of a mapped field, so give the column such a type, or "+
+			"convert it with FORMATDATETIME %s",
+			err, fit.InSQL)
 	case bytes.Contains(response, []byte("op_type of create")):
-		return fmt.Errorf("%w; a data stream only appends, so remove primary_keys or write to an index", err)
+		return advice.Errorf("%w; a data stream only appends, so remove primary_keys or write to an index", err)
 	}
 	return err
 }

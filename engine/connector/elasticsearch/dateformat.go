@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/record/javacompat/datepattern"
 	"seikan/engine/record/textvalue"
@@ -183,9 +184,10 @@ func (f *dateFormat) append(dst []byte, at time.Time) ([]byte, time.Time, error)
 	}
 	switch {
 	case best == nil && f.unknown != "":
-		return nil, kept, fmt.Errorf("the date format %q of its field is not supported", f.unknown)
+		return nil, kept, advice.Errorf("the date format %q of its field is not supported", advice.Plain(f.unknown))
 	case best == nil:
-		return nil, kept, fmt.Errorf("the date format %q of its field cannot express %s", f.text, at.Format(time.DateTime))
+		return nil, kept, advice.Errorf("the date format %q of its field cannot express %s",
+			advice.Plain(f.text), advice.Value(at.Format(time.DateTime)))
 	}
 	dst = best.append(dst[:start], at)
 	if _, isEpoch := best.(epoch); isEpoch && bytes.IndexByte(dst[start:], '.') < 0 { // a merge would round a fraction

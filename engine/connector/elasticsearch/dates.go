@@ -2,7 +2,6 @@ package elasticsearch
 
 import (
 	"bytes"
-	"fmt"
 	"math"
 	"time"
 
@@ -88,8 +87,9 @@ func (d *dates) rewrite(dst, raw []byte, cut *bool) (_ []byte, err error) {
 	}
 	dst, kept, err := d.format.append(dst, at)
 	if err != nil {
-		return nil, advice.Add(fmt.Errorf("column %s: %w", d.path, err),
-			"convert the column with FORMATDATETIME in a Sql transform, or write to an index whose format includes %s", isoFormat)
+		return nil, advice.Add(advice.Errorf("column %s: %w", advice.Column(d.path), err),
+			"convert the column with FORMATDATETIME %s, or write to an index whose format includes %s",
+			fit.InSQL, advice.Plain(isoFormat))
 	}
 	*cut = *cut || !kept.Equal(at)
 	return dst, nil

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -37,7 +36,7 @@ func leaves(into map[string][]byte, prefix string, raw []byte, columns []record.
 			return nil
 		}
 		if value[0] == '[' {
-			return fmt.Errorf("field %s is an array, so it can only be read as a whole", path)
+			return advice.Errorf("field %s is an array, so it can only be read as a whole", advice.Field(path))
 		}
 		if slices.ContainsFunc(columns, func(c record.Field) bool { return c.Name == path }) {
 			into[path] = value
@@ -56,7 +55,7 @@ func nest(members map[string][]byte, columns []record.Field) error {
 		}
 		inner := map[string]json.RawMessage{rest: value}
 		if members[head] != nil && (members[head][0] != '{' || json.Unmarshal(members[head], &inner) != nil) {
-			return fmt.Errorf("the document has both %s and %s", head, path)
+			return advice.Errorf("the document has both %s and %s", advice.Value(head), advice.Value(path))
 		}
 		members[head], _ = json.Marshal(inner) // its values have been checked
 		delete(members, path)
@@ -85,7 +84,8 @@ func (n normalizer) object(dst []byte, members map[string][]byte, raw []byte, co
 	}
 	for name, value := range members {
 		if n.complete && name != idField && !slices.Contains([]string{"null", "[]", "{}"}, string(value)) {
-			return nil, fmt.Errorf("field %s%s is not in the mapping; choose the columns with source or schema", prefix, name)
+			return nil, advice.Errorf("field %s%s is not in the mapping; choose the columns with source or schema",
+				advice.Plain(prefix), advice.Value(name))
 		}
 	}
 	return append(dst, '}'), nil
@@ -102,8 +102,8 @@ func (n normalizer) value(dst, raw []byte, t record.Type, f field, path string) 
 		}
 		return textvalue.AppendJSONString(dst, text), nil
 	case t.Kind.Integer() && !n.declared && hasFraction(raw):
-		return nil, advice.Add(fmt.Errorf("field %s is searched as an integer, but holds %s", path, raw),
-			`read it with array_column { "%s" = double } in the source, or with copy --set array_column.%[1]s=double`, path)
+		return nil, advice.Add(advice.Errorf("field %s is searched as an integer, but holds %s", advice.Field(path), advice.Value(raw)),
+			"%s", readAsDouble(path))
 	case t.Kind.Numeric() && raw[0] == '"' && scalars[f.Type].Kind.Numeric():
 		return appendCoerced(dst, raw), nil
 	case t.Kind == record.Boolean && f.Type == "boolean" && string(raw) == `""`: // as the server takes it
@@ -126,7 +126,7 @@ func (n normalizer) value(dst, raw []byte, t record.Type, f field, path string) 
 	case raw[0] == '[' && (t.Kind != record.String || !f.opaque()):
 		n.array(path)
 		if t.Kind != record.String {
-			return nil, fmt.Errorf("field %s holds an array; declare its type in array_column", path)
+			return nil, advice.Errorf("field %s holds an array; declare its type in array_column", advice.Field(path))
 		}
 	case t.Kind == record.Row && raw[0] == '{':
 		return n.object(dst, map[string][]byte{}, raw, t.Fields, f, path+".")
@@ -140,7 +140,7 @@ func (n normalizer) value(dst, raw []byte, t record.Type, f field, path string) 
 func appendTime(dst, raw []byte, t record.Type, f field, path string) ([]byte, error) {
 	text, err := textvalue.JSONScalar(nil, raw, t)
 	if err != nil {
-		return nil, fmt.Errorf("field %s: %w", path, err)
+		return nil, advice.Errorf("field %s: %w", advice.Field(path), err)
 	}
 	if _, isPlain := textvalue.ParseDate(text); isPlain && t.Kind == record.Date && !f.isDate() { // such as 20241231 in a keyword
 		return append(dst, raw...), nil
@@ -148,9 +148,18 @@ func appendTime(dst, raw []byte, t record.Type, f field, path string) ([]byte, e
 	at, ok := f.dateFormat().read(text)
 	switch {
 	case !ok:
-		return nil, fmt.Errorf("field %s: cannot read the date %s; declare the field as string in array_column or schema", path, raw)
+		return nil, advice.Errorf("field %s: cannot read the date %s; declare the field as string in array_column or schema",
+			advice.Field(path), advice.Value(raw))
 	case t.Kind == record.Date && at.Equal(at.Truncate(24*time.Hour)):
 		return at.AppendFormat(dst, `"`+time.DateOnly+`"`), nil
 	}
 	return append(iso{}.append(append(dst, '"'), at), '"'), nil
+}
+
+func readAsDouble(path string) *advice.Message {
+	const inSource = `read it with array_column { "%s" = double } in the source`
+	name := advice.Plain(path)
+	return advice.Set("array_column."+path, "double").
+		As(inSource+", or with copy --set array_column.%s=double", name, name).
+		For(advice.Console, inSource, name)
 }

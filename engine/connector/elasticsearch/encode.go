@@ -3,8 +3,6 @@ package elasticsearch
 import (
 	"bytes"
 	"context"
-	"errors"
-	"fmt"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -51,11 +49,11 @@ func (s *sink) bind(ctx context.Context, task plugin.Task, b *record.Batch) (bul
 		case err != nil:
 			return c, err
 		case s.id == nil && b.Kind(row) != record.Insert:
-			return c, errors.New("updates and deletes need primary_keys")
+			return c, advice.Errorf("updates and deletes need primary_keys")
 		case s.id == nil:
 			action = "create" // data streams accept nothing else
 		case len(id) == 0 || len(id) > maxID || !utf8.Valid(id):
-			return c, fmt.Errorf("the ID of a document must be text of 1 to %d bytes", maxID)
+			return c, advice.Errorf("the ID of a document must be text of 1 to %d bytes", maxID)
 		case remove:
 			action = "delete"
 		case s.merge:
@@ -181,8 +179,9 @@ func (d *documents) append(c *bulk.Change, row int) error {
 			}
 		}
 		if cut && d.exactOnly {
-			err := fmt.Errorf("column %s: %.100s has more digits than the date format of its field keeps", column.Name, d.text)
-			return advice.Add(err, "%s, or set rounding = %s in the sink", own.cut.Remedy, plugin.RoundAllow)
+			err := advice.Errorf("column %s: %.100s has more digits than the date format of its field keeps",
+				advice.Column(column.Name), advice.Value(d.text))
+			return advice.Add(err, "%s, or %s", advice.Text(own.cut.Remedy), fit.AllowRounding)
 		}
 		if cut {
 			c.Also = append(c.Also, &own.cut)
@@ -190,8 +189,8 @@ func (d *documents) append(c *bulk.Change, row int) error {
 		}
 		if changed && d.exactOnly && own.form != asJSON {
 			const text = "column %s: %.100s has more digits than its %s field keeps"
-			err := fmt.Errorf(text, column.Name, dst[start:], own.field.declared())
-			return advice.Add(err, "%s, or set rounding = %s in the sink", own.changed.Remedy, plugin.RoundAllow)
+			err := advice.Errorf(text, advice.Column(column.Name), advice.Value(dst[start:]), advice.Plain(own.field.declared()))
+			return advice.Add(err, "%s, or %s", advice.Text(own.changed.Remedy), fit.AllowRounding)
 		}
 		if changed {
 			c.Also = append(c.Also, &own.changed)

@@ -12,6 +12,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
@@ -129,16 +130,24 @@ func changeOf(c record.Column, own *member) report.Difference {
 	case asJSON:
 		return report.Difference{Code: report.TypePoorer, Column: c.Name,
 			Cause:  "the field cannot take some JSON values, so they are stored as text that is marked with " + escapeMember,
-			Remedy: "to search in all values, give them one shape in a transform; for long fractions, set write_mode = replace"}
+			Remedy: unifyShapes}
 	case asObject:
 		return report.Difference{Code: report.ValuesRounded, Column: c.Name,
 			Cause:  "merging rounds the numbers in JSON to 15 digits",
-			Remedy: "set write_mode = replace"}
+			Remedy: replaceDocuments}
 	}
 	return report.Difference{Code: report.ValuesRounded, Column: c.Name,
 		Cause:  fmt.Sprintf("values have more digits than a %s field indexes; only _source keeps them", own.field.declared()),
-		Remedy: "round the values in a transform, or write to an index with a finer type, such as double, or date_nanos from 1970"}
+		Remedy: roundOrRefine}
 }
+
+var unifyShapes = advice.Define("to search in all values, give them one shape %s; for long fractions, %s",
+	fit.InTransform, advice.Set("write_mode", "replace"))
+
+var replaceDocuments = advice.Define("%s", advice.Set("write_mode", "replace"))
+
+var roundOrRefine = advice.Define("round the values %s, or write to an index with a finer type, such as double, or date_nanos from 1970",
+	fit.InTransform)
 
 func lossOf(c record.Column, own *member) (report.Difference, bool) {
 	element := elementOf(c)
@@ -239,7 +248,7 @@ func (s *sink) layoutOf(ctx context.Context, task plugin.Task, index string, b *
 			return err
 		})
 		if err != nil {
-			return nil, fmt.Errorf("map field %s: %w", c.Name, err)
+			return nil, advice.Errorf("map field %s: %w", advice.Field(c.Name), err)
 		}
 		l = s.target.newLayout(b.Schema, m)
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/plugin/bulk"
 	"seikan/engine/plugin/endpoint"
 )
@@ -53,7 +54,8 @@ func (s set) Has(ctx context.Context, members []string) ([]bool, error) {
 		case doc.Found != nil:
 			found[i] = *doc.Found
 		case doc.Error.Type != "index_not_found_exception" && doc.Error.Type != "security_exception":
-			return nil, fmt.Errorf("read index %s: %s: %s", s.name, doc.Error.Type, doc.Error.Reason)
+			return nil, advice.Errorf("read index %s: %s: %s", advice.Plain(s.name), advice.Plain(doc.Error.Type),
+				advice.Server(doc.Error.Reason))
 		}
 	}
 	return found, nil

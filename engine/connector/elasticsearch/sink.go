@@ -2,11 +2,11 @@ package elasticsearch
 
 import (
 	"context"
-	"fmt"
 	"strings"
 	"sync/atomic"
 	"time"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/report"
@@ -86,8 +86,9 @@ func (s *sink) PrepareTable(ctx context.Context, task plugin.Task) error {
 	}
 	_, hasRows, err := s.target.Describe(ctx)
 	if err == nil && hasRows {
-		const text = "index %s has documents, and the rows have no key; set primary_keys, or replace the documents"
-		return retry.Permanent(fmt.Errorf(text, s.Name))
+		const text = "index %s has documents, and the rows have no key; %s, or %s"
+		return retry.Permanent(advice.Errorf(text, advice.Plain(s.Name),
+			advice.Do(advice.ChooseKey, "set primary_keys"), advice.Do(advice.Replace, "replace the documents")))
 	}
 	return err
 }
@@ -128,7 +129,7 @@ func reportMerging(job plugin.Job, table *record.Schema) {
 		if c.Type.Kind < record.Array {
 			continue
 		}
-		d := report.Difference{Table: table.Table(), Column: c.Name, Remedy: "set write_mode = replace"}
+		d := report.Difference{Table: table.Table(), Column: c.Name, Remedy: replaceDocuments}
 		if job.Captured && strings.Contains(c.Type.Text(), "map<") {
 			d.Code, d.Cause = report.ChangesMissed, "merging keeps removed map entries"
 			job.Report(d)

@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
 
 	jsonformat "seikan/engine/format/json"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/conf"
@@ -84,7 +84,7 @@ func (s *source) addTable(ctx context.Context, job plugin.Job, opts *option.Valu
 	if err := retry.Planning(job.Started, job.Log).Do(ctx, func() error {
 		return s.call(ctx, "GET", indexPath(t.index)+"/_mapping?allow_no_indices=false", nil, &indexes)
 	}); err != nil {
-		return fmt.Errorf("index %s: %w", t.index, err)
+		return advice.Errorf("index %s: %w", advice.Plain(t.index), err)
 	}
 	t.indexes = map[string]mapping{}
 	t.declared = opts.Given("schema")
@@ -185,7 +185,7 @@ func (t *table) choose(opts *option.Values) error {
 	}
 	t.names = chosen
 	if len(chosen) == 0 {
-		return opts.Problem("index", "", "index %s has no mapped fields; set schema", t.index)
+		return opts.Problem("index", "", "index %s has no mapped fields; %s", advice.Plain(t.index), advice.Set("schema", ""))
 	}
 	return nil
 }
@@ -270,7 +270,7 @@ func (t *table) items(hits []hit, array func(path string)) []scan.Item {
 		item := &items[i]
 		*item = (scan.Item{Text: h.Source, Where: fmt.Sprintf("index %s, document %q", h.Index, h.ID)})
 		if h.Source == nil {
-			item.Err = errors.New("the index does not store _source")
+			item.Err = advice.Errorf("the index does not store _source")
 			continue
 		}
 		n := normalizer{complete: t.complete, declared: t.declared, json: t.jsonFields(h.Index), array: array}

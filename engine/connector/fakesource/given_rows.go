@@ -7,6 +7,7 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow/array"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/record"
@@ -63,7 +64,7 @@ func parseRow(item *conf.Node, schema *record.Schema) (givenRow, error) {
 		for _, f := range v.Fields {
 			i := schema.Index(f.Key)
 			if i < 0 {
-				return row, fmt.Errorf("the schema has no column %q", f.Key)
+				return row, advice.Errorf("the schema has no column %q", advice.Column(f.Key))
 			}
 			row.values[i] = f.Value
 		}

@@ -9,6 +9,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -100,7 +101,7 @@ func (t *table) open(b bounds) (*rows, error) {
 		}
 		g, w, err := m.column(c.Type, s)
 		if err != nil {
-			return nil, fmt.Errorf("column %q: %w", c.Name, err)
+			return nil, advice.Errorf("column %q: %w", advice.Column(c.Name), err)
 		}
 		r.columns, width = append(r.columns, g), width+w
 	}

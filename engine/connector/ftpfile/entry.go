@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"seikan/engine/connector/framework/file"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/foundation/retry"
 )
@@ -56,7 +57,9 @@ func parseEntry(line string, now time.Time) (e entry, err error) {
 		err = errors.New("unknown format")
 	}
 	if err != nil {
-		return e, retry.Permanent(fmt.Errorf("cannot parse the line %q of the server's listing: %w; have the server use MLSD or Unix-style listings, or set path to a single file", line, err))
+		return e, retry.Permanent(advice.Errorf("cannot parse the line %q of the server's listing: %w; "+
+			"have the server use MLSD or Unix-style listings, or %s to a single file",
+			advice.Server(line), err, advice.Set("path", "")))
 	}
 	return e, nil
 }

@@ -14,6 +14,7 @@ import (
 	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/htmlindex"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
@@ -83,7 +84,7 @@ func (l *login) connect(ctx context.Context) (*client, error) {
 	defer cancel()
 	raw, err := interrupt.Dial(ctx, l.address, ioTimeout)
 	if err != nil {
-		return nil, l.explain(host, "an FTP server", fmt.Errorf("cannot connect to %s: %w", l.address, err))
+		return nil, l.explain(host, "an FTP server", advice.Errorf("cannot connect to %s: %w", advice.Plain(l.address), err))
 	}
 	defer context.AfterFunc(ctx, func() { raw.Close() })()
 	c := &client{login: l, home: "/"}
@@ -106,7 +107,7 @@ func (c *client) greet() error {
 		}
 	}
 	if _, err := c.reply(completed); err != nil {
-		return l.explain(host, "an FTP server", fmt.Errorf("cannot connect to %s: %w", l.address, err))
+		return l.explain(host, "an FTP server", advice.Errorf("cannot connect to %s: %w", advice.Plain(l.address), err))
 	}
 	if l.tls == nil || l.implicit {
 		return nil
@@ -177,9 +178,9 @@ func (c *client) configure() error {
 
 // explain names the option to change, and says whether a retry may help.
 func (l *login) explain(key, label string, err error) error {
-	text := err.Error()
+	text := advice.Of(err)
 	if why := transfer.Unreachable(err); why != "" {
-		text = fmt.Sprintf("cannot connect to %s: %s", l.address, why)
+		text = advice.New("cannot connect to %s: %s", advice.Plain(l.address), advice.Text(why))
 	}
 	if lost(err) {
 		key, label = host, "an FTP server"

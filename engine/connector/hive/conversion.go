@@ -3,8 +3,6 @@ package hive
 import (
 	"cmp"
 	"context"
-	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -13,6 +11,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
 	"seikan/engine/connector/hive/metastore"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/fit"
@@ -42,7 +41,7 @@ func constantOf(c fit.Column, value string) (output, error) {
 	if value == metastore.DefaultPartition {
 		b.AppendNull()
 	} else if err := textvalue.Appender(c.Type, textvalue.Options{})(b, []byte(value)); err != nil {
-		return output{}, fmt.Errorf("partition key %s: %w", c.Name, err)
+		return output{}, advice.Errorf("partition key %s: %w", advice.Column(c.Name), err)
 	}
 	var unfit error
 	constant, _ := c.Convert(b.NewArray(), c.Type, func(_ int, err error) { unfit = err })
@@ -62,7 +61,7 @@ func (o *output) values(b *record.Batch, reject func(row int, err error)) (value
 	return array.NewSlice(o.constant, 0, int64(b.Rows())), nil
 }
 
-var errChange = errors.New("a Hive table cannot apply updates and deletes; to append them as rows, add the transform RowKindExtractor")
+var errChange = advice.Errorf("a Hive table cannot apply updates and deletes; to append them as rows, add the transform RowKindExtractor")
 
 // apply converts a batch and rejects the rows that do not fit. The caller owns both batches.
 func (c *conversion) apply(ctx context.Context, task plugin.Task, b *record.Batch) (_ *record.Batch, err error) {
@@ -97,7 +96,7 @@ func (c *conversion) apply(ctx context.Context, task plugin.Task, b *record.Batc
 		if keep[row] {
 			continue
 		}
-		err := retry.Permanent(fmt.Errorf("%s, row %d: %w", c.origin, b.Ordinal(row), rejected[row]))
+		err := retry.Permanent(advice.Errorf("%s, row %d: %w", advice.Place(c.origin), advice.Plain(b.Ordinal(row)), rejected[row]))
 		if task.Dirty != nil {
 			err = task.Dirty(ctx, plugin.DirtyRow{Raw: b.RowText(row), Err: err, Table: c.schema.Table(), Split: b.Split, At: record.Position{Rows: b.Ordinal(row) - 1}})
 		}

@@ -19,6 +19,7 @@ import (
 	"seikan/engine/format/compress"
 	"seikan/engine/format/orc"
 	"seikan/engine/format/parquet"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
@@ -125,7 +126,7 @@ func (b exactBlock) Next(ctx context.Context, n int64) ([]arrow.Array, error) {
 		}
 	}
 	if truncated {
-		return nil, errors.New(`it has timestamps with nanoseconds; declare their columns as "timestamp(9)" in schema`)
+		return nil, advice.Errorf(`it has timestamps with nanoseconds; declare their columns as "timestamp(9)" in schema`)
 	}
 	return arrays, err
 }
@@ -171,7 +172,9 @@ func (t *table) encoder(schema *record.Schema, codec string, int96 bool) (w plug
 		ddl.Text: {"none", "gzip", "lzo", "zstd"}, ddl.Parquet: {"none", "snappy", "gzip", "zstd", "lz4", "brotli"}, ddl.ORC: {"none", "zlib", "snappy", "zstd", "lz4", "lzo"},
 	}[t.encoding.Format]
 	if !slices.Contains(readable, codec) {
-		return nil, whole, fmt.Errorf("its %s files cannot be compressed with %s; set compress_codec to one of %s", t.encoding.Format, codec, strings.Join(readable, ", "))
+		return nil, whole, advice.Errorf("its %s files cannot be compressed with %s; %s to one of %s",
+			advice.Plain(t.encoding.Format), advice.Plain(codec), advice.Set("compress_codec", ""),
+			advice.Plain(strings.Join(readable, ", ")))
 	}
 	if format := columnarFormats[t.encoding.Format]; format != nil {
 		spec := &option.Spec{Options: format.WriteOptions()}

@@ -13,6 +13,7 @@ import (
 	"seikan/engine/connector/framework/file"
 	"seikan/engine/connector/framework/file/hadoop"
 	"seikan/engine/connector/hive/ddl"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
@@ -27,7 +28,9 @@ func (s *source) Reader(_ context.Context, task plugin.Task) (plugin.Reader, err
 			return nil, fmt.Errorf("read the description of split %s: %w", split.ID, err)
 		}
 		if r.scan == nil || len(r.piece.Values) != len(r.scan.PartitionKeys) {
-			return nil, retry.Permanent(fmt.Errorf("table %s was removed from the job or redefined since the checkpoint; run the job again", split.Table))
+			return nil, retry.Permanent(advice.Errorf(
+				"table %s was removed from the job or redefined since the checkpoint; run the job again",
+				advice.Table(split.Table)))
 		}
 		if err := r.open(ctx, split); err != nil {
 			return nil, err
@@ -56,7 +59,7 @@ func (r *reader) input(ctx context.Context) (plugin.File, error) {
 	}
 	info, err := sys.Stat(ctx, at.Path)
 	if errors.Is(err, fs.ErrNotExist) || err == nil && (info.Size != r.piece.Size || info.ModTime.Unix() != r.piece.Modified) {
-		err = r.scan.problem(fmt.Errorf("%s was changed or deleted while the job ran; run it again", at))
+		err = r.scan.problem(advice.Errorf("%s was changed or deleted while the job ran; run it again", advice.Place(at)))
 	}
 	return file.Input(sys, info), err
 }
@@ -68,7 +71,7 @@ func (r *reader) open(ctx context.Context, split plugin.Split) error {
 	}
 	body, err := r.plan()
 	if err != nil {
-		return r.scan.problem(fmt.Errorf("%s: %w", r.piece.Location, err))
+		return r.scan.problem(advice.Errorf("%s: %w", advice.Place(r.piece.Location), err))
 	}
 	quiet := r.task
 	quiet.Log, quiet.Differences = nil, nil // the table decides which columns there are, and the calendar
@@ -81,7 +84,7 @@ func (r *reader) open(ctx context.Context, split plugin.Split) error {
 	}
 	zone, err := r.decoder.zone(r.scan.cluster.settings.Site)
 	if err != nil {
-		return errors.Join(r.scan.problem(fmt.Errorf("%s: %w", r.piece.Location, err)), r.Close())
+		return errors.Join(r.scan.problem(advice.Errorf("%s: %w", advice.Place(r.piece.Location), err)), r.Close())
 	}
 	// Another zone would shift the values against those that earlier runs have copied.
 	if zone == time.Local && r.scan.cluster.native && (fit.Shift{From: zone, To: time.UTC}).Moves() {

@@ -10,6 +10,7 @@ import (
 	"seikan/engine/connector/framework/file/hadoop"
 	"seikan/engine/connector/hive/ddl"
 	"seikan/engine/connector/hive/metastore"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/savemode"
@@ -128,7 +129,9 @@ func (t *table) checkEmpty(ctx context.Context, within partitionSpec) error {
 			return err
 		}
 		for range files {
-			return t.problem(fmt.Errorf("%s has data, and data_save_mode is %s; to replace it, use %s or copy --replace", p.location, savemode.ErrorIfData, savemode.DropData))
+			return t.problem(advice.Errorf("%s has data, and data_save_mode is %s; to replace it, %s",
+				advice.Place(p.location), advice.Plain(savemode.ErrorIfData),
+				advice.Do(advice.Replace, "use %s or copy --replace", advice.Plain(savemode.DropData))))
 		}
 		return nil
 	}))

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"seikan/engine/connector/framework/file"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -34,9 +35,10 @@ func copyOptions(r plugin.WriteRequest) (*conf.Node, error) {
 	block := conf.ObjectOf(tableKey, r.Table)
 	switch {
 	case r.Evolve:
-		return nil, errors.New("--evolve is not supported for this target; add the columns with ALTER TABLE")
+		return nil, advice.Errorf("%s; add the columns with ALTER TABLE",
+			advice.New("--evolve is not supported for this target").For(advice.Console, "this target cannot follow schema changes"))
 	case len(r.Keys) > 0:
-		return nil, errors.New("the rows of a Hive table cannot be replaced by key; use --replace")
+		return nil, advice.Errorf("the rows of a Hive table cannot be replaced by key; %s", advice.Do(advice.Replace, "use --replace"))
 	case r.Replace:
 		block.Put("data_save_mode", savemode.DropData)
 		block.Put("overwrite_scope", wholeTable)

@@ -8,6 +8,7 @@ import (
 	"seikan/engine/connector/hive/ddl"
 	"seikan/engine/connector/hive/metastore"
 	"seikan/engine/format/compress"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
@@ -89,7 +90,9 @@ func (s *sink) readTableOptions() (err error) {
 	s.replaceWritten = opts.Bool("overwrite") || s.modes.DataStep() == savemode.DeleteRows
 	s.replaceAll = s.replaceWritten && opts.String("overwrite_scope") == wholeTable || s.modes.Recreates()
 	if s.replaceAll && !s.modes.Recreates() && len(s.static.keys) > 0 {
-		return opts.Problem("partition", "", "overwrite_scope = TABLE and copy --replace would drop all other partitions; to replace only %s, set overwrite = true instead", s.static)
+		return opts.Problem("partition", "", "%s would drop all other partitions; to replace only %s, %s instead",
+			advice.New("overwrite_scope = TABLE and copy --replace").For(advice.Console, "overwrite_scope = TABLE"),
+			advice.Plain(s.static), advice.Set("overwrite", "true"))
 	}
 	keys := opts.List("partition_by")
 	unlisted := slices.DeleteFunc(slices.Clone(s.static.keys), func(key string) bool { return indexOf(keys, key) >= 0 })

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -12,6 +11,7 @@ import (
 	"seikan/engine/connector/framework/file/hadoop"
 	"seikan/engine/connector/hive/ddl"
 	"seikan/engine/connector/hive/lazytext"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
@@ -155,7 +155,8 @@ func (e entry) newScan(t *table) (*scan, error) {
 		}
 		c, err := ddl.ParseColumn(all[i])
 		if err != nil {
-			return nil, t.problem(fmt.Errorf("%w; leave it out with read_columns", err))
+			return nil, t.problem(advice.Errorf("%w; leave it out %s", err,
+				fit.WithReadColumns))
 		}
 		s.schema.Columns = append(s.schema.Columns, record.Column{Name: c.Name, Type: c.Type, Comment: all[i].Comment})
 		s.stored = append(s.stored, c.Type)

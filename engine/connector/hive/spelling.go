@@ -2,10 +2,10 @@ package hive
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
 	"seikan/engine/connector/hive/ddl"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 )
 
@@ -58,7 +58,9 @@ func (t *target) checkReplaceable(ctx context.Context, names []string) error {
 	}
 	for _, name := range names {
 		if alias := t.aliases[name]; alias != "" {
-			return t.problem(fmt.Errorf("overwriting partition %s would keep the rows of %s, which has the same values; drop that partition first", name, alias))
+			return t.problem(advice.Errorf(
+				"overwriting partition %s would keep the rows of %s, which has the same values; drop that partition first",
+				advice.Value(name), advice.Value(alias)))
 		}
 	}
 	return nil

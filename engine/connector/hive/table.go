@@ -17,6 +17,7 @@ import (
 	"seikan/engine/connector/hive/ddl"
 	"seikan/engine/connector/hive/lazytext"
 	"seikan/engine/connector/hive/metastore"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
@@ -80,7 +81,9 @@ func (t *table) checkUnbucketed() error {
 func (t *table) String() string { return "table " + t.path.String() }
 
 // problem names the table in a permanent error.
-func (t *table) problem(err error) error { return retry.Permanent(fmt.Errorf("%s: %w", t, err)) }
+func (t *table) problem(err error) error {
+	return retry.Permanent(advice.Errorf("%s: %w", advice.Plain(t), err))
+}
 
 func (t *table) encodingOf(s metastore.Storage) (e encoding, err error) {
 	properties := maps.Clone(s.SerDeParameters)

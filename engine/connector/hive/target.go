@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/apache/arrow-go/v18/arrow"
@@ -14,6 +15,7 @@ import (
 	"seikan/engine/connector/framework/file/hadoop"
 	"seikan/engine/connector/hive/ddl"
 	"seikan/engine/connector/hive/metastore"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
@@ -42,7 +44,7 @@ func (s *sink) bind(ctx context.Context, stored *table) (_ *target, err error) {
 	case t.Storage.Skewed:
 		err = errors.New("it stores skewed values as directories, which the sink cannot write")
 	case t.location.Path == "/" && (s.replaceAll || s.replaceWritten && len(t.PartitionKeys) == 0):
-		err = fmt.Errorf("the save mode would delete everything in %s", t.location)
+		err = advice.Errorf("the save mode would delete everything in %s", advice.Place(t.location))
 	default:
 		err = t.mapColumns(s.input, s.static)
 	}
@@ -104,7 +106,8 @@ func (t *target) mapColumns(input *record.Schema, static partitionSpec) error {
 			o = output{Column: adapted(c, fit.Of("", input.Columns[i].Type)), input: i, from: input.Columns[i].Type}
 			t.unwritten = slices.DeleteFunc(t.unwritten, func(name string) bool { return name == names[i] })
 		case isKey:
-			err = fmt.Errorf("the rows have no column for the partition key %s; add one, or set partition = \"%[1]s=VALUE\"", c.Name)
+			err = advice.Errorf("the rows have no column for the partition key %s; add one, or %s",
+				advice.Column(c.Name), advice.Set("partition", strconv.Quote(c.Name+"=VALUE")))
 		default:
 			o, err = constantOf(c, metastore.DefaultPartition)
 			unset = append(unset, c.Name)
@@ -185,11 +188,13 @@ func (t *target) overlaps(other *target) bool {
 // checkWritable fails if Hive would not find new files of an existing partition, or would misread them.
 func (t *table) checkWritable(p partition) error {
 	if p.location != t.location.Join(p.name) {
-		return t.problem(fmt.Errorf("partition %s has the custom location %s, which the sink cannot write; drop it or move it to %s", p.name, p.location, t.location.Join(p.name)))
+		return t.problem(advice.Errorf("partition %s has the custom location %s, which the sink cannot write; drop it or move it to %s",
+			advice.Value(p.name), advice.Value(p.location), advice.Value(t.location.Join(p.name))))
 	}
 	if encoding, err := t.encodingOf(p.Storage); err != nil || encoding.written() != t.encoding.written() ||
 		!slices.EqualFunc(p.Storage.Columns, t.Storage.Columns, func(a, b metastore.Column) bool { return a.Name == b.Name && a.Type == b.Type }) {
-		return t.problem(fmt.Errorf("partition %s differs from the table in its format or columns; alter or drop the partition", p.name))
+		return t.problem(advice.Errorf("partition %s differs from the table in its format or columns; alter or drop the partition",
+			advice.Value(p.name)))
 	}
 	return nil
 }

@@ -6,9 +6,11 @@ import (
 	"seikan/engine/connector/framework/file"
 	"seikan/engine/connector/hive/ddl"
 	"seikan/engine/connector/hive/metastore"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 )
 
@@ -79,11 +81,14 @@ func (w *writer) Write(ctx context.Context, table int, b *record.Batch) error {
 		if n := file.CountNullPartition(key); n > 0 {
 			w.task.ReportFor(t.input, report.Difference{Code: report.ValuesNulled, Column: t.PartitionKeys[i].Name, Count: n,
 				Cause:  "empty values of a partition key go to " + metastore.DefaultPartition + " and become null",
-				Remedy: "replace them with another text in a Sql transform"})
+				Remedy: replaceEmptyValues})
 		}
 	}
 	return w.Writer.Write(ctx, table, b)
 }
+
+var replaceEmptyValues = advice.Define("replace them with another text %s",
+	fit.InSQL)
 
 // Prepare refuses partitions that cannot take the files, because a commit must not fail once its checkpoint is complete.
 func (w *writer) Prepare(ctx context.Context, barrier record.Barrier) ([]plugin.Prepared, error) {

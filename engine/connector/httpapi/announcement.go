@@ -4,12 +4,12 @@ import (
 	"bytes"
 	"cmp"
 	"errors"
-	"fmt"
 	"math"
 	"net/http"
 	"strconv"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/plugin/endpoint"
 )
@@ -173,7 +173,7 @@ func (f pageFields) correct(a announcement, response endpoint.Response, first bo
 		a.total, a.exact = parseTotal(value)
 		a.pages = 0
 		if f.total.named() && !a.exact && first {
-			return a, fmt.Errorf("total_field: the response has no number of rows at %s", f.total.text)
+			return a, advice.Errorf("total_field: the response has no number of rows at %s", advice.Plain(f.total.text))
 		}
 	}
 	if f.more.given() {

@@ -2,7 +2,6 @@ package httpapi
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net/http"
 	"slices"
@@ -12,6 +11,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"seikan/engine/format/json"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/bulk"
@@ -62,7 +62,7 @@ func weChat(opts *option.Values) formatter {
 		}
 		text := notify.PlainText.Replace(strings.Join(values, "\n"))
 		if len(text) > 2048 {
-			return nil, errors.New("the message exceeds 2048 bytes")
+			return nil, advice.Errorf("the message exceeds 2048 bytes")
 		}
 		return object{"msgtype": "text", "text": object{"content": text, "mentioned_list": users, "mentioned_mobile_list": phones}}, nil
 	}

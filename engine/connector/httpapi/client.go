@@ -15,6 +15,7 @@ import (
 
 	"golang.org/x/time/rate"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -115,7 +116,7 @@ func (c *client) send(ctx context.Context, r endpoint.Request) (response endpoin
 	token := ""
 	for range 2 {
 		if token, err = c.bearer(ctx, token); err != nil {
-			return response, fmt.Errorf("log in: %w", err)
+			return response, advice.AboutSetup(fmt.Errorf("log in: %w", err))
 		}
 		r.Header = r.Header.Clone()
 		r.Header.Set("Authorization", "Bearer "+token)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strconv"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 )
 
@@ -82,7 +83,8 @@ func (p paging) decide(before tally, f facts) (d decision, err error) {
 	case before.complete() && (f.failure != "" && f.rows == 0 || f.unusable != nil): // the API refuses the page after its last
 		return decision{tally: before, skip: true}, nil
 	case f.failure != "":
-		return d, fmt.Errorf("the response reports an error: %s; if that is no error, set success_field", f.failure)
+		return d, advice.Errorf("the response reports an error: %s; if that is no error, %s",
+			advice.Value(f.failure), advice.Set("success_field", ""))
 	case f.unusable != nil && before.Extended && p.mayOvershoot(before): // the announcement may have been wrong
 		return decision{tally: before, skip: true, findings: p.reconcile(before, f)}, nil
 	case f.unusable != nil:
@@ -101,7 +103,8 @@ func (p paging) decide(before tally, f facts) (d decision, err error) {
 	case saysEnd:
 		d.next = ""
 	case d.next != "" && t.Empty >= maxEmptyCursors && !saysMore:
-		return d, fmt.Errorf("%d pages in a row are empty, but each names another; set has_more_field to the field that marks the end", t.Empty)
+		return d, advice.Errorf("%d pages in a row are empty, but each names another; %s to the field that marks the end",
+			advice.Plain(t.Empty), advice.Set("has_more_field", ""))
 	case d.next == "" && p.obeys && p.last == 0:
 		namesNext := f.found != "" || (f.rows > 0 && cmp.Or(f.link, f.next) != "")
 		announcesMore := saysMore || belowTotal || namesNext || p.belowLastPage(f)
@@ -195,39 +198,42 @@ const incomplete = "the API may have more rows than were read"
 
 // reconcile compares a read that ends at a page with what the API has said.
 func (p paging) reconcile(t tally, last facts) (all []finding) {
-	add := func(w weight, code report.Code, cause, example, remedy string) {
-		all = append(all, finding{report.Difference{Code: code, Cause: cause, Example: example, Remedy: remedy}, w})
+	add := func(w weight, code report.Code, cause, example string, remedy *advice.Message) {
+		all = append(all, finding{report.Difference{Code: code, Cause: cause, Example: example}.Advise("%s", remedy), w})
 	}
-	const otherTotal = "; if the total means something else, set total_field = none"
+	orOtherTotal := func(remedy *advice.Message) *advice.Message {
+		return advice.New("%s; %s", remedy, advice.New("if the total means something else, %s", advice.Set("total_field", "none")))
+	}
 	countsDown := !t.Moved && !p.numbered()
 	switch {
 	case t.Least != t.Most && !countsDown:
 		add(unsteady, report.ReadIncomplete, "the API's total changed between pages, so rows may be missing or repeated",
-			fmt.Sprintf("between %d and %d", t.Least, t.Most), "run the job again while the data does not change"+otherTotal)
+			fmt.Sprintf("between %d and %d", t.Least, t.Most), orOtherTotal(advice.New("run the job again while the data does not change")))
 	case t.exceedsTotal():
 		add(unsteady, report.ReadIncomplete, "more rows were read than the API's total, so rows may be repeated or missing",
 			fmt.Sprintf("the API announces a total of %d rows, but %d were read", t.Most, t.Rows),
-			"request the rows in a unique order, or give the target a key"+otherTotal)
+			orOtherTotal(advice.New("request the rows in a unique order, or give the target a key")))
 	case t.Overlaps:
 		add(unsteady, report.RowsExtra, "the page after a short one repeats rows, because the API's offsets count rows that it hides", "",
-			"page by number, cursor or link, or give the target a key")
+			advice.New("page by number, cursor or link, or give the target a key"))
 	}
 	saysEnd := last.more != nil && !*last.more
 	hasOpenLink := last.found != "" && !saysEnd
 	switch {
 	case !t.Resumed && t.Rows < t.Least:
 		add(certain, report.ReadIncomplete, incomplete,
-			fmt.Sprintf("the API announces a total of %d rows, but %d were read", t.Least, t.Rows), p.remedy()+otherTotal)
+			fmt.Sprintf("the API announces a total of %d rows, but %d were read", t.Least, t.Rows), orOtherTotal(p.remedy()))
 	case t.More:
 		add(certain, report.ReadIncomplete, incomplete,
 			"the API announces another page (by has_more or its number of pages), but the read has ended", p.remedy())
 	case hasOpenLink && t.complete():
 	case hasOpenLink && last.found == last.page && last.rows > 0:
 		add(certain, report.ReadIncomplete, incomplete, "the field "+last.nextField+" of a page with rows links to that same page",
-			"run the job again if the API has failed, or page by number, offset or cursor")
+			advice.New("run the job again if the API has failed, or page by number, offset or cursor"))
 	case hasOpenLink && t.Empty >= maxEmptyNumbers:
 		add(probable, report.ReadIncomplete, incomplete, fmt.Sprintf("%d pages in a row are empty, but each links to another", t.Empty),
-			"to follow more of them, set pageing.cursor_response_field to the link; if there are no more rows, set allow_incomplete = true")
+			advice.New("to follow more of them, %s to the link; if there are no more rows, %s",
+				advice.Set("pageing.cursor_response_field", ""), advice.Set("allow_incomplete", "true")))
 	default:
 		if w, reason, remedy := p.doubt(last); reason != "" {
 			add(w, report.ReadIncomplete, incomplete, reason, remedy)
@@ -255,24 +261,28 @@ func (t tally) exceedsTotal() bool {
 }
 
 // doubt says why the last page may not be the last one, although no total or flag says so. reason is "" if there is no doubt.
-func (p paging) doubt(last facts) (w weight, reason, remedy string) {
-	const otherNext = "; if it leads to no further rows, set next_field = none"
+func (p paging) doubt(last facts) (w weight, reason string, remedy *advice.Message) {
+	otherNext := advice.New("if it leads to no further rows, %s", advice.Set("next_field", "none"))
+	none := &advice.Message{}
 	isFirst := last.page == p.first && last.rows > 0
 	switch {
 	case last.more != nil && !*last.more:
 	case last.link != "" && p.kind != byLink:
-		return probable, "the last response links to another page", "set pageing.page_type = Link" + otherNext
+		return probable, "the last response links to another page",
+			advice.New("%s; %s", advice.Set("pageing.page_type", "Link"), otherNext)
 	case last.next != "" && last.rows > 0 && (p.path == nil || last.noCursor):
 		return probable, "the last response has the field " + last.nextField,
-			"set pageing with page_type = Link or Cursor, and with that field as cursor_response_field" + otherNext
+			advice.New("%s; %s", advice.New("set pageing with page_type = Link or Cursor, and with that field as cursor_response_field").
+				For(advice.Copy, "use --set pageing.page_type=Link or Cursor, and --set pageing.cursor_response_field=FIELD"), otherNext)
 	case last.rows == 0 && last.null:
-		return possible, "the last response has null in place of its rows", ""
+		return possible, "the last response has null in place of its rows", none
 	case p.kind == "" && last.pages > 1:
 		return probable, fmt.Sprintf("the API announces %d pages", last.pages), p.remedy()
 	case isFirst && p.size > 0 && p.last == 0:
-		return possible, "the first page is smaller than pageing.batch_size", "remove that option to read until a page is empty"
+		return possible, "the first page is smaller than pageing.batch_size",
+			advice.New("remove that option to read until a page is empty")
 	case isFirst && last.noCursor:
-		return possible, "the first response has no " + p.path.String(), ""
+		return possible, "the first response has no " + p.path.String(), none
 	}
-	return possible, "", ""
+	return possible, "", none
 }

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin/endpoint"
@@ -72,16 +73,16 @@ func (p paging) limited() bool {
 }
 
 // remedy says how to get the rows that a read has missed.
-func (p paging) remedy() string {
+func (p paging) remedy() *advice.Message {
 	switch {
 	case p.kind == "":
-		return "set pageing"
+		return advice.Set("pageing", "")
 	case p.limited():
-		return "remove start_page_number and total_page_size from pageing to read all pages"
+		return advice.New("remove start_page_number and total_page_size from pageing to read all pages")
 	case p.size > 0 && !p.obeys:
-		return "remove pageing.batch_size to read until a page is empty, or run the job again if the API has failed"
+		return advice.New("remove pageing.batch_size to read until a page is empty, or run the job again if the API has failed")
 	}
-	return "check the fields and the first page in pageing, or run the job again if the API has failed"
+	return advice.New("check the fields and the first page in pageing, or run the job again if the API has failed")
 }
 
 // locate sets the facts that say where the page after a response is. origin is that of the job's URL.
@@ -100,7 +101,7 @@ func (p paging) locate(f *facts, response endpoint.Response, origin *url.URL) (e
 	if f.follows != "" {
 		u, err := response.URL.Parse(f.follows)
 		if err != nil {
-			return errors.New("the link to the next page is invalid")
+			return advice.Errorf("the link to the next page is invalid")
 		}
 		u.User = nil
 		f.follows = u.String()

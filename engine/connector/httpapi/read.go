@@ -6,15 +6,14 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"maps"
 	"net/http"
 	"net/url"
 	"slices"
-	"strings"
 	"time"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/endpoint"
@@ -73,12 +72,12 @@ func (s *source) poll(ctx context.Context, at *position, out *scan.Output, first
 	for n := 1; ; n++ {
 		p, f, err := s.fetch(ctx, at)
 		if err != nil {
-			return fmt.Errorf("page %d: %w", n, err)
+			return advice.Errorf("page %d: %w", n, err)
 		}
 		seen.compare(&f, p.sent, n)
 		d, err := s.paging.decide(*at.Tally, f)
 		if err != nil {
-			return retry.Permanent(fmt.Errorf("page %d: %w", n, err))
+			return retry.Permanent(advice.Errorf("page %d: %w", n, err))
 		}
 		if err := s.report(ctx, out.Task, d.findings, first); err != nil { // before the last rows complete the job
 			return err
@@ -120,8 +119,10 @@ func (e *earlierPages) compare(f *facts, rows [][]byte, n int) {
 		f.overlaps = slices.ContainsFunc(e.rows, func(row []byte) bool { return bytes.Equal(row, rows[0]) })
 	}
 	if earlier := e.numbers[digest]; earlier > 0 {
-		f.unusable = fmt.Errorf("it repeats page %d; check the field names in pageing, "+
-			"or mark the last page with has_more_field, pageing.batch_size or pageing.total_page_size", earlier)
+		f.unusable = advice.Errorf(
+			"it repeats page %d; check the field names in pageing, "+
+				"or mark the last page with has_more_field, pageing.batch_size or pageing.total_page_size",
+			earlier)
 	}
 	e.numbers[digest] = n
 	e.rows = rows
@@ -131,13 +132,17 @@ func (e *earlierPages) compare(f *facts, rows [][]byte, n int) {
 func (s *source) report(ctx context.Context, task plugin.Task, findings []finding, first bool) error {
 	intended := s.allowsIncomplete || s.paging.limited()
 	for _, f := range findings {
-		advised := strings.TrimSuffix(f.Example+"; "+f.Remedy, "; ")
+		advised := advice.New("%s", advice.Plain(f.Example))
+		if f.Remedy != "" {
+			advised = advice.New("%s; %s", advised, f.RemedyParts.In(f.Remedy))
+		}
 		switch {
 		case f.weight == possible, intended && f.weight != unsteady:
-			s.warnings.Warn(task.Log, f.Remedy, f.Cause+": "+advised)
+			s.warnings.Advise(task.Log, f.Remedy, advice.New("%s: %s", advice.Text(f.Cause), advised))
 		case f.weight == certain && first && task.Replaces != nil && task.Replaces(ctx):
-			return retry.Permanent(fmt.Errorf("an incomplete read must not replace a target: %s. "+
-				"If these rows are all that you want, set allow_incomplete = true", advised))
+			return retry.Permanent(advice.Errorf(
+				"an incomplete read must not replace a target: %s. If these rows are all that you want, %s",
+				advised, advice.Set("allow_incomplete", "true")))
 		default:
 			task.ReportFor(s.Readings[0].Schema().Table(), f.Difference)
 		}
@@ -209,7 +214,7 @@ func (s *source) failure(response endpoint.Response, rows int) []byte {
 func (s *source) observe(f *facts, response endpoint.Response, p page, at *position) (err error) {
 	e := s.extractor
 	if e.json && !e.lines && response.Status != http.StatusNoContent && len(bytes.TrimSpace(response.Body)) == 0 {
-		return errors.New("the response is empty; expected JSON")
+		return advice.Errorf("the response is empty; expected JSON")
 	}
 	if !e.json && !p.null && (s.paging.kind != "" || s.growing != nil) { // a text is one row, but the API counts its elements
 		if elements, err := (extractor{json: true, lines: e.lines}).rows(response.Body); err == nil {
@@ -219,7 +224,7 @@ func (s *source) observe(f *facts, response endpoint.Response, p page, at *posit
 	for i := 0; s.growing != nil && i < len(p.rows); i++ {
 		value, err := findText(s.growing, p.rows[i])
 		if err != nil || value == "" {
-			return fmt.Errorf("row %d has no value for the incremental field %s", i+1, s.growing)
+			return advice.Errorf("row %d has no value for the incremental field %s", i+1, advice.Plain(s.growing))
 		}
 		if greater(value, cmp.Or(at.Greatest, at.Since)) {
 			at.Greatest = value

@@ -13,6 +13,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin/endpoint"
@@ -154,9 +155,10 @@ func (e extractor) isNull(body []byte) bool {
 
 func (e extractor) jsonRows(document []byte) (rows [][]byte, err error) {
 	if end, err := textvalue.ScanJSON(document, 0); err != nil {
-		return nil, fmt.Errorf("the response is not valid JSON at byte %d: %w", end, err)
+		return nil, advice.Errorf("the response is not valid JSON at byte %d: %w", advice.Plain(end), advice.Server(err))
 	} else if end < len(document) {
-		return nil, errors.New("the response continues after its first JSON value; for JSON Lines, set enable_multi_lines = true")
+		return nil, advice.Errorf("the response continues after its first JSON value; for JSON Lines, %s",
+			advice.Set("enable_multi_lines", "true"))
 	}
 	if e.fields == nil {
 		return findAll(e.content, document)
@@ -169,14 +171,15 @@ func (e extractor) jsonRows(document []byte) (rows [][]byte, err error) {
 		if n == 0 {
 			rows = make([][]byte, len(elements))
 		} else if len(elements) != len(rows) {
-			return nil, fmt.Errorf("json_field: %s has %d values, but %s has %d", e.fields[0].column, len(rows), f.column, len(elements))
+			return nil, advice.Errorf("json_field: %s has %d values, but %s has %d",
+				advice.Plain(e.fields[0].column), len(rows), advice.Plain(f.column), len(elements))
 		}
 		for i, element := range elements {
 			value, err := f.rest.FindIn(element)
 			if errors.Is(err, jsonpath.ErrMissing) {
 				value = []byte("null")
 			} else if err != nil {
-				return nil, fmt.Errorf("json_field %s: %w", f.column, err)
+				return nil, advice.Errorf("json_field %s: %w", advice.Column(f.column), err)
 			}
 			rows[i] = fmt.Appendf(rows[i], ",%s:%s", marshal(f.column), value)
 		}
@@ -192,7 +195,7 @@ func (e extractor) jsonRows(document []byte) (rows [][]byte, err error) {
 func findAll(path *jsonpath.Path, value []byte) (values [][]byte, err error) {
 	if path != nil {
 		if value, err = path.FindIn(value); err != nil {
-			return nil, fmt.Errorf("%s in the response: %w", path, err)
+			return nil, advice.Errorf("%s in the response: %w", advice.Plain(path), err)
 		}
 	}
 	if value[0] != '[' {
@@ -223,7 +226,7 @@ func utf8Body(response endpoint.Response, encoding string) ([]byte, error) {
 	name := cmp.Or(encoding, params["charset"], "utf-8")
 	charset, err := htmlindex.Get(name)
 	if err != nil {
-		return nil, fmt.Errorf("unknown character set %q; set encoding", name)
+		return nil, advice.Errorf("unknown character set %q; %s", advice.Plain(name), advice.Set("encoding", ""))
 	}
 	var decoder transform.Transformer = transform.Nop // invalid UTF-8 is rejected later, not replaced
 	if charset != unicode.UTF8 {
@@ -231,7 +234,7 @@ func utf8Body(response endpoint.Response, encoding string) ([]byte, error) {
 	}
 	body, _, err := transform.Bytes(unicode.BOMOverride(decoder), response.Body)
 	if charset != unicode.UTF8 && bytes.ContainsRune(body, utf8.RuneError) {
-		return nil, fmt.Errorf("the response is not valid %s; set encoding", name)
+		return nil, advice.Errorf("the response is not valid %s; %s", advice.Plain(name), advice.Set("encoding", ""))
 	}
 	return body, err
 }

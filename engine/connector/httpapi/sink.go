@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"seikan/engine/format/json"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
@@ -75,8 +76,11 @@ func newSink(_ context.Context, job plugin.Job, table *record.Schema, opts *opti
 var perhapsRefused = report.Difference{
 	Code:   report.TargetDiscards,
 	Cause:  "rows were sent in requests whose response has a status of success, but may report errors; the API may have refused them",
-	Remedy: "correct what the response names and send these rows again; if it reports no error, set success_field",
+	Remedy: resendRefused,
 }
+
+var resendRefused = advice.Define("correct what the response names and send these rows again; if it reports no error, %s",
+	advice.Set("success_field", ""))
 
 // settle marks the rows that a response with a status 2xx refuses, and fails if it does not tell which they are. Unless
 // rejects is set, all of that is only a difference. quote makes a part of the response fit for a message.
@@ -94,11 +98,13 @@ func (x examiner) settle(rows []bulk.Change, response endpoint.Response, quote f
 		}
 		return nil
 	case v.unplaced:
-		return retry.Permanent(fmt.Errorf("the response to %d rows reports errors, but not for which rows: %s; "+
-			"send one row per request to reject only those, or set success_field = none if these are no errors", len(rows), quote(response.Body)))
+		return retry.Permanent(advice.Errorf("the response to %d rows reports errors, but not for which rows: %s; "+
+			"send one row per request to reject only those, or %s if these are no errors",
+			len(rows), advice.Server(quote(response.Body)), advice.Set("success_field", "none")))
 	}
 	for i, r := range v.refused {
-		rows[i].Err = fmt.Errorf("the response reports an error: %s; if that is no error, set success_field = none", quote(r.text))
+		rows[i].Err = advice.Errorf("the response reports an error: %s; if that is no error, %s",
+			advice.Server(quote(r.text)), advice.Set("success_field", "none"))
 		if !r.temporary() {
 			rows[i].Err = retry.Permanent(rows[i].Err)
 		}

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	jsonformat "seikan/engine/format/json"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/secret"
 	"seikan/engine/jobfile/change"
@@ -181,7 +182,8 @@ func (a authenticator) inspect(ctx context.Context, job plugin.Job, spec *option
 	}
 	found, err := a.sample(ctx, job, opts, size)
 	if err == nil && path != "" {
-		found.Notes = []string{"The rows are taken from " + path + `, and the other fields are skipped. To keep them, set content_field = "$".`}
+		found.Notes = []*advice.Message{advice.New("The rows are taken from %s, and the other fields are skipped. To keep them, %s.",
+			advice.Plain(path), advice.Set("content_field", `"$"`))}
 	}
 	return found, err
 }
@@ -208,7 +210,8 @@ func (a authenticator) infer(ctx context.Context, job plugin.Job, opts *option.V
 		return nil, err
 	}
 	if found.Values == nil {
-		return nil, opts.Problem("infer_schema", "", "the response has no rows, or they are not JSON objects; set content_field or schema")
+		return nil, opts.Problem("infer_schema", "", "the response has no rows, or they are not JSON objects; %s or schema",
+			advice.Set("content_field", ""))
 	}
 	declared, err := found.Values.Declare(infer.Target{Verbatim: infer.VerbatimStrings, Strictness: textvalue.Exact})
 	return scan.Table(declared.Columns...), err

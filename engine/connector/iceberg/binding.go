@@ -3,7 +3,6 @@ package iceberg
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -13,6 +12,7 @@ import (
 	"seikan/engine/connector/iceberg/catalog"
 	"seikan/engine/connector/iceberg/datafile"
 	"seikan/engine/connector/iceberg/table"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
@@ -52,17 +52,17 @@ type binding struct {
 
 func (s *sink) bind(t *catalog.Table, input *record.Schema) (_ *binding, err error) {
 	defer func() { err = retry.Permanent(err) }()
-	b := &binding{input: input, Table: fit.Table{Schema: &record.Schema{Path: input.Path}, KeyHint: "set " + keysKey}}
+	b := &binding{input: input, Table: fit.Table{Schema: &record.Schema{Path: input.Path}, KeyHint: keyHint}}
 	all := t.Schema().Fields()
 	sources := map[int]int{}
 	key := s.keyOf(input)
 	if t.Refs[s.branch].Type == "tag" {
-		return nil, fmt.Errorf("%s is a tag, not a branch", s.branch)
+		return nil, advice.Errorf("%s is a tag, not a branch", advice.Plain(s.branch))
 	}
 	for i, in := range input.Columns {
 		at := findField(s.opts, all, in.Name)
 		if at < 0 || b.Schema.Index(all[at].Name) >= 0 {
-			return nil, fmt.Errorf("the table has no column %s; add it, or set %s = true (copy: --evolve)", in.Name, evolutionKey)
+			return nil, advice.Errorf("the table has no column %s; add it, or %s", advice.Column(in.Name), allowEvolution)
 		}
 		c, err := datafile.Column(all[at])
 		if err = cmp.Or(err, checkNested(in.Name, in.Type, c.Type)); err != nil {
@@ -87,13 +87,13 @@ func (s *sink) bind(t *catalog.Table, input *record.Schema) (_ *binding, err err
 	if len(b.Key) < cmp.Or(len(key), len(t.Schema().IdentifierFieldIDs)) {
 		b.Key = nil
 		if s.upsert {
-			return nil, fmt.Errorf("the input lacks a column of the key; check %s", keysKey)
+			return nil, advice.Errorf("the input lacks a column of the key; check %s", advice.Option(keysKey))
 		}
 	}
 	for at, f := range all {
 		source, given := sources[at]
 		if _, unsupported := datafile.Column(f); !given && f.Required && f.WriteDefault == nil {
-			return nil, fmt.Errorf("column %s is required, but the input lacks it", f.Name)
+			return nil, advice.Errorf("column %s is required, but the input lacks it", advice.Column(f.Name))
 		} else if unsupported != nil { // readers take it for null
 			continue
 		}
@@ -109,7 +109,9 @@ func (s *sink) bind(t *catalog.Table, input *record.Schema) (_ *binding, err err
 		b.sources = append(b.sources, source)
 	}
 	if b.omitted != nil && b.Key != nil && !s.job.Captured && s.DataStep() == savemode.RequireKey {
-		return nil, fmt.Errorf("an upsert replaces whole rows, so it would erase the columns %s, which the input lacks; add them to the input", strings.Join(b.omitted, ", "))
+		return nil, advice.Errorf(
+			"an upsert replaces whole rows, so it would erase the columns %s, which the input lacks; add them to the input",
+			advice.Plain(strings.Join(b.omitted, ", ")))
 	}
 	b.Schema.Freeze()
 	return b, datafile.CheckSpec(t.Spec(t.SpecID), b.fields)
@@ -124,7 +126,7 @@ func checkNested(name string, from, to record.Type) error {
 		f := from.Fields[i]
 		at := slices.IndexFunc(to.Fields, func(o record.Field) bool { return o.Name == f.Name })
 		if at < 0 {
-			return fmt.Errorf("the table has no field %s.%s; add it, or set %s = true (copy: --evolve)", name, f.Name, evolutionKey)
+			return advice.Errorf("the table has no field %s.%s; add it, or %s", advice.Column(name), advice.Field(f.Name), allowEvolution)
 		}
 		if err := checkNested(name+"."+f.Name, f.Type, to.Fields[at].Type); err != nil {
 			return err
@@ -193,3 +195,9 @@ func (b *binding) arrange(rows *record.Batch) (out []arrow.Array, err error) {
 	}
 	return out, err
 }
+
+var (
+	keyHint        = advice.Define("%s", advice.Do(advice.ChooseKey, "set %s", advice.Option(keysKey)))
+	allowEvolution = advice.Do(advice.Evolve, "set %s = true (copy: --evolve)", advice.Option(evolutionKey)).
+			For(advice.Console, "set %s = true", advice.Option(evolutionKey))
+)

@@ -13,6 +13,7 @@ import (
 
 	"seikan/engine/connector/iceberg/catalog"
 	"seikan/engine/connector/iceberg/table"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
@@ -40,7 +41,7 @@ func (c *committer) Commit(ctx context.Context, states []plugin.State) error {
 	}
 	t, err := c.change(ctx, c.task, func(e *table.Edit) error { return c.apply(ctx, e, commits) })
 	if err != nil {
-		return fmt.Errorf("commit to %s: %w", c.name, err)
+		return advice.Errorf("commit to %s: %w", advice.Plain(c.name), err)
 	}
 	if last.Stream == streamOf(c.task) {
 		c.done = last.Checkpoint
@@ -71,7 +72,7 @@ func (c *committer) apply(ctx context.Context, e *table.Edit, all []commit) erro
 	if lost := rolledBack(e.Table.Metadata, c.branch, commits[0].Stream); lost != nil {
 		c.task.Report(report.Difference{Code: report.ChangesMissed, Table: c.input.Table(),
 			Example: fmt.Sprint("snapshot ", lost.ID),
-			Cause:   "the table was rolled back, so it lacks changes that this job has written", Remedy: "resync the table"})
+			Cause:   "the table was rolled back, so it lacks changes that this job has written", Remedy: resyncTable})
 	}
 	e.Summary["seikan.stream"] = commits[0].Stream
 	var steps []step
@@ -99,6 +100,8 @@ func (c *committer) apply(ctx context.Context, e *table.Edit, all []commit) erro
 	}
 	return err
 }
+
+var resyncTable = advice.Define("%s", advice.Do(advice.Resync, "resync the table"))
 
 // rolledBack returns the last snapshot of a stream if it is no longer in the history of a branch, or nil.
 func rolledBack(m *catalog.Metadata, branch, stream string) (last *catalog.Snapshot) {
@@ -135,7 +138,7 @@ func (c *committer) applyRun(ctx context.Context, e *table.Edit, first step, cha
 // adopt protects the files of a step from Recover, and checks that they still exist.
 func adopt(ctx context.Context, t *catalog.Table, s step) error {
 	if s.Table != "" && s.Table != t.UUID {
-		return retry.Permanent(errors.New("the table was dropped and created again while the job ran; start a new job"))
+		return retry.Permanent(advice.Errorf("the table was dropped and created again while the job ran; start a new job"))
 	}
 	if s.ID == "" {
 		return nil

@@ -13,6 +13,7 @@ import (
 	"seikan/engine/connector/iceberg/catalog"
 	"seikan/engine/connector/iceberg/datafile"
 	"seikan/engine/connector/iceberg/table"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
@@ -130,7 +131,9 @@ func (p *planner) planWhole(ctx context.Context, s *catalog.Snapshot) error {
 func (p *planner) planAppends(ctx context.Context, s *catalog.Snapshot) error {
 	list, err := table.Manifests(ctx, p.current, s)
 	summary, n := s.Properties(), 0
-	inexpressible := retry.Permanent(fmt.Errorf("snapshot %d (%s) deletes or replaces rows, which an incremental read cannot express; read the whole table again", s.ID, summary["operation"]))
+	inexpressible := retry.Permanent(advice.Errorf(
+		"snapshot %d (%s) deletes or replaces rows, which an incremental read cannot express; read the whole table again",
+		advice.Plain(s.ID), advice.Plain(summary["operation"])))
 	if summary.GetInt("deleted-data-files", 0) > 0 {
 		return inexpressible
 	}

@@ -15,6 +15,7 @@ import (
 	"seikan/engine/connector/iceberg/catalog"
 	"seikan/engine/connector/iceberg/datafile"
 	"seikan/engine/connector/iceberg/table"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -153,7 +154,8 @@ func (a *alteration) follow(jobID string, change *record.SchemaChange) error {
 	}
 	for _, c := range change.Changes {
 		if err := a.apply(change, c); err != nil {
-			return retry.Permanent(fmt.Errorf("%s: %w; alter the table yourself, then resync it", schemadiff.Describe(change.Changes), err))
+			return retry.Permanent(advice.Errorf("%s: %w; alter the table yourself, then %s",
+				advice.Plain(schemadiff.Describe(change.Changes)), err, advice.Do(advice.Resync, "resync it")))
 		}
 	}
 	if schemadiff.Has(change.Changes, record.ChangeKey) && a.keys == nil && (a.upsert || !a.job.History) {
@@ -188,7 +190,7 @@ func (a *alteration) apply(change *record.SchemaChange, c record.ColumnChange) e
 		return err
 	case c.Kind == record.RenameColumn && old >= 0:
 		if current >= 0 && current != old {
-			return fmt.Errorf("column %s exists already", c.Column.Name)
+			return advice.Errorf("column %s exists already", advice.Column(c.Column.Name))
 		}
 		a.fields[old].Name = c.Column.Name
 		return a.modify(old, change, c)
@@ -200,7 +202,7 @@ func (a *alteration) apply(change *record.SchemaChange, c record.ColumnChange) e
 
 func (a *alteration) checkUnused(f ice.NestedField) error {
 	if a.edit.Table.Organizes(f.ID) {
-		return fmt.Errorf("the table is partitioned or sorted by column %s", f.Name)
+		return advice.Errorf("the table is partitioned or sorted by column %s", advice.Column(f.Name))
 	}
 	return nil
 }
@@ -227,7 +229,8 @@ func (a *alteration) modify(i int, change *record.SchemaChange, c record.ColumnC
 		return err
 	}
 	if err := a.checkUnused(*f); err != nil || a.Shared() {
-		return cmp.Or(err, fmt.Errorf("column %s cannot change from %s to %s while several tables write to it", f.Name, f.Type, to.Type))
+		return cmp.Or(err, advice.Errorf("column %s cannot change from %s to %s while several tables write to it",
+			advice.Column(f.Name), advice.Plain(f.Type), advice.Plain(to.Type)))
 	}
 	if change.Disposable {
 		*f = a.declare(to, native)

@@ -15,6 +15,7 @@ import (
 	"seikan/engine/connector/iceberg/catalog"
 	"seikan/engine/connector/iceberg/datafile"
 	"seikan/engine/connector/iceberg/table"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -74,7 +75,8 @@ func (r *reader) open(ctx context.Context, split plugin.Split) (_ plugin.SplitRe
 
 func deletesOf(ctx context.Context, t *catalog.Table, snapshot int64) (*datafile.Deletes, error) {
 	if snapshot != 0 && t.Snapshot(snapshot) == nil {
-		return nil, retry.Permanent(fmt.Errorf("snapshot %d has expired while the job read it; start a new job", snapshot))
+		return nil, retry.Permanent(advice.Errorf("snapshot %d has expired while the job read it; start a new job",
+			advice.Plain(snapshot)))
 	}
 	var files []*datafile.File
 	list, err := table.Manifests(ctx, t, t.Snapshot(snapshot))

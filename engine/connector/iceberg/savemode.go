@@ -16,6 +16,7 @@ import (
 	"seikan/engine/connector/iceberg/catalog"
 	"seikan/engine/connector/iceberg/datafile"
 	"seikan/engine/connector/iceberg/table"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
@@ -84,9 +85,11 @@ func (s *sink) requireKey(ctx context.Context) error {
 		return err
 	}
 	if !s.upsert {
-		return retry.Permanent(fmt.Errorf("table %s has rows, which %s = false would duplicate; remove that option, or set data_save_mode = APPEND_DATA", s.name, upsertKey))
+		return retry.Permanent(advice.Errorf("table %s has rows, which %s = false would duplicate; remove that option, or %s",
+			advice.Plain(s.name), advice.Option(upsertKey), advice.Set("data_save_mode", "APPEND_DATA")))
 	}
-	return retry.Permanent(fmt.Errorf("table %s has rows and no key, so a second copy would duplicate them; use --replace or data_save_mode = DROP_DATA", s.name))
+	return retry.Permanent(advice.Errorf("table %s has rows and no key, so a second copy would duplicate them; %s",
+		advice.Plain(s.name), advice.Do(advice.Replace, "use --replace or data_save_mode = DROP_DATA")))
 }
 
 // DeletesFirst implements plugin.DataReplacer. The rows of a table that is kept are replaced by the first commit.
@@ -273,7 +276,7 @@ func (s *sink) partitionField(text string, fields []ice.NestedField) (f ice.Part
 	}
 	i := findField(s.opts, fields, column)
 	if i < 0 {
-		return f, fmt.Errorf("the table has no column %q", column)
+		return f, advice.Errorf("the table has no column %q", advice.Column(column))
 	}
 	if _, truncates := f.Transform.(ice.TruncateTransform); truncates && fields[i].Type.Equals(ice.UUIDType{}) {
 		fields[i].Type = ice.StringType{}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -14,6 +13,7 @@ import (
 	"seikan/engine/connector/iceberg/catalog"
 	"seikan/engine/connector/iceberg/datafile"
 	"seikan/engine/connector/iceberg/table"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/conf"
@@ -160,7 +160,7 @@ func (s *sink) fail(err error) error {
 	if err == nil {
 		return nil
 	}
-	return &plugin.TableError{Table: s.input.Table(), Err: fmt.Errorf("write to %s: %w", s.name, err)}
+	return &plugin.TableError{Table: s.input.Table(), Err: advice.Errorf("write to %s: %w", advice.Plain(s.name), err)}
 }
 
 func (*sink) Guarantee(context.Context) (plugin.Guarantee, error) { return plugin.TwoPhaseCommit, nil }

@@ -3,13 +3,13 @@ package iceberg
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"time"
 
 	ice "github.com/apache/iceberg-go"
 
 	"seikan/engine/connector/iceberg/catalog"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -98,7 +98,7 @@ func newSource(ctx context.Context, job plugin.Job, opts *option.Values) (plugin
 func (s *source) load(ctx context.Context, policy retry.Policy, t *sourceTable) (stored *catalog.Table, err error) {
 	err = policy.Do(ctx, func() error {
 		if stored, err = s.catalog.Load(ctx, t.name); err == nil && t.uuid != "" && stored.UUID != t.uuid {
-			return retry.Permanent(errors.New("the table was dropped and created again while the job ran; start a new job"))
+			return retry.Permanent(advice.Errorf("the table was dropped and created again while the job ran; start a new job"))
 		}
 		return err
 	})
@@ -109,7 +109,7 @@ func (t *sourceTable) fail(err error) error {
 	if err == nil {
 		return nil
 	}
-	return fmt.Errorf("read %s: %w", t.name, err)
+	return advice.Errorf("read %s: %w", advice.Plain(t.name), err)
 }
 
 func (s *source) find(name string) *sourceTable {

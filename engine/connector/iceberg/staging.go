@@ -3,7 +3,6 @@ package iceberg
 import (
 	"context"
 	"crypto/rand"
-	"errors"
 	"fmt"
 	"math"
 	"slices"
@@ -16,6 +15,7 @@ import (
 	"seikan/engine/connector/iceberg/catalog"
 	"seikan/engine/connector/iceberg/datafile"
 	"seikan/engine/connector/iceberg/table"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -62,7 +62,8 @@ func stage(ctx context.Context, task plugin.Task, t *catalog.Table, fields []ice
 		step: step{ID: fmt.Sprintf("%s-%d-%.16s", streamOf(task), task.Attempt, rand.Text()), Table: t.UUID, LastColumnID: t.LastColumnID}}
 	if key != nil {
 		if t.Version < 2 {
-			return nil, retry.Permanent(errors.New("updates and deletes need format version 2; set the table's property format-version"))
+			return nil, retry.Permanent(advice.Errorf(
+				"updates and deletes need format version 2; set the table's property format-version"))
 		}
 		for _, i := range key {
 			s.Key = append(s.Key, fields[i].ID)

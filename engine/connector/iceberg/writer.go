@@ -11,9 +11,11 @@ import (
 
 	"seikan/engine/connector/iceberg/catalog"
 	"seikan/engine/connector/iceberg/table"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/bulk"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 )
@@ -123,7 +125,7 @@ func (w *writer) write(ctx context.Context, input int, b *record.Batch) error {
 			err = w.task.Dirty(ctx, plugin.DirtyRow{
 				Raw:    b.RowText(row),
 				Values: b.EncodeRow(row),
-				Err:    retry.Permanent(rejected[row]),
+				Err:    retry.Permanent(bulk.WithKey(rejected[row], b, row)),
 				Table:  b.Schema.Table(),
 				Split:  b.Split,
 				At:     record.Position{Rows: b.Ordinal(row)},
@@ -201,17 +203,20 @@ func (w *writer) reload(ctx context.Context, o *output, edit func(*table.Edit) e
 	if o.restored != "" && o.restored != t.UUID {
 		w.task.Report(report.Difference{Code: report.ChangesMissed, Table: o.input.Table(),
 			Cause:  "the table was dropped and created again since the last checkpoint, so it may lack the job's earlier rows",
-			Remedy: "resync the table, or start a new job"})
+			Remedy: resyncOrStartAnew})
 	}
 	o.restored = ""
 	o.uuid = cmp.Or(o.uuid, t.UUID)
 	if o.uuid != t.UUID {
-		return retry.Permanent(errors.New("the table was dropped and created again while the job ran; resync it, or start a new job"))
+		return retry.Permanent(advice.Errorf("the table was dropped and created again while the job ran; %s, or start a new job",
+			advice.Do(advice.Resync, "resync it")))
 	}
 	o.stored = t.ForWriting(o.writeProperties)
 	o.bindings = map[int]*binding{}
 	return nil
 }
+
+var resyncOrStartAnew = advice.Define("%s, or start a new job", advice.Do(advice.Resync, "resync the table"))
 
 // seal turns the open files of an output into a step.
 func (w *writer) seal(o *output) error {

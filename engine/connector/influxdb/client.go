@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"math"
@@ -14,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -47,7 +47,7 @@ func newClient(job plugin.Job, opts *option.Values) (*client, error) {
 
 func (c *client) String() string { return c.base.JoinPath(c.database).String() }
 
-var errTimeout = errors.New("no response within query_timeout_sec")
+var errTimeout = advice.Errorf("no response within query_timeout_sec")
 
 func (c *client) write(ctx context.Context, lines []byte) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, c.timeout, errTimeout)
@@ -56,7 +56,9 @@ func (c *client) write(ctx context.Context, lines []byte) error {
 	response, err := endpoint.Request{Method: http.MethodPost, URL: address, Header: c.header, Body: lines, PublicQuery: true}.Send(ctx, c.http)
 	switch {
 	case err == nil && response.Status != http.StatusNoContent:
-		return retry.Permanent(fmt.Errorf("%s answered a write with the status %d instead of 204; check that url is the address of InfluxDB", c.base.Host, response.Status))
+		return retry.Permanent(advice.Errorf(
+			"%s answered a write with the status %d instead of 204; check that url is the address of InfluxDB",
+			advice.Plain(c.base.Host), response.Status))
 	case err != nil && strings.Contains(err.Error(), "retention policy not found"): // has the status 500
 		return retry.Permanent(err)
 	}
@@ -107,7 +109,7 @@ func readChunks(body io.Reader, each func(series) error) error {
 		limited.N = endpoint.MaxResponse
 		switch err := in.Decode(&chunk); {
 		case limited.N == 0:
-			return retry.Permanent(fmt.Errorf("a chunk of the result exceeds %d MiB; select fewer fields", endpoint.MaxResponse>>20))
+			return retry.Permanent(advice.Errorf("a chunk of the result exceeds %d MiB; select fewer fields", endpoint.MaxResponse>>20))
 		case err == io.EOF && complete:
 			return nil
 		case err != nil:
@@ -134,7 +136,7 @@ func readChunks(body io.Reader, each func(series) error) error {
 }
 
 func queryError(message string) error {
-	err := fmt.Errorf("the query has failed: %s", message)
+	err := advice.Errorf("the query has failed: %s", advice.Server(message))
 	for _, temporary := range []string{"interrupted", "shutdown", "closed", "max-concurrent-queries"} {
 		if strings.Contains(message, temporary) {
 			return err

@@ -3,8 +3,6 @@ package influxdb
 import (
 	"bytes"
 	"cmp"
-	"errors"
-	"fmt"
 	"slices"
 	"strconv"
 
@@ -12,6 +10,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
 )
@@ -69,14 +68,15 @@ func (d *decoder) add(s series) error {
 			cells = append(cells, cell)
 			return nil
 		}); err != nil || len(cells) != len(s.Columns) {
-			return fmt.Errorf("the result has the invalid row %.200s", row)
+			return advice.Errorf("the result has the invalid row %.200s", advice.Value(row))
 		}
 		for i, cell := range tags {
 			if positions[i] >= 0 {
 				cell = cells[positions[i]]
 			}
 			if err := d.addValue(i, cell); err != nil {
-				d.rejected[d.count] = fmt.Errorf("point %.200s: column %s: %w", row, d.table.Columns[i].Name, err)
+				d.rejected[d.count] = advice.Errorf("point %.200s: column %s: %w", advice.Value(row),
+					advice.Column(d.table.Columns[i].Name), err)
 			}
 		}
 		d.count++
@@ -93,7 +93,7 @@ func (d *decoder) addValue(i int, cell []byte) (err error) {
 		return nil
 	case hasReplacedBytes(cell):
 		b.AppendNull()
-		return errors.New("the stored text is not valid UTF-8, and the server has replaced its invalid bytes")
+		return advice.Errorf("the stored text is not valid UTF-8, and the server has replaced its invalid bytes")
 	case cell[0] == '"':
 		d.scratch, err = textvalue.UnescapeJSON(d.scratch[:0], cell[1:len(cell)-1])
 		cell = d.scratch
@@ -122,7 +122,7 @@ func appendTimestamp(b *array.TimestampBuilder, t record.Type, nanos int64) erro
 	if t.Nanos() {
 		b.Append(arrow.Timestamp(nanos))
 	} else if b.Append(arrow.Timestamp(nanos / 1000)); nanos%1000 != 0 {
-		return errors.New(`the time has nanoseconds; declare it as "timestamp(9)" or "timestamp_tz(9)"`)
+		return advice.Errorf(`the time has nanoseconds; declare it as "timestamp(9)" or "timestamp_tz(9)"`)
 	}
 	return nil
 }

@@ -18,6 +18,7 @@ import (
 	"seikan/engine/foundation/report"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/bulk"
+	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
 )
@@ -44,11 +45,11 @@ func appendEscaped(dst, text []byte, special string) []byte {
 // checkUnquoted fails for a name or tag value that the line protocol cannot express: outside quotes, a backslash has no escape.
 func checkUnquoted(text []byte) error {
 	if len(text) == 0 {
-		return errors.New("it is empty")
+		return advice.Errorf("it is empty")
 	}
 	for i, c := range text {
 		if c == '\n' || c == '\\' && (i+1 == len(text) || strings.IndexByte(inFieldKey, text[i+1]) >= 0) {
-			return errors.New("it has a line break, or a backslash at its end or before a comma, space, quote or equals sign")
+			return advice.Errorf("it has a line break, or a backslash at its end or before a comma, space, quote or equals sign")
 		}
 	}
 	return nil
@@ -56,7 +57,7 @@ func checkUnquoted(text []byte) error {
 
 func checkName(name string) error {
 	if strings.ContainsFunc(name, unicode.IsControl) {
-		return errors.New("it has a control character")
+		return advice.Errorf("it has a control character")
 	}
 	return checkUnquoted([]byte(name))
 }
@@ -193,7 +194,7 @@ func (e *lineEncoder) appendSeries(dst []byte, row int) ([]byte, error) {
 	for i := range e.tags {
 		if tag := &e.tags[i]; e.load(tag, row) {
 			if err := checkUnquoted(e.text); err != nil {
-				return dst, fmt.Errorf("column %s: %.100q cannot be a tag: %w", tag.Name, e.text, err)
+				return dst, advice.Errorf("column %s: %.100q cannot be a tag: %w", advice.Column(tag.Name), advice.Value(e.text), err)
 			}
 			dst = appendEscaped(append(dst, tag.prefix...), e.text, inTag)
 		}
@@ -224,7 +225,7 @@ func (e *lineEncoder) appendFields(dst []byte, row int, c *bulk.Change) ([]byte,
 		}
 	}
 	if len(dst) == start {
-		return dst, errors.New("a point needs a field, but all fields are null")
+		return dst, advice.Errorf("a point needs a field, but all fields are null")
 	}
 	dst[start] = ' '
 	return dst, nil
@@ -232,18 +233,18 @@ func (e *lineEncoder) appendFields(dst []byte, row int, c *bulk.Change) ([]byte,
 
 // checkFloat fails for a text that a float field cannot hold, unless it may be rounded, which it adds to c.
 func (e *lineEncoder) checkFloat(field *member, c *bulk.Change) error {
-	var option string
+	var accept *advice.Message
 	switch {
 	case bytes.ContainsAny(e.text, "NI"): // NaN, Infinity
-		option = plugin.OutOfRangeOption.Key + " = " + plugin.RangeNull
+		accept = advice.Set(plugin.OutOfRangeOption.Key, plugin.RangeNull).InSink()
 	case field.Type.Kind != record.Decimal || textvalue.FitsFloat(e.text, 64):
 		return nil
 	case field.rounded != nil:
 		c.Also = append(c.Also, field.rounded)
 		return nil
 	default:
-		option = plugin.RoundingOption.Key + " = " + plugin.RoundAllow
+		accept = fit.AllowRounding
 	}
-	err := fmt.Errorf("column %s: %s does not fit a float field", field.Name, e.text)
-	return advice.AddColumnType(err, "cast the column to STRING, or set "+option+" in the sink")
+	err := advice.Errorf("column %s: %s does not fit a float field", advice.Column(field.Name), advice.Value(e.text))
+	return advice.AddColumnType(err, "cast the column to STRING, or %s", accept)
 }

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -102,7 +103,8 @@ func parseURL(text string) (plugin.Location, error) {
 // copyOptions writes the key as tags, because only time and tags tell points apart.
 func copyOptions(r plugin.WriteRequest) (*conf.Node, error) {
 	if r.Replace {
-		return nil, errors.New("the InfluxDB sink does not delete points, so --replace does not apply; drop the measurement first")
+		return nil, advice.Errorf("the InfluxDB sink does not delete points, %s; drop the measurement first",
+			advice.New("so --replace does not apply").For(advice.Console, "so its existing rows cannot be replaced"))
 	}
 	block := conf.ObjectOf("measurement", r.Table)
 	if len(r.Keys) == 0 {

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync/atomic"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
@@ -143,7 +144,7 @@ func (s *source) read(ctx context.Context, split plugin.Split, out *scan.Output)
 	emit := func() error {
 		if rows.truncated > 0 {
 			out.Task.ReportFor(s.table.Table(), report.Difference{Code: report.ValuesRounded, Column: timeColumn, Count: rows.truncated,
-				Cause: "times are truncated to the unit of epoch", Remedy: "set epoch = n"})
+				Cause: "times are truncated to the unit of epoch", Remedy: readNanoseconds})
 			rows.truncated = 0
 		}
 		batch, rejected := rows.take()
@@ -174,10 +175,13 @@ func (s *source) read(ctx context.Context, split plugin.Split, out *scan.Output)
 	return nil
 }
 
+var readNanoseconds = advice.Define("%s", advice.Set("epoch", "n"))
+
 func (s *source) checkColumns(part series, task plugin.Task) error {
 	for _, name := range part.Columns {
 		if s.described && s.table.Index(name) < 0 {
-			return fmt.Errorf("measurement %s has the new column %s; run the job again", s.measurement, name)
+			return advice.Errorf("measurement %s has the new column %s; run the job again",
+				advice.Plain(s.measurement), advice.Column(name))
 		}
 	}
 	for _, c := range s.table.Columns {
@@ -186,7 +190,8 @@ func (s *source) checkColumns(part series, task plugin.Task) error {
 		case s.statement.wildcard: // which expands to the columns of the shards that are read
 			s.warnings.Warn(task.Log, c.Name, "the result lacks a column of the schema, so its values are null", "column", c.Name)
 		default:
-			return fmt.Errorf("the result has no column %s, only %s", c.Name, strings.Join(part.Columns, ", "))
+			return advice.Errorf("the result has no column %s, only %s",
+				advice.Column(c.Name), advice.Plain(strings.Join(part.Columns, ", ")))
 		}
 	}
 	return nil

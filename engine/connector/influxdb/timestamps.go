@@ -1,7 +1,6 @@
 package influxdb
 
 import (
-	"fmt"
 	"sync/atomic"
 	"time"
 
@@ -29,7 +28,7 @@ func stamp() int64 {
 // times returns the time of each row of b, in nanoseconds.
 func (m *mapping) times(b *record.Batch) func(row int) (int64, error) {
 	if m.time == "" {
-		m.warnings.Warn(m.log, "time", "the points get the time of writing; to use a column, set key_time", "measurement", m.measurement)
+		m.warnings.Warn(m.log, "time", timeOfWriting, "measurement", m.measurement)
 		return func(int) (int64, error) { return stamp(), nil }
 	}
 	i := b.Schema.Index(m.time)
@@ -40,7 +39,7 @@ func (m *mapping) times(b *record.Batch) func(row int) (int64, error) {
 		var ok bool
 		switch timestamps, _ := values.(*array.Timestamp); {
 		case values.IsNull(row):
-			return 0, fmt.Errorf("column %s: the time of a point must not be null", m.time)
+			return 0, advice.Errorf("column %s: the time of a point must not be null", advice.Column(m.time))
 		case timestamps != nil && t.Nanos():
 			return int64(timestamps.Value(row)), nil
 		case timestamps != nil:
@@ -50,8 +49,10 @@ func (m *mapping) times(b *record.Batch) func(row int) (int64, error) {
 			nanos, ok = parseTime(text, m.unit)
 		}
 		if !ok {
-			err := fmt.Errorf("column %s: %.100q is not a time from 1677 to 2262", m.time, format(nil, values, row))
-			return 0, advice.Add(err, "for a number, check epoch; for a date or timestamp, set out_of_range = CLAMP in the sink")
+			err := advice.Errorf("column %s: %.100q is not a time from 1677 to 2262",
+				advice.Column(m.time), advice.Value(format(nil, values, row)))
+			return 0, advice.Add(err, "for a number, check epoch; for a date or timestamp, %s",
+				advice.Set("out_of_range", "CLAMP").InSink())
 		}
 		return nanos, nil
 	}
@@ -88,3 +89,5 @@ func parseTime(text []byte, unit int64) (nanos int64, ok bool) {
 
 // scale returns false after an overflow.
 func scale(n, unit int64) (int64, bool) { return n * unit, n*unit/unit == n }
+
+var timeOfWriting = advice.Define("the points get the time of writing; to use a column, %s", advice.Set("key_time", ""))

@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
@@ -102,7 +103,7 @@ func (e *enumerator) Discover(ctx context.Context) (plugin.Discovery, error) {
 			continue
 		}
 		if err != nil {
-			return out, fmt.Errorf("table %s: %w", t.schema.Table(), err)
+			return out, advice.Errorf("table %s: %w", advice.Table(t.schema.Table()), err)
 		}
 		for _, p := range found {
 			split, err := e.split(t, p)

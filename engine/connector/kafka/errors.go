@@ -16,6 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"golang.org/x/oauth2"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 )
 
@@ -43,11 +44,17 @@ func useTransaction(id string) action {
 
 // plainError is an error in plain words.
 type plainError struct {
-	text  string
-	cause error
+	message *advice.Message
+	cause   error
 }
 
-func (f *plainError) Error() string { return f.text }
+func (f *plainError) Error() string { return f.message.Error() }
+
+// Parts implements advice.Structured.
+func (f *plainError) Parts() *advice.Message { return f.message }
+
+// IsAboutSetup implements advice.SetupError. Brokers answer with codes, and quote no messages.
+func (f *plainError) IsAboutSetup() bool { return true }
 
 func (f *plainError) Unwrap() error { return f.cause }
 
@@ -57,7 +64,11 @@ func (c *connection) failed(a action, err error) error {
 		return err
 	}
 	text, lasting := c.explain(a, err)
-	out := error(&plainError{a.text + ": " + cmp.Or(text, err.Error()), err})
+	reason := advice.Text(text)
+	if text == "" {
+		reason = advice.Of(err)
+	}
+	out := error(&plainError{advice.New("%s: %s", advice.Plain(a.text), reason), err})
 	if lasting {
 		return retry.Permanent(out)
 	}
@@ -119,7 +130,7 @@ func (c *connection) explainCode(a action, code *kerr.Error) (text string, lasti
 	case kerr.MessageTooLarge, kerr.RecordListTooLarge:
 		return "a message is larger than the topic allows; raise its max.message.bytes", true
 	case kerr.InvalidRecord:
-		return "the broker refuses a message (INVALID_RECORD); if the topic is compacted, every message needs a key: set partition_key_fields", true
+		return invalidRecord, true
 	case kerr.InvalidTopicException:
 		return "the name is not valid for a topic", true
 	case kerr.UnsupportedVersion, kerr.UnsupportedForMessageFormat:
@@ -232,3 +243,6 @@ func shellWord(name string) string {
 	}
 	return name
 }
+
+var invalidRecord = advice.Define(
+	"the broker refuses a message (INVALID_RECORD); if the topic is compacted, every message needs a key: %s", advice.Set(keyFields, ""))

@@ -2,11 +2,11 @@ package kafka
 
 import (
 	"context"
-	"fmt"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
@@ -25,7 +25,7 @@ func (r *reader) decode(ctx context.Context, a *progress, records []*kgo.Record)
 	}
 	rows, err := a.decoder.Decode(ctx, r.messages)
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", a.partition.at(r.messages[0].Offset), err)
+		return nil, advice.Errorf("%s: %w", advice.Place(a.partition.at(r.messages[0].Offset)), err)
 	}
 	r.task.ReportFor(a.table.schema.Table(), rows.Differences...)
 	r.reportOmissions(a)
@@ -110,7 +110,7 @@ func (r *reader) times(b *record.Batch, rows plugin.Decoded) {
 
 // reject reports a message that cannot be converted.
 func (r *reader) reject(ctx context.Context, a *progress, m *plugin.Message, err error) error {
-	err = retry.Permanent(fmt.Errorf("%s: %w", a.partition.at(m.Offset), err))
+	err = retry.Permanent(advice.Errorf("%s: %w", advice.Place(a.partition.at(m.Offset)), err))
 	if a.table.skipErrors {
 		r.task.ReportFor(a.table.schema.Table(), report.Difference{Code: report.InputSkipped, Count: 1, Example: err.Error(),
 			Cause:  "a message is skipped, because it cannot be converted",

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"slices"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/option"
@@ -33,7 +34,7 @@ func omissionsOf(job plugin.Job, opts *option.Values, format plugin.MessageForma
 		all = append(all, omission{
 			Difference: report.Difference{Code: report.ChangesMissed,
 				Cause:  "messages mark deleted rows with " + deletedField + ", but the format json reads them as inserts",
-				Remedy: "set format = debezium_json, which deletes these rows"},
+				Remedy: readAsDebezium},
 			in: func(m *plugin.Message) bool {
 				return bytes.Contains(m.Value, deletedName) && deletedMark.Match(m.Value)
 			},
@@ -43,22 +44,25 @@ func omissionsOf(job plugin.Job, opts *option.Values, format plugin.MessageForma
 	if job.TargetSystem != system || slices.Contains(wholeFormats, format.Name()) {
 		return all
 	}
-	const remedy = "set format = native in the source and in the sink, or name columns in message_columns of both"
 	if !t.columns.has("headers") {
 		unread := func(h plugin.Header) bool { return !slices.Contains(t.columns.headers, h.Name) }
 		all = append(all, omission{
-			Difference: report.Difference{Code: report.MetadataOmitted, Cause: "the headers of messages are not copied", Remedy: remedy},
-			in:         func(m *plugin.Message) bool { return slices.ContainsFunc(m.Headers, unread) },
+			Difference: report.Difference{Code: report.MetadataOmitted, Cause: "the headers of messages are not copied",
+				Remedy: copyNatively},
+			in: func(m *plugin.Message) bool { return slices.ContainsFunc(m.Headers, unread) },
 		})
 	}
 	if !t.columns.has("key") && !keysChanges(job, t.schema, format) {
 		all = append(all, omission{
-			Difference: report.Difference{Code: report.MetadataOmitted, Cause: "the keys of messages are not copied", Remedy: remedy},
-			in:         func(m *plugin.Message) bool { return len(m.Key) > 0 },
+			Difference: report.Difference{Code: report.MetadataOmitted, Cause: "the keys of messages are not copied",
+				Remedy: copyNatively},
+			in: func(m *plugin.Message) bool { return len(m.Key) > 0 },
 		})
 	}
 	return all
 }
+
+var readAsDebezium = advice.Define("%s, which deletes these rows", advice.Set("format", "debezium_json"))
 
 // keysChanges reports whether the rows are changes with a primary key, from which a sink makes keys of its own.
 func keysChanges(job plugin.Job, table *record.Schema, format plugin.MessageFormat) bool {
@@ -85,3 +89,7 @@ func (r *reader) reportOmissions(a *progress) {
 		}
 	}
 }
+
+var copyNatively = advice.Define("%s, or name columns in message_columns of both",
+	advice.Set("format", "native").As("set format = native in the source and in the sink").
+		For(advice.Copy, "use --set source.format=native --set sink.format=native"))

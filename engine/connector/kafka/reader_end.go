@@ -4,13 +4,13 @@ import (
 	"context"
 	"encoding/binary"
 	"errors"
-	"fmt"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 )
 
@@ -59,7 +59,7 @@ func (r *reader) look(ctx context.Context) error {
 
 func (r *reader) missing(topic string) error {
 	if !r.s.streaming {
-		return retry.Permanent(fmt.Errorf("topic %s was deleted while the job read it", topic))
+		return retry.Permanent(advice.Errorf("topic %s was deleted while the job read it", advice.Plain(topic)))
 	}
 	r.warned.Warn(r.task.Log, "missing "+topic, "the topic was deleted; the job continues when it is created again", "topic", topic)
 	return nil

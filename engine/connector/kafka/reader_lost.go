@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 )
@@ -17,8 +18,10 @@ func (r *reader) failed(ctx context.Context, topic string, n int32, err error) e
 	var loss *kgo.ErrDataLoss
 	switch {
 	case errors.As(err, &loss):
-		return retry.Permanent(fmt.Errorf("topic %s, partition %d: Kafka has lost messages that the job has read: it was at offset %d, and the partition now ends at %d. "+
-			"Start a new job, with start_mode = specific_offsets if it should not read all messages again", topic, n, loss.ConsumedTo, loss.ResetTo))
+		return retry.Permanent(advice.Errorf(
+			"topic %s, partition %d: Kafka has lost messages that the job has read: it was at offset %d, and the partition now ends at %d. "+
+				"Start a new job, with start_mode = specific_offsets if it should not read all messages again",
+			advice.Plain(topic), advice.Plain(n), advice.Plain(loss.ConsumedTo), advice.Plain(loss.ResetTo)))
 	case errors.Is(err, kerr.UnknownTopicID), errors.Is(err, kerr.InconsistentTopicID):
 		return r.changed(ctx, topic)
 	case errors.Is(err, kerr.OffsetOutOfRange):
@@ -27,7 +30,7 @@ func (r *reader) failed(ctx context.Context, topic string, n int32, err error) e
 		}
 		return r.expired(ctx, topic, n)
 	}
-	return fmt.Errorf("partition %d: %w", n, r.s.connection.failed(readTopic(topic), err))
+	return advice.Errorf("partition %d: %w", advice.Plain(n), r.s.connection.failed(readTopic(topic), err))
 }
 
 // changed looks whether a topic has been recreated.
@@ -50,7 +53,9 @@ func (r *reader) sameTopic(topic, id string) error {
 				continue
 			}
 			if !r.s.streaming {
-				return retry.Permanent(fmt.Errorf("topic %s was deleted and recreated since the job started; start a new job to read the new topic", topic))
+				return retry.Permanent(advice.Errorf(
+					"topic %s was deleted and recreated since the job started; start a new job to read the new topic",
+					advice.Plain(topic)))
 			}
 			r.task.ReportFor(a.table.schema.Table(), report.Difference{Code: report.ReadIncomplete, Example: "topic " + topic,
 				Cause:  "the topic was deleted and recreated; the job continues with the first message of the new one",
@@ -77,13 +82,20 @@ func (r *reader) expired(ctx context.Context, topic string, n int32) error {
 	oldest, end := first[topic][n], last[topic][n]
 	for _, a := range r.open[topic][n] {
 		if at := a.at.Rows; at > end {
-			return retry.Permanent(fmt.Errorf("topic %s, partition %d: the job is at offset %d, but the partition ends at %d: Kafka has lost messages, or start_mode.offsets is too high", topic, n, at, end))
+			return retry.Permanent(advice.Errorf(
+				"topic %s, partition %d: the job is at offset %d, but the partition ends at %d: Kafka has lost messages, or "+
+					"start_mode.offsets is too high",
+				advice.Plain(topic), advice.Plain(n), advice.Plain(at), advice.Plain(end)))
 		} else if at >= oldest {
 			continue
 		}
 		if begun := a.at.Rows > a.From; (begun || !a.Earliest) && !r.s.skipExpired {
-			return retry.Permanent(fmt.Errorf("topic %s, partition %d: Kafka has deleted the messages from offset %d to %d before the job could read them, because their retention time has passed. "+
-				"Set on_expired_messages = skip to continue with offset %d", topic, n, a.at.Rows, oldest-1, oldest))
+			return retry.Permanent(advice.Errorf(
+				"topic %s, partition %d: Kafka has deleted the messages from offset %d to %d before the job could read them, "+
+					"because their retention time has passed. %s to continue with offset %d",
+				advice.Plain(topic), advice.Plain(n), advice.Plain(a.at.Rows), advice.Plain(oldest-1),
+				advice.Set("on_expired_messages", "skip").As("Set on_expired_messages = skip").
+					For(advice.Copy, "Use --set on_expired_messages=skip"), advice.Plain(oldest)))
 		}
 		r.task.ReportFor(a.table.schema.Table(), report.Difference{Code: report.InputSkipped,
 			Example: fmt.Sprintf("topic %s, partition %d, offsets %d to %d", topic, n, a.at.Rows, oldest-1),

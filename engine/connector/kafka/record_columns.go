@@ -1,8 +1,6 @@
 package kafka
 
 import (
-	"errors"
-	"fmt"
 	"slices"
 	"unicode/utf8"
 
@@ -10,6 +8,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -110,7 +109,7 @@ func recordColumnsOf(opts *option.Values, schema *record.Schema) (recordColumns,
 	return out, schema, nil
 }
 
-var errKeyIsNoText = errors.New("the key is not UTF-8 text; `format = native` reads any key")
+var errKeyIsNoText = advice.Errorf("the key is not UTF-8 text; `format = native` reads any key")
 
 // check reports whether the columns can hold the parts of a message.
 func (c recordColumns) check(m *plugin.Message) error {
@@ -119,7 +118,7 @@ func (c recordColumns) check(m *plugin.Message) error {
 	}
 	for _, name := range c.headers {
 		if !utf8.Valid(headerOf(m, name)) {
-			return fmt.Errorf("header %q is not UTF-8 text; message_columns.headers reads any header", name)
+			return advice.Errorf("header %q is not UTF-8 text; message_columns.headers reads any header", advice.Plain(name))
 		}
 	}
 	return nil

@@ -3,9 +3,9 @@ package kafka
 import (
 	"cmp"
 	"context"
-	"errors"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/scan"
@@ -23,7 +23,8 @@ func parseURL(url string) (plugin.Location, error) {
 	_, rest, _ := strings.Cut(url, "://")
 	brokers, topic, _ := strings.Cut(rest, "/")
 	if brokers == "" || strings.ContainsAny(rest, "@?") {
-		return plugin.Location{}, errors.New("the URL must have brokers, and neither a user nor parameters (for a login, set kafka.config)")
+		return plugin.Location{}, advice.Errorf("the URL must have brokers, and neither a user nor parameters (for a login, %s)",
+			advice.Set("kafka.config", ""))
 	}
 	if !strings.ContainsAny(brokers, ":,") {
 		brokers += ":9092"
@@ -33,7 +34,8 @@ func parseURL(url string) (plugin.Location, error) {
 
 func writeOptions(r plugin.WriteRequest) (*conf.Node, error) {
 	if r.Replace || r.Evolve {
-		return nil, errors.New("a topic is append-only and has no columns, so --replace and --evolve do not apply")
+		return nil, advice.Errorf("a topic is append-only and has no columns, %s",
+			advice.New("so --replace and --evolve do not apply").For(advice.Console, "so its existing rows cannot be replaced"))
 	}
 	block := conf.ObjectOf("topic", r.Table, "format", cmp.Or(r.Format, "json"))
 	if len(r.Keys) > 0 {
@@ -54,7 +56,8 @@ func look(ctx context.Context, job plugin.Job, block *conf.Node, size int64) (*p
 	}
 	s := &plugin.Inspection{Block: block}
 	if !opts.Given("message_columns") && !strings.EqualFold(opts.String("format"), (native{}).Name()) {
-		s.Notes = []string{"Only the values of the messages are read. For a column with their keys, set message_columns.key = key."}
+		s.Notes = []*advice.Message{advice.New("Only the values of the messages are read. For a column with their keys, %s.",
+			advice.Set("message_columns.key", "key"))}
 	}
 	if opts.String("format") != "json" || opts.Given("schema") {
 		return s, nil
@@ -65,7 +68,8 @@ func look(ctx context.Context, job plugin.Job, block *conf.Node, size int64) (*p
 	}
 	objects, err := scan.InspectJSON(ctx, job.Log, source, opts, size, s)
 	if !objects {
-		s.Notes = append(s.Notes, "Some messages are not JSON objects, so each message is read as one text. For another format, set format.")
+		s.Notes = append(s.Notes, advice.New(
+			"Some messages are not JSON objects, so each message is read as one text. For another format, %s.", advice.Set("format", "")))
 	}
 	return s, err
 }

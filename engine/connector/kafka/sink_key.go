@@ -3,10 +3,10 @@ package kafka
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 
 	"seikan/engine/format/registry"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -61,7 +61,7 @@ func (s *sink) keyWriting(ctx context.Context, job plugin.Job, opts *option.Valu
 	if noSchema {
 		return findFormat("json").Writing(ctx, job, opts, s.columns.keySchema, s.topic, plugin.KeyPart)
 	}
-	return nil, fmt.Errorf("the primary key as the key of the messages (set %s = [] for none): %w", keyFields, err)
+	return nil, advice.Errorf("the primary key as the key of the messages (%s for none): %w", advice.Set(keyFields, "[]"), err)
 }
 
 // reportScatteredChanges reports updates and deletes that go to several partitions without a key.
@@ -72,6 +72,8 @@ func (e *encoding) reportScatteredChanges(b *record.Batch) {
 	if n := countKinds(b, record.UpdateBefore, record.UpdateAfter, record.Delete); n > 0 {
 		e.task.ReportFor(e.s.table, report.Difference{Code: report.KeyNotUsed, Count: n, Example: "topic " + e.to,
 			Cause:  "updates and deletes have no key, so consumers may get the changes of a row out of order",
-			Remedy: "set " + keyFields})
+			Remedy: setKeyFields})
 	}
 }
+
+var setKeyFields = advice.Define("%s", advice.Set(keyFields, ""))

@@ -11,6 +11,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -131,7 +132,7 @@ func (w *joinedWriter) inTable(table int, err error) error {
 	if len(w.sinks) == 1 {
 		return err
 	}
-	return fmt.Errorf("table %s: %w", w.sinks[table].table, err)
+	return advice.Errorf("table %s: %w", advice.Table(w.sinks[table].table), err)
 }
 
 func (w *joinedWriter) encode(ctx context.Context, table int, b *record.Batch) ([]kgo.Record, error) {

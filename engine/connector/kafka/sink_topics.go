@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
@@ -54,7 +55,8 @@ var topicName = lazyregexp.New(`^[a-zA-Z0-9._-]{1,249}$`)
 // checkTopicName checks a name by Kafka's rules.
 func checkTopicName(name string) error {
 	if name == "." || name == ".." || !topicName.MatchString(name) {
-		return fmt.Errorf("invalid topic name %.250q: expected up to 249 letters, digits, dots, underscores and hyphens", name)
+		return advice.Errorf("invalid topic name %.250q: expected up to 249 letters, digits, dots, underscores and hyphens",
+			advice.Server(name))
 	}
 	return nil
 }
@@ -77,7 +79,9 @@ func (t *topics) find(ctx context.Context, client *kgo.Client, name string) (top
 		case time.Since(began) <= topicWithin:
 			return true, err
 		case errors.Is(err, kerr.UnknownTopicOrPartition):
-			return false, retry.Permanent(fmt.Errorf("topic %s does not exist, and the broker does not create it (auto.create.topics.enable): create it, or set topic_partitions so that the job does", name))
+			return false, retry.Permanent(advice.Errorf(
+				"topic %s does not exist, and the broker does not create it (auto.create.topics.enable): create it, or %s so "+
+					"that the job does", advice.Server(name), advice.Set("topic_partitions", "")))
 		}
 		return false, t.c.failed(writeTopic(name), err)
 	})

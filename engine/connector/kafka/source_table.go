@@ -14,6 +14,7 @@ import (
 	"regexp"
 
 	"seikan/engine/format/changelog"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/foundation/spelling"
 	"seikan/engine/jobfile/option"
@@ -148,8 +149,8 @@ func (t *table) find(ctx context.Context, admin *kadm.Client, running bool) (kad
 func (t *table) missing(ctx context.Context, admin *kadm.Client, topic string) error {
 	if all, err := admin.ListTopics(ctx); err == nil {
 		if near := spelling.Nearest(topic, all.Names()); near != "" {
-			return retry.Permanent(fmt.Errorf("topic %s does not exist; did you mean %s?", topic, near))
+			return retry.Permanent(advice.Errorf("topic %s does not exist; did you mean %s?", advice.Plain(topic), advice.Plain(near)))
 		}
 	}
-	return retry.Permanent(fmt.Errorf("topic %s does not exist, or the user may not see it", topic))
+	return retry.Permanent(advice.Errorf("topic %s does not exist, or the user may not see it", advice.Plain(topic)))
 }

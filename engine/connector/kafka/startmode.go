@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
@@ -98,10 +99,12 @@ func (s start) specific(ctx context.Context, l offsetLister, of offsets) error {
 		topic, number, _ := cutLast(name, "-")
 		n, _ := strconv.Atoi(number) // startOf has checked it
 		if _, ok := l.topics[topic].Partitions[int32(n)]; !ok {
-			return retry.Permanent(fmt.Errorf("start_mode.offsets names %s, but topic %s has no partition %d", name, topic, n))
+			return retry.Permanent(advice.Errorf("start_mode.offsets names %s, but topic %s has no partition %d",
+				advice.Plain(name), advice.Plain(topic), advice.Plain(n)))
 		}
 		if last, known := end.of(topic, int32(n)); known && offset > last {
-			return retry.Permanent(fmt.Errorf("start_mode.offsets is too high: it has %s = %d, but the partition ends at %d", name, offset, last))
+			return retry.Permanent(advice.Errorf("start_mode.offsets is too high: it has %s = %d, but the partition ends at %d",
+				advice.Plain(name), advice.Plain(offset), advice.Plain(last)))
 		}
 		of[topic][int32(n)] = offset
 	}
@@ -135,28 +138,35 @@ func (s start) stored(ctx context.Context, task plugin.Task, table string, l off
 			case ok && at.Err != nil:
 				return s.c.failed(useGroup(s.group), at.Err)
 			case ok && known && at.At > last:
-				return retry.Permanent(fmt.Errorf("topic %s, partition %d: the consumer group %s is at offset %d, but the partition ends at %d, as after a move to another cluster. "+
-					"Reset the group's offsets, or use another consumer.group", topic, n, s.group, at.At, last))
+				return retry.Permanent(advice.Errorf(
+					"topic %s, partition %d: the consumer group %s is at offset %d, but the partition ends at %d, "+
+						"as after a move to another cluster. "+
+						"Reset the group's offsets, or use another consumer.group",
+					advice.Plain(topic), advice.Plain(n), advice.Plain(s.group), advice.Plain(at.At), advice.Plain(last)))
 			case ok && at.At >= 0:
 				skipped += max(0, at.At-partitions[n])
 				partitions[n] = at.At
 			case known && s.c.offsetReset == latest:
 				partitions[n] = last
 			case s.c.offsetReset == "none":
-				return retry.Permanent(fmt.Errorf("the consumer group %s has no offset of topic %s, partition %d, and auto.offset.reset is none", s.group, topic, n))
+				return retry.Permanent(advice.Errorf(
+					"the consumer group %s has no offset of topic %s, partition %d, and auto.offset.reset is none",
+					advice.Plain(s.group), advice.Plain(topic), advice.Plain(n)))
 			}
 		}
 	}
 	if skipped > 0 && s.group == defaultGroup {
 		task.ReportFor(table, report.Difference{Code: report.InputSkipped, Count: skipped,
 			Cause:  "the job skips the messages before the offsets of the default consumer group, which another job may have stored",
-			Remedy: "give each job its own consumer.group, or set start_mode = earliest"})
+			Remedy: ownGroup})
 	}
 	if len(unread) > 0 {
 		s.reportUnread(task.Log.With("group", s.group, "partitions", len(unread), "first", slices.Min(unread)))
 	}
 	return nil
 }
+
+var ownGroup = advice.Define("give each job its own consumer.group, or %s", advice.Set("start_mode", "earliest"))
 
 // reportUnread says where partitions without an offset start. The default gets a warning, because Java's consumer has the opposite one.
 func (s start) reportUnread(log *slog.Logger) {

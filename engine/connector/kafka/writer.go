@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"sync/atomic"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/plugin"
 )
 
@@ -64,7 +64,7 @@ func (w *writer) watch() {
 			last, idle = stored, -1
 		}
 	}
-	w.fail(fmt.Errorf("no message has reached Kafka for %s: the partition leaders are not responding", limit))
+	w.fail(advice.Errorf("no message has reached Kafka for %s: the partition leaders are not responding", advice.Plain(limit)))
 	w.client.Close()
 }
 

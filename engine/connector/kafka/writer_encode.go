@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"time"
 
@@ -12,6 +11,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
@@ -97,7 +97,8 @@ func (e *encoding) reject(ctx context.Context, b *record.Batch, i int, err error
 	if failed := (*failure)(nil); errors.As(err, &failed) {
 		return failed.error
 	}
-	return e.task.Dirty(ctx, plugin.DirtyRow{Raw: b.RowText(i), Err: retry.Permanent(fmt.Errorf("row %d: %w", b.Ordinal(i), err)),
+	return e.task.Dirty(ctx, plugin.DirtyRow{Raw: b.RowText(i), Err: retry.Permanent(advice.Errorf("row %d: %w",
+		advice.Plain(b.Ordinal(i)), err)),
 		Table: e.s.table, Split: b.Split, At: record.Position{Rows: b.Ordinal(i) - 1}})
 }
 
@@ -130,7 +131,7 @@ func (e *encoding) record(ctx context.Context, b *record.Batch, i int, r *kgo.Re
 	if e.s.tombstones && (b.Kind(i) == record.Delete || b.Kind(i) == record.UpdateBefore) {
 		r.Value = nil
 		if r.Key == nil {
-			return errors.New("the row has no key, so it cannot be deleted")
+			return advice.Errorf("the row has no key, so it cannot be deleted")
 		}
 	}
 	if c.headers >= 0 {
@@ -150,7 +151,7 @@ func (e *encoding) record(ctx context.Context, b *record.Batch, i int, r *kgo.Re
 		n := integer(b.Data.Column(c.partition), i)
 		r.Partition = int32(n)
 		if n < 0 || n != int64(r.Partition) {
-			return fmt.Errorf("there is no partition %d", n)
+			return advice.Errorf("there is no partition %d", advice.Value(n))
 		}
 	}
 	if e.s.partitioner.fixed >= 0 {
@@ -162,7 +163,7 @@ func (e *encoding) record(ctx context.Context, b *record.Batch, i int, r *kgo.Re
 	if c.topic >= 0 {
 		names := b.Data.Column(c.topic)
 		if names.IsNull(i) {
-			return fmt.Errorf("column %s holds the topic name but is null", b.Schema.Columns[c.topic].Name)
+			return advice.Errorf("column %s holds the topic name but is null", advice.Column(b.Schema.Columns[c.topic].Name))
 		}
 		r.Topic = names.ValueStr(i)
 		if r.Topic == e.to {
@@ -185,14 +186,16 @@ func (e *encoding) fits(ctx context.Context, r *kgo.Record) error {
 		e.to, e.toTopic = r.Topic, found
 	}
 	if int(r.Partition) >= e.toTopic.partitions && !e.fold(r) {
-		return fmt.Errorf("topic %s has %d partitions, so there is no partition %d (they are numbered from 0)", r.Topic, e.toTopic.partitions, r.Partition)
+		return advice.Errorf("topic %s has %d partitions, so there is no partition %d (they are numbered from 0)",
+			advice.Value(r.Topic), advice.Plain(e.toTopic.partitions), advice.Value(r.Partition))
 	}
 	size := messageOverhead + len(r.Key) + len(r.Value)
 	for _, h := range r.Headers {
 		size += 10 + len(h.Key) + len(h.Value)
 	}
 	if size > e.toTopic.maxBytes {
-		return fmt.Errorf("its message has %d bytes, and topic %s takes at most %d (max.message.bytes)", size, r.Topic, e.toTopic.maxBytes)
+		return advice.Errorf("its message has %d bytes, and topic %s takes at most %d (max.message.bytes)",
+			advice.Plain(size), advice.Value(r.Topic), advice.Plain(e.toTopic.maxBytes))
 	}
 	return nil
 }
@@ -234,9 +237,11 @@ func (e *encoding) reportKinds(b *record.Batch) {
 	if n := countKinds(b, record.Delete, record.UpdateBefore); n > 0 {
 		e.task.ReportFor(e.s.table, report.Difference{Code: report.ChangesAppended, Count: n,
 			Cause:  "the format does not say which rows are deleted: a deleted row becomes a message like any other",
-			Remedy: "use a format such as debezium_json, or tombstones = true"})
+			Remedy: markDeletes})
 	}
 }
+
+var markDeletes = advice.Define("use a format such as debezium_json, or %s", advice.Set("tombstones", "true").As("tombstones = true"))
 
 func countKinds(b *record.Batch, kinds ...record.RowKind) (n int64) {
 	for _, k := range b.Kinds {

@@ -13,6 +13,7 @@ import (
 
 	"seikan/engine/connector/framework/cdc"
 	"seikan/engine/connector/mongodb/document"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
@@ -159,7 +160,7 @@ func (s *Source) batches(ctx context.Context, c Client, t *table, b bounds, afte
 		last.Type = id.Type
 		last.Value = append(last.Value[:0], id.Value...)
 		if err := decoder.Add(doc); err != nil {
-			rejected[rows] = fmt.Errorf("collection %s, %w", t.Path, err)
+			rejected[rows] = advice.Errorf("collection %s, %w", advice.Plain(t.Path), err)
 		}
 		rows, size = rows+1, size+len(doc)
 		if rows >= maxRows || size >= plugin.BatchBytes {
@@ -180,7 +181,9 @@ func (s *Source) read(ctx context.Context, split plugin.Split, out *scan.Output)
 		return retry.Permanent(fmt.Errorf("split %s: %w", split.ID, err))
 	}
 	if b.Plan != s.planOf(t) {
-		return fmt.Errorf("collection %s was split with other columns or options than this node has; submit the job again, with a schema if the first documents keep changing", t.Path)
+		return advice.Errorf("collection %s was split with other columns or options than this node has; "+
+			"submit the job again, with a schema if the first documents keep changing",
+			advice.Plain(t.Path))
 	}
 	policy, resumable := retry.Outage(out.Task.Log), true
 	policy.Retryable = func(err error) bool { return resumable && !retry.IsPermanent(err) }
@@ -202,7 +205,8 @@ func (s *Source) read(ctx context.Context, split plugin.Split, out *scan.Output)
 		}
 		now, err := Lookup(ctx, c, t.Path) // find takes a missing collection for an empty one
 		if err == nil && (now == nil || now.uuid != b.UUID) {
-			return retry.Permanent(fmt.Errorf("collection %s was dropped, renamed or replaced while it was read; run the job again", t.Path))
+			return retry.Permanent(advice.Errorf("collection %s was dropped, renamed or replaced while it was read; run the job again",
+				advice.Plain(t.Path)))
 		}
 		return err
 	}

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -15,6 +14,7 @@ import (
 	"go.mongodb.org/mongo-driver/v2/x/bsonx/bsoncore"
 
 	"seikan/engine/connector/mongodb/document"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin/bulk"
@@ -141,11 +141,12 @@ func (s sender) write(ctx context.Context, collection *mongo.Collection, changes
 	}
 	for _, e := range failed.WriteErrors {
 		c := changes[e.Index]
-		c.Err = retry.Permanent(e.WriteError)
+		c.Err = retry.Permanent(advice.Server(e.WriteError))
 		switch {
 		case e.Code != duplicateKey:
 		case c.Shard != insertOne:
-			c.Err = fmt.Errorf("%w; if the value is moving between documents in the source, drop this index until the copy has ended", c.Err)
+			c.Err = advice.Errorf("%w; if the value is moving between documents in the source, drop this index until the copy has ended",
+				c.Err)
 			conflicts = append(conflicts, c)
 		default:
 			_, doc, _ := partsOf(c)
@@ -153,7 +154,7 @@ func (s sender) write(ctx context.Context, collection *mongo.Collection, changes
 			if err != nil && err != mongo.ErrNoDocuments && !HasCode(err, unauthorized) {
 				return nil, err
 			}
-			c.Err = fmt.Errorf("%w; upsert-enable overwrites the document with the same key", c.Err)
+			c.Err = advice.Errorf("%w; upsert-enable overwrites the document with the same key", c.Err)
 			if bytes.Equal(stored, doc) {
 				c.Err = nil
 				c.Differs = &identicalDocuments

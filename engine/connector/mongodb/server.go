@@ -20,6 +20,7 @@ import (
 	"go.mongodb.org/mongo-driver/v2/mongo/writeconcern"
 	"go.mongodb.org/mongo-driver/v2/x/mongo/driver"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -111,7 +112,7 @@ func NewServer(job plugin.Job, opts *option.Values, key, uri string) (*Server, e
 func (s *Server) Do(ctx context.Context, f func(Client) error) error {
 	lease, err := connpool.Open(ctx, s.pool, connpool.KeyOf(pluginName, s.uri), s.open)
 	if err != nil {
-		return classify(fmt.Errorf("connect to MongoDB at %s: %w", s.Hosts, err))
+		return classify(advice.AboutSetup(fmt.Errorf("connect to MongoDB at %s: %w", s.Hosts, err)))
 	}
 	defer lease.Close()
 	return classify(f(lease.Resource))
@@ -195,7 +196,14 @@ func HasCode(err error, codes ...int) bool {
 
 func classify(err error) error {
 	if login, _ := errors.AsType[driver.Error](err); login.Code == authenticationFailed {
-		return retry.Permanent(errors.New("authentication with MongoDB failed; check the user and the password, and add authSource=admin to the URI if the user is defined there"))
+		return retry.Permanent(advice.AboutSetup(errors.New("authentication with MongoDB failed; " +
+			"check the user and the password, and add authSource=admin to the URI if the user is defined there")))
+	}
+	if HasCode(err, unauthorized) {
+		return retry.Permanent(denied(err))
+	}
+	if mongo.IsNetworkError(err) {
+		err = advice.AboutSetup(err)
 	}
 	refusal, refused := errors.AsType[mongo.ServerError](err)
 	if refused && slices.ContainsFunc(refusal.ErrorCodes(), func(code int) bool { return code != 0 }) && !HasCode(err, transientCodes...) && !mongo.IsNetworkError(err) {
@@ -225,4 +233,22 @@ func (s *Server) Probe(ctx context.Context, search string) (found plugin.Connect
 		return err
 	})
 	return found, err
+}
+
+// deniedError is a refusal for lack of a privilege.
+type deniedError struct {
+	*advice.Message
+	cause error
+}
+
+func (e deniedError) Unwrap() error { return e.cause }
+
+// denied types such a refusal. The server quotes the command, which may have keys or documents.
+func denied(err error) error {
+	const introduction = " to execute command "
+	reason, command, found := strings.Cut(err.Error(), introduction)
+	if !found {
+		return advice.AboutSetup(err)
+	}
+	return deniedError{advice.New("%s%s", advice.Plain(reason+introduction), advice.Server(command)), err}
 }

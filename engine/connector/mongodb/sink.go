@@ -3,8 +3,6 @@ package mongodb
 import (
 	"cmp"
 	"context"
-	"errors"
-	"fmt"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -14,6 +12,7 @@ import (
 	"go.mongodb.org/mongo-driver/v2/x/bsonx/bsoncore"
 
 	"seikan/engine/connector/mongodb/document"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/conf"
@@ -108,11 +107,13 @@ func (s *sink) chooseKey(ctx context.Context, job plugin.Job, server *Server, op
 		if s.upserts && s.encoding.Timestamps == document.TruncatedDates && isTimestamp {
 			job.Report(report.Difference{Code: report.KeysMayMerge, Table: s.table.Table(), Column: c.Name,
 				Cause:  "rows whose keys differ by less than a millisecond become one document",
-				Remedy: "set timestamp_as = string"})
+				Remedy: timesAsText})
 		}
 	}
 	return nil
 }
+
+var timesAsText = advice.Define("%s", advice.Set("timestamp_as", "string"))
 
 // checkTransaction refuses SeaTunnel's option for exactly-once if a restart can repeat documents.
 func (s *sink) checkTransaction(job plugin.Job, opts *option.Values) error {
@@ -121,7 +122,7 @@ func (s *sink) checkTransaction(job plugin.Job, opts *option.Values) error {
 	}
 	p := opts.Problem("transaction", "", "documents are written without transactions, and are visible before the checkpoint")
 	if !s.upserts {
-		p.Help = "set upsert-enable and primary-key, or accept repeated documents after a restart with env.guarantee = best-effort"
+		p.Help = upsertOrRepeat
 		if f := cmp.Or(job.Env, conf.ObjectOf()).Lookup("guarantee"); f == nil || !strings.EqualFold(f.Value.Text, "best-effort") {
 			return p
 		}
@@ -129,6 +130,9 @@ func (s *sink) checkTransaction(job plugin.Job, opts *option.Values) error {
 	opts.Warn(p)
 	return nil
 }
+
+var upsertOrRepeat = advice.Define("%s, or accept repeated documents after a restart with env.guarantee = best-effort",
+	advice.Do(advice.ChooseKey, "set upsert-enable and primary-key"))
 
 // PrepareTable implements plugin.TablePreparer.
 func (s *sink) PrepareTable(ctx context.Context, task plugin.Task) error {
@@ -226,9 +230,9 @@ func (s *sink) encode(_ context.Context, task plugin.Task, b *record.Batch) (bul
 		case err != nil:
 			return c, err
 		case len(doc) > maxDocument:
-			return c, fmt.Errorf("the document has %d bytes, and the limit is 16 MiB", len(doc))
+			return c, advice.Errorf("the document has %d bytes, and the limit is 16 MiB", len(doc))
 		case !keyed && b.Kind(row) != record.Insert:
-			return c, errors.New("updates and deletes need primary-key")
+			return c, advice.Errorf("updates and deletes need primary-key")
 		case !keyed:
 			return bulk.Change{Shard: insertOne, Data: appendWithID(dst, doc)}, nil
 		}
@@ -240,7 +244,7 @@ func (s *sink) encode(_ context.Context, task plugin.Task, b *record.Batch) (bul
 		case remove:
 			c.Shard, c.Data = deleteOne, dst
 		case s.replace && strings.HasPrefix(doc.Index(0).Key(), "$"):
-			err = errors.New("the name of the first field begins with $, like an operator; rename the column")
+			err = advice.Errorf("the name of the first field begins with $, like an operator; rename the column")
 		case s.replace:
 			c.Shard, c.Data = replaceOne, append(dst, doc...)
 		default:
@@ -283,7 +287,7 @@ func (s *sink) appendFilter(dst []byte, doc bsoncore.Document) ([]byte, error) {
 	for _, name := range s.keys {
 		v, err := doc.LookupErr(name)
 		if isID := name == document.ID && slices.ContainsFunc(s.table.Columns, document.Completes); err != nil || v.Type == bsoncore.TypeNull && !isID {
-			return dst, fmt.Errorf("the key %s must not be null", name)
+			return dst, advice.Errorf("the key %s must not be null", advice.Column(name))
 		}
 		equals := bsoncore.AppendValueElement(nil, "$eq", v)
 		if name != document.ID { // $eq also matches an element of an array, which _id cannot be

@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -15,6 +14,7 @@ import (
 	"go.mongodb.org/mongo-driver/v2/bson"
 
 	"seikan/engine/connector/mongodb/document"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -155,7 +155,7 @@ func (s *Source) add(ctx context.Context, c Client, collection Collection) (err 
 		t.schema = r.Saved[i].Freeze()
 	} else if t.schema == nil {
 		if t.schema, err = s.infer(ctx, c, t); err != nil {
-			return fmt.Errorf("collection %s: %w", t.Path, err)
+			return advice.Errorf("collection %s: %w", advice.Plain(t.Path), err)
 		}
 	}
 	t.schema = document.WithContents(t.schema)

@@ -2,7 +2,6 @@ package mongodb
 
 import (
 	"context"
-	"fmt"
 	"sync/atomic"
 
 	"go.mongodb.org/mongo-driver/v2/bson"
@@ -10,6 +9,7 @@ import (
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
 	"go.mongodb.org/mongo-driver/v2/mongo/readpref"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
@@ -79,7 +79,8 @@ func (t *target) checkUpserts(ctx context.Context, task plugin.Task, table strin
 	if t.keyless {
 		_, hasRows, err := t.Describe(ctx)
 		if err == nil && hasRows {
-			return retry.Permanent(fmt.Errorf("collection %s has documents, and the rows have no key for upserts; set primary-key, or replace the documents", t.path))
+			return retry.Permanent(advice.Errorf("collection %s has documents, and the rows have no key for upserts; %s, or %s",
+				advice.Plain(t.path), advice.Do(advice.ChooseKey, "set primary-key"), advice.Do(advice.Replace, "replace the documents")))
 		}
 		return err
 	}

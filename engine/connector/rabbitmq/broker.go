@@ -15,6 +15,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -203,11 +204,11 @@ func classify(err error) error {
 	if !ok {
 		return err
 	}
-	err = errors.New(e.Reason)
+	err = advice.AboutSetup(advice.Server(e.Reason)) // the broker quotes no message
 	switch e.Code {
 	case amqp.PreconditionFailed:
 		if strings.Contains(e.Reason, "timed out") {
-			return fmt.Errorf("%w; set checkpoint.interval below the broker's consumer_timeout", err)
+			return advice.Errorf("%w; set checkpoint.interval below the broker's consumer_timeout", err)
 		}
 		return retry.Permanent(err)
 	case amqp.AccessRefused, amqp.NotAllowed, amqp.NotImplemented:

@@ -3,12 +3,13 @@ package rabbitmq
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
+
+	"seikan/engine/foundation/advice"
 )
 
 // consumer receives messages in the order of their delivery tags, with bounded memory.
@@ -80,7 +81,7 @@ func (c *consumer) renew() (err error) {
 	return c.cancel(wakeup)
 }
 
-var errCanceled = errors.New("the broker has canceled the consumer; the queue was deleted or is unavailable")
+var errCanceled = advice.Errorf("the broker has canceled the consumer; the queue was deleted or is unavailable")
 
 // next returns the next message, or false at the timeout.
 func (c *consumer) next(ctx context.Context, timeout <-chan time.Time) (d amqp.Delivery, ok bool, err error) {

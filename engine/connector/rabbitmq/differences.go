@@ -5,6 +5,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/plugin/bulk"
 )
@@ -18,13 +19,13 @@ var (
 		Remedy: "stop the other consumers, or bind a queue of its own for the job"}
 	propertiesOmitted = report.Difference{Code: report.MetadataOmitted,
 		Cause:  "the headers and properties of messages, such as the correlation ID, are not copied",
-		Remedy: "set keep_properties = true in the sink, which needs release 0.3.0 on all nodes"}
+		Remedy: keepProperties}
 	propertiesMasked = report.Difference{Code: report.MetadataOmitted,
 		Cause:  "the headers and properties of messages are not copied, because they may have values that the job masks",
 		Remedy: "have the producer put the values that the target needs into the body"}
 	expirationOmitted = report.Difference{Code: report.MetadataOmitted,
 		Cause:  "the expiration of messages is not copied, so the copies do not expire",
-		Remedy: "set keep_properties = true in the sink"}
+		Remedy: keepExpiration}
 	userOmitted = report.Difference{Code: report.MetadataOmitted,
 		Cause:  "the user ID of messages is not copied, because the broker accepts only that of the sink's user",
 		Remedy: "publish as the user that the messages name"}
@@ -35,6 +36,10 @@ var (
 		Cause:  "a queue without consumers has fewer messages than it has confirmed: it is full and discards its oldest ones",
 		Remedy: "raise its max-length or max-length-bytes, or set its overflow to reject-publish, so that the job waits for room"}
 )
+
+var keepProperties = advice.Define("%s, which needs release 0.3.0 on all nodes", advice.Set("keep_properties", "true").InSink())
+
+var keepExpiration = advice.Define("%s", advice.Set("keep_properties", "true").InSink())
 
 // queueLost is the difference of a queue that the job has used before, and has had to create again.
 func queueLost(code report.Code, queue string) report.Difference {

@@ -3,7 +3,6 @@ package rabbitmq
 
 import (
 	"cmp"
-	"errors"
 	"math"
 	"net/url"
 	"slices"
@@ -12,6 +11,7 @@ import (
 	"seikan/engine/format/json"
 	"seikan/engine/format/messages"
 	"seikan/engine/format/text"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -106,7 +106,8 @@ func parseURL(text string) (plugin.Location, error) {
 
 func copyOptions(r plugin.WriteRequest) (*conf.Node, error) {
 	if r.Replace || r.Evolve || len(r.Keys) > 0 {
-		return nil, errors.New("a queue is append-only and has no columns, so --replace, --evolve and --key do not apply")
+		return nil, advice.Errorf("a queue is append-only and has no columns, %s",
+			advice.New("so --replace, --evolve and --key do not apply").For(advice.Console, "so its existing rows cannot be replaced"))
 	}
 	block := conf.ObjectOf("queue_name", r.Table, "format", cmp.Or(r.Format, "json"))
 	if r.Format == "text" {

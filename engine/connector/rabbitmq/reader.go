@@ -15,6 +15,8 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/conceal"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
@@ -72,7 +74,7 @@ func (r *reader) read(ctx context.Context, split plugin.Split, out *scan.Output)
 	if err == nil {
 		return nil
 	}
-	err = fmt.Errorf("queue %s: %w", r.source.queue, r.session.explain(err))
+	err = advice.Errorf("queue %s: %w", advice.Plain(r.source.queue), r.session.explain(err))
 	if r.browsing {
 		return retry.Permanent(err) // another attempt would miss the messages that the broker still holds for this one
 	}
@@ -90,7 +92,7 @@ func (r *reader) follow(ctx context.Context, out *scan.Output, restored bool) er
 	case err != nil:
 		return err
 	case r.session.typeOf(s.queue) == streamQueue: // each subscription would start at its end
-		return retry.Permanent(errors.New("it is a stream, which is not supported; use a classic or quorum queue"))
+		return retry.Permanent(advice.Errorf("it is a stream, which is not supported; use a classic or quorum queue"))
 	}
 	if autoDelete, _ := r.session.autoDelete(s.queue, s.flags.durable); autoDelete || s.flags.autoDelete || s.flags.exclusive {
 		r.task.Log.Warn("an auto-delete or exclusive queue loses its messages when the job stops or restarts", "queue", s.queue)
@@ -120,7 +122,9 @@ func (r *reader) drain(ctx context.Context, out *scan.Output) error {
 		return err
 	}
 	if r.browsing && !r.source.browseQuorum && r.session.typeOf(queue.Name) == quorumQueue {
-		return errors.New("a quorum queue drops messages that are requeued more often than its delivery limit; to read it without consuming anyway, set browse_quorum_queue = true")
+		return advice.Errorf("a quorum queue drops messages that are requeued more often than its delivery limit; "+
+			"to read it without consuming anyway, %s",
+			advice.Set("browse_quorum_queue", "true"))
 	}
 	if queue.Consumers > 0 {
 		r.report(otherConsumers)
@@ -169,9 +173,10 @@ func (r *reader) emitPage(out *scan.Output, limit uint64, next func() (amqp.Deli
 		switch {
 		case !r.source.deduplicate:
 		case d.CorrelationId == "":
-			item.Err = errors.New("the message has no correlation ID, which use_correlation_id requires")
+			item.Err = advice.Errorf("the message has no correlation ID, which use_correlation_id requires")
 		case r.repeats(d):
-			r.warnings.Warn(r.task.Log, "repeats", "messages that repeat a correlation ID are dropped", "queue", r.source.queue, "correlation_id", d.CorrelationId)
+			r.warnings.Warn(r.task.Log, "repeats", "messages that repeat a correlation ID are dropped",
+				"queue", r.source.queue, "correlation_id", conceal.Value(d.CorrelationId))
 			continue
 		}
 		masked := r.task.Conceal != nil // a header may have the value that a mask hides
@@ -214,7 +219,7 @@ func (r *reader) CheckpointComplete(_ context.Context, _ int64, splits []plugin.
 		}
 		if tag := binary.BigEndian.Uint64(rest); tag > r.acked.Load() {
 			if err := r.session.channel.Ack(tag, true); err != nil {
-				return fmt.Errorf("acknowledge the messages of queue %s: %w", r.source.queue, r.session.explain(err))
+				return advice.Errorf("acknowledge the messages of queue %s: %w", advice.Plain(r.source.queue), r.session.explain(err))
 			}
 			r.acked.Store(tag)
 		}

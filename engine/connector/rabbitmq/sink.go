@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"log/slog"
 	"sync"
 
@@ -13,6 +12,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"seikan/engine/format/messages"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
@@ -36,7 +36,8 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 	flags := flagsOf(opts)
 	format := opts.String("format")
 	if flags.exclusive {
-		return nil, opts.Problem("exclusive", "", "an exclusive queue is deleted with its messages when the sink disconnects; set exclusive = false")
+		return nil, opts.Problem("exclusive", "", "an exclusive queue is deleted with its messages when the sink disconnects; %s",
+			advice.Set("exclusive", "false"))
 	}
 	if queue+exchange+key == "" {
 		return nil, opts.Problem("queue_name", "", "the name of the queue is empty")
@@ -138,12 +139,13 @@ func (p *publisher) Send(ctx context.Context, changes []bulk.Change) (err error)
 		case !confirmed && p.channel.IsClosed():
 			return p.explain(amqp.ErrClosed)
 		case !confirmed:
-			changes[i].Err = errors.New("the broker has refused a message; the queue may be full")
+			changes[i].Err = advice.Errorf("the broker has refused a message; the queue may be full")
 		}
 	}
 	if len(p.returned) > 0 { // a return precedes the confirm of its message
 		r := <-p.returned
-		return retry.Permanent(fmt.Errorf("a message is unroutable: no queue is bound to the exchange %q with the routing key %q", r.Exchange, r.RoutingKey))
+		return retry.Permanent(advice.Errorf("a message is unroutable: no queue is bound to the exchange %q with the routing key %q",
+			advice.Plain(r.Exchange), advice.Value(r.RoutingKey)))
 	}
 	for queue, g := range gauges {
 		p.markDiscarded(queue, g)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"seikan/engine/format/messages"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -73,7 +74,8 @@ func inspect(ctx context.Context, job plugin.Job, block *conf.Node, size int64) 
 	}
 	found := &plugin.Inspection{Block: block}
 	if !opts.Bool("acknowledge") {
-		found.Notes = []string{"The messages stay in the queue. For a job that removes them, set acknowledge = true."}
+		found.Notes = []*advice.Message{advice.New("The messages stay in the queue. For a job that removes them, %s.",
+			advice.Set("acknowledge", "true"))}
 	}
 	if opts.String("format") != "json" || opts.Given("schema") {
 		return found, nil
@@ -84,7 +86,8 @@ func inspect(ctx context.Context, job plugin.Job, block *conf.Node, size int64) 
 	}
 	objects, err := scan.InspectJSON(ctx, job.Log, s, opts, size, found)
 	if !objects {
-		found.Notes = append(found.Notes, "Some messages are not JSON objects, so each message is read as one text. For another format, set format.")
+		found.Notes = append(found.Notes, advice.New(
+			"Some messages are not JSON objects, so each message is read as one text. For another format, %s.", advice.Set("format", "")))
 	}
 	return found, err
 }

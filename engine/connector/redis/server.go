@@ -15,6 +15,7 @@ import (
 
 	"github.com/gomodule/redigo/redis"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
@@ -75,11 +76,26 @@ func classify(addr string, err error) error {
 	if err == nil {
 		return nil
 	}
-	if reply, ok := errors.AsType[redis.Error](err); ok && !transient.MatchString(string(reply)) {
+	reply, isReply := errors.AsType[redis.Error](err)
+	if isReply {
+		err = advice.Server(err)
+	}
+	if match := deniedKey.FindStringSubmatch(string(reply)); match != nil {
+		err = advice.Errorf("%s%s", advice.Plain(match[1]), advice.Value(match[2]))
+	} else if aboutSetup.MatchString(string(reply)) {
+		err = advice.AboutSetup(err)
+	}
+	if isReply && !transient.MatchString(string(reply)) {
 		err = retry.Permanent(err)
 	}
-	return fmt.Errorf("%s: %w", addr, err)
+	return advice.Errorf("%s: %w", advice.Plain(addr), err)
 }
+
+var (
+	// aboutSetup matches the replies about logins, privileges and the server's state. Only those that deniedKey matches quote a row.
+	aboutSetup = lazyregexp.New(`^(NOAUTH|WRONGPASS|NOPERM|READONLY|CLUSTERDOWN|MASTERDOWN|NOREPLICAS|LOADING|MISCONF|OOM|ERR max number)\b`)
+	deniedKey  = lazyregexp.New(`(?s)^(NOPERM .*? to access the )('.*)`)
+)
 
 var transient = lazyregexp.New(`^(MOVED|ASK|TRYAGAIN|CLUSTERDOWN|LOADING|BUSY|READONLY|MASTERDOWN|NOREPLICAS|OOM|ERR max number of clients)\b`)
 
@@ -119,7 +135,7 @@ func (s *server) askSlots(ctx context.Context, addr string) ([]string, error) {
 		}
 	}
 	if err == nil && slices.Contains(bySlot, "") {
-		err = errors.New("some slots of the cluster have no master")
+		err = advice.Errorf("some slots of the cluster have no master")
 	}
 	return bySlot, classify(addr, err)
 }
@@ -197,7 +213,7 @@ func (s *server) eachMaster(ctx context.Context, visit func(conn) error) error {
 	}
 	after, err := s.masters(ctx)
 	if err == nil && !slices.Equal(before, after) {
-		return errors.New("slots have moved during the scan, so keys may have been missed")
+		return advice.Errorf("slots have moved during the scan, so keys may have been missed")
 	}
 	return err
 }

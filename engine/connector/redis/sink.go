@@ -14,6 +14,7 @@ import (
 	"github.com/gomodule/redigo/redis"
 
 	"seikan/engine/format/messages"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -82,7 +83,7 @@ func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *op
 		return nil, opts.Problem("key", "", "%v", err)
 	}
 	if keys == nil {
-		opts.Warn(opts.Problem("key", "name a column, or set support_custom_key", "all rows overwrite the same key, so only the last one is kept"))
+		opts.Warn(opts.Problem("key", varyKey, "all rows overwrite the same key, so only the last one is kept"))
 	}
 	l.rows, err = messages.Encoder(ctx, job, opts, table, messages.Find(formats, opts.String("format")))
 	out := &sink{server: s, layout: l, table: table, keys: keyspaceOf(s, l, table)}
@@ -306,3 +307,5 @@ func (s *sender) Close() (err error) {
 	}
 	return err
 }
+
+var varyKey = advice.Define("name a column, or %s", advice.Set("support_custom_key", "true").As("set support_custom_key"))

@@ -6,7 +6,6 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -16,6 +15,7 @@ import (
 	"github.com/gomodule/redigo/redis"
 
 	"seikan/engine/format/messages"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
@@ -156,7 +156,7 @@ func (s *source) elements(c conn, key string, size int, each func([]string) erro
 		}
 		after, err := redis.Int(c.Do(firstCommand[s.kind], key))
 		if err == nil && after != size {
-			return fmt.Errorf("list %q changed while it was read; a batch_size above its length reads it atomically", key)
+			return advice.Errorf("list %q changed while it was read; a batch_size above its length reads it atomically", advice.Value(key))
 		}
 		return err
 	}
@@ -211,7 +211,7 @@ func (s *source) item(key string, value []byte) scan.Item {
 	case s.valueColumn != "":
 		item.Text = s.addField([]byte("{}"), s.valueColumn, string(value))
 	default:
-		item.Err = errors.New("the value is not a JSON object; set single_field_name")
+		item.Err = advice.Errorf("the value is not a JSON object; %s", advice.Set("single_field_name", ""))
 		return item
 	}
 	if s.table != nil && (len(s.table.Columns) > 1 || s.keyColumn == "") {
@@ -256,7 +256,7 @@ func inspect(ctx context.Context, job plugin.Job, block *conf.Node, size int64) 
 	if kind := dataType(opts); (kind == "string" || kind == "hash") && opts.Bool("read_key_enabled") {
 		found.Key = opts.String("key_field_name")
 	} else if kind == "zset" {
-		found.Notes = []string{"The scores of sorted sets are not read."}
+		found.Notes = []*advice.Message{advice.New("The scores of sorted sets are not read.")}
 	}
 	s, err := newSource(ctx, job, opts)
 	if err == nil {

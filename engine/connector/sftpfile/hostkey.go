@@ -12,6 +12,7 @@ import (
 	"golang.org/x/crypto/ssh"
 	"golang.org/x/crypto/ssh/knownhosts"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 )
@@ -47,7 +48,7 @@ func newHostKeys(job plugin.Job, opts *option.Values) (*hostKeys, error) {
 		}
 	}
 	if h.strict && h.key == nil && h.fingerprint == "" && h.known == nil {
-		return nil, opts.Problem(strict, "set "+hostKey+" or "+knownHosts, "no server is known")
+		return nil, opts.Problem(strict, nameServer, "no server is known")
 	}
 	return h, nil
 }
@@ -131,3 +132,5 @@ func (h *hostKeys) check(address string, remote net.Addr, key ssh.PublicKey) err
 	}
 	return nil
 }
+
+var nameServer = advice.Define("%s or %s", advice.Set(hostKey, ""), advice.Option(knownHosts))

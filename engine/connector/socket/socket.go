@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"seikan/engine/format/json"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -75,9 +76,9 @@ func newSource(_ context.Context, job plugin.Job, opts *option.Values) (plugin.S
 		}
 		switch {
 		case errors.Is(chunks.Err(), bufio.ErrTooLong):
-			return retry.Permanent(fmt.Errorf("%s: a line exceeds %d MiB", addr, maxLine>>20))
+			return retry.Permanent(advice.Errorf("%s: a line exceeds %d MiB", advice.Plain(addr), maxLine>>20))
 		case chunks.Err() == nil && job.Streaming:
-			return fmt.Errorf("%s closed the connection", addr)
+			return advice.Errorf("%s closed the connection", advice.Plain(addr))
 		}
 		return chunks.Err()
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"seikan/engine/connector/framework/warehouse"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
@@ -71,7 +72,8 @@ func (c committer) Commit(ctx context.Context, commits []plugin.State) error {
 			return err
 		}
 		if err := c.retries(c.task.Log).Do(ctx, func() error { return c.commit(ctx, t) }); err != nil {
-			return fmt.Errorf("commit load %s of table %s.%s: %w", t.Label, t.Database, t.Table, err)
+			return advice.Errorf("commit load %s of table %s.%s: %w",
+				advice.Plain(t.Label), advice.Plain(t.Database), advice.Plain(t.Table), err)
 		}
 	}
 	return nil
@@ -95,7 +97,8 @@ func (c committer) commit(ctx context.Context, t transaction) error {
 			Cause: "a prepared load is skipped: " + problem, Remedy: "copy the table again with data_save_mode = DROP_DATA"})
 		return nil
 	}
-	return retry.Permanent(fmt.Errorf("%s; copy the table again, or check it with seikan verify and restore the job with %s = false", problem, twoPhaseKey))
+	return retry.Permanent(advice.Errorf("%s; copy the table again, or check it %s and restore the job with %s = false",
+		advice.Plain(problem), advice.New("with seikan verify").For(advice.Console, "with Compare rows"), advice.Option(twoPhaseKey)))
 }
 
 // Recover leaves other transactions to the writers, whose states have their labels.

@@ -18,6 +18,7 @@ import (
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/jdbcurl"
 	"seikan/engine/connector/jdbc/mysql"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -223,6 +224,7 @@ func tablePath(database, table string) record.TablePath {
 
 func (p *product) warnUntested(job plugin.Job, opts *option.Values) {
 	if job.Previous == nil {
-		opts.Warn(conf.Diagnostic{Pos: opts.Pos(), Message: fmt.Sprintf("the %s connector has not been tested against a real server; check the result with seikan verify", p.name)})
+		opts.Warn(conf.Diagnostic{Pos: opts.Pos()}.Saying("the %s connector has not been tested against a real server; %s",
+			advice.Plain(p.name), advice.Do(advice.Verify, "check the result with seikan verify")))
 	}
 }

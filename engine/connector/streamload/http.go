@@ -3,7 +3,6 @@ package streamload
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -14,6 +13,7 @@ import (
 
 	"seikan/engine/connector/framework/warehouse"
 	"seikan/engine/connector/jdbc/mysql"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/foundation/secret"
@@ -59,7 +59,7 @@ func (s *server) call(ctx context.Context, r request) (a answer, err error) {
 	defer func() {
 		if err != nil {
 			s.failures.CompareAndSwap(failures, failures+1)
-			err = fmt.Errorf("%s: %w", node.Host, err)
+			err = advice.Errorf("%s: %w", advice.Plain(node.Host), err)
 		}
 	}()
 	const maxRedirects = 5
@@ -73,18 +73,21 @@ func (s *server) call(ctx context.Context, r request) (a answer, err error) {
 		case status == http.StatusTemporaryRedirect || status == http.StatusPermanentRedirect:
 			next, err := endpoint.ParseURL(loginInURL.ReplaceAllString(response.Header.Get("Location"), "//"))
 			if err != nil || node.Scheme == "https" && next.Scheme != "https" {
-				return a, retry.Permanent(errors.New("the redirect is invalid or leads from HTTPS to HTTP; check the proxy, or connect to the backends directly"))
+				return a, retry.Permanent(advice.Errorf(
+					"the redirect is invalid or leads from HTTPS to HTTP; check the proxy, or connect to the backends directly"))
 			}
 			node, location = next, next.String()
 		case status == http.StatusOK && json.Unmarshal(body, &a) == nil:
 			return a, nil
 		case status == http.StatusOK || status >= 500 || status == http.StatusTooManyRequests || status == http.StatusRequestTimeout:
-			return a, fmt.Errorf("unexpected response: %s %s", response.Status, s.excerpt(string(body)))
+			return a, advice.Errorf("unexpected response: %s %s", advice.Plain(response.Status), advice.Server(s.excerpt(string(body))))
+		case status == http.StatusUnauthorized, status == http.StatusForbidden:
+			return a, retry.Permanent(advice.AboutSetup(fmt.Errorf("%s %s", response.Status, s.excerpt(string(body)))))
 		default:
-			return a, retry.Permanent(fmt.Errorf("%s %s", response.Status, s.excerpt(string(body))))
+			return a, retry.Permanent(advice.Errorf("%s %s", advice.Plain(response.Status), advice.Server(s.excerpt(string(body)))))
 		}
 	}
-	return a, errors.New("too many redirects")
+	return a, advice.Errorf("too many redirects")
 }
 
 func (s *server) exchange(ctx context.Context, r request, location string) (*http.Response, []byte, error) {
@@ -138,6 +141,7 @@ func (s *server) excerpt(text string) string {
 var (
 	busy    = lazyregexp.New(`(?i)current running txns|-235|too many (tablet )?versions|TXN_IN_PROCESSING`)
 	badRows = lazyregexp.New(`(?i)too many filtered rows|DATA_QUALITY_ERROR|data quality error|primary key size exceed`)
+	denied  = lazyregexp.New(`Access denied|NOT_AUTHORIZED|[Uu]nknown (table|database)`)
 	lasting = lazyregexp.New(`(?i)access denied|unauthorized|NOT_AUTHORIZED|ANALYSIS_ERROR|INVALID_ARGUMENT|unknown (table|database|column)`)
 )
 
@@ -145,14 +149,16 @@ var (
 func (s *server) failure(ctx context.Context, a answer) error {
 	detail, _ := a.Data.(string)
 	text := strings.Join([]string{a.Status, a.Message, a.Msg, detail}, " ")
-	err := fmt.Errorf("%s answered: %s", s.name, s.excerpt(text))
+	err := advice.Errorf("%s answered: %s", advice.Plain(s.name), advice.Server(s.excerpt(text)))
 	if a.ErrorURL != "" {
-		err = fmt.Errorf("%w: %s", err, s.errorLog(ctx, a.ErrorURL))
+		err = advice.Errorf("%w: %s", err, advice.Server(s.errorLog(ctx, a.ErrorURL)))
 	}
 	switch {
 	case busy.MatchString(text), mysql.MissingReplicas.MatchString(text): // Doris may call these an ANALYSIS_ERROR
 	case badRows.MatchString(text):
 		return retry.Permanent(&warehouse.Refusal{Row: -1, Err: err})
+	case denied.MatchString(text) && a.ErrorURL == "":
+		return retry.Permanent(advice.AboutSetup(err))
 	case lasting.MatchString(text):
 		return retry.Permanent(err)
 	}

@@ -11,6 +11,7 @@ import (
 	"slices"
 
 	"seikan/engine/connector/framework/warehouse"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
@@ -96,7 +97,7 @@ func (u *upload) attempt(ctx context.Context) error {
 		}
 		return u.checkCounts(ctx, a)
 	case taken && u.staged && !repeated:
-		return retry.Permanent(errors.New("another load has this label; restore the job to get new labels"))
+		return retry.Permanent(advice.Errorf("another load has this label; restore the job to get new labels"))
 	default:
 		err = u.failure(ctx, a)
 	}
@@ -161,7 +162,7 @@ const rejectInstead = "remove max_filter_ratio, and set dirty.max-count in env t
 // checkCounts fails unless the server accounts for every row. Only the job's own headers allow it to leave some out.
 func (u *upload) checkCounts(ctx context.Context, a answer) error {
 	if a.NumberLoadedRows == nil {
-		return retry.Permanent(errors.New("the answer has no row count; check that the address is the HTTP port of a frontend"))
+		return retry.Permanent(advice.Errorf("the answer has no row count; check that the address is the HTTP port of a frontend"))
 	}
 	own := u.settings[u.rows.Target]
 	accounted := *a.NumberLoadedRows
@@ -174,7 +175,8 @@ func (u *upload) checkCounts(ctx context.Context, a answer) error {
 			Cause: "the server has dropped rows, as max_filter_ratio allows", Example: u.errorLog(ctx, a.ErrorURL)})
 	}
 	if accounted != u.rows.Len() {
-		return retry.Permanent(fmt.Errorf("the server has loaded %d of %d rows; compare the table with its source", *a.NumberLoadedRows, u.rows.Len()))
+		return retry.Permanent(advice.Errorf("the server has loaded %d of %d rows; compare the table with its source",
+			*a.NumberLoadedRows, u.rows.Len()))
 	}
 	return nil
 }

@@ -10,6 +10,7 @@ import (
 	"seikan/engine/connector/framework/warehouse"
 	_ "seikan/engine/connector/jdbc" // registers the source that does the reading
 	"seikan/engine/connector/jdbc/mysql"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/conf"
@@ -81,7 +82,7 @@ func entryPath(entry tables.Entry) record.TablePath {
 func (c *connection) storedColumns(ctx context.Context, job plugin.Job, entry tables.Entry) (columns []fit.Column, _ error) {
 	path := entryPath(entry)
 	if path.Database == "" {
-		return nil, entry.Own.Problem("table", "", "set database, or write database.table")
+		return nil, entry.Own.Problem("table", "", "%s, or write database.table", advice.Set("database", ""))
 	}
 	var rows [][]string
 	err := retry.Planning(job.Started, job.Log).Do(ctx, func() (err error) {

@@ -7,6 +7,7 @@ import (
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/mysql"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/plugin/typemap"
 	"seikan/engine/record"
@@ -95,7 +96,9 @@ func (s *server) declareKey(c record.Column) (string, error) {
 	case decimal && t.Scale == 0: // such as MySQL's BIGINT UNSIGNED
 		return "LARGEINT", nil
 	case decimal, !sortable(t):
-		return "", fmt.Errorf("column %s: %s has no keys of type %s; name other columns in primary_keys", c.Name, s.name, t)
+		return "", advice.Errorf("column %s: %s has no keys of type %s; %s",
+			advice.Column(c.Name), advice.Plain(s.name), advice.Plain(t),
+			advice.Do(advice.ChooseKey, "name other columns in primary_keys"))
 	case text && !short:
 		return fmt.Sprintf("VARCHAR(%d)", maxVarchar), nil
 	}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/rand"
 	"crypto/sha256"
-	"errors"
 	"fmt"
 	"math"
 	"slices"
@@ -13,6 +12,7 @@ import (
 	"time"
 
 	"seikan/engine/connector/framework/warehouse"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
@@ -98,12 +98,13 @@ func (w *writer) load(ctx context.Context, l warehouse.Load) error {
 		transaction: transaction{Database: path.Database, Table: path.Table, Label: s.prefix + "_" + rand.Text()}}
 	m, before := l.Table.Native.(model), 0
 	if l.Key != nil && !m.replaces() {
-		return retry.Permanent(errors.New("the table does not have the unique key that the job was planned with; start the job again"))
+		return retry.Permanent(advice.Errorf("the table does not have the unique key that the job was planned with; start the job again"))
 	}
 	for _, b := range l.Rows {
 		row := slices.Index(b.Kinds, record.Delete)
 		if row >= 0 && m.name != s.keyModel {
-			return &warehouse.Refusal{Row: before + row, Err: fmt.Errorf("deletes need a %s KEY table; set %s = false to skip them", s.keyModel, s.deleteKey)}
+			return &warehouse.Refusal{Row: before + row, Err: advice.Errorf("deletes need a %s KEY table; %s to skip them",
+				advice.Plain(s.keyModel), advice.Set(s.deleteKey, "false"))}
 		}
 		u.marked, before = u.marked || row >= 0, before+b.Rows()
 	}
@@ -115,7 +116,7 @@ func (w *writer) load(ctx context.Context, l warehouse.Load) error {
 		send = sequencedLoad{u, w}.run
 	}
 	if err := send(ctx); err != nil {
-		return fmt.Errorf("load %s: %w", u.Label, err)
+		return advice.Errorf("load %s: %w", advice.Plain(u.Label), err)
 	}
 	u.reportEscapes()
 	if u.staged {
@@ -162,7 +163,8 @@ func (w *writer) Prepare(ctx context.Context, barrier record.Barrier) ([]plugin.
 func (w *writer) ChangeSchema(ctx context.Context, table int, change *record.SchemaChange) error {
 	// Buffered counts a load until it has ended, so prepared is only read at rest.
 	if staging := w.stages[table]; staging != nil && (w.Buffered(table) > 0 || len(staging.prepared) > 0) {
-		return retry.Permanent(fmt.Errorf("a table cannot be altered while it has uncommitted loads; restore the job with %s = false", twoPhaseKey))
+		return retry.Permanent(advice.Errorf("a table cannot be altered while it has uncommitted loads; restore the job with %s = false",
+			advice.Option(twoPhaseKey)))
 	}
 	return w.Writer.ChangeSchema(ctx, table, change)
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"seikan/engine/format/compress"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 )
 
@@ -78,10 +79,12 @@ func hiddenEntry(name string) bool {
 // skipped returns the differences of the skipped entries. It must be called at the end of the archive.
 func (f *entryFilter) skipped(archive string) []report.Difference {
 	const because = "entries of the archive are skipped, because they "
-	found := f.others.appendTo(nil, because+"lack a suffix of the format ("+strings.Join(f.suffixes, ", ")+")", "set "+asDirectory.Key+" = true")
+	found := f.others.appendTo(nil, because+"lack a suffix of the format ("+strings.Join(f.suffixes, ", ")+")", readAsDirectory)
 	found = f.links.appendTo(found, because+"are links or special files", "unpack the archive")
 	for i := range found {
 		found[i].Example = archive + ", " + found[i].Example
 	}
 	return found
 }
+
+var readAsDirectory = advice.Define("%s", advice.Set(asDirectory.Key, "true"))

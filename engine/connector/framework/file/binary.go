@@ -2,7 +2,6 @@ package file
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"path"
 	"path/filepath"
@@ -14,6 +13,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
 	"seikan/engine/format/binary"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
 )
@@ -33,11 +33,12 @@ type Appender interface {
 func binaryName(data arrow.RecordBatch, column, row int) (string, error) {
 	names, ok := data.Column(column).(*array.String)
 	if !ok || names.IsNull(row) {
-		return "", retry.Permanent(fmt.Errorf("a row for a binary file has no %s", binary.RelativePath))
+		return "", retry.Permanent(advice.Errorf("a row for a binary file has no %s", advice.Plain(binary.RelativePath)))
 	}
 	name := names.Value(row)
 	if !filepath.IsLocal(name) || path.Clean(name) == "." {
-		return "", retry.Permanent(fmt.Errorf("%s %q of a binary row is outside the sink's path", binary.RelativePath, name))
+		return "", retry.Permanent(advice.Errorf("%s %q of a binary row is outside the sink's path",
+			advice.Plain(binary.RelativePath), advice.Value(name)))
 	}
 	return path.Clean(name), nil
 }
@@ -51,7 +52,9 @@ func (w *writer) binaryFile(name string, rows *record.Batch, from int) (file wri
 	}
 	w.next[name]++
 	if w.next[name] > 1 {
-		return file, 0, retry.Permanent(fmt.Errorf("rows of the binary file %s came after those of %d others; they must be contiguous", name, maxOpen))
+		return file, 0, retry.Permanent(advice.Errorf(
+			"rows of the binary file %s came after those of %d others; they must be contiguous",
+			advice.Value(name), maxOpen))
 	}
 	index := rows.Data.Column(w.sink.schema.Index(binary.PartIndex)).(*array.Int64)
 	if index.IsNull(from) || index.Value(from) == 0 {
@@ -64,13 +67,18 @@ func (w *writer) binaryFile(name string, rows *record.Batch, from int) (file wri
 	first = index.Value(from)
 	known := false
 	if file.At, known = w.unfinished[name]; !known {
-		return file, first, retry.Permanent(fmt.Errorf("the first row of the binary file %s is its part %d; the parts before it are missing", name, first))
+		return file, first, retry.Permanent(advice.Errorf(
+			"the first row of the binary file %s is its part %d; the parts before it are missing",
+			advice.Value(name), advice.Plain(first)))
 	}
 	if other := w.renamed[name]; other != "" {
 		file.Name = other
 	}
 	if _, ok := w.sink.sys.(Appender); !ok {
-		return file, first, retry.Permanent(fmt.Errorf("a checkpoint occurred in the middle of the binary file %s and %s cannot append to files; run the job without checkpoint.interval", name, w.sink.connector.Name))
+		return file, first, retry.Permanent(advice.Errorf(
+			"a checkpoint occurred in the middle of the binary file %s and %s cannot append to files; "+
+				"run the job without checkpoint.interval",
+			advice.Value(name), advice.Plain(w.sink.connector.Name)))
 	}
 	return file, first, nil
 }

@@ -103,7 +103,7 @@ func (b *budget) flushDownTo(most int64) error {
 		p := slices.MaxFunc(b.open, func(p, q *part) int { return cmp.Compare(p.buffered, q.buffered) })
 		buffered, p.buffered = buffered-p.buffered, 0
 		if err := p.encoder.(plugin.BufferingEncoder).Flush(); err != nil { // others have nothing buffered
-			return writeError("write", p.path, err)
+			return p.writer.sink.dataError("write", p.path, err)
 		}
 	}
 	return nil

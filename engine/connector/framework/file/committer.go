@@ -95,17 +95,20 @@ func (c *committer) move(ctx context.Context, t *transaction, f written) error {
 	from, to := t.from(f), t.to(f)
 	var err error
 	if f.At == 0 {
-		err = c.place(ctx, t, f)
+		var final string
+		if final, err = c.place(ctx, t, f); err == nil {
+			activityOf(ctx).addFile(final)
+		}
 	} else if _, err = c.sink.sys.Stat(ctx, from); err == nil {
 		err = c.sink.sys.(Appender).AppendAt(ctx, from, to, f.At) // the writer checked that
 	}
 	if !errors.Is(err, fs.ErrNotExist) {
-		return writeError("commit "+from+" to", to, c.sink.suggestDirect(err))
+		return c.sink.suggestDirect(c.sink.dataError("commit", from+" to "+to, err))
 	}
 	if _, statErr := c.sink.sys.Stat(ctx, to); statErr == nil {
 		return nil // moved by an earlier attempt
 	} else if !errors.Is(statErr, fs.ErrNotExist) {
-		return writeError("commit to", to, statErr)
+		return c.sink.dataError("commit to", to, statErr)
 	}
 	return retry.Permanent(fmt.Errorf("commit %s to %s: neither file exists, so its rows are lost; check whether something deletes files in tmp_path", from, to))
 }

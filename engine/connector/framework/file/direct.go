@@ -10,6 +10,8 @@ import (
 	"path"
 	"sync"
 
+	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/conceal"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
 )
@@ -21,7 +23,8 @@ const (
 )
 
 // directHint ends the errors that publish_mode = direct avoids.
-const directHint = "if the account may not create directories or rename files, set publish_mode = direct, which is at-least-once"
+var directHint = advice.New("if the account may not create directories or rename files, %s, which is at-least-once",
+	advice.Set(publishMode.Key, publishDirect))
 
 var publishMode = option.Option{Key: "publish_mode", Group: option.Writing, Type: option.Enum, Choices: []string{publishStaged, publishDirect}, Default: publishStaged,
 	Doc: "`direct` uploads each finished file under its final name, for accounts that may not rename, delete or create directories. It is at-least-once, and an interrupted upload can leave a partial file."}
@@ -39,10 +42,18 @@ func (c Connector) publishesDirectly(opts *option.Values) bool {
 // directFile is a file that Sync uploads to its final place. A file that is abandoned never reaches the server.
 type directFile struct {
 	*Spool
-	publish func() error
+	path     string
+	activity *Activity
+	publish  func() error
 }
 
-func (f directFile) Sync() error { return f.publish() }
+func (f directFile) Sync() error {
+	if err := f.publish(); err != nil {
+		return err
+	}
+	f.activity.addFile(f.path)
+	return nil
+}
 
 func (w *writer) createDirect(ctx context.Context, file written) (Handle, error) {
 	if file.At > 0 {
@@ -54,7 +65,7 @@ func (w *writer) createDirect(ctx context.Context, file written) (Handle, error)
 		return nil, err
 	}
 	spool, err := NewSpool()
-	return directFile{spool, func() error {
+	return directFile{spool, to, activityOf(ctx), func() error {
 		if u, ok := s.sys.(Uploader); ok {
 			return u.Upload(ctx, to, spool)
 		}
@@ -101,7 +112,9 @@ func (w *writer) warnIfUnlistable(ctx context.Context, name string) {
 		return
 	}
 	if _, err := w.sink.sys.ReadDir(ctx, path.Dir(name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		w.task.Log.Warn("the directory cannot be listed, so an existing file with this name may be overwritten; use unique file names, or allow listing", "file", name, "error", err)
+		w.task.Log.Warn("the directory cannot be listed, so an existing file with this name may be overwritten; "+
+			"use unique file names, or allow listing",
+			"file", conceal.Value(name), "error", advice.AboutRows(withPublicReason(err)))
 	}
 }
 

@@ -24,31 +24,32 @@ type Exclusive interface {
 
 // place moves a file into path. A file of another transaction is only replaced by replace_files = NAME: names with the
 // transaction or a UUID are free, and other names get the next free number.
-func (c *committer) place(ctx context.Context, t *transaction, f written) error {
+func (c *committer) place(ctx context.Context, t *transaction, f written) (final string, err error) {
 	from, to := t.from(f), t.to(f)
 	if c.sink.naming.unique() || c.sink.mayOverwrite(t, f) {
-		return c.sink.sys.Rename(ctx, from, to)
+		return to, c.sink.sys.Rename(ctx, from, to)
 	}
-	err := c.renameNew(ctx, from, to)
+	err = c.renameNew(ctx, from, to)
 	if !errors.Is(err, fs.ErrExist) {
-		return err
+		return to, err
 	}
 	if c.sink.binary() {
 		same, err := c.sameContent(ctx, from, to)
 		switch {
 		case err != nil:
-			return err
+			return to, err
 		case same:
-			return c.sink.sys.Remove(ctx, from)
+			return to, c.sink.sys.Remove(ctx, from)
 		case f.More:
-			return retry.Permanent(fmt.Errorf("%s exists and has different content; it is not replaced: delete it, or write to another directory", to))
+			return to, retry.Permanent(fmt.Errorf("%s exists and has different content; it is not replaced: "+
+				"delete it, or write to another directory", to))
 		}
 	}
 	stem, extension := c.sink.naming.split(f.Name)
 	for {
 		n, err := c.free(ctx, path.Dir(to), stem, extension)
 		if err != nil {
-			return err
+			return to, err
 		}
 		other := path.Join(path.Dir(to), stem+"_"+strconv.Itoa(n)+extension)
 		if err := c.renameNew(ctx, from, other); !errors.Is(err, fs.ErrExist) {
@@ -58,7 +59,7 @@ func (c *committer) place(ctx context.Context, t *transaction, f written) error 
 						"exists", to, "new", other)
 				})
 			}
-			return err
+			return other, err
 		}
 	}
 }

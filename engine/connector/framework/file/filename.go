@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"seikan/engine/foundation/conceal"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/record"
 	"seikan/engine/record/javacompat/datepattern"
@@ -99,7 +100,7 @@ func (w *writer) named(group string, number int) written {
 	if number > 0 && !w.budget.warned && slices.Contains(w.transaction.Files, written{Partition: dir, Name: w.sink.naming.numbered(name, number-1, w.distinct)}) {
 		w.budget.warned = true
 		w.task.Log.Warn("rows for more files than can be open at once: those that come later get their own file. Sort the rows by the columns in file_name",
-			"open files", maxNamed, "file", name)
+			"open files", maxNamed, "file", conceal.Value(name))
 	}
 	return written{Partition: dir, Name: w.sink.naming.numbered(name, number, w.distinct)}
 }

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -130,7 +131,11 @@ func (s *source) claim(ctx context.Context, task plugin.Task) (map[string]string
 		if n := len(changed) - 1; n > 0 {
 			more = fmt.Sprintf(", and so have %d more", n)
 		}
-		return nil, retry.Permanent(fmt.Errorf(`%s has changed since an earlier run delivered it%s. Set on_changed_file = "read" to read changed files again, with all of their rows, or "skip" to leave them out`, changed[0], more))
+		return nil, retry.Permanent(advice.Errorf(
+			`%s has changed since an earlier run delivered it%s. %s to read changed files again, with all of their rows, `+
+				`or "skip" to leave them out`, advice.Place(changed[0]), advice.Plain(more),
+			advice.Set("on_changed_file", "read").As(`Set on_changed_file = "read"`).
+				For(advice.Copy, "Use --set on_changed_file=read")))
 	}
 	if len(fresh) == 0 {
 		return nil, nil

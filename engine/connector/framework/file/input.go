@@ -21,6 +21,16 @@ type input struct {
 	mu   sync.Mutex
 	end  int64 // number of bytes read, or the end of the last range read
 	last byte  // the byte before end
+
+	activity  *Activity
+	uncounted int64 // bytes that may yet be added to activity
+}
+
+// counted makes f report what is read to the Activity of ctx. The limit leaves out what a format reads twice or ahead.
+func (f *input) counted(ctx context.Context, limit int64) *input {
+	f.activity = activityOf(ctx)
+	f.uncounted = limit
+	return f
 }
 
 func (f *input) Name() string { return f.info.Path }
@@ -59,6 +69,10 @@ func (f *input) OpenAt(ctx context.Context) (plugin.ReaderAtCloser, error) {
 func (f *input) read(p []byte, offset int64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
+	if n := min(int64(len(p)), f.uncounted); n > 0 {
+		f.uncounted -= n
+		f.activity.addBytes(n)
+	}
 	if end := offset + int64(len(p)); len(p) > 0 && end > f.end {
 		f.end, f.last = end, p[len(p)-1]
 	}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"log/slog"
 	"path"
@@ -17,6 +16,7 @@ import (
 
 	"seikan/engine/format/compress"
 	"seikan/engine/format/delimited"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
@@ -27,7 +27,7 @@ import (
 )
 
 // ErrNoFiles is the cause of the error for inspecting a path without data.
-var ErrNoFiles = errors.New("no file to read")
+var ErrNoFiles = advice.Errorf("no file to read")
 
 // look returns the function that determines how to read the files at the path of a block.
 func (c Connector) look(spec *option.Spec) plugin.InspectFunc {
@@ -40,7 +40,7 @@ func (c Connector) look(spec *option.Spec) plugin.InspectFunc {
 			return nil, err
 		}
 		if l.found.files.len() == 0 {
-			return nil, fmt.Errorf("%s has %w: %s", l.root, ErrNoFiles, l.found.leftOut())
+			return nil, advice.Errorf("%s has %w: %s", advice.Place(l.root), ErrNoFiles, advice.Plain(l.found.leftOut()))
 		}
 		s, err := l.sight(ctx)
 		if !errors.Is(err, delimited.ErrNotUTF8) {
@@ -122,6 +122,10 @@ func (l *inspector) file(i Info) *input {
 	return &input{sys: l.sys, info: i, relative: relative(l.root, i.Path)}
 }
 
+func (l *inspector) beginPass(ctx context.Context) {
+	activityOf(ctx).beginPass(min(l.found.bytes(), l.size))
+}
+
 // sight looks at the files, compares them and reads their values.
 func (l *inspector) sight(ctx context.Context) (*plugin.Inspection, error) {
 	given, err := textvalue.FromSourceOptions(l.opts)
@@ -129,22 +133,23 @@ func (l *inspector) sight(ctx context.Context) (*plugin.Inspection, error) {
 		return nil, err
 	}
 	var all []inspectedFile
-	var skipped []string
+	var skipped []*advice.Message
 	every := l.found.within(l.size)
 	choices := chosen(&l.found.files, every)
 	probe := plugin.Probe{Options: l.opts, Size: l.size / int64(min(len(choices), samplePieces)), Values: infer.NewTable(given)}
+	l.beginPass(ctx)
 	for _, choice := range choices {
-		switch format, r, err := recognize(ctx, l.file(choice.Info), probe); {
+		switch format, r, err := recognize(ctx, l.file(choice.Info).counted(ctx, choice.Size), probe); {
 		case err == nil:
 			all = append(all, inspectedFile{choice.Info, format, r})
 		case len(choices) == 1 || ctx.Err() != nil || errors.Is(err, delimited.ErrNotUTF8):
 			return nil, err
 		default:
-			skipped = append(skipped, fmt.Sprintf("%s cannot be read: %v.", choice.Path, err))
+			skipped = append(skipped, advice.New("%s cannot be read: %v.", advice.Place(choice.Path), err))
 		}
 	}
 	if len(all) == 0 {
-		return nil, errors.New(strings.Join(skipped[:min(len(skipped), samplePieces)], "\n"))
+		return nil, joinMessages(skipped[:min(len(skipped), samplePieces)], "\n")
 	}
 	s := compare(all)
 	delimiter, err := settleTie(all, s.Format)
@@ -160,7 +165,10 @@ func (l *inspector) sight(ctx context.Context) (*plugin.Inspection, error) {
 		return l.sight(ctx)
 	}
 	if parts := apart(all); parts != nil {
-		return &plugin.Inspection{Files: l.found.files.len(), Bytes: l.found.bytes(), Parts: append(parts, skipped...)}, nil
+		for _, note := range skipped {
+			parts = append(parts, note.Error())
+		}
+		return &plugin.Inspection{Files: l.found.files.len(), Bytes: l.found.bytes(), Parts: parts}, nil
 	}
 	s.Notes = append(skipped, s.Notes...)
 	s.Files = l.found.files.len()
@@ -188,7 +196,8 @@ func (l *inspector) complete(s *plugin.Inspection, extension string) {
 	s.Block.Put("file_format_type", s.Format)
 	if extension != "" && !l.opts.Given("filename_extension") {
 		s.Block.Put("filename_extension", extension)
-		s.Notes = append(s.Notes, fmt.Sprintf("Only the files that end in %s are read. To read others, set filename_extension.", extension))
+		s.Notes = append(s.Notes, advice.New("Only the files that end in %s are read. To read others, %s.",
+			advice.Plain(extension), advice.Set("filename_extension", "")))
 	}
 	for _, o := range s.Options {
 		if !l.opts.Given(o.Key) {
@@ -209,7 +218,7 @@ func recognize(ctx context.Context, f *input, p plugin.Probe) (string, *plugin.R
 	head := make([]byte, 512)
 	n, err := io.ReadFull(r, head)
 	if err = errors.Join(ignoreEnd(err), r.Close()); err != nil {
-		return "", nil, fmt.Errorf("read %s: %w", f.Name(), err)
+		return "", nil, advice.Errorf("read %s: %w", advice.Place(f.Name()), err)
 	}
 	candidates := []string{"xml", "json", "csv", "text"}
 	known := cmp.Or(p.Options.String("file_format_type"), compress.FormatOf(head[:n]), formatsByName[path.Ext(strings.TrimSuffix(strings.ToLower(f.Name()), ".gz"))])
@@ -231,10 +240,12 @@ func recognize(ctx context.Context, f *input, p plugin.Probe) (string, *plugin.R
 		}
 	}
 	if known != "" {
-		return "", nil, retry.Permanent(fmt.Errorf("%s is not %s with rows: it begins with %.30q; remove what precedes the data, or set file_format_type", f.Name(), known, head[:n]))
+		return "", nil, retry.Permanent(advice.Errorf(
+			"%s is not %s with rows: it begins with %.30q; remove what precedes the data, or %s",
+			advice.Place(f.Name()), advice.Plain(known), advice.Value(head[:n]), advice.Set("file_format_type", "")))
 	}
-	return "", nil, retry.Permanent(fmt.Errorf("%s is neither text nor in a known format; supported formats are %s", f.Name(),
-		strings.Join(formatNames(formats), ", ")))
+	return "", nil, retry.Permanent(advice.Errorf("%s is neither text nor in a known format; supported formats are %s",
+		advice.Place(f.Name()), advice.Plain(strings.Join(formatNames(formats), ", "))))
 }
 
 func ignoreEnd(err error) error {
@@ -277,6 +288,7 @@ func (l *inspector) survey(ctx context.Context, s *plugin.Inspection) error {
 			}
 			return s.Values.Err()
 		}}
+	l.beginPass(ctx)
 	all, err := plugin.ReadSample(ctx, task, &source{connector: l.connector, tables: []*table{t}}, l.size, func(b *record.Batch) {
 		for i, c := range columns {
 			texts := b.Data.Column(i).(*array.String)

@@ -1,12 +1,12 @@
 package file
 
 import (
-	"fmt"
 	"path"
 	"slices"
 	"strings"
 
 	"seikan/engine/format/delimited"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
 	"seikan/engine/record/header"
@@ -35,51 +35,71 @@ func compare(all []inspectedFile) *plugin.Inspection {
 	s := &plugin.Inspection{Format: first.format, Recognized: *first.Recognized}
 	s.Options = slices.Clone(s.Options)
 	s.Columns = slices.Clone(s.Columns)
-	s.Notes = nil
-	files := map[string][]string{} // of each note, which has their name at its start
-	var notes []string
+	var notes []*advice.Message
 	for _, f := range all {
-		for _, note := range merge(s, f, first.Path) {
-			note, named := strings.CutPrefix(note, f.Path)
-			if _, known := files[note]; !known {
-				notes, files[note] = append(notes, note), nil
-			}
-			if named {
-				files[note] = append(files[note], f.Path)
-			}
-		}
+		notes = append(notes, merge(s, f, first.Path)...)
 	}
-	for _, note := range notes {
-		if paths := files[note]; len(paths) > 1 {
-			note = fmt.Sprintf("%s, like %d more,%s", paths[0], len(paths)-1, note)
-		} else if len(paths) == 1 {
-			note = paths[0] + note
-		}
-		s.Notes = append(s.Notes, note)
-	}
+	s.Notes = distinctNotes(notes)
 	return s
 }
 
+// distinctNotes returns one note for all that differ at most in the file with which they begin.
+func distinctNotes(notes []*advice.Message) (out []*advice.Message) {
+	keyOf := func(note *advice.Message) string {
+		return withFile(note, func(*advice.Message) *advice.Message { return advice.Text("") }).Error()
+	}
+	counts := map[string]int{}
+	for _, note := range notes {
+		key := keyOf(note)
+		if counts[key] == 0 {
+			out = append(out, note)
+		}
+		counts[key]++
+	}
+	for i, note := range out {
+		if others := counts[keyOf(note)] - 1; others > 0 {
+			out[i] = withFile(note, func(file *advice.Message) *advice.Message { return advice.New("%s, like %d more,", file, others) })
+		}
+	}
+	return out
+}
+
+// withFile returns a note in which the file at its start, if there is one, is replaced.
+func withFile(note *advice.Message, replace func(file *advice.Message) *advice.Message) *advice.Message {
+	if note.Kind == advice.KindPlace {
+		return replace(note)
+	}
+	beginsWithArgument := len(note.Args) > 0 && strings.HasPrefix(note.Text, "%s")
+	if !beginsWithArgument {
+		return note
+	}
+	out := *note
+	out.Args = slices.Clone(note.Args)
+	out.Args[0] = withFile(note.Args[0], replace)
+	return &out
+}
+
 // merge adds a file to what is known of the others, and returns the notes about it.
-func merge(s *plugin.Inspection, f inspectedFile, first string) []string {
+func merge(s *plugin.Inspection, f inspectedFile, first string) []*advice.Message {
+	name := advice.Place(f.Path)
 	if f.format != s.Format {
-		return []string{fmt.Sprintf("%s is a %s file, not %s.", f.Path, f.format, s.Format)}
+		return []*advice.Message{advice.New("%s is a %s file, not %s.", name, advice.Plain(f.format), advice.Plain(s.Format))}
 	}
 	notes := f.Notes
 	// What differs is left out, because sources find the header and the delimiter of each file by themselves. Those of xml are needed.
 	s.Options = slices.DeleteFunc(s.Options, func(o *conf.Field) bool {
 		same := slices.ContainsFunc(f.Options, func(p *conf.Field) bool { return p.Key == o.Key && p.Value.Text == o.Value.Text })
 		if !same {
-			notes = append(notes, fmt.Sprintf("%s has a different %s than %s.", f.Path, o.Key, first))
+			notes = append(notes, advice.New("%s has a different %s than %s.", name, advice.Option(o.Key), advice.Place(first)))
 		}
 		return !same && s.Format != "xml"
 	})
 	if lacks := missing(f.Columns, s.Columns); len(lacks) > 0 && s.Format != "json" {
-		notes = append(notes, fmt.Sprintf("%s lacks %s, which will be null.", f.Path, infer.List(lacks)))
+		notes = append(notes, advice.New("%s lacks %s, which will be null.", name, infer.List(lacks)))
 	}
 	if added := missing(s.Columns, f.Columns); len(added) > 0 {
 		s.Columns, s.Optional = append(s.Columns, added...), 0
-		notes = append(notes, fmt.Sprintf("%s also has %s.", f.Path, infer.List(added)))
+		notes = append(notes, advice.New("%s also has %s.", name, infer.List(added)))
 	}
 	if len(f.Sheets) > 0 {
 		s.Sheets = slices.Concat(s.Sheets, missing(append([]string{f.Sheet}, s.Sheets...), f.Sheets))

@@ -3,13 +3,12 @@ package file
 import (
 	"cmp"
 	"context"
-	"fmt"
-	"strings"
+	"strconv"
 
 	"seikan/engine/format/charset"
 	"seikan/engine/format/compress"
 	"seikan/engine/format/delimited"
-	"seikan/engine/foundation/conceal"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 )
@@ -53,8 +52,9 @@ func (l *inspector) chooseEncoding(ctx context.Context) (plugin.Recognized, erro
 }
 
 func errTwoEncodings(one, oneEncoding, other, otherEncoding string) error {
-	return fmt.Errorf("the files differ in their encoding: %s looks like %s, and %s like %s; "+
-		"copy them separately, or set encoding if they have the same", one, oneEncoding, other, otherEncoding)
+	return advice.Errorf(
+		"the files differ in their encoding: %s looks like %s, and %s like %s; copy them separately, or %s if they have the same",
+		advice.Place(one), advice.Plain(oneEncoding), advice.Place(other), advice.Plain(otherEncoding), advice.Set("encoding", ""))
 }
 
 // acceptGuess returns the encoding of a guess about a file, with its notes and rivals. A weak guess is an error, unless earlier releases
@@ -62,17 +62,20 @@ func errTwoEncodings(one, oneEncoding, other, otherEncoding string) error {
 func acceptGuess(file string, g charset.Guess) (plugin.Recognized, error) {
 	best := g.Readings[0]
 	found := plugin.Recognized{Encoding: best.Encoding}
-	var choices []string
+	var choices []*advice.Message
 	for _, r := range g.Readings {
-		choices = append(choices, fmt.Sprintf(`for "%s", set encoding = %q`, r.Example, r.Encoding))
+		choose := advice.Set("encoding", strconv.Quote(r.Encoding)).For(advice.Console, "choose %s", advice.Plain(r.Encoding))
+		choices = append(choices, advice.New(`for "%s", %s`, advice.Value(r.Example), choose))
 	}
 	if !g.Sure && !g.Established() {
-		text := fmt.Sprintf("%s is not in UTF-8, and its encoding is uncertain. Choose the text that is right:\n  %s", file, strings.Join(choices, ";\n  "))
-		return found, retry.Permanent(conceal.Replace(delimited.ErrNotUTF8, text))
+		text := advice.New("%s is not in UTF-8, and its encoding is uncertain. Choose the text that is right:\n  %s",
+			advice.Place(file), joinMessages(choices, ";\n  "))
+		return found, retry.Permanent(reworded{text, delimited.ErrNotUTF8})
 	}
-	found.Notes = []string{fmt.Sprintf("%s is not in UTF-8. The encoding looks like %s. If characters are garbled, %s.", file, best.Encoding, "set encoding")}
+	found.Notes = []*advice.Message{advice.New("%s is not in UTF-8. The encoding looks like %s. If characters are garbled, %s.",
+		advice.Place(file), advice.Plain(best.Encoding), advice.Set("encoding", "").For(advice.Console, "choose another encoding"))}
 	if !g.Sure {
-		found.Notes = append(found.Notes, fmt.Sprintf("The encoding is uncertain: %s.", strings.Join(choices, "; ")))
+		found.Notes = append(found.Notes, advice.New("The encoding is uncertain: %s.", joinMessages(choices, "; ")))
 	}
 	for _, r := range g.Readings[1:] {
 		found.Rivals = append(found.Rivals, plugin.Rival{Key: delimited.Encoding.Key, Value: r.Encoding})

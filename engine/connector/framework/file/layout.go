@@ -11,6 +11,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 
 	"seikan/engine/format/delimited"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/record"
@@ -133,7 +134,7 @@ func (l *layout) losses(b *record.Batch, spelled spelling) (found []report.Diffe
 		if n := CountNullPartition(values); n > 0 && l.onlyInPath {
 			found = append(found, report.Difference{Code: report.ValuesNulled, Column: name, Count: n,
 				Cause:  "empty values of a partition column go to " + nullPartition + " and become null",
-				Remedy: "set is_partition_field_write_in_file = true"})
+				Remedy: writePartitionColumns})
 		}
 		if l.levels == 0 || spelled == hiveSpelling {
 			continue
@@ -146,6 +147,8 @@ func (l *layout) losses(b *record.Batch, spelled spelling) (found []report.Diffe
 	}
 	return found
 }
+
+var writePartitionColumns = advice.Define("%s", advice.Set("is_partition_field_write_in_file", "true"))
 
 // countEquals returns the number of values that contain =.
 func countEquals(values arrow.Array) int64 {

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 )
 
@@ -54,7 +55,7 @@ func (f filter) list(ctx context.Context, sys System, root string) (listResult, 
 	}
 	if err := list(ctx, sys, root, &out); err != nil {
 		//lint:ignore ST1005 SeaTunnel's own words
-		return out, fmt.Errorf("Get file list from this path [%s] failed: %w", root, err)
+		return out, advice.Errorf("%s: %w", cannotList(root), err)
 	}
 	out.files.sort()
 	return out, nil
@@ -162,4 +163,13 @@ func (f filter) below(root string, e Info, out *listResult) error {
 		}
 	}
 	return f.file(e, out)
+}
+
+// cannotList has SeaTunnel's words for seatunnel.sh and the REST API, and plain ones for the other front ends.
+func cannotList(root string) *advice.Message {
+	m := advice.New("Get file list from this path [%s] failed", advice.Place(root))
+	for _, front := range []advice.Front{advice.Copy, advice.Local, advice.Cluster, advice.Console} {
+		m = m.For(front, "cannot read %s", advice.Place(root))
+	}
+	return m
 }

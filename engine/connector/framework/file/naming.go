@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/record/javacompat/datepattern"
 )
@@ -37,7 +38,8 @@ func newNaming(opts *option.Values, extension string, single bool) (naming, erro
 	}
 	n.expression = opts.String("file_name_expression")
 	if opts.Bool("is_enable_transaction") && !strings.Contains(n.expression, transactionVar) {
-		return n, opts.Problem("file_name_expression", "or set is_enable_transaction = false", "it must contain %s when is_enable_transaction is true", transactionVar)
+		return n, opts.Problem("file_name_expression", orWithoutTransaction,
+			"it must contain %s when is_enable_transaction is true", transactionVar)
 	}
 	now, err := datepattern.Compile(opts.String("filename_time_format"))
 	if err != nil {
@@ -87,3 +89,5 @@ func uuidOf(parts ...string) string {
 	b[6], b[8] = b[6]&0x0f|0x80, b[8]&0x3f|0x80
 	return fmt.Sprintf("%x-%x-%x-%x-%x", b[:4], b[4:6], b[6:8], b[8:10], b[10:])
 }
+
+var orWithoutTransaction = advice.Define("or %s", advice.Set("is_enable_transaction", "false"))

@@ -3,12 +3,8 @@ package file
 import (
 	"bufio"
 	"context"
-	"errors"
-	"fmt"
 	"io"
-	"syscall"
 
-	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 )
 
@@ -44,7 +40,7 @@ func (w *writer) create(ctx context.Context, file written) (*part, error) {
 	}
 	handle, err := w.stage(ctx, file)
 	if err != nil {
-		return nil, writeError("create", path, err)
+		return nil, s.dataError("create", path, err)
 	}
 	size := w.budget.fileBuffer
 	if s.layout != nil {
@@ -57,7 +53,7 @@ func (w *writer) create(ctx context.Context, file written) (*part, error) {
 	}
 	if err != nil {
 		handle.Close()
-		return nil, writeError("begin", path, err)
+		return nil, s.dataError("begin", path, err)
 	}
 	return p, nil
 }
@@ -107,7 +103,7 @@ func (p *part) end() error {
 	if err == nil {
 		err = p.buffer.Flush()
 	}
-	return writeError("write", p.path, err)
+	return p.writer.sink.dataError("write", p.path, err)
 }
 
 // syncAndClose makes a finished part durable and closes it.
@@ -116,18 +112,5 @@ func (p *part) syncAndClose() error {
 	if cerr := p.handle.Close(); err == nil {
 		err = cerr
 	}
-	return writeError("write", p.path, err)
-}
-
-// writeError adds the path and, for known errors, what to do.
-func writeError(what, path string, err error) error {
-	switch {
-	case err == nil:
-		return nil
-	case errors.Is(err, syscall.ENOSPC), errors.Is(err, syscall.EDQUOT), errors.Is(err, syscall.EFBIG):
-		return fmt.Errorf("%s %s: %w; free space there or set tmp_path and path to a larger file system; committed files are kept", what, path, err)
-	case permanent(err):
-		return retry.Permanent(fmt.Errorf("%s %s: %w", what, path, err))
-	}
-	return fmt.Errorf("%s %s: %w", what, path, err)
+	return p.writer.sink.dataError("write", p.path, err)
 }

@@ -116,7 +116,7 @@ func (w *writer) syncDirectories(ctx context.Context) {
 		dirs[path.Dir(w.transaction.from(f))] = true
 	}
 	for dir := range dirs {
-		w.budget.syncs.Go(func() error { return w.wrap(writeError("sync", dir, w.sink.sys.Sync(ctx, dir))) })
+		w.budget.syncs.Go(func() error { return w.wrap(w.sink.dataError("sync", dir, w.sink.sys.Sync(ctx, dir))) })
 	}
 }
 
@@ -132,7 +132,7 @@ func (s *sink) sync(ctx context.Context, dirs []string) error {
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(syncsAtOnce)
 	for _, dir := range slices.Compact(dirs) {
-		group.Go(func() error { return writeError("sync", dir, s.sys.Sync(ctx, dir)) })
+		group.Go(func() error { return s.dataError("sync", dir, s.sys.Sync(ctx, dir)) })
 	}
 	return group.Wait()
 }

@@ -120,8 +120,10 @@ func (s *sink) checkEmptying(ctx context.Context, dir string) error {
 	if err != nil || lost == "" {
 		return err
 	}
-	refused := plugin.RefusedDeletion{Reason: fmt.Errorf("the save mode would delete everything in %s, but %s is protected", s.shown(dir), lost)}
-	return retry.Permanent(advice.Add(refused, "write to a directory that has only the job's files, or set replace_files = OWN"))
+	refused := plugin.RefusedDeletion{Reason: advice.Errorf("the save mode would delete everything in %s, but %s is protected",
+		advice.Place(s.shown(dir)), advice.Place(lost))}
+	return retry.Permanent(advice.Add(refused, "write to a directory that has only the job's files, or %s",
+		advice.Set("replace_files", "OWN")))
 }
 
 // findProtected names something protected that dir is or contains, or returns "".

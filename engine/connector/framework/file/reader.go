@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"seikan/engine/format/compress"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
@@ -35,7 +36,9 @@ func (s *source) open(ctx context.Context, task plugin.Task, split plugin.Split)
 	t, name := s.tables[p.Table], string(p.Path)
 	if len(t.partitions) > 0 && !utf8.ValidString(path.Dir(name)) || t.format.Name() == binaryFormat && !utf8.ValidString(name) ||
 		t.nameColumn != "" && !utf8.ValidString(t.found.nameInColumn(t.root, name)) {
-		return nil, retry.Permanent(fmt.Errorf("the path %q is not UTF-8, so it cannot become a column value; rename it or, for FtpFile, set control_encoding", name))
+		return nil, retry.Permanent(advice.Errorf(
+			"the path %q is not UTF-8, so it cannot become a column value; rename it or, for FtpFile, %s",
+			advice.Place(name), advice.Set("control_encoding", "")))
 	}
 	info, err := t.found.system(t.sys).Stat(ctx, name)
 	if err != nil {
@@ -44,7 +47,7 @@ func (s *source) open(ctx context.Context, task plugin.Task, split plugin.Split)
 	if err := p.unchanged(info, split.At.Rows > 0, !t.found.isEntry(name)); err != nil {
 		return nil, retry.Permanent(err)
 	}
-	f := t.file(info)
+	f := t.file(info).counted(ctx, split.Bytes)
 	var r plugin.SplitReader
 	if t.archive == "" {
 		r, err = t.reading.Open(ctx, task, split, t.content(f), p.Range, t.body)
@@ -52,7 +55,7 @@ func (s *source) open(ctx context.Context, task plugin.Task, split plugin.Split)
 		r, err = t.openArchive(ctx, task, split, f)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("open %s: %w", p.Path, err)
+		return nil, advice.Errorf("open %s: %w", advice.Place(p.Path), err)
 	}
 	if p.To < 0 {
 		r = &watched{SplitReader: r, file: f, complete: t.complete(), changed: func(cause string) {
@@ -78,9 +81,10 @@ func (p piece) unchanged(now Info, resumed, appendable bool) error {
 	switch {
 	case p.Whole && !resumed, appendable && now.Size > p.Size:
 	case now.Size < p.Size:
-		return fmt.Errorf("%s shrank from %d to %d bytes since the job started to read it; rerun the job", p.Path, p.Size, now.Size)
+		return advice.Errorf("%s shrank from %d to %d bytes since the job started to read it; rerun the job",
+			advice.Place(p.Path), advice.Plain(p.Size), advice.Plain(now.Size))
 	case now.Size > p.Size, p.Modified != 0 && !now.ModTime.IsZero() && now.ModTime.UnixNano() != p.Modified:
-		return fmt.Errorf("%s was rewritten since the job started to read it; rerun the job", p.Path)
+		return advice.Errorf("%s was rewritten since the job started to read it; rerun the job", advice.Place(p.Path))
 	}
 	return nil
 }
@@ -180,11 +184,12 @@ func (a *archiveReader) next(ctx context.Context) error {
 	inner.At = record.Position{Rows: a.rows - a.place.Base, Token: a.place.Token}
 	name := strings.TrimPrefix(strings.TrimPrefix(entry.Name(), a.archive.Name()), "!/")
 	if a.table.nameColumn != "" && !utf8.ValidString(name) {
-		return retry.Permanent(fmt.Errorf("the name of %q is not UTF-8; set %s = true, which escapes such names", entry.Name(), asDirectory.Key))
+		return retry.Permanent(advice.Errorf("the name of %q is not UTF-8; %s, which escapes such names",
+			advice.Place(entry.Name()), advice.Set(asDirectory.Key, "true")))
 	}
 	r, err := a.table.reading.Open(ctx, a.task, inner, compress.File(entry, a.table.codec), plugin.Range{From: 0, To: -1}, a.table.body)
 	if err != nil {
-		return fmt.Errorf("open %s: %w", entry.Name(), err)
+		return advice.Errorf("open %s: %w", advice.Place(entry.Name()), err)
 	}
 	a.current = a.table.withPathColumns(r, a.archive.Name(), name)
 	return nil

@@ -2,10 +2,11 @@ package file
 
 import (
 	"context"
-	"fmt"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/bulk"
 	"seikan/engine/record"
 )
 
@@ -31,7 +32,8 @@ func (w *writer) withoutRejected(ctx context.Context, b *record.Batch) (*record.
 		if !rejected {
 			continue
 		}
-		err = retry.Permanent(fmt.Errorf("table %s, row %d: %w", b.Schema.Table(), b.Ordinal(row), err))
+		err = retry.Permanent(advice.Errorf("table %s, row %d: %w",
+			advice.Table(b.Schema.Table()), advice.Plain(b.Ordinal(row)), bulk.WithKey(err, b, row)))
 		if w.task.Dirty == nil {
 			return nil, err
 		}

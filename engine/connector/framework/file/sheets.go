@@ -2,10 +2,10 @@ package file
 
 import (
 	"context"
-	"fmt"
 	"strings"
 
 	"seikan/engine/format/excel"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -57,7 +57,7 @@ func (c Connector) perSheet(ctx context.Context, run plugin.Job, spec *option.Sp
 		block.Set("schema", opts.Pos(), schema)
 		values, problems := spec.Parse(block)
 		if err := problems.Err(); err != nil {
-			return nil, fmt.Errorf("sheet %q: %w", sheet, err)
+			return nil, advice.Errorf("sheet %q: %w", advice.Plain(sheet), err)
 		}
 		out = append(out, values)
 	}

@@ -9,6 +9,7 @@ import (
 
 	"seikan/engine/format/binary"
 	"seikan/engine/format/compress"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -191,7 +192,7 @@ func (s *sink) choose(table *record.Schema) error {
 		columns = append(columns, table.Columns[i])
 	}
 	if len(columns) == 0 {
-		return s.opts.Problem("partition_by", "leave a column, or set is_partition_field_write_in_file", "no column is left for the files")
+		return s.opts.Problem("partition_by", leaveColumn, "no column is left for the files")
 	}
 	s.schema = table.WithColumns(columns)
 	return nil
@@ -210,3 +211,6 @@ func unknownColumn(opts *option.Values, key, name string, table *record.Schema) 
 func (s *sink) NodeBound() plugin.NodeAffinity { return s.connector.bound(s.dir) }
 
 func (s *sink) binary() bool { return s.layout != nil && s.layout.binary }
+
+var leaveColumn = advice.Define("leave a column, or %s",
+	advice.Set("is_partition_field_write_in_file", "true").As("set is_partition_field_write_in_file"))

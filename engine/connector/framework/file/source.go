@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -182,7 +183,7 @@ func (e *enumerator) cut(ctx context.Context, t *table, files []Info) ([]plugin.
 		group.Go(func() error {
 			cut, err := t.reading.Cut(ctx, t.content(t.file(f)), target)
 			if err != nil {
-				return fmt.Errorf("split %s: %w", f.Path, err)
+				return advice.Errorf("split %s: %w", advice.Place(f.Path), err)
 			}
 			pieces[i] = cut
 			return nil

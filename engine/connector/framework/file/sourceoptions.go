@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"seikan/engine/format/compress"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 )
@@ -46,8 +47,8 @@ func SourceFactory(c Connector) *plugin.SourceFactory {
 			Doc: "Several tables in one source: a list of blocks, each with the options for one table.",
 		}),
 		Unsupported: []option.Unsupported{
-			{Key: "sync_mode", Harmless: "full", Instead: "to read only new and changed files, set discovery_mode = new and on_changed_file = read"},
-			{Key: "post_sync_action", Harmless: "none", Instead: "source files are never moved or deleted; to read each one once, set discovery_mode = new"},
+			{Key: "sync_mode", Harmless: "full", Instead: readChangedFiles},
+			{Key: "post_sync_action", Harmless: "none", Instead: readFilesOnce},
 			{Key: "sort_files_by_modification_time", Harmless: "false", Instead: "remove it if the order does not matter, or choose the files with file_filter_modified_start"},
 		},
 		Rules:   append([]option.Rule{option.OneOf("path", "tables_configs"), option.Together(must...)}, c.Rules...),
@@ -56,3 +57,9 @@ func SourceFactory(c Connector) *plugin.SourceFactory {
 	return &plugin.SourceFactory{Spec: &spec, New: c.newSource(&spec), Connect: c.connectSource, Inspect: c.look(&spec),
 		LocalData: c.localData(sourceRoots)}
 }
+
+var readChangedFiles = advice.Define("to read only new and changed files, %s and %s",
+	advice.Set("discovery_mode", "new"), advice.Set("on_changed_file", "read").As("on_changed_file = read"))
+
+var readFilesOnce = advice.Define("source files are never moved or deleted; to read each one once, %s",
+	advice.Set("discovery_mode", "new"))

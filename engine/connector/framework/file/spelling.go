@@ -195,7 +195,7 @@ func (w *writer) spell(ctx context.Context, dir string) (string, error) {
 			break
 		}
 		if !permanent(err) { // a job may be allowed to write, but not to look
-			return "", writeError("look at", path.Join(w.sink.dir, candidate), err)
+			return "", w.sink.dataError("look at", path.Join(w.sink.dir, candidate), err)
 		}
 	}
 	if len(w.spelled) == knownDirectories {

@@ -3,7 +3,6 @@ package file
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"io/fs"
 	"slices"
@@ -13,6 +12,7 @@ import (
 	"seikan/engine/format/columnar"
 	"seikan/engine/format/compress"
 	"seikan/engine/format/delimited"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
@@ -66,7 +66,7 @@ func (c Connector) newTable(ctx context.Context, run plugin.Job, opts *option.Va
 	if kind := opts.String(compress.ArchiveOptionKey); kind != "none" && !(opts.Bool(asDirectory.Key) && namesContainer(opts)) {
 		t.archive = kind
 		if archiveSuffixes[t.format.Name()] == nil {
-			return nil, opts.Problem(compress.ArchiveOptionKey, "set archive_as_directory = true", "%s files are not read from archives", t.format.Name())
+			return nil, opts.Problem(compress.ArchiveOptionKey, readAsDirectory, "%s files are not read from archives", t.format.Name())
 		}
 	}
 	files, err := newFilter(opts)
@@ -86,7 +86,7 @@ func (c Connector) newTable(ctx context.Context, run plugin.Job, opts *option.Va
 			if errors.Is(err, fs.ErrPermission) {
 				label = "a path that the job may read is needed"
 			} else if strings.Contains(t.root, "*") {
-				label = "path has no wildcards; name the directory and set file_filter_pattern"
+				label = noWildcards
 			}
 			problem := opts.Problem("path", label, "%v", err)
 			problem.Cause = err
@@ -242,11 +242,13 @@ func openError(path string, err error) error {
 		return nil
 	}
 	if errors.Is(err, fs.ErrNotExist) {
-		err = fmt.Errorf("the file was deleted after the job started: %w", err)
+		err = advice.Errorf("the file was deleted after the job started: %w", err)
 	}
-	err = fmt.Errorf("read %s: %w", path, err)
+	err = advice.Errorf("read %s: %w", advice.Place(path), err)
 	if permanent(err) {
 		err = retry.Permanent(err)
 	}
 	return err
 }
+
+var noWildcards = advice.Define("path has no wildcards; name the directory and %s", advice.Set("file_filter_pattern", ""))

@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 )
@@ -52,7 +53,8 @@ func (s *sink) chooseTemporary(ctx context.Context, task plugin.Task) (string, e
 		return dir, nil
 	}
 	if last == nil {
-		last = fmt.Errorf("no directory is on the file system of path %s; set tmp_path to one that is", s.dir)
+		last = advice.Errorf("no directory is on the file system of path %s; %s to one that is",
+			advice.Place(s.dir), advice.Set("tmp_path", ""))
 	}
 	return "", writeError("prepare to write to", s.dir, s.suggestDirect(last))
 }
@@ -61,18 +63,18 @@ func (s *sink) suggestDirect(err error) error {
 	if s.connector.NodeBound != "" || s.confined || !errors.Is(err, fs.ErrPermission) {
 		return err
 	}
-	return fmt.Errorf("%w; %s", err, directHint)
+	return advice.Errorf("%w; %s", err, directHint)
 }
 
 // removeStaged deletes the directory of a transaction. An account that may not delete leaves it behind, where nothing publishes it.
 func (s *sink) removeStaged(ctx context.Context, task plugin.Task, dir string) error {
 	err := s.sys.RemoveAll(ctx, dir)
 	if errors.Is(err, fs.ErrPermission) && s.connector.NodeBound == "" {
-		left := "its staging directories"
+		warning := directoriesLeft
 		if _, objectStore := s.sys.(Stager); objectStore {
-			left += ", where each run also leaves an unfinished multipart upload unless it may abort uploads"
+			warning = uploadsLeft
 		}
-		s.warned.Warn(task.Log, "delete", "the account may not delete "+left+"; have them removed after the job, or set publish_mode = direct", "directory", dir)
+		s.warned.Warn(task.Log, "delete", warning, "directory", dir)
 		return nil
 	}
 	return err
@@ -155,3 +157,11 @@ func (t *transaction) from(f written) string {
 }
 
 func (t *transaction) to(f written) string { return path.Join(t.Path, f.Partition, f.Name) }
+
+// The warnings of removeStaged.
+var (
+	removeOrUpload  = advice.New("have them removed after the job, or %s", advice.Set(publishMode.Key, publishDirect))
+	directoriesLeft = advice.Define("the account may not delete its staging directories; %s", removeOrUpload)
+	uploadsLeft     = advice.Define("the account may not delete its staging directories, "+
+		"where each run also leaves an unfinished multipart upload unless it may abort uploads; %s", removeOrUpload)
+)

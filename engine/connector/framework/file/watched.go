@@ -2,9 +2,9 @@ package file
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -54,9 +54,13 @@ func (w *watched) check(now Info) error {
 		w.changed("the file grew while it was read; rows added since then are missing")
 		return nil
 	case now.Size > before.Size:
-		return fmt.Errorf("%s is still being written: it grew from %d to %d bytes while it was read, so its last row may be incomplete. Run the job again when the file is complete", before.Path, before.Size, now.Size)
+		return advice.Errorf(
+			"%s is still being written: it grew from %d to %d bytes while it was read, so its last row may be incomplete. "+
+				"Run the job again when the file is complete",
+			advice.Place(before.Path), advice.Plain(before.Size), advice.Plain(now.Size))
 	case now.Size < before.Size:
-		return fmt.Errorf("%s shrank from %d to %d bytes while it was read; run the job again when the file is complete", before.Path, before.Size, now.Size)
+		return advice.Errorf("%s shrank from %d to %d bytes while it was read; run the job again when the file is complete",
+			advice.Place(before.Path), advice.Plain(before.Size), advice.Plain(now.Size))
 	}
 	w.changed("the file was written to while it was read, so its content may have changed")
 	return nil

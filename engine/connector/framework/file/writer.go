@@ -12,6 +12,8 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 
+	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/conceal"
 	"seikan/engine/foundation/report"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -124,7 +126,7 @@ func (w *writer) wrap(err error) error {
 	if err == nil || w.label == "" {
 		return err
 	}
-	return fmt.Errorf("%s: %w", w.label, err)
+	return advice.Errorf("%s: %w", advice.Plain(w.label), err)
 }
 
 func (w *writer) write(ctx context.Context, b *record.Batch) error {
@@ -174,7 +176,7 @@ func (w *writer) reportChanges(b *record.Batch) {
 	}
 	d := report.Difference{Code: report.ChangesAppended,
 		Cause:  "files are append-only: updates and deletes are written as ordinary rows",
-		Remedy: "set file_format_type = debezium_json, or add the transform RowKindExtractor, whose column tells them apart"}
+		Remedy: keepRowKinds}
 	for _, k := range b.Kinds {
 		if k != record.Insert {
 			d.Count++
@@ -184,6 +186,9 @@ func (w *writer) reportChanges(b *record.Batch) {
 		w.task.ReportFor(b.Schema.Table(), d)
 	}
 }
+
+var keepRowKinds = advice.Define("%s, or add the transform RowKindExtractor, whose column tells them apart",
+	advice.Set("file_format_type", "debezium_json").For(advice.Copy, "use --set sink.file_format_type=debezium_json"))
 
 // project returns the columns of the file in their forms. The caller owns the result.
 func (w *writer) project(b *record.Batch) *record.Batch {
@@ -224,7 +229,7 @@ func (w *writer) writeGroup(ctx context.Context, g group, body *record.Batch) er
 		err = p.encoder.Write(rows)
 		rows.Release()
 		if err != nil {
-			return writeError("write", p.path, err)
+			return w.sink.dataError("write", p.path, err)
 		}
 		p.measure()
 		from += n
@@ -293,6 +298,6 @@ func (w *writer) warnOfSecondFile(file written, number int) {
 	if slices.ContainsFunc(w.transaction.Files, func(f written) bool { return f.Partition == file.Partition }) {
 		w.budget.warned = true
 		w.task.Log.Warn("rows alternate between more tables and partitions than can have an open file, so some get several files",
-			"open files", maxOpen, "file", w.transaction.to(file))
+			"open files", maxOpen, "file", conceal.Value(w.transaction.to(file)))
 	}
 }

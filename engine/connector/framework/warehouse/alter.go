@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/fit"
@@ -31,7 +32,7 @@ func (w *Writer) ChangeSchema(ctx context.Context, table int, change *record.Sch
 	e.block.altering.Lock()
 	defer e.block.altering.Unlock()
 	if err := retry.Outage(w.task.Log).Do(ctx, func() error { return e.apply(ctx) }); err != nil {
-		return fmt.Errorf("alter table %s (%s): %w", e.Path, schemadiff.Describe(change.Changes), err)
+		return advice.Errorf("alter table %s (%s): %w", advice.Plain(e.Path), advice.Plain(schemadiff.Describe(change.Changes)), err)
 	}
 	return nil
 }
@@ -64,7 +65,8 @@ type evolution struct {
 
 // manualChangeError is the error for a change that the sink cannot follow.
 func manualChangeError(problem string, args ...any) error {
-	return retry.Permanent(fmt.Errorf(problem+"; alter the table yourself, then resync it", args...))
+	return retry.Permanent(advice.Add(advice.AboutSetup(fmt.Errorf(problem, args...)),
+		"alter the table yourself, then %s", advice.Do(advice.Resync, "resync it")))
 }
 
 func (e evolution) apply(ctx context.Context) error {

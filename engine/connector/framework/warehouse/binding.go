@@ -2,10 +2,10 @@ package warehouse
 
 import (
 	"encoding/binary"
-	"fmt"
 	"slices"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
@@ -25,15 +25,19 @@ func (s *Sink) bind(t *Table) (*binding, error) {
 	b := &binding{sink: s, table: t}
 	b.Table = fit.Table{Key: s.Key(), KeyHint: s.KeyHint, Schema: &record.Schema{Path: s.Input.Path}}
 	if slices.Contains(b.Key, -1) {
-		return nil, retry.Permanent(fmt.Errorf("table %s lacks a column of the key (%s)", s.Input.Table(), strings.Join(s.KeyNames, ", ")))
+		return nil, retry.Permanent(advice.Errorf("table %s lacks a column of the key (%s)",
+			advice.Table(s.Input.Table()), advice.Plain(strings.Join(s.KeyNames, ", "))))
 	}
 	for i, in := range s.Input.Columns {
 		stored := t.Find(in.Name)
 		switch {
 		case stored == nil || b.Schema.Index(stored.Name) >= 0:
-			return nil, retry.Permanent(fmt.Errorf("table %s has no writable column %s; add it or, if it is computed or reserved, rename or remove it with a transform", t.Path, in.Name))
+			return nil, retry.Permanent(advice.Errorf(
+				"table %s has no writable column %s; add it or, if it is computed or reserved, rename or remove it with a transform",
+				advice.Plain(t.Path), advice.Column(in.Name)))
 		case stored.Type.Kind == record.Null:
-			return nil, retry.Permanent(fmt.Errorf("column %s of table %s has the unsupported type %s", stored.Name, t.Path, stored.Declared))
+			return nil, retry.Permanent(advice.Errorf("column %s of table %s has the unsupported type %s",
+				advice.Column(stored.Name), advice.Plain(t.Path), advice.Plain(stored.Declared)))
 		}
 		c := stored.For(in.Type)
 		if err := c.CheckLocalForm(in); err != nil && s.CreatesInstants && s.isOldKey(t, in, c) {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"seikan/engine/foundation/retry"
+	"seikan/engine/plugin/bulk"
 	"seikan/engine/record"
 )
 
@@ -70,7 +71,8 @@ func (w *Writer) loadAccepted(ctx context.Context, l Load) error {
 	if given, row, found := l.asGiven(batch, rowInBatch); found {
 		values = given.EncodeRow(row)
 	}
-	if err := w.reject(ctx, l.Target, l.Rows[batch], rowInBatch, values, refusal.Err); err != nil {
+	reason := bulk.WithKey(refusal.Err, l.Rows[batch], rowInBatch, l.Key...)
+	if err := w.reject(ctx, l.Target, l.Rows[batch], rowInBatch, values, reason); err != nil {
 		return err
 	}
 	return w.loadSome(ctx, l, func(row int, _ record.RowKind) bool { return row != bad })

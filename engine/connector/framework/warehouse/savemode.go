@@ -2,11 +2,10 @@ package warehouse
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
@@ -39,7 +38,8 @@ func CopyOptions(r plugin.WriteRequest) (*conf.Node, error) {
 	block := conf.ObjectOf("table", r.Table)
 	switch {
 	case r.Evolve:
-		return nil, errors.New("--evolve is not supported for this target; add the columns with ALTER TABLE")
+		return nil, advice.Errorf("%s; add the columns with ALTER TABLE",
+			advice.New("--evolve is not supported for this target").For(advice.Console, "this target cannot follow schema changes"))
 	case r.Replace:
 		block.Put("data_save_mode", savemode.DropData)
 	case r.Repeatable:
@@ -81,7 +81,8 @@ func (s *Sink) PrepareTable(ctx context.Context, task plugin.Task) error {
 		if found, err := s.hasRows(ctx); !found {
 			return err
 		}
-		return retry.Permanent(fmt.Errorf("table %s has rows and no key, so a second copy would duplicate them; use --replace or data_save_mode = DROP_DATA", s.Path))
+		return retry.Permanent(advice.Errorf("table %s has rows and no key, so a second copy would duplicate them; %s",
+			advice.Plain(s.Path), advice.Do(advice.Replace, "use --replace or data_save_mode = DROP_DATA")))
 	}
 	return nil
 }
@@ -95,7 +96,7 @@ func (s *Sink) hasRows(ctx context.Context) (bool, error) {
 func (s *Sink) describe(ctx context.Context) (*Table, error) {
 	t, err := s.Server.Describe(ctx, s.Path)
 	if t == nil && err == nil {
-		err = retry.Permanent(fmt.Errorf("table %s does not exist", s.Path))
+		err = retry.Permanent(advice.Errorf("table %s does not exist", advice.Plain(s.Path)))
 	}
 	return t, err
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/fit"
@@ -143,6 +144,9 @@ type Refusal struct {
 
 // Error returns the reason.
 func (r *Refusal) Error() string { return r.Err.Error() }
+
+// Parts implements advice.Structured.
+func (r *Refusal) Parts() *advice.Message { return advice.Of(r.Err) }
 
 // Limits shape the loads of a writer.
 type Limits struct {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
@@ -87,23 +88,23 @@ func (b *binding) reportTypes(to report.Reporter) {
 // encodingDifference returns what values lose by the form in which they are sent to a stored column, or to one of its
 // parts. The type of the column does not tell that.
 func (c Config) encodingDifference(in, stored fit.Column) (report.Difference, bool) {
-	const convert = "convert the column to text in the source's query or in a transform, in the form that its readers expect"
 	from := in.Type.Kind
 	asLocalTime := from == record.TimestampTZ && stored.Type.Kind == record.Timestamp
 	switch {
 	case in.Children != nil && stored.Type.Kind == record.String && stored.Spell == nil:
 		return report.Difference{Code: report.TypePoorer,
 			Cause:  "nested values are stored as JSON, which has no types for their parts",
-			Remedy: "create the table with an ARRAY, MAP or STRUCT column, or " + convert}, true
+			Remedy: nestOrConvert}, true
 	case from == record.Bytes && c.Base64:
-		return report.Difference{Code: report.ValuesChanged, Cause: "bytes are stored as Base64 text", Remedy: convert}, true
+		return report.Difference{Code: report.ValuesChanged, Cause: "bytes are stored as Base64 text", Remedy: convertToText}, true
 	case asLocalTime && c.Zone != nil && fit.OffsetVaries(c.Zone):
 		return report.Difference{Code: report.TimesShifted,
-			Cause:  "instants are stored as local times, which repeat an hour when daylight saving time ends",
-			Remedy: "set " + c.ZoneKey + " to UTC or another fixed offset, then replace the table"}, true
+			Cause: "instants are stored as local times, which repeat an hour when daylight saving time ends",
+		}.Advise("%s or another fixed offset, then replace the table",
+			advice.Set(c.ZoneKey, "UTC").As("set %s to UTC", advice.Option(c.ZoneKey))), true
 	case asLocalTime && !c.ZoneChosen:
-		return report.Difference{Code: report.TypePoorer, Cause: "instants are stored without a time zone, as local times of UTC",
-			Remedy: "set " + c.ZoneKey + " to the zone that the readers of the table assume"}, true
+		return report.Difference{Code: report.TypePoorer, Cause: "instants are stored without a time zone, as local times of UTC"}.
+			Advise("%s to the zone that the readers of the table assume", advice.Set(c.ZoneKey, "")), true
 	}
 	for i := range min(len(in.Children), len(stored.Children)) {
 		if d, differs := c.encodingDifference(in.Children[i], stored.Children[i]); differs {
@@ -112,3 +113,9 @@ func (c Config) encodingDifference(in, stored fit.Column) (report.Difference, bo
 	}
 	return report.Difference{}, false
 }
+
+var (
+	convertToText = advice.Define("convert the column to text in the source's query or %s, in the form that its readers expect",
+		fit.InTransform)
+	nestOrConvert = advice.Define("create the table with an ARRAY, MAP or STRUCT column, or %s", advice.Text(convertToText))
+)

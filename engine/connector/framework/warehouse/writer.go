@@ -3,7 +3,6 @@ package warehouse
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"maps"
 	"math"
 	"slices"
@@ -13,8 +12,10 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/bulk"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 	"seikan/engine/record/schemadiff"
@@ -107,7 +108,7 @@ func (s *Sink) tableError(err error) error {
 	if err == nil {
 		return nil
 	}
-	return &plugin.TableError{Table: s.Input.Table(), Err: fmt.Errorf("write to %s: %w", s.target, err)}
+	return &plugin.TableError{Table: s.Input.Table(), Err: advice.Errorf("write to %s: %w", advice.Plain(s.target), err)}
 }
 
 // Write implements plugin.Writer.
@@ -216,7 +217,7 @@ func (w *Writer) enqueue(ctx context.Context, table int, b *record.Batch) error 
 	q.counts[in] += int64(rows.Rows())
 	in.buffered.Add(int64(rows.Rows()))
 	for _, row := range slices.Sorted(maps.Keys(rejected)) {
-		if err := w.reject(ctx, in.sink.target, b, row, b.EncodeRow(row), rejected[row]); err != nil {
+		if err := w.reject(ctx, in.sink.target, b, row, b.EncodeRow(row), bulk.WithKey(rejected[row], b, row)); err != nil {
 			return &plugin.TableError{Table: in.sink.Input.Table(), Err: err}
 		}
 	}
@@ -232,7 +233,7 @@ func (w *Writer) reject(
 	return w.task.Dirty(ctx, plugin.DirtyRow{
 		Raw:    b.RowText(row),
 		Values: values,
-		Err:    retry.Permanent(fmt.Errorf("table %s, %w", target, reason)),
+		Err:    retry.Permanent(advice.Errorf("table %s, %w", advice.Plain(target), reason)),
 		Table:  b.Schema.Table(),
 		Split:  b.Split,
 		At:     record.Position{Rows: b.Ordinal(row)},

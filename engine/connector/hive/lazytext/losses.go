@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -14,14 +15,20 @@ var lossKinds = [...]report.Difference{
 	nulled: {
 		Code:   report.ValuesNulled,
 		Cause:  "texts that are no values of the column's type are read as null, as in Hive",
-		Remedy: "if the text stands for null, set null_format to it; otherwise correct the files, or the column's type in Hive",
+		Remedy: declareNullText,
 	},
 	rounded: {
 		Code:   report.ValuesRounded,
 		Cause:  "texts that are more precise or larger than the column's type are rounded, as in Hive",
-		Remedy: "give the column a wider type in Hive",
+		Remedy: widenInHive,
 	},
 }
+
+var declareNullText = advice.Define("if the text stands for null, %s to it; otherwise correct the files, or the column's type in Hive",
+	advice.Set("null_format", ""))
+
+var widenInHive = advice.Define("%s",
+	advice.Do(advice.Widen, "give the column a wider type in Hive").For(advice.Copy, "give the column a wider type in Hive"))
 
 // loss is a value of the current row that is nulled or rounded.
 type loss struct {

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/base64"
-	"errors"
 	"unicode/utf8"
 
 	"github.com/apache/arrow-go/v18/arrow/array"
@@ -15,7 +14,7 @@ import (
 	"seikan/engine/record/textvalue"
 )
 
-var errExtraFields = errors.New("there are more fields than the table declares; a value may contain the delimiter")
+var errExtraFields = advice.Errorf("there are more fields than the table declares; a value may contain the delimiter")
 
 // cut splits a text at the first delimiter that is not escaped. rest is nil if there is none, and both are nil for a nil text.
 func (d *Dialect) cut(text []byte, delimiter byte) (field, rest []byte) {
@@ -99,7 +98,7 @@ func (d parsing) scalarParser(t record.Type) textvalue.Append {
 		case record.String:
 			b.(*array.StringBuilder).BinaryBuilder.Append(text)
 			if !utf8.Valid(text) {
-				return errors.New("the text is not UTF-8")
+				return advice.Errorf("the text is not UTF-8")
 			}
 			return nil
 		case record.Bytes:
@@ -111,7 +110,8 @@ func (d parsing) scalarParser(t record.Type) textvalue.Append {
 		case record.Timestamp:
 			if !t.Nanos() && textvalue.HasNanos(text) && !d.nulls(t, text) {
 				b.AppendNull()
-				return advice.AddColumnType(errors.New("the value has nanoseconds"), `declare the column as "timestamp(9)" in schema`)
+				return advice.AddColumnType(advice.Errorf("the value has nanoseconds"), "%s",
+					advice.ChangeType("timestamp(9)").As(`declare the column as "timestamp(9)" in schema`))
 			}
 		}
 		return parse(b, text)
@@ -178,7 +178,7 @@ func (d parsing) mapParser(t record.Type, level int) textvalue.Append {
 		return d.elements(text, level, func(entry []byte) error {
 			key, value := d.cut(entry, d.delimiter(level+1))
 			if d.isNull(t.Key.Kind, key) || seen[string(key)] {
-				return errors.New("a key of the map is null or repeated")
+				return advice.Errorf("a key of the map is null or repeated")
 			}
 			seen[string(key)] = true
 			if err := parseKey(trial, key); err != nil {

@@ -16,6 +16,7 @@ import (
 	"seikan/engine/format/compress"
 	"seikan/engine/format/delimited"
 	"seikan/engine/format/rowwise"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
@@ -140,7 +141,7 @@ func (l *lines) Next() error {
 	for l.end < 0 || l.next < l.end {
 		switch found, err := l.scanner.Scan(), l.scanner.Err(); { // after an error, Scan returns an incomplete line
 		case errors.Is(err, bufio.ErrTooLong):
-			return retry.Permanent(fmt.Errorf("the next row is longer than %d MiB", delimited.MaxRow>>20))
+			return retry.Permanent(advice.Errorf("the next row is longer than %d MiB", delimited.MaxRow>>20))
 		case err != nil:
 			return err
 		case !found:
@@ -168,7 +169,7 @@ func (l *lines) Append(builders []array.Builder) (problem error) {
 	}
 	for i, c := range l.columns {
 		if err := c.parse(builders[i], l.fields[c.field]); err != nil && problem == nil {
-			problem = fmt.Errorf("column %s: %w", c.name, err)
+			problem = advice.Errorf("column %s: %w", advice.Column(c.name), err)
 		}
 	}
 	if problem == nil {

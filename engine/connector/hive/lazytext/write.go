@@ -3,8 +3,6 @@ package lazytext
 import (
 	"bytes"
 	"encoding/base64"
-	"errors"
-	"fmt"
 	"io"
 	"slices"
 	"strings"
@@ -13,6 +11,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 
 	"seikan/engine/format/delimited"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -61,7 +60,7 @@ func (w *writing) Check(b *record.Batch) (rejected map[int]error, losses []repor
 		for row := range b.Rows() {
 			text = format(text[:0], row)
 			if p.problem != nil {
-				rejected[row] = fmt.Errorf("column %s: %.60q %w", c.Name, text, p.problem)
+				rejected[row] = advice.Errorf("column %s: %.60q %w", advice.Column(c.Name), advice.Value(text), p.problem)
 				p.problem = nil
 			}
 		}
@@ -96,8 +95,9 @@ func (d Dialect) isPlain(t record.Type, values arrow.Array) bool {
 }
 
 var (
-	errDelimiter = errors.New("contains a delimiter or a line break; set escape.delim and serialization.escape.crlf on the table, or store it as Parquet or ORC")
-	errAmbiguous = errors.New("would be read as null or as empty in a text table; store the table as Parquet or ORC")
+	errDelimiter = advice.Errorf("contains a delimiter or a line break; " +
+		"set escape.delim and serialization.escape.crlf on the table, or store it as Parquet or ORC")
+	errAmbiguous = advice.Errorf("would be read as null or as empty in a text table; store the table as Parquet or ORC")
 )
 
 // printer binds columns to functions that print them, and records the values that these cannot preserve.

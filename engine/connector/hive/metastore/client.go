@@ -17,6 +17,7 @@ import (
 
 	"github.com/apache/thrift/lib/go/thrift"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin/endpoint"
 )
@@ -40,6 +41,11 @@ type Exception struct {
 
 // Error implements error.
 func (e *Exception) Error() string { return "Hive metastore: " + e.Method + ": " + e.Message }
+
+// Parts implements advice.Structured.
+func (e *Exception) Parts() *advice.Message {
+	return advice.New("Hive metastore: %s: %s", advice.Plain(e.Method), advice.Server(e.Message))
+}
 
 // Unwrap returns ErrNotFound, ErrExists, ErrInvalid or nil.
 func (e *Exception) Unwrap() error { return e.kind }
@@ -117,7 +123,8 @@ func (c *Client) call(ctx context.Context, m method, args fields) (fields, error
 			_ = stale.socket.Close()
 		}
 		c.preferred.Store(int32(conn.server + 1))
-		return m.idempotent, fmt.Errorf("call %s on the Hive metastore %s: %w", m.name, c.addresses[conn.server], err)
+		return m.idempotent, advice.Errorf("call %s on the Hive metastore %s: %w",
+			advice.Plain(m.name), advice.Plain(c.addresses[conn.server]), err)
 	})
 	return result, err
 }
@@ -138,7 +145,7 @@ func (c *Client) acquire(ctx context.Context) (*connection, error) {
 			c.preferred.Store(int32(server))
 			return conn, nil
 		}
-		errs = append(errs, fmt.Errorf("connect to the Hive metastore %s: %w", c.addresses[server], err))
+		errs = append(errs, advice.AboutSetup(fmt.Errorf("connect to the Hive metastore %s: %w", c.addresses[server], err)))
 	}
 	return nil, errors.Join(errs...)
 }
@@ -177,7 +184,8 @@ func (c *Client) connect(ctx context.Context, server int) (*connection, error) {
 		} else if _, err = conn.exchange(method{name: "set_ugi"}, fields{1: c.User(), 2: encodeList(nil, identity[string])}); errors.As(err, new(*Exception)) {
 			return nil // the server does not impersonate users
 		} else if err != nil {
-			err = fmt.Errorf("%w; check that this is the metastore's port, and set kerberos_principal if it requires Kerberos", err)
+			err = advice.Errorf("%w; check that this is the metastore's port, and %s if it requires Kerberos",
+				err, advice.Set("kerberos_principal", ""))
 		}
 		return err
 	})

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"seikan/engine/connector/iceberg/fileio"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/storage"
 )
@@ -124,8 +125,10 @@ func (h *hadoop) create(ctx context.Context, location string, data []byte) error
 	err := h.files.CreateIfAbsent(ctx, location, data)
 	if errors.Is(err, storage.ErrNotSupported) {
 		if !h.unsafe {
-			return retry.Permanent(fmt.Errorf("%s has no atomic create-if-absent, so two writers of a Hadoop catalog could lose a commit; "+
-				"use a REST or Hive catalog, or set allow_unsafe_commits = true if this job is the only writer", h.warehouse))
+			return retry.Permanent(advice.Errorf(
+				"%s has no atomic create-if-absent, so two writers of a Hadoop catalog could lose a commit; "+
+					"use a REST or Hive catalog, or %s if this job is the only writer",
+				advice.Place(h.warehouse), advice.Set("allow_unsafe_commits", "true")))
 		}
 		if found, err := h.files.Exists(ctx, location); found || err != nil {
 			return cmp.Or(err, ErrConflict)

@@ -9,6 +9,7 @@ import (
 
 	ice "github.com/apache/iceberg-go"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 )
 
@@ -46,7 +47,7 @@ func FromEntry(e ice.ManifestEntry, columns []int) (*File, error) {
 		}
 		var err error
 		if f.Partition[id], err = appendValue([]byte{}, v); err != nil {
-			return nil, retry.Permanent(fmt.Errorf("%s: %w", f.Path, err))
+			return nil, retry.Permanent(advice.Errorf("%s: %w", advice.Place(f.Path), err))
 		}
 	}
 	if len(columns) > 0 {

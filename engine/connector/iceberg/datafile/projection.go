@@ -2,7 +2,6 @@ package datafile
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -15,6 +14,7 @@ import (
 
 	"seikan/engine/connector/iceberg/catalog"
 	"seikan/engine/format/columnar"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 )
@@ -103,7 +103,7 @@ func constant(t *catalog.Table, f *File, field ice.NestedField, to record.Type) 
 		}
 	}
 	if err == nil && field.Required && value.IsNull(0) {
-		err = errors.New("the column is required, but the file lacks it")
+		err = advice.Errorf("the column is required, but the file lacks it")
 	}
 	return func(rows arrow.Array, _ fit.Reject) (arrow.Array, error) { return Repeat(value, rows.Len()) }, err
 }

@@ -16,6 +16,7 @@ import (
 	"seikan/engine/connector/iceberg/fileio"
 	"seikan/engine/format/columnar"
 	"seikan/engine/format/parquet"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 )
@@ -50,7 +51,8 @@ func (i input) OpenAt(ctx context.Context) (plugin.ReaderAtCloser, error) {
 // Open opens a file. A field that it lacks has its partition value or its initial default. ctx must last until Close.
 func Open(ctx context.Context, t *catalog.Table, f *File, fields []ice.NestedField) (*Reader, error) {
 	if f.Format != ice.ParquetFile {
-		return nil, retry.Permanent(fmt.Errorf("%s has the format %s, but only Parquet is supported; rewrite the table's data files", f.Path, f.Format))
+		return nil, retry.Permanent(advice.Errorf("%s has the format %s, but only Parquet is supported; rewrite the table's data files",
+			advice.Place(f.Path), advice.Plain(f.Format)))
 	}
 	source, err := columnar.OpenSource(ctx, "parquet", input{files: t.Files, path: f.Path})
 	if err != nil {
@@ -92,7 +94,7 @@ func (r *Reader) open(t *catalog.Table, f *File, fields []ice.NestedField) (err 
 		}
 		r.columns = append(r.columns, c)
 		if err != nil {
-			err = fmt.Errorf("column %s: %w", fields[i].Name, err)
+			err = advice.Errorf("column %s: %w", advice.Column(fields[i].Name), err)
 		}
 	}
 	return err
@@ -140,7 +142,10 @@ func (r *Reader) next(ctx context.Context) (out []arrow.Array, err error) {
 		if int64(values.Len()) != n {
 			return nil, fmt.Errorf("the file is damaged: a column has %d values for %d rows", values.Len(), n)
 		}
-		converted, failed := r.columns[i].Convert(values, func(row int, invalid error) { err = fmt.Errorf("row %d: %w", r.Position+int64(row)+1, invalid) })
+		converted, failed := r.columns[i].Convert(values, func(row int, invalid error) {
+			err = advice.Errorf("row %d: %w",
+				advice.Plain(r.Position+int64(row)+1), invalid)
+		})
 		values.Release()
 		out, err = append(out, converted), cmp.Or(failed, err)
 	}

@@ -14,6 +14,7 @@ import (
 	"go.mongodb.org/mongo-driver/v2/bson"
 	"go.mongodb.org/mongo-driver/v2/x/bsonx/bsoncore"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 )
 
@@ -77,7 +78,9 @@ func (d *Decoder) Add(doc []byte) (err error) {
 				d.countUnknown(name)
 			}
 		case known && err == nil:
-			err = fmt.Errorf("field %s: the %s %.100s does not fit the type %s; declare a type in schema that holds it, such as string", name, v.Type, v, d.table.Columns[i].Type)
+			err = advice.Errorf(
+				"field %s: the %s %.100s does not fit the type %s; declare a type in schema that holds it, such as string",
+				advice.Field(string(name)), advice.Plain(v.Type), advice.Value(v), advice.Plain(d.table.Columns[i].Type))
 		}
 	}
 	if len(d.rest) > 0 {
@@ -92,7 +95,7 @@ func (d *Decoder) Add(doc []byte) (err error) {
 		}
 	}
 	if err != nil {
-		return fmt.Errorf("document %.100s: %w", bsoncore.Document(doc).Lookup(ID), err)
+		return advice.Errorf("document %.100s: %w", advice.Value(bsoncore.Document(doc).Lookup(ID)), err)
 	}
 	return nil
 }

@@ -2,8 +2,6 @@ package document
 
 import (
 	"encoding/hex"
-	"errors"
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -15,6 +13,7 @@ import (
 	"go.mongodb.org/mongo-driver/v2/bson"
 	"go.mongodb.org/mongo-driver/v2/x/bsonx/bsoncore"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
@@ -30,9 +29,10 @@ const (
 	Strings        Timestamps = "string"
 )
 
-var errZeroInName = errors.New("the name of a field cannot contain a zero byte")
+var errZeroInName = advice.Errorf("the name of a field cannot contain a zero byte")
 
-var errDigits = errors.New("a Decimal128 has at most 34 significant digits; round the column or cast it to a string in a transform")
+var errDigits = advice.Errorf("a Decimal128 has at most 34 significant digits; round the column or cast it to a string %s",
+	fit.InTransform)
 
 // Encoder returns a function that appends a row of b as a document. Unless only is nil, it needs no other columns than these.
 func Encoder(b *record.Batch, only []string, e Encoding) func(dst []byte, row int) ([]byte, error) {
@@ -41,7 +41,7 @@ func Encoder(b *record.Batch, only []string, e Encoding) func(dst []byte, row in
 		return func(dst []byte, row int) ([]byte, error) {
 			doc := data[raw].(*array.Binary).Value(row)
 			if n, _, _ := bsoncore.ReadLength(doc); int(n) != len(doc) || n < 5 || bsoncore.Document(doc).Validate() != nil {
-				return dst, errors.New("column " + Raw + " does not hold a BSON document")
+				return dst, advice.Errorf("column " + Raw + " does not hold a BSON document")
 			}
 			return append(dst, doc...), nil
 		}
@@ -58,7 +58,7 @@ func Encoder(b *record.Batch, only []string, e Encoding) func(dst []byte, row in
 		rest := bson.Raw{5, 0, 0, 0, 0}
 		if extra >= 0 && data[extra].IsValid(row) {
 			if rest, err = Parse([]byte(data[extra].ValueStr(row))); err != nil {
-				return dst, fmt.Errorf("column %s: %w", Extra, err)
+				return dst, advice.Errorf("column %s: %w", advice.Column(Extra), err)
 			}
 		}
 		start, dst := bsoncore.AppendDocumentStart(dst)
@@ -68,10 +68,10 @@ func Encoder(b *record.Batch, only []string, e Encoding) func(dst []byte, row in
 			case i == extra, only != nil && !slices.Contains(only, c.Name), displaced && data[i].IsNull(row):
 				continue
 			case displaced:
-				return dst, fmt.Errorf("field %s is both a column and in %s", c.Name, Extra)
+				return dst, advice.Errorf("field %s is both a column and in %s", advice.Field(c.Name), advice.Plain(Extra))
 			}
 			if dst, err = writers[i].element(dst, c.Name, c.Type, source, data[i], row); err != nil {
-				return dst, fmt.Errorf("column %s: %w", c.Name, err)
+				return dst, advice.Errorf("column %s: %w", advice.Column(c.Name), err)
 			}
 		}
 		return bsoncore.AppendDocumentEnd(append(dst, rest[4:len(rest)-1]...), start)
@@ -199,14 +199,17 @@ func (w *writer) date(dst []byte, name string, t record.Type, at time.Time) ([]b
 	}
 	switch inexact := w.timestamps == ExactDates && at.Nanosecond()%1e6 != 0; {
 	case !exists && w.times == time.Local:
-		return dst, errors.New("the machine's time zone skips this time; set TZ=UTC, or timestamp_as = string")
+		return dst, advice.Errorf("the machine's time zone skips this time; set TZ=UTC, or %s",
+			advice.Set("timestamp_as", "string").As("timestamp_as = string"))
 	case !exists:
-		return dst, fmt.Errorf("the time zone %s skips this time; set timestamp_as = string", w.times)
+		return dst, advice.Errorf("the time zone %s skips this time; %s", advice.Plain(w.times), advice.Set("timestamp_as", "string"))
 	case inexact && w.inKey:
-		return dst, errors.New("a BSON date has only milliseconds, and a key must stay exact; set timestamp_as = string, and replace " +
-			"the documents that the collection has, with DROP_DATA or copy --replace")
+		return dst, advice.Errorf(
+			"a BSON date has only milliseconds, and a key must stay exact; %s, and replace the documents that the collection has, %s",
+			advice.Set("timestamp_as", "string"),
+			advice.New("with DROP_DATA or copy --replace").For(advice.Copy, "with --replace").For(advice.Console, "with DROP_DATA"))
 	case inexact:
-		return dst, errors.New("a BSON date has only milliseconds; set timestamp_as = truncated_date or string")
+		return dst, advice.Errorf("a BSON date has only milliseconds; %s or string", advice.Set("timestamp_as", "truncated_date"))
 	}
 	return bsoncore.AppendDateTimeElement(dst, name, at.UnixMilli()), nil
 }
@@ -259,7 +262,7 @@ func appendText(dst []byte, name, text, source string) ([]byte, error) {
 	wrapped := ""
 	switch source = resolve(source, text); {
 	case !utf8.ValidString(text):
-		return dst, errors.New("the text is not valid UTF-8")
+		return dst, advice.Errorf("the text is not valid UTF-8")
 	case source == fromPlainJSON:
 		return appendPlainJSON(dst, name, text)
 	case source == fromJSON:

@@ -2,19 +2,19 @@ package document
 
 import (
 	"encoding/json"
-	"errors"
-	"fmt"
 	"strings"
 	"unicode/utf8"
 
 	"go.mongodb.org/mongo-driver/v2/bson"
 	"go.mongodb.org/mongo-driver/v2/x/bsonx/bsoncore"
+
+	"seikan/engine/foundation/advice"
 )
 
 // Parse reads exactly one object in Extended JSON.
 func Parse(text []byte) (doc bson.Raw, err error) {
 	if !json.Valid(text) { // the driver ignores what follows the object
-		return nil, errors.New("the text is not valid JSON")
+		return nil, advice.Errorf("the text is not valid JSON")
 	}
 	if err := bson.UnmarshalExtJSON(text, false, &doc); err != nil {
 		return nil, err
@@ -51,7 +51,7 @@ func appendTyped(dst []byte, name string, doc []byte) ([]byte, error) {
 		doc, err = Parse(text)
 	}
 	if err != nil {
-		return dst, fmt.Errorf("field %s is not valid Extended JSON: %w", name, err)
+		return dst, advice.Errorf("field %s is not valid Extended JSON: %w", advice.Value(name), advice.Server(err))
 	}
 	return bsoncore.AppendValueElement(dst, name, bsoncore.Document(doc).Lookup(wrapper)), nil
 }
@@ -59,7 +59,7 @@ func appendTyped(dst []byte, name string, doc []byte) ([]byte, error) {
 // toJSON returns a document as Extended JSON.
 func toJSON(doc []byte, canonical bool) ([]byte, error) {
 	if !validText(doc) { // the printer would replace the bytes
-		return nil, errors.New("a name or a string is not valid UTF-8")
+		return nil, advice.Errorf("a name or a string is not valid UTF-8")
 	}
 	return bson.MarshalExtJSON(bson.Raw(doc), canonical, false)
 }

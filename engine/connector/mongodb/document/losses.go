@@ -9,6 +9,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
@@ -41,10 +42,10 @@ func (e Encoding) textLoss(table *record.Schema, c record.Column) (report.Differ
 		return report.Difference{}, false
 	}
 	d, loses := Types.Loss(innermost(c), e.textType(table, c))
-	d.Remedy = copyAnew + "; if text is what you want, cast the column to string in a transform, or use copy --type COLUMN=string"
+	d.Remedy = copyAnewOrCast
+	d.RemedyParts = ""
 	if c.Numeral != nil {
-		d.Remedy = "a Decimal128 has 34 digits; if the values fit, use copy --type COLUMN=decimal(34,S) for a new collection, " +
-			"and if text is what you want, --type COLUMN=string"
+		d.Remedy = narrowOrCast
 	}
 	return d, loses
 }
@@ -70,14 +71,18 @@ func (e Encoding) reportZone(to report.Reporter, table string, c record.Column, 
 var (
 	truncatedTimes = report.Difference{Code: report.ValuesRounded,
 		Cause:  "timestamps are truncated to the milliseconds of a BSON date",
-		Remedy: "set timestamp_as = string"}
+		Remedy: timesAsText}
 	jsonNulls = report.Difference{Code: report.ValuesNulled,
 		Cause:  "the JSON value null becomes the same null as a missing value",
-		Remedy: "to tell them apart, cast the column to string in a transform, or use copy --type COLUMN=string"}
+		Remedy: distinguishNulls}
 	idsAsText = report.Difference{Code: report.TypePoorer,
 		Cause:  "the schema reads an ObjectId as its text, which is stored as a string",
 		Remedy: "remove schema from the source, so that the columns are inferred, and copy to a new collection"}
 )
+
+var timesAsText = advice.Define("%s", advice.Set("timestamp_as", "string"))
+
+var distinguishNulls = advice.Define("to tell them apart, %s", castToString)
 
 // ReportValues counts the values of a batch that arrive with less than they have.
 func (e Encoding) ReportValues(to report.Reporter, b *record.Batch) {
@@ -148,3 +153,12 @@ func countValues(column arrow.Array, row int, test valueTest) (n int64) {
 	}
 	return n
 }
+
+var (
+	castToString   = advice.ChangeType("string").As("cast the column to string in a transform, or use copy --type COLUMN=string")
+	copyAnewOrCast = advice.Define(copyAnew+"; if text is what you want, %s", castToString)
+	narrowOrCast   = advice.Define(
+		"a Decimal128 has 34 digits; if the values fit, %s for a new collection, and if text is what you want, %s",
+		advice.ChangeType("decimal(34,S)").As("use copy --type COLUMN=decimal(34,S)"),
+		advice.ChangeType("string").As("--type COLUMN=string"))
+)

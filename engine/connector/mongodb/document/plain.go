@@ -3,8 +3,6 @@ package document
 import (
 	"bytes"
 	"encoding/json"
-	"errors"
-	"fmt"
 	"math"
 	"slices"
 	"strconv"
@@ -16,6 +14,7 @@ import (
 	"go.mongodb.org/mongo-driver/v2/bson"
 	"go.mongodb.org/mongo-driver/v2/x/bsonx/bsoncore"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record/textvalue"
 )
 
@@ -26,13 +25,13 @@ const maxNesting = 99
 
 // appendPlainJSON appends a JSON text, which is valid UTF-8, as an element.
 func appendPlainJSON(dst []byte, name, text string) ([]byte, error) {
-	err := errors.New("the text is not valid JSON")
+	err := advice.Errorf("the text is not valid JSON")
 	if json.Valid([]byte(text)) {
 		p := plainParser{rest: text}
 		dst, err = p.element(dst, name, 0)
 	}
 	if err != nil {
-		return dst, fmt.Errorf("%w; to keep the text, cast the column to string in a transform, or use copy --type COLUMN=string", err)
+		return dst, advice.Errorf("%w; to keep the text, %s", err, castToString)
 	}
 	return dst, nil
 }
@@ -54,7 +53,7 @@ func (p *plainParser) next() byte {
 func (p *plainParser) element(dst []byte, name string, depth int) ([]byte, error) {
 	switch first := p.next(); {
 	case (first == '{' || first == '[') && depth == maxNesting:
-		return dst, errors.New("a document has at most 100 levels")
+		return dst, advice.Errorf("a document has at most 100 levels")
 	case first == '{':
 		return p.object(dst, name, depth+1)
 	case first == '[':
@@ -99,7 +98,7 @@ func (p *plainParser) object(dst []byte, name string, depth int) ([]byte, error)
 	p.names = p.names[:outer]
 	slices.Sort(members)
 	if len(slices.Compact(members)) < len(members) {
-		return dst, errors.New("a document cannot have two fields with the same name")
+		return dst, advice.Errorf("a document cannot have two fields with the same name")
 	}
 	return bsoncore.AppendDocumentEnd(dst, start)
 }
@@ -153,7 +152,7 @@ func (p *plainParser) escape() (rune, error) {
 			return pair, nil
 		}
 	}
-	return 0, errors.New("a string has half a surrogate pair, which is not valid in UTF-8")
+	return 0, advice.Errorf("a string has half a surrogate pair, which is not valid in UTF-8")
 }
 
 func (p *plainParser) codeUnit(prefix int) rune {
@@ -180,7 +179,7 @@ func appendNumber(dst []byte, name, text string) ([]byte, error) {
 	}
 	d, err := bson.ParseDecimal128(text)
 	if err != nil {
-		return dst, errors.New("a number has more than the 34 significant digits of a Decimal128, or exceeds its range")
+		return dst, advice.Errorf("a number has more than the 34 significant digits of a Decimal128, or exceeds its range")
 	}
 	high, low := d.GetBytes()
 	return bsoncore.AppendDecimal128Element(dst, name, high, low), nil

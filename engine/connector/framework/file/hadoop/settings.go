@@ -14,6 +14,7 @@ import (
 	"seikan/engine/connector/localfile"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin/pathguard"
+	"seikan/storage"
 	"seikan/storage/hdfs"
 	"seikan/storage/oss"
 	"seikan/storage/s3"
@@ -64,8 +65,13 @@ func (s Settings) Open(ctx context.Context, l Location) (file.System, error) {
 			site["krb5_path"] = s.Krb5
 		}
 		config, values := hdfs.Parse(site, "/")
+		for _, err := range values.Errors() {
+			if invalid, ok := errors.AsType[*storage.KeyError](err); ok { // a job's keys lack the prefix of the storage's
+				invalid.Key = strings.TrimPrefix(invalid.Key, "seatunnel.hadoop.")
+			}
+		}
 		if err := errors.Join(values.Errors()...); err != nil {
-			return nil, errors.New(strings.ReplaceAll(err.Error(), "seatunnel.hadoop.", ""))
+			return nil, err
 		}
 		return hdfsfile.NewSystem(config, s.Options, s.Guard), nil
 	case "oss":

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/storage"
 	"seikan/storage/open"
@@ -31,7 +32,8 @@ func (s *System) wrap(err error) error {
 	}
 	err = fmt.Errorf("%s: %w (%s)", where, failed.Err, s.names.Replace(failed.Hint))
 	if failed.Denied {
-		return retry.Permanent(denied{fmt.Errorf("%s: %w (check the access key, and that its policy allows this operation on this path)", where, failed.Err)})
+		return retry.Permanent(denied{advice.Errorf("%s: %w (check the access key, and that its policy allows this operation on this path)",
+			advice.Server(where), advice.Server(failed.Err))})
 	}
 	if open.IsTransient(failed.Err) || errors.Is(err, context.Canceled) {
 		return err
@@ -43,3 +45,6 @@ func (s *System) wrap(err error) error {
 type denied struct{ error }
 
 func (d denied) Unwrap() []error { return []error{d.error, fs.ErrPermission} }
+
+// IsAboutSetup implements advice.SetupError.
+func (d denied) IsAboutSetup() bool { return true }

@@ -1,0 +1,67 @@
+package file
+
+import (
+	"errors"
+	"io/fs"
+	"slices"
+	"strings"
+	"syscall"
+
+	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/retry"
+)
+
+// joinMessages is strings.Join for independent messages.
+func joinMessages(all []*advice.Message, separator string) *advice.Message {
+	verbs := slices.Repeat([]string{"%s"}, len(all))
+	return &advice.Message{Kind: advice.KindLines, Text: strings.Join(verbs, separator), Args: all}
+}
+
+// reworded is an error whose message replaces the text of its cause.
+type reworded struct {
+	*advice.Message
+	cause error
+}
+
+func (r reworded) Unwrap() error { return r.cause }
+
+// writeError adds the path and, for known errors, what to do. It returns nil for nil.
+func writeError(what, path string, err error) error {
+	if err == nil {
+		return nil
+	}
+	return explainWrite(advice.Errorf("%s %s: %w", advice.Plain(what), advice.Place(path), err))
+}
+
+// dataError is writeError for a file with rows or its directory, whose path may consist of their values.
+func (s *sink) dataError(what, path string, err error) error {
+	valuesInPaths := s.layout != nil || s.binary()
+	if err == nil || !valuesInPaths {
+		return writeError(what, path, err)
+	}
+	return explainWrite(advice.Errorf("%s %s: %w", advice.Plain(what), advice.Value(path), withPublicReason(err)))
+}
+
+// withPublicReason separates the reason that the operating system gives from the paths before it.
+func withPublicReason(err error) error {
+	reason := fs.ErrPermission
+	if code, ok := errors.AsType[syscall.Errno](err); ok {
+		reason = code
+	}
+	paths, found := strings.CutSuffix(err.Error(), ": "+reason.Error())
+	if !found {
+		return err
+	}
+	return reworded{advice.New("%s: %s", advice.Server(paths), advice.Plain(reason)), err}
+}
+
+func explainWrite(err error) error {
+	switch {
+	case errors.Is(err, syscall.ENOSPC), errors.Is(err, syscall.EDQUOT), errors.Is(err, syscall.EFBIG):
+		return advice.Errorf("%w; free space there or %s and path to a larger file system; committed files are kept",
+			advice.AboutSetup(err), advice.Set("tmp_path", ""))
+	case permanent(err):
+		return retry.Permanent(err)
+	}
+	return err
+}
