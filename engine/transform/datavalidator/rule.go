@@ -25,7 +25,7 @@ type rule struct {
 	nulls  bool // whether a null breaks it
 }
 
-// String says what is wrong with a value that breaks the rule.
+// message says what is wrong with a value that breaks the rule.
 func (r *rule) message() *advice.Message {
 	return advice.New("column %q: %s", advice.Column(r.column), advice.Plain(r.text))
 }
