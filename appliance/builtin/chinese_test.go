@@ -41,14 +41,44 @@ func TestChineseTexts(t *testing.T) {
 	}
 	all = append(all, advice.Defined()...)
 	source := suffixarray.New([]byte("\n" + strings.Join(all, "\n")))
+	phrases := phrasesOf(all)
 	name := regexp.MustCompile(`([^$]|^)\{[a-z]+\}`)
 	for _, english := range chinese.English() {
 		// The first letter and the full stop are added to some.
-		text := strings.Trim(name.ReplaceAllString(english, "$1"+gap), "."+gap)[1:]
-		if text != "" && len(source.Lookup([]byte(text), 1)) == 0 {
+		text := strings.Trim(name.ReplaceAllString(english, "$1"+gap), "."+gap)
+		isSaid := len(text) <= 1 || len(source.Lookup([]byte(text[1:]), 1)) > 0
+		if !isSaid && !consistsOf(wordsOf(text), phrases, maxPhrases) {
 			t.Errorf("the program no longer says this; correct or remove it in web/api/chinese/texts:\n%s", english)
 		}
 	}
+}
+
+// maxPhrases is how many phrases a message with its actions may have. With many more, single words would make up any sentence.
+const maxPhrases = 8
+
+// phrasesOf returns the words between the arguments of texts.
+func phrasesOf(texts []string) map[string]bool {
+	phrases := map[string]bool{}
+	for _, text := range texts {
+		for phrase := range strings.SplitSeq(text, gap) {
+			phrases[strings.Join(wordsOf(phrase), " ")] = true
+		}
+	}
+	return phrases
+}
+
+func wordsOf(text string) []string {
+	return strings.FieldsFunc(strings.ToLower(text), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+}
+
+// consistsOf reports whether words are a sequence of up to limit phrases, as those of nested messages are.
+func consistsOf(words []string, phrases map[string]bool, limit int) bool {
+	for n := len(words); n > 0 && limit > 0; n-- {
+		if phrases[strings.Join(words[:n], " ")] && consistsOf(words[n:], phrases, limit-1) {
+			return true
+		}
+	}
+	return len(words) == 0
 }
 
 // textsOfSpecs returns what the console shows of plugins.
@@ -79,7 +109,7 @@ const gap = "\x00"
 
 // textsOfSource returns the texts in the source code of the engine, the state store and the console's API.
 func textsOfSource(t *testing.T) (out []string) {
-	verb := regexp.MustCompile(`%[a-z]`)
+	verb := regexp.MustCompile(`%[.0-9]*[a-z]`)
 	for _, dir := range []string{"../../engine", "../../web/api", "../../web/auth", "../../db/state"} {
 		err := filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
 			if err != nil || d.IsDir() || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") {

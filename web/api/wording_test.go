@@ -39,7 +39,7 @@ func TestOnlyTheConsoleGetsRewordedMessages(t *testing.T) {
 
 func TestAListShowsAnErrorByItsRecordedParts(t *testing.T) {
 	cause := advice.New("%q is wrong; %s", advice.Value("Sink[0]-Jdbc in the sink"), advice.Do(advice.Resync, "run seikan job resync"))
-	failure := advice.New("pipeline %d: %w", 1, cause)
+	failure := advice.New("%s%w", advice.New("pipeline %d: ", 1), cause)
 	w := reworder{
 		language: "en",
 		flowsOf:  func(string) []plan.Flow { return nil },

@@ -9,7 +9,7 @@ import (
 // The formats of the contexts that Brief leaves out.
 const (
 	inOption   = "option %s of %s: %s" // of option.Values.Problem
-	inPipeline = "pipeline %s: %s"
+	inPipeline = "pipeline %s: "
 	atPosition = "%s: %s" // of conf.Diagnostic
 )
 
@@ -19,8 +19,9 @@ func Brief(m *advice.Message) *advice.Message {
 		return m
 	}
 	last := m.Args[len(m.Args)-1]
+	namesPipeline := m.Text == "%s%s" && m.Args[0].Text == inPipeline
 	placesOption := m.Text == atPosition && m.Args[0].Kind == advice.KindPlain && last.Text == inOption
-	if m.Text == inOption || m.Text == inPipeline || placesOption {
+	if m.Text == inOption || namesPipeline || placesOption {
 		return Brief(last)
 	}
 	out := *m

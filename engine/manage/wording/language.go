@@ -1,6 +1,10 @@
 package wording
 
-import "seikan/engine/foundation/advice"
+import (
+	"slices"
+
+	"seikan/engine/foundation/advice"
+)
 
 // Language translates from English. It never sees a value of a row or a server's text that is typed as such.
 type Language interface {
@@ -19,7 +23,7 @@ type Language interface {
 // translatedWhole returns the translation of a message together with its arguments and actions, which reads better than that of
 // its parts.
 func (r Reader) translatedWhole(m *advice.Message) (string, bool) {
-	isOurs := m.Kind == advice.KindSentence || m.Kind == advice.KindPlain || m.Kind == advice.KindUntyped
+	isOurs := slices.Contains([]advice.Kind{advice.KindSentence, advice.KindPlain, advice.KindUntyped, advice.KindPlace}, m.Kind)
 	if r.Language == nil || !isOurs || m.Find(isQuotation) != nil {
 		return "", false
 	}

@@ -65,6 +65,11 @@ func (r Reader) commandFor(a advice.Action, s advice.Subject, parent string) *ad
 		return advice.New("review the change with %s schema %s", parent, job)
 	case advice.ViewRejected:
 		return advice.New("list the rows with %s rejected %s", parent, job)
+	case advice.Verify:
+		if r.Front == advice.Cluster {
+			job += " -m cluster"
+		}
+		return advice.New("check the result with seikan verify %s", job)
 	case advice.StartOver:
 		if r.Front == advice.Local {
 			return advice.New("run the job again from the start")

@@ -64,7 +64,7 @@ func TestABriefMessageNamesNoOption(t *testing.T) {
 	}
 	p := values.Problem("table_path", "a table", "table %s not found", advice.Table("a"))
 	p.Pos = conf.Pos{File: "job.conf", Line: 8, Col: 18}
-	if got := Brief(advice.New("pipeline %d: %w", 1, p)).Error(); got != "table a not found (a table)" {
+	if got := Brief(advice.New("%s%w", advice.New("pipeline %d: ", 1), p)).Error(); got != "table a not found (a table)" {
 		t.Error(got)
 	}
 }

@@ -21,8 +21,12 @@ var formats = sync.OnceValue(func() map[string]string {
 			return "%s"
 		})
 		chinese := asFormat(e.chinese, func(name string) string {
-			if at := slices.Index(names, name); at >= 0 {
+			bare := strings.Trim(name, `"“”`)
+			if at := slices.Index(names, `"`+bare+`"`); at >= 0 { // the argument brings its quotes
 				return fmt.Sprintf("%%[%d]s", at+1)
+			}
+			if at := slices.Index(names, bare); at >= 0 {
+				return strings.Replace(name, bare, fmt.Sprintf("%%[%d]s", at+1), 1)
 			}
 			return name
 		})
@@ -34,13 +38,13 @@ var formats = sync.OnceValue(func() map[string]string {
 	return out
 })
 
-// asFormat returns a text with a verb in place of each name in braces.
+// asFormat returns a text with a verb in place of each name in braces and its quotes.
 func asFormat(text string, verb func(name string) string) string {
 	return argument.ReplaceAllStringFunc(strings.ReplaceAll(text, "%", "%%"), func(name string) string {
 		if name[0] == '$' {
 			return name
 		}
-		return verb(strings.Trim(name, `"“”`))
+		return verb(name)
 	})
 }
 
