@@ -34,7 +34,7 @@ home: build ## build/home: a ready SEATUNNEL_HOME
 
 run: build ## move real data: airports.csv into Parquet files and an SQLite database; on a terminal, watch it in the web console
 	@mkdir -p $(OUT); [ ! -t 1 ] || { console=--console; trap : INT; }; \
-	SEIKAN_STATE_DIR=build/state bin/seikan run packaging/home/examples/airports.conf -o text $$console \
+	SEIKAN_STATE_DIR=build/state bin/seikan run packaging/home/examples/airports.conf -o summary $$console \
 	  -i data=packaging/home/examples/data -i out=$(OUT) && \
 	echo && echo "The result is in $(OUT):" && find $(OUT) -type f ! -name '*-wal' ! -name '*-shm' | sort | sed 's/^/  /'
 

@@ -91,7 +91,7 @@ func Main(args []string, in io.Reader, out, errw io.Writer) int {
 		c = coded{exitFailed, err}
 	}
 	if c.err != nil {
-		fmt.Fprintln(t.err, "error:", err)
+		t.say("error:", err)
 	}
 	return c.code
 }

@@ -107,6 +107,9 @@ func onConnections[Q, A any](ctx context.Context, t *terminal, s *scope, method 
 }
 
 func printOutcome(t *terminal, o connection.Outcome, output, failure string) error {
+	for i := range o.Results {
+		o.Results[i].ErrorParts = "" // only front ends read them
+	}
 	err := printTable(t, output, o.Results, "FROM\tTOOK\tRESULT", func(r connection.Result) []any {
 		return []any{r.Node, fmt.Sprintf("%d ms", r.TookMS), cmp.Or(r.Error, r.System, "ok")}
 	})

@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/secret"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/job"
@@ -27,7 +28,8 @@ type copyRequest struct {
 	replace, print, evolve bool
 	noTriggers             bool
 	corrections
-	extras copyExtras
+	extras  copyExtras
+	attempt copyAttempt
 
 	// For a whole database:
 	tables, exclude []string
@@ -56,6 +58,9 @@ func copyCommand(t *terminal) *cobra.Command {
 			r.source, r.target = args[0], args[1]
 			r.run.chooseOutput(t, *output)
 			code, err := r.copy(c.Context(), t)
+			r.run.scan.end()
+			r.run.digest.flush(true)
+			r.recordUnstarted(c.Context(), t, code, err)
 			if err != nil {
 				t.show(err, nil)
 			}
@@ -96,7 +101,7 @@ func copyCommand(t *terminal) *cobra.Command {
 	f.BoolVar(&r.print, "print", false, "print the job file and copy nothing")
 	f.BoolVarP(&r.run.quiet, "quiet", "q", false, "print neither progress nor statistics")
 	strictFlag(c, &r.run)
-	output = runOutputFlag(c)
+	output = runOutputFlag(c, &r.run)
 	return c
 }
 
@@ -149,7 +154,14 @@ func (r *copyRequest) copy(ctx context.Context, t *terminal) (int, error) {
 	if !r.print && strings.Contains(c.From.Password.Text+" "+c.To.Password.Text, "${") { // the job file would take it for a variable
 		return exitUsage, errors.New("copy cannot use a password that contains ${ from the environment or a password file; put it into the URL, with %24 for $")
 	}
+	if !c.To.Stream && !r.print {
+		r.run.scan = r.run.newScanStatus(t, t.names.Load().Source)
+	}
+	if !c.From.Stream { // the user may be typing the rows
+		r.run.scan.begin(ctx, "Opening")
+	}
 	if c.From.IsDatabase() && c.To.TakesTables() {
+		r.watchStart(r.databaseName(c.From, c.To))
 		return r.copyDatabase(ctx, t, c)
 	}
 	if r.allObjects || r.privileges {
@@ -159,6 +171,7 @@ func (r *copyRequest) copy(ctx context.Context, t *terminal) (int, error) {
 		return exitUsage, errors.New("--tables, --exclude, --no-constraints, --restart, --follow and --cutover are for a copy from a database, without a table in its URL, to a database or a folder")
 	}
 	c.Name = r.name(c.From, c.To)
+	r.watchStart(c.Name)
 	c.WriteRequest = plugin.WriteRequest{Keys: r.keys, Replace: r.replace, Evolve: r.evolve, Format: r.format}
 	c.Snapshot = true
 	err = r.copyTable(ctx, t, c)
@@ -217,19 +230,22 @@ func (r *copyRequest) copyTable(ctx context.Context, t *terminal, c jobgen.Copy)
 		if err != nil {
 			return err
 		}
-		printNotes(t, j.Notes...)
+		printNotes(t, t.renderAll(j.Notes)...)
 		return t.printCopy(j.Text, c.From, c.To)
 	}
 	if c.To.Stream {
 		r.run.quiet = true
 		r.run.people = nil
+		r.run.digest = nil
 		r.run.plainLog = r.run.plainLog || t.err.screen
 	}
 	r.run.appends = !c.To.Stream && !c.To.IsFile() && c.To.URL == ""
 	return c.Run(ctx, jobgen.Runner{Out: t.out,
-		Note: func(text string) { printNotes(t, text) },
-		Warn: func(text string) { fmt.Fprintln(t.err, "warning:", withoutControls(text)) },
+		Note: func(m *advice.Message) { r.run.tell(t, "note: ", m) },
+		Warn: func(m *advice.Message) { r.run.tell(t, "warning: ", m) },
+		Scan: r.run.scan.begin,
 		Run: func(ctx context.Context, j *jobgen.Job) (err error) {
+			r.run.digest.flush(false)
 			var failed jobError
 			if r.run.text, err = jobgen.WithoutResolvedSecrets(j.Text, c.From, c.To); err != nil {
 				return err

@@ -60,7 +60,7 @@ func (r *copyRequest) copyDatabase(ctx context.Context, t *terminal, c jobgen.Co
 	if err != nil {
 		return exitFailed, err
 	}
-	printNotes(t, notes...)
+	printNotes(t, t.renderAll(notes)...)
 	if err := d.ChooseForms(ctx); err != nil && !r.print { // a printed job may run elsewhere
 		return exitFailed, err
 	}
@@ -69,7 +69,7 @@ func (r *copyRequest) copyDatabase(ctx context.Context, t *terminal, c jobgen.Co
 		printNotes(t, "The job file masks the columns that the source has now. Add the masks of later tables and columns to it.")
 	}
 	if r.print {
-		printNotes(t, append(shown.From.HidePassword("SOURCE_PASSWORD"), shown.To.HidePassword("TARGET_PASSWORD")...)...)
+		printNotes(t, t.renderAll(append(shown.From.HidePassword("SOURCE_PASSWORD"), shown.To.HidePassword("TARGET_PASSWORD")...))...)
 	}
 	text, err := shown.Text()
 	if err != nil {
@@ -79,8 +79,8 @@ func (r *copyRequest) copyDatabase(ctx context.Context, t *terminal, c jobgen.Co
 	if err != nil {
 		return exitFailed, err
 	}
-	for _, text := range warnings {
-		fmt.Fprintln(t.err, "warning:", withoutControls(text))
+	for _, warning := range warnings {
+		r.run.tell(t, "warning: ", warning)
 	}
 	if r.print {
 		return exitOK, t.printCopy(text, from, to)

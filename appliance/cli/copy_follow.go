@@ -21,11 +21,12 @@ import (
 // which catches up and finishes.
 type followRun struct {
 	cutover  bool
-	verify   bool   // the cutover compares all rows
-	yes      bool   // do not ask before rows of the target are deleted
-	replaces bool   // the user has asked to delete all of them
-	restarts bool   // the user has asked to start over
-	slot     string // of PostgreSQL, or ""
+	verify   bool    // the cutover compares all rows
+	yes      bool    // do not ask before rows of the target are deleted
+	replaces bool    // the user has asked to delete all of them
+	restarts bool    // the user has asked to start over
+	slot     string  // of PostgreSQL, or ""
+	digest   *digest // may be nil
 
 	lastCutover    time.Time // when the previous run of the copy was cut over; zero if it was not
 	repeatsCutover bool      // the command is the one that made that cutover
@@ -39,6 +40,7 @@ type followRun struct {
 // follow runs a copy until it is stopped, and then offers the cutover. It returns an exit code.
 func (r *copyRequest) follow(ctx context.Context, t *terminal, slot string) int {
 	f := &followRun{cutover: r.cutover, verify: r.verify, yes: r.yes, replaces: r.replace, restarts: r.run.restart, slot: slot}
+	f.digest = r.run.digest
 	r.run.follow, r.run.byTable = f, false
 	running, stop := context.WithCancel(ctx)
 	defer stop()
@@ -148,6 +150,7 @@ func (f *followRun) reportCopied(ctx context.Context, t *terminal, jobs *state.J
 		if len(counts) == 0 || counts.Copying() > 0 {
 			continue
 		}
+		f.digest.flush(false)
 		if unsynced := unsyncedTables(counts[state.TableOutOfSync], counts[state.TableFailed]); unsynced != "" {
 			fmt.Fprintf(t.err, "warning: %s; see seikan jobs show %s\n", unsynced, f.job)
 		}

@@ -55,7 +55,6 @@ func (c *corrections) addFlags(f *pflag.FlagSet, settings, query string) {
 // name flags instead of the options of job files.
 func (c *corrections) parse(t *terminal, source, target string) (out jobgen.Copy, err error) {
 	t.front = advice.Copy
-	t.advice = jobgen.AsFlags
 	if out.From, err = t.parseEndpoint(source); err != nil {
 		return out, err
 	}
@@ -88,9 +87,7 @@ func (c *corrections) parse(t *terminal, source, target string) (out jobgen.Copy
 // fetch is Endpoint.Fetch. From here on, messages name where the data came from instead of its temporary file.
 func fetch(ctx context.Context, t *terminal, p *jobgen.Endpoint) (remove func(), err error) {
 	if remove, err = p.Fetch(ctx, t.in); err == nil && p.IsTemporary() {
-		names := strings.NewReplacer(p.Path, p.Origin())
-		t.paths = names
-		t.advice = func(text string) string { return jobgen.AsFlags(names.Replace(text)) }
+		t.paths = strings.NewReplacer(p.Path, p.Origin())
 	}
 	return remove, err
 }
@@ -100,4 +97,12 @@ func printNotes(t *terminal, notes ...string) {
 	for _, note := range slices.Compact(slices.Clone(notes)) {
 		fmt.Fprintln(t.err, "note:", withoutControls(note))
 	}
+}
+
+// renderAll returns the texts of notes.
+func (t *terminal) renderAll(notes []*advice.Message) (texts []string) {
+	for _, note := range notes {
+		texts = append(texts, t.render(note))
+	}
+	return texts
 }

@@ -96,7 +96,7 @@ func blocksOf(ctx context.Context, t *terminal, source, from string, given corre
 		return nil, sight.SeveralTables()
 	}
 	block, notes := sight.SourceBlock(place.Name(), true)
-	printNotes(t, append(sight.Notes, notes...)...)
+	printNotes(t, t.renderAll(append(sight.Notes, notes...))...)
 	out := map[string]*conf.Node{sight.Plugin: block}
 	if query := cmp.Or(wanted.Query, sight.FlatQuery(place.Name())); query != "" {
 		out["Sql"] = conf.ObjectOf("query", query)

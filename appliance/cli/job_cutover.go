@@ -19,7 +19,7 @@ import (
 // cutoverRequest is what the user asks of job cutover.
 type cutoverRequest struct {
 	state.CutoverOptions
-	yes bool
+	yes, verbose bool
 }
 
 func cutoverCommand(t *terminal, place *clusterTarget, output *string) *cobra.Command {
@@ -45,6 +45,7 @@ func cutoverCommand(t *terminal, place *clusterTarget, output *string) *cobra.Co
 	c.Flags().BoolVar(&r.Verify, "verify", false, "compare all rows by key and value")
 	c.Flags().BoolVar(&r.Strict, "strict", false, "stop the cutover if the report has a difference, such as a missing index")
 	c.Flags().BoolVarP(&r.yes, "yes", "y", false, "do not ask for confirmation")
+	c.Flags().BoolVarP(&r.verbose, "verbose", "v", false, "on a terminal, print the full report instead of the summary")
 	return c
 }
 
@@ -70,11 +71,20 @@ func (r cutoverRequest) run(ctx context.Context, t *terminal, client *api.Client
 			return err
 		}
 	}
+	t.job.Store(shownIn(jobs, job.ID, job.Name))
+	summary := t.out.screen && !r.verbose
+	if summary {
+		result = withFewProblems(result)
+	}
 	if result.Status != state.CutoverDone {
 		return fmt.Errorf("%w\n  job %s is %s", &task.CutoverError{Cutover: result}, job.ID, job.Status)
 	}
 	if output != "json" {
-		runRequest{cluster: true}.printReport(ctx, t, jobs, job)
+		shown := runRequest{cluster: true}
+		if summary {
+			shown.digest = newDigest(t)
+		}
+		shown.printReport(ctx, t, jobs, job)
 		printCutover(t.out, result)
 	}
 	return nil
@@ -127,6 +137,20 @@ func awaitCutover(
 			return job, c, coded{exitCanceled, errors.New("the cutover continues; while it runs, the same command waits for it")}
 		}
 	}
+}
+
+// withFewProblems keeps the first problems of each kind, and counts the others.
+func withFewProblems(c state.Cutover) state.Cutover {
+	seen := map[state.CutoverObstacle]int{}
+	all := c.Problems
+	c.Problems = nil
+	for _, p := range all {
+		if seen[p.Code]++; seen[p.Code] <= shownExamples {
+			c.Problems = append(c.Problems, p)
+		}
+	}
+	c.MoreProblems += len(all) - len(c.Problems)
+	return c
 }
 
 // printCutover prints the result of a cutover that is done.

@@ -12,7 +12,6 @@ import (
 
 	"seikan/db/state"
 	"seikan/engine/foundation/report"
-	"seikan/engine/manage/wording"
 	"seikan/engine/runtime/task"
 )
 
@@ -68,13 +67,14 @@ func showReport(ctx context.Context, t *terminal, l jobStore, job string, runNo 
 	}
 	fmt.Fprintf(t.out, "job %s (%s): %s\n", j.ID, printable(j.Name), j.Status)
 	text := reportText{title: fmt.Sprintf("Report of run %d", runNo), limit: math.MaxInt, allTables: true}
+	text.reader = t.readerOf(shownIn(l, j.ID, j.Name))
 	fmt.Fprint(t.out, text.of(*r))
 	switch {
 	case cutover.RunNo != runNo:
 	case cutover.Status == state.CutoverDone:
 		printCutover(t.out, cutover)
 	case cutover.Status == state.CutoverFailed:
-		for line := range strings.SplitSeq((&task.CutoverError{Cutover: cutover}).Error(), "\n") {
+		for line := range strings.SplitSeq(text.reader.Render(&task.CutoverError{Cutover: cutover}), "\n") {
 			fmt.Fprintln(t.out, withoutControls(line))
 		}
 	}
@@ -113,8 +113,14 @@ func (r runRequest) printReport(ctx context.Context, t *terminal, l jobStore, j 
 	if stored == nil || j.Status != state.Finished && isBlank(*stored) {
 		return
 	}
-	reader := wording.Reader{Front: t.front, Job: j.ID, JobName: j.Name, Fallback: t.advice}
-	text := reportText{title: "Report", limit: closingLines, whole: "seikan job report " + j.ID, reader: reader}
+	reader := t.readerOf(shownIn(l, j.ID, j.Name))
+	reader.Names = nil // scripts may read the engine's names
+	reader.Tables = nil
+	text := reportText{title: "Report", limit: closingLines, whole: reportCommandOf(l, j.ID), reader: reader}
+	if r.digest != nil {
+		r.printProblems(t, text.problems(*stored), j.Status)
+		return
+	}
 	if j.Status != state.Finished {
 		text.title = "Report so far"
 	}
@@ -124,4 +130,12 @@ func (r runRequest) printReport(ctx context.Context, t *terminal, l jobStore, j 
 // isBlank reports whether a report has neither rows nor differences.
 func isBlank(r report.Report) bool {
 	return len(r.Differences) == 0 && !slices.ContainsFunc(r.Tables, func(t report.Table) bool { return t.Read > 0 })
+}
+
+// reportCommandOf returns the command that prints the report of a job of a store.
+func reportCommandOf(l jobStore, id string) string {
+	if _, ok := l.(clusterJobs); ok {
+		return "seikan job report " + id
+	}
+	return "seikan jobs report " + id
 }

@@ -4,12 +4,14 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/manage/wording"
 	"seikan/engine/runtime/master"
@@ -203,6 +205,9 @@ func showJob(ctx context.Context, t *terminal, l jobStore, id, output string) er
 		}
 		return printJSON(t, v)
 	}
+	if t.out.screen {
+		t.job.Store(shownIn(l, v.ID, v.Name))
+	}
 	v.print(t)
 	if !v.Status.Ended() {
 		warnOfDisk(ctx, t, l)
@@ -240,7 +245,7 @@ func (v *jobView) print(t *terminal) {
 		fmt.Fprintf(t.out, "  warning: %s\n", unsynced)
 	}
 	if v.Error != "" {
-		fmt.Fprintf(t.out, "  error: %s\n", strings.ReplaceAll(t.named(v.Error), "\n", "\n         "))
+		fmt.Fprintf(t.out, "  error: %s\n", strings.ReplaceAll(v.render(t, v.Error), "\n", "\n         "))
 	}
 	if v.Waiting != "" {
 		fmt.Fprintf(t.out, "  waiting: %s\n", v.Waiting)
@@ -266,8 +271,18 @@ func (v *jobView) print(t *terminal) {
 		fmt.Fprintf(t.out, "  run %d: %s, %s to %s\n", r.Run, r.Status, at(r.Submitted), orDash(r.Finished))
 	}
 	for _, e := range v.Events {
-		fmt.Fprintln(t.out, strings.TrimRight(fmt.Sprintf("  %s  %s %s %s", e.At.Local().Format("2006-01-02 15:04:05.000"), e.Kind, t.named(e.Message), t.named(e.shortDetail())), " "))
+		fmt.Fprintln(t.out, strings.TrimRight(fmt.Sprintf("  %s  %s %s %s", e.At.Local().Format("2006-01-02 15:04:05.000"), e.Kind, v.render(t, e.Message), e.shortDetail()), " "))
 	}
+}
+
+// render words a text of the job with the parts that its event has.
+func (v *jobView) render(t *terminal, text string) string {
+	for _, e := range slices.Backward(v.Events) {
+		if parts := (state.Event{Kind: e.Kind, Detail: e.Detail}).Parts(); parts != "" && e.Message != "" && strings.Contains(text, e.Message) {
+			return t.render(parts.In(text))
+		}
+	}
+	return t.render(advice.Text(text))
 }
 
 // shortDetail leaves out the details of a failure or a table, which are for programs.

@@ -40,7 +40,7 @@ func (v *jobView) printTables(t *terminal) {
 				line += ", resync requested"
 			}
 			if table.Reason != "" {
-				line += ": " + t.named(table.Reason)
+				line += ": " + v.render(t, table.Reason)
 			}
 			fmt.Fprintf(t.out, "  table %s: %s\n", printable(table.Name), withoutControls(line))
 		}

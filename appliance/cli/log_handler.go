@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -9,6 +10,8 @@ import (
 	"strings"
 
 	"seikan/appliance/joblog"
+	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/secret"
 )
 
@@ -26,9 +29,10 @@ func newLogHandler(t *terminal, level slog.Level) *joblog.Handler {
 
 // plainHandler shows a log to people: as notes, warnings and errors on stderr, without times. The rows of the Console sink go to stdout.
 type plainHandler struct {
-	t     *terminal
-	level slog.Level
-	attrs []slog.Attr
+	t      *terminal
+	level  slog.Level
+	attrs  []slog.Attr
+	digest *digest // gets the records in place of the terminal; may be nil
 }
 
 // Enabled implements slog.Handler.
@@ -46,14 +50,18 @@ func (h plainHandler) Handle(ctx context.Context, r slog.Record) error {
 	} else if r.Level >= slog.LevelWarn {
 		label = "warning: "
 	}
+	if h.digest != nil {
+		h.digest.addRecord(ctx, label, r, h.attrs)
+		return nil
+	}
 	var details []string
 	for _, a := range slices.Concat(h.attrs, slices.Collect(r.Attrs)) {
 		switch value := a.Value.Resolve(); {
-		case a.Key == "job", a.Key == "pipeline", a.Key == "subtask", value.Any() == nil:
+		case isForLogFile(a):
 		case a.Key != "action":
 			details = append(details, a.Key+": "+withoutControls(secret.Conceal(value.String())))
-		case r.Level >= slog.LevelWarn && value.String() != "":
-			label += value.String() + ": "
+		case r.Level >= slog.LevelWarn:
+			label += h.t.vertexName(value.String()) + ": "
 		}
 	}
 	line := label + r.Message
@@ -72,3 +80,48 @@ func (h plainHandler) WithAttrs(attrs []slog.Attr) slog.Handler {
 
 // WithGroup implements slog.Handler; the format is flat.
 func (h plainHandler) WithGroup(string) slog.Handler { return h }
+
+// isForLogFile reports whether an attribute tells people nothing.
+func isForLogFile(a slog.Attr) bool {
+	value := a.Value.Resolve()
+	return slices.Contains([]string{"job", "pipeline", "subtask", "split"}, a.Key) || value.Any() == nil || value.String() == ""
+}
+
+// wordedHandler renders the messages in warnings and errors for the user of the command.
+type wordedHandler struct {
+	slog.Handler
+	t *terminal
+}
+
+// Handle implements slog.Handler.
+func (h wordedHandler) Handle(ctx context.Context, r slog.Record) error {
+	if r.Level < slog.LevelWarn || secret.IsVerbatim(ctx) {
+		return h.Handler.Handle(ctx, r)
+	}
+	reader := h.t.reader()
+	for a := range r.Attrs {
+		switch a.Key {
+		case "table":
+			reader.Subject.Table = a.Value.String()
+		case "column":
+			reader.Subject.Column = a.Value.String()
+		}
+	}
+	worded := slog.NewRecord(r.Time, r.Level, h.t.renderFor(reader, cmp.Or(advice.Logged(ctx), advice.Text(r.Message))), r.PC)
+	for a := range r.Attrs {
+		if message, ok := a.Value.Any().(error); ok {
+			a = slog.String(a.Key, h.t.renderFor(reader, message))
+		} else if remedy, ok := a.Value.Any().(report.LoggedRemedy); ok {
+			a = slog.String(a.Key, h.t.renderFor(reader, remedy.Message))
+		} else if a.Value.Kind() == slog.KindString {
+			a = slog.String(a.Key, h.t.renderFor(reader, advice.Text(a.Value.String())))
+		}
+		worded.AddAttrs(a)
+	}
+	return h.Handler.Handle(ctx, worded)
+}
+
+// WithAttrs implements slog.Handler.
+func (h wordedHandler) WithAttrs(attrs []slog.Attr) slog.Handler {
+	return wordedHandler{h.Handler.WithAttrs(attrs), h.t}
+}

@@ -73,15 +73,12 @@ func look(ctx context.Context, t *terminal, place jobgen.Endpoint, types map[str
 		return &lookResult{sight: sight}, err
 	}
 	warnings := &warningList{}
-	log := slog.New(warnings)
+	log := slog.New(wordedHandler{warnings, t})
 	var differences report.Set
 	tables, err := profile.Of(ctx, sight.Source, lookSize, log, &differences)
 	for _, d := range sight.Differences.List() {
 		differences.Report(log, d)
 	}
-	notes := append(sight.Notes, warnings.texts...)
-	for i, note := range notes {
-		notes[i] = t.advice(note)
-	}
+	notes := append(t.renderAll(sight.Notes), warnings.texts...)
 	return &lookResult{sight, tables, notes, differences.List()}, err
 }

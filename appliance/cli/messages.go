@@ -17,12 +17,18 @@ type shownJob struct {
 	onCluster bool
 }
 
+// shownIn returns a job of a store.
+func shownIn(l jobStore, id, name string) *shownJob {
+	_, onCluster := l.(clusterJobs)
+	return &shownJob{id, name, onCluster}
+}
+
 // reader returns who reads the errors of the command.
 func (t *terminal) reader() wording.Reader { return t.readerOf(t.job.Load()) }
 
 // readerOf returns who reads the messages about a job, which may be nil.
 func (t *terminal) readerOf(j *shownJob) wording.Reader {
-	r := wording.Reader{Front: t.front, Names: t.names.Load(), Paths: t.paths, Fallback: t.rewritten}
+	r := wording.Reader{Front: t.front, Names: t.names.Load(), Paths: t.paths, Tables: t.tables}
 	if j == nil {
 		return r
 	}
@@ -35,17 +41,25 @@ func (t *terminal) readerOf(j *shownJob) wording.Reader {
 	return r
 }
 
-// rewritten words a text that has no typed parts.
-func (t *terminal) rewritten(text string) string {
-	if t.advice != nil {
-		text = t.advice(text)
+// render returns the text of a message for the user of the command.
+func (t *terminal) render(message error) string { return t.renderFor(t.reader(), message) }
+
+func (t *terminal) renderFor(reader wording.Reader, message error) string {
+	text := reader.Render(message)
+	if t.paths != nil { // the errors of the operating system have untyped paths
+		return t.paths.Replace(text)
 	}
-	return t.named(text)
+	return text
+}
+
+// vertexName returns what the user calls a source, transform or sink.
+func (t *terminal) vertexName(name string) string {
+	return t.render(advice.New("%s", advice.Vertex(name)))
 }
 
 // say prints a message to the error output, after a label such as "error:".
 func (t *terminal) say(label string, message error) {
-	_, _ = t.err.write(fmt.Appendln(nil, label, t.reader().Render(message))) // there is nowhere else to report to
+	_, _ = t.err.write(fmt.Appendln(nil, label, t.render(message))) // there is nowhere else to report to
 }
 
 // eventsOfJob is jobStore.Events.

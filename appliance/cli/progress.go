@@ -38,7 +38,7 @@ func (r runRequest) showProgress(t *terminal, run progressing, every time.Durati
 	switch {
 	case r.quiet:
 	case t.err.bars():
-		wg.Go(func() { drawBars(t, run, done) })
+		wg.Go(func() { drawBars(t, run, r.digest != nil, done) })
 	default:
 		wg.Go(func() { r.logProgress(run, every, log, done) })
 	}
@@ -77,7 +77,8 @@ func (r runRequest) logProgress(run progressing, every time.Duration, log *slog.
 	}
 }
 
-func drawBars(t *terminal, run progressing, done <-chan bool) {
+// drawBars draws until done. Transient bars are then removed.
+func drawBars(t *terminal, run progressing, transient bool, done <-chan bool) {
 	ui := mpb.New(mpb.WithOutput(t.err.w), mpb.WithRefreshRate(barsEvery))
 	t.setAbove(ui)
 	defer t.setAbove(nil)
@@ -98,7 +99,11 @@ func drawBars(t *terminal, run progressing, done <-chan bool) {
 		case finished := <-done:
 			update()
 			for _, l := range lines {
-				l.end(finished)
+				if transient {
+					l.bar.Abort(true)
+				} else {
+					l.end(finished)
+				}
 			}
 			ui.Wait()
 			return

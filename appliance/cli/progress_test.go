@@ -19,7 +19,7 @@ func TestBarsStayBelowPrintedRows(t *testing.T) {
 source { FakeSource { row.num = 40, split.num = 20, schema { fields { id = bigint } } } }
 sink { Console { log.print.delay.ms = 10 } }`)
 	person, program := openTerminal(t)
-	c := testbed.Command(t, b.state, "run", job)
+	c := testbed.Command(t, b.state, "run", job, "--verbose")
 	c.Env = append(c.Env, "TERM=xterm", "NO_COLOR=")
 	c.Stdin = program
 	c.Stdout = program

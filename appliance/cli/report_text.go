@@ -201,19 +201,42 @@ func (f reportText) writeDifferences(b *strings.Builder, differences []report.Di
 	fmt.Fprintf(b, "\n%s\n", printable(string(differences[0].Code)))
 	causes := groupBy(differences, func(d report.Difference) string { return d.Cause })
 	for _, same := range causes[:min(len(causes), f.limit)] {
-		line("", f.reader.Render(same[0].CauseParts.In(same[0].Cause)))
-		line("  in: ", f.reader.Render(advice.Text(f.places(same))))
-		line("  example: ", f.reader.Render(advice.Text(same[0].Example)))
+		line("", f.reader.About(same[0]).Render(same[0].CauseParts.In(same[0].Cause)))
+		line("  in: ", f.places(same))
+		line("  example: ", f.example(same[0]))
 	}
 	f.writeRest(b, "  ", len(causes))
-	line("remedy: ", f.reader.Render(differences[0].RemedyParts.In(differences[0].Remedy)))
+	line("remedy: ", f.remedy(differences))
+}
+
+// example returns the example of a difference, which may name a temporary file.
+func (f reportText) example(d report.Difference) string {
+	text := f.reader.Render(advice.Text(d.Example))
+	if f.reader.Paths != nil {
+		return f.reader.Paths.Replace(text)
+	}
+	return text
+}
+
+// remedy words the remedy that differences share. It names their table and column if they have the same.
+func (f reportText) remedy(differences []report.Difference) string {
+	common := differences[0]
+	for _, d := range differences {
+		if d.Table != common.Table {
+			common.Table = ""
+		}
+		if d.Column != common.Column {
+			common.Column = ""
+		}
+	}
+	return f.reader.About(common).Render(common.RemedyParts.In(common.Remedy))
 }
 
 // places lists the tables and columns of differences with their counts.
 func (f reportText) places(differences []report.Difference) string {
 	var places []string
 	for _, d := range differences {
-		place := strings.Trim(d.Table+"."+d.Column, ".")
+		place := strings.Trim(cmp.Or(f.reader.Tables[d.Table], d.Table)+"."+d.Column, ".")
 		if d.Count > 0 {
 			place = fmt.Sprintf("%s (%d)", cmp.Or(place, f.unnamed, "the job"), d.Count)
 		}

@@ -16,6 +16,7 @@ import (
 	"seikan/appliance/joblog"
 	"seikan/appliance/local"
 	"seikan/db/state"
+	filekit "seikan/engine/connector/framework/file"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/job"
 	"seikan/engine/manage/submit"
@@ -57,8 +58,13 @@ type runRequest struct {
 	guard   *loadGuard // nil unless it is a copy that appends files to a table
 	resumes bool       // the same command continues the job, or starts it over without doubling rows
 
-	plainLog bool        // the log is shown without times
-	people   *textOutput // nil unless the output is for people
+	plainLog bool              // the log is shown without times
+	people   *textOutput       // nil unless the output is for people
+	verbose  bool              // people get the full report
+	digest   *digest           // nil unless people get the summary
+	scan     *scanStatus       // shows what happens before the job starts; may be nil
+	files    *filekit.Activity // of the job, once it is submitted
+	refused  func(err error)   // gets why the job could not start; may be nil
 
 	shown  map[string]string // variables, apart from secret ones
 	secret []string          // names of the others
@@ -85,7 +91,7 @@ func runCommand(t *terminal) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "run FILE",
 		Short: "Run a job file on this machine and wait for it to end",
-		Long: "Run checks a job file (HOCON, JSON or SQL), runs it in this process with checkpoints, and prints its report:\n" +
+		Long: "Run checks a job file (HOCON, JSON or SQL), runs it in this process with checkpoints, and prints a summary:\n" +
 			"what was moved, and where the targets differ from the sources.\n\n" +
 			"The job's state is stored in $SEIKAN_STATE_DIR, else $XDG_STATE_HOME/seikan, else ~/.local/state/seikan, so that\n" +
 			"seikan jobs lists it and --restore resumes it after a crash. seikan job run runs a job file on a cluster instead.\n\n" +
@@ -143,7 +149,7 @@ func runCommand(t *terminal) *cobra.Command {
 	restoreFlags(c, &r)
 	envFileFlag(c, &r.envFile)
 	strictFlag(c, &r)
-	output = runOutputFlag(c)
+	output = runOutputFlag(c, &r)
 	f.BoolVarP(&r.quiet, "quiet", "q", false, "print neither progress nor statistics; errors and exit code only")
 	f.BoolVar(&r.console, "console", false, "show the job in the web console, and keep the console open until Ctrl-C")
 	_ = c.RegisterFlagCompletionFunc("restore", completeJobs(isRestorable)) // the flag is there
@@ -168,13 +174,14 @@ func (r runRequest) log(t *terminal) *slog.Logger {
 		level = slog.LevelWarn
 	}
 	if r.plainLog {
-		return slog.New(plainHandler{t: t, level: level})
+		return slog.New(wordedHandler{plainHandler{t: t, level: level, digest: r.digest}, t})
 	}
 	h := newLogHandler(t, level)
 	if r.compat {
 		h.Layout = joblog.ClientLayout
+		return slog.New(h)
 	}
-	return slog.New(h)
+	return slog.New(wordedHandler{h, t})
 }
 
 // loadFile reads a job file and shows what is odd in it. restore says that the job has run before.
@@ -201,6 +208,7 @@ func (t *terminal) loadWith(path string, vars map[string]string, warnings conf.D
 // runJob runs a job file to its end and returns the exit code.
 func runJob(ctx context.Context, t *terminal, r runRequest) int {
 	log := r.log(t)
+	defer r.digest.flush(true)
 	file, err := r.load(t)
 	if err != nil {
 		configError(t, log, r, err, file)
@@ -280,13 +288,28 @@ func runOn(ctx context.Context, t *terminal, l *local.State, file *job.File, r r
 			return exitFailed
 		}
 	}
+	r.scan = cmp.Or(r.scan, r.newScanStatus(t, "the job"))
+	r.scan.begin(ctx, "Preparing")
+	ctx, r.files = filekit.WithActivity(ctx)
 	run, p, release, err := l.SubmitIf(ctx, r.request(), file, func(p *plan.Plan) error {
+		if r.follow != nil { // it may ask a question
+			r.scan.end()
+			r.digest.flush(false)
+		}
 		if err := r.approve(ctx, t, p); err != nil {
 			return err
 		}
 		return r.guard.approve(ctx, l.Jobs, p)
 	})
 	recorded()
+	if err != nil {
+		r.scan.end()
+		r.digest.flush(true)
+		if r.refused != nil {
+			r.refused(err)
+		}
+	}
+	defer r.scan.end()
 	var problems conf.Diagnostics
 	switch {
 	case errors.Is(err, errCutOver) && r.follow.repeatsCutover:
@@ -328,10 +351,11 @@ func runOn(ctx context.Context, t *terminal, l *local.State, file *job.File, r r
 	}
 	log = log.With("job", run.JobID())
 	t.nameFlows(p)
-	if len(p.Warnings) > 0 {
-		t.show(p.Warnings, submit.Excerpts(file))
-	}
 	name := submit.Name(r.name, p.Env.JobName)
+	if !r.compat {
+		t.job.Store(&shownJob{id: run.JobID(), name: name})
+	}
+	r.warnOfPlan(t, p.Warnings, submit.Excerpts(file))
 	r.seaTunnelLog(t, log, run.JobID()).Info(fmt.Sprintf("Submit job finished, job id: %s, job name: %s", run.JobID(), name))
 	if r.people != nil {
 		r.people.begin(ctx, t, r, p, run.JobID())
@@ -339,10 +363,16 @@ func runOn(ctx context.Context, t *terminal, l *local.State, file *job.File, r r
 	if r.restore == "" && r.text == nil && !r.quiet || r.appends {
 		warnOfRepeats(ctx, t, l, run.JobID(), p)
 	}
-	stop := r.showProgress(t, run, progressEvery, log)
+	r.scan.end()
+	measured := &measuredRun{progressing: run, files: r.files}
+	stopEstimating := func() {}
+	if !r.quiet && t.err.bars() {
+		stopEstimating = measured.estimate(ctx, p)
+	}
+	stop := r.showProgress(t, measured, progressEvery, log)
 	defer l.Publish(run)()
 	stopTables := func() {}
-	if r.byTable && !r.quiet {
+	if r.byTable && !r.quiet && r.digest == nil {
 		stopTables = showTables(t.err, len(p.Pipelines[0].Source.Tables), run.Tables)
 	}
 	if r.follow != nil {
@@ -350,6 +380,7 @@ func runOn(ctx context.Context, t *terminal, l *local.State, file *job.File, r r
 	}
 	out, err := t.wait(ctx, run, p.Env.Streaming, r.follow != nil)
 	stopTables()
+	stopEstimating()
 	stop(err == nil && out.Job.Status == state.Finished)
 	if r.abandoned != nil {
 		task.ReleaseSinks(ctx, p.Pipelines[0], plugin.Task{JobID: r.abandoned.ID, RunID: r.abandoned.RunID}, log)
@@ -361,6 +392,7 @@ func runOn(ctx context.Context, t *terminal, l *local.State, file *job.File, r r
 	r.guard.end(ctx, l.Jobs.Notes(run.JobID()), log, out)
 	jobs := localJobs{l.Jobs, l}
 	code := r.ended(ctx, t, jobs, log, out)
+	r.digest.flush(true)
 	if r.text == nil {
 		r.people.end(t, code)
 	}
@@ -391,6 +423,9 @@ func (r runRequest) ended(ctx context.Context, t *terminal, l jobStore, log *slo
 		*r.cause = out.Err
 	}
 	if r.startsOver(out) {
+		if r.digest != nil {
+			r.digest.discard()
+		}
 		return exitFailed
 	}
 	if r.follow != nil {

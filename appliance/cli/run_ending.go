@@ -20,9 +20,11 @@ type ending struct {
 	resumed      bool // the report includes earlier runs, and took does not
 	followed     bool // a copy has followed changes
 	failedTables int
+	redirected   bool     // scripts may read the line, so it keeps the words of 0.3.0
+	fileSinks    []string // the report.Table.Sink of files, which are complete once they are committed
 }
 
-// String returns the line. It says "No differences." only if the rows of every target were counted.
+// String returns the line. It claims only what was checked.
 func (e ending) String() string {
 	took := elapsed(e.took)
 	switch {
@@ -48,15 +50,20 @@ func (e ending) String() string {
 	if e.target != "" {
 		did = "Copied " + rows + " to " + e.targets()
 	}
-	if e.resumed {
-		return did + "; the resumed run took " + took + ". " + e.verdict()
+	if e.target != "" && e.tables() > 1 && !e.redirected {
+		did = "Copied " + rows + " in " + quantity(e.tables(), "table") + " to " + e.target
 	}
-	return did + " in " + took + ". " + e.verdict()
+	if e.resumed {
+		return strings.TrimSpace(did + "; the resumed run took " + took + ". " + e.verdict())
+	}
+	return strings.TrimSpace(did + " in " + took + ". " + e.verdict())
 }
+
+func (e ending) tables() int64 { return int64(len(e.report.Tables) + e.report.TablesOmitted) }
 
 // targets names the targets, or counts them if they are many.
 func (e ending) targets() string {
-	tables := int64(len(e.report.Tables) + e.report.TablesOmitted)
+	tables := e.tables()
 	switch {
 	case e.target != "" && tables > 1:
 		return quantity(tables, "table") + " of " + e.target
@@ -88,9 +95,13 @@ func (e ending) verdict() string {
 			uncounted++
 		}
 	}
+	differences := int64(len(e.report.Differences))
 	for _, d := range e.report.Differences { // a table has its rejected rows once for each sink
 		if d.Code == report.RowsRejected {
 			rejected += d.Count
+			if !e.redirected {
+				differences--
+			}
 		}
 	}
 	var problems []string
@@ -103,13 +114,15 @@ func (e ending) verdict() string {
 	if differing > 0 {
 		problems = append(problems, quantity(differing, "table")+" with another row count")
 	}
-	if n := len(e.report.Differences); n > 0 {
-		problems = append(problems, quantity(int64(n), "difference"))
+	if differences > 0 {
+		problems = append(problems, quantity(differences, "difference"))
 	}
-	tables := int64(len(e.report.Tables) + e.report.TablesOmitted)
+	tables := e.tables()
 	switch {
 	case len(problems) > 0:
 		return strings.Join(problems, ", ") + "."
+	case !e.redirected:
+		return e.checked(tables - uncounted)
 	case uncounted == 0 && tables > 0:
 		return "No differences."
 	case tables == 1:
@@ -118,6 +131,27 @@ func (e ending) verdict() string {
 		return "No known differences; no target was counted."
 	}
 	return fmt.Sprintf("No known differences; %s of %s not counted.", grouped(uncounted), quantity(tables, "table"))
+}
+
+// checked says which targets of a run without problems were counted.
+func (e ending) checked(matching int64) string {
+	uncounted := e.tables() - matching
+	for _, t := range e.report.Tables {
+		if t.Comparison != report.CountsMatch && slices.Contains(e.fileSinks, t.Sink) {
+			uncounted--
+		}
+	}
+	switch {
+	case matching == 0 && uncounted == 0:
+		return ""
+	case matching == 0:
+		return "Row counts were not compared."
+	case matching == e.tables():
+		return "Row counts match."
+	case uncounted == 0:
+		return "Row counts match in " + quantity(matching, "table") + "."
+	}
+	return fmt.Sprintf("Row counts match in %s; %s not compared.", quantity(matching, "table"), grouped(uncounted))
 }
 
 // elapsed formats the duration of a run: 0.2 s, 42 s, 3 min 5 s, 2 h 10 min.

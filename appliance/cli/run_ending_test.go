@@ -8,7 +8,7 @@ import (
 	"seikan/engine/foundation/report"
 )
 
-func TestTheLastLineClaimsOnlyWhatWasChecked(t *testing.T) {
+func TestTheRedirectedLastLineKeepsItsWords(t *testing.T) {
 	matching := report.Table{Target: "a", Written: 1_003_376, Comparison: report.CountsMatch}
 	uncounted := report.Table{Target: "b", Written: 1, Comparison: report.KeysChecked}
 	differing := report.Table{Target: "c", Written: 2, Comparison: report.CountsDiffer}
@@ -30,6 +30,7 @@ func TestTheLastLineClaimsOnlyWhatWasChecked(t *testing.T) {
 			report: &report.Report{Tables: []report.Table{matching}, TablesOmitted: 2}},
 		"Wrote 3 rows to b and c in 0.2 s. 2 rows rejected, 1 table with another row count, 2 differences.": {report: rejections},
 	} {
+		e.redirected = true
 		e.took = 200 * time.Millisecond
 		if got := e.String(); got != want {
 			t.Errorf("got  %s\nwant %s", got, want)
@@ -46,6 +47,24 @@ func TestShownPlacesHaveNoPasswords(t *testing.T) {
 	} {
 		if got := shownPlace(argument); got != want {
 			t.Errorf("%s: got %s, want %s", argument, got, want)
+		}
+	}
+}
+
+func TestTheLastLineClaimsOnlyWhatWasChecked(t *testing.T) {
+	matching := report.Table{Written: 2, Comparison: report.CountsMatch}
+	uncounted := report.Table{Written: 1, Comparison: report.KeysChecked}
+	files := report.Table{Sink: "files", Written: 3, Comparison: report.NotCompared}
+	for want, tables := range map[string][]report.Table{
+		"Copied 4 rows in 2 tables to new/shop in 0.1 s. Row counts match.":                            {matching, matching},
+		"Copied 1 row to new/shop in 0.1 s. Row counts were not compared.":                             {uncounted},
+		"Copied 3 rows to new/shop in 0.1 s.":                                                          {files},
+		"Copied 5 rows in 2 tables to new/shop in 0.1 s. Row counts match in 1 table.":                 {matching, files},
+		"Copied 3 rows in 2 tables to new/shop in 0.1 s. Row counts match in 1 table; 1 not compared.": {matching, uncounted},
+	} {
+		e := ending{report: &report.Report{Tables: tables}, target: withoutLogin("postgresql://app@new/shop"), fileSinks: []string{"files"}}
+		if got := e.String(); got != want {
+			t.Errorf("got  %s\nwant %s", got, want)
 		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"seikan/appliance/local"
 	"seikan/db/state"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/job"
 	"seikan/engine/manage/submit"
 	"seikan/engine/plan"
@@ -84,6 +85,14 @@ func (r *runRequest) last(ctx context.Context, t *terminal, l *local.State, file
 		}
 		r.follow.noteCutover(last, file)
 	}
+	if r.follow != nil && last.Status == state.Failed {
+		if r.follow.lastCutover, err = l.LastFinished(ctx, same); err != nil {
+			return fail(exitFailed, err)
+		}
+		if !r.follow.lastCutover.IsZero() { // the target is still that of the cutover
+			do, r.abandoned = startNew, &last
+		}
+	}
 	if do == resume && r.text == nil && r.restart {
 		do = startNew
 	}
@@ -155,6 +164,10 @@ func differs(given, before map[string]string) bool {
 func warnOfRepeats(ctx context.Context, t *terminal, l *local.State, jobID string, p *plan.Plan) {
 	parse := func(row state.Job) (*job.File, error) { return submit.ParseStored(row, nil) }
 	if warning, _ := submit.AddsAgain(ctx, l.Jobs, jobID, p, parse); warning != "" { // the job runs without the warning, too
-		fmt.Fprintln(t.err, "warning:", warning)
+		var lines []error
+		for line := range strings.SplitSeq(warning, "\n") {
+			lines = append(lines, advice.Text(line))
+		}
+		t.say("warning:", errors.Join(lines...))
 	}
 }

@@ -5,24 +5,30 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"net/url"
+	"os"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"seikan/db/state"
+	"seikan/engine/connector/framework/file"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/secret"
+	"seikan/engine/jobfile/conf"
 	"seikan/engine/manage/jobgen"
 	"seikan/engine/manage/wording"
 	"seikan/engine/plan"
 	"seikan/engine/runtime/master"
 )
 
-// runOutputFlag adds -o to copy and run. As in other commands, table is the default.
-func runOutputFlag(c *cobra.Command) *string {
-	output := &choice{value: "table", choices: []string{"text", "json", "table"}}
-	c.Flags().VarP(output, "output", "o", "output format: text, json, or table, which is text on a terminal and SeaTunnel's statistics elsewhere")
+// runOutputFlag adds -o and --verbose to copy and run. As in other commands, table is the default.
+func runOutputFlag(c *cobra.Command, r *runRequest) *string {
+	c.Flags().BoolVarP(&r.verbose, "verbose", "v", false, "on a terminal, print all notes and the full report instead of the summary")
+	output := &choice{value: "table", choices: []string{"text", "json", "table", "summary"}}
+	c.Flags().VarP(output, "output", "o",
+		"output format: summary, json, text (the full report) or table (SeaTunnel's statistics); a terminal gets the summary for the last two")
 	_ = c.RegisterFlagCompletionFunc("output", cobra.FixedCompletions(output.choices, cobra.ShellCompDirectiveNoFileComp)) // the flag exists
 	return &output.value
 }
@@ -31,10 +37,34 @@ func runOutputFlag(c *cobra.Command) *string {
 func (r *runRequest) chooseOutput(t *terminal, format string) {
 	r.setOutput(format)
 	t.names.Store(&wording.Names{})
-	forPeople := format == "text" || format == "table" && t.out.screen
-	r.plainLog = forPeople || t.err.screen && r.quiet
+	asOnScreen := format == "summary" || (t.out.screen && !r.json)
+	forPeople := asOnScreen || format == "text"
+	r.plainLog = forPeople || (t.err.screen && r.quiet)
 	if forPeople && !r.quiet {
-		r.people = &textOutput{began: time.Now()}
+		r.people = &textOutput{began: time.Now(), redirected: !asOnScreen}
+	}
+	if asOnScreen && !r.quiet && !r.verbose {
+		r.digest = newDigest(t)
+	}
+}
+
+// tell prints a note or a warning, after a label such as "note: ".
+func (r runRequest) tell(t *terminal, label string, message error) {
+	if r.digest != nil {
+		r.digest.addMessage(label, message)
+		return
+	}
+	fmt.Fprintln(t.err, label+withoutControls(t.render(message)))
+}
+
+// warnOfPlan prints the warnings of a plan.
+func (r runRequest) warnOfPlan(t *terminal, warnings conf.Diagnostics, text func(file string) []byte) {
+	if r.digest != nil && r.text != nil {
+		for _, p := range warnings {
+			r.digest.addMessage("warning: ", t.withoutJobFile(p))
+		}
+	} else if len(warnings) > 0 {
+		t.show(warnings, text)
 	}
 }
 
@@ -48,6 +78,24 @@ func (r *copyRequest) nameArguments(t *terminal, c jobgen.Copy) {
 		names.Target = "standard output"
 	}
 	t.names.Store(&names)
+	if c.From.Table == "" && c.To.Table != "" { // the rows of a file or a query have a made-up name
+		t.tables = map[string]string{c.From.Name(): c.To.Table}
+	}
+	if o := r.run.people; o != nil {
+		o.oneFile = c.To.IsFile()
+		o.target = names.Target
+		if c.To.StoresTables() && !o.redirected {
+			o.target = withoutLogin(o.target)
+		}
+	}
+}
+
+// withoutLogin shortens the URL of a database to its host and path.
+func withoutLogin(place string) string {
+	if u, err := url.Parse(place); err == nil && u.Host != "" {
+		return withoutControls(u.Host + u.Path)
+	}
+	return place
 }
 
 // shownPlace returns an argument of copy without its password and parameters.
@@ -67,14 +115,6 @@ func (t *terminal) nameFlows(p *plan.Plan) {
 	}
 }
 
-// named returns a text with the names that the user knows.
-func (t *terminal) named(text string) string {
-	if names := t.names.Load(); names != nil {
-		return names.Apply(text)
-	}
-	return text
-}
-
 // seaTunnelLog returns the logger for the lines in which SeaTunnel announces a job's start and end. People find them only in the log file.
 func (r runRequest) seaTunnelLog(t *terminal, log *slog.Logger, id string) *slog.Logger {
 	switch {
@@ -88,15 +128,35 @@ func (r runRequest) seaTunnelLog(t *terminal, log *slog.Logger, id string) *slog
 
 // textOutput is the output of copy and run for people: the created tables, the report, and a last line.
 type textOutput struct {
-	began   time.Time // when the command did
-	missing missingTables
-	ending  *ending // nil until a job has ended without an error
+	began      time.Time // when the command did
+	redirected bool      // scripts may read the output
+	target     string    // of a copy
+	oneFile    bool      // target names the only file
+	fileSinks  []string  // names of the vertices that write files
+	missing    missingTables
+	ending     *ending // nil until a job has ended without an error
 }
 
 // begin is called before a job prepares its targets.
 func (o *textOutput) begin(ctx context.Context, t *terminal, r runRequest, p *plan.Plan, id string) {
 	o.ending = nil
-	o.missing = findMissingTables(ctx, p)
+	o.fileSinks = nil
+	tables := 0
+	for _, pipeline := range p.Pipelines {
+		for _, sink := range pipeline.Sinks {
+			tables += len(sink.Tables)
+			if strings.HasSuffix(strings.ToLower(sink.Factory.Spec.Name), "file") {
+				o.fileSinks = append(o.fileSinks, t.vertexName(sink.Action))
+			}
+		}
+	}
+	isDatabase := r.byTable || r.follow != nil
+	if r.digest == nil || (tables <= shownExamples && !isDatabase) {
+		o.missing = findMissingTables(ctx, p)
+	}
+	if r.digest != nil {
+		r.digest.setEndless(p.Env.Streaming && (r.follow == nil || !r.follow.cutover))
+	}
 	if p.Env.Streaming && r.follow == nil {
 		fmt.Fprintf(t.err, "Job %s is running. Press Ctrl-C to cancel it.\n", id)
 	}
@@ -104,34 +164,32 @@ func (o *textOutput) begin(ctx context.Context, t *terminal, r runRequest, p *pl
 
 // report prints the created tables and the report of a job that has ended, and notes the facts for the last line.
 func (o *textOutput) report(ctx context.Context, t *terminal, r runRequest, l jobStore, j state.Job, stored *report.Report) {
-	names := t.names.Load()
 	created := o.missing.created(ctx, j.Status == state.Finished)
+	if !o.redirected && !o.oneFile {
+		created = append(created, createdFiles(r.files)...)
+	}
+	r.digest.flush(false)
 	for _, line := range created {
 		fmt.Fprintln(t.out, line)
 	}
 	if stored != nil && (j.Status == state.Finished || !isBlank(*stored)) {
-		if len(stored.Tables) == 1 && names.Target != "" { // the sink may have written to a temporary place
-			only := &stored.Tables[0]
-			only.Table = cmp.Or(only.Table, names.Source)
-			only.Target = only.Table
+		t.nameTables(stored.Tables)
+		text := reportText{limit: closingLines, whole: reportCommandOf(l, j.ID), reader: t.readerOf(shownIn(l, j.ID, j.Name))}
+		switch {
+		case r.digest != nil:
+			r.printProblems(t, text.problems(*stored), j.Status)
+		case len(created) == 0:
+			fmt.Fprintln(t.out, strings.TrimPrefix(text.brief(*stored), "\n"))
+		default:
+			fmt.Fprintln(t.out, text.brief(*stored))
 		}
-		for i, table := range stored.Tables {
-			stored.Tables[i].Sink = t.named(table.Sink) // before the columns are aligned
-		}
-		local := strings.NewReplacer("seikan job rejected lists", "seikan jobs rejected "+j.ID+" lists")
-		text := reportText{limit: closingLines, whole: "seikan jobs report " + j.ID}
-		text.reader = t.readerOf(&shownJob{j.ID, j.Name, r.cluster})
-		text.reader.Fallback = func(text string) string { return local.Replace(t.rewritten(text)) }
-		body := t.named(text.brief(*stored))
-		if len(created) == 0 {
-			body = strings.TrimPrefix(body, "\n")
-		}
-		fmt.Fprintln(t.out, body)
 	}
+	r.digest.flush(true)
 	if j.Status == state.Failed {
 		return
 	}
-	o.ending = &ending{status: j.Status, report: stored, target: names.Target, took: time.Since(o.began), followed: r.follow != nil}
+	o.ending = &ending{status: j.Status, report: stored, target: o.target, took: time.Since(o.began), followed: r.follow != nil,
+		redirected: o.redirected, fileSinks: o.fileSinks}
 	if o.ending.resumed = r.restore != ""; o.ending.resumed {
 		o.ending.took = j.Finished.Sub(j.Started)
 	}
@@ -147,12 +205,55 @@ func (o *textOutput) report(ctx context.Context, t *terminal, r runRequest, l jo
 	}
 }
 
+// nameTables gives the tables of a report the names that the user knows.
+func (t *terminal) nameTables(tables []report.Table) {
+	if names := t.names.Load(); len(tables) == 1 && names.Target != "" { // the sink may have written to a temporary place
+		only := &tables[0]
+		only.Table = cmp.Or(t.tables[only.Table], only.Table, names.Source)
+		only.Target = only.Table
+	}
+	for i := range tables {
+		tables[i].Sink = t.vertexName(tables[i].Sink)
+	}
+}
+
+// printProblems prints the problems of a report in place of the warnings about them.
+func (r runRequest) printProblems(t *terminal, problems []*problem, status state.Status) {
+	for _, p := range problems {
+		r.digest.yieldTo(p)
+		if isTheError := status == state.Failed && p.code == report.RowsRejected && p.count == 1; !isTheError {
+			fmt.Fprintln(t.out, secret.Conceal(p.String()))
+		}
+	}
+}
+
+// createdFiles returns the line about the files that a run has committed, if there are any.
+func createdFiles(files *file.Activity) []string {
+	count, paths := files.Committed()
+	paths = paths[:min(len(paths), shownExamples)]
+	if dir, err := os.Getwd(); err == nil {
+		for i := range paths {
+			paths[i] = strings.TrimPrefix(paths[i], dir+"/")
+		}
+	}
+	list := withoutControls(strings.Join(paths, ", "))
+	switch {
+	case count == 0:
+		return nil
+	case count == 1:
+		return []string{"Created file " + list}
+	case count > len(paths):
+		list += " and " + grouped(int64(count-len(paths))) + " more"
+	}
+	return []string{"Created " + quantity(int64(count), "file") + ": " + list}
+}
+
 // end prints the last line, once. A copy calls it after all that follows its job, which may still fail. o may be nil.
 func (o *textOutput) end(t *terminal, code int) {
 	if o == nil || o.ending == nil || code != exitOK && code != exitCanceled {
 		return
 	}
-	fmt.Fprintln(t.out, t.named(o.ending.String()))
+	fmt.Fprintln(t.out, o.ending)
 	o.ending = nil
 }
 
@@ -164,6 +265,6 @@ func (t *terminal) barName(p master.PipelineProgress) string {
 	case names.Source != "":
 		return short(names.Source, 50)
 	default:
-		return strings.TrimPrefix(names.Apply(p.Source), "the ")
+		return strings.TrimPrefix(t.vertexName(p.Source), "the ")
 	}
 }

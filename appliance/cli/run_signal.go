@@ -30,7 +30,7 @@ func (t *terminal) wait(ctx context.Context, run *master.LocalRun, streaming, ke
 
 // reportSuspended says how to resume a job that SIGTERM has stopped, and what the servers keep for it.
 func reportSuspended(log *slog.Logger, r runRequest, out master.Outcome, suspended *master.SuspendedError) {
-	if out.Dirty > 0 {
+	if out.Dirty > 0 && r.digest == nil {
 		log.Warn(fmt.Sprintf("%d rejected rows", out.Dirty))
 	}
 	if r.follow != nil {

@@ -17,6 +17,7 @@ import (
 	"seikan/engine/manage/submit"
 	"seikan/engine/plugin"
 	"seikan/engine/runtime/master"
+	"seikan/engine/runtime/task"
 )
 
 const rule = "==============================================================================="
@@ -82,7 +83,12 @@ func jobFailed(t *terminal, log *slog.Logger, r runRequest, id string, err error
 		log.Error(block(fatal, fatalReason, err.Error()+"\n\n"+resume))
 		return
 	}
-	t.job.Store(&shownJob{id: id, onCluster: r.cluster})
+	if known := t.job.Load(); known == nil || known.id != id {
+		t.job.Store(&shownJob{id: id, onCluster: r.cluster})
+	}
+	if stopped, ok := errors.AsType[*task.CutoverError](err); ok && r.digest != nil {
+		err = &task.CutoverError{Cutover: withFewProblems(stopped.Cutover)}
+	}
 	t.show(fmt.Errorf("job %s failed: %w\n  %s", id, err, resume), nil)
 }
 

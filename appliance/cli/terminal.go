@@ -29,13 +29,13 @@ type terminal struct {
 	out, err *stream
 	mu       sync.Mutex
 	above    io.Writer    // the writer of the progress bars, nil without bars
+	status   string       // the last line of the screen, which other output goes above; see setStatus
 	log      *slog.Logger // also logs the errors that are shown; may be nil
 	signal   atomic.Int32 // the signal that ended the command; 0: none
-	// front and paths are those of wording.Reader, and are set before any job runs.
-	front advice.Front
-	paths *strings.Replacer
-	// advice rewrites the error output of a command without a job file. It may be nil, and is set before any job runs.
-	advice func(text string) string
+	// front, paths and tables are those of wording.Reader, and are set before any job runs.
+	front  advice.Front
+	paths  *strings.Replacer
+	tables map[string]string
 	// names replaces the names of vertices in the error output. It is nil unless the command is copy or run.
 	names atomic.Pointer[wording.Names]
 	// job is the one that errors are about, or nil.
@@ -70,7 +70,7 @@ func (s *stream) Write(p []byte) (int, error) {
 		return s.write(p)
 	}
 	text := secret.Conceal(string(p))
-	if _, err := s.write([]byte(s.t.rewritten(text))); err != nil {
+	if _, err := s.write([]byte(text)); err != nil {
 		return 0, err
 	}
 	return len(p), nil
@@ -81,6 +81,9 @@ func (s *stream) write(p []byte) (int, error) {
 	defer s.t.mu.Unlock()
 	if s.screen && s.t.above != nil {
 		return s.t.above.Write(p)
+	}
+	if s.screen && s.t.status != "" {
+		s.t.drawStatus("") // until its next update
 	}
 	if s.journal {
 		_, err := s.w.Write(journaled(p))
@@ -139,20 +142,11 @@ func (t *terminal) show(err error, text func(file string) []byte) {
 	}
 	if is && t.front == advice.Copy { // the user has never seen the job file
 		for _, p := range ps {
-			parts := []error{conf.Diagnostic{Message: p.Message, MessageParts: p.MessageParts, Cause: p.Cause}}
-			for _, more := range []error{p.LabelParts.In(p.Label), p.HelpParts.In(p.Help)} {
-				if !slices.Contains([]string{"", "here", "missing in this block"}, more.Error()) {
-					parts = append(parts, advice.New("  %s", more))
-				}
-			}
-			if p.Option != "" && p.Option != "path" && p.Option != "url" && p.Option != "query" && !p.Warning {
-				parts = append(parts, advice.New("  to change it, set %s", p.Option))
-			}
 			severity := "error:"
 			if p.Warning {
 				severity = "warning:"
 			}
-			t.say(severity, errors.Join(parts...))
+			t.say(severity, t.withoutJobFile(p))
 		}
 		return
 	}
@@ -163,3 +157,48 @@ func (t *terminal) show(err error, text func(file string) []byte) {
 	}
 	t.say("error:", unit.Explain(err))
 }
+
+// withoutJobFile returns a problem of the job file that a command has generated.
+func (t *terminal) withoutJobFile(p conf.Diagnostic) error {
+	message := advice.Of(conf.Diagnostic{Message: p.Message, MessageParts: p.MessageParts, Cause: p.Cause})
+	if subject, brief := t.argumentOf(p), wording.Brief(message); subject != "" && brief.Error() != message.Error() {
+		message = advice.New("%s: %s", subject, brief)
+	}
+	parts := []error{message}
+	for _, more := range []error{p.LabelParts.In(p.Label), p.HelpParts.In(p.Help)} {
+		if !slices.Contains([]string{"", "here", "missing in this block"}, more.Error()) {
+			parts = append(parts, advice.New("  %s", more))
+		}
+	}
+	hasRemedy := advice.Of(errors.Join(parts...)).Remedy().Verb != ""
+	switch {
+	case p.Warning, hasRemedy, slices.Contains(derivedOptions, p.Option):
+	case p.Option == "primary_keys":
+		parts = append(parts, advice.New("  to change it, use --key COLUMN"))
+	default:
+		parts = append(parts, advice.New("  to change it, %s", advice.Set(p.Option, "")))
+	}
+	return errors.Join(parts...)
+}
+
+// argumentOf returns the argument of a copy from which the option of a problem comes, or "".
+func (t *terminal) argumentOf(p conf.Diagnostic) string {
+	names := t.names.Load()
+	kind, _, _ := strings.Cut(p.Plugin, "/")
+	switch {
+	case names == nil:
+	case kind == "transform" && p.Option == "query":
+		return "--query"
+	case kind == "sink" && p.Option == "primary_keys":
+		return "the key of the target"
+	case !slices.Contains(derivedOptions, p.Option) && p.Option != "slot.name":
+	case kind == "source":
+		return "the source " + names.Source
+	case kind == "sink":
+		return "the target " + names.Target
+	}
+	return ""
+}
+
+// derivedOptions follow from the arguments of a copy, so --set is no remedy for them.
+var derivedOptions = []string{"", "path", "url", "query", "table", "table_path", "table_list", "table-pattern", "table-names", "field_ide"}

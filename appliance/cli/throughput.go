@@ -10,7 +10,7 @@ import (
 
 // throughput measures the progress and speed of a pipeline.
 type throughput struct {
-	rows, bytes     int64 // read so far
+	rows            int64 // read so far
 	total, done     int64 // in unit; total is 0 if unknown
 	unit            string
 	began           time.Time
@@ -30,7 +30,7 @@ func (p *throughput) add(now master.PipelineProgress, at time.Time) {
 	}
 	p.ended = !now.Running
 	if p.ended {
-		p.rows, p.bytes = now.Read, now.ReadBytes
+		p.rows = now.Read
 		return
 	}
 	total, done, unit := share(now)
@@ -41,7 +41,6 @@ func (p *throughput) add(now master.PipelineProgress, at time.Time) {
 		}
 	}
 	p.rows = now.Read
-	p.bytes = now.ReadBytes
 	p.last = at
 	p.total = total
 	p.done = done
@@ -60,7 +59,7 @@ func follow(average, value float64) float64 {
 
 // left returns the time until everything is read; ok is false if it is unknown.
 func (p *throughput) left() (d time.Duration, ok bool) {
-	if p.total <= 0 || p.done <= 0 {
+	if p.total <= 0 || p.done <= 0 || p.done >= p.total {
 		return 0, false
 	}
 	elapsed := p.last.Sub(p.began).Seconds()
@@ -77,11 +76,19 @@ func (p *throughput) left() (d time.Duration, ok bool) {
 func (p *throughput) String() string {
 	var parts []string
 	if p.total > 0 && (!p.ended || !p.finished) {
-		parts = append(parts, fmt.Sprintf("%3d%%", min(100*p.done/p.total, 100)))
+		parts = append(parts, fmt.Sprintf("%3d%%", min(100*p.done/p.total, 99)))
 	} else if p.finished {
 		parts = append(parts, "100%")
 	}
-	parts = append(parts, count(p.rows)+" rows", size(p.bytes))
+	switch {
+	case p.unit == "rows" && !p.ended && p.done < p.total:
+		parts = append(parts, count(p.rows)+" of "+count(p.total)+" rows")
+	case p.unit == "bytes":
+		parts[0] += " of " + size(p.total)
+		fallthrough
+	default:
+		parts = append(parts, count(p.rows)+" rows")
+	}
 	switch left, ok := p.left(); {
 	case p.ended:
 		if s := p.last.Sub(p.began).Seconds(); s > 0 {
@@ -104,6 +111,8 @@ func share(p master.PipelineProgress) (total, done int64, unit string) {
 		return p.Total.Rows, min(p.Read, p.Total.Rows), "rows"
 	case p.Total.Bytes > 0:
 		return p.Total.Bytes, min(p.Finished.Bytes, p.Total.Bytes), "bytes"
+	case p.Total.Splits <= 1: // it would stay at 0%
+		return 0, 0, ""
 	}
 	return int64(p.Total.Splits), int64(p.Finished.Splits), "splits"
 }

@@ -20,11 +20,11 @@ func TestThroughputEstimatesTheRemainingTime(t *testing.T) {
 		first, second master.PipelineProgress // one second apart
 		want          string
 	}{
-		"rows":    {progress(0, task.Progress{Rows: 4000}, task.Progress{}), progress(1000, task.Progress{Rows: 4000}, task.Progress{}), " 25%  1000 rows  1000.0 KiB  1000 rows/s  3s left"},
-		"bytes":   {progress(0, task.Progress{Bytes: 100}, task.Progress{}), progress(10, task.Progress{Bytes: 100}, task.Progress{Bytes: 50}), " 50%  10 rows  10.0 KiB  10 rows/s  1s left"},
-		"splits":  {progress(0, task.Progress{Splits: 4}, task.Progress{}), progress(10, task.Progress{Splits: 4}, task.Progress{Splits: 1}), " 25%  10 rows  10.0 KiB  10 rows/s  3s left"},
-		"nothing": {progress(0, task.Progress{}, task.Progress{}), progress(20000, task.Progress{}, task.Progress{}), "20.0 k rows  19.5 MiB  20.0 k rows/s"},
-		"stalled": {progress(10, task.Progress{Rows: 40}, task.Progress{}), progress(10, task.Progress{Rows: 40}, task.Progress{}), " 25%  10 rows  10.0 KiB  0 rows/s"},
+		"rows":    {progress(0, task.Progress{Rows: 4000}, task.Progress{}), progress(1000, task.Progress{Rows: 4000}, task.Progress{}), " 25%  1000 of 4000 rows  1000 rows/s  3s left"},
+		"bytes":   {progress(0, task.Progress{Bytes: 100}, task.Progress{}), progress(10, task.Progress{Bytes: 100}, task.Progress{Bytes: 50}), " 50% of 0.1 KiB  10 rows  10 rows/s  1s left"},
+		"splits":  {progress(0, task.Progress{Splits: 4}, task.Progress{}), progress(10, task.Progress{Splits: 4}, task.Progress{Splits: 1}), " 25%  10 rows  10 rows/s  3s left"},
+		"nothing": {progress(0, task.Progress{}, task.Progress{}), progress(20000, task.Progress{}, task.Progress{}), "20.0 k rows  20.0 k rows/s"},
+		"stalled": {progress(10, task.Progress{Rows: 40}, task.Progress{}), progress(10, task.Progress{Rows: 40}, task.Progress{}), " 25%  10 of 40 rows  0 rows/s"},
 	} {
 		var p throughput
 		p.add(c.first, began)
@@ -38,7 +38,7 @@ func TestThroughputEstimatesTheRemainingTime(t *testing.T) {
 func TestThroughputOfAnEndedPipelineIsTheAverage(t *testing.T) {
 	t.Parallel()
 	p := throughput{rows: 5000, total: 5000, done: 5000, unit: "rows", began: began, last: began.Add(2 * time.Second), rate: 1, ended: true, finished: true}
-	if got := p.String(); got != "100%  5000 rows  0.0 KiB  2500 rows/s" {
+	if got := p.String(); got != "100%  5000 rows  2500 rows/s" {
 		t.Errorf("%q", got)
 	}
 }

@@ -22,6 +22,7 @@ import (
 	"seikan/engine/manage/submit"
 	"seikan/engine/plan"
 	"seikan/engine/plugin/incremental"
+	"seikan/engine/runtime/task"
 )
 
 // Last returns the last run of the same job, and false if it has not run before.
@@ -115,4 +116,36 @@ func (l *State) checkDelivered(ctx context.Context, j *submit.Job, p *plan.Plan)
 func (l *State) Abandon(ctx context.Context, same submit.Identity, jobID string) (bool, error) {
 	earlier := incremental.List{Jobs: l.Jobs, Blobs: l.Master.Blobs, Log: l.log}
 	return earlier.Abandon(ctx, same.Name, same.File, jobID)
+}
+
+// RecordUnstarted lists a command that has failed before its job was submitted. Last never returns such a record.
+func (l *State) RecordUnstarted(ctx context.Context, name, mode, cause string) error {
+	s := state.Submit{ID: l.ids.Next(), Name: secret.Mask(name), Mode: mode, Text: "{}", TextFormat: "json"}
+	f, err := l.lock(s.ID) // against Reap
+	if err != nil {
+		return err
+	}
+	return errors.Join(l.Jobs.RecordUnstarted(ctx, s, secret.Conceal(cause)), unlock(f))
+}
+
+// runsExamined is how many runs LastFinished looks at.
+const runsExamined = 1000
+
+// LastFinished returns when a job has last finished, provided that all later runs have failed before their first row. Otherwise
+// it returns the zero time.
+func (l *State) LastFinished(ctx context.Context, i submit.Identity) (time.Time, error) {
+	runs, err := l.Jobs.SameJob(ctx, i.Name, i.File, runsExamined)
+	for _, run := range runs {
+		if run.Status == state.Finished {
+			return run.Finished, nil
+		}
+		counters, err := l.Counters(run)
+		if err != nil || run.Status != state.Failed || task.Sum(counters, "SourceReceivedCount") > 0 {
+			return time.Time{}, err
+		}
+		if checkpoints, err := l.Jobs.Checkpoints(ctx, run.ID, 1); err != nil || len(checkpoints) > 0 {
+			return time.Time{}, err
+		}
+	}
+	return time.Time{}, err
 }

@@ -72,13 +72,25 @@ func (d Difference) Log(log *slog.Logger) {
 		return
 	}
 	var attrs []any
-	for _, field := range [][2]string{{"table", d.Table}, {"column", d.Column}, {"example", d.Example}, {"help", d.Remedy}} {
+	for _, field := range [][2]string{{"table", d.Table}, {"column", d.Column}, {"example", d.Example}} {
 		if field[1] != "" {
 			attrs = append(attrs, field[0], field[1])
 		}
 	}
+	if d.Remedy != "" {
+		attrs = append(attrs, "help", LoggedRemedy{d.RemedyParts.In(d.Remedy)})
+	}
 	log.Warn(d.Cause, append(attrs, "difference", string(d.Code))...)
 }
+
+// LoggedRemedy is a remedy in a log record. It is a text to all handlers but those that word it for a front end.
+type LoggedRemedy struct{ Message *advice.Message }
+
+// LogValue implements slog.LogValuer.
+func (r LoggedRemedy) LogValue() slog.Value { return slog.StringValue(r.String()) }
+
+// String returns the remedy as it is worded for job files.
+func (r LoggedRemedy) String() string { return r.Message.Error() }
 
 // identity is what the repetitions of a difference have in common.
 type identity struct {

@@ -3,12 +3,12 @@ package jobgen
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"maps"
 	"regexp"
 	"slices"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -189,7 +189,7 @@ func (t chosenTable) check() error {
 	}
 	for _, name := range named {
 		if t.Index(name) < 0 {
-			return fmt.Errorf("there is no column %s%s", name, didYouMean(name, t.Names()))
+			return advice.Errorf("there is no column %s%s", name, didYouMean(name, t.Names()))
 		}
 	}
 	if len(t.Include) > 0 && len(t.Exclude) > 0 {
@@ -199,7 +199,7 @@ func (t chosenTable) check() error {
 		return errors.New("the overlap cannot be negative")
 	}
 	if _, masked := t.Masks[t.Cursor]; masked {
-		return fmt.Errorf("column %s cannot be both masked and the cursor, because the job stores its greatest value", t.Cursor)
+		return advice.Errorf("column %s cannot be both masked and the cursor, because the job stores its greatest value", t.Cursor)
 	}
 	identifying := t.Key
 	if len(identifying) == 0 && t.PrimaryKey != nil {
@@ -207,10 +207,10 @@ func (t chosenTable) check() error {
 	}
 	for _, name := range identifying {
 		if !t.arrives(name) {
-			return fmt.Errorf("column %s is part of the key, so it cannot be left out; choose another key", name)
+			return advice.Errorf("column %s is part of the key, so it cannot be left out; choose another key", name)
 		}
 		if t.hides(name) {
-			return fmt.Errorf("column %s is part of the key, so its only mask is hash", name)
+			return advice.Errorf("column %s is part of the key, so its only mask is hash", name)
 		}
 	}
 	return t.checkValues()
@@ -221,16 +221,16 @@ func (t chosenTable) checkValues() error {
 	for _, c := range t.Columns {
 		to, renamed := t.Rename[c.Name]
 		if taken := t.Index(to) >= 0 && t.arrives(to) && to != c.Name; renamed && (taken || to == "") {
-			return fmt.Errorf("column %s cannot be renamed to %q; choose a name that no other column has", c.Name, to)
+			return advice.Errorf("column %s cannot be renamed to %q; choose a name that no other column has", c.Name, to)
 		}
 		if text, typed := t.Types[c.Name]; typed {
 			if _, err := convert.ParseTarget(text); err != nil {
-				return fmt.Errorf("type of column %s: %w", c.Name, err)
+				return advice.Errorf("type of column %s: %w", c.Name, err)
 			}
 		}
 		if text, masked := t.Masks[c.Name]; masked {
 			if _, err := mask.ParseRule(text); err != nil {
-				return fmt.Errorf("mask of column %s: %w", c.Name, err)
+				return advice.Errorf("mask of column %s: %w", c.Name, err)
 			}
 		}
 	}
@@ -238,7 +238,7 @@ func (t chosenTable) checkValues() error {
 		return nil
 	}
 	if _, err := syntax.ParseSelect(t.query()); err != nil {
-		return fmt.Errorf("row filter: %w", err)
+		return advice.Errorf("row filter: %w", err)
 	}
 	return nil
 }

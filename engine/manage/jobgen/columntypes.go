@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -32,7 +33,7 @@ func ParseTypes(pairs []string) (types ColumnTypes, _ error) {
 		}
 		target, err := convert.ParseTarget(pair[at+1:])
 		if err != nil {
-			return nil, usage("--type %s: %w", pair, err)
+			return nil, UsageError{advice.New("--type %s: %w", pair, err).For(advice.Console, "%s: %w", pair, err)}
 		}
 		types = append(types, ColumnType{pair[:at], target})
 	}

@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
 	"seikan/engine/format/delimited"
 	"seikan/engine/format/excel"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -35,7 +35,7 @@ type Copy struct {
 // Job is the job file of a copy.
 type Job struct {
 	Text  []byte
-	Notes []string
+	Notes []*advice.Message
 	// Provisional indicates that the types come from a sample, and that the job fails with a plugin.Mismatch if other rows contradict them.
 	Provisional bool
 	// Load is nil unless the job adds the rows of files to a table without using a key.
@@ -151,11 +151,14 @@ func (c Copy) sheets(ctx context.Context, j *Job) (places []Endpoint, _ error) {
 	case len(places) == 0:
 		return []Endpoint{c.From}, nil
 	case len(places) > 1 && (c.Query != "" || len(c.Types) > 0):
-		return nil, usage("--query and --type are for one table; to choose a sheet, set sheet_name = %q", s.Sheet)
+		return nil, withFlags(usage("--query and --type are for one table"),
+			"to choose a sheet, %s", setText(excel.SheetName.Key, s.Sheet))
 	case len(places) > 1 && !c.Choices.empty():
-		return nil, usage("masks and other choices of columns are for one table; to choose a sheet, set sheet_name = %q", s.Sheet)
+		return nil, withFlags(usage("masks and other choices of columns are for one table"),
+			"to choose a sheet, %s", setText(excel.SheetName.Key, s.Sheet))
 	case len(s.Hidden) > 0:
-		j.Notes = append(j.Notes, fmt.Sprintf("These sheets are skipped: %s. To copy one, set sheet_name = %q.", infer.List(s.Hidden), s.Hidden[0]))
+		j.Notes = append(j.Notes, advice.New("These sheets are skipped: %s. To copy one, %s.",
+			infer.List(s.Hidden), setText(excel.SheetName.Key, s.Hidden[0])))
 	}
 	return places, nil
 }
@@ -163,12 +166,12 @@ func (c Copy) sheets(ctx context.Context, j *Job) (places []Endpoint, _ error) {
 // look decides how to read one table.
 func (c Copy) look(ctx context.Context, from Endpoint, size int64, printed bool) (t table, err error) {
 	t.name = from.Name()
-	var notes []string
+	var notes []*advice.Message
 	if t.stored, err = c.To.inspect(ctx, cmp.Or(c.To.Table, t.name)); err != nil {
 		if !printed { // a printed job may run elsewhere
 			return t, err
 		}
-		notes = []string{fmt.Sprintf("The types do not depend on the target, which cannot be read: %v", err)}
+		notes = []*advice.Message{advice.New("The types do not depend on the target, which cannot be read: %v", err)}
 	}
 	described := t.stored
 	if c.To.hasFiles() {
@@ -276,15 +279,15 @@ func (c Copy) takesNested(column string, info plugin.TargetInfo) bool {
 }
 
 // formatNotes names the columns that the format of the source or the target does not keep exactly.
-func (c Copy) formatNotes(s *Inspection) (notes []string) {
+func (c Copy) formatNotes(s *Inspection) (notes []*advice.Message) {
 	for _, column := range s.Source.Tables()[0].Columns {
 		t := column.Type
 		switch {
 		case s.Format == "orc" && isTimestamp(t) && !t.Nanos():
-			inNanos := infer.ShellWord(column.Name + "=" + t.Text() + "(9)")
-			notes = append(notes, fmt.Sprintf("Column %s is read in microseconds. If it has nanoseconds, use --type %s.", column.Name, inNanos))
+			inNanos := useType(column.Name, t.Text()+"(9)")
+			notes = append(notes, advice.New("Column %s is read in microseconds. If it has nanoseconds, %s.", advice.Column(column.Name), inNanos))
 		case t.Kind == record.Bytes && c.To.hasFiles() && c.flat():
-			notes = append(notes, fmt.Sprintf("Column %s has bytes, for which this format has no type. json and parquet files keep them exactly.", column.Name))
+			notes = append(notes, advice.New("Column %s has bytes, for which this format has no type. json and parquet files keep them exactly.", column.Name))
 		}
 	}
 	return notes

@@ -1,11 +1,13 @@
 package jobgen
 
 import (
+	"cmp"
 	"errors"
 	"maps"
 	"slices"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 	"seikan/engine/record/infer"
 	"seikan/engine/transform/convert"
@@ -68,7 +70,7 @@ func (c Copy) choose(t *table) error {
 		t.Key = ""
 	}
 	for column := range t.chosen.Masks {
-		t.Notes = slices.DeleteFunc(t.Notes, func(note string) bool { return strings.Contains(note, column) })
+		t.Notes = slices.DeleteFunc(t.Notes, func(note *advice.Message) bool { return mentions(note, column) })
 	}
 	return nil
 }
@@ -102,3 +104,10 @@ func (t chosenTable) unchanged(columns []record.Column) []record.Column {
 // errMaskedRow stands for the reason why a row cannot be read, which may quote the row.
 var errMaskedRow = errors.New("a row cannot be read; the reason is not shown, because it may quote a masked value; " +
 	"seikan look shows the source without masks")
+
+// mentions reports whether an argument of a note contains the name of a column.
+func mentions(note *advice.Message, column string) bool {
+	return note.Find(func(part *advice.Message) bool {
+		return part.Kind != advice.KindSentence && strings.Contains(cmp.Or(part.Name, part.Text), column)
+	}) != nil
+}

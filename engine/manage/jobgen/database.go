@@ -3,7 +3,6 @@ package jobgen
 import (
 	"context"
 	"errors"
-	"fmt"
 	"net"
 	"os"
 	"path/filepath"
@@ -13,6 +12,7 @@ import (
 
 	"seikan/engine/connector/jdbc/connection"
 	"seikan/engine/connector/jdbc/jdbcurl"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -353,7 +353,7 @@ func (d Database) databaseSink(usual string) (*conf.Field, error) {
 
 // Check fails if two tables may get one name in the target, or if the name of one cannot be that of a folder within it. It warns of columns
 // that text files cannot hold exactly.
-func (d Database) Check(ctx context.Context) (warnings []string, _ error) {
+func (d Database) Check(ctx context.Context) (warnings []*advice.Message, _ error) {
 	// With create_constraints, the sink keeps the names apart.
 	namesStayApart := d.From.URL != "" && d.To.URL != "" && (d.createsConstraints() || d.keepsSchemas())
 	// Change data capture would pass over a pattern that matches nothing.
@@ -391,7 +391,7 @@ func (d Database) checkPatterns(tables []*record.Schema) error {
 	for _, pattern := range d.Tables {
 		whole := regexp.MustCompile("^" + expression(pattern) + "$")
 		if !slices.ContainsFunc(tables, func(t *record.Schema) bool { return whole.MatchString(t.Path.Table) }) {
-			return fmt.Errorf("no table matches %s", pattern)
+			return advice.Errorf("no table matches %s", pattern)
 		}
 	}
 	return nil
@@ -405,10 +405,11 @@ func (d Database) checkNames(tables []*record.Schema) error {
 		if d.To.StoresTables() {
 			name = strings.ToLower(strings.TrimPrefix(t.Path.Schema+"_"+t.Path.Table, "_"))
 		} else if !isFolderName(t.Path) {
-			return fmt.Errorf("table %q cannot be used as a folder name; skip it with --exclude, and copy it to a file", t.Table())
+			return withFlags(advice.Errorf("table %q cannot be used as a folder name", t.Table()),
+				"skip it with --exclude, and copy it to a file")
 		}
 		if other, taken := seen[name]; taken {
-			return fmt.Errorf("tables %s and %s would both be written to %s; exclude one of them, and copy it under another name",
+			return advice.Errorf("tables %s and %s would both be written to %s; exclude one of them, and copy it under another name",
 				other, t.Table(), name)
 		}
 		seen[name] = t.Table()
@@ -417,14 +418,14 @@ func (d Database) checkNames(tables []*record.Schema) error {
 }
 
 // bytesWarnings names the binary columns if the target is a folder of text files.
-func (d Database) bytesWarnings(tables []*record.Schema) (warnings []string) {
+func (d Database) bytesWarnings(tables []*record.Schema) (warnings []*advice.Message) {
 	if !d.To.hasFiles() || slices.Contains([]string{"parquet", "orc", "avro", "json"}, d.Format) {
 		return nil
 	}
 	for _, t := range tables {
 		for _, c := range t.Columns {
 			if c.Type.Kind == record.Bytes && !d.Types.name(t.Path, c.Name) {
-				warnings = append(warnings, fmt.Sprintf("table %s, column %s: these files cannot hold every %s exactly; --format parquet can",
+				warnings = append(warnings, advice.New("table %s, column %s: these files cannot hold every %s exactly; --format parquet can",
 					t.Table(), c.Name, c.Type))
 			}
 		}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/savemode"
@@ -14,7 +15,7 @@ import (
 )
 
 // Choose applies choices to the tables that the source has now. The notes say what that means for later tables.
-func (d *Database) Choose(ctx context.Context, c Choices) (notes []string, _ error) {
+func (d *Database) Choose(ctx context.Context, c Choices) (notes []*advice.Message, _ error) {
 	if c.empty() {
 		return nil, nil
 	}
@@ -50,8 +51,8 @@ func (d *Database) Choose(ctx context.Context, c Choices) (notes []string, _ err
 		for _, t := range d.chosen {
 			d.Tables = append(d.Tables, record.TablePath{Schema: t.Path.Schema, Table: t.Path.Table}.String())
 		}
-		notes = append(notes, "Tables that the source gets later are not followed, because they might need a mask. "+
-			"To add them, stop the copy and run it again.")
+		notes = append(notes, advice.New("Tables that the source gets later are not followed, because they might need a mask. "+
+			"To add them, stop the copy and run it again."))
 	}
 	return notes, nil
 }
@@ -67,11 +68,11 @@ func checkIncremental(from, to Endpoint, replace, follow bool) error {
 	const incremental = "an incremental copy "
 	switch {
 	case follow:
-		return usage(incremental + "cannot follow changes; omit --follow or --incremental")
+		return withFlags(usage(incremental+"cannot follow changes"), "omit --follow or --incremental")
 	case replace:
-		return usage(incremental + "reads only new rows, so replacing the target would lose the others; omit --replace")
+		return withFlags(usage(incremental+"reads only new rows, so replacing the target would lose the others"), "omit --replace")
 	case from.hasFiles():
-		return usage(incremental + "needs a SQL database as its source; to read only new files, use --set discovery_mode=new")
+		return withFlags(usage(incremental+"needs a SQL database as its source"), "to read only new files, use --set discovery_mode=new")
 	case from.URL == "":
 		return usage(incremental + "needs a SQL database as its source")
 	case to.Stream || to.IsFile():
@@ -81,19 +82,19 @@ func checkIncremental(from, to Endpoint, replace, follow bool) error {
 }
 
 // chooseRepetition lets an incremental copy run again. Each table needs a cursor, or a key by which its rows are replaced.
-func (d *Database) chooseRepetition() (notes []string, _ error) {
+func (d *Database) chooseRepetition() (notes []*advice.Message, _ error) {
 	appends := false
 	var inFull []string
 	for _, t := range d.chosen {
 		upserts := d.To.StoresTables() && t.key() != nil && !slices.ContainsFunc(t.key(), t.hides)
 		switch {
 		case t.Cursor == "" && !upserts:
-			return nil, usage("table %s has no cursor column, and the target does not replace its rows by a key, so each run would "+
-				"add them again; name a column with --incremental, or skip the table with --exclude", t.Table())
+			return nil, withFlags(usage("table %s has no cursor column, and the target does not replace its rows by a key, so each run would "+
+				"add them again", t.Table()), "name a column with --incremental, or skip the table with --exclude")
 		case t.Cursor == "":
 			inFull = append(inFull, t.Table())
 		case !upserts && d.To.StoresTables() && d.To.URL == "":
-			return nil, usage("table %s has no key; skip it with --exclude, and copy it with a command of its own", t.Table())
+			return nil, withFlags(usage("table %s has no key", t.Table()), "skip it with --exclude, and copy it with a command of its own")
 		case !upserts:
 			appends = true
 		}
@@ -102,7 +103,7 @@ func (d *Database) chooseRepetition() (notes []string, _ error) {
 		d.To.Settings = append(slices.Clip(d.To.Settings), conf.Entry("data_save_mode", savemode.AppendData))
 	}
 	if inFull != nil {
-		notes = append(notes, "Each run copies these tables in full, because they have no cursor column: "+infer.List(inFull)+".")
+		notes = append(notes, advice.New("Each run copies these tables in full, because they have no cursor column: %s.", infer.List(inFull)))
 	}
 	return notes, nil
 }

@@ -3,13 +3,11 @@ package jobgen
 import (
 	"context"
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"seikan/engine/format/delimited"
-	"seikan/engine/foundation/lazyregexp"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -90,7 +88,7 @@ func surveyTiedUpload(ctx context.Context, file Endpoint, size int64, tie *delim
 	if err != nil {
 		return nil, err
 	}
-	s.Notes = append(s.Notes, fmt.Sprintf("The fields may be separated by %q or by %q. Check the columns, and choose the separator.", shown.Value, other.Value))
+	s.Notes = append(s.Notes, advice.New("The fields may be separated by %q or by %q. Check the columns, and choose the separator.", shown.Value, other.Value))
 	return s, nil
 }
 
@@ -138,27 +136,4 @@ func (s *Inspection) ReadAll(ctx context.Context, yield func(*record.Batch), rej
 	})
 	_, err := plugin.ReadSample(ctx, task, s.Source, plugin.WholeData, yield)
 	return err
-}
-
-var typeFlag = lazyregexp.New(`use (?:copy )?--type (?:'(?:[^']|'\\'')*'|\S*[^\s.,;])`)
-
-// WithoutFlags rewrites advice for the console, which has a field for the type of each column.
-func WithoutFlags(message string) string {
-	return typeFlag.ReplaceAllLiteralString(message, "choose the column's type")
-}
-
-var (
-	uploadFields = strings.NewReplacer(
-		"set csv_use_header_line = false", "choose Data under First row",
-		"set csv_use_header_line = true", "choose Header under First row",
-		"set csv_allow_short_rows = true", "allow short rows",
-		"set xml_row_tag to their name", "choose them under Rows",
-		"set encoding.", "choose another encoding.",
-	)
-	chosenValue = lazyregexp.New(`set (?:encoding|xml_row_tag) = "([^"]+)"`)
-)
-
-// ForUpload is WithoutFlags for an uploaded file, for which the console also has the fields of a FileReading.
-func ForUpload(message string) string {
-	return chosenValue.ReplaceAllString(uploadFields.Replace(WithoutFlags(message)), "choose $1")
 }

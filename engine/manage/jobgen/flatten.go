@@ -2,10 +2,10 @@ package jobgen
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 	"seikan/engine/record/infer"
 )
@@ -17,7 +17,7 @@ func (s *Inspection) FlatQuery(table string) string {
 }
 
 // flatten is FlatQuery for the target of a table, with a note for each new column that lacks its usual name.
-func (t table) flatten() (query string, notes []string, _ error) {
+func (t table) flatten() (query string, notes []*advice.Message, _ error) {
 	columns := infer.Flatten(t.chosen.arriving(t.Source.Tables()[0].Columns), t.stored.Columns, slices.Concat(t.stored.Omitted, t.header))
 	stored := slices.Concat(t.storedColumns(), t.header)
 	if err := checkAmbiguous(t.name, columns, stored); err != nil {
@@ -27,10 +27,10 @@ func (t table) flatten() (query string, notes []string, _ error) {
 		if c.Name == c.UsualName() || containsName(stored, c.Name) {
 			continue
 		}
-		notes = append(notes, fmt.Sprintf("Field %s gets the column %s, because another field is also called %s. To choose the names, use --query.",
+		notes = append(notes, advice.New("Field %s gets the column %s, because another field is also called %s. To choose the names, use --query.",
 			strings.Join(c.Path, "."), c.Name, c.UsualName()))
 		if containsName(stored, c.UsualName()) {
-			notes = append(notes, fmt.Sprintf("The target already has the column %s, and does not say which field has filled it. If that was %s, move the old values to %s.",
+			notes = append(notes, advice.New("The target already has the column %s, and does not say which field has filled it. If that was %s, move the old values to %s.",
 				c.UsualName(), strings.Join(c.Path, "."), c.Name))
 		}
 	}
@@ -94,7 +94,7 @@ func checkAmbiguous(table string, columns []infer.FlatColumn, stored []string) e
 	if first < 0 {
 		return nil
 	}
-	return fmt.Errorf("field %s may belong in column %s or %s of the table: releases up to 0.3.0 chose by the order of the fields in each file\n"+
+	return advice.Errorf("field %s may belong in column %s or %s of the table: releases up to 0.3.0 chose by the order of the fields in each file\n"+
 		"  nothing was written. Check the rows of the table, and say which field goes where, as in --query %s",
 		strings.Join(columns[first].Path, "."), columns[first].UsualName(), proposal[first].Name, infer.ShellWord(flatQuery(table, proposal)))
 }

@@ -30,7 +30,8 @@ import (
 // in their types (typesInFiles), and what still differs when it reaches the sink is converted (fitToFolder).
 
 // newFolderAdvice says how a column of a folder gets another type.
-const newFolderAdvice = "copy the folder to a new one with --type COLUMN=TYPE, and add the rows there"
+var newFolderAdvice = advice.New("copy the folder to a new one with --type COLUMN=TYPE, and add the rows there").
+	For(advice.Console, "choose another folder")
 
 // addsFiles reports whether the files that the target has remain beside the new ones.
 func (c Copy) addsFiles() bool {
@@ -42,7 +43,7 @@ func (c Copy) addsFiles() bool {
 
 // storedFiles describes a target of Parquet, ORC or Avro files. The result is empty for other formats, and if the files cannot be
 // read, because a user may only be allowed to write. It fails if rows are added to files that have no common schema.
-func (c Copy) storedFiles(ctx context.Context) (_ plugin.TargetInfo, notes []string, _ error) {
+func (c Copy) storedFiles(ctx context.Context) (_ plugin.TargetInfo, notes []*advice.Message, _ error) {
 	sink, err := c.To.sinkBlock(c.WriteRequest)
 	if err != nil || !slices.Contains([]string{"parquet", "orc", "avro"}, formatOf(sink)) {
 		return plugin.TargetInfo{}, nil, err
@@ -57,7 +58,7 @@ func (c Copy) storedFiles(ctx context.Context) (_ plugin.TargetInfo, notes []str
 		return plugin.TargetInfo{New: true}, nil, nil
 	}
 	if err != nil {
-		return plugin.TargetInfo{}, []string{fmt.Sprintf("The types do not depend on the target, which cannot be read: %v", err)}, nil
+		return plugin.TargetInfo{}, []*advice.Message{advice.New("The types do not depend on the target, which cannot be read: %v", err)}, nil
 	}
 	if err = found.open(ctx, infer.Target{}); err == nil {
 		return plugin.TargetInfo{Columns: found.Source.Tables()[0].Columns}, nil, nil
@@ -65,8 +66,8 @@ func (c Copy) storedFiles(ctx context.Context) (_ plugin.TargetInfo, notes []str
 	if !c.addsFiles() {
 		return plugin.TargetInfo{}, nil, nil
 	}
-	return plugin.TargetInfo{}, nil, fmt.Errorf("the files of the target cannot be read as one table: %s\n"+
-		"  nothing was written; copy them one by one to a new folder with --type COLUMN=TYPE, and add the rows there", advice.Without(err))
+	return plugin.TargetInfo{}, nil, withFlags(advice.Errorf("the files of the target cannot be read as one table: %s\n"+
+		"  nothing was written", advice.Without(err)), "copy them one by one to a new folder with --type COLUMN=TYPE, and add the rows there")
 }
 
 func formatOf(block *conf.Node) string { return strings.ToLower(textOf(block, "file_format_type")) }
@@ -114,7 +115,7 @@ func (c Copy) typesInFiles(t table) func(column string) record.Type {
 }
 
 // fitToFolder sets the conversions that give the columns of a table the types of its folder, and fails if there is no exact one.
-func (c Copy) fitToFolder(ctx context.Context, t *table) (notes []string, _ error) {
+func (c Copy) fitToFolder(ctx context.Context, t *table) (notes []*advice.Message, _ error) {
 	if len(t.folder) == 0 {
 		return nil, nil
 	}
@@ -141,11 +142,11 @@ func (c Copy) fitToFolder(ctx context.Context, t *table) (notes []string, _ erro
 		conflict := fmt.Sprintf("%s is %s, but the files of the target have it as %s", column.Name, own, wanted)
 		// A conversion would have to guess the zone. A new transform would make an incremental copy start over.
 		if changesZone || c.Choices.hasCursors() {
-			return nil, fmt.Errorf("column %s\n  nothing was written; to convert the new values, use --type %s; to convert the old ones, %s",
-				conflict, infer.ShellWord(column.Name+"="+wanted.String()), newFolderAdvice)
+			return nil, advice.Errorf("column %s\n  nothing was written; to convert the new values, %s; to convert the old ones, %s",
+				conflict, useType(column.Name, wanted.String()), newFolderAdvice)
 		}
 		t.fitted = append(t.fitted, ColumnType{column.Name, wanted})
-		notes = append(notes, fmt.Sprintf("Column %s, so it is converted. If a value does not fit, %s.", conflict, newFolderAdvice))
+		notes = append(notes, advice.New("Column %s, so it is converted. If a value does not fit, %s.", conflict, newFolderAdvice))
 	}
 	return notes, nil
 }
@@ -156,7 +157,7 @@ func (c Copy) respell(t *table, input *record.Schema, name, stored string) error
 		return nil
 	}
 	if c.Choices.hasCursors() { // a new transform would make it start over
-		return fmt.Errorf("column %s is called %s in the files of the target\n  nothing was written; rename it in the source or in those files", name, stored)
+		return advice.Errorf("column %s is called %s in the files of the target\n  nothing was written; rename it in the source or in those files", name, stored)
 	}
 	if t.respelled.Rename == nil {
 		t.respelled.Rename = map[string]string{}

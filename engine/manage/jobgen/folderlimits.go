@@ -2,11 +2,11 @@ package jobgen
 
 import (
 	"context"
-	"fmt"
 	"math/big"
 	"strconv"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -36,13 +36,13 @@ func limitOf(stored record.Column) (exceeds func(value string) bool) {
 }
 
 // limit adds a column of the sink's input to those that checkLimits tests, or returns a note if its values are not known before the job.
-func (c Copy) limit(t *table, name string, stored record.Column) (notes []string) {
+func (c Copy) limit(t *table, name string, stored record.Column) (notes []*advice.Message) {
 	if limitOf(stored) == nil {
 		return nil
 	}
 	rereadable := (c.From.hasFiles() || t.Plugin == "Jdbc") && !t.Source.Traits().OnlyNew
 	if !rereadable || c.Query != "" || !c.Choices.empty() {
-		return []string{fmt.Sprintf("The files of the target have column %s as %s, and the new values are not checked against that. If one may not fit, %s.",
+		return []*advice.Message{advice.New("The files of the target have column %s as %s, and the new values are not checked against that. If one may not fit, %s.",
 			name, stored.Source, widenFolderAdvice)}
 	}
 	if t.limited == nil {
@@ -75,8 +75,8 @@ func (t table) checkBatch(b *record.Batch) error {
 		values := b.Data.Column(i)
 		for row := range b.Rows() {
 			if values.IsValid(row) && exceeds(values.ValueStr(row)) {
-				return fmt.Errorf("column %s has the value %s, but the files of the target have it as %s\n  nothing was written; %s",
-					column.Name, values.ValueStr(row), stored.Source, widenFolderAdvice)
+				return advice.Errorf("column %s has the value %s, but the files of the target have it as %s\n  nothing was written; %s",
+					advice.Column(column.Name), advice.Value(values.ValueStr(row)), advice.Plain(stored.Source), advice.New(widenFolderAdvice))
 			}
 		}
 	}

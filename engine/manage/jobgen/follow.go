@@ -2,7 +2,6 @@ package jobgen
 
 import (
 	"crypto/sha256"
-	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -10,13 +9,15 @@ import (
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/jdbcurl"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/schemachange"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 )
 
-var errFollowToFolder = errors.New("--follow keeps a database in sync, and the target is a folder")
+var errFollowToFolder = advice.New("--follow keeps a database in sync, and the target is a folder").
+	For(advice.Console, "change data capture keeps a database in sync, and the target is a folder")
 
 // followed returns the server of a copy that follows changes.
 func (d Database) followed() (*jdbcurl.Target, error) {
@@ -25,13 +26,16 @@ func (d Database) followed() (*jdbcurl.Target, error) {
 	case err != nil:
 		return nil, err
 	case !isServer || t == nil || t.Product != jdbcurl.PostgreSQL && !t.Product.MySQLProtocol():
-		return nil, errors.New("--follow reads the log of PostgreSQL, MySQL, MariaDB or MongoDB; the source is none of them")
+		return nil, advice.New("--follow reads the log of PostgreSQL, MySQL, MariaDB or MongoDB; the source is none of them").
+			For(advice.Console, "change data capture reads the log of PostgreSQL, MySQL, MariaDB or MongoDB; the source is none of them")
 	case !d.To.StoresTables():
 		return nil, errFollowToFolder
 	case d.From.Options.Get("properties") != nil:
-		return nil, errors.New("--follow cannot use the properties of a connection; put them into its URL")
+		return nil, advice.New("--follow cannot use the properties of a connection; put them into its URL").
+			For(advice.Console, "change data capture cannot use the properties of a connection; put them into its URL")
 	case t.Database == "" || t.User == "" && d.From.Options.Get("user") == nil:
-		return nil, errors.New("--follow needs the user and the database in the URL of the source, as in postgresql://USER@HOST/DATABASE")
+		return nil, advice.New("--follow needs the user and the database in the URL of the source, as in postgresql://USER@HOST/DATABASE").
+			For(advice.Console, "change data capture needs the user and the database in the URL of the source, as in postgresql://USER@HOST/DATABASE")
 	}
 	return t, nil
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
 )
 
@@ -46,7 +47,7 @@ func readGraph(root *conf.Node) (graph, error) {
 			i = slices.IndexFunc(producers, func(p *conf.Node) bool { return input != "" && edgeOf(p, outputKeys) == input })
 		}
 		if i < 0 {
-			return g, fmt.Errorf("the %s block does not have exactly one input", textOf(block, nameKey))
+			return g, advice.Errorf("the %s block does not have exactly one input", textOf(block, nameKey))
 		}
 		g.parent[block] = producers[i]
 	}

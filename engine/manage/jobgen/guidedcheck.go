@@ -2,13 +2,12 @@ package jobgen
 
 import (
 	"errors"
-	"fmt"
 	"maps"
 	"path"
 	"slices"
 	"strings"
 
-	"seikan/engine/foundation/lazyregexp"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/schemachange"
 	"seikan/engine/plugin"
 )
@@ -31,9 +30,9 @@ func (g Guided) check(from, to Endpoint) error {
 	case hasCursors && (g.Existing == stopAtRows || g.Existing == replaceRows):
 		return errors.New("an incremental copy adds rows to those of its earlier runs, so it must keep existing rows")
 	case g.Existing == stopAtRows && !to.hasSaveModes():
-		return fmt.Errorf("a %s target cannot be checked for existing rows", to.Scheme.Plugin)
+		return advice.Errorf("a %s target cannot be checked for existing rows", to.Scheme.Plugin)
 	case g.Existing == replaceRows && to.refuses(plugin.WriteRequest{Replace: true}):
-		return fmt.Errorf("the existing rows of a %s target cannot be deleted first", to.Scheme.Plugin)
+		return advice.Errorf("the existing rows of a %s target cannot be deleted first", to.Scheme.Plugin)
 	case isOwnPattern(g.TableNames) && len(g.Tables) > 1 && !namePlaceholder.MatchString(g.TableNames):
 		return errors.New("the target table names must contain ${table_name}")
 	case isOwnPattern(g.TableNames) && !to.allowsName(namePlaceholder.ReplaceAllString(g.TableNames, "table")):
@@ -42,7 +41,7 @@ func (g Guided) check(from, to Endpoint) error {
 	for _, table := range slices.Sorted(maps.Keys(g.Columns)) {
 		choice := g.Columns[table]
 		if choice.Target != "" && !to.allowsName(choice.Target) {
-			return fmt.Errorf("the target name of table %s cannot contain a schema or a folder", table)
+			return advice.Errorf("the target name of table %s cannot contain a schema or a folder", table)
 		}
 	}
 	return nil
@@ -80,19 +79,4 @@ func (p Endpoint) KeptRows() string {
 		return "overwritten"
 	}
 	return "added"
-}
-
-var (
-	// commandAdvice matches a clause that names a flag of seikan copy, or an option that the wizard does not have.
-	commandAdvice = lazyregexp.New(`(; |, so )[^;]*(--[a-z]|set sheet_name)[^;]*`)
-	flagWords     = strings.NewReplacer("--follow", "change data capture", "--key", "a key", "--format", "a format")
-)
-
-// forWizard words an error of a copy for the users of the console.
-func forWizard(err error) error {
-	text := flagWords.Replace(commandAdvice.ReplaceAllString(WithoutFlags(err.Error()), ""))
-	if text == err.Error() {
-		return err
-	}
-	return errors.New(text)
 }

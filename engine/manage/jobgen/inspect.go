@@ -3,7 +3,6 @@ package jobgen
 import (
 	"context"
 	"errors"
-	"fmt"
 	"log/slog"
 	"maps"
 	"os"
@@ -14,6 +13,7 @@ import (
 	"seikan/engine/connector/framework/file"
 	"seikan/engine/format/delimited"
 	"seikan/engine/format/excel"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/conceal"
 	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/conf"
@@ -65,8 +65,9 @@ func Inspect(ctx context.Context, place Endpoint, size int64, target infer.Targe
 	}
 	others := slices.DeleteFunc(slices.Concat(s.Sheets, s.Hidden), func(name string) bool { return name == s.Sheet })
 	if len(others) > 0 && !place.sets(excel.SheetName.Key) {
-		s.Notes = append(s.Notes, fmt.Sprintf("Only sheet %s is read. These sheets are skipped: %s. To choose one, set sheet_name = %q. A copy to a database without a table reads all sheets.",
-			s.Sheet, infer.List(others), others[0]))
+		s.Notes = append(s.Notes, advice.New("Only sheet %s is read. These sheets are skipped: %s. To choose one, %s. "+
+			"A copy to a database without a table reads all sheets.",
+			s.Sheet, infer.List(others), setText(excel.SheetName.Key, others[0])))
 	}
 	return s, s.open(ctx, target)
 }
@@ -98,7 +99,7 @@ func survey(ctx context.Context, place Endpoint, size int64) (*Inspection, error
 			return surveyTiedUpload(ctx, place, size, tie)
 		}
 		if place.masked != nil && errors.Is(err, delimited.ErrNotUTF8) { // the error has examples
-			return nil, fmt.Errorf("%w; seikan look shows its text in each likely encoding", delimited.ErrNotUTF8)
+			return nil, advice.Errorf("%w; seikan look shows its text in each likely encoding", delimited.ErrNotUTF8)
 		}
 		if err != nil {
 			return nil, err
@@ -106,7 +107,10 @@ func survey(ctx context.Context, place Endpoint, size int64) (*Inspection, error
 		s.Inspection = *found
 		if place.masked != nil {
 			for i, note := range s.Notes {
-				s.Notes[i] = conceal.Text(note, func(quoted string) bool { return len(quoted) <= 1 })
+				text := conceal.Text(note.Error(), func(quoted string) bool { return len(quoted) <= 1 })
+				if text != note.Error() {
+					s.Notes[i] = advice.Text(text)
+				}
 			}
 		}
 	default:
@@ -167,7 +171,8 @@ func (s *Inspection) open(ctx context.Context, target infer.Target) (err error) 
 }
 
 // ErrOwnTypes is the error for Endpoint.AllText of data whose types are not guessed.
-var ErrOwnTypes = usage("--all-text is for CSV, text, JSON, XML and Excel files without a schema; for other data, use --type COLUMN=string")
+var ErrOwnTypes = withFlags(usage("--all-text is for CSV, text, JSON, XML and Excel files without a schema"),
+	"for other data, use --type COLUMN=string")
 
 // keepText turns off what would change a text: that \N is null.
 func (s *Inspection) keepText() error {
@@ -227,18 +232,18 @@ func (s *Inspection) newSource(ctx context.Context) (plugin.Source, error) {
 func (s *Inspection) SeveralTables() error {
 	if strings.HasPrefix(s.place.Path, plugin.UploadPrefix) {
 		parts := strings.ReplaceAll(strings.Join(s.Parts, "\n  "), s.place.Path+"/", "")
-		return fmt.Errorf("the archive has several tables; unpack it, and upload the files of one table:\n  %s", parts)
+		return advice.Errorf("the archive has several tables; unpack it, and upload the files of one table:\n  %s", parts)
 	}
 	all := ""
 	if s.place.IsDatabase() {
 		all = ", or copy all to a database or a folder"
 	}
-	return fmt.Errorf("the source has several tables; name one of them%s:\n  %s", all, strings.Join(append(s.Parts, s.Tables...), "\n  "))
+	return advice.Errorf("the source has several tables; name one of them%s:\n  %s", all, strings.Join(append(s.Parts, s.Tables...), "\n  "))
 }
 
 // SourceBlock returns the block for a job file in which the rows are called table. In a printed file, a temporary place is the variable
 // file, and a password is a reference to the environment; the notes say so.
-func (s *Inspection) SourceBlock(table string, printed bool) (block *conf.Node, notes []string) {
+func (s *Inspection) SourceBlock(table string, printed bool) (block *conf.Node, notes []*advice.Message) {
 	block, place := s.Block.Clone(), s.place
 	if block.Get("schema") == nil && place.hasFiles() {
 		block.Put("schema", conf.ObjectOf())
@@ -253,7 +258,7 @@ func (s *Inspection) SourceBlock(table string, printed bool) (block *conf.Node, 
 	place.setPassword(block)
 	if place.IsTemporary() {
 		block.Put("path", "${file}")
-		notes = append(notes, "the job file reads a local file in place of "+place.Origin()+"; run it with -i file=PATH")
+		notes = append(notes, advice.New("the job file reads a local file in place of %s; run it with -i file=PATH", place.Origin()))
 	}
 	return block, notes
 }

@@ -6,6 +6,7 @@ import (
 	"compress/gzip"
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -134,7 +135,7 @@ func TestFilesAreCompared(t *testing.T) {
 			t.Errorf("no %s in\n%s", part, got)
 		}
 	}
-	if notes := strings.Join(s.Notes, "\n"); strings.Contains(got, "field_delimiter") || !strings.Contains(notes, "2024.csv also has price") || !strings.Contains(notes, "README.md is a text file") {
+	if notes := fmt.Sprint(s.Notes); strings.Contains(got, "field_delimiter") || !strings.Contains(notes, "2024.csv also has price") || !strings.Contains(notes, "README.md is a text file") {
 		t.Errorf("%s\n%s", got, notes)
 	}
 	dir = write(t, map[string]string{"orders.csv": "id,city\n1,Osaka\n", "people.csv": "name,age\nAnn,30\n"})

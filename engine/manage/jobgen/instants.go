@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -144,8 +145,8 @@ func (c Copy) keepParquetForms(ctx context.Context, t *table, printed bool) erro
 	}
 	t.Block.Put(textvalue.StrictnessOption.Key, textvalue.Lenient.String())
 	if err == nil && c.To.URL != "" {
-		t.Notes = append(t.Notes, "The table has instants without an offset, so it gets more of them. "+
-			"If it also has instants with an offset, a key may be doubled; to get one form, drop the table and copy again.")
+		t.Notes = append(t.Notes, advice.New("The table has instants without an offset, so it gets more of them. "+
+			"If it also has instants with an offset, a key may be doubled; to get one form, drop the table and copy again."))
 	}
 	return nil
 }

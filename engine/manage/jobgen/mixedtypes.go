@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/apache/arrow-go/v18/arrow/array"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -80,7 +80,8 @@ func chooseForms(ctx context.Context, from *Endpoint, block *conf.Node, to Endpo
 		to.Table = target(t)
 		fields, err := to.jsonFields(ctx, mixed, usual)
 		if err != nil {
-			return fmt.Errorf("find the form of table %s in the target: %w; to choose it, set %s in the source", to.Table, err, MixedTypesKey)
+			return advice.Errorf("find the form of table %s in the target: %w; to choose it, %s in the source",
+				to.Table, err, advice.Set(MixedTypesKey, ""))
 		}
 		for _, field := range fields {
 			kept = append(kept, t.Table()+"."+field)

@@ -2,9 +2,9 @@ package jobgen
 
 import (
 	"cmp"
-	"fmt"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
@@ -136,7 +136,7 @@ func (d Database) checkTargets(sink *conf.Node) error {
 		block := schemaconf.ResolvePlaceholders(conf.ObjectOf("target", cmp.Or(own[table.Path.String()], usual)), table, nil)
 		target := strings.TrimPrefix(textOf(block, "target"), ".")
 		if other, taken := writers[target]; taken && other != name {
-			return fmt.Errorf("tables %s and %s would both be written to %s; give one of them another name", other, name, target)
+			return advice.Errorf("tables %s and %s would both be written to %s; give one of them another name", other, name, target)
 		}
 		writers[target] = name
 	}

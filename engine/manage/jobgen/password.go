@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgpassfile"
 
 	"seikan/engine/connector/jdbc/jdbcurl"
+	"seikan/engine/foundation/advice"
 )
 
 // Password is a password that is not in the URL of its place.
@@ -78,11 +79,11 @@ func passwordInFile(t *jdbcurl.Target) (string, error) {
 
 // HidePassword replaces the password that FindPassword has found by a reference to the environment, for a job file that is printed, and
 // returns a note about that. variable is the name to use for a password from a file.
-func (p *Endpoint) HidePassword(variable string) (notes []string) {
+func (p *Endpoint) HidePassword(variable string) (notes []*advice.Message) {
 	if p.Password.Text == "" {
 		return nil
 	}
 	variable = cmp.Or(p.Password.Variable, variable)
 	p.Password.Text = "${env:" + variable + "}"
-	return []string{"the job file takes a password from the environment variable " + variable}
+	return []*advice.Message{advice.New("the job file takes a password from the environment variable %s", variable)}
 }

@@ -3,10 +3,10 @@ package jobgen
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/schemachange"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/confedit"
@@ -20,7 +20,10 @@ type Places func(name string) (Endpoint, error)
 // EditorOnly is the reason why the wizard cannot change a job file, or cannot make one change safely.
 type EditorOnly struct{ error }
 
-func editorOnly(format string, args ...any) error { return EditorOnly{fmt.Errorf(format, args...)} }
+func editorOnly(format string, args ...any) error { return EditorOnly{advice.Errorf(format, args...)} }
+
+// Parts implements advice.Structured.
+func (e EditorOnly) Parts() *advice.Message { return advice.Of(e.error) }
 
 // openFile is a job file that has been read into choices.
 type openFile struct {

@@ -2,10 +2,10 @@ package jobgen
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/plugin/savemode"
 )
 
@@ -47,10 +47,10 @@ func CheckRepetition(ctx context.Context, before, after string, places Places) e
 		switch t := (chosenTable{schema, f.choices.Columns[name]}); {
 		case t.key() != nil:
 		case requiresKey:
-			return fmt.Errorf("table %s has no key, so a run with a cursor column would fail once the target has rows; "+
+			return advice.Errorf("table %s has no key, so a run with a cursor column would fail once the target has rows; "+
 				"choose a key, or copy the table with a new job", name)
 		default:
-			return fmt.Errorf("table %s has neither a key nor a cursor column, so each run would add its rows again; "+
+			return advice.Errorf("table %s has neither a key nor a cursor column, so each run would add its rows again; "+
 				"choose one of them", name)
 		}
 	}

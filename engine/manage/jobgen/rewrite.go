@@ -3,10 +3,10 @@ package jobgen
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/confedit"
 )
 
@@ -206,11 +206,11 @@ func (f *openFile) checkChange(g Guided, to Endpoint, next blocks) error {
 			continue
 		}
 		if err := choice.checkAlone(); err != nil {
-			return fmt.Errorf("table %s: %w", table, err)
+			return advice.Errorf("table %s: %w", table, err)
 		}
 	}
 	if len(unknown) > 0 {
-		return fmt.Errorf("table %s is not among those that are copied", slices.Min(slices.Collect(maps.Keys(unknown))))
+		return advice.Errorf("table %s is not among those that are copied", slices.Min(slices.Collect(maps.Keys(unknown))))
 	}
 	mistakes := f.mistakes(g, to, next)
 	if errors.Join(mistakes...) == nil {
@@ -236,7 +236,7 @@ func (f *openFile) mistakes(g Guided, to Endpoint, b blocks) []error {
 	}
 	if to.hasFiles() && g.hasCursors() {
 		if i := slices.IndexFunc(g.Tables, func(table string) bool { return g.Columns[table].Cursor == "" }); i >= 0 {
-			repeatedRows = fmt.Errorf("table %s has no cursor column, so each run would add its rows to the files again", g.Tables[i])
+			repeatedRows = advice.Errorf("table %s has no cursor column, so each run would add its rows to the files again", g.Tables[i])
 		}
 	}
 	return []error{g.check(f.from, to), d.checkTargets(b.sink), sameDatabase, repeatedRows}

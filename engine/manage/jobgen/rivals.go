@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"io/fs"
 	"slices"
 	"strings"
@@ -15,6 +14,7 @@ import (
 	"seikan/engine/connector/framework/file"
 	"seikan/engine/format/charset"
 	"seikan/engine/format/delimited"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/conceal"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -108,7 +108,7 @@ func (c Copy) storedNames(ctx context.Context, t table) (names []string, known b
 }
 
 // checkEncoding fails if the guessed encoding of a table seems to differ from that of the rows to which it is added.
-func (c Copy) checkEncoding(ctx context.Context, t table) (notes []string, _ error) {
+func (c Copy) checkEncoding(ctx context.Context, t table) (notes []*advice.Message, _ error) {
 	rivals := slices.DeleteFunc(slices.Clone(t.Rivals), func(r plugin.Rival) bool { return r.Key != delimited.Encoding.Key })
 	emptyTable := len(t.stored.Columns) > 0 && !t.stored.HasRows
 	if len(rivals) == 0 || c.Replace || emptyTable {
@@ -119,7 +119,7 @@ func (c Copy) checkEncoding(ctx context.Context, t table) (notes []string, _ err
 	texts, err := c.storedTexts(ctx, t)
 	switch {
 	case err != nil && former >= 0:
-		return []string{fmt.Sprintf("Release 0.2.0 read such a file as %s. Text that it has copied to this target may be garbled.", rivals[former].Value)}, nil
+		return []*advice.Message{advice.New("Release 0.2.0 read such a file as %s. Text that it has copied to this target may be garbled.", rivals[former].Value)}, nil
 	case err != nil || len(texts) == 0:
 		return nil, nil
 	case former >= 0:
@@ -127,8 +127,8 @@ func (c Copy) checkEncoding(ctx context.Context, t table) (notes []string, _ err
 	}
 	for _, r := range rivals {
 		if !charset.Holds(texts, guess) && charset.Holds(texts, r.Value) {
-			return nil, fmt.Errorf("the encoding of the source is uncertain: it looks like %s, but the text in the target looks like %s; "+
-				"set encoding = %[2]q, or set encoding = %[1]q", guess, r.Value)
+			return nil, advice.Errorf("the encoding of the source is uncertain: it looks like %s, but the text in the target looks like %s; "+
+				"%s, or %s", guess, r.Value, setText("encoding", r.Value), setText("encoding", guess))
 		}
 	}
 	return nil, nil
@@ -144,10 +144,11 @@ func (c Copy) errGarbled(texts []string, encoding string) error {
 	if c.Choices.hasMasks() {
 		example = conceal.Withheld
 	}
-	return fmt.Errorf("the source looks like %s, but the target has text such as %s from a copy that took it for %s, as release 0.2.0 did\n"+
+	return advice.Errorf("the source looks like %s, but the target has text such as %s from a copy that took it for %s, as release 0.2.0 did\n"+
 		"  to repair the target, copy all of its files again and replace its rows\n"+
-		"  to add correct text to the garbled text, set encoding = %[1]q\n"+
-		"  to continue as before, set encoding = %[3]q", encoding, example, wrong.Encoding)
+		"  to add correct text to the garbled text, %s\n"+
+		"  to continue as before, %s",
+		encoding, advice.Value(example), wrong.Encoding, setText("encoding", encoding), setText("encoding", wrong.Encoding))
 }
 
 // storedTexts returns the names and values outside ASCII in a sample of the target.

@@ -28,9 +28,18 @@ const StrictKey = "strict"
 // Runner is what a copy needs of the program that runs it.
 type Runner struct {
 	Out        io.Writer // gets the rows if the target is a stream
-	Note, Warn func(text string)
+	Note, Warn func(*advice.Message)
+	// Scan returns the context for a pass over the source before the job, such as "Checking". It may be nil.
+	Scan func(ctx context.Context, doing string) context.Context
 	// Run runs a job to its end, and returns why it has failed.
 	Run func(ctx context.Context, j *Job) error
+}
+
+func (r Runner) scan(ctx context.Context, doing string) context.Context {
+	if r.Scan == nil {
+		return ctx
+	}
+	return r.Scan(ctx, doing)
 }
 
 // Run copies the data. The source must have been fetched. A file appears, and a stream gets its rows, when all of them are written.
@@ -61,13 +70,13 @@ func (c Copy) run(ctx context.Context, r Runner) error {
 	}
 	noted := map[string]bool{}
 	for {
-		j, err := c.draft(ctx, size, false)
+		j, err := c.draft(r.scan(ctx, "Examining"), size, false)
 		if err != nil {
 			return err
 		}
 		for _, note := range j.Notes {
-			if !noted[note] {
-				noted[note] = true
+			if !noted[note.Error()] {
+				noted[note.Error()] = true
 				r.Note(note)
 			}
 		}
@@ -80,11 +89,13 @@ func (c Copy) run(ctx context.Context, r Runner) error {
 		if err = r.Run(ctx, j); !j.Provisional || plugin.MismatchOf(err) == nil {
 			return err
 		}
-		cause := advice.Without(plugin.MismatchOf(err))
+		mismatch := plugin.MismatchOf(err)
+		cause := advice.Of(mismatch).Excerpt(advice.Without(mismatch))
 		if c.Choices.hasMasks() {
-			cause = "a row does not fit its types"
+			cause = advice.New("a row does not fit its types")
 		}
-		r.Note("The sample was not representative: " + cause + ". Nothing was written. The copy starts over, with columns that fit all rows.")
+		r.Note(advice.New("The sample was not representative: %s. Nothing was written. "+
+			"The copy starts over, with columns that fit all rows.", cause))
 		size = plugin.WholeData
 	}
 }
@@ -96,7 +107,7 @@ func (c Copy) check(ctx context.Context, t table, r Runner) error {
 	tableMayReject := !c.To.hasFiles() && (t.Rejects || t.declared.Unproven)
 	if !tolerant && (tableMayReject || t.declared.UnprovenInFiles) {
 		task := checkTask(func(row plugin.DirtyRow) error { return c.rejection(t, row.Err) })
-		if err := plugin.ReadAll(ctx, t.Source, task, func(*record.Batch) error { return nil }); err != nil {
+		if err := plugin.ReadAll(r.scan(ctx, "Checking"), t.Source, task, func(*record.Batch) error { return nil }); err != nil {
 			return err
 		}
 	}
@@ -104,7 +115,7 @@ func (c Copy) check(ctx context.Context, t table, r Runner) error {
 	keyed := len(c.Keys) > 0 || c.To.sets("primary_keys") || source.PrimaryKey != nil || source.HasUniqueKey()
 	appends := !keyed && !c.Replace && !c.To.sets("data_save_mode")
 	if t.stored.HasRows && appends && !t.Source.Traits().OnlyNew && t.chosen.Cursor == "" {
-		r.Warn(fmt.Sprintf("table %s already has rows, and this copy adds its rows even if they are the same; use --key COLUMN to update them, or --replace to replace them",
+		r.Warn(advice.New("table %s already has rows, and this copy adds its rows even if they are the same; use --key COLUMN to update them, or --replace to replace them",
 			cmp.Or(c.To.Table, t.name)))
 	}
 	return t.checkLimits(ctx)
@@ -128,7 +139,7 @@ func (c Copy) rejection(t table, cause error) error {
 	}
 	typesOfTarget := !t.Rejects && t.stored.Columns != nil && !c.Evolve
 	if !typesOfTarget {
-		return fmt.Errorf("%w\n  nothing was written; %s", cause, SkipAdvice)
+		return advice.Errorf("%w\n  nothing was written; %s", cause, SkipAdvice)
 	}
 	return advice.Errorf("%s\n  nothing was written. The types are those of the table: use --evolve to widen them, or --type COLUMN=TYPE to convert anyway; %s",
 		advice.Of(cause).Excerpt(advice.WithoutColumnType(cause)), SkipAdvice)

@@ -3,12 +3,11 @@ package jobgen
 import (
 	"context"
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"seikan/engine/jobfile/conf"
+	"seikan/engine/manage/wording"
 	"seikan/engine/plugin"
 	"seikan/engine/transform/expr/syntax"
 )
@@ -101,8 +100,7 @@ func SampleProblem(err error) *ChoiceProblem {
 	}
 	for _, d := range found {
 		if field := fieldOfStep[d.Plugin]; field != "" && !d.Warning {
-			subject := fmt.Sprintf("option %q of %s: ", d.Option, strings.Replace(d.Plugin, "/", " ", 1))
-			return &ChoiceProblem{Field: field, Message: reasonOf(d, strings.TrimPrefix(d.Message, subject))}
+			return &ChoiceProblem{Field: field, Message: reasonOf(d, wording.Brief(d.MessageParts.In(d.Message)).Error())}
 		}
 	}
 	return nil

@@ -2,11 +2,11 @@ package jobgen
 
 import (
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
 	"seikan/engine/format/compress"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plan"
@@ -16,7 +16,10 @@ import (
 // UsageError is a mistake in what the user has asked for, not in the data.
 type UsageError struct{ error }
 
-func usage(format string, args ...any) error { return UsageError{fmt.Errorf(format, args...)} }
+func usage(format string, args ...any) error { return UsageError{advice.Errorf(format, args...)} }
+
+// Parts implements advice.Structured.
+func (e UsageError) Parts() *advice.Message { return advice.Of(e.error) }
 
 // owner is a block of the job file that takes settings.
 type owner struct {

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
@@ -41,9 +42,11 @@ func (p Endpoint) fileOptions(r plugin.WriteRequest) (*conf.Node, error) {
 	case p.Download != "":
 		return nil, errors.New("a web server can only be the source")
 	case len(r.Keys) > 0:
-		return nil, errors.New("files have no keys, so --key is only for databases")
+		return nil, advice.New("files have no keys, so --key is only for databases").
+			For(advice.Console, "files have no keys")
 	case r.Evolve:
-		return nil, errors.New("new files get the columns of the source, so --evolve is only for databases")
+		return nil, advice.New("new files get the columns of the source, so --evolve is only for databases").
+			For(advice.Console, "new files get the columns of the source")
 	case err != nil:
 		return nil, err
 	}
@@ -76,7 +79,8 @@ func (p Endpoint) fileOptions(r plugin.WriteRequest) (*conf.Node, error) {
 		add("custom_filename", true, "file_name_expression", stem, "is_enable_transaction", false, "filename_extension", kind.extension,
 			"single_file_mode", true, "create_empty_file_when_no_data", true)
 	case kind.extension != "" && r.Replace:
-		return nil, errors.New("--replace cannot be used with a {column} in the name of the files; delete the old ones first")
+		return nil, advice.New("--replace cannot be used with a {column} in the name of the files; delete the old ones first").
+			For(advice.Console, "existing files cannot be replaced with a {column} in the name of the files; delete the old ones first")
 	case kind.extension != "":
 		add("file_name", stem, "filename_extension", kind.extension)
 	case r.Replace:

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/job"
 	"seikan/engine/jobfile/option"
@@ -79,15 +80,22 @@ func samePlugins(a, b []*conf.Node) bool { return slices.EqualFunc(a, b, samePlu
 
 func samePlugin(a, b *conf.Node) bool { return bytes.Equal(conf.JSON(Redact(a)), conf.JSON(Redact(b))) }
 
+// The lines of advice in the warning of AddsAgain.
+var (
+	replaceInstead = advice.Define("  to replace them instead: %s", advice.Do(advice.Replace, `data_save_mode = "DROP_DATA" in the sink`))
+	readOnlyNew    = advice.Define("  to read only new files: %s",
+		advice.Set("discovery_mode", "new").As(`discovery_mode = "new" in the source`))
+)
+
 func addsAgainWarning(file *job.File, rows int64, at time.Time) string {
 	noun := "rows"
 	if rows == 1 {
 		noun = "row"
 	}
-	text := fmt.Sprintf("this job ran before and wrote %d %s on %s. This run adds its rows to them.\n"+
-		`  to replace them instead: data_save_mode = "DROP_DATA" in the sink`, rows, noun, at.Local().Format(time.DateTime))
+	text := fmt.Sprintf("this job ran before and wrote %d %s on %s. This run adds its rows to them.\n%s",
+		rows, noun, at.Local().Format(time.DateTime), replaceInstead)
 	if slices.ContainsFunc(file.Source, findsNewFiles) {
-		text += "\n" + `  to read only new files: discovery_mode = "new" in the source`
+		text += "\n" + readOnlyNew
 	}
 	return text
 }

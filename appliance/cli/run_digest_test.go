@@ -1,0 +1,56 @@
+package cli
+
+import (
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"seikan/db/state"
+	"seikan/engine/foundation/report"
+)
+
+func TestEachKindOfProblemAppearsOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		term, out, errs := capture()
+		var r runRequest
+		r.chooseOutput(term, "summary")
+		log := r.log(term)
+		var stored report.Report
+		for _, table := range []string{"a", "b", "c", "d"} {
+			log.Info("the table is copied", "table", table)
+			log.Warn("triggers fire", "table", table, "help", "disable them")
+			d := report.Difference{Code: report.ValuesRounded, Table: table, Count: 2, Cause: "digits are lost", Remedy: "widen it"}
+			d.Log(log)
+			stored.Differences = append(stored.Differences, d)
+		}
+		<-time.After(2 * gatherFor)
+		const warning = "warning: triggers fire (4)\n  table: a\n  table: b\n  table: c\n  remedy: disable them\n"
+		synctest.Wait()
+		if errs.String() != warning {
+			t.Errorf("while the job runs:\n%s", errs)
+		}
+		r.printProblems(term, reportText{whole: "COMMAND"}.problems(stored), state.Finished)
+		r.digest.flush(true)
+		const want = "warning: values_rounded (8)\n  a (2), b (2), c (2) and 1 more: digits are lost\n  to see all: COMMAND\n  remedy: widen it\n"
+		if out.String() != want || errs.String() != warning {
+			t.Errorf("at the end:\n%s%s", errs, out)
+		}
+	})
+}
+
+func TestProgressAppearsBeforeTheJob(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		term, _, errs := capture()
+		status := &scanStatus{t: term, subject: "a.csv"}
+		status.begin(t.Context(), "Examining")
+		<-time.After(time.Second / 2)
+		status.end()
+		if text := errs.String(); !strings.Contains(text, "Examining a.csv") || !strings.HasSuffix(text, "\r\x1b[K") {
+			t.Errorf("%q", text)
+		}
+	})
+	if got := scanProgress(20<<20, 80<<20, 2*time.Second); got != "25% of 80.0 MiB  10.0 MiB/s  6s left" {
+		t.Error(got)
+	}
+}
