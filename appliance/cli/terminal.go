@@ -155,6 +155,9 @@ func (t *terminal) show(err error, text func(file string) []byte) {
 			return
 		}
 	}
+	if p, ok := errors.AsType[conf.Diagnostic](err); ok && t.front == advice.Copy && t.argumentOf(p) != "" {
+		err = t.withoutJobFile(p)
+	}
 	t.say("error:", unit.Explain(err))
 }
 
