@@ -10,7 +10,6 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/decimal128"
 
-	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 )
 
@@ -315,8 +314,7 @@ func writeTimestamps[T ~int64](c *column, v []T, unit arrow.TimeUnit, at []int32
 			// Readers subtract the second again, but cannot detect it for the last second before 1970.
 			sec++
 			if sec == 0 {
-				return advice.Errorf("column %q: orc cannot hold a timestamp between 1969-12-31 23:59:59.001 and 1970-01-01 00:00:00",
-					advice.Column(c.node.name))
+				return fmt.Errorf("column %q: orc cannot hold a timestamp between 1969-12-31 23:59:59.001 and 1970-01-01 00:00:00", c.node.name)
 			}
 		}
 		c.ints.write(sec - base)
@@ -343,8 +341,7 @@ func (c *column) writeDecimals(v []decimal128.Num, at []int32) error {
 	for _, p := range at {
 		n := v[p]
 		if !n.FitsInPrecision(int32(c.node.precision)) {
-			return advice.Errorf("column %q: a number has more digits than DECIMAL(%d,%d) holds",
-				advice.Column(c.node.name), advice.Plain(c.node.precision), advice.Plain(c.node.scale))
+			return fmt.Errorf("column %q: a number has more digits than DECIMAL(%d,%d) holds", c.node.name, c.node.precision, c.node.scale)
 		}
 		c.stats.decimal(n)
 		c.fractions.write(int64(c.node.scale))

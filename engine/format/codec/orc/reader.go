@@ -10,8 +10,6 @@ import (
 	"time"
 
 	"github.com/apache/arrow-go/v18/arrow"
-
-	"seikan/engine/foundation/advice"
 )
 
 // Reader reads one file. It is not safe for concurrent use.
@@ -172,7 +170,7 @@ func (r *Reader) Open(stripe int, columns []Column) (*Rows, error) {
 		open.nanos = c.Nanos
 		d, err := open.decoder(r.root.children[c.Index])
 		if err != nil {
-			return nil, advice.Errorf("column %q, stripe %d: %w", advice.Column(r.root.children[c.Index].name), advice.Plain(stripe), err)
+			return nil, fmt.Errorf("column %q, stripe %d: %w", r.root.children[c.Index].name, stripe, err)
 		}
 		out.columns = append(out.columns, d)
 		out.names = append(out.names, r.root.children[c.Index].name)
@@ -193,8 +191,7 @@ func (r *Rows) Next(ctx context.Context, n int64) ([]arrow.Array, error) {
 			for _, o := range out {
 				o.Release()
 			}
-			return nil, advice.Errorf("column %q, rows from %d of the stripe on: %w",
-				advice.Column(r.names[i]), advice.Plain(r.rows-r.left+1), err)
+			return nil, fmt.Errorf("column %q, rows from %d of the stripe on: %w", r.names[i], r.rows-r.left+1, err)
 		}
 		out = append(out, a)
 	}

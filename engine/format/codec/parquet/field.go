@@ -1,12 +1,12 @@
 package parquet
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/google/uuid"
 
-	"seikan/engine/foundation/advice"
 	"seikan/engine/record"
 )
 
@@ -65,7 +65,7 @@ func (c *column) uuids(texts *array.String, at []int32) ([]byte, error) {
 	for _, p := range at {
 		id, err := uuid.Parse(texts.Value(int(p)))
 		if err != nil {
-			return nil, advice.Errorf("column %q: %w", advice.Column(c.node.name), err)
+			return nil, fmt.Errorf("column %q: %w", c.node.name, err)
 		}
 		out = append(out, id[:]...)
 	}

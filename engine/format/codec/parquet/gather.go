@@ -2,14 +2,13 @@ package parquet
 
 import (
 	"encoding/binary"
+	"fmt"
 	"math"
 	"unsafe"
 
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/decimal128"
-
-	"seikan/engine/foundation/advice"
 )
 
 // gather returns the values of an array at the given indexes, or all of them if at is nil, in which case there must
@@ -95,8 +94,7 @@ func (c *column) unscaled(from []decimal128.Num, at []int32) ([]int64, error) {
 		}
 	}
 	if wide != 0 {
-		return nil, advice.Errorf("column %q: a number has more digits than DECIMAL(%d,%d) holds",
-			advice.Column(c.node.name), advice.Plain(c.node.precision), advice.Plain(c.node.scale))
+		return nil, fmt.Errorf("column %q: a number has more digits than DECIMAL(%d,%d) holds", c.node.name, c.node.precision, c.node.scale)
 	}
 	return out, nil
 }
@@ -145,8 +143,7 @@ func (c *column) checkWidth(a *array.Binary, at []int32) ([]byte, []int32, []int
 	offsets := a.ValueOffsets()
 	for i := range a.Len() {
 		if n := int(offsets[i+1] - offsets[i]); n != c.node.width && a.IsValid(i) {
-			return nil, nil, nil, advice.Errorf("column %q: a value has %d bytes; int96 needs %d",
-				advice.Column(c.node.name), advice.Plain(n), advice.Plain(c.node.width))
+			return nil, nil, nil, fmt.Errorf("column %q: a value has %d bytes; int96 needs %d", c.node.name, n, c.node.width)
 		}
 	}
 	return bytesOf(a), offsets, at, nil
@@ -164,8 +161,7 @@ func (c *column) bigEndian(from []decimal128.Num, at []int32) ([]byte, error) {
 			v = from[at[i]]
 		}
 		if !v.FitsInPrecision(int32(c.node.precision)) {
-			return nil, advice.Errorf("column %q: a number has more digits than DECIMAL(%d,%d) holds",
-				advice.Column(c.node.name), advice.Plain(c.node.precision), advice.Plain(c.node.scale))
+			return nil, fmt.Errorf("column %q: a number has more digits than DECIMAL(%d,%d) holds", c.node.name, c.node.precision, c.node.scale)
 		}
 		var b [16]byte
 		binary.BigEndian.PutUint64(b[:], uint64(v.HighBits()))

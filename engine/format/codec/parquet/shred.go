@@ -6,8 +6,6 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
-
-	"seikan/engine/foundation/advice"
 )
 
 // slots are the positions of a column at some depth of its type, in file order (the "levels" in the Dremel paper,
@@ -25,7 +23,7 @@ func (n *node) shred(arr arrow.Array, s slots, rep uint8) error {
 	if n.repetition == optional {
 		s = s.present(arr)
 	} else if arr.NullN() > 0 && slices.ContainsFunc(s.at, func(p int32) bool { return p != absent && arr.IsNull(int(p)) }) {
-		return advice.Errorf("field %q: a map has a null as key, which parquet cannot hold", advice.Field(n.name))
+		return fmt.Errorf("field %q: a map has a null as key, which parquet cannot hold", n.name)
 	}
 	if n.column != nil {
 		return n.column.addNested(arr, s)
