@@ -127,7 +127,15 @@ func (w *tableWriter) blamedColumns(err error) []string {
 		return nil
 	}
 	blamed := slices.DeleteFunc(slices.Clone(w.s.Columns), func(name string) bool { return !d.Blames(err, name) })
-	if slices.Equal(blamed, w.s.identifyingColumns()) && w.d.Duplicate(err) {
+	switch {
+	case !w.d.Duplicate(err):
+	case len(blamed) == 0 && w.s.Upserts() && w.s.Info != nil: // MySQL does not say which other key an upsert violates
+		for i, name := range w.s.Columns {
+			if w.s.Info.Schema.IsUnique(name) && !slices.Contains(w.s.Keys, i) {
+				blamed = append(blamed, name)
+			}
+		}
+	case slices.Equal(blamed, w.s.identifyingColumns()):
 		return nil
 	}
 	return blamed

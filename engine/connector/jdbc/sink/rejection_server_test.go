@@ -30,7 +30,6 @@ func namesItsRow(t *testing.T, db string) {
 			t.Run(fmt.Sprint(mode, "/", value), func(t *testing.T) {
 				s := mustSink(t, db, in, "generate_sink_sql = true\n table = people\n"+mode)
 				err := write(t, s, plugintest.Task(t, 1), batch(t, in, many(50, map[int]string{30: "+I|987654|" + value})...))
-				t.Log(err)
 				jdbctest.WantError(t, err, "people: ", "key id = 987654", "column name", shown+")")
 				if strings.Contains(err.Error(), "seikan_") || strings.Count(err.Error(), "writing table") != 1 {
 					t.Errorf("the table is not named once, by the user's name: %v", err)
