@@ -232,6 +232,7 @@ func (t *table) fromCatalog(ctx context.Context, conn *sql.Conn, d dialect.Diale
 		}
 		path, system := advice.Plain(t.path), advice.Plain(d.Name())
 		return retry.Permanent(missingTable{advice.New("table %s not found in the %s database; check table_path", path, system).
+			For(advice.Copy, "table %s not found in the %s database; check the name of the table", path, system).
 			For(advice.Console, "table %s not found in the %s database; check the name of the table", path, system)})
 	}
 	t.info = info
