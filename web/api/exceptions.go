@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"seikan/db"
+	"seikan/engine/foundation/advice"
 )
 
 // exceptions lists the errors of a job, each once however often it occurred.
@@ -74,6 +75,9 @@ func (a *API) exceptions(c *Call) error {
 			if x := &out.Exceptions[i]; x.RootCause == failure.RootCause {
 				x.RootCauseParts = failure.Parts
 				x.MessageParts = failure.Parts
+				if file.ownLines(x.Message) != x.Message { // only the root cause keeps its text
+					x.MessageParts = advice.Pack(failure.Parts.In(x.RootCause))
+				}
 			}
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"seikan/engine/connector/framework/cdc"
 	"seikan/engine/connector/jdbc/connection"
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -53,6 +54,8 @@ type CaptureOptions struct {
 }
 
 type missingTable struct{ error }
+
+func (e missingTable) Parts() *advice.Message { return advice.Of(e.error) }
 
 // IsMissingTable reports whether an error is about a table that the catalog does not describe.
 func IsMissingTable(err error) bool { return errors.As(err, new(missingTable)) }
