@@ -186,7 +186,7 @@ func (r *sinkRunner) wrap(g *groupWriter, err error) error {
 	}
 	table := advice.New("table %s: ", advice.Table(g.tables[0].name))
 	if advice.Of(err).Find(func(part *advice.Message) bool { return part.Kind == advice.KindTable }) != nil {
-		table = table.For(advice.Copy, "").For(advice.Console, "")
+		table = table.For(advice.Copy, "").For(advice.Local, "").For(advice.Cluster, "").For(advice.Console, "")
 	}
 	return inVertex(r.node.Action, advice.Errorf("%s%w", table, err))
 }
