@@ -280,7 +280,7 @@ func (g *design) addIndexes() {
 		case g.native:
 			g.indexes = append(g.indexes, a)
 		case !plain && (!index.Primary || s.Input.PrimaryKey == nil):
-			g.leftOut = slices.DeleteFunc(g.leftOut, func(d report.Difference) bool { return isAboutPrefixKey(d, index.Name) })
+			g.leftOut = slices.DeleteFunc(g.leftOut, func(d report.Difference) bool { return s.isAboutPrefixKey(d, index.Name) })
 			if !g.addTranslatedIndex(index) {
 				g.leftOut = append(g.leftOut, untranslated(a.about))
 			}

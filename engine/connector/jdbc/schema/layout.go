@@ -81,11 +81,7 @@ func (s *Table) layout(known dialect.Collations) (_ *dialect.Layout, lacking []r
 		switch {
 		case len(columns) == 0 || slices.Contains(columns, -1) || slices.Equal(columns, s.Keys):
 		case k.Kind == record.PrefixKey:
-			columns := strings.Join(s.Names(columns), ", ")
-			lacking = append(lacking, report.Difference{
-				Code:   report.ObjectOmitted,
-				Remedy: "add the key to the target after the copy; to upsert by these columns, name them in primary_keys",
-			}.Because("key %s is not created, because it is on a prefix of (%s)", advice.Plain(k.Name), advice.Plain(columns)))
+			lacking = append(lacking, s.lacksPrefixKey(k.Name, columns))
 		case s.CreatesIndexes && (k.Kind == record.UniqueKey || k.Kind == record.IndexKey):
 			out.Indexes = append(out.Indexes, index)
 		}
@@ -99,9 +95,24 @@ func (s *Table) layout(known dialect.Collations) (_ *dialect.Layout, lacking []r
 	return out, lacking, nil
 }
 
-// isAboutPrefixKey reports whether a difference of a layout says that it lacks a key on a prefix.
-func isAboutPrefixKey(d report.Difference, name string) bool {
-	return strings.HasPrefix(d.Cause, "key "+name+" is not created")
+// lacksPrefixKey returns the difference for a key on a prefix of some input columns.
+func (s *Table) lacksPrefixKey(name string, columns []int) report.Difference {
+	list := strings.Join(s.Names(columns), ", ")
+	return report.Difference{
+		Code:   report.ObjectOmitted,
+		Remedy: "add the key to the target after the copy; to upsert by these columns, name them in primary_keys",
+	}.Because("key %s is not created, because it is on a prefix of (%s)", advice.Plain(name), advice.Plain(list))
+}
+
+// isAboutPrefixKey reports whether a difference is that of lacksPrefixKey for the key with a name.
+func (s *Table) isAboutPrefixKey(d report.Difference, name string) bool {
+	return slices.ContainsFunc(s.Input.Constraints, func(k record.ConstraintKey) bool {
+		var columns []int
+		for _, c := range k.Columns {
+			columns = append(columns, s.Input.Index(c.Name))
+		}
+		return k.Name == name && !slices.Contains(columns, -1) && d.Cause == s.lacksPrefixKey(name, columns).Cause
+	})
 }
 
 // columnType returns the type of an input column, regardless of the others.
