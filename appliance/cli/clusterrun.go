@@ -38,6 +38,9 @@ func runOnCluster(ctx context.Context, t *terminal, r clusterRun) (*api.Client, 
 	if err != nil {
 		return c, j, r.failed(t, log, err)
 	}
+	if !r.compat {
+		t.job.Store(&shownJob{id: j.ID, name: j.Name, onCluster: true})
+	}
 	log.Info(fmt.Sprintf("Submit job finished, job id: %s, job name: %s", j.ID, j.Name))
 	if r.async {
 		if j, err = begun(ctx, t, c, j); err != nil {

@@ -37,7 +37,8 @@ func (t *terminal) loadJob(ctx context.Context, what string, variables []string)
 		case err != nil:
 			return err
 		case strings.Contains(row.Text, job.Masked):
-			return fmt.Errorf("the user names and passwords of job %s are not stored: give the job file instead of the name or id", row.ID)
+			return fmt.Errorf("the user names and passwords of job %s are not stored: give the job file (that of a copy comes from --print) "+
+				"instead of the name or id", row.ID)
 		case row.Status != state.Finished:
 			fmt.Fprintf(t.err, "note: job %s is %s, so its target may not be complete\n", row.ID, row.Status)
 		}
