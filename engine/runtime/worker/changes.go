@@ -43,7 +43,7 @@ func (w *Worker) nextReport(s *session, sample bool) *rpc.Report {
 			sent = &sentTask{task: t}
 			s.reported[key] = sent
 		}
-		if sample || t.currentState() != sent.last.State {
+		if sent.needsLook(sample) {
 			if change, differs := sent.update(t.sample(sample)); differs {
 				r.Tasks = append(r.Tasks, change)
 			}
@@ -64,8 +64,53 @@ func (w *Worker) nodeInfo() rpc.NodeInfo {
 
 // sentTask is what a session has sent about a task.
 type sentTask struct {
-	task *runningTask
-	last rpc.TaskReport
+	task    *runningTask
+	last    rpc.TaskReport
+	moves   int // runningTask.moves at the last look
+	skipped int // samples since then
+}
+
+// restingSamples is how many samples leave out a task that rests. New rows end the rest at once, so only gauges are late.
+const restingSamples = 4
+
+// needsLook reports whether a report must look at the task.
+func (s *sentTask) needsLook(sample bool) bool {
+	if s.task.currentState() != s.last.State {
+		return true
+	}
+	if !sample {
+		return false
+	}
+	moves, current := s.task.pulse()
+	rested := s.last.Idle || s.last.CurrentCheckpoint != 0
+	if rested && moves == s.moves && current == s.last.CurrentCheckpoint && s.skipped < restingSamples {
+		s.skipped++
+		return false
+	}
+	s.moves = moves
+	s.skipped = 0
+	return true
+}
+
+// pulse returns what changes as soon as a subtask or a coordinator ends its rest, at a fraction of the cost of a report.
+func (r *runningTask) pulse() (moves int, currentCheckpoint int64) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.coordinator != nil {
+		return 0, r.coordinator.CurrentCheckpoint()
+	}
+	if r.subtask != nil {
+		r.count()
+	}
+	return r.moves, 0
+}
+
+// count brings the counters of a subtask up to date; r.mu is held.
+func (r *runningTask) count() {
+	if moved := r.counters.Changed(&r.seen); len(moved) > 0 {
+		r.counted = rpc.MergeCounters(r.counted, moved)
+		r.moves++
+	}
 }
 
 // update returns what to send for the task's present report, and whether the master needs it.

@@ -60,3 +60,17 @@ func TestLoadOfAnIdleSubtaskIsNotSent(t *testing.T) {
 		}
 	}
 }
+
+func TestRestingTaskIsSampledRarelyUntilItsCountersMove(t *testing.T) {
+	_, r := draining(t)
+	sent := sentTask{task: r, last: rpc.TaskReport{State: rpc.Running, Idle: true}}
+	for sample := 1; sample <= 2*(restingSamples+1); sample++ {
+		if got, want := sent.needsLook(true), sample%(restingSamples+1) == 0; got != want {
+			t.Errorf("sample %d looks at the task: %v", sample, got)
+		}
+	}
+	r.moves++
+	if !sent.needsLook(true) {
+		t.Error("moved counters are not reported")
+	}
+}

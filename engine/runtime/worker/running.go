@@ -57,6 +57,7 @@ type runningTask struct {
 	counters *task.Counters
 	seen     task.CountersSeen
 	counted  map[string]int64 // as of seen; reports share it, so it is replaced and never modified
+	moves    int              // how often counted was replaced
 }
 
 var errStopped = errors.New("the task was stopped")
@@ -286,7 +287,7 @@ func (r *runningTask) report() rpc.TaskReport {
 	}
 	if r.subtask != nil {
 		out.Activity = r.subtask.Activity()
-		r.counted = rpc.MergeCounters(r.counted, r.counters.Changed(&r.seen))
+		r.count()
 		out.Counters = r.counted
 	}
 	return out
