@@ -20,10 +20,13 @@ func WrongCertificate(err error) bool {
 
 // Phrases for the hints about connections, whose form in the console has labels instead of option keys.
 var (
-	InURL         = advice.New("in the url option").For(advice.Console, "in the URL")
-	CheckLogin    = advice.New("check the options user and password").For(advice.Console, "check the user and the password")
+	InURL = advice.New("in the url option").For(advice.Console, "in the URL").
+		For(advice.Copy, "in the URL")
+	CheckLogin = advice.New("check the options user and password").For(advice.Console, "check the user and the password").
+			For(advice.Copy, "check the user and the password")
 	CheckDatabase = advice.New("the url option names the database; a new target needs CREATE DATABASE first").
-			For(advice.Console, "check the name of the database")
+			For(advice.Console, "check the name of the database").
+			For(advice.Copy, "check the name of the database")
 )
 
 // Verify names the comparison of rows in a remedy.

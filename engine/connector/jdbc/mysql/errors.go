@@ -129,7 +129,8 @@ func (family) Hint(err error, _ string) *advice.Message {
 	switch {
 	case errors.Is(err, mysql.ErrNoTLS):
 		return advice.New("the server does not encrypt connections; %s",
-			advice.New("remove sslMode from the url option to connect without TLS").For(advice.Console, "turn TLS off to connect anyway"))
+			advice.New("remove sslMode from the url option to connect without TLS").For(advice.Console, "turn TLS off to connect anyway").
+				For(advice.Copy, "turn TLS off to connect anyway"))
 	case errors.Is(err, mysql.ErrPktTooLarge):
 		return advice.New("the row is larger than max_allowed_packet of the server")
 	case !errors.As(err, &e):
@@ -140,7 +141,8 @@ func (family) Hint(err error, _ string) *advice.Message {
 		return dialect.CheckLogin
 	case 1044:
 		return advice.New("the job's user has no privilege in this database; %s",
-			advice.New("check the url option").For(advice.Console, "check the name of the database"))
+			advice.New("check the url option").For(advice.Console, "check the name of the database").
+				For(advice.Copy, "check the name of the database"))
 	case 1049:
 		return dialect.CheckDatabase
 	case 1142, 1143:

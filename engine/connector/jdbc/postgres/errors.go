@@ -131,7 +131,8 @@ func (family) Hint(err error, statement string) *advice.Message {
 		return dialect.CheckLogin
 	case "28000":
 		return advice.New("check the option user, and pg_hba.conf on the server").
-			For(advice.Console, "check the user, and pg_hba.conf on the server")
+			For(advice.Console, "check the user, and pg_hba.conf on the server").
+			For(advice.Copy, "check the user, and pg_hba.conf on the server")
 	case "22021":
 		if strings.Contains(e.Message, "invalid byte sequence") && !strings.HasSuffix(e.Message, "0x00") {
 			return advice.New(convertBytes)
