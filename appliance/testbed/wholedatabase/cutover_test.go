@@ -45,11 +45,11 @@ func TestACutoverChecksFirstAndCanBeRepeated(t *testing.T) {
 	out := seikan(t, state, 1, args...)
 	contains(t, out, "public.users: rows differ: missing 0, changed 1, extra 0")
 	target.expect(foreignKeys, "0")
-	remedy := regexp.MustCompile(`seikan job resync (\d+) (\S+)`).FindStringSubmatch(out)
+	remedy := regexp.MustCompile(`seikan jobs resync (\d+) (\S+)`).FindStringSubmatch(out)
 	if remedy == nil {
 		t.Fatalf("no remedy in:\n%s", out)
 	}
-	seikan(t, state, 0, "job", "resync", remedy[1], remedy[2], "--yes")
+	seikan(t, state, 0, "jobs", "resync", remedy[1], remedy[2], "--yes")
 
 	c, output, release := target.holdStatement("FOREIGN KEY", state, args)
 	source.run("INSERT INTO users VALUES (3, 'late')")
