@@ -84,7 +84,8 @@ func (r *copyRequest) nameArguments(t *terminal, c jobgen.Copy) {
 	if o := r.run.people; o != nil {
 		o.oneFile = c.To.IsFile()
 		o.target = names.Target
-		if c.To.StoresTables() && !o.redirected {
+		isDatabase := c.To.StoresTables() || c.To.Table != ""
+		if isDatabase && !o.redirected {
 			o.target = withoutLogin(o.target)
 		}
 	}
