@@ -346,4 +346,4 @@ func (b *builder) planPipeline(id int, source *node, order, sinks []*node) *Pipe
 	return p
 }
 
-var setStreaming = advice.Define("%s", advice.Set("job.mode", "STREAMING").As("set job.mode = STREAMING in env"))
+var setStreaming = advice.Define("%s", advice.Set("job.mode", "STREAMING").Worded("set job.mode = STREAMING in env"))

@@ -93,7 +93,7 @@ func (b *builder) checkKeyedTargets(s *SinkNode, paths []changePath) (needs []ol
 	return needs
 }
 
-var setMirror = advice.Define("%s to delete them", advice.Set("mirror", "true").As("set mirror = true in env"))
+var setMirror = advice.Define("%s to delete them", advice.Set("mirror", "true").Worded("set mirror = true in env"))
 
 // reportMissedChanges adds a problem to the plan, for its place in the job file, and to the report of each run.
 func (b *builder) reportMissedChanges(in changePath, p conf.Diagnostic) {

@@ -70,7 +70,7 @@ func (t *sourceTable) reportDifferences(job plugin.Job, hosts int) {
 }
 
 var keepInstants = advice.Define("%s, or %s, to keep instants", advice.Set("instants", "exact"),
-	advice.ChangeType("timestamp_tz").As("declare the column as timestamp_tz in schema"))
+	advice.ChangeType("timestamp_tz").Worded("declare the column as timestamp_tz in schema"))
 
 // repeatsAnHour reports whether a timestamp is read as the local time of a zone with daylight saving time.
 func repeatsAnHour(c fit.Column) bool {

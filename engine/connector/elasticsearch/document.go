@@ -160,6 +160,6 @@ func readAsDouble(path string) *advice.Message {
 	const inSource = `read it with array_column { "%s" = double } in the source`
 	name := advice.Plain(path)
 	return advice.Set("array_column."+path, "double").
-		As(inSource+", or with copy --set array_column.%s=double", name, name).
+		Worded(inSource+", or with copy --set array_column.%s=double", name, name).
 		For(advice.Console, inSource, name)
 }

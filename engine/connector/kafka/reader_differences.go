@@ -91,5 +91,5 @@ func (r *reader) reportOmissions(a *progress) {
 }
 
 var copyNatively = advice.Define("%s, or name columns in message_columns of both",
-	advice.Set("format", "native").As("set format = native in the source and in the sink").
+	advice.Set("format", "native").Worded("set format = native in the source and in the sink").
 		For(advice.Copy, "use --set source.format=native --set sink.format=native"))

@@ -94,7 +94,7 @@ func (r *reader) expired(ctx context.Context, topic string, n int32) error {
 				"topic %s, partition %d: Kafka has deleted the messages from offset %d to %d before the job could read them, "+
 					"because their retention time has passed. %s to continue with offset %d",
 				advice.Plain(topic), advice.Plain(n), advice.Plain(a.at.Rows), advice.Plain(oldest-1),
-				advice.Set("on_expired_messages", "skip").As("Set on_expired_messages = skip").
+				advice.Set("on_expired_messages", "skip").Worded("Set on_expired_messages = skip").
 					For(advice.Copy, "Use --set on_expired_messages=skip"), advice.Plain(oldest)))
 		}
 		r.task.ReportFor(a.table.schema.Table(), report.Difference{Code: report.InputSkipped,

@@ -241,7 +241,7 @@ func (e *encoding) reportKinds(b *record.Batch) {
 	}
 }
 
-var markDeletes = advice.Define("use a format such as debezium_json, or %s", advice.Set("tombstones", "true").As("tombstones = true"))
+var markDeletes = advice.Define("use a format such as debezium_json, or %s", advice.Set("tombstones", "true").Worded("tombstones = true"))
 
 func countKinds(b *record.Batch, kinds ...record.RowKind) (n int64) {
 	for _, k := range b.Kinds {

@@ -308,4 +308,4 @@ func (s *sender) Close() (err error) {
 	return err
 }
 
-var varyKey = advice.Define("name a column, or %s", advice.Set("support_custom_key", "true").As("set support_custom_key"))
+var varyKey = advice.Define("name a column, or %s", advice.Set("support_custom_key", "true").Worded("set support_custom_key"))

@@ -25,8 +25,8 @@ var signatures = []struct {
 	{"\xff\x06\x00\x00sNaPpY", "snappy", ""},
 	{lzopMagic, "lzo", ""},
 	{"PK\x03\x04", "", advice.Define("it is a zip archive or an Office document; %s and %s, or %s",
-		advice.Set("archive_as_directory", "true"), advice.Set("archive_compress_codec", "zip").As("archive_compress_codec = zip"),
-		advice.Set("file_format_type", "excel").As("file_format_type = excel"))},
+		advice.Set("archive_as_directory", "true"), advice.Set("archive_compress_codec", "zip").Worded("archive_compress_codec = zip"),
+		advice.Set("file_format_type", "excel").Worded("file_format_type = excel"))},
 	{"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1", "", advice.Define("it is an old Office document; %s if it is a workbook",
 		advice.Set("file_format_type", "excel"))},
 	{"\xfd7zXZ\x00", "", "it is compressed with xz; unpack it first"},
@@ -50,7 +50,7 @@ func recognize(head []byte) (Codec, error) {
 	}
 	if len(head) > 262 && string(head[257:262]) == "ustar" {
 		return Codec{}, retry.Permanent(advice.Errorf("it is a tar archive; %s and %s",
-			advice.Set("archive_as_directory", "true"), advice.Set("archive_compress_codec", "tar").As("archive_compress_codec = tar")))
+			advice.Set("archive_as_directory", "true"), advice.Set("archive_compress_codec", "tar").Worded("archive_compress_codec = tar")))
 	}
 	for _, s := range signatures {
 		if !strings.HasPrefix(string(head[:min(len(head), len(s.start))]), s.start) {

@@ -68,7 +68,7 @@ func setText(key, text string) *advice.Message { return advice.Set(key, strconv.
 
 // alsoText is setText for a further option in the same sentence.
 func alsoText(key, text string) *advice.Message {
-	return setText(key, text).As("%s = %q", advice.Option(key), advice.Plain(text)).
+	return setText(key, text).Worded("%s = %q", advice.Option(key), advice.Plain(text)).
 		For(advice.Copy, "--set %s", advice.Plain(infer.ShellWord(key+"="+text)))
 }
 

@@ -130,4 +130,4 @@ func (c *Charset) damaged() error {
 }
 
 // InEncoding ends the advice to name an encoding.
-var InEncoding = advice.Set("encoding", "").As(`in the option "encoding"`).For(advice.Copy, "with --set encoding=VALUE")
+var InEncoding = advice.Set("encoding", "").Worded(`in the option "encoding"`).For(advice.Copy, "with --set encoding=VALUE")

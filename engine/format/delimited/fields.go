@@ -383,7 +383,7 @@ func (c *Fields) names(s *Source) func(context.Context, plugin.File) ([]string, 
 var (
 	escapedQuotes  = advice.Define(`\" is read as a quote inside a field; %s`, advice.Set("escape_char", `"\\"`))
 	readByPosition = advice.Define("name all fields in the schema, and %s and %s",
-		advice.Set("csv_use_header_line", "false"), advice.Set("skip_header_row_number", "1").As("skip_header_row_number = 1"))
+		advice.Set("csv_use_header_line", "false"), advice.Set("skip_header_row_number", "1").Worded("skip_header_row_number = 1"))
 	skippedHeader = advice.Define("the file begins with a header, which is not read as data; %s to the number of lines before the data",
 		advice.Set("skip_header_row_number", ""))
 	spacedDelimiter = advice.Define("a space follows every delimiter, so it is not part of the values; %s to both",

@@ -111,7 +111,7 @@ func isTotal(row []byte, s Splitter) bool {
 var (
 	ifNoHeader    = advice.Define("if the file has no header, %s", advice.Set("csv_use_header_line", "false"))
 	ifPointGroups = advice.Define("if points separate thousands, %s and %s",
-		advice.Set("decimal_separator", `","`), advice.Set("thousands_separator", `"."`).As(`thousands_separator = "."`))
+		advice.Set("decimal_separator", `","`), advice.Set("thousands_separator", `"."`).Worded(`thousands_separator = "."`))
 	nullAsText     = advice.Define("the text NULL is read as text; if it stands for null, %s", advice.Set("null_format", "NULL"))
 	formulasAsText = advice.Define(`values such as ="00123" are read as they are; remove =" and " with REPLACE %s`, fit.InSQL)
 )

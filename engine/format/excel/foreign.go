@@ -45,15 +45,15 @@ func foreign(start []byte) error {
 	switch {
 	case strings.Contains(line, "\t"):
 		return advice.Errorf("it is a text file with tabs, not an .xlsx or .xls workbook; %s and %s",
-			advice.Set("file_format_type", "text").As("read it with file_format_type = text"),
-			advice.Set("field_delimiter", `"\t"`).As(`field_delimiter = "\t"`))
+			advice.Set("file_format_type", "text").Worded("read it with file_format_type = text"),
+			advice.Set("field_delimiter", `"\t"`).Worded(`field_delimiter = "\t"`))
 	case strings.Contains(line, ";"):
 		return advice.Errorf("it is a text file, not an .xlsx or .xls workbook; %s and %s",
-			advice.Set("file_format_type", "csv").As("read it with file_format_type = csv"),
-			advice.Set("field_delimiter", `";"`).As(`field_delimiter = ";"`))
+			advice.Set("file_format_type", "csv").Worded("read it with file_format_type = csv"),
+			advice.Set("field_delimiter", `";"`).Worded(`field_delimiter = ";"`))
 	}
 	return advice.Errorf("it is a text file, not an .xlsx or .xls workbook; %s",
-		advice.Set("file_format_type", "csv").As("read it with file_format_type = csv"))
+		advice.Set("file_format_type", "csv").Worded("read it with file_format_type = csv"))
 }
 
 // binary reports whether bytes are no text in any character set.

@@ -75,8 +75,8 @@ func (m *Message) InSink() *Message {
 	return &out
 }
 
-// As returns the phrase of an action with other words for job files.
-func (m *Message) As(format string, args ...any) *Message {
+// Worded returns the phrase of an action with other words for job files.
+func (m *Message) Worded(format string, args ...any) *Message {
 	out := New(format, args...)
 	out.Action = m.Action
 	out.Words = m.Words

@@ -41,7 +41,8 @@ func AddColumnType(err error, format string, args ...any) error {
 
 // Expected returns err with a description of valid input after a colon. valid must not quote a row.
 func Expected(err error, valid string) error {
-	return &Error{Err: err, Separator: ": ", Advice: New("expected %s", New(strings.ReplaceAll(valid, "%", "%%")))}
+	description := &Message{Text: strings.ReplaceAll(valid, "%", "%%"), wrapped: errors.New(valid)}
+	return &Error{Err: err, Separator: ": ", Advice: New("expected %s", description)}
 }
 
 // Without returns the text of err up to its first advice.

@@ -19,7 +19,7 @@ func setText(key, text string) *advice.Message { return advice.Set(key, fmt.Spri
 // useType returns the advice to read a column as a type.
 func useType(column, typeName string) *advice.Message {
 	flag := advice.Plain(infer.ShellWord(column + "=" + typeName))
-	return advice.ChangeType(typeName).As("use --type %s", flag).For(advice.Copy, "use --type %s", flag)
+	return advice.ChangeType(typeName).Worded("use --type %s", flag).For(advice.Copy, "use --type %s", flag)
 }
 
 // forWizard returns an error of a copy with the words of the console.

@@ -84,7 +84,7 @@ func samePlugin(a, b *conf.Node) bool { return bytes.Equal(conf.JSON(Redact(a)),
 var (
 	replaceInstead = advice.Define("  to replace them instead: %s", advice.Do(advice.Replace, `data_save_mode = "DROP_DATA" in the sink`))
 	readOnlyNew    = advice.Define("  to read only new files: %s",
-		advice.Set("discovery_mode", "new").As(`discovery_mode = "new" in the source`))
+		advice.Set("discovery_mode", "new").Worded(`discovery_mode = "new" in the source`))
 )
 
 func addsAgainWarning(file *job.File, rows int64, at time.Time) string {

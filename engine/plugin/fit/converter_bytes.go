@@ -51,7 +51,7 @@ func toBytes(from arrow.DataType, t record.Type) (Converter, error) {
 }
 
 var errNotText = advice.AddColumnType(advice.Errorf("the value is not text in UTF-8"),
-	"%s", advice.ChangeType("bytes").As("declare the column as bytes in schema"))
+	"%s", advice.ChangeType("bytes").Worded("declare the column as bytes in schema"))
 
 // checkText rejects texts that are not in UTF-8.
 func checkText(values arrow.Array, reject Reject) (arrow.Array, error) {

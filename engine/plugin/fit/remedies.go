@@ -12,12 +12,12 @@ var (
 	WiderType       = advice.Do(advice.Widen, "give the column a wider type")
 	AllowRounding   = advice.Set("rounding", "ALLOW").InSink()
 	TextInNewTarget = advice.New("to keep it as text in a new target, %s",
-		advice.ChangeType("string").InSink().As("use copy --type COLUMN=string"))
-	ClampOrNull = advice.Set("out_of_range", "CLAMP").InSink().As("set out_of_range = CLAMP or NULL in the sink").
+		advice.ChangeType("string").InSink().Worded("use copy --type COLUMN=string"))
+	ClampOrNull = advice.Set("out_of_range", "CLAMP").InSink().Worded("set out_of_range = CLAMP or NULL in the sink").
 			For(advice.Copy, "use --set out_of_range=CLAMP or NULL for the target")
 )
 
 // SetFirst is advice.Set without a value, for the beginning of a sentence.
 func SetFirst(key string) *advice.Message {
-	return advice.Set(key, "").As("Set %s", advice.Option(key)).For(advice.Copy, "Use --set %s=VALUE", advice.Option(key))
+	return advice.Set(key, "").Worded("Set %s", advice.Option(key)).For(advice.Copy, "Use --set %s=VALUE", advice.Option(key))
 }

@@ -46,13 +46,13 @@ func (s Shift) Moves() bool {
 
 // ExactSource says how a source delivers instants as such, for remedies.
 var ExactSource = advice.Define("%s, or remove the time zone from a MySQL source",
-	asInstants.As("declare the column as timestamp_tz in the schema of a ClickHouse source"))
+	asInstants.Worded("declare the column as timestamp_tz in the schema of a ClickHouse source"))
 
 var (
 	asInstants = advice.ChangeType("timestamp_tz")
 	declareKey = advice.Define("%s, then empty the table and copy it again", advice.Text(ExactSource))
 	convertKey = advice.Define("%s, then empty the table and copy it again",
-		asInstants.As("make the column a timestamp_tz with the Convert transform or copy --type COLUMN=timestamp_tz"))
+		asInstants.Worded("make the column a timestamp_tz with the Convert transform or copy --type COLUMN=timestamp_tz"))
 )
 
 // KeyRemedy says how a table whose rows depend on the local times gets exact instants.
@@ -146,8 +146,8 @@ func (c Column) LocalFormOf(in record.Column) (Shift, bool) {
 }
 
 var keepLocalForm = advice.Define("%s in a ClickHouse source, or %s for Parquet; if the table has no such rows, %s",
-	advice.Set("instants", "local"), advice.Set("strictness", "LENIENT").As("strictness = LENIENT"),
-	asInstants.As("declare the column as timestamp_tz in schema"))
+	advice.Set("instants", "local"), advice.Set("strictness", "LENIENT").Worded("strictness = LENIENT"),
+	asInstants.Worded("declare the column as timestamp_tz in schema"))
 
 // CheckLocalForm fails if c, which identifies rows, may have the local times of an input that now has instants.
 func (c Column) CheckLocalForm(in record.Column) error {

@@ -68,7 +68,7 @@ func (l *List) open(ctx context.Context) error {
 	}
 	if name == "" && file == "" {
 		return retry.Permanent(advice.Errorf("the earlier runs of a job without a name cannot be found: %s",
-			advice.Set("job.name", "").As("set job.name in env")))
+			advice.Set("job.name", "").Worded("set job.name in env")))
 	}
 	l.folder = folderOf(name, file)
 	return nil

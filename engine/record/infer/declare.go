@@ -371,7 +371,7 @@ func (s sharedNote) message() *advice.Message {
 
 // useType advises a type for a column. Only commands and the console infer types, so the default words are a flag.
 func useType(column, typeName string) *advice.Message {
-	return advice.ChangeType(typeName).As("use --type %s", advice.Plain(ShellWord(column+"="+typeName))).
+	return advice.ChangeType(typeName).Worded("use --type %s", advice.Plain(ShellWord(column+"="+typeName))).
 		For(advice.Console, "choose the column's type")
 }
 

@@ -134,7 +134,7 @@ func (s *source) claim(ctx context.Context, task plugin.Task) (map[string]string
 		return nil, retry.Permanent(advice.Errorf(
 			`%s has changed since an earlier run delivered it%s. %s to read changed files again, with all of their rows, `+
 				`or "skip" to leave them out`, advice.Place(changed[0]), advice.Plain(more),
-			advice.Set("on_changed_file", "read").As(`Set on_changed_file = "read"`).
+			advice.Set("on_changed_file", "read").Worded(`Set on_changed_file = "read"`).
 				For(advice.Copy, "Use --set on_changed_file=read")))
 	}
 	if len(fresh) == 0 {

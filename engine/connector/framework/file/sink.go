@@ -213,4 +213,4 @@ func (s *sink) NodeBound() plugin.NodeAffinity { return s.connector.bound(s.dir)
 func (s *sink) binary() bool { return s.layout != nil && s.layout.binary }
 
 var leaveColumn = advice.Define("leave a column, or %s",
-	advice.Set("is_partition_field_write_in_file", "true").As("set is_partition_field_write_in_file"))
+	advice.Set("is_partition_field_write_in_file", "true").Worded("set is_partition_field_write_in_file"))

@@ -59,7 +59,7 @@ func SourceFactory(c Connector) *plugin.SourceFactory {
 }
 
 var readChangedFiles = advice.Define("to read only new and changed files, %s and %s",
-	advice.Set("discovery_mode", "new"), advice.Set("on_changed_file", "read").As("on_changed_file = read"))
+	advice.Set("discovery_mode", "new"), advice.Set("on_changed_file", "read").Worded("on_changed_file = read"))
 
 var readFilesOnce = advice.Define("source files are never moved or deleted; to read each one once, %s",
 	advice.Set("discovery_mode", "new"))

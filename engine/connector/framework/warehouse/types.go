@@ -101,7 +101,7 @@ func (c Config) encodingDifference(in, stored fit.Column) (report.Difference, bo
 		return report.Difference{Code: report.TimesShifted,
 			Cause: "instants are stored as local times, which repeat an hour when daylight saving time ends",
 		}.Advise("%s or another fixed offset, then replace the table",
-			advice.Set(c.ZoneKey, "UTC").As("set %s to UTC", advice.Option(c.ZoneKey))), true
+			advice.Set(c.ZoneKey, "UTC").Worded("set %s to UTC", advice.Option(c.ZoneKey))), true
 	case asLocalTime && !c.ZoneChosen:
 		return report.Difference{Code: report.TypePoorer, Cause: "instants are stored without a time zone, as local times of UTC"}.
 			Advise("%s to the zone that the readers of the table assume", advice.Set(c.ZoneKey, "")), true

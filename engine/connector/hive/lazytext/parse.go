@@ -111,7 +111,7 @@ func (d parsing) scalarParser(t record.Type) textvalue.Append {
 			if !t.Nanos() && textvalue.HasNanos(text) && !d.nulls(t, text) {
 				b.AppendNull()
 				return advice.AddColumnType(advice.Errorf("the value has nanoseconds"), "%s",
-					advice.ChangeType("timestamp(9)").As(`declare the column as "timestamp(9)" in schema`))
+					advice.ChangeType("timestamp(9)").Worded(`declare the column as "timestamp(9)" in schema`))
 			}
 		}
 		return parse(b, text)

@@ -79,7 +79,7 @@ func (d *database) Hint(err error, statement string) *advice.Message {
 	case truncates && !strings.HasPrefix(e.State, "08"): // the connection has not failed
 		deletion := advice.Plain(fmt.Sprintf("%q", "DELETE FROM "+strings.TrimSuffix(table, " IMMEDIATE")))
 		return advice.New("if a foreign key refers to the table, %s and %s", advice.Set("data_save_mode", "CUSTOM_PROCESSING"),
-			advice.Set("custom_sql", deletion).As("custom_sql = %s", deletion))
+			advice.Set("custom_sql", deletion).Worded("custom_sql = %s", deletion))
 	default:
 		return remedies[d.product][e.Code]
 	}

@@ -57,7 +57,7 @@ func (w *tableWriter) reject(b *record.Batch, row int, err error) {
 		err = advice.Errorf("%w; %s", err, evolveToWiden)
 	}
 	if outOfRange {
-		err = advice.Errorf("%w; %s to clamp such values or to write null", err, fit.ClampOrNull.As("set out_of_range in the sink"))
+		err = advice.Errorf("%w; %s to clamp such values or to write null", err, fit.ClampOrNull.Worded("set out_of_range in the sink"))
 		err = advice.AddColumnType(err, "to keep them, %s", fit.WiderType)
 	}
 	if name := w.beyondDeclared(b, row); name != "" {

@@ -159,7 +159,7 @@ func (e *enumerator) reconnect(ctx context.Context) error {
 }
 
 var oneReader = advice.Define("one reader reads the whole table, because it has no column to split by; %s to split it",
-	advice.Set("partition_column", "COLUMN").As("set partition_column"))
+	advice.Set("partition_column", "COLUMN").Worded("set partition_column"))
 
 // divide returns the next splits of a table. It sets e.rest if there are more.
 func (e *enumerator) divide(ctx context.Context, t *table) ([]plugin.Split, error) {

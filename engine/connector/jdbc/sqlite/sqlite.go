@@ -249,7 +249,7 @@ func (d files) Hint(err error, _ string) *advice.Message {
 	}
 	return advice.New("another connection held the file for all of busy_timeout: "+
 		"a reader blocks writers unless the file has a write-ahead log; %s",
-		advice.Set("properties.journal_mode", "WAL").InSink().As("set properties { journal_mode = WAL } in the sink"))
+		advice.Set("properties.journal_mode", "WAL").InSink().Worded("set properties { journal_mode = WAL } in the sink"))
 }
 
 func (files) Duplicate(err error) bool {

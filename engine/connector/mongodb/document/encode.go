@@ -200,7 +200,7 @@ func (w *writer) date(dst []byte, name string, t record.Type, at time.Time) ([]b
 	switch inexact := w.timestamps == ExactDates && at.Nanosecond()%1e6 != 0; {
 	case !exists && w.times == time.Local:
 		return dst, advice.Errorf("the machine's time zone skips this time; set TZ=UTC, or %s",
-			advice.Set("timestamp_as", "string").As("timestamp_as = string"))
+			advice.Set("timestamp_as", "string").Worded("timestamp_as = string"))
 	case !exists:
 		return dst, advice.Errorf("the time zone %s skips this time; %s", advice.Plain(w.times), advice.Set("timestamp_as", "string"))
 	case inexact && w.inKey:
