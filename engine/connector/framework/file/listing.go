@@ -54,7 +54,7 @@ func (f filter) list(ctx context.Context, sys System, root string) (listResult, 
 		list = f.listWithArchives
 	}
 	if err := list(ctx, sys, root, &out); err != nil {
-		//lint:ignore ST1005 SeaTunnel's own words
+		// SeaTunnel's own words
 		return out, advice.Errorf("%s: %w", cannotList(root), err)
 	}
 	out.files.sort()

@@ -47,7 +47,7 @@ func (s *sink) applySaveModes(ctx context.Context, conn *sql.Conn, info *dialect
 func (s *sink) applySchemaStep(ctx context.Context, conn *sql.Conn, step savemode.SchemaStep) error {
 	switch step {
 	case savemode.FailMissing:
-		//lint:ignore ST1005 SeaTunnel's own words
+		// SeaTunnel's own words
 		return retry.Permanent(advice.Errorf("The sink table not exist: %s; create it, or %s",
 			advice.Plain(s.Path), advice.Set("schema_save_mode", savemode.CreateIfMissing)))
 	case savemode.CreateTarget:
@@ -81,7 +81,7 @@ func (s *sink) requireEmpty(ctx context.Context, conn *sql.Conn) error {
 	if found, err := s.hasRows(ctx, conn); !found {
 		return err
 	}
-	//lint:ignore ST1005 SeaTunnel's own words
+	// SeaTunnel's own words
 	return retry.Permanent(advice.Errorf("The target data source already has data: %s; empty it, or %s or %s",
 		advice.Plain(s.Path), advice.Set("data_save_mode", savemode.AppendData), advice.Do(advice.Replace, savemode.DropData)))
 }
