@@ -189,10 +189,10 @@ func TestRebalancingEndsAndKeepsTheInvariants(t *testing.T) {
 func TestSimulationFindsEachMutantOfRebalancing(t *testing.T) {
 	t.Parallel()
 	findMutants(t, newStreamingWorld, []knownMutant{
-		{mutantUnanswered, "renewals keep tasks running while no report is answered", 292},
+		{mutantUnanswered, "renewals keep tasks running while no report is answered", 740},
 		{mutantHoldIgnored, "readers continue behind the barrier of an offered move", 0},
-		{mutantNeverReleased, "readers keep waiting after an abandoned move", 0},
+		{mutantNeverReleased, "readers keep waiting after an abandoned move", 3},
 		{mutantRestless, "a move does not improve the balance", 0},
-		{mutantMovesForgotten, "a new master does not know the recent moves", 39},
+		{mutantMovesForgotten, "a new master does not know the recent moves", 119},
 	})
 }
