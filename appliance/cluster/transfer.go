@@ -110,7 +110,14 @@ func (q *Quorum) HandOver(ctx context.Context, to api.NodeRequest) (api.Empty, e
 	defer cancel()
 	var group errgroup.Group
 	for i, p := range peers {
-		all[i] = transferCandidate{id: p.ID, addr: p.Addr, voter: p.Voter, reachable: p.Reachable, mayVote: p.Compatible && !p.Filling && roles[p.ID].Votes(), index: p.CommitIndex}
+		all[i] = transferCandidate{
+			id:        p.ID,
+			addr:      p.Addr,
+			voter:     p.Voter,
+			reachable: p.Reachable,
+			mayVote:   p.Compatible && !p.Filling && roles[p.ID].Votes(),
+			index:     p.CommitIndex,
+		}
 		if !p.Reachable || p.NoReplica || p.ID == q.Raft.ID() {
 			continue
 		}

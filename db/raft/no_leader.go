@@ -41,7 +41,7 @@ func (n *Node) NoLeader() error {
 	return &db.NoLeaderError{Reason: n.WhyNoLeader(), Err: &NotLeaderError{}}
 }
 
-// ReportLoss gives the reason why the cluster will not elect a leader again. Users and joining nodes are told; "" withdraws it.
+// ReportLoss gives the reason why the cluster will not elect a leader again. Users and joining nodes see it; "" withdraws it.
 func (n *Node) ReportLoss(why string) { n.rejoiner.outage.loss.Store(why) }
 
 // Loss returns the reason given to ReportLoss.
