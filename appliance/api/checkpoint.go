@@ -21,17 +21,17 @@ type CheckpointRequest struct {
 
 // Look reads a checkpoint and its manifest.
 func (c *Client) Look(ctx context.Context, key state.Key) (out CheckpointDetails, err error) {
-	err = c.Ask(ctx, "checkpoint.show", CheckpointRequest{Key: key}, &out)
+	err = MethodCheckpointShow.Call(ctx, c, CheckpointRequest{Key: key}, &out)
 	return out, err
 }
 
 // Verify reads a manifest and its state blobs; problem is empty when all are good.
 func (c *Client) Verify(ctx context.Context, key state.Key) (problem string, err error) {
-	err = c.Ask(ctx, "checkpoint.verify", CheckpointRequest{Key: key}, &problem)
+	err = MethodCheckpointVerify.Call(ctx, c, CheckpointRequest{Key: key}, &problem)
 	return problem, err
 }
 
 // Delete deletes a checkpoint. The newest one of an ended job needs force.
 func (c *Client) Delete(ctx context.Context, key state.Key, force bool) error {
-	return c.Ask(ctx, "checkpoint.delete", CheckpointRequest{key, force}, nil)
+	return MethodCheckpointDelete.Call(ctx, c, CheckpointRequest{key, force}, nil)
 }

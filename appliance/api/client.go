@@ -78,7 +78,7 @@ func MemberAddr(m config.Member) string {
 // Connect finds a node that responds, and learns the addresses of the others.
 func (c *Client) Connect(ctx context.Context) (About, error) {
 	var a About
-	if err := c.Ask(ctx, "about", Empty{}, &a); err != nil {
+	if err := MethodAbout.Call(ctx, c, Empty{}, &a); err != nil {
 		return a, err
 	}
 	c.mu.Lock()
@@ -91,7 +91,7 @@ func (c *Client) Connect(ctx context.Context) (About, error) {
 	return a, nil
 }
 
-// Ask sends a request to any node, and tries others while nodes are unreachable or there is no master. It may
+// Ask implements Transport. It sends a request to any node, and tries others while nodes are unreachable or there is no master. It may
 // send the request more than once.
 func (c *Client) Ask(ctx context.Context, method string, request, response any) error {
 	body, err := json.Marshal(request)

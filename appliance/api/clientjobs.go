@@ -12,48 +12,44 @@ import (
 
 // Job returns a job without its secrets.
 func (c *Client) Job(ctx context.Context, id string) (j state.Job, err error) {
-	err = c.Ask(ctx, "job", JobRequest{ID: id}, &j)
+	err = MethodJob.Call(ctx, c, JobRequest{ID: id}, &j)
 	return j, err
 }
 
 // Jobs lists jobs, the most recently submitted first.
 func (c *Client) Jobs(ctx context.Context, f state.Filter, after string, limit int) ([]state.Job, string, error) {
 	var page JobPage
-	err := c.Ask(ctx, "jobs", JobsRequest{f, after, limit}, &page)
+	err := MethodJobs.Call(ctx, c, JobsRequest{f, after, limit}, &page)
 	return page.Jobs, page.Next, err
 }
 
 // Pipelines returns the pipelines of the current run.
 func (c *Client) Pipelines(ctx context.Context, id string) (out []state.Pipeline, err error) {
-	err = c.Ask(ctx, "job.pipelines", JobRequest{ID: id}, &out)
+	err = MethodJobPipelines.Call(ctx, c, JobRequest{ID: id}, &out)
 	return out, err
 }
 
 // Checkpoints returns the newest checkpoints.
 func (c *Client) Checkpoints(ctx context.Context, id string, limit int) (out []state.Checkpoint, err error) {
-	err = c.Ask(ctx, "job.checkpoints", JobRequest{ID: id, Limit: limit}, &out)
+	err = MethodJobCheckpoints.Call(ctx, c, JobRequest{ID: id, Limit: limit}, &out)
 	return out, err
 }
 
 // Runs returns the ended runs.
 func (c *Client) Runs(ctx context.Context, id string) (out []state.Run, err error) {
-	err = c.Ask(ctx, "job.runs", JobRequest{ID: id}, &out)
+	err = MethodJobRuns.Call(ctx, c, JobRequest{ID: id}, &out)
 	return out, err
 }
 
 // Events returns events in order.
 func (c *Client) Events(ctx context.Context, id string, after int64, limit int) (out []state.Event, err error) {
-	err = c.Ask(ctx, "job.events", JobRequest{ID: id, After: after, Limit: limit}, &out)
+	err = MethodJobEvents.Call(ctx, c, JobRequest{ID: id, After: after, Limit: limit}, &out)
 	return out, err
 }
 
-// MethodSetDesired records the desired state of a job. Nodes and clients of the release of format 1 know the method by
-// this name.
-const MethodSetDesired = "job.wish"
-
 // SetDesired records the desired state of a job.
 func (c *Client) SetDesired(ctx context.Context, id string, want state.Desired) (j state.Job, err error) {
-	err = c.Ask(ctx, MethodSetDesired, JobRequest{ID: id, Want: want}, &j)
+	err = MethodSetDesired.Call(ctx, c, JobRequest{ID: id, Want: want}, &j)
 	return j, err
 }
 
@@ -65,23 +61,23 @@ func (c *Client) Counters(ctx context.Context, j state.Job) (map[string]int64, e
 
 // Progress returns the progress of a job.
 func (c *Client) Progress(ctx context.Context, id string) (p JobProgress, err error) {
-	err = c.Ask(ctx, "job.progress", JobRequest{ID: id}, &p)
+	err = MethodJobProgress.Call(ctx, c, JobRequest{ID: id}, &p)
 	return p, err
 }
 
 // Submit submits a job. It is safe to call it again with the same request.
 func (c *Client) Submit(ctx context.Context, sub submit.Request) (j state.Job, err error) {
-	method := "job.submit"
+	method := MethodJobSubmit
 	if sub.From > 0 {
-		method = "job.restore"
+		method = MethodJobRestore
 	}
-	err = c.Ask(ctx, method, sub, &j)
+	err = method.Call(ctx, c, sub, &j)
 	return j, err
 }
 
 // Forget deletes the list of what a job has delivered, and returns false if there is none. The job has a name or a file.
 func (c *Client) Forget(ctx context.Context, name, file string) (found bool, err error) {
-	err = c.Ask(ctx, "job.forget", ForgetRequest{name, file}, &found)
+	err = MethodJobForget.Call(ctx, c, ForgetRequest{name, file}, &found)
 	return found, err
 }
 
@@ -99,7 +95,7 @@ type ForgetRequest struct {
 
 // Tables returns the tables of a job with their states. Nodes of older versions know none.
 func (c *Client) Tables(ctx context.Context, id string) (out []state.Table, err error) {
-	if err = c.Ask(ctx, "job.tables", JobRequest{ID: id}, &out); errors.Is(err, ErrRequest) {
+	if err = MethodJobTables.Call(ctx, c, JobRequest{ID: id}, &out); errors.Is(err, ErrRequest) {
 		return nil, nil
 	}
 	return out, err
@@ -107,7 +103,7 @@ func (c *Client) Tables(ctx context.Context, id string) (out []state.Table, err 
 
 // ReportOfRun returns the report of a run, or state.ErrNoReport. Nodes of older versions know none.
 func (c *Client) ReportOfRun(ctx context.Context, id string, runNo int64) (out report.Report, err error) {
-	if err = c.Ask(ctx, "job.report", JobRequest{ID: id, Run: runNo}, &out); errors.Is(err, ErrRequest) {
+	if err = MethodJobReport.Call(ctx, c, JobRequest{ID: id, Run: runNo}, &out); errors.Is(err, ErrRequest) {
 		return out, state.ErrNoReport
 	}
 	return out, err
@@ -115,7 +111,7 @@ func (c *Client) ReportOfRun(ctx context.Context, id string, runNo int64) (out r
 
 // CountTables counts the tables of the jobs that have not ended, by job. Nodes of older versions know none.
 func (c *Client) CountTables(ctx context.Context) (out map[string]state.TableCounts, err error) {
-	if err = c.Ask(ctx, "jobs.tables", Empty{}, &out); errors.Is(err, ErrRequest) {
+	if err = MethodJobsTables.Call(ctx, c, Empty{}, &out); errors.Is(err, ErrRequest) {
 		return nil, nil
 	}
 	return out, err
@@ -123,13 +119,13 @@ func (c *Client) CountTables(ctx context.Context) (out map[string]state.TableCou
 
 // RequestResync asks a job to copy a table again, see state.Jobs.RequestResync.
 func (c *Client) RequestResync(ctx context.Context, id, table string, prune bool) (out state.Resync, err error) {
-	err = c.Ask(ctx, "job.resync", ResyncRequest{id, table, prune}, &out)
+	err = MethodJobResync.Call(ctx, c, ResyncRequest{id, table, prune}, &out)
 	return out, err
 }
 
 // SchemaChanges returns the schema changes of a job, see state.Jobs.SchemaChanges.
 func (c *Client) SchemaChanges(ctx context.Context, id string) (out []state.SchemaChange, err error) {
-	err = c.Ask(ctx, "job.schema", JobRequest{ID: id}, &out)
+	err = MethodJobSchema.Call(ctx, c, JobRequest{ID: id}, &out)
 	return out, err
 }
 
@@ -137,7 +133,7 @@ func (c *Client) SchemaChanges(ctx context.Context, id string) (out []state.Sche
 func (c *Client) DecideSchemaChanges(
 	ctx context.Context, id string, changes []string, decision schemachange.Decision,
 ) (out []state.SchemaChange, err error) {
-	err = c.Ask(ctx, "job.schema.decide", SchemaDecision{id, changes, decision}, &out)
+	err = MethodJobSchemaDecide.Call(ctx, c, SchemaDecision{id, changes, decision}, &out)
 	return out, err
 }
 

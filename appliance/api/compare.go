@@ -29,7 +29,7 @@ type Comparison struct {
 // CompareDefinitions compares the definitions of source and target of a job.
 func (c *Client) CompareDefinitions(ctx context.Context, id string) ([]report.Difference, error) {
 	out := []report.Difference{}
-	err := c.Ask(ctx, "job.definitions", CompareRequest{ID: id}, &out)
+	err := MethodJobDefinitions.Call(ctx, c, CompareRequest{ID: id}, &out)
 	return out, err
 }
 
@@ -37,7 +37,7 @@ func (c *Client) CompareDefinitions(ctx context.Context, id string) ([]report.Di
 func (c *Client) Compare(ctx context.Context, q CompareRequest) ([]verify.Compared, error) {
 	for {
 		var out Comparison
-		if err := c.Ask(ctx, "job.compare", q, &out); err != nil {
+		if err := MethodJobCompare.Call(ctx, c, q, &out); err != nil {
 			return nil, err
 		}
 		if out.Error != "" {

@@ -16,7 +16,7 @@ type CutoverRequest struct {
 
 // RequestCutover asks a job to cut over, see state.Jobs.RequestCutover.
 func (c *Client) RequestCutover(ctx context.Context, id string, o state.CutoverOptions) (out state.Cutover, err error) {
-	if err = c.Ask(ctx, "job.cutover.request", CutoverRequest{id, o}, &out); errors.Is(err, ErrRequest) {
+	if err = MethodJobCutoverRequest.Call(ctx, c, CutoverRequest{id, o}, &out); errors.Is(err, ErrRequest) {
 		return out, fmt.Errorf("%w: the node runs a release without cutovers; upgrade all nodes first", state.ErrConflict)
 	}
 	return out, err
@@ -24,7 +24,7 @@ func (c *Client) RequestCutover(ctx context.Context, id string, o state.CutoverO
 
 // Cutover returns the newest cutover of a job, see state.Jobs.Cutover. Nodes of older versions know none.
 func (c *Client) Cutover(ctx context.Context, id string) (out state.Cutover, err error) {
-	if err = c.Ask(ctx, "job.cutover", JobRequest{ID: id}, &out); errors.Is(err, ErrRequest) {
+	if err = MethodJobCutover.Call(ctx, c, JobRequest{ID: id}, &out); errors.Is(err, ErrRequest) {
 		return out, nil
 	}
 	return out, err

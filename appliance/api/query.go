@@ -7,13 +7,7 @@ import (
 	"seikan/db/query"
 )
 
-// MethodQuery is a query.Config.Remote for a command on the host of a node that keeps no history. It requires the cluster key.
-const MethodQuery = "holder.query"
-
-// MethodQueried records a query that a command has run on the history file of a node, in the audit log.
-const MethodQueried = "history.queried"
-
-// Queried is such a query.
+// Queried is a query that a command has run on the history file of a node.
 type Queried struct {
 	User   string     `json:"user"` // of the operating system
 	SQL    string     `json:"sql"`

@@ -27,7 +27,7 @@ func alertCommand(t *terminal) *cobra.Command {
 	listing := func(c *cobra.Command, short string, print func(alert.Overview) error) *cobra.Command {
 		c.Args, c.RunE = knownCommand, func(c *cobra.Command, _ []string) error {
 			var all alert.Overview
-			if err := ask(c.Context(), t, *p, "alert.list", api.Empty{}, &all); err != nil {
+			if err := ask(c.Context(), t, *p, api.MethodAlertList, api.Empty{}, &all); err != nil {
 				return err
 			}
 			return print(all)
@@ -40,9 +40,10 @@ func alertCommand(t *terminal) *cobra.Command {
 			return []any{c.Name, c.Kind, c.Settings.URL + c.Settings.To, timeText(c.SentMS), c.Queued, c.Problem}
 		})
 	})
-	channel.AddCommand(setChannelCommand(t, p, output), namedCommand("remove", "Remove a channel", tell(t, p, output, "channel.remove", "channel %s removed")),
+	channel.AddCommand(setChannelCommand(t, p, output),
+		namedCommand("remove", "Remove a channel", tell(t, p, output, api.MethodChannelRemove, "channel %s removed")),
 		namedCommand("test", "Send a test message", func(ctx context.Context, name string) error {
-			if err := ask(ctx, t, *p, "channel.test", alert.Channel{Name: name}, nil); err != nil {
+			if err := ask(ctx, t, *p, api.MethodChannelTest, alert.Channel{Name: name}, nil); err != nil {
 				return err
 			}
 			return printResult(t, *output, "a test message was delivered to "+name)
@@ -56,7 +57,8 @@ func alertCommand(t *terminal) *cobra.Command {
 			return []any{r.Name, r.Kind, threshold, cmp.Or(r.Job, "all"), cmp.Or(strings.Join(r.Channels, ", "), "all")}
 		})
 	})
-	rule.AddCommand(setRuleCommand(t, p, output), namedCommand("remove", "Remove a rule", tell(t, p, output, "rule.remove", "rule %s removed")))
+	rule.AddCommand(setRuleCommand(t, p, output),
+		namedCommand("remove", "Remove a rule", tell(t, p, output, api.MethodRuleRemove, "rule %s removed")))
 	c.AddCommand(channel, rule)
 	return listing(c, "List firing and recent alerts", func(all alert.Overview) error {
 		return printTable(t, *output, all.Alerts, "RULE\tSUBJECT\tFIRED\tRESOLVED\tCAUSE", func(a state.Alert) []any {
@@ -86,7 +88,7 @@ func setChannelCommand(t *terminal, p *clusterTarget, output *string) *cobra.Com
 		if err := d.Decode(&channel.Settings); err != nil {
 			return coded{exitUsage, fmt.Errorf("%s; see %s --help", strings.TrimPrefix(err.Error(), "json: "), c.CommandPath())}
 		}
-		if err := ask(c.Context(), t, *p, "channel.save", channel, nil); err != nil {
+		if err := ask(c.Context(), t, *p, api.MethodChannelSave, channel, nil); err != nil {
 			return withCode(err)
 		}
 		return printResult(t, *output, "channel "+channel.Name+" is saved; seikan alert rule lists what it receives")
@@ -104,7 +106,7 @@ func setRuleCommand(t *terminal, p *clusterTarget, output *string) *cobra.Comman
 		} else if rule.Threshold, err = strconv.ParseInt(cmp.Or(threshold, "0"), 10, 64); err != nil {
 			return coded{exitUsage, fmt.Errorf("--threshold %s: expected a whole number or, for lag and no_success, a duration such as 90s or 26h", threshold)}
 		}
-		if err := ask(ctx, t, *p, "rule.save", rule, nil); err != nil {
+		if err := ask(ctx, t, *p, api.MethodRuleSave, rule, nil); err != nil {
 			return err
 		}
 		return printResult(t, *output, "rule "+name+" is saved")

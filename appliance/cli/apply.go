@@ -166,7 +166,7 @@ func applyAll(
 	for _, r := range requests {
 		var result savedjob.Result
 		r.DryRun = dryRun
-		if err := client.Ask(ctx, "saved.save", r, &result); err != nil {
+		if err := api.MethodSavedSave.Call(ctx, client, r, &result); err != nil {
 			return results, fmt.Errorf("job %s: %w", r.Name, err)
 		}
 		results = append(results, result)
@@ -176,7 +176,7 @@ func applyAll(
 		return results, nil
 	}
 	var all []savedjob.Job
-	if err := client.Ask(ctx, "saved.list", api.Empty{}, &all); err != nil {
+	if err := api.MethodSavedList.Call(ctx, client, api.Empty{}, &all); err != nil {
 		return results, err
 	}
 	for _, j := range all {

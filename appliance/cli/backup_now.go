@@ -47,7 +47,7 @@ func backUpNow(ctx context.Context, t *terminal, p clusterTarget, output string)
 		return err
 	}
 	var b api.BackupStatus
-	if err := c.Ask(ctx, "cluster.backup", struct{}{}, &b); err != nil {
+	if err := api.MethodClusterBackup.Call(ctx, c, api.Empty{}, &b); err != nil {
 		return err
 	}
 	if output == "json" {

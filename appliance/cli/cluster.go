@@ -33,18 +33,18 @@ func clusterCommand(t *terminal) *cobra.Command {
 }
 
 // ask sends one request to the cluster.
-func ask(ctx context.Context, t *terminal, p clusterTarget, method string, request, response any) error {
+func ask[Q, A any](ctx context.Context, t *terminal, p clusterTarget, method api.Method[Q, A], request Q, response *A) error {
 	c, _, err := t.dial(ctx, p, slog.New(newLogHandler(t, slog.LevelWarn)))
 	if err != nil {
 		return err
 	}
-	return c.Ask(ctx, method, request, response)
+	return method.Call(ctx, c, request, response)
 }
 
 // findNode finds a node of the cluster by id or address.
 func findNode(ctx context.Context, t *terminal, p clusterTarget, name string) (api.NodeStatus, error) {
 	var s api.ClusterStatus
-	if err := ask(ctx, t, p, "cluster.status", struct{}{}, &s); err != nil {
+	if err := ask(ctx, t, p, api.MethodClusterStatus, api.Empty{}, &s); err != nil {
 		return api.NodeStatus{}, err
 	}
 	if i := indexNode(ctx, net.DefaultResolver, s.Nodes, name); i >= 0 {
@@ -63,7 +63,7 @@ func findNode(ctx context.Context, t *terminal, p clusterTarget, name string) (a
 // findRemoved returns the last removal of a node with an id or address.
 func findRemoved(ctx context.Context, t *terminal, p clusterTarget, name string) (n state.RemovedNode, found bool) {
 	var removed []state.RemovedNode
-	if err := ask(ctx, t, p, "cluster.removed", api.Empty{}, &removed); err != nil { // nodes of 0.2.0 do not tell
+	if err := ask(ctx, t, p, api.MethodClusterRemoved, api.Empty{}, &removed); err != nil { // nodes of 0.2.0 do not tell
 		return n, false
 	}
 	nodes := make([]api.NodeStatus, len(removed))

@@ -64,8 +64,8 @@ func (k *keyCommand) step(name, short string, run func(context.Context) error) *
 	}}
 }
 
-func (k *keyCommand) ask(ctx context.Context, method string, answer any) error {
-	err := k.client.Ask(ctx, method, k.request, answer)
+func askKey[A any](ctx context.Context, k *keyCommand, method api.Method[api.KeyRequest, A], answer *A) error {
+	err := method.Call(ctx, k.client, k.request, answer)
 	if err != nil && strings.Contains(err.Error(), "does not support") {
 		return fmt.Errorf("%w; upgrade all nodes first", err)
 	}
@@ -101,7 +101,7 @@ func (k *keyCommand) write(ring keyring.Ring, done, next string) error {
 
 func (k *keyCommand) add(ctx context.Context) error {
 	var r api.KeyReport
-	if err := k.ask(ctx, "key.status", &r); err != nil {
+	if err := askKey(ctx, k, api.MethodKeyStatus, &r); err != nil {
 		return err
 	}
 	if r.Refusal != "" {
@@ -129,7 +129,7 @@ func (k *keyCommand) add(ctx context.Context) error {
 
 func (k *keyCommand) reseal(ctx context.Context) error {
 	for step := (api.Resealing{}); !step.Done; {
-		if err := k.ask(ctx, "key.reseal", &step); err != nil {
+		if err := askKey(ctx, k, api.MethodKeyReseal, &step); err != nil {
 			return err
 		}
 		if step.Texts > 0 {
@@ -141,7 +141,7 @@ func (k *keyCommand) reseal(ctx context.Context) error {
 
 func (k *keyCommand) retire(ctx context.Context) error {
 	var r api.KeyReport
-	if err := k.ask(ctx, "key.retire", &r); err != nil {
+	if err := askKey(ctx, k, api.MethodKeyRetire, &r); err != nil {
 		return err
 	}
 	ring, err := k.ring(r.Active)
@@ -156,7 +156,7 @@ func (k *keyCommand) retire(ctx context.Context) error {
 }
 
 func (k *keyCommand) forgetHashKey(ctx context.Context) error {
-	if err := k.ask(ctx, "key.forget-hash-key", nil); err != nil {
+	if err := askKey(ctx, k, api.MethodKeyForgetHashKey, nil); err != nil {
 		return err
 	}
 	return printResult(k.t, *k.output, "the hash key is deleted; new hashes do not match those in the targets, so copy hashed tables again, "+
@@ -165,7 +165,7 @@ func (k *keyCommand) forgetHashKey(ctx context.Context) error {
 
 func (k *keyCommand) status(ctx context.Context) error {
 	var r api.KeyReport
-	if err := k.ask(ctx, "key.status", &r); err != nil {
+	if err := askKey(ctx, k, api.MethodKeyStatus, &r); err != nil {
 		return err
 	}
 	if *k.output == "json" {

@@ -28,7 +28,7 @@ func remove(ctx context.Context, t *terminal, p clusterTarget, name string, forc
 	case n.Reachable && !force:
 		return fmt.Errorf("node %s is online and would join again: stop it first, or use --force", name)
 	}
-	if err := ask(ctx, t, p, "cluster.remove", api.NodeRequest{Node: n.ID}, nil); err != nil {
+	if err := ask(ctx, t, p, api.MethodClusterRemove, api.NodeRequest{Node: n.ID}, nil); err != nil {
 		return err
 	}
 	return printResult(t, output, "node "+name+" removed")
@@ -41,7 +41,9 @@ func retireRemoved(ctx context.Context, t *terminal, p clusterTarget, name strin
 		return notFound
 	}
 	if n, found := findRemoved(ctx, t, p, name); found {
-		retire := func(node string) error { return ask(ctx, t, p, "cluster.retire", api.NodeRequest{Node: node}, nil) }
+		retire := func(node string) error {
+			return ask(ctx, t, p, api.MethodClusterRetire, api.NodeRequest{Node: node}, nil)
+		}
 		return errors.Join(notFound, retire(n.ID), retire(n.Node)) // after a restore, jobs know the node by its address only
 	}
 	return notFound

@@ -29,7 +29,7 @@ func showStatus(ctx context.Context, t *terminal, p clusterTarget, output string
 		return err
 	}
 	var s api.ClusterStatus
-	if err := c.Ask(ctx, "cluster.status", struct{}{}, &s); err != nil {
+	if err := api.MethodClusterStatus.Call(ctx, c, api.Empty{}, &s); err != nil {
 		return err
 	}
 	if output == "json" {

@@ -29,7 +29,7 @@ func transfer(ctx context.Context, t *terminal, p clusterTarget, args []string, 
 		}
 		q.Node, done = n.ID, "node "+args[0]+" is master now"
 	}
-	if err := ask(ctx, t, p, "cluster.transfer", q, nil); err != nil {
+	if err := ask(ctx, t, p, api.MethodClusterTransfer, q, nil); err != nil {
 		return err
 	}
 	return printResult(t, output, done)

@@ -26,9 +26,10 @@ func connectionCommand(t *terminal) *cobra.Command {
 	s := scopeFlags(c, "local", "whose connections")
 	output := outputFlag(c)
 	c.RunE = func(c *cobra.Command, _ []string) error {
-		all, err := onConnections(c.Context(), t, s, "connection.list", api.Empty{}, func(v *connection.Service, ctx context.Context, _ api.Empty) ([]connection.View, error) {
-			return connection.List(ctx, v.Jobs)
-		})
+		all, err := onConnections(c.Context(), t, s, api.MethodConnectionList, api.Empty{},
+			func(v *connection.Service, ctx context.Context, _ api.Empty) ([]connection.View, error) {
+				return connection.List(ctx, v.Jobs)
+			})
 		if err != nil {
 			return err
 		}
@@ -40,16 +41,17 @@ func connectionCommand(t *terminal) *cobra.Command {
 	c.AddCommand(&cobra.Command{Use: "list", Short: "List the connections and the jobs that use them", Args: cobra.NoArgs, RunE: c.RunE}, setConnectionCommand(t, s, output),
 		connectionGroupCommand(t, s, output),
 		namedCommand("test", "Test a connection, on a cluster from all nodes", func(ctx context.Context, name string) error {
-			outcome, err := onConnections(ctx, t, s, "connection.test", name, (*connection.Service).Test)
+			outcome, err := onConnections(ctx, t, s, api.MethodConnectionTest, name, (*connection.Service).Test)
 			if err != nil {
 				return err
 			}
 			return printOutcome(t, outcome, *output, "connection "+name+" does not work")
 		}),
 		namedCommand("remove", "Remove a connection that no job uses", func(ctx context.Context, name string) error {
-			if _, err := onConnections(ctx, t, s, "connection.remove", name, func(v *connection.Service, ctx context.Context, name string) (api.Empty, error) {
-				return api.Empty{}, v.Remove(ctx, name)
-			}); err != nil {
+			if _, err := onConnections(ctx, t, s, api.MethodConnectionRemove, name,
+				func(v *connection.Service, ctx context.Context, name string) (api.Empty, error) {
+					return api.Empty{}, v.Remove(ctx, name)
+				}); err != nil {
 				return err
 			}
 			return printResult(t, *output, "connection "+name+" is removed")
@@ -77,7 +79,7 @@ func setConnectionCommand(t *terminal, s *scope, output *string) *cobra.Command 
 		if r.Options, err = t.readAssignments(c.Context(), args[1:]); err != nil {
 			return err
 		}
-		outcome, err := onConnections(c.Context(), t, s, "connection.save", r, (*connection.Service).Save)
+		outcome, err := onConnections(c.Context(), t, s, api.MethodConnectionSave, r, (*connection.Service).Save)
 		if err == nil {
 			err = printOutcome(t, outcome, *output, "connection "+r.Name+" was not saved; correct it, or add --force")
 		}
@@ -94,7 +96,10 @@ func setConnectionCommand(t *terminal, s *scope, output *string) *cobra.Command 
 }
 
 // onConnections calls a method of the cluster's connections, or the same of this user's.
-func onConnections[Q, A any](ctx context.Context, t *terminal, s *scope, method string, request Q, call func(*connection.Service, context.Context, Q) (A, error)) (answer A, err error) {
+func onConnections[Q, A any](
+	ctx context.Context, t *terminal, s *scope, method api.Method[Q, A], request Q,
+	call func(*connection.Service, context.Context, Q) (A, error),
+) (answer A, err error) {
 	if s.cluster() {
 		err = ask(ctx, t, *s.clusterTarget, method, request, &answer)
 	} else {

@@ -176,7 +176,7 @@ func watchMaster(ctx context.Context, t *terminal, nodes []devNode) {
 		case !voted(request, c, nodes[0].votes):
 		case i == 0 && !transferred: // the first node is the one that seatunnel.sh connects to: it must survive the death of the master
 			transferred = true
-			if err := c.Ask(request, "cluster.transfer", api.NodeRequest{Node: nodes[len(nodes)-1].addr}, nil); err != nil {
+			if err := api.MethodClusterTransfer.Call(request, c, api.NodeRequest{Node: nodes[len(nodes)-1].addr}, nil); err != nil {
 				fmt.Fprintln(t.err, "warning: cannot transfer leadership away from the first node:", err)
 			}
 		default:
@@ -194,7 +194,7 @@ func watchMaster(ctx context.Context, t *terminal, nodes []devNode) {
 // voted reports whether the cluster has all planned votes. Before that, the loss of one node may stop it.
 func voted(ctx context.Context, c *api.Client, want int) bool {
 	var s api.ClusterStatus
-	if c.Ask(ctx, "cluster.status", struct{}{}, &s) != nil {
+	if api.MethodClusterStatus.Call(ctx, c, api.Empty{}, &s) != nil {
 		return false
 	}
 	votes := 0

@@ -29,11 +29,11 @@ func exportCommand(t *terminal) *cobra.Command {
 		var all []savedjob.Job
 		client, _, err := t.dial(c.Context(), *p, slog.New(newLogHandler(t, slog.LevelWarn)))
 		if err == nil {
-			err = client.Ask(c.Context(), "saved.list", api.Empty{}, &all)
+			err = api.MethodSavedList.Call(c.Context(), client, api.Empty{}, &all)
 		}
 		details := make([]savedjob.Details, len(all))
 		for i := 0; i < len(all) && err == nil; i++ {
-			err = client.Ask(c.Context(), "saved.show", savedjob.Ref{Name: all[i].Name}, &details[i])
+			err = api.MethodSavedShow.Call(c.Context(), client, savedjob.Ref{Name: all[i].Name}, &details[i])
 		}
 		if err == nil {
 			err = writeFolder(t, args[0], details)

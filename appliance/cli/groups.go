@@ -24,7 +24,7 @@ func groupFlag(c *cobra.Command, group **string, usage string) {
 
 // checkNodeKnowsGroups fails if the node that answers would ignore a group.
 func checkNodeKnowsGroups(ctx context.Context, t *terminal, p clusterTarget) error {
-	err := ask(ctx, t, p, "saved.triggers", api.Empty{}, nil)
+	err := ask(ctx, t, p, api.MethodSavedTriggers, api.Empty{}, nil)
 	if errors.Is(err, api.ErrRequest) {
 		return errors.New("groups require release 0.3.0 on all nodes; upgrade them first")
 	}
@@ -47,7 +47,7 @@ func connectionGroupCommand(t *terminal, s *scope, output *string) *cobra.Comman
 	c.Flags().BoolVar(&r.MoveJobs, "move-jobs", false, moveJobsUsage)
 	c.RunE = func(c *cobra.Command, args []string) error {
 		r.Group, r.Names = args[0], args[1:]
-		moved, err := onConnections(c.Context(), t, s, "connection.group", r, (*connection.Service).SetGroup)
+		moved, err := onConnections(c.Context(), t, s, api.MethodConnectionGroup, r, (*connection.Service).SetGroup)
 		if err != nil {
 			return err
 		}
@@ -68,7 +68,7 @@ func userGroupsCommand(t *terminal, p *clusterTarget, output *string) *cobra.Com
 		Example: "  seikan user groups ana finance sales\n  seikan user groups ana \"\"",
 		RunE: func(c *cobra.Command, args []string) error {
 			groups := slices.DeleteFunc(slices.Clone(args[1:]), func(group string) bool { return group == "" })
-			if err := ask(c.Context(), t, *p, "user.groups", api.UserRequest{Name: args[0], Groups: groups}, nil); err != nil {
+			if err := ask(c.Context(), t, *p, api.MethodUserGroups, api.UserRequest{Name: args[0], Groups: groups}, nil); err != nil {
 				return err
 			}
 			if len(groups) == 0 {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"seikan/appliance/api"
 	"seikan/db/state"
 	"seikan/engine/manage/savedjob"
 	"seikan/engine/manage/schedule"
@@ -30,11 +31,13 @@ func backfillCommand(t *terminal, p *clusterTarget, output *string) *cobra.Comma
 		var err error
 		switch {
 		case resume:
-			err = ask(ctx, t, *p, "saved.act", savedjob.Action{Name: name, Action: savedjob.ResumeBackfill}, &j)
+			err = ask(ctx, t, *p, api.MethodSavedAct, savedjob.Action{Name: name, Action: savedjob.ResumeBackfill}, &j)
 		case cancel:
-			err = ask(ctx, t, *p, "saved.act", savedjob.Action{Name: name, Action: savedjob.CancelBackfill}, &j)
+			err = ask(ctx, t, *p, api.MethodSavedAct, savedjob.Action{Name: name, Action: savedjob.CancelBackfill}, &j)
 		default:
-			err = ask(ctx, t, *p, "saved.show", savedjob.Ref{Name: name}, &j)
+			var details savedjob.Details
+			err = ask(ctx, t, *p, api.MethodSavedShow, savedjob.Ref{Name: name}, &details)
+			j = details.Job
 		}
 		if err != nil {
 			return err
@@ -62,7 +65,7 @@ func beginBackfill(
 		return err
 	}
 	var result savedjob.BackfillResult
-	if err := ask(ctx, t, p, "saved.backfill", r, &result); err != nil {
+	if err := ask(ctx, t, p, api.MethodSavedBackfill, r, &result); err != nil {
 		return err
 	}
 	if !r.DryRun {

@@ -6,6 +6,7 @@ import (
 	"text/tabwriter"
 	"time"
 
+	"seikan/appliance/api"
 	"seikan/db/state"
 	"seikan/engine/runtime/task"
 )
@@ -74,7 +75,7 @@ func listJobs(ctx context.Context, t *terminal, l jobStore, output string) error
 func warnOfDisk(ctx context.Context, t *terminal, l jobStore) {
 	c, ok := l.(clusterJobs)
 	var all []string
-	if !ok || c.Ask(ctx, "warnings", struct{}{}, &all) != nil { // nodes of older versions do not say it
+	if !ok || api.MethodWarnings.Call(ctx, c, api.Empty{}, &all) != nil { // nodes of older versions do not say it
 		return
 	}
 	for _, w := range all {

@@ -42,7 +42,7 @@ const localNode = "local"
 // readLogs returns the next lines of a job's log.
 func readLogs(ctx context.Context, t *terminal, l jobStore, q api.LogRequest) (a api.LogResponse, err error) {
 	if c, ok := l.(clusterJobs); ok {
-		err = c.Ask(ctx, "job.logs", q, &a)
+		err = api.MethodJobLogs.Call(ctx, c, q, &a)
 		return a, err
 	}
 	if err := l.Reap(ctx); err != nil { // the job's process may have died

@@ -33,7 +33,7 @@ func moveCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {
 			return err
 		}
 		var moved master.Moved
-		if err := ask(c.Context(), t, *p, "job.move", api.MoveRequest{Job: args[0], Node: target.ID}, &moved); err != nil {
+		if err := ask(c.Context(), t, *p, api.MethodJobMove, api.MoveRequest{Job: args[0], Node: target.ID}, &moved); err != nil {
 			return withCode(err)
 		}
 		if *output == "json" {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"seikan/appliance/api"
 	"seikan/appliance/local"
 	"seikan/engine/jobfile/change"
 	"seikan/engine/manage/savedjob"
@@ -69,7 +70,7 @@ func printPresentPlan(ctx context.Context, t *terminal, p clusterTarget, r saved
 		return err
 	}
 	var result savedjob.Result
-	if err := ask(ctx, t, p, "saved.save", r, &result); err != nil {
+	if err := ask(ctx, t, p, api.MethodSavedSave, r, &result); err != nil {
 		return withCode(err)
 	}
 	return printPlan(t, jobPlan{result.Name, result.Plan, result.Location}, output)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"seikan/appliance/api"
 	"seikan/db/state"
 	"seikan/engine/manage/hashkey"
 	"seikan/engine/manage/savedjob"
@@ -59,7 +60,7 @@ func rejectedCommand(t *terminal, output *string, with jobOpener) *cobra.Command
 					Write: t.retryWith(here.l.Jobs, file, variables)}
 				out, err = service.DoHere(c.Context(), r)
 			} else {
-				err = l.(clusterJobs).Ask(c.Context(), "rejected", r, &out)
+				err = api.MethodRejected.Call(c.Context(), l.(clusterJobs), r, &out)
 			}
 			if err != nil {
 				return err

@@ -29,12 +29,12 @@ func removeSaved(
 	ctx context.Context, t *terminal, client *api.Client, r savedjob.RemoveRequest, dryRun bool,
 ) (removal savedjob.Removal, err error) {
 	if dryRun { // a method of its own, so that no node can mistake it for a removal
-		err = client.Ask(ctx, "saved.holdings", r, &removal)
+		err = api.MethodSavedHoldings.Call(ctx, client, r, &removal)
 		return removal, err
 	}
-	err = client.Ask(ctx, "saved.delete", r, &removal)
+	err = api.MethodSavedDelete.Call(ctx, client, r, &removal)
 	if errors.Is(err, api.ErrRequest) && !r.Purge { // a node of release 0.2.0
-		if err = client.Ask(ctx, "saved.remove", r.Name, nil); err == nil {
+		if err = api.MethodSavedRemove.Call(ctx, client, r.Name, nil); err == nil {
 			fmt.Fprintf(t.err, "warning: the node is not upgraded and drops no replication slot; "+
 				"if job %s has one, drop it with pg_drop_replication_slot\n", r.Name)
 		}
@@ -122,13 +122,13 @@ func cleanupsCommand(t *terminal, s *scope, output *string) *cobra.Command {
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		if *dismiss != "" {
 			var ended state.Cleanup
-			if err := ask(c.Context(), t, *s.clusterTarget, "cleanup.dismiss", *dismiss, &ended); err != nil {
+			if err := ask(c.Context(), t, *s.clusterTarget, api.MethodCleanupDismiss, *dismiss, &ended); err != nil {
 				return withCode(err)
 			}
 			return printResult(t, *output, withoutControls("cleanup dismissed; "+ended.Name+" is left as it is"))
 		}
 		var all []state.Cleanup
-		if err := ask(c.Context(), t, *s.clusterTarget, "cleanup.list", api.Empty{}, &all); err != nil {
+		if err := ask(c.Context(), t, *s.clusterTarget, api.MethodCleanupList, api.Empty{}, &all); err != nil {
 			return withCode(err)
 		}
 		return printTable(t, *output, all, "ID\tJOB\tDELETES\tSTATUS\tPROBLEM\tBY HAND", func(c state.Cleanup) []any {

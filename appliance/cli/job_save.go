@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"seikan/appliance/api"
 	"seikan/db/state"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/job"
@@ -59,7 +60,7 @@ func saveCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {
 			return err
 		}
 		var result savedjob.Result
-		err := ask(c.Context(), t, *p, "saved.save", r, &result)
+		err := ask(c.Context(), t, *p, api.MethodSavedSave, r, &result)
 		if r.Plan != "" && errors.Is(err, state.ErrConflict) {
 			return errors.Join(err, printPresentPlan(c.Context(), t, *p, r, *output))
 		}
@@ -141,9 +142,9 @@ func versionsCommand(t *terminal, p *clusterTarget, output *string) *cobra.Comma
 	var show, diff int64
 	c := namedCommand("versions", "List, print or compare the versions of a saved job", func(ctx context.Context, name string) error {
 		var d, old savedjob.Details
-		err := ask(ctx, t, *p, "saved.show", savedjob.Ref{Name: name, Version: show}, &d)
+		err := ask(ctx, t, *p, api.MethodSavedShow, savedjob.Ref{Name: name, Version: show}, &d)
 		if err == nil && diff != 0 {
-			err = ask(ctx, t, *p, "saved.show", savedjob.Ref{Name: name, Version: diff}, &old)
+			err = ask(ctx, t, *p, api.MethodSavedShow, savedjob.Ref{Name: name, Version: diff}, &old)
 			d.Text = cmp.Or(strings.Join(diffLines(strings.Split(old.Text, "\n"), strings.Split(d.Text, "\n")), "\n"), "no difference, except perhaps in secrets")
 		}
 		switch {

@@ -56,7 +56,7 @@ func checkNodeKnows(ctx context.Context, t *terminal, p clusterTarget, r savedjo
 	if !needsTriggers(r) && !r.DryRun && r.Plan == "" && len(r.Delete) == 0 {
 		return nil
 	}
-	return newerNode(ask(ctx, t, p, "saved.triggers", api.Empty{}, nil))
+	return newerNode(ask(ctx, t, p, api.MethodSavedTriggers, api.Empty{}, nil))
 }
 
 // newerNode explains the error of a node that does not know the method saved.triggers.
@@ -70,12 +70,12 @@ func newerNode(err error) error {
 // orderRequests checks the order of the jobs that apply saves, and sorts them so that each save is valid by itself.
 func orderRequests(ctx context.Context, client *api.Client, requests []savedjob.Request, prune bool) ([]savedjob.Request, error) {
 	if slices.ContainsFunc(requests, needsTriggers) {
-		if err := newerNode(client.Ask(ctx, "saved.triggers", api.Empty{}, nil)); err != nil {
+		if err := newerNode(api.MethodSavedTriggers.Call(ctx, client, api.Empty{}, nil)); err != nil {
 			return nil, err
 		}
 	}
 	var saved []savedjob.Job
-	if err := client.Ask(ctx, "saved.list", api.Empty{}, &saved); err != nil {
+	if err := api.MethodSavedList.Call(ctx, client, api.Empty{}, &saved); err != nil {
 		return nil, err
 	}
 	requested := map[string]bool{}
@@ -116,7 +116,7 @@ func acceptLabel(c *cobra.Command, t *terminal, s *scope, action string, output 
 		}
 		var result savedjob.LabelResult
 		a := savedjob.LabelAction{Label: *label, Action: action}
-		if err := ask(c.Context(), t, *s.clusterTarget, "saved.act.label", a, &result); err != nil {
+		if err := ask(c.Context(), t, *s.clusterTarget, api.MethodSavedActLabel, a, &result); err != nil {
 			return withCode(err)
 		}
 		if *output == "json" {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"seikan/appliance/api"
 	"seikan/db/state"
 	"seikan/engine/manage/savedjob"
 )
@@ -64,7 +65,7 @@ func acceptFile(c *cobra.Command, t *terminal, s *scope, variables *[]string, ou
 		case !isFile || !s.cluster():
 			return onName(c, args)
 		case flag < 0: // a saved job with this name comes first, whatever files the working directory has
-			err := ask(c.Context(), t, *s.clusterTarget, "saved.show", savedjob.Ref{Name: args[0]}, new(savedjob.Details))
+			err := ask(c.Context(), t, *s.clusterTarget, api.MethodSavedShow, savedjob.Ref{Name: args[0]}, new(savedjob.Details))
 			if err == nil {
 				return onName(c, args)
 			}

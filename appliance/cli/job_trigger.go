@@ -105,7 +105,7 @@ func savedCommand(t *terminal, s *scope, output *string) *cobra.Command {
 	c.RunE = func(c *cobra.Command, _ []string) (err error) {
 		var all []savedjob.Job
 		if s.cluster() {
-			err = ask(c.Context(), t, *s.clusterTarget, "saved.list", api.Empty{}, &all)
+			err = ask(c.Context(), t, *s.clusterTarget, api.MethodSavedList, api.Empty{}, &all)
 		} else {
 			err = withSchedules(c.Context(), t, func(jobs *state.Jobs) (err error) {
 				all, err = savedjob.List(c.Context(), jobs, time.Now())
@@ -121,7 +121,9 @@ func savedCommand(t *terminal, s *scope, output *string) *cobra.Command {
 }
 
 // tell returns a function that calls a method of the cluster with a name, and prints result with that name.
-func tell(t *terminal, p *clusterTarget, output *string, method, result string) func(context.Context, string) error {
+func tell(
+	t *terminal, p *clusterTarget, output *string, method api.Method[string, api.Empty], result string,
+) func(context.Context, string) error {
 	return func(ctx context.Context, name string) error {
 		if err := ask(ctx, t, *p, method, name, nil); err != nil {
 			return err
@@ -132,12 +134,12 @@ func tell(t *terminal, p *clusterTarget, output *string, method, result string) 
 
 func actOnSaved(ctx context.Context, t *terminal, p clusterTarget, a savedjob.Action, output string) error {
 	if len(a.Parameters) > 0 {
-		if err := newerNode(ask(ctx, t, p, "saved.triggers", api.Empty{}, nil)); err != nil {
+		if err := newerNode(ask(ctx, t, p, api.MethodSavedTriggers, api.Empty{}, nil)); err != nil {
 			return err
 		}
 	}
 	var j savedjob.Job
-	if err := ask(ctx, t, p, "saved.act", a, &j); err != nil {
+	if err := ask(ctx, t, p, api.MethodSavedAct, a, &j); err != nil {
 		return err
 	}
 	if output == "json" {

@@ -15,7 +15,7 @@ func nodeDrainCommand(t *terminal, p *clusterTarget, output *string) *cobra.Comm
 	c := &cobra.Command{Use: "drain NODE", Short: "Move the tasks of a node to other nodes and give it no new ones", Args: exactlyOne("a node's id or address"),
 		Long: "Drain moves the tasks of a node to other nodes. The node accepts no new ones, even after a restart, until --off.",
 		RunE: func(c *cobra.Command, args []string) error {
-			if err := changeNode(c.Context(), t, *p, "node.drain", api.NodeRequest{Node: args[0], On: !off}); err != nil {
+			if err := changeNode(c.Context(), t, *p, api.MethodNodeDrain, api.NodeRequest{Node: args[0], On: !off}); err != nil {
 				return err
 			}
 			if off {
@@ -28,7 +28,7 @@ func nodeDrainCommand(t *terminal, p *clusterTarget, output *string) *cobra.Comm
 }
 
 // changeNode sends a request about one node, which the user may call by a name that the cluster does not know.
-func changeNode(ctx context.Context, t *terminal, p clusterTarget, method string, q api.NodeRequest) error {
+func changeNode(ctx context.Context, t *terminal, p clusterTarget, method api.Method[api.NodeRequest, api.Empty], q api.NodeRequest) error {
 	n, err := findNode(ctx, t, p, q.Node)
 	var c coded
 	if errors.As(err, &c) && c.code == exitNotFound {

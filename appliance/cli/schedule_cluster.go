@@ -21,7 +21,7 @@ func (p *scope) list(ctx context.Context, t *terminal, output string) error {
 	var views []schedules.View
 	var err error
 	if p.cluster() {
-		err = ask(ctx, t, *p.clusterTarget, "schedule.list", api.Empty{}, &views)
+		err = ask(ctx, t, *p.clusterTarget, api.MethodScheduleList, api.Empty{}, &views)
 	} else {
 		scrubSchedules(ctx, t)
 		err = withSchedules(ctx, t, func(jobs *state.Jobs) (err error) {
@@ -64,7 +64,8 @@ func (r scheduleRequest) createOnCluster(ctx context.Context, t *terminal, p clu
 		return err
 	}
 	var v schedules.View
-	if err := ask(ctx, t, p, "schedule.save", api.ScheduleRequest{Job: &request, Times: r.times, Zone: r.zone, Alert: r.alert, AfterFailure: *r.afterFailure}, &v); err != nil {
+	if err := ask(ctx, t, p, api.MethodScheduleSave,
+		api.ScheduleRequest{Job: &request, Times: r.times, Zone: r.zone, Alert: r.alert, AfterFailure: *r.afterFailure}, &v); err != nil {
 		return err
 	}
 	return printScheduled(t, v, output)
@@ -90,7 +91,7 @@ func startIn(zone string, at time.Time) string {
 
 func pauseOnCluster(ctx context.Context, t *terminal, p clusterTarget, name string, pause bool, output string) error {
 	var v schedules.View
-	if err := ask(ctx, t, p, "schedule.pause", api.ScheduleRequest{Name: name, Pause: pause}, &v); err != nil {
+	if err := ask(ctx, t, p, api.MethodSchedulePause, api.ScheduleRequest{Name: name, Pause: pause}, &v); err != nil {
 		return notOnCluster(err, name)
 	}
 	return printScheduled(t, v, output)
@@ -98,7 +99,7 @@ func pauseOnCluster(ctx context.Context, t *terminal, p clusterTarget, name stri
 
 func removeOnCluster(ctx context.Context, t *terminal, p clusterTarget, name, output string) error {
 	var removal savedjob.Removal
-	if err := ask(ctx, t, p, "schedule.remove", api.ScheduleRequest{Name: name}, &removal); err != nil {
+	if err := ask(ctx, t, p, api.MethodScheduleRemove, api.ScheduleRequest{Name: name}, &removal); err != nil {
 		return notOnCluster(err, name)
 	}
 	printSlots(t, removal)

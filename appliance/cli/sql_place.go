@@ -93,7 +93,7 @@ func (h historyOf) remote(t *terminal) func(context.Context, []byte) (io.ReadClo
 			return nil, fmt.Errorf("other nodes keep it; start the node on this machine, or ask another one with --at: %w", err)
 		}
 		var result []byte
-		err = node.Ask(ctx, api.MethodQuery, request, &result)
+		err = api.MethodQuery.Call(ctx, node, request, &result)
 		return io.NopCloser(bytes.NewReader(result)), err
 	}
 }
@@ -105,7 +105,7 @@ func (h historyOf) audit(ctx context.Context, t *terminal) func(query.Record) {
 		defer cancel()
 		node, _, err := t.dial(ctx, clusterTarget{node: h.nodeAddr()}, slog.New(slog.DiscardHandler))
 		if err == nil {
-			err = node.Ask(ctx, api.MethodQueried, api.QueriedOf(r), nil)
+			err = api.MethodQueried.Call(ctx, node, api.QueriedOf(r), nil)
 		}
 		if err != nil {
 			slog.Debug("the query is not in the audit log", "error", err)

@@ -25,7 +25,7 @@ func userCommand(t *terminal) *cobra.Command {
 	p, output := clusterTargetFlags(c), outputFlag(c)
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		var u api.Users
-		if err := ask(c.Context(), t, *p, "user.list", api.Empty{}, &u); err != nil {
+		if err := ask(c.Context(), t, *p, api.MethodUserList, api.Empty{}, &u); err != nil {
 			return err
 		}
 		if *output == "json" {
@@ -90,7 +90,8 @@ func userAddCommand(t *terminal, p *clusterTarget, output *string) *cobra.Comman
 			if password == "" {
 				return inviteUser(c.Context(), t, p, *output, api.UserRequest{Name: args[0], Role: role.value})
 			}
-			if err := ask(c.Context(), t, *p, "user.add", api.UserRequest{Name: args[0], Role: role.value, Password: password}, nil); err != nil {
+			q := api.UserRequest{Name: args[0], Role: role.value, Password: password}
+			if err := ask(c.Context(), t, *p, api.MethodUserAdd, q, nil); err != nil {
 				return err
 			}
 			return printResult(t, *output, fmt.Sprintf("user %s can sign in with the %s role", args[0], role.value))
@@ -102,7 +103,7 @@ func userAddCommand(t *terminal, p *clusterTarget, output *string) *cobra.Comman
 // inviteUser adds a user who sets the password with a link.
 func inviteUser(ctx context.Context, t *terminal, p *clusterTarget, output string, q api.UserRequest) error {
 	var link api.InviteLink
-	if err := ask(ctx, t, *p, "user.invite", q, &link); err != nil {
+	if err := ask(ctx, t, *p, api.MethodUserInvite, q, &link); err != nil {
 		return err
 	}
 	if output == "json" {
@@ -115,7 +116,7 @@ func inviteUser(ctx context.Context, t *terminal, p *clusterTarget, output strin
 func userRoleCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {
 	return &cobra.Command{Use: "role NAME ROLE", Short: "Change the role of a user to viewer, analyst, operator or admin", Args: cobra.ExactArgs(2),
 		RunE: func(c *cobra.Command, args []string) error {
-			if err := ask(c.Context(), t, *p, "user.role", api.UserRequest{Name: args[0], Role: args[1]}, nil); err != nil {
+			if err := ask(c.Context(), t, *p, api.MethodUserRole, api.UserRequest{Name: args[0], Role: args[1]}, nil); err != nil {
 				return err
 			}
 			return printResult(t, *output, fmt.Sprintf("user %s has the %s role", args[0], args[1]))
@@ -134,7 +135,7 @@ func userPasswordCommand(t *terminal, p *clusterTarget, output *string) *cobra.C
 			if revoke {
 				return resetCredentials(c.Context(), t, p, *output, api.UserRequest{Name: args[0], Password: password})
 			}
-			if err := ask(c.Context(), t, *p, "user.password", api.UserRequest{Name: args[0], Password: password}, nil); err != nil {
+			if err := ask(c.Context(), t, *p, api.MethodUserPassword, api.UserRequest{Name: args[0], Password: password}, nil); err != nil {
 				return err
 			}
 			return printResult(t, *output, fmt.Sprintf("user %s has a new password", args[0]))
@@ -148,7 +149,7 @@ func resetCredentials(ctx context.Context, t *terminal, p *clusterTarget, output
 	if _, err := auth.CheckName(q.Name); err != nil {
 		return err
 	}
-	err := ask(ctx, t, *p, "user.reset", q, nil)
+	err := ask(ctx, t, *p, api.MethodUserReset, q, nil)
 	if errors.Is(err, api.ErrRequest) { // name and password are valid, so the node does not know the method
 		return errors.New("--revoke-tokens requires release 0.3.0 on the node; upgrade the node, or revoke the tokens in the web console")
 	}
@@ -161,7 +162,7 @@ func resetCredentials(ctx context.Context, t *terminal, p *clusterTarget, output
 func userRemoveCommand(t *terminal, p *clusterTarget, output *string) *cobra.Command {
 	return &cobra.Command{Use: "remove NAME", Short: "Remove a user with all API tokens", Args: exactlyOne("a user name"),
 		RunE: func(c *cobra.Command, args []string) error {
-			if err := ask(c.Context(), t, *p, "user.remove", api.UserRequest{Name: args[0]}, nil); err != nil {
+			if err := ask(c.Context(), t, *p, api.MethodUserRemove, api.UserRequest{Name: args[0]}, nil); err != nil {
 				return err
 			}
 			return printResult(t, *output, fmt.Sprintf("user %s removed", args[0]))

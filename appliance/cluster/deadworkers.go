@@ -69,7 +69,7 @@ func (q *Quorum) refusesElsewhere(ctx context.Context, id, addr string) bool {
 		}
 		within, cancel := context.WithTimeout(ctx, 2*probeWithin)
 		var yes bool
-		err := q.Peers.Ask(within, m.Addr, "refuses", api.NodeRequest{Node: addr}, &yes)
+		err := api.MethodRefuses.Call(within, q.Peers.To(m.Addr), api.NodeRequest{Node: addr}, &yes)
 		cancel()
 		if err == nil {
 			return yes

@@ -10,11 +10,11 @@ import (
 	"sync/atomic"
 	"time"
 
+	"seikan/appliance/api"
 	"seikan/appliance/mux"
 	"seikan/db/state"
 	"seikan/engine/foundation/keyring"
 	"seikan/engine/jobfile/job"
-	"seikan/engine/runtime/rpc"
 )
 
 // Keyring holds the cluster key, which proves membership and seals the values of sensitive options. The node
@@ -184,10 +184,7 @@ func (k *Keyring) takeKey(ctx context.Context, addrs []string) error {
 	for _, addr := range addrs {
 		var key []byte
 		asking, cancel := context.WithTimeout(ctx, 5*time.Second)
-		conn, err := k.Peers.Dial(addr)
-		if err == nil {
-			err = rpc.Ask(asking, conn, "cluster-key", nil, &key)
-		}
+		err := api.MethodClusterKey.Call(asking, k.Peers.To(addr), api.Empty{}, &key)
 		cancel()
 		switch {
 		case err != nil:

@@ -192,7 +192,7 @@ func (k *Keyring) OfNodes(ctx context.Context, refresh bool) ([]api.NodeKeys, er
 	var asking sync.WaitGroup
 	for i, m := range members {
 		asking.Go(func() {
-			if err := k.Peers.Ask(ctx, m.Addr, "key.own", refresh, &out[i]); err != nil {
+			if err := api.MethodKeyOwn.Call(ctx, k.Peers.To(m.Addr), refresh, &out[i]); err != nil {
 				out[i].Error = err.Error()
 			}
 			out[i].Addr = m.Addr

@@ -83,19 +83,6 @@ var (
 	KeepAlive = keepalive.ClientParameters{Time: 10 * time.Second, Timeout: 3 * time.Second}
 )
 
-// AskMaster sends a request to the master, which may be this node.
-func (p *Peers) AskMaster(ctx context.Context, method string, question, answer any) error {
-	addr := p.MasterAddr()
-	if addr == "" {
-		return p.Raft.NoLeader()
-	}
-	conn, err := p.Dial(addr)
-	if err != nil {
-		return err
-	}
-	return rpc.Ask(ctx, conn, method, question, answer)
-}
-
 // Close closes all connections.
 func (p *Peers) Close() {
 	p.mu.Lock()
@@ -127,19 +114,41 @@ func (p *Peers) Find(name string) (id, addr string, err error) {
 }
 
 // Forward sends a request to the node that it names.
-func (p *Peers) Forward(ctx context.Context, method string, q api.NodeRequest) error {
+func (p *Peers) Forward(ctx context.Context, method api.Method[api.NodeRequest, api.Empty], q api.NodeRequest) error {
 	_, addr, err := p.Find(q.Node)
 	if err != nil {
 		return err
 	}
-	return p.Ask(ctx, addr, method, q, nil)
+	return method.Call(ctx, p.To(addr), q, nil)
 }
 
-// Ask sends a request to the node at an address.
-func (p *Peers) Ask(ctx context.Context, addr, method string, question, answer any) error {
-	conn, err := p.Dial(addr)
+// To returns the transport to the node at an address.
+func (p *Peers) To(addr string) api.Transport { return nodeTransport{p, addr} }
+
+// ToMaster returns the transport to the master, which may be this node.
+func (p *Peers) ToMaster() api.Transport { return masterTransport{p} }
+
+type nodeTransport struct {
+	peers *Peers
+	addr  string
+}
+
+// Ask implements api.Transport.
+func (t nodeTransport) Ask(ctx context.Context, method string, request, response any) error {
+	conn, err := t.peers.Dial(t.addr)
 	if err != nil {
 		return err
 	}
-	return rpc.Ask(ctx, conn, method, question, answer)
+	return rpc.Ask(ctx, conn, method, request, response)
+}
+
+type masterTransport struct{ peers *Peers }
+
+// Ask implements api.Transport.
+func (t masterTransport) Ask(ctx context.Context, method string, request, response any) error {
+	addr := t.peers.MasterAddr()
+	if addr == "" {
+		return t.peers.Raft.NoLeader()
+	}
+	return t.peers.To(addr).Ask(ctx, method, request, response)
 }

@@ -20,7 +20,6 @@ import (
 	"seikan/engine/jobfile/job"
 	"seikan/engine/manage/submit"
 	"seikan/engine/plugin"
-	"seikan/engine/runtime/rpc"
 )
 
 // A node whose key file is missing runs without it. Jobs with sealed values wait until the key is back, and
@@ -75,12 +74,8 @@ func (k *Keyring) askForKey(ctx context.Context) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
-	conn, err := k.Peers.Dial(addr)
-	if err != nil {
-		return
-	}
 	var key []byte
-	if err := rpc.Ask(ctx, conn, "cluster-key", nil, &key); err != nil || len(key) == 0 {
+	if err := api.MethodClusterKey.Call(ctx, k.Peers.To(addr), api.Empty{}, &key); err != nil || len(key) == 0 {
 		return
 	}
 	if err := k.keepKey(key); err != nil {

@@ -123,7 +123,7 @@ func (q *Quorum) HandOver(ctx context.Context, to api.NodeRequest) (api.Empty, e
 		}
 		group.Go(func() error {
 			var a api.About
-			if err := q.Peers.Ask(asking, p.Addr, "about", api.Empty{}, &a); err != nil {
+			if err := api.MethodAbout.Call(asking, q.Peers.To(p.Addr), api.Empty{}, &a); err != nil {
 				all[i].reachable = false
 			}
 			all[i].draining = a.Draining

@@ -85,7 +85,7 @@ func clusterFacts(ctx context.Context, c *config.Config) ([]Node, *api.ClusterSt
 		if client, err := ask(c, c.ClusterName, n.Addr); err == nil {
 			var s api.ClusterStatus
 			asking, cancel := context.WithTimeout(ctx, timeout)
-			err := client.Ask(asking, "cluster.status", struct{}{}, &s)
+			err := api.MethodClusterStatus.Call(asking, client, api.Empty{}, &s)
 			cancel()
 			if err == nil {
 				return out, &s, ""

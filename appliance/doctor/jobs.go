@@ -26,7 +26,8 @@ func jobFacts(ctx context.Context, c *config.Config, status *api.ClusterStatus) 
 	for _, n := range status.Nodes {
 		var out JobFacts
 		if client, err := ask(c, status.Name, n.Addr); n.Master && err == nil &&
-			client.Ask(ctx, "jobs.failing", api.Empty{}, &out.Failing) == nil && client.Ask(ctx, "alert.list", api.Empty{}, &out.Alerts) == nil {
+			api.MethodJobsFailing.Call(ctx, client, api.Empty{}, &out.Failing) == nil &&
+			api.MethodAlertList.Call(ctx, client, api.Empty{}, &out.Alerts) == nil {
 			return &out
 		}
 	}

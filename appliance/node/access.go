@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"slices"
 	"strings"
 	"time"
 
@@ -55,7 +54,7 @@ func (s *httpServer) adminAPI() http.Handler {
 		switch {
 		case proven:
 			answer.ServeHTTP(w, r)
-		case s.Config.HTTP.RequireLogin || forAdmins(strings.TrimPrefix(r.URL.Path, api.Path)):
+		case s.Config.HTTP.RequireLogin || s.requiresKey(strings.TrimPrefix(r.URL.Path, api.Path)):
 			sendError(w, fmt.Errorf("%w: run it on the host of a node as root or as the node's user, or put the key of the nodes into this host's configuration directory", api.ErrKey))
 		default:
 			open.ServeHTTP(w, r)
@@ -93,12 +92,4 @@ func (s *Server) offerSetup(ctx context.Context, show func(url string)) {
 		}
 		return
 	}
-}
-
-// forAdmins reports whether a method of the admin API requires the cluster key, whichever host calls it.
-func forAdmins(method string) bool {
-	if strings.HasPrefix(method, "key.") || strings.HasPrefix(method, "holder.") {
-		return true
-	}
-	return strings.HasPrefix(method, "user.") || strings.HasPrefix(method, "channel.") || slices.Contains([]string{"connection.save", "connection.remove", "connection.probe", "connection.group"}, method)
 }

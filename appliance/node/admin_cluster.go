@@ -87,13 +87,13 @@ func (c *clusterAPI) Status(ctx context.Context) (api.ClusterStatus, error) {
 	}
 	mayHaveBackups := c.Backups != nil || c.Config.Role == config.Worker // a worker opens no map-store
 	if mayHaveBackups && hasMaster {
-		if err := c.peers.AskMaster(ctx, "backups", api.Empty{}, &out.Backups); err != nil {
+		if err := methodBackups.Call(ctx, c.peers.ToMaster(), api.Empty{}, &out.Backups); err != nil {
 			out.Warnings = append(out.Warnings, "cannot get the age of the newest backup from the master: "+err.Error())
 		} else if w := out.Backups.Warning(); w != "" && (out.Backups != nil || c.Backups != nil) {
 			out.Warnings = append(out.Warnings, w)
 		}
 	}
-	if err := c.peers.AskMaster(ctx, "key", api.Empty{}, &out.Key); err != nil { // no master, or one of an earlier version
+	if err := methodKey.Call(ctx, c.peers.ToMaster(), api.Empty{}, &out.Key); err != nil { // no master, or one of an earlier version
 		c.Log.Debug("the master did not report which jobs wait for the cluster key", "error", err)
 	} else if w := out.Key.Warning(); w != "" {
 		out.Warnings = append(out.Warnings, w)
@@ -145,7 +145,7 @@ func usageOf(v master.NodeView) *api.NodeUsage {
 }
 
 func (p *placement) tagNode(ctx context.Context, q api.NodeRequest) (api.Empty, error) {
-	err := p.peers.Forward(ctx, "tagging", q)
+	err := p.peers.Forward(ctx, methodTagging, q)
 	if err == nil {
 		p.audit(ctx, state.TagsChanged, q.Node)
 	}
@@ -220,7 +220,7 @@ func (c *clusterAPI) transfer(ctx context.Context, q api.NodeRequest) (api.Empty
 		}
 		q.Node = id
 	}
-	err := c.peers.AskMaster(ctx, "stepdown", q, nil)
+	err := methodStepDown.Call(ctx, c.peers.ToMaster(), q, nil)
 	if err == nil {
 		c.placement.audit(ctx, state.MasterMoved, q.Node)
 	}

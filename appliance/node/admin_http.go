@@ -39,6 +39,7 @@ type httpServer struct {
 	console      consoleapi.Backend
 	requests     func(ctx context.Context, method string, body json.RawMessage) (any, error) // of the admin API
 	bodies       *rest.Bodies                                                                // limits the memory of all request bodies together
+	requiresKey  func(method string) bool
 	restHandlers restHandlers
 	accounts     *auth.Accounts
 	tokenLimit   tokenLimit
@@ -81,7 +82,7 @@ func (s *httpServer) decodeAdmin(r *http.Request) (any, error) {
 		return nil, err
 	}
 	method := strings.TrimPrefix(r.URL.Path, api.Path)
-	if method != "about" && !strings.HasPrefix(method, "cluster.") && s.Disk.ClusterID() == "" {
+	if method != api.MethodAbout.Name() && !strings.HasPrefix(method, "cluster.") && s.Disk.ClusterID() == "" {
 		return nil, api.ErrNotReady
 	}
 	return s.requests(r.Context(), method, body)

@@ -11,11 +11,8 @@ import (
 	"seikan/appliance/cluster"
 	"seikan/appliance/history"
 	"seikan/db/state"
-	"seikan/engine/foundation/report"
 	"seikan/engine/plugin/connpool"
-	"seikan/engine/plugin/incremental"
 	"seikan/engine/plugin/pathguard"
-	"seikan/engine/runtime/master"
 )
 
 // jobAPI submits, shows, and plans jobs.
@@ -29,140 +26,6 @@ type jobAPI struct {
 	ids     *state.JobIDs
 	warm    *connpool.Pool  // connections shared between jobs; nil: each job opens its own
 	private pathguard.Paths // files that jobs must not access
-}
-
-// adminHandler handles one method that other nodes (by RPC) or the command line (by HTTP) may call.
-type adminHandler func(ctx context.Context, body json.RawMessage) (any, error)
-
-// to adapts a typed function to an adminHandler.
-func to[Q, A any](f func(context.Context, Q) (A, error)) adminHandler {
-	return func(ctx context.Context, body json.RawMessage) (any, error) {
-		var q Q
-		if len(body) > 0 {
-			if err := json.Unmarshal(body, &q); err != nil {
-				return nil, fmt.Errorf("%w: %w", api.ErrRequest, err)
-			}
-		}
-		return f(ctx, q)
-	}
-}
-
-// handlers returns all methods of this node by name. Those that only the master can handle fail on other nodes
-// with master.ErrNotMaster.
-func (s *Server) handlers() map[string]adminHandler {
-	return map[string]adminHandler{
-		"about": to(func(ctx context.Context, _ api.Empty) (api.About, error) { return s.clusterAPI.about(ctx), nil }),
-
-		"wake": to(func(context.Context, api.Empty) (api.Empty, error) {
-			s.Master.Wake()
-			return api.Empty{}, nil
-		}),
-		"progress": to(s.jobAPI.progressHere),
-		"stalled":  to(func(context.Context, api.Empty) (map[string]string, error) { return s.Master.Stalled() }),
-		"counters": to(s.jobAPI.countersHere),
-		// Nodes of release 0.3.0 and earlier ask for these two, for their history.
-		"counters.all":    shared(func() (map[string]map[string]int64, error) { return s.Master.AllCounters() }),
-		"tables.progress": shared(func() (map[string]*master.JobProgress, error) { return s.Master.TableProgress() }),
-
-		"samples":  to(func(_ context.Context, q api.JobRequest) ([]master.Sample, error) { return s.Master.Samples(q.ID) }),
-		"nodes":    to(func(context.Context, api.Empty) ([]master.NodeView, error) { return s.Master.Nodes() }),
-		"disk":     to(func(context.Context, api.Empty) (api.DiskRoom, error) { return s.diskRoom(), nil }),
-		"warnings": to(s.jobAPI.diskWarnings),
-		"folders":  to(func(context.Context, api.Empty) (map[string]string, error) { return s.Master.CheckpointFolders() }),
-		"key":      to(s.keys.Status), // whether it is there, never the key itself
-		"backups":  to(s.uploads.backupsHere),
-		"backup":   to(s.uploads.backUpHere),
-		"stepdown": to(s.quorum.HandOver),
-		"refuses":  to(func(ctx context.Context, q api.NodeRequest) (bool, error) { return cluster.Refuses(ctx, q.Node), nil }),
-		"vitals":   to(s.clusterAPI.statsHere),
-		"draining": to(s.placement.setDraining),
-		"tagging":  to(s.placement.setTags),
-		"logs":     to(s.logAPI.logsHere),
-		"lognames": to(s.logAPI.logNames),
-
-		"console.running": to(s.runningHere),
-		"console.live":    to(s.liveHere),
-		"history.since": to(func(_ context.Context, q history.Cursor) (history.JournalPage, error) {
-			return s.record.journal.Since(q), nil
-		}),
-		"history.holding": to(func(ctx context.Context, _ api.Empty) (history.Coverage, error) { return s.record.holding(ctx) }),
-		"history.part":    to(s.record.makePart),
-		"history.piece":   to(s.record.piece),
-		"holder.samples":  to(s.record.receive),
-		"holder.totals":   to(s.record.feed.Since),
-		"holder.adopt":    done(s.record.adopt),
-		api.MethodQuery:   to(s.queryForCommand),
-		"console.logs":    to(s.logAPI.entriesHere),
-		"console.config":  to(s.configHere),
-
-		"job.submit":   to(s.jobAPI.Submit),
-		"job.restore":  to(s.jobAPI.Submit), // its own method, since nodes of older versions would ignore From in job.submit
-		"job":          to(s.jobAPI.job),
-		"jobs":         to(s.jobAPI.jobPage),
-		"job.progress": to(s.jobAPI.Progress),
-		api.MethodSetDesired: to(func(ctx context.Context, q api.JobRequest) (state.Job, error) {
-			return s.jobAPI.SetDesired(ctx, q.ID, q.Want)
-		}),
-		"job.pipelines": to(func(ctx context.Context, q api.JobRequest) ([]state.Pipeline, error) {
-			return s.jobs.Pipelines(ctx, q.ID)
-		}),
-		"job.checkpoints": to(func(ctx context.Context, q api.JobRequest) ([]state.Checkpoint, error) {
-			return s.jobs.Checkpoints(ctx, q.ID, q.Limit)
-		}),
-		"job.runs": to(func(ctx context.Context, q api.JobRequest) ([]state.Run, error) { return s.jobs.Runs(ctx, q.ID) }),
-		"job.events": to(func(ctx context.Context, q api.JobRequest) ([]state.Event, error) {
-			return s.jobs.Events(ctx, q.ID, q.After, q.Limit)
-		}),
-		"job.tables": to(func(ctx context.Context, q api.JobRequest) ([]state.Table, error) { return s.jobs.Tables(ctx, q.ID) }),
-		"job.report": to(func(ctx context.Context, q api.JobRequest) (report.Report, error) {
-			return s.jobs.ReportOfRun(ctx, q.ID, q.Run)
-		}),
-		"jobs.tables": to(func(ctx context.Context, _ api.Empty) (map[string]state.TableCounts, error) {
-			return s.jobs.CountTables(ctx)
-		}),
-		"job.schema": to(func(ctx context.Context, q api.JobRequest) ([]state.SchemaChange, error) {
-			return s.jobs.SchemaChanges(ctx, q.ID)
-		}),
-		"job.schema.decide": to(func(ctx context.Context, q api.SchemaDecision) ([]state.SchemaChange, error) {
-			return s.jobs.DecideSchemaChanges(ctx, q.ID, q.Changes, q.Decision)
-		}),
-		"job.cutover.request": to(s.cutOver),
-		"job.cutover": to(func(ctx context.Context, q api.JobRequest) (state.Cutover, error) {
-			return s.jobs.Cutover(ctx, q.ID)
-		}),
-		"job.move":        to(s.hosts.move),
-		"job.resync":      to(s.resync),
-		"job.logs":        to(s.logAPI.jobLogs),
-		"job.compare":     to(s.compareJob),
-		"job.definitions": to(s.compareDefinitions),
-		"job.forget": to(func(ctx context.Context, q api.ForgetRequest) (bool, error) {
-			return incremental.Forget(ctx, s.jobs, s.Blobs, q.Name, q.File)
-		}),
-
-		"cluster.status":    to(func(ctx context.Context, _ api.Empty) (api.ClusterStatus, error) { return s.clusterAPI.Status(ctx) }),
-		"cluster.backup":    to(s.uploads.backUpNow),
-		"cluster.join":      to(s.formation.Join),
-		"cluster.remove":    to(s.clusterAPI.removeNode),
-		"cluster.removed":   to(func(ctx context.Context, _ api.Empty) ([]state.RemovedNode, error) { return s.jobs.RemovedNodes(ctx) }),
-		"cluster.retire":    done(s.clusterAPI.retireNode),
-		"cluster.transfer":  to(s.clusterAPI.transfer),
-		"cluster.bootstrap": to(s.formation.Force),
-		"node.drain":        to(s.placement.drainNode),
-		"node.tags":         to(s.placement.tagNode),
-		api.MethodQueried: to(func(_ context.Context, q api.Queried) (api.Empty, error) {
-			s.queries.Ended(q.Record())
-			return api.Empty{}, nil
-		}),
-	}
-}
-
-// answer calls the handler of a method.
-func (s *Server) answer(ctx context.Context, method string, body json.RawMessage) (any, error) {
-	q := s.admin[method]
-	if q == nil {
-		return nil, fmt.Errorf("%w: this node, version %s, does not support %q", api.ErrRequest, s.Version, method)
-	}
-	return q(ctx, body)
 }
 
 func (a *jobAPI) job(ctx context.Context, q api.JobRequest) (state.Job, error) {
@@ -197,7 +60,7 @@ func (a *jobAPI) asSeen(ctx context.Context, jobs []state.Job) []state.Job {
 // stalled returns why jobs wait of which nothing runs. It has none if there is no master, or one of an older version.
 func (a *jobAPI) stalled(ctx context.Context) map[string]string {
 	var out map[string]string
-	if a.peers.AskMaster(ctx, "stalled", nil, &out) != nil {
+	if methodStalled.Call(ctx, a.peers.ToMaster(), api.Empty{}, &out) != nil {
 		return nil
 	}
 	return out
@@ -242,7 +105,7 @@ func (a *jobAPI) Progress(ctx context.Context, q api.JobRequest) (api.JobProgres
 		return p, nil
 	}
 	var live api.JobProgress
-	if err := a.peers.AskMaster(ctx, "progress", q, &live); err == nil { // otherwise no master is elected at the moment
+	if err := methodProgress.Call(ctx, a.peers.ToMaster(), q, &live); err == nil { // otherwise no master is elected at the moment
 		p.Counters = live.Counters
 		p.Pipelines = live.Pipelines
 		p.Waiting = live.Waiting
@@ -286,15 +149,28 @@ func (a *jobAPI) countersHere(_ context.Context, ids []string) (map[string]map[s
 	return out, nil
 }
 
-// checkpointHandlers adds the methods for checkpoints. Any node can handle them, since reads and writes go
-// through the leader.
-func (s *Server) checkpointHandlers(all map[string]adminHandler) {
-	c := func() history.Checkpoints { return history.Checkpoints{Jobs: s.jobs, Blobs: s.Blobs} }
-	all["checkpoint.show"] = to(func(ctx context.Context, q api.CheckpointRequest) (api.CheckpointDetails, error) {
-		return c().Look(ctx, q.Key)
-	})
-	all["checkpoint.verify"] = to(func(ctx context.Context, q api.CheckpointRequest) (string, error) { return c().Verify(ctx, q.Key) })
-	all["checkpoint.delete"] = to(func(ctx context.Context, q api.CheckpointRequest) (api.Empty, error) {
-		return api.Empty{}, c().Delete(ctx, q.Key, q.Force)
-	})
+func (s *Server) wakeHere(context.Context, api.Empty) error {
+	s.Master.Wake()
+	return nil
+}
+
+func (s *Server) decideSchemaChanges(ctx context.Context, q api.SchemaDecision) ([]state.SchemaChange, error) {
+	return s.jobs.DecideSchemaChanges(ctx, q.ID, q.Changes, q.Decision)
+}
+
+// checkpoints works on any node, since reads and writes go through the leader.
+func (s *Server) checkpoints() history.Checkpoints {
+	return history.Checkpoints{Jobs: s.jobs, Blobs: s.Blobs}
+}
+
+func (s *Server) showCheckpoint(ctx context.Context, q api.CheckpointRequest) (api.CheckpointDetails, error) {
+	return s.checkpoints().Look(ctx, q.Key)
+}
+
+func (s *Server) verifyCheckpoint(ctx context.Context, q api.CheckpointRequest) (string, error) {
+	return s.checkpoints().Verify(ctx, q.Key)
+}
+
+func (s *Server) deleteCheckpoint(ctx context.Context, q api.CheckpointRequest) error {
+	return s.checkpoints().Delete(ctx, q.Key, q.Force)
 }

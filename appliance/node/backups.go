@@ -140,6 +140,6 @@ func (s *stateBackups) folder() string {
 
 // backUpNow asks the master for a backup.
 func (s *stateBackups) backUpNow(ctx context.Context, _ api.Empty) (out api.BackupStatus, err error) {
-	err = s.peers.AskMaster(ctx, "backup", api.Empty{}, &out)
+	err = methodBackup.Call(ctx, s.peers.ToMaster(), api.Empty{}, &out)
 	return out, err
 }

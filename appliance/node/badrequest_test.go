@@ -98,7 +98,7 @@ func TestBadRequestsAreAnsweredAlikeByEveryNode(t *testing.T) {
 		for method, q := range map[string]struct {
 			body   string
 			status int
-		}{"jobs": {"{", 400}, "nothing": {"{}", 400}, "job": {`{"id":"1"}`, 404}, api.MethodSetDesired: {`{"id":"` + done.ID + `","want":"SAVEPOINT"}`, 409}, "job.submit": {`{"format":"json","text":"{"}`, 400}} {
+		}{"jobs": {"{", 400}, "nothing": {"{}", 400}, "job": {`{"id":"1"}`, 404}, "job.wish": {`{"id":"` + done.ID + `","want":"SAVEPOINT"}`, 409}, "job.submit": {`{"format":"json","text":"{"}`, 400}} {
 			if status, text := post(t, door+method, "", strings.NewReader(q.body)); status != q.status || !strings.Contains(text, `"error"`) {
 				t.Errorf("%s at the door of node %d: %d %s", method, i, status, text)
 			}

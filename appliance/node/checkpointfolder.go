@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"seikan/appliance/api"
 	"seikan/appliance/cluster"
 	"seikan/db/durable"
 	"seikan/db/state"
@@ -136,7 +137,7 @@ func (c *checkpointFolder) look(ctx context.Context) (folderState, error) {
 	}
 	if time.Since(c.asked) >= every {
 		others := map[string]string{}
-		if err := c.peers.AskMaster(ctx, "folders", nil, &others); err != nil {
+		if err := methodFolders.Call(ctx, c.peers.ToMaster(), api.Empty{}, &others); err != nil {
 			c.Log.Debug("the master did not report which checkpoint directories the nodes have", "error", err) // it may have an older version
 		}
 		delete(others, c.Raft.Addr())

@@ -72,7 +72,7 @@ func (b consoleBackend) Nodes(ctx context.Context) (consoleapi.NodeFacts, error)
 			ctx, cancel := context.WithTimeout(ctx, time.Second)
 			defer cancel()
 			var v rest.NodeStats
-			if b.s.peers.Ask(ctx, n.Addr, "vitals", api.Empty{}, &v) == nil {
+			if methodVitals.Call(ctx, b.s.peers.To(n.Addr), api.Empty{}, &v) == nil {
 				f.Stats = &v
 			}
 		})
@@ -84,13 +84,13 @@ func (b consoleBackend) Nodes(ctx context.Context) (consoleapi.NodeFacts, error)
 // Running implements consoleapi.Backend.
 func (b consoleBackend) Running(ctx context.Context, ids []string) (consoleapi.Running, error) {
 	var out consoleapi.Running
-	return out, b.s.peers.AskMaster(ctx, "console.running", ids, &out)
+	return out, methodConsoleRunning.Call(ctx, b.s.peers.ToMaster(), ids, &out)
 }
 
 // Live implements consoleapi.Backend.
 func (b consoleBackend) Live(ctx context.Context, jobID string) (*master.Live, error) {
 	var out *master.Live
-	return out, b.s.peers.AskMaster(ctx, "console.live", api.JobRequest{ID: jobID}, &out)
+	return out, methodConsoleLive.Call(ctx, b.s.peers.ToMaster(), api.JobRequest{ID: jobID}, &out)
 }
 
 // runningHere answers console.running on the master.

@@ -30,7 +30,7 @@ func (b consoleBackend) Logs(ctx context.Context, node string, s consoleapi.LogS
 			within, cancel := context.WithTimeout(ctx, 2*time.Second)
 			defer cancel()
 			part := out[i]
-			out[i].Silent = b.s.peers.Ask(within, part.Node, "console.logs", s, &part) != nil
+			out[i].Silent = methodConsoleLogs.Call(within, b.s.peers.To(part.Node), s, &part) != nil
 			if !out[i].Silent {
 				part.NodeID, part.Node = out[i].NodeID, out[i].Node
 				out[i] = part
@@ -51,7 +51,7 @@ func (b consoleBackend) Config(ctx context.Context, node string) (consoleapi.Nod
 	ctx, cancel := context.WithTimeout(ctx, 3*time.Second)
 	defer cancel()
 	var out consoleapi.NodeConfig
-	return out, b.s.peers.Ask(ctx, node, "console.config", api.Empty{}, &out)
+	return out, methodConsoleConfig.Call(ctx, b.s.peers.To(node), api.Empty{}, &out)
 }
 
 // configHere returns the settings of this node and its configuration files as they are now, secrets hidden.

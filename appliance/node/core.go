@@ -62,12 +62,13 @@ func assemble(c *core) *Server {
 	s.folder = &checkpointFolder{core: c, peers: s.peers}
 	s.uploads = &stateBackups{core: c, bootstrap: s.bootstrap, network: s.network, peers: s.peers}
 	s.http = &httpServer{
-		core:     c,
-		network:  s.network,
-		bodies:   rest.NewBodies(roomForBodies),
-		backend:  restBackend{s},
-		console:  consoleBackend{s},
-		requests: s.answerClient,
+		core:        c,
+		network:     s.network,
+		bodies:      rest.NewBodies(roomForBodies),
+		backend:     restBackend{s},
+		console:     consoleBackend{s},
+		requests:    s.answerClient,
+		requiresKey: s.requiresKey,
 	}
 	gate := &upgradeGate{core: c, gossip: s.gossip, peers: s.peers}
 	s.jobAPI = &jobAPI{core: c, keys: s.keys, peers: s.peers, gate: gate, private: privateOf(c.Config)}

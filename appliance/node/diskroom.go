@@ -35,7 +35,7 @@ func (a *jobAPI) diskRooms(ctx context.Context) []api.DiskRoom {
 	ctx, cancel := context.WithTimeout(ctx, 500*time.Millisecond)
 	defer cancel()
 	var master api.DiskRoom
-	if a.peers.AskMaster(ctx, "disk", nil, &master) == nil { // otherwise it is offline, or has an older version
+	if methodDisk.Call(ctx, a.peers.ToMaster(), api.Empty{}, &master) == nil { // otherwise it is offline, or has an older version
 		out = append(out, master)
 	}
 	return out

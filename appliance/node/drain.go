@@ -63,7 +63,7 @@ func (p *placement) storeDrain(on bool) error {
 }
 
 func (p *placement) drainNode(ctx context.Context, q api.NodeRequest) (api.Empty, error) {
-	err := p.peers.Forward(ctx, "draining", q)
+	err := p.peers.Forward(ctx, methodDraining, q)
 	if err == nil && q.On {
 		p.audit(ctx, state.NodeDrained, q.Node)
 	} else if err == nil {

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
-	"strings"
 
 	"seikan/appliance/api"
 	"seikan/db"
@@ -15,102 +14,27 @@ import (
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/conceal"
 	"seikan/engine/foundation/lazyregexp"
-	"seikan/engine/runtime/rejected"
 )
 
-// A methodRule returns an error unless the caller of ctx may send a request of the admin API.
-type methodRule func(ctx context.Context, jobs *state.Jobs, body json.RawMessage) error
+// A memberCheck returns an error unless the caller of ctx may use the job that a request names.
+type memberCheck[Q any] func(ctx context.Context, jobs *state.Jobs, request Q) error
 
-// ruleFor adapts a typed function to a methodRule. It decodes a request as the method's handler does.
-func ruleFor[Q any](check func(context.Context, *state.Jobs, Q) error) methodRule {
-	return func(ctx context.Context, jobs *state.Jobs, body json.RawMessage) error {
-		_, err := done(func(ctx context.Context, q Q) error { return check(ctx, jobs, q) })(ctx, body)
-		return err
-	}
-}
-
-// runRule admits the members of the group of the run that a request names.
-func runRule[Q any](jobID func(Q) string) methodRule {
-	return ruleFor(func(ctx context.Context, jobs *state.Jobs, q Q) error { return jobs.CheckRun(ctx, jobID(q)) })
+// ofRun admits the members of the group of the run that a request names.
+func ofRun[Q any](jobID func(Q) string) memberCheck[Q] {
+	return func(ctx context.Context, jobs *state.Jobs, q Q) error { return jobs.CheckRun(ctx, jobID(q)) }
 }
 
 var (
-	comparisonRule = runRule(func(q api.CompareRequest) string { return q.ID })
-	checkpointRule = runRule(func(q api.CheckpointRequest) string { return q.Key.JobID })
+	ofComparison = ofRun(func(q api.CompareRequest) string { return q.ID })
+	ofCheckpoint = ofRun(func(q api.CheckpointRequest) string { return q.Key.JobID })
 )
 
-// memberMethods are the methods for the members of a job's group.
-var memberMethods = map[string]methodRule{
-	"job.logs":            runRule(func(q api.LogRequest) string { return q.ID }),
-	"job.resync":          runRule(func(q api.ResyncRequest) string { return q.ID }),
-	"job.schema.decide":   runRule(func(q api.SchemaDecision) string { return q.ID }),
-	"job.cutover.request": runRule(func(q api.CutoverRequest) string { return q.ID }),
-	"rejected":            runRule(func(q rejected.Request) string { return q.JobID }),
-	"job.compare":         comparisonRule,
-	"job.definitions":     comparisonRule,
-	"checkpoint.show":     checkpointRule,
-	"checkpoint.verify":   checkpointRule,
-	"checkpoint.delete":   checkpointRule,
-	"job.move": ruleFor(func(ctx context.Context, jobs *state.Jobs, q api.MoveRequest) error {
-		return cmp.Or(jobs.CheckRun(ctx, q.Job), jobs.CheckJob(ctx, q.Job))
-	}),
-	"job.forget": ruleFor(func(ctx context.Context, jobs *state.Jobs, q api.ForgetRequest) error {
-		return cmp.Or(jobs.CheckJob(ctx, q.Name), jobs.CheckJob(ctx, q.File))
-	}),
+func ofMovedJob(ctx context.Context, jobs *state.Jobs, q api.MoveRequest) error {
+	return cmp.Or(jobs.CheckRun(ctx, q.Job), jobs.CheckJob(ctx, q.Job))
 }
 
-// selfCheckingMethods are the methods whose services look at the caller.
-var selfCheckingMethods = []string{
-	"job.submit", "job.restore", api.MethodSetDesired, "saved.save", "saved.act", "saved.act.label", "saved.backfill", "saved.delete",
-	"saved.holdings", "saved.remove", "schedule.save", "schedule.pause", "schedule.remove", "cleanup.dismiss", "connection.test",
-	"rule.save", "rule.remove",
-}
-
-// readingMethods are the methods that show jobs to everybody. Non-members get the answers without the values of rows.
-var readingMethods = []string{
-	"job", "jobs", "job.progress", "job.pipelines", "job.checkpoints", "job.runs", "job.events", "job.tables", "job.report", "job.schema",
-	"job.cutover", "jobs.tables", "jobs.failing", "saved.list", "saved.show", "schedule.list", "cleanup.list", "connection.list", "alert.list",
-}
-
-// clusterMethods are the methods that concern neither jobs nor connections, besides those that begin with "cluster." or "node.".
-var clusterMethods = []string{"about", "nodes", "disk", "warnings", "folders", "key", "backups", "saved.triggers", api.MethodQueried}
-
-func concernsCluster(method string) bool {
-	return strings.HasPrefix(method, "cluster.") || strings.HasPrefix(method, "node.") || slices.Contains(clusterMethods, method)
-}
-
-// answerClient is answer for a client of the admin API, which belongs to no group unless it has proved the cluster key. Once groups
-// are in use, a method that none of the lists above has requires that key.
-func (s *Server) answerClient(ctx context.Context, method string, body json.RawMessage) (any, error) {
-	if concernsCluster(method) || s.admin[method] == nil || state.CallerOf(ctx).Admin || slices.Contains(selfCheckingMethods, method) {
-		return s.answer(ctx, method, body)
-	}
-	if slices.Contains(readingMethods, method) {
-		answer, err := s.answer(ctx, method, body)
-		if err != nil {
-			return nil, err
-		}
-		var about api.JobRequest
-		_ = json.Unmarshal(body, &about) // other requests are about no single job
-		return withholdRows(answer, about.ID, s.jobs.HiddenRuns(ctx)), nil
-	}
-	if err := s.admitMethod(ctx, method, body); err != nil {
-		return nil, err
-	}
-	return s.answer(ctx, method, body)
-}
-
-// admitMethod applies the rule of a method to a client without the cluster key. A method without a rule is open only while no
-// groups are in use.
-func (s *Server) admitMethod(ctx context.Context, method string, body json.RawMessage) error {
-	if rule := memberMethods[method]; rule != nil {
-		return rule(db.StaleIfLeaderless(ctx, func() bool { return true }), s.jobs, body)
-	}
-	restricted, err := s.isRestricted(ctx)
-	if restricted {
-		return fmt.Errorf("%w, because the cluster has groups: run it on the host of a node as root or as the node's user", api.ErrKey)
-	}
-	return err
+func ofForgottenJob(ctx context.Context, jobs *state.Jobs, q api.ForgetRequest) error {
+	return cmp.Or(jobs.CheckJob(ctx, q.Name), jobs.CheckJob(ctx, q.File))
 }
 
 var (

@@ -3,7 +3,6 @@ package node
 import (
 	"encoding/json"
 	"fmt"
-	"maps"
 	"net/http"
 	"slices"
 	"strings"
@@ -78,9 +77,9 @@ var reservedREST = map[string][]attempt{
 	"submit-job/upload": {{"", "--b\r\nContent-Disposition: form-data; name=\"config_file\"; filename=\"a.conf\"\r\n\r\n$RAW\r\n--b--\r\n"}},
 }
 
-// reservedMethods has a request for each of memberMethods and selfCheckingMethods.
+// reservedMethods has a request for each method with the rule groupMembers or serviceChecks.
 var reservedMethods = map[string]string{
-	"job.submit": usesLedger, "job.restore": `{"id":"$ID","restore":true}`, api.MethodSetDesired: `{"id":"$ID"}`,
+	"job.submit": usesLedger, "job.restore": `{"id":"$ID","restore":true}`, "job.wish": `{"id":"$ID"}`,
 	"job.logs": `{"id":"$ID"}`, "job.resync": `{"id":"$ID"}`, "job.schema.decide": `{"id":"$ID"}`, "job.cutover.request": `{"id":"$ID"}`,
 	"job.compare": `{"id":"$ID"}`, "job.definitions": `{"id":"$ID"}`, "job.forget": `{"name":"books"}`,
 	"rejected": `{"job_id":"$ID","action":"list"}`, "checkpoint.show": `{"key":{"JobID":"$ID"}}`,
@@ -212,19 +211,17 @@ func (c *teamTest) expectOutside(r request, user string, admitted bool) {
 // checkMethods calls the methods of the admin API from this host, without the cluster key.
 func (c *teamTest) checkMethods() {
 	s := c.nodes[0]
-	reserved := slices.AppendSeq(slices.Clone(selfCheckingMethods), maps.Keys(memberMethods))
-	for _, method := range slices.Concat(reserved, readingMethods, clusterMethods) {
-		if s.admin[method] == nil {
-			c.t.Errorf("there is no method %s", method)
-		}
-	}
-	for method := range s.admin {
+	for method, rule := range recordedRules(c.t) {
 		url := "http://" + s.Addr() + api.Path + method
-		switch {
-		case concernsCluster(method):
-		case slices.Contains(reserved, method):
+		switch rule {
+		case anyClient:
+		case nodesOnly:
+			if status, answer := c.send(withKey, "POST", url, "{}"); !strings.Contains(answer, "does not support") {
+				c.t.Errorf("%s from a client: %d %.300s", method, status, answer)
+			}
+		case groupMembers, serviceChecks:
 			c.expectOutside(request{method: "POST", url: url, body: reservedMethods[method], reserved: true}, "", true)
-		case slices.Contains(readingMethods, method):
+		case rowsWithheld:
 			c.expectOutside(request{method: "POST", url: url, body: `{"id":"$ID","name":"books","limit":100}`}, "", true)
 		default:
 			if status, answer := c.send("", "POST", url, "{}"); status != http.StatusForbidden || !strings.Contains(answer, "cluster key") {

@@ -73,7 +73,7 @@ func (r *record) offer(ctx context.Context, adopted map[string]bool) error {
 		if adopted[m.ID] {
 			continue
 		}
-		if err := r.peers.Ask(ctx, m.Addr, "holder.adopt", q, nil); err != nil {
+		if err := methodHolderAdopt.Call(ctx, r.peers.To(m.Addr), q, nil); err != nil {
 			failed = errors.Join(failed, fmt.Errorf("node %s: %w", m.Addr, err))
 			continue
 		}

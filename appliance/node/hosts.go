@@ -27,19 +27,6 @@ type hosts struct {
 
 var _ master.Hosts = (*hosts)(nil)
 
-// handler returns the handler of a method that only other nodes may call, or nil.
-func (h *hosts) handler(method string) adminHandler {
-	switch method {
-	case "paths.examine":
-		return to(h.examineHere)
-	case "job.plan":
-		return to(h.planHere)
-	case "console.try":
-		return to(h.tryHere)
-	}
-	return nil
-}
-
 var _ consoleapi.Placer = consoleControl{}
 
 // Locate implements consoleapi.Placer.
@@ -49,7 +36,7 @@ func (c consoleControl) Locate(ctx context.Context, name string, file *job.File)
 
 // TryOn implements consoleapi.Placer.
 func (c consoleControl) TryOn(ctx context.Context, addr string, t consoleapi.Trial) (out consoleapi.TrialResult, err error) {
-	err = c.s.peers.Ask(ctx, addr, "console.try", t, &out)
+	err = methodConsoleTry.Call(ctx, c.s.peers.To(addr), t, &out)
 	return out, err
 }
 
@@ -125,7 +112,7 @@ func (h *hosts) locate(ctx context.Context, row state.Job, file *job.File, submi
 // Examine implements master.Hosts.
 func (h *hosts) Examine(ctx context.Context, addr string, paths []string) (*master.Examined, error) {
 	var out master.Examined
-	return &out, h.s.peers.Ask(ctx, addr, "paths.examine", paths, &out)
+	return &out, methodPathsExamine.Call(ctx, h.s.peers.To(addr), paths, &out)
 }
 
 func (h *hosts) examineHere(ctx context.Context, paths []string) (master.Examined, error) {
@@ -152,7 +139,7 @@ func (h *hosts) examineHere(ctx context.Context, paths []string) (master.Examine
 
 // Plan implements master.Hosts.
 func (h *hosts) Plan(ctx context.Context, addr, jobID string) (out master.Planned, err error) {
-	err = h.s.peers.Ask(ctx, addr, "job.plan", api.JobRequest{ID: jobID}, &out)
+	err = methodJobPlan.Call(ctx, h.s.peers.To(addr), api.JobRequest{ID: jobID}, &out)
 	return out, err
 }
 

@@ -41,7 +41,7 @@ func (l *logAPI) jobLogs(ctx context.Context, q api.LogRequest) (api.LogResponse
 		wg.Go(func() {
 			within, cancel := context.WithTimeout(ctx, 2*time.Second)
 			defer cancel()
-			failed[i] = l.peers.Ask(within, m.Addr, "logs", q, &answers[i])
+			failed[i] = methodLogs.Call(within, l.peers.To(m.Addr), q, &answers[i])
 		})
 	}
 	wg.Wait()

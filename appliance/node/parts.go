@@ -140,7 +140,7 @@ func (r *record) others(ctx context.Context) (map[string]history.Coverage, bool)
 		}
 		asking, cancel := context.WithTimeout(ctx, 5*time.Second)
 		var has history.Coverage
-		err := r.peers.Ask(asking, m.Addr, "history.holding", api.Empty{}, &has)
+		err := methodHistoryHolding.Call(asking, r.peers.To(m.Addr), api.Empty{}, &has)
 		cancel()
 		all = all && err == nil
 		if err == nil {
@@ -155,7 +155,7 @@ func (r *record) fetch(ctx context.Context, addr string, since, until time.Time)
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Minute)
 	defer cancel()
 	var name string
-	if err := r.peers.Ask(ctx, addr, "history.part", partRequest{since.UnixMilli(), until.UnixMilli()}, &name); err != nil {
+	if err := methodHistoryPart.Call(ctx, r.peers.To(addr), partRequest{since.UnixMilli(), until.UnixMilli()}, &name); err != nil {
 		return "", err
 	}
 	f, err := os.CreateTemp(r.Config.StateDir, partFile)
@@ -169,7 +169,7 @@ func (r *record) fetch(ctx context.Context, addr string, since, until time.Time)
 	}()
 	for offset := int64(0); ; {
 		var piece []byte
-		if err := r.peers.Ask(ctx, addr, "history.piece", pieceRequest{name, offset}, &piece); err != nil {
+		if err := methodHistoryPiece.Call(ctx, r.peers.To(addr), pieceRequest{name, offset}, &piece); err != nil {
 			return "", err
 		}
 		if len(piece) == 0 {

@@ -23,7 +23,7 @@ type rejectedChange struct {
 // changeRejected is rejected.Service.AtMaster.
 func (s *Server) changeRejected(ctx context.Context, r rejected.Request) (out rejected.Result, _ error) {
 	by, _ := state.ActorOf(ctx)
-	if err := s.peers.AskMaster(ctx, "rejected.change", rejectedChange{r, by}, &out); err != nil {
+	if err := methodRejectedChange.Call(ctx, s.peers.ToMaster(), rejectedChange{r, by}, &out); err != nil {
 		return out, submit.Conflict("%v", err)
 	}
 	return out, nil

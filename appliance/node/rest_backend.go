@@ -97,13 +97,13 @@ func (b restBackend) Counts(ctx context.Context) (map[state.Status]int, error) {
 // Samples implements rest.Backend.
 func (b restBackend) Samples(ctx context.Context, jobID string) ([]master.Sample, error) {
 	var out []master.Sample
-	return out, b.s.peers.AskMaster(ctx, "samples", api.JobRequest{ID: jobID}, &out)
+	return out, methodSamples.Call(ctx, b.s.peers.ToMaster(), api.JobRequest{ID: jobID}, &out)
 }
 
 // CurrentCheckpoints implements rest.Backend.
 func (b restBackend) CurrentCheckpoints(ctx context.Context, jobID string) (master.CurrentCheckpoints, error) {
 	var live api.JobProgress
-	err := b.s.peers.AskMaster(ctx, "progress", api.JobRequest{ID: jobID}, &live)
+	err := methodProgress.Call(ctx, b.s.peers.ToMaster(), api.JobRequest{ID: jobID}, &live)
 	return live.Current, err
 }
 
@@ -148,7 +148,7 @@ func (b restBackend) Members(ctx context.Context) ([]rest.Member, error) {
 			defer cancel()
 			var v rest.NodeStats
 			asked := time.Now()
-			if b.s.peers.Ask(ctx, n.Addr, "vitals", api.Empty{}, &v) == nil {
+			if methodVitals.Call(ctx, b.s.peers.To(n.Addr), api.Empty{}, &v) == nil {
 				out[i].Stats = &v
 				ahead[i] = v.Now.Sub(asked.Add(time.Since(asked) / 2))
 			}
@@ -206,7 +206,7 @@ func (b restBackend) ListLogs(ctx context.Context) ([]rest.LogFile, error) {
 			ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 			defer cancel()
 			var names []string
-			if b.s.peers.Ask(ctx, m.Addr, "lognames", api.Empty{}, &names) != nil {
+			if methodLogNames.Call(ctx, b.s.peers.To(m.Addr), api.Empty{}, &names) != nil {
 				return // skip nodes that do not respond
 			}
 			host, port := hostPort(m.Addr)

@@ -30,19 +30,11 @@ const (
 	resealAtOnce = 5000
 )
 
-// keyHandlers adds the methods for the cluster key. None of them carries a key.
-func (s *Server) keyHandlers(all map[string]adminHandler) {
-	r := &rotation{core: s.core, keys: s.keys, gate: s.jobAPI.gate, uploads: s.uploads}
-	all["key.own"] = to(s.keys.Own)
-	all["key.forget-hash-key"] = done(func(ctx context.Context, _ api.Empty) error { return r.forgetHashKey(ctx) })
-	all["key.status"] = keyStep(s, "key.status", r.report)
-	all["key.reseal"] = keyStep(s, "key.reseal", r.reseal)
-	all["key.retire"] = keyStep(s, "key.retire", r.retire)
-}
-
 // keyStep returns a handler that runs a step on the master, to which other nodes forward the request.
-func keyStep[A any](s *Server, method string, step func(context.Context, api.KeyRequest) (A, error)) adminHandler {
-	return to(func(ctx context.Context, q api.KeyRequest) (out A, err error) {
+func keyStep[A any](
+	s *Server, method api.Method[api.KeyRequest, A], step func(context.Context, api.KeyRequest) (A, error),
+) func(context.Context, api.KeyRequest) (A, error) {
+	return func(ctx context.Context, q api.KeyRequest) (out A, err error) {
 		by, fromClient := state.ActorOf(ctx)
 		if fromClient {
 			q.By = by
@@ -53,9 +45,9 @@ func keyStep[A any](s *Server, method string, step func(context.Context, api.Key
 		case !fromClient:
 			return out, master.ErrNotMaster
 		}
-		err = s.peers.AskMaster(ctx, method, q, &out)
+		err = method.Call(ctx, s.peers.ToMaster(), q, &out)
 		return out, err
-	})
+	}
 }
 
 // refusal returns why the key cannot be rotated, or "".

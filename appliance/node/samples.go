@@ -66,7 +66,7 @@ func (r *record) send(ctx context.Context, holder string, batches []views.Batch)
 	if holder == r.holders.network.Advertised() {
 		return r.receive(ctx, batches)
 	}
-	err = r.peers.Ask(ctx, holder, "holder.samples", batches, &life)
+	err = methodHolderSamples.Call(ctx, r.peers.To(holder), batches, &life)
 	return life, err
 }
 
@@ -104,7 +104,7 @@ func (r *record) collect(ctx context.Context) ([]views.Batch, error) {
 			defer cancel()
 			for more := true; more; {
 				var page history.JournalPage
-				if failed[i] = r.peers.Ask(ctx, m.Addr, "history.since", next[i], &page); failed[i] != nil {
+				if failed[i] = methodHistorySince.Call(ctx, r.peers.To(m.Addr), next[i], &page); failed[i] != nil {
 					return
 				}
 				found[i] = append(found[i], page.Batches...)
@@ -130,7 +130,7 @@ func (r *record) totals(ctx context.Context, q history.TotalsRequest) (changes h
 	if leader, _ := r.Raft.Leader(); r.oldNodes()[leader] {
 		return r.oldFeed.Since(ctx, q)
 	}
-	err = r.peers.AskMaster(ctx, "holder.totals", q, &changes)
+	err = methodHolderTotals.Call(ctx, r.peers.ToMaster(), q, &changes)
 	return changes, err
 }
 
@@ -143,9 +143,9 @@ func (r *record) totalsHere(context.Context) (all history.Totals, err error) {
 }
 
 func (r *record) oldTotals(ctx context.Context) (all history.Totals, err error) {
-	if err := r.peers.AskMaster(ctx, "counters.all", api.Empty{}, &all.Counters); err != nil {
+	if err := methodCountersAll.Call(ctx, r.peers.ToMaster(), api.Empty{}, &all.Counters); err != nil {
 		return all, err
 	}
-	_ = r.peers.AskMaster(ctx, "tables.progress", api.Empty{}, &all.Progress) // not every earlier release has it
+	_ = methodTablesProgress.Call(ctx, r.peers.ToMaster(), api.Empty{}, &all.Progress) // not every earlier release has it
 	return all, nil
 }

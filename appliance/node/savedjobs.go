@@ -23,11 +23,11 @@ func (a *jobAPI) tryPlan(ctx context.Context, trial savedjob.Trial) (out savedjo
 	switch {
 	case err != nil:
 	case location == nil:
-		err = a.peers.AskMaster(ctx, "saved.plan", trial, &out)
+		err = methodSavedPlan.Call(ctx, a.peers.ToMaster(), trial, &out)
 	case location.Problem != "":
 		out.Problem = location.Problem
 	default:
-		if err = a.peers.Ask(ctx, location.Node, "saved.plan", trial, &out); out.Problem != "" {
+		if err = methodSavedPlan.Call(ctx, a.peers.To(location.Node), trial, &out); out.Problem != "" {
 			out.Problem = "on node " + location.Node + ": " + out.Problem
 		}
 	}

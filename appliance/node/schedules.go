@@ -21,35 +21,31 @@ import (
 	"seikan/engine/plugin/incremental"
 )
 
-// scheduleHandlers adds the methods for scheduled jobs. The master starts them.
-func (s *Server) scheduleHandlers(all map[string]adminHandler) {
-	all["schedule.save"] = to(s.jobAPI.saveSchedule)
-	all["schedule.list"] = to(func(ctx context.Context, _ api.Empty) ([]schedules.View, error) { return schedules.List(ctx, s.jobs) })
-	all["schedule.pause"] = to(func(ctx context.Context, q api.ScheduleRequest) (v schedules.View, err error) {
-		name, err := schedules.StoredName(ctx, s.jobs, q.Name)
-		if err != nil {
-			return v, err
-		}
-		action := savedjob.Action{Name: name, Action: savedjob.Resume}
-		if q.Pause {
-			action.Action = savedjob.Pause
-		}
-		if _, err := s.services.Saved.Act(ctx, action); err != nil {
-			return v, err
-		}
-		row, err := s.jobs.SavedJob(ctx, name)
-		if err != nil {
-			return v, err
-		}
-		return schedules.Show(ctx, s.jobs, row)
-	})
-	all["schedule.remove"] = to(func(ctx context.Context, q api.ScheduleRequest) (savedjob.Removal, error) {
-		name, err := schedules.StoredName(ctx, s.jobs, q.Name)
-		if err != nil {
-			return savedjob.Removal{}, err
-		}
-		return s.services.Saved.Remove(ctx, savedjob.RemoveRequest{Name: name, KeepSlot: true}) // the command only ends a schedule
-	})
+func (s *Server) pauseSchedule(ctx context.Context, q api.ScheduleRequest) (v schedules.View, err error) {
+	name, err := schedules.StoredName(ctx, s.jobs, q.Name)
+	if err != nil {
+		return v, err
+	}
+	action := savedjob.Action{Name: name, Action: savedjob.Resume}
+	if q.Pause {
+		action.Action = savedjob.Pause
+	}
+	if _, err := s.services.Saved.Act(ctx, action); err != nil {
+		return v, err
+	}
+	row, err := s.jobs.SavedJob(ctx, name)
+	if err != nil {
+		return v, err
+	}
+	return schedules.Show(ctx, s.jobs, row)
+}
+
+func (s *Server) removeSchedule(ctx context.Context, q api.ScheduleRequest) (savedjob.Removal, error) {
+	name, err := schedules.StoredName(ctx, s.jobs, q.Name)
+	if err != nil {
+		return savedjob.Removal{}, err
+	}
+	return s.services.Saved.Remove(ctx, savedjob.RemoveRequest{Name: name, KeepSlot: true}) // the command only ends a schedule
 }
 
 // saveSchedule saves a job with a schedule, for seikan schedule.

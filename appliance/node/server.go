@@ -59,7 +59,7 @@ type Server struct {
 	commit    string
 	files     string // see filesSeen
 	grpc      *grpc.Server
-	admin     map[string]adminHandler
+	methods   map[string]method
 	lifecycle *history.TaskEvents // nil: events of tasks are not recorded
 	settings  map[string]string   // in effect; only Reload uses them
 	stop      context.CancelFunc
@@ -100,12 +100,7 @@ func Start(ctx context.Context, o StartOptions) (s *Server, err error) {
 	if err := s.openSQL(o.SQLWorker); err != nil {
 		return nil, err
 	}
-	s.admin = s.handlers()
-	s.checkpointHandlers(s.admin)
-	s.userHandlers(s.admin)
-	s.scheduleHandlers(s.admin)
-	s.serviceHandlers(s.admin)
-	s.keyHandlers(s.admin)
+	s.methods = s.methodTable()
 	if o.Config.KeepWarm {
 		s.jobAPI.warm = connpool.New(connpool.IdleTimeout, connpool.MaxIdle, o.Log)
 	}

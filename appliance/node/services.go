@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -62,61 +61,6 @@ func (s *Server) startServices() {
 		Cluster: s.Config.ClusterName, Console: s.consoleURL, Now: time.Now, Chinese: chinese.Language{}.Untyped}
 }
 
-// serviceHandlers adds the methods for saved jobs, connections and alerts.
-func (s *Server) serviceHandlers(all map[string]adminHandler) {
-	jobs := s.services.Saved
-	connections := s.services.Connections
-	alerts := s.services.Alerts
-	maps.Copy(all, map[string]adminHandler{
-		"saved.list": to(func(ctx context.Context, _ api.Empty) ([]savedjob.Job, error) {
-			return savedjob.List(ctx, s.jobs, time.Now())
-		}),
-		"saved.show":      to(jobs.Show),
-		"saved.save":      to(jobs.Save),
-		"saved.plan":      to(s.jobAPI.tryPlanHere),
-		"saved.act":       to(jobs.Act),
-		"saved.act.label": to(jobs.ActOnLabel),
-		"saved.backfill":  to(jobs.Backfill),
-		// Release 0.2.0 would ignore the parameters of an action and new settings, so the command line asks for this method first.
-		"saved.triggers": done(func(context.Context, api.Empty) error { return nil }),
-		"saved.delete":   to(jobs.Remove),
-		"saved.holdings": to(jobs.PlanRemoval),
-		// The command line of release 0.2.0 has no --keep-slot, and would not say that a slot was dropped.
-		"saved.remove": to(func(ctx context.Context, name string) (savedjob.Removal, error) {
-			return jobs.Remove(ctx, savedjob.RemoveRequest{Name: name, KeepSlot: true})
-		}),
-
-		"cleanup.list":    to(func(ctx context.Context, _ api.Empty) ([]state.Cleanup, error) { return s.jobs.Cleanups(ctx) }),
-		"cleanup.dismiss": to(jobs.Dismiss),
-
-		"connection.list":   to(func(ctx context.Context, _ api.Empty) ([]connection.View, error) { return connection.List(ctx, s.jobs) }),
-		"connection.save":   to(connections.Save),
-		"connection.group":  to(connections.SetGroup),
-		"connection.test":   to(connections.Test),
-		"connection.remove": done(connections.Remove),
-		"connection.probe": to(func(ctx context.Context, c state.Connection) (connection.Result, error) {
-			return connections.Probe(ctx, c, s.jobAPI.private), nil
-		}),
-
-		"alert.list":     to(func(ctx context.Context, _ api.Empty) (alert.Overview, error) { return alert.List(ctx, s.jobs) }),
-		"channel.save":   done(alerts.SaveChannel),
-		"channel.test":   done(alerts.TestChannel),
-		"channel.remove": done(alerts.RemoveChannel),
-		"rule.save":      done(alerts.SaveRule),
-		"rule.remove":    done(func(ctx context.Context, name string) error { return s.jobs.RemoveAlertRule(ctx, name) }),
-		"rejected":       to(s.services.Rejected.Do),
-		"rejected.change": to(func(ctx context.Context, q rejectedChange) (rejected.Result, error) {
-			return s.services.Rejected.DoHere(state.WithActor(ctx, q.By), q.Request)
-		}),
-		"jobs.failing": to(func(ctx context.Context, _ api.Empty) ([]state.FailingJob, error) { return s.jobs.Failing(ctx) }),
-	})
-}
-
-// done is to for a function without a result.
-func done[Q any](f func(context.Context, Q) error) adminHandler {
-	return to(func(ctx context.Context, q Q) (api.Empty, error) { return api.Empty{}, f(ctx, q) })
-}
-
 func (s *Server) consoleURL() string {
 	if address := cmp.Or(s.Config.HTTP.PublicURL, s.http.address()); address != "" {
 		return address + "/console"
@@ -136,7 +80,7 @@ func (s *Server) probeEverywhere(ctx context.Context, c state.Connection) ([]con
 	var probes sync.WaitGroup
 	for i, n := range nodes {
 		probes.Go(func() {
-			if err := s.peers.Ask(ctx, n.Addr, "connection.probe", c, &out[i]); err != nil {
+			if err := methodConnectionProbe.Call(ctx, s.peers.To(n.Addr), c, &out[i]); err != nil {
 				out[i].Error = err.Error()
 			}
 			out[i].Node = n.Addr

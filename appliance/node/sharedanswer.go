@@ -5,6 +5,8 @@ import (
 	"encoding/json"
 	"sync"
 	"time"
+
+	"seikan/appliance/api"
 )
 
 // sharedAnswer is an answer of the master about all jobs, for which every node of release 0.3.0 or earlier asks. Computed for each
@@ -24,10 +26,10 @@ const (
 	longestReuse = 5 * time.Second
 )
 
-// shared returns the handler of a method without parameters.
-func shared[A any](compute func() (A, error)) adminHandler {
+// serveShared is serve for a method whose callers share an answer.
+func serveShared[A any](m api.Method[api.Empty, A], rule accessRule, compute func() (A, error)) method {
 	a := &sharedAnswer{compute: func() (any, error) { return compute() }, now: time.Now}
-	return func(context.Context, json.RawMessage) (any, error) { return a.get() }
+	return method{name: m.Name(), rule: rule, handle: func(context.Context, json.RawMessage) (any, error) { return a.get() }}
 }
 
 func (a *sharedAnswer) get() (json.RawMessage, error) {

@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"runtime/debug"
 
+	"seikan/appliance/api"
 	"seikan/appliance/config"
 	"seikan/appliance/history"
 	"seikan/db/query"
@@ -31,4 +32,10 @@ func queryMemory(configured, node int64, atOnce int) int64 {
 func (s *Server) recordQueries(ctx context.Context) {
 	s.queries.Jobs = s.jobs
 	s.Background.Go(func() { s.queries.Run(ctx) })
+}
+
+// recordQuery answers api.MethodQueried.
+func (s *Server) recordQuery(_ context.Context, q api.Queried) error {
+	s.queries.Ended(q.Record())
+	return nil
 }

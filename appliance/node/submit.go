@@ -67,19 +67,7 @@ func (c rpcServer) Link(stream rpc.Stream[rpc.CoordinatorMessage, rpc.SubtaskMes
 
 // Ask handles the requests of other nodes.
 func (c rpcServer) Ask(ctx context.Context, q *rpc.Question) (*rpc.Reply, error) {
-	if q.Method == "cluster-key" { // only over RPC, where callers have proved by key or address that they are members
-		key, err := c.s.keys.ForJoiner()
-		if err != nil {
-			return nil, err
-		}
-		body, err := json.Marshal(key)
-		return &rpc.Reply{Body: body}, err
-	}
-	handle := c.s.hosts.handler(q.Method)
-	if handle == nil {
-		handle = func(ctx context.Context, body json.RawMessage) (any, error) { return c.s.answer(ctx, q.Method, body) }
-	}
-	answer, err := handle(ctx, q.Body)
+	answer, err := c.s.answer(ctx, q.Method, q.Body)
 	if err != nil {
 		return nil, err
 	}
@@ -221,7 +209,7 @@ func (a *jobAPI) shown(j state.Job) (string, error) {
 func (a *jobAPI) wakeMaster(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, 500*time.Millisecond)
 	defer cancel()
-	if err := a.peers.AskMaster(ctx, "wake", nil, nil); err != nil {
+	if err := methodWake.Call(ctx, a.peers.ToMaster(), api.Empty{}, nil); err != nil {
 		a.Log.Debug("the master was not woken", "error", err)
 	}
 }
@@ -247,13 +235,13 @@ func (s *Server) Jobs() *state.Jobs { return s.jobs }
 // Counters returns the current totals of running jobs, from the master.
 func (a *jobAPI) Counters(ctx context.Context, ids []string) (map[string]map[string]int64, error) {
 	out := map[string]map[string]int64{}
-	return out, a.peers.AskMaster(ctx, "counters", ids, &out)
+	return out, methodCounters.Call(ctx, a.peers.ToMaster(), ids, &out)
 }
 
 // Nodes returns the workers as the master sees them.
 func (c *clusterAPI) Nodes(ctx context.Context) ([]master.NodeView, error) {
 	var out []master.NodeView
-	return out, c.peers.AskMaster(ctx, "nodes", nil, &out)
+	return out, api.MethodNodes.Call(ctx, c.peers.ToMaster(), api.Empty{}, &out)
 }
 
 // plan builds a job's plan from its row for the master, and warns if a new job adds rows a second time.

@@ -98,7 +98,7 @@ func (g *upgradeGate) ask(ctx context.Context, m *memberRelease) {
 	defer cancel()
 	var about api.About
 	m.release = release.Unreported
-	if err := g.peers.Ask(ctx, m.addr, "about", api.Empty{}, &about); err == nil && about.Node == m.id {
+	if err := api.MethodAbout.Call(ctx, g.peers.To(m.addr), api.Empty{}, &about); err == nil && about.Node == m.id {
 		m.release = cmp.Or(about.Release, release.Unreported)
 		m.online = true
 	}

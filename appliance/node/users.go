@@ -13,38 +13,39 @@ import (
 	"seikan/web/console"
 )
 
-// userHandlers adds the methods for users. They are for callers that prove the cluster key.
-func (s *Server) userHandlers(all map[string]adminHandler) {
-	all["user.list"] = to(func(ctx context.Context, _ api.Empty) (api.Users, error) { return s.users(ctx) })
-	change := func(do func(context.Context, state.Actor, api.UserRequest) error) adminHandler {
-		return to(func(ctx context.Context, q api.UserRequest) (api.Empty, error) {
-			by, _ := state.ActorOf(ctx)
-			return api.Empty{}, wrongRequest(do(ctx, by, q))
-		})
+// userChange makes a handler of a function that changes a user.
+func userChange(do func(context.Context, state.Actor, api.UserRequest) error) func(context.Context, api.UserRequest) (api.Empty, error) {
+	return noResponse(func(ctx context.Context, q api.UserRequest) error {
+		by, _ := state.ActorOf(ctx)
+		return wrongRequest(do(ctx, by, q))
+	})
+}
+
+func (s *Server) addUser(ctx context.Context, by state.Actor, q api.UserRequest) error {
+	return s.http.accounts.AddUser(ctx, by, q.Name, auth.Role(q.Role), q.Password)
+}
+
+func (s *Server) setRole(ctx context.Context, by state.Actor, q api.UserRequest) error {
+	return s.http.accounts.SetRole(ctx, by, q.Name, auth.Role(q.Role))
+}
+
+func (s *Server) resetPassword(ctx context.Context, by state.Actor, q api.UserRequest) error {
+	return s.http.accounts.ResetPassword(ctx, by, q.Name, q.Password)
+}
+
+func (s *Server) resetCredentials(ctx context.Context, by state.Actor, q api.UserRequest) error {
+	return s.http.accounts.ResetCredentials(ctx, by, q.Name, q.Password)
+}
+
+func (s *Server) setGroups(ctx context.Context, by state.Actor, q api.UserRequest) error {
+	if err := s.jobAPI.gate.admit(ctx, submit.GroupAddition("a user")); err != nil {
+		return err
 	}
-	all["user.add"] = change(func(ctx context.Context, by state.Actor, q api.UserRequest) error {
-		return s.http.accounts.AddUser(ctx, by, q.Name, auth.Role(q.Role), q.Password)
-	})
-	all["user.invite"] = to(s.inviteUser)
-	all["user.role"] = change(func(ctx context.Context, by state.Actor, q api.UserRequest) error {
-		return s.http.accounts.SetRole(ctx, by, q.Name, auth.Role(q.Role))
-	})
-	all["user.password"] = change(func(ctx context.Context, by state.Actor, q api.UserRequest) error {
-		return s.http.accounts.ResetPassword(ctx, by, q.Name, q.Password)
-	})
-	// A method of its own, because release 0.2.0 would ignore a new field of the request.
-	all["user.reset"] = change(func(ctx context.Context, by state.Actor, q api.UserRequest) error {
-		return s.http.accounts.ResetCredentials(ctx, by, q.Name, q.Password)
-	})
-	all["user.groups"] = change(func(ctx context.Context, by state.Actor, q api.UserRequest) error {
-		if err := s.jobAPI.gate.admit(ctx, submit.GroupAddition("a user")); err != nil {
-			return err
-		}
-		return s.http.accounts.SetGroups(ctx, by, q.Name, q.Groups)
-	})
-	all["user.remove"] = change(func(ctx context.Context, by state.Actor, q api.UserRequest) error {
-		return s.http.accounts.RemoveUser(ctx, by, q.Name)
-	})
+	return s.http.accounts.SetGroups(ctx, by, q.Name, q.Groups)
+}
+
+func (s *Server) removeUser(ctx context.Context, by state.Actor, q api.UserRequest) error {
+	return s.http.accounts.RemoveUser(ctx, by, q.Name)
 }
 
 // wrongRequest marks errors that tell the caller what to change.

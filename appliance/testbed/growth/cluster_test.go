@@ -114,7 +114,7 @@ func (c *hollowCluster) startJobs(kind string, count int) {
 		id := fmt.Sprint(c.jobs)
 		request := submit.Request{ID: id, Op: "submit-" + id, Format: "hocon", Text: jobText(kind, c.jobs, "")} // Op allows retries
 		submits.Go(func() error {
-			return wait.Poll(func() error { return c.workers[0].AskMaster(ctx, "job.submit", request, nil) })
+			return wait.Poll(func() error { return api.MethodJobSubmit.Call(ctx, c.workers[0].ToMaster(), request, nil) })
 		})
 		if c.jobs%1000 == 0 && testing.Verbose() {
 			log.Printf("%d jobs submitted, %d running; %d tasks ended, %d leases expired",

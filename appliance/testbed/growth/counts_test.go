@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"seikan/appliance/api"
 	"seikan/appliance/testbed"
 	"seikan/appliance/testbed/wait"
 	"seikan/engine/runtime/master"
@@ -82,7 +83,9 @@ func (c *hollowCluster) objects() storage.Page {
 // tasksAtMaster returns how many tasks the master knows to be running. Its answer lists them all.
 func (c *hollowCluster) tasksAtMaster() (running int) {
 	var nodes []master.NodeView
-	wait.NoError(c.t, "the master lists the workers", func() error { return c.workers[0].AskMaster(c.t.Context(), "nodes", nil, &nodes) })
+	wait.NoError(c.t, "the master lists the workers", func() error {
+		return api.MethodNodes.Call(c.t.Context(), c.workers[0].ToMaster(), api.Empty{}, &nodes)
+	})
 	for _, n := range nodes {
 		for _, task := range n.Tasks {
 			if task.State == rpc.Running {
