@@ -6,9 +6,12 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/apache/arrow-go/v18/arrow"
+
 	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
 )
 
 // ANSI has the defaults of a Dialect, for a database on a server that follows the SQL standard. Dialects embed it. Its methods do not
@@ -131,3 +134,44 @@ func (ANSI) Ignore(opts *option.Values) {
 		opts.Ignore(key, reason)
 	}
 }
+
+// InterruptOn does nothing: the driver ends every statement with its context.
+func (ANSI) InterruptOn(context.Context, *sql.Conn) (stop func()) { return func() {} }
+
+// PreferIndex leaves the choice to the planner.
+func (ANSI) PreferIndex(context.Context, *sql.Conn, record.TablePath, string) error { return nil }
+
+// ColumnName knows no limit.
+func (ANSI) ColumnName(name string) string { return name }
+
+// MayCreate leaves the answer to the first CREATE TABLE.
+func (ANSI) MayCreate(context.Context, *sql.Conn, string) error { return nil }
+
+// Violations finds none: the database refuses such rows.
+func (ANSI) Violations(context.Context, *sql.Conn, []record.TablePath) ([]string, error) {
+	return nil, nil
+}
+
+// Sortable is true.
+func (ANSI) Sortable(record.Column) bool { return true }
+
+// ReadsNull is false.
+func (ANSI) ReadsNull(record.Column) bool { return false }
+
+// Numeral is nil: every decimal is read as a DECIMAL.
+func (ANSI) Numeral(record.Column) *record.Numeral { return nil }
+
+// WideType is the usual type.
+func (ANSI) WideType(c, _ record.Column) record.Type { return c.Type }
+
+// SpecialPrinter is nil: a type has all values of its column.
+func (ANSI) SpecialPrinter(record.Column) textvalue.Print { return nil }
+
+// BindColumn leaves all columns to Binder.
+func (ANSI) BindColumn(*Target, int) func(arrow.Array) Cell { return nil }
+
+// Topic knows no more than SQLSTATE says.
+func (ANSI) Topic(error) Topic { return AnyTopic }
+
+// OutOfRange recognizes no such error.
+func (ANSI) OutOfRange(error) bool { return false }

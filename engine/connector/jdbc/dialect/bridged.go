@@ -9,29 +9,18 @@ import (
 	"seikan/engine/record"
 )
 
-// Sorter is a dialect with types that ORDER BY refuses.
-type Sorter interface {
-	// Sortable reports whether ORDER BY takes a column.
-	Sortable(c record.Column) bool
-}
-
-// SortChecker is a Sorter that does not learn all types of a query's columns.
-type SortChecker interface {
-	// RefusesOrder reports whether the server refuses the ORDER BY of a query, without running the query.
-	RefusesOrder(ctx context.Context, conn *sql.Conn, query string) bool
-}
-
 // OpaqueTyper is a dialect with types whose values the server does not send.
 type OpaqueTyper interface {
 	// Opaque reports whether a column has such a type, and Selected cannot convert it.
 	Opaque(c record.Column) bool
+	// RefusesOrder reports whether the server refuses the ORDER BY of a query, without running the query.
+	RefusesOrder(ctx context.Context, conn *sql.Conn, query string) bool
 }
 
 // Bridged is a dialect behind a JDBC driver, of which the connector assumes only what all such databases can do. Statements have one row and
 // are executed in batches: the arguments of each row begin with the ordinal 1. Text is split by samples, and old rows are replaced by
 // DELETE and INSERT.
 type Bridged interface {
-	Sorter
 	// PrepareInsert returns the statement that inserts or upserts rows with the columns of Target.Stored.
 	PrepareInsert(conn *sql.Conn, s *Target) (stmt driver.Stmt, text string, err error)
 	// AddColumn returns the statement that adds a nullable column.
@@ -56,8 +45,7 @@ type Bridged interface {
 
 // IsBridged reports whether d is Bridged.
 func IsBridged(d Dialect) bool {
-	_, ok := d.(Bridged)
-	return ok
+	return d.Abilities().Bridged != nil
 }
 
 // ErrUnreadable means that a query has returned a value that its JDBC driver cannot convert, such as an invalid date.

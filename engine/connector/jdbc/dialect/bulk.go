@@ -14,17 +14,26 @@ type BulkWriter interface {
 	Bulk(ctx context.Context, conn *sql.Conn, s *Target) (BulkTable, error)
 }
 
-// JointBulkWriter is a BulkWriter that makes the writers of several tables with one query.
-type JointBulkWriter interface {
-	// BulkAll returns what Bulk returns for each target.
-	BulkAll(ctx context.Context, conn *sql.Conn, targets []*Target) ([]BulkTable, error)
-}
-
 // BulkTable writes many rows to a table, inside a transaction.
 type BulkTable interface {
 	// Put inserts the rows, or upserts them if the sink has a key. It leaves out rows that it cannot send, and
 	// calls refuse for them. If the database refuses a row, Put returns its number among all rows, or -1 if that is not known.
 	Put(ctx context.Context, rows []Piece, refuse func(b *record.Batch, row int, err error)) (bad int, err error)
+	// Grows reports whether larger transactions are faster for the way in which the table is written at the moment.
+	Grows() bool
+
+	// ForChanges returns a better way for rows whose keys differ and probably exist, however few they are, or nil.
+	ForChanges() BulkTable
+
+	// Required reports whether statements with parameters are no substitute, even for a single row.
+	Required() bool
+
+	// Keyed reports whether the keys of this table can be sent, as Remove and Left require. No part of a key may be null.
+	Keyed() bool
+	// Remove deletes the rows with the keys of these. It calls refuse for keys that it cannot send.
+	Remove(ctx context.Context, rows []Piece, refuse func(b *record.Batch, row int, err error)) error
+	// Left reports whether the table has a row with one of the keys of the last call of Remove.
+	Left(ctx context.Context, rows []Piece) (bool, error)
 }
 
 // Piece is a part of a batch.
@@ -58,31 +67,3 @@ func CutPieces(pieces []Piece, n int) (before, after []Piece) {
 
 // ErrNoBulk means that the table can only be written by statements after all.
 var ErrNoBulk = errors.New("the bulk path is closed")
-
-// GrowingTable is a BulkTable that may be faster with larger transactions.
-type GrowingTable interface {
-	// Grows reports whether that is so for the way in which it writes at the moment.
-	Grows() bool
-}
-
-// ChangingTable is a BulkTable that has a better way for rows whose keys differ and probably exist, however few they are.
-type ChangingTable interface {
-	// ForChanges returns that way, or nil.
-	ForChanges() BulkTable
-}
-
-// RequiredTable is a BulkTable that may have to write even a single row.
-type RequiredTable interface {
-	// Required reports whether statements with parameters are no substitute for it.
-	Required() bool
-}
-
-// KeyedTable is a BulkTable that can find many rows by their keys. No part of a key may be null.
-type KeyedTable interface {
-	// Keyed reports whether the keys of this table can be sent.
-	Keyed() bool
-	// Remove deletes the rows with the keys of these. It calls refuse for keys that it cannot send.
-	Remove(ctx context.Context, rows []Piece, refuse func(b *record.Batch, row int, err error)) error
-	// Left reports whether the table has a row with one of the keys of the last call of Remove.
-	Left(ctx context.Context, rows []Piece) (bool, error)
-}

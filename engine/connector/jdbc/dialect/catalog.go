@@ -91,7 +91,7 @@ const tablesPerQuery = 500
 // DescribeAll returns the definition of each table, or nil for one that does not exist.
 func DescribeAll(ctx context.Context, conn *sql.Conn, d Dialect, paths []record.TablePath) ([]*TableInfo, error) {
 	out := make([]*TableInfo, 0, len(paths))
-	if bulk, ok := d.(BulkDescriber); ok {
+	if bulk := d.Abilities().Server; bulk != nil {
 		for some := range slices.Chunk(paths, tablesPerQuery) {
 			infos, err := bulk.DescribeAll(ctx, conn, some)
 			if err != nil {
@@ -111,15 +111,9 @@ func DescribeAll(ctx context.Context, conn *sql.Conn, d Dialect, paths []record.
 	return out, nil
 }
 
-// ColumnLister is a dialect that finds the names of a table's columns much faster than its definition.
-type ColumnLister interface {
-	// ColumnNames returns the names in their order, or nil if the table does not exist.
-	ColumnNames(ctx context.Context, conn *sql.Conn, path record.TablePath) ([]string, error)
-}
-
 // ColumnNames returns the names of a table's columns, or nil if the table does not exist.
 func ColumnNames(ctx context.Context, conn *sql.Conn, d Dialect, path record.TablePath) ([]string, error) {
-	if lister, ok := d.(ColumnLister); ok {
+	if lister := d.Abilities().QuickCatalog; lister != nil {
 		return lister.ColumnNames(ctx, conn, path)
 	}
 	info, err := d.Describe(ctx, conn, path)
@@ -135,8 +129,14 @@ func Exists(ctx context.Context, conn *sql.Conn, d Dialect, path record.TablePat
 	return names != nil, err
 }
 
-// SmallTableFinder is a dialect that can estimate many small tables with one query.
-type SmallTableFinder interface {
+// QuickCatalog is a dialect with cheaper queries of its catalog, for jobs with thousands of tables.
+type QuickCatalog interface {
+	// ColumnNames returns the names of the columns in their order, or nil if the table does not exist.
+	ColumnNames(ctx context.Context, conn *sql.Conn, path record.TablePath) ([]string, error)
+
 	// SmallTables returns the estimated rows of the tables that occupy at most a megabyte, by their indexes in paths. It may omit any.
 	SmallTables(ctx context.Context, conn *sql.Conn, paths []record.TablePath) (map[int]int64, error)
+
+	// BulkAll returns what BulkWriter.Bulk returns for each target.
+	BulkAll(ctx context.Context, conn *sql.Conn, targets []*Target) ([]BulkTable, error)
 }

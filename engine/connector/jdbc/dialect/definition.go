@@ -1,23 +1,9 @@
 package dialect
 
 import (
-	"context"
-	"database/sql"
-
 	"seikan/engine/connector/jdbc/sqltext"
 	"seikan/engine/record"
 )
-
-// Definer is a dialect that can read all that defines tables besides their columns, and add it to its own tables.
-type Definer interface {
-	// Flavor is that of the expressions in its definitions. Native SQL is for databases of the same flavor.
-	Flavor() sqltext.Flavor
-	// Define reads the definitions of tables. With whole, they include what belongs to the database and not to one of them.
-	Define(ctx context.Context, conn *sql.Conn, tables []record.TablePath, whole bool) (*Definitions, error)
-	// Generator returns how a new column of a type generates keys. key has the columns of the primary key.
-	// It returns false if the column cannot.
-	Generator(table record.TablePath, column, typ string, key []string) (Generator, bool)
-}
 
 // Definitions are those of some tables of a database.
 type Definitions struct {
@@ -107,20 +93,6 @@ type Index struct {
 type Generator struct {
 	Type, Clause  string
 	Before, After []Object // the table is created; it has its rows
-}
-
-// LateChecker is a dialect that may accept rows which violate foreign keys.
-type LateChecker interface {
-	// Violations describes the foreign keys from and to some tables that rows violate.
-	Violations(ctx context.Context, conn *sql.Conn, tables []record.TablePath) ([]string, error)
-}
-
-// SequenceAdvancer is a dialect whose sequences do not follow the keys that are inserted, or those that the source has deleted.
-type SequenceAdvancer interface {
-	// Advances returns the statements that move the sequences of columns past their values, and never back. reached returns the value
-	// that the sequence of a column must have reached besides, or nil, and false for a column that is to be left alone. The empty
-	// column stands for the only one of a table that generates keys.
-	Advances(ctx context.Context, conn *sql.Conn, tables []record.TablePath, reached func(table int, column string) (*int64, bool)) ([]Object, error)
 }
 
 // DefinitionOf returns the clauses, checks and foreign keys in the text of table number n. parent finds the table that a foreign key names.

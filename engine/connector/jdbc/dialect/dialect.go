@@ -12,15 +12,17 @@ import (
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin/typemap"
 	"seikan/engine/record"
+	"seikan/engine/record/textvalue"
 )
 
-// Dialect has everything that is specific to one database. A dialect embeds ANSI and implements at least Name, Open,
+// Dialect has everything that is specific to one database. A dialect embeds ANSI and implements at least Abilities, Name, Open,
 // Location, Ascending, Hash, Version, Tables, Describe, DescribeQuery, TypeTable, Declare, Retype, ReadRows, Binder and
-// Classify. Constant facts are fields of Traits. Behavior that only some databases have is in optional interfaces,
-// such as those of capabilities.go and bulk.go.
+// Classify. Constant facts are fields of Traits. Behavior that only some databases have is in Abilities.
 type Dialect interface {
 	// Traits returns the constant facts about the database.
 	Traits() Traits
+	// Abilities returns what the constructor has got from Resolve. Callers must not change the result.
+	Abilities() *Abilities
 
 	Driver
 	Syntax
@@ -50,6 +52,11 @@ type Driver interface {
 	Running(ctx context.Context) context.Context
 	// Ignore marks the options that do not matter for this database.
 	Ignore(opts *option.Values)
+	// InterruptOn ends what the connection runs between the end of ctx and the call of stop.
+	InterruptOn(ctx context.Context, conn *sql.Conn) (stop func())
+
+	// PreferIndex tells the planner that the next query of conn should read its range of the column along an index.
+	PreferIndex(ctx context.Context, conn *sql.Conn, path record.TablePath, column string) error
 }
 
 // Syntax writes the parts of statements in which databases differ.
@@ -82,6 +89,8 @@ type Syntax interface {
 	Upsert(keys, others []string) string
 	// Truncate returns the statement that empties a table.
 	Truncate(table string) string
+	// ColumnName returns as much of a name as a column can have.
+	ColumnName(name string) string
 }
 
 // Transactions describes what transactions can do, and how a sink keeps its ledger.
@@ -94,6 +103,8 @@ type Transactions interface {
 	LedgerDDL(table string) string
 	// Session identifies the writing session, so that an operator or a later attempt can end it.
 	Session(ctx context.Context, conn *sql.Conn) (string, error)
+	// MayCreate fails with a permanent error if the user may not create and change the ledger table, which does not exist yet.
+	MayCreate(ctx context.Context, conn *sql.Conn, table string) error
 }
 
 // Catalog finds tables and their definitions.
@@ -114,6 +125,8 @@ type Catalog interface {
 	Referenced(ctx context.Context, conn *sql.Conn, path record.TablePath) (bool, error)
 	// Estimate returns the number of rows according to the database's statistics, or false if it has none.
 	Estimate(ctx context.Context, conn *sql.Conn, path record.TablePath) (int64, bool, error)
+	// Violations describes the foreign keys from and to some tables that rows violate.
+	Violations(ctx context.Context, conn *sql.Conn, tables []record.TablePath) ([]string, error)
 }
 
 // Types maps column types and values to those of the database.
@@ -132,6 +145,27 @@ type Types interface {
 	Constant(value, typ string) string
 	// AltersText reports whether a column of texts does not keep all of them.
 	AltersText(c record.Column) bool
+	// Sortable reports whether ORDER BY takes a column.
+	Sortable(c record.Column) bool
+
+	// ReadsNull reports whether a stored value of a column may be read as null.
+	ReadsNull(c record.Column) bool
+
+	// Numeral returns the digits of a decimal column that exceeds a DECIMAL, or nil for all others.
+	// Selected reads a column that has them as text. A value that
+	// fits the DECIMAL has the text of that type, so that it matches the keys of rows which were copied as a DECIMAL.
+	Numeral(c record.Column) *record.Numeral
+
+	// WideType returns the type with which to read a column that a transform converts, or c.Type if the usual one will do.
+	// A column that has the returned type keeps it.
+	WideType(c, to record.Column) record.Type
+
+	// SpecialPrinter returns the printer for a column that may have values which its type lacks, or nil.
+	// It prints them as NaN, infinity and -infinity.
+	SpecialPrinter(c record.Column) textvalue.Print
+
+	// BindColumn replaces Binder for input column i, unless it returns nil.
+	BindColumn(s *Target, i int) func(arrow.Array) Cell
 }
 
 // Errors interprets the errors of a driver.
@@ -142,6 +176,11 @@ type Errors interface {
 	Duplicate(err error) bool
 	// Hint returns what to do about an error, or nil. statement is the one that failed, if any.
 	Hint(err error, statement string) *advice.Message
+	// Topic returns the topic of a driver's error.
+	Topic(err error) Topic
+
+	// OutOfRange reports whether an error is about a number or time beyond the range of its column.
+	OutOfRange(err error) bool
 }
 
 // Cell returns the value of a column in one row.

@@ -20,7 +20,7 @@ type Endpoint struct {
 	Timeout    time.Duration
 	Waits      bool            // Timeout is given, and not the default
 	Write      bool            // the sessions are for a sink
-	Verbatim   bool            // they carry the values of a VerbatimReader
+	Verbatim   bool            // they carry the values of an ExactTyper
 	Probe      bool            // to read names only: nothing is changed, not even by properties
 	Log        *slog.Logger    // for warnings about ignored properties; may be nil
 	Guard      pathguard.Paths // for the files that statements name

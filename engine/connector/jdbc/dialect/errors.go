@@ -80,12 +80,6 @@ const (
 	RowTopic                // the text may quote a row, whatever its code
 )
 
-// TopicFinder is a dialect that knows more about the topic of an error than its SQLSTATE says.
-type TopicFinder interface {
-	// Topic returns the topic of a driver's error.
-	Topic(err error) Topic
-}
-
 // maxShown is the maximum length of the SQL text in a message.
 const maxShown = 2000
 
@@ -139,10 +133,7 @@ func typed(d Dialect, err error) error {
 	if _, hasParts := errors.AsType[advice.Structured](err); !hasParts {
 		err = advice.Server(err)
 	}
-	topic := AnyTopic
-	if finder, ok := d.(TopicFinder); ok {
-		topic = finder.Topic(err)
-	}
+	topic := d.Topic(err)
 	switch {
 	case topic == RowTopic, d.Classify(err) == RejectedRow:
 		return advice.AboutRows(err)

@@ -5,8 +5,6 @@ import (
 	"database/sql"
 	"slices"
 
-	"github.com/apache/arrow-go/v18/arrow"
-
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 )
@@ -25,7 +23,7 @@ func (s *Target) Existing(i int) *record.Column {
 
 // UpsertClause returns the end of an INSERT that replaces rows with the same key, see Syntax.Upsert.
 func (s *Target) UpsertClause() string {
-	if d, ok := s.Dialect.(TableUpserter); ok {
+	if d := s.Dialect.Abilities().TableUpserter; d != nil {
 		return d.UpsertInto(s)
 	}
 	return s.Dialect.Upsert(s.Names(s.Keys), s.Names(s.Updated()))
@@ -35,12 +33,6 @@ func (s *Target) UpsertClause() string {
 type TableUpserter interface {
 	// UpsertInto replaces Syntax.Upsert.
 	UpsertInto(s *Target) string
-}
-
-// ColumnBinder is a dialect that converts some values according to the column that they are written to.
-type ColumnBinder interface {
-	// BindColumn replaces Types.Binder for input column i, unless it returns nil.
-	BindColumn(s *Target, i int) func(arrow.Array) Cell
 }
 
 // ExactAssigner is a dialect whose database would change some values if they were parameters.
@@ -56,14 +48,6 @@ type ParameterTyper interface {
 	// TypeParameters returns a statement with the casts that it needs. statement makes it from an expression for each parameter. conn is in a
 	// transaction.
 	TypeParameters(ctx context.Context, conn *sql.Conn, types []record.Type, statement func(parameters []string) string) (string, error)
-}
-
-// Inheritor is a dialect in which a table has the rows of those that inherit from it, unless it is read with ONLY.
-type Inheritor interface {
-	// Complete reports for each table whether all that inherit from it, also indirectly, are among paths.
-	Complete(ctx context.Context, conn *sql.Conn, paths []record.TablePath) ([]bool, error)
-	// OwnRows returns a where_condition that leaves out the rows of the tables that inherit from one.
-	OwnRows(path record.TablePath) string
 }
 
 // Widener is a dialect whose Retype does not keep everything else about a column, or does not change its type.

@@ -31,17 +31,6 @@ func (k ForeignKey) Acts() bool {
 	return k.OnDelete != "" && k.OnDelete != "RESTRICT" || k.OnUpdate != "" && k.OnUpdate != "RESTRICT"
 }
 
-// Linker is a dialect that can write tables which refer to each other, even in a cycle.
-type Linker interface {
-	// ForeignKeys returns those that the session enforces and whose child or parent is among some tables.
-	ForeignKeys(ctx context.Context, conn *sql.Conn, tables []record.TablePath) ([]ForeignKey, error)
-	// Orphan reports whether a row was refused because the row that it refers to is missing.
-	Orphan(err error) bool
-	// MoveTogether applies all moves at once and drops their staging tables, inside a transaction. Calling it again for those that are
-	// left after a failure does no harm.
-	MoveTogether(ctx context.Context, conn *sql.Conn, m Moves) error
-}
-
 // Move takes the rows of a staging table to their table.
 type Move struct {
 	Index    int // of To, as in ForeignKey

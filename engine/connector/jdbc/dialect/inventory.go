@@ -54,12 +54,6 @@ func (t NamedType) About() string {
 	return "type " + t.Name
 }
 
-// TypeLister is a Definer whose databases have named types.
-type TypeLister interface {
-	// NamedTypes returns all of the database. NamedType.Table is a position in tables.
-	NamedTypes(ctx context.Context, conn *sql.Conn, tables []record.TablePath) ([]NamedType, error)
-}
-
 var ownTable = lazyregexp.New(OwnTables)
 
 // IsOwnTable reports whether a name matches OwnTables.
@@ -72,7 +66,7 @@ func ReadInventory(ctx context.Context, conn *sql.Conn, d Dialect, tables []reco
 		return nil, err
 	}
 	out := &Inventory{Infos: infos}
-	if lister, ok := d.(TypeLister); ok {
+	if lister := d.Abilities().ObjectRelational; lister != nil {
 		if out.Types, err = lister.NamedTypes(ctx, conn, tables); err != nil {
 			return nil, err
 		}

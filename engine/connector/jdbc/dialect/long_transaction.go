@@ -54,7 +54,7 @@ func (tx *LongTransaction) Step(ctx context.Context, do func(ctx context.Context
 }
 
 func (tx *LongTransaction) attempt(ctx context.Context, do func(ctx context.Context) error) error {
-	defer interruptOn(ctx, tx.conn, tx.d)()
+	defer tx.d.InterruptOn(ctx, tx.conn)()
 	if err := ExecAll(ctx, tx.conn, tx.d, "SAVEPOINT seikan_step"); err != nil {
 		return err
 	}
@@ -73,7 +73,7 @@ func (tx *LongTransaction) Commit(ctx context.Context) error {
 	if err := tx.Step(ctx, func(context.Context) error { return nil }); err != nil {
 		return err
 	}
-	defer interruptOn(ctx, tx.conn, tx.d)()
+	defer tx.d.InterruptOn(ctx, tx.conn)()
 	return ExecAll(ctx, tx.conn, tx.d, "COMMIT")
 }
 

@@ -7,18 +7,6 @@ import (
 	"seikan/engine/record"
 )
 
-// NameLimiter is a dialect that limits the length of column names.
-type NameLimiter interface {
-	// ColumnName returns as much of a name as a column can have.
-	ColumnName(name string) string
-}
-
-// SchemaCreator is a dialect that can create the schema or database of a table.
-type SchemaCreator interface {
-	// CreateSchema creates the one that path names, unless it exists. Only then does it need a privilege.
-	CreateSchema(ctx context.Context, conn *sql.Conn, path record.TablePath) error
-}
-
 // KeyComparer is a dialect in which a unique key may take different texts for equal.
 type KeyComparer interface {
 	// LooseComparison returns the collation or type by which a column of a table's key does so, or "".

@@ -4,12 +4,91 @@ import (
 	"context"
 	"database/sql"
 
+	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
 
-// NativeDeclarer is a VerbatimReader whose servers differ in the types and collations that they have.
+// NativeDeclarer is an ExactTyper whose servers differ in the types and collations that they have.
 type NativeDeclarer interface {
 	// DeclareNative returns the types for CREATE TABLE, with their collations, of columns that were read verbatim. It calls lacks for
 	// each type or collation that it replaces.
 	DeclareNative(ctx context.Context, conn *sql.Conn, columns []record.Column, lacks func(column, missing, instead string)) ([]string, error)
+}
+
+// Native is required of PostgreSQL, MySQL and SQLite themselves. Their catalogs are known in full, so whole databases can be copied.
+// A product that only speaks their protocol, or is behind a JDBC driver, is not Native.
+type Native interface {
+	// Define reads the definitions of tables. With whole, they include what belongs to the database and not to one of them.
+	Define(ctx context.Context, conn *sql.Conn, tables []record.TablePath, whole bool) (*Definitions, error)
+	// Generator returns how a new column of a type generates keys. key has the columns of the primary key.
+	// It returns false if the column cannot.
+	Generator(table record.TablePath, column, typ string, key []string) (Generator, bool)
+
+	// Advances returns the statements that move the sequences of columns past their values, and never back. reached returns the value
+	// that the sequence of a column must have reached besides, or nil, and false for a column that is to be left alone. The empty
+	// column stands for the only one of a table that generates keys.
+	Advances(ctx context.Context, conn *sql.Conn, tables []record.TablePath, reached func(table int, column string) (*int64, bool)) ([]Object, error)
+
+	// Objects reads the objects of the connection's database and those of some tables, with a number of queries that does
+	// not grow with the tables. Some of the tables may not exist.
+	//
+	// It is called for the target too: an object exists there if one has the same kind, name and table.
+	Objects(ctx context.Context, conn *sql.Conn, tables []record.TablePath) (*Objects, error)
+
+	// Triggers returns the triggers of some tables and their partitions, with a number of queries that does not grow with the
+	// tables. Some of the tables may not exist. All sessions get the triggers in the same order.
+	Triggers(ctx context.Context, conn *sql.Conn, tables []record.TablePath) ([]TableTrigger, error)
+
+	// ForeignKeys returns the keys that the session enforces and whose child or parent is among some tables.
+	ForeignKeys(ctx context.Context, conn *sql.Conn, tables []record.TablePath) ([]ForeignKey, error)
+	// Orphan reports whether a row was refused because the row that it refers to is missing.
+	Orphan(err error) bool
+	// MoveTogether applies all moves at once and drops their staging tables, inside a transaction. Calling it again for those that are
+	// left after a failure does no harm.
+	MoveTogether(ctx context.Context, conn *sql.Conn, m Moves) error
+
+	// Holds returns the condition that a column has exactly the value that it would store for parameter n, which is not null.
+	// Texts that a collation takes for equal differ. uses is how often the condition needs the argument.
+	Holds(column record.Column, n int) (condition string, uses int)
+	// OneRow returns what follows WHERE in an UPDATE or a DELETE of one of the rows that meet a condition.
+	OneRow(table record.TablePath, condition string) string
+
+	// InSnapshot reports whether the snapshot of a session still has the rows of a table, which TRUNCATE or ALTER TABLE may have
+	// replaced. A true result holds until the transaction ends or its tables are unlocked.
+	InSnapshot(ctx context.Context, conn *sql.Conn, table record.TablePath) (bool, error)
+}
+
+// Server is required of a Native dialect whose database is a server, with users and concurrent sessions.
+type Server interface {
+	// DescribeAll is Describe for each path. Use the function DescribeAll, which limits their number.
+	DescribeAll(ctx context.Context, conn *sql.Conn, paths []record.TablePath) ([]*TableInfo, error)
+
+	// Survey reads statistics and privileges, never rows.
+	Survey(ctx context.Context, conn *sql.Conn) (Survey, error)
+
+	// CreateSchema creates the one that path names, unless it exists. Only then does it need a privilege.
+	CreateSchema(ctx context.Context, conn *sql.Conn, path record.TablePath) error
+
+	// ChecksumForm returns a text that two columns share only if their equal checksums prove equal values. It is "" for a
+	// column that Checksum does not take.
+	ChecksumForm(c record.Column) string
+	// Checksum returns an aggregate over some columns of the table alias: the sum of a hash of at least 64 bits of each row,
+	// which also depends on salt. Rows that ReadRows reads differently have different hashes, whatever the collations, encodings
+	// and settings of their databases are. The aggregate is null or fails if the server cannot hash a row.
+	Checksum(alias string, columns []record.Column, salt uint32) string
+
+	// Gather begins a shared snapshot: it keeps the readers waiting that start later. conn is the session of the enumerator.
+	Gather(ctx context.Context, conn *sql.Conn, task plugin.Task) error
+	// Share takes the snapshot. It lasts until conn is closed.
+	Share(ctx context.Context, conn *sql.Conn, tables []string, task plugin.Task) (id string, err error)
+	// Join lets a reader's session read from the snapshot until its transaction ends.
+	Join(ctx context.Context, conn *sql.Conn, id string, task plugin.Task) error
+
+	// Claim lets others find the session of a writer by a name. It returns a statement that each transaction must begin with, or "".
+	Claim(ctx context.Context, conn *sql.Conn, name string) (string, error)
+	// Unclaim takes the name away from a session that others will use.
+	Unclaim(ctx context.Context, conn *sql.Conn, name string) error
+	// Evict ends the session with a name, if there is one. A server keeps the transaction of a writer open whose node is
+	// paused or lost, and its locks would stop the next attempt for hours.
+	Evict(ctx context.Context, conn *sql.Conn, name string) error
 }

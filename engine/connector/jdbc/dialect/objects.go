@@ -7,16 +7,6 @@ import (
 	"seikan/engine/record"
 )
 
-// ObjectDefiner is a Definer that can read the objects of a database besides its tables. It states facts; package schema
-// decides what is created.
-type ObjectDefiner interface {
-	// Objects reads the objects of the connection's database and those of some tables, with a number of queries that does
-	// not grow with the tables. Some of the tables may not exist.
-	//
-	// It is called for the target too: an object exists there if one has the same kind, name and table.
-	Objects(ctx context.Context, conn *sql.Conn, tables []record.TablePath) (*Objects, error)
-}
-
 // Objects are those of a database, as one user sees them.
 type Objects struct {
 	// All is in the order of creation. An object that the target refuses is tried again after the others of its phase.
@@ -60,7 +50,7 @@ const (
 	Procedure   ObjectKind = "procedure"
 	Trigger     ObjectKind = "trigger"
 	Event       ObjectKind = "event"
-	// LargeObjects stands for all of them. It has no Statements, see LargeObjectCopier.
+	// LargeObjects stands for all of them. It has no Statements, see ObjectRelational.
 	LargeObjects ObjectKind = "large objects"
 )
 
@@ -160,20 +150,26 @@ type Partition struct {
 	Key    string // if it is partitioned too
 }
 
-// Partitioner is an ObjectDefiner whose objects may have a Partitioning. In its methods, table is a quoted name.
-type Partitioner interface {
-	// CreatePartition returns the statement that creates a partition.
+// ObjectRelational is a Native dialect with named types, inheritance, partitions that are tables, and large objects.
+// A table has the rows of those that inherit from it, unless it is read with ONLY.
+type ObjectRelational interface {
+	// NamedTypes returns all named types of the database. NamedType.Table is a position in tables.
+	NamedTypes(ctx context.Context, conn *sql.Conn, tables []record.TablePath) ([]NamedType, error)
+
+	// Complete reports for each table whether all that inherit from it, also indirectly, are among paths.
+	Complete(ctx context.Context, conn *sql.Conn, paths []record.TablePath) ([]bool, error)
+	// OwnRows returns a where_condition that leaves out the rows of the tables that inherit from one.
+	OwnRows(path record.TablePath) string
+
+	// CreatePartition returns the statement that creates a partition. Here and in Repartition, table is a quoted name.
 	CreatePartition(table string, p Partition) string
 	// SparePartitions returns further partitions for the rows that no partition takes.
 	SparePartitions(p Partitioning) []Partition
 	// Repartition returns the statements of a transaction that gives a table other partitions and keeps its rows, or nil
 	// if it has them. columns are the quoted names of those that are stored.
 	Repartition(table string, columns []string, has, wants Partitioning) []string
-}
 
-// LargeObjectCopier is an ObjectDefiner whose database stores large objects outside its tables.
-type LargeObjectCopier interface {
-	// CopyLargeObjects copies those that the target lacks, under the same IDs. It returns the IDs of those that the
+	// CopyLargeObjects copies the large objects that the target lacks, under the same IDs. It returns the IDs of those that the
 	// source's user may not read, and of those that have other contents in the target.
 	CopyLargeObjects(ctx context.Context, from, to *sql.Conn) (unreadable, different []string, err error)
 }

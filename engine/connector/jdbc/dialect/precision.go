@@ -9,12 +9,6 @@ import (
 	"seikan/engine/record"
 )
 
-// Rounder is a dialect whose database rounds or truncates some values without an error.
-type Rounder interface {
-	// Precision returns what a column keeps of a value. declared is its type, from the catalog or from Declare.
-	Precision(declared string) fit.Precision
-}
-
 var declaredType = lazyregexp.New(`^([a-z0-9]+(?: varying)?) ?(?:\((\d+)(?:, ?(-?\d+))?\))?`)
 
 // PrecisionOf returns the precision of the usual SQL types. seconds is the scale of a time that is declared without one.
@@ -53,4 +47,14 @@ func PrecisionOf(declared string, seconds int) fit.Precision {
 		return fit.Precision{Kind: record.Timestamp, Scale: seconds}
 	}
 	return fit.Precision{}
+}
+
+// ExactTyper is a dialect that knows exactly which values its columns keep, and can copy them unchanged to a database of its own kind.
+type ExactTyper interface {
+	// Verbatim returns a column as it is read for a target of the same Traits.System.
+	// If its type cannot hold every value of the stored column, it gets one that can, usually STRING. Source stays.
+	Verbatim(c record.Column) record.Column
+
+	// Precision returns what a column keeps of a value. declared is its type, from the catalog or from Declare.
+	Precision(declared string) fit.Precision
 }

@@ -8,19 +8,6 @@ import (
 	"io"
 )
 
-// Interrupter is a dialect whose driver does not end every statement with its context.
-type Interrupter interface {
-	// InterruptOn ends what the connection runs between the end of ctx and the call of stop.
-	InterruptOn(ctx context.Context, conn *sql.Conn) (stop func())
-}
-
-func interruptOn(ctx context.Context, conn *sql.Conn, d Dialect) (stop func()) {
-	if i, ok := d.(Interrupter); ok {
-		return i.InterruptOn(ctx, conn)
-	}
-	return func() {}
-}
-
 // ExecAll runs statements one after the other, until one fails.
 func ExecAll(ctx context.Context, conn *sql.Conn, d Dialect, statements ...string) error {
 	for _, statement := range statements {
@@ -38,7 +25,7 @@ func EachRow(ctx context.Context, conn *sql.Conn, d Dialect, statement string, a
 		return err
 	}
 	defer rows.Close()
-	defer interruptOn(ctx, conn, d)()
+	defer d.InterruptOn(ctx, conn)()
 	row := make([]driver.Value, len(rows.Columns()))
 	for {
 		switch err := rows.Next(row); {
@@ -85,7 +72,7 @@ func ScanWith(ctx context.Context, conn *sql.Conn, d Dialect, query string, args
 		return Failed(d, err, query)
 	}
 	defer rows.Close()
-	defer interruptOn(ctx, conn, d)()
+	defer d.InterruptOn(ctx, conn)()
 	names, err := rows.Columns()
 	if err != nil {
 		return Failed(d, err, query)
@@ -110,7 +97,7 @@ func Texts(ctx context.Context, conn *sql.Conn, d Dialect, query string, args []
 		return Failed(d, err, query)
 	}
 	defer rows.Close()
-	defer interruptOn(ctx, conn, d)()
+	defer d.InterruptOn(ctx, conn)()
 	names, err := rows.Columns()
 	if err != nil {
 		return Failed(d, err, query)

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"seikan/engine/record"
 )
 
 // IncompleteList is the name of the table that lists the tables which create_constraints has created, until they have their indexes and
@@ -54,4 +56,10 @@ type Needs struct {
 	Staging       bool // it creates a staging table next to the target, and replaces the target's rows
 	Dropping      bool // it drops the target
 	DefaultSchema bool // it creates a table of its own, such as IncompleteList, in the default schema
+}
+
+// Granter is a dialect that can tell whether the user may create or write a table.
+type Granter interface {
+	// MissingGrants returns the statements that add missing privileges.
+	MissingGrants(ctx context.Context, conn *sql.Conn, path record.TablePath, needs Needs) ([]string, error)
 }

@@ -1,8 +1,17 @@
 package dialect
 
+import "seikan/engine/connector/jdbc/sqltext"
+
 // Traits are the constant facts about a database. A dialect starts from those of the dialect that it embeds and changes
 // the ones that differ.
 type Traits struct {
+	// System names the kind of an ExactTyper, and is "" for other dialects. Databases with the same one understand each other's
+	// types and the text forms of their values.
+	System string
+	// Flavor is that of the definitions of a Native dialect, whose native SQL is for databases of the same flavor.
+	// It means nothing for other dialects.
+	Flavor sqltext.Flavor
+
 	// SchemaFirst says that a name of two parts is schema.table, and not database.table.
 	SchemaFirst bool
 	// MaxName is the maximum length of a table's name in bytes, or 0 if there is no limit.
@@ -31,9 +40,9 @@ type Traits struct {
 	CheckAtOnce string
 	// TransactionalDDL says that CREATE and DROP can be rolled back.
 	TransactionalDDL bool
-	// OptionalForeignKeys says that a session may ignore the declared foreign keys. Its Linker then lists none.
+	// OptionalForeignKeys says that a session may ignore the declared foreign keys. Native.ForeignKeys then lists none.
 	OptionalForeignKeys bool
-	// JoinsSnapshotEarly says that the readers of a SnapshotSharer join the snapshot when they start, and keep their
+	// JoinsSnapshotEarly says that the readers of a Server join the snapshot when they start, and keep their
 	// session. Otherwise, they join it for each split.
 	JoinsSnapshotEarly bool
 

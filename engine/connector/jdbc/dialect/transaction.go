@@ -44,7 +44,7 @@ func transaction(ctx, rescue context.Context, conn *sql.Conn, d Dialect, do func
 			_, _ = conn.ExecContext(rescue, "ROLLBACK")
 		}
 	}()
-	defer interruptOn(ctx, conn, d)()
+	defer d.InterruptOn(ctx, conn)()
 	if err := do(ctx); err != nil {
 		return err
 	}

@@ -7,13 +7,6 @@ import (
 	"seikan/engine/record"
 )
 
-// TriggerLister is a dialect that can read the triggers which users have defined on tables.
-type TriggerLister interface {
-	// Triggers returns those of some tables and their partitions, with a number of queries that does not grow with the
-	// tables. Some of the tables may not exist. All sessions get the triggers in the same order.
-	Triggers(ctx context.Context, conn *sql.Conn, tables []record.TablePath) ([]TableTrigger, error)
-}
-
 // TableTrigger is a trigger or a rule of a table.
 type TableTrigger struct {
 	Kind  ObjectKind
@@ -33,7 +26,7 @@ type TableTrigger struct {
 // About returns the kind and the name, such as "trigger audit".
 func (t TableTrigger) About() string { return string(t.Kind) + " " + t.Name }
 
-// TriggerHider is a TriggerLister that shows triggers only to users with a privilege.
+// TriggerHider is a Native dialect that shows triggers only to users with a privilege.
 type TriggerHider interface {
 	// TriggerGrant returns the privilege without which the triggers of a table are not listed, or "" if the user has it.
 	TriggerGrant(ctx context.Context, conn *sql.Conn, table record.TablePath) (string, error)

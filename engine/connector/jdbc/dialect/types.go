@@ -9,12 +9,6 @@ import (
 // object repeats a key.
 const ParsedJSON = "parsed JSON"
 
-// RangeChecker is a dialect that can tell why the database has refused a value.
-type RangeChecker interface {
-	// OutOfRange reports whether an error is about a number or time beyond the range of its column.
-	OutOfRange(err error) bool
-}
-
 // Kinds and conditions that the tables of types share.
 var (
 	TextKinds   = typemap.Of(record.String, record.Null)
@@ -47,3 +41,6 @@ func Holding(names []string, classes ...typemap.Class) typemap.Type {
 func Integer(least, greatest string, names ...string) typemap.Type {
 	return typemap.Type{Names: names, Holds: []typemap.Class{typemap.Integers}, Min: least, Max: greatest}
 }
+
+// IsPlainText reports whether a column is a STRING that may hold any text.
+func IsPlainText(c record.Column) bool { return c.Type.Kind == record.String && c.Content == "" }

@@ -117,8 +117,6 @@ func (d *database) narrowed(t record.Type) record.Type {
 	return record.Of(record.BigInt)
 }
 
-func (d *database) System() string { return d.name }
-
 func (d *database) Verbatim(c record.Column) record.Column {
 	c.Numeral = d.Numeral(c)
 	if c.Numeral != nil {

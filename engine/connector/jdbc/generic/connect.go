@@ -35,8 +35,9 @@ type Options struct {
 type database struct {
 	dialect.ANSI
 	*product
-	options Options
-	warned  sync.Map
+	options   Options
+	warned    sync.Map
+	abilities dialect.Abilities
 }
 
 var (
@@ -57,13 +58,18 @@ func New(o Options) dialect.Dialect {
 	if o.Report == nil {
 		o.Report = func(d report.Difference) { d.Log(o.Log) }
 	}
-	return &database{product: productOf(o.URL), options: o}
+	d := &database{product: productOf(o.URL), options: o}
+	d.abilities = dialect.Resolve(d)
+	return d
 }
+
+func (d *database) Abilities() *dialect.Abilities { return &d.abilities }
 
 func (d *database) Name() string { return d.name }
 
 func (d *database) Traits() dialect.Traits {
 	t := d.ANSI.Traits()
+	t.System = d.name
 	t.SchemaFirst = !d.schemaless
 	t.UpperCase = d.product == db2          // SeaTunnel does not quote its names
 	t.UniqueNeedsNotNull = d.product == db2 // Db2 for z/OS Codes, -542; unverified for other editions

@@ -49,7 +49,7 @@ func (l *Ledger) tableName(table string) string { return l.fitted(table, 150) }
 
 // fitted returns a text that still differs from others, and is no longer than size if the dialect limits the ledger's key.
 func (l *Ledger) fitted(text string, size int) string {
-	_, restrictsKeys := l.d.(dialect.KeyDeclarer)
+	restrictsKeys := l.d.Abilities().KeyDeclarer != nil
 	limited := restrictsKeys || dialect.IsBridged(l.d)
 	if !limited || len(text) <= size {
 		return text

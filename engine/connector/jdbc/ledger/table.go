@@ -51,8 +51,8 @@ func Denied(ctx context.Context, conn *sql.Conn, d dialect.Dialect, name string)
 		table := d.Quote(name)
 		err = dialect.ExecAll(ctx, conn, d, fmt.Sprintf("UPDATE %s SET attempt = attempt WHERE 1 = 0", table),
 			fmt.Sprintf("INSERT INTO %s SELECT * FROM %s WHERE 1 = 0", table, table))
-	} else if creator, ok := d.(dialect.LedgerCreator); ok && err == nil {
-		err = creator.MayCreate(ctx, conn, name)
+	} else if err == nil {
+		err = d.MayCreate(ctx, conn, name)
 	}
 	if err != nil && d.Classify(err) == dialect.Permanent {
 		return err, nil

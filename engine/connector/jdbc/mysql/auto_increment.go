@@ -37,7 +37,7 @@ func (d family) restart(path record.TablePath, next uint64) string {
 	return fmt.Sprintf("ALTER TABLE %s AUTO_INCREMENT = %d", d.Table(path), next)
 }
 
-// Advances implements dialect.SequenceAdvancer. A table follows its keys by itself, but not those that the source has deleted.
+// Advances implements dialect.Native. A table follows its keys by itself, but not those that the source has deleted.
 func (d server) Advances(ctx context.Context, conn *sql.Conn, tables []record.TablePath, reached func(int, string) (*int64, bool)) (out []dialect.Object, err error) {
 	for n, path := range tables {
 		if last, wanted := reached(n, ""); wanted && last != nil && *last > 0 {

@@ -6,12 +6,12 @@ import (
 	"seikan/engine/record"
 )
 
-// DropUnique implements dialect.KeyChanger.
+// DropUnique implements dialect.TableChanger.
 func (d family) DropUnique(table record.TablePath, name string) []string {
 	return []string{"ALTER TABLE " + d.Table(table) + " DROP INDEX " + d.Quote(name)}
 }
 
-// ReplacePrimaryKey implements dialect.KeyChanger.
+// ReplacePrimaryKey implements dialect.TableChanger.
 func (d family) ReplacePrimaryKey(table record.TablePath, old string, columns []string) string {
 	statement := "ALTER TABLE " + d.Table(table)
 	if len(columns) == 0 {

@@ -5,28 +5,25 @@ import (
 	"regexp"
 	"strings"
 
-	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/record"
 )
-
-var _ dialect.Checksummer = server{}
 
 // displayWidth matches the width of an integer or a year, which MariaDB names and MySQL does not.
 var displayWidth = regexp.MustCompile(`^([a-z]*int|year)\(\d+\)`)
 
-// ChecksumForm implements dialect.Checksummer.
+// ChecksumForm implements dialect.Server.
 func (d server) ChecksumForm(c record.Column) string {
 	if c.Source == "" {
 		return ""
 	}
-	form := d.System() + " " + displayWidth.ReplaceAllString(c.Source, "$1")
+	form := d.Traits().System + " " + displayWidth.ReplaceAllString(c.Source, "$1")
 	if mysqlTypes[parseType(c.Source).kind].Temporal() { // the URL says how a zero date is read
 		form += fmt.Sprint(" ", d.target.ZeroDates)
 	}
 	return form
 }
 
-// Checksum implements dialect.Checksummer. It uses SHA2, because MD5 returns zeros in FIPS mode. CONCAT returns null if its result
+// Checksum implements dialect.Server. It uses SHA2, because MD5 returns zeros in FIPS mode. CONCAT returns null if its result
 // exceeds max_allowed_packet. SUM would skip such a row, so the row adds a negative number that outweighs all hashes.
 func (d server) Checksum(alias string, columns []record.Column, salt uint32) string {
 	pieces := []string{fmt.Sprintf("'%d,'", salt)}

@@ -14,10 +14,7 @@ import (
 	"seikan/engine/record"
 )
 
-// Flavor implements dialect.Definer.
-func (server) Flavor() sqltext.Flavor { return sqltext.MySQL }
-
-// Define implements dialect.Definer. It reads SHOW CREATE TABLE, because information_schema garbles quotes in expressions and, in MariaDB,
+// Define implements dialect.Native. It reads SHOW CREATE TABLE, because information_schema garbles quotes in expressions and, in MariaDB,
 // hides foreign keys from a user who may only read.
 func (d server) Define(ctx context.Context, conn *sql.Conn, tables []record.TablePath, whole bool) (*dialect.Definitions, error) {
 	out := &dialect.Definitions{Tables: make([]dialect.TableDefinition, len(tables))}
@@ -179,7 +176,7 @@ func needsParentheses(c dialect.ColumnClause, t sqltext.Table) bool {
 	return c.Kind == dialect.Default && !ts.At(0).Is("(", "current_timestamp") && (large || ts.At(1).Is("("))
 }
 
-// Generator implements dialect.Definer.
+// Generator implements dialect.Native.
 func (server) Generator(_ record.TablePath, column, _ string, key []string) (dialect.Generator, bool) {
 	return dialect.Generator{Clause: "AUTO_INCREMENT"}, len(key) > 0 && key[0] == column
 }

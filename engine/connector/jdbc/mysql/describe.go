@@ -23,7 +23,7 @@ func (d family) Describe(ctx context.Context, conn *sql.Conn, path record.TableP
 	return info, err
 }
 
-// DescribeAll implements dialect.BulkDescriber.
+// DescribeAll implements dialect.Server.
 func (d server) DescribeAll(ctx context.Context, conn *sql.Conn, paths []record.TablePath) ([]*dialect.TableInfo, error) {
 	databases := map[string][]record.TablePath{}
 	for _, path := range paths {

@@ -14,11 +14,7 @@ import (
 	"seikan/engine/record"
 )
 
-var (
-	_ dialect.Sorter      = dorisDialect{}
-	_ dialect.SortChecker = dorisDialect{}
-	_ dialect.OpaqueTyper = dorisDialect{}
-)
+var _ dialect.OpaqueTyper = dorisDialect{}
 
 const stateTypes = "bitmap|hll|quantile_state|percentile|agg_state"
 
@@ -58,12 +54,12 @@ func (d dorisDialect) Opaque(c record.Column) bool {
 	return isState && function == ""
 }
 
-// Sortable implements dialect.Sorter.
+// Sortable implements dialect.Types.
 func (dorisDialect) Sortable(c record.Column) bool {
 	return c.Content != record.JSON && !unsortableType.MatchString(c.Source)
 }
 
-// RefusesOrder implements dialect.SortChecker. A result describes nested values and states as texts. LIMIT 0 would not do
+// RefusesOrder implements dialect.OpaqueTyper. A result describes nested values and states as texts. LIMIT 0 would not do
 // instead of EXPLAIN, because Doris checks the order after it has simplified the plan. Other errors are left to the read.
 func (d dorisDialect) RefusesOrder(ctx context.Context, conn *sql.Conn, query string) bool {
 	err := dialect.Scan(ctx, conn, d, "EXPLAIN "+query, func([]any) {})

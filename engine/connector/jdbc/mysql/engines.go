@@ -41,8 +41,8 @@ func (d server) CheckRepeatable(ctx context.Context, conn *sql.Conn, target *dia
 
 // checkRepeatable must precede the repetition of rows after a refusal.
 func (t *mysqlTable) checkRepeatable(ctx context.Context, refusal error) error {
-	checker, ok := t.d.(dialect.RollbackChecker)
-	if !ok || t.repeatable {
+	checker := t.d.Abilities().RollbackChecker
+	if checker == nil || t.repeatable {
 		return nil
 	}
 	err := checker.CheckRepeatable(ctx, t.conn, t.s, refusal)

@@ -61,7 +61,7 @@ func (family) Duplicate(err error) bool {
 	return errors.As(err, &e) && (e.Number == 1062 || strings.Contains(e.Message, otherKey))
 }
 
-// Topic implements dialect.TopicFinder.
+// Topic implements dialect.Errors.
 func (family) Topic(err error) dialect.Topic {
 	e, fromServer := errors.AsType[*mysql.MySQLError](err)
 	isLost := dialect.LostHint(err, mysql.ErrInvalidConn) != nil || errors.Is(err, driver.ErrBadConn)
@@ -91,7 +91,7 @@ func (family) Blames(err error, column string) bool {
 	})
 }
 
-// OutOfRange implements dialect.RangeChecker. The server calls a date beyond its range incorrect.
+// OutOfRange implements dialect.Errors. The server calls a date beyond its range incorrect.
 func (family) OutOfRange(err error) bool {
 	e, fromServer := errors.AsType[*mysql.MySQLError](err)
 	if !fromServer {
@@ -105,7 +105,7 @@ func isMissingTable(err error) bool {
 	return errors.As(err, &e) && e.Number == 1146
 }
 
-// MayCreate implements dialect.LedgerCreator. The server checks privileges when it prepares a statement.
+// MayCreate implements dialect.Transactions. The server checks privileges when it prepares a statement.
 func (d family) MayCreate(ctx context.Context, conn *sql.Conn, table string) error {
 	for _, statement := range []string{"CREATE TABLE " + d.Quote(table) + " (attempt BIGINT)", "UPDATE " + d.Quote(table) + " SET attempt = 0"} {
 		_, err := conn.ExecContext(ctx, "PREPARE seikan FROM '"+strings.ReplaceAll(statement, "'", "''")+"'")

@@ -38,7 +38,7 @@ func (d family) finder(ctx context.Context, conn *sql.Conn, tables []record.Tabl
 	}, dialect.Failed(d, err, ask)
 }
 
-// ForeignKeys implements dialect.Linker. It joins two views itself, which older servers would do for each row.
+// ForeignKeys implements dialect.Native. It joins two views itself, which older servers would do for each row.
 func (d server) ForeignKeys(ctx context.Context, conn *sql.Conn, tables []record.TablePath) (out []dialect.ForeignKey, err error) {
 	find, err := d.finder(ctx, conn, tables)
 	if err != nil {
@@ -70,13 +70,13 @@ WHERE table_schema = ? AND referenced_table_name IS NOT NULL ORDER BY ordinal_po
 	return out, err
 }
 
-// Orphan implements dialect.Linker.
+// Orphan implements dialect.Native.
 func (server) Orphan(err error) bool {
 	var e *mysql.MySQLError
 	return errors.As(err, &e) && (e.Number == 1216 || e.Number == 1452)
 }
 
-// MoveTogether implements dialect.Linker. DROP TABLE ends the transaction, so another one begins.
+// MoveTogether implements dialect.Native. DROP TABLE ends the transaction, so another one begins.
 func (d server) MoveTogether(ctx context.Context, conn *sql.Conn, m dialect.Moves) (err error) {
 	if slices.ContainsFunc(m.ForeignKeys, func(k dialect.ForeignKey) bool { return k.From != dialect.Outside && k.To != dialect.Outside }) {
 		err = d.moveUnchecked(ctx, conn, m)

@@ -87,8 +87,14 @@ func (d family) Bulk(ctx context.Context, conn *sql.Conn, s *dialect.Target) (di
 	return t, nil
 }
 
-// Required implements dialect.RequiredTable.
+// Required implements dialect.BulkTable.
 func (t *mysqlTable) Required() bool { return t.required || t.final }
+
+// Grows implements dialect.BulkTable.
+func (*mysqlTable) Grows() bool { return false }
+
+// ForChanges implements dialect.BulkTable.
+func (*mysqlTable) ForChanges() dialect.BulkTable { return nil }
 
 // mysqlRow is a row in the buffer.
 type mysqlRow struct {

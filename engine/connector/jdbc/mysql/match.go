@@ -3,11 +3,10 @@ package mysql
 import (
 	"strings"
 
-	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/record"
 )
 
-// Holds implements dialect.RowMatcher.
+// Holds implements dialect.Native.
 func (d server) Holds(c record.Column, n int) (condition string, uses int) {
 	column := d.Quote(c.Name)
 	declared := parseType(c.Source)
@@ -30,7 +29,5 @@ func (d server) Holds(c record.Column, n int) (condition string, uses int) {
 	return column + " = ?", 1
 }
 
-// OneRow implements dialect.RowMatcher.
+// OneRow implements dialect.Native.
 func (server) OneRow(_ record.TablePath, condition string) string { return condition + " LIMIT 1" }
-
-var _ dialect.RowMatcher = server{}

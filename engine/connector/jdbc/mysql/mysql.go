@@ -9,12 +9,21 @@ import (
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/jdbcurl"
+	"seikan/engine/connector/jdbc/sqltext"
 	"seikan/engine/record"
 )
 
 // New returns the dialect of MySQL or MariaDB, or of a database with their protocol.
 func New(t *jdbcurl.Target) dialect.Dialect {
-	switch like := newVariant(t); t.Product {
+	base := family{target: t, abilities: new(dialect.Abilities)}
+	d := productOf(base)
+	*base.abilities = dialect.Resolve(d)
+	return d
+}
+
+func productOf(base family) dialect.Dialect {
+	like := variant{base}
+	switch base.target.Product {
 	case jdbcurl.Doris:
 		return dorisDialect{like}
 	case jdbcurl.OceanBase:
@@ -24,24 +33,34 @@ func New(t *jdbcurl.Target) dialect.Dialect {
 	case jdbcurl.TiDB:
 		return tidbDialect{like}
 	}
-	return server{family{target: t}}
+	return server{base}
 }
 
 // server is MySQL or MariaDB itself. It has the capabilities that databases with the same protocol lack.
 type server struct{ family }
 
+var (
+	_ dialect.Native = server{}
+	_ dialect.Server = server{}
+)
+
 func (d server) Traits() dialect.Traits {
 	t := d.family.Traits()
 	t.KeepOrder = "LIMIT 18446744073709551615" // MariaDB ignores ORDER BY in a subquery without LIMIT, and MySQL may
 	t.JoinsSnapshotEarly = true
+	t.System = string(jdbcurl.MySQL) // MariaDB understands the values of MySQL, and the reverse
+	t.Flavor = sqltext.MySQL
 	return t
 }
 
 // family is what MySQL shares with the databases that speak its protocol. It connects through go-sql-driver.
 type family struct {
 	dialect.ANSI
-	target *jdbcurl.Target
+	target    *jdbcurl.Target
+	abilities *dialect.Abilities // of the product that embeds the family
 }
+
+func (d family) Abilities() *dialect.Abilities { return d.abilities }
 
 func (d family) Name() string { return string(d.target.Product) }
 
@@ -117,7 +136,7 @@ func (d family) Ascending(expr string, c record.Column, exact bool) string {
 	return expr
 }
 
-// Exact implements dialect.Collator.
+// Exact implements dialect.KeyDeclarer.
 func (family) Exact(expr string) string {
 	return "CAST(CONVERT(" + expr + " USING utf8mb4) AS BINARY)"
 }

@@ -13,7 +13,7 @@ const (
 	maxScale     = 30
 )
 
-// Numeral implements dialect.NumeralReader.
+// Numeral implements dialect.Types.
 func (server) Numeral(c record.Column) *record.Numeral {
 	typ := parseType(c.Source)
 	if c.Type.Kind != record.Decimal || typ.kind != "decimal" || typ.precision <= c.Type.Precision {

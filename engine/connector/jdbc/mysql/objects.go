@@ -43,7 +43,7 @@ var listObjects = []string{
 	"SELECT 'event', event_name, '', definer FROM information_schema.events WHERE event_schema = DATABASE() ORDER BY 2",
 }
 
-// Objects implements dialect.ObjectDefiner.
+// Objects implements dialect.Native.
 func (d server) Objects(ctx context.Context, conn *sql.Conn, tables []record.TablePath) (_ *dialect.Objects, err error) {
 	// SHOW CREATE quotes names as the session's mode says.
 	if err := dialect.ExecAll(ctx, conn, d, saveSession, "SET sql_mode = ''"); err != nil {

@@ -252,7 +252,7 @@ func (d family) coerce(table *record.Schema, c record.Column, change report.Diff
 	return true
 }
 
-// WideType implements dialect.WideReader. A TIME may be negative or exceed a day.
+// WideType implements dialect.Types. A TIME may be negative or exceed a day.
 func (server) WideType(c, to record.Column) record.Type {
 	if c.Type.Kind == record.Time && dialect.IsPlainText(to) {
 		return to.Type

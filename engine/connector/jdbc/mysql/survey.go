@@ -9,9 +9,7 @@ import (
 	"seikan/engine/connector/jdbc/dialect"
 )
 
-var _ dialect.Surveyor = server{}
-
-// Survey implements dialect.Surveyor for the database of the URL. The server does not list tables without any privilege,
+// Survey implements dialect.Server for the database of the URL. The server does not list tables without any privilege,
 // so a column without privileges comes from a server that does not report them.
 func (d server) Survey(ctx context.Context, conn *sql.Conn) (dialect.Survey, error) {
 	out := dialect.Survey{RowNumber: "bigint AUTO_INCREMENT", Rows: map[string]int64{}, Unreadable: map[string]bool{}}

@@ -10,7 +10,7 @@ import (
 	"seikan/engine/record"
 )
 
-// ColumnName implements dialect.NameLimiter. A name must not end with a space.
+// ColumnName implements dialect.Syntax. A name must not end with a space.
 func (d server) ColumnName(name string) string {
 	if characters := []rune(name); len(characters) > d.Traits().MaxName {
 		return strings.TrimRight(string(characters[:d.Traits().MaxName]), " ")
@@ -18,7 +18,7 @@ func (d server) ColumnName(name string) string {
 	return name
 }
 
-// CreateSchema implements dialect.SchemaCreator. IF NOT EXISTS alone would need the privilege.
+// CreateSchema implements dialect.Server. IF NOT EXISTS alone would need the privilege.
 func (d server) CreateSchema(ctx context.Context, conn *sql.Conn, path record.TablePath) error {
 	database := cmp.Or(path.Database, path.Schema)
 	if database == "" || database == d.target.Database {

@@ -9,7 +9,7 @@ import (
 	"seikan/engine/record"
 )
 
-// Triggers implements dialect.TriggerLister. No trigger can be suspended: the server cannot disable one, and DROP TRIGGER
+// Triggers implements dialect.Native. No trigger can be suspended: the server cannot disable one, and DROP TRIGGER
 // is not part of a transaction.
 func (d server) Triggers(ctx context.Context, conn *sql.Conn, tables []record.TablePath) ([]dialect.TableTrigger, error) {
 	find, err := d.finder(ctx, conn, tables)

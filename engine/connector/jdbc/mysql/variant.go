@@ -21,8 +21,6 @@ func (d variant) Traits() dialect.Traits {
 	return t
 }
 
-func newVariant(t *jdbcurl.Target) variant { return variant{family{target: t}} }
-
 // Estimate uses the statistics of the last ANALYZE. Without them, the rows are counted.
 func (d variant) Estimate(ctx context.Context, conn *sql.Conn, path record.TablePath) (int64, bool, error) {
 	const ask = "SELECT table_rows FROM information_schema.tables WHERE table_schema = COALESCE(?, DATABASE()) AND table_name = ?"
@@ -34,7 +32,7 @@ func (d variant) Estimate(ctx context.Context, conn *sql.Conn, path record.Table
 	return n.Int64, n.Int64 > 0, dialect.Failed(d, err, ask)
 }
 
-// MayCreate implements dialect.LedgerCreator. Not all of these databases can prepare a CREATE TABLE, so the first one will tell.
+// MayCreate implements dialect.Transactions. Not all of these databases can prepare a CREATE TABLE, so the first one will tell.
 func (variant) MayCreate(context.Context, *sql.Conn, string) error { return nil }
 
 // mysqlOwn is what a database has for itself and the methods of family need to know.

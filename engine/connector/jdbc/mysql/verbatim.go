@@ -15,10 +15,7 @@ import (
 	"seikan/engine/record"
 )
 
-// System implements dialect.VerbatimReader. MariaDB understands the values of MySQL, and the reverse.
-func (server) System() string { return string(jdbcurl.MySQL) }
-
-// Verbatim implements dialect.VerbatimReader. Dates stay typed if the URL says what becomes of zero dates. A TIMESTAMP is an instant,
+// Verbatim implements dialect.ExactTyper. Dates stay typed if the URL says what becomes of zero dates. A TIMESTAMP is an instant,
 // because its text depends on the time zone of the session.
 func (d server) Verbatim(c record.Column) record.Column {
 	c.Verbatim = true
@@ -47,7 +44,7 @@ func (c mysqlColumn) exceedsDecimal() bool {
 	return c.kind == "decimal" && (c.precision > 38 || c.scale > maxScale)
 }
 
-// ReadsNull implements dialect.NullReader.
+// ReadsNull implements dialect.Types.
 func (d family) ReadsNull(c record.Column) bool {
 	return d.target.ZeroDates == jdbcurl.ZeroIsNull && c.Type.Kind.Temporal() && c.Type.Kind != record.Time
 }

@@ -46,7 +46,7 @@ func (t *pgTable) arrayTable(types map[string]string) *arrayTable {
 	return nil
 }
 
-// ForChanges implements dialect.ChangingTable.
+// ForChanges implements dialect.BulkTable.
 func (t *pgTable) ForChanges() dialect.BulkTable {
 	if t.changes == nil {
 		return nil
@@ -120,6 +120,15 @@ func bytesOf(rows []dialect.Piece) (n int64) {
 }
 
 func (a *arrayTable) Keyed() bool { return true }
+
+// Grows implements dialect.BulkTable.
+func (*arrayTable) Grows() bool { return false }
+
+// ForChanges implements dialect.BulkTable.
+func (*arrayTable) ForChanges() dialect.BulkTable { return nil }
+
+// Required implements dialect.BulkTable.
+func (*arrayTable) Required() bool { return false }
 
 func (a *arrayTable) Remove(ctx context.Context, rows []dialect.Piece, refuse func(b *record.Batch, row int, err error)) error {
 	t := a.t

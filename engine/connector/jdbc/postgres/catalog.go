@@ -30,7 +30,7 @@ func (d server) Describe(ctx context.Context, conn *sql.Conn, path record.TableP
 	return infos[0], nil
 }
 
-// DescribeAll implements dialect.BulkDescriber. It first asks whether any table exists: new targets, staging tables and markers mostly do
+// DescribeAll implements dialect.Server. It first asks whether any table exists: new targets, staging tables and markers mostly do
 // not, and planning the full query takes milliseconds.
 func (d server) DescribeAll(ctx context.Context, conn *sql.Conn, paths []record.TablePath) ([]*dialect.TableInfo, error) {
 	const ask = "SELECT EXISTS (SELECT FROM unnest($1::text[]) name WHERE to_regclass(name) IS NOT NULL)"
@@ -44,9 +44,7 @@ func (d server) DescribeAll(ctx context.Context, conn *sql.Conn, paths []record.
 	return d.describeAll(ctx, conn, paths)
 }
 
-var _ dialect.ColumnLister = server{}
-
-// ColumnNames implements dialect.ColumnLister.
+// ColumnNames implements dialect.QuickCatalog.
 func (d server) ColumnNames(ctx context.Context, conn *sql.Conn, path record.TablePath) (names []string, err error) {
 	const list = "SELECT attname FROM pg_attribute WHERE attrelid = to_regclass($1) AND attnum > 0 AND NOT attisdropped ORDER BY attnum"
 	err = dialect.Texts(ctx, conn, d, list, []any{d.Table(path)}, func(row []string) { names = append(names, row[0]) })
@@ -287,9 +285,7 @@ func (d family) Estimate(ctx context.Context, conn *sql.Conn, path record.TableP
 	return int64(plan.Rows), true, nil
 }
 
-var _ dialect.SmallTableFinder = server{}
-
-// SmallTables implements dialect.SmallTableFinder. It omits the tables that the user may not read in full, for which Estimate fails
+// SmallTables implements dialect.QuickCatalog. It omits the tables that the user may not read in full, for which Estimate fails
 // or differs.
 func (d server) SmallTables(ctx context.Context, conn *sql.Conn, paths []record.TablePath) (map[int]int64, error) {
 	const list = `SELECT n, greatest(1, pages, CASE WHEN relpages > 0 THEN reltuples * pages / relpages ELSE pg_stat_get_live_tuples(oid) END)::bigint

@@ -5,25 +5,22 @@ import (
 	"regexp"
 	"strings"
 
-	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/record"
 )
-
-var _ dialect.Checksummer = server{}
 
 // builtIn matches the common types that have a binary format and the same object ID in every database.
 var builtIn = regexp.MustCompile(`^(smallint|integer|bigint|boolean|real|double precision|numeric|money|date|time|timestamp|` +
 	`text|character|character varying|bytea|uuid|json|jsonb)(\([-\d,]+\))?( with(out)? time zone)?(\[\])?$`)
 
-// ChecksumForm implements dialect.Checksummer.
+// ChecksumForm implements dialect.Server.
 func (d server) ChecksumForm(c record.Column) string {
 	if c.Source == "" {
 		return ""
 	}
-	return d.System() + " " + c.Source
+	return d.Traits().System + " " + c.Source
 }
 
-// Checksum implements dialect.Checksummer. The binary format of a row has the length of each value, marks nulls, and has texts in
+// Checksum implements dialect.Server. The binary format of a row has the length of each value, marks nulls, and has texts in
 // the encoding of the client. It does not depend on the time zone or on the digits with which numbers are printed.
 // MD5 costs half as much as SHA-256, and its known collisions do not survive the salt.
 func (d server) Checksum(alias string, columns []record.Column, salt uint32) string {

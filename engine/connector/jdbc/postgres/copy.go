@@ -39,6 +39,9 @@ type pgTable struct {
 
 func (t *pgTable) Grows() bool { return !t.merges && t.d.target.Product == jdbcurl.PostgreSQL }
 
+// Required implements dialect.BulkTable.
+func (*pgTable) Required() bool { return false }
+
 // pgCopy sends some columns by COPY.
 type pgCopy struct {
 	d       family
@@ -63,9 +66,7 @@ func (d server) Bulk(ctx context.Context, conn *sql.Conn, s *dialect.Target) (di
 	return tables[0], nil
 }
 
-var _ dialect.JointBulkWriter = server{}
-
-// BulkAll implements dialect.JointBulkWriter.
+// BulkAll implements dialect.QuickCatalog.
 func (d server) BulkAll(ctx context.Context, conn *sql.Conn, targets []*dialect.Target) ([]dialect.BulkTable, error) {
 	// COPY refuses views and tables with row-level security, and ignores rules. The types are those below domains.
 	const list = `SELECT r.n, a.attname, b.oid, b.typname

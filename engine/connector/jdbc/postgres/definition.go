@@ -11,10 +11,7 @@ import (
 	"seikan/engine/record"
 )
 
-// Flavor implements dialect.Definer.
-func (server) Flavor() sqltext.Flavor { return sqltext.PostgreSQL }
-
-// Define implements dialect.Definer. The server leaves out the schema of what is in the search path, so that goes to the target's.
+// Define implements dialect.Native. The server leaves out the schema of what is in the search path, so that goes to the target's.
 func (d server) Define(ctx context.Context, conn *sql.Conn, tables []record.TablePath, whole bool) (*dialect.Definitions, error) {
 	out := &dialect.Definitions{Tables: make([]dialect.TableDefinition, len(tables))}
 	for _, part := range []struct {

@@ -59,7 +59,7 @@ func isInvalidValue(e *pgconn.PgError) bool {
 
 func (family) Duplicate(err error) bool { return pgCode(err) == "23505" }
 
-// Topic implements dialect.TopicFinder.
+// Topic implements dialect.Errors.
 func (family) Topic(err error) dialect.Topic {
 	e, fromServer := errors.AsType[*pgconn.PgError](err)
 	switch {
@@ -92,12 +92,12 @@ func (d family) Blames(err error, column string) bool {
 	return e.ColumnName == column || (isCheck && strings.HasPrefix(e.TableName, table)) // a staging table has a suffix
 }
 
-// OutOfRange implements dialect.RangeChecker.
+// OutOfRange implements dialect.Errors.
 func (family) OutOfRange(err error) bool {
 	return pgCode(err) == "22003" || pgCode(err) == "22008" || errors.Is(err, pgbinary.ErrOutOfRange)
 }
 
-// MayCreate implements dialect.LedgerCreator.
+// MayCreate implements dialect.Transactions.
 func (d family) MayCreate(ctx context.Context, conn *sql.Conn, table string) error {
 	const ask = "SELECT coalesce(current_schema(), ''), coalesce(has_schema_privilege(current_schema(), 'CREATE'), false)"
 	var schema string

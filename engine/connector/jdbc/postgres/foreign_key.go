@@ -13,7 +13,7 @@ import (
 	"seikan/engine/record"
 )
 
-// ForeignKeys implements dialect.Linker.
+// ForeignKeys implements dialect.Native.
 func (d server) ForeignKeys(ctx context.Context, conn *sql.Conn, tables []record.TablePath) ([]dialect.ForeignKey, error) {
 	return d.foreignKeys(ctx, conn, tables, "current_setting('session_replication_role') <> 'replica'")
 }
@@ -45,10 +45,10 @@ func number(text string) int {
 	return n
 }
 
-// Orphan implements dialect.Linker.
+// Orphan implements dialect.Native.
 func (server) Orphan(err error) bool { return pgCode(err) == "23503" }
 
-// MoveTogether implements dialect.Linker. It needs no privilege beyond those for each table: the server checks foreign keys at the end of
+// MoveTogether implements dialect.Native. It needs no privilege beyond those for each table: the server checks foreign keys at the end of
 // a statement, so all tables are changed by one.
 func (d server) MoveTogether(ctx context.Context, conn *sql.Conn, m dialect.Moves) error {
 	var statements, parts, truncated []string

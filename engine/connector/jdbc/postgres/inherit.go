@@ -10,7 +10,7 @@ import (
 	"seikan/engine/record"
 )
 
-// Complete implements dialect.Inheritor.
+// Complete implements dialect.ObjectRelational.
 func (d server) Complete(ctx context.Context, conn *sql.Conn, paths []record.TablePath) ([]bool, error) {
 	const list = `WITH RECURSIVE named AS (SELECT * FROM ` + namedTables + `),
   below(n, oid) AS (SELECT n, oid FROM named UNION SELECT b.n, i.inhrelid FROM below b JOIN pg_inherits i ON i.inhparent = b.oid)
@@ -23,7 +23,7 @@ SELECT b.n, bool_and(m.oid IS NOT NULL) FROM below b LEFT JOIN named m ON m.oid 
 	return out, err
 }
 
-// OwnRows implements dialect.Inheritor. The rows of partitions stay.
+// OwnRows implements dialect.ObjectRelational. The rows of partitions stay.
 func (d server) OwnRows(path record.TablePath) string {
 	table := "'" + strings.ReplaceAll(d.Table(path), "'", "''") + "'::regclass"
 	return "where tableoid = " + table + " OR (SELECT relkind = 'p' FROM pg_class WHERE oid = " + table + ")"

@@ -14,7 +14,7 @@ const (
 	largeObjectChunk = 1 << 18 // bytes of each that one statement moves, while the batch is full
 )
 
-// CopyLargeObjects implements dialect.LargeObjectCopier. Each batch comes from one snapshot, and arrives whole or not at all.
+// CopyLargeObjects implements dialect.ObjectRelational. Each batch comes from one snapshot, and arrives whole or not at all.
 func (d server) CopyLargeObjects(ctx context.Context, from, to *sql.Conn) (unreadable, different []string, _ error) {
 	for after := "0"; ; {
 		var ids []string

@@ -1,11 +1,8 @@
 package postgres
 
-import (
-	"seikan/engine/connector/jdbc/dialect"
-	"seikan/engine/record"
-)
+import "seikan/engine/record"
 
-// Holds implements dialect.RowMatcher. Most values are compared by their texts: json has no equality, and that of numbers,
+// Holds implements dialect.Native. Most values are compared by their texts: json has no equality, and that of numbers,
 // intervals and boxes is wider than identity.
 func (d server) Holds(c record.Column, n int) (condition string, uses int) {
 	column, value := d.Quote(c.Name), "CAST("+d.Parameter(n)+" AS "+c.Source+")"
@@ -16,9 +13,7 @@ func (d server) Holds(c record.Column, n int) (condition string, uses int) {
 	return column + `::text COLLATE "C" = ` + value + `::text COLLATE "C"`, 1
 }
 
-// OneRow implements dialect.RowMatcher. Partitions may have rows with the same ctid.
+// OneRow implements dialect.Native. Partitions may have rows with the same ctid.
 func (d server) OneRow(table record.TablePath, condition string) string {
 	return "(tableoid, ctid) = (SELECT tableoid, ctid FROM " + d.Table(table) + " WHERE " + condition + " LIMIT 1)"
 }
-
-var _ dialect.RowMatcher = server{}

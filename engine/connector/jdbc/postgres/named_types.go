@@ -33,7 +33,7 @@ LEFT JOIN ` + namedTables + ` ON r.oid = o.refobjid
 LEFT JOIN pg_attribute a ON a.attrelid = o.refobjid AND a.attnum = o.refobjsubid
 WHERE o.deptype IS DISTINCT FROM 'e' ORDER BY 1`
 
-// NamedTypes implements dialect.TypeLister.
+// NamedTypes implements dialect.ObjectRelational.
 func (d server) NamedTypes(ctx context.Context, conn *sql.Conn, tables []record.TablePath) ([]dialect.NamedType, error) {
 	var out []dialect.NamedType
 	var invalid error

@@ -10,7 +10,7 @@ import (
 // maxPortableScale is the greatest scale of a decimal in MySQL.
 const maxPortableScale = 30
 
-// Numeral implements dialect.NumeralReader.
+// Numeral implements dialect.Types.
 func (server) Numeral(c record.Column) *record.Numeral {
 	if c.Type.Kind != record.Decimal || !strings.HasPrefix(c.Source, "numeric") {
 		return nil

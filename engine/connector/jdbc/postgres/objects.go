@@ -62,7 +62,7 @@ var beginCatalog = []string{
     set_config('enable_nestloop', 'off', true)`,
 }
 
-// Objects implements dialect.ObjectDefiner. As in Define, what is in the search path has no schema.
+// Objects implements dialect.Native. As in Define, what is in the search path has no schema.
 func (d server) Objects(ctx context.Context, conn *sql.Conn, tables []record.TablePath) (*dialect.Objects, error) {
 	c := &objectCatalog{byKey: map[string]*objectRow{}, tables: map[string]dialect.Use{}, named: map[string][]dialect.Use{}}
 	err := dialect.ExecAll(ctx, conn, d, beginCatalog...)

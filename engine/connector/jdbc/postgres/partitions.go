@@ -11,12 +11,12 @@ import (
 
 const defaultBound = "DEFAULT"
 
-// CreatePartition implements dialect.Partitioner.
+// CreatePartition implements dialect.ObjectRelational.
 func (server) CreatePartition(table string, p dialect.Partition) string {
 	return strings.TrimSpace("CREATE TABLE " + p.Name + " PARTITION OF " + cmp.Or(p.Parent, table) + " " + p.Bound + " " + p.Key)
 }
 
-// SparePartitions implements dialect.Partitioner. Hash partitions cannot have a default one, and leave no gaps in practice.
+// SparePartitions implements dialect.ObjectRelational. Hash partitions cannot have a default one, and leave no gaps in practice.
 func (server) SparePartitions(p dialect.Partitioning) (out []dialect.Partition) {
 	for _, parent := range append([]dialect.Partition{{Key: p.Key}}, p.Partitions...) {
 		isDefault := func(child dialect.Partition) bool { return child.Parent == parent.Name && child.Bound == defaultBound }
@@ -31,7 +31,7 @@ func (server) SparePartitions(p dialect.Partitioning) (out []dialect.Partition) 
 
 func workingName(prefix string) string { return prefix + strings.ToLower(rand.Text()[:12]) }
 
-// Repartition implements dialect.Partitioner. It moves only the rows of the partitions that go, and those of a default
+// Repartition implements dialect.ObjectRelational. It moves only the rows of the partitions that go, and those of a default
 // partition that gets new siblings.
 func (d server) Repartition(table string, columns []string, has, wants dialect.Partitioning) []string {
 	kept := keptPartitions(has, wants)

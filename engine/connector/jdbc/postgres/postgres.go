@@ -14,6 +14,7 @@ import (
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/jdbcurl"
+	"seikan/engine/connector/jdbc/sqltext"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
@@ -21,7 +22,15 @@ import (
 
 // New returns the dialect of PostgreSQL, or of a database with its protocol.
 func New(t *jdbcurl.Target) dialect.Dialect {
-	switch like := newVariant(t); t.Product {
+	base := family{target: t, abilities: new(dialect.Abilities)}
+	d := productOf(base)
+	*base.abilities = dialect.Resolve(d)
+	return d
+}
+
+func productOf(base family) dialect.Dialect {
+	like := variant{base}
+	switch base.target.Product {
 	case jdbcurl.CockroachDB:
 		return cockroachDialect{like}
 	case jdbcurl.Greenplum:
@@ -33,17 +42,32 @@ func New(t *jdbcurl.Target) dialect.Dialect {
 	case jdbcurl.Redshift:
 		return redshiftDialect{like}
 	}
-	return server{family{target: t}}
+	return server{base}
 }
 
 // server is PostgreSQL itself. It has the capabilities that databases with the same protocol lack.
 type server struct{ family }
 
+var (
+	_ dialect.Native = server{}
+	_ dialect.Server = server{}
+)
+
+func (d server) Traits() dialect.Traits {
+	t := d.family.Traits()
+	t.System = d.Name()
+	t.Flavor = sqltext.PostgreSQL
+	return t
+}
+
 // family is what PostgreSQL shares with the databases that speak its protocol. It connects through pgconn.
 type family struct {
 	dialect.ANSI
-	target *jdbcurl.Target
+	target    *jdbcurl.Target
+	abilities *dialect.Abilities // of the product that embeds the family
 }
+
+func (d family) Abilities() *dialect.Abilities { return d.abilities }
 
 func (d family) Name() string { return string(d.target.Product) }
 

@@ -7,7 +7,7 @@ import (
 	"seikan/engine/plugin/fit"
 )
 
-// Precision implements dialect.Rounder.
+// Precision implements dialect.ExactTyper.
 func (d server) Precision(declared string) fit.Precision {
 	p := dialect.PrecisionOf(declared, 6)
 	p.Array = strings.HasSuffix(declared, "[]")

@@ -8,9 +8,7 @@ import (
 	"seikan/engine/connector/jdbc/dialect"
 )
 
-var _ dialect.Surveyor = server{}
-
-// Survey implements dialect.Surveyor. A table that has not been analyzed has only the counter of its live rows.
+// Survey implements dialect.Server. A table that has not been analyzed has only the counter of its live rows.
 func (d server) Survey(ctx context.Context, conn *sql.Conn) (dialect.Survey, error) {
 	list := "SELECT " + listedName + `, quote_ident(current_user),
   CASE WHEN c.reltuples > 0 OR c.reltuples = 0 AND c.relpages > 0 THEN c.reltuples::bigint

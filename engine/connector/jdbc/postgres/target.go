@@ -14,10 +14,10 @@ import (
 	"seikan/engine/record"
 )
 
-// ColumnName implements dialect.NameLimiter. It cuts a name as the server does.
+// ColumnName implements dialect.Syntax. It cuts a name as the server does.
 func (d server) ColumnName(name string) string { return dialect.Shortened(name, d.Traits().MaxName) }
 
-// CreateSchema implements dialect.SchemaCreator. IF NOT EXISTS alone would need the privilege, and fail if two jobs run it at once.
+// CreateSchema implements dialect.Server. IF NOT EXISTS alone would need the privilege, and fail if two jobs run it at once.
 func (d server) CreateSchema(ctx context.Context, conn *sql.Conn, path record.TablePath) error {
 	if path.Schema == "" {
 		return nil

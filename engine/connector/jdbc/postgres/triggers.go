@@ -23,7 +23,7 @@ FROM tree JOIN pg_class c ON c.oid = tree.oid JOIN pg_namespace s ON s.oid = c.r
 // enabling has the words that restore each value of pg_trigger.tgenabled.
 var enabling = map[string]string{"O": "ENABLE", "A": "ENABLE ALWAYS", "R": "ENABLE REPLICA", "D": "DISABLE"}
 
-// Triggers implements dialect.TriggerLister. The owner of a table may disable its triggers, which blocks other writers
+// Triggers implements dialect.Native. The owner of a table may disable its triggers, which blocks other writers
 // until the transaction ends. session_replication_role would take no lock, but it also turns off foreign keys.
 //
 // Before PostgreSQL 15, the triggers that a partition gets from its table are marked as internal.

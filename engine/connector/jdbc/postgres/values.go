@@ -97,7 +97,7 @@ func arrayPrinter(element printer) printer {
 	}
 }
 
-// BindColumn implements dialect.ColumnBinder.
+// BindColumn implements dialect.Types.
 func (family) BindColumn(s *dialect.Target, i int) func(arrow.Array) dialect.Cell {
 	if print := conversion(s, i); print != nil {
 		return print.bind

@@ -18,8 +18,6 @@ import (
 // Known keys are never merged through a temporary table.
 type variant struct{ family }
 
-func newVariant(t *jdbcurl.Target) variant { return variant{family{target: t}} }
-
 // pgHidden has the schemas that a database adds for itself, besides those whose names start with pg_.
 var pgHidden = map[jdbcurl.Product][]string{
 	jdbcurl.Greenplum:   {"gp_toolkit"},

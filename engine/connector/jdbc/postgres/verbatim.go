@@ -13,10 +13,7 @@ import (
 	"seikan/engine/record/textvalue"
 )
 
-// System implements dialect.VerbatimReader.
-func (d server) System() string { return d.Name() }
-
-// Verbatim implements dialect.VerbatimReader.
+// Verbatim implements dialect.ExactTyper.
 func (server) Verbatim(c record.Column) record.Column { return Verbatim(c) }
 
 // Verbatim returns a column with a type that holds all its values. Dates, times and numeric(p,s) keep their types, and with them the
@@ -33,7 +30,7 @@ func Verbatim(c record.Column) record.Column {
 	return c
 }
 
-// SpecialPrinter implements dialect.SpecialPrinter.
+// SpecialPrinter implements dialect.Types.
 func (server) SpecialPrinter(c record.Column) textvalue.Print {
 	if c.Verbatim && (c.Type.Kind == record.Decimal || c.Type.Kind.Temporal()) {
 		return pgbinary.Printer(c.Type)

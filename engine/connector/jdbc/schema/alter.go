@@ -69,7 +69,7 @@ func (s *Table) AllowNulls(ctx context.Context, conn *sql.Conn, changes []record
 
 // relaxation returns the statements that drop the NOT NULL of a column. If there are none, the target rejects the rows with null.
 func (s *Table) relaxation(stored record.Column) []string {
-	if d, ok := s.Dialect.(dialect.Bridged); ok {
+	if d := s.Dialect.Abilities().Bridged; d != nil {
 		return d.ChangeColumn(s.Path, stored, "", false)
 	}
 	nullable := stored
@@ -124,8 +124,8 @@ const inferredCatalog = "MongoDB"
 // rebuilding returns the statements that widen a column of numbers in a database that cannot alter a type. With its old type, the
 // column would refuse or round some values, and readers would not expect the others.
 func (s *Table) rebuilding(ctx context.Context, conn *sql.Conn, in record.Column) ([]string, error) {
-	d, widens := s.Dialect.(dialect.Widener)
-	if !widens || s.Dialect.Traits().Typed || s.Input.Catalog != inferredCatalog {
+	d := s.Dialect.Abilities().Widener
+	if d == nil || s.Dialect.Traits().Typed || s.Input.Catalog != inferredCatalog {
 		return nil, nil
 	}
 	info, err := s.Dialect.Describe(ctx, conn, s.Path)

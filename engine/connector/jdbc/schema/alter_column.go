@@ -63,14 +63,14 @@ func (s *Table) Alterations(table *record.Schema, change record.ColumnChange, kn
 
 // DropColumn returns the statements that drop a column of the target.
 func (s *Table) DropColumn(name string) []string {
-	if d, ok := s.Dialect.(dialect.Bridged); ok {
+	if d := s.Dialect.Abilities().Bridged; d != nil {
 		return d.DropColumn(s.Path, name)
 	}
 	return []string{"ALTER TABLE " + s.Dialect.Table(s.Path) + " DROP COLUMN " + s.Dialect.Quote(name)}
 }
 
 func (s *Table) renameColumn(from, to string) string {
-	if d, ok := s.Dialect.(dialect.Bridged); ok {
+	if d := s.Dialect.Abilities().Bridged; d != nil {
 		return d.RenameColumn(s.Path, from, to)
 	}
 	return "ALTER TABLE " + s.Dialect.Table(s.Path) + " RENAME COLUMN " + s.Dialect.Quote(from) + " TO " + s.Dialect.Quote(to)
@@ -79,11 +79,11 @@ func (s *Table) renameColumn(from, to string) string {
 // keepingCounter returns the Alterations of a change so that an integer column keeps AUTO_INCREMENT, which MySQL drops with
 // every part of a definition that MODIFY COLUMN does not repeat.
 func (s *Table) keepingCounter(ctx context.Context, conn *sql.Conn, change record.ColumnChange, statements []string) ([]string, error) {
-	d, defines := s.Dialect.(dialect.Definer)
+	d := s.Dialect.Abilities().Native
 	c, last := change.Column, len(statements)-1
 	mayCount := c.NotNull && c.Default == nil && (c.Type.Kind.Integer() || strings.HasPrefix(c.Source, "bigint"))
 	modifies := last >= 0 && strings.HasPrefix(statements[last], "ALTER TABLE "+s.Dialect.Table(s.Path)+" MODIFY COLUMN ")
-	if !defines || d.Flavor() != sqltext.MySQL || !mayCount || !modifies {
+	if d == nil || s.Dialect.Traits().Flavor != sqltext.MySQL || !mayCount || !modifies {
 		return statements, nil
 	}
 	defined, err := d.Define(ctx, conn, []record.TablePath{s.Path}, false)
@@ -117,7 +117,7 @@ func (s *Table) addition(alter string, in, c record.Column) ([]string, error) {
 	c.Comment = s.commentOf(c)
 	value, filled := dialect.DefaultValue(c, typ)
 	line := alter + " ADD COLUMN " + s.Dialect.Quote(c.Name) + " " + typ + dialect.Collate(typ, c.Collation)
-	if d, ok := s.Dialect.(dialect.Bridged); ok {
+	if d := s.Dialect.Abilities().Bridged; d != nil {
 		if filled {
 			return nil, retry.Permanent(advice.AboutSetup(fmt.Errorf("adding column %s with a default is not implemented for %s; "+
 				"add it to table %s yourself", c.Name, s.Dialect.Name(), s.Path)))
@@ -131,9 +131,9 @@ func (s *Table) addition(alter string, in, c record.Column) ([]string, error) {
 		line += " DEFAULT " + s.Dialect.Constant(value, typ)
 	}
 	out := []string{line}
-	if d, ok := s.Dialect.(dialect.KeyDeclarer); ok && c.Comment != "" {
+	if d := s.Dialect.Abilities().KeyDeclarer; d != nil && c.Comment != "" {
 		out[0] += d.Comment(c.Comment, false)
-	} else if d, ok := s.Dialect.(dialect.Commenter); ok && c.Comment != "" {
+	} else if d := s.Dialect.Abilities().Commenter; d != nil && c.Comment != "" {
 		out = append(out, d.Comments(s.Dialect.Table(s.Path), "", [][2]string{{c.Name, c.Comment}})...)
 	}
 	return out, nil
@@ -144,7 +144,7 @@ func (s *Table) declared(c record.Column, key bool) (string, error) {
 	if c.Verbatim && c.Sink != "" {
 		return c.Sink, nil
 	}
-	if d, ok := s.Dialect.(dialect.KeyDeclarer); ok && key {
+	if d := s.Dialect.Abilities().KeyDeclarer; d != nil && key {
 		return d.DeclareKey(c, s.Input.Catalog)
 	}
 	return s.Dialect.Declare(c, false)
@@ -168,7 +168,7 @@ func (s *Table) modification(stored, c record.Column, key bool) ([]string, error
 	if staysNative {
 		typ, c.Collation = storedType(stored), stored.Collation
 	}
-	if d, ok := s.Dialect.(dialect.Bridged); ok {
+	if d := s.Dialect.Abilities().Bridged; d != nil {
 		if staysNative || s.keepsBridgedType(d, stored, c, typ, key) {
 			typ = ""
 		}

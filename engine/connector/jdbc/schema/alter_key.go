@@ -38,8 +38,8 @@ func (s *Table) uniqueOn(table *record.Schema, input []string) (names []string) 
 
 // DropUniqueKeys drops the unique keys that the input no longer has, unless rows are written by them.
 func (s *Table) DropUniqueKeys(ctx context.Context, conn *sql.Conn, change *record.SchemaChange) error {
-	d, ok := s.Dialect.(dialect.KeyChanger)
-	if !ok {
+	d := s.Dialect.Abilities().TableChanger
+	if d == nil {
 		return nil
 	}
 	for _, c := range change.Changes {
@@ -83,7 +83,7 @@ func (s *Table) DropPrimaryKey(ctx context.Context, conn *sql.Conn, columns []st
 		if err != nil || table.PrimaryKey == nil || !s.sameKey(table.PrimaryKey.Columns, columns) {
 			return "", err
 		}
-		if d, ok := s.Dialect.(dialect.KeyChanger); ok {
+		if d := s.Dialect.Abilities().TableChanger; d != nil {
 			if drop := d.ReplacePrimaryKey(s.Path, table.PrimaryKey.Name, nil); drop != "" {
 				return drop, nil
 			}
@@ -102,7 +102,7 @@ func (s *Table) AddKey(ctx context.Context, conn *sql.Conn, change *record.Schem
 	}
 	key := schemadiff.Key(s.Input)
 	columns := dialect.QuoteAll(s.Dialect, s.Names(s.Keys))
-	if d, ok := s.Dialect.(dialect.KeyChanger); ok && s.NotNull && d.ReplacePrimaryKey(s.Path, "", columns) != "" {
+	if d := s.Dialect.Abilities().TableChanger; d != nil && s.NotNull && d.ReplacePrimaryKey(s.Path, "", columns) != "" {
 		return s.ChangeKey(ctx, conn, change)
 	}
 	return s.execUnlessDone(ctx, conn, func() (string, error) {
@@ -146,15 +146,15 @@ func (s *Table) keyStatements(ctx context.Context, conn *sql.Conn, change *recor
 	}
 	cannot := retry.Permanent(advice.AboutSetup(fmt.Errorf("the primary key is now (%s), and the job cannot change a key in %s: "+
 		"change the table yourself, and restore the job", strings.Join(key, ", "), s.Dialect.Name())))
-	d, ok := s.Dialect.(dialect.KeyChanger)
-	if !ok {
+	d := s.Dialect.Abilities().TableChanger
+	if d == nil {
 		return nil, cannot
 	}
 	known, err := s.collations(ctx, conn)
 	if err != nil {
 		return nil, err
 	}
-	if _, restricts := s.Dialect.(dialect.KeyDeclarer); restricts { // not every type or collation suits a key
+	if s.Dialect.Abilities().KeyDeclarer != nil { // not every type or collation suits a key
 		for _, k := range s.Keys {
 			c := s.Input.Columns[k]
 			statements, err := s.Alterations(table, record.ColumnChange{Kind: record.ModifyColumn, OldName: c.Name, Column: c}, known)

@@ -154,7 +154,7 @@ func (t *tableComparison) modifyColumn(c record.Column, clauses []string) string
 		line += " NULL"
 	}
 	if c.Comment != "" {
-		line += t.d.(dialect.KeyDeclarer).Comment(c.Comment, false)
+		line += t.d.Abilities().KeyDeclarer.Comment(c.Comment, false)
 	}
 	return line
 }
@@ -241,7 +241,7 @@ func (t *tableComparison) compareComment(column, want, has string, p *columnPair
 	case p != nil:
 		f.statements = t.alteration(p)
 	default:
-		f.statements = []string{"ALTER TABLE " + t.name + t.d.(dialect.KeyDeclarer).Comment(want, true)}
+		f.statements = []string{"ALTER TABLE " + t.name + t.d.Abilities().KeyDeclarer.Comment(want, true)}
 	}
 	t.add(f)
 }

@@ -94,14 +94,12 @@ func (c *Completion) Run(ctx context.Context) error {
 	if err := objects.finish(ctx); err != nil {
 		return err
 	}
-	if checker, ok := d.(dialect.LateChecker); ok {
-		violations, err := checker.Violations(ctx, c.Conn, pathsOf(c.Tables))
-		if err != nil {
-			return err
-		}
-		for _, text := range violations {
-			c.Log.Warn("a foreign key is violated: " + text) // the source has the same rows
-		}
+	violations, err := d.Violations(ctx, c.Conn, pathsOf(c.Tables))
+	if err != nil {
+		return err
+	}
+	for _, text := range violations {
+		c.Log.Warn("a foreign key is violated: " + text) // the source has the same rows
 	}
 	return c.forget(ctx, made, created)
 }
@@ -271,7 +269,7 @@ func (g *design) refusal(ctx context.Context, conn *sql.Conn, statement string) 
 
 // namesInTarget returns the names of the table's indexes and constraints.
 func (s *Table) namesInTarget(ctx context.Context, conn *sql.Conn) (map[string]bool, error) {
-	defined, err := s.Dialect.(dialect.Definer).Define(ctx, conn, []record.TablePath{s.Path}, false)
+	defined, err := s.Dialect.Abilities().Native.Define(ctx, conn, []record.TablePath{s.Path}, false)
 	if err != nil {
 		return nil, err
 	}

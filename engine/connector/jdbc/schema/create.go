@@ -42,8 +42,8 @@ func (s *Table) PortableCreateStatements(known dialect.Collations) ([]string, er
 // createStatements returns the statements of declare, with the options that the table needs on this server.
 func (s *Table) createStatements(ctx context.Context, conn *sql.Conn, layout *dialect.Layout, parts []tablePart) ([]string, error) {
 	out := s.declare(layout, parts)
-	d, ok := s.Dialect.(dialect.KeyDeclarer)
-	if _, own := s.Dialect.(dialect.TableShaper); own || !ok {
+	d := s.Dialect.Abilities().KeyDeclarer
+	if s.Dialect.Abilities().TableShaper != nil || d == nil {
 		return out, nil
 	}
 	suffix, err := d.Suffix(ctx, conn, s.Path)
@@ -112,7 +112,7 @@ func (s *Table) declare(layout *dialect.Layout, parts []tablePart) []string {
 		lines = append(lines, kind+strings.Join(keys, ", ")+spaced(merged.keyOption)+")")
 	}
 	for _, index := range layout.Indexes {
-		if _, inline := d.(dialect.KeyDeclarer); inline { // a table must not be seen without its keys, and CREATE INDEX would come later
+		if d.Abilities().KeyDeclarer != nil { // a table must not be seen without its keys, and CREATE INDEX would come later
 			name := dialect.Shortened(index.Name, d.Traits().MaxName)
 			lines = append(lines, indexKind(index)+d.Quote(name)+s.indexColumns(index))
 		} else { // index names must be unique within a database
@@ -123,7 +123,7 @@ func (s *Table) declare(layout *dialect.Layout, parts []tablePart) []string {
 
 	create := "CREATE TABLE " + table + " (\n  " + strings.Join(lines, ",\n  ") + "\n)" + spaced(merged.options)
 	usual := slices.Concat([]string{create}, merged.then, after, s.commentStatements())
-	if shaper, ok := d.(dialect.TableShaper); ok {
+	if shaper := d.Abilities().TableShaper; shaper != nil {
 		return shaper.Shape(dialect.NewTable{Name: table, Columns: columns, Key: s.Keys, Keys: keys, Comment: s.Input.Comment, Usual: usual})
 	}
 	return usual
@@ -131,7 +131,7 @@ func (s *Table) declare(layout *dialect.Layout, parts []tablePart) []string {
 
 // columnDefinitions returns the line of each column in CREATE TABLE.
 func (s *Table) columnDefinitions(layout *dialect.Layout, parts mergedParts) []string {
-	declarer, isMySQL := s.Dialect.(dialect.KeyDeclarer)
+	declarer := s.Dialect.Abilities().KeyDeclarer
 	lines := make([]string, len(s.Input.Columns))
 	for i, c := range s.Input.Columns {
 		typ := cmp.Or(parts.types[i], layout.Columns[i].Type)
@@ -139,10 +139,10 @@ func (s *Table) columnDefinitions(layout *dialect.Layout, parts mergedParts) []s
 		switch {
 		case c.NotNull || s.NotNull && slices.Contains(s.Keys, i):
 			line += " NOT NULL"
-		case isMySQL && c.Sink == "" && strings.HasPrefix(strings.ToLower(typ), "timestamp"):
+		case declarer != nil && c.Sink == "" && strings.HasPrefix(strings.ToLower(typ), "timestamp"):
 			line += " NULL" // older servers would store the current time for null
 		}
-		if comment := s.commentOf(c); isMySQL && comment != "" {
+		if comment := s.commentOf(c); declarer != nil && comment != "" {
 			line += declarer.Comment(comment, false)
 		}
 		lines[i] = line + parts.checks[i]
@@ -152,8 +152,8 @@ func (s *Table) columnDefinitions(layout *dialect.Layout, parts mergedParts) []s
 
 // commentStatements returns the statements that give a new table and its columns their comments.
 func (s *Table) commentStatements() []string {
-	d, ok := s.Dialect.(dialect.Commenter)
-	if !ok {
+	d := s.Dialect.Abilities().Commenter
+	if d == nil {
 		return nil
 	}
 	var comments [][2]string

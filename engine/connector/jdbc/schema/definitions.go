@@ -116,7 +116,7 @@ func (d *Definitions) of(t *Table) dialect.TableDefinition {
 }
 
 // native reports whether the database of a table accepts the source's SQL.
-func (d *Definitions) native(t *Table) bool { return t.Dialect.(dialect.Definer).Flavor() == d.flavor }
+func (d *Definitions) native(t *Table) bool { return t.Dialect.Traits().Flavor == d.flavor }
 
 // Prepare creates the objects that the missing ones among some tables need, such as types. Objects that the database
 // refuses are reported by Completion.Run.

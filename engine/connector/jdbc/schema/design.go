@@ -73,7 +73,7 @@ func newDesign(s *Table, defined *Definitions, layout *dialect.Layout, lacking [
 		source:  defined.of(s),
 		layout:  layout,
 		native:  defined.native(s),
-		flavor:  s.Dialect.(dialect.Definer).Flavor(),
+		flavor:  s.Dialect.Traits().Flavor,
 	}
 	g.leftOut = defined.leftOut(s)
 	if g.native {
@@ -177,7 +177,7 @@ func (g *design) addClause(i int, c dialect.ColumnClause) {
 		ok = g.addOnUpdate(i, c, p.about)
 	case c.Kind == dialect.AutoIncrement:
 		var made dialect.Generator
-		made, ok = s.Dialect.(dialect.Definer).Generator(s.Path, s.Columns[i], typ, s.Names(s.Keys))
+		made, ok = s.Dialect.Abilities().Native.Generator(s.Path, s.Columns[i], typ, s.Names(s.Keys))
 		ok = ok && column.NotNull && column.Type.Kind.Numeric()
 		if ok { // it would replace nulls
 			p.clause = made.Clause

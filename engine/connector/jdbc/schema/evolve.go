@@ -90,7 +90,7 @@ func (s *Table) widening(ctx context.Context, conn *sql.Conn, info *dialect.Tabl
 	if p := dialect.PrecisionOf(typ, 0); p.Kind == record.String && stored.Length != nil && int64(p.Scale) <= *stored.Length { // the limit of a key
 		return nil, nil
 	}
-	if d, ok := s.Dialect.(dialect.Widener); ok {
+	if d := s.Dialect.Abilities().Widener; d != nil {
 		statements, err := d.Widen(ctx, conn, info, stored.Name, typ)
 		return statements, retry.Permanent(err)
 	}
@@ -100,7 +100,7 @@ func (s *Table) widening(ctx context.Context, conn *sql.Conn, info *dialect.Tabl
 // widened returns a stored column with a type that holds the values of an input column, and whether that is another type.
 func (s *Table) widened(stored, in record.Column) (wide record.Column, needed bool) {
 	var kept fit.Precision
-	if d, ok := s.Dialect.(dialect.Rounder); ok {
+	if d := s.Dialect.Abilities().ExactTyper; d != nil {
 		kept = d.Precision(stored.Source)
 	}
 	if in.LocalZone != nil && stored.Type.Kind == record.Timestamp { // it keeps getting local times

@@ -1,17 +1,13 @@
 package schema
 
-import (
-	"slices"
-
-	"seikan/engine/connector/jdbc/dialect"
-)
+import "slices"
 
 // Fixes returns statements for people to run: one that gives a column of the target a type for all values of its input, and one
 // that lets the column be null. Each is "" if it would not help, or if the dialect suggests none.
 func (s *Table) Fixes(column string) (widen, allowNull string) {
-	d, suggests := s.Dialect.(dialect.Suggester)
+	d := s.Dialect.Abilities().Suggester
 	i := slices.IndexFunc(s.Columns, func(name string) bool { return s.Dialect.SameName(name, column) })
-	if !suggests || i < 0 || s.StagedFor != "" || s.Existing(i) == nil {
+	if d == nil || i < 0 || s.StagedFor != "" || s.Existing(i) == nil {
 		return "", ""
 	}
 	stored := *s.Existing(i)

@@ -25,7 +25,7 @@ func (g *design) addMissingJSONChecks(ctx context.Context, conn *sql.Conn) error
 		return nil
 	}
 	s := g.table
-	stored, err := s.Dialect.(dialect.Definer).Define(ctx, conn, []record.TablePath{s.Path}, false)
+	stored, err := s.Dialect.Abilities().Native.Define(ctx, conn, []record.TablePath{s.Path}, false)
 	if err != nil {
 		return err
 	}

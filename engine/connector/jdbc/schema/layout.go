@@ -20,7 +20,7 @@ func (s *Table) inKey(i int) bool {
 	if slices.Contains(s.Keys, i) || slices.Contains(s.linkedColumns, i) {
 		return true
 	}
-	if _, shaped := s.Dialect.(dialect.TableShaper); shaped || !s.CreatesIndexes {
+	if s.Dialect.Abilities().TableShaper != nil || !s.CreatesIndexes {
 		return false
 	}
 	return slices.ContainsFunc(s.Input.Constraints, func(k record.ConstraintKey) bool {
@@ -34,7 +34,7 @@ func (s *Table) withTypesOf(ctx context.Context, conn *sql.Conn) (*Table, error)
 	if err != nil {
 		return nil, err
 	}
-	if _, ok := s.Dialect.(dialect.TypeSubstituter); !ok {
+	if s.Dialect.Abilities().TypeSubstituter == nil {
 		return s, nil
 	}
 	columns := slices.Clone(s.Input.Columns)
@@ -50,7 +50,7 @@ func (s *Table) withTypesOf(ctx context.Context, conn *sql.Conn) (*Table, error)
 
 // substitute returns an input column with a type that this server has.
 func (s *Table) substitute(ctx context.Context, conn *sql.Conn, c record.Column) (record.Column, error) {
-	if d, ok := s.Dialect.(dialect.TypeSubstituter); ok && s.WithoutForeignType(c).Source != "" {
+	if d := s.Dialect.Abilities().TypeSubstituter; d != nil && s.WithoutForeignType(c).Source != "" {
 		return d.Substitute(ctx, conn, s.Path, c)
 	}
 	return c, nil
@@ -86,7 +86,7 @@ func (s *Table) layout(known dialect.Collations) (_ *dialect.Layout, lacking []r
 			out.Indexes = append(out.Indexes, index)
 		}
 	}
-	if d, ok := s.Dialect.(dialect.TableFitter); ok {
+	if d := s.Dialect.Abilities().TableFitter; d != nil {
 		for _, cause := range d.Fit(out) {
 			const remedy = "create the table with shorter columns first, or set their type with DefineSinkType"
 			lacking = append(lacking, report.Difference{Code: report.ObjectOmitted, Cause: cause, Remedy: remedy})
@@ -118,12 +118,12 @@ func (s *Table) isAboutPrefixKey(d report.Difference, name string) bool {
 // columnType returns the type of an input column, regardless of the others.
 func (s *Table) columnType(i int) (string, error) {
 	c := s.Input.Columns[i]
-	restricted, restricts := s.Dialect.(dialect.KeyDeclarer)
-	_, fits := s.Dialect.(dialect.TableFitter)
+	restricted := s.Dialect.Abilities().KeyDeclarer
+	fits := s.Dialect.Abilities().TableFitter != nil
 	switch {
 	case c.Sink != "":
 		return c.Sink, nil
-	case restricts && !fits && s.inKey(i):
+	case restricted != nil && !fits && s.inKey(i):
 		return restricted.DeclareKey(c, s.Input.Catalog)
 	case fits && s.inKey(i) && c.Source == "uuid":
 		c.Length = new(fixedLengths[record.UUID])

@@ -3,7 +3,6 @@ package schema
 import (
 	"strings"
 
-	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
@@ -12,11 +11,7 @@ import (
 
 // ColumnName returns the name that an input column has in the table.
 func (s *Table) ColumnName(input string) string {
-	name := s.Cased(input)
-	if d, ok := s.Dialect.(dialect.NameLimiter); ok {
-		return d.ColumnName(name)
-	}
-	return name
+	return s.Dialect.ColumnName(s.Cased(input))
 }
 
 var shortenName = advice.Define("give the column a shorter name %s", fit.InTransform)

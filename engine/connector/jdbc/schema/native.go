@@ -6,14 +6,13 @@ import (
 	"database/sql"
 	"slices"
 
-	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/foundation/report"
 	"seikan/engine/record"
 )
 
 // withNativeTypes returns a table that declares verbatim columns as their source does, as far as the server can.
 func (s *Table) withNativeTypes(ctx context.Context, conn *sql.Conn) (*Table, error) {
-	if _, ok := s.Dialect.(dialect.NativeDeclarer); !ok || len(verbatimOf(s.Input.Columns)) == 0 {
+	if s.Dialect.Abilities().NativeDeclarer == nil || len(verbatimOf(s.Input.Columns)) == 0 {
 		return s, nil
 	}
 	columns, err := s.nativeColumns(ctx, conn, s.Input.Columns)
@@ -32,8 +31,8 @@ func verbatimOf(columns []record.Column) []record.Column {
 
 // nativeColumns returns columns with the types that the target declares for the verbatim ones.
 func (s *Table) nativeColumns(ctx context.Context, conn *sql.Conn, columns []record.Column) ([]record.Column, error) {
-	d, ok := s.Dialect.(dialect.NativeDeclarer)
-	if !ok {
+	d := s.Dialect.Abilities().NativeDeclarer
+	if d == nil {
 		return columns, nil
 	}
 	types, err := d.DeclareNative(ctx, conn, verbatimOf(columns), func(column, missing, instead string) {

@@ -84,8 +84,8 @@ func (d *Definitions) openObjects(ctx context.Context, conn *sql.Conn, to report
 		return nil, nil
 	}
 	c := &objectCopy{defined: d, d: d.targets[0].Dialect, conn: conn, report: to, native: d.native(d.targets[0])}
-	_, sourceDefines := d.Objects.Source.Dialect().(dialect.ObjectDefiner)
-	if _, targetDefines := c.d.(dialect.ObjectDefiner); !sourceDefines || !targetDefines {
+	sourceDefines := d.Objects.Source.Dialect().Abilities().Native != nil
+	if !sourceDefines || c.d.Abilities().Native == nil {
 		return nil, nil
 	}
 	c.privileges = d.Objects.Privileges && c.native
@@ -146,7 +146,7 @@ func (c *objectCopy) readSource(ctx context.Context) error {
 	from := c.defined.Objects.Source
 	paths := from.StoredPaths()
 	err := from.WithConnection(ctx, func(conn *sql.Conn) (err error) {
-		c.source, err = from.Dialect().(dialect.ObjectDefiner).Objects(ctx, conn, paths)
+		c.source, err = from.Dialect().Abilities().Native.Objects(ctx, conn, paths)
 		return err
 	})
 	if err != nil {
@@ -197,7 +197,7 @@ func (c *objectCopy) readTables(ctx context.Context) error {
 
 // readTarget finds out which of the objects exist.
 func (c *objectCopy) readTarget(ctx context.Context) (err error) {
-	if c.target, err = c.d.(dialect.ObjectDefiner).Objects(ctx, c.conn, pathsOf(c.defined.targets)); err != nil {
+	if c.target, err = c.d.Abilities().Native.Objects(ctx, c.conn, pathsOf(c.defined.targets)); err != nil {
 		return err
 	}
 	existing := map[objectID]*dialect.DatabaseObject{}

@@ -112,7 +112,7 @@ func (c *objectCopy) reason(err error) (string, error) {
 func (c *objectCopy) copyLargeObjects(ctx context.Context, o *plannedObject) error {
 	var unreadable, different []string
 	err := c.defined.Objects.Source.WithConnection(ctx, func(from *sql.Conn) (err error) {
-		unreadable, different, err = c.d.(dialect.LargeObjectCopier).CopyLargeObjects(ctx, from, c.conn)
+		unreadable, different, err = c.d.Abilities().ObjectRelational.CopyLargeObjects(ctx, from, c.conn)
 		return err
 	})
 	if o.refusal, err = c.reason(err); err != nil || o.refusal != "" {

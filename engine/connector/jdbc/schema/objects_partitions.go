@@ -31,7 +31,7 @@ func (c *objectCopy) preparePartitions(ctx context.Context) error {
 func (c *objectCopy) addPartitions(ctx context.Context, o *plannedObject) error {
 	table := c.d.Table(c.defined.targets[o.Table].Path)
 	for _, p := range missingPartitions(o) {
-		statement := c.d.(dialect.Partitioner).CreatePartition(table, p)
+		statement := c.d.Abilities().ObjectRelational.CreatePartition(table, p)
 		if _, err := c.refusal(ctx, []string{statement}, nil); err != nil { // completePartitions adds or reports it
 			return err
 		}
@@ -57,7 +57,7 @@ func (g *design) addPartitioning() {
 	if !stored || !partitioned {
 		return
 	}
-	partitioning, d := found.(dialect.Partitioning), s.Dialect.(dialect.Partitioner)
+	partitioning, d := found.(dialect.Partitioning), s.Dialect.Abilities().ObjectRelational
 	part := tablePart{about: "partitioning", options: partitioning.Key}
 	for _, p := range slices.Concat(partitioning.Partitions, d.SparePartitions(partitioning)) {
 		part.then = append(part.then, d.CreatePartition(s.Dialect.Table(s.Path), p))
@@ -117,7 +117,7 @@ func (c *objectCopy) repartition(ctx context.Context, o *plannedObject, alters b
 		return err
 	}
 	stored := slices.DeleteFunc(info.Schema.Names(), func(name string) bool { return slices.Contains(info.Generated, name) })
-	d := c.d.(dialect.Partitioner)
+	d := c.d.Abilities().ObjectRelational
 	statements := d.Repartition(c.d.Table(path), dialect.QuoteAll(c.d, stored), *o.existing.Partitioning, *o.Partitioning)
 	if statements == nil {
 		return nil

@@ -5,8 +5,6 @@ import (
 	"database/sql"
 	"slices"
 	"strings"
-
-	"seikan/engine/connector/jdbc/dialect"
 )
 
 // An object is removed only while the source has the same definition, and the record says so first. Any later run that
@@ -116,8 +114,8 @@ func (d *Definitions) warnOfHiddenTriggers(ctx context.Context) {
 	if from == nil || d.Objects.Scope == NoObjects || len(d.targets) == 0 {
 		return
 	}
-	hider, hides := from.Dialect().(dialect.TriggerHider)
-	if !hides || !d.native(d.targets[0]) {
+	hider := from.Dialect().Abilities().TriggerHider
+	if hider == nil || !d.native(d.targets[0]) {
 		return
 	}
 	grant := ""

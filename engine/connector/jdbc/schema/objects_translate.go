@@ -34,7 +34,7 @@ func newViewTranslator(d *Definitions, objects []dialect.DatabaseObject, paths [
 		objects: objects,
 		paths:   paths,
 		target:  target,
-		flavor:  target.Dialect.(dialect.Definer).Flavor(),
+		flavor:  target.Dialect.Traits().Flavor,
 		views:   map[string]*translatedView{},
 	}
 }

@@ -21,7 +21,7 @@ func (s *Table) OutgrownColumn(ctx context.Context, conn *sql.Conn, info *dialec
 		return "", nil
 	}
 	// MySQL's keys and rows have limits, so a new table may get a length again.
-	limitsText := s.Dialect.(dialect.Definer).Flavor() == sqltext.MySQL
+	limitsText := s.Dialect.Traits().Flavor == sqltext.MySQL
 	name := ""
 	for i, c := range s.Input.Columns {
 		stored := s.StoredColumn(info, i)

@@ -163,6 +163,5 @@ func (s *Table) respectsCase(c dialect.LayoutColumn) bool {
 	if c.Collation != "" {
 		return !isCaseless(c.Collation)
 	}
-	d, ok := s.Dialect.(dialect.Definer)
-	return ok && d.Flavor() != sqltext.MySQL
+	return s.Dialect.Abilities().Native != nil && s.Dialect.Traits().Flavor != sqltext.MySQL
 }

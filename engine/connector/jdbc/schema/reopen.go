@@ -144,8 +144,8 @@ func (c Cutover) Reopen(ctx context.Context, conn *sql.Conn, tables []*Table, lo
 // dropsOfObjects returns the statements that drop the target's objects among some entries.
 func dropsOfObjects(ctx context.Context, conn *sql.Conn, tables []*Table, entries []Creation) (drops []string, _ error) {
 	d := tables[0].Dialect
-	definer, ok := d.(dialect.ObjectDefiner)
-	if !ok || entries == nil {
+	definer := d.Abilities().Native
+	if definer == nil || entries == nil {
 		return nil, nil
 	}
 	target, err := definer.Objects(ctx, conn, pathsOf(tables))
@@ -175,7 +175,7 @@ func dropsOfObjects(ctx context.Context, conn *sql.Conn, tables []*Table, entrie
 // dropConstraint returns the statement for an entry of lateConstraints. It does not need the input of the table, which the
 // source may have renamed or dropped. The record is data, so its names are quoted anew.
 func dropConstraint(d dialect.Dialect, e Creation) string {
-	flavor := d.(dialect.Definer).Flavor()
+	flavor := d.Traits().Flavor
 	var names []string
 	for _, t := range sqltext.Scan(e.Table, flavor) {
 		if !t.Is(".") {

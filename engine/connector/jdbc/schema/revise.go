@@ -96,7 +96,7 @@ func (c *Comparison) find(ctx context.Context) ([]finding, error) {
 	if err != nil {
 		return nil, err
 	}
-	target, err := d.(dialect.Definer).Define(ctx, c.Conn, paths, whole)
+	target, err := d.Abilities().Native.Define(ctx, c.Conn, paths, whole)
 	if err != nil {
 		return nil, err
 	}
@@ -230,8 +230,8 @@ func (d *Definitions) createTypes(ctx context.Context, conn *sql.Conn, s *Table)
 // recordTypes records the types and sequences that the target lacks and a job that follows changes is about to create. It
 // returns the objects that may be missing.
 func (d *Definitions) recordTypes(ctx context.Context, conn *sql.Conn, s *Table) ([]dialect.Object, error) {
-	lister, ok := s.Dialect.(dialect.TypeLister)
-	if !ok || !d.follows || len(d.source.Before) == 0 {
+	lister := s.Dialect.Abilities().ObjectRelational
+	if lister == nil || !d.follows || len(d.source.Before) == 0 {
 		return d.source.Before, nil
 	}
 	types, err := lister.NamedTypes(ctx, conn, nil)

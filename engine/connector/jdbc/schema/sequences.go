@@ -13,8 +13,8 @@ import (
 
 // AdvanceSequences lets the application insert rows after those of the job. It fails only if a retry may help. defined may be nil.
 func AdvanceSequences(ctx context.Context, conn *sql.Conn, tables []*Table, defined *Definitions, to report.Reporter) error {
-	d, ok := tables[0].Dialect.(dialect.SequenceAdvancer)
-	if !ok {
+	d := tables[0].Dialect.Abilities().Native
+	if d == nil {
 		return nil
 	}
 	advances, err := d.Advances(ctx, conn, pathsOf(tables), func(table int, column string) (*int64, bool) {

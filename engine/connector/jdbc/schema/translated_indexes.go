@@ -203,7 +203,7 @@ func (d *Definitions) addsCaselessKeys(t *Table) bool {
 	if d == nil || d.native(t) || !t.CreatesIndexes {
 		return false
 	}
-	return t.Dialect.(dialect.Definer).Flavor() != sqltext.MySQL // MariaDB has no indexes on expressions
+	return t.Dialect.Traits().Flavor != sqltext.MySQL // MariaDB has no indexes on expressions
 }
 
 // uniqueKey returns the name and the parts of a unique key. In SQLite, its statement may give a column another collation.

@@ -79,7 +79,7 @@ func (t *tableComparison) compareUnlogged(surplus []string) {
 // source has done so too, without telling. A later comparison adds those that the source has again.
 func (s *Table) clearUnlogged(ctx context.Context, conn *sql.Conn, created *Created, changes []record.ColumnChange) error {
 	d, table := s.Dialect, s.Dialect.Table(s.Path)
-	defined, err := d.(dialect.Definer).Define(ctx, conn, []record.TablePath{s.Path}, false)
+	defined, err := d.Abilities().Native.Define(ctx, conn, []record.TablePath{s.Path}, false)
 	if err != nil {
 		return err
 	}

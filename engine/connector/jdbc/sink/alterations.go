@@ -136,8 +136,8 @@ func (s *sink) repeatedHours() (out []alteration) {
 
 // changedForms returns the alterations of verbatim values in an existing table of a database without types.
 func (s *sink) changedForms() (out []alteration) {
-	d, ok := s.Dialect.(dialect.DynamicTyper)
-	if !ok || !s.c.Verbatim || s.Info == nil {
+	d := s.Dialect.Abilities().DynamicTyper
+	if d == nil || !s.c.Verbatim || s.Info == nil {
 		return nil
 	}
 	for _, i := range s.Stored() {
@@ -152,8 +152,8 @@ func (s *sink) changedForms() (out []alteration) {
 
 // roundedDocuments returns the alterations of the JSON documents that a custom query passes as parameters.
 func (s *sink) roundedDocuments() (out []alteration) {
-	d, ok := s.Dialect.(dialect.ExactAssigner)
-	if !ok {
+	d := s.Dialect.Abilities().ExactAssigner
+	if d == nil {
 		return nil
 	}
 	for i, in := range s.Input.Columns {

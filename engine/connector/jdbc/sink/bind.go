@@ -19,10 +19,8 @@ func (w *tableWriter) cells(b *record.Batch, columns []int) ([]dialect.Cell, err
 		if err != nil {
 			return nil, retry.Permanent(advice.Errorf("column %s: %w", advice.Column(b.Schema.Columns[c].Name), err))
 		}
-		if d, ok := w.s.Dialect.(dialect.ColumnBinder); ok {
-			if own := d.BindColumn(&w.s.Target, c); own != nil {
-				bind = own
-			}
+		if own := w.s.Dialect.BindColumn(&w.s.Target, c); own != nil {
+			bind = own
 		}
 		out[i] = bind(b.Data.Column(c))
 	}
@@ -118,7 +116,7 @@ func (k *binding) writeTogether(ctx context.Context, v verb, p *prepared, rows [
 	if w.d.Classify(err) != dialect.RejectedRow {
 		return cause
 	}
-	if checker, ok := w.d.(dialect.RollbackChecker); ok && v == put {
+	if checker := w.d.Abilities().RollbackChecker; checker != nil && v == put {
 		if err := checker.CheckRepeatable(ctx, w.conn, &w.s.Target, cause); err != nil {
 			return err
 		}

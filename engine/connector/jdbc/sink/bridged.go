@@ -32,7 +32,7 @@ type bridgedTarget struct {
 
 // chooseSwitcher lets a sink behind a JDBC driver keep the old rows until the end of a run.
 func (s *sink) chooseSwitcher(job plugin.Job) {
-	if d, ok := s.Dialect.(dialect.Bridged); ok && s.own == nil {
+	if d := s.Dialect.Abilities().Bridged; d != nil && s.own == nil {
 		s.switcher = savemode.NewSwitcher(job, s.Input, s.modes, bridgedTarget{s, d, job.AllowsRejected})
 	}
 }

@@ -13,8 +13,8 @@ const minBulk = 16
 
 // bulkTable returns the table's bulk writer, or nil.
 func (w *tableWriter) bulkTable(ctx context.Context) (dialect.BulkTable, error) {
-	d, ok := w.s.Dialect.(dialect.BulkWriter)
-	if !ok || w.s.own != nil || w.bulkOf == w.s {
+	d := w.s.Dialect.Abilities().BulkWriter
+	if d == nil || w.s.own != nil || w.bulkOf == w.s {
 		return w.bulk, nil
 	}
 	var err error
@@ -27,8 +27,8 @@ func (w *tableWriter) bulkTable(ctx context.Context) (dialect.BulkTable, error) 
 
 // openBulkTables saves bulkTable a query for each waiting table. Staging tables may not exist yet.
 func (w *writer) openBulkTables(ctx context.Context) error {
-	d, ok := w.d.(dialect.JointBulkWriter)
-	if !ok || len(w.waiting) == 1 {
+	d := w.d.Abilities().QuickCatalog
+	if d == nil || len(w.waiting) == 1 {
 		return nil
 	}
 	lacking := slices.DeleteFunc(slices.Clone(w.waiting), func(t *tableWriter) bool {
@@ -54,8 +54,8 @@ func (w *writer) openBulkTables(ctx context.Context) error {
 // bulkFor returns the bulk writer for n rows, or nil if statements are better.
 func (w *tableWriter) bulkFor(ctx context.Context, n int) (dialect.BulkTable, error) {
 	table, err := w.bulkTable(ctx)
-	if c, ok := table.(dialect.ChangingTable); ok && w.fold.active && n > 1 && c.ForChanges() != nil {
-		return c.ForChanges(), err
+	if table != nil && w.fold.active && n > 1 && table.ForChanges() != nil {
+		return table.ForChanges(), err
 	}
 	if n < minBulk {
 		return nil, err
@@ -93,7 +93,7 @@ func (w *tableWriter) insertPieces(ctx context.Context, pieces []dialect.Piece) 
 	if err != nil {
 		return err
 	}
-	if r, ok := w.bulk.(dialect.RequiredTable); ok && r.Required() {
+	if w.bulk != nil && w.bulk.Required() {
 		table = w.bulk
 	}
 	if table != nil {

@@ -25,7 +25,7 @@ const (
 
 // AppliesCascades implements plugin.CascadeApplier.
 func (j *joined) AppliesCascades() bool {
-	_, links := j.first.Dialect.(dialect.Linker)
+	links := j.first.Dialect.Abilities().Native != nil
 	return links && !j.first.c.Bridged
 }
 

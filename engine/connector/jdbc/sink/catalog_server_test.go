@@ -27,7 +27,7 @@ func TestEachOfSeveralTablesGetsItsOwnBulkWriter(t *testing.T) {
 	for _, name := range []string{"viewed", "plain", "missing", "other", "ruled", "last"} {
 		targets = append(targets, &dialect.Target{Dialect: d, Input: input, Path: record.TablePath{Table: name}, Columns: []string{"id"}})
 	}
-	tables, err := d.(dialect.JointBulkWriter).BulkAll(t.Context(), conn, targets)
+	tables, err := d.Abilities().QuickCatalog.BulkAll(t.Context(), conn, targets)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -47,7 +47,7 @@ func TestAConnectionRemembersOnlyBuiltInTypes(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer conn.Close()
-	d := postgres.New(&jdbcurl.Target{Product: jdbcurl.PostgreSQL}).(dialect.NativeDeclarer)
+	d := postgres.New(&jdbcurl.Target{Product: jdbcurl.PostgreSQL}).Abilities().NativeDeclarer
 	columns := make([]record.Column, 2)
 	columns[0].Source = "numeric(12,2)"
 	columns[1].Source = "mood"

@@ -67,7 +67,7 @@ func (c committer) transaction(ctx context.Context, do func(ctx context.Context,
 		return err
 	}
 	err = dialect.InTransaction(ctx, context.WithoutCancel(ctx), conn, c.s.Dialect, func(ctx context.Context) error { return do(ctx, conn) })
-	if d, ok := c.s.Dialect.(dialect.Publisher); ok && err == nil {
+	if d := c.s.Dialect.Abilities().Publisher; d != nil && err == nil {
 		err = d.Tidy(ctx, conn)
 	}
 	if err != nil {

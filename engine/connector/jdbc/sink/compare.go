@@ -25,7 +25,7 @@ func (j *joined) CompareDefinitions(ctx context.Context, pending bool) (_ []repo
 		return nil, errors.ErrUnsupported
 	}
 	for _, d := range []dialect.Dialect{b.defining.Dialect(), s.Dialect} {
-		if _, ok := d.(dialect.Definer); !ok {
+		if d.Abilities().Native == nil {
 			return nil, errors.ErrUnsupported
 		}
 	}
@@ -73,13 +73,13 @@ func (s *sink) comparisonNow(ctx context.Context, conn *sql.Conn, log *slog.Logg
 		return nil, err
 	}
 	tables := []*schema.Table{&s.Table}
-	defined := schema.NewDefinitions(source, from.Dialect().(dialect.Definer).Flavor(), tables, true)
+	defined := schema.NewDefinitions(source, from.Dialect().Traits().Flavor, tables, true)
 	return newComparison(ctx, conn, from, false, defined, tables, log)
 }
 
 // precede prepares the table for a schema change within PostgreSQL, whose log has no types and no generated columns.
 func (s *sink) precede(ctx context.Context, conn *sql.Conn, log *slog.Logger, change *record.SchemaChange) error {
-	_, hasTypes := s.Dialect.(dialect.TypeLister)
+	hasTypes := s.Dialect.Abilities().ObjectRelational != nil
 	concernsColumn := func(c record.ColumnChange) bool { return c.Kind != record.DropUnique && c.Kind != record.ChangeKey }
 	if !s.followsDefinitions() || !hasTypes || !s.c.Verbatim || !slices.ContainsFunc(change.Changes, concernsColumn) {
 		return nil

@@ -20,7 +20,7 @@ import (
 // created, and advances sequences.
 func (j *joined) Complete(ctx context.Context, task plugin.Task) (err error) {
 	s := j.first
-	if _, ok := s.Dialect.(dialect.Linker); !ok || s.own != nil {
+	if s.Dialect.Abilities().Native == nil || s.own != nil {
 		return nil
 	}
 	db, conn, err := connection.Await(ctx, s.Dialect, s.c)

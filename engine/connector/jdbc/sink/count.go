@@ -104,7 +104,7 @@ func (j *joined) CountTargets(ctx context.Context, task plugin.Task, tables []in
 // countedRows returns the table for a FROM clause. If the source leaves out the tables that inherit from it, so does the count.
 func (s *sink) countedRows() string {
 	table := s.Dialect.Table(s.Path)
-	if d, ok := s.Dialect.(dialect.Inheritor); ok && s.Input.OwnRows {
+	if d := s.Dialect.Abilities().ObjectRelational; d != nil && s.Input.OwnRows {
 		return "(SELECT * FROM " + table + " " + d.OwnRows(s.Path) + ") own_rows"
 	}
 	return table
@@ -169,8 +169,8 @@ func sinksOf(tables []*countedTable) []*sink {
 
 // withoutHiddenRows returns the tables of which the user sees all rows, and gives the others their error.
 func (s *sink) withoutHiddenRows(ctx context.Context, conn *sql.Conn, tables []*countedTable) ([]*countedTable, error) {
-	d, ok := s.Dialect.(dialect.RowSecurity)
-	if !ok {
+	d := s.Dialect.Abilities().RowSecurity
+	if d == nil {
 		return tables, nil
 	}
 	hidden, err := d.RowsHiddenInAll(ctx, conn, pathsOf(sinksOf(tables)))

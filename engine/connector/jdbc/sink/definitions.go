@@ -29,7 +29,7 @@ func (s *sink) chooseConstraints(opts *option.Values) error {
 		return opts.Problem(key, key+" = false", "needs a Jdbc source whose tables no transform renames, merges or drops")
 	}
 	for _, d := range []dialect.Dialect{source.Dialect(), s.Dialect} {
-		if _, ok := d.(dialect.Definer); !ok {
+		if d.Abilities().Native == nil {
 			return opts.Problem(key, key+" = false", "works between PostgreSQL, MySQL, MariaDB and SQLite, and not with %s", d.Name())
 		}
 	}
@@ -82,7 +82,7 @@ func (b *block) readDefinitions(ctx context.Context) (*schema.Definitions, error
 	for i, name := range inputs {
 		tables[i] = &b.byInput[name].Table
 	}
-	flavor := b.defining.Dialect().(dialect.Definer).Flavor()
+	flavor := b.defining.Dialect().Traits().Flavor
 	out := schema.NewDefinitions(defined, flavor, tables, b.captured)
 	if inOneDatabase := len(b.sinks[0].siblings()) == len(b.sinks); inOneDatabase {
 		out.Objects = b.objects

@@ -14,7 +14,7 @@ import (
 
 // literalTest applies a test to the texts in a column of literals and, if integers is set, to the digits of its integers.
 func (s *sink) literalTest(c record.Column, test fit.TextTest, integers bool) fit.ValueTest {
-	stored := s.Dialect.(dialect.DynamicTyper).Stored(c)
+	stored := s.Dialect.Abilities().DynamicTyper.Stored(c)
 	var buf []byte
 	return func(column arrow.Array, row int) bool {
 		v, err := stored(column)(row)
@@ -32,8 +32,8 @@ func (s *sink) literalTest(c record.Column, test fit.TextTest, integers bool) fi
 
 // inspectPending shows the buffered rows to the dialect's inspector, if they are verbatim.
 func (w *tableWriter) inspectPending(ctx context.Context) (err error) {
-	d, ok := w.d.(dialect.DynamicTyper)
-	if !ok || !w.s.c.Verbatim || w.s.Info == nil {
+	d := w.d.Abilities().DynamicTyper
+	if d == nil || !w.s.c.Verbatim || w.s.Info == nil {
 		return nil
 	}
 	if w.inspect == nil {

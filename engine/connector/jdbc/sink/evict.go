@@ -16,8 +16,8 @@ const sessionPrefix = "seikan "
 // last commit is rolled back, and their ledger rows are taken next, so that they cannot continue. If the database
 // forbids ending a session, this attempt waits for its locks.
 func (s *session) evictOlder(ctx context.Context, l *ledger.Ledger) error {
-	e, ok := s.d.(dialect.Evictor)
-	if !ok {
+	e := s.d.Abilities().Server
+	if e == nil {
 		return nil
 	}
 	older, err := l.OlderSessions(ctx, s.conn)

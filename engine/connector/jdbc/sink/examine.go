@@ -14,12 +14,6 @@ import (
 
 var _ readiness.Examiner = (*sink)(nil)
 
-// granter is a dialect that can tell whether the user may create or write a table.
-type granter interface {
-	// MissingGrants returns the statements that add missing privileges.
-	MissingGrants(ctx context.Context, conn *sql.Conn, path record.TablePath, needs dialect.Needs) ([]string, error)
-}
-
 // countedBelow is the estimate below which rows are counted, because the statistics of small tables are often far off.
 const countedBelow = 100_000
 
@@ -61,8 +55,8 @@ func (s *sink) Examine(ctx context.Context) (found readiness.Target, err error) 
 
 // missingGrants returns the statements without which the job would fail. exists says whether the target does.
 func (s *sink) missingGrants(ctx context.Context, conn *sql.Conn, exists bool) ([]string, error) {
-	d, ok := s.Dialect.(granter)
-	if !ok {
+	d := s.Dialect.Abilities().Granter
+	if d == nil {
 		return nil, nil
 	}
 	needs := dialect.Needs{Staging: s.stages(), Dropping: s.modes.Recreates(), DefaultSchema: s.constraints && !exists}

@@ -10,10 +10,10 @@ import (
 )
 
 // keyedTable returns the table's bulk writer if it should look for the keys of n rows, or nil.
-func (w *tableWriter) keyedTable(ctx context.Context, n int) (dialect.KeyedTable, error) {
+func (w *tableWriter) keyedTable(ctx context.Context, n int) (dialect.BulkTable, error) {
 	table, err := w.bulkFor(ctx, n)
-	if k, ok := table.(dialect.KeyedTable); ok && k.Keyed() {
-		return k, err
+	if table != nil && table.Keyed() {
+		return table, err
 	}
 	return nil, err
 }

@@ -41,8 +41,8 @@ func (w *tableWriter) mayHold() bool {
 }
 
 func isOrphan(d dialect.Dialect, err error) bool {
-	linker, ok := d.(dialect.Linker)
-	return ok && linker.Orphan(err)
+	linker := d.Abilities().Native
+	return linker != nil && linker.Orphan(err)
 }
 
 // hold adopts holdRows for a table, between two transactions. Its rows are held only if it refers to a table of the
@@ -103,7 +103,7 @@ func (w *tableWriter) startHolding(ctx context.Context) error {
 // stagedTables returns the indexes of the sinks whose staging table of a kind exists.
 func stagedTables(ctx context.Context, conn *sql.Conn, sinks []*sink, kind func(s *sink, job string) *sink, job string) (out []int, err error) {
 	first := sinks[0]
-	_, links := first.Dialect.(dialect.Linker)
+	links := first.Dialect.Abilities().Native != nil
 	endless := first.block.streaming && !first.block.captured
 	if !links || first.own != nil || endless {
 		return nil, nil
@@ -227,7 +227,7 @@ func (s *sink) cascaded(k dialect.ForeignKey, rows int64) report.Difference {
 // Release implements plugin.SinkReleaser. A restore reads the dropped rows again, together with the other rows of their
 // tables, so held rows stay where that would add rows twice.
 func (j *joined) Release(ctx context.Context, task plugin.Task) error {
-	if _, ok := j.first.Dialect.(dialect.Linker); !ok || j.first.own != nil {
+	if j.first.Dialect.Abilities().Native == nil || j.first.own != nil {
 		return nil
 	}
 	return committer{j.first, task}.transaction(ctx, func(ctx context.Context, conn *sql.Conn) error {

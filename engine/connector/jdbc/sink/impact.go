@@ -120,7 +120,7 @@ func (s *sink) holdsExactly(t record.Type) bool {
 	if err != nil {
 		return false
 	}
-	d, rounds := s.Dialect.(dialect.Rounder)
-	mayBeRounded := rounds && (t.Nanos() || t.Kind == record.Decimal)
+	d := s.Dialect.Abilities().ExactTyper
+	mayBeRounded := d != nil && (t.Nanos() || t.Kind == record.Decimal)
 	return !mayBeRounded || d.Precision(declared).Test(t) == nil
 }

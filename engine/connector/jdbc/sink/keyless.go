@@ -25,7 +25,7 @@ import (
 
 // chooseMatching decides whether the sink can do that.
 func (s *sink) chooseMatching(job plugin.Job, opts *option.Values) {
-	_, able := s.Dialect.(dialect.RowMatcher)
+	able := s.Dialect.Abilities().Native != nil
 	if !able || !cdc.MatchesRows(job.Origin) {
 		return
 	}
@@ -134,7 +134,7 @@ func (w *tableWriter) countMatching(ctx context.Context, columns []int, values [
 
 // matching returns the condition for one row that has some values, and appends its arguments to args.
 func (s *sink) matching(columns []int, values, args []any) (string, []any, error) {
-	d := s.Dialect.(dialect.RowMatcher)
+	d := s.Dialect.Abilities().Native
 	terms := make([]string, len(columns))
 	for i, c := range columns {
 		stored := s.Existing(c)

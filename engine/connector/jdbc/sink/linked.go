@@ -24,7 +24,7 @@ func pathsOf(sinks []*sink) []record.TablePath {
 
 // foreignKeys returns those from and to the targets of sinks, which are in one database.
 func foreignKeys(ctx context.Context, conn *sql.Conn, sinks []*sink) ([]dialect.ForeignKey, error) {
-	if d, ok := sinks[0].Dialect.(dialect.Linker); ok {
+	if d := sinks[0].Dialect.Abilities().Native; d != nil {
 		return d.ForeignKeys(ctx, conn, pathsOf(sinks))
 	}
 	return nil, nil
@@ -108,7 +108,7 @@ func applyMoves(ctx context.Context, conn *sql.Conn, tables []*sink, moves diale
 		written = append(written, tables[m.Index])
 	}
 	return withoutTriggers(ctx, conn, tables, written, func(ctx context.Context) error {
-		return moves.Dialect.(dialect.Linker).MoveTogether(ctx, conn, moves)
+		return moves.Dialect.Abilities().Native.MoveTogether(ctx, conn, moves)
 	})
 }
 

@@ -70,8 +70,8 @@ func toLocalForms(forms []shift) (out []shift) {
 // markEmptyKeys marks the key columns for instants in an empty table of PostgreSQL, so that this job and all later ones write
 // exact instants to them. It updates info. It changes nothing unless the user owns the table.
 func (s *sink) markEmptyKeys(ctx context.Context, conn *sql.Conn, info *dialect.TableInfo) error {
-	d, comments := s.Dialect.(dialect.Commenter)
-	if !comments || !s.NativeTypes || s.c.Target == nil || s.c.Target.Product != jdbcurl.PostgreSQL || s.stages() {
+	d := s.Dialect.Abilities().Commenter
+	if d == nil || !s.NativeTypes || s.c.Target == nil || s.c.Target.Product != jdbcurl.PostgreSQL || s.stages() {
 		return nil
 	}
 	var marked [][2]string

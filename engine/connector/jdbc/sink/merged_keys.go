@@ -21,8 +21,8 @@ func (b *block) continuous() bool { return b.streaming || b.captured }
 // reportLooseKey reports the key columns in which an existing table takes texts for equal that may differ in the input.
 // Their rows are not rejected: a key that arrives in another case may as well be that of the same row, which has changed.
 func (s *sink) reportLooseKey(ctx context.Context, conn *sql.Conn, info *dialect.TableInfo, add report.Reporter) error {
-	d, ok := s.Dialect.(dialect.KeyComparer)
-	if !ok || info == nil || !s.Upserts() {
+	d := s.Dialect.Abilities().KeyComparer
+	if d == nil || info == nil || !s.Upserts() {
 		return nil
 	}
 	for _, k := range s.Keys {
@@ -60,8 +60,8 @@ func (s *sink) reportLooseKey(ctx context.Context, conn *sql.Conn, info *dialect
 
 // reportDiscards reports an existing table that is defined to drop rows silently, unless its count will show the loss.
 func (s *sink) reportDiscards(ctx context.Context, conn *sql.Conn, info *dialect.TableInfo, task plugin.Task) {
-	d, ok := s.Dialect.(dialect.Discarder)
-	if !ok || s.own != nil || s.startsEmpty(info) && !s.block.continuous() {
+	d := s.Dialect.Abilities().Discarder
+	if d == nil || s.own != nil || s.startsEmpty(info) && !s.block.continuous() {
 		return
 	}
 	var key []string

@@ -1,10 +1,6 @@
 package sink
 
-import (
-	"time"
-
-	"seikan/engine/connector/jdbc/dialect"
-)
+import "time"
 
 const (
 	// flushBytes is the maximum size of the rows that a writer buffers for its next transaction, unless that grows.
@@ -49,6 +45,5 @@ func (p commitPacer) after(began, ended time.Time, plain bool) commitPacer {
 
 // mayGrow reports whether the transaction that has just been written may be followed by a larger one.
 func (w *tableWriter) mayGrow() bool {
-	t, ok := w.bulk.(dialect.GrowingTable)
-	return ok && t.Grows() && w.s.grows && !w.strategies.has(savepointPerStatement)
+	return w.bulk != nil && w.bulk.Grows() && w.s.grows && !w.strategies.has(savepointPerStatement)
 }

@@ -196,8 +196,8 @@ func (p *preparation) inspect(
 // createSchema creates the schema or database of a missing table if the save mode creates the table. known has those that exist.
 func (p *preparation) createSchema(ctx context.Context, s *sink, known map[record.TablePath]bool) error {
 	schema := record.TablePath{Database: s.Path.Database, Schema: s.Path.Schema}
-	d, ok := p.d.(dialect.SchemaCreator)
-	if !ok || known[schema] || s.own != nil || !s.modes.Creates() {
+	d := p.d.Abilities().Server
+	if d == nil || known[schema] || s.own != nil || !s.modes.Creates() {
 		return nil
 	}
 	known[schema] = true

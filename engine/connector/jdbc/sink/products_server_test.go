@@ -149,8 +149,8 @@ type finalDialect struct {
 	real dialect.Dialect
 }
 
-func (d finalDialect) Bulk(ctx context.Context, conn *sql.Conn, t *dialect.Target) (dialect.BulkTable, error) {
-	return d.Dialect.(dialect.BulkWriter).Bulk(ctx, conn, t)
+func (d finalDialect) Abilities() *dialect.Abilities {
+	return &dialect.Abilities{BulkWriter: d.Dialect.Abilities().BulkWriter}
 }
 
 func (d finalDialect) Describe(ctx context.Context, conn *sql.Conn, path record.TablePath) (*dialect.TableInfo, error) {

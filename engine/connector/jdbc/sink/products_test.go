@@ -40,7 +40,7 @@ func partsOf(t *testing.T, product jdbcurl.Product) []jdbctest.Part {
 		}
 		c := record.Column{Name: "c", Type: typ}
 		types = append(types, fmt.Sprintf("%-15s %s", name, declared(d.Declare(c, false))))
-		if k, ok := d.(dialect.KeyDeclarer); ok && typ.Elem == nil {
+		if k := d.Abilities().KeyDeclarer; k != nil && typ.Elem == nil {
 			keys = append(keys, fmt.Sprintf("%-15s %s", name, declared(k.DeclareKey(c, "SQLite"))))
 		}
 	}

@@ -41,7 +41,7 @@ func (s *sink) ReadBack(opts *option.Values) (plugin.ReadBackConfig, error) {
 		}
 	}
 	w.Block.Set("table_path", opts.KeyPos(at), conf.TextAt(opts.ValuePos(at), path.Quoted()))
-	if d, ok := s.Dialect.(dialect.Inheritor); ok && s.Input.OwnRows {
+	if d := s.Dialect.Abilities().ObjectRelational; d != nil && s.Input.OwnRows {
 		w.Block.Set("where_condition", opts.KeyPos(at), conf.TextAt(opts.ValuePos(at), d.OwnRows(path)))
 	}
 	for _, k := range s.Keys {

@@ -37,8 +37,7 @@ func (w *tableWriter) refuse(b *record.Batch, row int, err error) {
 
 // reject gives up on a row. transaction.writeAll passes it to plugin.Task.Dirty before the commit.
 func (w *tableWriter) reject(b *record.Batch, row int, err error) {
-	d, checksRange := w.d.(dialect.RangeChecker)
-	outOfRange := checksRange && d.OutOfRange(err)
+	outOfRange := w.d.OutOfRange(err)
 	refused := &refusal.Error{Fixes: w.s.Fixes}
 	var blamed []string
 	if failed, ok := errors.AsType[*dialect.StatementError](err); ok {
@@ -122,8 +121,8 @@ func (s *sink) identifyingColumns() []string {
 
 // blamedColumns returns the columns that the database's error is about, unless the error is that the row's key exists.
 func (w *tableWriter) blamedColumns(err error) []string {
-	d, ok := w.d.(dialect.ColumnBlamer)
-	if !ok {
+	d := w.d.Abilities().ColumnBlamer
+	if d == nil {
 		return nil
 	}
 	blamed := slices.DeleteFunc(slices.Clone(w.s.Columns), func(name string) bool { return !d.Blames(err, name) })
@@ -192,8 +191,8 @@ func (w *tableWriter) lacksWidth(b *record.Batch, row int) bool {
 
 // rejectedColumn returns "" if the column is not known, or if the database names it.
 func (w *tableWriter) rejectedColumn(b *record.Batch, row int, failed *dialect.StatementError) string {
-	d, ok := w.d.(dialect.ColumnLocator)
-	if !ok {
+	d := w.d.Abilities().ColumnLocator
+	if d == nil {
 		return ""
 	}
 	column, parameter := d.Locate(failed.Err)

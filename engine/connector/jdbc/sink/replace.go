@@ -116,7 +116,7 @@ func (s *sink) stagingStatements(ctx context.Context, conn *sql.Conn, staging *s
 	if err != nil || info == nil {
 		return nil, false, err
 	}
-	statements, err := s.Dialect.(dialect.TableStager).Like(ctx, conn, s.Path, staging.Path)
+	statements, err := s.Dialect.Abilities().TableChanger.Like(ctx, conn, s.Path, staging.Path)
 	return statements, true, err
 }
 
@@ -137,7 +137,7 @@ func (s *sink) publish(ctx context.Context, conn *sql.Conn, task plugin.Task, mo
 			return err
 		}
 	}
-	if d, ok := s.Dialect.(dialect.Publisher); ok {
+	if d := s.Dialect.Abilities().Publisher; d != nil {
 		return d.Publish(ctx, conn, r, more)
 	}
 	staging := s.staging(job)
@@ -172,11 +172,11 @@ func (s *sink) moveStaged(ctx context.Context, conn *sql.Conn, staging record.Ta
 	}
 	switch {
 	case replaced:
-		statements, err = s.Dialect.(dialect.TableStager).Move(ctx, conn, staging, s.Path)
+		statements, err = s.Dialect.Abilities().TableChanger.Move(ctx, conn, staging, s.Path)
 	case referenced != nil:
-		return s.Dialect.(dialect.Linker).MoveTogether(ctx, conn, *referenced)
+		return s.Dialect.Abilities().Native.MoveTogether(ctx, conn, *referenced)
 	default:
-		statements, err = s.Dialect.(dialect.TableStager).Replace(ctx, conn, staging, s.Path, create)
+		statements, err = s.Dialect.Abilities().TableChanger.Replace(ctx, conn, staging, s.Path, create)
 	}
 	if err != nil {
 		return err

@@ -29,8 +29,8 @@ type narrowColumn struct {
 
 // narrowColumns returns the columns whose values must be tested. info is nil if the sink has yet to create the table.
 func (s *sink) narrowColumns(info *dialect.TableInfo) (out []*narrowColumn) {
-	d, ok := s.Dialect.(dialect.Rounder)
-	if !ok {
+	d := s.Dialect.Abilities().ExactTyper
+	if d == nil {
 		return nil
 	}
 	for _, i := range s.Stored() {
@@ -82,7 +82,7 @@ func (s *sink) roundingTest(i int, declared string, p fit.Precision) *narrowColu
 	if dialect.HasLiterals(s.Dialect, in) {
 		exact = s.literalTest(in, p.TextTest(), true)
 	}
-	if format := dialect.SpecialPrinterOf(s.Dialect, in); format != nil {
+	if format := s.Dialect.SpecialPrinter(in); format != nil {
 		exact = exact.OrNotFinite(format)
 	}
 	const microsecondDigits = 6

@@ -19,7 +19,7 @@ type session struct {
 	db   *connection.Lease
 	conn *sql.Conn
 
-	name     string    // by which later attempts can end the session, see dialect.Evictor; may be empty
+	name     string    // by which later attempts can end the session, see dialect.Server.Evict; may be empty
 	mark     string    // statement that begins each transaction of a session with a name; may be empty
 	lastUsed time.Time // end of the last transaction
 	failed   bool      // the connection may be in an unknown state
@@ -74,7 +74,7 @@ func (s *session) reconnect(ctx context.Context) error {
 // claim gives the session a name, if the database allows it. Without one, a later attempt waits for the session's locks.
 func (s *session) claim(ctx context.Context, name string) {
 	var err error
-	if s.mark, err = s.d.(dialect.Evictor).Claim(ctx, s.conn, name); err == nil {
+	if s.mark, err = s.d.Abilities().Server.Claim(ctx, s.conn, name); err == nil {
 		s.name = name
 	}
 }
@@ -112,7 +112,7 @@ func (s *session) close(reusable bool) error {
 		s.failed = true
 	}
 	if s.name != "" && !s.failed {
-		s.failed = s.d.(dialect.Evictor).Unclaim(s.rollbackCtx, s.conn, s.name) != nil
+		s.failed = s.d.Abilities().Server.Unclaim(s.rollbackCtx, s.conn, s.name) != nil
 	}
 	return errors.Join(connection.Release(s.conn, reusable && !s.failed), s.db.Close())
 }

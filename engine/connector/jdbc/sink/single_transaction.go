@@ -38,8 +38,8 @@ func (s *sink) hasLongTransactions() bool {
 
 // rollsBack reports whether the table is known to take part in the transactions of its database.
 func (s *sink) rollsBack(ctx context.Context, conn *sql.Conn) bool {
-	checker, ok := s.Dialect.(dialect.RollbackChecker)
-	if !ok {
+	checker := s.Dialect.Abilities().RollbackChecker
+	if checker == nil {
 		return true
 	}
 	rollsBack, err := checker.RollsBack(ctx, conn, s.Path)

@@ -324,8 +324,8 @@ func (s *sink) NodeBound() plugin.NodeAffinity {
 // System implements plugin.SinkFactory.System. A custom query may compute with its parameters, so it gets typed values.
 func System(opts *option.Values) string {
 	_, d, err := connection.Parse(plugin.Job{}, opts, true)
-	if v, ok := d.(dialect.VerbatimReader); ok && err == nil && generates(opts) {
-		return v.System()
+	if err == nil && generates(opts) {
+		return d.Traits().System
 	}
 	return ""
 }

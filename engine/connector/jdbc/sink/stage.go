@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 
-	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
@@ -67,7 +66,7 @@ func (w *tableWriter) choose(ctx context.Context) error {
 		return err
 	}
 	replaced := false
-	if d, ok := g.table.Dialect.(dialect.Publisher); ok {
+	if d := g.table.Dialect.Abilities().Publisher; d != nil {
 		var err error
 		if replaced, err = d.Hold(ctx, w.conn, r); err != nil {
 			return err

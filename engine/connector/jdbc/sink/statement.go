@@ -148,12 +148,12 @@ func (w *tableWriter) prepare(ctx context.Context, v verb, n int) (*prepared, er
 	}
 	width := len(w.s.arguments(v))
 	p := &prepared{args: make([]driver.NamedValue, n*width)}
-	bridge, bridged := w.d.(dialect.Bridged)
-	if bridged { // the bridge runs the statement for one row n times
+	bridge := w.d.Abilities().Bridged
+	if bridge != nil { // the bridge runs the statement for one row n times
 		n = 1
 	}
 	p.text = w.s.statement(v, n)
-	if d, ok := w.d.(dialect.ParameterTyper); ok && w.s.own != nil {
+	if d := w.d.Abilities().ParameterTyper; d != nil && w.s.own != nil {
 		var err error
 		if p.text, err = d.TypeParameters(ctx, w.conn, w.s.own.types(w.s.Input), w.s.own.with); err != nil {
 			return nil, err
@@ -163,7 +163,7 @@ func (w *tableWriter) prepare(ctx context.Context, v verb, n int) (*prepared, er
 		p.args[i].Ordinal = i%(n*width) + 1
 	}
 	var err error
-	if bridged && v == put && w.s.own == nil {
+	if bridge != nil && v == put && w.s.own == nil {
 		p.stmt, p.text, err = bridge.PrepareInsert(w.conn, &w.s.Target)
 	} else {
 		p.stmt, err = prepareInDriver(ctx, w.conn, p.text)

@@ -35,7 +35,7 @@ func (s *sink) chooseTriggers(job plugin.Job, opts *option.Values) error {
 	if s.triggers == suppressShared && job.OldDefaults { // seikan copy sets it also for a job that continues
 		s.triggers = fireTriggers
 	}
-	_, lists := s.Dialect.(dialect.TriggerLister)
+	lists := s.Dialect.Abilities().Native != nil
 	if s.triggers == suppressAll && (!lists || s.own != nil) {
 		const text = "works only with generate_sink_sql in PostgreSQL, MySQL, MariaDB and SQLite"
 		return opts.Problem(key, key+" = "+fireTriggers, text)
@@ -59,8 +59,8 @@ func findTriggers(ctx context.Context, conn *sql.Conn, tables []*sink) (*trigger
 	if !slices.ContainsFunc(tables, (*sink).mindsTriggers) {
 		return set, nil
 	}
-	d, lists := tables[0].Dialect.(dialect.TriggerLister)
-	if !lists {
+	d := tables[0].Dialect.Abilities().Native
+	if d == nil {
 		return set, nil
 	}
 	all, err := d.Triggers(ctx, conn, pathsOf(tables))
@@ -140,11 +140,11 @@ func (j *joined) checkTriggers(ctx context.Context, conn *sql.Conn, to report.Re
 
 // requireVisibleTriggers fails if all triggers must be suppressed, and an existing table may have some that the user cannot see.
 func requireVisibleTriggers(ctx context.Context, conn *sql.Conn, tables []*sink) error {
-	d, hides := tables[0].Dialect.(dialect.TriggerHider)
+	d := tables[0].Dialect.Abilities().TriggerHider
 	visible := map[string]bool{} // by database
 	for _, s := range tables {
 		database := s.Path.Database + "." + s.Path.Schema
-		if !hides || s.triggers != suppressAll || !s.mindsTriggers() || visible[database] {
+		if d == nil || s.triggers != suppressAll || !s.mindsTriggers() || visible[database] {
 			continue
 		}
 		grant, err := d.TriggerGrant(ctx, conn, s.Path)
@@ -252,7 +252,7 @@ func (set *triggerSet) lock(
 		}
 		names[s] = append(names[s], t.Name)
 	}
-	current, err := d.(dialect.TriggerLister).Triggers(ctx, conn, pathsOf(tables))
+	current, err := d.Abilities().Native.Triggers(ctx, conn, pathsOf(tables))
 	return slices.DeleteFunc(current, func(t dialect.TableTrigger) bool {
 		return !t.Fires || t.Suspend == "" || !slices.Contains(names[tables[t.Table]], t.Name)
 	}), err

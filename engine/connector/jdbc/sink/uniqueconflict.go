@@ -101,8 +101,8 @@ func (w *tableWriter) deleteOther(ctx context.Context, c collision, names []stri
 		}
 		columns = append(columns, i)
 		terms = append(terms, s.equal(i, len(columns)))
-		d, collates := w.d.(dialect.Collator)
-		if collates && s.Input.Columns[i].Type.Kind == record.String { // the source may tell more texts apart
+		d := w.d.Abilities().KeyDeclarer
+		if d != nil && s.Input.Columns[i].Type.Kind == record.String { // the source may tell more texts apart
 			columns = append(columns, i)
 			terms = append(terms, d.Exact(w.d.Quote(s.Columns[i]))+" = "+d.Exact(w.d.Parameter(len(columns))))
 		}

@@ -32,7 +32,7 @@ func (j *joined) HasRules(ctx context.Context, rules []plugin.UnloggedRule) (_ [
 		return nil, err
 	}
 	var created *schema.Created // if the job gives its own tables the generated columns of the source
-	if _, hasTypes := first.Dialect.(dialect.TypeLister); hasTypes && first.followsDefinitions() && first.c.Verbatim {
+	if first.Dialect.Abilities().ObjectRelational != nil && first.followsDefinitions() && first.c.Verbatim {
 		if created, err = schema.ReadCreated(ctx, conn, first.Dialect); err != nil {
 			return nil, err
 		}

@@ -1,7 +1,6 @@
 package sink
 
 import (
-	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin/savemode"
@@ -9,8 +8,8 @@ import (
 
 // possible reports an option that asks for something that the database cannot do, before the job starts.
 func (s *sink) possible(opts *option.Values) error {
-	_, stages := s.Dialect.(dialect.TableStager)
-	_, publishes := s.Dialect.(dialect.Publisher)
+	stages := s.Dialect.Abilities().TableChanger != nil
+	publishes := s.Dialect.Abilities().Publisher != nil
 	replacesAtomically := stages && s.Dialect.Begin() != "" && (publishes || s.Dialect.Traits().TransactionalDDL)
 	switch {
 	case s.ledger != "" && s.Dialect.LedgerDDL(s.ledger) == "":

@@ -78,8 +78,8 @@ func (w *tableWriter) assignRow(ctx context.Context, b *record.Batch, row int) e
 	some := *all
 	some.Computed = slices.Concat(all.Computed, b.Note(row).Unchanged)
 	w.s = &some
-	d, ok := w.d.(dialect.ExactAssigner)
-	if !ok || some.own != nil {
+	d := w.d.Abilities().ExactAssigner
+	if d == nil || some.own != nil {
 		return w.writeRun(ctx, b, change, []int{row})
 	}
 	terms, invalid, err := d.ExactAssignments(ctx, w.conn, &some.Target, b, row)

@@ -173,7 +173,7 @@ func (w *tableWriter) endRun(ctx context.Context, b *record.Batch, v verb) error
 		return err
 	}
 	w.run = rows[:0]
-	_, assignsExactly := w.d.(dialect.ExactAssigner)
+	assignsExactly := w.d.Abilities().ExactAssigner != nil
 	statementsDiffer := b.Notes != nil || assignsExactly
 	if v == remove || !statementsDiffer {
 		return w.writeRun(ctx, b, v, rows)

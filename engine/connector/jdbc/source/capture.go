@@ -38,7 +38,7 @@ type CaptureOptions struct {
 	Excluded func(table *record.Schema, column string) bool
 	// TargetSystem is that of plugin.Job if the log can give values verbatim, too.
 	TargetSystem string
-	// Widens indicates that the log can give a decimal as a record.Numeral, and the types of a dialect.WideReader.
+	// Widens indicates that the log can give a decimal as a record.Numeral, and the types of Dialect.WideType.
 	Widens bool
 	widen  widening // set by NewCapture
 	// IndexAsKey makes the first unique index without nulls the key of a table that has no primary key.
@@ -157,7 +157,7 @@ func capturedTable(ctx context.Context, conn *sql.Conn, d dialect.Dialect, wante
 	if !wanted.Whole && t.schema.PrimaryKey != nil { // the changes of other tables are compared with one snapshot
 		t.chooseColumn()
 	}
-	if v, ok := d.(dialect.VerbatimReader); ok && v.System() == o.TargetSystem {
+	if v := d.Abilities().ExactTyper; v != nil && d.Traits().System == o.TargetSystem {
 		t.logical = t.schema
 		t.logged = capturedVerbatim(v, t.logged)
 		t.schema = o.visible(t.logged)
@@ -189,7 +189,7 @@ func (t *table) useKeyIndex(ctx context.Context, o CaptureOptions) (err error) {
 }
 
 // capturedVerbatim is verbatim, except that instants stay local times if the job has asked for that with a time zone.
-func capturedVerbatim(v dialect.VerbatimReader, t *record.Schema) *record.Schema {
+func capturedVerbatim(v dialect.ExactTyper, t *record.Schema) *record.Schema {
 	columns := slices.Clone(verbatim(v, t).Columns)
 	for i, c := range t.Columns {
 		if c.Type.Kind == record.Timestamp && columns[i].Type.Kind == record.TimestampTZ {
@@ -206,7 +206,7 @@ func (c *Capture) Conform(t *record.Schema) *record.Schema {
 		t.PrimaryKey = &record.PrimaryKey{Name: cdc.IndexKey, Columns: indexes[0]}
 	}
 	t = withNulls(c.dialect, t)
-	if v, ok := c.dialect.(dialect.VerbatimReader); ok && v.System() == c.options.TargetSystem {
+	if v := c.dialect.Abilities().ExactTyper; v != nil && c.dialect.Traits().System == c.options.TargetSystem {
 		return capturedVerbatim(v, t)
 	}
 	return widened(t, c.options.widen)

@@ -14,9 +14,9 @@ import (
 // ChecksumForm returns a text that two columns share only if their equal checksums prove equal values. It is "" unless the server
 // can compute checksums and the source reads all rows of a stored table, with the values of the column as they are stored.
 func (s *Source) ChecksumForm(name, column string) string {
-	d, ok := s.dialect.(dialect.Checksummer)
+	d := s.dialect.Abilities().Server
 	t, err := s.find(name)
-	if !ok || err != nil {
+	if d == nil || err != nil {
 		return ""
 	}
 	// The keys of a table do not cover the rows of those that inherit from it.
@@ -31,9 +31,9 @@ func (s *Source) ChecksumForm(name, column string) string {
 // Checksum returns the number of rows in a range of a table, and a checksum of their values that does not depend on their order.
 // Each column must have a ChecksumForm. The sum is "" if there are no rows, or if the server could not hash one of them.
 func (s *Source) Checksum(ctx context.Context, name string, columns []string, p plugin.RowSubset, salt uint32) (rows int64, sum string, err error) {
-	d, computes := s.dialect.(dialect.Checksummer)
+	d := s.dialect.Abilities().Server
 	t, all, ok := s.subset(name, p)
-	if !computes || !ok || len(all) != 1 {
+	if d == nil || !ok || len(all) != 1 {
 		return 0, "", fmt.Errorf("table %s has no checksum for these rows", name)
 	}
 	summed := make([]record.Column, len(columns))

@@ -19,13 +19,12 @@ func (s *Source) allowNulls() {
 
 // withNulls removes NOT NULL from the columns in which the dialect may read a value as null, so that a created table accepts it.
 func withNulls(d dialect.Dialect, t *record.Schema) *record.Schema {
-	r, ok := d.(dialect.NullReader)
-	if !ok || !slices.ContainsFunc(t.Columns, r.ReadsNull) {
+	if !slices.ContainsFunc(t.Columns, d.ReadsNull) {
 		return t
 	}
 	columns := slices.Clone(t.Columns)
 	for i, c := range columns {
-		columns[i].NotNull = c.NotNull && !r.ReadsNull(c)
+		columns[i].NotNull = c.NotNull && !d.ReadsNull(c)
 	}
 	return t.WithColumns(columns)
 }

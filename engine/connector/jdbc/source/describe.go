@@ -47,7 +47,7 @@ func (s *Source) WithConnection(ctx context.Context, use func(*sql.Conn) error) 
 }
 
 // Definitions reads the definitions of the source's stored tables, and returns the name of each table. The dialect must
-// be a dialect.Definer, whose Define receives whole.
+// be a dialect.Native, whose Define receives whole.
 func (s *Source) Definitions(ctx context.Context, whole bool) (*dialect.Definitions, []string, error) {
 	var names []string
 	var paths []record.TablePath
@@ -61,7 +61,7 @@ func (s *Source) Definitions(ctx context.Context, whole bool) (*dialect.Definiti
 	if err != nil {
 		return nil, nil, err
 	}
-	defined, err := s.dialect.(dialect.Definer).Define(ctx, conn, paths, whole)
+	defined, err := s.dialect.Abilities().Native.Define(ctx, conn, paths, whole)
 	if err == nil {
 		defined.LeftOut = slices.DeleteFunc(defined.LeftOut, s.leavesOut)
 	}

@@ -61,7 +61,7 @@ func (s *Source) Enumerator(ctx context.Context, task plugin.Task, state *plugin
 		return nil, err
 	}
 	if s.snapshot {
-		if err := s.dialect.(dialect.SnapshotSharer).Gather(ctx, e.conn, task); err != nil {
+		if err := s.dialect.Abilities().Server.Gather(ctx, e.conn, task); err != nil {
 			return nil, errors.Join(err, e.Close())
 		}
 	}
@@ -82,7 +82,7 @@ func (e *enumerator) share(ctx context.Context) error {
 			tables = append(tables, e.source.dialect.Table(t.path))
 		}
 	}
-	id, err := e.source.dialect.(dialect.SnapshotSharer).Share(ctx, e.conn, tables, e.task)
+	id, err := e.source.dialect.Abilities().Server.Share(ctx, e.conn, tables, e.task)
 	e.snapshot = &sharedSnapshot{ID: id, Attempt: e.task.Attempt}
 	return err
 }

@@ -68,9 +68,9 @@ const (
 // findSmall estimates the small ones among the next tables with one query. Each is one split whatever its estimate is, unless the
 // job sets split.size.
 func (e *enumerator) findSmall(ctx context.Context) error {
-	d, ok := e.source.dialect.(dialect.SmallTableFinder)
+	d := e.source.dialect.Abilities().QuickCatalog
 	options := e.source.splitting
-	if !ok || e.at < e.examined || options.sizeGiven || options.preview {
+	if d == nil || e.at < e.examined || options.sizeGiven || options.preview {
 		return nil
 	}
 	e.examined = min(e.at+mostEstimated, len(e.source.tables))

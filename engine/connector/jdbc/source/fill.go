@@ -44,10 +44,11 @@ func (s *splitReader) newFiller(reader dialect.RowReader) *filler {
 	f := &filler{owner: s, reader: reader, at: s.split.At}
 	f.last = make([]driver.Value, len(s.order))
 	f.kept = make([][]byte, len(s.order))
-	f.keeper, _ = reader.(dialect.KeyKeeper)
-	f.skipper, _ = reader.(dialect.SkippingReader)
+	abilities := dialect.ResolveReader(reader)
+	f.keeper = abilities.KeyKeeper
+	f.skipper = abilities.SkippingReader
 	if s.table.checksummed {
-		f.checksum = &checksum{columns: len(s.table.schema.Columns)}
+		f.checksum = &checksum{keeper: f.keeper, columns: len(s.table.schema.Columns)}
 	}
 	f.watched = s.table.watchedKeys()
 	var p positionToken

@@ -6,15 +6,14 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/foundation/report"
 	"seikan/engine/record"
 )
 
 // readInheritedOnce reads a table without the rows of those that inherit from it, if the source reads all of them as well.
 func (s *Source) readInheritedOnce(ctx context.Context, conn *sql.Conn, to report.Reporter) error {
-	d, ok := s.dialect.(dialect.Inheritor)
-	if !ok || !slices.ContainsFunc(s.tables, func(t *table) bool { return t.parent }) {
+	d := s.dialect.Abilities().ObjectRelational
+	if d == nil || !slices.ContainsFunc(s.tables, func(t *table) bool { return t.parent }) {
 		return nil
 	}
 	tables := slices.DeleteFunc(slices.Clone(s.tables), func(t *table) bool { return t.path.Table == "" })

@@ -10,8 +10,8 @@ import (
 // readIntegerTimes tells the tables how to read integers in date and time columns.
 func (s *Source) readIntegerTimes(job plugin.Job, opts *option.Values) {
 	key := dialect.TimeUnitOption.Key
-	d, ok := s.dialect.(dialect.IntegerTimer)
-	if !ok {
+	d := s.dialect.Abilities().DynamicTyper
+	if d == nil {
 		opts.Ignore(key, "it applies only to SQLite")
 		return
 	}
@@ -32,8 +32,8 @@ type KeyChecker interface {
 
 // UsedAsKey implements plugin.CorrectedSource.
 func (s *Source) UsedAsKey(table string, columns []string, by plugin.Sink) {
-	d, ok := s.dialect.(dialect.IntegerTimer)
-	if !ok {
+	d := s.dialect.Abilities().DynamicTyper
+	if d == nil {
 		return
 	}
 	if checker, ok := by.(KeyChecker); ok && checker.ChecksMisreadKeys() {

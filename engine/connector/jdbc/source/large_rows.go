@@ -41,7 +41,7 @@ func (r *reservation) take(ctx context.Context, bytes int64) (release func(), er
 
 // guard lets a reader ask before it receives a large row, if it can.
 func (s *splitReader) guard(ctx context.Context, rows dialect.RowReader) {
-	if guarded, ok := rows.(dialect.GuardedReader); ok {
+	if guarded := dialect.ResolveReader(rows).GuardedReader; guarded != nil {
 		admit := func(bytes int64) error { return s.filling.reserve(ctx, bytes) }
 		guarded.Guard(dialect.RowGuard{Limit: s.reader.source.rowLimit, Admit: admit})
 	}

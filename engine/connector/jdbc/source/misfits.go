@@ -18,9 +18,8 @@ import (
 // misfitFinder returns the dialect if the job examines the values of its tables, or nil. The target must be a SQL
 // database: its existing columns keep their types, whereas a folder would get files of two types.
 func (s *Source) misfitFinder(job plugin.Job) dialect.MisfitFinder {
-	d, _ := s.dialect.(dialect.MisfitFinder)
-	v, ok := s.dialect.(dialect.VerbatimReader)
-	verbatim := ok && v.System() == job.TargetSystem
+	d := s.dialect.Abilities().MisfitFinder
+	verbatim := s.dialect.Traits().System == job.TargetSystem
 	if !job.Surveys || !job.NativeTypes || job.TargetSystem == "" || verbatim {
 		return nil
 	}
@@ -55,7 +54,7 @@ func savedState(ctx context.Context, job plugin.Job) (*plugin.State, error) {
 
 // fitTypes gives the columns types that hold their values. A restored job keeps those with which it began.
 func (s *Source) fitTypes(ctx context.Context, conn *sql.Conn, job plugin.Job) error {
-	if _, ok := s.dialect.(dialect.MisfitFinder); !ok || !job.NativeTypes {
+	if s.dialect.Abilities().MisfitFinder == nil || !job.NativeTypes {
 		return nil
 	}
 	state, err := savedState(ctx, job)

@@ -14,15 +14,11 @@ import (
 
 // sortsByAll reports whether ORDER BY takes all columns of the table.
 func (t *table) sortsByAll(ctx context.Context, conn *sql.Conn, d dialect.Dialect) bool {
-	sorter, hasLimits := d.(dialect.Sorter)
-	if !hasLimits {
-		return true
-	}
-	if slices.ContainsFunc(t.schema.Columns, func(c record.Column) bool { return !sorter.Sortable(c) }) {
+	if slices.ContainsFunc(t.schema.Columns, func(c record.Column) bool { return !d.Sortable(c) }) {
 		return false
 	}
-	checker, checks := d.(dialect.SortChecker)
-	if !checks || t.info != nil || t.column == nil {
+	checker := d.Abilities().OpaqueTyper
+	if checker == nil || t.info != nil || t.column == nil {
 		return true
 	}
 	var terms []string
@@ -34,8 +30,8 @@ func (t *table) sortsByAll(ctx context.Context, conn *sql.Conn, d dialect.Dialec
 
 // refuseOpaque fails if a table has a column whose values would all be lost.
 func (s *Source) refuseOpaque(job plugin.Job) error {
-	typer, ok := s.dialect.(dialect.OpaqueTyper)
-	if !ok || !job.Has(release.OpaqueColumns) {
+	typer := s.dialect.Abilities().OpaqueTyper
+	if typer == nil || !job.Has(release.OpaqueColumns) {
 		return nil
 	}
 	for _, t := range s.tables {

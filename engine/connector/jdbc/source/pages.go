@@ -1,16 +1,12 @@
 package source
 
-import (
-	"context"
-
-	"seikan/engine/connector/jdbc/dialect"
-)
+import "context"
 
 // byPages divides a table without a key. An update moves a row, so that is possible within a snapshot only.
 func (p *planner) byPages(ctx context.Context) ([]bounds, int64, error) {
 	whole := []bounds{{}}
-	d, ok := p.dialect.(dialect.Pager)
-	if !ok || !p.shared || p.table.hasOwnQuery {
+	d := p.dialect.Abilities().Sampler
+	if d == nil || !p.shared || p.table.hasOwnQuery {
 		return whole, 0, nil
 	}
 	pages, err := d.Pages(ctx, p.conn, p.table.path)
@@ -44,7 +40,7 @@ func (p *planner) size(ctx context.Context, rows int64) (int64, error) {
 	}
 	readers := max(p.options.parallelism, 1)
 	size := max(leastRange, rows/(rangesPerReader*readers))
-	if s, ok := p.dialect.(dialect.Sampler); ok && p.table.column != nil && !p.table.hasOwnQuery && rows > size {
+	if s := p.dialect.Abilities().Sampler; s != nil && p.table.column != nil && !p.table.hasOwnQuery && rows > size {
 		scattered, err := s.Scattered(ctx, p.conn, p.table.path, p.table.column.name)
 		if err != nil {
 			return 0, err

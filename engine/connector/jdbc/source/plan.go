@@ -224,7 +224,7 @@ func (p *planner) dynamic(ctx context.Context, low, high driver.Value, rows int6
 			return p.even(low, high, int(math.Min(math.Ceil((to-from+1)/step), 1<<20)))
 		}
 	}
-	if s, ok := p.dialect.(dialect.Sampler); ok && !p.table.hasOwnQuery {
+	if s := p.dialect.Abilities().Sampler; s != nil && !p.table.hasOwnQuery {
 		values, err := s.Quantiles(ctx, p.conn, p.table.path, p.table.column.name)
 		if err != nil {
 			return nil, err

@@ -75,7 +75,7 @@ func (s *Source) noteNoSnapshot(log *slog.Logger) {
 		return
 	}
 	message := "no snapshot is read, so the target may be inconsistent if the source changes meanwhile"
-	if _, locks := s.dialect.(dialect.SnapshotSharer); locks {
+	if s.dialect.Abilities().Server != nil {
 		message += "; consistent_snapshot = true reads one after locking the tables briefly"
 	} else if s.dialect.File(s.config.Endpoint) != "" {
 		message += "; a snapshot requires PRAGMA journal_mode = WAL"
@@ -90,11 +90,11 @@ func (e *enumerator) offerSnapshot(ctx context.Context) {
 		return
 	}
 	e.offered = true
-	exporter, exports := e.source.dialect.(dialect.SnapshotExporter)
-	_, opens := e.source.dialect.(dialect.SnapshotOpener)
+	exporter := e.source.dialect.Abilities().SnapshotExporter
+	opens := e.source.dialect.Abilities().SnapshotOpener != nil
 	oneNode := e.source.splitting.parallelism == 1 || e.source.dialect.File(e.source.config.Endpoint) != ""
 	switch {
-	case exports:
+	case exporter != nil:
 		if err := e.export(ctx, exporter); err != nil && ctx.Err() == nil {
 			e.source.preferred.lose(e.task, err)
 		}
@@ -142,7 +142,7 @@ func (s *splitReader) preferredConnection(ctx context.Context) (*sql.Conn, func(
 		}
 		return nil, nil
 	}
-	intact, err := s.reader.source.dialect.(dialect.SnapshotChecker).InSnapshot(ctx, conn, s.table.path)
+	intact, err := s.reader.source.dialect.Abilities().Native.InSnapshot(ctx, conn, s.table.path)
 	if err == nil && intact {
 		return conn, end
 	}
@@ -160,7 +160,7 @@ func (s *splitReader) preferredConnection(ctx context.Context) (*sql.Conn, func(
 
 // enterSnapshot returns a session within the snapshot, and the function that gives it back.
 func (s *splitReader) enterSnapshot(ctx context.Context) (*sql.Conn, func(clean bool) error, error) {
-	if d, ok := s.reader.source.dialect.(dialect.SnapshotOpener); ok {
+	if d := s.reader.source.dialect.Abilities().SnapshotOpener; d != nil {
 		return s.reader.borrowSession(ctx, d)
 	}
 	connecting, cancel := context.WithTimeout(ctx, s.reader.source.config.Timeout)
@@ -169,7 +169,7 @@ func (s *splitReader) enterSnapshot(ctx context.Context) (*sql.Conn, func(clean 
 	if err != nil {
 		return nil, nil, err
 	}
-	if err := s.reader.source.dialect.(dialect.SnapshotExporter).Join(ctx, conn, s.shared.ID, s.reader.task); err != nil {
+	if err := s.reader.source.dialect.Abilities().SnapshotExporter.Join(ctx, conn, s.shared.ID, s.reader.task); err != nil {
 		return nil, nil, errors.Join(err, connection.Release(conn, false))
 	}
 	return conn, committing(ctx, conn), nil

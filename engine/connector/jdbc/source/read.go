@@ -145,8 +145,8 @@ func (s *splitReader) scan(ctx context.Context, statement string, args []any, sk
 		return err
 	}
 	defer func() { err = errors.Join(err, end(err == nil && !s.table.hasOwnQuery)) }()
-	if p, ok := d.(dialect.IndexReader); ok && s.table.column != nil && !s.table.hasOwnQuery && len(args) > 0 {
-		if err := p.PreferIndex(ctx, conn, s.table.path, s.table.column.name); err != nil {
+	if s.table.column != nil && !s.table.hasOwnQuery && len(args) > 0 {
+		if err := d.PreferIndex(ctx, conn, s.table.path, s.table.column.name); err != nil {
 			return err
 		}
 	}

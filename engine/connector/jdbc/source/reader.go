@@ -5,7 +5,6 @@ import (
 	"errors"
 
 	"seikan/engine/connector/jdbc/connection"
-	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -27,7 +26,7 @@ func (s *Source) Reader(ctx context.Context, task plugin.Task) (plugin.Reader, e
 	}
 	r := &reader{source: s, task: task, db: db}
 	r.Reader = plugin.SequentialReader(r.open)
-	if d, ok := s.dialect.(dialect.SnapshotSharer); ok && s.snapshot && s.dialect.Traits().JoinsSnapshotEarly {
+	if d := s.dialect.Abilities().Server; d != nil && s.snapshot && s.dialect.Traits().JoinsSnapshotEarly {
 		r.snapshotSession = r.joinSnapshot(ctx, d)
 	}
 	if s.preferred != nil {

@@ -5,7 +5,6 @@ import (
 	"database/sql"
 	"fmt"
 
-	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
@@ -15,8 +14,8 @@ import (
 
 // CheckAllRowsVisible implements plugin.RestrictedSource.
 func (s *Source) CheckAllRowsVisible(ctx context.Context, name string) error {
-	d, ok := s.dialect.(dialect.RowSecurity)
-	if !ok {
+	d := s.dialect.Abilities().RowSecurity
+	if d == nil {
 		return nil
 	}
 	t, err := s.find(name)
@@ -44,8 +43,8 @@ func (t *table) storedPath() record.TablePath {
 // reportHiddenRows names the tables of which the user may not see all rows. That is not an error, because
 // a policy may be meant to select them.
 func (s *Source) reportHiddenRows(ctx context.Context, conn *sql.Conn, job plugin.Job) {
-	d, ok := s.dialect.(dialect.RowSecurity)
-	if !ok || job.Log == nil && job.Differences == nil {
+	d := s.dialect.Abilities().RowSecurity
+	if d == nil || job.Log == nil && job.Differences == nil {
 		return
 	}
 	paths := make([]record.TablePath, len(s.tables))

@@ -24,7 +24,7 @@ type sharedSnapshot struct {
 
 // canShare fails if consistent_snapshot is not possible.
 func canShare(d dialect.Dialect, c connection.Config, opts *option.Values, parallelism int) error {
-	_, ok := d.(dialect.SnapshotSharer)
+	ok := d.Abilities().Server != nil
 	switch {
 	case !ok:
 		return opts.Problem("consistent_snapshot", "false", "the readers of %s cannot share a snapshot", d.Name())
@@ -68,7 +68,7 @@ type snapshotSession struct {
 }
 
 // joinSnapshot joins the snapshot in the background, because joining waits for the other readers.
-func (r *reader) joinSnapshot(ctx context.Context, d dialect.SnapshotSharer) *snapshotSession {
+func (r *reader) joinSnapshot(ctx context.Context, d dialect.Server) *snapshotSession {
 	out := &snapshotSession{ready: make(chan struct{})}
 	ctx, out.cancel = context.WithCancel(context.WithoutCancel(ctx))
 	go func() {
@@ -129,7 +129,7 @@ func (s *splitReader) connection(ctx context.Context) (conn *sql.Conn, end func(
 	case !s.reader.source.snapshot:
 		return conn, func(clean bool) error { return connection.Release(conn, clean) }, nil
 	default:
-		err = s.reader.source.dialect.(dialect.SnapshotSharer).Join(ctx, conn, s.shared.ID, s.reader.task)
+		err = s.reader.source.dialect.Abilities().Server.Join(ctx, conn, s.shared.ID, s.reader.task)
 	}
 	if err != nil {
 		return nil, nil, errors.Join(err, connection.Release(conn, false))

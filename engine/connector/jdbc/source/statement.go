@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
 )
@@ -168,8 +167,8 @@ func (s *splitReader) fromValue(v driver.Value, first int) (text string, args []
 	d, o := s.reader.source.dialect, s.order[0]
 	column := s.column(o.name)
 	text = column + " >= " + d.Compared(first, s.table.columnOf(o))
-	collator, collates := d.(dialect.Collator)
-	if !collates || o.typ.Kind != record.String || s.table.unique {
+	collator := d.Abilities().KeyDeclarer
+	if collator == nil || o.typ.Kind != record.String || s.table.unique {
 		return text, []any{v}
 	}
 	// Texts that the collation takes for equal are in their exact order.

@@ -19,6 +19,7 @@ var errTableChanged = retry.Permanent(advice.Errorf("cannot resume a table witho
 
 // checksum is the sum of the hashes of rows, which does not depend on their order.
 type checksum struct {
+	keeper  dialect.KeyKeeper // of the reader; may be nil
 	sum     uint64
 	columns int
 	digest  xxhash.Digest
@@ -27,12 +28,11 @@ type checksum struct {
 
 // add adds the current row.
 func (c *checksum) add(rows dialect.RowReader) {
-	keeper, _ := rows.(dialect.KeyKeeper)
 	c.digest.Reset()
 	for i := range c.columns {
 		var value []byte
-		if keeper != nil {
-			value = keeper.Keep(i, c.buf)
+		if c.keeper != nil {
+			value = c.keeper.Keep(i, c.buf)
 		} else if v := rows.Key(i); v != nil {
 			if text, ok := v.(string); ok {
 				value = append(append(c.buf[:0], ' '), text...)

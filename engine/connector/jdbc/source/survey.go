@@ -24,8 +24,8 @@ type TableSurvey struct {
 
 // Survey returns a TableSurvey for each of Tables, with a fixed number of queries. It returns nil if the dialect cannot tell.
 func (s *Source) Survey(ctx context.Context) (_ []TableSurvey, err error) {
-	surveyor, ok := s.dialect.(dialect.Surveyor)
-	if !ok {
+	surveyor := s.dialect.Abilities().Server
+	if surveyor == nil {
 		return nil, nil
 	}
 	db, conn, err := connection.Open(ctx, s.dialect, s.config)
@@ -53,8 +53,8 @@ func (s *Source) Survey(ctx context.Context) (_ []TableSurvey, err error) {
 
 // tablesWithHiddenRows returns the indexes of the stored tables to which row-level security applies.
 func (s *Source) tablesWithHiddenRows(ctx context.Context, conn *sql.Conn) (map[int]bool, error) {
-	d, ok := s.dialect.(dialect.RowSecurity)
-	if !ok {
+	d := s.dialect.Abilities().RowSecurity
+	if d == nil {
 		return nil, nil
 	}
 	paths := make([]record.TablePath, len(s.tables))

@@ -11,8 +11,8 @@ import (
 // TriggerNames returns the names of the triggers that the stored tables have now, by table. It returns nil if the
 // dialect cannot read them.
 func (s *Source) TriggerNames(ctx context.Context) (map[string][]string, error) {
-	d, ok := s.dialect.(dialect.TriggerLister)
-	if !ok {
+	d := s.dialect.Abilities().Native
+	if d == nil {
 		return nil, nil
 	}
 	var tables []string

@@ -15,14 +15,14 @@ import (
 // ordered and divided by their logical types.
 func (s *Source) readVerbatim(job plugin.Job) {
 	targetSystem := job.TargetSystem
-	v, ok := s.dialect.(dialect.VerbatimReader)
-	if !ok {
+	v := s.dialect.Abilities().ExactTyper
+	if v == nil {
 		return
 	}
 	// MySQL must accept its invalid dates as bounds. In the job's own SQL, that mode could change the result.
 	s.config.Verbatim = s.config.Target != nil && s.config.Target.Product.MySQLProtocol() && !s.hasOwnQuery() &&
-		(v.System() == targetSystem || slices.ContainsFunc(s.tables, (*table).orderedByTime))
-	if v.System() != targetSystem {
+		(s.dialect.Traits().System == targetSystem || slices.ContainsFunc(s.tables, (*table).orderedByTime))
+	if s.dialect.Traits().System != targetSystem {
 		s.readWide(job)
 		return
 	}
@@ -36,7 +36,7 @@ func (s *Source) readVerbatim(job plugin.Job) {
 }
 
 // verbatim returns a table with types that hold all its values.
-func verbatim(v dialect.VerbatimReader, t *record.Schema) *record.Schema {
+func verbatim(v dialect.ExactTyper, t *record.Schema) *record.Schema {
 	columns := make([]record.Column, len(t.Columns))
 	for i, c := range t.Columns {
 		columns[i] = v.Verbatim(c)
@@ -56,12 +56,12 @@ func (s *Source) Logical(name string) (*record.Schema, string) {
 	if err != nil || t.logical == nil || !slices.ContainsFunc(t.schema.Columns, func(c record.Column) bool { return c.Verbatim || c.Numeral != nil }) {
 		return nil, ""
 	}
-	return t.logical, s.dialect.(dialect.VerbatimReader).System()
+	return t.logical, s.dialect.Traits().System
 }
 
 // Printer implements plugin.VerbatimSource.
 func (s *Source) Printer(c record.Column) func([]byte, arrow.Array, int) []byte {
-	return dialect.SpecialPrinterOf(s.dialect, c)
+	return s.dialect.SpecialPrinter(c)
 }
 
 // Literals implements plugin.VerbatimSource.
@@ -69,5 +69,5 @@ func (s *Source) Literals(c record.Column) plugin.Literals {
 	if !dialect.HasLiterals(s.dialect, c) {
 		return nil
 	}
-	return s.dialect.(dialect.DynamicTyper)
+	return s.dialect.Abilities().DynamicTyper
 }

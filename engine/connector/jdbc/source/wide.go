@@ -17,7 +17,7 @@ type widening func(table *record.Schema, c record.Column) record.Column
 func askedWidening(job plugin.Job, d dialect.Dialect) widening {
 	return func(table *record.Schema, c record.Column) record.Column {
 		to, converted := conversionOf(job, table, c)
-		if n := numeralOf(d, c); n != nil {
+		if n := d.Numeral(c); n != nil {
 			asked := job.ReadsNumeral != nil && job.ReadsNumeral(table.Path, c.Name)
 			kept := converted && (to.Type.Kind == record.String || to.Type.Kind == record.Decimal)
 			fits := c.Type.Precision < n.Precision && n.Precision <= job.TargetDigits
@@ -25,8 +25,8 @@ func askedWidening(job plugin.Job, d dialect.Dialect) widening {
 				c.Numeral = n
 				c.Type = record.Of(record.String)
 			}
-		} else if reader, ok := d.(dialect.WideReader); ok && converted {
-			c.Type = reader.WideType(c, to)
+		} else if converted {
+			c.Type = d.WideType(c, to)
 		}
 		return c
 	}
@@ -37,14 +37,6 @@ func conversionOf(job plugin.Job, table *record.Schema, c record.Column) (to rec
 		return to, false
 	}
 	return job.Conversions(table.Path, c.Name)
-}
-
-// numeralOf returns the digits of a decimal that exceeds a DECIMAL, or nil.
-func numeralOf(d dialect.Dialect, c record.Column) *record.Numeral {
-	if reader, ok := d.(dialect.NumeralReader); ok {
-		return reader.Numeral(c)
-	}
-	return nil
 }
 
 // widened returns a table with the columns that widen gives, or t if it changes no type. widen may be nil.

@@ -12,9 +12,6 @@ import (
 	"seikan/engine/record"
 )
 
-// Flavor implements dialect.Definer.
-func (files) Flavor() sqltext.Flavor { return sqltext.SQLite }
-
 // finder returns a function that finds the index of a table, or dialect.Outside.
 func finder(tables []record.TablePath) func(name string) int {
 	indexes := map[string]int{}
@@ -29,7 +26,7 @@ func finder(tables []record.TablePath) func(name string) int {
 	}
 }
 
-// Define implements dialect.Definer. The catalog has most definitions only as the text of their statements.
+// Define implements dialect.Native. The catalog has most definitions only as the text of their statements.
 func (d files) Define(ctx context.Context, conn *sql.Conn, tables []record.TablePath, whole bool) (*dialect.Definitions, error) {
 	out := &dialect.Definitions{Tables: make([]dialect.TableDefinition, len(tables))}
 	find, counts := finder(tables), false
@@ -117,12 +114,12 @@ func definitionOf(statement string, n int, find func(string) int) dialect.TableD
 	return out
 }
 
-// Generator implements dialect.Definer. Only the alias of the row ID generates keys.
+// Generator implements dialect.Native. Only the alias of the row ID generates keys.
 func (files) Generator(_ record.TablePath, column, _ string, key []string) (dialect.Generator, bool) {
 	return dialect.Generator{Type: "INTEGER"}, slices.Equal(key, []string{column})
 }
 
-// Advances implements dialect.SequenceAdvancer. A table with AUTOINCREMENT follows its keys by itself, but not those that the source has deleted.
+// Advances implements dialect.Native. A table with AUTOINCREMENT follows its keys by itself, but not those that the source has deleted.
 func (d files) Advances(ctx context.Context, conn *sql.Conn, tables []record.TablePath, reached func(int, string) (*int64, bool)) (out []dialect.Object, err error) {
 	const list = `SELECT s.name, c.name FROM sqlite_schema s, pragma_table_info(s.name) c
 WHERE s.type = 'table' AND s.sql LIKE '%AUTOINCREMENT%' AND c.pk = 1 AND EXISTS (SELECT 1 FROM sqlite_schema WHERE name = 'sqlite_sequence')`

@@ -13,7 +13,7 @@ import (
 	"seikan/engine/foundation/lazyregexp"
 )
 
-// Topic implements dialect.TopicFinder.
+// Topic implements dialect.Errors.
 func (files) Topic(err error) dialect.Topic {
 	e, ok := errors.AsType[*sqlite.Error](err)
 	if !ok {

@@ -15,7 +15,7 @@ import (
 	"seikan/engine/record"
 )
 
-// ForeignKeys implements dialect.Linker. SQLite enforces none unless the property foreign_keys is on.
+// ForeignKeys implements dialect.Native. SQLite enforces none unless the property foreign_keys is on.
 func (d files) ForeignKeys(ctx context.Context, conn *sql.Conn, tables []record.TablePath) (out []dialect.ForeignKey, err error) {
 	const list = `SELECT s.name, f."table", f.seq, f."from", coalesce(f."to", (SELECT name FROM pragma_table_info(f."table") WHERE pk = f.seq + 1)),
   nullif(f.on_delete, 'NO ACTION'), nullif(f.on_update, 'NO ACTION')
@@ -38,7 +38,7 @@ WHERE s.type = 'table' AND (SELECT foreign_keys FROM pragma_foreign_keys) ORDER 
 	return out, err
 }
 
-// Orphan implements dialect.Linker.
+// Orphan implements dialect.Native.
 func (files) Orphan(err error) bool {
 	var e *sqlite.Error
 	return errors.As(err, &e) && e.Code() == sqlite3.SQLITE_CONSTRAINT_FOREIGNKEY
@@ -59,7 +59,7 @@ func unlinked(statement string) string {
 	return statement
 }
 
-// MoveTogether implements dialect.Linker. The pragma lasts until the end of the transaction.
+// MoveTogether implements dialect.Native. The pragma lasts until the end of the transaction.
 func (d files) MoveTogether(ctx context.Context, conn *sql.Conn, m dialect.Moves) error {
 	if err := m.Verify(ctx, conn, func(dialect.ForeignKey) bool { return true }); err != nil {
 		return err
@@ -70,7 +70,7 @@ func (d files) MoveTogether(ctx context.Context, conn *sql.Conn, m dialect.Moves
 	return m.Drop(ctx, conn)
 }
 
-// Violations implements dialect.LateChecker.
+// Violations implements dialect.Catalog.
 func (d files) Violations(ctx context.Context, conn *sql.Conn, tables []record.TablePath) (out []string, err error) {
 	find := finder(tables)
 	var children []string

@@ -117,7 +117,7 @@ type integerTimes struct {
 	chosen map[string]string // by column
 }
 
-// IntegerTimes implements dialect.IntegerTimer.
+// IntegerTimes implements dialect.DynamicTyper.
 func (d files) IntegerTimes(table, from, unit string, keys []string) dialect.IntegerTimes {
 	t := &integerTimes{files: d, table: table, from: from, given: unit, keys: keys, chosen: map[string]string{}}
 	return t.apply

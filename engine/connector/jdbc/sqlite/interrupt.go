@@ -10,16 +10,12 @@ import (
 
 	"modernc.org/libc"
 	sqlite3 "modernc.org/sqlite/lib"
-
-	"seikan/engine/connector/jdbc/dialect"
 )
-
-var _ dialect.Interrupter = files{}
 
 // interruptEvery is how often an interrupt is repeated. SQLite forgets one that arrives between two statements.
 const interruptEvery = 10 * time.Millisecond
 
-// InterruptOn implements dialect.Interrupter. The driver itself interrupts a query only until its first row, and no statement
+// InterruptOn implements dialect.Driver. The driver itself interrupts a query only until its first row, and no statement
 // that has the context of Running.
 func (files) InterruptOn(ctx context.Context, conn *sql.Conn) (stop func()) {
 	var session sync.Locker

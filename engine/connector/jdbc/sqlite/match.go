@@ -1,18 +1,13 @@
 package sqlite
 
-import (
-	"seikan/engine/connector/jdbc/dialect"
-	"seikan/engine/record"
-)
+import "seikan/engine/record"
 
-// Holds implements dialect.RowMatcher. The comparison converts the argument as the column would.
+// Holds implements dialect.Native. The comparison converts the argument as the column would.
 func (d files) Holds(c record.Column, n int) (condition string, uses int) {
 	return d.Quote(c.Name) + " = " + d.Parameter(n) + " COLLATE BINARY", 1
 }
 
-// OneRow implements dialect.RowMatcher.
+// OneRow implements dialect.Native.
 func (d files) OneRow(table record.TablePath, condition string) string {
 	return "_rowid_ = (SELECT _rowid_ FROM " + d.Table(table) + " WHERE " + condition + " LIMIT 1)"
 }
-
-var _ dialect.RowMatcher = files{}

@@ -19,7 +19,7 @@ const (
 // schemaEntry is a row of sqlite_schema.
 type schemaEntry struct{ kind, name, table, statement string }
 
-// Objects implements dialect.ObjectDefiner. Triggers keep the order of their creation, which decides when they fire.
+// Objects implements dialect.Native. Triggers keep the order of their creation, which decides when they fire.
 func (d files) Objects(ctx context.Context, conn *sql.Conn, tables []record.TablePath) (*dialect.Objects, error) {
 	const list = `SELECT iif(sql LIKE 'CREATE VIRTUAL%', '` + virtualTable + `', type), name, tbl_name, iif(type = 'table', '', sql)
 FROM sqlite_schema WHERE type <> 'index' AND name NOT LIKE 'sqlite\_%' ESCAPE '\' ORDER BY rowid`

@@ -5,7 +5,7 @@ import (
 	"seikan/engine/record"
 )
 
-// Precision implements dialect.Rounder. SQLite ignores declared sizes, so only the affinity counts.
+// Precision implements dialect.ExactTyper. SQLite ignores declared sizes, so only the affinity counts.
 func (files) Precision(declared string) fit.Precision {
 	a := affinityOf(declared)
 	if !a.makesNumbers() {

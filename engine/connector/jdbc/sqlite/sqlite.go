@@ -18,6 +18,7 @@ import (
 	sqlite3 "modernc.org/sqlite/lib"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/connector/jdbc/sqltext"
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/foundation/retry"
@@ -47,10 +48,18 @@ func New() dialect.Dialect { return files{} }
 // files accesses SQLite files through modernc.org/sqlite.
 type files struct{ dialect.ANSI }
 
+var _ dialect.Native = files{}
+
+var abilities = dialect.Resolve(files{})
+
+func (files) Abilities() *dialect.Abilities { return &abilities }
+
 func (files) Name() string { return "SQLite" }
 
 func (d files) Traits() dialect.Traits {
 	t := d.ANSI.Traits()
+	t.System = d.Name()
+	t.Flavor = sqltext.SQLite
 	t.SchemaFirst = false
 	t.MaxParameters = 32766 // SQLITE_MAX_VARIABLE_NUMBER
 	t.TransactionalDDL = true

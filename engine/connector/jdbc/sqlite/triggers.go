@@ -9,7 +9,7 @@ import (
 	"seikan/engine/record"
 )
 
-// Triggers implements dialect.TriggerLister. SQLite cannot disable a trigger, but it can drop and create one in a transaction.
+// Triggers implements dialect.Native. SQLite cannot disable a trigger, but it can drop and create one in a transaction.
 func (d files) Triggers(ctx context.Context, conn *sql.Conn, tables []record.TablePath) ([]dialect.TableTrigger, error) {
 	positions := map[string][]int{}
 	for i, path := range tables {

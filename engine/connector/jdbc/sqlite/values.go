@@ -33,7 +33,7 @@ func misfit(v driver.Value, t record.Type) error {
 	return textvalue.Wrong(fmt.Append(nil, v), t, textvalue.Expected(t))
 }
 
-// WideType implements dialect.WideReader. Every integer may have 64 bits, and every time any number of digits.
+// WideType implements dialect.Types. Every integer may have 64 bits, and every time any number of digits.
 func (files) WideType(c, to record.Column) record.Type {
 	t := c.Type
 	narrow := t.Kind == record.TinyInt || t.Kind == record.SmallInt || t.Kind == record.Int

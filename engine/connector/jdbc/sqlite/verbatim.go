@@ -17,10 +17,7 @@ import (
 	"seikan/engine/record"
 )
 
-// System implements dialect.VerbatimReader.
-func (d files) System() string { return d.Name() }
-
-// Verbatim implements dialect.VerbatimReader. Any column can hold any value, so it becomes a STRING of literals.
+// Verbatim implements dialect.ExactTyper. Any column can hold any value, so it becomes a STRING of literals.
 func (files) Verbatim(c record.Column) record.Column {
 	c.Verbatim = true
 	if hasLiterals(c) {
@@ -73,7 +70,7 @@ func (files) Stored(c record.Column) func(arrow.Array) dialect.Cell {
 	return bindLiterals
 }
 
-// BindColumn implements dialect.ColumnBinder.
+// BindColumn implements dialect.Types.
 func (d files) BindColumn(s *dialect.Target, i int) func(arrow.Array) dialect.Cell {
 	from := s.Input.Columns[i]
 	if to := s.Existing(i); to != nil && converts(from, *to) {
