@@ -13,7 +13,7 @@ import (
 	"seikan/appliance/api"
 	"seikan/db/state"
 	"seikan/engine/foundation/clock"
-	"seikan/engine/runtime/task"
+	"seikan/engine/runtime/cutover"
 )
 
 // cutoverRequest is what the user asks of job cutover.
@@ -77,7 +77,7 @@ func (r cutoverRequest) run(ctx context.Context, t *terminal, client *api.Client
 		result = withFewProblems(result)
 	}
 	if result.Status != state.CutoverDone {
-		return fmt.Errorf("%w\n  job %s is %s", &task.CutoverError{Cutover: result}, job.ID, job.Status)
+		return fmt.Errorf("%w\n  job %s is %s", &cutover.Error{Cutover: result}, job.ID, job.Status)
 	}
 	if output != "json" {
 		shown := runRequest{cluster: true}

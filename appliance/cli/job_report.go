@@ -12,7 +12,7 @@ import (
 
 	"seikan/db/state"
 	"seikan/engine/foundation/report"
-	"seikan/engine/runtime/task"
+	"seikan/engine/runtime/cutover"
 )
 
 // reportCommand prints the report of a run.
@@ -54,14 +54,14 @@ func showReport(ctx context.Context, t *terminal, l jobStore, job string, runNo 
 			"run %d of job %s has no report: it has not begun to read, its report has expired, or a release before 0.3.0 ran it",
 			runNo, j.ID)}
 	}
-	cutover, err := l.Cutover(ctx, j.ID)
+	switched, err := l.Cutover(ctx, j.ID)
 	if err != nil {
 		return err
 	}
 	if output == "json" {
 		out := map[string]any{"id": j.ID, "name": j.Name, "status": j.Status, "run": runNo, "report": r}
-		if cutover.RunNo == runNo {
-			out["cutover"] = cutover
+		if switched.RunNo == runNo {
+			out["cutover"] = switched
 		}
 		return printJSON(t, out)
 	}
@@ -70,11 +70,11 @@ func showReport(ctx context.Context, t *terminal, l jobStore, job string, runNo 
 	text.reader = t.readerOf(shownIn(l, j.ID, j.Name))
 	fmt.Fprint(t.out, text.of(*r))
 	switch {
-	case cutover.RunNo != runNo:
-	case cutover.Status == state.CutoverDone:
-		printCutover(t.out, cutover)
-	case cutover.Status == state.CutoverFailed:
-		for line := range strings.SplitSeq(text.reader.Render(&task.CutoverError{Cutover: cutover}), "\n") {
+	case switched.RunNo != runNo:
+	case switched.Status == state.CutoverDone:
+		printCutover(t.out, switched)
+	case switched.Status == state.CutoverFailed:
+		for line := range strings.SplitSeq(text.reader.Render(&cutover.Error{Cutover: switched}), "\n") {
 			fmt.Fprintln(t.out, withoutControls(line))
 		}
 	}

@@ -16,8 +16,8 @@ import (
 	"seikan/engine/manage/jobgen"
 	"seikan/engine/manage/submit"
 	"seikan/engine/plugin"
+	"seikan/engine/runtime/cutover"
 	"seikan/engine/runtime/master"
-	"seikan/engine/runtime/task"
 )
 
 const rule = "==============================================================================="
@@ -86,8 +86,8 @@ func jobFailed(t *terminal, log *slog.Logger, r runRequest, id string, err error
 	if known := t.job.Load(); known == nil || known.id != id {
 		t.job.Store(&shownJob{id: id, onCluster: r.cluster})
 	}
-	if stopped, ok := errors.AsType[*task.CutoverError](err); ok && r.digest != nil {
-		err = &task.CutoverError{Cutover: withFewProblems(stopped.Cutover)}
+	if stopped, ok := errors.AsType[*cutover.Error](err); ok && r.digest != nil {
+		err = &cutover.Error{Cutover: withFewProblems(stopped.Cutover)}
 	}
 	t.show(fmt.Errorf("job %s failed: %w\n  %s", id, err, resume), nil)
 }

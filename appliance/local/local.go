@@ -26,6 +26,7 @@ import (
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/connpool"
 	"seikan/engine/runtime/checkpoint"
+	"seikan/engine/runtime/cutover"
 	"seikan/engine/runtime/master"
 	"seikan/engine/runtime/rejected"
 	"seikan/engine/runtime/task"
@@ -232,7 +233,7 @@ func (l *State) SubmitIf(
 	}
 	common.Started = true
 	m.Plan = func(ctx context.Context) (*plan.Plan, error) { return plan.Build(ctx, file, common) }
-	m.Verify = func(ctx context.Context, _ string, p *plan.Plan) ([]task.VerifiedTarget, error) {
+	m.Verify = func(ctx context.Context, _ string, p *plan.Plan) ([]cutover.VerifiedTarget, error) {
 		return verify.ForCutover(ctx, p, common)
 	}
 	if err = l.checkDelivered(ctx, j, p); err != nil {

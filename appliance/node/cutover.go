@@ -11,8 +11,8 @@ import (
 	"seikan/engine/manage/submit"
 	"seikan/engine/manage/verify"
 	"seikan/engine/plan"
+	"seikan/engine/runtime/cutover"
 	"seikan/engine/runtime/master"
-	"seikan/engine/runtime/task"
 )
 
 // cutOver requests a cutover, unless the job offers none.
@@ -32,7 +32,7 @@ func (s *Server) cutOver(ctx context.Context, q api.CutoverRequest) (state.Cutov
 }
 
 // verifyRows is task.Environment.Verify.
-func (s *Server) verifyRows(ctx context.Context, jobID string, p *plan.Plan) ([]task.VerifiedTarget, error) {
+func (s *Server) verifyRows(ctx context.Context, jobID string, p *plan.Plan) ([]cutover.VerifiedTarget, error) {
 	_, common, err := consoleControl{s}.ofRun(ctx, jobID)
 	if err != nil {
 		return nil, err

@@ -13,8 +13,8 @@ import (
 	"seikan/engine/jobfile/job"
 	"seikan/engine/manage/savedjob"
 	"seikan/engine/plan"
+	"seikan/engine/runtime/fault"
 	"seikan/engine/runtime/master"
-	"seikan/engine/runtime/task"
 	consoleapi "seikan/web/api"
 )
 
@@ -71,8 +71,8 @@ func (h *hosts) Declared(ctx context.Context, row state.Job) (plan.LocalData, ma
 }
 
 func (h *hosts) declaredIn(ctx context.Context, file *job.File) (data plan.LocalData, tags map[string]string) {
-	env, _ := plan.ParseEnv(file.Env)           // planning reports its problems
-	_ = task.CatchPanic(h.s.Log, func() error { // it logs the panic, and planning fails the job for the same bug
+	env, _ := plan.ParseEnv(file.Env)            // planning reports its problems
+	_ = fault.CatchPanic(h.s.Log, func() error { // it logs the panic, and planning fails the job for the same bug
 		data = plan.DeclaredLocalData(ctx, file, consoleControl{h.s}.Plugins())
 		return nil
 	})

@@ -9,7 +9,7 @@ import (
 	"seikan/engine/manage/savedjob"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
-	"seikan/engine/runtime/task"
+	"seikan/engine/runtime/fault"
 )
 
 // outlasts is master.Cluster.Outlasts.
@@ -56,7 +56,7 @@ func (a *jobAPI) planHere(ctx context.Context, row state.Job) (p *plan.Plan, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, savedjob.PlanWithin)
 	defer cancel()
-	err = task.CatchPanic(a.Log, func() (err error) {
+	err = fault.CatchPanic(a.Log, func() (err error) {
 		common := plugin.Job{Log: slog.New(slog.DiscardHandler), OldestRelease: oldest.release}
 		common.FindConnection = a.services.Connections.Find // a version is no run, so the groups of the caller count
 		p, err = a.build(ctx, row, file, common)

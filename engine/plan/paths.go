@@ -1,6 +1,9 @@
 package plan
 
-import "slices"
+import (
+	"fmt"
+	"slices"
+)
 
 // Step is a table as one vertex of a pipeline knows it: an output of the source, or an input of a transform or sink.
 // The sinks follow the transforms in the numbering of vertices.
@@ -54,3 +57,6 @@ func (s *SinkNode) TargetName(table int) string {
 	_, name := locate(t.Sink, s.Factory.Spec, t.Options, s.Connection, t.Table)
 	return name
 }
+
+// SaveModeKey returns the name under which the save modes of the sink are recorded.
+func (s *SinkNode) SaveModeKey() string { return fmt.Sprintf("%d-%s", s.Index, s.Factory.Spec.Name) }

@@ -308,3 +308,11 @@ func (b *builder) warnOfUnusedSchemaPolicy(plan *Plan) {
 }
 
 var emptyAndForget = advice.Define("empty the target, and %s", advice.Do(advice.Forget, "start over with seikan job forget"))
+
+// Drifts returns the tables of a batch pipeline that have changed.
+func (p *Pipeline) Drifts() []*TableDrift {
+	if p.Source == nil || p.Source.Schemas == nil {
+		return nil
+	}
+	return p.Source.Schemas.Drifts
+}

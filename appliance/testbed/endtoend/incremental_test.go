@@ -19,7 +19,7 @@ import (
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/runtime/master"
-	"seikan/engine/runtime/task"
+	"seikan/engine/runtime/revision"
 )
 
 // editedJob is a job that reads only what is new, and whose file changes between its runs.
@@ -174,7 +174,7 @@ func TestP13AnEditedJobWithoutACursor(t *testing.T) {
 	j.has("a", "81|81")
 	report, err := j.local.Jobs.Report(t.Context(), strconv.Itoa(j.runs))
 	j.check(err)
-	if left := task.ReportedLeftovers(report.Differences); len(left) != 1 {
+	if left := revision.ReportedLeftovers(report.Differences); len(left) != 1 {
 		t.Errorf("the next run learns of %v from %v, want the referenced row", left, report.Differences)
 	}
 }

@@ -11,7 +11,7 @@ import (
 	"seikan/db/state"
 	"seikan/engine/foundation/secret"
 	"seikan/engine/jobfile/job"
-	"seikan/engine/runtime/task"
+	"seikan/engine/runtime/fault"
 )
 
 const (
@@ -75,7 +75,7 @@ func (v *Service) CleanUp(ctx context.Context) error {
 			continue
 		}
 		var result verdict
-		if panicked := task.CatchPanic(v.Log, func() error {
+		if panicked := fault.CatchPanic(v.Log, func() error {
 			result = v.attempt(ctx, &c, known)
 			return nil
 		}); panicked != nil {

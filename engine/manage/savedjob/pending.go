@@ -12,6 +12,7 @@ import (
 	"seikan/engine/manage/submit"
 	"seikan/engine/runtime/checkpoint"
 	"seikan/engine/runtime/master"
+	"seikan/engine/runtime/revision"
 	"seikan/engine/runtime/task"
 )
 
@@ -93,7 +94,7 @@ func (v *Service) withLeftovers(ctx context.Context, name string, encoded []byte
 		v.Log.Debug("the report of the last run is unknown", "job", runs[i].ID, "error", err)
 		return encoded, nil
 	}
-	left := task.ReportedLeftovers(reported.Differences)
+	left := revision.ReportedLeftovers(reported.Differences)
 	if len(left) == 0 {
 		return encoded, nil
 	}

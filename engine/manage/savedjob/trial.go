@@ -20,7 +20,7 @@ import (
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/incremental"
 	"seikan/engine/runtime/checkpoint"
-	"seikan/engine/runtime/task"
+	"seikan/engine/runtime/revision"
 	"seikan/storage"
 )
 
@@ -298,7 +298,7 @@ func (o *Outcome) prunes(ctx context.Context, built *plan.Plan, after change.Ver
 	if t.KeepsState {
 		return pipeline.Prunes(t.Table) != nil
 	}
-	return !o.Streaming && len(t.Deletions) > 0 && task.PrunesFullCopy(ctx, after, pipeline, t.Table)
+	return !o.Streaming && len(t.Deletions) > 0 && revision.PrunesFullCopy(ctx, after, pipeline, t.Table)
 }
 
 // sourceColumns returns the names and types of the columns that a plan reads.

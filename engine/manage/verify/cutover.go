@@ -7,19 +7,19 @@ import (
 
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
-	"seikan/engine/runtime/task"
+	"seikan/engine/runtime/cutover"
 )
 
 // ForCutover compares all rows of a job that has caught up, for task.Environment.Verify.
-func ForCutover(ctx context.Context, p *plan.Plan, common plugin.Job) ([]task.VerifiedTarget, error) {
+func ForCutover(ctx context.Context, p *plan.Plan, common plugin.Job) ([]cutover.VerifiedTarget, error) {
 	common.Log = slog.New(slog.DiscardHandler)
 	c, err := Job(ctx, p, common, Options{Limit: 1, Repair: true, Partial: !p.Env.Mirror})
 	if err != nil {
 		return nil, err
 	}
-	var out []task.VerifiedTarget
+	var out []cutover.VerifiedTarget
 	for _, t := range c.Record(time.Now(), false, nil).Targets {
-		out = append(out, task.VerifiedTarget{
+		out = append(out, cutover.VerifiedTarget{
 			Tables: t.Tables, Missing: t.Missing, Changed: t.Changed, Extra: t.Extra, More: t.More,
 		})
 	}

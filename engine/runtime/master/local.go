@@ -11,6 +11,8 @@ import (
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/runtime/account"
+	"seikan/engine/runtime/cutover"
 	"seikan/engine/runtime/rpc"
 	"seikan/engine/runtime/task"
 	"seikan/storage"
@@ -32,7 +34,7 @@ type Local struct {
 	// Plan plans the job again, for sources that find their tables themselves. If it is nil, they keep their tables.
 	Plan func(ctx context.Context) (*plan.Plan, error)
 	// Verify is task.Environment.Verify.
-	Verify task.Verifier
+	Verify cutover.Verifier
 }
 
 func (l *Local) environment() task.Environment {
@@ -47,7 +49,7 @@ type LocalRun struct {
 	restore bool // the first attempts start from the newest checkpoints
 	budget  *task.Budget
 	badRows *task.BadRows
-	keys    *task.KeySets
+	keys    *account.KeySets
 	began   time.Time
 	loads   *loads
 
@@ -89,7 +91,7 @@ func (l *Local) Start(ctx context.Context, p *plan.Plan, job state.Job, restore 
 		began:        time.Now(),
 		budget:       task.JobBudget(p.Env),
 		badRows:      task.NewBadRows(p.Env.Dirty, l.Log, l.Blobs, job.ID),
-		keys:         task.NewKeySets(),
+		keys:         account.NewKeySets(),
 		attempts:     map[int]*task.Attempt{},
 		lastCounters: map[int]map[string]int64{},
 		replanned:    map[int]*plan.Plan{},

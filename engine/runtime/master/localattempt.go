@@ -107,7 +107,7 @@ func (r *LocalRun) runAttempt(
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	env := r.local.environment()
-	if err := env.ApplyChange(ctx, cfg); err != nil {
+	if err := cfg.Revision.Apply(ctx); err != nil {
 		return "", err
 	}
 	cfg.Task.OutOfSync = env.OutOfSync(cfg.Plan, cfg.Task)

@@ -10,6 +10,7 @@ import (
 	"seikan/db/state"
 	"seikan/engine/foundation/failpoint"
 	"seikan/engine/runtime/checkpoint"
+	"seikan/engine/runtime/cutover"
 	"seikan/engine/runtime/task"
 )
 
@@ -68,7 +69,7 @@ func (r *LocalRun) end(ctx context.Context, status state.Status, cause error) (O
 	case err != nil: // the job's own error matters more; a restore settles again
 		r.local.Log.Warn("cannot remove the job's staged data; a restore will", "error", err)
 	}
-	_, cutoverRefused := errors.AsType[*task.CutoverError](out.Err) // its rows belong in the target, and the job resumes
+	_, cutoverRefused := errors.AsType[*cutover.Error](out.Err) // its rows belong in the target, and the job resumes
 	if status == state.Failed && !suspended && !cutoverRefused {
 		left := r.publishedRows(ctx)
 		if remark := replaceRemark(ctx, r.local.Jobs.Notes(r.job.ID), r.job.ID, left); remark != "" {

@@ -12,6 +12,7 @@ import (
 	"seikan/engine/foundation/retry"
 	"seikan/engine/foundation/secret"
 	"seikan/engine/plan"
+	"seikan/engine/runtime/fault"
 	"seikan/engine/runtime/task"
 )
 
@@ -66,7 +67,7 @@ func detailsOf(err error) *state.Failure {
 
 // PlanJob plans a job on this node, which need not be the master. jobs must be able to write from this node.
 func (c *Cluster) PlanJob(ctx context.Context, jobs *state.Jobs, job state.Job) (out Planned) {
-	err := task.CatchPanic(c.Log, func() error {
+	err := fault.CatchPanic(c.Log, func() error {
 		built, err := c.Plan(ctx, job, c.Log)
 		if err != nil {
 			return err

@@ -113,21 +113,3 @@ func numbers(schema *record.Schema, values ...int64) *record.Batch {
 	b.Field(0).(*array.Int64Builder).AppendValues(values, nil)
 	return record.NewBatch(schema, b.NewRecordBatch())
 }
-
-func TestARestartFromALedgerSaysThatChangedValuesAreNotAllCounted(t *testing.T) {
-	t.Parallel()
-	path := []plan.Step{{Table: "t"}}
-	clamps := adjust.Policy{Range: adjust.Clamp}
-	for _, c := range []struct {
-		policy  adjust.Policy
-		skipped int64
-		noted   bool
-	}{{clamps, 5, true}, {clamps, 0, false}, {adjust.Policy{Sentinels: true}, 5, false}} {
-		var table report.Table
-		counts := map[string]int64{countKey(skippedRows, path[0]): c.skipped}
-		noteSkippedValues(&table, plan.SinkTable{Values: c.policy}, path, counts)
-		if (table.Note != "") != c.noted {
-			t.Errorf("%+v: the note is %q", c, table.Note)
-		}
-	}
-}

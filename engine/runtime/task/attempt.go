@@ -7,6 +7,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"seikan/engine/record"
+	"seikan/engine/runtime/fault"
 	"seikan/engine/runtime/rpc"
 )
 
@@ -22,7 +23,7 @@ type Attempt struct {
 // NewAttempt prepares an attempt.
 func NewAttempt(cfg CoordinatorConfig, budget *Budget, bad *BadRows) *Attempt {
 	a := &Attempt{PipelineCoordinator: NewPipelineCoordinator(cfg), Counters: NewCounters(nil), budget: budget, bad: bad}
-	a.liveCounters = a.Map
+	a.account.LiveCounters = a.Map
 	return a
 }
 
@@ -46,7 +47,7 @@ func (a *Attempt) Run(ctx context.Context) (kind record.BarrierKind, err error) 
 	group, inner := errgroup.WithContext(ctx)
 	finished := false
 	for i := range a.cfg.Pipeline.Parallelism {
-		t := a.PipelineCoordinator.task("")
+		t := a.Task("")
 		t.Subtask = i
 		t.Differences = a.cfg.Plan.LateDifferences
 		parts := NewCounters(nil)
@@ -70,7 +71,7 @@ func (a *Attempt) Run(ctx context.Context) (kind record.BarrierKind, err error) 
 		a.subtasks = append(a.subtasks, c)
 		a.mu.Unlock()
 		a.Attach(i, c)
-		group.Go(func() error { return CatchPanic(t.Log, func() error { return c.Run(inner) }) })
+		group.Go(func() error { return fault.CatchPanic(t.Log, func() error { return c.Run(inner) }) })
 	}
 	group.Go(func() error {
 		k, err := a.PipelineCoordinator.Run(inner)

@@ -7,6 +7,7 @@ import (
 
 	"seikan/engine/foundation/secret"
 	"seikan/engine/record"
+	"seikan/engine/runtime/account"
 	"seikan/engine/runtime/checkpoint"
 )
 
@@ -118,7 +119,7 @@ func (c *Subtask) collectAck(ctx context.Context, b record.Barrier, part runnerA
 		a.ack.Counters[k] += n
 	}
 	a.ack.Account.Differences = append(a.ack.Account.Differences, part.account.Differences...)
-	a.ack.Account.Counts = addCounts(a.ack.Account.Counts, part.account.Counts)
+	a.ack.Account.Counts = account.AddCounts(a.ack.Account.Counts, part.account.Counts)
 	a.missing--
 	missing := a.missing
 	if missing == 0 {

@@ -10,6 +10,7 @@ import (
 	"seikan/engine/foundation/pause"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/runtime/checkpoint"
+	"seikan/engine/runtime/fault"
 )
 
 // target is one table of one sink.
@@ -39,8 +40,8 @@ func (pc *PipelineCoordinator) Commit(ctx context.Context, commits []checkpoint.
 		return err
 	}
 	defer gate.End(busyCommitting)
-	err := CatchPanic(pc.cfg.Log, func() error { return pc.commit(ctx, commits) })
-	if errors.Is(err, errBug) { // else it would be retried forever
+	err := fault.CatchPanic(pc.cfg.Log, func() error { return pc.commit(ctx, commits) })
+	if errors.Is(err, fault.ErrBug) { // else it would be retried forever
 		return retry.Permanent(handlingRows(err))
 	}
 	return err
@@ -51,7 +52,7 @@ func (pc *PipelineCoordinator) commit(ctx context.Context, commits []checkpoint.
 	targets := byTarget(commits)
 	bySink := func(x, y target) int { return x.sink - y.sink }
 	for _, key := range slices.SortedFunc(maps.Keys(targets), bySink) {
-		c, action := pc.committers[key], pc.sinks()[key.sink].Action
+		c, action := pc.committers[key], pc.Sinks()[key.sink].Action
 		if c == nil {
 			return retry.Permanent(fmt.Errorf("%s has uncommitted work and no committer", action))
 		}

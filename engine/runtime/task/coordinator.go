@@ -3,76 +3,24 @@ package task
 import (
 	"context"
 	"errors"
-	"log/slog"
 	"slices"
 	"sync"
-	"sync/atomic"
-	"time"
 
 	"golang.org/x/sync/errgroup"
 
 	"seikan/engine/foundation/failpoint"
 	"seikan/engine/foundation/pause"
 	"seikan/engine/foundation/release"
-	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
-	"seikan/engine/jobfile/change"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
-	"seikan/engine/plugin/incremental"
 	"seikan/engine/record"
+	"seikan/engine/runtime/account"
 	"seikan/engine/runtime/checkpoint"
-	"seikan/storage"
+	"seikan/engine/runtime/cutover"
+	"seikan/engine/runtime/fault"
+	"seikan/engine/runtime/revision"
 )
-
-// CoordinatorConfig is what a pipeline's coordinator starts from.
-type CoordinatorConfig struct {
-	Plan       *plan.Plan
-	Pipeline   *plan.Pipeline
-	Task       plugin.Task          // identity: job, run, pipeline, attempt; other fields are filled in
-	Owner      *checkpoint.Owner    // the cluster; nil in local mode
-	Manifest   *checkpoint.Manifest // checkpoint to restore; nil: start from the beginning
-	Interval   time.Duration        // between checkpoints; 0: none
-	Timeout    time.Duration
-	TickOrigin time.Time
-	Rows       checkpoint.Rows
-	Blobs      storage.Store
-	// StateBlobLimit is the size in bytes above which state is stored beside the manifest; 0: never.
-	StateBlobLimit int
-	Log            *slog.Logger
-	// DiscardUnrecorded is called before anything that earlier attempts staged is cleared; nil: there were
-	// none.
-	DiscardUnrecorded func(ctx context.Context)
-	// Completed is called with the newest completed checkpoint, on its own goroutine, because it may wait for a
-	// storage that does not respond.
-	Completed func(ctx context.Context, checkpoint int64)
-	// StoreTables stores the states of the source's tables; nil: nobody does.
-	StoreTables func(context.Context, plugin.TableReport) error
-	// StoreReport stores the pipeline's report; nil: nobody does.
-	StoreReport func(context.Context, report.Report) error
-	// SaveModeDifferences are those that the pipeline's save modes have found.
-	SaveModeDifferences func(context.Context) ([]report.Difference, error)
-	// AcceptSchemas records that a batch run has written the tables of its plan. keptCursors indicates that the attempt could not
-	// read a table in full because of a change. AcceptSchemas may be nil.
-	AcceptSchemas func(ctx context.Context, keptCursors bool) error
-	// Delivered remembers what the job delivers, for a source that reads only what is new; else nil.
-	Delivered *incremental.List
-	// Keys is SubtaskConfig.Keys, for an Attempt.
-	Keys *KeySets
-	// Claim is state.Notes.Claim.
-	Claim func(ctx context.Context, key, text string) (bool, error)
-
-	revision revision
-	cutover  *cutover // nil unless the attempt is one
-	reopens  bool     // an unfinished cutover may have added definitions to the targets
-}
-
-// SubtaskHandle is a subtask as its coordinator sees it, in this process or on another node.
-type SubtaskHandle interface {
-	Barrier(b record.Barrier)
-	Complete(checkpoint int64)
-	Activity() string
-}
 
 // PipelineCoordinator leads one attempt of a pipeline: it owns the enumerator, the committers and the
 // checkpoint coordinator.
@@ -86,18 +34,7 @@ type PipelineCoordinator struct {
 	traits         plugin.SourceTraits // which may take as long to compute as there are tables
 	resumesExactly bool
 
-	account    *account
-	reported   report.Set // differences that the enumerator, the committers and the completers have found
-	unenforced report.Set // differences that do not fail a strict job
-	fullCopy   fullCopy
-	staying    atomic.Pointer[[]change.Deletion] // see reportedLeftovers
-
-	checkpointed chan struct{}            // has an element if a checkpoint has been recorded since the report was looked at
-	drained      atomic.Bool              // the source was read to its end, and all rows are committed
-	compared     atomic.Pointer[compared] // empty until the targets are compared
-	liveCounters func() map[string]int64  // those of all subtasks right now; nil unless they run in this process
-
-	storedReport atomic.Pointer[report.Report] // nil if it is not known what the state store has
+	account *account.Account
 
 	mu        sync.Mutex
 	subtasks  []SubtaskHandle
@@ -113,21 +50,30 @@ func NewPipelineCoordinator(cfg CoordinatorConfig) *PipelineCoordinator {
 			cfg.Manifest.Dialect = checkpoint.TypesDialect
 		}
 	}
-	var planned []report.Difference
+	if cfg.Revision == nil {
+		cfg.Revision = &revision.Revision{}
+	}
 	if cfg.Plan != nil {
-		planned = plannedDifferences(cfg.Plan, cfg.Pipeline)
 		cfg.Task.Differences = cfg.Plan.LateDifferences
 	}
 	pc := &PipelineCoordinator{
-		cfg:          cfg,
-		committers:   map[target]plugin.Committer{},
-		subtasks:     make([]SubtaskHandle, cfg.Pipeline.Parallelism),
-		account:      newAccount(cfg.Manifest, planned),
-		checkpointed: make(chan struct{}, 1),
-		completed:    make(chan int64, 1),
+		cfg:        cfg,
+		committers: map[target]plugin.Committer{},
+		subtasks:   make([]SubtaskHandle, cfg.Pipeline.Parallelism),
+		completed:  make(chan int64, 1),
 	}
-	pc.account.earlier = earlierCounts(cfg.Pipeline, cfg.Manifest)
-	pc.compared.Store(&compared{})
+	pc.account = account.New(account.Config{
+		Plan:                cfg.Plan,
+		Pipeline:            cfg.Pipeline,
+		Manifest:            cfg.Manifest,
+		Timeout:             cfg.Timeout,
+		Clustered:           cfg.Owner != nil,
+		Log:                 cfg.Log,
+		Leftovers:           cfg.Revision,
+		StoreReport:         cfg.StoreReport,
+		SaveModeDifferences: cfg.SaveModeDifferences,
+		Claim:               cfg.Claim,
+	}, pc)
 	return pc
 }
 
@@ -137,11 +83,13 @@ func (pc *PipelineCoordinator) Prepare(ctx context.Context) error {
 	if err := pc.Settle(ctx); err != nil {
 		return err
 	}
-	if err := pc.loadSaveModeDifferences(ctx); err != nil {
+	if err := pc.account.LoadSaveModeDifferences(ctx); err != nil {
 		return err
 	}
-	if err := pc.reopenTargets(ctx); err != nil {
-		return err
+	if pc.cfg.reopens {
+		if err := cutover.Reopen(ctx, pc); err != nil {
+			return err
+		}
 	}
 	if err := pc.cfg.Plan.Sealer.Prepare(ctx); err != nil { // no row is written unless it can be checkpointed
 		return err
@@ -151,20 +99,19 @@ func (pc *PipelineCoordinator) Prepare(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := pc.beginDeliveries(ctx, restored); err != nil {
+	if err := pc.cfg.Revision.Begin(ctx, pc, pc.account, restored); err != nil {
 		return pc.located(inVertex(p.Source.Action, err), 0)
 	}
-	pc.beginFullCopy(ctx)
 	var source plugin.Enumerator
 	if !restored.Done {
-		task := p.Exposure(0).Task(pc.task(p.Source.Action))
+		task := p.Exposure(0).Task(pc.Task(p.Source.Action))
 		task.Masked = p.Masked
 		task.ReplacesRows = p.ReplacesRows
 		task.Renames = p.Renames
 		task.Omitted = p.Omitted
 		task.EmptyTargets = p.EmptyTargets
 		task.ExactlyOnce, task.Prunes = p.ExactlyOnce(), p.Prunes
-		if source, err = pc.openEnumerator(ctx, task, restored.State); err != nil {
+		if source, err = pc.cfg.Revision.OpenEnumerator(ctx, p.Source.Source, task, restored.State); err != nil {
 			return pc.located(inVertex(p.Source.Action, err), 0)
 		}
 	}
@@ -173,7 +120,7 @@ func (pc *PipelineCoordinator) Prepare(ctx context.Context) error {
 	restored.Splits = withHeld(restored.Splits, m.Writers)
 	pc.enumeration = NewEnumeration(source, p.Parallelism, restored)
 	pc.enumeration.exposure = p.Exposure(0)
-	pc.enumeration.caughtUp = pc.cfg.cutover.isReleasing()
+	pc.enumeration.caughtUp = pc.cfg.cutover.IsReleasing()
 	pc.enumeration.withheld = pc.savesSplits()
 	pc.traits = p.Source.Source.Traits()
 	pc.enumeration.watches = pc.traits.Unbounded && pc.enumeration.handover.listener == nil
@@ -186,14 +133,14 @@ func (pc *PipelineCoordinator) Prepare(ctx context.Context) error {
 			SkipUnchanged: skips, PositionInterval: checkpoint.PositionInterval},
 		Origin: checkpoint.Manifest{JobID: pc.cfg.Task.JobID, RunID: pc.cfg.Task.RunID, Pipeline: p.ID,
 			Attempt: pc.cfg.Task.Attempt, Owner: pc.cfg.Owner, Dialect: m.Dialect, NativeTypes: pc.cfg.Plan.Env.NativeTypes,
-			Definition: pc.cfg.revision.definition, FileDigest: pc.cfg.revision.fileDigest},
+			Definition: pc.cfg.Revision.Definition(), FileDigest: pc.cfg.Revision.FileDigest()},
 		Rows:           pc.cfg.Rows,
 		Blobs:          pc.cfg.Blobs,
 		Tasks:          pc,
 		Log:            pc.cfg.Log,
 		Permanent:      retry.IsPermanent,
-		Approve:        pc.approve,
-		Annotate:       pc.account.saveIn,
+		Approve:        pc.account.Approve,
+		Annotate:       pc.account.SaveIn,
 		Stays:          pc.abandonMove,
 		StateBlobLimit: pc.cfg.StateBlobLimit,
 		Sealer:         pc.cfg.Plan.Sealer,
@@ -224,27 +171,6 @@ func (pc *PipelineCoordinator) Writers(subtask int) []checkpoint.WriterState {
 	return out
 }
 
-// Subtasks returns the number of subtasks.
-func (pc *PipelineCoordinator) Subtasks() int { return len(pc.subtasks) }
-
-// Attach connects a subtask and sends it the newest barrier, since a checkpoint may already be in progress.
-func (pc *PipelineCoordinator) Attach(i int, s SubtaskHandle) {
-	pc.mu.Lock()
-	pc.subtasks[i] = s
-	pc.mu.Unlock()
-	var sent record.Barrier
-	for { // repeated if a newer one was sent in the meantime, so that the newest comes last
-		pc.mu.Lock()
-		b := pc.barrier
-		pc.mu.Unlock()
-		if b == sent {
-			return
-		}
-		s.Barrier(b)
-		sent = b
-	}
-}
-
 // Splits hands out the pipeline's splits.
 func (pc *PipelineCoordinator) Splits() *Enumeration { return pc.enumeration }
 
@@ -252,19 +178,16 @@ func (pc *PipelineCoordinator) Splits() *Enumeration { return pc.enumeration }
 // beyond them is committed.
 func (pc *PipelineCoordinator) Ack(a checkpoint.Ack) {
 	failpoint.Point("ack.received")
-	pc.account.forgetResynced(pc.cfg.Pipeline, pc.tableStates())
-	pc.account.add(a)
-	pc.account.addDifferences(pc.reported.Take()) // the enumerator's, which a later attempt would not find again
-	counters, _ := pc.account.totals()
-	err := checkRejectedTotals(pc.cfg.Plan.Env.Dirty, counters)
+	pc.account.Ack(a)
+	err := checkRejectedTotals(pc.cfg.Plan.Env.Dirty, pc.account.Counters())
 	if err == nil {
-		err = pc.checkStrict(context.Background())
+		err = pc.account.CheckStrict(context.Background())
 	}
 	if err != nil {
 		pc.coordinator.Tell(checkpoint.Broken{Err: err})
 		return
 	}
-	if a.Change != 0 && (pc.enumeration.hasChanged() || pc.account.hasChanged()) {
+	if a.Change != 0 && (pc.enumeration.hasChanged() || pc.account.HasChanged()) {
 		a.Change = checkpoint.Changed
 	}
 	pc.coordinator.Tell(a)
@@ -282,14 +205,14 @@ func (pc *PipelineCoordinator) Savepoint() {
 
 // Run enumerates splits and takes checkpoints until the pipeline has finished or failed.
 func (pc *PipelineCoordinator) Run(ctx context.Context) (kind record.BarrierKind, err error) {
-	defer pc.storeLastReport(ctx)
-	if err := pc.checkStrict(ctx); err != nil {
+	defer pc.account.StoreLastReport(ctx)
+	if err := pc.account.CheckStrict(ctx); err != nil {
 		return "", err
 	}
 	if kind, err = pc.run(ctx); err != nil || kind != record.CompletedPoint {
 		return kind, err
 	}
-	pc.drained.Store(true)
+	pc.account.Drained()
 	gate := pause.From(ctx)
 	if err := gate.Begin(ctx, busyCompleting); err != nil {
 		return kind, err
@@ -307,11 +230,11 @@ func (pc *PipelineCoordinator) run(ctx context.Context) (kind record.BarrierKind
 	defer cancel()
 	group, inner := errgroup.WithContext(ctx)
 	defer interruptWhenStuck(inner, pc.interrupt)()
-	if err := CatchPanic(pc.cfg.Log, func() error { return pc.saveSplits(inner) }); err != nil {
+	if err := fault.CatchPanic(pc.cfg.Log, func() error { return pc.saveSplits(inner) }); err != nil {
 		return "", err
 	}
 	finished := false
-	group.Go(func() error { return CatchPanic(pc.cfg.Log, func() error { return pc.enumeration.Run(inner) }) })
+	group.Go(func() error { return fault.CatchPanic(pc.cfg.Log, func() error { return pc.enumeration.Run(inner) }) })
 	group.Go(func() error { return pc.watchDrained(inner) })
 	group.Go(func() error { return pc.reportCompleted(inner) })
 	group.Go(func() error {
@@ -319,7 +242,7 @@ func (pc *PipelineCoordinator) run(ctx context.Context) (kind record.BarrierKind
 		return nil
 	})
 	group.Go(func() error {
-		pc.storeReports(inner)
+		pc.account.StoreReports(inner)
 		return nil
 	})
 	group.Go(func() error {
@@ -393,47 +316,27 @@ func (pc *PipelineCoordinator) atSink(err error, sink int) error {
 	return pc.located(err, 1+len(pc.cfg.Pipeline.Transforms)+sink)
 }
 
-// sinks returns the sinks of the pipeline, followed by dirty.sink. Checkpoints number them in this order.
-func (pc *PipelineCoordinator) sinks() []*plan.SinkNode {
+// Sinks returns the sinks of the pipeline, followed by dirty.sink. Checkpoints number them in this order.
+func (pc *PipelineCoordinator) Sinks() []*plan.SinkNode {
 	if pc.cfg.Plan.Dirty == nil {
 		return pc.cfg.Pipeline.Sinks
 	}
 	return append(slices.Clip(pc.cfg.Pipeline.Sinks), pc.cfg.Plan.Dirty)
 }
 
-// task is the identity given to a plugin that the coordinator calls. It may not reject rows.
-func (pc *PipelineCoordinator) task(action string) plugin.Task {
+// Task returns the identity given to a plugin that the coordinator calls. It may not reject rows.
+func (pc *PipelineCoordinator) Task(action string) plugin.Task {
 	t := pc.cfg.Task
 	t.Action = action
 	t.Parallelism = pc.cfg.Pipeline.Parallelism
 	t.Log = pc.cfg.Log
-	t.Differences = &pc.reported
+	t.Differences = &pc.account.Reported
 	t.Overwrites = pc.cfg.Pipeline.Overwrites()
 	t.Dirty = func(_ context.Context, row plugin.DirtyRow) error { return retry.Permanent(row.Err) }
 	if pc.cfg.Delivered != nil {
 		t.History = pc.cfg.Delivered
 	}
 	return t
-}
-
-// eachSubtask calls f for every subtask that is connected.
-func (pc *PipelineCoordinator) eachSubtask(f func(s SubtaskHandle)) {
-	pc.mu.Lock()
-	subtasks := slices.Clone(pc.subtasks)
-	pc.mu.Unlock()
-	for _, s := range subtasks {
-		if s != nil {
-			f(s)
-		}
-	}
-}
-
-// Barrier sends a barrier to every subtask. (checkpoint.Tasks)
-func (pc *PipelineCoordinator) Barrier(b record.Barrier) {
-	pc.mu.Lock()
-	pc.barrier = b
-	pc.mu.Unlock()
-	pc.eachSubtask(func(s SubtaskHandle) { s.Barrier(b) })
 }
 
 // Enumerate returns what is left to read. (checkpoint.Tasks)
@@ -446,16 +349,5 @@ func (pc *PipelineCoordinator) Complete(id int64) {
 	pc.enumeration.complete(id)
 	pc.enumeration.reports.complete(id)
 	sendLatest(pc.completed, id)
-	sendLatest(pc.checkpointed, struct{}{})
-}
-
-// Activity describes what a subtask is doing. (checkpoint.Tasks)
-func (pc *PipelineCoordinator) Activity(subtask int) string {
-	pc.mu.Lock()
-	s := pc.subtasks[subtask]
-	pc.mu.Unlock()
-	if s == nil {
-		return "not connected"
-	}
-	return s.Activity()
+	pc.account.Checkpointed()
 }

@@ -23,14 +23,11 @@
 // follows them through the queues. Each writer prepares its rows (sinkRunner.prepare), and the subtask answers with its
 // positions and the prepared work. When the checkpoint is recorded, commit.go gives that work to the committers.
 //
-// # The way of a difference
+// # What the coordinator leaves to other packages
 //
-// A plugin gives it to plugin.Task.Report. The answer to the next barrier carries it to the coordinator, whose account
-// (account.go) is saved in each manifest. report.go joins the account with the counters and with the differences of the
-// plan and the save modes, and stores the report. With env.strict, strict.go fails the attempt before the commit.
-// At the end of a batch run, reconcile.go compares each target with the rows that were written to it.
-//
-// A cutover ends a pipeline that follows changes: see cutover.go.
+// Package account keeps the counts and differences that the answers to barriers carry (counts.go), and makes the report.
+// Package revision adapts the targets to a changed job. Package cutover ends a pipeline that follows changes. Each declares
+// what it needs of the PipelineCoordinator in an interface named Coordinator, and none imports this package.
 //
 // # When a commit fails or times out
 //

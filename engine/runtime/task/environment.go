@@ -3,6 +3,7 @@ package task
 import (
 	"cmp"
 	"context"
+	"errors"
 	"log/slog"
 	"slices"
 	"time"
@@ -11,9 +12,57 @@ import (
 	"seikan/engine/foundation/report"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/incremental"
+	"seikan/engine/runtime/account"
 	"seikan/engine/runtime/checkpoint"
+	"seikan/engine/runtime/cutover"
+	"seikan/engine/runtime/fault"
+	"seikan/engine/runtime/revision"
 	"seikan/storage"
 )
+
+// CoordinatorConfig is what a pipeline's coordinator starts from.
+type CoordinatorConfig struct {
+	Plan       *plan.Plan
+	Pipeline   *plan.Pipeline
+	Task       plugin.Task          // identity: job, run, pipeline, attempt; other fields are filled in
+	Owner      *checkpoint.Owner    // the cluster; nil in local mode
+	Manifest   *checkpoint.Manifest // checkpoint to restore; nil: start from the beginning
+	Interval   time.Duration        // between checkpoints; 0: none
+	Timeout    time.Duration
+	TickOrigin time.Time
+	Rows       checkpoint.Rows
+	Blobs      storage.Store
+	// StateBlobLimit is the size in bytes above which state is stored beside the manifest; 0: never.
+	StateBlobLimit int
+	Log            *slog.Logger
+	// DiscardUnrecorded is called before anything that earlier attempts staged is cleared; nil: there were
+	// none.
+	DiscardUnrecorded func(ctx context.Context)
+	// Completed is called with the newest completed checkpoint, on its own goroutine, because it may wait for a
+	// storage that does not respond.
+	Completed func(ctx context.Context, checkpoint int64)
+	// StoreTables stores the states of the source's tables; nil: nobody does.
+	StoreTables func(context.Context, plugin.TableReport) error
+	// StoreReport stores the pipeline's report; nil: nobody does.
+	StoreReport func(context.Context, report.Report) error
+	// SaveModeDifferences are those that the pipeline's save modes have found.
+	SaveModeDifferences func(context.Context) ([]report.Difference, error)
+	// AcceptSchemas records that a batch run has written the tables of its plan. keptCursors indicates that the attempt could not
+	// read a table in full because of a change. AcceptSchemas may be nil.
+	AcceptSchemas func(ctx context.Context, keptCursors bool) error
+	// Delivered remembers what the job delivers, for a source that reads only what is new; else nil.
+	Delivered *incremental.List
+	// Keys is SubtaskConfig.Keys, for an Attempt.
+	Keys *account.KeySets
+	// Claim is state.Notes.Claim.
+	Claim func(ctx context.Context, key, text string) (bool, error)
+	// Revision is how the job has changed since its targets were written; nil: it has not.
+	Revision *revision.Revision
+
+	cutover *cutover.Attempt // nil unless the attempt is one
+	reopens bool             // an unfinished cutover may have added definitions to the targets
+}
 
 // Environment is what a node, or the process in local mode, provides for every pipeline.
 type Environment struct {
@@ -24,14 +73,11 @@ type Environment struct {
 	Timeout  time.Duration     // of checkpoints, for jobs that do not set it
 	Retained int               // completed checkpoints kept for each pipeline
 	// Verify compares all rows of a job, for a cutover with state.CutoverOptions.Verify.
-	Verify Verifier
+	Verify cutover.Verifier
 	// FollowRequests calls read whenever the job may have a new request, and again if read fails, until ctx ends. If it is nil,
 	// the state store is polled.
 	FollowRequests func(ctx context.Context, read func(context.Context) error)
 }
-
-// Verifier compares the rows of a job's targets with those of its sources.
-type Verifier func(ctx context.Context, jobID string, p *plan.Plan) ([]VerifiedTarget, error)
 
 // CheckpointTimeout is how long a checkpoint of the job may take.
 func (e Environment) CheckpointTimeout(p *plan.Plan) time.Duration {
@@ -71,14 +117,14 @@ func (e Environment) Coordinator(ctx context.Context, p *plan.Plan, t plugin.Tas
 		cfg.Interval = e.Interval
 	}
 	if cfg.Pipeline.Source != nil && cfg.Pipeline.Source.Source.Traits().OnlyNew {
-		list, err := e.delivered(ctx, p, t)
+		list, err := revision.Delivered(ctx, e.Jobs, e.Blobs, p, t)
 		if err != nil {
 			return cfg, err
 		}
 		cfg.Delivered = list
 	}
 	if !restore {
-		return cfg, e.describe(ctx, &cfg)
+		return e.withRevision(ctx, cfg)
 	}
 	cfg.DiscardUnrecorded = func(ctx context.Context) { retention.DiscardUnrecorded(ctx, t.JobID, t.Pipeline) }
 	m, err := checkpoint.Newest(ctx, e.Jobs, e.Blobs, t.JobID, t.Pipeline, t.Log)
@@ -89,7 +135,20 @@ func (e Environment) Coordinator(ctx context.Context, p *plan.Plan, t plugin.Tas
 	if err != nil {
 		return cfg, err
 	}
-	return cfg, e.describe(ctx, &cfg)
+	return e.withRevision(ctx, cfg)
+}
+
+func (e Environment) withRevision(ctx context.Context, cfg CoordinatorConfig) (_ CoordinatorConfig, err error) {
+	cfg.Revision, err = revision.Load(ctx, revision.Config{
+		Jobs:      e.Jobs,
+		Blobs:     e.Blobs,
+		Plan:      cfg.Plan,
+		Pipeline:  cfg.Pipeline,
+		Task:      cfg.Task,
+		Manifest:  cfg.Manifest,
+		Delivered: cfg.Delivered,
+	})
+	return cfg, err
 }
 
 // Release tells the source and the sinks of a pipeline that its job was canceled. The job does not wait for them for long.
@@ -133,5 +192,25 @@ func ReleaseSinks(ctx context.Context, p *plan.Pipeline, identity plugin.Task, l
 				log.Info("staging tables of the job may stay in its target", "sink", s.Action, "reason", err)
 			}
 		}
+	}
+}
+
+// unstartedReportWithin limits how long ReportUnstarted waits for the state store.
+const unstartedReportWithin = 5 * time.Second
+
+// ReportUnstarted stores what the plan, the save modes and the checkpoint say about a pipeline that has ended before its
+// coordinator ran. It keeps the report that an earlier attempt of the run has stored. Errors are only logged.
+func (e Environment) ReportUnstarted(ctx context.Context, cfg CoordinatorConfig) {
+	ctx, cancel := context.WithTimeout(ctx, unstartedReportWithin)
+	defer cancel()
+	pc := NewPipelineCoordinator(cfg)
+	err := fault.CatchPanic(cfg.Log, func() error { // nothing here may keep the pipeline from being settled
+		if err := pc.account.LoadSaveModeDifferences(ctx); err != nil {
+			return err
+		}
+		return e.Jobs.SaveFirstReport(ctx, cfg.Task.JobID, int64(cfg.Pipeline.ID), pc.account.Report())
+	})
+	if err != nil && !errors.Is(err, state.ErrUpgrading) {
+		cfg.Log.Info("the run may have no report", "reason", err)
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plan"
+	"seikan/engine/runtime/fault"
 )
 
 // vertexError is an error with the vertex that it comes from. It does not change the text.
@@ -83,7 +84,7 @@ const (
 
 // Describe returns the details of an error that ended a task or the planning of a job.
 func Describe(err error) *state.Failure {
-	out := &state.Failure{RootCause: truncateText(secret.Conceal(rootCause(err)), longestCause), Permanent: retry.IsPermanent(err)}
+	out := &state.Failure{RootCause: fault.Truncate(secret.Conceal(rootCause(err)), longestCause), Permanent: retry.IsPermanent(err)}
 	var vertex *vertexError
 	if errors.As(err, &vertex) {
 		out.Vertex = vertex.vertex
@@ -103,9 +104,9 @@ func Describe(err error) *state.Failure {
 	if errors.As(err, &sql) && sql.SQLState() != "" {
 		out.Code = "SQLSTATE " + sql.SQLState()
 	}
-	var bug *panicError
+	var bug *fault.Panic
 	if errors.As(err, &bug) {
-		out.Stack = CutStack(bug.stack)
+		out.Stack = CutStack(bug.Stack)
 	}
 	out.Parts = advice.Pack(err)
 	out.Summary = secret.Conceal(summarize(err, out.Code))
@@ -113,15 +114,7 @@ func Describe(err error) *state.Failure {
 }
 
 // CutStack shortens a stack to what state.Failure may hold.
-func CutStack(stack string) string { return truncateText(stack, longestStack) }
-
-// truncateText shortens text to limit bytes of valid UTF-8, and marks the cut with an ellipsis.
-func truncateText(text string, limit int) string {
-	if len(text) <= limit {
-		return text
-	}
-	return strings.ToValidUTF8(text[:limit], "") + "…"
-}
+func CutStack(stack string) string { return fault.Truncate(stack, longestStack) }
 
 // diagnostic returns the first problem of the job file in an error.
 func diagnostic(err error) (conf.Diagnostic, bool) {
@@ -146,8 +139,8 @@ func rootCause(err error) string {
 	}
 	for {
 		switch e := err.(type) {
-		case *panicError:
-			return fmt.Sprintf("panic: %v", e.value)
+		case *fault.Panic:
+			return fmt.Sprintf("panic: %v", e.Value)
 		case *fs.PathError, *os.LinkError, *os.SyscallError, *net.OpError:
 			return err.Error()
 		case interface{ Unwrap() []error }:

@@ -15,6 +15,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
+	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
@@ -198,6 +199,8 @@ func (t keepOdd) Apply(_ context.Context, _ plugin.Task, in *record.Batch) (*rec
 
 // pipeline is a job under test.
 type pipeline struct {
+	storeReport func(context.Context, report.Report) error
+
 	t       *testing.T
 	plan    *plan.Plan
 	source  *fakeSource
@@ -249,7 +252,7 @@ func (p *pipeline) next() *Attempt {
 	p.attempt++
 	pl := p.plan.Pipelines[0]
 	return NewAttempt(CoordinatorConfig{Plan: p.plan, Pipeline: pl, Manifest: p.rows.newest(p.t), Interval: p.interval, Timeout: p.timeout,
-		Task: plugin.Task{JobID: "1", RunID: "r", Pipeline: 1, Attempt: p.attempt, Now: time.Now},
+		Task: plugin.Task{JobID: "1", RunID: "r", Pipeline: 1, Attempt: p.attempt, Now: time.Now}, StoreReport: p.storeReport,
 		Rows: p.rows, Blobs: p.blobs, StateBlobLimit: p.pieceLimit, Log: p.log, Completed: p.completed}, p.budget, &BadRows{Budget: p.plan.Env.Dirty, Log: p.log})
 }
 

@@ -8,6 +8,7 @@ import (
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/runtime/cutover"
 )
 
 // The sink has no protection against repeated rows, and the job tolerates no failed checkpoint.
@@ -61,13 +62,13 @@ func TestOnlyAPipelineThatResumesExactlyIsMovable(t *testing.T) {
 		source  plugin.SourceTraits
 		env     plan.Env
 		table   plugin.TableState
-		cutover *cutover
+		cutover *cutover.Attempt
 		want    bool
 	}{
 		"following":   {source: stream, table: plugin.TableFollowing, want: true},
 		"waiting":     {source: stream, table: plugin.TableWaiting},
 		"copying":     {source: stream, table: plugin.TableCopying},
-		"cutover":     {source: stream, cutover: &cutover{}},
+		"cutover":     {source: stream, cutover: &cutover.Attempt{}},
 		"row limit":   {source: stream, env: plan.Env{MaxRows: 5}},
 		"bounded":     {source: plugin.SourceTraits{Stored: true}},
 		"no position": {source: plugin.SourceTraits{Unbounded: true}},

@@ -11,6 +11,7 @@ import (
 	"seikan/engine/foundation/report"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/runtime/fault"
 )
 
 // pendingBatch is the batch between the reader and the sinks. Barriers overtake it while it waits for read_limit or for a
@@ -137,7 +138,7 @@ func (c *Subtask) apply(ctx context.Context, t *transform, in *record.Batch, yie
 	var err error
 	go func() {
 		defer close(over)
-		err = CatchPanic(c.cfg.Task.Log, func() error {
+		err = fault.CatchPanic(c.cfg.Task.Log, func() error {
 			gate := pause.From(ctx)
 			if err := gate.Begin(applying, busyTransforming); err != nil {
 				return err

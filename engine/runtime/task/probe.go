@@ -119,18 +119,11 @@ func (e *Enumeration) hasChanged() bool {
 	return !reflect.DeepEqual(e.marked, e.mark())
 }
 
-// hasChanged reports whether there are other differences than in the newest manifest.
-func (a *account) hasChanged() bool {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	return !reflect.DeepEqual(a.saved, a.found.List())
-}
-
 // skipped lets the readers confirm the positions of the stored checkpoint again, because a source may have missed them, or may let
 // them expire.
 func (pc *PipelineCoordinator) skipped(stored int64) {
 	pc.Committed(stored)
-	sendLatest(pc.checkpointed, struct{}{})
+	pc.account.Checkpointed()
 }
 
 // CurrentCheckpoint is checkpoint.Protocol.Current: it is constant and not 0 while the pipeline is idle and answers its barriers.

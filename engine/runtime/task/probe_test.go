@@ -88,11 +88,12 @@ func startQuietJob(t *testing.T, oldestRelease string) *quietJob {
 	p.plan.Pipelines[0].Source.Source = source
 	p.plan.OldestRelease = oldestRelease
 	p.interval = time.Second
-	j := &quietJob{pipeline: p, Attempt: p.next(), source: source}
-	j.cfg.StoreReport = func(context.Context, report.Report) error {
+	j := &quietJob{pipeline: p, source: source}
+	p.storeReport = func(context.Context, report.Report) error {
 		j.reports.Add(1)
 		return nil
 	}
+	j.Attempt = p.next()
 	ended := make(chan error)
 	go func() {
 		_, err := j.Run(t.Context())
@@ -147,7 +148,7 @@ func TestAnIdlePipelineStoresOnlyChanges(t *testing.T) {
 		expect("a new state of the enumerator", 10*time.Second, 1, "20/1")
 		j.source.alters.Store(true)
 		expect("a schema change", 10*time.Second, 1, "20/1")
-		j.reported.Add(report.Difference{Code: report.InputSkipped, Table: "t"})
+		j.account.Reported.Add(report.Difference{Code: report.InputSkipped, Table: "t"})
 		expect("a new difference", 10*time.Second, 1, "20/1")
 		j.Savepoint()
 		if n := j.begunWithin(10 * time.Second); n != 1 || j.rows.newest(t).Kind != record.Savepoint {

@@ -13,6 +13,7 @@ import (
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/runtime/account"
 )
 
 // read is the main loop of a subtask: take splits, poll the reader, transform, push to the sinks. Barriers are
@@ -162,7 +163,7 @@ func (c *Subtask) startSplit(ctx context.Context, s plugin.Split) error {
 			}
 			c.reading.Table(table).Read.Add(rows)
 			c.quota.taken += rows
-			c.transformCounts = addCounts(c.transformCounts, map[string]int64{countKey(skippedRows, plan.Step{Table: table}): rows})
+			c.transformCounts = account.AddCounts(c.transformCounts, map[string]int64{account.CountKey(account.SkippedRows, plan.Step{Table: table}): rows})
 		}
 		s.At = at
 	}
@@ -305,5 +306,14 @@ func (c *Subtask) push(ctx context.Context, replicas []*sinkRunner, b *record.Ba
 			return err
 		}
 	}
+	return nil
+}
+
+// runAction carries out a split that stands for an action.
+func (c *Subtask) runAction(ctx context.Context, s plugin.Split) error {
+	if err := c.processAction(ctx, &record.TableAction{Kind: s.Action, Table: s.Table, Pass: s.Pass}); err != nil {
+		return fmt.Errorf("delete the rows that the new version of the job does not write: %w", err)
+	}
+	c.cfg.Splits.Finished(s.ID, record.Position{Done: true}, c.passed.Load())
 	return nil
 }

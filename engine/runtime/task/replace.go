@@ -52,7 +52,7 @@ func (pc *PipelineCoordinator) switchTargets(ctx context.Context) error {
 			if !ok {
 				continue
 			}
-			if err := sink.SwitchTarget(ctx, pc.task(s.Action)); err != nil {
+			if err := sink.SwitchTarget(ctx, pc.Task(s.Action)); err != nil {
 				return pc.atSink(inVertex(s.Action, handlingRows(err)), i)
 			}
 		}
@@ -77,7 +77,7 @@ func (e Environment) discardStaging(ctx context.Context, cfg CoordinatorConfig) 
 		if cfg.Manifest != nil {
 			return nil
 		}
-		return e.Jobs.ForgetSaveMode(ctx, cfg.Task.JobID, saveModeKey(s), table)
+		return e.Jobs.ForgetSaveMode(ctx, cfg.Task.JobID, s.SaveModeKey(), table)
 	})
 }
 

@@ -10,9 +10,8 @@ import (
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/report/reporttest"
 	"seikan/engine/foundation/retry"
-	"seikan/engine/plan"
 	"seikan/engine/plugin"
-	"seikan/engine/runtime/checkpoint"
+	"seikan/engine/runtime/account"
 )
 
 var rounded = report.Difference{Code: report.ValuesRounded, Table: "t", Count: 1, Cause: "rounded", Remedy: "widen the column"}
@@ -21,12 +20,11 @@ var rounded = report.Difference{Code: report.ValuesRounded, Table: "t", Count: 1
 func (p *pipeline) runReported() (last report.Report, err error) {
 	ctx, cancel := context.WithTimeout(p.t.Context(), patience)
 	defer cancel()
-	a := p.next()
-	a.cfg.StoreReport = func(_ context.Context, r report.Report) error {
+	p.storeReport = func(_ context.Context, r report.Report) error {
 		last = r
 		return nil
 	}
-	_, err = a.Run(ctx)
+	_, err = p.next().Run(ctx)
 	return last, err
 }
 
@@ -103,51 +101,12 @@ func TestAStrictJobFailsBeforeItPublishes(t *testing.T) {
 			}
 		}
 		r, err := p.runReported()
-		if !errors.As(err, new(strictError)) || !retry.IsPermanent(err) {
+		if !errors.As(err, new(account.StrictError)) || !retry.IsPermanent(err) {
 			t.Fatalf("planned %v: the error is %v", planned, err)
 		}
 		reporttest.Find(t, report.ValuesRounded, r.Differences)
 		if rows := sink.rows(); len(rows) > 0 {
 			t.Errorf("planned %v: %d rows are published", planned, len(rows))
 		}
-	}
-}
-
-func TestAManifestLeavesOutWhatThePlanFindsAgain(t *testing.T) {
-	poorer := report.Difference{Code: report.TypePoorer, Table: "t", Cause: "text"}
-	a := newAccount(&checkpoint.Manifest{}, []report.Difference{poorer})
-	a.add(checkpoint.Ack{Account: checkpoint.Account{Differences: []report.Difference{poorer, rounded}}})
-	var m checkpoint.Manifest
-	a.saveIn(&m)
-	if want := []report.Difference{rounded}; !slices.Equal(m.Account.Differences, want) {
-		t.Errorf("the manifest has %v, want %v", m.Account.Differences, want)
-	}
-}
-
-func TestAResyncForgetsTheValuesThatItOverwrites(t *testing.T) {
-	source := storedSource(1, 1)
-	p := newPipeline(t, source, 1, newSink(plugin.Idempotent)).plan.Pipelines[0]
-	d := rounded
-	d.Table = source.schema.Table()
-	a := newAccount(&checkpoint.Manifest{Account: checkpoint.Account{Differences: []report.Difference{d}}}, nil)
-	for _, step := range []struct {
-		state plugin.TableState
-		want  int
-	}{{plugin.TableCopying, 1}, {plugin.TableFollowing, 1}, {plugin.TableOutOfSync, 1}, {plugin.TableCopying, 0}} {
-		a.forgetResynced(p, []plugin.TableStatus{{Table: d.Table, State: step.state}})
-		if got := a.found.List(); len(got) != step.want {
-			t.Fatalf("in the state %s, the account has %v", step.state, got)
-		}
-	}
-}
-
-func TestPlannedDifferencesAreCountedOnceForAllPipelines(t *testing.T) {
-	p := &plan.Plan{Differences: []report.Difference{rounded}}
-	var parts []report.Report
-	for id := 1; id <= 2; id++ {
-		parts = append(parts, report.Report{Differences: plannedDifferences(p, &plan.Pipeline{ID: id})})
-	}
-	if got := report.Join(parts...).Differences; !slices.Equal(got, []report.Difference{rounded}) {
-		t.Errorf("the run has %v", got)
 	}
 }

@@ -13,6 +13,8 @@ import (
 	"seikan/engine/foundation/report"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
+	"seikan/engine/runtime/account"
+	"seikan/engine/runtime/fault"
 )
 
 // SaveModes prepares the tables of every sink, once per job. A recorded save mode is not run again after a
@@ -22,14 +24,14 @@ func SaveModes(ctx context.Context, jobs *state.Jobs, p *plan.Plan, identity plu
 	if err := noteSchemaChanges(ctx, jobs, p, identity); err != nil {
 		return err
 	}
-	fresh := &freshTables{emptied: map[freshTable]bool{}, created: map[freshTable]bool{}}
+	fresh := account.NewFreshTables()
 	for _, pipeline := range p.Pipelines {
 		if err := saveModesOf(ctx, jobs, p, pipeline, identity, allowed, fresh); err != nil {
 			return err
 		}
 	}
 	identity.Notes = jobs.Notes(identity.JobID)
-	if err := probeTargets(ctx, p, identity, fresh); err != nil && ctx.Err() == nil {
+	if err := account.ProbeTargets(ctx, p, identity, fresh); err != nil && ctx.Err() == nil {
 		identity.Log.Info("cannot note which targets are empty, so they are not counted", "reason", err)
 	}
 	return ctx.Err()
@@ -43,9 +45,9 @@ func SaveModesOf(ctx context.Context, jobs *state.Jobs, p *plan.Plan, pipeline *
 
 func saveModesOf(
 	ctx context.Context, jobs *state.Jobs, p *plan.Plan, pipeline *plan.Pipeline, identity plugin.Task, allowed func() error,
-	fresh *freshTables,
+	fresh *account.FreshTables,
 ) error {
-	if err := checkStrict(p.Env, p.Differences); err != nil { // before anything is deleted
+	if err := account.CheckStrict(p.Env, p.Differences); err != nil { // before anything is deleted
 		return err
 	}
 	identity.Pipeline = pipeline.ID
@@ -58,7 +60,7 @@ func saveModesOf(
 		if s != p.Dirty {
 			task.Differences = new(report.Set)
 		}
-		task.Emptied = func(table string) { fresh.add(s, table, true) }
+		task.Emptied = func(table string) { fresh.Add(s, table, true) }
 		err := followDrifts(ctx, pipeline, s, task, allowed)
 		if err == nil {
 			err = saveModesOfSink(ctx, jobs, p.Env, pipeline, s, task, allowed, fresh)
@@ -81,7 +83,7 @@ func sinksToPrepare(p *plan.Plan, pipeline *plan.Pipeline) []*plan.SinkNode {
 // HasSaveModes says whether SaveModes has anything to do.
 func HasSaveModes(p *plan.Plan) bool {
 	for _, pipeline := range p.Pipelines {
-		if len(driftsOf(pipeline)) > 0 || slices.ContainsFunc(sinksToPrepare(p, pipeline), hasSaveModes) {
+		if len(pipeline.Drifts()) > 0 || slices.ContainsFunc(sinksToPrepare(p, pipeline), hasSaveModes) {
 			return true
 		}
 	}
@@ -89,7 +91,7 @@ func HasSaveModes(p *plan.Plan) bool {
 }
 
 // hasSaveModes is also true for a sink without save modes whose target is counted, because only a table that SaveModes
-// records is known to have no rows of the run yet. See probeTargets.
+// records is known to have no rows of the run yet. See account.ProbeTargets.
 func hasSaveModes(s *plan.SinkNode) bool {
 	return slices.ContainsFunc(s.Tables, func(t plan.SinkTable) bool {
 		_, prepares := t.Sink.(plugin.TablePreparer)
@@ -101,18 +103,15 @@ func hasSaveModes(s *plan.SinkNode) bool {
 // tablesPerSaveMode is how many tables of a group are prepared and recorded together.
 const tablesPerSaveMode = 50
 
-// saveModeKey returns the name under which the save modes of a sink are recorded.
-func saveModeKey(s *plan.SinkNode) string { return fmt.Sprintf("%d-%s", s.Index, s.Factory.Spec.Name) }
-
 // saveModesOfSink prepares the tables of a sink whose save modes are not recorded yet, and records them.
 func saveModesOfSink(
 	ctx context.Context, jobs *state.Jobs, env plan.Env, p *plan.Pipeline, s *plan.SinkNode, task plugin.Task,
-	allowed func() error, fresh *freshTables,
+	allowed func() error, fresh *account.FreshTables,
 ) error {
 	if !hasSaveModes(s) {
 		return nil
 	}
-	sink := saveModeKey(s)
+	sink := s.SaveModeKey()
 	done, err := jobs.SaveModesDone(ctx, task.JobID, sink)
 	if err != nil {
 		return err
@@ -137,7 +136,7 @@ func saveModesOfSink(
 			names := make([]string, len(tables))
 			for i, index := range tables {
 				names[i] = s.Tables[g.Tables[index]].Table
-				fresh.add(s, names[i], false)
+				fresh.Add(s, names[i], false)
 			}
 			err := prepareRecorded(ctx, jobs, p, s, names, task, func(task plugin.Task) error {
 				failpoint.Point("savemode.before")
@@ -158,7 +157,7 @@ func saveModesOfSink(
 			if err := jobs.MarkSaveMode(ctx, task.JobID, sink, names...); err != nil {
 				return err
 			}
-			return checkStrict(env, found) // before further tables are emptied, and before any pipeline writes
+			return account.CheckStrict(env, found) // before further tables are emptied, and before any pipeline writes
 		}
 		preparer, ok := g.Joined.(plugin.JoinedPreparer)
 		concurrent := ok && preparer.PreparesConcurrently()
@@ -176,7 +175,7 @@ func applyInChunks(ctx context.Context, task plugin.Task, tables []int, concurre
 	rest.SetLimit(max(task.Parallelism, 1))
 	for i, chunk := range slices.Collect(slices.Chunk(tables, tablesPerSaveMode)) {
 		if i > 0 && concurrent {
-			rest.Go(func() error { return CatchPanic(task.Log, func() error { return apply(restCtx, chunk) }) })
+			rest.Go(func() error { return fault.CatchPanic(task.Log, func() error { return apply(restCtx, chunk) }) })
 			continue
 		}
 		if err := apply(ctx, chunk); err != nil {
@@ -189,7 +188,7 @@ func applyInChunks(ctx context.Context, task plugin.Task, tables []int, concurre
 // prepareTables applies the save modes of some tables of a group, together if its sink can do that.
 func prepareTables(
 	ctx context.Context, s *plan.SinkNode, g plan.SinkGroup, task plugin.Task, tables []int, allowed func() error,
-	fresh *freshTables,
+	fresh *account.FreshTables,
 ) error {
 	if preparer, ok := g.Joined.(plugin.JoinedPreparer); ok {
 		return preparer.PrepareTables(ctx, task, tables, allowed)
@@ -203,7 +202,7 @@ func prepareTables(
 		if err := allowed(); err != nil {
 			return err
 		}
-		task.Created = func() { fresh.addCreated(s, t.Table) }
+		task.Created = func() { fresh.AddCreated(s, t.Table) }
 		if err := preparer.PrepareTable(ctx, task); err != nil {
 			return fmt.Errorf("prepare %s: %w", strings.TrimSpace("table "+t.Table), err)
 		}

@@ -8,7 +8,6 @@ import (
 
 	"seikan/db/state"
 	"seikan/engine/foundation/advice"
-	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/foundation/schemachange"
 	"seikan/engine/plan"
@@ -48,37 +47,6 @@ func AcceptedSchemas(jobs *state.Jobs, job plugin.Job) func(context.Context, int
 	}
 }
 
-// driftsOf returns the tables of a batch pipeline that have changed.
-func driftsOf(p *plan.Pipeline) []*plan.TableDrift {
-	if p.Source == nil || p.Source.Schemas == nil {
-		return nil
-	}
-	return p.Source.Schemas.Drifts
-}
-
-// keptColumns describes the dropped columns that the approvals of a batch run leave in its targets.
-func keptColumns(p *plan.Pipeline) (out []report.Difference) {
-	for _, d := range driftsOf(p) {
-		for _, c := range d.Target.Columns {
-			if !d.Approved || d.Applied.Target.Index(c.Name) >= 0 {
-				continue
-			}
-			if d.Change.ErasesDropped {
-				out = append(out, drift.Erased(d.Source.Table(), c.Name))
-				continue
-			}
-			out = append(out, report.Difference{
-				Code:   report.SchemaDiffers,
-				Table:  d.Source.Table(),
-				Column: c.Name,
-				Cause:  "the source has dropped the column, and the approval leaves its earlier values in the target",
-				Remedy: "drop the column in the target if you do not need these values",
-			})
-		}
-	}
-	return out
-}
-
 // foundChanges returns the changes of a batch pipeline that users see. finished leaves out those that the run has completed.
 func foundChanges(p *plan.Plan, t plugin.Task, finished bool) state.FoundSchemaChanges {
 	review := p.Pipelines[t.Pipeline-1].Source.Schemas
@@ -102,14 +70,14 @@ func storedChange(table string, c *schemachange.Change, ignored bool) state.Sche
 // noteSchemaChanges stores the changes that a batch run has found. It fails if rows cannot be written without an approval.
 func noteSchemaChanges(ctx context.Context, jobs *state.Jobs, p *plan.Plan, identity plugin.Task) (blocked error) {
 	for _, pipeline := range p.Pipelines {
-		if len(driftsOf(pipeline)) == 0 {
+		if len(pipeline.Drifts()) == 0 {
 			continue
 		}
 		identity.Pipeline = pipeline.ID
 		if err := jobs.SaveSchemaChanges(ctx, foundChanges(p, identity, false)); err != nil {
 			return err
 		}
-		for _, d := range driftsOf(pipeline) {
+		for _, d := range pipeline.Drifts() {
 			if d.Applied == nil && d.Change.Blocked != "" {
 				blocked = retry.Permanent(fmt.Errorf("the schema of table %s has changed: %s; %s",
 					d.Source.Table(), d.Change.Blocked, drift.Remedy))
@@ -146,7 +114,7 @@ func followDrifts(ctx context.Context, p *plan.Pipeline, s *plan.SinkNode, task 
 	if !slices.Contains(p.Sinks, s) { // dirty.sink has its own columns
 		return nil
 	}
-	for _, d := range driftsOf(p) {
+	for _, d := range p.Drifts() {
 		var changes []record.SchemaChange
 		if len(d.Relaxed) > 0 {
 			changes = append(changes, d.Relaxation())

@@ -46,9 +46,9 @@ func (pc *PipelineCoordinator) Settle(ctx context.Context) error {
 
 // openCommitters opens the committer of each table that has one.
 func (pc *PipelineCoordinator) openCommitters(ctx context.Context) error {
-	for i, s := range pc.sinks() {
+	for i, s := range pc.Sinks() {
 		for _, t := range s.Tables {
-			task := pc.task(s.Action)
+			task := pc.Task(s.Action)
 			task.Committed = pc.cfg.Manifest.Acknowledged
 			c, err := t.Sink.Committer(ctx, task)
 			if err != nil {
@@ -67,7 +67,7 @@ func (pc *PipelineCoordinator) openCommitters(ctx context.Context) error {
 // recoverCommits gives each committer its work in the restored manifest. It returns the work of tables without a
 // committer, which the job had before it was restored.
 func (pc *PipelineCoordinator) recoverCommits(ctx context.Context) (map[target][]checkpoint.Commit, error) {
-	m, sinks := pc.cfg.Manifest, pc.sinks()
+	m, sinks := pc.cfg.Manifest, pc.Sinks()
 	uncommitted := byTarget(m.Commits)
 	for key, c := range pc.committers {
 		action := sinks[key.sink].Action
@@ -111,9 +111,9 @@ func (pc *PipelineCoordinator) abandonsVanishedTables() bool {
 // checkpoints, not the newest.
 func (pc *PipelineCoordinator) settleEarlierRun(ctx context.Context, runID string) error {
 	uncommitted := byTarget(pc.cfg.Manifest.Commits)
-	for i, s := range pc.sinks() {
+	for i, s := range pc.Sinks() {
 		for _, t := range s.Tables {
-			before := pc.task(s.Action)
+			before := pc.Task(s.Action)
 			before.RunID = runID
 			before.Committed = pc.cfg.Manifest.Acknowledged
 			if err := pc.recoverOnce(ctx, t.Sink, before, uncommitted[target{i, t.Table}]); err != nil {

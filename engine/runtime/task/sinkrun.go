@@ -15,6 +15,7 @@ import (
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/runtime/account"
 	"seikan/engine/runtime/checkpoint"
 )
 
@@ -35,7 +36,7 @@ type sinkRunner struct {
 	passed    atomic.Int64        // newest barrier for which it has prepared
 	counters  *Counters           // included in the subtask's counters
 	unstored  []checkpoint.Commit // uncommitted work that a failed checkpoint could not store
-	batchKeys batchKeys           // reused by observe
+	batchKeys account.BatchKeys   // reused for each batch
 	adjusting plugin.Task         // for the adjusters, whose rejected rows no writer has taken
 
 	differences report.Set // that the writers have found since the last barrier
@@ -140,7 +141,7 @@ func (r *sinkRunner) write(ctx context.Context, b *record.Batch) error {
 		r.queue.backlog.take()
 		r.meter.rows.bytesIn.Add(b.Bytes)
 	}
-	r.observe(t, b)
+	t.observed.Observe(&r.subtask.cfg.Task, &r.node.Tables[t.position], b, &r.batchKeys)
 	if t.adjuster == nil {
 		return r.writeRows(ctx, t, b)
 	}

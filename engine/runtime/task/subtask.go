@@ -15,7 +15,9 @@ import (
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/runtime/account"
 	"seikan/engine/runtime/checkpoint"
+	"seikan/engine/runtime/fault"
 )
 
 // SubtaskConfig is what one subtask of a pipeline needs.
@@ -31,8 +33,8 @@ type SubtaskConfig struct {
 	Budget     *Budget
 	Counters   *Counters
 	Bad        *BadRows
-	Keys       *KeySets      // nil: repeated keys are not looked for
-	Interval   time.Duration // of checkpoints, if Env has none
+	Keys       *account.KeySets // nil: repeated keys are not looked for
+	Interval   time.Duration    // of checkpoints, if Env has none
 	// FirstVertex is the ID of the pipeline's source in the job's graph; the other vertices follow. (plan.FirstVertex)
 	FirstVertex int
 	// Ack receives the answer to a barrier. It must not block.
@@ -178,7 +180,7 @@ func (c *Subtask) Run(ctx context.Context) (err error) {
 	}()
 	run := func(part func(context.Context) error, vertex func() int) {
 		group.Go(func() error {
-			return c.located(handlingRows(CatchPanic(c.cfg.Task.Log, func() error { return part(ctx) })), vertex())
+			return c.located(handlingRows(fault.CatchPanic(c.cfg.Task.Log, func() error { return part(ctx) })), vertex())
 		})
 	}
 	for i, rs := range c.runners {

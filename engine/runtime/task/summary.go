@@ -11,6 +11,8 @@ import (
 	"syscall"
 
 	"seikan/engine/jobfile/conf"
+	"seikan/engine/runtime/account"
+	"seikan/engine/runtime/fault"
 )
 
 // rejectedError is the error of a job that may reject no more rows. It does not change the text.
@@ -34,11 +36,11 @@ var sqlClasses = map[string]string{
 func summarize(err error, code string) string {
 	state, isSQL := strings.CutPrefix(code, "SQLSTATE ")
 	switch {
-	case errors.Is(err, errBug):
+	case errors.Is(err, fault.ErrBug):
 		return "a task panicked"
 	case errors.As(err, new(rejectedError)):
 		return "more rows were rejected than the job allows"
-	case errors.As(err, new(strictError)):
+	case errors.As(err, new(account.StrictError)):
 		return "the job is strict, and its report has differences"
 	case isSQL && len(state) >= 2:
 		return sqlClasses[state[:2]]

@@ -17,6 +17,7 @@ import (
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
+	"seikan/engine/runtime/fault"
 )
 
 // PollRequests is how often a task looks for new requests if nobody announces them.
@@ -119,7 +120,7 @@ func (e Environment) StopFailedTable(ctx context.Context, p *plan.Plan, t plugin
 	if !source.Source.Traits().Resyncs || !slices.ContainsFunc(source.Tables, isFailed) {
 		return err
 	}
-	stopped := &TableStoppedError{failed.Table, truncateText(secret.Conceal(err.Error()), longestReason), advice.Pack(err)}
+	stopped := &TableStoppedError{failed.Table, fault.Truncate(secret.Conceal(err.Error()), fault.LongestReason), advice.Pack(err)}
 	switch stop := e.Jobs.StopTable(ctx, t.JobID, int64(t.Pipeline), t.Attempt, stopped.Table, stopped.Failure, stopped.FailureParts); {
 	case stop == nil:
 		t.Log.Warn("table failed; the pipeline starts again without it", "table", stopped.Table, "error", err)

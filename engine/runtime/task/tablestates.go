@@ -11,6 +11,7 @@ import (
 	"seikan/db/state"
 	"seikan/engine/foundation/outage"
 	"seikan/engine/plugin"
+	"seikan/engine/runtime/fault"
 )
 
 // tableReports passes the states of a source's tables from its enumerator to the state store. A report is stored once a
@@ -154,9 +155,6 @@ func (pc *PipelineCoordinator) storeTables(ctx context.Context) {
 	}
 }
 
-// longestReason is the number of bytes that are stored of the reason for a table's state.
-const longestReason = 1000
-
 // storeTables returns the function that stores the reports of an attempt.
 func (e Environment) storeTables(t plugin.Task) func(context.Context, plugin.TableReport) error {
 	return func(ctx context.Context, r plugin.TableReport) error {
@@ -167,11 +165,22 @@ func (e Environment) storeTables(t plugin.Task) func(context.Context, plugin.Tab
 				found.Changes = append(found.Changes, storedChange(s.Table, s.Change, s.Ignored))
 			}
 			tables[i] = state.Table{Name: s.Table, State: state.TableState(s.State),
-				Reason: truncateText(s.Reason, longestReason), ReasonParts: s.ReasonParts, Prunes: s.Prunes, NoResync: s.NoResync}
+				Reason: fault.Truncate(s.Reason, fault.LongestReason), ReasonParts: s.ReasonParts, Prunes: s.Prunes, NoResync: s.NoResync}
 		}
 		if err := e.Jobs.SaveTables(ctx, t.JobID, int64(t.Pipeline), t.Attempt, tables, r.Handled); err != nil {
 			return err
 		}
 		return e.Jobs.SaveSchemaChanges(ctx, found)
 	}
+}
+
+// TableStates returns the newest states of the source's tables, if it has any.
+func (pc *PipelineCoordinator) TableStates() []plugin.TableStatus {
+	pc.mu.Lock()
+	enumeration := pc.enumeration
+	pc.mu.Unlock()
+	if enumeration == nil {
+		return nil
+	}
+	return enumeration.reports.states()
 }

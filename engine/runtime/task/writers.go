@@ -9,6 +9,7 @@ import (
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
+	"seikan/engine/runtime/account"
 )
 
 var errStreamedState = errors.New("the checkpoint has streamed state of this sink, which this version cannot restore")
@@ -35,9 +36,8 @@ type sinkTable struct {
 	index    int // in the group
 	position int // in the tables of the sink
 	counter  *Counter
-	observed tally       // what observe has counted in this attempt
-	keys     *targetKeys // nil unless repeated keys are looked for
-	adjuster *Adjuster   // nil with the default options
+	observed account.Observed
+	adjuster *Adjuster // nil with the default options
 
 	unwritten int64        // rows that the writer has taken and that are not counted yet
 	rejected  atomic.Int64 // those of them that it has rejected

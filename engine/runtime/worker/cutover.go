@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"seikan/engine/record"
+	"seikan/engine/runtime/cutover"
 	"seikan/engine/runtime/task"
 )
 
@@ -13,7 +14,7 @@ var errBeginsCutover = errors.New("started again for the cutover")
 
 // startsAgain reports whether a task has ended its attempt on purpose, so that the error is no failure of the pipeline.
 func startsAgain(err error) bool {
-	forCutover := errors.Is(err, errBeginsCutover) || errors.As(err, new(*task.CutoverError))
+	forCutover := errors.Is(err, errBeginsCutover) || errors.As(err, new(*cutover.Error))
 	return forCutover || errors.As(err, new(*task.TableStoppedError))
 }
 

@@ -7,6 +7,8 @@ import (
 	"maps"
 
 	"seikan/engine/plan"
+	"seikan/engine/runtime/account"
+	"seikan/engine/runtime/fault"
 	"seikan/engine/runtime/rpc"
 	"seikan/engine/runtime/task"
 )
@@ -27,7 +29,7 @@ type sharedPlan struct {
 	err     error
 	budget  *task.Budget
 	badRows *task.BadRows
-	keys    *task.KeySets
+	keys    *account.KeySets
 
 	madeFor rpc.TaskKey // the task that needed the plan first
 	cancel  context.CancelFunc
@@ -91,7 +93,7 @@ func (w *Worker) acquirePlan(spec rpc.TaskSpec) *sharedPlan {
 	go func() {
 		defer cancel()
 		defer close(p.done)
-		p.err = task.CatchPanic(w.cfg.Log, func() error { return w.makePlan(ctx, p, spec.JobID) })
+		p.err = fault.CatchPanic(w.cfg.Log, func() error { return w.makePlan(ctx, p, spec.JobID) })
 	}()
 	return p
 }
@@ -110,7 +112,7 @@ func (w *Worker) makePlan(ctx context.Context, p *sharedPlan, jobID string) erro
 	if p.budget == nil {
 		p.budget = task.JobBudget(built.Env)
 		p.badRows = task.NewBadRows(built.Env.Dirty, log, w.cfg.Blobs, jobID)
-		p.keys = task.NewKeySets()
+		p.keys = account.NewKeySets()
 	}
 	return nil
 }

@@ -16,6 +16,7 @@ import (
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 	"seikan/engine/runtime/checkpoint"
+	"seikan/engine/runtime/fault"
 	"seikan/engine/runtime/rpc"
 	"seikan/engine/runtime/task"
 )
@@ -91,7 +92,7 @@ func (w *Worker) start(spec rpc.TaskSpec) *runningTask {
 func (r *runningTask) runToEnd(ctx context.Context, shared *sharedPlan) {
 	var kind record.BarrierKind
 	leave := r.w.cfg.Crashes.Enter(r.spec.JobID)
-	err := task.CatchPanic(r.log, func() (err error) {
+	err := fault.CatchPanic(r.log, func() (err error) {
 		kind, err = r.run(ctx, shared)
 		return err
 	})
@@ -436,7 +437,7 @@ func (r *runningTask) runCoordinator(ctx context.Context, shared *sharedPlan) (k
 		}
 	}
 	env := r.environment()
-	if err := env.ApplyChange(ctx, cfg); err != nil {
+	if err := cfg.Revision.Apply(ctx); err != nil {
 		return "", err
 	}
 	watching, stop := context.WithCancel(ctx)

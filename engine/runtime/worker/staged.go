@@ -8,6 +8,7 @@ import (
 	"seikan/db/state"
 	"seikan/engine/plugin"
 	"seikan/engine/runtime/checkpoint"
+	"seikan/engine/runtime/fault"
 	"seikan/engine/runtime/task"
 )
 
@@ -48,7 +49,7 @@ func (w *Worker) clearOnce(ctx context.Context, warned map[string]bool) {
 			continue
 		}
 		log := w.cfg.JobLog(p.JobID).With("pipeline", p.ID, "attempt", p.Attempt)
-		err := task.CatchPanic(log, func() error { return w.clear(ctx, p) })
+		err := fault.CatchPanic(log, func() error { return w.clear(ctx, p) })
 		switch {
 		case ctx.Err() != nil:
 			return

@@ -15,8 +15,8 @@ import (
 	"seikan/engine/plan"
 	"seikan/engine/runtime/checkpoint"
 	"seikan/engine/runtime/crash"
+	"seikan/engine/runtime/cutover"
 	"seikan/engine/runtime/rpc"
-	"seikan/engine/runtime/task"
 	"seikan/storage"
 )
 
@@ -32,7 +32,7 @@ type Config struct {
 	// Plan builds a job's plan from its row, on this node.
 	Plan func(ctx context.Context, job state.Job, log *slog.Logger) (*plan.Plan, error)
 	// Verify is task.Environment.Verify.
-	Verify task.Verifier
+	Verify cutover.Verifier
 	// Dial connects to a node's RPC port.
 	Dial func(addr string) (grpc.ClientConnInterface, error)
 	// DialLease is Dial for a connection that carries only the renewals of the lease.

@@ -1,0 +1,332 @@
+package cutover
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"seikan/db/state"
+	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/report"
+	"seikan/engine/plan"
+	"seikan/engine/plugin"
+	"seikan/engine/record"
+	"seikan/engine/runtime/account"
+	"seikan/engine/runtime/fault"
+)
+
+// Verifier compares the rows of a job's targets with those of its sources.
+type Verifier func(ctx context.Context, jobID string, p *plan.Plan) ([]VerifiedTarget, error)
+
+// VerifiedTarget is the result of comparing all rows of a target with its source.
+type VerifiedTarget struct {
+	Tables                  []string // of the source
+	Missing, Changed, Extra int64
+	More                    bool // there may be more differences
+}
+
+// countTimeout limits how long a cutover counts the rows of its targets.
+const countTimeout = 12 * time.Hour
+
+// tolerance says how a target may differ from its source without stopping a cutover.
+type tolerance struct {
+	keepsOthers bool  // the job does not delete the rows that only the target has
+	rejected    int64 // rows that the job has rejected, and that the user may have discarded
+}
+
+// excess returns how many of the differing rows are not tolerated.
+func (t tolerance) excess(missing, changed, extra int64) int64 {
+	if t.keepsOthers {
+		extra = 0
+	}
+	return max(0, missing+changed+extra-t.rejected)
+}
+
+// countedPair is a target table with its only table of the source.
+type countedPair struct {
+	at       plan.Target
+	source   string
+	filtered bool
+	want     int64 // rows of the source that reach the target
+}
+
+// rowCheck compares the rows of a pipeline for its cutover.
+type rowCheck struct {
+	*Attempt
+	counters map[string]int64
+	states   map[string]plugin.TableStatus
+	results  map[plan.Target]account.ComparedTable
+	problems []state.CutoverProblem
+}
+
+// checkRows compares the numbers of rows and, with Verify, the rows themselves. A write to the source explains any difference,
+// and is reported instead.
+func (a *Attempt) checkRows(ctx context.Context) ([]state.CutoverProblem, error) {
+	c := a.newRowCheck()
+	err := c.count(ctx)
+	if err == nil && len(c.problems) == 0 && a.progress.Verify {
+		if err = c.verify(ctx); err != nil {
+			err = fmt.Errorf("%w; without --verify, the cutover only counts them", err)
+		}
+	}
+	if written, err := a.checkWrites(ctx); err != nil || len(written) > 0 {
+		return written, err
+	}
+	if err == nil && len(c.problems) == 0 {
+		a.account.SetCompared(c.results)
+	}
+	return c.problems, err
+}
+
+func (a *Attempt) newRowCheck() *rowCheck {
+	c := &rowCheck{Attempt: a, states: map[string]plugin.TableStatus{}, results: map[plan.Target]account.ComparedTable{}}
+	c.counters = a.account.Counters()
+	for _, t := range a.coordinator.TableStates() {
+		c.states[t.Table] = t
+	}
+	return c
+}
+
+// rowDoubter is a plugin.Completer that can find foreign keys by which only its target changes rows.
+type rowDoubter interface {
+	// DoubtsRows reports whether Complete has found one.
+	DoubtsRows() bool
+}
+
+func (a *Attempt) doubtsRows() bool {
+	for _, s := range a.coordinator.Sinks() {
+		for _, g := range s.Groups() {
+			if sink, ok := g.Joined.(rowDoubter); ok && sink.DoubtsRows() {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// checkDoubtedRows compares all rows if a target may have changed some by itself, which their number does not show.
+func (a *Attempt) checkDoubtedRows(ctx context.Context) ([]state.CutoverProblem, error) {
+	if a.progress.Verify || !a.doubtsRows() {
+		return nil, nil
+	}
+	const doubt = "a foreign key that only the target has may have changed rows"
+	a.cfg.Log.Info(doubt + ", so all rows are compared")
+	c := a.newRowCheck()
+	if err := c.verify(ctx); err != nil {
+		return nil, fmt.Errorf("%s; drop the key, and resync its table: %w", doubt, err)
+	}
+	if written, err := a.checkWrites(ctx); err != nil || len(written) > 0 {
+		return written, err
+	}
+	for i, p := range c.problems { // the key would refuse the rows of the resync
+		remedy := advice.New("drop the foreign keys that only the target has; then %s", p.RemedyParts.In(p.Remedy))
+		c.problems[i] = p.Explained(p.ReasonParts.In(p.Reason), remedy)
+	}
+	return c.problems, nil
+}
+
+func (c *rowCheck) toleranceOf(table string) tolerance {
+	cfg := c.cfg
+	mirrors := cfg.Plan.Env.Mirror && len(cfg.Pipeline.Prunes(table)) > 0 && c.states[table].Leftover == ""
+	return tolerance{keepsOthers: !mirrors, rejected: c.rejectedRows(table)}
+}
+
+// rejectedRows adds up the rejected rows of a table of the source, under each name that its rows have.
+func (c *rowCheck) rejectedRows(table string) int64 {
+	p := c.cfg.Pipeline
+	rows := c.counters["DirtyCount#"+table]
+	for _, at := range p.Targets(table) {
+		if name := p.Sinks[at.Sink].Tables[at.Table].Table; name != table {
+			rows += c.counters["DirtyCount#"+name]
+		}
+	}
+	return rows
+}
+
+func (c *rowCheck) differs(table string, rows int64, reason error) {
+	status := c.states[table]
+	status.Table = table
+	problem := state.CutoverProblem{Code: state.RowsDiffer, Table: table, Count: rows}
+	c.problems = append(c.problems, problem.Explained(reason, resyncRemedy(c.cfg.Task.JobID, status)))
+}
+
+func (c *rowCheck) skip(at plan.Target, why string) {
+	c.results[at] = account.ComparedTable{Comparison: report.NotCompared, Note: why}
+	c.progress.NotCompared++
+}
+
+// count compares the number of rows in each target that allows it.
+func (c *rowCheck) count(ctx context.Context) error {
+	progress := &c.progress
+	progress.Tables = 0
+	progress.Rows = 0
+	progress.NotCompared = 0
+	pairs := c.countablePairs()
+	var counts map[plan.Target]plugin.TargetCount
+	both, inner := errgroup.WithContext(ctx)
+	both.Go(func() error { return fault.CatchPanic(c.cfg.Log, func() error { return c.countSources(inner, pairs) }) })
+	both.Go(func() error {
+		wanted := map[plan.Target]bool{}
+		for _, pair := range pairs {
+			wanted[pair.at] = true
+		}
+		counts = account.CountTables(inner, c.coordinator.Task(""), c.cfg.Pipeline, wanted, 0, countTimeout)
+		return nil
+	})
+	sourceErr := both.Wait()
+	for _, pair := range pairs {
+		got := counts[pair.at]
+		var why plugin.Uncountable
+		switch {
+		case errors.As(sourceErr, &why), errors.As(got.Err, &why):
+			c.skip(pair.at, string(why))
+		case sourceErr != nil:
+			return fmt.Errorf("count the rows of the source: %w", sourceErr)
+		case got.Err != nil:
+			return fmt.Errorf("count the rows of the target of %s: %w", pair.source, got.Err)
+		default:
+			c.judge(pair, got.Rows)
+		}
+	}
+	return nil
+}
+
+// judge takes the number of rows that a target has.
+func (c *rowCheck) judge(pair *countedPair, got int64) {
+	at := pair.at
+	if rows := c.toleranceOf(pair.source).excess(max(0, pair.want-got), 0, max(0, got-pair.want)); rows > 0 {
+		reason := advice.Errorf("the numbers of rows differ: %d in the source, %d in the target", pair.want, got)
+		c.differs(pair.source, rows, reason)
+		return
+	}
+	result := account.ComparedTable{Comparison: report.CountsMatch, InTarget: &got}
+	if got != pair.want {
+		result.Comparison = report.NotCompared
+		result.Note = "the numbers of rows differ only by rejected rows, or by rows that the job does not delete"
+	}
+	c.results[at] = result
+	c.progress.Tables++
+	c.progress.Rows += pair.want
+}
+
+// countablePairs returns the targets that have one row for each row that reaches them, and skips the others.
+func (c *rowCheck) countablePairs() (pairs []*countedPair) {
+	p := c.cfg.Pipeline
+	for i, s := range p.Sinks {
+		for k, table := range s.Tables {
+			at := plan.Target{Sink: i, Table: k}
+			if _, counts := table.Sink.(plugin.CountedSink); !counts {
+				c.skip(at, "the rows of the target cannot be counted")
+				continue
+			}
+			if !keepsRowsApart(table) {
+				c.skip(at, "several rows of the source may have the same key in the target")
+				continue
+			}
+			pairs = append(pairs, &countedPair{
+				at:       at,
+				source:   table.Derivation.Source.Table(),
+				filtered: table.Derivation.Filtered,
+			})
+		}
+	}
+	return pairs
+}
+
+// keepsRowsApart reports whether a target gets the rows of one table, and no row replaces another. A key that is converted or
+// hashed still tells the rows apart.
+func keepsRowsApart(t plan.SinkTable) bool {
+	keyed, hasKey := t.Sink.(plugin.KeyedSink)
+	switch {
+	case t.Derivation == nil:
+		return false
+	case !t.KeyOrigin.MayRepeat():
+		return true
+	case t.KeyOrigin == plugin.MergedKey || !hasKey || t.Derivation.Source.PrimaryKey == nil:
+		return false
+	}
+	return !slices.ContainsFunc(t.Derivation.Source.PrimaryKey.Columns, func(name string) bool {
+		column := t.Derivation.Of(name)
+		at := t.Schema.Index(column.Name)
+		return column.Values == plugin.Replaced || at < 0 || !slices.Contains(keyed.Key(), at)
+	})
+}
+
+// countSources sets countedPair.want. It reads the source only if the server cannot count, or does not know the filters.
+func (c *rowCheck) countSources(ctx context.Context, pairs []*countedPair) error {
+	if len(pairs) == 0 {
+		return nil
+	}
+	const unreadable = plugin.Uncountable("the tables of the source cannot be read separately from their changes")
+	captured, ok := c.cfg.Pipeline.Source.Source.(plugin.SnapshotSource)
+	if !ok {
+		return unreadable
+	}
+	source, err := captured.Snapshot(ctx)
+	if err != nil {
+		return errors.Join(unreadable, err)
+	}
+	counter, counts := source.(plugin.TableCounter)
+	if !counts || slices.ContainsFunc(pairs, func(p *countedPair) bool { return p.filtered }) {
+		return c.countByReading(ctx, source, pairs)
+	}
+	group, ctx := errgroup.WithContext(ctx)
+	group.SetLimit(account.CountsAtOnce)
+	for _, pair := range pairs {
+		group.Go(func() (err error) {
+			pair.want, err = counter.CountTable(ctx, pair.source)
+			return err
+		})
+	}
+	return group.Wait()
+}
+
+func (c *rowCheck) countByReading(ctx context.Context, source plugin.Source, pairs []*countedPair) error {
+	type stream struct {
+		sink  *plan.SinkNode
+		table string // "" for the only one
+	}
+	streamOf := func(sink *plan.SinkNode, table string) stream {
+		if len(sink.Tables) == 1 {
+			return stream{sink: sink}
+		}
+		return stream{sink, table}
+	}
+	rows := map[stream]int64{}
+	err := c.coordinator.Scan(ctx, source, func(sink *plan.SinkNode, b *record.Batch) error {
+		rows[streamOf(sink, b.Schema.Table())] += int64(b.Rows())
+		return nil
+	})
+	for _, pair := range pairs {
+		sink := c.cfg.Pipeline.Sinks[pair.at.Sink]
+		pair.want = rows[streamOf(sink, sink.Tables[pair.at.Table].Table)]
+	}
+	return err
+}
+
+// verify compares all rows by key and value.
+func (c *rowCheck) verify(ctx context.Context) error {
+	cfg := c.cfg
+	targets, err := cfg.Verify(ctx, cfg.Task.JobID, cfg.Plan)
+	if err != nil {
+		return fmt.Errorf("compare the rows: %w", err)
+	}
+	for _, t := range targets {
+		for _, table := range t.Tables {
+			allowed := c.toleranceOf(table)
+			rows := allowed.excess(t.Missing, t.Changed, t.Extra)
+			switch {
+			case rows > 0:
+				reason := advice.Errorf("rows differ: missing %d, changed %d, extra %d", t.Missing, t.Changed, t.Extra)
+				c.differs(table, rows, reason)
+			case t.More:
+				c.differs(table, 0, advice.New("not all rows could be compared"))
+			}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,71 @@
+package task
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"sync"
+
+	"seikan/engine/foundation/report"
+	"seikan/engine/plan"
+	"seikan/engine/runtime/account"
+	"seikan/engine/runtime/checkpoint"
+)
+
+// transformRows is what a transform has done with the rows of a batch, except for passing them on.
+type transformRows struct {
+	step               plan.Step
+	filtered, rejected int64
+}
+
+// addTransformRows counts what the transforms have done with a batch that the sinks have got. Only the reader's
+// goroutine calls it.
+func (c *Subtask) addTransformRows(rows []transformRows) {
+	if len(rows) > 0 && c.transformCounts == nil {
+		c.transformCounts = map[string]int64{}
+	}
+	for _, r := range rows {
+		c.transformCounts[account.CountKey(account.FilteredRows, r.step)] += r.filtered
+		c.transformCounts[account.CountKey(account.RejectedRows, r.step)] += r.rejected
+	}
+}
+
+// readerAccount returns the part of the reader and the transforms in the answer to a barrier.
+func (c *Subtask) readerAccount() checkpoint.Account {
+	return checkpoint.Account{
+		Differences: report.Merge(c.settledDifferences(), c.cfg.Task.Differences.Take()),
+		Counts:      maps.Clone(c.transformCounts),
+	}
+}
+
+// account returns the runner's part in the answer to a barrier.
+func (r *sinkRunner) account() checkpoint.Account {
+	out := checkpoint.Account{Differences: r.differences.Take(), Counts: map[string]int64{}}
+	p := r.subtask.cfg.Pipeline
+	for name, t := range r.tables {
+		step := plan.Step{Vertex: p.SinkVertex(r.index), Table: name}
+		t.observed.AddTo(out.Counts, step, t.counter.Dirty.Load())
+		if len(p.Sinks) == 1 { // the counters are this sink's
+			continue
+		}
+		out.Counts[account.CountKey(account.WrittenRows, step)] = t.counter.Written.Load()
+		out.Counts[account.CountKey(account.RejectedRows, step)] = t.counter.Dirty.Load()
+		out.Counts[account.CountKey(account.DeletedRows, step)] = t.counter.writtenKinds.deletes.Load()
+	}
+	return out
+}
+
+// watchKeys makes the runners look for repeated keys in the targets that will not be counted.
+func (c *Subtask) watchKeys(ctx context.Context) {
+	if c.cfg.Keys == nil {
+		return
+	}
+	starts := sync.OnceValue(func() account.TargetStarts { return account.LoadStarts(ctx, c.cfg.Task) })
+	for _, r := range slices.Concat(c.runners...) {
+		for _, t := range r.node.Tables {
+			if account.MayRepeatKeys(t) && !starts()[t.Destination.ID].Empty {
+				r.tables[t.Table].observed.WatchKeys(c.cfg.Keys, t.Destination)
+			}
+		}
+	}
+}

@@ -1,0 +1,82 @@
+package task
+
+import (
+	"context"
+
+	"seikan/engine/plan"
+	"seikan/engine/plugin"
+	"seikan/engine/runtime/checkpoint"
+	"seikan/engine/runtime/revision"
+)
+
+// SaveModes is the function SaveModes, after it has prepared the targets that a changed job file gives to the job's tables.
+func (e Environment) SaveModes(ctx context.Context, p *plan.Plan, identity plugin.Task, allowed func() error) error {
+	if err := e.prepareChangedTargets(ctx, p, identity, allowed); err != nil {
+		return err
+	}
+	if err := revision.AlterBeforeRun(ctx, revision.Config{Jobs: e.Jobs, Blobs: e.Blobs, Plan: p, Task: identity}, allowed); err != nil {
+		return err
+	}
+	return SaveModes(ctx, e.Jobs, p, identity, allowed)
+}
+
+func (e Environment) prepareChangedTargets(ctx context.Context, p *plan.Plan, identity plugin.Task, allowed func() error) error {
+	manifests, err := checkpoint.NewestManifests(ctx, e.Jobs, e.Blobs, identity.JobID)
+	if err != nil {
+		return err
+	}
+	modes := revision.SaveModes{CheckRestore: checkRestore}
+	modes.Apply = func(ctx context.Context, s *plan.SinkNode, tables map[int]bool, task plugin.Task) error {
+		return e.prepareWaiting(ctx, s, tables, task, allowed)
+	}
+	for _, m := range manifests {
+		if m.Pipeline > len(p.Pipelines) {
+			continue
+		}
+		pipeline := p.Pipelines[m.Pipeline-1]
+		r, err := revision.Load(ctx, revision.Config{Jobs: e.Jobs, Blobs: e.Blobs, Plan: p, Pipeline: pipeline, Task: identity, Manifest: m})
+		if err != nil {
+			return err
+		}
+		for i, s := range pipeline.Sinks {
+			if !hasSaveModes(s) {
+				continue
+			}
+			if err := r.PrepareTargets(ctx, i, modes); err != nil {
+				return located(inVertex(s.Action, err), p.FirstVertex(pipeline.ID), pipeline, pipeline.SinkVertex(i))
+			}
+		}
+	}
+	return nil
+}
+
+// prepareWaiting applies the save modes of some tables of a sink, once for the revision of task.
+func (e Environment) prepareWaiting(
+	ctx context.Context, s *plan.SinkNode, waiting map[int]bool, task plugin.Task, allowed func() error,
+) error {
+	for _, g := range s.Groups() {
+		var tables []int
+		for index, i := range g.Tables {
+			if waiting[i] {
+				tables = append(tables, index)
+			}
+		}
+		err := applyInChunks(ctx, task, tables, false, func(ctx context.Context, tables []int) error {
+			if err := prepareTables(ctx, s, g, task, tables, allowed, nil); err != nil {
+				return err
+			}
+			if err := e.Jobs.AddSaveModeDifferences(ctx, task.JobID, int64(task.Pipeline), task.Differences.Take()); err != nil {
+				return err
+			}
+			names := make([]string, len(tables))
+			for i, index := range tables {
+				names[i] = s.Tables[g.Tables[index]].Table
+			}
+			return e.Jobs.MarkSaveMode(ctx, task.JobID, s.SaveModeKey()+task.Revision, names...)
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
