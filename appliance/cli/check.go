@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"seikan/appliance/local"
-	"seikan/engine/manage/hashkey"
+	"seikan/engine/manage/jobs"
 	"seikan/engine/manage/submit"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
@@ -54,13 +54,13 @@ func checkFile(ctx context.Context, t *terminal, path string, variables []string
 		t.show(err, submit.Excerpts(file))
 		return coded{code: exitConfig}
 	}
-	common := plugin.Job{NeedsTargets: true, FindConnection: t.findConnection, Log: slog.New(newLogHandler(t, slog.LevelWarn))}
-	common.HashKey = t.hashKey((*hashkey.Store).Key)
-	common.File = path
-	if dir, err := local.StateDir(); err == nil {
-		common.StateDirs = local.Directories(dir)
-	}
-	p, err := plan.Build(ctx, file, common)
+	draft := jobs.Draft{File: file, Path: absolutePath(path), NeedsTargets: true, Log: slog.New(newLogHandler(t, slog.LevelWarn))}
+	return local.WithService(ctx, draft.Log, func(service *jobs.Service) error { return checkDraft(ctx, t, service, draft, path, sample) })
+}
+
+func checkDraft(ctx context.Context, t *terminal, service *jobs.Service, draft jobs.Draft, path string, sample int) error {
+	file := draft.File
+	p, err := service.Plan(ctx, draft)
 	if err == nil {
 		err = errors.Join(p.RefusedDeletions(ctx)...)
 	}

@@ -14,7 +14,6 @@ import (
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/manage/connection"
-	"seikan/engine/manage/hashkey"
 )
 
 func connectionCommand(t *terminal) *cobra.Command {
@@ -131,15 +130,4 @@ func (t *terminal) findConnection(ctx context.Context, name string) (spec *optio
 		return err
 	})
 	return spec, values, err
-}
-
-// hashKey returns a plugin.Job.HashKey that gets this user's key with a method of its store.
-func (t *terminal) hashKey(get func(*hashkey.Store, context.Context) ([]byte, error)) func(context.Context) ([]byte, error) {
-	return func(ctx context.Context) (key []byte, err error) {
-		err = withState(ctx, t, func(l *local.State) (err error) {
-			key, err = get(l.HashKey(), ctx)
-			return err
-		})
-		return key, err
-	}
 }

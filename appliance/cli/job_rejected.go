@@ -5,18 +5,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 
 	"github.com/spf13/cobra"
 
 	"seikan/appliance/api"
 	"seikan/db/state"
-	"seikan/engine/manage/hashkey"
-	"seikan/engine/manage/savedjob"
+	"seikan/engine/manage/jobs"
 	"seikan/engine/manage/submit"
-	"seikan/engine/manage/verify"
-	"seikan/engine/plan"
-	"seikan/engine/plugin"
 	"seikan/engine/runtime/rejected"
 )
 
@@ -57,7 +52,7 @@ func rejectedCommand(t *terminal, output *string, with jobOpener) *cobra.Command
 				}
 				defer release()
 				service := rejected.Service{Jobs: here.l.Jobs, Blobs: here.l.Master.Blobs, Unnamed: submit.Unnamed,
-					Write: t.retryWith(here.l.Jobs, file, variables)}
+					Write: t.retryWith(here.l.Service(), file, variables)}
 				out, err = service.DoHere(c.Context(), r)
 			} else {
 				err = api.MethodRejected.Call(c.Context(), l.(clusterJobs), r, &out)
@@ -73,28 +68,17 @@ func rejectedCommand(t *terminal, output *string, with jobOpener) *cobra.Command
 
 // retryWith returns a rejected.Service.Write that uses the job file at path or, if path is empty, that of the run.
 func (t *terminal) retryWith(
-	jobs *state.Jobs, path string, variables []string,
+	service *jobs.Service, path string, variables []string,
 ) func(context.Context, string, []rejected.Row) (map[string]error, error) {
 	return func(ctx context.Context, jobID string, rows []rejected.Row) (map[string]error, error) {
-		file, _, err := t.loadJob(ctx, cmp.Or(path, jobID), variables)
+		subject, err := t.loadJob(ctx, cmp.Or(path, jobID), variables)
 		if err != nil {
 			return nil, fmt.Errorf("%w (--file)", err)
 		}
-		common := plugin.Job{Surveys: true, FindConnection: t.findConnection, Log: slog.New(newLogHandler(t, slog.LevelError))}
-		common.HashKey = t.hashKey((*hashkey.Store).Existing)
-		p, err := plan.Build(ctx, file, common)
-		if err != nil {
-			return nil, err
-		}
-		retry := localRetry(ctx, jobs, p, common)
-		retry.Write = func(rows []rejected.Row) (map[string]error, error) { return verify.Retry(ctx, p, common, rows) }
 		if path != "" { // the user has chosen the version
-			if err := savedjob.CheckNotCutOver(ctx, jobs, jobID); err != nil {
-				return nil, err
-			}
-			return retry.Write(rows)
+			subject.Run = state.Job{}
 		}
-		return retry.Do(ctx, jobID, rows)
+		return service.Retry(ctx, subject, jobID, rows)
 	}
 }
 

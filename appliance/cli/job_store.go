@@ -51,6 +51,12 @@ func (b localJobs) Counters(_ context.Context, j state.Job) (map[string]int64, e
 func (b localJobs) Forget(ctx context.Context, name, file string) (bool, error) {
 	return incremental.Forget(ctx, b.l.Jobs, b.l.Master.Blobs, name, file)
 }
+func (b localJobs) SetDesired(ctx context.Context, id string, want state.Desired) (state.Job, error) {
+	return b.l.Service().Stop(ctx, id, want)
+}
+func (b localJobs) RequestResync(ctx context.Context, id, table string, prune bool) (state.Resync, error) {
+	return b.l.Service().Resync(ctx, id, table, prune)
+}
 func (b localJobs) Reap(ctx context.Context) error { return b.l.Reap(ctx) }
 
 // clusterJobs are the jobs of a cluster, whose master detects dead nodes.

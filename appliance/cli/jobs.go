@@ -2,7 +2,6 @@ package cli
 
 import (
 	"context"
-	"errors"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -14,15 +13,7 @@ import (
 )
 
 func withLocal(ctx context.Context, t *terminal, f func(l jobStore) error) error {
-	dir, err := local.StateDir()
-	if err != nil {
-		return err
-	}
-	l, err := local.Open(ctx, dir, slog.New(newLogHandler(t, slog.LevelWarn)))
-	if err != nil {
-		return err
-	}
-	return errors.Join(f(localJobs{l.Jobs, l}), l.Close())
+	return withState(ctx, t, func(l *local.State) error { return f(localJobs{l.Jobs, l}) })
 }
 
 // completeJobs completes the ids of jobs whose status fits. It does not create a state directory.

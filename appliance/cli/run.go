@@ -74,11 +74,9 @@ type runRequest struct {
 
 // request is what is submitted; the job file comes beside it.
 func (r runRequest) request() submit.Request {
-	path, err := filepath.Abs(r.file)
-	if err != nil || r.file == "" || r.file == "-" {
-		path = ""
-	}
+	path := absolutePath(r.file)
 	out := submit.Request{Name: r.name, ID: cmp.Or(r.restore, r.id), Restore: r.restore != "", From: r.from, NoRepeat: r.noRepeat, Path: path}
+	out.Scheduled = r.scheduled
 	if path != "" && !r.cluster {
 		out.Command, out.Variables = r.command(path), r.shown
 	}
@@ -273,10 +271,6 @@ func runOn(ctx context.Context, t *terminal, l *local.State, file *job.File, r r
 		}
 		defer recorded()
 	}
-	if err := r.checkSupported(file); err != nil {
-		configError(t, log, r, err, file)
-		return exitConfig
-	}
 	r.applyStrict(file)
 	if r.restore != "" {
 		lines, err := reviewRestore(ctx, localJobs{l.Jobs, l}, r, file)
@@ -454,4 +448,13 @@ func (r runRequest) ended(ctx context.Context, t *terminal, l jobStore, log *slo
 		log.Info(fmt.Sprintf("savepoint completed; to resume from it: %s", r.restoreCommand(id)))
 	}
 	return exitOK
+}
+
+// absolutePath returns the submit.Request.Path of a job file, which is "" for the standard input.
+func absolutePath(file string) string {
+	path, err := filepath.Abs(file)
+	if err != nil || file == "" || file == "-" {
+		return ""
+	}
+	return path
 }

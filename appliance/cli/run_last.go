@@ -162,8 +162,7 @@ func differs(given, before map[string]string) bool {
 
 // warnOfRepeats says before a run that it adds its rows to those of an earlier one, and what to do instead.
 func warnOfRepeats(ctx context.Context, t *terminal, l *local.State, jobID string, p *plan.Plan) {
-	parse := func(row state.Job) (*job.File, error) { return submit.ParseStored(row, nil) }
-	if warning, _ := submit.AddsAgain(ctx, l.Jobs, jobID, p, parse); warning != "" { // the job runs without the warning, too
+	if warning := l.Service().AddsAgain(ctx, jobID, p); warning != "" {
 		var lines []error
 		for line := range strings.SplitSeq(warning, "\n") {
 			lines = append(lines, advice.Text(line))

@@ -6,7 +6,6 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"log/slog"
 	"path/filepath"
@@ -84,15 +83,7 @@ func withSchedules(ctx context.Context, t *terminal, f func(*state.Jobs) error) 
 }
 
 func withState(ctx context.Context, t *terminal, f func(*local.State) error) error {
-	dir, err := local.StateDir()
-	if err != nil {
-		return err
-	}
-	l, err := local.Open(ctx, dir, slog.New(newLogHandler(t, slog.LevelWarn)))
-	if err != nil {
-		return err
-	}
-	return errors.Join(f(l), l.Close())
+	return local.With(ctx, slog.New(newLogHandler(t, slog.LevelWarn)), f)
 }
 
 // scheduledAs returns the name under which a job is scheduled, from its name or its file.

@@ -6,20 +6,16 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
-	"path/filepath"
 	"slices"
 	"strings"
 	"text/tabwriter"
 
 	"github.com/spf13/cobra"
 
-	"seikan/engine/manage/hashkey"
-	"seikan/engine/manage/savedjob"
+	"seikan/appliance/local"
+	"seikan/engine/manage/jobs"
 	"seikan/engine/manage/submit"
 	"seikan/engine/manage/verify"
-	"seikan/engine/plan"
-	"seikan/engine/plugin"
-	"seikan/engine/plugin/connpool"
 )
 
 func verifyCommand(t *terminal) *cobra.Command {
@@ -95,36 +91,19 @@ func (r verifyRequest) run(ctx context.Context, t *terminal, what string) int {
 		}
 		return r.follow(ctx, t, nil, on(false), on(true))
 	}
-	file, id, err := t.loadJob(ctx, what, r.variables)
-	common := plugin.Job{Surveys: true, FindConnection: t.findConnection, Log: slog.New(newLogHandler(t, slog.LevelError))}
-	common.HashKey = t.hashKey((*hashkey.Store).Existing)
-	common.Connections = connpool.New(connpool.IdleTimeout, connpool.MaxIdle, common.Log)
-	defer common.Connections.Close()
-	var p *plan.Plan
-	if err == nil {
-		p, err = plan.Build(ctx, file, common)
-	}
+	subject, err := t.loadJob(ctx, what, r.variables)
 	if err != nil {
-		t.show(err, submit.Excerpts(file))
+		t.show(err, submit.Excerpts(subject.File))
 		return exitConfig
 	}
-	if r.schema {
-		differences, err := verify.Definitions(ctx, p)
-		return r.showDefinitions(t, differences, err)
-	}
-	if r.Repair && p.Env.Streaming && id == "" { // the repair of a run is refused instead
-		warnIfCutOver(ctx, t, p.Env.JobName, "a repair")
-	}
-	of := savedjob.Compared{JobID: id}
-	if needsHistory := id != "" || p.HasVariableSource(); !needsHistory || !hasLocalState() {
-		return r.compareHere(ctx, t, localRetry(ctx, nil, p, common), of, common)
-	}
-	code := exitFailed
-	err = withLocal(ctx, t, func(l jobStore) (err error) {
-		if of.Path, err = filepath.Abs(what); err == nil {
-			code = r.compareHere(ctx, t, localRetry(ctx, l.(localJobs).l.Jobs, p, common), of, common)
-		}
-		return err
+	return r.runHere(ctx, t, subject)
+}
+
+// runHere is run for a job that this process reads.
+func (r verifyRequest) runHere(ctx context.Context, t *terminal, subject jobs.Subject) (code int) {
+	err := local.WithService(ctx, slog.New(newLogHandler(t, slog.LevelWarn)), func(service *jobs.Service) error {
+		code = r.compareHere(ctx, t, service, subject)
+		return nil
 	})
 	if err != nil {
 		t.show(err, nil)
@@ -133,11 +112,23 @@ func (r verifyRequest) run(ctx context.Context, t *terminal, what string) int {
 	return code
 }
 
-// compareHere is follow for a job that this process reads.
-func (r verifyRequest) compareHere(ctx context.Context, t *terminal, run savedjob.Retry, of savedjob.Compared, common plugin.Job) int {
+func (r verifyRequest) compareHere(ctx context.Context, t *terminal, service *jobs.Service, subject jobs.Subject) int {
+	excerpts := submit.Excerpts(subject.File)
+	inspection, err := service.Inspect(ctx, subject)
+	if err != nil {
+		t.show(err, excerpts)
+		return exitConfig
+	}
+	if r.schema {
+		differences, err := inspection.CompareDefinitions(ctx)
+		return r.showDefinitions(t, differences, err)
+	}
+	if env := inspection.Plan.Env; r.Repair && env.Streaming && subject.Run.ID == "" { // the repair of a run is refused instead
+		warnIfCutOver(ctx, t, env.JobName, "a repair")
+	}
 	var c *verify.Comparison
-	return r.follow(ctx, t, submit.Excerpts(run.Plan.File()), func() (_ []verify.Compared, err error) {
-		if c, err = run.Compare(ctx, of, common, r.Options); err != nil {
+	return r.follow(ctx, t, excerpts, func() (_ []verify.Compared, err error) {
+		if c, err = inspection.Compare(ctx, r.Options); err != nil {
 			return nil, err
 		}
 		return c.Results(), nil

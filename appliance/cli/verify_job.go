@@ -5,28 +5,30 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"log/slog"
 	"os"
 	"strings"
 
 	"seikan/appliance/local"
 	"seikan/db/state"
 	"seikan/engine/jobfile/job"
-	"seikan/engine/manage/savedjob"
+	"seikan/engine/manage/jobs"
 	"seikan/engine/manage/submit"
-	"seikan/engine/plan"
-	"seikan/engine/plugin"
 )
 
-// loadJob reads a job file or, if there is no such file, the job that ran here under this ID or name, with its ID.
-func (t *terminal) loadJob(ctx context.Context, what string, variables []string) (file *job.File, id string, err error) {
+// loadJob reads a job file or, if there is no such file, the job that ran here under this ID or name. The subject has a file
+// after an error, too.
+func (t *terminal) loadJob(ctx context.Context, what string, variables []string) (subject jobs.Subject, err error) {
+	subject = jobs.Subject{File: &job.File{Name: what}, Log: slog.New(newLogHandler(t, slog.LevelError))}
 	if _, err := os.Stat(what); !errors.Is(err, fs.ErrNotExist) {
-		file, err = t.loadFile(what, variables, false)
-		return file, "", err
+		subject.Path = absolutePath(what)
+		subject.File, err = t.loadFile(what, variables, false)
+		return subject, err
 	}
 	unknown := fmt.Errorf("there is no job file %s, and no job of this name or id has run here; "+
 		"seikan jobs lists those that have", what)
 	if !hasLocalState() {
-		return &job.File{Name: what}, "", unknown
+		return subject, unknown
 	}
 	err = withLocal(ctx, t, func(l jobStore) error {
 		row, err := findByIDOrName(ctx, l, what)
@@ -42,29 +44,13 @@ func (t *terminal) loadJob(ctx context.Context, what string, variables []string)
 		case row.Status != state.Finished:
 			fmt.Fprintf(t.err, "note: job %s is %s, so its target may not be complete\n", row.ID, row.Status)
 		}
-		id = row.ID
-		file, err = submit.ParseStored(row, nil)
+		file, err := submit.ParseStored(row, nil)
+		if err == nil {
+			subject.Run, subject.File = row, file
+		}
 		return err
 	})
-	if file == nil {
-		file = &job.File{Name: what}
-	}
-	return file, id, err
-}
-
-// localRetry returns the Retry for a plan on this machine, without its Write.
-func localRetry(ctx context.Context, jobs *state.Jobs, p *plan.Plan, common plugin.Job) savedjob.Retry {
-	build := func(version state.Job) (*plan.Plan, error) {
-		if strings.Contains(version.Text, job.Masked) {
-			return nil, errors.New("its user names and passwords are not stored; give the job file (for rejected rows, with --file)")
-		}
-		file, err := submit.ParseStored(version, nil)
-		if err != nil {
-			return nil, err
-		}
-		return plan.Build(ctx, file, common)
-	}
-	return savedjob.Retry{Jobs: jobs, Plan: p, Build: build}
+	return subject, err
 }
 
 // hasLocalState reports whether a job has run on this machine without a cluster.

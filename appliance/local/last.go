@@ -10,7 +10,6 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 
@@ -20,7 +19,6 @@ import (
 	"seikan/engine/foundation/retry"
 	"seikan/engine/foundation/secret"
 	"seikan/engine/manage/submit"
-	"seikan/engine/plan"
 	"seikan/engine/plugin/incremental"
 	"seikan/engine/runtime/task"
 )
@@ -79,18 +77,16 @@ func awaitLock(ctx context.Context, f *os.File) (release func(), _ error) {
 	return func() { _ = f.Close() }, nil // which ends the lock
 }
 
-// noted adds to a recorded run the command that started it.
-func (l *State) noted(ctx context.Context, r submit.Request) func(state.Job, error) (state.Job, error) {
-	return func(row state.Job, err error) (state.Job, error) {
-		if err != nil || r.Command == "" {
-			return row, err
-		}
-		variables, err := json.Marshal(r.Variables)
-		if err != nil {
-			return row, err
-		}
-		return row, l.Jobs.AddEvent(ctx, row.ID, state.CommandKind, r.Command, string(variables))
+// noteCommand adds to a recorded run the command that started it.
+func (l *State) noteCommand(ctx context.Context, jobID string, r submit.Request) error {
+	if r.Command == "" {
+		return nil
 	}
+	variables, err := json.Marshal(r.Variables)
+	if err != nil {
+		return err
+	}
+	return l.Jobs.AddEvent(ctx, jobID, state.CommandKind, r.Command, string(variables))
 }
 
 // resume says how to resume a job whose process has ended.
@@ -100,16 +96,6 @@ func (l *State) resume(ctx context.Context, jobID string) string {
 		command = e.Message
 	}
 	return command + " --restore " + jobID
-}
-
-// checkDelivered returns an error if a job reads only what is new, and an earlier run has delivered a part of that.
-func (l *State) checkDelivered(ctx context.Context, j *submit.Job, p *plan.Plan) error {
-	same := j.Identity()
-	if j.Restore || same == (submit.Identity{}) || !slices.ContainsFunc(p.Pipelines, func(p *plan.Pipeline) bool { return p.Source.Source.Traits().OnlyNew }) {
-		return nil
-	}
-	earlier := incremental.List{Jobs: l.Jobs, Blobs: l.Master.Blobs, Log: l.log}
-	return earlier.Check(ctx, same.Name, same.File)
 }
 
 // Abandon is incremental.List.Abandon.

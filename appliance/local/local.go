@@ -18,18 +18,11 @@ import (
 	"seikan/db/state"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/job"
-	"seikan/engine/manage/exclusive"
-	"seikan/engine/manage/savedjob"
 	"seikan/engine/manage/submit"
-	"seikan/engine/manage/verify"
 	"seikan/engine/plan"
-	"seikan/engine/plugin"
 	"seikan/engine/plugin/connpool"
-	"seikan/engine/runtime/checkpoint"
-	"seikan/engine/runtime/cutover"
 	"seikan/engine/runtime/master"
 	"seikan/engine/runtime/rejected"
-	"seikan/engine/runtime/task"
 	blobs "seikan/storage/local"
 )
 
@@ -45,6 +38,8 @@ type State struct {
 
 	expirer rejected.Expirer
 }
+
+const databaseFile = "local.db"
 
 // localHistory is how long local jobs are kept.
 var localHistory = state.RetentionPolicy{Expire: 90 * 24 * time.Hour, Restorable: 90 * 24 * time.Hour, MaxJobs: 10_000, MaxEvents: 100_000}
@@ -75,7 +70,7 @@ func Open(ctx context.Context, dir string, log *slog.Logger) (*State, error) {
 	if err := os.MkdirAll(filepath.Join(dir, "run"), 0o700); err != nil {
 		return nil, fmt.Errorf("create the state directory: %w; set SEIKAN_STATE_DIR to a writable one", err)
 	}
-	store, err := local.Open(filepath.Join(dir, "local.db"), local.Options{})
+	store, err := local.Open(filepath.Join(dir, databaseFile), local.Options{})
 	if err != nil {
 		return nil, fmt.Errorf("open the state in %s: %w", dir, err)
 	}
@@ -206,39 +201,20 @@ func (l *State) SubmitIf(
 	if err := l.expirer.ExpireIfDue(ctx, m.Blobs, time.Now()); err != nil {
 		m.Log.Debug("old rejected rows are deleted later", "error", err)
 	}
-	common := plugin.Job{
-		ID:             j.ID,
-		File:           r.Path,
-		StateDirs:      Directories(l.dir),
-		Log:            m.Log,
-		Saved:          checkpoint.EnumeratorStates(l.Jobs, m.Blobs, j.ID, l.HashKey().Key),
-		Surveys:        true,
-		Connections:    pool,
-		FindConnection: l.Connections().Find,
-		HashKey:        l.HashKey().Key,
-		Identity:       func(context.Context) (string, error) { return j.Identity().String(), nil },
-	}
-	if common, err = checkpoint.WithSavedRules(ctx, l.Jobs, m.Blobs, common); err != nil {
+	service := l.Service()
+	service.Host.Connections = pool
+	prepared, err := service.Prepare(ctx, j, m.Log)
+	if err != nil {
 		return nil, nil, nil, err
 	}
-	common.AcceptedSchemas = task.AcceptedSchemas(l.Jobs, common)
-	if p, err = plan.Build(ctx, file, common); err != nil {
-		return nil, nil, nil, err
-	}
+	p = prepared.Plan
 	if err = approve(p); err != nil {
 		return nil, nil, nil, err
 	}
-	if err = exclusive.CheckServers(ctx, common, file); err != nil {
+	if err = prepared.CheckStart(ctx); err != nil {
 		return nil, nil, nil, err
 	}
-	common.Started = true
-	m.Plan = func(ctx context.Context) (*plan.Plan, error) { return plan.Build(ctx, file, common) }
-	m.Verify = func(ctx context.Context, _ string, p *plan.Plan) ([]cutover.VerifiedTarget, error) {
-		return verify.ForCutover(ctx, p, common)
-	}
-	if err = l.checkDelivered(ctx, j, p); err != nil {
-		return nil, nil, nil, err
-	}
+	m.Plan, m.Verify = prepared.PlanStarted, prepared.VerifyCutover
 	f, err := l.lock(j.ID)
 	if err != nil {
 		return nil, nil, nil, err
@@ -248,7 +224,10 @@ func (l *State) SubmitIf(
 			err = errors.Join(err, unlock(f))
 		}
 	}()
-	row, err := l.record(ctx, j)
+	row, err := service.Submit(ctx, j)
+	if err == nil {
+		err = l.noteCommand(ctx, row.ID, r)
+	}
 	if err != nil {
 		return nil, nil, nil, err
 	}
@@ -264,34 +243,4 @@ func (l *State) SubmitIf(
 func redactKeepingTemplates(root *conf.Node) (*conf.Node, error) {
 	redacted := job.File{Root: submit.Redact(root)}
 	return redacted.Plain(), nil
-}
-
-// record stores the job with its secrets masked. A restore reads them from the job file again.
-func (l *State) record(ctx context.Context, j *submit.Job) (state.Job, error) {
-	next, err := j.Row(fmt.Sprintf("local:%d", os.Getpid()), redactKeepingTemplates)
-	if err != nil {
-		return state.Job{}, err
-	}
-	if !j.Restore {
-		return l.noted(ctx, j.Request)(l.Jobs.CreateJob(ctx, next, state.RandomID()))
-	}
-	h, err := submit.ReadHistory(ctx, l.Jobs, j.ID)
-	if errors.Is(err, state.ErrNotFound) {
-		return state.Job{}, fmt.Errorf("job %s not found; seikan jobs lists the jobs that ran here", j.ID)
-	}
-	if err != nil {
-		return state.Job{}, err
-	}
-	r, err := submit.CanRestore(h, j.From, j.File)
-	if err == nil && j.From > 0 {
-		err = checkpoint.Readable(ctx, l.Jobs, l.Master.Blobs, j.ID, j.From)
-	}
-	if err != nil {
-		return state.Job{}, err
-	}
-	next.Repeats = r.Warning()
-	if savedjob.WithoutTemplates(next.Text) == h.Job.Text { // the checkpoints of an earlier release must still recognize their file
-		next.Text = h.Job.Text
-	}
-	return l.noted(ctx, j.Request)(l.Jobs.Restart(ctx, next, state.RandomID()))
 }

@@ -2,15 +2,12 @@ package local
 
 import (
 	"context"
-	"log/slog"
 
 	"seikan/db/state"
 	"seikan/engine/jobfile/job"
 	"seikan/engine/manage/savedjob"
 	"seikan/engine/manage/submit"
 	"seikan/engine/plan"
-	"seikan/engine/plugin"
-	"seikan/engine/runtime/checkpoint"
 )
 
 // Review compares a job file with the version that is stored with the job's state. review is nil if the file continues no
@@ -32,18 +29,12 @@ func (l *State) Review(ctx context.Context, r submit.Request, file *job.File) (n
 	}
 	planner := savedjob.Planner{Jobs: l.Jobs, Blobs: l.Master.Blobs, Unsaved: true}
 	planner.Build = func(ctx context.Context, row state.Job) (*plan.Plan, error) {
-		common, err := checkpoint.WithSavedRules(ctx, l.Jobs, l.Master.Blobs, plugin.Job{
-			Surveys:        true,
-			ID:             row.ID,
-			Log:            slog.New(slog.DiscardHandler),
-			Saved:          checkpoint.EnumeratorStates(l.Jobs, l.Master.Blobs, row.ID, l.HashKey().Key),
-			FindConnection: l.Connections().Find,
-			Identity:       func(context.Context) (string, error) { return name, nil },
-		})
+		j.ID, j.Restore = row.ID, true // the job has run, so it may keep unsupported options
+		prepared, err := l.Service().Prepare(ctx, j, nil)
 		if err != nil {
 			return nil, err
 		}
-		return plan.Build(ctx, file, common)
+		return prepared.Plan, nil
 	}
 	// The file of last is not passed, because it is stored without its secrets.
 	o, err := planner.Try(ctx, savedjob.Trial{Job: state.Job{ID: r.ID, Mode: row.Mode}, Last: &last})

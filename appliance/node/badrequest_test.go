@@ -37,7 +37,7 @@ func TestBadRequestsAreAnsweredAlikeByEveryNode(t *testing.T) {
 		cfg.HTTP = config.HTTP{Enabled: true, BindAddress: "127.0.0.1", MaxBodyBytes: 1 << 20} // port 0: any
 	})
 	const job = `{"env":{"job.mode":"BATCH"},"source":[{"plugin_name":"FakeSource","row.num":5,"schema":{"fields":{"id":"bigint"}}}],"sink":[{"plugin_name":"Assert","rules":{"row_rules":[{"rule_type":"MIN_ROW","rule_value":5}]}}]}`
-	done, err := c.nodes[0].jobAPI.Submit(t.Context(), submit.Request{Format: "json", Text: job})
+	done, err := c.nodes[0].services.Jobs.SubmitText(t.Context(), submit.Request{Format: "json", Text: job})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -131,7 +131,7 @@ func TestBadRequestsAreAnsweredAlikeByEveryNode(t *testing.T) {
 			t.Errorf("%s:%d has %d clients and a clock %v ahead", m.Host, m.Port, v.Clients, v.ClockAhead)
 		}
 	}
-	last, err := c.nodes[2].jobAPI.Submit(t.Context(), submit.Request{Format: "json", Text: job})
+	last, err := c.nodes[2].services.Jobs.SubmitText(t.Context(), submit.Request{Format: "json", Text: job})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -103,7 +103,7 @@ func TestInterruptedFormationStartsOver(t *testing.T) {
 	if l.node.Ready(t.Context()) || l.node.Disk.ClusterID() != "" {
 		t.Error("a cluster is formed though its state is not settled")
 	}
-	if _, err := l.node.jobAPI.Submit(t.Context(), submit.Request{Format: "hocon", Text: "env {}"}); err == nil {
+	if _, err := l.node.services.Jobs.SubmitText(t.Context(), submit.Request{Format: "hocon", Text: "env {}"}); err == nil {
 		t.Error("a job is accepted before the state is settled")
 	}
 	l.stop()

@@ -117,10 +117,10 @@ func TestFullStateRefusesSubmitsAndSaysWhatToDo(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.ended("1")
-	if _, err := s.jobAPI.Submit(t.Context(), submit.Request{ID: "1", Restore: true}); errors.Is(err, api.ErrStateFull) {
+	if _, err := s.services.Jobs.SubmitText(t.Context(), submit.Request{ID: "1", Restore: true}); errors.Is(err, api.ErrStateFull) {
 		t.Errorf("a job that was stopped cannot be restored: %v", err)
 	}
-	if _, err := s.jobAPI.Submit(t.Context(), submit.Request{ID: "2", Restore: true, Format: "json", Text: text}); !errors.Is(err, api.ErrStateFull) {
+	if _, err := s.services.Jobs.SubmitText(t.Context(), submit.Request{ID: "2", Restore: true, Format: "json", Text: text}); !errors.Is(err, api.ErrStateFull) {
 		t.Errorf("one that is new by that is accepted: %v", err)
 	}
 	if st, err := s.clusterAPI.Status(t.Context()); err != nil || len(st.Warnings) != 1 || !strings.Contains(st.Warnings[0], "max-bytes") {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"sync"
 	"time"
 
@@ -14,11 +13,9 @@ import (
 	"seikan/engine/foundation/conceal"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/secret"
-	"seikan/engine/jobfile/job"
+	"seikan/engine/manage/jobs"
 	"seikan/engine/manage/savedjob"
 	"seikan/engine/manage/verify"
-	"seikan/engine/plan"
-	"seikan/engine/plugin"
 )
 
 const (
@@ -108,7 +105,7 @@ func (s *Server) compareJob(ctx context.Context, q api.CompareRequest) (api.Comp
 
 // compareDefinitions compares the definitions of source and target of a job.
 func (s *Server) compareDefinitions(ctx context.Context, q api.CompareRequest) ([]report.Difference, error) {
-	p, err := consoleControl{s}.Plan(ctx, q.ID)
+	inspection, err := s.services.Jobs.InspectRun(ctx, q.ID)
 	if err != nil {
 		return nil, err
 	}
@@ -116,7 +113,7 @@ func (s *Server) compareDefinitions(ctx context.Context, q api.CompareRequest) (
 	if err := s.jobs.Audit(ctx, state.JobCompared, q.ID, state.AuditDetail{Actor: by}); err != nil {
 		return nil, err
 	}
-	differences, err := verify.Definitions(ctx, p)
+	differences, err := inspection.CompareDefinitions(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %s", state.ErrConflict, secret.Conceal(err.Error()))
 	}
@@ -125,7 +122,7 @@ func (s *Server) compareDefinitions(ctx context.Context, q api.CompareRequest) (
 
 // compare begins to compare source and target of a job, unless the operation has begun already.
 func (s *Server) compare(ctx context.Context, q api.CompareRequest) (*comparison, error) {
-	file, common, err := consoleControl{s}.ofRun(ctx, q.ID)
+	subject, err := s.services.Jobs.SubjectOf(ctx, q.ID)
 	if err != nil {
 		return nil, err
 	}
@@ -151,7 +148,7 @@ func (s *Server) compare(ctx context.Context, q api.CompareRequest) (*comparison
 		}
 		within, cancel := context.WithTimeout(running, limit)
 		defer cancel()
-		record, results := s.compared(within, file, common, q, rate)
+		record, results := s.compared(within, subject, q, rate)
 		message, detail := record.Event()
 		err := s.jobs.AddEvent(running, q.ID, state.ComparedKind, message, detail)
 		switch {
@@ -172,23 +169,17 @@ func (s *Server) compare(ctx context.Context, q api.CompareRequest) (*comparison
 }
 
 // compared compares source and target of a job.
-func (s *Server) compared(
-	ctx context.Context, file *job.File, common plugin.Job, q api.CompareRequest, rate int,
-) (verify.Record, []verify.Compared) {
+func (s *Server) compared(ctx context.Context, subject jobs.Subject, q api.CompareRequest, rate int) (verify.Record, []verify.Compared) {
 	began := time.Now()
-	failed := func(err error) (verify.Record, []verify.Compared) {
+	inspection, err := s.services.Jobs.Inspect(ctx, subject)
+	if errors.As(err, new(jobs.ElsewhereError)) {
+		err = fmt.Errorf("%w; run seikan verify with the job file on the node that has the data", err)
+	}
+	if err != nil {
 		return (*verify.Comparison)(nil).Record(began, q.Repair, advice.AboutSetup(err)), nil
 	}
-	common.Log = slog.New(slog.DiscardHandler)
-	p, err := plan.Build(ctx, file, common)
-	if err != nil {
-		return failed(err)
-	}
-	if err := reachable(p, s.network.Alone); err != nil {
-		return failed(fmt.Errorf("%w; run seikan verify with the job file on the node that has the data", err))
-	}
 	o := verify.Options{Keys: q.Keys, Limit: max(q.Limit, 1), Repair: true, Wait: q.Wait, RowsPerSecond: rate}
-	c, err := s.retryOf(ctx, p, common).Compare(ctx, savedjob.Compared{JobID: q.ID}, common, o)
+	c, err := inspection.Compare(ctx, o)
 	if err == nil && q.Repair {
 		err = c.Repair(ctx)
 	}
@@ -200,16 +191,6 @@ func (s *Server) compared(
 		return record, nil
 	}
 	return record, c.Results()
-}
-
-// reachable returns an error if a job's data may be on another host. anyFiles says that the files of all nodes are on this host.
-func reachable(p *plan.Plan, anyFiles bool) error {
-	for _, pipeline := range p.Pipelines {
-		if bound := pipeline.NodeBound(); bound.Reason != "" && !anyFiles {
-			return errors.New(bound.Reason)
-		}
-	}
-	return nil
 }
 
 // compareScheduled makes a comparison for savedjob.Service.Verify.

@@ -19,51 +19,20 @@ type consoleControl struct{ s *Server }
 var _ consoleapi.Control = consoleControl{}
 
 // Plugins implements consoleapi.Control.
-func (c consoleControl) Plugins() plugin.Job {
-	return plugin.Job{
-		Guard:          c.s.jobAPI.private,
-		Connections:    c.s.jobAPI.warm,
-		FindConnection: c.s.services.Connections.Find,
-		ReadUpload:     c.s.services.Uploads.Read,
-		HashKey:        c.s.services.HashKey.Key,
-	}
-}
+func (c consoleControl) Plugins() plugin.Job { return c.s.services.Jobs.Host.Plugins() }
 
 // Services implements consoleapi.Control.
 func (c consoleControl) Services() consoleapi.Services { return c.s.services }
 
 // Submit implements consoleapi.Control.
 func (c consoleControl) Submit(ctx context.Context, j *submit.Job) (string, error) {
-	row, err := c.s.jobAPI.submit(ctx, j)
+	row, err := c.s.services.Jobs.Submit(ctx, j)
 	return row.ID, err
 }
 
 // File implements consoleapi.Control.
 func (c consoleControl) File(ctx context.Context, id string) (*job.File, error) {
-	if err := c.s.jobs.CheckRun(ctx, id); err != nil {
-		return nil, err
-	}
-	row, err := c.s.jobs.Job(ctx, id)
-	if err != nil {
-		return nil, err
-	}
-	return c.s.jobAPI.opened(row)
-}
-
-// ofRun returns what is needed to plan a job outside its tasks, with the defaults of its current run.
-func (c consoleControl) ofRun(ctx context.Context, id string) (*job.File, plugin.Job, error) {
-	common := c.Plugins()
-	common.FindConnection = c.s.services.Connections.FindFor(id)
-	if err := c.s.jobs.CheckRun(ctx, id); err != nil {
-		return nil, common, err
-	}
-	row, err := c.s.jobs.Job(ctx, id)
-	if err != nil {
-		return nil, common, err
-	}
-	file, oldest, err := c.s.jobAPI.asPlanned(row)
-	common.OldestRelease = oldest
-	return file, common, err
+	return c.s.services.Jobs.File(ctx, id)
 }
 
 // Stop implements consoleapi.Control.

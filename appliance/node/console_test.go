@@ -67,7 +67,7 @@ func newConsoleCluster(t *testing.T, nodes int) *consoleTest {
 // submit runs a job to the status.
 func (c *consoleTest) submit(text string, until state.Status) string {
 	c.t.Helper()
-	j, err := c.nodes[0].jobAPI.Submit(c.t.Context(), submit.Request{Format: "hocon", Text: text})
+	j, err := c.nodes[0].services.Jobs.SubmitText(c.t.Context(), submit.Request{Format: "hocon", Text: text})
 	if err != nil {
 		c.t.Fatal(err)
 	}

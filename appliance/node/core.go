@@ -13,6 +13,7 @@ import (
 	"seikan/engine/manage/alert"
 	"seikan/engine/manage/connection"
 	"seikan/engine/manage/hashkey"
+	"seikan/engine/manage/jobs"
 	"seikan/engine/manage/savedjob"
 	"seikan/engine/manage/upload"
 	"seikan/engine/runtime/crash"
@@ -44,6 +45,7 @@ func assemble(c *core) *Server {
 	e := c.Env
 	s := &Server{core: c}
 	c.services = consoleapi.Services{
+		Jobs:        &jobs.Service{},
 		Saved:       &savedjob.Service{},
 		Connections: &connection.Service{},
 		Alerts:      &alert.Service{},

@@ -17,7 +17,7 @@ import (
 func TestADrainedNodeIsLeftWithoutARowReadTwice(t *testing.T) {
 	c := startCluster(t, 3)
 	ctx := t.Context()
-	job, err := c.nodes[0].jobAPI.Submit(ctx, submit.Request{Format: "hocon", Text: `
+	job, err := c.nodes[0].services.Jobs.SubmitText(ctx, submit.Request{Format: "hocon", Text: `
 		env { parallelism = 2, job.retry.times = 0, read_limit.rows_per_second = 600 }
 		source { FakeSource { row.num = 3000, split.num = 3, schema { fields { id = bigint, name = string } } } }
 		sink { Assert { rules { field_rules = [ { field_name = id, field_type = bigint, field_value = [ { rule_type = NOT_NULL } ] } ] } } }`})

@@ -33,7 +33,7 @@ func TestTasksOfAJobAreReported(t *testing.T) {
 	if err := rep.Report(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	j, err := s.jobAPI.Submit(t.Context(), submit.Request{Format: "hocon", Text: `env { parallelism = 2 }
+	j, err := s.services.Jobs.SubmitText(t.Context(), submit.Request{Format: "hocon", Text: `env { parallelism = 2 }
 		source { FakeSource { row.num = 10, schema { fields { id = bigint } } } }
 		sink { Assert { rules { row_rules = [ { rule_type = MIN_ROW, rule_value = 20 } ] } } }`})
 	if err != nil {

@@ -31,7 +31,7 @@ func TestJobsAreLimitedToTheAllowedFolders(t *testing.T) {
 		{outside + "/a", "Console {}", false}, {inside + "/links", "Console {}", false},
 		{inside + "/a", file(outside), false}, {inside + "/a", file(inside + "-2"), false}, {inside + "/a", database(inside + "/dangling"), false},
 	} {
-		j, err := c.nodes[0].jobAPI.Submit(t.Context(), submit.Request{Format: "hocon", Text: fmt.Sprintf("env { job.retry.times = 0 }\nsource { %s }\nsink { %s }", file(job.source), job.sink)})
+		j, err := c.nodes[0].services.Jobs.SubmitText(t.Context(), submit.Request{Format: "hocon", Text: fmt.Sprintf("env { job.retry.times = 0 }\nsource { %s }\nsink { %s }", file(job.source), job.sink)})
 		if err == nil {
 			j = c.ended(j.ID)
 		}

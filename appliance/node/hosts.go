@@ -73,7 +73,7 @@ func (h *hosts) Declared(ctx context.Context, row state.Job) (plan.LocalData, ma
 func (h *hosts) declaredIn(ctx context.Context, file *job.File) (data plan.LocalData, tags map[string]string) {
 	env, _ := plan.ParseEnv(file.Env)            // planning reports its problems
 	_ = fault.CatchPanic(h.s.Log, func() error { // it logs the panic, and planning fails the job for the same bug
-		data = plan.DeclaredLocalData(ctx, file, consoleControl{h.s}.Plugins())
+		data = plan.DeclaredLocalData(ctx, file, h.s.services.Jobs.Host.Plugins())
 		return nil
 	})
 	return data, env.Tags()

@@ -37,10 +37,10 @@ func (s *Server) methodTable() map[string]method {
 
 func (s *Server) jobMethods() []method {
 	return []method{
-		serve(api.MethodJobSubmit, serviceChecks, s.jobAPI.Submit),
-		serve(api.MethodJobRestore, serviceChecks, s.jobAPI.Submit),
+		serve(api.MethodJobSubmit, serviceChecks, s.services.Jobs.SubmitText),
+		serve(api.MethodJobRestore, serviceChecks, s.services.Jobs.SubmitText),
 		serve(api.MethodSetDesired, serviceChecks, func(ctx context.Context, q api.JobRequest) (state.Job, error) {
-			return s.jobAPI.SetDesired(ctx, q.ID, q.Want)
+			return s.services.Jobs.Stop(ctx, q.ID, q.Want)
 		}),
 		serve(api.MethodJob, rowsWithheld, s.jobAPI.job),
 		serve(api.MethodJobs, rowsWithheld, s.jobAPI.jobPage),

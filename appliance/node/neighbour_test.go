@@ -19,7 +19,7 @@ func TestSharedCheckpointNamespaceIsReported(t *testing.T) {
 	t.Parallel()
 	first, second := newLoner(t), newLoner(t)
 	first.serve()
-	if _, err := first.node.jobAPI.Submit(t.Context(), submit.Request{ID: "1", Format: "json", Text: small}); err != nil {
+	if _, err := first.node.services.Jobs.SubmitText(t.Context(), submit.Request{ID: "1", Format: "json", Text: small}); err != nil {
 		t.Fatal(err)
 	}
 	first.ended("1")
@@ -57,7 +57,7 @@ func TestJobsWithAChosenIDHaveAttemptsOfTheirOwn(t *testing.T) {
 	seen := map[int64]bool{}
 	for _, c := range []submit.Request{{ID: "1"}, {ID: "2"}, {}, {ID: "4", GeneratedID: true}} {
 		c.Format, c.Text = "json", small
-		j, err := l.node.jobAPI.Submit(t.Context(), c)
+		j, err := l.node.services.Jobs.SubmitText(t.Context(), c)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -53,7 +53,7 @@ sink { Console {} }`
 	write := `source { FakeSource { row.num = 1, schema { fields { id = int } } } }
 sink { LocalFile { path = "%s", file_format_type = text, data_save_mode = DROP_DATA } }`
 	refused := func(name, text string) {
-		j, err := c.nodes[0].jobAPI.Submit(t.Context(), submit.Request{Format: "hocon", Text: "env { parallelism = 1 }\n" + text})
+		j, err := c.nodes[0].services.Jobs.SubmitText(t.Context(), submit.Request{Format: "hocon", Text: "env { parallelism = 1 }\n" + text})
 		if err == nil {
 			j = c.ended(j.ID)
 			err = fmt.Errorf("%s: %s", j.Status, j.Error)
@@ -143,7 +143,7 @@ func TestTheKeytabsOfANodeServeJobsOnlyForALogin(t *testing.T) {
 
 func submitText(t *testing.T, c *testCluster, text string) (id string) {
 	t.Helper()
-	j, err := c.nodes[0].jobAPI.Submit(t.Context(), submit.Request{Format: "hocon", Text: text})
+	j, err := c.nodes[0].services.Jobs.SubmitText(t.Context(), submit.Request{Format: "hocon", Text: text})
 	if err != nil {
 		t.Fatal(err)
 	}

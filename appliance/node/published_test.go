@@ -24,7 +24,7 @@ func TestAFailedJobSaysWhatIsInItsTarget(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	j, err := c.nodes[0].jobAPI.Submit(t.Context(), submit.Request{Format: "hocon", Text: fmt.Sprintf(`
+	j, err := c.nodes[0].services.Jobs.SubmitText(t.Context(), submit.Request{Format: "hocon", Text: fmt.Sprintf(`
 		env { job.mode = BATCH, checkpoint.interval = 50, read_limit.rows_per_second = 300 }
 		source { LocalFile { path = "%[1]s/in", file_format_type = csv, schema { fields { id = int } } } }
 		sink { LocalFile { path = "%[1]s/out", tmp_path = "%[1]s/tmp", file_format_type = csv } }`, dir)})

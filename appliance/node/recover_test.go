@@ -32,7 +32,7 @@ func TestALostMajorityIsRecoveredLoudly(t *testing.T) {
 	c := startCluster(t, 3)
 	log := testlog.New()
 	c.also = slog.NewTextHandler(log, nil)
-	j, err := c.nodes[0].jobAPI.Submit(t.Context(), submit.Request{Format: "hocon", Text: `
+	j, err := c.nodes[0].services.Jobs.SubmitText(t.Context(), submit.Request{Format: "hocon", Text: `
 		env { parallelism = 1 }
 		source { FakeSource { row.num = 10, schema { fields { id = bigint } } } }
 		sink { Assert { rules { row_rules = [ { rule_type = MIN_ROW, rule_value = 10 } ] } } }`})

@@ -62,7 +62,7 @@ func (b restBackend) Jobs() *state.Jobs { return b.s.jobs }
 
 // Submit implements rest.Backend.
 func (b restBackend) Submit(ctx context.Context, job *submit.Job) (string, error) {
-	j, err := b.s.jobAPI.submit(ctx, job)
+	j, err := b.s.services.Jobs.Submit(ctx, job)
 	if errors.Is(err, api.ErrStateFull) {
 		err = &rest.Failure{Status: http.StatusInsufficientStorage, Message: err.Error()}
 	}
@@ -75,7 +75,7 @@ func (b restBackend) Stop(ctx context.Context, id string, savepoint bool) error 
 	if savepoint {
 		want = state.WantSavepoint
 	}
-	_, err := b.s.jobAPI.SetDesired(ctx, id, want)
+	_, err := b.s.services.Jobs.Stop(ctx, id, want)
 	return err
 }
 

@@ -59,7 +59,7 @@ func TestARestartedMasterKeepsItsPipelineUnlessItIsDrained(t *testing.T) {
 		wait.For(t, "the node runs its subtasks", func() bool { return len(slices.DeleteFunc(c.nodes[i].worker.Tasks(), isOther)) == want })
 	}
 	for range 2 {
-		_, err := c.nodes[first].jobAPI.Submit(ctx, submit.Request{Format: "hocon", Text: `
+		_, err := c.nodes[first].services.Jobs.SubmitText(ctx, submit.Request{Format: "hocon", Text: `
 			env { job.mode = STREAMING, job.retry.times = 0 }
 			source { FakeSource { row.num = 1, schema { fields { id = bigint } } } }
 			sink { Console {} }`})

@@ -175,7 +175,7 @@ func TestAFailedTableStopsAloneOnACluster(t *testing.T) {
 	c.signIn()
 	s := c.nodes[0]
 	start := func(text string) string {
-		j, err := s.jobAPI.Submit(t.Context(), submit.Request{Format: "hocon", Text: text})
+		j, err := s.services.Jobs.SubmitText(t.Context(), submit.Request{Format: "hocon", Text: text})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -17,7 +17,7 @@ func TestHistoryLeavesACluster(t *testing.T) {
 		cfg.HistoryJobExpire = time.Millisecond
 		cfg.History = config.History{MaxJobs: 10, MaxEvents: 1000, Archive: true}
 	})
-	j, err := c.nodes[1].jobAPI.Submit(t.Context(), submit.Request{Format: "hocon", Text: `env {}
+	j, err := c.nodes[1].services.Jobs.SubmitText(t.Context(), submit.Request{Format: "hocon", Text: `env {}
 		source { FakeSource { row.num = 10, schema { fields { id = bigint } } } }
 		sink { Assert { rules { row_rules = [ { rule_type = MIN_ROW, rule_value = 10 } ] } } }`})
 	if err != nil {

@@ -308,7 +308,7 @@ func TestSecretsCanBeEnteredAgainAfterTheKeyIsLost(t *testing.T) {
 	if _, err := callAdmin[api.Empty](t, l.node, "key.forget-hash-key", nil); err == nil {
 		t.Error("a readable hash key is deleted")
 	}
-	plain, err := l.node.jobAPI.Submit(ctx, submit.Request{Format: "hocon", Text: strings.Replace(hushed, "hush", "plain", 1)})
+	plain, err := l.node.services.Jobs.SubmitText(ctx, submit.Request{Format: "hocon", Text: strings.Replace(hushed, "hush", "plain", 1)})
 	noError(t, err)
 	awaitCheckpoint(t, l.node, plain.ID)
 	database := filepath.Join(t.TempDir(), "shop.db")
@@ -372,7 +372,7 @@ func TestSecretsCanBeEnteredAgainAfterTheKeyIsLost(t *testing.T) {
 	}
 	_, err = s.services.Saved.Save(ctx, savedjob.Request{Name: "hush", Text: hushed, Apply: savedjob.Resume})
 	noError(t, err)
-	_, err = s.jobAPI.Submit(ctx, submit.Request{ID: plain.ID, Restore: true, Format: "hocon", Text: strings.Replace(hushed, "hush", "plain", 1)})
+	_, err = s.services.Jobs.SubmitText(ctx, submit.Request{ID: plain.ID, Restore: true, Format: "hocon", Text: strings.Replace(hushed, "hush", "plain", 1)})
 	noError(t, err)
 	awaitCheckpoint(t, s, id)
 	awaitCheckpoint(t, s, plain.ID)

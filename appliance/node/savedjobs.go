@@ -2,14 +2,9 @@ package node
 
 import (
 	"context"
-	"log/slog"
 
-	"seikan/db/state"
 	"seikan/engine/foundation/release"
 	"seikan/engine/manage/savedjob"
-	"seikan/engine/plan"
-	"seikan/engine/plugin"
-	"seikan/engine/runtime/fault"
 )
 
 // outlasts is master.Cluster.Outlasts.
@@ -40,27 +35,7 @@ func (a *jobAPI) tryPlanHere(ctx context.Context, trial savedjob.Trial) (savedjo
 	if err != nil {
 		return savedjob.Outcome{}, err
 	}
-	planner := savedjob.Planner{Jobs: a.jobs, Blobs: a.Blobs, Build: a.planHere, Upgraded: release.JobChanges.In(oldest.release)}
+	planner := savedjob.Planner{Jobs: a.jobs, Blobs: a.Blobs, Build: a.services.Jobs.PlanVersion}
+	planner.Upgraded = release.JobChanges.In(oldest.release)
 	return planner.Try(ctx, trial)
-}
-
-// planHere is savedjob.Service.Build.
-func (a *jobAPI) planHere(ctx context.Context, row state.Job) (p *plan.Plan, err error) {
-	file, err := a.opened(row)
-	if err != nil {
-		return nil, err
-	}
-	oldest, err := a.gate.oldest(ctx)
-	if err != nil {
-		return nil, err
-	}
-	ctx, cancel := context.WithTimeout(ctx, savedjob.PlanWithin)
-	defer cancel()
-	err = fault.CatchPanic(a.Log, func() (err error) {
-		common := plugin.Job{Log: slog.New(slog.DiscardHandler), OldestRelease: oldest.release}
-		common.FindConnection = a.services.Connections.Find // a version is no run, so the groups of the caller count
-		p, err = a.build(ctx, row, file, common)
-		return err
-	})
-	return p, err
 }

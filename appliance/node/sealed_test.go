@@ -88,7 +88,7 @@ func TestJobsSealedWithAnotherKeyWaitAndTheNodeSaysSo(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := l.node.jobAPI.Submit(t.Context(), submit.Request{ID: "3", Format: "json", Text: row.Text}); err == nil || !strings.Contains(err.Error(), "job.name") || l.knows("3") {
+	if _, err := l.node.services.Jobs.SubmitText(t.Context(), submit.Request{ID: "3", Format: "json", Text: row.Text}); err == nil || !strings.Contains(err.Error(), "job.name") || l.knows("3") {
 		t.Errorf("a job is taken that nobody here can open: %v", err)
 	}
 	l.submit("2")
@@ -159,7 +159,7 @@ func TestSealedJobsWaitForTheKey(t *testing.T) {
 			t.Errorf("%s: no alarm goes off: %v", name, f.BackupAge)
 		}
 		secret := `{"env":{},"source":[{"plugin_name":"FakeSource","schema":{"fields":{"n":"int"}}}],"sink":[{"plugin_name":"Assert","password":"geheim","rules":{"row_rules":[{"rule_type":"MIN_ROW","rule_value":0}]}}]}`
-		if _, err := l.node.jobAPI.Submit(t.Context(), submit.Request{Format: "json", Text: secret}); err == nil || !strings.Contains(err.Error(), l.keyFile()) {
+		if _, err := l.node.services.Jobs.SubmitText(t.Context(), submit.Request{Format: "json", Text: secret}); err == nil || !strings.Contains(err.Error(), l.keyFile()) {
 			t.Errorf("%s: a secret is stored in clear: %v", name, err)
 		}
 		if err := os.Rename(hidden, l.keyFile()); err != nil {

@@ -163,7 +163,7 @@ func Start(ctx context.Context, o StartOptions) (s *Server, err error) {
 	s.keys.Jobs = s.jobs
 	s.jobAPI.ids = state.NewJobIDs(time.Now, nodeNumber(s.Raft.ID()))
 	s.startServices()
-	s.Master = &master.Cluster{Jobs: state.New(s.Raft.LeaderStore(), time.Now, state.RandomID).TellDropped(s.record.sampler.Dropped), Blobs: s.Blobs, Plan: s.jobAPI.plan, Missing: s.keys.Lacks, Outlasts: s.jobAPI.outlasts,
+	s.Master = &master.Cluster{Jobs: state.New(s.Raft.LeaderStore(), time.Now, state.RandomID).TellDropped(s.record.sampler.Dropped), Blobs: s.Blobs, Plan: s.services.Jobs.PlanRun, Missing: s.keys.Lacks, Outlasts: s.jobAPI.outlasts,
 		FindMissing: s.keys.FindSealed,
 		Node:        s.Raft.ID(), Lease: s.Config.Lease, Wait: s.Config.JobScheduleStrategy == "WAIT", LogStatsEvery: s.Config.PrintExecutionInfoEvery, Log: s.Log}
 	s.Master.Hosts = s.hosts
@@ -176,8 +176,8 @@ func Start(ctx context.Context, o StartOptions) (s *Server, err error) {
 		Jobs:          forwarding,
 		Blobs:         s.Blobs,
 		Owner:         s.Owner,
-		Plan:          s.jobAPI.planStarted,
-		Verify:        s.verifyRows,
+		Plan:          s.services.Jobs.PlanStarted,
+		Verify:        s.services.Jobs.VerifyCutover,
 		Dial:          s.peers.Dial,
 		DialLease:     s.peers.DialLease,
 		Alone:         s.isAlone,

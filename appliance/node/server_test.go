@@ -163,7 +163,7 @@ func TestAJobRunsOnACluster(t *testing.T) {
 		t.Run(fmt.Sprint(n), func(t *testing.T) {
 			c := startCluster(t, n)
 			began := time.Now()
-			j, err := c.nodes[n-1].jobAPI.Submit(t.Context(), submit.Request{Format: "hocon", Text: `
+			j, err := c.nodes[n-1].services.Jobs.SubmitText(t.Context(), submit.Request{Format: "hocon", Text: `
 				env { parallelism = 3 }
 				source { FakeSource { row.num = 1000, schema { fields { id = bigint, name = string } } } }
 				sink { Assert { rules { row_rules = [ { rule_type = MIN_ROW, rule_value = 3000 }, { rule_type = MAX_ROW, rule_value = 3000 } ] } } }`})

@@ -14,12 +14,15 @@ import (
 	"seikan/db/state"
 	"seikan/engine/foundation/clock"
 	"seikan/engine/foundation/outage"
+	"seikan/engine/jobfile/job"
 	"seikan/engine/manage/alert"
 	"seikan/engine/manage/connection"
 	"seikan/engine/manage/hashkey"
+	"seikan/engine/manage/jobs"
 	"seikan/engine/manage/savedjob"
 	"seikan/engine/manage/submit"
 	"seikan/engine/manage/upload"
+	"seikan/engine/plan"
 	"seikan/engine/runtime/rejected"
 	"seikan/web/api/chinese"
 )
@@ -30,6 +33,7 @@ func (s *Server) startServices() {
 	s.http.accounts = s.http.openAccounts()
 	s.http.accounts.EnableSSO(s.Config.SSO, sealer, s.jobAPI.gate.rechecksUsers)
 	s.leader.recheckUsers = s.http.accounts.RecheckUsers
+	s.startJobService()
 	*s.services.Saved = savedjob.Service{
 		Jobs:     s.jobs,
 		Seal:     s.keys.Seal,
@@ -40,7 +44,7 @@ func (s *Server) startServices() {
 		Node:     s.submitNode(),
 		Locate:   s.hosts.locateVersion,
 		TryPlan:  s.jobAPI.tryPlan,
-		Build:    s.jobAPI.planHere,
+		Build:    s.services.Jobs.PlanVersion,
 		Rejected: s.services.Rejected,
 		Alone:    func() bool { return len(s.leader.members()) == 1 },
 		Compare:  s.compareScheduled,
@@ -48,8 +52,11 @@ func (s *Server) startServices() {
 		Log:      s.Log,
 	}
 	s.Guard.RequireKey(s.usesGroups)
-	s.services.Saved.Exclusive = s.jobAPI.exclusive().Start
-	s.services.Saved.Plugins = consoleControl{s}.Plugins
+	s.services.Saved.Exclusive = s.services.Jobs.Exclusively
+	s.services.Saved.PlanFile = func(ctx context.Context, file *job.File) (*plan.Plan, error) {
+		return s.services.Jobs.Plan(ctx, jobs.Draft{File: file})
+	}
+	s.services.Saved.Plugins = s.services.Jobs.Host.Plugins
 	*s.services.Rejected = rejected.Service{Jobs: s.jobs, Blobs: s.Blobs, Write: s.retryRejected, AtMaster: s.changeRejected,
 		Unnamed: submit.Unnamed}
 	*s.services.HashKey = hashkey.Store{Jobs: s.jobs, Sealer: sealer,

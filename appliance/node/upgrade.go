@@ -16,7 +16,6 @@ import (
 	"seikan/engine/foundation/outage"
 	"seikan/engine/foundation/release"
 	"seikan/engine/jobfile/option"
-	"seikan/engine/runtime/master"
 )
 
 // upgradeGate holds back the options and defaults of a release until all members of the cluster run it.
@@ -168,14 +167,8 @@ func (g *upgradeGate) recordChanges(ctx context.Context, recorded map[string]str
 	return next, nil
 }
 
-// plannedRelease returns the plugin.Job.OldestRelease with which the master has planned the current run of a job.
-func plannedRelease(row state.Job) (string, error) {
-	if row.Shape == "" { // the run has no tasks
-		return release.Unreported, nil
-	}
-	summary, err := master.ReadPlanSummary(row.Shape)
-	if err != nil {
-		return "", err
-	}
-	return cmp.Or(summary.OldestRelease, release.Unreported), nil
-}
+// errUpgrading is a state.ErrConflict that passes with the upgrade.
+type errUpgrading struct{}
+
+func (errUpgrading) Error() string { return "the cluster is being upgraded" }
+func (errUpgrading) Unwrap() error { return state.ErrConflict }

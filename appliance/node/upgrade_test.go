@@ -3,7 +3,6 @@ package node
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 	"sync"
@@ -96,7 +95,7 @@ func TestNewOptionsAndDefaultsWaitForAllNodes(t *testing.T) {
 	s, other := c.masterAndOther()
 	addr := c.nodes[other].Addr()
 	submitted := func(options string) (state.Job, error) {
-		return s.jobAPI.Submit(t.Context(), submit.Request{Format: "hocon", Text: recentJob(options)})
+		return s.services.Jobs.SubmitText(t.Context(), submit.Request{Format: "hocon", Text: recentJob(options)})
 	}
 	// start returns a job whose tasks have been planned. It does not matter that the source fails then.
 	start := func(options string, upgraded bool) string {
@@ -172,22 +171,10 @@ func TestNewOptionsAndDefaultsWaitForAllNodes(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if p, err := c.nodes[other].jobAPI.planStarted(t.Context(), row, s.Log); err != nil || p.Has(release.Current) {
+	if p, err := c.nodes[other].services.Jobs.PlanStarted(t.Context(), row, s.Log); err != nil || p.Has(release.Current) {
 		t.Errorf("a run that began during the upgrade gets the new defaults after a failover: %v", err)
 	}
 
 	c.stopAndMiss(other, s)
 	start("added = true", true)
-}
-
-func TestARunOfAnOlderMasterKeepsItsDefaults(t *testing.T) {
-	t.Parallel()
-	for shape, want := range map[string]string{
-		`{"version":1,"pipelines":[]}`:                        release.Unreported,
-		fmt.Sprintf(`{"oldest_release":%q}`, release.Current): release.Current,
-	} {
-		if got, err := plannedRelease(state.Job{Shape: shape}); err != nil || got != want {
-			t.Errorf("%s: %s, %v", shape, got, err)
-		}
-	}
 }

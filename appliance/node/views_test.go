@@ -170,7 +170,7 @@ func TestHistoryHasTheNumbersOfTheRESTAPI(t *testing.T) {
 		cfg.RESTV1 = config.RESTV1{Enabled: true, Groups: map[string]bool{"DATA": true}}
 	})
 	const secret = "correct-horse-battery"
-	j, err := c.nodes[1].jobAPI.Submit(t.Context(), submit.Request{Format: "hocon", Text: `env { job.name = numbers, parallelism = 2 }
+	j, err := c.nodes[1].services.Jobs.SubmitText(t.Context(), submit.Request{Format: "hocon", Text: `env { job.name = numbers, parallelism = 2 }
 		source { FakeSource { row.num = 1000, password = "` + secret + `", schema { fields { id = bigint, name = string } } } }
 		sink { Assert { rules { row_rules = [ { rule_type = MIN_ROW, rule_value = 10 } ] } } }`})
 	if err != nil {

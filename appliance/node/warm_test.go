@@ -48,7 +48,7 @@ func TestClassloaderCacheModeKeepsConnectionsBetweenJobs(t *testing.T) {
 				t.Fatal(err)
 			}
 			for range 2 {
-				j, err := c.nodes[0].jobAPI.Submit(t.Context(), submit.Request{Format: "hocon", Text: `
+				j, err := c.nodes[0].services.Jobs.SubmitText(t.Context(), submit.Request{Format: "hocon", Text: `
 					env { parallelism = 1 }
 					source { FakeSource { row.num = 10, schema { fields { id = bigint }, primaryKey { name = pk, columnNames = [id] } } } }
 					sink { Jdbc { url = "jdbc:sqlite:` + path + `", driver = "org.sqlite.JDBC", generate_sink_sql = true, table = t } }`})

@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"log/slog"
 	"net/http"
 	"slices"
 	"strings"
@@ -15,10 +14,10 @@ import (
 	"seikan/engine/foundation/secret"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/job"
+	"seikan/engine/manage/jobs"
 	"seikan/engine/manage/savedjob"
 	"seikan/engine/manage/submit"
 	"seikan/engine/plan"
-	"seikan/engine/plugin"
 )
 
 // The formats of a job file.
@@ -62,12 +61,7 @@ func (a *API) parse(ctx context.Context, f *JobFile, opts job.Options) (*job.Fil
 
 // build plans the job of a file, which connects to its systems. The error is conf.Diagnostics if the file is wrong.
 func (a *API) build(ctx context.Context, file *job.File) (*plan.Plan, error) {
-	var common plugin.Job
-	if c := a.b.Control(); c != nil {
-		common = c.Plugins()
-	}
-	common.Log = slog.New(slog.DiscardHandler)
-	return plan.Build(ctx, file, common)
+	return a.jobService().Plan(ctx, jobs.Draft{File: file})
 }
 
 // So many job files connect to their systems at once, and for so long.

@@ -3,10 +3,9 @@ package api
 import (
 	"context"
 
-	"seikan/db/state"
 	"seikan/engine/jobfile/job"
+	"seikan/engine/manage/jobs"
 	"seikan/engine/manage/submit"
-	"seikan/engine/plan"
 	"seikan/engine/plugin"
 )
 
@@ -15,7 +14,7 @@ import (
 type Control interface {
 	// Plugins returns what this node gives to the plugins of a job, so that a file is checked as it would run.
 	Plugins() plugin.Job
-	// Services returns what manages saved jobs, connections and alerts.
+	// Services returns what manages jobs, saved jobs, connections and alerts.
 	Services() Services
 	// Submit records a job and returns its ID.
 	Submit(ctx context.Context, j *submit.Job) (id string, err error)
@@ -24,12 +23,6 @@ type Control interface {
 	// Compare begins to compare source and target of a job, and to repair the target. An event of the kind state.ComparedKind has
 	// the result.
 	Compare(ctx context.Context, id string, repair bool) error
-	// Resync asks a job to copy a table again, see state.Jobs.RequestResync.
-	Resync(ctx context.Context, id, table string, prune bool) (state.Resync, error)
-	// CutOver asks a job to cut over, see state.Jobs.RequestCutover.
-	CutOver(ctx context.Context, id string, o state.CutoverOptions) (state.Cutover, error)
-	// Plan plans a job as its current run is planned, to read its sources and targets from this node.
-	Plan(ctx context.Context, id string) (*plan.Plan, error)
 	// Stop cancels a job, or stops it with a savepoint. It does not wait for the end.
 	Stop(ctx context.Context, id string, savepoint bool) error
 	// Drain moves the tasks of a node elsewhere, or lets it take tasks again.
@@ -40,4 +33,12 @@ type Control interface {
 	Remove(ctx context.Context, node string) error
 	// MakeMaster transfers leadership to a node.
 	MakeMaster(ctx context.Context, node string) error
+}
+
+// jobService returns that of the node or, without a cluster, one that can only plan files.
+func (a *API) jobService() *jobs.Service {
+	if c := a.b.Control(); c != nil {
+		return c.Services().Jobs
+	}
+	return &jobs.Service{}
 }

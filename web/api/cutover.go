@@ -258,17 +258,17 @@ func (a *API) planCutover(c *Call) error {
 	if err != nil {
 		return err
 	}
-	p, err := control.Plan(c.ctx(), c.Param("job"))
+	inspection, err := control.Services().Jobs.InspectRun(c.ctx(), c.Param("job"))
 	if err != nil {
 		return refused(err)
 	}
 	out := CutoverPlan{}
-	for _, pipeline := range p.Pipelines {
+	for _, pipeline := range inspection.Plan.Pipelines {
 		if source, ok := pipeline.Source.Source.(plugin.Releaser); ok && source.Retained() != "" {
 			out.HasSlot = true
 		}
 	}
-	out.Applied, out.Remaining, err = verify.PlanDefinitions(c.ctx(), p)
+	out.Applied, out.Remaining, err = verify.PlanDefinitions(c.ctx(), inspection.Plan)
 	out.Compared = !errors.Is(err, verify.ErrNoDefinitions)
 	if err != nil && out.Compared {
 		return refused(submit.Conflict("the definitions cannot be compared: %s", secret.Conceal(err.Error())))
@@ -286,7 +286,7 @@ func (a *API) cutOverJob(c *Call) error {
 	if err := c.body(&options); err != nil {
 		return err
 	}
-	begun, err := control.CutOver(c.ctx(), c.Param("job"), options)
+	begun, err := control.Services().Jobs.CutOver(c.ctx(), c.Param("job"), options)
 	if err != nil {
 		return refused(err)
 	}

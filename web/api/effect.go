@@ -8,7 +8,7 @@ import (
 
 	"seikan/db"
 	"seikan/db/state"
-	"seikan/engine/manage/savedjob"
+	"seikan/engine/manage/jobs"
 	"seikan/engine/manage/submit"
 )
 
@@ -104,7 +104,7 @@ func (a *API) jobEffect(c *Call) error {
 			out.Allowed, out.Reason = false, stillRuns(h.Job)
 			break
 		}
-		if err := savedjob.CheckNotCutOver(c.ctx(), a.b.Jobs(), h.Job.ID); err != nil {
+		if err := jobs.CheckNotCutOver(c.ctx(), a.b.Jobs(), h.Job.ID); err != nil {
 			out.Allowed, out.Reason = false, sentenceOf(err)
 			break
 		}

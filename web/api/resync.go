@@ -27,7 +27,7 @@ func (a *API) resyncTable(c *Call) error {
 	}
 	request := a.b.Jobs().RequestResync
 	if control := a.b.Control(); control != nil {
-		request = control.Resync
+		request = control.Services().Jobs.Resync
 	}
 	resync, err := request(c.ctx(), c.Param("job"), q.Table, q.Prune)
 	if err != nil {

@@ -14,6 +14,7 @@ import (
 	"seikan/engine/manage/alert"
 	"seikan/engine/manage/connection"
 	"seikan/engine/manage/hashkey"
+	"seikan/engine/manage/jobs"
 	"seikan/engine/manage/savedjob"
 	"seikan/engine/manage/schedule"
 	"seikan/engine/manage/upload"
@@ -22,6 +23,7 @@ import (
 
 // Services manage saved jobs, connections and alerts. The command line uses the same ones.
 type Services struct {
+	Jobs        *jobs.Service
 	Saved       *savedjob.Service
 	Connections *connection.Service
 	Alerts      *alert.Service

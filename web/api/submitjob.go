@@ -5,7 +5,6 @@ import (
 	"errors"
 	"net/http"
 
-	"seikan/db"
 	"seikan/db/state"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/job"
@@ -158,7 +157,8 @@ func (a *API) actOnJob(c *Call) error {
 		if !row.Status.Ended() {
 			return &Problem{Status: http.StatusConflict, Code: "conflict", Detail: stillRuns(row)}
 		}
-		id, err = a.rerun(c, control, row)
+		row, err = control.Services().Jobs.Rerun(c.ctx(), row)
+		id = row.ID
 	default:
 		return badParameter("action: expected savepoint, cancel, restore or rerun, not %q.", clip(q.Action))
 	}
@@ -170,29 +170,6 @@ func (a *API) actOnJob(c *Call) error {
 		return refused(err)
 	}
 	return c.answer(NewJobID{JobID: id})
-}
-
-// rerun starts a job with the file of another one.
-func (a *API) rerun(c *Call, control Control, row state.Job) (id string, err error) {
-	if err := savedjob.CheckNotCutOver(c.ctx(), a.b.Jobs(), row.ID); err != nil {
-		return "", err
-	}
-	file, err := control.File(c.ctx(), row.ID)
-	if err != nil {
-		return "", err
-	}
-	r := submit.Request{Name: row.Name, Filled: true}
-	source, err := a.b.Jobs().SourceOf(db.Stale(c.ctx()), row.ID)
-	if err == nil {
-		r.Source, r.SourceFormat = source.Text, source.Format
-	} else if !errors.Is(err, state.ErrNotFound) {
-		return "", err
-	}
-	j, err := submit.FromFile(r, file)
-	if err != nil {
-		return "", err
-	}
-	return control.Submit(c.ctx(), j)
 }
 
 // refused says why a job or a node was not changed.

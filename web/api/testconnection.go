@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"net/http"
 	"strings"
 	"time"
@@ -59,10 +58,7 @@ func (a *API) testConnection(c *Call) error {
 	if connect == nil {
 		return badParameter("block: the %s %q has no connection to test.", in.Kind, clip(name))
 	}
-	var common plugin.Job
-	if control := a.b.Control(); control != nil {
-		common = control.Plugins()
-	}
+	common := a.jobService().Host.Plugins()
 	if block, err = common.Resolve(c.ctx(), spec, block); err != nil {
 		return wrongFile(err)
 	}
@@ -80,7 +76,7 @@ func (a *API) testConnection(c *Call) error {
 		return err
 	}
 
-	common.Log, common.Env = slog.New(slog.DiscardHandler), file.Env
+	common.Env = file.Env
 	began := time.Now()
 	found, err := connect(ctx, common, options, in.Search)
 	if err != nil {

@@ -19,6 +19,7 @@ import (
 	"seikan/db/state"
 	_ "seikan/engine/connector/jdbc"
 	"seikan/engine/jobfile/job"
+	"seikan/engine/manage/jobs"
 	"seikan/engine/manage/submit"
 	"seikan/engine/plugin"
 	_ "seikan/engine/transform/llm"
@@ -37,6 +38,7 @@ type controller = Control
 
 func (e *editing) Control() Control    { return e }
 func (e *editing) Plugins() plugin.Job { return plugin.Job{} }
+func (e *editing) Services() Services  { return Services{Jobs: &jobs.Service{}} }
 func (e *editing) File(context.Context, string) (*job.File, error) {
 	return job.Parse("job.hocon", []byte(e.file), job.Options{})
 }

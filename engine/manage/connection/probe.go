@@ -5,13 +5,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"strings"
 	"time"
 
 	"seikan/db/state"
 	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
+	"seikan/engine/manage/jobs"
 	"seikan/engine/manage/submit"
 	"seikan/engine/manage/wording"
 	"seikan/engine/plugin"
@@ -66,7 +66,8 @@ func (s *Service) Probe(ctx context.Context, c state.Connection, guard pathguard
 	var found plugin.Connection
 	options, problems := factory.Spec.ForConnection().Parse(block)
 	if err = problems.Err(); err == nil {
-		common := plugin.Job{Guard: guard, Env: conf.ObjectOf(), Log: slog.New(slog.DiscardHandler)}
+		common := jobs.Host{Guard: guard}.Plugins()
+		common.Env = conf.ObjectOf()
 		found, err = factory.Connect(ctx, common, options, "")
 	}
 	out := Result{System: found.System, TookMS: time.Since(began).Milliseconds(), Tables: len(found.Tables), MoreTables: found.More}

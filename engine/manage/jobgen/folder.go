@@ -16,6 +16,7 @@ import (
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/job"
+	"seikan/engine/manage/jobs"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/fit"
@@ -176,9 +177,9 @@ func (c Copy) planSink(ctx context.Context, t table) (plan.SinkTable, error) {
 	if err != nil {
 		return plan.SinkTable{}, errors.New("a name or path cannot be written in a job file") // the parser's error may quote a secret
 	}
-	common := c.From.job()
-	common.HashKey = func(context.Context) ([]byte, error) { return make([]byte, 32), nil } // no row is read
-	p, err := plan.Build(ctx, parsed, common)
+	service := jobs.Service{Host: jobs.Host{ReadUpload: c.From.readUpload}}
+	service.Host.HashKey = func(context.Context) ([]byte, error) { return make([]byte, 32), nil } // no row is read
+	p, err := service.Plan(ctx, jobs.Draft{File: parsed})
 	if err != nil {
 		return plan.SinkTable{}, err
 	}

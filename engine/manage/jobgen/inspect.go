@@ -3,7 +3,6 @@ package jobgen
 import (
 	"context"
 	"errors"
-	"log/slog"
 	"maps"
 	"os"
 	"slices"
@@ -17,6 +16,7 @@ import (
 	"seikan/engine/foundation/conceal"
 	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/conf"
+	"seikan/engine/manage/jobs"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/location"
 	"seikan/engine/record"
@@ -49,12 +49,10 @@ const (
 )
 
 // unlogged is the job of plugins that are only looked at.
-var unlogged = plugin.Job{Parallelism: 1, Log: slog.New(slog.DiscardHandler)}
+var unlogged = jobs.Host{}.Plugins()
 
 func (p Endpoint) job() plugin.Job {
-	out := unlogged
-	out.ReadUpload = p.readUpload
-	return out
+	return jobs.Host{ReadUpload: p.readUpload}.Plugins()
 }
 
 // Inspect determines how to read the data at a place for a target, from about size bytes of it.

@@ -3,7 +3,6 @@ package savedjob
 import (
 	"cmp"
 	"context"
-	"log/slog"
 	"slices"
 	"time"
 
@@ -13,7 +12,6 @@ import (
 	"seikan/engine/jobfile/job"
 	"seikan/engine/manage/schedule"
 	"seikan/engine/manage/submit"
-	"seikan/engine/plan"
 	"seikan/engine/plugin"
 )
 
@@ -276,9 +274,7 @@ func missingIn(a, b time.Time) string {
 
 // replacedBy plans a job, which changes nothing, and returns the data that a run would delete.
 func (v *Service) replacedBy(ctx context.Context, file *job.File) ([]plugin.Dataset, error) {
-	common := v.Plugins()
-	common.Log = slog.New(slog.DiscardHandler)
-	p, err := plan.Build(ctx, file, common)
+	p, err := v.PlanFile(ctx, file)
 	if err != nil {
 		return nil, err
 	}

@@ -25,8 +25,8 @@ func nameTemplate(file *job.File) string {
 }
 
 // storedRun returns a run with its file, whose secrets cannot be used.
-func (r Retry) storedRun(ctx context.Context, jobID string) (state.Job, *job.File, error) {
-	run, err := r.Jobs.Job(ctx, jobID)
+func (l Lineage) storedRun(ctx context.Context, jobID string) (state.Job, *job.File, error) {
+	run, err := l.Jobs.Job(ctx, jobID)
 	if err != nil {
 		return run, nil, err
 	}
@@ -35,18 +35,18 @@ func (r Retry) storedRun(ctx context.Context, jobID string) (state.Job, *job.Fil
 }
 
 // newestRun returns the last run of the job to which a run with this identity belongs.
-func (r Retry) newestRun(ctx context.Context, run state.Job, name, path string) (state.Job, error) {
-	template := nameTemplate(r.Plan.File())
+func (l Lineage) newestRun(ctx context.Context, run state.Job, name, path string) (state.Job, error) {
+	template := nameTemplate(l.Plan.File())
 	if template == "" || name == "" {
-		last, err := r.Jobs.SameJob(ctx, name, path, 1)
+		last, err := l.Jobs.SameJob(ctx, name, path, 1)
 		if err != nil || len(last) == 0 {
 			return run, err
 		}
-		return r.Jobs.Job(ctx, last[0].ID)
+		return l.Jobs.Job(ctx, last[0].ID)
 	}
-	candidates, err := r.Jobs.WrittenAlike(ctx, name, template, examinedRuns)
+	candidates, err := l.Jobs.WrittenAlike(ctx, name, template, examinedRuns)
 	for _, id := range candidates {
-		other, file, err := r.storedRun(ctx, id)
+		other, file, err := l.storedRun(ctx, id)
 		if err != nil || other.Name == name || nameTemplate(file) == template {
 			return other, err
 		}
@@ -55,18 +55,18 @@ func (r Retry) newestRun(ctx context.Context, run state.Job, name, path string) 
 }
 
 // savedJobNamed returns the saved job whose runs get a name, or state.ErrNotFound.
-func (r Retry) savedJobNamed(ctx context.Context, name string) (state.SavedJob, error) {
-	s, err := r.Jobs.SavedJob(ctx, name)
+func (l Lineage) savedJobNamed(ctx context.Context, name string) (state.SavedJob, error) {
+	s, err := l.Jobs.SavedJob(ctx, name)
 	if !errors.Is(err, state.ErrNotFound) {
 		return s, err
 	}
-	all, err := r.Jobs.SavedJobHeads(ctx)
+	all, err := l.Jobs.SavedJobHeads(ctx)
 	if err != nil {
 		return s, err
 	}
 	for _, head := range all {
 		if fillsTo(head.Name, name) {
-			return r.Jobs.SavedJob(ctx, head.Name)
+			return l.Jobs.SavedJob(ctx, head.Name)
 		}
 	}
 	return s, state.ErrNotFound

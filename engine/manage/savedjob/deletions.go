@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"log/slog"
 	"slices"
 	"time"
 
@@ -112,9 +111,7 @@ func (v *Service) examine(ctx context.Context, d *deletion, outputs []plan.Outpu
 func (v *Service) dropperOf(ctx context.Context, d deletion, file *job.File) (plugin.Dropper, error) {
 	ctx, cancel := context.WithTimeout(ctx, systemWithin)
 	defer cancel()
-	common := v.Plugins()
-	common.Log = slog.New(slog.DiscardHandler)
-	sink, err := d.Output.Open(ctx, file, common)
+	sink, err := d.Output.Open(ctx, file, v.Plugins())
 	if err != nil {
 		return nil, err
 	}

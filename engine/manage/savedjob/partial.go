@@ -13,53 +13,53 @@ import (
 	"seikan/engine/plan"
 )
 
-// isPartial reports whether other runs of a job may write other rows to the same targets.
-func (r Retry) isPartial(ctx context.Context, of Compared, repairs bool) (bool, error) {
+// IsPartial reports whether other runs of a job may write other rows to the same targets.
+func (l Lineage) IsPartial(ctx context.Context, of Compared, repairs bool) (bool, error) {
 	if of.JobID != "" {
-		if selected, err := isSelectedByParameters(ctx, r.Jobs, of.JobID); selected || err != nil {
+		if selected, err := isSelectedByParameters(ctx, l.Jobs, of.JobID); selected || err != nil {
 			return selected, err
 		}
-		if unplaced, err := hasUnplacedVariables(ctx, r.Jobs, of.JobID); unplaced || err != nil {
+		if unplaced, err := hasUnplacedVariables(ctx, l.Jobs, of.JobID); unplaced || err != nil {
 			return unplaced, err
 		}
 	}
 	switch {
-	case r.Plan.Env.Mirror && r.Plan.Env.Streaming: // its targets have no rows of other runs
+	case l.Plan.Env.Mirror && l.Plan.Env.Streaming: // its targets have no rows of other runs
 		return false, nil
-	case r.Plan.RowsVary():
+	case l.Plan.RowsVary():
 		return true, nil
-	case !r.Plan.HasVariableSource():
+	case !l.Plan.HasVariableSource():
 		return false, nil
-	case nameTemplate(r.Plan.File()) != "": // the runs for other sources have other names
+	case nameTemplate(l.Plan.File()) != "": // the runs for other sources have other names
 		return true, nil
 	}
-	runs, err := r.relatedRuns(ctx, of)
+	runs, err := l.relatedRuns(ctx, of)
 	if err != nil {
 		return false, err
 	}
 	if len(runs) == 0 { // the extra rows may be anyone's: a comparison reports them, and a repair keeps them
 		return repairs, nil
 	}
-	return r.hadOtherSource(ctx, runs)
+	return l.hadOtherSource(ctx, runs)
 }
 
 // relatedRuns returns the IDs of the job's runs and, because it may have been renamed, of those that write a source's address alike.
-func (r Retry) relatedRuns(ctx context.Context, of Compared) (ids []string, _ error) {
-	if r.Jobs == nil {
+func (l Lineage) relatedRuns(ctx context.Context, of Compared) (ids []string, _ error) {
+	if l.Jobs == nil {
 		return nil, nil
 	}
-	for _, template := range r.Plan.SourceTemplates() {
-		alike, err := r.Jobs.WrittenAlike(ctx, "", template, examinedRuns)
+	for _, template := range l.Plan.SourceTemplates() {
+		alike, err := l.Jobs.WrittenAlike(ctx, "", template, examinedRuns)
 		if err != nil {
 			return nil, err
 		}
 		ids = append(ids, alike...)
 	}
-	id, err := r.identityOf(ctx, of)
+	id, err := l.identityOf(ctx, of)
 	if err != nil || id.String() == "" {
 		return ids, err
 	}
-	runs, err := r.Jobs.SameJob(ctx, id.Name, id.File, examinedRuns)
+	runs, err := l.Jobs.SameJob(ctx, id.Name, id.File, examinedRuns)
 	for _, run := range runs {
 		ids = append(ids, run.ID)
 	}
@@ -69,10 +69,10 @@ func (r Retry) relatedRuns(ctx context.Context, of Compared) (ids []string, _ er
 
 // hadOtherSource reports whether one of some runs has filled the same systems from other ones. Only that tells
 // a variable that chooses among databases from one that keeps an address out of the file.
-func (r Retry) hadOtherSource(ctx context.Context, runs []string) (bool, error) {
-	sources, sinks := plan.Addresses(r.Plan.File().Source), plan.Addresses(r.Plan.File().Sink)
+func (l Lineage) hadOtherSource(ctx context.Context, runs []string) (bool, error) {
+	sources, sinks := plan.Addresses(l.Plan.File().Source), plan.Addresses(l.Plan.File().Sink)
 	for _, id := range runs {
-		_, file, err := r.storedRun(ctx, id)
+		_, file, err := l.storedRun(ctx, id)
 		if err != nil {
 			return false, err
 		}
@@ -83,16 +83,16 @@ func (r Retry) hadOtherSource(ctx context.Context, runs []string) (bool, error) 
 	return false, nil
 }
 
-func (r Retry) identityOf(ctx context.Context, of Compared) (submit.Identity, error) {
+func (l Lineage) identityOf(ctx context.Context, of Compared) (submit.Identity, error) {
 	if of.JobID == "" {
-		j := submit.Job{Request: submit.Request{Path: of.Path}, Env: r.Plan.Env}
+		j := submit.Job{Request: submit.Request{Path: of.Path}, Env: l.Plan.Env}
 		return j.Identity(), nil
 	}
-	run, err := r.Jobs.Job(ctx, of.JobID)
+	run, err := l.Jobs.Job(ctx, of.JobID)
 	if err != nil {
 		return submit.Identity{}, err
 	}
-	name, path, err := r.Jobs.Identity(ctx, run)
+	name, path, err := l.Jobs.Identity(ctx, run)
 	return submit.Identity{Name: name, File: path}, err
 }
 

@@ -50,6 +50,8 @@ type Service struct {
 	Exclusive func(ctx context.Context, run *state.Submit, write func() error) error
 	// TryPlan is Planner.Try on the node that plans the job's runs.
 	TryPlan func(context.Context, Trial) (Outcome, error)
+	// PlanFile plans a file on this node as a new run would be planned.
+	PlanFile func(context.Context, *job.File) (*plan.Plan, error)
 	// Build plans a job on this node without starting it.
 	Build    func(context.Context, state.Job) (*plan.Plan, error)
 	Rejected *rejected.Service // also for its checkpoint storage

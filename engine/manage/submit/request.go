@@ -38,6 +38,8 @@ type Request struct {
 	// Command is the command that runs the job without a cluster, and Variables are those of the job file. Neither has secrets.
 	Command   string            `json:"-"`
 	Variables map[string]string `json:"-"`
+	// Scheduled indicates that a schedule of local mode starts the job, which may then keep the options that Unsupported finds.
+	Scheduled bool `json:"-"`
 	// Filled indicates that the client has replaced the variables and decoded the secrets in Text, and checked it: what looks like a
 	// variable is text.
 	Filled bool `json:"filled,omitempty"`

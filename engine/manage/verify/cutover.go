@@ -11,9 +11,9 @@ import (
 )
 
 // ForCutover compares all rows of a job that has caught up, for task.Environment.Verify.
-func ForCutover(ctx context.Context, p *plan.Plan, common plugin.Job) ([]cutover.VerifiedTarget, error) {
+func ForCutover(ctx context.Context, p *plan.Plan, common plugin.Job, build Build) ([]cutover.VerifiedTarget, error) {
 	common.Log = slog.New(slog.DiscardHandler)
-	c, err := Job(ctx, p, common, Options{Limit: 1, Repair: true, Partial: !p.Env.Mirror})
+	c, err := Job(ctx, p, common, Options{Limit: 1, Repair: true, Build: build, Partial: !p.Env.Mirror})
 	if err != nil {
 		return nil, err
 	}

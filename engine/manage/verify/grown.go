@@ -5,10 +5,14 @@ import (
 	"fmt"
 	"slices"
 
+	"seikan/engine/jobfile/job"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
+
+// Build plans a job file.
+type Build func(context.Context, *job.File, plugin.Job) (*plan.Plan, error)
 
 // growingSource is a source whose columns follow its rows, so that a new plan may have other columns than the job that wrote the targets.
 type growingSource interface {
@@ -20,7 +24,7 @@ func (c *Comparison) open(ctx context.Context, o Options) error {
 	if err := c.openPlanned(ctx, o); err != nil {
 		return err
 	}
-	grown, err := c.grownPlan(ctx)
+	grown, err := c.grownPlan(ctx, o.Build)
 	if err != nil || grown == nil {
 		return err
 	}
@@ -29,7 +33,7 @@ func (c *Comparison) open(ctx context.Context, o Options) error {
 }
 
 // grownPlan returns a plan whose sources have the columns of the opened targets, or nil if c.plan is one.
-func (c *Comparison) grownPlan(ctx context.Context) (*plan.Plan, error) {
+func (c *Comparison) grownPlan(ctx context.Context, build Build) (*plan.Plan, error) {
 	states := map[int]*plugin.State{}
 	for i, pipeline := range c.plan.Pipelines {
 		source, ok := pipeline.Source.Source.(growingSource)
@@ -54,7 +58,7 @@ func (c *Comparison) grownPlan(ctx context.Context) (*plan.Plan, error) {
 		}
 		return c.common.Saved(ctx, pipeline)
 	}
-	return plan.Build(ctx, c.plan.File(), common)
+	return build(ctx, c.plan.File(), common)
 }
 
 // storedColumns returns the definition of a target that has a table of a pipeline's source under the names of its columns, or nil.

@@ -31,6 +31,8 @@ type Options struct {
 	CheckRepair func(context.Context) error
 	// RowsPerSecond limits how fast each side is read; 0 means no limit.
 	RowsPerSecond int
+	// Build plans the job again if the columns of a source follow its rows.
+	Build Build
 
 	// For tests:
 	withoutChecksums bool

@@ -22,13 +22,13 @@ var (
 // Retry writes rejected rows, the newest first, to their targets, and returns by ID why it has not written the others. It never replaces a
 // row by an older version: if source and target are tables with a key, it copies the source's present row as Repair does, and otherwise it
 // adds only rows that the source still has and the target lacks.
-func Retry(ctx context.Context, p *plan.Plan, common plugin.Job, rows []rejected.Row) (map[string]error, error) {
+func Retry(ctx context.Context, p *plan.Plan, common plugin.Job, build Build, rows []rejected.Row) (map[string]error, error) {
 	c := &Comparison{plan: p, common: common}
 	problems := map[string]error{}
 	if !slices.ContainsFunc(rows, func(r rejected.Row) bool { return r.Values != nil }) {
 		return nil, errNotFromSink
 	}
-	if err := c.open(ctx, Options{Repair: true}); err != nil {
+	if err := c.open(ctx, Options{Repair: true, Build: build}); err != nil {
 		return nil, fmt.Errorf("a retry must rule out newer changes: %w", err)
 	}
 	byTarget := map[*target][]retried{}
