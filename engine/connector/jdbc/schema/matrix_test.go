@@ -1,0 +1,47 @@
+package schema
+
+import (
+	"testing"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/connector/jdbc/jdbcurl"
+	"seikan/engine/connector/jdbc/mysql"
+	"seikan/engine/connector/jdbc/sqltext"
+	"seikan/engine/plugin/typemap/typemaptest"
+	"seikan/engine/record"
+)
+
+// tableFor returns a table of MySQL whose input has one column.
+func tableFor(in record.Column) *Table {
+	return &Table{Target: dialect.Target{
+		Dialect: mysql.New(&jdbcurl.Target{Product: jdbcurl.MySQL}),
+		Input:   (&record.Schema{Columns: []record.Column{in}}).Freeze(),
+		Columns: []string{in.Name},
+	}}
+}
+
+func TestMatrixOfEvolvedTypes(t *testing.T) {
+	typemaptest.Matrix(t, "evolved", func(stored, in record.Column) byte {
+		if wide, needed := tableFor(in).widened(stored, in); needed {
+			return typemaptest.TypeMark(wide, in)
+		}
+		return '.'
+	})
+}
+
+func TestMatrixOfOutgrownTypes(t *testing.T) {
+	typemaptest.Matrix(t, "outgrown", func(stored, in record.Column) byte {
+		return typemaptest.Mark(outgrows(in, stored, false))
+	})
+}
+
+func TestMatrixOfTypesThatACutoverReports(t *testing.T) {
+	typemaptest.Matrix(t, "reported", func(stored, in record.Column) byte {
+		c := tableComparison{design: &design{
+			flavor:  sqltext.MySQL,
+			defined: &Definitions{flavor: sqltext.PostgreSQL},
+			layout:  &dialect.Layout{Columns: []dialect.LayoutColumn{{Type: in.Source}}},
+		}}
+		return typemaptest.Mark(c.isNarrower(&columnPair{want: in, stored: stored}))
+	})
+}
