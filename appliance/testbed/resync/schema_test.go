@@ -5,6 +5,8 @@ package resync
 import (
 	"strings"
 	"testing"
+
+	"seikan/appliance/testbed/seeds"
 )
 
 func TestSchemaChangesPassThroughTransforms(t *testing.T) {
@@ -123,6 +125,22 @@ func TestAShardKeepsItsValuesWhenAnotherOneIsAltered(t *testing.T) {
 	j.has(rows, "1 1.100 100, 2 2.222 200")
 	j.source.run("ALTER TABLE b MODIFY v decimal(8,1)")
 	j.has(rows, "1 1.1 100, 2 2.2 200")
+}
+
+func TestAShardKeepsTheDigitsOfItsTimes(t *testing.T) {
+	seeds.Variation(t)
+	t.Parallel()
+	j := newJob(t, "mysql", "postgres")
+	j.source.run("CREATE TABLE a (id int PRIMARY KEY, v datetime(6)); CREATE TABLE b LIKE a; " +
+		"INSERT INTO b VALUES (2, '2026-01-01 10:00:00.123456')")
+	j.tables = "a b"
+	j.options = "schema-changes.enabled = true"
+	j.sink = "table = merged"
+	j.start()
+	const rows = "SELECT id, to_char(v, 'US') FROM merged ORDER BY id"
+	j.has(rows, "2 123456")
+	j.source.run("ALTER TABLE a MODIFY v datetime(3); INSERT INTO a VALUES (1, '2026-01-01 10:00:00.5')")
+	j.has(rows, "1 500000, 2 123456")
 }
 
 // TestStagedRowsHaveTheNewDefinition has an array, with which changes reach PostgreSQL through temporary tables.

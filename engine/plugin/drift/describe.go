@@ -47,8 +47,8 @@ func columnsOf(t *record.Schema) []schemachange.Column {
 // typeOf returns the type of a column as its source declares it.
 func typeOf(c record.Column) string {
 	text := cmp.Or(c.Source, c.Type.String())
-	if c.Source == "" && length(c) > 0 {
-		return fmt.Sprintf("%s(%d)", text, length(c))
+	if c.Source == "" && c.Length != nil && *c.Length > 0 {
+		return fmt.Sprintf("%s(%d)", text, *c.Length)
 	}
 	return text
 }

@@ -6,11 +6,11 @@
 package drift
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
 	"seikan/engine/foundation/schemachange"
+	"seikan/engine/plugin/typemap"
 	"seikan/engine/record"
 	"seikan/engine/record/schemadiff"
 )
@@ -97,35 +97,32 @@ func (d *Drift) now(old string) (record.Column, bool) {
 
 // losesData reports whether the changes could remove values or rows from a target.
 func (d *Drift) losesData() bool {
-	return schemadiff.Has(d.Changes, record.ChangeKey) || slices.ContainsFunc(d.Target.Columns, func(old record.Column) bool {
-		now, exists := d.now(old.Name)
-		return !exists || !widens(old, now)
-	})
-}
-
-// widens reports whether a column holds every value that it held before.
-func widens(old, now record.Column) bool {
-	from, to := old.Type, now.Type
-	switch {
-	case from.Equal(to) && (to.Kind == record.String || to.Kind == record.Bytes):
-		return length(now) == 0 || length(old) != 0 && length(old) <= length(now)
-	case from.Equal(to):
+	if schemadiff.Has(d.Changes, record.ChangeKey) {
 		return true
-	case from.Kind == to.Kind && to.Kind.Temporal():
-		const micros = 6
-		return cmp.Or(from.Scale, micros) <= cmp.Or(to.Scale, micros)
-	case exact(from) && exact(to), from.Kind == record.Float && to.Kind == record.Double:
-		return record.Wider(from, to).Equal(to)
 	}
-	return false
+	now := map[string]string{}
+	for _, c := range d.Target.Columns {
+		now[c.Name] = schemadiff.NameAfter(c.Name, d.Changes)
+	}
+	becomes := func(old string, i int) bool { return now[old] == d.Source.Columns[i].Name }
+	return slices.ContainsFunc(typemap.Compare(typemap.Columns(d.Target), typemap.Columns(d.Source), becomes), losesValues)
 }
 
-// length returns the declared length of a column, or 0 if it has none.
-func length(c record.Column) int64 {
-	if c.Length == nil {
-		return 0
+// losesValues reports whether a step could remove or change values of a target.
+func losesValues(step typemap.Step) bool {
+	if step.Action != typemap.Match {
+		return step.Action == typemap.Drop
 	}
-	return max(*c.Length, 0)
+	old, now := step.Stored, step.Wanted
+	if old.Type.Kind == record.Null { // each target has chosen a type for it
+		return now.Type.Kind != record.Null
+	}
+	answer := step.HoldsOld().Except(typemap.OtherContent) // the content is no part of a definition
+	redeclared := old.Source != "" && old.Source != now.Source
+	if old.Type.Equal(now.Type) && !redeclared { // only the name of a type tells whole seconds from microseconds
+		answer = answer.Except(typemap.RoundsSeconds)
+	}
+	return answer != typemap.Yes
 }
 
 func exact(t record.Type) bool { return t.Kind.Integer() || t.Kind == record.Decimal }

@@ -4,6 +4,9 @@
 // sinks: [Table.Declare] chooses the type of a new column, [Table.Loss] reports a type that says less than its input,
 // and [Table.Limits] gives the range of a type. The manual's page of types is generated from the same tables.
 //
+// [Holds] answers whether a column holds the values of another, and [Compare] returns the steps from the columns of a table to
+// the wanted ones. Schema drift, evolve_schema, an edited job and the cutover each act on some of these steps.
+//
 // The package looks at types only. Package fit checks and converts values.
 package typemap
 

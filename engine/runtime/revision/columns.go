@@ -11,6 +11,7 @@ import (
 	"seikan/engine/jobfile/change"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/typemap"
 	"seikan/engine/record"
 	"seikan/engine/record/schemadiff"
 )
@@ -119,31 +120,29 @@ func (a alteringWriters) close() {
 func alterationOf(source, after *record.Schema, was, is change.Route) (_ *record.SchemaChange, otherTypes []string) {
 	before := formerTarget(source, after, was)
 	out := &record.SchemaChange{Before: before, After: after}
-	modify := func(c record.Column) {
-		out.Changes = append(out.Changes, record.ColumnChange{Kind: record.ModifyColumn, OldName: c.Name, Column: c})
-	}
-	for _, c := range after.Columns {
-		// Sinks skip the columns that they have. The source may have got a column after was was recorded.
-		added := c
-		added.NotNull = false
-		added.Default = nil
-		out.Changes = append(out.Changes, record.ColumnChange{Kind: record.AddColumn, Column: added})
-		i := before.Index(c.Name)
-		if i < 0 || was.Redefined[c.Name] == is.Redefined[c.Name] {
+	sameName := func(name string, i int) bool { return name == after.Columns[i].Name }
+	for _, step := range typemap.Compare(typemap.Columns(before), typemap.Columns(after), sameName) {
+		if step.Action == typemap.Drop {
+			if step.RefusesNull() {
+				out.Changes = append(out.Changes, step.Relaxation())
+			}
 			continue
 		}
-		wide, differs, fits := widened(before.Columns[i], c)
-		if differs {
-			modify(wide)
+		// Sinks skip the columns that they have. The source may have got a column after was was recorded.
+		out.Changes = append(out.Changes, step.Addition())
+		name := step.Wanted.Name
+		if step.Action == typemap.Add || was.Redefined[name] == is.Redefined[name] {
+			continue
 		}
-		if !fits {
-			otherTypes = append(otherTypes, c.Name)
+		if c, needed := editedColumn(step); needed {
+			out.Changes = append(out.Changes, record.ColumnChange{Kind: record.ModifyColumn, OldName: name, Column: c})
+			continue
 		}
-	}
-	for _, c := range before.Columns {
-		if c.NotNull && after.Index(c.Name) < 0 {
-			c.NotNull = false
-			modify(c)
+		if step.RefusesNull() {
+			out.Changes = append(out.Changes, step.Relaxation())
+		}
+		if changesKind(step) {
+			otherTypes = append(otherTypes, name)
 		}
 	}
 	if len(is.KeyColumns) > 0 && !schemadiff.SameSet(was.KeyColumns, is.KeyColumns) {
@@ -191,31 +190,33 @@ func formerTarget(source, after *record.Schema, was change.Route) *record.Schema
 // longestScalar is a length that holds the text of any number or time.
 const longestScalar = 64
 
-// widened returns a column that holds the old values and, if fits is set, has the type of the new ones or a wider one of its kind.
-// differs indicates that the result is not the old column.
-func widened(old, c record.Column) (wide record.Column, differs, fits bool) {
-	relaxes := old.NotNull && !c.NotNull
+// editedColumn returns a column for both the old and the new values of a step, or false if the target keeps its type. Old values
+// become texts only if the new ones are texts.
+func editedColumn(step typemap.Step) (_ record.Column, needed bool) {
+	old, c := step.Stored, step.Wanted.Column
 	c.NotNull = old.NotNull && c.NotNull
 	c.Default = nil
-	isText := c.Type.Kind == record.String
 	wider := record.Wider(old.Type, c.Type)
-	switch {
-	case isText && old.Type.Kind == record.String:
-		if old.Length != nil && (c.Length == nil || *c.Length > *old.Length) || old.Content != "" && old.Content != c.Content {
-			c.Length = nil
-			return c, true, true
-		}
-	case isText:
-		if c.Length != nil && (*c.Length < longestScalar || !wider.Equal(c.Type)) {
+	switch answer := step.HoldsNew(); {
+	case answer == typemap.Yes:
+		return c, false
+	case c.Type.Kind == record.String:
+		wasScalar := answer.Has(typemap.Parses) && wider.Equal(c.Type)
+		if c.Length != nil && (!wasScalar || *c.Length < longestScalar) {
 			c.Length = nil
 		}
-		return c, true, true
-	case !old.Type.Equal(c.Type) && wider.Equal(c.Type):
-		return c, true, true
-	case !old.Type.Equal(wider) && wider.Kind != record.String: // such as a decimal with more places and fewer digits
-		return record.Column{Name: c.Name, Type: wider, NotNull: c.NotNull}, true, true
+		return c, true
+	case wider.Equal(old.Type), wider.Kind == record.String:
+		return c, false
+	case wider.Equal(c.Type):
+		return c, true
 	}
-	fits = old.Type.Kind == c.Type.Kind || old.Type.Kind.Integer() && c.Type.Kind.Integer() || c.Type.Kind == record.Null
-	old.NotNull = c.NotNull
-	return old, relaxes, fits
+	return record.Column{Name: c.Name, Type: wider, NotNull: c.NotNull}, true // such as for more places and fewer digits
+}
+
+// changesKind reports whether the types of a step differ in more than their size.
+func changesKind(step typemap.Step) bool {
+	from, to := step.Stored.Type.Kind, step.Wanted.Type.Kind
+	bothIntegers := from.Integer() && to.Integer()
+	return from != to && !bothIntegers && to != record.Null
 }

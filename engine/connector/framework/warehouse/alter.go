@@ -11,6 +11,7 @@ import (
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/fit"
+	"seikan/engine/plugin/typemap"
 	"seikan/engine/record"
 	"seikan/engine/record/schemadiff"
 )
@@ -192,7 +193,7 @@ func (e evolution) modification(stored *fit.Column, c record.ColumnChange) ([]Al
 		if declaredBefore == declared && !needsNulls {
 			return nil, nil
 		}
-		shortened = shortens(before, c.Column)
+		shortened = keepsSize(before, c.Column, e.shards != nil && !needsNulls)
 	}
 	from, to := stored.Type, c.Column.Type
 	if isTimestamp(from.Kind) && isTimestamp(to.Kind) {
@@ -223,9 +224,14 @@ func (e evolution) modification(stored *fit.Column, c record.ColumnChange) ([]Al
 	return []Alteration{{Kind: record.ModifyColumn, Column: stored.Name, Declared: declared}}, err
 }
 
-// shortens reports whether a text column has a smaller length than before.
-func shortens(before, after record.Column) bool {
-	return after.Type.Kind == record.String && after.Length != nil && before.Length != nil && *after.Length < *before.Length
+// keepsSize reports whether a target ignores that a column of its input has become smaller. A declared length always stays. If
+// the target is shared, so do an unlimited length and the digits of a time.
+func keepsSize(before, after record.Column, shared bool) bool {
+	answer := typemap.Holds(typemap.Describe(after), typemap.Describe(before))
+	if shared && answer == typemap.RoundsSeconds {
+		return true
+	}
+	return answer.Has(typemap.TooLong) && after.Type.Kind == record.String && (shared || before.Length != nil)
 }
 
 func isTimestamp(k record.Kind) bool { return k == record.Timestamp || k == record.TimestampTZ }

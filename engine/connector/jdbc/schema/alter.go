@@ -8,6 +8,7 @@ import (
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
+	"seikan/engine/plugin/typemap"
 	"seikan/engine/record"
 )
 
@@ -139,7 +140,8 @@ func (s *Table) rebuilding(ctx context.Context, conn *sql.Conn, in record.Column
 	stored := info.Schema.Columns[i]
 	from, to := stored.Type, in.Type
 	leavesIntegers := from.Kind.Integer() && slices.Contains([]record.Kind{record.Double, record.Decimal, record.String}, to.Kind)
-	gainsPlaces := from.Kind == record.Decimal && to.Kind == record.Decimal && to.Scale > from.Scale
+	gainsPlaces := from.Kind == record.Decimal && to.Kind == record.Decimal &&
+		typemap.Holds(typemap.Describe(stored), typemap.Describe(in)).Has(typemap.Rounds)
 	if !leavesIntegers && !gainsPlaces {
 		return nil, nil
 	}

@@ -10,6 +10,7 @@ import (
 	"seikan/engine/connector/jdbc/sqltext"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/foundation/report"
+	"seikan/engine/plugin/typemap"
 	"seikan/engine/record"
 )
 
@@ -18,7 +19,8 @@ type columnPair struct {
 	input  int           // -1 for a generated column that the input lacks
 	want   record.Column // with the name that it has in the input
 	stored record.Column
-	exact  bool // the design has the source's own SQL
+	exact  bool           // the design has the source's own SQL
+	holds  typemap.Answer // whether stored holds the values of the input
 
 	wanted, has map[dialect.ClauseKind]string
 	lines       []string // the wanted clauses of all kinds, in their order
@@ -53,30 +55,38 @@ func (t *tableComparison) newPair(input int, want, stored record.Column) *column
 
 func (t *tableComparison) compareColumns() {
 	s := t.table
-	expected := slices.Clone(s.Columns)
-	for i, want := range s.Input.Columns {
-		stored, exists := t.stored(s.Columns[i])
-		if !exists {
-			t.add(finding{Difference: ofColumn(lacking("column "+want.Name), want.Name)})
-			continue
+	var surplus []string
+	for _, step := range s.steps(t.info) {
+		switch step.Action {
+		case typemap.Add:
+			t.add(finding{Difference: ofColumn(lacking("column "+step.Wanted.Name), step.Wanted.Name)})
+		case typemap.Match:
+			t.comparePair(t.pairOf(step))
+		case typemap.Drop:
+			isLeftOut := func(c record.Column) bool { return t.d.SameName(s.ColumnName(c.Name), step.Stored.Name) }
+			if !slices.ContainsFunc(t.source.Schema.Columns, isLeftOut) { // those that the job leaves out are no difference
+				surplus = append(surplus, step.Stored.Name)
+			}
 		}
-		name := t.defined.derivedOf(s).CopyOf(want.Name)
-		if at := t.source.Schema.Index(name); at >= 0 { // the catalog may be ahead of the input
-			want.NotNull = want.NotNull && t.source.Schema.Columns[at].NotNull
-		}
-		want.NotNull = want.NotNull || s.NotNull && slices.Contains(s.Keys, i)
-		t.comparePair(t.newPair(i, want, stored))
 	}
-	for _, c := range t.source.Schema.Columns { // those that the job leaves out are no difference
-		expected = append(expected, s.ColumnName(c.Name))
-	}
-	surplus := slices.DeleteFunc(t.info.Schema.Names(), func(name string) bool {
-		return slices.ContainsFunc(expected, func(e string) bool { return t.d.SameName(e, name) })
-	})
 	t.compareUnlogged(surplus)
 	t.compareOrder()
 	t.compareDefaultCollation()
 	t.compareComment("", s.Input.Comment, t.info.Schema.Comment, nil)
+}
+
+// pairOf returns the columns of a typemap.Match, with the nullability that the design wants.
+func (t *tableComparison) pairOf(step typemap.Step) *columnPair {
+	s, want := t.table, step.Wanted.Column
+	name := t.defined.derivedOf(s).CopyOf(want.Name)
+	if at := t.source.Schema.Index(name); at >= 0 { // the catalog may be ahead of the input
+		want.NotNull = want.NotNull && t.source.Schema.Columns[at].NotNull
+	}
+	inPrimaryKey := s.NotNull && slices.Contains(s.Keys, step.At)
+	want.NotNull = want.NotNull || inPrimaryKey
+	p := t.newPair(step.At, want, step.Stored.Column)
+	p.holds = step.HoldsNew()
+	return p
 }
 
 func ofColumn(d report.Difference, column string) report.Difference {
@@ -303,14 +313,14 @@ func (t *tableComparison) compareType(p *columnPair) {
 		f.statements = retype("")
 		f.otherwise = retype("::text")
 		t.addOfColumn(p, f)
-	} else if !p.keepsNativeType() && t.isNarrower(p) {
+	} else if !p.keepsNativeType() && t.reportsType(p) {
 		t.addOfColumn(p, finding{Difference: unequal(about, want, has), about: about})
 	}
 }
 
-// isNarrower reports whether a column that need not have the source's type cannot take its values, or takes them for
-// something else.
-func (t *tableComparison) isNarrower(p *columnPair) bool {
+// reportsType reports whether the type of a column that need not have the source's type is a difference. The other reasons of
+// typemap.Holds show in the rows, which are rejected or counted.
+func (t *tableComparison) reportsType(p *columnPair) bool {
 	want, has := p.want, p.stored
 	if t.flavor == sqltext.SQLite || t.defined.flavor == sqltext.SQLite || want.Sink != "" || p.input < 0 {
 		return false // SQLite does not enforce its declarations
@@ -321,18 +331,18 @@ func (t *tableComparison) isNarrower(p *columnPair) bool {
 	}
 	from, to := want.Type.Kind, has.Type.Kind
 	switch {
-	case from == record.String && to == record.String:
-		limited := want.Length != nil && has.Length != nil &&
-			strings.Contains(want.Source, "char") && strings.Contains(has.Source, "char")
-		return limited && *has.Length > 0 && *has.Length < *want.Length &&
-			!strings.Contains(declared, fmt.Sprintf("(%d)", *has.Length))
-	case from == record.String:
+	case p.holds.Has(typemap.Prints):
+		isText := func(typ string) bool { return strings.Contains(typ, "char") || strings.Contains(typ, "text") }
+		return (from.Numeric() || from.Temporal()) && isText(has.Source) && !isText(declared)
+	case p.holds.Has(typemap.Parses):
 		return want.Numeral == nil && !want.Verbatim && (to.Numeric() || to.Temporal() || to == record.Boolean)
+	case p.holds.Has(typemap.TooLong) && from == record.String:
+		limited := want.Length != nil && *want.Length > 0 && strings.Contains(want.Source, "char")
+		return limited && strings.Contains(has.Source, "char") && !strings.Contains(declared, fmt.Sprintf("(%d)", *has.Length))
 	case from.Integer() && to.Integer(): // frameworks declare a signed type for an unsigned one
-		return to < from && !strings.Contains(want.Source, "unsigned")
+		return p.holds.Has(typemap.Overflows) && !strings.Contains(want.Source, "unsigned")
 	case from == record.Decimal && to == record.Decimal:
-		return has.Type.Scale < want.Type.Scale && strings.Contains(want.Source, "(")
+		return p.holds.Has(typemap.Rounds) && strings.Contains(want.Source, "(")
 	}
-	isText := func(typ string) bool { return strings.Contains(typ, "char") || strings.Contains(typ, "text") }
-	return (from.Numeric() || from.Temporal()) && isText(has.Source) && !isText(declared)
+	return false
 }

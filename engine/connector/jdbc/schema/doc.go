@@ -5,6 +5,8 @@
 // translates them, Table.CreateIncomplete creates the table for the load, and Completion adds indexes and constraints
 // afterwards. objects.go creates views, routines, triggers and partitions around these steps, as objects_policy.go decides.
 //
+// columns.go compares the columns of a table with its input. Evolve, OutgrownColumn and Comparison each act on some of its steps.
+//
 // compare in compare.go is the pure function that compares source and target. Comparison reads the catalogs for it and applies
 // its steps, at a cutover (cutover.go) and when a followed table refuses rows. A step may alter or drop only what Created lists.
 //

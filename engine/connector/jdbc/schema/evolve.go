@@ -1,7 +1,6 @@
 package schema
 
 import (
-	"cmp"
 	"context"
 	"database/sql"
 	"log/slog"
@@ -11,7 +10,7 @@ import (
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
-	"seikan/engine/plugin/fit"
+	"seikan/engine/plugin/typemap"
 	"seikan/engine/record"
 )
 
@@ -21,8 +20,9 @@ func (s *Table) Evolve(ctx context.Context, conn *sql.Conn, info *dialect.TableI
 	if err != nil {
 		return nil, err
 	}
+	steps := s.steps(info)
 	for i := range s.Input.Columns {
-		statements, err := s.evolution(ctx, conn, info, i, known)
+		statements, err := s.evolution(ctx, conn, info, steps[i], known)
 		if err == nil && len(statements) == 0 {
 			continue
 		}
@@ -35,7 +35,8 @@ func (s *Table) Evolve(ctx context.Context, conn *sql.Conn, info *dialect.TableI
 		if info, err = s.Dialect.Describe(ctx, conn, s.Path); err != nil || info == nil {
 			return nil, err
 		}
-		if now := s.StoredColumn(info, i); now != nil {
+		steps = s.steps(info)
+		if now := steps[i].Stored; steps[i].Action == typemap.Match {
 			log.Warn("a column was added or widened for the new rows", "table", s.Name(), "column", now.Name, "type", now.Source)
 		}
 	}
@@ -44,37 +45,35 @@ func (s *Table) Evolve(ctx context.Context, conn *sql.Conn, info *dialect.TableI
 
 // Stricter returns the stored columns that cannot hold all values of their input columns.
 func (s *Table) Stricter(info *dialect.TableInfo) (columns []string) {
-	for i, in := range s.Input.Columns {
-		stored := s.StoredColumn(info, i)
-		if stored == nil {
+	for _, step := range s.steps(info) {
+		if step.Action != typemap.Match {
 			continue
 		}
-		if _, narrower := s.widened(*stored, in); narrower || stored.NotNull && !in.NotNull {
-			columns = append(columns, stored.Name)
+		if _, narrower := s.evolvedColumn(step); narrower || step.RefusesNull() {
+			columns = append(columns, step.Stored.Name)
 		}
 	}
 	return columns
 }
 
-// evolution returns the statements that add or widen the column for input column i, if any are needed.
-func (s *Table) evolution(ctx context.Context, conn *sql.Conn, info *dialect.TableInfo, i int, known dialect.Collations) ([]string, error) {
-	c := s.Input.Columns[i]
-	if stored := s.StoredColumn(info, i); stored != nil {
-		return s.widening(ctx, conn, info, *stored, c)
+// evolution returns the statements that add or widen the column of a step, if any are needed.
+func (s *Table) evolution(
+	ctx context.Context, conn *sql.Conn, info *dialect.TableInfo, step typemap.Step, known dialect.Collations,
+) ([]string, error) {
+	if step.Action == typemap.Match {
+		return s.widening(ctx, conn, info, step)
 	}
-	inOtherCase := func(name string) bool { return strings.EqualFold(name, s.Columns[i]) }
+	inOtherCase := func(name string) bool { return strings.EqualFold(name, s.Columns[step.At]) }
 	if slices.ContainsFunc(info.Schema.Names(), inOtherCase) { // CheckFits reports that
 		return nil, nil
 	}
-	// The old rows have no value.
-	c.NotNull = false
-	c.Default = nil
-	return s.Alterations(info.Schema, record.ColumnChange{Kind: record.AddColumn, Column: c}, known)
+	return s.Alterations(info.Schema, step.Addition(), known)
 }
 
 // widening returns the statements after which a stored column holds the values of an input column.
-func (s *Table) widening(ctx context.Context, conn *sql.Conn, info *dialect.TableInfo, stored, in record.Column) ([]string, error) {
-	wide, needed := s.widened(stored, in)
+func (s *Table) widening(ctx context.Context, conn *sql.Conn, info *dialect.TableInfo, step typemap.Step) ([]string, error) {
+	stored := step.Stored.Column
+	wide, needed := s.evolvedColumn(step)
 	if !needed || slices.Contains(info.Generated, stored.Name) {
 		return nil, nil
 	}
@@ -97,35 +96,44 @@ func (s *Table) widening(ctx context.Context, conn *sql.Conn, info *dialect.Tabl
 	return s.modification(stored, wide, key)
 }
 
-// widened returns a stored column with a type that holds the values of an input column, and whether that is another type.
-func (s *Table) widened(stored, in record.Column) (wide record.Column, needed bool) {
-	var kept fit.Precision
-	if d := s.Dialect.Abilities().ExactTyper; d != nil {
-		kept = d.Precision(stored.Source)
+// evolvedColumn returns the stored column of a step with a type that also holds the new values, or false if it keeps its type.
+func (s *Table) evolvedColumn(step typemap.Step) (wide record.Column, needed bool) {
+	if step.Wanted.LocalZone != nil && step.Stored.Type.Kind == record.Timestamp { // it keeps getting local times
+		step.Wanted.Type.Kind = record.Timestamp
 	}
-	if in.LocalZone != nil && stored.Type.Kind == record.Timestamp { // it keeps getting local times
-		in.Type.Kind = record.Timestamp
+	stored, in := step.Stored.Column, step.Wanted.Column
+	answer := step.HoldsNew()
+	if answer == typemap.Yes || holdsMoreThanItsType(stored, in) {
+		return stored, false
 	}
 	wide = stored
 	wide.Type = record.Wider(stored.Type, in.Type)
 	wide.Source = ""
 	wide.Length = nil
 	wide.Numeral = nil
-	switch from := stored.Type.Kind; {
-	case in.Source != "" && in.Source == stored.Source, in.Numeral != nil, from.Integer() && in.Type.Kind == record.Boolean:
-		return wide, false
-	case from == record.Decimal && in.Type.Kind.Numeric() && (stored.Source == "numeric" || stored.Type.Precision >= 38): // it may hold more than any DECIMAL
-		return wide, false
-	case from == record.String && hasFixedText(in) && int64(kept.Scale) >= fixedLengths[in.Content]:
-		return wide, false
-	case from == record.String:
+	switch kind, kept := stored.Type.Kind, s.precision(stored); {
+	case kind == record.String:
 		if in.Length != nil && *in.Length > 0 {
 			wide.Length = in.Length
 		}
-		return wide, in.Type.Kind == record.String && kept.Kind == record.String && (wide.Length == nil || *wide.Length > int64(kept.Scale))
-	case from > record.Date && from.Temporal() && wide.Type.Kind == from && kept.Kind.Temporal():
-		wide.Type.Scale = 6
-		return wide, in.Type.Kind != record.Date && kept.Scale < min(cmp.Or(in.Type.Scale, 6), 6)
+		isVarchar := kept.Kind == record.String
+		return wide, isVarchar && answer.Except(typemap.OtherContent) == typemap.TooLong
+	case kind.Temporal() && wide.Type.Kind == kind && kept.Kind.Temporal():
+		wide.Type.Scale = typemap.Micros
+		return wide, answer.Has(typemap.RoundsSeconds) && kept.Scale < typemap.Micros
 	}
 	return wide, !wide.Type.Equal(stored.Type)
+}
+
+// holdsMoreThanItsType reports whether the database may take the values of an input column, whatever the engine's types say.
+func holdsMoreThanItsType(stored, in record.Column) bool {
+	switch kind := stored.Type.Kind; {
+	case in.Source != "" && in.Source == stored.Source, in.Numeral != nil:
+		return true
+	case kind == record.Decimal: // it may have more digits than any DECIMAL
+		return in.Type.Kind.Numeric() && (stored.Source == "numeric" || stored.Type.Precision >= 38)
+	case kind == record.String:
+		return hasFixedText(in) && stored.Length != nil && *stored.Length >= fixedLengths[in.Content]
+	}
+	return stored.Type.Kind.Integer() && in.Type.Kind == record.Boolean
 }

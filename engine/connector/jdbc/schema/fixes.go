@@ -16,7 +16,7 @@ func (s *Table) Fixes(column string) (widen, allowNull string) {
 	if !isKey {
 		allowNull = d.SuggestNull(table, stored.Name)
 	}
-	wide, needed := s.widened(stored, s.Input.Columns[i])
+	wide, needed := s.evolvedColumn(s.steps(s.Info)[i])
 	if typ, err := s.declared(wide, isKey); needed && err == nil { // a suggestion is optional
 		widen = d.SuggestType(table, stored.Name, typ)
 	}

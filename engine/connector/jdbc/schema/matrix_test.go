@@ -7,6 +7,7 @@ import (
 	"seikan/engine/connector/jdbc/jdbcurl"
 	"seikan/engine/connector/jdbc/mysql"
 	"seikan/engine/connector/jdbc/sqltext"
+	"seikan/engine/plugin/typemap"
 	"seikan/engine/plugin/typemap/typemaptest"
 	"seikan/engine/record"
 )
@@ -20,9 +21,13 @@ func tableFor(in record.Column) *Table {
 	}}
 }
 
+func stepBetween(stored, in record.Column) typemap.Step {
+	return tableFor(in).steps(&dialect.TableInfo{Schema: &record.Schema{Columns: []record.Column{stored}}})[0]
+}
+
 func TestMatrixOfEvolvedTypes(t *testing.T) {
 	typemaptest.Matrix(t, "evolved", func(stored, in record.Column) byte {
-		if wide, needed := tableFor(in).widened(stored, in); needed {
+		if wide, needed := tableFor(in).evolvedColumn(stepBetween(stored, in)); needed {
 			return typemaptest.TypeMark(wide, in)
 		}
 		return '.'
@@ -31,7 +36,7 @@ func TestMatrixOfEvolvedTypes(t *testing.T) {
 
 func TestMatrixOfOutgrownTypes(t *testing.T) {
 	typemaptest.Matrix(t, "outgrown", func(stored, in record.Column) byte {
-		return typemaptest.Mark(outgrows(in, stored, false))
+		return typemaptest.Mark(needsNewTable(stepBetween(stored, in), false))
 	})
 }
 
@@ -42,6 +47,6 @@ func TestMatrixOfTypesThatACutoverReports(t *testing.T) {
 			defined: &Definitions{flavor: sqltext.PostgreSQL},
 			layout:  &dialect.Layout{Columns: []dialect.LayoutColumn{{Type: in.Source}}},
 		}}
-		return typemaptest.Mark(c.isNarrower(&columnPair{want: in, stored: stored}))
+		return typemaptest.Mark(c.reportsType(&columnPair{want: in, stored: stored, holds: stepBetween(stored, in).HoldsNew()}))
 	})
 }

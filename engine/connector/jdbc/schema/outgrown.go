@@ -8,6 +8,7 @@ import (
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/sqltext"
 	"seikan/engine/foundation/lazyregexp"
+	"seikan/engine/plugin/typemap"
 	"seikan/engine/record"
 )
 
@@ -17,19 +18,15 @@ var boundedText = lazyregexp.New(`(?i)char.*\(`)
 // OutgrownColumn returns a column of an unfinished copy's table that is too narrow for the input, if the table can be
 // created again without affecting others. Otherwise, it returns "".
 func (s *Table) OutgrownColumn(ctx context.Context, conn *sql.Conn, info *dialect.TableInfo) (string, error) {
-	if len(info.Schema.Columns) != len(s.Input.Columns) {
-		return "", nil
-	}
 	// MySQL's keys and rows have limits, so a new table may get a length again.
 	limitsText := s.Dialect.Traits().Flavor == sqltext.MySQL
 	name := ""
-	for i, c := range s.Input.Columns {
-		stored := s.StoredColumn(info, i)
-		if stored == nil { // the table has another source
+	for _, step := range s.steps(info) {
+		if step.Action != typemap.Match { // the table has another source
 			return "", nil
 		}
-		if outgrows(c, *stored, limitsText && s.isIndexed(i)) {
-			name = cmp.Or(name, stored.Name)
+		if needsNewTable(step, limitsText && s.isIndexed(step.At)) {
+			name = cmp.Or(name, step.Stored.Name)
 		}
 	}
 	if name == "" {
@@ -44,30 +41,30 @@ func (s *Table) OutgrownColumn(ctx context.Context, conn *sql.Conn, info *dialec
 	return name, nil
 }
 
-// outgrows reports whether a new column for the input would take values that a stored one refuses. keepsLength says
-// that it would have a length even if the input has none.
-func outgrows(in, stored record.Column, keepsLength bool) bool {
-	from, to := in.Type, stored.Type
-	switch {
-	case in.Verbatim || in.Sink != "":
+// needsNewTable reports whether a step is a reason to drop the table: a new column is certain to take values that the stored one
+// refuses. keepsLength says that the new column would have a length even if the input has none.
+func needsNewTable(step typemap.Step, keepsLength bool) bool {
+	in := step.Wanted
+	from, to := in.Type.Kind, step.Stored.Type.Kind
+	switch answer := step.HoldsNew(); {
+	case in.Verbatim, in.Sink != "", in.Content != "":
 		return false
-	case from.Kind.Temporal() && stored.NotNull && !in.NotNull: // zero dates are read as null
+	case from.Temporal() && step.RefusesNull(): // zero dates are read as null
 		return true
-	case from.Kind == record.String && to.Kind == record.String && in.Content == "":
-		if in.Length == nil {
-			return stored.Length != nil && !keepsLength && boundedText.MatchString(stored.Source)
+	case answer.Has(typemap.Prints):
+		return from == record.Bytes
+	case answer.Has(typemap.Parses):
+		return in.Numeral == nil
+	case answer.Has(typemap.TooLong):
+		getsLonger := !keepsLength
+		if in.Length != nil {
+			getsLonger = *in.Length > 0
 		}
-		return stored.Length != nil && *stored.Length < *in.Length && boundedText.MatchString(stored.Source)
-	case from.Kind == record.String:
-		return in.Content == "" && in.Numeral == nil
-	case from.Kind == record.Bytes:
-		return to.Kind == record.String
-	case from.Kind == record.Decimal && to.Kind == record.Decimal:
-		return to.Scale < from.Scale || to.Precision-to.Scale < from.Precision-from.Scale
-	case from.Kind.Integer() && to.Kind.Integer():
-		return to.Kind < from.Kind
-	case from.Kind.Numeric():
-		return to.Kind == record.Boolean || to.Kind.Integer()
+		return from == record.String && getsLonger && boundedText.MatchString(step.Stored.Source)
+	case answer.Has(typemap.Overflows | typemap.Rounds):
+		return to.Integer() || (from == record.Decimal && to == record.Decimal)
+	case answer.Has(typemap.DropsTime):
+		return from == record.Timestamp
 	}
-	return from.Kind == record.Timestamp && to.Kind == record.Date
+	return from.Numeric() && to == record.Boolean
 }

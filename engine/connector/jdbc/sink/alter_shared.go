@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/plugin/typemap"
 	"seikan/engine/record"
 )
 
@@ -65,22 +66,23 @@ func (s *sink) inputNames(input *record.Schema) []string {
 // widest returns the column of a change, but with the type of another table with the same target if the new type could change that table's
 // values. So the last of these tables converts the column.
 func widest(c record.ColumnChange, sharers []*tableWriter) record.Column {
+	out, postponed := c.Column, false
 	for _, o := range sharers {
-		if i := max(o.s.Input.Index(c.OldName), o.s.Input.Index(c.Column.Name)); i >= 0 && !holdsValues(c.Column, o.s.Input.Columns[i]) {
-			theirs := o.s.Input.Columns[i]
-			theirs.Name = c.Column.Name
-			theirs.NotNull = theirs.NotNull && c.Column.NotNull
-			return theirs
+		i := max(o.s.Input.Index(c.OldName), o.s.Input.Index(c.Column.Name))
+		if i < 0 {
+			continue
+		}
+		step := typemap.Step{Action: typemap.Match, Stored: typemap.Describe(o.s.Input.Columns[i]), Wanted: typemap.Describe(out)}
+		narrows := step.HoldsOld() != typemap.Yes && step.HoldsNew() == typemap.Yes
+		// If neither type holds the other, the database may try a conversion that fails for a value which does not fit.
+		changesValues := step.HoldsOld().Except(typemap.Overflows|typemap.OtherContent|typemap.OtherParts) != typemap.Yes
+		if narrows || (changesValues && !postponed) {
+			notNull := out.NotNull && step.Stored.NotNull
+			out = step.Stored.Column
+			out.Name = c.Column.Name
+			out.NotNull = notNull
+			postponed = true
 		}
 	}
-	return c.Column
-}
-
-// holdsValues reports whether a conversion to the type of wide neither rounds nor truncates values of narrow. An overflow is an error.
-func holdsValues(wide, narrow record.Column) bool {
-	a, b := wide.Type, narrow.Type
-	if b.Kind.Integer() {
-		return a.Kind.Integer() || a.Kind == record.Decimal
-	}
-	return a.Kind == b.Kind && a.Scale >= b.Scale && (wide.Length == nil || narrow.Length != nil && *wide.Length >= *narrow.Length)
+	return out
 }

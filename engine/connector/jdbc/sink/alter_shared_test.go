@@ -23,3 +23,11 @@ func TestMatrixOfTypeChangesThatWaitForTheLastShard(t *testing.T) {
 		return typemaptest.Mark(got.Source != next.Source)
 	})
 }
+
+func TestASharedColumnKeepsTheWidestTypeOfAllShards(t *testing.T) {
+	places := func(n int) record.Column { return record.Column{Name: "c", Type: record.DecimalOf(5+n, n)} }
+	got := widest(record.ColumnChange{OldName: "c", Column: places(1)}, shardsWith(places(2), places(4), places(3)))
+	if !got.Type.Equal(places(4).Type) {
+		t.Errorf("the column gets the type %s", got.Type)
+	}
+}
