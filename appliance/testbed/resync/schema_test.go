@@ -143,6 +143,27 @@ func TestAShardKeepsTheDigitsOfItsTimes(t *testing.T) {
 	j.has(rows, "1 500000, 2 123456")
 }
 
+func TestASharedColumnIsRestrictedWithTheLastShard(t *testing.T) {
+	seeds.Variation(t)
+	t.Parallel()
+	j := newJob(t, "postgres", "postgres")
+	j.source.run("CREATE TABLE a (id int PRIMARY KEY, n bigint, v text); CREATE TABLE b (LIKE a INCLUDING ALL); " +
+		"INSERT INTO b VALUES (2, 5000000000, '[1e2]')")
+	j.tables = "a b"
+	j.options = "schema-changes.enabled = true"
+	j.sink = "table = merged"
+	j.start()
+	const rows = "SELECT *, pg_typeof(n), pg_typeof(v) FROM merged ORDER BY id"
+	const restrict = " ALTER n TYPE int, ALTER v TYPE jsonb USING v::jsonb"
+	j.has(rows, "2 5000000000 [1e2] bigint text")
+	j.source.run("ALTER TABLE a" + restrict + "; INSERT INTO a VALUES (1, 1, '[1]')")
+	j.has(rows, "1 1 [1] bigint text, 2 5000000000 [1e2] bigint text")
+	j.source.run("UPDATE b SET n = 2")
+	j.has("SELECT max(n) FROM merged", "2")
+	j.source.run("ALTER TABLE b" + restrict + "; UPDATE b SET n = 3")
+	j.has(rows, "1 1 [1] integer jsonb, 2 3 [100] integer jsonb")
+}
+
 // TestStagedRowsHaveTheNewDefinition has an array, with which changes reach PostgreSQL through temporary tables.
 func TestStagedRowsHaveTheNewDefinition(t *testing.T) {
 	t.Parallel()
