@@ -82,4 +82,11 @@ sink { Console {} }`, h.dir+"/in.txt"))
 	h.file("in.txt", "1\n")
 	h.says(0, "no known differences", "job", "run", "load.conf", "--wait", "--strict")
 	received(`Resolved: Job load reports no differences`)
+
+	h.output(0, "alert", "channel", "set", "team", "--kind", "webhook", "url="+hook.URL, "language=zh")
+	h.output(0, "alert", "channel", "test", "team")
+	received(`测试消息.*通知渠道 team 工作正常`)
+	h.file("in.txt", oneBadRow)
+	h.output(0, "job", "submit", "load.conf", "--wait")
+	received(`作业 load 的目标端与数据源存在差异.n原因：报告中有差异：rows_rejected.n开始时间：.*下一步：按作业报告.*集群：`)
 }

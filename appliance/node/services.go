@@ -65,7 +65,7 @@ func (s *Server) startServices() {
 	*s.services.Connections = connection.Service{Jobs: s.jobs, Sealer: sealer, Everywhere: s.probeEverywhere,
 		ReadSecret: s.Config.Secrets.Read, Admit: s.jobAPI.gate.admit}
 	*s.services.Alerts = alert.Service{Jobs: s.jobs, Sealer: sealer, Admit: s.jobAPI.gate.admit,
-		Cluster: s.Config.ClusterName, Console: s.consoleURL, Now: time.Now, Chinese: chinese.Language{}.Untyped}
+		Cluster: s.Config.ClusterName, Console: s.consoleURL, Now: time.Now, Chinese: chinese.Language{}}
 }
 
 func (s *Server) consoleURL() string {

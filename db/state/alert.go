@@ -3,9 +3,13 @@ package state
 import (
 	"cmp"
 	"context"
+	"encoding/json"
+	"fmt"
+	"strings"
 	"time"
 
 	"seikan/db"
+	"seikan/engine/foundation/advice"
 )
 
 // The kinds of the events of alerts.
@@ -33,15 +37,58 @@ type Alert struct {
 	Progress   int64  `json:"-"` // rows that the job had processed when the alert fired
 	FiredMS    int64  `json:"fired_ms"`
 	ResolvedMS int64  `json:"resolved_ms,omitempty"`
+
+	CauseParts advice.Packed `json:"-"`
+	Awaits     Awaited       `json:"-"`
+}
+
+// Awaited is what ends an alert, if that is not the usual for the kind of its rule. The values are stored.
+type Awaited string
+
+// What alerts await.
+const (
+	AwaitsCheckpoint Awaited = "checkpoint" // of a job that keeps failing
+	AwaitsDecision   Awaited = "decision"   // about schema changes
+)
+
+// alertDetail is the column detail of an alert.
+type alertDetail struct {
+	Parts  advice.Packed `json:"parts,omitempty"`
+	Awaits Awaited       `json:"awaits,omitempty"`
+}
+
+// awaitedInFormat4 converts an alert that was stored without a detail, as by release 0.3.0. The texts are those of that release.
+func awaitedInFormat4(cause string) Awaited {
+	switch {
+	case strings.HasPrefix(cause, "the job keeps failing, and is retried until it works: "):
+		return AwaitsCheckpoint
+	case strings.HasPrefix(cause, "tables with schema changes that wait for approval: "):
+		return AwaitsDecision
+	}
+	return ""
+}
+
+func scanAlert(r *row) Alert {
+	a := Alert{ID: r.text(), Rule: r.text(), Kind: r.text(), Subject: r.text(), JobID: r.text(), Cause: r.text(),
+		Progress: r.number(), FiredMS: r.number(), ResolvedMS: r.number()}
+	var detail alertDetail
+	if json.Unmarshal([]byte(r.text()), &detail) != nil {
+		detail.Awaits = awaitedInFormat4(a.Cause)
+	}
+	a.CauseParts = detail.Parts
+	a.Awaits = detail.Awaits
+	return a
 }
 
 // Alerts returns the alerts that are firing and a number of resolved ones, the newest first.
 func (j *Jobs) Alerts(ctx context.Context, resolved int) ([]Alert, error) {
-	return list(ctx, j, func(r *row) Alert {
-		return Alert{r.text(), r.text(), r.text(), r.text(), r.text(), r.text(), r.number(), r.number(), r.number()}
-	},
-		`SELECT id, rule, kind, subject, job_id, cause, progress, fired_ms, resolved_ms FROM alert
-		WHERE resolved_ms IS NULL OR id IN (SELECT id FROM alert ORDER BY resolved_ms DESC LIMIT ?) ORDER BY fired_ms DESC, id`, int64(resolved))
+	const query = `SELECT id, rule, kind, subject, job_id, cause, progress, fired_ms, resolved_ms, %s FROM alert
+		WHERE resolved_ms IS NULL OR id IN (SELECT id FROM alert ORDER BY resolved_ms DESC LIMIT ?) ORDER BY fired_ms DESC, id`
+	alerts, err := list(ctx, j, scanAlert, fmt.Sprintf(query, "detail"), int64(resolved))
+	if lacksColumn(err) {
+		return list(ctx, j, scanAlert, fmt.Sprintf(query, "''"), int64(resolved))
+	}
+	return alerts, err
 }
 
 // AlertCursor is how far the rules have been applied to the events.
@@ -83,13 +130,19 @@ func (j *Jobs) RecordAlerts(ctx context.Context, c AlertCursor, alerts []Alert, 
 	const current = "(SELECT version FROM alert_cursor) = ?"
 	out := append(db.Guard(current, c.version), db.S("UPDATE alert_cursor SET event_id = ?, successes = ?, version = version + 1", c.until, detailOf(c.Successes)))
 	for _, a := range alerts {
-		event := j.event(a.JobID, AlertFiredKind, a.Rule+": "+a.Subject+": "+a.Cause, "")
+		fired := advice.New("%s: %s: %s", advice.Plain(a.Rule), advice.Plain(a.Subject), a.CauseParts.In(a.Cause))
+		event := j.event(a.JobID, AlertFiredKind, fired.Error(), detailOf(alertDetail{Parts: advice.Pack(fired)}))
 		if a.ResolvedMS != 0 {
 			event = j.event(a.JobID, AlertResolvedKind, a.Rule+": "+a.Subject, "")
 		}
 		out = append(out, event, db.S("INSERT OR REPLACE INTO alert(id, rule, kind, subject, job_id, cause, progress, fired_ms, resolved_ms) VALUES (?, ?, ?, ?, ?, ?, ?, ?, nullif(?, 0))",
 			a.ID, a.Rule, a.Kind, a.Subject, a.JobID, a.Cause, a.Progress, a.FiredMS, a.ResolvedMS))
 	}
+	details, err := j.keepAlertDetails(ctx, alerts)
+	if err != nil {
+		return err
+	}
+	out = append(out, details...)
 	for _, m := range messages {
 		out = append(out, db.S("INSERT INTO alert_message(id, channel, body, queued_ms) SELECT ?, name, ?, ? FROM alert_channel WHERE name = ?", m.ID, m.Body, ms(j.now()), m.Channel))
 	}
@@ -102,6 +155,21 @@ func (j *Jobs) RecordAlerts(ctx context.Context, c AlertCursor, alerts []Alert, 
 		}
 		return out, err
 	})
+}
+
+// keepAlertDetails returns the statements that add the details to stored alerts. Without the column, nothing is stored.
+func (j *Jobs) keepAlertDetails(ctx context.Context, alerts []Alert) (out []db.Statement, _ error) {
+	if len(alerts) == 0 {
+		return nil, nil
+	}
+	_, err := j.query(db.Stale(ctx), "SELECT detail FROM alert LIMIT 0")
+	if lacksColumn(err) {
+		return nil, nil
+	}
+	for _, a := range alerts {
+		out = append(out, db.S("UPDATE alert SET detail = ? WHERE id = ?", detailOf(alertDetail{a.CauseParts, a.Awaits}), a.ID))
+	}
+	return out, err
 }
 
 // NextAlertMessage returns the oldest undelivered message of a channel, or ErrNotFound.

@@ -2,6 +2,7 @@ package api
 
 import (
 	"seikan/db/state"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/manage/savedjob"
 	"seikan/engine/runtime/rpc"
 )
@@ -75,6 +76,8 @@ type Issue struct {
 	Targets []savedjob.JobSystem `json:"targets,omitempty"`
 	// Cleanup is the oldest of the job's Count cleanups that need attention.
 	Cleanup *state.Cleanup `json:"cleanup,omitempty"`
+
+	DetailParts advice.Packed `json:"-"`
 }
 
 // Node is a member of the cluster.

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/advice"
+	"seikan/engine/manage/condition"
 )
 
 // Limits from which something is an issue.
@@ -36,12 +38,56 @@ type issueFacts struct {
 	key      KeyFact
 }
 
+// conditions returns what the issues have in common with alerts.
+func (f issueFacts) conditions() []condition.Condition {
+	facts := condition.Facts{NowMS: f.now, Runs: make([]condition.Run, len(f.jobs)), Rejected: f.rejected, Cleanups: f.cleanups}
+	for i := range f.jobs {
+		j := &f.jobs[i]
+		run := condition.Run{Job: j.JobName, ID: j.JobID, StalledMS: j.StalledMS}
+		if j.FinishedMS != nil {
+			run.Failed = j.State == JobFailed
+			run.EndedMS = *j.FinishedMS
+		}
+		if j.LagMS != nil {
+			run.LagMS = *j.LagMS
+		}
+		facts.Runs[i] = run
+	}
+	for _, n := range f.nodes {
+		if n.State == "offline" && !n.restarting {
+			facts.Offline = append(facts.Offline, condition.OfflineNode{Addr: n.Addr, SinceMS: *cmp.Or(n.OfflineSinceMS, &f.now)})
+		}
+	}
+	return condition.Find(facts)
+}
+
 // issuesOf returns what needs attention, the worst first.
 func issuesOf(f issueFacts) []Issue {
 	out := []Issue{}
 	if f.state >= 1 {
 		out = append(out, Issue{Kind: IssueStateFull, AtMS: f.now})
 	}
+	conditions := f.conditions()
+	out = append(out, runIssues(f, condition.ByRun(conditions))...)
+	out = append(out, standingIssues(conditions)...)
+	out = append(out, keyIssues(f.key, f.now)...)
+	out = append(out, f.schemas...)
+	for _, a := range f.audit {
+		out = append(out, Issue{Kind: IssueAuditFailing, AtMS: a.Since.UnixMilli(), Detail: a.Problem})
+	}
+	restarting := slices.ContainsFunc(f.nodes, func(n Node) bool { return n.restarting })
+	lost := slices.ContainsFunc(conditions, func(c condition.Condition) bool { return c.Kind == condition.NodeLost })
+	if onlyRestarts := restarting && !lost; f.spare == 0 && !onlyRestarts {
+		out = append(out, Issue{Kind: IssueNoStandby, AtMS: f.now})
+	}
+	slices.SortStableFunc(out, func(a, b Issue) int {
+		return cmp.Or(cmp.Compare(slices.Index(IssueKinds, a.Kind), slices.Index(IssueKinds, b.Kind)), cmp.Compare(b.AtMS, a.AtMS))
+	})
+	return out
+}
+
+// runIssues returns the worst issue of each run that has one. Runs that have failed with the same error share an issue.
+func runIssues(f issueFacts, byRun map[string]condition.Set) (out []Issue) {
 	byCause := map[string]int{} // index in out
 	seen := map[string]bool{}   // names of jobs with a newer run
 	for i := range f.jobs {
@@ -49,31 +95,31 @@ func issuesOf(f issueFacts) []Issue {
 		issue := Issue{AtMS: j.SubmittedMS, JobID: j.JobID, JobName: j.JobName}
 		newest := !seen[j.JobName]
 		seen[j.JobName] = true
-		switch {
-		case j.State == JobFailed && newest && j.FinishedMS != nil && f.now-*j.FinishedMS < failedRecent.Milliseconds():
+		switch found := byRun[j.JobID]; {
+		case found.Has(condition.Failed) && found[condition.Failed].Size < failedRecent.Milliseconds():
 			if first, known := byCause[j.Error]; known && j.Error != "" {
 				out[first].SameCause = append(out[first].SameCause, j.JobName)
 				continue
 			}
 			byCause[j.Error] = len(out)
 			issue.Kind = IssueJobFailed
-			issue.AtMS = *j.FinishedMS
+			issue.AtMS = found[condition.Failed].SinceMS
 			issue.Detail = j.Error
 		case j.MissingRows > 0 && newest && j.FinishedMS != nil:
 			issue.Kind = IssueRowsMissing
 			issue.AtMS = *j.FinishedMS
 			issue.Count = int(j.MissingRows)
-		case j.StalledMS > 0:
+		case found.Has(condition.Stalled):
 			issue.Kind = IssueJobStalled
-			issue.StalledMS = j.StalledMS
-			issue.AtMS = f.now - j.StalledMS
+			issue.StalledMS = found[condition.Stalled].Size
+			issue.AtMS = found[condition.Stalled].SinceMS
 		case f.failing[j.JobID] >= manyFailures && j.FinishedMS == nil:
 			issue.Kind = IssueCheckpointsFailing
 			issue.Count = f.failing[j.JobID]
-		case j.LagMS != nil && *j.LagMS >= highLag.Milliseconds():
+		case found[condition.Lagging].Size >= highLag.Milliseconds():
 			issue.Kind = IssueHighLag
-			issue.LagMS = *j.LagMS
-			issue.AtMS = f.now - *j.LagMS
+			issue.LagMS = found[condition.Lagging].Size
+			issue.AtMS = found[condition.Lagging].SinceMS
 		case j.State == JobWaiting && j.Waiting != "" && f.now-j.SubmittedMS >= longWait.Milliseconds():
 			issue.Kind, issue.Detail = IssueJobWaiting, j.Waiting
 		default:
@@ -81,31 +127,23 @@ func issuesOf(f issueFacts) []Issue {
 		}
 		out = append(out, issue)
 	}
-	out = append(out, cleanupIssues(f.cleanups)...)
-	out = append(out, keyIssues(f.key, f.now)...)
-	out = append(out, f.schemas...)
-	for _, a := range f.audit {
-		out = append(out, Issue{Kind: IssueAuditFailing, AtMS: a.Since.UnixMilli(), Detail: a.Problem})
-	}
-	out = append(out, rejectedIssues(f.rejected)...)
-	restarting, lost := false, false
-	for _, n := range f.nodes {
-		restarting = restarting || n.restarting
-		if n.State == "offline" && !n.restarting {
-			lost = true
-			issue := Issue{Kind: IssueNodeOffline, AtMS: f.now, Node: n.Addr}
-			if n.OfflineSinceMS != nil {
-				issue.AtMS = *n.OfflineSinceMS
-			}
-			out = append(out, issue)
+	return out
+}
+
+// standingIssues returns the issues of the conditions that belong to no single run. These have no threshold.
+func standingIssues(conditions []condition.Condition) (out []Issue) {
+	for _, c := range conditions {
+		switch c.Kind {
+		case condition.RejectedRows:
+			out = append(out, Issue{Kind: IssueRowsRejected, AtMS: c.SinceMS, JobID: c.JobID, JobName: c.Subject, Count: int(c.Size)})
+		case condition.CleanupPending:
+			detail := advice.New("%s is not deleted: %s", advice.Plain(c.Cleanup.Name), advice.Text(c.Cleanup.Problem))
+			out = append(out, Issue{Kind: IssueCleanupPending, AtMS: c.SinceMS, JobName: c.Subject, Count: int(c.Size), Cleanup: c.Cleanup,
+				Detail: detail.Error(), DetailParts: advice.Pack(detail)})
+		case condition.NodeLost:
+			out = append(out, Issue{Kind: IssueNodeOffline, AtMS: c.SinceMS, Node: c.Subject})
 		}
 	}
-	if onlyRestarts := restarting && !lost; f.spare == 0 && !onlyRestarts {
-		out = append(out, Issue{Kind: IssueNoStandby, AtMS: f.now})
-	}
-	slices.SortStableFunc(out, func(a, b Issue) int {
-		return cmp.Or(cmp.Compare(slices.Index(IssueKinds, a.Kind), slices.Index(IssueKinds, b.Kind)), cmp.Compare(b.AtMS, a.AtMS))
-	})
 	return out
 }
 
@@ -116,38 +154,6 @@ func keyIssues(key KeyFact, now int64) (out []Issue) {
 	}
 	if n := len(key.Unreadable); n > 0 && len(out) == 0 {
 		out = append(out, Issue{Kind: IssueKeyMismatch, AtMS: now, Count: n, Detail: strings.Join(key.Unreadable[:min(n, 10)], ", ")})
-	}
-	return out
-}
-
-// cleanupIssues returns an issue for each job with cleanups that have failed.
-func cleanupIssues(cleanups []state.Cleanup) (out []Issue) {
-	for _, c := range cleanups {
-		if !c.IsIssue() {
-			continue
-		}
-		if i := slices.IndexFunc(out, func(issue Issue) bool { return issue.JobName == c.Job }); i >= 0 {
-			out[i].Count++
-			continue
-		}
-		out = append(out, Issue{Kind: IssueCleanupPending, AtMS: c.CreatedMS, JobName: c.Job, Count: 1, Cleanup: &c,
-			Detail: c.Name + " is not deleted: " + c.Problem})
-	}
-	return out
-}
-
-// rejectedIssues returns an issue for each job that keeps rejected rows.
-func rejectedIssues(kept []state.KeptRejected) (out []Issue) {
-	byName := map[string]int{} // index in out
-	for _, k := range kept {
-		i, known := byName[k.Name]
-		if !known {
-			i = len(out)
-			byName[k.Name] = i
-			out = append(out, Issue{Kind: IssueRowsRejected, AtMS: k.Since.UnixMilli(), JobName: k.Name})
-		}
-		out[i].JobID = k.JobID
-		out[i].Count += int(k.Rows)
 	}
 	return out
 }

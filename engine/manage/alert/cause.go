@@ -5,10 +5,10 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"strings"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/manage/submit"
 	"seikan/engine/manage/wording"
 	"seikan/engine/runtime/master"
@@ -17,38 +17,44 @@ import (
 // CauseOf says why a run has ended with an error. It uses only the facts that were recorded with the error, never its
 // text, because servers and parsers quote rows in their messages.
 func CauseOf(ctx context.Context, jobs *state.Jobs, jobID string, runNo int64, message string) (string, error) {
+	cause, err := causeOf(ctx, jobs, jobID, runNo, message)
+	return clip(cause.Error(), maxCause), err
+}
+
+// causeOf is CauseOf with the parts. It returns a message also with an error.
+func causeOf(ctx context.Context, jobs *state.Jobs, jobID string, runNo int64, message string) (*advice.Message, error) {
 	if strings.HasPrefix(message, state.ProcessEnded) {
-		return state.ProcessEnded, nil
+		return advice.Text(state.ProcessEnded), nil
 	}
 	failure, err := jobs.FailureOf(ctx, jobID, runNo, message)
 	if err != nil {
-		return describe(failure, ""), err
+		return describe(failure, nil, ""), err
 	}
 	job, err := jobs.Job(ctx, jobID)
 	restarted := err == nil && job.RunNo != runNo // its text may be another one by now
 	if restarted || errors.Is(err, state.ErrNotFound) {
-		return describe(failure, ""), nil
+		return describe(failure, nil, ""), nil
 	}
-	failure.Plugin = cmp.Or(connectionOf(job, failure.Vertex), failure.Plugin)
+	connection := connectionOf(job, failure.Vertex)
 	if failure.Option != "path" {
-		return describe(failure, ""), err
+		return describe(failure, connection, ""), err
 	}
-	return describe(failure, lineOf(job, failure.Line)), err
+	return describe(failure, connection, lineOf(job, failure.Line)), err
 }
 
-// connectionOf describes a vertex of a job by its named connection, or returns "".
-func connectionOf(job state.Job, vertexID int) string {
+// connectionOf describes a vertex of a job by its named connection, or returns nil.
+func connectionOf(job state.Job, vertexID int) *advice.Message {
 	summary, err := master.ReadPlanSummary(job.Shape)
 	var dag master.Dag
 	if err != nil || json.Unmarshal(summary.Dag, &dag) != nil { // the job has failed before it had a plan
-		return ""
+		return nil
 	}
 	for _, v := range dag.Vertices {
 		if v.ID == vertexID {
 			return wording.Connected(v.Name, summary.Flows)
 		}
 	}
-	return ""
+	return nil
 }
 
 // lineOf returns a line of the job file as people see it, or "".
@@ -64,24 +70,43 @@ func lineOf(job state.Job, number int) string {
 	return strings.TrimSpace(lines[number-1])
 }
 
-// describe puts the facts of a failure into words. setting is the line of the job file that it is about, or "".
-func describe(f state.Failure, setting string) string {
-	var where []string
-	if f.Plugin != "" {
-		where = append(where, f.Plugin)
+// describe puts the facts of a failure into words. connection takes the place of the plugin, and may be nil. setting is the line of
+// the job file that the failure is about, or "".
+func describe(f state.Failure, connection *advice.Message, setting string) *advice.Message {
+	var where []any
+	switch {
+	case connection != nil:
+		where = append(where, connection)
+	case f.Plugin != "":
+		where = append(where, advice.Plain(f.Plugin))
 	}
-	if f.Option != "" {
-		where = append(where, cmp.Or(setting, "option "+f.Option))
+	switch {
+	case setting != "":
+		where = append(where, advice.Plain(setting))
+	case f.Option != "":
+		where = append(where, advice.New("option %s", advice.Option(f.Option)))
 	}
 	if f.Line > 0 {
-		where = append(where, fmt.Sprintf("line %d of the job file", f.Line))
+		where = append(where, advice.New("line %d of the job file", f.Line))
 	}
 	if f.Code != "" {
-		where = append(where, f.Code)
+		where = append(where, advice.Plain(f.Code))
 	}
+	if len(where) == 0 {
+		return summaryOf(f)
+	}
+	list := where[0]
+	for _, next := range where[1:] {
+		list = advice.New("%s, %s", list, next)
+	}
+	return advice.New("%s (%s)", summaryOf(f), list)
+}
+
+// summaryOf returns the summary of a failure. That is a constant, or else the master's whole error, whose parts then apply.
+func summaryOf(f state.Failure) *advice.Message {
 	text := cmp.Or(f.Summary, "an error occurred")
-	if len(where) > 0 {
-		text += " (" + strings.Join(where, ", ") + ")"
+	if typed := f.Parts.In(text); !typed.IsAboutRows() {
+		return typed
 	}
-	return clip(text, maxCause)
+	return advice.Text(text)
 }

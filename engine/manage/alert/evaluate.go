@@ -5,64 +5,13 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/advice"
+	"seikan/engine/manage/condition"
 	"seikan/engine/plugin"
-	"seikan/engine/runtime/master"
 )
-
-// Facts are what the rules are applied to. Their texts become part of alerts, so none may quote an error or a row.
-type Facts struct {
-	Now       time.Time
-	Jobs      map[string]*JobFacts     // by name: the saved and running jobs, and those with an alert or a rule
-	Ended     []EndedRun               // since the last evaluation, in order
-	Offline   map[string]time.Duration // for how long each member has not responded, by address; 0: it does
-	Successes map[string]int64         // when jobs last finished, in milliseconds
-	CountedAt time.Time                // JobFacts.Kept includes the rows that were rejected until then
-	Uncounted bool                     // JobFacts.Kept is unknown until all nodes are upgraded
-}
-
-// JobFacts describe a job.
-type JobFacts struct {
-	Saved             state.SavedJob  // zero if it is not saved
-	Run               state.Job       // the one that is running, or else the newest start of a saved job
-	Rate              *master.JobRate // nil: unknown
-	Counted           bool            // Written and Rejected are known
-	Written, Rejected int64           // in this run
-	Kept, MostKept    int64           // rejected rows that are neither written nor discarded: of all runs, and of the one with the most
-	Unsynced          int             // tables that need a resync
-	SchemaChanges     int             // tables whose schema changes wait for approval
-	Difference        string          // one that the last comparison has found
-	Uncleaned         string          // what a cleanup has failed to delete
-	Removed           bool            // the saved job was removed, and has not run since
-	Recovered         bool            // the streaming run has completed a checkpoint
-	Outage            string          // what keeps failing, once a run that is retried without limit has used up the usual retries
-
-	Report state.ReportSummary // of the streaming run
-}
-
-func (j *JobFacts) running() bool { return j.Run.ID != "" && !j.Run.Status.Ended() }
-
-// measured reports whether the rate and the counters of the run are known.
-func (j *JobFacts) measured() bool { return j.Rate != nil && j.Counted }
-
-func (j *JobFacts) restartedSince(a state.Alert) bool { return j.Run.Submitted.UnixMilli() > a.FiredMS }
-
-// progressedSince reports whether the job has moved on since an alert fired. A new attempt resets the lag and the time
-// of a stall, so a good measurement alone does not end their alerts.
-func (j *JobFacts) progressedSince(a state.Alert) bool {
-	return j.Written+j.Rejected > a.Progress || j.restartedSince(a) || j.Recovered
-}
-
-// EndedRun is a run that has ended.
-type EndedRun struct {
-	Name, JobID, Cause string
-	Status             state.Status
-	RunNo, Rejected    int64
-	Report             state.ReportSummary
-}
 
 // Change is an alert that has fired or, with ResolvedMS, resolved.
 type Change struct {
@@ -76,15 +25,23 @@ type Change struct {
 
 // verdict is what the facts say about a condition. The zero verdict leaves an alert as it is.
 type verdict struct {
-	cause string // the condition holds
-	clear bool   // it does not
+	cause string        // the condition holds
+	parts advice.Packed // of cause
+	clear bool          // it does not
 	moot  string
 
 	nextStep string // in place of that of the rule's kind; may be empty
+	awaits   state.Awaited
 }
 
 // holds returns the verdict that a condition holds, with its cause.
-func holds(format string, args ...any) verdict { return verdict{cause: fmt.Sprintf(format, args...)} }
+func holds(format string, args ...any) verdict { return because(advice.New(format, args...)) }
+
+// because is holds for a message. Everybody may read alerts, so the cause loses any values of rows.
+func because(cause *advice.Message) verdict {
+	cause = cause.WithoutRows()
+	return verdict{cause: clip(cause.Error(), maxCause), parts: advice.Pack(cause)}
+}
 
 // moot returns the verdict that an alert ends although its problem may remain.
 func moot(why string) verdict { return verdict{clear: true, moot: why} }
@@ -100,8 +57,9 @@ const (
 
 // Evaluate returns the alerts that fire and resolve, in order. It is pure.
 func Evaluate(rules []state.AlertRule, firing []state.Alert, f Facts, newID func() string) (out []Change) {
+	found := condition.BySubject(f.conditions())
 	for _, r := range rules {
-		e := evaluation{rule: r, facts: f, newID: newID, open: map[string]state.Alert{}}
+		e := evaluation{rule: r, facts: f, found: found, newID: newID, open: map[string]state.Alert{}}
 		for _, a := range firing {
 			if a.Rule == r.Name {
 				e.open[a.Subject] = a
@@ -122,6 +80,7 @@ func Evaluate(rules []state.AlertRule, firing []state.Alert, f Facts, newID func
 type evaluation struct {
 	rule    state.AlertRule
 	facts   Facts
+	found   map[string]condition.Set // by job or node
 	newID   func() string
 	open    map[string]state.Alert // the rule's firing alerts, by job or node
 	changes []Change
@@ -143,9 +102,9 @@ func (e *evaluation) closeObsolete() {
 }
 
 func (e *evaluation) checkNodes() {
-	for node, offline := range e.facts.Offline {
-		v := verdict{clear: offline == 0}
-		if offline >= lostAfter {
+	for node := range e.facts.Offline {
+		v := verdict{clear: !e.found[node].Has(condition.NodeLost)}
+		if e.found[node][condition.NodeLost].Size >= lostAfter.Milliseconds() {
 			v = holds("it does not respond")
 		}
 		e.apply(v, node, "", 0)
@@ -166,9 +125,9 @@ func (e *evaluation) checkJobs() {
 			continue
 		}
 		lastSuccess := time.UnixMilli(e.facts.Successes[name])
-		v := checkJob(e.rule, j, e.open[name], e.facts.Now, lastSuccess)
+		v := checkJob(e.rule, j, e.found[name], e.open[name], e.facts.Now, lastSuccess)
 		if e.rule.Kind == RejectedRows && !j.Removed {
-			v = checkRejectedRows(e.rule, j, e.open[name], e.facts)
+			v = checkRejectedRows(e.rule, j, e.found[name], e.open[name], e.facts)
 		}
 		e.apply(v, name, j.Run.ID, j.Written+j.Rejected)
 	}
@@ -180,14 +139,16 @@ func (e *evaluation) apply(v verdict, subject, jobID string, progress int64) {
 	switch {
 	case v.cause != "" && !firing:
 		a = state.Alert{
-			ID:       e.newID(),
-			Rule:     e.rule.Name,
-			Kind:     e.rule.Kind,
-			Subject:  subject,
-			JobID:    jobID,
-			Cause:    v.cause,
-			Progress: progress,
-			FiredMS:  e.facts.Now.UnixMilli(),
+			ID:         e.newID(),
+			Rule:       e.rule.Name,
+			Kind:       e.rule.Kind,
+			Subject:    subject,
+			JobID:      jobID,
+			Cause:      v.cause,
+			CauseParts: v.parts,
+			Awaits:     v.awaits,
+			Progress:   progress,
+			FiredMS:    e.facts.Now.UnixMilli(),
 		}
 		e.open[subject] = a
 		e.changes = append(e.changes, Change{Alert: a, Channels: e.rule.Channels, nextStep: v.nextStep})
@@ -201,10 +162,10 @@ func (e *evaluation) apply(v verdict, subject, jobID string, progress int64) {
 // checkEndedRun applies a rule to a run that has just ended.
 func checkEndedRun(r state.AlertRule, e EndedRun) verdict {
 	switch {
-	case r.Kind == Failed && e.Status == state.Failed:
-		return verdict{cause: cmp.Or(e.Cause, "unknown")}
+	case r.Kind == Failed && e.conditions().Has(condition.Failed):
+		return because(cmp.Or(e.Cause, advice.New("unknown")))
 	case r.Kind == RejectedRows && e.Rejected > r.Threshold && e.Status == state.Finished:
-		return holds("rejected rows: %d", e.Rejected)
+		return holds("rejected rows: %d", advice.Plain(e.Rejected))
 	case r.Kind == Differences:
 		return checkReport(e.Report, e.Status == state.Finished)
 	}
@@ -212,10 +173,10 @@ func checkEndedRun(r state.AlertRule, e EndedRun) verdict {
 }
 
 // checkJob applies a rule to the present state of a job. open is its alert, or zero.
-func checkJob(r state.AlertRule, j *JobFacts, open state.Alert, now, success time.Time) verdict {
+func checkJob(r state.AlertRule, j *JobFacts, found condition.Set, open state.Alert, now, success time.Time) verdict {
 	switch {
-	case r.Kind == Cleanup && j.Uncleaned != "":
-		return holds("not deleted: %s", j.Uncleaned)
+	case r.Kind == Cleanup && found.Has(condition.CleanupPending):
+		return holds("not deleted: %s", advice.Plain(found[condition.CleanupPending].Cleanup.Name))
 	case r.Kind == Cleanup:
 		return verdict{clear: true}
 	case j.Removed:
@@ -223,19 +184,20 @@ func checkJob(r state.AlertRule, j *JobFacts, open state.Alert, now, success tim
 	case j.Saved.Paused:
 		return moot("the job is paused")
 	case r.Kind == OutOfSync && j.SchemaChanges > 0:
-		v := holds("%s%d", schemaChangesWait, j.SchemaChanges)
+		v := holds("tables with schema changes that wait for approval: %d", j.SchemaChanges)
+		v.awaits = state.AwaitsDecision
 		v.nextStep = "Review the changes on the job's page, and approve or ignore them."
 		return v
 	case r.Kind == OutOfSync && j.Difference != "":
-		return verdict{cause: j.Difference}
-	case r.Kind == OutOfSync && (j.Run.Mode == "BATCH" || !j.running() && strings.HasPrefix(open.Cause, schemaChangesWait)):
+		return because(advice.Text(j.Difference))
+	case r.Kind == OutOfSync && (j.Run.Mode == "BATCH" || (!j.running() && open.Awaits == state.AwaitsDecision)):
 		return verdict{clear: true}
 	case r.Kind == MissedStart:
 		return checkMissedStart(j)
 	case r.Kind == NoSuccess:
 		return checkNoSuccess(r, j, open, now, success)
 	case j.running():
-		return checkRunningJob(r, j, open)
+		return checkRunningJob(r, j, found, open)
 	case r.Kind == Stalled || r.Kind == Lag:
 		return moot("the job has stopped")
 	case j.Saved.Name == "" && now.Sub(time.UnixMilli(open.FiredMS)) > forgottenAfter:
@@ -259,7 +221,7 @@ func checkNoSuccess(r state.AlertRule, j *JobFacts, open state.Alert, now, succe
 		since = j.Saved.Changed
 	}
 	if limit := time.Duration(r.Threshold) * time.Second; now.Sub(since) > limit {
-		return holds("no run has finished for more than %s", limit)
+		return holds("no run has finished for more than %s", advice.Plain(limit))
 	}
 	return verdict{clear: success.UnixMilli() >= open.FiredMS}
 }
@@ -269,26 +231,20 @@ func checkMissedStart(j *JobFacts) verdict {
 	case j.Saved.Name == "":
 		return moot("the job was removed")
 	case j.Saved.Problem != "":
-		return verdict{cause: j.Saved.Problem}
+		return because(advice.Text(j.Saved.Problem))
 	case j.Saved.Skipped > 0:
 		return holds("the previous run had not ended")
 	case j.Run.ID == "" || j.Run.ID != j.Saved.JobID:
 		return verdict{}
 	case j.Saved.Times != "" && !j.Saved.Started.IsZero() && j.Run.RestoredFrom == "" && late > lateStart:
-		return holds("it started %s late", late.Round(time.Second))
+		return holds("it started %s late", advice.Plain(late.Round(time.Second)))
 	}
 	return verdict{clear: true}
 }
 
-// schemaChangesWait begins the cause of an alert about JobFacts.SchemaChanges.
-const schemaChangesWait = "tables with schema changes that wait for approval: "
-
-// keepsFailing begins the cause of an alert about JobFacts.Outage.
-const keepsFailing = "the job keeps failing, and is retried until it works: "
-
 // checkRunningJob applies a rule to a job that runs. It clears a threshold only well below it, so that a value near the
 // threshold does not send message after message.
-func checkRunningJob(r state.AlertRule, j *JobFacts, open state.Alert) verdict {
+func checkRunningJob(r state.AlertRule, j *JobFacts, found condition.Set, open state.Alert) verdict {
 	switch r.Kind {
 	case Failed:
 		return verdict{clear: j.Recovered}
@@ -300,9 +256,9 @@ func checkRunningJob(r state.AlertRule, j *JobFacts, open state.Alert) verdict {
 	case Differences:
 		return checkReport(j.Report, j.Recovered) // a restarted job may need some rows to find a difference again
 	case Stalled:
-		return checkStalled(j, open)
+		return checkStalled(j, found, open)
 	case Lag:
-		return checkLag(r, j, open)
+		return checkLag(r, j, found, open)
 	case RetainedLog:
 		return checkRetainedLog(r, j)
 	}
@@ -311,41 +267,45 @@ func checkRunningJob(r state.AlertRule, j *JobFacts, open state.Alert) verdict {
 
 // checkRejectedRows fires for a run with too many rejected rows, and resolves only when the job keeps none. Neither a pause nor
 // a later run writes them.
-func checkRejectedRows(r state.AlertRule, j *JobFacts, open state.Alert, f Facts) verdict {
-	tooMany := j.MostKept > r.Threshold || j.Rejected > r.Threshold
+func checkRejectedRows(r state.AlertRule, j *JobFacts, found condition.Set, open state.Alert, f Facts) verdict {
+	kept := found[condition.RejectedRows]
+	tooMany := kept.MostInRun > r.Threshold || j.Rejected > r.Threshold
 	switch {
 	case f.Uncounted && !j.running():
-	case j.Kept == 0 && !f.Uncounted:
+	case kept.Size == 0 && !f.Uncounted:
 		return verdict{clear: f.CountedAt.UnixMilli() > open.FiredMS}
 	case tooMany && !j.Saved.Paused:
-		return holds("rejected rows: %d", max(j.Kept, j.Rejected))
+		return holds("rejected rows: %d", advice.Plain(max(kept.Size, j.Rejected)))
 	}
 	return verdict{}
 }
 
-func checkStalled(j *JobFacts, open state.Alert) verdict {
+func checkStalled(j *JobFacts, found condition.Set, open state.Alert) verdict {
 	switch {
-	case j.Outage != "":
-		return verdict{cause: keepsFailing + j.Outage}
-	case strings.HasPrefix(open.Cause, keepsFailing): // an attempt may run for a while before it fails, too
+	case j.Outage != nil:
+		v := holds("the job keeps failing, and is retried until it works: %s", j.Outage)
+		v.awaits = state.AwaitsCheckpoint
+		return v
+	case open.Awaits == state.AwaitsCheckpoint: // an attempt may run for a while before it fails, too
 		return verdict{clear: j.Recovered}
 	case !j.measured():
 		return verdict{}
-	case j.Rate.StalledMS > 0:
-		return holds("rows are waiting, and none was written for %s", roundedDuration(j.Rate.StalledMS))
+	case found.Has(condition.Stalled):
+		return holds("rows are waiting, and none was written for %s", roundedDuration(found[condition.Stalled].Size))
 	}
 	return verdict{clear: j.progressedSince(open)}
 }
 
-func checkLag(r state.AlertRule, j *JobFacts, open state.Alert) verdict {
+func checkLag(r state.AlertRule, j *JobFacts, found condition.Set, open state.Alert) verdict {
 	if !j.measured() {
 		return verdict{}
 	}
+	lagMS := found[condition.Lagging].Size
 	limitMS := r.Threshold * 1000
-	if j.Run.Mode == "STREAMING" && j.Rate.LagMS > limitMS {
-		return holds("lag is %s, above %s", roundedDuration(j.Rate.LagMS), roundedDuration(limitMS))
+	if j.Run.Mode == "STREAMING" && lagMS > limitMS {
+		return holds("lag is %s, above %s", roundedDuration(lagMS), roundedDuration(limitMS))
 	}
-	return verdict{clear: j.progressedSince(open) && j.Rate.LagMS <= limitMS/2}
+	return verdict{clear: j.progressedSince(open) && lagMS <= limitMS/2}
 }
 
 func checkRetainedLog(r state.AlertRule, j *JobFacts) verdict {
@@ -354,12 +314,12 @@ func checkRetainedLog(r state.AlertRule, j *JobFacts) verdict {
 	}
 	used := 100 * j.Rate.Log.Used(j.Rate.LagMS)
 	if used >= float64(r.Threshold) {
-		return holds("%.0f%% of the limit is used", used)
+		return holds("%s of the limit is used", advice.Plain(fmt.Sprintf("%.0f%%", used)))
 	}
 	return verdict{clear: used < 0.9*float64(r.Threshold)}
 }
 
 // roundedDuration converts milliseconds to a duration of whole seconds, for messages.
-func roundedDuration(ms int64) time.Duration {
-	return (time.Duration(ms) * time.Millisecond).Round(time.Second)
+func roundedDuration(ms int64) advice.Arg {
+	return advice.Plain((time.Duration(ms) * time.Millisecond).Round(time.Second))
 }

@@ -10,7 +10,9 @@ import (
 	"time"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
+	"seikan/engine/manage/condition"
 	"seikan/engine/plugin"
 	"seikan/engine/runtime/master"
 	"seikan/engine/runtime/task"
@@ -41,15 +43,19 @@ func TestEachRuleFiresOnceAndResolvesOnce(t *testing.T) {
 	}
 	counted := job(JobFacts{})
 	counted.CountedAt = now.Add(time.Second)
+	keeping := job(JobFacts{})
+	keeping.Kept = []state.KeptRejected{{Name: "orders", Rows: 1}}
+	uncleaned := job(JobFacts{Removed: true})
+	uncleaned.Cleanups = []state.Cleanup{{Job: "orders", Name: "slot s", Status: state.CleanupRetrying}}
 	cases := map[string]struct{ bad, undecided, good Facts }{
 		Failed:       {ended(state.Failed, 0), job(JobFacts{Run: run}), ended(state.Finished, 0)},
 		Stalled:      {stream(5, master.JobRate{StalledMS: 60_000}), stream(5, master.JobRate{}), stream(6, master.JobRate{})},
 		Lag:          {stream(5, master.JobRate{LagMS: 301_000}), stream(6, master.JobRate{LagMS: 299_000}), stream(7, master.JobRate{})},
 		OutOfSync:    {job(JobFacts{Run: run, Unsynced: 1}), job(JobFacts{}), job(JobFacts{Run: run})},
 		RetainedLog:  {retained(81), retained(79), retained(10)},
-		RejectedRows: {job(JobFacts{Kept: 1, MostKept: 1}), ended(state.Finished, 0), counted},
+		RejectedRows: {keeping, ended(state.Finished, 0), counted},
 		Differences:  {reported(state.Failed, "rows_missing"), reported(state.Failed), reported(state.Finished)},
-		Cleanup:      {job(JobFacts{Removed: true, Uncleaned: "slot s"}), Facts{}, job(JobFacts{Removed: true})},
+		Cleanup:      {uncleaned, Facts{}, job(JobFacts{Removed: true})},
 		MissedStart:  {nightly(1, 0), Facts{}, nightly(0, 0)},
 		NoSuccess:    {nightly(0, 27*time.Hour), Facts{}, nightly(0, 0)},
 		NodeLost:     {offline(time.Minute), offline(time.Second), offline(0)},
@@ -82,22 +88,27 @@ func TestRejectedRowsAlertUntilNoneIsKept(t *testing.T) {
 	paused := state.SavedJob{Paused: true}
 	for name, c := range map[string]struct {
 		job       JobFacts
+		kept      []int64 // by run
 		countedMS int64
 		want      verdict
 	}{
-		"too many in one run":      {JobFacts{Kept: 4, MostKept: 3}, 2000, holds("rejected rows: 4")},
-		"more than can be kept":    {JobFacts{Kept: 1, MostKept: 1, Rejected: 9}, 2000, holds("rejected rows: 9")},
-		"some are left":            {JobFacts{Kept: 1, MostKept: 1}, 2000, verdict{}},
-		"paused":                   {JobFacts{Kept: 3, MostKept: 3, Saved: paused}, 2000, verdict{}},
-		"not counted yet":          {JobFacts{Rejected: 3}, 500, verdict{}},
-		"all written or discarded": {JobFacts{Rejected: 3}, 2000, verdict{clear: true}},
+		"too many in one run":      {JobFacts{}, []int64{3, 1}, 2000, holds("rejected rows: %d", 4)},
+		"more than can be kept":    {JobFacts{Rejected: 9}, []int64{1}, 2000, holds("rejected rows: %d", 9)},
+		"some are left":            {JobFacts{}, []int64{1, 2}, 2000, verdict{}},
+		"paused":                   {JobFacts{Saved: paused}, []int64{3}, 2000, verdict{}},
+		"not counted yet":          {JobFacts{Rejected: 3}, nil, 500, verdict{}},
+		"all written or discarded": {JobFacts{Rejected: 3}, nil, 2000, verdict{clear: true}},
 	} {
-		if got := checkRejectedRows(rule, &c.job, firing, Facts{CountedAt: time.UnixMilli(c.countedMS)}); got != c.want {
+		f := Facts{CountedAt: time.UnixMilli(c.countedMS)}
+		for _, rows := range c.kept {
+			f.Kept = append(f.Kept, state.KeptRejected{Name: "orders", Rows: rows})
+		}
+		if got := checkRejectedRows(rule, &c.job, condition.BySubject(f.conditions())["orders"], firing, f); got != c.want {
 			t.Errorf("%s: %+v, want %+v", name, got, c.want)
 		}
 	}
 	running := JobFacts{Run: state.Job{ID: "1", Status: state.Running}, Rejected: 3}
-	if got := checkRejectedRows(rule, &running, state.Alert{}, Facts{Uncounted: true}); got.cause == "" {
+	if got := checkRejectedRows(rule, &running, nil, state.Alert{}, Facts{Uncounted: true}); got.cause == "" {
 		t.Errorf("during an upgrade: %+v", got)
 	}
 }
@@ -130,12 +141,13 @@ func TestOnlyAReportResolvesDifferences(t *testing.T) {
 		job  JobFacts
 		want verdict
 	}{
-		"differences": {JobFacts{Report: state.ReportSummary{Codes: []string{"a", "b"}}}, holds("the report has differences: a, b")},
-		"no report":   {JobFacts{Recovered: true}, verdict{}},
-		"starting":    {JobFacts{Report: state.ReportSummary{Complete: true}}, verdict{}},
-		"in sync":     {JobFacts{Report: state.ReportSummary{Complete: true}, Recovered: true}, verdict{clear: true}},
+		"differences": {JobFacts{Report: state.ReportSummary{Codes: []string{"a", "b"}}},
+			holds("the report has differences: %s", advice.Plain("a, b"))},
+		"no report": {JobFacts{Recovered: true}, verdict{}},
+		"starting":  {JobFacts{Report: state.ReportSummary{Complete: true}}, verdict{}},
+		"in sync":   {JobFacts{Report: state.ReportSummary{Complete: true}, Recovered: true}, verdict{clear: true}},
 	} {
-		if got := checkRunningJob(rule, &c.job, state.Alert{}); got != c.want {
+		if got := checkRunningJob(rule, &c.job, nil, state.Alert{}); got != c.want {
 			t.Errorf("%s: %+v, want %+v", name, got, c.want)
 		}
 	}
@@ -145,16 +157,17 @@ func TestAnOutageEndsWithACheckpoint(t *testing.T) {
 	t.Parallel()
 	run := state.Job{ID: "1", Status: state.Running, Mode: "STREAMING"}
 	rule := state.AlertRule{Kind: Stalled}
-	open := state.Alert{Cause: checkRunningJob(rule, &JobFacts{Run: run, Outage: "away"}, state.Alert{}).cause}
+	failing := Facts{Jobs: map[string]*JobFacts{"orders": {Run: run, Outage: advice.Text("away")}}}
+	open := Evaluate([]state.AlertRule{rule}, nil, failing, state.RandomID)[0].Alert
 	if !strings.HasSuffix(open.Cause, "away") {
 		t.Fatalf("the cause is %q", open.Cause)
 	}
 	attempt := JobFacts{Run: run, Rate: &master.JobRate{}, Counted: true, Written: 5}
-	if checkRunningJob(rule, &attempt, open).clear {
+	if checkRunningJob(rule, &attempt, nil, open).clear {
 		t.Error("the next attempt has resolved the alert")
 	}
 	attempt.Recovered = true
-	if !checkRunningJob(rule, &attempt, open).clear {
+	if !checkRunningJob(rule, &attempt, nil, open).clear {
 		t.Error("a checkpoint has not resolved the alert")
 	}
 }
@@ -176,9 +189,15 @@ func TestCausesHaveNoRowData(t *testing.T) {
 		"a source, transform or sink cannot work as configured (LocalFile, option schema, line 7 of the job file, CFG-040)": conf.Diagnostic{
 			Code: "CFG-040", Plugin: "source/LocalFile", Option: "schema", Pos: conf.Pos{Line: 7}, Message: `line 3: column "age": "PRIVATE" is not an int`},
 	} {
-		if got := describe(*task.Describe(err), ""); got != want {
-			t.Errorf("%v becomes %q, not %q", err, got, want)
+		for _, err := range []error{err, advice.Errorf("row %s: %w", advice.Value("PRIVATE"), err)} {
+			got := because(describe(*task.Describe(err), nil, ""))
+			if got.cause != want || strings.Contains(string(got.parts), "PRIVATE") {
+				t.Errorf("%v becomes %+v, not %q", err, got, want)
+			}
 		}
+	}
+	if got := fmt.Sprint(holds("%s is too long", advice.Value("PRIVATE"))); strings.Contains(got, "PRIVATE") {
+		t.Errorf("a cause keeps the value of a row: %s", got)
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/manage/submit"
 	"seikan/engine/runtime/master"
 	"seikan/engine/runtime/task"
@@ -155,12 +156,12 @@ func (m *Monitor) addDifferences(ctx context.Context, f *Facts) error {
 	return nil
 }
 
-// addCleanups adds the cleanups that have failed, without their problems, which quote errors.
-func (m *Monitor) addCleanups(ctx context.Context, f *Facts) error {
-	cleanups, err := m.Jobs.Cleanups(ctx)
-	for _, c := range cleanups {
-		if c.IsIssue() {
-			f.job(c.Job).Uncleaned = c.Name
+// addCleanups adds the cleanups and their jobs, which may have been removed.
+func (m *Monitor) addCleanups(ctx context.Context, f *Facts) (err error) {
+	f.Cleanups, err = m.Jobs.Cleanups(ctx)
+	for _, c := range f.Cleanups {
+		if c.IsIssue() { // each removed job costs a query
+			f.job(c.Job)
 		}
 	}
 	return err
@@ -184,11 +185,9 @@ func (m *Monitor) addKeptRows(ctx context.Context, f *Facts) error {
 	if f.Uncounted = !counts; f.Uncounted {
 		return err
 	}
-	kept, err := m.Jobs.KeptRejected(ctx)
-	for _, k := range kept {
-		j := f.job(k.Name)
-		j.Kept += k.Rows
-		j.MostKept = max(j.MostKept, k.Rows)
+	f.Kept, err = m.Jobs.KeptRejected(ctx)
+	for _, k := range f.Kept {
+		f.job(k.Name) // of which nothing else may be known
 	}
 	return err
 }
@@ -221,7 +220,7 @@ func (m *Monitor) addEndedRuns(ctx context.Context, f *Facts, cursor state.Alert
 	for _, run := range cursor.Ended {
 		ended := EndedRun{Name: names.of(run.JobID, run.Name), JobID: run.JobID, RunNo: run.RunNo, Status: run.Status}
 		if run.Status == state.Failed {
-			cause, err := CauseOf(ctx, m.Jobs, run.JobID, run.RunNo, run.Error)
+			cause, err := causeOf(ctx, m.Jobs, run.JobID, run.RunNo, run.Error)
 			if err != nil {
 				return err
 			}
@@ -258,12 +257,12 @@ func (f *Facts) forgetUnwatchedSuccesses(rules []state.AlertRule) {
 const outageFailures = 4
 
 // outage returns JobFacts.Outage of a run that waits for a retry.
-func (m *Monitor) outage(ctx context.Context, run state.Job, now time.Time) (string, error) {
+func (m *Monitor) outage(ctx context.Context, run state.Job, now time.Time) (*advice.Message, error) {
 	failures, err := m.Jobs.RecentFailures(ctx, run.ID, run.RunNo, now.Add(-time.Hour), outageFailures)
 	if len(failures) < outageFailures {
-		return "", err
+		return nil, err
 	}
-	return describe(failures[0], ""), err
+	return describe(failures[0], nil, ""), err
 }
 
 // markRemoved tells the jobs that were removed from those that were never saved, whose alerts wait for their next run.

@@ -2,8 +2,6 @@ package alert
 
 import (
 	"cmp"
-	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -24,7 +22,7 @@ type Message struct {
 }
 
 // messageOf returns the message about an alert that has fired or resolved.
-func (s *Service) messageOf(c Change) Message {
+func (s *Service) messageOf(c Change, to Channel) Message {
 	kind := Kinds[c.Kind]
 	page := "/alerts"
 	if c.Kind == NodeLost {
@@ -32,46 +30,57 @@ func (s *Service) messageOf(c Change) Message {
 	} else if c.JobID != "" {
 		page = "/jobs/" + c.JobID
 	}
-	subject := clip(c.Subject, 200)
+	subject := verbatim(clip(c.Subject, 200))
 	status := "firing"
-	title := fmt.Sprintf(kind.fired, subject)
-	lastLine := "Next step: " + cmp.Or(c.nextStep, kind.nextStep)
+	title := advice.New(kind.fired, subject)
+	lastLine := advice.New("Next step: %s", advice.Text(cmp.Or(c.nextStep, kind.nextStep)))
 	if c.ResolvedMS != 0 {
 		status = "resolved"
-		lastLine = "Duration: " + roundedDuration(c.ResolvedMS-c.FiredMS).String()
+		lastLine = advice.New("Duration: %s", roundedDuration(c.ResolvedMS-c.FiredMS))
 		if c.Moot != "" {
-			title = fmt.Sprintf("Closed, because %s: %s", c.Moot, title)
+			title = advice.New("Closed, because %s: %s", advice.Text(c.Moot), title)
 		} else {
-			title = "Resolved: " + fmt.Sprintf(kind.resolved, subject)
+			title = advice.New("Resolved: %s", advice.New(kind.resolved, subject))
 		}
 	}
-	reader := wording.Reader{Front: advice.Console, Names: &wording.Names{}}
-	cause := "Cause: " + clip(reader.Render(advice.Text(c.Cause)), maxCause)
-	since := "Since: " + time.UnixMilli(c.FiredMS).UTC().Format("2006-01-02 15:04:05 MST")
-	m := s.message(c.ID+"-"+status, status, title, page, cause, since, lastLine)
+	cause := advice.New("Cause: %s", c.CauseParts.In(c.Cause))
+	since := advice.New("Since: %s", advice.Plain(time.UnixMilli(c.FiredMS).UTC().Format("2006-01-02 15:04:05 MST")))
+	m := s.message(to, page, title, cause, since, lastLine)
+	m.ID = c.ID + "-" + status
+	m.Status = status
 	m.Alert = c.Alert
 	return m
 }
 
-func (s *Service) message(id, status, title, page string, lines ...string) Message {
-	m := Message{ID: id, Status: status, Cluster: s.Cluster, Title: titlePrefix + oneLine(title)}
+// testMessage returns the message that tests a channel.
+func (s *Service) testMessage(to Channel) Message {
+	m := s.message(to, "/alerts", advice.New("Test message"), advice.New("Channel %s works.", verbatim(to.Name)))
+	m.ID = state.RandomID()
+	m.Status = "test"
+	return m
+}
+
+// message renders a title and lines in the language of a channel, with a link to a page of the console.
+func (s *Service) message(to Channel, page string, title *advice.Message, lines ...*advice.Message) Message {
+	reader := wording.Reader{Front: advice.Console, Names: &wording.Names{}}
+	if to.Settings.Language == chinese {
+		reader.Language = s.Chinese
+	}
+	m := Message{Cluster: s.Cluster, Title: "[Seikan] " + oneLine(reader.Render(title))}
 	if console := s.Console(); console != "" {
 		m.Link = console + page
 	}
-	lines = slices.Concat([]string{m.Title}, lines, []string{"Cluster: " + s.Cluster, m.Link})
-	m.Text = strings.TrimSpace(strings.Join(lines, "\n"))
+	text := []string{m.Title}
+	for _, line := range lines {
+		text = append(text, clip(reader.Render(line), maxCause))
+	}
+	text = append(text, reader.Render(advice.New("Cluster: %s", verbatim(s.Cluster))), m.Link)
+	m.Text = strings.TrimSpace(strings.Join(text, "\n"))
 	return m
 }
 
-const titlePrefix = "[Seikan] "
-
-// translated returns the message with its title and text in another language.
-func (m Message) translated(translate func(string) string) Message {
-	body := strings.TrimPrefix(m.Text, m.Title)
-	m.Title = titlePrefix + translate(strings.TrimPrefix(m.Title, titlePrefix))
-	m.Text = m.Title + translate(body)
-	return m
-}
+// verbatim is a name that a user has chosen, which is not translated even if it equals a known text.
+func verbatim(name string) advice.Arg { return advice.Value(name) }
 
 // maxCause keeps a message below the 2,048 bytes that WeCom accepts.
 const maxCause = 800

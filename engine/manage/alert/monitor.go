@@ -80,7 +80,7 @@ func (m *Monitor) evaluate(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	channels, err := m.Jobs.AlertChannels(stale)
+	channels, err := listChannels(stale, m.Jobs)
 	if err != nil {
 		return err
 	}
@@ -92,9 +92,9 @@ func (m *Monitor) evaluate(ctx context.Context) error {
 	var messages []state.AlertMessage
 	for _, change := range Evaluate(rules, firing, facts, state.RandomID) {
 		alerts = append(alerts, change.Alert)
-		message := m.messageOf(change)
 		for _, c := range channels {
 			if len(change.Channels) == 0 || slices.Contains(change.Channels, c.Name) {
+				message := m.messageOf(change, c)
 				messages = append(messages, state.AlertMessage{
 					ID:      message.ID,
 					Channel: c.Name,

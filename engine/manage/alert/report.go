@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/advice"
 )
 
 // addReports adds the summaries of the reports of continuous jobs and of the runs that have ended, if a rule needs them.
@@ -34,7 +35,7 @@ func (m *Monitor) addReports(ctx context.Context, f *Facts, rules []state.AlertR
 // unlike one that has failed or is just starting.
 func checkReport(r state.ReportSummary, conclusive bool) verdict {
 	if len(r.Codes) > 0 {
-		return holds("the report has differences: %s", strings.Join(r.Codes, ", "))
+		return holds("the report has differences: %s", advice.Plain(strings.Join(r.Codes, ", ")))
 	}
 	return verdict{clear: conclusive && r.Complete}
 }

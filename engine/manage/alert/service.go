@@ -14,6 +14,7 @@ import (
 	"seikan/engine/jobfile/job"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/manage/submit"
+	"seikan/engine/manage/wording"
 )
 
 // Service manages the channels and rules of a cluster.
@@ -25,8 +26,8 @@ type Service struct {
 	Now     func() time.Time
 	// Admit fails while a node would ignore one of the additions.
 	Admit func(context.Context, []option.Addition) error
-	// Chinese translates the lines of a message for the channels that ask for it.
-	Chinese func(string) string
+	// Chinese translates messages for the channels that ask for it.
+	Chinese wording.Language
 }
 
 // Channel is where alerts are sent.
@@ -50,14 +51,20 @@ type Overview struct {
 func List(ctx context.Context, jobs *state.Jobs) (Overview, error) {
 	alerts, alertsErr := jobs.Alerts(ctx, 50)
 	rules, rulesErr := jobs.AlertRules(ctx)
+	channels, err := listChannels(ctx, jobs)
+	return Overview{Alerts: alerts, Rules: rules, Channels: channels}, cmp.Or(alertsErr, rulesErr, err)
+}
+
+// listChannels returns the channels, without secrets.
+func listChannels(ctx context.Context, jobs *state.Jobs) ([]Channel, error) {
 	channels, err := jobs.AlertChannels(ctx)
-	out := Overview{Alerts: alerts, Rules: rules, Channels: make([]Channel, len(channels))}
+	out := make([]Channel, len(channels))
 	for i, c := range channels {
-		out.Channels[i] = Channel{Name: c.Name, Kind: c.Kind, SentMS: c.SentMS, Problem: c.Problem, Queued: c.Queued}
-		settingsErr := json.Unmarshal([]byte(c.Shown), &out.Channels[i].Settings)
+		out[i] = Channel{Name: c.Name, Kind: c.Kind, SentMS: c.SentMS, Problem: c.Problem, Queued: c.Queued}
+		settingsErr := json.Unmarshal([]byte(c.Shown), &out[i].Settings)
 		err = cmp.Or(err, settingsErr)
 	}
-	return out, cmp.Or(alertsErr, rulesErr, err)
+	return out, err
 }
 
 // channel returns a channel with its secrets, or state.ErrNotFound.
@@ -163,9 +170,6 @@ func (s *Service) send(ctx context.Context, c Channel, m Message) error {
 	if !known {
 		return fmt.Errorf("this version of Seikan cannot send to %s; upgrade this node", c.Kind)
 	}
-	if c.Settings.Language == chinese {
-		m = m.translated(s.Chinese)
-	}
 	ctx, cancel := context.WithTimeout(ctx, sendTimeout)
 	defer cancel()
 	return t.send(ctx, c.Settings, m, s.Now())
@@ -177,8 +181,7 @@ func (s *Service) TestChannel(ctx context.Context, c Channel) error {
 	if err != nil {
 		return err
 	}
-	message := s.message(state.RandomID(), "test", "Test message", "/alerts", "Channel "+c.Name+" works.")
-	if err := s.send(ctx, c, message); err != nil {
+	if err := s.send(ctx, c, s.testMessage(c)); err != nil {
 		return submit.Invalid("%s", c.Settings.explain(err))
 	}
 	return nil

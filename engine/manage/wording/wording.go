@@ -9,20 +9,21 @@ import (
 	"strconv"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/plan"
 )
 
-// Connected describes a vertex by its named connection, such as "the target warehouse". It returns "" if that is unknown.
-func Connected(name string, flows []plan.Flow) string {
+// Connected describes a vertex by its named connection, such as "the target warehouse". It returns nil if that is unknown.
+func Connected(name string, flows []plan.Flow) *advice.Message {
 	v, ok := parseVertex(name)
 	if !ok {
-		return ""
+		return nil
 	}
 	if systems := v.systems(flows); len(systems) == 1 && systems[0].Connection != "" {
-		return v.describe(flows)
+		return advice.New(byConnection[v.kind], advice.Plain(systems[0].Connection))
 	}
-	return ""
+	return nil
 }
 
 // vertexName matches the names that package plan gives to vertices. That of a sink ends with MultiTableSink or with its input table.

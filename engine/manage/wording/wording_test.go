@@ -34,7 +34,7 @@ func TestVerticesAreNamedByTheirConnection(t *testing.T) {
 			t.Errorf("%s: got %q, want %q", c.message, got, c.want)
 		}
 	}
-	if got := Connected("pipeline-1 [Sink[0]-Jdbc-MultiTableSink]", one); got != "the target warehouse" {
+	if got := Connected("pipeline-1 [Sink[0]-Jdbc-MultiTableSink]", one).Error(); got != "the target warehouse" {
 		t.Errorf("the vertex of a graph is %q", got)
 	}
 }

@@ -1,0 +1,147 @@
+// Package condition finds what is wrong with the jobs and nodes of a cluster. It is pure and has no thresholds: the console's overview
+// and the alert rules each decide from which size a condition needs attention.
+package condition
+
+import (
+	"slices"
+
+	"seikan/db/state"
+)
+
+// Kind says what is wrong.
+type Kind int
+
+// The kinds of conditions, each with the meaning of Condition.Size.
+const (
+	Failed         Kind = iota + 1 // milliseconds since the newest run of a job has failed
+	Stalled                        // milliseconds for which rows have waited while none was written
+	Lagging                        // milliseconds by which the slowest sink is behind
+	RejectedRows                   // rows that are neither written nor discarded, in all runs of a job
+	CleanupPending                 // cleanups of a job that have failed
+	NodeLost                       // milliseconds for which a node has not responded
+)
+
+// Condition is one thing that is wrong with a job or a node.
+type Condition struct {
+	Kind    Kind
+	Subject string // name of the job, or address of the node
+	JobID   string // of the newest run that has the condition; empty for CleanupPending and NodeLost
+	SinceMS int64
+	Size    int64 // see the kinds
+
+	MostInRun int64          // of RejectedRows: the rows of the run that keeps the most
+	Cleanup   *state.Cleanup // of CleanupPending: the oldest
+}
+
+// Facts are what conditions are found in.
+type Facts struct {
+	NowMS    int64
+	Runs     []Run                // of each job, the newest first
+	Rejected []state.KeptRejected // the oldest first
+	Cleanups []state.Cleanup      // the oldest first
+	Offline  []OfflineNode
+}
+
+// Run is a run of a job.
+type Run struct {
+	Job, ID          string
+	Failed           bool
+	EndedMS          int64
+	StalledMS, LagMS int64 // not positive if unknown
+}
+
+// OfflineNode is a member that does not respond, although the caller expects it to.
+type OfflineNode struct {
+	Addr    string
+	SinceMS int64
+}
+
+// Find returns all conditions. Those of one kind have the order of their facts.
+func Find(f Facts) []Condition {
+	out := slices.Concat(ofRuns(f.Runs, f.NowMS), ofRejectedRows(f.Rejected), ofCleanups(f.Cleanups))
+	for _, n := range f.Offline {
+		out = append(out, Condition{Kind: NodeLost, Subject: n.Addr, SinceMS: n.SinceMS, Size: f.NowMS - n.SinceMS})
+	}
+	return out
+}
+
+func ofRuns(runs []Run, nowMS int64) (out []Condition) {
+	hasNewerRun := make(map[string]bool, len(runs))
+	for _, r := range runs {
+		add := func(kind Kind, forMS int64) {
+			out = append(out, Condition{Kind: kind, Subject: r.Job, JobID: r.ID, SinceMS: nowMS - forMS, Size: forMS})
+		}
+		if r.Failed && !hasNewerRun[r.Job] {
+			add(Failed, nowMS-r.EndedMS)
+		}
+		if r.StalledMS > 0 {
+			add(Stalled, r.StalledMS)
+		}
+		if r.LagMS > 0 {
+			add(Lagging, r.LagMS)
+		}
+		hasNewerRun[r.Job] = true
+	}
+	return out
+}
+
+func ofRejectedRows(kept []state.KeptRejected) (out []Condition) {
+	byJob := map[string]int{} // index in out
+	for _, k := range kept {
+		if _, known := byJob[k.Name]; !known {
+			byJob[k.Name] = len(out)
+			out = append(out, Condition{Kind: RejectedRows, Subject: k.Name, SinceMS: k.Since.UnixMilli()})
+		}
+		c := &out[byJob[k.Name]]
+		c.JobID = k.JobID
+		c.Size += k.Rows
+		c.MostInRun = max(c.MostInRun, k.Rows)
+	}
+	return out
+}
+
+func ofCleanups(cleanups []state.Cleanup) (out []Condition) {
+	byJob := map[string]int{} // index in out
+	for _, c := range cleanups {
+		if !c.IsIssue() {
+			continue
+		}
+		if _, known := byJob[c.Job]; !known {
+			byJob[c.Job] = len(out)
+			out = append(out, Condition{Kind: CleanupPending, Subject: c.Job, SinceMS: c.CreatedMS, Cleanup: &c})
+		}
+		out[byJob[c.Job]].Size++
+	}
+	return out
+}
+
+// Set has the conditions of one job, run or node. A condition that does not hold has the Size 0.
+type Set map[Kind]Condition
+
+// Has reports whether a condition holds.
+func (s Set) Has(kind Kind) bool {
+	_, holds := s[kind]
+	return holds
+}
+
+// BySubject groups conditions by their job or node. It is for facts with at most one run of each job.
+func BySubject(all []Condition) map[string]Set {
+	return group(all, func(c Condition) string { return c.Subject })
+}
+
+// ByRun groups conditions by their JobID.
+func ByRun(all []Condition) map[string]Set {
+	return group(all, func(c Condition) string { return c.JobID })
+}
+
+func group(all []Condition, keyOf func(Condition) string) map[string]Set {
+	out := map[string]Set{}
+	for _, c := range all {
+		key := keyOf(c)
+		if out[key] == nil {
+			out[key] = Set{}
+		}
+		out[key][c.Kind] = c
+	}
+	return out
+}
