@@ -1,15 +1,12 @@
 package history
 
 import (
-	"crypto/sha256"
-	"encoding/hex"
 	"encoding/json"
 	"fmt"
 	"strings"
 
 	"seikan/db/state"
 	"seikan/db/views"
-	"seikan/engine/foundation/lazyregexp"
 )
 
 // addEvent adds an event of the state in the form of the views, with its number.
@@ -156,14 +153,6 @@ func exceptionOf(e state.Event, n int64) views.Exception {
 	case strings.HasPrefix(x.Code, "CFG-"):
 		x.Class = "configuration"
 	}
-	x.Fingerprint = fingerprint(x.RootCause)
+	x.Fingerprint = views.Fingerprint(x.RootCause)
 	return x
-}
-
-// varying are the parts of an error that differ between occurrences: quoted values, numbers and IDs.
-var varying = lazyregexp.New(`"[^"]*"|'[^']*'|\b[0-9a-fA-F-]*[0-9][0-9a-fA-F-]*\b`)
-
-func fingerprint(rootCause string) string {
-	sum := sha256.Sum256([]byte(varying.ReplaceAllString(rootCause, "?")))
-	return hex.EncodeToString(sum[:8])
 }

@@ -11,6 +11,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -147,6 +148,15 @@ func TestViewersAndAnalystsSeeNoRowData(t *testing.T) {
 		return strings.Contains(p.get(auth.Operator, sqlPath(complete), ""), "complete")
 	})
 
+	// The value can be guessed from the hash of an error that does not quote it.
+	exceptions := web.APIPrefix + "/jobs/" + refused + "/exceptions"
+	fingerprint := regexp.MustCompile(`"fingerprint":"(\w{16})"`).FindStringSubmatch(p.get(auth.Operator, exceptions, ""))[1]
+	for _, path := range []string{exceptions, sqlPath("SELECT * FROM exceptions"), web.APIPrefix + "/sql/history.db"} {
+		p.sees(auth.Operator, fingerprint, path)
+		if shown := p.get(auth.Analyst, path, ""); strings.Contains(shown, fingerprint) || !strings.Contains(shown, "fingerprint") {
+			t.Errorf("%s does not give an analyst another fingerprint", path)
+		}
+	}
 	for _, path := range readablePaths(printed, rejected, unreadable, refused) {
 		for role, language := range map[auth.Role]string{auth.Viewer: "zh", auth.Analyst: ""} {
 			if before, _, found := strings.Cut(p.get(role, path, language), planted); found {

@@ -121,7 +121,7 @@ var taskViews = []view{
 		text("error_class", "x.class", "kind of the error: configuration, database, node or panic; empty if it is another one"),
 		text("message", exceptionMessage, "the whole error"),
 		text("root_cause", exceptionCause, "its cause"),
-		text("fingerprint", "x.fingerprint", "the same for errors that differ only in values"),
+		text("fingerprint", exceptionFingerprint, "the same for errors that differ only in values"),
 		count("is_root", "x.is_root", "1 if no other error caused it"),
 		text("stack", "x.stack", "stack trace of a panic"),
 		count("config_line", "x.line", "line of the job file; NULL if unknown"),

@@ -48,6 +48,10 @@ var (
 	eventAttrs       = full("e.attrs_json", runOfEvent, "'attrs ' || e.n")
 )
 
+// exceptionFingerprint is the fingerprint of exceptionCause.
+const exceptionFingerprint = "COALESCE((SELECT w.original FROM withheld w WHERE w.run = x.run AND w.item = 'fingerprint ' || x.n" +
+	" AND w.redacted = x.fingerprint), x.fingerprint)"
+
 // Redact moves the row data of runs, pipelines, exceptions and events to WithheldTable. redact gets no empty texts.
 func (b *Batch) Redact(redact func(jobID, text string) string) {
 	replace := func(run StartKey, item string, text *string, redact func(jobID, text string) string) {
@@ -68,6 +72,10 @@ func (b *Batch) Redact(redact func(jobID, text string) string) {
 	for i, x := range b.Exceptions {
 		replace(x.StartKey, fmt.Sprint("exception ", x.N), &b.Exceptions[i].Message, redact)
 		replace(x.StartKey, fmt.Sprint("cause ", x.N), &b.Exceptions[i].RootCause, redact)
+		if public := &b.Exceptions[i]; public.RootCause != x.RootCause {
+			public.Fingerprint = Fingerprint(public.RootCause)
+			b.withheld = append(b.withheld, withheldText{x.StartKey, fmt.Sprint("fingerprint ", x.N), x.Fingerprint, public.Fingerprint})
+		}
 	}
 	inAttrs := func(jobID, attrs string) string { return redactAttrs(jobID, attrs, redact) }
 	for i, e := range b.Events {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"seikan/db"
+	"seikan/db/state"
 	"seikan/engine/foundation/advice"
 )
 
@@ -24,6 +25,12 @@ func (a *API) exceptions(c *Call) error {
 	if err != nil {
 		return err
 	}
+	redactor := &state.Redactor{}
+	if c.withholdsValues() {
+		if redactor, err = c.redactor(e.job.JobID); err != nil {
+			return err
+		}
+	}
 	all := map[string]*Exception{}
 	err = a.query(c.ctx(), func(r *sql.Rows) error {
 		var x Exception
@@ -32,7 +39,8 @@ func (a *API) exceptions(c *Call) error {
 		if err := r.Scan(&x.Fingerprint, &x.Code, &x.RootCause, &x.Message, &x.LastMS, &pipeline, &vertex, &task, &x.Node, &x.Stack, &line); err != nil {
 			return err
 		}
-		if known := all[x.Fingerprint]; known != nil { // newer ones come first
+		x.Fingerprint, _ = redactor.Text(x.Fingerprint) // an unknown one is not derived from a row
+		if known := all[x.Fingerprint]; known != nil {  // newer ones come first
 			known.Count, known.FirstMS = known.Count+1, x.LastMS
 			return nil
 		}
