@@ -153,7 +153,7 @@ func TestMissingRightsAndTopics(t *testing.T) {
 	defer client.Close()
 	admin := kadm.NewClient(client)
 	_, err = admin.CreateTopic(t.Context(), 1, 1, nil, "client-forbidden")
-	permanently(t, c.failed(createTopic("client-forbidden"), err), "user guest lacks the permission Create on topic client-forbidden: kafka-acls --bootstrap-server "+e["KAFKA_SASL_ADDR"]+" --add --allow-principal User:guest --operation Create --topic client-forbidden")
+	permanently(t, c.failed(createTopic("client-forbidden", false), err), "user guest lacks the permission Create on topic client-forbidden: kafka-acls --bootstrap-server "+e["KAFKA_SASL_ADDR"]+" --add --allow-principal User:guest --operation Create --topic client-forbidden")
 	offsets, err := admin.FetchOffsets(t.Context(), "client group")
 	if err == nil {
 		err = offsets.Error()

@@ -18,28 +18,45 @@ import (
 
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
+	"seikan/engine/plugin/fit"
 )
 
 // action is what has failed, and the right that brokers ask for it.
 type action struct {
-	text      string // "read topic orders"
+	text      string // "read topic"
 	operation string // as in kafka-acls: Read, Write, Create, Describe
 	resource  string // as in kafka-acls: topic, group, transactional-id, cluster
 	name      string
+	fromRow   bool // name is a value of a row
 }
 
 var connecting = action{text: "connect to Kafka", operation: "Describe", resource: "cluster"}
 
-func readTopic(name string) action { return action{"read topic " + name, "Read", "topic", name} }
+func readTopic(name string) action { return action{"read topic", "Read", "topic", name, false} }
 
-func writeTopic(name string) action { return action{"write to topic " + name, "Write", "topic", name} }
+func writeTopic(name string, fromRow bool) action {
+	return action{"write to topic", "Write", "topic", name, fromRow}
+}
 
-func createTopic(name string) action { return action{"create topic " + name, "Create", "topic", name} }
+func createTopic(name string, fromRow bool) action {
+	return action{"create topic", "Create", "topic", name, fromRow}
+}
 
-func useGroup(name string) action { return action{"use consumer group " + name, "Read", "group", name} }
+func useGroup(name string) action { return action{"use consumer group", "Read", "group", name, false} }
 
 func useTransaction(id string) action {
-	return action{"write with transactional ID " + id, "Write", "transactional-id", id}
+	return action{"write with transactional ID", "Write", "transactional-id", id, false}
+}
+
+// naming returns words followed by a spelling of the resource's name, if it has one.
+func (a action) naming(words, name string) *advice.Message {
+	switch {
+	case a.name == "":
+		return advice.New("%s", advice.Plain(words))
+	case a.fromRow:
+		return advice.New("%s %s", advice.Plain(words), advice.Value(name))
+	}
+	return advice.New("%s %s", advice.Plain(words), advice.Plain(name))
 }
 
 // plainError is an error in plain words.
@@ -63,36 +80,37 @@ func (c *connection) failed(a action, err error) error {
 	if err == nil || errors.Is(err, context.Canceled) || errors.As(err, new(*plainError)) {
 		return err
 	}
-	text, lasting := c.explain(a, err)
-	reason := advice.Text(text)
-	if text == "" {
+	reason, lasting := c.explain(a, err)
+	if reason == nil {
 		reason = advice.Of(err)
 	}
-	out := error(&plainError{advice.New("%s: %s", advice.Plain(a.text), reason), err})
+	out := error(&plainError{advice.New("%s: %s", a.naming(a.text, a.name), reason), err})
 	if lasting {
 		return retry.Permanent(out)
 	}
 	return out
 }
 
-// explain returns what an error means and what to do, or "", and whether it lasts.
-func (c *connection) explain(a action, err error) (text string, lasting bool) {
+// explain returns what an error means and what to do, or nil, and whether it lasts.
+func (c *connection) explain(a action, err error) (text *advice.Message, lasting bool) {
 	text, lasting = c.explainLogin(err)
-	if text != "" {
+	if text != nil {
 		return text, lasting
 	}
 	text = c.explainTLS(err)
-	if text != "" {
+	if text != nil {
 		return text, true
 	}
 	if errors.As(err, new(*kgo.ErrFirstReadEOF)) {
 		switch {
 		case c.patient(): // the job has been connected, so its options are right
-			return "the connection is closed at once; the broker, or the one behind a proxy, may be restarting", false
+			return advice.New("the connection is closed at once; the broker, or the one behind a proxy, may be restarting"), false
 		case c.encrypted:
-			return "the broker closes the connection at once; it may not use TLS on this port, or may require authentication (security.protocol in kafka.config)", true
+			return advice.New("the broker closes the connection at once; " +
+				"it may not use TLS on this port, or may require authentication (security.protocol in kafka.config)"), true
 		}
-		return "the broker closes the connection at once; it may require authentication or TLS on this port (security.protocol = SASL_PLAINTEXT, SASL_SSL or SSL in kafka.config)", true
+		return advice.New("the broker closes the connection at once; " +
+			"it may require authentication or TLS on this port (security.protocol = SASL_PLAINTEXT, SASL_SSL or SSL in kafka.config)"), true
 	}
 	var code *kerr.Error
 	if errors.As(err, &code) {
@@ -104,66 +122,68 @@ func (c *connection) explain(a action, err error) (text string, lasting bool) {
 		for i, address := range u.addresses {
 			reasons[i] = address + " " + plainReason(u.reasons[i])
 		}
-		return cmp.Or(u.why, "no broker answers; check bootstrap.servers") + " (" + strings.Join(reasons, ", ") + ")", false
+		return public(cmp.Or(u.why, "no broker answers; check bootstrap.servers") + " (" + strings.Join(reasons, ", ") + ")"), false
 	}
 	if u != nil && errors.Is(err, context.DeadlineExceeded) { // the client gives up before it reports the address
-		return cmp.Or(u.why, "no broker answers; check bootstrap.servers") + " (timed out)", false
+		return public(cmp.Or(u.why, "no broker answers; check bootstrap.servers") + " (timed out)"), false
 	}
 	if strings.Contains(err.Error(), "broker is too old") {
-		return "the broker is too old for this; Kafka 0.11 is the oldest that can be written to", true
+		return advice.New("the broker is too old for this; Kafka 0.11 is the oldest that can be written to"), true
 	}
-	return "", false
+	return nil, false
 }
 
 // explainCode explains what a broker has answered.
-func (c *connection) explainCode(a action, code *kerr.Error) (text string, lasting bool) {
+func (c *connection) explainCode(a action, code *kerr.Error) (text *advice.Message, lasting bool) {
 	switch code {
 	case kerr.TopicAuthorizationFailed, kerr.GroupAuthorizationFailed, kerr.ClusterAuthorizationFailed, kerr.TransactionalIDAuthorizationFailed:
-		user, resource := cmp.Or(c.user, "ANONYMOUS"), "--"+a.resource
-		if a.name != "" {
-			resource += " " + shellWord(a.name)
-		}
-		return fmt.Sprintf("user %s lacks the permission %s on %s: kafka-acls --bootstrap-server %s --add --allow-principal %s --operation %s %s",
-			user, a.operation, strings.TrimSpace(a.resource+" "+a.name), c.servers[0], shellWord("User:"+user), a.operation, resource), true
+		user := cmp.Or(c.user, "ANONYMOUS")
+		return advice.New("user %s lacks the permission %s on %s: kafka-acls --bootstrap-server %s --add --allow-principal %s --operation %s %s",
+			advice.Plain(user), advice.Plain(a.operation), a.naming(a.resource, a.name), advice.Plain(c.servers[0]),
+			advice.Plain(shellWord("User:"+user)), advice.Plain(a.operation), a.naming("--"+a.resource, shellWord(a.name))), true
 	case kerr.UnknownTopicOrPartition:
-		return "it does not exist, or the user may not see it", !c.started // a broker that has just started may not know it yet
+		return advice.New("it does not exist, or the user may not see it"), !c.started // a broker that has just started may not know it yet
 	case kerr.MessageTooLarge, kerr.RecordListTooLarge:
-		return "a message is larger than the topic allows; raise its max.message.bytes", true
+		return advice.New("a message is larger than the topic allows; raise its max.message.bytes"), true
 	case kerr.InvalidRecord:
-		return invalidRecord, true
+		return advice.Text(invalidRecord), true
 	case kerr.InvalidTopicException:
-		return "the name is not valid for a topic", true
+		return advice.New("the name is not valid for a topic"), true
 	case kerr.UnsupportedVersion, kerr.UnsupportedForMessageFormat:
-		return "the broker is too old for this (" + code.Message + ")", true
+		return public("the broker is too old for this (" + code.Message + ")"), true
 	case kerr.InvalidTransactionTimeout:
-		return "transaction.timeout.ms in kafka.config is above the brokers' transaction.max.timeout.ms", true
+		return advice.New("transaction.timeout.ms in kafka.config is above the brokers' transaction.max.timeout.ms"), true
 	case kerr.NotEnoughReplicas, kerr.NotEnoughReplicasAfterAppend:
-		return "fewer replicas are in sync than min.insync.replicas requires; other brokers are down", false
+		return advice.New("fewer replicas are in sync than min.insync.replicas requires; other brokers are down"), false
 	}
-	return code.Description + " (" + code.Message + ")", false
+	return public(code.Description + " (" + code.Message + ")"), false
 }
 
 // explainLogin explains errors of SASL.
-func (c *connection) explainLogin(err error) (text string, lasting bool) {
+func (c *connection) explainLogin(err error) (text *advice.Message, lasting bool) {
 	var ticket kerberosError
 	var token tokenError
 	var refused *oauth2.RetrieveError
 	switch {
 	case errors.As(err, &ticket):
-		return ticket.explain()
+		reason, lasting := ticket.explain()
+		return public(reason), lasting
 	case errors.As(err, &token):
 		if errors.As(err, &refused) && refused.Response.StatusCode/100 == 4 {
-			return fmt.Sprintf("%s refuses the client %s (%s); check clientId, clientSecret and scope in kafka.config", token.endpoint, c.user, cmp.Or(refused.ErrorDescription, refused.ErrorCode, refused.Response.Status)), true
+			return public(fmt.Sprintf("%s refuses the client %s (%s); check clientId, clientSecret and scope in kafka.config",
+				token.endpoint, c.user, cmp.Or(refused.ErrorDescription, refused.ErrorCode, refused.Response.Status))), true
 		}
-		return token.Error(), false
+		return public(token.Error()), false
 	case errors.Is(err, kerr.SaslAuthenticationFailed):
-		return fmt.Sprintf("the broker refuses the login of user %s; check the credentials in kafka.config", c.user), true
+		return public(fmt.Sprintf("the broker refuses the login of user %s; check the credentials in kafka.config", c.user)), true
 	case errors.Is(err, kerr.UnsupportedSaslMechanism):
-		return fmt.Sprintf("the broker does not accept the sasl.mechanism in kafka.config (%v)", err), true
+		return public(fmt.Sprintf("the broker does not accept the sasl.mechanism in kafka.config (%v)", err)), true
 	case errors.Is(err, kerr.IllegalSaslState):
-		return "this listener does not use SASL; set security.protocol in kafka.config to " + securityProtocol(false, c.encrypted) + ", or use the port of another listener", true
+		protocol := securityProtocol(false, c.encrypted)
+		return advice.New("this listener does not use SASL; %s, or use the port of another listener",
+			setProperty("security.protocol", protocol).Worded("set security.protocol in kafka.config to %s", advice.Plain(protocol))), true
 	}
-	return "", false
+	return nil, false
 }
 
 // securityProtocol returns the value of security.protocol for a listener.
@@ -179,27 +199,36 @@ func securityProtocol(login, encrypted bool) string {
 }
 
 // explainTLS explains errors of encryption, and its absence on one side.
-func (c *connection) explainTLS(err error) string {
+func (c *connection) explainTLS(err error) *advice.Message {
 	var header tls.RecordHeaderError
 	var name x509.HostnameError
 	var alert tls.AlertError
 	switch {
 	case errors.As(err, new(x509.UnknownAuthorityError)):
-		return "the broker's certificate comes from an unknown authority; name the file with the authority's certificate as ssl.truststore.location in kafka.config"
+		return advice.New("the broker's certificate comes from an unknown authority; " +
+			"name the file with the authority's certificate as ssl.truststore.location in kafka.config")
 	case errors.As(err, &name):
-		return fmt.Sprintf("the broker's certificate is not for %s but for %s; use that name in bootstrap.servers and advertised.listeners, or set ssl.endpoint.identification.algorithm = \"\" in kafka.config",
-			name.Host, strings.Join(append(name.Certificate.DNSNames, addresses(name.Certificate)...), ", "))
+		return advice.New("the broker's certificate is not for %s but for %s; use that name in bootstrap.servers and advertised.listeners, or %s",
+			advice.Plain(name.Host), advice.Plain(strings.Join(append(name.Certificate.DNSNames, addresses(name.Certificate)...), ", ")),
+			setProperty("ssl.endpoint.identification.algorithm", `""`))
 	case errors.As(err, new(*tls.CertificateVerificationError)):
-		return "the broker's certificate is not valid: " + errors.Unwrap(findVerification(err)).Error()
+		return public("the broker's certificate is not valid: " + errors.Unwrap(findVerification(err)).Error())
 	case errors.As(err, &header):
-		return "the broker does not use TLS on this port; set security.protocol = " + securityProtocol(c.login, false) + " in kafka.config, or use the port of its listener with TLS"
+		return advice.New("the broker does not use TLS on this port; %s, or use the port of its listener with TLS",
+			setProperty("security.protocol", securityProtocol(c.login, false)))
 	case errors.As(err, &alert), strings.Contains(err.Error(), "remote error: tls: "):
-		return "the broker refuses the encrypted connection (" + tail(err.Error(), "remote error: ") + "); it may require a client certificate: ssl.keystore.location in kafka.config"
+		return public("the broker refuses the encrypted connection (" + tail(err.Error(), "remote error: ") +
+			"); it may require a client certificate: ssl.keystore.location in kafka.config")
 	case !c.encrypted && strings.Contains(err.Error(), "tls alert record"):
-		return "the broker requires TLS on this port; set security.protocol = " + securityProtocol(c.login, true) + " in kafka.config"
+		return advice.New("the broker requires TLS on this port; %s", setProperty("security.protocol", securityProtocol(c.login, true)))
 	}
-	return ""
+	return nil
 }
+
+// public returns a text that quotes no row.
+func public(text string) *advice.Message { return advice.New("%s", advice.Plain(text)) }
+
+func setProperty(key, value string) *advice.Message { return fit.SetIn("kafka.config", key, value) }
 
 func findVerification(err error) error {
 	var found *tls.CertificateVerificationError

@@ -30,7 +30,8 @@ type newTopic struct {
 // topic is what a sink must know of a topic before it writes to it.
 type topic struct {
 	partitions int
-	maxBytes   int // of a batch of messages, so also of a single one
+	maxBytes   int  // of a batch of messages, so also of a single one
+	fromRow    bool // a row has named it, and not the job
 }
 
 // topics are those that a sink has written to.
@@ -62,20 +63,20 @@ func checkTopicName(name string) error {
 }
 
 // find returns a topic, which it creates if it is missing and may be created.
-func (t *topics) find(ctx context.Context, client *kgo.Client, name string) (topic, error) {
+func (t *topics) find(ctx context.Context, client *kgo.Client, name string, fromRow bool) (topic, error) {
 	if found, ok := t.known.Load(name); ok {
 		return found.(topic), nil
 	}
-	var found topic
+	found := topic{fromRow: fromRow}
 	began := time.Now()
 	policy := retry.Policy{First: 10 * time.Millisecond, Max: 2 * topicWithin, Interrupted: retry.ContextError}
 	err := policy.While(ctx, func() (again bool, err error) {
-		if found.partitions, err = t.ask(ctx, client, name); err == nil {
+		if found.partitions, err = t.ask(ctx, client, name, fromRow); err == nil {
 			return false, nil
 		}
 		switch {
 		case !kerr.IsRetriable(err) && !isDisconnected(err):
-			return false, t.c.failed(writeTopic(name), err)
+			return false, t.c.failed(writeTopic(name, fromRow), err)
 		case time.Since(began) <= topicWithin:
 			return true, err
 		case errors.Is(err, kerr.UnknownTopicOrPartition):
@@ -83,7 +84,7 @@ func (t *topics) find(ctx context.Context, client *kgo.Client, name string) (top
 				"topic %s does not exist, and the broker does not create it (auto.create.topics.enable): create it, or %s so "+
 					"that the job does", advice.Server(name), advice.Set("topic_partitions", "")))
 		}
-		return false, t.c.failed(writeTopic(name), err)
+		return false, t.c.failed(writeTopic(name, fromRow), err)
 	})
 	if err != nil {
 		return found, err
@@ -99,6 +100,12 @@ func (t *topics) find(ctx context.Context, client *kgo.Client, name string) (top
 	return found, nil
 }
 
+// isFromRow reports whether the name of a topic may be a value of a row.
+func (t *topics) isFromRow(name string) bool {
+	found, ok := t.known.Load(name)
+	return !ok || found.(topic).fromRow
+}
+
 // narrow reduces the window to at most size bytes.
 func (t *topics) narrow(size int64) {
 	for {
@@ -109,7 +116,7 @@ func (t *topics) narrow(size int64) {
 }
 
 // ask returns the number of partitions of a topic, and starts to create it if it is missing.
-func (t *topics) ask(ctx context.Context, client *kgo.Client, name string) (partitions int, err error) {
+func (t *topics) ask(ctx context.Context, client *kgo.Client, name string, fromRow bool) (partitions int, err error) {
 	req := kmsg.NewPtrMetadataRequest()
 	named := kmsg.NewMetadataRequestTopic()
 	named.Topic = &name
@@ -123,7 +130,7 @@ func (t *topics) ask(ctx context.Context, client *kgo.Client, name string) (part
 	if errors.Is(err, kerr.UnknownTopicOrPartition) && t.create.partitions > 0 {
 		_, failed := kadm.NewClient(client).CreateTopic(ctx, t.create.partitions, t.create.replicas, nil, name)
 		if failed != nil && !errors.Is(failed, kerr.TopicAlreadyExists) { // another writer may have been faster
-			return 0, t.c.failed(createTopic(name), failed)
+			return 0, t.c.failed(createTopic(name, fromRow), failed)
 		}
 	}
 	return len(resp.Topics[0].Partitions), err
@@ -169,7 +176,7 @@ func (s *sink) PrepareTable(ctx context.Context, _ plugin.Task) error {
 }
 
 func (s *sink) prepare(ctx context.Context, client *kgo.Client) error {
-	found, err := s.topics.find(ctx, client, s.topic)
+	found, err := s.topics.find(ctx, client, s.topic, false)
 	if err == nil && int(s.partitioner.fixed) >= found.partitions {
 		err = retry.Permanent(fmt.Errorf("topic %s has %d partitions, so there is no partition %d (they are numbered from 0)", s.topic, found.partitions, s.partitioner.fixed))
 	}

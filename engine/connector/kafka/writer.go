@@ -94,7 +94,7 @@ func (w *writer) acknowledged(r *kgo.Record, err error) {
 		w.stored.Add(1)
 		return
 	}
-	w.fail(w.connection.failed(writeTopic(r.Topic), err))
+	w.fail(w.connection.failed(writeTopic(r.Topic, w.pacer.topics.isFromRow(r.Topic)), err))
 }
 
 func (w *writer) fail(err error) { w.failed.CompareAndSwap(nil, &err) }

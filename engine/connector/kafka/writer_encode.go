@@ -15,6 +15,7 @@ import (
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/bulk"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
 )
@@ -98,7 +99,7 @@ func (e *encoding) reject(ctx context.Context, b *record.Batch, i int, err error
 		return failed.error
 	}
 	return e.task.Dirty(ctx, plugin.DirtyRow{Raw: b.RowText(i), Err: retry.Permanent(advice.Errorf("row %d: %w",
-		advice.Plain(b.Ordinal(i)), err)),
+		advice.Plain(b.Ordinal(i)), bulk.WithKey(err, b, i))),
 		Table: e.s.table, Split: b.Split, At: record.Position{Rows: b.Ordinal(i) - 1}})
 }
 
@@ -179,7 +180,7 @@ func (e *encoding) fits(ctx context.Context, r *kgo.Record) error {
 		if err := checkTopicName(r.Topic); err != nil {
 			return err
 		}
-		found, err := e.s.topics.find(ctx, e.client, r.Topic)
+		found, err := e.s.topics.find(ctx, e.client, r.Topic, r.Topic != e.s.topic)
 		if err != nil {
 			return &failure{err}
 		}

@@ -21,3 +21,12 @@ var (
 func SetFirst(key string) *advice.Message {
 	return advice.Set(key, "").Worded("Set %s", advice.Option(key)).For(advice.Copy, "Use --set %s=VALUE", advice.Option(key))
 }
+
+// SetIn is advice.Set for a key within an option that is a map.
+func SetIn(option, key, value string) *advice.Message {
+	m := advice.Set(option+"."+key, value)
+	if value == "" {
+		return m.Worded("set %s in %s", advice.Plain(key), advice.Option(option))
+	}
+	return m.Worded("set %s = %s in %s", advice.Plain(key), advice.Plain(value), advice.Option(option))
+}
