@@ -32,6 +32,8 @@ type Case struct {
 	// Refuse prepares a table with the columns id and name so that it refuses the row (2, "bad"), but takes (1, "1") and (3, "3").
 	// It is nil if the server refuses no rows.
 	Refuse func(table string) error
+	// Unreadable is a block like Source that fails on the value of the column name, for a source with the types of its server.
+	Unreadable string
 	// Accept lets a table take the row that it has refused. If it is nil, a job recreates the table.
 	Accept func(table string) error
 	// Tables returns a text with the names of all tables, to find staging tables.

@@ -39,6 +39,7 @@ func TestPostgreSQLKeepsTheContract(t *testing.T) {
 	psql := func(sql string) (string, error) { return Client("psql", e["POSTGRES_URL"], "-Atc", sql) }
 	block := fmt.Sprintf(`Jdbc { url = "jdbc:postgresql://@ADDR@/%s", user = %s, password = "@PASSWORD@"`, e["POSTGRES_DB"], e["POSTGRES_USER"])
 	c := databaseCase(block, "public.@TABLE@", psql)
+	c.Unreadable = block + `, query = "SELECT name::int AS n FROM @TABLE@"`
 	c.Addr, c.Password = e["POSTGRES_ADDR"], e["POSTGRES_PASSWORD"]
 	c.Restart = restarting(server)
 	c.Without = []string{"c_vector"}
@@ -61,6 +62,7 @@ func TestMySQLKeepsTheContract(t *testing.T) {
 	}
 	block := fmt.Sprintf(`Jdbc { url = "jdbc:mysql://@ADDR@/%s", user = %s, password = "@PASSWORD@"`, e["MYSQL_DB"], e["MYSQL_USER"])
 	c := databaseCase(block, e["MYSQL_DB"]+".@TABLE@", mysql)
+	c.Unreadable = block + `, query = "SELECT ExtractValue(name, concat('~', name)) AS n FROM @TABLE@"`
 	c.Addr, c.Password = e["MYSQL_ADDR"], e["MYSQL_PASSWORD"]
 	c.Restart = restarting(server)
 	c.Without = []string{"c_vector"}
@@ -87,6 +89,7 @@ func TestSQLiteKeepsTheContract(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "shared.db")
 	sqlite := func(sql string) (string, error) { return Client("sqlite3", "-cmd", ".timeout 60000", file, sql) }
 	c := databaseCase(fmt.Sprintf(`Jdbc { url = "jdbc:sqlite:%s"`, file), "@TABLE@", sqlite)
+	c.Unreadable = fmt.Sprintf(`Jdbc { url = "jdbc:sqlite:%s", query = "SELECT id FROM @TABLE@ WHERE json_extract(1, name)"`, file)
 	c.Without = []string{"c_vector"}
 	c.WriteOnly = []string{"c_float", "c_array", "c_map", "c_row"} // they come back as a double, and as text
 	c.Target = InSQLite(sqlite)

@@ -1,11 +1,13 @@
 package contract
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"strings"
 	"time"
 
 	"seikan/db/local"
@@ -48,8 +50,11 @@ func (r *trial) unreadableRow() error {
 	if err := r.Run("run", r.writeJob("", SimpleSchema, `{"id":1,"name":"`+value+`"}`, "")); err != nil {
 		return err
 	}
-	source := r.block(r.Source, "schema { fields { id = bigint, name = int } }", "")
+	source := r.block(cmp.Or(r.Unreadable, r.Source), "schema { fields { id = bigint, name = int } }", "")
 	err := r.Run("run", r.Job("job.retry.times = 0", source, "Console {}"))
+	if r.Unreadable != "" && !strings.Contains(fmt.Sprint(err), value) {
+		return errors.Join(errors.New("the source does not fail on the planted value"), err)
+	}
 	if err == nil {
 		return inapplicable("the source takes its types from the server")
 	}
