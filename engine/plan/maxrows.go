@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/plugin"
 )
@@ -14,16 +15,18 @@ func (b *builder) checkMaxRows(n *node, source plugin.Source) {
 		return
 	}
 	problem := conf.Diagnostic{Pos: n.at}
+	limit := advice.New("%s", advice.Option(MaxRowsKey)).For(advice.Copy, "--limit")
 	switch traits := source.Traits(); {
 	case traits.OnlyNew || traits.Consumes:
-		problem.Message = "read_limit.rows cannot be used with a source that reads each row only once: the rows after the limit would be lost"
+		problem = problem.Saying("%s cannot be used with a source that reads each row only once: "+
+			"the rows after the limit would be lost", limit)
 	case b.env.Streaming || b.env.Mirror || traits.Resyncs || traits.Evolves:
-		problem.Message = "read_limit.rows cannot be used in a streaming job, a mirror or change data capture"
+		problem = problem.Saying("%s cannot be used in a streaming job, a mirror or change data capture", limit)
 	case len(source.Tables()) > 1:
-		problem.Message = "read_limit.rows needs a source with one table"
+		problem = problem.Saying("%s needs a source with one table", limit)
 		problem.Help = "select one table, or one sheet of a workbook with sheet_name"
 	case b.parallelism(n) > 1 || b.env.CheckpointInterval > 0:
-		problem.Message = "read_limit.rows needs a parallelism of 1 and no checkpoint.interval"
+		problem = problem.Saying("%s needs a parallelism of 1 and no checkpoint.interval", limit)
 	default:
 		return
 	}

@@ -73,11 +73,14 @@ var remedies = map[advice.Verb]remedy{
 		source: "CREATE TABLE t (id int, v bigint); INSERT INTO t VALUES (1, 5000000000)",
 		target: "CREATE TABLE t (id int, v int)",
 		follow: func(u *user) {
-			advised := u.reads(`use (--type \S+) for a new table`, `column (\w+): .*give the column a wider type`)
-			if u.front == advice.Copy {
-				u.to.run("DROP TABLE t")
-				u.runWith(advised)
-				return
+			advised := u.reads(`column (\w+): .*give the column a wider type`)
+			if u.front == advice.Copy { // it has two remedies
+				flag := u.reads(`use (--type \S+) for a new table`)
+				defer func() {
+					u.has("1 5000000000")
+					u.to.run("DROP TABLE t")
+					u.runWith(flag)
+				}()
 			}
 			u.to.run("ALTER TABLE t ALTER " + advised + " TYPE bigint")
 			u.run()

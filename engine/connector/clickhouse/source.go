@@ -119,8 +119,8 @@ func (c *client) keepJSONNumbers(ctx context.Context, job plugin.Job, t *sourceT
 		return nil
 	}
 	job.Report(report.Difference{Code: report.ValuesChanged, Table: t.schema.Table(), Column: t.schema.Columns[i].Name,
-		Cause:  "the server prints the integers in JSON values as strings",
-		Remedy: "set " + setting + " = 0 in " + configKey + " or, for a read-only user, in the user's profile"})
+		Cause: "the server prints the integers in JSON values as strings"}.
+		Advise("%s or, for a read-only user, in the user's profile", fit.SetIn(configKey, setting, "0")))
 	return nil
 }
 

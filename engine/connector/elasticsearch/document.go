@@ -160,6 +160,5 @@ func readAsDouble(path string) *advice.Message {
 	const inSource = `read it with array_column { "%s" = double } in the source`
 	name := advice.Plain(path)
 	return advice.Set("array_column."+path, "double").
-		Worded(inSource+", or with copy --set array_column.%s=double", name, name).
-		For(advice.Console, inSource, name)
+		Worded(inSource, name)
 }

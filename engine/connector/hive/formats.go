@@ -115,7 +115,7 @@ type exactBlock struct {
 func (b exactBlock) Next(ctx context.Context, n int64) ([]arrow.Array, error) {
 	arrays, err := b.BlockReader.Next(ctx, n)
 	if errors.Is(err, orccodec.ErrCalendar) {
-		return nil, fmt.Errorf("%w; set %s in %s to true if Hive 3.1 wrote it, else to false", err, calendarKey, confKey)
+		return nil, advice.Add(err, "%s if Hive 3.1 wrote it, and otherwise false", fit.SetIn(confKey, calendarKey, "true"))
 	}
 	truncated := b.file.Truncated()
 	for i, a := range arrays {

@@ -89,8 +89,8 @@ func (r *reader) open(ctx context.Context, split plugin.Split) error {
 	// Another zone would shift the values against those that earlier runs have copied.
 	if zone == time.Local && r.scan.cluster.native && (fit.Shift{From: zone, To: time.UTC}).Moves() {
 		r.task.ReportFor(r.scan.schema.Table(), report.Difference{Code: report.TimesShifted,
-			Cause:  "a Parquet file does not name the time zone of its timestamps, so that of the node is assumed",
-			Remedy: "set hive.local.time.zone in " + confKey + " to the zone in which the file was written"})
+			Cause: "a Parquet file does not name the time zone of its timestamps, so that of the node is assumed"}.
+			Advise("to name the zone in which the file was written, %s", fit.SetIn(confKey, "hive.local.time.zone", "")))
 	}
 	for i := 0; i < len(r.conversion.columns) && zone != time.UTC; i++ {
 		c := &r.conversion.columns[i]

@@ -198,6 +198,5 @@ func (b *binding) arrange(rows *record.Batch) (out []arrow.Array, err error) {
 
 var (
 	keyHint        = advice.Define("%s", advice.Do(advice.ChooseKey, "set %s", advice.Option(keysKey)))
-	allowEvolution = advice.Do(advice.Evolve, "set %s = true (copy: --evolve)", advice.Option(evolutionKey)).
-			For(advice.Console, "set %s = true", advice.Option(evolutionKey))
+	allowEvolution = advice.Do(advice.Evolve, "set %s = true", advice.Option(evolutionKey))
 )

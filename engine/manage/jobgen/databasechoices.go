@@ -90,7 +90,8 @@ func (d *Database) chooseRepetition() (notes []*advice.Message, _ error) {
 		switch {
 		case t.Cursor == "" && !upserts:
 			return nil, withFlags(usage("table %s has no cursor column, and the target does not replace its rows by a key, so each run would "+
-				"add them again", t.Table()), "name a column with --incremental, or skip the table with --exclude")
+				"add them again", t.Table()), "%s, or %s", advice.Do(advice.ChooseCursor, "name a column with --incremental"),
+				advice.Do(advice.Exclude, "skip the table with --exclude"))
 		case t.Cursor == "":
 			inFull = append(inFull, t.Table())
 		case !upserts && d.To.StoresTables() && d.To.URL == "":

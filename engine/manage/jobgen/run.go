@@ -115,7 +115,8 @@ func (c Copy) check(ctx context.Context, t table, r Runner) error {
 	keyed := len(c.Keys) > 0 || c.To.sets("primary_keys") || source.PrimaryKey != nil || source.HasUniqueKey()
 	appends := !keyed && !c.Replace && !c.To.sets("data_save_mode")
 	if t.stored.HasRows && appends && !t.Source.Traits().OnlyNew && t.chosen.Cursor == "" {
-		r.Warn(advice.New("table %s already has rows, and this copy adds its rows even if they are the same; use --key COLUMN to update them, or --replace to replace them",
+		r.Warn(advice.New("table %s already has rows, and this copy adds its rows even if they are the same; "+
+			"use --replace to replace them, or give the table a unique key and use --key COLUMN to update them",
 			cmp.Or(c.To.Table, t.name)))
 	}
 	return t.checkLimits(ctx)

@@ -13,9 +13,9 @@ func (r Reader) phrase(a advice.Action, s advice.Subject) *advice.Message {
 	case advice.Copy:
 		return cmp.Or(flagFor(a, s), r.commandFor(a, s, "seikan jobs"))
 	case advice.Local:
-		return r.commandFor(a, s, "seikan jobs")
+		return cmp.Or(optionFor(a), r.commandFor(a, s, "seikan jobs"))
 	case advice.Cluster:
-		return r.commandFor(a, s, "seikan job")
+		return cmp.Or(optionFor(a), r.commandFor(a, s, "seikan job"))
 	case advice.Console:
 		return stepFor(a)
 	}
@@ -48,9 +48,18 @@ func flagFor(a advice.Action, s advice.Subject) *advice.Message {
 	case a.Verb == advice.SetType:
 		return advice.New("use --type %s", infer.ShellWord(column+"="+a.Target()))
 	case a.Verb == advice.Widen && s.Column != "":
-		return advice.New("use --type %s for a new table"+dropFirst, infer.ShellWord(qualified+"=string"))
+		return advice.New("give the column a wider type in the target, or use --type %s for a new table"+dropFirst,
+			infer.ShellWord(qualified+"=string"))
 	}
 	return flags[a.Verb]
+}
+
+// optionFor words an action for the author of a job file. The message's own words are for logs, and may name a flag of copy too.
+func optionFor(a advice.Action) *advice.Message {
+	if a.Verb == advice.Replace {
+		return advice.New("set data_save_mode = DROP_DATA in the sink")
+	}
+	return nil
 }
 
 // commandFor words an action as a subcommand of parent.

@@ -12,7 +12,7 @@ var (
 	WiderType       = advice.Do(advice.Widen, "give the column a wider type")
 	AllowRounding   = advice.Set("rounding", "ALLOW").InSink()
 	TextInNewTarget = advice.New("to keep it as text in a new target, %s",
-		advice.ChangeType("string").InSink().Worded("use copy --type COLUMN=string"))
+		Convert("string").InSink().Worded("use copy --type COLUMN=string"))
 	ClampOrNull = advice.Set("out_of_range", "CLAMP").InSink().Worded("set out_of_range = CLAMP or NULL in the sink").
 			For(advice.Copy, "use --set out_of_range=CLAMP or NULL for the target")
 )
@@ -29,4 +29,10 @@ func SetIn(option, key, value string) *advice.Message {
 		return m.Worded("set %s in %s", advice.Plain(key), advice.Option(option))
 	}
 	return m.Worded("set %s = %s in %s", advice.Plain(key), advice.Plain(value), advice.Option(option))
+}
+
+// Convert is advice.ChangeType for a column whose type a job file cannot declare in its source.
+func Convert(typeName string) *advice.Message {
+	words := advice.New("make the column a %s with the Convert transform", advice.Plain(typeName))
+	return advice.ChangeType(typeName).For(advice.Local, "%s", words).For(advice.Cluster, "%s", words)
 }

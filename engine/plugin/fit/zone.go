@@ -52,7 +52,7 @@ var (
 	asInstants = advice.ChangeType("timestamp_tz")
 	declareKey = advice.Define("%s, then empty the table and copy it again", advice.Text(ExactSource))
 	convertKey = advice.Define("%s, then empty the table and copy it again",
-		asInstants.Worded("make the column a timestamp_tz with the Convert transform or copy --type COLUMN=timestamp_tz"))
+		Convert("timestamp_tz").Worded("make the column a timestamp_tz with the Convert transform or copy --type COLUMN=timestamp_tz"))
 )
 
 // KeyRemedy says how a table whose rows depend on the local times gets exact instants.

@@ -12,12 +12,12 @@ import (
 )
 
 var convertToText = advice.Define("if text is what you want, %s",
-	advice.ChangeType("string").Worded("cast the column to string in a transform, or use copy --type COLUMN=string"))
+	fit.Convert("string").Worded("cast the column to string in a transform, or use copy --type COLUMN=string"))
 
 var readExactly = advice.Define("%s in the ClickHouse source of every run, and write to a new target", advice.Set("instants", "exact"))
 
 var convertToLocal = advice.Define("if local times are what you want, %s",
-	advice.ChangeType("timestamp").Worded("make the column a timestamp with the Convert transform, or use copy --type COLUMN=timestamp"))
+	fit.Convert("timestamp").Worded("make the column a timestamp with the Convert transform, or use copy --type COLUMN=timestamp"))
 
 // Loss returns what the values of an input column lose in a column of a declared type, whether the sink has created or
 // found that column. It returns false if they keep their meaning, or if the job has chosen the type. Values that do not

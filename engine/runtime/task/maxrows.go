@@ -31,6 +31,9 @@ func (q *rowQuota) take(b *record.Batch) *record.Batch {
 	return b.Slice(0, int(left))
 }
 
+var readAllRows = advice.Define("to read all rows, remove %s, and %s",
+	advice.New("%s", advice.Option(plan.MaxRowsKey)).For(advice.Copy, "--limit"), advice.Do(advice.Replace, "replace the target"))
+
 // abandonSplits ends the reader's splits once the limit is exceeded, and reports that the target is incomplete.
 func (c *Subtask) abandonSplits() {
 	if !c.quota.exceeded() || c.stopped {
@@ -39,7 +42,7 @@ func (c *Subtask) abandonSplits() {
 	if !c.quota.reported {
 		c.quota.reported = true
 		c.differences.Report(c.cfg.Task.Log, report.Difference{Code: report.InputSkipped, Table: c.cfg.Pipeline.Source.Tables[0].Table(),
-			Remedy: "to read all rows, run the job without " + plan.MaxRowsKey + ", or seikan copy without --limit, and replace the target"}.
+			Remedy: readAllRows}.
 			Because("the source has more rows than the limit of %d, and they were not read", advice.Plain(c.quota.most)))
 	}
 	c.withinPart = false

@@ -8,6 +8,7 @@ import (
 	"net"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/storage/interrupt"
 )
@@ -83,7 +84,8 @@ func (s *saslStream) negotiate(request []byte, want byte) ([]byte, error) {
 		err = fmt.Errorf("unexpected status %d", status[0])
 	}
 	if err != nil {
-		return nil, fmt.Errorf("negotiate SASL: %w; set hive.metastore.sasl.enabled = false if the metastore does not use Kerberos", err)
+		return nil, advice.Errorf("negotiate SASL: %w; %s if the metastore does not use Kerberos", err,
+			advice.Set("hive.hadoop.conf.hive.metastore.sasl.enabled", "false").Worded("set hive.metastore.sasl.enabled = false"))
 	}
 	payload, err := s.readFrame()
 	if err == nil && status[0] != want {

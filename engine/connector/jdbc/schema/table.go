@@ -105,7 +105,8 @@ func (s *Table) CheckFits(info *dialect.TableInfo) error {
 			return nil
 		}
 	}
-	return advice.Errorf("table %s has no primary key or unique index on (%s), so rows cannot be upserted by it; create one, %s, or %s",
+	return advice.Errorf("table %s has no primary key or unique index on (%s), so rows cannot be upserted by it; "+
+		"create a unique index on these columns, %s, or %s to append the rows even if they repeat",
 		advice.Plain(s.Path), advice.Plain(strings.Join(s.Names(s.Keys), ", ")),
 		advice.Do(advice.ChooseKey, "name another in primary_keys").For(advice.Copy, "name another with --key"),
 		advice.Set("enable_upsert", "false"))

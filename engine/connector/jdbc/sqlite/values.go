@@ -169,7 +169,7 @@ func integers(t record.Type, b array.Builder, add func(int64)) func(driver.Value
 				return nil
 			}
 			return advice.AddColumnType(absent(v, t, b), "to keep it in a new target, %s",
-				advice.ChangeType("bigint").InSink().Worded("use copy --type COLUMN=bigint"))
+				fit.Convert("bigint").InSink().Worded("use copy --type COLUMN=bigint"))
 		case float64:
 			if n := int64(x); float64(n) == x && n >= low && n <= high && math.Abs(x) < 1<<63 {
 				add(n)

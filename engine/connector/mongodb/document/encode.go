@@ -207,7 +207,7 @@ func (w *writer) date(dst []byte, name string, t record.Type, at time.Time) ([]b
 		return dst, advice.Errorf(
 			"a BSON date has only milliseconds, and a key must stay exact; %s, and replace the documents that the collection has, %s",
 			advice.Set("timestamp_as", "string"),
-			advice.New("with DROP_DATA or copy --replace").For(advice.Copy, "with --replace").For(advice.Console, "with DROP_DATA"))
+			advice.New("with DROP_DATA").For(advice.Copy, "with --replace"))
 	case inexact:
 		return dst, advice.Errorf("a BSON date has only milliseconds; %s or string", advice.Set("timestamp_as", "truncated_date"))
 	}

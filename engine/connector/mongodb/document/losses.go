@@ -155,10 +155,10 @@ func countValues(column arrow.Array, row int, test valueTest) (n int64) {
 }
 
 var (
-	castToString   = advice.ChangeType("string").Worded("cast the column to string in a transform, or use copy --type COLUMN=string")
+	castToString   = fit.Convert("string").Worded("cast the column to string in a transform, or use copy --type COLUMN=string")
 	copyAnewOrCast = advice.Define(copyAnew+"; if text is what you want, %s", castToString)
 	narrowOrCast   = advice.Define(
 		"a Decimal128 has 34 digits; if the values fit, %s for a new collection, and if text is what you want, %s",
-		advice.ChangeType("decimal(34,S)").Worded("use copy --type COLUMN=decimal(34,S)"),
-		advice.ChangeType("string").Worded("--type COLUMN=string"))
+		fit.Convert("decimal(34,S)").Worded("use copy --type COLUMN=decimal(34,S)"),
+		fit.Convert("string").Worded("--type COLUMN=string"))
 )

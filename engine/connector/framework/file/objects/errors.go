@@ -30,7 +30,7 @@ func (s *System) wrap(err error) error {
 	case failed.Hint == "":
 		return fmt.Errorf("%s: %w", where, failed.Err)
 	}
-	err = fmt.Errorf("%s: %w (%s)", where, failed.Err, s.names.Replace(failed.Hint))
+	err = advice.Errorf("%s: %w (%s)", where, failed.Err, s.hint(failed.Hint))
 	if failed.Denied {
 		return retry.Permanent(denied{advice.Errorf("%s: %w (check the access key, and that its policy allows this operation on this path)",
 			advice.Server(where), advice.Server(failed.Err))})
@@ -39,6 +39,15 @@ func (s *System) wrap(err error) error {
 		return err
 	}
 	return retry.Permanent(err)
+}
+
+// hint returns the hint of a store with the connector's options in place of the store's keys.
+func (s *System) hint(text string) *advice.Message {
+	worded := s.names.Replace(text)
+	if worded == text {
+		return advice.Text(text)
+	}
+	return advice.New("%s", worded).For(advice.Copy, "%s; give options as --set KEY=VALUE", worded)
 }
 
 // denied is a missing permission.
