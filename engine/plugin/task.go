@@ -292,6 +292,9 @@ type DirtyRow struct {
 	Table  string
 	Split  string
 	At     record.Position
+	// Ordinal is the row's record.Batch.Ordinal if a sink has no key by which Err could name it, and otherwise 0. The engine then
+	// adds the row's location to the error, if the source knows it.
+	Ordinal int64
 	// Locate finds the row in the source, if Err does not name its location: "orders.csv, line 4", or "" if it is not
 	// known. It may read data again. The engine sets it for transforms.
 	Locate func(ctx context.Context) string

@@ -14,6 +14,7 @@ import (
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
+	"seikan/engine/plugin/bulk"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 	"seikan/engine/record/textvalue"
@@ -96,7 +97,8 @@ func (c *conversion) apply(ctx context.Context, task plugin.Task, b *record.Batc
 		if keep[row] {
 			continue
 		}
-		err := retry.Permanent(advice.Errorf("%s, row %d: %w", advice.Place(c.origin), advice.Plain(b.Ordinal(row)), rejected[row]))
+		named := bulk.WithKey(rejected[row], b, row)
+		err := retry.Permanent(advice.Errorf("%s, row %d: %w", advice.Place(c.origin), advice.Plain(b.Ordinal(row)), named))
 		if task.Dirty != nil {
 			err = task.Dirty(ctx, plugin.DirtyRow{Raw: b.RowText(row), Err: err, Table: c.schema.Table(), Split: b.Split, At: record.Position{Rows: b.Ordinal(row) - 1}})
 		}

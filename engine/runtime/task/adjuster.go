@@ -64,7 +64,7 @@ func (a *Adjuster) apply(ctx context.Context, task plugin.Task, b *record.Batch)
 			continue
 		}
 		rejected := plugin.DirtyRow{Raw: b.RowText(row), Values: b.EncodeRow(row), Err: retry.Permanent(problem),
-			Table: b.Schema.Table(), Split: b.Split, At: record.Position{Rows: b.Ordinal(row)}}
+			Table: b.Schema.Table(), Split: b.Split, At: record.Position{Rows: b.Ordinal(row)}, Ordinal: b.Ordinal(row)}
 		if err := task.Dirty(ctx, rejected); err != nil {
 			return nil, 0, err
 		}

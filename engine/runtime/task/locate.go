@@ -37,14 +37,19 @@ func errorWithLocation(ctx context.Context, row plugin.DirtyRow) error {
 	if row.Locate == nil {
 		return row.Err
 	}
-	if place := row.Locate(ctx); place != "" {
+	switch place := row.Locate(ctx); {
+	case row.Ordinal > 0 && place == "":
+		return row.Err
+	case row.Ordinal > 0: // where other errors of sinks have the key
+		return advice.Errorf("%w (%s)", row.Err, advice.Place(place))
+	case place != "":
 		return advice.Errorf("%s: %w", advice.Place(place), row.Err)
 	}
 	number := advice.Plain(row.At.Rows + 1)
-	return advice.Errorf("row %d of split %s: %w", number, advice.Place(row.Split), row.Err)
+	return advice.Errorf("row %d of part %s: %w", number, advice.Place(row.Split), row.Err)
 }
 
 // inSplit puts the ID of a split before an error, for the readers of logs.
 func inSplit(id string, err error) error {
-	return advice.Errorf("%s%w", advice.New("split %s: ", advice.Place(id)).For(advice.Copy, ""), err)
+	return advice.Errorf("%s%w", advice.New("part %s: ", advice.Place(id)).For(advice.Copy, ""), err)
 }

@@ -130,6 +130,9 @@ func (c *Subtask) task(action string, replica int, counters *Counters, passed *a
 	t.Differences = &c.differences
 	keys := &rejectedKeys{pipeline: c.cfg.Pipeline, action: action}
 	t.Dirty = func(ctx context.Context, row plugin.DirtyRow) error {
+		if row.Ordinal > 0 && row.Locate == nil {
+			row.Locate = func(ctx context.Context) string { return c.trail.locate(ctx, c.cfg.Pipeline.Source.Source, row) }
+		}
 		counters.Table(row.Table).Dirty.Add(1)
 		if err := c.cfg.Bad.Add(ctx, row); err != nil {
 			return err

@@ -207,6 +207,7 @@ func (c *Subtask) processBatch(ctx context.Context, b *record.Batch) error {
 	// route releases the batch, so what is needed afterwards is copied here.
 	id := b.Split
 	to := b.To
+	c.trail.add(c.cfg.Pipeline.Source.Source, c.splits[id], to.Rows)
 	if err := c.sealPositions(ctx, b); err != nil {
 		b.Release()
 		return err

@@ -76,6 +76,7 @@ type Subtask struct {
 	passed     atomic.Int64        // newest barrier passed
 	reading    *Counters           // the reader's and the transforms' part of the counters
 	splits     map[string]*plugin.Split
+	trail      trail
 	order      []string      // IDs of own splits, oldest first
 	stopped    bool          // a final barrier has passed: no more rows are read
 	withinPart bool          // the reader has given only a part of the rows up to the next position: barriers wait

@@ -199,6 +199,8 @@ type TableInfo struct {
 	Identity []string
 	// Deferrable has the columns of the deferrable keys by their names, unless foreign keys refer to the table.
 	Deferrable map[string][]string
+	// Checks has the columns of the check constraints by their names, if the dialect needs them to explain an error.
+	Checks map[string][]string
 	// Defaults indicates that a column has a default or generates keys.
 	Defaults bool
 	// Parent indicates that other tables inherit from this one. Partitions do not count.

@@ -28,6 +28,6 @@ type ColumnLocator interface {
 
 // ColumnBlamer is a dialect whose errors about a row may name columns, or a constraint that is named after them.
 type ColumnBlamer interface {
-	// Blames reports whether the error of a rejected row is about a column.
-	Blames(err error, column string) bool
+	// Blames reports whether the error of a rejected row is about a column. table may be nil.
+	Blames(err error, table *TableInfo, column string) bool
 }

@@ -76,7 +76,7 @@ var blamedNames = lazyregexp.New(
 	`^Column (.+) cannot be null|.* for column (.+) at row|.* for key (.+)$|FOREIGN KEY \((.+?)\) REFERENCES|^CONSTRAINT (.+) failed for`)
 
 // Blames implements dialect.ColumnBlamer.
-func (family) Blames(err error, column string) bool {
+func (family) Blames(err error, _ *dialect.TableInfo, column string) bool {
 	e, ok := errors.AsType[*mysql.MySQLError](err)
 	if !ok {
 		return false

@@ -79,7 +79,7 @@ func (family) Topic(err error) dialect.Topic {
 var violatedKey = lazyregexp.New(`^Key \((.*?)\)=\(`)
 
 // Blames implements dialect.ColumnBlamer.
-func (d family) Blames(err error, column string) bool {
+func (d family) Blames(err error, info *dialect.TableInfo, column string) bool {
 	e, ok := errors.AsType[*pgconn.PgError](err)
 	if !ok {
 		return false
@@ -87,6 +87,9 @@ func (d family) Blames(err error, column string) bool {
 	if m := violatedKey.FindStringSubmatch(e.Detail); m != nil {
 		names := strings.Split(m[1], ", ")
 		return slices.Contains(names, column) || slices.Contains(names, d.Quote(column))
+	}
+	if info != nil && slices.Contains(info.Checks[e.ConstraintName], column) {
+		return true
 	}
 	table, isCheck := strings.CutSuffix(e.ConstraintName, "_"+column+"_check")
 	return e.ColumnName == column || (isCheck && strings.HasPrefix(e.TableName, table)) // a staging table has a suffix
@@ -142,6 +145,10 @@ func (family) Hint(err error, statement string) *advice.Message {
 			return advice.New("jsonb cannot hold this character; alter the column to json, or %s before the table is created",
 				advice.ChangeType("string"))
 		}
+	case "23503", "23505":
+		if failsManyRows(err) && violatedKey.MatchString(e.Detail) {
+			return advice.New("%s", advice.Value(strings.TrimSuffix(e.Detail, ".")))
+		}
 	case "3D000":
 		return dialect.CheckDatabase
 	case "3F000":
@@ -165,6 +172,17 @@ func (family) Hint(err error, statement string) *advice.Message {
 		return dialect.NeedsGrant(pgPrivilege(m[1], statement), strings.ToUpper(strings.Replace(m[1], "view", "table", 1)), m[2])
 	}
 	return nil
+}
+
+// failsManyRows reports whether an error is that of a statement that writes or commits rows, where only the server knows the row
+// at fault. The error of a single rejected row has no statement.
+func failsManyRows(err error) bool {
+	failed, ok := errors.AsType[*dialect.StatementError](err)
+	if !ok {
+		return false
+	}
+	verb, _, _ := strings.Cut(failed.Statement, " ")
+	return verb == "COMMIT" || verb == "INSERT"
 }
 
 // pgPrivilege returns the privilege that a statement needs on an object.

@@ -72,14 +72,18 @@ func (w *tableWriter) reject(b *record.Batch, row int, err error) {
 		err = advice.Errorf("%w; %s", err, advice.New(remedy))
 	}
 	refused.Err = advice.Errorf("%s: %w", w.s.writing(), err)
-	w.rejected = append(w.rejected, plugin.DirtyRow{
+	rejected := plugin.DirtyRow{
 		Raw:    given.RowText(0),
 		Values: given.EncodeRow(0),
 		Err:    retry.Permanent(refused),
 		Table:  w.s.Input.Table(),
 		Split:  b.Split,
 		At:     record.Position{Rows: b.Ordinal(row)},
-	})
+	}
+	if len(w.s.identifyingColumns()) == 0 {
+		rejected.Ordinal = b.Ordinal(row)
+	}
+	w.rejected = append(w.rejected, rejected)
 }
 
 // hasNUL reports whether a text of a row has the character U+0000, or a JSON text its escape.
@@ -125,7 +129,7 @@ func (w *tableWriter) blamedColumns(err error) []string {
 	if d == nil {
 		return nil
 	}
-	blamed := slices.DeleteFunc(slices.Clone(w.s.Columns), func(name string) bool { return !d.Blames(err, name) })
+	blamed := slices.DeleteFunc(slices.Clone(w.s.Columns), func(name string) bool { return !d.Blames(err, w.s.Info, name) })
 	switch {
 	case !w.d.Duplicate(err):
 	case len(blamed) == 0 && w.s.Upserts() && w.s.Info != nil: // MySQL does not say which other key an upsert violates

@@ -72,3 +72,23 @@ func TestViewersReadWhyAWriteIsDenied(t *testing.T) {
 		jdbctest.WantError(t, failure(t, address+"?user="+user+"&password=another"), "writing table", "command denied", "needs GRANT")
 	})
 }
+
+func TestAConstraintOfPostgreSQLNamesItsValue(t *testing.T) {
+	t.Parallel()
+	db := jdbctest.PostgresDB(t, "CREATE TABLE names (name text PRIMARY KEY)")
+	in := jdbctest.SchemaOf("id int", "name string")
+	for _, c := range []struct{ constraint, mode, want string }{
+		{"CONSTRAINT picky CHECK (name <> 'private')", "", `column name = "private"`},
+		{"CONSTRAINT picky CHECK (name <> 'private')", "data_save_mode = DROP_DATA", `column name = "private"`},
+		{"REFERENCES names DEFERRABLE INITIALLY DEFERRED", "single_transaction = true", "Key (name)=(private)"},
+		{"REFERENCES names DEFERRABLE INITIALLY DEFERRED", "", "private"},
+		{"REFERENCES names", "data_save_mode = DROP_DATA", "private"},
+	} {
+		jdbctest.Exec(t, db, "DROP TABLE IF EXISTS t", "CREATE TABLE t (id int, name text "+c.constraint+")", "INSERT INTO t VALUES (0)")
+		err := write(t, mustSink(t, db, in, generated+c.mode), plugintest.Task(t, 1), batch(t, in, "+I|1|private"))
+		jdbctest.WantError(t, err, c.want)
+		if public := forViewers(err); strings.Contains(public.Error(), "private") {
+			t.Errorf("viewers see the row: %v", public)
+		}
+	}
+}

@@ -35,7 +35,7 @@ var (
 )
 
 // Blames implements dialect.ColumnBlamer.
-func (files) Blames(err error, column string) bool {
+func (files) Blames(err error, _ *dialect.TableInfo, column string) bool {
 	m := violated.FindStringSubmatch(err.Error())
 	if m == nil {
 		return false
