@@ -105,7 +105,7 @@ func (e *Exposure) Row(row plugin.DirtyRow) plugin.DirtyRow {
 		invalid = advice.New("table %s, %s", advice.Table(row.Table), invalid)
 	}
 	if row.Locate == nil {
-		position := fmt.Sprintf("split %s, position %d", row.Split, row.At.Rows) // in place of the one in the error
+		position := fmt.Sprintf("part %s, position %d", row.Split, row.At.Rows) // in place of the one in the error
 		row.Locate = func(context.Context) string { return position }
 	}
 	row.Err = retry.Permanent(withheld(row.Err, invalid))

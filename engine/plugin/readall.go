@@ -26,7 +26,7 @@ func ReadAll(ctx context.Context, s Source, task Task, yield func(*record.Batch)
 	for {
 		found, err := e.Discover(ctx)
 		if err != nil {
-			return fmt.Errorf("find splits: %w", err)
+			return fmt.Errorf("find what to read: %w", err)
 		}
 		for _, split := range found.Splits {
 			if err := r.Add(ctx, split); err != nil {

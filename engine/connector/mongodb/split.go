@@ -57,7 +57,7 @@ func (s *Source) Only(ctx context.Context, tables []string, task plugin.Task, st
 					splits, err := s.splits(ctx, c, t, task.First > 0)
 					all = append(all, splits...)
 					if err != nil {
-						return fmt.Errorf("split collection %s: %w", t.Path, err)
+						return fmt.Errorf("divide collection %s: %w", t.Path, err)
 					}
 				}
 			}

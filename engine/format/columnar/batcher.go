@@ -20,6 +20,16 @@ type batcher struct {
 	file    string   // "parquet file /data/x", for messages
 	task    plugin.Task
 	split   string
+	before  int64 // rows of the file before the split
+	offset  int64 // the first byte of the split, if those rows are not known
+}
+
+// rowName returns the place in the file of the split's row n.
+func (b *batcher) rowName(n int64) *advice.Message {
+	if b.offset > 0 {
+		return advice.New("row %d of the blocks after byte %d", advice.Plain(n), advice.Plain(b.offset))
+	}
+	return advice.New("row %d", advice.Plain(b.before+n))
 }
 
 // refused is the error of Task.Dirty, which names the file.
@@ -44,8 +54,7 @@ func (b *batcher) batch(ctx context.Context, at, n int64, arrays []arrow.Array) 
 				advice.Column(name), advice.Plain(from.Len()), advice.Plain(n))
 		}
 		to, err := c.Convert(from, func(row int, err error) {
-			rejected[row] = advice.Errorf("%s, row %d of the split, column %q: %w",
-				advice.Place(b.file), advice.Plain(at+int64(row)+1), advice.Column(name), err)
+			rejected[row] = advice.Errorf("%s, %s, column %q: %w", advice.Place(b.file), b.rowName(at+int64(row)+1), advice.Column(name), err)
 		})
 		if err != nil {
 			return nil, advice.Errorf("column %q: %w", advice.Column(name), err)

@@ -44,6 +44,7 @@ func newReader(task plugin.Task, split plugin.Split, in *input, piece plugin.Ran
 	}
 	if sequential, ok := in.File.(Sequential); ok {
 		r.step = int64(task.MaxRows())
+		r.out.offset = piece.From
 		r.rows, err = sequential.OpenRange(piece, r.columns)
 		return r, err
 	}
@@ -54,6 +55,9 @@ func newReader(task plugin.Task, split plugin.Split, in *input, piece plugin.Ran
 	}
 	if piece.From < 0 || piece.From > piece.To || piece.To > n {
 		return nil, fmt.Errorf("the file was changed while the job ran: it has %d blocks of rows, but blocks %d to %d were planned", n, piece.From, piece.To)
+	}
+	for _, b := range all[:piece.From] {
+		r.out.before += b.Rows
 	}
 	var rows, bytes int64
 	for i := piece.From; i < piece.To; i++ {

@@ -84,7 +84,7 @@ func (c *Comparison) byParts(ctx context.Context, t *target) (err error) {
 	for {
 		found, err := e.Discover(ctx)
 		if err != nil {
-			return fmt.Errorf("find splits: %w", err)
+			return fmt.Errorf("find what to read: %w", err)
 		}
 		for _, split := range found.Splits {
 			part, ok := divided.PartOf(split)

@@ -142,7 +142,7 @@ func TestWritersSpillAtTheirShare(t *testing.T) {
 
 func TestARowAboveTheLimitIsRejectedWithoutItsLargeValues(t *testing.T) {
 	t.Parallel()
-	const want = "row 2 of split 0: table t: the row has 9008 bytes, and env.memory.max-row-bytes allows 8000"
+	const want = "row 2 of part 0: table t: the row has 9008 bytes, and env.memory.max-row-bytes allows 8000"
 	for _, c := range []struct {
 		allowed        int64
 		fromLog, fails bool

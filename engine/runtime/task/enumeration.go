@@ -175,7 +175,7 @@ func (e *Enumeration) askSource(ctx context.Context) (d plugin.Discovery, err er
 		return d, err
 	}
 	if d, err = e.source.Discover(ctx); err != nil {
-		return d, advice.Errorf("find splits: %w", e.exposure.Error(handlingRows(err)))
+		return d, advice.Errorf("find what to read: %w", e.exposure.Error(handlingRows(err)))
 	}
 	return d, nil
 }

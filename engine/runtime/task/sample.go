@@ -82,7 +82,7 @@ func (c *Subtask) sample(ctx context.Context, splits *Enumeration, n int, visit 
 	defer cancel()
 	discovery, err := splits.source.Discover(reading)
 	if err != nil {
-		return fmt.Errorf("find splits: %w", err)
+		return fmt.Errorf("find what to read: %w", err)
 	}
 	for _, s := range discovery.Splits {
 		if err := c.reader.Add(reading, s); err != nil {

@@ -183,7 +183,7 @@ func (e *enumerator) cut(ctx context.Context, t *table, files []Info) ([]plugin.
 		group.Go(func() error {
 			cut, err := t.reading.Cut(ctx, t.content(t.file(f)), target)
 			if err != nil {
-				return advice.Errorf("split %s: %w", advice.Place(f.Path), err)
+				return advice.Errorf("read %s: %w", advice.Place(f.Path), err)
 			}
 			pieces[i] = cut
 			return nil

@@ -1,6 +1,7 @@
 package sink
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -295,7 +296,7 @@ func (s *sink) supports(columns []int) error {
 // table returns the name of the target for messages.
 func (s *sink) table() string {
 	if s.own != nil {
-		return "the query's table"
+		return cmp.Or(s.Input.Table(), "(unnamed)") // the sink's query is not parsed for its table
 	}
 	return s.Name()
 }

@@ -72,7 +72,7 @@ func (f *filler) atNextRow(err error) error {
 
 // rejectSkipped marks the last row as above the limit.
 func (f *filler) rejectSkipped(row *dialect.SkippedRow) {
-	place := fmt.Sprintf("row %d of split %s", f.at.Rows+int64(f.rows), f.owner.split.ID)
+	place := fmt.Sprintf("row %d of part %s", f.at.Rows+int64(f.rows), f.owner.split.ID)
 	f.reject(advice.Errorf("%s: %w", advice.Place(place), f.owner.reader.source.rowLimit.Exceeded(row.Bytes)), func(column int) string {
 		if size := row.Omitted[column]; size > 0 {
 			return plugin.OmittedValue(size)

@@ -54,7 +54,7 @@ func TestPostgresReadsPastARowAboveTheLimit(t *testing.T) {
 		t.Fatalf("%d rows are rejected: %v", len(rejected), err)
 	}
 	jdbctest.WantRows(t, lengths, "1", "5000000", "2")
-	jdbctest.WantError(t, rejected[0].Err, "t, row 3 of split", "the row has 9000019 bytes", limitOfRows)
+	jdbctest.WantError(t, rejected[0].Err, "t, row 3 of part", "the row has 9000019 bytes", limitOfRows)
 	if raw := string(rejected[0].Raw); raw != `id = 3, body = (9000000 bytes), note = "c"` {
 		t.Errorf("the rejected row is %.100s", raw)
 	}

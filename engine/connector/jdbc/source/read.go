@@ -68,7 +68,7 @@ func (r *reader) open(ctx context.Context, split plugin.Split) (plugin.SplitRead
 		defer close(s.chunks)
 		defer s.filling.drop()
 		if err := s.scan(ctx, statement, args, skip); err != nil && ctx.Err() == nil {
-			s.send(ctx, chunk{err: advice.Errorf("reading split %s: %w", advice.Place(split.ID), s.explainChange(ctx, err))})
+			s.send(ctx, chunk{err: advice.Errorf("%s: %w", t.reading(), s.explainChange(ctx, err))})
 		}
 	}()
 	return s, nil
@@ -232,4 +232,12 @@ func (s *splitReader) flush(ctx context.Context, f *filler) (bool, error) {
 		return false, err
 	}
 	return s.send(ctx, chunk{batch: b, bad: bad, release: release}), nil
+}
+
+// reading returns what has failed if the table's statement fails.
+func (t *table) reading() *advice.Message {
+	if name := t.schema.Table(); name != "default" {
+		return advice.New("reading table %s", advice.Table(name))
+	}
+	return advice.New("reading the result of the query")
 }

@@ -213,7 +213,7 @@ func (s Suite) declaredSchema(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !slices.Equal(rejected, []int64{1, 2, 3}) || !strings.Contains(first.Error(), "/data/test, row 2 of the split, column ") {
+	if !slices.Equal(rejected, []int64{1, 2, 3}) || !strings.Contains(first.Error(), "/data/test, row 2, column ") {
 		t.Errorf("rejected rows %v, want 1 2 3; error of the first: %v", rejected, first)
 	}
 	row := got[0].Data
