@@ -55,7 +55,9 @@ func (h plainHandler) Handle(ctx context.Context, r slog.Record) error {
 		return nil
 	}
 	var details []string
+	isDifference := false
 	for _, a := range slices.Concat(h.attrs, slices.Collect(r.Attrs)) {
+		isDifference = isDifference || a.Key == "difference"
 		switch value := a.Value.Resolve(); {
 		case isForLogFile(a):
 		case a.Key != "action":
@@ -64,11 +66,16 @@ func (h plainHandler) Handle(ctx context.Context, r slog.Record) error {
 			label += h.t.vertexName(value.String()) + ": "
 		}
 	}
-	line := label + r.Message
+	line := r.Message
 	if len(details) > 0 {
 		line += " (" + strings.Join(details, "; ") + ")"
 	}
-	_, err := fmt.Fprintln(h.t.err, line)
+	if isDifference { // the save mode and each writer may find the same
+		if _, repeated := h.t.warned.LoadOrStore(line, true); repeated {
+			return nil
+		}
+	}
+	_, err := fmt.Fprintln(h.t.err, label+line)
 	return err
 }
 

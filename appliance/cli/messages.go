@@ -8,6 +8,7 @@ import (
 
 	"seikan/db/state"
 	"seikan/engine/foundation/advice"
+	"seikan/engine/jobfile/conf"
 	"seikan/engine/manage/wording"
 )
 
@@ -82,4 +83,16 @@ func errorOf(ctx context.Context, events eventsOfJob, j state.Job) error {
 		}
 		after = page[len(page)-1].ID
 	}
+}
+
+// worded returns the problems of a job file for the user of the command.
+func (t *terminal) worded(problems conf.Diagnostics) conf.Diagnostics {
+	if !t.ownWords {
+		return problems
+	}
+	problems = slices.Clone(problems)
+	for i, p := range problems {
+		problems[i].Message = advice.Audience{Front: advice.Local}.Render(p.MessageParts.In(p.Message))
+	}
+	return problems
 }

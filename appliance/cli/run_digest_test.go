@@ -54,3 +54,17 @@ func TestProgressAppearsBeforeTheJob(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestTheTextOutputWarnsOfADifferenceOnce(t *testing.T) {
+	term, _, errs := capture()
+	var r runRequest
+	r.chooseOutput(term, "text")
+	for _, table := range []string{"a", "b"} {
+		d := report.Difference{Code: report.ValuesChanged, Table: table, Cause: "triggers fire"}
+		d.Log(r.log(term))
+		d.Log(r.log(term).With("action", "Sink[0]-Jdbc"))
+	}
+	if strings.Count(errs.String(), "triggers fire") != 2 {
+		t.Error(errs)
+	}
+}

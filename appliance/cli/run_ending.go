@@ -119,10 +119,12 @@ func (e ending) verdict() string {
 	}
 	tables := e.tables()
 	switch {
-	case len(problems) > 0:
+	case len(problems) > 0 && (e.redirected || differing > 0):
 		return strings.Join(problems, ", ") + "."
+	case len(problems) > 0:
+		return strings.Join(problems, ", ") + ". " + e.checked(tables-uncounted, "Row counts match what was written")
 	case !e.redirected:
-		return e.checked(tables - uncounted)
+		return e.checked(tables-uncounted, "Row counts match")
 	case uncounted == 0 && tables > 0:
 		return "No differences."
 	case tables == 1:
@@ -133,25 +135,34 @@ func (e ending) verdict() string {
 	return fmt.Sprintf("No known differences; %s of %s not counted.", grouped(uncounted), quantity(tables, "table"))
 }
 
-// checked says which targets of a run without problems were counted.
-func (e ending) checked(matching int64) string {
+// checked says which targets were counted, if no count differs. match is what is claimed of them.
+func (e ending) checked(matching int64, match string) string {
 	uncounted := e.tables() - matching
+	var reasons []string
 	for _, t := range e.report.Tables {
-		if t.Comparison != report.CountsMatch && slices.Contains(e.fileSinks, t.Sink) {
+		switch {
+		case t.Comparison == report.CountsMatch:
+		case slices.Contains(e.fileSinks, t.Sink):
 			uncounted--
+		default:
+			reasons = append(reasons, t.Note)
 		}
+	}
+	why := ""
+	if reasons = slices.Compact(reasons); len(reasons) == 1 && reasons[0] != "" {
+		why = ": " + withoutControls(reasons[0])
 	}
 	switch {
 	case matching == 0 && uncounted == 0:
 		return ""
 	case matching == 0:
-		return "Row counts were not compared."
+		return "Row counts were not compared" + why + "."
 	case matching == e.tables():
-		return "Row counts match."
+		return match + "."
 	case uncounted == 0:
-		return "Row counts match in " + quantity(matching, "table") + "."
+		return match + " in " + quantity(matching, "table") + "."
 	}
-	return fmt.Sprintf("Row counts match in %s; %s not compared.", quantity(matching, "table"), grouped(uncounted))
+	return fmt.Sprintf("%s in %s; %s not compared%s.", match, quantity(matching, "table"), grouped(uncounted), why)
 }
 
 // elapsed formats the duration of a run: 0.2 s, 42 s, 3 min 5 s, 2 h 10 min.

@@ -58,6 +58,7 @@ func TestTheLastLineClaimsOnlyWhatWasChecked(t *testing.T) {
 	for want, tables := range map[string][]report.Table{
 		"Copied 4 rows in 2 tables to new/shop in 0.1 s. Row counts match.":                            {matching, matching},
 		"Copied 1 row to new/shop in 0.1 s. Row counts were not compared.":                             {uncounted},
+		"Copied 0 rows to new/shop in 0.1 s. Row counts were not compared: it had rows.":               {{Note: "it had rows"}},
 		"Copied 3 rows to new/shop in 0.1 s.":                                                          {files},
 		"Copied 5 rows in 2 tables to new/shop in 0.1 s. Row counts match in 1 table.":                 {matching, files},
 		"Copied 3 rows in 2 tables to new/shop in 0.1 s. Row counts match in 1 table; 1 not compared.": {matching, uncounted},

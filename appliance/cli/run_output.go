@@ -38,6 +38,7 @@ func (r *runRequest) chooseOutput(t *terminal, format string) {
 	r.setOutput(format)
 	t.names.Store(&wording.Names{})
 	asOnScreen := format == "summary" || (t.out.screen && !r.json)
+	t.ownWords = asOnScreen
 	forPeople := asOnScreen || format == "text"
 	r.plainLog = forPeople || (t.err.screen && r.quiet)
 	if forPeople && !r.quiet {

@@ -36,6 +36,10 @@ type terminal struct {
 	front  advice.Front
 	paths  *strings.Replacer
 	tables map[string]string
+	// ownWords replaces SeaTunnel's texts in the problems of a job file. It is set before any job runs.
+	ownWords bool
+	// warned has the differences that plainHandler has printed.
+	warned sync.Map
 	// names replaces the names of vertices in the error output. It is nil unless the command is copy or run.
 	names atomic.Pointer[wording.Names]
 	// job is the one that errors are about, or nil.
@@ -151,7 +155,7 @@ func (t *terminal) show(err error, text func(file string) []byte) {
 		return
 	}
 	if is {
-		if conf.Render(t.err, ps, text, t.err.color()) == nil {
+		if conf.Render(t.err, t.worded(ps), text, t.err.color()) == nil {
 			return
 		}
 	}
