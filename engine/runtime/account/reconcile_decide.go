@@ -140,7 +140,9 @@ func rowsReplaced(e evidence, rows int64) report.Difference {
 var (
 	uniqueKeyRemedy = advice.Define("%s, and write to a new target or drop this one first, because an existing target keeps its key",
 		advice.Do(advice.ChooseKey, "use a key that is unique among the rows, with primary_keys or seikan copy --key").
-			For(advice.Copy, "use a key that is unique among the rows, with --key").
+			For(advice.Copy, uniqueKeyWith, advice.Plain("--key")).
+			For(advice.Local, uniqueKeyWith, advice.Option("primary_keys")).
+			For(advice.Cluster, uniqueKeyWith, advice.Option("primary_keys")).
 			For(advice.Console, "use a key that is unique among the rows"))
 
 	sharedTargetRemedy = advice.Define("give each table its own target, as with ${table_name} or ${schema_name} in its name, or %s",
@@ -151,6 +153,8 @@ var (
 	missingRemedy = advice.Define("remove the trigger, rule, expiry or merging key from the target, or stop the other writer, and %s", runAgain)
 	extraRemedy   = advice.Define("stop the other writer or trigger, or use a key or exactly-once delivery against repeats, and %s", runAgain)
 )
+
+const uniqueKeyWith = "unless you want one row for each key, use a key that is unique among the rows, with %s"
 
 const extendKey = "add a column to the key that tells the tables apart"
 

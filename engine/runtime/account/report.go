@@ -43,7 +43,7 @@ func (a *Account) differences(counters map[string]int64) []report.Difference {
 		a.Planned.List(),
 		a.found.List(),
 		a.compared.Load().differences,
-		rejectedDifferences(counters),
+		rejectedDifferences(counters, a.cfg.Plan.Env.Dirty),
 		outOfSyncDifferences(a.coordinator.TableStates()),
 	)
 }
@@ -54,7 +54,11 @@ func (a *Account) reportedDifferences(counters map[string]int64) []report.Differ
 	return report.Merge(a.differences(counters), left, keptColumns(a.cfg.Pipeline), a.Unenforced.List())
 }
 
-func rejectedDifferences(counters map[string]int64) (out []report.Difference) {
+func rejectedDifferences(counters map[string]int64, budget plan.Dirty) (out []report.Difference) {
+	remedy := rejectedRemedy
+	if budget.MaxCount <= 0 && budget.MaxRatio == 0 {
+		remedy = notKeptRemedy
+	}
 	for key, n := range counters {
 		table, rejected := strings.CutPrefix(key, "DirtyCount#")
 		if !rejected || n == 0 {
@@ -65,7 +69,7 @@ func rejectedDifferences(counters map[string]int64) (out []report.Difference) {
 			Table:  table,
 			Count:  n,
 			Cause:  "rows were rejected",
-			Remedy: rejectedRemedy,
+			Remedy: remedy,
 		})
 	}
 	return out
@@ -96,9 +100,22 @@ func outOfSyncDifferences(tables []plugin.TableStatus) (out []report.Difference)
 	return out
 }
 
-var rejectedRemedy = advice.Define("%s", advice.New("%s; correct the cause, and retry them or run the job again",
-	advice.Do(advice.ViewRejected, "seikan job rejected lists the rows with their errors")).
-	For(advice.Console, "correct the cause and retry the rows, or run the job again; discarded rows stay in this report"))
+var (
+	viewRejected = advice.Do(advice.ViewRejected, "seikan job rejected lists the rows with their errors")
+
+	// A second run is no remedy: it repeats the other rows in a target without a key.
+	rejectedRemedy = advice.Define("%s", advice.New(
+		"%s; correct the cause, and retry them if a database has refused them, or else copy only the corrected rows", viewRejected).
+		For(advice.Console, "correct the cause and retry the rows if a database has refused them, or else copy only the corrected rows; "+
+			"discarded rows stay in this report"))
+
+	// The reports of release 0.3.0 have this text.
+	_ = advice.Define("%s; correct the cause, and retry them or run the job again", viewRejected)
+
+	// A job that allows no rejected rows keeps none.
+	notKeptRemedy = advice.Define("correct the row that the error names, or %s to skip such rows",
+		advice.Set("dirty.max-count", "").Worded("set env.dirty.max-count"))
+)
 
 // TableRemedy returns what makes the target of a table equal to the source again. command is the one that resyncs it.
 func TableRemedy(t plugin.TableStatus, command string) *advice.Message {
