@@ -138,7 +138,8 @@ func (c *connection) explainCode(a action, code *kerr.Error) (text *advice.Messa
 	switch code {
 	case kerr.TopicAuthorizationFailed, kerr.GroupAuthorizationFailed, kerr.ClusterAuthorizationFailed, kerr.TransactionalIDAuthorizationFailed:
 		user := cmp.Or(c.user, "ANONYMOUS")
-		return advice.New("user %s lacks the permission %s on %s: kafka-acls --bootstrap-server %s --add --allow-principal %s --operation %s %s",
+		return advice.New("user %s lacks the permission %s on %s: "+
+			"kafka-acls --bootstrap-server %s --add --allow-principal %s --operation %s %s",
 			advice.Plain(user), advice.Plain(a.operation), a.naming(a.resource, a.name), advice.Plain(c.servers[0]),
 			advice.Plain(shellWord("User:"+user)), advice.Plain(a.operation), a.naming("--"+a.resource, shellWord(a.name))), true
 	case kerr.UnknownTopicOrPartition:
@@ -208,7 +209,8 @@ func (c *connection) explainTLS(err error) *advice.Message {
 		return advice.New("the broker's certificate comes from an unknown authority; " +
 			"name the file with the authority's certificate as ssl.truststore.location in kafka.config")
 	case errors.As(err, &name):
-		return advice.New("the broker's certificate is not for %s but for %s; use that name in bootstrap.servers and advertised.listeners, or %s",
+		return advice.New("the broker's certificate is not for %s but for %s; "+
+			"use that name in bootstrap.servers and advertised.listeners, or %s",
 			advice.Plain(name.Host), advice.Plain(strings.Join(append(name.Certificate.DNSNames, addresses(name.Certificate)...), ", ")),
 			setProperty("ssl.endpoint.identification.algorithm", `""`))
 	case errors.As(err, new(*tls.CertificateVerificationError)):

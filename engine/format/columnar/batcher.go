@@ -54,7 +54,8 @@ func (b *batcher) batch(ctx context.Context, at, n int64, arrays []arrow.Array) 
 				advice.Column(name), advice.Plain(from.Len()), advice.Plain(n))
 		}
 		to, err := c.Convert(from, func(row int, err error) {
-			rejected[row] = advice.Errorf("%s, %s, column %q: %w", advice.Place(b.file), b.rowName(at+int64(row)+1), advice.Column(name), err)
+			rejected[row] = advice.Errorf("%s, %s, column %q: %w",
+				advice.Place(b.file), b.rowName(at+int64(row)+1), advice.Column(name), err)
 		})
 		if err != nil {
 			return nil, advice.Errorf("column %q: %w", advice.Column(name), err)

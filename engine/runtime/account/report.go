@@ -105,8 +105,8 @@ var (
 
 	// A second run is no remedy: it repeats the other rows in a target without a key.
 	rejectedRemedy = advice.Define("%s", advice.New(
-		"%s; correct the cause, and retry them if a database has refused them, or else copy only the corrected rows", viewRejected).
-		For(advice.Console, "correct the cause and retry the rows if a database has refused them, or else copy only the corrected rows; "+
+		"%s; correct the cause, and retry them if a database has refused them, or else copy only the missing rows", viewRejected).
+		For(advice.Console, "correct the cause and retry the rows if a database has refused them, or else copy only the missing rows; "+
 			"discarded rows stay in this report"))
 
 	// The reports of release 0.3.0 have this text.
