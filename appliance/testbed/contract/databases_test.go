@@ -62,7 +62,7 @@ func TestMySQLKeepsTheContract(t *testing.T) {
 	}
 	block := fmt.Sprintf(`Jdbc { url = "jdbc:mysql://@ADDR@/%s", user = %s, password = "@PASSWORD@"`, e["MYSQL_DB"], e["MYSQL_USER"])
 	c := databaseCase(block, e["MYSQL_DB"]+".@TABLE@", mysql)
-	c.Unreadable = block + `, query = "SELECT ExtractValue(name, concat('~', name)) AS n FROM @TABLE@"`
+	c.Unreadable = block + `, query = "SELECT UUID_TO_BIN(name) AS n FROM @TABLE@"`
 	c.Addr, c.Password = e["MYSQL_ADDR"], e["MYSQL_PASSWORD"]
 	c.Restart = restarting(server)
 	c.Without = []string{"c_vector"}

@@ -52,7 +52,7 @@ func (r *trial) unreadableRow() error {
 	}
 	source := r.block(cmp.Or(r.Unreadable, r.Source), "schema { fields { id = bigint, name = int } }", "")
 	err := r.Run("run", r.Job("job.retry.times = 0", source, "Console {}"))
-	if r.Unreadable != "" && !strings.Contains(fmt.Sprint(err), value) {
+	if r.Unreadable != "" && (err == nil || !strings.Contains(r.Output(), value)) {
 		return errors.Join(errors.New("the source does not fail on the planted value"), err)
 	}
 	if err == nil {
