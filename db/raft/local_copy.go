@@ -135,7 +135,7 @@ func (n *Node) completeCopy() {
 	}
 	n.swapping.Lock()
 	defer n.swapping.Unlock()
-	if n.copyState() != copyFilling || !n.st().Ready() || n.inner().AppliedIndex() < n.roster.Load().Index {
+	if n.copyState() != copyFilling || !n.st().Ready() || !n.current.Load().hasExecuted(n.roster.Load().Index) {
 		return
 	}
 	err := os.Remove(filepath.Join(n.cfg.Dir, noReplicaFile))

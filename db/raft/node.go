@@ -238,8 +238,12 @@ func (n *Node) useStore(st *store.Store) error {
 	if err != nil {
 		return err
 	}
+	logs, err := logsOf(inner)
+	if err != nil {
+		return err
+	}
 	st.RegisterLeaderChange(n.changes)
-	n.current.Store(&openedStore{st, inner})
+	n.current.Store(&openedStore{st, inner, logs})
 	return setCommitTimeout(inner, n.cfg.commitInterval())
 }
 

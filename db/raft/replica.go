@@ -36,6 +36,7 @@ type replica struct {
 type openedStore struct {
 	st    *store.Store
 	inner *hraft.Raft
+	logs  hraft.LogStore
 }
 
 func (r *replica) st() *store.Store { return r.current.Load().st }
