@@ -65,6 +65,7 @@ func TestForbiddenImportsAreFound(t *testing.T) {
 	for file, imported := range map[string]string{
 		"db/state/a.go":                    "engine/record",
 		"db/state/a_test.go":               "engine/record",
+		"engine/connector/jdbc/sink/a.go":  "engine/connector/jdbc/migrate",
 		"storage/a.go":                     "db",
 		"engine/foundation/retry/a.go":     "engine/plugin",
 		"engine/plugin/a.go":               "engine/format/json",
@@ -103,6 +104,9 @@ func importProblem(file source, imported string) string {
 	}
 	if file.isTest() {
 		return ""
+	}
+	if imported == "engine/connector/jdbc/migrate" && folder != "engine/connector/jdbc" {
+		return "the connector must not depend on migration; use schema.Migrator"
 	}
 	if within(imported, "migrations") && !within(folder, "db") {
 		return "migrations are read by db alone"

@@ -3,6 +3,7 @@
 //
 // The connector is in these packages, each of which imports only later ones:
 //
+//	migrate                          views, routines and other objects of a whole database, and its cutover
 //	sink                             save modes, transactions and the ways to write rows
 //	source                           splitting and reading tables, also for change data capture
 //	schema                           designing, creating and altering target tables
@@ -16,6 +17,7 @@ package jdbc
 import (
 	"seikan/engine/connector/jdbc/connection"
 	"seikan/engine/connector/jdbc/generic"
+	"seikan/engine/connector/jdbc/migrate"
 	"seikan/engine/connector/jdbc/mysql"
 	"seikan/engine/connector/jdbc/postgres"
 	"seikan/engine/connector/jdbc/sink"
@@ -41,7 +43,7 @@ func init() {
 		MultiTable:        true,
 		ExactlyOnceOption: "is_exactly_once",
 		System:            sink.System,
-		New:               sink.New,
+		New:               sink.Factory{Migrator: migrate.Migrator{}}.New,
 		Connect:           connection.Prober(true),
 	})
 }

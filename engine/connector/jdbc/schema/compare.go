@@ -115,7 +115,7 @@ func (t *tableComparison) made(kind, name string) Creation {
 // compareLeftOut lists what the design leaves out and the target lacks, and triggers and the like that only the target has.
 func (t *tableComparison) compareLeftOut() {
 	for _, d := range t.leftOut {
-		names := func(about string) bool { return isAbout(d, about) || d.Cause == lacks+about }
+		names := func(about string) bool { return isAbout(d, about) || d.Cause == Lacks+about }
 		if !slices.ContainsFunc(t.present, names) && !slices.ContainsFunc(t.has.LeftOut, names) {
 			t.add(finding{Difference: d, listing: true})
 		}
@@ -168,7 +168,7 @@ func (c *catalogs) extraTables() (out []finding) {
 func (c *catalogs) compareObjects() (out []finding) {
 	for _, about := range c.defined.source.LeftOut {
 		if !slices.Contains(c.target.LeftOut, about) {
-			out = append(out, finding{Difference: omitted(about), listing: true})
+			out = append(out, finding{Difference: Omitted(about), listing: true})
 		}
 	}
 	for _, about := range c.target.LeftOut {
@@ -181,7 +181,7 @@ func (c *catalogs) compareObjects() (out []finding) {
 
 // lacking returns the difference for a definition that only the source has.
 func lacking(about string) report.Difference {
-	d := omitted(about)
+	d := Omitted(about)
 	d.Remedy = "add it to the target"
 	return d
 }

@@ -16,7 +16,7 @@ func (g *design) leavesOut(about string) bool {
 
 // equal reports whether a member of the target is the wanted one, apart from its name.
 func (t *tableComparison) equal(want, has member) bool {
-	keepsText := t.flavor == sqltext.SQLite && has.kind == checkMember && t.mayDrop(has) // as the copy has written it
+	keepsText := t.flavor == sqltext.SQLite && has.kind == dialect.CheckMember && t.mayDrop(has) // as the copy has written it
 	if (t.native || keepsText) && want.outline != nil && has.outline != nil {
 		return want.kind == has.kind && slices.Equal(want.outline, has.outline)
 	}
@@ -97,11 +97,11 @@ func (t *tableComparison) covered(want member, stored []member) bool {
 			want.effect == effectOfValues(c.Values)
 	}
 	serves := func(has member) bool {
-		isLookup := want.kind == indexMember && has.kind == indexMember && !want.unique
+		isLookup := want.kind == dialect.IndexMember && has.kind == dialect.IndexMember && !want.unique
 		leading := has.columns[:min(len(has.columns), len(want.columns))]
 		return want.sameEffect(has) || isLookup && slices.Equal(leading, want.columns)
 	}
-	return slices.ContainsFunc(stored, serves) || want.kind == checkMember && slices.ContainsFunc(t.has.Clauses, isEnum)
+	return slices.ContainsFunc(stored, serves) || want.kind == dialect.CheckMember && slices.ContainsFunc(t.has.Clauses, isEnum)
 }
 
 // mayDrop reports whether the copy has created a member. It creates the key with the table.
@@ -112,7 +112,7 @@ func (t *tableComparison) mayDrop(has member) bool {
 // refusesRows reports whether a member may refuse rows, and is not the key by which rows are written.
 func (t *tableComparison) refusesRows(has member) bool {
 	isKey := has.primary || has.unique && slices.Equal(fold(has.columns), fold(t.table.Names(t.table.Keys)))
-	return !isKey && (has.unique || has.kind != indexMember)
+	return !isKey && (has.unique || has.kind != dialect.IndexMember)
 }
 
 func (t *tableComparison) extraMember(has member, wanted []member) {
@@ -121,9 +121,9 @@ func (t *tableComparison) extraMember(has member, wanted []member) {
 	f.relaxes = t.refusesRows(has)
 	f.acts = has.acts && !slices.ContainsFunc(wanted, has.sameEffect)
 	// Frameworks add indexes that only one engine needs, and checks for what another engine's types imply.
-	harmless := has.kind == indexMember && !has.unique || slices.ContainsFunc(wanted, has.sameEffect) || t.standsForUnsigned(has)
+	harmless := has.kind == dialect.IndexMember && !has.unique || slices.ContainsFunc(wanted, has.sameEffect) || t.standsForUnsigned(has)
 	f.quiet = !t.native && harmless
-	if has.kind == indexMember && !t.table.CreatesIndexes {
+	if has.kind == dialect.IndexMember && !t.table.CreatesIndexes {
 		return
 	}
 	t.add(f)
@@ -131,7 +131,7 @@ func (t *tableComparison) extraMember(has member, wanted []member) {
 
 // standsForUnsigned reports whether a member is a check that compares an unsigned column of the source with zero.
 func (t *tableComparison) standsForUnsigned(has member) bool {
-	if has.kind != checkMember || len(has.columns) != 1 || has.effect != effectOfValues([]string{"0"}) {
+	if has.kind != dialect.CheckMember || len(has.columns) != 1 || has.effect != effectOfValues([]string{"0"}) {
 		return false
 	}
 	i := t.table.inputIndex(has.columns[0])
@@ -162,7 +162,7 @@ func (t *tableComparison) misnamedMember(want, has member) {
 	f.statements = t.renameMember(has, want.name)
 	f.renames = t.newRenaming(has, want.name)
 	// In MySQL, the name of a constraint must be unique in its database, so the design may have chosen another.
-	f.quiet = !t.native || t.flavor != sqltext.PostgreSQL && has.kind != indexMember
+	f.quiet = !t.native || t.flavor != sqltext.PostgreSQL && has.kind != dialect.IndexMember
 	if other, possible := t.substitute(addition{name: want.name, index: true}); possible && other.name == has.name && t.owned {
 		f.quiet = true // Completion says why
 		f.addition = want.name
@@ -178,7 +178,7 @@ func (t *tableComparison) renameMember(m member, name string) []string {
 		return []string{"ALTER TABLE " + t.name + " RENAME CONSTRAINT " + from + " TO " + to}
 	case t.flavor == sqltext.PostgreSQL:
 		return []string{"ALTER INDEX " + t.besideTable(m.name) + " RENAME TO " + to}
-	case t.flavor == sqltext.MySQL && m.kind == indexMember && !m.primary:
+	case t.flavor == sqltext.MySQL && m.kind == dialect.IndexMember && !m.primary:
 		return []string{"ALTER TABLE " + t.name + " RENAME INDEX " + from + " TO " + to}
 	}
 	return nil
@@ -244,7 +244,7 @@ func (t *tableComparison) addMember(m member) []string {
 		return []string{m.definition}
 	case t.flavor != sqltext.SQLite:
 		return []string{"ALTER TABLE " + t.name + " ADD " + m.definition}
-	case m.kind != checkMember:
+	case m.kind != dialect.CheckMember:
 		return nil
 	}
 	condition, _ := sqltext.Scan(m.definition, t.flavor).Group()
@@ -261,12 +261,12 @@ func (t *tableComparison) dropMember(m member) []string {
 		return nil
 	case !m.constraint:
 		return []string{"DROP INDEX " + t.besideTable(m.name)}
-	case t.flavor == sqltext.SQLite && m.kind == checkMember:
+	case t.flavor == sqltext.SQLite && m.kind == dialect.CheckMember:
 		line := sqltext.String(",\n  CONSTRAINT "+name+" "+m.definition, t.flavor)
 		return t.editedText("replace(sql, " + line + ", '')")
 	case t.flavor == sqltext.SQLite:
 		return nil
-	case t.flavor == sqltext.PostgreSQL, m.kind == checkMember:
+	case t.flavor == sqltext.PostgreSQL, m.kind == dialect.CheckMember:
 		return []string{drop + "CONSTRAINT " + name}
 	case m.primary:
 		return []string{drop + "PRIMARY KEY"}

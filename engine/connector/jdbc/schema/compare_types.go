@@ -11,9 +11,9 @@ import (
 
 // Only PostgreSQL has named types. In another engine, an enum or a domain is a part of each table that uses it.
 
-// madeObject returns the entry of the record for one of the source's Definitions.Before. It names the source's database,
+// MadeObject returns the entry of the record for one of the source's Definitions.Before. It names the source's database,
 // because copies from several may have one target.
-func (d *Definitions) madeObject(about string) Creation {
+func (d *Definitions) MadeObject(about string) Creation {
 	database := ""
 	if len(d.targets) > 0 {
 		database = d.targets[0].Input.Path.Database
@@ -65,8 +65,8 @@ func (c *catalogs) compareTypes() (out []finding) {
 }
 
 func (t *typeComparison) add(f finding) {
-	forFunction := Creation{Kind: earlyObject + "type", Name: t.want.Name} // no column had it when it was created
-	f.allowed = t.created.Has(t.defined.madeObject(t.want.About())) || t.created.Has(forFunction)
+	forFunction := Creation{Kind: CreatedEarly + "type", Name: t.want.Name} // no column had it when it was created
+	f.allowed = t.created.Has(t.defined.MadeObject(t.want.About())) || t.created.Has(forFunction)
 	t.findings = append(t.findings, f)
 }
 
@@ -275,7 +275,7 @@ func (c *catalogs) staleTypes() (out []finding) {
 			continue
 		}
 		f := finding{Difference: extra(has.About()), statements: []string{"DROP " + has.About()}}
-		f.allowed = c.created.Has(c.defined.madeObject(has.About()))
+		f.allowed = c.created.Has(c.defined.MadeObject(has.About()))
 		f.listing = !f.allowed
 		if f.allowed || c.coversSource() {
 			out = append(out, f)

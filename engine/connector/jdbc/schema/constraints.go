@@ -18,7 +18,8 @@ import (
 	"seikan/engine/record"
 )
 
-// Completion adds indexes and constraints to the loaded tables that are listed as incomplete.
+// Completion adds indexes and constraints to the loaded tables that are listed as incomplete. A Migration calls Design,
+// ReviseBeforeAdditions, Add and ReviseAfterAdditions, in this order.
 type Completion struct {
 	Tables      []*Table // in one database; at least one
 	Definitions *Definitions
@@ -31,25 +32,14 @@ type Completion struct {
 	Parallelism int
 	Connection  connection.Config
 
-	// StrayActions is set by Run if the target has a foreign key that changes rows, and the source has no such key.
+	// StrayActions is set by ReviseBeforeAdditions if the target has a foreign key that changes rows, and the source has no such key.
 	StrayActions bool
 
 	designs []*design // of the incomplete tables
 }
 
-// Run completes the tables, and reports the definitions that the target lacks. After a failure, a new Completion can
-// repeat it.
-func (c *Completion) Run(ctx context.Context) error {
-	d := c.Tables[0].Dialect
-	made, err := ReadCreated(ctx, c.Conn, d)
-	if err != nil {
-		return err
-	}
-	objects, err := c.Definitions.resumeObjects(ctx, c.Conn, c.Report)
-	if err != nil {
-		return err
-	}
-	var created []*Table
+// Design decides what to add to the tables that a record lists as incomplete, and returns these tables.
+func (c *Completion) Design(ctx context.Context, made *Created) (created []*Table, err error) {
 	for _, s := range c.Tables {
 		refused, isListed := made.incomplete[s.incompleteID()]
 		if !isListed {
@@ -58,13 +48,13 @@ func (c *Completion) Run(ctx context.Context) error {
 		g := &design{table: s, defined: c.Definitions, leftOut: c.Definitions.leftOut(s)}
 		if c.hasAdditions(s) { // which saves a query for each plain table
 			if g, err = s.design(ctx, c.Conn, c.Definitions); err != nil {
-				return err
+				return nil, err
 			}
 		}
-		if !c.Definitions.native(s) { // again, because another attempt or run may have created the table
+		if !c.Definitions.Native(s) { // again, because another attempt or run may have created the table
 			layout, _, err := s.layout(nil)
 			if err != nil {
-				return err
+				return nil, err
 			}
 			g.leftOut = append(g.leftOut, s.poorerTypes(layout, c.Definitions)...)
 		}
@@ -79,29 +69,7 @@ func (c *Completion) Run(ctx context.Context) error {
 	if n := len(c.Tables) - len(created); n > 0 {
 		c.Log.Info("tables that existed keep their own defaults, indexes and constraints", "tables", n)
 	}
-	differs, err := c.reviseBeforeAdditions(ctx)
-	if err != nil {
-		return err
-	}
-	if err := c.addRevocably(ctx); err != nil {
-		return err
-	}
-	if differs {
-		if err := c.reviseAfterAdditions(ctx); err != nil {
-			return err
-		}
-	}
-	if err := objects.finish(ctx); err != nil {
-		return err
-	}
-	violations, err := d.Violations(ctx, c.Conn, pathsOf(c.Tables))
-	if err != nil {
-		return err
-	}
-	for _, text := range violations {
-		c.Log.Warn("a foreign key is violated: " + text) // the source has the same rows
-	}
-	return c.forget(ctx, made, created)
+	return created, nil
 }
 
 func (c *Completion) hasAdditions(s *Table) bool {
@@ -109,10 +77,10 @@ func (c *Completion) hasAdditions(s *Table) bool {
 	return len(s.Input.Constraints)+len(t.Clauses)+len(t.Checks)+len(t.Indexes)+len(t.ForeignKeys)+len(t.After) > 0
 }
 
-// add adds all that follows the load, and reports what the target lacks.
-func (c *Completion) add(ctx context.Context) error {
+// Add adds all that follows the load, and reports what the target lacks.
+func (c *Completion) Add(ctx context.Context) error {
 	var leftOut []report.Difference // of no single table
-	d, native := c.Tables[0].Dialect, c.Definitions.native(c.Tables[0])
+	d, native := c.Tables[0].Dialect, c.Definitions.Native(c.Tables[0])
 	if len(c.designs) > 0 {
 		c.Log.Info("adding indexes and constraints", "tables", len(c.designs))
 		leftOut = c.Definitions.stillOmitted(dialect.Outside, c.Definitions.source.LeftOut)
@@ -143,7 +111,7 @@ func (c *Completion) add(ctx context.Context) error {
 		case native:
 			objects = append(objects, o) // again, for the reason
 		case !o.Implied:
-			leftOut = append(leftOut, omitted(o.About))
+			leftOut = append(leftOut, Omitted(o.About))
 		}
 	}
 	if native {
@@ -252,12 +220,12 @@ func (g *design) statement(a addition) string {
 func (g *design) refusal(ctx context.Context, conn *sql.Conn, statement string) (string, error) {
 	d := g.table.Dialect
 	if !g.creating || !d.Traits().TransactionalDDL {
-		return refusal(ctx, conn, d, statement)
+		return Refusal(ctx, conn, d, statement)
 	}
 	if err := dialect.ExecAll(ctx, conn, d, "SAVEPOINT seikan_add"); err != nil {
 		return "", err
 	}
-	reason, err := refusal(ctx, conn, d, statement)
+	reason, err := Refusal(ctx, conn, d, statement)
 	if err == nil && reason != "" {
 		err = dialect.ExecAll(ctx, conn, d, "ROLLBACK TO SAVEPOINT seikan_add")
 	}

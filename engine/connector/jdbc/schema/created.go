@@ -19,7 +19,8 @@ const (
 	CreatedIndex      = "index" // or a constraint that has one
 	CreatedConstraint = "constraint"
 	CreatedColumn     = "column" // a generated one that the input lacks
-	CreatedObject     = "object" // begins the kind of a type or a sequence, see madeObject
+	CreatedObject     = "object" // begins the kind of a type or a sequence, see MadeObject
+	CreatedEarly      = "early " // begins the kind of an object that precedes the tables; the source may change it before the copy ends
 )
 
 // Creation identifies something that a copy has created in the target.
@@ -33,8 +34,8 @@ func (c Creation) id() string {
 	return fmt.Sprintf("%x", sha256.Sum256([]byte(c.Kind+"\x00"+c.Table+"\x00"+c.Name)))
 }
 
-// endsWithCompletion reports whether nothing needs the entry of a table once that is complete.
-func (c Creation) endsWithCompletion() bool {
+// EndsWithCompletion reports whether nothing needs the entry of a table once that is complete.
+func (c Creation) EndsWithCompletion() bool {
 	return slices.Contains([]string{CreatedTable, CreatedIndex, CreatedConstraint, CreatedColumn}, c.Kind)
 }
 
@@ -54,12 +55,12 @@ func ReadCreated(ctx context.Context, conn *sql.Conn, d dialect.Dialect) (*Creat
 	if err != nil {
 		return nil, err
 	}
-	entries, err := createdEntries(ctx, conn, d)
+	entries, err := CreatedEntries(ctx, conn, d)
 	return &Created{d: d, entries: entries, incomplete: incomplete}, err
 }
 
-// createdEntries returns the rows of dialect.CreatedList, or nil if there is no list.
-func createdEntries(ctx context.Context, conn *sql.Conn, d dialect.Dialect) (map[Creation]bool, error) {
+// CreatedEntries returns the rows of dialect.CreatedList, or nil if there is no list.
+func CreatedEntries(ctx context.Context, conn *sql.Conn, d dialect.Dialect) (map[Creation]bool, error) {
 	if exists, err := dialect.Exists(ctx, conn, d, record.TablePath{Table: dialect.CreatedList}); err != nil || !exists {
 		return nil, err
 	}
@@ -205,7 +206,24 @@ func unlist(ctx context.Context, conn *sql.Conn, d dialect.Dialect, list string,
 		if err := conn.QueryRowContext(ctx, count).Scan(&rest); err != nil || rest > 0 {
 			return dialect.Failed(d, err, count)
 		}
-		_, err := refusal(ctx, conn, d, "DROP TABLE "+d.Quote(list)) // in MySQL, that takes a separate privilege
+		_, err := Refusal(ctx, conn, d, "DROP TABLE "+d.Quote(list)) // in MySQL, that takes a separate privilege
 		return err
 	})
+}
+
+// HasIncompleteList reports whether the target has dialect.IncompleteList.
+func (c *Created) HasIncompleteList() bool { return c.incomplete != nil }
+
+// ForgetCompleted removes tables from the record, with the entries that end with their completion. It must not run in a transaction.
+func (c *Created) ForgetCompleted(ctx context.Context, conn *sql.Conn, tables []*Table) error {
+	return c.forget(ctx, conn, PathsOf(tables), Creation.EndsWithCompletion)
+}
+
+// ForgetIncomplete removes tables from dialect.IncompleteList by their quoted names. It must not run in a transaction.
+func ForgetIncomplete(ctx context.Context, conn *sql.Conn, d dialect.Dialect, tables []string) error {
+	ids := make([]string, len(tables))
+	for i, table := range tables {
+		ids[i] = incompleteID(table)
+	}
+	return unlist(ctx, conn, d, dialect.IncompleteList, ids)
 }

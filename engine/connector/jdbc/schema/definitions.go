@@ -4,10 +4,8 @@ import (
 	"cmp"
 	"context"
 	"database/sql"
-	"slices"
 	"strings"
 	"sync"
-	"sync/atomic"
 
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/sqltext"
@@ -27,17 +25,11 @@ type Definitions struct {
 	referenced map[int][]dialect.ForeignKey // by the position of the parent table
 	derived    []*derivedTable              // by position in source.Tables
 
-	// Objects must be set before the definitions are used.
-	Objects ObjectOptions
-	// Cutover is set if a Completion is a step of one.
-	Cutover Cutover
-	// partitionings has the dialect.Partitioning of the tables that Prepare wants partitioned, by position in source.Tables.
+	// partitionings has the dialect.Partitioning of the tables that are to be partitioned, by position in source.Tables.
 	partitionings sync.Map
-	onlyTables    atomic.Bool // Prepare has found no other objects in a source that is not followed
-	suspending    *objectCopy // of Prepare, see Withdraw
-	// Completion sets these.
-	takenOver   map[objectID]bool // see takeOverEntries
-	partitioned map[string]bool   // the input tables whose partitions get their own foreign keys
+	// A Migration sets these before a Completion.
+	takenOver   map[LeftOutEntry]bool // see TakeOver
+	partitioned map[string]bool       // the input tables whose partitions get their own foreign keys
 }
 
 // NewDefinitions relates the definitions of a source, whose SQL has the given flavor, to the target of each of its
@@ -80,6 +72,29 @@ func NewDefinitions(source *dialect.Definitions, flavor sqltext.Flavor, targets 
 	return d
 }
 
+// Source returns the definitions as they are restated for the targets.
+func (d *Definitions) Source() *dialect.Definitions { return d.source }
+
+// Flavor returns that of the source.
+func (d *Definitions) Flavor() sqltext.Flavor { return d.flavor }
+
+// Follows reports whether the rows come from change data capture.
+func (d *Definitions) Follows() bool { return d.follows }
+
+// Targets returns the target of each table of Source.
+func (d *Definitions) Targets() []*Table { return d.targets }
+
+// Position returns the index of a table in Targets, or false if its input is a query.
+func (d *Definitions) Position(t *Table) (int, bool) {
+	at, stored := d.at[t.Input.Table()]
+	return at, stored
+}
+
+// DerivedColumns returns the columns that transforms change in the table at a position of Targets, by their names in the source.
+func (d *Definitions) DerivedColumns(table int) map[string]plugin.DerivedColumn {
+	return d.derived[table].Columns
+}
+
 // derivedOf returns what transforms make of a table's source. For a query, it has no changes.
 func (d *Definitions) derivedOf(t *Table) *derivedTable {
 	if i, stored := d.at[t.Input.Table()]; stored {
@@ -115,30 +130,8 @@ func (d *Definitions) of(t *Table) dialect.TableDefinition {
 	return dialect.TableDefinition{}
 }
 
-// native reports whether the database of a table accepts the source's SQL.
-func (d *Definitions) native(t *Table) bool { return t.Dialect.Traits().Flavor == d.flavor }
-
-// Prepare creates the objects that the missing ones among some tables need, such as types. Objects that the database
-// refuses are reported by Completion.Run.
-func (d *Definitions) Prepare(ctx context.Context, conn *sql.Conn, tables []*Table, to report.Reporter) error {
-	first := tables[0]
-	infos, err := dialect.DescribeAll(ctx, conn, first.Dialect, pathsOf(tables))
-	if err != nil {
-		return err
-	}
-	if slices.Contains(infos, nil) && d.native(first) {
-		if err := d.createTypes(ctx, conn, first); err != nil {
-			return err
-		}
-	}
-	var missing []*Table
-	for i, info := range infos {
-		if info == nil {
-			missing = append(missing, tables[i])
-		}
-	}
-	return d.prepareObjects(ctx, conn, missing, to)
-}
+// Native reports whether the database of a table accepts the source's SQL.
+func (d *Definitions) Native(t *Table) bool { return t.Dialect.Traits().Flavor == d.flavor }
 
 // createObjects creates or sets objects that do not exist, outside a transaction, and returns those that the database refuses.
 func createObjects(
@@ -154,7 +147,7 @@ func createObjects(
 		if exists {
 			continue
 		}
-		reason, err := refusal(ctx, conn, d, o.Statement(table))
+		reason, err := Refusal(ctx, conn, d, o.Statement(table))
 		if err != nil {
 			return nil, err
 		}

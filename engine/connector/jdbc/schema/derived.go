@@ -59,7 +59,7 @@ func (t *derivedTable) omit(about string, u use) {
 	if u.dropped {
 		reason = ": a transform leaves out one of its columns"
 	}
-	d := omitted(about + reason)
+	d := Omitted(about + reason)
 	d.Remedy = "if the target needs it, define it there for the columns as they arrive"
 	t.leftOut = append(t.leftOut, d)
 }
@@ -199,7 +199,7 @@ func (t *derivedTable) foreignKeys(source []dialect.ForeignKey, parents []*deriv
 		case u.worst > plugin.Hashed || !hashedAlike:
 			t.omit(about, u)
 		case parent.Filtered:
-			d := omitted(about + ": a transform filters the rows that it refers to")
+			d := Omitted(about + ": a transform filters the rows that it refers to")
 			d.Remedy = "filter the referring rows as well, and add the key to the target after the copy"
 			t.leftOut = append(t.leftOut, d)
 		default:

@@ -72,7 +72,7 @@ func newDesign(s *Table, defined *Definitions, layout *dialect.Layout, lacking [
 		defined: defined,
 		source:  defined.of(s),
 		layout:  layout,
-		native:  defined.native(s),
+		native:  defined.Native(s),
 		flavor:  s.Dialect.Traits().Flavor,
 	}
 	g.leftOut = defined.leftOut(s)
@@ -89,7 +89,7 @@ func newDesign(s *Table, defined *Definitions, layout *dialect.Layout, lacking [
 			g.leftOut = append(g.leftOut, report.Difference{
 				Code:   report.ColumnOmitted,
 				Column: c.Column,
-				Cause:  lacks + "column " + c.Column,
+				Cause:  Lacks + "column " + c.Column,
 				Remedy: "add the column to the target after the cutover",
 			})
 		}
@@ -276,7 +276,7 @@ func (g *design) addIndexes() {
 		switch {
 		case g.created(index), g.native && index.Early:
 		case g.replacedKey(index):
-			g.leftOut = append(g.leftOut, omitted(a.about+": the job chooses another primary key"))
+			g.leftOut = append(g.leftOut, Omitted(a.about+": the job chooses another primary key"))
 		case g.native:
 			g.indexes = append(g.indexes, a)
 		case !plain && (!index.Primary || s.Input.PrimaryKey == nil):
@@ -301,7 +301,7 @@ func (g *design) addForeignKey(n int, k dialect.ForeignKey) {
 	s := g.table
 	about := aboutForeignKey(k)
 	if k.To == dialect.Outside {
-		d := omitted(fmt.Sprintf("%s: table %s is not copied", about, k.ParentPath))
+		d := Omitted(fmt.Sprintf("%s: table %s is not copied", about, k.ParentPath))
 		d.Remedy = "drop the target table, and copy both tables together"
 		g.leftOut = append(g.leftOut, d)
 		return

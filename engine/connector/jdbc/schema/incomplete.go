@@ -51,7 +51,7 @@ const keyCharacters = 700
 // withKeyTypes returns a table whose columns can be in the foreign keys and checks of the source. MySQL needs a length, and one collation on both sides.
 func (s *Table) withKeyTypes(defined *Definitions) *Table {
 	at, stored := defined.at[s.Input.Table()]
-	if !stored || defined.native(s) || s.Dialect.Traits().Flavor != sqltext.MySQL {
+	if !stored || defined.Native(s) || s.Dialect.Traits().Flavor != sqltext.MySQL {
 		return s
 	}
 	out := *s

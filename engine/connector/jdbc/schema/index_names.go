@@ -95,7 +95,7 @@ func (g *design) noteSubstitute(a, other addition) {
 		return
 	}
 	const format = "the name of %s: it was taken, as by a table from before a rename, so the index is called %s"
-	d := omitted(fmt.Sprintf(format, a.about, other.name))
+	d := Omitted(fmt.Sprintf(format, a.about, other.name))
 	d.Remedy = "drop the table that has the name, and rename the index"
 	g.leftOut = append(g.leftOut, d)
 }

@@ -12,18 +12,9 @@ import (
 	"seikan/engine/record"
 )
 
-// memberKind says what a member is, in the words of messages.
-type memberKind string
-
-const (
-	indexMember      memberKind = "index"
-	checkMember      memberKind = "check"
-	foreignKeyMember memberKind = "foreign key"
-)
-
 // member is an index or a constraint of a table, in a form in which two can be compared.
 type member struct {
-	kind        memberKind
+	kind        dialect.MemberKind
 	name, about string
 	definition  string // a statement or, with constraint, what follows ALTER TABLE ADD
 	constraint  bool
@@ -40,7 +31,7 @@ type member struct {
 
 // recordKind returns the Creation.Kind of the member.
 func (m member) recordKind() string {
-	if m.kind == indexMember {
+	if m.kind == dialect.IndexMember {
 		return CreatedIndex
 	}
 	return CreatedConstraint
@@ -49,7 +40,7 @@ func (m member) recordKind() string {
 // sameEffect reports whether two members accept the same rows or serve the same queries, as far as engines can agree.
 func (m member) sameEffect(o member) bool {
 	sameColumns := slices.Equal(m.columns, o.columns)
-	if m.unique || m.kind == checkMember {
+	if m.unique || m.kind == dialect.CheckMember {
 		sameColumns = slices.Equal(fold(m.columns), fold(o.columns))
 	}
 	return m.kind == o.kind && m.unique == o.unique && sameColumns && m.effect == o.effect
@@ -57,7 +48,7 @@ func (m member) sameEffect(o member) bool {
 
 // parseMember reads the definition of an index or a constraint in the target's SQL.
 func (t *tableComparison) parseMember(name, definition string) member {
-	m := member{kind: indexMember, name: name, definition: definition}
+	m := member{kind: dialect.IndexMember, name: name, definition: definition}
 	ts := sqltext.Scan(definition, t.flavor)
 	head := "" // the words before the name
 	switch {
@@ -87,7 +78,7 @@ func (t *tableComparison) parseMember(name, definition string) member {
 	case first.Is("FOREIGN"):
 		return t.foreignKeyMember(m.name, definition, sqltext.ParseReference(definition, ts))
 	case first.Is("CHECK"):
-		m.kind = checkMember
+		m.kind = dialect.CheckMember
 		m.columns, m.effect = t.checked(ts[1:], t.flavor)
 	default:
 		m.primary = first.Is("PRIMARY")
@@ -147,7 +138,7 @@ func effectOfValues(values []string) string {
 }
 
 func (t *tableComparison) foreignKeyMember(name, definition string, r sqltext.Reference) member {
-	m := member{kind: foreignKeyMember, name: name, definition: definition, constraint: true, columns: t.columnsAmong(r.Columns)}
+	m := member{kind: dialect.ForeignKeyMember, name: name, definition: definition, constraint: true, columns: t.columnsAmong(r.Columns)}
 	parent := r.Parent[len(r.Parent)-1]
 	action := func(text string) string { return strings.TrimPrefix(text, "RESTRICT") } // MySQL has no other default
 	m.effect = strings.ToLower(parent) + " on delete " + action(r.OnDelete) + " on update " + action(r.OnUpdate)
@@ -161,7 +152,7 @@ func (t *tableComparison) foreignKeyMember(name, definition string, r sqltext.Re
 
 // keyMember returns a key of which only the columns are known.
 func (t *tableComparison) keyMember(name string, columns []string, primary bool) member {
-	m := member{kind: indexMember, name: name, primary: primary, unique: true, plain: true, constraint: true}
+	m := member{kind: dialect.IndexMember, name: name, primary: primary, unique: true, plain: true, constraint: true}
 	m.columns = t.columnsAmong(columns)
 	list := " (" + strings.Join(dialect.QuoteAll(t.d, columns), ", ") + ")"
 	m.definition = "UNIQUE" + list
@@ -237,7 +228,7 @@ func (t *tableComparison) storedMembers() (out []member) {
 
 // impliedByJSON reports whether a member is the check that MariaDB gives each JSON column.
 func impliedByJSON(m member) bool {
-	return m.kind == checkMember && len(m.outline) == 3 && m.outline[1] == "json_valid"
+	return m.kind == dialect.CheckMember && len(m.outline) == 3 && m.outline[1] == "json_valid"
 }
 
 // unwritten returns the source's members that the design leaves out, with only their names and columns. A user may have
@@ -245,16 +236,16 @@ func impliedByJSON(m member) bool {
 func (t *tableComparison) unwritten() (out []member) {
 	source := t.design.source
 	for _, index := range source.Indexes {
-		out = append(out, member{kind: indexMember, name: index.Name, about: "index " + index.Name})
+		out = append(out, member{kind: dialect.IndexMember, name: index.Name, about: "index " + index.Name})
 	}
 	for _, c := range source.Checks {
-		m := member{kind: checkMember, name: c.Name, about: aboutCheck(c)}
+		m := member{kind: dialect.CheckMember, name: c.Name, about: aboutCheck(c)}
 		m.columns, _ = t.checked(sqltext.Scan(c.Native+" "+c.Column, t.defined.flavor), t.defined.flavor)
 		m.outline = sqltext.Outline(c.Native, t.defined.flavor)
 		out = append(out, m)
 	}
 	for _, k := range source.ForeignKeys {
-		out = append(out, member{kind: foreignKeyMember, about: aboutForeignKey(k), columns: t.columnsAmong(k.Columns)})
+		out = append(out, member{kind: dialect.ForeignKeyMember, about: aboutForeignKey(k), columns: t.columnsAmong(k.Columns)})
 	}
 	return slices.DeleteFunc(out, func(m member) bool { return !t.leavesOut(m.about) })
 }

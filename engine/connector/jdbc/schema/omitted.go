@@ -1,37 +1,38 @@
 package schema
 
 import (
+	"slices"
 	"strings"
 
 	"seikan/engine/foundation/report"
 )
 
-// lacks begins the cause of each definition that is not copied.
-const lacks = "the target lacks "
+// Lacks begins the cause of each definition that is not copied.
+const Lacks = "the target lacks "
 
-// omitted returns the difference for a definition that is never copied, such as "view sales".
-func omitted(about string) report.Difference {
-	return report.Difference{Code: report.ObjectOmitted, Cause: lacks + about, Remedy: "create it in the target after the copy"}
+// Omitted returns the difference for a definition that is never copied, such as "view sales".
+func Omitted(about string) report.Difference {
+	return report.Difference{Code: report.ObjectOmitted, Cause: Lacks + about, Remedy: "create it in the target after the copy"}
 }
 
 func allOmitted(abouts []string) []report.Difference {
 	out := make([]report.Difference, len(abouts))
 	for i, about := range abouts {
-		out[i] = omitted(about)
+		out[i] = Omitted(about)
 	}
 	return out
 }
 
 // untranslated returns the difference for a definition that has no known equivalent in the target's SQL.
 func untranslated(about string) report.Difference {
-	d := omitted(about + ": it cannot be translated")
+	d := Omitted(about + ": it cannot be translated")
 	d.Remedy = "write it in the target's SQL, and add it after the copy"
 	return d
 }
 
 // refusedObject returns the difference for a definition that the database refuses. The reason may quote a row.
 func refusedObject(about, reason string) report.Difference {
-	d := omitted(about + ": the database refuses it")
+	d := Omitted(about + ": the database refuses it")
 	d.Remedy = "correct what the database's message names, then add it to the target, or drop the table and copy it again"
 	d.Example = reason
 	return d
@@ -41,13 +42,13 @@ func refusedObject(about, reason string) report.Difference {
 // because the table was empty.
 func refusedPart(note string) report.Difference {
 	d := refusedObject("", "")
-	d.Cause = lacks + note
+	d.Cause = Lacks + note
 	return d
 }
 
 // isAbout reports whether a difference gives a reason why a definition is not copied.
 func isAbout(d report.Difference, about string) bool {
-	return strings.HasPrefix(d.Cause, lacks+about+":")
+	return strings.HasPrefix(d.Cause, Lacks+about+":")
 }
 
 // reportAll reports differences of the table's input. to may be nil.
@@ -59,4 +60,19 @@ func (s *Table) reportAll(to report.Reporter, differences ...report.Difference) 
 		d.Table = s.Input.Table()
 		to(d)
 	}
+}
+
+// LeftOutEntry is an entry in the LeftOut of a table, or of the database for dialect.Outside.
+type LeftOutEntry struct {
+	Table int
+	About string
+}
+
+// TakeOver sets the entries that a Completion must not report, because the caller creates or reports them.
+func (d *Definitions) TakeOver(entries map[LeftOutEntry]bool) { d.takenOver = entries }
+
+// stillOmitted returns the differences for the LeftOut of a table, or of the database for dialect.Outside.
+func (d *Definitions) stillOmitted(table int, entries []string) []report.Difference {
+	isTakenOver := func(entry string) bool { return d.takenOver[LeftOutEntry{table, entry}] }
+	return allOmitted(slices.DeleteFunc(slices.Clone(entries), isTakenOver))
 }

@@ -45,7 +45,7 @@ func (c *Comparison) Differences(ctx context.Context, pending bool) ([]report.Di
 			out = append(out, c.difference(f))
 		}
 	}
-	return c.withObjects(ctx, out, pending)
+	return out, nil
 }
 
 // Relax makes the target accept the rows that the source accepts, as far as the copy has created what refuses them. It must
@@ -69,7 +69,7 @@ func (c *Comparison) Precede(ctx context.Context, changes []record.ColumnChange)
 	if err != nil || !created.HasTable(s.Path) {
 		return err
 	}
-	if err := c.Definitions.createTypes(ctx, c.Conn, s); err != nil {
+	if err := c.Definitions.CreateTypes(ctx, c.Conn, s); err != nil {
 		return err
 	}
 	added := slices.DeleteFunc(slices.Clone(changes), func(change record.ColumnChange) bool {
@@ -90,7 +90,7 @@ func (c *Comparison) find(ctx context.Context) ([]finding, error) {
 	if err := c.makeDesigns(ctx); err != nil {
 		return nil, err
 	}
-	d, paths := c.Tables[0].Dialect, pathsOf(c.Tables)
+	d, paths := c.Tables[0].Dialect, PathsOf(c.Tables)
 	whole := c.Source.Stored != nil
 	inventory, err := dialect.ReadInventory(ctx, c.Conn, d, paths, whole)
 	if err != nil {
@@ -189,7 +189,7 @@ func (c *Comparison) apply(ctx context.Context, f finding) (bool, error) {
 // refusalOfAll is refusal for statements that take effect together, if DDL is transactional.
 func refusalOfAll(ctx context.Context, conn *sql.Conn, d dialect.Dialect, statements []string) (string, error) {
 	if len(statements) == 1 {
-		return refusal(ctx, conn, d, statements[0])
+		return Refusal(ctx, conn, d, statements[0])
 	}
 	err := dialect.InTransaction(ctx, context.WithoutCancel(ctx), conn, d, func(ctx context.Context) error {
 		return dialect.ExecAll(ctx, conn, d, statements...)
@@ -213,10 +213,10 @@ func (c *Comparison) difference(f finding) report.Difference {
 	return d
 }
 
-// createTypes creates the missing ones among the objects that the tables need, for the database of a table. Completion reports
+// CreateTypes creates the missing ones among the objects that the tables need, for the database of a table. Completion reports
 // those that the database refuses.
-func (d *Definitions) createTypes(ctx context.Context, conn *sql.Conn, s *Table) error {
-	if !d.native(s) {
+func (d *Definitions) CreateTypes(ctx context.Context, conn *sql.Conn, s *Table) error {
+	if !d.Native(s) {
 		return nil
 	}
 	missing, err := d.recordTypes(ctx, conn, s)
@@ -247,7 +247,7 @@ func (d *Definitions) recordTypes(ctx context.Context, conn *sql.Conn, s *Table)
 		}
 		missing = append(missing, o)
 		if strings.HasPrefix(o.About, "type ") || strings.HasPrefix(o.About, "sequence ") {
-			entries = append(entries, d.madeObject(o.About))
+			entries = append(entries, d.MadeObject(o.About))
 		}
 	}
 	return missing, RecordCreated(ctx, conn, s.Dialect, entries...)

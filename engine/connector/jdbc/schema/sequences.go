@@ -17,7 +17,7 @@ func AdvanceSequences(ctx context.Context, conn *sql.Conn, tables []*Table, defi
 	if d == nil {
 		return nil
 	}
-	advances, err := d.Advances(ctx, conn, pathsOf(tables), func(table int, column string) (*int64, bool) {
+	advances, err := d.Advances(ctx, conn, PathsOf(tables), func(table int, column string) (*int64, bool) {
 		s := tables[table]
 		i := slices.IndexFunc(s.Columns, func(c string) bool { return s.Dialect.SameName(c, column) })
 		if i < 0 && column != "" {
@@ -40,7 +40,7 @@ func AdvanceSequences(ctx context.Context, conn *sql.Conn, tables []*Table, defi
 		return nil
 	}
 	for _, o := range advances {
-		reason, err := refusal(ctx, conn, tables[0].Dialect, o.SQL)
+		reason, err := Refusal(ctx, conn, tables[0].Dialect, o.SQL)
 		if err != nil {
 			return err
 		}

@@ -122,8 +122,8 @@ func fold(names []string) []string {
 	return out
 }
 
-// refusal runs a statement and returns why the database refuses it, or "". The error is one that a retry may fix.
-func refusal(ctx context.Context, conn *sql.Conn, d dialect.Dialect, statement string) (reason string, _ error) {
+// Refusal runs a statement and returns why the database refuses it, or "". The error is one that a retry may fix.
+func Refusal(ctx context.Context, conn *sql.Conn, d dialect.Dialect, statement string) (reason string, _ error) {
 	err := dialect.RetryRaces(ctx, func() (bool, error) {
 		_, err := conn.ExecContext(ctx, statement)
 		if err == nil {
@@ -139,7 +139,8 @@ func refusal(ctx context.Context, conn *sql.Conn, d dialect.Dialect, statement s
 	return reason, err
 }
 
-func pathsOf(tables []*Table) []record.TablePath {
+// PathsOf returns the path of each table.
+func PathsOf(tables []*Table) []record.TablePath {
 	paths := make([]record.TablePath, len(tables))
 	for i, t := range tables {
 		paths[i] = t.Path

@@ -200,7 +200,7 @@ func (g *design) addCaselessKeys() {
 
 // addsCaselessKeys reports whether a created table gets the indexes of addCaselessKeys. d may be nil.
 func (d *Definitions) addsCaselessKeys(t *Table) bool {
-	if d == nil || d.native(t) || !t.CreatesIndexes {
+	if d == nil || d.Native(t) || !t.CreatesIndexes {
 		return false
 	}
 	return t.Dialect.Traits().Flavor != sqltext.MySQL // MariaDB has no indexes on expressions

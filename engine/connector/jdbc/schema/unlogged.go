@@ -89,7 +89,7 @@ func (s *Table) clearUnlogged(ctx context.Context, conn *sql.Conn, created *Crea
 		}
 		if action := s.clearing(c, changes); action != "" {
 			// Another writer may have been faster. Any other refusal makes the change itself fail.
-			if _, err := refusal(ctx, conn, d, "ALTER TABLE "+table+" "+action); err != nil {
+			if _, err := Refusal(ctx, conn, d, "ALTER TABLE "+table+" "+action); err != nil {
 				return err
 			}
 		}

@@ -27,20 +27,22 @@ type block struct {
 	respeller  respeller // the plugin.Job.Source if it is one, or nil
 	startsOver bool      // see dropOutgrown
 	objects    schema.ObjectOptions
+	migrator   schema.Migrator
 
 	mu       sync.Mutex
-	defined  *schema.Definitions // nil until they are read
-	replaced map[string]int64    // by JoinKey, the attempt that has replaced the tables that foreign keys link
+	begun    schema.Migration // nil until the definitions are read
+	replaced map[string]int64 // by JoinKey, the attempt that has replaced the tables that foreign keys link
 
 	warnedOfDefaults, warnedOfRows sync.Once
 }
 
 // join adds a sink to the block of its job's previous one.
-func (s *sink) join(job plugin.Job) {
+func (s *sink) join(job plugin.Job, migrator schema.Migrator) {
 	if previous, ok := job.Previous.(*sink); ok {
 		s.block = previous.block
 	} else {
 		s.block = &block{
+			migrator:  migrator,
 			byInput:   map[string]*sink{},
 			replaced:  map[string]int64{},
 			streaming: job.Streaming || job.Consumed,

@@ -29,24 +29,25 @@ func (j *joined) CompareDefinitions(ctx context.Context, pending bool) (_ []repo
 			return nil, errors.ErrUnsupported
 		}
 	}
-	defined, err := b.readDefinitions(ctx)
-	if err != nil {
-		return nil, err
-	}
+	objects := b.createdObjects()
 	pending = pending && s.constraints
 	if inOneDatabase := len(j.tables) == len(b.sinks); inOneDatabase && !pending { // also those that the job does not create
-		defined.Objects = schema.ObjectOptions{Source: b.defining, Scope: schema.AllObjects}
+		objects = schema.ObjectOptions{Source: b.defining, Scope: schema.AllObjects}
+	}
+	migration, err := b.beginMigration(ctx, objects)
+	if err != nil {
+		return nil, err
 	}
 	db, conn, err := connection.Open(ctx, s.Dialect, s.c.ForProbe())
 	if err != nil {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, connection.Release(conn, false), db.Close()) }()
-	c, err := newComparison(ctx, conn, b.defining, b.whole, defined, tablesOf(j.tables), s.Log)
+	c, err := newComparison(ctx, conn, b.defining, b.whole, migration.Definitions(), tablesOf(j.tables), s.Log)
 	if err != nil {
 		return nil, err
 	}
-	return c.Differences(ctx, pending)
+	return migration.Differences(ctx, c, pending)
 }
 
 // newComparison reads the rest of the source's catalog for its definitions.

@@ -34,21 +34,26 @@ func (j *joined) Complete(ctx context.Context, task plugin.Task) (err error) {
 	if err := j.checkResumed(ctx, conn, task); err != nil {
 		return err
 	}
-	var defined *schema.Definitions
+	tables := tablesOf(j.tables)
+	if !s.constraints {
+		return schema.AdvanceSequences(ctx, conn, tables, nil, task.Report)
+	}
+	var migration schema.Migration
 	if s.followsDefinitions() {
-		defined, err = s.block.readDefinitions(ctx)
-	} else if s.constraints {
-		defined, err = s.block.definitions(ctx)
+		migration, err = s.block.beginMigration(ctx, s.block.createdObjects())
+	} else {
+		migration, err = s.block.migration(ctx)
 	}
 	if err != nil {
 		return err
 	}
-	tables := tablesOf(j.tables)
-	if err := schema.AdvanceSequences(ctx, conn, tables, defined, task.Report); err != nil || defined == nil {
+	defined := migration.Definitions()
+	if err := schema.AdvanceSequences(ctx, conn, tables, defined, task.Report); err != nil {
 		return err
 	}
+	cutoverOf := ""
 	if task.Cutover && s.followsDefinitions() {
-		defined.Cutover = schema.Cutover(task.JobID)
+		cutoverOf = task.JobID
 	}
 	completion := schema.Completion{
 		Tables:      tables,
@@ -64,7 +69,7 @@ func (j *joined) Complete(ctx context.Context, task plugin.Task) (err error) {
 			return err
 		}
 	}
-	err = completion.Run(ctx)
+	err = migration.Complete(ctx, &completion, cutoverOf)
 	s.doubtsRows = completion.StrayActions
 	return err
 }

@@ -52,7 +52,7 @@ func pipe(t *testing.T, j plugin.Job, from, to, sourceOptions, sinkOptions strin
 		t.Fatal(err)
 	}
 	splits := jdbctest.SplitsOf(t, s)
-	out, err := New(t.Context(), j, s.Tables()[0], jdbctest.Options(t, Spec(), to, sinkOptions+marked))
+	out, err := factory.New(t.Context(), j, s.Tables()[0], jdbctest.Options(t, Spec(), to, sinkOptions+marked))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -215,7 +215,7 @@ func TestSessionStateStaysWithItsJob(t *testing.T) {
 	j, to := jdbctest.PoolingJob(t), rollback(t, makeT)
 	in := jdbctest.SchemaOf("id int", "v string")
 	sink := func(text string) *sink {
-		s, err := New(t.Context(), j, in, jdbctest.Options(t, Spec(), to, text+marked))
+		s, err := factory.New(t.Context(), j, in, jdbctest.Options(t, Spec(), to, text+marked))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -276,7 +276,7 @@ func TestConnectionThatWaitsHoldsNoLock(t *testing.T) {
 	from := rollback(t, makeT, "INSERT INTO t VALUES (1, 'a')")
 	to := rollback(t, makeT)
 	for _, mode := range []string{"", "\nproperties { locking_mode = EXCLUSIVE, cache_size = \"-77\" }"} {
-		s, err := New(t.Context(), j, jdbctest.SchemaOf("id int", "v string"), jdbctest.Options(t, Spec(), to, writeT+mode))
+		s, err := factory.New(t.Context(), j, jdbctest.SchemaOf("id int", "v string"), jdbctest.Options(t, Spec(), to, writeT+mode))
 		if err != nil {
 			t.Fatal(err)
 		}

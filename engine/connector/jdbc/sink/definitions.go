@@ -60,20 +60,20 @@ func (s *sink) chooseObjects(job plugin.Job, opts *option.Values) error {
 	return nil
 }
 
-// definitions reads them from the source, once.
-func (b *block) definitions(ctx context.Context) (*schema.Definitions, error) {
+// migration reads the definitions of the source, once.
+func (b *block) migration(ctx context.Context) (schema.Migration, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if b.defined != nil {
-		return b.defined, nil
+	if b.begun != nil {
+		return b.begun, nil
 	}
-	defined, err := b.readDefinitions(ctx)
-	b.defined = defined
-	return defined, err
+	begun, err := b.beginMigration(ctx, b.createdObjects())
+	b.begun = begun
+	return begun, err
 }
 
-// readDefinitions reads the definitions that the source has now.
-func (b *block) readDefinitions(ctx context.Context) (*schema.Definitions, error) {
+// beginMigration reads the definitions that the source has now.
+func (b *block) beginMigration(ctx context.Context, objects schema.ObjectOptions) (schema.Migration, error) {
 	defined, inputs, err := b.defining.Definitions(ctx, b.whole)
 	if err != nil {
 		return nil, fmt.Errorf("reading the definitions of the source's tables: %w", err)
@@ -83,11 +83,15 @@ func (b *block) readDefinitions(ctx context.Context) (*schema.Definitions, error
 		tables[i] = &b.byInput[name].Table
 	}
 	flavor := b.defining.Dialect().Traits().Flavor
-	out := schema.NewDefinitions(defined, flavor, tables, b.captured)
+	return b.migrator.Begin(schema.NewDefinitions(defined, flavor, tables, b.captured), objects), nil
+}
+
+// createdObjects returns which objects the job creates.
+func (b *block) createdObjects() schema.ObjectOptions {
 	if inOneDatabase := len(b.sinks[0].siblings()) == len(b.sinks); inOneDatabase {
-		out.Objects = b.objects
+		return b.objects
 	}
-	return out, nil
+	return schema.ObjectOptions{}
 }
 
 // tablesOf returns the target tables of sinks.
@@ -109,11 +113,11 @@ func (j *joined) prepareDefinitions(ctx context.Context, conn *sql.Conn, to repo
 	if err := j.checkApart(); err != nil {
 		return err
 	}
-	defined, err := j.first.block.definitions(ctx)
+	migration, err := j.first.block.migration(ctx)
 	if err != nil {
 		return err
 	}
-	err = defined.Prepare(ctx, conn, tablesOf(j.tables), to)
+	err = migration.Prepare(ctx, conn, tablesOf(j.tables), to)
 	j.defined = err == nil
 	return err
 }
@@ -126,20 +130,20 @@ func (j *joined) withdrawDefinitions(ctx context.Context, conn *sql.Conn) error 
 		return nil
 	}
 	j.defined = false
-	defined, err := j.first.block.definitions(ctx)
+	migration, err := j.first.block.migration(ctx)
 	if err != nil {
 		return err
 	}
-	return defined.Withdraw(ctx, conn)
+	return migration.Withdraw(ctx, conn)
 }
 
 // createIncomplete creates the table for create_constraints.
 func (s *sink) createIncomplete(ctx context.Context, conn *sql.Conn) error {
-	defined, err := s.block.definitions(ctx)
+	migration, err := s.block.migration(ctx)
 	if err != nil {
 		return err
 	}
-	return s.CreateIncomplete(ctx, conn, defined, s.staging("").Path)
+	return s.CreateIncomplete(ctx, conn, migration.Definitions(), s.staging("").Path)
 }
 
 // emptyIfIncomplete deletes the rows of a table that an unfinished job has created, and reports whether it was one.

@@ -30,7 +30,7 @@ func jobDifferences(t *testing.T, job plugin.Job, from, reading, to, writing str
 		t.Fatal(err)
 	}
 	job.Source, job.Origin = in, in
-	out, err := New(t.Context(), job, in.Tables()[0], options)
+	out, err := factory.New(t.Context(), job, in.Tables()[0], options)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -14,7 +14,7 @@ func defaultSink(t testing.TB, path string, input *record.Schema, text string) p
 	t.Helper()
 	j := jdbctest.Job(t)
 	j.Replayable = true
-	s, err := New(t.Context(), j, input, jdbctest.Options(t, Spec(), path, text))
+	s, err := factory.New(t.Context(), j, input, jdbctest.Options(t, Spec(), path, text))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -71,7 +71,7 @@ func TestColumnsThatDoNotKeepTexts(t *testing.T) {
 		}
 		j := jdbctest.Job(t)
 		j.ID, j.Log = "", task.Log
-		checked, err := New(t.Context(), j, plugintest.Schema(), jdbctest.Options(t, Spec(), path, text))
+		checked, err := factory.New(t.Context(), j, plugintest.Schema(), jdbctest.Options(t, Spec(), path, text))
 		if err == nil {
 			err = checked.(*sink).alone().CheckTarget(t.Context())
 		}

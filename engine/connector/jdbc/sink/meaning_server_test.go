@@ -33,7 +33,7 @@ func typedJob(t *testing.T, native bool) plugin.Job {
 
 func typedSink(t *testing.T, native bool, db string, in *record.Schema, writing string) *sink {
 	t.Helper()
-	s, err := New(t.Context(), typedJob(t, native), in, jdbctest.Options(t, Spec(), db, writing))
+	s, err := factory.New(t.Context(), typedJob(t, native), in, jdbctest.Options(t, Spec(), db, writing))
 	if err != nil {
 		t.Fatal(err)
 	}

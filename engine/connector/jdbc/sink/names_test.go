@@ -72,7 +72,7 @@ func TestTablesOfOneNameAreReportedInAContinuousJob(t *testing.T) {
 		for _, schema := range []string{"eu", "us"} {
 			in := &record.Schema{Path: record.TablePath{Schema: schema, Table: "orders"}, Columns: jdbctest.SchemaOf("id int").Columns}
 			text := "generate_sink_sql = true\n primary_keys = [id]\n" + strings.ReplaceAll(option, "${schema_name}", schema)
-			s, err := New(t.Context(), j, in.Freeze(), jdbctest.Options(t, Spec(), path, text))
+			s, err := factory.New(t.Context(), j, in.Freeze(), jdbctest.Options(t, Spec(), path, text))
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -4,15 +4,18 @@ import (
 	"testing"
 
 	"seikan/engine/connector/jdbc/jdbctest"
+	"seikan/engine/connector/jdbc/migrate"
 	"seikan/engine/connector/jdbc/source"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/plugintest"
 	"seikan/engine/record"
 )
 
+var factory = Factory{Migrator: migrate.Migrator{}}
+
 func openSink(t testing.TB, path string, input *record.Schema, text string) (plugin.Sink, error) {
 	t.Helper()
-	return New(t.Context(), jdbctest.Job(t), input, jdbctest.Options(t, Spec(), path, text))
+	return factory.New(t.Context(), jdbctest.Job(t), input, jdbctest.Options(t, Spec(), path, text))
 }
 
 func mustSink(t testing.TB, path string, input *record.Schema, text string) plugin.Sink {

@@ -42,7 +42,7 @@ func newReplica(t *testing.T, db string, mirror bool, text string, tables ...str
 		in.Path.Table = names[0]
 		in.PrimaryKey = &record.PrimaryKey{Columns: []string{"id"}}
 		in.Constraints = []record.ConstraintKey{{Kind: record.UniqueKey, Columns: []record.KeyColumn{{Name: "note"}}}}
-		s, err := New(t.Context(), j, in.Freeze(), jdbctest.Options(t, Spec(), db, "generate_sink_sql = true, table = "+names[len(names)-1]+"\n"+text))
+		s, err := factory.New(t.Context(), j, in.Freeze(), jdbctest.Options(t, Spec(), db, "generate_sink_sql = true, table = "+names[len(names)-1]+"\n"+text))
 		r.must(err)
 		j.Previous = s
 		sinks = append(sinks, s)

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"seikan/engine/connector/framework/cdc"
-	"seikan/engine/connector/jdbc/schema"
 	"seikan/engine/foundation/report"
 	"seikan/engine/plugin"
 )
@@ -17,7 +16,7 @@ func (j *joined) Reopen(ctx context.Context, task plugin.Task) error {
 		return nil
 	}
 	return j.first.connected(ctx, func(conn *sql.Conn) error {
-		return schema.Cutover(task.JobID).Reopen(ctx, conn, tablesOf(j.tables), task.Log)
+		return j.first.block.migrator.Reopen(ctx, conn, task.JobID, tablesOf(j.tables), task.Log)
 	})
 }
 
@@ -27,7 +26,7 @@ func (j *joined) Conclude(ctx context.Context, task plugin.Task) error {
 		return nil
 	}
 	return j.first.connected(ctx, func(conn *sql.Conn) error {
-		return schema.Cutover(task.JobID).Conclude(ctx, conn, j.first.Dialect)
+		return j.first.block.migrator.Conclude(ctx, conn, task.JobID, j.first.Dialect)
 	})
 }
 

@@ -23,7 +23,7 @@ func checkedSink(t *testing.T, db string, input *record.Schema, text string) (st
 	var log bytes.Buffer
 	j := jdbctest.Job(t)
 	j.ID, j.Log = "", slog.New(slog.NewTextHandler(&log, nil))
-	s, err := New(t.Context(), j, input, jdbctest.Options(t, Spec(), db, text))
+	s, err := factory.New(t.Context(), j, input, jdbctest.Options(t, Spec(), db, text))
 	if err == nil {
 		err = s.(*sink).alone().CheckTarget(t.Context())
 	}

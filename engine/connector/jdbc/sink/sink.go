@@ -101,9 +101,14 @@ type sink struct {
 	doubtsRows bool // of the first table of a group, see DoubtsRows
 }
 
+// Factory makes sinks.
+type Factory struct {
+	Migrator schema.Migrator // for create_constraints
+}
+
 // New implements plugin.SinkFactory.New. It validates the options for one input table, and connects only if keys.Choose
 // has to examine the target.
-func New(ctx context.Context, job plugin.Job, input *record.Schema, opts *option.Values) (plugin.Sink, error) {
+func (f Factory) New(ctx context.Context, job plugin.Job, input *record.Schema, opts *option.Values) (plugin.Sink, error) {
 	c, d, err := connection.Parse(job, opts, true)
 	if err != nil {
 		return nil, err
@@ -166,7 +171,7 @@ func New(ctx context.Context, job plugin.Job, input *record.Schema, opts *option
 		return nil, err
 	}
 	s.distinct = staysDistinct(job, input)
-	s.join(job)
+	s.join(job, f.Migrator)
 	s.chooseSwitcher(job)
 	if err := s.chooseConstraints(opts); err != nil {
 		return nil, err

@@ -70,7 +70,7 @@ func (j *joined) lastingKeys(ctx context.Context, conn *sql.Conn) ([]dialect.For
 		if err != nil {
 			return nil, err
 		}
-		provisional = created.ProvisionalKeys()
+		provisional = j.first.block.migrator.ProvisionalKeys(created)
 	}
 	keys, err := foreignKeys(ctx, conn, j.tables)
 	return slices.DeleteFunc(keys, func(k dialect.ForeignKey) bool {

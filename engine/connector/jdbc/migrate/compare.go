@@ -1,20 +1,23 @@
-package schema
+package migrate
 
 import (
 	"context"
 	"slices"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/connector/jdbc/schema"
 	"seikan/engine/foundation/report"
 )
 
-// withObjects corrects differences by the objects of both databases, of which Definitions have only some names. It adds
-// those that the target lacks, and removes those that it has or, with pending, that a Completion is going to create.
-func (c *Comparison) withObjects(
-	ctx context.Context, differences []report.Difference, pending bool,
-) ([]report.Difference, error) {
+// Differences implements schema.Migration. Definitions have only the names of some objects, so it adds the objects that the target
+// lacks, and removes those that the target has or, with pending, that Complete is going to create.
+func (m *migration) Differences(ctx context.Context, c *schema.Comparison, pending bool) ([]report.Difference, error) {
+	differences, err := c.Differences(ctx, pending)
+	if err != nil {
+		return nil, err
+	}
 	unreadable := func(d report.Difference) { differences = append(differences, d) }
-	objects, err := c.Definitions.openObjects(ctx, c.Conn, unreadable, toCompare)
+	objects, err := m.openObjects(ctx, c.Conn, unreadable, toCompare)
 	if objects == nil || err != nil {
 		return differences, err
 	}
@@ -24,17 +27,17 @@ func (c *Comparison) withObjects(
 		if o.WithTable { // it is compared with its table
 			continue
 		}
-		d := omitted(o.source.about)
+		d := schema.Omitted(o.source.about)
 		if o.Table != dialect.Outside {
-			d.Table = c.Definitions.targets[o.Table].Input.Table()
+			d.Table = m.defined.Targets()[o.Table].Input.Table()
 		}
 		coming := pending && objects.wants(o) && o.Omit == ""
 		isNamed := func(other report.Difference) bool {
-			return other.Table == d.Table && (other.Cause == lacks+o.Entry || other.Cause == d.Cause)
+			return other.Table == d.Table && (other.Cause == schema.Lacks+o.Entry || other.Cause == d.Cause)
 		}
 		switch {
 		case o.present() || coming:
-			settled[[2]string{d.Table, lacks + o.Entry}] = true
+			settled[[2]string{d.Table, schema.Lacks + o.Entry}] = true
 			settled[[2]string{d.Table, d.Cause}] = true
 		case !o.creatable(), o.Refreshed, slices.ContainsFunc(differences, isNamed):
 		case o.Table != dialect.Outside || len(c.Source.Stored) == len(c.Tables):

@@ -1,4 +1,4 @@
-package schema
+package migrate
 
 import (
 	"cmp"
@@ -7,58 +7,35 @@ import (
 	"slices"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/connector/jdbc/schema"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
-	"seikan/engine/record"
 )
-
-// The values of the option create_objects.
-const (
-	NoObjects      = "NONE"
-	ObjectsIfEmpty = "IF_EMPTY"
-	AllObjects     = "ALL"
-)
-
-// ObjectSource is the database whose objects a copy creates.
-type ObjectSource interface {
-	Dialect() dialect.Dialect
-	// StoredPaths returns the tables in the order of their definitions.
-	StoredPaths() []record.TablePath
-	// WithConnection calls use with a new connection.
-	WithConnection(ctx context.Context, use func(*sql.Conn) error) error
-}
-
-// ObjectOptions say which views, routines, triggers and other objects follow the tables.
-type ObjectOptions struct {
-	Source     ObjectSource // if nil, none do
-	Scope      string       // the option create_objects
-	Privileges bool         // owners and grants are copied
-}
 
 // beganEmpty is in the record from when a copy finds the target empty until it has created all objects.
-var beganEmpty = Creation{Kind: "empty database"}
+var beganEmpty = schema.Creation{Kind: "empty database"}
 
-// The kinds of a Creation that begin with these are of objects that a later run has to attend to. Triggers are recorded
-// under their own kind.
+// The kinds of a Creation that begin with these or schema.CreatedEarly are of objects that a later run has to attend to.
+// Triggers are recorded under their own kind.
 const (
-	earlyObject     = "early "     // the source may change it before the copy ends
 	lastingObject   = "lasting "   // a repeated copy suspends, refreshes or extends it
 	suspendedObject = "suspended " // a repeated copy has removed it, and brings it back at its end
 	ownedObject     = "owned "     // it is suspended, and had the owner of the source
 )
 
-var objectRecord = lazyregexp.New("^(" + earlyObject + "|" + lastingObject + "|" + suspendedObject + ")")
+var objectRecord = lazyregexp.New("^(" + schema.CreatedEarly + "|" + lastingObject + "|" + suspendedObject + ")")
 
 // objectCopy creates the objects of a source in a target.
 type objectCopy struct {
 	objectPolicy
-	defined *Definitions
-	d       dialect.Dialect // of the target
-	conn    *sql.Conn
-	report  report.Reporter
+	migration *migration
+	defined   *schema.Definitions
+	d         dialect.Dialect // of the target
+	conn      *sql.Conn
+	report    report.Reporter
 
-	created *Created
+	created *schema.Created
 	creates bool // otherwise, it only attends to the objects of earlier copies
 	reviews bool // it lists the objects that the target lacks, even if it does not create them
 	native  bool
@@ -78,39 +55,40 @@ const (
 )
 
 // openObjects reads the objects of both databases. It returns nil if the job has nothing to do with them.
-func (d *Definitions) openObjects(ctx context.Context, conn *sql.Conn, to report.Reporter, use objectUse) (*objectCopy, error) {
+func (m *migration) openObjects(ctx context.Context, conn *sql.Conn, to report.Reporter, use objectUse) (*objectCopy, error) {
 	begins := use == beforeLoad
-	if d.Objects.Source == nil || len(d.targets) == 0 || d.onlyTables.Load() {
+	if m.options.Source == nil || len(m.defined.Targets()) == 0 || m.onlyTables.Load() {
 		return nil, nil
 	}
-	c := &objectCopy{defined: d, d: d.targets[0].Dialect, conn: conn, report: to, native: d.native(d.targets[0])}
-	sourceDefines := d.Objects.Source.Dialect().Abilities().Native != nil
+	first := m.defined.Targets()[0]
+	c := &objectCopy{migration: m, defined: m.defined, d: first.Dialect, conn: conn, report: to, native: m.defined.Native(first)}
+	sourceDefines := m.options.Source.Dialect().Abilities().Native != nil
 	if !sourceDefines || c.d.Abilities().Native == nil {
 		return nil, nil
 	}
-	c.privileges = d.Objects.Privileges && c.native
+	c.privileges = m.options.Privileges && c.native
 	var err error
-	if c.created, err = ReadCreated(ctx, conn, c.d); err != nil {
+	if c.created, err = schema.ReadCreated(ctx, conn, c.d); err != nil {
 		return nil, err
 	}
-	attends := len(c.created.Matching(func(e Creation) bool { return objectRecord.MatchString(e.Kind) })) > 0
-	if d.Objects.Scope == NoObjects && !c.privileges && !attends && use != toCompare {
+	attends := len(c.created.Matching(func(e schema.Creation) bool { return objectRecord.MatchString(e.Kind) })) > 0
+	if m.options.Scope == schema.NoObjects && !c.privileges && !attends && use != toCompare {
 		return nil, nil
 	}
 	err = c.readSource(ctx)
-	mustMark := begins && d.follows && !c.created.Has(beganEmpty) // the source may get objects until the cutover
+	mustMark := begins && m.defined.Follows() && !c.created.Has(beganEmpty) // the source may get objects until the cutover
 	if err == nil && !attends && !c.privileges && !mustMark && !slices.ContainsFunc(c.objects, c.matters) {
 		if use == afterLoad && c.created.Has(beganEmpty) {
-			return nil, d.Cutover.forget(ctx, conn, c.d, beganEmpty)
+			return nil, m.cutover.forget(ctx, conn, c.d, beganEmpty)
 		}
-		d.onlyTables.Store(!d.follows && !c.created.Has(beganEmpty))
+		m.onlyTables.Store(!m.defined.Follows() && !c.created.Has(beganEmpty))
 		return nil, nil
 	}
 	if err == nil {
 		err = c.readTables(ctx)
 	}
 	if retry.IsPermanent(err) { // the tables can be copied
-		unread := omitted("the objects besides tables: the catalog cannot be read")
+		unread := schema.Omitted("the objects besides tables: the catalog cannot be read")
 		unread.Example = err.Error()
 		to(unread)
 		return nil, nil
@@ -118,12 +96,12 @@ func (d *Definitions) openObjects(ctx context.Context, conn *sql.Conn, to report
 	if err != nil {
 		return nil, err
 	}
-	empty := begins && d.Objects.Scope == ObjectsIfEmpty && c.targetIsEmpty()
+	empty := begins && m.options.Scope == schema.ObjectsIfEmpty && c.targetIsEmpty()
 	continues := c.created.Has(beganEmpty) && slices.ContainsFunc(c.tables, func(t objectTable) bool { return t.created })
-	c.creates = d.Objects.Scope == AllObjects || d.Objects.Scope == ObjectsIfEmpty && (empty || continues)
-	c.reviews = d.Objects.Scope == ObjectsIfEmpty && !d.follows && (attends || c.privileges)
+	c.creates = m.options.Scope == schema.AllObjects || m.options.Scope == schema.ObjectsIfEmpty && (empty || continues)
+	c.reviews = m.options.Scope == schema.ObjectsIfEmpty && !m.defined.Follows() && (attends || c.privileges)
 	if empty {
-		return c, RecordCreated(ctx, conn, c.d, beganEmpty)
+		return c, schema.RecordCreated(ctx, conn, c.d, beganEmpty)
 	}
 	return c, nil
 }
@@ -143,7 +121,7 @@ func (c *objectCopy) matters(o *plannedObject) bool {
 
 // readSource reads the objects of the source, and restates them for the target.
 func (c *objectCopy) readSource(ctx context.Context) error {
-	from := c.defined.Objects.Source
+	from := c.migration.options.Source
 	paths := from.StoredPaths()
 	err := from.WithConnection(ctx, func(conn *sql.Conn) (err error) {
 		c.source, err = from.Dialect().Abilities().Native.Objects(ctx, conn, paths)
@@ -154,7 +132,7 @@ func (c *objectCopy) readSource(ctx context.Context) error {
 	}
 	views := newViewTranslator(c.defined, c.source.All, paths)
 	for _, o := range c.source.All {
-		if o.WithTable && c.defined.follows { // the comparison at the cutover would miss it
+		if o.WithTable && c.defined.Follows() { // the comparison at the cutover would miss it
 			continue
 		}
 		planned := &plannedObject{DatabaseObject: o, source: idOf(&o)}
@@ -177,19 +155,19 @@ func (c *objectCopy) readTables(ctx context.Context) error {
 	if err := c.readTarget(ctx); err != nil {
 		return err
 	}
-	paths := c.defined.Objects.Source.StoredPaths()
+	paths := c.migration.options.Source.StoredPaths()
 	err := dialect.Texts(ctx, c.conn, c.d, c.d.Tables(), nil, func(row []string) { c.others = append(c.others, row[0]) })
 	if err != nil {
 		return err
 	}
-	for i, t := range c.defined.targets {
+	for i, t := range c.defined.Targets() {
 		moved := t.Path.Schema != "" && t.Path.Schema != cmp.Or(paths[i].Schema, c.target.Schema) ||
 			t.Path.Database != "" && t.Path.Database != c.target.Database
 		c.tables = append(c.tables, objectTable{
 			name:    paths[i].Table,
 			renamed: c.native && (moved || t.Path.Table != paths[i].Table),
 			created: c.created.HasTable(t.Path),
-			changed: c.defined.derived[i].Columns,
+			changed: c.defined.DerivedColumns(i),
 		})
 	}
 	return nil
@@ -197,7 +175,7 @@ func (c *objectCopy) readTables(ctx context.Context) error {
 
 // readTarget finds out which of the objects exist.
 func (c *objectCopy) readTarget(ctx context.Context) (err error) {
-	if c.target, err = c.d.Abilities().Native.Objects(ctx, c.conn, pathsOf(c.defined.targets)); err != nil {
+	if c.target, err = c.d.Abilities().Native.Objects(ctx, c.conn, schema.PathsOf(c.defined.Targets())); err != nil {
 		return err
 	}
 	existing := map[objectID]*dialect.DatabaseObject{}
@@ -239,14 +217,14 @@ func (c *objectCopy) wants(o *plannedObject) bool {
 func (c *objectCopy) lists(o *plannedObject) bool { return c.wants(o) || c.reviews && !o.WithTable }
 
 func (c *objectCopy) refreshes(o *plannedObject) bool {
-	return o.Refreshed && c.defined.Objects.Scope != NoObjects && c.recorded(lastingObject, o)
+	return o.Refreshed && c.migration.options.Scope != schema.NoObjects && c.recorded(lastingObject, o)
 }
 
 // creation returns the entry of an object in the record. prefix begins its kind.
-func (c *objectCopy) creation(prefix string, o *dialect.DatabaseObject) Creation {
-	entry := Creation{Kind: prefix + string(o.Kind), Name: o.Name}
+func (c *objectCopy) creation(prefix string, o *dialect.DatabaseObject) schema.Creation {
+	entry := schema.Creation{Kind: prefix + string(o.Kind), Name: o.Name}
 	if o.Table != dialect.Outside {
-		entry.Table = c.d.Table(c.defined.targets[o.Table].Path)
+		entry.Table = c.d.Table(c.defined.Targets()[o.Table].Path)
 	}
 	return entry
 }
@@ -257,16 +235,16 @@ func (c *objectCopy) recorded(prefix string, o *plannedObject) bool {
 
 // prepareObjects creates the objects that new tables need, and readies those of an earlier copy for the load. missing
 // has the tables that do not exist.
-func (d *Definitions) prepareObjects(ctx context.Context, conn *sql.Conn, missing []*Table, to report.Reporter) error {
+func (m *migration) prepareObjects(ctx context.Context, conn *sql.Conn, missing []*schema.Table, to report.Reporter) error {
 	if len(missing) > 0 {
-		d.warnOfHiddenTriggers(ctx)
+		m.warnOfHiddenTriggers(ctx)
 	}
-	c, err := d.openObjects(ctx, conn, to, beforeLoad)
+	c, err := m.openObjects(ctx, conn, to, beforeLoad)
 	if c == nil || err != nil {
 		return err
 	}
 	for _, t := range missing {
-		if i, stored := d.at[t.Input.Table()]; stored {
+		if i, stored := m.defined.Position(t); stored {
 			c.tables[i].created = true
 		}
 	}
@@ -280,22 +258,9 @@ func (d *Definitions) prepareObjects(ctx context.Context, conn *sql.Conn, missin
 	return c.preparePartitions(ctx)
 }
 
-// createEarly creates the objects of the phase BeforeTables. They may need types, and types may need them.
-func (c *objectCopy) createEarly(ctx context.Context) error {
-	for {
-		made, err := c.create(ctx, dialect.BeforeTables)
-		if err != nil || made == 0 {
-			return err
-		}
-		if err := c.defined.createTypes(ctx, c.conn, c.defined.targets[0]); err != nil {
-			return err
-		}
-	}
-}
-
 // resumeObjects does what precedes the indexes and constraints of loaded tables. The result may be nil.
-func (d *Definitions) resumeObjects(ctx context.Context, conn *sql.Conn, to report.Reporter) (*objectCopy, error) {
-	c, err := d.openObjects(ctx, conn, to, afterLoad)
+func (m *migration) resumeObjects(ctx context.Context, conn *sql.Conn, to report.Reporter) (*objectCopy, error) {
+	c, err := m.openObjects(ctx, conn, to, afterLoad)
 	if c == nil || err != nil {
 		return nil, err
 	}
@@ -312,53 +277,13 @@ func (d *Definitions) resumeObjects(ctx context.Context, conn *sql.Conn, to repo
 
 // takeOverEntries notes the entries of LeftOut that exist, or that finish creates or lists.
 func (c *objectCopy) takeOverEntries() {
-	c.defined.takenOver = map[objectID]bool{}
+	entries := map[schema.LeftOutEntry]bool{}
 	for _, o := range c.objects {
 		if !o.WithTable && (c.lists(o) || o.present()) {
-			c.defined.takenOver[objectID{o.Table, o.Entry}] = true
+			entries[schema.LeftOutEntry{Table: o.Table, About: o.Entry}] = true
 		}
 	}
-}
-
-// stillOmitted returns the differences for the LeftOut of a table, or of the database for dialect.Outside.
-func (d *Definitions) stillOmitted(table int, entries []string) []report.Difference {
-	isTakenOver := func(entry string) bool { return d.takenOver[objectID{table, entry}] }
-	return allOmitted(slices.DeleteFunc(slices.Clone(entries), isTakenOver))
-}
-
-// updateEarly replaces the objects that this copy has created before its tables, if the source has done so since.
-func (c *objectCopy) updateEarly(ctx context.Context) error {
-	if !c.creates {
-		return nil
-	}
-	for _, o := range c.objects {
-		if !c.recorded(earlyObject, o) || !o.differs() || o.Replace == nil || o.Omit != "" || c.gains(o.RunsAs) {
-			continue
-		}
-		reason, err := c.refusal(ctx, o.Replace, o.Cleanup)
-		if err != nil {
-			return err
-		}
-		o.made = reason == ""
-	}
-	return nil
-}
-
-// dropObsolete drops the objects that this copy has created before its tables, and that the source has dropped since.
-func (c *objectCopy) dropObsolete(ctx context.Context) error {
-	inSource := map[objectID]bool{}
-	for _, o := range c.objects {
-		inSource[o.source] = true
-	}
-	for _, o := range slices.Backward(c.target.All) {
-		if inSource[idOf(&o)] || o.Drop == nil || !c.created.Has(c.creation(earlyObject, &o)) {
-			continue
-		}
-		if _, err := c.refusal(ctx, o.Drop, nil); err != nil { // what still uses it is reported itself
-			return err
-		}
-	}
-	return nil
+	c.defined.TakeOver(entries)
 }
 
 // finish creates the objects that follow the indexes and constraints, and reports those that the target lacks. c may be nil.
@@ -398,7 +323,7 @@ func (c *objectCopy) finish(ctx context.Context) error {
 
 // forget removes the entries that only an unfinished copy needs, and those of refused objects.
 func (c *objectCopy) forget(ctx context.Context) error {
-	var done []Creation
+	var done []schema.Creation
 	if c.creates {
 		done = append(done, beganEmpty)
 	}
@@ -413,14 +338,14 @@ func (c *objectCopy) forget(ctx context.Context) error {
 	if done == nil {
 		return nil
 	}
-	entries, err := createdEntries(ctx, c.conn, c.d)
+	entries, err := schema.CreatedEntries(ctx, c.conn, c.d)
 	if err != nil {
 		return err
 	}
 	for e := range entries {
-		if c.creates && objectRecord.FindString(e.Kind) == earlyObject {
+		if c.creates && objectRecord.FindString(e.Kind) == schema.CreatedEarly {
 			done = append(done, e)
 		}
 	}
-	return c.defined.Cutover.forget(ctx, c.conn, c.d, done...)
+	return c.migration.cutover.forget(ctx, c.conn, c.d, done...)
 }

@@ -1,4 +1,4 @@
-package schema
+package migrate
 
 import (
 	"context"
@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/connector/jdbc/schema"
 )
 
 // mostGrants is the number of statements that a report may have.
@@ -40,10 +41,10 @@ func (c *objectCopy) copyAccess(ctx context.Context) error {
 			return err
 		}
 	}
-	lacking := omitted("the owners and grants of the source")
+	lacking := schema.Omitted("the owners and grants of the source")
 	lacking.Remedy = "create the roles in the target and copy with --privileges (copy_privileges = true)"
 	if c.privileges {
-		lacking = omitted("some owners and grants of the source")
+		lacking = schema.Omitted("some owners and grants of the source")
 		lacking.Remedy = "create the missing roles and objects, and copy again as a user that may act as the owners"
 	}
 	var statements []string

@@ -1,10 +1,11 @@
-package schema
+package migrate
 
 import (
 	"slices"
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/connector/jdbc/schema"
 	"seikan/engine/connector/jdbc/sqltext"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/plugin/typemap"
@@ -13,10 +14,10 @@ import (
 
 // viewTranslator translates the views of a source for a target of another flavor.
 type viewTranslator struct {
-	defined *Definitions
+	defined *schema.Definitions
 	objects []dialect.DatabaseObject // of the source
 	paths   []record.TablePath       // of the source's tables
-	target  *Table                   // any of them
+	target  *schema.Table            // any of them
 	flavor  sqltext.Flavor           // of the target
 
 	views map[string]*translatedView // by name; nil for one that cannot be translated
@@ -27,8 +28,8 @@ type translatedView struct {
 	query string
 }
 
-func newViewTranslator(d *Definitions, objects []dialect.DatabaseObject, paths []record.TablePath) *viewTranslator {
-	target := d.targets[0]
+func newViewTranslator(d *schema.Definitions, objects []dialect.DatabaseObject, paths []record.TablePath) *viewTranslator {
+	target := d.Targets()[0]
 	return &viewTranslator{
 		defined: d,
 		objects: objects,
@@ -68,7 +69,7 @@ func (t *viewTranslator) view(o dialect.DatabaseObject) *translatedView {
 	if o.Kind != dialect.View || o.Omit != "" || !keepsNames {
 		return nil
 	}
-	source := sqltext.View{Query: o.Query, Columns: o.Columns, From: t.defined.flavor, To: t.flavor}
+	source := sqltext.View{Query: o.Query, Columns: o.Columns, From: t.defined.Flavor(), To: t.flavor}
 	source.Relation = func(name []string) (sqltext.Relation, bool) { return t.relation(o.Uses, name) }
 	if query, columns, ok := source.Translate(); ok {
 		t.views[o.Name] = &translatedView{sqltext.Relation{SQL: t.target.Dialect.Quote(o.Name), Columns: columns}, query}
@@ -80,7 +81,7 @@ func (t *viewTranslator) view(o dialect.DatabaseObject) *translatedView {
 func (t *viewTranslator) relation(uses []dialect.Use, name []string) (sqltext.Relation, bool) {
 	last, qualifier := name[len(name)-1], strings.Join(name[:len(name)-1], ".")
 	isNamed := func(other string) bool {
-		return other == last || t.defined.flavor == sqltext.SQLite && strings.EqualFold(other, last)
+		return other == last || t.defined.Flavor() == sqltext.SQLite && strings.EqualFold(other, last)
 	}
 	view := slices.IndexFunc(t.objects, func(o dialect.DatabaseObject) bool { return o.Query != "" && isNamed(o.Name) })
 	if view >= 0 && qualifier == "" {
@@ -115,16 +116,16 @@ func (t *viewTranslator) hasChildren(table int) bool {
 		return strings.HasPrefix(about, "inheritance from ") && strings.Contains(about, t.paths[table].Table)
 	}
 	isChild := func(d dialect.TableDefinition) bool { return slices.ContainsFunc(d.LeftOut, inherits) }
-	return slices.ContainsFunc(t.defined.source.Tables, isChild)
+	return slices.ContainsFunc(t.defined.Source().Tables, isChild)
 }
 
 // table returns the columns of a table. objectPolicy leaves out a view that uses one which a transform changes.
 func (t *viewTranslator) table(position int) sqltext.Relation {
-	s := t.defined.targets[position]
+	s := t.defined.Targets()[position]
 	out := sqltext.Relation{SQL: s.Dialect.Table(s.Path)}
 	for i, c := range s.Input.Columns {
 		f := sqltext.Field{Name: c.Name, SQL: s.Dialect.Quote(s.Columns[i]), NotNull: c.NotNull}
-		f.Class = classOf(c, t.defined.flavor, t.flavor)
+		f.Class = classOf(c, t.defined.Flavor(), t.flavor)
 		out.Columns = append(out.Columns, f)
 	}
 	return out

@@ -1,10 +1,12 @@
-package schema
+package migrate
 
 import (
 	"context"
 	"database/sql"
 	"slices"
 	"strings"
+
+	"seikan/engine/connector/jdbc/schema"
 )
 
 // An object is removed only while the source has the same definition, and the record says so first. Any later run that
@@ -12,7 +14,7 @@ import (
 
 // suspend removes the objects of an earlier copy that are in the way of the rows.
 func (c *objectCopy) suspend(ctx context.Context) error {
-	c.defined.suspending = c
+	c.migration.suspending = c
 	var missing []string
 	for _, o := range c.objects {
 		canReturn := o.Omit == "" && !o.differs()
@@ -26,18 +28,18 @@ func (c *objectCopy) suspend(ctx context.Context) error {
 		}
 	}
 	if missing != nil {
-		c.defined.warn("objects of an earlier copy are removed until this one is complete; if it fails, run it again",
+		c.migration.warn("objects of an earlier copy are removed until this one is complete; if it fails, run it again",
 			"objects", strings.Join(missing, ", "))
 	}
 	return nil
 }
 
 func (c *objectCopy) remove(ctx context.Context, o *plannedObject) error {
-	entries := []Creation{c.creation(suspendedObject, &o.DatabaseObject)}
+	entries := []schema.Creation{c.creation(suspendedObject, &o.DatabaseObject)}
 	if o.owned {
 		entries = c.suspension(o)
 	}
-	if err := RecordCreated(ctx, c.conn, c.d, entries...); err != nil {
+	if err := schema.RecordCreated(ctx, c.conn, c.d, entries...); err != nil {
 		return err
 	}
 	reason, err := c.refusal(ctx, o.Suspend, nil)
@@ -48,29 +50,29 @@ func (c *objectCopy) remove(ctx context.Context, o *plannedObject) error {
 }
 
 // suspension returns the entries that the record may have while an object is removed.
-func (c *objectCopy) suspension(o *plannedObject) []Creation {
-	return []Creation{c.creation(suspendedObject, &o.DatabaseObject), c.creation(ownedObject, &o.DatabaseObject)}
+func (c *objectCopy) suspension(o *plannedObject) []schema.Creation {
+	return []schema.Creation{c.creation(suspendedObject, &o.DatabaseObject), c.creation(ownedObject, &o.DatabaseObject)}
 }
 
 // recordPartsOfTables lets a repeated copy suspend the objects that have come with the tables of this one.
 func (c *objectCopy) recordPartsOfTables(ctx context.Context) error {
-	var entries []Creation
+	var entries []schema.Creation
 	for _, o := range c.objects {
 		if o.WithTable && o.Omit == "" && c.tables[o.Table].created {
 			entries = append(entries, c.entries(o)...)
 		}
 	}
-	return RecordCreated(ctx, c.conn, c.d, entries...)
+	return schema.RecordCreated(ctx, c.conn, c.d, entries...)
 }
 
 // reportSuspendedElsewhere lists the objects that a copy has removed from tables that are not among those of this one. They
 // stay removed, because that copy may still be loading rows.
 func (c *objectCopy) reportSuspendedElsewhere() {
 	own := map[string]bool{}
-	for _, t := range c.defined.targets {
+	for _, t := range c.defined.Targets() {
 		own[c.d.Table(t.Path)] = true
 	}
-	isElsewhere := func(e Creation) bool { return strings.HasPrefix(e.Kind, suspendedObject) && !own[e.Table] }
+	isElsewhere := func(e schema.Creation) bool { return strings.HasPrefix(e.Kind, suspendedObject) && !own[e.Table] }
 	for _, e := range c.created.Matching(isElsewhere) {
 		isItsTable := func(name string) bool {
 			return strings.HasSuffix(e.Table, c.d.Quote(name[strings.LastIndex(name, ".")+1:]))
@@ -79,19 +81,19 @@ func (c *objectCopy) reportSuspendedElsewhere() {
 			continue
 		}
 		about := strings.TrimSpace(strings.TrimPrefix(e.Kind, suspendedObject) + " " + e.Name)
-		d := omitted(about + " of table " + e.Table + ": an unfinished copy has removed it")
+		d := schema.Omitted(about + " of table " + e.Table + ": an unfinished copy has removed it")
 		d.Remedy = "finish that copy, or copy the table again"
 		c.report(d)
 	}
 }
 
-// Withdraw brings back the objects that Prepare has removed, for a job that fails before it writes a row.
-func (d *Definitions) Withdraw(ctx context.Context, conn *sql.Conn) error {
-	c := d.suspending
+// Withdraw implements schema.Migration.
+func (m *migration) Withdraw(ctx context.Context, conn *sql.Conn) error {
+	c := m.suspending
 	if c == nil {
 		return nil
 	}
-	d.suspending = nil
+	m.suspending = nil
 	c.conn = conn
 	for _, o := range c.removed {
 		if err := c.createOne(ctx, o); err != nil {
@@ -100,8 +102,8 @@ func (d *Definitions) Withdraw(ctx context.Context, conn *sql.Conn) error {
 		if !o.made {
 			continue
 		}
-		d.warn("the copy has failed before its first row, so the object is restored", "object", o.About())
-		if err := ForgetCreated(ctx, conn, c.d, c.suspension(o)...); err != nil {
+		m.warn("the copy has failed before its first row, so the object is restored", "object", o.About())
+		if err := schema.ForgetCreated(ctx, conn, c.d, c.suspension(o)...); err != nil {
 			return err
 		}
 	}
@@ -109,13 +111,13 @@ func (d *Definitions) Withdraw(ctx context.Context, conn *sql.Conn) error {
 }
 
 // warnOfHiddenTriggers warns if the source may have triggers that can be neither copied nor listed.
-func (d *Definitions) warnOfHiddenTriggers(ctx context.Context) {
-	from := d.Objects.Source
-	if from == nil || d.Objects.Scope == NoObjects || len(d.targets) == 0 {
+func (m *migration) warnOfHiddenTriggers(ctx context.Context) {
+	from := m.options.Source
+	if from == nil || m.options.Scope == schema.NoObjects || len(m.defined.Targets()) == 0 {
 		return
 	}
 	hider := from.Dialect().Abilities().TriggerHider
-	if hider == nil || !d.native(d.targets[0]) {
+	if hider == nil || !m.defined.Native(m.defined.Targets()[0]) {
 		return
 	}
 	grant := ""
@@ -124,12 +126,12 @@ func (d *Definitions) warnOfHiddenTriggers(ctx context.Context) {
 		return err
 	})
 	if err == nil && grant != "" { // the copy does not depend on the answer
-		d.warn("the user cannot see whether the source has triggers, so none are copied", "grant", grant)
+		m.warn("the user cannot see whether the source has triggers, so none are copied", "grant", grant)
 	}
 }
 
-func (d *Definitions) warn(message string, args ...any) {
-	if log := d.targets[0].Log; log != nil {
+func (m *migration) warn(message string, args ...any) {
+	if log := m.defined.Targets()[0].Log; log != nil {
 		log.Warn(message, args...)
 	}
 }

@@ -1,4 +1,4 @@
-package schema
+package migrate
 
 import (
 	"cmp"
@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/connector/jdbc/schema"
 	"seikan/engine/foundation/report"
 )
 
@@ -22,9 +23,9 @@ func (c *objectCopy) pending(o *plannedObject) bool {
 }
 
 // entries returns what the record must have before an object is created.
-func (c *objectCopy) entries(o *plannedObject) (out []Creation) {
+func (c *objectCopy) entries(o *plannedObject) (out []schema.Creation) {
 	if o.Phase == dialect.BeforeTables && o.Drop != nil {
-		out = append(out, c.creation(earlyObject, &o.DatabaseObject))
+		out = append(out, c.creation(schema.CreatedEarly, &o.DatabaseObject))
 	}
 	if o.Suspend != nil || o.Refreshed {
 		out = append(out, c.creation(lastingObject, &o.DatabaseObject))
@@ -41,14 +42,14 @@ func (c *objectCopy) entries(o *plannedObject) (out []Creation) {
 // as long as others succeed.
 func (c *objectCopy) create(ctx context.Context, phase dialect.Phase) (made int, _ error) {
 	waiting := slices.DeleteFunc(slices.Clone(c.objects), func(o *plannedObject) bool { return o.Phase > phase || !c.pending(o) })
-	var entries []Creation
+	var entries []schema.Creation
 	for _, o := range waiting {
 		entries = append(entries, c.entries(o)...)
 	}
-	if err := RecordCreated(ctx, c.conn, c.d, entries...); err != nil {
+	if err := schema.RecordCreated(ctx, c.conn, c.d, entries...); err != nil {
 		return 0, err
 	}
-	if err := c.defined.Cutover.announce(ctx, c.conn, c.d, c.lateObjects(waiting)); err != nil {
+	if err := c.migration.cutover.announce(ctx, c.conn, c.d, c.lateObjects(waiting)); err != nil {
 		return 0, err
 	}
 	for len(waiting) > 0 {
@@ -68,7 +69,7 @@ func (c *objectCopy) create(ctx context.Context, phase dialect.Phase) (made int,
 		}
 		made += before - len(waiting)
 	}
-	return made, c.defined.Cutover.retract(ctx, c.conn, c.d, c.lateObjects(waiting))
+	return made, c.migration.cutover.retract(ctx, c.conn, c.d, c.lateObjects(waiting))
 }
 
 func (c *objectCopy) createOne(ctx context.Context, o *plannedObject) (err error) {
@@ -111,7 +112,7 @@ func (c *objectCopy) reason(err error) (string, error) {
 
 func (c *objectCopy) copyLargeObjects(ctx context.Context, o *plannedObject) error {
 	var unreadable, different []string
-	err := c.defined.Objects.Source.WithConnection(ctx, func(from *sql.Conn) (err error) {
+	err := c.migration.options.Source.WithConnection(ctx, func(from *sql.Conn) (err error) {
 		unreadable, different, err = c.d.Abilities().ObjectRelational.CopyLargeObjects(ctx, from, c.conn)
 		return err
 	})
@@ -121,7 +122,7 @@ func (c *objectCopy) copyLargeObjects(ctx context.Context, o *plannedObject) err
 	o.made = true
 	list := func(ids []string, about, remedy string) {
 		if len(ids) > 0 {
-			d := omitted(about)
+			d := schema.Omitted(about)
 			d.Count = int64(len(ids))
 			d.Example = "large object " + ids[0]
 			d.Remedy = remedy
@@ -156,7 +157,7 @@ func (c *objectCopy) reportObjects() {
 
 func (c *objectCopy) reportFor(o *plannedObject, d report.Difference) {
 	if o.Table != dialect.Outside {
-		d.Table = c.defined.targets[o.Table].Input.Table()
+		d.Table = c.defined.Targets()[o.Table].Input.Table()
 	}
 	c.report(d)
 }
@@ -169,7 +170,7 @@ func (o *plannedObject) difference(native bool) (report.Difference, bool) {
 	case o.silent, onlyAccess && o.Query == "" && o.Omit != dialect.Unreadable:
 		return report.Difference{}, false
 	case o.lacking():
-		d := omitted(about + ": " + o.Omit)
+		d := schema.Omitted(about + ": " + o.Omit)
 		d.Remedy = cmp.Or(o.Remedy, createByHand)
 		d.Example = o.refusal
 		if mayHaveSecrets := o.Omit == dialect.NamesOtherServer || o.Omit == dialect.NamesSource; mayHaveSecrets {
@@ -183,7 +184,7 @@ func (o *plannedObject) difference(native bool) (report.Difference, bool) {
 		}
 		return d, true
 	case native && o.differs():
-		d := omitted(about + ": it has one of that name with another definition")
+		d := schema.Omitted(about + ": it has one of that name with another definition")
 		d.Remedy = "drop it in the target, and copy again with --all-objects"
 		return d, true
 	case o.Notice != "" && (o.made || o.existing != nil):

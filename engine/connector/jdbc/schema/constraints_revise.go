@@ -4,6 +4,9 @@ import (
 	"context"
 	"slices"
 	"strings"
+
+	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/connector/jdbc/sqltext"
 )
 
 // While a job follows changes, its target gets only what the rows need. The cutover compares the definitions before and after
@@ -12,14 +15,14 @@ import (
 
 func isFinal(f finding) bool { return !f.stopgap }
 
-// reviseBeforeAdditions applies the steps of a first comparison, and leaves the designs with the additions that the target lacks.
+// ReviseBeforeAdditions applies the steps of a first comparison, and leaves the designs with the additions that the target lacks.
 // It reports whether the sides have differed.
-func (c *Completion) reviseBeforeAdditions(ctx context.Context) (bool, error) {
+func (c *Completion) ReviseBeforeAdditions(ctx context.Context) (bool, error) {
 	if c.Comparison == nil {
 		return false, nil
 	}
 	if len(c.designs) > 0 {
-		if err := c.Definitions.createTypes(ctx, c.Conn, c.Tables[0]); err != nil {
+		if err := c.Definitions.CreateTypes(ctx, c.Conn, c.Tables[0]); err != nil {
 			return false, err
 		}
 	}
@@ -43,8 +46,8 @@ func (c *Completion) reviseBeforeAdditions(ctx context.Context) (bool, error) {
 	return differs, RecordCreated(ctx, c.Conn, c.Tables[0].Dialect, entries...)
 }
 
-// reviseAfterAdditions applies the steps that needed the additions, and reports the differences that remain.
-func (c *Completion) reviseAfterAdditions(ctx context.Context) error {
+// ReviseAfterAdditions applies the steps that needed the additions, and reports the differences that remain.
+func (c *Completion) ReviseAfterAdditions(ctx context.Context) error {
 	findings, err := c.Comparison.revise(ctx, isFinal)
 	if err != nil {
 		return err
@@ -64,38 +67,6 @@ func (c *Completion) reviseAfterAdditions(ctx context.Context) error {
 		return nil
 	}
 	return AdvanceSequences(ctx, c.Conn, c.Tables, c.Definitions, c.Report) // some may be new
-}
-
-// forget removes completed tables from the record, with the types that the job has created. made is the record as Run has
-// found it.
-func (c *Completion) forget(ctx context.Context, made *Created, tables []*Table) (err error) {
-	if made.incomplete == nil {
-		return nil
-	}
-	if c.Comparison != nil {
-		d, kind := c.Tables[0].Dialect, c.Definitions.madeObject("").Kind
-		if made, err = ReadCreated(ctx, c.Conn, d); err != nil {
-			return err
-		}
-		ended := made.Matching(func(e Creation) bool { return e.Kind == kind })
-		if cutover := c.Definitions.Cutover; cutover != "" {
-			return cutover.forget(ctx, c.Conn, d, append(ended, made.endingWith(tables)...)...)
-		}
-		if err := ForgetCreated(ctx, c.Conn, d, ended...); err != nil {
-			return err
-		}
-	}
-	return made.forget(ctx, c.Conn, pathsOf(tables), Creation.endsWithCompletion)
-}
-
-// endingWith returns the entries that nothing needs once some tables are complete.
-func (c *Created) endingWith(tables []*Table) (out []Creation) {
-	names := map[string]bool{}
-	for _, s := range tables {
-		names[c.d.Table(s.Path)] = true
-		out = append(out, Creation{Kind: listedTable, Table: c.d.Table(s.Path)})
-	}
-	return append(out, c.Matching(func(e Creation) bool { return names[e.Table] && e.endsWithCompletion() })...)
 }
 
 // isCompared reports whether a comparison tries again to add the part that a note of dialect.IncompleteList is about.
@@ -136,6 +107,37 @@ func (g *design) earlyEntries(indexes []addition) []Creation {
 	}
 	for _, c := range g.unlogged {
 		out = append(out, Creation{Kind: CreatedColumn, Table: table, Name: s.ColumnName(c.Column)})
+	}
+	return out
+}
+
+// LateConstraints returns the foreign keys and checks that Add is going to add. Their kinds are those of dialect.MemberKind.
+func (c *Completion) LateConstraints() []Creation {
+	return c.lateConstraints(func(*design, addition) bool { return true })
+}
+
+// RefusedConstraints returns the LateConstraints that the database has refused.
+func (c *Completion) RefusedConstraints() []Creation {
+	return c.lateConstraints(func(g *design, a addition) bool { return g.leavesOut(a.about) })
+}
+
+// lateConstraints returns the foreign keys and checks among the additions that a function accepts.
+func (c *Completion) lateConstraints(accepts func(*design, addition) bool) (out []Creation) {
+	for _, g := range c.designs {
+		for _, a := range g.constraints {
+			if a.index || a.constraint == "" || !accepts(g, a) {
+				continue
+			}
+			entry := Creation{Kind: string(dialect.CheckMember), Table: g.table.Dialect.Table(g.table.Path), Name: a.name}
+			if ts := sqltext.Scan(a.constraint, g.flavor); ts.Find("FOREIGN") < len(ts) {
+				entry.Kind = string(dialect.ForeignKeyMember)
+			}
+			out = append(out, entry)
+			if other, possible := g.substitute(a); possible {
+				entry.Name = other.name
+				out = append(out, entry)
+			}
+		}
 	}
 	return out
 }

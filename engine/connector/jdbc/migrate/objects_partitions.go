@@ -1,16 +1,17 @@
-package schema
+package migrate
 
 import (
 	"context"
 	"slices"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/connector/jdbc/schema"
 )
 
 // preparePartitions notes how new tables are partitioned, and adds the source's new partitions to the tables that a copy has
 // partitioned.
 func (c *objectCopy) preparePartitions(ctx context.Context) error {
-	var entries []Creation
+	var entries []schema.Creation
 	for _, o := range c.objects {
 		if o.Partitioning == nil {
 			continue
@@ -21,15 +22,15 @@ func (c *objectCopy) preparePartitions(ctx context.Context) error {
 			}
 		}
 		if c.creates && o.Omit == "" { // even an existing table may be created again
-			c.defined.partitionings.Store(o.Table, *o.Partitioning)
+			c.defined.Partition(o.Table, *o.Partitioning)
 			entries = append(entries, c.creation(lastingObject, &o.DatabaseObject))
 		}
 	}
-	return RecordCreated(ctx, c.conn, c.d, entries...)
+	return schema.RecordCreated(ctx, c.conn, c.d, entries...)
 }
 
 func (c *objectCopy) addPartitions(ctx context.Context, o *plannedObject) error {
-	table := c.d.Table(c.defined.targets[o.Table].Path)
+	table := c.d.Table(c.defined.Targets()[o.Table].Path)
 	for _, p := range missingPartitions(o) {
 		statement := c.d.Abilities().ObjectRelational.CreatePartition(table, p)
 		if _, err := c.refusal(ctx, []string{statement}, nil); err != nil { // completePartitions adds or reports it
@@ -46,23 +47,6 @@ func missingPartitions(o *plannedObject) []dialect.Partition {
 		has[p] = true
 	}
 	return slices.DeleteFunc(slices.Clone(o.Partitioning.Partitions), func(p dialect.Partition) bool { return has[p] })
-}
-
-// addPartitioning makes the table a partitioned one, if the copy creates the source's. Until the table is complete, it has
-// spare partitions for the rows of those that the source may add.
-func (g *design) addPartitioning() {
-	s := g.table
-	at, stored := g.defined.at[s.Input.Table()]
-	found, partitioned := g.defined.partitionings.Load(at)
-	if !stored || !partitioned {
-		return
-	}
-	partitioning, d := found.(dialect.Partitioning), s.Dialect.Abilities().ObjectRelational
-	part := tablePart{about: "partitioning", options: partitioning.Key}
-	for _, p := range slices.Concat(partitioning.Partitions, d.SparePartitions(partitioning)) {
-		part.then = append(part.then, d.CreatePartition(s.Dialect.Table(s.Path), p))
-	}
-	g.parts = append(g.parts, part)
 }
 
 // completePartitions gives the tables that the copy has created the partitions that the source has by now.
@@ -85,25 +69,16 @@ func (c *objectCopy) completePartitions(ctx context.Context) error {
 		if err := c.repartition(ctx, o, ours && c.tables[o.Table].created); err != nil {
 			return err
 		}
-		c.defined.partitioned[c.defined.targets[o.Table].Input.Table()] = true
+		c.defined.LeaveKeysToPartitions(o.Table)
 	}
 	omitDependents(c.objects)
 	return nil
 }
 
-// withoutKeysOfPartitions returns the definition of a table without the foreign keys that its partitions get as objects.
-func (d *Definitions) withoutKeysOfPartitions(t *Table, defined dialect.TableDefinition) dialect.TableDefinition {
-	if d.partitioned[t.Input.Table()] {
-		ofPartition := func(k dialect.ForeignKey) bool { return k.OfPartition }
-		defined.ForeignKeys = slices.DeleteFunc(slices.Clone(defined.ForeignKeys), ofPartition)
-	}
-	return defined
-}
-
 // repartition reports the partitions that a table lacks. If it may alter the table, it first tries to add them.
 func (c *objectCopy) repartition(ctx context.Context, o *plannedObject, alters bool) error {
-	path := c.defined.targets[o.Table].Path
-	lacking := omitted("the partitions that the table has in the source")
+	path := c.defined.Targets()[o.Table].Path
+	lacking := schema.Omitted("the partitions that the table has in the source")
 	lacking.Remedy = "add and drop the partitions in the target"
 	if !alters {
 		if missing := missingPartitions(o); len(missing) > 0 {
