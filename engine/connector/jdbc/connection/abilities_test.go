@@ -22,14 +22,14 @@ func TestAbilitiesOfProducts(t *testing.T) {
 	)
 	for product, want := range map[jdbcurl.Product]string{
 		jdbcurl.PostgreSQL: likePostgres + native + "Server Granter KeyComparer NativeDeclarer ObjectRelational ParameterTyper " +
-			"QuickCatalog RowSecurity SnapshotExporter TableUpserter",
+			"Emulator QuickCatalog RowSecurity SnapshotExporter TableUpserter",
 		jdbcurl.CockroachDB: likePostgres,
 		jdbcurl.Kingbase:    likePostgres,
 		jdbcurl.OpenGauss:   likePostgres,
 		jdbcurl.Greenplum:   likePostgres + "TableShaper",
 		jdbcurl.Redshift:    likePostgres + "TableShaper",
 		jdbcurl.MySQL: likeMySQL + native + "Server ExactAssigner MisfitFinder RollbackChecker SnapshotOpener TableFitter " +
-			"TriggerHider TypeSubstituter Widener",
+			"Redefiner TriggerHider TypeSubstituter Widener",
 		jdbcurl.TiDB:      likeMySQL + "TableFitter",
 		jdbcurl.OceanBase: likeMySQL + "TableFitter",
 		jdbcurl.Doris:     likeMySQL + "OpaqueTyper TableShaper",
@@ -38,7 +38,7 @@ func TestAbilitiesOfProducts(t *testing.T) {
 		wantAbilities(t, ServerDialect(&jdbcurl.Target{Product: product}), want)
 	}
 	wantAbilities(t, sqlite.New(),
-		native+"ColumnBlamer Discarder DynamicTyper KeyComparer MisfitFinder NativeDeclarer SnapshotOpener TableChanger Widener")
+		native+"ColumnBlamer Discarder DynamicTyper Emulator KeyComparer MisfitFinder NativeDeclarer SnapshotOpener TableChanger Widener")
 	wantAbilities(t, generic.New(generic.Options{URL: "jdbc:h2:mem:a"}), "Bridged ExactTyper KeyComparer TableFitter")
 }
 

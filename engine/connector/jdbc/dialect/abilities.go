@@ -35,6 +35,8 @@ type Abilities struct {
 	Widener         Widener
 	TableChanger    TableChanger
 	Publisher       Publisher
+	Redefiner       Redefiner
+	Emulator        Emulator
 
 	// Writing.
 	BulkWriter      BulkWriter
@@ -79,6 +81,8 @@ func Resolve(d Dialect) Abilities {
 	a.Widener, _ = d.(Widener)
 	a.TableChanger, _ = d.(TableChanger)
 	a.Publisher, _ = d.(Publisher)
+	a.Redefiner, _ = d.(Redefiner)
+	a.Emulator, _ = d.(Emulator)
 	a.BulkWriter, _ = d.(BulkWriter)
 	a.TableUpserter, _ = d.(TableUpserter)
 	a.ExactAssigner, _ = d.(ExactAssigner)

@@ -56,6 +56,8 @@ type Sampler interface {
 	Scattered(ctx context.Context, conn *sql.Conn, path record.TablePath, column string) (bool, error)
 	// Pages returns the size of a table, or 0 if it cannot be read by the place of its rows.
 	Pages(ctx context.Context, conn *sql.Conn, path record.TablePath) (int64, error)
+	// PageRange returns the conditions for the rows of a table alias from the page first to before the page end, which is 0 for no limit.
+	PageRange(alias string, first, end int64) []string
 }
 
 // NewTable is a table that a sink creates.

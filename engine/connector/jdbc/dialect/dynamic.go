@@ -28,6 +28,8 @@ type DynamicTyper interface {
 	// from is what follows FROM, with the alias tmp. Earlier releases took every
 	// integer for milliseconds, so choosing another unit is an error in the columns of keys, unless the option names that unit.
 	IntegerTimes(table, from, unit string, keys []string) IntegerTimes
+	// StrictType returns the type that a column needs instead of typ in a table with some options, or "".
+	StrictType(options string, c record.Column, typ string) string
 }
 
 // Inspect prepares a table for a batch, inside the transaction that writes it.

@@ -18,6 +18,8 @@ type NativeDeclarer interface {
 // Native is required of PostgreSQL, MySQL and SQLite themselves. Their catalogs are known in full, so whole databases can be copied.
 // A product that only speaks their protocol, or is behind a JDBC driver, is not Native.
 type Native interface {
+	DDL
+
 	// Define reads the definitions of tables. With whole, they include what belongs to the database and not to one of them.
 	Define(ctx context.Context, conn *sql.Conn, tables []record.TablePath, whole bool) (*Definitions, error)
 	// Generator returns how a new column of a type generates keys. key has the columns of the primary key.

@@ -155,6 +155,15 @@ type Partition struct {
 type ObjectRelational interface {
 	// NamedTypes returns all named types of the database. NamedType.Table is a position in tables.
 	NamedTypes(ctx context.Context, conn *sql.Conn, tables []record.TablePath) ([]NamedType, error)
+	// AddLabel returns the statement that adds the label at a position of want to an enum that has some labels.
+	AddLabel(want NamedType, at int, has []string) string
+	// RenamePart returns the statement that renames a label of an enum, or a field of a composite type.
+	RenamePart(t NamedType, from, to string) string
+	// RenameSequence returns the statement that gives a sequence a name, which is quoted and has no schema.
+	RenameSequence(t NamedType, name string) string
+	// ReplaceEnum returns the statements that create an enum anew, and convert its columns in some tables, which lose
+	// their defaults. Only Path and Info of the tables are used.
+	ReplaceEnum(want NamedType, tables []Target) []string
 
 	// Complete reports for each table whether all that inherit from it, also indirectly, are among paths.
 	Complete(ctx context.Context, conn *sql.Conn, paths []record.TablePath) ([]bool, error)

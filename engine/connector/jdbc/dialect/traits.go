@@ -29,9 +29,21 @@ type Traits struct {
 	RowComparisons bool
 	// KeepOrder must follow the ORDER BY clause of a subquery so that the database does not ignore it. It may be empty.
 	KeepOrder string
+	// DistinctTerms says that the columns of a subquery need distinct names, and that ORDER BY may refuse a column twice.
+	DistinctTerms bool
+	// UnknownLiterals says that the connector cannot rely on how the database reads a literal date or text.
+	UnknownLiterals bool
+	// BatchedStatements says that a statement has one row and is executed in batches, see Bridged.PrepareInsert.
+	BatchedStatements bool
+	// SplitsBySamples says that the bounds of splits come from a sample of the rows, and not from Hash or a query for each bound.
+	SplitsBySamples bool
+	// QualifiedTables is Dialect.Tables with the schema in every name, or "" if Tables will do for change data capture.
+	QualifiedTables string
 
 	// Savepoints says that a part of a transaction can be rolled back.
 	Savepoints bool
+	// FlatSavepoints says that savepoints may not nest.
+	FlatSavepoints bool
 	// LimitedTransactions says that a transaction fails by default if it is large or takes long.
 	LimitedTransactions bool
 	// AbortsOnError says that a transaction can only be rolled back after a failed statement.
@@ -45,6 +57,8 @@ type Traits struct {
 	// JoinsSnapshotEarly says that the readers of a Server join the snapshot when they start, and keep their
 	// session. Otherwise, they join it for each split.
 	JoinsSnapshotEarly bool
+	// SnapshotSetting is the statement without which a database file has no snapshots.
+	SnapshotSetting string
 
 	// Typed says that the values of a column always have its type.
 	Typed bool
@@ -53,6 +67,24 @@ type Traits struct {
 	NumberDigits int
 	// UniqueNeedsNotNull says that a UNIQUE constraint refuses nullable columns, which a unique index takes.
 	UniqueNeedsNotNull bool
-	// DeclaresCollations says that the text columns of a created table get a collation.
-	DeclaresCollations bool
+	// Collations is the query for the server's collations if the text columns of a created table get one, or "".
+	Collations string
+	// ParsesJSON says that the type json stores values parsed, and not as their texts.
+	ParsesJSON bool
+	// InvalidDates says that columns may hold invalid dates, which a session takes as arguments only with Endpoint.Verbatim.
+	InvalidDates bool
+	// VerbatimSessions says that values are read unchanged only with Endpoint.Verbatim.
+	VerbatimSessions bool
+
+	// ZoneParameter is what precedes the session's time zone in a URL.
+	ZoneParameter string
+	// ZonedTexts says that an instant becomes a text in the time zone of the session, and not in UTC.
+	ZonedTexts bool
+	// QueriesInServerZone says that a job's own SQL runs in the server's time zone, see jdbcurl.Target.ServerZone.
+	QueriesInServerZone bool
+	// ShowsComments says that Describe is known to return the comments of columns, which mark those for instants.
+	ShowsComments bool
+
+	// DDL is set by a Native dialect.
+	DDL DDLTraits
 }

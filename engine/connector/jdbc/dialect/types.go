@@ -1,6 +1,8 @@
 package dialect
 
 import (
+	"strings"
+
 	"seikan/engine/plugin/typemap"
 	"seikan/engine/record"
 )
@@ -44,3 +46,11 @@ func Integer(least, greatest string, names ...string) typemap.Type {
 
 // IsPlainText reports whether a column is a STRING that may hold any text.
 func IsPlainText(c record.Column) bool { return c.Type.Kind == record.String && c.Content == "" }
+
+// StoredType returns the type of an existing column, with the name JSON for MariaDB's checked text.
+func StoredType(stored record.Column) string {
+	if stored.Content == record.JSON && strings.HasPrefix(stored.Source, "longtext") {
+		return "JSON"
+	}
+	return stored.Source
+}

@@ -75,6 +75,11 @@ func (d *database) Traits() dialect.Traits {
 	t.UniqueNeedsNotNull = d.product == db2 // Db2 for z/OS Codes, -542; unverified for other editions
 	t.RowComparisons = false
 	t.AbortsOnError = true // a failed batch may have written any of its rows
+	t.DistinctTerms = true // for SQL Server
+	t.UnknownLiterals = true
+	t.BatchedStatements = true
+	t.SplitsBySamples = true
+	t.FlatSavepoints = true
 	return t
 }
 

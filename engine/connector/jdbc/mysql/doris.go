@@ -22,7 +22,8 @@ func (d dorisDialect) Traits() dialect.Traits {
 	t := d.variant.Traits()
 	t.RowComparisons = false
 	t.Savepoints = false
-	t.DeclaresCollations = false
+	t.Collations = ""
+	t.QueriesInServerZone = true
 	return t
 }
 

@@ -50,6 +50,7 @@ func (d server) Traits() dialect.Traits {
 	t.JoinsSnapshotEarly = true
 	t.System = string(jdbcurl.MySQL) // MariaDB understands the values of MySQL, and the reverse
 	t.Flavor = sqltext.MySQL
+	t.DDL = ddlTraits
 	return t
 }
 
@@ -69,7 +70,12 @@ func (d family) Traits() dialect.Traits {
 	t.SchemaFirst = false
 	t.MaxName = 64 // in characters
 	t.BackslashEscapes = true
-	t.DeclaresCollations = true
+	t.Collations = "SELECT collation_name FROM information_schema.collations"
+	t.ParsesJSON = true
+	t.InvalidDates = true
+	t.ZoneParameter = "serverTimezone="
+	t.ZonedTexts = true
+	t.ShowsComments = true
 	return t
 }
 

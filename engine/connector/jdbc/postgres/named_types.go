@@ -5,8 +5,10 @@ import (
 	"database/sql"
 	"encoding/json"
 	"errors"
+	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/connector/jdbc/sqltext"
 	"seikan/engine/record"
 )
 
@@ -43,4 +45,53 @@ func (d server) NamedTypes(ctx context.Context, conn *sql.Conn, tables []record.
 		out = append(out, t)
 	})
 	return out, errors.Join(err, invalid)
+}
+
+// AddLabel implements dialect.ObjectRelational.
+func (server) AddLabel(want dialect.NamedType, at int, has []string) string {
+	statement := "ALTER TYPE " + want.Name + " ADD VALUE IF NOT EXISTS " + stringLiteral(want.Labels[at])
+	switch {
+	case at > 0:
+		return statement + " AFTER " + stringLiteral(want.Labels[at-1])
+	case len(has) > 0:
+		return statement + " BEFORE " + stringLiteral(has[0])
+	}
+	return statement
+}
+
+// RenamePart implements dialect.ObjectRelational.
+func (d server) RenamePart(t dialect.NamedType, from, to string) string {
+	if t.Kind == dialect.Enum {
+		return "ALTER TYPE " + t.Name + " RENAME VALUE " + stringLiteral(from) + " TO " + stringLiteral(to)
+	}
+	return "ALTER TYPE " + t.Name + " RENAME ATTRIBUTE " + d.Quote(from) + " TO " + d.Quote(to)
+}
+
+// RenameSequence implements dialect.ObjectRelational.
+func (server) RenameSequence(t dialect.NamedType, name string) string {
+	return "ALTER SEQUENCE " + t.Name + " RENAME TO " + name
+}
+
+// ReplaceEnum implements dialect.ObjectRelational.
+func (d server) ReplaceEnum(want dialect.NamedType, tables []dialect.Target) []string {
+	const old = "seikan_replaced_type"
+	name := want.Name
+	parts := sqltext.Scan(name, sqltext.PostgreSQL)
+	labels := make([]string, len(want.Labels))
+	for i, l := range want.Labels {
+		labels[i] = stringLiteral(l)
+	}
+	out := []string{
+		"ALTER TYPE " + name + " RENAME TO " + old,
+		"CREATE TYPE " + name + " AS ENUM (" + strings.Join(labels, ", ") + ")",
+	}
+	for _, t := range tables {
+		for _, c := range t.Info.Schema.Columns {
+			if strings.TrimSuffix(c.Source, "[]") == name && c.Native.Domain == "" {
+				alter := "ALTER TABLE " + d.Table(t.Path) + " ALTER COLUMN " + d.Quote(c.Name)
+				out = append(out, alter+" DROP DEFAULT", alter+" TYPE "+c.Source+" USING "+d.Quote(c.Name)+"::text::"+c.Source)
+			}
+		}
+	}
+	return append(out, "DROP TYPE "+name[:parts[len(parts)-1].Start]+old)
 }

@@ -57,6 +57,10 @@ func (d server) Traits() dialect.Traits {
 	t := d.family.Traits()
 	t.System = d.Name()
 	t.Flavor = sqltext.PostgreSQL
+	t.QualifiedTables = qualifiedTables
+	t.VerbatimSessions = true
+	t.ShowsComments = true
+	t.DDL = ddlTraits
 	return t
 }
 
@@ -78,6 +82,7 @@ func (d family) Traits() dialect.Traits {
 	t.CheckAtOnce = "SET CONSTRAINTS ALL IMMEDIATE"
 	t.SetFunctions = "SELECT DISTINCT proname::text FROM pg_proc WHERE proretset"
 	t.TransactionalDDL = true
+	t.ZoneParameter = "options=-c%20TimeZone="
 	return t
 }
 

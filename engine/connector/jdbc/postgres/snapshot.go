@@ -3,6 +3,7 @@ package postgres
 import (
 	"context"
 	"database/sql"
+	"fmt"
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
@@ -73,4 +74,13 @@ func (d family) Pages(ctx context.Context, conn *sql.Conn, path record.TablePath
 	const ask = `SELECT coalesce(max(pg_relation_size(oid) / current_setting('block_size')::bigint), 0) FROM pg_class
 WHERE oid = to_regclass($1) AND relkind IN ('r', 'm') AND NOT relhassubclass AND current_setting('server_version_num')::int >= 140000`
 	return n, dialect.Failed(d, conn.QueryRowContext(ctx, ask, d.Table(path)).Scan(&n), ask)
+}
+
+// PageRange implements dialect.Sampler.
+func (family) PageRange(alias string, first, end int64) []string {
+	terms := []string{fmt.Sprintf("%s.ctid >= '(%d,0)'::tid", alias, first)}
+	if end > 0 {
+		terms = append(terms, fmt.Sprintf("%s.ctid < '(%d,0)'::tid", alias, end))
+	}
+	return terms
 }

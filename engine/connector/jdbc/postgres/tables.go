@@ -92,5 +92,5 @@ func (d family) Used(ctx context.Context, conn *sql.Conn, statement string, writ
 	return out, nil
 }
 
-// QualifiedTables lists all tables with their schemas, whatever the search path is.
-var QualifiedTables = pgTables(qualifiedName)
+// qualifiedTables lists all tables with their schemas, whatever the search path is.
+var qualifiedTables = pgTables(qualifiedName)

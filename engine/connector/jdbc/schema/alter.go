@@ -75,7 +75,7 @@ func (s *Table) relaxation(stored record.Column) []string {
 	}
 	nullable := stored
 	nullable.NotNull = false
-	if statement := s.Dialect.Retype(s.Dialect.Table(s.Path), stored, nullable, storedType(stored)); statement != "" {
+	if statement := s.Dialect.Retype(s.Dialect.Table(s.Path), stored, nullable, dialect.StoredType(stored)); statement != "" {
 		return []string{statement}
 	}
 	return nil

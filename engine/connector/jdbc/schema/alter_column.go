@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
-	"seikan/engine/connector/jdbc/sqltext"
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/foundation/retry"
@@ -82,8 +81,8 @@ func (s *Table) keepingCounter(ctx context.Context, conn *sql.Conn, change recor
 	d := s.Dialect.Abilities().Native
 	c, last := change.Column, len(statements)-1
 	mayCount := c.NotNull && c.Default == nil && (c.Type.Kind.Integer() || strings.HasPrefix(c.Source, "bigint"))
-	modifies := last >= 0 && strings.HasPrefix(statements[last], "ALTER TABLE "+s.Dialect.Table(s.Path)+" MODIFY COLUMN ")
-	if d == nil || s.Dialect.Traits().Flavor != sqltext.MySQL || !mayCount || !modifies {
+	redefiner := s.Dialect.Abilities().Redefiner
+	if redefiner == nil || !mayCount || last < 0 || !redefiner.Redefines(s.Path, statements[last]) {
 		return statements, nil
 	}
 	defined, err := d.Define(ctx, conn, []record.TablePath{s.Path}, false)
@@ -166,7 +165,7 @@ func (s *Table) modification(stored, c record.Column, key bool) ([]string, error
 	}
 	staysNative := s.hasNativeType(stored, c)
 	if staysNative {
-		typ, c.Collation = storedType(stored), stored.Collation
+		typ, c.Collation = dialect.StoredType(stored), stored.Collation
 	}
 	if d := s.Dialect.Abilities().Bridged; d != nil {
 		if staysNative || s.keepsBridgedType(d, stored, c, typ, key) {

@@ -11,10 +11,10 @@ import (
 )
 
 func (s *Table) collations(ctx context.Context, conn *sql.Conn) (dialect.Collations, error) {
-	if !s.Dialect.Traits().DeclaresCollations {
+	list := s.Dialect.Traits().Collations
+	if list == "" {
 		return nil, nil
 	}
-	const list = "SELECT collation_name FROM information_schema.collations"
 	rows, err := conn.QueryContext(ctx, list)
 	if err != nil {
 		return nil, dialect.Failed(s.Dialect, err, list)

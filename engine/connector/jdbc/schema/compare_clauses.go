@@ -12,12 +12,9 @@ import (
 
 // comparedKinds returns the kinds of clauses that the target's catalog shows.
 func (t *tableComparison) comparedKinds() []dialect.ClauseKind {
-	kinds := []dialect.ClauseKind{dialect.Default, dialect.AutoIncrement, dialect.Generated}
-	switch {
-	case t.flavor == sqltext.MySQL:
-		return append(kinds, dialect.OnUpdate, dialect.Attribute)
-	case t.flavor == sqltext.SQLite && t.native:
-		return append(kinds, dialect.Collation)
+	kinds := append([]dialect.ClauseKind{dialect.Default, dialect.AutoIncrement, dialect.Generated}, t.traits().Clauses...)
+	if t.native {
+		return append(kinds, t.traits().NativeClauses...)
 	}
 	return kinds
 }
@@ -42,7 +39,7 @@ func (t *tableComparison) untranslated(p *columnPair, kind dialect.ClauseKind) b
 func (t *tableComparison) compareClauses(p *columnPair) {
 	aboutOf := func(kind dialect.ClauseKind) string { return fmt.Sprintf("%s of column %s", kind, p.want.Name) }
 	for _, kind := range t.comparedKinds() {
-		has, present := p.has[kind]
+		_, present := p.has[kind]
 		if _, wanted := p.wanted[kind]; wanted || !present {
 			continue
 		}
@@ -52,7 +49,7 @@ func (t *tableComparison) compareClauses(p *columnPair) {
 			t.present = append(t.present, about, fmt.Sprintf("default %s of column %s", c.Expression, c.Column))
 			continue
 		}
-		t.addOfColumn(p, finding{Difference: extra(about), about: about, statements: t.alteration(p, removal(kind, has))})
+		t.addOfColumn(p, finding{Difference: extra(about), about: about, statements: t.alterClause(p, dialect.DropClause, kind)})
 	}
 	for _, kind := range t.comparedKinds() {
 		want, wanted := p.wanted[kind]
@@ -72,7 +69,7 @@ func (t *tableComparison) compareClauses(p *columnPair) {
 		f.statements = t.clauseStatements(p, kind)
 		if kind == dialect.AutoIncrement && present && strings.HasPrefix(want, "GENERATED") {
 			// Its value may be outside the new limits.
-			f.otherwise = t.alteration(p, removal(kind, has), "ADD "+want)
+			f.otherwise = t.alterClause(p, dialect.ReplaceClause, kind)
 		}
 		if kind == dialect.Generated && p.input < 0 && t.created.Has(t.made(CreatedColumn, p.stored.Name)) {
 			f.otherwise = []string{t.dropColumn(p.stored.Name)} // before PostgreSQL 17; the next comparison adds it
@@ -81,36 +78,21 @@ func (t *tableComparison) compareClauses(p *columnPair) {
 	}
 }
 
-// removal returns PostgreSQL's action that removes a clause.
-func removal(kind dialect.ClauseKind, clause string) string {
-	switch {
-	case kind == dialect.Generated:
-		return "DROP EXPRESSION"
-	case strings.HasPrefix(clause, "GENERATED"):
-		return "DROP IDENTITY"
-	}
-	return "DROP DEFAULT"
+// alterClause returns the statements of an action on a column's clause of a kind.
+func (t *tableComparison) alterClause(p *columnPair, action dialect.ColumnAction, kind dialect.ClauseKind) []string {
+	return t.alteration(p, dialect.ColumnEdit{Action: action, Kind: kind, Old: p.has[kind], New: p.wanted[kind]})
 }
 
 // clauseStatements returns the statements that give a column its wanted clause. A new identity must be advanced afterwards.
 func (t *tableComparison) clauseStatements(p *columnPair, kind dialect.ClauseKind) []string {
 	want := p.wanted[kind]
-	var actions []string
 	has, present := p.has[kind]
 	if kind == dialect.AutoIncrement && strings.HasPrefix(has, "GENERATED") && strings.HasPrefix(want, "GENERATED") {
-		return t.alteration(p, identityChange(want))
+		return t.alterClause(p, dialect.ChangeIdentity, kind)
 	}
+	action := dialect.SetClause
 	if present && kind == dialect.AutoIncrement {
-		actions = append(actions, removal(kind, has))
-	}
-	switch {
-	case kind == dialect.Generated:
-		expression, _ := sqltext.Scan(want, t.flavor).Group()
-		actions = append(actions, "SET EXPRESSION AS ("+expression.In(want)+")")
-	case strings.HasPrefix(want, "GENERATED"):
-		actions = append(actions, "ADD "+want)
-	default:
-		actions = append(actions, "SET "+want)
+		action = dialect.ReplaceClause
 	}
 	var before []string
 	for _, o := range t.before {
@@ -118,20 +100,7 @@ func (t *tableComparison) clauseStatements(p *columnPair, kind dialect.ClauseKin
 			before = append(before, o.SQL)
 		}
 	}
-	return append(before, t.alteration(p, actions...)...)
-}
-
-// identityChange returns PostgreSQL's action that gives an identity another clause. Its sequence keeps its value.
-func identityChange(clause string) string {
-	generated, options, _ := strings.Cut(strings.TrimSuffix(clause, ")"), " AS IDENTITY (")
-	action, cycle := "SET "+generated, " SET NO CYCLE"
-	for option := range slices.Chunk(strings.Fields(options), 2) {
-		if option[0] == "CYCLE" {
-			cycle = ""
-		}
-		action += " SET " + strings.Join(option, " ")
-	}
-	return action + cycle
+	return append(before, t.alterClause(p, action, kind)...)
 }
 
 // mayBeEqual reports whether two clauses with different texts may mean the same.

@@ -7,8 +7,6 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
-	"seikan/engine/connector/jdbc/sqltext"
-	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/foundation/report"
 	"seikan/engine/plugin/typemap"
 	"seikan/engine/record"
@@ -104,7 +102,7 @@ func (t *tableComparison) compareOrder() {
 		return
 	}
 	f := finding{Difference: unequal("the order of the columns", strings.Join(want, ", "), strings.Join(has, ", "))}
-	if t.flavor == sqltext.MySQL {
+	if t.d.Abilities().Redefiner != nil {
 		f.statements = t.moveFirstMisplaced(want, has)
 		f.allowed = true
 	}
@@ -115,32 +113,31 @@ func (t *tableComparison) compareOrder() {
 // between two collations. It changes no column, so a target that lacks it does not differ.
 func (t *tableComparison) compareDefaultCollation() {
 	want := t.design.collations.Nearest(t.design.source.Collation)
-	if !t.native || want == "" || want == t.has.Collation {
+	d := t.d.Abilities().Redefiner
+	if d == nil || !t.native || want == "" || want == t.has.Collation {
 		return
 	}
 	t.add(finding{
 		Difference: unequal("the default collation", want, t.has.Collation),
-		statements: []string{"ALTER TABLE " + t.name + " DEFAULT COLLATE " + want},
+		statements: []string{d.SetDefaultCollation(t.table.Path, want)},
 		allowed:    true,
 		quiet:      true,
 	})
 }
 
-// moveFirstMisplaced returns MySQL's statement that puts all columns from the first misplaced one on into the wanted order.
+// moveFirstMisplaced returns the statement that puts all columns from the first misplaced one on into the wanted order.
 func (t *tableComparison) moveFirstMisplaced(want, has []string) []string {
-	var moves []string
+	var moved []dialect.DefinedColumn
+	after := ""
 	for n, name := range want {
-		if moves == nil && has[n] == name {
+		if moved == nil && has[n] == name {
+			after = name
 			continue
 		}
 		stored, _ := t.stored(name)
-		place := " FIRST"
-		if n > 0 {
-			place = " AFTER " + t.d.Quote(want[n-1])
-		}
-		moves = append(moves, t.modifyColumn(stored, storedClauses(t.has, name))+place)
+		moved = append(moved, dialect.DefinedColumn{Column: stored, Clauses: storedClauses(t.has, name)})
 	}
-	return []string{"ALTER TABLE " + t.name + " " + strings.Join(moves, ", ")}
+	return []string{t.d.Abilities().Redefiner.MoveColumns(t.table.Path, after, moved)}
 }
 
 // storedClauses returns the clauses of a column as its table has them.
@@ -153,50 +150,26 @@ func storedClauses(t dialect.TableDefinition, column string) (out []string) {
 	return out
 }
 
-// modifyColumn returns MySQL's action that defines a column anew.
-func (t *tableComparison) modifyColumn(c record.Column, clauses []string) string {
-	typ := storedType(c)
-	line := "MODIFY COLUMN " + t.d.Quote(c.Name) + " " + typ + dialect.Collate(typ, c.Collation) +
-		spaced(strings.Join(clauses, " "))
-	if c.NotNull {
-		line += " NOT NULL"
-	} else if strings.HasPrefix(typ, "timestamp") { // older servers would store the current time for null
-		line += " NULL"
-	}
-	if c.Comment != "" {
-		line += t.d.Abilities().KeyDeclarer.Comment(c.Comment, false)
-	}
-	return line
-}
-
-// alteration returns the statements that change a column. PostgreSQL takes the actions, and MySQL gets the whole wanted
-// definition.
-func (t *tableComparison) alteration(p *columnPair, actions ...string) []string {
-	switch {
-	case t.flavor == sqltext.MySQL:
-		c := p.stored
-		c.NotNull = p.want.NotNull
-		c.Comment = t.wantedComment(p)
-		if t.hasOtherNativeType(p) {
-			c.Origin = p.want.Origin
-			c.Content = p.want.Content
+// alteration returns the statements of an edit whose result is the wanted definition of a column.
+func (t *tableComparison) alteration(p *columnPair, edit dialect.ColumnEdit) []string {
+	c := p.stored
+	c.NotNull = p.want.NotNull
+	c.Comment = t.wantedComment(p)
+	if t.hasOtherNativeType(p) {
+		c.Origin = p.want.Origin
+		c.Content = p.want.Content
+		if p.input >= 0 {
 			c.Collation = t.layout.Columns[p.input].Collation
 		}
-		clauses := slices.Clone(p.lines)
-		for _, clause := range t.has.Clauses {
-			if _, wanted := p.wanted[clause.Kind]; clause.Column == c.Name && !wanted && t.untranslated(p, clause.Kind) {
-				clauses = append(clauses, clause.Native)
-			}
+	}
+	clauses := slices.Clone(p.lines)
+	for _, clause := range t.has.Clauses {
+		if _, wanted := p.wanted[clause.Kind]; clause.Column == c.Name && !wanted && t.untranslated(p, clause.Kind) {
+			clauses = append(clauses, clause.Native)
 		}
-		return []string{"ALTER TABLE " + t.name + " " + t.modifyColumn(c, clauses)}
-	case t.flavor == sqltext.SQLite || len(actions) == 0:
-		return nil
 	}
-	out := make([]string, len(actions))
-	for i, action := range actions {
-		out[i] = "ALTER TABLE " + t.name + " ALTER COLUMN " + t.d.Quote(p.stored.Name) + " " + action
-	}
-	return out
+	edit.Result = dialect.DefinedColumn{Column: c, Clauses: clauses}
+	return t.ddl().AlterColumn(t.table.Path, edit)
 }
 
 func (t *tableComparison) addOfColumn(p *columnPair, f finding) {
@@ -209,18 +182,17 @@ func (t *tableComparison) comparePair(p *columnPair) {
 	about := "NOT NULL of column " + p.want.Name
 	isKey := t.info.Schema.PrimaryKey != nil && slices.Contains(t.info.Schema.PrimaryKey.Columns, p.stored.Name)
 	if p.stored.NotNull && !p.want.NotNull && !isKey {
-		f := finding{Difference: extra(about), about: about, statements: t.alteration(p, "DROP NOT NULL")}
+		f := finding{Difference: extra(about), about: about}
 		f.relaxes = p.input >= 0 && t.table.Input.Columns[p.input].NotNull // otherwise the user has added the constraint
-		if t.flavor == sqltext.MySQL {
-			nullable := p.stored
-			nullable.NotNull = false
-			f.statements = []string{"ALTER TABLE " + t.name + " " + t.modifyColumn(nullable, storedClauses(t.has, nullable.Name))}
-		}
+		nullable := dialect.DefinedColumn{Column: p.stored, Clauses: storedClauses(t.has, p.stored.Name)}
+		nullable.NotNull = false
+		f.statements = t.ddl().AlterColumn(t.table.Path, dialect.ColumnEdit{Action: dialect.DropNotNull, Result: nullable})
 		t.addOfColumn(p, f)
 	}
 	t.compareType(p)
 	if p.want.NotNull && !p.stored.NotNull && !isKey {
-		t.addOfColumn(p, finding{Difference: lacking(about), about: about, statements: t.alteration(p, "SET NOT NULL")})
+		statements := t.alteration(p, dialect.ColumnEdit{Action: dialect.SetNotNull})
+		t.addOfColumn(p, finding{Difference: lacking(about), about: about, statements: statements})
 	}
 	t.compareClauses(p)
 	t.compareComment(p.want.Name, t.wantedComment(p), p.stored.Comment, p)
@@ -236,41 +208,21 @@ func (t *tableComparison) wantedComment(p *columnPair) string {
 
 // compareComment compares the comment of a column or, if p is nil, that of the table.
 func (t *tableComparison) compareComment(column, want, has string, p *columnPair) {
-	if want == has || t.flavor == sqltext.SQLite {
+	if want == has || !t.traits().Comments {
 		return
 	}
-	about, object := "the comment of the table", "TABLE "+t.name
+	about := "the comment of the table"
 	if p != nil {
-		about, object = "the comment of column "+column, "COLUMN "+t.name+"."+t.d.Quote(p.stored.Name)
+		about = "the comment of column " + column
 	}
 	f := finding{Difference: ofColumn(unequal(about, want, has), column), about: about, allowed: true}
 	f.quiet = !t.native && (want == "" || has != "" && strings.HasPrefix(want, has)) // MySQL cuts long comments
-	switch {
-	case t.flavor == sqltext.PostgreSQL:
-		f.statements = []string{"COMMENT ON " + object + " IS " + sqltext.String(want, t.flavor)}
-	case p != nil:
-		f.statements = t.alteration(p)
-	default:
-		f.statements = []string{"ALTER TABLE " + t.name + t.d.Abilities().KeyDeclarer.Comment(want, true)}
+	if p != nil {
+		f.statements = t.alteration(p, dialect.ColumnEdit{Action: dialect.SetComment})
+	} else {
+		f.statements = t.ddl().CommentOnTable(t.table.Path, want)
 	}
 	t.add(f)
-}
-
-// displayWidth matches what MySQL 8 leaves out of the name of a type, and MariaDB does not.
-var displayWidth = lazyregexp.New(`(int|year)\(\d+\)| /\*.*`)
-
-// nativeType returns the type of a column in the form in which one engine compares it.
-func nativeType(c record.Column, f sqltext.Flavor) string {
-	switch f {
-	case sqltext.MySQL:
-		return strings.Replace(displayWidth.ReplaceAllString(storedType(c), "$1"), "JSON", "json", 1)
-	case sqltext.SQLite:
-		return strings.ToLower(strings.ReplaceAll(c.Source, " ", ""))
-	}
-	if c.Native.Collation != "" {
-		return cmp.Or(c.Native.Domain, c.Source) + " COLLATE " + c.Native.Collation
-	}
-	return cmp.Or(c.Native.Domain, c.Source)
 }
 
 // onlyInMariaDB are the types for which MySQL gets a substitute.
@@ -285,8 +237,8 @@ func (t *tableComparison) hasOtherNativeType(p *columnPair) bool {
 	if !p.keepsNativeType() {
 		return false
 	}
-	otherType := nativeType(p.want, t.flavor) != nativeType(p.stored, t.flavor)
-	if t.flavor != sqltext.MySQL || p.want.Content == record.JSON {
+	otherType := t.ddl().ComparedType(p.want) != t.ddl().ComparedType(p.stored)
+	if t.d.Traits().Collations == "" || p.want.Content == record.JSON {
 		return otherType
 	}
 	chosen := t.layout.Columns[p.input].Collation
@@ -299,19 +251,12 @@ func (t *tableComparison) hasOtherNativeType(p *columnPair) bool {
 
 func (t *tableComparison) compareType(p *columnPair) {
 	about := "the type of column " + p.want.Name
-	want, has := nativeType(p.want, t.defined.flavor), nativeType(p.stored, t.flavor)
+	want, has := t.defined.from.Abilities().Native.ComparedType(p.want), t.ddl().ComparedType(p.stored)
 	if t.hasOtherNativeType(p) {
 		f := finding{Difference: unequal(about, want+spaced(p.want.Collation), has+spaced(p.stored.Collation)), about: about}
-		retype := func(through string) []string {
-			typ := cmp.Or(p.want.Native.Domain, p.want.Source)
-			actions := []string{"TYPE " + want + " USING " + t.d.Quote(p.stored.Name) + through + "::" + typ}
-			if strings.HasPrefix(cmp.Or(p.has[dialect.Default], p.has[dialect.AutoIncrement]), "DEFAULT") { // it may have no cast
-				actions = slices.Insert(actions, 0, "DROP DEFAULT")
-			}
-			return t.alteration(p, actions...)
-		}
-		f.statements = retype("")
-		f.otherwise = retype("::text")
+		old := cmp.Or(p.has[dialect.Default], p.has[dialect.AutoIncrement])
+		f.statements = t.alteration(p, dialect.ColumnEdit{Action: dialect.SetType, Old: old})
+		f.otherwise = t.alteration(p, dialect.ColumnEdit{Action: dialect.SetTypeThroughText, Old: old})
 		t.addOfColumn(p, f)
 	} else if !p.keepsNativeType() && t.reportsType(p) {
 		t.addOfColumn(p, finding{Difference: unequal(about, want, has), about: about})
@@ -322,7 +267,7 @@ func (t *tableComparison) compareType(p *columnPair) {
 // typemap.Holds show in the rows, which are rejected or counted.
 func (t *tableComparison) reportsType(p *columnPair) bool {
 	want, has := p.want, p.stored
-	if t.flavor == sqltext.SQLite || t.defined.flavor == sqltext.SQLite || want.Sink != "" || p.input < 0 {
+	if !t.d.Traits().Typed || !t.defined.from.Traits().Typed || want.Sink != "" || p.input < 0 {
 		return false // SQLite does not enforce its declarations
 	}
 	declared := strings.ToLower(t.layout.Columns[p.input].Type)

@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
-	"seikan/engine/connector/jdbc/sqltext"
 	"seikan/engine/foundation/report"
 )
 
@@ -16,7 +15,7 @@ func (g *design) leavesOut(about string) bool {
 
 // equal reports whether a member of the target is the wanted one, apart from its name.
 func (t *tableComparison) equal(want, has member) bool {
-	keepsText := t.flavor == sqltext.SQLite && has.kind == dialect.CheckMember && t.mayDrop(has) // as the copy has written it
+	keepsText := t.traits().InlineConstraints && has.kind == dialect.CheckMember && t.mayDrop(has) // as the copy has written it
 	if (t.native || keepsText) && want.outline != nil && has.outline != nil {
 		return want.kind == has.kind && slices.Equal(want.outline, has.outline)
 	}
@@ -162,7 +161,7 @@ func (t *tableComparison) misnamedMember(want, has member) {
 	f.statements = t.renameMember(has, want.name)
 	f.renames = t.newRenaming(has, want.name)
 	// In MySQL, the name of a constraint must be unique in its database, so the design may have chosen another.
-	f.quiet = !t.native || t.flavor != sqltext.PostgreSQL && has.kind != dialect.IndexMember
+	f.quiet = !t.native || (!t.traits().KeepsConstraintNames && has.kind != dialect.IndexMember)
 	if other, possible := t.substitute(addition{name: want.name, index: true}); possible && other.name == has.name && t.owned {
 		f.quiet = true // Completion says why
 		f.addition = want.name
@@ -172,16 +171,7 @@ func (t *tableComparison) misnamedMember(want, has member) {
 
 // renameMember returns the statement that renames a member, or nil if the database has none.
 func (t *tableComparison) renameMember(m member, name string) []string {
-	from, to := t.d.Quote(m.name), t.d.Quote(name)
-	switch {
-	case t.flavor == sqltext.PostgreSQL && m.constraint:
-		return []string{"ALTER TABLE " + t.name + " RENAME CONSTRAINT " + from + " TO " + to}
-	case t.flavor == sqltext.PostgreSQL:
-		return []string{"ALTER INDEX " + t.besideTable(m.name) + " RENAME TO " + to}
-	case t.flavor == sqltext.MySQL && m.kind == dialect.IndexMember && !m.primary:
-		return []string{"ALTER TABLE " + t.name + " RENAME INDEX " + from + " TO " + to}
-	}
-	return nil
+	return t.ddl().RenameMember(t.table.Path, m.declared(), name)
 }
 
 // renaming is the step that gives a member its name. Its names are qualified by where they must be unique.
@@ -193,7 +183,7 @@ type renaming struct {
 
 func (t *tableComparison) newRenaming(m member, name string) *renaming {
 	scope := t.name
-	if t.flavor == sqltext.PostgreSQL && m.recordKind() == CreatedIndex {
+	if !t.traits().IndexNamesPerTable && m.recordKind() == CreatedIndex {
 		scope = t.besideTable("index")
 	}
 	temporary := "seikan_renamed_" + t.made(m.recordKind(), m.name).id()[:16]
@@ -239,50 +229,19 @@ func (t *tableComparison) besideTable(name string) string {
 
 // addMember returns the statements that add a member, or nil if the database has none.
 func (t *tableComparison) addMember(m member) []string {
-	switch {
-	case !m.constraint:
+	if !m.constraint {
 		return []string{m.definition}
-	case t.flavor != sqltext.SQLite:
-		return []string{"ALTER TABLE " + t.name + " ADD " + m.definition}
-	case m.kind != dialect.CheckMember:
-		return nil
 	}
-	condition, _ := sqltext.Scan(m.definition, t.flavor).Group()
-	valid := "SELECT 1 FROM " + t.name + " WHERE " + condition.In(m.definition) + " LIMIT 0"
-	line := sqltext.String(",\n  "+m.definition+")", t.flavor)
-	return append([]string{valid}, t.editedText("iif(sql LIKE '%)', substr(sql, 1, length(sql) - 1) || "+line+", sql)")...)
+	return t.ddl().AddConstraint(t.table.Path, m.declared())
 }
 
 // dropMember returns the statements that drop a member, or nil if the database has none.
 func (t *tableComparison) dropMember(m member) []string {
-	drop, name := "ALTER TABLE "+t.name+" DROP ", t.d.Quote(m.name)
 	switch {
 	case m.name == "":
 		return nil
 	case !m.constraint:
 		return []string{"DROP INDEX " + t.besideTable(m.name)}
-	case t.flavor == sqltext.SQLite && m.kind == dialect.CheckMember:
-		line := sqltext.String(",\n  CONSTRAINT "+name+" "+m.definition, t.flavor)
-		return t.editedText("replace(sql, " + line + ", '')")
-	case t.flavor == sqltext.SQLite:
-		return nil
-	case t.flavor == sqltext.PostgreSQL, m.kind == dialect.CheckMember:
-		return []string{drop + "CONSTRAINT " + name}
-	case m.primary:
-		return []string{drop + "PRIMARY KEY"}
 	}
-	return []string{drop + strings.ToUpper(string(m.kind)) + " " + name}
-}
-
-// editedText returns the statements that replace the text of a table in SQLite, which has no other way to change a check; see
-// https://sqlite.org/lang_altertable.html#otheralter. The view makes this connection parse the text, and the others reload it.
-func (t *tableComparison) editedText(expression string) []string {
-	return []string{
-		"PRAGMA writable_schema = ON",
-		"UPDATE sqlite_schema SET sql = " + expression + " WHERE type = 'table' AND name = " +
-			sqltext.String(t.table.Path.Table, t.flavor) + " COLLATE NOCASE",
-		"PRAGMA writable_schema = RESET",
-		"CREATE VIEW seikan_reload AS SELECT 1",
-		"DROP VIEW seikan_reload",
-	}
+	return t.ddl().DropConstraint(t.table.Path, m.declared())
 }

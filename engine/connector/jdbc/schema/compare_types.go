@@ -91,27 +91,20 @@ func (t *typeComparison) compare() {
 	}
 }
 
-func label(text string) string { return sqltext.String(text, sqltext.PostgreSQL) }
-
 // compareLabels adds each member in a step of its own, because a transaction cannot use the member that it adds. While
 // changes are followed, no member is renamed: the log may still have rows with the old one.
 func (t *typeComparison) compareLabels() {
 	want, has := t.want.Labels, t.has.Labels
-	alter := "ALTER TYPE " + t.want.Name
+	d := t.d.Abilities().ObjectRelational
 	kept := slices.DeleteFunc(slices.Clone(want), func(l string) bool { return !slices.Contains(has, l) })
 	onlyAdded := slices.Equal(kept, has)
 	for i, l := range want {
 		if slices.Contains(has, l) {
 			continue
 		}
-		statement := alter + " ADD VALUE IF NOT EXISTS " + label(l)
-		if i > 0 {
-			statement += " AFTER " + label(want[i-1])
-		} else if len(has) > 0 {
-			statement += " BEFORE " + label(has[0])
-		}
-		f := finding{Difference: lacking("member " + label(l) + " of " + t.want.About()), relaxes: true}
-		f.statements = []string{statement}
+		label := sqltext.String(l, t.defined.flavor)
+		f := finding{Difference: lacking("member " + label + " of " + t.want.About()), relaxes: true}
+		f.statements = []string{d.AddLabel(t.want, i, has)}
 		f.stopgap = !onlyAdded
 		f.quiet = !onlyAdded
 		t.add(f)
@@ -121,7 +114,7 @@ func (t *typeComparison) compareLabels() {
 	}
 	f := finding{Difference: unequal("the members of "+t.want.About(), strings.Join(want, ", "), strings.Join(has, ", "))}
 	for _, pair := range renamedLabels(want, has) {
-		f.statements = append(f.statements, alter+" RENAME VALUE "+label(pair[0])+" TO "+label(pair[1]))
+		f.statements = append(f.statements, d.RenamePart(t.want, pair[0], pair[1]))
 	}
 	if f.statements == nil {
 		f.statements = t.replaceEnum()
@@ -149,29 +142,13 @@ func renamedLabels(want, has []string) (out [][2]string) {
 // replaceEnum returns the statements that create an enum anew, which is the only way to remove or move a member. They fail if a
 // table that the copy has not created uses the type. The next comparison restores the defaults.
 func (t *typeComparison) replaceEnum() []string {
-	const old = "seikan_replaced_type"
-	name := t.want.Name
-	parts := sqltext.Scan(name, sqltext.PostgreSQL)
-	labels := make([]string, len(t.want.Labels))
-	for i, l := range t.want.Labels {
-		labels[i] = label(l)
-	}
-	out := []string{
-		"ALTER TYPE " + name + " RENAME TO " + old,
-		"CREATE TYPE " + name + " AS ENUM (" + strings.Join(labels, ", ") + ")",
-	}
+	var own []dialect.Target
 	for i, g := range t.designs {
-		if t.inventory.Infos[i] == nil || !t.created.HasTable(g.table.Path) {
-			continue
-		}
-		for _, c := range t.inventory.Infos[i].Schema.Columns {
-			if strings.TrimSuffix(c.Source, "[]") == name && c.Native.Domain == "" {
-				alter := "ALTER TABLE " + t.d.Table(g.table.Path) + " ALTER COLUMN " + t.d.Quote(c.Name)
-				out = append(out, alter+" DROP DEFAULT", alter+" TYPE "+c.Source+" USING "+t.d.Quote(c.Name)+"::text::"+c.Source)
-			}
+		if info := t.inventory.Infos[i]; info != nil && t.created.HasTable(g.table.Path) {
+			own = append(own, dialect.Target{Path: g.table.Path, Info: info})
 		}
 	}
-	return append(out, "DROP TYPE "+name[:parts[len(parts)-1].Start]+old)
+	return t.d.Abilities().ObjectRelational.ReplaceEnum(t.want, own)
 }
 
 func (t *typeComparison) compareDomain() {
@@ -179,7 +156,7 @@ func (t *typeComparison) compareDomain() {
 	alter, of := "ALTER DOMAIN "+want.Name, " of "+want.About()
 	among := func(parts []dialect.TypePart, p dialect.TypePart) bool {
 		return slices.ContainsFunc(parts, func(o dialect.TypePart) bool {
-			return o.Name == p.Name && sameOutline(o.Definition, p.Definition, sqltext.PostgreSQL)
+			return o.Name == p.Name && sameOutline(o.Definition, p.Definition, t.defined.flavor)
 		})
 	}
 	for _, p := range has.Parts {
@@ -204,7 +181,7 @@ func (t *typeComparison) compareDomain() {
 		return
 	}
 	f := finding{Difference: unequal("the default"+of, want.Default, has.Default), statements: []string{alter + " DROP DEFAULT"}}
-	f.quiet = sameOutline(want.Default, has.Default, sqltext.PostgreSQL)
+	f.quiet = sameOutline(want.Default, has.Default, t.defined.flavor)
 	if want.Default != "" {
 		f.statements[0] = alter + " SET DEFAULT (" + want.Default + ")"
 	}
@@ -228,7 +205,7 @@ func (t *typeComparison) compareFields() {
 	onlyRenamed := slices.EqualFunc(want, has, func(a, b dialect.TypePart) bool { return a.Definition == b.Definition })
 	for i, p := range has {
 		if onlyRenamed && p != want[i] {
-			f.statements = append(f.statements, alter+" RENAME ATTRIBUTE "+t.d.Quote(p.Name)+" TO "+t.d.Quote(want[i].Name))
+			f.statements = append(f.statements, t.d.Abilities().ObjectRelational.RenamePart(t.want, p.Name, want[i].Name))
 		} else if !slices.ContainsFunc(want, func(w dialect.TypePart) bool { return w.Name == p.Name }) {
 			f.statements = append(f.statements, alter+" DROP ATTRIBUTE "+t.d.Quote(p.Name))
 		}
@@ -286,7 +263,7 @@ func (c *catalogs) staleTypes() (out []finding) {
 
 func (c *catalogs) compareIdentityName(has dialect.NamedType, want string) []finding {
 	last := func(name string) string {
-		parts := sqltext.Scan(name, sqltext.PostgreSQL)
+		parts := sqltext.Scan(name, c.defined.flavor)
 		return parts[len(parts)-1].Text
 	}
 	if last(want) == last(has.Name) {
@@ -295,7 +272,7 @@ func (c *catalogs) compareIdentityName(has dialect.NamedType, want string) []fin
 	t := c.table(has.Table)
 	t.addOfColumn(&columnPair{want: record.Column{Name: has.Column}}, finding{
 		Difference: unequal("the name of the sequence of column "+has.Column, want, has.Name),
-		statements: []string{"ALTER SEQUENCE " + has.Name + " RENAME TO " + last(want)},
+		statements: []string{t.d.Abilities().ObjectRelational.RenameSequence(has, last(want))},
 	})
 	return t.findings
 }

@@ -16,9 +16,10 @@ import (
 // Definitions are the definitions of the stored tables that a source reads, for create_constraints.
 type Definitions struct {
 	source  *dialect.Definitions
-	flavor  sqltext.Flavor // of the source
-	follows bool           // the source follows changes, so the job may never end
-	targets []*Table       // by position in source.Tables
+	from    dialect.Dialect // of the source
+	flavor  sqltext.Flavor  // of from
+	follows bool            // the source follows changes, so the job may never end
+	targets []*Table        // by position in source.Tables
 
 	at         map[string]int               // positions in source.Tables, by input table
 	names      map[string]int               // how many tables, indexes and constraints have each name, in lower case
@@ -32,10 +33,12 @@ type Definitions struct {
 	partitioned map[string]bool       // the input tables whose partitions get their own foreign keys
 }
 
-// NewDefinitions relates the definitions of a source, whose SQL has the given flavor, to the target of each of its
+// NewDefinitions relates the definitions of a source, whose dialect is from, to the target of each of its
 // tables, and restates source for the columns that these get. follows says that the rows come from change data capture.
-func NewDefinitions(source *dialect.Definitions, flavor sqltext.Flavor, targets []*Table, follows bool) *Definitions {
+func NewDefinitions(source *dialect.Definitions, from dialect.Dialect, targets []*Table, follows bool) *Definitions {
+	flavor := from.Traits().Flavor
 	d := &Definitions{
+		from:        from,
 		source:      source,
 		flavor:      flavor,
 		follows:     follows,
@@ -47,7 +50,7 @@ func NewDefinitions(source *dialect.Definitions, flavor sqltext.Flavor, targets 
 	}
 	for _, t := range targets {
 		derivation := cmp.Or(t.Derivation, &plugin.Derivation{Source: t.Input})
-		d.derived = append(d.derived, &derivedTable{Derivation: derivation, flavor: flavor})
+		d.derived = append(d.derived, &derivedTable{Derivation: derivation, flavor: flavor, traits: from.Traits().DDL})
 	}
 	for i, t := range d.derived {
 		source.Tables[i] = t.definition(source.Tables[i])

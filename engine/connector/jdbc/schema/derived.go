@@ -18,12 +18,13 @@ import (
 type derivedTable struct {
 	*plugin.Derivation
 	flavor  sqltext.Flavor
+	traits  dialect.DDLTraits // of the source
 	leftOut []report.Difference
 }
 
 // column returns what becomes of a column that a definition names. SQLite keeps the spelling of the user's statement.
 func (t *derivedTable) column(name string) plugin.DerivedColumn {
-	if _, exact := t.Columns[name]; exact || t.flavor == sqltext.PostgreSQL {
+	if _, exact := t.Columns[name]; exact || t.traits.ExactNames {
 		return t.Of(name)
 	}
 	for changed, derived := range t.Columns {
@@ -98,7 +99,7 @@ func (t *derivedTable) clauses(source []dialect.ColumnClause) (out []dialect.Col
 		about := fmt.Sprintf("%s of column %s", c.Kind, c.Column)
 		var own, operands use
 		c.Column = own.rename(t, c.Column)
-		if c.Kind == dialect.Generated || t.flavor == sqltext.MySQL { // where a default may use other columns
+		if c.Kind == dialect.Generated || t.traits.ColumnsInDefaults {
 			c.Native = operands.renameIn(t, c.Native)
 		}
 		switch {

@@ -38,6 +38,12 @@ type design struct {
 	unlogged    []dialect.ColumnClause // see addUnlogged
 }
 
+// traits returns the facts about the definitions of the target.
+func (g *design) traits() dialect.DDLTraits { return g.table.Dialect.Traits().DDL }
+
+// ddl returns the dialect of the target.
+func (g *design) ddl() dialect.DDL { return g.table.Dialect.Abilities().Native }
+
 // tablePart is an optional part of CREATE TABLE. It has one of the texts.
 type tablePart struct {
 	about         string
@@ -142,16 +148,16 @@ func (g *design) addTableOptions() {
 	}
 }
 
-// strictTypes returns the types of the ANY columns of SQLite's STRICT table. In another table, ANY would turn texts into numbers.
+// strictTypes returns the types that columns need with the options of the table.
 func (g *design) strictTypes() map[int]string {
-	options := sqltext.Scan(g.source.Options, g.flavor)
-	if g.flavor != sqltext.SQLite || options.Find("STRICT") == len(options) {
+	d := g.table.Dialect.Abilities().DynamicTyper
+	if d == nil {
 		return nil
 	}
 	types := map[int]string{}
 	for i, c := range g.table.Input.Columns {
-		if typ := g.layout.Columns[i].Type; strings.EqualFold(c.Source, "ANY") && strings.HasPrefix(typ, "/*") {
-			types[i] = "ANY " + typ
+		if typ := d.StrictType(g.source.Options, c, g.layout.Columns[i].Type); typ != "" {
+			types[i] = typ
 		}
 	}
 	return types
@@ -220,7 +226,7 @@ func (g *design) name(class, name, otherwise string) string {
 	switch {
 	case name == "" || strings.HasPrefix(name, "sqlite_"):
 		name = otherwise
-	case unique, g.native && g.flavor != sqltext.MySQL:
+	case unique, g.native && !g.traits().IndexNamesPerTable:
 		return name
 	}
 	return dialect.IndexName(g.table.Dialect, g.table.Path.Table, name)
@@ -229,7 +235,7 @@ func (g *design) name(class, name, otherwise string) string {
 // addConstraint adds a check or a foreign key. SQLite takes them only in CREATE TABLE, and does not enforce foreign keys by default.
 func (g *design) addConstraint(about, name, text string) {
 	text = "CONSTRAINT " + g.table.Dialect.Quote(name) + " " + text
-	if g.flavor == sqltext.SQLite {
+	if g.traits().InlineConstraints {
 		g.parts = append(g.parts, tablePart{about: about, line: text, keyName: name})
 	} else {
 		g.constraints = append(g.constraints, addition{about: about, name: name, constraint: text})
@@ -315,7 +321,7 @@ func (g *design) addForeignKey(n int, k dialect.ForeignKey) {
 		if k.OnUpdate != "" {
 			options += "ON UPDATE " + k.OnUpdate + " "
 		}
-		if k.Deferral != "" && g.flavor == sqltext.MySQL {
+		if k.Deferral != "" && !g.traits().DeferrableKeys {
 			g.leftOut = append(g.leftOut, untranslated("DEFERRABLE of "+about))
 		} else {
 			options += k.Deferral
@@ -331,7 +337,7 @@ func (g *design) addCheck(n int, c dialect.Check) {
 	if i := g.jsonColumn(c); i >= 0 && g.native {
 		g.parts = append(g.parts, tablePart{about: about, column: i, check: text})
 		return
-	} else if i >= 0 && g.flavor == sqltext.PostgreSQL && strings.HasPrefix(strings.ToUpper(g.layout.Columns[i].Type), "JSON") {
+	} else if i >= 0 && g.traits().ValidatesJSON && strings.HasPrefix(strings.ToUpper(g.layout.Columns[i].Type), "JSON") {
 		return
 	}
 	if !g.native {
@@ -358,7 +364,7 @@ func (g *design) operand(name string, foreign bool) (string, bool) {
 	}
 	kind := g.table.Input.Columns[i].Type.Kind
 	quoted := g.table.Dialect.Quote(g.table.Columns[i])
-	if kind == record.Decimal && g.flavor == sqltext.SQLite { // it may be stored as text
+	if kind == record.Decimal && !g.table.Dialect.Traits().Typed { // it may be stored as text
 		return "CAST(" + quoted + " AS NUMERIC)", true
 	}
 	return quoted, kind != record.Array

@@ -51,7 +51,7 @@ const keyCharacters = 700
 // withKeyTypes returns a table whose columns can be in the foreign keys and checks of the source. MySQL needs a length, and one collation on both sides.
 func (s *Table) withKeyTypes(defined *Definitions) *Table {
 	at, stored := defined.at[s.Input.Table()]
-	if !stored || defined.Native(s) || s.Dialect.Traits().Flavor != sqltext.MySQL {
+	if !stored || defined.Native(s) || !s.Dialect.Traits().DDL.BoundedKeys {
 		return s
 	}
 	out := *s
@@ -139,7 +139,7 @@ func (g *design) earlyIndexes(input *record.Schema, defined *Definitions) []addi
 		})
 	}
 	referenced := defined.referenced[defined.at[input.Table()]] != nil
-	if g.flavor != sqltext.SQLite || !referenced {
+	if !g.traits().InlineConstraints || !referenced {
 		return nil
 	}
 	// In SQLite, foreign keys are there from the start. If they are enforced, they need their unique indexes.

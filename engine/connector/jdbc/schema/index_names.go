@@ -26,7 +26,7 @@ func (g *design) substitute(a addition) (addition, bool) {
 	name := dialect.IndexName(g.table.Dialect, g.table.Path.Table, a.name)
 	used := slices.ContainsFunc(g.source.Indexes, func(i dialect.Index) bool { return i.Name == name })
 	mayBeTaken := g.defined.follows || g.renamed()
-	if !a.index || !mayBeTaken || g.flavor == sqltext.MySQL || used {
+	if !a.index || !mayBeTaken || g.traits().IndexNamesPerTable || used {
 		return a, false
 	}
 	out := a

@@ -13,7 +13,8 @@ import (
 // jsonColumn returns the input column that a check makes JSON in MariaDB, or -1. As a constraint of the table, it would not.
 func (g *design) jsonColumn(c dialect.Check) int {
 	ts := sqltext.Scan(c.Condition, g.defined.flavor)
-	if g.defined.flavor != sqltext.MySQL || c.Name != "" || len(ts) != 4 || !ts[0].Is("json_valid") {
+	function := g.defined.from.Traits().DDL.JSONCheck
+	if function == "" || c.Name != "" || len(ts) != 4 || !ts[0].Is(function) {
 		return -1
 	}
 	return g.table.inputIndex(ts[2].Name())

@@ -6,7 +6,7 @@ import (
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/jdbcurl"
 	"seikan/engine/connector/jdbc/mysql"
-	"seikan/engine/connector/jdbc/sqltext"
+	"seikan/engine/connector/jdbc/postgres"
 	"seikan/engine/plugin/typemap"
 	"seikan/engine/plugin/typemap/typemaptest"
 	"seikan/engine/record"
@@ -41,10 +41,11 @@ func TestMatrixOfOutgrownTypes(t *testing.T) {
 }
 
 func TestMatrixOfTypesThatACutoverReports(t *testing.T) {
+	from := postgres.New(&jdbcurl.Target{Product: jdbcurl.PostgreSQL})
+	to := mysql.New(&jdbcurl.Target{Product: jdbcurl.MySQL})
 	typemaptest.Matrix(t, "reported", func(stored, in record.Column) byte {
-		c := tableComparison{design: &design{
-			flavor:  sqltext.MySQL,
-			defined: &Definitions{flavor: sqltext.PostgreSQL},
+		c := tableComparison{d: to, design: &design{
+			defined: &Definitions{from: from},
 			layout:  &dialect.Layout{Columns: []dialect.LayoutColumn{{Type: in.Source}}},
 		}}
 		return typemaptest.Mark(c.reportsType(&columnPair{want: in, stored: stored, holds: stepBetween(stored, in).HoldsNew()}))

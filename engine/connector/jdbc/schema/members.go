@@ -29,6 +29,11 @@ type member struct {
 	awaited bool // it is one of the design's additions
 }
 
+// declared returns what statements need of the member.
+func (m member) declared() dialect.Member {
+	return dialect.Member{Kind: m.kind, Name: m.name, Definition: m.definition, Constraint: m.constraint, Primary: m.primary}
+}
+
 // recordKind returns the Creation.Kind of the member.
 func (m member) recordKind() string {
 	if m.kind == dialect.IndexMember {
@@ -85,7 +90,7 @@ func (t *tableComparison) parseMember(name, definition string) member {
 		m.unique = first.Is("PRIMARY", "UNIQUE", "EXCLUDE")
 		m.columns, m.plain = t.indexed(ts)
 	}
-	if t.flavor == sqltext.MySQL { // MariaDB and MySQL choose and print the method differently
+	if t.traits().ChoosesIndexMethods {
 		m.outline = slices.DeleteFunc(m.outline, func(word string) bool {
 			return word == "using" || word == "btree" || word == "hash"
 		})
@@ -144,7 +149,7 @@ func (t *tableComparison) foreignKeyMember(name, definition string, r sqltext.Re
 	m.effect = strings.ToLower(parent) + " on delete " + action(r.OnDelete) + " on update " + action(r.OnUpdate)
 	m.acts = dialect.ForeignKey{Reference: r}.Acts()
 	m.about = aboutForeignKey(dialect.ForeignKey{Reference: r, ParentPath: record.TablePath{Table: parent}})
-	if t.flavor == sqltext.PostgreSQL {
+	if t.traits().ExactForeignKeys {
 		m.outline = slices.Concat(r.Columns, []string{parent}, r.ParentColumns, sqltext.Outline(r.Options, t.flavor))
 	}
 	return m

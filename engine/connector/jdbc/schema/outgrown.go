@@ -6,7 +6,6 @@ import (
 	"database/sql"
 
 	"seikan/engine/connector/jdbc/dialect"
-	"seikan/engine/connector/jdbc/sqltext"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/plugin/typemap"
 	"seikan/engine/record"
@@ -19,7 +18,7 @@ var boundedText = lazyregexp.New(`(?i)char.*\(`)
 // created again without affecting others. Otherwise, it returns "".
 func (s *Table) OutgrownColumn(ctx context.Context, conn *sql.Conn, info *dialect.TableInfo) (string, error) {
 	// MySQL's keys and rows have limits, so a new table may get a length again.
-	limitsText := s.Dialect.Traits().Flavor == sqltext.MySQL
+	limitsText := s.Dialect.Traits().DDL.BoundedKeys
 	name := ""
 	for _, step := range s.steps(info) {
 		if step.Action != typemap.Match { // the table has another source

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
-	"seikan/engine/connector/jdbc/sqltext"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/foundation/report"
 	"seikan/engine/plugin/typemap"
@@ -65,7 +64,7 @@ func (s *Table) ReportStoredTypes(info *dialect.TableInfo, to report.Reporter) {
 		if stored == nil || slices.Contains(info.Generated, stored.Name) {
 			continue
 		}
-		if loss, lost := s.columnLoss(i, storedType(*stored)); lost {
+		if loss, lost := s.columnLoss(i, dialect.StoredType(*stored)); lost {
 			s.reportAll(to, loss)
 		}
 	}
@@ -163,5 +162,5 @@ func (s *Table) respectsCase(c dialect.LayoutColumn) bool {
 	if c.Collation != "" {
 		return !isCaseless(c.Collation)
 	}
-	return s.Dialect.Abilities().Native != nil && s.Dialect.Traits().Flavor != sqltext.MySQL
+	return s.Dialect.Abilities().Native != nil && s.Dialect.Traits().Collations == ""
 }

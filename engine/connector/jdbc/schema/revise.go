@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"seikan/engine/connector/jdbc/dialect"
-	"seikan/engine/connector/jdbc/sqltext"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
@@ -206,7 +205,7 @@ func (c *Comparison) difference(f finding) report.Difference {
 	if reason := c.refused[f.text()]; reason != "" {
 		d.Example = strings.TrimPrefix(d.Example+"; the database refuses the change: "+reason, "; ")
 	}
-	editsText := len(f.statements) > 1 && c.designs[0].flavor == sqltext.SQLite
+	editsText := len(f.statements) > 1 && c.designs[0].traits().InlineConstraints
 	if !editsText {
 		d.Statement = cmp.Or(d.Statement, f.text())
 	}

@@ -53,14 +53,6 @@ func (s *Table) isIndexed(i int) bool {
 	return slices.Contains(s.Keys, i) || s.Input.IsUnique(s.Input.Columns[i].Name) || slices.ContainsFunc(s.Input.Constraints, inIndex)
 }
 
-// storedType returns the type of an existing column, with the name JSON for MariaDB's checked text.
-func storedType(stored record.Column) string {
-	if stored.Content == record.JSON && strings.HasPrefix(stored.Source, "longtext") {
-		return "JSON"
-	}
-	return stored.Source
-}
-
 // hasNativeType reports whether an existing column has a type that is made for the content of another system's column.
 // It keeps that type through schema changes, with or without NativeTypes.
 func (s *Table) hasNativeType(stored, c record.Column) bool {
@@ -72,9 +64,9 @@ func (s *Table) hasNativeType(stored, c record.Column) bool {
 		return false
 	}
 	compatible, _ := s.Dialect.Declare(c, false) // it has a rule if the native one has
-	typ, known := s.Dialect.TypeTable().Find(storedType(stored))
+	typ, known := s.Dialect.TypeTable().Find(dialect.StoredType(stored))
 	madeForContent := known && c.Type.Kind == record.String && typ.Holds[0] == typemap.ClassOf(c)
-	return madeForContent || native != compatible && strings.EqualFold(native, storedType(stored))
+	return madeForContent || native != compatible && strings.EqualFold(native, dialect.StoredType(stored))
 }
 
 // fixedTextCollation returns the collation for a column of a type. The texts of a CHAR for UUIDs or ObjectIds have no spaces to

@@ -99,14 +99,15 @@ func (s *Table) clearUnlogged(ctx context.Context, conn *sql.Conn, created *Crea
 
 // clearing returns the action that takes a generated column out of the way of some changes, or "".
 func (s *Table) clearing(c dialect.ColumnClause, changes []record.ColumnChange) string {
-	expression, _ := sqltext.Scan(c.Native, sqltext.PostgreSQL).Group()
-	operands, _ := sqltext.Operands(expression, sqltext.PostgreSQL)
+	d, flavor := s.Dialect.Abilities().Native, s.Dialect.Traits().Flavor
+	expression, _ := sqltext.Scan(c.Native, flavor).Group()
+	operands, _ := sqltext.Operands(expression, flavor)
 	for _, change := range changes {
 		takesName := s.ColumnName(change.Column.Name) == c.Column
 		usesOld := slices.Contains(operands, s.ColumnName(change.OldName))
 		old := s.Input.Index(change.OldName)
 		retypes := change.Kind == record.ModifyColumn && old >= 0 &&
-			nativeType(s.Input.Columns[old], sqltext.PostgreSQL) != nativeType(change.Column, sqltext.PostgreSQL)
+			d.ComparedType(s.Input.Columns[old]) != d.ComparedType(change.Column)
 		switch {
 		case takesName && change.Kind == record.AddColumn && change.Column.Source == c.Type:
 			return "ALTER COLUMN " + s.Dialect.Quote(c.Column) + " DROP EXPRESSION"

@@ -3,7 +3,6 @@ package schema
 import (
 	"strings"
 
-	"seikan/engine/connector/jdbc/sqltext"
 	"seikan/engine/record"
 )
 
@@ -11,5 +10,5 @@ import (
 // can stand for it.
 func (g *design) nullReplacesZeroDate(c record.Column, expression string) bool {
 	isZero := c.Type.Kind.Temporal() && strings.HasPrefix(strings.TrimLeft(expression, "('"), "0000-00-00")
-	return isZero && !c.NotNull && g.defined.flavor == sqltext.MySQL && g.flavor == sqltext.PostgreSQL
+	return isZero && !c.NotNull && g.defined.from.Traits().InvalidDates && g.traits().RefusesZeroDates
 }

@@ -80,7 +80,7 @@ func (s *sink) filled(ctx context.Context, task plugin.Task) (*sink, error) {
 
 // filled returns the sink of the tables that get the rows of a run.
 func (j *joined) filled(ctx context.Context, task plugin.Task) (*joined, error) {
-	if !j.first.c.Bridged {
+	if !dialect.IsBridged(j.first.Dialect) {
 		return j, nil
 	}
 	out := &joined{first: j.first}
@@ -96,7 +96,7 @@ func (j *joined) filled(ctx context.Context, task plugin.Task) (*joined, error) 
 
 // stageBridged reports whether the run loads a staging table instead of applying the save modes to a table that exists.
 func (s *sink) stageBridged(ctx context.Context, conn *sql.Conn, task plugin.Task, info *dialect.TableInfo) (bool, error) {
-	if !s.c.Bridged || !s.modes.Deletes() || s.modes.Recreates() || s.own != nil {
+	if !dialect.IsBridged(s.Dialect) || !s.modes.Deletes() || s.modes.Recreates() || s.own != nil {
 		return false, nil
 	}
 	hasRows := false

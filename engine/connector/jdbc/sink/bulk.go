@@ -109,7 +109,7 @@ func (w *tableWriter) insertPieces(ctx context.Context, pieces []dialect.Piece) 
 
 func (w *tableWriter) insertWithStatements(ctx context.Context, p dialect.Piece) error {
 	deletesFirst := w.s.deletesFirst()
-	if deletesFirst || w.c.Bridged && w.s.Upserts() {
+	if deletesFirst || (w.d.Traits().BatchedStatements && w.s.Upserts()) {
 		p.Rows = dialect.LastOfEach(p.Batch, w.s.Keys, slices.Clone(p.Rows))
 	}
 	if deletesFirst {

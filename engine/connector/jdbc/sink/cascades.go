@@ -25,8 +25,7 @@ const (
 
 // AppliesCascades implements plugin.CascadeApplier.
 func (j *joined) AppliesCascades() bool {
-	links := j.first.Dialect.Abilities().Native != nil
-	return links && !j.first.c.Bridged
+	return j.first.Dialect.Abilities().Native != nil
 }
 
 // tieCascades ties the waiting tables to those that their cascades reach, and returns the latter.

@@ -74,7 +74,7 @@ func (s *sink) comparisonNow(ctx context.Context, conn *sql.Conn, log *slog.Logg
 		return nil, err
 	}
 	tables := []*schema.Table{&s.Table}
-	defined := schema.NewDefinitions(source, from.Dialect().Traits().Flavor, tables, true)
+	defined := schema.NewDefinitions(source, from.Dialect(), tables, true)
 	return newComparison(ctx, conn, from, false, defined, tables, log)
 }
 

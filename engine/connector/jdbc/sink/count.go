@@ -200,7 +200,7 @@ func (t *countedTable) countAlone(ctx context.Context, conn *sql.Conn, limit int
 // countTogether counts tables with one statement where it can.
 func (s *sink) countTogether(ctx context.Context, conn *sql.Conn, tables []*countedTable, limit int64) error {
 	d := s.Dialect
-	if s.c.Bridged && limit > 0 {
+	if dialect.IsBridged(s.Dialect) && limit > 0 {
 		return countByReading(ctx, conn, tables, limit)
 	}
 	queries := make([]string, len(tables))
@@ -222,7 +222,7 @@ func (s *sink) countTogether(ctx context.Context, conn *sql.Conn, tables []*coun
 		})
 		return errors.Join(err, invalid)
 	}
-	if s.c.Bridged || !s.c.OnServer() {
+	if dialect.IsBridged(s.Dialect) || !s.c.OnServer() {
 		return count(ctx)
 	}
 	// A proxy may send a query outside a transaction to a replica, which lags.

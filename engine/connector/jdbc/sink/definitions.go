@@ -82,8 +82,7 @@ func (b *block) beginMigration(ctx context.Context, objects schema.ObjectOptions
 	for i, name := range inputs {
 		tables[i] = &b.byInput[name].Table
 	}
-	flavor := b.defining.Dialect().Traits().Flavor
-	return b.migrator.Begin(schema.NewDefinitions(defined, flavor, tables, b.captured), objects), nil
+	return b.migrator.Begin(schema.NewDefinitions(defined, b.defining.Dialect(), tables, b.captured), objects), nil
 }
 
 // createdObjects returns which objects the job creates.
@@ -197,7 +196,7 @@ func (s *sink) reportDefaults(task plugin.Task) {
 		Cause:  "tables are created without the defaults, auto-increment, checks and foreign keys of the source",
 		Remedy: recreateWithConstraints,
 	}
-	if source.Bridged() || s.c.Bridged {
+	if dialect.IsBridged(source.Dialect()) || dialect.IsBridged(s.Dialect) {
 		d.Remedy = "create the table with them before the job"
 	}
 	s.block.warnedOfDefaults.Do(func() { d.Log(task.Log) })

@@ -97,7 +97,7 @@ func (w *writer) openTables(ctx context.Context) error {
 	var paths []record.TablePath
 	for _, t := range w.waiting {
 		w.open[t] = true
-		if !t.described && t.s.own == nil && (!t.s.modes.Recreates() || w.c.Bridged) {
+		if !t.described && t.s.own == nil && (!t.s.modes.Recreates() || dialect.IsBridged(w.d)) {
 			unknown = append(unknown, t)
 			paths = append(paths, t.target().Path)
 		}

@@ -111,10 +111,7 @@ func (s *sink) reportShiftedTimes(info *dialect.TableInfo, to report.Reporter) {
 		if !lossy && (corrects || !c.Moves()) {
 			continue
 		}
-		parameter, effect := "options=-c%20TimeZone=", "shifts them"
-		if s.c.Target.Product.MySQLProtocol() {
-			parameter = "serverTimezone="
-		}
+		parameter, effect := s.Dialect.Traits().ZoneParameter, "shifts them"
 		if lossy {
 			effect = "can shift those of the hour that repeats when daylight saving time ends"
 		}

@@ -25,14 +25,14 @@ var (
 )
 
 // ChecksMisreadKeys implements source.KeyChecker.
-func (s *sink) ChecksMisreadKeys() bool { return !s.c.Bridged }
+func (s *sink) ChecksMisreadKeys() bool { return !s.Dialect.Traits().UnknownLiterals }
 
 // checkMisreadKeys fails if the first rows from SQLite have a time in their key, and the table has only misread ones there. Each row
 // would be added next to its old copy.
 func (w *tableWriter) checkMisreadKeys(ctx context.Context) error {
 	s := w.s
 	fromSQLite := s.Input.Catalog == sqlite.New().Name()
-	if w.keysDated || !fromSQLite || len(w.pending) == 0 || s.Info == nil || w.stages() || s.c.Bridged { // literals of dates differ between drivers
+	if w.keysDated || !fromSQLite || len(w.pending) == 0 || s.Info == nil || w.stages() || !s.ChecksMisreadKeys() {
 		return nil
 	}
 	for _, i := range s.Keys {

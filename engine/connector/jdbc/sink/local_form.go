@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"seikan/engine/connector/jdbc/dialect"
-	"seikan/engine/connector/jdbc/jdbcurl"
 	"seikan/engine/connector/jdbc/schema"
 	"seikan/engine/foundation/report"
 	"seikan/engine/plugin/fit"
@@ -38,7 +37,7 @@ func (s *sink) localForms(info *dialect.TableInfo) (out []shift) {
 
 // shownZone returns the zone in which instants become the local times of a column. Only MySQL uses the session's for a text.
 func (s *sink) shownZone(stored record.Column) *time.Location {
-	if s.c.Target == nil || stored.Type.Kind == record.String && !s.c.Target.Product.MySQLProtocol() {
+	if s.c.Target == nil || (stored.Type.Kind == record.String && !s.Dialect.Traits().ZonedTexts) {
 		return time.UTC
 	}
 	return cmp.Or(s.c.Zone(), time.UTC)
@@ -54,7 +53,7 @@ func (s *sink) hasLocalForm(i int, table *record.Schema, stored record.Column) b
 	case !s.holdsInstants(stored):
 		return true
 	}
-	showsMarks := s.c.Target.Product == jdbcurl.PostgreSQL || s.c.Target.Product.MySQLProtocol()
+	showsMarks := s.Dialect.Traits().ShowsComments
 	return showsMarks && (slices.Contains(s.Keys, i) || inUniqueKey(table, stored.Name)) // see fit.Shift.InKey
 }
 
@@ -71,7 +70,8 @@ func toLocalForms(forms []shift) (out []shift) {
 // exact instants to them. It updates info. It changes nothing unless the user owns the table.
 func (s *sink) markEmptyKeys(ctx context.Context, conn *sql.Conn, info *dialect.TableInfo) error {
 	d := s.Dialect.Abilities().Commenter
-	if d == nil || !s.NativeTypes || s.c.Target == nil || s.c.Target.Product != jdbcurl.PostgreSQL || s.stages() {
+	granter := s.Dialect.Abilities().Granter
+	if d == nil || granter == nil || !s.NativeTypes || s.stages() {
 		return nil
 	}
 	var marked [][2]string
@@ -84,9 +84,7 @@ func (s *sink) markEmptyKeys(ctx context.Context, conn *sql.Conn, info *dialect.
 	if marked == nil {
 		return nil
 	}
-	const owns = "SELECT pg_has_role(relowner, 'USAGE') AND relkind IN ('r', 'p') FROM pg_class WHERE oid = $1::text::regclass"
-	var allowed bool
-	if err := conn.QueryRowContext(ctx, owns, s.Dialect.Table(s.Path)).Scan(&allowed); err != nil || !allowed {
+	if owns, err := granter.Owns(ctx, conn, s.Path); err != nil || !owns {
 		return err
 	}
 	if found, err := s.hasRows(ctx, conn); found || err != nil {

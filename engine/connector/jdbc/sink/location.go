@@ -3,6 +3,7 @@ package sink
 import (
 	"context"
 
+	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/savemode"
 )
@@ -28,7 +29,7 @@ func (s *sink) Replaces(context.Context) []plugin.Dataset {
 func (s *sink) DeletesFirst(ctx context.Context) plugin.Obstacle {
 	switch {
 	case s.stages() || len(s.Replaces(ctx)) == 0:
-	case s.c.Bridged:
+	case dialect.IsBridged(s.Dialect):
 		return s.switcher.DeletesFirst(ctx)
 	case len(s.Impact(ctx).Deletes) > 0:
 		return savemode.CustomSQLObstacle

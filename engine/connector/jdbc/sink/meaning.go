@@ -20,7 +20,7 @@ func (s *sink) normalizedTexts() (out []alteration) {
 		if in.Type.Kind != record.String || s.keepsType(i, declared) || !s.Dialect.Traits().Typed {
 			continue
 		}
-		parses := declared == "jsonb" || declared == "json" && s.c.Target != nil && s.c.Target.Product.MySQLProtocol()
+		parses := declared == "jsonb" || (declared == "json" && s.Dialect.Traits().ParsesJSON)
 		switch {
 		case declared == "uuid" && in.Content != record.UUID && slices.Contains(s.Keys, i):
 			out = append(out, s.alteration(i, failing(fit.TextTest(isCanonicalUUID).OnStrings()), report.ValuesChanged,

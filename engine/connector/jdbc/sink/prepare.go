@@ -229,7 +229,7 @@ func (p *preparation) lockAndDescribe(ctx context.Context, sinks []*sink) ([]*di
 // prepareOnce applies the save modes of a table unless the ledger says that they are applied. info is nil if the table does not exist.
 // fenced says that the transaction has taken the row of another table, so that no newer attempt has prepared the tables.
 func (p *preparation) prepareOnce(ctx context.Context, s *sink, info *dialect.TableInfo, fenced bool) error {
-	if s.c.Bridged && s.joins && s.sharing > 1 {
+	if dialect.IsBridged(s.Dialect) && s.joins && s.sharing > 1 {
 		return retry.Permanent(fmt.Errorf("several tables are written to %s, and each would delete the rows of the others; empty it before the job, and append", s.Path))
 	}
 	if p.task.Revision != "" && s.runsCustomSQL() && (info != nil || s.own != nil) { // it may delete what the job has written

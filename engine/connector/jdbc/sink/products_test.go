@@ -47,7 +47,7 @@ func partsOf(t *testing.T, product jdbcurl.Product) []jdbctest.Part {
 	out = append(out, jdbctest.Part{Name: "types", Text: strings.Join(types, "\n")}, jdbctest.Part{Name: "types of keys", Text: or(strings.Join(keys, "\n"), "the same")})
 
 	var known dialect.Collations
-	if s.Dialect.Traits().DeclaresCollations {
+	if s.Dialect.Traits().Collations != "" {
 		known = dialect.Collations{}
 	}
 	create := func(s *sink) string {

@@ -21,7 +21,7 @@ import (
 
 // stages reports whether the rows are staged.
 func (s *sink) stages() bool {
-	return s.own == nil && (s.modes.Deletes() || s.joins) && !s.runsCustomSQL() && !s.c.Bridged
+	return s.own == nil && (s.modes.Deletes() || s.joins) && !s.runsCustomSQL() && s.Dialect.Abilities().TableChanger != nil
 }
 
 // TargetKey implements plugin.SharedTargetSink.

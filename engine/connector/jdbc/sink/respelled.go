@@ -26,7 +26,7 @@ var printable = lazyregexp.New(`^[ -~]*$`)
 
 // checkKeyForm fails if an existing table has a key only in another form, so that its row would be added again.
 func (s *sink) checkKeyForm(ctx context.Context, conn *sql.Conn, info *dialect.TableInfo) error {
-	if s.block.respeller == nil || s.block.mirror || s.c.Bridged || s.sharing > 1 || s.startsEmpty(info) {
+	if s.block.respeller == nil || s.block.mirror || s.Dialect.Traits().UnknownLiterals || s.sharing > 1 || s.startsEmpty(info) {
 		return nil
 	}
 	column, others := s.block.respeller.Respellings(s.Input.Table())

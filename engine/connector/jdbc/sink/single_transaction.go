@@ -30,10 +30,10 @@ func (s *sink) chooseSingleTransaction(job plugin.Job, opts *option.Values) erro
 	return nil
 }
 
-// hasLongTransactions reports whether a dialect.LongTransaction works. The savepoints of a JDBC driver may not nest.
+// hasLongTransactions reports whether a dialect.LongTransaction works.
 func (s *sink) hasLongTransactions() bool {
 	traits := s.Dialect.Traits()
-	return traits.Savepoints && !traits.LimitedTransactions && !s.c.Bridged
+	return traits.Savepoints && !traits.LimitedTransactions && !traits.FlatSavepoints
 }
 
 // rollsBack reports whether the table is known to take part in the transactions of its database.

@@ -237,7 +237,7 @@ func (s *sink) path(opts *option.Values) error {
 	}
 	database := opts.String("database")
 	switch {
-	case !opts.Given("database") && (s.c.Bridged || s.c.Target != nil && s.c.Target.Database != ""):
+	case !opts.Given("database") && (dialect.IsBridged(s.Dialect) || s.c.Target != nil && s.c.Target.Database != ""):
 		database = "" // that of the URL
 	case strings.HasPrefix(database, "${database_name"):
 		database = s.Input.Path.Database

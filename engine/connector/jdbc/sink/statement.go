@@ -28,7 +28,7 @@ const maxStatementParameters = 4096
 
 // rowsPerStatement returns the sizes of multi-row statements, largest first. The last one is 1.
 func (s *sink) rowsPerStatement(v verb) []int {
-	if s.c.Bridged && len(s.arguments(v)) > 0 {
+	if s.Dialect.Traits().BatchedStatements && len(s.arguments(v)) > 0 {
 		return []int{1024, 256, 32, 4, 1}
 	}
 	multiRow := v == put || v == remove && s.deletesFirst()
@@ -63,7 +63,7 @@ func (s *sink) arguments(v verb) []int {
 
 // deletesFirst reports whether rows with the same key must be deleted before an INSERT.
 func (s *sink) deletesFirst() bool {
-	return s.own == nil && s.Upserts() && s.Dialect.Begin() != "" && s.UpsertClause() == "" && !s.c.Bridged
+	return s.own == nil && s.Upserts() && s.Dialect.Begin() != "" && s.UpsertClause() == "" && !s.Dialect.Traits().BatchedStatements
 }
 
 // statement returns the text of a statement for n rows.

@@ -217,7 +217,7 @@ func (tx *transaction) writeAll(ctx context.Context) error {
 }
 
 func (tx *transaction) writeUnits(ctx context.Context) error {
-	savepointsNest := tx.w.d.Traits().Savepoints && !tx.w.c.Bridged
+	savepointsNest := tx.w.d.Traits().Savepoints && !tx.w.d.Traits().FlatSavepoints
 	for i, u := range tx.units {
 		var err error
 		cheapToRepeat := i == 0 && !u.ordered // repeating the whole transaction costs no more

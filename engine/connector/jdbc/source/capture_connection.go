@@ -1,6 +1,7 @@
 package source
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"errors"
@@ -10,8 +11,6 @@ import (
 
 	"seikan/engine/connector/jdbc/connection"
 	"seikan/engine/connector/jdbc/dialect"
-	"seikan/engine/connector/jdbc/jdbcurl"
-	"seikan/engine/connector/jdbc/postgres"
 	"seikan/engine/foundation/report"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -35,11 +34,12 @@ func CaptureConnection(job plugin.Job, o CaptureOptions) (*Connection, error) {
 	if c.Target == nil {
 		return nil, fmt.Errorf("no database at %q", c.Shown())
 	}
-	if err := c.CheckFiles(connection.ServerDialect(c.Target)); err != nil {
+	d := connection.ServerDialect(c.Target)
+	if err := c.CheckFiles(d); err != nil {
 		return nil, err
 	}
 	c.WarnOfParameters(job.Log)
-	c.Verbatim = c.Target.Product.MySQLProtocol() // a position may have an invalid date
+	c.Verbatim = d.Traits().InvalidDates // a position may have an invalid date
 	c.Target.Sentinels = job.Sentinels
 	c.Target.Rounded = roundingReporter(job)
 	if !job.Mirror {
@@ -72,10 +72,7 @@ func (c *Connection) Do(ctx context.Context, f func(ctx context.Context, conn *s
 // Tables returns the names of all tables that are no views; in PostgreSQL with their schemas, whatever the search path is.
 func (c *Connection) Tables(ctx context.Context) (names []string, err error) {
 	d := connection.ServerDialect(c.Target)
-	query := d.Tables()
-	if c.Target.Product == jdbcurl.PostgreSQL {
-		query = postgres.QualifiedTables
-	}
+	query := cmp.Or(d.Traits().QualifiedTables, d.Tables())
 	err = c.Do(ctx, func(ctx context.Context, conn *sql.Conn) error {
 		names, err = dialect.ListedTables(ctx, conn, d, query)
 		return err

@@ -14,9 +14,6 @@ import (
 // Dialect returns the dialect of the source's database.
 func (s *Source) Dialect() dialect.Dialect { return s.dialect }
 
-// Bridged reports whether a JDBC driver makes the source's connections.
-func (s *Source) Bridged() bool { return s.config.Bridged }
-
 // TableInfo returns what the catalog says about one of the source's tables, or nil for a query or an unknown name.
 func (s *Source) TableInfo(name string) *dialect.TableInfo {
 	t, err := s.find(name)

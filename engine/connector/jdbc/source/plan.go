@@ -97,7 +97,7 @@ func (p *planner) divide(ctx context.Context, low, high driver.Value, rows int64
 	switch {
 	case low == nil || high == nil: // no rows, or only nulls
 		return []bounds{{}}, nil
-	case p.table.fixedParts && isText && dialect.IsBridged(p.dialect):
+	case p.table.fixedParts && isText && p.dialect.Traits().SplitsBySamples:
 		return p.sampled(ctx, low, high, p.table.parts)
 	case p.table.fixedParts && isText:
 		out := make([]bounds, p.table.parts)
@@ -237,7 +237,7 @@ func (p *planner) dynamic(ctx context.Context, low, high driver.Value, rows int6
 			return ranges(cuts), nil
 		}
 	}
-	if parts := rows / p.options.size; parts > p.options.threshold || dialect.IsBridged(p.dialect) {
+	if parts := rows / p.options.size; parts > p.options.threshold || p.dialect.Traits().SplitsBySamples {
 		return p.sampled(ctx, low, high, int(parts))
 	}
 	return p.stepwise(ctx, low, high)

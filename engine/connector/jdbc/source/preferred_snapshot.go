@@ -78,7 +78,7 @@ func (s *Source) noteNoSnapshot(log *slog.Logger) {
 	if s.dialect.Abilities().Server != nil {
 		message += "; consistent_snapshot = true reads one after locking the tables briefly"
 	} else if s.dialect.File(s.config.Endpoint) != "" {
-		message += "; a snapshot requires PRAGMA journal_mode = WAL"
+		message += "; a snapshot requires " + s.dialect.Traits().SnapshotSetting
 	}
 	log.Info(message)
 }

@@ -24,9 +24,8 @@ type sharedSnapshot struct {
 
 // canShare fails if consistent_snapshot is not possible.
 func canShare(d dialect.Dialect, c connection.Config, opts *option.Values, parallelism int) error {
-	ok := d.Abilities().Server != nil
 	switch {
-	case !ok:
+	case d.Abilities().Server == nil:
 		return opts.Problem("consistent_snapshot", "false", "the readers of %s cannot share a snapshot", d.Name())
 	case d.Traits().JoinsSnapshotEarly && c.Readers > 0 && c.Readers < parallelism:
 		return opts.Problem("max_connections", fmt.Sprint(parallelism), "with consistent_snapshot, each of the %d readers needs its own connection in %s", parallelism, d.Name())

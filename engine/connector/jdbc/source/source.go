@@ -9,7 +9,6 @@ import (
 
 	"seikan/engine/connector/jdbc/connection"
 	"seikan/engine/connector/jdbc/dialect"
-	"seikan/engine/connector/jdbc/jdbcurl"
 	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
@@ -48,8 +47,7 @@ func New(ctx context.Context, job plugin.Job, opts *option.Values) (plugin.Sourc
 	c.Readers = int(opts.Int("max_connections"))
 	if c.Target != nil {
 		c.Target.OwnSQL = hasOwnSQL(opts)
-		isDoris := c.Target.Product == jdbcurl.Doris || c.Target.Product == jdbcurl.StarRocks
-		c.Target.ServerZone = isDoris && c.Target.OwnSQL && job.Has(release.ZonedInstants)
+		c.Target.ServerZone = d.Traits().QueriesInServerZone && c.Target.OwnSQL && job.Has(release.ZonedInstants)
 		c.Target.Sentinels = job.Sentinels
 		c.Target.Rounded = roundingReporter(job)
 	}

@@ -117,10 +117,7 @@ func (b bounds) where(d dialect.Dialect, column string, c record.Column, first i
 	}
 	var terms []string
 	if p := b.Pages; p != nil {
-		terms = append(terms, fmt.Sprintf("tmp.ctid >= '(%d,0)'::tid", p[0]))
-		if p[1] > 0 {
-			terms = append(terms, fmt.Sprintf("tmp.ctid < '(%d,0)'::tid", p[1]))
-		}
+		terms = append(terms, d.Abilities().Sampler.PageRange("tmp", p[0], p[1])...)
 	}
 	if b.Null {
 		terms = append(terms, column+" IS NULL")

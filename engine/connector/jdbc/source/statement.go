@@ -73,7 +73,7 @@ func (s *splitReader) selectList() []string {
 			continue
 		}
 		expr := d.Selected(s.column(o.name), t.columnOf(o))
-		if s.reader.source.config.Bridged { // a subquery, as in First, needs distinct names
+		if d.Traits().DistinctTerms { // a subquery, as in First, needs distinct names
 			expr += fmt.Sprint(" AS seikan_key", i)
 		}
 		s.order[i].index = len(columns)
@@ -113,7 +113,7 @@ func (s *splitReader) orderTerms() []string {
 			terms = append(terms, d.Ascending(s.column(c.Name), c, c.Type.Kind == record.String))
 		}
 	}
-	if !s.reader.source.config.Bridged {
+	if !d.Traits().DistinctTerms {
 		return terms
 	}
 	var distinct []string // SQL Server refuses a column twice

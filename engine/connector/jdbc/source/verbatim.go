@@ -6,7 +6,6 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 
 	"seikan/engine/connector/jdbc/dialect"
-	"seikan/engine/connector/jdbc/jdbcurl"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -20,13 +19,13 @@ func (s *Source) readVerbatim(job plugin.Job) {
 		return
 	}
 	// MySQL must accept its invalid dates as bounds. In the job's own SQL, that mode could change the result.
-	s.config.Verbatim = s.config.Target != nil && s.config.Target.Product.MySQLProtocol() && !s.hasOwnQuery() &&
+	s.config.Verbatim = s.dialect.Traits().InvalidDates && !s.hasOwnQuery() &&
 		(s.dialect.Traits().System == targetSystem || slices.ContainsFunc(s.tables, (*table).orderedByTime))
 	if s.dialect.Traits().System != targetSystem {
 		s.readWide(job)
 		return
 	}
-	if s.config.Target != nil && s.config.Target.Product == jdbcurl.PostgreSQL {
+	if s.dialect.Traits().VerbatimSessions {
 		s.config.Verbatim = true
 	}
 	widen := logicalWidening(job, s.dialect)

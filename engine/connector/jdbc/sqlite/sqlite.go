@@ -66,6 +66,8 @@ func (d files) Traits() dialect.Traits {
 	t.OptionalForeignKeys = true
 	t.Typed = false
 	t.NumberDigits = exactDigits
+	t.SnapshotSetting = "PRAGMA journal_mode = WAL"
+	t.DDL = ddlTraits
 	return t
 }
 
