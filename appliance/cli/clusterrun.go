@@ -75,8 +75,8 @@ func (r *clusterRun) submitted(ctx context.Context, t *terminal, log *slog.Logge
 			}
 			err = plan.Check(file)
 		}
-		if err == nil {
-			err = r.checkSupported(file)
+		if err == nil && r.restore == "" { // the node checks, too, but does not know the lines of the file
+			err = submit.Unsupported(file, nil).Err()
 		}
 		if err != nil {
 			configError(t, log, r.runRequest, err, file)
@@ -100,16 +100,11 @@ func (r *clusterRun) submitted(ctx context.Context, t *terminal, log *slog.Logge
 		}
 	}
 	j, err = sendJob(ctx, c, r.runRequest, file)
-	switch {
-	case errors.Is(err, submit.ErrInvalid):
+	if errors.Is(err, submit.ErrInvalid) {
 		configError(t, log, r.runRequest, err, file)
-		err = coded{code: exitConfig}
-	case errors.Is(err, state.ErrExists):
-		err = fmt.Errorf("job id %s is in use by an earlier job: choose another id, or restore that job: %s", r.id, r.restoreCommand(r.id))
-	case (errors.Is(err, state.ErrConflict) || errors.Is(err, state.ErrNoCheckpoint)) && r.restore != "":
-		err = fmt.Errorf("job %s cannot be restored: %w", r.restore, err)
+		return c, cfg, j, coded{code: exitConfig}
 	}
-	return c, cfg, j, err
+	return c, cfg, j, r.explainRefusal(err)
 }
 
 // beginWithin is how long a client that does not wait for the end of a job looks how it begins:

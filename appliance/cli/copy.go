@@ -9,13 +9,12 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/secret"
 	"seikan/engine/jobfile/conf"
-	"seikan/engine/jobfile/job"
 	"seikan/engine/manage/jobgen"
-	"seikan/engine/manage/submit"
 	"seikan/engine/plugin"
 )
 
@@ -34,6 +33,7 @@ type copyRequest struct {
 	// For a whole database:
 	tables, exclude []string
 	noConstraints   bool
+	restart         bool
 	cutover, verify bool
 	allObjects      bool
 	privileges      bool
@@ -65,14 +65,26 @@ func copyCommand(t *terminal) *cobra.Command {
 				t.show(err, nil)
 			}
 			r.run.people.end(t, code)
-			if code != exitOK {
-				return coded{code: code}
-			}
-			return nil
+			return exitWith(code)
 		},
 	}
 	f := c.Flags()
 	f.StringSliceVarP(&r.keys, "key", "k", nil, "`COLUMN` that identifies a row; rows with a known key are updated, not added (repeatable)")
+	r.addJobFlags(f)
+	f.BoolVar(&r.restart, "restart", false, "start a database copy over, even if it was interrupted or cut over")
+	f.BoolVar(&r.cutover, "cutover", false, "with --follow, catch up, compare the numbers of rows, add constraints, advance sequences and end the copy")
+	f.BoolVar(&r.verify, "verify", false, "with --follow, let the cutover compare all rows by key and value")
+	f.BoolVarP(&r.yes, "yes", "y", false, "with --replace, also delete a folder's other files of the same format; "+
+		"with --follow, do not ask before deleting the target's rows; after a failed copy, add the rows that it has left again")
+	f.BoolVar(&r.print, "print", false, "print the job file and copy nothing")
+	f.BoolVarP(&r.run.quiet, "quiet", "q", false, "print neither progress nor statistics")
+	strictFlag(c, &r.run)
+	output = runOutputFlag(c, &r.run)
+	return c
+}
+
+// addJobFlags adds the flags that decide the job file, apart from --key.
+func (r *copyRequest) addJobFlags(f *pflag.FlagSet) {
 	f.StringArrayVar(&r.masks, "mask", nil,
 		"hide the values of a column, `[TABLE.]COLUMN[=MASK]`, with hash (the default), null or keep_last:N (repeatable)")
 	f.StringArrayVar(&r.cursors, "incremental", nil,
@@ -92,49 +104,38 @@ func copyCommand(t *terminal) *cobra.Command {
 		"create the missing views, routines, triggers and policies even if the target is not empty or tables are skipped")
 	f.BoolVar(&r.privileges, "privileges", false, "copy the owners and grants of a database; its roles must exist in the target")
 	f.BoolVar(&r.noTriggers, "no-triggers", false, "do not fire the triggers of the target's tables, or fail before writing")
-	f.BoolVar(&r.run.restart, "restart", false, "start a database copy over, even if it was interrupted or cut over")
 	f.BoolVar(&r.follows, "follow", false, "keep the target in sync after the initial copy (change data capture)")
-	f.BoolVar(&r.cutover, "cutover", false, "with --follow, catch up, compare the numbers of rows, add constraints, advance sequences and end the copy")
-	f.BoolVar(&r.verify, "verify", false, "with --follow, let the cutover compare all rows by key and value")
-	f.BoolVarP(&r.yes, "yes", "y", false, "with --replace, also delete a folder's other files of the same format; "+
-		"with --follow, do not ask before deleting the target's rows; after a failed copy, add the rows that it has left again")
-	f.BoolVar(&r.print, "print", false, "print the job file and copy nothing")
-	f.BoolVarP(&r.run.quiet, "quiet", "q", false, "print neither progress nor statistics")
-	strictFlag(c, &r.run)
-	output = runOutputFlag(c, &r.run)
-	return c
 }
 
-// copy returns an exit code. Its error has not been printed.
-func (r *copyRequest) copy(ctx context.Context, t *terminal) (int, error) {
+// define returns the copy that the arguments describe, or what is wrong with them.
+func (r *copyRequest) define(t *terminal) (jobgen.Copy, error) {
 	c, err := r.parse(t, r.source, r.target)
 	if err != nil {
-		return exitUsage, err
+		return c, err
 	}
 	r.nameArguments(t, c)
 	if r.run.json && (r.print || c.To.Stream) {
-		return exitUsage, errors.New("-o json prints the report to standard output: omit it with --print and with the target -")
+		return c, errors.New("-o json prints the report to standard output: omit it with --print and with the target -")
 	}
 	if r.verify && !r.follows {
-		return exitUsage, errors.New("--verify is for the cutover of a copy with --follow; seikan verify compares other copies")
+		return c, errors.New("--verify is for the cutover of a copy with --follow; seikan verify compares other copies")
 	}
 	if err := c.ChooseTypes(r.typesMode); err != nil {
-		return exitUsage, err
+		return c, err
 	}
 	if err := c.To.ChooseTriggers(r.noTriggers, r.follows); err != nil {
-		return exitUsage, err
+		return c, err
 	}
 	if err := r.applyExtras(&c); err != nil {
-		return exitUsage, err
+		return c, err
 	}
 	c.Choices.Cursors = r.cursors
 	if c.Choices.Masks, err = jobgen.ParseMasks(r.masks); err != nil {
-		return exitUsage, err
+		return c, err
 	}
 	if r.cursors != nil { // a cursor belongs to the places as the job file writes them, whatever the working directory is
 		c.From.MakeAbsolute()
 		c.To.MakeAbsolute()
-		r.run.onlyNew = true
 		r.run.restore = restoreLast
 	}
 	if r.run.strict {
@@ -152,7 +153,30 @@ func (r *copyRequest) copy(ctx context.Context, t *terminal) (int, error) {
 		c.To.LimitReplacing(r.yes, r.print)
 	}
 	if !r.print && strings.Contains(c.From.Password.Text+" "+c.To.Password.Text, "${") { // the job file would take it for a variable
-		return exitUsage, errors.New("copy cannot use a password that contains ${ from the environment or a password file; put it into the URL, with %24 for $")
+		return c, errors.New("copy cannot use a password that contains ${ from the environment or a password file; put it into the URL, with %24 for $")
+	}
+	return c, nil
+}
+
+// defineTable completes the copy of a single table, or says which flags do not apply to it.
+func (r *copyRequest) defineTable(c *jobgen.Copy) error {
+	if r.allObjects || r.privileges {
+		return errors.New("--all-objects and --privileges are for a copy between databases, without a table in their URLs")
+	}
+	if r.tables != nil || r.exclude != nil || r.noConstraints || r.restart || r.follows || r.cutover {
+		return errors.New("--tables, --exclude, --no-constraints, --restart, --follow and --cutover are for a copy from a database, without a table in its URL, to a database or a folder")
+	}
+	c.Name = r.name(c.From, c.To)
+	c.WriteRequest = plugin.WriteRequest{Keys: r.keys, Replace: r.replace, Evolve: r.evolve, Format: r.format}
+	c.Snapshot = true
+	return nil
+}
+
+// copy returns an exit code. Its error has not been printed.
+func (r *copyRequest) copy(ctx context.Context, t *terminal) (int, error) {
+	c, err := r.define(t)
+	if err != nil {
+		return exitUsage, err
 	}
 	if !c.To.Stream && !r.print {
 		r.run.scan = r.run.newScanStatus(t, t.names.Load().Source)
@@ -161,19 +185,13 @@ func (r *copyRequest) copy(ctx context.Context, t *terminal) (int, error) {
 		r.run.scan.begin(ctx, "Opening")
 	}
 	if c.From.IsDatabase() && c.To.TakesTables() {
-		r.watchStart(r.databaseName(c.From, c.To))
+		r.attempt.name = r.databaseName(c.From, c.To)
 		return r.copyDatabase(ctx, t, c)
 	}
-	if r.allObjects || r.privileges {
-		return exitUsage, errors.New("--all-objects and --privileges are for a copy between databases, without a table in their URLs")
+	if err := r.defineTable(&c); err != nil {
+		return exitUsage, err
 	}
-	if r.tables != nil || r.exclude != nil || r.noConstraints || r.run.restart || r.follows || r.cutover {
-		return exitUsage, errors.New("--tables, --exclude, --no-constraints, --restart, --follow and --cutover are for a copy from a database, without a table in its URL, to a database or a folder")
-	}
-	c.Name = r.name(c.From, c.To)
-	r.watchStart(c.Name)
-	c.WriteRequest = plugin.WriteRequest{Keys: r.keys, Replace: r.replace, Evolve: r.evolve, Format: r.format}
-	c.Snapshot = true
+	r.attempt.name = c.Name
 	err = r.copyTable(ctx, t, c)
 	switch failed, reported := errors.AsType[jobError](err); {
 	case err == nil:
@@ -239,37 +257,23 @@ func (r *copyRequest) copyTable(ctx context.Context, t *terminal, c jobgen.Copy)
 		r.run.digest = nil
 		r.run.plainLog = r.run.plainLog || t.err.screen
 	}
-	r.run.appends = !c.To.Stream && !c.To.IsFile() && c.To.URL == ""
+	appends := !c.To.Stream && !c.To.IsFile() && c.To.URL == ""
 	return c.Run(ctx, jobgen.Runner{Out: t.out,
 		Note: func(m *advice.Message) { r.run.tell(t, "note: ", m) },
 		Warn: func(m *advice.Message) { r.run.tell(t, "warning: ", m) },
 		Scan: r.run.scan.begin,
-		Run: func(ctx context.Context, j *jobgen.Job) (err error) {
+		Run: func(ctx context.Context, j *jobgen.Job) error {
 			r.run.digest.flush(false)
-			var failed jobError
-			if r.run.text, err = jobgen.WithoutResolvedSecrets(j.Text, c.From, c.To); err != nil {
+			run, err := r.runOf(j.Text, c)
+			if err != nil {
 				return err
 			}
-			r.run.provisional = j.Provisional
-			r.run.guard = r.guard(c.Name, j)
-			r.run.cause = &failed.cause
-			failed.code = runJob(ctx, t, r.run)
-			if failed.code != exitOK {
-				return failed
+			kind := &tableCopy{copyRun: run, provisional: j.Provisional, appends: appends, guard: r.guard(c.Name, j)}
+			if code := runJob(ctx, t, r.run, kind); code != exitOK {
+				return jobError{code, kind.cause}
 			}
 			return nil
 		}})
-}
-
-// load returns the job file of a run.
-func (r runRequest) load(t *terminal) (*job.File, error) {
-	switch {
-	case r.text != nil:
-		return job.Parse("copy.conf", r.text, job.Options{Specs: submit.Specs}) // its places may have ${, which are no variables
-	case r.restore == restoreLast:
-		return r.loadToFind()
-	}
-	return t.loadFile(r.file, r.variables, r.restore != "")
 }
 
 // printCopy prints the job file of a copy, with the names of its connections.

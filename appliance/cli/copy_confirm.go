@@ -22,18 +22,14 @@ var errCutOver = errors.New("nothing was copied or deleted\n  with --restart, it
 var errOtherFiles = errors.New("nothing was copied or deleted; choose another folder, or add --yes to delete these files")
 
 // approve returns why a new run must not start because of what it would delete.
-func (r runRequest) approve(ctx context.Context, t *terminal, p *plan.Plan) error {
+func (*copyRun) approve(ctx context.Context, r *localRun, p *plan.Plan) error {
 	if r.restore != "" {
 		return nil
 	}
-	if r.follow != nil {
-		return r.follow.confirmStart(ctx, t, p)
-	}
 	refusals := p.RefusedDeletions(ctx)
-	isCopy := r.text != nil
 	var lists []error
 	for _, err := range refusals {
-		if refused, _ := errors.AsType[plugin.RefusedDeletion](err); isCopy && refused.Confirmable {
+		if refused, _ := errors.AsType[plugin.RefusedDeletion](err); refused.Confirmable {
 			lists = append(lists, refused)
 		}
 	}
@@ -52,7 +48,7 @@ func (f *followRun) confirmStart(ctx context.Context, t *terminal, p *plan.Plan)
 	if targetsAreEmpty(ctx, p.Pipelines[0]) {
 		return nil
 	}
-	if !f.restarts && !f.replaces {
+	if !f.restart && !f.replaces {
 		return fmt.Errorf("this copy was cut over at %s, so %w", f.lastCutover.Local().Format(boxTime), errCutOver)
 	}
 	warnOfCutover(t, f.lastCutover, "copying again")

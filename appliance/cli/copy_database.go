@@ -19,20 +19,20 @@ import (
 	"seikan/engine/plugin"
 )
 
-// copyDatabase copies the tables of a database. The same command resumes a copy that was interrupted.
-func (r *copyRequest) copyDatabase(ctx context.Context, t *terminal, c jobgen.Copy) (int, error) {
+// defineDatabase returns the copy of a database that the flags describe, or an error with its exit code.
+func (r *copyRequest) defineDatabase(ctx context.Context, t *terminal, c jobgen.Copy) (d jobgen.Database, code int, _ error) {
 	from, to := c.From, c.To
 	switch {
 	case len(r.keys) > 0:
-		return exitUsage, errors.New("--key is for one table; the tables of a database keep their own keys")
+		return d, exitUsage, errors.New("--key is for one table; the tables of a database keep their own keys")
 	case r.format != "" && to.StoresTables():
-		return exitUsage, errors.New("--format is for files, and the target is a database")
+		return d, exitUsage, errors.New("--format is for files, and the target is a database")
 	case r.cutover && !r.follows:
-		return exitUsage, errors.New("--cutover ends a copy that follows changes: add --follow")
+		return d, exitUsage, errors.New("--cutover ends a copy that follows changes: add --follow")
 	case from.Same(ctx, to):
-		return exitUsage, errors.New("the source and the target are the same database")
+		return d, exitUsage, errors.New("the source and the target are the same database")
 	}
-	d := jobgen.Database{
+	d = jobgen.Database{
 		Name:        r.databaseName(from, to),
 		From:        from,
 		To:          to,
@@ -51,18 +51,28 @@ func (r *copyRequest) copyDatabase(ctx context.Context, t *terminal, c jobgen.Co
 		Snapshot:    true,
 	}
 	if err := d.ChooseObjects(r.allObjects, r.privileges); err != nil {
-		return exitUsage, err
+		return d, exitUsage, err
 	}
 	notes, err := d.Choose(ctx, c.Choices)
 	if errors.As(err, new(jobgen.UsageError)) {
-		return exitUsage, err
+		return d, exitUsage, err
 	}
 	if err != nil {
-		return exitFailed, err
+		return d, exitFailed, err
 	}
 	printNotes(t, t.renderAll(notes)...)
 	if err := d.ChooseForms(ctx); err != nil && !r.print { // a printed job may run elsewhere
-		return exitFailed, err
+		return d, exitFailed, err
+	}
+	return d, exitOK, nil
+}
+
+// copyDatabase copies the tables of a database. The same command resumes a copy that was interrupted.
+func (r *copyRequest) copyDatabase(ctx context.Context, t *terminal, c jobgen.Copy) (int, error) {
+	from, to := c.From, c.To
+	d, code, err := r.defineDatabase(ctx, t, c)
+	if err != nil {
+		return code, err
 	}
 	shown := d
 	if r.print && r.masks != nil && !r.follows {
@@ -85,20 +95,24 @@ func (r *copyRequest) copyDatabase(ctx context.Context, t *terminal, c jobgen.Co
 	if r.print {
 		return exitOK, t.printCopy(text, from, to)
 	}
-	if r.run.text, err = jobgen.WithoutResolvedSecrets(text, from, to); err != nil {
+	run, err := r.runOf(text, c)
+	if err != nil {
 		return exitFailed, err
 	}
 	r.run.restore = restoreLast
-	r.run.byTable = true
-	var code int
+	if r.run.people != nil {
+		r.run.people.database = true
+	}
 	if r.follows {
-		code = r.follow(ctx, t, d.Slot())
+		f := &followRun{copyRun: run, cutover: r.cutover, verify: r.verify, yes: r.yes, replaces: r.replace, slot: d.Slot()}
+		if code = f.follow(ctx, t, r.run); !f.finished {
+			return code, nil
+		}
 	} else {
-		r.run.restart = r.run.restart || r.replace // staged rows would be old by then
-		code = runJob(ctx, t, r.run)
+		run.restart = r.restart || r.replace // staged rows would be old by then
+		code = runJob(ctx, t, r.run, &databaseCopy{run})
 	}
 	switch {
-	case r.follows && !r.run.follow.finished:
 	case code == exitCanceled && to.URL != "":
 		fmt.Fprintln(t.err, "note: the target may lack rows, indexes and constraints; the same command starts over and completes it")
 	case code != exitOK && !to.StoresTables() && !r.replace && r.cursors == nil:

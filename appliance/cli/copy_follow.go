@@ -3,6 +3,7 @@ package cli
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"sync"
 	"time"
@@ -20,11 +21,11 @@ import (
 // followRun is a copy of a database that follows its changes. Ctrl-C suspends its job, like SIGTERM. A cutover is a run of that job
 // which catches up and finishes.
 type followRun struct {
+	copyRun
 	cutover  bool
 	verify   bool    // the cutover compares all rows
 	yes      bool    // do not ask before rows of the target are deleted
 	replaces bool    // the user has asked to delete all of them
-	restarts bool    // the user has asked to start over
 	slot     string  // of PostgreSQL, or ""
 	digest   *digest // may be nil
 
@@ -37,11 +38,12 @@ type followRun struct {
 	result              state.Cutover // once the job has ended
 }
 
-// follow runs a copy until it is stopped, and then offers the cutover. It returns an exit code.
-func (r *copyRequest) follow(ctx context.Context, t *terminal, slot string) int {
-	f := &followRun{cutover: r.cutover, verify: r.verify, yes: r.yes, replaces: r.replace, restarts: r.run.restart, slot: slot}
-	f.digest = r.run.digest
-	r.run.follow, r.run.byTable = f, false
+// follow runs the copy until it is stopped, and then offers the cutover. It returns an exit code.
+func (f *followRun) follow(ctx context.Context, t *terminal, request runRequest) int {
+	f.digest = request.digest
+	if request.people != nil {
+		request.people.follow = f
+	}
 	running, stop := context.WithCancel(ctx)
 	defer stop()
 	interrupt := func() { // leaves ctx for the question and the cutover
@@ -51,16 +53,16 @@ func (r *copyRequest) follow(ctx context.Context, t *terminal, slot string) int 
 		stop()
 	}
 	t.onInterrupt.Store(&interrupt)
-	code := runJob(running, t, r.run)
+	code := runJob(running, t, request, f)
 	t.onInterrupt.Store(nil)
-	if asked := (&questioner{ctx: ctx, t: t}); f.suspended && !f.cutover && !r.run.json && ctx.Err() == nil && asked.possible() {
+	if asked := (&questioner{ctx: ctx, t: t}); f.suspended && !f.cutover && !request.json && ctx.Err() == nil && asked.possible() {
 		fmt.Fprintln(t.err, "The copy has stopped. A cutover copies the remaining changes, "+f.comparison()+", adds the constraints and ends the copy.\n"+
 			"Stop everything that writes to the source first.")
 		if asked.yes("Cut over now?") {
 			f.cutover = true
 			f.suspended = false
-			r.run.restart = false
-			code = runJob(ctx, t, r.run)
+			f.restart = false
+			code = runJob(ctx, t, request, f)
 		}
 	}
 	f.report(t, code)
@@ -106,17 +108,86 @@ func (f *followRun) report(t *terminal, code int) {
 	}
 }
 
-// requestCutover makes the run of a job that has just started a cutover, if the user has asked for one. f may be nil.
-func (f *followRun) requestCutover(ctx context.Context, jobs *state.Jobs, jobID string) error {
-	if f == nil || !f.cutover {
-		return nil
+// resumes continues an unfinished run even with another job file, because starting over would miss deleted rows.
+func (f *followRun) resumes(ctx context.Context, r *localRun, last lastOfJob) (_ bool, err error) {
+	keepsCutover := false
+	switch last.Status {
+	case state.Finished: // only a cutover finishes such a copy
+		withText, err := r.state.Jobs.Job(ctx, last.ID)
+		if err != nil {
+			return false, err
+		}
+		f.noteCutover(withText, r.jobFile)
+	case state.Failed:
+		if f.lastCutover, err = r.state.LastFinished(ctx, last.same); err != nil {
+			return false, err
+		}
+		keepsCutover = !f.lastCutover.IsZero() // the run has not changed the target
 	}
-	_, err := jobs.RequestCutover(context.WithoutCancel(ctx), jobID, state.CutoverOptions{Verify: f.verify})
-	return err
+	if !last.unfinished() || keepsCutover || f.restart {
+		if abandoned, err := f.abandon(ctx, r, last); abandoned || err != nil {
+			return false, err
+		}
+	}
+	r.sayResumed(last, "was stopped")
+	return true, nil
 }
 
-// begin is called when the job has started. Unless quiet, it says when all tables are copied. The caller must call end.
-func (f *followRun) begin(ctx context.Context, t *terminal, jobs *state.Jobs, run *master.LocalRun, p *plan.Plan, quiet bool) (end func()) {
+func (f *followRun) approve(ctx context.Context, r *localRun, p *plan.Plan) error {
+	r.scan.end() // a question may follow
+	r.digest.flush(false)
+	if r.restore != "" {
+		return nil
+	}
+	return f.confirmStart(ctx, r.t, p)
+}
+
+func (f *followRun) refused(ctx context.Context, r *localRun, err error) int {
+	switch {
+	case errors.Is(err, errCutOver) && f.repeatsCutover:
+		fmt.Fprintln(r.t.err, err)
+		if f.verify {
+			fmt.Fprintln(r.t.err, "warning: this command has compared no rows, because --verify applies only to the cutover itself")
+		}
+		return exitOK
+	case errors.Is(err, errDeclined), errors.Is(err, errStaysCutOver):
+		fmt.Fprintln(r.t.err, err)
+		return exitCanceled
+	}
+	return f.copyRun.refused(ctx, r, err)
+}
+
+// begin makes the run a cutover if the user has asked for one.
+func (f *followRun) begin(ctx context.Context, r *localRun) error {
+	if f.cutover {
+		_, err := r.state.Jobs.RequestCutover(context.WithoutCancel(ctx), r.run.JobID(), state.CutoverOptions{Verify: f.verify})
+		if err != nil {
+			return err
+		}
+	}
+	return f.copyRun.begin(ctx, r)
+}
+
+func (f *followRun) wait(ctx context.Context, r *localRun) (master.Outcome, error) {
+	defer f.watch(ctx, r.t, r.state.Jobs, r.run, r.plan, r.quiet)()
+	return r.t.wait(ctx, r.run, r.plan.Env.Streaming, true)
+}
+
+func (f *followRun) end(ctx context.Context, r *localRun, out master.Outcome) int {
+	f.suspended = errors.As(out.Err, new(*master.SuspendedError))
+	f.finished = out.Job.Status == state.Finished
+	switch {
+	case f.suspended:
+		r.reportSuspended(ctx, out)
+		return exitCanceled
+	case out.Job.Status == state.Failed:
+		return r.endCopy(ctx, out, "after fixing the cause, the same command resumes the copy; with --restart, it starts over")
+	}
+	return r.reportEnd(ctx, r.t, r.store(), r.log, out)
+}
+
+// watch is called when the job has started. Unless quiet, it says when all tables are copied. The caller must call end.
+func (f *followRun) watch(ctx context.Context, t *terminal, jobs *state.Jobs, run *master.LocalRun, p *plan.Plan, quiet bool) (end func()) {
 	f.job = run.JobID()
 	if source, ok := p.Pipelines[0].Source.Source.(plugin.Releaser); ok {
 		f.retained = source.Retained()

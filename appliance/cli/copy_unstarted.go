@@ -14,13 +14,6 @@ type copyAttempt struct {
 	refusal error // why the job was not accepted; may be nil
 }
 
-// watchStart notes from here on whether the job with a name starts.
-func (r *copyRequest) watchStart(name string) {
-	r.attempt.name = name
-	r.run.begun = func(string) { r.attempt.started = true }
-	r.run.refused = func(err error) { r.attempt.refusal = err }
-}
-
 // recordUnstarted lets seikan jobs list a copy that has failed without a job.
 func (r *copyRequest) recordUnstarted(ctx context.Context, t *terminal, code int, cause error) {
 	if cause == nil {

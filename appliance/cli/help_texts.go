@@ -100,8 +100,9 @@ const runExamples = `  seikan run job.conf
   seikan connectors Http                   # explains the options, including those for paging
   seikan check job.conf --sample 5         # shows the first rows, and writes nothing`
 
-const verifyExamples = `  # Compare a copy: the same arguments with --print give its job file.
-  seikan copy mysql://app@old/shop postgresql://app@new/shop --print > shop.conf
+const verifyExamples = `  # Compare a copy, with its arguments.
+  seikan verify mysql://app@old/shop postgresql://app@new/shop
+
   seikan verify shop.conf
   seikan verify shop.conf --schema    # indexes and constraints instead of rows
   seikan verify shop.conf --repair    # makes the target equal, after confirmation

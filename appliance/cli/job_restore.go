@@ -67,10 +67,7 @@ func restoreHere(ctx context.Context, t *terminal, r runRequest, output string) 
 		return err
 	}
 	r.setOutput(output)
-	if code := runJob(ctx, t, r); code != exitOK {
-		return coded{code: code}
-	}
-	return nil
+	return exitWith(runJob(ctx, t, r, &fileRun{}))
 }
 
 // restoreFlags adds the flags for how to restore a job.

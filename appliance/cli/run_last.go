@@ -30,124 +30,96 @@ func (r runRequest) loadToFind() (*job.File, error) {
 	return job.Load(r.file, opts)
 }
 
-// restoreAction is what --restore last does after the last run of a job.
-type restoreAction uint8
-
-const (
-	startNew restoreAction = iota
-	resume
-	leaveRunning
-)
-
-// afterLast decides by the status of the last run.
-func afterLast(s state.Status) restoreAction {
-	switch {
-	case !s.Ended():
-		return leaveRunning
-	case s == state.Failed, s == state.SavepointDone:
-		return resume
-	}
-	return startNew // FINISHED, or canceled by somebody who did not want it to continue
+// lastOfJob is the last run of a job, without its text.
+type lastOfJob struct {
+	state.Job
+	same      submit.Identity
+	suspended bool // it was stopped with its process
 }
 
-// last replaces --restore last by the id of the last run if that did not finish, and otherwise removes it. It returns the job file
-// with the variables that apply. No other process starts the same job in this way until recorded is called.
-func (r *runRequest) last(ctx context.Context, t *terminal, l *local.State, file *job.File) (_ *job.File, recorded func(), code int) {
-	fail := func(code int, err error) (*job.File, func(), int) {
-		if recorded != nil {
-			recorded()
-		}
-		t.show(err, submit.Excerpts(file))
-		return file, nil, code
-	}
-	j, err := submit.FromFile(r.request(), file)
+// unfinished is false for a run that has finished, or was canceled by somebody who did not want it to continue.
+func (l lastOfJob) unfinished() bool {
+	return l.Status == state.Failed || l.Status == state.SavepointDone
+}
+
+// chooseLast replaces --restore last by the ID of the last run if that is resumed, and otherwise removes it. No other process starts
+// the same job in this way until unlock is called, which is also necessary after a failure.
+func (r *localRun) chooseLast(ctx context.Context) (unlock func(), failure coded) {
+	unlocked := func() {}
+	j, err := submit.FromFile(r.request(), r.jobFile)
 	if err != nil {
-		return fail(exitConfig, err)
+		return unlocked, coded{exitConfig, err}
 	}
 	same := j.Identity()
 	if same == (submit.Identity{}) {
-		return fail(exitUsage, errors.New("--restore last looks for the last run by the name of the job: give it one with env { job.name = … } or -n"))
+		err := errors.New("--restore last looks for the last run by the name of the job: give it one with env { job.name = … } or -n")
+		return unlocked, coded{exitUsage, err}
 	}
-	if recorded, err = l.Exclusive(ctx, same); err != nil {
-		return fail(exitFailed, err)
+	if unlock, err = r.state.Exclusive(ctx, same); err != nil {
+		return unlocked, coded{exitFailed, err}
 	}
-	last, found, err := l.Last(ctx, same)
+	if r.restore, failure = r.runToResume(ctx, same); failure.err != nil || r.file == "" {
+		return unlock, failure
+	}
+	return unlock, r.reload(ctx)
+}
+
+// runToResume returns the ID of the last run of a job, or "" if a new run starts.
+func (r *localRun) runToResume(ctx context.Context, same submit.Identity) (id string, failure coded) {
+	last, found, err := r.state.Last(ctx, same)
+	if err != nil || !found {
+		return "", coded{exitFailed, err}
+	}
+	if !last.Status.Ended() {
+		since := last.Submitted.Local().Format(boxTime)
+		return "", coded{exitRunning, fmt.Errorf("%s is not started again: job %s has been running since %s", same, last.ID, since)}
+	}
+	suspended, err := master.WasSuspended(ctx, r.state.Jobs, last)
 	if err != nil {
-		return fail(exitFailed, err)
+		return "", coded{exitFailed, err}
 	}
-	do := startNew
-	if found {
-		do = afterLast(last.Status)
+	if resumes, err := r.kind.resumes(ctx, r, lastOfJob{last, same, suspended}); err != nil || !resumes {
+		return "", coded{exitFailed, err}
 	}
-	if r.follow != nil && last.Status == state.Finished { // only a cutover finishes such a copy
-		if last, err = l.Jobs.Job(ctx, last.ID); err != nil { // with its text
-			return fail(exitFailed, err)
-		}
-		r.follow.noteCutover(last, file)
+	return last.ID, coded{}
+}
+
+const stoppedBySignal = "was stopped by SIGTERM"
+
+// sayResumed says that a run is resumed. ifSuspended describes its end if it was stopped with its process.
+func (r *localRun) sayResumed(last lastOfJob, ifSuspended string) {
+	if r.quiet {
+		return
 	}
-	if r.follow != nil && last.Status == state.Failed {
-		if r.follow.lastCutover, err = l.LastFinished(ctx, same); err != nil {
-			return fail(exitFailed, err)
-		}
-		if !r.follow.lastCutover.IsZero() { // the target is still that of the cutover
-			do, r.abandoned = startNew, &last
-		}
+	ended := "failed"
+	if last.Status == state.SavepointDone {
+		ended = "was stopped with a savepoint"
+	} else if last.suspended {
+		ended = ifSuspended
 	}
-	if do == resume && r.text == nil && r.restart {
-		do = startNew
-	}
-	if do == resume && r.text != nil {
-		if resumable, err := resumableCopy(ctx, l, last.ID, file); err != nil {
-			return fail(exitFailed, err)
-		} else if !resumable && r.follow == nil || r.restart { // starting over would miss deleted rows
-			do, r.abandoned = startNew, &last
-		}
-	}
-	if do == startNew && found && r.onlyNew && last.Status != state.Finished {
-		if abandoned, err := l.Abandon(ctx, same, last.ID); err != nil {
-			return fail(exitFailed, err)
-		} else if !abandoned { // starting over would duplicate rows
-			do, r.abandoned = resume, nil
-		}
-	}
+	fmt.Fprintf(r.t.err, "resuming job %s, which %s at %s\n", last.ID, ended, last.Finished.Local().Format(boxTime))
+}
+
+// reload reads the job file with the variables that apply. A resumed run keeps its own.
+func (r *localRun) reload(ctx context.Context) (failure coded) {
 	given, _ := job.ParseVariables(r.variables) // checked before
-	switch do {
-	case leaveRunning:
-		return fail(exitRunning, fmt.Errorf("%s is not started again: job %s has been running since %s", same, last.ID, last.Submitted.Local().Format(boxTime)))
-	case startNew:
-		r.restore = ""
-	case resume:
-		r.restore = last.ID
-		before, err := l.Variables(ctx, last.ID)
+	if r.restore != "" {
+		before, err := r.state.Variables(ctx, r.restore)
 		if err != nil {
-			return fail(exitFailed, err)
-		}
-		if !r.quiet {
-			ended := "failed"
-			if last.Status == state.SavepointDone {
-				ended = "was stopped with a savepoint"
-			} else if strings.HasPrefix(last.Error, new(master.SuspendedError).Error()) {
-				ended = "was stopped"
-				if r.follow == nil {
-					ended += " by SIGTERM"
-				}
-			}
-			fmt.Fprintf(t.err, "resuming job %s, which %s at %s\n", last.ID, ended, last.Finished.Local().Format(boxTime))
+			return coded{exitFailed, err}
 		}
 		if differs(given, before) {
-			old, now := runRequest{shown: before}, *r
-			fmt.Fprintf(t.err, "warning: the resumed run keeps its own variables, %s. Then run the command again for %s\n", strings.Join(old.flags(), " "), strings.Join(now.flags(), " "))
+			old, now := strings.Join(runRequest{shown: before}.flags(), " "), strings.Join(r.flags(), " ")
+			fmt.Fprintf(r.t.err, "warning: the resumed run keeps its own variables, %s. Then run the command again for %s\n", old, now)
 		}
 		maps.Copy(given, before)
 	}
-	if r.text != nil {
-		return file, recorded, exitOK
+	var err error
+	if r.jobFile, err = r.t.loadWith(r.file, given, nil, r.restore != ""); err != nil {
+		return coded{exitConfig, err}
 	}
-	if file, err = t.loadWith(r.file, given, nil, r.restore != ""); err != nil {
-		return fail(exitConfig, err)
-	}
-	r.shown, r.secret = submit.OpenVariables(file, given)
-	return file, recorded, exitOK
+	r.shown, r.secret = submit.OpenVariables(r.jobFile, given)
+	return coded{}
 }
 
 // differs reports whether a variable was given a different value than before.

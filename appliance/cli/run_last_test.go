@@ -48,7 +48,7 @@ func TestASecondRunThatAddsTheSameRowsSaysSo(t *testing.T) {
 func TestAClusterWarnsOfASecondRunThatAddsTheSameRows(t *testing.T) {
 	b := newBench(t)
 	c := b.startDev(1)
-	job := runTwice(b, "env { job.mode = BATCH }", func(args ...string) result { return c.run(append([]string{"job", "submit", "--wait"}, args...)...) })
+	job := runTwice(b, "# a job needs no env", func(args ...string) result { return c.run(append([]string{"job", "submit", "--wait"}, args...)...) })
 	c.run("job", "submit", job, "--job-id", id, "-i", "to=b,mode=APPEND_DATA").check(t, 0, nil, nil)
 	c.dev.waitFor("the end of the job", func() bool { return strings.Contains(c.run("job", "show", id).out, "FINISHED") })
 	c.run("job", "show", id).check(t, 0, []string{"WARNING this job ran before and wrote 2 rows"}, nil)

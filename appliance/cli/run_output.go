@@ -60,7 +60,7 @@ func (r runRequest) tell(t *terminal, label string, message error) {
 
 // warnOfPlan prints the warnings of a plan.
 func (r runRequest) warnOfPlan(t *terminal, warnings conf.Diagnostics, text func(file string) []byte) {
-	if r.digest != nil && r.text != nil {
+	if r.digest != nil && r.file == "" {
 		for _, p := range warnings {
 			r.digest.addMessage("warning: ", t.withoutJobFile(p))
 		}
@@ -130,11 +130,14 @@ func (r runRequest) seaTunnelLog(t *terminal, log *slog.Logger, id string) *slog
 
 // textOutput is the output of copy and run for people: the created tables, the report, and a last line.
 type textOutput struct {
-	began      time.Time // when the command did
-	redirected bool      // scripts may read the output
-	target     string    // of a copy
-	oneFile    bool      // target names the only file
-	fileSinks  []string  // names of the vertices that write files
+	began      time.Time      // when the command did
+	redirected bool           // scripts may read the output
+	target     string         // of a copy
+	oneFile    bool           // target names the only file
+	fileSinks  []string       // names of the vertices that write files
+	database   bool           // all its tables are copied
+	follow     *followRun     // nil unless the copy follows changes
+	files      *file.Activity // of the job
 	missing    missingTables
 	ending     *ending // nil until a job has ended without an error
 }
@@ -152,14 +155,13 @@ func (o *textOutput) begin(ctx context.Context, t *terminal, r runRequest, p *pl
 			}
 		}
 	}
-	isDatabase := r.byTable || r.follow != nil
-	if r.digest == nil || (tables <= shownExamples && !isDatabase) {
+	if r.digest == nil || (tables <= shownExamples && !o.database) {
 		o.missing = findMissingTables(ctx, p)
 	}
 	if r.digest != nil {
-		r.digest.setEndless(p.Env.Streaming && (r.follow == nil || !r.follow.cutover))
+		r.digest.setEndless(p.Env.Streaming && (o.follow == nil || !o.follow.cutover))
 	}
-	if p.Env.Streaming && r.follow == nil {
+	if p.Env.Streaming && o.follow == nil {
 		fmt.Fprintf(t.err, "Job %s is running. Press Ctrl-C to cancel it.\n", id)
 	}
 }
@@ -168,7 +170,7 @@ func (o *textOutput) begin(ctx context.Context, t *terminal, r runRequest, p *pl
 func (o *textOutput) report(ctx context.Context, t *terminal, r runRequest, l jobStore, j state.Job, stored *report.Report) {
 	created := o.missing.created(ctx, j.Status == state.Finished)
 	if !o.redirected && !o.oneFile {
-		created = append(created, createdFiles(r.files)...)
+		created = append(created, createdFiles(o.files)...)
 	}
 	r.digest.flush(false)
 	for _, line := range created {
@@ -190,7 +192,7 @@ func (o *textOutput) report(ctx context.Context, t *terminal, r runRequest, l jo
 	if j.Status == state.Failed {
 		return
 	}
-	o.ending = &ending{status: j.Status, report: stored, target: o.target, took: time.Since(o.began), followed: r.follow != nil,
+	o.ending = &ending{status: j.Status, report: stored, target: o.target, took: time.Since(o.began), followed: o.follow != nil,
 		redirected: o.redirected, fileSinks: o.fileSinks}
 	if o.ending.resumed = r.restore != ""; o.ending.resumed {
 		o.ending.took = j.Finished.Sub(j.Started)

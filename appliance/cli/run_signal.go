@@ -3,7 +3,6 @@ package cli
 import (
 	"context"
 	"fmt"
-	"log/slog"
 	"strings"
 	"syscall"
 
@@ -28,20 +27,21 @@ func (t *terminal) wait(ctx context.Context, run *master.LocalRun, streaming, ke
 	return run.Wait(running)
 }
 
-// reportSuspended says how to resume a job that SIGTERM has stopped, and what the servers keep for it.
-func reportSuspended(log *slog.Logger, r runRequest, out master.Outcome, suspended *master.SuspendedError) {
+// reportSuspended prints the report of a job that was stopped with its process.
+func (r *localRun) reportSuspended(ctx context.Context, out master.Outcome) {
+	r.printReport(ctx, r.t, r.store(), out.Job)
 	if out.Dirty > 0 && r.digest == nil {
-		log.Warn(fmt.Sprintf("%d rejected rows", out.Dirty))
+		r.log.Warn(fmt.Sprintf("%d rejected rows", out.Dirty))
 	}
-	if r.follow != nil {
-		r.follow.suspended = true
-		return
-	}
-	resume := r.restoreCommand(out.Job.ID)
+}
+
+// sayHowToResume says how to resume a job that SIGTERM has stopped, and what the servers keep for it.
+func (r *localRun) sayHowToResume(id string, suspended *master.SuspendedError) {
+	resume := r.restoreCommand(id)
 	if r.temporary != nil {
 		r.temporary.keep = true
 		resume = "SEIKAN_STATE_DIR=" + shellWord(r.temporary.dir) + " " + resume
 	}
-	lines := append([]string{fmt.Sprintf("job %s was stopped by SIGTERM. To resume it: %s", out.Job.ID, resume)}, suspended.Retained...)
-	log.Warn(strings.Join(lines, "\n  "))
+	lines := append([]string{fmt.Sprintf("job %s was stopped by SIGTERM. To resume it: %s", id, resume)}, suspended.Retained...)
+	r.log.Warn(strings.Join(lines, "\n  "))
 }

@@ -309,3 +309,10 @@ func TestExamplesRun(t *testing.T) {
 		b.run(append([]string{"run"}, args...)...).check(t, 0, []string{"end with state FINISHED"}, nil)
 	}
 }
+
+func TestAJobFileNeedsNoEnv(t *testing.T) {
+	b := newBench(t)
+	job := b.file("job.conf", "source { FakeSource { row.num = 2, schema { fields { id = int } } } }\nsink { Console {} }")
+	b.run("check", job).check(t, 0, []string{"is valid"}, nil)
+	b.run("run", job, "--strict").check(t, 0, []string{"end with state FINISHED"}, nil)
+}

@@ -16,6 +16,7 @@ import (
 	"seikan/db/state"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/manage/schedule"
+	"seikan/engine/runtime/master"
 )
 
 // errNotDue: nothing has to be started.
@@ -131,17 +132,18 @@ func (r scheduledRun) run(ctx context.Context, t *terminal, s state.SavedJob, ti
 	defer func() { t.err.w = screen }()
 	for {
 		id := ""
-		begun := func(job string) {
-			id = job
-			if job == s.JobID {
+		begun := func(run *master.LocalRun) {
+			id = run.JobID()
+			if id == s.JobID {
 				return
 			}
-			if err := withSchedules(ctx, t, func(jobs *state.Jobs) error { return setJob(ctx, jobs, s, job) }); err != nil {
+			if err := withSchedules(ctx, t, func(jobs *state.Jobs) error { return setJob(ctx, jobs, s, id) }); err != nil {
 				fmt.Fprintf(t.err, "warning: the schedule does not show the resumed job: %v\n", err)
 			}
 		}
-		code = runJob(ctx, t, runRequest{file: r.File, name: r.Name, id: s.JobID, scheduled: true,
-			restore: restoreLast, restart: !schedule.Resumes(s, true), variables: append(startVariables(start), r.Variables...), begun: begun})
+		request := runRequest{file: r.File, name: r.Name, id: s.JobID, scheduled: true, restore: restoreLast}
+		request.variables = append(startVariables(start), r.Variables...)
+		code = runJob(ctx, t, request, &fileRun{restart: !schedule.Resumes(s, true), begun: begun})
 		if code != exitOK || id == s.JobID {
 			return code, nil
 		}

@@ -125,7 +125,7 @@ func compatSubmit(ctx context.Context, t *terminal, a compatArgs, local bool) in
 	if a.has("close-job") { // the job should keep running when the client stops
 		r.log(t).Warn("-cj is ignored in local mode: the job runs in this process and ends with it")
 	}
-	return t.compatCode(runJob(ctx, t, r))
+	return t.compatCode(runJob(ctx, t, r, &fileRun{}))
 }
 
 // compatCode turns an exit code of the native commands into SeaTunnel's. A job that was canceled on purpose is not a failure;

@@ -10,14 +10,10 @@ import (
 	"slices"
 	"strings"
 
-	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/job"
-	"seikan/engine/manage/jobgen"
 	"seikan/engine/manage/submit"
-	"seikan/engine/plugin"
 	"seikan/engine/runtime/cutover"
-	"seikan/engine/runtime/master"
 )
 
 const rule = "==============================================================================="
@@ -57,28 +53,14 @@ func configError(t *terminal, log *slog.Logger, r runRequest, err error, file *j
 // jobFailed prints why a job failed and how to resume it.
 func jobFailed(t *terminal, log *slog.Logger, r runRequest, id string, err error) {
 	resume := "to resume it after fixing the cause: " + r.restoreCommand(id)
-	var appended int64
-	if partial, ok := errors.AsType[*master.PartialError](err); ok && r.text != nil && partial.Appended > 0 {
-		appended = partial.Appended
-		err = partial.Err // without the remedy for a job file
-	}
-	switch {
-	case r.guard != nil && r.guard.left > 0:
-		resume = "the copy has left " + quantity(r.guard.left, "row") + " in the target. To repeat it after fixing the cause, " + leftRowsRemedy
-	case r.guard == nil && appended > 0 && !r.resumes:
-		resume = "the copy has left " + quantity(appended, "row") + " in the target, which the same command would add again: " +
-			"delete them first, or add --replace to replace all rows of the target"
-	case r.follow != nil:
-		resume = "after fixing the cause, the same command resumes the copy; with --restart, it starts over"
-	case r.text != nil && r.restore != "" && !r.onlyNew && retry.IsPermanent(err):
-		resume = "this run has resumed an earlier one. If the source or the target has changed since, run the same command again: it starts over"
-	case r.text != nil && plugin.MismatchOf(err) != nil:
-		resume = jobgen.SkipAdvice
-	case r.text != nil:
-		resume = "after fixing the cause, run the same command again"
-	case !r.compat && !r.cluster:
+	if !r.compat && !r.cluster {
 		resume += "\n  in cron, use --restore last: it resumes the last run if it failed, and otherwise starts a new one"
 	}
+	showFailure(t, log, r, id, err, resume)
+}
+
+// showFailure prints the error of a job, and then how to resume it.
+func showFailure(t *terminal, log *slog.Logger, r runRequest, id string, err error, resume string) {
 	if r.compat {
 		log.Error(block(fatal, fatalReason, err.Error()+"\n\n"+resume))
 		return

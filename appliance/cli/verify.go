@@ -4,11 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"log/slog"
 	"slices"
-	"strings"
-	"text/tabwriter"
 
 	"github.com/spf13/cobra"
 
@@ -22,10 +19,12 @@ func verifyCommand(t *terminal) *cobra.Command {
 	r := verifyRequest{}
 	o := &r.Options
 	c := &cobra.Command{
-		Use:   "verify JOB",
+		Use:   "verify JOB | SOURCE TARGET",
 		Short: "Compare the rows of a job's target with those of its source",
 		Long: "JOB is a job file, the ID of a run, or the name of a job of this machine or, with -m cluster, of a cluster.\n" +
 			"A name means the run that has not ended or, if all have ended, the newest one.\n\n" +
+			"SOURCE and TARGET are those of seikan copy. Repeat the flags that have defined the copy, such as --tables, --query, --mask,\n" +
+			"--type and --set. This form never writes, so it has no --repair.\n\n" +
 			"Verify reads the source of the job again, with its transforms, and compares the rows with those in the target. It prints\n" +
 			"the rows that differ, and changes them only with --repair. The job may be running. Rows are found by the key of the\n" +
 			"table; rows of files, and of tables without a key, are compared as a whole unless --key names a column.\n\n" +
@@ -33,7 +32,13 @@ func verifyCommand(t *terminal) *cobra.Command {
 			"other objects. It prints each difference, with a statement that removes it if there is one.\n\n" +
 			"Exit codes: 0 no differences, 1 rows or definitions differ or cannot be read, 3 the file is invalid.",
 		Example: verifyExamples,
-		Args:    exactlyOne("a job file, or the name or id of a job"),
+		Args: func(c *cobra.Command, args []string) error {
+			if len(args) == 1 || (len(args) == 2 && args[1] != "") {
+				return nil
+			}
+			return coded{exitUsage, errors.New("verify expects a job file, the name or id of a job, or a source and a target; " +
+				"see seikan verify --help")}
+		},
 	}
 	c.Flags().StringArrayVarP(&r.variables, "variable", "i", nil, "set `key=value` for ${key} in the file (repeatable)")
 	c.Flags().StringSliceVarP(&o.Keys, "key", "k", nil, "`COLUMN` that identifies a row (repeatable)")
@@ -43,6 +48,8 @@ func verifyCommand(t *terminal) *cobra.Command {
 	c.Flags().BoolVar(&r.schema, "schema", false, "compare the definitions of the tables instead of their rows")
 	c.Flags().BoolVarP(&r.yes, "yes", "y", false, "do not ask for confirmation")
 	r.output, r.place = outputFlag(c), scopeFlags(c, "", "whose job JOB is")
+	var copied copyRequest
+	copyFlags := addCopyFlags(c, &copied)
 	c.RunE = func(c *cobra.Command, args []string) error {
 		if o.Limit < 1 {
 			return coded{exitUsage, fmt.Errorf("--limit %d: expected at least 1", o.Limit)}
@@ -58,10 +65,14 @@ func verifyCommand(t *terminal) *cobra.Command {
 		if !c.Flags().Changed("wait") {
 			o.Wait = -1
 		}
-		if code := r.run(c.Context(), t, args[0]); code != exitOK {
-			return coded{code: code}
+		if len(args) == 2 {
+			copied.source, copied.target = args[0], args[1]
+			return r.verifyCopy(c.Context(), t, &copied)
 		}
-		return nil
+		if i := slices.IndexFunc(copyFlags, c.Flags().Changed); i >= 0 {
+			return coded{exitUsage, fmt.Errorf("--%s describes a copy: give its source and target instead of a job", copyFlags[i])}
+		}
+		return exitWith(r.run(c.Context(), t, args[0]))
 	}
 	return c
 }
@@ -207,149 +218,4 @@ func (r verifyRequest) agreed(ctx context.Context, t *terminal, results []verify
 		return false
 	}
 	return asked.yes("Repair now?")
-}
-
-func (r verifyRequest) print(t *terminal, results []verify.Compared) (err error) {
-	if *r.output == "json" {
-		return printViews(t, results, viewCompared)
-	}
-	for i, c := range results {
-		if i > 0 {
-			fmt.Fprintln(t.out)
-		}
-		err = errors.Join(err, printCompared(t.out, c))
-	}
-	return err
-}
-
-// printCompared prints how the target of a job differs.
-func printCompared(w io.Writer, r verify.Compared) error {
-	result := "no differences"
-	if r.Differing > 0 {
-		result = counted(r.Differing, "row") + " with differences"
-	} else if !r.Equal() {
-		result = "not known to be equal"
-	} else if r.Outside > 0 {
-		result = "the rows of this run are equal"
-	}
-	if r.More && r.Differing > 0 {
-		result = "at least " + result
-	}
-	fmt.Fprintf(w, "%s: %s in the source, %s in the target, %s\n", printable(r.Place),
-		counted(r.Source, "row"), counted(r.Target+r.Outside, "row"), result)
-	if len(r.Missing) > 0 {
-		fmt.Fprintf(w, "not compared, because the target does not have them: %s\n", printable(strings.Join(r.Missing, ", ")))
-	}
-	if len(r.Rounded) > 0 {
-		fmt.Fprintf(w, "compared only with the lower precision of the target: %s\n", printable(strings.Join(r.Rounded, ", ")))
-	}
-	if r.Repeated > 0 {
-		fmt.Fprintf(w, "not in the target, because a later row of the source has the same key (%s): %s\n", printable(strings.Join(r.Keys, ", ")), counted(r.Repeated, "row"))
-	}
-	if r.Outside > 0 {
-		fmt.Fprintf(w, "not compared, because they may be from runs with other variables or dates: %s of the target\n", counted(r.Outside, "row"))
-	}
-	printRejected(w, "source", r.SourceRejected)
-	printRejected(w, "target", r.TargetRejected)
-	if r.Changing > 0 {
-		fmt.Fprintf(w, "not compared, because they kept changing: %s\n", counted(r.Changing, "row"))
-	}
-	if len(r.Rows) == 0 {
-		return nil
-	}
-	fmt.Fprintln(w)
-	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
-	for _, k := range r.Rows[0].Key {
-		fmt.Fprintf(table, "%s\t", printable(k.Column))
-	}
-	fmt.Fprintln(table, "DIFFERENCE")
-	for _, row := range r.Rows {
-		for _, k := range row.Key {
-			fmt.Fprintf(table, "%s\t", sideText(k.Text))
-		}
-		var parts []string
-		for _, c := range row.Changes {
-			parts = append(parts, fmt.Sprintf("%s: %s in the source, %s in the target", printable(c.Column), sideText(c.Source), sideText(c.Target)))
-		}
-		if row.Only != "" {
-			parts = []string{"only in the " + row.Only}
-		}
-		fmt.Fprintln(table, strings.Join(parts, "; "))
-	}
-	if err := table.Flush(); err != nil {
-		return err
-	}
-	if rest := r.Differing - int64(len(r.Rows)); rest > 0 || r.More {
-		fmt.Fprintln(w, "…")
-	}
-	return nil
-}
-
-func printRejected(w io.Writer, side string, r verify.Rejected) {
-	if r.Rows > 0 {
-		fmt.Fprintf(w, "not compared, because they were rejected: %s of the %s, such as: %s\n", counted(r.Rows, "row"), side, printable(r.First))
-	}
-}
-
-// sideText returns a value for a table.
-func sideText(text *string) string {
-	switch {
-	case text == nil:
-		return "∅"
-	case *text == "":
-		return `""`
-	}
-	return printable(*text)
-}
-
-// comparedView is the JSON of a comparison.
-type comparedView struct {
-	Sink           string           `json:"sink"`
-	Target         string           `json:"target"`
-	SourceRows     int64            `json:"source_rows"`
-	TargetRows     int64            `json:"target_rows"`
-	Differences    int64            `json:"differences"`
-	More           bool             `json:"more"`
-	Changing       int64            `json:"changing"`
-	Inserts        int64            `json:"inserts"` // of a repair
-	Updates        int64            `json:"updates"`
-	Deletes        int64            `json:"deletes"`
-	NotCompared    []string         `json:"not_compared,omitempty"`
-	Rounded        []string         `json:"rounded,omitempty"`
-	Repeated       int64            `json:"repeated_keys,omitempty"`
-	Outside        int64            `json:"outside,omitempty"`
-	SourceRejected int64            `json:"source_rejected,omitempty"`
-	TargetRejected int64            `json:"target_rejected,omitempty"`
-	Rows           []differenceView `json:"rows"`
-}
-
-type differenceView struct {
-	Key     map[string]*string       `json:"key"`
-	Only    string                   `json:"only_in,omitempty"`
-	Changes map[string]changedValues `json:"changes,omitempty"`
-}
-
-type changedValues struct {
-	Source *string `json:"source"`
-	Target *string `json:"target"`
-}
-
-func viewCompared(r verify.Compared) comparedView {
-	v := comparedView{Sink: r.Sink, Target: r.Place, SourceRows: r.Source, TargetRows: r.Target, Differences: r.Differing, More: r.More, Changing: r.Changing, Inserts: r.Missed, Updates: r.Changed, Deletes: r.Extra, NotCompared: r.Missing, Rows: []differenceView{}}
-	v.Rounded = r.Rounded
-	v.Repeated = r.Repeated
-	v.Outside = r.Outside
-	v.SourceRejected = r.SourceRejected.Rows
-	v.TargetRejected = r.TargetRejected.Rows
-	for _, row := range r.Rows {
-		d := differenceView{Key: map[string]*string{}, Only: row.Only, Changes: map[string]changedValues{}}
-		for _, k := range row.Key {
-			d.Key[k.Column] = k.Text
-		}
-		for _, c := range row.Changes {
-			d.Changes[c.Column] = changedValues{c.Source, c.Target}
-		}
-		v.Rows = append(v.Rows, d)
-	}
-	return v
 }

@@ -34,7 +34,7 @@ var Codes = []Code{
 	{"CFG-040", "Value rejected by the plugin", "The value has the right type, but the plugin cannot use it, such as a pattern that does not parse or a row that does not fit the schema.", "Correct the marked value; the message says what is wrong."},
 	{"CFG-041", "Plugin not supported", "The plugin runs Java or Groovy code, which this program cannot.", "Use the transform [Script](transform/Script.md) or [Sql](transform/Sql.md)."},
 	// The job as a whole.
-	{"CFG-050", "Missing or malformed section", "A job needs `env`, `source` and `sink`, and each plugin a name.", "Add the section that the message names."},
+	{"CFG-050", "Missing or malformed section", "A job needs `source` and `sink`, and each plugin a name. Job-wide settings belong in `env`.", "Add the section that the message names."},
 	{"CFG-051", "Invalid variable", "An argument of `-i` is not `name=value` and is ignored, or it sets a name that is reserved for sinks, such as `table_name`.", "Write `-i name=value`, or choose another name. See [variables](../job-files.md#variables)."},
 	{"CFG-052", "SQL job file error", "A statement of a SQL job file does not parse, or refers to a table that is not declared.", "Correct the marked statement. See [SQL job files](../job-files.md#sql)."},
 	{"CFG-053", "Encrypted option cannot be decrypted", "`shade.identifier` is unknown, its key is missing or wrong, or the value was not encrypted with it.", "Check `shade.identifier` and the key, and encrypt the file again with `seikan encrypt FILE`. See [secrets](../job-files.md#secrets)."},

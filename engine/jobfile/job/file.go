@@ -203,6 +203,10 @@ func (f *File) sections(problems *conf.Diagnostics) {
 		return
 	}
 	switch env := f.Root.Get("env"); {
+	case env == nil && !slices.ContainsFunc(f.Root.Fields, isMeantAsEnv):
+		// The section is stored and sent, because nodes of release 0.3.0 require it.
+		f.Env = &conf.Node{Kind: conf.Object, Pos: top}
+		f.Root.Set("env", top, f.Env)
 	case env == nil:
 		problems.Add(conf.Diagnostic{Code: codeSection, Pos: top, Message: "the job has no env section", Help: `add env { job.mode = "BATCH" }`})
 	case env.Value.Kind != conf.Object:
@@ -220,6 +224,17 @@ func (f *File) sections(problems *conf.Diagnostics) {
 				Labeled("did you mean %q?", strings.TrimSuffix(e.Key, "s")))
 		}
 	}
+}
+
+// isMeantAsEnv reports whether a field at the top level looks like a misspelled env, or like a setting outside it. Other fields
+// there may be values for substitutions.
+func isMeantAsEnv(field *conf.Field) bool {
+	isSetting := func(f *conf.Field) bool {
+		first, _, _ := strings.Cut(f.Key, ".")
+		return slices.Contains([]string{"job", "parallelism", "checkpoint"}, first)
+	}
+	isMisspelled := slices.Contains([]string{"env", "envs", "evn", "environment"}, strings.ToLower(field.Key))
+	return isMisspelled || isSetting(field) || slices.ContainsFunc(field.Value.Fields, isSetting)
 }
 
 func (f *File) plugins(section string, top conf.Pos, problems *conf.Diagnostics) []*conf.Node {

@@ -76,6 +76,17 @@ func (c Copy) Print(ctx context.Context) (*Job, error) {
 	return c.draft(ctx, LargeSample, true)
 }
 
+// ToCompare returns the job file with which Run would copy all rows now, to compare them with the target. It writes nothing.
+func (c Copy) ToCompare(ctx context.Context) (*Job, error) {
+	if err := c.checkCursors(); err != nil {
+		return nil, err
+	}
+	if c.To.hasFiles() { // the keys then only pair the compared rows
+		c.Keys = nil
+	}
+	return c.draft(ctx, plugin.WholeData, false)
+}
+
 // draft looks at about size bytes of the source, and at the target.
 func (c Copy) draft(ctx context.Context, size int64, printed bool) (*Job, error) {
 	if _, err := c.To.sinkBlock(c.WriteRequest); err != nil { // before any data is read

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"strconv"
 	"time"
 
 	"seikan/db/state"
@@ -83,6 +84,11 @@ func (r *LocalRun) end(ctx context.Context, status state.Status, cause error) (O
 	}
 	for _, s := range statusesBefore(status) {
 		if _, err := r.local.Jobs.SetStatus(ctx, r.job.ID, nil, s); err != nil && !errors.Is(err, state.ErrConflict) {
+			return out, err
+		}
+	}
+	if suspended {
+		if err := r.local.Jobs.Notes(r.job.ID).Set(ctx, suspendedNote, strconv.FormatInt(r.job.RunNo, 10)); err != nil {
 			return out, err
 		}
 	}

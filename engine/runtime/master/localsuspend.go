@@ -2,9 +2,11 @@ package master
 
 import (
 	"context"
+	"strconv"
 	"strings"
 	"time"
 
+	"seikan/db/state"
 	"seikan/engine/plugin"
 )
 
@@ -70,4 +72,13 @@ func (r *LocalRun) suspendedError() *SuspendedError {
 		}
 	}
 	return e
+}
+
+// suspendedNote is the key of a job's note with the number of the last run that Suspend has ended.
+const suspendedNote = "suspended run"
+
+// WasSuspended reports whether Suspend has ended a run. Releases before 0.4.0 did not record that.
+func WasSuspended(ctx context.Context, jobs *state.Jobs, run state.Job) (bool, error) {
+	number, err := jobs.Notes(run.ID).Get(ctx, suspendedNote)
+	return number == strconv.FormatInt(run.RunNo, 10), err
 }

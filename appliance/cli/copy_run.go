@@ -1,0 +1,178 @@
+package cli
+
+import (
+	"context"
+	"errors"
+
+	"seikan/db/state"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/job"
+	"seikan/engine/manage/jobgen"
+	"seikan/engine/manage/submit"
+	"seikan/engine/plan"
+	"seikan/engine/plugin"
+	"seikan/engine/runtime/master"
+)
+
+// copyRun has what the kinds of copy have in common.
+type copyRun struct {
+	text    []byte // of the job file
+	restart bool   // start over in any case
+	onlyNew bool   // the copy has --incremental
+	attempt *copyAttempt
+}
+
+// runOf returns the run of a generated job file.
+func (r *copyRequest) runOf(text []byte, c jobgen.Copy) (copyRun, error) {
+	text, err := jobgen.WithoutResolvedSecrets(text, c.From, c.To)
+	return copyRun{text: text, restart: r.restart, onlyNew: r.cursors != nil, attempt: &r.attempt}, err
+}
+
+func (c *copyRun) load(*localRun) (*job.File, error) { return c.parse() }
+
+func (c *copyRun) parse() (*job.File, error) {
+	return job.Parse("copy.conf", c.text, job.Options{Specs: submit.Specs}) // its places may have ${, which are no variables
+}
+
+func (c *copyRun) resumes(ctx context.Context, r *localRun, last lastOfJob) (resumes bool, err error) {
+	if last.unfinished() && !c.restart {
+		if resumes, err = resumableCopy(ctx, r.state, last.ID, r.jobFile); err != nil {
+			return false, err
+		}
+	}
+	if !resumes {
+		if abandoned, err := c.abandon(ctx, r, last); abandoned || err != nil {
+			return false, err
+		}
+	}
+	r.sayResumed(last, stoppedBySignal)
+	return true, nil
+}
+
+// abandon gives up the last run. It returns false if starting over would duplicate rows.
+func (c *copyRun) abandon(ctx context.Context, r *localRun, last lastOfJob) (bool, error) {
+	if c.onlyNew && last.Status != state.Finished {
+		if abandoned, err := r.state.Abandon(ctx, last.same, last.ID); !abandoned || err != nil {
+			return false, err
+		}
+	}
+	if last.unfinished() {
+		r.abandoned = &last.Job
+	}
+	return true, nil
+}
+
+func (c *copyRun) refused(ctx context.Context, r *localRun, err error) int {
+	c.attempt.refusal = err
+	if errors.Is(err, errOtherFiles) {
+		r.t.show(err, nil)
+		return exitUsage
+	}
+	return r.refused(ctx, err)
+}
+
+func (c *copyRun) begin(ctx context.Context, r *localRun) error {
+	c.attempt.started = true
+	r.announce(ctx)
+	return nil
+}
+
+func (*copyRun) wait(ctx context.Context, r *localRun) (master.Outcome, error) {
+	return r.t.wait(ctx, r.run, r.plan.Env.Streaming, false)
+}
+
+// endCopy is runKind.end with the remedy for a copy that has failed.
+func (r *localRun) endCopy(ctx context.Context, out master.Outcome, remedy string) int {
+	if out.Job.Status != state.Failed || errors.As(out.Err, new(*master.SuspendedError)) {
+		return r.end(ctx, out)
+	}
+	code := r.reportEnd(ctx, r.t, r.store(), r.log, out)
+	_, cause := appendedBy(out.Err)
+	showFailure(r.t, r.log, r.runRequest, out.Job.ID, cause, remedy)
+	return code
+}
+
+// appendedBy returns how many rows a failed job has left in its targets, and its error without the remedy for a job file.
+func appendedBy(err error) (rows int64, cause error) {
+	if partial, ok := errors.AsType[*master.PartialError](err); ok && partial.Appended > 0 {
+		return partial.Appended, partial.Err
+	}
+	return 0, err
+}
+
+// repeatRemedy is for a failed copy that can be repeated without doubling rows.
+func repeatRemedy(cause error) string {
+	if plugin.MismatchOf(cause) != nil {
+		return jobgen.SkipAdvice
+	}
+	return "after fixing the cause, run the same command again"
+}
+
+// tableCopy is the runKind of a copy of one table.
+type tableCopy struct {
+	copyRun
+	provisional bool       // see jobgen.Job
+	appends     bool       // it warns if an earlier copy wrote the same rows
+	guard       *loadGuard // nil unless it appends files to a table
+	cause       error      // why the job has failed
+}
+
+func (c *tableCopy) approve(ctx context.Context, r *localRun, p *plan.Plan) error {
+	if err := c.copyRun.approve(ctx, r, p); err != nil {
+		return err
+	}
+	return c.guard.approve(ctx, r.state.Jobs, p)
+}
+
+func (c *tableCopy) begin(ctx context.Context, r *localRun) error {
+	c.guard.begin(ctx, r.state.Jobs.Notes(r.run.JobID()), r.log)
+	err := c.copyRun.begin(ctx, r)
+	if c.appends {
+		warnOfRepeats(ctx, r.t, r.state, r.run.JobID(), r.plan)
+	}
+	return err
+}
+
+func (c *tableCopy) end(ctx context.Context, r *localRun, out master.Outcome) int {
+	c.guard.end(ctx, r.state.Jobs.Notes(out.Job.ID), r.log, out)
+	c.cause = out.Err
+	if startsOver := c.provisional && plugin.MismatchOf(out.Err) != nil; !startsOver {
+		return r.endCopy(ctx, out, c.remedy())
+	}
+	r.json = false // only the next job is reported
+	if r.digest != nil {
+		r.digest.discard()
+	}
+	return exitFailed
+}
+
+func (c *tableCopy) remedy() string {
+	appended, cause := appendedBy(c.cause)
+	switch {
+	case c.guard != nil && c.guard.left > 0:
+		return "the copy has left " + quantity(c.guard.left, "row") + " in the target. To repeat it after fixing the cause, " + leftRowsRemedy
+	case c.guard == nil && appended > 0 && !c.onlyNew:
+		return "the copy has left " + quantity(appended, "row") + " in the target, which the same command would add again: " +
+			"delete them first, or add --replace to replace all rows of the target"
+	}
+	return repeatRemedy(cause)
+}
+
+// databaseCopy is the runKind of a copy of all tables that does not follow changes.
+type databaseCopy struct{ copyRun }
+
+func (c *databaseCopy) wait(ctx context.Context, r *localRun) (master.Outcome, error) {
+	if !r.quiet && r.digest == nil {
+		defer showTables(r.t.err, len(r.plan.Pipelines[0].Source.Tables), r.run.Tables)()
+	}
+	return c.copyRun.wait(ctx, r)
+}
+
+func (c *databaseCopy) end(ctx context.Context, r *localRun, out master.Outcome) int {
+	_, cause := appendedBy(out.Err)
+	remedy := repeatRemedy(cause)
+	if r.restore != "" && !c.onlyNew && retry.IsPermanent(cause) {
+		remedy = "this run has resumed an earlier one. If the source or the target has changed since, run the same command again: it starts over"
+	}
+	return r.endCopy(ctx, out, remedy)
+}

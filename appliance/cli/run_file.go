@@ -1,0 +1,84 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"seikan/engine/jobfile/job"
+	"seikan/engine/plan"
+	"seikan/engine/runtime/master"
+)
+
+// fileRun is the runKind of a job file: for run, jobs restore, a schedule and seatunnel.sh.
+type fileRun struct {
+	restart bool                   // --restore last starts over in any case
+	begun   func(*master.LocalRun) // may be nil
+}
+
+func (*fileRun) load(r *localRun) (*job.File, error) {
+	if r.restore == restoreLast {
+		return r.loadToFind()
+	}
+	return r.t.loadFile(r.file, r.variables, r.restore != "")
+}
+
+func (f *fileRun) resumes(_ context.Context, r *localRun, last lastOfJob) (bool, error) {
+	if !last.unfinished() || f.restart {
+		return false, nil
+	}
+	r.sayResumed(last, stoppedBySignal)
+	return true, nil
+}
+
+func (*fileRun) approve(ctx context.Context, r *localRun, p *plan.Plan) error {
+	if r.restore != "" {
+		return nil
+	}
+	return errors.Join(p.RefusedDeletions(ctx)...)
+}
+
+func (*fileRun) refused(ctx context.Context, r *localRun, err error) int { return r.refused(ctx, err) }
+
+func (f *fileRun) begin(ctx context.Context, r *localRun) error {
+	if f.begun != nil {
+		f.begun(r.run)
+	}
+	r.announce(ctx)
+	if r.restore == "" && !r.quiet {
+		warnOfRepeats(ctx, r.t, r.state, r.run.JobID(), r.plan)
+	}
+	return nil
+}
+
+func (*fileRun) wait(ctx context.Context, r *localRun) (master.Outcome, error) {
+	return r.t.wait(ctx, r.run, r.plan.Env.Streaming, false)
+}
+
+func (*fileRun) end(ctx context.Context, r *localRun, out master.Outcome) int {
+	code := r.end(ctx, out)
+	r.digest.flush(true)
+	r.people.end(r.t, code)
+	return code
+}
+
+// runWithConsole runs a job file, and serves the web console until Ctrl-C.
+func runWithConsole(ctx context.Context, t *terminal, request runRequest) int {
+	kind := &fileRun{}
+	r := &localRun{runRequest: request, kind: kind, t: t}
+	return r.opened(ctx, func(ctx context.Context) int {
+		c, err := r.state.OpenConsole(ctx, r.logs, Version, SQLWorker)
+		if err != nil {
+			return r.fail(err)
+		}
+		defer func() { _ = c.Close() }() // the process ends
+		fmt.Fprintf(t.out, "console: %s\n", c.Link())
+		kind.begun = c.Show
+		code := r.execute(ctx)
+		if ctx.Err() == nil && c.Shows() { // else the job has not started
+			fmt.Fprintf(t.out, "\nOpen the web console to see the job: %s\nPress Ctrl-C to quit.\n", c.Link())
+			<-ctx.Done()
+		}
+		return code
+	})
+}

@@ -1,0 +1,220 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+
+	"seikan/appliance/joblog"
+	"seikan/appliance/local"
+	"seikan/db/state"
+	filekit "seikan/engine/connector/framework/file"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/jobfile/job"
+	"seikan/engine/manage/submit"
+	"seikan/engine/plan"
+	"seikan/engine/plugin"
+	"seikan/engine/runtime/master"
+	"seikan/engine/runtime/task"
+)
+
+// runKind is what a command adds to the steps of a localRun, which calls the methods in this order. The kinds are fileRun,
+// tableCopy, databaseCopy and followRun.
+type runKind interface {
+	// load returns the job file, also with an error.
+	load(r *localRun) (*job.File, error)
+	// resumes decides for --restore last whether to continue the last run, which has ended.
+	resumes(ctx context.Context, r *localRun, last lastOfJob) (bool, error)
+	// approve returns why a planned job must not start. Nothing has been recorded or written.
+	approve(ctx context.Context, r *localRun, p *plan.Plan) error
+	// refused says why the job has not started, and returns the exit code. No other call follows.
+	refused(ctx context.Context, r *localRun, err error) int
+	// begin is called when the job is recorded.
+	begin(ctx context.Context, r *localRun) error
+	// wait runs the job to its end.
+	wait(ctx context.Context, r *localRun) (master.Outcome, error)
+	// end says how the job has ended, and returns the exit code.
+	end(ctx context.Context, r *localRun, out master.Outcome) int
+}
+
+// localRun is a job that runs in this process.
+type localRun struct {
+	runRequest
+	kind runKind
+	t    *terminal
+	log  *slog.Logger
+	logs *joblog.Logs // nil if there is no log file
+
+	state     *local.State
+	temporary *temporaryState // nil if the state directory is permanent
+	jobFile   *job.File
+	abandoned *state.Job // the unfinished run that this one starts over; may be nil
+
+	// Once the job is recorded:
+	run  *master.LocalRun
+	plan *plan.Plan
+}
+
+// runJob runs a job to its end and returns the exit code.
+func runJob(ctx context.Context, t *terminal, request runRequest, kind runKind) int {
+	r := &localRun{runRequest: request, kind: kind, t: t}
+	return r.opened(ctx, r.execute)
+}
+
+// opened reads the job file, and opens the state and the log for the time of a call. It returns the exit code.
+func (r *localRun) opened(ctx context.Context, do func(context.Context) int) int {
+	r.log = r.runRequest.log(r.t)
+	defer r.digest.flush(true)
+	var err error
+	if r.jobFile, err = r.kind.load(r); err != nil {
+		configError(r.t, r.log, r.runRequest, err, r.jobFile)
+		return exitConfig
+	}
+	r.remember(r.jobFile)
+	if r.compat {
+		logConfig(r.log, r.jobFile)
+	}
+	var dir string
+	if dir, r.temporary, err = runState(r.t, r.runRequest); err != nil {
+		return r.fail(err)
+	}
+	defer r.temporary.remove()
+	log, logs, closeLog := localLog(r.t, r.runRequest, dir, r.log)
+	defer closeLog()
+	r.log, r.logs = log, logs
+	if r.state, err = local.Open(ctx, dir, r.log); err != nil {
+		return r.fail(err)
+	}
+	defer func() {
+		if err := r.state.Close(); err != nil {
+			r.t.show(err, nil)
+		}
+	}()
+	return do(ctx)
+}
+
+func (r *localRun) fail(err error) int {
+	r.t.show(err, nil)
+	return exitFailed
+}
+
+func (r *localRun) store() jobStore { return localJobs{r.state.Jobs, r.state} }
+
+// execute runs the job on the open state, and returns the exit code.
+func (r *localRun) execute(ctx context.Context) int {
+	ctx, files := filekit.WithActivity(ctx)
+	if r.people != nil {
+		r.people.files = files
+	}
+	r.scan = cmp.Or(r.scan, r.newScanStatus(r.t, "the job"))
+	defer r.scan.end()
+	release, code := r.submit(ctx)
+	if release == nil {
+		return code
+	}
+	defer release()
+	id := r.run.JobID()
+	r.log = r.log.With("job", id)
+	if err := r.kind.begin(ctx, r); err != nil {
+		return r.fail(err)
+	}
+	r.scan.end()
+	defer r.state.Publish(r.run)()
+	out, err := r.waitWithProgress(ctx, files)
+	if r.abandoned != nil {
+		task.ReleaseSinks(ctx, r.plan.Pipelines[0], plugin.Task{JobID: r.abandoned.ID, RunID: r.abandoned.RunID}, r.log)
+	}
+	if err != nil {
+		return r.fail(fmt.Errorf("record the end of job %s: %w", id, err))
+	}
+	code = r.kind.end(ctx, r, out)
+	if r.json {
+		if err := showJob(context.WithoutCancel(ctx), r.t, r.store(), id, "json"); err != nil {
+			return cmp.Or(code, r.fail(err))
+		}
+	}
+	return code
+}
+
+// submit plans and records the job. If the job does not start, release is nil, and the reason for code has been printed.
+func (r *localRun) submit(ctx context.Context) (release func(), code int) {
+	if r.restore == restoreLast {
+		unlock, failure := r.chooseLast(ctx)
+		defer unlock()
+		if failure.err != nil {
+			r.t.show(failure.err, submit.Excerpts(r.jobFile))
+			return nil, failure.code
+		}
+	}
+	r.applyStrict(r.jobFile)
+	if r.restore != "" {
+		lines, err := reviewRestore(ctx, r.store(), r.runRequest, r.jobFile)
+		for _, line := range lines {
+			fmt.Fprintln(r.t.err, line)
+		}
+		if err != nil {
+			return nil, r.fail(err)
+		}
+	}
+	r.scan.begin(ctx, "Preparing")
+	run, p, release, err := r.state.SubmitIf(ctx, r.request(), r.jobFile, func(p *plan.Plan) error { return r.kind.approve(ctx, r, p) })
+	if err != nil {
+		r.scan.end()
+		r.digest.flush(true)
+		return nil, r.kind.refused(ctx, r, err)
+	}
+	r.run, r.plan = run, p
+	return release, exitOK
+}
+
+// refused is runKind.refused for the errors that all kinds have.
+func (r *localRun) refused(ctx context.Context, err error) int {
+	switch {
+	case errors.As(err, new(conf.Diagnostics)), errors.As(err, new(plugin.RefusedDeletion)):
+		configError(r.t, r.log, r.runRequest, err, r.jobFile)
+		return exitConfig
+	case ctx.Err() != nil:
+		return exitCanceled
+	}
+	r.t.show(r.explainRefusal(err), submit.Excerpts(r.jobFile))
+	return exitFailed
+}
+
+// announce prints the warnings of the plan, and says that the job starts.
+func (r *localRun) announce(ctx context.Context) {
+	id, name := r.run.JobID(), submit.Name(r.name, r.plan.Env.JobName)
+	r.t.nameFlows(r.plan)
+	if !r.compat {
+		r.t.job.Store(&shownJob{id: id, name: name})
+	}
+	r.warnOfPlan(r.t, r.plan.Warnings, submit.Excerpts(r.jobFile))
+	r.seaTunnelLog(r.t, r.log, id).Info(fmt.Sprintf("Submit job finished, job id: %s, job name: %s", id, name))
+	if r.people != nil {
+		r.people.begin(ctx, r.t, r.runRequest, r.plan, id)
+	}
+}
+
+func (r *localRun) waitWithProgress(ctx context.Context, files *filekit.Activity) (master.Outcome, error) {
+	measured := &measuredRun{progressing: r.run, files: files}
+	stopEstimating := func() {}
+	if !r.quiet && r.t.err.bars() {
+		stopEstimating = measured.estimate(ctx, r.plan)
+	}
+	stop := r.showProgress(r.t, measured, progressEvery, r.log)
+	out, err := r.kind.wait(ctx, r)
+	stopEstimating()
+	stop(err == nil && out.Job.Status == state.Finished)
+	return out, err
+}
+
+// end is runKind.end with the remedies for a job file.
+func (r *localRun) end(ctx context.Context, out master.Outcome) int {
+	if suspended, ok := errors.AsType[*master.SuspendedError](out.Err); ok {
+		r.reportSuspended(ctx, out)
+		r.sayHowToResume(out.Job.ID, suspended)
+		return exitCanceled
+	}
+	return r.ended(ctx, r.t, r.store(), r.log, out)
+}
