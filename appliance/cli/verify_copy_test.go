@@ -25,6 +25,7 @@ func TestVerifyTakesTheArgumentsOfCopyAndNeverWrites(t *testing.T) {
 		}
 		return r
 	}
+	verify(orders, shop+"/orders").check(t, 1, nil, []string{"error: the target ", "no such file"})
 	for _, args := range [][]string{
 		{orders, shop + "/orders", "--key", "id"},
 		{orders, dir + "/all.parquet"},

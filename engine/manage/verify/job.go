@@ -208,6 +208,10 @@ func (c *Comparison) findOrOpen(
 		return nil, fmt.Errorf("%s: %w", sink.Action, err)
 	}
 	t, err := openTarget(ctx, c.common, source, st, written, zones, o)
+	if problem, ok := errors.AsType[conf.Diagnostic](err); ok { // a source reads the target, but the user has set options of the sink
+		problem.Plugin = "sink/" + sink.Factory.Spec.Name
+		err = problem
+	}
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", sink.Action, err)
 	}
