@@ -37,3 +37,6 @@ func (d Deletion) ID() string {
 	}
 	return id
 }
+
+// IsRows reports whether the deletion is of the kind DeleteRows.
+func (d Deletion) IsRows() bool { return d.Kind == DeleteRows }

@@ -33,6 +33,13 @@ func Remasked(before, after Table) (routes []int) {
 // Requests reports whether the user has requested a deletion. The approval may be nil.
 func (a *Approval) Requests(d Deletion) bool { return a != nil && slices.Contains(a.Delete, d) }
 
+// RequestsInAnyPipeline is Requests for state that survives a new order of the job's sources.
+func (a *Approval) RequestsInAnyPipeline(d Deletion) bool {
+	return a != nil && slices.ContainsFunc(a.Delete, func(requested Deletion) bool {
+		return requested.Table == d.Table && requested.ID() == d.ID()
+	})
+}
+
 // LeftBehind returns the columns and targets that stay after a change, including those of earlier changes that the new version
 // does not write either. plan is the result of Compare. A request to drop one has no effect, because it can be withdrawn.
 func LeftBehind(before, after Version, plan Plan) []Deletion {

@@ -1,8 +1,8 @@
 // Package change compares two versions of a job table by table.
 //
 // The planner describes a job as a [Version], which is stored with the state that the job produces: its checkpoints, cursors
-// and lists of delivered files. [Compare] tells which tables can keep that state; start reading there. The package does no
-// I/O.
+// and lists of delivered files. [Compare] tells which tables can keep that state, and [Decide] turns that into the steps of a run:
+// alter, copy again, prune or mark. Start reading at Decide. The package does no I/O.
 package change
 
 import (

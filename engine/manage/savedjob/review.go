@@ -87,10 +87,7 @@ func UnapprovedReviewOf(name string, o Outcome) *Review {
 		switch {
 		case !o.Streaming:
 			t.Remedy = o.Tables[i].remedy("seikan jobs", name, false)
-		case t.Change == string(change.CopiedAgain):
-			t.Change = string(change.OutOfSync)
-			t.MirrorDeletes = false
-			t.Rows = nil
+		case t.Change == string(change.OutOfSync) && t.Obstacle == "":
 			t.Remedy = fmt.Sprintf("After the restore, copy it again: seikan jobs resync %q %q", name, t.Table)
 		case t.Remedy != "":
 			t.Remedy = "Empty the job's targets, and run the file without --restore."

@@ -18,12 +18,13 @@ type TableDetails struct {
 }
 
 // detailsOf compares the two versions of a table. p is its pipeline in the new version.
-func detailsOf(p *plan.Pipeline, before, after change.Table) (d TableDetails) {
+func detailsOf(p *plan.Pipeline, steps change.Steps) (d TableDetails) {
+	before, after := steps.Before, steps.After
 	remasked := change.Remasked(before, after)
 	for i, target := range p.Targets(after.Name) {
-		is, sink := after.Routes[i], p.Sinks[target.Sink]
-		was, continues := change.Predecessor(before, is)
-		if !continues {
+		route, sink := steps.Routes[i], p.Sinks[target.Sink]
+		was, is := route.Was, route.Is
+		if !route.Continues {
 			continue
 		}
 		if slices.Contains(remasked, i) {

@@ -137,7 +137,7 @@ func (p Planner) Try(ctx context.Context, t Trial) (Outcome, error) {
 		out.Faulty = true
 		return out, nil
 	}
-	if err := out.compare(ctx, before, built); err != nil {
+	if err := out.describe(p.steps(ctx, before, built, out.Streaming), built); err != nil {
 		return out, err
 	}
 	if !out.Streaming {
@@ -254,33 +254,55 @@ func tablesOf(v change.Version) map[tableID]change.Table {
 	return byID
 }
 
-// compare fills in what change.Compare says.
-func (o *Outcome) compare(ctx context.Context, before change.Version, built *plan.Plan) error {
+// steps returns what the next run does if no deletion is requested.
+func (p Planner) steps(ctx context.Context, before change.Version, built *plan.Plan, streaming bool) []change.Steps {
 	after := built.Version()
-	was, is := tablesOf(before), tablesOf(after)
+	last := change.Last{Store: change.InCursors, Version: before}
+	if streaming {
+		last.Store = change.InCheckpoint
+	}
+	var run change.Run
+	if !p.Unsaved {
+		run.Approval = &change.Approval{}
+	}
+	run.CanPrune = func(t change.Table) bool {
+		pipeline := built.Pipelines[t.Pipeline-1]
+		if t.KeepsState {
+			return pipeline.Prunes(t.Name) != nil
+		}
+		return !streaming && revision.PrunesFullCopy(ctx, after, pipeline, t.Name)
+	}
+	return change.Decide(last, after, run)
+}
+
+// describe fills in the steps of each table.
+func (o *Outcome) describe(steps []change.Steps, built *plan.Plan) error {
 	digests := sourceColumns(built)
-	for _, c := range change.Compare(before, after) {
-		id := tableID{c.Pipeline, c.Table}
-		both, err := json.Marshal([]change.Table{was[id], is[id]})
+	for _, s := range steps {
+		both, err := json.Marshal([]change.Table{s.Before, s.After})
 		if err != nil {
 			return err
 		}
-		t := TriedTable{TableChange: c, KeepsState: is[id].KeepsState, Digest: change.Digest(string(both))}
-		t.FirstState = t.KeepsState && !was[id].KeepsState
-		if len(c.Aspects) > 0 {
-			t.Details = detailsOf(built.Pipelines[c.Pipeline-1], was[id], is[id])
+		t := TriedTable{TableChange: s.TableChange, KeepsState: s.After.KeepsState, Digest: change.Digest(string(both))}
+		switch {
+		case s.CopyAgain:
+			t.Kind = change.CopiedAgain
+		case s.MarkOutOfSync:
+			t.Kind = change.OutOfSync
 		}
-		// Rows are deleted by the pass that copies a table again, if its targets can do that.
-		copied := c.Kind == change.Added || c.Kind == change.CopiedAgain
+		t.FirstState = t.KeepsState && !s.Before.KeepsState
+		if len(s.Aspects) > 0 {
+			t.Details = detailsOf(built.Pipelines[s.Pipeline-1], s)
+		}
 		t.MirrorDeletes = t.MirrorDeletes && t.KeepsState
-		if !copied || !o.prunes(ctx, built, after, t) {
-			t.Deletions = slices.DeleteFunc(t.Deletions, func(d change.Deletion) bool { return d.Kind == change.DeleteRows })
+		if !s.Prunable {
+			t.Deletions = slices.DeleteFunc(t.Deletions, change.Deletion.IsRows)
 			t.MirrorDeletes = false
 		}
-		for _, r := range is[id].Routes {
-			namesake := slices.ContainsFunc(was[id].Routes, func(old change.Route) bool { return old.TargetName == r.TargetName })
-			hasRows := namesake || !slices.Contains(c.NewTargets, r.TargetName)
-			if c.Obstacle == change.WouldDuplicate && !r.Overwrites && hasRows {
+		for _, r := range s.After.Routes {
+			namesake := slices.ContainsFunc(s.Before.Routes, func(old change.Route) bool { return old.TargetName == r.TargetName })
+			hasRows := namesake || !slices.Contains(s.NewTargets, r.TargetName)
+			if s.Obstacle == change.WouldDuplicate && !r.Overwrites && hasRows {
 				t.AppendOnly = append(t.AppendOnly, r.TargetName)
 			}
 		}
@@ -290,15 +312,6 @@ func (o *Outcome) compare(ctx context.Context, before change.Version, built *pla
 	o.Compared = true
 	o.Digest = change.Digest(digests...)
 	return nil
-}
-
-// prunes reports whether copying a table can end by deleting all other rows from its targets.
-func (o *Outcome) prunes(ctx context.Context, built *plan.Plan, after change.Version, t TriedTable) bool {
-	pipeline := built.Pipelines[t.Pipeline-1]
-	if t.KeepsState {
-		return pipeline.Prunes(t.Table) != nil
-	}
-	return !o.Streaming && len(t.Deletions) > 0 && revision.PrunesFullCopy(ctx, after, pipeline, t.Table)
 }
 
 // sourceColumns returns the names and types of the columns that a plan reads.

@@ -44,7 +44,7 @@ func (d *decider) withDrops(table change.Table, old track) track {
 // splitDropping separates the columns whose deletion was requested from the other leftovers of a target.
 func (d *decider) splitDropping(was route, all []change.Deletion) (left, dropping []change.Deletion) {
 	for _, deletion := range all {
-		if deletion.Kind == change.DropColumn && (d.isRequested(deletion) || slices.Contains(was.Dropping, deletion)) {
+		if deletion.Kind == change.DropColumn && (d.Approval.RequestsInAnyPipeline(deletion) || slices.Contains(was.Dropping, deletion)) {
 			dropping = append(dropping, deletion)
 		} else {
 			left = append(left, deletion)

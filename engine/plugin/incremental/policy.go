@@ -14,41 +14,57 @@ func compare(before, after change.Table) change.TableChange {
 	return change.Compare(change.Version{Tables: []change.Table{before}}, change.Version{Tables: []change.Table{after}})[0]
 }
 
-// decideTable compares a table with its track.
+// decideTable compares a table with its track, and records the steps in a new track.
 func (d *decider) decideTable(table change.Table, old track) (decision, error) {
-	edit := compare(old.table(table.Pipeline, false), table)
-	kind := edit.Kind
-	if kind == change.Unchanged {
-		kind = compare(old.table(table.Pipeline, true), table).Kind
-	}
+	history := d.historyOf(table, old)
+	steps := d.stepsOf(table, old, history)
 	switch {
 	case d.Resumed:
-		return keep(table, old, kind != change.Unchanged), nil
-	case d.doubts(table, old, edit):
+		return keep(table, old, steps.MarkOutOfSync), nil
+	case d.doubts(table, old, steps.TableChange):
 		return keep(table, withDoubts(table, old), false), nil
-	}
-	unfinishedPrune := old.Prune != "" && old.Prune != d.jobID
-	addedBack := old.Dormant && d.Approval != nil
-	rereads := d.Rereads != nil && d.Rereads(table.Name)
-	if kind == change.CopiedAgain || (unfinishedPrune || addedBack || rereads) && overwrites(table) {
-		return d.copyAgain(table, old, edit), nil
+	case steps.CopyAgain:
+		return d.copyAgain(table, old, steps), nil
 	}
 	hasLeftovers := slices.ContainsFunc(old.Routes, func(r route) bool { return !r.Unused && len(r.Left) > 0 })
-	if kind == change.Unchanged && !hasLeftovers && !old.Dormant {
+	if !steps.MarkOutOfSync && !hasLeftovers && !old.Dormant {
 		return keep(table, old, false), nil
 	}
-	contents := d.contentsOf(table, old)
-	if isEmptied(table, contents) {
-		return d.copyAgain(table, old, edit), nil
+	contents := d.contentsOf(table, old) // only now, because it asks the targets
+	history.Emptied = isEmptied(table, contents)
+	if steps = d.stepsOf(table, old, history); steps.CopyAgain {
+		return d.copyAgain(table, old, steps), nil
 	}
 	if changesCursor(table, old) {
 		return decision{}, retry.Permanent(advice.Errorf("table %s has another cursor column than in earlier runs, and reading it again "+
 			"would duplicate rows in a target that only appends. Go back to the earlier column, or %s",
 			advice.Table(table.Name), advice.Text(startOver)))
 	}
-	out := keep(table, old, kind != change.Unchanged)
+	out := keep(table, old, steps.MarkOutOfSync)
 	out.emptying = !old.Adopted && !slices.Contains(contents, Unknown)
 	return out, nil
+}
+
+func (d *decider) historyOf(table change.Table, old track) change.History {
+	unfinishedPrune := old.Prune != "" && old.Prune != d.jobID
+	addedBack := old.Dormant && d.Approval != nil
+	rereads := d.Rereads != nil && d.Rereads(table.Name)
+	h := change.History{Behind: compare(old.table(table.Pipeline, true), table).Kind, Repeat: unfinishedPrune || addedBack || rereads}
+	for _, is := range table.Routes {
+		was := old.find(is)
+		h.Pruning = append(h.Pruning, old.Prune != "" && was != nil && !was.Unused)
+	}
+	return h
+}
+
+func (d *decider) stepsOf(table change.Table, old track, history change.History) change.Steps {
+	last := change.Last{Store: change.InCursors, History: history}
+	last.Version.Tables = []change.Table{old.table(table.Pipeline, false)}
+	run := change.Run{Approval: d.Approval, Resumed: d.Resumed}
+	run.CanPrune = func(t change.Table) bool {
+		return d.Upgraded && old.fit(t) >= fitsTarget && !slices.ContainsFunc(t.Routes, d.isShared) && d.Prunes(t.Name)
+	}
+	return change.Decide(last, change.Version{Tables: []change.Table{table}}, run)[0]
 }
 
 // withLosses returns a track that says which targets have lost their rows, because this run had to create them again.
@@ -76,10 +92,6 @@ func (d *decider) withLosses(table change.Table, old track) track {
 		}
 	}
 	return t
-}
-
-func overwrites(t change.Table) bool {
-	return !slices.ContainsFunc(t.Routes, func(r change.Route) bool { return !r.Overwrites })
 }
 
 // changesCursor reports whether a table finds its new rows by another column, for which no earlier run has stored a value.
@@ -204,20 +216,20 @@ func keep(table change.Table, old track, outOfSync bool) decision {
 }
 
 // copyAgain gives a table an empty scope. The old track is replaced if it has a target of the table, and otherwise kept.
-func (d *decider) copyAgain(table change.Table, old track, edit change.TableChange) decision {
+func (d *decider) copyAgain(table change.Table, old track, steps change.Steps) decision {
 	t := d.newTrack(table)
 	t.Pipelines = old.Pipelines
 	t.Copying = true
 	out := decision{table: table, again: true}
 	if old.fit(table) >= fitsTarget {
 		t.ID = old.ID
-		if d.prunes(table, old) {
+		if steps.Prune {
 			t.Prune = d.jobID
 		}
 		contents := d.contentsOf(table, old)
 		for i, is := range table.Routes {
 			if was := old.find(is); was != nil && contents[i] != Empty {
-				t.Routes[i].Left, t.Routes[i].Dropping = d.splitDropping(*was, leftIn(*was, is, edit, t.Prune != ""))
+				t.Routes[i].Left, t.Routes[i].Dropping = d.splitDropping(*was, leftIn(*was, is, steps.Routes[i].MarkLeft, steps.Prune))
 			}
 		}
 		out.emptying = !old.Adopted && !slices.Contains(contents, Unknown)
@@ -232,34 +244,9 @@ func (d *decider) copyAgain(table change.Table, old track, edit change.TableChan
 	return out
 }
 
-// prunes reports whether the full copy of a table ends by deleting all other rows. That affects all of its targets.
-func (d *decider) prunes(table change.Table, old track) bool {
-	if !d.Upgraded || slices.ContainsFunc(table.Routes, d.isShared) || !d.Prunes(table.Name) {
-		return false
-	}
-	return !slices.ContainsFunc(table.Routes, func(is change.Route) bool {
-		was := old.find(is)
-		isPending := old.Prune != "" && was != nil && !was.Unused
-		rows := change.Deletion{Kind: change.DeleteRows, Table: table.Name, Target: is.TargetName}
-		return !isPending && !d.isRequested(rows)
-	})
-}
-
-func (d *decider) isRequested(deletion change.Deletion) bool {
-	return d.Approval != nil && slices.ContainsFunc(d.Approval.Delete, func(requested change.Deletion) bool {
-		return requested.Table == deletion.Table && requested.ID() == deletion.ID()
-	})
-}
-
-// leftIn returns what stays in a target after a table was copied again.
-func leftIn(was route, is change.Route, edit change.TableChange, pruned bool) []change.Deletion {
-	var left []change.Deletion
-	mayLeaveRows := edit.Restricts || slices.Contains(edit.Aspects, change.Key)
-	for _, deletion := range edit.Deletions {
-		if deletion.Target == is.TargetName && (deletion.Kind != change.DeleteRows || mayLeaveRows) {
-			left = append(left, deletion)
-		}
-	}
+// leftIn returns what stays in a target after a table was copied again. byChange is what the latest change leaves.
+func leftIn(was route, is change.Route, byChange []change.Deletion, pruned bool) []change.Deletion {
+	left := slices.Clone(byChange)
 	for _, earlier := range slices.Concat(was.Left, was.Dropping) {
 		isWritten := slices.Contains(without(was.Omitted, is.Omitted), earlier.Column) || slices.Contains(is.Computed, earlier.Column)
 		isListed := slices.ContainsFunc(left, func(other change.Deletion) bool { return other.ID() == earlier.ID() })

@@ -1,119 +1,13 @@
 package revision
 
 import (
-	"context"
-	"errors"
-	"fmt"
 	"slices"
 
-	"seikan/engine/foundation/report"
-	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/change"
-	"seikan/engine/plan"
-	"seikan/engine/plugin"
 	"seikan/engine/plugin/typemap"
 	"seikan/engine/record"
 	"seikan/engine/record/schemadiff"
 )
-
-// alterTargets gives the old targets of changed tables the columns and keys that the new version writes. It returns why targets
-// have refused that, by table of the source, and the columns that keep another type.
-func (r *Revision) alterTargets(ctx context.Context) (refusals map[string]error, kept []report.Difference, _ error) {
-	p := r.cfg.Pipeline
-	refusals = map[string]error{}
-	writers := alteringWriters{cfg: r.cfg, revision: r.id, groups: map[int][]plan.SinkGroup{}, open: map[[2]int]plugin.Writer{}}
-	defer writers.close()
-	for _, route := range r.routes(p) {
-		c, t := r.changes[route.source], p.Sinks[route.Sink].Tables[route.Table]
-		_, hasColumns := t.Sink.(plugin.KeyedSink) // files and topics take any rows
-		if !route.continues || !slices.ContainsFunc(c.Aspects, reshapes) || !hasColumns {
-			continue
-		}
-		if !r.cfg.Plan.Env.Streaming && replacesRows(ctx, t) { // the rows go to a staging table
-			continue
-		}
-		_, schemaless := t.Sink.(plugin.SchemalessSink)
-		if r.approval == nil || schemaless {
-			route.was.KeyColumns = route.is.KeyColumns
-		}
-		source := p.Source.WithExcluded(p.Source.Tables[route.source])
-		alteration, otherTypes := alterationOf(source, t.Schema, route.was, route.is)
-		for _, column := range otherTypes {
-			kept = append(kept, keptType(t.Table, column))
-		}
-		err := writers.alter(ctx, route.Target, alteration)
-		if err != nil && !retry.IsPermanent(err) {
-			return nil, nil, fmt.Errorf("%s: %w", p.Sinks[route.Sink].Action, err)
-		}
-		if err != nil {
-			r.cfg.Task.Log.Warn("the target cannot follow the changed job", "target", route.is.TargetName, "error", err)
-			refusals[c.Table] = err
-		}
-	}
-	return refusals, kept, nil
-}
-
-// reshapes reports whether an aspect may decide the columns or the key of a target.
-func reshapes(a change.Aspect) bool {
-	return a != change.Filter && a != change.Cursor && a != change.Target
-}
-
-func keptType(table, column string) report.Difference {
-	return report.Difference{
-		Code:   report.SchemaDiffers,
-		Table:  table,
-		Column: column,
-		Cause:  "the changed job gives the column a type that may not hold its old values, so the target keeps its type",
-		Remedy: "start the job anew into a new target",
-	}
-}
-
-// alteringWriters are writers that get no rows, only schema changes.
-type alteringWriters struct {
-	cfg      Config
-	revision string                   // see plugin.Task
-	groups   map[int][]plan.SinkGroup // by sink
-	open     map[[2]int]plugin.Writer // by sink and group
-}
-
-// alter applies a change to a target, if its sink can.
-func (a alteringWriters) alter(ctx context.Context, target plan.Target, alteration *record.SchemaChange) error {
-	s := a.cfg.Pipeline.Sinks[target.Sink]
-	if a.groups[target.Sink] == nil {
-		a.groups[target.Sink] = s.Groups()
-	}
-	groups := a.groups[target.Sink]
-	g := slices.IndexFunc(groups, func(g plan.SinkGroup) bool { return slices.Contains(g.Tables, target.Table) })
-	key := [2]int{target.Sink, g}
-	if a.open[key] == nil {
-		task := a.cfg.Task
-		task.Action = s.Action
-		task.Revision = a.revision
-		task.Differences = a.cfg.Plan.LateDifferences
-		task.Dirty = func(_ context.Context, row plugin.DirtyRow) error { return retry.Permanent(row.Err) }
-		w, err := groups[g].Joined.Writer(ctx, task, make([][]plugin.State, len(groups[g].Tables)))
-		if err != nil {
-			return err
-		}
-		a.open[key] = w
-	}
-	changer, ok := a.open[key].(plugin.SchemaChanger)
-	if !ok {
-		return nil
-	}
-	err := changer.ChangeSchema(ctx, slices.Index(groups[g].Tables, target.Table), alteration)
-	if err != nil { // a writer is of no use after an error
-		err = errors.Join(err, a.open[key].Close())
-		delete(a.open, key)
-	}
-	return err
-}
-
-func (a alteringWriters) close() {
-	for _, w := range a.open {
-		_ = w.Close() // each change is done when ChangeSchema returns
-	}
-}
 
 // alterationOf returns the change that makes the target of the route was fit the rows of the route is, whose definition is after.
 // It drops no column and changes no value. otherTypes are the columns that therefore keep their old type.

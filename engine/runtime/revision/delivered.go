@@ -2,8 +2,6 @@ package revision
 
 import (
 	"context"
-	"encoding/json"
-	"fmt"
 	"slices"
 	"sync"
 	"time"
@@ -26,7 +24,15 @@ func Delivered(ctx context.Context, jobs *state.Jobs, blobs storage.Store, p *pl
 	if noCursors, err := jobs.NoCursors(ctx, t.JobID); err != nil || noCursors {
 		return nil, err
 	}
-	return &incremental.List{Jobs: jobs, Blobs: blobs, Sealer: p.Sealer, Log: t.Log, JobID: t.JobID, Pipeline: t.Pipeline, Now: time.Now}, nil
+	return &incremental.List{
+		Jobs:     jobs,
+		Blobs:    blobs,
+		Sealer:   p.Sealer,
+		Log:      t.Log,
+		JobID:    t.JobID,
+		Pipeline: t.Pipeline,
+		Now:      time.Now,
+	}, nil
 }
 
 // beginDeliveries lets the list of delivered data compare the job with the version that has produced the list.
@@ -64,18 +70,6 @@ func (r *Revision) beginDeliveries(ctx context.Context, restored checkpoint.Enum
 		r.account.Unenforced.Report(r.cfg.Task.Log, d)
 	}
 	return err
-}
-
-// approvalOf returns the approval of the run that uses a list, or nil.
-func approvalOf(ctx context.Context, list *incremental.List) (approval *change.Approval, _ error) {
-	text, err := list.Jobs.Approval(ctx, list.JobID)
-	if err == nil && text != "" {
-		err = json.Unmarshal([]byte(text), &approval)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("read the approval of the run: %w", err)
-	}
-	return approval, nil
 }
 
 // createdTargets returns incremental.Start.Created.

@@ -20,11 +20,11 @@ func (r *Revision) noteUnmaskedRows(ctx context.Context, requests []state.TableR
 	defer cancel()
 	for i := range requests {
 		request := &requests[i]
-		at := slices.IndexFunc(r.changes, func(c change.TableChange) bool { return c.Table == request.Table })
+		at := slices.IndexFunc(r.steps, func(s change.Steps) bool { return s.Table == request.Table })
 		if at < 0 || request.Prune || request.Change.Leftover != "" {
 			continue
 		}
-		remasked := change.Remasked(r.before[request.Table], r.after.Tables[at])
+		remasked := change.Remasked(r.steps[at].Before, r.steps[at].After)
 		if len(remasked) > 0 && !r.countsAgree(ctx, request.Table, remasked) {
 			request.Change.Leftover = request.Change.Reason + "; rows that only the target has are not masked"
 		}

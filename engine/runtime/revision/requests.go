@@ -42,7 +42,8 @@ func (r *Revision) Apply(ctx context.Context) error {
 	if len(pending) > 0 && pending[0].Change.Revision == r.id { // an earlier attempt has done all of this
 		return nil
 	}
-	refusals, differences, err := r.alterTargets(ctx)
+	var differences []report.Difference
+	refusals, err := r.alterRestored(ctx, func(d report.Difference) { differences = append(differences, d) })
 	if err != nil {
 		return err
 	}
@@ -85,29 +86,20 @@ func (r *Revision) addLasting(ctx context.Context, differences []report.Differen
 
 // requestsOf returns what the source must do about the changed tables. refusals are those of alterTargets.
 func (r *Revision) requestsOf(ctx context.Context, refusals map[string]error) (out []state.TableRequest, err error) {
-	for i, t := range r.after.Tables {
-		if r.unclear {
+	if r.unclear {
+		for _, t := range r.after.Tables {
 			unclear := state.RequestChange{Reason: unclearChange, Leftover: unclearChange}
 			out = append(out, state.TableRequest{Table: t.Name, Change: unclear})
 		}
-		if r.changes == nil {
-			continue
-		}
-		c := r.changes[i]
-		// A position in a log is valid at another address only if that has the same database, as after a failover.
-		failsOver := r.approval == nil && slices.Equal(c.Aspects, []change.Aspect{change.Source})
-		if failsOver && r.cfg.Pipeline.Source.Source.Traits().Resyncs {
-			continue
-		}
-		foreign := false
-		if keepsForeignRows(c, r.approval) && r.cfg.Pipeline.Prunes(t.Name) != nil {
-			if foreign, err = hasForeignRows(ctx, r.cfg.Pipeline, t, c); err != nil {
+	}
+	for _, s := range r.steps {
+		if s.MarkForeignRows {
+			if s.MarkForeignRows, err = hasForeignRows(ctx, r.cfg.Pipeline, s.After, s.TableChange); err != nil {
 				return nil, err
 			}
 		}
-		request, needed := requestFor(c, r.approval, foreign)
-		request.Change.Moved = hasMoved(r.before[t.Name], t)
-		if refusal := refusals[t.Name]; refusal != nil && request.Change.Copy {
+		request, needed := requestFor(s)
+		if refusal := refusals[s.Table]; refusal != nil && request.Change.Copy {
 			text := "the target cannot follow the changed job; alter it yourself: " + refusal.Error()
 			request.Failure = fault.Truncate(secret.Conceal(text), fault.LongestReason)
 			request.Change.FailureParts = advice.Pack(advice.WhileHandlingRows(refusal))
@@ -123,7 +115,7 @@ func (r *Revision) requestsOf(ctx context.Context, refusals map[string]error) (o
 func (r *Revision) withFreshTargets(
 	ctx context.Context, requests []state.TableRequest,
 ) (_ []state.TableRequest, err error) {
-	if r.changes == nil {
+	if r.steps == nil {
 		return requests, nil
 	}
 	prepared := make([]map[string]time.Time, len(r.cfg.Pipeline.Sinks))
@@ -132,7 +124,7 @@ func (r *Revision) withFreshTargets(
 			return nil, err
 		}
 	}
-	for _, c := range r.changes {
+	for _, c := range r.steps {
 		requested := slices.ContainsFunc(requests, func(q state.TableRequest) bool { return q.Table == c.Table })
 		if c.Kind == change.Added && !requested && returnsToEmptyTargets(ctx, r.cfg.Pipeline, c.Table, prepared) {
 			requests = append(requests, state.TableRequest{Table: c.Table, Change: state.RequestChange{Moved: true}})
@@ -141,75 +133,32 @@ func (r *Revision) withFreshTargets(
 	return requests, nil
 }
 
-// hasMoved reports whether a table that had targets has none of them any more.
-func hasMoved(before, after change.Table) bool {
-	continues := func(is change.Route) bool {
-		_, found := change.Predecessor(before, is)
-		return found
-	}
-	return len(before.Routes) > 0 && !slices.ContainsFunc(after.Routes, continues)
-}
-
 const unclearChange = "the job was restored with other transforms or sinks than those of its checkpoint"
 
-// keepsForeignRows reports whether the rows of a new target could have been deleted on request, and were not. A restore without an
-// approval treats the tables that it adds like those of a new job.
-func keepsForeignRows(c change.TableChange, approval *change.Approval) bool {
-	ofNewTarget := func(d change.Deletion) bool {
-		return d.Kind == change.DeleteRows && slices.Contains(c.NewTargets, d.Target)
-	}
-	addedByRestore := c.Kind == change.Added && approval == nil
-	return slices.ContainsFunc(c.Deletions, ofNewTarget) && !addedByRestore && !prunesAll(c, approval)
-}
-
-// prunesAll reports whether rows may be deleted from all targets of a table, as far as they have any to delete. A resync prunes
-// either all targets or none.
-func prunesAll(c change.TableChange, approval *change.Approval) bool {
-	if approval == nil {
-		return false
-	}
-	offered := slices.DeleteFunc(slices.Clone(c.Deletions), func(d change.Deletion) bool { return d.Kind != change.DeleteRows })
-	unrequested := func(target string) bool {
-		return !slices.ContainsFunc(offered, func(d change.Deletion) bool { return d.Target == target && approval.Requests(d) })
-	}
-	return c.MirrorDeletes || len(offered) > 0 && !slices.ContainsFunc(c.Targets, unrequested)
-}
-
-// requestFor returns the request for a table, and whether it needs one. foreign indicates that a new target has rows which stay.
-func requestFor(c change.TableChange, approval *change.Approval, foreign bool) (state.TableRequest, bool) {
-	out := state.TableRequest{Table: c.Table, Change: state.RequestChange{Foreign: foreign, Retargets: len(c.NewTargets) > 0}}
-	if foreign {
+// requestFor returns the request that makes the source carry out the steps of a table, and whether there are any.
+func requestFor(s change.Steps) (state.TableRequest, bool) {
+	keepsTarget := slices.ContainsFunc(s.Routes, func(r change.RouteSteps) bool { return r.Continues })
+	out := state.TableRequest{Table: s.Table, Prune: s.Prune, Change: state.RequestChange{
+		Copy:      s.CopyAgain,
+		Foreign:   s.MarkForeignRows,
+		Retargets: len(s.NewTargets) > 0,
+		Moved:     len(s.Before.Routes) > 0 && !keepsTarget,
+	}}
+	if s.MarkForeignRows {
 		out.Change.Leftover = "the target had rows before the job wrote it"
 	}
-	switch c.Kind {
-	case change.Unchanged:
-		return out, false
-	case change.Added:
-		out.Prune = !c.MirrorDeletes && prunesAll(c, approval)
-		return out, out.Prune || foreign
+	if !s.CopyAgain && !s.MarkOutOfSync {
+		return out, s.Prune || s.MarkForeignRows
 	}
 	var aspects []string
-	for _, a := range c.Aspects {
+	for _, a := range s.Aspects {
 		aspects = append(aspects, string(a))
 	}
 	out.Change.Reason = "the job has changed (" + strings.Join(aspects, ", ") + ")"
-	out.Change.Copy = c.Kind == change.CopiedAgain && approval != nil
-	out.Prune = out.Change.Copy && prunesAll(c, approval)
-	if leavesRows(c) {
+	if s.MarkOldRows {
 		out.Change.Leftover = out.Change.Reason + "; rows that it no longer writes keep their old values, also where it masks them"
 	}
 	return out, true
-}
-
-// leavesRows reports whether copying a table again may leave rows of the old version in a target. A mask that gives rows other
-// keys changes the aspect Key. For other masks, see noteUnmaskedRows.
-func leavesRows(c change.TableChange) bool {
-	choosesRows := slices.ContainsFunc(c.Aspects, func(a change.Aspect) bool {
-		return a == change.Source || a == change.Key || a == change.Filter || a == change.Transform
-	})
-	keepsTarget := len(c.NewTargets) < len(c.Targets)
-	deletesRows := func(d change.Deletion) bool { return d.Kind == change.DeleteRows }
-	return choosesRows && keepsTarget && slices.ContainsFunc(c.Deletions, deletesRows) || c.Obstacle == change.WouldDuplicate
 }
 
 // withAbandoned adds what follows from the requests of another version that has continued from the same checkpoint and has taken

@@ -2,7 +2,6 @@ package revision
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"slices"
 	"sync/atomic"
@@ -11,9 +10,7 @@ import (
 	"seikan/engine/foundation/failpoint"
 	"seikan/engine/foundation/keyring"
 	"seikan/engine/foundation/report"
-	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/change"
-	"seikan/engine/jobfile/job"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/incremental"
@@ -50,11 +47,10 @@ type Revision struct {
 	definition []byte // after, encoded
 	fileDigest string // see checkpoint.Manifest
 
-	id       string                  // the same for all attempts with this version that continue from this checkpoint
-	changes  change.Plan             // begins with an entry for each table of after; nil if the job has not changed
-	before   map[string]change.Table // by name
-	approval *change.Approval        // nil if the user has agreed to nothing
-	unclear  bool                    // the job file has changed, and the checkpoint has no Version that tells how
+	id       string           // the same for all attempts with this version that continue from this checkpoint
+	steps    []change.Steps   // for each table of after; nil if the job has not changed since its checkpoint
+	approval *change.Approval // nil if the user has agreed to nothing
+	unclear  bool             // the job file has changed, and the checkpoint has no Version that tells how
 
 	copyApproval *change.Approval // of a batch pipeline without a cursor; see approvedBefore
 	copyBefore   change.Version
@@ -118,7 +114,7 @@ func (r *Revision) load(ctx context.Context) (err error) {
 		r.fileDigest = change.Digest(keyring.Identity(row.Text))
 	}
 	if r.cfg.Manifest != nil {
-		if err := r.compareVersions(ctx, row); err != nil {
+		if err := r.compareWithCheckpoint(ctx, row); err != nil {
 			return err
 		}
 	}
@@ -137,84 +133,26 @@ func copiesInFull(p *plan.Plan, v change.Version) bool {
 	return !p.Env.Streaming && !slices.ContainsFunc(v.Tables, func(t change.Table) bool { return t.KeepsState })
 }
 
-// compareVersions compares the pipeline with the one that took the checkpoint.
-func (r *Revision) compareVersions(ctx context.Context, row state.Job) (err error) {
-	m := r.cfg.Manifest
-	if row.Approval != "" {
-		if err := json.Unmarshal([]byte(row.Approval), &r.approval); err != nil {
-			return retry.Permanent(fmt.Errorf("read the approval of the run: %w", err))
-		}
-	}
-	stored := m.Definition
-	if stored == nil && r.approval != nil {
-		stored = r.approval.Before
-	}
-	if stored == nil {
-		r.unclear, err = r.fileDiffers(ctx, r.cfg.Plan, m, row)
-		return err
-	}
-	all, err := change.Decode(stored)
-	if err != nil {
-		return retry.Permanent(err)
-	}
-	before := all.OfPipeline(r.cfg.Pipeline.ID)
-	before.Left = all.Left
-	// With the same file, other tables or columns are the source's doing. Only the key of a hash may be missing from its text.
-	hasOtherMasks := func(c change.TableChange) bool { return slices.Contains(c.Aspects, change.Masks) }
-	if m.FileDigest == r.fileDigest && !slices.ContainsFunc(change.Compare(before, r.after), hasOtherMasks) {
-		r.after.Left = all.Left
-		return nil
-	}
-	r.compare(before, r.cfg.Pipeline.Source.Source.Traits().FindsTables)
-	return nil
-}
-
-// compare fills in the changes. findsTables indicates that the source reports the tables that it has lost.
-func (r *Revision) compare(before change.Version, findsTables bool) {
-	r.before = map[string]change.Table{}
-	for _, t := range before.Tables {
-		r.before[t.Name] = t
-	}
-	r.changes = change.Compare(before, r.after)
-	if findsTables {
-		r.changes = r.changes[:len(r.after.Tables)]
-	}
-	r.after.Left = change.LeftBehind(before, r.after, r.changes)
-}
-
-// fileDiffers reports whether the run that took a checkpoint had a job file that writes something else.
-func (r *Revision) fileDiffers(ctx context.Context, p *plan.Plan, m *checkpoint.Manifest, row state.Job) (bool, error) {
-	text, err := r.cfg.Jobs.TextAtCheckpoint(ctx, state.Key{JobID: row.ID, PipelineID: int64(m.Pipeline), ID: m.Checkpoint})
-	if err != nil || text == "" || keyring.Identity(text) == keyring.Identity(row.Text) {
-		return false, err
-	}
-	before, oldErr := job.Stored("job.json", []byte(text), nil)
-	after, newErr := job.Stored("job.json", []byte(row.Text), nil)
-	return oldErr != nil || newErr != nil || !p.WriteAlike(before, after), nil
-}
-
-// route is a target of a table that both versions read.
+// route is a target of a table, with its steps.
 type route struct {
 	plan.Target
-	source    int // index of the table in the source, and in revision.changes
-	was, is   change.Route
-	continues bool // was is set: the old version wrote this target, or its namesake at another address
+	change.RouteSteps
+	source int // index of the table in the source, and in the steps
 }
 
-// routes returns the targets of the tables that both versions read.
-func (r *Revision) routes(p *plan.Pipeline) []route {
-	var out []route
-	for i, t := range r.after.Tables {
-		old, existed := r.before[t.Name]
-		if !existed {
-			continue
-		}
-		for k, target := range p.Targets(t.Name) {
-			was, continues := change.Predecessor(old, t.Routes[k])
-			out = append(out, route{Target: target, source: i, was: was, is: t.Routes[k], continues: continues})
+// routesOf returns the targets of all tables of a pipeline.
+func routesOf(p *plan.Pipeline, steps []change.Steps) (out []route) {
+	for i, s := range steps {
+		for k, r := range s.Routes {
+			out = append(out, route{Target: p.Targets(s.Table)[k], RouteSteps: r, source: i})
 		}
 	}
 	return out
+}
+
+// routes returns the targets of the tables that both the checkpoint's version and the new one read.
+func (r *Revision) routes(p *plan.Pipeline) []route {
+	return slices.DeleteFunc(routesOf(p, r.steps), func(to route) bool { return r.steps[to.source].Kind == change.Added })
 }
 
 // target is one table of one sink, as a manifest names it.
@@ -230,11 +168,13 @@ func (r *Revision) moveStates(p *plan.Pipeline, m *checkpoint.Manifest) {
 	replaced := map[target]bool{}
 	for _, route := range r.routes(p) {
 		table := p.Sinks[route.Sink].Tables[route.Table].Table
-		if route.continues && route.was.Sink == route.Sink || !route.continues && r.approval == nil {
+		keepsSink := route.Continues && route.Was.Sink == route.Sink
+		unapproved := !route.Continues && r.approval == nil
+		if keepsSink || unapproved {
 			continue
 		}
 		replaced[target{sink: route.Sink, table: table}] = true
-		if old := (target{sink: route.was.Sink, table: table}); route.continues && !slices.Contains(heirs[old], route.Sink) {
+		if old := (target{sink: route.Was.Sink, table: table}); route.Continues && !slices.Contains(heirs[old], route.Sink) {
 			heirs[old] = append(heirs[old], route.Sink)
 		}
 	}

@@ -68,8 +68,8 @@ func TestP13RequestForAChangedTable(t *testing.T) {
 		"the table, by -r":       {change.Version{}, mirror, nil, ""},
 		"a new table, no mirror": {change.Version{}, plain, saved, ""},
 	} {
-		table := change.Compare(c.before, c.after)[0]
-		request, needed := requestFor(table, c.approval, keepsForeignRows(table, c.approval))
+		run := change.Run{Approval: c.approval, CanPrune: func(change.Table) bool { return true }}
+		request, needed := requestFor(change.Decide(change.Last{Store: change.InCheckpoint, Version: c.before}, c.after, run)[0])
 		if got := outline(request); got != c.want || needed != (got != "") {
 			t.Errorf("%s: got %q (needed: %t), want %q", name, got, needed, c.want)
 		}

@@ -15,7 +15,7 @@ import (
 
 // addedTables returns the tables of a sink that get the rows of tables which the old version did not read.
 func (r *Revision) addedTables(p *plan.Pipeline, sink int) (tables []int) {
-	for _, c := range r.changes {
+	for _, c := range r.steps {
 		if c.Kind != change.Added {
 			continue
 		}
@@ -109,18 +109,18 @@ func (r *Revision) PrepareTargets(ctx context.Context, sink int, modes SaveModes
 		t := s.Tables[route.Table]
 		_, recorded := done[t.Table]
 		_, repeated := doneBefore[t.Table]
-		if recorded && !slices.Contains(r.changes[route.source].NewTargets, route.is.TargetName) {
+		if recorded && !slices.Contains(r.steps[route.source].NewTargets, route.Is.TargetName) {
 			continue
 		}
 		step := keepTarget
 		if !repeated {
-			step = inspectTarget(ctx, t, route.continues).step(r.approval != nil)
+			step = inspectTarget(ctx, t, route.Continues).step(r.approval != nil)
 		}
 		switch step {
 		case refuseTarget:
 			const text = "the save modes would delete the rows of %s, which the job has not written so far: " +
 				"empty it yourself, or choose save modes that keep its rows"
-			return retry.Permanent(fmt.Errorf(text, route.is.TargetName))
+			return retry.Permanent(fmt.Errorf(text, route.Is.TargetName))
 		case prepareTarget:
 			waiting[route.Table] = true
 			settled = append(settled, t.Table)
@@ -136,7 +136,7 @@ func (r *Revision) PrepareTargets(ctx context.Context, sink int, modes SaveModes
 
 // targetFacts describes the target of a table that a changed job has written before, there or elsewhere.
 type targetFacts struct {
-	continues bool // see route
+	continues bool // see change.RouteSteps
 	missing   bool // the save modes would create something
 	replaces  bool // they delete the rows that they find
 	losesRows bool // and there may be some

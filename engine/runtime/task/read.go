@@ -163,7 +163,8 @@ func (c *Subtask) startSplit(ctx context.Context, s plugin.Split) error {
 			}
 			c.reading.Table(table).Read.Add(rows)
 			c.quota.taken += rows
-			c.transformCounts = account.AddCounts(c.transformCounts, map[string]int64{account.CountKey(account.SkippedRows, plan.Step{Table: table}): rows})
+			key := account.CountKey(account.SkippedRows, plan.Step{Table: table})
+			c.transformCounts = account.AddCounts(c.transformCounts, map[string]int64{key: rows})
 		}
 		s.At = at
 	}

@@ -34,7 +34,8 @@ func (e Environment) prepareChangedTargets(ctx context.Context, p *plan.Plan, id
 			continue
 		}
 		pipeline := p.Pipelines[m.Pipeline-1]
-		r, err := revision.Load(ctx, revision.Config{Jobs: e.Jobs, Blobs: e.Blobs, Plan: p, Pipeline: pipeline, Task: identity, Manifest: m})
+		cfg := revision.Config{Jobs: e.Jobs, Blobs: e.Blobs, Plan: p, Pipeline: pipeline, Task: identity, Manifest: m}
+		r, err := revision.Load(ctx, cfg)
 		if err != nil {
 			return err
 		}
