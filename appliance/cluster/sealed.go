@@ -203,7 +203,7 @@ func (k *Keyring) Status(ctx context.Context, _ api.Empty) (*api.KeyStatus, erro
 		}
 	}
 	for id, why := range waiting {
-		if why != "" && why == k.Lacks(id) {
+		if why.Detail != "" && why.Detail == k.Lacks(id) {
 			status.Jobs++
 		}
 	}

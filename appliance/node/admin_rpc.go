@@ -131,7 +131,7 @@ func (a *jobAPI) progressHere(_ context.Context, q api.JobRequest) (api.JobProgr
 		return p, err
 	}
 	waiting, err := a.Master.Waiting()
-	p.Waiting = waiting[q.ID]
+	p.Waiting = waiting[q.ID].String()
 	return p, err
 }
 

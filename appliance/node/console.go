@@ -101,8 +101,12 @@ func (s *Server) runningHere(_ context.Context, ids []string) (consoleapi.Runnin
 	if out.Rates, err = s.Master.Rates(); err != nil {
 		return out, err
 	}
-	if out.Waiting, err = s.Master.Waiting(); err != nil {
+	if out.Waits, err = s.Master.Waiting(); err != nil {
 		return out, err
+	}
+	out.Waiting = map[string]string{}
+	for id, wait := range out.Waits {
+		out.Waiting[id] = wait.String()
 	}
 	for _, id := range ids {
 		counters, err := s.Master.Counters(id)

@@ -95,7 +95,7 @@ func (h *hosts) locate(ctx context.Context, row state.Job, file *job.File, submi
 	if err != nil {
 		return nil, err
 	}
-	if problem := cmp.Or(located.Wait, located.Refusal); problem != "" {
+	if problem := cmp.Or(located.Wait.String(), located.Refusal); problem != "" {
 		return &savedjob.Location{Problem: secret.Mask(problem)}, nil
 	}
 	binding := located.Binding()

@@ -10,7 +10,9 @@ import (
 
 	"seikan/db"
 	"seikan/db/state"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/plugin"
+	"seikan/engine/runtime/master"
 )
 
 // filter selects jobs. Empty fields select all.
@@ -161,6 +163,9 @@ func (e *entry) now(live Running) Job {
 	}
 	j.count(live.Counters[j.JobID])
 	j.Waiting = live.Waiting[j.JobID]
+	if wait := live.Waits[j.JobID]; wait.Kind == master.ForNode || wait.Kind == master.ForCapacity { // an error's parts are in its event
+		j.WaitingParts = advice.Pack(wait.Message())
+	}
 	j.TablesOutOfSync = live.tables[j.JobID][state.TableOutOfSync]
 	j.TablesFailed = live.tables[j.JobID][state.TableFailed]
 	rate, runs := live.Rates[j.JobID]

@@ -60,7 +60,8 @@ type Job struct {
 	TablesOutOfSync int `json:"tables_out_of_sync,omitempty"`
 	TablesFailed    int `json:"tables_failed,omitempty"`
 	// Waiting is what the job waits for.
-	Waiting string `json:"waiting,omitempty"`
+	Waiting      string        `json:"waiting,omitempty"`
+	WaitingParts advice.Packed `json:"-"`
 	// Error is the first line of the root cause.
 	Error string `json:"error,omitempty" wording:"brief"`
 }

@@ -3,7 +3,6 @@ package api
 import (
 	"maps"
 	"slices"
-	"strings"
 
 	"seikan/engine/runtime/master"
 )
@@ -64,7 +63,7 @@ func (a *API) effectOn(c *Call, action string) (Effect, *NodeFact, error) {
 	case "resume":
 		return Effect{Allowed: true, Lines: []EffectLine{{Kind: "kept", Code: EffectTakesTasks}}}, f.node, nil
 	case "remove":
-		return f.remove(all, a.running(c.ctx()).Waiting), f.node, nil
+		return f.remove(all, a.running(c.ctx())), f.node, nil
 	case "make_master":
 		return f.makeMaster(), f.node, nil
 	case "tags":
@@ -156,14 +155,14 @@ func (f nodeChange) tags() Effect {
 	return out
 }
 
-func (f nodeChange) remove(all []*entry, waiting map[string]string) Effect {
+func (f nodeChange) remove(all []*entry, live Running) Effect {
 	if f.node.Reachable {
 		return Effect{Reason: "The node is running. Stop it first, or drain it to keep it without tasks.", Lines: []EffectLine{}}
 	}
 	out := Effect{Allowed: true, Lines: []EffectLine{}}
 	var names []string
 	for _, e := range all {
-		if strings.HasPrefix(waiting[e.row.ID], master.WaitingFor(f.node.Addr)) {
+		if wait := live.waitOf(e.row.ID); wait.Kind == master.ForNode && wait.Node == f.node.Addr {
 			names = append(names, e.job.JobName)
 		}
 	}

@@ -132,7 +132,7 @@ func (m *Monitor) addRuns(ctx context.Context, f *Facts, names savedNames) error
 		if rate, known := rates[run.ID]; known {
 			j.Rate = &rate
 		}
-		if master.IsRetrying(waiting[run.ID]) {
+		if waiting[run.ID].Kind == master.Retrying {
 			if j.Outage, err = m.outage(ctx, run, f.Now); err != nil {
 				return err
 			}

@@ -23,7 +23,7 @@ const concurrentJobs = 16
 // reports whether it has changed a row.
 func (l *leadership) act(ctx context.Context, actions []Action) (acted bool, err error) {
 	writes := map[string][]Action{}
-	waiting := map[string]string{}
+	waiting := map[string]Wait{}
 	for _, a := range actions {
 		switch a := a.(type) {
 		case Hold:
@@ -63,14 +63,14 @@ func (l *leadership) act(ctx context.Context, actions []Action) (acted bool, err
 }
 
 // recordWaiting remembers why each waiting job waits, and logs the jobs that have waited for some time.
-func (l *leadership) recordWaiting(ctx context.Context, reasons map[string]string) error {
+func (l *leadership) recordWaiting(ctx context.Context, reasons map[string]Wait) error {
 	l.mu.Lock()
 	l.waiting = reasons
 	l.mu.Unlock()
 	for _, id := range l.waitingLog.due(reasons, l.now()) {
-		reason := reasons[id]
+		reason := reasons[id].String()
 		l.cluster.Log.Warn("the job waits", "job", id, "reason", l.loggedError(ctx, id, reason))
-		if !IsRetrying(reason) {
+		if reasons[id].Kind != Retrying {
 			continue
 		}
 		if err := l.jobs.AddEvent(ctx, id, state.WarningKind, reason, ""); err != nil {

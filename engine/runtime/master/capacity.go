@@ -107,38 +107,38 @@ func (d *decider) nodeAwaitingMount() *nodeCapacity {
 	return nil
 }
 
-// excludes says why a job cannot run here regardless of free capacity; "" if it can.
-func (c *nodeCapacity) excludes(j JobSnapshot) string {
+// excludes says why a job cannot run here regardless of free capacity.
+func (c *nodeCapacity) excludes(j JobSnapshot) rejection {
 	info := &c.node.Info
 	switch {
 	case c.unavailable():
-		return unavailable
+		return rejection{is: unavailable}
 	case info.Draining:
-		return "draining"
+		return rejection{is: "draining"}
 	case info.Waits != "":
-		return "waiting for its checkpoint directory"
+		return rejection{is: "waiting for its checkpoint directory"}
 	case !hasTags(info.Tags, j.Summary.Tags):
-		return fmt.Sprintf("lacking the tags %v", j.Summary.Tags)
+		return rejection{is: fmt.Sprintf("lacking the tags %v", j.Summary.Tags)}
 	case !release.Includes(cmp.Or(info.Release, release.Unreported), j.Summary.OldestRelease):
-		return "with a release before " + j.Summary.OldestRelease + ", whose options and defaults the run uses"
+		return rejection{has: "a release before " + j.Summary.OldestRelease + ", whose options and defaults the run uses"}
 	}
-	return ""
+	return rejection{}
 }
 
-// rejects says why a task that needs this many slots cannot run here; "" if it can.
-func (c *nodeCapacity) rejects(j JobSnapshot, slots int) string {
-	if why := c.excludes(j); why != "" {
+// rejects says why a task that needs this many slots cannot run here.
+func (c *nodeCapacity) rejects(j JobSnapshot, slots int) rejection {
+	if why := c.excludes(j); why != (rejection{}) {
 		return why
 	}
 	info := &c.node.Info
 	_, hasMemory := c.jobs[j.Job.ID] // a job reserves its memory once on each node
 	switch {
 	case info.Slots > 0 && c.slots+slots > info.Slots:
-		return fmt.Sprintf("with fewer than %d free slots", slots)
+		return rejection{has: fmt.Sprintf("fewer than %d free slots", slots)}
 	case !hasMemory && info.MemoryBytes > 0 && c.bytes+j.Summary.MemoryBytes > info.MemoryBytes:
-		return fmt.Sprintf("with less than %d bytes of free memory (env memory.bytes)", j.Summary.MemoryBytes)
+		return rejection{has: fmt.Sprintf("less than %d bytes of free memory (env memory.bytes)", j.Summary.MemoryBytes)}
 	}
-	return ""
+	return rejection{}
 }
 
 func hasTags(have, want map[string]string) bool {

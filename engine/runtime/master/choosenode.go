@@ -98,7 +98,7 @@ type Choice struct {
 	// Why is Binding.Why. It is empty if the job may run on any node.
 	Why      string
 	Warnings []string // name the data on other nodes that the job leaves alone
-	Wait     string   // why the node cannot be chosen yet
+	Wait     Wait     // why the node cannot be chosen yet
 	Refusal  string   // why the run fails
 }
 
@@ -225,10 +225,13 @@ func (f nodeFacts) awaitEarlier() Choice {
 	}
 	if i := slices.IndexFunc(f.nodes, f.isEarlier); i >= 0 {
 		path := f.unmounted(f.nodes[i])
-		return Choice{Wait: fmt.Sprintf("%s%s is not on the file system of the job's earlier runs; mount it again, or run: %s",
-			WaitingFor(home.name()), path, moveCommand(f.job, home.name()))}
+		why := fmt.Sprintf("%s is not on the file system of the job's earlier runs; mount it again, or run: %s",
+			path, moveCommand(f.job, home.name()))
+		return Choice{Wait: waitForNode(home.name(), why)}
 	}
-	return Choice{Wait: WaitingFor(home.name()) + isOffline + "; to use another node, run: " + moveCommand(f.job, "NODE")}
+	wait := waitForNode(home.name(), isOffline)
+	wait.Suffix = "; to use another node, run: " + moveCommand(f.job, "NODE")
+	return Choice{Wait: wait}
 }
 
 // stay keeps a job on the node that has the files of its earlier runs, unless only other nodes have its input.
@@ -257,15 +260,15 @@ func (f nodeFacts) chooseAnew(eligible []*Examined) Choice {
 	found := len(holders) > 0 && f.filled(holders[0]) == len(f.data.Inputs)
 	switch {
 	case inputDecides && !found && len(f.offline) > 0:
-		return Choice{Wait: WaitingFor(f.offline[0]) + "it is offline, and may have the job's input, which the other nodes lack"}
+		return Choice{Wait: waitForNode(f.offline[0], "it is offline, and may have the job's input, which the other nodes lack")}
 	case inputDecides && len(holders) > 0:
 		return f.followInput(holders)
 	case len(eligible) == 0 && len(f.offline) > 0:
-		return Choice{Wait: WaitingFor(f.offline[0]) + "it is offline, and no other node may run the job"}
+		return Choice{Wait: waitForNode(f.offline[0], "it is offline, and no other node may run the job")}
 	case len(eligible) == 0: // the job waits or fails like any other that lacks a worker
 		return Choice{}
 	case slices.Contains(f.offline, f.submitted) && len(f.tags) == 0:
-		return Choice{Wait: WaitingFor(f.submitted) + "the job was submitted to it and uses its files, and it is offline"}
+		return Choice{Wait: waitForNode(f.submitted, "the job was submitted to it and uses its files, and it is offline")}
 	}
 	if i := slices.IndexFunc(eligible, f.wasSubmittedTo); i >= 0 {
 		return f.bind(eligible[i], WasSubmitted)

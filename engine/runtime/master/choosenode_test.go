@@ -46,11 +46,11 @@ func ranOn(e *Examined, change ...func(*jobNode)) *jobNode {
 }
 
 func (c Choice) show() string {
-	text := "wait: " + c.Wait
+	text := "wait: " + c.Wait.String()
 	switch {
 	case c.Refusal != "":
 		text = "fail: " + c.Refusal
-	case c.Wait != "":
+	case !c.Wait.IsZero():
 	case c.Node == nil:
 		text = "none"
 	case c.Why == "":
@@ -165,7 +165,7 @@ func TestBoundJobRunsOnItsNodeOrWaitsForIt(t *testing.T) {
 	facts().node("a").node("b").job("1", state.Running, boundTo, noSaveModes).want(t, "1/1 begins on b:5801")
 	// Even if jobs without capacity are rejected, and without blocking the queue.
 	facts().node("a").job("1", state.Pending, boundTo).job("2", state.Pending).
-		want(t, "1 holds: "+WaitingFor("b:5801")+isOffline+oneNode+"\n2 is RUNNING within 0s")
+		want(t, "1 holds: waiting for node b:5801: "+isOffline+oneNode+"\n2 is RUNNING within 0s")
 	facts().node("a").node("b", drained(0)).job("1", state.Pending, boundTo).
 		want(t, "1 holds: node b:5801, which has the job's files, is draining"+oneNode)
 }

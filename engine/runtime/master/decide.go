@@ -67,7 +67,7 @@ func (d *decider) emit(a Action) { d.actions = append(d.actions, a) }
 // decideJob decides for one job, by its status.
 func (d *decider) decideJob(j JobSnapshot) {
 	if j.NewerVersion != "" {
-		d.emit(Hold{j.Job.ID, j.NewerVersion})
+		d.emit(Hold{j.Job.ID, Wait{Detail: j.NewerVersion}})
 		return
 	}
 	// A job that has started and has no plan summary fails even if it is being canceled, because its uncommitted work
@@ -99,9 +99,9 @@ func (d *decider) decideInitializing(j JobSnapshot) {
 		d.emit(Move{id, moveTo(j, state.Canceling)})
 	case j.Summary != nil:
 		d.decideWaiting(j)
-	case j.Missing != "" && j.Job.Desired != state.WantRun:
+	case !j.Missing.IsZero() && j.Job.Desired != state.WantRun:
 		d.stopBeforeStart(j)
-	case j.Missing != "":
+	case !j.Missing.IsZero():
 		d.emit(Hold{id, j.Missing})
 	case d.overdue(j):
 		d.failFor(j, fmt.Sprintf("planning took longer than %v: a source or sink does not respond", timeLimit(j)))
@@ -123,7 +123,7 @@ func (d *decider) failFor(j JobSnapshot, reason string) {
 }
 
 // behindAnother is why most jobs of a queue wait.
-const behindAnother = "waiting behind an earlier job"
+var behindAnother = Wait{Detail: "waiting behind an earlier job"}
 
 // decideWaiting starts a job once there is capacity for all of it. The queue is first in, first out.
 func (d *decider) decideWaiting(j JobSnapshot) {
@@ -133,7 +133,7 @@ func (d *decider) decideWaiting(j JobSnapshot) {
 		return
 	case j.Job.Status != state.Initializing && d.failIfStranded(j):
 		return
-	case j.Missing != "":
+	case !j.Missing.IsZero():
 		d.queue(j, j.Missing)
 		return
 	case d.queueBlocked:
@@ -143,7 +143,7 @@ func (d *decider) decideWaiting(j JobSnapshot) {
 	reason, onlyLacksCapacity := d.fits(j)
 	mayWait := d.Wait || d.tooEarlyToReject()
 	switch {
-	case reason == "":
+	case reason.IsZero():
 		d.emit(Move{j.Job.ID, advanceTo(j, state.Running)})
 	case j.Summary.Binding != nil && !onlyLacksCapacity: // its node is offline or draining, as in a reboot
 		d.queue(j, reason)
@@ -152,21 +152,21 @@ func (d *decider) decideWaiting(j JobSnapshot) {
 	case mayWait: // a job that lacks more than capacity must not block the queue
 		d.queue(j, reason)
 	case j.Job.Status != state.Pending && j.Job.Status != state.Scheduled:
-		d.queue(j, "") // stores the plan summary before the job fails, so that the plan can be inspected
+		d.queue(j, Wait{}) // stores the plan summary before the job fails, so that the plan can be inspected
 	default:
-		d.failFor(j, "NoEnoughResourceException: "+reason)
+		d.failFor(j, "NoEnoughResourceException: "+reason.String())
 	}
 }
 
 // awaitCapacity queues a job that lacks capacity. Later jobs wait behind it, unless no job that ends would make room for it.
-func (d *decider) awaitCapacity(j JobSnapshot, reason string) {
+func (d *decider) awaitCapacity(j JobSnapshot, reason Wait) {
 	excess := d.exceedsCluster(j)
 	if excess == "" || d.tooEarlyToReject() {
 		d.queueBlocked = true
 		d.queue(j, reason)
 		return
 	}
-	d.queue(j, "the job exceeds the empty cluster: "+excess+"; add capacity, or lower the job's parallelism or memory.bytes")
+	d.queue(j, Wait{Detail: "the job exceeds the empty cluster: " + excess + "; add capacity, or lower the job's parallelism or memory.bytes"})
 }
 
 // tooEarlyToReject reports whether more capacity is about to appear: workers have yet to report after a change of
@@ -176,7 +176,7 @@ func (d *decider) tooEarlyToReject() bool {
 }
 
 // queue keeps a job PENDING.
-func (d *decider) queue(j JobSnapshot, reason string) {
+func (d *decider) queue(j JobSnapshot, reason Wait) {
 	switch j.Job.Status {
 	case state.Pending, state.Scheduled:
 		d.emit(Hold{j.Job.ID, reason})

@@ -163,7 +163,7 @@ func TestAContinuousJobIsRetriedWithoutLimit(t *testing.T) {
 		return facts().node("a").node("b").job("1", state.Running, placed(state.PipelineFailed, ago), func(j *JobSnapshot) {
 			p := j.Pipelines[1]
 			p.Failures = state.FailureHistory{Failures: 50, Last: state.ReasonFailure}
-			p.Outlasts, p.Outage = true, "away"
+			p.Outlasts, p.Outage = true, Wait{Detail: "away"}
 			change(j, &p)
 			j.Pipelines[1] = p
 		})

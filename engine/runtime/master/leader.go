@@ -58,18 +58,18 @@ type Cluster struct {
 // leadership is the state of one term as master. All of it is rebuilt from rows and reports by the next master.
 type leadership struct {
 	*term
-	workers      *workers          // their sessions, reports and desired tasks
-	planner      *planner          // makes plans beside the control loop
-	counters     *jobCounters      // as reported by tasks
-	balancer     *balancer         // remembers the moves of pipelines
-	cache        *stateCache       // decoded rows
-	agenda       *agenda           // the jobs that need a decision
-	inDoubt      inDoubt           // placements whose write got no answer
-	lastSnapshot Snapshot          // of the newest step
-	waiting      map[string]string // why each waiting job waits
-	waitingLog   waitingLog        // used by the control loop only
-	progressed   atomic.Int64      // nanoseconds since began, when the control loop last made progress
-	jobEnded     chan struct{}     // a job has ended, so its checkpoints can be deleted
+	workers      *workers        // their sessions, reports and desired tasks
+	planner      *planner        // makes plans beside the control loop
+	counters     *jobCounters    // as reported by tasks
+	balancer     *balancer       // remembers the moves of pipelines
+	cache        *stateCache     // decoded rows
+	agenda       *agenda         // the jobs that need a decision
+	inDoubt      inDoubt         // placements whose write got no answer
+	lastSnapshot Snapshot        // of the newest step
+	waiting      map[string]Wait // why each waiting job waits
+	waitingLog   waitingLog      // used by the control loop only
+	progressed   atomic.Int64    // nanoseconds since began, when the control loop last made progress
+	jobEnded     chan struct{}   // a job has ended, so its checkpoints can be deleted
 }
 
 // ErrNotMaster indicates that this node is not, or no longer, the master.
@@ -211,7 +211,7 @@ func (c *Cluster) Wake() {
 }
 
 // Waiting returns the reason why each waiting job waits, by job ID. On other nodes the error is ErrNotMaster.
-func (c *Cluster) Waiting() (map[string]string, error) {
+func (c *Cluster) Waiting() (map[string]Wait, error) {
 	l := c.current()
 	if l == nil {
 		return nil, ErrNotMaster
@@ -256,7 +256,7 @@ func newLeadership(c *Cluster, jobs *state.Jobs, epoch int64) *leadership {
 		cache:      newStateCache(jobs),
 		agenda:     newAgenda(),
 		inDoubt:    inDoubt{},
-		waiting:    map[string]string{},
+		waiting:    map[string]Wait{},
 		waitingLog: waitingLog{},
 		jobEnded:   make(chan struct{}, 1),
 	}

@@ -14,7 +14,7 @@ import (
 // A job that fails keeps its checkpoints, and can be restored with new secrets.
 func TestJobThatCannotStopWithoutItsKeyFails(t *testing.T) {
 	t.Parallel()
-	lacks := func(j *JobSnapshot) { j.Missing = "the key is missing" }
+	lacks := func(j *JobSnapshot) { j.Missing.Detail = "the key is missing" }
 	facts().node("a").job("1", state.DoingSavepoint, lacks).
 		want(t, "1 is FAILING within 1m30s stopped without a savepoint; its checkpoints are kept: the key is missing")
 	unsettled := placed(state.PipelineFailed, time.Minute, func(p *PipelineSnapshot) {
@@ -30,7 +30,7 @@ func TestJobThatCannotStopWithoutItsKeyFails(t *testing.T) {
 func TestJobWithAMissingKeyCanBeStopped(t *testing.T) {
 	t.Parallel()
 	lacks := func(d state.Desired) func(*JobSnapshot) {
-		return func(j *JobSnapshot) { j.Missing, j.Job.Desired = "the key is missing", d }
+		return func(j *JobSnapshot) { j.Missing.Detail, j.Job.Desired = "the key is missing", d }
 	}
 	unplanned := func(j *JobSnapshot) { j.Summary, j.Since = nil, 0 }
 	facts().node("a").job("1", state.Initializing, lacks(state.WantRun), unplanned).want(t, "1 holds: the key is missing")

@@ -10,15 +10,9 @@ import (
 	"seikan/engine/foundation/retry"
 )
 
-// retrying is the prefix of the reason why a job that outlasts outages waits. See Cluster.Outlasts.
-const retrying = "retrying until this error is resolved: "
-
-// IsRetrying reports whether the reason why a job waits is an error that is retried until it is resolved.
-func IsRetrying(reason string) bool { return strings.HasPrefix(reason, retrying) }
-
-func retryingAfter(message string) string {
+func retryingAfter(message string) Wait {
 	line, _, _ := strings.Cut(message, "\n")
-	return retrying + line
+	return Wait{Kind: Retrying, Detail: line}
 }
 
 // retryOf returns the retries of a failed pipeline. They have no limit if its job outlasts outages, unless the job was

@@ -14,7 +14,7 @@ func (d *decider) decidePipeline(j JobSnapshot, p PipelineSummary, tasks []strin
 		d.beginAttempt(j, p, tasks)
 		return false
 	}
-	if attempt.Outage != "" && j.Job.Desired == state.WantRun {
+	if !attempt.Outage.IsZero() && j.Job.Desired == state.WantRun {
 		d.emit(Hold{j.Job.ID, attempt.Outage})
 	}
 	switch attempt.Row.Status {
@@ -30,30 +30,30 @@ func (d *decider) decidePipeline(j JobSnapshot, p PipelineSummary, tasks []strin
 
 // beginAttempt places the next attempt of a pipeline, or holds the job with the reason why it cannot.
 func (d *decider) beginAttempt(j JobSnapshot, p PipelineSummary, tasks []string) {
-	if j.Missing != "" && j.Job.Status == state.DoingSavepoint {
-		d.failFor(j, "stopped without a savepoint; its checkpoints are kept: "+j.Missing)
+	if !j.Missing.IsZero() && j.Job.Status == state.DoingSavepoint {
+		d.failFor(j, "stopped without a savepoint; its checkpoints are kept: "+j.Missing.String())
 		return
 	}
 	// A placement in doubt is written again if possible, since its slots are reserved already.
 	placement, inDoubt := j.InDoubt[p.ID]
 	reusable := inDoubt && len(placement) == len(tasks) && d.canStartAll(placement)
 	if !reusable {
-		var reason string
+		var reason Wait
 		placement, reason = d.place(j, p, tasks, d.preferredPlacement(j, p.ID))
-		if reason != "" {
+		if !reason.IsZero() {
 			if !d.failIfStranded(j) {
 				d.emit(Hold{j.Job.ID, reason})
 			}
 			return
 		}
 	}
-	if j.Missing != "" && !isEnding(j) {
+	if !j.Missing.IsZero() && !isEnding(j) {
 		d.emit(Hold{j.Job.ID, j.Missing})
 		return
 	}
 	if p.NodeBound != "" || p.ID == saveModePipeline {
 		if reason := d.volumesPending(j, placement); reason != "" {
-			d.emit(Hold{j.Job.ID, reason})
+			d.emit(Hold{j.Job.ID, Wait{Detail: reason}})
 			return
 		}
 	}

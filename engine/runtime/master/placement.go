@@ -19,26 +19,26 @@ const (
 
 // fits tries to place all pipelines of a job. If they fit, their capacity stays reserved and reason is "". Otherwise
 // onlyLacksCapacity reports whether the job has nodes that could run it.
-func (d *decider) fits(j JobSnapshot) (reason string, onlyLacksCapacity bool) {
-	if _, reason := d.placeAll(j, j.Summary.Pipelines, byShare); reason == "" {
-		return "", false
+func (d *decider) fits(j JobSnapshot) (reason Wait, onlyLacksCapacity bool) {
+	if _, reason := d.placeAll(j, j.Summary.Pipelines, byShare); reason.IsZero() {
+		return Wait{}, false
 	}
 	failed, reason := d.placeAll(j, j.Summary.Pipelines, bySlots)
-	return reason, reason != "" && d.hasEligibleNode(j, failed)
+	return reason, !reason.IsZero() && d.hasEligibleNode(j, failed)
 }
 
 // placeAll reserves capacity for all the pipelines or for none. It returns the first one that does not fit, and why.
-func (d *decider) placeAll(j JobSnapshot, pipelines []PipelineSummary, l layout) (failed PipelineSummary, reason string) {
+func (d *decider) placeAll(j JobSnapshot, pipelines []PipelineSummary, l layout) (failed PipelineSummary, reason Wait) {
 	home := d.homes[j.Job.ID]
 	defer func() { d.homes[j.Job.ID] = home }() // a trial does not choose the job's home
 	before := len(d.steps)
 	for _, p := range pipelines {
-		if _, reason := d.placeIn(l, j, p, tasksOf(p), nil); reason != "" {
+		if _, reason := d.placeIn(l, j, p, tasksOf(p), nil); !reason.IsZero() {
 			d.undo(before)
 			return p, reason
 		}
 	}
-	return PipelineSummary{}, ""
+	return PipelineSummary{}, Wait{}
 }
 
 // exceedsCluster returns why a job would not fit even if no other job ran, or "".
@@ -46,7 +46,7 @@ func (d *decider) exceedsCluster(j JobSnapshot) string {
 	empty := &decider{Snapshot: Snapshot{Now: d.Now, Lease: d.Lease, Nodes: d.Nodes}, homes: map[string]TaskLocation{}}
 	empty.listCapacities()
 	reason, _ := empty.fits(j)
-	return reason
+	return reason.String()
 }
 
 // layoutOf returns the layout for the pipelines of a job that do not run. All get the same one, because a pipeline that fits
@@ -63,7 +63,7 @@ func (d *decider) layoutOf(j JobSnapshot) layout {
 	fitsIn := func(l layout) bool {
 		defer d.undo(len(d.steps))
 		_, reason := d.placeAll(j, unplaced, l)
-		return reason == ""
+		return reason.IsZero()
 	}
 	if !fitsIn(byShare) && fitsIn(bySlots) {
 		l = bySlots
@@ -85,7 +85,7 @@ func (d *decider) hasEligibleNode(j JobSnapshot, p PipelineSummary) bool {
 	}
 	paths := j.Summary.paths()
 	return slices.ContainsFunc(d.capacities, func(c nodeCapacity) bool {
-		return c.seesFiles(home, paths) && c.excludes(j) == ""
+		return c.seesFiles(home, paths) && c.excludes(j) == (rejection{})
 	})
 }
 
@@ -158,11 +158,11 @@ func nodeBoundSlots(j JobSnapshot) (slots int) {
 
 // place chooses a node for each task and reserves its capacity, or returns the reason why it cannot. A subtask goes to its node
 // in preferred, if it has one there and the node has room.
-func (d *decider) place(j JobSnapshot, p PipelineSummary, tasks []string, preferred Placement) (Placement, string) {
+func (d *decider) place(j JobSnapshot, p PipelineSummary, tasks []string, preferred Placement) (Placement, Wait) {
 	before := len(d.steps)
 	if d.layoutOf(j) == byShare {
-		if placement, reason := d.placeIn(byShare, j, p, tasks, preferred); reason == "" {
-			return placement, ""
+		if placement, reason := d.placeIn(byShare, j, p, tasks, preferred); reason.IsZero() {
+			return placement, Wait{}
 		}
 		d.undo(before)
 	}
@@ -170,7 +170,7 @@ func (d *decider) place(j JobSnapshot, p PipelineSummary, tasks []string, prefer
 }
 
 // placeIn is place in one layout. If it fails, the tasks that did fit keep their capacity.
-func (d *decider) placeIn(l layout, j JobSnapshot, p PipelineSummary, tasks []string, preferred Placement) (Placement, string) {
+func (d *decider) placeIn(l layout, j JobSnapshot, p PipelineSummary, tasks []string, preferred Placement) (Placement, Wait) {
 	placement := Placement{}
 	siblings := map[string]int{}
 	for _, group := range groupTasks(l, p, tasks) {
@@ -180,9 +180,10 @@ func (d *decider) placeIn(l layout, j JobSnapshot, p PipelineSummary, tasks []st
 		want.preferred = preferred[group[len(group)-1]].Node
 		at, reason := d.chooseNode(j, want)
 		switch {
-		case reason != "" && p.NodeBound != "":
-			return nil, reason + " (all tasks of this pipeline run on one node: " + p.NodeBound + ")"
-		case reason != "":
+		case !reason.IsZero() && p.NodeBound != "":
+			reason.Suffix = " (all tasks of this pipeline run on one node: " + p.NodeBound + ")"
+			return nil, reason
+		case !reason.IsZero():
 			return nil, reason
 		case p.NodeBound != "":
 			d.homes[j.Job.ID] = at
@@ -192,7 +193,7 @@ func (d *decider) placeIn(l layout, j JobSnapshot, p PipelineSummary, tasks []st
 			placement[name] = at
 		}
 	}
-	return placement, ""
+	return placement, Wait{}
 }
 
 // groupTasks divides tasks, in the order of tasksOf, into the groups that share a node.
@@ -242,7 +243,7 @@ func (d *decider) demandOf(j JobSnapshot, p PipelineSummary, group []string) dem
 }
 
 // chooseNode takes capacity on the node with the best rank among those that meet a demand, or returns the reason why no node does.
-func (d *decider) chooseNode(j JobSnapshot, want demand) (TaskLocation, string) {
+func (d *decider) chooseNode(j JobSnapshot, want demand) (TaskLocation, Wait) {
 	best := -1
 	var bestRank rank
 	for i := range d.capacities {
@@ -254,7 +255,7 @@ func (d *decider) chooseNode(j JobSnapshot, want demand) (TaskLocation, string) 
 		if best >= 0 && !r.betterThan(bestRank) {
 			continue
 		}
-		if c.rejects(j, want.free) == "" {
+		if c.rejects(j, want.free) == (rejection{}) {
 			best, bestRank = i, r
 		}
 	}
@@ -273,5 +274,5 @@ func (d *decider) chooseNode(j JobSnapshot, want demand) (TaskLocation, string) 
 	if at.Volumes == "" && c.id == want.home.Node {
 		at.Volumes = want.home.Volumes
 	}
-	return at, ""
+	return at, Wait{}
 }

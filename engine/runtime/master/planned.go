@@ -88,55 +88,55 @@ func (c *Cluster) PlanJob(ctx context.Context, jobs *state.Jobs, job state.Job) 
 
 // plan plans a job on the node that has its local data, or here if it has none. If wait is set, it says why the job must be planned
 // again later. An error is not the job's fault.
-func (p *planner) plan(ctx context.Context, job state.Job) (out Planned, wait string, err error) {
+func (p *planner) plan(ctx context.Context, job state.Job) (out Planned, wait Wait, err error) {
 	hosts := p.cluster.Hosts
 	if hosts == nil {
-		return p.cluster.PlanJob(ctx, p.jobs, job), "", nil
+		return p.cluster.PlanJob(ctx, p.jobs, job), Wait{}, nil
 	}
 	data, tags, unreadable := hosts.Declared(ctx, job)
 	if data.Reason == "" || unreadable != nil { // planning reports a file that cannot be read
 		out = p.cluster.PlanJob(ctx, p.jobs, job)
 		if data = out.data; data.Reason == "" {
-			return out, "", nil
+			return out, Wait{}, nil
 		}
 	}
 	locator := Locator{Jobs: p.jobs, Hosts: hosts, Self: p.cluster.Node, hasLeft: p.hasLeft}
 	located, err := locator.locate(ctx, job, data, tags)
 	switch {
-	case err != nil || located.Wait != "":
+	case err != nil || !located.Wait.IsZero():
 		return out, located.Wait, err
 	case located.Refusal != "":
 		details := &state.Failure{Summary: "the job has no node for its local files", RootCause: located.Refusal, Permanent: true}
-		return Planned{Error: located.Refusal, Failure: details}, "", nil
+		return Planned{Error: located.Refusal, Failure: details}, Wait{}, nil
 	case out.Summary != nil:
 	case located.Node == nil || located.Node.Info.ID == p.cluster.Node:
 		out = p.cluster.PlanJob(ctx, p.jobs, job)
 	default:
-		if out, wait = p.planOn(ctx, located.Node.Info.Addr, job.ID); wait != "" {
+		if out, wait = p.planOn(ctx, located.Node.Info.Addr, job.ID); !wait.IsZero() {
 			return out, wait, nil
 		}
 	}
 	if out.Failure != nil {
-		return located.nameNode(out), "", nil
+		return located.nameNode(out), Wait{}, nil
 	}
 	if err := locator.record(ctx, located); err != nil {
-		return out, "", err
+		return out, Wait{}, err
 	}
 	located.bind(out.Summary)
-	return out, "", p.warn(ctx, job.ID, located.Warnings)
+	return out, Wait{}, p.warn(ctx, job.ID, located.Warnings)
 }
 
 // planOn plans a job on another node. If wait is set, the node has not answered.
-func (p *planner) planOn(ctx context.Context, addr, jobID string) (out Planned, wait string) {
+func (p *planner) planOn(ctx context.Context, addr, jobID string) (out Planned, wait Wait) {
 	out, err := p.cluster.Hosts.Plan(ctx, addr, jobID)
 	switch {
 	case errors.Is(ctx.Err(), context.DeadlineExceeded):
 		reason := fmt.Sprintf("planning took longer than %v: a source or sink does not respond", planWithin)
-		return Planned{Error: reason, Failure: &state.Failure{Summary: reason}}, ""
+		return Planned{Error: reason, Failure: &state.Failure{Summary: reason}}, Wait{}
 	case err != nil:
-		return out, WaitingFor(addr) + "it has the job's files, and cannot plan the job: " + secret.Conceal(err.Error())
+		return out, waitForNode(addr, "it has the job's files, and cannot plan the job: "+secret.Conceal(err.Error()))
 	}
-	return out, ""
+	return out, Wait{}
 }
 
 func (t *term) hasLeft(at TaskLocation) bool {

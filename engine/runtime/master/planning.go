@@ -14,7 +14,7 @@ type planning struct {
 	done    bool // summary or err is set
 	summary *PlanSummary
 	err     error
-	outage  string             // why the job waits, while planning is repeated
+	outage  Wait               // why the job waits, while planning is repeated
 	cancel  context.CancelFunc // ends the statements of a plan that is no longer wanted
 }
 
@@ -56,7 +56,7 @@ func awaitNodePause(tries int) time.Duration {
 func (p *planner) pause(work *planning, failures int) time.Duration {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if IsRetrying(work.outage) {
+	if work.outage.Kind == Retrying {
 		return planRetry.pause(int64(failures))
 	}
 	return awaitNodePause(failures)
@@ -88,12 +88,12 @@ func (p *planner) planOnce(ctx context.Context, id string, work *planning) (agai
 	planned, wait, err := p.plan(planCtx, job)
 	if err != nil && ctx.Err() == nil {
 		p.cluster.Log.Warn("cannot choose the node of a job with local files; retrying", "job", id, "error", err)
-		wait = "choosing the node for the job's files: " + secret.Conceal(err.Error())
+		wait = Wait{Detail: "choosing the node for the job's files: " + secret.Conceal(err.Error())}
 	}
-	if err = planned.err(); wait == "" && p.shouldRetry(ctx, id, err) {
+	if err = planned.err(); wait.IsZero() && p.shouldRetry(ctx, id, err) {
 		wait = retryingAfter(err.Error())
 	}
-	again = wait != ""
+	again = !wait.IsZero()
 	if ctx.Err() != nil { // the job has ended, or leadership, which is not the job's fault either
 		return false
 	}

@@ -118,7 +118,7 @@ func (d *decider) moveCandidates() (all []moveCandidate) {
 // mayMove reports whether a job is streaming, and this master could start its pipelines on any node.
 func mayMove(j JobSnapshot) bool {
 	runs := j.Job.Status == state.Running && j.Job.Desired == state.WantRun
-	startable := j.Summary != nil && j.PlanErr == nil && j.NewerVersion == "" && j.Missing == ""
+	startable := j.Summary != nil && j.PlanErr == nil && j.NewerVersion == "" && j.Missing.IsZero()
 	return j.isStreaming() && runs && startable && j.Summary.Binding == nil
 }
 
@@ -158,7 +158,7 @@ func (d *decider) betterPlacement(j JobSnapshot, p PipelineSummary) Placement {
 	}
 	to, reason := d.placeIn(byShare, j, p, tasksOf(p), nil)
 	const roundingError = 1e-6
-	if reason != "" || d.imbalance() > before-roundingError {
+	if !reason.IsZero() || d.imbalance() > before-roundingError {
 		return nil
 	}
 	if !d.seeSameCheckpoints(j.Pipelines[p.ID].Placement, to) {

@@ -71,7 +71,7 @@ func TestPipelinesThatMustStayAreNotMoved(t *testing.T) {
 		"batch":           func(_ *table, j *JobSnapshot) { j.Job.Mode = "BATCH" },
 		"local files":     func(_ *table, j *JobSnapshot) { j.Summary.Pipelines[0].NodeBound = "LocalFile" },
 		"bound":           func(_ *table, j *JobSnapshot) { j.Summary.Binding = &Binding{} },
-		"no key":          func(_ *table, j *JobSnapshot) { j.Missing = "the cluster key" },
+		"no key":          func(_ *table, j *JobSnapshot) { j.Missing.Detail = "the cluster key" },
 		"not movable":     func(f *table, j *JobSnapshot) { f.says(j.Job.ID, "head", rpc.Running) },
 		"no memory there": func(f *table, _ *JobSnapshot) { f.node("b", memory(99)) },
 		"other checkpoints": func(f *table, _ *JobSnapshot) {

@@ -1,34 +1,37 @@
 package master
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
 )
 
-// WaitingFor returns the prefix of the reason why a job waits for the node at addr, for example because the node has
-// the job's files and is offline.
-func WaitingFor(addr string) string { return waitingForNode + addr + ": " }
-
-const waitingForNode = "waiting for node "
-
-// isOffline follows WaitingFor for the node that has the local data of a job.
+// isOffline is why a job waits for the node that has the local data of a job.
 const isOffline = "the job reads or writes files on it, and it is offline"
 
-// asPredicate turns the reason why a node is rejected into the rest of a sentence: "draining" into "is draining", and
-// "with fewer slots" into "has fewer slots".
-func asPredicate(why string) string {
-	if what, ok := strings.CutPrefix(why, "with "); ok {
-		return "has " + what
+// rejection is why a node cannot take a task. The zero rejection means that the node can.
+type rejection struct {
+	is  string // such as "draining"
+	has string // such as "fewer slots"
+}
+
+// attribute words the rejection to follow a number of nodes.
+func (r rejection) attribute() string { return cmp.Or(r.is, "with "+r.has) }
+
+// predicate words the rejection to follow the name of a node.
+func (r rejection) predicate() string {
+	if r.has != "" {
+		return "has " + r.has
 	}
-	return "is " + why
+	return "is " + r.is
 }
 
 // refusal explains why no node meets a demand.
-func (d *decider) refusal(j JobSnapshot, want demand) string {
+func (d *decider) refusal(j JobSnapshot, want demand) Wait {
 	home := want.home
-	rejected := map[string]int{} // number of nodes, by reason
+	rejected := map[rejection]int{} // number of nodes, by reason
 	for i := range d.capacities {
 		c := &d.capacities[i]
 		if c.seesFiles(home, want.paths) {
@@ -36,31 +39,31 @@ func (d *decider) refusal(j JobSnapshot, want demand) string {
 			continue
 		}
 		if path, remounted := c.node.remounted(home, want.paths); remounted && c.id == home.Node && !c.unavailable() {
-			return fmt.Sprintf("%s on node %s is not on the file system that the job started with: mount it again",
-				path, home.Addr)
+			return Wait{Detail: fmt.Sprintf("%s on node %s is not on the file system that the job started with: mount it again",
+				path, home.Addr)}
 		}
 	}
-	delete(rejected, unavailable)
+	delete(rejected, rejection{is: unavailable})
 	if len(rejected) == 0 {
 		if home.Node == "" {
-			return "waiting for a worker: none is online"
+			return Wait{Detail: "waiting for a worker: none is online"}
 		}
-		return WaitingFor(home.name()) + isOffline
+		return waitForNode(home.name(), isOffline)
 	}
 	if c := d.nodeAwaitingMount(); c != nil && c.seesFiles(home, want.paths) {
-		return WaitingFor(c.node.Info.Addr) + c.node.Info.Waits
+		return waitForNode(c.node.Info.Addr, c.node.Info.Waits)
 	}
 
-	reasons := slices.Sorted(maps.Keys(rejected))
+	reasons := slices.SortedFunc(maps.Keys(rejected), func(a, b rejection) int { return cmp.Compare(a.attribute(), b.attribute()) })
 	var counts []string
 	for _, reason := range reasons {
-		counts = append(counts, fmt.Sprintf("%d %s", rejected[reason], reason))
+		counts = append(counts, fmt.Sprintf("%d %s", rejected[reason], reason.attribute()))
 	}
 	if home.Node == "" {
-		return "no worker has enough capacity: " + strings.Join(counts, ", ")
+		return Wait{Kind: ForCapacity, Detail: strings.Join(counts, ", ")}
 	}
 	if len(reasons) == 1 && rejected[reasons[0]] == 1 {
-		return fmt.Sprintf("node %s, which has the job's files, %s", home.name(), asPredicate(reasons[0]))
+		return Wait{Detail: fmt.Sprintf("node %s, which has the job's files, %s", home.name(), reasons[0].predicate())}
 	}
-	return fmt.Sprintf("node %s, which has the job's files, has no capacity: %s", home.name(), strings.Join(counts, ", "))
+	return Wait{Detail: fmt.Sprintf("node %s, which has the job's files, has no capacity: %s", home.name(), strings.Join(counts, ", "))}
 }

@@ -52,7 +52,7 @@ type JobSnapshot struct {
 	Summary      *PlanSummary             // nil until planned
 	PlanErr      error                    // planning failed, or the rows cannot be read
 	NewerVersion string                   // why this program cannot interpret its rows, which a newer version wrote; "" if it can
-	Missing      string                   // what the job waits for before more of it is started
+	Missing      Wait                     // what the job waits for before more of it is started
 	HomeLeft     bool                     // the node with its local data has left the cluster, see departures
 	Planning     bool                     // the planner is working on the job
 	Requests     int64                    // see state.LiveJob
@@ -79,7 +79,7 @@ type PipelineSnapshot struct {
 	// Outlasts is Cluster.Outlasts, for an attempt that has ended early.
 	Outlasts bool
 	// Outage is why the pipeline waits, from a failure until it runs again, if its job outlasts outages.
-	Outage string
+	Outage Wait
 	// Loss is how this master has ended the attempt because of a lost node. The verdict stands even if its write is in doubt and the
 	// node returns, so the attempt is never confirmed again. (Invariant 7)
 	Loss *Save
@@ -227,7 +227,10 @@ type (
 		Reason   string
 	}
 	// Hold says why a job waits.
-	Hold struct{ JobID, Reason string }
+	Hold struct {
+		JobID  string
+		Reason Wait
+	}
 )
 
 func (Plan) action()        {}

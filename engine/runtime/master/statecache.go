@@ -40,7 +40,7 @@ type observedStatus struct {
 	generation uint64
 	failures   state.FailureHistory
 	outlasts   bool
-	outage     string
+	outage     Wait
 }
 
 func newStateCache(jobs *state.Jobs) *stateCache {
@@ -144,13 +144,13 @@ func (l *leadership) jobSnapshot(k *knownJob, nodes map[string]NodeSnapshot, now
 		}
 	}
 	if l.cluster.Missing != nil {
-		j.Missing = l.cluster.Missing(j.Job.ID)
+		j.Missing = Wait{Detail: l.cluster.Missing(j.Job.ID)}
 	}
 	queuedForPlanning := false
 	if work := l.planner.plans[j.Job.ID]; work != nil {
 		queuedForPlanning = !work.begun
 		j.Planning = !work.done
-		if j.Missing == "" {
+		if j.Missing.IsZero() {
 			j.Missing = work.outage
 		}
 		if j.Summary == nil && j.PlanErr == nil {
@@ -158,7 +158,7 @@ func (l *leadership) jobSnapshot(k *knownJob, nodes map[string]NodeSnapshot, now
 			j.PlanErr = work.err
 		}
 	}
-	if j.Job.Status == state.Initializing && (j.Missing != "" || queuedForPlanning) {
+	if j.Job.Status == state.Initializing && (!j.Missing.IsZero() || queuedForPlanning) {
 		// The time limit for planning starts only when planning does.
 		j.Since = now
 		k.since = now

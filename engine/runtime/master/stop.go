@@ -82,8 +82,8 @@ func (d *decider) settle(j JobSnapshot, p PipelineSummary, attempt PipelineSnaps
 		return true
 	case attempt.Row.Permanent:
 		d.fail(j, attempt.Row.Error, nil)
-	case failedByItself && j.Missing != "": // the workers lack the key, too
-		d.failFor(j, "stopped without cleaning up; its checkpoints are kept: "+j.Missing)
+	case failedByItself && !j.Missing.IsZero(): // the workers lack the key, too
+		d.failFor(j, "stopped without cleaning up; its checkpoints are kept: "+j.Missing.String())
 	case d.Now-attempt.Since > time.Second && d.allStopped(j, p.ID, attempt):
 		d.beginAttempt(j, p, tasks)
 	}

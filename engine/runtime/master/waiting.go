@@ -3,7 +3,6 @@ package master
 import (
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"seikan/db/state"
@@ -22,11 +21,11 @@ type waitingJob struct {
 type waitingLog map[string]waitingJob
 
 // due returns the jobs to log now, given why each waiting job waits.
-func (w waitingLog) due(reasons map[string]string, now time.Duration) (out []string) {
-	maps.DeleteFunc(w, func(id string, _ waitingJob) bool { return reasons[id] == "" })
+func (w waitingLog) due(reasons map[string]Wait, now time.Duration) (out []string) {
+	maps.DeleteFunc(w, func(id string, _ waitingJob) bool { return reasons[id].IsZero() })
 	for _, id := range slices.Sorted(maps.Keys(reasons)) {
 		reason := reasons[id]
-		if reason == "" {
+		if reason.IsZero() {
 			continue
 		}
 		j, known := w[id]
@@ -45,11 +44,11 @@ func (w waitingLog) due(reasons map[string]string, now time.Duration) (out []str
 // stalled returns the waiting jobs that have started, and of which nothing runs any more: there are no slots for them, or
 // their node is offline. Their rows say RUNNING, but people see them as PENDING. The same goes for a job that waits to be
 // planned on its node.
-func stalled(s Snapshot, reasons map[string]string) map[string]string {
+func stalled(s Snapshot, reasons map[string]Wait) map[string]string {
 	out := map[string]string{}
 	for _, j := range s.Jobs {
-		awaitsNode := j.Job.Status == state.Initializing && strings.HasPrefix(reasons[j.Job.ID], waitingForNode)
-		if !awaitsNode && (reasons[j.Job.ID] == "" || j.Job.Status != state.Running) {
+		awaitsNode := j.Job.Status == state.Initializing && reasons[j.Job.ID].Kind == ForNode
+		if !awaitsNode && (reasons[j.Job.ID].IsZero() || j.Job.Status != state.Running) {
 			continue
 		}
 		runs := false
@@ -57,7 +56,7 @@ func stalled(s Snapshot, reasons map[string]string) map[string]string {
 			runs = runs || !p.Row.Status.Ended()
 		}
 		if !runs {
-			out[j.Job.ID] = reasons[j.Job.ID]
+			out[j.Job.ID] = reasons[j.Job.ID].String()
 		}
 	}
 	return out

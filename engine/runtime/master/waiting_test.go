@@ -11,15 +11,15 @@ import (
 func TestEachWaitingJobIsLoggedOnce(t *testing.T) {
 	t.Parallel()
 	w := waitingLog{}
-	full := map[string]string{"1": "no slots", "2": behindAnother}
+	full := map[string]Wait{"1": {Detail: "no slots"}, "2": behindAnother}
 	for i, step := range []struct {
-		reasons map[string]string
+		reasons map[string]Wait
 		want    []string
 	}{
 		{full, nil}, // it may be over soon
 		{full, []string{"1"}},
 		{full, nil},
-		{map[string]string{"1": "no memory", "2": "no slots"}, []string{"2"}},
+		{map[string]Wait{"1": {Detail: "no memory"}, "2": {Detail: "no slots"}}, []string{"2"}},
 		{nil, nil},
 		{full, nil}, // it waits again
 		{full, []string{"1"}},
@@ -42,8 +42,19 @@ func TestAJobOfWhichNothingRunsIsStalled(t *testing.T) {
 	s := Snapshot{Jobs: []JobSnapshot{
 		job("lost", state.Running, state.PipelineFailed), job("half", state.Running, state.PipelineFailed, state.PipelineRunning),
 		job("fine", state.Running, state.PipelineRunning), job("new", state.Pending), job("retries", state.Running, state.PipelineFailed)}}
-	got := stalled(s, map[string]string{"lost": "no slots", "half": "no slots", "new": "no slots"})
+	got := stalled(s, map[string]Wait{"lost": {Detail: "no slots"}, "half": {Detail: "no slots"}, "new": {Detail: "no slots"}})
 	if len(got) != 1 || got["lost"] != "no slots" {
 		t.Errorf("stalled are %v", got)
+	}
+}
+
+func TestOnlyTheKindOfAWaitStallsANewJob(t *testing.T) {
+	t.Parallel()
+	s := Snapshot{Jobs: []JobSnapshot{{Job: state.Job{ID: "1", Status: state.Initializing}}}}
+	forNode := waitForNode("a:1", isOffline)
+	for reason, want := range map[Wait]string{forNode: "waiting for node a:1: " + isOffline, {Detail: forNode.String()}: ""} {
+		if got := stalled(s, map[string]Wait{"1": reason})["1"]; got != want {
+			t.Errorf("%#v: got %q, want %q", reason, got, want)
+		}
 	}
 }

@@ -1,0 +1,59 @@
+package master
+
+import (
+	"strings"
+
+	"seikan/engine/foundation/advice"
+)
+
+// WaitKind says what a job waits for. The values pass between nodes.
+type WaitKind string
+
+// The kinds of waits. A Wait without a kind has only its Detail.
+const (
+	ForNode     WaitKind = "node"     // such as the one that has the job's files
+	ForCapacity WaitKind = "capacity" // of any worker
+	Retrying    WaitKind = "retrying" // after an error; see Cluster.Outlasts
+)
+
+// Wait is why a job waits. The zero Wait means that the job does not.
+type Wait struct {
+	Kind   WaitKind `json:"kind,omitempty"`
+	Node   string   `json:"node,omitempty"` // the address, for ForNode
+	Detail string   `json:"detail,omitempty"`
+	Suffix string   `json:"suffix,omitempty"` // follows Detail, with its own punctuation
+}
+
+func waitForNode(addr, why string) Wait { return Wait{Kind: ForNode, Node: addr, Detail: why} }
+
+// IsZero reports whether the job does not wait.
+func (w Wait) IsZero() bool { return w == Wait{} }
+
+// String returns the text of Message, which is empty for the zero Wait.
+func (w Wait) String() string { return w.Message().Error() }
+
+// Message returns the reason for people.
+func (w Wait) Message() *advice.Message {
+	detail := advice.Text(w.Detail)
+	if w.Suffix != "" {
+		detail = advice.New("%s%s", detail, w.Suffix)
+	}
+	switch w.Kind {
+	case ForNode:
+		return advice.New("waiting for node %s: %s", advice.Plain(w.Node), detail)
+	case ForCapacity:
+		return advice.New("no worker has enough capacity: %s", detail)
+	case Retrying:
+		return advice.New("retrying until this error is resolved: %s", detail)
+	}
+	return detail
+}
+
+// WaitOfOldMaster converts the answer of a master of release 0.3.0, which has only the text. It recognizes only ForNode.
+func WaitOfOldMaster(text string) Wait {
+	rest, isForNode := strings.CutPrefix(text, "waiting for node ")
+	if addr, why, found := strings.Cut(rest, ": "); isForNode && found {
+		return waitForNode(addr, why)
+	}
+	return Wait{Detail: text}
+}
