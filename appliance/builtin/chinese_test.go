@@ -4,17 +4,19 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
-	"index/suffixarray"
+	"go/types"
 	"io/fs"
 	"path/filepath"
 	"regexp"
 	"strconv"
 	"strings"
+	"syscall"
 	"testing"
 	"unicode"
 
 	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/option"
+	"seikan/engine/manage/wording"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/catalog"
@@ -25,81 +27,74 @@ import (
 // be left whose English sentence has changed.
 func TestChineseTexts(t *testing.T) {
 	t.Parallel()
-	said := textsOfSpecs()
-	for where, texts := range said {
-		for _, text := range texts {
-			for _, line := range strings.Split(text, "\n") {
-				if strings.ContainsFunc(line, unicode.IsLetter) && chinese.Text(line) == line {
-					t.Errorf("%s: add a Chinese text to its zh.txt, or to web/api/chinese/texts, for\n%s", where, line)
-				}
+	formats := formatsOfSource(t)
+	formats = append(formats, advice.Set("key", "value").InSink().Text) // this format is put together
+	formats = append(formats, syscall.ECONNREFUSED.Error())
+	for _, text := range advice.Defined() {
+		formats = append(formats, formatsOf(advice.Text(text))...)
+	}
+	reader := wording.Reader{Front: advice.Console, Language: chinese.Language{}}
+	for where, messages := range textsOfSpecs() {
+		for _, m := range messages {
+			formats = append(formats, formatsOf(m)...)
+			for _, line := range untranslated(m, reader.Render(m)) {
+				t.Errorf("%s: add a Chinese text to its zh.txt, or to web/api/chinese/texts, for\n%s", where, line)
 			}
 		}
 	}
-	all := textsOfSource(t)
-	for _, texts := range said {
-		all = append(all, texts...)
-	}
-	all = append(all, advice.Defined()...)
-	source := suffixarray.New([]byte("\n" + strings.Join(all, "\n")))
-	phrases := phrasesOf(all)
-	name := regexp.MustCompile(`([^$]|^)\{[a-z]+\}`)
-	for _, english := range chinese.English() {
-		// The first letter and the full stop are added to some.
-		text := strings.Trim(name.ReplaceAllString(english, "$1"+gap), "."+gap)
-		isSaid := len(text) <= 1 || len(source.Lookup([]byte(text[1:]), 1)) > 0
-		if !isSaid && !consistsOf(wordsOf(text), phrases, maxPhrases) {
-			t.Errorf("the program no longer says this; correct or remove it in web/api/chinese/texts:\n%s", english)
-		}
+	for _, english := range chinese.Unused(formats) {
+		t.Errorf("no constant text or format of a message has this; correct or remove its translation:\n%s", english)
 	}
 }
 
-// maxPhrases is how many phrases a message with its actions may have. With many more, single words would make up any sentence.
-const maxPhrases = 8
-
-// phrasesOf returns the words between the arguments of texts.
-func phrasesOf(texts []string) map[string]bool {
-	phrases := map[string]bool{}
-	for _, text := range texts {
-		for phrase := range strings.SplitSeq(text, gap) {
-			phrases[strings.Join(wordsOf(phrase), " ")] = true
+// untranslated returns the lines of a message, and of the sentences in it, that its translation still has.
+func untranslated(m *advice.Message, translation string) (out []string) {
+	for line := range strings.SplitSeq(m.Error(), "\n") {
+		if strings.ContainsFunc(line, unicode.IsLetter) && strings.Contains(translation, line) {
+			out = append(out, line)
 		}
 	}
-	return phrases
-}
-
-func wordsOf(text string) []string {
-	return strings.FieldsFunc(strings.ToLower(text), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
-}
-
-// consistsOf reports whether words are a sequence of up to limit phrases, as those of nested messages are.
-func consistsOf(words []string, phrases map[string]bool, limit int) bool {
-	for n := len(words); n > 0 && limit > 0; n-- {
-		if phrases[strings.Join(words[:n], " ")] && consistsOf(words[n:], phrases, limit-1) {
-			return true
+	for _, arg := range m.Args {
+		if arg.Kind == advice.KindText || arg.Kind == advice.KindSentence {
+			out = append(out, untranslated(arg, translation)...)
 		}
 	}
-	return len(words) == 0
+	return out
+}
+
+// formatsOf returns the formats by which a constant message and its parts are looked up.
+func formatsOf(m *advice.Message) []string {
+	out := append(constantFormats(m.Error()), constantFormats(wording.Reader{Front: advice.Console}.Render(m))...)
+	out = append(out, m.Text)
+	for _, arg := range m.Args {
+		out = append(out, formatsOf(arg)...)
+	}
+	return out
+}
+
+func constantFormats(text string) []string {
+	return strings.Split(strings.ReplaceAll(text, "%", "%%"), "\n")
 }
 
 // textsOfSpecs returns what the console shows of plugins.
-func textsOfSpecs() map[string][]string {
-	out := map[string][]string{}
+func textsOfSpecs() map[string][]*advice.Message {
+	out := map[string][]*advice.Message{}
 	var add func(where string, options []option.Option, rules []option.Rule)
 	add = func(where string, options []option.Option, rules []option.Rule) {
 		for _, r := range rules {
-			out[where] = append(out[where], r.Text())
+			out[where] = append(out[where], r.Message())
 		}
 		for _, o := range options {
-			out[where+" "+o.Key] = append(out[where+" "+o.Key], o.Description(), o.Group)
+			out[where+" "+o.Key] = append(out[where+" "+o.Key], o.Message(), advice.Text(o.Group))
 			add(where+" "+o.Key, o.Fields, o.Rules)
 		}
 	}
 	for _, s := range append(plugin.Specs(""), plan.EnvSpec) {
-		out[s.Kind+" "+s.Name] = []string{s.Summary, s.Doc}
+		out[s.Kind+" "+s.Name] = []*advice.Message{advice.Text(s.Summary), advice.Text(s.Doc)}
 		add(s.Kind+" "+s.Name, s.Options, s.Rules)
 	}
 	for _, e := range catalog.All() {
-		out[e.Kind+" "+e.Name] = append(out[e.Kind+" "+e.Name], e.Instead)
+		out[e.Kind+" "+e.Name] = append(out[e.Kind+" "+e.Name], advice.Text(e.Instead))
 	}
 	return out
 }
@@ -107,8 +102,8 @@ func textsOfSpecs() map[string][]string {
 // gap stands for what a text has only when the program runs.
 const gap = "\x00"
 
-// textsOfSource returns the texts in the source code of the engine, the state store and the console's API.
-func textsOfSource(t *testing.T) (out []string) {
+// formatsOfSource returns the constant texts and the formats of messages in the engine, the state store and the console's API.
+func formatsOfSource(t *testing.T) (out []string) {
 	verb := regexp.MustCompile(`%[.0-9]*[a-z]`)
 	for _, dir := range []string{"../../engine", "../../web/api", "../../web/auth", "../../db/state"} {
 		err := filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
@@ -119,15 +114,21 @@ func textsOfSource(t *testing.T) (out []string) {
 			if err != nil {
 				return err
 			}
+			finished := map[ast.Expr]bool{} // formats whose arguments are lost
 			ast.Inspect(file, func(n ast.Node) bool {
 				e, ok := n.(ast.Expr)
 				if !ok {
 					return true
 				}
+				if call, ok := e.(*ast.CallExpr); ok && len(call.Args) > 0 {
+					finished[call.Args[0]] = strings.HasPrefix(types.ExprString(call.Fun), "fmt.")
+				}
 				text, ok := joined(e)
 				if ok {
-					text = strings.ReplaceAll(text, "%q", `"`+gap+`"`)
-					out = append(out, verb.ReplaceAllString(text, gap))
+					out = append(out, constantFormats(text)...)
+				}
+				if ok && !finished[e] {
+					out = append(out, verb.ReplaceAllString(text, "%s"))
 				}
 				return !ok
 			})

@@ -150,7 +150,7 @@ func (l *State) Reap(ctx context.Context) error {
 		}
 		message := fmt.Sprintf("%s; to resume from its latest checkpoint: %s", state.ProcessEnded, l.resume(ctx, j.ID))
 		if j.Status != state.Failing {
-			_, err = l.Jobs.Move(ctx, j.ID, state.Move{To: state.Failing, Error: message})
+			_, err = l.Jobs.Move(ctx, j.ID, state.Move{To: state.Failing, Error: message, Failure: &state.Failure{Summary: state.ProcessEnded}})
 		}
 		if err == nil || errors.Is(err, state.ErrConflict) {
 			_, err = l.Jobs.FinishJob(ctx, j.ID, state.Failed, message, l.published(j.ID))

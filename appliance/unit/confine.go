@@ -12,6 +12,7 @@ import (
 	"sync"
 	"syscall"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
 )
 
@@ -31,8 +32,8 @@ func Explain(err error) error {
 func (c confinement) explainAll(problems conf.Diagnostics) conf.Diagnostics {
 	out := slices.Clone(problems)
 	for i, p := range out {
-		if p.Cause != nil {
-			out[i].Message = strings.Replace(p.Message, p.Cause.Error(), c.explain(p.Cause).Error(), 1)
+		if note := c.note(p.Cause); note != "" {
+			out[i] = p.Saying("%s (%s)", p.MessageParts.In(p.Message), advice.Plain(note))
 		}
 	}
 	return out
@@ -107,6 +108,14 @@ func (c confinement) mountOf(path string) (found mount) {
 }
 
 func (c confinement) explain(err error) error {
+	if note := c.note(err); note != "" {
+		return fmt.Errorf("%w (%s)", err, note)
+	}
+	return err
+}
+
+// note returns the restriction that has caused an error, or "". err may be nil.
+func (c confinement) note(err error) string {
 	path := pathOf(err)
 	hint := ""
 	switch {
@@ -124,13 +133,13 @@ func (c confinement) explain(err error) error {
 	name := strings.TrimSuffix(c.unit, ".service")
 	switch {
 	case hint == "" && path != "" && c.user != "" && errors.Is(err, syscall.EACCES):
-		return fmt.Errorf("%w (the node runs as user %s: give it access, or run the job with -m local)", err, c.user)
+		return fmt.Sprintf("the node runs as user %s: give it access, or run the job with -m local", c.user)
 	case hint == "":
-		return err
+		return ""
 	case name == "":
-		return fmt.Errorf("%w (the systemd unit of this process: %s)", err, hint)
+		return fmt.Sprintf("the systemd unit of this process: %s", hint)
 	}
-	return fmt.Errorf("%w (the unit %s: %s; `systemctl edit %s` changes it)", err, name, hint, name)
+	return fmt.Sprintf("the unit %s: %s; `systemctl edit %s` changes it", name, hint, name)
 }
 
 // pathOf returns the absolute path in an error, or "".

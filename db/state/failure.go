@@ -67,6 +67,10 @@ const (
 	ProcessEnded = "the process that ran the job ended before the job did"
 )
 
+// CrashedNodes reports whether the run was stopped because it crashed nodes. Nodes of release 0.3.0 write and read only the
+// beginning of the error, so CrashesNodes is a stored format.
+func (j Job) CrashedNodes() bool { return strings.HasPrefix(j.Error, CrashesNodes) }
+
 // attemptFailure is the detail of an event of a pipeline. FailureHistory relies on the order of the fields.
 type attemptFailure struct {
 	Pipeline int64 `json:"pipeline"`

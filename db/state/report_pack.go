@@ -41,6 +41,9 @@ func storableReport(r report.Report) report.Report {
 		if d.RemedyParts != "" {
 			d.RemedyParts = advice.Pack(d.RemedyParts.In(d.Remedy))
 		}
+		if d.ExampleParts != "" {
+			d.ExampleParts = advice.Pack(d.ExampleParts.In(d.Example))
+		}
 		if statement != d.Statement { // nobody should run a statement that was cut or masked
 			d.Statement = ""
 		}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"seikan/db"
+	"seikan/engine/foundation/advice"
 )
 
 // The values of SavedJob.Overlap, SavedJob.Missed and SavedJob.AfterRejected.
@@ -66,6 +67,14 @@ type Origin struct {
 	Backfill bool       `json:"backfill,omitempty"` // it is a run of a backfill
 	Awaited  bool       `json:"awaited,omitempty"`  // the success of the run has yet to be passed on
 	CutOver  bool       `json:"cut_over,omitempty"` // the run has ended with a cutover; this outlasts the record of the run
+	// ProblemParts belongs to SavedJob.Problem.
+	ProblemParts advice.Packed `json:"problem_parts,omitempty"`
+}
+
+// SetProblem records why the newest start has failed or was skipped.
+func (s *SavedJob) SetProblem(problem error) {
+	s.Problem = problem.Error()
+	s.Origin.ProblemParts = advice.Pack(problem)
 }
 
 // Backfill is a series of runs, one for each start of a schedule in a range of dates.
@@ -81,6 +90,15 @@ type Backfill struct {
 	Done    int        `json:"done,omitempty"`    // number of finished runs
 	Problem string     `json:"problem,omitempty"` // why it has stopped
 	By      Actor      `json:"by,omitzero"`
+
+	ProblemParts advice.Packed `json:"problem_parts,omitempty"`
+}
+
+// Stop stops the backfill because of a problem.
+func (b *Backfill) Stop(problem error) {
+	b.Status = BackfillStopped
+	b.Problem = problem.Error()
+	b.ProblemParts = advice.Pack(problem)
 }
 
 // The values of Backfill.Status.

@@ -3,6 +3,7 @@ package plugin
 import (
 	"context"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin/typemap"
 	"seikan/engine/record"
@@ -38,9 +39,9 @@ type SinkFactory struct {
 	DecimalDigits int
 	// Numerals indicates that the sink keeps all digits of any record.Numeral. See Job.ReadsNumeral.
 	Numerals bool
-	// History says, in sentences, where a target keeps the values that were overwritten and how to delete them. It has %[1]s for
-	// the name of the target, and is "" if no query can read such values.
-	History string
+	// History says, in sentences, where a target keeps the values that were overwritten and how to delete them. It is nil if no
+	// query can read such values.
+	History func(target string) *advice.Message
 	// New makes the sink of one table. Placeholders in opts are already replaced.
 	New func(ctx context.Context, job Job, table *record.Schema, opts *option.Values) (Sink, error)
 	// Connect is nil if there is nothing to connect to.

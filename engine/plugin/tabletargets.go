@@ -3,6 +3,7 @@ package plugin
 import (
 	"slices"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/change"
 	"seikan/engine/jobfile/option"
 )
@@ -39,6 +40,6 @@ func addTableTargets(spec *option.Spec) {
 		Placeholders: replaced.Placeholders,
 		Since:        "0.3.0",
 		Defines:      change.Nothing,
-		Doc:          "Values of `" + key + "` for single tables, by the names that `seikan check` prints for these tables.",
+		Doc:          advice.Define("Values of `%s` for single tables, by the names that `seikan check` prints for these tables.", key),
 	})
 }

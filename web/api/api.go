@@ -28,6 +28,8 @@ type Problem struct {
 	// Code identifies the problem for programs, such as "wrong_password" or "requires_role".
 	Code   string `json:"code"`
 	Detail string `json:"detail"` // what is wrong and what to do
+	// Pieces make up the detail, for the console. Every second one is the key of an option, in whose place a form shows its label.
+	Pieces []string `json:"pieces,omitempty"`
 	// AttemptsLeft is how many more passwords may be tried before a pause (code wrong_password).
 	AttemptsLeft *int `json:"attempts_left,omitempty"`
 	// RetryAfterMS is when to try again (codes too_many_attempts and not_ready).
@@ -95,6 +97,7 @@ func Fail(c echo.Context, err error) error {
 	full.Plan = reworderFor(nil, c.Request()).answer(p.Plan, "").(*savedjob.Review)
 	full.Title = http.StatusText(full.Status)
 	full.Detail = secret.Conceal(p.render(preferredWording(c.Request())) + p.suffix)
+	full.Pieces = p.pieces(preferredWording(c.Request()), full.Detail)
 	if full.Code == "" {
 		full.Code = strings.ReplaceAll(strings.ToLower(full.Title), " ", "_")
 	}

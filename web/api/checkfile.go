@@ -212,6 +212,7 @@ func (p *JobProblem) render(w reworder) {
 	case m.Text == unsetVariable && len(m.Args) == 1:
 		p.Variable = strings.Trim(m.Args[0].Text, `"`)
 	}
+	p.Options = optionsOf(m)
 	p.Message = w.render(m, "")
 	p.Expected = w.render(p.ExpectedParts.In(p.Expected), "")
 	p.Help = w.render(p.HelpParts.In(p.Help), "")

@@ -50,6 +50,8 @@ type JobProblem struct {
 	Option    string `json:"option,omitempty"`   // the one it is about, with those around it, such as schema.fields
 	Brief     string `json:"brief,omitempty"`    // the message without its option, to show beside the option's field
 	Variable  string `json:"variable,omitempty"` // that has no value
+	// Options are the keys of the options that the message is about, such as those that are missing.
+	Options []string `json:"options,omitempty"`
 
 	// The parts only pass between nodes.
 	MessageParts  advice.Packed `json:"message_parts,omitempty" jsonschema:"-"`

@@ -8,6 +8,7 @@ import (
 
 	"seikan/db"
 	"seikan/db/state"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/manage/jobs"
 	"seikan/engine/manage/submit"
 )
@@ -82,7 +83,7 @@ func (a *API) jobEffect(c *Call) error {
 	case "cancel", "savepoint":
 		if h.Job.Status.Ended() {
 			out.Allowed = false
-			out.Reason = fmt.Sprintf("The job is %s.", h.Job.Status)
+			out.Reason = c.translate(advice.New("The job is %s.", h.Job.Status))
 			break
 		}
 		if action == "cancel" {
@@ -94,18 +95,18 @@ func (a *API) jobEffect(c *Call) error {
 		from := int64(atoi(c.QueryParam("checkpoint")))
 		r, err := canGoBack(h, from)
 		if err != nil {
-			out.Allowed, out.Reason = false, sentenceOf(err)
+			out.Allowed, out.Reason = false, preferredWording(c.Request()).sentence(err)
 			break
 		}
 		f.written = a.writtenSince(c.ctx(), e, f.checkpoint(from))
 		out.Lines = f.restore(from, r)
 	case "rerun":
 		if !h.Job.Status.Ended() {
-			out.Allowed, out.Reason = false, stillRuns(h.Job)
+			out.Allowed, out.Reason = false, c.translate(stillRuns(h.Job))
 			break
 		}
 		if err := jobs.CheckNotCutOver(c.ctx(), a.b.Jobs(), h.Job.ID); err != nil {
-			out.Allowed, out.Reason = false, sentenceOf(err)
+			out.Allowed, out.Reason = false, preferredWording(c.Request()).sentence(err)
 			break
 		}
 		f.replaces = e.replaces
@@ -113,7 +114,6 @@ func (a *API) jobEffect(c *Call) error {
 	default:
 		return badParameter("action: expected savepoint, cancel, restore or rerun.")
 	}
-	out.Reason = c.say(out.Reason)
 	return c.answer(out)
 }
 
@@ -276,8 +276,8 @@ func (f jobFacts) startOver() []EffectLine {
 	return out
 }
 
-func stillRuns(row state.Job) string {
-	return fmt.Sprintf("The job is still %s. Stop it before you rerun it.", row.Status)
+func stillRuns(row state.Job) *advice.Message {
+	return advice.New("The job is still %s. Stop it before you rerun it.", row.Status)
 }
 
 func valuesOf(k state.Checkpoint) map[string]float64 {

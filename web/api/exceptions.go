@@ -9,6 +9,8 @@ import (
 	"seikan/db"
 	"seikan/db/state"
 	"seikan/engine/foundation/advice"
+	"seikan/engine/manage/wording"
+	"seikan/engine/plan"
 )
 
 // exceptions lists the errors of a job, each once however often it occurred.
@@ -89,9 +91,16 @@ func (a *API) exceptions(c *Call) error {
 			}
 		}
 	}
+	stored := a.partsByText(c.ctx())
 	withholder := c.withholder()
 	for i, x := range out.Exceptions { // withheld first, because an error with other line numbers would not be recognized
 		out.Exceptions[i].Message = file.ownLines(withholder.text(x.Message, "message", e.job.JobID))
+		message := cmp.Or(x.MessageParts, stored(e.job.JobID, x.Message)).In(out.Exceptions[i].Message)
+		if c.withholdsValues() {
+			message = message.WithoutRows()
+		}
+		place := placeOfError(message, withholder.text(x.RootCause, "root_cause", e.job.JobID), x.Vertex, e.flows)
+		out.Exceptions[i].Place = reworderFor(a, c.Request()).render(place, e.job.JobID)
 	}
 	slices.SortFunc(out.Exceptions, func(a, b Exception) int {
 		return cmp.Or(cmp.Compare(b.LastMS, a.LastMS), strings.Compare(a.Fingerprint, b.Fingerprint))
@@ -100,6 +109,16 @@ func (a *API) exceptions(c *Call) error {
 		out.Exceptions[i].Resolved = i > 0 || e.job.State != JobFailed && e.job.State != JobWaiting
 	}
 	return c.answer(out)
+}
+
+// placeOfError returns Exception.Place. It keeps a vertex that says more than its plugin, which may be unknown.
+func placeOfError(m *advice.Message, rootCause, plugin string, flows []plan.Flow) *advice.Message {
+	place := strings.TrimSuffix(m.Error(), rootCause)
+	vertex := m.Find(func(part *advice.Message) bool { return part.Kind == advice.KindVertex })
+	if vertex != nil && plugin != "" && wording.Connected(vertex.Text, flows) == nil {
+		place = strings.TrimPrefix(place, vertex.Text)
+	}
+	return m.Excerpt(strings.Trim(place, ": "))
 }
 
 // around is how many lines before and after the wrong one an excerpt has.

@@ -79,13 +79,14 @@ func (f *ReportFinding) describe(c *Call) {
 		f.Example = ""
 		f.Statement = ""
 	}
-	if f.Code == report.RowsMissing || f.Code == report.RowsExtra || f.Code == report.RowsReplaced { // other examples are values
-		f.Example = c.say(f.Example)
+	if f.ExampleParts != "" { // other examples are values
+		f.Example = c.translate(f.ExampleParts.In(f.Example))
 	}
 	f.Cause = c.console().finding(f.CauseParts.In(f.Cause), c.Param("job"))
 	f.Remedy = c.console().finding(f.RemedyParts.In(f.Remedy), c.Param("job"))
 	f.CauseParts = ""
 	f.RemedyParts = ""
+	f.ExampleParts = ""
 }
 
 // acceptDifference implements AcceptDifference.

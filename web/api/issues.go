@@ -122,6 +122,7 @@ func runIssues(f issueFacts, byRun map[string]condition.Set) (out []Issue) {
 			issue.AtMS = found[condition.Lagging].SinceMS
 		case j.State == JobWaiting && j.Waiting != "" && f.now-j.SubmittedMS >= longWait.Milliseconds():
 			issue.Kind, issue.Detail = IssueJobWaiting, j.Waiting
+			issue.DetailParts = j.WaitingParts
 		default:
 			continue
 		}

@@ -245,7 +245,8 @@ type Exception struct {
 	Fingerprint    string        `json:"fingerprint"`
 	Code           string        `json:"error_code,omitempty"`
 	RootCause      string        `json:"root_cause"`
-	Message        string        `json:"message"` // the whole error
+	Message        string        `json:"message"`         // the whole error
+	Place          string        `json:"place,omitempty"` // the message without the root cause and the plugin
 	RootCauseParts advice.Packed `json:"-"`
 	MessageParts   advice.Packed `json:"-"`
 	Count          int           `json:"count"`

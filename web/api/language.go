@@ -3,37 +3,22 @@ package api
 import (
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/manage/savedjob"
-	"seikan/web/api/chinese"
 )
 
-// say returns a text in the language that the client prefers, if it is Chinese and the text is known.
-func (c *Call) say(text string) string {
+// say returns a constant text in the language that the client prefers, if that is Chinese and the text is known.
+func (c *Call) say(text string) string { return c.translate(advice.Text(text)) }
+
+// translate is say for a message.
+func (c *Call) translate(m *advice.Message) string {
 	if isChinese(c.Request().Header.Get("Accept-Language")) {
-		return chinese.Text(text)
+		return preferredWording(c.Request()).render(m, "")
 	}
-	return text
+	return m.Error()
 }
 
 func isChinese(language string) bool { return strings.HasPrefix(language, "zh") }
-
-// translate replaces the texts for readers.
-func (p *Plugin) translate(say func(string) string) {
-	p.Summary = say(p.Summary)
-	p.Doc = say(p.Doc)
-	p.Instead = say(p.Instead)
-	for i := range p.Rules {
-		p.Rules[i] = say(p.Rules[i])
-	}
-	translateOptions(p.Options, say)
-}
-
-func translateOptions(options []PluginOption, say func(string) string) {
-	for i := range options {
-		options[i].Doc, options[i].Group = say(options[i].Doc), say(options[i].Group)
-		translateOptions(options[i].Options, say)
-	}
-}
 
 // render replaces the texts for the client of a call.
 func (j *JobCheck) render(c *Call) {
@@ -48,20 +33,20 @@ func (j *JobCheck) render(c *Call) {
 }
 
 // translateReview replaces the texts of a plan that have no code. r may be nil.
-func translateReview(r *savedjob.Review, say func(string) string) {
+func (c *Call) translateReview(r *savedjob.Review) {
 	if r == nil {
 		return
 	}
-	r.Problem = say(r.Problem)
+	r.Problem = c.translate(r.ProblemParts.In(r.Problem))
 	if r.Unmasked != nil {
-		for i, history := range r.Unmasked.Histories {
-			r.Unmasked.Histories[i] = say(history)
+		for i, history := range r.Unmasked.HistoryMessages {
+			r.Unmasked.Histories[i] = c.translate(history)
 		}
 	}
 }
 
-func translateRemoval(r savedjob.Removal, say func(string) string) {
-	for i := range r.Holdings {
-		r.Holdings[i].Reason = say(r.Holdings[i].Reason)
+func (c *Call) translateRemoval(r savedjob.Removal) {
+	for i, h := range r.Holdings {
+		r.Holdings[i].Reason = c.translate(h.ReasonParts.In(h.Reason))
 	}
 }

@@ -1,9 +1,9 @@
 package api
 
 import (
-	"fmt"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/job"
 	"seikan/engine/jobfile/option"
@@ -67,8 +67,8 @@ func (s *placeholderSearch) value(key string, v *conf.Node, placeholder string) 
 	}
 	if v.Scalar() && strings.Contains(v.Text, placeholder) && !s.seen[v] {
 		s.seen[v] = true
-		s.problems.Add(conf.Diagnostic{Code: "CFG-057", Pos: v.Pos, Message: fmt.Sprintf("option %q has a placeholder in place of a secret", key),
-			Label: "expected the value", Help: "enter it again, or use a variable"})
+		s.problems.Add(conf.Diagnostic{Code: "CFG-057", Pos: v.Pos, Label: "expected the value", Help: "enter it again, or use a variable"}.
+			Saying("option %q has a placeholder in place of a secret", advice.Option(key)))
 	}
 	for _, f := range v.Fields {
 		s.value(f.Key, f.Value, placeholder)

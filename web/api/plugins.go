@@ -11,25 +11,22 @@ import (
 
 // plugins implements ListPlugins. The options of env come first.
 func (a *API) plugins(c *Call) error {
-	env := describePlugin(plan.EnvSpec)
+	env := c.describePlugin(plan.EnvSpec)
 	env.Category, env.Supported = "job", true
 	out := []Plugin{env}
 	for _, e := range catalog.All() {
 		p := Plugin{Kind: e.Kind, Name: e.Name, Options: []PluginOption{}, Rules: []string{}}
 		if e.Spec != nil {
-			p = describePlugin(e.Spec)
+			p = c.describePlugin(e.Spec)
 		}
 		p.Category = string(e.Category)
 		p.Supported = e.Supported
-		p.Instead = e.Instead
+		p.Instead = c.say(e.Instead)
 		if f, ok := plugin.FindSink(e.Name); ok && e.Kind == "sink" {
 			d := catalog.DeliveryOf(f)
 			p.Delivery = &Delivery{Usual: guaranteeName(d.Usual), Best: guaranteeName(d.Best), Key: d.Key, Value: d.Value}
 		}
 		out = append(out, p)
-	}
-	for i := range out {
-		out[i].translate(c.say)
 	}
 	return c.answer(out)
 }
@@ -44,21 +41,23 @@ func guaranteeName(g plugin.Guarantee) string {
 	return "exactly_once"
 }
 
-func describePlugin(s *option.Spec) Plugin {
-	p := Plugin{Kind: s.Kind, Name: s.Name, Summary: s.Summary, Doc: s.Doc, Example: s.Example, Options: pluginOptions(s.Options, s.Rules), Rules: []string{}}
+func (c *Call) describePlugin(s *option.Spec) Plugin {
+	p := Plugin{Kind: s.Kind, Name: s.Name, Summary: c.say(s.Summary), Doc: c.say(s.Doc), Example: s.Example,
+		Options: c.pluginOptions(s.Options, s.Rules), Rules: []string{}}
 	p.Connects = connects(s.Kind, s.Name) != nil
-	p.Rules = append(p.Rules, ruleTexts(s.Rules)...)
+	p.Rules = append(p.Rules, c.ruleTexts(s.Rules)...)
 	return p
 }
 
-func pluginOptions(options []option.Option, rules []option.Rule) []PluginOption {
+func (c *Call) pluginOptions(options []option.Option, rules []option.Rule) []PluginOption {
 	out := []PluginOption{}
 	for _, o := range options {
-		p := PluginOption{Key: o.Key, Type: o.Type.String(), Required: mustBeGiven(rules, o.Key), Default: o.Default, Choices: o.Choices, Aliases: o.Aliases, Sensitive: o.Sensitive, Group: o.Group, Main: o.Main,
-			Doc: o.Description(), Example: o.Example}
+		p := PluginOption{Key: o.Key, Type: o.Type.String(), Required: mustBeGiven(rules, o.Key), Default: o.Default, Choices: o.Choices,
+			Aliases: o.Aliases, Sensitive: o.Sensitive, Group: c.say(o.Group), Main: o.Main,
+			Doc: c.translate(o.Message()), Example: o.Example}
 		if len(o.Fields) > 0 {
-			p.Options = pluginOptions(o.Fields, o.Rules)
-			p.Rules = ruleTexts(o.Rules)
+			p.Options = c.pluginOptions(o.Fields, o.Rules)
+			p.Rules = c.ruleTexts(o.Rules)
 		}
 		out = append(out, p)
 	}
@@ -66,11 +65,11 @@ func pluginOptions(options []option.Option, rules []option.Rule) []PluginOption 
 }
 
 // ruleTexts describes the rules that PluginOption.Required does not tell.
-func ruleTexts(rules []option.Rule) []string {
+func (c *Call) ruleTexts(rules []option.Rule) []string {
 	var out []string
 	for _, r := range rules {
 		if !r.MustBeGiven() {
-			out = append(out, r.Text())
+			out = append(out, c.translate(r.Message()))
 		}
 	}
 	return out

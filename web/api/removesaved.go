@@ -30,7 +30,7 @@ var (
 				return savedjob.Removal{}, err
 			}
 			removal, err := s.Saved.PlanRemoval(c.ctx(), r)
-			translateRemoval(removal, c.say)
+			c.translateRemoval(removal)
 			return removal, err
 		}, removalParameters...)
 	ListCleanups = Operation{Summary: "Lists what has yet to be deleted after a saved job was changed or removed.",
@@ -73,7 +73,7 @@ func (a *API) removeSavedJob(c *Call) error {
 	if len(removal.Slots)+len(removal.Followers) == 0 && !details {
 		return c.NoContent(http.StatusNoContent)
 	}
-	translateRemoval(removal, c.say)
+	c.translateRemoval(removal)
 	return c.answer(removal)
 }
 
@@ -84,7 +84,7 @@ func (a *API) cleanups(c *Call) error {
 		return err
 	}
 	for i := range all {
-		all[i].Name = c.say(all[i].Name)
+		all[i].Name = c.translate(savedjob.CleanupName(all[i]))
 		all[i].Problem = c.say(all[i].Problem)
 	}
 	return c.answer(all)

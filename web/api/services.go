@@ -101,15 +101,15 @@ var (
 			return savedjob.Details{}, badParameter("version: expected a number.")
 		}
 		out, err := s.Saved.Show(c.ctx(), savedjob.Ref{Name: c.Param("name"), Version: version})
-		out.Problem = c.say(out.Problem)
+		out.Problem = c.translate(out.ProblemParts.In(out.Problem))
 		if out.Backfill != nil {
-			out.Backfill.Problem = c.say(out.Backfill.Problem)
+			out.Backfill.Problem = c.translate(out.Backfill.ProblemParts.In(out.Backfill.Problem))
 		}
 		return out, err
 	}, Parameter{"version", "Of the file. Default: the current one."})
 	SaveJob = serviceOperation("Saves a job file as the next version of a job, or changes its trigger.", func(c *Call, s Services, r savedjob.Request) (savedjob.Result, error) {
 		result, err := s.Saved.Save(c.ctx(), r)
-		translateReview(result.Plan, c.say)
+		c.translateReview(result.Plan)
 		return result, err
 	})
 	ActOnSavedJob = serviceOperation("Pauses, resumes, runs or starts over a saved job, or resumes or cancels its backfill.", func(c *Call, s Services, a savedjob.Action) (savedjob.Job, error) {
@@ -208,9 +208,7 @@ func (a *API) nextStarts(c *Call) error {
 func (a *API) connectionTypes(c *Call) error {
 	out := []Plugin{}
 	for _, spec := range connection.Types() {
-		p := describePlugin(spec)
-		p.translate(c.say)
-		out = append(out, p)
+		out = append(out, c.describePlugin(spec))
 	}
 	return c.answer(out)
 }

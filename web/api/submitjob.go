@@ -155,7 +155,7 @@ func (a *API) actOnJob(c *Call) error {
 		}
 	case "rerun":
 		if !row.Status.Ended() {
-			return &Problem{Status: http.StatusConflict, Code: "conflict", Detail: stillRuns(row)}
+			return Problem{Status: http.StatusConflict, Code: "conflict"}.because(stillRuns(row))
 		}
 		row, err = control.Services().Jobs.Rerun(c.ctx(), row)
 		id = row.ID

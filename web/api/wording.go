@@ -108,7 +108,7 @@ func (w reworder) render(m *advice.Message, jobID string) string {
 		return m.Error()
 	}
 	reader := wording.Reader{Front: advice.Console, Names: &wording.Names{}}
-	if jobID != "" && wording.NamesVertex(m) {
+	if jobID != "" && wording.NeedsFlows(m) {
 		reader.Names.Flows = w.flowsOf(jobID)
 	}
 	if isChinese(w.language) {

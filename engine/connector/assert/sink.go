@@ -33,7 +33,8 @@ func open(_ context.Context, job plugin.Job, table *record.Schema, opts *option.
 		if path == table.Table() {
 			mine = t
 		} else if len(job.Tables) > 0 && !slices.Contains(job.Tables, path) {
-			return nil, t.Problem("table_path", "one of "+strings.Join(job.Tables, ", "), "no table %q arrives here, so its rules would never be checked", path)
+			return nil, t.Problem("table_path", "", "no table %q arrives here, so its rules would never be checked", path).
+				Labeled("one of %s", strings.Join(job.Tables, ", "))
 		}
 	}
 	if err := checkCatalog(mine.Object("catalog_table_rule"), table); err != nil {

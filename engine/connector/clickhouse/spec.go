@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"seikan/engine/connector/framework/warehouse"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
@@ -149,5 +150,7 @@ func guarantee(opts *option.Values) plugin.Guarantee {
 }
 
 // history is plugin.SinkFactory.History.
-const history = "%[1]s keeps the old values until ClickHouse merges its parts, and a query without FINAL returns them. " +
-	"After the copy, run: OPTIMIZE TABLE %[1]s FINAL"
+func history(target string) *advice.Message {
+	return advice.New("%s keeps the old values until ClickHouse merges its parts, and a query without FINAL returns them. "+
+		"After the copy, run: OPTIMIZE TABLE %s FINAL", target, target)
+}

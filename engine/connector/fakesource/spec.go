@@ -5,6 +5,7 @@ package fakesource
 import (
 	"math"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 )
@@ -90,12 +91,13 @@ func size(key string, def int64, doc string) option.Option {
 }
 
 func template(what string, t option.Type) option.Option {
-	return option.Option{Key: what + ".template", Type: t, Doc: "Values to pick from at random for " + what + ". If the list is not empty, the range is ignored."}
+	return option.Option{Key: what + ".template", Type: t,
+		Doc: advice.Define("Values to pick from at random for %s. If the list is not empty, the range is ignored.", what)}
 }
 
 func mode(what string) option.Option {
 	return option.Option{Key: what + ".fake.mode", Type: option.Enum, Choices: []string{modeRange, modeTemplate}, Default: modeRange,
-		Doc: "How " + what + " values are generated: from the range or from the template."}
+		Doc: advice.Define("How %s values are generated: from the range or from the template.", what)}
 }
 
 func needsTemplate(what string) option.Rule {
@@ -103,9 +105,11 @@ func needsTemplate(what string) option.Rule {
 }
 
 func minimum(what string, t option.Type, def any) option.Option {
-	return option.Option{Key: what + ".min", Type: t, Default: def, Doc: "Minimum of generated " + what + " values."}
+	return option.Option{Key: what + ".min", Type: t, Default: def,
+		Doc: advice.Define("Minimum of generated %s values.", what)}
 }
 
 func maximum(what string, t option.Type, def any) option.Option {
-	return option.Option{Key: what + ".max", Type: t, Default: def, Doc: "Maximum of generated " + what + " values, exclusive."}
+	return option.Option{Key: what + ".max", Type: t, Default: def,
+		Doc: advice.Define("Maximum of generated %s values, exclusive.", what)}
 }

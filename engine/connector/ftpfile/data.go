@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/storage/interrupt"
 )
@@ -161,7 +162,7 @@ func (c *client) accept(l *net.TCPListener) (net.Conn, error) {
 	for {
 		conn, err := l.Accept()
 		if err != nil {
-			return nil, fmt.Errorf("the server did not open a data connection to this node; try %s = %s: %w", mode, passive, err)
+			return nil, advice.Errorf("the server did not open a data connection to this node; try %s = %s: %w", mode, passive, err)
 		}
 		if !c.login.verifyPeer || ipOf(conn.RemoteAddr()) == ipOf(c.conn.RemoteAddr()) {
 			return &interrupt.Conn{Conn: conn, Timeout: ioTimeout}, nil

@@ -78,7 +78,8 @@ func slack(opts *option.Values) formatter {
 func init() {
 	webhook := option.Option{Key: "url", Aliases: []string{"webhooks_url"}, AnyName: true, Group: option.Connection, Main: true, Sensitive: true, Doc: "URL of the webhook."}
 	for _, r := range robots {
-		spec := &option.Spec{Name: r.name, Category: "services", Summary: "Posts each row as a message to " + strings.TrimSuffix(r.name, "Sink") + ".",
+		spec := &option.Spec{Name: r.name, Category: "services",
+			Summary: advice.Define("Posts each row as a message to %s.", strings.TrimSuffix(r.name, "Sink")),
 			Example: r.name + ` { url = "https://example.com/webhook" }`, Rules: []option.Rule{option.Required("url")},
 			Options: slices.Concat([]option.Option{webhook}, r.options, transportOptions, []option.Option{bulk.ReplicaOption})}
 		if spec.Find("oauth_token") != nil {

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"slices"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin/endpoint"
 )
@@ -61,7 +62,8 @@ func init() {
 			} else if secret != "" {
 				maps.Copy(c.header, p.headers(secret, plain))
 			}
-		}).register(&option.Spec{Name: p.name, Category: "services", Summary: "Reads from the " + p.name + " API, with the options of the Http source.",
+		}).register(&option.Spec{Name: p.name, Category: "services",
+			Summary: advice.Define("Reads from the %s API, with the options of the Http source.", p.name),
 			Options: slices.Concat(addressOptions, own, transportOptions, readOptions), Rules: []option.Rule{option.Required(required...)}, Example: example + "}"})
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"seikan/engine/connector/iceberg/catalog"
 	"seikan/engine/connector/iceberg/datafile"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/bulk"
@@ -119,5 +120,7 @@ func init() {
 }
 
 // history is plugin.SinkFactory.History.
-const history = "%[1]s keeps the old values in its data files and older snapshots. After the copy, rewrite its data files and " +
-	"expire those snapshots, for example with Spark's procedures rewrite_data_files and expire_snapshots."
+func history(target string) *advice.Message {
+	return advice.New("%s keeps the old values in its data files and older snapshots. After the copy, rewrite its data files and "+
+		"expire those snapshots, for example with Spark's procedures rewrite_data_files and expire_snapshots.", target)
+}

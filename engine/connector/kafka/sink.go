@@ -107,7 +107,8 @@ func (c *columns) topicOf(table *record.Schema, opts *option.Values) (string, er
 	if m := oneColumn.FindStringSubmatch(topic); m != nil {
 		c.topic = table.Index(m[1])
 		if c.topic < 0 {
-			return "", opts.Problem("topic", "one of "+strings.Join(table.Names(), ", "), "table %s has no column %q", table.Table(), m[1])
+			return "", opts.Problem("topic", "", "table %s has no column %q", table.Table(), m[1]).
+				Labeled("one of %s", strings.Join(table.Names(), ", "))
 		}
 		return "", nil
 	}

@@ -81,7 +81,8 @@ func (c *columns) setParts(table *record.Schema, parts *option.Values) (used []i
 		}
 		*of = table.Index(name)
 		if *of < 0 {
-			return nil, parts.Problem(m.part, "one of "+strings.Join(table.Names(), ", "), "table %s has no column %q", table.Table(), name)
+			return nil, parts.Problem(m.part, "", "table %s has no column %q", table.Table(), name).
+				Labeled("one of %s", strings.Join(table.Names(), ", "))
 		}
 		t := table.Columns[*of].Type
 		if !slices.Contains(m.kinds, t.Kind) || t.Kind == record.Map && (t.Key.Kind != record.String || t.Elem.Kind != record.String && t.Elem.Kind != record.Bytes) {
@@ -100,7 +101,8 @@ func listedColumns(table *record.Schema, opts *option.Values, key string) (index
 	for _, name := range opts.List(key) {
 		i := table.Index(name)
 		if i < 0 {
-			return nil, opts.Problem(key, "one of "+strings.Join(table.Names(), ", "), "table %s has no column %q", table.Table(), name)
+			return nil, opts.Problem(key, "", "table %s has no column %q", table.Table(), name).
+				Labeled("one of %s", strings.Join(table.Names(), ", "))
 		}
 		index = append(index, i)
 	}

@@ -273,8 +273,9 @@ func (i *inspection) publication(ctx context.Context, conn *sql.Conn, exists boo
 		err = i.db.queryValue(ctx, conn, &may, "SELECT has_database_privilege(current_database(), 'CREATE')")
 	}
 	if err == nil && (!may || !owned) {
-		i.Reject("username", "an administrator can do so: "+statement,
-			"the user may not publish the changes of the tables: this requires their owner, who also owns the publication or, to create it, has the privilege CREATE on the database")
+		problem := i.Options.Problem("username", "", "the user may not publish the changes of the tables: this requires their owner, "+
+			"who also owns the publication or, to create it, has the privilege CREATE on the database")
+		i.Errors.Add(problem.Advise("an administrator can do so: %s", statement))
 	}
 	return err
 }

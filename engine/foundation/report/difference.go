@@ -29,6 +29,16 @@ type Difference struct {
 	// CauseParts and RemedyParts are set by Because and Advise. Constant sentences need none.
 	CauseParts  advice.Packed `json:"cause_parts,omitempty" jsonschema:"-"`
 	RemedyParts advice.Packed `json:"remedy_parts,omitempty" jsonschema:"-"`
+	// ExampleParts is set by Counted. Unlike Example, it never has a value of a row.
+	ExampleParts advice.Packed `json:"example_parts,omitempty" jsonschema:"-"`
+}
+
+// Counted returns the difference with an example that has only names and counts as its arguments, as for advice.New.
+func (d Difference) Counted(format string, args ...any) Difference {
+	m := advice.New(format, args...)
+	d.Example = m.Error()
+	d.ExampleParts = advice.Pack(m)
+	return d
 }
 
 // Because returns the difference with a cause that has arguments, as for advice.New.

@@ -202,35 +202,36 @@ func (p *parser) rule(v *Values, r Rule, owner string, pos conf.Pos) {
 		}
 	}
 	help := advice.New("seikan connectors %s", p.spec.Name).For(advice.Console, "")
-	const lead = "There are unconfigured options, the options"
 	switch r.kind {
 	case required:
 		if len(lack) > 0 {
-			p.add(pos, lack[0], "CFG-020", advice.Text("missing in this block"), help, "%s: %s(%s) are required.",
-				owner, lead, quoteJoin(lack))
+			p.add(pos, lack[0], "CFG-020", advice.Text("missing in this block"), help,
+				"%s: There are unconfigured options, the options(%s) are required.",
+				owner, optionList(lack))
 		}
 	case oneOf:
 		if len(have) == 0 {
 			p.add(pos, r.keys[0], "CFG-021", advice.Text("missing in this block"), help,
-				"%s: %s(%s) are mutually exclusive, exactly one of them must be given.", owner, lead, quoteJoin(r.keys))
+				"%s: There are unconfigured options, the options(%s) are mutually exclusive, exactly one of them must be given.",
+				owner, optionList(r.keys))
 		}
 		fallthrough
 	case atMostOne:
 		if len(have) > 1 {
 			p.add(v.KeyPos(have[1]), have[1], "CFG-022",
 				advice.New("excludes %q", have[0]), help, "%s: the options(%s) are mutually exclusive, allowed only one of them.",
-				owner, quoteJoin(have))
+				owner, optionList(have))
 		}
 	case atLeastOne:
 		if len(have) == 0 {
 			p.add(pos, r.keys[0], "CFG-021", advice.Text("missing in this block"), help,
-				"%s: at least one of the options(%s) is required.", owner, quoteJoin(r.keys))
+				"%s: at least one of the options(%s) is required.", owner, optionList(r.keys))
 		}
 	case together:
 		if len(have) > 0 && len(lack) > 0 {
 			p.add(v.KeyPos(have[0]), lack[0], "CFG-023",
 				advice.New("needs %s too", quoteJoin(lack)), help, "%s: the options(%s) are bundled, must be present or absent together.",
-				owner, quoteJoin(r.keys))
+				owner, optionList(r.keys))
 		}
 	case requiredIf:
 		if slices.ContainsFunc(r.equals, func(e string) bool { return strings.EqualFold(e, v.text(r.when)) }) && len(lack) > 0 {
@@ -239,14 +240,24 @@ func (p *parser) rule(v *Values, r Rule, owner string, pos conf.Pos) {
 				at = v.KeyPos(r.when)
 			}
 			p.add(at, lack[0], "CFG-024", advice.New("then %s must be given", quoteJoin(lack)), help,
-				"%s: %s(%s) are required because ['%s' == %s] is true.", owner, lead, quoteJoin(lack), r.when, v.text(r.when))
+				"%s: There are unconfigured options, the options(%s) are required because ['%s' == %s] is true.",
+				owner, optionList(lack), r.when, v.text(r.when))
 		}
 	}
 }
 
+// optionList is quoteJoin for the keys of options.
+func optionList(keys []string) *advice.Message {
+	list := advice.New("%q", advice.Option(keys[0]))
+	for _, key := range keys[1:] {
+		list = advice.New("%s, %q", list, advice.Option(key))
+	}
+	return list
+}
+
 func (p *parser) wrong(o *Option, v *conf.Node, owner, expected string, args ...any) {
-	p.add(v.Pos, o.Key, "CFG-030", none, advice.Text(o.Description()), "option %q of %s must be %s, not %s",
-		o.Key, owner, advice.New(expected, args...), advice.Text(show(v)))
+	p.add(v.Pos, o.Key, "CFG-030", none, o.Message(), "option %q of %s must be %s, not %s",
+		advice.Option(o.Key), owner, advice.New(expected, args...), advice.Text(show(v)))
 }
 
 func show(v *conf.Node) string {

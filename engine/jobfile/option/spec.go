@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 
 	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/change"
@@ -96,16 +95,25 @@ const (
 )
 
 // Description returns the text for reference pages and forms: why the option has no effect, if so, and its Doc.
-func (o *Option) Description() string {
+func (o *Option) Description() string { return o.Message().Error() }
+
+// Message is Description with its parts.
+func (o *Option) Message() *advice.Message {
+	var lead *advice.Message
 	switch {
 	case o.OnlyWith != "":
-		return "Only with `" + o.OnlyWith + "`. " + o.Doc
+		lead = advice.New("Only with `%s`.", advice.Plain(o.OnlyWith))
 	case o.NoEffect == "":
-		return o.Doc
+		return advice.Text(o.Doc)
 	case o.Later:
-		return strings.TrimSpace("No effect (option of a later SeaTunnel): " + o.NoEffect + " " + o.Doc)
+		lead = advice.New("No effect (option of a later SeaTunnel): %s", advice.Text(o.NoEffect))
+	default:
+		lead = advice.New("No effect: %s", advice.Text(o.NoEffect))
 	}
-	return strings.TrimSpace("No effect: " + o.NoEffect + " " + o.Doc)
+	if o.Doc == "" {
+		return lead
+	}
+	return advice.New("%s %s", lead, advice.Text(o.Doc))
 }
 
 // RuleKind is the kind of a Rule.

@@ -23,9 +23,6 @@ func CauseOf(ctx context.Context, jobs *state.Jobs, jobID string, runNo int64, m
 
 // causeOf is CauseOf with the parts. It returns a message also with an error.
 func causeOf(ctx context.Context, jobs *state.Jobs, jobID string, runNo int64, message string) (*advice.Message, error) {
-	if strings.HasPrefix(message, state.ProcessEnded) {
-		return advice.Text(state.ProcessEnded), nil
-	}
 	failure, err := jobs.FailureOf(ctx, jobID, runNo, message)
 	if err != nil {
 		return describe(failure, nil, ""), err

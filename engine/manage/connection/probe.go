@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"strings"
 	"time"
 
@@ -74,7 +73,9 @@ func (s *Service) Probe(ctx context.Context, c state.Connection, guard pathguard
 	switch {
 	case err == nil:
 	case ctx.Err() != nil:
-		out.Error = fmt.Sprintf("no answer within %s", ProbeTimeout)
+		reason := advice.New("no answer within %s", ProbeTimeout)
+		out.Error = reason.Error()
+		out.ErrorParts = advice.Pack(reason)
 	default:
 		reason := Explain(err, block)
 		out.Error = reason.Error()

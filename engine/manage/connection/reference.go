@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/foundation/secret"
 	"seikan/engine/jobfile/conf"
@@ -66,7 +67,7 @@ func checkReferences(spec *option.Spec, values *conf.Node) error {
 			})
 			if strings.Contains(v.Text, referenceStart) {
 				return submit.Invalid("option %q has an invalid reference: in ${secret:NAME}, NAME starts with a letter "+
-					"and has only letters, digits, _ and -", f.Key)
+					"and has only letters, digits, _ and -", advice.Option(f.Key))
 			}
 		}
 	}
@@ -75,7 +76,7 @@ func checkReferences(spec *option.Spec, values *conf.Node) error {
 		isVisible := strings.Contains(shown, standIn) || strings.Contains(shown, referenceStart)
 		if isVisible && !slices.Contains(loginKeys, f.Key) {
 			return submit.Invalid("option %q cannot refer to a secret there, because addresses and names appear in plans and in the history; "+
-				"refer to secrets for passwords, tokens and user names", f.Key)
+				"refer to secrets for passwords, tokens and user names", advice.Option(f.Key))
 		}
 	}
 	return nil
@@ -92,7 +93,7 @@ func checkFormerText(old, given, merged *conf.Node) error {
 	for _, f := range old.Fields {
 		if hasReference(old, f.Key) && hasReference(merged, f.Key) && !hasReference(given, f.Key) {
 			return submit.Invalid("option %q must be entered again, because it contains ${secret:, which now refers to a secret; "+
-				"if that is part of a password, store the password as a secret", f.Key)
+				"if that is part of a password, store the password as a secret", advice.Option(f.Key))
 		}
 	}
 	return nil

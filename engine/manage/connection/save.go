@@ -184,7 +184,7 @@ func merge(spec *option.Spec, old *conf.Node, changes map[string]any) (*conf.Nod
 	_, invalid := spec.Parse(values)
 	for _, p := range append(problems, invalid...) {
 		if !p.Warning {
-			return nil, submit.Invalid("%s", submit.HideSecrets(p.Message, asBlock(spec, values)))
+			return nil, submit.Invalid("%s", p.MessageParts.In(submit.HideSecrets(p.Message, asBlock(spec, values))))
 		}
 	}
 	if err := checkFormerText(old, given, values); err != nil {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/secret"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/job"
@@ -41,13 +42,14 @@ type BackfillRun struct {
 
 // BackfillProgress is the state of a backfill.
 type BackfillProgress struct {
-	Status     string            `json:"status"` // running, stopped, canceled or finished
-	From       string            `json:"from"`
-	To         string            `json:"to"`
-	Parameters map[string]string `json:"parameters,omitempty"`
-	Total      int               `json:"total_runs"`
-	Finished   int               `json:"finished_runs"`
-	Problem    string            `json:"problem,omitempty"` // why it has stopped
+	Status       string            `json:"status"` // running, stopped, canceled or finished
+	From         string            `json:"from"`
+	To           string            `json:"to"`
+	Parameters   map[string]string `json:"parameters,omitempty"`
+	Total        int               `json:"total_runs"`
+	Finished     int               `json:"finished_runs"`
+	Problem      string            `json:"problem,omitempty"` // why it has stopped
+	ProblemParts advice.Packed     `json:"-"`
 }
 
 func progressOf(b state.Backfill) *BackfillProgress {
@@ -55,13 +57,14 @@ func progressOf(b state.Backfill) *BackfillProgress {
 		return nil
 	}
 	return &BackfillProgress{
-		Status:     b.Status,
-		From:       b.From,
-		To:         b.To,
-		Parameters: b.Given.Values(),
-		Total:      b.Total,
-		Finished:   b.Done,
-		Problem:    b.Problem,
+		Status:       b.Status,
+		From:         b.From,
+		To:           b.To,
+		Parameters:   b.Given.Values(),
+		Total:        b.Total,
+		Finished:     b.Done,
+		Problem:      b.Problem,
+		ProblemParts: b.ProblemParts,
 	}
 }
 

@@ -2,6 +2,7 @@ package savedjob
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -9,6 +10,7 @@ import (
 
 	"seikan/db"
 	"seikan/db/state"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/secret"
 	"seikan/engine/jobfile/job"
 	"seikan/engine/runtime/fault"
@@ -149,4 +151,17 @@ func (v *Service) fileOf(ctx context.Context, c state.Cleanup) (*job.File, error
 		return nil, err
 	}
 	return v.Open(state.Job{ID: c.Job, Text: file.Text, TextFormat: file.Format})
+}
+
+// CleanupName returns the name of a cleanup with its parts.
+func CleanupName(c state.Cleanup) *advice.Message {
+	var slot slotCleanup
+	var run runCleanup
+	switch {
+	case c.Kind == state.CleanupSlot && json.Unmarshal([]byte(c.Detail), &slot) == nil:
+		return slotName(slot.Slot, slot.Server).Excerpt(c.Name)
+	case c.Kind == state.CleanupWorkTable && json.Unmarshal([]byte(c.Detail), &run) == nil:
+		return workTablesName(run.JobID).Excerpt(c.Name)
+	}
+	return advice.Text(c.Name)
 }

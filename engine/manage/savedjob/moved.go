@@ -1,13 +1,14 @@
 package savedjob
 
 import (
+	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/job"
@@ -19,31 +20,31 @@ var placeKeys = map[string][]string{"source": {"slot.name"}, "sink": {"database"
 
 // changedPlaces lists the changes after which the position of a change data capture job would refer to another log. Unless the
 // files were compared table by table, it also lists those after which a target would lack the snapshot.
-func (v *Service) changedPlaces(ctx context.Context, before, after *job.File, compared bool) ([]string, error) {
+func (v *Service) changedPlaces(ctx context.Context, before, after *job.File, compared bool) ([]*advice.Message, error) {
 	if !slices.ContainsFunc(before.Source, isCDC) {
 		return nil, nil
 	}
 	changes, err := v.changedPlacesOf(ctx, "source", before.Source, after.Source)
-	slices.Sort(changes)
+	slices.SortFunc(changes, byText)
 	if err != nil || compared {
 		return changes, err
 	}
 	addedSinks := len(after.Sink) - len(before.Sink)
 	addedSources := len(after.Source) - len(before.Source)
 	if addedSinks > addedSources {
-		changes = append(changes, "a new sink would lack the rows that were copied so far")
+		changes = append(changes, advice.New("a new sink would lack the rows that were copied so far"))
 	}
 	ofSinks, err := v.changedPlacesOf(ctx, "sink", before.Sink, after.Sink)
 	if err != nil {
 		return nil, err
 	}
 	changes = append(changes, ofSinks...)
-	slices.Sort(changes)
+	slices.SortFunc(changes, byText)
 	return changes, nil
 }
 
 // changedPlacesOf compares the sources or the sinks of two files by their position.
-func (v *Service) changedPlacesOf(ctx context.Context, kind string, before, after []*conf.Node) (changes []string, _ error) {
+func (v *Service) changedPlacesOf(ctx context.Context, kind string, before, after []*conf.Node) (changes []*advice.Message, _ error) {
 	for i := range min(len(before), len(after)) {
 		was, err := v.placeOf(ctx, kind, before[i])
 		if err != nil {
@@ -55,7 +56,7 @@ func (v *Service) changedPlacesOf(ctx context.Context, kind string, before, afte
 		}
 		for key := range was {
 			if was[key] != is[key] {
-				changes = append(changes, fmt.Sprintf("the %s of %s %d has changed", key, kind, i+1))
+				changes = append(changes, advice.New("the %s of %s %d has changed", key, kind, i+1))
 			}
 		}
 	}
@@ -110,4 +111,11 @@ func (v *Service) placeOf(ctx context.Context, kind string, block *conf.Node) (m
 		}
 	}
 	return out, nil
+}
+
+func byText(a, b *advice.Message) int { return cmp.Compare(a.Error(), b.Error()) }
+
+// joinClauses puts semicolons between messages.
+func joinClauses(clauses []*advice.Message) *advice.Message {
+	return &advice.Message{Text: strings.Join(slices.Repeat([]string{"%s"}, len(clauses)), "; "), Args: clauses}
 }

@@ -35,7 +35,7 @@ sink { Jdbc { url = "jdbc:postgresql://etl:old@b/copy", table = t } }`
 				want = ""
 			}
 			got, err := new(Service).changedPlaces(t.Context(), parse(text), edited, compared)
-			if err != nil || strings.Join(got, "; ") != want {
+			if err != nil || joinClauses(got).Error() != want {
 				t.Errorf("%s, compared %v: %q, %v", c.new, compared, got, err)
 			}
 		}

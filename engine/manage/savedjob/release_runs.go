@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/secret"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/job"
@@ -108,7 +109,7 @@ func (r *removal) releaseTargetState(ctx, targets context.Context, run state.Job
 		return
 	}
 	detail, _ := json.Marshal(d) // texts and numbers cannot fail
-	c := state.Cleanup{Kind: state.CleanupWorkTable, Name: "ledger rows and work tables of job " + run.ID,
+	c := state.Cleanup{Kind: state.CleanupWorkTable, Name: workTablesName(run.ID).Error(),
 		Statement: strings.TrimSpace(statement), Detail: string(detail)}
 	switch {
 	case outcome == Released:
@@ -116,6 +117,10 @@ func (r *removal) releaseTargetState(ctx, targets context.Context, run state.Job
 	default: // the slot is the issue
 		r.postpone(c, row, verdict{})
 	}
+}
+
+func workTablesName(jobID string) *advice.Message {
+	return advice.New("ledger rows and work tables of job %s", jobID)
 }
 
 func unknownState(run state.Job, outcome Disposal, err error) Holding {
@@ -239,7 +244,7 @@ func (v *Service) attemptRun(ctx context.Context, c state.Cleanup) verdict {
 		return objection
 	}
 	if running {
-		return verdict{reason: runContinues}
+		return verdict{reason: runContinues.Error()}
 	}
 	for _, h := range held {
 		if h.Keep == "" {

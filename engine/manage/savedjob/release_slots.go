@@ -34,7 +34,7 @@ type SlotOutcome struct {
 
 // String returns the outcome as a message.
 func (o SlotOutcome) String() string {
-	slot := slotName(o.Slot, o.Server)
+	slot := slotName(o.Slot, o.Server).Error()
 	switch {
 	case o.Pending:
 		return fmt.Sprintf("%s was not dropped yet: %s. The master retries; to drop it yourself, run in the source database: %s",
@@ -51,13 +51,15 @@ func (o SlotOutcome) String() string {
 	return slot + " was dropped"
 }
 
-func slotName(slot, server string) string { return "replication slot " + slot + " on " + server }
+func slotName(slot, server string) *advice.Message {
+	return advice.New("replication slot %s on %s", slot, server)
+}
 
 // The reasons to leave a slot on which further steps depend.
-const (
-	slotActive   = "it is active"
-	slotUnowned  = "it has no recorded owner"
-	runContinues = "a run of the job has not ended"
+var (
+	slotActive   = advice.Text("it is active")
+	slotUnowned  = advice.Text("it has no recorded owner")
+	runContinues = advice.Text("a run of the job has not ended")
 )
 
 // slotFacts are what is known about a slot of a removed job.
@@ -89,34 +91,35 @@ func (f slotFacts) dropAdvice(slot plugin.ReplicationSlot) string {
 }
 
 // decide returns what becomes of a slot, and why it is not released.
-func (f slotFacts) decide(slot plugin.ReplicationSlot) (Disposal, string) {
+func (f slotFacts) decide(slot plugin.ReplicationSlot) (Disposal, *advice.Message) {
 	// A job that borrows a slot leaves no trace on the server, and may reach it by another address.
 	shared := slices.IndexFunc(f.others, func(other usedSlot) bool {
 		return other.Name == slot.Name && (other.Server == slot.Server || other.Borrowed)
 	})
 	switch {
 	case f.keep:
-		return Kept, "the request was to keep it"
+		return Kept, advice.Text("the request was to keep it")
 	case slot.Borrowed:
-		return Kept, "the job does not manage it, because of startup.mode = earliest or publication.autocreate.mode = disabled"
+		return Kept, advice.Text("the job does not manage it, " +
+			"because of startup.mode = earliest or publication.autocreate.mode = disabled")
 	case shared >= 0:
-		return Kept, "job " + f.others[shared].job + " uses it"
+		return Kept, advice.New("job %s uses it", f.others[shared].job)
 	case f.hasOtherOwner():
-		return Kept, "it belongs to job " + f.found.Owner
+		return Kept, advice.New("it belongs to job %s", f.found.Owner)
 	case f.unknown != nil:
-		return Pending, secret.Conceal(f.unknown.Error())
+		return Pending, advice.Text(secret.Conceal(f.unknown.Error()))
 	case f.running: // it may yet create the slot
 		return Pending, runContinues
 	case !f.found.Exists:
-		return Released, ""
+		return Released, advice.Text("")
 	case f.found.Owner == "":
 		return Kept, slotUnowned
 	case f.othersErr != nil:
-		return Pending, "it is unknown whether other jobs use it: " + secret.Conceal(f.othersErr.Error())
+		return Pending, advice.New("it is unknown whether other jobs use it: %s", secret.Conceal(f.othersErr.Error()))
 	case f.found.Active && !f.stopsFirst:
 		return Pending, slotActive
 	}
-	return Released, ""
+	return Released, advice.Text("")
 }
 
 // examineSlot completes the facts of a slot. The jobs that may use the slot are read last, so that a slow server does not
@@ -134,15 +137,15 @@ func (v *Service) examineSlot(ctx, servers context.Context, slot plugin.Replicat
 }
 
 // releaseSlot drops a slot if its facts allow that.
-func releaseSlot(ctx context.Context, slot plugin.ReplicationSlot, f slotFacts) (Disposal, string) {
+func releaseSlot(ctx context.Context, slot plugin.ReplicationSlot, f slotFacts) (Disposal, *advice.Message) {
 	outcome, reason := f.decide(slot)
 	if outcome != Released || !f.found.Exists {
 		return outcome, reason
 	}
 	if err := slot.Drop(ctx); err != nil {
-		return Pending, secret.Conceal(err.Error())
+		return Pending, advice.Text(secret.Conceal(err.Error()))
 	}
-	return Released, ""
+	return Released, advice.Text("")
 }
 
 // slotCleanup is the Detail of a cleanup that drops a slot.
@@ -173,7 +176,7 @@ func (r *removal) releaseSlots(ctx context.Context) error {
 		if !r.dryRun {
 			outcome, reason = releaseSlot(servers, slot.ReplicationSlot, f)
 		}
-		name := slotName(slot.Name, slot.Server)
+		name := slotName(slot.Name, slot.Server).Error()
 		if outcome == Pending || r.KeepSlot {
 			if err := r.replaceCleanup(ctx, name); err != nil {
 				return err
@@ -182,7 +185,7 @@ func (r *removal) releaseSlots(ctx context.Context) error {
 		if outcome == Pending {
 			detail, _ := json.Marshal(slotCleanup{slot.Name, slot.Server, runs}) // texts and numbers cannot fail
 			c := state.Cleanup{Kind: state.CleanupSlot, Name: name, Statement: slot.DropStatement, Detail: string(detail)}
-			r.postpone(c, slot.file, verdict{reason: reason})
+			r.postpone(c, slot.file, verdict{reason: reason.Error()})
 		}
 		if f.found.Exists || f.unknown != nil || outcome == Pending {
 			r.addSlot(ctx, slot.ReplicationSlot, f, outcome, reason)
@@ -203,9 +206,10 @@ func (r *removal) replaceCleanup(ctx context.Context, slot string) error {
 }
 
 // addSlot adds a slot and its publication to the answer.
-func (r *removal) addSlot(ctx context.Context, slot plugin.ReplicationSlot, f slotFacts, outcome Disposal, reason string) {
+func (r *removal) addSlot(ctx context.Context, slot plugin.ReplicationSlot, f slotFacts, outcome Disposal, reason *advice.Message) {
 	found := f.found
-	o := SlotOutcome{Slot: slot.Name, Server: slot.Server, Dropped: outcome == Released, Pending: outcome == Pending, Reason: reason}
+	o := SlotOutcome{Slot: slot.Name, Server: slot.Server, Dropped: outcome == Released, Pending: outcome == Pending,
+		Reason: reason.Error()}
 	if o.Dropped {
 		o.Savepoints = r.savepointNames(ctx, found.Owner)
 	} else {
@@ -213,11 +217,12 @@ func (r *removal) addSlot(ctx context.Context, slot plugin.ReplicationSlot, f sl
 	}
 	r.Slots = append(r.Slots, o)
 	r.Holdings = append(r.Holdings, Holding{Kind: string(state.CleanupSlot), Name: slot.Name, Server: slot.Server,
-		Bytes: found.RetainedBytes, Outcome: outcome, Reason: reason, Statement: o.Statement})
+		Bytes: found.RetainedBytes, Outcome: outcome, Reason: reason.Error(), ReasonParts: advice.Pack(reason), Statement: o.Statement})
 	if found.Publication == "" {
 		return
 	}
-	publication := Holding{Kind: "publication", Name: found.Publication, Server: slot.Server, Outcome: outcome, Reason: reason}
+	publication := Holding{Kind: "publication", Name: found.Publication, Server: slot.Server, Outcome: outcome,
+		Reason: reason.Error(), ReasonParts: advice.Pack(reason)}
 	if outcome != Kept && !found.DropsPublication {
 		publication.Outcome = Kept
 		publication.Reason = "it does not exist only for this slot"
@@ -281,7 +286,7 @@ func (v *Service) attemptSlot(ctx context.Context, c state.Cleanup) verdict {
 	if err := json.Unmarshal([]byte(c.Detail), &d); err != nil {
 		return failed(err)
 	}
-	if c.Problem == runContinues { // no backoff, and no connection, until the run has ended
+	if c.Problem == runContinues.Error() { // no backoff, and no connection, until the run has ended
 		heads, err := v.Jobs.JobHeads(db.Stale(ctx))
 		continues := func(run state.Job) bool { return d.Runs[run.ID] == run.RunNo && !run.Status.Ended() }
 		if err != nil || slices.ContainsFunc(heads, continues) {
@@ -315,7 +320,7 @@ func (v *Service) attemptSlot(ctx context.Context, c state.Cleanup) verdict {
 	case outcome == Released:
 		return done
 	case outcome == Pending:
-		return verdict{reason: reason}
+		return verdict{reason: reason.Error()}
 	case reason == slotUnowned: // nobody else will drop it
 		return stopped("%s", reason)
 	default:

@@ -48,7 +48,7 @@ func TestOnlyASlotThatNobodyElseNeedsIsDropped(t *testing.T) {
 		if advice := c.facts.dropAdvice(c.slot); (advice == "") != ofAnother {
 			t.Errorf("%s: the advice is %q", name, advice)
 		}
-		if got, reason := c.facts.decide(c.slot); got != c.want || !strings.Contains(reason, c.reason) {
+		if got, reason := c.facts.decide(c.slot); got != c.want || !strings.Contains(reason.Error(), c.reason) {
 			t.Errorf("%s: got %s %q, want %s %q", name, got, reason, c.want, c.reason)
 		}
 	}

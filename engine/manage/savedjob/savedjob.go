@@ -22,6 +22,7 @@ import (
 	"time"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/secret"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/job"
@@ -66,18 +67,19 @@ type Service struct {
 type Job struct {
 	Name string `json:"name"`
 	Settings
-	Paused     bool   `json:"paused"`
-	Version    int64  `json:"version"`
-	SavedBy    string `json:"saved_by"`
-	SavedMS    int64  `json:"saved_ms"`
-	NextMS     int64  `json:"next_start_ms,omitempty"`
-	JobID      string `json:"last_job_id,omitempty"`
-	Status     string `json:"last_status,omitempty"`
-	RunVersion int64  `json:"last_version,omitempty"`   // with which the last run started
-	Skipped    int64  `json:"skipped_starts,omitempty"` // since then, because it was still running
-	Pending    bool   `json:"start_pending,omitempty"`  // a start waits until the last run has stopped
-	Problem    string `json:"problem,omitempty"`        // why the last start failed
-	Queued     int    `json:"queued_starts,omitempty"`  // that wait for their turn
+	Paused       bool          `json:"paused"`
+	Version      int64         `json:"version"`
+	SavedBy      string        `json:"saved_by"`
+	SavedMS      int64         `json:"saved_ms"`
+	NextMS       int64         `json:"next_start_ms,omitempty"`
+	JobID        string        `json:"last_job_id,omitempty"`
+	Status       string        `json:"last_status,omitempty"`
+	RunVersion   int64         `json:"last_version,omitempty"`   // with which the last run started
+	Skipped      int64         `json:"skipped_starts,omitempty"` // since then, because it was still running
+	Pending      bool          `json:"start_pending,omitempty"`  // a start waits until the last run has stopped
+	Problem      string        `json:"problem,omitempty"`        // why the last start failed
+	ProblemParts advice.Packed `json:"-"`
+	Queued       int           `json:"queued_starts,omitempty"` // that wait for their turn
 	// Given are the values that the last run got instead of the defaults of its parameters.
 	Given    map[string]string `json:"last_parameters,omitempty"`
 	Backfill *BackfillProgress `json:"backfill,omitempty"` // the newest one
@@ -105,6 +107,7 @@ func viewOf(s state.SavedJob, f schedule.Facts) Job {
 	v.Problem = s.Change.Problem
 	if !f.Running && s.Problem != "" {
 		v.Problem = s.Problem
+		v.ProblemParts = s.Origin.ProblemParts
 	}
 	if times, err := schedule.Parse(s.Times, s.Zone); err == nil && !s.Paused {
 		v.NextMS = times.Next(f.Now).UnixMilli()

@@ -7,11 +7,11 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
-	"strings"
 	"time"
 
 	"seikan/db"
 	"seikan/db/state"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/failpoint"
 	"seikan/engine/manage/exclusive"
 	"seikan/engine/manage/schedule"
@@ -313,7 +313,7 @@ func (v *Service) start(ctx context.Context, s state.SavedJob, resume bool, user
 	run.Owner = user
 	run.Group = state.RunGroup{Name: s.Group, Job: s.Name}
 	if err = v.checkStart(ctx, s, run, resume); errors.Is(err, state.ErrConflict) {
-		s.Problem = err.Error()
+		s.SetProblem(err)
 		return v.Jobs.AdvanceSavedJob(ctx, s, nil, followers...)
 	}
 	if err != nil {
@@ -328,7 +328,7 @@ func (v *Service) start(ctx context.Context, s state.SavedJob, resume bool, user
 	if returns := s.RunVersion != s.Version; resume && !returns { // the previous version has written the position itself
 		run.Repeats, err = v.checkResume(ctx, s.JobID, run, s.Change.Compared)
 		if errors.Is(err, submit.ErrInvalid) {
-			s.Problem = err.Error()
+			s.SetProblem(err)
 			return v.Jobs.AdvanceSavedJob(ctx, s, nil, followers...)
 		}
 		if err != nil {
@@ -400,18 +400,21 @@ func (v *Service) checkResume(ctx context.Context, jobID string, run state.Submi
 	if err != nil {
 		return "", err
 	}
-	misfits := submit.Misfits(before, file)
+	var misfits []*advice.Message
+	for _, misfit := range submit.Misfits(before, file) {
+		misfits = append(misfits, advice.Text(misfit))
+	}
 	if len(misfits) == 0 {
 		if misfits, err = v.changedPlaces(ctx, before, file, compared); err != nil {
 			return "", err
 		}
 	}
 	if h.Job.Mode != run.Mode {
-		misfits = append(misfits, "job.mode was "+h.Job.Mode)
+		misfits = append(misfits, advice.New("job.mode was %s", h.Job.Mode))
 	}
 	if len(misfits) > 0 {
 		return "", submit.Invalid("the job cannot resume from its position with this file: %s; undo that, or start the job over",
-			strings.Join(misfits, "; "))
+			joinClauses(misfits))
 	}
 	if !h.Job.Status.Ended() {
 		return "", nil

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/change"
 	"seikan/engine/plan"
 	"seikan/engine/runtime/rejected"
@@ -18,6 +19,9 @@ type Unmasked struct {
 	Rejected    int  `json:"rejected,omitempty"`
 	AllRejected int  `json:"all_rejected,omitempty"`
 	Uncounted   bool `json:"uncounted,omitempty"` // the rejected rows could not be read
+
+	// HistoryMessages are Histories with their parts, if this node has planned the job.
+	HistoryMessages []*advice.Message `json:"-"`
 }
 
 // findUnmasked examines the tables that have other masks than before. lastRun is the ID of the job's last run.
@@ -35,8 +39,10 @@ func (p Planner) findUnmasked(ctx context.Context, before change.Version, built 
 			}
 			masked[t.Name] = true
 			masked[sink.Tables[target.Table].Table] = true
-			if history := sink.Factory.History; history != "" && is.Overwrites && slices.Contains(remasked, i) {
-				u.Histories = append(u.Histories, fmt.Sprintf(history, is.TargetName))
+			if history := sink.Factory.History; history != nil && is.Overwrites && slices.Contains(remasked, i) {
+				m := history(is.TargetName)
+				u.Histories = append(u.Histories, m.Error())
+				u.HistoryMessages = append(u.HistoryMessages, m)
 			}
 		}
 	}

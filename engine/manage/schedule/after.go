@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/job"
 )
 
@@ -33,7 +34,7 @@ func Follow(follower, upstream state.SavedJob, run state.Job, rejected int64) st
 		return follower
 	}
 	if rejected > 0 && follower.AfterRejected == state.SkipStart {
-		follower.Problem = fmt.Sprintf("the start is skipped, because run %s of %s has rejected rows", run.ID, upstream.Name)
+		follower.SetProblem(advice.New("the start is skipped, because run %s of %s has rejected rows", run.ID, upstream.Name))
 		return follower
 	}
 	given := upstream.Origin.Given.Values()

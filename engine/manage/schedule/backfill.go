@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/job"
 )
 
@@ -78,12 +79,10 @@ func noteOutcome(s *state.SavedJob, f Facts) {
 	case ofBackfill && !runsBackfill(*s, f):
 		values := s.Origin.Given.Values()
 		outcome := strings.ToLower(cmp.Or(string(f.Last.Status), "unknown"))
-		b.Status = state.BackfillStopped
-		b.Problem = fmt.Sprintf("the run for %s %s, job %s, has the status %s",
-			values[job.RunDate], values[job.RunTime], s.JobID, outcome)
+		b.Stop(advice.New("the run for %s %s, job %s, has the status %s",
+			values[job.RunDate], values[job.RunTime], s.JobID, outcome))
 	}
 	if b.Status == state.BackfillRunning && b.Version != s.Version && !runsBackfill(*s, f) {
-		b.Status = state.BackfillStopped
-		b.Problem = fmt.Sprintf("the job file has changed to version %d", s.Version)
+		b.Stop(advice.New("the job file has changed to version %d", s.Version))
 	}
 }

@@ -1,7 +1,6 @@
 package schedule
 
 import (
-	"strings"
 	"time"
 
 	"seikan/db/state"
@@ -203,6 +202,6 @@ func resumesByItself(s state.SavedJob, f Facts) bool {
 	if !s.Continuous || f.Last.Status != state.Failed || !Resumes(s, false) {
 		return false
 	}
-	needsPerson := s.Problem != "" || strings.HasPrefix(f.Last.Error, state.CrashesNodes)
+	needsPerson := s.Problem != "" || f.Last.CrashedNodes()
 	return !needsPerson && f.Now.Sub(f.Last.Finished) >= resumeDelay
 }

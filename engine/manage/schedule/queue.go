@@ -1,10 +1,10 @@
 package schedule
 
 import (
-	"fmt"
 	"time"
 
 	"seikan/db/state"
+	"seikan/engine/foundation/advice"
 )
 
 const (
@@ -32,7 +32,7 @@ func takeDue(s *state.SavedJob, f Facts, times Times) bool {
 	}
 	s.Done = newest.UTC()
 	if missed && s.Missed == state.SkipStart {
-		s.Problem = fmt.Sprintf("the start of %s was missed and is skipped", newest.Format("2006-01-02 15:04 MST"))
+		s.SetProblem(advice.New("the start of %s was missed and is skipped", newest.Format("2006-01-02 15:04 MST")))
 		return false
 	}
 	var waits bool

@@ -1,10 +1,10 @@
 package submit
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/foundation/secret"
 	"seikan/engine/jobfile/conf"
@@ -199,16 +199,16 @@ func (u *unmasker) value(key string, v, old *conf.Node) *conf.Node {
 	case !hidesSecret(v.Text) && (old == nil || !isMask(v, old)):
 		return v
 	case u.changedAddress == key && key != "":
-		p.Message = fmt.Sprintf("option %q was changed, so its hidden part must be entered again", key)
+		p = p.Saying("option %q was changed, so its hidden part must be entered again", advice.Option(key))
 	case u.changedAddress != "":
-		p.Message = fmt.Sprintf("option %q must be entered again, because %q was changed: hidden values are only sent to the system that they were entered for",
-			key, u.changedAddress)
+		p = p.Saying("option %q must be entered again, because %q was changed: hidden values are only sent to the system that they were entered for",
+			advice.Option(key), advice.Option(u.changedAddress))
 	case old != nil && isMask(v, old):
 		out := old.Clone()
 		out.Pos = v.Pos
 		return out
 	default:
-		p.Message = fmt.Sprintf("option %q is hidden here, and the job that was edited has no value for it", key)
+		p = p.Saying("option %q is hidden here, and the job that was edited has no value for it", advice.Option(key))
 	}
 	u.problems.Add(p)
 	return v

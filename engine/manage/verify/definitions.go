@@ -3,9 +3,9 @@ package verify
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
@@ -48,7 +48,7 @@ func compareDefinitions(ctx context.Context, p *plan.Plan, pending bool) ([]repo
 					continue
 				}
 				if err != nil {
-					return nil, fmt.Errorf("%s: %w", sink.Action, err)
+					return nil, advice.Errorf("%s: %w", advice.Vertex(sink.Action), err)
 				}
 				compared = true
 				out = append(out, found...)

@@ -2,9 +2,9 @@ package verify
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/job"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
@@ -42,7 +42,7 @@ func (c *Comparison) grownPlan(ctx context.Context, build Build) (*plan.Plan, er
 		}
 		state, err := source.StateForTargets(ctx, func(table string) *record.Schema { return c.storedColumns(i, table) })
 		if err != nil {
-			return nil, fmt.Errorf("%s: %w", pipeline.Source.Action, err)
+			return nil, advice.Errorf("%s: %w", advice.Vertex(pipeline.Source.Action), err)
 		}
 		if state != nil {
 			states[pipeline.ID] = state

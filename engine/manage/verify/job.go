@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
@@ -199,13 +200,13 @@ func (c *Comparison) findOrOpen(
 			continue
 		}
 		if !t.input.SameRow(st.Schema) {
-			return nil, fmt.Errorf("%s: several inputs with different columns are in %s", sink.Action, written.Name)
+			return nil, advice.Errorf("%s: several inputs with different columns are in %s", advice.Vertex(sink.Action), written.Name)
 		}
 		return t, nil
 	}
 	zones, err := zonesOf(ctx, st.Sink, st.Schema, written)
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", sink.Action, err)
+		return nil, advice.Errorf("%s: %w", advice.Vertex(sink.Action), err)
 	}
 	t, err := openTarget(ctx, c.common, source, st, written, zones, o)
 	if problem, ok := errors.AsType[conf.Diagnostic](err); ok { // a source reads the target, but the user has set options of the sink
@@ -213,7 +214,7 @@ func (c *Comparison) findOrOpen(
 		err = problem
 	}
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", sink.Action, err)
+		return nil, advice.Errorf("%s: %w", advice.Vertex(sink.Action), err)
 	}
 	t.identity = identity
 	t.keepsLocalTimes = len(zones.kept) > 0
@@ -244,12 +245,12 @@ func boundedSource(ctx context.Context, n *plan.SourceNode) (plugin.Source, erro
 	if current, ok := n.Source.(plugin.SnapshotSource); ok {
 		source, err := current.Snapshot(ctx)
 		if err != nil {
-			return nil, fmt.Errorf("%s: %w", n.Action, err)
+			return nil, advice.Errorf("%s: %w", advice.Vertex(n.Action), err)
 		}
 		return source, nil
 	}
 	if n.Source.Traits().Unbounded {
-		return nil, fmt.Errorf("%s is unbounded, so its rows cannot be compared", n.Action)
+		return nil, advice.Errorf("%s is unbounded, so its rows cannot be compared", advice.Vertex(n.Action))
 	}
 	return n.Source, nil
 }

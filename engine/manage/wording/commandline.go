@@ -1,6 +1,9 @@
 package wording
 
-import "seikan/engine/plan"
+import (
+	"seikan/engine/foundation/advice"
+	"seikan/engine/plan"
+)
 
 // Names are what the user of the command line calls the parts of a job.
 type Names struct {
@@ -18,4 +21,16 @@ func (n Names) argument(kind string) string {
 		return "the target " + n.Target
 	}
 	return ""
+}
+
+// vertex returns what the user calls a vertex, or nil.
+func (n Names) vertex(name string) *advice.Message {
+	v, ok := parseVertex(name)
+	if !ok {
+		return nil
+	}
+	if argument := n.argument(v.kind); argument != "" {
+		return advice.Text(argument)
+	}
+	return v.describe(n.Flows)
 }

@@ -1,7 +1,6 @@
 package wording
 
 import (
-	"cmp"
 	"strings"
 
 	"seikan/engine/foundation/advice"
@@ -28,7 +27,7 @@ func (r Reader) Render(err error) string {
 	audience := advice.Audience{Front: r.Front, Subject: r.Subject, Phrase: r.phrase, Name: r.name}
 	if r.Language != nil {
 		audience.Translate = r.Language.Format
-		audience.TranslateText = r.Language.Untyped
+		audience.TranslateText = r.Language.Text
 	}
 	return audience.Render(r.prepared(advice.Of(err)))
 }
@@ -42,8 +41,8 @@ func (r Reader) prepared(m *advice.Message) *advice.Message {
 		return r.prepared(words)
 	}
 	out := *m
-	if m.Kind == advice.KindText || m.Kind == advice.KindUntyped || m.Kind == advice.KindPlain {
-		out.Text = r.untyped(m.Text)
+	if isVertex(m) {
+		out.Kind = advice.KindVertex
 	}
 	out.Args = make([]*advice.Message, len(m.Args))
 	for i, arg := range m.Args {
@@ -65,9 +64,7 @@ func (r Reader) name(kind advice.Kind, name string) *advice.Message {
 	case kind == advice.KindPlace && r.Paths != nil:
 		return advice.New("%s", r.Paths.Replace(name))
 	case kind == advice.KindVertex && r.Names != nil:
-		if v, ok := parseVertex(name); ok {
-			return advice.Text(cmp.Or(r.Names.argument(v.kind), v.describe(r.Names.Flows)))
-		}
+		return r.Names.vertex(name)
 	}
 	return nil
 }

@@ -4,7 +4,6 @@
 package wording
 
 import (
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -52,6 +51,17 @@ func parseVertex(text string) (vertex, bool) {
 	return vertex{kind: parts[0], index: index, plugin: parts[2]}, true
 }
 
+// isVertex reports whether a part of a message is the name of a vertex: by its type, or as an argument that is nothing but such a name.
+func isVertex(part *advice.Message) bool {
+	if part.Kind == advice.KindUntyped || part.Kind == advice.KindPlain {
+		return strings.Contains(part.Text, "-") && vertexName.FindString(part.Text) == part.Text
+	}
+	return part.Kind == advice.KindVertex
+}
+
+// NeedsFlows reports whether rendering a message needs Names.Flows.
+func NeedsFlows(m *advice.Message) bool { return m.Find(isVertex) != nil }
+
 // systems returns the systems that the job reads or writes with the plugin of the vertex.
 func (v vertex) systems(flows []plan.Flow) (out []plan.System) {
 	for _, flow := range flows {
@@ -64,21 +74,21 @@ func (v vertex) systems(flows []plan.Flow) (out []plan.System) {
 }
 
 // describe names the vertex by its connection if only one is possible, and otherwise by its plugin and its place in the job file.
-func (v vertex) describe(flows []plan.Flow) string {
+func (v vertex) describe(flows []plan.Flow) *advice.Message {
 	if v.kind == "Dirty" {
-		return "the target for rejected rows"
+		return advice.New("the target for rejected rows")
 	}
 	systems := v.systems(flows)
 	switch {
 	case len(systems) == 1 && systems[0].Connection != "":
-		return fmt.Sprintf(byConnection[v.kind], systems[0].Connection)
+		return advice.New(byConnection[v.kind], systems[0].Connection)
 	case len(systems) > 1 || v.index > 0:
-		return fmt.Sprintf(byPosition[v.kind], v.index+1, v.plugin)
+		return advice.New(byPosition[v.kind], v.index+1, v.plugin)
 	}
-	return fmt.Sprintf(byPlugin[v.kind], v.plugin)
+	return advice.New(byPlugin[v.kind], v.plugin)
 }
 
-// Each phrase is written out, because translations are found by their English text.
+// Each phrase is written out, because translations are found by format.
 var (
 	byConnection = map[string]string{"Source": "the source %s", "Sink": "the target %s"}
 	byPlugin     = map[string]string{"Source": "the %s source", "Transform": "the %s transform", "Sink": "the %s target"}

@@ -19,18 +19,20 @@ func TestVerticesAreNamedByTheirConnection(t *testing.T) {
 	archive := plan.Flow{From: shop, To: plan.System{Plugin: "Jdbc", Connection: "archive"}}
 	one := []plan.Flow{warehouse}
 	for _, c := range []struct {
-		message string
+		message *advice.Message
 		flows   []plan.Flow
 		want    string
 	}{
-		{"Sink[0]-Jdbc-MultiTableSink: table orders: locked", one, "the target warehouse: table orders: locked"},
-		{"Source[0]-MySQL-CDC is unbounded", one, "the source shop is unbounded"},
-		{"It waits for Sink[0]-Kafka-shop.订单.", nil, "It waits for the Kafka target."},
-		{"Transform[1]-Sql: no column a", one, "transform 2 (Sql): no column a"},
-		{"Dirty-LocalFile-MultiTableSink: full", nil, "the target for rejected rows: full"},
-		{"Sink[0]-Jdbc-MultiTableSink: locked", []plan.Flow{warehouse, archive}, "target 1 (Jdbc): locked"},
+		{advice.New("%s: table orders: locked", advice.Vertex("Sink[0]-Jdbc-MultiTableSink")), one, "the target warehouse: table orders: locked"},
+		{advice.New("%s: locked", "Sink[0]-Jdbc-orders"), one, "the target warehouse: locked"},
+		{advice.Text("no table Sink[0]-Jdbc-orders"), one, "no table Sink[0]-Jdbc-orders"},
+		{advice.New("%s is unbounded", advice.Vertex("Source[0]-MySQL-CDC")), one, "the source shop is unbounded"},
+		{advice.New("It waits for %s.", advice.Vertex("Sink[0]-Kafka-shop.订单")), nil, "It waits for the Kafka target."},
+		{advice.New("%s: no column a", advice.Vertex("Transform[1]-Sql")), one, "transform 2 (Sql): no column a"},
+		{advice.New("%s: full", advice.Vertex("Dirty-LocalFile-MultiTableSink")), nil, "the target for rejected rows: full"},
+		{advice.New("%s: locked", advice.Vertex("Sink[0]-Jdbc-MultiTableSink")), []plan.Flow{warehouse, archive}, "target 1 (Jdbc): locked"},
 	} {
-		if got := (Reader{Names: &Names{Flows: c.flows}}).Render(advice.Text(c.message)); got != c.want {
+		if got := (Reader{Names: &Names{Flows: c.flows}}).Render(c.message); got != c.want {
 			t.Errorf("%s: got %q, want %q", c.message, got, c.want)
 		}
 	}
@@ -42,10 +44,10 @@ func TestVerticesAreNamedByTheirConnection(t *testing.T) {
 func TestAdviceNeedsNoCommandLine(t *testing.T) {
 	console := Reader{Front: advice.Console}
 	for message, want := range map[string]string{
-		"start it with --replSet":            "start it with --replSet",
-		`"a; use --replace" is wrong`:        `"a; use --replace" is wrong`,
-		drift.Remedy:                         "review the change, and approve it",
-		"it has no key; " + plugin.StartAnew: "it has no key; delete the rows of the table from the target, and start the job over",
+		"start it with --replSet":     "start it with --replSet",
+		`"a; use --replace" is wrong`: `"a; use --replace" is wrong`,
+		drift.Remedy:                  "review the change, and approve it",
+		plugin.StartAnew:              "delete the rows of the table from the target, and start the job over",
 	} {
 		if got := console.Render(advice.Text(message)); got != want {
 			t.Errorf("%s: got %q, want %q", message, got, want)

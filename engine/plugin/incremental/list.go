@@ -20,7 +20,6 @@ import (
 	"maps"
 	"math"
 	"slices"
-	"strings"
 	"time"
 
 	"seikan/db/state"
@@ -217,7 +216,7 @@ func (l *List) dropClaimedByOthers(ctx context.Context, mine items, order int64)
 func (l *List) unfinishedError(ctx context.Context, r run) error {
 	resume := "seikan job restore " + r.job.ID
 	if e, found, err := l.Jobs.Command(ctx, r.job.ID); err == nil && found {
-		resume = strings.Replace(e.Message, "seatunnel.sh -m local -c", "seikan run", 1) + " --restore " + r.job.ID
+		resume = e.Message + " --restore " + r.job.ID
 	}
 	return retry.Permanent(fmt.Errorf("job %s ended %s and may have delivered a part of the new data already. Resume it first: %s", r.job.ID, r.job.Status, resume))
 }

@@ -155,7 +155,7 @@ func evidenceOf(t *comparedTarget, start TargetStart) evidence {
 		}
 	}
 	if _, counted := t.sink().(plugin.CountedSink); !counted {
-		e.notCounted = "the " + t.node().Factory.Spec.Name + " sink cannot count its target"
+		e.notCounted = "the sink cannot count its target"
 	} else if !start.Empty {
 		e.notCounted = cmp.Or(start.NotCounted, "it is not known whether the target was empty before the run")
 	}

@@ -85,7 +85,7 @@ func decide(e evidence) verdict {
 		v.replaced = e.Written - e.rows
 		v.difference = rowsReplaced(e, v.replaced)
 	}
-	v.difference.Example = fmt.Sprintf("%s has %d of %d written rows", e.name, e.rows, e.Written)
+	v.difference = v.difference.Counted("%s has %d of %d written rows", e.name, e.rows, e.Written)
 	return v
 }
 
@@ -102,7 +102,7 @@ func decideByKeys(e evidence) verdict {
 	v.replaced = max(0, e.keysRepeated-e.keysRejected) // a rejected row neither replaces nor is replaced
 	if v.replaced > 0 {
 		v.difference = rowsReplaced(e, v.replaced)
-		v.difference.Example = fmt.Sprintf("%d of %d rows written to %s repeat a key", v.replaced, e.Written, e.name)
+		v.difference = v.difference.Counted("%d of %d rows written to %s repeat a key", v.replaced, e.Written, e.name)
 	}
 	switch {
 	case e.keysForgotten > 0:

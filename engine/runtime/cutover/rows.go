@@ -117,7 +117,7 @@ func (a *Attempt) checkDoubtedRows(ctx context.Context) ([]state.CutoverProblem,
 	a.cfg.Log.Info(doubt + ", so all rows are compared")
 	c := a.newRowCheck()
 	if err := c.verify(ctx); err != nil {
-		return nil, fmt.Errorf("%s; drop the key, and resync its table: %w", doubt, err)
+		return nil, advice.Errorf("%s; drop the key, and resync its table: %w", doubt, err)
 	}
 	if written, err := a.checkWrites(ctx); err != nil || len(written) > 0 {
 		return written, err

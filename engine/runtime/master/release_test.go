@@ -20,7 +20,7 @@ func TestARunStaysOffNodesThatLackItsDefaults(t *testing.T) {
 		{"0.4.0", "0.3.0", true},
 	} {
 		r := nodeCapacity{node: &NodeSnapshot{Info: rpc.NodeInfo{Release: c.node}}}
-		if why := r.excludes(JobSnapshot{Summary: &PlanSummary{OldestRelease: c.run}}); (why != "") != c.excluded {
+		if why := r.excludes(JobSnapshot{Summary: &PlanSummary{OldestRelease: c.run}}); (why != rejection{}) != c.excluded {
 			t.Errorf("%+v: %q", c, why)
 		}
 	}

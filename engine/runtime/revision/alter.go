@@ -8,6 +8,7 @@ import (
 	"maps"
 	"slices"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/change"
@@ -58,7 +59,7 @@ func (a alterer) alterTargets(ctx context.Context, steps []change.Steps) (map[st
 		}
 		err := a.apply(ctx, route.Target, route.Is.TargetName, alteration)
 		if err != nil && !retry.IsPermanent(err) {
-			return nil, fmt.Errorf("%s: %w", sink.Action, err)
+			return nil, advice.Errorf("%s: %w", advice.Vertex(sink.Action), err)
 		}
 		if err != nil {
 			a.log.Warn("the target cannot follow the changed job", "target", route.Is.TargetName, "error", err)

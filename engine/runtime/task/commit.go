@@ -3,10 +3,10 @@ package task
 import (
 	"context"
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/pause"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/runtime/checkpoint"
@@ -54,7 +54,7 @@ func (pc *PipelineCoordinator) commit(ctx context.Context, commits []checkpoint.
 	for _, key := range slices.SortedFunc(maps.Keys(targets), bySink) {
 		c, action := pc.committers[key], pc.Sinks()[key.sink].Action
 		if c == nil {
-			return retry.Permanent(fmt.Errorf("%s has uncommitted work and no committer", action))
+			return retry.Permanent(advice.Errorf("%s has uncommitted work and no committer", advice.Vertex(action)))
 		}
 		states, err := pc.StateBlobs().LoadCommits(ctx, targets[key])
 		if err == nil {

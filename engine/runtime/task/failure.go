@@ -162,14 +162,18 @@ func rootCause(err error) string {
 			if inner == nil || isSentinel(inner) {
 				return err.Error()
 			}
-			prefix, isLast := strings.CutSuffix(err.Error(), inner.Error())
-			addsAdvice := strings.Contains(prefix, "; ") && !strings.Contains(inner.Error(), "; ") // it follows a semicolon
-			if !isLast || addsAdvice {
+			if !strings.HasSuffix(err.Error(), inner.Error()) || hasOwnClause(err) {
 				return err.Error()
 			}
 			err = inner
 		}
 	}
+}
+
+// hasOwnClause reports whether the format of a wrapper says more than what was being done, such as a remedy.
+func hasOwnClause(err error) bool {
+	m, ok := err.(*advice.Message)
+	return ok && m.Kind == advice.KindSentence && strings.Contains(m.Text, "; ")
 }
 
 // isSentinel says whether an error is a constant that means nothing without its context, such as io.EOF.

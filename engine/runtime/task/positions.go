@@ -2,10 +2,10 @@ package task
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"time"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/pause"
 	"seikan/engine/plugin"
 )
@@ -64,7 +64,7 @@ func (c *Subtask) notifyReader(ctx context.Context, id int64) error {
 	}
 	defer gate.End(busyAcknowledging)
 	if err := c.reader.(plugin.CheckpointListener).CheckpointComplete(ctx, id, c.positions.complete(id)); err != nil {
-		return fmt.Errorf("%s: checkpoint %d is complete: %w", c.cfg.Pipeline.Source.Action, id, err)
+		return advice.Errorf("%s: checkpoint %d is complete: %w", advice.Vertex(c.cfg.Pipeline.Source.Action), id, err)
 	}
 	return nil
 }

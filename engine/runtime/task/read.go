@@ -8,6 +8,7 @@ import (
 
 	"golang.org/x/time/rate"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/clock"
 	"seikan/engine/foundation/pause"
 	"seikan/engine/plan"
@@ -227,7 +228,7 @@ func (c *Subtask) processBatch(ctx context.Context, b *record.Batch) error {
 	}
 	own := c.splits[id]
 	if own == nil {
-		return fmt.Errorf("%s: a batch of split %q, which this reader does not have", c.cfg.Pipeline.Source.Action, id)
+		return advice.Errorf("%s: a batch of split %q, which this reader does not have", advice.Vertex(c.cfg.Pipeline.Source.Action), id)
 	}
 	own.At = to
 	c.withinPart = part

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
@@ -31,7 +32,7 @@ func (c *Subtask) resumePosition(ctx context.Context, s plugin.Split) (at record
 			return at, false, err
 		}
 		if p.Token, err = c.cfg.StateBlobs.Sealer.Open(ctx, p.Token); err != nil {
-			return at, false, fmt.Errorf("%s: read the position of split %s in the ledger: %w", r.node.Action, s.ID, err)
+			return at, false, advice.Errorf("%s: read the position of split %s in the ledger: %w", advice.Vertex(r.node.Action), s.ID, err)
 		}
 		found = found || ok
 		if !ok || !p.After(s.At) { // the token of the checkpoint may be newer

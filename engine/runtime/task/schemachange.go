@@ -3,7 +3,6 @@ package task
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 
 	"seikan/engine/foundation/advice"
@@ -17,7 +16,8 @@ import (
 func (c *Subtask) processSchemaChange(ctx context.Context, change *record.SchemaChange) error {
 	p, table := c.cfg.Pipeline, change.After.Table()
 	if merges := p.Merges(); merges != "" {
-		return retry.Permanent(fmt.Errorf("%s: the schema of table %s changed, and %s cannot follow it, because it merges tables", p.Source.Action, table, merges))
+		return retry.Permanent(advice.Errorf("%s: the schema of table %s changed, and %s cannot follow it, because it merges tables",
+			advice.Vertex(p.Source.Action), table, merges))
 	}
 	byVertex := [][]*record.SchemaChange{{change}}
 	for i, t := range c.transforms {
@@ -184,7 +184,8 @@ func (c *Subtask) processAction(ctx context.Context, action *record.TableAction)
 	deletes := action.Kind != record.AbandonPass && action.Kind != record.Join
 	ownsRows := action.Targets != "" && action.Targets == p.ClearableTargets(action.Table)
 	if deletes && !ownsRows && p.Prunes(action.Table) == nil {
-		err := fmt.Errorf("%s: the job was restored with a target from which it cannot delete the rows of table %s; restore it with its old sinks", p.Source.Action, action.Table)
+		err := advice.Errorf("%s: the job was restored with a target from which it cannot delete the rows of table %s; restore it with its old sinks",
+			advice.Vertex(p.Source.Action), action.Table)
 		return &plugin.TableError{Table: action.Table, Err: retry.Permanent(err)}
 	}
 	for _, t := range p.Targets(action.Table) {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/failpoint"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/plugin"
@@ -79,7 +80,7 @@ func (pc *PipelineCoordinator) recoverCommits(ctx context.Context) (map[target][
 		err = c.Recover(ctx, states)
 		failpoint.Point("recover.after")
 		if err != nil {
-			err = fmt.Errorf("%s: commit the uncommitted work of checkpoint %d: %w", action, m.Checkpoint, err)
+			err = advice.Errorf("%s: commit the uncommitted work of checkpoint %d: %w", advice.Vertex(action), m.Checkpoint, err)
 			return nil, pc.atSink(err, key.sink)
 		}
 		delete(uncommitted, key)

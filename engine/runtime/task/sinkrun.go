@@ -135,7 +135,8 @@ func (r *sinkRunner) write(ctx context.Context, b *record.Batch) error {
 	}
 	t := r.find(b.Schema.Table())
 	if t == nil {
-		return retry.Permanent(fmt.Errorf("%s: multi table sink can not write table: %s", r.node.Action, b.Schema.Table()))
+		return retry.Permanent(advice.Errorf("%s: multi table sink can not write table: %s",
+			advice.Vertex(r.node.Action), b.Schema.Table()))
 	}
 	if b.Rows() > 0 {
 		r.queue.backlog.take()

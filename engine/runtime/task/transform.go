@@ -2,11 +2,11 @@ package task
 
 import (
 	"context"
-	"fmt"
 	"log/slog"
 	"slices"
 	"sync/atomic"
 
+	"seikan/engine/foundation/advice"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
 	"seikan/engine/record"
@@ -76,7 +76,7 @@ func (c *Subtask) slow() bool {
 func (t *transform) apply(ctx context.Context, in *record.Batch, yield func(*record.Batch) error) error {
 	k := t.node.Find(in.Schema.Table())
 	if k < 0 {
-		return fmt.Errorf("%s: a batch of table %s, which the plan does not have", t.node.Action, in.Schema.Table())
+		return advice.Errorf("%s: a batch of table %s, which the plan does not have", advice.Vertex(t.node.Action), in.Schema.Table())
 	}
 	t.current = in
 	defer func() { t.current = nil }()

@@ -1,58 +1,25 @@
 // Package chinese has the Chinese texts of what the console shows but Go writes in English: plugins with their options,
-// problems in job files, and reasons. Each is found by its English sentence, so that the program has one text only.
+// problems in job files, and reasons. Each is found by its English format, so that the program has one text only.
 //
-// A file in texts, like the zh.txt of a connector, has two lines for each text, first English, then Chinese. Between them stand empty lines and comments that
-// begin with #. A name in braces, such as {key}, stands for any text; its value is translated too, if that is possible. A text
-// that is missing stays English. TestChineseTexts in the folder appliance names the missing ones, and those that are no longer
-// used. A name that begins with word, such as {wordtable}, stands for a text without spaces; one that begins with quoted, for
-// a value in double quotes; and one that begins with phrase, for a single clause.
+// A file in texts, like the zh.txt of a connector, has two lines for each text, first English, then Chinese. Between them stand empty
+// lines and comments that begin with #. The English line is a constant text, the format of a message (package advice), or consecutive
+// clauses of one. A name in braces, such as {key}, stands for an argument. Arguments are never recovered from a finished sentence.
 //
-// A message with parts is found by its format, in which each name is an argument; see [Language]. Names match text only where the
-// parts are unknown.
+// A text that is missing stays English. TestChineseTexts in appliance/builtin names the missing ones, and those that are no longer used.
 package chinese
 
 import (
 	"embed"
 	"fmt"
-	"regexp"
-	"slices"
 	"strings"
-	"sync"
 
-	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/plugin"
 )
 
 //go:embed texts/*.txt
 var files embed.FS
 
-type entry struct {
-	english, chinese string
-	pattern          *regexp.Regexp // nil if english has no names in braces
-	fixed            int            // length of english without them
-	longest          string         // of the texts between them
-}
-
-type dictionary struct {
-	exact    map[string]string
-	patterns []entry // the most specific first
-}
-
-var load = sync.OnceValue(func() dictionary {
-	b := dictionary{exact: map[string]string{}}
-	for _, e := range entries() {
-		if e.pattern == nil {
-			b.exact[e.english] = e.chinese
-		} else {
-			b.patterns = append(b.patterns, e)
-		}
-	}
-	slices.SortStableFunc(b.patterns, func(x, y entry) int { return y.fixed - x.fixed })
-	return b
-})
-
-// named finds {name}. It also matches ${name}, which belongs to job files and is left as it is.
-var named = lazyregexp.New(`\$?\{[a-z]+\}`)
+type entry struct{ english, chinese string }
 
 // entries reads all files. It panics if a file is malformed, which the package's test notices.
 func entries() (out []entry) {
@@ -73,7 +40,7 @@ func entries() (out []entry) {
 		for i, line := range strings.Split(text, "\n") {
 			switch {
 			case english != "" && line != "":
-				out = append(out, newEntry(english, line))
+				out = append(out, entry{english, line})
 				english = ""
 			case english != "":
 				panic(fmt.Sprintf("line %d: %q has no Chinese text", i+1, english))
@@ -85,96 +52,47 @@ func entries() (out []entry) {
 	return out
 }
 
-// valueOf returns the pattern of what a name stands for: by default, anything but two sentences.
-func valueOf(name string) string {
-	switch {
-	case strings.HasPrefix(name, "{word"):
-		return `[^ ]+`
-	case strings.HasPrefix(name, "{quoted"):
-		return `"(?:[^"\\]|\\.)*"…?`
-	case strings.HasPrefix(name, "{phrase"):
-		return `(?:[^:;]|[:;][^ ])+?`
+// Language implements wording.Language.
+type Language struct{}
+
+// Format implements wording.Language. Clauses without a translation stay English.
+func (Language) Format(english string) string {
+	chinese, _ := load().translate(english)
+	if countArguments(english) > 0 {
+		chinese += usesArguments
 	}
-	return `(?:[^.]|\.[^ ])+?`
+	return chinese
 }
 
-func newEntry(english, chinese string) entry {
-	e := entry{english: english, chinese: chinese, fixed: len(english)}
-	at, pattern := 0, "^"
-	for _, m := range named.FindAllStringIndex(english, -1) {
-		if name := english[m[0]:m[1]]; name[0] != '$' {
-			pattern += regexp.QuoteMeta(english[at:m[0]]) + "(?P<" + name[1:len(name)-1] + ">" + valueOf(name) + ")"
-			at = m[1]
-			e.fixed -= len(name)
-		}
-	}
-	if at > 0 {
-		e.pattern = regexp.MustCompile(pattern + regexp.QuoteMeta(english[at:]) + "$")
-		e.longest = slices.MaxFunc(named.Split(english, -1), func(a, b string) int { return len(a) - len(b) })
-	}
-	return e
-}
+// usesArguments prints nothing, and keeps fmt from complaining of the arguments that a translation leaves out.
+const usesArguments = "%.0[1]s"
 
-// English returns all English texts, with names in braces.
-func English() (out []string) {
-	for _, e := range entries() {
-		out = append(out, e.english)
-	}
-	return out
-}
+// Text implements wording.Language.
+func (Language) Text(english string) string { return Text(english) }
 
-// Text returns the Chinese text for an English one, line by line. What it does not know stays English.
+// Text translates a constant text, line by line. A line with any unknown clause stays as it is, because it may quote anything.
 func Text(english string) string {
 	lines := strings.Split(english, "\n")
 	for i, line := range lines {
-		if chinese, ok := load().find(line); ok {
-			lines[i] = chinese
+		if chinese, complete := load().translate(strings.ReplaceAll(line, "%", "%%")); complete {
+			lines[i] = strings.ReplaceAll(chinese, "%%", "%")
 		}
 	}
 	return strings.Join(lines, "\n")
 }
 
-// find also knows texts that stand one after the other.
-func (b dictionary) find(english string) (string, bool) {
-	if chinese, ok := b.one(english); ok {
-		return chinese, true
-	}
-	for at := 0; ; at++ {
-		next := strings.Index(english[at:], ". ")
-		if next < 0 {
-			return "", false
-		}
-		at += next
-		if first, ok := b.one(english[:at+1]); ok {
-			if rest, ok := b.find(english[at+2:]); ok {
-				return first + rest, true
-			}
+// Unused returns the English lines that serve none of the formats, which have %s for each argument.
+func Unused(formats []string) (out []string) {
+	used := map[string]bool{}
+	for _, format := range formats {
+		for _, p := range load().passages(format) {
+			used[p.entry.english] = true
 		}
 	}
-}
-
-func (b dictionary) one(english string) (string, bool) {
-	if chinese, ok := b.exact[english]; ok {
-		return chinese, true
-	}
-	for _, e := range b.patterns {
-		if !strings.Contains(english, e.longest) { // much faster than the pattern
-			continue
+	for _, e := range entries() {
+		if !used[e.english] {
+			out = append(out, e.english)
 		}
-		values := e.pattern.FindStringSubmatch(english)
-		if values == nil {
-			continue
-		}
-		return named.ReplaceAllStringFunc(e.chinese, func(name string) string {
-			i := e.pattern.SubexpIndex(strings.Trim(name, "{}"))
-			if i < 0 {
-				return name
-			}
-			if chinese, ok := b.find(values[i]); ok {
-				return chinese
-			}
-			return values[i]
-		}), true
 	}
-	return "", false
+	return out
 }

@@ -1,35 +1,32 @@
 package chinese
 
 import (
+	"cmp"
 	"slices"
 	"testing"
 )
 
-func TestText(t *testing.T) {
+func TestOnlyConstantTextsAreTranslated(t *testing.T) {
 	t.Parallel()
-	var b dictionary
-	b.exact = map[string]string{"First.": "一。", "a number": "数字", "Write ${now}.": "写 ${now}。"}
-	b.patterns = []entry{newEntry("{key} must be {expected}", "{key} 应为{expected}"), newEntry("Only with `{what}`.", "仅在 `{what}` 时有效。")}
 	for english, want := range map[string]string{
-		"First.":                         "一。",
-		"Write ${now}.":                  "写 ${now}。",
-		"x must be a number":             "x 应为数字",
-		"x must be y":                    "x 应为y",
-		"Only with `a.b = 1`. First.":    "仅在 `a.b = 1` 时有效。一。",
-		"First. First. Write ${now}.":    "一。一。写 ${now}。",
-		"First. Something else.":         "",
-		"Nobody knows this.":             "",
-		"Only with `a`. Something else.": "",
+		"connection refused":                        "连接被拒绝",
+		"the connection failed: connection refused": "连接失败：连接被拒绝",
+		"table orders":                              "",
+		"table %s":                                  "",
+		`"a; connection refused; b" is 100% wrong`:  "",
 	} {
-		if got, _ := b.find(english); got != want {
-			t.Errorf("%s: %q, not %q", english, got, want)
+		if got := Text(english); got != cmp.Or(want, english) {
+			t.Errorf("%s: got %q, want %q", english, got, want)
 		}
 	}
 }
 
 func TestEveryTextIsThereOnce(t *testing.T) {
 	t.Parallel()
-	all := English()
+	var all []string
+	for _, e := range entries() {
+		all = append(all, e.english)
+	}
 	slices.Sort(all)
 	for i, text := range all[1:] {
 		if text == all[i] {

@@ -1,77 +1,69 @@
 package chinese
 
 import (
-	"strconv"
+	"slices"
 	"strings"
-
-	"seikan/engine/foundation/lazyregexp"
 )
 
-// finder returns the translation of a whole text.
-type finder func(english string) (string, bool)
+// separators has the Chinese form of what stands between clauses. A sentence includes its full stop, so only a space follows.
+var separators = map[string]string{"; ": "；", ": ": "：", " ": ""}
 
-// maxClauses limits the work for an error that quotes a long statement.
-const maxClauses = 12
+// maxClauses is the most clauses of an entry. It limits the work for a long text.
+const maxClauses = 24
 
-// separators join the clauses of a format, the weakest first.
-var separators = []struct{ english, chinese string }{{"; ", "；"}, {": ", "："}}
-
-// withFacts matches a text that ends with a list in parentheses.
-var withFacts = lazyregexp.New(`^([^()]+) \((.+)\)$`)
-
-// clauses translates a text as a whole if it can, and otherwise up to limit clauses of it. Unknown clauses stay as they are.
-func (find finder) clauses(english string, limit int) string {
-	if chinese, ok := find(english); ok {
-		return chinese
-	}
-	if limit == 0 {
-		return english
-	}
-	for _, separator := range separators {
-		first, rest, found := cutOutsideQuotes(english, separator.english)
-		if !found {
-			continue
-		}
-		translated := find.clauses(first, limit-1)
-		if translated == first && strings.TrimFunc(first, isMark) != "" {
-			return first + separator.english + find.clauses(rest, limit-1)
-		}
-		return translated + separator.chinese + find.clauses(rest, limit-1)
-	}
-	return find.facts(english)
+// passage is a piece of a format: consecutive clauses with their entry, or one clause with the zero entry.
+type passage struct {
+	english   string
+	separator string // that follows
+	entry     entry
 }
 
-// cutOutsideQuotes is strings.Cut for a separator that is no part of a quoted value.
-func cutOutsideQuotes(text, separator string) (before, after string, found bool) {
-	for i := 0; i < len(text); i++ {
-		if strings.HasPrefix(text[i:], separator) {
-			return text[:i], text[i+len(separator):], true
-		}
-		if text[i] != '"' {
-			continue
-		}
-		if quoted, err := strconv.QuotedPrefix(text[i:]); err == nil {
-			i += len(quoted) - 1
-		}
+// passages divides a format into the longest passages that have entries.
+func (d dictionary) passages(format string) (out []passage) {
+	for format != "" {
+		p := d.firstPassage(format)
+		out = append(out, p)
+		format = format[len(p.english)+len(p.separator):]
 	}
-	return text, "", false
+	return out
 }
 
-// facts translates a known text with a list in parentheses, such as the cause of an alert.
-func (find finder) facts(english string) string {
-	match := withFacts.FindStringSubmatch(english)
-	if match == nil {
-		return english
-	}
-	text, known := find(match[1])
-	if !known {
-		return english
-	}
-	facts := strings.Split(match[2], ", ")
-	for i, fact := range facts {
-		if chinese, ok := find(fact); ok {
-			facts[i] = chinese
+func (d dictionary) firstPassage(format string) passage {
+	var candidates []passage
+	for i := 0; i+2 <= len(format) && len(candidates) < maxClauses; i++ {
+		switch mark := format[i : i+2]; mark {
+		case "; ", ": ":
+			candidates = append(candidates, passage{english: format[:i], separator: mark})
+		case ". ":
+			candidates = append(candidates, passage{english: format[:i+1], separator: " "})
 		}
 	}
-	return text + "（" + strings.Join(facts, "，") + "）"
+	candidates = append(candidates, passage{english: format})
+	for _, p := range slices.Backward(candidates) {
+		if e, found := d.find(p.english); found {
+			p.entry = e
+			return p
+		}
+	}
+	return candidates[0]
+}
+
+// translate returns the Chinese format, and whether every clause has a translation.
+func (d dictionary) translate(format string) (chinese string, complete bool) {
+	var out strings.Builder
+	complete = true
+	next := 1 // the number of the next argument
+	for _, p := range d.passages(format) {
+		switch {
+		case p.entry != entry{}:
+			out.WriteString(p.entry.chineseFormat(next) + separators[p.separator])
+		case p.english == "%s":
+			out.WriteString(numberedVerb(next) + separators[p.separator])
+		default:
+			out.WriteString(numbered(p.english, next) + p.separator)
+			complete = false
+		}
+		next += countArguments(p.english)
+	}
+	return out.String(), complete
 }

@@ -89,7 +89,8 @@ func mergeOptions(lists ...[]option.Option) []option.Option {
 func checkChoices(opts *option.Values, format string, list []option.Option) error {
 	for _, o := range list {
 		if o.Type == option.Enum && opts.Given(o.Key) && !slices.Contains(o.Choices, opts.String(o.Key)) {
-			return opts.Problem(o.Key, "one of "+strings.Join(o.Choices, ", "), "%q is not supported for %s files", opts.String(o.Key), format)
+			return opts.Problem(o.Key, "", "%q is not supported for %s files", opts.String(o.Key), format).
+				Labeled("one of %s", strings.Join(o.Choices, ", "))
 		}
 	}
 	return nil

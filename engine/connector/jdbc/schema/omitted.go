@@ -12,7 +12,8 @@ const Lacks = "the target lacks "
 
 // Omitted returns the difference for a definition that is never copied, such as "view sales".
 func Omitted(about string) report.Difference {
-	return report.Difference{Code: report.ObjectOmitted, Cause: Lacks + about, Remedy: "create it in the target after the copy"}
+	return report.Difference{Code: report.ObjectOmitted, Remedy: "create it in the target after the copy"}.
+		Because("the target lacks %s", about)
 }
 
 func allOmitted(abouts []string) []report.Difference {
@@ -25,14 +26,14 @@ func allOmitted(abouts []string) []report.Difference {
 
 // untranslated returns the difference for a definition that has no known equivalent in the target's SQL.
 func untranslated(about string) report.Difference {
-	d := Omitted(about + ": it cannot be translated")
+	d := Omitted(about).Because("the target lacks %s: it cannot be translated", about)
 	d.Remedy = "write it in the target's SQL, and add it after the copy"
 	return d
 }
 
 // refusedObject returns the difference for a definition that the database refuses. The reason may quote a row.
 func refusedObject(about, reason string) report.Difference {
-	d := Omitted(about + ": the database refuses it")
+	d := Omitted(about).Because("the target lacks %s: the database refuses it", about)
 	d.Remedy = "correct what the database's message names, then add it to the target, or drop the table and copy it again"
 	d.Example = reason
 	return d
@@ -41,9 +42,7 @@ func refusedObject(about, reason string) report.Difference {
 // refusedPart is refusedObject for a note in dialect.IncompleteList. The note has the reason, which quotes no row,
 // because the table was empty.
 func refusedPart(note string) report.Difference {
-	d := refusedObject("", "")
-	d.Cause = Lacks + note
-	return d
+	return refusedObject("", "").Because("the target lacks %s", note)
 }
 
 // isAbout reports whether a difference gives a reason why a definition is not copied.

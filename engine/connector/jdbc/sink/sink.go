@@ -266,7 +266,8 @@ func (s *sink) chooseKey(ctx context.Context, job plugin.Job, opts *option.Value
 			i = exact
 		}
 		if i < 0 {
-			return opts.Problem("primary_keys", "one of "+strings.Join(s.Input.Names(), ", "), "table %s has no column %q", s.inputName(), n)
+			return opts.Problem("primary_keys", "", "table %s has no column %q", s.inputName(), n).
+				Labeled("one of %s", strings.Join(s.Input.Names(), ", "))
 		}
 		s.Keys = append(s.Keys, i)
 	}

@@ -47,7 +47,8 @@ func (t *table) incrementalOn(block *option.Values, name string) error {
 	}
 	i := t.schema.Index(name)
 	if i < 0 {
-		return block.Problem("incremental_column", "one of "+strings.Join(t.schema.Names(), ", "), "%s has no column %q", t.schema.Table(), name)
+		return block.Problem("incremental_column", "", "%s has no column %q", t.schema.Table(), name).
+			Labeled("one of %s", strings.Join(t.schema.Names(), ", "))
 	}
 	c := t.schema.Columns[i]
 	if !CanBeCursor(c.Type) {

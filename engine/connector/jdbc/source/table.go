@@ -339,7 +339,8 @@ func (t *table) splitOn(block *option.Values) error {
 			i, name = t.schema.Index(upper), upper
 		}
 		if i < 0 {
-			return block.Problem("partition_column", "one of "+strings.Join(t.schema.Names(), ", "), "%s has no column %q", t.schema.Table(), name)
+			return block.Problem("partition_column", "", "%s has no column %q", t.schema.Table(), name).
+				Labeled("one of %s", strings.Join(t.schema.Names(), ", "))
 		}
 		c := t.schema.Columns[i]
 		if !splittable(c.Type) {

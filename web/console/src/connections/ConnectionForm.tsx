@@ -4,7 +4,7 @@ import { PlugZapIcon } from 'lucide-react'
 import { type MouseEvent, useState } from 'react'
 
 import { useChange } from '../api/change'
-import { api, type ConnectionOutcome, type ConnectionView } from '../api/client'
+import { api, type ConnectionOutcome, type ConnectionView, Problem } from '../api/client'
 import { useGet } from '../api/queries'
 import { Failure } from '../components/Blank'
 import { Field } from '../components/Field'
@@ -57,19 +57,19 @@ export function ConnectionForm({ stored, close, saved }: Props) {
     if (Object.entries(values).some(([key, value]) => typed[key] !== value)) setTyped({ ...typed, ...values })
   }
   /** A refusal quotes the keys of options, which the form does not show. */
-  const withLabels = (message: string) =>
-    message.replace(/"([\w.-]+)"/g, (quoted, key: string) => {
-      const isServerURL = plugin === 'Jdbc' && key === 'url'
-      const label = isServerURL ? 'label_address' : labelOf(plugin, key)
-      return label && options.some(option => option.key === key) ? `"${t(label)}"` : quoted
-    })
+  const labelFor = (key: string) => {
+    const isServerURL = plugin === 'Jdbc' && key === 'url'
+    const label = isServerURL ? 'label_address' : labelOf(plugin, key)
+    return label && options.some(option => option.key === key) ? t(label) : key
+  }
   const send = async (how: { force?: boolean; dry_run?: boolean }) => {
     setTest({ of: typed })
     const grouping = regrouped ? { group: group.trim(), move_jobs: moveJobs } : {}
     const body = { name, plugin, create: !stored, options: changesOf(typed, options, stored), ...grouping, ...how }
     const { data } = await api.POST('/connections', { body }).catch((problem: Error) => {
       setTest(undefined)
-      throw new Error(withLabels(problem.message))
+      const pieces = problem instanceof Problem ? problem.body.pieces : undefined
+      throw new Error(pieces?.map((piece, i) => (i % 2 ? labelFor(piece) : piece)).join('') ?? problem.message)
     })
     setTest({ of: typed, outcome: data })
     if (data?.saved) await saved(name)

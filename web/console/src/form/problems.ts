@@ -1,5 +1,5 @@
 import type { JobProblem } from '../api/client'
-import { type Block, blockAt, type Container, entryOf, nodeAt } from './blocks'
+import { type Block, blockAt, type Container } from './blocks'
 import type { Entry, Item } from './tree'
 
 /** A problem at an option. */
@@ -32,14 +32,12 @@ export function spotted(text: string, blocks: readonly Block[], problems: readon
     const { kind, index } = block
     const place = offset < block.body.from ? { path: [], key: false } : pathAt(block.body, offset)
     const one = (path: readonly (string | number)[], missing?: string[]): Spotted => ({ kind, index, problem, at: path.join('.'), missing })
-    // Messages are in the language of the console. In all of them, options are in double quotes.
     const edge = edges[problem.code]
     if (edge) return [one([edge], [edge])]
     if (!['CFG-020', 'CFG-021', 'CFG-024'].includes(problem.code)) return [one(place.path)]
     const owner = place.key ? place.path.slice(0, -1) : place.path
-    const given = nodeAt(block.body, owner)
-    const names = [...problem.message.matchAll(/"([^"]+)"/g)].map(([, name]) => name!)
-    const missing = names.filter(name => given?.kind !== 'object' || !entryOf(given, name))
+    const missing = problem.options ?? []
+    if (missing.length === 0) return [one(owner)]
     return missing.map(name => one([...owner, name], problem.code === 'CFG-021' ? missing : [name]))
   })
 }

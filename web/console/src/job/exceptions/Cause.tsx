@@ -11,7 +11,6 @@ import { moment, Moment } from '../Moment'
 import { NodeLink } from '../NodeLink'
 import { sectionLink } from '../tabs'
 import { useText } from '../text'
-import { placeOf } from './place'
 
 /** A line this long is a whole file in one line, which explains nothing. */
 const longLine = 1000
@@ -20,12 +19,11 @@ const longLine = 1000
 export function Cause({ exception: e, time, outcome }: { exception: Exception; time?: boolean; outcome?: string }) {
   const t = useText()
   const format = useFormat()
-  const place = placeOf(e)
   return (
     <>
-      {place && (
+      {e.place && (
         <p className="cause-more" translate="no">
-          {place}
+          {e.place}
         </p>
       )}
       {outcome && <p className="dim">{outcome}</p>}
