@@ -231,7 +231,7 @@ func checkMissedStart(j *JobFacts) verdict {
 	case j.Saved.Name == "":
 		return moot("the job was removed")
 	case j.Saved.Problem != "":
-		return because(advice.Text(j.Saved.Problem))
+		return because(j.Saved.Origin.ProblemParts.In(j.Saved.Problem))
 	case j.Saved.Skipped > 0:
 		return holds("the previous run had not ended")
 	case j.Run.ID == "" || j.Run.ID != j.Saved.JobID:
