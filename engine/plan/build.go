@@ -81,6 +81,7 @@ func build(ctx context.Context, file *job.File, common plugin.Job, schemas *sche
 	case wired:
 		b.checkUnions(sinks)
 		b.checkOptions(sinks)
+		b.connectSinks(sinks)
 	}
 	if plan == nil && env.Dirty.Sink != nil {
 		if n := b.dirtyNode(); n.resolveName(&problems) {
@@ -124,6 +125,7 @@ type builder struct {
 	tables      map[*node][]*record.Schema   // the output of each source and transform that has no errors
 	source      map[*node]*SourceNode
 	transform   map[*node]*TransformNode
+	lacksSource bool // a source that connects to a system has failed
 }
 
 // resolveConnection gives a node the options of its named connection, or reports why that is not possible.
@@ -215,6 +217,7 @@ func (b *builder) planSources(nodes []*node) {
 		}
 		src, err := f.New(b.ctx, j, o)
 		if err != nil {
+			b.lacksSource = b.lacksSource || f.Connect != nil
 			b.reportFailure(n, err)
 			continue
 		}

@@ -1,8 +1,6 @@
 package plan
 
 import (
-	"context"
-
 	"seikan/engine/plugin"
 )
 
@@ -36,23 +34,4 @@ func (s *SinkNode) Groups() []SinkGroup {
 		groups[g].Joined = sinks[0].Join(sinks)
 	}
 	return groups
-}
-
-// checkTargets lets the sinks of a job that is only checked examine their targets.
-func (s *SinkNode) checkTargets(ctx context.Context) error {
-	for _, t := range s.Tables {
-		if c, ok := t.Sink.(plugin.TargetChecker); ok {
-			if err := c.CheckTarget(ctx); err != nil {
-				return err
-			}
-		}
-	}
-	for _, g := range s.Groups() {
-		if c, ok := g.Joined.(plugin.TargetChecker); ok {
-			if err := c.CheckTarget(ctx); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
 }

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -20,9 +21,27 @@ type Delivery struct {
 // this writer stopped.
 func (p *Pipeline) replayable(replicas int) bool {
 	t := p.Source.Source.Traits()
-	oneSink := max(p.sinkCount, len(p.Sinks)) < 2 && replicas < 2
-	oneWriter := oneSink && (p.KeepsRows() || len(p.Source.Source.Tables()) == 1)
-	return t.Replayable && (!t.Live || oneWriter)
+	return t.Replayable && (!t.Live || p.scattering(replicas) == "")
+}
+
+// scattering says why the rows of a split may reach several writers, or returns "".
+func (p *Pipeline) scattering(replicas int) string {
+	switch {
+	case max(p.sinkCount, len(p.Sinks)) > 1 || replicas > 1:
+		return "several writers get the rows of a table that may change, so the source cannot continue where each has stopped"
+	case !p.KeepsRows() && len(p.Source.Source.Tables()) != 1:
+		return "the job transforms the rows of several tables that may change, so the source cannot continue where the target has stopped"
+	}
+	return ""
+}
+
+// Explain is Deliver, with the shape of the pipeline as the reason if that rules out a ledger.
+func (p *Pipeline) Explain(s *SinkNode) Delivery {
+	d := p.Deliver(s)
+	if t := p.Source.Source.Traits(); !d.ExactlyOnce && t.Replayable && t.Live {
+		d.Reason = cmp.Or(p.scattering(s.Replicas), d.Reason)
+	}
+	return d
 }
 
 // ExactlyOnce reports whether all sinks of p write each row once.

@@ -53,12 +53,6 @@ func (b *builder) planSink(n *node, p *Pipeline, inputs []int) *SinkNode {
 			return nil
 		}
 	}
-	if b.common.ID == "" {
-		if err := sn.checkTargets(b.ctx); err != nil {
-			b.reportFailure(n, err)
-			return nil
-		}
-	}
 	if err := sn.askGuarantee(b.ctx); err != nil {
 		b.problems.AddErr(n.at, withPluginName(n, err))
 		return nil

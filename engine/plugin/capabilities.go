@@ -55,6 +55,7 @@ type (
 		DataReplacer
 		DeletionChecker
 		Dropper
+		DryPreparer
 		GuaranteeReporter
 		ImpactReporter
 		InstantTarget
@@ -83,7 +84,6 @@ type (
 		JoinedCounter
 		JoinedPreparer
 		SinkReleaser
-		TargetChecker
 	}
 
 	_ interface {

@@ -24,12 +24,6 @@ type JoinedPreparer interface {
 	PreparesConcurrently() bool
 }
 
-// TargetChecker is a JoinedSink or a Sink that examines its target when a job file is only checked.
-type TargetChecker interface {
-	// CheckTarget changes nothing. An error means that the job cannot write; warnings go to Job.Log.
-	CheckTarget(ctx context.Context) error
-}
-
 // Completer is a JoinedSink with work that must follow all rows, such as adding constraints.
 type Completer interface {
 	// Complete is called when all rows of a pipeline are committed. It may take long. After an error the pipeline

@@ -108,6 +108,13 @@ type TablePreparer interface {
 	PrepareTable(ctx context.Context, task Task) error
 }
 
+// DryPreparer is a TablePreparer that obeys Task.DryRun, also in its JoinedPreparer. A check prepares no other sinks.
+type DryPreparer interface {
+	TablePreparer
+	// CheckNeedsTarget reports whether a target that does not answer fails a check. Otherwise, the check warns of the target.
+	CheckNeedsTarget() bool
+}
+
 // TargetImpact lists what a job would create or delete in the target of a sink.
 type TargetImpact struct {
 	Creates []string // names of what does not exist yet: tables, directories

@@ -7,6 +7,7 @@ import (
 
 	"seikan/engine/foundation/release"
 	"seikan/engine/foundation/report"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/foundation/schemachange"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
@@ -104,6 +105,8 @@ type Job struct {
 	// NeedsTargets indicates that a check fails if a sink cannot reach its target. Otherwise, the job waits for it when
 	// it runs.
 	NeedsTargets bool
+	// Checked indicates that the plan is for a check or a review, which tests the connections of the sinks if a source fails.
+	Checked bool
 	// OldTypes indicates that the job continues what a release with format 1 began to write: computed columns keep
 	// their types.
 	OldTypes bool
@@ -196,6 +199,9 @@ type Task struct {
 	FixedColumns bool
 	// Transformed indicates that the rows of a reader pass through transforms, which are made again for each SchemaChange.
 	Transformed bool
+	// DryRun indicates that a DryPreparer must leave out every write, and must not wait for a server. It returns the permanent
+	// error at which the save modes or the first write would certainly fail. Notes is nil.
+	DryRun bool
 	// Redefined indicates, for the save modes, that an interrupted attempt may have created the tables with other
 	// columns or keys. Schema changes precede the rows then.
 	Redefined bool
@@ -270,6 +276,14 @@ type DeliveryHistory interface {
 	Claim(ctx context.Context, items map[string]string) (map[string]string, error)
 	// Claimed returns the items that this run has reserved.
 	Claimed(ctx context.Context) (map[string]string, error)
+}
+
+// Outage returns the policy by which the task waits for a server. A dry run makes one attempt.
+func (t Task) Outage() retry.Policy {
+	if t.DryRun {
+		return retry.Policy{Attempts: 1}
+	}
+	return retry.Outage(t.Log)
 }
 
 // MaxRows is the number of rows at which a reader closes its batch.

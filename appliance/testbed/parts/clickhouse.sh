@@ -31,10 +31,13 @@ part_start() {
 </clickhouse>
 X
   local rest='<networks><ip>127.0.0.1</ip></networks><profile>default</profile><quota>default</quota>'
+  # users cannot be created by SQL
+  limited() { echo "<$1><password>$CP</password>$rest<grants><query>GRANT $2 ON *.*</query><query>GRANT TABLE ENGINE ON *</query></grants></$1>"; }
   cat >"$DATA/users.xml" <<X
 <clickhouse>
 <profiles><default/></profiles><quotas><default/></quotas>
-<users><default><password/>$rest</default><$CU><password>$CP</password>$rest</$CU></users>
+<users><default><password/>$rest</default><$CU><password>$CP</password>$rest</$CU>
+$(limited reader SELECT)$(limited inserter 'SELECT, INSERT')$(limited creator 'SELECT, INSERT, CREATE TABLE')</users>
 </clickhouse>
 X
   # the library's chdb_query_cmdline is clickhouse-local's main; the last query never ends and so keeps it alive

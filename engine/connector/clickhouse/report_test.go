@@ -44,7 +44,7 @@ func (s site) open(t *testing.T, job plugin.Job, input *record.Schema, options s
 	s.Must(err)
 	sink := made.(*warehouse.Sink)
 	_, err = sink.Guarantee(t.Context())
-	s.Must(cmp.Or(err, sink.Join([]plugin.Sink{sink}).(plugin.TargetChecker).CheckTarget(t.Context())))
+	s.Must(cmp.Or(err, sink.PrepareTable(t.Context(), plugin.Task{DryRun: true, Log: job.Log, Differences: job.Differences})))
 	return sink, job.Differences.List()
 }
 

@@ -17,7 +17,7 @@ var (
 	_ plugin.ReadableSink      = (*sink)(nil)
 	_ plugin.SwitchingSink     = (*sink)(nil)
 	_ plugin.TableNamer        = (*sink)(nil)
-	_ plugin.TablePreparer     = (*sink)(nil)
+	_ plugin.DryPreparer       = (*sink)(nil)
 	_ plugin.DataReader        = (*source)(nil)
 	_ plugin.TableNamer        = (*source)(nil)
 )

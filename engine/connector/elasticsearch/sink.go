@@ -166,3 +166,6 @@ func (s *sink) ReadBack(opts *option.Values) (plugin.ReadBackConfig, error) {
 	block.Put("schema", conf.ObjectOf("fields", fields))
 	return read, nil
 }
+
+// CheckNeedsTarget implements plugin.DryPreparer.
+func (*sink) CheckNeedsTarget() bool { return false }

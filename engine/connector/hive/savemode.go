@@ -53,11 +53,11 @@ func (s *sink) PrepareTable(ctx context.Context, task plugin.Task) error {
 		return retry.Permanent(fmt.Errorf("table %s: one sink of the job could delete the rows of another; give them the same save modes", s.path))
 	}
 	var plan savemode.Plan
-	err := retry.Outage(task.Log).Do(ctx, func() (err error) {
-		plan, err = s.applySchemaStep(ctx)
+	err := task.Outage().Do(ctx, func() (err error) {
+		plan, err = s.applySchemaStep(ctx, task)
 		return err
 	})
-	if err != nil {
+	if err != nil || (task.DryRun && plan.Creates()) {
 		return err
 	}
 	t, err := s.open(ctx, task)
@@ -84,7 +84,7 @@ func (s *sink) checkPartitions(ctx context.Context, t *target, names []string) e
 
 // applySchemaStep decides on a plan, creates the table if the plan says so, and returns the plan. A table that stays
 // missing is an error.
-func (s *sink) applySchemaStep(ctx context.Context) (savemode.Plan, error) {
+func (s *sink) applySchemaStep(ctx context.Context, task plugin.Task) (savemode.Plan, error) {
 	old, err := s.cluster.describeTarget(ctx, s.path)
 	if err != nil && !errors.Is(err, metastore.ErrNotFound) {
 		return savemode.Plan{}, err
@@ -92,6 +92,10 @@ func (s *sink) applySchemaStep(ctx context.Context) (savemode.Plan, error) {
 	// The location of a new table may have files. With RECREATE_SCHEMA, the first commit replaces them.
 	plan := savemode.Decide(s.modes, savemode.Facts{Exists: err == nil, NewMayHaveRows: !s.modes.Recreates()})
 	if !plan.Creates() {
+		return plan, err
+	}
+	if task.DryRun {
+		_, err := s.define(ctx)
 		return plan, err
 	}
 	return plan, s.create(ctx, old)
@@ -195,3 +199,6 @@ func (s *sink) DeletesFirst(context.Context) plugin.Obstacle {
 	}
 	return plugin.Obstacle{}
 }
+
+// CheckNeedsTarget implements plugin.DryPreparer.
+func (*sink) CheckNeedsTarget() bool { return false }

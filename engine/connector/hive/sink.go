@@ -53,7 +53,7 @@ var (
 	_ plugin.ReadableSink     = (*sink)(nil)
 	_ plugin.SharedTargetSink = (*sink)(nil)
 	_ plugin.TableNamer       = (*sink)(nil)
-	_ plugin.TablePreparer    = (*sink)(nil)
+	_ plugin.DryPreparer      = (*sink)(nil)
 	_ plugin.TargetInspector  = (*sink)(nil)
 )
 

@@ -37,7 +37,7 @@ func (s *sink) PrepareTable(ctx context.Context, task plugin.Task) error {
 	preparer := savemode.New(s.opts, target{s, task.JobID})
 	if s.Recreates() {
 		var same bool
-		err := retry.Outage(task.Log).Do(ctx, func() (err error) {
+		err := task.Outage().Do(ctx, func() (err error) {
 			same, err = s.hasDefinition(ctx)
 			return err
 		})
@@ -51,6 +51,14 @@ func (s *sink) PrepareTable(ctx context.Context, task plugin.Task) error {
 	plan, err := preparer.ApplyModes(ctx, task)
 	if err != nil {
 		return err
+	}
+	if task.DryRun && plan.Creates() {
+		return nil
+	}
+	if task.DryRun {
+		if err := s.tryBinding(ctx, task); err != nil {
+			return s.fail(err)
+		}
 	}
 	if plan.Data == savemode.RequireKey && !s.Overwrites() {
 		return s.requireKey(ctx)
@@ -73,6 +81,21 @@ func (s *sink) hasDefinition(ctx context.Context) (bool, error) {
 	}
 	d, err := s.definition()
 	return err == nil && stored.Matches(d), err
+}
+
+// tryBinding binds the input to the existing table, as a writer would.
+func (s *sink) tryBinding(ctx context.Context, task plugin.Task) error {
+	t, err := s.load(ctx)
+	if err != nil || s.Recreates() || s.adapts() || task.Redefined {
+		return err
+	}
+	b, err := s.bind(t, s.input)
+	if err != nil {
+		return err
+	}
+	b.reportTypes(task.Report, s.name)
+	b.reportShifts(task.Report, s.name)
+	return nil
 }
 
 // requireKey fails if the table has rows that the job could not replace by the table's identifier fields.
@@ -287,3 +310,6 @@ func (s *sink) partitionField(text string, fields []ice.NestedField) (f ice.Part
 	}
 	return f, nil
 }
+
+// CheckNeedsTarget implements plugin.DryPreparer.
+func (s *sink) CheckNeedsTarget() bool { return s.job.NeedsTargets }

@@ -64,11 +64,10 @@ var (
 	_ plugin.ReadableSink      = (*sink)(nil)
 	_ plugin.RepairableSink    = (*sink)(nil)
 	_ plugin.TableNamer        = (*sink)(nil)
-	_ plugin.TablePreparer     = (*sink)(nil)
+	_ plugin.DryPreparer       = (*sink)(nil)
 	_ plugin.RowCounter        = (*sink)(nil)
 	_ plugin.InstantTarget     = (*sink)(nil)
 	_ plugin.TargetInspector   = (*sink)(nil)
-	_ plugin.TargetChecker     = joined(nil)
 )
 
 func newSink(ctx context.Context, job plugin.Job, input *record.Schema, opts *option.Values) (plugin.Sink, error) {
@@ -252,25 +251,3 @@ func (*sink) Join(tables []plugin.Sink) plugin.JoinedSink {
 }
 
 type joined []*sink
-
-func (j joined) CheckTarget(ctx context.Context) error {
-	for _, s := range j {
-		t, err := s.load(ctx)
-		switch {
-		case errors.Is(err, catalog.ErrNotFound) && !s.RequiresTarget():
-			err = nil
-		case err != nil && !retry.IsPermanent(err) && !s.job.NeedsTargets:
-			return nil
-		case err == nil && !s.Recreates() && !s.adapts():
-			var b *binding
-			if b, err = s.bind(t, s.input); err == nil {
-				b.reportTypes(s.job.Report, s.name)
-				b.reportShifts(s.job.Report, s.name)
-			}
-		}
-		if err != nil {
-			return s.fail(err)
-		}
-	}
-	return nil
-}

@@ -18,7 +18,7 @@ var (
 	_ plugin.ReadableSink      = (*sink)(nil)
 	_ plugin.SwitchingSink     = (*sink)(nil)
 	_ plugin.TableNamer        = (*sink)(nil)
-	_ plugin.TablePreparer     = (*sink)(nil)
+	_ plugin.DryPreparer       = (*sink)(nil)
 	_ plugin.DataReader        = (*Source)(nil)
 	_ plugin.TableNamer        = (*Source)(nil)
 )

@@ -163,7 +163,7 @@ func (s *sink) keepEncoding(ctx context.Context, task plugin.Task) error {
 	if state == absent {
 		return nil
 	}
-	if state == unmarked && s.wantsNative() {
+	if state == unmarked && s.wantsNative() && !task.DryRun {
 		if err := s.target.markIfUnused(ctx); err != nil {
 			return err
 		}

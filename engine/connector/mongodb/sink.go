@@ -136,18 +136,22 @@ var upsertOrRepeat = advice.Define("%s, or accept repeated documents after a res
 
 // PrepareTable implements plugin.TablePreparer.
 func (s *sink) PrepareTable(ctx context.Context, task plugin.Task) error {
-	if err := retry.Outage(task.Log).Do(ctx, func() error { return s.keepEncoding(ctx, task) }); err != nil {
+	if err := task.Outage().Do(ctx, func() error { return s.keepEncoding(ctx, task) }); err != nil {
 		return err
 	}
-	if err := s.Preparer.PrepareTable(ctx, task); err != nil {
+	plan, err := s.ApplyModes(ctx, task)
+	if err != nil {
 		return err
+	}
+	if task.DryRun && (plan.Creates() || s.Deletes()) { // the run would find another collection
+		return nil
 	}
 	filled, err := s.filled(ctx, task)
 	if err != nil {
 		return err
 	}
 	table := s.table.Table()
-	return retry.Outage(task.Log).Do(ctx, func() error {
+	return task.Outage().Do(ctx, func() error {
 		return cmp.Or(filled.checkOptions(ctx, task, table), filled.checkUpserts(ctx, task, table, s.Mirrors()))
 	})
 }
@@ -321,3 +325,6 @@ func appendMerge(dst []byte, doc bsoncore.Document) ([]byte, error) {
 	}
 	return bsoncore.BuildDocument(dst, operators...), err
 }
+
+// CheckNeedsTarget implements plugin.DryPreparer.
+func (*sink) CheckNeedsTarget() bool { return false }

@@ -19,6 +19,8 @@ type Diagnostic struct {
 	Warning bool   // does not stop the job
 	Cause   error  // that Message quotes; may be nil
 
+	Statement string // complete SQL that solves the problem, and that Help contains; may be ""
+
 	Plugin string // whose options it is about, as kind/name: sink/Jdbc; may be ""
 	Option string // the one it is about, with those around it: schema.fields; may be ""
 
@@ -39,6 +41,16 @@ func (p Diagnostic) Labeled(format string, args ...any) Diagnostic {
 	p.Label = m.Error()
 	p.LabelParts = advice.Pack(m)
 	return p
+}
+
+// Suggestion returns the name that the label proposes in place of a misspelled one, or "".
+func (p Diagnostic) Suggestion() string {
+	suggests := func(m *advice.Message) bool { return m.Text == "did you mean %s?" && len(m.Args) == 1 }
+	label := p.LabelParts.In(p.Label).Find(suggests)
+	if label == nil || label.Error() != p.Label {
+		return ""
+	}
+	return strings.Trim(label.Args[0].Text, `"`)
 }
 
 // Advise returns the problem with a Help that has arguments, as for advice.New.
@@ -122,6 +134,7 @@ func (ps *Diagnostics) Add(p Diagnostic) {
 	p.Message = shorten(secret.Conceal(p.Message))
 	p.Label = shorten(secret.Conceal(p.Label))
 	p.Help = shorten(secret.Conceal(p.Help))
+	p.Statement = secret.Conceal(p.Statement)
 	*ps = append(*ps, p)
 }
 

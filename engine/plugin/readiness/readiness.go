@@ -6,6 +6,9 @@ import (
 	"context"
 	"slices"
 	"sync"
+
+	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/retry"
 )
 
 // ServerCheck is the result of checking one setting or privilege of a server.
@@ -17,7 +20,7 @@ type ServerCheck struct {
 	Warning bool `json:"warning,omitempty"`
 	// Values are what was found: level, free, total, user or limit.
 	Values map[string]string `json:"values,omitempty"`
-	// Statement solves the problem of a check that has not passed. The help of the plan's diagnostic contains it, too.
+	// Statement solves the problem of a check that has not passed. The plan's diagnostic has the same Statement.
 	Statement string `json:"statement,omitempty"`
 }
 
@@ -80,4 +83,25 @@ type Target struct {
 type Examiner interface {
 	// Examine returns what it has found so far if it fails.
 	Examine(ctx context.Context) (Target, error)
+}
+
+// Solvable is a problem of a target that SQL statements solve.
+type Solvable struct {
+	Err        error
+	Statements []string
+}
+
+// Error returns the problem without the statements.
+func (s Solvable) Error() string { return s.Err.Error() }
+
+// Unwrap returns the problem.
+func (s Solvable) Unwrap() error { return s.Err }
+
+// Unprivileged returns the permanent error of a user who needs grants to write a table, or nil if there are none.
+func Unprivileged(table string, grants []string) error {
+	if len(grants) == 0 {
+		return nil
+	}
+	problem := advice.Errorf("the user lacks a privilege that the job needs for table %s", advice.Plain(table))
+	return retry.Permanent(Solvable{Err: problem, Statements: grants})
 }

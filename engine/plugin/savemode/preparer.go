@@ -29,6 +29,13 @@ type Target interface {
 	Drop(ctx context.Context) error
 }
 
+// unchanged is the Target of a dry run.
+type unchanged struct{ Subject }
+
+func (unchanged) Create(context.Context) error   { return nil }
+func (unchanged) Truncate(context.Context) error { return nil }
+func (unchanged) Drop(context.Context) error     { return nil }
+
 // Preparer carries out plans on a Target. It makes the sink that embeds it a plugin.TablePreparer, SwitchingSink and
 // ImpactReporter.
 type Preparer struct {
@@ -48,13 +55,17 @@ func (p Preparer) PrepareTable(ctx context.Context, task plugin.Task) error {
 }
 
 // ApplyModes decides on a plan, carries it out and returns it. It waits out an outage. The steps RequireKey and
-// RunCustomSQL are left to the caller. If the run loads a staging table, the plan is to do nothing.
+// RunCustomSQL are left to the caller. If the run loads a staging table, the plan is to do nothing. In a dry run, the
+// target stays as it is, so the caller must not expect one that the plan creates.
 func (p Preparer) ApplyModes(ctx context.Context, task plugin.Task) (Plan, error) {
+	if task.DryRun {
+		p.target = unchanged{p.target}
+	}
 	var plan Plan
 	if Decide(p.Modes, Facts{}) == plan && Decide(p.Modes, Facts{Exists: true}) == plan {
 		return plan, nil // nothing depends on the target, so the user needs no right to inspect it
 	}
-	err := retry.Outage(task.Log).Do(ctx, func() error {
+	err := task.Outage().Do(ctx, func() error {
 		exists, hasRows, err := p.target.Describe(ctx)
 		if err != nil {
 			return err

@@ -135,8 +135,8 @@ func (w Switcher) DeletesFirst(ctx context.Context) plugin.Obstacle {
 	return obstacle
 }
 
-// CheckTarget implements plugin.TargetChecker.
-func (w Switcher) CheckTarget(ctx context.Context) error {
+// checkRecreation fails if a target that is to be recreated can neither be dropped nor switched.
+func (w Switcher) checkRecreation(ctx context.Context) error {
 	undroppable := w.checkDrop(ctx)
 	if undroppable == nil {
 		return nil
@@ -266,7 +266,7 @@ func (w Switcher) DiscardStaging(ctx context.Context, task plugin.Task) (bool, e
 // whether the run has one.
 func (w Switcher) Stage(ctx context.Context, task plugin.Task, hasRows bool) (bool, error) {
 	if !w.mayStage(task) {
-		return false, w.CheckTarget(ctx)
+		return false, w.checkRecreation(ctx)
 	}
 	g := w.stager
 	s, err := g.noted(ctx, task)

@@ -26,7 +26,10 @@ func saveModeOptions() (schema, data option.Option) {
 
 // PrepareTable implements plugin.TablePreparer.
 func (s *sink) PrepareTable(ctx context.Context, task plugin.Task) error {
-	if err := s.applySaveModes(ctx); err != nil {
+	if task.DryRun && !s.isChecked() {
+		return nil
+	}
+	if err := s.applySaveModes(ctx, task); err != nil {
 		return err
 	}
 	if err := s.decideSpelling(ctx, task); err != nil {
@@ -35,9 +38,16 @@ func (s *sink) PrepareTable(ctx context.Context, task plugin.Task) error {
 	return s.decideForms(ctx, task)
 }
 
+// isChecked reports whether a check examines the directory. A SeaTunnel job can be checked without its file server, unless the
+// save modes may refuse what is there.
+func (s *sink) isChecked() bool {
+	mayRefuse := s.modes.RequiresTarget() || s.modes.DataStep() == savemode.RequireEmpty
+	return s.connector.NodeBound != "" || s.scope != scopeAll || mayRefuse
+}
+
 // applySaveModes checks the save modes and creates the directory path, which is the table. Old files are replaced by the
 // first commit (replace.go).
-func (s *sink) applySaveModes(ctx context.Context) error {
+func (s *sink) applySaveModes(ctx context.Context, task plugin.Task) error {
 	if s.replacedByOthers {
 		return s.opts.Problem(publishMode.Key, "", "direct uploads cannot replace existing files; remove DROP_DATA or RECREATE_SCHEMA")
 	}
@@ -60,7 +70,7 @@ func (s *sink) applySaveModes(ctx context.Context) error {
 	switch {
 	case plan.Schema == savemode.FailMissing:
 		return s.opts.Problem("path", "an existing directory", "The sink table not exist: there is no directory %s", s.dir)
-	case plan.Schema == savemode.CreateTarget:
+	case plan.Schema == savemode.CreateTarget && !task.DryRun:
 		return writeError("create", s.dir, s.sys.MkdirAll(ctx, s.dir))
 	case plan.Data == savemode.RequireEmpty:
 		return s.requireEmpty(ctx)
@@ -78,3 +88,6 @@ func (s *sink) requireEmpty(ctx context.Context) error {
 	}
 	return nil
 }
+
+// CheckNeedsTarget implements plugin.DryPreparer.
+func (*sink) CheckNeedsTarget() bool { return false }

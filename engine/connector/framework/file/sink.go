@@ -199,11 +199,11 @@ func (s *sink) choose(table *record.Schema) error {
 }
 
 func unknownColumn(opts *option.Values, key, name string, table *record.Schema) error {
-	label := "columns are " + strings.Join(table.Names(), ", ")
+	problem := opts.Problem(key, "columns are "+strings.Join(table.Names(), ", "), "the table has no column %q", name)
 	if near := option.Nearest(name, table.Names()); near != "" {
-		label = "did you mean \"" + near + "\"?"
+		return problem.Labeled("did you mean %q?", near)
 	}
-	return opts.Problem(key, label, "the table has no column %q", name)
+	return problem
 }
 
 // NodeBound implements plugin.NodeBound. It ignores the temporary directory, which is only used if it is on the same

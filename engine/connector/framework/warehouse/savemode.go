@@ -1,6 +1,7 @@
 package warehouse
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -11,6 +12,7 @@ import (
 	"seikan/engine/jobfile/option"
 	"seikan/engine/plugin"
 	"seikan/engine/plugin/bulk"
+	"seikan/engine/plugin/readiness"
 	"seikan/engine/plugin/savemode"
 	"seikan/engine/record"
 )
@@ -65,7 +67,7 @@ func (s *Sink) PrepareTable(ctx context.Context, task plugin.Task) error {
 			return err
 		}
 	}
-	if s.Deletes() {
+	if isAlteredFirst := task.DryRun && task.Redefined; s.Deletes() && !isAlteredFirst {
 		if err := s.checkWritable(s.Stored); err != nil {
 			return err
 		}
@@ -74,8 +76,13 @@ func (s *Sink) PrepareTable(ctx context.Context, task plugin.Task) error {
 	if err != nil {
 		return err
 	}
+	if task.DryRun {
+		if err := s.tryWriting(ctx, task, plan); err != nil || plan.Creates() {
+			return err
+		}
+	}
 	switch {
-	case plan.Data == savemode.RunCustomSQL:
+	case plan.Data == savemode.RunCustomSQL && !task.DryRun:
 		return Exec(ctx, s.Server, s.Options.String("custom_sql"))
 	case plan.Data == savemode.RequireKey && !s.Upsert:
 		if found, err := s.hasRows(ctx); !found {
@@ -84,6 +91,39 @@ func (s *Sink) PrepareTable(ctx context.Context, task plugin.Task) error {
 		return retry.Permanent(advice.Errorf("table %s has rows and no key, so a second copy would duplicate them; %s",
 			advice.Plain(s.Path), advice.Do(advice.Replace, "use --replace or data_save_mode = DROP_DATA")))
 	}
+	return nil
+}
+
+// Granter is a Server that can tell which privileges the user lacks.
+type Granter interface {
+	// MissingGrants returns the statements without which the user certainly cannot carry out a plan and load a table.
+	MissingGrants(ctx context.Context, s *Sink, plan savemode.Plan) ([]string, error)
+}
+
+// tryWriting fails if the steps of a plan, which a dry run has left out, or the writer would fail.
+func (s *Sink) tryWriting(ctx context.Context, task plugin.Task, plan savemode.Plan) error {
+	if server, ok := s.Server.(Granter); ok {
+		grants, err := server.MissingGrants(ctx, s, plan)
+		if err = cmp.Or(err, readiness.Unprivileged(s.Path.String(), grants)); err != nil {
+			return err
+		}
+	}
+	if plan.Creates() {
+		return s.checkWritable(nil)
+	}
+	if task.Redefined || plan.Data == savemode.RunCustomSQL { // the writer may find another definition
+		return nil
+	}
+	stored, err := s.describe(ctx)
+	if err != nil {
+		return err
+	}
+	b, err := s.bind(stored)
+	if err != nil {
+		return err
+	}
+	b.reportTypes(task.Report)
+	b.reportShifts(task.Report)
 	return nil
 }
 
@@ -151,3 +191,6 @@ func (t target) Truncate(ctx context.Context) error {
 func (t target) Drop(ctx context.Context) error {
 	return Exec(ctx, t.Server, "DROP TABLE IF EXISTS "+QuoteTable(t.Server, t.Path))
 }
+
+// CheckNeedsTarget implements plugin.DryPreparer.
+func (s *Sink) CheckNeedsTarget() bool { return s.Job.NeedsTargets }

@@ -250,20 +250,3 @@ func (j joined) Finished(ctx context.Context, task plugin.Task) error {
 	}
 	return nil
 }
-
-// CheckTarget implements plugin.TargetChecker.
-func (j joined) CheckTarget(context.Context) error {
-	for _, s := range j {
-		if err := s.checkWritable(s.Stored); err != nil {
-			return err
-		}
-		if s.Stored == nil || s.Recreates() {
-			continue
-		}
-		if b, err := s.bind(s.Stored); err == nil {
-			b.reportTypes(s.Job.Report)
-			b.reportShifts(s.Job.Report)
-		}
-	}
-	return nil
-}

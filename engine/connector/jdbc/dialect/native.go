@@ -58,6 +58,10 @@ type Native interface {
 	// InSnapshot reports whether the snapshot of a session still has the rows of a table, which TRUNCATE or ALTER TABLE may have
 	// replaced. A true result holds until the transaction ends or its tables are unlocked.
 	InSnapshot(ctx context.Context, conn *sql.Conn, table record.TablePath) (bool, error)
+
+	// CheckStatement returns an error if a single statement without parameters would certainly fail, as with an unknown column.
+	// It does not run the statement.
+	CheckStatement(ctx context.Context, conn *sql.Conn, statement string) error
 }
 
 // Server is required of a Native dialect whose database is a server, with users and concurrent sessions.

@@ -53,9 +53,13 @@ const OwnTablesInJobs = `(^|\.)(seikan_ledger|` + IncompleteList + `|` + Markers
 
 // Needs is what a job does in a database besides creating a missing table and inserting into it.
 type Needs struct {
-	Staging       bool // it creates a staging table next to the target, and replaces the target's rows
-	Dropping      bool // it drops the target
-	DefaultSchema bool // it creates a table of its own, such as IncompleteList, in the default schema
+	Insert        string // the statement that writes one row
+	Creating      bool   // it creates the missing target
+	Altering      bool   // it adds or widens columns
+	Upserting     bool   // Insert updates the row that has the key
+	Staging       bool   // it creates a staging table next to the target, and replaces the target's rows
+	Dropping      bool   // it drops the target
+	DefaultSchema bool   // it creates a table of its own, such as IncompleteList, in the default schema
 }
 
 // Granter is a dialect that can tell whether the user may create or write a table.

@@ -11,7 +11,8 @@ import (
 
 // Each query returns a statement that adds a missing privilege, or "".
 const (
-	// The parameters are the schema, the table, Needs.Staging and Needs.Dropping. A table that others refer to may be emptied by DELETE.
+	// The parameters are the schema, the table, and Staging, Dropping, Altering and Upserting of the needs.
+	// A table that others refer to may be emptied by DELETE.
 	grantForTarget = `SELECT CASE
   WHEN w.name IS NULL THEN ''
   WHEN n.oid IS NULL AND NOT has_database_privilege(current_database(), 'CREATE')
@@ -21,12 +22,14 @@ const (
   WHEN NOT has_schema_privilege(n.oid, 'USAGE')
     THEN format('GRANT USAGE ON SCHEMA %I TO %I', w.name, current_user)
   WHEN $4::boolean AND NOT pg_has_role(c.relowner, 'USAGE') AND NOT pg_has_role(n.nspowner, 'USAGE')
+    OR $5::boolean AND NOT pg_has_role(c.relowner, 'USAGE')
     THEN format('ALTER TABLE %I.%I OWNER TO %I', w.name, c.relname, current_user)
   WHEN $4::boolean THEN ''
   WHEN $3::boolean AND NOT (has_table_privilege(c.oid, 'SELECT') AND has_any_column_privilege(c.oid, 'INSERT') AND has_table_privilege(c.oid,
     CASE WHEN EXISTS (SELECT 1 FROM pg_constraint WHERE confrelid = c.oid) THEN 'TRUNCATE, DELETE' ELSE 'TRUNCATE' END))
     THEN format('GRANT SELECT, INSERT, UPDATE, DELETE, TRUNCATE ON %I.%I TO %I', w.name, c.relname, current_user)
   WHEN NOT has_any_column_privilege(c.oid, 'INSERT')
+    OR $6::boolean AND NOT $3::boolean AND NOT (has_any_column_privilege(c.oid, 'UPDATE') AND has_any_column_privilege(c.oid, 'SELECT'))
     THEN format('GRANT SELECT, INSERT, UPDATE, DELETE ON %I.%I TO %I', w.name, c.relname, current_user)
   ELSE '' END
 FROM (SELECT coalesce($1::name, current_schema()) AS name) w
@@ -57,7 +60,7 @@ func (d server) MissingGrants(ctx context.Context, conn *sql.Conn, path record.T
 		}
 		return dialect.Failed(d, err, query)
 	}
-	err := ask(grantForTarget, append(found(path), needs.Staging, needs.Dropping)...)
+	err := ask(grantForTarget, append(found(path), needs.Staging, needs.Dropping, needs.Altering, needs.Upserting)...)
 	if err == nil && needs.DefaultSchema {
 		err = ask(grantForDefaultSchema)
 	}
@@ -69,4 +72,14 @@ func (d server) Owns(ctx context.Context, conn *sql.Conn, path record.TablePath)
 	const ask = "SELECT pg_has_role(relowner, 'USAGE') AND relkind IN ('r', 'p') FROM pg_class WHERE oid = $1::text::regclass"
 	err = conn.QueryRowContext(ctx, ask, d.Table(path)).Scan(&owns)
 	return owns, err
+}
+
+// CheckStatement implements dialect.Native. Other errors may be due to the nulls that stand for the parameters.
+func (d server) CheckStatement(ctx context.Context, conn *sql.Conn, statement string) error {
+	const undefinedTable, undefinedColumn, unprivileged = "42P01", "42703", "42501"
+	_, err := conn.ExecContext(ctx, "EXPLAIN (ANALYZE false) "+statement)
+	if err == nil || !slices.Contains([]string{undefinedTable, undefinedColumn, unprivileged}, pgCode(err)) {
+		return nil
+	}
+	return dialect.Failed(d, err, statement)
 }

@@ -3,42 +3,12 @@ package sink
 import (
 	"context"
 	"database/sql"
-	"errors"
-	"os"
 	"strings"
 
-	"seikan/engine/connector/jdbc/connection"
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/foundation/report"
-	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
 )
-
-// CheckTarget implements plugin.TargetChecker. It connects to the database, if that exists.
-func (j *joined) CheckTarget(ctx context.Context) error {
-	s, c := j.first, j.first.c
-	if s.checkLog == nil {
-		return nil
-	}
-	c.Write = c.OnServer() // a file is not created
-	c.Pool = nil
-	if file := s.Dialect.File(c.Endpoint); file != "" {
-		if _, err := os.Stat(file); err != nil {
-			return nil
-		}
-	}
-	db, conn, err := connection.Open(ctx, s.Dialect, c)
-	if err != nil {
-		if c.OnServer() && (s.needsTarget || retry.IsPermanent(err)) {
-			return err
-		}
-		return nil // the job will say why
-	}
-	if err = checkZones(ctx, conn, j.tables); err == nil {
-		err = reportAlteredText(ctx, conn, j.tables, s.planReport)
-	}
-	return errors.Join(err, connection.Release(conn, err == nil), db.Close())
-}
 
 // reportAlteredText names the columns that change values in the tables that sinks write.
 func reportAlteredText(ctx context.Context, conn *sql.Conn, sinks []*sink, to report.Reporter) error {

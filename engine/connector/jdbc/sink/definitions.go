@@ -103,7 +103,7 @@ func tablesOf(sinks []*sink) []*schema.Table {
 }
 
 // prepareDefinitions creates what the missing tables need, such as types, once for all calls of PrepareTables.
-func (j *joined) prepareDefinitions(ctx context.Context, conn *sql.Conn, to report.Reporter) error {
+func (j *joined) prepareDefinitions(ctx context.Context, conn *sql.Conn, task plugin.Task) error {
 	j.defining.Lock()
 	defer j.defining.Unlock()
 	if j.defined {
@@ -113,10 +113,10 @@ func (j *joined) prepareDefinitions(ctx context.Context, conn *sql.Conn, to repo
 		return err
 	}
 	migration, err := j.first.block.migration(ctx)
-	if err != nil {
+	if err != nil || task.DryRun {
 		return err
 	}
-	err = migration.Prepare(ctx, conn, tablesOf(j.tables), to)
+	err = migration.Prepare(ctx, conn, tablesOf(j.tables), task.Report)
 	j.defined = err == nil
 	return err
 }
@@ -139,7 +139,7 @@ func (j *joined) withdrawDefinitions(ctx context.Context, conn *sql.Conn) error 
 // createIncomplete creates the table for create_constraints.
 func (s *sink) createIncomplete(ctx context.Context, conn *sql.Conn) error {
 	migration, err := s.block.migration(ctx)
-	if err != nil {
+	if err != nil || s.dry {
 		return err
 	}
 	return s.CreateIncomplete(ctx, conn, migration.Definitions(), s.staging("").Path)

@@ -31,7 +31,7 @@ func (s *sink) Examine(ctx context.Context) (found readiness.Target, err error) 
 	}
 	defer func() { err = errors.Join(err, connection.Release(conn, false), db.Close()) }()
 	info, describeErr := s.Dialect.Describe(ctx, conn, s.Path) // a missing privilege may be why this fails
-	found.Grants, err = s.missingGrants(ctx, conn, info != nil || describeErr != nil)
+	found.Grants, err = s.missingGrants(ctx, conn, s.needs(info != nil || describeErr != nil))
 	if err = errors.Join(describeErr, err); err != nil {
 		return found, err
 	}
@@ -53,13 +53,12 @@ func (s *sink) Examine(ctx context.Context) (found readiness.Target, err error) 
 	return found, err
 }
 
-// missingGrants returns the statements without which the job would fail. exists says whether the target does.
-func (s *sink) missingGrants(ctx context.Context, conn *sql.Conn, exists bool) ([]string, error) {
+// missingGrants returns the statements without which the job would fail.
+func (s *sink) missingGrants(ctx context.Context, conn *sql.Conn, needs dialect.Needs) ([]string, error) {
 	d := s.Dialect.Abilities().Granter
 	if d == nil {
 		return nil, nil
 	}
-	needs := dialect.Needs{Staging: s.stages(), Dropping: s.modes.Recreates(), DefaultSchema: s.constraints && !exists}
 	if s.required && !strings.Contains(s.ledger, ".") { // a job does without a ledger that it does not require
 		ledger, err := s.Dialect.Describe(ctx, conn, record.TablePath{Table: s.ledger})
 		if err != nil {
@@ -68,6 +67,18 @@ func (s *sink) missingGrants(ctx context.Context, conn *sql.Conn, exists bool) (
 		needs.DefaultSchema = needs.DefaultSchema || ledger == nil
 	}
 	return d.MissingGrants(ctx, conn, s.Path, needs)
+}
+
+// needs returns what the job does to its target. exists says whether the target does.
+func (s *sink) needs(exists bool) dialect.Needs {
+	return dialect.Needs{
+		Creating:      !exists && s.modes.Creates(),
+		Staging:       s.stages(),
+		Dropping:      s.modes.Recreates(),
+		Upserting:     s.Upserts() && len(s.Others()) > 0,
+		DefaultSchema: s.constraints && !exists,
+		Insert:        s.insertStatement(1),
+	}
 }
 
 // estimateRows returns about how many rows the target has, or 0 if the database has no statistics.

@@ -78,10 +78,7 @@ func (s *sink) askLedger(ctx context.Context) (denied, err error) {
 		return nil, err
 	}
 	if err != nil {
-		if s.checkLog != nil {
-			s.checkLog.Warn("the target is not responding; the job will retry", "error", err)
-		}
-		return nil, nil
+		return nil, nil // the save modes report it
 	}
 	denied, err = ledger.Denied(ctx, conn, s.Dialect, s.ledger)
 	_ = errors.Join(connection.Release(conn, err == nil && denied == nil), db.Close())
@@ -90,7 +87,7 @@ func (s *sink) askLedger(ctx context.Context) (denied, err error) {
 
 // keepLedger returns the ledger of a task. Without one, denied is the reason if the job's user may not keep it.
 func (s *sink) keepLedger(ctx context.Context, conn *sql.Conn, task plugin.Task) (kept *ledger.Ledger, denied, err error) {
-	if s.ledger == "" {
+	if s.ledger == "" || task.DryRun {
 		return nil, nil, nil
 	}
 	if !s.required && s.Dialect.File(s.c.Endpoint) == "" {

@@ -90,8 +90,10 @@ func (s *sink) markEmptyKeys(ctx context.Context, conn *sql.Conn, info *dialect.
 	if found, err := s.hasRows(ctx, conn); found || err != nil {
 		return err
 	}
-	if err := dialect.ExecAll(ctx, conn, s.Dialect, d.Comments(s.Dialect.Table(s.Path), "", marked)...); err != nil {
-		return err
+	for _, statement := range d.Comments(s.Dialect.Table(s.Path), "", marked) {
+		if err := s.execute(ctx, conn, statement); err != nil {
+			return err
+		}
 	}
 	for _, c := range marked {
 		info.Schema.Columns[info.Schema.Index(c[0])].Comment = c[1]

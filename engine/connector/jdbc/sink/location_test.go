@@ -73,7 +73,7 @@ func TestColumnsThatDoNotKeepTexts(t *testing.T) {
 		j.ID, j.Log = "", task.Log
 		checked, err := factory.New(t.Context(), j, plugintest.Schema(), jdbctest.Options(t, Spec(), path, text))
 		if err == nil {
-			err = checked.(*sink).alone().CheckTarget(t.Context())
+			err = checked.(*sink).PrepareTable(t.Context(), plugin.Task{DryRun: true, Log: j.Log})
 		}
 		if err != nil {
 			t.Fatal(err)

@@ -35,6 +35,9 @@ func (j *joined) PrepareTables(ctx context.Context, task plugin.Task, tables []i
 	if first.constraints && !task.Completes {
 		return retry.Permanent(errors.New("create_constraints needs all nodes of the cluster to be upgraded"))
 	}
+	if task.DryRun {
+		return j.prepareDry(ctx, task, tables, allowed)
+	}
 	db, conn, err := connection.Await(ctx, first.Dialect, first.c)
 	if err != nil {
 		return err
@@ -60,7 +63,7 @@ func (p *preparation) run(ctx context.Context, j *joined, sinks []*sink, warnsOf
 		return err
 	}
 	if first.constraints {
-		if err := j.prepareDefinitions(ctx, p.conn, p.task.Report); err != nil {
+		if err := j.prepareDefinitions(ctx, p.conn, p.task); err != nil {
 			return err
 		}
 	}
@@ -88,6 +91,9 @@ func (p *preparation) run(ctx context.Context, j *joined, sinks []*sink, warnsOf
 
 // prepareAll uses one transaction for all tables, unless DDL or the job's own SQL could end it.
 func (p *preparation) prepareAll(ctx context.Context, sinks []*sink) error {
+	if p.task.DryRun {
+		return p.prepare(ctx, sinks)
+	}
 	together := len(sinks)
 	if !p.d.Traits().TransactionalDDL || sinks[0].runsCustomSQL() {
 		together = 1
@@ -118,7 +124,7 @@ func (p *preparation) prepare(ctx context.Context, sinks []*sink) error {
 	if err := p.dropOutgrown(ctx, sinks, infos); err != nil {
 		return err
 	}
-	if sinks[0].constraints && slices.Contains(infos, nil) {
+	if sinks[0].constraints && slices.Contains(infos, nil) && !p.task.DryRun {
 		if err := schema.OpenIncompleteList(ctx, p.conn, p.d); err != nil {
 			return err
 		}
@@ -162,6 +168,11 @@ func (p *preparation) inspect(
 			return nil, err
 		}
 	}
+	if s.dry {
+		if err := s.checkPrivileges(ctx, p.conn, info); err != nil {
+			return nil, err
+		}
+	}
 	if isNew := info == nil || s.modes.Recreates(); isNew && s.block.continuous() && s.Upserts() { // a batch run counts its rows
 		if err := s.ReportNearKeys(ctx, p.conn, p.task.Report); err != nil {
 			return nil, err
@@ -170,7 +181,12 @@ func (p *preparation) inspect(
 	if info == nil {
 		return nil, p.createSchema(ctx, s, schemas)
 	}
-	if s.evolves {
+	if s.evolves && s.dry {
+		evolved, statements, err := s.PlanEvolution(ctx, p.conn, info)
+		if err != nil || len(statements) > 0 { // the stored types are not those that the run would find
+			return evolved, err
+		}
+	} else if s.evolves {
 		if info, err = s.Evolve(ctx, p.conn, info, p.task.Log); err != nil {
 			return nil, err
 		}
@@ -197,7 +213,7 @@ func (p *preparation) inspect(
 func (p *preparation) createSchema(ctx context.Context, s *sink, known map[record.TablePath]bool) error {
 	schema := record.TablePath{Database: s.Path.Database, Schema: s.Path.Schema}
 	d := p.d.Abilities().Server
-	if d == nil || known[schema] || s.own != nil || !s.modes.Creates() {
+	if d == nil || known[schema] || s.own != nil || !s.modes.Creates() || s.dry {
 		return nil
 	}
 	known[schema] = true
@@ -218,7 +234,7 @@ func (p *preparation) lockAndDescribe(ctx context.Context, sinks []*sink) ([]*di
 		}
 	}
 	slices.Sort(locks)
-	if len(locks) > 0 { // in one order, so that two jobs do not deadlock
+	if len(locks) > 0 && !p.task.DryRun { // in one order, so that two jobs do not deadlock
 		if err := dialect.ExecAll(ctx, p.conn, p.d, strings.Join(locks, "; ")); err != nil {
 			return nil, err
 		}

@@ -19,14 +19,18 @@ func (s *sink) applySaveModes(ctx context.Context, conn *sql.Conn, info *dialect
 	}
 	exists := info != nil
 	// Another sink may create the table at the same time, so a new table is not assumed to be empty.
-	plan := savemode.Decide(s.modes, savemode.Facts{Exists: exists, ReplacedOnCommit: s.stages(), NewMayHaveRows: true})
+	plan := savemode.Decide(s.modes, savemode.Facts{Exists: exists, ReplacedOnCommit: s.stages(), NewMayHaveRows: !s.dry})
 	if err := s.applySchemaStep(ctx, conn, plan.Schema); err != nil {
 		return err
 	}
+	if staysMissing := !exists && !plan.Creates(); s.dry && staysMissing {
+		return s.checkMissing(ctx, conn)
+	}
 	keepsTable := exists && !s.modes.Recreates()
-	if keepsTable && (s.stages() || !s.redefined) {
+	alteredLater := s.redefined && (s.dry || !s.stages())
+	if keepsTable && !alteredLater {
 		if err := s.CheckFits(info); err != nil {
-			return retry.Permanent(err)
+			return retry.Permanent(s.withAdditions(ctx, conn, info, err))
 		}
 	}
 	switch plan.Data {
@@ -47,9 +51,7 @@ func (s *sink) applySaveModes(ctx context.Context, conn *sql.Conn, info *dialect
 func (s *sink) applySchemaStep(ctx context.Context, conn *sql.Conn, step savemode.SchemaStep) error {
 	switch step {
 	case savemode.FailMissing:
-		// SeaTunnel's own words
-		return retry.Permanent(advice.Errorf("The sink table not exist: %s; create it, or %s",
-			advice.Plain(s.Path), advice.Set("schema_save_mode", savemode.CreateIfMissing)))
+		return s.missingTable()
 	case savemode.CreateTarget:
 		return s.createTarget(ctx, conn)
 	case savemode.RecreateTarget:
@@ -59,6 +61,12 @@ func (s *sink) applySchemaStep(ctx context.Context, conn *sql.Conn, step savemod
 		return s.createTarget(ctx, conn)
 	}
 	return nil
+}
+
+// missingTable returns the error for a target that does not exist, in SeaTunnel's own words.
+func (s *sink) missingTable() error {
+	return retry.Permanent(advice.Errorf("The sink table not exist: %s; create it, or %s",
+		advice.Plain(s.Path), advice.Set("schema_save_mode", savemode.CreateIfMissing)))
 }
 
 func (s *sink) createTarget(ctx context.Context, conn *sql.Conn) error {
@@ -132,7 +140,11 @@ func (s *sink) hasRows(ctx context.Context, conn *sql.Conn) (bool, error) {
 	return true, nil
 }
 
+// execute runs a statement that changes the database, except in a dry run.
 func (s *sink) execute(ctx context.Context, conn *sql.Conn, statement string) error {
+	if s.dry {
+		return nil
+	}
 	if _, err := conn.ExecContext(ctx, statement); err != nil {
 		return dialect.Failed(s.Dialect, err, statement)
 	}

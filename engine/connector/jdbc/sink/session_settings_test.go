@@ -25,7 +25,7 @@ func checkedSink(t *testing.T, db string, input *record.Schema, text string) (st
 	j.ID, j.Log = "", slog.New(slog.NewTextHandler(&log, nil))
 	s, err := factory.New(t.Context(), j, input, jdbctest.Options(t, Spec(), db, text))
 	if err == nil {
-		err = s.(*sink).alone().CheckTarget(t.Context())
+		err = s.(*sink).PrepareTable(t.Context(), plugin.Task{DryRun: true, Log: j.Log})
 	}
 	return log.String(), err
 }

@@ -79,6 +79,7 @@ type sink struct {
 	planReport report.Reporter
 
 	redefined bool // see plugin.Task.Redefined
+	dry       bool // see plugin.Task.DryRun
 
 	modes       savemode.Modes
 	switcher    savemode.Switcher // see bridged.go
@@ -186,8 +187,9 @@ func (f Factory) New(ctx context.Context, job plugin.Job, input *record.Schema, 
 		opts.Ignore("custom_sql", "it is run only with data_save_mode = "+savemode.CustomProcessing)
 	}
 	s.planReport = job.Report
-	if job.ID == "" && job.Log != nil {
-		s.checkLog, s.needsTarget = job.Log, job.NeedsTargets
+	s.needsTarget = job.NeedsTargets
+	if job.ID == "" {
+		s.checkLog = job.Log
 	}
 	return s, nil
 }

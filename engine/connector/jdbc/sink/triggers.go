@@ -280,6 +280,9 @@ func withoutTriggers(ctx context.Context, conn *sql.Conn, all, written []*sink, 
 
 // truncate deletes all rows of the table for a save mode. Where triggers can be suspended, conn is in a transaction.
 func (s *sink) truncate(ctx context.Context, conn *sql.Conn) error {
+	if s.dry {
+		return nil
+	}
 	own := []*sink{s}
 	return withoutTriggers(ctx, conn, own, own, func(ctx context.Context) error {
 		return s.execute(ctx, conn, s.Dialect.Truncate(s.Dialect.Table(s.Path)))

@@ -51,3 +51,9 @@ func (files) AltersText(c record.Column) bool {
 	}
 	return !slices.ContainsFunc([]string{"CHAR", "CLOB", "TEXT", "BLOB"}, func(part string) bool { return strings.Contains(declared, part) })
 }
+
+// CheckStatement implements dialect.Native.
+func (d files) CheckStatement(ctx context.Context, conn *sql.Conn, statement string) error {
+	_, err := d.Used(ctx, conn, statement, true)
+	return err
+}

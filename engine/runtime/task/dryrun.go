@@ -1,0 +1,143 @@
+package task
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"slices"
+	"strings"
+	"time"
+
+	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/report"
+	"seikan/engine/foundation/retry"
+	"seikan/engine/jobfile/change"
+	"seikan/engine/jobfile/conf"
+	"seikan/engine/plan"
+	"seikan/engine/plugin"
+	"seikan/engine/plugin/readiness"
+	"seikan/engine/runtime/account"
+	"seikan/engine/runtime/fault"
+	"seikan/engine/runtime/revision"
+)
+
+// Past is what a run takes over from earlier runs. The zero Past is that of a new job.
+type Past struct {
+	Version    change.Version // that has written the targets
+	Resumes    bool           // the run continues from a checkpoint, so it prepares only the targets that Version lacks
+	StartsOver bool           // the run may alter any target before the save modes
+}
+
+// maxDryProblems is the number of problems after which a dry run leaves out the remaining tables.
+const maxDryProblems = 20
+
+// DryRun is SaveModes without the writes. It returns errors for what a run would certainly fail at, and warnings for the targets
+// that do not answer. The plan must not be run afterwards.
+func DryRun(ctx context.Context, p *plan.Plan, past Past, log *slog.Logger) conf.Diagnostics {
+	var d dryRun
+	differences := new(report.Set)
+	for _, pipeline := range p.Pipelines {
+		d.prepared, d.altered = past.targets(p, pipeline)
+		for _, s := range sinksToPrepare(p, pipeline) {
+			task := plugin.Task{DryRun: true, Pipeline: pipeline.ID, Action: s.Action, Parallelism: pipeline.Parallelism,
+				Attempt: 1, Completes: true, Log: log, Now: time.Now}
+			if s != p.Dirty {
+				task.Differences = differences
+			}
+			d.sink(ctx, s, task)
+		}
+	}
+	if err := account.CheckStrict(p.Env, report.Merge(slices.Concat(p.Differences, differences.Take()))); err != nil {
+		d.problems.AddErr(p.Env.Raw.Pos, err)
+	}
+	return d.problems
+}
+
+// targets returns the tables of a pipeline whose save modes a run skips, and those that it alters before the save modes.
+func (past Past) targets(p *plan.Plan, pipeline *plan.Pipeline) (prepared, altered map[*plan.SinkTable]bool) {
+	prepared, altered = map[*plan.SinkTable]bool{}, map[*plan.SinkTable]bool{}
+	if p.Dirty != nil {
+		prepared[&p.Dirty.Tables[0]] = past.Resumes
+	}
+	old := map[string]change.Table{}
+	for _, t := range past.Version.OfPipeline(pipeline.ID).Tables {
+		old[t.Name] = t
+	}
+	drifted := map[string]bool{}
+	for _, d := range driftsOf(pipeline) {
+		drifted[d.Source.Table()] = d.Applied != nil && len(d.Applied.Changes) > 0
+	}
+	for _, t := range p.VersionOf(pipeline).Tables {
+		for k, target := range pipeline.Targets(t.Name) {
+			table := &pipeline.Sinks[target.Sink].Tables[target.Table]
+			was, continues := change.Predecessor(old[t.Name], t.Routes[k])
+			reshaped := continues && revision.Reshaped(was, t.Routes[k])
+			prepared[table] = prepared[table] || (past.Resumes && continues)
+			altered[table] = altered[table] || past.StartsOver || reshaped || drifted[t.Name]
+		}
+	}
+	return prepared, altered
+}
+
+// dryRun collects the problems of the targets.
+type dryRun struct {
+	prepared, altered map[*plan.SinkTable]bool // of the present pipeline, see Past.targets
+	problems          conf.Diagnostics
+}
+
+func (d *dryRun) sink(ctx context.Context, s *plan.SinkNode, task plugin.Task) {
+	for _, g := range s.Groups() {
+		waiting := map[bool][]int{} // by whether they are altered first
+		for index, i := range g.Tables {
+			t := &s.Tables[i]
+			if _, obeys := t.Sink.(plugin.DryPreparer); obeys && !d.prepared[t] {
+				waiting[d.altered[t]] = append(waiting[d.altered[t]], index)
+			}
+		}
+		for _, altered := range []bool{false, true} {
+			task.Redefined = altered
+			for tables := range slices.Chunk(waiting[altered], tablesPerSaveMode) {
+				if !d.tables(ctx, s, g, task, tables) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// tables prepares some tables of a group, and reports whether the other tables of the sink are worth trying.
+func (d *dryRun) tables(ctx context.Context, s *plan.SinkNode, g plan.SinkGroup, task plugin.Task, tables []int) bool {
+	err := fault.CatchPanic(task.Log, func() error { return prepareTables(ctx, s, g, task, tables, ctx.Err, nil) })
+	if err == nil {
+		return true
+	}
+	certain := retry.IsPermanent(err) && ctx.Err() == nil
+	if certain && len(tables) > 1 { // the sink has stopped at the first problem
+		return !slices.ContainsFunc(tables, func(index int) bool { return !d.tables(ctx, s, g, task, []int{index}) })
+	}
+	problem := diagnose(s, s.Tables[g.Tables[tables[0]]], err, certain)
+	concernsSink := slices.ContainsFunc(d.problems, func(p conf.Diagnostic) bool { return p.Message == problem.Message })
+	if concernsSink {
+		return false
+	}
+	d.problems = append(d.problems, problem)
+	return certain && len(d.problems) < maxDryProblems
+}
+
+// diagnose places the error of a table, whose sink is a plugin.DryPreparer, in the job file.
+func diagnose(s *plan.SinkNode, t plan.SinkTable, err error, certain bool) conf.Diagnostic {
+	warning := !certain && !t.Sink.(plugin.DryPreparer).CheckNeedsTarget()
+	if warning {
+		err = advice.Errorf("the target was not checked: %w", err)
+	}
+	var found conf.Diagnostics
+	found.AddErr(t.Options.Pos(), err)
+	problem := found[0]
+	problem.Warning = warning
+	problem.Plugin = "sink/" + s.Factory.Spec.Name
+	if solvable, ok := errors.AsType[readiness.Solvable](err); ok {
+		problem.Statement = strings.Join(solvable.Statements, "; ")
+		problem.Help = problem.Statement
+	}
+	return problem
+}
