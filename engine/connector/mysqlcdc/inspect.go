@@ -96,11 +96,16 @@ func (i *inspection) settings() {
 		{"binlog_row_value_options", "", "the log has only parts of changed JSON values"},
 	} {
 		if value, known := v[s.name]; known && !strings.EqualFold(value, s.want) {
-			i.Reject("base-url", fmt.Sprintf("SET GLOBAL %s = '%s'; open sessions keep the old value, so reconnect applications, and set it in the configuration as well", s.name, s.want), "%s: %s is %s", s.what, s.name, value)
+			set := fmt.Sprintf("SET GLOBAL %s = '%s'", s.name, s.want)
+			i.SolvedBy(set).Reject("base-url",
+				set+"; open sessions keep the old value, so reconnect applications, and set it in the configuration as well",
+				"%s: %s is %s", s.what, s.name, value)
 		}
 	}
 	if value, known := v["binlog_row_metadata"]; known && value != "FULL" {
-		i.Warn("base-url", "SET GLOBAL binlog_row_metadata = 'FULL', and set it in the configuration as well", "the log does not name the columns, so a job that was stopped while columns changed may have to copy the tables again")
+		const set = "SET GLOBAL binlog_row_metadata = 'FULL'"
+		i.SolvedBy(set).Warn("base-url", set+", and set it in the configuration as well",
+			"the log does not name the columns, so a job that was stopped while columns changed may have to copy the tables again")
 	}
 }
 
@@ -121,7 +126,7 @@ func (i *inspection) rights(ctx context.Context) error {
 	grant := "GRANT REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO '" + user + "'@'%'"
 	readiness.Record(ctx, readiness.ServerCheck{Code: "log_access", Passed: err == nil, Values: map[string]string{"user": user}, Statement: grant})
 	if err != nil {
-		i.Reject("username", grant, "user %s may not read the server's log", user)
+		i.SolvedBy(grant).Reject("username", grant, "user %s may not read the server's log", user)
 	}
 	return nil
 }
@@ -158,7 +163,9 @@ func (i *inspection) table(ctx context.Context, conn *sql.Conn, option string, t
 		case kind == "SYSTEM VERSIONED":
 			i.Reject(option, "exclude it, and copy it with the Jdbc source", "table %s is system-versioned, so the log mixes historical and current rows", t.Table())
 		case !hasSnapshots(engine) && (t.PrimaryKey != nil || !i.db.followsKeyless):
-			i.Warn(option, "ALTER TABLE "+name+" ENGINE = InnoDB", "table %s has the engine %s, which has no snapshots: changes during the copy may arrive twice", t.Table(), engine)
+			convert := "ALTER TABLE " + name + " ENGINE = InnoDB"
+			i.SolvedBy(convert).Warn(option, convert,
+				"table %s has the engine %s, which has no snapshots: changes during the copy may arrive twice", t.Table(), engine)
 		}
 	}
 	if _, err := query(ctx, conn, "SELECT * FROM "+name+" LIMIT 0"); err != nil {
@@ -168,7 +175,8 @@ func (i *inspection) table(ctx context.Context, conn *sql.Conn, option string, t
 			return err
 		}
 		user := i.Options.String("username")
-		i.Reject("username", "GRANT SELECT ON "+name+" TO '"+user+"'@'%'", "user %s may not read all columns of table %s", user, t.Table())
+		grant := "GRANT SELECT ON " + name + " TO '" + user + "'@'%'"
+		i.SolvedBy(grant).Reject("username", grant, "user %s may not read all columns of table %s", user, t.Table())
 	}
 	return i.cascades(ctx, conn, option, t)
 }

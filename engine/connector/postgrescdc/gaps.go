@@ -13,6 +13,7 @@ import (
 type gap struct {
 	option     string // of the job file
 	text, help string
+	statement  string      // help, if that is complete SQL
 	code       report.Code // if the job continues with the gap
 	inLog      bool        // changes are missing; otherwise the log has all rows of the table, and a query does not
 }
@@ -29,6 +30,11 @@ func (db *database) gaps(t *record.Schema, e *entry) (out []gap) {
 			out = append(out, gap{option: option, text: fmt.Sprintf(format, args...), help: help, code: report.ChangesMissed, inLog: true})
 		}
 	}
+	addSolved := func(applies bool, option, statement, format string, args ...any) {
+		if add(applies, option, statement, format, args...); applies {
+			out[len(out)-1].statement = statement
+		}
+	}
 	var unlisted []string
 	for _, a := range e.Attributes {
 		if a.Unlisted && !a.Generated {
@@ -38,12 +44,12 @@ func (db *database) gaps(t *record.Schema, e *entry) (out []gap) {
 	again := "ALTER PUBLICATION " + name + " DROP TABLE ONLY " + table + "; ALTER PUBLICATION " + name + " ADD TABLE ONLY " + table
 	unlogged := slices.ContainsFunc(e.Parts, func(p part) bool { return !p.Logged })
 	add(e.Partition, "table-names", "name the partitioned table", "table %s is a partition, whose changes are in the log of the whole table", table)
-	add(unlogged && e.Kind != "p", "table-names", "ALTER TABLE "+table+" SET LOGGED", "table %s is unlogged, so its changes are not in the log", table)
+	addSolved(unlogged && e.Kind != "p", "table-names", "ALTER TABLE "+table+" SET LOGGED", "table %s is unlogged, so its changes are not in the log", table)
 	add(unlogged && e.Kind == "p", "table-names", "ALTER TABLE … SET LOGGED, or detach it", "a partition of table %s is unlogged or foreign, so its changes are not in the log", table)
-	add(p.Filtered, "debezium", again, "publication %s has a row filter for table %s, so the log lacks the changes of the other rows", name, table)
-	add(len(unlisted) > 0, "debezium", again, "the column list of publication %s omits (%s) of table %s", name, strings.Join(unlisted, ", "), table)
-	add(p.Exists && !p.Complete, "debezium", "ALTER PUBLICATION "+name+" SET (publish = 'insert, update, delete, truncate')", "publication %s omits some kinds of changes", name)
-	add(p.Exists && !p.ViaRoot && e.Kind == "p", "debezium", "ALTER PUBLICATION "+name+" SET (publish_via_partition_root = true)",
+	addSolved(p.Filtered, "debezium", again, "publication %s has a row filter for table %s, so the log lacks the changes of the other rows", name, table)
+	addSolved(len(unlisted) > 0, "debezium", again, "the column list of publication %s omits (%s) of table %s", name, strings.Join(unlisted, ", "), table)
+	addSolved(p.Exists && !p.Complete, "debezium", "ALTER PUBLICATION "+name+" SET (publish = 'insert, update, delete, truncate')", "publication %s omits some kinds of changes", name)
+	addSolved(p.Exists && !p.ViaRoot && e.Kind == "p", "debezium", "ALTER PUBLICATION "+name+" SET (publish_via_partition_root = true)",
 		"publication %s has the changes of table %s under the names of its partitions, so none of them arrives", name, table)
 	if len(e.Children) > 0 && !db.mirror { // a mirror reads only the table's own rows
 		out = append(out, gap{option: "table-names", code: report.ChangesMissed,
@@ -51,7 +57,8 @@ func (db *database) gaps(t *record.Schema, e *entry) (out []gap) {
 			text: fmt.Sprintf("other tables inherit from table %s: their rows are copied with it, but their changes are not applied to it", table)})
 	}
 	if e.Hidden {
-		out = append(out, gap{option: "username", code: report.ReadIncomplete, help: "ALTER ROLE " + quoted(db.user) + " BYPASSRLS",
+		bypass := "ALTER ROLE " + quoted(db.user) + " BYPASSRLS"
+		out = append(out, gap{option: "username", code: report.ReadIncomplete, help: bypass, statement: bypass,
 			text: fmt.Sprintf("row-level security may hide rows of table %s from the user, and the copy lacks them", table)})
 	}
 	return out

@@ -10,6 +10,7 @@ import (
 // identityProblem is why the server rejects UPDATE and DELETE on a table or a partition once it is published.
 type identityProblem struct {
 	reason, help string
+	statement    string // the part of help that is complete SQL, or ""
 }
 
 // identity is what decides whether the server accepts UPDATE and DELETE on a published table.
@@ -27,14 +28,16 @@ func (id identity) hazard() *identityProblem {
 	const unpublished = "the replica identity of %s contains the generated column %s, which is not published"
 	switch {
 	case id.full && id.generated != "":
-		return &identityProblem{fmt.Sprintf(unpublished, id.table, id.generated), fmt.Sprintf(otherKey, id.table)}
+		return &identityProblem{fmt.Sprintf(unpublished, id.table, id.generated), fmt.Sprintf(otherKey, id.table), ""}
 	case id.inIndex != "":
-		return &identityProblem{fmt.Sprintf(unpublished, id.table, id.inIndex), fmt.Sprintf(otherKey, id.table)}
+		return &identityProblem{fmt.Sprintf(unpublished, id.table, id.inIndex), fmt.Sprintf(otherKey, id.table), ""}
 	case id.full || id.index:
 		return nil
 	}
-	out := &identityProblem{id.table + " has no replica identity (a DEFERRABLE key or an invalid index does not count)", "ALTER TABLE " + id.table + " REPLICA IDENTITY FULL"}
+	setFull := "ALTER TABLE " + id.table + " REPLICA IDENTITY FULL"
+	out := &identityProblem{id.table + " has no replica identity (a DEFERRABLE key or an invalid index does not count)", setFull, setFull}
 	if id.generated != "" {
+		out.statement = ""
 		out.help = fmt.Sprintf(otherKey, id.table)
 	}
 	return out
@@ -45,9 +48,11 @@ func hazardOf(ids []identity) *identityProblem {
 	const mostShown = 10
 	var first *identityProblem
 	var help []string
+	onlySQL := true
 	for _, id := range ids {
 		if h := id.hazard(); h != nil {
 			help = append(help, h.help)
+			onlySQL = onlySQL && h.statement != ""
 			if first == nil {
 				first = h
 			}
@@ -57,6 +62,9 @@ func hazardOf(ids []identity) *identityProblem {
 		return nil
 	}
 	first.help = strings.Join(help[:min(len(help), mostShown)], "; ")
+	if onlySQL {
+		first.statement = first.help
+	}
 	if len(help) > mostShown {
 		first.help += fmt.Sprintf("; likewise for %d more partitions", len(help)-mostShown)
 	}

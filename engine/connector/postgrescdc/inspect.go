@@ -116,17 +116,19 @@ func (i *inspection) server(ctx context.Context, conn *sql.Conn) error {
 		readiness.ServerCheck{Code: "log_limit", Passed: keeps != "-1", Warning: true, Values: map[string]string{"limit": keeps}, Statement: limitLog},
 	)
 	if level != "logical" {
-		i.Reject("base-url", enableDecoding+"; then restart the server", "logical decoding is disabled: wal_level is %s, not logical", level)
+		i.SolvedBy(enableDecoding).Reject("base-url", enableDecoding+"; then restart the server",
+			"logical decoding is disabled: wal_level is %s, not logical", level)
 	}
 	if !may {
-		i.Reject("username", allowReading, "user %s may not read the log", user)
+		i.SolvedBy(allowReading).Reject("username", allowReading, "user %s may not read the log", user)
 	}
 	if !hasSlot {
-		i.Reject("slot.name", "drop one that is not needed: "+listSlots+"; or ALTER SYSTEM SET max_replication_slots, and restart the server",
+		i.SolvedBy(listSlots).Reject("slot.name",
+			"drop one that is not needed: "+listSlots+"; or ALTER SYSTEM SET max_replication_slots, and restart the server",
 			"all replication slots of the server are in use")
 	}
 	if keeps == "-1" && !i.db.resumes { // the first start has warned
-		i.Warn("slot.name", limitLog+"; SELECT pg_reload_conf()",
+		i.SolvedBy(limitLog+"; SELECT pg_reload_conf()").Warn("slot.name", limitLog+"; SELECT pg_reload_conf()",
 			"while the job is stopped, the server keeps its log for the slot, until its disk is full; max_slot_wal_keep_size limits that")
 	}
 	return nil
@@ -183,7 +185,9 @@ func (i *inspection) table(t *record.Schema, e *entry, f tableFacts) {
 	option := i.tablesOption()
 	identify := "ALTER TABLE " + name + " REPLICA IDENTITY FULL"
 	generated := slices.ContainsFunc(f.identities, func(id identity) bool { return id.generated != "" })
+	setFull := identify
 	if generated { // FULL would block the application
+		setFull = ""
 		identify = "create a unique index on these columns, and ALTER TABLE " + name + " REPLICA IDENTITY USING INDEX …"
 	}
 	h, before := hazardOf(f.identities), len(i.Errors)
@@ -193,22 +197,25 @@ func (i *inspection) table(t *record.Schema, e *entry, f tableFacts) {
 	case e.Kind != "r" && e.Kind != "p":
 		i.Reject(option, "", "%s is not a table, so its changes are not in the log", name)
 	case e.Kind == "r" && !e.Parts[0].Logged:
-		i.Reject(option, "ALTER TABLE "+name+" SET LOGGED", "table %s is unlogged, so its changes are not in the log", name)
+		setLogged := "ALTER TABLE " + name + " SET LOGGED"
+		i.SolvedBy(setLogged).Reject(option, setLogged, "table %s is unlogged, so its changes are not in the log", name)
 	case !f.readable:
-		i.Reject("username", "GRANT SELECT ON "+name+" TO "+quoted(i.db.user), "user %s may not read table %s", i.db.user, name)
+		grant := "GRANT SELECT ON " + name + " TO " + quoted(i.db.user)
+		i.SolvedBy(grant).Reject("username", grant, "user %s may not read table %s", i.db.user, name)
 	case i.defers(t, e) && (h == nil || e.Publication.Member == ""): // the job's log and the state of the table say so
 	case t.PrimaryKey == nil && (h == nil || !cdc.AcceptsKeyless(i.Options) && !e.adaptable):
 		i.Keyless(option, name, t)
 	case t.PrimaryKey != nil && f.identity != "f" && slices.ContainsFunc(t.PrimaryKey.Columns, func(c string) bool { return !slices.Contains(f.identified, c) }):
-		i.Reject(option, identify, "the log does not have the key (%s) of rows that are changed in table %s", strings.Join(t.PrimaryKey.Columns, ", "), name)
+		i.SolvedBy(setFull).Reject(option, identify, "the log does not have the key (%s) of rows that are changed in table %s", strings.Join(t.PrimaryKey.Columns, ", "), name)
 	case h != nil && e.Publication.Member == "":
-		i.Reject(option, h.help, wouldBlock, name, h.reason)
+		i.SolvedBy(h.statement).Reject(option, h.help, wouldBlock, name, h.reason)
 	case h != nil: // rejecting the job would not help the application, which may only insert
-		i.Warn(option, h.help, "table %s is already published, so UPDATE and DELETE on it fail: %s", name, h.reason)
+		i.SolvedBy(h.statement).Warn(option, h.help,
+			"table %s is already published, so UPDATE and DELETE on it fail: %s", name, h.reason)
 	case e.Kind == "p" && !f.keyed:
 		i.Warn(option, "ALTER TABLE … REPLICA IDENTITY FULL whenever you add a partition", "each new partition of table %s needs its own replica identity, or UPDATE and DELETE on it fail", name)
 	case f.identity != "f" && f.large && !generated:
-		i.Warn(option, identify, "the log of table %s omits unchanged TOAST values; unless the target keeps them, the job reads them from the table, where they may be newer", name)
+		i.SolvedBy(setFull).Warn(option, identify, "the log of table %s omits unchanged TOAST values; unless the target keeps them, the job reads them from the table, where they may be newer", name)
 	}
 	if len(i.Errors) > before {
 		return
@@ -242,9 +249,9 @@ func (i *inspection) differences(t *record.Schema, e *entry) {
 			g.option = i.tablesOption()
 		}
 		if i.db.mirror {
-			i.Reject(g.option, g.help, "%s", g.text)
+			i.SolvedBy(g.statement).Reject(g.option, g.help, "%s", g.text)
 		} else {
-			i.Differ(g.option, report.Difference{Code: g.code, Table: t.Table(), Cause: g.text, Remedy: g.help})
+			i.SolvedBy(g.statement).Differ(g.option, report.Difference{Code: g.code, Table: t.Table(), Cause: g.text, Remedy: g.help})
 		}
 	}
 	for _, a := range e.Attributes {
@@ -265,7 +272,8 @@ func (i *inspection) differences(t *record.Schema, e *entry) {
 func (i *inspection) publication(ctx context.Context, conn *sql.Conn, exists bool, lacking []*record.Schema, owned bool) error {
 	statement := i.db.publication.statement(exists, lacking)
 	if !i.db.publication.own {
-		i.Reject("debezium", statement, "publication %s lacks tables of the job, and publication.autocreate.mode is disabled", i.db.publication.name)
+		i.SolvedBy(statement).Reject("debezium", statement,
+			"publication %s lacks tables of the job, and publication.autocreate.mode is disabled", i.db.publication.name)
 		return nil
 	}
 	may, err := i.db.ownsPublication(ctx, conn)
@@ -275,6 +283,7 @@ func (i *inspection) publication(ctx context.Context, conn *sql.Conn, exists boo
 	if err == nil && (!may || !owned) {
 		problem := i.Options.Problem("username", "", "the user may not publish the changes of the tables: this requires their owner, "+
 			"who also owns the publication or, to create it, has the privilege CREATE on the database")
+		problem.Statement = statement
 		i.Errors.Add(problem.Advise("an administrator can do so: %s", statement))
 	}
 	return err

@@ -39,6 +39,33 @@ func (f *Findings) warn(option string, help *advice.Message, format string, args
 	}
 }
 
+// Solution adds findings whose help contains complete SQL that solves them.
+type Solution struct {
+	to        *Findings
+	statement string
+}
+
+// SolvedBy returns the Solution with a statement, which may be "".
+func (f *Findings) SolvedBy(statement string) Solution { return Solution{f, statement} }
+
+func (s Solution) problem(option string, help *advice.Message, format string, args ...any) conf.Diagnostic {
+	problem := s.to.Options.Problem(option, "", format, args...).Advise("%s", help)
+	problem.Statement = s.statement
+	return problem
+}
+
+// Reject is Findings.Reject with the statement.
+func (s Solution) Reject(option, help, format string, args ...any) {
+	s.to.Errors.Add(s.problem(option, advice.Text(help), format, args...))
+}
+
+// Warn is Findings.Warn with the statement.
+func (s Solution) Warn(option, help, format string, args ...any) {
+	if !s.to.Quiet {
+		s.to.Options.Warn(s.problem(option, advice.Text(help), format, args...))
+	}
+}
+
 // FindingsOf returns the findings for the plan of a job. Those of a job that has started only add differences to its
 // report, because its warnings were shown when it was submitted.
 func FindingsOf(job plugin.Job, opts *option.Values) Findings {
@@ -64,11 +91,15 @@ func (f *Findings) Unlogged(option string, rule plugin.UnloggedRule) {
 
 // Differ adds a difference to the report. A job that is submitted or checked shows it as a warning about an option. A
 // running job logs it, because the table may be new.
-func (f *Findings) Differ(option string, d report.Difference) {
+func (f *Findings) Differ(option string, d report.Difference) { f.SolvedBy("").Differ(option, d) }
+
+// Differ is Findings.Differ with the statement.
+func (s Solution) Differ(option string, d report.Difference) {
+	f := s.to
 	if f.Quiet {
 		f.Job.Report(d)
 		return
 	}
 	f.Job.Differences.Add(d)
-	f.warn(option, d.RemedyParts.In(d.Remedy), "%s", d.CauseParts.In(d.Cause))
+	f.Options.Warn(s.problem(option, d.RemedyParts.In(d.Remedy), "%s", d.CauseParts.In(d.Cause)))
 }
