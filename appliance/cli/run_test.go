@@ -90,6 +90,10 @@ func TestCheckAcceptsAndSamples(t *testing.T) {
 	}
 	ledger := b.file("ledger.conf", strings.Replace(good, "Console { }", fmt.Sprintf(`Jdbc { url = "jdbc:sqlite:%s", driver = "org.sqlite.JDBC",
 		generate_sink_sql = true, database = main, table = t, is_exactly_once = true }`, filepath.Join(b.dir, "out", "t.db")), 1))
+	b.run("check", ledger).check(t, 3, nil, []string{"out not found; create it"})
+	if err := os.Mkdir(filepath.Join(b.dir, "out"), 0o700); err != nil {
+		t.Fatal(err)
+	}
 	b.run("check", ledger).check(t, 0, []string{"guarantee: exactly-once", `CREATE TABLE IF NOT EXISTS "seikan_ledger"`}, nil)
 	if touched := b.files("out"); len(touched) > 0 {
 		t.Errorf("check wrote %v", touched)

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
 )
 
@@ -41,10 +42,14 @@ func (c *config) problem(name, label, format string, args ...any) error {
 
 // warn says once that a property changes nothing, or not what its user may think.
 func (c *config) warn(name, label, format string, args ...any) {
+	c.opts.Warn(c.warning(name, label, format, args...))
+}
+
+func (c *config) warning(name, label, format string, args ...any) conf.Diagnostic {
 	d := c.opts.Problem("kafka.config", label, "")
 	d.Pos = c.given[name].KeyPos
 	d.Message = fmt.Sprintf("property %q of kafka.config ", name) + fmt.Sprintf(format, args...)
-	c.opts.Warn(d)
+	return d
 }
 
 // apply adds what the properties say to c, and warns about those that have no effect.
@@ -56,11 +61,11 @@ func (c *config) apply(to *connection) error {
 		switch {
 		case !known && ofRegistry(name):
 		case !known:
-			label := "it is ignored"
+			unknown := c.warning(name, "it is ignored", "is unknown")
 			if near := option.Nearest(name, slices.Collect(maps.Keys(properties))); near != "" {
-				label = fmt.Sprintf("did you mean %q?", near)
+				unknown = unknown.Labeled("did you mean %q?", near)
 			}
-			c.warn(name, label, "is unknown")
+			c.opts.Warn(unknown)
 		case slices.Contains(p.usual, value):
 		case p.refused != "" && value != "":
 			return c.problem(name, "remove it", "%s", p.refused)

@@ -128,7 +128,7 @@ func (i *inspection) server(ctx context.Context, conn *sql.Conn) error {
 			"all replication slots of the server are in use")
 	}
 	if keeps == "-1" && !i.db.resumes { // the first start has warned
-		i.SolvedBy(limitLog+"; SELECT pg_reload_conf()").Warn("slot.name", limitLog+"; SELECT pg_reload_conf()",
+		i.SolvedBy(limitLog).Warn("slot.name", limitLog+"; SELECT pg_reload_conf()",
 			"while the job is stopped, the server keeps its log for the slot, until its disk is full; max_slot_wal_keep_size limits that")
 	}
 	return nil

@@ -13,7 +13,6 @@ import (
 	"seikan/db/state"
 	"seikan/engine/foundation/keyring"
 	"seikan/engine/jobfile/change"
-	"seikan/engine/manage/schedule"
 	"seikan/engine/manage/submit"
 )
 
@@ -29,6 +28,7 @@ type approved struct {
 	review *Review        // nil: there was nothing to compare
 	change state.PendingChange
 
+	findings []Finding
 	cleanups []state.Cleanup // that change adds
 }
 
@@ -46,57 +46,6 @@ func (a approved) record(s *state.SavedJob, old state.SavedJob) error {
 	}
 	s.Change = a.change
 	return nil
-}
-
-// proposal is a request as it would change a saved job.
-type proposal struct {
-	Request
-	run      state.Submit   // the new version
-	old, job state.SavedJob // before and after the request
-	facts    schedule.Facts
-}
-
-func (p proposal) newFile() bool { return p.job.Job != p.old.Job }
-
-// restarts reports whether the request makes a streaming job start with its version.
-func (p proposal) restarts() bool {
-	requested := p.job.Request == state.RequestApply || p.job.Request == state.RequestStartOver
-	return requested && (p.newFile() || p.job.Request != p.old.Request)
-}
-
-func (p proposal) resumes() bool {
-	return p.job.Request == state.RequestApply && (p.restarts() || p.Apply == Resume)
-}
-
-func (p proposal) startsOver() bool {
-	return p.run.Mode == streaming && p.job.Request == state.RequestStartOver
-}
-
-// needsComparison reports whether the request is about a version that has yet to take over the job's state.
-func (p proposal) needsComparison() bool {
-	waits := p.old.RunVersion != p.old.Version || (p.old.Change.Version != 0 && !p.facts.Running)
-	namesFile := p.Text != "" || p.Resolved != "" || p.RestoreVersion != 0
-	asked := p.Compare || len(p.Delete) > 0 || p.Plan != ""
-	return !p.startsOver() && (p.newFile() || asked || (waits && (namesFile || p.Apply != "")))
-}
-
-func (v *Service) propose(ctx context.Context, r Request, run state.Submit) (p proposal, err error) {
-	p = proposal{Request: r, run: run}
-	p.old, err = v.Jobs.SavedJob(ctx, r.Name)
-	if p.old.Change.Started { // the master may not have noticed yet that the run has carried it out
-		if err = v.step(ctx, r.Name); err == nil {
-			p.old, err = v.Jobs.SavedJob(ctx, r.Name)
-		}
-	}
-	if err != nil && !errors.Is(err, state.ErrNotFound) {
-		return p, err
-	}
-	p.job = p.old
-	if err := v.edit(ctx, &p.job, r, run); err != nil {
-		return p, err
-	}
-	p.facts, err = v.facts(ctx, p.job)
-	return p, err
 }
 
 // approve plans the version of a request, compares it with what the job has written, and refuses a version that cannot run.
@@ -122,6 +71,9 @@ func (v *Service) approve(ctx context.Context, r Request, run state.Submit) (a a
 	}
 	o, continues, err := v.try(ctx, p)
 	if err != nil {
+		return a, err
+	}
+	if a.findings, err = p.weigh(o.Findings); err != nil {
 		return a, err
 	}
 	if fillsTargets := o.Compared && o.Upgraded; p.resumes() && !fillsTargets {
@@ -211,7 +163,7 @@ func (v *Service) checkPosition(ctx context.Context, p proposal, compared bool) 
 	return err
 }
 
-// try plans a version if it continues the state of an earlier run or interrupts one, and refuses it if it cannot run.
+// try plans a version. It refuses one that cannot run and that continues the state of an earlier run or interrupts one.
 func (v *Service) try(ctx context.Context, p proposal) (o Outcome, continues bool, err error) {
 	trial := Trial{Job: v.trialRow(p.job, p.run), Node: p.run.Node, Caller: state.CallerOf(ctx)}
 	if p.needsComparison() {
@@ -221,8 +173,12 @@ func (v *Service) try(ctx context.Context, p proposal) (o Outcome, continues boo
 	}
 	continues = trial.Last != nil
 	interrupts := p.restarts() && p.facts.Running
+	trial.StartsOver = p.startsOver()
 	if !continues && !interrupts {
-		return o, false, nil
+		if (p.newFile() || p.Compare) && p.Hook == nil {
+			o, err = v.advise(ctx, p, trial)
+		}
+		return o, false, err
 	}
 	earlier, err := approvalOf(p.old.Change)
 	if err != nil {

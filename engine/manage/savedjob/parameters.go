@@ -216,6 +216,9 @@ func misplaced(file *job.File, ref string) string {
 	return ""
 }
 
+// namesData reports whether an option of the group Connection chooses files or tables, and not the server that gets the secrets.
+func namesData(o *option.Option) bool { return o.PerJob && (o.Path || o.PerTable) }
+
 // structuralKeys are the options that choose a plugin, its connection or its place in the job.
 var structuralKeys = []string{
 	"plugin_name", "plugin_input", "plugin_output", "source_table_name", "result_table_name", option.ConnectionKey,
@@ -230,7 +233,7 @@ func misplacedIn(spec *option.Spec, v, shown *conf.Node, key, ref string) string
 	switch {
 	case v.Kind != shown.Kind || v.Text != shown.Text:
 		return fmt.Sprintf("the secret option %q", key)
-	case o != nil && o.Group == option.Connection:
+	case o != nil && o.Group == option.Connection && !namesData(o):
 		return fmt.Sprintf("the connection option %q", key)
 	case slices.Contains(structuralKeys, key):
 		return fmt.Sprintf("the option %q", key)

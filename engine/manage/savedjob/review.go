@@ -29,6 +29,8 @@ type Review struct {
 	// Warnings say where values from before a new mask stay, and how to delete them.
 	Warnings []string  `json:"warnings,omitempty"`
 	Unmasked *Unmasked `json:"unmasked,omitempty"` // the facts of Warnings
+	// Guarantees are the sinks that change between exactly-once and at-least-once delivery.
+	Guarantees []GuaranteeChange `json:"guarantees,omitempty"`
 }
 
 // ReviewedTable is the effect of a change on one table of a source.
@@ -102,6 +104,7 @@ func reviewOf(name string, o Outcome) *Review {
 		return o.notCompared()
 	}
 	r := &Review{Compared: true, Digest: o.Digest, Tables: []ReviewedTable{}, Deletions: []Offer{}}
+	r.Guarantees = o.Guarantees
 	r.Warnings = o.Unmasked.warnings(name, "")
 	if len(r.Warnings) > 0 {
 		r.Unmasked = &o.Unmasked

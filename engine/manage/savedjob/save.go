@@ -42,6 +42,8 @@ type Request struct {
 	Plan string `json:"plan,omitempty"`
 	// Compare asks for a plan even if the file is unchanged. It then offers what earlier changes have left in the targets.
 	Compare bool `json:"compare,omitempty"`
+	// RequireReady refuses a new version whose next run would certainly fail at a target. Otherwise, the result only has findings.
+	RequireReady bool `json:"require_ready,omitempty"`
 	// Note says what has changed, and why. It is stored with the new version, if there is one.
 	Note string `json:"note,omitempty"`
 	// Hook, if set, replaces the sealed target of --on-failure and ends a pause, as seikan schedule does.
@@ -57,6 +59,8 @@ type Result struct {
 	NewVersion int64 `json:"new_version,omitempty"`
 	// Plan is what the change does to the targets. It is omitted if the file is unchanged, or the job has nothing to continue.
 	Plan *Review `json:"plan,omitempty"`
+	// Findings are the problems of a new or compared version, as its source and targets are now.
+	Findings []Finding `json:"findings,omitempty"`
 	// Location is where the next run would be. Only a dry run has it, and only for a job with local files that the nodes do not share.
 	Location *Location `json:"location,omitempty"`
 }
@@ -125,10 +129,11 @@ func (v *Service) saveReviewed(ctx context.Context, r Request, run state.Submit)
 			return refused
 		}
 		out = Result{
-			Plan:   a.review,
-			Job:    viewOf(s, schedule.Facts{Now: v.Now()}),
-			Change: "changed",
-			Starts: s.Request != stored.Request && !s.Paused,
+			Plan:     a.review,
+			Findings: a.findings,
+			Job:      viewOf(s, schedule.Facts{Now: v.Now()}),
+			Change:   "changed",
+			Starts:   s.Request != stored.Request && !s.Paused,
 		}
 		if s.Job != stored.Job {
 			out.NewVersion = stored.Version + 1

@@ -5,11 +5,9 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
+	"sync"
 	"time"
-
-	"golang.org/x/sync/errgroup"
 
 	"seikan/db/state"
 	"seikan/engine/foundation/advice"
@@ -17,10 +15,10 @@ import (
 	"seikan/engine/foundation/secret"
 	"seikan/engine/jobfile/change"
 	"seikan/engine/plan"
-	"seikan/engine/plugin"
 	"seikan/engine/plugin/incremental"
 	"seikan/engine/runtime/checkpoint"
 	"seikan/engine/runtime/revision"
+	"seikan/engine/runtime/task"
 	"seikan/storage"
 )
 
@@ -34,6 +32,8 @@ type Trial struct {
 	Before []byte `json:"before,omitempty"`
 	// Caller limits the connections of both versions, also on another node. That of Last may have joined a group since.
 	Caller state.Caller `json:"caller"`
+	// StartsOver indicates that a streaming job gives up its position.
+	StartsOver bool `json:"starts_over,omitempty"`
 }
 
 // Outcome is the result of a Trial.
@@ -51,6 +51,9 @@ type Outcome struct {
 	Digest    string       `json:"digest,omitempty"` // of both versions and the source's schema
 	Before    []byte       `json:"before,omitempty"` // see change.Approval
 	Unmasked  Unmasked     `json:"unmasked,omitzero"`
+
+	Findings   []Finding         `json:"findings,omitempty"`
+	Guarantees []GuaranteeChange `json:"guarantees,omitempty"`
 }
 
 // TriedTable is the change of a table, with what the plan and the servers say about it.
@@ -104,51 +107,73 @@ func (p Planner) Try(ctx context.Context, t Trial) (Outcome, error) {
 		out.Faulty = within.Err() == nil && retry.IsPermanent(failure) && (out.Streaming || p.lastKeepsState(within, t))
 		return out, ctx.Err()
 	}
-	if t.Last == nil {
-		return out, nil
+	past := task.Past{StartsOver: t.StartsOver, Resumes: out.Streaming && t.Last != nil}
+	if t.Last != nil {
+		var err error
+		if past.Version, err = p.review(ctx, within, t, built, &out); err != nil {
+			return out, err
+		}
 	}
+	if out.Compared || !past.Resumes { // otherwise, it is unknown which targets are new
+		out.Findings = findingsOf(within, built, past)
+	}
+	return out, nil
+}
+
+// review compares a plan with the version that has written the state of t.Last, and returns that version if it is known.
+// within limits the planning.
+func (p Planner) review(ctx, within context.Context, t Trial, built *plan.Plan, out *Outcome) (change.Version, error) {
+	planLast := sync.OnceValues(func() (*plan.Plan, error) {
+		if t.Last.Text == "" {
+			return nil, errors.New("the file of the last run is not stored")
+		}
+		return p.Build(within, *t.Last)
+	})
 	before, found, err := p.stored(ctx, *t.Last)
 	switch {
 	case err != nil:
-		return out, err
+		return before, err
 	case found && !out.Streaming && slices.ContainsFunc(built.Version().Tables, hasNoState):
-		before = p.withFullCopies(within, before, built.Version(), t)
+		before = withFullCopies(before, built.Version(), t, planLast)
 		out.Before, err = before.Encode()
 	case found:
 	case t.Before != nil:
 		out.Before = t.Before
 		before, err = change.Decode(t.Before)
 	case t.Last.Text == "":
-		return out, nil
+		return before, nil
 	default:
-		old, failure := p.Build(within, *t.Last)
+		old, failure := planLast()
 		if failure != nil {
 			out.OldProblem = problemOf(within, failure)
-			return out, ctx.Err()
+			return before, ctx.Err()
 		}
 		before = old.Version()
 		out.Before, err = before.Encode()
 	}
 	if err != nil {
-		return out, err
+		return before, err
 	}
 	if failure := built.CheckLogTypes(before); failure != nil && out.Streaming {
 		out.Problem = failure.Error()
 		out.Faulty = true
-		return out, nil
+		return before, nil
 	}
 	if err := out.describe(p.steps(ctx, before, built, out.Streaming), built); err != nil {
-		return out, err
+		return before, err
 	}
 	if !out.Streaming {
 		if err := p.markContinued(ctx, *t.Last, before, built.Version(), out.Tables); err != nil {
-			return out, err
+			return before, err
 		}
 	}
-	p.findRemovedMasks(within, *t.Last, built, out.Tables)
+	if old, failure := planLast(); failure == nil { // a stored version has neither masked columns nor guarantees
+		findRemovedMasks(old, built, out.Tables)
+		out.Guarantees = guaranteeChanges(old, built)
+	}
 	countRows(ctx, built, out.Tables)
 	out.Unmasked = p.findUnmasked(ctx, before, built, t.Last.ID)
-	return out, nil
+	return before, nil
 }
 
 // markContinued corrects the tables of a batch job that differ from the last version, but that the next run does not copy.
@@ -214,15 +239,13 @@ func (p Planner) stored(ctx context.Context, last state.Job) (v change.Version, 
 }
 
 // withFullCopies completes the stored version of a batch job with the tables that every run copies in full, which have no state.
-func (p Planner) withFullCopies(ctx context.Context, stored, after change.Version, trial Trial) change.Version {
+func withFullCopies(stored, after change.Version, trial Trial, planLast func() (*plan.Plan, error)) change.Version {
 	others := after // unless the file of the last run says otherwise
 	isKnown := false
 	if pending, err := change.Decode(trial.Before); err == nil { // the last run may have failed before it changed the targets
 		others, isKnown = pending, true
-	} else if trial.Last.Text != "" {
-		if old, err := p.Build(ctx, *trial.Last); err == nil {
-			others, isKnown = old.Version(), true
-		}
+	} else if old, err := planLast(); err == nil {
+		others, isKnown = old.Version(), true
 	}
 	if last := tablesOf(others); isKnown { // a table that has lost its cursor has been written since
 		stored.Tables = slices.DeleteFunc(stored.Tables, func(t change.Table) bool {
@@ -324,74 +347,4 @@ func sourceColumns(p *plan.Plan) (texts []string) {
 		}
 	}
 	return texts
-}
-
-// countRows adds the numbers of rows that the servers tell within countWithin.
-func countRows(ctx context.Context, p *plan.Plan, tables []TriedTable) {
-	ctx, cancel := context.WithTimeout(ctx, countWithin)
-	defer cancel()
-	var counting errgroup.Group
-	counting.SetLimit(countAtOnce)
-	for _, pipeline := range p.Pipelines {
-		counting.Go(func() error {
-			estimateRows(ctx, pipeline, tables)
-			return nil
-		})
-	}
-	for i := range tables {
-		t := &tables[i]
-		if t.Obstacle != change.WouldDuplicate || ctx.Err() != nil {
-			continue
-		}
-		counting.Go(func() error {
-			t.Duplicates = rowsOfTargets(ctx, p.Pipelines[t.Pipeline-1], t)
-			return nil
-		})
-	}
-	_ = counting.Wait() // a count that fails stays unknown
-}
-
-// estimateRows sets Rows of the tables that a pipeline would copy, as far as its source has statistics.
-func estimateRows(ctx context.Context, p *plan.Pipeline, tables []TriedTable) {
-	copied := map[string]*TriedTable{}
-	for i := range tables {
-		if t := &tables[i]; t.Pipeline == p.ID && (t.Kind == change.Added || t.Kind == change.CopiedAgain) {
-			copied[t.Table] = t
-		}
-	}
-	if len(copied) == 0 {
-		return
-	}
-	source := p.Source.Source
-	if captured, ok := source.(plugin.SnapshotSource); ok {
-		source, _ = captured.Snapshot(ctx) // nil if the tables cannot be read by themselves
-	}
-	estimator, ok := source.(plugin.RowEstimator)
-	if !ok {
-		return
-	}
-	estimates, _ := estimator.EstimateRows(ctx, slices.Sorted(maps.Keys(copied))) // the others stay unknown
-	for name, rows := range estimates {
-		copied[name].Rows = &rows
-	}
-}
-
-// rowsOfTargets returns how many rows the append-only targets of a table have, or nil if that is unknown.
-func rowsOfTargets(ctx context.Context, p *plan.Pipeline, t *TriedTable) *int64 {
-	var sum int64
-	for i, target := range p.Targets(t.Table) {
-		if !slices.Contains(t.AppendOnly, t.Targets[i]) {
-			continue
-		}
-		counter, ok := p.Sinks[target.Sink].Tables[target.Table].Sink.(plugin.RowCounter)
-		if !ok {
-			return nil
-		}
-		rows, err := counter.CountRows(ctx)
-		if err != nil {
-			return nil
-		}
-		sum += rows
-	}
-	return &sum
 }

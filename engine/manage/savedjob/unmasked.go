@@ -62,19 +62,10 @@ func (p Planner) findUnmasked(ctx context.Context, before change.Version, built 
 	return u
 }
 
-// findRemovedMasks sets the UnmaskedColumns of the tables whose masks have changed. A stored version does not name its masked
-// columns, so they stay unknown if the file of the last run cannot be planned.
-func (p Planner) findRemovedMasks(ctx context.Context, last state.Job, built *plan.Plan, tables []TriedTable) {
-	hasOtherMasks := func(t TriedTable) bool { return slices.Contains(t.Aspects, change.Masks) }
-	if last.Text == "" || !slices.ContainsFunc(tables, hasOtherMasks) {
-		return
-	}
-	old, err := p.Build(ctx, last)
-	if err != nil {
-		return
-	}
+// findRemovedMasks sets the UnmaskedColumns of the tables whose masks have changed.
+func findRemovedMasks(old, built *plan.Plan, tables []TriedTable) {
 	for i := range tables {
-		if t := &tables[i]; hasOtherMasks(*t) && t.Pipeline <= len(old.Pipelines) {
+		if t := &tables[i]; slices.Contains(t.Aspects, change.Masks) && t.Pipeline <= len(old.Pipelines) {
 			t.Details.noteRemovedMasks(old.Pipelines[t.Pipeline-1], built.Pipelines[t.Pipeline-1], t.Table)
 		}
 	}

@@ -4,96 +4,106 @@ import (
 	"cmp"
 	"context"
 	"database/sql"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
-	"github.com/go-sql-driver/mysql"
-
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/connector/jdbc/jdbcurl"
+	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/lazyregexp"
+	"seikan/engine/foundation/retry"
 	"seikan/engine/record"
 )
 
-// The errors of a missing privilege, and those of an unknown column or table.
-var (
-	unprivilegedErrors = []uint16{1044, 1142, 1143}
-	unknownNameErrors  = []uint16{1054, 1146}
-)
-
-// refusalOf prepares a statement, at which the server checks its names and privileges. It returns the error if that has one of
-// some numbers.
-func refusalOf(ctx context.Context, conn *sql.Conn, statement string, numbers []uint16) error {
-	prepared, err := conn.PrepareContext(ctx, statement)
-	if err == nil {
-		_ = prepared.Close() // the next statement finds a broken connection
+// mayHide reports whether a table exists and may have triggers, or foreign keys that refer to it, which information_schema does not
+// show to the user.
+func (d family) mayHide(ctx context.Context, conn *sql.Conn, path record.TablePath) (bool, error) {
+	if d.target.Product == jdbcurl.TiDB { // it has no triggers, and by default no table locks for the other way to replace rows
+		return false, nil
 	}
-	if e, ok := errors.AsType[*mysql.MySQLError](err); ok && slices.Contains(numbers, e.Number) {
+	if there, err := d.exists(ctx, conn, path); err != nil || !there {
+		return false, err
+	}
+	grants, err := d.ownGrants(ctx, conn)
+	if err != nil {
+		return false, err
+	}
+	return !seesDependents(grants, cmp.Or(path.Database, path.Schema, d.target.Database)), nil
+}
+
+// ownGrants returns the lines of SHOW GRANTS. Unlike information_schema, they include the active roles.
+func (d family) ownGrants(ctx context.Context, conn *sql.Conn) (grants []string, err error) {
+	err = dialect.Texts(ctx, conn, d, "SHOW GRANTS", nil, func(row []string) { grants = append(grants, row[0]) })
+	return grants, err
+}
+
+// clearAlone deletes the rows of a table that may have hidden triggers and foreign keys, without deleting or updating rows of
+// other tables: the user cannot know that they depend on it. The caller rolls back after an error.
+func (d family) clearAlone(ctx context.Context, conn *sql.Conn, r dialect.Replacement) error {
+	if r.Log != nil {
+		r.Log.Warn("the user cannot see whether triggers or foreign keys depend on the table, so its rows are replaced without checking foreign keys "+
+			"that refer to them; grant TRIGGER on the database and REFERENCES on *.*", "table", r.Table.String())
+	}
+	before, err := d.modifications(ctx, conn)
+	if err != nil {
 		return err
 	}
-	return nil
+	if err := dialect.ExecAll(ctx, conn, d, "SET foreign_key_checks = 0", "DELETE FROM "+d.Table(r.Table), "SET foreign_key_checks = 1"); err != nil {
+		return err
+	}
+	after, err := d.modifications(ctx, conn)
+	if err == nil && after > before+1 {
+		err = retry.Permanent(advice.AboutSetup(fmt.Errorf("table %s has a DELETE trigger that changes other rows, "+
+			"and the user cannot see it; grant TRIGGER and UPDATE on the database, "+
+			"so that only rows that are gone are deleted", r.Table)))
+	}
+	return err
 }
 
-// CheckStatement implements dialect.Native.
-func (d server) CheckStatement(ctx context.Context, conn *sql.Conn, statement string) error {
-	return dialect.Failed(d, refusalOf(ctx, conn, statement, slices.Concat(unprivilegedErrors, unknownNameErrors)), statement)
-}
-
-// MissingGrants returns the statement without which the user cannot write a table as a job with these needs does.
-func (d server) MissingGrants(ctx context.Context, conn *sql.Conn, path record.TablePath, needs dialect.Needs) ([]string, error) {
-	held, err := d.heldPrivileges(ctx, conn)
+// modifications returns how many DELETE, UPDATE and REPLACE statements the session has run, including those of triggers.
+func (d family) modifications(ctx context.Context, conn *sql.Conn) (sum int64, err error) {
+	const show = "SHOW SESSION STATUS WHERE variable_name IN ('Com_delete', 'Com_delete_multi', 'Com_update', 'Com_update_multi', 'Com_replace', 'Com_replace_select')"
+	rows, err := conn.QueryContext(ctx, show)
 	if err != nil {
-		return nil, err
+		return 0, dialect.Failed(d, err, show)
 	}
-	var missing []string
-	need := func(applies bool, privileges ...string) {
-		for _, privilege := range privileges {
-			if applies && !held[privilege] && !held["ALL PRIVILEGES"] {
-				missing = append(missing, privilege)
-			}
+	defer rows.Close()
+	for rows.Next() {
+		var name string
+		var count int64
+		if err := rows.Scan(&name, &count); err != nil {
+			return 0, dialect.Failed(d, err, show)
 		}
+		sum += count
 	}
-	need(needs.Staging, "SELECT", "CREATE", "DROP")
-	need(needs.Dropping, "DROP")
-	need(needs.Altering || (needs.Staging && needs.Dropping), "ALTER")
-	if refusalOf(ctx, conn, needs.Insert, unprivilegedErrors) != nil {
-		missing = append(missing, "SELECT", "INSERT", "UPDATE")
-	}
-	creates := needs.Creating || needs.Dropping
-	if creates && refusalOf(ctx, conn, "CREATE TABLE "+d.Table(path)+" (id BIGINT)", unprivilegedErrors) != nil {
-		missing = append(missing, "CREATE")
-	}
-	if missing == nil {
-		return nil, nil
-	}
-	const ask = "SELECT CURRENT_USER()"
-	var account string
-	if err := conn.QueryRowContext(ctx, ask).Scan(&account); err != nil {
-		return nil, dialect.Failed(d, err, ask)
-	}
-	grantee := d.Quote(account)
-	if at := strings.LastIndexByte(account, '@'); at >= 0 {
-		grantee = d.Quote(account[:at]) + "@" + d.Quote(account[at+1:])
-	}
-	object := d.Quote(path.Table)
-	if needs.Staging || needs.Creating { // a table that does not exist cannot be named
-		object = "*"
-	}
-	database := d.Quote(cmp.Or(path.Database, path.Schema, d.target.Database))
-	slices.Sort(missing)
-	return []string{fmt.Sprintf("GRANT %s ON %s.%s TO %s", strings.Join(slices.Compact(missing), ", "), database, object, grantee)}, nil
+	return sum, dialect.Failed(d, rows.Err(), show)
 }
 
-// heldPrivileges returns the privileges that the user or an active role has for any object. The server does not check ALTER
-// and DROP when it prepares a statement.
-func (d server) heldPrivileges(ctx context.Context, conn *sql.Conn) (map[string]bool, error) {
-	held := map[string]bool{}
-	err := dialect.Scan(ctx, conn, d, "SHOW GRANTS", func(row []any) {
-		list, _, _ := strings.Cut(strings.TrimPrefix(fmt.Sprintf("%s", row[0]), "GRANT "), " ON ")
-		for privilege := range strings.SplitSeq(list, ",") {
-			name, _, _ := strings.Cut(privilege, "(")
-			held[strings.TrimSpace(name)] = true
+// mysqlGrant matches a grant on all databases or on one. It captures the privileges and the database.
+var mysqlGrant = lazyregexp.New("^GRANT ([A-Z_, ]+) ON (?:\\*|[`\"]([^`\"]+)[`\"])\\.\\* TO ")
+
+// seesDependents reports whether the lines of SHOW GRANTS prove that the user sees all triggers of a database, and the foreign keys of all
+// databases. The first needs TRIGGER, the second a global privilege on tables; in MariaDB, SELECT is not enough.
+func seesDependents(grants []string, database string) bool {
+	triggers, foreignKeys := visibleDependents(grants, database)
+	return triggers && foreignKeys
+}
+
+// visibleDependents returns the two parts of seesDependents.
+func visibleDependents(grants []string, database string) (triggers, foreignKeys bool) {
+	for _, grant := range grants {
+		if strings.HasPrefix(grant, "REVOKE ") { // a database is exempt from global privileges
+			return false, false
 		}
-	})
-	return held, err
+		m := mysqlGrant.FindStringSubmatch(grant)
+		if m == nil {
+			continue
+		}
+		privileges, global := strings.Split(m[1], ", "), m[2] == ""
+		trigger := slices.Contains(privileges, "TRIGGER") || slices.Contains(privileges, "ALL PRIVILEGES")
+		triggers = triggers || trigger && (global || strings.ReplaceAll(m[2], `\_`, "_") == database)
+		foreignKeys = foreignKeys || global && (trigger || slices.Contains(privileges, "REFERENCES"))
+	}
+	return triggers, foreignKeys
 }

@@ -116,7 +116,7 @@ export function EditJob(props: Props) {
       {step === 'review' && !file && (
         <FlowBody title={t('reviewChanges')}>{drafted.error ? <Problems outcomes={problems} drafted={drafted} /> : <Bones lines={6} />}</FlowBody>
       )}
-      {file && <ReviewChanges name={name} version={version} file={file} settings={settings} back={backToTables} done={guard.allow} />}
+      {file && <ReviewChanges {...{ name, version, file, settings }} requireReady back={backToTables} done={guard.allow} />}
       {!file && (
         <FlowFooter back={discard} status={blocked ? obstacle : summary}>
           <NextButton ready={unsaved && !blocked && step !== 'review'} onClick={() => void navigate(stepLink('review'))}>

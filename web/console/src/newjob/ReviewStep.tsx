@@ -110,7 +110,8 @@ function useCreate(name: string, text: string, trigger: Trigger | undefined, don
       return `/jobs/${submitted?.job_id}#report`
     }
     const version = saved?.name === name ? saved.version : 0
-    const { data } = await api.POST('/saved-jobs', { body: { name, text, if_version: version, apply: 'later', ...trigger } })
+    const body = { name, text, if_version: version, apply: 'later', require_ready: true, ...trigger }
+    const { data } = await api.POST('/saved-jobs', { body })
     setSaved(data)
     const savedName = data?.name ?? name
     if (!start) return savedPath(savedName)

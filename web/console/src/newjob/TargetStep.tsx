@@ -49,6 +49,7 @@ export function TargetStep({ job, change, source, drafted, locked = [] }: Props)
   if (!job.target) options.unshift(['', t('choose')])
   options.push([addConnection, t('addConnectionOption')])
   const renames = source?.kind === 'database' && place !== 'topic' && !locked.includes('target')
+  const mayEvolve = !locked.includes('schema_changes') && drafted.readiness?.findings.some(finding => finding.evolvable)
   const tableShowsRefusal = renames && !drafted.readiness?.planned && !!job.within && asksForSharedTarget(job)
   return (
     <FlowBody title={t('title_target')} lead={t('lead_target')}>
@@ -82,6 +83,13 @@ export function TargetStep({ job, change, source, drafted, locked = [] }: Props)
       </div>
       {target && place !== 'topic' && <ExistingRows job={job} change={change} drafted={drafted} locked={locked.includes('existing')} />}
       {!tableShowsRefusal && <Problems outcomes={problems} drafted={drafted} />}
+      {mayEvolve && (
+        <p>
+          <button className="btn" onClick={() => change({ schema_changes: 'apply' })}>
+            {t('addMissingColumns')}
+          </button>
+        </p>
+      )}
       {job.target && <TargetTable job={job} change={change} drafted={drafted} renames={renames} />}
       {adding && <ConnectionForm close={() => setAdding(false)} saved={choose} />}
     </FlowBody>

@@ -41,3 +41,8 @@ test('existing rows have no total unless all targets have an estimate', () => {
   expect(existingRows([known, target('b', 'b', { state: 'missing' })]).rows).toBe(5)
   expect(existingRows([known, target('b', 'b', { state: 'has_rows' })]).rows).toBe(0)
 })
+
+test('an error of a target blocks a planned job, and a warning does not', () => {
+  expect(isReady({ ...planned(), findings: [{ message: 'no column' }] }, 'dst')).toBe(false)
+  expect(isReady({ ...planned(), findings: [{ message: 'not checked', warning: true }] }, 'dst')).toBe(true)
+})

@@ -123,6 +123,7 @@ export default {
   stricter_one: '1 stricter column',
   stricter_other: '{{count}} stricter columns',
   sharedWith: '{{table}} already goes to this table',
+  addMissingColumns: 'Add missing columns, and apply later schema changes',
   noPermission: 'No permission to write',
   cannotWrite: 'The user of {{target}} can’t create or write the target tables',
   runAsOwner: 'Run this on {{connection}} as an owner or a superuser:',

@@ -80,6 +80,7 @@ export function grantsOf(readiness: Readiness | undefined): string[] {
 /** Whether the job can run, may write all targets, and merges no tables. */
 export function isReady(readiness: Readiness | undefined, connection: string): boolean {
   if (!readiness?.planned || grantsOf(readiness).length > 0) return false
+  if (readiness.findings.some(finding => !finding.warning)) return false
   return !rowsOf(readiness.targets, connection).some(row => row.sharedWith)
 }
 

@@ -119,6 +119,7 @@ export default {
   existsAbout_other: '已存在，约 {{rows}} 条',
   stricter_other: '{{count}} 列限制更严',
   sharedWith: '{{table}} 已写入此表',
+  addMissingColumns: '添加缺少的列，并自动应用之后的结构变更',
   noPermission: '无写入权限',
   cannotWrite: '{{target}} 的用户无法创建或写入目标表',
   runAsOwner: '请以所有者或超级用户身份在 {{connection}} 上执行：',

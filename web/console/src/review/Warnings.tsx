@@ -1,6 +1,7 @@
 import { HistoryIcon, TriangleAlertIcon } from 'lucide-react'
 import { Link } from 'react-router'
 
+import { Command } from '../components/Command'
 import { useFormat } from '../i18n/format'
 import { Columns, Warning } from './parts'
 import { useText } from './text'
@@ -26,7 +27,9 @@ export function Warnings({ trial: { job, result, check } }: { trial: Trial }) {
   const t = useText()
   const plan = result?.plan
   const { histories = [], rejected, uncounted } = plan?.unmasked ?? {}
-  const failure = plan?.problem ? undefined : check?.problems.find(problem => !problem.warning)
+  const isCertain = result?.findings?.some(finding => finding.certain)
+  const failure = plan?.problem || isCertain ? undefined : check?.problems.find(problem => !problem.warning)
+  const findings = failure ? [] : (result?.findings ?? [])
   const exposed = (plan?.tables ?? []).flatMap(({ table, unmasked_columns = [] }) => unmasked_columns.map(name => `${table}.${name}`))
   return (
     <>
@@ -45,6 +48,17 @@ export function Warnings({ trial: { job, result, check } }: { trial: Trial }) {
           <p className="refusal">{failure.message}</p>
         </Warning>
       )}
+      {findings.map(({ message, statement, certain }) => (
+        <Warning key={message} icon={TriangleAlertIcon} title={t(certain ? 'wouldFail' : 'mayFail')}>
+          <p className="refusal">{message}</p>
+          {statement && <Command text={`${statement};`} />}
+        </Warning>
+      ))}
+      {plan?.guarantees?.map(({ sink, exactly_once, reason }) => (
+        <Warning key={sink + reason} icon={TriangleAlertIcon} title={t(exactly_once ? 'nowExactlyOnce' : 'nowAtLeastOnce', { sink })}>
+          <p>{t('because', { reason })}</p>
+        </Warning>
+      ))}
       {histories.length > 0 && (
         <Warning icon={TriangleAlertIcon} title={t('oldValues')}>
           {histories.map(history => (

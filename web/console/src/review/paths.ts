@@ -10,6 +10,8 @@ export interface Proposal {
   settings?: Partial<SavedRequest>
   /** The earlier version whose file this is. Its secrets are restored with it. */
   restores?: number
+  /** The file is refused if a run would fail at a target. */
+  requireReady?: boolean
   /** Called once the file is saved. */
   done?: () => void
 }

@@ -31,7 +31,7 @@ function summaryOf(tables: readonly TableChange[], t: Translate): string {
 }
 
 function leadOf({ job, result, check }: Trial, t: Translate): string {
-  const hasErrors = check?.problems.some(problem => !problem.warning)
+  const hasErrors = !!result?.findings?.length || check?.problems.some(problem => !problem.warning)
   if (!result?.new_version || hasErrors || result.plan?.compared === false) return t('notSavedYet')
   const values = { version: result.new_version, job: result.name }
   if (!result.starts || !isRunning(job) || !job?.last_version) return t('passed', values)

@@ -37,7 +37,7 @@ async function dryRun(request: SavedRequest): Promise<Pick<Trial, 'result' | 're
 async function tryOut(proposal: Proposal, apply: Apply): Promise<Trial> {
   const { name, version, file, restores } = proposal
   const job = version ? await get('/saved-jobs/{name}', { params: { path: { name } } }) : undefined
-  const request = { ...requestOf(proposal), if_version: job?.version ?? 0, compare: true }
+  const request = { ...requestOf(proposal), if_version: job?.version ?? 0, compare: true, require_ready: proposal.requireReady }
   const isApplied = (job?.last_version ?? job?.version) === job?.version
   const restartsNeedlessly = apply === 'resume' && !restores && file.text === job?.text && isApplied
   if (hasPosition(job) && !restartsNeedlessly) request.apply = apply
