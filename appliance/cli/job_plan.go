@@ -73,6 +73,7 @@ func printPresentPlan(ctx context.Context, t *terminal, p clusterTarget, r saved
 	if err := ask(ctx, t, p, api.MethodSavedSave, r, &result); err != nil {
 		return withCode(err)
 	}
+	printFindings(t, result)
 	return printPlan(t, jobPlan{result.Name, result.Plan, result.Location}, output)
 }
 
@@ -107,6 +108,20 @@ func printPlan(t *terminal, p jobPlan, output string) error {
 		return nil
 	}
 	return printReview(t, p.Name, p.Plan)
+}
+
+// printFindings warns of the problems that the next run of a job may meet.
+func printFindings(t *terminal, r savedjob.Result) {
+	for _, f := range r.Findings {
+		outcome := "may fail"
+		if f.Certain {
+			outcome = "would fail now"
+		}
+		fmt.Fprintf(t.err, "warning: job %s %s: %s\n", printable(r.Name), outcome, withoutControls(strings.ReplaceAll(f.Message, "\n", "; ")))
+		if f.Statement != "" {
+			fmt.Fprintf(t.err, "  help: %s\n", withoutControls(f.Statement))
+		}
+	}
 }
 
 // printLocation says on which node a job with local files runs.
@@ -145,6 +160,9 @@ func printReview(t *terminal, job string, r *savedjob.Review) error {
 		if remark := remarkOf(table); remark != "" {
 			fmt.Fprintf(t.out, "\n%s: %s\n", printable(table.Table), withoutControls(remark))
 		}
+	}
+	for _, g := range r.Guarantees {
+		fmt.Fprintf(t.out, "\nThe guarantee for %s becomes %s: %s.\n", printable(g.Sink), guaranteeName(g.ExactlyOnce), g.Reason)
 	}
 	for _, warning := range r.Warnings {
 		fmt.Fprintf(t.out, "\n%s\n", withoutControls(warning))

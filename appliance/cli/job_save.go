@@ -127,6 +127,7 @@ func printChanges(t *terminal, results []savedjob.Result, output string) error {
 		return []any{r.Name, r.Change, triggerText(r.Job), next}
 	})
 	for _, r := range results {
+		printFindings(t, r)
 		if r.Plan != nil && output != "json" {
 			fmt.Fprintln(t.out)
 			err = errors.Join(err, printReview(t, r.Name, r.Plan))

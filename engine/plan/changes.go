@@ -143,9 +143,11 @@ func (b *builder) checkOldValues(p *Pipeline, source plugin.ChangeSource, needs 
 		}
 		if byKey {
 			help = advice.Text(setMirror)
+			old.Statement = ""
 		}
 		const lacking = "%s needs the old value of %s, which the changes of table %s lack, so outdated rows would stay in the target"
-		b.reportMissedChanges(n.changePath, conf.Diagnostic{Code: "CFG-073", Pos: n.at, Warning: !b.env.Mirror}.Advise("%s", help).
+		problem := conf.Diagnostic{Code: "CFG-073", Pos: n.at, Warning: !b.env.Mirror, Statement: old.Statement}
+		b.reportMissedChanges(n.changePath, problem.Advise("%s", help).
 			Saying(lacking, advice.Vertex(n.action), strings.Join(names, ", "), advice.Table(n.source.Table())))
 	}
 	return nil

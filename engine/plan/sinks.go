@@ -107,7 +107,7 @@ func (b *builder) newSink(n *node, p *Pipeline, inputs []int, tables []*record.S
 		}
 		j.Replayable = replayable[sn.Replicas]
 		j.Consumed = consumed
-		j.Evolves = b.env.SchemaChanges == schemachange.Apply && !b.env.Streaming && !p.hasMasks()
+		j.Evolves = b.env.SchemaChanges == schemachange.Apply && p.MayEvolve(b.env)
 		j.Key = p.sinkKey(n, inputs, t.Table(), len(tables) == 1)
 		j.SharesTarget = targets.shares(i)
 		var onAppend func(context.Context, plugin.Task)
@@ -132,6 +132,9 @@ func (b *builder) newSink(n *node, p *Pipeline, inputs []int, tables []*record.S
 	}
 	return sn
 }
+
+// MayEvolve reports whether schema-changes = apply lets the sinks add the columns that their targets lack when a run starts.
+func (p *Pipeline) MayEvolve(env Env) bool { return !env.Streaming && !p.hasMasks() }
 
 // inputTables returns the tables that leave some vertices. Of tables with the same name, it returns the first.
 func (p *Pipeline) inputTables(inputs []int) []*record.Schema {

@@ -18,8 +18,9 @@ type ChangeSource interface {
 
 // OldRows describes deletes and old rows that are incomplete. An update that changes none of their columns has no old row.
 type OldRows struct {
-	Columns []string // that they have; the others are null
-	Help    string   // how to make them complete
+	Columns   []string // that they have; the others are null
+	Help      string   // how to make them complete
+	Statement string   // Help, if that is SQL
 }
 
 // RowFilter is a Transform that may drop rows because of their values.

@@ -142,14 +142,12 @@ func (a *API) checkJobFile(c *Call) error {
 }
 
 // tryPlan plans a job file on this node.
-func (a *API) tryPlan(ctx context.Context, file *job.File) (out TrialResult, _ error) {
-	planned, err := a.build(ctx, file)
-	var problems conf.Diagnostics
-	if err != nil && !errors.As(err, &problems) {
+func (a *API) tryPlan(ctx context.Context, file *job.File, in JobFile) (out TrialResult, _ error) {
+	planned, problems, err := a.check(ctx, file, in)
+	if err != nil {
 		return out, err
 	}
-	if err == nil {
-		problems = planned.Warnings
+	if planned != nil {
 		out.Plan = describePlan(ctx, planned)
 	}
 	for _, p := range problems {
@@ -175,8 +173,8 @@ func problemOf(p conf.Diagnostic) JobProblem {
 		HelpParts:     p.HelpParts,
 	}
 	out.EndColumn = max(p.Pos.EndCol, out.Column+1)
-	if near, ok := strings.CutPrefix(p.Label, "did you mean "); ok {
-		out.Fix = &Fix{Text: strings.Trim(strings.TrimSuffix(near, "?"), `"`)}
+	if near := p.Suggestion(); near != "" {
+		out.Fix = &Fix{Text: near}
 	}
 	return out
 }

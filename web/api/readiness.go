@@ -2,14 +2,14 @@ package api
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"strings"
 
-	"seikan/engine/foundation/lazyregexp"
+	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/secret"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/job"
+	"seikan/engine/manage/savedjob"
 	"seikan/engine/manage/submit"
 	"seikan/engine/manage/wording"
 	"seikan/engine/plan"
@@ -27,7 +27,7 @@ var CheckReadiness = Operation{
 
 // Readiness says whether the systems of a job are ready for it.
 type Readiness struct {
-	Planned  bool                    `json:"planned"`  // false: a check or a finding keeps the job from running
+	Planned  bool                    `json:"planned"`  // if true, a finding may still keep the job from running
 	Checks   []readiness.ServerCheck `json:"checks"`   // of the source's server, for change data capture
 	Findings []Finding               `json:"findings"` // the problems that Checks does not have
 	Targets  []TargetState           `json:"targets"`  // empty unless the job is planned
@@ -40,6 +40,7 @@ type Finding struct {
 	Message   string `json:"message"`
 	Advice    string `json:"advice,omitempty"`
 	Statement string `json:"statement,omitempty"` // solves the problem
+	Evolvable bool   `json:"evolvable,omitempty"` // the choice schema_changes = apply solves the problem
 }
 
 // TargetState is a table of the source with one of its targets.
@@ -59,6 +60,7 @@ func (a *API) checkReadiness(c *Call) error {
 	if err := c.jobBody(&in); err != nil {
 		return err
 	}
+	in.Variables = savedjob.WithStart(in.Variables, a.now().UTC())
 	file, err := a.parse(c.ctx(), &in, job.Options{Specs: submit.Specs})
 	if err != nil {
 		return wrongFile(err)
@@ -78,39 +80,41 @@ func unready(why string) *Readiness {
 // tryReadiness checks the systems of a job from this node.
 func (a *API) tryReadiness(ctx context.Context, file *job.File, t Trial) (TrialResult, error) {
 	ctx, checklist := readiness.WithChecklist(ctx)
-	planned, err := a.build(ctx, file)
-	var problems conf.Diagnostics
-	if err != nil && !errors.As(err, &problems) {
+	planned, problems, err := a.check(ctx, file, t.File)
+	if err != nil {
 		return TrialResult{}, err
 	}
-	out := Readiness{Planned: err == nil, Checks: checklist.Checks(), Findings: []Finding{}, Targets: []TargetState{}}
+	out := Readiness{Planned: planned != nil, Checks: checklist.Checks(), Findings: []Finding{}, Targets: []TargetState{}}
 	if out.Planned {
-		problems = planned.Warnings
 		out.Targets = examineTargets(ctx, planned)
 	}
 	for _, p := range problems {
-		if finding, ok := findingOf(p, out.Checks, consoleWording(t.Language)); ok {
-			out.Findings = append(out.Findings, finding)
+		hasGrants := func(t TargetState) bool { return len(t.Grants) > 0 && strings.Join(t.Grants, "; ") == p.Statement }
+		finding, ok := findingOf(p, out.Checks, consoleWording(t.Language))
+		if !ok || slices.ContainsFunc(out.Targets, hasGrants) {
+			continue
 		}
+		finding.Evolvable = out.Planned && messageOf(p).Advises(advice.Evolve) && planned.Pipelines[0].MayEvolve(planned.Env)
+		out.Findings = append(out.Findings, finding)
 	}
 	return TrialResult{Readiness: &out}, nil
 }
 
-// helpStatement finds complete SQL at the start of a help or after a colon. The words that follow it are in lower case.
-var helpStatement = lazyregexp.New(`(?:^|: )((?:ALTER|CREATE|GRANT|SET GLOBAL) [^…]*?)(?:$|; [a-z]|, and )`)
+// aboutSpelling are the codes of the warnings about how a file writes an option.
+var aboutSpelling = []string{"CFG-010", "CFG-011", "CFG-013"}
 
 // findingOf words a diagnostic. It returns false if a check says the same, or for a warning that only concerns the file.
 func findingOf(p conf.Diagnostic, checks []readiness.ServerCheck, w reworder) (Finding, bool) {
 	message := wording.Brief(messageOf(p))
-	concernsFile := p.Warning && strings.HasPrefix(message.Error(), `option "`)
-	solves := func(c readiness.ServerCheck) bool { return c.Statement != "" && strings.Contains(p.Help, c.Statement) }
+	concernsFile := p.Warning && slices.Contains(aboutSpelling, p.Code)
+	solves := func(c readiness.ServerCheck) bool { return c.Statement != "" && c.Statement == p.Statement }
 	if slices.ContainsFunc(checks, solves) || concernsFile {
 		return Finding{}, false
 	}
 	section, _, _ := strings.Cut(p.Plugin, "/")
 	out := Finding{Warning: p.Warning, Section: section, Message: w.render(message, ""), Advice: w.render(helpOf(p), "")}
-	if found := helpStatement.FindStringSubmatch(p.Help); found != nil {
-		out.Statement = found[1]
+	if p.Statement != "" { // it is shown apart
+		out.Statement = p.Statement
 		out.Advice = strings.Trim(strings.Replace(out.Advice, out.Statement, "", 1), ";, ")
 	}
 	return out, true

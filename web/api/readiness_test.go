@@ -21,14 +21,14 @@ func TestFindingsHaveStatementsAndNameNoOption(t *testing.T) {
 	} {
 		want.Section = "source"
 		want.Message = "it is wrong"
-		p := conf.Diagnostic{Plugin: "source/Postgres-CDC", Help: help}.
+		p := conf.Diagnostic{Plugin: "source/Postgres-CDC", Help: help, Statement: want.Statement}.
 			Saying("option %q of %s: %s", "username", "source Postgres-CDC", advice.New("it is wrong"))
 		if got, _ := findingOf(p, nil, english); got != want {
 			t.Errorf("%s: got %+v, want %+v", help, got, want)
 		}
 	}
 	checks := []readiness.ServerCheck{{Code: "log_access", Statement: "ALTER ROLE etl REPLICATION"}}
-	if got, ok := findingOf(conf.Diagnostic{Help: "ALTER ROLE etl REPLICATION"}, checks, english); ok {
+	if got, ok := findingOf(conf.Diagnostic{Statement: "ALTER ROLE etl REPLICATION"}, checks, english); ok {
 		t.Errorf("a check is repeated as %+v", got)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/job"
 	"seikan/engine/manage/jobgen"
+	"seikan/engine/manage/savedjob"
 	"seikan/engine/manage/submit"
 	"seikan/engine/plan"
 	"seikan/engine/plugin"
@@ -97,6 +98,7 @@ func (a *API) samplePlan(ctx context.Context, from jobgen.Endpoint, in SampleReq
 		}
 		sampled = &JobFile{Text: text, Format: "hocon"}
 	}
+	sampled.Variables = savedjob.WithStart(sampled.Variables, a.now().UTC())
 	file, err := a.parse(ctx, sampled, job.Options{Specs: submit.Specs})
 	if err != nil {
 		return nil, nil, err

@@ -72,7 +72,7 @@ func (a *API) tryHere(ctx context.Context, file *job.File, t Trial) (TrialResult
 	defer done()
 	switch t.Kind {
 	case trialPlan:
-		return a.tryPlan(ctx, file)
+		return a.tryPlan(ctx, file, t.File)
 	case trialPreview:
 		return a.tryPreview(ctx, file, t)
 	case trialReadiness:

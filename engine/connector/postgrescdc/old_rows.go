@@ -34,7 +34,8 @@ WHERE c.relreplident <> 'f' ORDER BY w.n, p.root DESC, c.oid`
 			if err := rows.Scan(&n, &name, &columns); err != nil {
 				return db.conn.Failed(err, ask)
 			}
-			out[tables[n].Table()] = plugin.OldRows{Columns: strings.Split(columns, "\n"), Help: "ALTER TABLE " + name + " REPLICA IDENTITY FULL"}
+			setFull := "ALTER TABLE " + name + " REPLICA IDENTITY FULL"
+			out[tables[n].Table()] = plugin.OldRows{Columns: strings.Split(columns, "\n"), Help: setFull, Statement: setFull}
 		}
 		return db.conn.Failed(rows.Err(), ask)
 	})

@@ -51,10 +51,12 @@ func TestAParameterStaysOutOfConnectionsAndSecrets(t *testing.T) {
 		{Key: "config", Type: option.Map, Group: option.Connection},
 		{Key: "tables", Type: option.Objects, PerTable: true},
 		{Key: "query"},
+		{Key: "path", Group: option.Connection, PerJob: true, Path: true},
 	}}
 	for block, want := range map[string]string{
 		`query = "a = '${p}'"`:          "",
 		`tables = [{ query = "${p}" }]`: "",
+		`path = "/data/${p}"`:           "",
 		`url = "http://${p}/"`:          "connection option",
 		`base-url = "${p}"`:             "connection option",
 		`config { servers = "${p}" }`:   "connection option",

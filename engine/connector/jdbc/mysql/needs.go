@@ -88,12 +88,13 @@ func (d server) MissingGrants(ctx context.Context, conn *sql.Conn, path record.T
 // and DROP when it prepares a statement.
 func (d server) heldPrivileges(ctx context.Context, conn *sql.Conn) (map[string]bool, error) {
 	held := map[string]bool{}
-	err := dialect.Scan(ctx, conn, d, "SHOW GRANTS", func(row []any) {
-		list, _, _ := strings.Cut(strings.TrimPrefix(fmt.Sprintf("%s", row[0]), "GRANT "), " ON ")
+	grants, err := d.ownGrants(ctx, conn)
+	for _, grant := range grants {
+		list, _, _ := strings.Cut(strings.TrimPrefix(grant, "GRANT "), " ON ")
 		for privilege := range strings.SplitSeq(list, ",") {
 			name, _, _ := strings.Cut(privilege, "(")
 			held[strings.TrimSpace(name)] = true
 		}
-	})
+	}
 	return held, err
 }
