@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"slices"
 	"strings"
 	"unicode"
 
@@ -28,8 +29,8 @@ func checkCommand(t *terminal) *cobra.Command {
 		Use:   "check FILE",
 		Short: "Check a job file and show what it would do",
 		Long: "Check reports all problems of a job file at once. For a valid file it prints the pipelines, the schema at each edge and\n" +
-			"the guarantee of each sink. It connects to sources and sinks to learn their schemas, and writes nothing.\n\n" +
-			"Exit codes: 0 valid, 1 the sample could not be read, 3 invalid, or a database cannot be reached.",
+			"the guarantee of each sink. It examines sources and targets as a run does, and writes nothing.\n\n" +
+			"Exit codes: 0 valid, 1 the sample could not be read, 3 invalid, a run would fail, or a database cannot be reached.",
 		Example: "  seikan check job.conf -i date=2024-01-31\n  seikan check job.conf --sample 5",
 		Args:    exactlyOne("a job file"),
 		RunE: func(c *cobra.Command, args []string) error {
@@ -60,16 +61,13 @@ func checkFile(ctx context.Context, t *terminal, path string, variables []string
 
 func checkDraft(ctx context.Context, t *terminal, service *jobs.Service, draft jobs.Draft, path string, sample int) error {
 	file := draft.File
-	p, err := service.Plan(ctx, draft)
-	if err == nil {
-		err = errors.Join(p.RefusedDeletions(ctx)...)
-	}
+	p, ofTargets, err := service.Check(ctx, draft)
 	if err != nil {
 		t.show(err, submit.Excerpts(file))
 		return coded{code: exitConfig}
 	}
-	if len(p.Warnings) > 0 {
-		t.show(p.Warnings, submit.Excerpts(file))
+	if problems := slices.Concat(p.Warnings, ofTargets); len(problems) > 0 {
+		t.show(problems, submit.Excerpts(file))
 	}
 	for _, pipeline := range p.Pipelines {
 		describe(ctx, t.out, pipeline)
@@ -79,6 +77,10 @@ func checkDraft(ctx context.Context, t *terminal, service *jobs.Service, draft j
 				return coded{code: exitFailed}
 			}
 		}
+	}
+	if ofTargets.Err() != nil {
+		fmt.Fprintf(t.err, "%s would fail; see the errors above.\n", path)
+		return coded{code: exitConfig}
 	}
 	fmt.Fprintf(t.out, "%s is valid.\n", path)
 	return nil
@@ -100,11 +102,7 @@ func describe(ctx context.Context, w io.Writer, p *plan.Pipeline) {
 	for _, s := range p.Sinks {
 		fmt.Fprintf(w, "  %s <- %s\n", s.Action, strings.Join(inputs(p, s.Inputs), ", "))
 		d := p.Deliver(s)
-		word := "at-least-once"
-		if d.ExactlyOnce {
-			word = "exactly-once"
-		}
-		fmt.Fprintf(w, "      guarantee: %s: %s\n", word, d.Reason)
+		fmt.Fprintf(w, "      guarantee: %s: %s\n", guaranteeName(d.ExactlyOnce), d.Reason)
 		for _, explanation := range s.DeletesFirst(ctx) {
 			fmt.Fprintf(w, "      deletes first: %s\n", withoutControls(explanation))
 		}
@@ -115,6 +113,13 @@ func describe(ctx context.Context, w io.Writer, p *plan.Pipeline) {
 			}
 		}
 	}
+}
+
+func guaranteeName(exactlyOnce bool) string {
+	if exactlyOnce {
+		return "exactly-once"
+	}
+	return "at-least-once"
 }
 
 // printable replaces control characters, which could steer the terminal, and shortens long values.

@@ -48,6 +48,8 @@ type Draft struct {
 	// NeedsTargets is plugin.Job.NeedsTargets.
 	NeedsTargets bool
 	Log          *slog.Logger // may be nil
+
+	checked bool // see plugin.Job.Checked
 }
 
 // Plan plans a file as a new run of it would be planned now, and records nothing. The error is conf.Diagnostics if the file is wrong.
@@ -58,6 +60,7 @@ func (s *Service) Plan(ctx context.Context, d Draft) (*plan.Plan, error) {
 	}
 	common.File = d.Path
 	common.NeedsTargets = d.NeedsTargets
+	common.Checked = d.checked
 	if s.State != nil {
 		named := common // plugins get no Identity, because they must not claim anything for a draft
 		named.Identity = func(ctx context.Context) (string, error) { return s.identityOfDraft(ctx, d) }
@@ -140,6 +143,7 @@ func (s *Service) PlanVersion(ctx context.Context, row state.Job) (p *plan.Plan,
 	if err != nil {
 		return nil, err
 	}
+	common.Checked = true
 	ctx, cancel := context.WithTimeout(ctx, savedjob.PlanWithin)
 	defer cancel()
 	err = fault.CatchPanic(s.Log, func() (err error) {

@@ -18,7 +18,6 @@ import (
 	"seikan/engine/plugin/readiness"
 	"seikan/engine/runtime/account"
 	"seikan/engine/runtime/fault"
-	"seikan/engine/runtime/revision"
 )
 
 // Past is what a run takes over from earlier runs. The zero Past is that of a new job.
@@ -71,7 +70,7 @@ func (past Past) targets(p *plan.Plan, pipeline *plan.Pipeline) (prepared, alter
 		for k, target := range pipeline.Targets(t.Name) {
 			table := &pipeline.Sinks[target.Sink].Tables[target.Table]
 			was, continues := change.Predecessor(old[t.Name], t.Routes[k])
-			reshaped := continues && revision.Reshaped(was, t.Routes[k])
+			reshaped := continues && was.Digests[change.Columns] != t.Routes[k].Digests[change.Columns]
 			prepared[table] = prepared[table] || (past.Resumes && continues)
 			altered[table] = altered[table] || past.StartsOver || reshaped || drifted[t.Name]
 		}
