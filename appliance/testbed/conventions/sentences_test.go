@@ -16,8 +16,6 @@ var (
 // searchesSentences are the files that have nothing but the text, with the reason.
 var searchesSentences = map[string]string{
 	"engine/connector/jdbc/schema/omitted.go": "refused definitions are stored in the target as text",
-	"web/api/checkfile.go":                    "connectors give the suggestion of a diagnostic as text",
-	"web/api/readiness.go":                    "connectors give the statement of a help as text",
 }
 
 // TestSentencesAreNotSearched keeps the wording of causes and advice from becoming a protocol.

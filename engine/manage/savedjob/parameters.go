@@ -216,8 +216,10 @@ func misplaced(file *job.File, ref string) string {
 	return ""
 }
 
-// namesData reports whether an option of the group Connection chooses files or tables, and not the server that gets the secrets.
-func namesData(o *option.Option) bool { return o.PerJob && (o.Path || o.PerTable) }
+// namesData reports whether an option of the group Connection chooses files, and not the server that gets the secrets.
+func namesData(o option.Option) bool {
+	return o.PerJob && (o.Path || slices.ContainsFunc(o.Fields, namesData))
+}
 
 // structuralKeys are the options that choose a plugin, its connection or its place in the job.
 var structuralKeys = []string{
@@ -233,7 +235,7 @@ func misplacedIn(spec *option.Spec, v, shown *conf.Node, key, ref string) string
 	switch {
 	case v.Kind != shown.Kind || v.Text != shown.Text:
 		return fmt.Sprintf("the secret option %q", key)
-	case o != nil && o.Group == option.Connection && !namesData(o):
+	case o != nil && o.Group == option.Connection && !namesData(*o):
 		return fmt.Sprintf("the connection option %q", key)
 	case slices.Contains(structuralKeys, key):
 		return fmt.Sprintf("the option %q", key)

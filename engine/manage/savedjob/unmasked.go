@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"seikan/db/state"
 	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/change"
 	"seikan/engine/plan"

@@ -63,7 +63,7 @@ func (past Past) targets(p *plan.Plan, pipeline *plan.Pipeline) (prepared, alter
 		old[t.Name] = t
 	}
 	drifted := map[string]bool{}
-	for _, d := range driftsOf(pipeline) {
+	for _, d := range pipeline.Drifts() {
 		drifted[d.Source.Table()] = d.Applied != nil && len(d.Applied.Changes) > 0
 	}
 	for _, t := range p.VersionOf(pipeline).Tables {

@@ -44,7 +44,7 @@ func (w *writer) joinTable(ctx context.Context, t *tableWriter, formerName strin
 	if info, err := w.d.Describe(ctx, w.conn, s.Path); err != nil || info != nil {
 		return err
 	}
-	if err := s.alone().prepareDefinitions(ctx, w.conn, w.task.Report); err != nil {
+	if err := s.alone().prepareDefinitions(ctx, w.conn, w.task); err != nil {
 		return err
 	}
 	p := &preparation{d: w.d, conn: w.conn, task: w.task, allowed: ctx.Err}
