@@ -105,7 +105,8 @@ type Job struct {
 	// NeedsTargets indicates that a check fails if a sink cannot reach its target. Otherwise, the job waits for it when
 	// it runs.
 	NeedsTargets bool
-	// Checked indicates that the plan is for a check or a review, which tests the connections of the sinks if a source fails.
+	// Checked indicates that the plan is for a check or a review. A source then tests what only its readers would find out, and the
+	// plan tests the connections of the sinks if a source fails.
 	Checked bool
 	// OldTypes indicates that the job continues what a release with format 1 began to write: computed columns keep
 	// their types.

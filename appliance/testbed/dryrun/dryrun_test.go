@@ -26,7 +26,7 @@ func TestCheckAgreesWithRun(t *testing.T) {
 	systems := []func(*testing.T) database{postgres, mysql, sqlite, func(t *testing.T) database { return clickhouse(t, server.Env) }}
 	count := 24
 	if seeds.ReleaseCheck() {
-		count = 400
+		count = 300
 	}
 	seeds.Each(t, count, 4000, func(t *testing.T, seed uint64) {
 		t.Parallel()

@@ -3,9 +3,12 @@
 package dryrun
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
+	"io"
 	"net/http"
+	"net/http/cookiejar"
 	"os"
 	"path/filepath"
 	"strings"
@@ -22,6 +25,7 @@ import (
 type site struct {
 	*testing.T
 	cluster        *testbed.Cluster
+	client         *http.Client // signed in as an admin
 	source, target string
 }
 
@@ -39,7 +43,19 @@ func (s site) try(path string, body, answer any) error {
 	if err != nil {
 		s.Fatal(err)
 	}
-	return s.cluster.Nodes[0].REST(http.MethodPost, "/api/v1"+path, string(text), answer)
+	url := fmt.Sprintf("http://127.0.0.1:%d/api/v1%s", s.cluster.Nodes[0].Home.HTTP, path)
+	response, err := s.client.Post(url, "application/json", bytes.NewReader(text))
+	if err != nil {
+		return err
+	}
+	defer response.Body.Close()
+	if text, err = io.ReadAll(response.Body); err != nil {
+		return err
+	}
+	if response.StatusCode != http.StatusOK {
+		return fmt.Errorf("%s: %s: %s", path, response.Status, text)
+	}
+	return json.Unmarshal(text, answer)
 }
 
 func post[T any](s site, path string, body any) (answer T) {
@@ -74,9 +90,24 @@ func (s site) file(text string) string {
 	return path
 }
 
+// signIn creates the first admin.
+func signIn(t *testing.T, cluster *testbed.Cluster) *http.Client {
+	jar, err := cookiejar.New(nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := site{T: t, cluster: cluster, client: &http.Client{Jar: jar}}
+	const link = "setup?token="
+	cluster.Nodes[0].WaitLogged(link)
+	_, rest, _ := strings.Cut(cluster.Nodes[0].Log(), link)
+	post[any](s, "/setup", map[string]string{"token": strings.Fields(rest)[0], "name": "ana", "password": "correct horse"})
+	return s.client
+}
+
 func TestSavedJobsAreCheckedAsTheyRun(t *testing.T) {
 	t.Parallel()
 	cluster := testbed.StartCluster(t, 1, testbed.Options{Programs: []string{testbed.Seikan(t)}})
+	client := signIn(t, cluster)
 	for name, test := range map[string]func(site){
 		"warns_or_blocks": site.warnsOrBlocks,
 		"altered_first":   site.alteredFirst,
@@ -87,7 +118,7 @@ func TestSavedJobsAreCheckedAsTheyRun(t *testing.T) {
 		cluster.Subtest(t, name, func(t *testing.T) {
 			source := jdbctest.PostgresDB(t, "CREATE TABLE a (id int PRIMARY KEY, day date, added text)", "CREATE TABLE b (LIKE a INCLUDING ALL)",
 				"INSERT INTO a VALUES (1, '2020-01-01', 'x')")
-			test(site{t, cluster, source, jdbctest.PostgresDB(t, "CREATE TABLE a (id int PRIMARY KEY, day date)")})
+			test(site{t, cluster, client, source, jdbctest.PostgresDB(t, "CREATE TABLE a (id int PRIMARY KEY, day date)")})
 		})
 	}
 }

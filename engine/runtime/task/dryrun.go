@@ -70,7 +70,9 @@ func (past Past) targets(p *plan.Plan, pipeline *plan.Pipeline) (prepared, alter
 		for k, target := range pipeline.Targets(t.Name) {
 			table := &pipeline.Sinks[target.Sink].Tables[target.Table]
 			was, continues := change.Predecessor(old[t.Name], t.Routes[k])
-			reshaped := continues && was.Digests[change.Columns] != t.Routes[k].Digests[change.Columns]
+			reshaped := continues && slices.ContainsFunc(change.Aspects, func(a change.Aspect) bool {
+				return a != change.Filter && a != change.Cursor && a != change.Target && was.Digests[a] != t.Routes[k].Digests[a]
+			})
 			prepared[table] = prepared[table] || (past.Resumes && continues)
 			altered[table] = altered[table] || past.StartsOver || reshaped || drifted[t.Name]
 		}

@@ -77,6 +77,15 @@ test('New job says what is missing, keeps its choices, and asks before it replac
   await click(page, 'Check again')
   await page.getByText('1 new table, 1 existing').waitFor()
 
+  target.psql('ALTER TABLE copy.items RENAME name TO label')
+  await page.getByRole('radio', { name: /^Replace/ }).check()
+  await page.getByText(/ALTER TABLE .*items.* ADD/).waitFor()
+  await blocked('Fix 1 problem to continue')
+  await page.getByRole('button', { name: /^Add missing columns/ }).waitFor()
+  target.psql('ALTER TABLE copy.items RENAME label TO name')
+  await click(page, 'Check again')
+  await page.getByText('1 new table, 1 existing').waitFor()
+
   const notes = page.getByLabel('Target of public.notes')
   await notes.fill('items')
   await notes.press('Enter')

@@ -28,12 +28,13 @@ func (s *Table) planEvolution(
 		return nil, nil, err
 	}
 	columns := slices.Clone(info.Schema.Columns)
+	steps := s.steps(info)
 	for i, c := range s.Input.Columns {
 		isMissing := s.StoredColumn(info, i) == nil
 		if !isMissing && !widens {
 			continue
 		}
-		statements, err := s.evolution(ctx, conn, info, i, known)
+		statements, err := s.evolution(ctx, conn, info, steps[i], known)
 		if err != nil {
 			return nil, nil, advice.Errorf("change column %s: %w", advice.Column(s.Columns[i]), err)
 		}

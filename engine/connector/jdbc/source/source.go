@@ -67,7 +67,9 @@ func New(ctx context.Context, job plugin.Job, opts *option.Values) (plugin.Sourc
 	s := &Source{dialect: d, config: c, splitting: splittingOf(opts), snapshot: snapshot && job.ID != ""} // a check reads only a few rows
 	s.rowLimit = job.RowLimit
 	s.splitting.parallelism = int64(max(job.Parallelism, 1))
-	err = s.describe(ctx, conn, job, opts)
+	if err = s.describe(ctx, conn, job, opts); err == nil && job.Checked {
+		err = s.checkReadable(ctx, conn)
+	}
 	if err = errors.Join(err, connection.Release(conn, err == nil && !s.hasOwnQuery()), db.Close()); err != nil {
 		return nil, err
 	}
@@ -78,6 +80,23 @@ func New(ctx context.Context, job plugin.Job, opts *option.Values) (plugin.Sourc
 		s.preferred = &preferredSnapshot{}
 	}
 	return s, nil
+}
+
+// checkReadable fails if the user may not read a table. A catalog also describes such tables.
+func (s *Source) checkReadable(ctx context.Context, conn *sql.Conn) error {
+	d := s.dialect.Abilities().Native
+	if d == nil || !s.config.OnServer() {
+		return nil
+	}
+	for _, t := range s.tables {
+		if t.info == nil { // the server has accepted the query
+			continue
+		}
+		if err := d.CheckStatement(ctx, conn, "SELECT 1 FROM "+s.dialect.Table(t.path)); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // describe finds the tables and decides with which types their columns are read.
