@@ -1,6 +1,7 @@
 package plan_test
 
 import (
+	"strings"
 	"testing"
 
 	"seikan/engine/plan"
@@ -40,6 +41,9 @@ func TestLedgerOfALiveTableNeedsOneWriter(t *testing.T) {
 		}
 		if got := p.ExactlyOnce(); got != c.want {
 			t.Errorf("%s: exactly once is %v", name, got)
+		}
+		if reason := p.Explain(c.sinks[0]).Reason; strings.Contains(reason, "transforms") != (c.transforms > 0 && !c.want) {
+			t.Errorf("%s: the reason is %q", name, reason)
 		}
 	}
 }

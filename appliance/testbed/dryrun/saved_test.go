@@ -143,7 +143,7 @@ func (s site) warnsOrBlocks() {
 
 // A run adds the column that its new version no longer leaves out.
 func (s site) alteredFirst() {
-	s.save(s.job("", "Filter { exclude_fields = [added] }", ""))
+	s.save(s.job("", "Filter { exclude_fields = [added] }", "is_exactly_once = false"))
 	s.run("FINISHED")
 	whole := s.job("", "", "")
 	if found := s.findings(whole, s.name()); len(found) > 0 {
@@ -154,9 +154,9 @@ func (s site) alteredFirst() {
 		s.Errorf("the review has %+v, want exactly-once delivery", changes)
 	}
 	s.run("FINISHED")
-	changes = s.save(s.job("", "Filter { exclude_fields = [added] }", "")).Plan.Guarantees
-	if len(changes) != 1 || changes[0].ExactlyOnce || !strings.Contains(changes[0].Reason, "transforms the rows") {
-		s.Errorf("the review has %+v, want the transform as the reason", changes)
+	changes = s.save(s.job("", "", "is_exactly_once = false")).Plan.Guarantees
+	if len(changes) != 1 || changes[0].ExactlyOnce || !strings.Contains(changes[0].Reason, "written again") {
+		s.Errorf("the review has %+v, want at-least-once delivery with its reason", changes)
 	}
 }
 
@@ -166,7 +166,7 @@ func (s site) resumes() {
 source { FakeSource { schema { fields { id = int } } } }
 sink { Jdbc { url = %q, generate_sink_sql = true, table = a, data_save_mode = ERROR_WHEN_DATA_EXISTS } }`, s.target)
 	post[savedjob.Result](s, "/saved-jobs", savedjob.Request{Text: text, Apply: savedjob.Later})
-	s.run("RUNNING")
+	id := s.run("RUNNING")
 	wait.For(s, "rows arrive", func() bool { return len(jdbctest.Rows(s, s.target, "SELECT id FROM a")) > 0 })
 	if found := s.findings(text+"\n# edited", s.name()); len(found) > 0 {
 		s.Errorf("Edit job finds %+v", found)
@@ -174,7 +174,10 @@ sink { Jdbc { url = %q, generate_sink_sql = true, table = a, data_save_mode = ER
 	if found := s.findings(text, ""); len(found) != 1 {
 		s.Errorf("New job finds %+v, want the rows", found)
 	}
-	post[map[string]any](s, "/saved-jobs/resumes/actions", map[string]string{"action": "pause"})
+	if err := s.cluster.Nodes[0].Savepoint(id); err != nil {
+		s.Fatal(err)
+	}
+	s.cluster.WaitStatus(id, "SAVEPOINT_DONE")
 }
 
 func (s site) parameters() {

@@ -58,23 +58,19 @@ func (past Past) targets(p *plan.Plan, pipeline *plan.Pipeline) (prepared, alter
 	if p.Dirty != nil {
 		prepared[&p.Dirty.Tables[0]] = past.Resumes
 	}
-	old := map[string]change.Table{}
-	for _, t := range past.Version.OfPipeline(pipeline.ID).Tables {
-		old[t.Name] = t
-	}
 	drifted := map[string]bool{}
 	for _, d := range pipeline.Drifts() {
 		drifted[d.Source.Table()] = d.Applied != nil && len(d.Applied.Changes) > 0
 	}
-	for _, t := range p.VersionOf(pipeline).Tables {
-		for k, target := range pipeline.Targets(t.Name) {
-			table := &pipeline.Sinks[target.Sink].Tables[target.Table]
-			was, continues := change.Predecessor(old[t.Name], t.Routes[k])
-			reshaped := continues && slices.ContainsFunc(change.Aspects, func(a change.Aspect) bool {
-				return a != change.Filter && a != change.Cursor && a != change.Target && was.Digests[a] != t.Routes[k].Digests[a]
-			})
-			prepared[table] = prepared[table] || (past.Resumes && continues)
-			altered[table] = altered[table] || past.StartsOver || reshaped || drifted[t.Name]
+	last := change.Last{Store: change.InApproval, Version: past.Version.OfPipeline(pipeline.ID)}
+	for _, steps := range change.Decide(last, p.VersionOf(pipeline), change.Run{}) {
+		if steps.Kind == change.Removed {
+			continue
+		}
+		for k, target := range pipeline.Targets(steps.Table) {
+			table, route := &pipeline.Sinks[target.Sink].Tables[target.Table], steps.Routes[k]
+			prepared[table] = prepared[table] || (past.Resumes && route.Continues)
+			altered[table] = altered[table] || past.StartsOver || route.Alter || drifted[steps.Table]
 		}
 	}
 	return prepared, altered

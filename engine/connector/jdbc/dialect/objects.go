@@ -181,4 +181,6 @@ type ObjectRelational interface {
 	// CopyLargeObjects copies the large objects that the target lacks, under the same IDs. It returns the IDs of those that the
 	// source's user may not read, and of those that have other contents in the target.
 	CopyLargeObjects(ctx context.Context, from, to *sql.Conn) (unreadable, different []string, err error)
+	// Owns reports whether a table is a stored one that the user may alter.
+	Owns(ctx context.Context, conn *sql.Conn, path record.TablePath) (bool, error)
 }

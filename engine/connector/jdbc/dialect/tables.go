@@ -66,6 +66,4 @@ type Needs struct {
 type Granter interface {
 	// MissingGrants returns the statements that add missing privileges.
 	MissingGrants(ctx context.Context, conn *sql.Conn, path record.TablePath, needs Needs) ([]string, error)
-	// Owns reports whether a table is a stored one that the user may alter.
-	Owns(ctx context.Context, conn *sql.Conn, path record.TablePath) (bool, error)
 }

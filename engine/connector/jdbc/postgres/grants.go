@@ -67,7 +67,7 @@ func (d server) MissingGrants(ctx context.Context, conn *sql.Conn, path record.T
 	return statements, err
 }
 
-// Owns implements dialect.Granter.
+// Owns implements dialect.ObjectRelational.
 func (d server) Owns(ctx context.Context, conn *sql.Conn, path record.TablePath) (owns bool, err error) {
 	const ask = "SELECT pg_has_role(relowner, 'USAGE') AND relkind IN ('r', 'p') FROM pg_class WHERE oid = $1::text::regclass"
 	err = conn.QueryRowContext(ctx, ask, d.Table(path)).Scan(&owns)

@@ -70,8 +70,8 @@ func toLocalForms(forms []shift) (out []shift) {
 // exact instants to them. It updates info. It changes nothing unless the user owns the table.
 func (s *sink) markEmptyKeys(ctx context.Context, conn *sql.Conn, info *dialect.TableInfo) error {
 	d := s.Dialect.Abilities().Commenter
-	granter := s.Dialect.Abilities().Granter
-	if d == nil || granter == nil || !s.NativeTypes || s.stages() {
+	catalog := s.Dialect.Abilities().ObjectRelational
+	if d == nil || catalog == nil || !s.NativeTypes || s.stages() {
 		return nil
 	}
 	var marked [][2]string
@@ -84,7 +84,7 @@ func (s *sink) markEmptyKeys(ctx context.Context, conn *sql.Conn, info *dialect.
 	if marked == nil {
 		return nil
 	}
-	if owns, err := granter.Owns(ctx, conn, s.Path); err != nil || !owns {
+	if owns, err := catalog.Owns(ctx, conn, s.Path); err != nil || !owns {
 		return err
 	}
 	if found, err := s.hasRows(ctx, conn); found || err != nil {
