@@ -82,7 +82,7 @@ func mysql(t *testing.T) database {
 		jdbctest.Exec(t, url, "CREATE USER "+user+" IDENTIFIED BY 'another-secret'", "GRANT DELETE ON * TO "+user)
 		t.Cleanup(func() { jdbctest.Exec(t, url, "DROP USER "+user) })
 	}
-	d.login = limitedLogin(t, url, create, "CREATE ON *", "SELECT ON *", "INSERT ON *", "UPDATE ON *", "DROP ON *", "ALTER ON *")
+	d.login = limitedLogin(t, url, create, "CREATE ON *", "SELECT ON *", "INSERT ON *", "UPDATE ON *", "DROP ON *", "ALTER, LOCK TABLES ON *")
 	return d
 }
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"seikan/engine/foundation/advice"
+	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/foundation/retry"
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/option"
@@ -100,6 +101,9 @@ type Granter interface {
 	MissingGrants(ctx context.Context, s *Sink, plan savemode.Plan) ([]string, error)
 }
 
+// redefining matches the statements that may give a table columns.
+var redefining = lazyregexp.New(`(?i)\b(ADD|ATTACH|CREATE|EXCHANGE|MODIFY|RENAME|REPLACE|SWAP)\b`)
+
 // tryWriting fails if the steps of a plan, which a dry run has left out, or the writer would fail.
 func (s *Sink) tryWriting(ctx context.Context, task plugin.Task, plan savemode.Plan) error {
 	if server, ok := s.Server.(Granter); ok {
@@ -111,7 +115,8 @@ func (s *Sink) tryWriting(ctx context.Context, task plugin.Task, plan savemode.P
 	if plan.Creates() {
 		return s.checkWritable(nil)
 	}
-	if task.Redefined || plan.Data == savemode.RunCustomSQL { // the writer may find another definition
+	redefinedBySQL := plan.Data == savemode.RunCustomSQL && redefining.MatchString(s.Options.String("custom_sql"))
+	if task.Redefined || redefinedBySQL { // the writer may find another definition
 		return nil
 	}
 	stored, err := s.describe(ctx)

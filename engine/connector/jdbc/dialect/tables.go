@@ -53,6 +53,7 @@ const OwnTablesInJobs = `(^|\.)(seikan_ledger|` + IncompleteList + `|` + Markers
 
 // Needs is what a job does in a database besides creating a missing table and inserting into it.
 type Needs struct {
+	Reading       bool   // it looks for rows, even in a new target
 	Insert        string // the statement that writes one row
 	Creating      bool   // it creates the missing target
 	Altering      bool   // it adds or widens columns

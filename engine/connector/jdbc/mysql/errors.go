@@ -107,7 +107,9 @@ func isMissingTable(err error) bool {
 
 // MayCreate implements dialect.Transactions. The server checks privileges when it prepares a statement.
 func (d family) MayCreate(ctx context.Context, conn *sql.Conn, table string) error {
-	for _, statement := range []string{"CREATE TABLE " + d.Quote(table) + " (attempt BIGINT)", "UPDATE " + d.Quote(table) + " SET attempt = 0"} {
+	name := d.Quote(table)
+	uses := []string{"CREATE TABLE " + name + " (attempt BIGINT)", "UPDATE " + name + " SET attempt = 0", "SELECT attempt FROM " + name}
+	for _, statement := range uses {
 		_, err := conn.ExecContext(ctx, "PREPARE seikan FROM '"+strings.ReplaceAll(statement, "'", "''")+"'")
 		var e *mysql.MySQLError
 		if err != nil && !(errors.As(err, &e) && slices.Contains([]uint16{1050, 1146, 1295}, e.Number)) { // it exists, does not exist yet, or the server cannot tell

@@ -41,10 +41,12 @@ func (d server) CheckStatement(ctx context.Context, conn *sql.Conn, statement st
 
 // MissingGrants returns the statement without which the user cannot write a table as a job with these needs does.
 func (d server) MissingGrants(ctx context.Context, conn *sql.Conn, path record.TablePath, needs dialect.Needs) ([]string, error) {
-	held, err := d.heldPrivileges(ctx, conn)
+	grants, err := d.ownGrants(ctx, conn)
 	if err != nil {
 		return nil, err
 	}
+	held := heldPrivileges(grants)
+	database := cmp.Or(path.Database, path.Schema, d.target.Database)
 	var missing []string
 	need := func(applies bool, privileges ...string) {
 		for _, privilege := range privileges {
@@ -54,6 +56,8 @@ func (d server) MissingGrants(ctx context.Context, conn *sql.Conn, path record.T
 		}
 	}
 	need(needs.Staging, "SELECT", "CREATE", "DROP")
+	need(needs.Staging && !needs.Dropping && !seesDependents(grants, database), "DELETE", "LOCK TABLES") // see swapIn
+	need(needs.Reading || needs.DefaultSchema, "SELECT")
 	need(needs.Dropping, "DROP")
 	need(needs.Altering || (needs.Staging && needs.Dropping), "ALTER")
 	if refusalOf(ctx, conn, needs.Insert, unprivilegedErrors) != nil {
@@ -79,16 +83,15 @@ func (d server) MissingGrants(ctx context.Context, conn *sql.Conn, path record.T
 	if needs.Staging || needs.Creating { // a table that does not exist cannot be named
 		object = "*"
 	}
-	database := d.Quote(cmp.Or(path.Database, path.Schema, d.target.Database))
 	slices.Sort(missing)
-	return []string{fmt.Sprintf("GRANT %s ON %s.%s TO %s", strings.Join(slices.Compact(missing), ", "), database, object, grantee)}, nil
+	list := strings.Join(slices.Compact(missing), ", ")
+	return []string{fmt.Sprintf("GRANT %s ON %s.%s TO %s", list, d.Quote(database), object, grantee)}, nil
 }
 
-// heldPrivileges returns the privileges that the user or an active role has for any object. The server does not check ALTER
+// heldPrivileges returns the privileges that the lines of SHOW GRANTS give for any object. The server does not check ALTER
 // and DROP when it prepares a statement.
-func (d server) heldPrivileges(ctx context.Context, conn *sql.Conn) (map[string]bool, error) {
+func heldPrivileges(grants []string) map[string]bool {
 	held := map[string]bool{}
-	grants, err := d.ownGrants(ctx, conn)
 	for _, grant := range grants {
 		list, _, _ := strings.Cut(strings.TrimPrefix(grant, "GRANT "), " ON ")
 		for privilege := range strings.SplitSeq(list, ",") {
@@ -96,5 +99,5 @@ func (d server) heldPrivileges(ctx context.Context, conn *sql.Conn) (map[string]
 			held[strings.TrimSpace(name)] = true
 		}
 	}
-	return held, err
+	return held
 }

@@ -9,6 +9,7 @@ import (
 	"seikan/engine/connector/jdbc/connection"
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/plugin/readiness"
+	"seikan/engine/plugin/savemode"
 	"seikan/engine/record"
 )
 
@@ -73,6 +74,7 @@ func (s *sink) missingGrants(ctx context.Context, conn *sql.Conn, needs dialect.
 func (s *sink) needs(exists bool) dialect.Needs {
 	return dialect.Needs{
 		Creating:      !exists && s.modes.Creates(),
+		Reading:       s.modes.DataStep() == savemode.RequireEmpty,
 		Staging:       s.stages(),
 		Dropping:      s.modes.Recreates(),
 		Upserting:     s.Upserts() && len(s.Others()) > 0,
