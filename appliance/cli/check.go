@@ -107,7 +107,7 @@ func describe(ctx context.Context, w io.Writer, p *plan.Pipeline) {
 			fmt.Fprintf(w, "      deletes first: %s\n", withoutControls(explanation))
 		}
 		for _, t := range s.Tables {
-			if ledger, ok := t.Sink.(interface{ LedgerDDL() string }); ok && s.Guarantee == plugin.Ledger && ledger.LedgerDDL() != "" {
+			if ledger := t.LedgerSink; ledger != nil && s.Guarantee == plugin.Ledger && ledger.LedgerDDL() != "" {
 				fmt.Fprintf(w, "      ledger, created if it does not exist:\n%s\n", indented(ledger.LedgerDDL(), "          "))
 				break
 			}

@@ -83,7 +83,7 @@ func tablesWithRows(ctx context.Context, p *plan.Pipeline) (tables []string) {
 	for _, source := range p.Source.Tables {
 		targets := p.Targets(source.Table())
 		for i, name := range p.Prunes(source.Table()) {
-			rows, err := countRows(ctx, p.Sinks[targets[i].Sink].Tables[targets[i].Table].Sink)
+			rows, err := countRows(ctx, p.Sinks[targets[i].Sink].Tables[targets[i].Table].ResolvedSink)
 			if err != nil {
 				tables = append(tables, fmt.Sprintf("%s: its rows cannot be counted: %v", name, err))
 			} else if rows > 0 {
@@ -98,7 +98,7 @@ func tablesWithRows(ctx context.Context, p *plan.Pipeline) (tables []string) {
 func targetsAreEmpty(ctx context.Context, p *plan.Pipeline) bool {
 	for _, sink := range p.Sinks {
 		for _, table := range sink.Tables {
-			if rows, err := countRows(ctx, table.Sink); err != nil || rows > 0 {
+			if rows, err := countRows(ctx, table.ResolvedSink); err != nil || rows > 0 {
 				return false
 			}
 		}
@@ -106,9 +106,9 @@ func targetsAreEmpty(ctx context.Context, p *plan.Pipeline) bool {
 	return true
 }
 
-func countRows(ctx context.Context, sink plugin.Sink) (int64, error) {
-	counter, ok := sink.(plugin.RowCounter)
-	if !ok {
+func countRows(ctx context.Context, sink plugin.ResolvedSink) (int64, error) {
+	counter := sink.Pruner
+	if counter == nil {
 		return 0, errors.ErrUnsupported
 	}
 	return counter.CountRows(ctx)

@@ -14,7 +14,6 @@ import (
 	"seikan/engine/manage/jobgen"
 	"seikan/engine/manage/submit"
 	"seikan/engine/plan"
-	"seikan/engine/plugin"
 	"seikan/engine/runtime/master"
 )
 
@@ -189,7 +188,7 @@ func (f *followRun) end(ctx context.Context, r *localRun, out master.Outcome) in
 // watch is called when the job has started. Unless quiet, it says when all tables are copied. The caller must call end.
 func (f *followRun) watch(ctx context.Context, t *terminal, jobs *state.Jobs, run *master.LocalRun, p *plan.Plan, quiet bool) (end func()) {
 	f.job = run.JobID()
-	if source, ok := p.Pipelines[0].Source.Source.(plugin.Releaser); ok {
+	if source := p.Pipelines[0].Source.Releaser; source != nil {
 		f.retained = source.Retained()
 	}
 	readResult := func() {

@@ -114,7 +114,7 @@ func (g *loadGuard) repeats(ctx context.Context, notes state.Notes) (bool, error
 // count returns the number of rows in the target tables, if they tell.
 func (g *loadGuard) count(ctx context.Context) (sum int64, known bool) {
 	for _, table := range g.sink.Tables {
-		rows, err := countRows(ctx, table.Sink)
+		rows, err := countRows(ctx, table.ResolvedSink)
 		if err != nil {
 			return 0, false
 		}

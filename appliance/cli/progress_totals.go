@@ -7,7 +7,6 @@ import (
 	"seikan/engine/connector/framework/file"
 	"seikan/engine/foundation/clock"
 	"seikan/engine/plan"
-	"seikan/engine/plugin"
 	"seikan/engine/runtime/master"
 )
 
@@ -38,8 +37,8 @@ func (m *measuredRun) estimate(ctx context.Context, p *plan.Plan) (stop func()) 
 
 // estimatedRows returns about how many rows a source reads, or 0 if that is unknown.
 func estimatedRows(ctx context.Context, source *plan.SourceNode) (sum int64) {
-	estimator, ok := source.Source.(plugin.RowEstimator)
-	if !ok || source.Source.Traits().OnlyNew || source.Source.Traits().Unbounded {
+	estimator := source.TableCounter
+	if estimator == nil || source.Source.Traits().OnlyNew || source.Source.Traits().Unbounded {
 		return 0
 	}
 	var tables []string

@@ -43,7 +43,7 @@ func findMissingTables(ctx context.Context, p *plan.Plan) (m missingTables) {
 		for _, sink := range pipeline.Sinks {
 			for i, table := range sink.Tables {
 				name := cmp.Or(sink.TargetName(i), table.Table)
-				if target, ok := table.Sink.(plugin.TargetInspector); ok && !seen[[2]string{sink.Action, name}] {
+				if target := table.TargetInspector; target != nil && !seen[[2]string{sink.Action, name}] {
 					seen[[2]string{sink.Action, name}] = true
 					all = append(all, missingTable{name, table.Schema, target})
 				}

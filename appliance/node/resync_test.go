@@ -83,6 +83,10 @@ func (e *sectionEnumerator) Snapshot() (plugin.State, error) {
 func (e *sectionEnumerator) TableReport() plugin.TableReport { return e.Report }
 func (e *sectionEnumerator) Close() error                    { return nil }
 
+func (*sectionEnumerator) LaterWrites(context.Context) (map[string]int64, error) { return nil, nil }
+
+var _ plugin.ChangeEnumerator = (*sectionEnumerator)(nil)
+
 type sectionReader struct {
 	sectionSource
 	requests func() []plugin.TableRequest

@@ -229,14 +229,14 @@ func (b *builder) planSources(nodes []*node) {
 		b.checkMaxRows(n, src)
 		*b.problems = append(*b.problems, o.Unused()...)
 		sn := &SourceNode{
-			Action:     fmt.Sprintf("Source[%d]-%s", n.index, n.name),
-			Connection: n.connection,
-			Factory:    f,
-			Options:    o,
-			Source:     src,
-			Tables:     src.Tables(),
-			sentinels:  j.Sentinels,
-			written:    n.written,
+			Action:         fmt.Sprintf("Source[%d]-%s", n.index, n.name),
+			Connection:     n.connection,
+			Factory:        f,
+			Options:        o,
+			ResolvedSource: plugin.ResolveSource(src),
+			Tables:         src.Tables(),
+			sentinels:      j.Sentinels,
+			written:        n.written,
 		}
 		for _, t := range sn.Tables {
 			t.Freeze()

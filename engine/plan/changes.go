@@ -32,8 +32,8 @@ type oldValues struct {
 // checkChanges reports the deletes and updates of a pipeline that would not reach its targets, and tells its source
 // what they can do without.
 func (b *builder) checkChanges(p *Pipeline) error {
-	source, ok := p.Source.Source.(plugin.ChangeSource)
-	if !ok {
+	source := p.Source.ChangeSource
+	if source == nil {
 		return nil
 	}
 	source.OmitUnchanged(p.keepUnchanged())
@@ -78,8 +78,8 @@ func (b *builder) checkKeyedTargets(s *SinkNode, paths []changePath) (needs []ol
 	}
 	for _, in := range paths {
 		t := tables[in.table.Table()]
-		keyed, ok := t.Sink.(plugin.KeyedSink)
-		if !ok || len(keyed.Key()) == 0 {
+		keyed := t.KeyedSink
+		if keyed == nil || len(keyed.Key()) == 0 {
 			continue
 		}
 		if in.mutable(keyed.Key()) {
@@ -189,17 +189,18 @@ func (b *builder) through(node *TransformNode, in changePath) (out []changePath,
 	if table.Options == nil {
 		return []changePath{next}, nil, nil
 	}
-	t, err := node.Factory.New(b.ctx, node.Job, table.Input, table.Options)
+	opened, err := node.Factory.New(b.ctx, node.Job, table.Input, table.Options)
 	if err != nil {
 		return nil, nil, err
 	}
-	if f, ok := t.(plugin.KindFilter); ok && !f.Passes(record.UpdateBefore) {
+	t := plugin.ResolveTransform(opened)
+	if f := t.KindFilter; f != nil && !f.Passes(record.UpdateBefore) {
 		next.withoutOld = node.Action
 		if !f.Passes(record.Delete) { // the job is meant to keep old rows
-			return nil, nil, t.Close()
+			return nil, nil, opened.Close()
 		}
 	}
-	if f, ok := t.(plugin.RowFilter); ok {
+	if f := t.RowFilter; f != nil {
 		tested = f.FilterColumns()
 		if in.mutable(tested) {
 			next.leaves = node
@@ -215,12 +216,12 @@ func (b *builder) through(node *TransformNode, in changePath) (out []changePath,
 		}
 		next.origins[c] = slices.Collect(maps.Keys(origins))
 	}
-	return []changePath{next}, tested, t.Close()
+	return []changePath{next}, tested, opened.Close()
 }
 
 // derivedFrom implements plugin.ColumnDeriver for any transform.
-func derivedFrom(t plugin.Transform, in, out *record.Schema, column int) (from []int) {
-	if d, ok := t.(plugin.ColumnDeriver); ok {
+func derivedFrom(t plugin.ResolvedTransform, in, out *record.Schema, column int) (from []int) {
+	if d := t.ColumnDeriver; d != nil {
 		return d.DerivedFrom(column)
 	}
 	name := out.Columns[column].Name
@@ -245,8 +246,8 @@ func (p *Pipeline) keepUnchanged() (tables []string) {
 	able := map[string]int{} // by table, the number of sinks that can apply such updates
 	for _, s := range p.Sinks {
 		for _, t := range s.Tables {
-			k, ok := t.Sink.(plugin.KeyedSink)
-			if !ok || !k.KeepsUnchanged() || t.Schema.HasUniqueKey() {
+			k := t.KeyedSink
+			if k == nil || !k.KeepsUnchanged() || t.Schema.HasUniqueKey() {
 				continue
 			}
 			key := keyOf(t.Schema)

@@ -28,6 +28,11 @@ type logged struct {
 	omitted []string
 }
 
+var _ plugin.ChangeSource = (*logged)(nil)
+
+func (*logged) ExcludedColumns(string) []record.Column { return nil }
+func (*logged) RetainedLog() plugin.RetainedLog        { return plugin.RetainedLog{} }
+
 func (s *logged) OmitUnchanged(tables []string) { s.omitted = tables }
 
 func (s *logged) OldRows(context.Context) (map[string]plugin.OldRows, error) {

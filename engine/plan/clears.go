@@ -10,8 +10,8 @@ import (
 // clearers returns the targets of a source's table if all of them can be emptied and get no rows of other tables, else nil.
 func (p *Pipeline) clearers(table string) (all []plugin.Clearer) {
 	for _, t := range p.Targets(table) {
-		clearer, ok := p.Sinks[t.Sink].Tables[t.Table].Sink.(plugin.Clearer)
-		if !ok || p.traced().shared[t] || clearer.Clearable() == "" {
+		clearer := p.Sinks[t.Sink].Tables[t.Table].Clearer
+		if clearer == nil || p.traced().shared[t] || clearer.Clearable() == "" {
 			return nil
 		}
 		all = append(all, clearer)

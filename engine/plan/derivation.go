@@ -40,13 +40,6 @@ func (d derivations) reaching(vertices []int, table string, anyName bool) *plugi
 	return nil
 }
 
-// copyingSink is a sink that needs to know the tables of the source even if plugin.Job.Origin and Derivation do not tell them.
-type copyingSink interface {
-	// ComesFrom is called before the sink is used. ways has a derivation for each way by which the tables reach the sink. It is
-	// nil if one is unknown, or if the sink also gets other rows.
-	ComesFrom(source plugin.Source, tables []string, ways []*plugin.Derivation)
-}
-
 // derive returns the derivation of an output, given that of the input. converts is plugin.TransformFactory.KeepsRows.
 func (t TransformTable) derive(in *plugin.Derivation, output *record.Schema, converts bool) *plugin.Derivation {
 	if in == nil || t.Options == nil {

@@ -41,10 +41,10 @@ func (b *builder) deriveKeys(p *Pipeline) (derivedKeys, error) {
 
 // sourceKeys returns the key of each table of a source: its primary key, or else a unique key that is never null.
 func (b *builder) sourceKeys(n *SourceNode) (map[string]plugin.Key, error) {
-	changes, captured := n.Source.(plugin.ChangeSource)
+	changes := n.ChangeSource
 	var incomplete map[string]plugin.OldRows
 	hasOnlyIndex := func(t *record.Schema) bool { return t.PrimaryKey == nil && len(t.NotNullKeys()) > 0 }
-	if captured && slices.ContainsFunc(n.Tables, hasOnlyIndex) {
+	if changes != nil && slices.ContainsFunc(n.Tables, hasOnlyIndex) {
 		var err error
 		if incomplete, err = changes.OldRows(b.ctx); err != nil {
 			return nil, err
@@ -53,7 +53,7 @@ func (b *builder) sourceKeys(n *SourceNode) (map[string]plugin.Key, error) {
 	out := make(map[string]plugin.Key, len(n.Tables))
 	for _, t := range n.Tables {
 		var enforced []string
-		if keyed, ok := n.Source.(plugin.KeyedSource); ok {
+		if keyed := n.KeyedSource; keyed != nil {
 			enforced = keyed.UniqueKey(t.Table())
 		}
 		indexes := t.NotNullKeys()
@@ -71,7 +71,7 @@ func (b *builder) sourceKeys(n *SourceNode) (map[string]plugin.Key, error) {
 		default:
 			key.Origin = plugin.NoKey
 		}
-		if key.Columns != nil && (captured || schemadiff.SameSet(key.Columns, enforced)) {
+		if key.Columns != nil && (changes != nil || schemadiff.SameSet(key.Columns, enforced)) {
 			key.Origin = plugin.DeclaredKey
 		}
 		out[t.Table()] = key
@@ -172,12 +172,12 @@ func (t TransformTable) copiesOf(columns []string) (names []string) {
 
 // copiedColumns returns plugin.ColumnCopier.CopiedFrom of each column, or nil if the transform does not say, or may
 // return a row more than once.
-func copiedColumns(t plugin.Transform) (copies []int) {
-	copier, ok := t.(plugin.ColumnCopier)
-	if _, multiplies := t.(plugin.RowMultiplier); !ok || multiplies || len(plugin.Schemas(t)) != 1 {
+func copiedColumns(t plugin.ResolvedTransform) (copies []int) {
+	copier := t.ColumnCopier
+	if copier == nil || t.RowMultiplier != nil || len(t.Schemas()) != 1 {
 		return nil
 	}
-	for column := range t.Schema().Columns {
+	for column := range t.Transform.Schema().Columns {
 		copies = append(copies, copier.CopiedFrom(column))
 	}
 	return copies

@@ -23,7 +23,7 @@ type Destination struct {
 
 // NotCompared returns why the targets of a pipeline are not compared with the rows written, or "" if they are.
 func (p *Plan) NotCompared(pipeline *Pipeline) string {
-	_, captured := pipeline.Source.Source.(plugin.ChangeSource)
+	captured := pipeline.Source.ChangeSource != nil
 	switch {
 	case captured:
 		return "the rows are a stream of changes"
@@ -76,13 +76,13 @@ func findDestinations(plan *Plan) {
 // each name. The ID has only the position among them, because a key may change between plans: that of a file does
 // when the job creates the file.
 func (s *SinkNode) identify(t SinkTable, targetKeys map[string][]string) (id, name string) {
-	namer, ok := t.Sink.(plugin.TableNamer)
-	if !ok {
+	namer := t.TableNamer
+	if namer == nil {
 		return s.Action + "\n" + t.Table, t.Table
 	}
 	system, name := namer.NameOf(t.Table)
 	id = strings.Join([]string{s.Factory.Spec.Name, system, name}, "\n")
-	if shared, ok := t.Sink.(plugin.SharedTargetSink); ok {
+	if shared := t.SharedTargetSink; shared != nil {
 		key := shared.TargetKey()
 		if !slices.Contains(targetKeys[id], key) {
 			targetKeys[id] = append(targetKeys[id], key)
@@ -94,15 +94,15 @@ func (s *SinkNode) identify(t SinkTable, targetKeys map[string][]string) (id, na
 
 // replacingKey returns the columns by which a row of a table replaces an earlier one, or nothing if all rows stay.
 func (s *SinkNode) replacingKey(t SinkTable) []int {
-	keyed, ok := t.Sink.(plugin.KeyedSink)
+	keyed := t.KeyedSink
 	overwrites := s.Overwrites
-	if reporter, reports := t.Sink.(plugin.GuaranteeReporter); reports {
+	if reporter := t.GuaranteeReporter; reporter != nil {
 		overwrites = reporter.Overwrites()
 	}
-	if ok && overwrites && !slices.Contains(keyed.Key(), -1) {
+	if keyed != nil && overwrites && !slices.Contains(keyed.Key(), -1) {
 		return keyed.Key()
 	}
-	if merging, ok := t.Sink.(plugin.MergingSink); ok {
+	if merging := t.MergingSink; merging != nil {
 		return merging.MergeKey()
 	}
 	return nil

@@ -6,8 +6,9 @@ import (
 
 // SinkGroup is a set of tables of a SinkNode that share a writer.
 type SinkGroup struct {
+	plugin.ResolvedJoinedSink
+
 	Tables []int // positions in SinkNode.Tables
-	Joined plugin.JoinedSink
 }
 
 // Groups divides the tables by their writers, in the order of their first tables. A table whose sink is no
@@ -16,7 +17,7 @@ func (s *SinkNode) Groups() []SinkGroup {
 	var groups []SinkGroup
 	byKey := map[string]int{}
 	for i, t := range s.Tables {
-		if j, ok := t.Sink.(plugin.JoinableSink); ok {
+		if j := t.JoinableSink; j != nil {
 			key := j.JoinKey()
 			if g, known := byKey[key]; known {
 				groups[g].Tables = append(groups[g].Tables, i)
@@ -31,7 +32,7 @@ func (s *SinkNode) Groups() []SinkGroup {
 		for _, i := range groups[g].Tables {
 			sinks = append(sinks, s.Tables[i].Sink)
 		}
-		groups[g].Joined = sinks[0].Join(sinks)
+		groups[g].ResolvedJoinedSink = plugin.ResolveJoinedSink(sinks[0].Join(sinks))
 	}
 	return groups
 }

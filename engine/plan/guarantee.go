@@ -84,8 +84,8 @@ func Deliver(t plugin.SourceTraits, g plugin.Guarantee) Delivery {
 func (s *SinkNode) askGuarantee(ctx context.Context) (err error) {
 	s.Overwrites = s.Guarantee == plugin.Idempotent
 	for i, t := range s.Tables {
-		g, ok := t.Sink.(plugin.GuaranteeReporter)
-		if !ok {
+		g := t.GuaranteeReporter
+		if g == nil {
 			return nil
 		}
 		if i == 0 {

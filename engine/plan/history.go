@@ -1,6 +1,6 @@
 package plan
 
-// histories tells, by vertex and table, whether all rows have passed a plugin.HistoryTransform.
+// histories tells, by vertex and table, whether all rows have passed a transform with RecordsChanges.
 type histories []map[string]bool
 
 func (p *Pipeline) histories() histories {

@@ -1,15 +1,11 @@
 package plan
 
-import (
-	"slices"
-
-	"seikan/engine/plugin"
-)
+import "slices"
 
 // announceKeys tells a plugin.CorrectedSource by which of its columns the sinks find existing rows.
 func (b *builder) announceKeys(p *Pipeline) {
-	source, ok := p.Source.Source.(plugin.CorrectedSource)
-	if !ok {
+	source := p.Source.CorrectedSource
+	if source == nil {
 		return
 	}
 	for _, table := range p.Source.Tables {
@@ -33,7 +29,7 @@ func (b *builder) announceKeys(p *Pipeline) {
 
 // upsertKey returns the columns by which a sink overwrites existing rows, or nothing if it only appends.
 func upsertKey(t SinkTable) []string {
-	if reporter, ok := t.Sink.(plugin.GuaranteeReporter); ok && !reporter.Overwrites() {
+	if reporter := t.GuaranteeReporter; reporter != nil && !reporter.Overwrites() {
 		return nil
 	}
 	return t.keyColumns()

@@ -6,7 +6,6 @@ import (
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/schemachange"
 	"seikan/engine/jobfile/conf"
-	"seikan/engine/plugin"
 )
 
 // Target is a table of one of a pipeline's sinks.
@@ -109,8 +108,8 @@ func (p *Pipeline) Targets(table string) []Target { return p.traced().targets[ta
 // Prunes is plugin.Task.Prunes.
 func (p *Pipeline) Prunes(table string) (names []string) {
 	for _, t := range p.Targets(table) {
-		pruner, ok := p.Sinks[t.Sink].Tables[t.Table].Sink.(plugin.Pruner)
-		if !ok || p.traced().shared[t] || pruner.Prunable() == "" {
+		pruner := p.Sinks[t.Sink].Tables[t.Table].Pruner
+		if pruner == nil || p.traced().shared[t] || pruner.Prunable() == "" {
 			return nil
 		}
 		names = append(names, pruner.Prunable())
@@ -122,8 +121,8 @@ func (p *Pipeline) Prunes(table string) (names []string) {
 func (p *Pipeline) Renames(table string) bool {
 	targets := p.Targets(table)
 	return len(targets) > 0 && !slices.ContainsFunc(targets, func(t Target) bool {
-		renamer, ok := p.Sinks[t.Sink].Tables[t.Table].Sink.(plugin.TableRenamer)
-		return !ok || p.traced().shared[t] || !renamer.RenamesTarget()
+		renamer := p.Sinks[t.Sink].Tables[t.Table].TableRenamer
+		return renamer == nil || p.traced().shared[t] || !renamer.RenamesTarget()
 	})
 }
 
@@ -133,18 +132,18 @@ func (p *Pipeline) Omitted(table string) []string { return p.traced().omitted[ta
 // Shares is plugin.Task.Shares.
 func (p *Pipeline) Shares(table string) bool {
 	return slices.ContainsFunc(p.Targets(table), func(t Target) bool {
-		sink := p.Sinks[t.Sink].Tables[t.Table].Sink
-		pruner, ok := sink.(plugin.Pruner)
-		_, schemaless := sink.(plugin.SchemalessSink)
-		return ok && pruner.Shared() && !schemaless
+		sink := p.Sinks[t.Sink].Tables[t.Table]
+		pruner := sink.Pruner
+		schemaless := sink.SchemalessSink != nil
+		return pruner != nil && pruner.Shared() && !schemaless
 	})
 }
 
 // Schemaless is plugin.Task.Schemaless.
 func (p *Pipeline) Schemaless(table string) bool {
 	return slices.ContainsFunc(p.Targets(table), func(t Target) bool {
-		sink, ok := p.Sinks[t.Sink].Tables[t.Table].Sink.(plugin.SchemalessSink)
-		return ok && sink.KeepsOldFields()
+		sink := p.Sinks[t.Sink].Tables[t.Table].SchemalessSink
+		return sink != nil && sink.KeepsOldFields()
 	})
 }
 

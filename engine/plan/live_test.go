@@ -35,7 +35,7 @@ func TestLedgerOfALiveTableNeedsOneWriter(t *testing.T) {
 		for i := range c.tables {
 			source.tables = append(source.tables, table(string(rune('a'+i))))
 		}
-		p := &plan.Pipeline{Source: &plan.SourceNode{Source: source}, Sinks: c.sinks}
+		p := &plan.Pipeline{Source: &plan.SourceNode{ResolvedSource: plugin.ResolveSource(source)}, Sinks: c.sinks}
 		for range c.transforms {
 			p.Transforms = append(p.Transforms, &plan.TransformNode{Factory: &plugin.TransformFactory{}})
 		}

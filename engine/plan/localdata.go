@@ -117,7 +117,7 @@ func (p *Plan) LocalData() LocalData {
 		out.add(&out.Inputs, pipeline.Source.Source.Traits().NodeBound)
 		for _, s := range pipeline.Sinks {
 			for _, t := range s.Tables {
-				if bound, ok := t.Sink.(plugin.NodeBound); ok {
+				if bound := t.NodeBound; bound != nil {
 					out.add(&out.Outputs, bound.NodeBound())
 				}
 			}

@@ -13,8 +13,8 @@ import (
 )
 
 // masksOf returns the columns that a transform hides.
-func masksOf(t plugin.Transform) []plugin.Mask {
-	if m, ok := t.(plugin.Masker); ok {
+func masksOf(t plugin.ResolvedTransform) []plugin.Mask {
+	if m := t.Masker; m != nil {
 		return m.Masks()
 	}
 	return nil
@@ -118,10 +118,11 @@ func (b *builder) addContents(out map[string][]namedContent, node *TransformNode
 		out[table.Input.Table()] = append(out[table.Input.Table()], in...)
 		return nil
 	}
-	t, err := node.Factory.New(b.ctx, node.Job, table.Input, table.Options)
+	opened, err := node.Factory.New(b.ctx, node.Job, table.Input, table.Options)
 	if err != nil {
 		return err
 	}
+	t := plugin.ResolveTransform(opened)
 	byName := map[string][]*content{}
 	for _, c := range in {
 		byName[c.column] = append(byName[c.column], c.content)
@@ -143,7 +144,7 @@ func (b *builder) addContents(out map[string][]namedContent, node *TransformNode
 				made = of(table.copies[i])
 			case k == 0:
 				from := derivedFrom(t, table.Input, s, i)
-				_, knows := t.(plugin.ColumnDeriver)
+				knows := t.ColumnDeriver != nil
 				made[0].from = of(from...)
 				made[0].guessed = !knows && len(from) > 1
 			default: // a further table of a plugin.Router may have whole rows in one column
@@ -154,7 +155,7 @@ func (b *builder) addContents(out map[string][]namedContent, node *TransformNode
 			}
 		}
 	}
-	return t.Close()
+	return opened.Close()
 }
 
 func hide(all []*content) {
@@ -211,7 +212,7 @@ func (b *builder) checkMaskedSink(p *Pipeline, s *SinkNode) {
 	}
 	for _, t := range s.Tables {
 		var key []int
-		if keyed, ok := t.Sink.(plugin.KeyedSink); ok {
+		if keyed := t.KeyedSink; keyed != nil {
 			key = keyed.Key()
 		}
 		var unmasked []string

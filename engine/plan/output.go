@@ -31,7 +31,7 @@ func (p *Plan) OutputsOf(d change.Deletion) (outputs []Output) {
 		return nil
 	}
 	pipeline := p.Pipelines[d.Pipeline-1]
-	_, captured := pipeline.Source.Source.(plugin.ChangeSource)
+	captured := pipeline.Source.ChangeSource != nil
 	for _, target := range pipeline.Targets(d.Table) {
 		sink := pipeline.Sinks[target.Sink]
 		t := sink.Tables[target.Table]
@@ -45,7 +45,7 @@ func (p *Plan) OutputsOf(d change.Deletion) (outputs []Output) {
 
 // targetName returns the name that the target of one of the sink's tables has in its system.
 func (s *SinkNode) targetName(t SinkTable) string {
-	name, _ := locationOf(t.Sink, s.Factory.Spec, t.Options, t.Table)
+	name, _ := locationOf(t.TableNamer, s.Factory.Spec, t.Options, t.Table)
 	return name
 }
 
@@ -92,7 +92,7 @@ type Use struct {
 // Uses returns what the job reads and writes.
 func (p *Plan) Uses(ctx context.Context) (uses []Use) {
 	for _, pipeline := range p.Pipelines {
-		if reader, ok := pipeline.Source.Source.(plugin.DataReader); ok {
+		if reader := pipeline.Source.DataReader; reader != nil {
 			for _, data := range reader.Reads(ctx) {
 				uses = append(uses, Use{Data: data})
 			}
@@ -100,7 +100,7 @@ func (p *Plan) Uses(ctx context.Context) (uses []Use) {
 		for _, sink := range preparedSinks(p, pipeline) {
 			for _, t := range sink.Tables {
 				use := Use{Name: sink.targetName(t), Writes: true, Columns: t.Schema.Names()}
-				if dropper, ok := t.Sink.(plugin.Dropper); ok {
+				if dropper := t.Dropper; dropper != nil {
 					use.Data = dropper.Writes(ctx)
 				}
 				uses = append(uses, use)

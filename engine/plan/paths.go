@@ -54,7 +54,7 @@ func withoutRepetitions(steps []Step) []Step {
 // TargetName returns the table, topic or path that a table of the sink writes to, or "" if the sink stores nothing.
 func (s *SinkNode) TargetName(table int) string {
 	t := s.Tables[table]
-	_, name := locate(t.Sink, s.Factory.Spec, t.Options, s.Connection, t.Table)
+	_, name := locate(t.TableNamer, s.Factory.Spec, t.Options, s.Connection, t.Table)
 	return name
 }
 

@@ -70,11 +70,12 @@ type Pipeline struct {
 
 // SourceNode is the source of a pipeline; it is vertex 0.
 type SourceNode struct {
+	plugin.ResolvedSource
+
 	Action     string
 	Connection string // name of the named connection, or ""
 	Factory    *plugin.SourceFactory
 	Options    *option.Values
-	Source     plugin.Source
 	Tables     []*record.Schema
 	// Schemas is nil unless the tables of a batch source are compared with those of earlier runs.
 	Schemas *SchemaReview
@@ -104,10 +105,11 @@ type SinkNode struct {
 
 // SinkTable is the part of a SinkNode that writes one table.
 type SinkTable struct {
+	plugin.ResolvedSink
+
 	Table   string // path of the table in the rows
 	Schema  *record.Schema
 	Options *option.Values
-	Sink    plugin.Sink
 	// Derivation is plugin.Job.Derivation.
 	Derivation *plugin.Derivation
 	// KeyOrigin says where the key of plugin.KeyedSink comes from, and with MayRepeat whether two rows of the source can
@@ -197,7 +199,7 @@ func (p *Pipeline) NodeBound() plugin.NodeAffinity {
 	add(p.Source.Action, p.Source.Source.Traits().NodeBound)
 	for _, s := range p.Sinks {
 		for _, t := range s.Tables {
-			if b, ok := t.Sink.(plugin.NodeBound); ok {
+			if b := t.NodeBound; b != nil {
 				add(s.Action, b.NodeBound())
 			}
 		}

@@ -12,30 +12,31 @@ import (
 
 // shareTargets tells each plugin.SharedTargetSink which sinks of the job have the same target.
 func shareTargets(plan *Plan) {
-	var all []plugin.Sink
+	var all []plugin.ResolvedSink
 	for _, p := range plan.Pipelines {
 		for _, s := range p.Sinks {
 			for _, t := range s.Tables {
-				all = append(all, t.Sink)
+				all = append(all, t.ResolvedSink)
 			}
 		}
 		if plan.Dirty != nil { // it has a committer in each pipeline
-			all = append(all, plan.Dirty.Tables[0].Sink)
+			all = append(all, plan.Dirty.Tables[0].ResolvedSink)
 		}
 	}
 	byKey := map[string][]plugin.Sink{}
+	untold := map[plugin.Sink]plugin.SharedTargetSink{}
 	for _, s := range all {
-		if c, ok := s.(plugin.SharedTargetSink); ok {
+		if c := s.SharedTargetSink; c != nil {
 			key := c.TargetKey()
-			byKey[key] = append(byKey[key], s)
+			byKey[key] = append(byKey[key], s.Sink)
+			untold[s.Sink] = c
 		}
 	}
-	seen := map[plugin.Sink]bool{}
 	for _, sinks := range byKey {
 		for _, s := range sinks {
-			if !seen[s] {
-				seen[s] = true
-				s.(plugin.SharedTargetSink).ShareTarget(sinks)
+			if shared := untold[s]; shared != nil {
+				delete(untold, s)
+				shared.ShareTarget(sinks)
 			}
 		}
 	}
@@ -51,8 +52,8 @@ func (b *builder) checkReplacedInputs(plan *Plan) {
 	reads := sync.OnceValue(func() map[string]read {
 		within := map[string]read{}
 		for _, p := range plan.Pipelines {
-			r, ok := p.Source.Source.(plugin.DataReader)
-			if !ok {
+			r := p.Source.DataReader
+			if r == nil {
 				continue
 			}
 			for _, d := range r.Reads(b.ctx) {
@@ -130,8 +131,8 @@ func (p *Plan) RefusedDeletions(ctx context.Context) (refusals []error) {
 	for _, pipeline := range p.Pipelines {
 		for _, s := range preparedSinks(p, pipeline) {
 			for _, t := range s.Tables {
-				checker, ok := t.Sink.(plugin.DeletionChecker)
-				if !ok {
+				checker := t.DeletionChecker
+				if checker == nil {
 					continue
 				}
 				if err := checker.CheckDeletion(ctx); err != nil {
@@ -145,7 +146,7 @@ func (p *Plan) RefusedDeletions(ctx context.Context) (refusals []error) {
 
 // replaces returns the data that the sink of a table deletes.
 func (t SinkTable) replaces(ctx context.Context) []plugin.Dataset {
-	if r, ok := t.Sink.(plugin.DataReplacer); ok {
+	if r := t.DataReplacer; r != nil {
 		return r.Replaces(ctx)
 	}
 	return nil

@@ -36,11 +36,11 @@ func (p *Plan) Flows() []Flow {
 	out := []Flow{}
 	for _, pl := range p.Pipelines {
 		for _, t := range pl.Source.Tables {
-			from, source := locate(pl.Source.Source, pl.Source.Factory.Spec, pl.Source.Options, pl.Source.Connection, t.Table())
+			from, source := locate(pl.Source.TableNamer, pl.Source.Factory.Spec, pl.Source.Options, pl.Source.Connection, t.Table())
 			for _, at := range pl.Targets(t.Table()) {
 				sink := pl.Sinks[at.Sink]
 				table := sink.Tables[at.Table]
-				to, target := locate(table.Sink, sink.Factory.Spec, table.Options, sink.Connection, table.Table)
+				to, target := locate(table.TableNamer, sink.Factory.Spec, table.Options, sink.Connection, table.Table)
 				i := slices.IndexFunc(out, func(f Flow) bool { return f.From == from && f.To == to })
 				if i < 0 {
 					i = len(out)
@@ -54,9 +54,8 @@ func (p *Plan) Flows() []Flow {
 }
 
 // locate names a table of a source or sink. The name is empty for a plugin that stores nothing, such as Console.
-func locate(connector any, spec *option.Spec, options *option.Values, connection, table string) (System, string) {
-	named, ok := connector.(plugin.TableNamer)
-	if !ok {
+func locate(named plugin.TableNamer, spec *option.Spec, options *option.Values, connection, table string) (System, string) {
+	if named == nil {
 		return System{Plugin: spec.Name}, ""
 	}
 	address, name := named.NameOf(table)

@@ -212,11 +212,11 @@ func (r *schemaReviewer) hold(ctx context.Context, pipeline int, source *SourceN
 // keepsOtherColumns reports whether all targets of a table keep the values of the columns that the job does not write.
 func (p *Pipeline) keepsOtherColumns(ctx context.Context, table string) bool {
 	for _, target := range p.Targets(table) {
-		sink := p.Sinks[target.Sink].Tables[target.Table].Sink
-		if keyed, ok := sink.(plugin.KeyedSink); !ok || !keyed.KeepsUnchanged() {
+		sink := p.Sinks[target.Sink].Tables[target.Table]
+		if keyed := sink.KeyedSink; keyed == nil || !keyed.KeepsUnchanged() {
 			return false
 		}
-		if replacer, ok := sink.(plugin.DataReplacer); ok && len(replacer.Replaces(ctx)) > 0 {
+		if replacer := sink.DataReplacer; replacer != nil && len(replacer.Replaces(ctx)) > 0 {
 			return false
 		}
 	}
@@ -228,10 +228,10 @@ func (p *Pipeline) ReplacesRows(table string) bool {
 	return slices.ContainsFunc(p.Targets(table), func(target Target) bool {
 		node := p.Sinks[target.Sink]
 		t := node.Tables[target.Table]
-		if keyed, ok := t.Sink.(plugin.KeyedSink); ok && keyed.KeepsUnchanged() {
+		if keyed := t.KeyedSink; keyed != nil && keyed.KeepsUnchanged() {
 			return false
 		}
-		if schemaless, ok := t.Sink.(plugin.SchemalessSink); ok && schemaless.KeepsOldFields() {
+		if schemaless := t.SchemalessSink; schemaless != nil && schemaless.KeepsOldFields() {
 			return false
 		}
 		return len(node.replacingKey(t)) > 0

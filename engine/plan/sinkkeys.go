@@ -87,7 +87,7 @@ func noteKeyOrigins(plan *Plan) {
 
 // target returns the system and the name of a table's target, as far as the sink tells them.
 func (t SinkTable) target() (names [2]string) {
-	if namer, ok := t.Sink.(plugin.TableNamer); ok {
+	if namer := t.TableNamer; namer != nil {
 		names[0], names[1] = namer.NameOf(t.Table)
 	}
 	return names
@@ -95,8 +95,8 @@ func (t SinkTable) target() (names [2]string) {
 
 // keyColumns returns the columns by which the sink finds a row.
 func (t SinkTable) keyColumns() (names []string) {
-	keyed, ok := t.Sink.(plugin.KeyedSink)
-	if !ok {
+	keyed := t.KeyedSink
+	if keyed == nil {
 		return nil
 	}
 	for _, column := range keyed.Key() {

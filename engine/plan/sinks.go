@@ -95,7 +95,7 @@ func (b *builder) newSink(n *node, p *Pipeline, inputs []int, tables []*record.S
 		j := b.job(p.Parallelism)
 		j.Tables = paths
 		j.AllowsRejected = b.env.Dirty.MaxCount != 0 || b.env.Dirty.MaxRatio != 0
-		_, j.Captured = p.Source.Source.(plugin.ChangeSource)
+		j.Captured = p.Source.ChangeSource != nil
 		j.History = histories.reach(inputs, t.Table(), len(tables) == 1)
 		j.Source, j.Origin = source, origin
 		j.Derivation = derivations.reaching(inputs, t.Table(), len(tables) == 1)
@@ -112,12 +112,13 @@ func (b *builder) newSink(n *node, p *Pipeline, inputs []int, tables []*record.S
 		j.SharesTarget = targets.shares(i)
 		var onAppend func(context.Context, plugin.Task)
 		j.OnAppend = func(call func(context.Context, plugin.Task)) { onAppend = call }
-		s, err := f.New(b.ctx, j, t, o)
+		opened, err := f.New(b.ctx, j, t, o)
 		if err != nil {
 			b.reportFailure(n, err)
 			return nil
 		}
-		if copying, ok := s.(copyingSink); ok && (j.Origin == nil || j.Derivation == nil) {
+		s := plugin.ResolveSink(opened)
+		if copying := s.CopyingSink; copying != nil && (j.Origin == nil || j.Derivation == nil) {
 			ways := joinLeaving(derivations, inputs, t.Table(), len(tables) == 1)
 			if slices.Contains(ways, nil) || b.sourceBehind(n, func(*node) bool { return true }) == nil {
 				ways = nil
@@ -127,7 +128,7 @@ func (b *builder) newSink(n *node, p *Pipeline, inputs []int, tables []*record.S
 		if f.Guarantee != nil {
 			sn.Guarantee = f.Guarantee(o)
 		}
-		sn.Tables = append(sn.Tables, SinkTable{Table: t.Table(), Schema: t, Options: o, Sink: s, OnAppend: onAppend, key: j.Key,
+		sn.Tables = append(sn.Tables, SinkTable{Table: t.Table(), Schema: t, Options: o, ResolvedSink: s, OnAppend: onAppend, key: j.Key,
 			Values: valuePolicy(p.Source, f, s, o), Derivation: j.Derivation})
 	}
 	return sn

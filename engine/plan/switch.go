@@ -20,7 +20,7 @@ func preventSwitches(ctx context.Context, plan *Plan) {
 	var all []switcher
 	add := func(s *SinkNode, pipeline int) {
 		for _, t := range s.Tables {
-			if sink, ok := t.Sink.(plugin.SwitchingSink); ok {
+			if sink := t.SwitchingSink; sink != nil {
 				all = append(all, switcher{sink: sink, pipeline: pipeline})
 			}
 		}
@@ -69,8 +69,8 @@ func obstacleAmong(sharing []switcher) plugin.Obstacle {
 // DeletesFirst returns the name of the table's target and why a new run deletes its old data first, if it does. It may
 // ask the target.
 func (t SinkTable) DeletesFirst(ctx context.Context) (string, plugin.Obstacle) {
-	replacer, ok := t.Sink.(plugin.DataReplacer)
-	if !ok {
+	replacer := t.DataReplacer
+	if replacer == nil {
 		return "", plugin.Obstacle{}
 	}
 	obstacle := replacer.DeletesFirst(ctx)
@@ -110,8 +110,8 @@ func (s *SinkNode) ReplacesEarly(ctx context.Context, t SinkTable) string {
 }
 
 func (t SinkTable) switches(ctx context.Context) bool {
-	sink, ok := t.Sink.(plugin.SwitchingSink)
-	if !ok {
+	sink := t.SwitchingSink
+	if sink == nil {
 		return false
 	}
 	target, _ := sink.SwitchKey(ctx)
@@ -120,8 +120,8 @@ func (t SinkTable) switches(ctx context.Context) bool {
 
 // hasOldData reports whether a new run would find something to delete.
 func (t SinkTable) hasOldData(ctx context.Context) bool {
-	sink, ok := t.Sink.(plugin.ImpactReporter)
-	return !ok || len(sink.Impact(ctx).Deletes) > 0
+	sink := t.DataReplacer
+	return sink == nil || len(sink.Impact(ctx).Deletes) > 0
 }
 
 // DeletesFirst explains, once for each target of the sink, why a new run deletes its old data before it has all new rows.

@@ -20,23 +20,18 @@ type tableChoice struct {
 	strict   bool // a table that passes unchanged by mistake would leak values, so the warnings are errors
 }
 
-// qualifier is a source whose tables have longer names in SeaTunnel. Stored state depends on the short ones.
-type qualifier interface {
-	// QualifiedNames returns the other names of a table, if it has any.
-	QualifiedNames(table string) []string
-}
-
 // chooseTables returns the options of a transform for each of its input tables. origin is the source that has named
 // them, or nil. A name or a pattern that finds no table is tried on their qualified names.
 func chooseTables(o *option.Values, tables []*record.Schema, origin plugin.Source, strict bool) (*tableChoice, error) {
 	out := &tableChoice{options: make([]*option.Values, len(tables)), strict: strict}
 	names := make([]string, len(tables))
+	qualifier := plugin.ResolveSource(origin).Qualifier
 	qualified := make([][]string, len(tables))
 	positions := positionsOf(tables)
 	for i, t := range tables {
 		names[i] = t.Table()
-		if source, ok := origin.(qualifier); ok {
-			qualified[i] = source.QualifiedNames(names[i])
+		if qualifier != nil {
+			qualified[i] = qualifier.QualifiedNames(names[i])
 		}
 		for _, name := range qualified[i] {
 			if _, taken := positions[name]; !taken {

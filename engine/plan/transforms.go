@@ -35,7 +35,7 @@ type TransformTable struct {
 	DeletesByKey bool
 
 	filters bool  // the transform drops rows because of their values
-	history bool  // the transform is a plugin.HistoryTransform
+	history bool  // the transform has RecordsChanges
 	copies  []int // see copiedColumns
 	masks   []plugin.Mask
 }
@@ -204,21 +204,22 @@ func (b *builder) transformTable(tn *TransformNode, in *record.Schema, o *option
 	if o == nil {
 		return out, nil
 	}
-	t, err := tn.Factory.New(b.ctx, tn.Job, in, o)
+	opened, err := tn.Factory.New(b.ctx, tn.Job, in, o)
 	if err != nil {
 		return out, err
 	}
-	out.Outputs = plugin.Schemas(t)
-	_, out.history = t.(plugin.HistoryTransform)
+	t := plugin.ResolveTransform(opened)
+	out.Outputs = t.Schemas()
+	out.history = tn.Factory.RecordsChanges
 	out.copies = copiedColumns(t)
-	if f, ok := t.(plugin.RowFilter); ok {
+	if f := t.RowFilter; f != nil {
 		out.filters = f.FilterColumns() != nil
 	}
 	out.masks = masksOf(t)
 	for _, s := range out.Outputs {
 		s.Freeze()
 	}
-	return out, t.Close()
+	return out, opened.Close()
 }
 
 // mergeable checks that some table leaves the transform, and that tables with the same name have the same columns.

@@ -14,14 +14,12 @@ import (
 func (b *builder) withdrawMetRules(plan *Plan, sources []*node) {
 	met := map[report.Difference]bool{} // two pipelines may report the same
 	for i, p := range plan.Pipelines {
-		source, ok := p.Source.Source.(plugin.UnloggedSource)
-		if !ok {
+		source := p.Source.UnloggedSource
+		if source == nil {
 			continue
 		}
 		own := b.rulesOfTargets(p, sources[i], source.UnloggedRules())
-		if source, ok := source.(plugin.CascadeSource); ok {
-			own = slices.Concat(own, source.PassCascades(own, p.cascadeAppliers()))
-		}
+		own = slices.Concat(own, source.PassCascades(own, p.cascadeAppliers()))
 		for _, rule := range source.UnloggedRules() {
 			others, known := met[rule.Difference]
 			isSame := func(r plugin.UnloggedRule) bool { return r.Difference == rule.Difference }
@@ -67,8 +65,8 @@ func (p *Pipeline) cascadeAppliers() func(table string) bool {
 		if !slices.Equal(s.Inputs, []int{0}) || len(groups) != 1 {
 			return true
 		}
-		applier, ok := groups[0].Joined.(plugin.CascadeApplier)
-		return !ok || !applier.AppliesCascades()
+		applier := groups[0].RuleChecker
+		return applier == nil || !applier.AppliesCascades()
 	})
 	return func(table string) bool { return all && p.Prunes(table) != nil }
 }
@@ -80,8 +78,8 @@ func (s *SinkNode) hasRules(ctx context.Context, rules []plugin.UnloggedRule) ([
 		return has, nil
 	}
 	for _, g := range s.Groups() {
-		checker, ok := g.Joined.(plugin.RuleChecker)
-		if !ok {
+		checker := g.RuleChecker
+		if checker == nil {
 			continue
 		}
 		inGroup, err := checker.HasRules(ctx, rules)

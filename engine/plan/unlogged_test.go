@@ -19,6 +19,12 @@ import (
 // ruled is a plugin.UnloggedSource. Its table t (id, up) cascades deletes from id to up, and generates the column twice.
 type ruled struct{ logged }
 
+var _ plugin.UnloggedSource = (*ruled)(nil)
+
+func (*ruled) PassCascades(met []plugin.UnloggedRule, _ func(string) bool) []plugin.UnloggedRule {
+	return met
+}
+
 func (*ruled) UnloggedRules() []plugin.UnloggedRule {
 	cascade := &plugin.Cascade{Columns: []string{"up"}, Parent: "t", ParentColumns: []string{"id"}, OnDelete: "CASCADE"}
 	return []plugin.UnloggedRule{

@@ -14,9 +14,9 @@ var (
 )
 
 // valuePolicy returns SinkTable.Values.
-func valuePolicy(source *SourceNode, f *plugin.SinkFactory, sink plugin.Sink, opts *option.Values) adjust.Policy {
+func valuePolicy(source *SourceNode, f *plugin.SinkFactory, sink plugin.ResolvedSink, opts *option.Values) adjust.Policy {
 	p := adjust.Policy{Range: ranges[opts.String(plugin.OutOfRangeOption.Key)], Sentinels: source.sentinels}
-	switch _, limited := sink.(plugin.LimitedSink); {
+	switch limited := sink.LimitedSink != nil; {
 	case f.Rounds:
 	case limited:
 		p.Rounding = roundings[opts.String(plugin.RoundingOption.Key)]

@@ -25,7 +25,7 @@ func (p *Plan) VersionOf(pipeline *Pipeline) change.Version {
 	var v change.Version
 	source := pipeline.Source
 	traits := source.Source.Traits()
-	_, captured := source.Source.(plugin.ChangeSource)
+	captured := source.ChangeSource != nil
 	ofBlock := definition{change.Source: {source.Factory.Spec.Name, source.Connection}}
 	ofBlock.addOptions(source.Factory.Spec.Options, source.written, sourceAspects)
 	ofEntries := source.entryDefinitions()
@@ -41,9 +41,9 @@ func (p *Plan) VersionOf(pipeline *Pipeline) change.Version {
 			Mirror:     p.Env.Mirror,
 		}
 		if captured {
-			t.Verbatim = verbatimTypes(source.Source, s)
+			t.Verbatim = verbatimTypes(source.ResolvedSource, s)
 		}
-		_, location := locationOf(source.Source, source.Factory.Spec, source.Options, s.Table())
+		_, location := locationOf(source.TableNamer, source.Factory.Spec, source.Options, s.Table())
 		for _, target := range pipeline.Targets(s.Table()) {
 			d := definition{}
 			d.merge(ofBlock)
@@ -94,7 +94,7 @@ func (s *SourceNode) entryDefinitions() map[string]definition {
 
 // entriesOf returns the entries that may apply to the table at a position.
 func (s *SourceNode) entriesOf(table int, entries []*option.Values) []*option.Values {
-	if listed, ok := s.Source.(plugin.ListedSource); ok {
+	if listed := s.ListedSource; listed != nil {
 		if entry := listed.EntryOf(s.Tables[table].Table()); entry != nil {
 			return []*option.Values{entry}
 		}
@@ -178,7 +178,7 @@ func (p *Pipeline) route(source *record.Schema, target Target, d definition) cha
 		Plugin:     spec.Name,
 		Variable:   variable,
 	}
-	r.TargetName, r.TargetLocation = locationOf(table.Sink, spec, table.Options, table.Table)
+	r.TargetName, r.TargetLocation = locationOf(table.TableNamer, spec, table.Options, table.Table)
 	for aspect, texts := range d {
 		r.Digests[aspect] = change.Digest(texts...)
 	}
@@ -199,8 +199,8 @@ var placeQualifiers = []string{"port", "endpoint", "fs.s3a.endpoint", "file_name
 
 // locationOf returns the name that a table of a source or sink has in its system, and a digest of where the table is at present.
 // The digest is "" if the plugin does not tell.
-func locationOf(sourceOrSink any, spec *option.Spec, opts *option.Values, table string) (name, location string) {
-	system, name := locate(sourceOrSink, spec, opts, "", table)
+func locationOf(named plugin.TableNamer, spec *option.Spec, opts *option.Values, table string) (name, location string) {
+	system, name := locate(named, spec, opts, "", table)
 	if name == "" {
 		return table, ""
 	}

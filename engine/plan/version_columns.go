@@ -20,8 +20,8 @@ func (s *SinkNode) keyNames(t SinkTable) []string {
 
 // WithExcluded returns a table of the source with the columns that the source's options exclude.
 func (s *SourceNode) WithExcluded(table *record.Schema) *record.Schema {
-	excluder, ok := s.Source.(plugin.ColumnExcluder)
-	if !ok {
+	excluder := s.ChangeSource
+	if excluder == nil {
 		return table
 	}
 	excluded := excluder.ExcludedColumns(table.Table())
@@ -66,9 +66,9 @@ func keyOrigin(d *plugin.Derivation, key []string) string {
 }
 
 // verbatimTypes returns change.Table.Verbatim.
-func verbatimTypes(source plugin.Source, table *record.Schema) map[string]string {
-	reader, ok := source.(plugin.VerbatimSource)
-	if !ok {
+func verbatimTypes(source plugin.ResolvedSource, table *record.Schema) map[string]string {
+	reader := source.VerbatimSource
+	if reader == nil {
 		return nil
 	}
 	logical, _ := reader.Logical(table.Table())

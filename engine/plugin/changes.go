@@ -14,6 +14,11 @@ type ChangeSource interface {
 	// OmitUnchanged allows updates of some tables to leave out values, see record.RowNote.Unchanged. It is called
 	// before any reader is opened.
 	OmitUnchanged(tables []string)
+	// ExcludedColumns returns the columns of a table that Tables lacks because the options leave them out.
+	ExcludedColumns(table string) []record.Column
+	// RetainedLog returns the latest measurement of the log that the server keeps. It does not block, and is
+	// safe for concurrent use.
+	RetainedLog() RetainedLog
 }
 
 // OldRows describes deletes and old rows that are incomplete. An update that changes none of their columns has no old row.
@@ -35,12 +40,6 @@ type KindFilter interface {
 	Passes(kind record.RowKind) bool
 }
 
-// HistoryTransform is a Transform that turns each change into an insert, which records the change.
-type HistoryTransform interface {
-	// RecordsChanges only marks the type.
-	RecordsChanges()
-}
-
 // ColumnDeriver is a Transform that knows where its columns come from. For other transforms, a column is taken to come
 // from the one with its name or its place in the primary key, and otherwise from all.
 type ColumnDeriver interface {
@@ -54,12 +53,6 @@ type KeyedSink interface {
 	Key() []int
 	// KeepsUnchanged reports whether it can apply updates that leave out values, see record.RowNote.Unchanged.
 	KeepsUnchanged() bool
-}
-
-// LogRetainer is a Source that depends on a log which its server keeps for a limited size or time.
-type LogRetainer interface {
-	// RetainedLog returns the latest measurement. It does not block, and is safe for concurrent use.
-	RetainedLog() RetainedLog
 }
 
 // RetainedLog is the log that a server keeps for a job. Zero means unknown or unlimited.

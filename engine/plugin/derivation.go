@@ -45,3 +45,10 @@ func (d *Derivation) CopyOf(derived string) string {
 	}
 	return ""
 }
+
+// CopyingSink is a Sink that needs to know the tables of the source even if Job.Origin and Derivation do not tell them.
+type CopyingSink interface {
+	// ComesFrom is called before the sink is used. ways has a derivation for each way by which the tables reach the sink. It is
+	// nil if one is unknown, or if the sink also gets other rows.
+	ComesFrom(source Source, tables []string, ways []*Derivation)
+}

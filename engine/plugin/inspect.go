@@ -125,7 +125,7 @@ func ReadSample(ctx context.Context, task Task, s Source, size int64, yield func
 
 // sampleSplits returns the splits from which to take a sample, and whether the source has no others.
 func sampleSplits(ctx context.Context, task Task, s Source, size int64) ([]Split, bool, error) {
-	if sampler, ok := s.(Sampler); ok {
+	if sampler := ResolveSource(s).Sampler; sampler != nil {
 		return sampler.Sample(ctx, size)
 	}
 	e, err := s.Enumerator(ctx, task, nil)

@@ -24,18 +24,21 @@ type JoinedPreparer interface {
 	PreparesConcurrently() bool
 }
 
-// Completer is a JoinedSink with work that must follow all rows, such as adding constraints.
+// Completer is a JoinedSink that gives its tables the definitions of the source's tables after all rows, such as constraints. Its
+// work for a cutover is provisional, because the job may follow changes again.
 type Completer interface {
 	// Complete is called when all rows of a pipeline are committed. It may take long. After an error the pipeline
 	// restarts, so it must be idempotent. It reports what the target still lacks through task.Report.
 	Complete(ctx context.Context, task Task) error
-}
-
-// DefinitionComparer is a JoinedSink that compares the definitions of its tables with those of the source's tables.
-type DefinitionComparer interface {
 	// CompareDefinitions reads both catalogs, and changes nothing. With pending, it leaves out the differences that
-	// Completer.Complete is going to remove. It returns errors.ErrUnsupported if it cannot compare the two systems.
+	// Complete is going to remove. It returns errors.ErrUnsupported if it cannot compare the two systems.
 	CompareDefinitions(ctx context.Context, pending bool) ([]report.Difference, error)
+	// Reopen precedes the rows of an attempt that follows an unfinished cutover. It must be idempotent.
+	Reopen(ctx context.Context, task Task) error
+	// Conclude follows the release of the source. It must be idempotent.
+	Conclude(ctx context.Context, task Task) error
+	// DoubtsRows reports whether Complete has found a foreign key by which only the target changes rows.
+	DoubtsRows() bool
 }
 
 // Finisher is a JoinedSink that keeps bookkeeping data in its target while a job runs.

@@ -27,31 +27,33 @@ type PromiseKind struct {
 	Promise     Promise
 	Title, Text string // for the manual
 	// implemented reports whether a sink has what the engine needs to keep the promise.
-	implemented func(Sink, *Scheme) bool
+	implemented func(ResolvedSink, *Scheme) bool
 	// shared indicates that the kit also gives that to sinks which do not keep the promise.
 	shared bool
 }
 
 // PromiseKinds lists every promise.
 var PromiseKinds = []PromiseKind{
-	{Counts, "Count", "A batch run that fills a target compares its number of rows with the rows written.", is[CountedSink], false},
-	{AppliesKeys, "Keys", "Updates and deletes are applied by key, and repeated keys are reported.", is[KeyedSink], true},
-	{Mirrors, "Mirror", "A mirror and a resync delete the rows that the source lacks.", is[Pruner], false},
-	{MarksStale, "Schema", "A mirror follows a schema change, or marks the table out of sync.", is[Pruner], false},
-	{Verifies, "Verify", "`seikan verify` compares the rows with the source.", is[ReadableSink], false},
-	{Repairs, "Repair", "`seikan verify --repair` corrects the rows that differ.", is[RepairableSink], false},
-	{Retries, "Retry", "`seikan job rejected --retry` writes rejected rows.", is[RepairableSink], false},
-	{KeepsOld, "Replace", "A run that replaces the data keeps the old data if it fails.", is[DataReplacer], false},
+	{Counts, "Count", "A batch run that fills a target compares its number of rows with the rows written.", counts, false},
+	{AppliesKeys, "Keys", "Updates and deletes are applied by key, and repeated keys are reported.", hasKeys, true},
+	{Mirrors, "Mirror", "A mirror and a resync delete the rows that the source lacks.", prunes, false},
+	{MarksStale, "Schema", "A mirror follows a schema change, or marks the table out of sync.", prunes, false},
+	{Verifies, "Verify", "`seikan verify` compares the rows with the source.", readsBack, false},
+	{Repairs, "Repair", "`seikan verify --repair` corrects the rows that differ.", repairs, false},
+	{Retries, "Retry", "`seikan job rejected --retry` writes rejected rows.", repairs, false},
+	{KeepsOld, "Replace", "A run that replaces the data keeps the old data if it fails.", replaces, false},
 	{Follows, "Follow", "`seikan copy --follow` keeps the target in sync with a database.", takesChanges, false},
 }
 
-func is[Capability any](s Sink, _ *Scheme) bool {
-	_, ok := s.(Capability)
-	return ok
-}
+func counts(s ResolvedSink, _ *Scheme) bool    { return s.CountedSink != nil }
+func hasKeys(s ResolvedSink, _ *Scheme) bool   { return s.KeyedSink != nil }
+func prunes(s ResolvedSink, _ *Scheme) bool    { return s.Pruner != nil }
+func readsBack(s ResolvedSink, _ *Scheme) bool { return s.ReadableSink != nil }
+func repairs(s ResolvedSink, _ *Scheme) bool   { return s.RepairableSink != nil }
+func replaces(s ResolvedSink, _ *Scheme) bool  { return s.DataReplacer != nil }
 
-func takesChanges(s Sink, scheme *Scheme) bool {
-	return scheme != nil && (scheme.ManyTables || scheme.Flat) && is[Pruner](s, scheme)
+func takesChanges(s ResolvedSink, scheme *Scheme) bool {
+	return scheme != nil && (scheme.ManyTables || scheme.Flat) && prunes(s, scheme)
 }
 
 // Terms say whether a sink keeps a promise. Their texts are for the manual, with options in backquotes.
@@ -106,7 +108,7 @@ func (f *SinkFactory) CheckPromises() error {
 	var problems []error
 	for _, kind := range PromiseKinds {
 		terms := f.Promises[kind.Promise]
-		implemented := kind.implemented(f.Prototype, SchemeOf(f.Spec.Name))
+		implemented := kind.implemented(ResolveSink(f.Prototype), SchemeOf(f.Spec.Name))
 		switch {
 		case !terms.Kept && terms.Reason == "":
 			problems = append(problems, fmt.Errorf("%s is undeclared: keep the promise, or say why the sink cannot", kind.Promise))

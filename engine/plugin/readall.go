@@ -101,3 +101,9 @@ type ReadBackConfig struct {
 	// Zone is the time zone in which the sink converts between instants and local times; nil for UTC.
 	Zone *time.Location
 }
+
+// ZoneKeeper is a Sink that writes the instants of some columns as local times, depending on what its target has.
+type ZoneKeeper interface {
+	// KeptZones returns the zones of those local times, by the name of the input column.
+	KeptZones(ctx context.Context) (map[string]*time.Location, error)
+}

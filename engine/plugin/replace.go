@@ -10,6 +10,8 @@ type DataReplacer interface {
 	// data. It returns the zero Obstacle if the old data stays until then or until the first commit, if there is none,
 	// or if the target does not answer. It changes nothing. The plan knows whether that commit precedes the end.
 	DeletesFirst(ctx context.Context) Obstacle
+	// Impact examines the target, without changing it, to show what a job would create and delete.
+	Impact(ctx context.Context) TargetImpact
 }
 
 // DeletionChecker is a DataReplacer whose target may also hold things that are not the job's to delete (P15).

@@ -14,23 +14,13 @@ type SnapshotSource interface {
 	Snapshot(ctx context.Context) (Source, error)
 }
 
-// TableCounter is a Source whose server can count the rows of a table.
+// TableCounter is a Source whose server can count the rows of a table, and keeps statistics about them.
 type TableCounter interface {
 	// CountTable returns the exact number of rows that the source would read from a table.
 	CountTable(ctx context.Context, table string) (int64, error)
-}
-
-// RowEstimator is a Source whose server keeps statistics about its tables.
-type RowEstimator interface {
 	// EstimateRows returns about how many rows some tables have, without reading them. It omits those for which that is unknown.
 	// After an error, it returns the estimates so far.
 	EstimateRows(ctx context.Context, tables []string) (map[string]int64, error)
-}
-
-// RestrictedSource is a Source whose server may hide rows from the job's user.
-type RestrictedSource interface {
-	// CheckAllRowsVisible returns an error if a row that the source does not return from a table may still exist.
-	CheckAllRowsVisible(ctx context.Context, table string) error
 }
 
 // VerbatimSource is a Source that may deliver values as their text, see Job.TargetSystem.
@@ -62,6 +52,14 @@ type Selector interface {
 	PartOf(split Split) (p RowSubset, ok bool)
 	// Select returns a source of a part of a table. ok is false if the column does not allow it.
 	Select(table string, p RowSubset) (s Source, ok bool)
+	// CheckAllRowsVisible returns an error if a row that the source does not return from a table may still exist.
+	CheckAllRowsVisible(ctx context.Context, table string) error
+	// ChecksumForm returns a text that two columns share only if their equal checksums prove equal values, or "" if a checksum
+	// would not cover what the source reads from the column.
+	ChecksumForm(table, column string) string
+	// Checksum returns the number of rows in a range of a table, and a checksum of their values in some columns that depends on
+	// salt but not on the order of the rows. The sum is "" if there are no rows, or if it would not cover all of them.
+	Checksum(ctx context.Context, table string, columns []string, p RowSubset, salt uint32) (rows int64, sum string, err error)
 }
 
 // RowSubset is a subset of the rows of a table: those with certain values in a column. The zero RowSubset has all rows.
@@ -78,4 +76,21 @@ type CorrectedSource interface {
 	// UsedAsKey says that a sink finds the rows of an earlier run by some columns of a table. It is called before the
 	// source is read.
 	UsedAsKey(table string, columns []string, by Sink)
+}
+
+// DocumentSource is a Source whose rows have no schema, so that the values of a column may have several types.
+type DocumentSource interface {
+	// UsualColumns returns the columns of a table that get another form with mixed-types = usual.
+	UsualColumns(table string) []record.Column
+	// HasJSONForm reports whether the target of such a column has the default form, given some of its values.
+	HasJSONForm(usual, stored record.Column, texts []string) bool
+	// ReadAs prepares the source to read back what a sink has made of an input, for which the types of the input do not suffice.
+	ReadAs(ctx context.Context, input *record.Schema, key []string) error
+}
+
+// GrowingSource is a Source whose columns follow its rows, so that a new plan may have other columns than the job that wrote the targets.
+type GrowingSource interface {
+	// StateForTargets returns a state for Job.Saved with which a new source has the columns of the targets, or nil if this one has
+	// them. target returns the definition of a table's target, or nil if its columns are not known.
+	StateForTargets(ctx context.Context, target func(table string) *record.Schema) (*State, error)
 }

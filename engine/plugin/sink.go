@@ -5,6 +5,7 @@ import (
 
 	"seikan/engine/foundation/advice"
 	"seikan/engine/jobfile/option"
+	"seikan/engine/plugin/readiness"
 	"seikan/engine/plugin/typemap"
 	"seikan/engine/record"
 )
@@ -121,11 +122,6 @@ type TargetImpact struct {
 	Deletes []string // names of what has data that the job deletes
 }
 
-// ImpactReporter is a Sink that examines its target, without changing it, to show what a job would do.
-type ImpactReporter interface {
-	Impact(ctx context.Context) TargetImpact
-}
-
 // SharedTargetSink is a Sink that must know which other sinks of the job write to the same target.
 type SharedTargetSink interface {
 	// TargetKey is equal for sinks that may write to the same target.
@@ -145,4 +141,16 @@ type Committer interface {
 	// else that earlier attempts of this run left behind.
 	Recover(ctx context.Context, pending []State) error
 	Close() error
+}
+
+// Examiner is a Sink that describes its target without changing it.
+type Examiner interface {
+	// Examine returns what it has found so far if it fails.
+	Examine(ctx context.Context) (readiness.Target, error)
+}
+
+// LedgerSink is a Sink that keeps its ledger in a table, which an administrator may have to create.
+type LedgerSink interface {
+	// LedgerDDL returns the statement that creates the table, or "" unless the job requires the ledger.
+	LedgerDDL() string
 }

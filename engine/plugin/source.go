@@ -81,7 +81,7 @@ type SourceTraits struct {
 	FindsTables bool
 	// Evolves indicates that its readers pass on changes of columns, and fail if transforms or sinks cannot follow them.
 	Evolves bool
-	// Resyncs indicates that its enumerator is a TableReporter, and that its readers serve Task.Requests.
+	// Resyncs indicates that its enumerator is a ChangeEnumerator, and that its readers serve Task.Requests.
 	Resyncs   bool
 	NodeBound NodeAffinity
 }
@@ -110,12 +110,6 @@ const CursorRepeats = "incremental_column is not unique, so a row that is added 
 type ListedSource interface {
 	// EntryOf returns the entry of the list that applies to a table, or nil.
 	EntryOf(table string) *option.Values
-}
-
-// ColumnExcluder is a Source whose options may leave out columns of its tables.
-type ColumnExcluder interface {
-	// ExcludedColumns returns the columns of a table that Tables lacks for that reason.
-	ExcludedColumns(table string) []record.Column
 }
 
 // TableNamer is a Source or a Sink that knows what its tables are called in their system, for lineage.
@@ -175,7 +169,7 @@ type Discovery struct {
 	// Replan indicates that a source with the trait FindsTables would find other tables now. The pipeline takes a
 	// checkpoint, and continues from it with a new plan.
 	Replan bool
-	// CaughtUp indicates that the attempt gets no more splits, see CutoverEnumerator.
+	// CaughtUp indicates that the attempt gets no more splits, see ChangeEnumerator.
 	CaughtUp bool
 }
 
@@ -243,4 +237,10 @@ type SplitReader interface {
 	// and To of the batch if they are empty.
 	Next(ctx context.Context) (*record.Batch, error)
 	Close() error
+}
+
+// Qualifier is a Source whose tables have longer names in SeaTunnel. Stored state depends on the short ones.
+type Qualifier interface {
+	// QualifiedNames returns the other names of a table, if it has any.
+	QualifiedNames(table string) []string
 }

@@ -67,12 +67,6 @@ type TableReport struct {
 	Handled int64 `json:"handled,omitempty"`
 }
 
-// TableReporter is an Enumerator of a source with the trait Resyncs. TableReport is called after each Snapshot, and
-// describes that state.
-type TableReporter interface {
-	TableReport() TableReport
-}
-
 // TableRequest asks a source with the trait Resyncs to copy a table again, or to stop it.
 type TableRequest struct {
 	Number int64  `json:"number"` // from 1; it grows with each request of a job, across its runs
@@ -123,6 +117,9 @@ type Pruner interface {
 	Prunable() string
 	// Shared reports whether other tables of the job have the same target table.
 	Shared() bool
+	// CountRows returns the number of rows in the target table, or 0 if it does not exist. The number may include
+	// deleted rows that the target has not yet compacted. It changes nothing.
+	CountRows(ctx context.Context) (int64, error)
 }
 
 // TableRenamer is a Sink whose writer is a TableActionWriter that may apply record.Join.
@@ -131,16 +128,9 @@ type TableRenamer interface {
 	RenamesTarget() bool
 }
 
-// RowCounter is a Pruner that can tell, before a job starts, how many rows are at stake.
-type RowCounter interface {
-	// CountRows returns the number of rows in the target table, or 0 if it does not exist. The number may include
-	// deleted rows that the target has not yet compacted. It changes nothing.
-	CountRows(ctx context.Context) (int64, error)
-}
-
-// Clearer is a RowCounter whose writer applies record.Clear even to a target without a key.
+// Clearer is a Pruner whose writer applies record.Clear even to a target without a key.
 type Clearer interface {
-	RowCounter
+	Pruner
 	// Clearable identifies the target table and its server. It returns "" if other tables of the job have the same target.
 	Clearable() string
 }

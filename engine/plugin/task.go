@@ -60,7 +60,7 @@ type Job struct {
 	Surveys bool
 	// Captured indicates that the source of a sink is a ChangeSource.
 	Captured bool
-	// History indicates that the rows of a sink have passed a HistoryTransform, so that their primary key does not
+	// History indicates that the rows of a sink have passed a transform with RecordsChanges, so that their primary key does not
 	// identify them.
 	History bool
 	// Key is, for a sink, the key of the rows of its table.
@@ -193,7 +193,7 @@ type Task struct {
 	Committed bool
 	// Completes indicates that a Completer is called whichever node ends the job. Earlier releases do not call it.
 	Completes bool
-	// Cutover indicates that the source is to catch up and pause, see CutoverEnumerator.
+	// Cutover indicates that the source is to catch up and pause, see ChangeEnumerator.
 	Cutover bool
 	// FixedColumns indicates that the rows of a reader must have the columns of Source.Tables: transforms or sinks
 	// cannot follow others.

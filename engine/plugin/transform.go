@@ -23,6 +23,8 @@ type TransformFactory struct {
 	// PicksColumns indicates that the transform only selects, orders and renames columns. In a job with native types,
 	// Job.TargetSystem applies through such transforms if they are the last ones before sinks with Numerals.
 	PicksColumns bool
+	// RecordsChanges indicates that the transform turns each change into an insert, which records the change.
+	RecordsChanges bool
 	// Conversions returns the Job.Conversions of the source before a transform with KeepsRows. It may be nil.
 	Conversions func(opts *option.Values) Conversions
 	// CheckInputs, unless nil, is called once per plan with all tables that reach the transform. It may return warnings.
@@ -86,11 +88,11 @@ type Router interface {
 }
 
 // Schemas returns the schemas of all tables that t returns.
-func Schemas(t Transform) []*record.Schema {
-	if r, ok := t.(Router); ok {
-		return r.Schemas()
+func (t ResolvedTransform) Schemas() []*record.Schema {
+	if t.Router != nil {
+		return t.Router.Schemas()
 	}
-	if s := t.Schema(); s != nil {
+	if s := t.Transform.Schema(); s != nil {
 		return []*record.Schema{s}
 	}
 	return nil

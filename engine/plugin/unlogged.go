@@ -27,23 +27,18 @@ type Cascade struct {
 type UnloggedSource interface {
 	// UnloggedRules returns the rules of the planned tables.
 	UnloggedRules() []UnloggedRule
+	// PassCascades makes the source tell the targets what its foreign keys have changed, see record.Cascade.
+	// It is called before the job runs. met has the rules that all targets have. applies reports whether all
+	// targets of a table apply cascades and get its rows unchanged. It returns the rules whose changes reach the targets.
+	PassCascades(met []UnloggedRule, applies func(table string) bool) []UnloggedRule
 }
 
 // RuleChecker is a JoinedSink whose tables can have the rules of the source.
 type RuleChecker interface {
 	// HasRules reports for each rule whether the existing tables have it. The rows come unchanged from the source.
 	HasRules(ctx context.Context, rules []UnloggedRule) ([]bool, error)
-}
-
-// CascadeSource is an UnloggedSource that can tell the targets what its foreign keys have changed, see record.Cascade.
-type CascadeSource interface {
-	// PassCascades is called before the job runs. met has the rules that all targets have. applies reports whether all
-	// targets of a table are CascadeAppliers that get its rows unchanged. It returns the rules whose changes reach the targets.
-	PassCascades(met []UnloggedRule, applies func(table string) bool) []UnloggedRule
-}
-
-// CascadeApplier is a JoinedSink whose writers apply record.RowNote.Cascades to those of its tables that are Pruners.
-type CascadeApplier interface {
-	// AppliesCascades reports whether they do so in this database.
+	// AppliesCascades reports whether the writers apply record.RowNote.Cascades to those of the tables that are Pruners.
 	AppliesCascades() bool
+	// Remedied reports whether a user has carried out the remedy of a difference.
+	Remedied(ctx context.Context, d report.Difference) (bool, error)
 }

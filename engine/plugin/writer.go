@@ -85,3 +85,9 @@ type SchemaChanger interface {
 	// ChangeSchema is called between the last batch of a table with the old schema and the first with the new one.
 	ChangeSchema(ctx context.Context, table int, change *record.SchemaChange) error
 }
+
+// DeferringWriter is a Writer that leaves work for a later Prepare, even if no rows follow.
+type DeferringWriter interface {
+	// PrepareDue reports whether it is time for that Prepare. It does not block.
+	PrepareDue() bool
+}

@@ -14,7 +14,6 @@ import (
 	"seikan/engine/foundation/secret"
 	"seikan/engine/manage/submit"
 	"seikan/engine/manage/verify"
-	"seikan/engine/plugin"
 	"seikan/engine/runtime/master"
 )
 
@@ -264,7 +263,7 @@ func (a *API) planCutover(c *Call) error {
 	}
 	out := CutoverPlan{}
 	for _, pipeline := range inspection.Plan.Pipelines {
-		if source, ok := pipeline.Source.Source.(plugin.Releaser); ok && source.Retained() != "" {
+		if source := pipeline.Source.Releaser; source != nil && source.Retained() != "" {
 			out.HasSlot = true
 		}
 	}

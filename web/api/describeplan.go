@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"seikan/engine/plan"
-	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
 
@@ -41,7 +40,7 @@ func describePlan(ctx context.Context, p *plan.Plan) *Plan {
 			v.DeletesFirst = s.DeletesFirst(ctx)
 			out.ExactlyOnce = out.ExactlyOnce && d.ExactlyOnce
 			for _, t := range s.Tables {
-				if f, ok := t.Sink.(plugin.ImpactReporter); ok {
+				if f := t.DataReplacer; f != nil {
 					would := f.Impact(ctx)
 					v.Creates = merge(v.Creates, would.Creates)
 					v.Deletes = merge(v.Deletes, would.Deletes)

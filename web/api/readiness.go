@@ -130,12 +130,12 @@ func examineTargets(ctx context.Context, p *plan.Plan) []TargetState {
 				table := sink.Tables[at.Table]
 				state := TargetState{
 					Table:      read.Path.Quoted(),
-					Source:     nameIn(pl.Source.Source, read.Table()),
-					Name:       nameIn(table.Sink, table.Table),
+					Source:     nameIn(pl.Source.TableNamer, read.Table()),
+					Name:       nameIn(table.TableNamer, table.Table),
 					Connection: sink.Connection,
 					Keyed:      table.Schema.PrimaryKey != nil,
 				}
-				state.Target, state.Deletes = examine(ctx, table.Sink)
+				state.Target, state.Deletes = examine(ctx, table.ResolvedSink)
 				out = append(out, state)
 			}
 		}
@@ -144,8 +144,8 @@ func examineTargets(ctx context.Context, p *plan.Plan) []TargetState {
 }
 
 // nameIn returns the name that a table has in the system of a source or sink.
-func nameIn(connector any, table string) string {
-	if namer, ok := connector.(plugin.TableNamer); ok {
+func nameIn(namer plugin.TableNamer, table string) string {
+	if namer != nil {
 		if _, name := namer.NameOf(table); name != "" {
 			return secret.Mask(name)
 		}
@@ -154,17 +154,17 @@ func nameIn(connector any, table string) string {
 }
 
 // examine returns the state of a sink's target, and the data that a run deletes. What cannot be read stays unknown.
-func examine(ctx context.Context, sink plugin.Sink) (found readiness.Target, deletes []string) {
-	examiner, examines := sink.(readiness.Examiner)
-	if examines {
+func examine(ctx context.Context, sink plugin.ResolvedSink) (found readiness.Target, deletes []string) {
+	examiner := sink.Examiner
+	if examiner != nil {
 		found, _ = examiner.Examine(ctx) // the result has what is known
 	}
-	reporter, reports := sink.(plugin.ImpactReporter)
-	if !reports || found.State == readiness.Missing {
+	reporter := sink.DataReplacer
+	if reporter == nil || found.State == readiness.Missing {
 		return found, nil
 	}
 	impact := reporter.Impact(ctx)
-	if !examines && len(impact.Creates) > 0 && len(impact.Deletes) == 0 {
+	if examiner == nil && len(impact.Creates) > 0 && len(impact.Deletes) == 0 {
 		found.State = readiness.Missing
 	}
 	return found, impact.Deletes

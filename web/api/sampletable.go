@@ -154,12 +154,12 @@ func sourceOfTable(ctx context.Context, p *plan.Plan, in SampleRequest) (_ *plan
 			continue
 		}
 		source := pipeline.Source.Source
-		if changes, ok := source.(plugin.SnapshotSource); ok {
+		if changes := pipeline.Source.SnapshotSource; changes != nil {
 			if source, err = changes.Snapshot(ctx); err != nil {
 				return nil, nil, err
 			}
 		}
-		if selector, ok := source.(plugin.Selector); ok {
+		if selector := plugin.ResolveSource(source).Selector; selector != nil {
 			const wholeTable = 1 << 40 // rows in a split
 			return pipeline, selector.Divide(name, wholeTable), nil
 		}

@@ -3,6 +3,7 @@ package conventions
 import (
 	"go/ast"
 	"go/parser"
+	"go/types"
 	"path"
 	"slices"
 	"strconv"
@@ -14,13 +15,24 @@ type abilityRule struct {
 	folder    string   // of the package that declares the interfaces
 	resolvers []string // the files that may assert them
 	instead   string   // what other files use
+	exempt    []string // interfaces that the rule does not cover
 }
+
+const pluginResolver = "engine/plugin/abilities.go"
 
 var abilityRules = []abilityRule{
 	{
 		folder:    "engine/connector/jdbc/dialect",
 		resolvers: []string{"engine/connector/jdbc/dialect/abilities.go"},
 		instead:   "Dialect.Abilities",
+	},
+	{
+		folder:    "engine/plugin",
+		resolvers: []string{pluginResolver},
+		instead:   "the structs in " + pluginResolver,
+		// These extend files and formats, which only connectors open.
+		exempt: []string{"BufferingEncoder", "LossyWriting", "MessageInferrer", "Observer", "Prefetcher", "Recognizer",
+			"RowChecker", "RowLocator"},
 	},
 }
 
@@ -36,11 +48,56 @@ func TestAbilitiesAreResolvedOnce(t *testing.T) {
 				continue
 			}
 			for _, typ := range assertedTypes(file) {
-				if name := file.nameFrom(rule.folder, typ); interfaces[name] {
+				if name := file.nameFrom(rule.folder, typ); interfaces[name] && !slices.Contains(rule.exempt, name) {
 					t.Errorf("%s asserts %s: use %s", file.at(typ), name, rule.instead)
 				}
 			}
 		}
+	}
+}
+
+// An interface that a user of plugins declares and asserts by itself would be an ability that no author of a connector can find.
+func TestNoPrivateAbilities(t *testing.T) {
+	t.Parallel()
+	users := []string{"engine/plan", "engine/runtime", "engine/manage", "appliance/cli", "appliance/local", "appliance/node", "web/api"}
+	unrelated := []string{"Handler", "Placer", "interface{Unwrap() []error}"} // no plugin implements them
+	declared := map[string]map[string]bool{}
+	for _, file := range sources(t) {
+		folder := file.folder()
+		if file.isTest() || !within(folder, users...) {
+			continue
+		}
+		for _, typ := range assertedTypes(file) {
+			if declared[folder] == nil {
+				declared[folder] = interfacesIn(sources(t), folder)
+			}
+			name := types.ExprString(typ)
+			_, isLiteral := typ.(*ast.InterfaceType)
+			if (isLiteral || declared[folder][name]) && !slices.Contains(unrelated, name) {
+				t.Errorf("%s asserts %s: add the ability to %s", file.at(typ), name, pluginResolver)
+			}
+		}
+	}
+}
+
+// A field that its resolver forgets would disable the ability for all plugins.
+func TestEveryAbilityIsResolved(t *testing.T) {
+	t.Parallel()
+	files := sources(t)
+	file := files[slices.IndexFunc(files, func(s source) bool { return s.path == pluginResolver })]
+	var fields, asserted []string
+	for node := range ast.Preorder(file.syntax) {
+		if resolved, ok := node.(*ast.StructType); ok {
+			for _, field := range resolved.Fields.List[1:] { // the first is the plugin
+				fields = append(fields, types.ExprString(field.Type))
+			}
+		}
+	}
+	for _, typ := range assertedTypes(file) {
+		asserted = append(asserted, types.ExprString(typ))
+	}
+	if len(fields) == 0 || !slices.Equal(fields, asserted) {
+		t.Errorf("%s must assert the type of each field, in order:\nfields   %v\nasserted %v", pluginResolver, fields, asserted)
 	}
 }
 
@@ -91,20 +148,20 @@ func interfacesIn(files []source, folder string) map[string]bool {
 
 // assertedTypes returns the types in the assertions and type switches of a file.
 func assertedTypes(file source) []ast.Expr {
-	var types []ast.Expr
+	var found []ast.Expr
 	for node := range ast.Preorder(file.syntax) {
 		switch node := node.(type) {
 		case *ast.TypeAssertExpr:
 			if node.Type != nil {
-				types = append(types, node.Type)
+				found = append(found, node.Type)
 			}
 		case *ast.TypeSwitchStmt:
 			for _, clause := range node.Body.List {
-				types = append(types, clause.(*ast.CaseClause).List...)
+				found = append(found, clause.(*ast.CaseClause).List...)
 			}
 		}
 	}
-	return types
+	return found
 }
 
 // nameFrom returns the name in an expression if it refers to the package in a folder, or "".

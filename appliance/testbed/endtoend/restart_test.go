@@ -108,9 +108,10 @@ func (s *stubborn) plan(retries int) *plan.Plan {
 	spec := &option.Spec{Name: "Stubborn"}
 	schema := s.Tables()[0]
 	return &plan.Plan{Env: plan.Env{RetryTimes: retries, MemoryBytes: 1 << 20, TolerableFailures: 3}, Pipelines: []*plan.Pipeline{{
-		ID: 1, Parallelism: 1, Source: &plan.SourceNode{Action: "Source[0]-Stubborn", Factory: &plugin.SourceFactory{Spec: spec}, Source: s, Tables: []*record.Schema{schema}},
+		ID: 1, Parallelism: 1, Source: &plan.SourceNode{Action: "Source[0]-Stubborn", Factory: &plugin.SourceFactory{Spec: spec},
+			ResolvedSource: plugin.ResolveSource(s), Tables: []*record.Schema{schema}},
 		Sinks: []*plan.SinkNode{{Action: "Sink[0]-Stubborn", Factory: &plugin.SinkFactory{Spec: spec}, Inputs: []int{0}, Replicas: 1,
-			Tables: []plan.SinkTable{{Table: "t", Schema: schema, Sink: s}}}},
+			Tables: []plan.SinkTable{{Table: "t", Schema: schema, ResolvedSink: plugin.ResolveSink(s)}}}},
 	}}}
 }
 

@@ -31,8 +31,8 @@ type server struct {
 }
 
 var (
-	_ warehouse.Rebuilder = (*server)(nil)
-	_ plugin.Finisher     = (*server)(nil)
+	_ warehouse.Rebuilder  = (*server)(nil)
+	_ warehouse.Bookkeeper = (*server)(nil)
 )
 
 func newSink(ctx context.Context, job plugin.Job, table *record.Schema, opts *option.Values) (plugin.Sink, error) {

@@ -11,6 +11,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 
 	"seikan/engine/foundation/retry"
+	"seikan/engine/plugin"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 )
@@ -81,6 +82,8 @@ func (l *layout) converted(b *record.Batch) *record.Batch {
 	}
 	return b.With(l.table, data)
 }
+
+var _ plugin.ZoneKeeper = (*sink)(nil)
 
 // KeptZones returns the zones in which the index has the times of the columns that the sink converts, for verify.
 func (s *sink) KeptZones(ctx context.Context) (map[string]*time.Location, error) {

@@ -42,6 +42,8 @@ func originOf(job plugin.Job, input *record.Schema) *origin {
 	return o
 }
 
+var _ plugin.CopyingSink = (*sink)(nil)
+
 // ComesFrom tells the sink the tables that transforms have renamed or merged. A new index is a copy of them if their ways are
 // known and their fields are alike. In any case, the sink reports what the index lacks.
 func (s *sink) ComesFrom(read plugin.Source, tables []string, ways []*plugin.Derivation) {

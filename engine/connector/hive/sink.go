@@ -46,7 +46,6 @@ type sink struct {
 
 var (
 	_ plugin.DataReplacer     = (*sink)(nil)
-	_ plugin.ImpactReporter   = (*sink)(nil)
 	_ plugin.JoinableSink     = (*sink)(nil)
 	_ plugin.LimitedSink      = (*sink)(nil)
 	_ plugin.NodeBound        = (*sink)(nil)

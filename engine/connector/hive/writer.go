@@ -40,7 +40,7 @@ func (j joined) Writer(ctx context.Context, task plugin.Task, states [][]plugin.
 	if w.Writer, err = file.JoinTables(outputs).Writer(ctx, task, states); err != nil {
 		return nil, err
 	}
-	w.HoldingWriter = w.Writer.(plugin.HoldingWriter)
+	w.HoldingWriter = plugin.ResolveWriter(w.Writer).HoldingWriter
 	return w, nil
 }
 

@@ -156,7 +156,7 @@ func (t target) Describe(ctx context.Context) (exists, hasRows bool, _ error) {
 	return true, hasRows, err
 }
 
-// CountRows implements plugin.RowCounter.
+// CountRows implements plugin.Pruner.
 func (s *sink) CountRows(ctx context.Context) (int64, error) {
 	stored, err := s.load(ctx)
 	if errors.Is(err, catalog.ErrNotFound) {

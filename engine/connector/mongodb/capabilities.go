@@ -10,7 +10,6 @@ var (
 	_ plugin.CountedSink       = (*sink)(nil)
 	_ plugin.DataReplacer      = (*sink)(nil)
 	_ plugin.GuaranteeReporter = (*sink)(nil)
-	_ plugin.ImpactReporter    = (*sink)(nil)
 	_ plugin.InstantTarget     = (*sink)(nil)
 	_ plugin.JoinableSink      = (*sink)(nil)
 	_ plugin.KeyedSink         = (*sink)(nil)

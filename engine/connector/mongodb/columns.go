@@ -9,6 +9,7 @@ import (
 
 	"seikan/engine/connector/mongodb/document"
 	"seikan/engine/jobfile/option"
+	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
 
@@ -48,6 +49,8 @@ func (s *Source) withUsualForms(t *table, inferred []record.Column) (columns []r
 	}
 	return columns
 }
+
+var _ plugin.DocumentSource = (*Source)(nil)
 
 // UsualColumns returns the inferred columns of a table that mixed-types = usual would change.
 func (s *Source) UsualColumns(table string) []record.Column { return s.tables[table].usual }

@@ -185,6 +185,8 @@ func (s *sink) ReadBack(opts *option.Values) (plugin.ReadBackConfig, error) {
 	return read, nil
 }
 
+var _ plugin.ZoneKeeper = (*sink)(nil)
+
 // KeptZones returns the zones whose local times a collection without native types gets in place of instants, for verify.
 func (s *sink) KeptZones(ctx context.Context) (map[string]*time.Location, error) {
 	state, err := s.target.marking(ctx)

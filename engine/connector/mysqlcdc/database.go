@@ -115,7 +115,7 @@ func (db *database) logRetention() time.Duration {
 	return time.Duration(cmp.Or(seconds, days*24*60*60)) * time.Second
 }
 
-// RetainedLog implements plugin.LogRetainer.
+// RetainedLog implements cdc.LogRetainer.
 func (db *database) RetainedLog() plugin.RetainedLog {
 	return plugin.RetainedLog{LifetimeMS: db.lifetimeMS.Load()}
 }

@@ -53,7 +53,7 @@ func (db *database) retentionRisk(ctx context.Context) (kind, text string, err e
 	return "", "", nil
 }
 
-// RetainedLog implements plugin.LogRetainer.
+// RetainedLog implements cdc.LogRetainer.
 func (db *database) RetainedLog() plugin.RetainedLog {
 	measured, _ := db.retainedLog.Load().(plugin.RetainedLog)
 	return measured

@@ -79,8 +79,8 @@ func (p Endpoint) inspectArrays(ctx context.Context, table string) (plugin.Targe
 		return plugin.TargetInfo{}, nil
 	}
 	sink, err := p.openSink(ctx, table)
-	target, ok := sink.(plugin.TargetInspector)
-	if err != nil || !ok {
+	target := plugin.ResolveSink(sink).TargetInspector
+	if err != nil || target == nil {
 		return plugin.TargetInfo{}, err
 	}
 	return target.Inspect(ctx)
@@ -104,12 +104,12 @@ func takesNestedInstants(stored plugin.TargetInfo, nested []record.Column) bool 
 // takesInstants asks the plugin.InstantTarget of a table of the place. It returns false for other sinks.
 func (p Endpoint) takesInstants(ctx context.Context, table string, columns []string) (bool, error) {
 	factory, _ := plugin.FindSink(p.Scheme.Plugin)
-	if _, ok := factory.Prototype.(plugin.InstantTarget); !ok {
+	if plugin.ResolveSink(factory.Prototype).InstantTarget == nil {
 		return false, nil
 	}
 	sink, err := p.openSink(ctx, table)
-	target, ok := sink.(plugin.InstantTarget)
-	if err != nil || !ok {
+	target := plugin.ResolveSink(sink).InstantTarget
+	if err != nil || target == nil {
 		return false, err
 	}
 	return target.TakesInstants(ctx, columns)

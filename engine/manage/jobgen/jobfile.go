@@ -113,7 +113,7 @@ func (c Copy) keyedRequest(t table) plugin.WriteRequest {
 func (c Copy) askForKey(t table, sink *conf.Node) {
 	source := t.Source.Tables()[0]
 	hasKey := source.PrimaryKey != nil || len(source.NotNullKeys()) > 0
-	if keyed, ok := t.Source.(plugin.KeyedSource); ok && keyed.UniqueKey(source.Table()) != nil {
+	if keyed := plugin.ResolveSource(t.Source).KeyedSource; keyed != nil && keyed.UniqueKey(source.Table()) != nil {
 		hasKey = true
 	}
 	isDefault := c.Query == "" && (source.PrimaryKey != nil || c.To.URL != "") // Jdbc takes any key of the source

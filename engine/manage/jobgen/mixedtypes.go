@@ -21,14 +21,6 @@ const (
 	JSONFieldsKey = "json-fields"
 )
 
-// mixedSource is a source with MixedTypesKey.
-type mixedSource interface {
-	// UsualColumns returns the columns of a table that get another form with mixed-types = usual.
-	UsualColumns(table string) []record.Column
-	// HasJSONForm reports whether the target of such a column has the default form, given some of its values.
-	HasJSONForm(usual, stored record.Column, texts []string) bool
-}
-
 // formSample is how many bytes of a target show the form of its columns.
 const formSample = 16 << 20
 
@@ -65,8 +57,8 @@ func chooseForms(ctx context.Context, from *Endpoint, block *conf.Node, to Endpo
 	if errors.As(err, new(conf.Diagnostics)) { // the job reports them with their places
 		return nil
 	}
-	mixed, ok := source.(mixedSource)
-	if err != nil || !ok {
+	mixed := plugin.ResolveSource(source).DocumentSource
+	if err != nil || mixed == nil {
 		return err
 	}
 	matters := follows
@@ -97,7 +89,7 @@ func chooseForms(ctx context.Context, from *Endpoint, block *conf.Node, to Endpo
 }
 
 // jsonFields returns the names of some columns that the table of a place has as JSON.
-func (p Endpoint) jsonFields(ctx context.Context, source mixedSource, usual []record.Column) (names []string, _ error) {
+func (p Endpoint) jsonFields(ctx context.Context, source plugin.DocumentSource, usual []record.Column) (names []string, _ error) {
 	if info, err := p.inspect(ctx, p.Table); err != nil || info.Columns == nil {
 		return nil, err
 	}

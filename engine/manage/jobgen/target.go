@@ -103,7 +103,7 @@ func (p Endpoint) inspect(ctx context.Context, table string) (plugin.TargetInfo,
 		return plugin.TargetInfo{}, nil
 	}
 	sink, err := p.openSink(ctx, table)
-	if inspector, ok := sink.(plugin.TargetInspector); ok && err == nil {
+	if inspector := plugin.ResolveSink(sink).TargetInspector; inspector != nil && err == nil {
 		return inspector.Inspect(ctx)
 	}
 	return plugin.TargetInfo{}, err

@@ -111,15 +111,16 @@ func (v *Service) examine(ctx context.Context, d *deletion, outputs []plan.Outpu
 func (v *Service) dropperOf(ctx context.Context, d deletion, file *job.File) (plugin.Dropper, error) {
 	ctx, cancel := context.WithTimeout(ctx, systemWithin)
 	defer cancel()
-	sink, err := d.Output.Open(ctx, file, v.Plugins())
+	opened, err := d.Output.Open(ctx, file, v.Plugins())
 	if err != nil {
 		return nil, err
 	}
-	dropper, ok := sink.(plugin.Dropper)
-	if !ok || len(dropper.Writes(ctx).Within) == 0 {
+	sink := plugin.ResolveSink(opened)
+	dropper := sink.Dropper
+	if dropper == nil || len(dropper.Writes(ctx).Within) == 0 {
 		return nil, fmt.Errorf("the sink %s does not support that", pluginOf(file.Sink[d.Output.Sink]))
 	}
-	if bound, ok := sink.(plugin.NodeBound); ok && bound.NodeBound().Reason != "" && !v.Alone() {
+	if bound := sink.NodeBound; bound != nil && bound.NodeBound().Reason != "" && !v.Alone() {
 		return nil, errors.New("the target is on the disk of one node, which need not be the master")
 	}
 	return dropper, nil

@@ -49,11 +49,11 @@ func estimateRows(ctx context.Context, p *plan.Pipeline, tables []TriedTable) {
 		return
 	}
 	source := p.Source.Source
-	if captured, ok := source.(plugin.SnapshotSource); ok {
+	if captured := p.Source.SnapshotSource; captured != nil {
 		source, _ = captured.Snapshot(ctx) // nil if the tables cannot be read by themselves
 	}
-	estimator, ok := source.(plugin.RowEstimator)
-	if !ok {
+	estimator := plugin.ResolveSource(source).TableCounter
+	if estimator == nil {
 		return
 	}
 	estimates, _ := estimator.EstimateRows(ctx, slices.Sorted(maps.Keys(copied))) // the others stay unknown
@@ -69,8 +69,8 @@ func rowsOfTargets(ctx context.Context, p *plan.Pipeline, t *TriedTable) *int64 
 		if !slices.Contains(t.AppendOnly, t.Targets[i]) {
 			continue
 		}
-		counter, ok := p.Sinks[target.Sink].Tables[target.Table].Sink.(plugin.RowCounter)
-		if !ok {
+		counter := p.Sinks[target.Sink].Tables[target.Table].Pruner
+		if counter == nil {
 			return nil
 		}
 		rows, err := counter.CountRows(ctx)

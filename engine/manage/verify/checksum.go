@@ -14,16 +14,6 @@ import (
 	"seikan/engine/record"
 )
 
-// checksummer is a source whose server can compute a checksum of rows.
-type checksummer interface {
-	// ChecksumForm returns a text that two columns share only if their equal checksums prove equal values, or "" if a checksum
-	// would not cover what the source reads from the column.
-	ChecksumForm(table, column string) string
-	// Checksum returns the number of rows in a range of a table, and a checksum of their values in some columns that depends on
-	// salt but not on the order of the rows. The sum is "" if there are no rows, or if it would not cover all of them.
-	Checksum(ctx context.Context, table string, columns []string, p plugin.RowSubset, salt uint32) (rows int64, sum string, err error)
-}
-
 // checksums prove parts of a table equal without reading their rows. They never prove a difference: such a part is read.
 type checksums struct {
 	source, target summedTable
@@ -33,7 +23,7 @@ type checksums struct {
 
 // summedTable is a side of checksums.
 type summedTable struct {
-	server  checksummer
+	server  plugin.Selector
 	name    string
 	columns []string
 }
@@ -50,21 +40,16 @@ func newChecksums(t *target) *checksums {
 	if p == nil || !t.getsStoredValues() || t.table.updates && !t.hasUniqueKey() {
 		return nil
 	}
-	source, sourceSums := p.source.(checksummer)
-	target, targetSums := p.target.(checksummer)
-	if !sourceSums || !targetSums {
-		return nil
-	}
 	stored := p.target.Tables()[0]
 	s := &checksums{
-		source: summedTable{server: source, name: p.from},
-		target: summedTable{server: target, name: stored.Table()},
+		source: summedTable{server: p.source, name: p.from},
+		target: summedTable{server: p.target, name: stored.Table()},
 		salt:   rand.Uint32(),
 	}
 	for i := range t.table.columns {
 		own, other := t.input.Columns[t.table.source.index[i]], stored.Columns[t.table.target.index[i]]
-		form := source.ChecksumForm(s.source.name, own.Name)
-		if form == "" || form != target.ChecksumForm(s.target.name, other.Name) || !readAlike(own, other) {
+		form := p.source.ChecksumForm(s.source.name, own.Name)
+		if form == "" || form != p.target.ChecksumForm(s.target.name, other.Name) || !readAlike(own, other) {
 			return nil
 		}
 		s.source.columns = append(s.source.columns, own.Name)

@@ -8,7 +8,6 @@ import (
 	"seikan/engine/foundation/advice"
 	"seikan/engine/foundation/report"
 	"seikan/engine/plan"
-	"seikan/engine/plugin"
 )
 
 // Definitions compares the definitions of the tables that a job writes with those of its source. Nothing is written. It fails
@@ -39,8 +38,8 @@ func compareDefinitions(ctx context.Context, p *plan.Plan, pending bool) ([]repo
 	for _, pipeline := range p.Pipelines {
 		for _, sink := range pipeline.Sinks {
 			for _, g := range sink.Groups() {
-				comparer, ok := g.Joined.(plugin.DefinitionComparer)
-				if !ok {
+				comparer := g.Completer
+				if comparer == nil {
 					continue
 				}
 				found, err := comparer.CompareDefinitions(ctx, pending)

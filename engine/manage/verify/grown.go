@@ -14,11 +14,6 @@ import (
 // Build plans a job file.
 type Build func(context.Context, *job.File, plugin.Job) (*plan.Plan, error)
 
-// growingSource is a source whose columns follow its rows, so that a new plan may have other columns than the job that wrote the targets.
-type growingSource interface {
-	StateForTargets(ctx context.Context, target func(table string) *record.Schema) (*plugin.State, error)
-}
-
 // open is openPlanned with the columns that the targets have got.
 func (c *Comparison) open(ctx context.Context, o Options) error {
 	if err := c.openPlanned(ctx, o); err != nil {
@@ -36,8 +31,8 @@ func (c *Comparison) open(ctx context.Context, o Options) error {
 func (c *Comparison) grownPlan(ctx context.Context, build Build) (*plan.Plan, error) {
 	states := map[int]*plugin.State{}
 	for i, pipeline := range c.plan.Pipelines {
-		source, ok := pipeline.Source.Source.(growingSource)
-		if !ok || pipeline.Merges() != "" {
+		source := pipeline.Source.GrowingSource
+		if source == nil || pipeline.Merges() != "" {
 			continue
 		}
 		state, err := source.StateForTargets(ctx, func(table string) *record.Schema { return c.storedColumns(i, table) })
@@ -74,7 +69,7 @@ func (c *Comparison) storedColumns(pipeline int, table string) *record.Schema {
 	if t == nil {
 		t = c.streams[pipeline][stream{sink, ""}]
 	}
-	_, schemaless := st.Sink.(plugin.SchemalessSink)
+	schemaless := st.SchemalessSink != nil
 	if t == nil || schemaless || t.names != nil && !slices.Equal(t.names, t.input.Names()) {
 		return nil
 	}

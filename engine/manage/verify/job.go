@@ -67,7 +67,7 @@ type target struct {
 	checksums    *checksums  // nil if all rows must be read
 	active       bool
 
-	keepsLocalTimes bool // the sink writes some instants as local times, see zoneKeeper
+	keepsLocalTimes bool // the sink writes some instants as local times, see plugin.ZoneKeeper
 }
 
 // stream is the rows that a sink gets from a pipeline for a table.
@@ -142,8 +142,8 @@ func (c *Comparison) openPlanned(ctx context.Context, o Options) error {
 		origins := originsByTarget(pipeline)
 		for sinkAt, sink := range pipeline.Sinks {
 			for tableAt, st := range sink.Tables {
-				readable, ok := st.Sink.(plugin.ReadableSink)
-				if !ok {
+				readable := st.ReadableSink
+				if readable == nil {
 					unreadable = append(unreadable, sink.Factory.Spec.Name)
 					continue
 				}
@@ -204,7 +204,7 @@ func (c *Comparison) findOrOpen(
 		}
 		return t, nil
 	}
-	zones, err := zonesOf(ctx, st.Sink, st.Schema, written)
+	zones, err := zonesOf(ctx, st.ResolvedSink, st.Schema, written)
 	if err != nil {
 		return nil, advice.Errorf("%s: %w", advice.Vertex(sink.Action), err)
 	}
@@ -218,16 +218,16 @@ func (c *Comparison) findOrOpen(
 	}
 	t.identity = identity
 	t.keepsLocalTimes = len(zones.kept) > 0
-	t.chooseSinks(st.Sink, len(o.Keys) > 0)
+	t.chooseSinks(st.ResolvedSink, len(o.Keys) > 0)
 	c.targets = append(c.targets, t)
 	return t, nil
 }
 
 // chooseSinks determines whether the target can be repaired.
-func (t *target) chooseSinks(sink plugin.Sink, ownKeys bool) {
-	r, ok := sink.(plugin.RepairableSink)
+func (t *target) chooseSinks(sink plugin.ResolvedSink, ownKeys bool) {
+	r := sink.RepairableSink
 	switch {
-	case !ok:
+	case r == nil:
 		t.unrepairable = fmt.Errorf("%s cannot change single rows", t.sink)
 	case ownKeys:
 		t.unrepairable = errors.New("rows are replaced by the key of the job; omit --key")
@@ -242,7 +242,7 @@ func (t *target) chooseSinks(sink plugin.Sink, ownKeys bool) {
 
 // boundedSource returns a source that reads the tables of n as they are now.
 func boundedSource(ctx context.Context, n *plan.SourceNode) (plugin.Source, error) {
-	if current, ok := n.Source.(plugin.SnapshotSource); ok {
+	if current := n.SnapshotSource; current != nil {
 		source, err := current.Snapshot(ctx)
 		if err != nil {
 			return nil, advice.Errorf("%s: %w", advice.Vertex(n.Action), err)
@@ -253,11 +253,6 @@ func boundedSource(ctx context.Context, n *plan.SourceNode) (plugin.Source, erro
 		return nil, advice.Errorf("%s is unbounded, so its rows cannot be compared", advice.Vertex(n.Action))
 	}
 	return n.Source, nil
-}
-
-// schemalessSource is a source that needs more than the types of a sink's input to read back what the sink has made of it.
-type schemalessSource interface {
-	ReadAs(ctx context.Context, input *record.Schema, key []string) error
 }
 
 // openTarget opens what a sink has written. It is read verbatim if the rows of from are.
@@ -284,7 +279,7 @@ func openTarget(
 	if err != nil {
 		return nil, err
 	}
-	if s, ok := source.(schemalessSource); ok {
+	if s := plugin.ResolveSource(source).DocumentSource; s != nil {
 		if err := s.ReadAs(ctx, input, w.Key); err != nil {
 			return nil, err
 		}

@@ -42,9 +42,9 @@ type partReader struct {
 
 // newPartReader returns how to read t in parts, or nil.
 func newPartReader(pipeline *plan.Pipeline, source plugin.Source, sink *plan.SinkNode, st plan.SinkTable, t *target) *partReader {
-	sourceSelector, sourceHasParts := source.(plugin.Selector)
-	targetSelector, targetHasParts := t.source.(plugin.Selector)
-	if !sourceHasParts || !targetHasParts || st.Derivation == nil {
+	sourceSelector := plugin.ResolveSource(source).Selector
+	targetSelector := plugin.ResolveSource(t.source).Selector
+	if sourceSelector == nil || targetSelector == nil || st.Derivation == nil {
 		return nil
 	}
 	c := &partReader{

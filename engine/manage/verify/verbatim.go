@@ -19,7 +19,7 @@ import (
 // logicalOf returns a table with its usual types and the kind of its database if source reads it verbatim, otherwise table and "".
 // derivation is nil if the columns have the names that they have in source.
 func logicalOf(source plugin.Source, table *record.Schema, derivation *plugin.Derivation) (*record.Schema, string) {
-	if v, ok := source.(plugin.VerbatimSource); ok {
+	if v := plugin.ResolveSource(source).VerbatimSource; v != nil {
 		if logical, system := v.Logical(table.Table()); logical != nil {
 			return withLogicalColumns(table, logical, cmp.Or(derivation, &plugin.Derivation{})), system
 		}
@@ -44,8 +44,8 @@ func isTextNumeral(c record.Column) bool { return c.Numeral != nil && c.Numeral.
 
 // readVerbatim asks source how to interpret the columns of a table.
 func (s *side) readVerbatim(source plugin.Source, table *record.Schema) {
-	v, ok := source.(plugin.VerbatimSource)
-	if !ok {
+	v := plugin.ResolveSource(source).VerbatimSource
+	if v == nil {
 		return
 	}
 	for i, at := range s.index {

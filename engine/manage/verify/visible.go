@@ -16,7 +16,7 @@ type sourceTable struct {
 // checkAllRowsVisible fails if the sources of a target may hide rows, which would be taken for deleted ones.
 func (t *target) checkAllRowsVisible(ctx context.Context) error {
 	for _, from := range t.from {
-		if r, ok := from.source.(plugin.RestrictedSource); ok {
+		if r := plugin.ResolveSource(from.source).Selector; r != nil {
 			if err := r.CheckAllRowsVisible(ctx, from.name); err != nil {
 				return fmt.Errorf("cannot see all rows of the source: %w", err)
 			}

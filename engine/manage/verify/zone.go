@@ -14,23 +14,17 @@ import (
 	"seikan/engine/record"
 )
 
-// zoneKeeper is a sink that writes the instants of some columns as local times, depending on what its target has.
-type zoneKeeper interface {
-	// KeptZones returns the zones of those local times, by the name of the input column.
-	KeptZones(ctx context.Context) (map[string]*time.Location, error)
-}
-
 // sinkZones are the zones in which a sink converts between instants and local times.
 type sinkZones struct {
 	usual *time.Location            // nil for UTC
-	kept  map[string]*time.Location // see zoneKeeper
+	kept  map[string]*time.Location // see plugin.ZoneKeeper
 }
 
-func zonesOf(ctx context.Context, sink plugin.Sink, input *record.Schema, w plugin.ReadBackConfig) (sinkZones, error) {
+func zonesOf(ctx context.Context, sink plugin.ResolvedSink, input *record.Schema, w plugin.ReadBackConfig) (sinkZones, error) {
 	zones := sinkZones{usual: w.Zone}
-	keeper, keeps := sink.(zoneKeeper)
+	keeper := sink.ZoneKeeper
 	hasZone := func(c record.Column) bool { return c.Zone != nil || c.LocalZone != nil }
-	if !keeps || !slices.ContainsFunc(input.Columns, hasZone) {
+	if keeper == nil || !slices.ContainsFunc(input.Columns, hasZone) {
 		return zones, nil
 	}
 	var err error

@@ -8,7 +8,6 @@ var (
 	_ plugin.TableNamer        = (*Sink)(nil)
 	_ plugin.Pruner            = (*Keyed)(nil)
 	_ plugin.RepairableSink    = (*Keyed)(nil)
-	_ plugin.RowCounter        = (*Keyed)(nil)
 	_ plugin.SchemalessSink    = (*Keyed)(nil)
 	_ plugin.SharedTargetSink  = (*Keyed)(nil)
 	_ plugin.TableActionWriter = (*writer)(nil)

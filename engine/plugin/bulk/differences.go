@@ -94,6 +94,8 @@ func (w *writer) reportMisses(ctx context.Context, final bool) {
 
 func (c changeWatch) due() bool { return c.changed && time.Since(c.asked) >= askMissesEvery }
 
+var _ plugin.DeferringWriter = (*writer)(nil)
+
 // PrepareDue asks an idle pipeline for a checkpoint, at which the last changes are checked for misses.
 func (w *writer) PrepareDue() bool {
 	for _, watch := range w.watches {

@@ -120,7 +120,7 @@ func (k *Keyed) Prunable() string {
 // Mirrors reports whether the first copy of the table deletes the records that the source lacks.
 func (k *Keyed) Mirrors() bool { return k.job.Mirror && k.job.Captured && k.Prunable() != "" }
 
-// CountRows implements plugin.RowCounter.
+// CountRows implements plugin.Pruner.
 func (k *Keyed) CountRows(ctx context.Context) (int64, error) {
 	if k.facts.Store == nil {
 		return 0, plugin.Uncountable(k.facts.NoStore)

@@ -70,7 +70,7 @@ func begin(t *testing.T, c SinkCase, attempt int64, pending []plugin.State, stat
 	t.Helper()
 	r := &run{t: t, task: Task(t, attempt)}
 	s := c.New(t)
-	if p, ok := s.(plugin.TablePreparer); ok && attempt == 1 {
+	if p := plugin.ResolveSink(s).TablePreparer; p != nil && attempt == 1 {
 		r.must("prepare the table", p.PrepareTable(t.Context(), r.task))
 	}
 	var err error
@@ -81,7 +81,7 @@ func begin(t *testing.T, c SinkCase, attempt int64, pending []plugin.State, stat
 	}
 	r.writer, err = plugin.OpenWriter(t.Context(), s, r.task, states)
 	r.must("writer", err)
-	if k, ok := r.writer.(plugin.Resumer); ok {
+	if k := plugin.ResolveWriter(r.writer).Resumer; k != nil {
 		_, _, err := k.Resume(t.Context(), 0, split)
 		r.must("resume", err)
 	}
@@ -235,12 +235,12 @@ func ledgerResumes(t *testing.T, c SinkCase) {
 	r.write(0, 5)
 	r.prepare(periodic)
 	next := begin(t, c, 2, nil)
-	at, known, err := next.writer.(plugin.Resumer).Resume(t.Context(), 0, split)
+	at, known, err := plugin.ResolveWriter(next.writer).Resumer.Resume(t.Context(), 0, split)
 	next.must("resume", err)
 	if !known || at.Rows != 5 {
 		t.Fatalf("the ledger says %v (known %v), want row 5", at, known)
 	}
-	k := next.writer.(plugin.Resumer)
+	k := plugin.ResolveWriter(next.writer).Resumer
 	if n := k.StoredRows(split)[0]; n != 5 {
 		t.Fatalf("the ledger holds %d rows, want 5", n)
 	}
@@ -255,9 +255,9 @@ func ledgerResumes(t *testing.T, c SinkCase) {
 	next.must("end", next.writer.Write(t.Context(), plugin.AllTables, End(nil, split, 9)))
 	next.prepare(final)
 	third := begin(t, c, 3, nil)
-	at, known, err = third.writer.(plugin.Resumer).Resume(t.Context(), 0, split)
+	at, known, err = plugin.ResolveWriter(third.writer).Resumer.Resume(t.Context(), 0, split)
 	third.must("resume", err)
-	if n := third.writer.(plugin.Resumer).StoredRows(split)[0]; !known || at.Rows != 9 || !at.Done || n != 9 {
+	if n := plugin.ResolveWriter(third.writer).Resumer.StoredRows(split)[0]; !known || at.Rows != 9 || !at.Done || n != 9 {
 		t.Fatalf("the ledger says %+v (known %v, %d rows), want row 9, done", at, known, n)
 	}
 	third.close()

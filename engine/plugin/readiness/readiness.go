@@ -79,12 +79,6 @@ type Target struct {
 	Grants []string `json:"grants,omitempty"`
 }
 
-// Examiner is a sink that describes its target without changing it.
-type Examiner interface {
-	// Examine returns what it has found so far if it fails.
-	Examine(ctx context.Context) (Target, error)
-}
-
 // Solvable is a problem of a target that SQL statements solve.
 type Solvable struct {
 	Err        error

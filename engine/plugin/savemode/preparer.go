@@ -36,8 +36,7 @@ func (unchanged) Create(context.Context) error   { return nil }
 func (unchanged) Truncate(context.Context) error { return nil }
 func (unchanged) Drop(context.Context) error     { return nil }
 
-// Preparer carries out plans on a Target. It makes the sink that embeds it a plugin.TablePreparer, SwitchingSink and
-// ImpactReporter.
+// Preparer carries out plans on a Target. It makes the sink that embeds it a plugin.TablePreparer and SwitchingSink.
 type Preparer struct {
 	Switcher
 	target Target
@@ -122,7 +121,7 @@ func (p Preparer) Replaces(ctx context.Context) []plugin.Dataset {
 	return []plugin.Dataset{p.target.Dataset(ctx)}
 }
 
-// Impact implements plugin.ImpactReporter. A target that cannot be reached is assumed to have rows.
+// Impact implements plugin.DataReplacer. A target that cannot be reached is assumed to have rows.
 func (p Preparer) Impact(ctx context.Context) plugin.TargetImpact {
 	name := []string{p.target.Dataset(ctx).Name}
 	exists, hasRows, err := p.target.Describe(ctx)

@@ -154,7 +154,7 @@ func evidenceOf(t *comparedTarget, start TargetStart) evidence {
 			e.integers = e.integers && table.Schema.Columns[column].Type.Kind.Integer()
 		}
 	}
-	if _, counted := t.sink().(plugin.CountedSink); !counted {
+	if t.sink().CountedSink == nil {
 		e.notCounted = "the sink cannot count its target"
 	} else if !start.Empty {
 		e.notCounted = cmp.Or(start.NotCounted, "it is not known whether the target was empty before the run")
@@ -176,8 +176,8 @@ func (c *comparison) countable() (targets []*comparedTarget) {
 func (c *comparison) countStaged(ctx context.Context, t *comparedTarget) {
 	e := c.evidence[t]
 	e.notCounted = "the run has failed before it published its rows"
-	staged, ok := t.sink().(plugin.StagedCounter)
-	if !ok || len(t.Pipelines) > 1 {
+	staged := t.sink().StagedCounter
+	if staged == nil || len(t.Pipelines) > 1 {
 		return
 	}
 	err := fault.CatchPanic(c.task.Log, func() (err error) {
@@ -293,9 +293,9 @@ func (a *Account) hasOnlyWritten(ctx context.Context, c *comparison, table strin
 	t := c.targets[i]
 	e := c.evidence[t]
 	v := decideByKeys(*e)
-	counted, canCount := t.sink().(plugin.CountedSink)
+	counted := t.sink().CountedSink
 	isExact := v.comparison == report.KeysChecked && e.Changes == 0 && !e.Rereads && !e.incomplete && !e.shared
-	if !canCount || !isExact {
+	if counted == nil || !isExact {
 		return false
 	}
 	ctx, cancel := context.WithTimeout(ctx, CountTimeout)

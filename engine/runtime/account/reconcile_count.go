@@ -24,7 +24,7 @@ func (t *comparedTarget) table(at plan.Target) plan.SinkTable {
 	return t.pipeline.Sinks[at.Sink].Tables[at.Table]
 }
 
-func (t *comparedTarget) sink() plugin.Sink { return t.table(t.tables[0]).Sink }
+func (t *comparedTarget) sink() plugin.ResolvedSink { return t.table(t.tables[0]).ResolvedSink }
 
 // targetsOf returns the targets of a pipeline, or nothing if it is not compared.
 func targetsOf(p *plan.Pipeline) (targets []*comparedTarget) {
@@ -97,14 +97,14 @@ const CountsAtOnce = 4
 func countGroup(
 	ctx context.Context, task plugin.Task, s *plan.SinkNode, g plan.SinkGroup, indexes []int, limit int64,
 ) []plugin.TargetCount {
-	if counter, ok := g.Joined.(plugin.JoinedCounter); ok && len(indexes) > 0 {
+	if counter := g.JoinedCounter; counter != nil && len(indexes) > 0 {
 		return counter.CountTargets(ctx, task, indexes, limit)
 	}
 	counts := make([]plugin.TargetCount, len(indexes))
 	var group errgroup.Group
 	group.SetLimit(CountsAtOnce)
 	for i, index := range indexes {
-		sink := s.Tables[g.Tables[index]].Sink.(plugin.CountedSink)
+		sink := s.Tables[g.Tables[index]].CountedSink
 		group.Go(func() error {
 			counts[i].Err = fault.CatchPanic(task.Log, func() (err error) {
 				counts[i].Rows, err = sink.CountTarget(ctx, task, limit)

@@ -119,7 +119,7 @@ func ProbeTargets(ctx context.Context, p *plan.Plan, identity plugin.Task, fresh
 	for _, pipeline := range p.Pipelines {
 		var unknown []*comparedTarget
 		for _, t := range targetsOf(pipeline) {
-			_, counted := t.sink().(plugin.CountedSink)
+			counted := t.sink().CountedSink != nil
 			switch {
 			case !counted || prepared[t.Destination] < t.Tables || t.Pipelines[0] != pipeline.ID:
 			case emptied[t.Destination] == t.Tables:

@@ -8,11 +8,6 @@ import (
 	"seikan/engine/foundation/report"
 )
 
-// remedyChecker is a plugin.JoinedSink that can tell whether a user has carried out the remedy of a difference.
-type remedyChecker interface {
-	Remedied(ctx context.Context, d report.Difference) (bool, error)
-}
-
 // remedyTimeout limits the check of a remedy. If it expires, the difference stays.
 const remedyTimeout = 30 * time.Second
 
@@ -33,8 +28,8 @@ func (a *Account) isRemedied(ctx context.Context, d report.Difference) bool {
 	var answers []bool
 	for _, s := range a.coordinator.Sinks() {
 		for _, g := range s.Groups() {
-			checker, ok := g.Joined.(remedyChecker)
-			if !ok {
+			checker := g.RuleChecker
+			if checker == nil {
 				return false
 			}
 			remedied, err := checker.Remedied(ctx, d)

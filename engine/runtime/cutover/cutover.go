@@ -37,8 +37,8 @@ type Config struct {
 // Coordinator is what a cutover asks of the pipeline's coordinator.
 type Coordinator interface {
 	account.Coordinator
-	// Enumerator returns the enumerator of the source, or nil.
-	Enumerator() plugin.Enumerator
+	// Enumerator returns the enumerator of the source, or the zero value.
+	Enumerator() plugin.ResolvedEnumerator
 	// SourceEnded reports whether the enumerator has ended for good.
 	SourceEnded() bool
 	// Scan reads source, and passes the rows that would reach each sink to yield.
@@ -133,7 +133,7 @@ func (a *Attempt) Run(ctx context.Context, coordinator Coordinator, counted *acc
 	if err := a.runStep(ctx, state.CutoverRelease, a.releaseSource); err != nil {
 		return err
 	}
-	if err := eachReopener(ctx, coordinator, reopener.Conclude); err != nil {
+	if err := eachCompleter(ctx, coordinator, plugin.Completer.Conclude); err != nil {
 		return err
 	}
 	c.Status = state.CutoverDone
@@ -226,8 +226,8 @@ func resyncRemedy(jobID string, t plugin.TableStatus) *advice.Message {
 
 // checkWrites finds the tables that have changed since the source caught up.
 func (a *Attempt) checkWrites(ctx context.Context) (problems []state.CutoverProblem, _ error) {
-	source, ok := a.coordinator.Enumerator().(plugin.CutoverEnumerator)
-	if !ok {
+	source := a.coordinator.Enumerator().ChangeEnumerator
+	if source == nil {
 		return nil, errors.New("the source cannot tell whether it was written to")
 	}
 	writes, err := source.LaterWrites(ctx)
@@ -283,8 +283,8 @@ func (a *Attempt) completeTargets(ctx context.Context) ([]state.CutoverProblem, 
 
 // releaseSource drops what the source's server keeps for the job. The targets are complete, so a failure is only noted.
 func (a *Attempt) releaseSource(ctx context.Context) ([]state.CutoverProblem, error) {
-	source, ok := a.cfg.Pipeline.Source.Source.(plugin.Releaser)
-	if !ok {
+	source := a.cfg.Pipeline.Source.Releaser
+	if source == nil {
 		return nil, nil
 	}
 	if err := source.Release(ctx, false); err != nil {

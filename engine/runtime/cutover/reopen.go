@@ -7,20 +7,12 @@ import (
 	"seikan/engine/plugin"
 )
 
-// reopener is a plugin.Completer whose work for a cutover is provisional, because the job may follow changes again.
-type reopener interface {
-	// Reopen precedes the rows of an attempt that follows an unfinished cutover. It must be idempotent.
-	Reopen(ctx context.Context, task plugin.Task) error
-	// Conclude follows the release of the source. It must be idempotent.
-	Conclude(ctx context.Context, task plugin.Task) error
-}
-
-// eachReopener calls a method of the sinks that are reopeners.
-func eachReopener(ctx context.Context, coordinator Coordinator, call func(reopener, context.Context, plugin.Task) error) error {
+// eachCompleter calls a method of the sinks that are Completers.
+func eachCompleter(ctx context.Context, coordinator Coordinator, call func(plugin.Completer, context.Context, plugin.Task) error) error {
 	for i, s := range coordinator.Sinks() {
 		for _, g := range s.Groups() {
-			sink, ok := g.Joined.(reopener)
-			if !ok {
+			sink := g.Completer
+			if sink == nil {
 				continue
 			}
 			if err := call(sink, ctx, coordinator.Task(s.Action)); err != nil {
@@ -39,5 +31,5 @@ func NeedsReopen(c state.Cutover) bool {
 
 // Reopen returns the targets to the state in which they follow changes.
 func Reopen(ctx context.Context, coordinator Coordinator) error {
-	return eachReopener(ctx, coordinator, reopener.Reopen)
+	return eachCompleter(ctx, coordinator, plugin.Completer.Reopen)
 }

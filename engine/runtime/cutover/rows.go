@@ -91,16 +91,10 @@ func (a *Attempt) newRowCheck() *rowCheck {
 	return c
 }
 
-// rowDoubter is a plugin.Completer that can find foreign keys by which only its target changes rows.
-type rowDoubter interface {
-	// DoubtsRows reports whether Complete has found one.
-	DoubtsRows() bool
-}
-
 func (a *Attempt) doubtsRows() bool {
 	for _, s := range a.coordinator.Sinks() {
 		for _, g := range s.Groups() {
-			if sink, ok := g.Joined.(rowDoubter); ok && sink.DoubtsRows() {
+			if sink := g.Completer; sink != nil && sink.DoubtsRows() {
 				return true
 			}
 		}
@@ -219,7 +213,7 @@ func (c *rowCheck) countablePairs() (pairs []*countedPair) {
 	for i, s := range p.Sinks {
 		for k, table := range s.Tables {
 			at := plan.Target{Sink: i, Table: k}
-			if _, counts := table.Sink.(plugin.CountedSink); !counts {
+			if table.CountedSink == nil {
 				c.skip(at, "the rows of the target cannot be counted")
 				continue
 			}
@@ -240,13 +234,13 @@ func (c *rowCheck) countablePairs() (pairs []*countedPair) {
 // keepsRowsApart reports whether a target gets the rows of one table, and no row replaces another. A key that is converted or
 // hashed still tells the rows apart.
 func keepsRowsApart(t plan.SinkTable) bool {
-	keyed, hasKey := t.Sink.(plugin.KeyedSink)
+	keyed := t.KeyedSink
 	switch {
 	case t.Derivation == nil:
 		return false
 	case !t.KeyOrigin.MayRepeat():
 		return true
-	case t.KeyOrigin == plugin.MergedKey || !hasKey || t.Derivation.Source.PrimaryKey == nil:
+	case t.KeyOrigin == plugin.MergedKey || keyed == nil || t.Derivation.Source.PrimaryKey == nil:
 		return false
 	}
 	return !slices.ContainsFunc(t.Derivation.Source.PrimaryKey.Columns, func(name string) bool {
@@ -262,16 +256,16 @@ func (c *rowCheck) countSources(ctx context.Context, pairs []*countedPair) error
 		return nil
 	}
 	const unreadable = plugin.Uncountable("the tables of the source cannot be read separately from their changes")
-	captured, ok := c.cfg.Pipeline.Source.Source.(plugin.SnapshotSource)
-	if !ok {
+	captured := c.cfg.Pipeline.Source.SnapshotSource
+	if captured == nil {
 		return unreadable
 	}
 	source, err := captured.Snapshot(ctx)
 	if err != nil {
 		return errors.Join(unreadable, err)
 	}
-	counter, counts := source.(plugin.TableCounter)
-	if !counts || slices.ContainsFunc(pairs, func(p *countedPair) bool { return p.filtered }) {
+	counter := plugin.ResolveSource(source).TableCounter
+	if counter == nil || slices.ContainsFunc(pairs, func(p *countedPair) bool { return p.filtered }) {
 		return c.countByReading(ctx, source, pairs)
 	}
 	group, ctx := errgroup.WithContext(ctx)

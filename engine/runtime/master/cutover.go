@@ -31,6 +31,5 @@ func writesDatabase(sink string) bool {
 	if !found {
 		return false
 	}
-	_, counts := factory.Prototype.(plugin.CountedSink)
-	return counts
+	return plugin.ResolveSink(factory.Prototype).CountedSink != nil
 }

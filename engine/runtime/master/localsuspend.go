@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"seikan/db/state"
-	"seikan/engine/plugin"
 )
 
 // suspendTimeout is how long a suspended job may take for its last checkpoint. Docker kills a process ten seconds after
@@ -67,7 +66,7 @@ func (e *SuspendedError) Error() string {
 func (r *LocalRun) suspendedError() *SuspendedError {
 	e := &SuspendedError{}
 	for _, p := range r.plan.Pipelines {
-		if source, ok := p.Source.Source.(plugin.Releaser); ok && source.Retained() != "" {
+		if source := p.Source.Releaser; source != nil && source.Retained() != "" {
 			e.Retained = append(e.Retained, source.Retained())
 		}
 	}

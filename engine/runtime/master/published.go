@@ -29,13 +29,13 @@ func rerunOf(p *plan.Pipeline) (worst Rerun, direct bool) {
 	rank := map[Rerun]int{rerunHarmless: 0, rerunReplaces: 1, rerunDoubles: 2, rerunRepeats: 3}
 	for _, s := range p.Sinks {
 		for _, t := range s.Tables {
-			if _, stores := t.Sink.(plugin.TablePreparer); !stores {
+			if t.TablePreparer == nil {
 				continue
 			}
 			rerun := rerunDoubles
-			replacer, canReplace := t.Sink.(plugin.DataReplacer)
+			replacer := t.DataReplacer
 			switch {
-			case canReplace && len(replacer.Replaces(context.Background())) > 0:
+			case replacer != nil && len(replacer.Replaces(context.Background())) > 0:
 				rerun = rerunReplaces
 			case s.Overwrites:
 				rerun = rerunHarmless

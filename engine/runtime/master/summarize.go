@@ -58,7 +58,7 @@ func replaces(p *plan.Plan) bool {
 	}
 	for _, s := range sinks {
 		for _, t := range s.Tables {
-			if r, ok := t.Sink.(plugin.DataReplacer); ok && len(r.Replaces(context.Background())) > 0 {
+			if r := t.DataReplacer; r != nil && len(r.Replaces(context.Background())) > 0 {
 				return true
 			}
 		}

@@ -112,7 +112,7 @@ func throughSinks(p *plan.Pipeline, task plugin.Task, allowed func() error) alte
 	a.apply = func(ctx context.Context, at plan.Target, name string, alteration *record.SchemaChange) error {
 		sink := p.Sinks[at.Sink]
 		task.Action = sink.Action
-		err := sink.Tables[at.Table].Sink.(plugin.TableAlterer).AlterTable(ctx, task, alteration)
+		err := sink.Tables[at.Table].TableAlterer.AlterTable(ctx, task, alteration)
 		if err != nil && !retry.IsPermanent(err) {
 			return fmt.Errorf("alter %s: %w", name, err)
 		}
@@ -122,21 +122,20 @@ func throughSinks(p *plan.Pipeline, task plugin.Task, allowed func() error) alte
 }
 
 func altersTable(t plan.SinkTable) bool {
-	_, alters := t.Sink.(plugin.TableAlterer)
-	return alters
+	return t.TableAlterer != nil
 }
 
 // alterRestored is alterTargets through writers, for an attempt that continues from a checkpoint.
 func (r *Revision) alterRestored(ctx context.Context, found func(report.Difference)) (refusals map[string]error, _ error) {
-	w := alteringWriters{cfg: r.cfg, revision: r.id, groups: map[int][]plan.SinkGroup{}, open: map[[2]int]plugin.Writer{}}
+	w := alteringWriters{cfg: r.cfg, revision: r.id, groups: map[int][]plan.SinkGroup{}, open: map[[2]int]plugin.ResolvedWriter{}}
 	defer w.close()
 	a := alterer{pipeline: r.cfg.Pipeline, log: r.cfg.Task.Log, apply: w.alter, allowed: func() error { return nil }, report: found}
 	a.accepts = func(t plan.SinkTable) (columns, key bool) {
-		if _, hasColumns := t.Sink.(plugin.KeyedSink); !hasColumns { // files and topics take any rows
+		if t.KeyedSink == nil { // files and topics take any rows
 			return false, false
 		}
 		staged := !r.cfg.Plan.Env.Streaming && replacesRows(ctx, t)
-		_, schemaless := t.Sink.(plugin.SchemalessSink)
+		schemaless := t.SchemalessSink != nil
 		return !staged, !schemaless
 	}
 	return a.alterTargets(ctx, r.steps)
@@ -145,9 +144,9 @@ func (r *Revision) alterRestored(ctx context.Context, found func(report.Differen
 // alteringWriters are writers that get no rows, only schema changes.
 type alteringWriters struct {
 	cfg      Config
-	revision string                   // see plugin.Task
-	groups   map[int][]plan.SinkGroup // by sink
-	open     map[[2]int]plugin.Writer // by sink and group
+	revision string                           // see plugin.Task
+	groups   map[int][]plan.SinkGroup         // by sink
+	open     map[[2]int]plugin.ResolvedWriter // by sink and group
 }
 
 // alter applies a change to a target, if its sink can.
@@ -159,7 +158,7 @@ func (a alteringWriters) alter(ctx context.Context, target plan.Target, _ string
 	groups := a.groups[target.Sink]
 	g := slices.IndexFunc(groups, func(g plan.SinkGroup) bool { return slices.Contains(g.Tables, target.Table) })
 	key := [2]int{target.Sink, g}
-	if a.open[key] == nil {
+	if a.open[key].Writer == nil {
 		task := a.cfg.Task
 		task.Action = s.Action
 		task.Revision = a.revision
@@ -169,15 +168,15 @@ func (a alteringWriters) alter(ctx context.Context, target plan.Target, _ string
 		if err != nil {
 			return err
 		}
-		a.open[key] = w
+		a.open[key] = plugin.ResolveWriter(w)
 	}
-	changer, ok := a.open[key].(plugin.SchemaChanger)
-	if !ok {
+	changer := a.open[key].SchemaChanger
+	if changer == nil {
 		return nil
 	}
 	err := changer.ChangeSchema(ctx, slices.Index(groups[g].Tables, target.Table), alteration)
 	if err != nil { // a writer is of no use after an error
-		err = errors.Join(err, a.open[key].Close())
+		err = errors.Join(err, a.open[key].Writer.Close())
 		delete(a.open, key)
 	}
 	return err
@@ -185,6 +184,6 @@ func (a alteringWriters) alter(ctx context.Context, target plan.Target, _ string
 
 func (a alteringWriters) close() {
 	for _, w := range a.open {
-		_ = w.Close() // each change is done when ChangeSchema returns
+		_ = w.Writer.Close() // each change is done when ChangeSchema returns
 	}
 }

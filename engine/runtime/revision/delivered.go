@@ -81,8 +81,8 @@ func (r *Revision) createdTargets(ctx context.Context) func(table string, route 
 		if t.Destination == nil || !starts[t.Destination.ID].Emptied {
 			return false
 		}
-		replacer, canReplace := t.Sink.(plugin.DataReplacer)
-		return !canReplace || len(replacer.Replaces(ctx)) == 0
+		replacer := t.DataReplacer
+		return replacer == nil || len(replacer.Replaces(ctx)) == 0
 	}
 }
 
@@ -139,8 +139,8 @@ func (r *Revision) editedPipelines(ctx context.Context) (map[int]bool, error) {
 func (r *Revision) contentsOf(ctx context.Context, table string, route int) incremental.Contents {
 	target := r.cfg.Pipeline.Targets(table)[route]
 	sink := r.cfg.Pipeline.Sinks[target.Sink]
-	counted, ok := sink.Tables[target.Table].Sink.(plugin.CountedSink)
-	if !ok {
+	counted := sink.Tables[target.Table].CountedSink
+	if counted == nil {
 		return incremental.Unknown
 	}
 	switch rows, err := counted.CountTarget(ctx, r.coordinator.Task(sink.Action), 1); {

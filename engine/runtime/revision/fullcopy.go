@@ -10,7 +10,6 @@ import (
 	"seikan/engine/foundation/report"
 	"seikan/engine/jobfile/change"
 	"seikan/engine/plan"
-	"seikan/engine/plugin"
 	"seikan/engine/plugin/incremental"
 )
 
@@ -21,7 +20,7 @@ import (
 // write. Its source must be a database, because the rows of a queue or a folder may have been delivered by earlier runs.
 // all is the version of the whole job.
 func PrunesFullCopy(ctx context.Context, all change.Version, p *plan.Pipeline, table string) bool {
-	_, isDatabase := p.Source.Source.(plugin.TableCounter)
+	isDatabase := p.Source.TableCounter != nil
 	replaces := func(at plan.Target) bool { return replacesRows(ctx, p.Sinks[at.Sink].Tables[at.Table]) }
 	return isDatabase && p.Prunes(table) != nil && !slices.ContainsFunc(p.Targets(table), replaces) &&
 		!sharesTarget(all, p.ID, table)

@@ -84,7 +84,7 @@ func (r *Revision) LeftDifferences() (out []report.Difference) {
 func (r *Revision) dropStates(ctx context.Context) func(string, int, change.Deletion) incremental.DropState {
 	return func(table string, route int, column change.Deletion) incremental.DropState {
 		at := r.cfg.Pipeline.Targets(table)[route]
-		result, err := r.dropState(ctx, r.cfg.Pipeline.Sinks[at.Sink].Tables[at.Table].Sink, column)
+		result, err := r.dropState(ctx, r.cfg.Pipeline.Sinks[at.Sink].Tables[at.Table].ResolvedSink, column)
 		if err != nil {
 			r.cfg.Task.Log.Warn("it is unknown whether an old column was dropped", "table", table, "column", column.Column, "error", err)
 		}
@@ -92,7 +92,7 @@ func (r *Revision) dropStates(ctx context.Context) func(string, int, change.Dele
 	}
 }
 
-func (r *Revision) dropState(ctx context.Context, sink plugin.Sink, column change.Deletion) (incremental.DropState, error) {
+func (r *Revision) dropState(ctx context.Context, sink plugin.ResolvedSink, column change.Deletion) (incremental.DropState, error) {
 	jobs := r.cfg.Delivered.Jobs
 	row, err := jobs.Job(ctx, r.cfg.Task.JobID)
 	if err != nil {
@@ -102,8 +102,8 @@ func (r *Revision) dropState(ctx context.Context, sink plugin.Sink, column chang
 	if staying, err := requested.staying(ctx); err != nil || len(staying) == 0 {
 		return incremental.DropPending, err
 	}
-	dropper, canDrop := sink.(plugin.Dropper)
-	if !canDrop {
+	dropper := sink.Dropper
+	if dropper == nil {
 		return incremental.DropAbandoned, nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, account.CountTimeout)

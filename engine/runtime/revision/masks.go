@@ -35,11 +35,11 @@ func (r *Revision) noteUnmaskedRows(ctx context.Context, requests []state.TableR
 func (r *Revision) countsAgree(ctx context.Context, table string, routes []int) bool {
 	p := r.cfg.Pipeline
 	source := p.Source.Source
-	if captured, ok := source.(plugin.SnapshotSource); ok {
+	if captured := p.Source.SnapshotSource; captured != nil {
 		source, _ = captured.Snapshot(ctx) // nil if the tables cannot be read by themselves
 	}
-	counter, ok := source.(plugin.TableCounter)
-	if !ok {
+	counter := plugin.ResolveSource(source).TableCounter
+	if counter == nil {
 		return false
 	}
 	want, err := counter.CountTable(ctx, table)
@@ -50,8 +50,8 @@ func (r *Revision) countsAgree(ctx context.Context, table string, routes []int) 
 	targets := p.Targets(table)
 	for _, route := range routes {
 		s := p.Sinks[targets[route].Sink]
-		sink, ok := s.Tables[targets[route].Table].Sink.(plugin.CountedSink)
-		if !ok {
+		sink := s.Tables[targets[route].Table].CountedSink
+		if sink == nil {
 			return false
 		}
 		task := r.cfg.Task

@@ -21,7 +21,7 @@ const pruningVersion = -1
 type pruning struct {
 	open      func(ctx context.Context, state *plugin.State) (plugin.Enumerator, error)
 	isCurrent func(ctx context.Context, table string) (bool, error)
-	source    plugin.Enumerator // nil until it is needed
+	source    plugin.ResolvedEnumerator // zero until it is needed
 
 	Tables     []string      `json:"tables"`
 	Begun      bool          `json:"begun,omitempty"`
@@ -82,7 +82,7 @@ func (e *pruning) discoverRows(ctx context.Context) (found plugin.Discovery, err
 	if err := e.openSource(ctx); err != nil {
 		return found, err
 	}
-	found, err = e.source.Discover(ctx)
+	found, err = e.source.Enumerator.Discover(ctx)
 	for i, s := range found.Splits {
 		if s.Table == "" || slices.Contains(e.Tables, s.Table) {
 			found.Splits[i].Pass = fullCopyPass
@@ -111,12 +111,12 @@ func (e *pruning) end(ctx context.Context) (plugin.Discovery, error) {
 }
 
 func (e *pruning) openSource(ctx context.Context) error {
-	if e.source != nil {
+	if e.source.Enumerator != nil {
 		return nil
 	}
 	source, err := e.open(ctx, e.Source)
 	if err == nil {
-		e.source = source
+		e.source = plugin.ResolveEnumerator(source)
 	}
 	return err
 }
@@ -129,15 +129,15 @@ func (e *pruning) SplitsRead(ctx context.Context, splits []plugin.Split) error {
 	if err := e.openSource(ctx); err != nil {
 		return err
 	}
-	if listener, ok := e.source.(plugin.SplitListener); ok {
+	if listener := e.source.SplitListener; listener != nil {
 		return listener.SplitsRead(ctx, splits)
 	}
 	return nil
 }
 
 func (e *pruning) Snapshot() (plugin.State, error) {
-	if e.source != nil {
-		state, err := e.source.Snapshot()
+	if e.source.Enumerator != nil {
+		state, err := e.source.Enumerator.Snapshot()
 		if err != nil {
 			return plugin.State{}, err
 		}
@@ -148,8 +148,8 @@ func (e *pruning) Snapshot() (plugin.State, error) {
 }
 
 func (e *pruning) Close() error {
-	if e.source == nil {
+	if e.source.Enumerator == nil {
 		return nil
 	}
-	return e.source.Close()
+	return e.source.Enumerator.Close()
 }

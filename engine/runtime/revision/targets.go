@@ -37,8 +37,8 @@ func returnsToEmptyTargets(ctx context.Context, p *plan.Pipeline, table string, 
 	targets := p.Targets(table)
 	for _, target := range targets {
 		t := p.Sinks[target.Sink].Tables[target.Table]
-		counter, counts := t.Sink.(plugin.RowCounter)
-		if _, again := prepared[target.Sink][t.Table]; !again || !counts {
+		counter := t.Pruner
+		if _, again := prepared[target.Sink][t.Table]; !again || counter == nil {
 			return false
 		}
 		if rows, err := counter.CountRows(ctx); err != nil || rows > 0 {
@@ -145,7 +145,7 @@ type targetFacts struct {
 func inspectTarget(ctx context.Context, t plan.SinkTable, continues bool) targetFacts {
 	facts := targetFacts{continues: continues, missing: true, replaces: replacesRows(ctx, t)}
 	facts.losesRows = facts.replaces
-	if reporter, ok := t.Sink.(plugin.ImpactReporter); ok {
+	if reporter := t.DataReplacer; reporter != nil {
 		impact := reporter.Impact(ctx)
 		facts.missing = len(impact.Creates) > 0
 		facts.losesRows = len(impact.Deletes) > 0
@@ -154,8 +154,8 @@ func inspectTarget(ctx context.Context, t plan.SinkTable, continues bool) target
 }
 
 func replacesRows(ctx context.Context, t plan.SinkTable) bool {
-	replacer, ok := t.Sink.(plugin.DataReplacer)
-	return ok && len(replacer.Replaces(ctx)) > 0
+	replacer := t.DataReplacer
+	return replacer != nil && len(replacer.Replaces(ctx)) > 0
 }
 
 // targetStep is what the save modes do with such a target.
@@ -186,8 +186,8 @@ func hasForeignRows(ctx context.Context, p *plan.Pipeline, t change.Table, c cha
 		if !slices.Contains(c.NewTargets, t.Routes[k].TargetName) {
 			continue
 		}
-		counter, ok := p.Sinks[target.Sink].Tables[target.Table].Sink.(plugin.RowCounter)
-		if !ok {
+		counter := p.Sinks[target.Sink].Tables[target.Table].Pruner
+		if counter == nil {
 			return true, nil
 		}
 		rows, err := counter.CountRows(ctx)

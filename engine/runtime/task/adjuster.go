@@ -17,7 +17,7 @@ import (
 // all rows unchanged. An Adjuster is not safe for concurrent use.
 type Adjuster struct {
 	policy  adjust.Policy
-	sink    plugin.Sink
+	sink    plugin.ResolvedSink
 	limited plugin.LimitedSink // nil if the target is not asked
 	names   []string           // that the columns of the sink's input have after the schema changes so far
 
@@ -30,9 +30,9 @@ func NewAdjuster(t plan.SinkTable) *Adjuster {
 	if t.Values == (adjust.Policy{}) {
 		return nil
 	}
-	a := &Adjuster{policy: t.Values, sink: t.Sink, names: t.Schema.Names()}
+	a := &Adjuster{policy: t.Values, sink: t.ResolvedSink, names: t.Schema.Names()}
 	if t.Values.NeedsLimits() {
-		a.limited, _ = t.Sink.(plugin.LimitedSink)
+		a.limited = t.LimitedSink
 	}
 	return a
 }
@@ -123,10 +123,10 @@ func (a *Adjuster) prepare(ctx context.Context, task plugin.Task, input *record.
 // key returns the columns by which the sink or its target finds a row.
 func (a *Adjuster) key() (names []string) {
 	var key []int
-	if keyed, ok := a.sink.(plugin.KeyedSink); ok {
+	if keyed := a.sink.KeyedSink; keyed != nil {
 		key = keyed.Key()
 	}
-	if merging, ok := a.sink.(plugin.MergingSink); ok {
+	if merging := a.sink.MergingSink; merging != nil {
 		key = slices.Concat(key, merging.MergeKey())
 	}
 	for i, name := range a.names {

@@ -43,7 +43,7 @@ func TestAdjustedAndRejectedRowsAreCounted(t *testing.T) {
 		p.plan.Env.Dirty.MaxCount = rows
 		for i, sink := range []*limitedSink{{clamped, "24", nil}, {keyed, "24", []int{0}}} {
 			planned := &p.plan.Pipelines[0].Sinks[i].Tables[0]
-			planned.Sink = sink
+			planned.ResolvedSink = plugin.ResolveSink(sink)
 			planned.Values = adjust.Policy{Range: adjust.Clamp}
 		}
 		r, err := p.runReported()
@@ -75,7 +75,7 @@ func TestAnAdjusterFollowsTheKeyAndTheLimitsOfASchemaChange(t *testing.T) {
 	}
 	before, after := named("id"), named("number")
 	sink := &limitedSink{greatest: "5", key: []int{0}}
-	a := NewAdjuster(plan.SinkTable{Schema: before, Sink: sink, Values: adjust.Policy{Range: adjust.Null}})
+	a := NewAdjuster(plan.SinkTable{Schema: before, ResolvedSink: plugin.ResolveSink(sink), Values: adjust.Policy{Range: adjust.Null}})
 	accepted := func(schema *record.Schema) int {
 		task := plugin.Task{Dirty: func(context.Context, plugin.DirtyRow) error { return nil }}
 		out, err := a.Apply(t.Context(), task, numbers(schema, 3, 7, 9))
@@ -99,7 +99,8 @@ func TestOnlyASinkWithAKeyLetsAMirrorStopTheTable(t *testing.T) {
 	t.Parallel()
 	schema := &record.Schema{Columns: []record.Column{{Name: "id", Type: record.Of(record.BigInt)}}}
 	for _, key := range [][]int{nil, {0}} {
-		a := NewAdjuster(plan.SinkTable{Schema: schema, Sink: &limitedSink{key: key}, Values: adjust.Policy{Range: adjust.Null}})
+		a := NewAdjuster(plan.SinkTable{Schema: schema,
+			ResolvedSink: plugin.ResolveSink(&limitedSink{key: key}), Values: adjust.Policy{Range: adjust.Null}})
 		var failed *plugin.TableError
 		if stops := errors.As(a.tableError("t", errors.New("rejected")), &failed); stops != (key != nil) {
 			t.Errorf("with the key %v, the table is stopped: %t", key, stops)

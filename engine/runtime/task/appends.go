@@ -9,14 +9,14 @@ import (
 
 // noteAppends calls plan.SinkTable.OnAppend if a prepared target has rows that the source may read again.
 func noteAppends(ctx context.Context, p *plan.Pipeline, t plan.SinkTable, task plugin.Task) {
-	counted, countable := t.Sink.(plugin.CountedSink)
-	if t.OnAppend == nil || !countable {
+	counted := t.CountedSink
+	if t.OnAppend == nil || counted == nil {
 		return
 	}
 	if traits := p.Source.Source.Traits(); traits.OnlyNew || traits.Consumes || traits.Unbounded {
 		return
 	}
-	if replacer, ok := t.Sink.(plugin.DataReplacer); ok && len(replacer.Replaces(ctx)) > 0 {
+	if replacer := t.DataReplacer; replacer != nil && len(replacer.Replaces(ctx)) > 0 {
 		return
 	}
 	// The report says so by itself if the target cannot be counted.

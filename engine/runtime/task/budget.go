@@ -110,10 +110,10 @@ func (b *Budget) writerShare() int64 {
 
 // measure updates what a writer holds.
 func (r *sinkRunner) measure(g *groupWriter) {
-	if g.holding == nil {
+	if g.HoldingWriter == nil {
 		return
 	}
-	growth := g.holding.HeldBytes() - g.heldBytes
+	growth := g.HoldingWriter.HeldBytes() - g.heldBytes
 	g.heldBytes += growth
 	r.heldBytes += growth
 	r.queue.budget.buffered.Add(growth)
@@ -130,7 +130,7 @@ func (r *sinkRunner) keepShare(ctx context.Context, g *groupWriter) error {
 		if g.heldBytes == 0 {
 			continue
 		}
-		if err := g.holding.Spill(ctx); err != nil {
+		if err := g.HoldingWriter.Spill(ctx); err != nil {
 			return r.wrap(g, err)
 		}
 		r.measure(g)
@@ -143,7 +143,7 @@ func (r *sinkRunner) joinBudget() (leave func()) {
 	budget := r.queue.budget
 	var holders int64
 	for _, g := range r.groups {
-		if g.holding != nil {
+		if g.HoldingWriter != nil {
 			holders = 1
 		}
 	}

@@ -127,7 +127,7 @@ func TestWritersSpillAtTheirShare(t *testing.T) {
 	p.budget = newBudget(shares{forReaders: 1, forQueues: 1, forWriters: share, hugeRow: share})
 	holding := &holdingSink{fakeSink: sink, budget: p.budget}
 	p.plan.Pipelines[0].Sinks[0].Replicas = writers
-	p.plan.Pipelines[0].Sinks[0].Tables[0].Sink = holding
+	p.plan.Pipelines[0].Sinks[0].Tables[0].ResolvedSink = plugin.ResolveSink(holding)
 	if _, err := p.run(); err != nil {
 		t.Fatal(err)
 	}

@@ -57,12 +57,12 @@ func (c *copying) plan() {
 	source := cdc.NewSource(cdc.Config{Database: c.d, Capture: capture, Changes: c.policy})
 	node := &plan.SinkNode{Action: "Sink[0]-Target", Inputs: []int{0}, Replicas: 1, Guarantee: c.target.guarantee, Factory: &plugin.SinkFactory{Spec: &option.Spec{Name: "Target"}}}
 	for _, s := range capture.schemas {
-		node.Tables = append(node.Tables, plan.SinkTable{Table: s.Table(), Schema: s, Sink: c.target.sink(s)})
+		node.Tables = append(node.Tables, plan.SinkTable{Table: s.Table(), Schema: s, ResolvedSink: plugin.ResolveSink(c.target.sink(s))})
 	}
 	old := c.pipeline.plan.Pipelines[0]
 	p := &plan.Pipeline{ID: old.ID, Parallelism: old.Parallelism} // a pipeline caches what follows from its tables
 	c.pipeline.plan.Pipelines[0] = p
-	p.Source = &plan.SourceNode{Action: "Source[0]-CDC", Source: source, Tables: capture.schemas}
+	p.Source = &plan.SourceNode{Action: "Source[0]-CDC", ResolvedSource: plugin.ResolveSource(source), Tables: capture.schemas}
 	p.Sinks = []*plan.SinkNode{node}
 }
 

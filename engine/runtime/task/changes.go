@@ -30,13 +30,12 @@ func appliesChanges(s *plan.SinkNode) bool {
 	if len(s.Tables) == 0 {
 		return false
 	}
-	_, ok := s.Tables[0].Sink.(plugin.KeyedSink)
-	return ok
+	return s.Tables[0].KeyedSink != nil
 }
 
 // deletingFilteredRows returns yield for the output of a transform: with env.mirror, a row that leaves a filter is deleted.
-func deletingFilteredRows(job plugin.Job, t plugin.Transform, yield func(*record.Batch) error) func(*record.Batch) error {
-	if f, ok := t.(plugin.RowFilter); !ok || !job.Mirror || len(f.FilterColumns()) == 0 {
+func deletingFilteredRows(job plugin.Job, filter plugin.RowFilter, yield func(*record.Batch) error) func(*record.Batch) error {
+	if filter == nil || !job.Mirror || len(filter.FilterColumns()) == 0 {
 		return yield
 	}
 	return func(b *record.Batch) error { return yield(b.Crossed()) }

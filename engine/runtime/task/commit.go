@@ -52,7 +52,7 @@ func (pc *PipelineCoordinator) commit(ctx context.Context, commits []checkpoint.
 	targets := byTarget(commits)
 	bySink := func(x, y target) int { return x.sink - y.sink }
 	for _, key := range slices.SortedFunc(maps.Keys(targets), bySink) {
-		c, action := pc.committers[key], pc.Sinks()[key.sink].Action
+		c, action := pc.committers[key].Committer, pc.Sinks()[key.sink].Action
 		if c == nil {
 			return retry.Permanent(advice.Errorf("%s has uncommitted work and no committer", advice.Vertex(action)))
 		}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"time"
 
-	"seikan/engine/plugin"
 	"seikan/engine/runtime/account"
 	"seikan/engine/runtime/fault"
 )
@@ -58,8 +57,8 @@ func (pc *PipelineCoordinator) complete(ctx context.Context) error {
 func (pc *PipelineCoordinator) CompleteSinks(ctx context.Context) error {
 	for i, s := range pc.Sinks() {
 		for _, g := range s.Groups() {
-			completer, ok := g.Joined.(plugin.Completer)
-			if !ok {
+			completer := g.Completer
+			if completer == nil {
 				continue
 			}
 			if err := completer.Complete(ctx, pc.Task(s.Action)); err != nil {
@@ -76,8 +75,8 @@ func (pc *PipelineCoordinator) finishSinks(ctx context.Context) {
 	defer cancel()
 	for _, s := range pc.Sinks() {
 		for _, g := range s.Groups() {
-			finisher, ok := g.Joined.(plugin.Finisher)
-			if !ok {
+			finisher := g.Finisher
+			if finisher == nil {
 				continue
 			}
 			if err := finisher.Finished(ctx, pc.Task(s.Action)); err != nil {

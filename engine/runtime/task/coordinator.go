@@ -28,7 +28,7 @@ type PipelineCoordinator struct {
 	cfg         CoordinatorConfig
 	enumeration *Enumeration
 	coordinator *checkpoint.Coordinator
-	committers  map[target]plugin.Committer
+	committers  map[target]plugin.ResolvedCommitter
 	completed   chan int64 // newest completed checkpoint
 
 	traits         plugin.SourceTraits // which may take as long to compute as there are tables
@@ -58,7 +58,7 @@ func NewPipelineCoordinator(cfg CoordinatorConfig) *PipelineCoordinator {
 	}
 	pc := &PipelineCoordinator{
 		cfg:        cfg,
-		committers: map[target]plugin.Committer{},
+		committers: map[target]plugin.ResolvedCommitter{},
 		subtasks:   make([]SubtaskHandle, cfg.Pipeline.Parallelism),
 		completed:  make(chan int64, 1),
 	}
@@ -299,7 +299,7 @@ func (pc *PipelineCoordinator) reportCompleted(ctx context.Context) error {
 func (pc *PipelineCoordinator) Close() error {
 	var all []error
 	for _, c := range pc.committers {
-		all = append(all, c.Close())
+		all = append(all, c.Committer.Close())
 	}
 	if pc.enumeration != nil {
 		all = append(all, pc.enumeration.Close())

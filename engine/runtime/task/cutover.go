@@ -47,8 +47,8 @@ func (e Environment) AddCutover(cfg *CoordinatorConfig, c state.Cutover) {
 // SourceEnded reports whether the enumerator has ended for good. (cutover.Coordinator)
 func (pc *PipelineCoordinator) SourceEnded() bool { return pc.enumeration.exhaustedSource() }
 
-// Enumerator returns the enumerator of the source, or nil. (cutover.Coordinator)
-func (pc *PipelineCoordinator) Enumerator() plugin.Enumerator { return pc.enumeration.source }
+// Enumerator returns the enumerator of the source, or the zero value. (cutover.Coordinator)
+func (pc *PipelineCoordinator) Enumerator() plugin.ResolvedEnumerator { return pc.enumeration.source }
 
 // SinkError adds to an error which of the Sinks has returned it. (cutover.Coordinator)
 func (pc *PipelineCoordinator) SinkError(err error, sink int) error {

@@ -120,8 +120,8 @@ func keyColumns(p *plan.Pipeline, action, table string) []string {
 		if sink.Action != action || at < 0 {
 			continue
 		}
-		keyed, ok := sink.Tables[at].Sink.(plugin.KeyedSink)
-		if !ok || len(keyed.Key()) == 0 {
+		keyed := sink.Tables[at].KeyedSink
+		if keyed == nil || len(keyed.Key()) == 0 {
 			break
 		}
 		var names []string

@@ -54,7 +54,7 @@ func (p *pipeline) dirty(budget plan.Dirty) *fakeSink {
 	p.plan.Env.Dirty = budget
 	p.plan.Dirty = &plan.SinkNode{Action: "Dirty-Fake", Index: -1, Inputs: []int{0}, Replicas: 1, Guarantee: plugin.TwoPhaseCommit,
 		Factory: &plugin.SinkFactory{Spec: &option.Spec{Name: "Fake"}, Committer: true},
-		Tables:  []plan.SinkTable{{Table: "dirty", Schema: plan.DirtySchema(), Sink: letters{sink}}}}
+		Tables:  []plan.SinkTable{{Table: "dirty", Schema: plan.DirtySchema(), ResolvedSink: plugin.ResolveSink(letters{sink})}}}
 	return sink
 }
 

@@ -14,9 +14,9 @@ import (
 
 // applyDeletingByKey is Apply for a filter with plan.TransformTable.DeletesByKey. The filter sees only new rows. Every
 // delete passes, and an update whose new row does not pass becomes a delete, which is harmless if the target lacks the row.
-func applyDeletingByKey(ctx context.Context, filter plugin.Transform, task plugin.Task, in *record.Batch) (*record.Batch, error) {
+func applyDeletingByKey(ctx context.Context, filter plugin.ResolvedTransform, task plugin.Task, in *record.Batch) (*record.Batch, error) {
 	if in.Kinds == nil || in.Rows() == 0 {
-		return filter.Apply(ctx, task, in)
+		return filter.Transform.Apply(ctx, task, in)
 	}
 	isNew := make([]bool, in.Rows())
 	for row, kind := range in.Kinds {
@@ -27,12 +27,12 @@ func applyDeletingByKey(ctx context.Context, filter plugin.Transform, task plugi
 		return nil, err
 	}
 	defer newRows.Release()
-	passed, err := filter.Apply(ctx, task, newRows)
+	passed, err := filter.Transform.Apply(ctx, task, newRows)
 	if err != nil {
 		return nil, err
 	}
 	defer passed.Release()
-	return withDeletes(in, passed, filter.(plugin.ColumnCopier))
+	return withDeletes(in, passed, filter.ColumnCopier)
 }
 
 // withDeletes returns the rows that have passed a filter, with the deletes in their places between them. A delete has

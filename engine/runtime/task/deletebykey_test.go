@@ -36,7 +36,7 @@ func TestAFilterThatDeletesByKey(t *testing.T) {
 	} {
 		in := plugintest.Batch(plugintest.Schema(), "0", 0, int64(len(c.kinds)))
 		in.Kinds = c.kinds
-		out, err := applyDeletingByKey(t.Context(), oddIDs{}, plugin.Task{}, in)
+		out, err := applyDeletingByKey(t.Context(), plugin.ResolveTransform(oddIDs{}), plugin.Task{}, in)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -87,7 +87,7 @@ func (d *dryRun) sink(ctx context.Context, s *plan.SinkNode, task plugin.Task) {
 		waiting := map[bool][]int{} // by whether they are altered first
 		for index, i := range g.Tables {
 			t := &s.Tables[i]
-			if _, obeys := t.Sink.(plugin.DryPreparer); obeys && !d.prepared[t] {
+			if t.DryPreparer != nil && !d.prepared[t] {
 				waiting[d.altered[t]] = append(waiting[d.altered[t]], index)
 			}
 		}
@@ -123,7 +123,7 @@ func (d *dryRun) tables(ctx context.Context, s *plan.SinkNode, g plan.SinkGroup,
 
 // diagnose places the error of a table, whose sink is a plugin.DryPreparer, in the job file.
 func diagnose(s *plan.SinkNode, t plan.SinkTable, err error, certain bool) conf.Diagnostic {
-	warning := !certain && !t.Sink.(plugin.DryPreparer).CheckNeedsTarget()
+	warning := !certain && !t.DryPreparer.CheckNeedsTarget()
 	if warning {
 		err = advice.Errorf("the target was not checked: %w", err)
 	}

@@ -17,7 +17,7 @@ import (
 
 // Enumeration hands out the splits of one pipeline and remembers which are left to read.
 type Enumeration struct {
-	source      plugin.Enumerator
+	source      plugin.ResolvedEnumerator
 	exposure    *plan.Exposure // of source
 	parallelism int
 	watches     bool // source only looks for new splits of a stream, which has no effect
@@ -91,7 +91,7 @@ func withHeld(splits []plugin.Split, writers []checkpoint.WriterState) []plugin.
 // when restored is done.
 func NewEnumeration(source plugin.Enumerator, parallelism int, restored checkpoint.Enumeration) *Enumeration {
 	e := &Enumeration{
-		source:      source,
+		source:      plugin.ResolveEnumerator(source),
 		parallelism: parallelism,
 		state:       restored.State,
 		done:        restored.Done || source == nil,
@@ -101,8 +101,8 @@ func NewEnumeration(source plugin.Enumerator, parallelism int, restored checkpoi
 		logRead:     time.Now(),
 	}
 	e.handover.wakeup = make(chan struct{}, 1)
-	e.handover.listener, _ = source.(plugin.SplitListener)
-	e.reports.open(source, restored.State != nil)
+	e.handover.listener = e.source.SplitListener
+	e.reports.open(e.source, restored.State != nil)
 	for _, s := range restored.Splits {
 		e.countSplit(s)
 		if s.At.Done && e.handover.listener != nil {
@@ -174,7 +174,7 @@ func (e *Enumeration) askSource(ctx context.Context) (d plugin.Discovery, err er
 	if err := e.report(ctx); err != nil {
 		return d, err
 	}
-	if d, err = e.source.Discover(ctx); err != nil {
+	if d, err = e.source.Enumerator.Discover(ctx); err != nil {
 		return d, advice.Errorf("find what to read: %w", e.exposure.Error(handlingRows(err)))
 	}
 	return d, nil
@@ -213,7 +213,7 @@ func (e *Enumeration) exhaustedSource() bool {
 
 // found records the result of Discover, together with the state that the source has after it.
 func (e *Enumeration) found(d plugin.Discovery) error {
-	state, err := e.source.Snapshot()
+	state, err := e.source.Enumerator.Snapshot()
 	if err != nil {
 		return fmt.Errorf("snapshot the enumerator: %w", err)
 	}
@@ -357,8 +357,8 @@ func (e *Enumeration) Progress() (total, finished Progress) {
 
 // Close closes the source's enumerator.
 func (e *Enumeration) Close() error {
-	if e.source == nil {
+	if e.source.Enumerator == nil {
 		return nil
 	}
-	return e.source.Close()
+	return e.source.Enumerator.Close()
 }

@@ -164,8 +164,8 @@ func (e Environment) Release(ctx context.Context, cfg CoordinatorConfig) {
 		defer ReleaseSinks(ctx, cfg.Pipeline, cfg.Task, cfg.Log)
 	}
 	source := cfg.Pipeline.Source
-	r, ok := source.Source.(plugin.Releaser)
-	if !ok {
+	r := source.Releaser
+	if r == nil {
 		return
 	}
 	if err == nil {
@@ -184,8 +184,8 @@ func ReleaseSinks(ctx context.Context, p *plan.Pipeline, identity plugin.Task, l
 		identity.Action = s.Action
 		identity.Log = log
 		for _, g := range s.Groups() {
-			r, ok := g.Joined.(plugin.SinkReleaser)
-			if !ok {
+			r := g.SinkReleaser
+			if r == nil {
 				continue
 			}
 			if err := r.Release(ctx, identity); err != nil {

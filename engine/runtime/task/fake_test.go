@@ -221,7 +221,8 @@ func newPipeline(t *testing.T, source *fakeSource, parallelism int, sinks ...*fa
 	if err != nil {
 		t.Fatal(err)
 	}
-	p := &plan.Pipeline{ID: 1, Parallelism: parallelism, Source: &plan.SourceNode{Action: "Source[0]-Fake", Source: source, Tables: source.Tables()}}
+	p := &plan.Pipeline{ID: 1, Parallelism: parallelism, Source: &plan.SourceNode{Action: "Source[0]-Fake",
+		ResolvedSource: plugin.ResolveSource(source), Tables: source.Tables()}}
 	out := &pipeline{t: t, source: source, budget: NewBudget(1 << 20), rows: &memoryRows{blobs: blobs}, blobs: blobs, log: slog.New(slog.DiscardHandler), completed: func(context.Context, int64) {},
 		plan: &plan.Plan{Env: plan.Env{TolerableFailures: 3}, Pipelines: []*plan.Pipeline{p}}}
 	for i, s := range sinks {
@@ -234,7 +235,7 @@ func (p *pipeline) sink(s *fakeSink, index int, inputs ...int) *plan.SinkNode {
 	pl := p.plan.Pipelines[0]
 	n := &plan.SinkNode{Action: fmt.Sprintf("Sink[%d]-Fake", index), Index: index, Inputs: inputs, Replicas: 1, Guarantee: s.guarantee,
 		Factory: &plugin.SinkFactory{Spec: &option.Spec{Name: "Fake"}, Committer: s.guarantee == plugin.TwoPhaseCommit},
-		Tables:  []plan.SinkTable{{Table: p.source.schema.Table(), Schema: p.source.schema, Sink: s}}}
+		Tables:  []plan.SinkTable{{Table: p.source.schema.Table(), Schema: p.source.schema, ResolvedSink: plugin.ResolveSink(s)}}}
 	pl.Sinks = append(pl.Sinks, n)
 	return n
 }

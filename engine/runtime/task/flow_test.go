@@ -281,7 +281,7 @@ func TestErrorSaysWhoFailed(t *testing.T) {
 		"a table without a writer": {func(p *pipeline, _ *fakeSink) {
 			s := p.plan.Pipelines[0].Sinks[0]
 			s.Tables[0].Table = "a"
-			s.Tables = append(s.Tables, plan.SinkTable{Table: "b", Schema: p.source.schema, Sink: s.Tables[0].Sink})
+			s.Tables = append(s.Tables, plan.SinkTable{Table: "b", Schema: p.source.schema, ResolvedSink: s.Tables[0].ResolvedSink})
 		}, "multi table sink can not write table: t", true},
 	} {
 		t.Run(name, func(t *testing.T) {

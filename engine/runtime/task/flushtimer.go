@@ -4,7 +4,6 @@ import (
 	"context"
 	"time"
 
-	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
 
@@ -63,15 +62,15 @@ func (r *sinkRunner) flush(ctx context.Context, timer *flushTimer) error {
 	r.activity.Store("writing")
 	defer r.meter.enter(r.meter.enter(writing))
 	for _, g := range r.groups {
-		f, ok := g.writer.(plugin.Flusher)
-		if !ok {
+		f := g.Flusher
+		if f == nil {
 			continue
 		}
 		if err := f.Flush(ctx); err != nil {
 			return r.wrap(g, err)
 		}
 		r.measure(g)
-		if paced, ok := f.(plugin.PacedFlusher); ok && paced.Postponed() {
+		if paced := g.PacedFlusher; paced != nil && paced.Postponed() {
 			timer.rearm()
 		}
 	}

@@ -29,15 +29,15 @@ func interruptWhenStuck(ctx context.Context, cut func()) (stop func()) {
 	}
 }
 
-func interrupt(part any) {
-	if p, ok := part.(plugin.Interrupter); ok {
-		p.Interrupt()
+func interrupt(part plugin.Interrupter) {
+	if part != nil {
+		part.Interrupt()
 	}
 }
 
 // interrupt interrupts all parts of a subtask.
 func (c *Subtask) interrupt() {
-	interrupt(c.reader)
+	interrupt(c.reader.Interrupter)
 	for _, rs := range c.runners {
 		for _, r := range rs {
 			r.interrupt()
@@ -50,7 +50,7 @@ func (c *Subtask) interrupt() {
 
 func (r *sinkRunner) interrupt() {
 	for _, g := range r.groups {
-		interrupt(g.writer)
+		interrupt(g.Interrupter)
 	}
 }
 
@@ -59,9 +59,9 @@ func (pc *PipelineCoordinator) interrupt() {
 	pc.mu.Lock()
 	defer pc.mu.Unlock()
 	if pc.enumeration != nil {
-		interrupt(pc.enumeration.source)
+		interrupt(pc.enumeration.source.Interrupter)
 	}
 	for _, c := range pc.committers {
-		interrupt(c)
+		interrupt(c.Interrupter)
 	}
 }

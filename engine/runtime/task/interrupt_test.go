@@ -107,8 +107,8 @@ func TestHungPluginIsInterrupted(t *testing.T) {
 				source := &fakeSource{schema: table("t"), rounds: splits(1, 100)}
 				p := newPipeline(t, source, 1, sink)
 				pl := p.plan.Pipelines[0]
-				pl.Source.Source = hangingSource{source, in, hang}
-				pl.Sinks[0].Tables[0].Sink = hangingSink{sink, in, hang}
+				pl.Source.ResolvedSource = plugin.ResolveSource(hangingSource{source, in, hang})
+				pl.Sinks[0].Tables[0].ResolvedSink = plugin.ResolveSink(hangingSink{sink, in, hang})
 				ctx, cancel := context.WithCancel(t.Context())
 				defer cancel()
 				over := make(chan error, 1)

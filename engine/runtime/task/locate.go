@@ -20,9 +20,9 @@ func (c *Subtask) withRowLocator(t plugin.Task) plugin.Task {
 // locate returns the place of a row of the batch that is being transformed, or "". Until the batch is done, the
 // position of its split is the one before its first row.
 func (c *Subtask) locate(ctx context.Context, row plugin.DirtyRow) string {
-	source, ok := c.cfg.Pipeline.Source.Source.(plugin.Locator)
+	source := c.cfg.Pipeline.Source.Locator
 	split := c.splits[row.Split]
-	if !ok || split == nil || row.At.Rows < split.At.Rows {
+	if source == nil || split == nil || row.At.Rows < split.At.Rows {
 		return ""
 	}
 	place, err := source.Locate(ctx, *split, row.At.Rows-split.At.Rows)

@@ -36,7 +36,7 @@ func (t *transform) withoutValues(err error) error {
 	if rejected, ok := errors.AsType[rejectedError](err); ok {
 		return retry.Permanent(rejected)
 	}
-	if _, masks := t.tables[t.node.Find(table)].(plugin.Masker); masks { // it never quotes a value
+	if t.tables[t.node.Find(table)].Masker != nil { // it never quotes a value
 		return err
 	}
 	return t.exposure.Withhold(err)
@@ -44,9 +44,9 @@ func (t *transform) withoutValues(err error) error {
 
 // checkMasksFollow returns an error if changes rename a masked column to a name that next does not mask. Opening next does not
 // notice that if another column has taken the old name.
-func checkMasksFollow(next plugin.Transform, changes []record.ColumnChange) error {
-	masker, ok := next.(plugin.Masker)
-	if !ok {
+func checkMasksFollow(next plugin.ResolvedTransform, changes []record.ColumnChange) error {
+	masker := next.Masker
+	if masker == nil {
 		return nil
 	}
 	masks := masker.Masks()

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"seikan/engine/plan"
-	"seikan/engine/plugin"
 	"seikan/engine/runtime/rpc"
 )
 
@@ -144,7 +143,7 @@ func (c *Subtask) Load() []rpc.Load {
 		l.Backpressured = blocked.Microseconds()
 		out = append(out, l)
 	}
-	if source, ok := c.cfg.Pipeline.Source.Source.(plugin.LogRetainer); ok {
+	if source := c.cfg.Pipeline.Source.ChangeSource; source != nil {
 		out[0].Log = source.RetainedLog()
 	}
 	for i, rs := range c.runners {

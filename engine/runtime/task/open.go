@@ -73,11 +73,12 @@ func (c *Subtask) openReader(ctx context.Context) (err error) {
 	cannotFollow := func(r *sinkRunner) bool { return !r.followsSchemas() }
 	task.FixedColumns = p.Merges() != "" || slices.ContainsFunc(slices.Concat(c.runners...), cannotFollow)
 	task.ReadAhead = max(c.cfg.Budget.fetchAhead/int64(max(p.Parallelism, 1)), 1)
-	c.reader, err = p.Source.Source.Reader(ctx, task)
+	reader, err := p.Source.Source.Reader(ctx, task)
+	c.reader = plugin.ResolveReader(reader)
 	if err != nil {
 		return c.located(inVertex(p.Source.Action, err), 0)
 	}
-	if _, ok := c.reader.(plugin.CheckpointListener); ok && c.cfg.Env.MaxRows == 0 { // positions may be beyond the rows within a limit
+	if c.reader.CheckpointListener != nil && c.cfg.Env.MaxRows == 0 { // positions may be beyond the rows within a limit
 		c.positions = &savedPositions{at: map[int64][]plugin.Split{}}
 	}
 	return nil
@@ -131,7 +132,7 @@ func (c *Subtask) task(action string, replica int, counters *Counters, passed *a
 	keys := &rejectedKeys{pipeline: c.cfg.Pipeline, action: action}
 	t.Dirty = func(ctx context.Context, row plugin.DirtyRow) error {
 		if row.Ordinal > 0 && row.Locate == nil {
-			row.Locate = func(ctx context.Context) string { return c.trail.locate(ctx, c.cfg.Pipeline.Source.Source, row) }
+			row.Locate = func(ctx context.Context) string { return c.trail.locate(ctx, c.cfg.Pipeline.Source.Locator, row) }
 		}
 		counters.Table(row.Table).Dirty.Add(1)
 		if err := c.cfg.Bad.Add(ctx, row); err != nil {
@@ -164,8 +165,8 @@ func (c *Subtask) close() error {
 			first = err
 		}
 	}
-	if c.reader != nil {
-		keep(c.reader.Close())
+	if c.reader.Reader != nil {
+		keep(c.reader.Reader.Close())
 	}
 	for _, t := range c.transforms {
 		keep(t.close())

@@ -66,8 +66,8 @@ func (w *writerGate) mayBeWorking(g *groupWriter) bool {
 	if w.prepared {
 		return false
 	}
-	if g.pausable != nil {
-		return !g.pausable.Quiescent()
+	if g.PausableWriter != nil {
+		return !g.PausableWriter.Quiescent()
 	}
 	return w.fed
 }

@@ -50,7 +50,7 @@ func newGatedStream(t *testing.T) *gatedStream {
 }
 
 func (s *gatedStream) declare(quiescent bool) {
-	s.plan.Pipelines[0].Sinks[0].Tables[0].Sink = pausableSink{s.target, quiescent}
+	s.plan.Pipelines[0].Sinks[0].Tables[0].ResolvedSink = plugin.ResolveSink(pausableSink{s.target, quiescent})
 }
 
 // start runs an attempt, which must last until the end of the test.

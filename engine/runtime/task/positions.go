@@ -63,7 +63,7 @@ func (c *Subtask) notifyReader(ctx context.Context, id int64) error {
 		return err
 	}
 	defer gate.End(busyAcknowledging)
-	if err := c.reader.(plugin.CheckpointListener).CheckpointComplete(ctx, id, c.positions.complete(id)); err != nil {
+	if err := c.reader.CheckpointListener.CheckpointComplete(ctx, id, c.positions.complete(id)); err != nil {
 		return advice.Errorf("%s: checkpoint %d is complete: %w", advice.Vertex(c.cfg.Pipeline.Source.Action), id, err)
 	}
 	return nil
@@ -72,8 +72,8 @@ func (c *Subtask) notifyReader(ctx context.Context, id int64) error {
 // acknowledgeEnd tells the source that a restored pipeline has finished. Its readers did not see the splits that had
 // ended before the restore, so they could not acknowledge them.
 func (pc *PipelineCoordinator) acknowledgeEnd(ctx context.Context) {
-	source, ok := pc.cfg.Pipeline.Source.Source.(plugin.EndAcknowledger)
-	if !ok || pc.cfg.Manifest.Checkpoint == 0 || pc.cfg.Plan.Env.MaxRows > 0 {
+	source := pc.cfg.Pipeline.Source.EndAcknowledger
+	if source == nil || pc.cfg.Manifest.Checkpoint == 0 || pc.cfg.Plan.Env.MaxRows > 0 {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)

@@ -37,7 +37,7 @@ func TestAReaderLearnsWhereItsSplitsHaveEnded(t *testing.T) {
 	t.Parallel()
 	source := &listeningSource{fakeSource: &fakeSource{schema: table("t"), rounds: splits(2, 100), traits: plugin.SourceTraits{Concurrent: true}}}
 	p := newPipeline(t, source.fakeSource, 1, newSink(plugin.AtLeastOnce))
-	p.plan.Pipelines[0].Source.Source = source
+	p.plan.Pipelines[0].Source.ResolvedSource = plugin.ResolveSource(source)
 	if kind, err := p.run(); err != nil || kind != record.CompletedPoint {
 		t.Fatalf("%s, %v", kind, err)
 	}
@@ -67,7 +67,7 @@ func TestASourceIsAcknowledgedOnlyAfterTheSinksHaveCommitted(t *testing.T) {
 		return nil
 	}
 	p := newPipeline(t, source.fakeSource, 1, sink)
-	p.plan.Pipelines[0].Source.Source = source
+	p.plan.Pipelines[0].Source.ResolvedSource = plugin.ResolveSource(source)
 	if _, err := p.run(); err == nil || len(source.told) > 0 || source.ended {
 		t.Fatalf("error %v; acknowledged %v, the end: %v", err, source.told, source.ended)
 	}

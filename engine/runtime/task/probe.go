@@ -19,12 +19,6 @@ type readerMark struct {
 	counters map[string]int64
 }
 
-// deferringWriter is a plugin.Writer that leaves work for a later Prepare, even if no rows follow.
-type deferringWriter interface {
-	// PrepareDue reports whether it is time for that Prepare. It does not block.
-	PrepareDue() bool
-}
-
 // answerProbe passes a probe through the queues of the sinks, and answers it. An answer that is known already waits for no sink.
 func (c *Subtask) answerProbe(ctx context.Context, stored int64) error {
 	change := c.readerChange()
@@ -83,8 +77,8 @@ func (i item) changesTarget() bool {
 // hasChanged reports whether the runner has anything for a checkpoint.
 func (r *sinkRunner) hasChanged() bool {
 	isDue := func(g *groupWriter) bool {
-		w, defers := g.writer.(deferringWriter)
-		return defers && w.PrepareDue()
+		w := g.DeferringWriter
+		return w != nil && w.PrepareDue()
 	}
 	return r.unprepared || len(r.differences.List()) > 0 || slices.ContainsFunc(r.groups, isDue)
 }

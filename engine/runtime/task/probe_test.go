@@ -85,7 +85,7 @@ func startQuietJob(t *testing.T, oldestRelease string) *quietJob {
 	sink := newSink(plugin.TwoPhaseCommit)
 	sink.follows = true
 	p := newPipeline(t, source.fakeSource, 2, sink)
-	p.plan.Pipelines[0].Source.Source = source
+	p.plan.Pipelines[0].Source.ResolvedSource = plugin.ResolveSource(source)
 	p.plan.OldestRelease = oldestRelease
 	p.interval = time.Second
 	j := &quietJob{pipeline: p, source: source}

@@ -88,7 +88,7 @@ func (c *Subtask) work(ctx, polling context.Context) (noWork bool, err error) {
 	}
 	c.activity.Store("reading " + c.order[0])
 	c.beginBatch()
-	e, err := c.reader.Poll(polling)
+	e, err := c.reader.Reader.Poll(polling)
 	if err != nil {
 		return false, inVertex(c.cfg.Pipeline.Source.Action, err)
 	}
@@ -179,7 +179,7 @@ func (c *Subtask) startSplit(ctx context.Context, s plugin.Split) error {
 	if err := c.awaitGate(ctx); err != nil {
 		return err
 	}
-	if err := pause.From(ctx).Do(ctx, busyStartingSplit, func() error { return c.reader.Add(ctx, s) }); err != nil {
+	if err := pause.From(ctx).Do(ctx, busyStartingSplit, func() error { return c.reader.Reader.Add(ctx, s) }); err != nil {
 		return inVertex(c.cfg.Pipeline.Source.Action, inSplit(s.ID, err))
 	}
 	return nil
@@ -209,7 +209,7 @@ func (c *Subtask) processBatch(ctx context.Context, b *record.Batch) error {
 	// route releases the batch, so what is needed afterwards is copied here.
 	id := b.Split
 	to := b.To
-	c.trail.add(c.cfg.Pipeline.Source.Source, c.splits[id], to.Rows)
+	c.trail.add(c.cfg.Pipeline.Source.Locator, c.splits[id], to.Rows)
 	if err := c.sealPositions(ctx, b); err != nil {
 		b.Release()
 		return err

@@ -32,8 +32,8 @@ func checkRestore(ctx context.Context, s *plan.SinkNode, task plugin.Task, done 
 		return err
 	}
 	for _, t := range s.Tables {
-		sink, ok := t.Sink.(plugin.SwitchingSink)
-		if !ok {
+		sink := t.SwitchingSink
+		if sink == nil {
 			continue
 		}
 		_, prepared := done[t.Table]
@@ -48,8 +48,8 @@ func checkRestore(ctx context.Context, s *plan.SinkNode, task plugin.Task, done 
 func (pc *PipelineCoordinator) switchTargets(ctx context.Context) error {
 	for i, s := range pc.cfg.Pipeline.Sinks {
 		for _, t := range s.Tables {
-			sink, ok := t.Sink.(plugin.SwitchingSink)
-			if !ok {
+			sink := t.SwitchingSink
+			if sink == nil {
 				continue
 			}
 			if err := sink.SwitchTarget(ctx, pc.Task(s.Action)); err != nil {
@@ -95,8 +95,8 @@ func discardStaging(ctx context.Context, cfg CoordinatorConfig, discarded func(s
 	for _, s := range cfg.Pipeline.Sinks {
 		task.Action = s.Action
 		for _, t := range s.Tables {
-			sink, ok := t.Sink.(plugin.SwitchingSink)
-			if !ok {
+			sink := t.SwitchingSink
+			if sink == nil {
 				continue
 			}
 			staged, err := sink.DiscardStaging(ctx, task)

@@ -85,17 +85,17 @@ func (r *sinkRunner) askLedgers(ctx context.Context, s plugin.Split) (at record.
 		groups, table = []*groupWriter{t.group}, t.index
 	}
 	for _, g := range groups {
-		if g.ledger == nil {
+		if g.Resumer == nil {
 			continue
 		}
-		p, known, err := g.ledger.Resume(ctx, table, s.ID)
+		p, known, err := g.Resumer.Resume(ctx, table, s.ID)
 		if err != nil {
 			return at, false, r.subtask.located(r.wrap(g, err), r.subtask.sinkVertex(r.index))
 		}
 		if !known {
 			p = record.Position{}
 		}
-		for i, held := range g.ledger.StoredRows(s.ID) {
+		for i, held := range g.Resumer.StoredRows(s.ID) {
 			t := g.tables[i]
 			atCheckpoint := s.Held[writerKey(r.index, t.name, r.replica)]
 			t.counter.Written.Add(max(0, held-atCheckpoint))
@@ -115,12 +115,12 @@ func writerKey(sink int, table string, replica int) string {
 
 // storedRows returns, by table, how many rows the writer's target has of each split that was open at a barrier.
 func (r *sinkRunner) storedRows(g *groupWriter, checkpoint int64) map[int]map[string]int64 {
-	if g.ledger == nil {
+	if g.Resumer == nil {
 		return nil
 	}
 	out := map[int]map[string]int64{}
 	for _, split := range r.subtask.openAt(checkpoint) {
-		for table, n := range g.ledger.StoredRows(split) {
+		for table, n := range g.Resumer.StoredRows(split) {
 			if n == 0 {
 				continue
 			}
@@ -135,5 +135,5 @@ func (r *sinkRunner) storedRows(g *groupWriter, checkpoint int64) map[int]map[st
 
 // hasLedger reports whether a writer keeps positions.
 func (r *sinkRunner) hasLedger() bool {
-	return slices.ContainsFunc(r.groups, func(g *groupWriter) bool { return g.ledger != nil })
+	return slices.ContainsFunc(r.groups, func(g *groupWriter) bool { return g.Resumer != nil })
 }

@@ -68,7 +68,9 @@ func (c *Subtask) readFirst(ctx context.Context, source plugin.Source, task plug
 	if err := c.openTransforms(ctx); err != nil {
 		return err
 	}
-	if c.reader, err = source.Reader(ctx, task); err != nil {
+	reader, err := source.Reader(ctx, task)
+	c.reader = plugin.ResolveReader(reader)
+	if err != nil {
 		return inVertex(pipeline.Source.Action, err)
 	}
 	return c.sample(ctx, splits, task.First, visit)
@@ -80,16 +82,16 @@ const sampleTime = 10 * time.Second
 func (c *Subtask) sample(ctx context.Context, splits *Enumeration, n int, visit func(*record.Batch) error) error {
 	reading, cancel := context.WithTimeout(ctx, sampleTime)
 	defer cancel()
-	discovery, err := splits.source.Discover(reading)
+	discovery, err := splits.source.Enumerator.Discover(reading)
 	if err != nil {
 		return fmt.Errorf("find what to read: %w", err)
 	}
 	for _, s := range discovery.Splits {
-		if err := c.reader.Add(reading, s); err != nil {
+		if err := c.reader.Reader.Add(reading, s); err != nil {
 			return err
 		}
 		for n > 0 && reading.Err() == nil {
-			e, err := c.reader.Poll(reading)
+			e, err := c.reader.Reader.Poll(reading)
 			if err != nil {
 				return err
 			}

@@ -94,8 +94,8 @@ func HasSaveModes(p *plan.Plan) bool {
 // records is known to have no rows of the run yet. See account.ProbeTargets.
 func hasSaveModes(s *plan.SinkNode) bool {
 	return slices.ContainsFunc(s.Tables, func(t plan.SinkTable) bool {
-		_, prepares := t.Sink.(plugin.TablePreparer)
-		_, counts := t.Sink.(plugin.CountedSink)
+		prepares := t.TablePreparer != nil
+		counts := t.CountedSink != nil
 		return prepares || counts && t.Destination != nil
 	})
 }
@@ -159,8 +159,8 @@ func saveModesOfSink(
 			}
 			return account.CheckStrict(env, found) // before further tables are emptied, and before any pipeline writes
 		}
-		preparer, ok := g.Joined.(plugin.JoinedPreparer)
-		concurrent := ok && preparer.PreparesConcurrently()
+		preparer := g.JoinedPreparer
+		concurrent := preparer != nil && preparer.PreparesConcurrently()
 		if err := applyInChunks(ctx, task, waiting, concurrent, apply); err != nil {
 			return err
 		}
@@ -190,13 +190,13 @@ func prepareTables(
 	ctx context.Context, s *plan.SinkNode, g plan.SinkGroup, task plugin.Task, tables []int, allowed func() error,
 	fresh *account.FreshTables,
 ) error {
-	if preparer, ok := g.Joined.(plugin.JoinedPreparer); ok {
+	if preparer := g.JoinedPreparer; preparer != nil {
 		return preparer.PrepareTables(ctx, task, tables, allowed)
 	}
 	for _, index := range tables {
 		t := s.Tables[g.Tables[index]]
-		preparer, ok := t.Sink.(plugin.TablePreparer)
-		if !ok {
+		preparer := t.TablePreparer
+		if preparer == nil {
 			continue
 		}
 		if err := allowed(); err != nil {

@@ -68,12 +68,12 @@ func (t *transform) follow(ctx context.Context, in *record.SchemaChange) ([]*rec
 		return nil, err
 	}
 	if err := checkMasksFollow(next, in.Changes); err != nil {
-		return nil, errors.Join(err, next.Close())
+		return nil, errors.Join(err, next.Transform.Close())
 	}
 	old := t.tables[k]
 	t.tables[k] = next
-	known, after := plugin.Schemas(old), plugin.Schemas(next)
-	if err := old.Close(); err != nil {
+	known, after := old.Schemas(), next.Schemas()
+	if err := old.Transform.Close(); err != nil {
 		return nil, err
 	}
 	if !slices.EqualFunc(known, after, func(a, b *record.Schema) bool { return a.Table() == b.Table() }) {
@@ -121,8 +121,8 @@ func (t *transform) outputs(ctx context.Context, k int, inputs []*record.Schema,
 		if err != nil {
 			return nil
 		}
-		schemas := plugin.Schemas(x)
-		if err := x.Close(); err != nil || len(schemas) != n {
+		schemas := x.Schemas()
+		if err := x.Transform.Close(); err != nil || len(schemas) != n {
 			return nil
 		}
 		out = append(out, schemas)
@@ -149,8 +149,8 @@ func changesOver(before, kept, renamed, after *record.Schema) (out []record.Colu
 }
 
 // maskedDrops returns the dropped columns of an input if the transform is a mask, which keeps the names of all columns.
-func maskedDrops(t plugin.Transform, in *record.SchemaChange) []record.ColumnChange {
-	if _, masks := t.(plugin.Masker); !masks {
+func maskedDrops(t plugin.ResolvedTransform, in *record.SchemaChange) []record.ColumnChange {
+	if t.Masker == nil {
 		return nil
 	}
 	return slices.DeleteFunc(slices.Clone(in.Changes), func(c record.ColumnChange) bool { return c.Kind != record.DropColumn })

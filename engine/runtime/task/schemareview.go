@@ -150,8 +150,8 @@ func followDrift(ctx context.Context, p *plan.Pipeline, s *plan.SinkNode, task p
 	}
 	for _, out := range changesFrom(byVertex, s.Inputs) {
 		for _, t := range s.Tables {
-			alterer, alters := t.Sink.(plugin.TableAlterer)
-			if !alters || t.Table != out.After.Table() && len(s.Tables) > 1 {
+			alterer := t.TableAlterer
+			if alterer == nil || t.Table != out.After.Table() && len(s.Tables) > 1 {
 				continue
 			}
 			if err := alterer.AlterTable(ctx, task, out); err != nil {
@@ -168,12 +168,12 @@ func followOnce(ctx context.Context, t *transform, in *record.SchemaChange) (out
 	if k < 0 || t.node.Tables[k].Options == nil {
 		return t.follow(ctx, in)
 	}
-	t.tables = make([]plugin.Transform, len(t.node.Tables))
+	t.tables = make([]plugin.ResolvedTransform, len(t.node.Tables))
 	if t.tables[k], err = t.open(ctx, k, t.node.Tables[k].Input); err != nil {
 		return nil, err
 	}
 	out, err = t.follow(ctx, in)
-	return out, errors.Join(err, t.tables[k].Close())
+	return out, errors.Join(err, t.tables[k].Transform.Close())
 }
 
 // projected gives a batch of a table whose change waits its old columns. It takes ownership of b.

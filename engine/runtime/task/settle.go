@@ -57,7 +57,7 @@ func (pc *PipelineCoordinator) openCommitters(ctx context.Context) error {
 			}
 			if c != nil {
 				pc.mu.Lock()
-				pc.committers[target{i, t.Table}] = c
+				pc.committers[target{i, t.Table}] = plugin.ResolveCommitter(c)
 				pc.mu.Unlock()
 			}
 		}
@@ -77,7 +77,7 @@ func (pc *PipelineCoordinator) recoverCommits(ctx context.Context) (map[target][
 			return nil, inVertex(action, err)
 		}
 		failpoint.Point("recover.before")
-		err = c.Recover(ctx, states)
+		err = c.Committer.Recover(ctx, states)
 		failpoint.Point("recover.after")
 		if err != nil {
 			err = advice.Errorf("%s: commit the uncommitted work of checkpoint %d: %w", advice.Vertex(action), m.Checkpoint, err)

@@ -126,7 +126,7 @@ func (r *sinkRunner) write(ctx context.Context, b *record.Batch) error {
 	r.meter.rows.in.Add(int64(b.Rows()))
 	if b.Schema == nil || b.Data == nil { // no rows, only a new position, which every writer needs
 		for _, g := range r.groups {
-			if err := g.writer.Write(ctx, plugin.AllTables, b); err != nil {
+			if err := g.Writer.Write(ctx, plugin.AllTables, b); err != nil {
 				return r.wrap(g, err)
 			}
 			r.measure(g)
@@ -165,10 +165,10 @@ func (r *sinkRunner) writeRows(ctx context.Context, t *sinkTable, b *record.Batc
 	g := t.group
 	newBefore := g.newRows()
 	rows := int64(b.Rows())
-	if err := g.writer.Write(ctx, t.index, b); err != nil {
+	if err := g.Writer.Write(ctx, t.index, b); err != nil {
 		return r.wrap(g, err)
 	}
-	if g.ledger != nil { // rows that the target already had were counted before
+	if g.Resumer != nil { // rows that the target already had were counted before
 		rows = g.newRows() - newBefore
 	}
 	r.noteUnwritten(t, rows)
@@ -217,7 +217,7 @@ func (r *sinkRunner) prepare(ctx context.Context, b record.Barrier) error {
 
 // prepareGroup prepares one writer, and adds the states and the commits of its tables to ack.
 func (r *sinkRunner) prepareGroup(ctx context.Context, g *groupWriter, b record.Barrier, ack *runnerAck) error {
-	prepared, err := g.writer.Prepare(ctx, b)
+	prepared, err := g.Writer.Prepare(ctx, b)
 	failpoint.Point("writer.prepared")
 	if err != nil {
 		return r.wrap(g, err)
@@ -272,7 +272,7 @@ func (r *sinkRunner) storeCommits(ctx context.Context, id int64, ack *runnerAck)
 
 // followsSchemas reports whether the writers can follow a schema change.
 func (r *sinkRunner) followsSchemas() bool {
-	return !slices.ContainsFunc(r.groups, func(g *groupWriter) bool { return g.changer == nil })
+	return !slices.ContainsFunc(r.groups, func(g *groupWriter) bool { return g.SchemaChanger == nil })
 }
 
 // change gives a schema change to the writer of its table.
@@ -281,11 +281,11 @@ func (r *sinkRunner) change(ctx context.Context, change *record.SchemaChange) er
 	if t == nil {
 		return nil
 	}
-	if t.group.changer == nil {
+	if t.group.SchemaChanger == nil {
 		return retry.Permanent(advice.Errorf("%s: the schema of table %s changed, and this sink cannot follow it",
 			advice.Vertex(r.node.Action), advice.Table(change.After.Table())))
 	}
-	if err := t.group.changer.ChangeSchema(ctx, t.index, change); err != nil {
+	if err := t.group.SchemaChanger.ChangeSchema(ctx, t.index, change); err != nil {
 		return r.wrap(t.group, &plugin.TableError{Table: t.name, Err: err})
 	}
 	t.adjuster.follow(change)
@@ -295,8 +295,8 @@ func (r *sinkRunner) change(ctx context.Context, change *record.SchemaChange) er
 // act gives a table action, such as a truncation, to the writer of its table.
 func (r *sinkRunner) act(ctx context.Context, action record.TableAction) error {
 	t := r.tables[action.Table]
-	actor, ok := t.group.writer.(plugin.TableActionWriter)
-	if !ok { // the job was restored with another sink
+	actor := t.group.TableActionWriter
+	if actor == nil { // the job was restored with another sink
 		return retry.Permanent(advice.Errorf("%s cannot delete the rows of table %s; restore the job with its old sink",
 			advice.Vertex(r.node.Action), advice.Table(action.Table)))
 	}
@@ -313,7 +313,7 @@ func (r *sinkRunner) close() error {
 		for _, t := range g.tables {
 			t.countAccepted(false)
 		}
-		if err := g.writer.Close(); err != nil && first == nil {
+		if err := g.Writer.Close(); err != nil && first == nil {
 			first = r.wrap(g, err)
 		}
 	}

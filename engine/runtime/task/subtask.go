@@ -57,7 +57,7 @@ type Splits interface {
 // sink has its own.
 type Subtask struct {
 	cfg        SubtaskConfig
-	reader     plugin.Reader
+	reader     plugin.ResolvedReader
 	rejectRead func(context.Context, plugin.DirtyRow) error // the reader's Task.Dirty
 	traits     plugin.SourceTraits                          // which may take as long to compute as there are tables
 	transforms []*transform

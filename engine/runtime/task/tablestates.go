@@ -18,8 +18,8 @@ import (
 // completed checkpoint has the enumerator's state that it describes, so that a restart takes nothing back that users
 // have seen.
 type tableReports struct {
-	source plugin.TableReporter // nil if the source has no states
-	wakeup chan struct{}        // has an element if queue has grown
+	source plugin.ChangeEnumerator // nil if the source has no states
+	wakeup chan struct{}           // has an element if queue has grown
 
 	mu      sync.Mutex
 	newest  *plugin.TableReport   // describes Enumeration.state
@@ -30,8 +30,8 @@ type tableReports struct {
 }
 
 // open begins with an enumerator. Only a restored one has a state to report before its first Snapshot.
-func (r *tableReports) open(source plugin.Enumerator, restored bool) {
-	r.source, _ = source.(plugin.TableReporter)
+func (r *tableReports) open(source plugin.ResolvedEnumerator, restored bool) {
+	r.source = source.ChangeEnumerator
 	r.wakeup = make(chan struct{}, 1)
 	if restored {
 		r.found(r.take())

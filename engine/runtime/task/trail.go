@@ -24,8 +24,8 @@ type batchRange struct {
 }
 
 // add notes a batch, unless the source cannot locate its rows. split may be nil.
-func (t *trail) add(source plugin.Source, split *plugin.Split, last int64) {
-	if _, locates := source.(plugin.Locator); !locates || split == nil || last <= split.At.Rows {
+func (t *trail) add(source plugin.Locator, split *plugin.Split, last int64) {
+	if source == nil || split == nil || last <= split.At.Rows {
 		return
 	}
 	t.mu.Lock()
@@ -37,12 +37,12 @@ func (t *trail) add(source plugin.Source, split *plugin.Split, last int64) {
 }
 
 // locate returns the place of a row that has an Ordinal, or "".
-func (t *trail) locate(ctx context.Context, source plugin.Source, row plugin.DirtyRow) string {
+func (t *trail) locate(ctx context.Context, source plugin.Locator, row plugin.DirtyRow) string {
 	split, found := t.before(row)
 	if !found {
 		return ""
 	}
-	place, err := source.(plugin.Locator).Locate(ctx, split, row.Ordinal-1-split.At.Rows)
+	place, err := source.Locate(ctx, split, row.Ordinal-1-split.At.Rows)
 	if err != nil {
 		return "" // the row's own error matters more
 	}

@@ -15,7 +15,7 @@ import (
 // transform is a vertex of a running pipeline: a transform for each table that reaches it.
 type transform struct {
 	node   *plan.TransformNode
-	tables []plugin.Transform // in the order of the node's tables; nil if a table passes unchanged
+	tables []plugin.ResolvedTransform // in the order of the node's tables; zero if a table passes unchanged
 	task   plugin.Task
 	log    *slog.Logger
 	slow   bool // see plugin.SlowTransform
@@ -31,7 +31,7 @@ func (c *Subtask) openTransforms(ctx context.Context) error {
 		t := &transform{
 			node:     node,
 			log:      c.cfg.Task.Log,
-			tables:   make([]plugin.Transform, len(node.Tables)),
+			tables:   make([]plugin.ResolvedTransform, len(node.Tables)),
 			exposure: c.cfg.Pipeline.Exposure(i + 1),
 		}
 		t.task = c.withRowLocator(t.exposure.Task(c.task(node.Action, 0, c.reading, &c.passed)))
@@ -50,7 +50,7 @@ func (c *Subtask) openTransforms(ctx context.Context) error {
 			if t.tables[k], err = t.open(ctx, k, table.Input); err != nil {
 				return c.located(inVertex(node.Action, err), i+1)
 			}
-			if s, ok := t.tables[k].(plugin.SlowTransform); ok {
+			if s := t.tables[k].SlowTransform; s != nil {
 				c.cfg.Task.BatchRows = min(c.cfg.Task.MaxRows(), max(1, s.BatchRows()))
 				c.batch = &pendingBatch{}
 				t.slow = true
@@ -61,10 +61,11 @@ func (c *Subtask) openTransforms(ctx context.Context) error {
 }
 
 // open makes the transform of table k for an input.
-func (t *transform) open(ctx context.Context, k int, input *record.Schema) (plugin.Transform, error) {
+func (t *transform) open(ctx context.Context, k int, input *record.Schema) (plugin.ResolvedTransform, error) {
 	job := t.node.Job
 	job.Log = t.log
-	return t.node.Factory.New(ctx, job, input, t.node.Tables[k].Options)
+	opened, err := t.node.Factory.New(ctx, job, input, t.node.Tables[k].Options)
+	return plugin.ResolveTransform(opened), err
 }
 
 // slow reports whether barriers may overtake a batch in the transforms.
@@ -80,7 +81,7 @@ func (t *transform) apply(ctx context.Context, in *record.Batch, yield func(*rec
 	}
 	t.current = in
 	defer func() { t.current = nil }()
-	if table := &t.node.Tables[k]; t.tables[k] == nil && table.Options != nil { // see Subtask.scans
+	if table := &t.node.Tables[k]; t.tables[k].Transform == nil && table.Options != nil { // see Subtask.scans
 		opened, err := t.open(ctx, k, table.Input)
 		if err != nil {
 			return t.failed(err)
@@ -94,20 +95,20 @@ func (t *transform) apply(ctx context.Context, in *record.Batch, yield func(*rec
 		}
 		return yield(out)
 	}
-	yield = deletingFilteredRows(t.node.Job, t.tables[k], yield)
-	switch x := t.tables[k].(type) {
-	case nil:
+	yield = deletingFilteredRows(t.node.Job, t.tables[k].RowFilter, yield)
+	switch x := &t.tables[k]; {
+	case x.Transform == nil:
 		in.Retain()
 		return yield(in)
-	case plugin.Router:
-		out, err := x.Route(ctx, t.task, in)
+	case x.Router != nil:
+		out, err := x.Router.Route(ctx, t.task, in)
 		if err != nil {
 			return t.failed(err)
 		}
 		return yieldAll(out, yield)
-	case plugin.RowMultiplier:
+	case x.RowMultiplier != nil:
 		var downstream error // of the vertices after the transform
-		err := x.Multiply(ctx, t.task, in, func(out *record.Batch) error {
+		err := x.RowMultiplier.Multiply(ctx, t.task, in, func(out *record.Batch) error {
 			downstream = yield(out)
 			return downstream
 		})
@@ -119,7 +120,7 @@ func (t *transform) apply(ctx context.Context, in *record.Batch, yield func(*rec
 		if len(t.node.Tables[k].Outputs) == 0 {
 			return nil
 		}
-		out, err := x.Apply(ctx, t.task, in)
+		out, err := x.Transform.Apply(ctx, t.task, in)
 		if err != nil {
 			return t.failed(err)
 		}
@@ -150,10 +151,10 @@ func (t *transform) failed(err error) error {
 func (t *transform) close() error {
 	var first error
 	for _, x := range t.tables {
-		if x == nil {
+		if x.Transform == nil {
 			continue
 		}
-		if err := x.Close(); err != nil && first == nil {
+		if err := x.Transform.Close(); err != nil && first == nil {
 			first = err
 		}
 	}

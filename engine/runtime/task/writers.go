@@ -16,16 +16,9 @@ var errStreamedState = errors.New("the checkpoint has streamed state of this sin
 
 // groupWriter is the writer of tables that share one, see plan.SinkGroup.
 type groupWriter struct {
-	tables []*sinkTable
-	writer plugin.Writer
+	plugin.ResolvedWriter
 
-	// The same writer as each of its optional interfaces, or nil.
-	ledger   plugin.Resumer
-	buffered plugin.BufferedWriter
-	changer  plugin.SchemaChanger
-	holding  plugin.HoldingWriter
-	pausable plugin.PausableWriter
-
+	tables    []*sinkTable
 	heldBytes int64 // as last measured
 }
 
@@ -46,10 +39,10 @@ type sinkTable struct {
 
 // newRows returns plugin.Resumer.NewRows, or 0 without a ledger.
 func (g *groupWriter) newRows() int64 {
-	if g.ledger == nil {
+	if g.Resumer == nil {
 		return 0
 	}
-	return g.ledger.NewRows()
+	return g.Resumer.NewRows()
 }
 
 // open opens the writers with the states that those of the same sink, table and replica had in earlier attempts.
@@ -103,19 +96,14 @@ func (r *sinkRunner) openGroup(ctx context.Context, task plugin.Task, group plan
 	if err != nil {
 		return nil, err
 	}
-	g.writer = w
-	g.ledger, _ = w.(plugin.Resumer)
-	g.buffered, _ = w.(plugin.BufferedWriter)
-	g.holding, _ = w.(plugin.HoldingWriter)
-	g.pausable, _ = w.(plugin.PausableWriter)
-	g.changer, _ = w.(plugin.SchemaChanger)
+	g.ResolvedWriter = plugin.ResolveWriter(w)
 	return g, nil
 }
 
 // bufferedRows returns how many rows of a table the writer has that are not in the target yet, as far as it tells.
 func (g *groupWriter) bufferedRows(t *sinkTable) int64 {
-	if g.buffered == nil {
+	if g.BufferedWriter == nil {
 		return 0
 	}
-	return g.buffered.Buffered(t.index)
+	return g.BufferedWriter.Buffered(t.index)
 }

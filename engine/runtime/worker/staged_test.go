@@ -111,7 +111,7 @@ func TestReturningNodeClearsStagedWorkOfEndedJobs(t *testing.T) {
 	w := New(Config{Info: func() rpc.NodeInfo { return rpc.NodeInfo{ID: "n", Addr: "n:5801"} }, Jobs: jobs, Log: slog.New(slog.DiscardHandler),
 		JobLog: func(string) *slog.Logger { return slog.New(slog.DiscardHandler) },
 		Plan: func(context.Context, state.Job, *slog.Logger) (*plan.Plan, error) {
-			sinks := []*plan.SinkNode{{Action: "Sink[0]", Tables: []plan.SinkTable{{Sink: s}}}}
+			sinks := []*plan.SinkNode{{Action: "Sink[0]", Tables: []plan.SinkTable{{ResolvedSink: plugin.ResolveSink(s)}}}}
 			return &plan.Plan{Pipelines: []*plan.Pipeline{{ID: 1, Parallelism: 1, Sinks: sinks}, {ID: 2, Parallelism: 1, Sinks: sinks}}}, broken
 		}})
 	hung := &runningTask{state: rpc.Running}
@@ -201,7 +201,7 @@ func TestManifestIsDeletedBeforeItsStagedWork(t *testing.T) {
 	s := &seeing{blobs: blobs}
 	w := New(Config{Info: func() rpc.NodeInfo { return rpc.NodeInfo{} }, Jobs: jobs, Blobs: blobs, Log: slog.New(slog.DiscardHandler)})
 	r := &runningTask{w: w, log: w.cfg.Log, spec: rpc.TaskSpec{TaskKey: rpc.TaskKey{JobID: "1", Pipeline: 1, Attempt: p.Attempt}}, prepareDone: make(chan struct{})}
-	sinks := []*plan.SinkNode{{Action: "Sink[0]", Tables: []plan.SinkTable{{Sink: s}}}}
+	sinks := []*plan.SinkNode{{Action: "Sink[0]", Tables: []plan.SinkTable{{ResolvedSink: plugin.ResolveSink(s)}}}}
 	must(r.settle(ctx, &sharedPlan{plan: &plan.Plan{Pipelines: []*plan.Pipeline{{ID: 1, Parallelism: 1, Sinks: sinks}}}}))
 	if !slices.Equal(s.seen, names[:1]) {
 		t.Errorf("when staged work is cleared there are %q, want %q", s.seen, names[:1])

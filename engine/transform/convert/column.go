@@ -40,7 +40,7 @@ func newConversion(source plugin.Source, table *record.Schema, i int, target Tar
 	if target.Type.Kind == record.TimestampTZ {
 		c.exact.Zone = from.Zone
 	}
-	if v, ok := source.(plugin.VerbatimSource); ok && from.Verbatim {
+	if v := plugin.ResolveSource(source).VerbatimSource; v != nil && from.Verbatim {
 		if err := c.readVerbatim(v, table.Table()); err != nil {
 			return nil, err
 		}

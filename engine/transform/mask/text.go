@@ -31,7 +31,7 @@ var padded = lazyregexp.New(`(?i)^(n?char|character|bpchar)\s*(\(|$)`)
 func textOf(source plugin.Source, table *record.Schema, i int) *text {
 	c := table.Columns[i]
 	t := &text{logical: c.Type, print: printer(c.Type, c.TextZone()), tidy: func(text []byte) []byte { return text }}
-	if v, ok := source.(plugin.VerbatimSource); ok && c.Verbatim {
+	if v := plugin.ResolveSource(source).VerbatimSource; v != nil && c.Verbatim {
 		t.readVerbatim(v, table.Table(), c)
 	}
 	switch {

@@ -15,7 +15,7 @@ import (
 )
 
 func init() {
-	plugin.RegisterTransform(&plugin.TransformFactory{Spec: spec, Sentinels: plugin.PassesSentinels, New: open})
+	plugin.RegisterTransform(&plugin.TransformFactory{Spec: spec, Sentinels: plugin.PassesSentinels, RecordsChanges: true, New: open})
 }
 
 const full = "FULL"
@@ -76,10 +76,7 @@ func (t *transform) Apply(_ context.Context, _ plugin.Task, in *record.Batch) (*
 
 func (t *transform) Close() error { return nil }
 
-var _ plugin.HistoryTransform = (*transform)(nil)
-
-// RecordsChanges implements plugin.HistoryTransform.
-func (t *transform) RecordsChanges() {}
+var _ plugin.KindFilter = (*transform)(nil)
 
 // Passes implements plugin.KindFilter.
 func (t *transform) Passes(kind record.RowKind) bool { return kind == record.Insert }

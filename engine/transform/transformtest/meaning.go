@@ -28,15 +28,15 @@ func checkMeanings(t *testing.T, name string, input *record.Schema, options, row
 		t.Fatal(err)
 	}
 	defer out.Release()
-	copier, copies := tr.(plugin.ColumnCopier)
-	_, multiplies := tr.(plugin.RowMultiplier)
+	copier := plugin.ResolveTransform(tr).ColumnCopier
+	multiplies := plugin.ResolveTransform(tr).RowMultiplier != nil
 	for i, c := range tr.Schema().Columns {
 		if flows := out.Schema.Columns[i].Meaning; flows != c.Meaning {
 			t.Errorf("%s has the meaning %+v in the schema, and %+v in a batch", c.Name, c.Meaning, flows)
 		}
 		values := out.Data.Column(i)
 		copied := slices.Index(in.Data.Columns(), values)
-		if copied < 0 && copies && !multiplies {
+		if copied < 0 && copier != nil && !multiplies {
 			copied = copier.CopiedFrom(i)
 		}
 		if copied >= 0 && c.Meaning != columns[copied].Meaning {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow"
 
+	"seikan/engine/plugin"
 	"seikan/engine/record"
 )
 
@@ -125,4 +126,10 @@ type Transaction struct {
 	Name   string // MySQL, MariaDB: the GTID
 	At     Offset // its place in the order of the log; Reached compares it
 	Time   time.Time
+}
+
+// LogRetainer is a Database whose server keeps its log for a limited size or time.
+type LogRetainer interface {
+	// RetainedLog has the contract of plugin.ChangeSource.RetainedLog.
+	RetainedLog() plugin.RetainedLog
 }

@@ -124,7 +124,7 @@ func (c cascadeTargets) has(child, parent string, k ForeignKey) bool {
 	})
 }
 
-// PassCascades implements plugin.CascadeSource. A running job with a pattern logs the other rules, because their tables may
+// PassCascades implements plugin.UnloggedSource. A running job with a pattern logs the other rules, because their tables may
 // be new.
 func (s *source) PassCascades(met []plugin.UnloggedRule, applies func(table string) bool) []plugin.UnloggedRule {
 	passed := s.passCascades(met, applies)

@@ -107,6 +107,8 @@ func (s *source) outgrowsKeys(tables []*record.Schema) bool {
 	})
 }
 
+var _ plugin.GrowingSource = (*source)(nil)
+
 // StateForTargets returns a state from which a plan gets the columns that the tables have in their targets, or nil if this plan has
 // them. target returns the definition of a table's target, or nil if its columns are not known.
 func (s *source) StateForTargets(ctx context.Context, target func(table string) *record.Schema) (*plugin.State, error) {

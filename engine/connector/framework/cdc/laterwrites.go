@@ -6,7 +6,7 @@ import (
 	"slices"
 )
 
-// LaterWrites implements plugin.CutoverEnumerator. It reads the log from where the next section begins, and confirms nothing.
+// LaterWrites implements plugin.ChangeEnumerator. It reads the log from where the next section begins, and confirms nothing.
 func (e *enumerator) LaterWrites(ctx context.Context) (writes map[string]int64, err error) {
 	if e.Next == nil {
 		return nil, errors.New("the source has not caught up")

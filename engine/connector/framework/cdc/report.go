@@ -8,7 +8,7 @@ import (
 	"seikan/engine/record/schemadiff"
 )
 
-// TableReport implements plugin.TableReporter.
+// TableReport implements plugin.ChangeEnumerator.
 func (e *enumerator) TableReport() plugin.TableReport {
 	out := plugin.TableReport{Handled: e.Handled}
 	current := byName(e.Tables)

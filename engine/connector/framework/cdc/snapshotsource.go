@@ -9,7 +9,7 @@ import (
 
 // Snapshot implements plugin.SnapshotSource.
 func (s *source) Snapshot(ctx context.Context) (plugin.Source, error) {
-	if c, ok := s.capture.(plugin.SnapshotSource); ok && s.records == nil {
+	if c := plugin.ResolveSource(s.capture).SnapshotSource; c != nil && s.records == nil {
 		return c.Snapshot(ctx)
 	}
 	return nil, errors.New("the tables cannot be read separately from their changes")
@@ -17,7 +17,7 @@ func (s *source) Snapshot(ctx context.Context) (plugin.Source, error) {
 
 // NameOf implements plugin.TableNamer.
 func (s *source) NameOf(table string) (system, name string) {
-	if named, ok := s.capture.(plugin.TableNamer); ok {
+	if named := plugin.ResolveSource(s.capture).TableNamer; named != nil {
 		return named.NameOf(table)
 	}
 	return "", table

@@ -138,7 +138,7 @@ func (s *source) Tables() []*record.Schema {
 	return s.visible
 }
 
-// ExcludedColumns implements plugin.ColumnExcluder.
+// ExcludedColumns implements plugin.ChangeSource.
 func (s *source) ExcludedColumns(table string) []record.Column {
 	t := s.planned[table]
 	if t == nil {
@@ -188,9 +188,9 @@ func (s *source) Reads(ctx context.Context) []plugin.Dataset {
 	return s.reads(ctx)
 }
 
-// RetainedLog implements plugin.LogRetainer.
+// RetainedLog implements plugin.ChangeSource.
 func (s *source) RetainedLog() plugin.RetainedLog {
-	if db, ok := s.db.(plugin.LogRetainer); ok {
+	if db, ok := s.db.(LogRetainer); ok {
 		return db.RetainedLog()
 	}
 	return plugin.RetainedLog{}

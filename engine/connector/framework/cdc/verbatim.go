@@ -28,7 +28,7 @@ func TargetSystem(ctx context.Context, job plugin.Job, opts *option.Values) (str
 
 // Logical implements plugin.VerbatimSource.
 func (s *source) Logical(table string) (*record.Schema, string) {
-	if v, ok := s.capture.(plugin.VerbatimSource); ok {
+	if v := plugin.ResolveSource(s.capture).VerbatimSource; v != nil {
 		return v.Logical(table)
 	}
 	return nil, ""
@@ -36,7 +36,7 @@ func (s *source) Logical(table string) (*record.Schema, string) {
 
 // Printer implements plugin.VerbatimSource.
 func (s *source) Printer(c record.Column) func([]byte, arrow.Array, int) []byte {
-	if v, ok := s.capture.(plugin.VerbatimSource); ok {
+	if v := plugin.ResolveSource(s.capture).VerbatimSource; v != nil {
 		return v.Printer(c)
 	}
 	return nil

@@ -11,7 +11,6 @@ var (
 	_ plugin.DataReplacer     = (*sink)(nil)
 	_ plugin.DeletionChecker  = (*sink)(nil)
 	_ plugin.Dropper          = (*sink)(nil)
-	_ plugin.ImpactReporter   = (*sink)(nil)
 	_ plugin.JoinableSink     = (*sink)(nil)
 	_ plugin.LimitedSink      = (*sink)(nil)
 	_ plugin.NodeBound        = (*sink)(nil)

@@ -21,7 +21,7 @@ func TestForecast(t *testing.T) {
 		{`path = "$DIR/full"` + dropping, "", "/full"},
 		{`path = "$DIR/bare"` + dropping, "", ""},
 	} {
-		got := mustSink(t, plugintest.Schema(), dir, c.options).(plugin.ImpactReporter).Impact(t.Context())
+		got := mustSink(t, plugintest.Schema(), dir, c.options).(plugin.DataReplacer).Impact(t.Context())
 		if strings.ReplaceAll(strings.Join(got.Creates, " "), dir, "") != c.creates || strings.ReplaceAll(strings.Join(got.Deletes, " "), dir, "") != c.deletes {
 			t.Errorf("%s: %+v", c.options, got)
 		}

@@ -49,7 +49,7 @@ func (s *source) Reads(ctx context.Context) []plugin.Dataset {
 	return out
 }
 
-// Impact implements plugin.ImpactReporter. Directories that depend on the rows are not reported.
+// Impact implements plugin.DataReplacer. Directories that depend on the rows are not reported.
 func (s *sink) Impact(ctx context.Context) plugin.TargetImpact {
 	if strings.Contains(s.dir, "${") {
 		return plugin.TargetImpact{}

@@ -44,6 +44,8 @@ func (s *sink) ReadBack(opts *option.Values) (plugin.ReadBackConfig, error) {
 	return plugin.ReadBackConfig{Plugin: s.connector.Name, Name: "directory " + s.dir, Block: block}, nil
 }
 
+var _ plugin.ZoneKeeper = (*sink)(nil)
+
 // KeptZones returns the zones in which the files have the instants of input columns as local times, for verify.
 func (s *sink) KeptZones(ctx context.Context) (map[string]*time.Location, error) {
 	chosen := s.chooseForms(ctx, slog.New(slog.DiscardHandler))

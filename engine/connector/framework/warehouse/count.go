@@ -10,7 +10,7 @@ import (
 	"seikan/engine/plugin"
 )
 
-// CountRows implements plugin.RowCounter.
+// CountRows implements plugin.Pruner.
 func (s *Sink) CountRows(ctx context.Context) (int64, error) {
 	stored, err := s.Server.Describe(ctx, s.Path)
 	if stored == nil {

@@ -186,3 +186,9 @@ func Exec(ctx context.Context, s Server, sql string) error {
 func SameSet(a, b []string) bool {
 	return slices.Equal(slices.Sorted(slices.Values(a)), slices.Sorted(slices.Values(b)))
 }
+
+// Bookkeeper is a Server that keeps data of its own in the target while a job runs.
+type Bookkeeper interface {
+	// Finished removes that data, see plugin.Finisher.
+	Finished(ctx context.Context, task plugin.Task) error
+}

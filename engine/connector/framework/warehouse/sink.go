@@ -245,7 +245,7 @@ func (j joined) Writer(ctx context.Context, task plugin.Task, states [][]plugin.
 
 // Finished calls a Server that is a plugin.Finisher.
 func (j joined) Finished(ctx context.Context, task plugin.Task) error {
-	if f, ok := j[0].Server.(plugin.Finisher); ok {
+	if f, ok := j[0].Server.(Bookkeeper); ok {
 		return f.Finished(ctx, task)
 	}
 	return nil

@@ -23,7 +23,7 @@ const (
 	maxUpdateDepth = 15
 )
 
-// AppliesCascades implements plugin.CascadeApplier.
+// AppliesCascades implements plugin.RuleChecker.
 func (j *joined) AppliesCascades() bool {
 	return j.first.Dialect.Abilities().Native != nil
 }

@@ -18,7 +18,7 @@ import (
 	"seikan/engine/record"
 )
 
-// CompareDefinitions implements plugin.DefinitionComparer.
+// CompareDefinitions implements plugin.Completer.
 func (j *joined) CompareDefinitions(ctx context.Context, pending bool) (_ []report.Difference, err error) {
 	s, b := j.first, j.first.block
 	if b.defining == nil || s.own != nil {

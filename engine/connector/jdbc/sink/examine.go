@@ -8,17 +8,18 @@ import (
 
 	"seikan/engine/connector/jdbc/connection"
 	"seikan/engine/connector/jdbc/dialect"
+	"seikan/engine/plugin"
 	"seikan/engine/plugin/readiness"
 	"seikan/engine/plugin/savemode"
 	"seikan/engine/record"
 )
 
-var _ readiness.Examiner = (*sink)(nil)
+var _ plugin.Examiner = (*sink)(nil)
 
 // countedBelow is the estimate below which rows are counted, because the statistics of small tables are often far off.
 const countedBelow = 100_000
 
-// Examine implements readiness.Examiner.
+// Examine implements plugin.Examiner.
 func (s *sink) Examine(ctx context.Context) (found readiness.Target, err error) {
 	if s.own != nil {
 		return found, nil

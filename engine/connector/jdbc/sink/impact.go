@@ -13,7 +13,7 @@ import (
 	"seikan/engine/record"
 )
 
-// Impact implements plugin.ImpactReporter.
+// Impact implements plugin.DataReplacer.
 func (s *sink) Impact(ctx context.Context) plugin.TargetImpact {
 	unknown := plugin.TargetImpact{}
 	for _, data := range s.Replaces(ctx) { // unless the database says that there is nothing
@@ -62,7 +62,7 @@ func (s *sink) empty(ctx context.Context, conn *sql.Conn) bool {
 	return !found && err == nil
 }
 
-// CountRows implements plugin.RowCounter.
+// CountRows implements plugin.Pruner.
 func (s *sink) CountRows(ctx context.Context) (rows int64, err error) {
 	if s.c.FileIsMissing(s.Dialect) {
 		return 0, nil

@@ -24,7 +24,7 @@ func TestForecast(t *testing.T) {
 		{full, dropping, "", "table t of jdbc:sqlite:" + full},
 		{bare, dropping, "", ""},
 	} {
-		got := mustSink(t, c.file, plugintest.Schema(), c.options).(plugin.ImpactReporter).Impact(t.Context())
+		got := mustSink(t, c.file, plugintest.Schema(), c.options).(plugin.DataReplacer).Impact(t.Context())
 		if strings.Join(got.Creates, " ") != c.creates || strings.Join(got.Deletes, " ") != c.deletes {
 			t.Errorf("%s of %s: %+v", c.options, c.file, got)
 		}

@@ -119,6 +119,8 @@ func LedgerDDL(opts *option.Values) (string, error) {
 	return d.LedgerDDL(opts.String("ledger_table")), nil
 }
 
+var _ plugin.LedgerSink = (*sink)(nil)
+
 // LedgerDDL returns the same statement for a planned sink. `seikan check` prints it.
 func (s *sink) LedgerDDL() string {
 	if !s.required {

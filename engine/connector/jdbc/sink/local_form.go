@@ -11,6 +11,7 @@ import (
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/connector/jdbc/schema"
 	"seikan/engine/foundation/report"
+	"seikan/engine/plugin"
 	"seikan/engine/plugin/fit"
 	"seikan/engine/record"
 )
@@ -135,6 +136,8 @@ func (s *sink) reportMissingOffsets(info *dialect.TableInfo, to report.Reporter)
 			c.KeyRemedy()))
 	}
 }
+
+var _ plugin.ZoneKeeper = (*sink)(nil)
 
 // KeptZones returns the zones in which the table has the instants of input columns as local times, for verify.
 func (s *sink) KeptZones(ctx context.Context) (map[string]*time.Location, error) {

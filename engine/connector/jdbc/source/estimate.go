@@ -13,7 +13,7 @@ import (
 // countedBelow is the estimate below which a table is counted, because the statistics of small and new tables are far off.
 const countedBelow = 10_000
 
-// EstimateRows implements plugin.RowEstimator. Statistics say nothing about the result of a query.
+// EstimateRows implements plugin.TableCounter. Statistics say nothing about the result of a query.
 func (s *Source) EstimateRows(ctx context.Context, tables []string) (_ map[string]int64, err error) {
 	db, conn, err := connection.Open(ctx, s.dialect, s.config)
 	if err != nil {

@@ -11,6 +11,7 @@ import (
 	"seikan/engine/connector/jdbc/dialect"
 	"seikan/engine/foundation/lazyregexp"
 	"seikan/engine/jobfile/option"
+	"seikan/engine/plugin"
 	"seikan/engine/plugin/tables"
 	"seikan/engine/record"
 )
@@ -154,6 +155,8 @@ func (s *Source) leavesOut(about string) bool {
 	matches := func(pattern *regexp.Regexp) bool { return slices.ContainsFunc(names, pattern.MatchString) }
 	return !slices.ContainsFunc(s.patterns.include, matches) || slices.ContainsFunc(s.patterns.exclude, matches)
 }
+
+var _ plugin.Qualifier = (*Source)(nil)
 
 // QualifiedNames returns the other names of a table that a pattern has found: those with its schema and its database.
 // The plan lets transforms choose the table by them.

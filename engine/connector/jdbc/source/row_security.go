@@ -12,7 +12,7 @@ import (
 	"seikan/engine/record"
 )
 
-// CheckAllRowsVisible implements plugin.RestrictedSource.
+// CheckAllRowsVisible implements plugin.Selector.
 func (s *Source) CheckAllRowsVisible(ctx context.Context, name string) error {
 	d := s.dialect.Abilities().RowSecurity
 	if d == nil {

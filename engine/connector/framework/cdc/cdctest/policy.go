@@ -59,7 +59,7 @@ func Approvals(t *testing.T, exec func(statements ...string), start func(job plu
 		got := r.Rows(1)
 		exec("ALTER TABLE changing DROP a", "INSERT INTO changing (id) VALUES (3)")
 		got = append(got, r.Rows(1)...)
-		status := r.enumerator.(plugin.TableReporter).TableReport().Tables[0]
+		status := plugin.ResolveEnumerator(r.enumerator).ChangeEnumerator.TableReport().Tables[0]
 		isReported := status.Change != nil && status.Change.Drops() && status.Ignored == (policy == schemachange.Ignore)
 		if !slices.Equal(got, want) || !isReported {
 			t.Errorf("%s: got %q, want %q; the table has the status %+v", policy, got, want, status)

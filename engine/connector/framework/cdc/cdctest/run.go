@@ -168,7 +168,7 @@ func (r *Run) Step() ([]string, error) {
 		r.splits = r.splits[1:]
 		r.reading = false
 		r.ended = append(r.ended, done)
-		err = r.enumerator.(plugin.SplitListener).SplitsRead(ctx, []plugin.Split{done})
+		err = plugin.ResolveEnumerator(r.enumerator).SplitListener.SplitsRead(ctx, []plugin.Split{done})
 	}
 	return rows, err
 }
@@ -182,7 +182,7 @@ func (r *Run) Checkpoint() *Saved {
 	}
 	r.checkpoint++
 	out := &Saved{State: state, Splits: slices.Clone(r.splits)}
-	if l, ok := r.reader.(plugin.CheckpointListener); ok {
+	if l := plugin.ResolveReader(r.reader).CheckpointListener; l != nil {
 		if err := l.CheckpointComplete(r.t.Context(), r.checkpoint, append(r.ended, r.splits...)); err != nil {
 			r.t.Fatal(err)
 		}

@@ -267,7 +267,7 @@ func write(t testing.TB, s plugin.Sink, n int64) {
 			t.Fatal(err)
 		}
 	}
-	must(s.(plugin.TablePreparer).PrepareTable(t.Context(), task))
+	must(plugin.ResolveSink(s).TablePreparer.PrepareTable(t.Context(), task))
 	w, err := plugin.OpenWriter(t.Context(), s, task, nil)
 	must(err)
 	b := plugintest.Batch(plugintest.Schema(), "s", 0, n)
@@ -328,7 +328,8 @@ func replaceData(t *testing.T, c Case) {
 	c.put(t, dir, map[string]string{"out/old.csv": "1,old\n", "out/sub/old.csv": "2,old\n", "out/sub/.git/HEAD": "x", "out_old/x.csv": "x"})
 	const replacing = "path = \"$DIR/out\"\nfile_format_type = csv\ndata_save_mode = DROP_DATA\nreplace_files = "
 	for scope, obstacle := range map[string]string{"ALL": "sub/.git", "OWN": "sub/old.csv"} {
-		err := c.Sink(t, plugintest.Schema(), dir, replacing+scope).(plugin.TablePreparer).PrepareTable(t.Context(), plugintest.Task(t, 1))
+		sink := plugin.ResolveSink(c.Sink(t, plugintest.Schema(), dir, replacing+scope))
+		err := sink.TablePreparer.PrepareTable(t.Context(), plugintest.Task(t, 1))
 		if !errors.As(err, new(plugin.RefusedDeletion)) || !strings.Contains(err.Error(), obstacle) {
 			t.Errorf("%s: %v", scope, err)
 		}
