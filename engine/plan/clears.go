@@ -28,7 +28,7 @@ func (p *Pipeline) ClearableTargets(table string) string {
 	return strings.Join(names, ", ")
 }
 
-// EmptyTargets is plugin.Task.EmptyTargets.
+// EmptyTargets implements plugin.Targets.
 func (p *Pipeline) EmptyTargets(ctx context.Context, table string) string {
 	for _, target := range p.clearers(table) {
 		if rows, err := target.CountRows(ctx); rows > 0 || err != nil { // the user may only write

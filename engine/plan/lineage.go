@@ -105,7 +105,7 @@ func (p *Pipeline) Origins(vertices []int, table string) []string {
 // Targets returns the tables of the sinks that get rows of a table of the source.
 func (p *Pipeline) Targets(table string) []Target { return p.traced().targets[table] }
 
-// Prunes is plugin.Task.Prunes.
+// Prunes implements plugin.Targets.
 func (p *Pipeline) Prunes(table string) (names []string) {
 	for _, t := range p.Targets(table) {
 		pruner := p.Sinks[t.Sink].Tables[t.Table].Pruner
@@ -117,7 +117,7 @@ func (p *Pipeline) Prunes(table string) (names []string) {
 	return names
 }
 
-// Renames is plugin.Task.Renames.
+// Renames implements plugin.Targets.
 func (p *Pipeline) Renames(table string) bool {
 	targets := p.Targets(table)
 	return len(targets) > 0 && !slices.ContainsFunc(targets, func(t Target) bool {
@@ -126,10 +126,10 @@ func (p *Pipeline) Renames(table string) bool {
 	})
 }
 
-// Omitted is plugin.Task.Omitted.
+// Omitted implements plugin.Targets.
 func (p *Pipeline) Omitted(table string) []string { return p.traced().omitted[table] }
 
-// Shares is plugin.Task.Shares.
+// Shares implements plugin.Targets.
 func (p *Pipeline) Shares(table string) bool {
 	return slices.ContainsFunc(p.Targets(table), func(t Target) bool {
 		sink := p.Sinks[t.Sink].Tables[t.Table]
@@ -139,7 +139,7 @@ func (p *Pipeline) Shares(table string) bool {
 	})
 }
 
-// Schemaless is plugin.Task.Schemaless.
+// Schemaless implements plugin.Targets.
 func (p *Pipeline) Schemaless(table string) bool {
 	return slices.ContainsFunc(p.Targets(table), func(t Target) bool {
 		sink := p.Sinks[t.Sink].Tables[t.Table].SchemalessSink

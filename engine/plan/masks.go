@@ -181,7 +181,7 @@ func everyColumn(s *record.Schema) []int {
 	return all
 }
 
-// Masked is plugin.Task.Masked.
+// Masked implements plugin.Targets.
 func (p *Pipeline) Masked(table string) bool { return p.traced().masked[table] }
 
 // MaskedColumns returns the columns of a sink's table that are the results of masks, or are computed from these.

@@ -223,7 +223,7 @@ func (p *Pipeline) keepsOtherColumns(ctx context.Context, table string) bool {
 	return true
 }
 
-// ReplacesRows is plugin.Task.ReplacesRows.
+// ReplacesRows implements plugin.Targets.
 func (p *Pipeline) ReplacesRows(table string) bool {
 	return slices.ContainsFunc(p.Targets(table), func(target Target) bool {
 		node := p.Sinks[target.Sink]

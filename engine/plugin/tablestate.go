@@ -30,7 +30,7 @@ type TableStatus struct {
 	// ReasonParts belongs to Reason.
 	ReasonParts advice.Packed `json:"reason_parts,omitempty" jsonschema:"-"`
 	// Prunes names the target tables from which a resync can delete the rows that the source does not have. See
-	// Task.Prunes.
+	// Targets.Prunes.
 	Prunes []string `json:"prunes,omitempty"`
 	// NoResync says why the table cannot be resynced, or is "".
 	NoResync string `json:"no_resync,omitempty"`
@@ -71,7 +71,7 @@ type TableReport struct {
 type TableRequest struct {
 	Number int64  `json:"number"` // from 1; it grows with each request of a job, across its runs
 	Table  string `json:"table"`
-	// Prune asks to delete the rows that the source does not have, where Task.Prunes allows it.
+	// Prune asks to delete the rows that the source does not have, where Targets.Prunes allows it.
 	Prune bool `json:"prune,omitempty"`
 	// Failure is the error for which the table is stopped; "" asks for a resync.
 	Failure      string        `json:"failure,omitempty"`

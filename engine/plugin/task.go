@@ -223,31 +223,9 @@ type Task struct {
 	// OutOfSync tells a source with the trait Resyncs that the target of a writer's input table differs from the source
 	// until a resync. Its effect outlasts a restart once it has returned. It may be nil.
 	OutOfSync func(ctx context.Context, table, reason string) error
-	// Prunes returns the names of the targets of a source's table if all of them are Pruners that get no rows of other
-	// tables, else nil. It may be nil.
-	Prunes func(table string) []string
-	// EmptyTargets returns a record.TableAction.Targets if all targets of a source's table are Clearers that are known to have
-	// no rows now, else "". Only enumerators have it.
-	EmptyTargets func(ctx context.Context, table string) string
-	// Shares reports whether a target of a source's table is a Pruner that is Shared, and no SchemalessSink, so that
-	// another table may alter its columns. It may be nil.
-	Shares func(table string) bool
-	// ReplacesRows reports whether a target of a source's table overwrites all columns of a row, also those that the job does not
-	// write. Only enumerators have it.
-	ReplacesRows func(table string) bool
-	// Renames reports whether all targets of a source's table apply record.Join. Only enumerators have it.
-	Renames func(table string) bool
-	// Omitted returns the columns of a source's table that a transform with PicksColumns leaves out. It may be nil.
-	Omitted func(table string) []string
-	// Masked reports whether a Masker hides columns of a source's table. A column that is added to such a table may be as
-	// private as those, so it must wait for approval even if other schema changes are applied at once. Masked may be nil.
-	// Outside a task, see plan.Pipeline.Masked.
-	Masked func(table string) bool
 	// Conceal is nil unless the plugin sees values that a Masker hides. The engine then removes them from its rejected rows, errors,
 	// differences and log records. See Reason for an error that the plugin keeps.
 	Conceal func(error) error
-	// Schemaless reports whether a target of a source's table is a SchemalessSink that KeepsOldFields. It may be nil.
-	Schemaless func(table string) bool
 	// Prepared returns, by table, the definitions of a source with the trait Evolves with which the job has begun to
 	// prepare targets. It may be nil.
 	Prepared func(ctx context.Context) (map[string][]*record.Schema, error)
@@ -256,12 +234,12 @@ type Task struct {
 	Emptied func(table string)
 	// Created tells the engine that TablePreparer.PrepareTable has created a target that was missing. It may be nil.
 	Created func()
-	// Replaces reports whether the rows of a reader take the place of what a target holds, see DataReplacer. It may be nil.
-	Replaces func(ctx context.Context) bool
 	// Notes is nil outside the tasks of a job.
 	Notes Notes
 	// History is for the enumerator of a source with the trait OnlyNew. It is nil if there are no earlier runs to consider.
 	History DeliveryHistory
+
+	targets Targets
 }
 
 // DeliveryHistory records what earlier runs of the same job have delivered: items with a key, such as the path of a

@@ -139,7 +139,7 @@ func (s *source) report(ctx context.Context, task plugin.Task, findings []findin
 		switch {
 		case f.weight == possible, intended && f.weight != unsteady:
 			s.warnings.Advise(task.Log, f.Remedy, advice.New("%s: %s", advice.Text(f.Cause), advised))
-		case f.weight == certain && first && task.Replaces != nil && task.Replaces(ctx):
+		case f.weight == certain && first && task.Targets().Replaces(ctx):
 			return retry.Permanent(advice.Errorf(
 				"an incomplete read must not replace a target: %s. If these rows are all that you want, %s",
 				advised, advice.Set("allow_incomplete", "true")))

@@ -105,12 +105,8 @@ func (pc *PipelineCoordinator) Prepare(ctx context.Context) error {
 	var source plugin.Enumerator
 	if !restored.Done {
 		task := p.Exposure(0).Task(pc.Task(p.Source.Action))
-		task.Masked = p.Masked
-		task.ReplacesRows = p.ReplacesRows
-		task.Renames = p.Renames
-		task.Omitted = p.Omitted
-		task.EmptyTargets = p.EmptyTargets
-		task.ExactlyOnce, task.Prunes = p.ExactlyOnce(), p.Prunes
+		task = task.WithTargets(p)
+		task.ExactlyOnce = p.ExactlyOnce()
 		if source, err = pc.cfg.Revision.OpenEnumerator(ctx, p.Source.Source, task, restored.State); err != nil {
 			return pc.located(inVertex(p.Source.Action, err), 0)
 		}

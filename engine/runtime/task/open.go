@@ -64,12 +64,7 @@ func (c *Subtask) openReader(ctx context.Context) (err error) {
 	task.ReadBudget = c.cfg.Budget
 	task.Transformed = len(p.Transforms) > 0
 	task.ExactlyOnce = p.ExactlyOnce()
-	task.Prunes = p.Prunes
-	task.Shares = p.Shares
-	task.Masked = p.Masked
-	task.Omitted = p.Omitted
-	task.Schemaless = p.Schemaless
-	task.Replaces = p.Replaces
+	task = task.WithTargets(p)
 	cannotFollow := func(r *sinkRunner) bool { return !r.followsSchemas() }
 	task.FixedColumns = p.Merges() != "" || slices.ContainsFunc(slices.Concat(c.runners...), cannotFollow)
 	task.ReadAhead = max(c.cfg.Budget.fetchAhead/int64(max(p.Parallelism, 1)), 1)

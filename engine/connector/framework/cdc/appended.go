@@ -20,10 +20,10 @@ func (s *source) repeatsRows(task plugin.Task, t *record.Schema) bool {
 // noteEmptyTargets records whether the targets of a table that is about to be read may be emptied after a restart.
 func (e *enumerator) noteEmptyTargets(ctx context.Context, t *record.Schema) {
 	delete(e.Empty, t.Table())
-	if !e.source.reloadsAppended || e.task.EmptyTargets == nil || !e.source.repeatsRows(e.task, t) {
+	if !e.source.reloadsAppended || !e.source.repeatsRows(e.task, t) {
 		return
 	}
-	targets := e.task.EmptyTargets(ctx, t.Table())
+	targets := e.task.Targets().EmptyTargets(ctx, t.Table())
 	if targets == "" {
 		return
 	}

@@ -55,11 +55,9 @@ func (all holds) restoreDefaults() {
 	}
 }
 
-func isMasked(task plugin.Task, table string) bool { return task.Masked != nil && task.Masked(table) }
-
 // mayHold reports whether any change of a table could wait for approval.
 func (s *source) mayHold(task plugin.Task, table string) bool {
-	return s.changes == Evolve && (s.approval != "" || isMasked(task, table))
+	return s.changes == Evolve && (s.approval != "" || task.Targets().Masked(table))
 }
 
 func (s *source) driftOf(kept, now *record.Schema, h hold) *drift.Drift {
@@ -74,7 +72,7 @@ func (s *source) held(task plugin.Task, kept, now *record.Schema, h hold) *drift
 	}
 	d := s.driftOf(kept, now, h)
 	stillWaits := h.Source != nil && len(d.Changes) > 0
-	if stillWaits || d.Waits(s.approval, h.OwnColumns || isMasked(task, now.Table())) {
+	if stillWaits || d.Waits(s.approval, h.OwnColumns || task.Targets().Masked(now.Table())) {
 		return d
 	}
 	return nil
@@ -197,14 +195,10 @@ func (e *enumerator) decide(ctx context.Context, last, next *section, in inciden
 	return nil
 }
 
-func (e *enumerator) replacesRows(table string) bool {
-	return e.task.ReplacesRows != nil && e.task.ReplacesRows(table)
-}
-
 // reportErased reports the dropped columns that an approval leaves in targets which cannot keep their values.
 func (e *enumerator) reportErased(d *drift.Drift, decision schemachange.Decision) {
 	table := d.Source.Table()
-	if !e.replacesRows(table) {
+	if !e.task.Targets().ReplacesRows(table) {
 		return
 	}
 	written := d.Approve(decision).Target
@@ -238,8 +232,8 @@ func (e *enumerator) reportHold(status *plugin.TableStatus, issued *section) {
 		return
 	}
 	rules := e.source.rules(e.task, name, false)
-	status.Change = d.Describe(isMasked(e.task, name), rules.overwrites)
-	status.Change.ErasesDropped = status.Change.Drops() && e.replacesRows(name)
+	status.Change = d.Describe(e.task.Targets().Masked(name), rules.overwrites)
+	status.Change.ErasesDropped = status.Change.Drops() && e.task.Targets().ReplacesRows(name)
 	status.Change.MissesDeletes = issued.failed(name) && !(rules.mirror && rules.prunable)
 	status.Ignored = e.source.approval == schemachange.Ignore || issued.Holds[name].Ignored == status.Change.ID
 }

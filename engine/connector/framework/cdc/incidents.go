@@ -203,8 +203,7 @@ func (e *Event) knownChanges() []record.ColumnChange {
 // copies them again. Other jobs do not, because a new copy of a row may remove fields.
 func (f *follower) onOutdatedFields(change *endReason) Effect {
 	name := change.Before.Table()
-	schemaless := f.reader.task.Schemaless
-	if schemaless == nil || !schemaless(name) || f.reader.records != nil {
+	if !f.reader.task.Targets().Schemaless(name) || f.reader.records != nil {
 		return 0
 	}
 	r := f.rules(name)
@@ -250,8 +249,7 @@ func (f *follower) addsUnknownValues(change *endReason) bool {
 		return schemadiff.Has(visible, record.AddColumn)
 	}
 	// Another table with the same target may have added the column with another default.
-	shares := f.reader.task.Shares
-	return shares != nil && shares(change.Before.Table()) && source.changes == Evolve
+	return f.reader.task.Targets().Shares(change.Before.Table()) && source.changes == Evolve
 }
 
 // lostKey is why a table is out of sync until it has a primary key again.

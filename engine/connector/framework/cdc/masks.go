@@ -12,8 +12,8 @@ import (
 // find columns by name, so the values of a masked column could continue under a name that has no mask.
 func (f *follower) checkMaskedNames(e *Event) error {
 	t := f.section.Tables[e.Table]
-	masked := f.reader.task.Masked
-	if masked == nil || !masked(t.Table()) || f.repeated() || f.muted[e.Table] || !reusesName(e, t, f.section.Kept[t.Table()]) {
+	masked := f.reader.task.Targets().Masked(t.Table())
+	if !masked || f.repeated() || f.muted[e.Table] || !reusesName(e, t, f.section.Kept[t.Table()]) {
 		return nil
 	}
 	const text = "a column of table %s has taken the name of another one, so a mask may no longer apply to its values; " +
@@ -29,18 +29,11 @@ func reusesName(e *Event, t, kept *record.Schema) bool {
 	})
 }
 
-func omittedColumns(task plugin.Task, table string) []string {
-	if task.Omitted == nil {
-		return nil
-	}
-	return task.Omitted(table)
-}
-
 // checkOmittedNames stops a table if a Columns event renames a column that a transform leaves out, and gives its name to another
 // one. The transform only notices a name that is gone.
 func (f *follower) checkOmittedNames(e *Event) error {
 	table := f.section.Tables[e.Table].Table()
-	omitted := omittedColumns(f.reader.task, table)
+	omitted := f.reader.task.Targets().Omitted(table)
 	for _, old := range omitted {
 		name, renamed := e.Renamed[old]
 		if renamed && e.Schema.Index(old) >= 0 && !slices.Contains(omitted, name) && !f.repeated() && !f.muted[e.Table] {

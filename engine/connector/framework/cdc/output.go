@@ -92,7 +92,7 @@ func (r *reader) output(sec *section, table int) (out output, err error) {
 		out.change = &change
 		r.tables[name] = to
 	}
-	if fixed && kept != nil && !evolves && isMasked(r.task, name) { // a later plan has the new columns, which no mask covers
+	if fixed && kept != nil && !evolves && r.task.Targets().Masked(name) { // a later plan has the new columns, which no mask covers
 		out.held = r.source.driftOf(kept, t, hold{})
 	}
 	if out.projection, err = out.projectionFrom(t); err != nil || out.projection == nil {

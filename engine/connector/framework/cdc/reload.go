@@ -33,7 +33,7 @@ const (
 
 // matchesRows reports whether the targets of a table find its rows even without a key, and can be emptied.
 func (s *source) matchesRows(task plugin.Task, table string) bool {
-	return s.followsKeyless && len(prunes(task, table)) > 0
+	return s.followsKeyless && len(task.Targets().Prunes(table)) > 0
 }
 
 // overwrites reports whether the targets replace a row of a table that is written again.

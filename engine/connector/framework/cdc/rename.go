@@ -44,7 +44,7 @@ func (e *enumerator) noteNarrowed() {
 
 // narrows reports whether a transform masks or leaves out columns of a table.
 func (e *enumerator) narrows(table string) bool {
-	return isMasked(e.task, table) || len(omittedColumns(e.task, table)) > 0
+	return e.task.Targets().Masked(table) || len(e.task.Targets().Omitted(table)) > 0
 }
 
 // depart notes that a table leaves the job. t may be nil.
@@ -93,7 +93,7 @@ func (e *enumerator) join(next *section, t *record.Schema) (former string) {
 		e.applyIncident(next, next, incident{Table: name, Failed: true, What: fmt.Sprintf(text, d.Table.Table())}, false)
 		return ""
 	}
-	if e.task.Renames == nil || !e.task.Renames(name) {
+	if !e.task.Targets().Renames(name) {
 		return ""
 	}
 	if renamed && e.takeOver(next, d, t) {

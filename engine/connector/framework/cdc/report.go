@@ -20,7 +20,7 @@ func (e *enumerator) TableReport() plugin.TableReport {
 	for _, t := range e.source.capture.Tables() {
 		name := t.Table()
 		s := e.States[name]
-		status := plugin.TableStatus{Table: name, State: plugin.TableFollowing, Prunes: prunes(e.task, name)}
+		status := plugin.TableStatus{Table: name, State: plugin.TableFollowing, Prunes: e.task.Targets().Prunes(name)}
 		status.NoResync = e.source.noResync(e.task, name)
 		if !s.Prune && s.Reload == "" { // otherwise these rows are about to be deleted
 			status.Leftover = s.Leftover

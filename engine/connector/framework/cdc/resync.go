@@ -15,16 +15,10 @@ import (
 
 // rules returns what applies to a table. fixed says that the targets cannot follow schema changes.
 func (s *source) rules(task plugin.Task, table string, fixed bool) rules {
-	r := rules{mirror: s.mirror, evolves: s.changes == Evolve && !fixed, ignoresBulk: s.ignoresBulk, prunable: len(prunes(task, table)) > 0}
+	prunable := len(task.Targets().Prunes(table)) > 0
+	r := rules{mirror: s.mirror, evolves: s.changes == Evolve && !fixed, ignoresBulk: s.ignoresBulk, prunable: prunable}
 	r.overwrites = (task.Overwrites || r.prunable) && s.noResync(task, table) == ""
 	return r
-}
-
-func prunes(task plugin.Task, table string) []string {
-	if task.Prunes == nil {
-		return nil
-	}
-	return task.Prunes(table)
 }
 
 // noResync returns why a table cannot be copied while the log is read, or "".
@@ -129,7 +123,7 @@ func (e *enumerator) applyIncident(last, next *section, in incident, fixed bool)
 func (e *enumerator) logTransition(in incident, before, after tableState) {
 	name := in.Table
 	help := advice.Do(advice.Resync, "seikan job resync copies it again")
-	if after.Leftover != "" && len(prunes(e.task, name)) == 0 {
+	if after.Leftover != "" && len(e.task.Targets().Prunes(name)) == 0 {
 		help = advice.New("%s, but cannot delete rows from this target", help)
 	} else if after.Differs == keptRows {
 		help = advice.New("%s, without --keep-rows", help).For(advice.Console, "%s", help)

@@ -332,7 +332,7 @@ func (c *Capture) Only(ctx context.Context, tables []string, task plugin.Task, s
 		}
 		order, _ := t.order()
 		unknownOrder := func(o orderColumn) bool { return !knownOrder(t.columnOf(o)) }
-		isPruned := c.options.FollowsKeyless && task.Prunes != nil && task.Prunes(t.schema.Table()) != nil
+		isPruned := c.options.FollowsKeyless && task.Targets().Prunes(t.schema.Table()) != nil
 		if !task.Overwrites && !isPruned && slices.ContainsFunc(order, unknownOrder) {
 			whole := *t
 			whole.column = nil

@@ -1,0 +1,55 @@
+package plugin
+
+import "context"
+
+// Targets describes to a source what becomes of its tables. An answer may change once a sink has prepared its target, so a source asks
+// when it decides.
+type Targets interface {
+	// Prunes returns the names of the targets of a table if all of them are Pruners that get no rows of other tables, else nil.
+	Prunes(table string) []string
+	// EmptyTargets returns a record.TableAction.Targets if all targets of a table are Clearers that are known to have no rows now,
+	// else "". It asks their servers.
+	EmptyTargets(ctx context.Context, table string) string
+	// Shares reports whether a target of a table is a Pruner that is Shared, and no SchemalessSink, so that another table may alter
+	// its columns.
+	Shares(table string) bool
+	// Schemaless reports whether a target of a table is a SchemalessSink that KeepsOldFields.
+	Schemaless(table string) bool
+	// ReplacesRows reports whether a target of a table overwrites all columns of a row, also those that the job does not write.
+	ReplacesRows(table string) bool
+	// Renames reports whether all targets of a table apply record.Join.
+	Renames(table string) bool
+	// Omitted returns the columns of a table that a transform with PicksColumns leaves out.
+	Omitted(table string) []string
+	// Masked reports whether a Masker hides columns of a table. A column that is added to such a table may be as private as those, so
+	// it must wait for approval even if other schema changes are applied at once.
+	Masked(table string) bool
+	// Replaces reports whether the rows of any table take the place of what a target holds, see DataReplacer.
+	Replaces(ctx context.Context) bool
+}
+
+// WithTargets returns the task for an enumerator or a reader whose rows reach targets.
+func (t Task) WithTargets(targets Targets) Task {
+	t.targets = targets
+	return t
+}
+
+// Targets is never nil. If the rows reach no target, as in a preview, every answer is the zero value.
+func (t Task) Targets() Targets {
+	if t.targets == nil {
+		return noTargets{}
+	}
+	return t.targets
+}
+
+type noTargets struct{}
+
+func (noTargets) Prunes(string) []string                      { return nil }
+func (noTargets) EmptyTargets(context.Context, string) string { return "" }
+func (noTargets) Shares(string) bool                          { return false }
+func (noTargets) Schemaless(string) bool                      { return false }
+func (noTargets) ReplacesRows(string) bool                    { return false }
+func (noTargets) Renames(string) bool                         { return false }
+func (noTargets) Omitted(string) []string                     { return nil }
+func (noTargets) Masked(string) bool                          { return false }
+func (noTargets) Replaces(context.Context) bool               { return false }
