@@ -14,6 +14,7 @@ import (
 	"seikan/engine/manage/hashkey"
 	"seikan/engine/manage/jobs"
 	"seikan/engine/manage/submit"
+	"seikan/engine/plugin"
 	"seikan/engine/plugin/connpool"
 )
 
@@ -77,7 +78,10 @@ func hostOf(dir string, with func(context.Context, func(*State) error) error) jo
 			return key, err
 		}
 	}
-	host := jobs.Host{Surveys: true, HashKey: hashKey((*hashkey.Store).Key), ExistingHashKey: hashKey((*hashkey.Store).Existing)}
+	host := jobs.Host{
+		Services:        plugin.Services{Surveys: true, HashKey: hashKey((*hashkey.Store).Key)},
+		ExistingHashKey: hashKey((*hashkey.Store).Existing),
+	}
 	host.FindConnection = func(ctx context.Context, name string) (spec *option.Spec, values *conf.Node, err error) {
 		err = with(ctx, func(l *State) (err error) {
 			spec, values, err = l.Connections().Find(ctx, name)

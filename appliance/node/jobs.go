@@ -8,6 +8,7 @@ import (
 	"seikan/db/state"
 	"seikan/engine/jobfile/option"
 	"seikan/engine/manage/jobs"
+	"seikan/engine/plugin"
 )
 
 // startJobService gives the job service what it needs of the node, once the store is open.
@@ -17,11 +18,13 @@ func (s *Server) startJobService() {
 		Blobs:   s.Blobs,
 		Cluster: jobCluster{s},
 		Host: jobs.Host{
-			Guard:           s.jobAPI.private,
-			Connections:     s.jobAPI.warm,
-			FindConnection:  s.services.Connections.Find,
-			ReadUpload:      s.services.Uploads.Read,
-			HashKey:         s.services.HashKey.Key,
+			Services: plugin.Services{
+				Guard:          s.jobAPI.private,
+				Connections:    s.jobAPI.warm,
+				FindConnection: s.services.Connections.Find,
+				ReadUpload:     s.services.Uploads.Read,
+				HashKey:        s.services.HashKey.Key,
+			},
 			ExistingHashKey: s.services.HashKey.Existing,
 		},
 		Seal:  s.keys.Seal,

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"fmt"
-	"path/filepath"
 	"slices"
 
 	"seikan/engine/foundation/advice"
@@ -48,7 +47,6 @@ func build(ctx context.Context, file *job.File, common plugin.Job, schemas *sche
 	transforms := read("transform", file.Transform)
 	sinks := read("sink", file.Sink)
 	common.Streaming = env.Streaming
-	common.ConfigDir = filepath.Dir(file.Name)
 	common.Env = env.Raw
 	common.Mirror = env.Mirror
 	common.SchemaChanges = env.SchemaChanges

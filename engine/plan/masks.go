@@ -36,7 +36,7 @@ func (t TransformTable) identifies(key []string) bool {
 	return len(t.masks) > 0 && !slices.ContainsFunc(t.masks, lost)
 }
 
-// cachedKey returns a plugin.Job.HashKey that calls find until it succeeds, and not once for each table and subtask.
+// cachedKey returns a plugin.Services.HashKey that calls find until it succeeds, and not once for each table and subtask.
 func cachedKey(find func(context.Context) ([]byte, error)) func(context.Context) ([]byte, error) {
 	if find == nil {
 		return nil

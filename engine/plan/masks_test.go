@@ -159,7 +159,11 @@ func TestStateIsSealedWithMasksOnceAllNodesCanOpenIt(t *testing.T) {
 			t.Fatal(err)
 		}
 		key := func(context.Context) ([]byte, error) { return []byte("key"), nil }
-		p, err := plan.Build(t.Context(), file, plugin.Job{Log: slog.New(slog.DiscardHandler), OldestRelease: c.oldest, HashKey: key})
+		p, err := plan.Build(t.Context(), file, plugin.Job{
+			Services:      plugin.Services{HashKey: key},
+			Log:           slog.New(slog.DiscardHandler),
+			OldestRelease: c.oldest,
+		})
 		if err != nil || p.Sealer.Active() != c.seals {
 			t.Errorf("%+v: %v", c, err)
 		}

@@ -86,7 +86,12 @@ func TestOnlyTheSameJobTakesOverASlot(t *testing.T) {
 	s := newServer(t, "postgres", plain)
 	var log strings.Builder
 	start := func(id, name, options string) error {
-		job := plugin.Job{ID: id, Streaming: true, Log: slog.New(slog.NewTextHandler(&log, nil)), Identity: func(context.Context) (string, error) { return name, nil }}
+		job := plugin.Job{
+			EarlierRuns: plugin.EarlierRuns{Identity: func(context.Context) (string, error) { return name, nil }},
+			ID:          id,
+			Streaming:   true,
+			Log:         slog.New(slog.NewTextHandler(&log, nil)),
+		}
 		source, err := cdctest.New(t, job, "Postgres-CDC", s.block(one+options))
 		if err != nil {
 			return err

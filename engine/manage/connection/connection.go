@@ -144,7 +144,7 @@ func typeOf(name string) (*option.Spec, error) {
 	return nil, submit.Invalid("unknown type of connection %.70q: expected one of %s", name, strings.Join(names, ", "))
 }
 
-// Find returns a connection with its secrets, and reads those that it refers to. It is a plugin.Job.FindConnection.
+// Find returns a connection with its secrets, and reads those that it refers to. It is a plugin.Services.FindConnection.
 // A caller outside the connection's group gets a state.ErrForbidden.
 func (s *Service) Find(ctx context.Context, name string) (*option.Spec, *conf.Node, error) {
 	c, err := s.stored(ctx, name)

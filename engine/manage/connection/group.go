@@ -183,7 +183,7 @@ func (u user) check(groups map[string]string) error {
 	return savedjob.CheckUpstream(u.Owned, u.upstream)
 }
 
-// FindFor returns the plugin.Job.FindConnection of a run. It finds only the connections of the run's group and those of none,
+// FindFor returns the plugin.Services.FindConnection of a run. It finds only the connections of the run's group and those of none,
 // however their names have got into its file.
 func (s *Service) FindFor(jobID string) func(context.Context, string) (*option.Spec, *conf.Node, error) {
 	return func(ctx context.Context, name string) (*option.Spec, *conf.Node, error) {

@@ -65,7 +65,7 @@ func (s *Service) Probe(ctx context.Context, c state.Connection, guard pathguard
 	var found plugin.Connection
 	options, problems := factory.Spec.ForConnection().Parse(block)
 	if err = problems.Err(); err == nil {
-		common := jobs.Host{Guard: guard}.Plugins()
+		common := jobs.Host{Services: plugin.Services{Guard: guard}}.Plugins()
 		common.Env = conf.ObjectOf()
 		found, err = factory.Connect(ctx, common, options, "")
 	}

@@ -30,7 +30,7 @@ type Store struct {
 var ErrNone = retry.Permanent(errors.New("no job has hashed a column here, so there is no hash key; " +
 	"use the cluster or the user that ran the job"))
 
-// Key is plugin.Job.HashKey. Concurrent first calls get the same key.
+// Key is plugin.Services.HashKey. Concurrent first calls get the same key.
 func (s *Store) Key(ctx context.Context) ([]byte, error) {
 	key, err := s.Existing(ctx)
 	if !errors.Is(err, ErrNone) {

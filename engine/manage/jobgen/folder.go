@@ -177,7 +177,7 @@ func (c Copy) planSink(ctx context.Context, t table) (plan.SinkTable, error) {
 	if err != nil {
 		return plan.SinkTable{}, errors.New("a name or path cannot be written in a job file") // the parser's error may quote a secret
 	}
-	service := jobs.Service{Host: jobs.Host{ReadUpload: c.From.readUpload}}
+	service := jobs.Service{Host: jobs.Host{Services: plugin.Services{ReadUpload: c.From.readUpload}}}
 	service.Host.HashKey = func(context.Context) ([]byte, error) { return make([]byte, 32), nil } // no row is read
 	p, err := service.Plan(ctx, jobs.Draft{File: parsed})
 	if err != nil {

@@ -52,7 +52,7 @@ const (
 var unlogged = jobs.Host{}.Plugins()
 
 func (p Endpoint) job() plugin.Job {
-	return jobs.Host{ReadUpload: p.readUpload}.Plugins()
+	return jobs.Host{Services: plugin.Services{ReadUpload: p.readUpload}}.Plugins()
 }
 
 // Inspect determines how to read the data at a place for a target, from about size bytes of it.

@@ -57,7 +57,7 @@ func TestAnUploadMayBeAnArchiveWithOneTable(t *testing.T) {
 			t.Fatal(err)
 		}
 		read := func(context.Context, string) ([]byte, error) { return b.Bytes(), nil }
-		place, _ := jobgen.Uploaded(plugin.UploadPrefix+"ID/shop.zip", plugin.Job{ReadUpload: read})
+		place, _ := jobgen.Uploaded(plugin.UploadPrefix+"ID/shop.zip", plugin.Job{Services: plugin.Services{ReadUpload: read}})
 		return jobgen.FileReading{}.Inspect(t.Context(), place)
 	}
 	found, err := inspect("id,city\n2,Nara\n")

@@ -22,7 +22,7 @@ type choices = map[string]jobgen.TableChoice
 
 // places has a connection of each kind. No test connects to them.
 func places(name string) (jobgen.Endpoint, error) {
-	if place, is := jobgen.Uploaded(name, plugin.Job{ReadUpload: noUpload}); is {
+	if place, is := jobgen.Uploaded(name, plugin.Job{Services: plugin.Services{ReadUpload: noUpload}}); is {
 		return place, nil
 	}
 	known := map[string][]any{

@@ -28,15 +28,9 @@ import (
 // Plugins returns the plugin.Job for a plugin that is used outside a plan, for example to list tables. Its log is discarded.
 func (h Host) Plugins() plugin.Job {
 	return plugin.Job{
-		Parallelism:    1,
-		Log:            slog.New(slog.DiscardHandler),
-		Surveys:        h.Surveys,
-		Guard:          h.Guard,
-		StateDirs:      h.StateDirs,
-		Connections:    h.Connections,
-		FindConnection: h.FindConnection,
-		ReadUpload:     h.ReadUpload,
-		HashKey:        h.HashKey,
+		Parallelism: 1,
+		Log:         slog.New(slog.DiscardHandler),
+		Services:    h.Services,
 	}
 }
 

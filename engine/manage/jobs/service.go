@@ -17,8 +17,7 @@ import (
 	"seikan/engine/jobfile/conf"
 	"seikan/engine/jobfile/job"
 	"seikan/engine/jobfile/option"
-	"seikan/engine/plugin/connpool"
-	"seikan/engine/plugin/pathguard"
+	"seikan/engine/plugin"
 	"seikan/storage"
 )
 
@@ -39,18 +38,13 @@ type Service struct {
 
 // Host is what a machine provides to plugins. plugin.Job describes the fields.
 type Host struct {
-	Surveys        bool
-	Guard          pathguard.Paths
-	StateDirs      []string
-	Connections    *connpool.Pool
-	FindConnection FindConnection
-	ReadUpload     func(ctx context.Context, path string) ([]byte, error)
-	HashKey        func(context.Context) ([]byte, error)
+	plugin.Services
+
 	// ExistingHashKey replaces HashKey in an Inspection, because a new key cannot match the hashes in a target.
 	ExistingHashKey func(context.Context) ([]byte, error)
 }
 
-// FindConnection is the type of plugin.Job.FindConnection.
+// FindConnection is the type of plugin.Services.FindConnection.
 type FindConnection = func(ctx context.Context, name string) (*option.Spec, *conf.Node, error)
 
 // Cluster is what a node adds to local mode.

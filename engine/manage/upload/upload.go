@@ -67,7 +67,7 @@ func safeName(name string) string {
 
 var errMissing = fmt.Errorf("%w; upload it again", fs.ErrNotExist)
 
-// Read is plugin.Job.ReadUpload.
+// Read is plugin.Services.ReadUpload.
 func (s *Store) Read(ctx context.Context, path string) ([]byte, error) {
 	match := validPath.FindStringSubmatch(path)
 	if match == nil {

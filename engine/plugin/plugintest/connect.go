@@ -29,5 +29,5 @@ func Connect(t *testing.T, kind, name, block, search string, guard pathguard.Pat
 	if err := problems.Err(); err != nil {
 		return plugin.Connection{}, err
 	}
-	return connect(t.Context(), plugin.Job{Guard: guard}, opts, search)
+	return connect(t.Context(), plugin.Job{Services: plugin.Services{Guard: guard}}, opts, search)
 }

@@ -59,7 +59,7 @@ func Newest(
 	return nil, nil
 }
 
-// EnumeratorStates returns the plugin.Job.Saved of a job. hashKey is its plugin.Job.HashKey.
+// EnumeratorStates returns the plugin.Job.Saved of a job. hashKey is its plugin.Services.HashKey.
 func EnumeratorStates(
 	jobs *state.Jobs, blobs storage.Store, jobID string, hashKey func(context.Context) ([]byte, error),
 ) func(ctx context.Context, pipeline int) (*plugin.State, error) {

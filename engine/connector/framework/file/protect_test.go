@@ -78,7 +78,10 @@ func TestP15ALimitedReplacementKeepsForeignFiles(t *testing.T) {
 		if err := os.Symlink(dir+"/linked", out+"/link"); err != nil {
 			t.Fatal(err)
 		}
-		s := sinkOfJob(t, plugin.Job{File: out + "/job.csv", StateDirs: []string{out + "/state"}}, dir, dropped+"replace_files = "+scope)
+		s := sinkOfJob(t, plugin.Job{
+			Services: plugin.Services{StateDirs: []string{out + "/state"}},
+			File:     out + "/job.csv",
+		}, dir, dropped+"replace_files = "+scope)
 		err := prepareTable(t, s)
 		list := ":\n    " + strings.Join(slices.Sorted(slices.Values(others)), "\n    ") + "\n  move"
 		if refused := retry.IsPermanent(err) && strings.Contains(err.Error(), list); refused != (scope == "OWN") {
@@ -113,7 +116,13 @@ func TestP15SaveModesRefuseToDeleteWhatIsProtected(t *testing.T) {
 	if err := os.Symlink(dir+"/users/ann", link); err != nil {
 		t.Fatal(err)
 	}
-	job := plugin.Job{File: dir + "/jobs/x.conf", StateDirs: []string{dir + "/var/state"}, Guard: pathguard.Of(dir + "/srv/node")}
+	job := plugin.Job{
+		Services: plugin.Services{
+			StateDirs: []string{dir + "/var/state"},
+			Guard:     pathguard.Of(dir + "/srv/node"),
+		},
+		File: dir + "/jobs/x.conf",
+	}
 	for path, want := range map[string]string{
 		"$DIR/users/ann": "the home directory", "$DIR/users": "the home directory", link: "the home directory",
 		"$DIR/project": "lib/.git is", "$DIR/project/lib/.git/refs": "lib/.git is", "$DIR/worktree": "worktree/.git is",
