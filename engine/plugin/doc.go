@@ -9,7 +9,28 @@
 //     (joined.go), which opens the Writer (writer.go).
 //   - format.go and message.go: the formats of files and of messages.
 //
-// A plugin is created with a Job and runs with a Task, both in task.go. capabilities.go lists the optional interfaces.
+// # What a plugin is given
+//
+// A plugin is created with a Job (job.go), which has the facts of the plan and the Services of the node (services.go). It runs with a
+// Task (task.go). A source learns what becomes of its tables from Task.Targets (targets.go).
+//
+// # What a plugin can do
+//
+// A fact that is the same for all instances is a field of the factory. Every other ability is an optional interface, such as
+// CountedSink. abilities.go lists them in one struct for each kind of plugin, such as ResolvedSink. The plan resolves sources and
+// sinks when it creates them; the runtime resolves enumerators, readers, transforms, writers and committers when it opens them. All
+// other code reads the fields:
+//
+//	if table.CountedSink != nil {
+//		rows, err = table.CountedSink.CountTarget(ctx, task, 0)
+//	}
+//
+// A missing method or a wrong signature disables an ability without an error, and so does a wrapper that embeds only the required
+// interface. A plugin therefore declares each of its abilities to the compiler:
+//
+//	var _ plugin.CountedSink = (*sink)(nil)
+//
+// # Constraints
 //
 // This package must never import a connector, a format, the planner or the runtime, because they all import it. The
 // JSON forms of State and Split are stored in checkpoints and sent between nodes, so they must stay compatible.
