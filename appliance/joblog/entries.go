@@ -193,7 +193,8 @@ const block = 256 << 10
 func (r *search) back(file int, offset int64) (Part, error) {
 	out := Part{End: r.files[file].start + Position(offset)}
 	searched := int64(0)
-	for out.Begin = out.End; ; {
+	out.Begin = out.End
+	for {
 		f := r.files[file]
 		if offset == 0 {
 			if file == 0 {

@@ -122,7 +122,8 @@ func next(s string, i int) (token, error) {
 		t.text = s[i:t.end]
 		return t, nil
 	case isWord(c):
-		for t.end = i; t.end < len(s) && (isWord(s[t.end]) || isDigit(s[t.end]) || s[t.end] == '$'); {
+		t.end = i
+		for t.end < len(s) && (isWord(s[t.end]) || isDigit(s[t.end]) || s[t.end] == '$') {
 			t.end++
 		}
 		t.kind, t.text = tokenWord, strings.ToLower(s[i:t.end])

@@ -82,7 +82,8 @@ func parseStatement(text string) (s statement, ok bool) {
 	previous := ""
 	depth := 0
 	var tokens []string
-	for s.divisible = true; text != ""; {
+	s.divisible = true
+	for text != "" {
 		token := nextToken(text, previous)
 		text = text[len(token):]
 		word := strings.ToUpper(strings.TrimSpace(token))

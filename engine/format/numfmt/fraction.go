@@ -23,18 +23,21 @@ func (s *section) ratio() bool {
 	for s.tokens[r.slash].kind != '/' {
 		r.slash++
 	}
-	for r.above = r.slash; r.above > 0 && placeholder(s.tokens[r.above-1]); {
+	r.above = r.slash
+	for r.above > 0 && placeholder(s.tokens[r.above-1]) {
 		r.above--
 	}
 	for r.whole < r.above && !placeholder(s.tokens[r.whole]) {
 		r.whole++
 	}
-	for r.wholeEnd = r.whole; r.wholeEnd < r.above && placeholder(s.tokens[r.wholeEnd]); {
+	r.wholeEnd = r.whole
+	for r.wholeEnd < r.above && placeholder(s.tokens[r.wholeEnd]) {
 		r.wholeEnd++
 	}
 	denominator := ""
-	for r.end = r.slash + 1; r.end < len(s.tokens); r.end++ {
-		t := &s.tokens[r.end]
+	end := r.slash + 1
+	for ; end < len(s.tokens); end++ {
+		t := &s.tokens[end]
 		if placeholder(*t) {
 			denominator += "0"
 			continue
@@ -49,6 +52,7 @@ func (s *section) ratio() bool {
 			break
 		}
 	}
+	r.end = end
 	if r.above == r.slash || denominator == "" || len(denominator) > 9 {
 		return false
 	}

@@ -153,7 +153,8 @@ func (f *openFile) readNaming() bool {
 	}
 	sample := f.choices
 	sample.Tables = sample.Tables[:1]
-	for _, f.form = range []string{"", form, tableName} {
+	for _, candidate := range []string{"", form, tableName} {
+		f.form = candidate
 		b, err := f.generate(sample, f.from, f.to)
 		if err == nil && strings.TrimSuffix(textOf(b.sink, key), "/") == target {
 			f.read(f.sink, key)

@@ -23,7 +23,8 @@ func (r Reader) translatedWhole(m *advice.Message) (string, bool) {
 	}
 	language := r.Language
 	r.Language = nil
-	for _, r.Front = range []advice.Front{r.Front, advice.JobFile} { // translations of the words for job files name no commands
+	for _, front := range []advice.Front{r.Front, advice.JobFile} { // translations of the words for job files name no commands
+		r.Front = front
 		english := r.Render(m)
 		if text := language.Text(english); text != english {
 			return text, true

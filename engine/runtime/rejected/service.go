@@ -131,7 +131,8 @@ func (s *Service) DoHere(ctx context.Context, r Request) (out Result, err error)
 		out.InOtherRuns = inOtherRuns
 	}
 	out.Rows = []Row{}
-	for _, r.JobID = range runs {
+	for _, run := range runs {
+		r.JobID = run
 		ofRun, err := s.doForRun(ctx, r)
 		out.Rows = append(out.Rows, ofRun.Rows...)
 		out.Total += ofRun.Total

@@ -13,7 +13,8 @@ func TestLocalLinkDeliversCopiesAndThenTheError(t *testing.T) {
 		failure := errors.New("made to fail")
 		link := LocalLink(t.Context(), func(s Stream[CoordinatorMessage, SubtaskMessage]) error {
 			var reused CoordinatorMessage
-			for reused.Complete = range int64(messages) {
+			for n := range int64(messages) {
+				reused.Complete = n
 				if err := s.Send(&reused); err != nil {
 					return err
 				}

@@ -65,7 +65,8 @@ func (f *follower) noteRequests(ctx context.Context) error {
 			in.Edited = true
 			in.Change = *r.Change
 		}
-		for _, in.Table = range f.requestedTables(r) {
+		for _, table := range f.requestedTables(r) {
+			in.Table = table
 			f.noteIncident(in)
 		}
 	}

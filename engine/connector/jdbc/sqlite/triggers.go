@@ -25,7 +25,8 @@ FROM sqlite_schema WHERE type = 'trigger' ORDER BY rowid`
 			t.Suspend = "DROP TRIGGER " + d.Quote(t.Name)
 			t.Resume = row[2]
 		}
-		for _, t.Table = range positions[strings.ToLower(row[0])] {
+		for _, position := range positions[strings.ToLower(row[0])] {
+			t.Table = position
 			out = append(out, t)
 		}
 	})

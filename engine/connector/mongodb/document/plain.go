@@ -80,7 +80,8 @@ func (p *plainParser) element(dst []byte, name string, depth int) ([]byte, error
 func (p *plainParser) object(dst []byte, name string, depth int) ([]byte, error) {
 	start, dst := bsoncore.AppendDocumentElementStart(dst, name)
 	outer := len(p.names)
-	for p.rest = p.rest[1:]; p.next() != '}'; {
+	p.rest = p.rest[1:]
+	for p.next() != '}' {
 		member, err := p.text()
 		if err != nil {
 			return dst, err
@@ -118,7 +119,8 @@ func (p *plainParser) array(dst []byte, name string, depth int) (_ []byte, err e
 // text reads a string. encoding/json would replace half a surrogate pair without an error.
 func (p *plainParser) text() (string, error) {
 	var unescaped []byte
-	for p.rest = p.rest[1:]; ; {
+	p.rest = p.rest[1:]
+	for {
 		end := strings.IndexAny(p.rest, `"\`)
 		part, closed := p.rest[:end], p.rest[end] == '"'
 		p.rest = p.rest[end+1:]

@@ -102,8 +102,9 @@ func (l *looseReader) nested(end byte, depth int) error {
 }
 
 func (l *looseReader) skipCommas() {
-	for l.at = textvalue.SkipSpace(l.in, l.at); l.peek() == ','; l.at = textvalue.SkipSpace(l.in, l.at) {
-		l.at++
+	l.at = textvalue.SkipSpace(l.in, l.at)
+	for l.peek() == ',' {
+		l.at = textvalue.SkipSpace(l.in, l.at+1)
 	}
 }
 
